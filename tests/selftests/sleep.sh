@@ -26,12 +26,18 @@ goes_on() {
 		same_logs 3
 }
 
-# Somebody starts from node 3's disk, and is gone again.
+# An idle node writes how far the log is chosen half a second late.
+has_written_all() { says "$(field "$1" chosen)" field "$1" durable; }
+
+# Somebody starts from node 3's disk, and is gone again.  Node 3 writes nothing meanwhile, as on a
+# host that sleeps: the other would write over it, and the disk would have forgotten (rule 7).
 taken_meanwhile() {
+	cut_off 3
+	comes_true 30 says no-quorum field 3 state && comes_true 30 has_written_all 3 || return
 	plain 3 | dmsetup create twin && px 4 group add kv --device /dev/mapper/twin --insecure \
 		--listen "$(address 4)" && comes_true 30 says no-quorum field 4 state &&
 		stop_node 4 && dmsetup remove --retry twin || return
-	is_well 3 && sleeps || return
+	is no-quorum field 3 state && sleeps && plug_in 3 || return
 	is_state 3 suspended "somebody started from the disk while this host slept" &&
 		is_well 1 && px 1 -t 30 propose kv "without node 3" || return
 	stop_node 3 && start_node 3 3 && is_well 3 && same_logs 3
@@ -42,5 +48,6 @@ network_up 5
 ok "three on a host that will sleep" anew 3
 ok "the host sleeps, and all go on" goes_on
 ok "a node whose disk was used meanwhile votes no more, and says why" taken_meanwhile
+plug_in 3
 ok "stop those that slept" stop_cluster 3
 ok "take their disks away" devices_down 3
