@@ -42,9 +42,16 @@ static void count_proposal(struct paxos_group *group, const struct paxos_request
 static void finish(struct paxos_group *group, struct paxos_request *request,
 		   const struct paxos_answer *answer)
 {
+	static const struct paxos_answer unknown = { .outcome = PAXOS_OUTCOME_UNKNOWN };
 	bool fails = group->failed || group->phase == PAXOS_PHASE_STOPPED;
-	int error = paxos_outcome_error(request->kind, answer->outcome, answer->why, fails);
+	int error;
 
+	/* Rule 11: it may have left the host that ran on after the image was made. */
+	if (answer->outcome != PAXOS_OUTCOME_CHOSEN && paxos_resumed(&group->resume)) {
+		answer = &unknown;
+		fails = true;
+	}
+	error = paxos_outcome_error(request->kind, answer->outcome, answer->why, fails);
 	if (request->kind == PAXOS_KIND_PROPOSE)
 		count_proposal(group, request, answer, error);
 	else if (request->kind == PAXOS_KIND_BARRIER && answer->outcome == PAXOS_OUTCOME_CHOSEN)

@@ -168,7 +168,8 @@ static void take_written(struct paxos_group *group)
 	u64 durable;
 
 	if (paxos_journal_error(group->journal) && !group->failed) {
-		pr_err("group %s: suspended, its journal failed\n", group->name);
+		pr_err("group %s: %s\n", group->name, paxos_resumed(&group->resume) ?
+		       PAXOS_RESUMED_REASON : "suspended, its journal failed");
 		group->failed = true;
 		paxos_transmit_drop_held(&group->transmit);
 		/* Nothing is written again: a full batch must not keep callers from an answer. */

@@ -245,6 +245,7 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 {
 	paxos_socket_close(&group->transmit.socket);
+	paxos_resume_unwatch(group);
 	paxos_journal_close(group->journal);
 	mutex_lock(&pn->lock);
 	paxos_group_unlist(pn, group);
@@ -335,6 +336,7 @@ int paxos_group_create(struct net *net, struct paxos_group_request *request,
 				request->listen_attr, extack);
 	if (err)
 		goto close_journal;
+	paxos_resume_watch(group);
 	group->request = request;
 	get_net(net);
 	queue_work(paxos_groups_workqueue, &group->start_work);
@@ -382,6 +384,7 @@ static void end_work(struct work_struct *work)
 	up_write(&group->readers);
 	paxos_learners_close(group);
 	paxos_log_free(group->log);
+	paxos_resume_unwatch(group);
 	paxos_journal_close(group->journal);
 	pr_info("group %s: stopped; %llu datagrams came, %llu malformed, %llu foreign, %llu without memory; %llu sent, %llu not\n",
 		group->name, count[PAXOS_STATS_A_RECEIVED], count[PAXOS_STATS_A_MALFORMED],

@@ -25,6 +25,7 @@
 #include "peers.h"
 #include "pins.h"
 #include "request.h"
+#include "resume.h"
 #include "retain.h"
 #include "seal.h"
 #include "serve.h"
@@ -112,6 +113,7 @@ struct paxos_group {
 	struct paxos_server server;
 	struct paxos_chores chores;
 	struct paxos_peers peers;
+	struct paxos_resume resume;
 	struct paxos_retain retain;
 	struct paxos_learners learners;
 	struct paxos_pins pins;

@@ -109,7 +109,9 @@ void paxos_engine_start(struct paxos_group *group)
 		err = paxos_journal_begin(group->journal, group->nonce);
 		why = "cannot write the superblocks";
 	}
-	if (err == -EUCLEAN)
+	if (paxos_resumed(&group->resume))
+		stopped(group, PAXOS_STATE_SUSPENDED, PAXOS_RESUMED_REASON, 0);
+	else if (err == -EUCLEAN)
 		stopped(group, PAXOS_STATE_FORGOTTEN, why ?: "the journal is damaged", 0);
 	else if (err == -EPROTONOSUPPORT)
 		stopped(group, PAXOS_STATE_SUSPENDED, why, 0);

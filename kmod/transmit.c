@@ -53,6 +53,15 @@ bool paxos_transmit_room(const struct paxos_transmit *transmit)
 	return transmit->held_tail - transmit->held_head + PAXOS_SENDS_MAX <= PAXOS_HELD_MAX;
 }
 
+/*
+ * Rule 7: not before the superblock says what became of us.  Nor a node that has stopped: if it is
+ * an image, its nonces were used.
+ */
+static bool is_silent(const struct paxos_group *group)
+{
+	return paxos_chores_hold(&group->chores) || group->failed || paxos_resumed(&group->resume);
+}
+
 /* Lay out datagram number @at of those that leave together: @length bytes and what goes around. */
 static void lay_out_piece(struct paxos_group *group, u32 at, struct paxos_head *head,
 			  const u8 *piece, u32 length, u8 *room)
@@ -75,9 +84,6 @@ static void lay_out(struct paxos_group *group, struct paxos_head *head,
 	u32 at, size;
 
 	transmit->laid_out = 0;
-	/* Rule 7: not before the superblock says what became of us. */
-	if (paxos_chores_hold(&group->chores))
-		return;
 	for (head->piece = 0; head->piece < head->pieces; head->piece++) {
 		if (!(wanted & (1u << head->piece)))
 			continue;
@@ -86,6 +92,9 @@ static void lay_out(struct paxos_group *group, struct paxos_head *head,
 		lay_out_piece(group, transmit->laid_out++, head, body->body + at, size, room);
 		room += size + PAXOS_TAG_SIZE;
 	}
+	/* Last: the host may have been resumed meanwhile. */
+	if (is_silent(group))
+		transmit->laid_out = 0;
 }
 
 static size_t bytes_of(const struct kvec *part)
@@ -293,7 +302,7 @@ static void probe(struct paxos_group *group, u32 to)
 		member = __ffs(to);
 		way = &transmit->way[member];
 		if (group->now_us < way->next_us || !transmit->address[member].sa.sa_family ||
-		    paxos_chores_hold(&group->chores))
+		    is_silent(group))
 			continue;
 		while ((size = paxos_way_probe(way, group->now_us)) &&
 		       send_probe(group, member, size) == -EMSGSIZE)

@@ -26,7 +26,9 @@ static void say_disk(const struct paxos_group *group, struct paxos_view *view, u
 {
 	int err = paxos_journal_error(group->journal);
 
-	if (err == -ESTALE && view->state == PAXOS_STATE_SUSPENDED)
+	if (paxos_resumed(&group->resume) && view->state == PAXOS_STATE_SUSPENDED)
+		strscpy(view->reason, PAXOS_RESUMED_REASON, sizeof(view->reason));
+	else if (err == -ESTALE && view->state == PAXOS_STATE_SUSPENDED)
 		scnprintf(view->reason, sizeof(view->reason),
 			  "suspended: somebody started from the disk while this host slept: see who has it: %s",
 			  paxos_journal_device(group->journal));

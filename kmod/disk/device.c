@@ -190,6 +190,10 @@ static int transfer(struct paxos_device *device, blk_opf_t operation, u64 offset
 	flags = memalloc_noio_save();
 	mutex_lock(&device->lock);
 	while (bytes && !err) {
+		if (op_is_write(operation) && READ_ONCE(device->disowned)) {
+			err = -ESTALE;
+			break;
+		}
 		bio_init(&device->bio, device->bdev, device->vecs, ARRAY_SIZE(device->vecs),
 			 operation);
 		device->bio.bi_iter.bi_sector = offset >> SECTOR_SHIFT;

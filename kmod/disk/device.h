@@ -28,6 +28,7 @@ struct paxos_device {
 	struct file *file;
 	struct block_device *bdev;
 	u64 size;			/* bytes */
+	bool disowned;			/* nothing is written any more; final */
 	struct mutex lock;		/* of what follows: one transfer at a time */
 	struct bio bio;
 	struct bio_vec vecs[PAXOS_DEVICE_CHUNK / PAXOS_BLOCK_SIZE];

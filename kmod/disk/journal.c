@@ -195,6 +195,9 @@ static void fail(struct paxos_journal *journal, int err)
 {
 	const char *what = "journal write failed";
 
+	/* The first error is the cause. */
+	if (READ_ONCE(journal->error))
+		return;
 	if (err == -ENOSPC && journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX)
 		what = "the journal is full";
 	else if (err == -ENOSPC)
@@ -221,15 +224,26 @@ void paxos_journal_wake(struct paxos_journal *journal)
 	do
 		err = paxos_supers_check(&journal->supers);
 	while (err == -ENOMEM && !schedule_timeout_idle(HZ / 10));
-	if (err && !READ_ONCE(journal->error))
+	if (err)
 		fail(journal, err);
+}
+
+/**
+ * paxos_journal_disown() - write nothing more: what is in memory may be older than the device
+ * @journal: taken
+ *
+ * A start fails at its next write.  Any context; the caller wakes the journal's owner.
+ */
+void paxos_journal_disown(struct paxos_journal *journal)
+{
+	WRITE_ONCE(journal->error, -ESTALE);
+	WRITE_ONCE(journal->device.disowned, true);
 }
 
 /* A superblock could not be written.  Process context. */
 void paxos_journal_fail(struct paxos_journal *journal, int err)
 {
-	if (!READ_ONCE(journal->error))
-		fail(journal, err);
+	fail(journal, err);
 	wake(journal);
 }
 
@@ -416,7 +430,10 @@ void paxos_journal_submit(struct paxos_journal *journal)
 	journal->bio.bi_vcnt = journal->flight.bytes / PAXOS_BLOCK_SIZE;
 	journal->bio.bi_iter.bi_size = journal->flight.bytes;
 	atomic_inc(&journal->users);
-	submit_bio(&journal->bio);
+	if (READ_ONCE(journal->device.disowned))
+		bio_io_error(&journal->bio);
+	else
+		submit_bio(&journal->bio);
 	memalloc_noio_restore(flags);
 }
 

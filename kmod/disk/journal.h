@@ -69,6 +69,9 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
  */
 void paxos_journal_wake(struct paxos_journal *journal);
 
+/* Fail-stop, with -ESTALE, whatever the device holds.  Any context. */
+void paxos_journal_disown(struct paxos_journal *journal);
+
 /* What it has found, for anybody; NULL while it is under way. */
 const struct paxos_recovery *paxos_journal_recovery(const struct paxos_journal *journal);
 

@@ -167,6 +167,12 @@ static inline void bio_init(struct bio *bio, void *bdev, const struct bio_vec *v
 	*bio = (struct bio) { .bi_bdev = bdev, .bi_io_vec = vecs };
 }
 
+static inline void bio_io_error(struct bio *bio)
+{
+	bio->bi_status = -EIO;
+	bio->bi_end_io(bio);
+}
+
 void submit_bio(struct bio *bio);
 
 #endif /* _TESTS_DISK_KERNEL_H */

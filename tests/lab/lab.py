@@ -86,8 +86,8 @@ class Guest:
 
     # Life
 
-    def start(self, accel):
-        """Power on; `wait` until it is up."""
+    def start(self, accel, qemu=()):
+        """Power on, with these arguments of QEMU's besides; `wait` until it is up."""
         if self.alive():
             raise LabError(f"guest {self.number} is running already")
         self.dir.mkdir(exist_ok=True)
@@ -98,6 +98,7 @@ class Guest:
                 os.mkfifo(pipe)
         (self.dir / "console").write_bytes(b"")
         prefix, command = self._qemu(accel)
+        command += qemu
         with open(self.dir / "qemu.out", "wb") as output:
             process = subprocess.Popen(prefix + command, stdin=subprocess.DEVNULL, stdout=output,
                                        stderr=output, start_new_session=True)

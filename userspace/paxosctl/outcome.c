@@ -33,7 +33,7 @@ void outcome_text(int error, uint32_t timeout_ms, char *text, size_t size)
 		known = "the journal is full: trim the log to make room for new values";
 		break;
 	case EIO:
-		known = "this node's disk failed: outcome unknown, the value may still be chosen";
+		known = "this node is suspended: outcome unknown, the value may still be chosen";
 		break;
 	case ESTALE:
 		known = "too old a sequence of this client: outcome unknown, it may be chosen";
