@@ -4,11 +4,11 @@
 # looks for what it does to it: nothing may crash, leak or hang.  seed=N draws others; messages=N,
 # datagrams=N and starts=N say how many.
 
-# The debug kernel takes 1 to 2 ms for each, and 350 for a start: five hours for all of `long`.
+# The debug kernel takes 1 to 2 ms for each, and 140 for a start: three hours for all of `long`.
 case $size in
 small) many=2000 each=2000 disks=30 ;;
 full) many=10000 each=10000 disks=200 ;;
-long) many=1000000 each=50000 disks=20000 ;;
+long) many=1000000 each=50000 disks=50000 ;;
 esac
 messages=${messages:-$many}
 datagrams=${datagrams:-$many}
@@ -55,11 +55,15 @@ each_was_accepted() {
 
 # ---- disks ----
 
+# In memory, and as small as may be: an emulated disk takes as long as the start on it.
+changed=/dev/ram0
+
 # Of a node that has had values of all sizes, and a trim.
 a_used_disk() {
 	local bytes
-	paxosctl format "$(disk_of 1)" --cluster new --node 1 --voters 1 --force >/dev/null &&
-		px $alone group add kv --device "$(disk_of 1)" --listen 127.0.0.1:7400 --insecure $timing &&
+	modprobe brd rd_nr=1 rd_size=16400 || return
+	paxosctl format $changed --cluster new --node 1 --voters 1 --force >/dev/null &&
+		px $alone group add kv --device $changed --listen 127.0.0.1:7400 --insecure $timing &&
 		px $alone -t 60 wait kv leader || return
 	lines_of "a value that comes before the trim" 40 | px $alone -t 60 propose kv --lines >/dev/null &&
 		px $alone -t 60 trim kv 20 >/dev/null || return
@@ -70,7 +74,7 @@ a_used_disk() {
 		px $alone group del kv
 }
 
-start_on_it() { at $alone ./starts "$(disk_of 1)" "$1" "$2" >>/tmp/started; }
+start_on_it() { at $alone ./starts $changed "$1" "$2" >>/tmp/started; }
 
 each_came() { # of the outcomes
 	local outcome
@@ -116,6 +120,7 @@ if [ $starts -gt 0 ]; then
 	: >/tmp/started
 	each=$((starts < 1000 ? starts : 1000)) rounds $starts "starts on changed disks" start_on_it
 	ok "some were harmless, some found out, some refused" each_came
+	rmmod brd
 fi
 if [ $datagrams -gt 0 ]; then
 	paxosctl genkey >/tmp/a.key

@@ -12,6 +12,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/ioctl.h>
@@ -264,16 +265,16 @@ static u8 state_once_started(void)
 	time_t until = time(NULL) + START_S;
 	struct answer answer;
 
-	do {
+	for (;; usleep(500)) {
 		raw_begin(raw_family, 0, PAXOS_CMD_STATUS, PAXOS_GENL_VERSION);
 		answer = ask();
 		if (answer.error || time(NULL) > until) {
 			fprintf(stderr, "status: error %d, state %u\n", answer.error, answer.state);
 			exit(1);
 		}
-		usleep(500);
-	} while (answer.state == PAXOS_STATE_STARTING);
-	return answer.state;
+		if (answer.state != PAXOS_STATE_STARTING)
+			return answer.state;
+	}
 }
 
 /* What came of it. */
@@ -302,6 +303,9 @@ int main(int argc, char **argv)
 	}
 	device = argv[1];
 	random_state = strtoull(argv[2], NULL, 10) * 0x9e3779b97f4a7c15ull | 1;
+	/* To ask how far a start is would take as much of the processor as the start. */
+	if (sched_setscheduler(0, SCHED_IDLE, &(struct sched_param) {}))
+		raw_die("SCHED_IDLE");
 	raw_open();
 	raw_resolve(NULL);
 	take_image();
