@@ -67,24 +67,23 @@ bool paxos_config_node_decode(struct paxos_config_member *member, const u8 *data
 /* @config->slot is left 0.  False if it is malformed, or no configuration can be so. */
 bool paxos_config_decode(struct paxos_config *config, u64 *base, const u8 *data, u32 length)
 {
+	struct paxos_reader reader = { .at = data, .left = length };
 	struct paxos_config_head head;
 	unsigned int voters = 0, i;
+	const u8 *node;
 
-	if (length < sizeof(head))
-		return false;
-	memcpy(&head, data, sizeof(head));
-	if (!head.members || head.members > PAXOS_NODES_MAX ||
-	    length != sizeof(head) + head.members * sizeof(struct paxos_config_node))
+	if (!paxos_read_into(&reader, &head, sizeof(head)) || !head.members ||
+	    head.members > PAXOS_NODES_MAX)
 		return false;
 	*config = (struct paxos_config) { .members = head.members };
 	for (i = 0; i < head.members; i++) {
-		if (!paxos_config_node_decode(&config->member[i], data + sizeof(head) +
-					      i * sizeof(struct paxos_config_node)))
+		node = paxos_read(&reader, sizeof(struct paxos_config_node));
+		if (!node || !paxos_config_node_decode(&config->member[i], node))
 			return false;
 		if (i && config->member[i].node <= config->member[i - 1].node)
 			return false;
 		voters += config->member[i].voter;
 	}
 	*base = le64_to_cpu(head.base);
-	return voters && voters <= PAXOS_VOTERS_MAX;
+	return !reader.left && voters && voters <= PAXOS_VOTERS_MAX;
 }

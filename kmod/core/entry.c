@@ -39,5 +39,7 @@ void paxos_entry_encode(u8 *out, const struct paxos_entry *entry)
 bool paxos_entry_decode(struct paxos_entry *entry, const u8 *data, u32 length,
 			struct paxos_buf *buf)
 {
-	return paxos_entry_read(entry, data, length, buf) && paxos_entry_valid(entry);
+	struct paxos_reader reader = { .at = data, .left = length };
+
+	return paxos_entry_read(entry, &reader, buf) && paxos_entry_valid(entry);
 }

@@ -7,6 +7,7 @@
 #define _PAXOS_CORE_ENTRY_H
 
 #include "port.h"
+#include "reader.h"
 
 #include "../../include/paxos/disk.h"
 #include "../../include/uapi/linux/paxos.h"
@@ -107,20 +108,21 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 }
 
 /*
- * Read an entry from the first of @length bytes; its value points into @data,
- * kept by @buf, of which no reference is taken.  False if there is none.
+ * Read an entry; its value stays where it is, kept by @buf, of which no reference is taken.
+ * False if there is none.
  */
-static inline bool paxos_entry_read(struct paxos_entry *entry, const u8 *data, u32 length,
+static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_reader *reader,
 				    struct paxos_buf *buf)
 {
 	struct paxos_entry_head head;
+	const u8 *data;
 	u32 value;
 
-	if (length < sizeof(head))
+	if (!paxos_read_into(reader, &head, sizeof(head)))
 		return false;
-	memcpy(&head, data, sizeof(head));
 	value = le32_to_cpu(head.length);
-	if (value > length - sizeof(head) || head.client > 1)
+	data = paxos_read(reader, value);
+	if (!data || head.client > 1)
 		return false;
 	entry->id.incarnation = le64_to_cpu(head.incarnation);
 	entry->id.nonce = le64_to_cpu(head.nonce);
@@ -128,7 +130,7 @@ static inline bool paxos_entry_read(struct paxos_entry *entry, const u8 *data, u
 	entry->id.origin = le16_to_cpu(head.origin);
 	entry->id.client = head.client;
 	entry->value.buf = value ? buf : NULL;
-	entry->value.data = value ? data + sizeof(head) : NULL;
+	entry->value.data = value ? data : NULL;
 	entry->value.length = value;
 	entry->type = head.type;
 	return true;

@@ -39,15 +39,13 @@ bool paxos_message_is_bulk(u8 type)
 	       type == PAXOS_PROMISE || type == PAXOS_TABLE;
 }
 
-static bool next_entry(const u8 *data, u32 length, struct paxos_buf *buf, u32 *used,
-		       struct paxos_item *item)
+static bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf, struct paxos_item *item)
 {
 	static const struct paxos_entry none;
 	struct paxos_wire_entry wire;
 
-	if (length < sizeof(wire))
+	if (!paxos_read_into(reader, &wire, sizeof(wire)))
 		return false;
-	memcpy(&wire, data, sizeof(wire));
 	item->slot = le64_to_cpu(wire.slot);
 	item->ballot = le64_to_cpu(wire.ballot);
 	item->flags = le32_to_cpu(wire.flags);
@@ -55,37 +53,30 @@ static bool next_entry(const u8 *data, u32 length, struct paxos_buf *buf, u32 *u
 	if (item->flags & PAXOS_ITEM_FAULTY) {
 		item->mark = le32_to_cpu(wire.mark);
 		item->entry = none;
-		*used = sizeof(wire);
 		return true;
 	}
-	if (!paxos_entry_read(&item->entry, data + sizeof(wire), length - sizeof(wire), buf))
-		return false;
-	*used = sizeof(wire) + paxos_entry_size(&item->entry);
-	return true;
+	return paxos_entry_read(&item->entry, reader, buf);
 }
 
-static bool next_range(const u8 *data, u32 length, u32 *used, struct paxos_item *item)
+static bool next_range(struct paxos_reader *reader, struct paxos_item *item)
 {
 	struct paxos_wire_range wire;
 
-	if (length < sizeof(wire))
+	if (!paxos_read_into(reader, &wire, sizeof(wire)))
 		return false;
-	memcpy(&wire, data, sizeof(wire));
 	item->slot = le64_to_cpu(wire.first);
 	item->ballot = le64_to_cpu(wire.count);
-	*used = sizeof(wire);
 	/* Slots are few at a time: a range that is long, or wraps, is no range. */
 	return item->slot && item->ballot && item->ballot <= 1u << 16 &&
 	       item->slot + item->ballot > item->slot;
 }
 
-static bool next_disk(const u8 *data, u32 length, u32 *used, struct paxos_item *item)
+static bool next_disk(struct paxos_reader *reader, struct paxos_item *item)
 {
 	struct paxos_wire_disk wire;
 
-	if (length < sizeof(wire))
+	if (!paxos_read_into(reader, &wire, sizeof(wire)))
 		return false;
-	memcpy(&wire, data, sizeof(wire));
 	item->slot = le16_to_cpu(wire.node);
 	item->claim = (struct paxos_claim) {
 		.known = wire.known,
@@ -96,23 +87,18 @@ static bool next_disk(const u8 *data, u32 length, u32 *used, struct paxos_item *
 		.written = le64_to_cpu(wire.written),
 	};
 	memcpy(item->claim.disk, wire.disk, sizeof(wire.disk));
-	*used = sizeof(wire);
 	return item->slot && wire.known <= 1 && item->claim.durable <= PAXOS_SLOT_LIMIT;
 }
 
-static bool next_bytes(const u8 *data, u32 length, u32 *used, struct paxos_item *item)
+static bool next_bytes(struct paxos_reader *reader, struct paxos_item *item)
 {
 	__le32 wire;
 
-	if (length < sizeof(wire))
+	if (!paxos_read_into(reader, &wire, sizeof(wire)))
 		return false;
-	memcpy(&wire, data, sizeof(wire));
-	item->bytes = data + sizeof(wire);
 	item->length = le32_to_cpu(wire);
-	if (item->length > length - sizeof(wire))
-		return false;
-	*used = sizeof(wire) + item->length;
-	return true;
+	item->bytes = paxos_read(reader, item->length);
+	return item->bytes;
 }
 
 /* Rule 9: it tells of what was accepted, or is chosen, though the value is lost. */
@@ -121,24 +107,21 @@ static bool may_lack_entry(u8 type)
 	return type == PAXOS_PROMISE || type == PAXOS_LEARNT;
 }
 
-static bool next_item(const struct paxos_message *message, u32 offset, u32 *used,
+static bool next_item(const struct paxos_message *message, struct paxos_reader *reader,
 		      struct paxos_item *item)
 {
-	const u8 *data = message->data + offset;
-	u32 length = message->length - offset;
-
 	/* Of these there are many, and they fill in all there is. */
 	if (types[message->type].items == ITEM_ENTRY)
-		return next_entry(data, length, message->buf, used, item) &&
+		return next_entry(reader, message->buf, item) &&
 		       (item->entry.type || may_lack_entry(message->type));
 	*item = (struct paxos_item) {};
 	switch (types[message->type].items) {
 	case ITEM_RANGE:
-		return next_range(data, length, used, item);
+		return next_range(reader, item);
 	case ITEM_DISK:
-		return next_disk(data, length, used, item);
+		return next_disk(reader, item);
 	case ITEM_BYTES:
-		return next_bytes(data, length, used, item);
+		return next_bytes(reader, item);
 	default:
 		return false;
 	}
@@ -157,15 +140,14 @@ static bool is_sound(const struct paxos_item *item)
 bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data, size_t length,
 			  struct paxos_buf *buf)
 {
+	struct paxos_reader reader = { .at = data, .left = length };
 	struct paxos_wire_body wire;
 	struct paxos_item item;
-	u32 offset = 0, used;
 	u16 i;
 
-	if (!type || type >= PAXOS_MESSAGE_TYPES || length < sizeof(wire) ||
-	    length > PAXOS_MESSAGE_MAX)
+	if (!type || type >= PAXOS_MESSAGE_TYPES || length > PAXOS_MESSAGE_MAX ||
+	    !paxos_read_into(&reader, &wire, sizeof(wire)))
 		return false;
-	memcpy(&wire, data, sizeof(wire));
 	*message = (struct paxos_message) {
 		.type = type,
 		.ballot = le64_to_cpu(wire.ballot),
@@ -177,8 +159,8 @@ bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data
 		.count = le16_to_cpu(wire.count),
 		.flags = le16_to_cpu(wire.flags),
 		.items = le16_to_cpu(wire.items),
-		.data = data + sizeof(wire),
-		.length = length - sizeof(wire),
+		.data = reader.at,
+		.length = reader.left,
 		.buf = buf,
 	};
 	if (types[type].ballot && !paxos_ballot_valid(message->ballot))
@@ -186,24 +168,23 @@ bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data
 	if (message->slot > PAXOS_SLOT_LIMIT || message->commit > PAXOS_SLOT_LIMIT)
 		return false;
 	for (i = 0; i < message->items; i++) {
-		if (!next_item(message, offset, &used, &item) ||
+		if (!next_item(message, &reader, &item) ||
 		    (types[type].items == ITEM_ENTRY && !is_sound(&item)))
 			return false;
-		offset += used;
 	}
-	return offset == message->length;
+	return !reader.left;
 }
 
 /* The next item of a decoded message; false at the end. */
 bool paxos_message_next(const struct paxos_message *message, struct paxos_cursor *cursor,
 			struct paxos_item *item)
 {
-	u32 used;
-
-	if (cursor->item == message->items ||
-	    !next_item(message, cursor->offset, &used, item))
+	if (cursor->item == message->items)
 		return false;
-	cursor->offset += used;
+	if (!cursor->item)
+		cursor->rest = (struct paxos_reader) { message->data, message->length };
+	if (!next_item(message, &cursor->rest, item))
+		return false;
 	cursor->item++;
 	return true;
 }

@@ -209,7 +209,7 @@ struct paxos_message {
 
 /* Where an iteration over a message's items stands; start with zero. */
 struct paxos_cursor {
-	u32 offset;
+	struct paxos_reader rest;	/* behind the items that were read, if any */
 	u16 item;
 };
 

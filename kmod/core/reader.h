@@ -28,11 +28,10 @@ static inline const u8 *paxos_read(struct paxos_reader *reader, size_t length)
 /* Copy the next @size bytes into @what, of the format that is read; false: too few. */
 static inline bool paxos_read_into(struct paxos_reader *reader, void *what, size_t size)
 {
-	const u8 *bytes = paxos_read(reader, size);
-
-	if (bytes)
-		memcpy(what, bytes, size);
-	return bytes;
+	if (size > reader->left)
+		return false;
+	memcpy(what, paxos_read(reader, size), size);
+	return true;
 }
 
 #endif /* _PAXOS_CORE_READER_H */

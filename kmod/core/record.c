@@ -473,18 +473,28 @@ static void judge_losses(struct paxos_batch_view *view)
 	}
 }
 
+/* Where the payload of a record stands; NULL: not within the batch's. */
+static const u8 *payload_of(const struct paxos_batch_view *view, const struct paxos_record_tag *tag)
+{
+	struct paxos_reader reader = { .at = view->payload, .left = view->payload_bytes };
+
+	if (!paxos_read(&reader, le32_to_cpu(tag->offset)))
+		return NULL;
+	return paxos_read(&reader, le32_to_cpu(tag->length));
+}
+
 /* Check each record's payload; false if a tag makes no sense. */
 static bool check_payload(struct paxos_batch_view *view)
 {
 	const struct paxos_record_tag *tag = view->tags;
-	u32 bytes = view->payload_bytes, offset, length, i;
+	const u8 *payload;
+	u32 i;
 
 	for (i = 0; i < view->records; i++, tag++) {
-		offset = le32_to_cpu(tag->offset);
-		length = le32_to_cpu(tag->length);
-		if (offset > bytes || length > bytes - offset)
+		payload = payload_of(view, tag);
+		if (!payload)
 			return false;
-		if (port_crc(view->payload + offset, length) != le32_to_cpu(tag->crc))
+		if (port_crc(payload, le32_to_cpu(tag->length)) != le32_to_cpu(tag->crc))
 			view->lost[i / 64] |= 1ull << (i % 64);
 	}
 	judge_losses(view);

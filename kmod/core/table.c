@@ -308,21 +308,15 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 }
 
 struct reader {
-	const u8 *at;
-	u32 left;
+	struct paxos_reader rest;
 	bool short_of;			/* it ended too early: what was read is 0 */
 };
 
 static void get_bytes(struct reader *r, void *to, u32 length)
 {
-	r->short_of |= length > r->left;
-	if (r->short_of) {
+	r->short_of |= !paxos_read_into(&r->rest, to, length);
+	if (r->short_of)
 		memset(to, 0, length);
-		return;
-	}
-	memcpy(to, r->at, length);
-	r->at += length;
-	r->left -= length;
 }
 
 static u64 get64(struct reader *r)
@@ -344,14 +338,12 @@ static u16 get16(struct reader *r)
 static bool get_config(struct reader *r, struct paxos_config *config)
 {
 	u32 length = get16(r);
+	const u8 *data = paxos_read(&r->rest, length);
 	u64 slot = 0;
 
-	if (r->short_of || length > r->left ||
-	    !paxos_config_decode(config, &slot, r->at, length))
+	if (r->short_of || !data || !paxos_config_decode(config, &slot, data, length))
 		return false;
 	config->slot = slot;
-	r->at += length;
-	r->left -= length;
 	return true;
 }
 
@@ -461,7 +453,7 @@ static bool sound(const struct paxos_table *t)
 /* False if it is malformed; @table is garbage then. */
 bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 {
-	struct reader r = { .at = data, .left = length };
+	struct reader r = { .rest = { .at = data, .left = length } };
 	unsigned int i, k;
 
 	memset(t, 0, sizeof(*t));
@@ -495,5 +487,5 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 			t->client[i].slot[k] = get64(&r);
 	}
 	get_gone(&r, t);
-	return !r.short_of && !r.left && sound(t);
+	return !r.short_of && !r.rest.left && sound(t);
 }
