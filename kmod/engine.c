@@ -117,7 +117,8 @@ static void carry_out(struct paxos_group *group)
 	for (i = 0; i < fx->serves; i++)
 		paxos_serve_begin(group, &fx->serve[i]);
 	for (i = 0; i < fx->notices; i++) {
-		paxos_notice_print(group->name, group->node, &fx->notice[i]);
+		if (paxos_notice_due(&group->quiet, &fx->notice[i], group->now_us))
+			paxos_notice_print(group->name, group->node, &fx->notice[i]);
 		paxos_events_notice(group, &fx->notice[i]);
 	}
 	if (fx->trimmed)

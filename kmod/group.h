@@ -22,6 +22,7 @@
 #include "core/replica.h"
 #include "events.h"
 #include "learners.h"
+#include "notices.h"
 #include "peers.h"
 #include "pins.h"
 #include "request.h"
@@ -153,6 +154,7 @@ struct paxos_group {
 	bool viewed;			/* and published all that it knows */
 	struct paxos_strays strays;
 	struct paxos_stall stall;
+	struct paxos_quiet quiet;
 	u64 foreign_us;			/* when the log may be told of a foreign datagram */
 	u64 announce;			/* highest slot not yet announced; 0: none */
 

@@ -6,8 +6,11 @@
 #define pr_fmt(fmt) "paxos: " fmt
 
 #include <linux/printk.h>
+#include <linux/time64.h>
 
 #include "notices.h"
+
+#define QUIET_US	(60u * USEC_PER_SEC)	/* between two lines on one kind of refusal */
 
 /* What PAXOS_REFUSED_... stands for, for people. */
 const char *paxos_refused_why(u8 why)
@@ -35,6 +38,20 @@ void paxos_notice_leader(const char *group, u16 node)
 		pr_info_ratelimited("group %s: no leader is known\n", group);
 }
 
+/* Is it to be printed?  Who sends again what was once refused can have refusals without end. */
+bool paxos_notice_due(struct paxos_quiet *quiet, const struct paxos_notice *notice, u64 now_us)
+{
+	bool by_peer = notice->type == PAXOS_NOTICE_REFUSED_US;
+	u8 why = notice->why < ARRAY_SIZE(quiet->until_us[0]) ? notice->why : 0;
+
+	if (!by_peer && notice->type != PAXOS_NOTICE_REFUSED)
+		return true;
+	if (now_us < quiet->until_us[by_peer][why])
+		return false;
+	quiet->until_us[by_peer][why] = now_us + QUIET_US;
+	return true;
+}
+
 /* @self: this node's id. */
 void paxos_notice_print(const char *group, u16 self, const struct paxos_notice *notice)
 {
@@ -43,12 +60,12 @@ void paxos_notice_print(const char *group, u16 self, const struct paxos_notice *
 
 	switch (notice->type) {
 	case PAXOS_NOTICE_REFUSED:
-		pr_notice_ratelimited("group %s: refused a host that claims to be node %u: %s\n",
-				      group, node, paxos_refused_why(notice->why));
+		pr_notice("group %s: refused a host that claims to be node %u: %s\n",
+			  group, node, paxos_refused_why(notice->why));
 		break;
 	case PAXOS_NOTICE_REFUSED_US:
-		pr_notice_ratelimited("group %s: node %u refused this node %u: %s\n", group, node,
-				      self, paxos_refused_why(notice->why));
+		pr_notice("group %s: node %u refused this node %u: %s\n", group, node,
+			  self, paxos_refused_why(notice->why));
 		break;
 	case PAXOS_NOTICE_CONFIRMED:
 		pr_info("group %s: first start: all voters have confirmed each other's disks\n",

@@ -5,6 +5,12 @@
 
 #include "core/effects.h"
 
+/* When the log may be told again of a refusal: [by a peer][PAXOS_REFUSED_...; 0: another]. */
+struct paxos_quiet {
+	u64 until_us[2][PAXOS_REFUSED_REMOVED + 1];
+};
+
+bool paxos_notice_due(struct paxos_quiet *quiet, const struct paxos_notice *notice, u64 now_us);
 void paxos_notice_leader(const char *group, u16 node);
 void paxos_notice_print(const char *group, u16 self, const struct paxos_notice *notice);
 const char *paxos_refused_why(u8 why);

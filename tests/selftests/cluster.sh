@@ -95,6 +95,17 @@ second_with_same_id() {
 	px 1 -t 20 propose kv "still fine"
 }
 
+refusals_logged() { dmesg | grep -c 'claims to be node [89]:'; }
+
+# Two strangers in turn are news each time.
+strangers_are_logged_once() {
+	local id began=$SECONDS
+	for id in 8 9; do
+		join_node 5 $id 1 && is_state 5 unconfirmed "member add $id" && stop_node 5 || return
+	done
+	refusals_logged && [ "$(refusals_logged)" -le $((1 + (SECONDS - began) / 60)) ]
+}
+
 
 ipv6() {
 	local n
@@ -123,6 +134,7 @@ ok "a leader that leaves is replaced" new_leader
 ok "all stop, all start: nothing is lost" all_stop_and_start
 ok "a second node with the same id is refused" second_with_same_id
 ok "it goes away" px 4 group del kv
+[ "$size" = small ] || ok "the kernel log has one stranger a minute" strangers_are_logged_once
 ok "stop" stop_cluster 3
 if [ "$size" = full ]; then
 	ok "three nodes over IPv6" ipv6
