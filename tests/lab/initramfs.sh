@@ -23,7 +23,7 @@ modules="virtio_pci virtio_blk virtio_net virtio_console
 	 null_blk brd loop dm-mod dm-flakey dm-log-writes dm-delay dm-dust dm-thin-pool
 	 libcrc32c crc32c_generic crc32c-intel libchacha20poly1305 ipv6"
 # Busybox has no such, or smaller ones; and its nsenter would start its own small ip and tc.
-programs="ip tc dmsetup nsenter chrt"
+programs="ip tc dmsetup nsenter chrt comm"
 
 die() { echo "initramfs.sh: $*" >&2; exit 1; }
 

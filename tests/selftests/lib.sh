@@ -10,17 +10,25 @@ PATH=/selftests/bin:$PATH
 tests=0
 failures=0
 
+# A program that the guest lacks fails its test, even in a pipe or behind a "!".
+not_found=/tmp/not-found
+command_not_found_handle() {
+	echo "# the guest has no $1: see lab/initramfs.sh" >>$not_found
+	return 127
+}
+
 # ok NAME COMMAND...: holds if the command succeeds; its output says why not.
 ok() {
 	local name=$1 out began=$SECONDS
 	shift
 	tests=$((tests + 1))
-	if out=$("$@" 2>&1); then
+	if out=$("$@" 2>&1) && [ ! -e $not_found ]; then
 		echo "ok $tests - $name ($((SECONDS - began)) s)"
 	else
 		failures=$((failures + 1))
 		echo "not ok $tests - $name"
 		printf '%s\n' "$out" "command: $*" | tail -n 25 | sed 's/^/# /'
+		[ ! -e $not_found ] || { sort -u $not_found; rm $not_found; }
 	fi
 }
 
