@@ -39,6 +39,29 @@ away_too_long() {
 		grep "a peer's snapshot is loaded" /tmp/redis3/log && is_well 3 && same_data
 }
 
+# With no points to save at, and more to be kept than the disk holds.  That is 576 of these values.
+log_never_fills() {
+	local keep=10000 i
+	for i in 1 2 3; do kill_server $i && serve $i || return; done
+	head -c 30000 /dev/zero | rc 1 -r 800 -i 0.01 -x set large | sort | uniq -c >/tmp/sets
+	cat /tmp/sets
+	# A machine that is slow may refuse some while it saves.
+	[ "$(sed -n 's/ OK$//p' /tmp/sets)" -gt 600 ] && comes_true 60 says 1 rc 1 del large &&
+		comes_true 60 same_data || return
+	grep 'full: saving' /tmp/redis?/log
+	[ "$(lowest_mark 1)" -lt 60 ] && [ "$(lowest_mark 3)" -ge 60 ]
+}
+
+lowest_mark() { sed -n 's/.* \([0-9]*\)% full: saving/\1/p' "/tmp/redis$1/log" | sort -n | head -n 1; }
+
+# Redis has FLUSHALL save at once, if it has points to save at: in the middle of a slot.
+flushes_within_a_slot() {
+	is OK rc 1 config set save "900 1" &&
+		is OK rc 1 eval "redis.call('flushall') return redis.call('set', 'behind', 1)" 0 &&
+		is $'save\n900 1' rc 1 config get save && kill_server 1 && serve 1 &&
+		is 1 rc 1 get behind && same_data
+}
+
 # The examples of the manual, as it has them: those that begin with this text.
 example() { sed -n "/^$1/,/^\.Ed/p" /paxos-redis.7 | sed '$d'; }
 
@@ -91,6 +114,8 @@ ok "a host that has lost its data comes back by a peer's snapshot" lost_disk
 ok "a host that is cut off does not answer with old data" cut_off_reads
 ok "a host that was away for too long comes back by a peer's snapshot, too" away_too_long
 ok "a shell takes a lock, and gives it back, as the manual has it" locks
+ok "what comes behind a FLUSHALL in its slot outlives the server" flushes_within_a_slot
+ok "before the log is full the servers save, each at another time" log_never_fills
 kills=4
 [ "$size" != long ] || kills=100
 ok "kill -9: nothing acknowledged is lost, nothing is done twice" counts_while die_in_turn $kills

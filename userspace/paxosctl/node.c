@@ -58,15 +58,30 @@ unsigned int journal_percent(const struct ipc_status *status)
 	return status->disk_size ? status->disk_used / (status->disk_size / 100 + 1) : 0;
 }
 
-bool journal_fills(const struct ipc_status *status)
+static unsigned int bytes_filled(const struct ipc_status *status)
 {
 	uint64_t reserve = status->disk_size / 4;
 
 	if (reserve > PAXOS_RING_RESERVE)
 		reserve = PAXOS_RING_RESERVE;
 	reserve += PAXOS_RING_MARGIN;
-	return status->disk_size > reserve &&
-	       status->disk_used >= (status->disk_size - reserve) / 4 * 3;
+	if (status->disk_size <= reserve)
+		return 0;
+	return status->disk_used * 100 / (status->disk_size - reserve);
+}
+
+unsigned int journal_filled(const struct ipc_status *status)
+{
+	unsigned int bytes = bytes_filled(status), slots = 0;
+
+	if (status->delivered > status->first)
+		slots = (status->delivered - status->first) * 100 / PAXOS_LOG_SLOTS_MAX;
+	return bytes > slots ? bytes : slots;
+}
+
+bool journal_fills(const struct ipc_status *status)
+{
+	return bytes_filled(status) >= 75;
 }
 
 bool journal_full(const struct ipc_status *status)

@@ -17,6 +17,8 @@ bool peer_is_up(const struct ipc_peer *peer);
 uint64_t peer_lag(const struct ipc_peer *peer, uint64_t chosen);
 /* Of this node's journal, what is used; 0..100. */
 unsigned int journal_percent(const struct ipc_status *status);
+/* Percent of what new values may take, in bytes or in slots; it may be over 100. */
+unsigned int journal_filled(const struct ipc_status *status);
 /* Three quarters of what new values may take are used: worth a word. */
 bool journal_fills(const struct ipc_status *status);
 /* It takes no new values. */

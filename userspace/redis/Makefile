@@ -28,7 +28,7 @@ override LDFLAGS := $(filter-out -pie,$(LDFLAGS)) -shared -Wl,-z,relro,-z,now,-z
 LDLIBS := $(shell $(PKG_CONFIG) --libs libnl-genl-3.0)
 
 # The tool's way to the kernel is the module's as well.
-shared := $(patsubst %,build/ctl_%.o,address ipc/ipc ipc/calls ipc/decode ipc/queued)
+shared := $(patsubst %,build/ctl_%.o,address node ipc/ipc ipc/calls ipc/decode ipc/queued)
 objects := $(patsubst %.c,build/%.o,$(filter-out log.c,$(wildcard *.c)))
 
 .PHONY: all install clean

@@ -19,6 +19,7 @@
 #include <sys/random.h>
 
 #include "../paxosctl/ipc/ipc.h"
+#include "../paxosctl/node.h"
 #include "../paxosctl/output.h"
 #include "api.h"
 #include "log.h"
@@ -463,8 +464,11 @@ const char *log_status(struct log_status *status)
 	status->snapshot = from.snapshot;
 	status->first = from.first;
 	status->chosen = from.delivered;
-	for (unsigned int i = 0; i < from.peers && i < LOG_PEERS_MAX; i++)
+	status->filled = journal_full(&from) ? 100 : journal_filled(&from);
+	for (unsigned int i = 0; i < from.peers && i < LOG_PEERS_MAX; i++) {
 		status->peer[status->peers++] = from.peer[i].address;
+		status->rank += from.peer[i].node < from.node;
+	}
 	return NULL;
 }
 

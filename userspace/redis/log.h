@@ -44,6 +44,8 @@ struct log_status {
 	uint64_t snapshot;
 	uint64_t first;			/* slot that is there */
 	uint64_t chosen;
+	unsigned int filled;		/* percent of the room for values here; 100: none is left */
+	unsigned int rank;		/* so many of the peers have lower ids */
 	unsigned int voters;
 	unsigned int peers;
 	union address peer[LOG_PEERS_MAX];

@@ -27,6 +27,7 @@
 #include "read.h"
 #include "request.h"
 #include "run.h"
+#include "saving.h"
 #include "script.h"
 #include "session.h"
 #include "settings.h"
@@ -79,6 +80,8 @@ static const char *conflict(struct redis_ctx *ctx)
 {
 	int flags = redis.ctx_flags(ctx);
 
+	if (!*snapshot_file())
+		return "CONFIG must keep its name: take it from users by an ACL";
 	if (flags & REDIS_CTX_AOF)
 		return "appendonly must be no: the log is what an append-only file would be";
 	if (flags & REDIS_CTX_SLAVE)
@@ -166,7 +169,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	keys_open(ctx);
 	session_open(ctx);
 	if (open_commands(ctx) || info_open(ctx) ||
-	    snapshot_open(ctx, options.keep) || filter_open(ctx))
+	    snapshot_open(ctx, options.keep) || saving_open(ctx) || filter_open(ctx))
 		return refuse(ctx, "the server does not take the module's commands and types");
 	why = pipelines_open(ctx, options.pipelines);
 	if (why)
