@@ -6,6 +6,7 @@
  * modules are in the right class; what that does not tell stands in the table here.
  */
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -203,14 +204,17 @@ static void take_rules(void)
 
 static int refused(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
-	return redis.answer_error(ctx, "ERR paxos: in a script this is refused: " DIFFERS);
+	const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
+	char text[256];
+
+	snprintf(text, sizeof(text), "ERR paxos: in a script this is refused: %s",
+		 command && command->why ? command->why : DIFFERS);
+	return redis.answer_error(ctx, text);
 }
 
 void command_refuse(struct redis_filter *filter)
 {
-	redis.filter_replace(filter, 0, redis.string(NULL, "paxos.refused", 13));
+	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.refused", 13));
 }
 
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,

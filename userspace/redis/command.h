@@ -27,6 +27,7 @@ struct command {
 	bool not_in_scripts;	/* Redis refuses it there */
 	bool runs_others;	/* a script: with the rights of who asks for it */
 	bool only_clients;	/* it is refused in scripts */
+	bool for_scripts;	/* they may call it, though clients are refused */
 	bool differs;		/* its answer may be another on each host */
 	enum redis_key_type waits_for;	/* a key of this type; REDIS_KEY_EMPTY: it never waits */
 
@@ -50,10 +51,10 @@ int command_open(struct redis_ctx *ctx);
 /* NULL: there is none of this name. */
 struct command *command_find(const struct redis_string *name);
 struct command *command_named(const char *name);
-/* One of the module's own, for what the log runs: clients are refused.  Its key is word @key. */
+/* One of the module's own: clients and scripts are refused.  Its key is word @key. */
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,
 		   int key);
-/* Has what a script calls refused, since hosts would differ. */
+/* Has what a script calls refused: for its @why, or since hosts would differ. */
 void command_refuse(struct redis_filter *filter);
 struct command *command_look(const char *name, size_t size);
 /* Is @flag among those that Redis tells? */

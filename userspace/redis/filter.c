@@ -69,6 +69,11 @@ static void from_log(struct redis_filter *filter, const struct command *command,
 	wrote &= script;
 	if (!command)
 		return;
+	/* Scripts that only read, too: what the module's own commands call nobody judges. */
+	if (mode != CALL_ENTRY && command->class == COMMAND_REFUSED && !command->for_scripts) {
+		command_refuse(filter);
+		return;
+	}
 	if (mode != CALL_ENTRY && !access_allows(filter)) {
 		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.forbidden", 15));
 		return;

@@ -371,7 +371,7 @@ const char *pipelines_open(struct redis_ctx *ctx, int at)
 	int on = 1;
 
 	port = at;
-	if (command_create(ctx, "paxos.pipe", join, "", 0))
+	if (command_create(ctx, "paxos.pipe", join, "deny-script", 0))
 		return "the server does not take the command PAXOS.PIPE";
 	command_named("paxos.pipe")->class = COMMAND_OWN;
 	command_named("paxos.pipe")->handle = join;
