@@ -171,6 +171,18 @@ void access_limit(const char *rules, size_t size)
 	limited = made.user;
 }
 
+void access_limit_to(struct redis_ctx *ctx)
+{
+	struct bytes block = { 0 };
+	const char *rules;
+	size_t size;
+
+	access_put(&block, ctx);
+	rules = read_block(&(struct reader){ .at = block.at, .left = block.size }, &size);
+	access_limit(rules, size);
+	bytes_free(&block);
+}
+
 void access_unlimit(void)
 {
 	limited = NULL;

@@ -20,6 +20,8 @@ bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 void access_put(struct bytes *bytes, struct redis_ctx *ctx);
 /* Those rules are for what scripts call from now on; and no more. */
 void access_limit(const char *rules, size_t size);
+/* The same, by the rules of the client of @ctx. */
+void access_limit_to(struct redis_ctx *ctx);
 void access_unlimit(void);
 /* May a script call this? */
 bool access_allows(struct redis_filter *filter);

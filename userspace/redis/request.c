@@ -57,6 +57,17 @@ static int run_here(struct redis_ctx *ctx, enum call_mode mode, struct redis_str
 	return REDIS_OK;
 }
 
+/* With what this host has; a script with the rights of who asks. */
+static int read_here(struct redis_ctx *ctx, const struct command *command,
+		     struct redis_string **argv, int argc)
+{
+	if (command->runs_others)
+		access_limit_to(ctx);
+	run_here(ctx, CALL_READ, argv, argc);
+	access_unlimit();
+	return REDIS_OK;
+}
+
 void request_send(struct redis_ctx *ctx, struct bytes *operation)
 {
 	struct client *client = client_block(ctx);
@@ -158,7 +169,7 @@ static int serve(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		tracking_read(ctx, argv, argc);
 	else if (!read_local && !(session && session->local_reads))
 		return read_add(ctx, argv, argc);
-	return run_here(ctx, CALL_READ, argv, argc);
+	return read_here(ctx, command, argv, argc);
 }
 
 static int request(struct redis_ctx *ctx, struct redis_string **argv, int argc)
