@@ -75,16 +75,28 @@ def differences(keys: list | set, hosts: list[dict]) -> list[str]:
 
 
 def state(servers: Servers, node: int) -> dict[tuple[int, bytes], tuple]:
-    """Of each key a digest, and what that does not have: its deadline, and a stream's groups."""
+    """Of each key a digest, and what that does not have: its deadlines, and a stream's groups."""
     found = {}
     for database in range(DATABASES):
         client = servers.client(node, db=database, decode_responses=False, socket_timeout=ANSWER_S)
         for key in client.scan_iter(count=1000):
-            stream = groups(client, key) if client.type(key) == b"stream" else None
+            more = {b"stream": groups, b"hash": field_deadlines}.get(client.type(key))
             found[database, key] = (*client.execute_command("DEBUG", "DIGEST-VALUE", key),
-                                    client.execute_command("PEXPIRETIME", key), stream)
+                                    client.execute_command("PEXPIRETIME", key), more and more(client, key))
         client.close()
     return found
+
+
+def field_deadlines(client: redis.Redis, key: bytes) -> list[tuple]:
+    """Of a hash; none on a server that knows of none."""
+    names = sorted(client.hkeys(key))
+    try:
+        deadlines = client.execute_command("HPEXPIRETIME", key, "FIELDS", len(names), *names) if names else []
+    except redis.exceptions.ResponseError as error:
+        if "unknown command" not in str(error):
+            raise
+        return []
+    return [(name, at) for name, at in zip(names, deadlines, strict=True) if at >= 0]
 
 
 def groups(client: redis.Redis, key: bytes) -> list[tuple]:

@@ -15,6 +15,7 @@
 #include "clock.h"
 #include "command.h"
 #include "deadline.h"
+#include "fields.h"
 #include "run.h"
 
 #define SECONDS_MAX (INT64_MAX / 4000)	/* nothing overflows below */
@@ -40,14 +41,30 @@ static bool arg_number(struct redis_filter *filter, int at, int64_t *value)
 	return true;
 }
 
-/* A time as commands name it: from now or since 1970, in seconds or milliseconds. */
-struct unit {
-	const char *name;
-	bool from_now;
-	bool seconds;
-};
+const struct unit *alike_option(const struct redis_string *word)
+{
+	static const struct unit units[] = {
+		{ "ex", true, true },
+		{ "px", true, false },
+		{ "exat", false, true },
+		{ "pxat", false, false },
+	};
 
-static int64_t moment(const struct unit *unit, int64_t value)
+	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+		if (is_word(word, units[i].name))
+			return &units[i];
+	}
+	return NULL;
+}
+
+int64_t alike_left(int64_t at)
+{
+	/* What the log runs must not look at this host's clock. */
+	at -= call_mode == CALL_ENTRY || call_mode == CALL_SCRIPT ? run.clock_ms : clock_wall_ms();
+	return at < 0 ? 0 : at;
+}
+
+int64_t alike_moment(const struct unit *unit, int64_t value)
 {
 	return value * (unit->seconds ? 1000 : 1) + (unit->from_now ? run.clock_ms : 0);
 }
@@ -68,7 +85,7 @@ static void expire(struct redis_filter *filter)
 		return;
 	while (!is_word(redis.filter_get(filter, 0), unit->name))
 		unit++;
-	at = moment(unit, value);
+	at = alike_moment(unit, value);
 	/* What is over Redis deletes at once, whatever its clock says. */
 	at = at <= run.clock_ms ? 1 : deadline_stored(at);
 	if (!at)
@@ -88,7 +105,7 @@ static void setex(struct redis_filter *filter)
 
 	if (redis.filter_count(filter) != 4 || !arg_number(filter, 2, &value) || value <= 0)
 		return;
-	at = deadline_stored(moment(&unit, value));
+	at = deadline_stored(alike_moment(&unit, value));
 	if (!at)
 		return;
 	redis.filter_replace(filter, 0, text("SET"));
@@ -100,25 +117,17 @@ static void setex(struct redis_filter *filter)
 /* SET key value [...] [EX time], and GETEX key [EX time]: the time becomes PXAT. */
 static void options(struct redis_filter *filter, int first)
 {
-	static const struct unit units[] = {
-		{ "ex", true, true },
-		{ "px", true, false },
-		{ "exat", false, true },
-		{ "pxat", false, false },
-	};
 	int count = redis.filter_count(filter);
 
 	for (int i = first; i < count - 1; i++) {
-		const struct unit *unit = units;
+		const struct unit *unit = alike_option(redis.filter_get(filter, i));
 		int64_t value, at;
 
-		while (unit < units + 4 && !is_word(redis.filter_get(filter, i), unit->name))
-			unit++;
-		if (unit == units + 4)
+		if (!unit)
 			continue;
 		if (!arg_number(filter, i + 1, &value) || value <= 0)
 			return;
-		at = moment(unit, value);
+		at = alike_moment(unit, value);
 		if (at <= run.clock_ms) {
 			at = 1;
 			deadline_is_over(redis.filter_get(filter, 1));
@@ -155,7 +164,7 @@ static void restore(struct redis_filter *filter)
 		if (is_word(redis.filter_get(filter, i), "absttl"))
 			unit.from_now = false;
 	}
-	at = moment(&unit, value);
+	at = alike_moment(&unit, value);
 	if (at <= run.clock_ms) {
 		at = 1;
 		deadline_is_over(redis.filter_get(filter, 1));
@@ -193,13 +202,8 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	if (at == REDIS_NO_EXPIRE)
 		return redis.answer_integer(ctx, -1);
 	at -= DEADLINE_SHIFT;
-	if (from_now) {
-		/* What the log runs must not look at this host's clock. */
-		at -= call_mode == CALL_ENTRY || call_mode == CALL_SCRIPT ? run.clock_ms :
-			clock_wall_ms();
-		if (at < 0)
-			at = 0;
-	}
+	if (from_now)
+		at = alike_left(at);
 	return redis.answer_integer(ctx, seconds ? (at + 500) / 1000 : at);
 }
 
@@ -251,5 +255,5 @@ int alike_open(struct redis_ctx *ctx)
 	command_named("time")->alike = now;
 	command_named("time")->in_scripts = true;
 	return command_create(ctx, "paxos.ttl", answer_ttl, "readonly", 2) ||
-	       command_create(ctx, "paxos.time", answer_time, "", 0);
+	       command_create(ctx, "paxos.time", answer_time, "", 0) || fields_open(ctx);
 }

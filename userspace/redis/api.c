@@ -74,9 +74,14 @@ static const struct {
 	FUNCTION(key_deadline, "GetAbsExpire"),
 	FUNCTION(unlink_key, "UnlinkKey"),
 	FUNCTION(notify_key, "NotifyKeyspaceEvent"),
+	FUNCTION(notified_types, "GetNotifyKeyspaceEvents"),
 	FUNCTION(wants_keys, "IsKeysPositionRequest"),
 	FUNCTION(key_at, "KeyAtPos"),
 	FUNCTION(command_keys, "GetCommandKeysWithFlags"),
+	FUNCTION(create_cursor, "ScanCursorCreate"),
+	FUNCTION(free_cursor, "ScanCursorDestroy"),
+	FUNCTION(scan_key, "ScanKey"),
+	FUNCTION(hash_get, "HashGet"),
 	FUNCTION(user_name, "GetCurrentUserName"),
 	FUNCTION(user_by_name, "GetModuleUserFromUserName"),
 	FUNCTION(create_user, "CreateModuleUser"),
@@ -101,5 +106,6 @@ const char *redis_find_api(struct redis_ctx *ctx)
 		if (find(functions[i].name, (char *)&redis + functions[i].at))
 			return functions[i].name;
 	}
+	find("RedisModule_HashFieldMinExpire", &redis.hash_first_deadline);
 	return NULL;
 }

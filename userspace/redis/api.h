@@ -19,6 +19,7 @@ struct redis_user;
 struct redis_blocked;
 struct redis_filter;
 struct redis_info;
+struct redis_cursor;
 
 enum {
 	REDIS_OK = 0,
@@ -28,7 +29,11 @@ enum {
 	REDIS_READ = 1 << 0,		/* open_key() */
 	REDIS_WRITE = 1 << 1,
 	REDIS_NO_TOUCH = 1 << 16,
+	REDIS_NO_EFFECTS = 1 << 20,
+	REDIS_EXPIRED_TOO = 1 << 21,
 	REDIS_NO_EXPIRE = -1,
+
+	REDIS_HASH_DEADLINE = 1 << 5,	/* hash_get() */
 
 	REDIS_READABLE = 1 << 0,	/* event_loop_add() */
 
@@ -61,8 +66,10 @@ enum redis_ctx_flags {
 
 enum redis_notify {
 	REDIS_NOTIFY_GENERIC = 1 << 2,
+	REDIS_NOTIFY_HASH = 1 << 6,
 	REDIS_NOTIFY_EXPIRED = 1 << 8,
 	REDIS_NOTIFY_LOADED = 1 << 12,
+	REDIS_NOTIFY_NEW = 1 << 14,
 	REDIS_NOTIFY_ALL = 0x7fc | 1 << 13,	/* but misses, and LOADED */
 };
 
@@ -210,11 +217,21 @@ struct redis_api {
 	int (*unlink_key)(struct redis_key *key);
 	int (*notify_key)(struct redis_ctx *ctx, int type, const char *event,
 			  struct redis_string *key);
+	int (*notified_types)(void);
 	/* Redis runs a command once more, to be told where among its arguments keys are. */
 	int (*wants_keys)(struct redis_ctx *ctx);
 	void (*key_at)(struct redis_ctx *ctx, int at);
 	int *(*command_keys)(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 			     int *count, int **flags);
+
+	struct redis_cursor *(*create_cursor)(void);
+	void (*free_cursor)(struct redis_cursor *cursor);
+	int (*scan_key)(struct redis_key *key, struct redis_cursor *cursor,
+			void (*found)(struct redis_key *, struct redis_string *field,
+				      struct redis_string *value, void *user), void *user);
+	int (*hash_get)(struct redis_key *key, int flags, ...);
+	/* NULL before Redis 8.0, and in Valkey. */
+	long long (*hash_first_deadline)(struct redis_key *key);
 
 	struct redis_string *(*user_name)(struct redis_ctx *ctx);
 	struct redis_user *(*user_by_name)(struct redis_string *name);

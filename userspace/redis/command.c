@@ -36,6 +36,7 @@ static const struct {
 	{ "replicaof slaveof migrate failover cluster psync restore-asking", COMMAND_REFUSED,
 	  REPLACED },
 	{ "bgrewriteaof", COMMAND_REFUSED, "there is no append-only file: the log is one" },
+	/* Unless the server has what fields.c needs. */
 	{ "hexpire hpexpire hexpireat hpexpireat hgetex hsetex", COMMAND_REFUSED, DIFFERS },
 };
 

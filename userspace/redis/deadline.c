@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Keys whose time is up.
+ * Keys, and fields of hashes, whose time is up.
  *
  * Every host has a heap of all deadlines, counted from the entry that set them by its own steady
  * clock: a wall clock that is wrong, or jumps, ends nothing early.  The leader's host proposes that
@@ -34,7 +34,11 @@ struct due {
 	int64_t at;		/* by this host's steady clock */
 	int64_t stored;		/* the deadline as Redis has it */
 	int database;
-	struct redis_string *key;
+	bool of_fields;
+	union {
+		struct redis_string *key;
+		struct hash_fields *fields;
+	};
 };
 
 static struct due *heap;
@@ -106,7 +110,10 @@ static void push(struct due due)
 static void forget(const struct due *due)
 {
 	strange -= is_strange(due);
-	redis.free_string(NULL, due->key);
+	if (due->of_fields)
+		hash_free(due->fields);
+	else
+		redis.free_string(NULL, due->key);
 }
 
 static void pop(void)
@@ -115,6 +122,14 @@ static void pop(void)
 	heap[0] = heap[--count];
 	if (count)
 		sink(0);
+}
+
+static void put_off_first(int64_t at)
+{
+	strange -= is_strange(&heap[0]);
+	heap[0].at = at;
+	strange += is_strange(&heap[0]);
+	sink(0);
 }
 
 /* 0: it has none, or is not there. */
@@ -133,6 +148,8 @@ static int64_t stored_for(struct redis_ctx *ctx, struct redis_string *name)
 static bool holds(const struct due *due)
 {
 	redis.select_db(call_ctx, due->database);
+	if (due->of_fields)
+		return hash_keep(call_ctx, due->fields, HASH_WITH_DEADLINE);
 	return stored_for(call_ctx, due->key) == due->stored;
 }
 
@@ -159,6 +176,8 @@ static void tidy_up(void)
 		return;
 	sift(holds);
 	tidy = 2 * count + TIDY_MIN;
+	for (unsigned int i = 0; hash_has_deadlines() && i < count; i++)
+		tidy += heap[i].of_fields ? heap[i].fields->count - 1 : 0;
 }
 
 static int flushed;
@@ -233,7 +252,30 @@ void deadline_expire(struct reader *reader)
 	redis.free_string(NULL, name);
 }
 
-static void propose(const struct due *due)
+void deadline_expire_fields(struct reader *reader)
+{
+	int database = read_u32(reader);
+	struct hash_fields *fields = hash_read(reader);
+
+	if (!fields)
+		return;
+	redis.select_db(call_ctx, database);
+	if (hash_keep(call_ctx, fields, HASH_WITH_DEADLINE))
+		hash_expire(call_ctx, fields);
+	hash_free(fields);
+}
+
+static void propose_fields(const struct due *due)
+{
+	struct bytes operation = { 0 };
+
+	bytes_put_u32(&operation, OPERATION_EXPIRE_FIELDS);
+	bytes_put_u32(&operation, due->database);
+	hash_put(&operation, due->fields);
+	outbox_add(NULL, &operation);
+}
+
+static void propose_key(const struct due *due)
 {
 	struct bytes operation = { 0 };
 	size_t size;
@@ -269,12 +311,14 @@ static void propose_due(void)
 			pop();
 			continue;
 		}
-		propose(&due);
+		if (due.of_fields) {
+			propose_fields(&due);
+			i += due.fields->count - 1;
+		} else {
+			propose_key(&due);
+		}
 		/* Once more, should it come to nothing. */
-		due.key = redis.string_copy(NULL, due.key);
-		due.at = now + OTHERS_MS;
-		pop();
-		push(due);
+		put_off_first(now + OTHERS_MS);
 	}
 }
 
@@ -322,6 +366,12 @@ static int by_stored(const void *left, const void *right)
 	return (a->stored > b->stored) - (a->stored < b->stored);
 }
 
+/* By the entry that is executed. */
+static int64_t when_set(int64_t stored)
+{
+	return clock_steady_ms() + stored - DEADLINE_SHIFT - run.clock_ms;
+}
+
 /* From a snapshot. */
 static int64_t when_loaded(int64_t stored)
 {
@@ -356,12 +406,77 @@ void deadline_of_key(struct redis_ctx *ctx, int database, struct redis_string *n
 		redis.free_string(NULL, due.key);
 		return;
 	}
-	due.at = clock_steady_ms() + due.stored - DEADLINE_SHIFT - run.clock_ms;
+	due.at = when_set(due.stored);
 	if (origin == DEADLINE_LOADED)
 		due.at = when_loaded(due.stored);
 	else if (origin == DEADLINE_MOVED)
 		find_moved(&due);
 	push(due);
+	wake_in_time();
+}
+
+static void push_fields(int database, struct hash_fields *fields, int64_t at)
+{
+	/* Each field counts as an entry does, towards the next tidy_up(). */
+	unsigned int others = fields->count - 1;
+
+	tidy -= others < tidy ? others : tidy;
+	push((struct due){ .at = at, .stored = fields->stored, .database = database,
+			   .of_fields = true, .fields = fields });
+}
+
+void deadline_of_fields(int database, struct hash_fields *fields)
+{
+	push_fields(database, fields, when_set(fields->stored));
+	wake_in_time();
+}
+
+static int by_fields(const void *stored, const void *element)
+{
+	int64_t a = *(const int64_t *)stored, b = (*(struct hash_fields *const *)element)->stored;
+
+	return (a > b) - (a < b);
+}
+
+/* As find_moved(), with one pass for @all of a hash.  Of several the latest; 0 stays: none. */
+static void find_moved_fields(struct hash_fields **all, size_t size, int64_t *at)
+{
+	const struct due first = { .at = when_set(all[0]->stored), .stored = all[0]->stored };
+
+	if (!strange && !is_strange(&first))
+		return;
+	for (unsigned int i = 0; i < count; i++) {
+		struct hash_fields **same = bsearch(&heap[i].stored, all, size, sizeof(*all),
+						    by_fields);
+
+		if (same && heap[i].of_fields && heap[i].at > at[same - all])
+			at[same - all] = heap[i].at;
+	}
+}
+
+void deadline_of_hash(struct redis_ctx *ctx, struct redis_string *key, enum deadline_origin origin)
+{
+	size_t size;
+	struct hash_fields **all = hash_all(ctx, key, &size);
+	int64_t *at;
+
+	if (!all)
+		return;
+	at = must(calloc(size, sizeof(*at)));
+	if (origin == DEADLINE_MOVED)
+		find_moved_fields(all, size, at);
+	for (size_t i = 0; i < size; i++) {
+		if (origin == DEADLINE_LOADED)
+			at[i] = when_loaded(all[i]->stored);
+		else if (!at[i])
+			at[i] = when_set(all[i]->stored);
+		if (all[i]->stored > DEADLINE_SHIFT)
+			push_fields(redis.selected_db(ctx), all[i], at[i]);
+		else
+			hash_free(all[i]);
+	}
+	free(at);
+	free(all);
 	wake_in_time();
 }
 

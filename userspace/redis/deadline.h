@@ -7,11 +7,12 @@
 
 #include "api.h"
 #include "bytes.h"
+#include "hash.h"
 
 /*
  * Redis deletes a key when its own clock says so, which would be another moment on each host.  So
  * a deadline is stored DEADLINE_SHIFT later than meant: Redis keeps, moves and copies it with its
- * key, and never acts on it.  The key goes when the log says so.
+ * key, and never acts on it.  The key goes when the log says so.  Fields of hashes: the same.
  */
 #define DEADLINE_SHIFT (1ll << 45)	/* ms: 1115 years */
 
@@ -31,11 +32,17 @@ enum deadline_origin {
 /* @key was made, or has another deadline than it had. */
 void deadline_of_key(struct redis_ctx *ctx, int database, struct redis_string *key,
 		     enum deadline_origin origin);
+/* The same for all fields of @key, if it is a hash: it was moved or loaded. */
+void deadline_of_hash(struct redis_ctx *ctx, struct redis_string *key, enum deadline_origin origin);
+/* The entry that is executed has given @fields their deadline; takes them. */
+void deadline_of_fields(int database, struct hash_fields *fields);
 void deadline_flushed(int database);
 void deadline_swapped(int first, int second);
 
 /* An OPERATION_EXPIRE. */
 void deadline_expire(struct reader *reader);
+/* An OPERATION_EXPIRE_FIELDS. */
+void deadline_expire_fields(struct reader *reader);
 unsigned int deadline_count(void);
 
 /* For snapshots, before their keys. */

@@ -4,13 +4,39 @@
  */
 #include <string.h>
 
+#include "call.h"
 #include "changes.h"
 #include "deadline.h"
+#include "hash.h"
 #include "keys.h"
 #include "waiting.h"
 
+#define EVENTS "notify-keyspace-events"
+
 uint64_t keys_loaded;
 bool keys_quiet;
+
+static char muted[64];		/* what EVENTS was */
+
+void keys_mute(void)
+{
+	int types = redis.notified_types();
+
+	muted[0] = '\0';
+	if (!(types & (REDIS_NOTIFY_HASH | REDIS_NOTIFY_GENERIC)))
+		return;
+	call_setting(EVENTS, muted, sizeof(muted) - 1);
+	/* Beside "A" Redis does not tell of it. */
+	if (types & REDIS_NOTIFY_NEW)
+		strcat(muted, "n");
+	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, ""));
+}
+
+void keys_unmute(void)
+{
+	if (muted[0])
+		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, muted));
+}
 
 static enum deadline_origin origin_of(int type, const char *event)
 {
@@ -20,6 +46,17 @@ static enum deadline_origin origin_of(int type, const char *event)
 	return strstr(event, "_to") ? DEADLINE_MOVED : DEADLINE_SET;
 }
 
+/* A value that comes whole may be a hash whose fields have their deadlines already. */
+static void look_for_fields(struct redis_ctx *ctx, int type, const char *event,
+			    struct redis_string *key)
+{
+	enum deadline_origin origin = strcmp(event, "restore") ? origin_of(type, event) :
+								 DEADLINE_MOVED;
+
+	if (origin != DEADLINE_SET)
+		deadline_of_hash(ctx, key, origin);
+}
+
 static int on_key(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key)
 {
 	int database = redis.selected_db(ctx);
@@ -27,8 +64,11 @@ static int on_key(struct redis_ctx *ctx, int type, const char *event, struct red
 	if (keys_quiet)
 		return REDIS_OK;
 	/* Of these some give a key its deadline: expire, rename_to, copy_to, restore ... */
-	if (type & (REDIS_NOTIFY_GENERIC | REDIS_NOTIFY_LOADED) && strcmp(event, "del"))
+	if (type & (REDIS_NOTIFY_GENERIC | REDIS_NOTIFY_LOADED) && strcmp(event, "del")) {
 		deadline_of_key(ctx, database, key, origin_of(type, event));
+		if (hash_has_deadlines())
+			look_for_fields(ctx, type, event, key);
+	}
 	if (type & REDIS_NOTIFY_LOADED) {
 		keys_loaded++;
 		return REDIS_OK;

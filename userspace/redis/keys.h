@@ -13,4 +13,8 @@ extern uint64_t keys_loaded;
 /* What changes is nobody's business. */
 extern bool keys_quiet;
 
+/* Between these two, clients that have subscribed to changes of keys hear of none of hashes. */
+void keys_mute(void);
+void keys_unmute(void);
+
 #endif

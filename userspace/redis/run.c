@@ -11,6 +11,7 @@
 #include "call.h"
 #include "deadline.h"
 #include "entry.h"
+#include "hash.h"
 #include "outbox.h"
 #include "parts.h"
 #include "read.h"
@@ -64,9 +65,15 @@ static void run_operation(struct client *client, struct reader *reader)
 	case OPERATION_EXPIRE:
 		deadline_expire(reader);
 		return;
+	case OPERATION_EXPIRE_FIELDS:
+		if (!hash_has_deadlines())
+			break;
+		deadline_expire_fields(reader);
+		return;
 	}
-	redis.log(call_ctx, "warning", "paxos: slot %llu holds an operation of a newer module, and "
-		  "this host would differ from others: update it", (unsigned long long)run.slot);
+	redis.log(call_ctx, "warning", "paxos: slot %llu holds an operation of a newer module or "
+		  "server, and this host would differ from others: update it",
+		  (unsigned long long)run.slot);
 	exit(1);
 }
 
