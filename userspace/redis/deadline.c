@@ -51,7 +51,7 @@ static int64_t timer_at;	/* 0: there is none */
 
 int64_t deadline_stored(int64_t at)
 {
-	return at > 0 && at < DEADLINE_SHIFT ? at + DEADLINE_SHIFT : 0;
+	return at > 0 && at < INT64_MAX / 2 ? at + DEADLINE_SHIFT : 0;
 }
 
 /* What a snapshot says is left of strange ones; in the order of @stored. */

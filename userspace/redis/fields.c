@@ -234,7 +234,7 @@ static bool shift(struct redis_ctx *ctx, struct hash_fields *fields)
 	if (fields->stored > DEADLINE_SHIFT)
 		return true;
 	fields->stored = deadline_stored(fields->stored);
-	if (!fields->stored)
+	if (!fields->stored || fields->stored >= 2 * DEADLINE_SHIFT)
 		return false;
 	redis.free_reply(call_plain(ctx, "HPEXPIREAT", "Eslclv", fields->key,
 				    (long long)fields->stored, "FIELDS", (long long)fields->count,
