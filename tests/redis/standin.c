@@ -60,7 +60,7 @@ static void pull(void)
 	struct stat status;
 	uint32_t size;
 
-	if (!following || pulling)
+	if (!following || pulling || call_under_way())
 		return;
 	pulling = true;
 	if (at_slot > last)
@@ -84,6 +84,8 @@ static void on_news(int fd, void *user, int mask)
 
 	(void)user;
 	(void)mask;
+	if (call_under_way())
+		return;
 	while (read(fd, buffer, sizeof(buffer)) > 0)
 		;
 	pull();

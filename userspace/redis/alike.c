@@ -207,16 +207,6 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	return redis.answer_integer(ctx, seconds ? (at + 500) / 1000 : at);
 }
 
-/* OBJECT IDLETIME and FREQ are about a host, also where a script asks. */
-static void object(struct redis_filter *filter)
-{
-	struct redis_string *what = redis.filter_count(filter) > 1 ? redis.filter_get(filter, 1) :
-								     NULL;
-
-	if (what && (is_word(what, "idletime") || is_word(what, "freq")))
-		command_refuse(filter);
-}
-
 static void now(struct redis_filter *filter)
 {
 	redis.filter_insert(filter, 0, text("paxos.time"));
@@ -250,8 +240,6 @@ int alike_open(struct redis_ctx *ctx)
 
 	for (size_t i = 0; i < sizeof(changed) / sizeof(changed[0]); i++)
 		command_named(changed[i].name)->alike = changed[i].alike;
-	command_named("object")->alike = object;
-	command_named("object")->in_scripts = true;
 	command_named("time")->alike = now;
 	command_named("time")->in_scripts = true;
 	return command_create(ctx, "paxos.ttl", answer_ttl, "readonly", 2) ||

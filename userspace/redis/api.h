@@ -61,6 +61,7 @@ enum redis_ctx_flags {
 	REDIS_CTX_SLAVE = 1 << 3,
 	REDIS_CTX_CLUSTER = 1 << 5,
 	REDIS_CTX_AOF = 1 << 6,
+	REDIS_CTX_ACTIVE_CHILD = 1 << 18,
 	REDIS_CTX_RESP3 = 1 << 22,
 };
 

@@ -20,10 +20,12 @@
 #include "outbox.h"
 #include "read.h"
 #include "run.h"
+#include "script.h"
 #include "snapshot.h"
 
 #define FILE_NAME "temp-paxos.rdb"
 #define AGAIN_MS 1000
+#define CHILD_MS 50		/* between looks at whether a snapshot of our own has ended */
 
 static bool busy;
 static struct fetch fetch;
@@ -43,18 +45,25 @@ static void start_later(const char *why)
 	redis.create_timer(call_ctx, AGAIN_MS, start, NULL);
 }
 
-static void install(void)
+/* By a timer, which waits for the end of a script. */
+static void install(struct redis_ctx *ctx, void *user)
 {
 	struct log_status status;
 	const char *why;
 
+	/* It would put its older file in the place of this one. */
+	if (redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD) {
+		redis.create_timer(ctx, CHILD_MS, install, user);
+		return;
+	}
 	/* What clients wait for may be in there, or come later: nobody can tell them. */
 	outbox_all_unknown();
-	if (rename(FILE_NAME, snapshot_file())) {
+	if (rename(FILE_NAME, snapshot_file()) || !snapshot_sync()) {
 		start_later("the file cannot be renamed");
 		return;
 	}
 	snapshot_load();
+	script_begin();
 	redis.log(call_ctx, "notice", "paxos: a peer's snapshot is loaded, of all through slot "
 		  "%llu", (unsigned long long)run.slot);
 	why = log_status(&status);
@@ -75,7 +84,7 @@ static void arrived(void *failed)
 	if (failed)
 		start_later(problem);
 	else
-		install();
+		redis.create_timer(call_ctx, 0, install, NULL);
 }
 
 static void *work(void *user)

@@ -22,6 +22,12 @@ extern struct redis_ctx *call_ctx;
 
 void call_open(struct redis_ctx *ctx);
 
+/* A script that runs long lets the event loop turn, but for timers: nothing else may run then. */
+static inline bool call_under_way(void)
+{
+	return call_mode != CALL_NONE;
+}
+
 /* Sets @mode for what is called next; returns what it was, to be set again afterwards. */
 enum call_mode call_enter(enum call_mode mode);
 void call_leave(enum call_mode before);

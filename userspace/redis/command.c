@@ -180,13 +180,14 @@ static struct command *next_of(const char **names)
 
 static void take_rules(void)
 {
-	/* Not told of their parts; and DUMP's text is the same, if the servers are. */
-	static const char *const differ[] = { "memory", "xinfo", "pubsub", "latency", "slowlog" };
+	/* Not told of their parts. */
+	static const char *const differ[] = {
+		"memory", "xinfo", "pubsub", "latency", "slowlog", "object",
+	};
 	struct command *command;
 
 	for (size_t i = 0; i < sizeof(differ) / sizeof(differ[0]); i++)
 		command_named(differ[i])->differs = true;
-	command_named("dump")->differs = false;
 	for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
 		const char *names = rules[i].names;
 

@@ -104,6 +104,9 @@ static void see(struct redis_filter *filter)
 	/* While a script takes long Redis hears clients, too. */
 	if (mode == CALL_SCRIPT && command && command->not_in_scripts)
 		mode = CALL_NONE;
+	if (mode == CALL_READ && command && command->not_in_scripts &&
+	    command->class != COMMAND_READ)
+		mode = CALL_NONE;
 	/* What a command of the log calls in turn is a script's. */
 	if (mode == CALL_ENTRY)
 		call_mode = CALL_SCRIPT;

@@ -22,6 +22,7 @@
 #include "../paxosctl/node.h"
 #include "../paxosctl/output.h"
 #include "api.h"
+#include "call.h"
 #include "log.h"
 
 #define TICK_MS 100
@@ -380,7 +381,7 @@ static void pull(void)
 	const struct ipc_reader taker = { .context = &count, .head = on_head, .entry = on_entry };
 	int error;
 
-	if (!following || pulling)
+	if (!following || pulling || call_under_way())
 		return;
 	pulling = true;
 	error = ipc_learn(reader, group, last + 1, PULL_SLOTS, &taker);
@@ -401,7 +402,7 @@ static void on_news(int fd, void *user, int mask)
 	(void)fd;
 	(void)user;
 	(void)mask;
-	if (pulling)
+	if (pulling || call_under_way())
 		return;
 	ipc_learned_wait(reader, 0);
 	pull();
@@ -463,6 +464,7 @@ const char *log_status(struct log_status *status)
 	status->needs_snapshot = from.state == PAXOS_STATE_SNAPSHOT_NEEDED;
 	status->snapshot = from.snapshot;
 	status->first = from.first;
+	status->durable = from.durable;
 	status->chosen = from.delivered;
 	status->filled = journal_full(&from) ? 100 : journal_filled(&from);
 	for (unsigned int i = 0; i < from.peers && i < LOG_PEERS_MAX; i++) {

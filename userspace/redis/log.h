@@ -44,6 +44,7 @@ struct log_status {
 	uint64_t snapshot;
 	uint64_t first;			/* slot that is there */
 	uint64_t chosen;
+	uint64_t durable;		/* a log that is full is trimmed no further */
 	unsigned int filled;		/* percent of the room for values here; 100: none is left */
 	unsigned int rank;		/* so many of the peers have lower ids */
 	unsigned int voters;

@@ -36,7 +36,7 @@ static void free_whole(struct whole *whole)
 	free(whole);
 }
 
-static void drop_old(void)
+void parts_drop_old(void)
 {
 	struct whole **at = &wholes, *whole;
 
@@ -91,7 +91,6 @@ bool parts_take(const struct entry_head *head, struct reader *reader, struct byt
 {
 	struct whole *whole;
 
-	drop_old();
 	if (head->count > PARTS_MAX || !reader->left)
 		return false;
 	whole = whole_of(head);

@@ -7,6 +7,8 @@
 #include "bytes.h"
 #include "entry.h"
 
+/* Before each slot: forgets parts whose others have not come. */
+void parts_drop_old(void);
 /* Takes the part that @reader holds.  True: it was the last that was missing; *@whole is all. */
 bool parts_take(const struct entry_head *head, struct reader *reader, struct bytes *whole);
 

@@ -8,6 +8,7 @@
 
 #include "../paxosctl/output.h"
 #include "access.h"
+#include "away.h"
 #include "call.h"
 #include "command.h"
 #include "log.h"
@@ -99,8 +100,22 @@ static void run_read(struct read *read)
 	free_read(read);
 }
 
+static void read_later(struct redis_ctx *ctx, void *user)
+{
+	(void)ctx;
+	(void)user;
+	read_all();
+}
+
 void read_all(void)
 {
+	/* The data may be half of a snapshot; or half of what a script does. */
+	if (away())
+		return;
+	if (call_under_way()) {
+		redis.create_timer(call_ctx, 0, read_later, NULL);
+		return;
+	}
 	while (granted.first && granted.first->slot <= run.slot) {
 		struct read *read = granted.first;
 

@@ -126,6 +126,7 @@ static void run_value(const void *value, size_t size)
 void run_entry(uint64_t slot, const void *value, size_t size)
 {
 	run.slot = slot;
+	parts_drop_old();
 	if (value)
 		run_value(value, size);
 	read_all();

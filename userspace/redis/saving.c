@@ -44,10 +44,11 @@ static bool may_try(const struct log_status *status)
 static void make_room(const struct log_status *status)
 {
 	uint64_t half = status->first + (run.slot - status->first) / 2;
+	uint64_t all = snapshot_slot() < status->durable ? snapshot_slot() : status->durable;
 	struct redis_reply *reply;
 
 	if (snapshot_slot() >= half) {
-		log_trim(status->filled < 100 ? half : snapshot_slot());
+		log_trim(status->filled < 100 ? half : all);
 		return;
 	}
 	/* An error: one is under way, or Redis has said in its log why not. */

@@ -11,6 +11,7 @@
 #include "call.h"
 #include "command.h"
 #include "entry.h"
+#include "run.h"
 #include "script.h"
 #include "sha1.h"
 
@@ -76,6 +77,26 @@ static void learn(const char *text, size_t size)
 	count++;
 }
 
+/* A server has one math.random(), which no snapshot holds, and scripts that read draw from. */
+static void seed(void)
+{
+	static uint64_t seeded;
+	uint64_t mixed = run.slot * 0x9e3779b97f4a7c15ull + run.clock_ms;
+
+	if (seeded == run.slot)
+		return;
+	seeded = run.slot;
+	mixed = (mixed ^ mixed >> 32) * 0x9e3779b97f4a7c15ull;
+	redis.free_reply(call_plain(call_ctx, "EVAL", "Eccl", "math.randomseed(ARGV[1])", "0",
+				    (long long)(mixed >> 33)));
+}
+
+static void on_function(struct redis_filter *filter)
+{
+	(void)filter;
+	seed();
+}
+
 /* EVAL text ... */
 static void on_eval(struct redis_filter *filter)
 {
@@ -86,6 +107,9 @@ static void on_eval(struct redis_filter *filter)
 		return;
 	text = redis.text(redis.filter_get(filter, 1), &size);
 	learn(text, size);
+	/* To seed costs as much as a short script.  With "load" it may run any other text. */
+	if (memmem(text, size, "random", 6) || memmem(text, size, "load", 4))
+		seed();
 }
 
 /* SCRIPT LOAD text, SCRIPT FLUSH [how] */
@@ -263,13 +287,14 @@ void script_begin(void)
 
 void script_open(void)
 {
-	static const char *const run[] = {
+	static const char *const runs[] = {
 		"eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro",
 	};
 
-	for (size_t i = 0; i < sizeof(run) / sizeof(run[0]); i++)
-		command_named(run[i])->runs_others = true;
+	for (size_t i = 0; i < sizeof(runs) / sizeof(runs[0]); i++)
+		command_named(runs[i])->runs_others = true;
 	command_named("eval")->alike = on_eval;
+	command_named("fcall")->alike = on_function;
 	command_named("script")->alike = on_script;
 	command_named("evalsha")->pack = pack;
 }

@@ -218,17 +218,12 @@ static int config(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return REDIS_OK;
 }
 
-/* The log runs it: then it is remembered. */
-static void remember(struct redis_filter *filter)
+static void set_common(void)
 {
-	for (int i = 2; i + 1 < redis.filter_count(filter); i += 2) {
-		struct setting *setting = find(redis.filter_get(filter, i));
-		size_t size;
-		const char *text = redis.text(redis.filter_get(filter, i + 1), &size);
-
-		if (setting && size < VALUE_MAX)
-			snprintf(setting->value, VALUE_MAX, "%.*s", (int)size, text);
-	}
+	/* One that this server does not have is of no use to it. */
+	for (size_t i = 0; i < SETTINGS; i++)
+		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", common[i].name,
+					    common[i].value));
 }
 
 void settings_begin(void)
@@ -243,16 +238,14 @@ void settings_begin(void)
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
 		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", fixed[i].name,
 					    fixed[i].only));
-	/* One that this server does not have is of no use to it. */
-	for (size_t i = 0; i < SETTINGS; i++)
-		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", common[i].name,
-					    common[i].value));
+	set_common();
 }
 
 void settings_save(struct redis_io *io)
 {
 	redis.save_unsigned(io, SETTINGS);
 	for (size_t i = 0; i < SETTINGS; i++) {
+		call_setting(common[i].name, common[i].value, VALUE_MAX);
 		redis.save_text(io, common[i].name, strlen(common[i].name));
 		redis.save_text(io, common[i].value, strlen(common[i].value));
 	}
@@ -272,6 +265,7 @@ void settings_load(struct redis_io *io)
 		redis.free(name);
 		redis.free(value);
 	}
+	set_common();
 }
 
 void settings_open(void)
@@ -281,5 +275,4 @@ void settings_open(void)
 	command->class = COMMAND_OWN;
 	command->is_plain = is_plain;
 	command->handle = config;
-	command->alike = remember;
 }

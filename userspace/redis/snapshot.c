@@ -68,17 +68,23 @@ static void trim(uint64_t slot)
 		log_trim(durable - kept);
 }
 
-/* The file was, before it got its name; who died may not have waited for that. */
-static void on_loaded(struct redis_ctx *ctx, void *user)
+bool snapshot_sync(void)
 {
 	int folder = open(".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	bool synced = folder >= 0 && !fsync(folder);
 
-	(void)ctx;
-	(void)user;
-	if (folder >= 0 && !fsync(folder) && loaded > durable)
-		trim(loaded);
 	if (folder >= 0)
 		close(folder);
+	return synced;
+}
+
+/* Who died may not have waited until the file's name was durable. */
+static void on_loaded(struct redis_ctx *ctx, void *user)
+{
+	(void)ctx;
+	(void)user;
+	if (snapshot_sync() && loaded > durable)
+		trim(loaded);
 }
 
 static int load(struct redis_io *io, int version, int when)
@@ -94,6 +100,8 @@ static int load(struct redis_io *io, int version, int when)
 			  "this host gets the data from the log or from a peer", snapshot_file());
 		return REDIS_ERR;
 	}
+	/* While Redis loads it hears clients, also within snapshot_load(). */
+	call_enter(CALL_NONE);
 	run.slot = redis.load_unsigned(io);
 	run.clock_ms = redis.load_unsigned(io);
 	parts_load(io);

@@ -2,6 +2,7 @@
 #ifndef PAXOS_REDIS_SNAPSHOT_H
 #define PAXOS_REDIS_SNAPSHOT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "api.h"
@@ -15,6 +16,8 @@ int snapshot_open(struct redis_ctx *ctx, uint64_t keep);
 uint64_t snapshot_slot(void);
 /* Redis's file in its folder, which is where the server works. */
 const char *snapshot_file(void);
+/* Makes its name durable; its content was, before it got that.  False: it cannot be. */
+bool snapshot_sync(void);
 /* Loads that file in place of all data.  Ends the server if it cannot. */
 void snapshot_load(void);
 
