@@ -84,7 +84,7 @@ deb:
 list-sources:
 	@echo $(sources)
 
-# Fails on checkpatch and sparse; clang-format only reports.
+# Fails on checkpatch, sparse, shellcheck and ruff; clang-format only reports.
 style:
 	tests/style
 
