@@ -54,13 +54,20 @@ int paxos_nl_acknowledge(struct sk_buff *skb, struct genl_info *info)
 	return -EINTR;
 }
 
-/* Take a key out of the request, which others may see yet, into @key, of PAXOS_KEY_SIZE bytes. */
+/* Leave nothing of a key in the request, which others may see yet; @attr may be NULL. */
+void paxos_nl_wipe_key(struct nlattr *attr)
+{
+	if (attr)
+		memzero_explicit(nla_data(attr), nla_len(attr));
+}
+
+/* Take a key out of the request into @key, of PAXOS_KEY_SIZE bytes. */
 int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack)
 {
 	u32 length = nla_len(attr);
 
 	memcpy(key, nla_data(attr), min(length, PAXOS_KEY_SIZE));
-	memzero_explicit(nla_data(attr), length);
+	paxos_nl_wipe_key(attr);
 	if (length == PAXOS_KEY_SIZE)
 		return 0;
 	paxos_extack(extack, attr, "a key has %u bytes, not %u", PAXOS_KEY_SIZE, length);

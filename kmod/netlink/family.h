@@ -27,6 +27,7 @@ void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 int paxos_nl_acknowledge(struct sk_buff *skb, struct genl_info *info);
 struct sk_buff *paxos_nl_answer_new(struct genl_info *info, u8 cmd, const char *name,
 				    void **head);
+void paxos_nl_wipe_key(struct nlattr *attr);
 int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack);
 int paxos_nl_name(char *name, const struct nlattr *attr, struct netlink_ext_ack *extack);
 int paxos_nl_no_group(struct net *net, const char *name, const struct nlattr *attr,

@@ -227,8 +227,11 @@ int paxos_nl_group_add(struct sk_buff *skb, struct genl_info *info)
 	struct addition *addition = kzalloc(sizeof(*addition), GFP_KERNEL);
 	int err;
 
-	if (!addition)
+	if (!addition) {
+		paxos_nl_wipe_key(info->attrs[PAXOS_A_KEY]);
+		paxos_nl_wipe_key(info->attrs[PAXOS_A_NEXT_KEY]);
 		return -ENOMEM;
+	}
 	err = parse_addition(addition, info);
 	if (err)
 		goto free;
