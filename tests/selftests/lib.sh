@@ -128,6 +128,20 @@ netem() {
 	done
 }
 
+# lose_pieces NODES SHARE: of what comes to each node; "off" ends it.  To netem() the pieces of a
+# value are one packet, and get lost all or none: here the sender's device has cut them apart.
+lose_pieces() {
+	local i
+	for ((i = 1; i <= $1; i++)); do
+		if [ "$2" = off ]; then
+			at "$i" ip link set eth0 gso_max_segs 65535 && tc qdisc del dev "v$i" root
+		else
+			at "$i" ip link set eth0 gso_max_segs 1 &&
+				tc qdisc replace dev "v$i" root netem loss "$2"
+		fi || return
+	done
+}
+
 cut_off() { ip link set "v$1" down; }
 plug_in() { ip link set "v$1" up; }
 

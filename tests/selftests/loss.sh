@@ -60,3 +60,6 @@ fi
 ok "5 % loss" netem 3 loss 5%
 ok "32 KiB values get through 5 % loss" large
 ok "an end to it" netem 3 off
+ok "20 % loss of single pieces" lose_pieces 3 20%
+ok "32 KiB values get through, which hardly ever come whole" large
+ok "an end to it" lose_pieces 3 off
