@@ -82,17 +82,73 @@ counts() {
 	[ $((after - before)) -ge "$least" ]
 }
 
-keep() { ./wire keep v2 /tmp/kept 30 "$@"; }
+keep() { ./wire keep v2 /tmp/kept 30; }
 
+# One value after the other, until the node has had so many datagrams more.
+others_come() { # node number
+	local end=$(($(count_of "$1" received) + $2))
+	while [ "$(count_of "$1" received)" -lt $end ]; do
+		px 1 bench kv --clients 1 --size 16 --seconds 1 >/dev/null || return
+	done
+}
+
+# Of heartbeats, message 10, which only followers get.
 replays() {
-	keep 10 && counts 2 replayed 30 ./wire send v2 /tmp/kept || return
-	lines_of "others" 3000 | px 1 -t 120 propose kv --lines >/dev/null
-	counts 2 replayed 30 ./wire send v2 /tmp/kept
+	local f
+	f=$(follower 3) && ./wire keep "v$f" /tmp/kept 30 10 &&
+		counts "$f" replayed 30 ./wire send "v$f" /tmp/kept && others_come "$f" 5000 &&
+		counts "$f" replayed 30 ./wire send "v$f" /tmp/kept
 }
 
-replays_of_another_life() {
-	stop_node 2 && start_node 2 3 && is_well 2 && ./wire send v2 /tmp/kept && is_well 2 && same_logs 3
+replays_of_another_life() { # of this node
+	keep && stop_node "$1" && start_node "$1" 3 && is_well "$1" &&
+		./wire send v2 /tmp/kept && is_well 2 && same_logs 3
 }
+
+sum_of() { # node counter...
+	local counter sum=0
+	for counter in "${@:2}"; do sum=$((sum + $(count_of "$1" "$counter"))); done
+	echo $sum
+}
+
+# each_dropped NODE HOW COUNTER...: these grow by just as many as there are such changes.
+each_dropped() {
+	local node=$1 how=$2 before sent
+	shift 2
+	before=$(sum_of "$node" "$@") && sent=$(./wire change "v$node" /tmp/kept "$how") || return
+	echo "# $how: $sent changes" | tee -a /tmp/changes
+	comes_true 20 is $((before + sent)) sum_of "$node" "$@"
+}
+
+# Of a datagram that a value fills.  ACCEPT is message 8.
+each_change() {
+	local node pid
+	node=$(follower 3) || return
+	./wire keep "v$node" /tmp/kept 3 8 &
+	pid=$!
+	while kill -0 $pid 2>/dev/null; do
+		px "$(leader 1)" -t 30 propose kv "$(seq -s '' 100 440)" >/dev/null || return
+	done
+	each_dropped "$node" bits broken malformed foreign no_key &&
+		each_dropped "$node" words broken && each_dropped "$node" length broken malformed &&
+		propose_each 3 && same_logs 3
+}
+
+# greets_node_2 CLUSTER OPTION...: a second node 3, on the host of node 1, is not answered.
+greets_node_2() {
+	paxosctl format "$(disk_of 4)" --cluster "$1" --node 3 --voters 1,2,3 --force >/dev/null &&
+		px 1 group add other --device "$(disk_of 4)" --listen 10.1.0.1:7600 "${@:2}" &&
+		px 1 peer add other 2 "$(address 2)" || return
+	comes_true 30 eval 'px 1 -j stats other | grep -E "\"sent\":[0-9]{2}"' &&
+		px 1 -j stats other | grep '"received":0,'
+	local status=$?
+	px 1 group del other && return $status
+}
+
+# The HELLOs of who has no key are in format 1.
+of_format_1() { counts 2 no_key 10 greets_node_2 "$(field 1 cluster)" --insecure; }
+
+sealed_for_nobody() { counts 2 no_key 10 greets_node_2 "$(field 1 cluster)" --key-file /tmp/a.key; }
 
 # Bits of the magic, of the key's id, of the cluster, and of what is sealed or only signed.
 forges() {
@@ -196,6 +252,8 @@ network_up 3
 ok "keys, which a shell writes to files" sh -c 'paxosctl genkey >/tmp/a.key && paxosctl genkey >/tmp/b.key'
 ok "without one the status says so" plain
 ok "and values are read on their way" overheard yes "in plain sight"
+ok "any bit changed, words swapped, cut short: the checksum has each dropped" each_change
+ok "what is sealed is dropped, and not answered" sealed_for_nobody
 load_begin
 ok "all nodes take a key; before that none seals with it" gets_key a
 ok "one that restarts finds those that seal, and those that do not" restarts_meanwhile
@@ -203,10 +261,14 @@ ok "all seal with it, and take nothing else" uses_key a none
 ok "another key in its place" next_key
 ok "nobody was kept waiting, and nothing is lost" load_end
 ok "no value is read on its way" overheard no "behind a seal"
-ok "a datagram that comes again, at once or late, is dropped" replays
 security="--key-file /tmp/b.key"
-ok "one of an earlier start does no harm" replays_of_another_life
+ok "a datagram for an earlier start does no harm" replays_of_another_life 2
+ok "nor does one from an earlier start" replays_of_another_life 1
 ok "a changed one is dropped" forges
+ok "any bit changed, words swapped, cut short: the tag has each dropped" each_change
+ok "another cluster's, with the same key file, is dropped" \
+	counts 2 foreign 10 greets_node_2 new --key-file /tmp/b.key
+ok "so is format 1" of_format_1
 ok "one that comes back to its sender is dropped" sent_back
 ok "noise as fast as it goes is dropped, and never answered" noise
 ok "old HELLOs are answered now and then, where their node is" old_hellos
@@ -216,5 +278,7 @@ ok "so is one without" no_key
 ok "one key, used here and dropped there at once: both say so" used_and_dropped
 security="--key-file /tmp/b.key"
 ok "where a node is that does not answer, no old HELLO tells" moves
+ok "a datagram that comes again, at once or after 5000 others, is dropped" replays
+cat /tmp/changes
 ok "stop" stop_cluster 3
 security=--insecure

@@ -6,6 +6,10 @@
  *	wire hear INTERFACE SECONDS TEXT	exit status 0 when TEXT goes by, 1 if it did not
  *	wire keep INTERFACE FILE COUNT [TYPE]	write down so many datagrams that the node gets
  *	wire send INTERFACE FILE [BIT]		send them to it again, with that bit the other one
+ *	wire change INTERFACE FILE bits|words|length
+ *						send it the longest of them with each bit changed in
+ *						turn, each two words behind its head swapped, or cut
+ *						short at each byte; print how many that were
  *	wire back INTERFACE FILE		send them back to who sent them, there
  *	wire flood INTERFACE FILE SECONDS [noise] send them again and again, as fast as it goes, from
  *						an address that nobody has; or what is as long, but
@@ -36,6 +40,7 @@
 #define HEAD_SIZE 56
 #define NOBODY 0x0a010063	/* 10.1.0.99 */
 #define FRAMES_MAX 64
+#define KEEP_S 90	/* what has not come by then does not come */
 
 struct frame {
 	uint32_t length;
@@ -121,6 +126,7 @@ static int keep(int fd, FILE *file, int count, int type)
 	static struct frame frame;
 	size_t at;
 
+	alarm(KEEP_S);
 	while (count) {
 		at = next_datagram(fd, &frame, type);
 		if (!at)
@@ -195,18 +201,84 @@ static int back(int fd, FILE *file)
 	return 0;
 }
 
+static void sum_anew(struct iphdr *ip)
+{
+	uint32_t sum = 0;
+	uint16_t word;
+
+	ip->check = 0;
+	for (int i = 0; i < ip->ihl * 4; i += sizeof(word)) {
+		memcpy(&word, (uint8_t *)ip + i, sizeof(word));
+		sum += word;
+	}
+	sum = (sum & 0xffff) + (sum >> 16);
+	ip->check = ~(sum + (sum >> 16));
+}
+
 static void come_from_nobody(struct frame *frame)
 {
 	struct iphdr *ip = (void *)(frame->bytes + ETH_HLEN);
-	const uint16_t *word = (const void *)ip;
-	uint32_t sum = 0;
 
 	ip->saddr = htonl(NOBODY);
-	ip->check = 0;
-	for (int i = 0; i < ip->ihl * 2; i++)
-		sum += word[i];
-	sum = (sum & 0xffff) + (sum >> 16);
-	ip->check = ~(sum + (sum >> 16));
+	sum_anew(ip);
+}
+
+static void cut_short(struct frame *frame, size_t length)
+{
+	struct iphdr *ip = (void *)(frame->bytes + ETH_HLEN);
+	size_t at = datagram_of(frame);
+
+	frame->length = at + length;
+	((struct udphdr *)(frame->bytes + at) - 1)->len = htons(sizeof(struct udphdr) + length);
+	ip->tot_len = htons(frame->length - ETH_HLEN);
+	sum_anew(ip);
+}
+
+/* Make change number @n of the kind @how; false: there are not so many. */
+static bool make_change(struct frame *frame, const char *how, size_t n)
+{
+	size_t at = datagram_of(frame), length = frame->length - at;
+	uint8_t *datagram = frame->bytes + at;
+
+	if (!strcmp(how, "bits") && n < 8 * length) {
+		datagram[n / 8] ^= 1 << n % 8;
+	} else if (!strcmp(how, "words") && HEAD_SIZE + 2 * n + 4 <= length) {
+		uint8_t *two = datagram + HEAD_SIZE + 2 * n;
+		uint8_t swapped[] = { two[2], two[3], two[0], two[1] };
+
+		memcpy(two, swapped, sizeof(swapped));
+	} else if (!strcmp(how, "length") && n < length) {
+		cut_short(frame, n);
+	} else {
+		return false;
+	}
+	return true;
+}
+
+static int change(int fd, FILE *file, const char *how)
+{
+	static struct frame longest, frame;
+	int sent = 0;
+
+	while (read_frame(file, &frame))
+		if (frame.length > longest.length)
+			longest = frame;
+	for (size_t n = 0;; n++) {
+		size_t size = sizeof(frame.length) + longest.length;
+
+		memcpy(&frame, &longest, size);
+		if (!make_change(&frame, how, n))
+			break;
+		/* Words that are alike. */
+		if (!memcmp(&frame, &longest, size))
+			continue;
+		send_frame(fd, &frame);
+		/* Each is to be counted: none may find the node's socket full. */
+		if (!(++sent % FRAMES_MAX))
+			usleep(2000);
+	}
+	printf("%d\n", sent);
+	return !sent;
 }
 
 /* Did the node send something to nobody, or look for it?  Reads all that has come. */
@@ -262,7 +334,7 @@ int main(int argc, char **argv)
 	int fd;
 
 	if (argc < 4) {
-		fputs("usage: wire hear|keep|send|back|flood|count INTERFACE ...\n", stderr);
+		fputs("usage: wire hear|keep|send|change|back|flood|count INTERFACE ...\n", stderr);
 		return 2;
 	}
 	fd = open_wire(argv[2]);
@@ -275,6 +347,8 @@ int main(int argc, char **argv)
 		die(argv[3]);
 	if (to_keep)
 		return keep(fd, file, atoi(argv[4]), argc > 5 ? atoi(argv[5]) : 0);
+	if (!strcmp(what, "change") && argc == 5)
+		return change(fd, file, argv[4]);
 	if (!strcmp(what, "back"))
 		return back(fd, file);
 	if (!strcmp(what, "flood") && argc >= 5)
