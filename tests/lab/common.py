@@ -18,3 +18,17 @@ def tool(*command, **keywords):
     if done.returncode:
         raise LabError(f"{' '.join(map(str, command))}: {done.stderr.strip() or done.returncode}")
     return done.stdout.strip()
+
+
+def run_steps(steps):
+    """Each (what, function) until one fails, as TAP; return the exit status."""
+    print(f"1..{len(steps)}", flush=True)
+    for number, (what, step) in enumerate(steps, 1):
+        try:
+            step()
+        except (LabError, ValueError, KeyError) as error:
+            print(f"not ok {number} - {what}")
+            print("\n".join(f"# {line}" for line in str(error).splitlines()))
+            return 1
+        print(f"ok {number} - {what}", flush=True)
+    return 0
