@@ -77,7 +77,7 @@ static struct paxos_assembly *assembly_victim(struct paxos_pieces *pieces)
 static bool is_for(const struct paxos_assembly *a, u32 member, const struct paxos_head *head)
 {
 	return a->session == head->from_session && a->member == member &&
-	       a->message == head->message;
+	       a->message == head->message && a->key == head->key;
 }
 
 /* Pieces of one body come one after the other. */
@@ -108,6 +108,7 @@ void paxos_pieces_begin(struct paxos_pieces *pieces, u32 member, const struct pa
 		.session = head->from_session,
 		.member = member,
 		.message = head->message,
+		.key = head->key,
 		.type = head->type,
 		.pieces = head->pieces,
 		.size = head->size,

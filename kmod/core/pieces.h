@@ -60,6 +60,7 @@ struct paxos_assembly {
 	u64 session;			/* of the sender; 0: unused */
 	u32 member;			/* index of the sender */
 	u32 message;
+	u32 key;			/* of all its pieces: none vouches for another's */
 	u8 type;
 	bool whole;			/* handed out: stays to swallow duplicates */
 	u16 pieces;

@@ -105,6 +105,21 @@ static void a_body_is_whole_in_any_order_of_its_pieces(struct kunit *test)
 	}
 }
 
+/* Anybody may have sent the first one, while `none` was still taken. */
+static void a_body_is_of_pieces_of_one_key(struct kunit *test)
+{
+	struct paxos_head head = head_of(77, 1, 1, 2 * PAXOS_PIECE_MAX);
+	struct place *p = test->priv;
+
+	KUNIT_EXPECT_FALSE(test, take_piece(p, 1, &head, p->body + 1, PAXOS_PIECE_MAX));
+	head.key = 7;
+	KUNIT_EXPECT_FALSE(test, take_piece(p, 1, &head, p->body + PAXOS_PIECE_MAX,
+					    PAXOS_PIECE_MAX));
+	head.piece = 0;
+	KUNIT_EXPECT_TRUE(test, take_piece(p, 1, &head, p->body, PAXOS_PIECE_MAX));
+	KUNIT_EXPECT_TRUE(test, whole_is(p, 2 * PAXOS_PIECE_MAX));
+}
+
 /* Who sends says how large they are: a host of an older version, or on larger frames. */
 static void pieces_may_have_any_size(struct kunit *test)
 {
@@ -362,6 +377,7 @@ static void a_size_that_cannot_leave_is_passed_over(struct kunit *test)
 
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_body_is_whole_in_any_order_of_its_pieces),
+	KUNIT_CASE(a_body_is_of_pieces_of_one_key),
 	KUNIT_CASE(pieces_may_have_any_size),
 	KUNIT_CASE(a_body_is_handed_out_once),
 	KUNIT_CASE(pieces_of_different_bodies_never_combine),
