@@ -136,6 +136,9 @@ static void send_hello(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 	say_disks(r, &writer, to, ~first);
 	r->peer[to].greeted_us = r->now_us;
 	r->peer[to].greet = false;
+	if (r->peer[to].asked)
+		r->peer[to].answered_us = r->now_us;
+	r->peer[to].asked = false;
 	paxos_send_body(fx, paxos_bit(to), 0, m.type, paxos_writer_end(&writer, &m));
 }
 
@@ -470,10 +473,22 @@ bool paxos_replica_unmet(const struct paxos_replica *r, u32 member, u64 session)
 static void answer_soon(struct paxos_replica *r, struct paxos_peer *peer)
 {
 	peer->greet = true;
-	if (peer->answered_us && r->now_us - peer->answered_us < paxos_heartbeat_us(r) / 8)
-		return;
-	peer->greeted_us = 0;
-	peer->answered_us = r->now_us;
+	peer->asked = true;
+	if (!peer->answered_us || r->now_us - peer->answered_us >= paxos_heartbeat_us(r) / 8)
+		peer->greeted_us = 0;
+}
+
+/* Is this HELLO of a life that we met before the present one: delayed, or sent again? */
+static bool is_over(const struct paxos_replica *r, const struct paxos_head *head,
+		    const struct paxos_message *m, u8 from)
+{
+	const struct paxos_peer *peer = &r->peer[from];
+
+	/* An image counts from a lower number: the life that is silent may be the earlier one. */
+	if (m->flags & PAXOS_FLAG_FORGOTTEN && !peer->forgotten && !paxos_in_contact(r, from))
+		return false;
+	return head->from_session != peer->session && m->number <= peer->incarnation &&
+	       peer->met[m->number % PAXOS_LIVES] == paxos_life(head->from_session);
 }
 
 void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
@@ -503,9 +518,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
 		answer_soon(r, peer);
 		return;
 	}
-	/* Of a life that we met before this one: delayed, or sent again. */
-	if (head->from_session != peer->session && m->number <= peer->incarnation &&
-	    peer->met[m->number % PAXOS_LIVES] == paxos_life(head->from_session))
+	if (is_over(r, head, m, from))
 		return;
 	if (is_stale(r, head, m, own.claim.written, from)) {
 		refuse_peer(r, fx, from, PAXOS_REFUSED_STALE);
@@ -543,10 +556,8 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
 		});
 	paxos_claims_met(r, fx, from);
 	hear_of_others(r, m, from);
-	if (m->flags & PAXOS_FLAG_FRESH && r->confirmed) {
-		peer->greet = true;
-		peer->greeted_us = 0;
-	}
+	if (m->flags & PAXOS_FLAG_FRESH && r->confirmed)
+		answer_soon(r, peer);
 }
 
 /* A peer does not take us for who we say we are. */
@@ -633,7 +644,7 @@ void paxos_contact_written(struct paxos_replica *r, struct paxos_effects *fx)
 	r->confirmed_lsn = fx->batch->sequence;
 }
 
-/* No more than one HELLO per peer and half heartbeat, whatever comes in. */
+/* No more than one HELLO per peer in an eighth of a heartbeat, but for answer_soon(). */
 void paxos_contact_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	unsigned int i;

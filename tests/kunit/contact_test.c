@@ -914,7 +914,36 @@ static void a_hello_tells_of_the_leader(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, hello->message.echo, ballot_of(4, C));
 }
 
+/* Without a key no window stands before the core. */
+static void hellos_of_a_first_start_are_answered_seldom(struct kunit *test)
+{
+	struct paxos_message own = { .number = 5, .flags = PAXOS_FLAG_FRESH };
+	struct lab *lab = b_said(test, 0, 0);
+	u32 i;
+
+	lab_drop(lab, A, B, PAXOS_HELLO);
+	for (i = 0; i < 20; i++)
+		lab_claims(lab, B, A, 2005, &own, 0, NULL);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_HELLO), 1);
+}
+
+/* An answer that had to wait is one: the next is not due at once behind it. */
+static void old_hellos_get_eight_answers_a_heartbeat(struct kunit *test)
+{
+	struct lab *lab = b_said(test, 0, 0);
+	u32 i, heartbeat_ms = paxos_heartbeat_us(lab->node[A].replica) / 1000;
+
+	lab_drop(lab, A, B, PAXOS_HELLO);
+	for (i = 0; i < heartbeat_ms; i++) {
+		lab_tick(lab, A, 1);
+		lab_hello(lab, B, A, lab->node[B].disk, 2005, 0, ~0u);
+	}
+	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_HELLO), 8);
+}
+
 static struct kunit_case cases[] = {
+	KUNIT_CASE(old_hellos_get_eight_answers_a_heartbeat),
+	KUNIT_CASE(hellos_of_a_first_start_are_answered_seldom),
 	KUNIT_CASE(a_restored_image_is_refused),
 	KUNIT_CASE(a_delayed_hello_of_this_life_is_no_image),
 	KUNIT_CASE(a_life_that_was_met_is_no_image),
