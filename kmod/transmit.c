@@ -13,6 +13,7 @@
  *
  * All of it is called with the engine's lock held.
  */
+#include <linux/jhash.h>
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
 
@@ -346,6 +347,22 @@ static void send_to_members(struct paxos_group *group, u32 to, u8 type, const u8
 	probe(group, to);
 }
 
+/*
+ * Refusals go to where the question came from, and whoever recorded that may say anywhere.  They
+ * are limited by session, so that a flood of one's leaves the others their answers; which
+ * sessions share a limit changes about each second.
+ */
+static bool may_answer(struct paxos_group *group, const struct paxos_head *asked)
+{
+	u32 hash = jhash_1word(asked->from_session, group->now_us >> 20);
+	u64 *next_us = &group->transmit.answer_us[hash % PAXOS_ANSWERED_MAX];
+
+	if (group->now_us < *next_us)
+		return false;
+	*next_us = group->now_us + PAXOS_ANSWER_US;
+	return true;
+}
+
 /* Answer the datagram whose head was @asked; small bodies only. */
 static void send_to_source(struct paxos_group *group, const struct paxos_head *asked,
 			   const struct paxos_address *source, u8 type, const u8 *data, u32 length)
@@ -362,6 +379,8 @@ static void send_to_source(struct paxos_group *group, const struct paxos_head *a
 	};
 	int err;
 
+	if (!may_answer(group, asked))
+		return;
 	cut(&head, &body, PAXOS_DATAGRAM_SIZE);
 	memcpy(head.cluster, group->cluster, sizeof(head.cluster));
 	if (!++transmit->message)

@@ -16,6 +16,9 @@ struct paxos_group;
 /* Messages that wait for a journal write; at least two sets of effects. */
 #define PAXOS_HELD_MAX		512u
 
+#define PAXOS_ANSWERED_MAX	16u	/* sessions that are refused at a time, */
+#define PAXOS_ANSWER_US		20000u	/* each once in so long */
+
 #define PAXOS_DATAGRAM_PARTS	3u	/* a head, a piece, a tag */
 
 /* Room for all sealed pieces of a body; or for a probe, before and after that. */
@@ -46,6 +49,7 @@ struct paxos_transmit {
 	u32 singly;			/* members that pieces do not reach together, */
 	u64 singly_us;			/* as far as is known since then */
 	struct paxos_way way[PAXOS_MEMBERS_MAX];	/* by index */
+	u64 answer_us[PAXOS_ANSWERED_MAX];	/* no refusal before: by a session's hash */
 	u8 *sealed;			/* PAXOS_SEALED_SIZE bytes: the pieces that leave */
 	/* Of the body that is being sent. */
 	u32 laid_out;			/* datagrams; PAXOS_DATAGRAM_PARTS of @part each */
