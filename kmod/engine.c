@@ -307,13 +307,13 @@ static bool is_replayed(struct paxos_group *group, int member, bool same)
 {
 	const struct paxos_head *head = &group->incoming->head;
 
-	if (!same)
-		return false;
-	if (paxos_keys_replayed(group->keys, member, head)) {
+	if (same ? paxos_keys_replayed(group->keys, member, head) :
+		   paxos_keys_outlived(group->keys, member, head)) {
 		count(group, PAXOS_STATS_A_REPLAYED);
 		return true;
 	}
-	paxos_keys_heard(group->keys, member, head);
+	if (same)
+		paxos_keys_heard(group->keys, member, head);
 	return false;
 }
 

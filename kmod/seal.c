@@ -83,6 +83,25 @@ static void look(struct paxos_keys *keys)
 	keys->view.own.other_key = other->taken ? other->id : key->id;
 }
 
+static void close_window(struct paxos_keys *keys, u32 key, struct paxos_window *window)
+{
+	if (window->session)
+		keys->closed[keys->next_closed++ % PAXOS_CLOSED_MAX] = (struct paxos_closed) {
+			.session = window->session, .newest = window->newest, .key = key,
+		};
+	memset(window, 0, sizeof(*window));
+}
+
+static void close_windows(struct paxos_keys *keys, struct paxos_key *key)
+{
+	u32 i;
+
+	for (i = 0; i < PAXOS_MEMBERS_MAX; i++) {
+		close_window(keys, key->id, &key->window[i][0]);
+		close_window(keys, key->id, &key->window[i][1]);
+	}
+}
+
 /*
  * Take what is sealed with the key of @file (PAXOS_KEY_SIZE bytes; NULL: with none), too; *@id
  * is that key's then.  The first that is added seals.  False: there are two others.
@@ -96,9 +115,6 @@ bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, 
 		return true;
 	if (key->taken)
 		return false;
-	/* Of one that is back it is known what came. */
-	if (key->id != *id)
-		memset(key, 0, sizeof(*key));
 	key->taken = true;
 	key->id = *id;
 	if (file)
@@ -134,6 +150,9 @@ void paxos_keys_drop(struct paxos_keys *keys, u32 id)
 	memzero_explicit(key->secret, sizeof(key->secret));
 	memzero_explicit(key->to, sizeof(key->to));
 	memzero_explicit(key->from, sizeof(key->from));
+	close_windows(keys, key);
+	/* Who stole it may have named any counter. */
+	memset(keys->heard, 0, sizeof(keys->heard));
 	key->taken = false;
 	look(keys);
 }
@@ -269,6 +288,14 @@ void paxos_keys_heard(struct paxos_keys *keys, u32 member, const struct paxos_he
 	struct paxos_node_keys *of = keys->view.of;
 	u32 i;
 
+	/* One that was delayed, or recorded, tells how it was. */
+	if (head->key != PAXOS_KEY_NONE) {
+		if (keys->heard[member].session == head->from_session &&
+		    keys->heard[member].counter > head->counter)
+			return;
+		keys->heard[member].session = head->from_session;
+		keys->heard[member].counter = head->counter;
+	}
 	/* It may have had another index: what was said by that is old. */
 	for (i = 0; of[member].node != head->from && i < PAXOS_MEMBERS_MAX; i++)
 		if (of[i].node == head->from)
@@ -281,24 +308,49 @@ void paxos_keys_heard(struct paxos_keys *keys, u32 member, const struct paxos_he
 	};
 }
 
-/* False: @counter of @session came before, or is too old to tell. */
-static bool take(struct paxos_window *window, u64 session, u64 counter)
+static struct paxos_window *window_of(const struct paxos_keys *keys, u32 member,
+				      const struct paxos_head *head)
 {
-	u64 word = counter / 64, bit = 1ull << counter % 64, fresh;
+	return &find(keys, head->key)->window[member][paxos_message_is_bulk(head->type)];
+}
+
+/* The lowest counter of the key and the session of @head that is beyond all closed windows. */
+static u64 first_open(const struct paxos_keys *keys, const struct paxos_head *head)
+{
+	const struct paxos_closed *closed;
+	u64 first = 0;
+
+	for (closed = keys->closed; closed < keys->closed + PAXOS_CLOSED_MAX; closed++)
+		if (closed->session == head->from_session && closed->key == head->key)
+			first = port_max(first, closed->newest + 1);
+	return first;
+}
+
+/*
+ * Of a datagram of @member that was opened, and does not name both present sessions: was it, or a
+ * later one of its sender's life, taken already?
+ */
+bool paxos_keys_outlived(const struct paxos_keys *keys, u32 member, const struct paxos_head *head)
+{
+	const struct paxos_window *window = window_of(keys, member, head);
+
+	return (window->session == head->from_session && head->counter <= window->newest) ||
+	       head->counter < first_open(keys, head);
+}
+
+/* False: @counter came before, or is too old to tell. */
+static bool take(struct paxos_window *window, u64 counter)
+{
+	u64 word = counter / 64, newest = window->newest / 64, bit = 1ull << counter % 64, fresh;
 	u64 *seen = &window->seen[word % PAXOS_WINDOW_WORDS];
 
-	if (window->session != session) {
-		memset(window, 0, sizeof(*window));
-		window->session = session;
-		window->newest = word;
-	}
-	if (word + PAXOS_WINDOW_WORDS <= window->newest)
+	if (counter < window->first || word + PAXOS_WINDOW_WORDS <= newest)
 		return false;
-	if (word > window->newest) {
-		fresh = port_min(word - window->newest, PAXOS_WINDOW_WORDS);
+	if (counter > window->newest) {
+		fresh = port_min(word - newest, PAXOS_WINDOW_WORDS);
 		while (fresh--)
 			window->seen[(word - fresh) % PAXOS_WINDOW_WORDS] = 0;
-		window->newest = word;
+		window->newest = counter;
 	}
 	if (*seen & bit)
 		return false;
@@ -316,6 +368,11 @@ bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos
 
 	if (head->key == PAXOS_KEY_NONE)
 		return false;
-	window = &find(keys, head->key)->window[member][paxos_message_is_bulk(head->type)];
-	return !take(window, head->from_session, head->counter);
+	window = window_of(keys, member, head);
+	if (window->session != head->from_session) {
+		close_window(keys, head->key, window);
+		window->session = head->from_session;
+		window->first = first_open(keys, head);
+	}
+	return !take(window, head->counter);
 }

@@ -12,12 +12,21 @@
 
 #define PAXOS_KEYS_MAX		2u	/* one that seals, and one more that is taken */
 #define PAXOS_WINDOW_WORDS	64u	/* 4096 datagrams, less a word */
+#define PAXOS_CLOSED_MAX	128u	/* windows that are remembered; then the oldest goes */
 
 /* Which datagrams of a session have come, of those that do not overtake each other. */
 struct paxos_window {
 	u64 session;
-	u64 newest;			/* word of the highest counter */
+	u64 first;			/* lower counters came before it was opened */
+	u64 newest;			/* the highest counter */
 	u64 seen[PAXOS_WINDOW_WORDS];	/* a bit each */
+};
+
+/* What is left of a window when another session, or key, takes its place: both may come back. */
+struct paxos_closed {
+	u64 session;
+	u64 newest;
+	u32 key;
 };
 
 /* What a key is for all that one session sends to another. */
@@ -34,7 +43,10 @@ struct paxos_key {
 	u8 secret[PAXOS_KEY_SIZE];
 	/* Made of @secret last, to seal and to open: by the other node's id, modulo. */
 	struct paxos_subkey to[PAXOS_MEMBERS_MAX], from[PAXOS_MEMBERS_MAX];
-	/* Of what it sealed, by sender; [1]: of bulk, which may be late by thousands. */
+	/*
+	 * Of what it sealed, by sender; [1]: of bulk, which may be late by thousands.  Each key has
+	 * its own, so that who stole one cannot use up the counters of the next.
+	 */
 	struct paxos_window window[PAXOS_MEMBERS_MAX][2];
 };
 
@@ -60,6 +72,12 @@ struct paxos_keys {
 	u16 node;			/* ours */
 	u64 session;
 	struct paxos_keys_view view;
+	struct {
+		u64 session;
+		u64 counter;
+	} heard[PAXOS_MEMBERS_MAX];	/* the sealed datagram that @view has its word from */
+	struct paxos_closed closed[PAXOS_CLOSED_MAX];
+	u32 next_closed;
 };
 
 /* Does a key seal what this node sends?  Then it speaks format 2 alone. */
@@ -88,6 +106,7 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 				const u8 *data, size_t length, const u8 *cluster, u8 *room);
 void paxos_keys_heard(struct paxos_keys *keys, u32 member, const struct paxos_head *head);
 bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_head *head);
+bool paxos_keys_outlived(const struct paxos_keys *keys, u32 member, const struct paxos_head *head);
 
 /* cipher.c; the key that XChaCha20 makes of @key and the first 16 bytes of @nonce */
 void paxos_subkey(u8 *subkey, const u8 *key, const u8 *nonce);

@@ -391,6 +391,34 @@ static void a_key_that_is_back_knows_what_came(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_keys_have(&line->to, head.key));
 	KUNIT_EXPECT_EQ(test, add(&line->to, file), head.key);
 	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
+	/* And if another one had its place meanwhile. */
+	paxos_keys_drop(&line->to, head.key);
+	paxos_keys_drop(&line->to, add(&line->to, NULL));
+	add(&line->to, file);
+	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
+	head.counter++;
+	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
+}
+
+/* An image of a node had its place for a while. */
+static void a_session_that_is_back_knows_what_came(struct kunit *test)
+{
+	struct line *line = test->priv;
+	struct paxos_head head = sample, image;
+
+	head.key = add(&line->to, file);
+	head.counter = 70;
+	image = head;
+	image.from_session++;
+	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
+	KUNIT_EXPECT_TRUE(test, paxos_keys_outlived(&line->to, MEMBER, &head));
+	KUNIT_EXPECT_FALSE(test, paxos_keys_outlived(&line->to, MEMBER, &image));
+	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &image));
+	KUNIT_EXPECT_TRUE(test, paxos_keys_outlived(&line->to, MEMBER, &head));
+	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
+	head.counter++;
+	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
+	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &image));
 }
 
 /* Members get other indices, as configurations come and go. */
@@ -404,6 +432,24 @@ static void what_a_node_says_last_of_its_keys_counts(struct kunit *test)
 	head.key = 8;
 	paxos_keys_heard(&line->to, MEMBER + 1, &head);
 	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, 8);
+}
+
+static void a_late_datagram_tells_nothing_of_keys(struct kunit *test)
+{
+	struct line *line = test->priv;
+	struct paxos_head head = sample, late = sample;
+
+	late.key = add(&line->to, file);
+	late.counter = 1;
+	head.key = add(&line->to, other_file);
+	head.counter = 2;
+	paxos_keys_heard(&line->to, MEMBER, &head);
+	paxos_keys_heard(&line->to, MEMBER, &late);
+	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, head.key);
+	/* Unless it was a thief's key that made it look late. */
+	paxos_keys_drop(&line->to, head.key);
+	paxos_keys_heard(&line->to, MEMBER, &late);
+	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, late.key);
 }
 
 /* Values wait in a device's queue, while all else passes them. */
@@ -436,7 +482,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(what_comes_again_is_told),
 	KUNIT_CASE(no_hello_of_a_session_is_taken_twice),
 	KUNIT_CASE(a_key_that_is_back_knows_what_came),
+	KUNIT_CASE(a_session_that_is_back_knows_what_came),
 	KUNIT_CASE(what_a_node_says_last_of_its_keys_counts),
+	KUNIT_CASE(a_late_datagram_tells_nothing_of_keys),
 	KUNIT_CASE(who_is_overtaken_is_taken),
 	{}
 };

@@ -86,9 +86,11 @@ keep() { ./wire keep v2 /tmp/kept 30; }
 
 # One value after the other, until the node has had so many datagrams more.
 others_come() { # node number
-	local end=$(($(count_of "$1" received) + $2))
+	local slot end=$(($(count_of "$1" received) + $2))
 	while [ "$(count_of "$1" received)" -lt $end ]; do
-		px 1 bench kv --clients 1 --size 16 --seconds 1 >/dev/null || return
+		px 1 bench kv --clients 1 --size 16 --seconds 1 --rate 1000 >/dev/null &&
+			slot=$(chosen 1) && on_all -t 30 wait kv chosen "$slot" &&
+			on_all -t 30 trim kv "$slot" || return
 	done
 }
 
@@ -100,13 +102,32 @@ replays() {
 		counts "$f" replayed 30 ./wire send "v$f" /tmp/kept
 }
 
-replays_of_another_life() { # of this node
-	keep && stop_node "$1" && start_node "$1" 3 && is_well "$1" &&
-		./wire send v2 /tmp/kept && is_well 2 && same_logs 3
+restarts() { stop_node "$1" && start_node "$1" 3 && is_well "$1"; }
+
+# Heartbeats of a leader that is gone: they must not show it to be there.
+replays_to_another_life() {
+	local l f pid status
+	l=$(leader 1) && f=$(follower 3) && ./wire keep "v$f" /tmp/kept 10 10 && restarts "$f" &&
+		stop_node "$l" || return
+	while ./wire send "v$f" /tmp/kept 2>/dev/null; do sleep 0.1; done &
+	pid=$!
+	comes_true 20 says unreachable health "$f" "$l"
+	status=$?
+	rm /tmp/kept
+	wait $pid
+	start_node "$l" 3 && is_well "$l" && same_logs 3 && return $status
 }
 
+replays_of_another_life() {
+	local l f
+	l=$(leader 1) && f=$(follower 3) && ./wire keep "v$f" /tmp/kept 10 10 && restarts "$l" &&
+		propose_each 3 && sleep 1 && counts "$f" replayed 10 ./wire send "v$f" /tmp/kept
+}
+
+# With what found the node's socket full: RcvbufErrors.
 sum_of() { # node counter...
-	local counter sum=0
+	local counter sum
+	sum=$(at "$1" grep '^Udp: [0-9]' /proc/net/snmp | cut -d' ' -f6)
 	for counter in "${@:2}"; do sum=$((sum + $(count_of "$1" "$counter"))); done
 	echo $sum
 }
@@ -134,11 +155,15 @@ each_change() {
 		propose_each 3 && same_logs 3
 }
 
-# greets_node_2 CLUSTER OPTION...: a second node 3, on the host of node 1, is not answered.
-greets_node_2() {
+# impostor CLUSTER OPTION...: a second node 3, on the host of node 1, greets node 2.
+impostor() {
 	paxosctl format "$(disk_of 4)" --cluster "$1" --node 3 --voters 1,2,3 --force >/dev/null &&
 		px 1 group add other --device "$(disk_of 4)" --listen 10.1.0.1:7600 "${@:2}" &&
-		px 1 peer add other 2 "$(address 2)" || return
+		px 1 peer add other 2 "$(address 2)"
+}
+
+unanswered() { # as impostor
+	impostor "$@" || return
 	comes_true 30 eval 'px 1 -j stats other | grep -E "\"sent\":[0-9]{2}"' &&
 		px 1 -j stats other | grep '"received":0,'
 	local status=$?
@@ -146,9 +171,9 @@ greets_node_2() {
 }
 
 # The HELLOs of who has no key are in format 1.
-of_format_1() { counts 2 no_key 10 greets_node_2 "$(field 1 cluster)" --insecure; }
+of_format_1() { counts 2 no_key 10 unanswered "$(field 1 cluster)" --insecure; }
 
-sealed_for_nobody() { counts 2 no_key 10 greets_node_2 "$(field 1 cluster)" --key-file /tmp/a.key; }
+sealed_for_nobody() { counts 2 no_key 10 unanswered "$(field 1 cluster)" --key-file /tmp/a.key; }
 
 # Bits of the magic, of the key's id, of the cluster, and of what is sealed or only signed.
 forges() {
@@ -180,10 +205,10 @@ goes_on_during() {
 
 noise() { keep && counts 2 broken 1000 goes_on_during ./wire flood v2 /tmp/kept 4 noise; }
 
-# What node 1 said to node 2 in its last life.  HELLO is message 1.
+# What node 1 said to node 2, in the last life of both.  HELLO is message 1.
 old_hellos() {
 	local pid hellos
-	./wire keep v2 /tmp/hellos 8 1 && stop_node 1 && start_node 1 3 && is_well 1 || return
+	./wire keep v2 /tmp/hellos 8 1 && restarts 1 && restarts 2 || return
 	./wire count v1 4 1 >/tmp/count &
 	pid=$!
 	./wire flood v2 /tmp/hellos 5 || return
@@ -192,6 +217,32 @@ old_hellos() {
 	echo "$hellos HELLOs came to node 1 in 4 s"
 	# Eight in each heartbeat of 100 ms; and what node 3 says by itself.
 	[ "$hellos" -gt 20 ] && [ "$hellos" -le 360 ]
+}
+
+# Those of node 3, whose life goes on, tell of one key, and it has two by now.
+old_hellos_tell_no_keys() {
+	local pid i status=0
+	on_all key add kv /tmp/a.key && px 2 key use kv "$(key_id a)" || return
+	./wire flood v2 /tmp/hellos 4 &
+	pid=$!
+	while kill -0 $pid 2>/dev/null; do
+		for i in a b; do px 2 -t 0.01 key use kv "$(key_id $i)" || status=1; done
+	done
+	px 2 key use kv "$(key_id b)" && on_all key drop kv "$(key_id a)" && return $status
+}
+
+# Those of a node with another disk are answered, to where they seem to come from.
+old_hellos_are_refused_seldom() {
+	local before came sent began
+	impostor "$(field 1 cluster)" --key-file /tmp/b.key && ./wire keep v2 /tmp/kept 20 1 &&
+		px 1 group del other || return
+	began=$SECONDS came=$(count_of 2 received) before=$(($(count_of 2 sent) + $(count_of 2 unsent)))
+	./wire flood v2 /tmp/kept 3
+	came=$(($(count_of 2 received) - came))
+	sent=$(($(count_of 2 sent) + $(count_of 2 unsent) - before))
+	echo "$came came, $sent were sent"
+	# Fifty a second; and what it says by itself.
+	[ $came -gt 1000 ] && [ $sent -le $(((SECONDS - began + 1) * 100)) ]
 }
 
 # Who recorded them does not keep apart two that are started anew.
@@ -250,6 +301,7 @@ moves() {
 
 network_up 3
 ok "keys, which a shell writes to files" sh -c 'paxosctl genkey >/tmp/a.key && paxosctl genkey >/tmp/b.key'
+ok "a refusal that quotes its request has no key" is $'wiped\nwiped' ./rawclient keys nowhere
 ok "without one the status says so" plain
 ok "and values are read on their way" overheard yes "in plain sight"
 ok "any bit changed, words swapped, cut short: the checksum has each dropped" each_change
@@ -262,16 +314,18 @@ ok "another key in its place" next_key
 ok "nobody was kept waiting, and nothing is lost" load_end
 ok "no value is read on its way" overheard no "behind a seal"
 security="--key-file /tmp/b.key"
-ok "a datagram for an earlier start does no harm" replays_of_another_life 2
-ok "nor does one from an earlier start" replays_of_another_life 1
+ok "a datagram for an earlier start is dropped" replays_to_another_life
+ok "so is one from an earlier start" replays_of_another_life
 ok "a changed one is dropped" forges
 ok "any bit changed, words swapped, cut short: the tag has each dropped" each_change
 ok "another cluster's, with the same key file, is dropped" \
-	counts 2 foreign 10 greets_node_2 new --key-file /tmp/b.key
+	counts 2 foreign 10 unanswered new --key-file /tmp/b.key
 ok "so is format 1" of_format_1
 ok "one that comes back to its sender is dropped" sent_back
 ok "noise as fast as it goes is dropped, and never answered" noise
 ok "old HELLOs are answered now and then, where their node is" old_hellos
+ok "they change nothing of what is known of keys" old_hellos_tell_no_keys
+ok "those that are refused are so now and then" old_hellos_are_refused_seldom
 ok "and keep nobody out" old_hellos_keep_nobody_out
 ok "a node with another key is named, and gets the right one" other_key
 ok "so is one without" no_key

@@ -8,6 +8,8 @@
  *	rawclient events COUNT			"GROUP SEQUENCE TYPE NODE" for each event
  *	rawclient learned COUNT			"GROUP SLOT" for each
  *	rawclient strict GROUP			what is malformed is refused: "ERRNO MESSAGE"
+ *	rawclient keys GROUP			refusals that quote their request: "wiped" or
+ *						"quoted" for its keys
  *	rawclient as GID ...			any of these, by a socket that was opened
  *						before this process went over to that group
  *
@@ -236,6 +238,38 @@ static int unread(int count, char **word)
 	return 0;
 }
 
+static const char key[PAXOS_KEY_SIZE] = "a key that nobody is to see";
+
+static bool take_quote(const struct nlmsghdr *header, void *context)
+{
+	(void)context;
+	if (header->nlmsg_type != NLMSG_ERROR || header->nlmsg_flags & NLM_F_CAPPED)
+		raw_refused(EPROTO, "no refusal that quotes");
+	puts(memmem(header, header->nlmsg_len, key, sizeof(key)) ? "quoted" : "wiped");
+	return true;
+}
+
+/* Of a group that is not there, and that has no device. */
+static int keys(int count, char **word)
+{
+	int off = 0;
+
+	(void)count;
+	if (setsockopt(raw_fd, SOL_NETLINK, NETLINK_CAP_ACK, &off, sizeof(off)))
+		raw_die("setsockopt");
+	for (int group_add = 0; group_add < 2; group_add++) {
+		raw_begin(raw_family, 0, group_add ? PAXOS_CMD_GROUP_ADD : PAXOS_CMD_KEY_ADD,
+			  PAXOS_GENL_VERSION);
+		raw_put_string(PAXOS_A_GROUP, word[0]);
+		raw_put(PAXOS_A_KEY, key, sizeof(key));
+		if (group_add)
+			raw_put(PAXOS_A_NEXT_KEY, key, sizeof(key));
+		raw_send();
+		raw_receive(take_quote, NULL);
+	}
+	return 0;
+}
+
 static const struct {
 	const char *name;
 	int least;
@@ -247,6 +281,7 @@ static const struct {
 	{ "learned", 1, learned },
 	{ "strict", 1, strict },
 	{ "unread", 1, unread },
+	{ "keys", 1, keys },
 };
 
 /* As one that got the socket from somebody else. */
@@ -272,6 +307,7 @@ int main(int argc, char **argv)
 		raw_resolve(NULL);
 		return commands[i].run(argc - 2, argv + 2);
 	}
-	fputs("usage: rawclient [as GID] propose|learn|events|learned|strict|unread ...\n", stderr);
+	fputs("usage: rawclient [as GID] propose|learn|events|learned|strict|unread|keys ...\n",
+	      stderr);
 	return 2;
 }

@@ -273,7 +273,7 @@ static int change(int fd, FILE *file, const char *how)
 		if (!memcmp(&frame, &longest, size))
 			continue;
 		send_frame(fd, &frame);
-		/* Each is to be counted: none may find the node's socket full. */
+		/* So that the node's socket does not fill up. */
 		if (!(++sent % FRAMES_MAX))
 			usleep(2000);
 	}
