@@ -30,7 +30,7 @@ ask() {
 # What the tool may say then: what to do, or that it cannot know.
 said_well() {
 	! grep -vE 'out of memory: .*try again|out of memory: the journal needs|outcome unknown|'\
-'did not answer in time|no quorum|no majority|no group kv here|group kv exists: delete it|'\
+'no memory for its answer|no quorum|no majority|no group kv here|group kv exists: delete it|'\
 'no such member|not chosen and durable|another node leads|/dev/[^ ]* is in use' /tmp/said
 }
 
@@ -107,7 +107,12 @@ starts_at_last() {
 	shift
 	for percent in 5 1 0; do
 		rate $percent
-		"$@" && comes_true 60 has_started "$node" || return
+		if ! "$@" 2>/tmp/refused; then
+			cat /tmp/refused
+			grep -qE 'out of memory|no memory for its answer' /tmp/refused || return
+			continue
+		fi
+		comes_true 60 has_started "$node" || return
 		says suspended field "$node" state || break
 		reason "$node" | grep -F 'out of memory' && stop_node "$node" || return
 	done
@@ -125,6 +130,18 @@ rate() { # percent: of what was armed
 }
 
 restarts_at_last() { stop_node "$1" && starts_at_last "$1" start_node "$1" 3; }
+
+# A group add is answered by a thread, which finds no memory for the group, nor to say so.
+refusal_is_lost() { # node
+	stop_node "$1" && arm_memory 100 || return
+	hit_on
+	sleep 3
+	refuses 3 "no memory for its answer" start_node "$1" 3
+	local status=$?
+	hit_off
+	disarm_memory
+	[ $status = 0 ] && start_node "$1" 3 && is_well "$1"
+}
 
 # A new node, of whose log the beginning may be trimmed already.
 joins() { # host, and its id
@@ -302,6 +319,7 @@ ok "allocations of requests fail" "ask_$some"
 ok "stop one" stop_node 1
 ok "allocations of group add and group del fail" "add_$some"
 ok "none is left over" none_is_left_over
+ok "a refusal that finds no memory is told as that" refusal_is_lost 3
 arm_memory 0
 ok "allocations of the module's threads fail" memory_fails "memory fails" 4 20
 ok "they really did" more_injected failslab

@@ -362,6 +362,13 @@ static bool is_over(const struct exchange *exchange)
 	       (exchange->ended || (exchange->lost && exchange->answered));
 }
 
+static int answer_lost(struct ipc *ipc)
+{
+	snprintf(ipc->message, sizeof(ipc->message),
+		 "the kernel had no memory for its answer: see if it was done, else try again");
+	return -ETIMEDOUT;
+}
+
 /* A dump is read to its end even after an error: the socket is used again. */
 static int run_exchange(struct ipc *ipc, struct exchange *exchange, int timeout_ms)
 {
@@ -372,9 +379,11 @@ static int run_exchange(struct ipc *ipc, struct exchange *exchange, int timeout_
 
 		now = now_us();
 		if (exchange->lost && now >= end_us)
-			return -ETIMEDOUT;
+			return answer_lost(ipc);
 		error = take_messages(ipc, exchange,
 				      now < end_us ? (end_us - now + 999) / 1000 : 0);
+		if (exchange->lost && error == -ETIMEDOUT)
+			return answer_lost(ipc);
 		if (error)
 			return error;
 		if (exchange->lost && !exchange->later && timeout_ms > IPC_AFTER_LOSS_MS) {
