@@ -143,15 +143,14 @@ refusal_is_lost() { # node
 	[ $status = 0 ] && start_node "$1" 3 && is_well "$1"
 }
 
-# A new node, of whose log the beginning may be trimmed already.
+# A new node, of whose log the beginning is trimmed already.
 joins() { # host, and its id
 	paxosctl format "$(disk_of "$1")" --cluster "$(field 1 cluster)" --node "$1" --join \
 		--force >/dev/null && starts_at_last "$1" start_joined "$1" 1 2 3 &&
 		tries px 1 -t 100 member add kv "$1" "$(address "$1")" || return
-	sleep 2
-	if says snapshot-needed field "$1" state; then
+	is_state "$1" snapshot-needed "" &&
 		tries px "$1" -t 60 snapshot-installed kv "$(($(field 1 first) - 1))" || return
-	fi
+	is_well "$1" || return
 	tries px 1 -t 100 member promote kv "$1"
 }
 
@@ -260,7 +259,7 @@ start_meets() { # node space probability
 
 starts_meet() { # node: superblocks, ring, then its writes, then anything
 	start_meets "$1" 0 100 && start_meets "$1" $((5 * 4096)) 100 &&
-		{ [ "$size" = small ] || starts_meet_anything "$1"; } && same_logs
+		{ [ "$size" = small ] || starts_meet_anything "$1"; } && same_logs 3
 }
 
 starts_meet_anything() {
@@ -282,7 +281,7 @@ write_fails() { # node
 }
 
 comes_back() { # node: by a restart only
-	stop_node "$1" && start_node "$1" 3 && is_well "$1" && same_logs && logs_hold /tmp/lines 3
+	stop_node "$1" && start_node "$1" 3 && is_well "$1" && same_logs 3 && logs_hold /tmp/lines 3
 }
 
 # What is not in memory any more is read from the disk: then there is an error, and later

@@ -276,7 +276,7 @@ start_joined() { # host peer...
 
 # All of the first $1 nodes delivered through the same slot and hold the same log.
 same_logs() {
-	local nodes=$1 i slot sum first=''
+	local nodes=${1:?how many nodes} i slot sum first=''
 	slot=$(highest "$nodes") || return
 	for ((i = 1; i <= nodes; i++)); do
 		px "$i" -t 120 wait kv chosen "$slot" >/dev/null || return
