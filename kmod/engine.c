@@ -197,11 +197,8 @@ static void take_written(struct paxos_group *group)
 /* Is it of this life of ours, and of the one that the member has proven? */
 static bool same_session(struct paxos_group *group, u32 member, const struct paxos_head *head)
 {
-	struct paxos_head mine;
-
-	/* A HELLO would name what anybody may have claimed by an old one. */
-	paxos_replica_head(group->replica, member, PAXOS_HEARTBEAT, &mine);
-	return head->to_session == group->nonce && mine.to_session == head->from_session;
+	return head->to_session == group->nonce &&
+	       head->from_session == paxos_replica_session(group->replica, member);
 }
 
 /*

@@ -687,6 +687,12 @@ void paxos_replica_head(const struct paxos_replica *r, u32 to, u8 type, struct p
 	memcpy(head->cluster, r->settings.cluster, sizeof(head->cluster));
 }
 
+/* The session that @member has proven, not one that an old HELLO claims; 0: none. */
+u64 paxos_replica_session(const struct paxos_replica *r, u32 member)
+{
+	return r->peer[member].session;
+}
+
 /* When the next tick is due. */
 u64 paxos_replica_next_us(const struct paxos_replica *r)
 {

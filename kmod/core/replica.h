@@ -102,6 +102,7 @@ bool paxos_replica_rests(const struct paxos_replica *replica);
 void paxos_replica_vow(const struct paxos_replica *replica, struct paxos_vow *vow);
 void paxos_replica_head(const struct paxos_replica *replica, u32 to, u8 type,
 			struct paxos_head *head);
+u64 paxos_replica_session(const struct paxos_replica *replica, u32 member);
 const struct paxos_table *paxos_replica_base(const struct paxos_replica *replica);
 void paxos_replica_trim_all(struct paxos_replica *replica, u64 slot, u64 now_us);
 void paxos_replica_base_again(struct paxos_replica *replica, struct paxos_effects *fx);
