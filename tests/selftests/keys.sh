@@ -129,7 +129,7 @@ sum_of() { # node counter...
 	local counter sum
 	sum=$(at "$1" grep '^Udp: [0-9]' /proc/net/snmp | cut -d' ' -f6)
 	for counter in "${@:2}"; do sum=$((sum + $(count_of "$1" "$counter"))); done
-	echo $sum
+	echo "$sum"
 }
 
 # each_dropped NODE HOW COUNTER...: these grow by just as many as there are such changes.
