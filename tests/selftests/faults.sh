@@ -284,11 +284,19 @@ comes_back() { # node: by a restart only
 	stop_node "$1" && start_node "$1" 3 && is_well "$1" && same_logs 3 && logs_hold /tmp/lines 3
 }
 
+# A node writes its commit index a while after its last value, and that write is not to fail.
+disk_rests() { # node
+	local stat before
+	stat=/sys/block/$(basename "$(disk_of "$1")")/stat
+	before=$(cat "$stat") && sleep 5 && says "$before" cat "$stat"
+}
+
 # What is not in memory any more is read from the disk: then there is an error, and later
 # there is not.
 reads_fail() { # node
 	local i status=1
 	px "$1" learn kv --raw | head -n 50 >/tmp/first
+	same_logs 3 && comes_true 60 disk_rests "$1" || return
 	disk_fails "$1" 0 probability=100
 	for i in 1 2 3; do
 		px "$1" learn kv --raw >/tmp/wrong 2>/tmp/refused || status=0
