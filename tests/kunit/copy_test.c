@@ -78,20 +78,7 @@ static void who_was_away_takes_the_place_of_an_image(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, b->session, 2994ull);
 	lab_claims(lab, B, A, 2005, &own, 0, NULL);
 	KUNIT_EXPECT_EQ(test, b->session, 2005ull);
-}
-
-/* B has become that image, and a HELLO of the life that it has forgotten comes late. */
-static void a_life_that_is_over_keeps_no_image_out(struct kunit *test)
-{
-	struct lab *lab = lab_start(test, 3, paxos_bit(A));
-	const struct paxos_peer *b = &lab->node[A].replica->peer[B];
-	struct paxos_message own = { .number = 5 };
-	struct paxos_message image = { .number = 4, .flags = PAXOS_FLAG_FORGOTTEN };
-
-	lab_claims(lab, B, A, 2005, &own, 0, NULL);
-	lab->now_us += 10000000;
-	lab_claims(lab, B, A, 2994, &image, 0, NULL);
-	lab_claims(lab, B, A, 2005, &own, 0, NULL);
+	/* Or B has become the image, and that HELLO was late: silence lets the image in again. */
 	lab_claims(lab, B, A, 2994, &image, 0, NULL);
 	KUNIT_EXPECT_EQ(test, b->session, 2005ull);
 	lab->now_us += 10000000;
@@ -108,7 +95,6 @@ static void a_life_that_is_over_keeps_no_image_out(struct kunit *test)
 }
 
 static struct kunit_case copy_cases[] = {
-	KUNIT_CASE(a_life_that_is_over_keeps_no_image_out),
 	KUNIT_CASE(one_hello_of_a_copy_is_forgotten),
 	KUNIT_CASE(nor_does_it_come_between_two),
 	KUNIT_CASE(a_new_life_with_an_old_mark_is_met),
