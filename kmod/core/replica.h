@@ -73,6 +73,9 @@ struct paxos_peer_view {
 	bool heard;
 	u64 heard_us;			/* time since it was last heard of */
 	u32 rtt_us;
+	u32 window;			/* congestion window, bytes; 0: the path has none */
+	u32 loss_ppm;			/* of the recent datagrams to it; valid with @window */
+	u64 retransmitted;		/* datagrams, in its present session; valid with @window */
 	u16 used;			/* of 1000 parts of its journal */
 	bool full;			/* it has little room for new values */
 	u64 commit;
