@@ -1327,7 +1327,7 @@ attribute-sets:
       -
         name: rtt-us
         type: u32
-        doc: Last measured round trip; 0 = none yet
+        doc: Round-trip time; 0 = none yet
       -
         name: chosen
         type: u64
@@ -1400,6 +1400,23 @@ attribute-sets:
         type: u8
         doc: >-
           As in STATUS; absent: it has not been heard from
+      -
+        name: window
+        type: u32
+        doc: >-
+          Congestion window of the path to it, in bytes; absent: unknown, as
+          for a peer that runs version 0.1.0
+      -
+        name: loss-ppm
+        type: u32
+        doc: >-
+          Recent datagrams to it that were lost, per million; only with WINDOW
+      -
+        name: retransmitted
+        type: u64
+        doc: >-
+          Datagrams retransmitted to it since either node started; only with
+          WINDOW
   -
     name: event
     name-prefix: paxos-event-a-

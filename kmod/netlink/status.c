@@ -129,6 +129,15 @@ static bool put_peer_keys(struct sk_buff *skb, const struct snapshot *shot, u16 
 			 nla_put_u32(skb, PAXOS_PEER_A_OTHER_KEY, keys->other_key)));
 }
 
+static bool put_peer_path(struct sk_buff *skb, const struct paxos_peer_view *peer)
+{
+	return peer->window &&
+	       (nla_put_u32(skb, PAXOS_PEER_A_WINDOW, peer->window) ||
+		nla_put_u32(skb, PAXOS_PEER_A_LOSS_PPM, peer->loss_ppm) ||
+		nla_put_u64_64bit(skb, PAXOS_PEER_A_RETRANSMITTED, peer->retransmitted,
+				  PAXOS_PEER_A_PAD));
+}
+
 /* What is known of the node, in a nest of @type. */
 static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *group,
 		    const struct paxos_peer_view *peer, const struct snapshot *shot)
@@ -157,7 +166,7 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 		return -EMSGSIZE;
 	if (peer->known && nla_put(skb, PAXOS_PEER_A_DISK, sizeof(peer->disk), peer->disk))
 		return -EMSGSIZE;
-	if (put_peer_keys(skb, shot, peer->node))
+	if (put_peer_keys(skb, shot, peer->node) || put_peer_path(skb, peer))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;

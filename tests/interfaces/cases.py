@@ -301,7 +301,7 @@ STORY = [
     (4, "status --check", 5, "no groups"),
     (1, "status kv", 0, Text(r"group kv  cluster [^\n]* gid 1234 \(may trim\)\nstate ok[^\n]*\n(.*\n)*"
                              r"ID +ADDRESS +ROLE +VOTER +HEALTH +HEARD +RTT +CHOSEN +DURABLE +LAG +"
-                             r"DISK USED +VERSION\n1 .*\n2 .*\n3 .*\n")),
+                             r"DISK USED +VERSION +LOSS +WINDOW\n1 .*\n2 .*\n3 .*\n")),
     SWEEP,
 
     # The log.

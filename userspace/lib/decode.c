@@ -125,6 +125,9 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	peer->reason_code = ipc_u16(attr[PAXOS_PEER_A_REASON_CODE]);
 	peer->version = ipc_u32(attr[PAXOS_PEER_A_VERSION]);
 	peer->log_format_max = ipc_u8(attr[PAXOS_PEER_A_LOG_FORMAT_MAX]);
+	peer->window = ipc_u32(attr[PAXOS_PEER_A_WINDOW]);
+	peer->loss_ppm = ipc_u32(attr[PAXOS_PEER_A_LOSS_PPM]);
+	peer->retransmitted = ipc_u64(attr[PAXOS_PEER_A_RETRANSMITTED]);
 }
 
 static void decode_stray(struct nlattr *nest, struct ipc_status *status)

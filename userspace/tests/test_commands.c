@@ -778,6 +778,34 @@ static void test_degraded(void)
 	asks("learn kv --count 1", "", 0, "(configuration)");
 }
 
+static void test_paths(void)
+{
+	struct ipc_status *status = healthy_group();
+
+	status->peer[0].window = 48 << 10;
+	status->peer[0].loss_ppm = 13000;
+	status->peer[0].retransmitted = 7;
+	asks("status kv", "", 0, "VERSION  LOSS  WINDOW\n");
+	asks("status kv", "", 0, " 1.3%  48 KiB\n");
+	asks("status kv", "", 0, " -     -\n");
+}
+
+static void test_lag(void)
+{
+	struct ipc_status *status = healthy_group();
+
+	status->chosen = 9000;
+	status->peer[1].chosen = 4000;
+	status->peer[1].health = PAXOS_HEALTH_CATCH_UP;
+	status->peer[1].can_vote = false;
+	asks("status kv --check", "", 0, "; node 3: catch-up (5000 slots behind)\n");
+	status = healthy_group();
+	status->chosen = 4000;
+	status->peer[0].chosen = 9000;
+	status->quorum.can_vote = false;
+	asks("status kv --check", "", 0, "; this node cannot (5000 slots behind)\n");
+}
+
 static void test_safe_to_stop(void)
 {
 	const char *line = "wait kv safe-to-stop -t 0.15";
@@ -1100,6 +1128,8 @@ int main(void)
 	test_health();
 	test_why();
 	test_degraded();
+	test_paths();
+	test_lag();
 	test_safe_to_stop();
 	test_advice_by_code();
 	test_only_copy();

@@ -3,6 +3,7 @@
  * What is said of a node of a group, so that status, peer list, member list and top
  * say the same.
  */
+#include <inttypes.h>
 #include <string.h>
 
 #include "node.h"
@@ -40,6 +41,16 @@ bool peer_is_up(const struct ipc_peer *peer)
 uint64_t peer_lag(const struct ipc_peer *peer, uint64_t chosen)
 {
 	return chosen > peer->chosen ? chosen - peer->chosen : 0;
+}
+
+uint64_t node_lag(const struct ipc_status *status)
+{
+	uint64_t newest = status->chosen;
+
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (status->peer[i].chosen > newest)
+			newest = status->peer[i].chosen;
+	return newest - status->chosen;
 }
 
 unsigned int quorum_need(const struct ipc_status *status)
@@ -158,20 +169,33 @@ const char *peer_obstacle(const struct ipc_peer *peer)
 	return peer->full ? name_of_reason(PAXOS_REASON_JOURNAL_FULL) : "not replying";
 }
 
+static size_t append_lag(char text[GROUP_HEALTH_MAX], size_t used, uint64_t lag)
+{
+	if (!lag || used >= GROUP_HEALTH_MAX)
+		return 0;
+	return snprintf(text + used, GROUP_HEALTH_MAX - used, " (%" PRIu64 " slots behind)", lag);
+}
+
 const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH_MAX])
 {
 	size_t used = snprintf(text, GROUP_HEALTH_MAX,
 			       "%u of %u voters can vote, failure tolerance %d",
 			       voters_able(status), status->voters, status->quorum.tolerance);
 
-	if (status->voter && !status->quorum.can_vote)
+	if (status->voter && !status->quorum.can_vote) {
 		used += snprintf(text + used, GROUP_HEALTH_MAX - used, "; this node cannot");
+		used += append_lag(text, used, node_lag(status));
+	}
 	for (unsigned int i = 0; i < status->peers && used < GROUP_HEALTH_MAX; i++) {
-		const char *obstacle = peer_obstacle(&status->peer[i]);
+		const struct ipc_peer *peer = &status->peer[i];
+		const char *obstacle = peer_obstacle(peer);
 
-		if (obstacle)
-			used += snprintf(text + used, GROUP_HEALTH_MAX - used, "; node %u: %s",
-					 status->peer[i].node, obstacle);
+		if (!obstacle)
+			continue;
+		used += snprintf(text + used, GROUP_HEALTH_MAX - used, "; node %u: %s", peer->node,
+				 obstacle);
+		if (peer->health == PAXOS_HEALTH_CATCH_UP)
+			used += append_lag(text, used, peer_lag(peer, status->chosen));
 	}
 	return text;
 }

@@ -16,6 +16,8 @@ const char *peer_role(const struct ipc_status *status, const struct ipc_peer *pe
 bool peer_is_up(const struct ipc_peer *peer);
 /* Slots that @peer is behind @chosen. */
 uint64_t peer_lag(const struct ipc_peer *peer, uint64_t chosen);
+/* Slots that this node is behind its most advanced peer. */
+uint64_t node_lag(const struct ipc_status *status);
 
 /* Why proposals do not work here, in words; NULL: they do. */
 const char *node_unready(const struct ipc_status *status);

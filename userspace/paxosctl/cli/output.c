@@ -205,12 +205,12 @@ struct table {
 	unsigned int columns;
 	size_t count;
 	struct cell *cell;
-	size_t width[TABLE_COLUMNS_MAX];
+	size_t width[];
 };
 
 struct table *table_new(unsigned int columns)
 {
-	struct table *table = must(calloc(1, sizeof(*table)));
+	struct table *table = must(calloc(1, sizeof(*table) + columns * sizeof(table->width[0])));
 
 	table->columns = columns;
 	return table;

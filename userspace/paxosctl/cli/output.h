@@ -65,7 +65,6 @@ enum color {
 };
 
 /* A table: cells are added row by row; printed when all widths are known. */
-#define TABLE_COLUMNS_MAX 12
 
 struct table;
 

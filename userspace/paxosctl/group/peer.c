@@ -15,6 +15,8 @@
 #include "resolve.h"
 #include "../cli/text.h"
 
+#define LOSS_WARN_PPM 10000
+
 int peer_add_run(const struct args *args)
 {
 	char text[ADDRESS_TEXT_MAX];
@@ -117,10 +119,22 @@ void peer_rtt_cell(struct table *table, const struct ipc_peer *peer)
 		table_cell(table, COLOR_NONE, "-");
 }
 
+void peer_path_cells(struct table *table, const struct ipc_peer *peer)
+{
+	if (!peer->window) {
+		table_cell(table, COLOR_NONE, "-");
+		table_cell(table, COLOR_NONE, "-");
+		return;
+	}
+	table_cell(table, peer->loss_ppm >= LOSS_WARN_PPM ? COLOR_WARN : COLOR_NONE, "%.1f%%",
+		   peer->loss_ppm / 1e4);
+	table_cell(table, COLOR_NONE, "%.0f KiB", peer->window / 1024.0);
+}
+
 static void print_peers(const struct ipc_peer *list, unsigned int count)
 {
 	static const char * const head[] = {
-		"ID", "ADDRESS", "VOTER", "HEALTH", "HEARD", "RTT", "CHOSEN",
+		"ID", "ADDRESS", "VOTER", "HEALTH", "HEARD", "RTT", "CHOSEN", "LOSS", "WINDOW",
 	};
 	unsigned int columns = sizeof(head) / sizeof(head[0]);
 	struct table *table = table_new(columns);
@@ -137,6 +151,7 @@ static void print_peers(const struct ipc_peer *list, unsigned int count)
 		peer_heard_cell(table, &list[i]);
 		peer_rtt_cell(table, &list[i]);
 		table_cell(table, COLOR_NONE, "%" PRIu64, list[i].chosen);
+		peer_path_cells(table, &list[i]);
 	}
 	table_print(table);
 }

@@ -9,5 +9,7 @@
 json_t *peer_json(const struct ipc_peer *peer);
 void peer_heard_cell(struct table *table, const struct ipc_peer *peer);
 void peer_rtt_cell(struct table *table, const struct ipc_peer *peer);
+/* The columns LOSS and WINDOW. */
+void peer_path_cells(struct table *table, const struct ipc_peer *peer);
 
 #endif

@@ -300,11 +300,7 @@ static void version_cell(struct table *table, uint32_t version)
 static void own_row(struct table *table, const struct ipc_status *status)
 {
 	char text[ADDRESS_TEXT_MAX];
-	uint64_t newest = status->chosen;
 
-	for (unsigned int i = 0; i < status->peers; i++)
-		if (status->peer[i].chosen > newest)
-			newest = status->peer[i].chosen;
 	table_cell(table, COLOR_HEAD, "%u", status->node);
 	table_cell(table, COLOR_NONE, "%s", address_print(&status->listen, text));
 	table_cell(table, COLOR_NONE, "%s", text_role(status->role));
@@ -314,9 +310,11 @@ static void own_row(struct table *table, const struct ipc_status *status)
 	table_cell(table, COLOR_NONE, "-");
 	table_cell(table, COLOR_NONE, "%" PRIu64, status->chosen);
 	table_cell(table, COLOR_NONE, "%" PRIu64, status->durable);
-	table_cell(table, COLOR_NONE, "%" PRIu64, newest - status->chosen);
+	table_cell(table, COLOR_NONE, "%" PRIu64, node_lag(status));
 	disk_cell(table, status);
 	version_cell(table, module_version(status));
+	table_cell(table, COLOR_NONE, "-");
+	table_cell(table, COLOR_NONE, "-");
 }
 
 static void peer_row(struct table *table, const struct ipc_status *status,
@@ -333,20 +331,22 @@ static void peer_row(struct table *table, const struct ipc_status *status,
 	peer_rtt_cell(table, peer);
 	table_cell(table, COLOR_NONE, "%" PRIu64, peer->chosen);
 	table_cell(table, COLOR_NONE, "-");
-	table_cell(table, COLOR_NONE, "%" PRIu64, peer_lag(peer, status->chosen));
+	table_cell(table, peer->health == PAXOS_HEALTH_CATCH_UP ? COLOR_WARN : COLOR_NONE,
+		   "%" PRIu64, peer_lag(peer, status->chosen));
 	if (peer->told_used)
 		table_cell(table, peer->full ? COLOR_BAD : COLOR_NONE, "%u%%%s", peer->used / 10,
 			   peer->full ? ", full" : "");
 	else
 		table_cell(table, COLOR_NONE, "-");
 	version_cell(table, peer->version);
+	peer_path_cells(table, peer);
 }
 
 static void print_status(const struct ipc_status *status)
 {
 	static const char * const head[] = {
 		"ID", "ADDRESS", "ROLE", "VOTER", "HEALTH", "HEARD", "RTT", "CHOSEN", "DURABLE",
-		"LAG", "DISK USED", "VERSION",
+		"LAG", "DISK USED", "VERSION", "LOSS", "WINDOW",
 	};
 	struct table *table;
 
