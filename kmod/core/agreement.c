@@ -127,6 +127,10 @@ static u32 against(const struct paxos_replica *r, const struct paxos_governs *ow
 		if (i == r->self || r->peer[i].forgotten ||
 		    !paxos_governs_differ(own, &r->peer[i].governs, &about))
 			continue;
+		/* A joiner may have met a second bootstrap, or another log. */
+		if (r->settings.join && !r->confirmed &&
+		    (r->peer[i].fresh || !paxos_identity_trusts(r, i)))
+			continue;
 		differ |= paxos_bit(i);
 		*slot = port_max(*slot, about);
 	}

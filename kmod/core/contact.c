@@ -522,6 +522,25 @@ static void answer_soon(struct paxos_replica *r, struct paxos_peer *peer)
 		peer->greeted_us = 0;
 }
 
+/*
+ * This node may have met a non-member that was then reformatted, and added by a change that
+ * this node missed.  Only a confirmed node is ahead, so its disk is the one that the log names.
+ */
+static void drop_earlier_disk(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	struct paxos_member *member = &r->member[from];
+	struct paxos_cursor cursor = {};
+	struct paxos_item own;
+
+	if (!member->known || (r->newest.members | r->older.members) & paxos_bit(from) ||
+	    !paxos_message_next(m, &cursor, &own) || own.slot != member->node ||
+	    !memcmp(member->disk, own.claim.disk, sizeof(member->disk)) ||
+	    !paxos_identity_ahead(r, m, member->node))
+		return;
+	paxos_members_reset(r, from);
+	member->known = false;
+}
+
 /* Is this HELLO of a life that we met before the present one: delayed, or sent again? */
 static bool is_over(const struct paxos_replica *r, const struct paxos_head *head,
 		    const struct paxos_message *m, u8 from)
@@ -543,6 +562,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
 	struct paxos_cursor cursor = {};
 	struct paxos_item own;
 
+	drop_earlier_disk(r, m, from);
 	if (!paxos_message_next(m, &cursor, &own) || own.slot != head->from)
 		return;
 	/* A second host with this id, or a blank disk under an old one. */

@@ -101,14 +101,28 @@ bool paxos_identity_foreign(const struct paxos_replica *r, const struct paxos_me
 
 /*
  * May an unconfirmed node learn from @member?  It can be in contact with two logs before it
- * holds a slot of either, and must not combine them.
+ * holds a slot of either, and must not combine them.  An unconfirmed founder has no log, and its
+ * voter list may be that of a mistaken second bootstrap.
  */
 bool paxos_identity_trusts(const struct paxos_replica *r, unsigned int member)
 {
-	const struct paxos_summary *summary = &r->peer[member].summary;
+	const struct paxos_peer *peer = &r->peer[member];
+	const struct paxos_summary *summary = &peer->summary;
 	const u8 *seed = seed_of(r);
 
-	return !summary->seeded || (seed && !memcmp(seed, summary->seed, sizeof(summary->seed)));
+	if (!summary->seeded)
+		return !(paxos_joining(r) && peer->fresh && peer->governs.voter);
+	return seed && !memcmp(seed, summary->seed, sizeof(summary->seed));
+}
+
+/* End the sessions with other logs, which began while this node had no slot. */
+void paxos_identity_drop_foreign(struct paxos_replica *r)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (r->table.slot && !paxos_identity_trusts(r, i))
+			paxos_members_reset(r, i);
 }
 
 enum named { NAMED_NO_DISK, NAMED_OUR_DISK, NAMED_OTHER_DISK };
@@ -154,7 +168,7 @@ static bool is_sole_voter(const struct paxos_replica *r)
 void paxos_identity_start(struct paxos_replica *r)
 {
 	r->founder.listen_until_us = r->now_us + paxos_election_us(r);
-	if (!r->settings.join && !r->table.newest.slot && (!r->confirmed || is_sole_voter(r)))
+	if (!r->settings.join && (!r->confirmed || is_sole_voter(r)))
 		r->round_us = r->founder.listen_until_us;
 }
 

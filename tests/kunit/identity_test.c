@@ -17,6 +17,20 @@ static bool commits(struct lab *lab, u8 node, const char *text)
 	return log_find(lab, node, text);
 }
 
+/* Cut the links between two sets of nodes. */
+static void split(struct lab *lab, u32 one, u32 other)
+{
+	u8 i;
+
+	for (i = 0; i < NODES_MAX; i++)
+		lab->cut[i] |= (one & paxos_bit(i) ? other : 0) | (other & paxos_bit(i) ? one : 0);
+}
+
+static void heal(struct lab *lab)
+{
+	memset(lab->cut, 0, sizeof(lab->cut));
+}
+
 static struct lab *founded(struct kunit *test, u8 nodes)
 {
 	struct lab *lab = lab_start_fresh(test, nodes, paxos_bit(nodes) - 1);
@@ -184,6 +198,128 @@ static void a_removal_from_another_log_has_no_effect(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->state, PAXOS_STATE_OK);
 }
 
+/* B had met an earlier disk of D, which was reformatted before it was added. */
+static void a_missed_change_overrides_an_applicants_earlier_disk(struct kunit *test)
+{
+	struct lab *lab = founded(test, 3);
+
+	lab_join(lab);
+	lab_live(lab, 500);
+	split(lab, paxos_bit(B), ~0u);
+	lab_format(lab, D, 0);
+	KUNIT_ASSERT_TRUE(test, commits(lab, A, "before"));
+	change(lab, PAXOS_MEMBER_ADD, D, A);
+	change(lab, PAXOS_MEMBER_REPLACE, C, D);
+	lab_power_cut(lab, A);
+	lab_power_cut(lab, C);
+	heal(lab);
+	KUNIT_EXPECT_TRUE(test, commits(lab, B, "after"));
+}
+
+/* A lost its disk and was bootstrapped with a file that already lists its replacement, D. */
+static void a_blank_founder_does_not_mislead_a_joiner(struct kunit *test)
+{
+	struct lab *lab = founded(test, 3);
+
+	lab->node[B].no_address = paxos_bit(D);
+	lab->node[C].no_address = paxos_bit(D);
+	lab_power_cut(lab, A);
+	lab_join(lab);
+	lab_format(lab, A, 4);
+	KUNIT_ASSERT_TRUE(test, commits(lab, B, "before"));
+	lab->node[B].no_address = 0;
+	lab_member(lab, B, PAXOS_MEMBER_ADD, D, B, false, 1);
+	lab_live(lab, 4000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, B, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, log_find(lab, D, "before"), 1);
+}
+
+static void another_log_does_not_outvote_a_joiner(struct kunit *test)
+{
+	struct lab *lab = founded(test, 2);
+
+	split(lab, paxos_bit(A), paxos_bit(B));
+	lab_format(lab, A, 1);
+	KUNIT_ASSERT_TRUE(test, commits(lab, A, "fork"));
+	lab_join(lab);
+	lab_member(lab, A, PAXOS_MEMBER_ADD, C, A, false, 1);
+	lab_live(lab, 1500);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->delivered, 0ull);
+	lab_power_cut(lab, A);
+	lab_live(lab, 4000);
+	KUNIT_EXPECT_EQ(test, log_find(lab, C, "old"), 1);
+}
+
+/* B and C run the first log, and D runs a second log.  Both add E, which has no slot yet. */
+static struct lab *added_to_two_logs(struct kunit *test)
+{
+	u32 first = paxos_bit(B) | paxos_bit(C);
+	struct lab *lab = founded(test, 3);
+
+	change(lab, PAXOS_MEMBER_REMOVE, A, A);
+	split(lab, first, ~first);
+	lab_format(lab, A, 1);
+	KUNIT_ASSERT_TRUE(test, commits(lab, A, "fork"));
+	change(lab, PAXOS_MEMBER_ADD, lab_join(lab), A);
+	change(lab, PAXOS_MEMBER_REPLACE, A, D);
+	lab_power_cut(lab, A);
+	lab_live(lab, 3000);
+	heal(lab);
+	split(lab, first, paxos_bit(D));
+	lab_join(lab);
+	lab_live(lab, 1000);
+	lab_member(lab, B, PAXOS_MEMBER_ADD, E, B, false, 1);
+	lab_member(lab, D, PAXOS_MEMBER_ADD, E, D, false, 1);
+	lab_live(lab, 1500);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, E)->delivered, 0ull);
+	return lab;
+}
+
+static void a_joiner_accepts_nothing_from_another_log(struct kunit *test)
+{
+	struct lab *lab = added_to_two_logs(test);
+	u64 slot;
+
+	/* The first log overtakes the second, and E installs a snapshot of it. */
+	split(lab, paxos_bit(D) | paxos_bit(E), ~0u);
+	lab_member(lab, B, PAXOS_MEMBER_MOVE, C, B, false, 1);
+	lab_live(lab, 1500);
+	lab_member(lab, B, PAXOS_MEMBER_MOVE, C, B, false, 1);
+	lab_live(lab, 1500);
+	slot = lab_view(lab, B)->delivered;
+	KUNIT_ASSERT_LT(test, lab_view(lab, D)->delivered, slot);
+	lab_trim(lab, B, slot, 3);
+	lab_trim(lab, C, slot, 3);
+	heal(lab);
+	split(lab, paxos_bit(D), ~0u);
+	lab_live(lab, 2000);
+	lab_install(lab, E, slot, 4);
+	lab_settle(lab);
+	KUNIT_ASSERT_TRUE(test, paxos_may_vote(lab->node[E].replica));
+	/* The second log's ACCEPTs arrive before its next HELLO. */
+	while (lab->node[D].replica->commit < slot + 2) {
+		lab_propose(lab, D, "foreign", 0);
+		lab_write(lab, D);
+		KUNIT_ASSERT_TRUE(test, lab_deliver(lab, D, E, PAXOS_ACCEPT));
+	}
+	KUNIT_EXPECT_EQ(test, lab_view(lab, E)->delivered, slot);
+}
+
+static void a_second_log_with_a_learner_listens_after_a_restart(struct kunit *test)
+{
+	struct lab *lab = test->priv;
+
+	lab->mode = PAXOS_MODE_BASIC;
+	founded_again(test);
+	split(lab, paxos_bit(B), ~0u);
+	KUNIT_ASSERT_TRUE(test, commits(lab, A, "fork"));
+	lab->node[A].no_address = paxos_bit(B);
+	change(lab, PAXOS_MEMBER_ADD, lab_join(lab), A);
+	heal(lab);
+	lab_restart(lab, A);
+	KUNIT_EXPECT_FALSE(test, commits(lab, A, "again"));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(each_bootstrap_has_its_own_identity),
 	KUNIT_CASE(the_identity_survives_a_trim_and_reaches_a_joiner),
@@ -195,6 +331,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_voter_that_missed_a_change_learns_from_the_new_voter),
 	KUNIT_CASE(a_joiner_does_not_combine_two_logs),
 	KUNIT_CASE(a_removal_from_another_log_has_no_effect),
+	KUNIT_CASE(a_missed_change_overrides_an_applicants_earlier_disk),
+	KUNIT_CASE(a_blank_founder_does_not_mislead_a_joiner),
+	KUNIT_CASE(another_log_does_not_outvote_a_joiner),
+	KUNIT_CASE(a_joiner_accepts_nothing_from_another_log),
+	KUNIT_CASE(a_second_log_with_a_learner_listens_after_a_restart),
 	{}
 };
 
