@@ -496,6 +496,9 @@ static void step_ready(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int at = paxos_replica_member(r, r->change.applicant);
 
+	/* Rule 10: the first change lists every founder's disk, so it waits for the bootstrap. */
+	if (!r->confirmed)
+		return;
 	/* It could not read the log, whose format may be about to change (rules.c). */
 	if (at >= 0 && paxos_rules_known(r, at) < paxos_replica_rules(r))
 		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OLDER, fx);

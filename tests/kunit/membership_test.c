@@ -793,6 +793,27 @@ static void addresses_outlast_a_full_queue(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, config->member[B].endpoint.port, 77);
 }
 
+/* Rule 10: if the change omitted C's disk, the learner D could fill in a blank one later. */
+static void a_change_requested_during_bootstrap_lists_every_disk(struct kunit *test)
+{
+	struct lab *lab = lab_start_fresh(test, 3, 7);
+
+	lab_power_cut(lab, C);
+	lab->node[C].no_address = paxos_bit(D);
+	lab_member(lab, A, PAXOS_MEMBER_ADD, lab_join(lab), A, false, 7);
+	lab_live(lab, 500);
+	lab->cut[D] = paxos_bit(C);
+	lab_restart(lab, C);
+	lab_live(lab, 4000);
+	KUNIT_ASSERT_EQ(test, answer_of(lab, A)->outcome, PAXOS_OUTCOME_CHOSEN);
+	lab->cut[D] = 0;
+	lab->node[C].no_address = 0;
+	lab_format(lab, C, 0);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_TRUE(test, change(lab, D, PAXOS_MEMBER_PROMOTE, D, D));
+	KUNIT_EXPECT_FALSE(test, paxos_may_vote(lab->node[C].replica));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(who_was_told_to_go_still_helps),
 	KUNIT_CASE(what_another_disk_said_does_not_count),
@@ -821,6 +842,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_first_voter_is_confirmed_by_the_log),
 	KUNIT_CASE(an_index_is_given_back_clean),
 	KUNIT_CASE(addresses_outlast_a_full_queue),
+	KUNIT_CASE(a_change_requested_during_bootstrap_lists_every_disk),
 	{}
 };
 
