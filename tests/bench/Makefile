@@ -3,15 +3,18 @@
 CFLAGS ?= -O2 -g
 override CFLAGS += -std=gnu11 -Wall -Wextra -D_GNU_SOURCE
 
-all: build/probe
+all: build/probe build/loadgen build/neighbor
 
 # The others that it is compared with; tests/lab/install.sh bench has what this needs.
-peers: build/raft build/etcd-load
+peers: build/raft
 
 build/probe: probe.c times.h mark.h | build
 	$(CC) $(CFLAGS) -static -o $@ $<
 
-build/etcd-load: peers/etcd.c times.h | build
+build/loadgen: $(wildcard loadgen/*) times.h ../../include/uapi/linux/paxos.h | build
+	$(CC) $(CFLAGS) -fno-strict-aliasing -I../../include/uapi -static -s -o $@ loadgen/*.c
+
+build/neighbor: neighbor.c times.h | build
 	$(CC) $(CFLAGS) -static -o $@ $<
 
 build/raft: peers/raft.c times.h | build

@@ -3,10 +3,9 @@
 
 import os
 import pathlib
-import sys
 from collections.abc import Sequence
 
-from common import LabError, tool
+from common import tool
 
 BENCH = pathlib.Path(__file__).resolve().parent
 TESTS = BENCH.parent
@@ -33,27 +32,15 @@ def prepare(module: pathlib.Path | None = None) -> pathlib.Path:
     return module
 
 
-def raft() -> Files:
-    tool("make", "-s", "-C", BENCH, "build/raft")
-    return {BENCH / "build/raft": "/bench/raft"}
-
-
-def etcd() -> Files:
-    tool("make", "-s", "-C", BENCH, "build/etcd-load")
-    return {BENCH / "build/etcd-load": "/bench/etcd-load",
-            pathlib.Path(tool(BENCH / "peers/etcd.sh")): "/bench/etcd"}
-
-
-def peers() -> Files:
-    """What the guest needs for those that can be had here."""
-    files: Files = {}
-    for peer in (raft, etcd):
-        try:
-            files |= peer()
-        except LabError as error:
-            print(f"bench: skipping {peer.__name__} (tests/lab/install.sh bench installs its "
-                  f"dependencies): {error}", file=sys.stderr)
-    return files
+def peer_files(system: str) -> Files:
+    """The programs that the guest needs in order to measure another system."""
+    if system == "raft":
+        tool("make", "-s", "-C", BENCH, "build/raft")
+        return {BENCH / "build/raft": "/bench/raft"}
+    if system == "etcd":
+        return {pathlib.Path(tool(BENCH / "peers/etcd.sh")): "/bench/etcd",
+                pathlib.Path("/sbin/mke2fs"): "/bench/mke2fs"}
+    return {}
 
 
 def profiler(symbols: pathlib.Path, output: pathlib.Path) -> tuple[Files, list[str]]:
@@ -70,7 +57,9 @@ def guest_options(module: pathlib.Path, others: Files,
         module / "paxos.ko": "/paxos.ko",
         BENCH / "module/paxos_bench.ko": "/paxos_bench.ko",
         BENCH / "build/probe": "/bin/probe",
-        BENCH / "measure.sh": "/bench/measure.sh",
+        BENCH / "build/loadgen": "/bin/loadgen",
+        BENCH / "build/neighbor": "/bin/neighbor",
+        BENCH / "guest": "/bench",
         BENCH / "peers/measure.sh": "/bench/peers.sh",
         USERSPACE / "paxosctl/paxosctl": "/bin/paxosctl",
         TESTS / "selftests": "/selftests",

@@ -1,110 +1,216 @@
 # SPDX-License-Identifier: GPL-2.0
-"""What is wanted of the figures: the goals, and what must not get worse."""
+"""The scenarios, the figures that are derived from their samples, and the goal for each figure."""
 
-import math
+from collections.abc import Callable
 from typing import NamedTuple
 
-from figures import Figures, Load
+from results import NotMeasured, Results, Series
 
-WORSE = 1.05                    # than the baseline, and it fails
+WORSE = 1.05                    # a cost above this multiple of the baseline fails
+
+# As the scripts in guest/ configure them.
+RTT_MS = 1
+ELECTION_MS = 1000
+THIN_BYTES_PER_S = 10e6 / 8
+THIN_VALUE_BYTES = 32768
+
+# The default repetitions for each system.  The order is that of a complete run: etcd's cluster is
+# new for "memory", has seen no loss before "loss", and moves to ext4 for the last two scenarios.
+SCENARIOS = {
+    "memory": {"paxos": 3, "etcd": 1},
+    "cost": {"paxos": 3, "etcd": 3},
+    "raft": {"paxos": 3, "raft": 3},
+    "barriers": {"paxos": 3, "etcd": 3},
+    "hogs": {"paxos": 3, "etcd": 2},
+    "transfer": {"paxos": 7, "etcd": 5},
+    "stop": {"paxos": 5, "etcd": 3},
+    "crash": {"paxos": 15, "etcd": 7},
+    "slow-link": {"paxos": 3, "etcd": 2},
+    "slow-sender": {"paxos": 3, "etcd": 2},
+    "thin": {"paxos": 3, "etcd": 2},
+    "thin-sender": {"paxos": 3, "etcd": 2},
+    "tcp": {"paxos": 3, "etcd": 2},
+    "loss": {"paxos": 3, "etcd": 2},
+    "tail": {"paxos": 3, "etcd": 2},
+    "slow-disk": {"paxos": 3, "etcd": 2},
+    "slow-leader": {"paxos": 3, "etcd": 2},
+    "catch-up": {"paxos": 3},
+    "sweep": {"paxos": 2},
+    "depths": {"paxos": 1},
+    "sizes": {"paxos": 1},
+    "two": {"paxos": 3},
+}
+QUICK = {"quick": {"paxos": 1}}
+
+
+class View(NamedTuple):
+    """The samples of one scenario on one system."""
+
+    results: Results
+    scenario: str
+    system: str = "paxos"
+
+    def __call__(self, case: str, figure: str) -> Series:
+        return self.results.series(self.scenario, case, figure, self.system)
+
+    def ratio(self, case: str, reference: str, figure: str = "per_s") -> Series:
+        return self(case, figure) / self(reference, figure)
+
+    def load(self, way: str, depth: int, size: int = 64, *, by: str = "leader", nodes: int = 3,
+             setting: str = "fast", figure: str = "each_us") -> Series:
+        return self(f"{way}, {by}, depth {depth}, {size} B, {nodes} nodes, {setting}", figure)
+
+    def part(self, name: str, nodes: int = 3, setting: str = "fast") -> float:
+        """The microseconds of one basic operation."""
+        return self(f"{name}, {nodes} nodes, {setting}", "p50_us").median
+
+    def _sum(self, kind: str, writes: int, nodes: int, setting: str) -> float:
+        # The one CPU does the writes in turn, but waits for slow disks simultaneously.
+        return (self.part(kind, nodes, setting) + self.part("wake", nodes, setting) +
+                self.part("write", nodes, setting) * (1 if setting == "slow" else writes))
+
+    def reference(self, nodes: int = 3, setting: str = "fast") -> float:
+        """A round to all followers, a write on every node, and waking the caller."""
+        return self._sum("round", nodes, nodes, setting)
+
+    def lower_bound(self, nodes: int = 3, setting: str = "fast") -> float:
+        """The same for a bare majority."""
+        return self._sum("quorum round", nodes // 2 + 1, nodes, setting)
 
 
 class Row(NamedTuple):
+    scenario: str
     what: str
-    here: float
-    goal: float
-    unit: str
-    at_least: bool = False
+    figure: Callable[[View], Series]
+    at_most: float | None = None
+    at_least: float | None = None
 
-    def missed_by(self) -> float:
-        """In parts of the goal; 0: met."""
-        ratio = self.goal / self.here if self.at_least else self.here / self.goal
-        return max(0.0, ratio - 1)
+    def value(self, results: Results, system: str) -> Series | None:
+        try:
+            return self.figure(View(results, self.scenario, system))
+        except NotMeasured:
+            return None
 
-    def line(self) -> str:
-        missed = self.missed_by()
-        said = f"missed by {100 * missed:.0f} %" if missed else "met"
-        goal = f"{'>=' if self.at_least else '<='} {self.goal:g}"
-        return f"| {self.what} | {self.here:.3g} {self.unit}".rstrip() + f" | {goal} | {said} |"
+    def goal(self) -> str:
+        if self.at_most is not None:
+            return f"<= {self.at_most:g}"
+        return "" if self.at_least is None else f">= {self.at_least:g}"
 
-
-def peer_rows(figures: Figures) -> list[Row]:
-    rows = []
-    for peer, depth, goal in (("canonical/raft", 1, 2), ("canonical/raft", 64, 10),
-                              ("etcd", 1, 10), ("etcd", 64, 35)):
-        ours, theirs = figures.load("netlink", depth), figures.load(peer, depth)
-        if ours and theirs:
-            rows.append(Row(f"{peer} over ours, depth {depth}", theirs.each_us / ours.each_us,
-                            goal, "", at_least=True))
-    return rows
+    def verdict(self, value: float) -> str:
+        if self.at_most is not None:
+            return "met" if value <= self.at_most else "missed"
+        if self.at_least is not None:
+            return "met" if value >= self.at_least else "missed"
+        return ""
 
 
-def sealed_rows(figures: Figures) -> list[Row]:
-    """What a key costs."""
-    sealed, plain = figures.load("netlink", 1, setting="sealed"), figures.load("netlink", 1)
-    large = figures.load("netlink", 16, 32768, setting="sealed")
-    if not sealed or not plain or not large:
-        return []
-    return [Row("with a key over without, depth 1", sealed.each_us / plain.each_us, 1.3, ""),
-            Row("values of 32 KiB, depth 16, with a key", 32768 / large.each_us, 23, "MB/s",
-                at_least=True)]
+def slow_follower(scenario: str, what: str) -> list[Row]:
+    return [Row(scenario, f"{what}: throughput / healthy",
+                lambda v: v.ratio("slow", "healthy"), at_least=0.9),
+            Row(scenario, f"{what}: p99 / healthy",
+                lambda v: v.ratio("slow", "healthy", "p99_ms"), at_most=3)]
 
 
-def rows(figures: Figures) -> list[Row]:
-    """The goals, as far as their figures were measured."""
-    table: list[Row] = []
-
-    def add(load: Load | None, what: str, goal: float, unit: str, divisor: float = 1) -> None:
-        if load:
-            table.append(Row(what, load.each_us / divisor, goal, unit))
-
-    add(figures.load("thread", 1), "`paxos_propose()`, depth 1, over the floor", 1.15, "",
-        figures.floor())
-    add(figures.load("netlink", 1), "netlink on the leader's host, depth 1", 100, "k")
-    add(figures.load("netlink", 1, by="follower"), "netlink on a follower's host, depth 1", 125, "k")
-    add(figures.load("netlink", 64), "netlink, depth 64", 14, "k")
-    add(figures.load("api", 64), "exported API, depth 64", 11, "k")
-    table += peer_rows(figures)
-    slow = figures.load("thread", 1, setting="slow")
-    if slow:
-        table.append(Row("slow links and disks, depth 1: p50 over the floor",
-                         slow.p50_us / figures.floor(setting="slow"), 1.15, ""))
-    add(figures.load("netlink", 16, 1024), "values of 1 KiB, depth 16", 35, "k")
-    large = figures.load("netlink", 16, 32768)
-    if large:
-        table.append(Row("values of 32 KiB, depth 16", 32768 / large.each_us, 100, "MB/s",
-                         at_least=True))
-    table += sealed_rows(figures)
-    beside = figures.together(2) / figures.together(1)
-    if not math.isnan(beside):
-        table.append(Row("each of two groups on two processors over one on one, depth 64", beside,
-                         0.95, "", at_least=True))
-    deep = figures.load("netlink", 64)
-    if deep:
-        add(figures.load("netlink", 64, nodes=5), "5 nodes over 3, depth 64", 1.3, "", deep.each_us)
-        table.append(Row("commits that share a write, depth 64: leader", deep.leader_commits, 50,
-                         "", at_least=True))
-        table.append(Row("commits that share a write, depth 64: follower", deep.follower_commits,
-                         32, "", at_least=True))
-    return table
+def thin_link(scenario: str, case: str, what: str) -> list[Row]:
+    return [Row(scenario, f"{what}: goodput / link",
+                lambda v: v(case, "per_s") / (THIN_BYTES_PER_S / THIN_VALUE_BYTES), at_least=0.85),
+            Row(scenario, f"{what}: packets dropped, %",
+                lambda v: v(f"{case} packets", "dropped_percent"), at_most=5)]
 
 
-def ratios(figures: Figures) -> dict[str, float]:
-    """What is compared with the baseline: times over the floor of the same boot."""
-    found = {}
-    for way, by, depth, size, nodes, setting in (
-            ("thread", "leader", 1, 64, 3, "fast"),
-            ("netlink", "leader", 1, 64, 3, "fast"),
-            ("netlink", "follower", 1, 64, 3, "fast"),
-            ("api", "leader", 64, 64, 3, "fast"),
-            ("netlink", "leader", 64, 64, 3, "fast"),
-            ("netlink", "follower", 64, 64, 3, "fast"),
-            ("netlink", "leader", 16, 1024, 3, "fast"),
-            ("netlink", "leader", 16, 32768, 3, "fast"),
-            ("netlink", "leader", 64, 64, 5, "fast"),
-            ("thread", "leader", 1, 64, 3, "slow")):
-        load = figures.load(way, depth, size, nodes=nodes, setting=setting, by=by)
-        if load:
-            name = f"{way}, {by}, depth {depth}, {size} B, {nodes} nodes, {setting}"
-            found[name] = round(load.each_us / figures.floor(nodes=nodes, setting=setting), 3)
-    return found
+def tail(kind: str) -> Row:
+    return Row("tail", f"Follower, {kind}: p99.9 at 1% loss / lossless median",
+               lambda v: v(f"{kind} 1%", "p999_ms") / v(f"{kind} 0%", "p50_ms"), at_most=10)
+
+
+def over_raft(view: View, depth: int) -> Series:
+    theirs = View(view.results, "raft", "raft")(f"depth {depth}", "each_us")
+    return theirs / view.load("netlink", depth, setting="plain")
+
+
+def megabytes_per_s(view: View, size: int, setting: str = "fast") -> Series:
+    return view.load("netlink", 16, size, setting=setting).map(lambda us: size / us)
+
+
+ROWS = [
+    Row("stop", "Pause at a planned stop of the leader / RTT",
+        lambda v: v("pause", "pause_ms") / RTT_MS, at_most=10),
+    Row("transfer", "Pause at a leader transfer / RTT",
+        lambda v: v("pause", "pause_ms") / RTT_MS, at_most=10),
+    Row("crash", "Pause after a crash / election timeout",
+        lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=1.15),
+    Row("loss", "Follower, depth 1: throughput at 1% loss / lossless",
+        lambda v: v.ratio("1%", "0%"), at_least=0.9),
+    Row("loss", "Follower, depth 1: throughput at 5% loss / lossless",
+        lambda v: v.ratio("5%", "0%"), at_least=0.6),
+    tail("writes"),
+    tail("reads"),
+    *slow_follower("slow-disk", "A follower with a slow disk"),
+    *slow_follower("slow-link", "A follower on a slow link"),
+    *slow_follower("slow-sender", "The same, queue on the sender"),
+    Row("slow-leader", "Leader with a slow disk: throughput after 5 s / healthy",
+        lambda v: v.ratio("slow", "healthy"), at_least=0.9),
+    *thin_link("thin", "switch", "10 Mbit/s, short queue"),
+    *thin_link("thin-sender", "sender", "The same, queue on the sender"),
+    Row("tcp", "Share of the link left to a TCP flow",
+        lambda v: v("TCP", "bytes_per_s") / THIN_BYTES_PER_S, at_least=0.35),
+    Row("hogs", "Throughput beside 8 CPU hogs / alone",
+        lambda v: v.ratio("8 hogs", "alone"), at_least=0.95),
+    Row("catch-up", "Catch-up rate / highest commit rate, RTT 20 ms",
+        lambda v: v.ratio("catch-up", "commits"), at_least=4),
+    Row("barriers", "Barriers per second, follower / leader, no delay",
+        lambda v: v.ratio("follower", "leader"), at_least=0.8),
+    Row("memory", "Memory of an idle group on one node, MiB",
+        lambda v: v("idle", "kib") / 1024, at_most=2.2),
+    Row("cost", "Thousand instructions per commit, depth 1",
+        lambda v: v.load("netlink", 1), at_most=100),
+    Row("cost", "Thousand instructions per commit, depth 64",
+        lambda v: v.load("netlink", 64), at_most=11),
+    Row("cost", "The same with `loadgen` as the client, depth 1",
+        lambda v: v("loadgen, depth 1", "each_us")),
+    Row("cost", "The same with `loadgen` as the client, depth 64",
+        lambda v: v("loadgen, depth 64", "each_us")),
+    Row("raft", "Cost of canonical/raft / ours, unencrypted, depth 1",
+        lambda v: over_raft(v, 1)),
+    Row("raft", "Cost of batched canonical/raft / ours, unencrypted, depth 64",
+        lambda v: over_raft(v, 64), at_least=1.2),
+    Row("depths", "Slow links and disks, depth 1: median / reference cost",
+        lambda v: (v.load("thread", 1, setting="slow", figure="p50_us") /
+                   v.reference(setting="slow")), at_most=1.15),
+    Row("depths", "Cost with five nodes / three, depth 64",
+        lambda v: v.load("netlink", 64, nodes=5) / v.load("netlink", 64), at_most=1.3),
+    Row("depths", "Commits per journal write on the leader, depth 64",
+        lambda v: v.load("netlink", 64, figure="leader_commits"), at_least=50),
+    Row("depths", "Commits per journal write on a follower, depth 64",
+        lambda v: v.load("netlink", 64, figure="follower_commits"), at_least=32),
+    Row("sizes", "32 KiB values, depth 16, MB/s", lambda v: megabytes_per_s(v, 32768), at_least=23),
+    Row("sizes", "The same, unencrypted",
+        lambda v: megabytes_per_s(v, 32768, "plain"), at_least=100),
+    Row("two", "Each of two groups on two CPUs / one group alone",
+        lambda v: Series(v("first", "per_s").values + v("second", "per_s").values) /
+        v("alone", "per_s"), at_least=0.95),
+]
+
+# Scenarios, and the loads in them that are compared with the baseline.
+GUARDED = [
+    (("quick", "cost"), [("thread", "leader", 1, 64, 3, "fast"),
+                         ("netlink", "leader", 1, 64, 3, "fast"),
+                         ("netlink", "follower", 1, 64, 3, "fast"),
+                         ("api", "leader", 64, 64, 3, "fast"),
+                         ("netlink", "leader", 64, 64, 3, "fast"),
+                         ("netlink", "follower", 64, 64, 3, "fast")]),
+    (("sizes",), [("netlink", "leader", 16, 1024, 3, "fast"),
+                  ("netlink", "leader", 16, 32768, 3, "fast")]),
+    (("depths",), [("netlink", "leader", 64, 64, 5, "fast"),
+                   ("thread", "leader", 1, 64, 3, "slow")]),
+]
+
+
+def guarded_costs(results: Results, scenario: str) -> dict[str, float]:
+    """The costs that the baseline bounds, in multiples of the same run's reference cost."""
+    view = View(results, scenario)
+    return {f"{way}, {by}, depth {depth}, {size} B, {nodes} nodes, {setting}":
+            round(view.load(way, depth, size, by=by, nodes=nodes, setting=setting).median /
+                  view.reference(nodes, setting), 3)
+            for scenarios, loads in GUARDED if scenario in scenarios
+            for way, by, depth, size, nodes, setting in loads}

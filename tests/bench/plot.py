@@ -1,18 +1,21 @@
 # SPDX-License-Identifier: GPL-2.0
-"""Charts as SVG, with logarithmic axes."""
+"""The sweep as SVG charts."""
 
 import html
 import math
+import re
 from typing import NamedTuple
 
-from figures import Figures
+from goals import View
+from results import Results, Series
 
-WIDTH, HEIGHT = 720, 420
-LEFT, RIGHT, TOP, BOTTOM = 70, 190, 40, 50      # what lies around the axes
+WIDTH, HEIGHT = 440, 300                        # of a panel
+LEFT, RIGHT, TOP, BOTTOM = 55, 100, 55, 45      # margins around its axes
 LINE = 16                                       # of text
 COLORS = ("#1b6ca8", "#d1495b", "#3a7d44", "#8d5fb0", "#c77f1a", "#555555")
+POINT = re.compile(r"(\d+) nodes, (\d+) us, (\d+)%, depth (\d+)")
 
-Points = list[tuple[float, float]]
+Lines = dict[str, list[tuple[float, Series]]]
 
 
 class Axis(NamedTuple):
@@ -48,49 +51,72 @@ def apart(places: list[float]) -> list[float]:
     return list(moved.values())
 
 
-def chart(title: str, across: str, lines: dict[str, Points]) -> str:
-    points = [point for line in lines.values() for point in line]
-    steps = sorted({x for x, _ in points})
+def panel(title: str, lines: Lines) -> list[str]:
+    """Medians over the RTT, on logarithmic axes.  A bar spans the repetitions."""
+    steps = sorted({x for line in lines.values() for x, _ in line})
+    values = [y for line in lines.values() for _, series in line for y in series.values if y > 0]
     x_axis = Axis(steps[0], steps[-1], LEFT, WIDTH - RIGHT)
-    y_axis = Axis(min(y for _, y in points) / 1.3, max(y for _, y in points) * 1.3,
-                  HEIGHT - BOTTOM, TOP)
-    out = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" '
-           'font-family="sans-serif" font-size="13">',
-           f'<rect width="{WIDTH}" height="{HEIGHT}" fill="white"/>',
-           text(LEFT, 22, title, 'font-size="15" font-weight="bold"'),
-           text((LEFT + WIDTH - RIGHT) / 2, HEIGHT - 10, across, 'text-anchor="middle"')]
-    for x in steps:
-        out.append(text(x_axis.at(x), HEIGHT - BOTTOM + 18, f"{x:g}", 'text-anchor="middle"'))
+    y_axis = Axis(min(*values, max(values) / 3) / 1.2, max(values) * 1.2, HEIGHT - BOTTOM, TOP)
+
+    def height(value: float) -> float:
+        return y_axis.at(max(value, y_axis.low))
+
+    out = [text(LEFT, TOP - 10, title, 'font-weight="bold"'),
+           text((LEFT + WIDTH - RIGHT) / 2, HEIGHT - 8, "RTT, ms", 'text-anchor="middle"')]
+    out += [text(x_axis.at(x), HEIGHT - BOTTOM + 18, f"{x:g}", 'text-anchor="middle"')
+            for x in steps]
     for y in decades(y_axis.low, y_axis.high):
         out.append(f'<path d="M{LEFT} {y_axis.at(y):.1f}H{WIDTH - RIGHT}" stroke="#dddddd"/>')
         out.append(text(LEFT - 8, y_axis.at(y) + 4, f"{y:g}", 'text-anchor="end"'))
-    names = apart([y_axis.at(line[-1][1]) for line in lines.values()])
-    for (name, line), color, name_y in zip(lines.items(), COLORS, names):
-        path = " ".join(f"{x_axis.at(x):.1f},{y_axis.at(y):.1f}" for x, y in line)
+    labels = apart([height(line[-1][1].median) for line in lines.values()])
+    for (name, line), color, label_y in zip(lines.items(), COLORS, labels):
+        path = " ".join(f"{x_axis.at(x):.1f},{height(y.median):.1f}" for x, y in line)
         out.append(f'<polyline points="{path}" fill="none" stroke="{color}" stroke-width="2"/>')
-        out += [f'<circle cx="{x_axis.at(x):.1f}" cy="{y_axis.at(y):.1f}" r="3" fill="{color}"/>'
-                for x, y in line]
-        out.append(text(WIDTH - RIGHT + 10, name_y + 4, name, f'fill="{color}"'))
+        for x, y in line:
+            at = f"{x_axis.at(x):.1f}"
+            out.append(f'<circle cx="{at}" cy="{height(y.median):.1f}" r="3" fill="{color}"/>')
+            out.append(f'<path d="M{at} {height(min(y.values)):.1f}V{height(max(y.values)):.1f}" '
+                       f'stroke="{color}"/>')
+        out.append(text(WIDTH - RIGHT + 10, label_y + 4, name, f'fill="{color}"'))
+    return out
+
+
+def chart(title: str, panels: dict[str, Lines]) -> str:
+    width = WIDTH * len(panels)
+    out = [f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {HEIGHT}" '
+           'font-family="sans-serif" font-size="12">',
+           f'<rect width="{width}" height="{HEIGHT}" fill="white"/>',
+           text(LEFT, 20, title, 'font-size="15" font-weight="bold"')]
+    for i, (name, lines) in enumerate(panels.items()):
+        out += [f'<g transform="translate({i * WIDTH})">', *panel(name, lines), "</g>"]
     return "\n".join([*out, "</svg>\n"])
 
 
-def plots(figures: Figures) -> dict[str, str]:
-    """Pictures, by file name."""
-    ways = {"netlink": "netlink", "api": "exported API", "canonical/raft": "canonical/raft",
-            "etcd": "etcd"}
-    by_depth: dict[str, Points] = {}
-    by_size: dict[str, Points] = {}
-    for way, name in ways.items():
-        # One at a time, it is a thread that waits.
-        cost = [(depth, figures.load("thread" if (way, depth) == ("api", 1) else way, depth))
-                for depth in (1, 4, 16, 64, 256)]
-        rate = [(size, figures.load(way, 16, size)) for size in (64, 1024, 4096, 32768)]
-        by_depth[name] = [(depth, load.each_us) for depth, load in cost if load]
-        by_size[name] = [(size, size / load.each_us) for size, load in rate if load]
-    by_depth["floor, depth 1"] = [(depth, figures.floor()) for depth in (1, 256)]
+def sweep(view: View, depth: int, figure: str, lossless: str | None = None) -> dict[str, Lines]:
+    """A figure at each point, divided by the figure `lossless` at the same RTT without loss."""
+    panels: dict[str, Lines] = {}
+    for case in view.results.cases(view.scenario):
+        point = POINT.fullmatch(case)
+        if not point or int(point[4]) != depth:
+            continue
+        series = view(case, figure)
+        if lossless:
+            series /= view(case.replace(f" {point[3]}%", " 0%"), lossless)
+        lines = panels.setdefault(f"{point[1]} nodes", {})
+        lines.setdefault(f"{point[3]}% loss", []).append((int(point[2]) / 1000, series))
+    return panels
+
+
+def plots(results: Results) -> dict[str, str]:
+    """The charts by file name; none if the sweep was not measured."""
+    view = View(results, "sweep")
+    if not results.cases("sweep"):
+        return {}
     return {
-        "depth.svg": chart("Thousand instructions for a commit, 64 B, 3 nodes",
-                           "proposals under way", {k: v for k, v in by_depth.items() if v}),
-        "size.svg": chart("MB/s with 16 proposals under way, 3 nodes", "bytes of a value",
-                          {k: v for k, v in by_size.items() if v}),
+        "sweep-depth-1.svg": chart("Throughput / lossless, on a follower at depth 1",
+                                   sweep(view, 1, "per_s", "per_s")),
+        "sweep-latency.svg": chart("Slowest of 100 requests / lossless median, on a follower at "
+                                   "depth 1", sweep(view, 1, "p999_ms", "p50_ms")),
+        "sweep-depth-64.svg": chart("Commits per second, on a follower at depth 64",
+                                    sweep(view, 64, "per_s")),
     }

@@ -2,13 +2,10 @@
 /*
  * Floors, as processes have them:
  *
- *	probe echo			answers each datagram; until it is killed
- *	probe round COUNT PEER...	to all; until a majority, itself included, has answered
  *	probe write COUNT DEVICE	4 KiB, durable
  *	probe wake COUNT		another process, and be woken by it
  *	probe mark			for the profiler: here a window ends
  */
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <stdint.h>
@@ -16,14 +13,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "mark.h"
 #include "times.h"
 
-#define PORT 7000
-#define PEERS_MAX 6
 #define BLOCK 4096
 
 static void measure(void (*once)(void *ctx), void *ctx, unsigned int count)
@@ -39,49 +33,6 @@ static void measure(void (*once)(void *ctx), void *ctx, unsigned int count)
 	}
 	print_times(ns, count, now_ns() - start);
 	free(ns);
-}
-
-static void echo(void)
-{
-	struct sockaddr_in any = { .sin_family = AF_INET, .sin_port = htons(PORT) }, from;
-	int socket_fd = socket(AF_INET, SOCK_DGRAM, 0);
-	char buffer[64];
-
-	if (bind(socket_fd, (struct sockaddr *)&any, sizeof(any)))
-		die("bind");
-	for (;;) {
-		socklen_t size = sizeof(from);
-		ssize_t length = recvfrom(socket_fd, buffer, sizeof(buffer), 0,
-					  (struct sockaddr *)&from, &size);
-
-		if (length > 0)
-			sendto(socket_fd, buffer, length, 0, (struct sockaddr *)&from, size);
-	}
-}
-
-struct round {
-	int socket_fd, peers;
-	struct sockaddr_in peer[PEERS_MAX];
-	uint32_t number;
-};
-
-static void one_round(void *ctx)
-{
-	struct round *round = ctx;
-	char buffer[64] = {};
-	int answers = 0;
-
-	round->number++;
-	memcpy(buffer, &round->number, sizeof(round->number));
-	for (int i = 0; i < round->peers; i++)
-		if (sendto(round->socket_fd, buffer, sizeof(buffer), 0,
-			   (struct sockaddr *)&round->peer[i], sizeof(round->peer[i])) < 0)
-			die("sendto");
-	while (answers < (round->peers + 1) / 2) {
-		if (recv(round->socket_fd, buffer, sizeof(buffer), 0) < 0)
-			die("recv");
-		answers += !memcmp(buffer, &round->number, sizeof(round->number));
-	}
 }
 
 struct disk {
@@ -125,21 +76,7 @@ int main(int argc, char **argv)
 	const char *what = argc > 1 ? argv[1] : "";
 	unsigned int count = argc > 2 ? strtoul(argv[2], NULL, 10) : 0;
 
-	if (!strcmp(what, "echo")) {
-		echo();
-	} else if (!strcmp(what, "round") && count && argc > 3 && argc <= 3 + PEERS_MAX) {
-		struct round round = { .socket_fd = socket(AF_INET, SOCK_DGRAM, 0) };
-
-		for (; round.peers < argc - 3; round.peers++) {
-			struct sockaddr_in *peer = &round.peer[round.peers];
-
-			peer->sin_family = AF_INET;
-			peer->sin_port = htons(PORT);
-			if (!inet_aton(argv[3 + round.peers], &peer->sin_addr))
-				die(argv[3 + round.peers]);
-		}
-		measure(one_round, &round, count);
-	} else if (!strcmp(what, "write") && count && argc == 4) {
+	if (!strcmp(what, "write") && count && argc == 4) {
 		struct disk disk = { .fd = open(argv[3], O_RDWR | O_DIRECT | O_DSYNC),
 				     .block = aligned_alloc(BLOCK, BLOCK) };
 
@@ -152,8 +89,7 @@ int main(int argc, char **argv)
 	} else if (!strcmp(what, "mark")) {
 		bench_mark();
 	} else {
-		fputs("probe echo | round COUNT PEER... | write COUNT DEVICE | wake COUNT | mark\n",
-		      stderr);
+		fputs("probe write COUNT DEVICE | wake COUNT | mark\n", stderr);
 		return 2;
 	}
 	return 0;

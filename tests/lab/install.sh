@@ -30,7 +30,7 @@ declare -A packages=(
 		 bpftrace tmux python3-redis tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
 
 	# make bench: what it is compared with
-	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev"
+	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs"
 
 	# make check-kernels, and whatever takes a chroot
 	[kernels]="debootstrap"

@@ -1,21 +1,30 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Get Debian's etcd into the cache, and print its path.
+# Download Debian 13's etcd into the cache, and print its path.
 #
-# It is not installed: its package would start it here, as a service.
+# The package is unpacked, not installed: installing it would start etcd as a service.
 set -euo pipefail
 
 . "$(dirname "$0")/../../lab/cache.sh"
 
 make_etcd() { # final
-	say "fetching Debian's etcd-server"
-	(cd "$work" && apt-get -qq -o APT::Sandbox::User=root download etcd-server) ||
-		die "cannot download etcd-server: run apt-get update"
+	local mirror options=(-qq -o APT::Sandbox::User=root -o Acquire::Languages=none
+		-o Acquire::Check-Valid-Until=false -o Acquire::Check-Date=false
+		-o Dir::State="$work" -o Dir::State::status=/dev/null -o Dir::Cache="$work"
+		-o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=-)
+	say "fetching Debian 13's etcd-server"
+	# shellcheck disable=SC2016 # apt expands it
+	mirror=$(apt-get indextargets --format '$(REPO_URI)' "Origin: Debian" "Label: Debian" \
+		"Identifier: Packages" | sed -n 1p)
+	[ -n "$mirror" ] || die "apt lists no Debian mirror; run apt-get update"
+	echo "deb $mirror trixie main" >"$work/sources.list"
+	mkdir -p "$work"/{lists,archives}/partial "$work/out"
+	(cd "$work" && apt-get "${options[@]}" update && apt-get "${options[@]}" download etcd-server) >&2 ||
+		die "cannot download etcd-server of Debian 13 from $mirror"
 	dpkg -x "$work"/etcd-server_*.deb "$work/root"
-	mkdir "$work/out"
 	mv "$work/root/usr/bin/etcd" "$work/out"
 }
 
-version=$(apt-cache policy etcd-server | sed -n 's/ *Candidate: //p')
-echo "$(cached "etcd-${version//[^0-9a-z.]/-}" make_etcd)/etcd"
+directory=$(cached etcd-trixie make_etcd)
+echo "$directory/etcd"

@@ -1,69 +1,119 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# The others, in the same guest; sourced by ../measure.sh.  What they write is in memory.
+# canonical/raft and etcd, inside the guest.  Node N keeps its files in /data/N.
 
-peer() { # name depth result
-	printf '{"way":"%s","by":"leader","depth":%d,"size":64,"setting":"fast","nodes":3,' "$1" "$2"
-	printf '"result":%s}\n' "$3"
-}
+etcd_storage=tmpfs
 
-memory_disks() {
+mount_data() { # tmpfs|ext4
 	local i
 	for i in 1 2 3; do
-		mkdir -p "/data/$i" && mount -t tmpfs data "/data/$i" || return
+		mkdir -p "/data/$i"
+		if [ "$1" = tmpfs ]; then
+			mount -t tmpfs data "/data/$i"
+		else
+			/bench/mke2fs -q -F -t ext4 -b 4096 -E nodiscard,lazy_journal_init=1 \
+				"$(disk_of $i)" >&2 &&
+				mount -t ext4 -o noinit_itable "$(disk_of $i)" "/data/$i"
+		fi || return
 	done
 }
 
-no_disks() { umount /data/1 /data/2 /data/3; }
+unmount_data() { umount /data/1 /data/2 /data/3; }
 
-raft() { # depth count
-	local result followers=() i
-	memory_disks || return
+raft() { # entries in a call, calls
+	local followers=() i
+	mount_data tmpfs
 	for i in 2 3; do
-		# Not by at(), whose process would be a shell's.
+		# Not through at(), because $! would be a shell.
 		nsenter --net="/run/netns/n$i" /bench/raft "$i" "/data/$i" &
 		followers+=($!)
 	done
-	result=$(at 1 /bench/raft 1 /data/1 "$1" "$2" 64) && peer canonical/raft "$1" "$result"
+	at 1 /bench/raft 1 /data/1 "$1" "$2" 64 | record "depth $1"
 	kill "${followers[@]}"
-	wait "${followers[@]}" 2>/dev/null
-	no_disks
+	wait "${followers[@]}" 2>/dev/null || true
+	unmount_data
 }
+
+etcd_call() { # node, method of the Maintenance service, JSON
+	at "$1" wget -q -O - --post-data "$3" "http://10.1.0.$1:2379/v3/maintenance/$2"
+}
+
+etcd_status() { etcd_call "$1" status '{}' 2>/dev/null; }
+
+# Peer TLS and the default timeouts.  The client's connection is local, and not encrypted.
+spawn_etcd() { # node
+	local peer=https://10.1.0.$1:2380 client=http://10.1.0.$1:2379
+	nsenter --net="/run/netns/n$1" /bench/etcd --name "n$1" --data-dir "/data/$1/etcd" \
+		--log-level error --peer-auto-tls \
+		--listen-client-urls "$client" --advertise-client-urls "$client" \
+		--listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster \
+		n1=https://10.1.0.1:2380,n2=https://10.1.0.2:2380,n3=https://10.1.0.3:2380 \
+		>"/tmp/etcd$1.log" 2>&1 &
+	echo $! >"/tmp/etcd$1.pid"
+	disown
+}
+
+await_etcd() { comes_true 60 etcd_status "$1" >&2 || { cat "/tmp/etcd$1.log" >&2; false; }; }
 
 start_etcd() {
-	local i all=n1=http://10.1.0.1:2380,n2=http://10.1.0.2:2380,n3=http://10.1.0.3:2380
-	for i in 1 2 3; do
-		at "$i" /bench/etcd --name "n$i" --data-dir "/data/$i/etcd" --log-level error \
-			--listen-client-urls "http://10.1.0.$i:2379" \
-			--advertise-client-urls "http://10.1.0.$i:2379" \
-			--listen-peer-urls "http://10.1.0.$i:2380" \
-			--initial-advertise-peer-urls "http://10.1.0.$i:2380" \
-			--initial-cluster $all --initial-cluster-state new \
-			--heartbeat-interval 500 --election-timeout 5000 >"/tmp/etcd$i" 2>&1 &
-		etcds+=($!)
-	done
-	sleep 15
+	local i
+	for i in 1 2 3; do spawn_etcd $i; done
+	for i in 1 2 3; do await_etcd $i || return; done
 }
 
-etcd_leader() { # as each tells of itself
-	local i
+etcd_up() { spawn_etcd "$1" && await_etcd "$1"; }
+
+etcd_down() { # node [signal]; on SIGTERM a leader hands over first
+	local pid
+	read -r pid <"/tmp/etcd$1.pid"
+	kill "-${2:-TERM}" "$pid"
+	while [ -e "/proc/$pid/exe" ]; do sleep 0.02; done
+}
+
+# A node that was cut off may still believe that it leads, so ask the client's node.
+etcd_leader() {
+	local i id
+	id=$(json_value leader "$(etcd_status "${follower:-1}")") || return
 	for i in 1 2 3; do
-		at "$i" wget -q -O - "http://10.1.0.$i:2379/metrics" |
-			grep -qx 'etcd_server_is_leader 1' && echo "$i" && return
+		[ "$(etcd_id $i)" != "$id" ] || { echo $i; return; }
 	done
-	cat /tmp/etcd? >&2
 	return 1
 }
 
-etcd() {
-	local leader depth result etcds=()
-	memory_disks && start_etcd && leader=$(etcd_leader) || return
-	for depth in 1 64; do
-		result=$(at "$leader" /bench/etcd-load "10.1.0.$leader" $depth \
-			$((depth == 1 ? 200 : 1000)) 64) && peer etcd $depth "$result" || return
-	done
-	pidof etcd | xargs kill
-	wait "${etcds[@]}"
-	no_disks
+etcd_id() {
+	[ -s "/tmp/etcd$1.id" ] || json_value member_id "$(etcd_status "$1")" >"/tmp/etcd$1.id"
+	cat "/tmp/etcd$1.id"
+}
+
+etcd_transfer() {
+	etcd_call "$1" transfer-leadership "{\"targetID\":\"$(etcd_id "$2")\"}" >/dev/null
+}
+
+# Starting etcd is expensive, so consecutive scenarios share a cluster if they use the same storage.
+etcd_begin() {
+	local i
+	if [ -e /tmp/etcd.storage ]; then
+		[ "$(cat /tmp/etcd.storage)" != "$etcd_storage" ] || return 0
+		for i in 1 2 3; do etcd_down $i KILL; done
+		sleep 0.1
+		unmount_data || return
+	fi
+	mount_data "$etcd_storage" && start_etcd || return
+	for i in 1 2 3; do etcd_id $i >/dev/null; done
+	echo "$etcd_storage" >/tmp/etcd.storage
+}
+
+# Leave no backlog to the next scenario.
+etcd_end() { settle; }
+
+# The anonymous memory of each node of a new cluster.  Its program text is not counted.
+etcd_memory() {
+	local i
+	begin 0
+	for i in 1 2 3; do generate $i -n 1 >/dev/null; done
+	sleep 1
+	for i in 1 2 3; do
+		awk '$1 == "RssAnon:" { print "{\"kib\":" $2 "}" }' "/proc/$(cat /tmp/etcd$i.pid)/status"
+	done | record idle
 }

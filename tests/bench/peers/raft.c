@@ -3,7 +3,7 @@
  * canonical/raft (libraft-dev), three nodes at 10.1.0.1..3:
  *
  *	raft 2|3 FOLDER				until it is killed
- *	raft 1 FOLDER DEPTH COUNT BYTES		leads, and proposes to itself
+ *	raft 1 FOLDER BATCH COUNT BYTES		leads, and makes COUNT calls of BATCH entries each
  */
 #include <raft.h>
 #include <raft/uv.h>
@@ -15,6 +15,7 @@
 #define NODES 3
 #define PORT 9000
 #define TICK_MS 50
+#define BATCH_MAX 256
 
 struct proposal {
 	struct raft_apply request;	/* first: raft knows only this */
@@ -22,7 +23,7 @@ struct proposal {
 };
 
 static struct raft raft;
-static unsigned int depth, count, size, answers, warm;
+static unsigned int batch, count, size, answers, warm;
 static uint64_t *ns, start;
 
 static void check(int err, const char *what)
@@ -37,11 +38,14 @@ static void answered(struct raft_apply *request, int err, void *result);
 
 static void propose(struct proposal *proposal)
 {
-	struct raft_buffer value = { .len = size, .base = raft_malloc(size) };
+	struct raft_buffer values[BATCH_MAX];
 
-	(void)memset(value.base, 'v', size);
+	for (unsigned int i = 0; i < batch; i++) {
+		values[i] = (struct raft_buffer){ .len = size, .base = raft_malloc(size) };
+		memset(values[i].base, 'v', size);
+	}
 	proposal->began = now_ns();
-	check(raft_apply(&raft, &proposal->request, &value, 1, answered), "raft_apply");
+	check(raft_apply(&raft, &proposal->request, values, batch, answered), "raft_apply");
 }
 
 static void answered(struct raft_apply *request, int err, void *result)
@@ -56,7 +60,7 @@ static void answered(struct raft_apply *request, int err, void *result)
 	else if (answers > warm)
 		ns[answers - warm - 1] = now - proposal->began;
 	if (answers++ == warm + count) {
-		print_times(ns, count, now - start);
+		print_times(ns, count, (now - start) / batch);
 		exit(0);
 	}
 	propose(proposal);
@@ -67,8 +71,7 @@ static void tick(uv_timer_t *timer)
 	if (raft_state(&raft) != RAFT_LEADER)
 		return;
 	uv_timer_stop(timer);
-	for (unsigned int i = 0; i < depth; i++)
-		propose(calloc(1, sizeof(struct proposal)));
+	propose(calloc(1, sizeof(struct proposal)));
 }
 
 static int apply(struct raft_fsm *fsm, const struct raft_buffer *value, void **result)
@@ -109,7 +112,7 @@ int main(int argc, char **argv)
 	uv_loop_t loop;
 
 	if (argc != 3 && argc != 6) {
-		fputs("raft ID FOLDER [DEPTH COUNT BYTES]\n", stderr);
+		fputs("raft ID FOLDER [BATCH COUNT BYTES]\n", stderr);
 		return 2;
 	}
 	uv_loop_init(&loop);
@@ -117,10 +120,11 @@ int main(int argc, char **argv)
 	check(raft_uv_init(&io, &loop, argv[2], &transport), "raft_uv_init");
 	begin(&io, atoi(argv[1]));
 	if (argc == 6) {
-		depth = atoi(argv[3]);
+		batch = atoi(argv[3]);
+		check(batch && batch <= BATCH_MAX ? 0 : RAFT_INVALID, "BATCH");
 		count = atoi(argv[4]);
 		size = atoi(argv[5]);
-		warm = count / 10;
+		warm = count / 2;	/* while raft allocates its first segments */
 		ns = calloc(count, sizeof(*ns));
 		uv_timer_init(&loop, &timer);
 		uv_timer_start(&timer, tick, TICK_MS, TICK_MS);

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The interface between the load generator's loop and the client of each system. */
+#ifndef BENCH_LOADGEN_H
+#define BENCH_LOADGEN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "../times.h"
+
+#define REQUESTS_MAX (1u << 20)
+#define VALUE_MAX 32768
+#define BUFFER_SIZE (1 << 18)
+
+struct connection {
+	const char *address;	/* of etcd */
+	bool reads;		/* linearizable reads instead of writes */
+	unsigned int size;	/* of a value */
+	int fd;
+	size_t used;		/* bytes of @out that have not been sent */
+	uint8_t out[BUFFER_SIZE];
+	uint8_t in[BUFFER_SIZE];
+	uint8_t value[VALUE_MAX];
+};
+
+enum outcome { SUCCEEDED, TIMED_OUT, FAILED };
+
+struct client {
+	void (*open)(struct connection *connection);
+	/* Appends a request to the output; returns false if flow control does not allow one. */
+	bool (*request)(struct connection *connection, uint32_t id);
+	/* Reads the replies that have arrived, and calls answered() for each. */
+	void (*receive)(struct connection *connection);
+};
+
+extern const struct client paxos_client, etcd_client;
+
+void flush(struct connection *connection);
+void answered(uint32_t id, enum outcome outcome, uint64_t now);
+
+#endif /* BENCH_LOADGEN_H */

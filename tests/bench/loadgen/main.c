@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A closed-loop load generator for paxos.ko (group "kv") and etcd.  After a warm-up it measures
+ * consecutive windows, and prints one JSON object for each when the load has ended.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "loadgen.h"
+
+#define MS 1000000ull
+#define WINDOWS_MAX 100
+/* A window ends with a reply, so that it holds whole batches, unless none comes for this long. */
+#define STALL_NS (5000 * MS)
+#define REPLIES_AFTER_SIGNAL 20
+
+static const char usage[] =
+	"loadgen paxos|etcd [OPTION]...\n"
+	"  -a ADDRESS  of etcd (127.0.0.1)\n"
+	"  -R          linearizable reads instead of writes\n"
+	"  -d DEPTH    requests in flight (1)\n"
+	"  -s BYTES    size of a value (64)\n"
+	"  -i MS       send no more than one batch of requests in this interval\n"
+	"  -p MS       send a new request after this long without a successful reply\n"
+	"  -w MS       warm-up (0)\n"
+	"  -k WINDOWS  number of windows (1)\n"
+	"  -t MS       a window ends after this long (60000),\n"
+	"  -n COUNT    or after this many replies, or 20 replies after SIGTERM\n";
+
+struct options {
+	unsigned int depth, windows, count;
+	uint64_t interval, patience, warm_up, length;
+};
+
+struct window {
+	uint64_t start, end;
+	uint64_t pause;			/* the longest time without a successful reply */
+	unsigned int first, count;	/* its part of latencies[] */
+	unsigned int errors;
+};
+
+static struct options options = { .depth = 1, .windows = 1, .length = 60000 * MS };
+static struct connection connection = { .address = "127.0.0.1", .size = 64 };
+static struct window windows[1 + WINDOWS_MAX], *window = windows;	/* the first: warm-up */
+static uint64_t sent_at[REQUESTS_MAX], latencies[REQUESTS_MAX];
+static uint64_t last_request, last_reply;
+static unsigned int requests, replies;
+static unsigned int awaited, oldest_awaited;	/* older requests were given up */
+static volatile sig_atomic_t signalled;
+
+void flush(struct connection *connection)
+{
+	if (connection->used &&
+	    write(connection->fd, connection->out, connection->used) != (ssize_t)connection->used)
+		die("write");
+	connection->used = 0;
+}
+
+static void note_pause(uint64_t now)
+{
+	if (now - last_reply > window->pause)
+		window->pause = now - last_reply;
+}
+
+void answered(uint32_t id, enum outcome outcome, uint64_t now)
+{
+	if (id >= requests || (outcome == FAILED && !options.patience)) {
+		fprintf(stderr, "loadgen: request %u failed\n", id);
+		exit(1);
+	}
+	/* With -p, a request that fails is not replaced any sooner than one that is lost. */
+	if (id >= oldest_awaited && (outcome == SUCCEEDED || !options.patience))
+		awaited--;
+	if (outcome != SUCCEEDED) {
+		window->errors++;
+		return;
+	}
+	latencies[replies++] = now - sent_at[id];
+	window->count++;
+	note_pause(now);
+	last_reply = now;
+}
+
+/* Returns the time at which to call it again even if no reply arrives. */
+static uint64_t send_requests(const struct client *client, uint64_t now)
+{
+	if (options.patience && now >= last_request + options.patience) {
+		oldest_awaited = requests;
+		awaited = 0;
+		last_request = now;
+	}
+	if (awaited < options.depth && now < last_request + options.interval)
+		return last_request + options.interval;
+	while (awaited < options.depth) {
+		if (requests == REQUESTS_MAX) {
+			errno = E2BIG;
+			die("too many requests");
+		}
+		if (!client->request(&connection, requests))
+			break;
+		sent_at[requests++] = now;
+		last_request = now;
+		awaited++;
+		if (connection.used > VALUE_MAX)
+			flush(&connection);
+	}
+	flush(&connection);
+	return options.patience ? last_request + options.patience : UINT64_MAX;
+}
+
+static void run_window(const struct client *client, uint64_t length, unsigned int count)
+{
+	uint64_t now = window->start, due = now + length, limit = due + STALL_NS;
+
+	window->first = replies;
+	while (last_reply < due && now < limit && (!count || window->count < count)) {
+		struct pollfd input = { .fd = connection.fd, .events = POLLIN };
+		uint64_t until = send_requests(client, now), wait;
+		struct timespec timeout;
+
+		now = now_ns();
+		until = until < limit ? until : limit;
+		wait = until > now ? until - now : 0;
+		timeout.tv_sec = wait / (1000 * MS);
+		timeout.tv_nsec = wait % (1000 * MS);
+		if (ppoll(&input, 1, &timeout, NULL) > 0)
+			client->receive(&connection);
+		if (signalled && window != windows) {
+			count = window->count + REPLIES_AFTER_SIGNAL;
+			signalled = false;
+		}
+		now = now_ns();
+	}
+	note_pause(now);
+	window->end = now;
+}
+
+/* If there was no reply, the window's length is a lower bound of every percentile. */
+static double percentile_ms(const struct window *w, unsigned int per_mille)
+{
+	if (!w->count)
+		return (w->end - w->start) / 1e6;
+	return latencies[w->first + ((uint64_t)w->count * per_mille + 999) / 1000 - 1] / 1e6;
+}
+
+static void print_window(const struct window *w)
+{
+	double seconds = (w->end - w->start) / 1e9;
+
+	qsort(latencies + w->first, w->count, sizeof(*latencies), compare_times);
+	printf("{\"count\":%u,\"errors\":%u,\"seconds\":%.6f,\"per_s\":%.3f,", w->count, w->errors,
+	       seconds, w->count / seconds);
+	printf("\"p50_ms\":%.4f,\"p99_ms\":%.4f,\"p999_ms\":%.4f,\"pause_ms\":%.4f}\n",
+	       percentile_ms(w, 500), percentile_ms(w, 990), percentile_ms(w, 999), w->pause / 1e6);
+}
+
+static void bad_usage(void)
+{
+	fputs(usage, stderr);
+	exit(2);
+}
+
+static unsigned int number(unsigned int least, unsigned int most)
+{
+	char *end;
+	unsigned long value = strtoul(optarg, &end, 10);
+
+	if (end == optarg || *end || value < least || value > most)
+		bad_usage();
+	return value;
+}
+
+static void parse_option(int option)
+{
+	switch (option) {
+	case 'a':
+		connection.address = optarg;
+		break;
+	case 'R':
+		connection.reads = true;
+		break;
+	case 'd':
+		options.depth = number(1, 4096);
+		break;
+	case 's':
+		connection.size = number(1, VALUE_MAX);
+		break;
+	case 'i':
+		options.interval = number(1, UINT32_MAX) * MS;
+		break;
+	case 'p':
+		options.patience = number(1, UINT32_MAX) * MS;
+		break;
+	case 'w':
+		options.warm_up = number(0, UINT32_MAX) * MS;
+		break;
+	case 'k':
+		options.windows = number(1, WINDOWS_MAX);
+		break;
+	case 't':
+		options.length = number(1, UINT32_MAX) * MS;
+		break;
+	case 'n':
+		options.count = number(1, REQUESTS_MAX);
+		break;
+	default:
+		bad_usage();
+	}
+}
+
+static void on_signal(int number)
+{
+	(void)number;
+	signalled = true;
+}
+
+int main(int argc, char **argv)
+{
+	const struct client *client = NULL;
+	int option;
+
+	while ((option = getopt(argc, argv, "a:Rd:s:i:p:w:k:t:n:")) > 0)
+		parse_option(option);
+	if (optind == argc - 1 && !strcmp(argv[optind], "paxos"))
+		client = &paxos_client;
+	else if (optind == argc - 1 && !strcmp(argv[optind], "etcd"))
+		client = &etcd_client;
+	else
+		bad_usage();
+
+	memset(connection.value, 'v', connection.size);
+	prctl(PR_SET_TIMERSLACK, 1);
+	signal(SIGTERM, on_signal);
+	client->open(&connection);
+	last_reply = now_ns();
+	window->start = last_reply;
+	run_window(client, options.warm_up, 0);
+	while (window < windows + options.windows) {
+		window[1].start = window->end;
+		window++;
+		run_window(client, options.length, options.count);
+	}
+	for (unsigned int i = 1; i <= options.windows; i++)
+		print_window(&windows[i]);
+	return 0;
+}
