@@ -202,7 +202,7 @@ int group_del_run(const struct args *args)
 	if (settings.json)
 		print_json(json_pack("{s:s}", "group", args->word[0]));
 	else if (!settings.brief)
-		printf("group %s: deleted\n", args->word[0]);
+		printf("group %s: stopped\n", args->word[0]);
 	return EXIT_DONE;
 }
 
