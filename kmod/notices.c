@@ -105,7 +105,7 @@ void paxos_notice_print(const char *group, u16 self, const struct paxos_notice *
 				   group, slot);
 		break;
 	case PAXOS_NOTICE_OUTVOTED:
-		pr_err_ratelimited("group %s: node %u has stopped voting: its peers know other members since slot %llu\n",
+		pr_err_ratelimited("group %s: node %u has stopped voting: its peers disagree about the membership since slot %llu\n",
 				   group, self, slot);
 		break;
 	}

@@ -440,13 +440,13 @@ static const char *what_was_lost(const struct paxos_record_tag *tag)
 	switch (le16_to_cpu(tag->type)) {
 	case PAXOS_RECORD_ACCEPTED:
 	case PAXOS_RECORD_LEARNED:
-		return "a configuration that was accepted is damaged";
+		return "an accepted configuration is corrupt";
 	case PAXOS_RECORD_PEER:
-		return "the record of a peer's disk is damaged";
+		return "the record of a peer's disk is corrupt";
 	case PAXOS_RECORD_TABLE:
-		return "the table at the trim point is damaged";
+		return "the table at the trim point is corrupt";
 	default:
-		return "a record that held no value is damaged";
+		return "a metadata record is corrupt";
 	}
 }
 
@@ -754,14 +754,14 @@ static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8
 	if (bad)
 		return damaged(replay, "a sector after the last batch has no valid stamp");
 	if (replay->misdirected >= replay->sequence)
-		return damaged(replay, "a part of a lost batch was found in another place");
+		return damaged(replay, "part of a lost batch was written to a wrong address");
 	if (begun && !older)
 		return damaged(replay,
 			       "a block that may hold the newest batch cannot be read");
 	if (!ours)
 		return PAXOS_REPLAY_END;
 	if (!older)
-		return damaged(replay, "the last batch is complete, yet its contents are wrong");
+		return damaged(replay, "the last batch is complete but inconsistent");
 	return PAXOS_REPLAY_TORN;
 }
 

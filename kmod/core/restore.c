@@ -76,7 +76,7 @@ bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *re
 	paxos_replay_start(&restore->at, ring, le64_to_cpu(super->start_offset),
 			   le64_to_cpu(super->start_sequence));
 	return paxos_replica_restore(replica, &restore->vow) ||
-	       paxos_restore_damaged(restore, "the superblock's promise is refused");
+	       paxos_restore_damaged(restore, "the superblock's promise is invalid");
 }
 
 /* The record of the table at @slot in a batch that was read. */
@@ -139,7 +139,7 @@ bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch
 	vow->incarnation = view->vow.incarnation;
 	return paxos_replica_restore(restore->replica, vow) ||
 	       paxos_restore_damaged(restore,
-				     "a batch promises less than those before it");
+				     "a batch has a lower promise than an earlier batch");
 }
 
 /* Could it be that @record is in this ring? */
@@ -164,9 +164,9 @@ bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_reco
 {
 	if (!reaches(restore, record))
 		return paxos_restore_damaged(restore,
-					     "a record names a slot that this ring could not hold");
+					     "a record's slot is beyond the journal's capacity");
 	return paxos_replica_restore_record(restore->replica, record) ||
-	       paxos_restore_damaged(restore, "a record contradicts those before it");
+	       paxos_restore_damaged(restore, "a record contradicts earlier records");
 }
 
 /* The journal was read to its end. */

@@ -151,7 +151,7 @@ is_outvoted() { # node: it says so, and what to do; the others go on
 		is_state "$1" suspended "know other members since slot $(cat /tmp/misled);" &&
 		comes_told '"suspended".*know other members' &&
 		px "$1" status kv | grep "^do: .*member replace kv $1 NEW" &&
-		dmesg | grep "node $1 has stopped voting: its peers know other members" &&
+		dmesg | grep "node $1 has stopped voting: its peers disagree about the membership" &&
 		px 1 -t 60 propose kv "by the three that agree"
 	local status=$?
 	watch_off
