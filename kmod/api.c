@@ -101,6 +101,8 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 		mutex_lock(&group->lock);
 		paxos_socket_use_reserves(&group->transmit.socket);
 		mutex_unlock(&group->lock);
+		/* For paxos_chores_tidy(). */
+		paxos_engine_wake(group);
 	}
 	return err;
 }

@@ -129,20 +129,72 @@ void paxos_chores_tell_lost(struct paxos_group *group)
 	}
 }
 
-int paxos_chores_init(struct paxos_chores *chores)
+void paxos_chores_init(struct paxos_chores *chores)
 {
 	spin_lock_init(&chores->lock);
 	INIT_WORK(&chores->table_work, table_work);
 	INIT_WORK(&chores->super_work, super_work);
-	chores->table = kvzalloc(sizeof(*chores->table), GFP_KERNEL);
-	chores->checkpoint = kvzalloc(sizeof(*chores->checkpoint), GFP_KERNEL);
-	return chores->table && chores->checkpoint ? 0 : -ENOMEM;
 }
 
 void paxos_chores_exit(struct paxos_chores *chores)
 {
-	kvfree(chores->checkpoint);
-	kvfree(chores->table);
+	paxos_lazy_free(&chores->tables);
+}
+
+static bool get_tables(struct paxos_chores *chores)
+{
+	struct paxos_table *tables;
+
+	if (chores->tables.memory) {
+		chores->tables.used = true;
+		return true;
+	}
+	tables = paxos_lazy_get(&chores->tables, 2 * sizeof(*tables));
+	if (!tables)
+		return false;
+	chores->table = &tables[0];
+	chores->checkpoint = &tables[1];
+	return true;
+}
+
+/* The tables stay while one is being built, and while a trim may need the checkpoint. */
+static void expire_tables(struct paxos_group *group)
+{
+	struct paxos_chores *chores = &group->chores;
+
+	/* Pairs with table_work(). */
+	if (!chores->tables.memory || smp_load_acquire(&chores->tabling) == PAXOS_CHORE_ASKED ||
+	    chores->table_lacks || chores->checkpoint->slot > paxos_journal_trimmed(group->journal))
+		return;
+	if (paxos_lazy_expire(&chores->tables))
+		chores->tabling = PAXOS_CHORE_IDLE;
+}
+
+/*
+ * Once a second, free the buffers that were idle for that long.  A group that backs storage
+ * instead allocates all of them, as soon as it is pinned.  For the engine's thread, without
+ * the engine lock.
+ */
+void paxos_chores_tidy(struct paxos_group *group)
+{
+	struct paxos_chores *chores = &group->chores;
+	bool reserve = READ_ONCE(group->pins.storage);
+	unsigned long flags = current->flags;
+
+	/* Replay owns the journal until the group runs. */
+	if ((group->page.published_us < chores->tidy_us && reserve == chores->reserved) ||
+	    group->page.phase != PAXOS_PHASE_RUNNING)
+		return;
+	chores->tidy_us = group->page.published_us + USEC_PER_SEC;
+	chores->reserved = reserve;
+	/* The kernel's reserves are only for memory that is needed right now. */
+	current_restore_flags(0, PF_MEMALLOC);
+	paxos_journal_tidy(group->journal, reserve);
+	if (reserve)
+		get_tables(chores);
+	else
+		expire_tables(group);
+	current->flags |= flags & PF_MEMALLOC;
 }
 
 /* The engine, which asks for none meanwhile: is a superblock being written, or about to be? */
@@ -195,6 +247,8 @@ const struct paxos_table *paxos_chores_table(struct paxos_group *group, u64 slot
 	int err;
 
 	lockdep_assert_held(&group->lock);
+	if (!get_tables(chores))
+		return ERR_PTR(-ENOMEM);
 	/* Pairs with table_work(). */
 	switch (smp_load_acquire(&chores->tabling)) {
 	case PAXOS_CHORE_ASKED:

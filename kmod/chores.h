@@ -12,6 +12,7 @@
 
 #include "core/effects.h"
 #include "disk/log.h"
+#include "lazy.h"
 
 struct paxos_group;
 
@@ -24,6 +25,11 @@ enum paxos_chore {
 struct paxos_chores {
 	struct work_struct table_work;
 	struct work_struct super_work;
+
+	/* The engine's. */
+	struct paxos_lazy tables;	/* holds @table and @checkpoint */
+	u64 tidy_us;			/* when paxos_chores_tidy() is due */
+	bool reserved;			/* it has seen that the group backs storage */
 
 	/* The engine's, but the table and its error while asked. */
 	enum paxos_chore tabling;
@@ -51,7 +57,7 @@ struct paxos_chores {
 	u64 lost[PAXOS_LOST_MAX];	/* slots whose value a reader found lost */
 };
 
-int paxos_chores_init(struct paxos_chores *chores);
+void paxos_chores_init(struct paxos_chores *chores);
 void paxos_chores_exit(struct paxos_chores *chores);
 bool paxos_chores_write(struct paxos_chores *chores);
 void paxos_chores_stop(struct paxos_chores *chores);
@@ -65,6 +71,7 @@ static inline u64 paxos_chores_lacks(const struct paxos_chores *chores)
 }
 
 /* The engine. */
+void paxos_chores_tidy(struct paxos_group *group);
 void paxos_chores_tell_lost(struct paxos_group *group);
 const struct paxos_table *paxos_chores_table(struct paxos_group *group, u64 slot,
 					     bool await_repair);

@@ -475,7 +475,8 @@ static bool write_batch(struct paxos_group *group)
 		return false;
 	paxos_replica_vow(group->replica, &vow);
 	group->write = paxos_journal_prepare(group->journal, batch, &vow);
-	return group->blocked;
+	/* Without memory for the write, a later run tries again. */
+	return group->write && group->blocked;
 }
 
 static void tick(struct paxos_group *group)
@@ -687,6 +688,7 @@ int paxos_engine_thread(void *data)
 			slept |= try_to_freeze();
 		}
 		paxos_memory_begin(&group->pins);
+		paxos_chores_tidy(group);
 		if (slept)
 			check_disk(group);
 		slept = false;

@@ -46,21 +46,25 @@ static void wake(void *data)
 	paxos_engine_wake(data);
 }
 
-/* Memory that the group's parts need; all of it is free_parts()'s. */
+/*
+ * Memory that the group's parts need; all of it is free_parts()'s.  vzalloc() rounds up to pages,
+ * whereas kvzalloc() would round up to a power of two.
+ */
 static int alloc_parts(struct paxos_group *group)
 {
-	group->replica = kvzalloc(paxos_replica_size(), GFP_KERNEL);
+	group->replica = vzalloc(paxos_replica_size());
 	group->batch = vzalloc(sizeof(*group->batch));
-	group->fx = kvzalloc(sizeof(*group->fx), GFP_KERNEL);
+	group->fx = vzalloc(sizeof(*group->fx));
 	group->incoming = kzalloc(sizeof(*group->incoming), GFP_KERNEL);
-	group->keys = kvzalloc(sizeof(*group->keys), GFP_KERNEL);
+	group->keys = vzalloc(sizeof(*group->keys));
 	if (!group->replica || !group->batch || !group->fx || !group->incoming || !group->keys)
 		return -ENOMEM;
 	group->fx->arena = vmalloc(PAXOS_ARENA_SIZE);
 	group->fx->batch = group->batch;
 	if (!group->fx->arena)
 		return -ENOMEM;
-	return paxos_transmit_init(&group->transmit) ?: paxos_chores_init(&group->chores);
+	paxos_chores_init(&group->chores);
+	return paxos_transmit_init(&group->transmit);
 }
 
 /* Nobody uses them any more: not the thread, not the start, not the server. */
@@ -89,7 +93,7 @@ static void end_work(struct work_struct *work);
 
 static struct paxos_group *alloc_group(struct net *net, const struct paxos_group_request *request)
 {
-	struct paxos_group *group = kzalloc(sizeof(*group), GFP_KERNEL);
+	struct paxos_group *group = vzalloc(sizeof(*group));
 
 	if (!group)
 		return NULL;
@@ -119,7 +123,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	paxos_stats_init(&group->stats);
 	if (alloc_parts(group)) {
 		free_parts(group);
-		kfree(group);
+		vfree(group);
 		return NULL;
 	}
 	return group;

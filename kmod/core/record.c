@@ -57,6 +57,12 @@ bool paxos_batch_has_room(const struct paxos_batch *batch, u32 records, u32 byte
 		       PAXOS_BATCH_SECTORS;
 }
 
+/* The number of bytes that paxos_batch_encode() would write. */
+u32 paxos_batch_size(const struct paxos_batch *batch)
+{
+	return batch_sectors(batch->records, batch->bytes) * PAXOS_SECTOR_SIZE;
+}
+
 /*
  * Append a record of a slot: there is room, paxos_batch_has_room() said so.  The value's
  * buffer is referenced.
@@ -218,7 +224,7 @@ static void seal(struct paxos_sector *sector, u32 sectors, u32 head, u32 payload
  * @vow: the node's promise and the like, at this moment
  * @address: device offset it will stand at
  * @previous_crc: header crc of the batch before it
- * @out: PAXOS_BATCH_MAX bytes
+ * @out: paxos_batch_size() bytes
  * @crc: set to the crc of its header, for the next one
  *
  * Return: its length, bytes; a multiple of PAXOS_BLOCK_SIZE.

@@ -144,6 +144,7 @@ struct paxos_replay {
 void paxos_batch_start(struct paxos_batch *batch, u64 sequence);
 void paxos_batch_drop(struct paxos_batch *batch);
 bool paxos_batch_has_room(const struct paxos_batch *batch, u32 records, u32 bytes);
+u32 paxos_batch_size(const struct paxos_batch *batch);
 void paxos_batch_add(struct paxos_batch *batch, u16 type, u64 slot, u64 ballot,
 		     const struct paxos_entry *entry);
 void paxos_batch_append(struct paxos_batch *batch, const struct paxos_record *record);

@@ -18,10 +18,15 @@
 
 #include <linux/mm.h>
 #include <linux/printk.h>
-#include <linux/vmalloc.h>
+#include <linux/slab.h>
 
 #include "../buf.h"
 #include "private.h"
+
+static u32 chunks(const struct paxos_archive *archive)
+{
+	return archive->slots / PAXOS_INDEX_CHUNK;
+}
 
 int paxos_archive_open(struct paxos_journal *journal)
 {
@@ -32,34 +37,120 @@ int paxos_archive_open(struct paxos_journal *journal)
 	archive->base = le64_to_cpu(journal->supers.now.trim);
 	archive->highest = archive->base;
 	archive->slots = paxos_ring_slots(&journal->ring);
-	archive->index = kvcalloc(archive->slots, sizeof(*archive->index), GFP_KERNEL);
-	archive->raw = vmalloc(PAXOS_BATCH_MAX);
-	archive->scratch = vmalloc(PAXOS_BATCH_MAX);
-	return archive->index && archive->raw && archive->scratch ? 0 : -ENOMEM;
+	archive->index = kvcalloc(chunks(archive), sizeof(*archive->index), GFP_KERNEL);
+	return archive->index ? 0 : -ENOMEM;
 }
 
 void paxos_archive_close(struct paxos_journal *journal)
 {
 	struct paxos_archive *archive = &journal->archive;
+	u32 i;
 
-	vfree(archive->scratch);
-	vfree(archive->raw);
+	paxos_lazy_free(&archive->buffers);
+	for (i = 0; archive->index && i < chunks(archive); i++)
+		kfree(archive->index[i]);
 	kvfree(archive->index);
 }
 
+static u32 **chunk_of(struct paxos_archive *archive, u64 slot)
+{
+	return &archive->index[(slot & (archive->slots - 1)) / PAXOS_INDEX_CHUNK];
+}
+
+/* The index entry of @slot, or NULL if its chunk is not allocated. */
 static u32 *index_of(struct paxos_archive *archive, u64 slot)
 {
-	return &archive->index[slot & (archive->slots - 1)];
+	/* Pairs with allocate_chunk(). */
+	u32 *chunk = smp_load_acquire(chunk_of(archive, slot));
+
+	return chunk ? &chunk[slot % PAXOS_INDEX_CHUNK] : NULL;
+}
+
+static int allocate_chunk(u32 **place)
+{
+	u32 *chunk = kcalloc(PAXOS_INDEX_CHUNK, sizeof(*chunk), PAXOS_LAZY_GFP);
+
+	/* Pairs with index_of(). */
+	smp_store_release(place, chunk);
+	return chunk ? 0 : -ENOMEM;
 }
 
 /* Has the index a place for @slot, or no need of one? */
-bool paxos_archive_reaches(const struct paxos_journal *journal, u64 slot)
+static bool reaches(const struct paxos_archive *archive, u64 slot)
 {
-	return slot <= READ_ONCE(journal->archive.base) + journal->archive.slots;
+	return slot <= READ_ONCE(archive->base) + archive->slots;
+}
+
+/* Prepare paxos_archive_note() for @slot: 0, -ENOSPC or -ENOMEM.  For the journal's writer. */
+int paxos_archive_reserve(struct paxos_journal *journal, u64 slot)
+{
+	u32 **chunk = chunk_of(&journal->archive, slot);
+
+	if (!reaches(&journal->archive, slot))
+		return -ENOSPC;
+	return *chunk ? 0 : allocate_chunk(chunk);
+}
+
+static bool get_buffers(struct paxos_archive *archive)
+{
+	archive->raw = paxos_lazy_get(&archive->buffers, 2 * PAXOS_BATCH_MAX);
+	if (archive->raw)
+		archive->scratch = archive->raw + PAXOS_BATCH_MAX;
+	return archive->raw;
+}
+
+static void forget_batches(struct paxos_archive *archive)
+{
+	archive->view.sectors = 0;
+	archive->raw_bytes = 0;
+}
+
+/* Free the chunks that cover no retained slot. */
+static void free_chunks(struct paxos_archive *archive)
+{
+	u64 slot, end;
+	u32 **chunk;
+
+	mutex_lock(&archive->trim_lock);
+	slot = round_down(archive->base + 1, PAXOS_INDEX_CHUNK);
+	end = slot + archive->slots;
+	if (archive->highest > archive->base)
+		slot = round_down(archive->highest, PAXOS_INDEX_CHUNK) + PAXOS_INDEX_CHUNK;
+	for (; slot < end; slot += PAXOS_INDEX_CHUNK) {
+		chunk = chunk_of(archive, slot);
+		if (*chunk) {
+			kfree(*chunk);
+			*chunk = NULL;
+		}
+	}
+	mutex_unlock(&archive->trim_lock);
+}
+
+/* The archive's part of paxos_journal_tidy(). */
+void paxos_archive_tidy(struct paxos_journal *journal, bool reserve)
+{
+	struct paxos_archive *archive = &journal->archive;
+	u32 i;
+
+	for (i = 0; reserve && i < chunks(archive); i++)
+		if (!archive->index[i] && allocate_chunk(&archive->index[i]))
+			break;
+	/* A reader may be waiting for the disk. */
+	if (!mutex_trylock(&archive->lock))
+		return;
+	if (reserve) {
+		get_buffers(archive);
+	} else {
+		if (paxos_lazy_expire(&archive->buffers))
+			forget_batches(archive);
+		if (!paxos_journal_busy(journal))
+			free_chunks(archive);
+	}
+	mutex_unlock(&archive->lock);
 }
 
 /*
- * The newest entry of @slot, which the index reaches, is durable in the batch at
+ * The newest entry of @slot, which was reserved in the index, is durable in the batch at
  * @address.  One caller at a time, any context.
  */
 void paxos_archive_note(struct paxos_journal *journal, u64 slot, u64 address)
@@ -79,12 +170,16 @@ void paxos_archive_note(struct paxos_journal *journal, u64 slot, u64 address)
 void paxos_archive_trim(struct paxos_journal *journal, u64 through)
 {
 	struct paxos_archive *archive = &journal->archive;
+	u32 *entry;
 	u64 slot;
 
 	mutex_lock(&archive->trim_lock);
 	slot = min3(through, READ_ONCE(archive->highest), archive->base + archive->slots);
-	for (; slot > archive->base; slot--)
-		WRITE_ONCE(*index_of(archive, slot), 0);
+	for (; slot > archive->base; slot--) {
+		entry = index_of(archive, slot);
+		if (entry)
+			WRITE_ONCE(*entry, 0);
+	}
 	if (through > archive->base)
 		/* From here on their places are other slots': paxos_journal_trimmed(). */
 		smp_store_release(&archive->base, through);
@@ -115,8 +210,7 @@ static void forget_freed(struct paxos_journal *journal)
 	if (archive->freed == freed)
 		return;
 	archive->freed = freed;
-	archive->view.sectors = 0;
-	archive->raw_bytes = 0;
+	forget_batches(archive);
 }
 
 /**
@@ -125,7 +219,7 @@ static void forget_freed(struct paxos_journal *journal)
  * @address: where a durable batch stands
  * @again: read it from the device, whatever is in memory
  *
- * Return: 0, -EUCLEAN if its header is no longer whole, or an error of the device.
+ * Return: 0, -EUCLEAN if its header is no longer whole, -ENOMEM, or an error of the device.
  */
 int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
 {
@@ -134,6 +228,8 @@ int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
 	int err;
 
 	lockdep_assert_held(&archive->lock);
+	if (!get_buffers(archive))
+		return -ENOMEM;
 	forget_freed(journal);
 	if (!again && archive->view.sectors && archive->view.address == address)
 		return 0;
@@ -189,6 +285,8 @@ static int find_newest(struct paxos_journal *journal, u64 slot, struct paxos_rec
 	u64 address;
 	int err;
 
+	if (!index)
+		return -ENOENT;
 	do {
 		/* Pairs with paxos_archive_note(). */
 		block = smp_load_acquire(index);
@@ -227,8 +325,7 @@ static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 	int err;
 
 	*record = (struct paxos_record) { };
-	if (slot <= paxos_journal_trimmed(journal) || !paxos_archive_reaches(journal, slot) ||
-	    !READ_ONCE(*index_of(archive, slot)))
+	if (slot <= paxos_journal_trimmed(journal) || !reaches(archive, slot))
 		return -ENOENT;
 
 	mutex_lock(&archive->lock);

@@ -7,8 +7,11 @@
  * shares the next (group commit).  A batch is laid out in one buffer, under the
  * engine's lock, and leaves as one bio, after the lock was given back: a device
  * that hangs must hang nobody but the engine.  The bio is FUA and without
- * PREFLUSH, since all that it builds on is durable already.  Nothing is
- * allocated on that path.
+ * PREFLUSH, since all that it builds on is durable already.
+ *
+ * A batch may need memory: the large buffer, or a chunk of the slot index.  If there is
+ * none, the batch stays with the engine, which retries.  A journal that backs storage
+ * allocates all of it in advance (paxos_journal_tidy()).
  *
  * Counters advance only after a good write.  A failed one is final: what the
  * device holds then is unknown, so nothing further is written, and the node
@@ -38,36 +41,65 @@ static void free_journal(struct paxos_journal *journal)
 {
 	paxos_marks_close(journal);
 	paxos_archive_close(journal);
-	vfree(journal->buffer);
+	paxos_lazy_free(&journal->large);
+	vfree(journal->small);
 	kfree(journal->path);
 	kvfree(journal);
 }
 
-/* Memory for all that is to come: the write path allocates none. */
+static void map_buffer(struct bio_vec *vec, u8 *block, u32 bytes)
+{
+	for (; bytes; bytes -= PAXOS_BLOCK_SIZE, block += PAXOS_BLOCK_SIZE)
+		*vec++ = (struct bio_vec) {
+			.bv_page = vmalloc_to_page(block),
+			.bv_offset = offset_in_page(block),
+			.bv_len = PAXOS_BLOCK_SIZE,
+		};
+}
+
+/* NULL without memory. */
+static u8 *large_buffer(struct paxos_journal *journal)
+{
+	bool mapped = journal->large.memory;
+	u8 *buffer = paxos_lazy_get(&journal->large, PAXOS_BATCH_MAX);
+
+	if (buffer && !mapped)
+		map_buffer(journal->large_vecs, buffer, PAXOS_BATCH_MAX);
+	return buffer;
+}
+
 static int allocate(struct paxos_journal *journal, struct netlink_ext_ack *extack)
 {
-	void *block;
-	u32 i;
-
 	/* The index counts blocks of the ring in 32 bits. */
 	if (journal->ring.size >= PAXOS_RING_LIMIT) {
 		NL_SET_ERR_MSG(extack, "journal exceeds 16 TiB; format with a smaller --size");
 		return -EFBIG;
 	}
-	journal->buffer = vmalloc(PAXOS_BATCH_MAX);
-	if (!journal->buffer || paxos_archive_open(journal) || paxos_marks_open(journal)) {
-		NL_SET_ERR_MSG(extack, "out of memory: the journal needs up to about 17 MiB");
+	journal->small = vmalloc(PAXOS_SMALL_BATCH);
+	if (!journal->small || !large_buffer(journal) || paxos_archive_open(journal) ||
+	    paxos_marks_open(journal)) {
+		NL_SET_ERR_MSG(extack, "out of memory: the journal needs up to about 1 MiB");
 		return -ENOMEM;
 	}
-	for (i = 0; i < ARRAY_SIZE(journal->vecs); i++) {
-		block = journal->buffer + i * PAXOS_BLOCK_SIZE;
-		journal->vecs[i] = (struct bio_vec) {
-			.bv_page = vmalloc_to_page(block),
-			.bv_offset = offset_in_page(block),
-			.bv_len = PAXOS_BLOCK_SIZE,
-		};
-	}
+	map_buffer(journal->small_vecs, journal->small, PAXOS_SMALL_BATCH);
 	return 0;
+}
+
+/**
+ * paxos_journal_tidy() - free idle memory, or allocate all memory in advance
+ * @journal: replayed
+ * @reserve: allocate everything that reads and writes can need, and free nothing
+ *
+ * A buffer is idle if it was not used since the last call.  An allocation that fails is retried
+ * by the next call.  For the journal's writer, in process context; does not wait for the disk.
+ */
+void paxos_journal_tidy(struct paxos_journal *journal, bool reserve)
+{
+	if (reserve)
+		large_buffer(journal);
+	else if (!paxos_journal_busy(journal))
+		paxos_lazy_expire(&journal->large);
+	paxos_archive_tidy(journal, reserve);
 }
 
 /**
@@ -272,12 +304,13 @@ static void note_table(struct paxos_journal *journal, u64 slot)
 		paxos_archive_trim(journal, slot);
 }
 
-/* Note what @batch holds; false if a slot is out of bounds. */
-static bool note_records(struct paxos_journal *journal, const struct paxos_batch *batch)
+/* Note what @batch holds: 0, -ENOSPC if a slot is out of bounds, or -ENOMEM.  Idempotent. */
+static int note_records(struct paxos_journal *journal, const struct paxos_batch *batch)
 {
 	struct paxos_flight *flight = &journal->flight;
 	const struct paxos_record *record;
 	u32 i;
+	int err;
 
 	flight->slots = 0;
 	flight->holds_table = false;
@@ -287,8 +320,9 @@ static bool note_records(struct paxos_journal *journal, const struct paxos_batch
 		switch (record->type) {
 		case PAXOS_RECORD_ACCEPTED:
 		case PAXOS_RECORD_LEARNED:
-			if (!paxos_archive_reaches(journal, record->slot))
-				return false;
+			err = paxos_archive_reserve(journal, record->slot);
+			if (err)
+				return err;
 			flight->slot[flight->slots++] = record->slot;
 			break;
 		case PAXOS_RECORD_TABLE:
@@ -300,27 +334,33 @@ static bool note_records(struct paxos_journal *journal, const struct paxos_batch
 			break;
 		}
 	}
-	return true;
+	return 0;
 }
 
 /*
- * Lay @batch out in the buffer, for the place where it goes; it is started anew
- * with the next sequence.  Nothing was changed on error.
+ * Lay @batch out in a buffer, for the place where it goes; it is started anew
+ * with the next sequence.  On error @batch is unchanged.
  */
 int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
 			 const struct paxos_vow *vow)
 {
+	bool small = paxos_batch_size(batch) <= PAXOS_SMALL_BATCH;
 	struct paxos_flight *flight = &journal->flight;
+	int err;
 
 	if (WARN_ON_ONCE(!journal->next_sequence || batch->sequence != journal->next_sequence))
 		return -EINVAL;
-	if (journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX ||
-	    !note_records(journal, batch))
+	if (journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX)
 		return -ENOSPC;
+	flight->data = small ? journal->small : large_buffer(journal);
+	flight->vecs = small ? journal->small_vecs : journal->large_vecs;
+	err = flight->data ? note_records(journal, batch) : -ENOMEM;
+	if (err)
+		return err;
 	flight->sequence = batch->sequence;
 	flight->address = journal->address;
 	flight->bytes = paxos_batch_encode(batch, &journal->ring, vow, flight->address,
-					   journal->previous_crc, journal->buffer, &flight->crc);
+					   journal->previous_crc, flight->data, &flight->crc);
 	WRITE_ONCE(journal->next_sequence, flight->sequence + 1);
 	paxos_batch_start(batch, journal->next_sequence);
 	return 0;
@@ -386,8 +426,8 @@ static void write_ended(struct bio *bio)
  * Process context, under the engine's lock.  On success the journal is busy,
  * and paxos_journal_submit() must follow.
  *
- * Return: true if there is a write; false if it cannot be, and
- * paxos_journal_error() says so.
+ * Return: true if there is a write.  Otherwise paxos_journal_error() reports a failure, or
+ * memory is short and the caller must retry later.
  */
 bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
 			   const struct paxos_vow *vow)
@@ -399,6 +439,8 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
 	if (WARN_ON_ONCE(paxos_journal_busy(journal)))
 		return false;
 	err = paxos_flight_prepare(journal, batch, vow);
+	if (err == -ENOMEM)
+		return false;
 	if (err) {
 		fail(journal, err);
 		wake(journal);
@@ -419,6 +461,7 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
  */
 void paxos_journal_submit(struct paxos_journal *journal)
 {
+	u32 blocks = journal->flight.bytes / PAXOS_BLOCK_SIZE;
 	unsigned int flags = memalloc_noio_save();
 
 	trace_paxos_journal_write(journal->path, journal->flight.sequence,
@@ -428,13 +471,13 @@ void paxos_journal_submit(struct paxos_journal *journal)
 	 * on is so already (disk/README.md, "Writing").  REQ_SYNC | REQ_IDLE is what
 	 * writeback throttling lets pass.
 	 */
-	bio_init(&journal->bio, journal->device.bdev, journal->vecs, ARRAY_SIZE(journal->vecs),
+	bio_init(&journal->bio, journal->device.bdev, journal->flight.vecs, blocks,
 		 REQ_OP_WRITE | REQ_SYNC | REQ_IDLE | REQ_FUA);
 	journal->bio.bi_iter.bi_sector = journal->flight.address >> SECTOR_SHIFT;
 	journal->bio.bi_end_io = write_ended;
 	journal->bio.bi_private = journal;
-	/* The buffer's pages have been in @vecs from the start. */
-	journal->bio.bi_vcnt = journal->flight.bytes / PAXOS_BLOCK_SIZE;
+	/* map_buffer() has added the pages. */
+	journal->bio.bi_vcnt = blocks;
 	journal->bio.bi_iter.bi_size = journal->flight.bytes;
 	atomic_inc(&journal->users);
 	if (READ_ONCE(journal->device.disowned))

@@ -41,6 +41,9 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
  */
 void paxos_journal_close(struct paxos_journal *journal);
 
+/* Free the memory that was idle since the last call; with @reserve, allocate all of it. */
+void paxos_journal_tidy(struct paxos_journal *journal, bool reserve);
+
 /* The superblock that counts. */
 const struct paxos_super *paxos_journal_super(const struct paxos_journal *journal);
 

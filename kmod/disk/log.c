@@ -24,6 +24,7 @@
 #include <linux/mm.h>
 #include <linux/sched.h>
 #include <linux/spinlock.h>
+#include <linux/vmalloc.h>
 
 #include "../buf.h"
 #include "log.h"
@@ -37,7 +38,8 @@
 #define RING_SLOTS	(4 * PAXOS_LOG_MEMORY)
 
 struct kept {
-	struct paxos_chosen chosen;
+	struct paxos_entry entry;
+	u64 ballot;
 	u64 lsn;			/* its record has this one at the latest */
 };
 
@@ -72,7 +74,7 @@ static struct kept *kept_of(struct paxos_log *log, u64 slot)
  */
 struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 {
-	struct paxos_log *log = kvzalloc(sizeof(*log), GFP_KERNEL);
+	struct paxos_log *log = vzalloc(sizeof(*log));
 
 	BUILD_BUG_ON(RING_SLOTS & (RING_SLOTS - 1));
 	BUILD_BUG_ON(PAXOS_LOG_MEMORY + 2 * PAXOS_BATCH_RECORDS_MAX + PAXOS_CHOSEN_MAX >=
@@ -82,7 +84,7 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 	log->slots = paxos_journal_slots(journal);
 	log->noop = kvcalloc(BITS_TO_LONGS(log->slots), sizeof(long), GFP_KERNEL);
 	if (!log->noop) {
-		kvfree(log);
+		vfree(log);
 		return NULL;
 	}
 	log->journal = journal;
@@ -102,9 +104,9 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 void paxos_log_free(struct paxos_log *log)
 {
 	for (; log->oldest <= log->delivered; log->oldest++)
-		paxos_entry_clear(&kept_of(log, log->oldest)->chosen.entry);
+		paxos_entry_clear(&kept_of(log, log->oldest)->entry);
 	kvfree(log->noop);
-	kvfree(log);
+	vfree(log);
 }
 
 /*
@@ -125,7 +127,7 @@ static void let_go(struct paxos_log *log, u32 count)
 	log->oldest = to;
 	spin_unlock(&log->lock);
 	for (; from < to; from++)
-		paxos_buf_put(kept_of(log, from)->chosen.entry.value.buf);
+		paxos_buf_put(kept_of(log, from)->entry.value.buf);
 }
 
 /* The value of a slot that was delivered without it is here. */
@@ -140,8 +142,8 @@ static void repair(struct paxos_log *log, const struct paxos_chosen *chosen)
 	if (chosen->entry.value.buf)
 		paxos_buf_get(chosen->entry.value.buf);
 	spin_lock(&log->lock);
-	old = kept->chosen.entry;
-	kept->chosen.entry = chosen->entry;
+	old = kept->entry;
+	kept->entry = chosen->entry;
 	kept->lsn = paxos_journal_gathering(log->journal);
 	spin_unlock(&log->lock);
 	paxos_entry_clear(&old);
@@ -154,7 +156,8 @@ static void keep(struct paxos_log *log, const struct paxos_chosen *chosen, u64 l
 
 	assign_bit(chosen->slot & (log->slots - 1), log->noop, chosen->type == PAXOS_ENTRY_NOOP);
 	paxos_buf_get(chosen->entry.value.buf);
-	kept->chosen = *chosen;
+	kept->entry = chosen->entry;
+	kept->ballot = chosen->ballot;
 	kept->lsn = lsn;
 	/* Pairs with paxos_log_delivered(): what it says is there can be read. */
 	smp_store_release(&log->delivered, chosen->slot);
@@ -205,7 +208,7 @@ void paxos_log_skip(struct paxos_log *log, u64 through)
 	smp_store_release(&log->delivered, through);
 	spin_unlock(&log->lock);
 	for (; from <= last; from++)
-		paxos_entry_clear(&kept_of(log, from)->chosen.entry);
+		paxos_entry_clear(&kept_of(log, from)->entry);
 }
 
 /**
@@ -231,14 +234,28 @@ u64 paxos_log_delivered(const struct paxos_log *log)
 	return smp_load_acquire(&log->delivered);
 }
 
+static void describe(const struct paxos_log *log, u64 slot, u64 ballot,
+		     const struct paxos_entry *entry, struct paxos_chosen *chosen)
+{
+	bool noop = test_bit(slot & (log->slots - 1), log->noop);
+
+	*chosen = (struct paxos_chosen) {
+		.slot = slot,
+		.ballot = ballot,
+		.type = noop ? PAXOS_ENTRY_NOOP : entry->type,
+		.entry = *entry,
+	};
+}
+
 static bool read_memory(struct paxos_log *log, u64 slot, struct paxos_chosen *chosen)
 {
+	const struct kept *kept = kept_of(log, slot);
 	bool here;
 
 	spin_lock(&log->lock);
 	here = slot >= log->oldest;
 	if (here) {
-		*chosen = kept_of(log, slot)->chosen;
+		describe(log, slot, kept->ballot, &kept->entry, chosen);
 		if (chosen->entry.value.buf)
 			paxos_buf_get(chosen->entry.value.buf);
 	}
@@ -290,13 +307,7 @@ int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos
 		return -ENOENT;
 	if (err && err != -EBADMSG)
 		return err;
-	*chosen = (struct paxos_chosen) {
-		.slot = slot,
-		.ballot = record.ballot,
-		.type = test_bit(slot & (log->slots - 1), log->noop) ? PAXOS_ENTRY_NOOP :
-								       record.entry.type,
-		.entry = record.entry,
-	};
+	describe(log, slot, record.ballot, &record.entry, chosen);
 	return err;
 }
 

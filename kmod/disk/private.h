@@ -17,6 +17,7 @@
 #include <linux/atomic.h>
 #include <linux/completion.h>
 
+#include "../lazy.h"
 #include "journal.h"
 #include "super.h"
 
@@ -28,10 +29,18 @@
 /* So many bytes before the ring would be filling, a log that trims itself begins to. */
 #define PAXOS_TRIM_AHEAD	(64u << 20)
 
+/* Batches up to this size are written without allocating memory. */
+#define PAXOS_SMALL_BATCH	(4 * PAXOS_BLOCK_SIZE)
+
+/* Entries in one chunk of the slot index. */
+#define PAXOS_INDEX_CHUNK	1024u
+
 /* A batch on its way to the device, and what becomes true when it arrives. */
 struct paxos_flight {
 	u64 address;
 	u64 sequence;
+	u8 *data;			/* in one of the journal's two buffers */
+	struct bio_vec *vecs;		/* of that buffer */
 	u32 bytes;
 	u32 crc;			/* of its header */
 	bool holds_table;
@@ -46,14 +55,18 @@ struct paxos_archive {
 	/*
 	 * By slot, modulo @slots: the ring's block where the batch with the slot's
 	 * newest entry begins, plus one; 0: none.  Written when that batch is durable.
+	 *
+	 * The journal's writer allocates each chunk before it writes a slot of that chunk.
+	 * It frees unused chunks with both locks held and no write in flight.
 	 */
-	u32 *index;
+	u32 **index;
 	u64 slots;			/* entries of @index, a power of two */
 	struct mutex trim_lock;		/* of moving @base on */
 	u64 base;			/* slots base + 1 .. base + slots may have one */
 	u64 highest;			/* slot with an entry, ever */
 
 	struct mutex lock;		/* of all below: one reader at a time */
+	struct paxos_lazy buffers;	/* holds @raw and @scratch */
 	u8 *raw;			/* PAXOS_BATCH_MAX: read ahead, for dumps in order */
 	u64 raw_address;
 	u32 raw_bytes;
@@ -97,9 +110,11 @@ struct paxos_journal {
 	u64 address;
 	u32 previous_crc;
 	struct paxos_flight flight;
-	u8 *buffer;			/* PAXOS_BATCH_MAX, page-aligned */
+	u8 *small;			/* PAXOS_SMALL_BATCH, page-aligned */
+	struct paxos_lazy large;	/* PAXOS_BATCH_MAX; allocated throughout replay */
 	struct bio bio;
-	struct bio_vec vecs[PAXOS_BATCH_MAX / PAXOS_BLOCK_SIZE];
+	struct bio_vec small_vecs[PAXOS_SMALL_BATCH / PAXOS_BLOCK_SIZE];
+	struct bio_vec large_vecs[PAXOS_BATCH_MAX / PAXOS_BLOCK_SIZE];
 
 	/* For anybody, lockless. */
 	bool busy;
@@ -143,7 +158,8 @@ void paxos_marks_note(struct paxos_journal *journal, const struct paxos_record *
 
 int paxos_archive_open(struct paxos_journal *journal);
 void paxos_archive_close(struct paxos_journal *journal);
-bool paxos_archive_reaches(const struct paxos_journal *journal, u64 slot);
+void paxos_archive_tidy(struct paxos_journal *journal, bool reserve);
+int paxos_archive_reserve(struct paxos_journal *journal, u64 slot);
 void paxos_archive_note(struct paxos_journal *journal, u64 slot, u64 address);
 void paxos_archive_trim(struct paxos_journal *journal, u64 through);
 int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again);

@@ -71,7 +71,7 @@ static void tell_progress(struct replay *replay)
 		return;
 	if (!replay->total)
 		replay->total = paxos_ahead_measure(&journal->device, &journal->ring,
-						    &journal->supers.now, journal->buffer);
+						    &journal->supers.now, journal->large.memory);
 	total = max(replay->total, found->bytes + 1);
 	WRITE_ONCE(*replay->progress, div64_u64(found->bytes * 100, total));
 	if (time_before(jiffies, replay->told + msecs_to_jiffies(TELL_MS)))
@@ -118,23 +118,27 @@ static void note_table(struct replay *replay, const struct paxos_batch_view *vie
 }
 
 static bool restore_record(struct replay *replay, const struct paxos_record *record,
-			   const struct paxos_batch_view *view)
+			   const struct paxos_batch_view *view, int *err)
 {
 	struct paxos_journal *journal = replay->journal;
 
 	if (!paxos_restore_record(&replay->restore, record))
 		return false;
-	if (is_entry(record))
+	if (is_entry(record)) {
+		*err = paxos_archive_reserve(journal, record->slot);
+		if (*err)
+			return false;
 		paxos_archive_note(journal, record->slot, view->address);
-	else if (record->type == PAXOS_RECORD_TABLE)
+	} else if (record->type == PAXOS_RECORD_TABLE) {
 		note_table(replay, view, record->slot);
-	else
+	} else {
 		paxos_marks_note(journal, record);
+	}
 	return deliver(replay) || paxos_restore_damaged(&replay->restore, PAXOS_DAMAGE_VALUES);
 }
 
 static bool restore_records(struct replay *replay, const struct paxos_batch_view *view,
-			    struct paxos_buf *values)
+			    struct paxos_buf *values, int *err)
 {
 	struct paxos_record record;
 	u32 i;
@@ -142,7 +146,7 @@ static bool restore_records(struct replay *replay, const struct paxos_batch_view
 	for (i = 0; i < view->records; i++) {
 		if (!paxos_batch_record(view, i, values, &record))
 			return paxos_restore_damaged(&replay->restore, PAXOS_DAMAGE_MALFORMED);
-		if (!restore_record(replay, &record, view))
+		if (!restore_record(replay, &record, view, err))
 			return false;
 		replay->found->records++;
 	}
@@ -169,7 +173,7 @@ static bool restore_batch(struct replay *replay, struct paxos_batch_view *view, 
 	view->payload = values->data;
 	paxos_marks_batch(replay->journal, view->sequence, view->address,
 			  replay->journal->archive.highest);
-	good = restore_records(replay, view, values);
+	good = restore_records(replay, view, values, err);
 	paxos_buf_put(values);
 	replay->found->batches++;
 	replay->last_address = view->address;
@@ -212,20 +216,20 @@ static bool restore_table(struct replay *replay, int *err)
 	struct paxos_journal *journal = replay->journal;
 	const struct paxos_super *super = &journal->supers.now;
 	u64 address = le64_to_cpu(super->session_offset);
+	u8 *buffer = journal->large.memory;
 	struct paxos_batch_view view;
 	bool whole;
 
 	*err = 0;
 	if (!super->trim)
 		return true;
-	*err = paxos_device_salvage(&journal->device, address, journal->buffer, PAXOS_BATCH_MAX);
+	*err = paxos_device_salvage(&journal->device, address, buffer, PAXOS_BATCH_MAX);
 	if (*err)
 		return false;
-	whole = paxos_batch_parse(&journal->ring, journal->buffer, PAXOS_BATCH_MAX, address,
+	whole = paxos_batch_parse(&journal->ring, buffer, PAXOS_BATCH_MAX, address,
 				  replay->scratch, &view);
 	if (!paxos_restore_table(&replay->restore, super, whole ? &view : NULL, replay->table)) {
-		replay->restore.at.unreadable = paxos_sectors_unreadable(journal->buffer,
-									 PAXOS_BATCH_MAX);
+		replay->restore.at.unreadable = paxos_sectors_unreadable(buffer, PAXOS_BATCH_MAX);
 		return false;
 	}
 	paxos_marks_table(journal, view.sequence, address, le64_to_cpu(super->trim));
@@ -285,15 +289,15 @@ static int scan(struct replay *replay, const bool *stop, const char **why)
  */
 static int wipe_torn(struct paxos_journal *journal)
 {
-	struct paxos_sector *sector = (struct paxos_sector *)journal->buffer;
+	struct paxos_sector *sector = journal->large.memory;
 	u32 i;
 
 	memset(sector, 0, PAXOS_BATCH_MAX);
 	for (i = 0; i < PAXOS_BATCH_SECTORS; i++)
 		paxos_sector_stamp(&sector[i], &journal->ring, 0,
 				   journal->address + i * PAXOS_SECTOR_SIZE);
-	return paxos_device_write(&journal->device, journal->address, journal->buffer,
-				  PAXOS_BATCH_MAX, REQ_PREFLUSH | REQ_FUA);
+	return paxos_device_write(&journal->device, journal->address, sector, PAXOS_BATCH_MAX,
+				  REQ_PREFLUSH | REQ_FUA);
 }
 
 /*
@@ -304,7 +308,7 @@ static int wipe_torn(struct paxos_journal *journal)
 static void mend_tail(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
-	struct paxos_sector *sector = (struct paxos_sector *)journal->buffer;
+	struct paxos_sector *sector = journal->large.memory;
 	const struct paxos_replay *at = &replay->restore.at;
 	u32 block, i;
 	u64 address;
@@ -373,7 +377,7 @@ static int rewrite_last(struct replay *replay, bool with_table)
 	mutex_unlock(&archive->lock);
 	if (!err)
 		err = paxos_device_write(&journal->device, journal->flight.address,
-					 journal->buffer, journal->flight.bytes,
+					 journal->flight.data, journal->flight.bytes,
 					 REQ_PREFLUSH | REQ_FUA);
 	if (!err)
 		paxos_flight_land(journal);

@@ -28,6 +28,7 @@ struct disk {
 	u32 batches, supers;		/* writes until the power goes; 0: it stays */
 	u32 torn;			/* which sectors of that write came: bits, over and over */
 	bool off;
+	u32 postponed;			/* writes that had to wait for memory */
 
 	struct lab *lab;
 	void (*meanwhile)(struct lab *lab);	/* while the next slot is read back */

@@ -16,11 +16,16 @@ struct list_head {
 	struct list_head *next, *prev;
 };
 
-/* Memory: there is always some. */
+/* Memory: only lazy buffers and chunks of the index can fail, while this is set. */
+extern bool allocations_fail;
+
 #define GFP_NOIO			0
 #define __GFP_NORETRY			0
 #define __GFP_NOWARN			0
 #define vmalloc(size)			malloc(size)
+#define vzalloc(size)			calloc(1, size)
+#define __vmalloc(size, gfp)		(allocations_fail ? NULL : calloc(1, size))
+#define kcalloc(count, size, gfp)	(allocations_fail ? NULL : calloc(count, size))
 #define kvmalloc(size, gfp)		malloc(size)
 #define kvzalloc(size, gfp)		calloc(1, size)
 #define kvcalloc(count, size, gfp)	calloc(count, size)
@@ -41,6 +46,7 @@ typedef struct mutex spinlock_t;
 
 #define mutex_init(lock)		((lock)->held = false)
 #define mutex_lock(lock)		(assert(!(lock)->held), (lock)->held = true)
+#define mutex_trylock(lock)		(!(lock)->held && ((lock)->held = true))
 #define mutex_unlock(lock)		(assert((lock)->held), (lock)->held = false)
 #define lockdep_assert_held(lock)	assert((lock)->held)
 #define spin_lock_init(lock)		mutex_init(lock)
@@ -94,6 +100,7 @@ struct completion {
 #define min3(a, b, c)			min(min(a, b), c)
 #define min_t(type, a, b)		min((type)(a), (type)(b))
 #define max_t(type, a, b)		max((type)(a), (type)(b))
+#define round_down(a, b)		((a) / (b) * (b))
 #define div_u64(a, b)			((u64)(a) / (b))
 #define div64_u64(a, b)			((u64)(a) / (b))
 #define BITS_TO_LONGS(bits)		(((bits) + 63) / 64)

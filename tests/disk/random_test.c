@@ -184,11 +184,17 @@ static void endanger(struct story *story)
 	disks[A].batches = draw(story, 2) ? 1 + draw(story, 300) : 0;
 }
 
+static void idle(struct story *story)
+{
+	paxos_journal_tidy(disks[A].journal, false);
+	paxos_journal_tidy(disks[A].journal, false);
+}
+
 static void run(struct story *story)
 {
 	static void (*const step[])(struct story *) = {
 		elect, elect, elect, propose, propose, choose, choose, trim, hold_superblocks,
-		endanger, restart,
+		endanger, restart, idle,
 	};
 	u32 i;
 

@@ -6,6 +6,7 @@
 #include "../../kmod/extack.h"
 
 struct disk disks[NODES_MAX];
+bool allocations_fail;
 
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 {
@@ -141,11 +142,17 @@ static void write_batch(struct lab *lab, u8 which)
 	struct paxos_journal *journal = disks[which].journal;
 	struct node *node = &lab->node[which];
 	struct paxos_vow vow;
+	bool prepared;
 
 	KUNIT_EXPECT_EQ(lab->test, paxos_journal_rules(journal, paxos_replica_rules(node->replica)),
 			0);
 	paxos_replica_vow(node->replica, &vow);
-	KUNIT_ASSERT_TRUE(lab->test, paxos_journal_prepare(journal, node->batch, &vow));
+	/* Each write first finds no memory.  If it needs some, the second attempt succeeds. */
+	allocations_fail = true;
+	prepared = paxos_journal_prepare(journal, node->batch, &vow);
+	allocations_fail = false;
+	disks[which].postponed += !prepared;
+	KUNIT_ASSERT_TRUE(lab->test, prepared || paxos_journal_prepare(journal, node->batch, &vow));
 	paxos_journal_submit(journal);
 }
 

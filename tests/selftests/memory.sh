@@ -7,6 +7,7 @@
 disk_of() { echo "/dev/ram$(($1 - 1))"; }
 
 vm=/proc/sys/vm
+idle_kb=5200 # at most, for an idle group
 dirty=28 # MiB to be written back
 spare=23 # MiB that are left free, of 1.5 GiB
 
@@ -21,6 +22,36 @@ nodes_on_memory() {
 		dd if=/dev/zero of="$(disk_of $i)" bs=1M 2>/dev/null
 	done
 	network_up 2 && format_disks 2 && start_cluster 2
+}
+
+vmalloc_kb() { awk '/^VmallocUsed/ { print $2 }' /proc/meminfo; }
+kernel_kb() { awk '/^(VmallocUsed|SUnreclaim):/ { sum += $2 } END { print sum }' /proc/meminfo; }
+
+# Buffers are freed after one to two idle seconds.
+idle_groups_are_small() {
+	local before
+	stop_cluster 2 && sleep 1 && before=$(kernel_kb) && start_cluster 2 && sleep 3 || return
+	echo $((($(kernel_kb) - before) / 2)) | tee /tmp/idle
+	(($(</tmp/idle) <= idle_kb))
+}
+
+# Large batches, a read of an old slot and a trim need 960 KiB of buffers.
+buffers_come_and_go() {
+	local idle
+	idle=$(vmalloc_kb)
+	lines_of "$(printf %0500d 0)" 1100 | px 1 propose kv --lines >/dev/null &&
+		px 1 learn kv --count 2 >/dev/null && px 1 trim kv 500 || return
+	echo "$(($(vmalloc_kb) - idle)) KiB more when busy"
+	(($(vmalloc_kb) - idle >= 900)) && sleep 3 || return
+	echo "$(($(vmalloc_kb) - idle)) KiB more when idle again"
+	(($(vmalloc_kb) - idle < 200)) && px 1 learn kv --from 501 --count 1 && px 1 trim kv 600
+}
+
+storage_keeps_its_buffers() {
+	local idle
+	sleep 3 && idle=$(vmalloc_kb) && disk_on_the_log && sleep 3 || return
+	echo "$(($(vmalloc_kb) - idle)) KiB more on two nodes"
+	(($(vmalloc_kb) - idle >= 2 * 900))
 }
 
 disk_on_the_log() {
@@ -91,7 +122,10 @@ least_free=$(cat $vm/min_free_kbytes)
 mkfifo /tmp/silent
 exec 8<>/tmp/silent
 ok "two nodes on disks that are memory" nodes_on_memory
-ok "a disk whose writes are proposals" disk_on_the_log
+ok "an idle group takes at most $idle_kb KiB" idle_groups_are_small
+echo "# an idle group takes $(</tmp/idle) KiB"
+ok "large buffers are allocated on demand, and freed when idle" buffers_come_and_go
+ok "a disk whose writes are proposals keeps them allocated" storage_keeps_its_buffers
 ok "it is written to, while there is memory" written_before
 exec 9<>/dev/paxos0
 ok "most memory is taken" take_memory

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Lazy buffers: large buffers that are allocated on first use and freed when they are idle.
+ * The owner of a buffer serializes all calls.  Process context.
+ */
+#ifndef _PAXOS_LAZY_H
+#define _PAXOS_LAZY_H
+
+#include <linux/gfp.h>
+#include <linux/vmalloc.h>
+
+/* Callers hold locks that writeback may need, so they fail instead of waiting for memory. */
+#define PAXOS_LAZY_GFP	(GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN)
+
+struct paxos_lazy {
+	void *memory;			/* page-aligned; NULL: not allocated */
+	bool used;			/* since the last paxos_lazy_expire() */
+};
+
+/* Return the buffer, or NULL without memory.  A newly allocated buffer is zeroed. */
+static inline void *paxos_lazy_get(struct paxos_lazy *lazy, size_t size)
+{
+	if (!lazy->memory)
+		lazy->memory = __vmalloc(size, PAXOS_LAZY_GFP | __GFP_ZERO);
+	lazy->used = true;
+	return lazy->memory;
+}
+
+static inline void paxos_lazy_free(struct paxos_lazy *lazy)
+{
+	vfree(lazy->memory);
+	lazy->memory = NULL;
+}
+
+/* Free the buffer unless it was used since the last call.  Return true if there is none now. */
+static inline bool paxos_lazy_expire(struct paxos_lazy *lazy)
+{
+	if (!lazy->used)
+		paxos_lazy_free(lazy);
+	lazy->used = false;
+	return !lazy->memory;
+}
+
+#endif /* _PAXOS_LAZY_H */

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Memory: the journal allocates on demand, survives failed allocations, and frees idle memory. */
+#include "disk.h"
+
+#define SLOTS	(2 * PAXOS_INDEX_CHUNK + 100)
+
+static struct lab *with_slots(struct kunit *test, bool reserve)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	u64 ballot = voter_ballot(lab), slot;
+
+	paxos_journal_tidy(disks[A].journal, reserve);
+	for (slot = 1; slot <= SLOTS; slot++) {
+		say_accept(lab, B, A, ballot, slot, "value", slot - 1);
+		/* These batches are too large for the small buffer. */
+		if (slot % 200 && slot < SLOTS)
+			continue;
+		paxos_journal_tidy(disks[A].journal, reserve);
+		paxos_journal_tidy(disks[A].journal, reserve);
+		voter_write(lab);
+	}
+	voter_chosen(lab, ballot, SLOTS);
+	return lab;
+}
+
+static int read_slot(u64 slot, bool memory)
+{
+	struct paxos_record record;
+	int err;
+
+	allocations_fail = !memory;
+	err = paxos_journal_read(disks[A].journal, slot, &record);
+	allocations_fail = false;
+	paxos_buf_put(record.entry.value.buf);
+	return err;
+}
+
+static u32 index_chunks(const struct paxos_archive *archive)
+{
+	u32 count = 0, i;
+
+	for (i = 0; i < archive->slots / PAXOS_INDEX_CHUNK; i++)
+		count += !!archive->index[i];
+	return count;
+}
+
+static void failed_allocations_are_retried(struct kunit *test)
+{
+	u64 slot;
+
+	with_slots(test, false);
+	KUNIT_EXPECT_TRUE(test, disks[A].postponed >= SLOTS / 200);
+	KUNIT_EXPECT_EQ(test, read_slot(1, false), -ENOMEM);
+	for (slot = 1; slot <= SLOTS; slot++)
+		KUNIT_ASSERT_EQ(test, read_slot(slot, true), 0);
+}
+
+static void idle_memory_is_freed(struct kunit *test)
+{
+	struct lab *lab = with_slots(test, false);
+	struct paxos_journal *journal = disks[A].journal;
+
+	KUNIT_EXPECT_EQ(test, index_chunks(&journal->archive), 3);
+	/* The last slot of the second chunk stays. */
+	disk_trim(lab, A, 2 * PAXOS_INDEX_CHUNK - 2);
+	voter_write(lab);
+	KUNIT_EXPECT_EQ(test, read_slot(SLOTS, true), 0);
+	paxos_journal_tidy(journal, false);
+	KUNIT_EXPECT_TRUE(test, journal->archive.buffers.memory);
+	paxos_journal_tidy(journal, false);
+	KUNIT_EXPECT_FALSE(test, journal->archive.buffers.memory || journal->large.memory);
+	KUNIT_EXPECT_EQ(test, index_chunks(&journal->archive), 2);
+	KUNIT_EXPECT_EQ(test, read_slot(SLOTS, true), 0);
+	KUNIT_EXPECT_EQ(test, read_slot(2 * PAXOS_INDEX_CHUNK - 1, true), 0);
+
+	disk_trim(lab, A, SLOTS);
+	voter_write(lab);
+	paxos_journal_tidy(journal, false);
+	KUNIT_EXPECT_EQ(test, index_chunks(&journal->archive), 0);
+}
+
+static void storage_allocates_in_advance(struct kunit *test)
+{
+	with_slots(test, true);
+	KUNIT_EXPECT_EQ(test, disks[A].postponed, 0);
+	KUNIT_EXPECT_EQ(test, read_slot(1, false), 0);
+}
+
+static struct kunit_case cases[] = {
+	KUNIT_CASE(failed_allocations_are_retried),
+	KUNIT_CASE(idle_memory_is_freed),
+	KUNIT_CASE(storage_allocates_in_advance),
+	{}
+};
+
+DISK_SUITE(memory, cases);
