@@ -34,6 +34,7 @@
 #include "group.h"
 #include "netlink/family.h"
 #include "notices.h"
+#include "priority.h"
 #include "trace.h"
 #include "why.h"
 
@@ -676,17 +677,20 @@ int paxos_engine_thread(void *data)
 {
 	struct paxos_group *group = data;
 	unsigned long memory = current->flags;
+	struct paxos_priority priority;
 	bool slept;
 
 	hrtimer_setup(&group->alarm, ring, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
 	group->alarm_us = U64_MAX;
 	paxos_watchdog_init(&group->watchdog);
+	paxos_priority_init(&priority);
 	slept = paxos_set_freezable();
 	while (!kthread_should_stop()) {
 		if (freezing(current)) {
 			rest(group);
 			slept |= try_to_freeze();
 		}
+		paxos_priority_update(&priority);
 		paxos_memory_begin(&group->pins);
 		paxos_chores_tidy(group);
 		if (slept)
