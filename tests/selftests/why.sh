@@ -44,7 +44,7 @@ first_start() { # alone, without addresses; then with
 
 then_all() {
 	start_node 2 3 && start_node 3 3 && px 1 -t 60 wait kv ready &&
-		! px 1 status kv | grep '^do:\|^reason:\|^dropped:' &&
+		lacks '^(do|reason|dropped):' px 1 status kv &&
 		px 1 -j status kv | grep -F '"advice":[],'
 }
 
