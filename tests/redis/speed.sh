@@ -50,9 +50,9 @@ count_for() { # connections
 	case $1 in 1) echo 300 ;; *) echo $((2000 + 6 * $1)) ;; esac
 }
 
-etcd_puts() { # connections
-	at 4 /bench/etcd-load "10.1.0.$etcd_leader" "$1" "$(($(count_for "$1") / 5))" 64 |
-		sed 's/.*"each_ns":\([0-9]*\).*/\1/' | awk '{ printf "%d\n", 1e9 / $1 }'
+etcd_puts() { # requests in flight, on one connection
+	at 4 loadgen etcd -a "10.1.0.$etcd_leader" -d "$1" -w 500 -n "$(($(count_for "$1") / 5))" |
+		sed 's/.*"per_s":\([0-9]*\).*/\1/'
 }
 
 measure() { # who connections
