@@ -113,6 +113,12 @@ pay() { px "$1" -t "$2" propose kv "pay once" --client 7 --seq 1; } # node secon
 
 retry_elsewhere() { three_led_by 3 && cut_off 3 && refuses 3 "" pay 3 1 && pay 1 20; }
 
+# Check the kernel's counter, because paxosctl corrects a wrong reply for older modules.
+retry_without_quorum() {
+	has_code 3 no-quorum && refuses 4 withdrawn px 3 -t 1 propose kv anonymous &&
+		refuses 3 "outcome unknown" pay 3 1 && is 1 count_of 3 withdrawn
+}
+
 # 512 clients are tracked, and 5120 more are remembered.  Each commit takes a journal block.
 evict_client() {
 	local first
@@ -125,7 +131,7 @@ evict_client() {
 
 begin "a client retries on another node"
 ok "the first attempt times out, and the retry is chosen" retry_elsewhere
-ok "an attempt on the partitioned node is not reported as withdrawn" refuses 3 "" pay 3 1
+ok "an attempt on the partitioned node is not reported as withdrawn" retry_without_quorum
 pay 3 3000 >/dev/null 2>&1 &
 waiting=$!
 ok "5700 other clients follow" evict_client
