@@ -40,9 +40,10 @@ static double bytes_per_second(int fd, unsigned int ms)
 	uint64_t start = now_ns(), bytes = 0;
 
 	while (now_ns() - start < ms * 1000000ull) {
+		struct pollfd input = { .fd = fd, .events = POLLIN };
 		ssize_t got;
 
-		if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, 10) <= 0)
+		if (poll(&input, 1, 10) <= 0)
 			continue;
 		got = recv(fd, buffer, sizeof(buffer), MSG_TRUNC);
 		if (got <= 0)

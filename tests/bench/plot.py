@@ -7,7 +7,7 @@ import re
 from typing import NamedTuple
 
 from goals import View
-from results import Results, Series
+from results import Results
 
 WIDTH, HEIGHT = 440, 300                        # of a panel
 LEFT, RIGHT, TOP, BOTTOM = 55, 100, 55, 45      # margins around its axes
@@ -15,7 +15,15 @@ LINE = 16                                       # of text
 COLORS = ("#1b6ca8", "#d1495b", "#3a7d44", "#8d5fb0", "#c77f1a", "#555555")
 POINT = re.compile(r"(\d+) nodes, (\d+) us, (\d+)%, depth (\d+)")
 
-Lines = dict[str, list[tuple[float, Series]]]
+
+class Point(NamedTuple):
+    rtt_ms: float
+    value: float
+    low: float                                  # of the repetitions
+    high: float
+
+
+Lines = dict[str, list[Point]]
 
 
 class Axis(NamedTuple):
@@ -52,9 +60,9 @@ def apart(places: list[float]) -> list[float]:
 
 
 def panel(title: str, lines: Lines) -> list[str]:
-    """Medians over the RTT, on logarithmic axes.  A bar spans the repetitions."""
-    steps = sorted({x for line in lines.values() for x, _ in line})
-    values = [y for line in lines.values() for _, series in line for y in series.values if y > 0]
+    """Values by RTT, on logarithmic axes."""
+    steps = sorted({point.rtt_ms for line in lines.values() for point in line})
+    values = [y for line in lines.values() for point in line for y in point[1:] if y > 0]
     x_axis = Axis(steps[0], steps[-1], LEFT, WIDTH - RIGHT)
     y_axis = Axis(min(*values, max(values) / 3) / 1.2, max(values) * 1.2, HEIGHT - BOTTOM, TOP)
 
@@ -68,15 +76,14 @@ def panel(title: str, lines: Lines) -> list[str]:
     for y in decades(y_axis.low, y_axis.high):
         out.append(f'<path d="M{LEFT} {y_axis.at(y):.1f}H{WIDTH - RIGHT}" stroke="#dddddd"/>')
         out.append(text(LEFT - 8, y_axis.at(y) + 4, f"{y:g}", 'text-anchor="end"'))
-    labels = apart([height(line[-1][1].median) for line in lines.values()])
+    labels = apart([height(line[-1].value) for line in lines.values()])
     for (name, line), color, label_y in zip(lines.items(), COLORS, labels):
-        path = " ".join(f"{x_axis.at(x):.1f},{height(y.median):.1f}" for x, y in line)
+        path = " ".join(f"{x_axis.at(x):.1f},{height(y):.1f}" for x, y, _, _ in line)
         out.append(f'<polyline points="{path}" fill="none" stroke="{color}" stroke-width="2"/>')
-        for x, y in line:
+        for x, y, low, high in line:
             at = f"{x_axis.at(x):.1f}"
-            out.append(f'<circle cx="{at}" cy="{height(y.median):.1f}" r="3" fill="{color}"/>')
-            out.append(f'<path d="M{at} {height(min(y.values)):.1f}V{height(max(y.values)):.1f}" '
-                       f'stroke="{color}"/>')
+            out.append(f'<circle cx="{at}" cy="{height(y):.1f}" r="3" fill="{color}"/>')
+            out.append(f'<path d="M{at} {height(low):.1f}V{height(high):.1f}" stroke="{color}"/>')
         out.append(text(WIDTH - RIGHT + 10, label_y + 4, name, f'fill="{color}"'))
     return out
 
@@ -92,6 +99,13 @@ def chart(title: str, panels: dict[str, Lines]) -> str:
     return "\n".join([*out, "</svg>\n"])
 
 
+def overall(view: View, case: str, figure: str) -> float:
+    """Rates are pooled: the median of short windows would overlook rare, long stalls."""
+    if figure != "per_s":
+        return view(case, figure).median
+    return sum(view(case, "count").values) / sum(view(case, "seconds").values)
+
+
 def sweep(view: View, depth: int, figure: str, lossless: str | None = None) -> dict[str, Lines]:
     """A figure at each point, divided by the figure `lossless` at the same RTT without loss."""
     panels: dict[str, Lines] = {}
@@ -99,11 +113,11 @@ def sweep(view: View, depth: int, figure: str, lossless: str | None = None) -> d
         point = POINT.fullmatch(case)
         if not point or int(point[4]) != depth:
             continue
-        series = view(case, figure)
-        if lossless:
-            series /= view(case.replace(f" {point[3]}%", " 0%"), lossless)
+        unit = overall(view, case.replace(f" {point[3]}%", " 0%"), lossless) if lossless else 1
+        values = (view(case, figure) / unit).values
         lines = panels.setdefault(f"{point[1]} nodes", {})
-        lines.setdefault(f"{point[3]}% loss", []).append((int(point[2]) / 1000, series))
+        lines.setdefault(f"{point[3]}% loss", []).append(
+            Point(int(point[2]) / 1000, overall(view, case, figure) / unit, min(values), max(values)))
     return panels
 
 

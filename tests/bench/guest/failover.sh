@@ -6,17 +6,20 @@
 # pause PATIENCE_MS COMMAND...: run the command under load, which lasts until commits have resumed.
 # etcd loses requests when the leader changes, so the client does not wait long for any one reply.
 pause() {
-	local client old=$leader
+	local client output old=$leader
 	# Not through at(), because $! would be a shell.
-	nsenter --net="/run/netns/n$follower" loadgen "$system" -a "10.1.0.$follower" -p "$1" -w 30 \
-		-t 20000 >/tmp/pause &
+	exec {output}< <(exec nsenter --net="/run/netns/n$follower" loadgen "$system" \
+		-a "10.1.0.$follower" -p "$1" -w 30 -N -t 20000)
 	client=$!
+	# A pause during the warm-up would not be counted.
+	read -ru "$output"
 	# Vary the phase of the systems' timers.
-	sleep "0.0$((60 + repetition * 17 % 40))"
+	sleep "0.0$((10 + repetition * 17 % 40))"
 	"${@:2}"
 	kill $client
+	record pause <&"$output"
+	exec {output}<&-
 	wait $client
-	record pause </tmp/pause
 	find_roles
 	[ "$leader" != "$old" ]
 }

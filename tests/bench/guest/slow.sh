@@ -25,7 +25,7 @@ delay_writes() { # node milliseconds
 
 # The times are for paxos.ko.  etcd needs longer windows, because its requests take longer.
 busy_load() { # case, warm-up in ms, window in ms
-	measure "$1" "$leader" -d 64 -s 1024 -w "$(by_system "$2" 200)" -t "$(by_system "$3" 200)"
+	measure "$1" "$leader" -d 64 -s 1024 -w "$(by_system "$2" 200)" -t "$(by_system "$3" 400)"
 }
 
 # slow_follower COMMAND...: the command slows $other down.

@@ -19,7 +19,7 @@
 #define PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 
 /* HPACK: POST and http by index; :path, :authority, content-type and te as literals. */
-#define OTHER_HEADERS "\x01\x04" "etcd\x0f\x10\x10" "application/grpc\x00\x02" "te\x08" "trailers"
+#define OTHER_HEADERS "\001\004etcd\017\020\020application/grpc\000\002te\010trailers"
 static const char put_headers[] = "\x83\x86\x04\x14/etcdserverpb.KV/Put" OTHER_HEADERS;
 static const char range_headers[] = "\x83\x86\x04\x16/etcdserverpb.KV/Range" OTHER_HEADERS;
 

@@ -27,6 +27,7 @@ static const char usage[] =
 	"  -i MS       send no more than one batch of requests in this interval\n"
 	"  -p MS       send a new request after this long without a successful reply\n"
 	"  -w MS       warm-up (0)\n"
+	"  -N          print an empty line when the warm-up has ended\n"
 	"  -k WINDOWS  number of windows (1)\n"
 	"  -t MS       a window ends after this long (60000),\n"
 	"  -n COUNT    or after this many replies, or 20 replies after SIGTERM\n";
@@ -34,6 +35,7 @@ static const char usage[] =
 struct options {
 	unsigned int depth, windows, count;
 	uint64_t interval, patience, warm_up, length;
+	bool notify;
 };
 
 struct window {
@@ -129,7 +131,7 @@ static void run_window(const struct client *client, uint64_t length, unsigned in
 		timeout.tv_nsec = wait % (1000 * MS);
 		if (ppoll(&input, 1, &timeout, NULL) > 0)
 			client->receive(&connection);
-		if (signalled && window != windows) {
+		if (signalled) {
 			count = window->count + REPLIES_AFTER_SIGNAL;
 			signalled = false;
 		}
@@ -198,6 +200,9 @@ static void parse_option(int option)
 	case 'w':
 		options.warm_up = number(0, UINT32_MAX) * MS;
 		break;
+	case 'N':
+		options.notify = true;
+		break;
 	case 'k':
 		options.windows = number(1, WINDOWS_MAX);
 		break;
@@ -223,7 +228,7 @@ int main(int argc, char **argv)
 	const struct client *client = NULL;
 	int option;
 
-	while ((option = getopt(argc, argv, "a:Rd:s:i:p:w:k:t:n:")) > 0)
+	while ((option = getopt(argc, argv, "a:Rd:s:i:p:w:Nk:t:n:")) > 0)
 		parse_option(option);
 	if (optind == argc - 1 && !strcmp(argv[optind], "paxos"))
 		client = &paxos_client;
@@ -239,6 +244,8 @@ int main(int argc, char **argv)
 	last_reply = now_ns();
 	window->start = last_reply;
 	run_window(client, options.warm_up, 0);
+	if (options.notify && write(STDOUT_FILENO, "\n", 1) != 1)
+		die("stdout");
 	while (window < windows + options.windows) {
 		window[1].start = window->end;
 		window++;
