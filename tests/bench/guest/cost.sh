@@ -181,7 +181,8 @@ pin_engines() {
 }
 
 pinned_load() { # case, CPU mask, node
-	taskset "$2" nsenter --net="/run/netns/n$3" loadgen paxos -d 64 -w 100 -t 1000 | record "$1"
+	taskset "$2" nsenter --net="/run/netns/n$3" loadgen paxos -d 64 -w 100 -t 1000 -n 50000 |
+		record "$1"
 }
 
 alone_and_together() { # the second group's leader
@@ -194,7 +195,7 @@ alone_and_together() { # the second group's leader
 
 # This guest has two CPUs and runs in real time.
 scenario_two() {
-	local size=$((24 + 8 * repetitions))M
+	local size=$((48 + 30 * repetitions))M
 	begin $size
 	begin_second $size
 	pin_engines

@@ -11,7 +11,7 @@ urgent_load() { # case, window in ms
 
 scenario_hogs() {
 	local i hogs=()
-	begin "$((24 + 2 * repetitions))M"
+	begin "$((24 + 4 * repetitions))M"
 	links 1000
 	urgent_load alone "$(by_system 50 200)"
 	for i in {1..8}; do

@@ -37,7 +37,7 @@ slow_follower() {
 }
 
 begin_busy() {
-	begin "$((40 + 16 * repetitions))M"
+	begin "$((48 + 24 * repetitions))M"
 	links 1000
 }
 
@@ -66,7 +66,7 @@ scenario_slow_sender() {
 # The client follows the leader.  A light load fills the five seconds, to save CPU time.
 slow_leader() {
 	local slow repetitions=1
-	begin 32M
+	begin 64M
 	links 1000
 	slow=$leader
 	busy_load healthy 100 50
