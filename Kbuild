@@ -13,7 +13,7 @@ paxos-y := \
 	kmod/serve.o kmod/buf.o kmod/pins.o kmod/watchdog.o kmod/priority.o \
 	kmod/extack.o kmod/trace.o kmod/api.o kmod/learners.o kmod/resume.o \
 	kmod/net/socket.o kmod/net/direct.o kmod/net/transmit.o kmod/net/seal.o \
-	kmod/net/cipher.o kmod/net/peers.o kmod/net/strays.o \
+	kmod/net/cipher.o kmod/net/receive.o kmod/net/peers.o kmod/net/strays.o \
 	kmod/disk/journal.o kmod/disk/replay.o kmod/disk/ahead.o kmod/disk/recovery.o \
 	kmod/disk/archive.o kmod/disk/marks.o kmod/disk/super.o kmod/disk/device.o \
 	kmod/disk/log.o \
@@ -22,11 +22,13 @@ paxos-y := \
 	kmod/netlink/propose.o kmod/netlink/command.o kmod/netlink/status.o \
 	kmod/netlink/stats.o kmod/netlink/events.o kmod/netlink/key.o \
 	kmod/core/entry.o kmod/core/message.o kmod/core/datagram.o kmod/core/pieces.o \
+	kmod/core/path.o kmod/core/lane.o kmod/core/inbox.o kmod/core/congestion.o \
+	kmod/core/retry.o \
 	kmod/core/sector.o kmod/core/record.o kmod/core/superblock.o kmod/core/restore.o \
 	kmod/core/replica.o kmod/core/effects.o kmod/core/slots.o kmod/core/acceptor.o \
 	kmod/core/proposer.o kmod/core/learner.o kmod/core/election.o \
 	kmod/core/session.o kmod/core/clients.o kmod/core/rules.o kmod/core/pending.o \
-	kmod/core/catchup.o kmod/core/pace.o kmod/core/contact.o kmod/core/claims.o \
+	kmod/core/catchup.o kmod/core/feed.o kmod/core/contact.o kmod/core/claims.o \
 	kmod/core/agreement.o kmod/core/view.o kmod/core/table.o kmod/core/config.o \
 	kmod/core/members.o kmod/core/faulty.o kmod/core/basic.o kmod/core/barrier.o \
 	kmod/core/transfer.o kmod/core/membership.o kmod/core/fullness.o \

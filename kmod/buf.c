@@ -92,6 +92,17 @@ out:
 	return buf;
 }
 
+/* Storage may depend on the group, so this never waits for I/O. */
+struct paxos_buf *paxos_buf_new(u32 length)
+{
+	return paxos_buf_alloc(length, GFP_NOIO | __GFP_NOWARN);
+}
+
+u8 *paxos_buf_data(struct paxos_buf *buf)
+{
+	return buf->data;
+}
+
 void paxos_buf_get(struct paxos_buf *buf)
 {
 	if (buf)

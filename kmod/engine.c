@@ -32,14 +32,13 @@
 #include "disk/log.h"
 #include "engine.h"
 #include "group.h"
+#include "net/receive.h"
 #include "netlink/family.h"
 #include "notices.h"
 #include "priority.h"
 #include "trace.h"
 #include "why.h"
 
-#define DRAIN_MAX	64u	/* datagrams of one run */
-#define SERVE_MAX	2u	/* bodies of old slots sent in one run */
 #define FLUSH_MAX	64u	/* flushes of one run */
 #define RUN_SHARE	8u	/* a run ends after this part of a heartbeat's time */
 #define VIEW_US		5000u	/* a run that comes after this publishes all that is known, */
@@ -56,7 +55,7 @@ static u64 clock_us(void)
  * Has this run taken as long as it may?  However large the values: what is left waits for
  * the next, which looks at the clock first, and beats in time.
  */
-static bool took_long(const struct paxos_group *group)
+bool paxos_engine_took_long(const struct paxos_group *group)
 {
 	return clock_us() - group->now_us >=
 	       (u64)group->heartbeat_ms * USEC_PER_MSEC / RUN_SHARE;
@@ -155,7 +154,7 @@ bool paxos_engine_step(struct paxos_group *group, struct paxos_event *event)
 	bool taken = false;
 
 	/* GIVE_UP sends nothing, and must work while a hung disk holds every message back. */
-	if (event->type == PAXOS_EVENT_GIVE_UP || paxos_transmit_room(&group->transmit)) {
+	if (event->type == PAXOS_EVENT_GIVE_UP || paxos_transmit_room(&group->transmit, false)) {
 		event->now_us = group->now_us;
 		taken = paxos_replica_step(group->replica, event, group->fx);
 	}
@@ -198,256 +197,13 @@ static void take_written(struct paxos_group *group)
 		group->durable_told = event.lsn;
 }
 
-/* Is it of this life of ours, and of the one that the member has proven? */
-static bool same_session(struct paxos_group *group, u32 member, const struct paxos_head *head)
-{
-	return head->to_session == group->nonce &&
-	       head->from_session == paxos_replica_session(group->replica, member);
-}
-
-/*
- * Copy a body of one datagram to where nobody else writes: if values lie in it, to a buffer of
- * its own.  All else is over with its step, before the next datagram is taken.
- */
-static bool keep_body(struct paxos_group *group, struct paxos_whole *whole)
-{
-	struct paxos_incoming *in = group->incoming;
-	u8 *room = in->datagram;
-
-	if (paxos_message_has_entries(in->head.type)) {
-		whole->buf = paxos_buf_alloc(whole->length, GFP_NOIO | __GFP_NOWARN);
-		if (!whole->buf) {
-			count(group, PAXOS_STATS_A_NO_MEMORY);
-			return false;
-		}
-		room = whole->buf->data;
-	}
-	whole->body = memmove(room, whole->body, whole->length);
-	return true;
-}
-
-/* Make a message of a body, whose buffer is ours. */
-static bool take_body(struct paxos_group *group, const struct paxos_whole *whole)
-{
-	struct paxos_incoming *in = group->incoming;
-
-	if (paxos_message_decode(&in->message, in->head.type, whole->body, whole->length,
-				 whole->buf)) {
-		in->buf = whole->buf;
-		return true;
-	}
-	count(group, PAXOS_STATS_A_MALFORMED);
-	paxos_buf_put(whole->buf);
-	return false;
-}
-
-/* Put a piece that came from @member to the others of its body; true if that is whole. */
-static bool gather(struct paxos_group *group, u32 member, struct paxos_whole *whole)
-{
-	const struct paxos_head *head = &group->incoming->head;
-	struct paxos_pieces *pieces = group->transmit.pieces;
-	const u8 *piece = whole->body;
-	u32 length = whole->length;
-	enum paxos_piece done;
-	struct paxos_buf *buf;
-
-	done = paxos_pieces_take(pieces, member, head, piece, length, group->now_us, whole);
-	if (done == PAXOS_PIECE_FIRST) {
-		buf = paxos_buf_alloc(paxos_pieces_room(head), GFP_NOIO | __GFP_NOWARN);
-		if (!buf) {
-			count(group, PAXOS_STATS_A_NO_MEMORY);
-			return false;
-		}
-		paxos_pieces_begin(pieces, member, head, buf, buf->data);
-		done = paxos_pieces_take(pieces, member, head, piece, length, group->now_us,
-					 whole);
-	}
-	return done == PAXOS_PIECE_LAST;
-}
-
-/* Is the datagram of @length bytes for us, and whole?  If not, that is counted. */
-static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
-			  struct paxos_datagram *datagram)
-{
-	struct paxos_incoming *in = group->incoming;
-
-	switch (paxos_unseal(group->keys, datagram, data, length, group->cluster, in->datagram)) {
-	case PAXOS_DROPPED_MALFORMED:
-		count(group, PAXOS_STATS_A_MALFORMED);
-		paxos_stray(group, PAXOS_STRAY_MALFORMED, 0, 0);
-		return false;
-	case PAXOS_DROPPED_FOREIGN:
-		count(group, PAXOS_STATS_A_FOREIGN);
-		paxos_stray(group, PAXOS_STRAY_CLUSTER, 0, 0);
-		return false;
-	case PAXOS_DROPPED_BROKEN:
-		count(group, PAXOS_STATS_A_BROKEN);
-		paxos_stray(group, PAXOS_STRAY_BROKEN, 0, 0);
-		return false;
-	case PAXOS_DROPPED_NO_KEY:
-	case PAXOS_DROPPED_SEALED:
-		count(group, PAXOS_STATS_A_NO_KEY);
-		paxos_stray_no_key(group, &datagram->head);
-		return false;
-	case PAXOS_DROPPED_NOT:
-		break;
-	}
-	in->head = datagram->head;
-	if (in->head.to == group->node)
-		return true;
-	count(group, PAXOS_STATS_A_FOREIGN);
-	paxos_stray(group, PAXOS_STRAY_NODE, in->head.to, 0);
-	return false;
-}
-
-/*
- * Did a datagram of member number @member, which was opened, come before?  That is counted.
- * @same: it is of the session at hand.
- */
-static bool is_replayed(struct paxos_group *group, int member, bool same)
-{
-	const struct paxos_head *head = &group->incoming->head;
-
-	if (same ? paxos_keys_replayed(group->keys, member, head) :
-		   paxos_keys_outlived(group->keys, member, head)) {
-		count(group, PAXOS_STATS_A_REPLAYED);
-		return true;
-	}
-	if (same)
-		paxos_keys_heard(group->keys, member, head);
-	return false;
-}
-
-/* The @length bytes of a datagram came; true if it gave a message for the core. */
-static bool take_datagram(struct paxos_group *group, const u8 *data, u32 length)
-{
-	struct paxos_incoming *in = group->incoming;
-	struct paxos_datagram datagram;
-	struct paxos_whole whole = {};
-	int member;
-	bool same;
-
-	count(group, PAXOS_STATS_A_RECEIVED);
-	if (!open_datagram(group, data, length, &datagram))
-		return false;
-	member = paxos_replica_member(group->replica, in->head.from);
-	same = member >= 0 && same_session(group, member, &in->head);
-	if (member >= 0 && is_replayed(group, member, same))
-		return false;
-	if (in->head.type == PAXOS_HELLO)
-		paxos_peers_heard(group);
-	whole.body = datagram.piece;
-	whole.length = datagram.length;
-	if (in->head.pieces > 1 ? !same || !gather(group, member, &whole) :
-				  !keep_body(group, &whole))
-		return false;
-	if (!take_body(group, &whole))
-		return false;
-	if (in->head.type != PAXOS_MISSING)
-		return true;
-	if (same)
-		paxos_transmit_again(group, member, in->message.number, in->message.slot);
-	paxos_buf_put(in->buf);
-	in->buf = NULL;
-	return false;
-}
-
-/* The core has seen the HELLO at hand: of its sender's newest life, the head tells the keys. */
-static void hear_keys(struct paxos_group *group)
-{
-	const struct paxos_head *head = &group->incoming->head;
-	int member = paxos_replica_member(group->replica, head->from);
-	struct paxos_head mine;
-
-	if (member < 0)
-		return;
-	paxos_replica_head(group->replica, member, PAXOS_HELLO, &mine);
-	if (mine.to_session == head->from_session)
-		paxos_keys_heard(group->keys, member, head);
-}
-
-/* Take what has come from the network; true if there may be more. */
-static bool take_datagrams(struct paxos_group *group)
-{
-	struct paxos_incoming *in = group->incoming;
-	struct paxos_event event;
-	unsigned int i;
-	const u8 *data;
-	int length;
-
-	for (i = 0; i < DRAIN_MAX; i++) {
-		if (!in->kept) {
-			length = paxos_socket_receive(&group->transmit.socket, &data, in->datagram,
-						      sizeof(in->datagram), &in->source);
-			if (length == -EAGAIN) {
-				/* All that had come when this run began. */
-				group->fx->read_us = group->now_us;
-				return false;
-			}
-			if (length == -EBADMSG)
-				count(group, PAXOS_STATS_A_BROKEN);
-			if (length < 0 || !take_datagram(group, data, length))
-				continue;
-			in->kept = true;
-			trace_paxos_message(group->name, group->node, in->head.from,
-					    in->message.type, in->message.ballot, in->message.slot);
-			/* Pieces are taken quickly; what they make is not, and waits if need be. */
-			if (i && took_long(group))
-				return true;
-		}
-		event = (struct paxos_event) {
-			.type = PAXOS_EVENT_MESSAGE,
-			.head = &in->head,
-			.message = &in->message,
-		};
-		if (!paxos_engine_step(group, &event))
-			return false;
-		if (in->head.type == PAXOS_HELLO)
-			hear_keys(group);
-		in->kept = false;
-		paxos_buf_put(in->buf);
-		in->buf = NULL;
-	}
-	return true;
-}
-
-/* Nobody listens yet, or any more. */
-static bool drop_datagrams(struct paxos_group *group)
-{
-	struct paxos_incoming *in = group->incoming;
-	unsigned int i;
-	const u8 *data;
-
-	for (i = 0; i < DRAIN_MAX; i++)
-		if (paxos_socket_receive(&group->transmit.socket, &data, in->datagram,
-					 sizeof(in->datagram), &in->source) == -EAGAIN)
-			return false;
-	return true;
-}
-
-/* Send some of what was read for peers that lag; true if there is more. */
-static bool send_served(struct paxos_group *group)
-{
-	struct paxos_served *served;
-	unsigned int i;
-
-	for (i = 0; i < SERVE_MAX; i++) {
-		served = paxos_serve_next(&group->server);
-		if (!served)
-			return false;
-		paxos_transmit_to(group, served->to, served->type, served->body, served->length);
-		paxos_serve_free(served);
-	}
-	return true;
-}
-
 /* Let the core say what is to be done; true if it was cut short. */
 static bool flush(struct paxos_group *group)
 {
 	unsigned int i;
 
-	for (i = 0; i < FLUSH_MAX && !(i && took_long(group)); i++) {
-		if (!paxos_transmit_room(&group->transmit)) {
+	for (i = 0; i < FLUSH_MAX && !(i && paxos_engine_took_long(group)); i++) {
+		if (!paxos_transmit_room(&group->transmit, false)) {
 			group->blocked = true;
 			return false;
 		}
@@ -490,6 +246,7 @@ static void tick(struct paxos_group *group)
 
 static bool run_replica(struct paxos_group *group)
 {
+	struct paxos_paths *paths = group->transmit.paths;
 	bool more;
 
 	ask_room(group);
@@ -502,13 +259,18 @@ static bool run_replica(struct paxos_group *group)
 	if (group->failed || paxos_queue_next_us(&group->queue) <= group->now_us)
 		paxos_callers_due(group);
 	paxos_callers_take(group);
-	more = take_datagrams(group);
+	more = paxos_receive(group);
+	/* Unread ACKs would look like loss, but a flood must not stop the timers either. */
+	if (group->now_us - (more ? BLOCKED_US : 0) >= paxos_paths_next_us(paths))
+		paxos_paths_expire(paths, group->now_us);
+	if (paths->work)
+		paxos_transmit_due(group);
 	if (group->now_us >= paxos_replica_next_us(group->replica))
 		tick(group);
-	if (group->now_us >= group->transmit.pieces->next_us)
-		paxos_transmit_ask(group);
+	more |= paxos_serve_send(group);
 	more |= flush(group);
-	more |= send_served(group);
+	/* Delivering slots makes room for the bulk messages that wait. */
+	more |= paths->arrived && group->announce;
 	more |= write_batch(group);
 	return more;
 }
@@ -522,7 +284,7 @@ static u64 next_us(struct paxos_group *group)
 		return next;
 	next = min(next, paxos_replica_next_us(group->replica));
 	next = min(next, paxos_replica_flush_us(group->replica));
-	next = min(next, group->transmit.pieces->next_us);
+	next = min(next, paxos_paths_next_us(group->transmit.paths));
 	next = min(next, group->now_us + (u64)group->heartbeat_ms * USEC_PER_MSEC);
 	if (!group->viewed)
 		next = min(next, group->page.viewed_us + VIEW_MAX_US);
@@ -601,7 +363,7 @@ static bool run(struct paxos_group *group)
 	if (group->phase == PAXOS_PHASE_RUNNING) {
 		more = run_replica(group);
 	} else {
-		more = drop_datagrams(group);
+		more = paxos_receive_drop(group);
 		paxos_callers_due(group);
 		if (group->phase == PAXOS_PHASE_STOPPED)
 			paxos_callers_refuse(group);

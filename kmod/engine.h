@@ -9,6 +9,7 @@ struct paxos_event;
 struct paxos_group;
 
 /* Bring one event to the core; false: no room, offer it again.  Under the engine's lock. */
+bool paxos_engine_took_long(const struct paxos_group *group);
 bool paxos_engine_step(struct paxos_group *group, struct paxos_event *event);
 
 /* The group's thread; @data is the group. */

@@ -64,7 +64,7 @@ static int alloc_parts(struct paxos_group *group)
 	if (!group->fx->arena)
 		return -ENOMEM;
 	paxos_chores_init(&group->chores);
-	return paxos_transmit_init(&group->transmit);
+	return paxos_transmit_init(&group->transmit, group->replica);
 }
 
 /* Nobody uses them any more: not the thread, not the start, not the server. */
@@ -73,8 +73,6 @@ static void free_parts(struct paxos_group *group)
 	paxos_chores_exit(&group->chores);
 	paxos_transmit_exit(&group->transmit);
 	kvfree_sensitive(group->keys, sizeof(*group->keys));
-	if (group->incoming)
-		paxos_buf_put(group->incoming->buf);
 	kfree(group->incoming);
 	if (group->fx)
 		vfree(group->fx->arena);

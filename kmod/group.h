@@ -74,7 +74,6 @@ struct paxos_incoming {
 	struct paxos_address source;
 	struct paxos_head head;
 	struct paxos_message message;
-	struct paxos_buf *buf;		/* that @message lies in; NULL: in @datagram */
 	u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* one that is longer than any shows it */
 };
 

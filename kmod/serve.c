@@ -5,17 +5,20 @@
  * The core says which peer lacks what.  Reading it may wait for the disk, so a
  * work item does it: it makes LEARNT and TABLE bodies and puts them into a bounded
  * outbox, from which the engine sends a few in each run, so that live traffic
- * does not suffer.  One job of each kind for each peer at a time; what a peer asks
- * for meanwhile is dropped, since it asks again.  Peers take turns, a body each, or
- * a whole table.
+ * does not suffer.  One job of each kind for each peer at a time; a second one is
+ * dropped, since it is asked for again.  Peers take turns, a body each, or a whole
+ * table.  The core sizes each read of slots to the peer's path, and is told of its end.
  */
 #include <linux/mm.h>
 #include <linux/slab.h>
 
+#include "buf.h"
 #include "disk/journal.h"
 #include "disk/log.h"
 #include "group.h"
 #include "serve.h"
+
+#define SERVE_MAX	2u	/* bodies sent in one run of the engine */
 
 static void serve_work(struct work_struct *work);
 
@@ -54,9 +57,11 @@ void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serv
 		job->slot = serve->from;
 		begun = table;
 		table = NULL;
-	} else if (!serve->table && !job->count && serve->from && serve->count) {
+	} else if (!serve->table && !job->count && !(server->finished & BIT(serve->to))) {
+		job->first = serve->from;
 		job->from = serve->from;
 		job->count = serve->count;
+		job->bytes = serve->bytes;
 		begun = true;
 	}
 	spin_unlock(&server->lock);
@@ -65,8 +70,8 @@ void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serv
 		queue_work(paxos_chores_workqueue, &server->work);
 }
 
-/* The engine: a body to be sent, or NULL; paxos_serve_free() it. */
-struct paxos_served *paxos_serve_next(struct paxos_server *server)
+/* A body to be sent, or NULL. */
+static struct paxos_served *next_served(struct paxos_server *server)
 {
 	struct paxos_served *served;
 
@@ -85,9 +90,42 @@ struct paxos_served *paxos_serve_next(struct paxos_server *server)
 	return served;
 }
 
-void paxos_serve_free(struct paxos_served *served)
+static void free_served(struct paxos_served *served)
 {
-	kvfree(served);
+	if (served)
+		paxos_buf_put(served->body);
+	kfree(served);
+}
+
+/* Tell the core about the reads that have ended, once their last body has left the outbox. */
+static void report_finished(struct paxos_group *group)
+{
+	struct paxos_server *server = &group->server;
+	const struct paxos_serve_job *job;
+
+	spin_lock(&server->lock);
+	for (; server->finished && !server->ready; server->finished &= server->finished - 1) {
+		job = &server->job[__ffs(server->finished)];
+		paxos_replica_served(group->replica, job - server->job, job->first,
+				     job->from - job->first);
+	}
+	spin_unlock(&server->lock);
+}
+
+/* The engine: send some of what was read; true if there may be more. */
+bool paxos_serve_send(struct paxos_group *group)
+{
+	struct paxos_served *served;
+	unsigned int i;
+
+	for (i = 0; i < SERVE_MAX && (served = next_served(&group->server)); i++) {
+		paxos_transmit_body(group, BIT(served->to), served->type, served->body,
+				    served->length);
+		free_served(served);
+	}
+	if (READ_ONCE(group->server.finished))
+		report_finished(group);
+	return i == SERVE_MAX;
 }
 
 /* No more jobs, and none is at work on return.  Before the journal is closed. */
@@ -101,8 +139,8 @@ void paxos_server_stop(struct paxos_server *server)
 	spin_unlock(&server->lock);
 	wake_up(&server->room);
 	cancel_work_sync(&server->work);
-	while ((served = paxos_serve_next(server)))
-		paxos_serve_free(served);
+	while ((served = next_served(server)))
+		free_served(served);
 	for (i = 0; i < ARRAY_SIZE(server->job); i++)
 		kvfree(server->job[i].table);
 }
@@ -127,14 +165,17 @@ static bool next_job(struct paxos_server *server, u32 *member, struct paxos_serv
 /* A body to be filled; NULL without memory. */
 static struct paxos_served *served_new(u32 member, u8 type)
 {
-	struct paxos_served *served = kvmalloc(struct_size(served, body, PAXOS_MESSAGE_MAX),
-					       GFP_NOIO);
+	struct paxos_served *served = kmalloc(sizeof(*served), GFP_NOIO);
 
-	if (served) {
-		served->to = member;
-		served->type = type;
-	}
-	return served;
+	if (!served)
+		return NULL;
+	served->to = member;
+	served->type = type;
+	served->body = paxos_buf_new(PAXOS_MESSAGE_MAX);
+	if (served->body)
+		return served;
+	kfree(served);
+	return NULL;
 }
 
 /*
@@ -154,7 +195,7 @@ static u64 build(struct paxos_group *group, struct paxos_served *served, u64 fro
 	bool fits;
 	int err;
 
-	paxos_writer_begin(&writer, served->body, PAXOS_MESSAGE_MAX);
+	paxos_writer_begin(&writer, served->body->data, PAXOS_MESSAGE_MAX);
 	for (; done < count && from + done <= delivered && !group->server.stopping; done++) {
 		err = paxos_log_read(group->log, from + done, true, &chosen);
 		if (err == -EUCLEAN)
@@ -185,7 +226,7 @@ static void post(struct paxos_group *group, struct paxos_served *served)
 	struct paxos_server *server = &group->server;
 
 	if (!served || !served->length) {
-		kvfree(served);
+		free_served(served);
 		return;
 	}
 	spin_lock(&server->lock);
@@ -207,12 +248,17 @@ static void serve_slots(struct paxos_group *group, u32 member, const struct paxo
 	struct paxos_server *server = &group->server;
 	struct paxos_served *served = served_new(member, PAXOS_LEARNT);
 	u64 done = served ? build(group, served, job->from, job->count) : 0;
+	u32 length = served ? served->length : 0;
 
+	post(group, served);
 	spin_lock(&server->lock);
 	server->job[member].from = job->from + done;
-	server->job[member].count = done ? job->count - done : 0;
+	server->job[member].count = done && length < job->bytes ? job->count - done : 0;
+	server->job[member].bytes -= length;
+	if (!server->job[member].count)
+		server->finished |= BIT(member);
 	spin_unlock(&server->lock);
-	post(group, served);
+	paxos_engine_wake(group);
 }
 
 /* It cannot be made any more: the slots between were trimmed. */
@@ -222,7 +268,7 @@ static void refuse_table(struct paxos_group *group, u32 member, u64 slot)
 
 	if (served)
 		served->length = paxos_table_refusal(slot, paxos_log_first(group->log) - 1,
-						     served->body);
+						     served->body->data);
 	post(group, served);
 }
 
@@ -236,7 +282,8 @@ static void send_table(struct paxos_group *group, u32 member, const u8 *encoded,
 		await_room(&group->server);
 		served = served_new(member, PAXOS_TABLE);
 		if (served)
-			served->length = paxos_table_body(encoded, length, slot, i, served->body);
+			served->length = paxos_table_body(encoded, length, slot, i,
+							  served->body->data);
 		post(group, served);
 	}
 }

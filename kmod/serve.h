@@ -19,8 +19,9 @@ struct paxos_group;
 #define PAXOS_SERVE_BODY	(16u << 10)	/* bytes that small values are packed to */
 
 struct paxos_serve_job {
-	u64 from;
+	u64 first, from;		/* the job's first slot, and the next one to be read */
 	u64 count;			/* slots still to be read; 0: none */
+	u32 bytes;			/* the job also ends after about so many more */
 	struct paxos_table *table;	/* to be brought to @slot, and sent; NULL: none */
 	u64 slot;
 };
@@ -31,7 +32,7 @@ struct paxos_served {
 	u32 to;				/* member index */
 	u8 type;			/* enum paxos_message_type */
 	u32 length;
-	u8 body[];
+	struct paxos_buf *body;
 };
 
 struct paxos_server {
@@ -39,6 +40,7 @@ struct paxos_server {
 	wait_queue_head_t room;
 	spinlock_t lock;		/* guards the rest; process context */
 	struct paxos_serve_job job[PAXOS_MEMBERS_MAX];
+	u32 finished;			/* mask of members whose slots were read; the core is told */
 	u32 turn;			/* member that was served last */
 	struct list_head outbox;
 	u32 ready;			/* bodies in @outbox */
@@ -48,7 +50,6 @@ struct paxos_server {
 void paxos_server_init(struct paxos_server *server);
 void paxos_server_stop(struct paxos_server *server);
 void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serve);
-struct paxos_served *paxos_serve_next(struct paxos_server *server);
-void paxos_serve_free(struct paxos_served *served);
+bool paxos_serve_send(struct paxos_group *group);
 
 #endif /* _PAXOS_SERVE_H */

@@ -138,16 +138,19 @@ void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8
 	count(r, b);
 }
 
-/* The leader's answer, to one that we sent on. */
+/*
+ * The leader's answer to a request that was sent after barrier m->number began.  It is therefore
+ * valid for all earlier barriers too, and one request serves a whole batch.
+ */
 void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			     struct paxos_effects *fx)
 {
+	u32 left = m->number < r->barriers ? r->barriers_open : 0;
 	struct paxos_barrier *b;
-	u32 i;
 
-	for (i = 0; i < PAXOS_BARRIERS_MAX; i++) {
-		b = &r->barrier[i];
-		if (!b->number || b->number != m->number || !b->sent_us)
+	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+		left -= b->number != 0;
+		if (!b->number || b->number > m->number || !b->sent_us || b->confirmed)
 			continue;
 		b->confirmed = true;
 		b->slot = m->slot;
@@ -265,24 +268,43 @@ static bool answer(struct paxos_replica *r, struct paxos_barrier *b, struct paxo
 	return true;
 }
 
-/*
- * To @way: the leader, or who is nearer to it; again now and then, for datagrams get
- * lost.
- */
-static void ask(struct paxos_replica *r, struct paxos_barrier *b, int way,
-		struct paxos_effects *fx)
+/* Should @b be sent to @way, which is the leader or a peer that reaches it? */
+static bool is_due(const struct paxos_replica *r, const struct paxos_barrier *b, int way)
 {
-	struct paxos_message m = {
-		.type = PAXOS_BARRIER,
-		.number = b->number,
-		.flags = is_own(r, b) ? 0 : PAXOS_FLAG_RELAYED,
-	};
+	return way >= 0 && way != b->from && !b->relayed &&
+	       (!b->sent_us || b->sent_to != r->leader_ballot ||
+		r->now_us - b->sent_us >= paxos_retry_us(r, way, 0));
+}
 
-	if (way < 0 || way == b->from || b->relayed || !paxos_room(fx, PAXOS_SMALL_MESSAGE) ||
-	    (b->sent_us && r->now_us - b->sent_us < 2 * paxos_heartbeat_us(r)))
+/* One request covers every barrier through @number; 0: none is due. */
+static void ask(struct paxos_effects *fx, int way, u64 number, u16 flags)
+{
+	struct paxos_message m = { .type = PAXOS_BARRIER, .number = number, .flags = flags };
+
+	if (number)
+		paxos_send(fx, paxos_bit(way), 0, &m);
+}
+
+/* Ask for this node's barriers, and separately for those that it relays. */
+static void ask_all(struct paxos_replica *r, int way, struct paxos_effects *fx)
+{
+	u64 own = 0, relayed = 0, *newest;
+	u32 left = r->barriers_open;
+	struct paxos_barrier *b;
+
+	if (way < 0 || !paxos_room(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	b->sent_us = r->now_us;
-	paxos_send(fx, paxos_bit(way), 0, &m);
+	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+		left -= b->number != 0;
+		if (!b->number || b->counted || b->confirmed || !is_due(r, b, way))
+			continue;
+		b->sent_us = r->now_us;
+		b->sent_to = r->leader_ballot;
+		newest = is_own(r, b) ? &own : &relayed;
+		*newest = port_max(*newest, b->number);
+	}
+	ask(fx, way, own, 0);
+	ask(fx, way, relayed, PAXOS_FLAG_RELAYED);
 }
 
 /* A peer that asks no more has its answer, or gave up. */
@@ -313,14 +335,11 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	u32 left = r->barriers_open;
 	struct paxos_barrier *b;
 	bool beat = false;
-	int way;
 
 	if (r->forgotten || r->founder.displaced_by) {
 		abandon(r, fx);
 		return;
 	}
-	/* In mode basic nobody asks anybody. */
-	way = left && !is_basic(r) ? paxos_pending_way(r) : -1;
 	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number)
 			continue;
@@ -333,10 +352,11 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		confirm(r, b);
 		if (b->confirmed && !answer(r, b, fx))
 			return;
-		if (b->number && !b->counted)
-			ask(r, b, way, fx);
 		beat |= b->number && b->counted && b->round > r->heartbeat;
 	}
+	/* In mode basic nobody asks anybody. */
+	if (r->barriers_open && !is_basic(r) && !paxos_leads(r))
+		ask_all(r, paxos_pending_way(r), fx);
 	if (beat && paxos_leads(r) && !is_basic(r) && paxos_room(fx, PAXOS_SMALL_MESSAGE))
 		paxos_election_beat(r, fx);
 }

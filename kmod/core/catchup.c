@@ -1,18 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Catch-up: who lags asks a peer for what is chosen, a stretch at a time, so
- * that live traffic does not suffer; the next stretch when the last has come.
+ * Catch-up: a lagging node fetches chosen slots from a peer, which sends them by a feed (feed.c).
+ *
+ * It asks the leader first, and for everything: the leader's stream then has no gap.  If that
+ * brings no progress, it asks one peer after the other for a bounded range.
  */
 #include "state.h"
-
-/* A peer wants slots from m->slot on; answered by flush, as room permits. */
-void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from)
-{
-	struct paxos_peer *peer = &r->peer[from];
-
-	peer->learn_from = m->slot;
-	peer->learn_last = m->slot ? m->slot + port_min(m->number, (u64)PAXOS_LEARN_SLOTS) - 1 : 0;
-}
 
 /* Confirmed or not: what is chosen is what confirms a node, if its peers cannot any more. */
 static bool may_learn(const struct paxos_replica *r)
@@ -100,60 +93,8 @@ void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 
 	if (!r->ballot)
 		paxos_learner_commit_index(r, r->heard_ballot, r->heard_commit);
 	/* The answer ends here, short of what was asked for. */
-	if (m->slot)
-		r->asked_through = port_min(r->asked_through, m->slot);
-}
-
-/*
- * One body of the answer to a LEARN: only slots known to be chosen (rule 5).
- * False if there is nothing more that could be said from memory.
- */
-static bool serve_body(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u64 last,
-		       u32 *left)
-{
-	struct paxos_message m = { .type = PAXOS_LEARNT, .commit = r->commit };
-	struct paxos_peer *peer = &r->peer[to];
-	struct paxos_writer writer;
-	struct paxos_item item;
-	struct paxos_slot *at;
-
-	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
-	while (peer->learn_from <= last && writer.used < PAXOS_LEARN_BODY) {
-		at = paxos_slot_at(r, peer->learn_from);
-		if (!at || !core_check(r, at->chosen))
-			break;
-		/* Rule 9: of a value that is lost here, the peer may have a copy. */
-		item = (struct paxos_item) {
-			.slot = at->slot,
-			.ballot = at->learned ? at->learned : at->ballot,
-			.flags = at->faulty ? PAXOS_ITEM_FAULTY : 0,
-			.entry = at->entry,
-		};
-		if (!paxos_writer_entry(&writer, &item))
-			break;
-		peer->learn_from++;
-	}
-	if (!writer.items)
-		return false;
-	*left -= port_min(*left, writer.used);
-	if (!*left || peer->learn_from > last)
-		m.slot = peer->learn_from - 1;
-	paxos_send_body(fx, paxos_bit(to), 0, m.type, paxos_writer_end(&writer, &m));
-	return m.slot == 0;
-}
-
-/* Answer a LEARN as far as memory, the room and the pace go. */
-static void serve(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
-{
-	struct paxos_peer *peer = &r->peer[to];
-	u64 last = port_min(peer->learn_last, r->delivered);
-	u32 left = PAXOS_LEARN_BYTES;
-
-	do {
-		if (!paxos_room(fx, PAXOS_MESSAGE_MAX))
-			return;
-	} while (serve_body(r, fx, to, last, &left));
-	peer->learn_last = 0;
+	if (m->slot && from == r->fetch.peer)
+		r->fetch.through = port_min(r->fetch.through, m->slot);
 }
 
 /* Will the leader's word that it is chosen do for @slot? */
@@ -175,84 +116,96 @@ static u64 missing(const struct paxos_replica *r, u64 target)
 	return count;
 }
 
-/* Our own LEARN, to a peer that knows more: the leader if there is one. */
+/* Can @member send this node an unbroken stream of LEARNTs and ACCEPTs? */
+static bool streams(const struct paxos_replica *r, int member)
+{
+	return member >= 0 && member != r->self && member == paxos_leader(r) &&
+	       paxos_reliable(&r->paths, member) && paxos_linked(r, member) && paxos_may_promise(r);
+}
+
+/* Bulk messages arrive in order, so one that starts above a missing slot proves a gap. */
+static bool has_gap(const struct paxos_replica *r, unsigned int member)
+{
+	return r->peer[member].streamed > r->commit + 1 && !is_held(r, r->commit + 1);
+}
+
+/* Has the last LEARN brought nothing so far? */
+static bool is_stuck(const struct paxos_replica *r)
+{
+	return r->fetch.from == r->commit + 1;
+}
+
+/* Ask @peer for the slots through @target. */
 static void ask(struct paxos_replica *r, struct paxos_effects *fx, u8 peer, u64 target)
 {
-	struct paxos_message m = {
-		.type = PAXOS_LEARN,
-		.slot = r->commit + 1,
-		.number = missing(r, target) ?:
-			  port_min(target - r->commit, (u64)PAXOS_LEARN_SLOTS),
-	};
+	struct paxos_message m = { .type = PAXOS_LEARN, .slot = r->commit + 1 };
+	bool follow = streams(r, peer) && !is_stuck(r);
+	u64 all = port_max(target, m.slot) - r->commit;
+	u64 count = missing(r, r->commit + all) ?: port_min(all, PAXOS_LEARN_SLOTS);
 
 	if (!paxos_room(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	r->asked_through = r->commit + m.number;
-	r->asked_us = r->now_us;
-	r->asked_peer = peer;
-	paxos_asked(r, peer);
+	if (count == PAXOS_LEARN_SLOTS && paxos_reliable(&r->paths, peer) && !is_stuck(r))
+		count = all;
+	m.number = follow ? PAXOS_LEARN_ALL : count;
+	r->fetch = (struct paxos_fetch) {
+		.from = m.slot,
+		.through = r->commit + count,
+		.asked_us = r->now_us,
+		.peer = peer,
+		.following = follow,
+	};
+	if (r->peer[peer].commit > r->commit)
+		paxos_asked(r, peer);
 	paxos_send(fx, paxos_bit(peer), 0, &m);
 }
 
-/* The next peer after the one last asked that has our next slot; -1: none. */
+static bool has_next_slot(const struct paxos_replica *r, unsigned int i)
+{
+	return i != r->self && paxos_in_contact(r, i) && r->peer[i].commit > r->commit &&
+	       r->peer[i].trim <= r->commit;
+}
+
+/* Whom to ask: the leader, or the next peer after the last that has our next slot; -1: none. */
 static int knows_more(const struct paxos_replica *r)
 {
+	int leader = paxos_leader(r);
 	unsigned int n, i;
 
+	if (streams(r, leader) && !is_stuck(r) && has_next_slot(r, leader))
+		return leader;
 	for (n = 1; n <= r->members; n++) {
-		i = (r->asked_peer + n) % r->members;
-		if (i != r->self && paxos_in_contact(r, i) && r->peer[i].commit > r->commit &&
-		    r->peer[i].trim <= r->commit)
+		i = (r->fetch.peer + n) % r->members;
+		/* A peer that does not hear this node is tried only after the others. */
+		if (has_next_slot(r, i) && (is_stuck(r) || !r->peer[i].deaf))
 			return i;
 	}
+	for (i = 0; i < r->members; i++)
+		if (has_next_slot(r, i))
+			return i;
 	return -1;
+}
+
+/* Is the next slot on its way from @member, over a slow link or to a slow disk? */
+static bool is_arriving(const struct paxos_replica *r, int member)
+{
+	return member >= 0 && paxos_reliable(&r->paths, member) && paxos_in_contact(r, member) &&
+	       paxos_paths_receiving(&r->paths, member) && !has_gap(r, member);
 }
 
 /* Behind, and not moving: ask, or ask somebody else. */
 void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u64 patience = paxos_heartbeat_us(r) / 2;
 	int peer = knows_more(r);
 
 	/* A full journal takes nothing in. */
 	if (peer < 0 || fx->journal_full || !may_learn(r)) {
-		r->asked_through = 0;
+		r->fetch.through = 0;
 		return;
 	}
-	if (r->now_us - r->moved_us >= patience && r->now_us - r->asked_us >= patience)
+	if (r->now_us - port_max(r->moved_us, r->fetch.asked_us) >= paxos_retry_us(r, peer, 0) &&
+	    !is_arriving(r, r->fetch.peer) && !is_arriving(r, paxos_leader(r)))
 		ask(r, fx, peer, r->peer[peer].commit);
-}
-
-/* Is @slot in memory, and worth an answer?  What is lost here below the trim point stays lost. */
-static bool is_served(const struct paxos_replica *r, u64 slot)
-{
-	const struct paxos_slot *at = paxos_slot_at(r, slot);
-
-	return at && !(at->faulty && slot <= r->trim);
-}
-
-/* From memory, or else the shell reads it from the journal. */
-static void answer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
-{
-	struct paxos_peer *peer = &r->peer[to];
-
-	if (peer->learn_from > r->delivered) {
-		peer->learn_last = 0;
-	} else if (is_served(r, peer->learn_from)) {
-		serve(r, fx, to);
-	} else if (peer->learn_from <= r->trim) {
-		if (!paxos_room(fx, PAXOS_SMALL_MESSAGE))
-			return;
-		paxos_trim_refuse(r, to, 0, fx);
-		peer->learn_last = 0;
-	} else if (fx->serves < PAXOS_SERVES_MAX) {
-		fx->serve[fx->serves++] = (struct paxos_serve) {
-			.to = to,
-			.from = peer->learn_from,
-			.count = port_min(peer->learn_last, r->delivered) - peer->learn_from + 1,
-		};
-		peer->learn_last = 0;
-	}
 }
 
 /*
@@ -261,11 +214,12 @@ static void answer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
  */
 static void go_on(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	const struct paxos_peer *asked = &r->peer[r->asked_peer];
+	const struct paxos_peer *asked = &r->peer[r->fetch.peer];
 
-	r->asked_through = 0;
-	if (asked->session && asked->commit > r->commit + PAXOS_WINDOW && asked->trim <= r->commit)
-		ask(r, fx, r->asked_peer, asked->commit);
+	r->fetch.through = 0;
+	if (!r->fetch.following && asked->session && asked->commit > r->commit + PAXOS_WINDOW &&
+	    asked->trim <= r->commit)
+		ask(r, fx, r->fetch.peer, asked->commit);
 }
 
 /*
@@ -277,29 +231,45 @@ static void fill_gap(struct paxos_replica *r, struct paxos_effects *fx)
 	u64 patience = paxos_heartbeat_us(r) / 16;
 	int peer;
 
-	if (r->asked_through ||
+	if (r->fetch.through ||
 	    r->now_us - port_max(r->moved_us, r->behind_us) < patience ||
-	    fx->journal_full || !may_learn(r) || !missing(r, r->heard_commit))
+	    !missing(r, r->heard_commit))
 		return;
 	peer = knows_more(r);
 	if (peer >= 0)
 		ask(r, fx, peer, r->heard_commit);
 }
 
-void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
+/* A commit notice can overtake the leader's stream, so only a gap in the stream itself counts. */
+static void repair_stream(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
 {
-	if (r->asked_through && r->commit >= r->asked_through)
-		go_on(r, fx);
-	if (r->heard_commit > r->commit)
-		fill_gap(r, fx);
+	if (has_gap(r, leader) && !is_stuck(r) && r->peer[leader].trim <= r->commit &&
+	    (!r->fetch.through || r->fetch.peer == leader))
+		ask(r, fx, leader, r->peer[leader].commit);
 }
 
-/* Peers that have asked us. */
-void paxos_catchup_answer(struct paxos_replica *r, struct paxos_effects *fx)
+/* A new leader delivers nothing until it has the slots that promises report as chosen. */
+static void fetch_reported(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	unsigned int i;
+	int peer = r->fetch.through ? -1 : knows_more(r);
 
-	for (i = 0; i < r->members; i++)
-		if (r->peer[i].learn_last)
-			answer(r, fx, i);
+	if (peer >= 0)
+		ask(r, fx, peer, r->peer[peer].commit);
+}
+
+void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	int leader;
+
+	if (r->fetch.through && r->commit >= r->fetch.through)
+		go_on(r, fx);
+	if (fx->journal_full || !may_learn(r))
+		return;
+	if (paxos_leads(r) && r->reported_commit > r->commit)
+		fetch_reported(r, fx);
+	leader = paxos_leader(r);
+	if (streams(r, leader) && r->peer[leader].streamed)
+		repair_stream(r, fx, leader);
+	else if (r->heard_commit > r->commit)
+		fill_gap(r, fx);
 }

@@ -120,6 +120,7 @@ static void say_summary(const struct paxos_replica *r, struct paxos_writer *writ
 		.links = paxos_health_links(r),
 		.founder_rules = r->founder.rules,
 		.deaf = deaf,
+		.acknowledges = !r->settings.unacknowledged,
 		.quorum = paxos_health_quorum(r),
 		.finalize = r->upgrade.announced,
 		.seeded = r->table.slot != 0,
@@ -273,6 +274,16 @@ void paxos_claim_more(struct paxos_peer *peer, const struct paxos_claim *said)
 	claim->promised = port_max(claim->promised, said->promised);
 	claim->durable = port_max(claim->durable, said->durable);
 	claim->written = port_max(claim->written, said->written);
+}
+
+/* @from reports that the log is chosen through @commit. */
+void paxos_contact_commit(struct paxos_replica *r, u8 from, u64 commit)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	peer->commit = port_max(peer->commit, commit);
+	if (commit && commit + PAXOS_WINDOW >= r->commit)
+		peer->near_us = r->now_us;
 }
 
 /* What a message tells of what is durable at its sender, by the time that it left. */
@@ -478,7 +489,11 @@ static void establish(struct paxos_replica *r, const struct paxos_head *head,
 	memset(peer->lost, 0, sizeof(peer->lost));
 	/* What it refused to serve in its last life, it is asked again. */
 	r->install.refused &= ~paxos_bit(from);
-	peer->learn_last = 0;
+	peer->streamed = 0;
+	paxos_feed_end(r, from);
+	paxos_summary_read(&peer->summary, r->settings.node, m);
+	paxos_paths_connect(&r->paths, from, head->format,
+			    peer->summary.acknowledges && !r->settings.unacknowledged);
 	peer->collected = (struct paxos_collected) {};
 	peer->greet = true;
 }
@@ -610,7 +625,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
 	paxos_summary_read(&peer->summary, r->settings.node, m);
 	paxos_health_heard(r, from);
 	peer->heard_us = r->now_us;
-	paxos_pace_heard(r, from, m->commit);
+	paxos_contact_commit(r, from, m->commit);
 	paxos_fullness_heard(r, m, from);
 	peer->forgotten = m->flags & PAXOS_FLAG_FORGOTTEN;
 	peer->fresh = m->flags & PAXOS_FLAG_FRESH;

@@ -58,6 +58,7 @@ void paxos_datagram_head(struct paxos_frame *frame, const struct paxos_head *hea
 		.from = cpu_to_le16(head->from),
 		.to = cpu_to_le16(head->to),
 		.size = cpu_to_le16(head->size),
+		.stream = cpu_to_le16(head->after | (head->ack_now ? PAXOS_WIRE_ACK_NOW : 0)),
 		.key = cpu_to_le32(head->key),
 		.other_key = cpu_to_le32(head->other_key),
 		.from_session = cpu_to_le64(head->from_session),
@@ -159,6 +160,8 @@ static enum paxos_dropped open_2(struct paxos_datagram *datagram, struct paxos_r
 	head->piece = wire.piece;
 	head->pieces = wire.pieces;
 	head->size = le16_to_cpu(wire.size);
+	head->after = le16_to_cpu(wire.stream) & ~PAXOS_WIRE_ACK_NOW;
+	head->ack_now = le16_to_cpu(wire.stream) & PAXOS_WIRE_ACK_NOW;
 	head->key = le32_to_cpu(wire.key);
 	head->other_key = le32_to_cpu(wire.other_key);
 	head->counter = le64_to_cpu(wire.counter);

@@ -39,8 +39,8 @@ struct paxos_wire_head {
 	__u8 others;			/* nodes that it is for besides @to */
 	__le16 from;			/* node ids */
 	__le16 to;
-	__le16 size;			/* bytes of the body in each piece but the last; what is */
-	__le16 reserved2;		/* longer in a single one is padding */
+	__le16 size;			/* bytes of the body in each piece but the last */
+	__le16 stream;			/* @after of struct paxos_head, and PAXOS_WIRE_ACK_NOW */
 	__le32 key;			/* id of the one that seals this; 0: a sum is all */
 	__le32 other_key;		/* one more that the sender takes; the same: no other */
 	__le64 from_session;		/* the sender's nonce of this start */
@@ -49,6 +49,23 @@ struct paxos_wire_head {
 	__u8 cluster[PAXOS_CLUSTER_SHORT];
 	__le32 message;			/* number of the body, per sender */
 };					/* then the others' sessions, the piece, the tag */
+
+#define PAXOS_WIRE_ACK_NOW	0x8000u
+#define PAXOS_ACK_WORDS		5u
+
+/*
+ * Bytes after an unfragmented body are padding, or acknowledgments: at most one for each receiver.
+ * Version 0.1.0 ignores them, and @stream too.
+ */
+struct paxos_wire_ack {
+	__le16 node;			/* whose datagrams these are */
+	__le16 delay_us;		/* since the last of them arrived */
+	__le32 consumed;		/* number of the last bulk message that was processed */
+	struct {
+		__le32 index;		/* bit n: counter 32 * @index + n arrived, modulo 2^32 */
+		__le32 bits;
+	} word[PAXOS_ACK_WORDS];
+};
 
 struct paxos_wire_tag {
 	__le32 sum;			/* crc32c of the cluster's id and all that is before it */
@@ -113,6 +130,7 @@ struct paxos_datagram {
 	u8 format;			/* that it came in */
 	const u8 *piece;		/* right behind the head and the others' sessions */
 	u32 length;			/* of @piece, bytes */
+	u32 trailer;			/* bytes after it: see struct paxos_wire_ack */
 };
 
 /* Why a datagram is not listened to. */

@@ -102,8 +102,8 @@ struct paxos_answer {
 
 /*
  * Peer @to lacks chosen slots that are no longer in memory: read and send them as
- * LEARNT.  Or, if @table, it wants the table at slot @from: build it as below, and
- * send it with paxos_table_body(), once for each of its pieces.
+ * LEARNT, then call paxos_replica_served().  Or, if @table, it wants the table at slot
+ * @from: build it as below, and send it with paxos_table_body(), once for each piece.
  *
  * How the table at slot T is built, for this and for an event TRIM:
  *
@@ -123,6 +123,7 @@ struct paxos_serve {
 	bool table;
 	u64 from;
 	u64 count;			/* slots to be read; of a table perhaps none */
+	u32 bytes;			/* stop reading slots after about so many */
 };
 
 /* Something that people want to know of: for the log, and for events. */

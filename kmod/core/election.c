@@ -76,7 +76,6 @@ void paxos_election_lead(struct paxos_replica *r)
 	for (i = 0; i < r->members; i++) {
 		r->peer[i].acked_us = r->now_us;
 		r->peer[i].acked = 0;
-		r->peer[i].least_rtt_us = 0;
 	}
 	paxos_pending_retry_all(r);
 }
@@ -211,6 +210,8 @@ void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, 
 		paxos_trim_told(r, from, m->slot - 1);
 	paxos_learner_commit_index(r, m->ballot, m->commit);
 	ack.commit = r->commit;
+	if (fx->batch->urgent || r->awaited_lsn > r->durable_lsn)
+		ack.flags |= PAXOS_FLAG_WRITING;
 	if (paxos_may_vote(r) && !(m->flags & PAXOS_FLAG_QUIET))
 		paxos_send(fx, paxos_bit(from), 0, &ack);
 }
@@ -227,8 +228,8 @@ void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message 
 	if (m->number <= r->heartbeat)
 		peer->acked = port_max(peer->acked, m->number);
 	peer->rtt_us = port_min(r->now_us - m->echo, (u64)~0u);
-	if (!peer->least_rtt_us || peer->rtt_us < peer->least_rtt_us)
-		peer->least_rtt_us = peer->rtt_us;
+	if (!(m->flags & PAXOS_FLAG_WRITING))
+		peer->idle_us = port_max(peer->idle_us, m->echo);
 }
 
 /* A heartbeat to the members @to; quiet: it only carries the commit index, now. */
@@ -244,7 +245,7 @@ static void beat(struct paxos_replica *r, struct paxos_effects *fx, u32 to, bool
 		.flags = (quiet ? PAXOS_FLAG_QUIET : 0) | (r->no_room ? PAXOS_FLAG_FULL : 0),
 	};
 
-	if (to == r->everyone)
+	if (!(paxos_feed_live(r) & ~to))
 		r->told = r->commit;
 	paxos_send(fx, to, 0, &m);
 }
@@ -292,7 +293,6 @@ static void leader_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		paxos_election_step_down(r);
 		return;
 	}
-	paxos_pace_tick(r);
 	if (r->now_us - r->heartbeat_us < paxos_heartbeat_us(r))
 		return;
 	paxos_election_beat(r, fx);
@@ -351,7 +351,7 @@ static void tell_commit(struct paxos_replica *r, struct paxos_effects *fx)
 		r->untold_us = r->now_us;
 	}
 	if (is_basic(r) || r->now_us - r->untold_us >= PAXOS_TELL_US)
-		beat(r, fx, r->everyone, true);
+		beat(r, fx, paxos_feed_live(r) | proposers(r), true);
 	else
 		beat(r, fx, proposers(r), true);
 	r->answered = r->commit;
@@ -361,10 +361,7 @@ void paxos_election_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!paxos_leads(r) || !paxos_room(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	/* Who has nothing to accept says how far it is when it is asked. */
-	if (r->paced && r->now_us - r->heartbeat_us >= paxos_heartbeat_us(r) / 8)
-		paxos_election_beat(r, fx);
-	else if (has_news(r))
+	if (has_news(r))
 		tell_commit(r, fx);
 }
 

@@ -278,7 +278,7 @@ void paxos_faulty_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 slot;
 
-	if (!r->repairs || r->asked_through || fx->journal_full ||
+	if (!r->repairs || r->fetch.through || fx->journal_full ||
 	    (r->repair_us && r->now_us - r->repair_us < paxos_heartbeat_us(r) / 2) ||
 	    !paxos_room(fx, PAXOS_SMALL_MESSAGE))
 		return;

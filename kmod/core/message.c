@@ -39,6 +39,13 @@ bool paxos_message_is_bulk(u8 type)
 	       type == PAXOS_PROMISE || type == PAXOS_TABLE;
 }
 
+/* Does a path retransmit it?  The others set up sessions, or are a path's own feedback. */
+bool paxos_message_is_tracked(u8 type)
+{
+	return type != PAXOS_HELLO && type != PAXOS_REFUSED && type != PAXOS_MISSING &&
+	       type != PAXOS_ACK;
+}
+
 static bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf, struct paxos_item *item)
 {
 	static const struct paxos_entry none;

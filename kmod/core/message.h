@@ -19,7 +19,7 @@
  *	HEARTBEAT	ballot	first	commit	seq	time	- (QUIET: batches durable, no time)
  *	HEARTBEAT_ACK	ballot	durable	commit	seq	time	-
  *	FORWARD		-	-	-	-	-	entries (slot: epoch; clients.c)
- *	LEARN		-	from	-	count	-	-
+ *	LEARN		-	from	-	count	-	- (or PAXOS_LEARN_ALL)
  *	LEARNT		-	last	commit	-	-	entries (last: the end of it)
  *	TRIMMED		refused	point	commit	all	-	- (all: trim through it, too)
  *	BARRIER		-	-	-	number	-	-
@@ -28,6 +28,7 @@
  *	TABLE_WANTED	-	slot	-	-	-	-
  *	TABLE		-	slot	commit	oldest	-	bytes (index of count; 0: refused)
  *	MISSING		-	-	-	message	-	- (slot: which pieces; pieces.h)
+ *	ACK		has no body: it only carries acknowledgments (datagram.h)
  */
 #ifndef _PAXOS_CORE_MESSAGE_H
 #define _PAXOS_CORE_MESSAGE_H
@@ -59,7 +60,8 @@
 	type(PAXOS_TRANSFER,		18, "transfer",		ITEM_NONE,	false)	\
 	type(PAXOS_TABLE_WANTED,	19, "table-wanted",	ITEM_NONE,	false)	\
 	type(PAXOS_TABLE,		20, "table",		ITEM_BYTES,	false)	\
-	type(PAXOS_MISSING,		21, "missing",		ITEM_NONE,	false)
+	type(PAXOS_MISSING,		21, "missing",		ITEM_NONE,	false)	\
+	type(PAXOS_ACK,			22, "ack",		ITEM_NONE,	false)
 
 enum paxos_message_type {
 #define PAXOS_MESSAGE_NUMBER(type, number, ...)	type = number,
@@ -75,6 +77,10 @@ enum paxos_message_type {
 #define PAXOS_FLAG_RELAYED	0x10	/* FORWARD: came through a peer; goes no further */
 #define PAXOS_FLAG_FULL		0x40	/* little room for new values; HEARTBEAT: at no majority */
 #define PAXOS_FLAG_COMPLETE	0x20	/* REFUSED: as removed, and that change is complete */
+#define PAXOS_FLAG_WRITING	0x80	/* HEARTBEAT_ACK: the sender waits for its disk */
+
+/* As the count of a LEARN: also the slots that are chosen or proposed later (feed.c). */
+#define PAXOS_LEARN_ALL		(~0ull)
 
 /* item.flags */
 #define PAXOS_ITEM_CHOSEN	0x1	/* PROMISE: known to be chosen */
@@ -169,6 +175,8 @@ struct paxos_head {
 	u16 piece;
 	u16 pieces;
 	u16 size;			/* bytes of the body in each piece but the last */
+	u16 after;			/* it follows bulk message @message - @after; 0: none */
+	bool ack_now;			/* the receiver should not delay its ACK */
 	u32 key;			/* that seals the datagram; PAXOS_KEY_NONE: a sum is all */
 	u32 other_key;			/* one more that its sender takes; @key: no other */
 	u64 counter;			/* of datagrams, per sender */
@@ -236,5 +244,6 @@ u32 paxos_writer_end(struct paxos_writer *writer, const struct paxos_message *fi
 const char *paxos_message_name(u8 type);
 bool paxos_message_has_entries(u8 type);
 bool paxos_message_is_bulk(u8 type);
+bool paxos_message_is_tracked(u8 type);
 
 #endif /* _PAXOS_CORE_MESSAGE_H */

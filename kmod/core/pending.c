@@ -167,9 +167,7 @@ void paxos_pending_give_up(struct paxos_replica *r, u64 cookie, struct paxos_eff
 /* When it is to be offered again; 0: at once. */
 static u64 retry_at(const struct paxos_replica *r, const struct paxos_outstanding *o)
 {
-	u64 first_us = paxos_patience_us(r, 2 * paxos_heartbeat_us(r), r->answer_us);
-
-	return o->sent_us ? o->sent_us + paxos_backoff_us(r, first_us, o->resent) : 0;
+	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->way, o->resent) : 0;
 }
 
 static struct paxos_outstanding *free_client(struct paxos_replica *r)
@@ -232,14 +230,6 @@ bool paxos_pending_any(const struct paxos_replica *r)
 	return r->waiting_head != r->waiting_tail || r->unanswered;
 }
 
-static void done(struct paxos_replica *r, struct paxos_outstanding *o)
-{
-	if (o->sent_us)
-		r->answer_us = paxos_lately(r, r->answer_us, r->now_us - o->sent_us,
-					    2 * paxos_heartbeat_us(r), o->resent);
-	release(r, o);
-}
-
 static void client_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 			     u64 first, struct paxos_effects *fx)
 {
@@ -253,7 +243,7 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 		answer_delivered(fx, o->cookie, true, first);
 		if (o->cookie && first == chosen->slot)
 			fx->answer[fx->answers - 1].ballot = chosen->ballot;
-		done(r, o);
+		release(r, o);
 	}
 }
 
@@ -287,7 +277,7 @@ void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen 
 		.ballot = chosen->ballot,
 	};
 	paxos_answer(fx, o->cookie, &a);
-	done(r, o);
+	release(r, o);
 }
 
 /* There is a new leader: all that is outstanding is offered to it at once. */
@@ -357,7 +347,7 @@ static bool settled(struct paxos_replica *r, struct paxos_outstanding *o,
 	if (o->cookie == PAXOS_MEMBERSHIP_COOKIE)
 		paxos_membership_give_up(r, r->change.cookie, fx);
 	answer_delivered(fx, o->cookie, id->client, first);
-	done(r, o);
+	release(r, o);
 	return true;
 }
 
@@ -411,15 +401,38 @@ static void requeue(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 }
 
+/* Is @o still on its way to @way, or has the present leader proposed it already? */
+static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstanding *o, u8 way)
+{
+	const struct paxos_slot *at;
+	u64 slot;
+
+	if (paxos_paths_pending(&r->paths, way, o->sent_us))
+		return true;
+	for (slot = r->delivered + 1; (at = paxos_slot_at(r, slot)); slot++)
+		if (at->ballot && at->ballot == r->leader_ballot &&
+		    at->entry.type != PAXOS_ENTRY_NOOP && paxos_id_equal(&at->entry.id, &o->entry.id))
+			return true;
+	return false;
+}
+
 static void forward(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
 {
 	struct paxos_outstanding *o;
 	struct forwards f = {};
 	u32 i = 0, sent = 0, bytes = 0, most = 0;
 
+	if (!paxos_paths_room(&r->paths, leader))
+		return;
 	while ((o = next_due(r, &i, fx))) {
+		if (o->sent_us && is_in_progress(r, o, leader)) {
+			tried(r, o);
+			continue;
+		}
+		/* A path with a window limits the rate by itself. */
 		if (!sent)
-			most = paxos_resend_bytes(r->delivered, &r->retried_slot);
+			most = paxos_reliable(&r->paths, leader) ? ~0u :
+			       paxos_resend_bytes(r->delivered, &r->retried_slot);
 		if (sent++ == PAXOS_RESENDS_MAX || !paxos_room(fx, 2 * PAXOS_MESSAGE_MAX)) {
 			r->retry_us = r->now_us;
 			break;
@@ -492,7 +505,7 @@ static void abandon(struct paxos_replica *r, struct paxos_effects *fx)
 		if (!o->entry.type)
 			continue;
 		answer(fx, o->cookie, PAXOS_OUTCOME_UNKNOWN);
-		done(r, o);
+		release(r, o);
 	}
 }
 
@@ -541,8 +554,6 @@ static void renew_epochs(struct paxos_replica *r)
 
 void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	int way;
-
 	if (!paxos_pending_any(r))
 		return;
 	if (!paxos_pending_may(r)) {
@@ -554,15 +565,16 @@ void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (paxos_fullness_refuses(r, fx))
 		refuse_waiting(r, fx, PAXOS_OUTCOME_FULL, true);
 	if (paxos_leads(r)) {
+		r->way = -1;
 		requeue(r, fx);
 		return;
 	}
 	/* In mode basic every node proposes its own (basic.c). */
 	if (!r->confirmed || r->settings.mode == PAXOS_MODE_BASIC)
 		return;
-	way = paxos_pending_way(r);
-	if (way >= 0)
-		forward(r, fx, way);
+	r->way = paxos_pending_way(r);
+	if (r->way >= 0)
+		forward(r, fx, r->way);
 }
 
 void paxos_pending_clear(struct paxos_replica *r)

@@ -143,4 +143,8 @@ struct paxos_buf;
 void paxos_buf_get(struct paxos_buf *buf);
 void paxos_buf_put(struct paxos_buf *buf);
 
+/* Only paths allocate (path.h).  Returns NULL without memory; the data is 8-byte aligned. */
+struct paxos_buf *paxos_buf_new(u32 length);
+u8 *paxos_buf_data(struct paxos_buf *buf);
+
 #endif /* _PAXOS_CORE_PORT_H */

@@ -228,16 +228,8 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 		promise_complete(r, from, c->first, m->commit);
 }
 
-/* When is an ACCEPT that was not answered sent again, for the first time? */
-static u64 patience_us(const struct paxos_replica *r)
-{
-	return paxos_patience_us(r, paxos_heartbeat_us(r) / 2, r->vote_us);
-}
-
 static void chosen_by_votes(struct paxos_replica *r, struct paxos_slot *slot)
 {
-	r->vote_us = paxos_lately(r, r->vote_us, r->now_us - slot->sent_us,
-				  paxos_heartbeat_us(r) / 2, slot->resent);
 	slot->proposed = false;
 	slot->chosen = true;
 	r->open_bytes -= port_min(r->open_bytes, (u64)slot->entry.value.length);
@@ -344,11 +336,18 @@ static void accepts_close(struct paxos_replica *r, struct paxos_effects *fx, str
 		return;
 	a->open = false;
 	/* The commit index rides along (rule 5: see paxos_on_learnt()). */
-	if (a->to == r->everyone)
+	if (!(paxos_feed_live(r) & ~a->to))
 		r->told = r->commit;
 	/* A node alone accepts by itself. */
 	if (a->to)
 		paxos_send_body(fx, a->to, 0, m.type, paxos_writer_end(&a->writer, &m));
+}
+
+static bool accepts_full(const struct accepts *a, const struct paxos_slot *slot)
+{
+	u32 size = sizeof(struct paxos_wire_entry) + paxos_entry_size(&slot->entry);
+
+	return a->writer.items == PAXOS_BODY_SLOTS || a->writer.used + size > PAXOS_BODY_TARGET;
 }
 
 static void accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct accepts *a,
@@ -359,10 +358,8 @@ static void accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struc
 		.ballot = slot->ballot,
 		.entry = slot->entry,
 	};
-	u32 size = sizeof(struct paxos_wire_entry) + paxos_entry_size(&slot->entry);
 
-	if (a->open && (a->to != to || a->writer.items == PAXOS_BODY_SLOTS ||
-			a->writer.used + size > PAXOS_BODY_TARGET))
+	if (a->open && (a->to != to || accepts_full(a, slot)))
 		accepts_close(r, fx, a);
 	if (!a->open) {
 		paxos_writer_begin(&a->writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
@@ -405,7 +402,7 @@ static bool propose_in(struct paxos_replica *r, struct paxos_effects *fx, struct
 		r->open_bytes += entry->value.length;
 	r->next_slot++;
 	paxos_record_accepted(r, fx, slot);
-	accepts_add(r, fx, a, slot, r->everyone);
+	accepts_add(r, fx, a, slot, paxos_feed_live(r));
 	return true;
 }
 
@@ -601,26 +598,58 @@ void paxos_proposer_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	/* What we have learnt meanwhile, we need not propose. */
 	r->next_slot = port_max(r->next_slot, r->commit + 1);
-	if (!paxos_proposer_has_next(r)) {
-		r->paced = false;
+	if (!paxos_proposer_has_next(r))
 		return;
-	}
+	paxos_feed_backlogged(r);
 	first = r->next_slot;
 	if (propose_recovered(r, fx, &a) && !r->transfer_to && !paxos_basic_closing(r))
-		while (may_propose(r) && !paxos_pace_holds(r) && propose_next(r, fx, &a))
+		while (may_propose(r) && propose_next(r, fx, &a))
 			;
 	accepts_close(r, fx, &a);
 	if (paxos_broadcasts(r))
 		tell_own_votes(r, fx, first);
 }
 
-/* Does the ACCEPT of @at wait for an answer for too long? */
-static bool overdue(const struct paxos_replica *r, const struct paxos_slot *at)
+/* Send @to one ACCEPT with our proposals from slot @from on.  Returns the slot after them. */
+u64 paxos_proposer_replay(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u64 from)
 {
-	return r->now_us - at->sent_us >= paxos_backoff_us(r, patience_us(r), at->resent);
+	struct accepts a = {};
+	struct paxos_slot *at;
+
+	for (; from < open_end(r); from++) {
+		at = paxos_slot_at(r, from);
+		if (!at || !is_ours(r, at) || at->faulty || at->votes & paxos_bit(to))
+			continue;
+		if (a.open && accepts_full(&a, at))
+			break;
+		accepts_add(r, fx, &a, at, paxos_bit(to));
+	}
+	accepts_close(r, fx, &a);
+	return from < open_end(r) ? from : r->next_slot;
 }
 
-/* Phase 2a again for slots that lack votes: datagrams get lost.  Oldest slots first. */
+/* Send @to the commit index in order with its other bulk messages: in an empty ACCEPT. */
+void paxos_proposer_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
+{
+	struct accepts a = { .to = paxos_bit(to), .open = true };
+
+	paxos_writer_begin(&a.writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+	accepts_close(r, fx, &a);
+}
+
+/* The voters that should be asked again to accept @at. */
+static u32 overdue(const struct paxos_replica *r, const struct paxos_slot *at)
+{
+	u32 members = r->voters & r->everyone & ~at->votes;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (members & paxos_bit(i) && !paxos_retry_accept(r, i, at))
+			members &= ~paxos_bit(i);
+	return members;
+}
+
+/* Phase 2a again for slots that lack votes (retry.c).  Oldest slots first. */
 static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct accepts a = {};
@@ -630,8 +659,8 @@ static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
 
 	for (slot = r->commit + 1; slot < open_end(r); slot++) {
 		at = open_slot(r, slot);
-		to = at ? r->voters & r->everyone & ~at->votes : 0;
-		if (!to || !overdue(r, at))
+		to = at ? overdue(r, at) : 0;
+		if (!to)
 			continue;
 		if (!sent)
 			most = paxos_resend_bytes(r->commit, &r->resent_commit);

@@ -16,9 +16,11 @@ static void flush_notices(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	fx->forget = r->forgotten && !r->forget_told;
 	r->forget_told = r->forgotten;
-	if (fx->forget)
+	if (fx->forget) {
+		paxos_paths_abandon(&r->paths);
 		paxos_notice(r, PAXOS_NOTICE_FORGOTTEN, r->forgotten_by, 0,
 			     r->forgotten_by ? PAXOS_REFUSED_STALE : 0);
+	}
 	/* Who replays has no use for addresses yet: it is told after the start. */
 	fx->config = !r->restoring && !r->config_told;
 	r->config_told |= fx->config;
@@ -42,11 +44,13 @@ size_t paxos_replica_size(void)
 void paxos_replica_init(struct paxos_replica *r, const struct paxos_settings *settings)
 {
 	r->settings = *settings;
+	paxos_paths_init(&r->paths, paxos_heartbeat_us(r), paxos_election_us(r));
 	paxos_members_init(r);
 	r->random = settings->seed | 1;
 	r->role = PAXOS_ROLE_FOLLOWER;
 	r->sequence = 1;
 	r->barriers = 1;
+	r->way = -1;
 	r->restoring = true;
 	paxos_contact_init(r);
 }
@@ -59,6 +63,12 @@ void paxos_replica_exit(struct paxos_replica *r)
 	paxos_pending_clear(r);
 	paxos_membership_clear(r);
 	paxos_slots_clear(r);
+	paxos_paths_exit(&r->paths);
+}
+
+struct paxos_paths *paxos_replica_paths(struct paxos_replica *r)
+{
+	return &r->paths;
 }
 
 /* Index of the member with id @node; -1 if it is not in the configuration. */
@@ -246,6 +256,17 @@ static bool wants_to_lead(const struct paxos_message *m)
 	return m->type == PAXOS_PREVOTE || m->type == PAXOS_PREPARE;
 }
 
+/* The first slot in an ACCEPT or a LEARNT; 0 for other messages. */
+static u64 first_slot(const struct paxos_message *m)
+{
+	struct paxos_wire_entry wire;
+
+	if ((m->type != PAXOS_ACCEPT && m->type != PAXOS_LEARNT) || !m->items)
+		return 0;
+	memcpy(&wire, m->data, sizeof(wire));
+	return le64_to_cpu(wire.slot);
+}
+
 /* @member is the sender's index, or -1. */
 static void on_hello(struct paxos_replica *r, const struct paxos_head *head,
 		     const struct paxos_message *m, int member, struct paxos_effects *fx)
@@ -294,7 +315,8 @@ static void on_message(struct paxos_replica *r, const struct paxos_head *head,
 		return;
 	peer = &r->peer[from];
 	peer->heard_us = r->now_us;
-	paxos_pace_heard(r, from, m->commit);
+	paxos_contact_commit(r, from, m->commit);
+	peer->streamed = first_slot(m) ?: peer->streamed;
 
 	switch (m->type) {
 	case PAXOS_PREVOTE:
@@ -527,6 +549,10 @@ static bool step_room(const struct paxos_replica *r, const struct paxos_event *e
 	    (event->message->type == PAXOS_ACCEPT || event->message->type == PAXOS_LEARNT)) {
 		records += event->message->items;
 		bytes += event->message->length;
+		/* Dropping it would leave a gap in the sender's stream. */
+		if (event->message->items &&
+		    paxos_slots_blocked(r, first_slot(event->message) + event->message->items - 1))
+			return false;
 	}
 	/* It may be passed on. */
 	if (event->type == PAXOS_EVENT_MESSAGE && event->message->type == PAXOS_FORWARD)
@@ -633,7 +659,6 @@ static bool has_chores(const struct paxos_replica *r)
 static void flush_chores(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	r->chores = false;
-	paxos_catchup_answer(r, fx);
 	paxos_faulty_flush(r, fx);
 	paxos_upgrade_flush(r, fx);
 	paxos_basic_flush(r, fx);
@@ -672,6 +697,7 @@ bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effec
 		paxos_fullness_flush(r, fx);
 		paxos_proposer_flush(r, fx);
 		paxos_pending_flush(r, fx);
+		paxos_feed_flush(r, fx);
 		paxos_election_flush(r, fx);
 		paxos_catchup_flush(r, fx);
 		if (has_chores(r))
@@ -689,7 +715,7 @@ bool paxos_replica_rests(const struct paxos_replica *r)
 {
 	return r->delivered == r->commit && r->config_told && r->forget_told == r->forgotten &&
 	       !r->notices && !has_chores(r) && r->promise.fragment >= r->promise.fragments &&
-	       (!r->unanswered || r->now_us < r->retry_us) &&
+	       (!r->unanswered || r->now_us < r->retry_us) && !r->feeds.moved &&
 	       !(paxos_leads(r) ? paxos_proposer_has_next(r) : paxos_pending_next(r));
 }
 
@@ -720,6 +746,19 @@ void paxos_replica_head(const struct paxos_replica *r, u32 to, u8 type, struct p
 		.to_session = type == PAXOS_HELLO ? r->peer[to].claimed : r->peer[to].session,
 	};
 	memcpy(head->cluster, r->settings.cluster, sizeof(head->cluster));
+}
+
+/* The head of a message of @type that came from the present session of member @from. */
+void paxos_replica_head_from(const struct paxos_replica *r, u32 from, u8 type,
+			     struct paxos_head *head)
+{
+	*head = (struct paxos_head) {
+		.type = type,
+		.from = r->member[from].node,
+		.to = r->settings.node,
+		.from_session = r->peer[from].session,
+		.to_session = r->settings.nonce,
+	};
 }
 
 /* The session that @member has proven, not one that an old HELLO claims; 0: none. */

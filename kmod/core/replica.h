@@ -50,6 +50,7 @@ struct paxos_settings {
 	u8 learn;			/* enum paxos_learn */
 	u8 members;
 	struct paxos_member_settings member[PAXOS_NODES_MAX];
+	bool unacknowledged;		/* for tests: send no ACKs, like version 0.1.0 */
 	u64 incarnation;		/* of this start, durable already */
 	u64 nonce;			/* random, not 0: also this start's session */
 	u32 life[PAXOS_LIVES];		/* of earlier starts, by number; 0: not known */
@@ -131,9 +132,12 @@ bool paxos_replica_rests(const struct paxos_replica *replica);
 void paxos_replica_vow(const struct paxos_replica *replica, struct paxos_vow *vow);
 void paxos_replica_head(const struct paxos_replica *replica, u32 to, u8 type,
 			struct paxos_head *head);
+void paxos_replica_head_from(const struct paxos_replica *replica, u32 from, u8 type,
+			     struct paxos_head *head);
 u64 paxos_replica_session(const struct paxos_replica *replica, u32 member);
 const struct paxos_table *paxos_replica_base(const struct paxos_replica *replica);
 const struct paxos_table *paxos_replica_table(const struct paxos_replica *replica);
+void paxos_replica_served(struct paxos_replica *replica, u32 member, u64 from, u64 count);
 void paxos_replica_trim_all(struct paxos_replica *replica, u64 slot, u64 now_us);
 void paxos_replica_base_again(struct paxos_replica *replica, struct paxos_effects *fx);
 const struct paxos_config *paxos_replica_config(const struct paxos_replica *replica);

@@ -35,6 +35,18 @@ struct paxos_slot *paxos_slot_claim(struct paxos_replica *r, u64 slot)
 	return at;
 }
 
+/* Is @last out of reach only until this node has delivered, or its disk has caught up? */
+bool paxos_slots_blocked(const struct paxos_replica *r, u64 last)
+{
+	const struct paxos_slot *at = &r->slot[last & (PAXOS_SLOTS - 1)];
+
+	if (r->failed || r->outvoted)
+		return false;
+	if (last > r->delivered + PAXOS_AHEAD)
+		return r->delivered < r->commit;
+	return at->slot < last && at->lsn > r->durable_lsn;
+}
+
 /* What a promise says of @slot, which is accepted or chosen; the entry is borrowed. */
 void paxos_slot_report(const struct paxos_slot *slot, struct paxos_item *item)
 {

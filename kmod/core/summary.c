@@ -12,6 +12,7 @@
 #define QUORUM		0x2
 #define FINALIZE	0x4
 #define SEEDED		0x8
+#define ACKNOWLEDGES	0x8000
 
 #define FOUNDER_SHIFT	16	/* above the impairment */
 
@@ -22,7 +23,8 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 		.incarnation = summary->links,
 		.promised = summary->impairment | summary->founder_rules << FOUNDER_SHIFT,
 		.written = (summary->deaf ? DEAF : 0) | (summary->quorum ? QUORUM : 0) |
-			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0),
+			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
+			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
 
 	memcpy(item.disk, summary->seed, sizeof(item.disk));
@@ -46,6 +48,7 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.quorum = item.claim.written & QUORUM,
 			.finalize = item.claim.written & FINALIZE,
 			.seeded = item.claim.written & SEEDED,
+			.acknowledges = item.claim.written & ACKNOWLEDGES,
 		};
 		memcpy(summary->seed, item.claim.disk, sizeof(summary->seed));
 		return;

@@ -13,6 +13,7 @@ struct paxos_summary {
 	bool deaf;			/* it does not hear the receiver */
 	bool quorum;			/* it is in contact with a majority */
 	bool finalize;			/* a caller there waits for the newest log format */
+	bool acknowledges;		/* it sends ACKs (path.h) */
 	bool seeded;			/* @seed is known */
 	u8 seed[16];			/* of its log */
 };

@@ -126,7 +126,7 @@ static void jump(struct paxos_replica *r, const struct paxos_table *table)
 	r->commit = table->slot;
 	r->delivered = table->slot;
 	r->moved_us = r->now_us;
-	r->asked_through = 0;
+	r->fetch.through = 0;
 	r->snapshot_needed = 0;
 	drop_slots(r);
 	paxos_members_refresh(r);
@@ -298,9 +298,9 @@ void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8
 	    (paxos_trim_keeps_from_leading(r) || leads_in_vain(r)))
 		paxos_election_step_down(r);
 	/* Somebody else may have it still. */
-	if (r->asked_through && r->asked_peer == from) {
-		r->asked_through = 0;
-		r->asked_us = 0;
+	if (r->fetch.through && r->fetch.peer == from) {
+		r->fetch.through = 0;
+		r->fetch.asked_us = 0;
 	}
 }
 

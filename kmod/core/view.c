@@ -90,6 +90,7 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 	if (v->up)
 		v->reason_code = i == r->self ? paxos_health_impairment(r) :
 						peer->summary.impairment;
+	paxos_paths_view(&r->paths, i, v);
 	memcpy(v->disk, r->member[i].disk, sizeof(v->disk));
 }
 

@@ -27,19 +27,19 @@
 #define ROUTE_LIFETIME	HZ
 
 /* Hosts of a group mostly differ in the last bits of their addresses. */
-static struct paxos_path *path_to(struct paxos_paths *paths, const struct sockaddr_in *to)
+static struct paxos_route *path_to(struct paxos_routes *paths, const struct sockaddr_in *to)
 {
 	return &paths->at[(ntohl(to->sin_addr.s_addr) + ntohs(to->sin_port)) % PAXOS_PATHS];
 }
 
-static void forget(struct paxos_path *path)
+static void forget(struct paxos_route *path)
 {
 	dst_release(path->route);
 	path->route = NULL;
 }
 
 /* Before the socket is closed: its network namespace may end then. */
-void paxos_paths_forget(struct paxos_paths *paths)
+void paxos_routes_forget(struct paxos_routes *paths)
 {
 	u32 i;
 
@@ -48,7 +48,7 @@ void paxos_paths_forget(struct paxos_paths *paths)
 }
 
 /* Look for a route to @to; false: there is none that is simple. */
-static bool find(struct sock *sk, struct paxos_path *path, const struct sockaddr_in *to)
+static bool find(struct sock *sk, struct paxos_route *path, const struct sockaddr_in *to)
 {
 	const struct inet_sock *inet = inet_sk(sk);
 	struct rtable *route;
@@ -73,7 +73,7 @@ static bool find(struct sock *sk, struct paxos_path *path, const struct sockaddr
 	return true;
 }
 
-static bool leads_to(const struct paxos_path *path, const struct sockaddr_in *to)
+static bool leads_to(const struct paxos_route *path, const struct sockaddr_in *to)
 {
 	return path->route && path->to == to->sin_addr.s_addr && path->port == to->sin_port &&
 	       time_before(jiffies, path->expires) && dst_check(path->route, 0);
@@ -96,7 +96,7 @@ static struct sk_buff *new_datagram(struct sock *sk, const struct dst_entry *rou
 }
 
 static void put_udp_header(struct sk_buff *skb, const struct sock *sk,
-			   const struct paxos_path *path)
+			   const struct paxos_route *path)
 {
 	struct udphdr *udp = skb_push(skb, sizeof(*udp));
 
@@ -110,7 +110,7 @@ static void put_udp_header(struct sk_buff *skb, const struct sock *sk,
 }
 
 /* Without DF: who cannot carry a datagram cuts it (see socket.c). */
-static void put_ip_header(struct sk_buff *skb, struct paxos_path *path)
+static void put_ip_header(struct sk_buff *skb, struct paxos_route *path)
 {
 	struct iphdr *ip = skb_push(skb, sizeof(*ip));
 
@@ -130,10 +130,10 @@ static void put_ip_header(struct sk_buff *skb, struct paxos_path *path)
  * Send @count parts, @length bytes, as one datagram.  Returns @length, 0 if it is for sendmsg(),
  * or -errno.
  */
-int paxos_direct_send(struct paxos_paths *paths, struct sock *sk, const struct sockaddr_in *to,
+int paxos_direct_send(struct paxos_routes *paths, struct sock *sk, const struct sockaddr_in *to,
 		      const struct kvec *parts, size_t count, size_t length)
 {
-	struct paxos_path *path = path_to(paths, to);
+	struct paxos_route *path = path_to(paths, to);
 	struct sk_buff *skb;
 	size_t i;
 	int err;

@@ -14,7 +14,7 @@ struct sock;
 #define PAXOS_PATHS	64u
 
 /* How an address is reached. */
-struct paxos_path {
+struct paxos_route {
 	__be32 to, from;
 	__be16 port;
 	u16 id;				/* of the next datagram, should somebody cut it */
@@ -22,12 +22,12 @@ struct paxos_path {
 	struct dst_entry *route;	/* NULL: not known */
 };
 
-struct paxos_paths {
-	struct paxos_path at[PAXOS_PATHS];
+struct paxos_routes {
+	struct paxos_route at[PAXOS_PATHS];
 };
 
-int paxos_direct_send(struct paxos_paths *paths, struct sock *sk, const struct sockaddr_in *to,
+int paxos_direct_send(struct paxos_routes *paths, struct sock *sk, const struct sockaddr_in *to,
 		      const struct kvec *parts, size_t count, size_t length);
-void paxos_paths_forget(struct paxos_paths *paths);
+void paxos_routes_forget(struct paxos_routes *paths);
 
 #endif /* _PAXOS_DIRECT_H */

@@ -274,9 +274,11 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 	if (dropped == PAXOS_DROPPED_SEALED && !open(key, datagram, room))
 		return PAXOS_DROPPED_BROKEN;
 	head = &datagram->head;
-	/* A probe is padded. */
-	if (head->pieces == 1)
-		datagram->length = port_min(datagram->length, head->size);
+	datagram->trailer = 0;
+	if (head->pieces == 1 && datagram->length > head->size) {
+		datagram->trailer = datagram->length - head->size;
+		datagram->length = head->size;
+	}
 	if (head->others && head->to != keys->node)
 		pick_own(keys, head);
 	return PAXOS_DROPPED_NOT;

@@ -19,6 +19,7 @@
 #include <net/sock.h>
 #include <net/udp.h>
 
+#include "../core/path.h"
 #include "../extack.h"
 #include "socket.h"
 
@@ -26,6 +27,14 @@
 #define RECEIVE_BUFFER	(8 << 20)	/* bytes */
 #define SEND_BUFFER	(4 << 20)	/* bytes */
 #define SEND_RESERVE	(256 << 10)	/* and so many that values leave to what is urgent */
+/* A congestion window limits what each peer has in the buffer, so there is room for all of them. */
+#define SEND_WINDOWS	(PAXOS_MEMBERS_MAX * 2 * PAXOS_CWND_MAX)
+
+static const int send_limit[] = {
+	[PAXOS_TRAFFIC_UNLIMITED] = SEND_BUFFER,
+	[PAXOS_TRAFFIC_WINDOWED] = SEND_BUFFER + SEND_WINDOWS,
+	[PAXOS_TRAFFIC_CONTROL] = SEND_BUFFER + SEND_WINDOWS + SEND_RESERVE,
+};
 
 static bool address_usable(const struct paxos_address *address, bool local)
 {
@@ -268,7 +277,7 @@ void paxos_socket_close(struct paxos_socket *s)
 	if (!s->socket)
 		return;
 	drop_bunch(s);
-	paxos_paths_forget(&s->paths);
+	paxos_routes_forget(&s->paths);
 	sk = s->socket->sk;
 	write_lock_bh(&sk->sk_callback_lock);
 	if (sk->sk_user_data) {
@@ -405,11 +414,11 @@ int paxos_socket_receive(struct paxos_socket *s, const u8 **data, u8 *room, u32 
 
 /*
  * Send @count parts, @length bytes, as one datagram, or, unless @segment is 0, as datagrams
- * of so many bytes each.  An error is like a loss.  What is @urgent finds room behind a full
+ * of so many bytes each.  An error is like a loss.  A control datagram finds room behind a full
  * buffer, and overtakes values in the device's queue.
  */
 int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, struct kvec *parts,
-		      size_t count, size_t length, u16 segment, bool urgent)
+		      size_t count, size_t length, u16 segment, enum paxos_traffic traffic)
 {
 	struct paxos_address address = *to;
 	union {
@@ -434,8 +443,9 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 	if (!s->socket)
 		return -ENOTCONN;
 	/* Nobody else sends. */
-	WRITE_ONCE(s->socket->sk->sk_sndbuf, SEND_BUFFER + (urgent ? SEND_RESERVE : 0));
-	WRITE_ONCE(s->socket->sk->sk_priority, urgent ? TC_PRIO_CONTROL : TC_PRIO_BESTEFFORT);
+	WRITE_ONCE(s->socket->sk->sk_sndbuf, send_limit[traffic]);
+	WRITE_ONCE(s->socket->sk->sk_priority,
+		   traffic == PAXOS_TRAFFIC_CONTROL ? TC_PRIO_CONTROL : TC_PRIO_BESTEFFORT);
 	if (!segment && to->sa.sa_family == AF_INET)
 		sent = paxos_direct_send(&s->paths, s->socket->sk, &to->in, parts, count, length);
 	if (sent)

@@ -28,12 +28,19 @@ struct paxos_address {
 	};
 };
 
+/* How much of the send buffer a datagram may use, and its priority in the host's queues. */
+enum paxos_traffic {
+	PAXOS_TRAFFIC_UNLIMITED,	/* bulk data for a peer of version 0.1.0 */
+	PAXOS_TRAFFIC_WINDOWED,		/* bulk data within a congestion window */
+	PAXOS_TRAFFIC_CONTROL,
+};
+
 struct paxos_socket {
 	struct socket *socket;		/* NULL: closed */
 	void (*ready)(void *data);
 	void *data;
 	void (*saved_data_ready)(struct sock *sk);
-	struct paxos_paths paths;
+	struct paxos_routes paths;
 	/* Datagrams that came together, @segment bytes each but for the last; the next is @at. */
 	struct sk_buff *bunch;		/* NULL: none are left */
 	u32 at, segment;
@@ -60,7 +67,7 @@ void paxos_socket_close(struct paxos_socket *s);
 int paxos_socket_receive(struct paxos_socket *s, const u8 **data, u8 *room, u32 size,
 			 struct paxos_address *source);
 int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, struct kvec *parts,
-		      size_t count, size_t length, u16 segment, bool urgent);
+		      size_t count, size_t length, u16 segment, enum paxos_traffic traffic);
 
 int paxos_socket_probe(struct paxos_socket *s, const struct paxos_address *to, struct kvec *parts,
 		       size_t count, size_t length);

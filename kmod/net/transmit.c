@@ -8,6 +8,8 @@
  * ring has room for all that one step may say.  So is rule 7: a node that has
  * forgotten is silent until its superblock says so.
  *
+ * The paths of the core (core/path.h) then decide which fragments leave when.
+ *
  * What goes to several members is laid out, and sealed, once for all that speak format 2; large
  * bodies go in as large datagrams as are known to get there (core/pieces.h).
  *
@@ -21,37 +23,34 @@
 #include "../group.h"
 #include "transmit.h"
 
-int paxos_transmit_init(struct paxos_transmit *transmit)
+int paxos_transmit_init(struct paxos_transmit *transmit, struct paxos_replica *replica)
 {
-	BUILD_BUG_ON(PAXOS_HELD_MAX < 2 * PAXOS_SENDS_MAX || !is_power_of_2(PAXOS_HELD_MAX));
+	BUILD_BUG_ON(PAXOS_HELD_MAX < 4 * PAXOS_SENDS_MAX || !is_power_of_2(PAXOS_HELD_MAX));
 	paxos_spares_begin();
 	transmit->spares = true;
-	transmit->held = vmalloc(array_size(PAXOS_HELD_MAX, sizeof(*transmit->held)));
-	transmit->pieces = kvzalloc(sizeof(*transmit->pieces), GFP_KERNEL);
-	transmit->pieces_memory = vmalloc(PAXOS_PIECES_MEMORY);
+	transmit->paths = paxos_replica_paths(replica);
+	transmit->held = kvmalloc_array(PAXOS_HELD_MAX, sizeof(*transmit->held), GFP_KERNEL);
 	transmit->sealed = vmalloc(PAXOS_SEALED_SIZE);
-	if (!transmit->held || !transmit->pieces || !transmit->pieces_memory || !transmit->sealed)
-		return -ENOMEM;
-	paxos_pieces_init(transmit->pieces, transmit->pieces_memory);
-	return 0;
+	return transmit->held && transmit->sealed ? 0 : -ENOMEM;
 }
 
 void paxos_transmit_exit(struct paxos_transmit *transmit)
 {
 	vfree(transmit->sealed);
-	vfree(transmit->pieces_memory);
-	if (transmit->pieces)
-		paxos_pieces_exit(transmit->pieces);
-	kvfree(transmit->pieces);
-	vfree(transmit->held);
+	paxos_transmit_drop_held(transmit);
+	kvfree(transmit->held);
 	if (transmit->spares)
 		paxos_spares_end();
 }
 
-/* Is there room for what one step or flush may say? */
-bool paxos_transmit_room(const struct paxos_transmit *transmit)
+/*
+ * Is there room for what one step or flush may say?  A @bulk message leaves that much again, so
+ * that heartbeats are answered while votes wait for a slow disk.
+ */
+bool paxos_transmit_room(const struct paxos_transmit *transmit, bool bulk)
 {
-	return transmit->held_tail - transmit->held_head + PAXOS_SENDS_MAX <= PAXOS_HELD_MAX;
+	return transmit->held_tail - transmit->held_head + (1 + bulk) * PAXOS_SENDS_MAX <=
+	       PAXOS_HELD_MAX;
 }
 
 /*
@@ -76,26 +75,27 @@ static void lay_out_piece(struct paxos_group *group, u32 at, struct paxos_head *
 	part[2] = (struct kvec) { &frame->tag, frame->tag_size };
 }
 
-/* The same with the pieces in mask @wanted of a body. */
-static void lay_out(struct paxos_group *group, struct paxos_head *head,
-		    const struct paxos_sent *body, u32 wanted)
+/*
+ * The same with the fragments of @burst.  Returns the first one's counter.  @acks bytes follow
+ * an unfragmented body.
+ */
+static u64 lay_out(struct paxos_group *group, struct paxos_head *head,
+		   const struct paxos_burst *burst, u32 acks)
 {
 	struct paxos_transmit *transmit = &group->transmit;
+	const u8 *body = acks ? transmit->acked : burst->body;
 	u8 *room = transmit->sealed;
-	u32 at, size;
+	u32 i, size;
 
-	transmit->laid_out = 0;
-	for (head->piece = 0; head->piece < head->pieces; head->piece++) {
-		if (!(wanted & (1u << head->piece)))
-			continue;
-		at = head->piece * (u32)head->size;
-		size = paxos_piece_length(body->length, head->size, head->piece);
-		lay_out_piece(group, transmit->laid_out++, head, body->body + at, size, room);
+	for (i = 0; i < burst->count; i++) {
+		head->piece = burst->first + i;
+		size = paxos_piece_length(burst->length, burst->size, head->piece) + acks;
+		lay_out_piece(group, i, head, body + head->piece * (u32)burst->size, size, room);
 		room += size + PAXOS_TAG_SIZE;
 	}
 	/* Last: the host may have been resumed meanwhile. */
-	if (is_silent(group))
-		transmit->laid_out = 0;
+	transmit->laid_out = is_silent(group) ? 0 : burst->count;
+	return head->counter + 1 - burst->count;
 }
 
 static size_t bytes_of(const struct kvec *part)
@@ -104,7 +104,8 @@ static size_t bytes_of(const struct kvec *part)
 }
 
 /* Send what was laid out, one datagram after the other.  Returns 0, or the last -errno. */
-static int send_singly(struct paxos_group *group, const struct paxos_address *to, bool urgent)
+static int send_singly(struct paxos_group *group, const struct paxos_address *to,
+		       enum paxos_traffic traffic)
 {
 	struct paxos_transmit *transmit = &group->transmit;
 	struct kvec *part = transmit->part;
@@ -113,7 +114,7 @@ static int send_singly(struct paxos_group *group, const struct paxos_address *to
 
 	for (i = 0; i < transmit->laid_out; i++, part += PAXOS_DATAGRAM_PARTS) {
 		sent = paxos_socket_send(&transmit->socket, to, part, PAXOS_DATAGRAM_PARTS,
-					 bytes_of(part), 0, urgent);
+					 bytes_of(part), 0, traffic);
 		if (sent < 0)
 			err = sent;
 		paxos_stats_add(&group->stats, sent < 0 ? PAXOS_STATS_A_UNSENT :
@@ -128,7 +129,7 @@ static int send_singly(struct paxos_group *group, const struct paxos_address *to
  * Send what was laid out to @member through the network stack together, which cuts it apart
  * again at the device.  False if it cannot: for want of checksums in the device, say.
  */
-static bool send_together(struct paxos_group *group, u32 member, bool urgent)
+static bool send_together(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
 {
 	struct paxos_transmit *transmit = &group->transmit;
 	u32 count = transmit->laid_out, i;
@@ -144,7 +145,7 @@ static bool send_together(struct paxos_group *group, u32 member, bool urgent)
 	/* All are as long as the first, but for the last. */
 	sent = paxos_socket_send(&transmit->socket, &transmit->address[member], transmit->part,
 				 count * PAXOS_DATAGRAM_PARTS, size, bytes_of(transmit->part),
-				 urgent);
+				 traffic);
 	if (sent >= 0) {
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_SENT, count);
 		return true;
@@ -162,48 +163,34 @@ static bool send_together(struct paxos_group *group, u32 member, bool urgent)
 }
 
 /* Send what was laid out to @member. */
-static void send_to_member(struct paxos_group *group, u32 member, bool urgent)
+static void send_to_member(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
 {
 	const struct paxos_address *to = &group->transmit.address[member];
 	struct paxos_endpoint endpoint;
 	int err;
 
-	if (!to->sa.sa_family || send_together(group, member, urgent))
+	if (!to->sa.sa_family || send_together(group, member, traffic))
 		return;
-	err = send_singly(group, to, urgent);
+	err = send_singly(group, to, traffic);
 	if (err)
 		paxos_stray_unsent(group, to,
 				   paxos_replica_peer(group->replica, member, &endpoint), err);
 }
 
-/*
- * Into how many pieces a body goes, in the format of @head and datagrams of @datagram bytes.  If
- * that lets us, all are of a size, and so is the room that the receiver makes for them.  Who gets
- * some of them again gets the same.
- */
-static void cut(struct paxos_head *head, const struct paxos_sent *body, u32 datagram)
-{
-	u32 others = min(body->nodes - 1u, PAXOS_OTHERS_MAX) | 1;
-	u32 most = PAXOS_PIECE_MAX_1;
-
-	if (head->format == PAXOS_FORMAT_2)
-		most = datagram - PAXOS_AROUND_SIZE - others * PAXOS_OTHER_SIZE;
-	head->pieces = body->length <= PAXOS_PIECE_MAX ? 1 :
-						       paxos_pieces_count(body->length, most);
-	head->size = head->format == PAXOS_FORMAT_2 ?
-		     ALIGN(DIV_ROUND_UP(body->length, head->pieces), 4) : most;
-}
-
-/* The head of a body for @member. */
-static void head_for(struct paxos_group *group, u32 member, const struct paxos_sent *body,
+/* The head of @burst for @member. */
+static void head_for(struct paxos_group *group, u32 member, const struct paxos_burst *burst,
 		     struct paxos_head *head)
 {
-	paxos_replica_head(group->replica, member, body->type, head);
+	paxos_replica_head(group->replica, member, burst->type, head);
 	/* A HELLO is in format 1 for who is not upgraded: who seals is, and does not take that. */
 	if (paxos_keys_seal(group->keys) ||
 	    paxos_keys_peer_seals(group->keys, member, head->to))
 		head->format = PAXOS_FORMAT_2;
-	head->message = body->message;
+	head->message = burst->message;
+	head->pieces = burst->pieces;
+	head->size = burst->size;
+	head->after = burst->after;
+	head->ack_now = burst->ack_now;
 }
 
 /* May so many others get the same datagrams, which are no more of them for that? */
@@ -219,19 +206,19 @@ static bool may_share(u32 others, u32 length)
  * Who gets the same datagrams: the first of the members @to, and all others that speak format 2
  * as it does, as far as there is room.  Their @head is filled in.
  */
-static u32 share(struct paxos_group *group, u32 to, const struct paxos_sent *body,
+static u32 share(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
 		 struct paxos_head *head)
 {
 	__le64 *session = group->transmit.other_sessions;
 	u32 member = __ffs(to), all = 1u << member;
 	struct paxos_head other;
 
-	head_for(group, member, body, head);
+	head_for(group, member, burst, head);
 	if (head->format != PAXOS_FORMAT_2)
 		return all;
-	for (to &= to - 1; to && may_share(head->others + 1, body->length); to &= to - 1) {
+	for (to &= to - 1; to && may_share(head->others + 1, burst->length); to &= to - 1) {
 		member = __ffs(to);
-		head_for(group, member, body, &other);
+		head_for(group, member, burst, &other);
 		/* Who was not met has no session to be named by. */
 		if (other.format != PAXOS_FORMAT_2 || !other.to_session)
 			continue;
@@ -245,22 +232,74 @@ static u32 share(struct paxos_group *group, u32 to, const struct paxos_sent *bod
 	return all;
 }
 
-/* Send a body to the members @to, in datagrams of @datagram bytes. */
-static void send_body(struct paxos_group *group, u32 to, const struct paxos_sent *body,
-		      u32 datagram)
+/* Copy an unfragmented body, and append the ACKs that are due to the members @to: their bytes. */
+static u32 add_acks(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
+		    const struct paxos_head *head)
 {
-	bool urgent = !paxos_message_is_bulk(body->type);
+	u32 room = PAXOS_DATAGRAM_SIZE - PAXOS_AROUND_SIZE - head->others * PAXOS_OTHER_SIZE;
+	struct paxos_transmit *transmit = &group->transmit;
+	struct paxos_endpoint endpoint;
+	u32 used = burst->length;
+	struct paxos_wire_ack ack;
+
+	if (burst->pieces > 1 || !(paxos_message_is_tracked(burst->type) || burst->type == PAXOS_ACK))
+		return 0;
+	for (; to && used + sizeof(ack) <= room; to &= to - 1) {
+		if (!paxos_paths_ack(transmit->paths, __ffs(to),
+				     paxos_replica_peer(group->replica, __ffs(to), &endpoint),
+				     group->now_us, &ack))
+			continue;
+		memcpy(transmit->acked + used, &ack, sizeof(ack));
+		used += sizeof(ack);
+	}
+	if (used > burst->length)
+		memcpy(transmit->acked, burst->body, burst->length);
+	return used - burst->length;
+}
+
+static enum paxos_traffic traffic_of(struct paxos_group *group, u32 member, u8 type)
+{
+	if (!paxos_message_is_bulk(type))
+		return PAXOS_TRAFFIC_CONTROL;
+	return paxos_reliable(group->transmit.paths, member) ? PAXOS_TRAFFIC_WINDOWED :
+							       PAXOS_TRAFFIC_UNLIMITED;
+}
+
+/* Send @burst.  If it is @queued on its receivers' paths, these are told its counters. */
+static void send_burst(struct paxos_group *group, const struct paxos_burst *burst, bool queued)
+{
+	u32 to = burst->to, all, acks;
 	struct paxos_head head;
-	u32 all;
+	u64 counter;
 
 	while (to) {
-		all = share(group, to, body, &head);
+		all = share(group, to, burst, &head);
 		to &= ~all;
-		cut(&head, body, datagram);
-		lay_out(group, &head, body, ~0u);
+		acks = add_acks(group, all, burst, &head);
+		counter = lay_out(group, &head, burst, acks);
+		if (queued)
+			paxos_paths_sent(group->transmit.paths, burst, all, counter, group->now_us);
 		for (; all; all &= all - 1)
-			send_to_member(group, __ffs(all), urgent);
+			send_to_member(group, __ffs(all), traffic_of(group, __ffs(all), burst->type));
 	}
+}
+
+/* A message of one datagram that no path keeps. */
+static struct paxos_burst single(struct paxos_group *group, u32 to, u8 type, const u8 *body,
+				 u32 length)
+{
+	return (struct paxos_burst) {
+		.to = to, .message = paxos_paths_number(group->transmit.paths), .type = type,
+		.body = body, .length = length, .size = length, .pieces = 1, .count = 1,
+	};
+}
+
+static void send_once(struct paxos_group *group, u32 to, u8 type, const u8 *body, u32 length)
+{
+	struct paxos_burst burst = single(group, to, type, body, length);
+
+	if (!paxos_is_bulk(type, length))
+		send_burst(group, &burst, false);
 }
 
 /*
@@ -273,18 +312,17 @@ static int send_probe(struct paxos_group *group, u32 member, u16 size)
 		.type = PAXOS_MISSING, .number = PAXOS_PROBE, .slot = size,
 	};
 	struct paxos_transmit *transmit = &group->transmit;
-	struct paxos_sent body = { .type = PAXOS_MISSING };
+	struct paxos_burst burst = { .type = PAXOS_MISSING, .pieces = 1 };
 	u8 *padded = transmit->sealed + PAXOS_DATAGRAM_MAX;
 	u32 length = size - PAXOS_AROUND_SIZE;
 	struct paxos_writer writer;
 	struct paxos_head head;
 
-	head_for(group, member, &body, &head);
+	head_for(group, member, &burst, &head);
 	if (head.format != PAXOS_FORMAT_2 || !head.to_session)
 		return 0;
 	memset(padded, 0, length);
 	paxos_writer_begin(&writer, padded, length);
-	head.pieces = 1;
 	head.size = paxos_writer_end(&writer, &fields);
 	lay_out_piece(group, 0, &head, padded, length, transmit->sealed);
 	return paxos_socket_probe(&transmit->socket, &transmit->address[member], transmit->part,
@@ -311,40 +349,46 @@ static void probe(struct paxos_group *group, u32 to)
 	}
 }
 
-/* Whom of a body's receivers larger datagrams get to than everywhere, and how large ones. */
-static void find_large(struct paxos_group *group, struct paxos_sent *body)
+/* Tell the paths to the members @to how large a datagram may be. */
+static void resize(struct paxos_group *group, u32 to)
 {
-	u16 size;
-	u32 to;
+	struct paxos_transmit *transmit = &group->transmit;
 
-	for (to = body->to; to; to &= to - 1) {
-		size = paxos_way_size(&group->transmit.way[__ffs(to)], group->now_us);
-		if (!size)
+	for (; to; to &= to - 1)
+		paxos_paths_resize(transmit->paths, __ffs(to),
+				   paxos_way_size(&transmit->way[__ffs(to)], group->now_us));
+}
+
+/* Send whatever the paths have ready. */
+void paxos_transmit_due(struct paxos_group *group)
+{
+	struct paxos_transmit *transmit = &group->transmit;
+	struct paxos_burst burst;
+
+	lockdep_assert_held(&group->lock);
+	if (transmit->key != group->keys->view.own.key) {
+		transmit->key = group->keys->view.own.key;
+		paxos_paths_rekey(transmit->paths);
+	}
+	while (paxos_paths_next(transmit->paths, group->now_us, &burst)) {
+		send_burst(group, &burst, true);
+		if (burst.length <= PAXOS_PIECE_MAX)
 			continue;
-		body->size = body->large ? min(body->size, size) : size;
-		body->large |= to & -to;
+		probe(group, burst.to);
+		resize(group, burst.to);
 	}
 }
 
-static void send_to_members(struct paxos_group *group, u32 to, u8 type, const u8 *data, u32 length)
+/* Send the first @length bytes of @body to the members @to.  The caller keeps its reference. */
+void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxos_buf *body,
+			 u32 length)
 {
-	struct paxos_transmit *transmit = &group->transmit;
-	struct paxos_sent body = {
-		.to = to, .nodes = hweight32(to), .type = type, .length = length, .body = data,
-	};
-
-	if (!++transmit->message)
-		transmit->message = 1;
-	body.message = transmit->message;
-	if (length <= PAXOS_PIECE_MAX) {
-		send_body(group, to, &body, PAXOS_DATAGRAM_SIZE);
-		return;
-	}
-	find_large(group, &body);
-	paxos_pieces_keep(transmit->pieces, &body);
-	send_body(group, to & body.large, &body, body.size);
-	send_body(group, to & ~body.large, &body, PAXOS_DATAGRAM_SIZE);
-	probe(group, to);
+	if (length > PAXOS_PIECE_MAX)
+		resize(group, to);
+	to = paxos_paths_send(group->transmit.paths, to, type, body, length, group->now_us);
+	if (to)
+		send_once(group, to, type, body->data, length);
+	paxos_transmit_due(group);
 }
 
 /*
@@ -367,8 +411,7 @@ static bool may_answer(struct paxos_group *group, const struct paxos_head *asked
 static void send_to_source(struct paxos_group *group, const struct paxos_head *asked,
 			   const struct paxos_address *source, u8 type, const u8 *data, u32 length)
 {
-	struct paxos_transmit *transmit = &group->transmit;
-	struct paxos_sent body = { .nodes = 1, .type = type, .length = length, .body = data };
+	struct paxos_burst burst = single(group, 0, type, data, length);
 	struct paxos_head head = {
 		.type = type,
 		.format = paxos_keys_seal(group->keys) ? PAXOS_FORMAT_2 : asked->format,
@@ -376,64 +419,63 @@ static void send_to_source(struct paxos_group *group, const struct paxos_head *a
 		.to = asked->from,
 		.from_session = group->nonce,
 		.to_session = asked->from_session,
+		.message = burst.message,
+		.pieces = 1,
+		.size = length,
 	};
 	int err;
 
 	if (!may_answer(group, asked))
 		return;
-	cut(&head, &body, PAXOS_DATAGRAM_SIZE);
 	memcpy(head.cluster, group->cluster, sizeof(head.cluster));
-	if (!++transmit->message)
-		transmit->message = 1;
-	head.message = transmit->message;
-	lay_out(group, &head, &body, ~0u);
-	err = send_singly(group, source, !paxos_message_is_bulk(type));
+	lay_out(group, &head, &burst, 0);
+	err = send_singly(group, source, PAXOS_TRAFFIC_CONTROL);
 	if (err)
 		paxos_stray_unsent(group, source, head.to, err);
 }
 
-static void hold(struct paxos_group *group, const struct paxos_send *send)
+static void hold(struct paxos_group *group, const struct paxos_send *send, struct paxos_buf *body)
 {
 	struct paxos_transmit *transmit = &group->transmit;
-	struct paxos_held *held = &transmit->held[transmit->held_tail % PAXOS_HELD_MAX];
 
-	/* The core promises small messages, the engine room: a loss if not so. */
-	if (WARN_ON_ONCE(send->length > sizeof(held->body) ||
-			 transmit->held_tail - transmit->held_head == PAXOS_HELD_MAX))
+	/* The engine promises room: a loss if not so. */
+	if (WARN_ON_ONCE(transmit->held_tail - transmit->held_head == PAXOS_HELD_MAX))
 		return;
-	held->lsn = send->lsn;
-	held->to = send->to;
-	held->type = send->type;
-	held->length = send->length;
-	if (!send->to) {
-		held->reply = group->incoming->head;
-		held->source = group->incoming->source;
-	}
-	memcpy(held->body, send->body, send->length);
-	transmit->held_tail++;
+	paxos_buf_get(body);
+	transmit->held[transmit->held_tail++ % PAXOS_HELD_MAX] = (struct paxos_held) {
+		.lsn = send->lsn, .body = body, .to = send->to, .type = send->type,
+	};
 }
 
 /* Carry out one message of the core's. */
 void paxos_transmit(struct paxos_group *group, const struct paxos_send *send)
 {
+	bool waits = send->lsn > group->durable;
+	struct paxos_buf *body = NULL;
+
 	lockdep_assert_held(&group->lock);
-	if (send->lsn > group->durable) {
-		if (!group->failed)
-			hold(group, send);
+	if (waits && (group->failed || WARN_ON_ONCE(!send->to)))
 		return;
-	}
-	if (send->to)
-		send_to_members(group, send->to, send->type, send->body, send->length);
-	else
+	if (!send->to) {
 		send_to_source(group, &group->incoming->head, &group->incoming->source,
 			       send->type, send->body, send->length);
-}
-
-/* Send a body that the shell made to one member. */
-void paxos_transmit_to(struct paxos_group *group, u32 member, u8 type, const u8 *body, u32 length)
-{
-	lockdep_assert_held(&group->lock);
-	send_to_members(group, 1u << member, type, body, length);
+		return;
+	}
+	if (waits || paxos_message_is_tracked(send->type)) {
+		body = paxos_buf_new(send->length);
+		paxos_stats_add(&group->stats, PAXOS_STATS_A_NO_MEMORY, !body);
+	}
+	if (!body) {
+		if (!waits)
+			send_once(group, send->to, send->type, send->body, send->length);
+		return;
+	}
+	memcpy(body->data, send->body, send->length);
+	if (waits)
+		hold(group, send, body);
+	else
+		paxos_transmit_body(group, send->to, send->type, body, send->length);
+	paxos_buf_put(body);
 }
 
 /* The journal is durable through group->durable: let go what waited for that. */
@@ -443,88 +485,47 @@ void paxos_transmit_durable(struct paxos_group *group)
 	struct paxos_held *held;
 
 	lockdep_assert_held(&group->lock);
-	while (transmit->held_head != transmit->held_tail) {
+	for (; transmit->held_head != transmit->held_tail; transmit->held_head++) {
 		held = &transmit->held[transmit->held_head % PAXOS_HELD_MAX];
 		if (held->lsn > group->durable)
 			return;
-		if (held->to)
-			send_to_members(group, held->to, held->type, held->body, held->length);
-		else
-			send_to_source(group, &held->reply, &held->source, held->type,
-				       held->body, held->length);
-		transmit->held_head++;
+		paxos_transmit_body(group, held->to, held->type, held->body, held->body->length);
+		paxos_buf_put(held->body);
 	}
 }
 
 /* The journal failed: what waited for it is never said. */
 void paxos_transmit_drop_held(struct paxos_transmit *transmit)
 {
-	transmit->held_head = transmit->held_tail;
+	for (; transmit->held_head != transmit->held_tail; transmit->held_head++)
+		paxos_buf_put(transmit->held[transmit->held_head % PAXOS_HELD_MAX].body);
 }
 
-/* Say to @member's transmit.c what only that is to know. */
-static void say(struct paxos_group *group, u32 member, u64 number, u64 slot)
+static void confirm_probe(struct paxos_group *group, u32 member, u64 size)
 {
-	struct paxos_message fields = { .type = PAXOS_MISSING, .number = number, .slot = slot };
+	struct paxos_message fields = {
+		.type = PAXOS_MISSING, .number = PAXOS_PROBE_CAME, .slot = size,
+	};
 	struct paxos_writer writer;
 	u8 body[PAXOS_BODY_SIZE];
 
 	paxos_writer_begin(&writer, body, sizeof(body));
-	send_to_members(group, 1u << member, PAXOS_MISSING, body,
-			paxos_writer_end(&writer, &fields));
-}
-
-/*
- * Send @member the pieces in mask @wanted of a body again.  If they were larger than what gets
- * there by now, it gets the whole body anew.
- */
-static void send_again(struct paxos_group *group, u32 member, struct paxos_sent *sent, u32 wanted)
-{
-	struct paxos_transmit *transmit = &group->transmit;
-	u32 bit = 1u << member;
-	bool large = sent->large & bit;
-	struct paxos_head head;
-
-	if (large && paxos_way_size(&transmit->way[member], group->now_us) < sent->size) {
-		sent->to &= ~bit;
-		send_to_members(group, bit, sent->type, sent->body, sent->length);
-		return;
-	}
-	head_for(group, member, sent, &head);
-	cut(&head, sent, large ? sent->size : PAXOS_DATAGRAM_SIZE);
-	lay_out(group, &head, sent, wanted);
-	send_singly(group, &transmit->address[member], !paxos_message_is_bulk(sent->type));
+	send_once(group, 1u << member, PAXOS_MISSING, body, paxos_writer_end(&writer, &fields));
 }
 
 /*
  * @member lacks the pieces in mask @wanted of our body number @message.  Or it is about a datagram
  * of @wanted bytes: one has come from there, or one of ours has got there.
  */
-void paxos_transmit_again(struct paxos_group *group, u32 member, u64 message, u64 wanted)
+void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, u64 wanted)
 {
 	struct paxos_transmit *transmit = &group->transmit;
-	struct paxos_sent *sent;
 
 	lockdep_assert_held(&group->lock);
-	if (!transmit->address[member].sa.sa_family)
-		return;
 	if (message == PAXOS_PROBE)
-		say(group, member, PAXOS_PROBE_CAME, wanted);
+		confirm_probe(group, member, wanted);
 	else if (message == PAXOS_PROBE_CAME)
 		paxos_way_passed(&transmit->way[member], wanted, group->now_us);
-	if (message > U32_MAX)
-		return;
-	sent = paxos_pieces_find(transmit->pieces, message, member);
-	if (sent)
-		send_again(group, member, sent, wanted);
-}
-
-/* Ask for what is missing of the bodies being gathered, if it is time to. */
-void paxos_transmit_ask(struct paxos_group *group)
-{
-	struct paxos_ask ask;
-
-	lockdep_assert_held(&group->lock);
-	while (paxos_pieces_ask(group->transmit.pieces, group->now_us, &ask))
-		say(group, ask.member, ask.message, ask.wanted);
+	else if (message <= U32_MAX)
+		paxos_paths_missing(transmit->paths, member, message, wanted);
 }

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Transmit: from a message of the core to datagrams: held until it may leave
- * (rule 1), addressed, cut into pieces, and resent in pieces.
+ * (rule 1), queued on the receivers' paths, addressed and encrypted.
  */
 #ifndef _PAXOS_TRANSMIT_H
 #define _PAXOS_TRANSMIT_H
 
 #include "../core/effects.h"
-#include "../core/pieces.h"
+#include "../core/path.h"
 #include "../core/replica.h"
 #include "socket.h"
 
@@ -28,12 +28,9 @@ static_assert(PAXOS_SEALED_SIZE >= 2 * PAXOS_DATAGRAM_MAX, "a probe has room");
 /* One message that waits for its records. */
 struct paxos_held {
 	u64 lsn;
-	u32 to;				/* mask of members; 0: @reply, @source */
+	struct paxos_buf *body;
+	u32 to;				/* mask of members */
 	u8 type;
-	u32 length;
-	struct paxos_head reply;
-	struct paxos_address source;
-	u8 body[PAXOS_SMALL_MESSAGE];
 };
 
 /* Guarded by the engine's lock. */
@@ -42,10 +39,9 @@ struct paxos_transmit {
 	struct paxos_address address[PAXOS_MEMBERS_MAX];	/* by index; family 0: none */
 	struct paxos_held *held;	/* ring of PAXOS_HELD_MAX */
 	u32 held_head, held_tail;	/* oldest, next; free running */
-	struct paxos_pieces *pieces;
-	u8 *pieces_memory;
+	struct paxos_paths *paths;	/* the replica's */
+	u32 key;			/* id of the one that sealed the last burst */
 	bool spares;			/* buffers are kept for the bodies to come */
-	u32 message;			/* number of the newest body */
 	u32 singly;			/* members that pieces do not reach together, */
 	u64 singly_us;			/* as far as is known since then */
 	struct paxos_way way[PAXOS_MEMBERS_MAX];	/* by index */
@@ -56,17 +52,19 @@ struct paxos_transmit {
 	__le64 other_sessions[PAXOS_OTHERS_MAX];
 	struct kvec part[PAXOS_DATAGRAM_PARTS * PAXOS_PIECES_MAX];
 	struct paxos_frame frame[PAXOS_PIECES_MAX];
+	u8 acked[PAXOS_DATAGRAM_SIZE];	/* a small body, followed by acknowledgments */
 };
 
-int paxos_transmit_init(struct paxos_transmit *transmit);
+int paxos_transmit_init(struct paxos_transmit *transmit, struct paxos_replica *replica);
 void paxos_transmit_exit(struct paxos_transmit *transmit);
 
-bool paxos_transmit_room(const struct paxos_transmit *transmit);
+bool paxos_transmit_room(const struct paxos_transmit *transmit, bool bulk);
 void paxos_transmit(struct paxos_group *group, const struct paxos_send *send);
-void paxos_transmit_to(struct paxos_group *group, u32 member, u8 type, const u8 *body, u32 length);
+void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxos_buf *body,
+			 u32 length);
+void paxos_transmit_due(struct paxos_group *group);
 void paxos_transmit_durable(struct paxos_group *group);
 void paxos_transmit_drop_held(struct paxos_transmit *transmit);
-void paxos_transmit_again(struct paxos_group *group, u32 member, u64 message, u64 wanted);
-void paxos_transmit_ask(struct paxos_group *group);
+void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, u64 wanted);
 
 #endif /* _PAXOS_TRANSMIT_H */

@@ -25,6 +25,16 @@ struct paxos_buf *test_buf(const void *data, size_t length)
 	return buf;
 }
 
+struct paxos_buf *paxos_buf_new(u32 length)
+{
+	return test_buf(NULL, length);
+}
+
+u8 *paxos_buf_data(struct paxos_buf *buf)
+{
+	return buf->data;
+}
+
 const u8 *test_buf_data(const struct paxos_buf *buf)
 {
 	return buf->data;

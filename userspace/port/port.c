@@ -22,6 +22,16 @@ struct paxos_buf *buf_new(u32 length)
 	return buf;
 }
 
+struct paxos_buf *paxos_buf_new(u32 length)
+{
+	return buf_new(length);
+}
+
+u8 *paxos_buf_data(struct paxos_buf *buf)
+{
+	return buf->data;
+}
+
 /* Copy a borrowed value into a new buffer.  The caller must put @value->buf. */
 void buf_own_value(struct paxos_value *value)
 {

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The arithmetic of a path: see congestion.h.  path.c decides what was acknowledged or lost.
+ */
+#include "congestion.h"
+
+#define RTT_MAX_US	60000000u
+#define SEGMENT		1500u		/* bytes that the window gains per round trip */
+#define BURST		(40u << 10)	/* the largest message is not slowed by pacing */
+
+void paxos_rtt_init(struct paxos_rtt *rtt, u32 guess_us)
+{
+	*rtt = (struct paxos_rtt) { .smoothed_us = guess_us, .variance_us = guess_us / 2 };
+}
+
+void paxos_rtt_sample(struct paxos_rtt *rtt, u64 sample_us)
+{
+	u32 sample = port_min(port_max(sample_us, 1), RTT_MAX_US), error;
+
+	if (!rtt->latest_us) {
+		paxos_rtt_init(rtt, sample);
+		rtt->min_us = sample;
+	}
+	error = sample > rtt->smoothed_us ? sample - rtt->smoothed_us : rtt->smoothed_us - sample;
+	rtt->latest_us = sample;
+	rtt->min_us = port_min(rtt->min_us, sample);
+	rtt->variance_us = (3 * rtt->variance_us + error) / 4;
+	rtt->smoothed_us = (7 * rtt->smoothed_us + sample + 7) / 8;
+}
+
+/* A datagram is lost if it is this old and a later one was acknowledged (RFC 9002, 6.1.2). */
+u64 paxos_rtt_loss_us(const struct paxos_rtt *rtt)
+{
+	u64 us = port_max(rtt->smoothed_us, rtt->latest_us);
+
+	us += us / 8 + rtt->reordering * (us + PAXOS_ACK_DELAY_US) / 4;
+	return port_max(us, PAXOS_GRANULARITY_US);
+}
+
+void paxos_congestion_init(struct paxos_congestion *c)
+{
+	*c = (struct paxos_congestion) {
+		.window = PAXOS_CWND_INITIAL, .threshold = PAXOS_CWND_MAX, .credit = BURST,
+	};
+}
+
+/*
+ * Spread a window over half a round trip, so that a burst does not overflow a short queue.
+ * Returns 0 if the path may send now, or else the time at which it may.
+ */
+u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rtt, u64 now_us)
+{
+	u64 rate = 2ull * c->window, rtt_us = rtt->smoothed_us, elapsed_us;
+	s64 most, credit;
+
+	if (!rtt->latest_us || rtt_us <= 2 * PAXOS_GRANULARITY_US) {
+		c->credit = BURST;
+		return 0;
+	}
+	elapsed_us = port_min(now_us - c->credit_us, RTT_MAX_US);
+	most = BURST + rate * PAXOS_GRANULARITY_US / rtt_us;
+	credit = c->credit + (s64)(rate * elapsed_us / rtt_us);
+	if (credit <= 0)
+		return now_us + port_max((1 - credit) * rtt_us / rate, PAXOS_GRANULARITY_US / 2);
+	c->credit = credit < most ? credit : most;
+	c->credit_us = now_us;
+	return 0;
+}
+
+void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us)
+{
+	c->in_flight += bytes;
+	c->credit -= bytes;
+	if (c->in_flight >= c->window / 2)
+		c->limited_us = now_us;
+}
+
+/* A window that is not used does not grow (RFC 9002, 7.8). */
+void paxos_congestion_acked(struct paxos_congestion *c, u32 bytes, u64 sent_us)
+{
+	c->in_flight -= bytes;
+	if (sent_us > c->limited_us || sent_us < c->recovery_us)
+		return;
+	if (c->window < c->threshold) {
+		c->window += bytes;
+	} else {
+		for (c->acked += bytes; c->acked >= c->window; c->window += SEGMENT)
+			c->acked -= c->window;
+	}
+	c->window = port_min(c->window, PAXOS_CWND_MAX);
+}
+
+static void shrink(struct paxos_congestion *c, u32 window)
+{
+	c->window = port_max(port_min(c->window, window), PAXOS_CWND_MIN);
+	c->threshold = c->window;
+}
+
+/* What was sent at @sent_us met congestion.  Halves the window once per round trip: true then. */
+bool paxos_congestion_signal(struct paxos_congestion *c, u64 sent_us, u64 now_us)
+{
+	if (sent_us < c->recovery_us)
+		return false;
+	c->recovery_us = now_us;
+	c->window_before = c->window;
+	c->threshold_before = c->threshold;
+	c->lost = 0;
+	c->acked = 0;
+	shrink(c, c->window / 2);
+	return true;
+}
+
+/* Returns true if this loss began a reduction. */
+bool paxos_congestion_lost(struct paxos_congestion *c, u32 bytes, u64 sent_us, u64 now_us)
+{
+	/* No window could restrain a flow that is below the minimum, so leave it for later use. */
+	bool light = sent_us > c->limited_us && c->in_flight <= PAXOS_CWND_MIN;
+	bool began;
+
+	c->in_flight -= bytes;
+	if (light)
+		return false;
+	began = paxos_congestion_signal(c, sent_us, now_us);
+	/* If the path has suddenly become much slower, halving would take many lossy rounds. */
+	c->lost = port_min(c->lost + bytes, c->window_before);
+	shrink(c, c->window_before - c->lost);
+	return began;
+}
+
+/* The datagram that caused the last reduction was only late. */
+void paxos_congestion_undo(struct paxos_congestion *c)
+{
+	c->window = port_max(c->window, c->window_before);
+	c->threshold = port_max(c->threshold, c->threshold_before);
+}

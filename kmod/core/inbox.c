@@ -1,0 +1,340 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The inbox of a path: see inbox.h.  Every index and length comes from the network, and is
+ * checked before a byte is copied.
+ *
+ * Order only avoids wasted work, because the protocol tolerates loss, duplication and
+ * reordering.  An inbox that waits too long for a message therefore continues without it.
+ */
+#include "inbox.h"
+
+/* Message numbers have 32 bits, so they are compared only within this many datagrams. */
+#define COMPARABLE	(1ull << 30)
+
+static struct paxos_incoming_message *at(struct paxos_inbox *inbox, u32 index)
+{
+	return &inbox->message[index % PAXOS_BULK_MAX];
+}
+
+static u32 room_of(u32 pieces, u32 size)
+{
+	return port_min(pieces * size, PAXOS_MESSAGE_MAX);
+}
+
+void paxos_inbox_init(struct paxos_inbox *inbox, bool ordered, u64 timeout_us)
+{
+	memset(inbox, 0, offsetof(struct paxos_inbox, message));
+	inbox->ordered = ordered;
+	inbox->timeout_us = timeout_us;
+	inbox->due_us = PAXOS_NEVER;
+	inbox->ack_us = PAXOS_NEVER;
+}
+
+static void release(struct paxos_inbox *inbox, struct paxos_incoming_message *m)
+{
+	if (!m->buf)
+		return;
+	inbox->complete -= !m->lacks;
+	inbox->bytes -= room_of(m->pieces, m->size);
+	paxos_buf_put(m->buf);
+	m->buf = NULL;
+}
+
+void paxos_inbox_exit(struct paxos_inbox *inbox)
+{
+	for (; inbox->head != inbox->tail; inbox->head++)
+		release(inbox, at(inbox, inbox->head));
+}
+
+/* Without @consumed to go by, finished messages stay for a while to absorb duplicates. */
+static void drop_finished(struct paxos_inbox *inbox)
+{
+	u32 kept = inbox->ordered ? 0 : PAXOS_MISSING_KEPT;
+
+	while (inbox->tail - inbox->head > kept && !at(inbox, inbox->head)->buf)
+		inbox->head++;
+}
+
+static bool is_valid(const struct paxos_head *head, u32 length)
+{
+	bool last = head->piece == head->pieces - 1;
+	u32 size = head->size;
+
+	if (!head->pieces || head->pieces > PAXOS_PIECES_MAX || head->piece >= head->pieces ||
+	    !length)
+		return false;
+	if (head->pieces == 1)
+		return length <= PAXOS_MESSAGE_MAX;
+	return (last ? length <= size : length == size) &&
+	       (head->pieces - 1) * size < PAXOS_MESSAGE_MAX &&
+	       head->piece * size + length <= PAXOS_MESSAGE_MAX;
+}
+
+static bool was_consumed(const struct paxos_inbox *inbox, const struct paxos_head *head)
+{
+	return inbox->ordered && inbox->consumed_counter &&
+	       head->counter < inbox->consumed_counter + COMPARABLE &&
+	       !paxos_serial_before(inbox->consumed, head->message);
+}
+
+/* Where message @number is, or would be inserted. */
+static u32 position(struct paxos_inbox *inbox, u32 number)
+{
+	u32 index = inbox->tail;
+
+	while (index != inbox->head && !paxos_serial_before(at(inbox, index - 1)->message, number))
+		index--;
+	return index;
+}
+
+/* Allocate the message that @datagram belongs to. */
+static int begin(struct paxos_inbox *inbox, const struct paxos_datagram *datagram,
+		 struct paxos_incoming_message *m)
+{
+	const struct paxos_head *head = &datagram->head;
+	u32 size = head->pieces == 1 ? datagram->length : head->size;
+	u32 room = room_of(head->pieces, size);
+
+	if (inbox->bytes + room > PAXOS_INBOX_BYTES)
+		return PAXOS_INBOX_REFUSED;
+	*m = (struct paxos_incoming_message) {
+		.buf = paxos_buf_new(room),
+		.message = head->message,
+		.lacks = paxos_pieces_all(head->pieces),
+		.key = head->key,
+		.counter = head->counter,
+		.after = head->after,
+		.size = size,
+		.type = head->type,
+		.pieces = head->pieces,
+	};
+	if (!m->buf)
+		return PAXOS_INBOX_NO_MEMORY;
+	inbox->bytes += room;
+	return PAXOS_INBOX_TAKEN;
+}
+
+static void insert(struct paxos_inbox *inbox, u32 index, const struct paxos_incoming_message *m)
+{
+	u32 i;
+
+	for (i = inbox->tail++; i != index; i--)
+		*at(inbox, i) = *at(inbox, i - 1);
+	*at(inbox, index) = *m;
+	if (!inbox->ordered || m->after)
+		return;
+	/* The sender has restarted its stream, and will not retransmit anything older. */
+	for (i = inbox->head; i != index; i++) {
+		at(inbox, i)->after = 0;
+		if (at(inbox, i)->lacks)
+			release(inbox, at(inbox, i));
+	}
+}
+
+static bool fits(const struct paxos_incoming_message *m, const struct paxos_datagram *datagram)
+{
+	const struct paxos_head *head = &datagram->head;
+
+	return m->type == head->type && m->key == head->key && m->pieces == head->pieces &&
+	       m->size == (head->pieces == 1 ? datagram->length : head->size);
+}
+
+static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
+		    const struct paxos_datagram *datagram, u64 now_us)
+{
+	u32 piece = datagram->head.piece, offset = piece * m->size;
+	bool last = piece + 1 == m->pieces;
+	u64 due_us = now_us + ((u64)PAXOS_MISSING_WAIT_US << m->tries);
+
+	memcpy(paxos_buf_data(m->buf) + offset, datagram->piece, datagram->length);
+	m->lacks &= ~(1u << piece);
+	inbox->complete += !m->lacks;
+	if (last)
+		m->length = offset + datagram->length;
+	if (inbox->ordered) {
+		if (m == at(inbox, inbox->head))
+			inbox->progress_us = now_us;
+		inbox->due_us = inbox->progress_us + inbox->timeout_us;
+	} else if (m->lacks) {
+		if (last && !m->tries)
+			due_us = now_us + PAXOS_MISSING_SOON_US;
+		m->due_us = due_us;
+		inbox->due_us = port_min(inbox->due_us, due_us);
+	}
+}
+
+/* Store a bulk datagram.  A duplicate counts as taken. */
+int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *datagram, u64 now_us)
+{
+	const struct paxos_head *head = &datagram->head;
+	struct paxos_incoming_message *m, new;
+	int result;
+	u32 index;
+
+	if (!is_valid(head, datagram->length))
+		return PAXOS_INBOX_REFUSED;
+	if (was_consumed(inbox, head))
+		return PAXOS_INBOX_TAKEN;
+	inbox->counter = head->counter;
+	index = position(inbox, head->message);
+	m = at(inbox, index);
+	if (index == inbox->tail || m->message != head->message) {
+		if (inbox->tail - inbox->head == PAXOS_BULK_MAX)
+			return PAXOS_INBOX_REFUSED;
+		result = begin(inbox, datagram, &new);
+		if (result)
+			return result;
+		insert(inbox, index, &new);
+		drop_finished(inbox);
+	} else if (m->buf && m->lacks && !fits(m, datagram)) {
+		/* The sender starts a message again after its key or the path MTU has changed. */
+		if (!paxos_serial_before(m->counter, head->counter))
+			return PAXOS_INBOX_REFUSED;
+		result = begin(inbox, datagram, &new);
+		if (result)
+			return result;
+		release(inbox, m);
+		*m = new;
+	}
+	if (m->buf && m->lacks & 1u << head->piece)
+		copy_in(inbox, m, datagram, now_us);
+	return PAXOS_INBOX_TAKEN;
+}
+
+static bool is_next(const struct paxos_inbox *inbox, const struct paxos_incoming_message *m)
+{
+	return !m->lacks && (!m->after || m->message - m->after == inbox->consumed);
+}
+
+/* The next message for the replica; false if there is none. */
+bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_whole *whole)
+{
+	struct paxos_incoming_message *m = NULL;
+	u32 index = inbox->head;
+
+	if (!inbox->complete)
+		return false;
+	for (;; index++) {
+		m = at(inbox, index);
+		if (inbox->ordered && !is_next(inbox, m))
+			return false;
+		if (m->buf && !m->lacks)
+			break;
+	}
+	*whole = (struct paxos_whole) {
+		.buf = m->buf, .length = m->length, .index = index, .type = m->type,
+	};
+	return true;
+}
+
+static void want_ack(struct paxos_inbox *inbox, u64 at_us)
+{
+	inbox->ack_us = port_min(inbox->ack_us, at_us);
+}
+
+/* The stream is done through @m.  The next ACK reports that, which lets the sender continue. */
+static void pass(struct paxos_inbox *inbox, const struct paxos_incoming_message *m, u64 now_us)
+{
+	inbox->consumed = m->message;
+	inbox->consumed_counter = inbox->counter;
+	want_ack(inbox, now_us + PAXOS_ACK_DELAY_US);
+}
+
+/* The replica has taken @whole. */
+void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_whole *whole, u64 now_us)
+{
+	struct paxos_incoming_message *m = at(inbox, whole->index);
+
+	release(inbox, m);
+	drop_finished(inbox);
+	if (!inbox->ordered)
+		return;
+	pass(inbox, m, now_us);
+	inbox->progress_us = now_us;
+	inbox->due_us = inbox->head == inbox->tail ? PAXOS_NEVER : now_us + inbox->timeout_us;
+}
+
+/* Stop waiting for whatever precedes the oldest complete message. */
+static void skip_gap(struct paxos_inbox *inbox, u64 now_us)
+{
+	for (; inbox->head != inbox->tail && at(inbox, inbox->head)->lacks; inbox->head++) {
+		release(inbox, at(inbox, inbox->head));
+		pass(inbox, at(inbox, inbox->head), now_us);
+	}
+	inbox->progress_us = now_us;
+	inbox->due_us = PAXOS_NEVER;
+	if (inbox->head == inbox->tail)
+		return;
+	at(inbox, inbox->head)->after = 0;
+	inbox->due_us = now_us + inbox->timeout_us;
+}
+
+/* Call when @inbox->due_us has passed.  Returns true, repeatedly, while a MISSING is due. */
+bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask *ask)
+{
+	struct paxos_incoming_message *m;
+	u64 due_us = PAXOS_NEVER;
+	u32 index;
+
+	if (inbox->ordered) {
+		skip_gap(inbox, now_us);
+		return false;
+	}
+	for (index = inbox->head; index != inbox->tail; index++) {
+		m = at(inbox, index);
+		if (!m->buf || !m->lacks)
+			continue;
+		if (paxos_serial_before(now_us, m->due_us)) {
+			due_us = port_min(due_us, now_us + (u32)(m->due_us - now_us));
+		} else if (m->tries++ == PAXOS_MISSING_TRIES ||
+			   inbox->tail - index > PAXOS_BULK_MAX / 2) {
+			release(inbox, m);
+		} else {
+			m->due_us = now_us + ((u64)PAXOS_MISSING_WAIT_US << m->tries);
+			*ask = (struct paxos_ask) { .message = m->message, .wanted = m->lacks };
+			return true;
+		}
+	}
+	drop_finished(inbox);
+	inbox->due_us = due_us;
+	return false;
+}
+
+/* Remember to acknowledge the datagram with @counter. */
+void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, u64 now_us)
+{
+	struct paxos_arrivals *word = inbox->arrivals, new = { .index = (u32)counter / 32 };
+	u32 i;
+
+	for (i = 0; i < PAXOS_ACK_WORDS - 1 && word[i].index != new.index; i++)
+		;
+	if (word[i].index == new.index)
+		new.bits = word[i].bits;
+	new.bits |= 1u << counter % 32;
+	if (i >= inbox->unreported)
+		inbox->unreported++;
+	for (; i; i--)
+		word[i] = word[i - 1];
+	word[0] = new;
+	inbox->arrived_us = now_us;
+	/* Report each word about twice before it is replaced, because an ACK can be lost. */
+	want_ack(inbox, inbox->unreported > PAXOS_ACK_WORDS / 2 ? now_us :
+								  now_us + PAXOS_ACK_DELAY_US);
+}
+
+/* Write an acknowledgment for the peer, whose id is @node. */
+void paxos_inbox_ack(struct paxos_inbox *inbox, u16 node, u64 now_us, struct paxos_wire_ack *ack)
+{
+	u32 i;
+
+	ack->node = cpu_to_le16(node);
+	ack->delay_us = cpu_to_le16(port_min(now_us - inbox->arrived_us, PAXOS_ACK_DELAY_US));
+	ack->consumed = cpu_to_le32(inbox->consumed);
+	for (i = 0; i < PAXOS_ACK_WORDS; i++) {
+		ack->word[i].index = cpu_to_le32(inbox->arrivals[i].index);
+		ack->word[i].bits = cpu_to_le32(inbox->arrivals[i].bits);
+	}
+	inbox->unreported = 0;
+	inbox->acked_us = now_us;
+	inbox->ack_us = PAXOS_NEVER;
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The sending half of a path, for path.c. */
+#ifndef _PAXOS_CORE_LANE_H
+#define _PAXOS_CORE_LANE_H
+
+#include "path.h"
+
+static inline struct paxos_outgoing *paxos_lane_at(const struct paxos_lane *lane, u32 index)
+{
+	return &lane->outgoing[index & (lane->capacity - 1)];
+}
+
+static inline bool paxos_lane_empty(const struct paxos_lane *lane)
+{
+	return lane->head == lane->tail;
+}
+
+static inline bool paxos_lane_flying(const struct paxos_lane *lane)
+{
+	return lane->flight_head != lane->flight_tail;
+}
+
+/* What a datagram of @size body bytes takes on the wire, about. */
+static inline u32 paxos_wire_bytes(u32 size)
+{
+	return size + PAXOS_AROUND_SIZE + 28;
+}
+
+void paxos_lane_init(struct paxos_lane *lane, struct paxos_outgoing *outgoing,
+		     struct paxos_flight *flight, u32 capacity, u32 rtt_us);
+void paxos_lane_retire(struct paxos_path *path, struct paxos_lane *lane);
+void paxos_lane_ground(struct paxos_path *path, struct paxos_lane *lane);
+void paxos_lane_clear(struct paxos_path *path, struct paxos_lane *lane);
+void paxos_lane_resend(struct paxos_lane *lane, u32 index, u32 pieces);
+struct paxos_outgoing *paxos_lane_next(struct paxos_lane *lane);
+void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
+		     const struct paxos_burst *burst, u64 counter, u64 now_us);
+u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
+		     const struct paxos_wire_ack *ack, u64 now_us);
+u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 most_us);
+void paxos_lane_expire(struct paxos_path *path, struct paxos_lane *lane, u64 now_us);
+
+#endif /* _PAXOS_CORE_LANE_H */

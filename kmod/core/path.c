@@ -1,0 +1,680 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Paths: see path.h.  This file decides what may be sent to whom, and connects the parts of a
+ * path: lane.c sends and detects loss, inbox.c receives, and congestion.c keeps the window.
+ *
+ * A peer of version 0.1.0 sends no ACKs.  Its path has no window, and keeps the newest bulk
+ * messages only to answer MISSING.
+ */
+#include "lane.h"
+
+#define QUEUED_BYTES_MAX	(3 * PAXOS_CWND_MAX)	/* in a bulk lane */
+#define PIGGYBACK_US		900u	/* between ACKs that ride on other messages */
+#define AFTER_MAX		0x7fffu
+
+static_assert(PAXOS_MESSAGE_MAX <= 0xffff, "a length has 16 bits");
+static_assert(sizeof(struct paxos_path) <= 64u << 10, "a path takes 16 pages");
+
+#define for_each_member(member, mask) \
+	for (u32 left_ = (mask); left_ && ((member) = __builtin_ctz(left_), true); left_ &= left_ - 1)
+
+static bool is_reliable(const struct paxos_path *path)
+{
+	return path->inbox.ordered;
+}
+
+static bool is_busy(const struct paxos_path *path)
+{
+	return !paxos_lane_empty(&path->bulk) || !paxos_lane_empty(&path->control);
+}
+
+static void set_member(u32 *mask, u32 member, bool on)
+{
+	*mask = (*mask & ~(1u << member)) | (u32)on << member;
+}
+
+void paxos_paths_init(struct paxos_paths *paths, u64 heartbeat_us, u64 election_us)
+{
+	paths->timeout_us = election_us;
+	paths->initial_rtt_us = heartbeat_us / 4;
+}
+
+/* The session with @member has ended. */
+void paxos_paths_close(struct paxos_paths *paths, u32 member)
+{
+	struct paxos_path *path = paths->path[member];
+	u32 others = ~(1u << member);
+
+	paths->link[member] = (struct paxos_link) {};
+	if (!path)
+		return;
+	paxos_lane_clear(path, &path->control);
+	paxos_lane_clear(path, &path->bulk);
+	paxos_inbox_exit(&path->inbox);
+	paxos_buf_put(path->self);
+	paths->path[member] = NULL;
+	paths->open &= others;
+	paths->work &= others;
+	paths->backlogged &= others;
+	paths->arrived &= others;
+}
+
+void paxos_paths_exit(struct paxos_paths *paths)
+{
+	u32 member;
+
+	for_each_member(member, paths->open)
+		paxos_paths_close(paths, member);
+}
+
+/* There is a new session with @member. */
+void paxos_paths_connect(struct paxos_paths *paths, u32 member, u8 format, bool acknowledges)
+{
+	paxos_paths_close(paths, member);
+	paths->link[member].format = format;
+	paths->link[member].acknowledges = acknowledges && format == PAXOS_FORMAT_2;
+}
+
+/* Followers exchange only HELLOs, so a path is allocated on first use.  NULL if it cannot be. */
+static struct paxos_path *open_path(struct paxos_paths *paths, u32 member)
+{
+	struct paxos_path *path = paths->path[member];
+	struct paxos_buf *buf;
+
+	if (path || !paths->link[member].format)
+		return path;
+	buf = paxos_buf_new(sizeof(*path));
+	if (!buf)
+		return NULL;
+	path = (struct paxos_path *)paxos_buf_data(buf);
+	memset(path, 0, offsetof(struct paxos_path, inbox));
+	path->self = buf;
+	path->paced_us = PAXOS_NEVER;
+	paxos_lane_init(&path->control, path->control_outgoing, path->control_flight,
+			PAXOS_CONTROL_MAX, paths->initial_rtt_us);
+	paxos_lane_init(&path->bulk, path->bulk_outgoing, path->bulk_flight, PAXOS_BULK_MAX,
+			paths->initial_rtt_us);
+	paxos_congestion_init(&path->congestion);
+	paxos_inbox_init(&path->inbox, paths->link[member].acknowledges, paths->timeout_us);
+	paths->path[member] = path;
+	paths->open |= 1u << member;
+	return path;
+}
+
+/*
+ * How many more bytes of bulk messages should be queued for @member.  The lane itself holds more,
+ * because one flush of the replica may overshoot this.
+ */
+u32 paxos_paths_room(const struct paxos_paths *paths, u32 member)
+{
+	const struct paxos_path *path = paxos_reliable(paths, member);
+	u32 most;
+
+	if (!path)
+		return ~0u;
+	most = port_max(path->congestion.window, PAXOS_BACKLOG_BYTES);
+	if (path->bulk.tail - path->bulk.head >= PAXOS_BULK_MAX - 2 * PAXOS_SENDS_MAX)
+		return 0;
+	return most - port_min(path->waiting_bytes, most);
+}
+
+/* Something has changed the lanes of @member. */
+static void changed(struct paxos_paths *paths, u32 member)
+{
+	paths->work |= 1u << member;
+	set_member(&paths->backlogged, member, !paxos_paths_room(paths, member));
+}
+
+/* Has @member yet to consume a bulk message that was queued at or before @queued_us? */
+bool paxos_paths_pending(const struct paxos_paths *paths, u32 member, u64 queued_us)
+{
+	const struct paxos_path *path = paxos_reliable(paths, member);
+
+	return path && !paxos_lane_empty(&path->bulk) &&
+	       !paxos_serial_before(queued_us, paxos_lane_at(&path->bulk, path->bulk.head)->queued_us);
+}
+
+/* Is a bulk message from @member arriving, or waiting for the replica? */
+bool paxos_paths_receiving(const struct paxos_paths *paths, u32 member)
+{
+	return paths->path[member] && paths->path[member]->inbox.bytes;
+}
+
+void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view)
+{
+	const struct paxos_path *path = paxos_reliable(paths, member);
+
+	if (!path)
+		return;
+	if (path->control.rtt.latest_us)
+		view->rtt_us = path->control.rtt.smoothed_us;
+	view->window = path->congestion.window;
+	view->loss_ppm = path->lost * 1000000u / port_max(path->resolved, 1);
+	view->retransmitted = path->retransmitted;
+}
+
+/* ---- sending ---- */
+
+/* The number for the next message, which is never 0. */
+u32 paxos_paths_number(struct paxos_paths *paths)
+{
+	return ++paths->message ?: ++paths->message;
+}
+
+/* Fragment @out for a datagram that names @nodes receivers; all fragments are then unsent. */
+static void cut(struct paxos_outgoing *out, const struct paxos_link *link, u32 nodes)
+{
+	out->size = paxos_pieces_size(out->length, link->format,
+				      link->datagram ?: PAXOS_DATAGRAM_SIZE, nodes);
+	out->pieces = out->size < out->length ? paxos_pieces_count(out->length, out->size) : 1;
+	out->unsent = paxos_pieces_all(out->pieces);
+	out->unacked = out->unsent;
+}
+
+static bool has_space(struct paxos_path *path, struct paxos_lane *lane, u32 length)
+{
+	if (!is_reliable(path) && lane->started - lane->head >= PAXOS_MISSING_KEPT)
+		paxos_lane_retire(path, lane);
+	return lane->tail - lane->head < lane->capacity &&
+	       (lane == &path->control ||
+		path->waiting_bytes + path->started_bytes + length <= QUEUED_BYTES_MAX);
+}
+
+/**
+ * paxos_paths_send() - queue a message
+ * @paths: the replica's
+ * @to: mask of the receivers
+ * @type: enum paxos_message_type
+ * @body: gets one reference for each path that queues it
+ * @length: of the body
+ * @now_us: the time
+ *
+ * Return: the receivers for which it was not queued.  The caller may send a control message to
+ * those directly; a bulk message is lost.
+ */
+u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_buf *body, u32 length,
+		     u64 now_us)
+{
+	u32 number = paxos_paths_number(paths), nodes = port_popcount(to), refused = 0, member;
+	bool bulk = paxos_is_bulk(type, length);
+	struct paxos_outgoing *out;
+	struct paxos_path *path;
+	struct paxos_lane *lane;
+
+	for_each_member(member, to) {
+		path = bulk || paths->link[member].acknowledges ? open_path(paths, member) : NULL;
+		lane = !path ? NULL : bulk ? &path->bulk : &path->control;
+		if (!lane || !has_space(path, lane, length)) {
+			refused |= 1u << member;
+			continue;
+		}
+		if (!is_busy(path) || !is_reliable(path))
+			path->heard_us = now_us;
+		out = paxos_lane_at(lane, lane->tail++);
+		*out = (struct paxos_outgoing) {
+			.buf = body, .message = number, .queued_us = now_us, .length = length,
+			.type = type,
+		};
+		paxos_buf_get(body);
+		cut(out, &paths->link[member], nodes);
+		if (bulk) {
+			if (is_reliable(path) && path->last_bulk &&
+			    number - path->last_bulk <= AFTER_MAX)
+				out->after = number - path->last_bulk;
+			path->last_bulk = number;
+			path->waiting_bytes += length;
+		}
+		changed(paths, member);
+	}
+	return refused;
+}
+
+/* How many of the next @count bulk datagrams, which are of @out, may be sent now? */
+static u32 admit(struct paxos_path *path, const struct paxos_outgoing *out, u32 count, u64 now_us)
+{
+	struct paxos_congestion *c = &path->congestion;
+	u32 bytes = paxos_wire_bytes(out->size), free;
+	struct paxos_lane *lane = &path->bulk;
+
+	if (!is_reliable(path))
+		return count;
+	if (lane->probe)
+		return 1;
+	/* Flow control: the peer's inbox has room for this much. */
+	if (lane->next == lane->started && path->started_bytes + out->length > PAXOS_CWND_MAX)
+		return 0;
+	if (c->in_flight >= c->window || lane->flight_tail - lane->flight_head == lane->capacity)
+		return 0;
+	/* Many small bursts would cost more CPU time than a few large ones. */
+	free = c->window - c->in_flight;
+	if (count * bytes > free && free < c->window / 8)
+		return 0;
+	path->paced_us = paxos_congestion_pace(c, &lane->rtt, now_us) ?: PAXOS_NEVER;
+	return path->paced_us == PAXOS_NEVER ? port_min(count, (free + bytes - 1) / bytes) : 0;
+}
+
+/* Should the peer acknowledge @burst at once, because the sender is about to wait for that? */
+static bool is_urgent(const struct paxos_path *path, const struct paxos_lane *lane,
+		      const struct paxos_burst *burst)
+{
+	const struct paxos_congestion *c = &path->congestion;
+
+	if (!is_reliable(path))
+		return false;
+	return lane->probe || paxos_serial_before(lane->next + 1, lane->started) ||
+	       (burst->bulk &&
+		c->in_flight + burst->count * paxos_wire_bytes(burst->size) >= c->window / 2);
+}
+
+/* The next datagrams for @path, control messages first; false if it has none to send now. */
+static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *burst)
+{
+	struct paxos_lane *lane = &path->control;
+	struct paxos_outgoing *out = paxos_lane_next(lane);
+	u32 first = 0, count = 1;
+
+	if (!out) {
+		lane = &path->bulk;
+		out = paxos_lane_next(lane);
+		if (!out)
+			return false;
+		first = __builtin_ctz(out->unsent);
+		count = admit(path, out, __builtin_ctzll(~(u64)(out->unsent >> first)), now_us);
+		if (!count)
+			return false;
+	}
+	*burst = (struct paxos_burst) {
+		.message = out->message,
+		.body = paxos_buf_data(out->buf),
+		.length = out->length,
+		.size = out->size,
+		.after = out->after,
+		.type = out->type,
+		.pieces = out->pieces,
+		.first = first,
+		.count = count,
+		.bulk = lane == &path->bulk,
+	};
+	burst->ack_now = is_urgent(path, lane, burst);
+	return true;
+}
+
+/* Add the members that need the same datagrams now, so that these are encrypted only once. */
+static void share(struct paxos_paths *paths, u64 now_us, struct paxos_burst *burst)
+{
+	struct paxos_burst other;
+	u32 member;
+
+	for_each_member(member, paths->work & ~burst->to) {
+		if (!next_burst(paths->path[member], now_us, &other) ||
+		    other.message != burst->message || other.size != burst->size ||
+		    other.after != burst->after || other.first != burst->first ||
+		    other.count != burst->count)
+			continue;
+		burst->to |= 1u << member;
+		burst->ack_now |= other.ack_now;
+	}
+}
+
+/* An ACK or a MISSING, if one is due.  Neither is tracked. */
+static bool next_feedback(struct paxos_paths *paths, struct paxos_path *path, u64 now_us,
+			  struct paxos_burst *burst)
+{
+	struct paxos_message m = { .type = PAXOS_MISSING };
+	struct paxos_writer writer;
+	struct paxos_ask ask;
+
+	if (path->ping || path->inbox.ack_us <= now_us) {
+		*burst = (struct paxos_burst) { .type = PAXOS_ACK, .ack_now = path->ping };
+		path->inbox.ack_us = now_us;
+		path->ping = false;
+	} else if (!is_reliable(path) && path->inbox.due_us <= now_us &&
+		   paxos_inbox_expire(&path->inbox, now_us, &ask)) {
+		m.number = ask.message;
+		m.slot = ask.wanted;
+		paxos_writer_begin(&writer, paths->missing, sizeof(paths->missing));
+		*burst = (struct paxos_burst) {
+			.type = m.type, .length = paxos_writer_end(&writer, &m),
+		};
+	} else {
+		return false;
+	}
+	burst->message = paxos_paths_number(paths);
+	burst->body = paths->missing;
+	burst->size = burst->length;
+	burst->pieces = 1;
+	burst->count = 1;
+	return true;
+}
+
+/* The next datagrams to send; false if there are none for now. */
+bool paxos_paths_next(struct paxos_paths *paths, u64 now_us, struct paxos_burst *burst)
+{
+	struct paxos_path *path;
+	u32 member;
+
+	for_each_member(member, paths->work) {
+		path = paths->path[member];
+		path->paced_us = PAXOS_NEVER;
+		if (next_burst(path, now_us, burst)) {
+			burst->to = 1u << member;
+			share(paths, now_us, burst);
+			return true;
+		}
+		if (next_feedback(paths, path, now_us, burst)) {
+			burst->to = 1u << member;
+			return true;
+		}
+		paths->work &= ~(1u << member);
+	}
+	paths->overdue = false;
+	return false;
+}
+
+/*
+ * An unfragmented message for @member, whose id is @node, has room for an acknowledgment.  Returns
+ * true if one is worth sending, and was written to @ack.
+ */
+bool paxos_paths_ack(struct paxos_paths *paths, u32 member, u16 node, u64 now_us,
+		     struct paxos_wire_ack *ack)
+{
+	struct paxos_inbox *inbox = paths->path[member] ? &paths->path[member]->inbox : NULL;
+
+	if (!inbox || inbox->ack_us == PAXOS_NEVER ||
+	    (now_us < inbox->ack_us && now_us - inbox->acked_us < PIGGYBACK_US &&
+	     inbox->unreported < PAXOS_ACK_WORDS / 2))
+		return false;
+	paxos_inbox_ack(inbox, node, now_us, ack);
+	return true;
+}
+
+/* @burst was sent to the members @to, or could not be, with counters from @counter on. */
+void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst, u32 to,
+		      u64 counter, u64 now_us)
+{
+	struct paxos_path *path;
+	struct paxos_lane *lane;
+	u32 member;
+
+	for_each_member(member, to) {
+		path = paths->path[member];
+		if (burst->type == PAXOS_ACK)
+			path->inbox.ack_us = PAXOS_NEVER;
+		if (!paxos_message_is_tracked(burst->type))
+			continue;
+		lane = burst->bulk ? &path->bulk : &path->control;
+		paxos_lane_sent(path, lane, burst, counter, now_us);
+		if (!is_reliable(path) && burst->pieces == 1 && lane->head + 1 == lane->tail)
+			paxos_lane_retire(path, lane);
+		changed(paths, member);
+	}
+}
+
+/* Fragments that differ in size or key cannot be combined: send unfinished messages anew. */
+static void restart_bulk(struct paxos_paths *paths, u32 member)
+{
+	struct paxos_path *path = paths->path[member];
+	struct paxos_lane *lane = &path->bulk;
+	u32 i;
+
+	/* Version 0.1.0 would ignore them, and the replica repeats what is still needed. */
+	while (!is_reliable(path) && lane->head != lane->started)
+		paxos_lane_retire(path, lane);
+	paxos_lane_ground(path, lane);
+	for (i = lane->head; i != lane->tail; i++)
+		if (paxos_lane_at(lane, i)->unacked)
+			cut(paxos_lane_at(lane, i), &paths->link[member], PAXOS_VOTERS_MAX);
+	lane->next = lane->head;
+	changed(paths, member);
+}
+
+/* Datagrams of @datagram bytes now reach @member; 0: only those of PAXOS_DATAGRAM_SIZE do. */
+void paxos_paths_resize(struct paxos_paths *paths, u32 member, u16 datagram)
+{
+	u16 before = paths->link[member].datagram;
+
+	paths->link[member].datagram = datagram;
+	if (datagram < before && paths->path[member])
+		restart_bulk(paths, member);
+}
+
+/* Datagrams are encrypted with another key from now on. */
+void paxos_paths_rekey(struct paxos_paths *paths)
+{
+	u32 member;
+
+	for_each_member(member, paths->open)
+		restart_bulk(paths, member);
+}
+
+/* A peer of version 0.1.0 lacks the fragments in mask @wanted of our @message. */
+void paxos_paths_missing(struct paxos_paths *paths, u32 member, u32 message, u32 wanted)
+{
+	struct paxos_path *path = paths->path[member];
+	struct paxos_outgoing *out;
+	u32 i;
+
+	if (!path || is_reliable(path))
+		return;
+	for (i = path->bulk.head; i != path->bulk.started; i++) {
+		out = paxos_lane_at(&path->bulk, i);
+		if (out->message == message)
+			paxos_lane_resend(&path->bulk, i, wanted & out->unacked);
+	}
+	changed(paths, member);
+}
+
+/* ---- receiving ---- */
+
+static void retire_consumed(struct paxos_path *path, u32 consumed)
+{
+	struct paxos_lane *lane = &path->bulk;
+	u32 oldest = paxos_lane_at(lane, lane->head)->message;
+
+	if (lane->head == lane->started ||
+	    consumed - oldest > paxos_lane_at(lane, lane->started - 1)->message - oldest)
+		return;
+	while (lane->head != lane->started &&
+	       !paxos_serial_before(consumed, paxos_lane_at(lane, lane->head)->message))
+		paxos_lane_retire(path, lane);
+}
+
+/*
+ * A long queue on the path would delay heartbeats until the leader is replaced, so it counts as
+ * congestion.  If the smallest window does not shorten it, the route has become longer instead.
+ */
+static void check_delay(struct paxos_path *path, u64 most_us, u64 sent_us, u64 now_us)
+{
+	struct paxos_rtt *rtt = &path->bulk.rtt;
+
+	if (rtt->latest_us - rtt->min_us <= most_us)
+		return;
+	if (path->congestion.window == PAXOS_CWND_MIN &&
+	    sent_us >= path->congestion.recovery_us)
+		rtt->min_us = rtt->latest_us;
+	else
+		paxos_congestion_signal(&path->congestion, sent_us, now_us);
+}
+
+static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
+		   const struct paxos_wire_ack *ack, u64 now_us)
+{
+	struct paxos_lane *control = &path->control;
+	u64 sent_us;
+
+	path->heard_us = now_us;
+	paxos_lane_acked(path, control, ack, now_us);
+	while (control->head != control->started && !paxos_lane_at(control, control->head)->unacked)
+		paxos_lane_retire(path, control);
+	sent_us = paxos_lane_acked(path, &path->bulk, ack, now_us);
+	if (sent_us)
+		check_delay(path, paths->timeout_us / 4, sent_us, now_us);
+	retire_consumed(path, le32_to_cpu(ack->consumed));
+	if (!path->bulk.rtt.latest_us && control->rtt.latest_us)
+		paxos_rtt_init(&path->bulk.rtt, control->rtt.smoothed_us);
+}
+
+static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_datagram *datagram,
+		      u64 now_us)
+{
+	struct paxos_reader reader = {
+		.at = datagram->piece + datagram->length, .left = datagram->trailer,
+	};
+	struct paxos_wire_ack ack;
+
+	while (paxos_read_into(&reader, &ack, sizeof(ack))) {
+		if (le16_to_cpu(ack.node) != datagram->head.to)
+			continue;
+		on_ack(paths, paths->path[member], &ack, now_us);
+		changed(paths, member);
+		return;
+	}
+}
+
+/* @datagram is authentic, and belongs to the present session with @member. */
+enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
+					const struct paxos_datagram *datagram, u64 now_us)
+{
+	const struct paxos_head *head = &datagram->head;
+	bool bulk = head->pieces > 1 || paxos_is_bulk(head->type, datagram->length);
+	struct paxos_path *path;
+	int result;
+
+	if (!paxos_message_is_tracked(head->type) && head->type != PAXOS_ACK)
+		return head->pieces == 1 ? PAXOS_RECEIVED_CONTROL : PAXOS_RECEIVED_DONE;
+	path = bulk || paths->link[member].acknowledges ? open_path(paths, member) : NULL;
+	if (path && is_reliable(path)) {
+		read_acks(paths, member, datagram, now_us);
+		if (head->ack_now)
+			path->inbox.ack_us = now_us;
+	}
+	if (head->type != PAXOS_ACK && bulk) {
+		result = path ? paxos_inbox_take(&path->inbox, datagram, now_us) :
+				PAXOS_INBOX_NO_MEMORY;
+		if (result)
+			return result == PAXOS_INBOX_NO_MEMORY ? PAXOS_RECEIVED_NO_MEMORY :
+								 PAXOS_RECEIVED_DONE;
+		set_member(&paths->arrived, member, path->inbox.complete);
+	}
+	if (path && is_reliable(path) && head->type != PAXOS_ACK) {
+		paxos_inbox_arrived(&path->inbox, head->counter, now_us);
+		paths->overdue |= path->inbox.unreported == PAXOS_ACK_WORDS;
+	}
+	if (path && path->inbox.ack_us <= now_us)
+		paths->work |= 1u << member;
+	return bulk || head->type == PAXOS_ACK ? PAXOS_RECEIVED_DONE : PAXOS_RECEIVED_CONTROL;
+}
+
+/* The next bulk message from one of the members @among, who take turns.  Returns that one, or -1. */
+int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_whole *whole)
+{
+	u32 left = paths->arrived & among, later, member;
+
+	while (left) {
+		later = left & ~1u << paths->turn;
+		member = __builtin_ctz(later ?: left);
+		if (paxos_inbox_peek(&paths->path[member]->inbox, whole))
+			return member;
+		left &= ~(1u << member);
+	}
+	return -1;
+}
+
+/* The replica has taken @whole.  That step may have closed the path, so it is checked again. */
+void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct paxos_whole *whole,
+			 u64 now_us)
+{
+	struct paxos_path *path = paths->path[member];
+	struct paxos_whole next;
+
+	paths->turn = member;
+	if (!path || !paxos_inbox_peek(&path->inbox, &next) || next.buf != whole->buf)
+		return;
+	paxos_inbox_consume(&path->inbox, &next, now_us);
+	set_member(&paths->arrived, member, path->inbox.complete);
+}
+
+/* ---- timers ---- */
+
+/* The peer has everything that was sent, but has not consumed it.  Its ACK for that may be lost. */
+static u64 ping_us(const struct paxos_paths *paths, const struct paxos_path *path)
+{
+	const struct paxos_lane *lane = &path->bulk;
+
+	if (!is_reliable(path) || paxos_lane_empty(lane) || paxos_lane_flying(lane))
+		return PAXOS_NEVER;
+	return port_max(lane->active_us, path->heard_us) + paths->timeout_us / 8;
+}
+
+static u64 silent_us(const struct paxos_paths *paths, const struct paxos_path *path)
+{
+	return is_busy(path) ? path->heard_us + paths->timeout_us : PAXOS_NEVER;
+}
+
+static u64 due_us(const struct paxos_paths *paths, const struct paxos_path *path)
+{
+	u64 us = port_min(path->inbox.ack_us, path->inbox.due_us);
+
+	us = port_min(us, paxos_lane_due_us(&path->control, paths->timeout_us / 8));
+	us = port_min(us, paxos_lane_due_us(&path->bulk, paths->timeout_us / 8));
+	us = port_min(us, port_min(ping_us(paths, path), silent_us(paths, path)));
+	return port_min(us, path->paced_us);
+}
+
+/* When paxos_paths_expire() is due; ~0: never. */
+u64 paxos_paths_next_us(const struct paxos_paths *paths)
+{
+	u64 us = PAXOS_NEVER;
+	u32 member;
+
+	for_each_member(member, paths->open)
+		us = port_min(us, due_us(paths, paths->path[member]));
+	return us;
+}
+
+/* The peer is down or cut off.  Old messages would be of no use when it returns. */
+static void abandon(struct paxos_path *path)
+{
+	paxos_lane_clear(path, &path->control);
+	paxos_lane_clear(path, &path->bulk);
+	paxos_congestion_init(&path->congestion);
+	path->last_bulk = 0;
+}
+
+/* Rule 7: nothing that this node said before it lost state is retransmitted. */
+void paxos_paths_abandon(struct paxos_paths *paths)
+{
+	u32 member;
+
+	for_each_member(member, paths->open) {
+		abandon(paths->path[member]);
+		changed(paths, member);
+	}
+}
+
+static void expire(struct paxos_paths *paths, struct paxos_path *path, u64 now_us)
+{
+	if (silent_us(paths, path) <= now_us)
+		abandon(path);
+	if (paxos_lane_due_us(&path->control, paths->timeout_us / 8) <= now_us)
+		paxos_lane_expire(path, &path->control, now_us);
+	if (paxos_lane_due_us(&path->bulk, paths->timeout_us / 8) <= now_us)
+		paxos_lane_expire(path, &path->bulk, now_us);
+	if (ping_us(paths, path) <= now_us) {
+		path->ping = true;
+		path->bulk.active_us = now_us;
+	}
+	if (is_reliable(path) && path->inbox.due_us <= now_us)
+		paxos_inbox_expire(&path->inbox, now_us, NULL);
+}
+
+/* Act on the timers.  Read the datagrams that have arrived first, or they will look lost. */
+void paxos_paths_expire(struct paxos_paths *paths, u64 now_us)
+{
+	u32 member;
+
+	for_each_member(member, paths->open) {
+		expire(paths, paths->path[member], now_us);
+		changed(paths, member);
+	}
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Retries: when the replica repeats a request that had no effect.
+ *
+ * A path repairs lost datagrams by itself.  This one rule covers the rest for ACCEPT, FORWARD,
+ * BARRIER and LEARN: a peer that restarted, had no room or was cut off, and a peer of version
+ * 0.1.0, whose path repairs nothing.
+ */
+#include "state.h"
+
+/* How long to wait for @member, or for this node if that is -1, after @retries repetitions. */
+u64 paxos_retry_us(const struct paxos_replica *r, int member, u8 retries)
+{
+	const struct paxos_path *path = member < 0 ? NULL : paxos_reliable(&r->paths, member);
+	u64 us = 2 * paxos_heartbeat_us(r);
+
+	if (path)
+		us += port_min(paxos_rtt_timeout_us(&path->control.rtt), paxos_election_us(r));
+	else if (member >= 0)
+		us = paxos_heartbeat_us(r) / 2 +
+		     port_min(2ull * r->peer[member].rtt_us, paxos_election_us(r));
+	return port_min(us << retries, port_max(us, paxos_election_us(r)));
+}
+
+/* Should the ACCEPT of slot @at be repeated to @member? */
+bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
+			const struct paxos_slot *at)
+{
+	if (r->now_us - at->sent_us < paxos_retry_us(r, member, at->resent))
+		return false;
+	if (!paxos_reliable(&r->paths, member))
+		return true;
+	/* Not while it is still on its way, or the peer is writing it to a slow disk. */
+	return paxos_feed_live(r) & paxos_bit(member) && r->peer[member].idle_us > at->sent_us &&
+	       !paxos_paths_pending(&r->paths, member, at->sent_us);
+}
