@@ -124,10 +124,11 @@ static void serve_body(struct node *node, u32 member, u8 type, struct paxos_buf 
 
 	node_read_own(node, type, body, &message);
 	model_send(node, &message);
-	node_transmit(node, 1u << member, &message);
+	transport_send(node, 1u << member, &message);
 }
 
-static void serve_slots(struct node *node, u32 member, u64 *from, u64 *count)
+/* Returns the bytes that were sent. */
+static u32 serve_slots(struct node *node, u32 member, u64 *from, u64 *count)
 {
 	struct paxos_message fields = { .type = PAXOS_LEARNT, .commit = node->delivered };
 	struct paxos_buf *body = buf_new(PAXOS_MESSAGE_MAX);
@@ -154,6 +155,7 @@ static void serve_slots(struct node *node, u32 member, u64 *from, u64 *count)
 	else
 		serve_body(node, member, PAXOS_LEARNT, short_body(body, paxos_writer_end(&writer, &fields)));
 	paxos_buf_put(body);
+	return writer.used;
 }
 
 static void serve_table(struct node *node, u32 member, u64 slot)
@@ -183,6 +185,7 @@ void node_serve(struct node *node, u32 to)
 	struct sim *sim = node->sim;
 	u64 *count = &node->serve[to].count;
 	int member;
+	u32 bytes;
 
 	if (node->state != NODE_UP || !*count)
 		return;
@@ -193,11 +196,19 @@ void node_serve(struct node *node, u32 to)
 	}
 	if (node->serve[to].table) {
 		serve_table(node, member, node->serve[to].from);
-		*count = 0;
+		node->serve[to].first = 0;
 	} else {
-		serve_slots(node, member, &node->serve[to].from, count);
+		bytes = serve_slots(node, member, &node->serve[to].from, count);
+		node->serve[to].bytes -= port_min(bytes, node->serve[to].bytes);
 	}
-	if (*count)
+	if (*count && node->serve[to].bytes) {
 		sim_push(sim, sim_scaled(sim, 50, 5000), HAPPENS_SERVE, node->index,
 			 (u64)node->life << 8 | to);
+		return;
+	}
+	/* A peer has one job here, so a read that came during a table was dropped: report both. */
+	*count = 0;
+	paxos_replica_served(node->replica, member, node->serve[to].first,
+			     node->serve[to].from - node->serve[to].first);
+	node_run_at(node, sim->now_us + 1);
 }

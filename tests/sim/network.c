@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Network: datagrams are lost, doubled, delayed, overtaken and cut off; some
- * are kept, to come back when everybody has forgotten them.  HELLOs of earlier lives
- * may come for ever: whoever has recorded one can send it.
+ * Network: datagrams are lost, doubled, delayed, overtaken and cut off, and thin links queue
+ * them or drop them.  Some are kept, to come back when everybody has forgotten them.  HELLOs of
+ * earlier lives may come for ever: whoever has recorded one can send it.
  */
 #include "sim.h"
 
@@ -12,7 +12,7 @@ void packet_free(struct packet *packet)
 {
 	if (!packet)
 		return;
-	paxos_buf_put(packet->body);
+	paxos_buf_put(packet->payload);
 	paxos_buf_put(packet->sealed);
 	packet->next = free_packets;
 	free_packets = packet;
@@ -29,7 +29,7 @@ static struct packet *packet_copy(const struct packet *packet)
 	if (!copy)
 		abort();
 	*copy = *packet;
-	paxos_buf_get(copy->body);
+	paxos_buf_get(copy->payload);
 	paxos_buf_get(copy->sealed);
 	return copy;
 }
@@ -46,10 +46,10 @@ static u64 delay_us(struct sim *sim)
 	return delay;
 }
 
-static void travel(struct sim *sim, struct packet *packet)
+static void travel(struct sim *sim, struct packet *packet, u64 from_us)
 {
 	struct happening happening = {
-		.at_us = sim->now_us + delay_us(sim),
+		.at_us = from_us + delay_us(sim),
 		.kind = HAPPENS_PACKET,
 		.node = packet->to,
 		.packet = packet,
@@ -64,16 +64,30 @@ static void keep(struct packet **place, const struct packet *packet)
 	*place = packet_copy(packet);
 }
 
-/* The body, message->buf, is referenced. */
-void network_send(struct sim *sim, u32 from, u32 to, const struct paxos_head *head,
-		  const struct paxos_message *message)
+/* When @packet has crossed its link; 0 if the link's queue is full. */
+static u64 cross_link(struct sim *sim, const struct packet *packet)
 {
+	u64 *busy_us = &sim->network.busy_us[packet->from][packet->to];
+	u64 bytes = packet->payload->length + PAXOS_AROUND_SIZE;
+	const struct config *config = &sim->config;
+
+	if (!config->link_rate || !(config->thin_nodes & (1u << packet->from | 1u << packet->to)))
+		return sim->now_us;
+	*busy_us = port_max(*busy_us, sim->now_us);
+	if ((*busy_us - sim->now_us) * config->link_rate + bytes > config->link_queue)
+		return 0;
+	*busy_us += (bytes + config->link_rate - 1) / config->link_rate;
+	return *busy_us;
+}
+
+/* @packet stays the caller's. */
+void network_send(struct sim *sim, struct packet *packet)
+{
+	const struct paxos_head *head = &packet->head;
 	const struct config *config = &sim->config;
 	struct network *network = &sim->network;
-	struct packet packet = {
-		.head = *head, .message = *message, .body = message->buf, .from = from, .to = to,
-		.incarnation = sim->node[from]->incarnation,
-	};
+	u32 from = packet->from, to = packet->to;
+	u64 crossed_us;
 
 	network->sent++;
 	if (network->cut[from][to]) {
@@ -84,24 +98,28 @@ void network_send(struct sim *sim, u32 from, u32 to, const struct paxos_head *he
 		fault_did(FAULT_DROPPED);
 		return;
 	}
-	upgrade_hello(sim, &packet);
-	packet.sealed = key_seal(sim->node[from], &packet);
-	travel(sim, packet_copy(&packet));
+	crossed_us = cross_link(sim, packet);
+	if (crossed_us < sim->now_us) {
+		fault_did(FAULT_OVERFLOW);
+		return;
+	}
+	packet->sealed = key_seal(sim->node[from], packet);
+	travel(sim, packet_copy(packet), crossed_us);
 	/* The copy in the queue keeps the buffer alive. */
-	paxos_buf_put(packet.sealed);
+	paxos_buf_put(packet->sealed);
 	if (network->healed)
 		return;
 	if (sim_chance(sim, config->double_ppm)) {
 		fault_did(FAULT_DOUBLED);
-		travel(sim, packet_copy(&packet));
+		travel(sim, packet_copy(packet), crossed_us);
 	}
 	/* Votes and promises are what it matters for most. */
 	if (sim_chance(sim, head->type == PAXOS_ACCEPTED || head->type == PAXOS_PROMISE ?
 			    100000 : 10000))
-		keep(&network->old[sim_below(sim, OLD_MAX)], &packet);
+		keep(&network->old[sim_below(sim, OLD_MAX)], packet);
 	if (config->echo_us && head->type == PAXOS_HELLO && from != TWIN && to != TWIN &&
 	    !sim_below(sim, 16))
-		keep(&network->hello[from][to], &packet);
+		keep(&network->hello[from][to], packet);
 	if (sim_chance(sim, config->old_ppm))
 		network_replay_old(sim);
 }
@@ -120,7 +138,7 @@ void network_replay_old(struct sim *sim)
 		fault_did(FAULT_FOREIGN);
 		old_again->head.cluster[0] ^= 1;
 	}
-	travel(sim, old_again);
+	travel(sim, old_again, sim->now_us);
 }
 
 /* What a node once said to each other one, in an earlier life, is said again. */
@@ -138,7 +156,7 @@ void network_echo(struct sim *sim)
 		if (!hello || hello->incarnation == sim->node[network->echoes]->incarnation)
 			continue;
 		fault_did(FAULT_ECHO);
-		travel(sim, packet_copy(hello));
+		travel(sim, packet_copy(hello), sim->now_us);
 	}
 	sim_push(sim, sim->config.echo_us, HAPPENS_ECHO, 0, 0);
 }

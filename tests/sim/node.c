@@ -9,7 +9,6 @@
  */
 #include "sim.h"
 
-#define DRAIN_MAX	64u	/* packets of one run */
 #define FLUSH_MAX	4096u	/* flushes of one run: more never end */
 #define BLOCKED_US	1000u	/* when to try again */
 
@@ -153,60 +152,7 @@ void node_resume(struct node *node)
 
 /* ---- what the core says is carried out ---- */
 
-/* The host that @node takes for node @id. */
-static u32 node_of(const struct node *node, u16 id)
-{
-	const struct sim *sim = node->sim;
-
-	if (id == sim->config.twin && sim->twin_heard >> node->index & 1)
-		return TWIN;
-	return id - 1u < TWIN ? id - 1u : TWIN;
-}
-
-void node_transmit(struct node *node, u32 to, const struct paxos_message *message)
-{
-	struct paxos_head head;
-	u32 index;
-
-	node->message++;
-	for (; to; to &= to - 1) {
-		paxos_replica_head(node->replica, __builtin_ctz(to), message->type, &head);
-		head.message = node->message;
-		head.pieces = 1;
-		/* The index was given back meanwhile: to nobody that we know any more. */
-		if (!head.to)
-			continue;
-		index = node_of(node, head.to);
-		if (head.to == node->id)
-			sim_fail(node->sim, "a message to oneself");
-		if (!addresses_have(node, head.to))
-			continue;
-		if (!node->sim->node[index])
-			sim_fail(node->sim, "a message to node %u, which never was", head.to);
-		trace_message(node, "->", index, message);
-		network_send(node->sim, node->index, index, &head, message);
-	}
-}
-
-static void transmit_reply(struct node *node, const struct paxos_head *asked,
-			   const struct paxos_message *message)
-{
-	struct paxos_head head = {
-		.type = message->type,
-		.from = node->id,
-		.to = asked->from,
-		.from_session = node->nonce,
-		.to_session = asked->from_session,
-		.message = ++node->message,
-		.pieces = 1,
-	};
-
-	memcpy(head.cluster, node->sim->uuid, sizeof(head.cluster));
-	trace_message(node, "->", node->incoming_from, message);
-	network_send(node->sim, node->index, node->incoming_from, &head, message);
-}
-
-/* A body is decoded once: what each receiver would make of it. */
+/* What each receiver will make of a body. */
 void node_read_own(struct node *node, u8 type, struct paxos_buf *body, struct paxos_message *m)
 {
 	if (!paxos_message_decode(m, type, body->data, body->length, body))
@@ -221,9 +167,9 @@ static void leave(struct node *node, const struct held *held)
 	node_read_own(node, held->type, held->body, &message);
 	model_send(node, &message);
 	if (held->to)
-		node_transmit(node, held->to, &message);
+		transport_send(node, held->to, &message);
 	else
-		transmit_reply(node, &held->asked, &message);
+		transport_reply(node, &held->asked, &message);
 	paxos_buf_put(held->body);
 }
 
@@ -269,7 +215,9 @@ static void begin_serving(struct node *node, const struct paxos_serve *serve)
 		sim_fail(node->sim, "a serve to nobody");
 	if (node->serve[to].count || !(serve->count || serve->table))
 		return;
+	node->serve[to].first = serve->from;
 	node->serve[to].from = serve->from;
+	node->serve[to].bytes = serve->bytes;
 	node->serve[to].count = serve->table ? 1 : serve->count;
 	node->serve[to].table = serve->table;
 	sim_push(node->sim, sim_scaled(node->sim, 50, 5000), HAPPENS_SERVE, node->index,
@@ -533,46 +481,26 @@ static void take_losses(struct node *node)
 	node->unread = 0;
 }
 
-static bool take_packet(struct node *node, const struct packet *packet)
+/* Step a message of host @from; false if the core has no room for it. */
+bool node_take_message(struct node *node, u32 from, const struct paxos_head *head,
+		       const struct paxos_message *message)
 {
-	struct paxos_event event = {
-		.type = PAXOS_EVENT_MESSAGE,
-		.head = &packet->head,
-		.message = &packet->message,
-	};
+	struct paxos_event event = { .type = PAXOS_EVENT_MESSAGE, .head = head, .message = message };
 	struct paxos_vow vow;
 	bool taken;
 
-	trace_message(node, "<-", packet->from, &packet->message);
+	trace_message(node, "<-", from, message);
 	paxos_replica_vow(node->replica, &vow);
-	node->incoming = &packet->head;
-	node->incoming_from = packet->from;
-	if (packet->head.type == PAXOS_HELLO && packet->head.to_session == node->nonce)
-		node->met[packet->from] = port_max(node->met[packet->from], packet->incarnation);
+	node->incoming = head;
+	node->incoming_from = from;
 	taken = node_step(node, &event);
 	node->incoming = NULL;
-	if (taken && packet->head.type == PAXOS_PREPARE)
-		model_took_prepare(node, packet->message.ballot, vow.promised);
-	if (taken && packet->head.type == PAXOS_ACCEPTED)
-		inside_check_counted(node, &packet->message);
+	if (taken && head->type == PAXOS_PREPARE)
+		model_took_prepare(node, message->ballot, vow.promised);
+	if (taken && head->type == PAXOS_ACCEPTED)
+		inside_check_counted(node, message);
+	node->sim->network.delivered += taken;
 	return taken;
-}
-
-static void take_packets(struct node *node)
-{
-	struct packet *packet;
-	u32 i;
-
-	for (i = 0; i < DRAIN_MAX && node->inbox_head != node->inbox_tail; i++) {
-		packet = node->inbox[node->inbox_head % INBOX_MAX];
-		if (key_open(node, packet) && !take_packet(node, packet))
-			return;
-		node->inbox_head++;
-		packet_free(packet);
-		node->sim->network.delivered++;
-		if (!node_hook(node))
-			return;
-	}
 }
 
 static void take_time(struct node *node)
@@ -632,7 +560,7 @@ void node_run(struct node *node)
 	addresses_tell(node);
 	take_calls(node);
 	take_losses(node);
-	take_packets(node);
+	transport_receive(node);
 	if (!node_hook(node))
 		return;
 	take_time(node);
@@ -640,8 +568,10 @@ void node_run(struct node *node)
 	if (!node_hook(node))
 		return;
 	node_write(node);
-	next_us = world_us(node, port_min(paxos_replica_next_us(node->replica),
-					  paxos_replica_flush_us(node->replica)));
+	next_us = port_min(paxos_replica_next_us(node->replica),
+			   paxos_replica_flush_us(node->replica));
+	next_us = port_min(next_us, paxos_paths_next_us(paxos_replica_paths(node->replica)));
+	next_us = world_us(node, next_us);
 	if (node->blocked)
 		next_us = node->sim->now_us + BLOCKED_US;
 	else if (node->inbox_head != node->inbox_tail)

@@ -11,7 +11,8 @@
  *	archive.c	old slots, read back while it runs
  *	disk.c		its device: superblocks, ring, writes in flight, torn by a crash
  *	harm.c		what happens to disks besides: rot, misdirected writes, other disks
- *	network.c	datagrams: lost, doubled, delayed, cut off
+ *	transport.c	a node's paths: fragments, acknowledgments and retransmission
+ *	network.c	datagrams: lost, doubled, delayed, cut off, queued on thin links
  *	addresses.c	which peers a node has an address for
  *	key.c		encryption and replay protection
  *	workload.c	proposals
@@ -40,6 +41,7 @@
 
 #include "../../userspace/port/port.h"
 #include "../../kmod/core/ballot.h"
+#include "../../kmod/core/path.h"
 #include "../../kmod/core/restore.h"
 
 #define NODES_MAX	31u		/* that ever live in one run */
@@ -114,6 +116,10 @@ struct config {
 	u32 drop_ppm, double_ppm, late_ppm, old_ppm;
 	u32 healed_drop_ppm;		/* after the faults */
 	u64 echo_us;			/* from then on, from one old HELLO to the next; 0: none */
+	u32 link_rate;			/* bytes per microsecond; 0: unlimited */
+	u32 link_queue;			/* bytes that wait for such a link, at most */
+	u32 thin_nodes;			/* mask: all links to and from these have that rate */
+	u16 datagram;			/* bytes that links carry; 0: PAXOS_DATAGRAM_SIZE */
 	u32 lazy_ppm;			/* a node takes several inputs at once */
 
 	u64 write_us;			/* of the disk: about */
@@ -188,6 +194,7 @@ extern struct limits limits;
 	F(SPLIT,	"partitions")			\
 	F(CUT,		"cuts of one link")		\
 	F(DROPPED,	"datagrams lost")		\
+	F(OVERFLOW,	"dropped by full queues")	\
 	F(CUT_OFF,	"cut off")			\
 	F(DOUBLED,	"duplicated")			\
 	F(LATE,		"late")				\
@@ -292,11 +299,13 @@ bool queue_pop(struct queue *queue, struct happening *happening);
 struct packet {
 	struct packet *next;		/* while it is free */
 	struct paxos_head head;
-	struct paxos_message message;	/* points into @body */
-	struct paxos_buf *body;
-	struct paxos_buf *sealed;	/* with a key: the datagrams, until they are decrypted */
+	struct paxos_buf *payload;	/* @length bytes of a body, then perhaps an ACK */
+	u32 length;
+	struct paxos_buf *sealed;	/* with a key: the datagram, until it is decrypted */
+	bool kept;			/* a control message that the core had no room for */
 	u32 from, to;			/* nodes */
 	u64 incarnation;		/* of who sent it */
+	u8 format;			/* the newest log format of its sender's module */
 };
 
 struct network {
@@ -305,15 +314,24 @@ struct network {
 	struct packet *old[OLD_MAX];
 	struct packet *hello[NODES_MAX][NODES_MAX];	/* one of some life, from, to */
 	u32 echoes;			/* node whose HELLOs come again after the faults */
-	u64 sent, delivered;
+	u64 busy_us[NODES_MAX][NODES_MAX];	/* a thin link's queue is empty then */
+	u64 sent;			/* datagrams */
+	u64 delivered;			/* messages */
 };
 
-void network_send(struct sim *sim, u32 from, u32 to, const struct paxos_head *head,
-		  const struct paxos_message *message);
+void network_send(struct sim *sim, struct packet *packet);
 void network_replay_old(struct sim *sim);
 void network_echo(struct sim *sim);
 void network_exit(struct sim *sim);
 void packet_free(struct packet *packet);
+
+/* ---- transport.c ---- */
+
+void transport_send(struct node *node, u32 to, const struct paxos_message *m);
+void transport_reply(struct node *node, const struct paxos_head *asked,
+		     const struct paxos_message *m);
+void transport_send_due(struct node *node);
+void transport_receive(struct node *node);
 
 /* ---- key.c ---- */
 
@@ -542,10 +560,11 @@ struct node {
 	struct waiting values;
 	const struct paxos_head *incoming;	/* of the event at hand */
 	u32 incoming_from;		/* index */
-	u32 message;
+	u64 counter;			/* of its datagrams */
 
 	struct {
-		u64 from, count;
+		u64 first, from, count;
+		u32 bytes;
 		bool table;
 	} serve[NODES_MAX];
 
@@ -585,7 +604,8 @@ void node_take_call(struct node *node, u64 number);
 void node_give_up(struct node *node, u64 number);
 void node_write(struct node *node);
 void node_read_own(struct node *node, u8 type, struct paxos_buf *body, struct paxos_message *m);
-void node_transmit(struct node *node, u32 to, const struct paxos_message *message);
+bool node_take_message(struct node *node, u32 from, const struct paxos_head *head,
+		       const struct paxos_message *message);
 bool node_hook(struct node *node);	/* may be its last moment: false if it was */
 u64 node_clock_us(const struct node *node);
 
@@ -870,7 +890,7 @@ void incident_run(struct sim *sim);
 
 void upgrade_begin(struct sim *sim);
 void upgrade_next(struct sim *sim);
-void upgrade_hello(const struct sim *sim, struct packet *packet);
+void upgrade_hello(const struct sim *sim, const struct packet *packet, struct paxos_message *m);
 void upgrade_check(struct sim *sim, u64 slot, u32 format);
 void upgrade_finish(struct sim *sim);
 

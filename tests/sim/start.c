@@ -26,11 +26,13 @@ static void init_replica(struct node *node)
 		.seed = sim_random(sim),
 		.heartbeat_ms = node->heartbeat_ms,
 		.election_ms = node->election_ms,
+		.unacknowledged = node->format < PAXOS_RULES,
 	};
 
 	/* The incarnation is durable before the replica starts: node_started(). */
 	paxos_restore_settings(&node->disk.super, &settings);
 	node->nonce = settings.nonce;
+	node->counter = 0;
 	node->incarnation = settings.incarnation;
 	memset(node->replica, 0, paxos_replica_size());
 	paxos_replica_init(node->replica, &settings);

@@ -4,7 +4,8 @@
  * members are upgraded and an administrator finalizes the upgrade.
  *
  * Every node runs today's core.  An older module is imitated by lowering the log format in the
- * HELLOs that it sends and receives; tests/upgrade runs the released code.
+ * HELLOs that it sends and receives, and by paths without acknowledgments; tests/upgrade runs the
+ * released code.
  */
 #include "sim.h"
 
@@ -21,11 +22,10 @@ void upgrade_begin(struct sim *sim)
 	sim_push(sim, sim_below(sim, 2 * SECOND_US), HAPPENS_UPGRADE, 0, 0);
 }
 
-void upgrade_hello(const struct sim *sim, struct packet *packet)
+void upgrade_hello(const struct sim *sim, const struct packet *packet, struct paxos_message *m)
 {
-	if (packet->head.type == PAXOS_HELLO)
-		packet->message.count = port_min(sim->node[packet->from]->format,
-						 sim->node[packet->to]->format);
+	if (m->type == PAXOS_HELLO)
+		m->count = port_min(packet->format, sim->node[packet->to]->format);
 }
 
 static void upgrade(struct node *node)
