@@ -86,6 +86,7 @@ static void count_delivered(struct paxos_group *group, const struct paxos_chosen
 	}
 	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUES, values);
 	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUE_BYTES, bytes);
+	group->delivered_bytes += bytes;
 }
 
 static void carry_out(struct paxos_group *group)
@@ -267,8 +268,9 @@ static bool run_replica(struct paxos_group *group)
 		paxos_transmit_due(group);
 	if (group->now_us >= paxos_replica_next_us(group->replica))
 		tick(group);
-	more |= paxos_serve_send(group);
 	more |= flush(group);
+	more |= paxos_serve_send(group, group->delivered_bytes);
+	group->delivered_bytes = 0;
 	/* Delivering slots makes room for the bulk messages that wait. */
 	more |= paths->arrived && group->announce;
 	more |= write_batch(group);

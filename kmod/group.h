@@ -160,6 +160,7 @@ struct paxos_group {
 	struct paxos_stall stall;
 	struct paxos_quiet quiet;
 	u64 foreign_us;			/* when the log may be told of a foreign datagram */
+	u64 delivered_bytes;		/* of values, in this run */
 	u64 announce;			/* highest slot not yet announced; 0: none */
 
 	struct paxos_group_request *request;	/* start_work's; NULL once it was answered */

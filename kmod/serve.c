@@ -18,7 +18,7 @@
 #include "group.h"
 #include "serve.h"
 
-#define SERVE_MAX	2u	/* bodies sent in one run of the engine */
+#define SERVE_MIN	2u	/* bodies that any run of the engine may send */
 
 static void serve_work(struct work_struct *work);
 
@@ -112,20 +112,31 @@ static void report_finished(struct paxos_group *group)
 	spin_unlock(&server->lock);
 }
 
-/* The engine: send some of what was read; true if there may be more. */
-bool paxos_serve_send(struct paxos_group *group)
+/*
+ * The engine: send some of what was read; true if there may be more.  Old slots may take twice
+ * the @fresh bytes that were delivered in this run.  A peer whose path can take that much
+ * therefore catches up even when this node's CPU is saturated, and live traffic keeps a third.
+ */
+bool paxos_serve_send(struct paxos_group *group, u64 fresh)
 {
 	struct paxos_served *served;
+	u64 sent = 0;
 	unsigned int i;
 
-	for (i = 0; i < SERVE_MAX && (served = next_served(&group->server)); i++) {
+	for (i = 0; i < SERVE_MIN || sent < 2 * fresh; i++) {
+		served = next_served(&group->server);
+		if (!served)
+			break;
 		paxos_transmit_body(group, BIT(served->to), served->type, served->body,
 				    served->length);
+		sent += served->length;
 		free_served(served);
 	}
-	if (READ_ONCE(group->server.finished))
-		report_finished(group);
-	return i == SERVE_MAX;
+	if (!READ_ONCE(group->server.finished))
+		return !list_empty(&group->server.outbox);
+	/* The core continues that feed in its next flush. */
+	report_finished(group);
+	return true;
 }
 
 /* No more jobs, and none is at work on return.  Before the journal is closed. */

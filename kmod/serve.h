@@ -15,7 +15,7 @@
 
 struct paxos_group;
 
-#define PAXOS_OUTBOX_MAX	16u		/* bodies ready to be sent */
+#define PAXOS_OUTBOX_MAX	64u		/* bodies ready to be sent */
 #define PAXOS_SERVE_BODY	(16u << 10)	/* bytes that small values are packed to */
 
 struct paxos_serve_job {
@@ -50,6 +50,6 @@ struct paxos_server {
 void paxos_server_init(struct paxos_server *server);
 void paxos_server_stop(struct paxos_server *server);
 void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serve);
-bool paxos_serve_send(struct paxos_group *group);
+bool paxos_serve_send(struct paxos_group *group, u64 fresh);
 
 #endif /* _PAXOS_SERVE_H */
