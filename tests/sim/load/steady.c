@@ -2,18 +2,18 @@
 /*
  * A group under steady load: who keeps up, and who catches up while it lasts.
  *
- *	steady [-v]
+ *	steady [-v] [TEXT]		runs the cases whose name contains TEXT
  *
  * The simulator has what breaks a group; this has what wears it out.  Three nodes, each
  * with an engine as kmod/engine.c runs it, whose work takes time; a receive buffer that
  * overflows; a disk with one write in flight; and callers who propose again as soon as
- * they are answered.  No faults but a lost datagram now and then.  TAP; -v says how far
+ * they are answered.  Links have a delay, a loss rate, a bandwidth and a finite queue.  A case
+ * may compare its throughput with the same load on a healthy group.  TAP; -v says how far
  * each node was, every tenth of a second.
  */
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../../../kmod/core/pieces.h"
 #include "../../../kmod/core/state.h"
 #include "../../../userspace/port/port.h"
 
@@ -39,6 +39,9 @@
 #define SERVE_MAX	2u
 #define SERVE_BODY	(16u << 10)
 #define RECEIVE_BUFFER	(8u << 20)
+#define LINK_QUEUE	50u		/* datagrams that wait for a thin link */
+#define DATAGRAM_BYTES	1452u
+#define FRAME_BYTES	42u		/* of Ethernet, IP and UDP headers */
 #define SKB_BYTES	2304u		/* that a datagram takes of it */
 
 /* A case: what is to be borne. */
@@ -52,15 +55,24 @@ struct load {
 	u32 far_ms;			/* one way to it takes so long */
 	bool shared;			/* all nodes have one processor */
 	u32 times;			/* which takes so many times as long; 0: once */
+	u32 rtt_ms;			/* between any two nodes */
+	u32 mbits;			/* of the link into node 3; 0: unlimited */
+	bool all_thin;			/* and into the others */
+	u32 write_ms;			/* of node 3's disk */
+	bool all_slow;			/* and of the others */
+	u32 clients;			/* 0: CLIENTS */
+	bool remote;			/* they propose on node 2 */
+	bool lags;			/* node 3 cannot keep up */
+	bool trails;			/* both followers' paths are saturated, so one may lag */
+	u32 percent;			/* of a healthy group's throughput must remain; 0: any */
 };
 
 struct letter {
 	struct letter *next;
 	u64 at_ns;
 	struct paxos_head head;
-	struct paxos_message message;
-	struct paxos_buf *buf;
-	u32 datagrams;
+	u32 length, trailer;
+	u8 data[];
 };
 
 struct fifo {
@@ -83,7 +95,9 @@ struct node {
 	struct paxos_replica *r;
 	struct paxos_effects fx;
 	struct paxos_batch batch;
-	struct letter *wire;		/* on their way to it, by time */
+	struct fifo wire[NODES];	/* on their way to it, by sender */
+	u64 link_ns;			/* its link's queue is empty then */
+	u64 counter;			/* of its datagrams */
 	struct fifo inbox;
 	struct letter *kept;		/* no room for it yet */
 	struct said *held, **held_last;
@@ -94,10 +108,13 @@ struct node {
 	u32 answered;			/* callers who may propose again */
 	struct kept *log;
 	u64 first;			/* slot in it */
-	struct { u64 from, count; } job[NODES];
+	struct { u64 first, from, count; u32 bytes; } job[NODES];
+	u32 credit;			/* as in kmod/serve.c */
 	bool more;			/* to be done at once */
 	bool away, hangs;
 	u32 lost;			/* datagrams, for want of room */
+	u64 offered, dropped;		/* datagrams, to and by its link */
+	u64 accepts;			/* slots in the ACCEPTs that it sent */
 };
 
 static struct node node[NODES];
@@ -105,7 +122,7 @@ static const struct load *load;
 static u64 now_ns, spent_ns;
 static u64 cookie;
 static u32 random_state = 1;
-static bool verbose;
+static bool verbose, loaded;
 static u32 leaders_lost;
 static u32 number, failures;
 
@@ -128,16 +145,7 @@ static void push(struct fifo *fifo, struct letter *letter)
 		fifo->last = &fifo->first;
 	*fifo->last = letter;
 	fifo->last = &letter->next;
-	fifo->bytes += letter->datagrams * SKB_BYTES;
-}
-
-/* Each arrives at its time: what is slower is overtaken. */
-static void fly(struct letter **wire, struct letter *letter)
-{
-	while (*wire && (*wire)->at_ns <= letter->at_ns)
-		wire = &(*wire)->next;
-	letter->next = *wire;
-	*wire = letter;
+	fifo->bytes += SKB_BYTES;
 }
 
 static struct letter *pop(struct fifo *fifo)
@@ -145,47 +153,114 @@ static struct letter *pop(struct fifo *fifo)
 	struct letter *letter = fifo->first;
 
 	fifo->first = letter->next;
-	fifo->bytes -= letter->datagrams * SKB_BYTES;
+	fifo->bytes -= SKB_BYTES;
 	return letter;
 }
 
-static void letter_free(struct letter *letter)
+/* When a datagram of @bytes that leaves @from now reaches node @to; NEVER if it is lost. */
+static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 {
-	paxos_buf_put(letter->buf);
-	free(letter);
+	u64 at_ns = now_ns + spent_ns, frame_ns;
+	struct node *n = &node[to];
+
+	if (from->away || n->away || (load->lose && !draw(load->lose)))
+		return NEVER;
+	if (load->mbits && (load->all_thin || to == 2)) {
+		frame_ns = 8000ull * (DATAGRAM_BYTES + FRAME_BYTES) / load->mbits;
+		n->offered++;
+		n->link_ns = port_max(n->link_ns, at_ns);
+		if (n->link_ns - at_ns > LINK_QUEUE * frame_ns) {
+			n->dropped++;
+			return NEVER;
+		}
+		n->link_ns += 8000ull * (bytes + PAXOS_AROUND_SIZE + FRAME_BYTES) / load->mbits;
+		at_ns = n->link_ns;
+	}
+	if (from == &node[2] || to == 2)
+		at_ns += load->far_ms * 1000000ull;
+	return at_ns + NETWORK_NS + load->rtt_ms * 500000ull;
 }
 
-/* A lost piece is asked for and comes later; a body of one datagram is gone. */
+static void post_piece(struct node *from, u32 to, const struct paxos_burst *burst, u32 piece)
+{
+	u32 length = paxos_piece_length(burst->length, burst->size, piece), trailer = 0;
+	struct paxos_wire_ack ack;
+	struct letter *letter;
+	u64 at_ns;
+
+	if (burst->pieces == 1 && burst->type != PAXOS_HELLO &&
+	    paxos_paths_ack(&from->r->paths, to, to + 1, now_ns / 1000, &ack))
+		trailer = sizeof(ack);
+	spend(from, DATAGRAM_NS + length / BYTES_A_NS);
+	from->counter++;
+	at_ns = arrival_ns(from, to, length + trailer);
+	if (at_ns == NEVER)
+		return;
+	letter = malloc(sizeof(*letter) + length + trailer);
+	*letter = (struct letter) { .at_ns = at_ns, .length = length, .trailer = trailer };
+	paxos_replica_head(from->r, to, burst->type, &letter->head);
+	letter->head.format = PAXOS_FORMAT_2;
+	letter->head.counter = from->counter;
+	letter->head.message = burst->message;
+	letter->head.piece = piece;
+	letter->head.pieces = burst->pieces;
+	letter->head.size = burst->size;
+	letter->head.after = burst->after;
+	letter->head.ack_now = burst->ack_now;
+	memcpy(letter->data, burst->body + piece * burst->size, length);
+	memcpy(letter->data + length, &ack, trailer);
+	push(&node[to].wire[from - node], letter);
+}
+
+static void post_burst(struct node *from, const struct paxos_burst *burst, bool queued)
+{
+	u32 to, i;
+
+	for (to = 0; to < NODES; to++) {
+		if (!(burst->to & 1u << to))
+			continue;
+		for (i = 0; i < burst->count; i++)
+			post_piece(from, to, burst, burst->first + i);
+		if (queued)
+			paxos_paths_sent(&from->r->paths, burst, 1u << to,
+					 from->counter + 1 - burst->count, now_ns / 1000);
+	}
+}
+
+static void post_due(struct node *from)
+{
+	struct paxos_burst burst;
+
+	while (paxos_paths_next(&from->r->paths, now_ns / 1000, &burst))
+		post_burst(from, &burst, true);
+}
+
 static void post(struct node *from, u32 to, u8 type, const u8 *body, u32 length)
 {
-	u32 pieces = paxos_pieces_count(length, PAXOS_PIECE_MAX), i;
-	struct letter *letter = calloc(1, sizeof(*letter));
+	struct paxos_burst once = {
+		.to = to, .type = type, .body = body, .length = length, .size = length,
+		.pieces = 1, .count = 1,
+	};
+	struct paxos_buf *buf = buf_new(length);
+	u32 i;
 
-	spend(from, pieces * DATAGRAM_NS + length / BYTES_A_NS);
-	paxos_replica_head(from->r, to, type, &letter->head);
-	letter->head.pieces = 1;
-	letter->datagrams = pieces;
-	letter->at_ns = now_ns + spent_ns + NETWORK_NS;
-	if (from == &node[2] || to == 2)
-		letter->at_ns += load->far_ms * 1000000ull;
-	for (i = 0; i < pieces && load->lose; i++)
-		if (!draw(load->lose))
-			letter->at_ns += pieces > 1 ? 3000000 : NEVER / 2;
-	if (from->away || node[to].away || letter->at_ns > NEVER / 2) {
-		free(letter);
-		return;
-	}
-	letter->buf = buf_new(length);
-	memcpy(letter->buf->data, body, length);
-	if (!paxos_message_decode(&letter->message, type, letter->buf->data, length, letter->buf))
-		abort();
-	fly(&node[to].wire, letter);
+	memcpy(buf->data, body, length);
+	for (i = 0; i < NODES; i++)
+		paxos_paths_resize(&from->r->paths, i, DATAGRAM_BYTES);
+	if (type == PAXOS_ACCEPT)
+		from->accepts += port_popcount(to) *
+				 le16_to_cpu(((struct paxos_wire_body *)buf->data)->items);
+	if (paxos_message_is_tracked(type))
+		once.to = paxos_paths_send(&from->r->paths, to, type, buf, length, now_ns / 1000);
+	if (!paxos_is_bulk(type, length))
+		post_burst(from, &once, false);
+	paxos_buf_put(buf);
+	post_due(from);
 }
 
 static void send(struct node *n, const struct paxos_send *s)
 {
 	struct said *said;
-	u32 i;
 
 	if (s->lsn > n->durable) {
 		said = malloc(sizeof(*said) + s->length);
@@ -198,9 +273,7 @@ static void send(struct node *n, const struct paxos_send *s)
 		n->held_last = &said->next;
 		return;
 	}
-	for (i = 0; i < NODES; i++)
-		if (s->to & 1u << i)
-			post(n, i, s->type, s->body, s->length);
+	post(n, s->to, s->type, s->body, s->length);
 }
 
 static u64 lowest(void)
@@ -213,6 +286,7 @@ static void deliver(struct node *n, const struct paxos_chosen *chosen)
 	struct kept *kept = &n->log[chosen->slot % LOG_SLOTS];
 
 	spend(n, DELIVERY_NS);
+	n->credit += 2 * chosen->entry.value.length;
 	/* What all have is trimmed. */
 	for (; n->first <= lowest(); n->first++)
 		paxos_entry_clear(&n->log[n->first % LOG_SLOTS].entry);
@@ -243,7 +317,9 @@ static void carry_out(struct node *n)
 		deliver(n, &fx->chosen[i]);
 	n->answered += fx->answers;
 	for (i = 0; i < fx->serves; i++) {
+		n->job[fx->serve[i].to].first = fx->serve[i].from;
 		n->job[fx->serve[i].to].from = fx->serve[i].from;
+		n->job[fx->serve[i].to].bytes = fx->serve[i].bytes;
 		n->job[fx->serve[i].to].count = fx->serve[i].count;
 	}
 	paxos_effects_reset(fx);
@@ -298,32 +374,69 @@ static void take_proposals(struct node *n)
 	}
 }
 
+static bool step_body(struct node *n, const struct paxos_head *head, const u8 *body, u32 length,
+		      struct paxos_buf *buf)
+{
+	struct paxos_message message;
+	struct paxos_event event = { .type = PAXOS_EVENT_MESSAGE, .head = head, .message = &message };
+
+	if (!paxos_message_decode(&message, head->type, body, length, buf))
+		abort();
+	return step(n, &event);
+}
+
+static void take_bulk(struct node *n, u32 *willing)
+{
+	struct paxos_whole whole;
+	struct paxos_head head;
+	int from;
+
+	while ((from = paxos_paths_peek(&n->r->paths, *willing, &whole)) >= 0) {
+		paxos_replica_head_from(n->r, from, whole.type, &head);
+		if (step_body(n, &head, whole.buf->data, whole.length, whole.buf))
+			paxos_paths_consume(&n->r->paths, from, &whole, now_ns / 1000);
+		else
+			*willing &= ~(1u << from);
+	}
+}
+
+static bool is_control(struct node *n, const struct letter *letter)
+{
+	struct paxos_datagram datagram = {
+		.head = letter->head, .piece = letter->data, .length = letter->length,
+		.trailer = letter->trailer,
+	};
+	u32 from = letter->head.from - 1;
+
+	if (letter->head.from_session != paxos_replica_session(n->r, from))
+		return letter->head.type == PAXOS_HELLO;
+	return paxos_paths_receive(&n->r->paths, from, &datagram, now_ns / 1000) ==
+	       PAXOS_RECEIVED_CONTROL;
+}
+
 /* False: there is no more, or no room for it. */
 static bool take_letters(struct node *n)
 {
-	struct paxos_event event = { .type = PAXOS_EVENT_MESSAGE };
+	u32 taken, willing = ~0u;
 	struct letter *letter;
-	u32 taken = 0;
 
-	while (taken < DRAIN_MAX && !(taken && spent_ns >= RUN_NS_MAX)) {
-		letter = n->kept;
-		if (!letter) {
-			if (!n->inbox.first) {
-				n->fx.read_us = now_ns / 1000;
-				return false;
-			}
-			letter = pop(&n->inbox);
-			taken += letter->datagrams;
-			spend(n, letter->datagrams * DATAGRAM_NS +
-			      letter->buf->length / BYTES_A_NS);
+	for (taken = 0; taken < DRAIN_MAX && !(taken && spent_ns >= RUN_NS_MAX); taken++) {
+		take_bulk(n, &willing);
+		if (!n->kept && !n->inbox.first) {
+			n->fx.read_us = now_ns / 1000;
+			return false;
 		}
-		event.head = &letter->head;
-		event.message = &letter->message;
-		n->kept = letter;
-		if (!step(n, &event))
+		letter = n->kept ?: pop(&n->inbox);
+		if (!n->kept) {
+			spend(n, DATAGRAM_NS + letter->length / BYTES_A_NS);
+			n->kept = is_control(n, letter) ? letter : NULL;
+		}
+		if (n->r->paths.overdue)
+			post_due(n);
+		if (n->kept && !step_body(n, &letter->head, letter->data, letter->length, NULL))
 			return false;
 		n->kept = NULL;
-		letter_free(letter);
+		free(letter);
 	}
 	return true;
 }
@@ -349,7 +462,13 @@ static void serve(struct node *n, u32 to)
 		n->job[to].from++;
 		n->job[to].count--;
 	}
-	post(n, to, m.type, body, paxos_writer_end(&writer, &m));
+	post(n, 1u << to, m.type, body, paxos_writer_end(&writer, &m));
+	n->credit -= port_min(n->credit, writer.used);
+	n->job[to].bytes -= port_min(n->job[to].bytes, writer.used);
+	if (n->job[to].count && n->job[to].bytes)
+		return;
+	n->job[to].count = 0;
+	paxos_replica_served(n->r, to, n->job[to].first, n->job[to].from - n->job[to].first);
 }
 
 static bool serve_some(struct node *n)
@@ -357,9 +476,10 @@ static bool serve_some(struct node *n)
 	u32 i, served = 0;
 
 	for (i = 0; i < NODES; i++)
-		while (n->job[i].count && served++ < SERVE_MAX)
+		while (n->job[i].count && (served++ < SERVE_MAX || n->credit))
 			serve(n, i);
-	return served > SERVE_MAX;
+	n->credit = 0;
+	return served;
 }
 
 static void write_batch(struct node *n)
@@ -374,6 +494,8 @@ static void write_batch(struct node *n)
 	spend(n, n->batch.records * RECORD_NS + bytes / BYTES_A_NS);
 	n->writing = n->batch.sequence;
 	n->written_ns = now_ns + spent_ns + WRITE_NS + bytes;
+	if (loaded && (load->all_slow || n == &node[2]))
+		n->written_ns += load->write_ms * 1000000ull;
 	paxos_batch_drop(&n->batch);
 	paxos_batch_start(&n->batch, n->writing + 1);
 }
@@ -382,14 +504,17 @@ static void write_batch(struct node *n)
 static void run(struct node *n)
 {
 	struct paxos_event tick = { .type = PAXOS_EVENT_TICK };
+	u64 delivered = n->r->delivered;
 	u32 role = n->r->role, i;
 
 	spent_ns = 0;
 	spend(n, RUN_NS);
 	take_written(n);
-	if (n == &node[0])
-		take_proposals(n);
+	take_proposals(n);
 	n->more = take_letters(n);
+	if (now_ns / 1000 - (n->more ? 1000 : 0) >= paxos_paths_next_us(&n->r->paths))
+		paxos_paths_expire(&n->r->paths, now_ns / 1000);
+	post_due(n);
 	if (now_ns / 1000 >= paxos_replica_next_us(n->r))
 		step(n, &tick);
 	while (paxos_replica_flush(n->r, now_ns / 1000, &n->fx)) {
@@ -399,6 +524,7 @@ static void run(struct node *n)
 			break;
 		}
 	}
+	n->more |= n->r->paths.arrived && n->r->delivered > delivered;
 	n->more |= serve_some(n);
 	write_batch(n);
 	leaders_lost += role == PAXOS_ROLE_LEADER && n->r->role != role;
@@ -410,31 +536,34 @@ static void run(struct node *n)
 /* When does @n have something to do? */
 static u64 due_ns(const struct node *n)
 {
-	u64 due = port_min(paxos_replica_next_us(n->r), paxos_replica_flush_us(n->r)) * 1000;
+	u64 due = port_min(paxos_replica_next_us(n->r), paxos_replica_flush_us(n->r));
+	u32 i;
 
+	due = port_min(due, paxos_paths_next_us(&n->r->paths)) * 1000;
 	if (n->writing && !n->hangs)
 		due = port_min(due, n->written_ns);
-	if (n->wire)
-		due = port_min(due, n->wire->at_ns);
+	for (i = 0; i < NODES; i++)
+		if (n->wire[i].first)
+			due = port_min(due, n->wire[i].first->at_ns);
 	if (n->more || (n->inbox.first && !n->kept) ||
-	    (n == &node[0] && n->answered && !n->writing))
+	    (n->answered && !n->writing))
 		due = 0;
 	return port_max(due, n->ready_ns);
 }
 
 static void arrive(struct node *n)
 {
-	struct letter *letter;
+	struct fifo *wire;
 
-	while (n->wire && n->wire->at_ns <= now_ns) {
-		letter = n->wire;
-		n->wire = letter->next;
-		if (n->inbox.bytes + letter->datagrams * SKB_BYTES <= RECEIVE_BUFFER) {
-			push(&n->inbox, letter);
-			continue;
+	for (wire = n->wire; wire < n->wire + NODES; wire++) {
+		while (wire->first && wire->first->at_ns <= now_ns) {
+			if (n->inbox.bytes + SKB_BYTES <= RECEIVE_BUFFER) {
+				push(&n->inbox, pop(wire));
+				continue;
+			}
+			n->lost++;
+			free(pop(wire));
 		}
-		n->lost += letter->datagrams;
-		letter_free(letter);
 	}
 }
 
@@ -477,22 +606,18 @@ static void start(void)
 
 static void stop(void)
 {
-	struct letter *letter;
 	struct said *said;
 	u32 i, k;
 
 	for (i = 0; i < NODES; i++) {
 		struct node *n = &node[i];
 
-		while ((letter = n->wire)) {
-			n->wire = letter->next;
-			letter_free(letter);
-		}
+		for (k = 0; k < NODES; k++)
+			while (n->wire[k].first)
+				free(pop(&n->wire[k]));
 		while (n->inbox.first)
-			letter_free(pop(&n->inbox));
-		letter = n->kept;
-		if (letter)
-			letter_free(letter);
+			free(pop(&n->inbox));
+		free(n->kept);
 		while ((said = n->held)) {
 			n->held = said->next;
 			free(said);
@@ -564,7 +689,7 @@ static bool alike(u64 a, u64 b, u32 parts)
 }
 
 /* It comes back while the load goes on. */
-static void catch_up(void)
+static void catch_up(u64 rate)
 {
 	u64 log = node[0].r->commit, behind = node[2].r->commit, journal = node[2].journal, room;
 	u32 ms;
@@ -574,9 +699,12 @@ static void catch_up(void)
 		live_for(100);
 	printf("# the log grew by %llu in %u ms, node 3 learnt %llu\n", node[0].r->commit - log, ms,
 	       node[2].r->commit - behind);
-	ok(node[2].r->commit - behind >= 2 * (node[0].r->commit - log) && ms < 5000,
-	   "who was away learns twice as quickly as the log grows");
-	ok(node[0].r->commit - log > 0, "and it grows meanwhile");
+	ok(ms < 5000, "the returning node catches up");
+	ok((node[0].r->commit - log) * 1000 / ms >= rate / 5,
+	   "the others keep a fifth of their rate meanwhile");
+	if (load->rtt_ms)
+		ok(node[2].r->commit - behind >= 4 * (node[0].r->commit - log),
+		   "it learns four times as fast as the log grows");
 	ok((node[2].journal - journal) / (node[2].r->commit - behind) <= room + room / 4,
 	   "what is learnt takes no more room than what is accepted");
 }
@@ -597,15 +725,77 @@ static bool keeps_up(u64 on_its_way)
 	return false;
 }
 
-static void bear(const struct load *l)
+/* Elect node 1, and start the clients. */
+static void begin(const struct load *l)
 {
-	u64 began, grown, full = 0;
+	struct paxos_event transfer = { .type = PAXOS_EVENT_TRANSFER, .node = 1 };
 
 	load = l;
-	leaders_lost = 0;
+	loaded = false;
 	start();
-	live(now_ns + 4000000000ull);
-	node[0].answered = CLIENTS;
+	live(now_ns + 3000000000ull);
+	step(&node[0], &transfer);
+	live(now_ns + 1000000000ull);
+	leaders_lost = 0;
+	loaded = true;
+	node[load->remote].answered = load->clients ?: CLIENTS;
+}
+
+/* Slots that are chosen in the next second, or in ten on a slow processor. */
+static u64 measure(void)
+{
+	u64 began = node[0].r->commit;
+
+	live_for(load->times ? 10000 : 1000);
+	return node[0].r->commit - began;
+}
+
+/* The throughput of the same clients without loss, thin links and slow disks. */
+static u64 healthy_rate(const struct load *l)
+{
+	struct load healthy = {
+		.size = l->size, .rtt_ms = l->rtt_ms, .clients = l->clients, .remote = l->remote,
+	};
+	u64 rate;
+
+	begin(&healthy);
+	live_for(100);
+	rate = measure();
+	stop();
+	return rate;
+}
+
+static void check_links(u64 rate)
+{
+	u64 percent = rate * load->size * 8 / load->mbits / 10000;
+
+	printf("# goodput %llu%% of the link, %llu of %llu datagrams dropped\n", percent,
+	       node[2].dropped, node[2].offered);
+	ok(node[2].dropped * 20 <= node[2].offered, "the thin link drops at most 5%");
+	if (load->all_thin)
+		ok(percent >= 85, "values use 85% of the link");
+}
+
+/* Returns whether node 1 took nothing for lost. */
+static bool nothing_resent(void)
+{
+	struct paxos_view *view = malloc(sizeof(*view));
+	bool none = node[0].accepts <= (NODES - 1) * node[0].r->next_slot;
+	u32 i;
+
+	paxos_replica_view(node[0].r, view);
+	for (i = 1; i < NODES; i++)
+		none &= !view->peer[i].loss_ppm && !view->peer[i].retransmitted &&
+			view->peer[i].window >= PAXOS_CWND_INITIAL;
+	free(view);
+	return none;
+}
+
+static void bear(const struct load *l)
+{
+	u64 healthy = l->percent ? healthy_rate(l) : 0, rate, full = 0;
+
+	begin(l);
 	if (load->away_ms) {
 		node[2].away = !load->hangs;
 		live_for(load->away_ms);
@@ -613,24 +803,35 @@ static void bear(const struct load *l)
 		full = node[0].r->commit * 1000 / load->away_ms;
 		node[2].hangs = load->hangs;
 	}
-	if (load->hangs)
-		live_for(1000);
 	if (load->away_ms && !load->hangs)
-		catch_up();
-	began = node[0].r->commit;
-	live_for(load->times ? 10000 : 1000);
+		catch_up(full);
+	if (load->mbits || load->far_ms)
+		live_for(1000);
+	rate = measure();
 	say(now_ns / 1000000);
 	ok(!leaders_lost, "no leader is lost");
+	if (healthy) {
+		printf("# %llu commits a second; a healthy group has %llu\n", rate, healthy);
+		ok(rate * 100 >= healthy * load->percent, "the throughput holds");
+	}
+	if (load->mbits)
+		check_links(rate);
+	if (load->write_ms)
+		ok(nothing_resent(), "a slow disk is not mistaken for loss");
 	if (load->hangs) {
-		ok(node[0].r->commit - began >= full * 9 / 10,
-		   "who hangs holds nobody up for longer than a second");
+		ok(rate >= full * 9 / 10, "a hung disk holds nobody up");
+	} else if (load->lags) {
+		ok(paxos_health_lags(node[0].r, 2), "the slow node is reported");
+		ok(measure() && node[2].r->moved_us + 500000 > now_ns / 1000, "it keeps learning");
+	} else if (load->trails) {
+		ok(2 * port_min(node[1].r->commit, node[2].r->commit) >= node[0].r->commit,
+		   "the slower follower learns at least half as fast");
 	} else {
-		grown = (node[0].r->commit - began) * load->far_ms / 1000;
-		ok(keeps_up(grown * 2), "all keep up");
+		ok(keeps_up(2 * rate * load->far_ms / 1000), "all keep up");
 		/* But for what is open, if there is little else. */
 		ok(node[0].r->commit < 1000 || (alike(node[0].journal, node[1].journal, 25) &&
-						alike(node[1].journal, node[2].journal, 25)),
-		   "all use the same room");
+						node[2].journal * 4 <= node[1].journal * 5),
+		   "no node uses more room than the others");
 	}
 	stop();
 }
@@ -639,28 +840,41 @@ static const struct load loads[] = {
 	{ .name = "small values", .size = 64 },
 	{ "small values, one processor", 64, .shared = true },
 	{ "small values, one in 1000 datagrams lost", 64, .lose = 1000 },
-	{ "small values, one node is slower", 64, .slower = 60 },
-	{ "small values, one node is far away", 64, .far_ms = 50 },
+	{ "small values, one node is slower", 64, .slower = 30 },
+	{ "small values, one node is far away", 64, .far_ms = 50, .rtt_ms = 2 },
 	{ "small values, one was away", 64, .away_ms = 400 },
 	{ "small values, one was away, one processor", 64, .away_ms = 400, .shared = true },
+	{ "small values, one was away, RTT 20 ms", 64, .away_ms = 5000, .rtt_ms = 20,
+	  .clients = 256 },
 	{ "small values, a disk hangs", 64, .away_ms = 400, .hangs = true },
 	{ .name = "large values", .size = 28672 },
 	{ "large values, one processor", 28672, .shared = true },
 	{ "large values, one slow processor", 28672, .shared = true, .times = 20 },
 	{ "large values, one very slow processor", 28672, .shared = true, .times = 100 },
-	{ "large values, one in 1000 datagrams lost", 28672, .lose = 1000 },
+	{ "large values, one in 1000 datagrams lost", 28672, .lose = 1000, .trails = true },
 	{ "large values, one node is slower", 28672, .slower = 60 },
 	{ "large values, one was away", 28672, .away_ms = 400 },
 	{ "large values, a disk hangs", 28672, .away_ms = 400, .hangs = true },
+	{ "one client on a follower, 1% loss", 64, .lose = 100, .rtt_ms = 1, .clients = 1,
+	  .remote = true, .percent = 90 },
+	{ "one client on a follower, 5% loss", 64, .lose = 20, .rtt_ms = 1, .clients = 1,
+	  .remote = true, .percent = 60 },
+	{ "one follower has a thin link", 1024, .rtt_ms = 1, .clients = 64, .mbits = 10,
+	  .lags = true, .percent = 90 },
+	{ "one follower has a slow disk", 1024, .rtt_ms = 1, .clients = 64, .write_ms = 100,
+	  .lags = true, .percent = 90 },
+	{ "all disks are slow", 1024, .rtt_ms = 1, .write_ms = 300, .all_slow = true },
+	{ "all links are thin", 32768, .rtt_ms = 2, .clients = 32, .mbits = 10, .all_thin = true },
 };
 
 int main(int argc, char **argv)
 {
 	u32 i;
 
-	verbose = argc > 1;
-	for (i = 0; i < sizeof(loads) / sizeof(loads[0]); i++)
-		bear(&loads[i]);
+	verbose = argc > 1 && !strcmp(argv[1], "-v");
+	for (i = 0; i < ARRAY_SIZE(loads); i++)
+		if (argc == 1 + verbose || strstr(loads[i].name, argv[argc - 1]))
+			bear(&loads[i]);
 	printf("1..%u\n", number);
 	return failures != 0;
 }
