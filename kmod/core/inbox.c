@@ -87,6 +87,20 @@ static u32 position(struct paxos_inbox *inbox, u32 number)
 	return index;
 }
 
+/* Version 0.1.0 does not retransmit what is refused, so its oldest incomplete messages give way. */
+static void make_room(struct paxos_inbox *inbox)
+{
+	struct paxos_incoming_message *m;
+
+	for (; inbox->tail - inbox->head == PAXOS_BULK_MAX ||
+	       inbox->bytes + PAXOS_MESSAGE_MAX > PAXOS_INBOX_BYTES; inbox->head++) {
+		m = at(inbox, inbox->head);
+		if (m->buf && !m->lacks)
+			return;
+		release(inbox, m);
+	}
+}
+
 /* Allocate the message that @datagram belongs to. */
 static int begin(struct paxos_inbox *inbox, const struct paxos_datagram *datagram,
 		 struct paxos_incoming_message *m)
@@ -179,6 +193,11 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 	index = position(inbox, head->message);
 	m = at(inbox, index);
 	if (index == inbox->tail || m->message != head->message) {
+		if (!inbox->ordered) {
+			make_room(inbox);
+			index = position(inbox, head->message);
+			m = at(inbox, index);
+		}
 		if (inbox->tail - inbox->head == PAXOS_BULK_MAX)
 			return PAXOS_INBOX_REFUSED;
 		result = begin(inbox, datagram, &new);
