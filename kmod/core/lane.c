@@ -13,7 +13,7 @@
 #define REORDERING_MAX	4u
 #define DOUBLINGS_MAX	16u
 
-static struct paxos_flight *flight_at(const struct paxos_lane *lane, u32 index)
+static struct paxos_inflight *flight_at(const struct paxos_lane *lane, u32 index)
 {
 	return &lane->flight[index & (lane->capacity - 1)];
 }
@@ -25,14 +25,14 @@ static bool is_bulk(const struct paxos_path *path, const struct paxos_lane *lane
 
 /* The message of @flight; NULL if it has left the lane. */
 static struct paxos_outgoing *message_of(const struct paxos_lane *lane,
-					 const struct paxos_flight *flight)
+					 const struct paxos_inflight *flight)
 {
 	return flight->index - lane->head < lane->tail - lane->head ?
 	       paxos_lane_at(lane, flight->index) : NULL;
 }
 
 void paxos_lane_init(struct paxos_lane *lane, struct paxos_outgoing *outgoing,
-		     struct paxos_flight *flight, u32 capacity, u32 rtt_us)
+		     struct paxos_inflight *flight, u32 capacity, u32 rtt_us)
 {
 	*lane = (struct paxos_lane) {
 		.outgoing = outgoing, .flight = flight, .capacity = capacity, .loss_us = PAXOS_NEVER,
@@ -113,7 +113,7 @@ static void drop_resolved(struct paxos_lane *lane)
 
 /* The datagrams in mask @lost of @flight will not arrive. */
 static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
-			 struct paxos_flight *flight, u32 lost, u64 now_us)
+			 struct paxos_inflight *flight, u32 lost, u64 now_us)
 {
 	struct paxos_outgoing *out = message_of(lane, flight);
 	u32 count = port_popcount(lost);
@@ -135,7 +135,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 {
 	u32 datagrams = paxos_pieces_all(burst->count), index = lane->next;
 	struct paxos_outgoing *out = paxos_lane_at(lane, index);
-	struct paxos_flight *flight;
+	struct paxos_inflight *flight;
 
 	out->unsent &= ~(datagrams << burst->first);
 	if (index == lane->started) {
@@ -160,7 +160,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 	if (!paxos_lane_flying(lane))
 		lane->largest = counter - 1;
 	flight = flight_at(lane, lane->flight_tail++);
-	*flight = (struct paxos_flight) {
+	*flight = (struct paxos_inflight) {
 		.sent_us = now_us,
 		.counter = counter,
 		.pending = datagrams,
@@ -203,7 +203,7 @@ static bool ends_before(const struct paxos_wire_ack *ack, u32 counter)
 static void detect_loss(struct paxos_path *path, struct paxos_lane *lane, u64 now_us)
 {
 	u64 age_us = paxos_rtt_loss_us(&lane->rtt);
-	struct paxos_flight *flight;
+	struct paxos_inflight *flight;
 	u32 i, overtaken;
 
 	lane->loss_us = PAXOS_NEVER;
@@ -224,7 +224,7 @@ static void detect_loss(struct paxos_path *path, struct paxos_lane *lane, u64 no
 }
 
 static void acknowledge(struct paxos_path *path, struct paxos_lane *lane,
-			struct paxos_flight *flight, u32 acked)
+			struct paxos_inflight *flight, u32 acked)
 {
 	struct paxos_outgoing *out = message_of(lane, flight);
 	u32 count = port_popcount(acked);
@@ -256,7 +256,7 @@ u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_wire_ack *ack, u64 now_us)
 {
 	u64 delay_us = port_min(le16_to_cpu(ack->delay_us), PAXOS_ACK_DELAY_US), sent_us = 0;
-	struct paxos_flight *flight;
+	struct paxos_inflight *flight;
 	u32 i, acked, newest;
 
 	check_suspect(path, lane, ack);
@@ -302,7 +302,7 @@ u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 most_us)
 static bool probe(struct paxos_lane *lane)
 {
 	struct paxos_outgoing *out;
-	struct paxos_flight *flight;
+	struct paxos_inflight *flight;
 	u32 i, needed;
 
 	for (i = lane->flight_head; i != lane->flight_tail; i++) {

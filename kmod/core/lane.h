@@ -27,7 +27,7 @@ static inline u32 paxos_wire_bytes(u32 size)
 }
 
 void paxos_lane_init(struct paxos_lane *lane, struct paxos_outgoing *outgoing,
-		     struct paxos_flight *flight, u32 capacity, u32 rtt_us);
+		     struct paxos_inflight *flight, u32 capacity, u32 rtt_us);
 void paxos_lane_retire(struct paxos_path *path, struct paxos_lane *lane);
 void paxos_lane_ground(struct paxos_path *path, struct paxos_lane *lane);
 void paxos_lane_clear(struct paxos_path *path, struct paxos_lane *lane);

@@ -41,7 +41,7 @@ struct paxos_outgoing {
 };
 
 /* Consecutive fragments of one message, sent together under consecutive counters. */
-struct paxos_flight {
+struct paxos_inflight {
 	u64 sent_us;
 	u32 counter;			/* of the first datagram: the low bits */
 	u32 pending;			/* bit n: datagram n is neither acknowledged nor lost */
@@ -56,7 +56,7 @@ struct paxos_flight {
  */
 struct paxos_lane {
 	struct paxos_outgoing *outgoing;
-	struct paxos_flight *flight;
+	struct paxos_inflight *flight;
 	u32 capacity;			/* of both rings; their indices are free running */
 	u32 head, tail;
 	u32 next;			/* no earlier message has unsent fragments */
@@ -90,7 +90,7 @@ struct paxos_path {
 
 	struct paxos_inbox inbox;
 	struct paxos_outgoing control_outgoing[PAXOS_CONTROL_MAX], bulk_outgoing[PAXOS_BULK_MAX];
-	struct paxos_flight control_flight[PAXOS_CONTROL_MAX], bulk_flight[PAXOS_BULK_MAX];
+	struct paxos_inflight control_flight[PAXOS_CONTROL_MAX], bulk_flight[PAXOS_BULK_MAX];
 };
 
 /* What is known about a peer before its path is allocated. */
