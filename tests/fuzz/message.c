@@ -9,7 +9,7 @@
 #include "script.h"
 #include "../../userspace/port/port.h"
 
-#include "../../kmod/core/pieces.h"
+#include "../../kmod/core/inbox.h"
 #include "../../kmod/core/table.h"
 
 #define DATAGRAM	0x40
@@ -131,54 +131,39 @@ static void try_datagram(u8 *data, size_t size)
 	must(frame(second, &back) == length && !memcmp(first, second, length));
 }
 
-/* Pieces of anybody's bodies, in any order. */
+/* Fragments of one peer's messages, in any order. */
 static void try_pieces(const u8 *data, size_t size)
 {
-	static struct paxos_pieces *pieces;
-	static u8 *memory;
+	static struct paxos_inbox inbox;
 	struct script script = { data, size };
+	struct paxos_datagram datagram = { .piece = first };
+	struct paxos_head *head = &datagram.head;
 	struct paxos_whole whole;
-	struct paxos_head head;
-	enum paxos_piece done;
-	struct paxos_buf *buf;
 	struct paxos_ask ask;
-	u32 member, length;
-	u64 now_us = 1;
+	u64 now_us = 1, counter = 0;
 
-	if (!pieces) {
-		pieces = calloc(1, sizeof(*pieces));
-		memory = calloc(1, PAXOS_PIECES_MEMORY);
-	}
-	paxos_pieces_init(pieces, memory);
+	paxos_inbox_init(&inbox, script_u8(&script) % 2, 1000000);
 	while (script.left) {
-		head = (struct paxos_head) {
-			.type = script_u8(&script),
-			.from_session = 1 + script_below(&script, 3),
-			.message = script_below(&script, 70),
-			.pieces = 1 + script_below(&script, PAXOS_PIECES_MAX),
-			.size = script_u8(&script) % 4 ? PAXOS_PIECE_MAX : script_below(&script, 1 << 16),
-		};
-		head.piece = script_below(&script, head.pieces);
-		length = script_u8(&script) % 2 ? head.size : script_below(&script, head.size + 1);
-		member = script_below(&script, 4);
-		done = paxos_pieces_take(pieces, member, &head, first, length, now_us, &whole);
-		if (done == PAXOS_PIECE_FIRST) {
-			buf = buf_new(paxos_pieces_room(&head));
-			paxos_pieces_begin(pieces, member, &head, buf, buf->data);
-			done = paxos_pieces_take(pieces, member, &head, first, length, now_us,
-						 &whole);
-			must(done != PAXOS_PIECE_FIRST);
-		}
-		if (done == PAXOS_PIECE_LAST) {
-			must(whole.length <= PAXOS_MESSAGE_MAX);
-			memcpy(second, whole.body, whole.length);
-			paxos_buf_put(whole.buf);
+		*head = (struct paxos_head) { .type = script_u8(&script), .counter = ++counter };
+		head->message = script_below(&script, 70);
+		head->after = script_below(&script, 3);
+		head->pieces = 1 + script_below(&script, PAXOS_PIECES_MAX);
+		head->piece = script_below(&script, head->pieces);
+		head->size = script_u8(&script) % 4 ? PAXOS_PIECE_MAX : script_take(&script, 2);
+		datagram.length = script_u8(&script) % 2 ? head->size :
+				  script_below(&script, head->size + 1);
+		paxos_inbox_take(&inbox, &datagram, now_us);
+		while (paxos_inbox_peek(&inbox, &whole)) {
+			must(whole.length && whole.length <= PAXOS_MESSAGE_MAX);
+			memcpy(second, paxos_buf_data(whole.buf), whole.length);
+			paxos_inbox_consume(&inbox, &whole, now_us);
 		}
 		now_us += script_below(&script, 1 << 16);
-		while (paxos_pieces_ask(pieces, now_us, &ask))
-			must(ask.member < 4 && ask.wanted);
+		while (inbox.due_us <= now_us && paxos_inbox_expire(&inbox, now_us, &ask))
+			must(ask.wanted);
 	}
-	paxos_pieces_exit(pieces);
+	paxos_inbox_exit(&inbox);
+	must(!inbox.bytes && !inbox.complete);
 }
 
 static void try_table(const u8 *data, size_t size)

@@ -175,6 +175,11 @@ static void carry_out(struct world *w)
 	}
 	for (i = 0; i < fx->chosens; i++)
 		delivered(w, &fx->chosen[i]);
+	/* There is no archive here: a read of old slots fails, or is taken to have sent one. */
+	for (i = 0; i < fx->serves; i++)
+		if (!fx->serve[i].table)
+			paxos_replica_served(w->replica, fx->serve[i].to, fx->serve[i].from,
+					     fx->serve[i].from % 2);
 	/* The shell writes that to the superblock, and starts it no more. */
 	w->over |= fx->forget;
 	paxos_effects_reset(fx);

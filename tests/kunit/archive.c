@@ -150,7 +150,8 @@ static void serve_table(struct lab *lab, u8 which, const struct paxos_serve *ser
 					  lab->scratch));
 }
 
-static void serve_slots(struct lab *lab, u8 which, const struct paxos_serve *serve)
+/* Returns how many slots were sent. */
+static u64 serve_slots(struct lab *lab, u8 which, const struct paxos_serve *serve)
 {
 	struct paxos_message m = { .type = PAXOS_LEARNT };
 	const struct paxos_item *at;
@@ -167,18 +168,22 @@ static void serve_slots(struct lab *lab, u8 which, const struct paxos_serve *ser
 	if (m.slot)
 		lab_send(lab, which, serve->to, PAXOS_LEARNT, lab->scratch,
 			 paxos_writer_end(&writer, &m));
+	return i;
 }
 
-/* A peer wants what is not in the core's memory. */
+/* A peer wants what is not in the core's memory.  The read fails unless @lab->serving is set. */
 void archive_serve(struct lab *lab, u8 which, const struct paxos_serve *serve)
 {
 	struct paxos_serve to_node = *serve;
+	u64 count = 0;
 
 	to_node.to = lab_node_at(lab, which, serve->to);
-	if (to_node.to >= lab->nodes)
-		return;
-	if (serve->table)
-		serve_table(lab, which, &to_node);
-	else
-		serve_slots(lab, which, &to_node);
+	if (lab->serving && to_node.to < lab->nodes) {
+		if (serve->table)
+			serve_table(lab, which, &to_node);
+		else
+			count = serve_slots(lab, which, &to_node);
+	}
+	if (!serve->table)
+		paxos_replica_served(lab->node[which].replica, serve->to, serve->from, count);
 }

@@ -288,7 +288,7 @@ static void absorb(struct lab *lab, u8 which)
 	for (i = 0; i < fx->answers; i++)
 		node->answer[node->answers++ % ANSWERS_MAX] = fx->answer[i];
 	node->serves += fx->serves;
-	for (i = 0; i < fx->serves && lab->serving; i++)
+	for (i = 0; i < fx->serves; i++)
 		archive_serve(lab, which, &fx->serve[i]);
 	node->skipped = fx->skipped ?: node->skipped;
 	node->trimmed = fx->trimmed ?: node->trimmed;
@@ -762,6 +762,20 @@ void lab_meet(struct lab *lab)
 			lab_write(lab, from);
 }
 
+/* @which treats its path to @peer as reliable and idle.  Letters still bypass that path. */
+struct paxos_paths *lab_reliable(struct lab *lab, u8 which, u8 peer)
+{
+	struct paxos_replica *r = lab->node[which].replica;
+	struct paxos_datagram ack = { .head = { .type = PAXOS_ACK, .pieces = 1 } };
+	u32 member = paxos_replica_member(r, lab->node[peer].id);
+
+	ack.piece = lab->scratch;
+	paxos_paths_connect(&r->paths, member, PAXOS_FORMAT_2, true);
+	paxos_paths_receive(&r->paths, member, &ack, lab->now_us);
+	KUNIT_ASSERT_NOT_NULL(lab->test, paxos_reliable(&r->paths, member));
+	return &r->paths;
+}
+
 /* Deliver the oldest such letter; false: there is none. */
 bool lab_deliver(struct lab *lab, u8 from, u8 to, u8 type)
 {
@@ -1149,6 +1163,22 @@ void say_heartbeat(struct lab *lab, u8 from, u8 to, u64 ballot, u64 commit)
 	};
 
 	lab_say(lab, from, to, &m, NULL, 0);
+}
+
+/* @from answers the heartbeats that @to has sent it. */
+void say_heartbeat_acks(struct lab *lab, u8 from, u8 to, u16 flags)
+{
+	struct paxos_message m = { .type = PAXOS_HEARTBEAT_ACK, .flags = flags };
+	const struct letter *letter;
+
+	while ((letter = lab_take(lab, to, from, PAXOS_HEARTBEAT))) {
+		if (letter->message.flags & PAXOS_FLAG_QUIET)
+			continue;
+		m.ballot = letter->message.ballot;
+		m.number = letter->message.number;
+		m.echo = letter->message.echo;
+		lab_say(lab, from, to, &m, NULL, 0);
+	}
 }
 
 void say_learnt(struct lab *lab, u8 from, u8 to, u64 ballot, u64 slot, const char *text)

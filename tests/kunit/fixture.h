@@ -137,6 +137,7 @@ struct lab *lab_start(struct kunit *test, u8 nodes, u32 real);
 struct lab *lab_start_fresh(struct kunit *test, u8 nodes, u32 real);
 void lab_boot(struct lab *lab, u8 node);
 void lab_meet(struct lab *lab);
+struct paxos_paths *lab_reliable(struct lab *lab, u8 node, u8 peer);
 u8 lab_join(struct lab *lab);
 void lab_format(struct lab *lab, u8 node, u8 founders);
 void lab_restart(struct lab *lab, u8 node);
@@ -193,6 +194,7 @@ void say_accept(struct lab *lab, u8 from, u8 to, u64 ballot, u64 slot, const cha
 		u64 commit);
 void say_accepted(struct lab *lab, u8 from, u8 to, u64 ballot, u64 slot, u64 count);
 void say_heartbeat(struct lab *lab, u8 from, u8 to, u64 ballot, u64 commit);
+void say_heartbeat_acks(struct lab *lab, u8 from, u8 to, u16 flags);
 void say_learnt(struct lab *lab, u8 from, u8 to, u64 ballot, u64 slot, const char *text);
 
 /* "" is a no-op; every text has an id of its own, by its first byte. */

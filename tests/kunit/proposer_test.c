@@ -492,6 +492,7 @@ static void now_and_then_a_write_is_slow(struct kunit *test)
 	u64 ballot = lab_elect(lab, A);
 	u32 i, ms, takes, again = 0;
 
+	lab_reliable(lab, A, B);
 	lab_write(lab, A);
 	say_accepted(lab, B, A, ballot, 1, 1);
 	for (i = 0; i < 40; i++) {
@@ -499,10 +500,11 @@ static void now_and_then_a_write_is_slow(struct kunit *test)
 		lab_drop(lab, A, C, 0);
 		lab_propose(lab, A, "v", i + 1);
 		takes = i % 4 ? 5 : 400;
-		for (ms = 0; ms < takes; ms += 5)
+		for (ms = 0; ms < takes; ms += 5) {
 			lab_tick(lab, A, 5);
-		if (i >= 8)
-			again += lab_count(lab, A, B, PAXOS_ACCEPT) - 1;
+			say_heartbeat_acks(lab, B, A, PAXOS_FLAG_WRITING);
+		}
+		again += lab_count(lab, A, B, PAXOS_ACCEPT) - 1;
 		say_accepted(lab, B, A, ballot, i + 2, 1);
 		lab_write(lab, A);
 		KUNIT_ASSERT_EQ(test, lab->node[A].replica->commit, i + 2ull);
