@@ -152,7 +152,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 	lane->active_us = now_us;
 	if (!path->inbox.ordered)
 		return;
-	if (lane->flight_tail - lane->flight_head == lane->capacity) {
+	if (!paxos_lane_may_fly(lane)) {
 		flight = flight_at(lane, lane->flight_head);
 		declare_lost(path, lane, flight, flight->pending, now_us);
 		drop_resolved(lane);

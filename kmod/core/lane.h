@@ -20,6 +20,12 @@ static inline bool paxos_lane_flying(const struct paxos_lane *lane)
 	return lane->flight_head != lane->flight_tail;
 }
 
+/* Can another burst be tracked?  If not, only a probe is sent, and it displaces the oldest. */
+static inline bool paxos_lane_may_fly(const struct paxos_lane *lane)
+{
+	return lane->flight_tail - lane->flight_head < lane->capacity;
+}
+
 /* What a datagram of @size body bytes takes on the wire, about. */
 static inline u32 paxos_wire_bytes(u32 size)
 {

@@ -175,9 +175,11 @@ static bool has_space(struct paxos_path *path, struct paxos_lane *lane, u32 leng
 {
 	if (!is_reliable(path) && lane->started - lane->head >= PAXOS_MISSING_KEPT)
 		paxos_lane_retire(path, lane);
-	return lane->tail - lane->head < lane->capacity &&
-	       (lane == &path->control ||
-		path->waiting_bytes + path->started_bytes + length <= QUEUED_BYTES_MAX);
+	if (lane->tail - lane->head == lane->capacity)
+		return false;
+	if (lane == &path->control)
+		return paxos_lane_may_fly(lane);
+	return path->waiting_bytes + path->started_bytes + length <= QUEUED_BYTES_MAX;
 }
 
 /**
@@ -243,7 +245,7 @@ static u32 admit(struct paxos_path *path, const struct paxos_outgoing *out, u32 
 	/* Flow control: the peer's inbox has room for this much. */
 	if (lane->next == lane->started && path->started_bytes + out->length > PAXOS_CWND_MAX)
 		return 0;
-	if (c->in_flight >= c->window || lane->flight_tail - lane->flight_head == lane->capacity)
+	if (c->in_flight >= c->window || !paxos_lane_may_fly(lane))
 		return 0;
 	/* Many small bursts would cost more CPU time than a few large ones. */
 	free = c->window - c->in_flight;
@@ -273,7 +275,7 @@ static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *
 	struct paxos_outgoing *out = paxos_lane_next(lane);
 	u32 first = 0, count = 1;
 
-	if (!out) {
+	if (!out || !(lane->probe || paxos_lane_may_fly(lane))) {
 		lane = &path->bulk;
 		out = paxos_lane_next(lane);
 		if (!out)
