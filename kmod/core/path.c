@@ -473,7 +473,7 @@ static void retire_consumed(struct paxos_path *path, u32 consumed)
 	struct paxos_lane *lane = &path->bulk;
 	u32 oldest = paxos_lane_at(lane, lane->head)->message;
 
-	if (lane->head == lane->started ||
+	if (!consumed || lane->head == lane->started ||
 	    consumed - oldest > paxos_lane_at(lane, lane->started - 1)->message - oldest)
 		return;
 	while (lane->head != lane->started &&
