@@ -11,6 +11,7 @@
 #define SETTLE_MAX	100000
 
 static long bufs;
+static bool bufs_fail;
 
 struct paxos_buf *test_buf(const void *data, size_t length)
 {
@@ -27,7 +28,21 @@ struct paxos_buf *test_buf(const void *data, size_t length)
 
 struct paxos_buf *paxos_buf_new(u32 length)
 {
-	return test_buf(NULL, length);
+	return bufs_fail ? NULL : test_buf(NULL, length);
+}
+
+/* While this is set, the core's own allocations fail. */
+void test_bufs_fail(bool fail)
+{
+	bufs_fail = fail;
+}
+
+/* At the end of a case, no buffer may be left. */
+void test_bufs_exit(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, bufs, 0l);
+	bufs = 0;
+	bufs_fail = false;
 }
 
 u8 *paxos_buf_data(struct paxos_buf *buf)
@@ -115,8 +130,7 @@ void lab_exit(struct kunit *test)
 	kvfree(lab->window);
 	kvfree(lab->scratch);
 	kvfree(lab);
-	KUNIT_EXPECT_EQ(test, bufs, 0l);
-	bufs = 0;
+	test_bufs_exit(test);
 }
 
 /* Letters */

@@ -225,6 +225,8 @@ static inline u64 ballot_of(u64 round, u8 node)
 struct paxos_buf *test_buf(const void *data, size_t length);
 const u8 *test_buf_data(const struct paxos_buf *buf);
 long test_bufs(void);
+void test_bufs_fail(bool fail);
+void test_bufs_exit(struct kunit *test);
 
 void stamp_sector(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
 		  u64 address);

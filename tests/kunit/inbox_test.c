@@ -42,7 +42,7 @@ static void place_exit(struct kunit *test)
 
 	paxos_paths_exit(&p->paths);
 	kvfree(p);
-	KUNIT_EXPECT_EQ(test, test_bufs(), 0l);
+	test_bufs_exit(test);
 }
 
 static struct paxos_head head_of(u32 message, u16 piece, u32 length)

@@ -1,0 +1,317 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The RTT estimate, the timeout and the congestion window of a path, between real endpoints. */
+#include "net.h"
+
+#define TO_B		paxos_bit(B)
+#define RTT_US		20000u
+#define LENGTH		1000u		/* of a message that is one datagram */
+#define WIRE		paxos_wire_bytes(LENGTH)
+
+static struct net *warm(struct kunit *test, u32 rtt_us)
+{
+	struct net *net = test->priv;
+
+	net_delay(net, rtt_us);
+	net_warm_up(net);
+	return net;
+}
+
+static struct paxos_congestion *window_of(struct net *net)
+{
+	return &path_to(net, B)->congestion;
+}
+
+/* Send @count datagrams at once. */
+static void send_round(struct net *net, u32 count)
+{
+	while (count--)
+		net_queue(net, TO_B, PAXOS_ACCEPT, LENGTH);
+	net_run(net, 0);
+}
+
+/* RFC 6298, section 2. */
+static void the_estimate_follows_the_rfc(struct kunit *test)
+{
+	struct paxos_rtt rtt;
+
+	paxos_rtt_init(&rtt, 25000);
+	KUNIT_EXPECT_EQ(test, paxos_rtt_timeout_us(&rtt), 75000 + PAXOS_ACK_DELAY_US);
+	paxos_rtt_sample(&rtt, 8000);
+	KUNIT_EXPECT_EQ(test, rtt.smoothed_us, 8000);
+	KUNIT_EXPECT_EQ(test, rtt.variance_us, 4000);
+	paxos_rtt_sample(&rtt, 16000);
+	KUNIT_EXPECT_EQ(test, rtt.smoothed_us, 9000);
+	KUNIT_EXPECT_EQ(test, rtt.variance_us, 5000);
+	KUNIT_EXPECT_EQ(test, rtt.min_us, 8000);
+	KUNIT_EXPECT_EQ(test, paxos_rtt_timeout_us(&rtt), 29000 + PAXOS_ACK_DELAY_US);
+	KUNIT_EXPECT_EQ(test, paxos_rtt_loss_us(&rtt), 18000);
+	paxos_rtt_sample(&rtt, ~0ull);
+	KUNIT_EXPECT_GT(test, rtt.smoothed_us, 9000);
+	paxos_rtt_init(&rtt, 25000);
+	paxos_rtt_sample(&rtt, 0);
+	KUNIT_EXPECT_EQ(test, paxos_rtt_loss_us(&rtt), PAXOS_GRANULARITY_US);
+}
+
+/* Every ACK here is a delayed one, and the delay is not part of the RTT. */
+static void the_estimate_is_the_rtt_of_the_link(struct kunit *test)
+{
+	static const u32 rtts_us[] = { 100, 1000, 20000, 80000 };
+	struct paxos_peer_view view;
+	struct net *net = test->priv;
+	u32 i;
+
+	for (i = 0; i < ARRAY_SIZE(rtts_us); i++) {
+		net_connect(net, A, B, PAXOS_FORMAT_2, true);
+		warm(test, rtts_us[i]);
+		paxos_paths_view(&net->host[A].paths, B, &view);
+		KUNIT_EXPECT_EQ(test, view.rtt_us, rtts_us[i]);
+		KUNIT_EXPECT_EQ(test, path_to(net, B)->bulk.rtt.smoothed_us, rtts_us[i]);
+		KUNIT_EXPECT_EQ(test, view.loss_ppm, 0);
+		KUNIT_EXPECT_EQ(test, view.window, PAXOS_CWND_INITIAL);
+	}
+}
+
+static void the_estimate_follows_a_longer_route(struct kunit *test)
+{
+	struct net *net = warm(test, 1000);
+	struct paxos_path *path = path_to(net, B);
+	u64 retransmitted;
+
+	warm(test, RTT_US);
+	retransmitted = path->retransmitted;
+	warm(test, RTT_US);
+	KUNIT_EXPECT_GE(test, path->control.rtt.smoothed_us, RTT_US * 9 / 10);
+	KUNIT_EXPECT_LE(test, path->control.rtt.smoothed_us, RTT_US);
+	KUNIT_EXPECT_EQ(test, path->retransmitted, retransmitted);
+}
+
+static void the_timeout_doubles_up_to_a_limit(struct kunit *test)
+{
+	struct net *net = warm(test, 1000);
+	struct net_link *link = link_to(net, B);
+	u64 first_us = paxos_rtt_timeout_us(&path_to(net, B)->bulk.rtt), wait_us = first_us;
+	u32 i;
+
+	KUNIT_EXPECT_EQ(test, first_us, 1000 + PAXOS_GRANULARITY_US + PAXOS_ACK_DELAY_US);
+	link->down = true;
+	send_round(net, 3);
+	for (i = 3; i < 11; i++) {
+		net_run(net, wait_us - 1);
+		KUNIT_ASSERT_EQ(test, link->bulk, i);
+		net_run(net, 1);
+		KUNIT_ASSERT_EQ(test, link->bulk, i + 1);
+		wait_us = port_min(2 * wait_us, NET_TIMEOUT_US / 8);
+	}
+	/* An ACK ends the backoff. */
+	link->down = false;
+	net_run(net, wait_us + 20000);
+	net_expect_done(net, B, 3);
+	link->lose = 1;
+	send_round(net, 1);
+	net_run(net, first_us + 500);
+	KUNIT_EXPECT_EQ(test, link->consumed, 4);
+}
+
+static void slow_start_doubles_the_window(struct kunit *test)
+{
+	struct net *net = warm(test, 1000);
+	u32 window = PAXOS_CWND_INITIAL, i;
+
+	net_stream(net, 8 * LENGTH, 999);
+	for (i = 0; i < 4; i++) {
+		KUNIT_EXPECT_EQ(test, window_of(net)->window, window);
+		KUNIT_EXPECT_GE(test, window_of(net)->in_flight, window * 7 / 8);
+		KUNIT_EXPECT_LT(test, window_of(net)->in_flight, window + 1500);
+		window += window_of(net)->in_flight;
+		net_stream(net, 8 * LENGTH, 1000);
+	}
+}
+
+static void the_window_has_a_maximum(struct kunit *test)
+{
+	struct paxos_congestion c;
+	u32 i;
+
+	paxos_congestion_init(&c);
+	for (i = 1; i < 20; i++) {
+		paxos_congestion_sent(&c, c.window, i);
+		paxos_congestion_acked(&c, c.in_flight, i);
+	}
+	KUNIT_EXPECT_EQ(test, c.window, PAXOS_CWND_MAX);
+}
+
+static void an_unused_window_does_not_grow(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	u32 i;
+
+	for (i = 0; i < 50; i++) {
+		send_round(net, 5);
+		net_run(net, 2 * RTT_US);
+	}
+	net_expect_done(net, B, 250);
+	KUNIT_EXPECT_EQ(test, window_of(net)->window, PAXOS_CWND_INITIAL);
+}
+
+/* The losses are found by different ACKs.  A loss in the next round trip halves it again. */
+static void loss_halves_the_window_once_per_round_trip(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct paxos_congestion *c = window_of(net);
+	u32 i;
+
+	c->window = 32 * WIRE;
+	c->threshold = c->window;
+	link_to(net, B)->lose = 0x1 | 0x1 << 8 | 0x1 << 16;
+	for (i = 0; i < 3; i++) {
+		send_round(net, 8);
+		net_run(net, RTT_US / 4);
+	}
+	net_run(net, 4 * RTT_US);
+	net_expect_done(net, B, 24);
+	KUNIT_EXPECT_EQ(test, c->window, 16 * WIRE);
+
+	link_to(net, B)->lose = 0x1;
+	send_round(net, 12);
+	net_run(net, 4 * RTT_US);
+	net_expect_done(net, B, 36);
+	KUNIT_EXPECT_EQ(test, c->window, 8 * WIRE);
+}
+
+static void after_a_loss_the_window_grows_linearly(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct paxos_congestion *c = window_of(net);
+	u32 window;
+
+	link_to(net, B)->lose = 0x1;
+	net_stream(net, LENGTH, 3 * RTT_US);
+	window = c->window;
+	net_stream(net, LENGTH, 10 * RTT_US);
+	KUNIT_EXPECT_GE(test, c->window, window + 8 * 1500);
+	KUNIT_EXPECT_LE(test, c->window, window + 11 * 1500);
+}
+
+static void heavy_loss_leaves_the_smallest_window(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct paxos_peer_view view;
+
+	window_of(net)->window = 32 * WIRE;
+	link_to(net, B)->lose = (1ull << 31) - 1;
+	send_round(net, 32);
+	net_run(net, RTT_US * 3 / 2);
+	KUNIT_EXPECT_EQ(test, window_of(net)->window, PAXOS_CWND_MIN);
+	paxos_paths_view(&net->host[A].paths, B, &view);
+	KUNIT_EXPECT_EQ(test, view.loss_ppm, 31 * 1000000 / (24 + 32));
+	net_run(net, 20 * RTT_US);
+	net_expect_done(net, B, 32);
+}
+
+/* One small message at a time cannot congest a link. */
+static void loss_in_a_light_flow_leaves_the_window(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+
+	link_to(net, B)->lose = 0x1;
+	send_round(net, 1);
+	net_run(net, 4 * RTT_US);
+	net_expect_done(net, B, 1);
+	KUNIT_EXPECT_EQ(test, path_to(net, B)->lost, 1);
+	KUNIT_EXPECT_EQ(test, window_of(net)->window, PAXOS_CWND_INITIAL);
+}
+
+static void slight_reordering_is_not_loss(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+
+	link_to(net, B)->late = 0x155;
+	link_to(net, B)->late_us = RTT_US / 10;
+	send_round(net, 12);
+	net_run(net, 4 * RTT_US);
+	net_expect_done(net, B, 12);
+	KUNIT_EXPECT_EQ(test, path_to(net, B)->retransmitted, 0);
+	KUNIT_EXPECT_GE(test, window_of(net)->window, PAXOS_CWND_INITIAL);
+}
+
+/* A needless reduction is undone, and the path learns to wait for such datagrams. */
+static void heavy_reordering_does_not_collapse_the_window(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct paxos_path *path = path_to(net, B);
+	u32 i;
+
+	link_to(net, B)->late_us = RTT_US / 2;
+	for (i = 0; i < 10; i++) {
+		window_of(net)->window = PAXOS_CWND_INITIAL;
+		link_to(net, B)->late = 0x1;
+		send_round(net, 12);
+		net_run(net, 4 * RTT_US);
+		KUNIT_EXPECT_GE(test, window_of(net)->window, PAXOS_CWND_INITIAL);
+	}
+	net_expect_done(net, B, 120);
+	KUNIT_EXPECT_GE(test, path->retransmitted, 1);
+	KUNIT_EXPECT_LE(test, path->retransmitted, 3);
+}
+
+/* A window of 512 KiB leaves over half a round trip, after a first burst of 40 KiB. */
+static void a_large_window_is_paced(struct kunit *test)
+{
+	struct net *net = warm(test, 80000);
+	struct paxos_congestion *c = window_of(net);
+
+	c->window = 512 << 10;
+	net_stream(net, 4 * LENGTH, 20000);
+	KUNIT_EXPECT_GE(test, c->in_flight, c->window / 2);
+	KUNIT_EXPECT_LE(test, c->in_flight, c->window / 2 + (64 << 10));
+	net_stream(net, 4 * LENGTH, 20000);
+	KUNIT_EXPECT_GE(test, c->in_flight, c->window * 7 / 8);
+	KUNIT_EXPECT_LE(test, link_to(net, B)->largest_burst * WIRE, 64 << 10);
+}
+
+/* A timer would cost more than a round trip. */
+static void a_short_path_is_not_paced(struct kunit *test)
+{
+	struct net *net = warm(test, 1000);
+
+	window_of(net)->window = 200 * WIRE;
+	send_round(net, 200);
+	KUNIT_EXPECT_EQ(test, link_to(net, B)->bulk, 200);
+}
+
+/* The link drops nothing, and its queue would soon delay heartbeats past the election timeout. */
+static void a_long_queue_counts_as_congestion(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct net_link *link = link_to(net, B);
+	u32 i;
+
+	link->datagram_us = 5000;
+	for (i = 0; i < 40; i++) {
+		net_stream(net, LENGTH, 100000);
+		KUNIT_EXPECT_LE(test, link->free_us, net->now_us + NET_TIMEOUT_US * 3 / 4);
+	}
+	KUNIT_EXPECT_GE(test, link->consumed, 40 * 100000 / 5000 * 95 / 100);
+}
+
+static struct kunit_case cases[] = {
+	KUNIT_CASE(the_estimate_follows_the_rfc),
+	KUNIT_CASE(the_estimate_is_the_rtt_of_the_link),
+	KUNIT_CASE(the_estimate_follows_a_longer_route),
+	KUNIT_CASE(the_timeout_doubles_up_to_a_limit),
+	KUNIT_CASE(slow_start_doubles_the_window),
+	KUNIT_CASE(the_window_has_a_maximum),
+	KUNIT_CASE(an_unused_window_does_not_grow),
+	KUNIT_CASE(loss_halves_the_window_once_per_round_trip),
+	KUNIT_CASE(after_a_loss_the_window_grows_linearly),
+	KUNIT_CASE(heavy_loss_leaves_the_smallest_window),
+	KUNIT_CASE(loss_in_a_light_flow_leaves_the_window),
+	KUNIT_CASE(slight_reordering_is_not_loss),
+	KUNIT_CASE(heavy_reordering_does_not_collapse_the_window),
+	KUNIT_CASE(a_large_window_is_paced),
+	KUNIT_CASE(a_short_path_is_not_paced),
+	KUNIT_CASE(a_long_queue_counts_as_congestion),
+	{}
+};
+
+NET_SUITE(congestion, cases);
