@@ -28,8 +28,9 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 {
 	if (r->now_us - at->sent_us < paxos_retry_us(r, member, at->resent))
 		return false;
+	/* A repetition restarts the wait for all members, so one that is down must not cause any. */
 	if (!paxos_reliable(&r->paths, member))
-		return true;
+		return paxos_in_contact(r, member);
 	/* Not while it is still on its way, or the peer is writing it to a slow disk. */
 	return paxos_feed_live(r) & paxos_bit(member) && r->peer[member].idle_us > at->sent_us &&
 	       !paxos_paths_pending(&r->paths, member, at->sent_us);
