@@ -11,7 +11,7 @@ FLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 	 -fsanitize=address,undefined -fno-sanitize-recover=all
 FUZZED := $(FLAGS) -fsanitize=fuzzer-no-link
 
-TARGETS := message journal node conf
+TARGETS := message journal node path conf
 TOOL := ../../userspace/paxosctl
 TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
 		address number cli/args group/conf cli/output group/setting cli/suggest \
@@ -30,6 +30,9 @@ $(OUT)/message $(OUT)/journal: $(OUT)/%: $(OUT)/%.o $(OUT)/port.o $(CORE_OBJECTS
 
 $(OUT)/node: $(OUT)/node.o $(OUT)/peer.o $(OUT)/world.o $(OUT)/port.o $(CORE_OBJECTS)
 	$(CLANG) $(FLAGS) -fsanitize=fuzzer -o $@ $^
+
+$(OUT)/path: $(OUT)/path.o $(OUT)/port.o $(CORE_OBJECTS)
+	$(CLANG) $(FLAGS) -fsanitize=fuzzer -Wl,--wrap=paxos_buf_new -o $@ $^
 
 $(OUT)/conf: $(OUT)/conf.o $(TOOL_OBJECTS)
 	$(CLANG) $(FLAGS) -fsanitize=fuzzer -o $@ $^ $(shell pkg-config --libs jansson uuid)
@@ -51,6 +54,8 @@ $(OUT)/tool_%.o: $(TOOL)/%.c | $(OUT)
 $(OUT)/tool_%.o: $(TOOL)/../lib/%.c | $(OUT)
 	$(CLANG) $(FUZZED) $(TOOL_FLAGS) -MMD -c -o $@ $<
 
+# Its checks walk every queue after each step, and tracing them would take most of the time.
+$(OUT)/path.o: override FUZZED := $(FLAGS)
 $(OUT)/conf.o: override FUZZED += $(TOOL_FLAGS)
 $(OUT)/%.o: %.c | $(OUT)
 	$(CLANG) $(FUZZED) -MMD -c -o $@ $<
