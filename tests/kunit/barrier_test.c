@@ -347,6 +347,79 @@ static void a_follower_asks_the_leader(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 1);
 }
 
+/* Callers @first to @last of C arrive before one flush.  Returns the number of the one request. */
+static u64 ask_batch(struct lab *lab, u64 first, u64 last)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_BARRIER, .now_us = lab->now_us };
+	struct node *node = &lab->node[C];
+
+	for (event.cookie = first; event.cookie < last; event.cookie++)
+		KUNIT_ASSERT_TRUE(lab->test, paxos_replica_step(node->replica, &event, node->fx));
+	ask_barrier(lab, C, last);
+	KUNIT_ASSERT_EQ(lab->test, lab_count(lab, C, A, PAXOS_BARRIER), 1);
+	return lab_take(lab, C, A, PAXOS_BARRIER)->message.number;
+}
+
+static struct lab *follower(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(C));
+
+	say_heartbeat(lab, A, C, ballot_of(1, A), 0);
+	return lab;
+}
+
+static void one_request_serves_a_batch(struct kunit *test)
+{
+	struct lab *lab = follower(test);
+	u64 cookie;
+
+	say_answer(lab, A, C, ask_batch(lab, 1, 100), 5);
+	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 100);
+	for (cookie = 1; cookie <= 100; cookie++)
+		KUNIT_EXPECT_EQ(test, lab_answer(lab, C, cookie)->slot, 5);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_BARRIER), 0);
+}
+
+/* A value may have been chosen between the leader's answer and the later calls. */
+static void an_answer_confirms_no_barrier_that_began_after_its_request(struct kunit *test)
+{
+	struct lab *lab = follower(test);
+	u64 early = ask_batch(lab, 1, 3), late = ask_batch(lab, 4, 6);
+
+	say_answer(lab, A, C, early, 5);
+	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 3);
+	/* These take the places of the first three, and then the old answer comes again. */
+	ask_batch(lab, 7, 9);
+	say_answer(lab, A, C, early, 5);
+	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 3);
+	say_answer(lab, A, C, late, 6);
+	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 6);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 4)->slot, 6);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 6)->slot, 6);
+}
+
+static void a_later_answer_replaces_a_lost_one(struct kunit *test)
+{
+	struct lab *lab = follower(test);
+
+	ask_batch(lab, 1, 3);
+	say_answer(lab, A, C, ask_batch(lab, 4, 6), 6);
+	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 6);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 1)->slot, 6);
+}
+
+static void a_new_leader_gets_one_request_at_once(struct kunit *test)
+{
+	struct lab *lab = follower(test);
+	u64 late;
+
+	ask_batch(lab, 1, 3);
+	late = ask_batch(lab, 4, 6);
+	say_heartbeat(lab, B, C, ballot_of(2, B), 0);
+	KUNIT_ASSERT_EQ(test, lab_count(lab, C, B, PAXOS_BARRIER), 1);
+	KUNIT_EXPECT_EQ(test, lab_take(lab, C, B, PAXOS_BARRIER)->message.number, late);
+}
+
 static void the_leader_answers_a_follower(struct kunit *test)
 {
 	u64 ballot, round;
@@ -620,6 +693,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(row_37_the_old_voters_confirm_nothing),
 	KUNIT_CASE(a_node_alone_needs_nobody),
 	KUNIT_CASE(a_follower_asks_the_leader),
+	KUNIT_CASE(one_request_serves_a_batch),
+	KUNIT_CASE(an_answer_confirms_no_barrier_that_began_after_its_request),
+	KUNIT_CASE(a_later_answer_replaces_a_lost_one),
+	KUNIT_CASE(a_new_leader_gets_one_request_at_once),
 	KUNIT_CASE(the_leader_answers_a_follower),
 	KUNIT_CASE(a_new_life_asks_anew),
 	KUNIT_CASE(a_leader_that_steps_down_drops_others_questions),

@@ -790,6 +790,22 @@ struct paxos_paths *lab_reliable(struct lab *lab, u8 which, u8 peer)
 	return &r->paths;
 }
 
+/* Queue @bytes on the path from @which to @peer, and send none.  0 empties all its paths. */
+void lab_backlog(struct lab *lab, u8 which, u8 peer, u32 bytes)
+{
+	struct paxos_replica *r = lab->node[which].replica;
+	u32 to = paxos_bit(paxos_replica_member(r, lab->node[peer].id)), length;
+	struct paxos_buf *buf = test_buf(NULL, PAXOS_MESSAGE_MAX);
+
+	if (!bytes)
+		paxos_paths_abandon(&r->paths);
+	for (; bytes; bytes -= length) {
+		length = port_min(bytes, PAXOS_MESSAGE_MAX);
+		paxos_paths_send(&r->paths, to, PAXOS_ACCEPT, buf, length, lab->now_us);
+	}
+	paxos_buf_put(buf);
+}
+
 /* Deliver the oldest such letter; false: there is none. */
 bool lab_deliver(struct lab *lab, u8 from, u8 to, u8 type)
 {

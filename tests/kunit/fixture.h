@@ -138,6 +138,7 @@ struct lab *lab_start_fresh(struct kunit *test, u8 nodes, u32 real);
 void lab_boot(struct lab *lab, u8 node);
 void lab_meet(struct lab *lab);
 struct paxos_paths *lab_reliable(struct lab *lab, u8 node, u8 peer);
+void lab_backlog(struct lab *lab, u8 node, u8 peer, u32 bytes);
 u8 lab_join(struct lab *lab);
 void lab_format(struct lab *lab, u8 node, u8 founders);
 void lab_restart(struct lab *lab, u8 node);
