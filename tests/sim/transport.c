@@ -57,7 +57,7 @@ static void send_burst(struct node *node, u32 member, const struct paxos_burst *
 
 	paxos_replica_head(node->replica, member, burst->type, &head);
 	to = node_of(node, head.to);
-	acks = burst->pieces == 1 && burst->type != PAXOS_HELLO &&
+	acks = burst->length + sizeof(ack) <= PAXOS_PIECE_MAX && burst->type != PAXOS_HELLO &&
 	       paxos_paths_ack(paths, member, head.to, now_us, &ack);
 	if (queued)
 		paxos_paths_sent(paths, burst, 1u << member, counter, now_us);
