@@ -135,7 +135,7 @@ static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u
 	u64 last = port_min(feed->last, r->delivered);
 
 	if (feed->next > last && leads && feed->next < r->next_slot) {
-		feed->next = paxos_proposer_replay(r, fx, to, feed->next);
+		feed->next = paxos_proposer_replay(r, fx, paxos_bit(to), feed->next);
 		feed->announced = false;
 	} else if (feed->next > last) {
 		paxos_feed_end(r, to);

@@ -240,8 +240,10 @@ static void chosen_by_votes(struct paxos_replica *r, struct paxos_slot *slot)
 static void count_vote(struct paxos_replica *r, struct paxos_slot *slot, u8 member)
 {
 	slot->votes |= paxos_bit(member);
-	if (paxos_is_majority(r, slot->slot, slot->votes))
-		chosen_by_votes(r, slot);
+	if (!paxos_is_majority(r, slot->slot, slot->votes))
+		return;
+	r->spare.fastest = slot->votes;
+	chosen_by_votes(r, slot);
 }
 
 /* One past the last slot that can be open, whatever promises say is chosen. */
@@ -402,7 +404,7 @@ static bool propose_in(struct paxos_replica *r, struct paxos_effects *fx, struct
 		r->open_bytes += entry->value.length;
 	r->next_slot++;
 	paxos_record_accepted(r, fx, slot);
-	accepts_add(r, fx, a, slot, paxos_feed_live(r));
+	accepts_add(r, fx, a, slot, paxos_feed_live(r) & ~r->spare.members);
 	return true;
 }
 
@@ -594,35 +596,39 @@ void paxos_proposer_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	struct accepts a = {};
 	u64 first;
 
-	if (!paxos_leads(r) || r->failed || r->low)
+	if (!paxos_leads(r) || r->failed)
 		return;
 	/* What we have learnt meanwhile, we need not propose. */
 	r->next_slot = port_max(r->next_slot, r->commit + 1);
-	if (!paxos_proposer_has_next(r))
+	if (r->low || !paxos_proposer_has_next(r)) {
+		paxos_spare_flush(r, fx, false);
 		return;
+	}
+	paxos_spare_begin(r, fx);
 	paxos_feed_backlogged(r);
 	first = r->next_slot;
 	if (propose_recovered(r, fx, &a) && !r->transfer_to && !paxos_basic_closing(r))
 		while (may_propose(r) && propose_next(r, fx, &a))
 			;
 	accepts_close(r, fx, &a);
+	paxos_spare_flush(r, fx, first != r->next_slot);
 	if (paxos_broadcasts(r))
 		tell_own_votes(r, fx, first);
 }
 
-/* Send @to one ACCEPT with our proposals from slot @from on.  Returns the slot after them. */
-u64 paxos_proposer_replay(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u64 from)
+/* Send the members @to one ACCEPT with our proposals from @from on.  Returns the next slot. */
+u64 paxos_proposer_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from)
 {
 	struct accepts a = {};
 	struct paxos_slot *at;
 
 	for (; from < open_end(r); from++) {
 		at = paxos_slot_at(r, from);
-		if (!at || !is_ours(r, at) || at->faulty || at->votes & paxos_bit(to))
+		if (!at || !is_ours(r, at) || at->faulty || !(to & ~at->votes))
 			continue;
 		if (a.open && accepts_full(&a, at))
 			break;
-		accepts_add(r, fx, &a, at, paxos_bit(to));
+		accepts_add(r, fx, &a, at, to);
 	}
 	accepts_close(r, fx, &a);
 	return from < open_end(r) ? from : r->next_slot;
@@ -786,5 +792,6 @@ void paxos_proposer_stop(struct paxos_replica *r)
 	r->ballot = 0;
 	r->promises = 0;
 	r->open_bytes = 0;
+	r->spare = (struct paxos_spare) {};
 	r->noop_due = false;
 }

@@ -362,6 +362,7 @@ static void on_message(struct paxos_replica *r, const struct paxos_head *head,
 		paxos_on_heartbeat_ack(r, m, from);
 		break;
 	case PAXOS_FORWARD:
+		peer->called_us = r->now_us;
 		paxos_on_forward(r, m, fx);
 		break;
 	case PAXOS_LEARN:
@@ -375,6 +376,7 @@ static void on_message(struct paxos_replica *r, const struct paxos_head *head,
 		paxos_on_trimmed(r, m, from);
 		break;
 	case PAXOS_BARRIER:
+		peer->called_us = r->now_us;
 		paxos_on_barrier(r, m, from);
 		break;
 	case PAXOS_BARRIER_ANSWER:
@@ -776,5 +778,5 @@ u64 paxos_replica_next_us(const struct paxos_replica *r)
 /* When flush has something to say though nothing has happened; ~0: never. */
 u64 paxos_replica_flush_us(const struct paxos_replica *r)
 {
-	return r->failed ? ~0ull : paxos_election_tells_us(r);
+	return r->failed ? ~0ull : port_min(paxos_election_tells_us(r), paxos_spare_due_us(r));
 }
