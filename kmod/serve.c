@@ -18,8 +18,6 @@
 #include "group.h"
 #include "serve.h"
 
-#define SERVE_MIN	2u	/* bodies that any run of the engine may send */
-
 static void serve_work(struct work_struct *work);
 
 void paxos_server_init(struct paxos_server *server)
@@ -121,12 +119,8 @@ bool paxos_serve_send(struct paxos_group *group, u64 fresh)
 {
 	struct paxos_served *served;
 	u64 sent = 0;
-	unsigned int i;
 
-	for (i = 0; i < SERVE_MIN || sent < 2 * fresh; i++) {
-		served = next_served(&group->server);
-		if (!served)
-			break;
+	while (sent <= 2 * fresh && (served = next_served(&group->server))) {
 		paxos_transmit_body(group, BIT(served->to), served->type, served->body,
 				    served->length);
 		sent += served->length;

@@ -36,7 +36,6 @@
 
 #define DRAIN_MAX	64u		/* as kmod/engine.c */
 #define RUN_NS_MAX	(HEARTBEAT_MS * 1000000u / 8)
-#define SERVE_MAX	2u
 #define SERVE_BODY	(16u << 10)
 #define RECEIVE_BUFFER	(8u << 20)
 #define LINK_QUEUE	50u		/* datagrams that wait for a thin link */
@@ -476,7 +475,7 @@ static bool serve_some(struct node *n)
 	u32 i, served = 0;
 
 	for (i = 0; i < NODES; i++)
-		while (n->job[i].count && (served++ < SERVE_MAX || n->credit))
+		while (n->job[i].count && (!served++ || n->credit))
 			serve(n, i);
 	n->credit = 0;
 	return served;
@@ -700,8 +699,8 @@ static void catch_up(u64 rate)
 	printf("# the log grew by %llu in %u ms, node 3 learnt %llu\n", node[0].r->commit - log, ms,
 	       node[2].r->commit - behind);
 	ok(ms < 5000, "the returning node catches up");
-	ok((node[0].r->commit - log) * 1000 / ms >= rate / 5,
-	   "the others keep a fifth of their rate meanwhile");
+	ok((node[0].r->commit - log) * 1000 / ms >= rate / 4,
+	   "the others keep a quarter of their rate meanwhile");
 	if (load->rtt_ms)
 		ok(node[2].r->commit - behind >= 4 * (node[0].r->commit - log),
 		   "it learns four times as fast as the log grows");
