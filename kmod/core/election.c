@@ -144,6 +144,14 @@ static bool hears_leader(const struct paxos_replica *r)
 				  r->listened_us < r->leader_heard_us + paxos_election_us(r));
 }
 
+/* On a thin link, large promises take longer than a timeout.  A new election would start over. */
+static bool phase_1_is_moving(const struct paxos_replica *r)
+{
+	u64 since_us = r->now_us - port_min(r->now_us, paxos_election_us(r) / 2);
+
+	return paxos_acceptor_answering(r, since_us) || paxos_proposer_collecting(r, since_us);
+}
+
 void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		      struct paxos_effects *fx)
 {
@@ -151,7 +159,7 @@ void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8
 
 	/* Rule 13: who is to go still finishes the old slots with the others. */
 	if (!paxos_may_promise(r) || !(r->voters & paxos_bit(r->self)) || paxos_disk_hangs(r) ||
-	    hears_leader(r))
+	    hears_leader(r) || phase_1_is_moving(r))
 		return;
 	if (m->ballot <= r->promised) {
 		paxos_nack(r, from, m->ballot, fx);
@@ -300,6 +308,8 @@ static void leader_tick(struct paxos_replica *r, struct paxos_effects *fx)
 
 void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
+	if (phase_1_is_moving(r))
+		paxos_election_patience(r);
 	if (is_basic(r)) {
 		paxos_basic_tick(r);
 		return;

@@ -269,6 +269,7 @@ u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 			continue;
 		acknowledge(path, lane, flight, acked);
 		lane->timeouts = 0;
+		lane->acked_us = now_us;
 		lane->active_us = now_us;
 		newest = flight->counter + 31 - __builtin_clz(acked);
 		if (paxos_serial_before(lane->largest, newest)) {

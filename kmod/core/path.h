@@ -70,6 +70,7 @@ struct paxos_lane {
 	bool suspected;			/* @suspect is set */
 	bool probe;			/* the next datagram ignores the window */
 	u8 timeouts;			/* since the last acknowledgment */
+	u64 acked_us;			/* a datagram was last acknowledged */
 	u64 active_us;			/* something was last sent or acknowledged */
 	u64 loss_us;			/* a datagram is then old enough to be lost; ~0: none is */
 };

@@ -197,6 +197,22 @@ static bool promise_fits(const struct paxos_replica *r, const struct paxos_messa
 	       m->slot && m->slot <= r->commit + 1 && !(r->promises & paxos_bit(from));
 }
 
+/* As candidate: has part of a promise that is still incomplete arrived after @since_us? */
+bool paxos_proposer_collecting(const struct paxos_replica *r, u64 since_us)
+{
+	u32 wanted = r->role == PAXOS_ROLE_CANDIDATE && r->ballot ? promises_wanted(r) : 0;
+	const struct paxos_path *path;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		path = wanted & paxos_bit(i) ? paxos_reliable(&r->paths, i) : NULL;
+		if (path && path->inbox.progress_us > since_us &&
+		    (r->peer[i].collected.number || paxos_paths_receiving(&r->paths, i)))
+			return true;
+	}
+	return false;
+}
+
 /*
  * Rule 13: promises may come, and count, long after we began to lead: of new
  * voters, or of those that were away.
