@@ -10,7 +10,7 @@ paxos-y := \
 	kmod/main.o kmod/group.o kmod/groups.o kmod/start.o kmod/engine.o kmod/request.o \
 	kmod/callers.o kmod/outcome.o kmod/chores.o kmod/notices.o \
 	kmod/why.o kmod/events.o kmod/stats.o kmod/retain.o kmod/log_claims.o \
-	kmod/serve.o kmod/buf.o kmod/pins.o kmod/watchdog.o kmod/priority.o \
+	kmod/serve.o kmod/buf.o kmod/pins.o kmod/watchdog.o kmod/priority.o kmod/handover.o \
 	kmod/extack.o kmod/trace.o kmod/api.o kmod/learners.o kmod/resume.o \
 	kmod/net/socket.o kmod/net/direct.o kmod/net/transmit.o kmod/net/seal.o \
 	kmod/net/cipher.o kmod/net/receive.o kmod/net/peers.o kmod/net/strays.o \
@@ -33,7 +33,8 @@ paxos-y := \
 	kmod/core/members.o kmod/core/faulty.o kmod/core/basic.o kmod/core/barrier.o \
 	kmod/core/transfer.o kmod/core/membership.o kmod/core/fullness.o \
 	kmod/core/trim.o kmod/core/renew.o kmod/core/install.o kmod/core/summary.o \
-	kmod/core/identity.o kmod/core/health.o kmod/core/reason.o
+	kmod/core/identity.o kmod/core/health.o kmod/core/reason.o \
+	kmod/core/succession.o kmod/core/latency.o
 
 ccflags-y := -I$(src)/include -I$(src)/include/uapi
 

@@ -288,6 +288,7 @@ void paxos_events_look(struct paxos_group *group)
 		tell_slots(group, view);
 		tell_filling(group);
 		tell_room(group);
+		paxos_handover_look(group);
 		group->events.viewed = true;
 		break;
 	}

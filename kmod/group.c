@@ -8,8 +8,8 @@
  * Until the answer the namespace is held: it stays as long as the disk hangs.
  *
  * Whoever takes a group off that list (group del, the namespace's exit) ends
- * it, by queueing end_work once: it stops replay, thread and serving, answers
- * all callers, closes socket and journal, tells who asked, and drops the list's
+ * it, by queueing end_work once: it hands leadership over, stops replay, thread and
+ * serving, answers all callers, closes socket and journal, tells who asked, and drops the list's
  * reference.  When it runs nobody else can reach the group but holders of
  * references, and these find the queue closed and the log gone; the memory goes
  * with the last reference, from any context.
@@ -119,6 +119,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	paxos_learners_init(&group->learners);
 	paxos_pins_init(&group->pins);
 	paxos_stats_init(&group->stats);
+	paxos_handover_init(&group->leadership, request->priority);
 	if (alloc_parts(group)) {
 		free_parts(group);
 		vfree(group);
@@ -366,6 +367,7 @@ static void end_work(struct work_struct *work)
 	const u64 *count = group->stats.now.count;
 	LIST_HEAD(done);
 
+	paxos_handover_before_stop(group);
 	/* The start has the replica until it is done, the thread from then on. */
 	WRITE_ONCE(group->stop, true);
 	cancel_work_sync(&group->start_work);

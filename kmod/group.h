@@ -21,6 +21,7 @@
 #include "core/pieces.h"
 #include "core/replica.h"
 #include "events.h"
+#include "handover.h"
 #include "learners.h"
 #include "log_claims.h"
 #include "notices.h"
@@ -144,6 +145,7 @@ struct paxos_group {
 	struct paxos_keys *keys;
 	struct paxos_incoming *incoming;
 	struct paxos_events events;
+	struct paxos_leadership leadership;
 	u64 nonce;
 	u64 now_us;			/* of this run */
 	u64 wake_us;			/* when to run at the latest */
@@ -194,6 +196,7 @@ struct paxos_group_request {
 	kgid_t gid;			/* or INVALID_GID */
 	bool gid_snapshots;		/* its members may trim, too */
 	u64 retain;			/* slots to keep; 0: users trim */
+	u8 priority;
 	bool insecure;			/* datagrams are not sealed */
 	const u8 *key, *next_key;	/* PAXOS_KEY_SIZE bytes each; NULL: none */
 	const struct nlattr *name_attr, *device_attr, *listen_attr, *role_attr, *node_attr;

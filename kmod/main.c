@@ -64,11 +64,16 @@ static int __init paxos_begin(void)
 	err = register_pernet_device(&net_operations);
 	if (err)
 		goto destroy_workqueues;
-	err = paxos_nl_register();
+	err = paxos_handover_register();
 	if (err)
 		goto unregister_pernet;
+	err = paxos_nl_register();
+	if (err)
+		goto unregister_handover;
 	return 0;
 
+unregister_handover:
+	paxos_handover_unregister();
 unregister_pernet:
 	unregister_pernet_device(&net_operations);
 destroy_workqueues:
@@ -79,6 +84,7 @@ destroy_workqueues:
 static void __exit paxos_end(void)
 {
 	paxos_nl_unregister();
+	paxos_handover_unregister();
 	unregister_pernet_device(&net_operations);
 	destroy_workqueues();
 }

@@ -54,6 +54,7 @@ static void settle(struct paxos_group *group, struct paxos_settings *settings)
 		.seed = get_random_u64(),
 		.heartbeat_ms = group->heartbeat_ms,
 		.election_ms = group->election_ms,
+		.priority = READ_ONCE(group->leadership.priority),
 	};
 	/* The incarnation is durable before the replica starts: paxos_journal_begin(). */
 	paxos_restore_settings(paxos_journal_super(group->journal), settings);

@@ -9,6 +9,7 @@
 #include <linux/kernel.h>
 #include <linux/math64.h>
 
+#include "core/latency.h"
 #include "disk/journal.h"
 #include "group.h"
 #include "why.h"
@@ -118,10 +119,10 @@ static void say_claim(const struct paxos_group *group, struct paxos_view *view, 
 	}
 }
 
-/* So long is no accident: the group would have elected another leader twice. */
+/* So long is no accident: twice the limit for a hung disk. */
 static bool too_long(const struct paxos_group *group, u64 took_us)
 {
-	return took_us >= 2 * (u64)group->election_ms * USEC_PER_MSEC;
+	return took_us >= 2 * max_t(u64, group->election_ms * USEC_PER_MSEC, PAXOS_HUNG_MIN_US);
 }
 
 /* In these a node would vote, or come to, but for its disk. */

@@ -80,6 +80,11 @@ definitions:
     doc: of ELECTION_MS
   -
     type: const
+    name: priority-max
+    value: 255
+    doc: Highest PRIORITY
+  -
+    type: const
     name: key-size
     value: 32
     doc: bytes in a key
@@ -801,6 +806,12 @@ attribute-sets:
         type: string
         doc: >-
           Name of a claim; same syntax as GROUP
+      -
+        name: priority
+        type: u8
+        doc: >-
+          Of this node, default 0. A leader hands over to a healthy voter with
+          a higher one
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1157,6 +1168,23 @@ attribute-sets:
         type: u32
         doc: >-
           As in GROUP_ADD
+      -
+        name: priority
+        type: u8
+        doc: >-
+          As in GROUP_ADD
+      -
+        name: pinned
+        type: u8
+        doc: >-
+          1 if this node leads because of a LEADER_TRANSFER, and therefore
+          ignores priorities
+      -
+        name: slow-disk
+        type: u8
+        doc: >-
+          1 if this node's disk is much slower than those of a majority, or was
+          when it recently led. It is then the last choice as leader
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1417,6 +1445,16 @@ attribute-sets:
         doc: >-
           Datagrams retransmitted to it since either node started; only with
           WINDOW
+      -
+        name: priority
+        type: u8
+        doc: >-
+          As in STATUS; absent: it has not been heard from
+      -
+        name: slow-disk
+        type: u8
+        doc: >-
+          As in STATUS
   -
     name: event
     name-prefix: paxos-event-a-
@@ -1660,11 +1698,12 @@ operations:
         INSECURE (with both, datagrams with and without a key are taken, and
         none is sealed); takes NEXT_KEY beside KEY alone, HEARTBEAT_MS,
         ELECTION_MS, MODE, LEARN, ROLE, NODE (a device of another node is
-        refused), GID, GID_SNAPSHOTS and RETAIN. Answers with one GROUP_ADD
-        message: GROUP, NODE, CLUSTER. The acknowledgment, too, comes when the
-        disk has said whose it is; who does not wait for it finds no group yet
-        (ENOENT, with a message that says so). The journal is replayed
-        afterwards, in state "starting". EEXIST: the name is taken, or another
+        refused), GID, GID_SNAPSHOTS, RETAIN and PRIORITY. Answers with one
+        GROUP_ADD message: GROUP, NODE, CLUSTER. The acknowledgment, too,
+        comes when the disk has said whose it is; who does not wait for it
+        finds no group yet (ENOENT, with a message that says so). The journal
+        is replayed afterwards, in state "starting".
+        EEXIST: the name is taken, or another
         group here is this node of this cluster; EBUSY: the device or the
         address is in use; EMEDIUMTYPE: the device holds something else, or is
         another node's; EPROTONOSUPPORT: it has another version of the disk
@@ -1696,6 +1735,7 @@ operations:
             - gid-snapshots
             - key
             - next-key
+            - priority
         reply:
           attributes:
             - group
@@ -1707,7 +1747,8 @@ operations:
         Stop and remove GROUP. Acknowledged at once; answered with a GROUP_DEL
         message (GROUP) when the device is free again. What is pending in the
         group is answered with ESHUTDOWN before. EBUSY: kernel code needs the
-        group to stay; the message says who.
+        group to stay; the message says who. A leader hands over first, which
+        delays the answer by at most two seconds.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2140,8 +2181,8 @@ operations:
     -
       name: group-set
       doc: >-
-        Change settings of the running GROUP: RETAIN (0 disables it). Answers
-        with GROUP_SET: GROUP.
+        Change settings of the running GROUP: RETAIN (0 disables it) and
+        PRIORITY. Answers with GROUP_SET: GROUP.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2149,6 +2190,7 @@ operations:
           attributes:
             - group
             - retain
+            - priority
         reply:
           attributes:
             - group

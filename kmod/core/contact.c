@@ -127,6 +127,7 @@ static void say_summary(const struct paxos_replica *r, struct paxos_writer *writ
 	};
 
 	memcpy(summary.seed, r->table.seed, sizeof(summary.seed));
+	paxos_succession_report(r, &summary);
 	paxos_summary_write(&summary, node, writer);
 }
 

@@ -2,12 +2,19 @@
 /*
  * Election: who leads.
  *
- * A follower that hears no leader for a random one to two election timeouts
+ * When the leader has been silent for an election timeout, the followers take turns in the
+ * order of succession.c; later attempts come after a random one to two timeouts.  A candidate
  * asks for pre-votes, which change nothing anywhere (Ongaro, 9.6), and only
  * with a majority of them runs phase 1 with a new round.  A leader that hears
  * no majority, or whose disk hangs, steps down.  Safety rests on none of this (rule 12).
  */
 #include "state.h"
+
+/* The time that one follower has to itself for its pre-votes and its PREPARE. */
+static u64 turn_us(const struct paxos_replica *r)
+{
+	return paxos_election_us(r) / 4;
+}
 
 /* Begin to be patient anew: one to two election timeouts. */
 void paxos_election_patience(struct paxos_replica *r)
@@ -116,26 +123,34 @@ void paxos_election_campaign(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_proposer_prepare(r, fx);
 }
 
-/* Would a majority have us?  Nobody's state changes by the question. */
-static void ask_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
+static void send_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_message m = {
 		.type = PAXOS_PREVOTE,
-		.ballot = next_ballot(r),
+		.ballot = r->wanted,
 		.commit = r->commit,
 	};
 
+	paxos_send(fx, r->voters & r->everyone & ~r->prevotes, 0, &m);
+}
+
+/* Would a majority have us?  Nobody's state changes by the question. */
+static void ask_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	u64 ballot = next_ballot(r);
+
 	paxos_election_step_down(r);
-	if (!m.ballot)
+	if (!ballot)
 		return;
 	r->role = PAXOS_ROLE_CANDIDATE;
 	r->leader_ballot = 0;
-	r->wanted = m.ballot;
+	r->wanted = ballot;
+	r->prevote_until_us = r->now_us + turn_us(r);
 	r->prevotes = paxos_bit(r->self);
 	if (paxos_is_window_majority(r, r->prevotes))
 		paxos_election_campaign(r, fx);
 	else
-		paxos_send(fx, r->voters & r->everyone, 0, &m);
+		send_prevotes(r, fx);
 }
 
 static bool hears_leader(const struct paxos_replica *r)
@@ -266,13 +281,20 @@ void paxos_election_beat(struct paxos_replica *r, struct paxos_effects *fx)
 	beat(r, fx, r->everyone, false);
 }
 
+/* A follower whose next batch is full reads nothing until its write has completed. */
+static u64 silence_us(const struct paxos_replica *r, unsigned int member)
+{
+	return port_min(paxos_election_us(r) + 2ull * paxos_latency_of(r, member),
+			paxos_hung_us(r));
+}
+
 static bool heard_by_majority(const struct paxos_replica *r)
 {
 	u32 heard = paxos_bit(r->self);
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (r->listened_us < r->peer[i].acked_us + paxos_election_us(r))
+		if (r->listened_us < r->peer[i].acked_us + silence_us(r, i))
 			heard |= paxos_bit(i);
 	return paxos_is_window_majority(r, heard);
 }
@@ -306,6 +328,26 @@ static void leader_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_election_beat(r, fx);
 }
 
+/* The time that phase 1 may spend writing, beyond the half timeout that is always there. */
+static u64 disk_allowance_us(const struct paxos_replica *r)
+{
+	u64 writing_us = PAXOS_PHASE_1_WRITES * paxos_latency_of_quorum(r);
+
+	return writing_us - port_min(writing_us, paxos_election_us(r) / 2);
+}
+
+static bool is_due(const struct paxos_replica *r)
+{
+	u64 timeout_us = r->leader_heard_us + paxos_election_us(r);
+
+	/* No node has campaigned since the leader was last heard. */
+	if (r->leader_ballot && r->promised <= r->leader_ballot)
+		return r->listened_us > timeout_us &&
+		       r->listened_us >= timeout_us + paxos_succession_rank(r) * turn_us(r);
+	return r->listened_us >= r->deadline_us &&
+	       r->listened_us >= r->deadline_us + disk_allowance_us(r);
+}
+
 void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (phase_1_is_moving(r))
@@ -321,9 +363,13 @@ void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	if (r->leader_ballot &&
 	    r->listened_us >= r->leader_heard_us + 2 * paxos_election_us(r))
 		r->leader_ballot = 0;
-	if (paxos_may_lead(r) && !paxos_disk_hangs(r) && r->listened_us >= r->deadline_us &&
-	    !paxos_trim_keeps_from_leading(r))
+	if (!paxos_may_lead(r) || paxos_disk_hangs(r))
+		return;
+	if (is_due(r) && !paxos_trim_keeps_from_leading(r))
 		ask_prevotes(r, fx);
+	/* A voter that heard the leader a little later withholds its pre-vote a little longer. */
+	else if (r->wanted && r->now_us < r->prevote_until_us)
+		send_prevotes(r, fx);
 }
 
 /* Do followers learn from the leader what is chosen, and lack some of it? */

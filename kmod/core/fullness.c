@@ -5,7 +5,7 @@
  * A node whose journal fills up says so in what it sends anyway, some time before it
  * takes nothing new: what is open by then still fits everywhere.  While no majority has
  * room, new values are refused where they come up, and what has left waits.  A leader
- * that has none itself hands over to a voter that has.
+ * that has none itself hands over to a voter that has (succession.c).
  */
 #include "state.h"
 
@@ -52,24 +52,6 @@ bool paxos_fullness_refuses(const struct paxos_replica *r, const struct paxos_ef
 	return r->no_room || fx->journal_full;
 }
 
-/* To one after the other; in between, an administrator's choice has its time. */
-static void hand_over(struct paxos_replica *r, const struct paxos_effects *fx)
-{
-	u32 roomy = voters_there(r, fx, false);
-	unsigned int i, at;
-
-	if (r->handed_us && r->now_us - r->handed_us < 2 * paxos_election_us(r))
-		return;
-	for (i = 1; i <= r->members; i++) {
-		at = (r->handed_to + i) % r->members;
-		if (!(roomy & paxos_bit(at)) || !paxos_transfer_begin(r, r->member[at].node))
-			continue;
-		r->handed_to = at;
-		r->handed_us = r->now_us;
-		return;
-	}
-}
-
 static void judge(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	bool before = r->no_room;
@@ -94,6 +76,4 @@ void paxos_fullness_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		judge(r, fx);
 	else if (!r->leader_ballot)
 		r->no_room = false;
-	if (paxos_leads(r) && fx->journal_full && !r->no_room)
-		hand_over(r, fx);
 }

@@ -89,7 +89,8 @@ static bool out_of_reach(const struct paxos_replica *r)
 	return false;
 }
 
-static bool is_able(const struct paxos_replica *r, unsigned int i)
+/* Could member @i vote on a new value now? */
+bool paxos_health_able(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
 
@@ -105,7 +106,7 @@ static u32 able_voters(const struct paxos_replica *r)
 	u32 able = 0;
 
 	for (i = 0; i < r->members; i++)
-		if (r->voters & paxos_bit(i) && is_able(r, i))
+		if (r->voters & paxos_bit(i) && paxos_health_able(r, i))
 			able |= paxos_bit(i);
 	return able;
 }

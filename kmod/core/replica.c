@@ -400,7 +400,9 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	if (r->failed)
 		return;
 	paxos_contact_tick(r);
+	paxos_latency_tick(r);
 	paxos_election_tick(r, fx);
+	paxos_succession_tick(r, fx);
 	paxos_proposer_tick(r, fx);
 	paxos_catchup_tick(r, fx);
 	paxos_learner_tick(r, fx);
@@ -665,6 +667,7 @@ static void flush_chores(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_upgrade_flush(r, fx);
 	paxos_basic_flush(r, fx);
 	paxos_barrier_flush(r, fx);
+	paxos_succession_flush(r);
 	paxos_transfer_flush(r, fx);
 	paxos_membership_flush(r, fx);
 	paxos_install_flush(r, fx);

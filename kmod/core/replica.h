@@ -57,6 +57,7 @@ struct paxos_settings {
 	u64 seed;			/* of the generator of random timeouts */
 	u32 heartbeat_ms;
 	u32 election_ms;
+	u8 priority;			/* a voter with a higher one is preferred as leader */
 	u64 alone;			/* configurations before this slot mean us alone */
 	struct paxos_super_ancestor ancestor[PAXOS_DISK_ANCESTORS];
 };
@@ -69,6 +70,8 @@ struct paxos_peer_view {
 	u16 reason_code;		/* enum paxos_reason: why it cannot; 0: not reported */
 	u32 version;			/* PAXOS_VERSION_CODE of its module; 0: not heard from */
 	u8 rules;			/* newest log format it supports; 0: not heard from */
+	u8 priority;
+	bool slow;			/* its disk is, or was when it recently led */
 	bool accepted;			/* in slot @open of the view, as far as we know */
 	bool deaf;			/* it reports that it does not hear this node */
 	bool heard;
@@ -83,6 +86,22 @@ struct paxos_peer_view {
 	bool known;			/* @disk is confirmed */
 	u8 disk[16];
 	struct paxos_endpoint endpoint;	/* as the configuration has it */
+};
+
+/* Why leadership is transferred.  A TRANSFER carries it; version 0.1.0 always sends 0. */
+enum paxos_cause {
+	PAXOS_CAUSE_REQUEST,		/* of an administrator */
+	PAXOS_CAUSE_STOP,
+	PAXOS_CAUSE_FULL,
+	PAXOS_CAUSE_SLOW,
+	PAXOS_CAUSE_PRIORITY,
+};
+
+/* A leader's attempt to hand over by itself. */
+struct paxos_handover {
+	u32 number;			/* from 1; 0: there was none */
+	u16 to;
+	u8 cause;			/* enum paxos_cause */
 };
 
 /* What the world may know of a replica: a copy, for readers. */
@@ -102,6 +121,10 @@ struct paxos_view {
 	int tolerance;			/* further voter failures that leave a quorum */
 	bool can_vote;			/* this node is a voter and is able to vote */
 	bool safe_to_stop;		/* the other able voters are a majority */
+	bool slow;			/* as for a peer */
+	bool pinned;			/* it leads on request, whatever the priorities are */
+	bool may_stop;			/* paxos_replica_prepare_stop() has finished */
+	struct paxos_handover handover;	/* the latest */
 	u8 rules;			/* log format in effect */
 	struct paxos_lineage lineage;
 	u16 reason_code;		/* enum paxos_reason; 0 if @reason is empty */
@@ -139,6 +162,9 @@ const struct paxos_table *paxos_replica_base(const struct paxos_replica *replica
 const struct paxos_table *paxos_replica_table(const struct paxos_replica *replica);
 void paxos_replica_served(struct paxos_replica *replica, u32 member, u64 from, u64 count);
 void paxos_replica_trim_all(struct paxos_replica *replica, u64 slot, u64 now_us);
+void paxos_replica_wrote(struct paxos_replica *replica, u64 writes, u64 total_us);
+void paxos_replica_set_priority(struct paxos_replica *replica, u8 priority);
+void paxos_replica_prepare_stop(struct paxos_replica *replica, u64 now_us);
 void paxos_replica_base_again(struct paxos_replica *replica, struct paxos_effects *fx);
 const struct paxos_config *paxos_replica_config(const struct paxos_replica *replica);
 int paxos_replica_member(const struct paxos_replica *replica, u16 node);

@@ -16,11 +16,18 @@
 
 #define FOUNDER_SHIFT	16	/* above the impairment */
 
+/* These share a field with the write latency, which has the low 32 bits. */
+#define PRIORITY_SHIFT	32
+#define SLOW		0x10000000000ull
+#define STOPPING	0x20000000000ull
+
 void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct paxos_writer *writer)
 {
 	struct paxos_claim item = {
 		.life = summary->version,
 		.incarnation = summary->links,
+		.durable = summary->write_us | (u64)summary->priority << PRIORITY_SHIFT |
+			   (summary->slow ? SLOW : 0) | (summary->stopping ? STOPPING : 0),
 		.promised = summary->impairment | summary->founder_rules << FOUNDER_SHIFT,
 		.written = (summary->deaf ? DEAF : 0) | (summary->quorum ? QUORUM : 0) |
 			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
@@ -43,6 +50,10 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.version = item.claim.life,
 			.impairment = item.claim.promised,
 			.links = item.claim.incarnation,
+			.write_us = item.claim.durable,
+			.priority = item.claim.durable >> PRIORITY_SHIFT,
+			.slow = item.claim.durable & SLOW,
+			.stopping = item.claim.durable & STOPPING,
 			.founder_rules = item.claim.promised >> FOUNDER_SHIFT,
 			.deaf = item.claim.written & DEAF,
 			.quorum = item.claim.written & QUORUM,

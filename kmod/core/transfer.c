@@ -69,15 +69,22 @@ bool paxos_transfer_give_up(struct paxos_replica *r, u64 cookie, struct paxos_ef
 	return true;
 }
 
-/* As leader: begin to hand over, if that makes sense; false: it does not. */
-bool paxos_transfer_begin(struct paxos_replica *r, u16 node)
+/* As leader: begin to hand over to @node, and give up after @limit_us. */
+void paxos_transfer_begin(struct paxos_replica *r, u16 node, enum paxos_cause cause, u64 limit_us)
 {
-	if (r->transfer_to || node == r->settings.node || objection(r, node))
-		return false;
 	r->transfer_to = node;
-	r->transfer_us = r->now_us;
+	r->transfer_cause = cause;
+	r->transfer_until_us = r->now_us + limit_us;
 	r->transfer_told_us = 0;
-	return true;
+}
+
+/* As leader: an administrator wants @node to lead. */
+static void requested(struct paxos_replica *r, u16 node)
+{
+	if (node == r->settings.node)
+		r->succession.pinned = r->ballot;
+	else if (!r->transfer_to && !objection(r, node))
+		paxos_transfer_begin(r, node, PAXOS_CAUSE_REQUEST, paxos_election_us(r));
 }
 
 /* The leader tells us to lead; we need no pre-votes: it gives way. */
@@ -90,6 +97,8 @@ static void take_over(struct paxos_replica *r, const struct paxos_message *m,
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(m->ballot));
 	paxos_election_step_down(r);
 	paxos_election_campaign(r, fx);
+	if (m->number == PAXOS_CAUSE_REQUEST)
+		r->succession.pinned = r->ballot;
 }
 
 /* With a ballot, the word of its owner to us; without, somebody's wish to the leader. */
@@ -100,7 +109,7 @@ void paxos_on_transfer(struct paxos_replica *r, const struct paxos_message *m, u
 		return;
 	if (!m->ballot) {
 		if (paxos_leads(r))
-			paxos_transfer_begin(r, m->slot);
+			requested(r, m->slot);
 	} else if (m->slot == r->settings.node && paxos_ballot_valid(m->ballot) &&
 		   paxos_ballot_node(m->ballot) == r->member[from].node) {
 		take_over(r, m, fx);
@@ -114,21 +123,23 @@ static void send(struct paxos_replica *r, u8 to, u64 ballot, u16 node, struct pa
 		.ballot = ballot,
 		.slot = node,
 		.commit = r->commit,
+		.number = ballot ? r->transfer_cause : PAXOS_CAUSE_REQUEST,
 	};
 
 	paxos_send(fx, paxos_bit(to), 0, &m);
 }
 
-/* As leader, while handing over: for at most an election timeout. */
+/* As leader, while handing over.  New values wait, so a lost TRANSFER is soon repeated. */
 static void hand_over(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int to = paxos_replica_member(r, r->transfer_to);
 
-	if (to < 0 || r->now_us - r->transfer_us >= paxos_election_us(r)) {
+	if (to < 0 || r->now_us >= r->transfer_until_us) {
 		r->transfer_to = 0;
+		r->chores = true;
 		return;
 	}
-	if (r->transfer_told_us && r->now_us - r->transfer_told_us < paxos_heartbeat_us(r))
+	if (r->transfer_told_us && r->now_us - r->transfer_told_us < paxos_heartbeat_us(r) / 8)
 		return;
 	r->transfer_told_us = r->now_us;
 	send(r, to, r->ballot, r->transfer_to, fx);
@@ -148,23 +159,30 @@ static void ask(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	r->transfer_sent_us = r->now_us;
 	if (paxos_leads(r))
-		paxos_transfer_begin(r, r->transfer_wanted);
+		requested(r, r->transfer_wanted);
 	else
 		send(r, leader, 0, r->transfer_wanted, fx);
+}
+
+/* How long a caller waits for the outcome.  An election needs several writes. */
+static u64 patience_us(const struct paxos_replica *r)
+{
+	return 3 * paxos_election_us(r) + 8 * paxos_latency_of_quorum(r);
 }
 
 void paxos_transfer_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!paxos_room(fx, 2 * PAXOS_SMALL_MESSAGE) || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
+	/* Even a node that already leads is asked, so that it stays despite the priorities. */
+	if (r->transfer_wanted)
+		ask(r, fx);
 	if (r->transfer_wanted && r->leader_ballot &&
 	    paxos_ballot_node(r->leader_ballot) == r->transfer_wanted)
 		finish(r, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, fx);
 	else if (r->transfer_wanted && r->transfer_asked_us &&
-		 r->now_us - r->transfer_asked_us >= 3 * paxos_election_us(r))
+		 r->now_us - r->transfer_asked_us >= patience_us(r))
 		finish(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
-	else if (r->transfer_wanted)
-		ask(r, fx);
 	if (r->transfer_to)
 		hand_over(r, fx);
 }

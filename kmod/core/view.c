@@ -156,6 +156,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 	}
 	v->state = state_of(r, v);
 	paxos_health_view(r, v);
+	paxos_succession_view(r, v);
 	paxos_identity_view(r, &v->lineage);
 	paxos_reason_view(r, v);
 }
@@ -172,7 +173,8 @@ bool paxos_replica_view_moves(const struct paxos_replica *r, struct paxos_view *
 	if (v->state != PAXOS_STATE_OK || v->damaged || r->failed || r->forgotten ||
 	    r->outvoted || r->repairs || v->role != role || v->leader != leader ||
 	    v->config != r->table.newest.slot || v->trim != r->trim || v->peers != r->members ||
-	    v->rules != r->table.rules || !v->lineage.known || r->founder.displaced_by)
+	    v->rules != r->table.rules || !v->lineage.known || r->founder.displaced_by ||
+	    r->succession.stopping)
 		return false;
 	/* The tolerance changes when a new configuration takes effect. */
 	if (v->config && v->delivered + 1 < v->config + PAXOS_WINDOW)

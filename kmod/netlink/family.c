@@ -23,7 +23,7 @@
 #include "../extack.h"
 #include "family.h"
 
-static const struct nla_policy group_add_policy[PAXOS_A_NEXT_KEY + 1] = {
+static const struct nla_policy group_add_policy[PAXOS_A_PRIORITY + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE]	= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE_FD]	= { .type = NLA_S32 },
@@ -40,6 +40,7 @@ static const struct nla_policy group_add_policy[PAXOS_A_NEXT_KEY + 1] = {
 	[PAXOS_A_GID_SNAPSHOTS]	= { .type = NLA_FLAG },
 	[PAXOS_A_KEY]		= { .type = NLA_BINARY },
 	[PAXOS_A_NEXT_KEY]	= { .type = NLA_BINARY },
+	[PAXOS_A_PRIORITY]	= { .type = NLA_U8 },
 };
 
 static const struct nla_policy group_policy[PAXOS_A_GROUP + 1] = {
@@ -132,9 +133,10 @@ static const struct nla_policy claim_del_policy[PAXOS_A_CLAIM + 1] = {
 	[PAXOS_A_CLAIM]		= { .type = NLA_STRING },
 };
 
-static const struct nla_policy group_set_policy[PAXOS_A_RETAIN + 1] = {
+static const struct nla_policy group_set_policy[PAXOS_A_PRIORITY + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_RETAIN]	= { .type = NLA_U64 },
+	[PAXOS_A_PRIORITY]	= { .type = NLA_U8 },
 };
 
 /* What a command takes: a policy, with the highest attribute it names. */
@@ -223,7 +225,7 @@ static const struct genl_ops operations[] = {
 	{
 		.cmd = PAXOS_CMD_GROUP_ADD,
 		.doit = group_add_doit,
-		TAKES(group_add_policy, PAXOS_A_NEXT_KEY),
+		TAKES(group_add_policy, PAXOS_A_PRIORITY),
 	}, {
 		.cmd = PAXOS_CMD_GROUP_DEL,
 		.doit = group_del_doit,
@@ -325,7 +327,7 @@ static const struct genl_ops operations[] = {
 	}, {
 		.cmd = PAXOS_CMD_GROUP_SET,
 		.doit = group_set_doit,
-		TAKES(group_set_policy, PAXOS_A_RETAIN),
+		TAKES(group_set_policy, PAXOS_A_PRIORITY),
 	},
 };
 

@@ -168,10 +168,12 @@ static int parse_addition(struct addition *addition, struct genl_info *info)
 {
 	struct paxos_group_request *request = &addition->request;
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
+	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	int err;
 
 	request->name = addition->name;
 	request->retain = retain ? nla_get_u64(retain) : 0;
+	request->priority = priority ? nla_get_u8(priority) : 0;
 	request->gid_snapshots = nla_get_flag(info->attrs[PAXOS_A_GID_SNAPSHOTS]);
 	request->name_attr = info->attrs[PAXOS_A_GROUP];
 	request->device_attr = info->attrs[PAXOS_A_DEVICE];
@@ -293,6 +295,7 @@ put_asker:
 
 int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 {
+	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	struct paxos_group *group;
 	struct sk_buff *answer;
@@ -306,6 +309,8 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	if (answer) {
 		if (retain)
 			paxos_retain_set(group, nla_get_u64(retain));
+		if (priority)
+			paxos_handover_set_priority(group, nla_get_u8(priority));
 		genlmsg_end(answer, head);
 		err = genlmsg_reply(answer, info);
 	}

@@ -154,6 +154,8 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 	    (peer->reason_code && nla_put_u16(skb, PAXOS_PEER_A_REASON_CODE, peer->reason_code)) ||
 	    (peer->version && nla_put_u32(skb, PAXOS_PEER_A_VERSION, peer->version)) ||
 	    (peer->rules && nla_put_u8(skb, PAXOS_PEER_A_LOG_FORMAT_MAX, peer->rules)) ||
+	    (peer->version && nla_put_u8(skb, PAXOS_PEER_A_PRIORITY, peer->priority)) ||
+	    nla_put_u8(skb, PAXOS_PEER_A_SLOW_DISK, peer->slow) ||
 	    nla_put_u32(skb, PAXOS_PEER_A_RTT_US, peer->rtt_us) ||
 	    nla_put_u8(skb, PAXOS_PEER_A_FULL, peer->full) ||
 	    (peer->heard && nla_put_u16(skb, PAXOS_PEER_A_USED, peer->used)) ||
@@ -275,6 +277,8 @@ static bool put_view(struct sk_buff *skb, const struct snapshot *shot)
 	       nla_put_s32(skb, PAXOS_STATUS_A_TOLERANCE, view->tolerance) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_SAFE_TO_STOP, view->safe_to_stop) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_CAN_VOTE, view->can_vote) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_PINNED, view->pinned) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_SLOW_DISK, view->slow) ||
 	       (view->rules && nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT, view->rules)) ||
 	       (view->leader && nla_put_u16(skb, PAXOS_STATUS_A_LEADER, view->leader)) ||
 	       put_u64(skb, PAXOS_STATUS_A_BALLOT, view->ballot) ||
@@ -410,6 +414,7 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    (retain && put_u64(skb, PAXOS_STATUS_A_RETAIN, retain)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_HEARTBEAT_MS, group->heartbeat_ms) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_ELECTION_MS, group->election_ms) ||
+	    nla_put_u8(skb, PAXOS_STATUS_A_PRIORITY, READ_ONCE(group->leadership.priority)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_RULES) ||
 	    put_keys(skb, shot) || put_view(skb, shot) || put_lineage(skb, &shot->view.lineage) ||

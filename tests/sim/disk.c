@@ -505,11 +505,12 @@ void disk_begin(struct node *node, const struct paxos_vow *vow)
 	disk->next_sequence++;
 	paxos_batch_start(node->batch, disk->next_sequence);
 	flight->busy = true;
-	time += sim_below(sim, time + 1);
+	time += sim_below(sim, time + 1) + node->slow_us;
 	if (sim_chance(sim, sim->config.stall_ppm)) {
 		fault_did(FAULT_STALLED);
 		time += sim_below(sim, port_min(SECOND_US, 4000ull * sim->config.election_ms));
 	}
+	flight->took_us = time;
 	sim_push(sim, time, HAPPENS_WRITTEN, node->index, node->life);
 	if (node->doom && !--node->doom)
 		sim_push(sim, sim_below(sim, time + 1), HAPPENS_DOOM, node->index, node->life);

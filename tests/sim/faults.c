@@ -252,6 +252,7 @@ void faults_next(struct sim *sim)
 void faults_begin(struct sim *sim)
 {
 	sim->faults = true;
+	leadership_begin(sim);
 	if (sim->config.twin)
 		sim_push(sim, sim->config.twin_early ? 0 : sim_scaled(sim, 100000, 8 * SECOND_US),
 			 HAPPENS_TWIN, 0, 0);
@@ -319,6 +320,7 @@ void faults_end(struct sim *sim)
 		struct node *node = sim->node[i];
 
 		node->away = false;
+		node->slow_us = 0;
 		node->fuse = 0;
 		node->doom = 0;
 		node->harm = HARM_NONE;

@@ -7,6 +7,7 @@
  * who was lost for good can be removed then, and a leader that nothing is wrong with
  * keeps its role.
  */
+#include "../../kmod/core/latency.h"
 #include "sim.h"
 
 /* After the faults, all must be answered and delivered within that many. */
@@ -147,6 +148,9 @@ u64 recover_patience_us(const struct sim *sim)
 						      RECOVERY_ELECTIONS;
 	u64 patience_us = elections * recover_election_us(sim);
 
+	/* A hung disk is not noticed any sooner with a short election timeout. */
+	if (sim->config.loses)
+		patience_us += 2 * PAXOS_HUNG_MIN_US;
 	/* What clients ask for is sent in turn, and some of it again and again. */
 	if (sim->config.healed_drop_ppm)
 		patience_us += sim->config.clients * CLIENT_US;
@@ -265,6 +269,7 @@ static void stay_calm(struct sim *sim)
 	if (sim->config.late_ppm)
 		settled_us += sim->config.late_us;
 	recover_run(sim, sim->now_us + settled_us, NULL);
+	leadership_settle(sim);
 	trace(sim, "nothing happens from now on");
 	sim->calm = true;
 	recover_run(sim, sim->now_us + CALM_ELECTIONS * recover_election_us(sim), NULL);

@@ -20,6 +20,7 @@
  *	recover.c	what must come of it then, and how soon
  *	degraded.c	progress despite a hung disk or a broken link
  *	health.c	the status that nodes report after the faults
+ *	leadership.c	priorities, slow disks and planned stops
  *	incidents.c	scripted operational incidents
  *	upgrade.c	older modules, and finalizing an upgrade
  *	sessions.c	proposals of clients that try again elsewhere
@@ -160,6 +161,9 @@ struct config {
 	bool hung_load;			/* a node whose disk hangs gets requests */
 	bool broken_link;		/* a link to the leader fails after the recovery */
 	bool upgrade;			/* some founders begin with an older module */
+	bool priorities;		/* nodes have them, and they change */
+	bool slow_disks;		/* some become slow during the faults */
+	bool planned_stops;		/* a node hands over before it is restarted */
 	bool pairs;			/* the seed number selects two parts to intensify */
 	u8 incident;			/* enum incident: at the end of the run */
 };
@@ -206,6 +210,9 @@ extern struct limits limits;
 	F(HUNG_LOAD,	"hung disks under load")	\
 	F(INTRODUCED,	"peers introduced")		\
 	F(FINALIZED,	"upgrades finalized")		\
+	F(PLANNED_STOP,	"planned stops")		\
+	F(SLOW_DISK,	"slow disks")			\
+	F(PRIORITY,	"priorities changed")		\
 	F(INCIDENT,	"incidents")			\
 	F(CLOCK,	"clocks set")			\
 	F(CHAIN,	"chains")			\
@@ -270,6 +277,8 @@ enum happening_kind {
 	HAPPENS_START,
 	HAPPENS_RESTART,
 	HAPPENS_RESUME,
+	HAPPENS_STOP,
+	HAPPENS_LEADERSHIP,
 };
 
 struct packet;
@@ -386,6 +395,7 @@ struct flight {
 	struct paxos_vow vow;
 	struct laid laid;
 	u64 commit, table;		/* recorded in it */
+	u64 took_us;
 	u32 pins;
 	u32 entries;
 	u64 entry[PAXOS_BATCH_RECORDS_MAX];	/* their slots */
@@ -550,6 +560,9 @@ struct node {
 	u64 clock_offset_us;
 	u32 clock_permille;		/* its speed */
 	u32 heartbeat_ms, election_ms;	/* as its administrator has set them */
+	u8 priority;
+	u32 stopping;			/* the life that prepares to stop; 0: none */
+	u64 slow_us;			/* each of its writes takes so much longer */
 	u64 run_at_us;			/* when it is to run; ~0: no time */
 
 	u32 held_head, held_tail;
@@ -813,6 +826,11 @@ void admin_retire(struct sim *sim, struct node *node);
 void admin_answered(struct node *node, u64 number, const struct paxos_answer *answer);
 struct paxos_change admin_change_of(u8 op, u16 node, u16 other);
 void admin_finalize(struct node *node);
+
+void leadership_begin(struct sim *sim);
+void leadership_next(struct sim *sim);
+void leadership_await_stop(struct node *node);
+void leadership_settle(struct sim *sim);
 
 void workload_begin(struct sim *sim);
 void workload_propose(struct sim *sim);

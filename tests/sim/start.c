@@ -27,6 +27,7 @@ static void init_replica(struct node *node)
 		.heartbeat_ms = node->heartbeat_ms,
 		.election_ms = node->election_ms,
 		.unacknowledged = node->format < PAXOS_RULES,
+		.priority = node->priority,
 	};
 
 	/* The incarnation is durable before the replica starts: node_started(). */

@@ -98,7 +98,7 @@ struct ipc_peer {
 	uint16_t reason_code;	/* enum paxos_reason: why it cannot vote; 0: none reported */
 	uint32_t version;	/* PAXOS_VERSION_CODE; 0: unknown */
 	uint8_t log_format_max;	/* 0: unknown */
-	uint32_t window;	/* congestion window in bytes; 0: this and the next two are unknown */
+	uint32_t window;	/* in bytes; 0: this and the next two are unknown */
 	uint32_t loss_ppm;
 	uint64_t retransmitted;	/* datagrams */
 };
