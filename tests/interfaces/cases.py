@@ -46,7 +46,8 @@ FORMATTED = {"device": re.compile("/dev/vd[a-e]"), "cluster": CLUSTER, "disk": U
 PEER = {"id": int, "address": (ADDRESS, None), "voter": bool, "health": re.compile("[a-z-]+"),
         "rtt_us": (int, None), "heard_ms": (int, None), "used_permille": (int, None),
         "full": bool, "chosen": int, "member": bool,
-        "disk": (UUID, None), "key": (KEY, None), "other_key": (KEY, None), "format": (2, None)}
+        "disk": (UUID, None), "key": (KEY, None), "other_key": (KEY, None), "format": (2, None),
+        "window": (int, None), "loss_ppm": (int, None), "retransmitted": (int, None)}
 GROUP = {"group": "kv", "node": int, "cluster": CLUSTER, "device": str, "listen": ADDRESS}
 REPLAY = {"batches": int, "records": int, "slots": int, "bytes": int, "time_us": int,
           "torn": (int, None), "damaged": int, "first_damaged": (int, None),
@@ -74,10 +75,12 @@ STATUS = {
              "error": (str, None)},
     "snapshot_needed": (int, None), "strays": [STRAY],
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
+    "priority": int, "pinned": bool, "slow_disk": bool,
     "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 3,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
-               "version": (VERSION, None), "log_format_max": (int, None)}],
+               "version": (VERSION, None), "log_format_max": (int, None),
+               "priority": (int, None), "slow_disk": bool}],
     "replay": (REPLAY, None)}
 JUDGED = {"group": "kv", "healthy": bool, "state": str, "reason": (str, None), **HEALTH}
 PROPOSED = {"slot": int, "ballot": BALLOT, "latency_us": int}
@@ -120,7 +123,8 @@ CHECKED = {"file": str, "group": "kv", "device": str, "cluster": (UUID, None), "
            "node": (int, None), "mode": ("multi", "basic"), "learn": ("leader", "broadcast"),
            "role": ("voter", "learner", None), "heartbeat_ms": int, "election_ms": int,
            "gid": (int, None), "gid_snapshots": bool, "retain": (int, None),
-           "key_file": (str, None), "next_key_file": (str, None), "peers": [{"id": int, "address": ADDRESS, "host?": str}]}
+           "key_file": (str, None), "next_key_file": (str, None), "priority": int,
+           "peers": [{"id": int, "address": ADDRESS, "host?": str, "priority?": int}]}
 RELOADED = {"group": "kv", "added": [int], "changed": [int], "deleted": [int], "settings": [str]}
 DIFFERENCES = {"group": "kv", "file": str, "differences": [
     {"setting": str, "line": (int, None), "configured": str, "running": str,
@@ -233,7 +237,8 @@ STORY = [
 
     # Groups.
     (1, f"{ADD} --insecure --mode multi --learn leader --role voter --heartbeat 100 "
-        "--election 1000 --node 1 --gid 1234 --gid-snapshots --retain 1000000", 0, {"group": "kv", "node": 1, "cluster": CLUSTER}),
+        "--election 1000 --node 1 --gid 1234 --gid-snapshots --retain 1000000 --priority 0",
+     0, {"group": "kv", "node": 1, "cluster": CLUSTER}),
     (1, f"{ADD} --insecure", 2, "/dev/vda is in use"),
     (1, "group add kv --listen 10.1.0.1:7401 --device /dev/vde --insecure", 2, "group kv exists; delete it"),
     (1, "group add kw --listen 10.1.0.1:7400 --device /dev/vde --insecure", 2, "in use"),
@@ -252,6 +257,7 @@ STORY = [
     (1, f"{ADD} --insecure --role x", 1, "--role expects voter or learner"),
     (1, f"{ADD} --insecure --heartbeat x", 1, "--heartbeat expects a time"),
     (1, f"{ADD} --insecure --election 0", 1, "--election expects a time"),
+    (1, f"{ADD} --insecure --priority 256", 1, "--priority expects a number from 0 to 255"),
     (1, f"{ADD} --insecure --retain all", 1, "--retain expects a positive number"),
     (1, f"{ADD} --insecure --gid no-such-users", 1, "--gid expects a Unix group"),
     (2, "group add kv --listen 10.1.0.2:7400 --device /dev/vdb --insecure --node 3", 2,

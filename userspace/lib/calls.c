@@ -71,6 +71,8 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 		NLA_PUT_FLAG(message, PAXOS_A_GID_SNAPSHOTS);
 	if (add->retain)
 		NLA_PUT_U64(message, PAXOS_A_RETAIN, add->retain);
+	if (add->priority)
+		NLA_PUT_U8(message, PAXOS_A_PRIORITY, add->priority);
 	memset(group, 0, sizeof(*group));
 	return ipc_call(ipc, message, 1, take_group, group, IPC_FAMILY_TIMEOUT_MS);
 
@@ -86,11 +88,12 @@ int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms)
 	return message ? ipc_call(ipc, message, 1, NULL, NULL, timeout_ms) : -ENOMEM;
 }
 
-int ipc_group_set_retain(struct ipc *ipc, const char *group, uint64_t retain)
+int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority)
 {
-	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_SET, group, 64);
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_SET, group, 96);
 
-	if (!message || nla_put_u64(message, PAXOS_A_RETAIN, retain)) {
+	if (!message || nla_put_u64(message, PAXOS_A_RETAIN, retain) ||
+	    nla_put_u8(message, PAXOS_A_PRIORITY, priority)) {
 		nlmsg_free(message);
 		return -ENOMEM;
 	}

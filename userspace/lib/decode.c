@@ -128,6 +128,8 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	peer->window = ipc_u32(attr[PAXOS_PEER_A_WINDOW]);
 	peer->loss_ppm = ipc_u32(attr[PAXOS_PEER_A_LOSS_PPM]);
 	peer->retransmitted = ipc_u64(attr[PAXOS_PEER_A_RETRANSMITTED]);
+	peer->priority = ipc_u8(attr[PAXOS_PEER_A_PRIORITY]);
+	peer->slow_disk = ipc_u8(attr[PAXOS_PEER_A_SLOW_DISK]);
 }
 
 static void decode_stray(struct nlattr *nest, struct ipc_status *status)
@@ -292,6 +294,9 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->log_format_max = ipc_u8(attr[PAXOS_STATUS_A_LOG_FORMAT_MAX]);
 	status->heartbeat_ms = ipc_u32(attr[PAXOS_STATUS_A_HEARTBEAT_MS]);
 	status->election_ms = ipc_u32(attr[PAXOS_STATUS_A_ELECTION_MS]);
+	status->priority = ipc_u8(attr[PAXOS_STATUS_A_PRIORITY]);
+	status->pinned = ipc_u8(attr[PAXOS_STATUS_A_PINNED]);
+	status->slow_disk = ipc_u8(attr[PAXOS_STATUS_A_SLOW_DISK]);
 	log_id = attr[status->version ? PAXOS_STATUS_A_LOG_ID : PAXOS_STATUS_A_CLUSTER];
 	status->lineage.known = log_id;
 	ipc_uuid(log_id, status->lineage.id);

@@ -66,6 +66,7 @@ struct ipc_group_add {
 	uint32_t gid;
 	bool gid_snapshots;	/* they may trim, too, and install snapshots */
 	uint64_t retain;	/* slots to keep; 0: the log is not trimmed by itself */
+	uint8_t priority;
 	uint8_t cluster[16];	/* whose @device has to be, as a file says; or zeroes */
 };
 
@@ -101,6 +102,8 @@ struct ipc_peer {
 	uint32_t window;	/* in bytes; 0: this and the next two are unknown */
 	uint32_t loss_ppm;
 	uint64_t retransmitted;	/* datagrams */
+	uint8_t priority;	/* valid if @version is */
+	bool slow_disk;
 };
 
 /* What the start of a group found on its disk. */
@@ -203,6 +206,9 @@ struct ipc_status {
 	uint8_t log_format_max;
 	uint32_t heartbeat_ms;
 	uint32_t election_ms;
+	uint8_t priority;
+	bool pinned;		/* this node leads because of a transfer, despite priorities */
+	bool slow_disk;
 	struct ipc_quorum quorum;
 	struct ipc_lineage lineage;
 	unsigned int claims;
@@ -212,8 +218,8 @@ struct ipc_status {
 int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_group *group);
 /* Returns when the device is free again; -ETIMEDOUT if that takes longer. */
 int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms);
-/* @retain 0 disables automatic trimming. */
-int ipc_group_set_retain(struct ipc *ipc, const char *group, uint64_t retain);
+/* Changes both settings or neither.  @retain 0 disables automatic trimming. */
+int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority);
 int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address);
 int ipc_peer_del(struct ipc *ipc, const char *group, uint16_t node);
 /* Take what is sealed with @key, too; NULL: what is not sealed.  *@id is its id then. */

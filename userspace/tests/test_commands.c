@@ -788,6 +788,23 @@ static void test_paths(void)
 	asks("status kv", "", 0, "VERSION  LOSS  WINDOW\n");
 	asks("status kv", "", 0, " 1.3%  48 KiB\n");
 	asks("status kv", "", 0, " -     -\n");
+	asks("-j status kv", "", 0, "\"window\":49152,\"loss_ppm\":13000,\"retransmitted\":7");
+	asks("-j status kv", "", 0, "\"window\":null,\"loss_ppm\":null,\"retransmitted\":null");
+}
+
+static void test_leadership(void)
+{
+	struct ipc_status *status = healthy_group();
+
+	status->pinned = true;
+	status->peer[0].version = status->version;
+	status->peer[0].priority = 9;
+	status->peer[1].slow_disk = true;
+	asks("status kv", "", 0,
+	     "priority: 0 on this node, 9 on node 2; overridden by leader transfer\n");
+	asks("status kv", "", 0, "slow disk: node 3 is");
+	asks("-j status kv", "", 0, "\"priority\":0,\"pinned\":true,\"slow_disk\":false");
+	asks("-j status kv", "", 0, "\"priority\":null,\"slow_disk\":true");
 }
 
 static void test_lag(void)
@@ -1129,6 +1146,7 @@ int main(void)
 	test_why();
 	test_degraded();
 	test_paths();
+	test_leadership();
 	test_lag();
 	test_safe_to_stop();
 	test_advice_by_code();

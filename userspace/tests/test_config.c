@@ -232,6 +232,11 @@ static void test_wrong_values(void)
 	is_wrong("an election that is too fast for the heartbeat",
 		 GROUP "election = 500\nheartbeat = 200\n", 5, "600 (3 heartbeats)");
 	is_wrong("a number of slots that is none", GROUP "retain = 0\n", 5, "a positive number");
+	is_wrong("a priority that is too high", GROUP "priority = 256\n", 5, "from 0 to 255");
+	is_wrong("a peer's negative priority", GROUP "[peer 2]\npriority = -1\n", 6, "0 to 255");
+	is_wrong("a peer with two priorities", GROUP "[peer 2]\npriority = 1\npriority = 2\n", 7,
+		 "already set on line 6");
+	is_wrong("a peer with only a priority", GROUP "[peer 2]\npriority = 1\n", 6, "no address");
 	is_wrong("a cluster that is none", GROUP "cluster = kv\n", 5, "expects a UUID");
 	is_wrong("a node that is none", GROUP "node = 0\n", 5, "1 to 65535");
 	is_wrong("a peer's address for many", GROUP "[peer 2]\naddress = 224.0.0.1:1\n", 6,

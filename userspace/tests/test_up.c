@@ -41,6 +41,7 @@ static struct {
 	struct ipc_keys member_keys;	/* as node 2 reports them */
 	uint32_t version;
 	uint64_t retain;
+	uint8_t priority;
 	int refuse_retain;		/* negative errno */
 } kernel;
 
@@ -118,6 +119,7 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 	status->keys = kernel.keys;
 	status->version = kernel.version;
 	status->retain = kernel.retain;
+	status->priority = kernel.priority;
 	status->heartbeat_ms = kernel.version ? PAXOS_HEARTBEAT_DEFAULT_MS : 0;
 	status->peer[status->peers++] = (struct ipc_peer) {
 		.node = 2, .health = PAXOS_HEALTH_OK, .keys = kernel.member_keys,
@@ -241,13 +243,15 @@ int ipc_events_read(struct ipc *ipc, const struct ipc_listener *listener, int ti
 	return 0;
 }
 
-int ipc_group_set_retain(struct ipc *ipc, const char *group, uint64_t retain)
+int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority)
 {
 	(void)ipc;
 	(void)group;
-	if (!kernel.refuse_retain)
-		kernel.retain = retain;
-	return kernel.refuse_retain;
+	if (kernel.refuse_retain)
+		return kernel.refuse_retain;
+	kernel.retain = retain;
+	kernel.priority = priority;
+	return 0;
 }
 
 static char folder[sizeof(FOLDER)];
@@ -542,6 +546,22 @@ static void test_rollback(void)
 	      "a dropped key that cannot be restored is reported");
 }
 
+static void test_priority(void)
+{
+	int code;
+
+	memset(&kernel, 0, sizeof(kernel));
+	code = run(GROUP "priority = 3\n" PEER(2, "10.0.0.2:1") "priority = 9\n", false);
+	holds(!code && kernel.add.priority == 3, code, "another node's priority is not ours");
+	kernel.version = 1;
+	code = run(GROUP "priority = 3\nretain = 5\n[peer 1]\npriority = 7\n"
+		   "address = 10.0.0.1:7400\n", true);
+	holds(!code && kernel.priority == 7 && kernel.retain == 5 &&
+	      strstr(printed, "priority is now 7"), code, "our own section overrides [group]");
+	code = run(GROUP "retain = 5\n", true);
+	holds(!code && !kernel.priority && kernel.retain == 5, code, "a reload removes a priority");
+}
+
 static void test_old_module(void)
 {
 	char text[256];
@@ -647,6 +667,7 @@ int main(void)
 	test_keys();
 	test_every_key_change();
 	test_rollback();
+	test_priority();
 	test_old_module();
 	test_stay();
 	remove_files("*");

@@ -187,11 +187,37 @@ bool conf_parse_host(const char *value, struct conf_peer *peer)
 	return true;
 }
 
+static int take_address(struct reading *reading, struct conf_peer *peer, const char *value)
+{
+	if (peer->line)
+		return wrong(reading, "the address of node %u is already set on line %u",
+			     peer->node, peer->line);
+	if (address_parse(value, &peer->address) ? !address_is_host(&peer->address) :
+						   !conf_parse_host(value, peer))
+		return wrong(reading, "address expects a unicast " ADDRESS_FORMS ", not '%s'%s",
+			     value, address_hint(value));
+	peer->line = reading->line;
+	return EXIT_DONE;
+}
+
+static int take_priority(struct reading *reading, struct conf_peer *peer, const char *value)
+{
+	char wants[SETTING_WANTS_MAX];
+
+	if (peer->priority_line)
+		return wrong(reading, "the priority of node %u is already set on line %u",
+			     peer->node, peer->priority_line);
+	if (!setting_take_priority(value, &peer->priority, wants))
+		return wrong(reading, "priority expects %s, not '%s'", wants, value);
+	peer->priority_line = reading->line;
+	return EXIT_DONE;
+}
+
 static int take_peer_key(struct reading *reading, const char *key, const char *value)
 {
-	static const char *const keys[] = { "address", NULL };
+	static const char *const keys[] = { "address", "priority", NULL };
 	struct conf *conf = reading->conf;
-	struct conf_peer *peer = &conf->peer[conf->peers];
+	struct conf_peer *peer = conf->peer;
 	const char *id = reading->section + strcspn(reading->section, SPACE);
 	uint16_t node;
 
@@ -199,22 +225,17 @@ static int take_peer_key(struct reading *reading, const char *key, const char *v
 	if (!parse_node(id, &node))
 		return wrong(reading, "[%s] needs a node id, 1 to %u, as in [peer 2]",
 			     reading->section, PAXOS_NODE_ID_MAX);
-	if (strcasecmp(key, keys[0]))
+	if (strcasecmp(key, keys[0]) && strcasecmp(key, keys[1]))
 		return unknown_key(reading, key, keys);
-	for (unsigned int i = 0; i < conf->peers; i++)
-		if (conf->peer[i].node == node)
-			return wrong(reading, "the address of node %u is already set on line %u",
-				     node, conf->peer[i].line);
-	if (conf->peers == PAXOS_NODES_MAX)
+	while (peer < conf->peer + conf->peers && peer->node != node)
+		peer++;
+	if (peer == conf->peer + PAXOS_NODES_MAX)
 		return wrong(reading, "a group has at most %u nodes", PAXOS_NODES_MAX);
-	if (address_parse(value, &peer->address) ? !address_is_host(&peer->address) :
-						   !conf_parse_host(value, peer))
-		return wrong(reading, "address expects a unicast " ADDRESS_FORMS ", not '%s'%s",
-			     value, address_hint(value));
+	if (peer == conf->peer + conf->peers)
+		conf->peers++;
 	peer->node = node;
-	peer->line = reading->line;
-	conf->peers++;
-	return EXIT_DONE;
+	return strcasecmp(key, keys[0]) ? take_priority(reading, peer, value) :
+					  take_address(reading, peer, value);
 }
 
 static bool is_peer(const char *section)
@@ -447,6 +468,11 @@ static int check_missing(const struct conf *conf)
 {
 	if (!conf->line[SETTING_DEVICE])
 		return conf_fail(conf, EXIT_USAGE, 0, "[group] has no device: add device = /dev/...");
+	for (const struct conf_peer *peer = conf->peer; peer < conf->peer + conf->peers; peer++)
+		if (!peer->line && peer->priority_line)
+			return conf_fail(conf, EXIT_USAGE, peer->priority_line,
+					 "[peer %u] has no address: add address = " ADDRESS_FORMS,
+					 peer->node);
 	if (!conf->line[SETTING_LISTEN] && !conf->peers)
 		return conf_fail(conf, EXIT_USAGE, 0, "[group] has no address for this node: add "
 				 "listen = " ADDRESS_FORMS);

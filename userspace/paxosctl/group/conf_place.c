@@ -209,6 +209,11 @@ static int take_own(struct conf *conf, unsigned int at)
 				 "%s; this node needs its own address: correct /etc/hosts or DNS, or set listen = 0.0.0.0:%u in [group]",
 				 own.problem, own.port);
 	conf->own = own;
+	/* In a file that all hosts share, [group] can only give the default. */
+	if (own.priority_line) {
+		conf->add.priority = own.priority;
+		conf->line[SETTING_PRIORITY] = own.priority_line;
+	}
 	if (!listen->family) {
 		*listen = own.address;
 		conf->line[SETTING_LISTEN] = own.line;

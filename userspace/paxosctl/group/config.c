@@ -34,6 +34,8 @@ static json_t *peers_json(const struct conf *conf)
 
 		if (peer->host[0])
 			json_object_set_new(json, "host", json_string(peer->host));
+		if (peer->priority_line)
+			json_object_set_new(json, "priority", json_integer(peer->priority));
 		json_array_append_new(array, json);
 	}
 	return array;
@@ -44,7 +46,8 @@ static json_t *conf_json(const struct conf *conf)
 	const struct ipc_group_add *add = &conf->add;
 	char text[ADDRESS_TEXT_MAX], cluster[UUID_TEXT_MAX];
 
-	return json_pack("{s:o,s:s,s:o,s:o,s:o,s:o,s:s,s:s,s:o,s:i,s:i,s:o,s:b,s:o,s:o,s:o,s:o}",
+	return json_pack("{s:o,s:s,s:o,s:o,s:o,s:o,s:s,s:s,s:o,s:i,s:i,s:o,s:b,s:o,s:o,s:o,s:o,"
+			 "s:i}",
 			 "file", json_text(conf->path),
 			 "group", conf->group, "device", json_text(conf->device),
 			 "cluster", conf->line[SETTING_CLUSTER] ?
@@ -62,7 +65,7 @@ static json_t *conf_json(const struct conf *conf)
 			 "key_file", add->key_file ? json_text(add->key_file) : json_null(),
 			 "next_key_file",
 			 add->next_key_file ? json_text(add->next_key_file) : json_null(),
-			 "peers", peers_json(conf));
+			 "peers", peers_json(conf), "priority", add->priority);
 }
 
 static void print_node(const struct conf *conf)
@@ -100,6 +103,8 @@ static void print_conf(const struct conf *conf)
 		       add->gid_snapshots ? ", with gid-snapshots" : "");
 	if (add->retain)
 		printf("  retain     %" PRIu64 " slots\n", add->retain);
+	if (conf->line[SETTING_PRIORITY])
+		printf("  priority   %u\n", add->priority);
 	if (add->key_file)
 		printf("  key        %s%s\n", add->key_file,
 		       add->insecure ? " (accepted only; this node sends unencrypted)" : "");
@@ -108,8 +113,11 @@ static void print_conf(const struct conf *conf)
 	for (unsigned int i = 0; i < conf->peers; i++) {
 		const struct conf_peer *peer = &conf->peer[i];
 
-		printf("  peer %-5u %s%s%s\n", peer->node, address_print(&peer->address, text),
+		printf("  peer %-5u %s%s%s", peer->node, address_print(&peer->address, text),
 		       peer->host[0] ? ", resolved from " : "", peer->host);
+		if (peer->priority_line)
+			printf(", priority %u", peer->priority);
+		putchar('\n');
 	}
 }
 

@@ -41,13 +41,14 @@ static const char *number(bool set, uint64_t value, char text[DRIFT_VALUE_MAX])
 static void compare(struct drift *drift, enum setting setting, const char *file,
 		    const char *running)
 {
-	/* Module 0.1.0, which reports no version, cannot change retain. */
-	bool live = setting == SETTING_RETAIN && drift->status.version;
+	/* Module 0.1.0, which reports no version, cannot change these. */
+	bool live = (setting == SETTING_RETAIN || setting == SETTING_PRIORITY) &&
+		    drift->status.version;
 	struct difference *new;
 
 	if (!strcmp(file, running))
 		return;
-	new = append(drift, live ? DIFFERENCE_RETAIN : DIFFERENCE_FIXED, setting_names[setting],
+	new = append(drift, live ? DIFFERENCE_LIVE : DIFFERENCE_FIXED, setting_names[setting],
 		     drift->conf->line[setting], file, running);
 	if (!live)
 		snprintf(new->obstacle, sizeof(new->obstacle), "%s",
@@ -181,6 +182,8 @@ int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf)
 	compare_keys(drift);
 	compare(drift, SETTING_RETAIN, number(conf->add.retain, conf->add.retain, a),
 		number(drift->status.retain, drift->status.retain, b));
+	compare(drift, SETTING_PRIORITY, number(true, conf->add.priority, a),
+		number(true, drift->status.priority, b));
 	return EXIT_DONE;
 }
 

@@ -36,6 +36,7 @@ const struct option group_add_options[] = {
 	{ "gid-snapshots", no_argument, NULL, OPTION_FIRST + SETTING_GID_SNAPSHOTS },
 	{ "key-file", required_argument, NULL, OPTION_FIRST + SETTING_KEY_FILE },
 	{ "next-key-file", required_argument, NULL, OPTION_FIRST + SETTING_NEXT_KEY_FILE },
+	{ "priority", required_argument, NULL, OPTION_FIRST + SETTING_PRIORITY },
 	{ 0 },
 };
 
@@ -81,7 +82,8 @@ void group_wipe_keys(struct ipc_group_add *add)
 int group_check_module(struct ipc *ipc, const struct ipc_group_add *add)
 {
 	enum setting setting = add->key_file ? SETTING_KEY_FILE : add->retain ? SETTING_RETAIN :
-			       add->gid_snapshots ? SETTING_GID_SNAPSHOTS : SETTINGS;
+			       add->gid_snapshots ? SETTING_GID_SNAPSHOTS :
+			       add->priority ? SETTING_PRIORITY : SETTINGS;
 
 	if (setting == SETTINGS ||
 	    ipc_key_change(ipc, PAXOS_CMD_KEY_USE, "", 0, false) != -EOPNOTSUPP)

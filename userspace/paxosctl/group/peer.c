@@ -73,6 +73,11 @@ int peer_del_run(const struct args *args)
 	return EXIT_DONE;
 }
 
+static json_t *path_figure(const struct ipc_peer *peer, uint64_t value)
+{
+	return peer->window ? json_integer(value) : json_null();
+}
+
 json_t *peer_json(const struct ipc_peer *peer)
 {
 	char text[ADDRESS_TEXT_MAX], disk[UUID_TEXT_MAX];
@@ -96,6 +101,9 @@ json_t *peer_json(const struct ipc_peer *peer)
 	keys_json(json, &peer->keys);
 	json_object_set_new(json, "format", peer->keys.format ? json_integer(peer->keys.format) :
 								json_null());
+	json_object_set_new(json, "window", path_figure(peer, peer->window));
+	json_object_set_new(json, "loss_ppm", path_figure(peer, peer->loss_ppm));
+	json_object_set_new(json, "retransmitted", path_figure(peer, peer->retransmitted));
 	return json;
 }
 

@@ -49,15 +49,18 @@ static int apply(const struct drift *drift, struct difference *difference)
 		return apply_peer(drift, difference);
 	case DIFFERENCE_KEYS:
 		return rekey_apply(drift->ipc, &drift->status, add);
-	case DIFFERENCE_RETAIN:
-		return ipc_group_set_retain(drift->ipc, add->name, add->retain);
+	case DIFFERENCE_LIVE:
+		/* These come last, and one request applies them all. */
+		if (difference > drift->difference && difference[-1].kind == DIFFERENCE_LIVE)
+			return 0;
+		return ipc_group_set(drift->ipc, add->name, add->retain, add->priority);
 	case DIFFERENCE_FIXED:
 		break;
 	}
 	return -EOPNOTSUPP;
 }
 
-/* Difference @failed was refused.  Retain is applied last, so it never needs undoing. */
+/* Difference @failed was refused.  Live settings come last, so they never need undoing. */
 static int roll_back(const struct drift *drift, unsigned int failed, int error)
 {
 	char problem[IPC_PROBLEM_MAX];

@@ -28,6 +28,7 @@ const char *const setting_names[SETTINGS + 1] = {
 	[SETTING_GID_SNAPSHOTS] = "gid-snapshots",
 	[SETTING_KEY_FILE] = "key_file",
 	[SETTING_NEXT_KEY_FILE] = "next_key_file",
+	[SETTING_PRIORITY] = "priority",
 	[SETTING_CLUSTER] = "cluster",
 };
 
@@ -141,6 +142,17 @@ static bool take_gid(const char *text, struct ipc_group_add *add, char *wants)
 	return true;
 }
 
+bool setting_take_priority(const char *text, uint8_t *priority, char wants[SETTING_WANTS_MAX])
+{
+	uint64_t number;
+
+	snprintf(wants, SETTING_WANTS_MAX, "a number from 0 to %u", PAXOS_PRIORITY_MAX);
+	if (!parse_u64(text, 0, PAXOS_PRIORITY_MAX, &number))
+		return false;
+	*priority = number;
+	return true;
+}
+
 bool setting_take(enum setting setting, const char *text, struct ipc_group_add *add,
 		  char wants[SETTING_WANTS_MAX])
 {
@@ -176,6 +188,8 @@ bool setting_take(enum setting setting, const char *text, struct ipc_group_add *
 		return take_path(text, &add->key_file, wants);
 	case SETTING_NEXT_KEY_FILE:
 		return take_path(text, &add->next_key_file, wants);
+	case SETTING_PRIORITY:
+		return setting_take_priority(text, &add->priority, wants);
 	case SETTING_CLUSTER:
 		snprintf(wants, SETTING_WANTS_MAX, "a UUID (see uuidgen)");
 		return !uuid_parse(text, add->cluster) && !uuid_is_null(add->cluster);

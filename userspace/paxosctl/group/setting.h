@@ -20,6 +20,7 @@ enum setting {
 	SETTING_GID_SNAPSHOTS,
 	SETTING_KEY_FILE,
 	SETTING_NEXT_KEY_FILE,
+	SETTING_PRIORITY,
 	SETTING_CLUSTER,
 	SETTINGS
 };
@@ -34,6 +35,8 @@ extern const char *const setting_names[SETTINGS + 1];
  */
 bool setting_take(enum setting setting, const char *text, struct ipc_group_add *add,
 		  char wants[SETTING_WANTS_MAX]);
+/* The same for a priority, which a [peer] section may have as well. */
+bool setting_take_priority(const char *text, uint8_t *priority, char wants[SETTING_WANTS_MAX]);
 /* What else can be said of such a @text, to end a message with; may be empty. */
 const char *setting_hint(enum setting setting, const char *text);
 

@@ -21,7 +21,7 @@ struct metric {
 	const char *type;
 	const char *help;
 	void (*print)(const struct metric *metric, const struct observed *group);
-	unsigned int which;	/* enum paxos_stats_attr, of a plain counter */
+	unsigned int which;	/* enum paxos_stats_attr, of a plain counter; or path_figure */
 };
 
 /* "name{group="kv",node="1"": the caller closes it. */
@@ -239,6 +239,44 @@ static void print_peer_chosen(const struct metric *metric, const struct observed
 	}
 }
 
+static void print_peer_lag(const struct metric *metric, const struct observed *group)
+{
+	const struct ipc_status *status = &group->status;
+
+	for (unsigned int i = 0; i < status->peers; i++) {
+		of_peer(metric, group, &status->peer[i]);
+		printf("%" PRIu64 "\n", peer_lag(&status->peer[i], status->chosen));
+	}
+}
+
+enum path_figure { PATH_WINDOW, PATH_LOSS, PATH_RETRANSMITTED };
+
+static void print_peer_path(const struct metric *metric, const struct observed *group)
+{
+	for (unsigned int i = 0; i < group->status.peers; i++) {
+		const struct ipc_peer *peer = &group->status.peer[i];
+
+		if (!peer->window)
+			continue;
+		of_peer(metric, group, peer);
+		if (metric->which == PATH_LOSS)
+			printf("%.9g\n", peer->loss_ppm / 1e6);
+		else
+			printf("%" PRIu64 "\n",
+			       metric->which == PATH_WINDOW ? peer->window : peer->retransmitted);
+	}
+}
+
+static void print_priority(const struct metric *metric, const struct observed *group)
+{
+	sample(metric, group, group->status.priority);
+}
+
+static void print_slow_disk(const struct metric *metric, const struct observed *group)
+{
+	sample(metric, group, group->status.slow_disk);
+}
+
 static void print_tolerance(const struct metric *metric, const struct observed *group)
 {
 	begin_sample(metric->name, "", group);
@@ -364,10 +402,25 @@ static const struct metric metrics[] = {
 	  print_room, 0 },
 	{ "paxos_peer_health", "gauge", "1 for the health of a peer as seen by this node.",
 	  print_peer_health, 0 },
-	{ "paxos_peer_rtt_seconds", "gauge", "Last measured round-trip time to a peer.",
+	{ "paxos_peer_rtt_seconds", "gauge", "Round-trip time to a peer.",
 	  print_peer_rtt, 0 },
 	{ "paxos_peer_chosen_slot", "gauge", "Commit index last reported by a peer.",
 	  print_peer_chosen, 0 },
+	{ "paxos_peer_window_bytes", "gauge",
+	  "Congestion window of the path to a peer.",
+	  print_peer_path, PATH_WINDOW },
+	{ "paxos_peer_loss_ratio", "gauge",
+	  "Share of the recent datagrams to a peer that were lost.",
+	  print_peer_path, PATH_LOSS },
+	{ "paxos_peer_retransmitted_datagrams_total", "counter",
+	  "Datagrams retransmitted to a peer.",
+	  print_peer_path, PATH_RETRANSMITTED },
+	{ "paxos_peer_lag_slots", "gauge",
+	  "Slots that a peer is behind this node.",
+	  print_peer_lag, 0 },
+	{ "paxos_priority", "gauge", "The priority setting of this node.", print_priority, 0 },
+	{ "paxos_slow_disk", "gauge",
+	  "1 if a slow disk makes this node the last choice as leader.", print_slow_disk, 0 },
 	{ "paxos_failure_tolerance", "gauge",
 	  "Further voter failures that the group survives; negative without a quorum.",
 	  print_tolerance, 0 },

@@ -72,6 +72,9 @@ static json_t *peers_json(const struct ipc_status *status)
 		json_object_set_new(json, "reason_code", reason_json(peer->reason_code));
 		json_object_set_new(json, "version", version_json(peer->version));
 		json_object_set_new(json, "log_format_max", integer_or_null(peer->log_format_max));
+		json_object_set_new(json, "priority",
+				    peer->version ? json_integer(peer->priority) : json_null());
+		json_object_set_new(json, "slow_disk", json_boolean(peer->slow_disk));
 		json_array_append_new(array, json);
 	}
 	return array;
@@ -186,6 +189,9 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "heartbeat_ms", integer_or_null(status->heartbeat_ms));
 	json_object_set_new(json, "election_ms", integer_or_null(status->election_ms));
 	json_object_set_new(json, "version", version_json(module_version(status)));
+	put_integer(json, "priority", status->priority);
+	json_object_set_new(json, "pinned", json_boolean(status->pinned));
+	json_object_set_new(json, "slow_disk", json_boolean(status->slow_disk));
 	put_log(json, status);
 	json_object_set_new(json, "peers", peers_json(status));
 	json_object_set_new(json, "strays", why_strays_json(status));
@@ -225,6 +231,37 @@ static void print_health(const struct ipc_status *status)
 		printf("%s%s: %s%s\n", color_on(color),
 		       group_degraded(status) ? "degraded" : "health", group_health(status, text),
 		       color_off(color));
+}
+
+static void print_priorities(const struct ipc_status *status)
+{
+	bool any = status->priority;
+
+	for (unsigned int i = 0; i < status->peers; i++)
+		any |= status->peer[i].priority;
+	if (!any)
+		return;
+	printf("priority: %u on this node", status->priority);
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (status->peer[i].voter && status->peer[i].version)
+			printf(", %u on node %u", status->peer[i].priority, status->peer[i].node);
+	puts(status->pinned ? "; overridden by leader transfer" : "");
+}
+
+static void print_slow_disk(uint16_t node)
+{
+	printf("%sslow disk: node %u is the last choice as leader%s\n", color_on(COLOR_WARN), node,
+	       color_off(COLOR_WARN));
+}
+
+static void print_leadership(const struct ipc_status *status)
+{
+	print_priorities(status);
+	if (status->slow_disk)
+		print_slow_disk(status->node);
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (status->peer[i].slow_disk)
+			print_slow_disk(status->peer[i].node);
 }
 
 static void print_log(const struct ipc_status *status)
@@ -272,6 +309,7 @@ static void print_header(const struct ipc_status *status)
 	       status->voters, quorum_need(status), leader, text_ballot(status->ballot, ballot),
 	       status->incarnation, status->first, status->pending);
 	print_health(status);
+	print_leadership(status);
 	if (status->damaged)
 		printf("%sdamaged: %" PRIu64 " slots, being fetched from peers%s\n",
 		       color_on(COLOR_WARN), status->damaged, color_off(COLOR_WARN));
