@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
+# shellcheck disable=SC2030,SC2031 # beside_hogs() runs its command in the subshell that sets $hogs
 # The engines' priority: busy tasks do not slow a group down, and a flooded group does not starve
 # them.  Run in a guest with --virtual-time and one CPU.
 
