@@ -35,11 +35,12 @@ idle_groups_are_small() {
 	(($(</tmp/idle) <= idle_kb))
 }
 
-# Large batches, a read of an old slot and a trim need 960 KiB of buffers.
+# A large value, a read of an old slot and a trim need 960 KiB of buffers.
 buffers_come_and_go() {
 	local idle
 	idle=$(vmalloc_kb)
-	lines_of "$(printf %0500d 0)" 1100 | px 1 propose kv --lines >/dev/null &&
+	lines_of value 1100 | px 1 propose kv --lines >/dev/null &&
+		px 1 propose kv "$(printf %020000d 0)" >/dev/null &&
 		px 1 learn kv --count 2 >/dev/null && px 1 trim kv 500 || return
 	echo "$(($(vmalloc_kb) - idle)) KiB more when busy"
 	(($(vmalloc_kb) - idle >= 900)) && sleep 3 || return
