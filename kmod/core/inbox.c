@@ -92,12 +92,13 @@ static void make_room(struct paxos_inbox *inbox)
 {
 	struct paxos_incoming_message *m;
 
-	for (; inbox->tail - inbox->head == PAXOS_BULK_MAX ||
-	       inbox->bytes + PAXOS_MESSAGE_MAX > PAXOS_INBOX_BYTES; inbox->head++) {
+	while (inbox->tail - inbox->head == PAXOS_BULK_MAX ||
+	       inbox->bytes + PAXOS_MESSAGE_MAX > PAXOS_INBOX_BYTES) {
 		m = at(inbox, inbox->head);
 		if (m->buf && !m->lacks)
 			return;
 		release(inbox, m);
+		inbox->head++;
 	}
 }
 

@@ -28,7 +28,7 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 {
 	if (r->now_us - at->sent_us < paxos_retry_us(r, member, at->resent))
 		return false;
-	/* A repetition restarts the wait for all members, so one that is down must not cause any. */
+	/* A repetition restarts the wait for all members, so one that is down must cause none. */
 	if (!paxos_reliable(&r->paths, member))
 		return paxos_in_contact(r, member);
 	/* Not while it is still on its way, or the peer is writing it to a slow disk. */
