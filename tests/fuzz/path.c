@@ -111,7 +111,8 @@ static void check(const struct paxos_paths *paths)
 	check_lane(path, &path->control);
 	check_lane(path, &path->bulk);
 	check_inbox(&path->inbox);
-	must(path->congestion.window >= PAXOS_CWND_MIN && path->congestion.window <= PAXOS_CWND_MAX);
+	must(path->congestion.window >= PAXOS_CWND_MIN);
+	must(path->congestion.window <= PAXOS_CWND_MAX);
 	paxos_paths_view(paths, PEER, &view);
 	must(view.loss_ppm <= 1000000);
 }
@@ -270,9 +271,12 @@ static void forge(struct end *end)
 	head->after = below(8) ? below(3) : below(1 << 15);
 	head->ack_now = below(2);
 	head->key = below(8) ? peer->key : below(3);
-	head->pieces = below(2) ? 1 : below(PAXOS_PIECES_MAX + 2);
-	head->piece = below(head->pieces + 1);
 	head->size = below(4) ? PAXOS_PIECE_MAX : below(1 << 16);
+	head->pieces = below(2) ? 1 : below(PAXOS_PIECES_MAX + 2);
+	/* The last fragment of the largest message is where a copy would overflow. */
+	if (head->size && !below(4))
+		head->pieces = paxos_pieces_count(PAXOS_MESSAGE_MAX, head->size);
+	head->piece = below(2) ? head->pieces - 1 : below(head->pieces + 1);
 	packet.length = below(2) ? head->size : below(head->size + 1);
 	trailer = below(4) ? sizeof(ack) : below(sizeof(ack));
 	forge_ack(end, head->to, &ack);

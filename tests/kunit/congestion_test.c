@@ -294,6 +294,16 @@ static void a_long_queue_counts_as_congestion(struct kunit *test)
 	KUNIT_EXPECT_GE(test, link->consumed, 40 * 100000 / 5000 * 95 / 100);
 }
 
+/* The smallest window does not shorten this delay, so it is no queue. */
+static void a_longer_route_does_not_keep_the_window_small(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+
+	net_delay(net, NET_TIMEOUT_US / 3);
+	net_stream(net, LENGTH, 8 * NET_TIMEOUT_US);
+	KUNIT_EXPECT_GE(test, window_of(net)->window, PAXOS_CWND_INITIAL);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_estimate_follows_the_rfc),
 	KUNIT_CASE(the_estimate_is_the_rtt_of_the_link),
@@ -311,6 +321,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_large_window_is_paced),
 	KUNIT_CASE(a_short_path_is_not_paced),
 	KUNIT_CASE(a_long_queue_counts_as_congestion),
+	KUNIT_CASE(a_longer_route_does_not_keep_the_window_small),
 	{}
 };
 

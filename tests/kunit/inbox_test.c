@@ -311,6 +311,46 @@ static void the_oldest_body_makes_room(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, whole_is(p, PAXOS_MESSAGE_MAX));
 }
 
+/* Returns how many of @count complete messages of @length bytes the inbox takes. */
+static u32 flood(struct place *p, u32 count, u32 length)
+{
+	struct paxos_head head = { .type = PAXOS_ACCEPT, .pieces = 1 };
+
+	for (head.message = 1; head.message <= count; head.message++)
+		arrive(p, &head, p->body, length);
+	return inbox_of(p)->complete;
+}
+
+/* The sender ignores flow control.  A refused datagram is not acknowledged. */
+static void an_inbox_is_bounded(struct kunit *test)
+{
+	const u32 most = PAXOS_INBOX_BYTES / 32768;
+	struct place *p = test->priv;
+
+	for (p->from = OTHER; p->from <= NEW; p->from++) {
+		KUNIT_EXPECT_EQ(test, flood(p, PAXOS_BULK_MAX + 1, 100), PAXOS_BULK_MAX);
+		paxos_paths_connect(&p->paths, p->from, PAXOS_FORMAT_2, p->from == NEW);
+		p->counter = 31;
+		KUNIT_EXPECT_EQ(test, flood(p, most + 1, 32768), most);
+	}
+	p->from = NEW;
+	KUNIT_EXPECT_EQ(test, inbox_of(p)->arrivals[0].index, most / 32);
+	KUNIT_EXPECT_EQ(test, inbox_of(p)->arrivals[0].bits, ~0u);
+}
+
+static void peers_take_turns(struct kunit *test)
+{
+	struct place *p = test->priv;
+	u32 i;
+
+	for (p->from = OLD; p->from <= NEW; p->from++)
+		flood(p, 3, 100 + p->from);
+	for (i = 1; i <= 9; i++) {
+		KUNIT_ASSERT_TRUE(test, consume(p));
+		KUNIT_EXPECT_EQ(test, p->got_length, 100 + i % 3);
+	}
+}
+
 /* Send what is due.  Returns the fragments that left, as a mask, and the last burst. */
 static u32 transmit(struct place *p, struct paxos_burst *last)
 {
@@ -360,6 +400,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(missing_pieces_are_asked_for),
 	KUNIT_CASE(a_whole_body_is_not_asked_for),
 	KUNIT_CASE(the_oldest_body_makes_room),
+	KUNIT_CASE(an_inbox_is_bounded),
+	KUNIT_CASE(peers_take_turns),
 	KUNIT_CASE(a_sent_body_is_kept_for_whom_it_was_sent_to),
 	{}
 };

@@ -106,7 +106,8 @@ static void post(struct net *net, struct net_packet *packet)
 
 static void send_datagram(struct net *net, u8 from, u8 to, const struct paxos_burst *burst, u32 n)
 {
-	u32 piece = burst->first + n, length = paxos_piece_length(burst->length, burst->size, piece);
+	u32 piece = burst->first + n;
+	u32 length = paxos_piece_length(burst->length, burst->size, piece);
 	struct net_host *host = &net->host[from];
 	u64 due_us = cross(net, &host->to[to], burst);
 	struct net_packet *packet;
@@ -177,7 +178,8 @@ static u32 check_body(struct net *net, const u8 *body, u32 length)
 	u32 serial;
 
 	memcpy(&serial, body, sizeof(serial));
-	KUNIT_ASSERT_TRUE_MSG(net->test, !memcmp(body + 4, net->pattern + serial % 256 + 4, length - 4),
+	KUNIT_ASSERT_TRUE_MSG(net->test,
+			      !memcmp(body + 4, net->pattern + serial % 256 + 4, length - 4),
 			      "message %u is corrupt", serial);
 	return serial;
 }
@@ -213,8 +215,9 @@ static void receive(struct net *net, const struct paxos_datagram *datagram)
 	result = paxos_paths_receive(&host->paths, from, datagram, net->now_us);
 	host->no_memory += result == PAXOS_RECEIVED_NO_MEMORY;
 	if (result == PAXOS_RECEIVED_CONTROL && datagram->head.type == PAXOS_MISSING) {
-		KUNIT_ASSERT_TRUE(net->test, paxos_message_decode(&m, PAXOS_MISSING, datagram->piece,
-								  datagram->length, NULL));
+		KUNIT_ASSERT_TRUE(net->test,
+				  paxos_message_decode(&m, PAXOS_MISSING, datagram->piece,
+						       datagram->length, NULL));
 		paxos_paths_missing(&host->paths, from, m.number, m.slot);
 	} else if (result == PAXOS_RECEIVED_CONTROL) {
 		check_body(net, datagram->piece, datagram->length);
@@ -257,7 +260,8 @@ void net_stream(struct net *net, u32 length, u64 us)
 
 	for (;;) {
 		while (length && paxos_paths_room(&net->host[A].paths, B))
-			KUNIT_ASSERT_EQ(net->test, net_queue(net, paxos_bit(B), PAXOS_ACCEPT, length), 0);
+			KUNIT_ASSERT_EQ(net->test, 0,
+					net_queue(net, paxos_bit(B), PAXOS_ACCEPT, length));
 		next_us = step(net);
 		if (next_us > end_us)
 			break;
@@ -294,7 +298,8 @@ void net_expect_done(struct net *net, u8 to, u32 consumed)
 	const struct paxos_path *path = path_to(net, to);
 
 	KUNIT_EXPECT_EQ(net->test, link_to(net, to)->consumed, consumed);
-	KUNIT_EXPECT_TRUE(net->test, paxos_lane_empty(&path->bulk) && paxos_lane_empty(&path->control));
+	KUNIT_EXPECT_TRUE(net->test, paxos_lane_empty(&path->bulk));
+	KUNIT_EXPECT_TRUE(net->test, paxos_lane_empty(&path->control));
 	KUNIT_EXPECT_EQ(net->test, path->waiting_bytes, 0);
 	KUNIT_EXPECT_EQ(net->test, path->started_bytes, 0);
 	KUNIT_EXPECT_EQ(net->test, path->congestion.in_flight, 0);

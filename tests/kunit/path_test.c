@@ -52,6 +52,19 @@ static void the_last_fragment_is_lost(struct kunit *test)
 	lose_fragment(test, 4, 3 * NET_RTT_US + PAXOS_GRANULARITY_US + 2 * PAXOS_ACK_DELAY_US);
 }
 
+/* The loss is detected while the later fragments are still in flight. */
+static void fragments_in_flight_are_not_sent_again(struct kunit *test)
+{
+	struct net *net = warm(test);
+
+	link_to(net, B)->datagram_us = 50;
+	link_to(net, B)->lose = 0x1;
+	net_send(net, TO_B, PAXOS_ACCEPT, LARGE);
+	net_run(net, 50000);
+	net_expect_done(net, B, 1);
+	KUNIT_EXPECT_EQ(test, link_to(net, B)->bulk, 29 + 1);
+}
+
 /* Of three messages with 1, 3 and 1 fragments, and of the first retransmission. */
 static void every_pattern_of_loss_is_repaired_in_order(struct kunit *test)
 {
@@ -133,6 +146,27 @@ static void a_lost_report_of_consumption_is_asked_for(struct kunit *test)
 	net_expect_done(net, B, 1);
 	KUNIT_EXPECT_FALSE(test, paxos_paths_pending(&net->host[A].paths, B, queued_us));
 	KUNIT_EXPECT_EQ(test, link_to(net, B)->bulk, 5);
+}
+
+/* A datagram for several nodes carries an ACK for each, and their counters can coincide. */
+static void an_ack_for_another_node_is_ignored(struct kunit *test)
+{
+	struct net *net = warm(test);
+	struct paxos_wire_ack ack[2] = { { .node = cpu_to_le16(C + 1) } };
+	struct paxos_datagram datagram = {
+		.head = { .type = PAXOS_ACK, .to = A + 1, .pieces = 1 },
+		.piece = (const u8 *)ack, .trailer = sizeof(ack),
+	};
+
+	net_send(net, TO_B, PAXOS_HEARTBEAT, SMALL);
+	ack[0].word[0].index = cpu_to_le32(net->host[A].counter / 32);
+	ack[0].word[0].bits = cpu_to_le32(~0u);
+	paxos_paths_receive(&net->host[A].paths, B, &datagram, net->now_us);
+	KUNIT_EXPECT_FALSE(test, paxos_lane_empty(&path_to(net, B)->control));
+	ack[1] = ack[0];
+	ack[1].node = cpu_to_le16(A + 1);
+	paxos_paths_receive(&net->host[A].paths, B, &datagram, net->now_us);
+	KUNIT_EXPECT_TRUE(test, paxos_lane_empty(&path_to(net, B)->control));
 }
 
 /* Traffic to other peers takes most counters, so one ACK cannot describe all that arrived. */
@@ -561,11 +595,13 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_first_fragment_is_lost),
 	KUNIT_CASE(a_middle_fragment_is_lost),
 	KUNIT_CASE(the_last_fragment_is_lost),
+	KUNIT_CASE(fragments_in_flight_are_not_sent_again),
 	KUNIT_CASE(every_pattern_of_loss_is_repaired_in_order),
 	KUNIT_CASE(a_lost_control_message_is_sent_again),
 	KUNIT_CASE(the_next_ack_replaces_a_lost_one),
 	KUNIT_CASE(lost_acks_cost_probes_and_no_window),
 	KUNIT_CASE(a_lost_report_of_consumption_is_asked_for),
+	KUNIT_CASE(an_ack_for_another_node_is_ignored),
 	KUNIT_CASE(scattered_counters_are_all_acknowledged),
 	KUNIT_CASE(control_messages_overtake_a_full_window),
 	KUNIT_CASE(a_blocked_peer_leaves_the_others_alone),

@@ -155,7 +155,7 @@ static void a_learn_without_effect_goes_to_another_peer(struct kunit *test)
 static void a_learn_is_not_repeated_while_slots_arrive(struct kunit *test)
 {
 	struct paxos_datagram half = {
-		.head = { .type = PAXOS_LEARNT, .message = 1, .pieces = 2, .size = 100, .counter = 1 },
+		.head = { .type = PAXOS_LEARNT, .message = 1, .pieces = 2, .size = 100 },
 		.length = 100,
 	};
 	struct lab *lab = follower(test);
