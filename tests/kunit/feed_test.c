@@ -16,6 +16,13 @@ static void say_learn(struct lab *lab, u8 from, u64 slot, u64 count)
 	lab_say(lab, from, A, &m, NULL, 0);
 }
 
+/* So long after the last proposal that no follower's ACCEPT is held back (spare.c). */
+static void propose(struct lab *lab, const char *text, u64 cookie)
+{
+	lab->now_us += 500;
+	lab_propose(lab, A, text, cookie);
+}
+
 /* A and B choose @count more values. */
 static void choose(struct lab *lab, u32 count)
 {
@@ -23,7 +30,7 @@ static void choose(struct lab *lab, u32 count)
 	u32 i;
 
 	for (i = 1; i <= count; i++) {
-		lab_propose(lab, A, "v", r->next_slot);
+		propose(lab, "v", r->next_slot);
 		if (i % 50 && i != count)
 			continue;
 		lab_write(lab, A);
@@ -74,7 +81,7 @@ static void expect_live(struct lab *lab)
 	struct paxos_replica *r = lab->node[A].replica;
 
 	KUNIT_EXPECT_EQ(lab->test, paxos_feed_live(r), r->everyone);
-	lab_propose(lab, A, "live", 9999);
+	propose(lab, "live", 9999);
 	KUNIT_EXPECT_EQ(lab->test, read_stream(lab, r->next_slot - 1).accepts, 1);
 }
 
@@ -85,7 +92,7 @@ static void a_backlogged_follower_falls_behind_without_a_gap(struct kunit *test)
 
 	lab_backlog(lab, A, C, PAXOS_BACKLOG_BYTES);
 	choose(lab, 300);
-	lab_propose(lab, A, "open", 1);
+	propose(lab, "open", 1);
 	KUNIT_EXPECT_EQ(test, read_stream(lab, 3).next, 3);
 
 	lab_backlog(lab, A, C, 0);
@@ -97,14 +104,31 @@ static void a_backlogged_follower_falls_behind_without_a_gap(struct kunit *test)
 	expect_live(lab);
 }
 
+/* B is the faster follower, and C's ACCEPTs are being batched when its path fills. */
+static void held_accepts_leave_before_a_feed_begins(struct kunit *test)
+{
+	struct lab *lab = leader(test, 2);
+
+	lab_propose(lab, A, "x", 1);
+	lab_propose(lab, A, "y", 2);
+	KUNIT_EXPECT_TRUE(test, letter_has(lab_take(lab, A, B, PAXOS_ACCEPT), 3,
+					   lab->node[A].replica->ballot, "x"));
+	KUNIT_EXPECT_EQ(test, read_stream(lab, 3).accepts, 0);
+	lab_backlog(lab, A, C, PAXOS_BACKLOG_BYTES);
+	lab_propose(lab, A, "z", 3);
+	lab_backlog(lab, A, C, 0);
+	lab_tick(lab, A, 1);
+	KUNIT_EXPECT_EQ(test, read_stream(lab, 3).accepts, 3);
+}
+
 /* Rule 5.  The leader has accepted slots 4 and 5, and that is durable. */
 static void open_slots_are_never_sent_as_chosen(struct kunit *test)
 {
 	struct lab *lab = leader(test, 3);
 	struct stream stream;
 
-	lab_propose(lab, A, "x", 1);
-	lab_propose(lab, A, "y", 2);
+	propose(lab, "x", 1);
+	propose(lab, "y", 2);
 	lab_write(lab, A);
 	lab_drop(lab, A, C, 0);
 	say_learn(lab, C, 2, 10);
@@ -304,6 +328,7 @@ static void a_commit_notice_may_overtake_the_stream(struct kunit *test)
 
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_backlogged_follower_falls_behind_without_a_gap),
+	KUNIT_CASE(held_accepts_leave_before_a_feed_begins),
 	KUNIT_CASE(open_slots_are_never_sent_as_chosen),
 	KUNIT_CASE(a_follower_feeds_only_what_is_chosen),
 	KUNIT_CASE(a_slot_of_another_ballot_is_not_replayed),
