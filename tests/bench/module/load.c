@@ -12,6 +12,7 @@
 #include <linux/module.h>
 #include <linux/nsproxy.h>
 #include <linux/paxos.h>
+#include <linux/sched.h>
 #include <linux/spinlock.h>
 
 #include "spread.h"
@@ -85,17 +86,21 @@ static void answered(void *ctx, int err, u64 slot)
 static int run_clients(struct load *load, unsigned int clients, size_t size)
 {
 	struct client *all = kvcalloc(clients, sizeof(*all), GFP_KERNEL);
+	int nice = task_nice(current);
 	unsigned int i;
 
 	if (!all)
 		return -ENOMEM;
 	load->under_way = clients;
+	/* The first client alone keeps the engines busy, and they would starve this thread. */
+	sched_set_fifo_low(current);
 	for (i = 0; i < clients; i++) {
 		all[i] = (struct client){ .load = load, .size = size,
 					  .value = kvzalloc(size, GFP_KERNEL) };
 		if (!all[i].value || propose(&all[i]))
 			leave(load);
 	}
+	sched_set_normal(current, nice);
 	wait_for_completion(&load->idle);
 	for (i = 0; i < clients; i++)
 		kvfree(all[i].value);
