@@ -189,7 +189,7 @@ static int knows_more(const struct paxos_replica *r)
 /* Is the next slot on its way from @member, over a slow link or to a slow disk? */
 static bool is_arriving(const struct paxos_replica *r, int member)
 {
-	return member >= 0 && paxos_reliable(&r->paths, member) && paxos_in_contact(r, member) &&
+	return member >= 0 && paxos_reliable(&r->paths, member) && paxos_linked(r, member) &&
 	       paxos_paths_receiving(&r->paths, member) && !has_gap(r, member);
 }
 

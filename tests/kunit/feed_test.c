@@ -326,6 +326,31 @@ static void a_commit_notice_may_overtake_the_stream(struct kunit *test)
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 2), "y");
 }
 
+/* Row 19.  The leader gets no ACKs, so its window never lets it finish a large message. */
+static void a_fragment_from_a_deaf_leader_does_not_stop_catchup(struct kunit *test)
+{
+	struct paxos_message ahead = { .type = PAXOS_LEARNT, .commit = 5 };
+	struct lab *lab = follower(test);
+	struct paxos_replica *r = lab->node[C].replica;
+	struct paxos_datagram fragment = {
+		.head = { .type = PAXOS_ACCEPT, .message = 9, .pieces = 29, .size = 1136 },
+		.piece = lab->scratch, .length = 1136,
+	};
+	u32 ms;
+
+	r->peer[A].deaf = true;
+	paxos_paths_receive(&r->paths, A, &fragment, lab->now_us);
+	say_heartbeat(lab, A, C, ballot_of(1, A), 5);
+	lab_tick(lab, C, 25);
+	KUNIT_ASSERT_EQ(test, lab_drop(lab, C, A, PAXOS_LEARN), 1);
+	for (ms = 0; ms < 500; ms += 25) {
+		say_heartbeat(lab, A, C, ballot_of(1, A), 5);
+		lab_say(lab, B, C, &ahead, NULL, 0);
+		lab_tick(lab, C, 25);
+	}
+	KUNIT_EXPECT_GT(test, lab_count(lab, C, B, PAXOS_LEARN), 0);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_backlogged_follower_falls_behind_without_a_gap),
 	KUNIT_CASE(held_accepts_leave_before_a_feed_begins),
@@ -341,6 +366,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_feed_ends_when_its_peer_restarts),
 	KUNIT_CASE(a_gap_in_the_stream_is_reported_at_once),
 	KUNIT_CASE(a_commit_notice_may_overtake_the_stream),
+	KUNIT_CASE(a_fragment_from_a_deaf_leader_does_not_stop_catchup),
 	{}
 };
 
