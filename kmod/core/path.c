@@ -466,6 +466,20 @@ void paxos_paths_missing(struct paxos_paths *paths, u32 member, u32 message, u32
 	changed(paths, member);
 }
 
+static u64 silent_us(const struct paxos_paths *paths, const struct paxos_path *path)
+{
+	return is_busy(path) ? path->heard_us + paths->timeout_us : PAXOS_NEVER;
+}
+
+/* The peer is down or cut off.  Old messages would be of no use when it returns. */
+static void abandon(struct paxos_path *path)
+{
+	paxos_lane_clear(path, &path->control);
+	paxos_lane_clear(path, &path->bulk);
+	paxos_congestion_init(&path->congestion);
+	path->last_bulk = 0;
+}
+
 /* ---- receiving ---- */
 
 static void retire_consumed(struct paxos_path *path, u32 consumed)
@@ -504,6 +518,9 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	struct paxos_lane *control = &path->control;
 	u64 sent_us;
 
+	/* The timers did not run, so this node was paused.  That time is not a round trip. */
+	if (silent_us(paths, path) <= now_us)
+		abandon(path);
 	path->heard_us = now_us;
 	paxos_lane_acked(path, control, ack, now_us);
 	while (control->head != control->started && !paxos_lane_at(control, control->head)->unacked)
@@ -608,11 +625,6 @@ static u64 ping_us(const struct paxos_paths *paths, const struct paxos_path *pat
 	return port_max(lane->active_us, path->heard_us) + paths->timeout_us / 8;
 }
 
-static u64 silent_us(const struct paxos_paths *paths, const struct paxos_path *path)
-{
-	return is_busy(path) ? path->heard_us + paths->timeout_us : PAXOS_NEVER;
-}
-
 static u64 due_us(const struct paxos_paths *paths, const struct paxos_path *path)
 {
 	u64 us = port_min(path->inbox.ack_us, path->inbox.due_us);
@@ -632,15 +644,6 @@ u64 paxos_paths_next_us(const struct paxos_paths *paths)
 	for_each_member(member, paths->open)
 		us = port_min(us, due_us(paths, paths->path[member]));
 	return us;
-}
-
-/* The peer is down or cut off.  Old messages would be of no use when it returns. */
-static void abandon(struct paxos_path *path)
-{
-	paxos_lane_clear(path, &path->control);
-	paxos_lane_clear(path, &path->bulk);
-	paxos_congestion_init(&path->congestion);
-	path->last_bulk = 0;
 }
 
 /* Rule 7: nothing that this node said before it lost state is retransmitted. */

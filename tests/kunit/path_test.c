@@ -591,6 +591,28 @@ static void the_record_of_bulk_datagrams_is_bounded(struct kunit *test)
 	net_expect_done(net, B, PAXOS_BULK_MAX);
 }
 
+/* The engine was blocked, or its host paused, while an ACK waited in the socket. */
+static void a_pause_of_the_sender_is_not_a_round_trip(struct kunit *test)
+{
+	struct net *net = warm(test);
+	struct net_link *link = link_to(net, B);
+	u32 ms;
+
+	net_send(net, TO_B, PAXOS_ACCEPT, 2 * FIVE);
+	net_run(net, NET_RTT_US / 2);
+	net->now_us += 30 * NET_TIMEOUT_US;
+	net_run(net, 10000);
+	KUNIT_ASSERT_EQ(test, link->consumed, 1);
+
+	link->lose = 0x1;
+	net_send(net, TO_B, PAXOS_FORWARD, SMALL);
+	for (ms = 0; ms < 60000 && link->consumed == 1; ms += 100) {
+		net_send(net, TO_B, PAXOS_HEARTBEAT_ACK, SMALL);
+		net_run(net, 100000);
+	}
+	KUNIT_EXPECT_EQ(test, ms, 100);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_first_fragment_is_lost),
 	KUNIT_CASE(a_middle_fragment_is_lost),
@@ -625,6 +647,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_bulk_lane_is_bounded_in_messages),
 	KUNIT_CASE(the_bulk_lane_is_bounded_in_bytes),
 	KUNIT_CASE(the_record_of_bulk_datagrams_is_bounded),
+	KUNIT_CASE(a_pause_of_the_sender_is_not_a_round_trip),
 	{}
 };
 
