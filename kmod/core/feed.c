@@ -87,8 +87,12 @@ static void send_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to
 			break;
 		feed->next++;
 	}
-	if (feed->next > last)
-		m.slot = last;
+	if (!paxos_reliable(&r->paths, to))
+		feed->bytes += writer.used;
+	if (feed->bytes >= PAXOS_LEARN_BYTES)
+		feed->last = feed->next - 1;
+	if (feed->next > port_min(last, feed->last))
+		m.slot = feed->next - 1;
 	paxos_send_body(fx, paxos_bit(to), 0, m.type, paxos_writer_end(&writer, &m));
 }
 

@@ -351,6 +351,31 @@ static void a_fragment_from_a_deaf_leader_does_not_stop_catchup(struct kunit *te
 	KUNIT_EXPECT_GT(test, lab_count(lab, C, B, PAXOS_LEARN), 0);
 }
 
+static void a_peer_without_acks_gets_a_bounded_number_of_bytes(struct kunit *test)
+{
+	struct lab *lab = leader(test, 2);
+	struct paxos_replica *r = lab->node[A].replica;
+	static char text[PAXOS_VALUE_MAX];
+	struct letter *letter;
+	u64 bytes = 0, last = 0;
+
+	memset(text, 'v', PAXOS_VALUE_MAX - 1);
+	paxos_paths_connect(&r->paths, C, PAXOS_FORMAT_2, false);
+	while (r->commit < 24) {
+		lab_propose(lab, A, text, r->next_slot);
+		lab_write(lab, A);
+		say_accepted(lab, B, A, r->ballot, r->commit + 1, 1);
+	}
+	say_learn(lab, C, 1, PAXOS_LEARN_SLOTS);
+	while ((letter = lab_take(lab, A, C, PAXOS_LEARNT))) {
+		bytes += letter->message.length;
+		last = letter->message.slot;
+	}
+	KUNIT_EXPECT_LE(test, bytes, (512u << 10) + PAXOS_MESSAGE_MAX);
+	/* The last message says where the answer ends, so the peer asks for more at once. */
+	KUNIT_EXPECT_EQ(test, last, 18);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_backlogged_follower_falls_behind_without_a_gap),
 	KUNIT_CASE(held_accepts_leave_before_a_feed_begins),
@@ -367,6 +392,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_gap_in_the_stream_is_reported_at_once),
 	KUNIT_CASE(a_commit_notice_may_overtake_the_stream),
 	KUNIT_CASE(a_fragment_from_a_deaf_leader_does_not_stop_catchup),
+	KUNIT_CASE(a_peer_without_acks_gets_a_bounded_number_of_bytes),
 	{}
 };
 
