@@ -19,7 +19,9 @@ void paxos_rtt_sample(struct paxos_rtt *rtt, u64 sample_us)
 
 	if (!rtt->latest_us) {
 		paxos_rtt_init(rtt, sample);
+		rtt->latest_us = sample;
 		rtt->min_us = sample;
+		return;
 	}
 	error = sample > rtt->smoothed_us ? sample - rtt->smoothed_us : rtt->smoothed_us - sample;
 	rtt->latest_us = sample;

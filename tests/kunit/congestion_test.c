@@ -29,7 +29,7 @@ static void send_round(struct net *net, u32 count)
 	net_run(net, 0);
 }
 
-/* RFC 6298, section 2, except that the first sample is also averaged into its own variance. */
+/* RFC 6298, section 2. */
 static void the_estimate_follows_the_rfc(struct kunit *test)
 {
 	struct paxos_rtt rtt;
@@ -38,12 +38,12 @@ static void the_estimate_follows_the_rfc(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, paxos_rtt_timeout_us(&rtt), 75000 + PAXOS_ACK_DELAY_US);
 	paxos_rtt_sample(&rtt, 8000);
 	KUNIT_EXPECT_EQ(test, rtt.smoothed_us, 8000);
-	KUNIT_EXPECT_EQ(test, rtt.variance_us, 3000);
+	KUNIT_EXPECT_EQ(test, rtt.variance_us, 4000);
 	paxos_rtt_sample(&rtt, 16000);
 	KUNIT_EXPECT_EQ(test, rtt.smoothed_us, 9000);
-	KUNIT_EXPECT_EQ(test, rtt.variance_us, 4250);
+	KUNIT_EXPECT_EQ(test, rtt.variance_us, 5000);
 	KUNIT_EXPECT_EQ(test, rtt.min_us, 8000);
-	KUNIT_EXPECT_EQ(test, paxos_rtt_timeout_us(&rtt), 26000 + PAXOS_ACK_DELAY_US);
+	KUNIT_EXPECT_EQ(test, paxos_rtt_timeout_us(&rtt), 29000 + PAXOS_ACK_DELAY_US);
 	KUNIT_EXPECT_EQ(test, paxos_rtt_loss_us(&rtt), 18000);
 	paxos_rtt_sample(&rtt, ~0ull);
 	KUNIT_EXPECT_GT(test, rtt.smoothed_us, 9000);

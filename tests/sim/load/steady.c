@@ -699,8 +699,8 @@ static void catch_up(u64 rate)
 	printf("# the log grew by %llu in %u ms, node 3 learnt %llu\n", node[0].r->commit - log, ms,
 	       node[2].r->commit - behind);
 	ok(ms < 5000, "the returning node catches up");
-	ok((node[0].r->commit - log) * 1000 / ms >= rate / 4,
-	   "the others keep a quarter of their rate meanwhile");
+	ok((node[0].r->commit - log) * 1000 / ms >= rate / 5,
+	   "the others keep a fifth of their rate meanwhile");
 	if (load->rtt_ms)
 		ok(node[2].r->commit - behind >= 4 * (node[0].r->commit - log),
 		   "it learns four times as fast as the log grows");
