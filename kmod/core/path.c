@@ -478,6 +478,7 @@ static void abandon(struct paxos_path *path)
 	paxos_lane_clear(path, &path->bulk);
 	paxos_congestion_init(&path->congestion);
 	path->last_bulk = 0;
+	path->consumes = false;
 }
 
 /* ---- receiving ---- */
@@ -512,6 +513,16 @@ static void check_delay(struct paxos_path *path, u64 most_us, u64 sent_us, u64 n
 		paxos_congestion_signal(&path->congestion, sent_us, now_us);
 }
 
+/* Has the peer discarded its inbox within the session?  It would never report those messages. */
+static bool was_reopened(const struct paxos_paths *paths, const struct paxos_path *path,
+			 const struct paxos_wire_ack *ack, u64 now_us)
+{
+	const struct paxos_lane *lane = &path->bulk;
+
+	return path->consumes && !ack->consumed && !paxos_lane_empty(lane) &&
+	       now_us - lane->acked_us >= paths->timeout_us;
+}
+
 static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 		   const struct paxos_wire_ack *ack, u64 now_us)
 {
@@ -519,9 +530,10 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	u64 sent_us;
 
 	/* The timers did not run, so this node was paused.  That time is not a round trip. */
-	if (silent_us(paths, path) <= now_us)
+	if (silent_us(paths, path) <= now_us || was_reopened(paths, path, ack, now_us))
 		abandon(path);
 	path->heard_us = now_us;
+	path->consumes |= ack->consumed != 0;
 	paxos_lane_acked(path, control, ack, now_us);
 	while (control->head != control->started && !paxos_lane_at(control, control->head)->unacked)
 		paxos_lane_retire(path, control);

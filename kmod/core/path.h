@@ -84,6 +84,7 @@ struct paxos_path {
 	u32 last_bulk;			/* number of the newest; 0: the stream starts anew */
 	u64 heard_us;			/* an ACK arrived, or the path became busy */
 	u64 paced_us;			/* bulk data waits until then; ~0: it does not */
+	bool consumes;			/* the peer has reported a message as consumed */
 	bool ping;			/* ask for an ACK */
 
 	u32 resolved, lost;		/* recent datagrams, for the loss rate */

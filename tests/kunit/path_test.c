@@ -245,6 +245,18 @@ static void a_slow_disk_is_not_loss(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, path->congestion.recovery_us, 0);
 }
 
+static void a_receiver_discards_its_inbox_within_the_session(struct kunit *test)
+{
+	struct net *net = warm(test);
+
+	net->host[B].stalled = true;
+	net_stream(net, LARGE, NET_TIMEOUT_US);
+	KUNIT_ASSERT_EQ(test, net->host[A].paths.backlogged, TO_B);
+	paxos_paths_connect(&net->host[B].paths, A, PAXOS_FORMAT_2, true);
+	net_run(net, 2 * NET_TIMEOUT_US);
+	KUNIT_EXPECT_EQ(test, net->host[A].paths.backlogged, 0);
+}
+
 /* The receiver holds half a message then.  The new stream does not wait for the other half. */
 static void a_silent_peer_loses_its_queue(struct kunit *test)
 {
@@ -628,6 +640,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(control_messages_overtake_a_full_window),
 	KUNIT_CASE(a_blocked_peer_leaves_the_others_alone),
 	KUNIT_CASE(a_slow_disk_is_not_loss),
+	KUNIT_CASE(a_receiver_discards_its_inbox_within_the_session),
 	KUNIT_CASE(a_silent_peer_loses_its_queue),
 	KUNIT_CASE(a_receiver_does_not_wait_for_ever),
 	KUNIT_CASE(a_new_session_gets_nothing_of_the_old_one),
