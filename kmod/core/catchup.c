@@ -197,13 +197,15 @@ static bool is_arriving(const struct paxos_replica *r, int member)
 void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int peer = knows_more(r);
+	u64 patience_us;
 
 	/* A full journal takes nothing in. */
 	if (peer < 0 || fx->journal_full || !may_learn(r)) {
 		r->fetch.through = 0;
 		return;
 	}
-	if (r->now_us - port_max(r->moved_us, r->fetch.asked_us) >= paxos_retry_us(r, peer, 0) &&
+	patience_us = paxos_retry_us(r, r->fetch.through ? r->fetch.peer : peer, 0);
+	if (r->now_us - port_max(r->moved_us, r->fetch.asked_us) >= patience_us &&
 	    !is_arriving(r, r->fetch.peer) && !is_arriving(r, paxos_leader(r)))
 		ask(r, fx, peer, r->peer[peer].commit);
 }

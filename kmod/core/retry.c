@@ -31,7 +31,9 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 	/* A repetition restarts the wait for all members, so one that is down must cause none. */
 	if (!paxos_reliable(&r->paths, member))
 		return paxos_in_contact(r, member);
-	/* Not while it is still on its way, or the peer is writing it to a slow disk. */
-	return paxos_feed_live(r) & paxos_bit(member) && r->peer[member].idle_us > at->sent_us &&
-	       !paxos_paths_pending(&r->paths, member, at->sent_us);
+	if (!(paxos_feed_live(r) & paxos_bit(member)) ||
+	    paxos_paths_pending(&r->paths, member, at->sent_us))
+		return false;
+	/* Not while the peer writes it to a slow disk.  Mode basic has no heartbeats to tell. */
+	return r->peer[member].idle_us > at->sent_us || r->settings.mode == PAXOS_MODE_BASIC;
 }
