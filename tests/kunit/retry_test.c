@@ -184,6 +184,51 @@ static void a_promise_is_not_repeated_while_it_is_on_the_path(struct kunit *test
 	KUNIT_EXPECT_EQ(test, lab_drop(lab, C, A, PAXOS_PROMISE), 1);
 }
 
+/* C's promise to A crosses a thin link for @ms, and makes progress if it is @moving. */
+static u32 prevotes_within(struct lab *lab, u32 ms, bool moving)
+{
+	struct paxos_message prevote = { .type = PAXOS_PREVOTE, .ballot = ballot_of(9, B) };
+	struct paxos_paths *paths = paxos_replica_paths(lab->node[C].replica);
+
+	for (; ms; ms -= 100) {
+		if (moving)
+			paths->path[A]->bulk.acked_us = lab->now_us;
+		lab_tick(lab, C, 100);
+		lab_say(lab, B, C, &prevote, NULL, 0);
+	}
+	return lab_drop(lab, C, B, PAXOS_PREVOTE) + lab_drop(lab, C, B, PAXOS_PREVOTE_YES);
+}
+
+static void no_election_interrupts_a_promise_that_is_moving(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(C));
+
+	lab_reliable(lab, C, A);
+	say_prepare(lab, A, C, ballot_of(1, A), 1);
+	lab_write(lab, C);
+	lab_backlog(lab, C, A, 100);
+	KUNIT_EXPECT_EQ(test, prevotes_within(lab, 3000, true), 0);
+	KUNIT_EXPECT_GT(test, prevotes_within(lab, 600, false), 0);
+}
+
+static void a_promise_that_is_trimmed_while_it_waits_is_not_sent(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(C));
+
+	say_accept(lab, A, C, ballot_of(1, A), 1, "x", 1);
+	lab_tick(lab, C, 600);
+	lab_write(lab, C);
+	lab_reliable(lab, C, B);
+	lab_backlog(lab, C, B, PAXOS_BACKLOG_BYTES);
+	say_prepare(lab, B, C, ballot_of(2, B), 1);
+	lab_write(lab, C);
+	lab_trim(lab, C, 1, 7);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->trim, 1);
+	lab_backlog(lab, C, B, 0);
+	lab_write(lab, C);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_PROMISE), 0);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_wait_doubles_up_to_the_election_timeout),
 	KUNIT_CASE(an_accept_without_effect_is_repeated),
@@ -195,6 +240,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_learn_without_effect_goes_to_another_peer),
 	KUNIT_CASE(a_learn_is_not_repeated_while_slots_arrive),
 	KUNIT_CASE(a_promise_is_not_repeated_while_it_is_on_the_path),
+	KUNIT_CASE(no_election_interrupts_a_promise_that_is_moving),
+	KUNIT_CASE(a_promise_that_is_trimmed_while_it_waits_is_not_sent),
 	{}
 };
 
