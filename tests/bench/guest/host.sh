@@ -3,11 +3,12 @@
 #
 # Use of the host: competition for the CPU, linearizable reads and memory.
 
-# The client has real-time priority, so that only the servers compete with the hogs.
-urgent_load() { # case, window in ms
-	at "$leader" chrt -f 2 loadgen "$system" -a "10.1.0.$leader" -d 64 -t "$2" \
-		-w "$(by_system 50 200)" -k "$repetitions" | record "$1"
+# measure() with a client that has real-time priority, so that nothing on the one CPU preempts it.
+measure_urgent() { # case, node, loadgen's options...
+	at "$2" chrt -f 2 loadgen "$system" -a "10.1.0.$2" "${@:3}" -k "$repetitions" | record "$1"
 }
+
+urgent_load() { measure_urgent "$1" "$leader" -d 64 -t "$2" -w "$(by_system 50 200)"; } # case, ms
 
 scenario_hogs() {
 	local i hogs=()
@@ -28,8 +29,8 @@ scenario_barriers() {
 	local load=(-R -d 64 -w "$(by_system 10 50)" -t "$(by_system 40 100)")
 	begin 20M
 	generate "$leader" -n 1 >/dev/null
-	measure leader "$leader" "${load[@]}"
-	measure follower "$follower" "${load[@]}"
+	measure_urgent leader "$leader" "${load[@]}"
+	measure_urgent follower "$follower" "${load[@]}"
 	end
 }
 

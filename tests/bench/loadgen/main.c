@@ -8,12 +8,9 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include "loadgen.h"
-
-#define ENGINE_NICE (-19)
 
 #define MS 1000000ull
 #define WINDOWS_MAX 100
@@ -239,9 +236,6 @@ int main(int argc, char **argv)
 		client = &etcd_client;
 	else
 		bad_usage();
-	/* Run at the servers' priority.  They share this CPU, and would preempt each request. */
-	if (client == &paxos_client && setpriority(PRIO_PROCESS, 0, ENGINE_NICE))
-		perror("loadgen: setpriority");
 
 	memset(connection.value, 'v', connection.size);
 	prctl(PR_SET_TIMERSLACK, 1);
