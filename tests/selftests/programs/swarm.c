@@ -7,7 +7,7 @@
  *
  * Each process proposes VALUES values, two in a request, one request after the other,
  * and adds a line "SLOT VALUE" to the file ANSWERS for each answer.  KILLED of them,
- * drawn by SEED, go on for ever, until they get a SIGKILL: one after the other, spread
+ * drawn by SEED, propose up to VICTIM_VALUES and get a SIGKILL: one after the other, spread
  * over the time that the rest needs.  They are dealt out to the network namespaces that
  * are named, as files.
  *
@@ -21,6 +21,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -34,6 +35,7 @@
 #define REQUEST_VALUES 2	/* a request has so many */
 #define TIMEOUT_MS 600000	/* longer than any test: an answer shall come */
 #define POLL_US 2000
+#define VICTIM_VALUES 32	/* the journal has room even if each request takes a block */
 
 static const char *group;
 static unsigned int processes, values, killed;
@@ -107,8 +109,12 @@ static void run(unsigned int number, const char *namespace, int gate)
 	while (read(gate, &nothing, 1) < 0)
 		if (errno != EINTR)
 			raw_die("read");
-	for (unsigned int i = 0; i < values || process[number].victim; i += REQUEST_VALUES)
+	if (process[number].victim)
+		values = VICTIM_VALUES;
+	for (unsigned int i = 0; i < values; i += REQUEST_VALUES)
 		propose(number, i);
+	while (process[number].victim)
+		pause();
 	exit(0);
 }
 
@@ -137,6 +143,9 @@ static void begin(char **namespace, int namespaces)
 			run(i, namespaces ? namespace[i % namespaces] : NULL, gate[0]);
 		}
 	}
+	/* The victims should be killed while they still propose. */
+	if (setpriority(PRIO_PROCESS, 0, -20))
+		raw_die("setpriority");
 	close(gate[0]);
 	close(gate[1]);
 }
