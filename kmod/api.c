@@ -209,7 +209,7 @@ int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *i
 }
 EXPORT_SYMBOL_GPL(paxos_group_identity);
 
-static void call_done(struct paxos_request *request, bool more)
+static void call_done(struct paxos_request *request)
 {
 	struct call *call = container_of(request, struct call, request);
 
@@ -260,7 +260,8 @@ static struct call *proposal_new(struct paxos_group *group, const struct paxos_p
 		kfree(call);
 		return NULL;
 	}
-	memcpy(call->request.value->data, proposal->value, proposal->length);
+	call->request.data = memcpy(call->request.value->data, proposal->value, proposal->length);
+	call->request.length = proposal->length;
 	call->request.client = proposal->client;
 	call->request.sequence = proposal->sequence;
 	return call;
@@ -372,7 +373,7 @@ static void waiting_put(struct waiting *waiting)
 }
 
 /* The answer for a caller that sleeps, or was killed. */
-static void waiting_done(struct paxos_request *request, bool more)
+static void waiting_done(struct paxos_request *request)
 {
 	struct waiting *waiting = container_of(request, struct waiting, call.request);
 

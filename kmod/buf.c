@@ -123,6 +123,40 @@ void paxos_buf_put(struct paxos_buf *buf)
 		release(buf);
 }
 
+/**
+ * paxos_pool_take() - allocate from a pool
+ * @pool: zeroed except for its @gfp, before the first call
+ * @size: bytes
+ * @expected: how many allocations of about this size are to come, including this one
+ * @buf: set to the buffer that holds the memory, with a reference for the caller
+ *
+ * Return: the memory, aligned to 8 bytes, or NULL.
+ */
+void *paxos_pool_take(struct paxos_pool *pool, u32 size, u32 expected, struct paxos_buf **buf)
+{
+	u32 fit;
+
+	size = ALIGN(size, sizeof(u64));
+	if (!pool->buf || size > pool->buf->length - pool->used) {
+		fit = (PAGE_SIZE - sizeof(struct paxos_buf)) / size;
+		paxos_buf_put(pool->buf);
+		pool->buf = paxos_buf_alloc(max(min(expected, fit), 1u) * size, pool->gfp);
+		pool->used = 0;
+		if (!pool->buf)
+			return NULL;
+	}
+	refcount_inc(&pool->buf->refs);
+	*buf = pool->buf;
+	pool->used += size;
+	return pool->buf->data + pool->used - size;
+}
+
+/* What was taken stays valid until its buffer is put. */
+void paxos_pool_end(struct paxos_pool *pool)
+{
+	paxos_buf_put(pool->buf);
+}
+
 /* Who has many buffers, one after the other, says so, and when that is over. */
 void paxos_spares_begin(void)
 {

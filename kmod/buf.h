@@ -20,6 +20,16 @@ struct paxos_buf {
 /* NULL without memory.  Any context that @gfp allows. */
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp);
 
+/* Serves a series of small allocations from shared buffers of at most a page. */
+struct paxos_pool {
+	gfp_t gfp;
+	struct paxos_buf *buf;		/* with a reference; NULL: none yet */
+	u32 used;			/* bytes of @buf */
+};
+
+void *paxos_pool_take(struct paxos_pool *pool, u32 size, u32 expected, struct paxos_buf **buf);
+void paxos_pool_end(struct paxos_pool *pool);
+
 void paxos_spares_begin(void);
 void paxos_spares_end(void);
 

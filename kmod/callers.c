@@ -152,8 +152,8 @@ static struct paxos_event event_of(const struct paxos_request *request,
 		event.type = PAXOS_EVENT_PROPOSE;
 		event.value = (struct paxos_value) {
 			.buf = request->value,
-			.data = request->value->data,
-			.length = request->value->length,
+			.data = request->data,
+			.length = request->length,
 		};
 		event.client = request->client;
 		event.sequence = request->sequence;

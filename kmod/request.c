@@ -11,6 +11,9 @@
  *
  * A caller that loses interest says so with paxos_queue_abandon(); the request
  * is then treated as if its deadline had come.
+ *
+ * Most requests are answered long before their deadline.  Requests therefore enter the tree
+ * of deadlines only when the earliest deadline outside of it has come.
  */
 #include <linux/ktime.h>
 
@@ -26,6 +29,7 @@ void paxos_queue_init(struct paxos_queue *queue)
 	INIT_LIST_HEAD(&queue->done);
 	hash_init(queue->given);
 	queue->deadlines = RB_ROOT_CACHED;
+	queue->unsorted_us = U64_MAX;
 }
 
 /* Queue all of @requests, or none: -ESHUTDOWN.  Any context. */
@@ -70,14 +74,34 @@ static bool before(struct rb_node *a, const struct rb_node *b)
 	       rb_entry(b, struct paxos_request, by_deadline)->deadline_us;
 }
 
-/* Is due now, unless it was given up already. */
-static void make_due(struct paxos_queue *queue, struct paxos_request *request)
+/* Put @request in its place in the tree, unless it was given up.  If abandoned, it is due now. */
+static void sort_deadline(struct paxos_queue *queue, struct paxos_request *request)
 {
-	if (!request->abandoned || RB_EMPTY_NODE(&request->by_deadline) || !request->deadline_us)
-		return;
-	rb_erase_cached(&request->by_deadline, &queue->deadlines);
-	request->deadline_us = 0;
+	bool abandoned = READ_ONCE(request->abandoned);
+
+	if (!request->unsorted) {
+		if (!abandoned || RB_EMPTY_NODE(&request->by_deadline) || !request->deadline_us)
+			return;
+		rb_erase_cached(&request->by_deadline, &queue->deadlines);
+	}
+	if (abandoned)
+		request->deadline_us = 0;
+	request->unsorted = false;
 	rb_add_cached(&request->by_deadline, &queue->deadlines, before);
+}
+
+static void sort_deadlines(struct paxos_queue *queue)
+{
+	struct paxos_request *request;
+	unsigned int i;
+
+	list_for_each_entry(request, &queue->waiting, list)
+		sort_deadline(queue, request);
+	list_for_each_entry(request, &queue->commands, list)
+		sort_deadline(queue, request);
+	hash_for_each(queue->given, i, request, hash)
+		sort_deadline(queue, request);
+	queue->unsorted_us = U64_MAX;
 }
 
 /* Where @request waits. */
@@ -92,7 +116,6 @@ void paxos_queue_take(struct paxos_queue *queue)
 	struct paxos_request *request, *next;
 	LIST_HEAD(incoming);
 	bool abandoned;
-	unsigned int i;
 
 	/* Who comes this very moment wakes the engine. */
 	if (list_empty_careful(&queue->incoming) && !READ_ONCE(queue->abandoned))
@@ -107,17 +130,15 @@ void paxos_queue_take(struct paxos_queue *queue)
 		INIT_HLIST_NODE(&request->hash);
 		request->cookie = ++queue->cookie;
 		request->epoch = 0;
-		rb_add_cached(&request->by_deadline, &queue->deadlines, before);
-		list_move_tail(&request->list, home(queue, request));
+		RB_CLEAR_NODE(&request->by_deadline);
+		request->unsorted = true;
+		queue->unsorted_us = min(queue->unsorted_us, request->deadline_us);
+		if (home(queue, request) == &queue->commands)
+			list_move_tail(&request->list, &queue->commands);
 	}
-	if (!abandoned)
-		return;
-	list_for_each_entry(request, &queue->waiting, list)
-		make_due(queue, request);
-	list_for_each_entry(request, &queue->commands, list)
-		make_due(queue, request);
-	hash_for_each(queue->given, i, request, hash)
-		make_due(queue, request);
+	list_splice_tail(&incoming, &queue->waiting);
+	if (abandoned)
+		sort_deadlines(queue);
 }
 
 /* The proposal that the core shall get next, or NULL. */
@@ -153,6 +174,8 @@ struct paxos_request *paxos_queue_find(struct paxos_queue *queue, u64 cookie)
 /* A request whose time is over, or NULL. */
 struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us)
 {
+	if (queue->unsorted_us <= now_us)
+		sort_deadlines(queue);
 	return paxos_queue_next_us(queue) <= now_us ?
 	       rb_entry(rb_first_cached(&queue->deadlines), struct paxos_request, by_deadline) :
 	       NULL;
@@ -161,18 +184,22 @@ struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us)
 /* The core was told that nobody waits for @request; it will answer in its time. */
 void paxos_queue_given_up(struct paxos_queue *queue, struct paxos_request *request)
 {
+	request->unsorted = false;
 	if (RB_EMPTY_NODE(&request->by_deadline))
 		return;
 	rb_erase_cached(&request->by_deadline, &queue->deadlines);
 	RB_CLEAR_NODE(&request->by_deadline);
 }
 
-/* When paxos_queue_due() has something to say; the end of time if never. */
+/* When paxos_queue_due() may have something to say; the end of time if never. */
 u64 paxos_queue_next_us(struct paxos_queue *queue)
 {
 	struct rb_node *first = rb_first_cached(&queue->deadlines);
 
-	return first ? rb_entry(first, struct paxos_request, by_deadline)->deadline_us : U64_MAX;
+	if (!first)
+		return queue->unsorted_us;
+	return min(queue->unsorted_us,
+		   rb_entry(first, struct paxos_request, by_deadline)->deadline_us);
 }
 
 /* @request has its answer: @error, and what else stands in it already. */
@@ -210,15 +237,23 @@ void paxos_queue_close(struct paxos_queue *queue)
 /* Hand the answers out.  Process context, no lock held. */
 void paxos_requests_complete(struct list_head *done)
 {
-	struct paxos_request *request, *next;
-	bool more;
+	struct paxos_request *first, *request;
+	struct list_head batch;
 
-	while ((request = list_first_entry_or_null(done, struct paxos_request, list))) {
-		list_del_init(&request->list);
-		next = list_first_entry_or_null(done, struct paxos_request, list);
-		more = next && next->owner == request->owner;
+	list_for_each_entry(request, done, list) {
 		paxos_buf_put(request->value);
 		request->value = NULL;
-		request->done(request, more);
+	}
+	while ((first = list_first_entry_or_null(done, struct paxos_request, list))) {
+		if (!first->owner) {
+			list_del_init(&first->list);
+			first->done(first);
+			continue;
+		}
+		list_for_each_entry(request, done, list)
+			if (request->owner != first->owner)
+				break;
+		list_cut_before(&batch, done, &request->list);
+		first->owner->done(first->owner, &batch);
 	}
 }

@@ -20,7 +20,7 @@
 #define PAXOS_QUEUE_BITS	10	/* log2 of the hash buckets */
 
 enum paxos_kind {
-	PAXOS_KIND_PROPOSE,		/* @value; @client, @sequence */
+	PAXOS_KIND_PROPOSE,		/* @value, @data, @length; @client, @sequence */
 	PAXOS_KIND_BARRIER,
 	PAXOS_KIND_TRANSFER,		/* @node */
 	PAXOS_KIND_MEMBER,		/* @change; @value: room for the configuration */
@@ -31,19 +31,27 @@ enum paxos_kind {
 	PAXOS_KIND_FINALIZE,
 };
 
+/* A caller that takes its answers in batches. */
+struct paxos_owner {
+	/* @requests is linked by paxos_request.list.  Process context, no lock held. */
+	void (*done)(struct paxos_owner *owner, struct list_head *requests);
+};
+
 /*
  * Embedded in what the caller knows of its request.  The caller fills @kind and
- * what belongs to it, @timeout_ms, @owner and @done, and owns the memory again
- * when @done is called.
+ * what belongs to it, @timeout_ms, and either @owner or @done.  It owns the memory
+ * again when that callback is called.
  */
 struct paxos_request {
 	struct list_head list;		/* incoming, waiting, commands or done */
 	struct hlist_node hash;		/* when the core or log_claims.c has it */
 	struct rb_node by_deadline;
 	enum paxos_kind kind;
-	struct paxos_buf *value;	/* the whole buffer; put before @done */
+	struct paxos_buf *value;	/* put before the callback */
 	union {
 		struct {
+			const u8 *data;	/* in @value */
+			u32 length;
 			u64 client;	/* 0: none */
 			u64 sequence;
 		};
@@ -61,13 +69,13 @@ struct paxos_request {
 	u32 timeout_ms;			/* from when it is queued */
 	u64 queued_us;			/* when that was */
 	u64 deadline_us;
+	bool unsorted;			/* @deadline_us counts, but is not in the tree yet */
 	bool abandoned;			/* the caller waits no longer */
 	int error;			/* the answer: 0 or -errno */
 	u8 why;				/* enum paxos_why */
 	u64 slot, ballot;
-	const void *owner;		/* whom the answer goes to; to gather answers */
-	/* Process context, no lock held; @more: the next answer has the same owner. */
-	void (*done)(struct paxos_request *request, bool more);
+	struct paxos_owner *owner;
+	void (*done)(struct paxos_request *request);	/* process context, no lock held */
 };
 
 struct paxos_queue {
@@ -83,6 +91,7 @@ struct paxos_queue {
 	struct list_head commands;	/* all else that it has not seen */
 	DECLARE_HASHTABLE(given, PAXOS_QUEUE_BITS);	/* to the core, by cookie */
 	struct rb_root_cached deadlines;
+	u64 unsorted_us;		/* no deadline outside of the tree is earlier */
 	u64 cookie;			/* of the newest request */
 
 	/* Filled under that lock, and completed by the same thread after it has unlocked. */

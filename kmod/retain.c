@@ -25,7 +25,7 @@
 #define SKIP_ELECTIONS	4u		/* timeout of a skip, in election timeouts */
 #define SKIPS_MAX	16u
 
-static void retain_done(struct paxos_request *request, bool more)
+static void retain_done(struct paxos_request *request)
 {
 	struct paxos_group *group = container_of(request, struct paxos_group, retain.request);
 	u64 heartbeat_us = (u64)group->heartbeat_ms * USEC_PER_MSEC;

@@ -25,9 +25,10 @@
 #include "asker.h"
 #include "family.h"
 
-#define RESULTS_MAX	32u	/* results of one message */
+#define RESULTS_MAX	64u	/* results of one message */
 
 struct paxos_asker {
+	struct paxos_owner owner;
 	struct list_head node;		/* of paxos_net.sockets */
 	struct kref refs;
 	struct mutex lock;		/* of all that follows */
@@ -50,20 +51,31 @@ void paxos_asker_put(struct paxos_asker *asker)
 	kref_put(&asker->refs, asker_free);
 }
 
-/*
- * A request with a buffer of @room bytes, if any; NULL without memory.  It is the
- * caller's, who may be anybody, to account for.
- */
+/* One of about @expected zeroed requests from @pool; NULL without memory. */
+struct paxos_asked *paxos_asked_take(struct paxos_pool *pool, u32 expected)
+{
+	struct paxos_asked *asked;
+	struct paxos_buf *memory;
+
+	asked = paxos_pool_take(pool, sizeof(*asked), expected, &memory);
+	if (asked)
+		asked->memory = memory;
+	return asked;
+}
+
+/* A single request with a buffer of @room bytes, if any; NULL without memory. */
 struct paxos_asked *paxos_asked_new(size_t room)
 {
-	struct paxos_asked *asked = kzalloc(sizeof(*asked), GFP_KERNEL_ACCOUNT);
+	struct paxos_pool pool = { .gfp = PAXOS_ASKED_GFP };
+	struct paxos_asked *asked = paxos_asked_take(&pool, 1);
 
+	paxos_pool_end(&pool);
 	if (!asked || !room)
 		return asked;
 	asked->request.value = paxos_buf_alloc(room, GFP_KERNEL_ACCOUNT);
 	if (asked->request.value)
 		return asked;
-	kfree(asked);
+	paxos_asked_free(asked);
 	return NULL;
 }
 
@@ -74,8 +86,10 @@ void paxos_asked_free(struct paxos_asked *asked)
 		paxos_group_drop(asked->group);
 		paxos_asker_put(asked->asker);
 	}
-	kfree(asked);
+	paxos_buf_put(asked->memory);
 }
+
+static void asked_done(struct paxos_owner *owner, struct list_head *requests);
 
 /* By socket: its port may be another's before we hear that it was closed. */
 static struct paxos_asker *asker_find(struct paxos_net *pn, const struct sock *sk)
@@ -102,6 +116,7 @@ static struct paxos_asker *asker_get(struct net *net, struct sk_buff *skb, bool 
 		asker = kzalloc(sizeof(*asker), GFP_KERNEL_ACCOUNT);
 		if (!asker)
 			goto unlock;
+		asker->owner.done = asked_done;
 		kref_init(&asker->refs);
 		mutex_init(&asker->lock);
 		asker->net = net;
@@ -199,10 +214,54 @@ static int put_answer(struct sk_buff *skb, const struct paxos_request *request)
 	return *text ? nla_put_string(skb, PAXOS_RESULT_A_MESSAGE, text) : 0;
 }
 
+struct attr_u32 {
+	struct nlattr head;
+	u32 value;
+};
+
+struct attr_u64 {
+	struct nlattr head;
+	u64 value;
+} __packed;
+
+static struct attr_u32 attr_u32(u16 type, u32 value)
+{
+	return (struct attr_u32) { { sizeof(struct attr_u32), type }, value };
+}
+
+static struct attr_u64 attr_u64(u16 type, u64 value)
+{
+	return (struct attr_u64) { { sizeof(struct attr_u64), type }, value };
+}
+
+/* The result of a request that succeeded, in one piece.  Only if attributes need no padding. */
+static int put_success(struct sk_buff *skb, const struct paxos_asked *asked)
+{
+	struct {
+		struct nlattr nest;
+		struct attr_u64 cookie;
+		struct attr_u32 error;
+		struct attr_u64 slot, ballot;
+	} *result;
+
+	if (skb_tailroom(skb) < (int)sizeof(*result))
+		return -EMSGSIZE;
+	result = __skb_put(skb, sizeof(*result));
+	result->nest = (struct nlattr) { sizeof(*result), PAXOS_A_RESULT | NLA_F_NESTED };
+	result->cookie = attr_u64(PAXOS_RESULT_A_COOKIE, asked->cookie);
+	result->error = attr_u32(PAXOS_RESULT_A_ERROR, 0);
+	result->slot = attr_u64(PAXOS_RESULT_A_SLOT, asked->request.slot);
+	result->ballot = attr_u64(PAXOS_RESULT_A_BALLOT, asked->request.ballot);
+	return 0;
+}
+
 static int put_result(struct sk_buff *skb, const struct paxos_asked *asked)
 {
-	struct nlattr *nest = nla_nest_start(skb, PAXOS_A_RESULT);
+	struct nlattr *nest;
 
+	if (!asked->request.error && IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
+		return put_success(skb, asked);
+	nest = nla_nest_start(skb, PAXOS_A_RESULT);
 	if (!nest)
 		return -EMSGSIZE;
 	if (nla_put_u64_64bit(skb, PAXOS_RESULT_A_COOKIE, asked->cookie, PAXOS_RESULT_A_PAD) ||
@@ -305,22 +364,23 @@ static void send_results(struct paxos_asker *asker)
 	memalloc_noio_restore(flags);
 }
 
-/* The engine: one request has its answer. */
-static void asked_done(struct paxos_request *request, bool more)
+/* The engine: these requests have their answers. */
+static void asked_done(struct paxos_owner *owner, struct list_head *requests)
 {
-	struct paxos_asked *asked = container_of(request, struct paxos_asked, request);
-	struct paxos_asker *asker = asked->asker;
+	struct paxos_asker *asker = container_of(owner, struct paxos_asker, owner);
+	struct paxos_asked *asked, *next;
 
 	kref_get(&asker->refs);
 	mutex_lock(&asker->lock);
-	if (asker->released) {
-		list_del(&asked->node);
-		paxos_asked_free(asked);
-	} else {
-		list_move_tail(&asked->node, &asker->results);
-		if (!more)
-			send_results(asker);
+	list_for_each_entry_safe(asked, next, requests, request.list) {
+		if (asker->released) {
+			list_del(&asked->node);
+			paxos_asked_free(asked);
+		} else {
+			list_move_tail(&asked->node, &asker->results);
+		}
 	}
+	send_results(asker);
 	mutex_unlock(&asker->lock);
 	paxos_asker_put(asker);
 }
@@ -351,19 +411,18 @@ static int admit(struct paxos_asker *asker, struct list_head *list, u32 count,
 }
 
 static void take_ownership(struct genl_info *info, struct paxos_asker *asker,
-			   struct paxos_group *group, struct list_head *list)
+			   struct paxos_group *group, struct list_head *list, u32 count)
 {
 	struct paxos_asked *asked;
 
+	refcount_add(count, &asker->refs.refcount);
+	refcount_add(count, &group->refs.refcount);
 	list_for_each_entry(asked, list, node) {
-		kref_get(&asker->refs);
-		kref_get(&group->refs);
 		asked->asker = asker;
 		asked->group = group;
 		asked->seq = info->snd_seq;
 		asked->cmd = info->genlhdr->cmd;
-		asked->request.owner = asker;
-		asked->request.done = asked_done;
+		asked->request.owner = &asker->owner;
 	}
 }
 
@@ -388,7 +447,7 @@ int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *g
 
 	if (!asker)
 		return -ENOMEM;
-	take_ownership(info, asker, group, list);
+	take_ownership(info, asker, group, list, count);
 	err = admit(asker, list, count, &requests, info->extack);
 	if (err)
 		goto put;

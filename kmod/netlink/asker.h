@@ -6,6 +6,8 @@
 #ifndef _PAXOS_ASKER_H
 #define _PAXOS_ASKER_H
 
+#include <linux/gfp.h>
+
 #include "../request.h"
 
 struct genl_info;
@@ -17,6 +19,7 @@ struct sk_buff;
 /* A request of a netlink socket.  Who makes it fills in @request and @cookie. */
 struct paxos_asked {
 	struct paxos_request request;
+	struct paxos_buf *memory;	/* that this structure is in, with a reference */
 	struct list_head node;		/* of the asker */
 	struct paxos_asker *asker;	/* with a reference; NULL: not admitted */
 	struct paxos_group *group;	/* with a reference */
@@ -25,6 +28,10 @@ struct paxos_asked {
 	u64 cookie;			/* the user's */
 };
 
+/* For pools of these.  The caller, who may be anybody, accounts for the memory. */
+#define PAXOS_ASKED_GFP	(GFP_KERNEL_ACCOUNT | __GFP_ZERO)
+
+struct paxos_asked *paxos_asked_take(struct paxos_pool *pool, u32 expected);
 struct paxos_asked *paxos_asked_new(size_t room);
 void paxos_asked_free(struct paxos_asked *asked);
 

@@ -3,6 +3,7 @@
  * Netlink proposals: PROPOSE is acknowledged when all of its proposals are
  * queued, and each is answered later (asker.c).
  */
+#include <linux/nospec.h>
 #include <linux/slab.h>
 #include <net/netlink.h>
 
@@ -18,6 +19,34 @@ static const struct nla_policy proposal_policy[PAXOS_PROPOSAL_A_MAX + 1] = {
 	[PAXOS_PROPOSAL_A_CLIENT]	= { .type = NLA_U64 },
 	[PAXOS_PROPOSAL_A_SEQUENCE]	= { .type = NLA_U64 },
 };
+
+/* The proposals of one request share their allocations. */
+struct pools {
+	struct paxos_pool requests, values;
+};
+
+/*
+ * nla_parse_nested() for a well-formed proposal, at a fraction of its cost.  False: something is
+ * unusual, and nla_parse_nested() must decide.
+ */
+static bool parse_quickly(struct nlattr **tb, const struct nlattr *proposal)
+{
+	struct nlattr *attr;
+	u32 type;
+	int rem;
+
+	nla_for_each_nested(attr, proposal, rem) {
+		if (attr->nla_type > PAXOS_PROPOSAL_A_MAX)
+			return false;
+		type = array_index_nospec(attr->nla_type, PAXOS_PROPOSAL_A_MAX + 1);
+		tb[type] = attr;
+		type = proposal_policy[type].type;
+		if (!(type == NLA_BINARY || (type == NLA_U64 && nla_len(attr) == sizeof(u64)) ||
+		      (type == NLA_U32 && nla_len(attr) == sizeof(u32))))
+			return false;
+	}
+	return !rem && proposal->nla_type & NLA_F_NESTED;
+}
 
 static int check_value(const struct nlattr *value, const struct nlattr *proposal,
 		       struct netlink_ext_ack *extack)
@@ -62,40 +91,46 @@ static int parse_client(struct paxos_request *request, struct nlattr **tb,
 	return -EINVAL;
 }
 
-/* Make one proposal of @attr. */
-static struct paxos_asked *parse_proposal(const struct nlattr *attr, struct netlink_ext_ack *extack)
+/* Make one proposal of @attr, the first of about @expected. */
+static struct paxos_asked *parse_proposal(const struct nlattr *attr, struct pools *pools,
+					  u32 expected, struct netlink_ext_ack *extack)
 {
-	struct nlattr *tb[PAXOS_PROPOSAL_A_MAX + 1];
+	struct nlattr *tb[PAXOS_PROPOSAL_A_MAX + 1] = {};
 	const struct nlattr *value;
 	struct paxos_asked *asked;
-	int err;
+	int err = 0;
+	u8 *data;
 
-	err = nla_parse_nested(tb, PAXOS_PROPOSAL_A_MAX, attr, proposal_policy, extack);
+	if (!parse_quickly(tb, attr))
+		err = nla_parse_nested(tb, PAXOS_PROPOSAL_A_MAX, attr, proposal_policy, extack);
 	if (err)
 		return ERR_PTR(err);
 	value = tb[PAXOS_PROPOSAL_A_VALUE];
 	err = check_value(value, attr, extack);
 	if (err)
 		return ERR_PTR(err);
-	asked = paxos_asked_new(nla_len(value));
+	asked = paxos_asked_take(&pools->requests, expected);
 	if (!asked)
 		return ERR_PTR(-ENOMEM);
+	data = paxos_pool_take(&pools->values, nla_len(value), expected, &asked->request.value);
 	err = paxos_nl_timeout(tb[PAXOS_PROPOSAL_A_TIMEOUT_MS], &asked->request.timeout_ms,
 			       extack) ?:
 	      parse_client(&asked->request, tb, extack);
-	if (err) {
+	if (err || !data) {
 		paxos_asked_free(asked);
-		return ERR_PTR(err);
+		return ERR_PTR(err ?: -ENOMEM);
 	}
 	asked->request.kind = PAXOS_KIND_PROPOSE;
-	memcpy(asked->request.value->data, nla_data(value), nla_len(value));
+	asked->request.data = memcpy(data, nla_data(value), nla_len(value));
+	asked->request.length = nla_len(value);
 	if (tb[PAXOS_PROPOSAL_A_COOKIE])
 		asked->cookie = nla_get_u64(tb[PAXOS_PROPOSAL_A_COOKIE]);
 	return asked;
 }
 
 /* Make proposals of all that the request holds, on @list, *@count of them. */
-static int parse_proposals(struct genl_info *info, struct list_head *list, u32 *count)
+static int parse_proposals(struct genl_info *info, struct pools *pools, struct list_head *list,
+			   u32 *count)
 {
 	struct paxos_asked *asked;
 	const struct nlattr *attr;
@@ -110,7 +145,7 @@ static int parse_proposals(struct genl_info *info, struct list_head *list, u32 *
 				     PAXOS_INFLIGHT_MAX);
 			return -ENOBUFS;
 		}
-		asked = parse_proposal(attr, info->extack);
+		asked = parse_proposal(attr, pools, rem / attr->nla_len, info->extack);
 		if (IS_ERR(asked))
 			return PTR_ERR(asked);
 		list_add_tail(&asked->node, list);
@@ -124,6 +159,10 @@ static int parse_proposals(struct genl_info *info, struct list_head *list, u32 *
 
 int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 {
+	struct pools pools = {
+		.requests.gfp = PAXOS_ASKED_GFP,
+		.values.gfp = GFP_KERNEL_ACCOUNT,
+	};
 	struct paxos_asked *asked, *next;
 	struct paxos_group *group;
 	LIST_HEAD(proposals);
@@ -133,7 +172,9 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 	group = paxos_nl_group_to_use(skb, info->attrs[PAXOS_A_GROUP], info->extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
-	err = parse_proposals(info, &proposals, &count);
+	err = parse_proposals(info, &pools, &proposals, &count);
+	paxos_pool_end(&pools.requests);
+	paxos_pool_end(&pools.values);
 	if (!err)
 		err = paxos_ask(skb, info, group, &proposals, count);
 	list_for_each_entry_safe(asked, next, &proposals, node)

@@ -19,7 +19,7 @@ struct paxos_request {
 	u32 timeout_ms;
 	int error;
 	bool abandoned;
-	void (*done)(struct paxos_request *request, bool more);
+	void (*done)(struct paxos_request *request);
 };
 
 struct paxos_group;
@@ -116,7 +116,7 @@ static struct paxos_group *new_group(struct kunit *test)
 /* Complete the last request, and return the slot of the next; 0: there is none. */
 static u64 next_request(struct paxos_group *group)
 {
-	retain_done(&group->retain.request, false);
+	retain_done(&group->retain.request);
 	paxos_retain_look(group);
 	return group->retain.asked ? group->retain.request.through : 0;
 }
