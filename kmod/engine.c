@@ -24,7 +24,7 @@
 #include <linux/freezer.h>
 #include <linux/kthread.h>
 #include <linux/math64.h>
-#include <linux/wait.h>
+#include <linux/rcuwait.h>
 
 #include "callers.h"
 #include "compat.h"
@@ -393,9 +393,11 @@ static bool run(struct paxos_group *group)
  */
 static void rest(struct paxos_group *group)
 {
-	/* The freezer wakes whom it waits for, again and again. */
-	wait_event_idle_timeout(group->wait, !paxos_journal_busy(group->journal) &&
-				!paxos_chores_write(&group->chores), REST_MAX);
+	unsigned long end = jiffies + REST_MAX;
+
+	while ((paxos_journal_busy(group->journal) || paxos_chores_write(&group->chores)) &&
+	       time_before(jiffies, end))
+		schedule_timeout_idle(1);
 }
 
 /*
@@ -469,8 +471,8 @@ int paxos_engine_thread(void *data)
 			continue;
 		}
 		set_alarm(group);
-		wait_event_interruptible(group->wait, test_bit(0, &group->work) ||
-					 kthread_should_stop() || freezing(current));
+		rcuwait_wait_event(&group->wait, test_bit(0, &group->work) ||
+				   kthread_should_stop() || freezing(current), TASK_INTERRUPTIBLE);
 	}
 	paxos_watchdog_stop(&group->watchdog);
 	hrtimer_cancel(&group->alarm);

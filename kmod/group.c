@@ -111,7 +111,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	mutex_init(&group->lock);
 	spin_lock_init(&group->page.lock);
 	spin_lock_init(&group->peers.lock);
-	init_waitqueue_head(&group->wait);
+	rcuwait_init(&group->wait);
 	INIT_WORK(&group->start_work, start_work);
 	INIT_WORK(&group->end_work, end_work);
 	paxos_queue_init(&group->queue);

@@ -9,6 +9,7 @@
 #include <linux/kref.h>
 #include <linux/list.h>
 #include <linux/mutex.h>
+#include <linux/rcuwait.h>
 #include <linux/rwsem.h>
 #include <linux/socket.h>
 #include <linux/spinlock.h>
@@ -126,7 +127,7 @@ struct paxos_group {
 	struct paxos_watchdog watchdog;
 
 	/* How the engine is woken: any context. */
-	wait_queue_head_t wait;
+	struct rcuwait wait;
 	unsigned long work;		/* bit 0: there is some */
 	struct hrtimer alarm;		/* the engine's own */
 	u64 alarm_us;			/* when it rings; U64_MAX: it is not set */
@@ -253,7 +254,7 @@ static inline void paxos_engine_wake(struct paxos_group *group)
 	/* Publish the work before the bit.  Pairs with paxos_engine_thread(). */
 	smp_mb__before_atomic();
 	set_bit(0, &group->work);
-	wake_up(&group->wait);
+	rcuwait_wake_up(&group->wait);
 }
 
 /*
