@@ -46,7 +46,8 @@ bool paxos_message_is_tracked(u8 type)
 	       type != PAXOS_ACK;
 }
 
-static bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf, struct paxos_item *item)
+static inline bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf,
+			      struct paxos_item *item)
 {
 	static const struct paxos_entry none;
 	struct paxos_wire_entry wire;
@@ -114,13 +115,9 @@ static bool may_lack_entry(u8 type)
 	return type == PAXOS_PROMISE || type == PAXOS_LEARNT;
 }
 
-static bool next_item(const struct paxos_message *message, struct paxos_reader *reader,
-		      struct paxos_item *item)
+static bool next_other(const struct paxos_message *message, struct paxos_reader *reader,
+		       struct paxos_item *item)
 {
-	/* Of these there are many, and they fill in all there is. */
-	if (types[message->type].items == ITEM_ENTRY)
-		return next_entry(reader, message->buf, item) &&
-		       (item->entry.type || may_lack_entry(message->type));
 	*item = (struct paxos_item) {};
 	switch (types[message->type].items) {
 	case ITEM_RANGE:
@@ -132,6 +129,16 @@ static bool next_item(const struct paxos_message *message, struct paxos_reader *
 	default:
 		return false;
 	}
+}
+
+static inline bool next_item(const struct paxos_message *message, struct paxos_reader *reader,
+			     struct paxos_item *item)
+{
+	if (types[message->type].items != ITEM_ENTRY)
+		return next_other(message, reader, item);
+	/* Of these there are many, and they fill in all there is. */
+	return next_entry(reader, message->buf, item) &&
+	       (item->entry.type || may_lack_entry(message->type));
 }
 
 /* An entry may be lost, but if it is there, it makes sense. */

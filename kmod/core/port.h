@@ -43,12 +43,18 @@ static inline u32 port_crc_short(u32 crc, const u8 *data, size_t length)
 {
 	u64 sum = crc;
 
-	for (; length >= 32; length -= 32, data += 32) {
+	for (; length >= 64; length -= 64, data += 64) {
 		port_crc_step(sum, "q", u64, data);
 		port_crc_step(sum, "q", u64, data + 8);
 		port_crc_step(sum, "q", u64, data + 16);
 		port_crc_step(sum, "q", u64, data + 24);
+		port_crc_step(sum, "q", u64, data + 32);
+		port_crc_step(sum, "q", u64, data + 40);
+		port_crc_step(sum, "q", u64, data + 48);
+		port_crc_step(sum, "q", u64, data + 56);
 	}
+	if (!length)
+		return sum;
 	for (; length >= 8; length -= 8, data += 8)
 		port_crc_step(sum, "q", u64, data);
 	crc = sum;

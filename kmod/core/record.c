@@ -39,13 +39,21 @@ void paxos_batch_start(struct paxos_batch *batch, u64 sequence)
 	batch->bytes = 0;
 }
 
+/* Consecutive records with values in the same buffer share one reference: does @record hold it? */
+static bool holds_reference(const struct paxos_batch *batch, const struct paxos_record *record)
+{
+	return record->entry.value.buf &&
+	       (record == batch->record || record->entry.value.buf != record[-1].entry.value.buf);
+}
+
 /* Forget what was gathered: the references to values are put. */
 void paxos_batch_drop(struct paxos_batch *batch)
 {
 	u32 i;
 
 	for (i = 0; i < batch->records; i++)
-		paxos_buf_put(batch->record[i].entry.value.buf);
+		if (holds_reference(batch, &batch->record[i]))
+			paxos_buf_put(batch->record[i].entry.value.buf);
 	paxos_batch_start(batch, batch->sequence);
 }
 
@@ -78,7 +86,7 @@ void paxos_batch_add(struct paxos_batch *batch, u16 type, u64 slot, u64 ballot,
 	to->entry = *entry;
 	to->offset = batch->bytes;
 	to->length = entry->value.length;
-	if (entry->value.buf)
+	if (holds_reference(batch, to))
 		paxos_buf_get(entry->value.buf);
 	batch->bytes += to->length;
 }
@@ -151,7 +159,8 @@ static u32 put_payload(struct stream *stream, const struct paxos_record *record)
 	return ~crc;
 }
 
-static void make_tag(struct paxos_record_tag *tag, const struct paxos_record *record, u32 crc)
+static inline void make_tag(struct paxos_record_tag *tag, const struct paxos_record *record,
+			    u32 crc)
 {
 	tag->slot = cpu_to_le64(record->slot);
 	tag->ballot = cpu_to_le64(record->ballot);
@@ -168,18 +177,23 @@ static void make_tag(struct paxos_record_tag *tag, const struct paxos_record *re
 	memset(tag->reserved, 0, sizeof(tag->reserved));
 }
 
-/* Most are made where they go. */
-static void put_tag(struct stream *stream, const struct paxos_record *record, u32 crc)
+static void put_split_tag(struct stream *stream, const struct paxos_record *record, u32 crc)
 {
 	struct paxos_record_tag tag;
 
-	if (sizeof(tag) > PAXOS_SECTOR_DATA - stream->at) {
-		make_tag(&tag, record, crc);
-		put_in_parts(stream, &tag, sizeof(tag));
+	make_tag(&tag, record, crc);
+	put_in_parts(stream, &tag, sizeof(tag));
+}
+
+/* Most are made where they go. */
+static inline void put_tag(struct stream *stream, const struct paxos_record *record, u32 crc)
+{
+	if (sizeof(struct paxos_record_tag) > PAXOS_SECTOR_DATA - stream->at) {
+		put_split_tag(stream, record, crc);
 		return;
 	}
 	make_tag((struct paxos_record_tag *)(stream->sector->data + stream->at), record, crc);
-	stream->at += sizeof(tag);
+	stream->at += sizeof(struct paxos_record_tag);
 }
 
 /* The header's crc, 0 in itself yet; it lies in the sectors from @sector on. */

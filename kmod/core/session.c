@@ -47,6 +47,12 @@ bool paxos_session_delivered(const struct paxos_session *s, const struct paxos_p
 /* It is chosen in the next slot: true if it is delivered, false if it is a no-op. */
 bool paxos_session_deliver(struct paxos_session *s, const struct paxos_proposal_id *id)
 {
+	/* Nearly always it is the next in order. */
+	if (id->sequence == s->newest + 1 && id->incarnation == s->incarnation &&
+	    id->nonce == s->nonce) {
+		mark(s, ++s->newest, true);
+		return true;
+	}
 	if (paxos_session_delivered(s, id))
 		return false;
 	if (id->incarnation != s->incarnation)

@@ -15,6 +15,7 @@
 
 /* With the key: as many blocks as vector instructions make at a time. */
 #define SHORT_MAX	(3 * CHACHA_BLOCK_SIZE)		/* bytes */
+#define HEAD_MAX	(8 * POLY1305_BLOCK_SIZE)	/* bytes */
 
 /* What a ChaCha20 stream is laid over. */
 struct cover {
@@ -58,25 +59,26 @@ static void lay_over(struct cover *cover, const u8 *text, u32 length, u64 nonce,
 	memzero_explicit(&state, sizeof(state));
 }
 
-static void take(struct poly1305_desc_ctx *sum, const u8 *data, u32 length)
+/* Copy @data to @at and pad it with zeros to whole blocks.  Return the end of the padding. */
+static u8 *append(u8 *at, const u8 *data, u32 length)
 {
-	static const u8 zeros[POLY1305_BLOCK_SIZE];
-
-	poly1305_update(sum, data, length);
-	if (length % POLY1305_BLOCK_SIZE)
-		poly1305_update(sum, zeros, POLY1305_BLOCK_SIZE - length % POLY1305_BLOCK_SIZE);
+	memcpy(at, data, length);
+	memset(at + length, 0, POLY1305_BLOCK_SIZE);
+	return at + length + -length % POLY1305_BLOCK_SIZE;
 }
 
+/* Each call of the library costs more than copying a short message, so there is only one. */
 static void make_tag(u8 *tag, const u8 *key, const u8 *head, u32 head_size, const u8 *sealed,
 		     u32 length)
 {
 	__le64 lengths[] = { cpu_to_le64(head_size), cpu_to_le64(length) };
+	u8 input[HEAD_MAX + SHORT_MAX + sizeof(lengths)], *end;
 	struct poly1305_desc_ctx sum;
 
+	end = append(append(input, head, head_size), sealed, length);
+	memcpy(end, lengths, sizeof(lengths));
 	poly1305_init(&sum, key);
-	take(&sum, head, head_size);
-	take(&sum, sealed, length);
-	take(&sum, (const u8 *)lengths, sizeof(lengths));
+	poly1305_update(&sum, input, end + sizeof(lengths) - input);
 	poly1305_final(&sum, tag);
 }
 
@@ -86,7 +88,7 @@ void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *head, u32 head_
 {
 	struct cover cover;
 
-	if (length > SHORT_MAX) {
+	if (length > SHORT_MAX || head_size > HEAD_MAX) {
 		chacha20poly1305_encrypt(to, text, length, head, head_size, nonce, key);
 		return;
 	}
@@ -103,7 +105,7 @@ bool paxos_decrypt(u8 *sealed, u32 length, const u8 *head, u32 head_size, u64 no
 	struct cover cover;
 	bool same;
 
-	if (length > SHORT_MAX)
+	if (length > SHORT_MAX || head_size > HEAD_MAX)
 		return chacha20poly1305_decrypt(sealed, sealed, length + PAXOS_TAG_SIZE, head,
 						head_size, nonce, key);
 	lay_over(&cover, sealed, length, nonce, key);
