@@ -275,45 +275,6 @@ int ipc_status_list(struct ipc *ipc, struct ipc_status **statuses, unsigned int 
 }
 
 /* Not acknowledged: a refusal is told all the same, and else there is a result for each. */
-int ipc_propose_begin(struct ipc *ipc, const char *group, size_t bytes)
-{
-	nlmsg_free(ipc->proposals);
-	ipc->proposals = ipc_group_request(ipc, PAXOS_CMD_PROPOSE, group, bytes);
-	return ipc->proposals ? 0 : -ENOMEM;
-}
-
-bool ipc_propose_full(struct ipc *ipc, size_t length)
-{
-	return nlmsg_hdr(ipc->proposals)->nlmsg_len + length + IPC_PROPOSAL_OVERHEAD >
-	       nlmsg_get_max_size(ipc->proposals);
-}
-
-/* There is room: ipc_propose_full() was asked. */
-void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
-{
-	struct nl_msg *message = ipc->proposals;
-	struct nlattr *nest = nla_nest_start(message, PAXOS_A_PROPOSAL | NLA_F_NESTED);
-
-	if (!nest ||
-	    nla_put(message, PAXOS_PROPOSAL_A_VALUE, proposal->length, proposal->value) ||
-	    nla_put_u64(message, PAXOS_PROPOSAL_A_COOKIE, proposal->cookie) ||
-	    nla_put_u32(message, PAXOS_PROPOSAL_A_TIMEOUT_MS, proposal->timeout_ms))
-		abort();
-	if (proposal->client &&
-	    (nla_put_u64(message, PAXOS_PROPOSAL_A_CLIENT, proposal->client) ||
-	     nla_put_u64(message, PAXOS_PROPOSAL_A_SEQUENCE, proposal->sequence)))
-		abort();
-	nla_nest_end(message, nest);
-}
-
-int ipc_propose_send(struct ipc *ipc, uint32_t *sequence)
-{
-	struct nl_msg *message = ipc->proposals;
-
-	ipc->proposals = NULL;
-	return ipc_send(ipc, message, sequence);
-}
-
 /* Acknowledged, so that there is something to read: see take_messages(). */
 int ipc_results_again(struct ipc *ipc)
 {
@@ -323,47 +284,6 @@ int ipc_results_again(struct ipc *ipc)
 
 	/* Whoever waits asks again. */
 	return error == -ENOMEM ? 0 : error;
-}
-
-static void answer_message(struct ipc *ipc, const struct ipc_answers *answers,
-			   const struct nlmsghdr *header)
-{
-	struct nlattr *attr;
-	int left;
-
-	if (header->nlmsg_type == NLMSG_ERROR) {
-		int error = ipc_take_error(ipc, header);
-
-		if (error)
-			answers->refused(answers->context, header->nlmsg_seq, error);
-		return;
-	}
-	if (header->nlmsg_type != ipc->family)
-		return;
-	nlmsg_for_each_attr(attr, (struct nlmsghdr *)header, GENL_HDRLEN, left) {
-		struct ipc_result result;
-
-		if (nla_type(attr) != PAXOS_A_RESULT)
-			continue;
-		ipc_decode_result(attr, &result);
-		answers->result(answers->context, &result);
-	}
-}
-
-int ipc_answers(struct ipc *ipc, const struct ipc_answers *answers, int timeout_ms)
-{
-	int left = ipc_receive(ipc, ipc->fd, timeout_ms);
-
-	while (left >= 0) {
-		struct nlmsghdr *header = (struct nlmsghdr *)ipc->buffer;
-
-		for (; nlmsg_ok(header, left); header = nlmsg_next(header, &left))
-			answer_message(ipc, answers, header);
-		if (answers->over && answers->over(answers->context))
-			return 0;
-		left = ipc_receive(ipc, ipc->fd, 0);
-	}
-	return left == -ETIMEDOUT ? 0 : left;
 }
 
 static int take_learned(void *context, struct nlattr **attr)

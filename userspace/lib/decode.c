@@ -304,20 +304,6 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	decode_quorum(attr, status);
 }
 
-void ipc_decode_result(struct nlattr *nest, struct ipc_result *result)
-{
-	struct nlattr *attr[PAXOS_RESULT_A_MAX + 1];
-
-	memset(result, 0, sizeof(*result));
-	if (nla_parse_nested(attr, PAXOS_RESULT_A_MAX, nest, NULL))
-		return;
-	result->cookie = ipc_u64(attr[PAXOS_RESULT_A_COOKIE]);
-	result->error = ipc_u32(attr[PAXOS_RESULT_A_ERROR]);
-	result->slot = ipc_u64(attr[PAXOS_RESULT_A_SLOT]);
-	result->ballot = ipc_u64(attr[PAXOS_RESULT_A_BALLOT]);
-	ipc_string(attr[PAXOS_RESULT_A_MESSAGE], result->message, sizeof(result->message));
-}
-
 void ipc_decode_log(struct nlattr **attr, struct ipc_log *log)
 {
 	log->first = ipc_u64(attr[PAXOS_A_FIRST]);

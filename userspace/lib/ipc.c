@@ -97,7 +97,7 @@ void ipc_free(struct ipc *ipc)
 {
 	if (!ipc)
 		return;
-	nlmsg_free(ipc->proposals);
+	free(ipc->proposals.message);
 	nl_socket_free(ipc->events);
 	nl_socket_free(ipc->learned);
 	nl_socket_free(ipc->socket);
@@ -185,10 +185,9 @@ struct nl_msg *ipc_request(struct ipc *ipc, uint8_t command, int flags, size_t b
 	return message;
 }
 
-int ipc_send(struct ipc *ipc, struct nl_msg *message, uint32_t *sequence)
+int ipc_send_bytes(struct ipc *ipc, const struct nlmsghdr *header, uint32_t *sequence)
 {
 	static const struct sockaddr_nl kernel = { .nl_family = AF_NETLINK };
-	struct nlmsghdr *header = nlmsg_hdr(message);
 	ssize_t sent;
 
 	ipc->message[0] = '\0';
@@ -197,38 +196,42 @@ int ipc_send(struct ipc *ipc, struct nl_msg *message, uint32_t *sequence)
 		sent = sendto(ipc->fd, header, header->nlmsg_len, 0,
 			      (const struct sockaddr *)&kernel, sizeof(kernel));
 	} while (sent < 0 && errno == EINTR);
-	/* It may have held a key, and up --stay goes on. */
-	explicit_bzero(header, header->nlmsg_len);
-	nlmsg_free(message);
 	if (sent >= 0)
 		return 0;
 	/* On receiving, this one says that an answer was lost; here nothing was asked. */
 	return errno == ENOBUFS ? -ENOMEM : -errno;
 }
 
+int ipc_send(struct ipc *ipc, struct nl_msg *message, uint32_t *sequence)
+{
+	struct nlmsghdr *header = nlmsg_hdr(message);
+	int error = ipc_send_bytes(ipc, header, sequence);
+
+	/* It may have held a key, and up --stay goes on. */
+	explicit_bzero(header, header->nlmsg_len);
+	nlmsg_free(message);
+	return error;
+}
+
 int ipc_receive(struct ipc *ipc, int fd, int timeout_ms)
 {
 	struct pollfd poller = { .fd = fd, .events = POLLIN };
 	struct sockaddr_nl sender = { 0 };
-	struct iovec vector = { .iov_base = ipc->buffer, .iov_len = IPC_BUFFER_BYTES };
-	struct msghdr header = {
-		.msg_name = &sender,
-		.msg_namelen = sizeof(sender),
-		.msg_iov = &vector,
-		.msg_iovlen = 1,
-	};
+	int flags = MSG_TRUNC | (timeout_ms == IPC_WAIT ? 0 : MSG_DONTWAIT);
+	socklen_t size = sizeof(sender);
 	ssize_t length;
 	int ready = 1;
 
 	/* Most often it is there already, and then nothing needs to be waited for. */
 	do {
-		length = recvmsg(fd, &header, timeout_ms == IPC_WAIT ? 0 : MSG_DONTWAIT);
+		length = recvfrom(fd, ipc->buffer, IPC_BUFFER_BYTES, flags,
+				  (struct sockaddr *)&sender, &size);
 		if (length < 0 && errno == EAGAIN)
 			ready = timeout_ms > 0 ? poll(&poller, 1, timeout_ms) : 0;
 	} while (length < 0 && ready && (errno == EINTR || errno == EAGAIN));
 	if (length < 0)
 		return ready ? -errno : -ETIMEDOUT;
-	if (header.msg_flags & MSG_TRUNC)
+	if (length > (ssize_t)IPC_BUFFER_BYTES)
 		return -EMSGSIZE;
 	return sender.nl_pid ? 0 : length;	/* only the kernel may speak */
 }

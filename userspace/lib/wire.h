@@ -19,7 +19,12 @@ struct ipc {
 	int family;
 	uint32_t sequence;
 	unsigned char *buffer;
-	struct nl_msg *proposals;	/* being filled; NULL: none */
+	struct {
+		unsigned char *message;	/* the last PROPOSE; its memory is used again */
+		size_t allocated;
+		size_t limit;		/* of this message */
+		size_t length;
+	} proposals;
 	struct {
 		uint32_t sequence;	/* of the request; 0: none was made */
 		bool answered;
@@ -41,6 +46,8 @@ typedef int (*ipc_handler)(void *context, struct nlattr **attr);
 void ipc_explain_no_module(char problem[IPC_PROBLEM_MAX]);
 
 struct nl_msg *ipc_request(struct ipc *ipc, uint8_t command, int flags, size_t bytes);
+/* Sends the message that begins with @header. */
+int ipc_send_bytes(struct ipc *ipc, const struct nlmsghdr *header, uint32_t *sequence);
 /* Sends @message and frees it; its sequence number is in *@sequence. */
 int ipc_send(struct ipc *ipc, struct nl_msg *message, uint32_t *sequence);
 /* Reads one datagram: its length, or -ETIMEDOUT, -ENOBUFS, ... */
@@ -87,7 +94,7 @@ void ipc_address(const struct nlattr *attr, union address *address);
 void ipc_decode_group(struct nlattr **attr, struct ipc_group *group);
 void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer);
 void ipc_decode_status(struct nlattr **attr, struct ipc_status *status);
-void ipc_decode_result(struct nlattr *nest, struct ipc_result *result);
+void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result);
 void ipc_decode_log(struct nlattr **attr, struct ipc_log *log);
 void ipc_decode_entry(struct nlattr *nest, struct ipc_entry *entry);
 

@@ -198,7 +198,7 @@ static int run(struct fake *fake, struct seen *seen, struct input *input)
 	pthread_join(thread, NULL);
 	close(end[1]);
 	free(ipc.buffer);
-	nlmsg_free(ipc.proposals);
+	free(ipc.proposals.message);
 	input_free(input);
 	return error;
 }

@@ -10,7 +10,7 @@
  *	INJECT_REPORT	file that gets a line for each command at the end: how many
  *			failed, and whether that was all of them
  *
- * Only what the kernel does inside of sendto() and recvmsg() of the netlink socket
+ * Only what the kernel does inside of sendto() and recvfrom() of the netlink socket
  * is hit, by the thread's fail-nth (Documentation/fault-injection): neither the
  * start of the program nor its own memory.
  */
@@ -145,15 +145,16 @@ ssize_t sendto(int fd, const void *data, size_t length, int flags, const struct 
 	return sent;
 }
 
-ssize_t recvmsg(int fd, struct msghdr *message, int flags)
+ssize_t recvfrom(int fd, void *data, size_t length, int flags, struct sockaddr *from,
+		 socklen_t *from_length)
 {
-	static ssize_t (*real)(int, struct msghdr *, int);
+	static ssize_t (*real)(int, void *, size_t, int, struct sockaddr *, socklen_t *);
 	ssize_t received;
 
 	if (!real)
-		real = dlsym(RTLD_NEXT, "recvmsg");
+		real = dlsym(RTLD_NEXT, "recvfrom");
 	arm();
-	received = real(fd, message, flags);
+	received = real(fd, data, length, flags, from, from_length);
 	disarm();
 	return received;
 }

@@ -188,15 +188,19 @@ static uint64_t wanted(const struct load *load, uint64_t now)
 #define DIGITS 20
 
 /* Values differ: the number of each stands in front, as much of it as there is room for. */
-static void make_value(struct load *load)
+static void first_value(struct load *load)
+{
+	memset(load->value, '.', load->size);
+	memset(load->value, '0', DIGITS);
+	load->value[DIGITS] = ' ';
+}
+
+static void next_value(struct load *load)
 {
 	unsigned int at = load->size < DIGITS ? load->size : DIGITS;
-	uint64_t number = load->serial;
 
-	if (at < load->size)
-		load->value[at] = ' ';
-	for (; at; number /= 10)
-		load->value[--at] = '0' + number % 10;
+	while (at-- && ++load->value[at] > '9')
+		load->value[at] = '0';
 }
 
 static void add_proposal(struct load_socket *socket, unsigned int index)
@@ -205,7 +209,6 @@ static void add_proposal(struct load_socket *socket, unsigned int index)
 	struct load_flight *flight = &load->flight[index];
 	uint64_t now = load_now(load);
 
-	make_value(load);
 	*flight = (struct load_flight) {
 		.busy = true,
 		.cookie = load->serial++ << COOKIE_INDEX_BITS | index,
@@ -221,6 +224,7 @@ static void add_proposal(struct load_socket *socket, unsigned int index)
 		.cookie = flight->cookie,
 		.timeout_ms = load->timeout_ms,
 	});
+	next_value(load);
 }
 
 /* One message with up to @count of the socket's flights that are free: how many. */
@@ -445,7 +449,7 @@ int load_run(struct load *load)
 					    sizeof(most));
 		/* So that proposals leave when they are due, and not 50 us later. */
 		prctl(PR_SET_TIMERSLACK, 1);
-		memset(load->value, '.', load->size);
+		first_value(load);
 		interrupted = 0;
 		sigaction(SIGINT, &action, &before);
 		error = run(load);
