@@ -36,7 +36,7 @@ paxos-y := \
 	kmod/core/identity.o kmod/core/health.o kmod/core/reason.o \
 	kmod/core/succession.o kmod/core/latency.o
 
-ccflags-y := -I$(src)/include -I$(src)/include/uapi
+ccflags-y := -I$(src)/include -I$(src)/include/uapi -DPAXOS_INLINE_BUFFERS
 
 # What is no macro and so cannot be seen by the preprocessor: probed in headers.
 probe = $(if $(shell grep -sw '$(1)' $(srctree)/include/$(2)),-D$(3))

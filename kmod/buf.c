@@ -103,12 +103,6 @@ u8 *paxos_buf_data(struct paxos_buf *buf)
 	return buf->data;
 }
 
-void paxos_buf_get(struct paxos_buf *buf)
-{
-	if (buf)
-		refcount_inc(&buf->refs);
-}
-
 static void release(struct paxos_buf *buf)
 {
 	if (buf->data != (u8 *)(buf + 1))
@@ -116,10 +110,10 @@ static void release(struct paxos_buf *buf)
 	kfree(buf);
 }
 
-void paxos_buf_put(struct paxos_buf *buf)
+/* The last reference is gone. */
+void paxos_buf_free(struct paxos_buf *buf)
 {
-	if (buf && refcount_dec_and_test(&buf->refs) &&
-	    !(buf->spare && keep_spare(buf, buf->spare - 1)))
+	if (!buf->spare || !keep_spare(buf, buf->spare - 1))
 		release(buf);
 }
 

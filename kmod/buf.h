@@ -6,7 +6,6 @@
 #ifndef _PAXOS_BUF_H
 #define _PAXOS_BUF_H
 
-#include <linux/gfp.h>
 #include <linux/refcount.h>
 #include <linux/types.h>
 
@@ -33,6 +32,22 @@ void paxos_pool_end(struct paxos_pool *pool);
 void paxos_spares_begin(void);
 void paxos_spares_end(void);
 
-/* paxos_buf_get() and paxos_buf_put() (process context): core/port.h */
+/* Set for paxos.ko.  Tests that build the core have their own buffers: see core/port.h. */
+#ifdef PAXOS_INLINE_BUFFERS
+void paxos_buf_free(struct paxos_buf *buf);
+
+static __always_inline void paxos_buf_get(struct paxos_buf *buf)
+{
+	if (buf)
+		refcount_inc(&buf->refs);
+}
+
+/* Process context. */
+static __always_inline void paxos_buf_put(struct paxos_buf *buf)
+{
+	if (buf && refcount_dec_and_test(&buf->refs))
+		paxos_buf_free(buf);
+}
+#endif
 
 #endif /* _PAXOS_BUF_H */

@@ -142,8 +142,8 @@ void paxos_callers_refuse(struct paxos_group *group)
 }
 
 /* What the core is told of @request; @table: of a trim. */
-static struct paxos_event event_of(const struct paxos_request *request,
-				   const struct paxos_table *table)
+static __always_inline struct paxos_event event_of(const struct paxos_request *request,
+						   const struct paxos_table *table)
 {
 	struct paxos_event event = { .cookie = request->cookie };
 
@@ -358,8 +358,7 @@ static void stamp_waiting(struct paxos_group *group)
 	}
 }
 
-/* Bring what waits to the core, as far as it has room. */
-void paxos_callers_take(struct paxos_group *group)
+static noinline void take_requests(struct paxos_group *group)
 {
 	struct paxos_request *request;
 
@@ -371,4 +370,11 @@ void paxos_callers_take(struct paxos_group *group)
 			break;
 	if (request)
 		stamp_waiting(group);
+}
+
+/* Bring what waits to the core, as far as it has room. */
+void paxos_callers_take(struct paxos_group *group)
+{
+	if (!list_empty(&group->queue.waiting) || !list_empty(&group->queue.commands))
+		take_requests(group);
 }

@@ -382,7 +382,8 @@ static bool run(struct paxos_group *group)
 		paxos_journal_submit(group->journal);
 		paxos_watchdog_disarm(&group->watchdog);
 	}
-	paxos_requests_complete(&group->queue.done);
+	if (!list_empty(&group->queue.done))
+		paxos_requests_complete(&group->queue.done);
 	return more;
 }
 

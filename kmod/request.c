@@ -110,16 +110,12 @@ static struct list_head *home(struct paxos_queue *queue, const struct paxos_requ
 	return request->kind == PAXOS_KIND_PROPOSE ? &queue->waiting : &queue->commands;
 }
 
-/* Take over what callers have queued and abandoned. */
-void paxos_queue_take(struct paxos_queue *queue)
+static noinline void take_incoming(struct paxos_queue *queue)
 {
 	struct paxos_request *request, *next;
 	LIST_HEAD(incoming);
 	bool abandoned;
 
-	/* Who comes this very moment wakes the engine. */
-	if (list_empty_careful(&queue->incoming) && !READ_ONCE(queue->abandoned))
-		return;
 	spin_lock_irq(&queue->lock);
 	list_splice_init(&queue->incoming, &incoming);
 	abandoned = queue->abandoned;
@@ -139,6 +135,14 @@ void paxos_queue_take(struct paxos_queue *queue)
 	list_splice_tail(&incoming, &queue->waiting);
 	if (abandoned)
 		sort_deadlines(queue);
+}
+
+/* Take over what callers have queued and abandoned. */
+void paxos_queue_take(struct paxos_queue *queue)
+{
+	/* Who comes this very moment wakes the engine. */
+	if (!list_empty_careful(&queue->incoming) || READ_ONCE(queue->abandoned))
+		take_incoming(queue);
 }
 
 /* The proposal that the core shall get next, or NULL. */

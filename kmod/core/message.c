@@ -115,8 +115,8 @@ static bool may_lack_entry(u8 type)
 	return type == PAXOS_PROMISE || type == PAXOS_LEARNT;
 }
 
-static bool next_other(const struct paxos_message *message, struct paxos_reader *reader,
-		       struct paxos_item *item)
+static port_rare bool next_other(const struct paxos_message *message, struct paxos_reader *reader,
+				 struct paxos_item *item)
 {
 	*item = (struct paxos_item) {};
 	switch (types[message->type].items) {

@@ -29,6 +29,9 @@ static inline unsigned int port_popcount(u32 mask)
 	return hweight32(mask);
 }
 
+/* Keeps a rare case out of the function that handles the common one. */
+#define port_rare	noinline
+
 /* Our own mistake: warn once; the caller stops the one group. */
 #define port_violated(text)	WARN_ONCE(1, "paxos: %s\n", text)
 
@@ -39,7 +42,7 @@ static inline unsigned int port_popcount(u32 mask)
 #define port_crc_step(crc, suffix, type, data) \
 	asm("crc32" suffix " %1, %0" : "+r" (crc) : "m" (*(const type *)(data)))
 
-static inline u32 port_crc_short(u32 crc, const u8 *data, size_t length)
+static __always_inline u32 port_crc_short(u32 crc, const u8 *data, size_t length)
 {
 	u64 sum = crc;
 
@@ -55,6 +58,14 @@ static inline u32 port_crc_short(u32 crc, const u8 *data, size_t length)
 	}
 	if (!length)
 		return sum;
+	if (length & 32) {
+		port_crc_step(sum, "q", u64, data);
+		port_crc_step(sum, "q", u64, data + 8);
+		port_crc_step(sum, "q", u64, data + 16);
+		port_crc_step(sum, "q", u64, data + 24);
+		length -= 32;
+		data += 32;
+	}
 	for (; length >= 8; length -= 8, data += 8)
 		port_crc_step(sum, "q", u64, data);
 	crc = sum;
@@ -70,7 +81,7 @@ static inline u32 port_crc_short(u32 crc, const u8 *data, size_t length)
 #endif
 
 /* The way to crc32c(), through the crypto API, is longer than most of what is summed here. */
-static inline u32 port_crc32c(u32 crc, const void *data, size_t length)
+static __always_inline u32 port_crc32c(u32 crc, const void *data, size_t length)
 {
 #ifdef CONFIG_X86_64
 	if (length < PORT_CRC_SHORT && static_cpu_has(X86_FEATURE_XMM4_2))
@@ -104,6 +115,8 @@ typedef __s64 s64;
 #define le16_to_cpu(x)	le16toh(x)
 #define le32_to_cpu(x)	le32toh(x)
 #define le64_to_cpu(x)	le64toh(x)
+
+#define port_rare
 
 #define ARRAY_SIZE(a)	(sizeof(a) / sizeof((a)[0]))
 
@@ -146,8 +159,12 @@ static inline u32 port_crc(const void *data, size_t length)
  */
 struct paxos_buf;
 
+#ifdef PAXOS_INLINE_BUFFERS
+#include "../buf.h"
+#else
 void paxos_buf_get(struct paxos_buf *buf);
 void paxos_buf_put(struct paxos_buf *buf);
+#endif
 
 /* Only paths allocate (path.h).  Returns NULL without memory; the data is 8-byte aligned. */
 struct paxos_buf *paxos_buf_new(u32 length);

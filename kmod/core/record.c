@@ -49,11 +49,11 @@ static bool holds_reference(const struct paxos_batch *batch, const struct paxos_
 /* Forget what was gathered: the references to values are put. */
 void paxos_batch_drop(struct paxos_batch *batch)
 {
-	u32 i;
+	const struct paxos_record *record, *end = batch->record + batch->records;
 
-	for (i = 0; i < batch->records; i++)
-		if (holds_reference(batch, &batch->record[i]))
-			paxos_buf_put(batch->record[i].entry.value.buf);
+	for (record = batch->record; record < end; record++)
+		if (holds_reference(batch, record))
+			paxos_buf_put(record->entry.value.buf);
 	paxos_batch_start(batch, batch->sequence);
 }
 
@@ -86,9 +86,9 @@ void paxos_batch_add(struct paxos_batch *batch, u16 type, u64 slot, u64 ballot,
 	to->entry = *entry;
 	to->offset = batch->bytes;
 	to->length = entry->value.length;
+	batch->bytes += to->length;
 	if (holds_reference(batch, to))
 		paxos_buf_get(entry->value.buf);
-	batch->bytes += to->length;
 }
 
 /* The same of any record. */
@@ -266,12 +266,12 @@ u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 		.trim = cpu_to_le64(vow->trim),
 		.incarnation = cpu_to_le64(vow->incarnation),
 	};
-	u32 i;
+	const struct paxos_record *record, *end = batch->record + batch->records;
 
 	memcpy(header.cluster, ring->cluster, sizeof(header.cluster));
 	stream_put(&tags, &header, sizeof(header));
-	for (i = 0; i < batch->records; i++)
-		put_tag(&tags, &batch->record[i], put_payload(&payload, &batch->record[i]));
+	for (record = batch->record; record < end; record++)
+		put_tag(&tags, record, put_payload(&payload, record));
 	stream_end(&tags);
 	if (batch->bytes)
 		stream_end(&payload);

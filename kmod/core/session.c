@@ -44,15 +44,8 @@ bool paxos_session_delivered(const struct paxos_session *s, const struct paxos_p
 	       marked(s, id->sequence);
 }
 
-/* It is chosen in the next slot: true if it is delivered, false if it is a no-op. */
-bool paxos_session_deliver(struct paxos_session *s, const struct paxos_proposal_id *id)
+static port_rare bool deliver_any(struct paxos_session *s, const struct paxos_proposal_id *id)
 {
-	/* Nearly always it is the next in order. */
-	if (id->sequence == s->newest + 1 && id->incarnation == s->incarnation &&
-	    id->nonce == s->nonce) {
-		mark(s, ++s->newest, true);
-		return true;
-	}
 	if (paxos_session_delivered(s, id))
 		return false;
 	if (id->incarnation != s->incarnation)
@@ -67,5 +60,15 @@ bool paxos_session_deliver(struct paxos_session *s, const struct paxos_proposal_
 	while (s->newest < id->sequence)
 		mark(s, ++s->newest, false);
 	mark(s, id->sequence, true);
+	return true;
+}
+
+/* It is chosen in the next slot: true if it is delivered, false if it is a no-op. */
+bool paxos_session_deliver(struct paxos_session *s, const struct paxos_proposal_id *id)
+{
+	if (id->sequence != s->newest + 1 || id->incarnation != s->incarnation ||
+	    id->nonce != s->nonce)
+		return deliver_any(s, id);
+	mark(s, ++s->newest, true);
 	return true;
 }

@@ -150,7 +150,7 @@ static void move_sessions(struct paxos_table *t)
 	}
 }
 
-static bool apply_config(struct paxos_table *t, const struct paxos_entry *entry)
+static port_rare bool apply_config(struct paxos_table *t, const struct paxos_entry *entry)
 {
 	struct paxos_config *config = &t->draft;
 	unsigned int i;

@@ -52,43 +52,22 @@ void paxos_archive_close(struct paxos_journal *journal)
 	kvfree(archive->index);
 }
 
-static u32 **chunk_of(struct paxos_archive *archive, u64 slot)
-{
-	return &archive->index[(slot & (archive->slots - 1)) / PAXOS_INDEX_CHUNK];
-}
-
 /* The index entry of @slot, or NULL if its chunk is not allocated. */
 static u32 *index_of(struct paxos_archive *archive, u64 slot)
 {
-	/* Pairs with allocate_chunk(). */
-	u32 *chunk = smp_load_acquire(chunk_of(archive, slot));
+	/* Pairs with paxos_archive_add_chunk(). */
+	u32 *chunk = smp_load_acquire(paxos_archive_chunk(archive, slot));
 
 	return chunk ? &chunk[slot % PAXOS_INDEX_CHUNK] : NULL;
 }
 
-static int allocate_chunk(u32 **place)
+int paxos_archive_add_chunk(u32 **place)
 {
 	u32 *chunk = kcalloc(PAXOS_INDEX_CHUNK, sizeof(*chunk), PAXOS_LAZY_GFP);
 
 	/* Pairs with index_of(). */
 	smp_store_release(place, chunk);
 	return chunk ? 0 : -ENOMEM;
-}
-
-/* Has the index a place for @slot, or no need of one? */
-static bool reaches(const struct paxos_archive *archive, u64 slot)
-{
-	return slot <= READ_ONCE(archive->base) + archive->slots;
-}
-
-/* Prepare paxos_archive_note() for @slot: 0, -ENOSPC or -ENOMEM.  For the journal's writer. */
-int paxos_archive_reserve(struct paxos_journal *journal, u64 slot)
-{
-	u32 **chunk = chunk_of(&journal->archive, slot);
-
-	if (!reaches(&journal->archive, slot))
-		return -ENOSPC;
-	return *chunk ? 0 : allocate_chunk(chunk);
 }
 
 static bool get_buffers(struct paxos_archive *archive)
@@ -117,7 +96,7 @@ static void free_chunks(struct paxos_archive *archive)
 	if (archive->highest > archive->base)
 		slot = round_down(archive->highest, PAXOS_INDEX_CHUNK) + PAXOS_INDEX_CHUNK;
 	for (; slot < end; slot += PAXOS_INDEX_CHUNK) {
-		chunk = chunk_of(archive, slot);
+		chunk = paxos_archive_chunk(archive, slot);
 		if (*chunk) {
 			kfree(*chunk);
 			*chunk = NULL;
@@ -133,7 +112,7 @@ void paxos_archive_tidy(struct paxos_journal *journal, bool reserve)
 	u32 i;
 
 	for (i = 0; reserve && i < chunks(archive); i++)
-		if (!archive->index[i] && allocate_chunk(&archive->index[i]))
+		if (!archive->index[i] && paxos_archive_add_chunk(&archive->index[i]))
 			break;
 	/* A reader may be waiting for the disk. */
 	if (!mutex_trylock(&archive->lock))
@@ -150,20 +129,24 @@ void paxos_archive_tidy(struct paxos_journal *journal, bool reserve)
 }
 
 /*
- * The newest entry of @slot, which was reserved in the index, is durable in the batch at
- * @address.  One caller at a time, any context.
+ * The newest entries of these @count @slots, which were reserved in the index, are durable in the
+ * batch at @address.  One caller at a time, any context.
  */
-void paxos_archive_note(struct paxos_journal *journal, u64 slot, u64 address)
+void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address)
 {
+	u32 block = (address - journal->ring.offset) / PAXOS_BLOCK_SIZE + 1;
 	struct paxos_archive *archive = &journal->archive;
+	u64 slot;
 
-	if (slot <= READ_ONCE(archive->base))
-		return;
-	/* Pairs with find_newest(): who sees it, sees that its place was freed before. */
-	smp_store_release(index_of(archive, slot),
-			  (u32)((address - journal->ring.offset) / PAXOS_BLOCK_SIZE) + 1);
-	if (slot > archive->highest)
-		WRITE_ONCE(archive->highest, slot);
+	while (count--) {
+		slot = *slots++;
+		if (slot <= READ_ONCE(archive->base))
+			continue;
+		/* Pairs with find_newest(): who sees it, sees that its place was freed before. */
+		smp_store_release(index_of(archive, slot), block);
+		if (slot > archive->highest)
+			WRITE_ONCE(archive->highest, slot);
+	}
 }
 
 /* Slots through @through will not be read any more.  Process context. */
@@ -325,7 +308,7 @@ static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 	int err;
 
 	*record = (struct paxos_record) { };
-	if (slot <= paxos_journal_trimmed(journal) || !reaches(archive, slot))
+	if (slot <= paxos_journal_trimmed(journal) || !paxos_archive_reaches(archive, slot))
 		return -ENOENT;
 
 	mutex_lock(&archive->lock);

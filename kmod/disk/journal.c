@@ -370,14 +370,12 @@ int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batc
 void paxos_flight_land(struct paxos_journal *journal)
 {
 	struct paxos_flight *flight = &journal->flight;
-	u32 i;
 
 	paxos_marks_batch(journal, flight->sequence, flight->address,
 			  flight->whole ? flight->table : journal->archive.highest);
 	if (flight->holds_table)
 		paxos_marks_table(journal, flight->sequence, flight->address, flight->table);
-	for (i = 0; i < flight->slots; i++)
-		paxos_archive_note(journal, flight->slot[i], flight->address);
+	paxos_archive_note(journal, flight->slot, flight->slots, flight->address);
 	journal->previous_crc = flight->crc;
 	journal->address = paxos_ring_place(&journal->ring, flight->address + flight->bytes);
 	WRITE_ONCE(journal->taken, journal->taken + paxos_ring_distance(&journal->ring,

@@ -159,9 +159,30 @@ void paxos_marks_note(struct paxos_journal *journal, const struct paxos_record *
 int paxos_archive_open(struct paxos_journal *journal);
 void paxos_archive_close(struct paxos_journal *journal);
 void paxos_archive_tidy(struct paxos_journal *journal, bool reserve);
-int paxos_archive_reserve(struct paxos_journal *journal, u64 slot);
-void paxos_archive_note(struct paxos_journal *journal, u64 slot, u64 address);
+int paxos_archive_add_chunk(u32 **place);
+void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address);
 void paxos_archive_trim(struct paxos_journal *journal, u64 through);
 int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again);
+
+static inline u32 **paxos_archive_chunk(const struct paxos_archive *archive, u64 slot)
+{
+	return &archive->index[(slot & (archive->slots - 1)) / PAXOS_INDEX_CHUNK];
+}
+
+/* Has the index a place for @slot, or no need of one? */
+static inline bool paxos_archive_reaches(const struct paxos_archive *archive, u64 slot)
+{
+	return slot <= READ_ONCE(archive->base) + archive->slots;
+}
+
+/* Prepare paxos_archive_note() for @slot: 0, -ENOSPC or -ENOMEM.  For the journal's writer. */
+static inline int paxos_archive_reserve(struct paxos_journal *journal, u64 slot)
+{
+	u32 **chunk = paxos_archive_chunk(&journal->archive, slot);
+
+	if (!paxos_archive_reaches(&journal->archive, slot))
+		return -ENOSPC;
+	return *chunk ? 0 : paxos_archive_add_chunk(chunk);
+}
 
 #endif /* _PAXOS_JOURNAL_PRIVATE_H */

@@ -128,7 +128,7 @@ static bool restore_record(struct replay *replay, const struct paxos_record *rec
 		*err = paxos_archive_reserve(journal, record->slot);
 		if (*err)
 			return false;
-		paxos_archive_note(journal, record->slot, view->address);
+		paxos_archive_note(journal, &record->slot, 1, view->address);
 	} else if (record->type == PAXOS_RECORD_TABLE) {
 		note_table(replay, view, record->slot);
 	} else {

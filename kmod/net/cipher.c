@@ -60,7 +60,7 @@ static void lay_over(struct cover *cover, const u8 *text, u32 length, u64 nonce,
 }
 
 /* Copy @data to @at and pad it with zeros to whole blocks.  Return the end of the padding. */
-static u8 *append(u8 *at, const u8 *data, u32 length)
+static inline u8 *append(u8 *at, const u8 *data, u32 length)
 {
 	memcpy(at, data, length);
 	memset(at + length, 0, POLY1305_BLOCK_SIZE);
@@ -72,8 +72,9 @@ static void make_tag(u8 *tag, const u8 *key, const u8 *head, u32 head_size, cons
 		     u32 length)
 {
 	__le64 lengths[] = { cpu_to_le64(head_size), cpu_to_le64(length) };
-	u8 input[HEAD_MAX + SHORT_MAX + sizeof(lengths)], *end;
-	struct poly1305_desc_ctx sum;
+	u8 input[HEAD_MAX + SHORT_MAX + sizeof(lengths)] __uninitialized;
+	struct poly1305_desc_ctx sum __uninitialized;
+	u8 *end;
 
 	end = append(append(input, head, head_size), sealed, length);
 	memcpy(end, lengths, sizeof(lengths));
@@ -86,7 +87,7 @@ static void make_tag(u8 *tag, const u8 *key, const u8 *head, u32 head_size, cons
 void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *head, u32 head_size, u64 nonce,
 		   const u8 *key)
 {
-	struct cover cover;
+	struct cover cover __uninitialized;
 
 	if (length > SHORT_MAX || head_size > HEAD_MAX) {
 		chacha20poly1305_encrypt(to, text, length, head, head_size, nonce, key);
@@ -102,7 +103,7 @@ void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *head, u32 head_
 bool paxos_decrypt(u8 *sealed, u32 length, const u8 *head, u32 head_size, u64 nonce, const u8 *key)
 {
 	u8 tag[PAXOS_TAG_SIZE];
-	struct cover cover;
+	struct cover cover __uninitialized;
 	bool same;
 
 	if (length > SHORT_MAX || head_size > HEAD_MAX)

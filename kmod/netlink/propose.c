@@ -124,7 +124,7 @@ static struct paxos_asked *parse_proposal(const struct nlattr *attr, struct pool
 	asked->request.data = memcpy(data, nla_data(value), nla_len(value));
 	asked->request.length = nla_len(value);
 	if (tb[PAXOS_PROPOSAL_A_COOKIE])
-		asked->cookie = nla_get_u64(tb[PAXOS_PROPOSAL_A_COOKIE]);
+		memcpy(&asked->cookie, nla_data(tb[PAXOS_PROPOSAL_A_COOKIE]), sizeof(u64));
 	return asked;
 }
 
