@@ -33,19 +33,19 @@ switch_queue() {
 	done | tc -batch -
 }
 
-# sender_queue RATE BYTES NODE...: a bottleneck on the leader's host, on the way to each of the
-# nodes.  Unlike netem, tbf leaves the packets that it queues charged to the socket's send buffer.
+# sender_queue SENDER RATE BYTES NODE...: a bottleneck on the sender's host, on the way to each of
+# the nodes.  Unlike netem, tbf leaves the packets that it queues charged to the socket's buffer.
 sender_queue() {
 	local i
 	{
 		echo "qdisc add dev eth0 root handle 1: prio bands 7 priomap" 0{,,,}{,,,}
-		for i in "${@:3}"; do
-			echo "qdisc add dev eth0 parent 1:$((i + 1)) tbf rate $1 burst 3100 limit $2"
+		for i in "${@:4}"; do
+			echo "qdisc add dev eth0 parent 1:$((i + 1)) tbf rate $2 burst 3100 limit $3"
 			echo "filter add dev eth0 parent 1: protocol ip u32" \
 				"match ip dst 10.1.0.$i flowid 1:$((i + 1))"
 		done
-	} | at "$leader" tc -batch -
-	shaped_sender=$leader
+	} | at "$1" tc -batch -
+	shaped_senders+=" $1"
 }
 
 # Prints the packets that all bottlenecks have forwarded and dropped.
@@ -61,7 +61,9 @@ perfect_links() {
 	[ -z "${shaped-}" ] || for ((i = 1; i <= nodes; i++)); do
 		echo "qdisc del dev v$i root"
 	done | tc -batch -
-	[ -z "${shaped_sender-}" ] || at "$shaped_sender" tc qdisc del dev eth0 root
+	for i in ${shaped_senders-}; do
+		at "$i" tc qdisc del dev eth0 root
+	done
 	[ "${segmented-}" != 1 ] || segments 65535
-	shaped='' shaped_sender=''
+	shaped='' shaped_senders=''
 }

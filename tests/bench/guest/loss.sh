@@ -75,7 +75,10 @@ thin() { # switch|sender
 	local client counts
 	begin "$((32 + 4 * repetitions))M"
 	links 1000
-	"$1_queue" $thin_rate $thin_queue "$follower" "$other"
+	case $1 in
+	switch) switch_queue $thin_rate $thin_queue "$follower" "$other" ;;
+	sender) sender_queue "$leader" $thin_rate $thin_queue "$follower" "$other" ;;
+	esac
 	thin_load "$1" >/tmp/thin &
 	client=$!
 	sleep $thin_warm_s

@@ -56,10 +56,16 @@ scenario_slow_link() {
 	end
 }
 
-# The queue is longer than any send buffer, so the sender must limit itself.
+# The queues are longer than any send buffer, so the senders must limit themselves.  With only the
+# leader's link slow, $other would fetch the log from $follower instead of falling behind.
+slow_senders() {
+	sender_queue "$leader" 1mbit 64m "$other"
+	sender_queue "$follower" 1mbit 64m "$other"
+}
+
 scenario_slow_sender() {
 	begin_busy
-	slow_follower sender_queue 1mbit 64m "$other"
+	slow_follower slow_senders
 	end
 }
 
