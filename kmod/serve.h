@@ -40,7 +40,7 @@ struct paxos_server {
 	wait_queue_head_t room;
 	spinlock_t lock;		/* guards the rest; process context */
 	struct paxos_serve_job job[PAXOS_MEMBERS_MAX];
-	u32 finished;			/* mask of members whose slots were read; the core is told */
+	u32 finished;			/* members whose reads are to be reported to the core */
 	u32 turn;			/* member that was served last */
 	struct list_head outbox;
 	u32 ready;			/* bodies in @outbox */

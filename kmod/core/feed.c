@@ -144,7 +144,7 @@ static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u
 	} else if (feed->next > last) {
 		paxos_feed_end(r, to);
 	} else if (leads && !feed->announced) {
-		/* The peer cannot deliver the next slots before it knows that its own are chosen. */
+		/* The peer cannot deliver the next slots until it knows its own are chosen. */
 		paxos_proposer_announce(r, fx, to);
 		feed->announced = true;
 	} else if (is_served(r, feed->next)) {

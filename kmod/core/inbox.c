@@ -9,7 +9,7 @@
 #include "inbox.h"
 
 /* Message numbers have 32 bits, so they are compared only within this many datagrams. */
-#define COMPARABLE	(1ull << 30)
+#define COMPARABLE	0x40000000ull
 
 static struct paxos_incoming_message *at(struct paxos_inbox *inbox, u32 index)
 {

@@ -35,7 +35,8 @@ void paxos_lane_init(struct paxos_lane *lane, struct paxos_outgoing *outgoing,
 		     struct paxos_inflight *flight, u32 capacity, u32 rtt_us)
 {
 	*lane = (struct paxos_lane) {
-		.outgoing = outgoing, .flight = flight, .capacity = capacity, .loss_us = PAXOS_NEVER,
+		.outgoing = outgoing, .flight = flight, .capacity = capacity,
+		.loss_us = PAXOS_NEVER,
 	};
 	paxos_rtt_init(&lane->rtt, rtt_us);
 }
@@ -123,7 +124,8 @@ static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 	if (out)
 		paxos_lane_resend(lane, flight->index, lost << flight->first & out->unacked);
 	if (is_bulk(path, lane) &&
-	    !paxos_congestion_lost(&path->congestion, count * flight->bytes, flight->sent_us, now_us))
+	    !paxos_congestion_lost(&path->congestion, count * flight->bytes, flight->sent_us,
+				   now_us))
 		return;
 	lane->suspect = flight->counter + __builtin_ctz(lost);
 	lane->suspected = true;
@@ -296,7 +298,8 @@ u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 most_us)
 		return PAXOS_NEVER;
 	if (lane->loss_us != PAXOS_NEVER)
 		return lane->loss_us;
-	return lane->active_us + port_max(timeout_us, port_min(timeout_us << lane->timeouts, most_us));
+	return lane->active_us +
+	       port_max(timeout_us, port_min(timeout_us << lane->timeouts, most_us));
 }
 
 /* Probe with the oldest fragment that is still needed.  False if there is none. */

@@ -16,7 +16,8 @@ static_assert(PAXOS_MESSAGE_MAX <= 0xffff, "a length has 16 bits");
 static_assert(sizeof(struct paxos_path) <= 64u << 10, "a path takes 16 pages");
 
 #define for_each_member(member, mask) \
-	for (u32 left_ = (mask); left_ && ((member) = __builtin_ctz(left_), true); left_ &= left_ - 1)
+	for (u32 left_ = (mask); left_ && ((member) = __builtin_ctz(left_), true); \
+	     left_ &= left_ - 1)
 
 static bool is_reliable(const struct paxos_path *path)
 {
@@ -131,7 +132,8 @@ bool paxos_paths_pending(const struct paxos_paths *paths, u32 member, u64 queued
 	const struct paxos_path *path = paxos_reliable(paths, member);
 
 	return path && !paxos_lane_empty(&path->bulk) &&
-	       !paxos_serial_before(queued_us, paxos_lane_at(&path->bulk, path->bulk.head)->queued_us);
+	       !paxos_serial_before(queued_us,
+				    paxos_lane_at(&path->bulk, path->bulk.head)->queued_us);
 }
 
 /* Is a bulk message from @member arriving, or waiting for the replica? */
@@ -596,7 +598,7 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 	return bulk || head->type == PAXOS_ACK ? PAXOS_RECEIVED_DONE : PAXOS_RECEIVED_CONTROL;
 }
 
-/* The next bulk message from one of the members @among, who take turns.  Returns that one, or -1. */
+/* Get the next bulk message of the members @among, round-robin.  Returns its sender, or -1. */
 int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_whole *whole)
 {
 	u32 left = paths->arrived & among, later, member;

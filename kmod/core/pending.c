@@ -411,7 +411,8 @@ static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstandi
 		return true;
 	for (slot = r->delivered + 1; (at = paxos_slot_at(r, slot)); slot++)
 		if (at->ballot && at->ballot == r->leader_ballot &&
-		    at->entry.type != PAXOS_ENTRY_NOOP && paxos_id_equal(&at->entry.id, &o->entry.id))
+		    at->entry.type != PAXOS_ENTRY_NOOP &&
+		    paxos_id_equal(&at->entry.id, &o->entry.id))
 			return true;
 	return false;
 }

@@ -17,7 +17,8 @@ u16 paxos_pieces_size(u32 length, u8 format, u32 datagram, u32 nodes)
 		return length;
 	if (format != PAXOS_FORMAT_2)
 		return PAXOS_PIECE_MAX_1;
-	pieces = paxos_pieces_count(length, datagram - PAXOS_AROUND_SIZE - others * PAXOS_OTHER_SIZE);
+	pieces = paxos_pieces_count(length,
+				    datagram - PAXOS_AROUND_SIZE - others * PAXOS_OTHER_SIZE);
 	return pieces == 1 ? length : (paxos_pieces_count(length, pieces) + 3) & ~3u;
 }
 

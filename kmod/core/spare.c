@@ -10,7 +10,7 @@
  */
 #include "state.h"
 
-#define BATCH_US	500u	/* a proposal that comes this long after a batch takes the next along */
+#define BATCH_US	500u	/* a proposal this long after a batch triggers the next one */
 #define HOLD_US		PAXOS_TELL_US	/* without such a proposal, the next batch leaves then */
 #define VALUE_BYTES	512u	/* larger ones cost more to encrypt twice than a reply costs */
 #define SLOTS_MAX	16u

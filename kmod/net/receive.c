@@ -155,7 +155,9 @@ static void hear_keys(struct paxos_group *group)
 static bool step_message(struct paxos_group *group, const struct paxos_head *head,
 			 const struct paxos_message *message)
 {
-	struct paxos_event event = { .type = PAXOS_EVENT_MESSAGE, .head = head, .message = message };
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_MESSAGE, .head = head, .message = message,
+	};
 
 	if (!paxos_engine_step(group, &event))
 		return false;

@@ -242,7 +242,8 @@ static u32 add_acks(struct paxos_group *group, u32 to, const struct paxos_burst 
 	u32 used = burst->length;
 	struct paxos_wire_ack ack;
 
-	if (burst->pieces > 1 || !(paxos_message_is_tracked(burst->type) || burst->type == PAXOS_ACK))
+	if (burst->pieces > 1 ||
+	    !(paxos_message_is_tracked(burst->type) || burst->type == PAXOS_ACK))
 		return 0;
 	for (; to && used + sizeof(ack) <= room; to &= to - 1) {
 		if (!paxos_paths_ack(transmit->paths, __ffs(to),
@@ -280,7 +281,8 @@ static void send_burst(struct paxos_group *group, const struct paxos_burst *burs
 		if (queued)
 			paxos_paths_sent(group->transmit.paths, burst, all, counter, group->now_us);
 		for (; all; all &= all - 1)
-			send_to_member(group, __ffs(all), traffic_of(group, __ffs(all), burst->type));
+			send_to_member(group, __ffs(all),
+				       traffic_of(group, __ffs(all), burst->type));
 	}
 }
 

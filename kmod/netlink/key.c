@@ -200,7 +200,8 @@ static int change(struct genl_info *info, u8 cmd,
 	if (IS_ERR(group))
 		return PTR_ERR(group);
 	if (!paxos_keys_have(group->keys, id)) {
-		paxos_extack(info->extack, attr, "key %s is not loaded; `status` lists the loaded keys",
+		paxos_extack(info->extack, attr,
+			     "key %s is not loaded; `status` lists the loaded keys",
 			     key_text(id, text));
 		err = -ENOENT;
 	} else {

@@ -46,7 +46,7 @@ typedef struct mutex spinlock_t;
 
 #define mutex_init(lock)		((lock)->held = false)
 #define mutex_lock(lock)		(assert(!(lock)->held), (lock)->held = true)
-#define mutex_trylock(lock)		(!(lock)->held && ((lock)->held = true))
+#define mutex_trylock(lock)		(!__sync_lock_test_and_set(&(lock)->held, true))
 #define mutex_unlock(lock)		(assert((lock)->held), (lock)->held = false)
 #define lockdep_assert_held(lock)	assert((lock)->held)
 #define spin_lock_init(lock)		mutex_init(lock)
@@ -100,7 +100,7 @@ struct completion {
 #define min3(a, b, c)			min(min(a, b), c)
 #define min_t(type, a, b)		min((type)(a), (type)(b))
 #define max_t(type, a, b)		max((type)(a), (type)(b))
-#define round_down(a, b)		((a) / (b) * (b))
+#define round_down(a, b)		((a) & ~((__typeof__(a))(b) - 1))
 #define div_u64(a, b)			((u64)(a) / (b))
 #define div64_u64(a, b)			((u64)(a) / (b))
 #define BITS_TO_LONGS(bits)		(((bits) + 63) / 64)

@@ -74,7 +74,8 @@ static u64 cross_link(struct sim *sim, const struct packet *packet)
 	if (!config->link_rate || !(config->thin_nodes & (1u << packet->from | 1u << packet->to)))
 		return sim->now_us;
 	/* Older modules have no congestion control, so liveness is not promised for them. */
-	if (sim->network.healed && port_min(packet->format, sim->node[packet->to]->format) < PAXOS_RULES)
+	if (sim->network.healed &&
+	    port_min(packet->format, sim->node[packet->to]->format) < PAXOS_RULES)
 		return sim->now_us;
 	*busy_us = port_max(*busy_us, sim->now_us);
 	if ((*busy_us - sim->now_us) * config->link_rate + bytes > config->link_queue)

@@ -485,7 +485,9 @@ static void take_losses(struct node *node)
 bool node_take_message(struct node *node, u32 from, const struct paxos_head *head,
 		       const struct paxos_message *message)
 {
-	struct paxos_event event = { .type = PAXOS_EVENT_MESSAGE, .head = head, .message = message };
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_MESSAGE, .head = head, .message = message,
+	};
 	struct paxos_vow vow;
 	bool taken;
 

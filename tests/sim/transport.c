@@ -67,7 +67,8 @@ static void send_burst(struct node *node, u32 member, const struct paxos_burst *
 	if (head.to && addresses_have(node, head.to) && !node->failed) {
 		if (!node->sim->node[to])
 			sim_fail(node->sim, "a message to node %u, which never was", head.to);
-		for (head.piece = burst->first; head.piece < burst->first + burst->count; head.piece++)
+		for (head.piece = burst->first; head.piece < burst->first + burst->count;
+		     head.piece++)
 			send_datagram(node, to, &head, burst, acks ? &ack : NULL);
 	}
 	node->counter = counter + burst->count - 1;
@@ -105,11 +106,12 @@ void transport_send(struct node *node, u32 to, const struct paxos_message *m)
 		paxos_paths_resize(paths, member, node->sim->config.datagram);
 		if (node->sim->tracing)
 			trace_message(node, "->",
-				      node_of(node, paxos_replica_peer(node->replica, member, &endpoint)),
-				      m);
+				      node_of(node, paxos_replica_peer(node->replica, member,
+								       &endpoint)), m);
 	}
 	if (paxos_message_is_tracked(m->type))
-		to = paxos_paths_send(paths, to, m->type, m->buf, m->buf->length, node_clock_us(node));
+		to = paxos_paths_send(paths, to, m->type, m->buf, m->buf->length,
+				      node_clock_us(node));
 	if (to && !paxos_is_bulk(m->type, m->buf->length)) {
 		burst = single(node, m);
 		for_each_node(member, to)
@@ -142,7 +144,8 @@ static void decode(struct node *node, u8 type, struct paxos_buf *body, u32 lengt
 		   struct paxos_message *m)
 {
 	if (!paxos_message_decode(m, type, body->data, length, body))
-		sim_fail(node->sim, "n%u receives a malformed %s", node->id, paxos_message_name(type));
+		sim_fail(node->sim, "n%u receives a malformed %s", node->id,
+			 paxos_message_name(type));
 }
 
 /* Step bulk messages, until none of the members *@willing has one.  False if the node crashed. */

@@ -377,7 +377,9 @@ static bool step_body(struct node *n, const struct paxos_head *head, const u8 *b
 		      struct paxos_buf *buf)
 {
 	struct paxos_message message;
-	struct paxos_event event = { .type = PAXOS_EVENT_MESSAGE, .head = head, .message = &message };
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_MESSAGE, .head = head, .message = &message,
+	};
 
 	if (!paxos_message_decode(&message, head->type, body, length, buf))
 		abort();
