@@ -9,10 +9,13 @@ times_out() { # node arguments...
 	case $? in 2 | 3 | 4) is 0 field "$1" pending ;; *) false ;; esac
 }
 
-every_request_times_out() { # node
+disk_requests=("propose kv x" "trim kv 1" "snapshot-installed kv 99999" "claim set kv a 1"
+	       "claim del kv a")
+other_requests=("barrier kv" "leader transfer kv 2" "member remove kv 2")
+
+each_times_out() { # node requests...
 	local request
-	for request in "propose kv x" "barrier kv" "leader transfer kv 2" "member remove kv 2" \
-		"trim kv 1" "snapshot-installed kv 99999" "claim set kv a 1" "claim del kv a"; do
+	for request in "${@:2}"; do
 		echo "$request"
 		# shellcheck disable=SC2086 # several words
 		times_out "$1" $request || return
@@ -36,10 +39,16 @@ fill_the_send_queue() {
 		lines_of "propose kv" 700 >/tmp/batch && times_out 3 -B /tmp/batch >/dev/null
 }
 
+barrier_is_current() { # node
+	local slot
+	px 1 propose kv latest >/dev/null && slot=$(chosen 1) &&
+		[ "$(chosen "$1")" -lt "$slot" ] && px "$1" barrier kv | grep "^slot $slot "
+}
+
 begin "a write never completes"
 ok "a proposal in flight times out when the send queue is full" fill_the_send_queue
-ok "so does every other kind of request" every_request_times_out 3
-ok "a queued proposal with a client id is not withdrawn" only_anonymous_proposals_are_withdrawn 3
+ok "so does every request that needs the disk" each_times_out 3 "${disk_requests[@]}"
+ok "a barrier is granted, and covers a slot that the node has not learned" barrier_is_current 3
 ok "the node reports that it cannot vote" cannot_vote 3 disk-hung
 dmsetup resume disk3
 ok "it recovers with its disk" same_logs 3
@@ -58,7 +67,9 @@ freeze_the_queue() {
 
 begin "submitting a write blocks"
 ok "a proposal in flight times out while the engine is blocked" freeze_the_queue
-ok "so does every other kind of request" every_request_times_out 3
+ok "so does every other kind of request" \
+	each_times_out 3 "${disk_requests[@]}" "${other_requests[@]}"
+ok "a queued proposal with a client id is not withdrawn" only_anonymous_proposals_are_withdrawn 3
 ok "the node reports that it cannot vote" cannot_vote 3 engine-stalled
 dmsetup resume disk3
 ok "it recovers with its disk" eval 'px 3 propose kv again && same_logs 3'
