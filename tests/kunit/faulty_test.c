@@ -275,7 +275,7 @@ static void a_value_that_is_trimmed_everywhere_needs_a_snapshot(struct kunit *te
 {
 	struct lab *lab = trio(test);
 	struct paxos_replica *r = lab->node[C].replica;
-	struct paxos_view view;
+	static struct paxos_view view;
 
 	live(lab, 1500);
 	lab_trim(lab, A, 3, 9);

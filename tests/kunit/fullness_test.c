@@ -43,7 +43,7 @@ static void a_minority_without_room_stops_nobody(struct kunit *test)
 static void without_a_majority_nothing_is_proposed(struct kunit *test)
 {
 	struct lab *lab = led(test);
-	struct paxos_view view;
+	static struct paxos_view view;
 
 	fill(lab, C, true, false);
 	fill(lab, B, true, false);

@@ -53,7 +53,7 @@ static void salvage(struct lab *lab, u8 node)
 static void who_goes_on_alone_keeps_the_log(struct kunit *test)
 {
 	struct lab *lab = led(test);
-	struct paxos_view view;
+	static struct paxos_view view;
 
 	KUNIT_EXPECT_TRUE(test, chooses(lab, A, "before"));
 	cut_off(lab, A);

@@ -329,7 +329,7 @@ static void a_trim_for_all_is_heard(struct kunit *test)
 	struct paxos_message m = {
 		.type = PAXOS_TRIMMED, .slot = 400, .commit = 500, .number = 300,
 	};
-	struct paxos_view view;
+	static struct paxos_view view;
 
 	learn(lab, 200);
 	lab_say(lab, A, C, &m, NULL, 0);
