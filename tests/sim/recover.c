@@ -142,11 +142,24 @@ u64 recover_election_us(const struct sim *sim)
 	return 1000ull * sim->config.election_ms * sim->config.uneven;
 }
 
+/* The time that a thin link needs to carry the largest journal to a lagging node. */
+static u64 transfer_us(const struct sim *sim)
+{
+	u64 bytes = 0;
+	u32 i;
+
+	if (!sim->config.link_rate)
+		return 0;
+	for (i = 0; i < sim->nodes; i++)
+		bytes = port_max(bytes, sim->node[i]->disk.used);
+	return bytes / sim->config.link_rate;
+}
+
 u64 recover_patience_us(const struct sim *sim)
 {
 	u64 elections = sim->config.healed_drop_ppm ? RECOVERY_DROP_ELECTIONS :
 						      RECOVERY_ELECTIONS;
-	u64 patience_us = elections * recover_election_us(sim);
+	u64 patience_us = elections * recover_election_us(sim) + transfer_us(sim);
 
 	/* A hung disk is not noticed any sooner with a short election timeout. */
 	if (sim->config.loses)
