@@ -105,6 +105,12 @@ static bool is_settled(struct sim *sim)
 	return view.role == PAXOS_ROLE_LEADER;
 }
 
+/* May one node's heartbeat interval be as long as another node's election timeout? */
+static bool links_flap(const struct config *config)
+{
+	return config->heartbeat_ms * config->uneven >= config->election_ms;
+}
+
 /*
  * Before the calm: the disks are healthy again and get a write, and one voter gets the highest
  * priority.  That also ends the effect of any earlier transfer.
@@ -122,7 +128,11 @@ void leadership_settle(struct sim *sim)
 		recover_expect(sim, "before leadership settles");
 		recover_run(sim, sim->now_us + hung_us / 2, NULL);
 	}
-	if (sim->config.priorities)
+	/* Leadership rightly stays away from a voter whose links flap, whatever its priority. */
+	if (links_flap(&sim->config))
+		for (i = 0; i < sim->nodes; i++)
+			set_priority(sim->node[i], 0);
+	else if (sim->config.priorities)
 		set_priority(sim->node[sim_one_of(sim, voters)], PRIORITIES);
 	until_us = sim->now_us + SETTLE_TIMES * hung_us;
 	do {
