@@ -24,7 +24,14 @@ def cell(figure: Callable[..., Series | float], /, *arguments: object, **keyword
     return str(value) if isinstance(value, Series) else number(value)
 
 
-def goals(results: Results, scenarios: Container[str] = SCENARIOS) -> str:
+def figures(results: Results) -> str:
+    rows = [[f"`{row.scenario}`", row.what, str(ours), str(row.value(results, "etcd") or "")]
+            for row in ROWS if (ours := row.value(results, "paxos"))]
+    return table(["Scenario", "Figure", "paxos.ko", "etcd"], rows)
+
+
+def goals(results: Results, scenarios: Container[str]) -> str:
+    """The figures beside their goals, as a run prints them."""
     rows = []
     for row in ROWS:
         ours, etcd = row.value(results, "paxos"), row.value(results, "etcd")
@@ -115,4 +122,4 @@ def runs(results: Results) -> str:
 
 TABLES: dict[str, Callable[[Results], str]] = {
     function.__name__: function
-    for function in (goals, loads, cost, bounds, depths, sizes, memory, runs)}
+    for function in (figures, loads, cost, bounds, depths, sizes, memory, runs)}
