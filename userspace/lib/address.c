@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /*
  * Addresses as people write them: 10.0.0.1:7400, [fd00::1]:7400 and, for
  * link-local ones, [fe80::1%eth0]:7400.  Numbers only: names are for configuration

@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-only */
 #ifndef PAXOSCTL_ADDRESS_H
 #define PAXOSCTL_ADDRESS_H
 

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /*
  * The commands of the family, one function each, as ipc.h promises them.
  */

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /*
  * From netlink attributes to the structures of ipc.h.  An attribute that is
  * absent or shorter than its type reads as zero, so an older module does not

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /*
  * Events of groups, from netlink: multicast, to a socket of their own.
  */

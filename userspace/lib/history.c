@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /* Questions about a log's identity and claims, answered from a status reply. */
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-only */
 /* Questions about a log's identity and claims, answered from a status reply. */
 #ifndef PAXOS_LIB_HISTORY_H
 #define PAXOS_LIB_HISTORY_H

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /*
  * The netlink connection: one socket per process, requests, acknowledgements,
  * dumps and errors.
@@ -19,13 +19,11 @@
 #include <netlink/genl/ctrl.h>
 #include <netlink/genl/genl.h>
 
-#include "host.h"
+#include "clock.h"
 #include "wire.h"
 
 #define SEND_BUFFER_BYTES (1 << 20)
 #define RECEIVE_BUFFER_BYTES (4 << 20)
-
-static struct ipc *connection;
 
 /* Asks for large buffers; those without the right get what the system allows. */
 static void set_buffers(int fd)
@@ -60,30 +58,32 @@ static int no_family(int error, char problem[IPC_PROBLEM_MAX])
 {
 	if (error == -NLE_OBJ_NOTFOUND) {
 		ipc_explain_no_module(problem);
-		return EXIT_NO_MODULE;
+		return -ENOPKG;
 	}
 	snprintf(problem, IPC_PROBLEM_MAX, "cannot find the netlink family 'paxos': %s",
 		 nl_geterror(error));
-	return EXIT_REFUSED;
+	return -EPROTO;
 }
 
-struct ipc *ipc_open(int *code, char problem[IPC_PROBLEM_MAX])
+struct ipc *ipc_open(int *error, char problem[IPC_PROBLEM_MAX])
 {
-	struct ipc *ipc = must(calloc(1, sizeof(*ipc)));
+	struct ipc *ipc = calloc(1, sizeof(*ipc));
 
-	ipc->buffer = must(malloc(IPC_BUFFER_BYTES));
-	ipc->socket = open_socket();
-	if (!ipc->socket) {
+	if (ipc)
+		ipc->buffer = malloc(IPC_BUFFER_BYTES);
+	if (ipc && ipc->buffer)
+		ipc->socket = open_socket();
+	if (!ipc || !ipc->socket) {
+		*error = errno ? -errno : -ENOMEM;
 		snprintf(problem, IPC_PROBLEM_MAX, "cannot open a generic netlink socket: %s",
-			 strerror(errno));
-		*code = EXIT_REFUSED;
+			 strerror(-*error));
 		goto err_free;
 	}
 	ipc->fd = nl_socket_get_fd(ipc->socket);
 	ipc->port = nl_socket_get_local_port(ipc->socket);
 	ipc->family = genl_ctrl_resolve(ipc->socket, PAXOS_GENL_NAME);
 	if (ipc->family < 0) {
-		*code = no_family(ipc->family, problem);
+		*error = no_family(ipc->family, problem);
 		goto err_free;
 	}
 	return ipc;
@@ -103,23 +103,6 @@ void ipc_free(struct ipc *ipc)
 	nl_socket_free(ipc->socket);
 	free(ipc->buffer);
 	free(ipc);
-}
-
-struct ipc *ipc_get(int *code)
-{
-	char problem[IPC_PROBLEM_MAX];
-
-	if (!connection)
-		connection = ipc_open(code, problem);
-	if (!connection)
-		fail(*code, "%s", problem);
-	return connection;
-}
-
-void ipc_close(void)
-{
-	ipc_free(connection);
-	connection = NULL;
 }
 
 /* Where the kernel gives no text: rights, and a group that goes away meanwhile. */
@@ -145,25 +128,6 @@ const char *ipc_error_text(struct ipc *ipc, int error)
 		       "then load the installed version (modprobe -r paxos; modprobe paxos)";
 	}
 	return strerror(-error);
-}
-
-int ipc_exit_status(int error)
-{
-	switch (error) {
-	case 0:
-		return EXIT_DONE;
-	case -ENOENT:
-	case -ESTALE:
-		return EXIT_MISSING;
-	case -ETIMEDOUT:
-		return EXIT_UNKNOWN;
-	}
-	return EXIT_REFUSED;
-}
-
-int ipc_fail(struct ipc *ipc, int error)
-{
-	return fail(ipc_exit_status(error), "%s", ipc_error_text(ipc, error));
 }
 
 int ipc_fd(struct ipc *ipc)

@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-only */
 #ifndef PAXOSCTL_IPC_H
 #define PAXOSCTL_IPC_H
 
@@ -13,30 +13,20 @@
 /*
  * The kernel, without its netlink.
  *
- * Calls return 0 or a negative errno unless said otherwise; ipc_fail() turns
- * the latter, with the kernel's own message, into a printed error and an exit
- * status.  Strings that come back are valid until the callback returns.
+ * Calls return 0 or a negative errno unless said otherwise; ipc_error_text()
+ * describes the latter.  Strings that come back are valid until the callback returns.
  * A request that the loaded module is too old for fails with -EOPNOTSUPP.
  */
 struct ipc;
 
-/*
- * The connection of this process, made at the first call.  NULL: there is none;
- * the error is printed and *@code is the exit status.
- */
-struct ipc *ipc_get(int *code);
-void ipc_close(void);
-
-/* One more, for who needs several: nothing is printed, @problem says what would be. */
+/* On failure returns NULL, and sets *@error (-ENOPKG: there is no module) and @problem. */
 #define IPC_PROBLEM_MAX 256
-struct ipc *ipc_open(int *code, char problem[IPC_PROBLEM_MAX]);
+struct ipc *ipc_open(int *error, char problem[IPC_PROBLEM_MAX]);
 void ipc_free(struct ipc *ipc);
 
 /* Whoever opens a connection has the module loaded; this does not. */
 bool ipc_module_loaded(void);
 
-int ipc_fail(struct ipc *ipc, int error);
-int ipc_exit_status(int error);
 /* The kernel's message of the last error, or what errno @error means. */
 const char *ipc_error_text(struct ipc *ipc, int error);
 

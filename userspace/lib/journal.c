@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /* Journal usage, computed from a status reply. */
 #include "../port/port.h"
 #include "../../kmod/core/restore.h"

@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-only */
 /* Journal usage, computed from a status reply. */
 #ifndef PAXOS_LIB_JOURNAL_H
 #define PAXOS_LIB_JOURNAL_H

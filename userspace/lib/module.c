@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /* Whether the kernel module is loaded, and why it could not be. */
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /* Stable names of states and reason codes.  Scripts and dashboards depend on them. */
 #include <stddef.h>
 

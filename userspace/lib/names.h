@@ -1,4 +1,4 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-only */
 /* Stable names of states and reason codes.  An unlisted value is named "unknown". */
 #ifndef PAXOS_LIB_NAMES_H
 #define PAXOS_LIB_NAMES_H

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /*
  * Proposals and their results.  These are the only messages that come by the million, so they
  * are written and read in place: libnl's calls cost more than the kernel's work on them.

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /*
  * Commands that the kernel queues: it acknowledges the request, and answers with
  * the same sequence number when there is an outcome.  The answer may come in the
@@ -7,7 +7,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "host.h"
+#include "clock.h"
 #include "wire.h"
 
 #define ASK_AGAIN_MS 500	/* for an answer that the receive buffer refused */

@@ -37,7 +37,7 @@ all: paxos.so
 paxos.so: $(objects) build/log/log.o $(shared)
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS)
 
-standin.so: $(objects) build/standin.o build/lib_address.o build/lib_history.o build/lib_number.o
+standin.so: $(objects) build/standin.o build/lib_address.o build/lib_clock.o build/lib_history.o build/lib_number.o
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^
 
 build/standin.o: ../../tests/redis/standin.c | build

@@ -44,7 +44,7 @@ struct ipc *ipc_open(int *code, char problem[IPC_PROBLEM_MAX])
 
 	if (!kernel->module) {
 		snprintf(problem, IPC_PROBLEM_MAX, "no paxos kernel module");
-		*code = EXIT_NO_MODULE;
+		*code = -ENOPKG;
 		return NULL;
 	}
 	kernel->opened++;
@@ -58,6 +58,8 @@ void ipc_free(struct ipc *ipc)
 
 int ipc_exit_status(int error)
 {
+	if (error == -ENOPKG)
+		return EXIT_NO_MODULE;
 	return error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED;
 }
 

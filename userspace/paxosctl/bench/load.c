@@ -418,7 +418,7 @@ static int open_sockets(struct load *load)
 		struct ipc *ipc = load->sockets ? ipc_open(&code, problem) : load->ipc;
 
 		if (!ipc)
-			return fail(code, "%s", problem);
+			return fail(ipc_exit_status(code), "%s", problem);
 		*socket = (struct load_socket) {
 			.load = load,
 			.ipc = ipc,

@@ -157,14 +157,6 @@ void *must(void *memory)
 	return memory;
 }
 
-uint64_t now_us(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return now.tv_sec * 1000000ull + now.tv_nsec / 1000;
-}
-
 bool color_wanted(void)
 {
 	const char *value;

@@ -7,7 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "../../lib/host.h"
+#include "../../lib/clock.h"
+#include "connection.h"
 
 enum color_mode {
 	COLOR_AUTO,
@@ -33,6 +34,12 @@ extern struct settings settings;
  * Returns what stood there before.
  */
 const char *output_context(const char *context);
+
+/* Prints an error and returns @code, so that callers can return it in turn. */
+int fail(int code, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* Returns @memory, or exits if the allocation failed. */
+void *must(void *memory);
 
 /* Prints a warning on standard error; with --json, as {"warning": {"message": ...}}. */
 void warning(const char *format, ...) __attribute__((format(printf, 1, 2)));

@@ -215,7 +215,7 @@ static int open_first(struct top *top)
 
 	top->ipc = ipc_open(&code, problem);
 	if (!top->ipc)
-		return fail(code, "%s", problem);
+		return fail(ipc_exit_status(code), "%s", problem);
 	if (!top->only)
 		return EXIT_DONE;
 	error = ipc_status(top->ipc, top->only, &status);

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "access.h"
 #include "../server/call.h"
 #include "command.h"

@@ -23,7 +23,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../server/bytes.h"
 #include "../server/call.h"
 #include "command.h"

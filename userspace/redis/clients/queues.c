@@ -4,7 +4,7 @@
  */
 #include <stdlib.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "changes.h"
 #include "queues.h"
 

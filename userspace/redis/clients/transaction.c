@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "access.h"
 #include "../server/call.h"
 #include "changes.h"

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../server/call.h"
 #include "../log/outbox.h"
 #include "queues.h"

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "deadline.h"

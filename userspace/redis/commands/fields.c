@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "alike.h"
 #include "../server/call.h"
 #include "../clients/command.h"

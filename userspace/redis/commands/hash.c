@@ -5,7 +5,7 @@
  */
 #include <stdlib.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../server/call.h"
 #include "hash.h"
 #include "../clients/keys.h"

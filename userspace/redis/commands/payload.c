@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../server/call.h"
 #include "../clients/command.h"
 #include "../log/entry.h"

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../server/call.h"
 #include "../clients/command.h"
 #include "../clients/memory.h"

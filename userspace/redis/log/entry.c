@@ -5,7 +5,7 @@
  */
 #include <stdlib.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "entry.h"
 
 void entry_put_head(struct bytes *bytes, const struct entry_head *head)

@@ -21,7 +21,7 @@
 #include "../../lib/ipc.h"
 #include "../../lib/journal.h"
 #include "../../lib/history.h"
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../../lib/names.h"
 #include "../server/api.h"
 #include "../server/call.h"

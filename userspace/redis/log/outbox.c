@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../server/clock.h"
 #include "../snapshot/guard.h"
 #include "entry.h"

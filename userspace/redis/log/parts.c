@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "outbox.h"
 #include "parts.h"
 #include "run.h"

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../../lib/host.h"
+#include "../server/host.h"
 #include "../clients/access.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "bytes.h"
-#include "../../lib/host.h"
+#include "host.h"
 
 void bytes_put(struct bytes *bytes, const void *from, size_t size)
 {
