@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/*
+ * libpaxos: a replicated state machine on the log of a paxos.ko group.  See libpaxos(3).
+ *
+ * Functions return 0 or a negative errno, and paxos_error() describes the last failure.  The
+ * library never prints, exits or starts a thread.  One thread may use a handle at a time.
+ */
+#ifndef LIBPAXOS_H
+#define LIBPAXOS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+#define PAXOS_SUBMIT_MAX	(16u << 20)	/* bytes in one value */
+#define PAXOS_PENDING_MAX	65536		/* pending requests of one handle */
+#define PAXOS_PENDING_BYTES_MAX	(64u << 20)	/* bytes in their values */
+
+#define PAXOS_SAVE_LATER	1		/* returned by save(): paxos_saved() follows */
+
+struct paxos;
+
+/*
+ * Callbacks run only inside paxos_process() and paxos_wait().  They may call any function
+ * except those two and paxos_close().
+ */
+struct paxos_options {
+	size_t size;		/* sizeof(struct paxos_options) */
+	const char *group;
+	const char *directory;	/* for snapshots; NULL: the log is never trimmed */
+	void *user;		/* passed to the callbacks */
+
+	/*
+	 * Applies a value.  Every host sees the same values in the same order, each once.
+	 * @request is the pointer given to paxos_submit() while that request is pending on this
+	 * handle, and otherwise NULL.  @value is not aligned, and is valid during the call.
+	 */
+	void (*apply)(void *user, const void *value, size_t length, void *request);
+	/*
+	 * Writes the current state to @fd, from its current position.  Returns 0, a negative
+	 * errno or PAXOS_SAVE_LATER.  Required with @directory, as is restore().
+	 */
+	int (*save)(void *user, int fd);
+	/* Replaces all state with the verified snapshot in @fd, from its position to its end. */
+	int (*restore)(void *user, int fd);
+	/*
+	 * Optional; called once for each request.  @error is 0 on success.  -ETIMEDOUT means that
+	 * the outcome is unknown: a value takes effect at most once, possibly later.  After any
+	 * other error it never does.  @message is NULL on success.
+	 */
+	void (*done)(void *user, void *request, int error, const char *message);
+
+	uint64_t timeout_ms;	/* a request fails after this long without progress; 0: 10 s */
+};
+
+struct paxos_info {
+	size_t size;		/* sizeof(struct paxos_info), set by the caller */
+	uint64_t applied;	/* last slot that was applied; inside apply(), the value's slot */
+	uint64_t chosen;	/* last slot that this node knows to be chosen */
+	uint64_t saved;		/* last slot that is durable in the directory */
+	uint64_t skipped;	/* entries of other programs that this handle ignored */
+	uint32_t node;
+	uint32_t leader;	/* 0: none is known */
+	bool ready;		/* the state is restored, and the node has a quorum */
+	char reason[255];	/* why it is not ready, or a warning; empty if there is neither */
+};
+
+/* On failure *@paxos is NULL, or a handle for paxos_error() and paxos_close(). */
+int paxos_open(struct paxos **paxos, const struct paxos_options *options);
+/* The outcome of pending requests is unknown, and done() is not called.  @paxos may be NULL. */
+void paxos_close(struct paxos *paxos);
+/* The text is valid until the next call on the handle.  @paxos may be NULL. */
+const char *paxos_error(const struct paxos *paxos);
+int paxos_info(struct paxos *paxos, struct paxos_info *info);
+
+/*
+ * These four start a request; -EAGAIN: too many are pending.  @request is the caller's pointer
+ * for apply() and done(), and may be NULL.
+ */
+
+/* Copies @value and applies it once.  Values that are pending together have no defined order. */
+int paxos_submit(struct paxos *paxos, const void *value, size_t length, void *request);
+/* Done when every value that was acknowledged earlier, on any host, is applied here. */
+int paxos_read(struct paxos *paxos, void *request);
+/* Done when DIRECTORY/snapshot holds everything applied so far.  A copy of it is a backup. */
+int paxos_snapshot(struct paxos *paxos, void *request);
+/* Makes the backup in @fd the state of all hosts.  -ENOTEMPTY: the group has a state already. */
+int paxos_import(struct paxos *paxos, int fd, void *request);
+
+/* Blocks until no request is pending.  If any failed, returns its error, preferably -ETIMEDOUT. */
+int paxos_wait(struct paxos *paxos);
+/* A descriptor that is readable when paxos_process() has work, or a negative errno. */
+int paxos_fd(struct paxos *paxos);
+/*
+ * Waits for work for at most @timeout_ms (-1: no limit), and does a bounded amount of it.  It may
+ * return early.  An error is permanent: all requests have completed, and the handle must be closed.
+ */
+int paxos_process(struct paxos *paxos, int timeout_ms);
+
+/* Ends a save() that returned PAXOS_SAVE_LATER.  @error is 0 or a negative errno. */
+int paxos_saved(struct paxos *paxos, int error);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif

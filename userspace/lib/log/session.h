@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/*
+ * A session with one group: it delivers the log in order, retries proposals until their outcome
+ * is known, and survives restarts of the group and reloads of the kernel module.
+ */
+#ifndef PAXOS_LIB_SESSION_H
+#define PAXOS_LIB_SESSION_H
+
+#include "link.h"
+
+struct session;
+
+/* Events are raised by session_process().  session_check() may also raise restarted(). */
+struct session_events {
+	/* The next slot.  @value is NULL unless the slot holds a value. */
+	void (*entry)(void *context, uint64_t slot, const void *value, size_t size);
+	/* Proposal @number ended.  -ETIMEDOUT: its outcome is unknown; else it is never chosen. */
+	void (*failed)(void *context, uint64_t number, int error, const char *why);
+	/* The outcome of session_request().  @why is NULL if @error is 0. */
+	void (*answered)(void *context, enum link_command command, int error, uint64_t slot,
+			 const char *why);
+	/* The next slot is gone from this node, or from all of its peers.  May be repeated. */
+	void (*trimmed)(void *context);
+	/* The group was restarted, possibly with another log.  The session is now paused. */
+	void (*restarted)(void *context);
+	/* A message from the channel.  Optional. */
+	void (*message)(void *context, uint16_t node, const void *data, size_t size);
+};
+
+struct session_options {
+	const char *group;
+	const char *name;	/* of the claim and the channel; must outlive the session */
+	bool channel;		/* keep the channel open */
+	bool patient;		/* retry while the journal is full or the group is stopped */
+	const struct session_events *events;
+	void *context;
+};
+
+/* The session begins paused. */
+int session_open(struct session **session, const struct session_options *options,
+		 char problem[IPC_PROBLEM_MAX]);
+void session_close(struct session *session);
+/* Describes the error that a function below has just returned. */
+const char *session_error(struct session *session, int error);
+
+/* One descriptor for an event loop, valid until session_close(); or a negative errno. */
+int session_fd(struct session *session);
+/* Makes the descriptor readable, and the next session_process() return at once. */
+void session_wake(struct session *session);
+/*
+ * Waits for at most @timeout_ms and does a bounded amount of work.  There is work at least every
+ * SESSION_TICK_MS.  It does nothing when called from an event.
+ */
+#define SESSION_TICK_MS 100
+void session_process(struct session *session, int timeout_ms);
+
+/* Delivers the slots after @last, and sends proposals. */
+void session_follow(struct session *session, uint64_t last);
+/* Stops both. */
+void session_pause(struct session *session);
+
+/* Whether proposal @number fits into the kernel's deduplication window. */
+bool session_has_room(const struct session *session, uint64_t number);
+/* True if no proposal is pending. */
+bool session_idle(const struct session *session);
+/* Takes @value, which comes from malloc().  Numbers increase, and there must be room. */
+void session_propose(struct session *session, uint64_t number, void *value, size_t size,
+		     uint64_t deadline_us);
+/* Stops retrying proposals @from through @to.  Call it for each own entry that is delivered. */
+void session_forget(struct session *session, uint64_t from, uint64_t to);
+
+/* One of each command at a time; -EBUSY otherwise.  On success, answered() follows. */
+int session_request(struct session *session, enum link_command command, uint64_t slot,
+		    uint32_t timeout_ms);
+bool session_requesting(const struct session *session, enum link_command command);
+/* The same, but blocks until there is a result. */
+int session_call(struct session *session, enum link_command command, uint64_t slot,
+		 uint32_t timeout_ms, struct ipc_result *result);
+
+int session_status(struct session *session, struct ipc_status *status);
+/* 0 if the log is readable.  -EIDRM: the group was restarted, and restarted() was raised. */
+int session_check(struct session *session);
+/* Passes @count entries to @visit, which may return an error.  Fails unless all were read. */
+int session_read(struct session *session, uint64_t from, uint64_t count,
+		 int (*visit)(void *context, uint64_t slot, const void *value, size_t size),
+		 void *context);
+/* Sends a message on the channel, without any guarantee. */
+void session_send(struct session *session, uint16_t node, const void *data, size_t size);
+
+#endif
