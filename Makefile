@@ -35,9 +35,9 @@ VERSION := $(shell sed -n 's/^\#define PAXOS_VERSION "\(.*\)"/\1/p' include/paxo
 
 # What the module is built from, and what the tools and the packages are. What builds leave
 # behind in the tree is not among it.
-module_sources = Kbuild $(shell find kmod include -name '*.[ch]' ! -name '*.mod.c')
-sources = $(module_sources) Makefile README.md $(wildcard $(addprefix userspace/, \
-	Makefile lib/*.[ch] \
+module_sources = Kbuild $(shell find kmod include -name '*.[ch]' ! -name '*.mod.c' ! -name libpaxos.h)
+sources = $(module_sources) Makefile README.md include/libpaxos.h $(wildcard $(addprefix userspace/, \
+	Makefile lib/Makefile lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
 	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] man/*.[1-9] completion/* systemd/*.in \
 	bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch7] redis/*/*.[ch] redis/*.conf \
 	docs/*.md packaging/dkms.conf))

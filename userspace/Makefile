@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make [all]	builds paxosctl/paxosctl, and redis/paxos.so, for which nothing of Redis is needed
+# make [all]	build libpaxos, paxosctl/paxosctl and redis/paxos.so; Redis itself is not needed
 # make check	unit tests, TAP
 # make install	DESTDIR= prefix=/usr/local: the tool, its manual and completion, a systemd unit,
 #		the header for programs; make uninstall, with the same, takes that away
@@ -36,17 +36,25 @@ LDLIBS := $(shell $(PKG_CONFIG) --libs $(PACKAGES)) -lm
 
 here := $(dir $(lastword $(MAKEFILE_LIST)))
 tool := paxosctl/paxosctl
-sources := $(wildcard lib/*.c paxosctl/*.c paxosctl/*/*.c)
+sources := $(wildcard paxosctl/*.c paxosctl/*/*.c)
+library := lib/libpaxos.a
 core := $(patsubst ../kmod/core/%.c,build/core_%.o,$(wildcard ../kmod/core/*.c)) build/port.o
-objects := $(sources:.c=.o) $(core)
+objects := $(sources:.c=.o) $(core) $(library)
 tests := $(patsubst %.c,%,$(wildcard tests/test_*.c))
 
 .SECONDARY:
-.PHONY: all redis check install uninstall clean
+.PHONY: all lib redis check install uninstall clean FORCE
 
-all: $(tool) redis
+all: $(tool) lib redis
 
-redis:
+$(library): FORCE
+	$(MAKE) -C lib $(@F)
+
+# These follow the archive, so that two makes never compile its objects at once.
+lib: $(library)
+	$(MAKE) -C lib
+
+redis: lib
 	$(MAKE) -C redis
 
 $(tool): $(objects)
@@ -75,7 +83,7 @@ build:
 link_test = $(CC) $(CFLAGS) $(LDFLAGS) -Wl,--allow-multiple-definition -o $@ \
 	-Wl,--start-group $^ -Wl,--end-group $(LDLIBS)
 
-tests/test_%: tests/test_%.o build/tool.a
+tests/test_%: tests/test_%.o build/tool.a $(library)
 	$(link_test)
 
 # Code that parses untrusted input is tested with sanitizers.
@@ -84,7 +92,7 @@ SANITIZE := -O1 -g -U_FORTIFY_SOURCE -fsanitize=address,undefined -fno-sanitize-
 parsers := $(wildcard $(patsubst %,paxosctl/%.c,cli/* disk/super group/conf* group/setting \
 	inspect/*))
 
-build/tool.a: $(objects)
+build/tool.a: $(filter-out $(library),$(objects))
 build/sanitized.a: $(parsers:paxosctl/%.c=build/san_%.o) $(core:build/%=build/san_%) \
 	build/san_address.o build/san_number.o
 build/tool.a build/sanitized.a:
@@ -102,15 +110,16 @@ build/san_%.o: paxosctl/%.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(SANITIZE) -MMD -MP -c -o $@ $<
 
 build/san_%.o: lib/%.c | build
+	@mkdir -p $(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(SANITIZE) -MMD -MP -c -o $@ $<
 
 build/san_%.o: tests/%.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(SANITIZE) -MMD -MP -c -o $@ $<
 
-tests/test_inspect tests/test_config: tests/%: build/san_%.o build/sanitized.a build/tool.a
+tests/test_inspect tests/test_config: tests/%: build/san_%.o build/sanitized.a build/tool.a $(library)
 	$(link_test) $(SANITIZE)
 
-check: $(tool) $(tests)
+check: $(tool) lib $(tests)
 	@tests/run $(tests) tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)
 
 # Where each shell looks by itself.
@@ -152,8 +161,9 @@ uninstall:
 	done
 
 clean:
+	$(MAKE) -C lib clean
 	$(MAKE) -C redis clean
 	rm -rf build
-	rm -f $(tool) lib/*.[od] paxosctl/*.[od] paxosctl/*/*.[od] tests/*.o tests/*.d $(tests)
+	rm -f $(tool) paxosctl/*.[od] paxosctl/*/*.[od] tests/*.o tests/*.d $(tests)
 
--include $(wildcard build/*.d build/*/*.d lib/*.d paxosctl/*.d paxosctl/*/*.d tests/*.d)
+-include $(wildcard build/*.d build/*/*.d paxosctl/*.d paxosctl/*/*.d tests/*.d)

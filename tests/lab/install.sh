@@ -10,7 +10,7 @@
 set -euo pipefail
 
 tools="build-essential pkg-config libnl-3-dev libnl-genl-3-dev libblkid-dev uuid-dev libjansson-dev
-	libncurses-dev libsodium-dev"
+	libncurses-dev libsodium-dev libxxhash-dev"
 
 # A name that contains "*" stands for the newest matching package.
 declare -A packages=(
