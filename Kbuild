@@ -20,7 +20,7 @@ paxos-y := \
 	kmod/netlink/family.o kmod/netlink/args.o kmod/netlink/rights.o \
 	kmod/netlink/asker.o kmod/netlink/group.o kmod/netlink/learn.o \
 	kmod/netlink/propose.o kmod/netlink/command.o kmod/netlink/status.o \
-	kmod/netlink/stats.o kmod/netlink/events.o kmod/netlink/key.o \
+	kmod/netlink/stats.o kmod/netlink/events.o kmod/netlink/key.o kmod/netlink/channel.o \
 	kmod/core/entry.o kmod/core/message.o kmod/core/datagram.o kmod/core/pieces.o \
 	kmod/core/path.o kmod/core/lane.o kmod/core/inbox.o kmod/core/congestion.o \
 	kmod/core/retry.o kmod/core/spare.o \

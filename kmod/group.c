@@ -96,7 +96,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	if (!group)
 		return NULL;
 	strscpy(group->name, request->name, sizeof(group->name));
-	group->generation = get_random_u64();
+	group->generation = get_random_u64() ?: 1;
 	group->heartbeat_ms = request->heartbeat_ms;
 	group->election_ms = request->election_ms;
 	group->mode = request->mode;

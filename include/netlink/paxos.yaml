@@ -119,6 +119,11 @@ definitions:
     value: 16
     doc: claims on the log of one node
   -
+    name: channels-max
+    type: const
+    value: 16
+    doc: Open channels of a group on one node
+  -
     type: const
     name: ancestors-max
     value: 8
@@ -698,7 +703,11 @@ attribute-sets:
       -
         name: generation
         type: u64
-        doc: Changes whenever the group was created anew
+        doc: >-
+          Identifies one run of the group on this node: random, never 0, and new
+          whenever the group is created. If PROPOSE, BARRIER, TRIM,
+          SNAPSHOT_INSTALLED or CLAIM_SET has one that differs from the group's,
+          the request is refused with EIDRM and nothing is queued
       -
         name: entry
         type: nest
@@ -812,6 +821,17 @@ attribute-sets:
         doc: >-
           Of this node, default 0. A leader hands over to a healthy voter with
           a higher one
+      -
+        name: channel
+        type: string
+        doc: Name of a channel; same syntax as GROUP
+      -
+        name: data
+        type: binary
+        checks:
+          min-len: 1
+          max-len: value-max
+        doc: A channel message
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1839,6 +1859,7 @@ operations:
           attributes:
             - group
             - proposal
+            - generation
         reply:
           attributes:
             - group
@@ -1921,6 +1942,7 @@ operations:
           attributes:
             - group
             - timeout-ms
+            - generation
         reply:
           attributes:
             - group
@@ -2009,6 +2031,7 @@ operations:
             - slot
             - timeout-ms
             - all
+            - generation
         reply:
           attributes:
             - group
@@ -2027,6 +2050,7 @@ operations:
             - group
             - slot
             - timeout-ms
+            - generation
         reply:
           attributes:
             - group
@@ -2138,6 +2162,7 @@ operations:
             - claim
             - slot
             - timeout-ms
+            - generation
         reply:
           attributes:
             - group
@@ -2194,6 +2219,52 @@ operations:
         reply:
           attributes:
             - group
+    -
+      name: channel-open
+      doc: >-
+        Make this socket the receiver of CHANNEL of GROUP on this node, until
+        the socket is closed or the group stops. Only acknowledged; repeating
+        it is not an error. EADDRINUSE: another socket has the channel; ENOSPC:
+        PAXOS_CHANNELS_MAX channels are open.
+      attribute-set: paxos
+      do:
+        request:
+          attributes:
+            - group
+            - channel
+    -
+      name: channel-send
+      doc: >-
+        Send DATA to CHANNEL of GROUP on member NODE, over the group's socket
+        and with its key. Nothing is written to the journal. Delivery is best
+        effort, and protocol traffic has priority. There is no reply, and the
+        channel need not be open here. ENOBUFS: the queue is full, try again
+        later; EMSGSIZE: DATA is longer than PAXOS_VALUE_MAX; EINVAL: DATA is
+        empty, or NODE is this node; ENXIO: NODE is not a member; EHOSTUNREACH:
+        NODE is not in contact, or the group is not running; EPROTONOSUPPORT:
+        NODE runs a module without channels.
+      attribute-set: paxos
+      do:
+        request:
+          attributes:
+            - group
+            - node
+            - channel
+            - data
+    -
+      name: channel-message
+      doc: >-
+        Sent to the socket that opened CHANNEL, with sequence number 0: GROUP,
+        CHANNEL, NODE (the sender) and DATA. It is dropped if no socket has the
+        channel, or if the socket's receive buffer is full; the socket then
+        reports ENOBUFS unless it has NETLINK_NO_ENOBUFS.
+      attribute-set: paxos
+      event:
+        attributes:
+          - group
+          - channel
+          - node
+          - data
 
 mcast-groups:
   list:

@@ -115,6 +115,17 @@ struct paxos_group *paxos_nl_group(struct net *net, const struct nlattr *attr,
 	return group ?: ERR_PTR(paxos_nl_no_group(net, name, attr, extack));
 }
 
+/* Refuse a request that is meant for an earlier group of this name, whose log may differ. */
+int paxos_nl_generation(const struct paxos_group *group, struct genl_info *info)
+{
+	const struct nlattr *attr = info->attrs[PAXOS_A_GENERATION];
+
+	if (!attr || nla_get_u64(attr) == group->generation)
+		return 0;
+	paxos_extack(info->extack, attr, "the group was restarted; read its log again first");
+	return -EIDRM;
+}
+
 /* The node that attribute @type names. */
 int paxos_nl_node(struct genl_info *info, int type, u16 *node)
 {

@@ -45,7 +45,8 @@ static int queue(struct sk_buff *skb, struct genl_info *info, enum paxos_kind ki
 	asked->request.kind = kind;
 	list_add(&asked->node, &list);
 	err = paxos_nl_timeout(info->attrs[PAXOS_A_TIMEOUT_MS], &asked->request.timeout_ms,
-			       info->extack);
+			       info->extack) ?:
+	      paxos_nl_generation(group, info);
 	if (!err && parse)
 		err = parse(&asked->request, group, info);
 	if (!err)

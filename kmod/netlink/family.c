@@ -58,9 +58,10 @@ static const struct nla_policy peer_del_policy[PAXOS_A_NODE + 1] = {
 	[PAXOS_A_NODE]		= { .type = NLA_U16 },
 };
 
-static const struct nla_policy propose_policy[PAXOS_A_PROPOSAL + 1] = {
+static const struct nla_policy propose_policy[PAXOS_A_GENERATION + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_PROPOSAL]	= { .type = NLA_NESTED },
+	[PAXOS_A_GENERATION]	= { .type = NLA_U64 },
 };
 
 static const struct nla_policy learn_policy[PAXOS_A_COUNT + 1] = {
@@ -72,6 +73,12 @@ static const struct nla_policy learn_policy[PAXOS_A_COUNT + 1] = {
 static const struct nla_policy timeout_policy[PAXOS_A_TIMEOUT_MS + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_TIMEOUT_MS]	= { .type = NLA_U32 },
+};
+
+static const struct nla_policy barrier_policy[PAXOS_A_TIMEOUT_MS + 1] = {
+	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
+	[PAXOS_A_TIMEOUT_MS]	= { .type = NLA_U32 },
+	[PAXOS_A_GENERATION]	= { .type = NLA_U64 },
 };
 
 static const struct nla_policy transfer_policy[PAXOS_A_TIMEOUT_MS + 1] = {
@@ -95,12 +102,14 @@ static const struct nla_policy trim_policy[PAXOS_A_ALL + 1] = {
 	[PAXOS_A_SLOT]		= { .type = NLA_U64 },
 	[PAXOS_A_TIMEOUT_MS]	= { .type = NLA_U32 },
 	[PAXOS_A_ALL]		= { .type = NLA_FLAG },
+	[PAXOS_A_GENERATION]	= { .type = NLA_U64 },
 };
 
 static const struct nla_policy installed_policy[PAXOS_A_TIMEOUT_MS + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_SLOT]		= { .type = NLA_U64 },
 	[PAXOS_A_TIMEOUT_MS]	= { .type = NLA_U32 },
+	[PAXOS_A_GENERATION]	= { .type = NLA_U64 },
 };
 
 static const struct nla_policy stats_policy[PAXOS_A_RESET + 1] = {
@@ -125,6 +134,7 @@ static const struct nla_policy claim_set_policy[PAXOS_A_CLAIM + 1] = {
 	[PAXOS_A_SLOT]		= { .type = NLA_U64 },
 	[PAXOS_A_TIMEOUT_MS]	= { .type = NLA_U32 },
 	[PAXOS_A_CLAIM]		= { .type = NLA_STRING },
+	[PAXOS_A_GENERATION]	= { .type = NLA_U64 },
 };
 
 static const struct nla_policy claim_del_policy[PAXOS_A_CLAIM + 1] = {
@@ -137,6 +147,18 @@ static const struct nla_policy group_set_policy[PAXOS_A_PRIORITY + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_RETAIN]	= { .type = NLA_U64 },
 	[PAXOS_A_PRIORITY]	= { .type = NLA_U8 },
+};
+
+static const struct nla_policy channel_open_policy[PAXOS_A_CHANNEL + 1] = {
+	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
+	[PAXOS_A_CHANNEL]	= { .type = NLA_STRING },
+};
+
+static const struct nla_policy channel_send_policy[PAXOS_A_DATA + 1] = {
+	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
+	[PAXOS_A_NODE]		= { .type = NLA_U16 },
+	[PAXOS_A_CHANNEL]	= { .type = NLA_STRING },
+	[PAXOS_A_DATA]		= { .type = NLA_BINARY },
 };
 
 /* What a command takes: a policy, with the highest attribute it names. */
@@ -220,6 +242,8 @@ DOIT(claim_set)
 DOIT(claim_del)
 DOIT(finalize)
 DOIT(group_set)
+DOIT(channel_open)
+DOIT(channel_send)
 
 static const struct genl_ops operations[] = {
 	{
@@ -251,7 +275,7 @@ static const struct genl_ops operations[] = {
 	}, {
 		.cmd = PAXOS_CMD_PROPOSE,
 		.doit = propose_doit,
-		TAKES_FROM_USERS(propose_policy, PAXOS_A_PROPOSAL),
+		TAKES_FROM_USERS(propose_policy, PAXOS_A_GENERATION),
 	}, {
 		/* Reads no attribute, and needs no right: it was there when this was asked for. */
 		.cmd = PAXOS_CMD_RESULTS,
@@ -271,7 +295,7 @@ static const struct genl_ops operations[] = {
 	}, {
 		.cmd = PAXOS_CMD_BARRIER,
 		.doit = barrier_doit,
-		TAKES_FROM_USERS(timeout_policy, PAXOS_A_TIMEOUT_MS),
+		TAKES_FROM_USERS(barrier_policy, PAXOS_A_TIMEOUT_MS),
 	}, {
 		.cmd = PAXOS_CMD_LEADER_TRANSFER,
 		.doit = leader_transfer_doit,
@@ -328,11 +352,19 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_GROUP_SET,
 		.doit = group_set_doit,
 		TAKES(group_set_policy, PAXOS_A_PRIORITY),
+	}, {
+		.cmd = PAXOS_CMD_CHANNEL_OPEN,
+		.doit = channel_open_doit,
+		TAKES_FROM_USERS(channel_open_policy, PAXOS_A_CHANNEL),
+	}, {
+		.cmd = PAXOS_CMD_CHANNEL_SEND,
+		.doit = channel_send_doit,
+		TAKES_FROM_USERS(channel_send_policy, PAXOS_A_DATA),
 	},
 };
 
-/* What the header lists and is not here is told by us: LEARNED and EVENT. */
-static_assert(ARRAY_SIZE(operations) == PAXOS_CMD_MAX - 2, "each command has an operation");
+/* What the header lists and is not here is told by us: LEARNED, EVENT and CHANNEL_MESSAGE. */
+static_assert(ARRAY_SIZE(operations) == PAXOS_CMD_MAX - 3, "each command has an operation");
 
 int __init paxos_nl_register(void)
 {

@@ -35,6 +35,7 @@ int paxos_nl_no_group(struct net *net, const char *name, const struct nlattr *at
 		      struct netlink_ext_ack *extack);
 struct paxos_group *paxos_nl_group(struct net *net, const struct nlattr *attr,
 				   struct netlink_ext_ack *extack);
+int paxos_nl_generation(const struct paxos_group *group, struct genl_info *info);
 int paxos_nl_node(struct genl_info *info, int type, u16 *node);
 int paxos_nl_peer_address(const struct paxos_group *group, struct genl_info *info,
 			  struct paxos_address *address);
@@ -112,6 +113,10 @@ int paxos_nl_snapshot_installed(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_claim_set(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_claim_del(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_finalize(struct sk_buff *skb, struct genl_info *info);
+
+/* channel.c */
+int paxos_nl_channel_open(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_channel_send(struct sk_buff *skb, struct genl_info *info);
 
 /* asker.c */
 int paxos_nl_results(struct sk_buff *skb, struct genl_info *info);

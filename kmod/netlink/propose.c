@@ -172,7 +172,7 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 	group = paxos_nl_group_to_use(skb, info->attrs[PAXOS_A_GROUP], info->extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
-	err = parse_proposals(info, &pools, &proposals, &count);
+	err = paxos_nl_generation(group, info) ?: parse_proposals(info, &pools, &proposals, &count);
 	paxos_pool_end(&pools.requests);
 	paxos_pool_end(&pools.values);
 	if (!err)
