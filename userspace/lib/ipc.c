@@ -200,6 +200,13 @@ int ipc_receive(struct ipc *ipc, int fd, int timeout_ms)
 	return sender.nl_pid ? 0 : length;	/* only the kernel may speak */
 }
 
+bool ipc_readable(struct ipc *ipc, int timeout_ms)
+{
+	struct pollfd poller = { .fd = ipc->fd, .events = POLLIN };
+
+	return poll(&poller, 1, timeout_ms) > 0;
+}
+
 static void take_message(struct ipc *ipc, const struct nlmsghdr *header, size_t skip)
 {
 	const struct nlattr *attr;

@@ -264,6 +264,8 @@ struct ipc_proposal {
 int ipc_propose_begin(struct ipc *ipc, const char *group, size_t bytes);
 /* True: there may be no room for one more value of @length bytes. */
 bool ipc_propose_full(struct ipc *ipc, size_t length);
+/* The message is refused unless the group still has this generation. */
+void ipc_propose_generation(struct ipc *ipc, uint64_t generation);
 void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal);
 int ipc_propose_send(struct ipc *ipc, uint32_t *sequence);
 int ipc_fd(struct ipc *ipc);

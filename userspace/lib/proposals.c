@@ -53,6 +53,15 @@ bool ipc_propose_full(struct ipc *ipc, size_t length)
 	return ipc->proposals.length + length + IPC_PROPOSAL_OVERHEAD > ipc->proposals.limit;
 }
 
+/* Takes less than IPC_PROPOSAL_OVERHEAD. */
+void ipc_propose_generation(struct ipc *ipc, uint64_t generation)
+{
+	unsigned char *start = ipc->proposals.message + ipc->proposals.length;
+
+	ipc->proposals.length += put(start, PAXOS_A_GENERATION, &generation, sizeof(generation)) -
+				 start;
+}
+
 /* There is room: ipc_propose_full() was asked. */
 void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 {
@@ -62,7 +71,7 @@ void ipc_propose_add(struct ipc *ipc, const struct ipc_proposal *proposal)
 
 	if (ipc_propose_full(ipc, proposal->length) ||
 	    proposal->length > UINT16_MAX - IPC_PROPOSAL_OVERHEAD)
-		abort();
+		__builtin_trap();
 	at = put(at, PAXOS_PROPOSAL_A_VALUE, proposal->value, proposal->length);
 	at = put(at, PAXOS_PROPOSAL_A_COOKIE, &proposal->cookie, sizeof(uint64_t));
 	at = put(at, PAXOS_PROPOSAL_A_TIMEOUT_MS, &proposal->timeout_ms, sizeof(uint32_t));
@@ -93,17 +102,6 @@ int ipc_propose_send(struct ipc *ipc, uint32_t *sequence)
 	return ipc_send_bytes(ipc, header, sequence);
 }
 
-/* Takes the next attribute from *@at; NULL at @end, or if it is malformed. */
-static inline const struct nlattr *next(const char **at, const char *end)
-{
-	const struct nlattr *attr = (const struct nlattr *)*at;
-
-	if (end - *at < NLA_HDRLEN || attr->nla_len < NLA_HDRLEN || attr->nla_len > end - *at)
-		return NULL;
-	*at += NLA_ALIGN(attr->nla_len);
-	return attr;
-}
-
 static inline void get(const struct nlattr *attr, void *value, size_t size)
 {
 	if (attr->nla_len >= NLA_HDRLEN + size)
@@ -121,7 +119,7 @@ void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 	result->slot = 0;
 	result->ballot = 0;
 	result->message[0] = '\0';
-	while ((attr = next(&at, end))) {
+	while ((attr = ipc_next(&at, end))) {
 		switch (attr->nla_type & NLA_TYPE_MASK) {
 		case PAXOS_RESULT_A_COOKIE:
 			get(attr, &result->cookie, sizeof(result->cookie));
@@ -159,7 +157,7 @@ static void answer_message(struct ipc *ipc, const struct ipc_answers *answers,
 	}
 	if (header->nlmsg_type != ipc->family)
 		return;
-	while ((attr = next(&at, end))) {
+	while ((attr = ipc_next(&at, end))) {
 		if ((attr->nla_type & NLA_TYPE_MASK) != PAXOS_A_RESULT)
 			continue;
 		ipc_decode_result(attr, &result);

@@ -32,7 +32,7 @@ void ipc_take_queued(struct ipc *ipc, const struct nlmsghdr *header)
 		take_result(ipc, attr);
 }
 
-static int send_queued(struct ipc *ipc, struct nl_msg *message)
+int ipc_send_queued(struct ipc *ipc, struct nl_msg *message)
 {
 	int error;
 
@@ -74,7 +74,7 @@ static int plain_request(struct ipc *ipc, uint8_t command, const char *group, ui
 	if (!message)
 		return -ENOMEM;
 	NLA_PUT_U32(message, PAXOS_A_TIMEOUT_MS, timeout_ms);
-	return send_queued(ipc, message);
+	return ipc_send_queued(ipc, message);
 
 nla_put_failure:
 	nlmsg_free(message);
@@ -99,7 +99,7 @@ int ipc_leader_transfer(struct ipc *ipc, const char *group, uint16_t node, uint3
 		return -ENOMEM;
 	NLA_PUT_U16(message, PAXOS_A_NODE, node);
 	NLA_PUT_U32(message, PAXOS_A_TIMEOUT_MS, timeout_ms);
-	return send_queued(ipc, message);
+	return ipc_send_queued(ipc, message);
 
 nla_put_failure:
 	nlmsg_free(message);
@@ -123,7 +123,7 @@ int ipc_member_change(struct ipc *ipc, const struct ipc_member_change *change)
 	if (change->force)
 		NLA_PUT_FLAG(message, PAXOS_A_FORCE);
 	NLA_PUT_U32(message, PAXOS_A_TIMEOUT_MS, change->timeout_ms);
-	return send_queued(ipc, message);
+	return ipc_send_queued(ipc, message);
 
 nla_put_failure:
 	nlmsg_free(message);
@@ -141,7 +141,7 @@ static int slot_request(struct ipc *ipc, uint8_t command, const char *group, uin
 	NLA_PUT_U32(message, PAXOS_A_TIMEOUT_MS, timeout_ms);
 	if (all)
 		NLA_PUT_FLAG(message, PAXOS_A_ALL);
-	return send_queued(ipc, message);
+	return ipc_send_queued(ipc, message);
 
 nla_put_failure:
 	nlmsg_free(message);
@@ -170,7 +170,7 @@ static int claim_request(struct ipc *ipc, uint8_t command, const char *group, co
 		nlmsg_free(message);
 		return -ENOMEM;
 	}
-	return send_queued(ipc, message);
+	return ipc_send_queued(ipc, message);
 }
 
 int ipc_claim_set(struct ipc *ipc, const char *group, const char *name, uint64_t slot,

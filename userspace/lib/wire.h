@@ -17,6 +17,7 @@ struct ipc {
 	struct nl_sock *learned;	/* NULL until joined, as the next */
 	struct nl_sock *events;
 	int family;
+	bool overrun;		/* messages were lost, and not yet requested again */
 	uint32_t sequence;
 	unsigned char *buffer;
 	struct {
@@ -52,6 +53,8 @@ int ipc_send_bytes(struct ipc *ipc, const struct nlmsghdr *header, uint32_t *seq
 int ipc_send(struct ipc *ipc, struct nl_msg *message, uint32_t *sequence);
 /* Reads one datagram: its length, or -ETIMEDOUT, -ENOBUFS, ... */
 int ipc_receive(struct ipc *ipc, int fd, int timeout_ms);
+/* Waits until the main socket is readable.  False after @timeout_ms, or a signal. */
+bool ipc_readable(struct ipc *ipc, int timeout_ms);
 /* Keeps the extack message of @header, an NLMSG_ERROR or NLMSG_DONE. */
 int ipc_take_error(struct ipc *ipc, const struct nlmsghdr *header);
 
@@ -65,6 +68,8 @@ int ipc_dump(struct ipc *ipc, struct nl_msg *message, ipc_handler handler, void 
 struct nl_msg *ipc_group_request(struct ipc *ipc, uint8_t command, const char *group,
 				 size_t bytes);
 int ipc_put_address(struct nl_msg *message, int type, const union address *address);
+/* Sends @message and frees it; ipc_await() returns the answer. */
+int ipc_send_queued(struct ipc *ipc, struct nl_msg *message);
 /* Keeps the answer of the queued command, if @header is that. */
 void ipc_take_queued(struct ipc *ipc, const struct nlmsghdr *header);
 
@@ -81,6 +86,17 @@ struct ipc_list {
 	bool (*decode)(struct nlattr **attr, void *element);
 };
 int ipc_dump_list(struct ipc *ipc, uint8_t command, const char *group, struct ipc_list *list);
+
+/* Takes the next attribute from *@at; NULL at @end, or if it is malformed. */
+static inline const struct nlattr *ipc_next(const char **at, const char *end)
+{
+	const struct nlattr *attr = (const struct nlattr *)*at;
+
+	if (end - *at < NLA_HDRLEN || attr->nla_len < NLA_HDRLEN || attr->nla_len > end - *at)
+		return NULL;
+	*at += NLA_ALIGN(attr->nla_len);
+	return attr;
+}
 
 /* What attributes hold; zero, empty or none where they are absent or too short. */
 uint64_t ipc_u64(const struct nlattr *attr);

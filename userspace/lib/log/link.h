@@ -29,7 +29,7 @@ struct link_request {
 	uint64_t generation;
 };
 
-/* Callbacks may call every function except link_receive() and link_close(). */
+/* Callbacks may call every function except link_receive(), link_listen() and link_close(). */
 struct link_events {
 	void *context;
 	/* The outcome of the request with @ticket.  It may be lost. */
@@ -65,7 +65,10 @@ int link_status(struct link *link, struct ipc_status *status);
 /* As ipc_learn().  A callback of @reader may call it once more. */
 int link_learn(struct link *link, uint64_t from, uint64_t count, const struct ipc_reader *reader);
 
-/* Opens @channel until the group stops.  -EADDRINUSE: another link on this node has it. */
+/*
+ * Opens @channel until the group stops, and may discard the events that are waiting.
+ * -EADDRINUSE: another link on this node has it.
+ */
 int link_listen(struct link *link, const char *channel);
 /* At most PAXOS_VALUE_MAX bytes.  Messages may be lost, duplicated or reordered. */
 int link_send(struct link *link, const char *channel, uint16_t node, const void *data, size_t size);

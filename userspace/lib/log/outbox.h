@@ -50,7 +50,7 @@ int outbox_add(struct outbox *outbox, enum entry_kind kind, const void *value, s
 /* Proposes as much as the session has room for.  It does not call failed(). */
 void outbox_flush(struct outbox *outbox);
 
-/* Fails the values that were never proposed: all of them, or only those past their timeout. */
+/* Fails the values that are not fully proposed: all, or only those past their timeout. */
 void outbox_refuse_unsent(struct outbox *outbox, bool all, int error, const char *why);
 /* Reports every proposed value as unknown, because slots will be skipped. */
 void outbox_abandon(struct outbox *outbox, const char *why);

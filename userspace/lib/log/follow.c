@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * Reading the log.  Entries are pulled from the slot after the last one, when a notification or a
+ * result announces them, and periodically because notifications may be lost.  An own proposal that
+ * was chosen in the next slot is delivered from memory, which saves the request.
+ */
+#include <errno.h>
+#include <stdlib.h>
+
+#include "state.h"
+
+#define PULL_SLOTS 128		/* before the caller's other work has a turn */
+
+struct scan {
+	struct session *session;
+	uint64_t next;
+	int (*visit)(void *context, uint64_t slot, const void *value, size_t size);
+	void *context;
+};
+
+/* Each start of a group has its own generation. */
+static int take_head(void *context, const struct ipc_log *log)
+{
+	struct follow *follow = &((struct scan *)context)->session->follow;
+
+	if (!follow->generation)
+		follow->generation = log->generation;
+	return log->generation == follow->generation ? 0 : -EIDRM;
+}
+
+static int take_entry(void *context, const struct ipc_entry *entry)
+{
+	struct scan *scan = context;
+
+	if (entry->slot != scan->next)
+		return entry->slot > scan->next ? -EAGAIN : 0;
+	scan->next++;
+	return scan->visit(scan->context, entry->slot,
+			   entry->type == PAXOS_ENTRY_VALUE ? entry->value : NULL,
+			   entry->type == PAXOS_ENTRY_VALUE ? entry->length : 0);
+}
+
+static int run_scan(struct scan *scan, uint64_t count)
+{
+	const struct ipc_reader reader = { scan, take_head, take_entry };
+
+	return link_learn(scan->session->link, scan->next, count, &reader);
+}
+
+int session_read(struct session *session, uint64_t from, uint64_t count,
+		 int (*visit)(void *context, uint64_t slot, const void *value, size_t size),
+		 void *context)
+{
+	struct scan scan = { session, from, visit, context };
+	int error = count ? run_scan(&scan, count) : 0;
+
+	return error ?: scan.next == from + count ? 0 : -EAGAIN;
+}
+
+static int note_generation(void *context, const struct ipc_log *log)
+{
+	*(uint64_t *)context = log->generation;
+	return 0;
+}
+
+static int ignore_entry(void *context, const struct ipc_entry *entry)
+{
+	(void)context;
+	(void)entry;
+	return 0;
+}
+
+/* A dump from beyond the end of the log consists of its head. */
+int session_check(struct session *session)
+{
+	uint64_t before = session->follow.generation, generation = 0;
+	const struct ipc_reader reader = { &generation, note_generation, ignore_entry };
+	int error = link_learn(session->link, UINT64_MAX, 1, &reader);
+
+	if (error || !generation)
+		return error ?: -EAGAIN;
+	session->follow.generation = generation;
+	if (!before || before == generation)
+		return 0;
+	session_restarted(session);
+	return -EIDRM;
+}
+
+/* The event may pause the session, or restart it at another slot. */
+static int deliver(void *context, uint64_t slot, const void *value, size_t size)
+{
+	struct session *session = context;
+	struct follow *follow = &session->follow;
+	uint64_t generation = follow->generation;
+
+	follow->last = slot;
+	follow->advanced = true;
+	session->options.events->entry(session->options.context, slot, value, size);
+	return follow->active && follow->last == slot && follow->generation == generation ?
+	       0 : -ECANCELED;
+}
+
+static void pull(struct session *session)
+{
+	struct follow *follow = &session->follow;
+	uint64_t from = follow->last + 1;
+	struct scan scan = { session, from, deliver, session };
+	int error = run_scan(&scan, PULL_SLOTS);
+
+	follow->unsure = true;
+	if (!error && scan.next - from < PULL_SLOTS) {
+		follow->unsure = false;
+		follow->end = follow->last;
+		retry_release(session);
+	} else if (scan.next != from) {
+		session_wake(session);
+	} else if ((error == -EIDRM || error == -ESTALE) && !session_check(session) &&
+		   error == -ESTALE) {
+		session->options.events->trimmed(session->options.context);
+	}
+}
+
+void follow_deliver(struct session *session)
+{
+	struct follow *follow = &session->follow;
+	size_t size;
+	void *value;
+
+	while (follow->active && (value = retry_take(session, follow->last + 1, &size))) {
+		deliver(session, follow->last + 1, value, size);
+		free(value);
+	}
+	if (follow->active && (follow->unsure || follow->last < follow->end))
+		pull(session);
+}
+
+void session_follow(struct session *session, uint64_t last)
+{
+	session->follow.last = last;
+	session->follow.active = true;
+	session->follow.unsure = true;
+	session_wake(session);
+}
+
+void session_pause(struct session *session)
+{
+	session->follow.active = false;
+}

@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * From values to proposals.
+ *
+ * Values are appended to the last batch until it is full or proposed.  A batch is proposed as soon
+ * as the session has room, so a single caller does not wait and many callers share a slot.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/random.h>
+#include <time.h>
+
+#include "../clock.h"
+#include "outbox.h"
+
+int outbox_open(struct outbox *outbox)
+{
+	if (getrandom(&outbox->origin, sizeof(outbox->origin), 0) != sizeof(outbox->origin))
+		return -errno;
+	return 0;
+}
+
+void sent_free(struct sent *sent)
+{
+	if (!sent)
+		return;
+	free(sent->data);
+	free(sent->request);
+	free(sent);
+}
+
+/* Removes the batch after @previous, or the first if that is NULL. */
+static struct sent *remove_after(struct outbox *outbox, struct sent *previous)
+{
+	struct sent **at = previous ? &previous->next : &outbox->first, *sent = *at;
+
+	*at = sent->next;
+	if (outbox->last == sent)
+		outbox->last = previous;
+	outbox->bytes -= sent->size - sent->count * sizeof(uint32_t);
+	if (sent->number)
+		session_forget(outbox->session, sent->number, sent->number + sent->parts - 1);
+	return sent;
+}
+
+void outbox_close(struct outbox *outbox)
+{
+	while (outbox->first)
+		sent_free(remove_after(outbox, NULL));
+}
+
+static int make_room(struct sent *sent, size_t size)
+{
+	if (sent->size + size > sent->room) {
+		size_t room = sent->size + size;
+		void *data;
+
+		if (sent->count)
+			room = 4 * room < ENTRY_ROOM ? 4 * room : ENTRY_ROOM;
+		data = realloc(sent->data, ENTRY_HEAD_BYTES + room);
+		if (!data)
+			return -ENOMEM;
+		sent->data = data;
+		sent->room = room;
+	}
+	/* The array doubles whenever the count is a power of two. */
+	if (!(sent->count & (sent->count - 1))) {
+		void *request = realloc(sent->request, (2 * sent->count + 1) * sizeof(void *));
+
+		if (!request)
+			return -ENOMEM;
+		sent->request = request;
+	}
+	return 0;
+}
+
+static bool can_share(const struct sent *sent, enum entry_kind kind, size_t size)
+{
+	return sent && !sent->number && kind == ENTRY_BATCH && sent->kind == ENTRY_BATCH &&
+	       sent->size + size <= ENTRY_ROOM;
+}
+
+static struct sent *add_batch(struct outbox *outbox, enum entry_kind kind, size_t size)
+{
+	struct sent *sent = calloc(1, sizeof(*sent));
+
+	if (!sent || make_room(sent, size)) {
+		sent_free(sent);
+		return NULL;
+	}
+	sent->kind = kind;
+	sent->queued_us = now_us();
+	*(outbox->last ? &outbox->last->next : &outbox->first) = sent;
+	outbox->last = sent;
+	return sent;
+}
+
+int outbox_add(struct outbox *outbox, enum entry_kind kind, const void *value, size_t size,
+	       void *request)
+{
+	size_t block = sizeof(uint32_t) + size;
+	struct sent *sent = outbox->last;
+
+	if (size > (size_t)outbox->format->parts_max * ENTRY_ROOM - sizeof(uint32_t))
+		return -EMSGSIZE;
+	if (!can_share(sent, kind, block))
+		sent = add_batch(outbox, kind, block);
+	else if (make_room(sent, block))
+		sent = NULL;
+	if (!sent)
+		return -ENOMEM;
+	write_bytes(write_u32(sent->data + ENTRY_HEAD_BYTES + sent->size, size), value, size);
+	sent->size += block;
+	sent->request[sent->count++] = request;
+	outbox->bytes += size;
+	return 0;
+}
+
+static uint64_t deadline_of(const struct outbox *outbox, const struct sent *sent)
+{
+	uint64_t since = sent->queued_us > outbox->progress_us ? sent->queued_us :
+								 outbox->progress_us;
+
+	return since + outbox->timeout_us;
+}
+
+static int64_t wall_clock_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return now.tv_sec * 1000ll + now.tv_nsec / 1000000;
+}
+
+/* Proposes the batch, or its next part.  False if that has to wait. */
+static bool propose_next(struct outbox *outbox, struct sent *sent)
+{
+	uint32_t parts = (sent->size + ENTRY_ROOM - 1) / ENTRY_ROOM;
+	uint64_t first = sent->number ?: outbox->numbers + 1;
+	size_t offset = (size_t)sent->proposed * ENTRY_ROOM;
+	size_t size = sent->size - offset < ENTRY_ROOM ? sent->size - offset : ENTRY_ROOM;
+	struct entry_head head = {
+		.kind = parts > 1 ? ENTRY_PART : sent->kind,
+		.origin = outbox->origin,
+		.number = first + sent->proposed,
+		.count = parts > 1 ? parts : sent->count,
+		.part = sent->proposed,
+	};
+	unsigned char *value = sent->data;
+
+	if (!session_has_room(outbox->session, head.number))
+		return false;
+	if (parts > 1) {
+		value = malloc(ENTRY_HEAD_BYTES + size);
+		if (!value)
+			return false;
+		write_bytes(value + ENTRY_HEAD_BYTES, sent->data + ENTRY_HEAD_BYTES + offset, size);
+	}
+	head.clock_ms = wall_clock_ms();
+	entry_write_head(value, outbox->format, &head);
+	sent->number = first;
+	sent->parts = parts;
+	outbox->numbers = first + parts - 1;
+	if (++sent->proposed == parts) {
+		if (parts > 1)
+			free(sent->data);
+		sent->data = NULL;
+	}
+	session_propose(outbox->session, head.number, value, ENTRY_HEAD_BYTES + size,
+			deadline_of(outbox, sent));
+	return true;
+}
+
+void outbox_flush(struct outbox *outbox)
+{
+	for (struct sent *sent = outbox->first; sent; sent = sent->next)
+		while (sent->data)
+			if (!propose_next(outbox, sent))
+				return;
+}
+
+static void report(struct outbox *outbox, struct sent *sent, int error, const char *why)
+{
+	for (unsigned int i = 0; i < sent->count; i++)
+		outbox->failed(outbox->context, sent->request[i], error, why);
+	sent_free(sent);
+}
+
+/* The callbacks may add values, so the batches are removed before any is reported. */
+static void report_all(struct outbox *outbox, struct sent *list, int error, const char *why)
+{
+	while (list) {
+		struct sent *next = list->next;
+
+		report(outbox, list, error, why);
+		list = next;
+	}
+}
+
+void outbox_refuse_unsent(struct outbox *outbox, bool all, int error, const char *why)
+{
+	struct sent *previous = NULL, *sent = outbox->first, *list = NULL, **end = &list;
+	uint64_t now = now_us();
+
+	/* A value with a part that was never proposed cannot be applied. */
+	for (; sent && !sent->data; sent = sent->next)
+		previous = sent;
+	while (sent && (all || now >= deadline_of(outbox, sent))) {
+		sent = sent->next;
+		*end = remove_after(outbox, previous);
+		end = &(*end)->next;
+	}
+	*end = NULL;
+	report_all(outbox, list, error, why);
+}
+
+void outbox_abandon(struct outbox *outbox, const char *why)
+{
+	struct sent *list = NULL, **end = &list;
+
+	while (outbox->first && outbox->first->number) {
+		*end = remove_after(outbox, NULL);
+		end = &(*end)->next;
+	}
+	*end = NULL;
+	report_all(outbox, list, -ETIMEDOUT, why);
+}
+
+struct sent *outbox_take(struct outbox *outbox, uint64_t number)
+{
+	struct sent *previous = NULL;
+
+	for (struct sent *sent = outbox->first; sent && sent->number; sent = sent->next) {
+		if (number >= sent->number && number - sent->number < sent->parts)
+			return remove_after(outbox, previous);
+		previous = sent;
+	}
+	return NULL;
+}
+
+void outbox_fail(struct outbox *outbox, uint64_t number, int error, const char *why)
+{
+	struct sent *sent = outbox_take(outbox, number);
+
+	if (sent)
+		report(outbox, sent, error, why);
+}
+
+void outbox_delivered(struct outbox *outbox, uint64_t number)
+{
+	session_forget(outbox->session, number, number);
+	/* Only values that are still waiting need the time. */
+	if (outbox->last && outbox->last->data)
+		outbox->progress_us = now_us();
+}

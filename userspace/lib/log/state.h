@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/* The state of a session, shared by session.c, follow.c and retry.c. */
+#ifndef PAXOS_LIB_STATE_H
+#define PAXOS_LIB_STATE_H
+
+#include "session.h"
+
+#define ANSWER_LOST_US 1000000	/* after a request's timeout, its answer is considered lost */
+
+struct proposal {
+	uint64_t number;	/* 0: unused */
+	uint64_t client;
+	void *value;
+	size_t size;
+	uint64_t deadline_us;
+	uint64_t slot;		/* where it was chosen; 0: not known */
+	uint32_t ticket;	/* of the attempt that awaits an answer */
+	bool guarded;		/* that attempt named the group's generation */
+	bool doubtful;		/* an earlier attempt may be chosen */
+	bool delayed;		/* no attempt before the next tick */
+	bool held;		/* no attempt until the log has been read to its end */
+	int error;		/* of the last attempt */
+	char why[PAXOS_MESSAGE_TEXT_MAX + 1];
+};
+
+struct retry {
+	uint64_t client;
+	unsigned int count;
+	struct proposal proposal[PAXOS_CLIENT_WINDOW];	/* by number, modulo the window */
+};
+
+struct follow {
+	bool active;
+	bool unsure;		/* there may be slots that no notification announced */
+	bool advanced;		/* since the last tick */
+	uint64_t last;		/* delivered */
+	uint64_t end;		/* announced */
+	uint64_t generation;	/* 0: not known yet */
+};
+
+struct command {
+	uint32_t ticket;	/* 0: none is pending */
+	uint64_t lost_us;
+};
+
+/* The descriptor for event loops, which is created on demand. */
+struct poller {
+	int epoll, timer;
+	uint64_t armed_us;
+};
+
+struct session {
+	struct session_options options;
+	char group[PAXOS_NAME_MAX + 1];
+	struct link *link;
+	bool has_guard;		/* the kernel module accepts a generation in requests */
+	bool listening;		/* on the channel */
+	bool suspect;		/* an answer suggests that the group was restarted */
+	bool processing;
+	bool woken;
+	uint64_t tick_us, look_us;
+	struct poller poller;
+	struct follow follow;
+	struct retry retry;
+	struct command command[LINK_COMMANDS];
+};
+
+/* session.c */
+const char *result_text(const struct ipc_result *result);
+void session_restarted(struct session *session);
+
+static inline uint64_t session_guard(const struct session *session)
+{
+	return session->has_guard ? session->follow.generation : 0;
+}
+
+/* follow.c */
+void follow_deliver(struct session *session);
+
+/* retry.c */
+int retry_open(struct session *session);
+/* Makes every attempt that is due. */
+void retry_send(struct session *session);
+void retry_tick(struct session *session, uint64_t now);
+void retry_result(struct session *session, uint32_t ticket, const struct ipc_result *result);
+void retry_refused(struct session *session, uint32_t ticket, int error, const char *why);
+/* No answer to an earlier attempt will arrive, or can be trusted. */
+void retry_lost(struct session *session);
+/* The log was read to its end. */
+void retry_release(struct session *session);
+/* Removes the proposal that was chosen in @slot, and returns its value; NULL if there is none. */
+void *retry_take(struct session *session, uint64_t slot, size_t *size);
+
+#endif

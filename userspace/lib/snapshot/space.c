@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * A host makes room when its journal is filled to a mark.  Each host has a different mark, so that
+ * they do not all pause to save at the same time.
+ */
+#include "../journal.h"
+#include "space.h"
+
+#define MARK_LOW 40		/* percent of the space for values: the lowest mark */
+#define MARK_HIGH 70		/* all marks are below this */
+
+static unsigned int mark(const struct ipc_status *status)
+{
+	unsigned int rank = 0;
+
+	for (unsigned int i = 0; i < status->peers; i++)
+		rank += status->peer[i].node < status->node;
+	return MARK_LOW + (MARK_HIGH - MARK_LOW) * rank / (status->peers + 1);
+}
+
+/* The newer half of the slots stays for peers that lag, unless the journal is full. */
+uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved)
+{
+	unsigned int filled = journal_full(status) ? 100 : journal_filled(status);
+	uint64_t goal;
+
+	if (filled < mark(status) || applied < status->first)
+		return 0;
+	goal = status->first + (applied - status->first) / 2;
+	if (filled >= 100 && saved > goal)
+		goal = saved;
+	if (goal > status->durable)
+		goal = status->durable;
+	return goal >= status->first ? goal : 0;
+}
