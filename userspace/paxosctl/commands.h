@@ -19,6 +19,7 @@ extern const struct option status_options[];
 extern const struct option trim_options[];
 extern const struct option up_options[];
 extern const struct option bench_options[];
+extern const struct option sandbox_up_options[];
 
 int format_run(const struct args *args);
 int inspect_run(const struct args *args);
@@ -31,6 +32,10 @@ int peer_del_run(const struct args *args);
 int peer_list_run(const struct args *args);
 int up_run(const struct args *args);
 int init_run(const struct args *args);
+int sandbox_up_run(const struct args *args);
+int sandbox_down_run(const struct args *args);
+int sandbox_start_run(const struct args *args);
+int sandbox_stop_run(const struct args *args);
 int config_new_run(const struct args *args);
 int config_check_run(const struct args *args);
 int config_diff_run(const struct args *args);

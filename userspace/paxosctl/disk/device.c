@@ -17,8 +17,11 @@
 #include <unistd.h>
 
 #include "../core.h"
+#include "backing.h"
 #include "device.h"
+#include "durability.h"
 #include "layout.h"
+#include "loop.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
 
@@ -84,19 +87,37 @@ int device_open(const char *path, int *fd, uint64_t *size)
 	if (stat(path, &status))
 		return fail(errno == ENOENT ? EXIT_MISSING : EXIT_REFUSED, "cannot open %s: %s",
 			    path, strerror(errno));
+	if (S_ISREG(status.st_mode))
+		return backing_open(path, fd, size);
 	if (!S_ISBLK(status.st_mode))
-		return fail(EXIT_REFUSED,
-			    "%s is not a block device; for a file, attach a loop device with losetup",
-			    path);
+		return fail(EXIT_REFUSED, "%s is not a block device or a regular file", path);
 	find_mount(status.st_rdev, mount, sizeof(mount));
 	if (mount[0])
 		return open_failed(path, &status, EBUSY);
 	*fd = open(path, O_RDWR | O_EXCL | O_CLOEXEC);
 	if (*fd < 0)
 		return open_failed(path, &status, errno);
-	code = measure(path, *fd, size);
+	code = backing_check_alias(path, status.st_rdev) ?: measure(path, *fd, size);
 	if (code)
 		close(*fd);
+	return code;
+}
+
+int device_open_block(const char *path, int *fd)
+{
+	struct stat status;
+	uint64_t size;
+	int opened, code = device_open(path, &opened, &size);
+
+	if (code)
+		return code;
+	if (fstat(opened, &status) || !S_ISREG(status.st_mode)) {
+		*fd = opened;
+		return EXIT_DONE;
+	}
+	durability_warn(path, opened);
+	code = loop_attach(path, opened, fd);
+	close(opened);
 	return code;
 }
 
@@ -104,7 +125,11 @@ bool device_same(const char *path, const char *other)
 {
 	struct stat a, b;
 
-	return !stat(path, &a) && !stat(other, &b) && a.st_rdev == b.st_rdev;
+	if (stat(path, &a) || stat(other, &b))
+		return false;
+	if (S_ISREG(a.st_mode) || S_ISREG(b.st_mode))
+		return a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+	return a.st_rdev == b.st_rdev;
 }
 
 static void read_label(const struct paxos_super *super, struct device_label *label)

@@ -7,8 +7,10 @@
 
 #include <linux/paxos.h>
 
-/* Opens @path, a block device that nobody uses, for us alone.  An exit status. */
+/* Opens @path, an unused block device or regular file, exclusively.  An exit status. */
 int device_open(const char *path, int *fd, uint64_t *size);
+/* The same for the module: *@fd is always a block device, a loop device if @path is a file. */
+int device_open_block(const char *path, int *fd);
 /* Do both paths name the same device? */
 bool device_same(const char *path, const char *other);
 /* Whose disk a device is. */

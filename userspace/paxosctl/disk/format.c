@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl format: makes a block device the disk of one node.
+ * paxosctl format: makes a block device or a file the disk of one node.
  *
  * The first nodes of a cluster are formatted with the same cluster UUID and the
  * same voters, later ones with --join; each disk gets a UUID of its own, anew each
@@ -18,7 +18,9 @@
 #include <linux/paxos.h>
 
 #include "../commands.h"
+#include "backing.h"
 #include "device.h"
+#include "durability.h"
 #include "layout.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
@@ -205,13 +207,9 @@ static void print_done(const struct format *format)
 			     "ring_bytes", (json_int_t)layout->ring_size));
 }
 
-/* An exit status; what was done is not printed. */
-static int format_device(struct format *format)
+static int format_block_device(struct format *format)
 {
-	int fd, code;
-
-	uuid_generate_random(format->layout.disk);
-	code = device_open(format->device, &fd, &format->layout.device_size);
+	int fd, code = device_open(format->device, &fd, &format->layout.device_size);
 
 	if (code)
 		return code;
@@ -227,6 +225,47 @@ static int format_device(struct format *format)
 	if (close(fd) && !code)
 		code = fail(EXIT_REFUSED, "cannot write %s: %s", format->device, strerror(errno));
 	return code;
+}
+
+static int check_file_empty(const struct backing *file)
+{
+	int code = EXIT_DONE;
+
+	if (file->size >= PAXOS_DEVICE_MIN)
+		code = device_check_empty(file->path, file->fd, file->size);
+	return code ?: backing_check_blank(file);
+}
+
+static int format_file(struct format *format)
+{
+	struct backing file;
+	int code = backing_begin(&file, format->device);
+
+	if (code)
+		return code;
+	if (!settings.force)
+		code = check_file_empty(&file);
+	if (!code)
+		code = backing_allocate(&file, format->size);
+	format->layout.device_size = file.size;
+	if (!code)
+		code = size_ring(format);
+	if (!code && settings.force)
+		code = device_wipe_signatures(file.path, file.fd);
+	if (!code)
+		code = write_layout(format, file.fd);
+	if (!code)
+		durability_warn(file.path, file.fd);
+	return backing_finish(&file, code);
+}
+
+/* An exit status; what was done is not printed. */
+static int format_device(struct format *format)
+{
+	uuid_generate_random(format->layout.disk);
+	if (backing_is_file(format->device) || (access(format->device, F_OK) && errno == ENOENT))
+		return format_file(format);
+	return format_block_device(format);
 }
 
 int format_disk(const char *device, const struct layout *layout, uint64_t size)

@@ -62,8 +62,11 @@ int config_diff_run(const struct args *args)
 {
 	struct drift drift = { 0 };
 	struct up up;
-	int code = up_open(&up, args, true);
+	int code = args_words(args, 1, 1);
 
+	if (code)
+		return code;
+	code = up_open(&up, args->word[0], true);
 	if (!code)
 		code = up_prepare(&up);
 	if (!code)

@@ -13,6 +13,7 @@
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "keyfile.h"
 
 /* A file that was just made for it is for nobody else's eyes; key files must not be. */
 static void hide_output(void)
@@ -23,24 +24,30 @@ static void hide_output(void)
 		fchmod(STDOUT_FILENO, S_IRUSR | S_IWUSR);
 }
 
-int genkey_run(const struct args *args)
+int keyfile_generate(char **text)
 {
 	uint8_t key[PAXOS_KEY_SIZE];
-	char *text;
-	int code = args_words(args, 0, 0);
 
-	if (code)
-		return code;
 	/* So few bytes come whole, once the kernel has gathered its randomness. */
 	if (getrandom(key, sizeof(key), 0) != sizeof(key))
 		return fail(EXIT_REFUSED, "cannot get random bytes: %s", strerror(errno));
+	*text = text_base64(key, sizeof(key));
+	explicit_bzero(key, sizeof(key));
+	return EXIT_DONE;
+}
+
+int genkey_run(const struct args *args)
+{
+	char *text = NULL;
+	int code = args_words(args, 0, 0) ?: keyfile_generate(&text);
+
+	if (!text)
+		return code;
 	hide_output();
-	text = text_base64(key, sizeof(key));
 	if (settings.json)
 		print_json(json_pack("{s:s}", "key", text));
 	else
 		puts(text);
-	explicit_bzero(key, sizeof(key));
 	explicit_bzero(text, strlen(text));
 	free(text);
 	return EXIT_DONE;

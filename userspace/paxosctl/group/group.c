@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "../commands.h"
+#include "../disk/backing.h"
 #include "../disk/device.h"
 #include "drift.h"
 #include "groups.h"
@@ -96,8 +97,7 @@ int group_check_module(struct ipc *ipc, const struct ipc_group_add *add)
 int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
 {
 	char problem[IPC_PROBLEM_MAX];
-	uint64_t size;
-	int error, code = device_open(add->device, &add->device_fd, &size);
+	int error, code = device_open_block(add->device, &add->device_fd);
 
 	if (code)
 		return code;
@@ -114,10 +114,17 @@ int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *gr
 
 int group_stop(struct ipc *ipc, const char *name)
 {
+	struct ipc_status status;
+	bool known = !ipc_status(ipc, name, &status);
 	int error = ipc_group_del(ipc, name,
 				  settings.timeout_ms ? settings.timeout_ms : DEL_TIMEOUT_MS);
 
-	return error ? ipc_fail(ipc, error) : EXIT_DONE;
+	if (error)
+		return ipc_fail(ipc, error);
+	/* The caller may go on to unmount the file system. */
+	if (known)
+		backing_await_release(status.device);
+	return EXIT_DONE;
 }
 
 /* With --idempotent, a group that already runs with these settings is a success. */
@@ -141,7 +148,7 @@ int group_add_run(const struct args *args)
 {
 	struct ipc_group_add add = { 0 };
 	struct ipc_group group;
-	char cluster[UUID_TEXT_MAX];
+	char cluster[UUID_TEXT_MAX], file[PATH_MAX];
 	struct ipc *ipc;
 	int code = args_words(args, 1, 1);
 
@@ -152,6 +159,10 @@ int group_add_run(const struct args *args)
 	if (code)
 		return code;
 	add.name = args->word[0];
+	/* Status shows this path, and later commands look the file up by it. */
+	if (*add.device != '/' && backing_is_file(add.device) && realpath(add.device, file) &&
+	    strlen(file) <= PAXOS_DEVICE_PATH_MAX)
+		add.device = file;
 	ipc = ipc_get(&code);
 	if (ipc)
 		code = group_read_keys(&add) ?: start_or_verify(ipc, &add, &group);

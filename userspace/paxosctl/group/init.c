@@ -265,9 +265,18 @@ static int initialize(struct init *init)
 		code = check_own_disk(init);
 	if (!code && init->format)
 		code = format(init);
-	if (!code)
-		code = up->running ? drift_verify(up->ipc, conf) : up_start(up);
-	return code ? code : await_verdict(up);
+	if (code)
+		return code;
+	return up->running ? drift_verify(up->ipc, conf) : up_start(up);
+}
+
+int init_node(const char *file, uint64_t size)
+{
+	struct init init = { .size = size };
+	int code = up_open(&init.up, file, false) ?: initialize(&init);
+
+	group_wipe_keys(&init.up.conf.add);
+	return code;
 }
 
 int init_run(const struct args *args)
@@ -282,9 +291,9 @@ int init_run(const struct args *args)
 			code = format_parse_size(args, args->option[i].value, &init.size);
 	}
 	if (!code)
-		code = up_open(&init.up, args, false);
+		code = args_words(args, 1, 1) ?: up_open(&init.up, args->word[0], false);
 	if (!code)
-		code = initialize(&init);
+		code = initialize(&init) ?: await_verdict(&init.up);
 	group_wipe_keys(&init.up.conf.add);
 	if (!code)
 		print(&init);

@@ -11,6 +11,8 @@
  * Who has it wipes it.
  */
 int keyfile_read(const char *path, uint8_t key[PAXOS_KEY_SIZE]);
+/* A new key as genkey prints it; the caller wipes and frees *@text.  An exit status. */
+int keyfile_generate(char **text);
 
 /* The id by which the nodes of @cluster know @key. */
 uint32_t key_id(const uint8_t key[PAXOS_KEY_SIZE], const uint8_t cluster[16]);

@@ -5,6 +5,7 @@
  *
  * Markers only guard against mistakes.  A host that cannot store them still runs its groups.
  */
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -18,15 +19,20 @@
 
 #define STATE_DIRECTORY "/var/lib/paxos"
 
+const char *marker_directory(void)
+{
+	const char *directory = secure_getenv("PAXOS_STATE_DIR");
+
+	return directory && *directory ? directory : STATE_DIRECTORY;
+}
+
 static void set_path(struct marker *marker, const uint8_t cluster[16], uint16_t node,
 		     const char *fact, const char *detail)
 {
-	const char *directory = secure_getenv("PAXOS_STATE_DIR");
 	char uuid[UUID_TEXT_MAX];
 
-	snprintf(marker->path, sizeof(marker->path), "%s/%s.%u.%s%s",
-		 directory && *directory ? directory : STATE_DIRECTORY, text_uuid(cluster, uuid),
-		 node, fact, detail);
+	snprintf(marker->path, sizeof(marker->path), "%s/%s.%u.%s%s", marker_directory(),
+		 text_uuid(cluster, uuid), node, fact, detail);
 }
 
 void marker_started(struct marker *marker, const uint8_t cluster[16], uint16_t node)
@@ -58,8 +64,8 @@ static int open_and_sync(const char *path, int flags)
 	return error;
 }
 
-/* Creates @path, and any missing directories above it. */
-static int create(const char *path, bool directory)
+/* Creates @path, and any missing directories above it.  @directory: its mode; 0 for a file. */
+static int create(const char *path, mode_t directory)
 {
 	const char *slash = strrchr(path, '/');
 	char parent[PATH_MAX] = ".";
@@ -71,22 +77,44 @@ static int create(const char *path, bool directory)
 		return -errno;
 	if (slash)
 		snprintf(parent, sizeof(parent), "%.*s", (int)(slash - path) ?: 1, path);
-	error = slash ? create(parent, true) : 0;
+	error = slash ? create(parent, 0755) : 0;
 	if (error)
 		return error;
 	if (!directory)
 		error = open_and_sync(path, O_WRONLY | O_CREAT | O_NOFOLLOW);
-	else if (mkdir(path, 0755) && errno != EEXIST)
+	else if (mkdir(path, directory) && errno != EEXIST)
 		error = -errno;
 	return error ? error : open_and_sync(parent, O_RDONLY);
 }
 
 int marker_set(const struct marker *marker)
 {
-	return create(marker->path, false);
+	return create(marker->path, 0);
+}
+
+int marker_create_directory(const char *path, mode_t mode)
+{
+	return create(path, mode);
 }
 
 void marker_clear(const struct marker *marker)
 {
 	unlink(marker->path);
+}
+
+void marker_clear_node(const uint8_t cluster[16], uint16_t node)
+{
+	DIR *directory = opendir(marker_directory());
+	const struct dirent *entry;
+	struct marker any;
+	const char *prefix;
+
+	if (!directory)
+		return;
+	set_path(&any, cluster, node, "", "");
+	prefix = basename(any.path);
+	while ((entry = readdir(directory)))
+		if (!strncmp(entry->d_name, prefix, strlen(prefix)))
+			unlinkat(dirfd(directory), entry->d_name, 0);
+	closedir(directory);
 }

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/types.h>
 
 /* One fact about a node, which holds if the file exists. */
 struct marker {
@@ -21,5 +22,12 @@ bool marker_exists(const struct marker *marker);
 /* Creates the file durably.  Returns 0 or a negative errno. */
 int marker_set(const struct marker *marker);
 void marker_clear(const struct marker *marker);
+/* Clears every fact about @node of @cluster. */
+void marker_clear_node(const uint8_t cluster[16], uint16_t node);
+
+/* The state directory, which may not exist yet. */
+const char *marker_directory(void);
+/* Creates a directory and its parents durably.  Returns 0 or a negative errno. */
+int marker_create_directory(const char *path, mode_t mode);
 
 #endif

@@ -37,14 +37,13 @@ const struct option up_options[] = {
 	{ 0 },
 };
 
-int up_open(struct up *up, const struct args *args, bool must_run)
+int up_open(struct up *up, const char *name, bool must_run)
 {
 	struct ipc_status status;
-	int error, code = args_words(args, 1, 1);
+	int error, code;
 
 	memset(up, 0, sizeof(*up));
-	if (!code)
-		code = conf_read(args->word[0], &up->conf);
+	code = conf_read(name, &up->conf);
 	if (!code)
 		up->ipc = ipc_get(&code);
 	if (!up->ipc)
@@ -244,7 +243,10 @@ int up_run(const struct args *args)
 
 	if (args->options > 1)
 		return args_fail(args, "--reload cannot be combined with --stay");
-	code = up_open(&up, args, option == OPTION_RELOAD);
+	code = args_words(args, 1, 1);
+	if (code)
+		return code;
+	code = up_open(&up, args->word[0], option == OPTION_RELOAD);
 	if (!code)
 		code = bring_up(&up, option);
 	group_wipe_keys(&up.conf.add);

@@ -18,12 +18,14 @@ struct up {
 
 /* These return an exit status; the error has been printed. */
 
-/* Reads the file that @args names, and finds out whether its group is running. */
-int up_open(struct up *up, const struct args *args, bool must_run);
+/* Reads the file of @name (conf_read()), and finds out whether its group is running. */
+int up_open(struct up *up, const char *name, bool must_run);
 /* Places the file (conf_place()) and reads its keys, which the caller has to wipe. */
 int up_prepare(struct up *up);
 /* Starts the group with its peers, completely or not at all. */
 int up_start(struct up *up);
+/* paxosctl init FILE --size SIZE, without its output and without waiting for the peers. */
+int init_node(const char *file, uint64_t size);
 
 json_t *up_json(const struct up *up);
 void up_print(const struct up *up);

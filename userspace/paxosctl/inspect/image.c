@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "../cli/output.h"
+#include "../disk/backing.h"
 #include "image.h"
 #include "paxos/disk.h"
 
@@ -66,6 +67,7 @@ int image_open(const char *path, struct image *image)
 		image->size = status.st_size;
 		if (image->fd < 0)
 			return open_failed(path, errno);
+		image->in_use = !backing_lock_shared(image->fd);
 	} else {
 		return fail(EXIT_REFUSED, "%s is neither a block device nor a file", path);
 	}

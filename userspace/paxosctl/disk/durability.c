@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: GPL-2.0
+/* File systems on which a flushed write can be lost, or an overwrite can run out of space. */
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <linux/fs.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+
+#include "../cli/output.h"
+#include "durability.h"
+
+#define OVERLAY_DEPTH_MAX 2
+#define USE_OTHER "; for data that matters, use a block device, or a file on ext4 or XFS"
+
+struct mount {
+	char *line;		/* of mountinfo; the others point into it */
+	char *type;
+	char *options;
+};
+
+static const char in_memory[] = "keeps files in memory, so a reboot loses the node";
+static const char remote[] = "may acknowledge a flush before the data is on a disk";
+static const char no_flush[] = "is mounted without flushes, so a power failure can lose acknowledged values";
+static const char copy_on_write[] = "is copy-on-write, so the node stops if the file system fills up";
+static const char hidden[] = "does not show whether its upper layer is durable";
+
+static const struct {
+	const char *pattern;
+	const char *risk;
+} types[] = {
+	{ "*tmpfs", in_memory }, { "ramfs", in_memory }, { "rootfs", in_memory },
+	{ "nfs*", remote }, { "cifs", remote }, { "smb3", remote }, { "9p", remote },
+	{ "ceph", remote }, { "afs", remote }, { "lustre", remote }, { "vboxsf", remote },
+	{ "virtiofs", remote }, { "fuse*", remote },
+	{ "btrfs", copy_on_write }, { "bcachefs", copy_on_write }, { "zfs", copy_on_write },
+	{ "nilfs2", copy_on_write },
+};
+
+static const char *const unsafe_options[] = {
+	"nobarrier", "barrier=0", "barrier=none", "fsync_mode=nobarrier", "volatile",
+	"fsync=volatile",
+};
+
+/* A line ends with " - TYPE SOURCE OPTIONS". */
+static bool parse_mount(struct mount *mount)
+{
+	char *rest = strstr(mount->line, " - ");
+
+	if (!rest)
+		return false;
+	rest += strlen(" - ");
+	mount->type = strsep(&rest, " ");
+	strsep(&rest, " ");
+	mount->options = strsep(&rest, "\n");
+	return mount->options;
+}
+
+/* The caller frees @mount->line. */
+static bool find_mount_of(int fd, const char *path, struct mount *mount)
+{
+	struct statx status;
+	bool found = false;
+	size_t size = 0;
+	FILE *file;
+
+	if (statx(fd, path, AT_EMPTY_PATH, STATX_MNT_ID, &status) ||
+	    !(status.stx_mask & STATX_MNT_ID))
+		return false;
+	file = fopen("/proc/self/mountinfo", "re");
+	if (!file)
+		return false;
+	while (!found && getline(&mount->line, &size, file) > 0)
+		found = strtoull(mount->line, NULL, 10) == status.stx_mnt_id;
+	fclose(file);
+	return found && parse_mount(mount);
+}
+
+/* Undoes the octal escapes of mountinfo, in place. */
+static char *unescape(char *text)
+{
+	char *to = text;
+
+	for (const char *from = text; *from; to++) {
+		if (*from == '\\' && strspn(from + 1, "01234567") >= 3) {
+			*to = (from[1] - '0') << 6 | (from[2] - '0') << 3 | (from[3] - '0');
+			from += 4;
+		} else {
+			*to = *from++;
+		}
+	}
+	*to = '\0';
+	return text;
+}
+
+/* NULL: no risk is known.  @depth counts the overlays above @mount. */
+static const char *mount_risk(struct mount *mount, unsigned int depth)
+{
+	char *option, *upper = NULL;
+
+	while ((option = strsep(&mount->options, ","))) {
+		for (size_t i = 0; i < sizeof(unsafe_options) / sizeof(unsafe_options[0]); i++)
+			if (!strcmp(option, unsafe_options[i]))
+				return no_flush;
+		if (!strncmp(option, "upperdir=", strlen("upperdir=")))
+			upper = unescape(option + strlen("upperdir="));
+	}
+	if (!strcmp(mount->type, "overlay")) {
+		struct mount below = { 0 };
+		const char *risk = hidden;
+
+		if (upper && *upper == '/' && depth < OVERLAY_DEPTH_MAX &&
+		    find_mount_of(AT_FDCWD, upper, &below))
+			risk = mount_risk(&below, depth + 1);
+		free(below.line);
+		return risk;
+	}
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
+		if (!fnmatch(types[i].pattern, mount->type, 0))
+			return types[i].risk;
+	return NULL;
+}
+
+static bool overwrites_in_place(int fd)
+{
+	int flags = 0;
+
+	return !ioctl(fd, FS_IOC_GETFLAGS, &flags) && flags & FS_NOCOW_FL;
+}
+
+void durability_warn(const char *path, int fd)
+{
+	static dev_t warned;
+	struct mount mount = { 0 };
+	const char *risk = NULL;
+	struct stat status;
+
+	if (fstat(fd, &status) || status.st_dev == warned)
+		return;
+	if (find_mount_of(fd, "", &mount))
+		risk = mount_risk(&mount, 0);
+	if (risk && !(risk == copy_on_write && overwrites_in_place(fd))) {
+		warning("%s is on a file system (%s) that %s" USE_OTHER, path, mount.type, risk);
+		warned = status.st_dev;
+	}
+	free(mount.line);
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Loop devices, through which the module uses a regular file.
+ *
+ * A single ioctl attaches the file and sets autoclear, so the device cannot outlive its last
+ * user, wherever this process is killed.  The loop driver turns a flush into fsync(), and the
+ * block layer turns a FUA write into a write and a flush.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <linux/loop.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/sysmacros.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../cli/output.h"
+#include "loop.h"
+#include "paxos/disk.h"
+
+#define LOOP_CONTROL "/dev/loop-control"
+#define ATTACH_TRIES 100	/* other programs compete for the first free device */
+#define ATTACH_PAUSE_MS 10
+#define WRITE_BACK "write back"
+
+static bool read_line(const char *path, char *line, size_t size)
+{
+	FILE *file = fopen(path, "re");
+	bool found = file && fgets(line, size, file);
+
+	if (file)
+		fclose(file);
+	if (found)
+		line[strcspn(line, "\n")] = '\0';
+	return found;
+}
+
+bool loop_backing_file(dev_t device, char path[PATH_MAX])
+{
+	char attribute[64];
+
+	snprintf(attribute, sizeof(attribute), "/sys/dev/block/%u:%u/loop/backing_file",
+		 major(device), minor(device));
+	return read_line(attribute, path, PATH_MAX);
+}
+
+unsigned int loop_find(const struct stat *file, char device[LOOP_PATH_MAX])
+{
+	char path[PATH_MAX];
+	unsigned int number, found = 0;
+	struct stat other;
+	glob_t list;
+
+	if (glob("/sys/block/loop*/loop/backing_file", 0, NULL, &list))
+		return 0;
+	for (size_t i = 0; i < list.gl_pathc; i++)
+		found += read_line(list.gl_pathv[i], path, sizeof(path)) && !stat(path, &other) &&
+			 other.st_dev == file->st_dev && other.st_ino == file->st_ino &&
+			 sscanf(list.gl_pathv[i], "/sys/block/loop%u", &number) == 1;
+	globfree(&list);
+	if (found)
+		snprintf(device, LOOP_PATH_MAX, "/dev/loop%u", number);
+	return found;
+}
+
+/*
+ * The block layer drops the flushes of a device that is set to "write through", and a loop
+ * device may keep that setting from its previous user.
+ */
+static bool enable_flushes(int number)
+{
+	char attribute[64], mode[32];
+	bool enabled;
+	int fd;
+
+	snprintf(attribute, sizeof(attribute), "/sys/block/loop%d/queue/write_cache", number);
+	if (!read_line(attribute, mode, sizeof(mode)) || !strcmp(mode, WRITE_BACK))
+		return true;
+	fd = open(attribute, O_WRONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	enabled = write(fd, WRITE_BACK, strlen(WRITE_BACK)) > 0;
+	close(fd);
+	return enabled;
+}
+
+/*
+ * Returns the open device or a negative errno.  Direct I/O keeps a failed write from staying
+ * readable in the page cache; the driver ignores the flag if the file system lacks it.
+ */
+static int configure(int number, const char *path, int file)
+{
+	struct loop_config config = {
+		.fd = file,
+		.block_size = PAXOS_BLOCK_SIZE,
+		.info.lo_flags = LO_FLAGS_AUTOCLEAR | LO_FLAGS_DIRECT_IO,
+	};
+	char device[LOOP_PATH_MAX];
+	int fd, error;
+
+	snprintf((char *)config.info.lo_file_name, LO_NAME_SIZE, "%s", path);
+	snprintf(device, sizeof(device), "/dev/loop%d", number);
+	fd = open(device, O_RDWR | O_EXCL | O_CLOEXEC);
+	if (fd < 0)
+		return -errno;
+	if (!ioctl(fd, LOOP_CONFIGURE, &config))
+		return fd;
+	error = -errno;
+	close(fd);
+	return error;
+}
+
+/* Without udev's static nodes, nothing loads the driver on demand. */
+static int open_control(void)
+{
+	char *const modprobe[] = { "/sbin/modprobe", "-q", "loop", NULL }, *const empty[] = { NULL };
+	pid_t child;
+
+	if (access(LOOP_CONTROL, F_OK) &&
+	    !posix_spawn(&child, modprobe[0], NULL, NULL, modprobe, empty))
+		waitpid(child, NULL, 0);
+	return open(LOOP_CONTROL, O_RDWR | O_CLOEXEC);
+}
+
+int loop_attach(const char *path, int file, int *fd)
+{
+	int number, control = open_control();
+
+	if (control < 0)
+		return fail(EXIT_REFUSED,
+			    "cannot open %s: %s; a node on a file (%s) needs root and the loop driver",
+			    LOOP_CONTROL, strerror(errno), path);
+	for (unsigned int tries = 1;; tries++) {
+		number = ioctl(control, LOOP_CTL_GET_FREE);
+		*fd = number < 0 ? -errno : configure(number, path, file);
+		if ((*fd != -EBUSY && *fd != -ENXIO) || tries == ATTACH_TRIES)
+			break;
+		usleep(ATTACH_PAUSE_MS * 1000);
+	}
+	close(control);
+	if (*fd < 0)
+		return fail(EXIT_REFUSED, "cannot attach %s to a loop device: %s", path,
+			    strerror(-*fd));
+	if (enable_flushes(number))
+		return EXIT_DONE;
+	close(*fd);
+	return fail(EXIT_REFUSED,
+		    "/dev/loop%d would not pass flushes on to %s: its queue/write_cache must be '%s'",
+		    number, path, WRITE_BACK);
+}
