@@ -23,7 +23,7 @@ paxos-y := \
 	kmod/netlink/stats.o kmod/netlink/events.o kmod/netlink/key.o kmod/netlink/channel.o \
 	kmod/core/entry.o kmod/core/message.o kmod/core/datagram.o kmod/core/pieces.o \
 	kmod/core/path.o kmod/core/lane.o kmod/core/inbox.o kmod/core/congestion.o \
-	kmod/core/retry.o kmod/core/spare.o \
+	kmod/core/retry.o kmod/core/spare.o kmod/core/channel.o \
 	kmod/core/sector.o kmod/core/record.o kmod/core/superblock.o kmod/core/restore.o \
 	kmod/core/replica.o kmod/core/effects.o kmod/core/slots.o kmod/core/acceptor.o \
 	kmod/core/proposer.o kmod/core/learner.o kmod/core/election.o \

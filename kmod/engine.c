@@ -384,6 +384,8 @@ static bool run(struct paxos_group *group)
 	}
 	if (!list_empty(&group->queue.done))
 		paxos_requests_complete(&group->queue.done);
+	if (group->channels.first)
+		paxos_channels_deliver(group);
 	return more;
 }
 

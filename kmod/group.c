@@ -116,6 +116,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	INIT_WORK(&group->end_work, end_work);
 	paxos_queue_init(&group->queue);
 	paxos_server_init(&group->server);
+	paxos_channels_init(&group->channels);
 	paxos_learners_init(&group->learners);
 	paxos_pins_init(&group->pins);
 	paxos_stats_init(&group->stats);
@@ -383,6 +384,7 @@ static void end_work(struct work_struct *work)
 	paxos_socket_close(&group->transmit.socket);
 	mutex_unlock(&group->lock);
 	paxos_requests_complete(&done);
+	paxos_channels_close(&group->channels);
 
 	down_write(&group->readers);
 	group->gone = true;

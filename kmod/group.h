@@ -27,6 +27,7 @@
 #include "log_claims.h"
 #include "notices.h"
 #include "net/peers.h"
+#include "netlink/channel.h"
 #include "pins.h"
 #include "request.h"
 #include "resume.h"
@@ -121,6 +122,7 @@ struct paxos_group {
 	struct paxos_resume resume;
 	struct paxos_retain retain;
 	struct paxos_log_claims claims;
+	struct paxos_channels channels;
 	struct paxos_learners learners;
 	struct paxos_pins pins;
 	struct paxos_stats stats;

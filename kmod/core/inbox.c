@@ -35,6 +35,7 @@ static void release(struct paxos_inbox *inbox, struct paxos_incoming_message *m)
 	if (!m->buf)
 		return;
 	inbox->complete -= !m->lacks;
+	inbox->protocol -= m->type != PAXOS_CHANNEL;
 	inbox->bytes -= room_of(m->pieces, m->size);
 	paxos_buf_put(m->buf);
 	m->buf = NULL;
@@ -126,6 +127,7 @@ static int begin(struct paxos_inbox *inbox, const struct paxos_datagram *datagra
 	if (!m->buf)
 		return PAXOS_INBOX_NO_MEMORY;
 	inbox->bytes += room;
+	inbox->protocol += m->type != PAXOS_CHANNEL;
 	return PAXOS_INBOX_TAKEN;
 }
 
@@ -154,6 +156,14 @@ static bool fits(const struct paxos_incoming_message *m, const struct paxos_data
 	       m->size == (head->pieces == 1 ? datagram->length : head->size);
 }
 
+/* Channel traffic must not make the replica believe that an answer is on its way. */
+static void progress(struct paxos_inbox *inbox, const struct paxos_incoming_message *m, u64 now_us)
+{
+	inbox->progress_us = now_us;
+	if (m->type != PAXOS_CHANNEL)
+		inbox->protocol_us = now_us;
+}
+
 static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
 		    const struct paxos_datagram *datagram, u64 now_us)
 {
@@ -168,7 +178,7 @@ static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
 		m->length = offset + datagram->length;
 	if (inbox->ordered) {
 		if (m == at(inbox, inbox->head))
-			inbox->progress_us = now_us;
+			progress(inbox, m, now_us);
 		inbox->due_us = inbox->progress_us + inbox->timeout_us;
 	} else if (m->lacks) {
 		if (last && !m->tries)
@@ -270,7 +280,7 @@ void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_whole *wh
 	if (!inbox->ordered)
 		return;
 	pass(inbox, m, now_us);
-	inbox->progress_us = now_us;
+	progress(inbox, m, now_us);
 	inbox->due_us = inbox->head == inbox->tail ? PAXOS_NEVER : now_us + inbox->timeout_us;
 }
 

@@ -43,10 +43,12 @@ struct paxos_inbox {
 	u32 head, tail;			/* ascending by message number; free running */
 	u32 complete;			/* messages that have all their fragments */
 	u32 bytes;
+	u32 protocol;			/* messages that are not channel segments */
 	u32 consumed;			/* number of the last message that the replica took */
 	u64 consumed_counter;		/* @counter at that time; 0: none was taken */
 	u64 counter;			/* of the latest bulk datagram */
 	u64 progress_us;		/* the oldest message last changed */
+	u64 protocol_us;		/* the same, if it was not a channel segment */
 	u64 due_us;			/* for paxos_inbox_expire(); ~0: never */
 
 	struct paxos_arrivals arrivals[PAXOS_ACK_WORDS];	/* the most recent first */

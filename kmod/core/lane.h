@@ -15,6 +15,12 @@ static inline bool paxos_lane_empty(const struct paxos_lane *lane)
 	return lane->head == lane->tail;
 }
 
+/* The rest of a bulk lane is reserved for what one flush of the replica may add. */
+static inline bool paxos_lane_crowded(const struct paxos_lane *lane)
+{
+	return lane->tail - lane->head >= PAXOS_BULK_MAX - 2 * PAXOS_SENDS_MAX;
+}
+
 static inline bool paxos_lane_flying(const struct paxos_lane *lane)
 {
 	return lane->flight_head != lane->flight_tail;

@@ -36,7 +36,7 @@ bool paxos_message_has_entries(u8 type)
 bool paxos_message_is_bulk(u8 type)
 {
 	return type == PAXOS_ACCEPT || type == PAXOS_LEARNT || type == PAXOS_FORWARD ||
-	       type == PAXOS_PROMISE || type == PAXOS_TABLE;
+	       type == PAXOS_PROMISE || type == PAXOS_TABLE || type == PAXOS_CHANNEL;
 }
 
 /* Does a path retransmit it?  The others set up sessions, or are a path's own feedback. */

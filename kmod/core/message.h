@@ -29,6 +29,7 @@
  *	TABLE		-	slot	commit	oldest	-	bytes (index of count; 0: refused)
  *	MISSING		-	-	-	message	-	- (slot: which pieces; pieces.h)
  *	ACK		has no body: it only carries acknowledgments (datagram.h)
+ *	CHANNEL		-	offset	-	message	length	bytes (name, then data; channel.c)
  */
 #ifndef _PAXOS_CORE_MESSAGE_H
 #define _PAXOS_CORE_MESSAGE_H
@@ -61,7 +62,8 @@
 	type(PAXOS_TABLE_WANTED,	19, "table-wanted",	ITEM_NONE,	false)	\
 	type(PAXOS_TABLE,		20, "table",		ITEM_BYTES,	false)	\
 	type(PAXOS_MISSING,		21, "missing",		ITEM_NONE,	false)	\
-	type(PAXOS_ACK,			22, "ack",		ITEM_NONE,	false)
+	type(PAXOS_ACK,			22, "ack",		ITEM_NONE,	false)	\
+	type(PAXOS_CHANNEL,		23, "channel",		ITEM_BYTES,	false)
 
 enum paxos_message_type {
 #define PAXOS_MESSAGE_NUMBER(type, number, ...)	type = number,

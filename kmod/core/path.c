@@ -52,6 +52,8 @@ void paxos_paths_close(struct paxos_paths *paths, u32 member)
 	paxos_lane_clear(path, &path->control);
 	paxos_lane_clear(path, &path->bulk);
 	paxos_inbox_exit(&path->inbox);
+	paxos_channel_discard(&path->channel);
+	paxos_channel_message_free(path->channel.arriving);
 	paxos_buf_put(path->self);
 	paths->path[member] = NULL;
 	paths->open &= others;
@@ -77,7 +79,7 @@ void paxos_paths_connect(struct paxos_paths *paths, u32 member, u8 format, bool 
 }
 
 /* Followers exchange only HELLOs, so a path is allocated on first use.  NULL if it cannot be. */
-static struct paxos_path *open_path(struct paxos_paths *paths, u32 member)
+struct paxos_path *paxos_paths_open(struct paxos_paths *paths, u32 member)
 {
 	struct paxos_path *path = paths->path[member];
 	struct paxos_buf *buf;
@@ -114,7 +116,7 @@ u32 paxos_paths_room(const struct paxos_paths *paths, u32 member)
 	if (!path)
 		return ~0u;
 	most = port_max(path->congestion.window, PAXOS_BACKLOG_BYTES);
-	if (path->bulk.tail - path->bulk.head >= PAXOS_BULK_MAX - 2 * PAXOS_SENDS_MAX)
+	if (paxos_lane_crowded(&path->bulk))
 		return 0;
 	return most - port_min(path->waiting_bytes, most);
 }
@@ -136,10 +138,10 @@ bool paxos_paths_pending(const struct paxos_paths *paths, u32 member, u64 queued
 				    paxos_lane_at(&path->bulk, path->bulk.head)->queued_us);
 }
 
-/* Is a bulk message from @member arriving, or waiting for the replica? */
+/* Is a bulk protocol message from @member arriving, or waiting for the replica? */
 bool paxos_paths_receiving(const struct paxos_paths *paths, u32 member)
 {
-	return paths->path[member] && paths->path[member]->inbox.bytes;
+	return paths->path[member] && paths->path[member]->inbox.protocol;
 }
 
 void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view)
@@ -206,7 +208,8 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 	struct paxos_lane *lane;
 
 	for_each_member(member, to) {
-		path = bulk || paths->link[member].acknowledges ? open_path(paths, member) : NULL;
+		path = bulk || paths->link[member].acknowledges ? paxos_paths_open(paths, member) :
+								  NULL;
 		lane = !path ? NULL : bulk ? &path->bulk : &path->control;
 		if (!lane || !has_space(path, lane, length)) {
 			refused |= 1u << member;
@@ -227,6 +230,7 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 				out->after = number - path->last_bulk;
 			path->last_bulk = number;
 			path->waiting_bytes += length;
+			path->channel.credit += length;
 		}
 		changed(paths, member);
 	}
@@ -360,6 +364,8 @@ bool paxos_paths_next(struct paxos_paths *paths, u64 now_us, struct paxos_burst 
 	for_each_member(member, paths->work) {
 		path = paths->path[member];
 		path->paced_us = PAXOS_NEVER;
+		if (path->channel.first)
+			paxos_channel_feed(paths, member, now_us);
 		if (next_burst(path, now_us, burst)) {
 			burst->to = 1u << member;
 			share(paths, now_us, burst);
@@ -478,6 +484,7 @@ static void abandon(struct paxos_path *path)
 {
 	paxos_lane_clear(path, &path->control);
 	paxos_lane_clear(path, &path->bulk);
+	paxos_channel_discard(&path->channel);
 	paxos_congestion_init(&path->congestion);
 	path->last_bulk = 0;
 	path->consumes = false;
@@ -575,7 +582,7 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 
 	if (!paxos_message_is_tracked(head->type) && head->type != PAXOS_ACK)
 		return head->pieces == 1 ? PAXOS_RECEIVED_CONTROL : PAXOS_RECEIVED_DONE;
-	path = bulk || paths->link[member].acknowledges ? open_path(paths, member) : NULL;
+	path = bulk || paths->link[member].acknowledges ? paxos_paths_open(paths, member) : NULL;
 	if (path && is_reliable(path)) {
 		read_acks(paths, member, datagram, now_us);
 		if (head->ack_now)

@@ -22,6 +22,7 @@
 #ifndef _PAXOS_CORE_PATH_H
 #define _PAXOS_CORE_PATH_H
 
+#include "channel.h"
 #include "inbox.h"
 #include "replica.h"
 
@@ -89,6 +90,7 @@ struct paxos_path {
 
 	u32 resolved, lost;		/* recent datagrams, for the loss rate */
 	u64 retransmitted;
+	struct paxos_channel_path channel;
 
 	struct paxos_inbox inbox;
 	struct paxos_outgoing control_outgoing[PAXOS_CONTROL_MAX], bulk_outgoing[PAXOS_BULK_MAX];
@@ -146,6 +148,7 @@ static inline bool paxos_is_bulk(u8 type, u32 length)
 void paxos_paths_init(struct paxos_paths *paths, u64 heartbeat_us, u64 election_us);
 void paxos_paths_exit(struct paxos_paths *paths);
 void paxos_paths_connect(struct paxos_paths *paths, u32 member, u8 format, bool acknowledges);
+struct paxos_path *paxos_paths_open(struct paxos_paths *paths, u32 member);
 void paxos_paths_close(struct paxos_paths *paths, u32 member);
 void paxos_paths_abandon(struct paxos_paths *paths);
 u32 paxos_paths_room(const struct paxos_paths *paths, u32 member);

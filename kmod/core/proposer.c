@@ -206,7 +206,7 @@ bool paxos_proposer_collecting(const struct paxos_replica *r, u64 since_us)
 
 	for (i = 0; i < r->members; i++) {
 		path = wanted & paxos_bit(i) ? paxos_reliable(&r->paths, i) : NULL;
-		if (path && path->inbox.progress_us > since_us &&
+		if (path && path->inbox.protocol_us > since_us &&
 		    (r->peer[i].collected.number || paxos_paths_receiving(&r->paths, i)))
 			return true;
 	}

@@ -172,13 +172,17 @@ static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_
 	struct paxos_message message;
 	struct paxos_head head;
 
-	if (!paxos_transmit_room(&group->transmit, true)) {
+	if (whole->type != PAXOS_CHANNEL && !paxos_transmit_room(&group->transmit, true)) {
 		group->blocked = true;
 		return false;
 	}
 	if (!paxos_message_decode(&message, whole->type, whole->buf->data, whole->length,
 				  whole->buf)) {
 		count(group, PAXOS_STATS_A_MALFORMED);
+		return true;
+	}
+	if (whole->type == PAXOS_CHANNEL) {
+		paxos_channels_receive(group, member, &message);
 		return true;
 	}
 	paxos_replica_head_from(group->replica, member, whole->type, &head);

@@ -152,6 +152,17 @@ static bool is_there(const struct paxos_asker *asker)
 	return !asker->released && !sock_flag(asker->sk, SOCK_DEAD);
 }
 
+/* Has its socket been closed?  Process context. */
+bool paxos_asker_closed(struct paxos_asker *asker)
+{
+	bool closed;
+
+	mutex_lock(&asker->lock);
+	closed = !is_there(asker);
+	mutex_unlock(&asker->lock);
+	return closed;
+}
+
 /**
  * paxos_asker_send() - answer a request, if somebody is there still
  * @asker: of paxos_asker_get()

@@ -38,6 +38,7 @@ void paxos_asked_free(struct paxos_asked *asked);
 /* Who sent a request, for an answer that is not one of a struct paxos_asked. */
 struct paxos_asker *paxos_asker_get(struct sk_buff *skb, struct genl_info *info);
 void paxos_asker_put(struct paxos_asker *asker);
+bool paxos_asker_closed(struct paxos_asker *asker);
 int paxos_asker_send(struct paxos_asker *asker, struct sk_buff *answer);
 void paxos_asker_acknowledge(struct paxos_asker *asker, struct sk_buff *request, int err,
 			     struct netlink_ext_ack *extack);

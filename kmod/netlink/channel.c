@@ -1,13 +1,280 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Netlink commands for channels.  Their numbers are reserved; the transport is not there yet. */
+/*
+ * Netlink commands for channels, and the delivery of their messages to sockets.
+ *
+ * A binding holds a reference to the socket's asker, and none to the group.  Closing the socket
+ * needs no cleanup here, because the binding of a closed socket counts as free.
+ *
+ * Locks: paxos_channels.lock, then the asker's.  Neither is taken under the engine lock.
+ */
+#include <linux/sched/mm.h>
+#include <net/netlink.h>
+
+#include "../extack.h"
+#include "../group.h"
+#include "asker.h"
 #include "family.h"
+
+void paxos_channels_init(struct paxos_channels *channels)
+{
+	mutex_init(&channels->lock);
+}
+
+static void unbind(struct paxos_channel_binding *binding)
+{
+	if (binding->asker)
+		paxos_asker_put(binding->asker);
+	binding->asker = NULL;
+}
+
+/* The group ends, and its thread has stopped. */
+void paxos_channels_close(struct paxos_channels *channels)
+{
+	u32 i;
+
+	mutex_lock(&channels->lock);
+	channels->closed = true;
+	for (i = 0; i < PAXOS_CHANNELS_MAX; i++)
+		unbind(&channels->binding[i]);
+	mutex_unlock(&channels->lock);
+}
+
+static struct paxos_channel_binding *find(struct paxos_channels *channels, const char *name)
+{
+	u32 i;
+
+	lockdep_assert_held(&channels->lock);
+	for (i = 0; i < PAXOS_CHANNELS_MAX; i++)
+		if (channels->binding[i].asker && !strcmp(channels->binding[i].name, name))
+			return &channels->binding[i];
+	return NULL;
+}
+
+/* Bind channel @name to *@asker.  If the binding keeps that reference, *@asker becomes NULL. */
+static int bind(struct paxos_channels *channels, const char *name, struct paxos_asker **asker,
+		struct genl_info *info)
+{
+	struct paxos_channel_binding *binding, *unused = NULL;
+	u32 i;
+
+	for (i = 0; i < PAXOS_CHANNELS_MAX; i++) {
+		binding = &channels->binding[i];
+		if (binding->asker && paxos_asker_closed(binding->asker))
+			unbind(binding);
+		if (!binding->asker)
+			unused = binding;
+	}
+	binding = find(channels, name);
+	if (binding && binding->asker == *asker)
+		return 0;
+	if (binding) {
+		paxos_extack(info->extack, info->attrs[PAXOS_A_CHANNEL],
+			     "another socket has opened channel %s", name);
+		return -EADDRINUSE;
+	}
+	if (!unused) {
+		paxos_extack(info->extack, NULL, "the group has the maximum of %u open channels",
+			     PAXOS_CHANNELS_MAX);
+		return -ENOSPC;
+	}
+	strscpy(unused->name, name, sizeof(unused->name));
+	swap(unused->asker, *asker);
+	return 0;
+}
+
+static int open_channel(struct paxos_group *group, struct sk_buff *skb, struct genl_info *info)
+{
+	struct paxos_channels *channels = &group->channels;
+	char name[PAXOS_NAME_MAX + 1];
+	struct paxos_asker *asker;
+	int err;
+
+	err = paxos_nl_name(name, "channel", info->attrs[PAXOS_A_CHANNEL], info->extack);
+	if (err)
+		return err;
+	asker = paxos_asker_get(skb, info);
+	if (!asker)
+		return -ENOMEM;
+	mutex_lock(&channels->lock);
+	if (channels->closed)
+		err = paxos_nl_no_group(genl_info_net(info), group->name,
+					info->attrs[PAXOS_A_GROUP], info->extack);
+	else
+		err = bind(channels, name, &asker, info);
+	mutex_unlock(&channels->lock);
+	if (asker)
+		paxos_asker_put(asker);
+	return err;
+}
+
+static int check_data(const struct nlattr *data, struct netlink_ext_ack *extack)
+{
+	int length = data ? nla_len(data) : 0;
+
+	if (length && length <= PAXOS_VALUE_MAX)
+		return 0;
+	paxos_extack(extack, data, "message is %d bytes; 1 to %u are allowed", length,
+		     PAXOS_VALUE_MAX);
+	return length ? -EMSGSIZE : -EINVAL;
+}
+
+static int refuse(enum paxos_why why, u16 node, struct genl_info *info)
+{
+	const struct nlattr *attr = info->attrs[PAXOS_A_NODE];
+
+	switch (why) {
+	case PAXOS_WHY_NOT_MEMBER:
+		paxos_extack(info->extack, attr, "node %u is not a member", node);
+		return -ENXIO;
+	case PAXOS_WHY_OLDER:
+		paxos_extack(info->extack, attr,
+			     "node %u runs a module without channels; upgrade it", node);
+		return -EPROTONOSUPPORT;
+	case PAXOS_WHY_BUSY:
+		paxos_extack(info->extack, NULL, "the queue for node %u is full; try again later",
+			     node);
+		return -ENOBUFS;
+	default:
+		paxos_extack(info->extack, attr, "node %u is not in contact; see paxosctl status",
+			     node);
+		return -EHOSTUNREACH;
+	}
+}
+
+static int send_message(struct paxos_group *group, struct sk_buff *skb, struct genl_info *info)
+{
+	const struct nlattr *data = info->attrs[PAXOS_A_DATA];
+	enum paxos_why why = PAXOS_WHY_NO_ANSWER;
+	struct paxos_channel_message *message;
+	char name[PAXOS_NAME_MAX + 1];
+	u16 node;
+	int err;
+
+	err = paxos_nl_name(name, "channel", info->attrs[PAXOS_A_CHANNEL], info->extack) ?:
+	      paxos_nl_node(info, PAXOS_A_NODE, &node) ?: check_data(data, info->extack);
+	if (err)
+		return err;
+	if (node == group->node) {
+		paxos_extack(info->extack, info->attrs[PAXOS_A_NODE], "node %u is this node itself",
+			     node);
+		return -EINVAL;
+	}
+	message = paxos_channel_message_new(name, node, nla_len(data));
+	if (!message)
+		return -ENOMEM;
+	memcpy(message->data, nla_data(data), nla_len(data));
+	mutex_lock(&group->lock);
+	if (group->phase == PAXOS_PHASE_RUNNING)
+		why = paxos_channel_send(group->replica, message);
+	mutex_unlock(&group->lock);
+	if (why) {
+		paxos_channel_message_free(message);
+		return refuse(why, node, info);
+	}
+	paxos_engine_wake(group);
+	return 0;
+}
+
+/* A message can supply a snapshot, so channels need the same permission as TRIM. */
+static int with_group(struct sk_buff *skb, struct genl_info *info,
+		      int (*handler)(struct paxos_group *group, struct sk_buff *skb,
+				     struct genl_info *info))
+{
+	struct paxos_group *group;
+	int err;
+
+	group = paxos_nl_group_to_trim(skb, info->attrs[PAXOS_A_GROUP], info->extack);
+	if (IS_ERR(group))
+		return PTR_ERR(group);
+	err = handler(group, skb, info);
+	paxos_group_drop(group);
+	return err;
+}
 
 int paxos_nl_channel_open(struct sk_buff *skb, struct genl_info *info)
 {
-	return -EOPNOTSUPP;
+	return with_group(skb, info, open_channel);
 }
 
 int paxos_nl_channel_send(struct sk_buff *skb, struct genl_info *info)
 {
-	return -EOPNOTSUPP;
+	return with_group(skb, info, send_message);
+}
+
+/* The engine, under its lock: @segment came from @member. */
+void paxos_channels_receive(struct paxos_group *group, u32 member,
+			    const struct paxos_message *segment)
+{
+	struct paxos_channels *channels = &group->channels;
+	struct paxos_channel_message *message;
+
+	message = paxos_channel_receive(group->replica, member, segment);
+	if (!message)
+		return;
+	if (channels->first)
+		channels->last->next = message;
+	else
+		channels->first = message;
+	channels->last = message;
+}
+
+/*
+ * Most of a long message goes into separate pages.  A linear buffer would be rounded up to 64 KiB,
+ * which may be hard to allocate and would count in full against the socket's receive buffer.
+ */
+static struct sk_buff *encode(const struct paxos_group *group,
+			      const struct paxos_channel_message *message)
+{
+	u32 padded = NLA_ALIGN(message->length), paged = round_down(padded, PAGE_SIZE);
+	size_t linear = genlmsg_total_size(2 * nla_total_size(PAXOS_NAME_MAX + 1) +
+					   nla_total_size(sizeof(u16)) +
+					   nla_total_size(padded - paged)) + NLMSG_HDRLEN;
+	static const u8 padding[NLA_ALIGNTO];
+	struct nlattr *data = NULL;
+	struct sk_buff *skb;
+	int err;
+
+	/* No reserves: the socket would drop what comes from there. */
+	skb = alloc_skb_with_frags(linear, paged, 0, &err,
+				   GFP_NOIO | __GFP_NORETRY | __GFP_NOMEMALLOC | __GFP_NOWARN);
+	if (!skb)
+		return NULL;
+	if (genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_CHANNEL_MESSAGE) &&
+	    !nla_put_string(skb, PAXOS_A_GROUP, group->name) &&
+	    !nla_put_string(skb, PAXOS_A_CHANNEL, message->name) &&
+	    !nla_put_u16(skb, PAXOS_A_NODE, message->node))
+		data = nla_reserve(skb, PAXOS_A_DATA, padded - paged);
+	if (!data) {
+		nlmsg_free(skb);
+		return NULL;
+	}
+	data->nla_len = nla_attr_size(message->length);
+	skb->data_len = paged;
+	skb->len += paged;
+	nlmsg_hdr(skb)->nlmsg_len = skb->len;
+	skb_store_bits(skb, skb->len - padded, message->data, message->length);
+	skb_store_bits(skb, skb->len - padded + message->length, padding, padded - message->length);
+	return skb;
+}
+
+/* The engine, without its lock: pass what has arrived to the sockets. */
+void paxos_channels_deliver(struct paxos_group *group)
+{
+	struct paxos_channels *channels = &group->channels;
+	unsigned int flags = memalloc_noio_save();
+	struct paxos_channel_binding *binding;
+	struct paxos_channel_message *message;
+	struct sk_buff *skb;
+
+	mutex_lock(&channels->lock);
+	while ((message = channels->first)) {
+		channels->first = message->next;
+		binding = find(channels, message->name);
+		skb = binding ? encode(group, message) : NULL;
+		if (skb)
+			paxos_asker_send(binding->asker, skb);
+		paxos_channel_message_free(message);
+	}
+	mutex_unlock(&channels->lock);
+	memalloc_noio_restore(flags);
 }

@@ -12,6 +12,7 @@ static const u8 kinds[PAXOS_MESSAGE_TYPES] = {
 	[PAXOS_FORWARD] = ENTRY,
 	[PAXOS_LEARNT] = ENTRY,
 	[PAXOS_TABLE] = BYTES,
+	[PAXOS_CHANNEL] = BYTES,
 };
 
 static const struct paxos_claim claim = {

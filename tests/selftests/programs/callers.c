@@ -29,7 +29,7 @@
 #define TOGETHER	32u	/* requests that leave at once, or the way there would cost most */
 #define ATTRS_MAX	16u
 
-enum kind { GROUP, DEVICE, FD, ADDRESS, FLAG, U8, U16, U32, U64, MS, KEY, KEY_ID, PROPOSAL };
+enum kind { GROUP, DEVICE, FD, ADDRESS, FLAG, U8, U16, U32, U64, MS, KEY, KEY_ID, PROPOSAL, DATA };
 
 static const uint8_t kind_of[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_GROUP] = GROUP, [PAXOS_A_DEVICE] = DEVICE, [PAXOS_A_DEVICE_FD] = FD,
@@ -42,6 +42,7 @@ static const uint8_t kind_of[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_SLOT] = U64, [PAXOS_A_COUNT] = U64, [PAXOS_A_RETAIN] = U64,
 	[PAXOS_A_KEY] = KEY, [PAXOS_A_NEXT_KEY] = KEY, [PAXOS_A_KEY_ID] = KEY_ID,
 	[PAXOS_A_PROPOSAL] = PROPOSAL, [PAXOS_A_CLAIM] = GROUP, [PAXOS_A_PRIORITY] = U8,
+	[PAXOS_A_GENERATION] = U64, [PAXOS_A_CHANNEL] = GROUP, [PAXOS_A_DATA] = DATA,
 };
 
 /* What each command takes besides GROUP; 0 ends it. */
@@ -72,6 +73,8 @@ static const uint8_t takes[PAXOS_CMD_MAX + 1][ATTRS_MAX] = {
 	[PAXOS_CMD_CLAIM_DEL] = { PAXOS_A_CLAIM, PAXOS_A_TIMEOUT_MS },
 	[PAXOS_CMD_FINALIZE] = { PAXOS_A_TIMEOUT_MS },
 	[PAXOS_CMD_GROUP_SET] = { PAXOS_A_RETAIN, PAXOS_A_PRIORITY },
+	[PAXOS_CMD_CHANNEL_OPEN] = { PAXOS_A_CHANNEL },
+	[PAXOS_CMD_CHANNEL_SEND] = { PAXOS_A_CHANNEL, PAXOS_A_NODE, PAXOS_A_DATA },
 };
 
 static const char *device;
@@ -142,6 +145,7 @@ static struct nlattr *put_proposal(void)
 static struct nlattr *put_right(uint16_t type, int device_fd)
 {
 	static const char * const names[] = { "kv", "kv", "kv", "kv", "kv", "kv", "b", "", "a b" };
+	static const uint8_t data[PAXOS_VALUE_MAX + 8];
 	uint32_t number;
 
 	switch (kind_of[type]) {
@@ -173,6 +177,8 @@ static struct nlattr *put_right(uint16_t type, int device_fd)
 	case KEY_ID:
 		number = below(4) ? key_id : 0;
 		return raw_put(type, &number, sizeof(number));
+	case DATA:
+		return raw_put(type, data, below(32) ? below(100) : sizeof(data) - below(16));
 	default:
 		return put_proposal();
 	}
@@ -232,6 +238,8 @@ static void ask(uint32_t number)
 			if (below(4))
 				put(takes[command][i], device_fd);
 		if (!below(32))
+			put(PAXOS_A_GENERATION, -1);
+		else if (!below(32))
 			put(1 + below(PAXOS_A_MAX), device_fd);
 	}
 	command_of[number % ASKED_MAX] = command;
