@@ -180,7 +180,7 @@ int link_receive(struct link *link, const struct link_events *events, int timeou
 			events->learned(events->context, UINT64_MAX);
 			ipc_results_again(ipc);
 		} else if (left == -ETIMEDOUT) {
-			break;
+			return 0;
 		}
 		for (; NLMSG_OK(header, left); header = NLMSG_NEXT(header, left)) {
 			if (header->nlmsg_type == NLMSG_ERROR)
@@ -190,7 +190,7 @@ int link_receive(struct link *link, const struct link_events *events, int timeou
 				take_event(link, events, header);
 		}
 	}
-	return 0;
+	return 1;
 }
 
 /* Tickets are sequence numbers, and 0 is that of notifications. */

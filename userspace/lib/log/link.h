@@ -51,7 +51,7 @@ bool link_outdated(struct link *link);
 
 /* Readable when link_receive() has work. */
 int link_fd(struct link *link);
-/* Waits for at most @timeout_ms, then reports a bounded number of events. */
+/* Waits for at most @timeout_ms, then reports a bounded number of events.  1: more remain. */
 int link_receive(struct link *link, const struct link_events *events, int timeout_ms);
 
 /* These do not wait.  A ticket is never 0. */

@@ -218,7 +218,7 @@ static void look(struct session *session)
 
 static void tick(struct session *session, uint64_t now)
 {
-	session->tick_us = now + SESSION_TICK_MS * 1000;
+	session->tick_us = now_us() + SESSION_TICK_MS * 1000;
 	if (now >= session->look_us) {
 		session->look_us = now + LOOK_US;
 		look(session);
@@ -248,20 +248,23 @@ static int time_to_wait(const struct session *session, int timeout_ms)
 void session_process(struct session *session, int timeout_ms)
 {
 	const struct link_events events = { session, on_result, on_refused, on_learned, on_message };
-	uint64_t now;
+	uint64_t now = 0;
 
 	if (session->processing)
 		return;
 	timeout_ms = time_to_wait(session, timeout_ms);
 	session->processing = true;
 	session->woken = false;
-	link_receive(session->link, &events, timeout_ms);
+	/* Nothing may time out while its answer could be waiting in the socket. */
+	if (link_receive(session->link, &events, timeout_ms) > 0)
+		session->woken = true;
+	else
+		now = now_us();
 	if (session->suspect) {
 		session->suspect = false;
 		session_check(session);
 	}
 	follow_deliver(session);
-	now = now_us();
 	if (now >= session->tick_us)
 		tick(session, now);
 	retry_send(session);
