@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/* The receiving side of a snapshot transfer. */
+#ifndef PAXOS_LIB_RECEIVER_H
+#define PAXOS_LIB_RECEIVER_H
+
+#include "../log/session.h"
+#include "message.h"
+#include "store.h"
+
+#define RECEIVER_WINDOW 8
+
+struct receiver_read {
+	uint64_t offset, end;	/* equal: unused */
+	uint64_t serial;	/* of the last request */
+	uint64_t sent_us;
+};
+
+/* The search for a peer, and the contact with it. */
+struct receiver_peer {
+	uint16_t node;		/* 0: none is selected */
+	bool offered;
+	uint64_t serial;	/* of the first request to it */
+	uint64_t heard_us;	/* or when it was selected */
+	uint64_t asked_us;
+	uint64_t timeout_us;	/* for retransmission */
+	uint64_t available;	/* bytes */
+	uint64_t sufficient;	/* slot */
+};
+
+struct receiver {
+	struct session *session;
+	struct store *store;
+	const struct ipc_status *status;	/* the owner keeps it current */
+
+	bool active;
+	uint64_t serial;
+	unsigned int turn;	/* selects the next peer */
+	uint64_t retry_us;	/* no new peer before this time */
+	struct receiver_peer peer;
+	struct snap incoming;
+	struct snap *target;	/* @incoming, or the current snapshot if only its tail grows */
+	uint64_t next;		/* offset to request */
+	struct receiver_read read[RECEIVER_WINDOW];
+	bool advanced;		/* data has arrived; the owner clears this */
+	char problem[128];	/* why the last attempt failed; empty: none did */
+};
+
+void receiver_open(struct receiver *receiver, struct session *session, struct store *store,
+		   const struct ipc_status *status);
+/* Drives the transfer.  True once the store durably holds a state through @slot or later. */
+bool receiver_step(struct receiver *receiver, uint64_t slot);
+/* Takes a reply, and ignores other messages. */
+void receiver_take(struct receiver *receiver, uint16_t node, const struct transfer_message *reply);
+/* Abandons the transfer, if there is one. */
+void receiver_stop(struct receiver *receiver);
+/* Percent of the bytes that are known so far. */
+unsigned int receiver_percent(const struct receiver *receiver);
+
+#endif

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * The snapshot directory.  A tail is named after its snapshot's id, so a single rename replaces
+ * both atomically.  Files that a crash leaves behind are removed after the next load.
+ */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "store.h"
+
+#define TAIL_PREFIX "tail-"
+#define TAIL_NAME_BYTES sizeof(TAIL_PREFIX "0123456789abcdef")
+
+static const char *tail_name(char name[TAIL_NAME_BYTES], const struct snap *snap)
+{
+	snprintf(name, TAIL_NAME_BYTES, TAIL_PREFIX "%016" PRIx64, snap->header.id);
+	return name;
+}
+
+/* Without read permission on the parent, only a sync of the file system can cover its entry. */
+static int sync_parent(int directory)
+{
+	int parent = openat(directory, "..", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	int error = (parent < 0 ? syncfs(directory) : fsync(parent)) ? -errno : 0;
+
+	if (parent >= 0)
+		close(parent);
+	/* The directory may be a mount point in a read-only file system. */
+	return error == -EINVAL || error == -EROFS ? 0 : error;
+}
+
+int store_open(struct store *store, const char *path)
+{
+	*store = (struct store){ .directory = -1, .current = { .fd = -1, .tail = -1 } };
+	store->loaded = !path;
+	if (!path)
+		return 0;
+	store->current.buffer = malloc(SNAP_BUFFER_BYTES);
+	if (!store->current.buffer)
+		return -ENOMEM;
+	if (mkdir(path, 0700) && errno != EEXIST)
+		return -errno;
+	store->directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (store->directory < 0 || faccessat(store->directory, ".", W_OK, AT_EACCESS))
+		return -errno;
+	if (flock(store->directory, LOCK_EX | LOCK_NB))
+		return errno == EWOULDBLOCK ? -EBUSY : -errno;
+	return sync_parent(store->directory);
+}
+
+void store_close(struct store *store)
+{
+	snap_close(&store->current);
+	free(store->current.buffer);
+	if (store->directory >= 0)
+		close(store->directory);
+}
+
+struct snap store_blank(const struct store *store)
+{
+	return (struct snap){ .fd = -1, .tail = -1, .buffer = store->current.buffer };
+}
+
+static bool is_stray_tail(const struct store *store, const char *name)
+{
+	char current[TAIL_NAME_BYTES];
+	size_t prefix = strlen(TAIL_PREFIX);
+
+	return strlen(name) == TAIL_NAME_BYTES - 1 && !strncmp(name, TAIL_PREFIX, prefix) &&
+	       !name[prefix + strspn(name + prefix, "0123456789abcdef")] &&
+	       strcmp(name, tail_name(current, &store->current));
+}
+
+static void remove_stray_tails(struct store *store)
+{
+	int fd = openat(store->directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	DIR *list = fd < 0 ? NULL : fdopendir(fd);
+	struct dirent *file;
+
+	if (!list) {
+		if (fd >= 0)
+			close(fd);
+		return;
+	}
+	while ((file = readdir(list)))
+		if (is_stray_tail(store, file->d_name))
+			unlinkat(store->directory, file->d_name, 0);
+	closedir(list);
+}
+
+int store_sync(struct store *store)
+{
+	struct snap *current = &store->current;
+
+	if (fdatasync(current->tail) || fsync(store->directory)) {
+		/* A later sync would not report these pages again, so they must be rewritten. */
+		current->end = store->durable;
+		return -errno;
+	}
+	store->durable = current->end;
+	return 0;
+}
+
+/* A damaged or torn record ends the tail.  The log or a peer supplies the rest. */
+static int load_tail(struct snap *snap)
+{
+	struct stat status;
+	int result;
+
+	if (fstat(snap->tail, &status))
+		return -errno;
+	result = snap_scan_tail(snap, &snap->end, status.st_size, NULL, NULL);
+	return result == -EBADMSG || result == -EIO ? 0 : result;
+}
+
+int store_load(struct store *store)
+{
+	struct snap *current = &store->current;
+	int result = 0;
+
+	if (current->fd < 0) {
+		unlinkat(store->directory, STORE_SAVING, 0);
+		unlinkat(store->directory, STORE_FETCHING, 0);
+		result = store_reopen(store, current, STORE_SNAPSHOT);
+		store->loaded = result == -ENOENT;
+		if (result)
+			return store->loaded ? 0 : result;
+	}
+	result = snap_verify(current, UINT64_MAX);
+	if (!result && current->tail < 0)
+		result = store_open_tail(store, current);
+	if (!result)
+		result = load_tail(current);
+	if (result)
+		return result;
+	/* The file may have been copied here, or its writer may have died before a sync. */
+	result = fdatasync(current->fd) ? -errno : store_sync(store);
+	if (result)
+		return result;
+	remove_stray_tails(store);
+	store->loaded = true;
+	return 0;
+}
+
+int store_set_aside(struct store *store)
+{
+	if (renameat(store->directory, STORE_SNAPSHOT, store->directory, STORE_DAMAGED))
+		return -errno;
+	snap_close(&store->current);
+	store->durable = (struct snap_mark){ 0 };
+	store->loaded = true;
+	return 0;
+}
+
+/* Always a new inode: a child of a previous process may still be writing to the old one. */
+int store_create(struct store *store, struct snap *snap, const char *name)
+{
+	*snap = store_blank(store);
+	unlinkat(store->directory, name, 0);
+	snap->fd = openat(store->directory, name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	return snap->fd < 0 ? -errno : 0;
+}
+
+int store_reopen(struct store *store, struct snap *snap, const char *name)
+{
+	int error;
+
+	*snap = store_blank(store);
+	snap->fd = openat(store->directory, name, O_RDWR | O_CLOEXEC);
+	error = snap->fd < 0 ? -errno : snap_read_header(&snap->header, snap->fd);
+	if (error)
+		snap_close(snap);
+	else
+		snap_rewind(snap);
+	return error;
+}
+
+/* The bytes of a tail follow from its snapshot and the log, so an existing file is reused. */
+int store_open_tail(struct store *store, struct snap *snap)
+{
+	char name[TAIL_NAME_BYTES];
+
+	snap->tail = openat(store->directory, tail_name(name, snap), O_RDWR | O_CREAT | O_CLOEXEC,
+			    0600);
+	return snap->tail < 0 ? -errno : 0;
+}
+
+int store_rename(struct store *store, struct snap *snap, const char *from, const char *to)
+{
+	if (fdatasync(snap->fd) || renameat(store->directory, from, store->directory, to) ||
+	    fsync(store->directory))
+		return -errno;
+	return 0;
+}
+
+int store_commit(struct store *store, struct snap *snap, const char *name)
+{
+	int error;
+
+	if (fdatasync(snap->fd) ||
+	    (snap->end.size && (fdatasync(snap->tail) || fsync(store->directory))) ||
+	    renameat(store->directory, name, store->directory, STORE_SNAPSHOT))
+		return -errno;
+	error = fsync(store->directory) ? -errno : 0;
+	snap_close(&store->current);
+	store->current = *snap;
+	*snap = store_blank(store);
+	if (error) {
+		/* Either snapshot may survive a crash, until store_load() has synced again. */
+		store->durable = (struct snap_mark){ 0 };
+		store->loaded = false;
+		return error;
+	}
+	store->durable = store->current.end;
+	remove_stray_tails(store);
+	return 0;
+}
+
+void store_discard(struct store *store, struct snap *snap, const char *name)
+{
+	char tail[TAIL_NAME_BYTES];
+
+	if (snap->fd < 0)
+		return;
+	unlinkat(store->directory, name, 0);
+	if (snap->tail >= 0 && snap->header.id != store->current.header.id)
+		unlinkat(store->directory, tail_name(tail, snap), 0);
+	snap_close(snap);
+}

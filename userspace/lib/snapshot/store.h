@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/* The snapshot directory.  Functions return as described in snap.h. */
+#ifndef PAXOS_LIB_STORE_H
+#define PAXOS_LIB_STORE_H
+
+#include "snap.h"
+
+#define STORE_SNAPSHOT	"snapshot"
+#define STORE_DAMAGED	"snapshot.damaged"
+#define STORE_SAVING	"snapshot.saving"
+#define STORE_FETCHING	"snapshot.fetching"
+#define STORE_STAGING	"import.staging"
+#define STORE_IMPORT	"import"
+
+struct store {
+	int directory;		/* -1: there is none */
+	bool loaded;		/* @current is verified, or absent */
+	struct snap current;
+	struct snap_mark durable;	/* of @current; zeroes without one */
+};
+
+/* Creates and locks the directory.  -EBUSY: it is locked.  Call store_close() in any case. */
+int store_open(struct store *store, const char *path);
+void store_close(struct store *store);
+/* An empty snapshot object for this store. */
+struct snap store_blank(const struct store *store);
+
+/* Opens and verifies the current snapshot and its tail, in steps. */
+int store_load(struct store *store);
+/* Renames the current snapshot to STORE_DAMAGED, and continues without it. */
+int store_set_aside(struct store *store);
+/* Makes the verified part of the current tail durable. */
+int store_sync(struct store *store);
+
+/* Creates the file @name for @snap. */
+int store_create(struct store *store, struct snap *snap, const char *name);
+/* Opens the existing file @name, and reads its header. */
+int store_reopen(struct store *store, struct snap *snap, const char *name);
+/* Opens or creates the tail that belongs to the header of @snap. */
+int store_open_tail(struct store *store, struct snap *snap);
+/* Makes @snap durable under the name @to. */
+int store_rename(struct store *store, struct snap *snap, const char *from, const char *to);
+/* Makes @snap and its tail the current snapshot, and leaves @snap empty if that succeeds. */
+int store_commit(struct store *store, struct snap *snap, const char *name);
+/* Closes @snap, and removes the file @name and its tail. */
+void store_discard(struct store *store, struct snap *snap, const char *name);
+
+#endif
