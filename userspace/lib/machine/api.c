@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/* The public functions: argument checks, and the life cycle of a handle. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "machine.h"
+
+#define TIMEOUT_DEFAULT_MS 10000
+
+/* A newer program may pass a longer structure, provided that it uses none of the new fields. */
+static int take_options(struct paxos *paxos, const struct paxos_options *options)
+{
+	if (!options || options->size < sizeof(*options))
+		return machine_refuse(paxos, -EINVAL,
+				      "options.size must be sizeof(struct paxos_options)");
+	for (size_t i = sizeof(*options); i < options->size; i++)
+		if (((const char *)options)[i])
+			return machine_refuse(paxos, -E2BIG, "the options need a newer libpaxos");
+	if (!options->group || !options->apply)
+		return machine_refuse(paxos, -EINVAL,
+				      "options.group and options.apply are required");
+	if (options->directory && (!options->save || !options->restore))
+		return machine_refuse(paxos, -EINVAL, "a directory requires save() and restore()");
+	if (options->timeout_ms > PAXOS_TIMEOUT_MAX_MS)
+		return machine_refuse(paxos, -EINVAL, "the timeout must be at most %d ms",
+				      PAXOS_TIMEOUT_MAX_MS);
+	paxos->options = *options;
+	paxos->directory = options->directory ? strdup(options->directory) : NULL;
+	if (options->directory && !paxos->directory)
+		return machine_refuse(paxos, -ENOMEM, "out of memory");
+	return 0;
+}
+
+static int open_session(struct paxos *paxos)
+{
+	const struct session_options options = {
+		.group = paxos->options.group,
+		.name = MACHINE_NAME,
+		.channel = paxos->directory,
+		.patient = true,
+		.events = &machine_events,
+		.context = paxos,
+	};
+	char problem[IPC_PROBLEM_MAX];
+	int error = session_open(&paxos->session, &options, problem);
+
+	if (error == -EADDRINUSE)
+		return machine_refuse(paxos, error,
+				      "another handle on this node already has a directory for group %s",
+				      options.group);
+	if (error)
+		return machine_refuse(paxos, error, "%s", problem);
+	error = session_status(paxos->session, &paxos->view.status);
+	if (error)
+		return machine_refuse(paxos, error, "%s", session_error(paxos->session, error));
+	if (!paxos->view.status.version)
+		return machine_refuse(paxos, -EOPNOTSUPP, "libpaxos needs paxos.ko 0.2.0 or later");
+	return 0;
+}
+
+static int open_store(struct paxos *paxos)
+{
+	int error = store_open(&paxos->store, paxos->directory);
+
+	if (error)
+		return machine_refuse(paxos, error, "cannot use the directory %s: %s",
+				      paxos->directory,
+				      error == -EBUSY ? "another handle has locked it" :
+							strerror(-error));
+	return 0;
+}
+
+static int open_outbox(struct paxos *paxos)
+{
+	int error;
+
+	paxos->outbox = (struct outbox){
+		.session = paxos->session,
+		.format = &machine_format,
+		.timeout_us = (paxos->options.timeout_ms ?: TIMEOUT_DEFAULT_MS) * 1000,
+		.failed = machine_value_failed,
+		.context = paxos,
+	};
+	error = outbox_open(&paxos->outbox);
+	return error ? machine_refuse(paxos, error, "no random numbers: %s", strerror(-error)) : 0;
+}
+
+int paxos_open(struct paxos **out, const struct paxos_options *options)
+{
+	struct paxos *paxos = calloc(1, sizeof(*paxos));
+	int error;
+
+	*out = paxos;
+	if (!paxos)
+		return -ENOMEM;
+	store_open(&paxos->store, NULL);
+	paxos->save.snap = store_blank(&paxos->store);
+	paxos->import.found = store_blank(&paxos->store);
+	error = take_options(paxos, options) ?: open_session(paxos) ?: open_store(paxos) ?:
+		open_outbox(paxos);
+	if (error)
+		return machine_fail(paxos, error, "%s", paxos->error);
+	receiver_open(&paxos->receiver, paxos->session, &paxos->store, &paxos->view.status);
+	machine_look(paxos);
+	recovery_begin(paxos);
+	return 0;
+}
+
+void paxos_close(struct paxos *paxos)
+{
+	if (!paxos)
+		return;
+	outbox_close(&paxos->outbox);
+	reads_restart(&paxos->reads);
+	waiters_clear(&paxos->reads.fresh);
+	waiters_clear(&paxos->save.waiters);
+	parts_clear(&paxos->replica.parts);
+	import_close(paxos);
+	receiver_stop(&paxos->receiver);
+	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
+	session_close(paxos->session);
+	store_close(&paxos->store);
+	free(paxos->directory);
+	free(paxos);
+}
+
+const char *paxos_error(const struct paxos *paxos)
+{
+	return paxos ? paxos->error : "out of memory";
+}
+
+static int check_alive(struct paxos *paxos)
+{
+	return paxos->fatal ? machine_refuse(paxos, paxos->fatal, "%s", paxos->fatal_text) : 0;
+}
+
+int paxos_info(struct paxos *paxos, struct paxos_info *info)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	size_t size = info->size;
+
+	if (size < sizeof(*info))
+		return machine_refuse(paxos, -EINVAL,
+				      "info.size must be sizeof(struct paxos_info)");
+	/* Callbacks get the last status, because apply() may ask for the slot of every value. */
+	if (!paxos->processing && !paxos->fatal)
+		machine_look(paxos);
+	memset(info, 0, size);
+	info->size = size;
+	info->applied = paxos->replica.applied;
+	info->chosen = status->chosen > info->applied ? status->chosen : info->applied;
+	info->saved = paxos->store.durable.last;
+	info->skipped = paxos->skipped;
+	info->node = status->node;
+	info->leader = paxos->view.valid ? status->leader : 0;
+	info->ready = machine_ready(paxos, info->reason, sizeof(info->reason));
+	if (info->ready)
+		snprintf(info->reason, sizeof(info->reason), "%.254s",
+			 paxos->warning[0] ? paxos->warning : status->reason);
+	return 0;
+}
+
+static int admit(struct paxos *paxos, size_t length)
+{
+	if (paxos->pending >= PAXOS_PENDING_MAX ||
+	    paxos->outbox.bytes + length > PAXOS_PENDING_BYTES_MAX)
+		return machine_refuse(paxos, -EAGAIN,
+				      "too many requests are pending: wait for some to complete");
+	return 0;
+}
+
+static int admit_with_directory(struct paxos *paxos)
+{
+	if (!paxos->fatal && !paxos->directory)
+		return machine_refuse(paxos, -EINVAL, "this request needs a directory");
+	return check_alive(paxos) ?: admit(paxos, 0);
+}
+
+/* The session's events are followed by the tasks, which pick up a new request by themselves. */
+static int count_request(struct paxos *paxos, int error)
+{
+	if (error)
+		return machine_refuse(paxos, error, "%s", strerror(-error));
+	paxos->pending++;
+	if (!paxos->receiving)
+		session_wake(paxos->session);
+	return 0;
+}
+
+int paxos_submit(struct paxos *paxos, const void *value, size_t length, void *request)
+{
+	bool alone = !paxos->processing && !paxos->outbox.first && paxos->recovery.running;
+	int error = check_alive(paxos);
+
+	if (!error && length > PAXOS_SUBMIT_MAX)
+		error = machine_refuse(paxos, -EMSGSIZE,
+				       "a value must have at most %u bytes, not %zu",
+				       PAXOS_SUBMIT_MAX, length);
+	if (!error && length && !value)
+		error = machine_refuse(paxos, -EINVAL, "the value is NULL");
+	if (!error)
+		error = admit(paxos, length);
+	if (error)
+		return error;
+	error = outbox_add(&paxos->outbox, ENTRY_BATCH, value, length, request);
+	if (error || !alone)
+		return count_request(paxos, error);
+	/* There is nothing to share a slot with, so waiting for the next round gains nothing. */
+	paxos->pending++;
+	outbox_flush(&paxos->outbox);
+	return 0;
+}
+
+int paxos_read(struct paxos *paxos, void *request)
+{
+	return check_alive(paxos) ?: admit(paxos, 0) ?:
+	       count_request(paxos, waiters_add(&paxos->reads.fresh, request, 0));
+}
+
+int paxos_snapshot(struct paxos *paxos, void *request)
+{
+	struct waiters *waiters = &paxos->save.waiters;
+
+	return admit_with_directory(paxos) ?:
+	       count_request(paxos, waiters_add(waiters, request, paxos->replica.applied));
+}
+
+int paxos_import(struct paxos *paxos, int fd, void *request)
+{
+	return admit_with_directory(paxos) ?: import_begin(paxos, fd, request) ?:
+	       count_request(paxos, 0);
+}
+
+static int check_outside(struct paxos *paxos)
+{
+	if (paxos->processing)
+		return machine_refuse(paxos, -EDEADLK, "a callback must not process or wait");
+	return 0;
+}
+
+int paxos_process(struct paxos *paxos, int timeout_ms)
+{
+	if (check_outside(paxos))
+		return -EDEADLK;
+	machine_process(paxos, timeout_ms);
+	return check_alive(paxos);
+}
+
+int paxos_wait(struct paxos *paxos)
+{
+	if (check_outside(paxos))
+		return -EDEADLK;
+	paxos->outcome = 0;
+	while (paxos->pending)
+		machine_process(paxos, -1);
+	if (paxos->outcome)
+		return machine_refuse(paxos, paxos->outcome, "%s", paxos->outcome_text);
+	return 0;
+}
+
+int paxos_fd(struct paxos *paxos)
+{
+	int fd = check_alive(paxos);
+
+	if (fd)
+		return fd;
+	fd = session_fd(paxos->session);
+	if (fd < 0)
+		return machine_refuse(paxos, fd, "cannot create a descriptor: %s", strerror(-fd));
+	return fd;
+}
+
+int paxos_saved(struct paxos *paxos, int error)
+{
+	if (paxos->save.phase != SAVE_WRITING)
+		return machine_refuse(paxos, -EINVAL, "no save() is in progress");
+	paxos->save.phase = SAVE_WRITTEN;
+	paxos->save.error = error > 0 ? -EIO : error;
+	session_wake(paxos->session);
+	return 0;
+}

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * Keeps the journal from filling up, and the directory ready for peers.
+ *
+ * Slots are trimmed only when the directory holds them durably, in the snapshot or in its tail.  A
+ * new snapshot is taken when the entries since the last one outweigh it.  Until then they are
+ * appended to the tail, so the cost of a write does not depend on the size of the state.
+ */
+#include <errno.h>
+
+#include "../clock.h"
+#include "../history.h"
+#include "../snapshot/space.h"
+#include "machine.h"
+
+#define SPILL_SLOTS 256		/* in one step: more than a round applies */
+
+bool keeper_extensible(const struct paxos *paxos)
+{
+	const struct snap *snap = &paxos->store.current;
+
+	return snap->fd >= 0 && snap->end.last + 1 >= paxos->view.status.first &&
+	       !memcmp(snap->header.log, paxos->replica.log, sizeof(snap->header.log));
+}
+
+void keeper_claim(struct paxos *paxos)
+{
+	const struct ipc_claim *claim = claim_find(&paxos->view.status, MACHINE_NAME);
+	uint64_t slot = paxos->store.durable.last;
+
+	if (paxos->directory && (!claim || claim->slot != slot) &&
+	    paxos->now_us >= paxos->keeper.claim_us)
+		session_request(paxos->session, LINK_CLAIM, slot, MACHINE_COMMAND_MS);
+}
+
+void keeper_answered(struct paxos *paxos, enum link_command command, int error, const char *why)
+{
+	struct keeper *keeper = &paxos->keeper;
+
+	paxos->view.stale = true;
+	if (command == LINK_TRIM) {
+		keeper->urgent = error == -ENOSPC || error == -EUCLEAN;
+		keeper->trim_us = error ? paxos->tick_us : 0;
+	} else {
+		keeper->claim_us = error ? paxos->tick_us : 0;
+	}
+	if (command == LINK_CLAIM && error == -ENOSPC)
+		machine_warn(paxos, "cannot claim the log: %s", why);
+}
+
+/* Other programs' claims are respected, although they do not restrict an explicit trim. */
+static uint64_t find_goal(const struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	uint64_t applied = paxos->replica.applied;
+	uint64_t goal = space_goal(status, applied, paxos->store.durable.last);
+
+	if (!goal)
+		return 0;
+	if (paxos->keeper.urgent)
+		goal = applied < status->durable ? applied : status->durable;
+	for (unsigned int i = 0; i < status->claims; i++)
+		if (status->claim[i].slot < goal && strcmp(status->claim[i].name, MACHINE_NAME))
+			goal = status->claim[i].slot;
+	return goal >= status->first ? goal : 0;
+}
+
+struct spill {
+	struct save *save;
+	struct snap_appender appender;
+};
+
+static int spill_entry(void *context, uint64_t slot, const void *value, size_t size)
+{
+	struct spill *spill = context;
+	int error = snap_append(&spill->appender, value, size);
+
+	if (spill->save->phase != SAVE_IDLE && slot == spill->save->snap.header.slot)
+		spill->save->split = spill->appender.end.size;
+	return error;
+}
+
+/* Appends entries through @slot to the tail, in steps, and syncs it if a trim to @goal needs it. */
+static void spill(struct paxos *paxos, uint64_t slot, uint64_t goal)
+{
+	struct snap *snap = &paxos->store.current;
+	struct spill state = { &paxos->save, { snap, snap->end } };
+	uint64_t count = slot > snap->end.last ? slot - snap->end.last : 0;
+	int error = session_read(paxos->session, snap->end.last + 1,
+				 count < SPILL_SLOTS ? count : SPILL_SLOTS, spill_entry, &state) ?:
+		    snap_append_flush(&state.appender);
+
+	if (!error && snap->end.last >= goal && paxos->store.durable.last < goal)
+		error = store_sync(&paxos->store);
+	if (error) {
+		/* Meanwhile a snapshot takes its place, and reports a lasting file error. */
+		paxos->keeper.spill_us = now_us() + MACHINE_RETRY_US;
+		paxos->view.stale = true;
+	} else if (count > SPILL_SLOTS) {
+		session_wake(paxos->session);
+	}
+}
+
+static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bool extensible)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	const struct snap *snap = &paxos->store.current;
+	bool exists = snap->fd >= 0, behind = goal > paxos->store.durable.last;
+
+	if (exists && snap->header.id == paxos->sender.damaged)
+		return true;
+	/* A restart could not continue from the directory, or a peer cannot use it. */
+	if (!keeper_extensible(paxos) && (exists || status->first > 1 || paxos->sender.wanted))
+		return true;
+	if (behind && !extensible)
+		return true;
+	/* A new snapshot would restart the transfer. */
+	if (serving)
+		return false;
+	return paxos->save.waiters.first ||
+	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
+}
+
+void keeper_step(struct paxos *paxos)
+{
+	struct keeper *keeper = &paxos->keeper;
+	const struct store *store = &paxos->store;
+	bool serving = paxos->now_us < paxos->sender.busy_us;
+	bool extensible = keeper_extensible(paxos) && paxos->now_us >= keeper->spill_us;
+	uint64_t goal = find_goal(paxos);
+
+	if (must_save(paxos, goal, serving, extensible))
+		save_begin(paxos);
+	if (!store->loaded)
+		return;
+	if (extensible && (serving || goal > store->durable.last))
+		spill(paxos, serving ? paxos->replica.applied : goal, goal);
+	keeper_claim(paxos);
+	if (goal && goal <= store->durable.last && paxos->now_us >= keeper->trim_us)
+		session_request(paxos->session, LINK_TRIM, goal, MACHINE_COMMAND_MS);
+}

@@ -1,0 +1,224 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/* The handle behind libpaxos.h, shared by the files of this directory. */
+#ifndef PAXOS_LIB_MACHINE_H
+#define PAXOS_LIB_MACHINE_H
+
+#include <libpaxos.h>
+
+#include "../log/batch.h"
+#include "../snapshot/receiver.h"
+#include "../snapshot/sender.h"
+
+#define MACHINE_NAME "libpaxos"		/* of the claim and the channel */
+#define MACHINE_COMMAND_MS 5000		/* timeout of claims, trims and installations */
+#define MACHINE_RETRY_US 1000000	/* after a file error */
+#define MACHINE_TEXT_MAX 512
+
+extern const struct entry_format machine_format;
+
+/* The replicated state, apart from the application's. */
+struct replica {
+	uint64_t applied;
+	uint8_t log[16];	/* the slots came from this log; valid if there are any */
+	bool used;		/* a value or an import was applied */
+	struct parts parts;
+};
+
+/* The last status of the node. */
+struct view {
+	struct ipc_status status;
+	bool valid;		/* false: @problem says why it could not be read */
+	bool stale;		/* read it again as soon as possible */
+	uint64_t read_us;
+	uint64_t growth;	/* estimated journal bytes since then */
+	char problem[IPC_PROBLEM_MAX];
+};
+
+struct waiter {
+	struct waiter *next;
+	void *request;
+	uint64_t since_us;
+	uint64_t slot;
+};
+
+struct waiters {
+	struct waiter *first, *last;
+};
+
+/* A read moves through these queues in order. */
+struct reads {
+	struct waiters fresh, asked, granted;
+	uint64_t retry_us;
+	uint64_t advanced;	/* the applied slot at @advanced_us */
+	uint64_t advanced_us;
+};
+
+struct recovery {
+	bool running;		/* the state is restored, and follows the log */
+	bool restarted;		/* the group was restarted since the last round */
+	uint64_t wanted;	/* the kernel refused to install an earlier slot */
+	uint64_t retry_us;	/* of an installation */
+	uint64_t replay_id;	/* the snapshot whose tail @replay refers to */
+	struct snap_mark replay;
+	const char *activity;
+};
+
+enum save_phase {
+	SAVE_IDLE,
+	SAVE_WRITING,		/* the application is writing */
+	SAVE_WRITTEN,
+	SAVE_SUMMING,
+	SAVE_COPYING,		/* the entries that the old tail has gained meanwhile */
+};
+
+struct save {
+	enum save_phase phase;
+	int error;		/* from the application */
+	struct snap snap;
+	uint64_t split;		/* offset in the old tail of the entry after the new snapshot */
+	uint64_t copied;
+	uint64_t retry_us;	/* after a failure */
+	struct waiters waiters;
+};
+
+struct keeper {
+	bool urgent;		/* the last trim failed, so trim as much as possible */
+	/* After a failure, each operation waits until its time. */
+	uint64_t spill_us, claim_us, trim_us;
+};
+
+/* Identifies the contents of a backup. */
+struct backup {
+	uint64_t size, sum;
+};
+
+enum import_phase {
+	IMPORT_IDLE,
+	IMPORT_STAGING,
+	IMPORT_PROPOSED,
+	IMPORT_CHOSEN,
+};
+
+struct import {
+	/* The request of this handle. */
+	enum import_phase phase;
+	void *request;
+	struct backup backup;
+	int source;
+	uint64_t source_offset, copied;
+	struct snap staged;
+
+	/* An import in the log that this host has yet to restore. */
+	uint64_t awaited_slot;	/* 0: none */
+	struct backup awaited;
+	struct snap found;	/* the staged file, while it is verified */
+	bool searched;		/* there is no usable staged file */
+	bool cleaned;		/* the staged files are removed */
+};
+
+struct paxos {
+	struct paxos_options options;
+	char *directory;
+	struct session *session;
+	struct outbox outbox;
+	struct store store;
+	struct sender sender;
+	struct receiver receiver;
+	struct replica replica;
+	struct view view;
+	struct reads reads;
+	struct recovery recovery;
+	struct save save;
+	struct keeper keeper;
+	struct import import;
+
+	uint64_t now_us;	/* when this round's tasks began */
+	uint64_t tick_us;
+	uint64_t progress_us;	/* when a recovery or a save last advanced */
+	uint64_t skipped;
+	unsigned int pending;	/* requests */
+	bool processing;	/* callbacks may be running */
+	bool receiving;		/* the tasks have yet to run in this round */
+	int fatal;		/* the permanent error */
+	int outcome;		/* for paxos_wait() */
+	char fatal_text[MACHINE_TEXT_MAX];
+	char outcome_text[MACHINE_TEXT_MAX];
+	char error[MACHINE_TEXT_MAX];
+	char warning[MACHINE_TEXT_MAX];
+};
+
+#define __printf(a, b) __attribute__((format(printf, a, b)))
+
+/* report.c.  The first two return @error: of the current call, or of the handle for good. */
+int machine_refuse(struct paxos *paxos, int error, const char *format, ...) __printf(3, 4);
+int machine_fail(struct paxos *paxos, int error, const char *format, ...) __printf(3, 4);
+void machine_warn(struct paxos *paxos, const char *format, ...) __printf(2, 3);
+/* Completes a request. */
+void machine_done(struct paxos *paxos, void *request, int error, const char *why);
+/* Restarts the timeouts of the requests that have not left this host. */
+void machine_progress(struct paxos *paxos);
+/* Returns true if the handle is ready, and otherwise describes why it is not. */
+bool machine_ready(const struct paxos *paxos, char *why, size_t size);
+
+/* process.c */
+extern const struct session_events machine_events;
+void machine_value_failed(void *context, void *request, int error, const char *why);
+/* Reads the status, and starts a recovery if the node needs one. */
+void machine_look(struct paxos *paxos);
+void machine_process(struct paxos *paxos, int timeout_ms);
+
+/* replica.c */
+/* Returns 0 if the slot was applied.  Otherwise the handle has failed, or awaits an import. */
+int replica_apply(void *context, uint64_t slot, const void *value, size_t size);
+/* Writes the unfinished values after the header, and returns their size in *@size. */
+int replica_write_parts(const struct replica *replica, int fd, uint64_t *size);
+/* Replaces all state with the current snapshot.  An error is fatal. */
+int replica_restore(struct paxos *paxos);
+
+/* waiters.c */
+int waiters_add(struct waiters *waiters, void *request, uint64_t slot);
+/* Completes the waiters at the front whose slot is at most @slot. */
+void waiters_complete(struct paxos *paxos, struct waiters *waiters, uint64_t slot, int error,
+		      const char *why);
+/* Fails the waiters whose timeout has passed since both their start and @progress_us. */
+void waiters_expire(struct paxos *paxos, struct waiters *waiters, uint64_t progress_us,
+		    const char *why);
+void waiters_move(struct waiters *from, struct waiters *to);
+void waiters_clear(struct waiters *waiters);
+
+/* reads.c */
+void reads_step(struct paxos *paxos);
+void reads_answered(struct paxos *paxos, int error, uint64_t slot);
+/* Moves all reads to the first queue, because their barriers are void. */
+void reads_restart(struct reads *reads);
+void reads_expire(struct paxos *paxos, const char *why);
+
+/* recovery.c */
+void recovery_begin(struct paxos *paxos);
+void recovery_step(struct paxos *paxos);
+void recovery_installed(struct paxos *paxos, int error, uint64_t slot);
+/* True if the node needs a snapshot, and that concerns this handle. */
+bool recovery_needed(const struct paxos *paxos);
+
+/* save.c */
+void save_begin(struct paxos *paxos);
+void save_step(struct paxos *paxos);
+
+/* keeper.c */
+void keeper_step(struct paxos *paxos);
+void keeper_claim(struct paxos *paxos);
+void keeper_answered(struct paxos *paxos, enum link_command command, int error, const char *why);
+/* True if the log's entries can extend the current snapshot's tail. */
+bool keeper_extensible(const struct paxos *paxos);
+
+/* import.c */
+int import_begin(struct paxos *paxos, int fd, void *request);
+void import_step(struct paxos *paxos);
+/* Takes an import entry.  Returns true if it takes effect, so that its state has to be restored. */
+bool import_apply(struct paxos *paxos, uint64_t slot, struct batch *batch);
+/* Makes the awaited backup the current snapshot, in steps.  -ENOENT: it is not staged here. */
+int import_adopt(struct paxos *paxos);
+void import_end(struct paxos *paxos, int error, const char *why);
+void import_close(struct paxos *paxos);
+
+#endif

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/* One round of work: the session's events, followed by a step of each ongoing task. */
+#include <errno.h>
+#include <stdio.h>
+
+#include "../clock.h"
+#include "machine.h"
+
+#define TICK_US (SESSION_TICK_MS * 1000 / 2)	/* so that every tick of the session has one */
+#define IDLE_LOOK_US 1000000
+#define LOOK_BYTES (1 << 20)	/* of journal growth between two looks at the status */
+#define SLOT_BYTES 4096		/* the most that a slot takes beyond its value */
+
+/* The status belongs to the log that the session follows only if no restart came in between. */
+void machine_look(struct paxos *paxos)
+{
+	struct session *session = paxos->session;
+	struct view *view = &paxos->view;
+	/* The first check adopts the generation, so it has to precede the status. */
+	int error = view->valid ? 0 : session_check(session);
+
+	error = error ?: session_status(session, &view->status) ?: session_check(session);
+	view->valid = !error;
+	view->stale = error == -EIDRM;
+	view->read_us = now_us();
+	view->growth = 0;
+	if (error == -EAGAIN)
+		snprintf(view->problem, sizeof(view->problem), "the group is starting");
+	else if (error)
+		snprintf(view->problem, sizeof(view->problem), "%s", session_error(session, error));
+	else if (paxos->recovery.running && recovery_needed(paxos))
+		recovery_begin(paxos);
+}
+
+/* A new log may have no identity before its first slot. */
+static bool identify(struct paxos *paxos)
+{
+	const struct ipc_lineage *lineage = &paxos->view.status.lineage;
+
+	machine_look(paxos);
+	if (paxos->recovery.running && (!paxos->view.valid || !lineage->known))
+		recovery_begin(paxos);
+	if (paxos->recovery.running)
+		memcpy(paxos->replica.log, lineage->id, sizeof(lineage->id));
+	return paxos->recovery.running;
+}
+
+static void on_entry(void *context, uint64_t slot, const void *value, size_t size)
+{
+	struct paxos *paxos = context;
+
+	if (slot == 1 && !identify(paxos))
+		return;
+	paxos->view.growth += SLOT_BYTES + size;
+	replica_apply(paxos, slot, value, size);
+}
+
+static void on_failed(void *context, uint64_t number, int error, const char *why)
+{
+	struct paxos *paxos = context;
+	char reason[MACHINE_TEXT_MAX];
+
+	outbox_fail(&paxos->outbox, number, error,
+		    machine_ready(paxos, reason, sizeof(reason)) ? why : reason);
+}
+
+void machine_value_failed(void *context, void *request, int error, const char *why)
+{
+	struct paxos *paxos = context;
+
+	if (request != &paxos->import)
+		machine_done(paxos, request, error, why);
+	else if (paxos->import.phase == IMPORT_PROPOSED)
+		import_end(paxos, error, why);
+}
+
+static void on_answered(void *context, enum link_command command, int error, uint64_t slot,
+			const char *why)
+{
+	if (command == LINK_BARRIER)
+		reads_answered(context, error, slot);
+	else if (command == LINK_INSTALLED)
+		recovery_installed(context, error, slot);
+	else
+		keeper_answered(context, command, error, why);
+}
+
+static void on_trimmed(void *context)
+{
+	recovery_begin(context);
+}
+
+static void on_restarted(void *context)
+{
+	struct paxos *paxos = context;
+
+	paxos->view.valid = false;
+	snprintf(paxos->view.problem, sizeof(paxos->view.problem), "the group was restarted");
+	paxos->recovery.wanted = 0;
+	paxos->recovery.restarted = true;
+	reads_restart(&paxos->reads);
+	recovery_begin(paxos);
+}
+
+static void on_message(void *context, uint16_t node, const void *data, size_t size)
+{
+	struct paxos *paxos = context;
+	struct sender_stock stock = {
+		.first = paxos->view.status.first,
+		.applied = paxos->recovery.running ? paxos->replica.applied : 0,
+	};
+	struct transfer_message message;
+
+	if (paxos->fatal || !transfer_decode(&message, data, size))
+		return;
+	if (paxos->recovery.running && paxos->save.phase == SAVE_IDLE && keeper_extensible(paxos))
+		stock.snap = &paxos->store.current;
+	sender_serve(&paxos->sender, paxos->session, &stock, node, &message);
+	receiver_take(&paxos->receiver, node, &message);
+}
+
+const struct session_events machine_events = {
+	.entry = on_entry,
+	.failed = on_failed,
+	.answered = on_answered,
+	.trimmed = on_trimmed,
+	.restarted = on_restarted,
+	.message = on_message,
+};
+
+static void expire(struct paxos *paxos)
+{
+	char why[MACHINE_TEXT_MAX];
+
+	if (machine_ready(paxos, why, sizeof(why)))
+		snprintf(why, sizeof(why), "%s", paxos->view.status.reason[0] ?
+			 paxos->view.status.reason : "timed out");
+	outbox_refuse_unsent(&paxos->outbox, false, -EHOSTUNREACH, why);
+	reads_expire(paxos, why);
+	if (paxos->save.phase == SAVE_IDLE && !(paxos->recovery.running && paxos->view.valid))
+		waiters_expire(paxos, &paxos->save.waiters, paxos->progress_us, why);
+	if (paxos->import.phase == IMPORT_CHOSEN &&
+	    paxos->now_us >= paxos->progress_us + paxos->outbox.timeout_us)
+		import_end(paxos, -ETIMEDOUT, why);
+}
+
+static bool is_look_due(const struct paxos *paxos, bool tick)
+{
+	const struct view *view = &paxos->view;
+
+	if (view->stale || view->growth >= LOOK_BYTES)
+		return true;
+	if (!tick)
+		return false;
+	return view->growth || paxos->pending || !paxos->recovery.running || !view->valid ||
+	       view->status.state != PAXOS_STATE_OK ||
+	       paxos->now_us >= view->read_us + IDLE_LOOK_US;
+}
+
+/* The log may have changed.  If it still has the awaited import, that is delivered again. */
+static void forget_old_log(struct paxos *paxos)
+{
+	paxos->recovery.restarted = false;
+	receiver_stop(&paxos->receiver);
+	paxos->import.awaited_slot = 0;
+	if (paxos->import.phase == IMPORT_CHOSEN)
+		import_end(paxos, -ETIMEDOUT, "the group was restarted");
+}
+
+static void run_tasks(struct paxos *paxos)
+{
+	bool tick;
+
+	paxos->now_us = now_us();
+	tick = paxos->now_us >= paxos->tick_us;
+	if (tick)
+		paxos->tick_us = paxos->now_us + TICK_US;
+	if (is_look_due(paxos, tick))
+		machine_look(paxos);
+	if (paxos->recovery.restarted)
+		forget_old_log(paxos);
+	save_step(paxos);
+	if (paxos->recovery.running && !paxos->store.loaded)
+		recovery_begin(paxos);
+	if (!paxos->recovery.running)
+		recovery_step(paxos);
+	if (paxos->fatal)
+		return;
+	import_step(paxos);
+	reads_step(paxos);
+	if (tick && paxos->pending)
+		expire(paxos);
+	/* Until then the values stay in the outbox, where a restore does not affect them. */
+	if (!paxos->recovery.running)
+		return;
+	outbox_flush(&paxos->outbox);
+	if (paxos->view.valid && paxos->directory)
+		keeper_step(paxos);
+}
+
+/* No request can be added any more. */
+static void fail_all(struct paxos *paxos)
+{
+	const char *why = paxos->fatal_text;
+
+	outbox_refuse_unsent(&paxos->outbox, true, paxos->fatal, why);
+	outbox_abandon(&paxos->outbox, why);
+	import_end(paxos, paxos->import.phase == IMPORT_STAGING ? paxos->fatal : -ETIMEDOUT, why);
+	reads_restart(&paxos->reads);
+	waiters_complete(paxos, &paxos->reads.fresh, UINT64_MAX, paxos->fatal, why);
+	waiters_complete(paxos, &paxos->save.waiters, UINT64_MAX, paxos->fatal, why);
+}
+
+void machine_process(struct paxos *paxos, int timeout_ms)
+{
+	paxos->processing = true;
+	paxos->receiving = true;
+	if (!paxos->fatal)
+		session_process(paxos->session, timeout_ms);
+	paxos->receiving = false;
+	if (!paxos->fatal)
+		run_tasks(paxos);
+	if (paxos->fatal)
+		fail_all(paxos);
+	paxos->processing = false;
+}

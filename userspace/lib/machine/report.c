@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/* Errors, warnings, readiness and the completion of requests. */
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "../clock.h"
+#include "../names.h"
+#include "machine.h"
+
+int machine_refuse(struct paxos *paxos, int error, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(paxos->error, sizeof(paxos->error), format, arguments);
+	va_end(arguments);
+	return error;
+}
+
+int machine_fail(struct paxos *paxos, int error, const char *format, ...)
+{
+	va_list arguments;
+
+	if (paxos->fatal)
+		return error;
+	/* That error is reserved for a request whose outcome is unknown. */
+	paxos->fatal = error == -ETIMEDOUT ? -EIO : error;
+	va_start(arguments, format);
+	vsnprintf(paxos->fatal_text, sizeof(paxos->fatal_text), format, arguments);
+	va_end(arguments);
+	paxos->recovery.running = false;
+	if (paxos->session) {
+		session_pause(paxos->session);
+		session_wake(paxos->session);
+	}
+	return error;
+}
+
+void machine_warn(struct paxos *paxos, const char *format, ...)
+{
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(paxos->warning, sizeof(paxos->warning), format, arguments);
+	va_end(arguments);
+}
+
+void machine_done(struct paxos *paxos, void *request, int error, const char *why)
+{
+	char text[MACHINE_TEXT_MAX];
+
+	paxos->pending--;
+	if (error) {
+		snprintf(text, sizeof(text), "%s%s",
+			 error == -ETIMEDOUT ? "the outcome is unknown: " : "", why);
+		if (!paxos->outcome || (error == -ETIMEDOUT && paxos->outcome != error)) {
+			paxos->outcome = error;
+			memcpy(paxos->outcome_text, text, strlen(text) + 1);
+		}
+	}
+	if (paxos->options.done)
+		paxos->options.done(paxos->options.user, request, error, error ? text : NULL);
+}
+
+void machine_progress(struct paxos *paxos)
+{
+	paxos->progress_us = now_us();
+	paxos->outbox.progress_us = paxos->progress_us;
+}
+
+static void describe_recovery(const struct paxos *paxos, char *why, size_t size)
+{
+	const struct receiver *receiver = &paxos->receiver;
+	const char *cause = receiver->problem[0] ? receiver->problem : paxos->warning;
+	const char *activity = paxos->recovery.activity;
+	char transfer[64];
+
+	if (receiver->peer.offered) {
+		snprintf(transfer, sizeof(transfer), "fetching a snapshot from node %u: %u%%",
+			 receiver->peer.node, receiver_percent(receiver));
+		activity = transfer;
+	}
+	snprintf(why, size, "%s%s%.400s", activity, cause[0] ? "; " : "", cause);
+}
+
+bool machine_ready(const struct paxos *paxos, char *why, size_t size)
+{
+	const struct ipc_status *status = &paxos->view.status;
+
+	if (paxos->fatal)
+		snprintf(why, size, "%s", paxos->fatal_text);
+	else if (!paxos->view.valid)
+		snprintf(why, size, "%s", paxos->view.problem);
+	else if (status->state != PAXOS_STATE_OK && !paxos->receiver.active)
+		snprintf(why, size, "%s",
+			 status->reason[0] ? status->reason : name_of_state(status->state));
+	else if (!paxos->recovery.running)
+		describe_recovery(paxos, why, size);
+	else
+		return true;
+	return false;
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/* Taking a snapshot: the application writes it, and the library makes it verifiable and durable. */
+#include <errno.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../clock.h"
+#include "machine.h"
+
+static void fail(struct paxos *paxos, int error)
+{
+	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
+	paxos->save.phase = SAVE_IDLE;
+	paxos->save.retry_us = now_us() + MACHINE_RETRY_US;
+	machine_warn(paxos, "cannot save a snapshot in %s: %s", paxos->directory,
+		     error == -ESPIPE ? "save() must not write before the descriptor's position" :
+					strerror(-error));
+	waiters_complete(paxos, &paxos->save.waiters, UINT64_MAX,
+			 error == -ETIMEDOUT ? -EIO : error, paxos->warning);
+}
+
+static int prepare(struct paxos *paxos)
+{
+	const struct replica *replica = &paxos->replica;
+	struct snap *snap = &paxos->save.snap;
+	int error = store_create(&paxos->store, snap, STORE_SAVING);
+
+	if (error)
+		return error;
+	snap->header.used = replica->used;
+	snap->header.slot = replica->applied;
+	memcpy(snap->header.log, replica->log, sizeof(replica->log));
+	error = replica_write_parts(replica, snap->fd, &snap->header.parts_size) ?:
+		snap_write_header(snap);
+	if (error)
+		return error;
+	return lseek(snap->fd, snap_data_offset(&snap->header), SEEK_SET) < 0 ? -errno : 0;
+}
+
+void save_begin(struct paxos *paxos)
+{
+	struct save *save = &paxos->save;
+	int result;
+
+	if (save->phase != SAVE_IDLE || paxos->now_us < save->retry_us)
+		return;
+	result = prepare(paxos);
+	if (result) {
+		fail(paxos, result);
+		return;
+	}
+	save->phase = SAVE_WRITING;
+	save->split = paxos->store.current.end.size;
+	save->copied = 0;
+	paxos->sender.wanted = false;
+	result = paxos->options.save(paxos->options.user, save->snap.fd);
+	if (result != PAXOS_SAVE_LATER) {
+		save->phase = SAVE_WRITTEN;
+		save->error = result > 0 ? -EIO : result;
+	}
+	save_step(paxos);
+}
+
+/* Also checks that the application has not rewound the descriptor. */
+static int measure(struct save *save)
+{
+	struct snap *snap = &save->snap;
+	unsigned char bytes[SNAP_HEADER_BYTES];
+	struct stat status;
+	int error;
+
+	if (save->error)
+		return save->error;
+	if (fstat(snap->fd, &status))
+		return -errno;
+	if ((uint64_t)status.st_size < snap_data_offset(&snap->header))
+		return -ESPIPE;
+	snap_encode(&snap->header, bytes);
+	error = snap_read(snap->fd, snap->buffer, sizeof(bytes), 0);
+	if (error || memcmp(bytes, snap->buffer, sizeof(bytes)))
+		return error ?: -ESPIPE;
+	snap->header.data_size = status.st_size - snap_data_offset(&snap->header);
+	snap_rewind(snap);
+	save->phase = SAVE_SUMMING;
+	return 0;
+}
+
+static int seal(struct paxos *paxos)
+{
+	struct snap *snap = &paxos->save.snap;
+	int result = snap_sum(snap, UINT64_MAX);
+
+	if (result)
+		return result;
+	snap->header.parts_sum = snap->parts.value;
+	snap->header.data_sum = snap->data.value;
+	paxos->save.phase = SAVE_COPYING;
+	return snap_write_header(snap) ?: store_open_tail(&paxos->store, snap);
+}
+
+/* The log may have been trimmed beyond the new snapshot, relying on the old tail. */
+static int copy_tail(struct paxos *paxos)
+{
+	const struct snap *old = &paxos->store.current;
+	struct save *save = &paxos->save;
+	struct snap *snap = &save->snap;
+	int result;
+
+	if (old->end.last <= snap->header.slot)
+		return 0;
+	result = snap_copy(snap->buffer, old->tail, save->split, snap->tail, 0,
+			   old->end.size - save->split, &save->copied);
+	if (result < 0)
+		return result;
+	result = snap_scan_tail(snap, &snap->end, save->copied, NULL, NULL) ?: result;
+	return result ?: snap->end.last < old->end.last ? -EBADMSG : 0;
+}
+
+void save_step(struct paxos *paxos)
+{
+	struct save *save = &paxos->save;
+	int result = 0;
+
+	if (save->phase == SAVE_IDLE || save->phase == SAVE_WRITING)
+		return;
+	if (save->phase == SAVE_WRITTEN)
+		result = measure(save);
+	if (!result && save->phase == SAVE_SUMMING)
+		result = seal(paxos);
+	if (!result)
+		result = copy_tail(paxos) ?: store_commit(&paxos->store, &save->snap, STORE_SAVING);
+	session_wake(paxos->session);
+	if (result < 0)
+		fail(paxos, result);
+	if (result)
+		return;
+	save->phase = SAVE_IDLE;
+	paxos->sender.damaged = 0;
+	paxos->warning[0] = '\0';
+	machine_progress(paxos);
+	waiters_complete(paxos, &save->waiters, paxos->store.current.header.slot, 0, NULL);
+}
