@@ -216,6 +216,19 @@ static void look(struct session *session)
 	}
 }
 
+static void reopen_channel(struct session *session, uint64_t now)
+{
+	int error;
+
+	if (session_check(session))
+		return;
+	error = link_listen(session->link, session->options.name);
+	/* The permissions do not change while the group runs. */
+	session->listening = !error || error == -EPERM;
+	session->listen_us = error ? now + LOOK_US : 0;
+	lose_answers(session, -EAGAIN, "the channel was reopened");
+}
+
 static void tick(struct session *session, uint64_t now)
 {
 	session->tick_us = now_us() + SESSION_TICK_MS * 1000;
@@ -223,10 +236,9 @@ static void tick(struct session *session, uint64_t now)
 		session->look_us = now + LOOK_US;
 		look(session);
 	}
-	if (session->options.channel && !session->listening && !session_check(session)) {
-		session->listening = !link_listen(session->link, session->options.name);
-		lose_answers(session, -EAGAIN, "the channel was reopened");
-	}
+	if (session->options.channel && !session->listening && session->has_guard &&
+	    now >= session->listen_us)
+		reopen_channel(session, now);
 	retry_tick(session, now);
 	session->follow.advanced = false;
 	for (enum link_command command = 0; command < LINK_COMMANDS; command++)
@@ -324,12 +336,14 @@ static int attach(struct session *session)
 	struct ipc_status status;
 	int error = session_status(session, &status) ?: retry_open(session);
 
-	if (!error && session->options.channel) {
+	if (!error && session->options.channel && session->has_guard) {
 		/* Learn the generation first, so that no later restart goes unnoticed. */
 		bool running = !session_check(session);
 
 		error = link_listen(session->link, session->options.name);
-		session->listening = running;
+		session->listening = running && (!error || error == -EPERM);
+		if (session->options.channel_optional)
+			error = 0;
 	}
 	session->tick_us = now_us() + SESSION_TICK_MS * 1000;
 	session->look_us = now_us() + LOOK_US;

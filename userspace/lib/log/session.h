@@ -30,7 +30,8 @@ struct session_events {
 struct session_options {
 	const char *group;
 	const char *name;	/* of the claim and the channel; must outlive the session */
-	bool channel;		/* keep the channel open */
+	bool channel;		/* keep the channel open, if the kernel module has channels */
+	bool channel_optional;	/* session_open() succeeds without it */
 	bool patient;		/* retry while the journal is full or the group is stopped */
 	const struct session_events *events;
 	void *context;

@@ -58,7 +58,7 @@ struct session {
 	bool suspect;		/* an answer suggests that the group was restarted */
 	bool processing;
 	bool woken;
-	uint64_t tick_us, look_us;
+	uint64_t tick_us, look_us, listen_us;
 	struct poller poller;
 	struct follow follow;
 	struct retry retry;
