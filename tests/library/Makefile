@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+#	make check		the directed tests and SEEDS simulations, with sanitizers
+#	make mutants		check that these tests catch deliberate bugs
+#	make fuzz SECONDS=n	run each fuzz target for that long
+#	make clean
+CLANG ?= clang
+LIB ?= ../../userspace/lib
+OUT ?= build
+SEEDS ?= 1 60
+SECONDS ?= 20
+
+flags := -std=gnu11 -O1 -g -Wall -Wextra -Werror -Wno-unused-parameter \
+	-Wno-missing-field-initializers -Wno-sign-compare -U_FORTIFY_SOURCE -fno-omit-frame-pointer \
+	-fsanitize=address,undefined -fno-sanitize-recover=all
+includes := -D_GNU_SOURCE -I../../include/uapi -I../../include -I$(LIB) \
+	$(shell pkg-config --cflags libnl-genl-3.0 libxxhash)
+export UBSAN_OPTIONS := print_stacktrace=1
+# The tests create many short-lived files, and never need them on a disk.
+export TMPDIR ?= $(shell test -w /dev/shm && echo /dev/shm || echo /tmp)
+
+library := journal history names $(filter-out log/link, \
+	$(patsubst $(LIB)/%.c,%,$(wildcard $(LIB)/*/*.c)))
+client := address calls decode events ipc journal module number proposals queued stats log/link
+sockets := genl_connect genl_ctrl_resolve genl_ctrl_resolve_grp nl_socket_add_membership \
+	setsockopt poll sendto recvfrom
+model := $(basename $(wildcard model/*.c))
+targets := entries files messages backups netlink
+
+all: $(OUT)/cases $(OUT)/sim
+
+check: all
+	$(OUT)/cases
+	$(OUT)/sim $(SEEDS)
+
+mutants: all
+	./mutants
+
+fuzz: $(targets:%=$(OUT)/fuzz-%)
+	fuzz/run $(OUT) $(SECONDS) $(targets)
+
+$(OUT)/cases: $(patsubst %.c,$(OUT)/gcc/%.o,$(wildcard cases/*.c))
+$(OUT)/sim: $(OUT)/gcc/sim.o
+$(OUT)/cases $(OUT)/sim: $(model:%=$(OUT)/gcc/%.o) $(OUT)/gcc/library.a
+	$(CC) $(flags) -o $@ $(filter %.o,$^) $(filter %.a,$^) -lxxhash
+
+$(OUT)/fuzz-netlink: $(addprefix $(OUT)/clang/,fuzz/netlink.o fuzz/fuzz.o model/util.o client.a)
+	$(CLANG) $(flags) -fsanitize=fuzzer -o $@ $^ $(shell pkg-config --libs libnl-genl-3.0)
+
+$(OUT)/fuzz-%: $(addprefix $(OUT)/clang/,fuzz/%.o fuzz/fuzz.o fuzz/program.o $(model:=.o) library.a)
+	$(CLANG) $(flags) -fsanitize=fuzzer -o $@ $^ -lxxhash
+
+# Archives the prerequisites, and prefixes their references to the functions $(2) with $(1).
+redirect = rm -f $@ && $(AR) qcs $@ $(filter %.o,$^) && \
+	objcopy $(foreach name,$(2),--redefine-sym $(name)=$(1)$(name)) $@
+
+$(OUT)/gcc/library.a: $(library:%=$(OUT)/gcc/lib/%.o)
+$(OUT)/clang/library.a: $(library:%=$(OUT)/clang/lib/%.o)
+$(OUT)/gcc/library.a $(OUT)/clang/library.a: intercepted
+	$(call redirect,system_,$(file <intercepted))
+
+$(OUT)/clang/client.a: $(client:%=$(OUT)/clang/lib/%.o)
+	$(call redirect,fake_,$(sockets))
+
+$(OUT)/gcc/lib/%.o: $(LIB)/%.c
+	@mkdir -p $(@D)
+	$(CC) $(flags) $(includes) -MMD -MP -c -o $@ $<
+
+$(OUT)/gcc/%.o: %.c
+	@mkdir -p $(@D)
+	$(CC) $(flags) $(includes) -MMD -MP -c -o $@ $<
+
+# Only the library's coverage guides the fuzzer.
+$(OUT)/clang/lib/%.o: $(LIB)/%.c
+	@mkdir -p $(@D)
+	$(CLANG) $(flags) $(includes) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
+
+$(OUT)/clang/%.o: %.c
+	@mkdir -p $(@D)
+	$(CLANG) $(flags) $(includes) -MMD -MP -c -o $@ $<
+
+-include $(shell find $(OUT) -name '*.d' 2>/dev/null)
+
+clean:
+	rm -rf $(OUT)
+
+.PHONY: all check mutants fuzz clean
+.SECONDARY:
+.DELETE_ON_ERROR:

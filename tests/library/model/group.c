@@ -1,0 +1,413 @@
+// SPDX-License-Identifier: GPL-2.0
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <paxos/version.h>
+
+#include "group.h"
+
+#define SLOT_OVERHEAD	512	/* journal bytes per slot */
+#define VOTE_AHEAD	768	/* a node that lags by more slots cannot vote */
+
+#define for_each_node(n) for (struct node *n = group.node; n < group.node + group.nodes; n++)
+
+struct message {
+	struct message *next;
+	uint16_t from, to;
+	uint64_t due_us;
+	size_t size;
+	unsigned char data[];
+};
+
+struct group group;
+
+static struct message *messages;	/* in flight, sorted by due_us */
+
+bool node_active(const struct node *node)
+{
+	return node->running && time_us >= node->started_us;
+}
+
+bool node_reaches(const struct node *node, const struct node *peer)
+{
+	return node_active(node) && node_active(peer) && node->side == peer->side;
+}
+
+static uint64_t journal_used(const struct node *node)
+{
+	return group.log[node->delivered].end - group.log[node->trim].end;
+}
+
+static bool is_full(const struct node *node)
+{
+	return journal_used(node) >= group.capacity;
+}
+
+/* Beyond the margin for undecided slots, a node stops learning. */
+static bool is_exhausted(const struct node *node)
+{
+	return journal_used(node) >= group.capacity + smaller(group.capacity / 2, 2 * MIB);
+}
+
+static unsigned int voters(const struct node *node, bool with_room)
+{
+	unsigned int count = 0;
+
+	for_each_node(peer)
+		count += node_reaches(node, peer) && !(with_room && is_full(peer)) &&
+			 (!peer->snapshot || peer->delivered + VOTE_AHEAD > group.chosen);
+	return count;
+}
+
+bool node_has_quorum(const struct node *node)
+{
+	return voters(node, false) > group.nodes / 2;
+}
+
+/* The most advanced node in contact, if it can lead. */
+static const struct node *leader_of(const struct node *node)
+{
+	const struct node *best = NULL;
+
+	for_each_node(peer)
+		if (node_reaches(node, peer) && !peer->snapshot &&
+		    (!best || peer->delivered > best->delivered))
+			best = peer;
+	return node_has_quorum(node) ? best : NULL;
+}
+
+bool node_can_commit(const struct node *node)
+{
+	const struct node *leader;
+
+	if (!node) {
+		for_each_node(any)
+			if (node_can_commit(any))
+				return true;
+		return false;
+	}
+	leader = leader_of(node);
+	return leader && voters(node, true) > group.nodes / 2 &&
+	       leader->delivered + 256 > group.chosen &&
+	       group.log[leader->delivered].end + MIB > group.log[group.chosen].end;
+}
+
+bool node_refuses_values(const struct node *node)
+{
+	return is_exhausted(node) ||
+	       (node_has_quorum(node) && voters(node, true) <= group.nodes / 2);
+}
+
+void group_append(const void *value, size_t size, uint64_t client, uint64_t sequence)
+{
+	uint64_t slot = ++group.chosen;
+
+	group.log = grow(group.log, slot, sizeof(*group.log));
+	group.log[slot] = (struct slot) {
+		.value = value ? duplicate(value, size) : NULL,
+		.size = size,
+		.client = client,
+		.sequence = sequence,
+		.chosen_us = time_us,
+		.end = group.log[slot - 1].end + size + SLOT_OVERHEAD,
+	};
+	if (client)
+		clients_deliver(client, sequence, slot);
+}
+
+/* Sets @node->snapshot if every peer that has the next slot has trimmed it. */
+static bool can_fetch(struct node *node)
+{
+	uint64_t slot = node->delivered + 1, lowest = UINT64_MAX;
+
+	node->snapshot = 0;
+	for_each_node(peer) {
+		if (!node_reaches(node, peer) || peer->delivered < slot)
+			continue;
+		if (peer->trim < slot)
+			return true;
+		lowest = smaller(lowest, peer->trim);
+	}
+	if (lowest != UINT64_MAX)
+		node->snapshot = lowest;
+	return !node->snapshot && slot <= group.chosen && node_has_quorum(node);
+}
+
+static void deliver(struct node *node)
+{
+	uint64_t before = node->delivered;
+
+	if (chance(250))
+		node->durable = node->delivered;
+	while (can_fetch(node) && !is_exhausted(node) &&
+	       group.log[node->delivered + 1].chosen_us + node->lag_us <= time_us)
+		node->delivered++;
+	node->seen = larger(node->seen, node->delivered);
+	for_each_node(peer)
+		if (node_reaches(node, peer) && (peer != node || group.nodes == 1))
+			node->knows_log = true;
+	if (node->delivered != before)
+		links_post_learned(node);
+}
+
+static struct node *find_node(uint16_t id)
+{
+	for_each_node(node)
+		if (node->id == id)
+			return node;
+	return NULL;
+}
+
+static void send_copy(uint16_t from, uint16_t to, const void *data, size_t size)
+{
+	struct message *message = allocate(sizeof(*message) + size), **at = &messages;
+
+	*message = (struct message) {
+		.from = from,
+		.to = to,
+		.size = size,
+		.due_us = time_us + group.latency_us,
+	};
+	memcpy(message->data, data, size);
+	if (chance(group.faults.slow))
+		message->due_us += between(0, chance(100) ? 5 * SECOND : 50 * MS);
+	if (chance(group.faults.corrupt_message)) {
+		size_t range = chance(500) ? smaller(size, 64) : size;
+
+		message->data[between(0, range - 1)] ^= 1 << between(0, 7);
+	}
+	while (*at && (*at)->due_us <= message->due_us)
+		at = &(*at)->next;
+	message->next = *at;
+	*at = message;
+}
+
+void node_send(struct node *from, uint16_t id, const void *data, size_t size)
+{
+	struct node *to = find_node(id);
+
+	if (!to || !node_reaches(from, to))
+		return;
+	group.messages++;
+	group.message_bytes += size;
+	if (group.on_message && !group.on_message(from, to, data, size))
+		return;
+	if (!chance(group.faults.lose_message))
+		send_copy(from->id, id, data, size);
+	if (chance(group.faults.repeat_message))
+		send_copy(from->id, id, data, size);
+}
+
+static void deliver_messages(uint64_t until_us)
+{
+	while (messages && messages->due_us <= until_us) {
+		struct message *message = messages;
+		struct node *to = find_node(message->to);
+
+		messages = message->next;
+		if (to && to->listener) {
+			to->seen = larger(to->seen, group.chosen);
+			link_post_message(to->listener, message->from, message->data,
+					  message->size);
+		}
+		free(message);
+	}
+}
+
+void group_advance(uint64_t us)
+{
+	time_us += us;
+	requests_advance();
+	for_each_node(node)
+		if (node_active(node))
+			deliver(node);
+	requests_advance();
+	deliver_messages(time_us);
+}
+
+static uint8_t state_of(const struct node *node)
+{
+	if (!node_active(node))
+		return PAXOS_STATE_STARTING;
+	if (node->snapshot)
+		return PAXOS_STATE_SNAPSHOT_NEEDED;
+	if (!node->knows_log)
+		return PAXOS_STATE_JOINING;
+	return node_has_quorum(node) ? PAXOS_STATE_OK : PAXOS_STATE_NO_QUORUM;
+}
+
+static void peer_status(const struct node *node, const struct node *peer, struct ipc_peer *status)
+{
+	*status = (struct ipc_peer) {
+		.node = peer->id,
+		.voter = true,
+		.member = true,
+		.health = PAXOS_HEALTH_UNREACHABLE,
+	};
+	if (!node_reaches(node, peer))
+		return;
+	status->health = peer->delivered + 256 < group.chosen ? PAXOS_HEALTH_CATCH_UP :
+								PAXOS_HEALTH_OK;
+	status->heard = true;
+	status->rtt_us = 2 * group.latency_us;
+	status->chosen = peer->delivered;
+	status->full = is_full(peer);
+	status->can_vote = !peer->snapshot && !status->full;
+	status->reason_code = peer->snapshot ? PAXOS_REASON_SNAPSHOT_NEEDED : 0;
+	status->version = peer->version;
+}
+
+/* Beyond the capacity, a ring has a margin of 2 MiB and a reserve of a quarter or 4 MiB. */
+static uint64_t ring_bytes(void)
+{
+	return smaller((group.capacity + 2 * MIB) * 4 / 3, group.capacity + 6 * MIB);
+}
+
+void node_status(const struct node *node, struct ipc_status *status)
+{
+	const struct node *leader = leader_of(node);
+
+	*status = (struct ipc_status) {
+		.group = GROUP_NAME,
+		.node = node->id,
+		.state = state_of(node),
+		.version = node->version,
+		.heartbeat_ms = PAXOS_HEARTBEAT_DEFAULT_MS,
+		.election_ms = PAXOS_ELECTION_DEFAULT_MS,
+		.disk_size = ring_bytes(),
+		.claims = node->claims,
+	};
+	memcpy(status->claim, node->claim, sizeof(status->claim));
+	if (!node_active(node))
+		return;
+	status->role = leader == node ? PAXOS_ROLE_LEADER : PAXOS_ROLE_FOLLOWER;
+	status->leader = leader ? leader->id : 0;
+	status->voter = true;
+	status->voters = group.nodes;
+	status->voters_up = voters(node, false);
+	status->quorum.known = true;
+	status->quorum.tolerance = (int)voters(node, true) - (int)group.nodes / 2 - 1;
+	status->chosen = node->delivered;
+	status->durable = node->durable;
+	status->delivered = node->delivered;
+	status->first = node->trim + 1;
+	status->snapshot = node->snapshot;
+	status->disk_used = journal_used(node);
+	status->room = is_full(node) ? PAXOS_ROOM_FULL : PAXOS_ROOM_OK;
+	if (node->knows_log)
+		status->lineage = group.lineage;
+	if (status->state != PAXOS_STATE_OK)
+		snprintf(status->reason, sizeof(status->reason), "the node is in state %u",
+			 status->state);
+	for_each_node(peer)
+		if (peer != node && node->knows_log)
+			peer_status(node, peer, &status->peer[status->peers++]);
+}
+
+void node_stop(struct node *node)
+{
+	if (!node->running)
+		return;
+	requests_stop(node);
+	node->running = false;
+	node->listener = NULL;
+	node->snapshot = 0;
+}
+
+void node_start(struct node *node, uint64_t replay_us)
+{
+	if (node->running)
+		return;
+	node->running = true;
+	node->unloaded = false;
+	node->generation = random_u64() | 1;
+	node->started_us = time_us + replay_us;
+	node->delivered = node->durable;
+}
+
+void node_unload(struct node *node)
+{
+	node_stop(node);
+	node->unloaded = true;
+	node->module++;
+}
+
+void node_replace(struct node *node)
+{
+	require(!node->running);
+	node->id = ++group.last_id;
+	node->trim = 0;
+	node->durable = 0;
+	node->delivered = 0;
+	node->claims = 0;
+	node->knows_log = false;
+}
+
+static void continue_log_from(uint64_t through)
+{
+	for_each_node(node)
+		node_stop(node);
+	requests_clear();
+	deliver_messages(UINT64_MAX);
+	while (group.chosen > through)
+		free(group.log[group.chosen--].value);
+	clients_clear();
+	for (uint64_t slot = 1; slot <= through; slot++)
+		if (group.log[slot].client)
+			clients_deliver(group.log[slot].client, group.log[slot].sequence, slot);
+	for (size_t i = 0; i < sizeof(group.lineage.id); i++)
+		group.lineage.id[i] = random_u64();
+}
+
+void group_salvage(struct node *source)
+{
+	struct ipc_lineage *lineage = &group.lineage;
+
+	memmove(lineage->ancestor + 1, lineage->ancestor,
+		(PAXOS_ANCESTORS_MAX - 1) * sizeof(*lineage->ancestor));
+	memcpy(lineage->ancestor->id, lineage->id, sizeof(lineage->id));
+	lineage->ancestor->through = source->delivered;
+	lineage->ancestors = smaller(lineage->ancestors + 1, PAXOS_ANCESTORS_MAX);
+	for (unsigned int i = 1; i < lineage->ancestors; i++)
+		lineage->ancestor[i].through = smaller(lineage->ancestor[i].through,
+						       source->delivered);
+	continue_log_from(source->delivered);
+	source->durable = source->delivered;
+	for_each_node(node)
+		if (node != source)
+			node_replace(node);
+}
+
+void group_format(void)
+{
+	group.lineage = (struct ipc_lineage) { .known = true };
+	group.last_id = 0;
+	continue_log_from(0);
+	for_each_node(node)
+		node_replace(node);
+}
+
+void group_create(unsigned int nodes, uint64_t capacity)
+{
+	time_us = 1000 * SECOND;
+	group = (struct group) {
+		.nodes = nodes,
+		.capacity = capacity,
+		.latency_us = MS,
+		.log = allocate(sizeof(*group.log)),
+	};
+	group_format();
+	for_each_node(node) {
+		node->version = PAXOS_VERSION_CODE;
+		node_start(node, 0);
+	}
+	group_advance(0);
+}
+
+void group_destroy(void)
+{
+	continue_log_from(0);
+	free(group.log);
+	group.log = NULL;
+}

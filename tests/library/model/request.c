@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Queued requests, with the results that the uapi header and kmod/outcome.c define. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "group.h"
+
+#define PENDING (-1)
+
+struct queued {
+	struct queued *next;
+	struct node *node;
+	struct link *link;	/* NULL: nobody waits, but the request may still take effect */
+	uint32_t ticket;
+	uint64_t due_us, deadline_us;
+
+	struct link_request command;
+	char name[PAXOS_NAME_MAX + 1];
+
+	struct ipc_proposal proposal;	/* with a value only if this is a proposal */
+	bool admitted;
+	uint64_t slot;		/* where this attempt was chosen */
+	uint64_t first;		/* where the value is delivered; 0: unknown */
+};
+
+static struct queued *queue;
+
+static struct queued *enqueue(struct node *node, struct link *link, uint32_t ticket,
+			      uint32_t timeout_ms)
+{
+	struct queued *request = allocate(sizeof(*request)), **at = &queue;
+
+	require(timeout_ms && timeout_ms <= PAXOS_TIMEOUT_MAX_MS);
+	*request = (struct queued) {
+		.node = node,
+		.link = link,
+		.ticket = ticket,
+		.due_us = time_us + group.latency_us,
+		.deadline_us = time_us + timeout_ms * MS,
+	};
+	if (chance(group.faults.slow))
+		request->due_us += between(0, chance(100) ? 15 * SECOND : 100 * MS);
+	while (*at)
+		at = &(*at)->next;
+	*at = request;
+	return request;
+}
+
+void requests_propose(struct node *node, struct link *link, uint32_t ticket,
+		      const struct ipc_proposal *proposal)
+{
+	struct queued *request = enqueue(node, link, ticket, proposal->timeout_ms);
+
+	require(proposal->length && proposal->length <= PAXOS_VALUE_MAX);
+	require(proposal->client && proposal->sequence);
+	request->proposal = *proposal;
+	request->proposal.value = duplicate(proposal->value, proposal->length);
+	group.proposals++;
+}
+
+void requests_command(struct node *node, struct link *link, uint32_t ticket,
+		      const struct link_request *command)
+{
+	struct queued *request = enqueue(node, link, ticket, command->timeout_ms);
+
+	request->command = *command;
+	if (command->command == LINK_BARRIER)
+		request->command.slot = group.chosen;
+	if (command->command == LINK_CLAIM)
+		snprintf(request->name, sizeof(request->name), "%s", command->name);
+}
+
+static void answer(struct queued *request, int error, uint64_t slot)
+{
+	struct ipc_result result = {
+		.cookie = request->proposal.cookie,
+		.error = error,
+		.slot = slot,
+	};
+
+	if (error && !request->proposal.value)
+		snprintf(result.message, sizeof(result.message), "kernel: %s", strerror(error));
+	if (request->link)
+		link_post_result(request->link, request->ticket, &result);
+	request->link = NULL;
+}
+
+static void choose(struct queued *request)
+{
+	const struct ipc_proposal *proposal = &request->proposal;
+
+	if (clients_delivered(proposal->client, proposal->sequence, &request->first)) {
+		group_append(NULL, 0, 0, 0);
+	} else {
+		group_append(proposal->value, proposal->length, proposal->client,
+			     proposal->sequence);
+		request->first = group.chosen;
+	}
+	request->slot = group.chosen;
+}
+
+/* These return a positive errno, 0 or PENDING. */
+
+static int run_proposal(struct queued *request, uint64_t *slot)
+{
+	const struct ipc_proposal *proposal = &request->proposal;
+	struct node *node = request->node;
+
+	if (!request->admitted) {
+		if (!node_active(node))
+			return PENDING;
+		if (clients_delivered(proposal->client, proposal->sequence, slot) && *slot &&
+		    *slot <= node->delivered)
+			return 0;
+		if (node_refuses_values(node))
+			return ENOSPC;
+		request->admitted = true;
+	}
+	if (!request->slot && time_us >= request->due_us &&
+	    node_can_commit(request->link ? node : NULL))
+		choose(request);
+	if (!request->slot || (request->link && request->slot > node->delivered))
+		return PENDING;
+	*slot = request->first;
+	return request->first ? 0 : ESTALE;
+}
+
+static int run_install(struct node *node, uint64_t through, uint64_t *slot)
+{
+	uint64_t oldest = UINT64_MAX;
+
+	*slot = larger(through, node->trim);
+	if (through < node->trim)
+		return ESTALE;
+	if (through <= node->delivered)
+		return 0;
+	for (struct node *peer = group.node; peer < group.node + group.nodes; peer++) {
+		if (!node_reaches(node, peer) || peer->delivered < through)
+			continue;
+		if (peer->trim <= through) {
+			node->trim = through;
+			node->durable = through;
+			node->delivered = through;
+			node->snapshot = 0;
+			return 0;
+		}
+		oldest = smaller(oldest, peer->trim);
+	}
+	*slot = oldest;
+	return oldest == UINT64_MAX ? PENDING : ESTALE;
+}
+
+static int run_claim(struct node *node, const char *name, uint64_t slot)
+{
+	unsigned int i = 0;
+
+	while (i < node->claims && strcmp(node->claim[i].name, name))
+		i++;
+	if (i == PAXOS_CLAIMS_MAX)
+		return ENOSPC;
+	node->claims += i == node->claims;
+	snprintf(node->claim[i].name, sizeof(node->claim[i].name), "%s", name);
+	node->claim[i].slot = slot;
+	return 0;
+}
+
+static int run_command(struct queued *request, uint64_t *slot)
+{
+	uint64_t through = request->command.slot;
+	struct node *node = request->node;
+
+	if (!node_active(node) || time_us < request->due_us)
+		return PENDING;
+	switch (request->command.command) {
+	case LINK_BARRIER:
+		*slot = through;
+		return node_has_quorum(node) ? 0 : PENDING;
+	case LINK_TRIM:
+		*slot = node->durable;
+		if (through > node->durable)
+			return through > node->delivered ? ERANGE : PENDING;
+		node->trim = larger(node->trim, through);
+		*slot = node->trim;
+		return 0;
+	case LINK_INSTALLED:
+		return run_install(node, through, slot);
+	case LINK_CLAIM:
+		*slot = node->trim;
+		return run_claim(node, request->name, through);
+	default:
+		fail("unknown command %d", request->command.command);
+	}
+}
+
+static void drop(struct queued **at)
+{
+	struct queued *request = *at;
+
+	*at = request->next;
+	free((void *)request->proposal.value);
+	free(request);
+}
+
+/* Answers with an unknown outcome.  True if the request can still take effect. */
+static bool give_up(struct queued *request, int error)
+{
+	answer(request, error, 0);
+	return request->admitted && !request->slot && chance(500);
+}
+
+/* True if the request remains. */
+static bool run(struct queued *request)
+{
+	enum link_command command = request->command.command;
+	bool proposal = request->proposal.value;
+	uint64_t slot = 0;
+	int result = proposal ? run_proposal(request, &slot) : run_command(request, &slot);
+
+	if (result != PENDING) {
+		answer(request, result, slot);
+		return false;
+	}
+	if (time_us < request->deadline_us || (proposal && !request->link))
+		return true;
+	if (!proposal && (command == LINK_BARRIER || command == LINK_INSTALLED))
+		return give_up(request, EHOSTUNREACH);
+	if (!proposal && chance(500)) {
+		request->due_us = 0;
+		run_command(request, &slot);
+	}
+	return give_up(request, ETIMEDOUT);
+}
+
+void requests_advance(void)
+{
+	for (struct queued **at = &queue; *at;)
+		if (run(*at))
+			at = &(*at)->next;
+		else
+			drop(at);
+}
+
+void requests_stop(const struct node *node)
+{
+	for (struct queued **at = &queue; *at;)
+		if ((*at)->node != node || give_up(*at, ESHUTDOWN))
+			at = &(*at)->next;
+		else
+			drop(at);
+}
+
+void requests_disown(const struct link *link)
+{
+	for (struct queued *request = queue; request; request = request->next)
+		if (request->link == link)
+			request->link = NULL;
+}
+
+unsigned int requests_pending(const struct link *link)
+{
+	unsigned int count = 0;
+
+	for (const struct queued *request = queue; request; request = request->next)
+		count += request->link == link;
+	return count;
+}
+
+void requests_clear(void)
+{
+	while (queue)
+		drop(&queue);
+}

@@ -1,0 +1,618 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Seeded simulation of programs that use libpaxos.  Each seed selects a configuration and a subset
+ * of the faults, applies load, ends the faults, and requires the group to recover.
+ *
+ *	sim [-v] FIRST [LAST]
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "model/host.h"
+
+#define SETTLE_US	(180 * SECOND)
+#define IDLE_MEMORY	(512 * KIB)	/* of a handle, apart from unfinished values */
+
+#define PICK(...) ({ \
+	const uint64_t choices[] = { __VA_ARGS__ }; \
+	choices[between(0, COUNT(choices) - 1)]; \
+})
+
+/* What the operator and the service manager know about a host. */
+struct machine {
+	uint64_t restart_us;	/* of the program */
+	uint64_t repair_us;	/* when the node is restarted, and its lag and partition end */
+	bool power_fails;	/* when the program dies */
+	bool suspect;		/* its memory or its directory may belong to another history */
+	bool reopened;		/* after EXDEV */
+};
+
+static struct {
+	struct machine machine[NODES_MAX];
+	uint64_t incidents;	/* bit mask */
+	uint64_t incident_us;	/* the mean time between two */
+	unsigned int load;	/* per mille of the turns */
+	size_t value_max;
+	bool importing;		/* the state may exist on only one host, so none may be lost */
+	bool loading;
+	struct bytes foreign;	/* a snapshot of an earlier log */
+} sim;
+
+static struct {
+	uint64_t outcome[UNKNOWN + 1];
+	uint64_t saves, restores, audits, messages, crashes, salvages, imports;
+} totals;
+
+static struct machine *machine_of(const struct host *host)
+{
+	return &sim.machine[host->index];
+}
+
+static struct host *any_host(void)
+{
+	return &world.host[between(0, group.nodes - 1)];
+}
+
+static bool is_usable(const struct host *host)
+{
+	return host->paxos && !host->error && !host->process.dead;
+}
+
+static uint64_t soon(void)
+{
+	return time_us + between(0, PICK(50 * MS, SECOND, 4 * SECOND, 12 * SECOND));
+}
+
+static void stop_program(struct host *host)
+{
+	struct machine *machine = machine_of(host);
+
+	trace("host %u: stopped%s", host->index, machine->power_fails ? " by a power cut" : "");
+	host_close(host);
+	totals.crashes++;
+	machine->restart_us = soon();
+	if (!machine->power_fails)
+		return;
+	machine->power_fails = false;
+	machine->repair_us = soon();
+	node_stop(host->process.node);
+	disk_cut_power(&host->process.disk);
+}
+
+static void wipe_directory(struct host *host)
+{
+	trace("host %u: wiped", host->index);
+	host_wipe(host);
+	host->process.node->seen = host->process.node->delivered;
+	machine_of(host)->suspect = false;
+	machine_of(host)->reopened = false;
+}
+
+/* Follows the documented procedure for each error that the faults can explain. */
+static void handle_error(struct host *host, bool opening)
+{
+	struct machine *machine = machine_of(host);
+	int error = host->error;
+
+	if (error == -EXDEV && machine->suspect) {
+		stop_program(host);
+		if (machine->reopened)
+			wipe_directory(host);
+		else
+			machine->reopened = true;
+	} else if (host->process.injected || (opening && !node_active(host->process.node))) {
+		stop_program(host);
+	} else {
+		fail("host %u failed with %s: %s", host->index, strerror(-error),
+		     paxos_error(host->paxos));
+	}
+	host->error = 0;
+}
+
+static void supervise(struct host *host)
+{
+	struct machine *machine = machine_of(host);
+	struct node *node = host->process.node;
+
+	if (host->process.dead)
+		stop_program(host);
+	else if (host->error)
+		handle_error(host, false);
+	if (time_us >= machine->repair_us) {
+		node_start(node, PICK(0, 20 * MS, SECOND));
+		node->side = 0;
+		node->lag_us = 0;
+	}
+	if (!host->paxos && time_us >= machine->restart_us && host_open(host))
+		handle_error(host, true);
+}
+
+static void start_request(struct host *host)
+{
+	size_t slot = PAXOS_VALUE_MAX - 44;
+
+	if (chance(200))
+		host_read(host);
+	else if (chance(5))
+		host_snapshot(host);
+	else if (chance(700))
+		host_submit(host, between(VALUE_MIN, PICK(16, 200, 3000)));
+	else if (chance(200))
+		host_submit(host, smaller(between(slot - 8, slot + 8), sim.value_max));
+	else
+		host_submit(host, between(VALUE_MIN, chance(100) ? sim.value_max : 8 * KIB));
+}
+
+static void request_from_callback(struct host *host)
+{
+	if (sim.loading && host->pending < 40 && chance(20))
+		start_request(host);
+}
+
+static void add_load(struct host *host)
+{
+	if (!is_usable(host) || time_us < host->stalled_us)
+		return;
+	if (chance(50))
+		host_info(host);
+	if (!sim.loading || host->pending >= 40 || !chance(sim.load))
+		return;
+	for (int burst = chance(100) ? between(2, 30) : 1; burst; burst--)
+		start_request(host);
+}
+
+/* Whether the directory and the journal of @host together cover everything that is trimmed. */
+static bool holds_everything(struct host *host)
+{
+	const struct node *node = host->process.node;
+
+	for_each_host(other)
+		if (node->durable < larger(other->saved, other->process.node->trim))
+			return false;
+	return !host->tampered && !machine_of(host)->suspect && host->saved >= node->trim &&
+	       (host->saved || !world.base.count);
+}
+
+static bool is_expendable(const struct host *host)
+{
+	for_each_host(other)
+		if (other != host && holds_everything(other))
+			return !sim.importing;
+	return false;
+}
+
+static void kill_program(struct host *host)
+{
+	if (chance(300))
+		stop_program(host);
+	else
+		host->process.fuse = between(1, PICK(10, 100, 1000));
+}
+
+static void cut_power(struct host *host)
+{
+	machine_of(host)->power_fails = true;
+	kill_program(host);
+}
+
+static void cut_all_power(struct host *unused)
+{
+	for_each_host(host) {
+		machine_of(host)->power_fails = true;
+		stop_program(host);
+	}
+}
+
+static void stop_group(struct host *host)
+{
+	node_stop(host->process.node);
+	machine_of(host)->repair_us = soon();
+}
+
+static void reload_module(struct host *host)
+{
+	node_unload(host->process.node);
+	machine_of(host)->repair_us = soon();
+}
+
+static void partition(struct host *host)
+{
+	host->process.node->side = between(1, 2);
+	machine_of(host)->repair_us = soon();
+}
+
+static void lag(struct host *host)
+{
+	host->process.node->lag_us = soon() - time_us;
+	machine_of(host)->repair_us = soon();
+}
+
+static void stall(struct host *host)
+{
+	host->stalled_us = soon();
+}
+
+static void evict_clients(struct host *host)
+{
+	/* In the kernel this takes 512 slots, so the evicted clients' slots are durable. */
+	for_each_host(other)
+		other->process.node->durable = other->process.node->delivered;
+	clients_evict(between(1, 20));
+}
+
+static void propose_foreign(struct host *host)
+{
+	unsigned char value[64];
+
+	if (!node_can_commit(host->process.node))
+		return;
+	for (size_t i = 0; i < sizeof(value); i++)
+		value[i] = random_u64();
+	if (chance(500))
+		memcpy(value, chance(500) ? "PXL1\1\0\0\0" : "PXL1\2\0\0\0", 8);
+	group_append(chance(700) ? value : NULL, between(1, sizeof(value)), 0, 0);
+}
+
+static void lose_directory(struct host *host)
+{
+	if (!is_expendable(host))
+		return;
+	stop_program(host);
+	wipe_directory(host);
+}
+
+static void replace_host(struct host *host)
+{
+	if (!is_expendable(host))
+		return;
+	stop_group(host);
+	stop_program(host);
+	node_replace(host->process.node);
+	if (chance(800))
+		wipe_directory(host);
+}
+
+static void damage_file(struct host *host)
+{
+	struct disk *disk = &host->process.disk;
+	struct bytes file;
+	char name[64];
+
+	if (!is_expendable(host))
+		return;
+	stop_program(host);
+	if (!disk_find(disk, chance(500) ? "snapshot" : "tail", name))
+		return;
+	trace("host %u: %s is damaged", host->index, name);
+	file = disk_read(disk, name);
+	if (file.size && chance(700))
+		file.data[between(0, smaller(file.size - 1, PICK(100, UINT32_MAX)))] ^= 0x10;
+	else
+		file.size = between(0, file.size);
+	disk_write(disk, name, file);
+	free(file.data);
+	host->saved = 0;
+}
+
+static void plant_foreign_snapshot(struct host *host)
+{
+	if (!sim.foreign.data || !is_expendable(host))
+		return;
+	stop_program(host);
+	disk_write(&host->process.disk, "snapshot", sim.foreign);
+	machine_of(host)->suspect = true;
+	host->saved = 0;
+}
+
+static void restart_on_new_log(void)
+{
+	for_each_host(host) {
+		machine_of(host)->suspect |= host->process.node->seen > group.chosen ||
+					     !group.lineage.ancestors;
+		machine_of(host)->reopened = false;
+		machine_of(host)->repair_us = soon();
+		if (!host->process.node->delivered)
+			host->saved = 0;
+	}
+}
+
+static void salvage(struct host *host)
+{
+	const struct node *node = host->process.node;
+
+	if (sim.importing || machine_of(host)->suspect || host->saved < node->trim ||
+	    node->seen > node->delivered || !node->delivered || (world.base.count && !host->saved) ||
+	    group.lineage.ancestors == PAXOS_ANCESTORS_MAX)
+		return;
+	trace("salvage from host %u through slot %lu", host->index, node->delivered);
+	totals.salvages++;
+	world_salvage(host);
+	restart_on_new_log();
+}
+
+static const struct {
+	const char *name;
+	void (*run)(struct host *host);
+} incidents[] = {
+#define INCIDENT(name) { #name, name }
+	INCIDENT(kill_program), INCIDENT(cut_power), INCIDENT(cut_all_power),
+	INCIDENT(stop_group), INCIDENT(reload_module), INCIDENT(partition), INCIDENT(lag),
+	INCIDENT(stall), INCIDENT(evict_clients), INCIDENT(propose_foreign),
+	INCIDENT(lose_directory), INCIDENT(replace_host), INCIDENT(damage_file),
+	INCIDENT(plant_foreign_snapshot), INCIDENT(salvage),
+};
+
+static void step(void)
+{
+	uint64_t us = between(MS, 20 * MS), which = between(0, COUNT(incidents) - 1);
+
+	if (sim.incidents >> which & 1 && between(0, sim.incident_us) < us) {
+		struct host *host = any_host();
+
+		trace("host %u: %s", host->index, incidents[which].name);
+		incidents[which].run(host);
+	}
+	for_each_host(host) {
+		supervise(host);
+		add_load(host);
+	}
+	world_step(us);
+}
+
+static unsigned int maybe(unsigned int most)
+{
+	return chance(300) ? between(1, most) : 0;
+}
+
+static void begin_faults(void)
+{
+	unsigned int memory = maybe(5), files = maybe(30);
+
+	sim.incidents = chance(300) ? UINT64_MAX : random_u64();
+	sim.incident_us = PICK(200 * MS, SECOND, 3 * SECOND);
+	group.faults = (struct group_faults) {
+		.slow = maybe(300),
+		.lose_result = maybe(200),
+		.lose_notice = maybe(500),
+		.refuse = maybe(50),
+		.lose_message = maybe(300),
+		.repeat_message = maybe(300),
+		.corrupt_message = maybe(50),
+	};
+	for_each_host(host) {
+		host->process.fail_memory = memory;
+		host->process.fail_files = files;
+		host->fail_save = maybe(500);
+		host->fail_restore = maybe(300);
+	}
+}
+
+static void end_faults(void)
+{
+	trace("the faults end");
+	sim.incidents = 0;
+	sim.loading = false;
+	group.faults = (struct group_faults) { 0 };
+	for_each_host(host) {
+		host->process.fail_memory = 0;
+		host->process.fail_files = 0;
+		host->process.fuse = 0;
+		host->fail_save = 0;
+		host->fail_restore = 0;
+		host->stalled_us = 0;
+		machine_of(host)->repair_us = 0;
+		machine_of(host)->restart_us = 0;
+	}
+}
+
+static bool is_current(struct host *host)
+{
+	struct paxos_info info;
+
+	if (!is_usable(host) || host->pending || host->process.node->unnoticed ||
+	    node_refuses_values(host->process.node))
+		return false;
+	info = host_info(host);
+	return info.ready && info.applied == group.chosen;
+}
+
+static void await_all(void)
+{
+	uint64_t end_us = time_us + SETTLE_US;
+
+	for_each_host(host)
+		while (!is_current(host)) {
+			const struct node *node = host->process.node;
+
+			if (time_us > end_us)
+				fail("host %u is stuck at slot %lu of %lu; node %lu..%lu; %u pending: %s",
+				     host->index, host->paxos ? host_info(host).applied : 0,
+				     group.chosen, node->trim, node->delivered, host->pending,
+				     host->paxos ? host_info(host).reason : "not running");
+			for (int i = 0; i < 5; i++)
+				step();
+		}
+}
+
+static void expect_success(struct request *request)
+{
+	uint64_t end_us = time_us + SETTLE_US;
+
+	while (request->outcome == PENDING && time_us < end_us)
+		step();
+	if (request->outcome != SUCCEEDED)
+		fail("host %u: without faults, request %lu of kind %d ended with: %s",
+		     request->host->index, request->number, request->kind,
+		     request->error ? strerror(-request->error) : "nothing");
+}
+
+static void check_memory(void)
+{
+	size_t limit = IDLE_MEMORY;
+
+	for (size_t i = 0; i < world.requests; i++)
+		if (!world.request[i]->applied && world.request[i]->length > PAXOS_VALUE_MAX / 2)
+			limit += world.request[i]->length;
+	for_each_host(host)
+		if (host->process.memory > limit)
+			fail("host %u is idle, and holds %zu bytes", host->index,
+			     host->process.memory);
+}
+
+static void run_for(uint64_t us)
+{
+	for (uint64_t end_us = time_us + us; time_us < end_us;) {
+		step();
+		world_step(80 * MS);
+	}
+}
+
+static void recover(void)
+{
+	end_faults();
+	await_all();
+	/* Delayed requests and the library's backoff can outlast the faults. */
+	run_for(15 * SECOND);
+	await_all();
+	for_each_host(host) {
+		expect_success(host_submit(host, between(VALUE_MIN, group.capacity / 4)));
+		/* A host that falls behind its peers' trims cannot know the outcome of its values. */
+		run_for(2 * SECOND);
+	}
+	for_each_host(host) {
+		expect_success(host_read(host));
+		machine_of(host)->suspect = false;
+	}
+	await_all();
+	for_each_host(host)
+		require(host->state.hash == history_end().hash);
+	check_memory();
+}
+
+static void run_with_faults(uint64_t us)
+{
+	begin_faults();
+	sim.loading = true;
+	for (uint64_t end_us = time_us + us; time_us < end_us;)
+		step();
+	recover();
+}
+
+/* Imports again whenever an attempt seems to have failed, as an operator would. */
+static void import_everywhere(struct bytes backup)
+{
+	uint64_t faults_end_us = time_us + between(0, 20 * SECOND), next_us = 0;
+	struct request *request = NULL;
+	unsigned int restored = 0;
+
+	while (restored < group.nodes) {
+		struct host *host = any_host();
+
+		if (sim.incidents && time_us >= faults_end_us)
+			end_faults();
+		if (time_us > faults_end_us + SETTLE_US)
+			fail("the import has reached only %u hosts", restored);
+		if (time_us >= next_us && is_usable(host) && !host->state.count &&
+		    (!request || request->outcome != PENDING)) {
+			request = host_import(host, backup);
+			next_us = time_us + 5 * SECOND;
+		} else if (sim.incidents && request && request->outcome == PENDING && chance(50)) {
+			stop_program(request->host);
+			wipe_directory(request->host);
+		}
+		step();
+		restored = 0;
+		for_each_host(other)
+			restored += is_usable(other) && !other->diverged && other->state.count;
+	}
+}
+
+static void move_to_new_group(void)
+{
+	struct host *source = any_host();
+
+	expect_success(host_snapshot(source));
+	sim.foreign = disk_read(&source->process.disk, "snapshot");
+	trace("a new group");
+	totals.imports++;
+	world_format();
+	restart_on_new_log();
+	for_each_host(host)
+		machine_of(host)->reopened = true;
+	while (time_us < sim.machine[0].repair_us)
+		step();
+	await_all();
+	sim.importing = true;
+	begin_faults();
+	sim.incidents |= 1;
+	import_everywhere(sim.foreign);
+	recover();
+	sim.importing = false;
+}
+
+static void add_totals(void)
+{
+	for (size_t i = 0; i < world.requests; i++)
+		totals.outcome[world.request[i]->outcome]++;
+	for_each_host(host) {
+		totals.saves += host->saves;
+		totals.restores += host->restores;
+	}
+	totals.audits += world.audits;
+	totals.messages += group.messages;
+}
+
+static void simulate(uint64_t seed)
+{
+	snprintf(test_name, sizeof(test_name), "seed %lu", seed);
+	seed_random(~seed);
+	world_create(seed, PICK(1, 3, 3, 3, 3, 3, 5), PICK(128 * KIB, 256 * KIB, MIB));
+	memset(&sim, 0, sizeof(sim));
+	sim.load = PICK(20, 50, 150);
+	sim.value_max = PICK(2 * KIB, 40 * KIB, 100 * KIB, 400 * KIB);
+	group.latency_us = PICK(0, MS, 10 * MS, 40 * MS);
+	world.ballast = PICK(0, KIB, 100 * KIB, 400 * KIB);
+	world.audit = 200;
+	for_each_host(host) {
+		host->polls = chance(500);
+		host->timeout_ms = PICK(0, 3000, 30000);
+		host->defer_save = PICK(0, 500, 1000);
+		host->save_us = PICK(10 * MS, SECOND);
+		host->on_callback = request_from_callback;
+	}
+	run_with_faults(between(5 * SECOND, 30 * SECOND));
+	if (chance(250)) {
+		move_to_new_group();
+		run_with_faults(between(SECOND, 15 * SECOND));
+	}
+	add_totals();
+	free(sim.foreign.data);
+	world_destroy();
+}
+
+int main(int count, char **arguments)
+{
+	uint64_t first, last;
+
+	tracing = count > 1 && !strcmp(arguments[1], "-v");
+	arguments += tracing;
+	count -= tracing;
+	if (count < 2 || count > 3) {
+		fprintf(stderr, "usage: sim [-v] FIRST [LAST]\n");
+		return 2;
+	}
+	first = strtoull(arguments[1], NULL, 10);
+	last = strtoull(arguments[count - 1], NULL, 10);
+	for (uint64_t seed = first; seed <= last; seed++)
+		simulate(seed);
+	printf("ok - seeds %lu to %lu\n", first, last);
+	printf("# requests: %lu succeeded, %lu refused, %lu unknown\n", totals.outcome[SUCCEEDED],
+	       totals.outcome[REFUSED], totals.outcome[UNKNOWN]);
+	printf("# %lu saves, %lu restores, %lu audits, %lu messages\n", totals.saves,
+	       totals.restores, totals.audits, totals.messages);
+	printf("# %lu crashes, %lu salvages, %lu imports\n", totals.crashes, totals.salvages,
+	       totals.imports);
+	return 0;
+}
