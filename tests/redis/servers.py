@@ -64,7 +64,7 @@ class Servers:
                      "--dir", self.place(node), "--save", "", "--enable-debug-command", "yes",
                      *self.options]
         if not self.plain:
-            arguments += ["--loadmodule", MODULE, os.path.join(self.folder, "log"),
+            arguments += ["--loadmodule", MODULE, "log",
                           *self.arguments, "pipelines", str(self.port + 1)]
         with open(self.place(node, "output"), "a") as output:
             self.process[node] = subprocess.Popen(arguments, stdout=output, stderr=output)

@@ -1,337 +1,392 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Stands in for the kernel module behind userspace/redis/log.h, for tests on one host: the log is a
- * file that several servers append to, with a lock, and inotify wakes them.
+ * An implementation of userspace/lib/log/link.h for tests on one host, without the kernel module.
+ * The log is a file that several servers append to, and inotify wakes them.
  *
- * "Chosen" is what stands in the file; all lead.  A folder called GROUP holds it; if there is a
- * file "cut" in it, no majority answers.  What one host trims nobody can follow any more.  Host N
- * of 3 is at 127.0.0.N.  README.md lists the other files that tests use to control the log.
+ * The group's name is the directory of that file.  An entry is chosen once it is in the file, and
+ * every host is a leader.  Host N of 3 is at 127.0.0.N.  README.md lists the other files, with
+ * which tests control the log.
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
 #include <sys/inotify.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
+#include <paxos/version.h>
+
+#include "../../userspace/lib/log/link.h"
 #include "../../userspace/redis/server/call.h"
-#include "../../userspace/redis/log/log.h"
+#include "../../userspace/redis/server/host.h"
 
 #define HOSTS 3
+#define ANSWERS_MAX 64
+#define CLAIM_NAME "redis"
 
-#define TURN_SLOTS 256
+/* A slot, and the file offset at which the next one begins. */
+struct position {
+	uint64_t slot;
+	uint64_t offset;
+};
 
-static const struct log_events *events;
-static char folder[256];
-static int log_fd = -1, news = -1;
-static unsigned int node;
-static bool following, pulling;
-static uint64_t last, slots, offset, barrier;
-static unsigned char value[1 << 16];
+struct answer {
+	uint32_t ticket;
+	int refusal;
+	struct ipc_result result;
+};
 
-static const char *path_of(const char *name)
+struct link {
+	int directory, log;
+	int poll, news, bell;	/* @poll watches the other two */
+	unsigned int node;
+	char claim[16];		/* the name of this host's file */
+	uint64_t generation;	/* that the positions belong to */
+	struct position end;
+	struct position read;	/* the last entry that was learned */
+	bool reading;		/* @read is valid */
+	uint32_t tickets;
+	unsigned int answers;
+	struct answer answer[ANSWERS_MAX];
+};
+
+static bool exists(const struct link *link, const char *name)
 {
-	static char path[300];
-
-	snprintf(path, sizeof(path), "%s/%s", folder, name);
-	return path;
+	return !faccessat(link->directory, name, F_OK, 0);
 }
 
-static bool exists(const char *name)
-{
-	return !access(path_of(name), F_OK);
-}
-
-/* The size of a file is a number that all see. */
-static uint64_t number_in(const char *name)
+/* The size of a file is a number that all hosts see. */
+static uint64_t number_in(const struct link *link, const char *name)
 {
 	struct stat status;
 
-	return stat(path_of(name), &status) ? 0 : status.st_size;
+	return fstatat(link->directory, name, &status, 0) ? 0 : status.st_size;
 }
 
-static void set_number(const char *name, uint64_t number)
+static void set_number(const struct link *link, const char *name, uint64_t number)
 {
-	int fd = open(path_of(name), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+	int fd = openat(link->directory, name, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 
 	if (ftruncate(fd, number))
 		abort();
 	close(fd);
 }
 
-static bool is_cut(void)
+static uint64_t generation_of(const struct link *link)
 {
-	return exists("cut");
+	return number_in(link, "generation") + 1;
 }
 
-/* Reads the entry at file offset *@at into value[], and advances the offset. */
-static bool read_value(uint64_t *at, uint32_t *size)
+/* Moves @at over one entry, which is copied to @value unless that is NULL. */
+static bool advance(const struct link *link, struct position *at, void *value, uint32_t *size)
 {
-	if (pread(log_fd, size, sizeof(*size), *at) != sizeof(*size) ||
-	    pread(log_fd, value, *size, *at + sizeof(*size)) != (ssize_t)*size)
+	if (pread(link->log, size, sizeof(*size), at->offset) != sizeof(*size))
 		return false;
-	*at += sizeof(*size) + *size;
+	if (value && (*size > PAXOS_VALUE_MAX ||
+		      pread(link->log, value, *size, at->offset + sizeof(*size)) != (ssize_t)*size))
+		return false;
+	at->offset += sizeof(*size) + *size;
+	at->slot++;
 	return true;
 }
 
-/* How many slots there are; @offset goes behind the @through-th. */
-static uint64_t count_slots(void)
+static uint64_t count_slots(struct link *link)
 {
-	struct stat status;
+	uint64_t generation = generation_of(link);
 	uint32_t size;
 
-	fstat(log_fd, &status);
-	while (offset < (uint64_t)status.st_size &&
-	       pread(log_fd, &size, sizeof(size), offset) == sizeof(size)) {
-		offset += sizeof(size) + size;
-		slots++;
+	if (generation != link->generation) {
+		link->generation = generation;
+		link->end = (struct position){ 0 };
+		link->read = link->end;
+		link->reading = false;
 	}
-	return slots;
+	while (advance(link, &link->end, NULL, &size))
+		;
+	return link->end.slot;
 }
 
-static void pull(void)
+static bool poll_add(const struct link *link, int fd)
 {
-	static uint64_t at, at_slot;
-	uint32_t size;
+	struct epoll_event event = { .events = EPOLLIN };
 
-	if (!following || pulling || call_under_way() || log_check())
+	return !epoll_ctl(link->poll, EPOLL_CTL_ADD, fd, &event);
+}
+
+int link_open(struct link **opened, const char *group, char problem[IPC_PROBLEM_MAX])
+{
+	struct link *link = must(calloc(1, sizeof(*link)));
+	char address[64], path[PATH_MAX];
+
+	call_setting("bind", address, sizeof(address));
+	link->node = address[strlen(address) - 1] - '0';
+	snprintf(link->claim, sizeof(link->claim), "claim%u", link->node);
+	snprintf(path, sizeof(path), "../%s/log", group);
+	link->log = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+	link->news = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
+	link->bell = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+	link->poll = epoll_create1(EPOLL_CLOEXEC);
+	link->directory = -1;
+	if (inotify_add_watch(link->news, path, IN_MODIFY) >= 0) {
+		*strrchr(path, '/') = '\0';
+		link->directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	}
+	if (link->directory < 0 || !poll_add(link, link->news) || !poll_add(link, link->bell)) {
+		snprintf(problem, IPC_PROBLEM_MAX, "cannot open the fake log: %m");
+		link_close(link);
+		return -EIO;
+	}
+	*opened = link;
+	return 0;
+}
+
+void link_close(struct link *link)
+{
+	if (!link)
 		return;
-	pulling = true;
-	if (at_slot > last)
-		at = at_slot = 0;
-	while (following && read_value(&at, &size)) {
-		if (++at_slot <= last)
-			continue;
-		events->entry(at_slot, size ? value : NULL, size);
-		last = at_slot;
-	}
-	pulling = false;
+	close(link->directory);
+	close(link->log);
+	close(link->poll);
+	close(link->news);
+	close(link->bell);
+	free(link);
 }
 
-static void on_news(int fd, void *user, int mask)
+const char *link_error(struct link *link, int error)
+{
+	(void)link;
+	return error == -EAGAIN ? "the group is starting" : strerror(-error);
+}
+
+bool link_outdated(struct link *link)
+{
+	(void)link;
+	return false;
+}
+
+int link_fd(struct link *link)
+{
+	return link->poll;
+}
+
+int link_receive(struct link *link, const struct link_events *events, int timeout_ms)
 {
 	char buffer[4096];
+	eventfd_t rings;
 
-	(void)user;
-	(void)mask;
-	if (call_under_way())
-		return;
-	while (read(fd, buffer, sizeof(buffer)) > 0)
-		;
-	pull();
-}
+	if (timeout_ms)
+		epoll_wait(link->poll, &(struct epoll_event){ 0 }, 1, timeout_ms);
+	if (link->answers)
+		eventfd_read(link->bell, &rings);
+	/* A callback may queue further answers, which wait for the next call. */
+	for (unsigned int count = link->answers; count; count--) {
+		struct answer answer = link->answer[0];
 
-const char *log_open(struct redis_ctx *ctx, const char *name, const struct log_events *handlers)
-{
-	char address[64];
-	const char *path;
-
-	(void)ctx;
-	call_setting("bind", address, sizeof(address));
-	node = address[strlen(address) - 1] - '0';
-	events = handlers;
-	snprintf(folder, sizeof(folder), "%s", name);
-	path = path_of("log");
-	log_fd = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-	news = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
-	if (log_fd < 0 || inotify_add_watch(news, path, IN_MODIFY) < 0)
-		return strerror(errno);
-	redis.event_loop_add(news, REDIS_READABLE, on_news, NULL);
-	return NULL;
-}
-
-static uint64_t trimmed(void)
-{
-	return number_in("trimmed");
-}
-
-const char *log_check(void)
-{
-	static uint64_t generation = UINT64_MAX;
-	uint64_t before = generation;
-
-	if (exists("starting"))
-		return "the group is starting";
-	generation = number_in("generation");
-	if (before == UINT64_MAX || before == generation)
-		return NULL;
-	slots = 0;
-	offset = 0;
-	events->restarted();
-	return "the group was restarted";
-}
-
-bool log_read(uint64_t from, uint64_t count,
-	      void (*visit)(void *context, uint64_t slot, const void *value, size_t size),
-	      void *context)
-{
-	uint64_t at = 0;
-	uint32_t size;
-
-	for (uint64_t slot = 1; slot < from + count; slot++) {
-		if (!read_value(&at, &size))
-			return false;
-		if (slot >= from)
-			visit(context, slot, size ? value : NULL, size);
+		memmove(link->answer, link->answer + 1, --link->answers * sizeof(answer));
+		if (answer.refusal)
+			events->refused(events->context, answer.ticket, answer.refusal,
+					link_error(link, answer.refusal));
+		else
+			events->result(events->context, answer.ticket, &answer.result);
 	}
-	return from > trimmed();
+	if (read(link->news, buffer, sizeof(buffer)) > 0)
+		events->learned(events->context, count_slots(link));
+	return 0;
 }
 
-bool log_end(uint64_t *slot)
+static int refusal(const struct link *link, uint64_t generation)
 {
-	*slot = count_slots();
-	return !is_cut();
+	return generation && generation != generation_of(link) ? -EIDRM : 0;
 }
 
-static const char *claim_file(void)
+static struct answer *queue_answer(struct link *link, uint64_t generation, uint32_t *ticket)
 {
-	static char name[32];
+	struct answer *answer = &link->answer[link->answers];
 
-	snprintf(name, sizeof(name), "claim%u", node);
-	return name;
+	if (link->answers == ANSWERS_MAX)
+		return NULL;
+	link->answers++;
+	*ticket = ++link->tickets;
+	*answer = (struct answer){ .ticket = *ticket, .refusal = refusal(link, generation) };
+	eventfd_write(link->bell, 1);
+	return answer;
 }
 
-void log_claim(uint64_t slot)
+/* Returns the slot.  O_APPEND makes the write atomic, and leaves the file offset at its end. */
+static uint64_t append(struct link *link, const void *value, uint32_t size)
 {
-	bool full = exists("full");
+	const struct iovec entry[] = { { &size, sizeof(size) }, { (void *)value, size } };
+	uint64_t end;
 
-	if (!full)
-		set_number(claim_file(), slot);
-	events->claimed(full ? "too many claims" : NULL);
+	count_slots(link);
+	if (writev(link->log, entry, 2) != (ssize_t)(sizeof(size) + size))
+		abort();
+	end = lseek(link->log, 0, SEEK_CUR);
+	while (link->end.offset < end && advance(link, &link->end, NULL, &size))
+		;
+	return link->end.slot;
 }
 
-static void identify(struct log_status *status)
+int link_propose(struct link *link, const struct ipc_proposal *proposal, uint64_t generation,
+		 uint32_t *ticket)
+{
+	struct answer *answer = queue_answer(link, generation, ticket);
+
+	if (!answer)
+		return -ENOBUFS;
+	if (answer->refusal)
+		return 0;
+	answer->result.cookie = proposal->cookie;
+	if (exists(link, "cut"))
+		answer->result.error = EHOSTUNREACH;
+	else if (exists(link, "stalled"))
+		answer->result.error = ETIMEDOUT;
+	else
+		answer->result.slot = append(link, proposal->value, proposal->length);
+	return 0;
+}
+
+static void execute(struct link *link, const struct link_request *request,
+		    struct ipc_result *result)
+{
+	if (request->command == LINK_BARRIER) {
+		result->slot = count_slots(link);
+		result->error = exists(link, "cut") ? EHOSTUNREACH : 0;
+	} else if (request->command == LINK_TRIM) {
+		if (request->slot > number_in(link, "trimmed"))
+			set_number(link, "trimmed", request->slot);
+	} else if (request->command == LINK_CLAIM && exists(link, "full")) {
+		result->error = ENOSPC;
+		strcpy(result->message, "too many claims");
+	} else if (request->command == LINK_CLAIM) {
+		set_number(link, link->claim, request->slot);
+	}
+}
+
+int link_request(struct link *link, const struct link_request *request, uint32_t *ticket)
+{
+	struct answer *answer = queue_answer(link, request->generation, ticket);
+
+	if (!answer)
+		return -ENOBUFS;
+	if (!answer->refusal)
+		execute(link, request, &answer->result);
+	return 0;
+}
+
+int link_call(struct link *link, const struct link_request *request, struct ipc_result *result)
+{
+	int error = refusal(link, request->generation);
+
+	memset(result, 0, sizeof(*result));
+	if (!error)
+		execute(link, request, result);
+	return error;
+}
+
+static void identify(const struct link *link, struct ipc_status *status)
 {
 	struct ipc_lineage *lineage = &status->lineage;
-	uint64_t cluster = number_in("cluster"), id = number_in("id");
-	uint64_t ancestor = number_in("ancestor");
+	uint64_t cluster = number_in(link, "cluster"), id = number_in(link, "id");
+	uint64_t ancestor = number_in(link, "ancestor");
 
 	memcpy(status->cluster, &cluster, sizeof(cluster));
-	lineage->known = exists("id");
+	lineage->known = exists(link, "id");
 	memcpy(lineage->id, &id, sizeof(id));
-	lineage->ancestors = exists("ancestor");
+	lineage->ancestors = exists(link, "ancestor");
 	memcpy(lineage->ancestor[0].id, &ancestor, sizeof(ancestor));
-	lineage->ancestor[0].through = number_in("through");
+	lineage->ancestor[0].through = number_in(link, "through");
 }
 
-const char *log_status(struct log_status *status)
+int link_status(struct link *link, struct ipc_status *status)
 {
 	memset(status, 0, sizeof(*status));
-	identify(status);
-	status->has_claims = true;
-	status->claimed = exists(claim_file());
-	status->claim = number_in(claim_file());
-	status->ready = !is_cut();
-	status->state = "ok";
-	status->node = node;
-	status->leader = status->node;
+	identify(link, status);
+	status->version = PAXOS_VERSION_CODE;
+	status->claims = exists(link, link->claim);
+	strcpy(status->claim[0].name, CLAIM_NAME);
+	status->claim[0].slot = number_in(link, link->claim);
+	status->state = PAXOS_STATE_OK;
+	status->node = link->node;
+	status->leader = link->node;
 	status->voters = HOSTS;
-	status->first = trimmed() + 1;
-	status->chosen = count_slots();
+	status->first = number_in(link, "trimmed") + 1;
+	status->chosen = count_slots(link);
+	status->durable = status->chosen;
+	status->delivered = status->chosen;
 	for (unsigned int host = 1; host <= HOSTS; host++) {
-		struct sockaddr_in *peer = &status->peer[status->peers].v4;
+		struct ipc_peer *peer = &status->peer[status->peers];
 
-		if (host == status->node)
+		if (host == link->node)
 			continue;
-		peer->sin_family = AF_INET;
-		peer->sin_addr.s_addr = htonl(0x7f000000 + host);
+		peer->node = host;
+		peer->address.v4.sin_family = AF_INET;
+		peer->address.v4.sin_addr.s_addr = htonl(0x7f000000 + host);
 		status->peers++;
 	}
-	return NULL;
+	return 0;
 }
 
-static void tell_trimmed(void *user)
+static int read_entries(struct link *link, uint64_t from, uint64_t count,
+			const struct ipc_reader *reader)
 {
-	(void)user;
-	events->trimmed();
-}
+	struct position at = link->read.slot < from ? link->read : (struct position){ 0 };
+	unsigned char value[PAXOS_VALUE_MAX];
+	struct ipc_entry entry = { .value = value };
+	uint32_t size;
+	int stop = 0;
 
-void log_follow(uint64_t slot)
-{
-	last = slot;
-	following = slot >= trimmed();
-	if (following)
-		pull();
-	else
-		redis.event_loop_one_shot(tell_trimmed, NULL);
-}
-
-void log_pause(void)
-{
-	following = false;
-}
-
-bool log_has_room(void)
-{
-	return true;
-}
-
-struct refusal {
-	uint64_t number;
-};
-
-static void refuse(void *user)
-{
-	struct refusal *refusal = user;
-
-	events->refused(refusal->number, "no quorum");
-	free(refusal);
-}
-
-void log_propose(uint64_t number, struct bytes *bytes)
-{
-	uint32_t size = bytes->size;
-	unsigned char whole[sizeof(size) + sizeof(value)];
-
-	if (is_cut()) {
-		struct refusal *refusal = malloc(sizeof(*refusal));
-
-		refusal->number = number;
-		redis.event_loop_one_shot(refuse, refusal);
-		bytes_free(bytes);
-		return;
+	while (at.slot + 1 < from && advance(link, &at, NULL, &size))
+		;
+	while (!stop && (!count || at.slot + 1 < from + count) &&
+	       advance(link, &at, value, &size)) {
+		entry.slot = at.slot;
+		entry.type = size ? PAXOS_ENTRY_VALUE : PAXOS_ENTRY_NOOP;
+		entry.length = size;
+		stop = reader->entry(reader->context, &entry);
 	}
-	memcpy(whole, &size, sizeof(size));
-	memcpy(whole + sizeof(size), bytes->at, size);
-	flock(log_fd, LOCK_EX);
-	if (write(log_fd, whole, sizeof(size) + size) < 0)
-		abort();
-	flock(log_fd, LOCK_UN);
-	bytes_free(bytes);
+	link->read = at;
+	link->reading = true;
+	return stop;
 }
 
-void log_chosen(uint64_t number)
+/* The hosts share one trim point, so it does not affect a host that is already following. */
+int link_learn(struct link *link, uint64_t from, uint64_t count, const struct ipc_reader *reader)
 {
-	(void)number;
+	struct ipc_log log = { .first = number_in(link, "trimmed") + 1 };
+	int stop;
+
+	log.chosen = count_slots(link);
+	log.generation = link->generation;
+	if (exists(link, "starting"))
+		return -EAGAIN;
+	from = from ?: log.first;
+	if (from < log.first && !(link->reading && from > link->read.slot))
+		return -ESTALE;
+	stop = reader->head ? reader->head(reader->context, &log) : 0;
+	if (stop || from > log.chosen + 1 || !reader->entry)
+		return stop;
+	return read_entries(link, from, count, reader);
 }
 
-static void grant(void *user)
+/* The Redis module uses no channel. */
+int link_listen(struct link *link, const char *channel)
 {
-	(void)user;
-	if (is_cut())
-		events->denied("no quorum");
-	else
-		events->granted(barrier);
-	pull();
+	(void)link;
+	(void)channel;
+	return -EOPNOTSUPP;
 }
 
-void log_barrier(void)
+int link_send(struct link *link, const char *channel, uint16_t node, const void *data, size_t size)
 {
-	barrier = count_slots();
-	redis.event_loop_one_shot(grant, NULL);
-}
-
-void log_trim(uint64_t slot)
-{
-	if (slot > trimmed())
-		set_number("trimmed", slot);
-}
-
-const char *log_snapshot_installed(uint64_t slot)
-{
-	(void)slot;
-	return NULL;
+	(void)node;
+	(void)data;
+	(void)size;
+	return link_listen(link, channel);
 }

@@ -23,31 +23,32 @@ override CFLAGS += -std=gnu11 $(WARNINGS) -fstack-protector-strong -D_FORTIFY_SO
 override CPPFLAGS += -D_GNU_SOURCE -I../../include/uapi -I../../include \
 	$(shell $(PKG_CONFIG) --cflags libnl-genl-3.0)
 # From the environment they come with what ../Makefile added for a program.
-override LDFLAGS := $(filter-out -pie,$(LDFLAGS)) -shared -Wl,-z,relro,-z,now,-z,defs -pthread
+override LDFLAGS := $(filter-out -pie,$(LDFLAGS)) -shared -Wl,-z,relro,-z,now,-z,defs -pthread \
+	-Wl,--exclude-libs,ALL,--gc-sections
 LDLIBS := $(shell $(PKG_CONFIG) --libs libnl-genl-3.0)
 
-# The tool's way to the kernel is the module's as well.
-shared := $(patsubst ../lib/%.c,build/lib_%.o,$(wildcard ../lib/*.c))
-objects := $(patsubst %.c,build/%.o,$(filter-out log/log.c,$(wildcard *.c */*.c)))
+library := ../lib/libpaxos.a
+objects := $(patsubst %.c,build/%.o,$(wildcard *.c */*.c))
 
-.PHONY: all install clean
+.PHONY: all install clean FORCE
 
 all: paxos.so
 
-paxos.so: $(objects) build/log/log.o $(shared)
+paxos.so: $(objects) $(library)
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS)
 
-standin.so: $(objects) build/standin.o build/lib_address.o build/lib_clock.o build/lib_history.o build/lib_number.o
+# standin.o defines the functions of lib/log/link.h, so the linker leaves out the library's.
+standin.so: $(objects) build/standin.o $(library)
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^
+
+$(library): FORCE
+	$(MAKE) -C $(@D) $(@F)
 
 build/standin.o: ../../tests/redis/standin.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
 build/%.o: %.c | build
 	@mkdir -p $(@D)
-	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
-
-build/lib_%.o: ../lib/%.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
 build:

@@ -3,7 +3,7 @@
  * redis-server --loadmodule paxos.so GROUP: the server's data are what the group's log comes to, on
  * every host that does so.
  *
- * The way of a command: filter.c, request.c, outbox.c, log.c, and back by run.c; of a read: read.c.
+ * The way of a command: filter.c, request.c, write.c, log.c, and back by run.c; of a read: read.c.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,7 +23,7 @@
 #include "info.h"
 #include "clients/keys.h"
 #include "log/log.h"
-#include "log/outbox.h"
+#include "log/write.h"
 #include "commands/payload.h"
 #include "clients/pipelines.h"
 #include "log/read.h"
@@ -147,8 +147,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		.entry = run_entry,
 		.granted = read_granted,
 		.denied = read_denied,
-		.refused = outbox_refused,
-		.unknown = outbox_unknown,
+		.interrupted = read_interrupted,
+		.failed = write_failed,
 		.trimmed = away_too_long,
 		.restarted = guard_suspend,
 		.claimed = claim_answered,
@@ -167,17 +167,16 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	call_open(ctx);
 	why = conflict(ctx);
 	if (!why)
-		why = log_open(ctx, options.group, &events);
+		why = log_open(options.group, &events) ?: write_open();
 	if (why)
 		return refuse(ctx, why);
 	read_local = options.local;
 	claim_open(options.keep);
 	guard_trust(options.trusted);
 	client_open();
-	outbox_open();
 	turn_open(ctx);
 	keys_open(ctx);
-	session_open(ctx);
+	sessions_open(ctx);
 	if (open_commands(ctx) || info_open(ctx) ||
 	    snapshot_open(ctx) || saving_open(ctx) || filter_open(ctx))
 		return refuse(ctx, "cannot register the module's commands and data type");

@@ -12,7 +12,7 @@
 #include "../log/entry.h"
 #include "../log/log.h"
 #include "memory.h"
-#include "../log/outbox.h"
+#include "../log/write.h"
 #include "../log/read.h"
 #include "request.h"
 #include "../commands/script.h"
@@ -77,7 +77,7 @@ void request_send(struct redis_ctx *ctx, struct bytes *operation)
 		bytes_free(operation);
 		return;
 	}
-	outbox_add(client, operation);
+	write_add(client, operation);
 	turn_has_work();
 }
 
@@ -107,7 +107,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	}
 	if (command->waits_for && argc > 2)
 		waiting_begin(client, command, argv, argc, &operation);
-	outbox_add(client, &operation);
+	write_add(client, &operation);
 	turn_has_work();
 	return REDIS_OK;
 }

@@ -62,7 +62,7 @@ static void on_client(struct redis_ctx *ctx, struct redis_event event, uint64_t 
 	free(session);
 }
 
-void session_open(struct redis_ctx *ctx)
+void sessions_open(struct redis_ctx *ctx)
 {
 	redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_CLIENT, 1 }, on_client);
 }

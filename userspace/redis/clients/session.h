@@ -26,7 +26,7 @@ struct session {
 	struct session *next;
 };
 
-void session_open(struct redis_ctx *ctx);
+void sessions_open(struct redis_ctx *ctx);
 /* NULL: there is none. */
 struct session *session_find(struct redis_ctx *ctx);
 struct session *session_make(struct redis_ctx *ctx);

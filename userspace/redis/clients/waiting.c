@@ -14,7 +14,7 @@
 
 #include "../server/host.h"
 #include "../server/call.h"
-#include "../log/outbox.h"
+#include "../log/write.h"
 #include "queues.h"
 #include "../log/turn.h"
 #include "waiting.h"
@@ -290,7 +290,7 @@ static void try(struct waiter *waiter)
 
 	become(waiter, TRYING);
 	bytes_put(&operation, waiter->operation.at, waiter->operation.size);
-	outbox_add(waiter->client, &operation);
+	write_add(waiter->client, &operation);
 }
 
 static bool is_stream(const struct queue *queue)

@@ -21,7 +21,7 @@
 #include "deadline.h"
 #include "../log/entry.h"
 #include "../log/log.h"
-#include "../log/outbox.h"
+#include "../log/write.h"
 #include "../log/run.h"
 
 #define OTHERS_MS 3000		/* that who does not lead leaves to the leader */
@@ -272,7 +272,7 @@ static void propose_fields(const struct due *due)
 	bytes_put_u32(&operation, OPERATION_EXPIRE_FIELDS);
 	bytes_put_u32(&operation, due->database);
 	hash_put(&operation, due->fields);
-	outbox_add(NULL, &operation);
+	write_add(NULL, &operation);
 }
 
 static void propose_key(const struct due *due)
@@ -285,7 +285,7 @@ static void propose_key(const struct due *due)
 	bytes_put_u32(&operation, due->database);
 	bytes_put_u64(&operation, due->stored);
 	bytes_put_block(&operation, text, size);
-	outbox_add(NULL, &operation);
+	write_add(NULL, &operation);
 }
 
 static void look_who_leads(void)

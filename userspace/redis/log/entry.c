@@ -8,30 +8,18 @@
 #include "../server/host.h"
 #include "entry.h"
 
-void entry_put_head(struct bytes *bytes, const struct entry_head *head)
-{
-	bytes_put_u32(bytes, ENTRY_MAGIC);
-	bytes_put_u32(bytes, head->kind);
-	bytes_put_u64(bytes, head->origin);
-	bytes_put_u64(bytes, head->number);
-	bytes_put_u64(bytes, head->clock_ms);
-	bytes_put_u32(bytes, head->count);
-	bytes_put_u32(bytes, head->part);
-}
+const struct entry_format entry_format = {
+	.magic = 0x31525850,	/* "PXR1" */
+	.parts_max = 65536,	/* 2 GiB */
+};
 
-bool entry_read_head(struct reader *reader, struct entry_head *head)
+/* Every host must skip the same entries, and version 0.1.0 knows only these two kinds. */
+bool entry_is_ours(const void *value, size_t size, struct entry_head *head)
 {
-	if (read_u32(reader) != ENTRY_MAGIC)
-		return false;
-	head->kind = read_u32(reader);
-	head->origin = read_u64(reader);
-	head->number = read_u64(reader);
-	head->clock_ms = read_u64(reader);
-	head->count = read_u32(reader);
-	head->part = read_u32(reader);
-	if (head->kind == ENTRY_PART && head->part >= head->count)
-		return false;
-	return !reader->bad && (head->kind == ENTRY_OPERATIONS || head->kind == ENTRY_PART);
+	struct reader reader = { .at = value, .left = size };
+
+	return value && entry_read_head(&reader, &entry_format, head) &&
+	       (head->kind == ENTRY_BATCH || head->kind == ENTRY_PART);
 }
 
 void entry_put_command(struct bytes *bytes, int database, struct redis_string **argv, int argc)

@@ -5,34 +5,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "../../lib/log/entry.h"
 #include "../server/api.h"
 #include "../server/bytes.h"
 
-/*
- * What a value of the log holds: a head, and then either operations, one after the other, or a
- * part of a value that is too long for one slot.  All numbers are little-endian.
- */
-#define ENTRY_MAGIC 0x31525850	/* "PXR1": another format gets another number */
+/* Each value in the library's envelope is one operation.  All numbers are little-endian. */
+extern const struct entry_format entry_format;
 
-enum entry_kind {
-	ENTRY_OPERATIONS = 1,
-	ENTRY_PART = 2,
-};
-
-struct entry_head {
-	enum entry_kind kind;
-	uint64_t origin;	/* the server's process that proposed it, a random number */
-	uint64_t number;	/* of its proposals, from 1 */
-	int64_t clock_ms;	/* of its host: since 1970 */
-	uint32_t count;		/* operations; or parts */
-	uint32_t part;		/* which of them this is, from 0 */
-};
-
-#define ENTRY_HEAD_BYTES 40
-
-void entry_put_head(struct bytes *bytes, const struct entry_head *head);
-/* False: it is not of this module, or broken. */
-bool entry_read_head(struct reader *reader, struct entry_head *head);
+/* False unless @value, which may be NULL, is an entry of this module. */
+bool entry_is_ours(const void *value, size_t size, struct entry_head *head);
 
 enum operation {
 	/* Both begin with what scripts may do: access.h. */

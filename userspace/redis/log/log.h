@@ -7,16 +7,13 @@
 #include <stdint.h>
 
 #include "../../lib/ipc.h"
-#include "../server/api.h"
-#include "../server/bytes.h"
 
 /*
  * The group's log, as the rest of the module sees it.  All of it is called, and calls, in the
  * server's main thread.
  */
 
-/* Values without an outcome: of one client the kernel knows the newest PAXOS_CLIENT_WINDOW. */
-#define LOG_WINDOW 8
+#define LOG_TIMEOUT_MS 5000	/* of a write or a barrier */
 
 struct log_events {
 	/* Slot after slot, none left out; @value NULL: there is none in it. */
@@ -25,10 +22,10 @@ struct log_events {
 	void (*granted)(uint64_t slot);
 	/* It was not, for this reason. */
 	void (*denied)(const char *why);
-	/* Proposal @number was not chosen, and never will be. */
-	void (*refused)(uint64_t number, const char *why);
-	/* Nobody knows what becomes of it, for long already; it is proposed on. */
-	void (*unknown)(uint64_t number);
+	/* The group was restarted meanwhile, so a new barrier is needed. */
+	void (*interrupted)(void);
+	/* Proposal @number ended.  -ETIMEDOUT: its outcome is unknown; else it is never chosen. */
+	void (*failed)(uint64_t number, int error, const char *why);
 	/* The slot after the last entry is trimmed: only a snapshot helps. */
 	void (*trimmed)(void);
 	/* The group was restarted, possibly with a different log. */
@@ -36,8 +33,6 @@ struct log_events {
 	/* The outcome of log_claim(): NULL once the claim is durable, or why it failed. */
 	void (*claimed)(const char *why);
 };
-
-#define LOG_PEERS_MAX 30
 
 struct log_status {
 	unsigned int node;
@@ -55,42 +50,37 @@ struct log_status {
 	uint64_t snapshot;
 	uint64_t first;			/* slot that is there */
 	uint64_t chosen;
-	uint64_t durable;		/* a log that is full is trimmed no further */
 	unsigned int filled;		/* percent of the room for values here; 100: none is left */
-	unsigned int rank;		/* so many of the peers have lower ids */
 	unsigned int voters;
-	unsigned int peers;
-	union address peer[LOG_PEERS_MAX];
+	struct ipc_status kernel;	/* the reply that the other fields come from */
 };
 
 /* NULL, or what is wrong and what to do. */
-const char *log_open(struct redis_ctx *ctx, const char *group, const struct log_events *events);
+const char *log_open(const char *group, const struct log_events *events);
 const char *log_status(struct log_status *status);
 /* Raises the restarted event if it is due.  NULL, or why the log cannot be read. */
 const char *log_check(void);
 /* Passes @count entries to @visit without applying them.  False: some could not be read. */
 bool log_read(uint64_t from, uint64_t count,
-	      void (*visit)(void *context, uint64_t slot, const void *value, size_t size),
+	      int (*visit)(void *context, uint64_t slot, const void *value, size_t size),
 	      void *context);
 /* Waits briefly for a barrier: no host has applied a slot after *@slot.  False: it failed. */
 bool log_end(uint64_t *slot);
-/* Entries come from now on, the first is that after slot @last. */
+/* Delivers the slots after @last, and sends proposals. */
 void log_follow(uint64_t last);
-/* None come until log_follow(). */
+/* Stops both until log_follow(). */
 void log_pause(void);
+bool log_following(void);
+/* For the outbox. */
+struct session *log_session(void);
 
-/* Fewer than LOG_WINDOW proposals have no outcome yet. */
-bool log_has_room(void);
-/* Proposes @value, and takes it; numbers go up by one.  Beyond the window it waits its turn. */
-void log_propose(uint64_t number, struct bytes *value);
-/* It came as an entry. */
-void log_chosen(uint64_t number);
 /* One at a time: until it was granted or denied. */
 void log_barrier(void);
 
-/* Protects every slot after @slot from automatic trimming. */
+/* Protects every slot after @slot from automatic trimming.  One at a time. */
 void log_claim(uint64_t slot);
-void log_trim(uint64_t slot);
+/* False if the trim has to be requested again later. */
+bool log_trim(uint64_t slot);
 /* NULL, or why not; waits for the kernel. */
 const char *log_snapshot_installed(uint64_t slot);
 

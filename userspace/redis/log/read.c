@@ -145,6 +145,11 @@ void read_granted(uint64_t slot)
 	read_all();
 }
 
+void read_interrupted(void)
+{
+	move(&asked, &fresh);
+}
+
 void read_denied(const char *why)
 {
 	char text[256];

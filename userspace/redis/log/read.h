@@ -25,5 +25,6 @@ void read_all(void);
 /* For struct log_events. */
 void read_granted(uint64_t slot);
 void read_denied(const char *why);
+void read_interrupted(void);
 
 #endif

@@ -7,16 +7,17 @@
  */
 #include <stdlib.h>
 
+#include "../../lib/log/batch.h"
 #include "../clients/access.h"
 #include "../server/call.h"
+#include "../server/host.h"
 #include "../commands/deadline.h"
 #include "entry.h"
 #include "../commands/hash.h"
-#include "outbox.h"
-#include "parts.h"
 #include "read.h"
 #include "run.h"
 #include "sets.h"
+#include "write.h"
 #include "../snapshot/source.h"
 #include "../clients/transaction.h"
 #include "../clients/waiting.h"
@@ -78,58 +79,36 @@ static void run_operation(struct client *client, struct reader *reader)
 	exit(1);
 }
 
-static void run_operations(const struct entry_head *head, struct reader *reader,
-			   struct sent *sent)
+static void run_batch(struct batch *batch)
 {
-	for (uint32_t i = 0; i < head->count;) {
+	for (uint32_t i = 0; i < batch->count;) {
 		struct reader operation = { 0 };
-		uint32_t sets = sets_run(reader, head->count - i, sent, i);
+		uint32_t sets = sets_run(batch, i);
 
 		i += sets;
 		if (sets)
 			continue;
-		operation.at = (const unsigned char *)read_block(reader, &operation.left);
-		if (!operation.at)
-			return;
-		run_operation(outbox_client(sent, i++), &operation);
+		operation.at = (const unsigned char *)read_block(&batch->values, &operation.left);
+		run_operation(batch_request(batch, i++), &operation);
 	}
-}
-
-static void run_value(const void *value, size_t size)
-{
-	struct reader reader = { .at = value, .left = size };
-	struct bytes whole = { 0 };
-	struct entry_head head;
-	struct sent *sent;
-	uint64_t number;
-
-	if (!entry_read_head(&reader, &head)) {
-		redis.log(call_ctx, "notice", "paxos: skipping slot %llu: not a Redis command",
-			  (unsigned long long)run.slot);
-		return;
-	}
-	run.clock_ms = head.clock_ms;
-	number = head.number;
-	outbox_learned(head.origin, number);
-	if (head.kind == ENTRY_PART) {
-		if (!parts_take(&head, &reader, &whole))
-			return;
-		reader = (struct reader){ .at = whole.at, .left = whole.size };
-		head.count = 1;
-	}
-	sent = outbox_take(head.origin, number);
-	run_operations(&head, &reader, sent);
-	if (sent)
-		outbox_free(sent);
-	bytes_free(&whole);
 }
 
 void run_entry(uint64_t slot, const void *value, size_t size)
 {
+	struct entry_head head;
+	bool ours = entry_is_ours(value, size, &head);
+	struct batch batch;
+
 	run.slot = slot;
 	source_note(slot, value, size);
-	parts_drop_old();
-	if (value)
-		run_value(value, size);
+	if (batch_open(&batch, &write_outbox, &run.parts, slot, ours ? value : NULL, size))
+		must(NULL);
+	if (value && (!ours || batch.foreign))
+		redis.log(call_ctx, "notice", "paxos: skipping slot %llu: not a Redis command",
+			  (unsigned long long)slot);
+	if (ours)
+		run.clock_ms = head.clock_ms;
+	run_batch(&batch);
+	batch_close(&batch);
 	read_all();
 }

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "../../lib/log/parts.h"
 #include "../server/api.h"
 #include "../server/bytes.h"
 
@@ -14,6 +15,7 @@ extern struct run {
 	uint64_t slot;		/* the last that was executed, or is now */
 	int64_t clock_ms;	/* of its host, since 1970 */
 	bool full;		/* OPERATION_FULL */
+	struct parts parts;	/* of operations that are not complete yet */
 } run;
 
 /* Runs the next command of an operation.  NULL: there is none that is whole. */

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "../server/call.h"
+#include "../clients/client.h"
 #include "../clients/command.h"
 #include "entry.h"
 #include "sets.h"
@@ -54,21 +55,21 @@ static void answer(struct client *client, struct redis_reply *reply)
 	client_refuse(client, text);
 }
 
-uint32_t sets_run(struct reader *reader, uint32_t left, const struct sent *sent, uint32_t first)
+uint32_t sets_run(struct batch *batch, uint32_t first)
 {
 	/* Who has renamed it has each run alone. */
 	uint32_t most = command_look("mset", 4) ? SETS_MAX : 1, count = 0;
 	struct redis_string *argv[1 + 2 * SETS_MAX];
-	struct reader next = *reader;
+	struct reader next = batch->values;
 	struct redis_reply *reply;
 	struct set set, before = { 0 };
 
-	while (count < left && count < most && read_set(&next, &set) &&
+	while (first + count < batch->count && count < most && read_set(&next, &set) &&
 	       (!count || set.database == before.database)) {
 		argv[1 + 2 * count] = redis.string(NULL, set.key, set.key_size);
 		argv[2 + 2 * count] = redis.string(NULL, set.value, set.value_size);
 		count++;
-		*reader = next;
+		batch->values = next;
 		before = set;
 	}
 	if (!count)
@@ -76,7 +77,7 @@ uint32_t sets_run(struct reader *reader, uint32_t left, const struct sent *sent,
 	argv[0] = count > 1 ? redis.string(NULL, "MSET", 4) : redis.string(NULL, before.name, 3);
 	reply = call_command(CALL_ENTRY, before.database, argv, 1 + 2 * count, false);
 	for (uint32_t i = first; i < first + count; i++)
-		answer(outbox_client(sent, i), reply);
+		answer(batch_request(batch, i), reply);
 	redis.free_reply(reply);
 	return count;
 }

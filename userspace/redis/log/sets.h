@@ -4,13 +4,9 @@
 
 #include <stdint.h>
 
-#include "../server/bytes.h"
-#include "outbox.h"
+#include "../../lib/log/batch.h"
 
-/*
- * Runs the SETs that come next, of @left operations, and answers who waits for them in @sent, from
- * the @first on.  Says how many they were.
- */
-uint32_t sets_run(struct reader *reader, uint32_t left, const struct sent *sent, uint32_t first);
+/* Runs the consecutive SETs that begin with operation @first of @batch.  Returns their number. */
+uint32_t sets_run(struct batch *batch, uint32_t first);
 
 #endif

@@ -7,7 +7,7 @@
  */
 #include <stdbool.h>
 
-#include "outbox.h"
+#include "write.h"
 #include "read.h"
 #include "turn.h"
 #include "../clients/waiting.h"
@@ -17,7 +17,7 @@ static bool awake, again;
 static void flush(void)
 {
 	waiting_flush();
-	outbox_flush();
+	write_flush();
 	read_flush();
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Bytes that grow, and a reader that does not read past them.
+ * Bytes that grow.
  */
 #include <endian.h>
 #include <stdlib.h>
@@ -43,43 +43,4 @@ void bytes_free(struct bytes *bytes)
 {
 	free(bytes->at);
 	memset(bytes, 0, sizeof(*bytes));
-}
-
-const char *read_bytes(struct reader *reader, size_t size)
-{
-	const unsigned char *at = reader->at;
-
-	if (reader->bad || size > reader->left) {
-		reader->bad = true;
-		return NULL;
-	}
-	reader->at += size;
-	reader->left -= size;
-	return (const char *)at;
-}
-
-uint32_t read_u32(struct reader *reader)
-{
-	const char *at = read_bytes(reader, sizeof(uint32_t));
-	uint32_t value = 0;
-
-	if (at)
-		memcpy(&value, at, sizeof(value));
-	return le32toh(value);
-}
-
-uint64_t read_u64(struct reader *reader)
-{
-	const char *at = read_bytes(reader, sizeof(uint64_t));
-	uint64_t value = 0;
-
-	if (at)
-		memcpy(&value, at, sizeof(value));
-	return le64toh(value);
-}
-
-const char *read_block(struct reader *reader, size_t *size)
-{
-	*size = read_u32(reader);
-	return read_bytes(reader, *size);
 }

@@ -6,6 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "../../lib/log/reader.h"
+
 /* Bytes that grow.  Numbers are little-endian, as in the log. */
 struct bytes {
 	unsigned char *at;
@@ -19,18 +21,5 @@ void bytes_put_u64(struct bytes *bytes, uint64_t value);
 /* A length and so many bytes. */
 void bytes_put_block(struct bytes *bytes, const void *from, size_t size);
 void bytes_free(struct bytes *bytes);
-
-/* Reads what anybody may have written: past the end there is nothing, and it is @bad. */
-struct reader {
-	const unsigned char *at;
-	size_t left;
-	bool bad;
-};
-
-uint32_t read_u32(struct reader *reader);
-uint64_t read_u64(struct reader *reader);
-/* NULL if there are not so many. */
-const char *read_bytes(struct reader *reader, size_t size);
-const char *read_block(struct reader *reader, size_t *size);
 
 #endif

@@ -19,7 +19,7 @@
 #include "guard.h"
 #include "header.h"
 #include "../log/log.h"
-#include "../log/outbox.h"
+#include "../log/write.h"
 #include "../log/read.h"
 #include "../log/run.h"
 #include "../commands/script.h"
@@ -154,7 +154,7 @@ static void install(struct redis_ctx *ctx, void *user)
 		return;
 	}
 	/* What clients wait for may be in there, or come later: nobody can tell them. */
-	outbox_all_unknown();
+	write_abandon();
 	snapshot_load();
 	script_begin();
 	redis.log(call_ctx, "notice", "paxos: loaded a peer's snapshot at slot %llu",
@@ -202,13 +202,13 @@ static void start(struct redis_ctx *ctx, void *user)
 	if (!resume(snapshot_slot()))
 		return;
 	why = log_status(&status);
-	if (!why && !status.peers)
+	if (!why && !status.kernel.peers)
 		why = "this group has no other node";
 	if (why) {
 		start_later(why);
 		return;
 	}
-	fetch.from = status.peer[turn++ % status.peers];
+	fetch.from = status.kernel.peer[turn++ % status.kernel.peers].address;
 	call_setting("port", port, sizeof(port));
 	/* At the same place in both kinds of address. */
 	fetch.from.v4.sin_port = htons(atoi(port));

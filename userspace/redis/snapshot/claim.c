@@ -12,12 +12,13 @@
 #include "snapshot.h"
 
 #define RETRY_MS 1000		/* after a failure */
-#define LOST_MS 15000		/* after a request that was never answered */
 
 static uint64_t kept;
+static bool in_flight;
 
 static struct claim {
 	bool held;
+	bool requested;		/* the request in flight is for the current data and group */
 	bool warned;		/* that the kernel module has no claims */
 	int64_t next_ms;	/* no new request before this time */
 	uint64_t trimmed;	/* snapshot slot for which a trim was requested */
@@ -45,11 +46,12 @@ void claim_answered(const char *why)
 {
 	bool reported = claim.problem[0];
 
-	if (!claim.next_ms)
-		return;		/* requested before claim_forget() */
+	in_flight = false;
+	if (!claim.requested)
+		return;
+	claim.requested = false;
 	if (!why) {
 		claim.held = true;
-		claim.next_ms = 0;
 		claim.problem[0] = '\0';
 		return;
 	}
@@ -71,9 +73,10 @@ static void run_unclaimed(const struct log_status *status)
 static void set_claim(const struct log_status *status, uint64_t slot)
 {
 	claim.held &= status->claimed;
-	if ((claim.held && status->claim == slot) || clock_steady_ms() < claim.next_ms)
+	if (in_flight || (claim.held && status->claim == slot) || clock_steady_ms() < claim.next_ms)
 		return;
-	claim.next_ms = clock_steady_ms() + LOST_MS;
+	in_flight = true;
+	claim.requested = true;
 	log_claim(slot);
 }
 
@@ -88,8 +91,7 @@ void claim_update(const struct log_status *status)
 		set_claim(status, slot);
 	else
 		run_unclaimed(status);
-	if (slot > kept && slot != claim.trimmed && slot - kept <= status->chosen) {
+	if (slot > kept && slot != claim.trimmed && slot - kept <= status->chosen &&
+	    log_trim(slot - kept))
 		claim.trimmed = slot;
-		log_trim(slot - kept);
-	}
 }

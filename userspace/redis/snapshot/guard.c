@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "../clients/command.h"
-#include "../log/outbox.h"
+#include "../log/write.h"
 #include "../log/read.h"
 #include "../log/run.h"
 #include "../server/call.h"
@@ -94,7 +94,7 @@ static void admit(const struct log_status *status)
 {
 	/* A salvage may have lost proposals that were already reported as chosen. */
 	if (run.slot && memcmp(source_of_data()->id, status->lineage.id, SOURCE_ID_BYTES))
-		outbox_all_unknown();
+		write_abandon();
 	source_adopt(status);
 	guard.verified = true;
 	guard.attached = status->lineage.known;

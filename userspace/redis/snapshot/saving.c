@@ -3,14 +3,15 @@
  * When snapshots are made, where Redis would choose wrongly.
  *
  * Its points to save at count changes and seconds, and know nothing of the log's room, which
- * messages and attempts that change nothing take as well.  So a host makes room when its log is
- * filled to a mark.  Each has another mark: clients are spared that all fork at once.
+ * messages and attempts that change nothing take as well.  So a host makes room when the
+ * library's space_goal() asks for it.
  *
  * And FLUSHALL saves on the spot if there are such points.  That file would name a slot of which
  * it lacks the rest.
  */
 #include <string.h>
 
+#include "../../lib/snapshot/space.h"
 #include "away.h"
 #include "../server/call.h"
 #include "../server/clock.h"
@@ -21,8 +22,6 @@
 #include "saving.h"
 #include "snapshot.h"
 
-#define MARK_LOW 40		/* percent of the log's room: the marks begin here */
-#define MARK_HIGH 70		/* and stay below this */
 #define LOOK_MS 200
 #define AGAIN_MS 5000		/* until what has come to nothing is tried again */
 
@@ -41,15 +40,16 @@ static bool may_try(const struct log_status *status)
 	return true;
 }
 
-/* Half of the slots go, whatever was to be kept; of a full log all that may. */
+/* This trims regardless of the "keep" argument. */
 static void make_room(const struct log_status *status)
 {
-	uint64_t half = status->first + (run.slot - status->first) / 2;
-	uint64_t all = snapshot_slot() < status->durable ? snapshot_slot() : status->durable;
+	uint64_t goal = space_goal(&status->kernel, run.slot, snapshot_slot());
 	struct redis_reply *reply;
 
-	if (snapshot_slot() >= half) {
-		log_trim(status->filled < 100 ? half : all);
+	if (!goal || !may_try(status))
+		return;
+	if (snapshot_slot() >= goal) {
+		log_trim(goal);
 		return;
 	}
 	/* An error: one is under way, or Redis has said in its log why not. */
@@ -58,11 +58,6 @@ static void make_room(const struct log_status *status)
 		redis.log(call_ctx, "notice", "paxos: the log is %u%% full: saving",
 			  status->filled);
 	redis.free_reply(reply);
-}
-
-static unsigned int mark(const struct log_status *status)
-{
-	return MARK_LOW + (MARK_HIGH - MARK_LOW) * status->rank / (status->peers + 1);
 }
 
 /* A restart could not rely on the file: it is outdated, or "retain" has trimmed past it. */
@@ -85,8 +80,7 @@ static void look(struct redis_ctx *ctx, void *user)
 	(void)user;
 	if (guard_verified() && !log_status(&status) && !log_check()) {
 		refresh(&status);
-		if (!away() && status.filled >= mark(&status) && run.slot >= status.first &&
-		    may_try(&status))
+		if (!away())
 			make_room(&status);
 	}
 	redis.create_timer(ctx, LOOK_MS, look, NULL);

@@ -22,13 +22,13 @@
 #include "../clients/changes.h"
 #include "../commands/deadline.h"
 #include "../log/log.h"
-#include "../log/parts.h"
 #include "../log/run.h"
 #include "../commands/script.h"
 #include "../commands/settings.h"
 #include "guard.h"
 #include "snapshot.h"
 #include "source.h"
+#include "unfinished.h"
 
 struct position {
 	uint8_t id[SOURCE_ID_BYTES];
@@ -51,7 +51,7 @@ static void save(struct redis_io *io, int when)
 	redis.save_text(io, (const char *)source_of_data()->cluster, SOURCE_ID_BYTES);
 	redis.save_unsigned(io, run.slot);
 	redis.save_unsigned(io, run.clock_ms);
-	parts_save(io);
+	unfinished_save(io);
 	changes_save(io);
 	script_save(io);
 	settings_save(io);
@@ -119,7 +119,7 @@ static int load(struct redis_io *io, int version, int when)
 	call_enter(CALL_NONE);
 	run.slot = redis.load_unsigned(io);
 	run.clock_ms = redis.load_unsigned(io);
-	parts_load(io);
+	unfinished_load(io);
 	changes_load(io);
 	script_load(io);
 	settings_load(io);

@@ -33,10 +33,9 @@ void source_adopt(const struct log_status *status)
 /* A proposal is identified by its process's random number and its sequence number. */
 uint32_t source_fingerprint(const void *value, size_t size)
 {
-	struct reader reader = { .at = value, .left = size };
 	struct entry_head head;
 
-	if (!value || !entry_read_head(&reader, &head))
+	if (!entry_is_ours(value, size, &head))
 		return FINGERPRINT_NO_COMMAND;
 	return (uint32_t)(head.origin + head.number) | 1u << 31;
 }

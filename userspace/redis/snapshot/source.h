@@ -3,6 +3,7 @@
 #define PAXOS_REDIS_SOURCE_H
 
 #include "../log/log.h"
+#include "../server/api.h"
 
 #define SOURCE_ID_BYTES 16
 #define SOURCE_RECENT 512	/* slots with a fingerprint */

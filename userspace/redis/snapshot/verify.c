@@ -33,19 +33,19 @@ static bool same(const uint8_t *a, const uint8_t *b)
 	return !memcmp(a, b, SOURCE_ID_BYTES);
 }
 
-static void compare_entry(void *context, uint64_t slot, const void *value, size_t size)
+static int compare_entry(void *context, uint64_t slot, const void *value, size_t size)
 {
 	struct comparison *result = context;
 	uint32_t expected = source_fingerprint_at(result->source, slot);
-	struct reader reader = { .at = value, .left = size };
 	struct entry_head head;
 
 	if (expected != FINGERPRINT_UNKNOWN)
 		result->differs |= expected != source_fingerprint(value, size);
 	else if (!value && slot > result->agreed)
 		result->doubtful = true;
-	if (value && entry_read_head(&reader, &head))
+	if (entry_is_ours(value, size, &head))
 		result->clock_ms = head.clock_ms;
+	return 0;
 }
 
 /* Compares every slot after @agreed, and at least the last command that the data contains. */

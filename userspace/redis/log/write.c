@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Queues operations in the library's outbox, and reports their failures to the clients. */
+#include <errno.h>
+#include <stdio.h>
+
+#include "../../lib/log/outbox.h"
+#include "../server/host.h"
+#include "../snapshot/away.h"
+#include "../snapshot/guard.h"
+#include "entry.h"
+#include "log.h"
+#include "write.h"
+
+static void fail(void *context, void *client, int error, const char *why)
+{
+	char text[256];
+
+	(void)context;
+	if (error == -ETIMEDOUT) {
+		client_close(client);
+		return;
+	}
+	snprintf(text, sizeof(text), "TRYAGAIN nothing was changed: %s", why);
+	client_refuse(client, text);
+}
+
+struct outbox write_outbox = {
+	.format = &entry_format,
+	.timeout_us = LOG_TIMEOUT_MS * 1000,
+	.failed = fail,
+};
+
+const char *write_open(void)
+{
+	write_outbox.session = log_session();
+	return outbox_open(&write_outbox) ? "cannot generate a random number" : NULL;
+}
+
+void write_add(struct client *client, struct bytes *operation)
+{
+	int error = outbox_add(&write_outbox, ENTRY_BATCH, operation->at, operation->size, client);
+
+	bytes_free(operation);
+	if (error == -ENOMEM)
+		must(NULL);
+	if (error)
+		client_refuse(client, "ERR paxos: the command is too large for the log");
+}
+
+void write_flush(void)
+{
+	if (!write_outbox.first)
+		return;
+	if (guard_reason()) {
+		if (guard_overdue())
+			outbox_refuse_unsent(&write_outbox, true, -EAGAIN, guard_reason());
+	} else if (log_following()) {
+		/* The timeout begins now, even if the operation has been waiting. */
+		write_outbox.progress_us = now_us();
+		outbox_flush(&write_outbox);
+	} else {
+		/* The session sends nothing while it is paused. */
+		outbox_refuse_unsent(&write_outbox, false, -EAGAIN,
+				     away() ? "this host is fetching a snapshot" : "no quorum");
+	}
+}
+
+void write_abandon(void)
+{
+	outbox_abandon(&write_outbox, "the data was replaced");
+}
+
+void write_failed(uint64_t number, int error, const char *why)
+{
+	outbox_fail(&write_outbox, number, error, why);
+}
