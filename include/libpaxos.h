@@ -91,7 +91,10 @@ int paxos_snapshot(struct paxos *paxos, void *request);
 /* Makes the backup in @fd the state of all hosts.  -ENOTEMPTY: the group has a state already. */
 int paxos_import(struct paxos *paxos, int fd, void *request);
 
-/* Blocks until no request is pending.  If any failed, returns its error, preferably -ETIMEDOUT. */
+/*
+ * Blocks until no request is pending.  If any failed, returns its error, preferably -ETIMEDOUT.
+ * -EDEADLK: the remaining requests are snapshots that wait for paxos_saved().
+ */
 int paxos_wait(struct paxos *paxos);
 /* A descriptor that is readable when paxos_process() has work, or a negative errno. */
 int paxos_fd(struct paxos *paxos);

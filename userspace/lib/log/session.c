@@ -225,6 +225,7 @@ static void reopen_channel(struct session *session, uint64_t now)
 	error = link_listen(session->link, session->options.name);
 	/* The permissions do not change while the group runs. */
 	session->listening = !error || error == -EPERM;
+	session->channel_error = error;
 	session->listen_us = error ? now + LOOK_US : 0;
 	lose_answers(session, -EAGAIN, "the channel was reopened");
 }
@@ -324,6 +325,11 @@ int session_call(struct session *session, enum link_command command, uint64_t sl
 	const struct link_request request = make_request(session, command, slot, timeout_ms);
 
 	return link_call(session->link, &request, result);
+}
+
+int session_channel_error(const struct session *session)
+{
+	return session->channel_error;
 }
 
 void session_send(struct session *session, uint16_t node, const void *data, size_t size)

@@ -85,6 +85,8 @@ int session_check(struct session *session);
 int session_read(struct session *session, uint64_t from, uint64_t count,
 		 int (*visit)(void *context, uint64_t slot, const void *value, size_t size),
 		 void *context);
+/* Why the channel could not be reopened after a restart of the group, or 0. */
+int session_channel_error(const struct session *session);
 /* Sends a message on the channel, without any guarantee. */
 void session_send(struct session *session, uint16_t node, const void *data, size_t size);
 

@@ -55,6 +55,7 @@ struct session {
 	struct link *link;
 	bool has_guard;		/* the kernel module accepts a generation in requests */
 	bool listening;		/* on the channel */
+	int channel_error;
 	bool suspect;		/* an answer suggests that the group was restarted */
 	bool processing;
 	bool woken;

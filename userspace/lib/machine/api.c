@@ -247,15 +247,29 @@ int paxos_process(struct paxos *paxos, int timeout_ms)
 	return check_alive(paxos);
 }
 
+/* Only the blocked caller could end the deferred save that all pending requests wait for. */
+static bool waits_for_caller(const struct paxos *paxos)
+{
+	unsigned int count = 0;
+
+	if (paxos->save.phase != SAVE_WRITING)
+		return false;
+	for (struct waiter *waiter = paxos->save.waiters.first; waiter; waiter = waiter->next)
+		count++;
+	return count == paxos->pending;
+}
+
 int paxos_wait(struct paxos *paxos)
 {
 	if (check_outside(paxos))
 		return -EDEADLK;
 	paxos->outcome = 0;
-	while (paxos->pending)
+	while (paxos->pending && !waits_for_caller(paxos))
 		machine_process(paxos, -1);
 	if (paxos->outcome)
 		return machine_refuse(paxos, paxos->outcome, "%s", paxos->outcome_text);
+	if (paxos->pending)
+		return machine_refuse(paxos, -EDEADLK, "the snapshot waits for paxos_saved()");
 	return 0;
 }
 

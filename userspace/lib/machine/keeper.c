@@ -14,6 +14,7 @@
 #include "machine.h"
 
 #define SPILL_SLOTS 256		/* in one step: more than a round applies */
+#define TAIL_FACTOR 4
 
 bool keeper_extensible(const struct paxos *paxos)
 {
@@ -114,9 +115,9 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 		return true;
 	if (behind && !extensible)
 		return true;
-	/* A new snapshot would restart the transfer. */
+	/* A new snapshot restarts the transfer, which pays only if the tail has outgrown it. */
 	if (serving)
-		return false;
+		return snap->end.size / TAIL_FACTOR > snap_size(&snap->header) + status->disk_size;
 	return paxos->save.waiters.first ||
 	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
 }

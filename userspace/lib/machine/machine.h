@@ -182,7 +182,7 @@ void waiters_complete(struct paxos *paxos, struct waiters *waiters, uint64_t slo
 		      const char *why);
 /* Fails the waiters whose timeout has passed since both their start and @progress_us. */
 void waiters_expire(struct paxos *paxos, struct waiters *waiters, uint64_t progress_us,
-		    const char *why);
+		    int error, const char *why);
 void waiters_move(struct waiters *from, struct waiters *to);
 void waiters_clear(struct waiters *waiters);
 

@@ -137,8 +137,13 @@ static void expire(struct paxos *paxos)
 			 paxos->view.status.reason : "timed out");
 	outbox_refuse_unsent(&paxos->outbox, false, -EHOSTUNREACH, why);
 	reads_expire(paxos, why);
-	if (paxos->save.phase == SAVE_IDLE && !(paxos->recovery.running && paxos->view.valid))
-		waiters_expire(paxos, &paxos->save.waiters, paxos->progress_us, why);
+	if (paxos->save.phase == SAVE_IDLE) {
+		bool serving = paxos->recovery.running && paxos->now_us < paxos->sender.busy_us;
+
+		waiters_expire(paxos, &paxos->save.waiters, paxos->progress_us,
+			       serving ? -EBUSY : -EHOSTUNREACH,
+			       serving ? "a peer is fetching the current snapshot" : why);
+	}
 	if (paxos->import.phase == IMPORT_CHOSEN &&
 	    paxos->now_us >= paxos->progress_us + paxos->outbox.timeout_us)
 		import_end(paxos, -ETIMEDOUT, why);
@@ -167,6 +172,18 @@ static void forget_old_log(struct paxos *paxos)
 		import_end(paxos, -ETIMEDOUT, "the group was restarted");
 }
 
+/* The channel is also what keeps a second handle from moving the claim and trimming. */
+static bool keeps_channel(struct paxos *paxos)
+{
+	int error = session_channel_error(paxos->session);
+
+	if (error == -EADDRINUSE)
+		machine_fail(paxos, error, "another handle opened the group while it restarted");
+	else if (error == -EPERM)
+		machine_fail(paxos, error, "the group was restarted without gid-snapshots");
+	return !paxos->fatal;
+}
+
 static void run_tasks(struct paxos *paxos)
 {
 	bool tick;
@@ -177,6 +194,8 @@ static void run_tasks(struct paxos *paxos)
 		paxos->tick_us = paxos->now_us + TICK_US;
 	if (is_look_due(paxos, tick))
 		machine_look(paxos);
+	if (tick && !keeps_channel(paxos))
+		return;
 	if (paxos->recovery.restarted)
 		forget_old_log(paxos);
 	save_step(paxos);

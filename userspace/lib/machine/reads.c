@@ -3,6 +3,8 @@
  * Linearizable reads.  A read waits for a barrier that is requested after it began, and then for
  * that barrier's slot to be applied.  All reads that are waiting share one barrier.
  */
+#include <errno.h>
+
 #include "machine.h"
 
 #define BARRIER_MS 2000
@@ -57,7 +59,8 @@ void reads_expire(struct paxos *paxos, const char *why)
 		reads->advanced_us = paxos->now_us;
 	}
 	waiters_expire(paxos, &reads->granted,
-		       reads->advanced_us > progress_us ? reads->advanced_us : progress_us, why);
-	waiters_expire(paxos, &reads->asked, progress_us, why);
-	waiters_expire(paxos, &reads->fresh, progress_us, why);
+		       reads->advanced_us > progress_us ? reads->advanced_us : progress_us,
+		       -EHOSTUNREACH, why);
+	waiters_expire(paxos, &reads->asked, progress_us, -EHOSTUNREACH, why);
+	waiters_expire(paxos, &reads->fresh, progress_us, -EHOSTUNREACH, why);
 }

@@ -51,14 +51,14 @@ void waiters_complete(struct paxos *paxos, struct waiters *waiters, uint64_t slo
 }
 
 void waiters_expire(struct paxos *paxos, struct waiters *waiters, uint64_t progress_us,
-		    const char *why)
+		    int error, const char *why)
 {
 	uint64_t timeout_us = paxos->outbox.timeout_us;
 
 	if (paxos->now_us < progress_us + timeout_us)
 		return;
 	while (waiters->first && paxos->now_us >= waiters->first->since_us + timeout_us)
-		machine_done(paxos, remove_first(waiters), -EHOSTUNREACH, why);
+		machine_done(paxos, remove_first(waiters), error, why);
 }
 
 void waiters_clear(struct waiters *waiters)

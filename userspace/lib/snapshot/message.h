@@ -19,6 +19,7 @@ enum transfer_type {
 	TRANSFER_READ = 4,	/* @id, and the bytes from @offset to @end */
 	TRANSFER_DATA = 5,	/* @id, @offset, @end, @slot and those bytes */
 	TRANSFER_DAMAGED = 6,	/* snapshot @id or its tail failed verification */
+	TRANSFER_DONE = 7,	/* the receiver needs nothing more from this peer */
 };
 
 struct transfer_message {

@@ -15,7 +15,8 @@
 
 #define ASK_US (SESSION_TICK_MS * 1000 / 2)	/* between requests for an offer */
 #define OFFER_US 1000000	/* until another peer is asked */
-#define RETRY_US 1000000	/* after a failed transfer */
+#define RETRY_US 500000		/* after a failed transfer; doubles with each failure */
+#define RETRY_DOUBLINGS 5
 #define TIMEOUT_MIN_US 200000
 #define TIMEOUT_FIRST_US 1000000
 #define TIMEOUT_MAX_US (TRANSFER_STALL_US / 2)
@@ -78,7 +79,9 @@ static void fail(struct receiver *receiver, const char *why)
 {
 	snprintf(receiver->problem, sizeof(receiver->problem),
 		 "cannot use the snapshot of node %u: %s", receiver->peer.node, why);
-	leave_peer(receiver, RETRY_US);
+	request(receiver, (struct transfer_message){ .type = TRANSFER_DONE });
+	leave_peer(receiver, (uint64_t)RETRY_US << receiver->failures);
+	receiver->failures += receiver->failures < RETRY_DOUBLINGS;
 	drop_data(receiver);
 }
 
@@ -86,8 +89,11 @@ void receiver_stop(struct receiver *receiver)
 {
 	if (!receiver->active)
 		return;
+	if (receiver->peer.node)
+		request(receiver, (struct transfer_message){ .type = TRANSFER_DONE });
 	leave_peer(receiver, 0);
 	drop_data(receiver);
+	receiver->failures = 0;
 	receiver->active = false;
 	receiver->problem[0] = '\0';
 }

@@ -35,6 +35,7 @@ struct receiver {
 	bool active;
 	uint64_t serial;
 	unsigned int turn;	/* selects the next peer */
+	unsigned int failures;
 	uint64_t retry_us;	/* no new peer before this time */
 	struct receiver_peer peer;
 	struct snap incoming;

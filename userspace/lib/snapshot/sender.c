@@ -5,6 +5,8 @@
 #include "../clock.h"
 #include "sender.h"
 
+#define LINGER_US 500000	/* for the next request of another receiver */
+
 static int read_chunk(const struct snap *snap, const struct transfer_message *request,
 		      unsigned char *into)
 {
@@ -62,6 +64,8 @@ void sender_serve(struct sender *sender, struct session *session, const struct s
 
 	if (request->type == TRANSFER_DAMAGED && snap && request->id == snap->header.id)
 		sender->damaged = request->id;
+	if (request->type == TRANSFER_DONE && sender->busy_us > now_us() + LINGER_US)
+		sender->busy_us = now_us() + LINGER_US;
 	if (request->type != TRANSFER_ASK && request->type != TRANSFER_READ)
 		return;
 	length = fill_body(sender, stock, request);
