@@ -4,20 +4,29 @@
 
 #include "history.h"
 
+bool history_shared(const struct ipc_lineage *lineage, const uint8_t id[16], uint64_t *through)
+{
+	*through = UINT64_MAX;
+	if (!memcmp(id, lineage->id, sizeof(lineage->id)))
+		return true;
+	for (unsigned int i = 0; i < lineage->ancestors; i++) {
+		*through = lineage->ancestor[i].through;
+		if (!memcmp(id, lineage->ancestor[i].id, sizeof(lineage->id)))
+			return true;
+	}
+	return false;
+}
+
 enum history_match history_match(const struct ipc_lineage *lineage, const uint8_t id[16],
 				 uint64_t slot)
 {
+	uint64_t through;
+
 	if (!lineage->known)
 		return HISTORY_UNKNOWN;
-	if (!memcmp(id, lineage->id, sizeof(lineage->id)))
-		return HISTORY_SAME;
-	for (unsigned int i = 0; i < lineage->ancestors; i++) {
-		const struct ipc_ancestor *ancestor = &lineage->ancestor[i];
-
-		if (!memcmp(id, ancestor->id, sizeof(ancestor->id)))
-			return slot <= ancestor->through ? HISTORY_SAME : HISTORY_DIVERGED;
-	}
-	return HISTORY_FOREIGN;
+	if (!history_shared(lineage, id, &through))
+		return HISTORY_FOREIGN;
+	return slot <= through ? HISTORY_SAME : HISTORY_DIVERGED;
 }
 
 const struct ipc_claim *claim_find(const struct ipc_status *status, const char *name)

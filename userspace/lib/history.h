@@ -12,6 +12,8 @@ enum history_match {
 	HISTORY_FOREIGN,	/* it is from an unrelated log */
 };
 
+/* True if log @id is part of the history; they agree through slot *@through. */
+bool history_shared(const struct ipc_lineage *lineage, const uint8_t id[16], uint64_t *through);
 /* Does a snapshot of log @id through @slot belong to the history @lineage? */
 enum history_match history_match(const struct ipc_lineage *lineage, const uint8_t id[16],
 				 uint64_t slot);

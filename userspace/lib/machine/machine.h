@@ -77,6 +77,7 @@ struct save {
 	struct snap snap;
 	uint64_t split;		/* offset in the old tail of the entry after the new snapshot */
 	uint64_t copied;
+	uint64_t begun_us;
 	uint64_t retry_us;	/* after a failure */
 	struct waiters waiters;
 };

@@ -158,7 +158,7 @@ static bool is_look_due(const struct paxos *paxos, bool tick)
 	if (!tick)
 		return false;
 	return view->growth || paxos->pending || !paxos->recovery.running || !view->valid ||
-	       view->status.state != PAXOS_STATE_OK ||
+	       view->status.state != PAXOS_STATE_OK || paxos->save.phase != SAVE_IDLE ||
 	       paxos->now_us >= view->read_us + IDLE_LOOK_US;
 }
 

@@ -62,15 +62,25 @@ static const char *mismatch(const struct paxos *paxos, const uint8_t log[16], ui
 	}
 }
 
+/* Returns 0 if the snapshot and the state belong to the log. */
 static int check_history(struct paxos *paxos)
 {
 	const struct snap *snap = &paxos->store.current;
-	const char *why = mismatch(paxos, snap->header.log, snap->end.last);
+	const char *why = mismatch(paxos, snap->header.log, snap->header.slot);
+	uint64_t through;
 
 	if (why)
 		return machine_fail(paxos, -EXDEV,
-				    "%s/" STORE_SNAPSHOT " %s: move the directory aside",
+				    "%s/" STORE_SNAPSHOT " %s. If another host has the state, move the directory aside; otherwise import the file into a new group",
 				    paxos->directory, why);
+	/* The tail is a copy of the log, so it loses the slots that the salvage discarded. */
+	if (snap->end.size && mismatch(paxos, snap->header.log, snap->end.last)) {
+		if (!history_shared(&paxos->view.status.lineage, snap->header.log, &through))
+			through = 0;
+		store_cut(&paxos->store, through);
+		advance(paxos, "verifying the snapshot");
+		return -EAGAIN;
+	}
 	why = mismatch(paxos, paxos->replica.log, paxos->replica.applied);
 	if (why)
 		return machine_fail(paxos, -EXDEV, "the state in memory %s: restart the program",

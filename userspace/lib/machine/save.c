@@ -7,6 +7,8 @@
 #include "../clock.h"
 #include "machine.h"
 
+#define DURABLE_US 2000000	/* a node with a failed disk must not prevent a backup */
+
 static void fail(struct paxos *paxos, int error)
 {
 	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
@@ -52,6 +54,7 @@ void save_begin(struct paxos *paxos)
 	save->phase = SAVE_WRITING;
 	save->split = paxos->store.current.end.size;
 	save->copied = 0;
+	save->begun_us = paxos->now_us;
 	paxos->sender.wanted = false;
 	result = paxos->options.save(paxos->options.user, save->snap.fd);
 	if (result != PAXOS_SAVE_LATER) {
@@ -116,6 +119,21 @@ static int copy_tail(struct paxos *paxos)
 	return result ?: snap->end.last < old->end.last ? -EBADMSG : 0;
 }
 
+/*
+ * A node records that a slot is chosen shortly after delivering it.  If the snapshot were ahead of
+ * that record, a salvage from this node's disk could not use it.
+ */
+static bool waits_for_node(struct paxos *paxos)
+{
+	struct save *save = &paxos->save;
+
+	if (!paxos->recovery.running || paxos->view.status.durable >= save->snap.header.slot ||
+	    paxos->now_us >= save->begun_us + DURABLE_US)
+		return false;
+	paxos->view.stale |= paxos->view.growth > 0;
+	return true;
+}
+
 void save_step(struct paxos *paxos)
 {
 	struct save *save = &paxos->save;
@@ -127,6 +145,8 @@ void save_step(struct paxos *paxos)
 		result = measure(save);
 	if (!result && save->phase == SAVE_SUMMING)
 		result = seal(paxos);
+	if (!result && waits_for_node(paxos))
+		return;
 	if (!result)
 		result = copy_tail(paxos) ?: store_commit(&paxos->store, &save->snap, STORE_SAVING);
 	session_wake(paxos->session);

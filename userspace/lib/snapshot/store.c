@@ -40,6 +40,7 @@ static int sync_parent(int directory)
 int store_open(struct store *store, const char *path)
 {
 	*store = (struct store){ .directory = -1, .current = { .fd = -1, .tail = -1 } };
+	store->ceiling = UINT64_MAX;
 	store->loaded = !path;
 	if (!path)
 		return 0;
@@ -109,16 +110,32 @@ int store_sync(struct store *store)
 	return 0;
 }
 
-/* A damaged or torn record ends the tail.  The log or a peer supplies the rest. */
-static int load_tail(struct snap *snap)
+static int stop_at_ceiling(void *context, uint64_t slot, const void *value, size_t size)
 {
+	(void)value;
+	(void)size;
+	return slot > ((struct store *)context)->ceiling ? -ERANGE : 0;
+}
+
+/* A damaged or torn record ends the tail.  The log or a peer supplies the rest. */
+static int load_tail(struct store *store)
+{
+	struct snap *snap = &store->current;
 	struct stat status;
 	int result;
 
 	if (fstat(snap->tail, &status))
 		return -errno;
-	result = snap_scan_tail(snap, &snap->end, status.st_size, NULL, NULL);
-	return result == -EBADMSG || result == -EIO ? 0 : result;
+	result = snap_scan_tail(snap, &snap->end, status.st_size, stop_at_ceiling, store);
+	return result == -EBADMSG || result == -EIO || result == -ERANGE ? 0 : result;
+}
+
+void store_cut(struct store *store, uint64_t slot)
+{
+	store->ceiling = slot;
+	store->current.end = (struct snap_mark){ 0, store->current.header.slot };
+	store->durable = store->current.end;
+	store->loaded = false;
 }
 
 int store_load(struct store *store)
@@ -138,7 +155,7 @@ int store_load(struct store *store)
 	if (!result && current->tail < 0)
 		result = store_open_tail(store, current);
 	if (!result)
-		result = load_tail(current);
+		result = load_tail(store);
 	if (result)
 		return result;
 	/* The file may have been copied here, or its writer may have died before a sync. */
@@ -212,6 +229,7 @@ int store_commit(struct store *store, struct snap *snap, const char *name)
 	error = fsync(store->directory) ? -errno : 0;
 	snap_close(&store->current);
 	store->current = *snap;
+	store->ceiling = UINT64_MAX;
 	*snap = store_blank(store);
 	if (error) {
 		/* Either snapshot may survive a crash, until store_load() has synced again. */

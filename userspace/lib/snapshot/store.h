@@ -16,6 +16,7 @@ struct store {
 	int directory;		/* -1: there is none */
 	bool loaded;		/* @current is verified, or absent */
 	struct snap current;
+	uint64_t ceiling;	/* the tail's entries after this slot are ignored */
 	struct snap_mark durable;	/* of @current; zeroes without one */
 };
 
@@ -29,6 +30,8 @@ struct snap store_blank(const struct store *store);
 int store_load(struct store *store);
 /* Renames the current snapshot to STORE_DAMAGED, and continues without it. */
 int store_set_aside(struct store *store);
+/* Ignores the entries after @slot in the current tail.  Call store_load() again. */
+void store_cut(struct store *store, uint64_t slot);
 /* Makes the verified part of the current tail durable. */
 int store_sync(struct store *store);
 
