@@ -130,7 +130,10 @@ static bool waits_for_node(struct paxos *paxos)
 	if (!paxos->recovery.running || paxos->view.status.durable >= save->snap.header.slot ||
 	    paxos->now_us >= save->begun_us + DURABLE_US)
 		return false;
-	paxos->view.stale |= paxos->view.growth > 0;
+	if (paxos->view.growth) {
+		paxos->view.stale = true;
+		session_wake(paxos->session);
+	}
 	return true;
 }
 
