@@ -169,10 +169,12 @@ static bool holds_everything(struct host *host)
 	const struct node *node = host->process.node;
 
 	for_each_host(other)
-		if (node->durable < larger(other->saved, other->process.node->trim))
+		if (node->durable < larger(other->saved, other->process.node->trim) ||
+		    node->durable < other->process.node->corrupt)
 			return false;
 	return !host->tampered && !machine_of(host)->suspect && host->saved >= node->trim &&
-	       (host->saved || !world.base.count);
+	       (host->saved || !world.base.count) && !node->corrupt &&
+	       (node->claims || !group.retain);
 }
 
 static bool is_expendable(const struct host *host)
@@ -296,6 +298,20 @@ static void damage_file(struct host *host)
 	host->saved = 0;
 }
 
+static void corrupt_slot(struct host *host)
+{
+	struct node *node = host->process.node;
+
+	if (is_expendable(host) && !node->corrupt && node->trim < node->durable) {
+		uint64_t slot = between(node->trim + 1, node->durable);
+
+		for_each_host(other)
+			if (other != host && holds_everything(other) &&
+			    other->process.node->durable >= slot)
+				node->corrupt = slot;
+	}
+}
+
 static void plant_foreign_snapshot(struct host *host)
 {
 	if (!sim.foreign.data || !is_expendable(host))
@@ -324,6 +340,7 @@ static void salvage(struct host *host)
 
 	if (sim.importing || machine_of(host)->suspect || host->saved < node->trim ||
 	    node->seen > node->delivered || !node->delivered || (world.base.count && !host->saved) ||
+	    node->corrupt || (group.retain && !node->claims) ||
 	    group.lineage.ancestors == PAXOS_ANCESTORS_MAX)
 		return;
 	trace("salvage from host %u through slot %lu", host->index, node->delivered);
@@ -341,7 +358,7 @@ static const struct {
 	INCIDENT(stop_group), INCIDENT(reload_module), INCIDENT(partition), INCIDENT(lag),
 	INCIDENT(stall), INCIDENT(evict_clients), INCIDENT(propose_foreign),
 	INCIDENT(lose_directory), INCIDENT(replace_host), INCIDENT(damage_file),
-	INCIDENT(plant_foreign_snapshot), INCIDENT(salvage),
+	INCIDENT(plant_foreign_snapshot), INCIDENT(corrupt_slot), INCIDENT(salvage),
 };
 
 static void step(void)
@@ -384,6 +401,7 @@ static void begin_faults(void)
 	for_each_host(host) {
 		host->process.fail_memory = memory;
 		host->process.fail_files = files;
+		host->block_us = maybe(3000) * MS;
 		host->fail_save = maybe(500);
 		host->fail_restore = maybe(300);
 	}
@@ -399,6 +417,7 @@ static void end_faults(void)
 		host->process.fail_memory = 0;
 		host->process.fail_files = 0;
 		host->process.fuse = 0;
+		host->block_us = 0;
 		host->fail_save = 0;
 		host->fail_restore = 0;
 		host->stalled_us = 0;
@@ -573,6 +592,8 @@ static void simulate(uint64_t seed)
 	sim.load = PICK(20, 50, 150);
 	sim.value_max = PICK(2 * KIB, 40 * KIB, 100 * KIB, 400 * KIB);
 	group.latency_us = PICK(0, MS, 10 * MS, 40 * MS);
+	group.superblock_us = PICK(0, 5 * MS, 200 * MS);
+	group.retain = PICK(0, 0, 0, 20);
 	world.ballast = PICK(0, KIB, 100 * KIB, 400 * KIB);
 	world.audit = 200;
 	for_each_host(host) {

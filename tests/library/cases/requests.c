@@ -96,6 +96,50 @@ CASE(a_late_read_gets_its_whole_timeout)
 	expect(finish(late), 0);
 }
 
+CASE(a_late_value_gets_its_whole_timeout)
+{
+	struct request *late;
+
+	start_all();
+	node_of(a)->side = 1;
+	for (int i = 0; i <= PAXOS_CLIENT_WINDOW; i++) {
+		host_submit(a, 100);
+		world_step(MS);
+	}
+	world_run(9 * SECOND);
+	late = host_submit(a, 100);
+	world_run(3 * SECOND);
+	node_of(a)->side = 0;
+	expect(finish(late), 0);
+}
+
+CASE(snapshots_do_not_postpone_timeouts)
+{
+	struct request *read;
+
+	start_all();
+	node_of(a)->side = 1;
+	read = host_read(a);
+	for (int i = 0; i < 4; i++) {
+		expect(finish(host_snapshot(a)), 0);
+		world_run(5 * SECOND);
+	}
+	expect(read->outcome, REFUSED);
+}
+
+CASE(a_first_value_completes_although_its_log_is_replaced)
+{
+	struct request *value;
+
+	start_all();
+	value = host_submit(a, 100);
+	group_advance(10 * MS);
+	world_format();
+	for_each_host(host)
+		node_start(node_of(host), 0);
+	finish(value);
+}
+
 CASE(the_timeout_is_at_most_an_hour)
 {
 	a->timeout_ms = 3600001;
@@ -244,6 +288,8 @@ CASE(the_descriptor_announces_all_work)
 		expect(finish(request), 0);
 		if (request->ended_us - request->started_us > 30 * MS)
 			fail("a request of kind %d waited for the timer", request->kind);
+		/* Nothing announces that a slot has become durable, and a snapshot waits for that. */
+		world_run(213 * MS);
 	}
 }
 

@@ -106,14 +106,23 @@ CASE(a_damaged_snapshot_is_set_aside_and_replaced)
 	}
 }
 
-CASE(a_damaged_tail_is_completed_by_a_peer)
+CASE(a_damaged_tail_is_reported_and_completed_by_a_peer)
 {
 	world.ballast = MIB;
 	start_all();
 	write_bytes_through(a, 2 * CAPACITY);
 	host_close(a);
 	flip_bit(a, "tail", 100);
-	start(a);
+	node_of(a)->side = 1;
+	expect(host_open(a), 0);
+	world_run(SECOND);
+	node_of(a)->side = 0;
+	host_close(b);
+	host_close(c);
+	world_run(SECOND);
+	require(!host_info(a).ready && reason_has(a, "tail"));
+	start(b);
+	catch_up(a);
 }
 
 CASE(a_host_without_its_directory_is_not_ready)
@@ -371,5 +380,63 @@ CASE(waiting_for_a_deferred_save_does_not_block_forever)
 	start_all();
 	a->defer_save = 1000;
 	host_snapshot(a);
-	require(host_wait(a) < 0);
+	expect(host_wait(a), -EDEADLK);
+}
+
+CASE(a_save_that_a_salvage_overtakes_is_discarded)
+{
+	start_all();
+	write_bytes_through(a, 2 * CAPACITY);
+	world_run(SECOND);
+	a->defer_save = 1000;
+	a->save_us = SECOND;
+	expect(finish(host_submit(a, 100)), 0);
+	host_snapshot(a);
+	await(a->saving);
+	node_of(a)->delivered--;
+	world_salvage(a);
+	for_each_host(host)
+		node_start(node_of(host), 0);
+	await(a->error);
+	expect(a->error, -EXDEV);
+	host_close(a);
+	start(a);
+}
+
+CASE(a_salvage_shortens_the_tail)
+{
+	world.ballast = MIB;
+	start_all();
+	write_bytes_through(a, CAPACITY);
+	world_run(SECOND);
+	host_close(b);
+	make_blank(c);
+	start(c);
+	host_close(a);
+	start(a);
+	require(host_info(a).saved > node_of(a)->trim + 1);
+	host_close(a);
+	node_of(a)->delivered = node_of(a)->trim + 1;
+	world_salvage(a);
+	for_each_host(host)
+		node_start(node_of(host), 0);
+	start(a);
+	make_blank(b);
+	start(b);
+	write_bytes_through(a, CAPACITY);
+	host_close(a);
+	start(a);
+}
+
+/* The kernel answers a trim before it writes the superblock, and status shows it only then. */
+CASE(a_trim_is_not_repeated_while_its_space_is_being_freed)
+{
+	group.superblock_us = 200 * MS;
+	b->no_directory = true;
+	start(b);
+	write_bytes_through(b, CAPACITY / 2);
+	start(a);
+	world_run(SECOND);
+	require(node_of(a)->trim);
+	require(group.trims <= 5);
 }

@@ -36,7 +36,7 @@ bool node_reaches(const struct node *node, const struct node *peer)
 
 static uint64_t journal_used(const struct node *node)
 {
-	return group.log[node->delivered].end - group.log[node->trim].end;
+	return group.log[node->delivered].end - group.log[node->freed].end;
 }
 
 static bool is_full(const struct node *node)
@@ -116,22 +116,59 @@ void group_append(const void *value, size_t size, uint64_t client, uint64_t sequ
 		clients_deliver(client, sequence, slot);
 }
 
-/* Sets @node->snapshot if every peer that has the next slot has trimmed it. */
-static bool can_fetch(struct node *node)
+void node_trim(struct node *node, uint64_t slot)
 {
-	uint64_t slot = node->delivered + 1, lowest = UINT64_MAX;
+	if (slot <= node->trim)
+		return;
+	if (node->freed == node->trim)
+		node->free_us = time_us + group.superblock_us;
+	node->trim = slot;
+	if (slot > node->delivered) {
+		node->freed = slot;
+		node->delivered = slot;
+		node->snapshot = 0;
+	}
+	node->durable = larger(node->durable, slot);
+	if (node->corrupt <= slot) {
+		node->corrupt = 0;
+		node->repair = 0;
+	}
+}
 
-	node->snapshot = 0;
+/* If no peer has @slot any more, *@snapshot becomes their lowest trim point, and otherwise 0. */
+static bool peer_has(const struct node *node, uint64_t slot, uint64_t *snapshot)
+{
+	uint64_t lowest = UINT64_MAX;
+
+	*snapshot = 0;
 	for_each_node(peer) {
-		if (!node_reaches(node, peer) || peer->delivered < slot)
+		if (!node_reaches(node, peer) || peer->delivered < slot || peer->corrupt == slot)
 			continue;
 		if (peer->trim < slot)
 			return true;
 		lowest = smaller(lowest, peer->trim);
 	}
 	if (lowest != UINT64_MAX)
-		node->snapshot = lowest;
-	return !node->snapshot && slot <= group.chosen && node_has_quorum(node);
+		*snapshot = lowest;
+	return false;
+}
+
+static bool can_fetch(struct node *node)
+{
+	return peer_has(node, node->delivered + 1, &node->snapshot) ||
+	       (!node->snapshot && node->delivered < group.chosen && node_has_quorum(node));
+}
+
+static void trim_automatically(struct node *node)
+{
+	uint64_t limit = UINT64_MAX;
+
+	for (unsigned int i = 0; i < node->claims; i++)
+		limit = smaller(limit, node->claim[i].slot);
+	if (node->snapshot && node->snapshot <= limit)
+		node_trim(node, node->snapshot);
+	else if (node->durable > node->trim + 2 * group.retain)
+		node_trim(node, smaller(limit, node->durable - group.retain));
 }
 
 static void deliver(struct node *node)
@@ -140,6 +177,12 @@ static void deliver(struct node *node)
 
 	if (chance(250))
 		node->durable = node->delivered;
+	if (time_us >= node->free_us)
+		node->freed = node->trim;
+	if (node->corrupt && peer_has(node, node->corrupt, &node->repair) && chance(20))
+		node->corrupt = 0;
+	if (group.retain)
+		trim_automatically(node);
 	while (can_fetch(node) && !is_exhausted(node) &&
 	       group.log[node->delivered + 1].chosen_us + node->lag_us <= time_us)
 		node->delivered++;
@@ -230,7 +273,7 @@ static uint8_t state_of(const struct node *node)
 {
 	if (!node_active(node))
 		return PAXOS_STATE_STARTING;
-	if (node->snapshot)
+	if (node->snapshot || node->repair)
 		return PAXOS_STATE_SNAPSHOT_NEEDED;
 	if (!node->knows_log)
 		return PAXOS_STATE_JOINING;
@@ -291,8 +334,9 @@ void node_status(const struct node *node, struct ipc_status *status)
 	status->chosen = node->delivered;
 	status->durable = node->durable;
 	status->delivered = node->delivered;
-	status->first = node->trim + 1;
-	status->snapshot = node->snapshot;
+	status->first = node->freed + 1;
+	status->snapshot = node->snapshot ?: node->repair;
+	status->retain = group.retain;
 	status->disk_used = journal_used(node);
 	status->room = is_full(node) ? PAXOS_ROOM_FULL : PAXOS_ROOM_OK;
 	if (node->knows_log)
@@ -313,6 +357,8 @@ void node_stop(struct node *node)
 	node->running = false;
 	node->listener = NULL;
 	node->snapshot = 0;
+	node->repair = 0;
+	node->freed = node->trim;
 }
 
 void node_start(struct node *node, uint64_t replay_us)
@@ -338,6 +384,8 @@ void node_replace(struct node *node)
 	require(!node->running);
 	node->id = ++group.last_id;
 	node->trim = 0;
+	node->freed = 0;
+	node->corrupt = 0;
 	node->durable = 0;
 	node->delivered = 0;
 	node->claims = 0;

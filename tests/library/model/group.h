@@ -32,6 +32,10 @@ struct node {
 	uint64_t started_us;	/* it is in state starting until then */
 	uint64_t lag_us;
 	uint64_t trim, durable, delivered;
+	uint64_t freed;		/* the trim point in status, which follows @trim at @free_us */
+	uint64_t free_us;
+	uint64_t corrupt;	/* a delivered slot that cannot be read; 0: none */
+	uint64_t repair;	/* no peer has that slot, so it needs a snapshot through this one */
 	uint64_t snapshot;	/* it needs a snapshot through this slot; 0: none */
 	uint64_t seen;		/* the highest slot that its programs can know of */
 	bool unnoticed;		/* no LEARN has been answered since the log was replaced */
@@ -63,8 +67,10 @@ struct group {
 	struct slot *log;	/* indexed by slot */
 	uint64_t capacity;	/* journal bytes that new values may use */
 	uint64_t latency_us;
+	uint64_t superblock_us;	/* from the result of a trim until its space is free */
+	uint64_t retain;
 	struct group_faults faults;
-	uint64_t messages, message_bytes, proposals;
+	uint64_t messages, message_bytes, trims;
 
 	/* Optional.  The library states that its directory covers the log through @slot. */
 	void (*on_release)(struct node *node, uint64_t slot);
@@ -92,6 +98,9 @@ void node_start(struct node *node, uint64_t replay_us);
 void node_unload(struct node *node);
 /* Replaces a stopped node with a blank one that has a new id. */
 void node_replace(struct node *node);
+
+/* Trims through @slot, and skips to it if the node has not delivered it. */
+void node_trim(struct node *node, uint64_t slot);
 
 bool node_active(const struct node *node);
 bool node_reaches(const struct node *node, const struct node *peer);

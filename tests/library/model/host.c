@@ -85,6 +85,13 @@ static void write_state(int fd, const struct state *state)
 	require(write(fd, state, sizeof(*state)) == sizeof(*state));
 }
 
+static void block(struct host *host)
+{
+	for (uint64_t end_us = time_us + between(0, host->block_us); time_us < end_us;)
+		world_step(20 * MS);
+	enter(host);
+}
+
 static int finish_save(struct host *host)
 {
 	if (chance(host->fail_save)) {
@@ -107,8 +114,10 @@ static int save(void *user, int fd)
 	host->save_fd = fd;
 	host->save_state = host->state;
 	host->save_state.ballast = world.ballast;
-	if (!chance(host->defer_save))
+	if (!chance(host->defer_save)) {
+		block(host);
 		return finish_save(host);
+	}
 	host->saving = true;
 	host->save_due_us = time_us + between(host->save_us / 2, host->save_us);
 	return PAXOS_SAVE_LATER;
@@ -146,6 +155,7 @@ static int restore(void *user, int fd)
 		return -EDOM;
 	}
 	host->restores++;
+	block(host);
 	history_restore(host, &state);
 	return 0;
 }
@@ -288,7 +298,7 @@ int host_open(struct host *host)
 	host->state = (struct state) { 0 };
 	host->diverged = false;
 	host->impaired_us = 0;
-	host->first_trim = process->node->trim;
+	host->first_trim = process->node->freed;
 	process->injected = false;
 	host->error = paxos_open(&host->paxos, &options);
 	trace("host %u: open: %s", host->index, host->error ? paxos_error(host->paxos) : "done");

@@ -51,6 +51,7 @@ struct host {
 	uint64_t stalled_us;	/* it does not run until then */
 	unsigned int defer_save, fail_save, fail_restore;
 	uint64_t save_us;	/* the longest time for a deferred save */
+	uint64_t block_us;	/* the longest time that save() and restore() block */
 	void (*on_callback)(struct host *host);
 
 	/* A deferred save. */

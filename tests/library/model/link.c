@@ -326,11 +326,10 @@ static int learn_entries(struct link *link, uint64_t from, uint64_t last,
 			.length = at->size,
 		};
 
-		/* The value is corrupt on this node's disk, and is being repaired. */
-		if (chance(group.faults.refuse / 8))
+		if (slot == link->node->corrupt)
 			return -EAGAIN;
-		if (slot <= link->node->trim)
-			return -ESTALE;
+		if (chance(group.faults.refuse / 8))
+			return -ENOMEM;
 		error = reader->entry(reader->context, &entry);
 	}
 	return error;
@@ -340,7 +339,7 @@ int link_learn(struct link *link, uint64_t from, uint64_t count, const struct ip
 {
 	struct node *node = link->node;
 	struct ipc_log log = {
-		.first = node->trim + 1,
+		.first = node->freed + 1,
 		.chosen = node->delivered,
 		.generation = node->generation,
 	};

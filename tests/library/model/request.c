@@ -7,7 +7,8 @@
 
 #include "group.h"
 
-#define PENDING (-1)
+#define PENDING			(-1)
+#define CHECKPOINT_SLOTS	4
 
 struct queued {
 	struct queued *next;
@@ -57,7 +58,6 @@ void requests_propose(struct node *node, struct link *link, uint32_t ticket,
 	require(proposal->client && proposal->sequence);
 	request->proposal = *proposal;
 	request->proposal.value = duplicate(proposal->value, proposal->length);
-	group.proposals++;
 }
 
 void requests_command(struct node *node, struct link *link, uint32_t ticket,
@@ -66,6 +66,7 @@ void requests_command(struct node *node, struct link *link, uint32_t ticket,
 	struct queued *request = enqueue(node, link, ticket, command->timeout_ms);
 
 	request->command = *command;
+	group.trims += command->command == LINK_TRIM;
 	if (command->command == LINK_BARRIER)
 		request->command.slot = group.chosen;
 	if (command->command == LINK_CLAIM)
@@ -134,16 +135,13 @@ static int run_install(struct node *node, uint64_t through, uint64_t *slot)
 	*slot = larger(through, node->trim);
 	if (through < node->trim)
 		return ESTALE;
-	if (through <= node->delivered)
+	if (through <= node->delivered && (!node->corrupt || node->corrupt > through))
 		return 0;
 	for (struct node *peer = group.node; peer < group.node + group.nodes; peer++) {
-		if (!node_reaches(node, peer) || peer->delivered < through)
+		if (peer == node || !node_reaches(node, peer) || peer->delivered < through)
 			continue;
 		if (peer->trim <= through) {
-			node->trim = through;
-			node->durable = through;
-			node->delivered = through;
-			node->snapshot = 0;
+			node_trim(node, through);
 			return 0;
 		}
 		oldest = smaller(oldest, peer->trim);
@@ -181,7 +179,12 @@ static int run_command(struct queued *request, uint64_t *slot)
 		*slot = node->durable;
 		if (through > node->durable)
 			return through > node->delivered ? ERANGE : PENDING;
-		node->trim = larger(node->trim, through);
+		/* The table at the trim point can be built only from a later checkpoint. */
+		if (node->corrupt && through - node->corrupt < CHECKPOINT_SLOTS)
+			return EUCLEAN;
+		if (through > node->trim && node->freed != node->trim)
+			return PENDING;
+		node_trim(node, through);
 		*slot = node->trim;
 		return 0;
 	case LINK_INSTALLED:

@@ -17,7 +17,7 @@ static void audit(struct node *node, uint64_t slot)
 	struct host *host = &world.host[node - group.node], *auditor = &world.host[group.nodes];
 	struct node *isolated = auditor->process.node;
 	struct group_faults faults = group.faults;
-	uint64_t now = time_us;
+	uint64_t now = time_us, retain = group.retain;
 	int turns = 0;
 
 	if (host == auditor)
@@ -28,6 +28,7 @@ static void audit(struct node *node, uint64_t slot)
 	trace("host %u: audit through slot %lu", host->index, slot);
 	world.audits++;
 	group.faults = (struct group_faults) { 0 };
+	group.retain = 0;
 	disk_copy_durable(&host->process.disk, &auditor->process.disk);
 	*isolated = (struct node) {
 		.id = node->id,
@@ -36,6 +37,7 @@ static void audit(struct node *node, uint64_t slot)
 		.version = node->version,
 		.generation = 1,
 		.trim = group.chosen,
+		.freed = group.chosen,
 		.durable = group.chosen,
 		.delivered = group.chosen,
 		.knows_log = true,
@@ -53,6 +55,7 @@ static void audit(struct node *node, uint64_t slot)
 	requests_stop(isolated);
 	time_us = now;
 	group.faults = faults;
+	group.retain = retain;
 	enter(host);
 }
 
