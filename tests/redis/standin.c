@@ -16,8 +16,10 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/inotify.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <paxos/version.h>
@@ -45,6 +47,8 @@ struct answer {
 struct link {
 	int directory, log;
 	int poll, news, bell;	/* @poll watches the other two */
+	int channel;
+	bool listening;
 	unsigned int node;
 	char claim[16];		/* the name of this host's file */
 	uint64_t generation;	/* that the positions belong to */
@@ -59,6 +63,14 @@ struct link {
 static bool exists(const struct link *link, const char *name)
 {
 	return !faccessat(link->directory, name, F_OK, 0);
+}
+
+static bool is_cut(const struct link *link, unsigned int node)
+{
+	char name[16];
+
+	snprintf(name, sizeof(name), "cut%u", node);
+	return exists(link, "cut") || exists(link, name);
 }
 
 /* The size of a file is a number that all hosts see. */
@@ -132,6 +144,8 @@ int link_open(struct link **opened, const char *group, char problem[IPC_PROBLEM_
 	link->news = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
 	link->bell = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
 	link->poll = epoll_create1(EPOLL_CLOEXEC);
+	link->channel = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	setsockopt(link->channel, SOL_SOCKET, SO_SNDBUF, &(int){ 1 << 20 }, sizeof(int));
 	link->directory = -1;
 	if (inotify_add_watch(link->news, path, IN_MODIFY) >= 0) {
 		*strrchr(path, '/') = '\0';
@@ -155,6 +169,7 @@ void link_close(struct link *link)
 	close(link->poll);
 	close(link->news);
 	close(link->bell);
+	close(link->channel);
 	free(link);
 }
 
@@ -173,6 +188,17 @@ bool link_outdated(struct link *link)
 int link_fd(struct link *link)
 {
 	return link->poll;
+}
+
+static void receive_messages(struct link *link, const struct link_events *events)
+{
+	static unsigned char data[PAXOS_VALUE_MAX];
+	uint16_t from;
+	const struct iovec parts[] = { { &from, sizeof(from) }, { data, sizeof(data) } };
+	ssize_t size;
+
+	for (int i = 0; i < ANSWERS_MAX && (size = readv(link->channel, parts, 2)) > 0; i++)
+		events->message(events->context, from, data, size - sizeof(from));
 }
 
 int link_receive(struct link *link, const struct link_events *events, int timeout_ms)
@@ -195,6 +221,7 @@ int link_receive(struct link *link, const struct link_events *events, int timeou
 		else
 			events->result(events->context, answer.ticket, &answer.result);
 	}
+	receive_messages(link, events);
 	if (read(link->news, buffer, sizeof(buffer)) > 0)
 		events->learned(events->context, count_slots(link));
 	return 0;
@@ -243,7 +270,7 @@ int link_propose(struct link *link, const struct ipc_proposal *proposal, uint64_
 	if (answer->refusal)
 		return 0;
 	answer->result.cookie = proposal->cookie;
-	if (exists(link, "cut"))
+	if (is_cut(link, link->node))
 		answer->result.error = EHOSTUNREACH;
 	else if (exists(link, "stalled"))
 		answer->result.error = ETIMEDOUT;
@@ -257,7 +284,7 @@ static void execute(struct link *link, const struct link_request *request,
 {
 	if (request->command == LINK_BARRIER) {
 		result->slot = count_slots(link);
-		result->error = exists(link, "cut") ? EHOSTUNREACH : 0;
+		result->error = is_cut(link, link->node) ? EHOSTUNREACH : 0;
 	} else if (request->command == LINK_TRIM) {
 		if (request->slot > number_in(link, "trimmed"))
 			set_number(link, "trimmed", request->slot);
@@ -312,7 +339,8 @@ int link_status(struct link *link, struct ipc_status *status)
 	status->claims = exists(link, link->claim);
 	strcpy(status->claim[0].name, CLAIM_NAME);
 	status->claim[0].slot = number_in(link, link->claim);
-	status->state = PAXOS_STATE_OK;
+	status->state = is_cut(link, link->node) ? PAXOS_STATE_NO_QUORUM : PAXOS_STATE_OK;
+	status->election_ms = PAXOS_ELECTION_DEFAULT_MS;
 	status->node = link->node;
 	status->leader = link->node;
 	status->voters = HOSTS;
@@ -326,6 +354,8 @@ int link_status(struct link *link, struct ipc_status *status)
 		if (host == link->node)
 			continue;
 		peer->node = host;
+		peer->health = is_cut(link, link->node) || is_cut(link, host) ?
+			       PAXOS_HEALTH_UNREACHABLE : PAXOS_HEALTH_OK;
 		peer->address.v4.sin_family = AF_INET;
 		peer->address.v4.sin_addr.s_addr = htonl(0x7f000000 + host);
 		status->peers++;
@@ -375,18 +405,47 @@ int link_learn(struct link *link, uint64_t from, uint64_t count, const struct ip
 	return read_entries(link, from, count, reader);
 }
 
-/* The Redis module uses no channel. */
+/* Each host has a datagram socket in the abstract namespace, named after the log's directory. */
+static struct sockaddr_un channel_address(const struct link *link, unsigned int node)
+{
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	struct stat status;
+
+	fstat(link->directory, &status);
+	snprintf(address.sun_path + 1, sizeof(address.sun_path) - 1, "paxos-standin-%lx-%lx-%u",
+		 (unsigned long)status.st_dev, (unsigned long)status.st_ino, node);
+	return address;
+}
+
 int link_listen(struct link *link, const char *channel)
 {
-	(void)link;
+	struct sockaddr_un address = channel_address(link, link->node);
+
 	(void)channel;
-	return -EOPNOTSUPP;
+	if (exists(link, "no-channels"))
+		return -EOPNOTSUPP;
+	if (link->listening)
+		return 0;
+	if (bind(link->channel, (struct sockaddr *)&address, sizeof(address)))
+		return -errno;
+	link->listening = poll_add(link, link->channel);
+	return 0;
 }
 
 int link_send(struct link *link, const char *channel, uint16_t node, const void *data, size_t size)
 {
-	(void)node;
-	(void)data;
-	(void)size;
-	return link_listen(link, channel);
+	struct sockaddr_un address = channel_address(link, node);
+	uint16_t from = link->node;
+	struct iovec parts[] = { { &from, sizeof(from) }, { (void *)data, size } };
+	const struct msghdr message = {
+		.msg_name = &address,
+		.msg_namelen = sizeof(address),
+		.msg_iov = parts,
+		.msg_iovlen = 2,
+	};
+
+	(void)channel;
+	if (!link->listening || is_cut(link, link->node) || is_cut(link, node))
+		return 0;
+	return sendmsg(link->channel, &message, 0) < 0 ? -errno : 0;
 }

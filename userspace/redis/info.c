@@ -7,6 +7,7 @@
 #include "commands/digest.h"
 #include "info.h"
 #include "log/log.h"
+#include "log/rules.h"
 #include "log/run.h"
 #include "snapshot/guard.h"
 #include "snapshot/snapshot.h"
@@ -38,6 +39,7 @@ static void tell(struct redis_info *info, int crash)
 	redis.info_text(info, "digest", digest.text);
 	redis.info_integer(info, "verified", guard_verified());
 	redis.info_integer(info, "claimed", status.claimed);
+	redis.info_integer(info, "rules", rules_finalized() ? 2 : 1);
 }
 
 int info_open(struct redis_ctx *ctx)

@@ -28,6 +28,8 @@
 #include "clients/pipelines.h"
 #include "log/read.h"
 #include "clients/request.h"
+#include "log/peers.h"
+#include "log/rules.h"
 #include "log/run.h"
 #include "snapshot/saving.h"
 #include "commands/script.h"
@@ -152,6 +154,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		.trimmed = away_too_long,
 		.restarted = guard_suspend,
 		.claimed = claim_answered,
+		.message = peers_receive,
 	};
 	const char *why = redis_find_api(ctx);
 	struct options options;
@@ -185,5 +188,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		return refuse(ctx, why);
 	redis.create_timer(ctx, 0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
+	if (rules_open(ctx))
+		return refuse(ctx, "cannot register PAXOS.FINALIZE");
 	return REDIS_OK;
 }

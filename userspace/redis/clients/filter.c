@@ -8,13 +8,11 @@
  */
 #include <string.h>
 
-#include "access.h"
 #include "../server/call.h"
 #include "command.h"
 #include "filter.h"
-#include "memory.h"
 #include "../log/read.h"
-#include "../log/run.h"
+#include "../commands/rewrite.h"
 #include "../snapshot/guard.h"
 #include "tracking.h"
 #include "transaction.h"
@@ -62,38 +60,6 @@ static void from_client(struct redis_filter *filter, const struct command *comma
 	redis.filter_insert(filter, 0, wrapper);
 }
 
-/* What this module has Redis run, and what scripts call meanwhile. */
-static void from_log(struct redis_filter *filter, const struct command *command,
-		     enum call_mode mode)
-{
-	static bool wrote;	/* this script, so that it may go on */
-	bool script = mode == CALL_SCRIPT;
-
-	wrote &= script;
-	if (!command)
-		return;
-	/* Scripts that only read, too: what the module's own commands call nobody judges. */
-	if (mode != CALL_ENTRY && command->class == COMMAND_REFUSED && !command->for_scripts) {
-		command_refuse(filter);
-		return;
-	}
-	if (mode != CALL_ENTRY && !access_allows(filter)) {
-		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.forbidden", 15));
-		return;
-	}
-	if (script && run.full && !wrote && command->grows) {
-		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.full", 10));
-		return;
-	}
-	wrote |= script && command->class == COMMAND_WRITE;
-	if (script && command->only_clients)
-		command_refuse(filter);
-	else if (command->alike && (script || !command->in_scripts))
-		command->alike(filter);
-	else if (script && command->differs)
-		command_refuse(filter);
-}
-
 static void see(struct redis_filter *filter)
 {
 	enum call_mode mode = call_mode;
@@ -116,29 +82,12 @@ static void see(struct redis_filter *filter)
 	if (mode == CALL_NONE)
 		from_client(filter, command);
 	else
-		from_log(filter, command, mode);
-}
-
-static int forbidden(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	(void)argv;
-	(void)argc;
-	return redis.answer_error(ctx, "NOPERM this user has no permissions to run this command "
-				  "in a script or to access its keys");
-}
-
-static int full(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	(void)argv;
-	(void)argc;
-	return redis.answer_error(ctx, MEMORY_SHORT);
+		rewrite(filter, command, mode);
 }
 
 int filter_open(struct redis_ctx *ctx)
 {
 	writes = redis.string(NULL, "paxos", 5);
 	reads = redis.string(NULL, "paxos.read", 10);
-	return command_create(ctx, "paxos.forbidden", forbidden, "", 0) ||
-	       command_create(ctx, "paxos.full", full, "", 0) ||
-	       !redis.register_filter(ctx, see, 0);
+	return rewrite_open(ctx) || !redis.register_filter(ctx, see, 0);
 }

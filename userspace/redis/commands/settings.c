@@ -14,6 +14,7 @@
 #include "../clients/memory.h"
 #include "../clients/request.h"
 #include "settings.h"
+#include "../snapshot/extra.h"
 #include "../snapshot/source.h"
 #include "../clients/transaction.h"
 
@@ -244,12 +245,13 @@ void settings_begin(void)
 
 void settings_save(struct redis_io *io)
 {
-	redis.save_unsigned(io, SETTINGS + SOURCE_PAIRS);
+	redis.save_unsigned(io, SETTINGS + extra_count() + SOURCE_PAIRS);
 	for (size_t i = 0; i < SETTINGS; i++) {
 		call_setting(common[i].name, common[i].value, VALUE_MAX);
 		redis.save_text(io, common[i].name, strlen(common[i].name));
 		redis.save_text(io, common[i].value, strlen(common[i].value));
 	}
+	extra_save(io);
 	source_save(io);
 }
 
@@ -264,10 +266,12 @@ void settings_load(struct redis_io *io)
 			    !memcmp(name, common[i].name, size) && length < VALUE_MAX)
 				snprintf(common[i].value, VALUE_MAX, "%.*s", (int)length, value);
 		}
+		extra_load(name, size, value, length);
 		source_load(name, size, value, length);
 		redis.free(name);
 		redis.free(value);
 	}
+	extra_load_end();
 	set_common();
 }
 

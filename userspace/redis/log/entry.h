@@ -24,6 +24,8 @@ enum operation {
 
 	/* Besides: where it comes from memory is short, so scripts may not add to the data. */
 	OPERATION_FULL = 1 << 8,
+	/* Execute it by rules 2: see rules.c. */
+	OPERATION_RULES_2 = 1 << 9,
 };
 
 void entry_put_command(struct bytes *bytes, int database, struct redis_string **argv, int argc);

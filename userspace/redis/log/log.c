@@ -62,6 +62,12 @@ static void on_trimmed(void *context)
 	events->trimmed();
 }
 
+static void on_message(void *context, uint16_t node, const void *data, size_t size)
+{
+	(void)context;
+	events->message(node, data, size);
+}
+
 static void on_readable(int fd, void *user, int mask);
 
 static bool watch(void)
@@ -99,10 +105,13 @@ const char *log_open(const char *group, const struct log_events *handlers)
 		.answered = on_answered,
 		.trimmed = on_trimmed,
 		.restarted = on_restarted,
+		.message = on_message,
 	};
 	const struct session_options options = {
 		.group = group,
 		.name = CLAIM_NAME,
+		.channel = true,
+		.channel_optional = true,
 		.events = &session_events,
 	};
 	static char problem[IPC_PROBLEM_MAX];

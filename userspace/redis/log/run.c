@@ -5,6 +5,8 @@
  * Whatever comes of an operation may depend on the data and on what the entry says, and on nothing
  * else: no clock, no chance, no setting and no client of this host.
  */
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "../../lib/log/batch.h"
@@ -15,6 +17,7 @@
 #include "entry.h"
 #include "../commands/hash.h"
 #include "read.h"
+#include "rules.h"
 #include "run.h"
 #include "sets.h"
 #include "write.h"
@@ -23,6 +26,19 @@
 #include "../clients/waiting.h"
 
 struct run run;
+
+void run_stop(const char *format, ...)
+{
+	char why[512];
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(why, sizeof(why), format, arguments);
+	va_end(arguments);
+	redis.log(call_ctx, "warning", "paxos: slot %llu %s; exiting",
+		  (unsigned long long)run.slot, why);
+	exit(1);
+}
 
 struct redis_reply *run_command(struct reader *reader, bool resp3)
 {
@@ -57,7 +73,8 @@ static void run_operation(struct client *client, struct reader *reader)
 	uint32_t operation = read_u32(reader);
 
 	run.full = operation & OPERATION_FULL;
-	switch (operation & ~OPERATION_FULL) {
+	rules_note_operation(operation);
+	switch (operation & ~(OPERATION_FULL | OPERATION_RULES_2)) {
 	case OPERATION_COMMAND:
 		run_one(client, reader);
 		return;
@@ -73,10 +90,7 @@ static void run_operation(struct client *client, struct reader *reader)
 		deadline_expire_fields(reader);
 		return;
 	}
-	redis.log(call_ctx, "warning",
-		  "paxos: slot %llu requires a newer module or server: upgrade this host; exiting",
-		  (unsigned long long)run.slot);
-	exit(1);
+	run_stop("requires a newer module or server: upgrade this host");
 }
 
 static void run_batch(struct batch *batch)
@@ -106,8 +120,10 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 	if (value && (!ours || batch.foreign))
 		redis.log(call_ctx, "notice", "paxos: skipping slot %llu: not a Redis command",
 			  (unsigned long long)slot);
-	if (ours)
+	if (ours) {
 		run.clock_ms = head.clock_ms;
+		rules_note_origin(head.origin);
+	}
 	run_batch(&batch);
 	batch_close(&batch);
 	read_all();

@@ -14,12 +14,16 @@
 extern struct run {
 	uint64_t slot;		/* the last that was executed, or is now */
 	int64_t clock_ms;	/* of its host, since 1970 */
+	unsigned int rules;	/* of the operation that is being executed: 1 or 2 */
 	bool full;		/* OPERATION_FULL */
 	struct parts parts;	/* of operations that are not complete yet */
 } run;
 
 /* Runs the next command of an operation.  NULL: there is none that is whole. */
 struct redis_reply *run_command(struct reader *reader, bool resp3);
+
+/* This host cannot execute the current slot as the others do: logs why, and exits unsaved. */
+void run_stop(const char *format, ...) __attribute__((format(printf, 1, 2), noreturn));
 
 /* For struct log_events. */
 void run_entry(uint64_t slot, const void *value, size_t size);

@@ -10,13 +10,14 @@
 #include "../clients/client.h"
 #include "../clients/command.h"
 #include "entry.h"
+#include "rules.h"
 #include "sets.h"
 
 #define SETS_MAX 512		/* at once */
 
 /* SET key value, and nothing more. */
 struct set {
-	uint32_t database;
+	uint32_t operation, database;
 	const char *name, *key, *value;
 	size_t key_size, value_size;
 };
@@ -27,7 +28,8 @@ static bool read_set(struct reader *reader, struct set *set)
 	size_t size;
 
 	operation.at = (const unsigned char *)read_block(reader, &operation.left);
-	if (!operation.at || read_u32(&operation) != OPERATION_COMMAND || read_u32(&operation))
+	set->operation = operation.at ? read_u32(&operation) : 0;
+	if ((set->operation & ~OPERATION_RULES_2) != OPERATION_COMMAND || read_u32(&operation))
 		return false;
 	set->database = read_u32(&operation);
 	if (read_u32(&operation) != 3)
@@ -74,6 +76,7 @@ uint32_t sets_run(struct batch *batch, uint32_t first)
 	}
 	if (!count)
 		return 0;
+	rules_note_operation(before.operation);
 	argv[0] = count > 1 ? redis.string(NULL, "MSET", 4) : redis.string(NULL, before.name, 3);
 	reply = call_command(CALL_ENTRY, before.database, argv, 1 + 2 * count, false);
 	for (uint32_t i = first; i < first + count; i++)

@@ -9,6 +9,7 @@
 #include "../snapshot/guard.h"
 #include "entry.h"
 #include "log.h"
+#include "rules.h"
 #include "write.h"
 
 static void fail(void *context, void *client, int error, const char *why)
@@ -33,13 +34,20 @@ struct outbox write_outbox = {
 const char *write_open(void)
 {
 	write_outbox.session = log_session();
-	return outbox_open(&write_outbox) ? "cannot generate a random number" : NULL;
+	if (outbox_open(&write_outbox))
+		return "cannot generate a random number";
+	write_outbox.origin = rules_mark_origin(write_outbox.origin);
+	return NULL;
 }
 
 void write_add(struct client *client, struct bytes *operation)
 {
-	int error = outbox_add(&write_outbox, ENTRY_BATCH, operation->at, operation->size, client);
+	uint32_t word = read_u32(&(struct reader){ .at = operation->at, .left = operation->size });
+	int error;
 
+	if (rules_finalized())
+		write_u32(operation->at, word | OPERATION_RULES_2);
+	error = outbox_add(&write_outbox, ENTRY_BATCH, operation->at, operation->size, client);
 	bytes_free(operation);
 	if (error == -ENOMEM)
 		must(NULL);

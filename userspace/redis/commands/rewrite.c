@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Checks and rewrites the commands that the module runs, and those that its scripts call. */
+#include "../clients/access.h"
+#include "../clients/memory.h"
+#include "../log/run.h"
+#include "rewrite.h"
+
+void rewrite(struct redis_filter *filter, const struct command *command, enum call_mode mode)
+{
+	static bool wrote;	/* this script, so that it may go on */
+	bool script = mode == CALL_SCRIPT;
+
+	wrote &= script;
+	if (!command)
+		return;
+	/* Scripts that only read, too: what the module's own commands call nobody judges. */
+	if (mode != CALL_ENTRY && command->class == COMMAND_REFUSED && !command->for_scripts) {
+		command_refuse(filter);
+		return;
+	}
+	if (mode != CALL_ENTRY && !access_allows(filter)) {
+		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.forbidden", 15));
+		return;
+	}
+	if (script && run.full && !wrote && command->grows) {
+		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.full", 10));
+		return;
+	}
+	wrote |= script && command->class == COMMAND_WRITE;
+	if (script && command->only_clients)
+		command_refuse(filter);
+	else if (command->alike && (script || !command->in_scripts))
+		command->alike(filter);
+	else if (script && command->differs)
+		command_refuse(filter);
+}
+
+static int forbidden(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	(void)argv;
+	(void)argc;
+	return redis.answer_error(ctx, "NOPERM this user has no permissions to run this command "
+				  "in a script or to access its keys");
+}
+
+static int full(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	(void)argv;
+	(void)argc;
+	return redis.answer_error(ctx, MEMORY_SHORT);
+}
+
+int rewrite_open(struct redis_ctx *ctx)
+{
+	return command_create(ctx, "paxos.forbidden", forbidden, "", 0) ||
+	       command_create(ctx, "paxos.full", full, "", 0);
+}

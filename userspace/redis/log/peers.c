@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Dispatches the messages of the kernel's channel. */
+#include <stdlib.h>
+
+#include "../../lib/log/reader.h"
+#include "../../lib/log/session.h"
+#include "../server/host.h"
+#include "log.h"
+#include "peers.h"
+
+static struct listener {
+	struct listener *next;
+	uint32_t magic;
+	peers_handler *handler;
+} *listeners;
+
+void peers_listen(uint32_t magic, peers_handler *handler)
+{
+	struct listener *listener = must(malloc(sizeof(*listener)));
+
+	*listener = (struct listener){ listeners, magic, handler };
+	listeners = listener;
+}
+
+void peers_receive(uint16_t node, const void *message, size_t size)
+{
+	uint32_t magic = read_u32(&(struct reader){ .at = message, .left = size });
+
+	for (struct listener *listener = listeners; listener; listener = listener->next)
+		if (listener->magic == magic)
+			listener->handler(node, message, size);
+}
+
+void peers_send(uint16_t node, const void *message, size_t size)
+{
+	session_send(log_session(), node, message, size);
+}
+
+void peers_broadcast(const void *message, size_t size)
+{
+	struct log_status status;
+
+	if (log_status(&status) || !status.kernel.version)
+		return;
+	for (unsigned int i = 0; i < status.kernel.peers; i++)
+		peers_send(status.kernel.peer[i].node, message, size);
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Messages between the servers, outside the log.  They are encrypted with the group's key, and may
+ * be lost.  Hosts with a Redis or kernel module of version 0.1.0 neither send nor receive them.
+ * Each message begins with a little-endian magic number, which selects its handler.
+ */
+#ifndef PAXOS_REDIS_PEERS_H
+#define PAXOS_REDIS_PEERS_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+typedef void peers_handler(uint16_t node, const void *message, size_t size);
+
+void peers_listen(uint32_t magic, peers_handler *handler);
+void peers_send(uint16_t node, const void *message, size_t size);
+/* Sends to every other member. */
+void peers_broadcast(const void *message, size_t size);
+
+/* For struct log_events. */
+void peers_receive(uint16_t node, const void *message, size_t size);
+
+#endif

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Which version of the execution rules new operations use.  See run.rules for the current one. */
+#ifndef PAXOS_REDIS_RULES_H
+#define PAXOS_REDIS_RULES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "../server/api.h"
+
+/* The end of an error about a feature that needs the current rules. */
+#define RULES_ADVICE "upgrade the paxos module on all hosts, then run PAXOS.FINALIZE"
+
+int rules_open(struct redis_ctx *ctx);
+/* True if this host's operations carry OPERATION_RULES_2.  That lasts for the rest of the log. */
+bool rules_finalized(void);
+
+/* Marks the random origin of this process as that of a current module. */
+uint64_t rules_mark_origin(uint64_t origin);
+void rules_note_origin(uint64_t origin);
+/* Call with the first word of each operation that is applied; sets run.rules. */
+void rules_note_operation(uint32_t operation);
+
+#endif
