@@ -48,7 +48,16 @@ class Servers:
     def __enter__(self):
         for node in range(1, self.count + 1):
             self.start(node)
+        if self.count == 3 and not self.plain:
+            self.await_rules()
         return self
+
+    def await_rules(self):
+        """A new group changes to the current rules soon after its last server has started."""
+        deadline = time.monotonic() + 30
+        while any(self.client(node).info("paxos")["paxos_rules"] != 2 for node in self.process):
+            assert time.monotonic() < deadline, "the group was not finalized"
+            time.sleep(0.02)
 
     def __exit__(self, *_):
         for node in list(self.process):
