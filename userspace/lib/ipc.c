@@ -22,6 +22,7 @@
 #include "clock.h"
 #include "wire.h"
 
+#define ERRNO_MAX 4095
 #define SEND_BUFFER_BYTES (1 << 20)
 #define RECEIVE_BUFFER_BYTES (4 << 20)
 
@@ -230,9 +231,13 @@ int ipc_take_error(struct ipc *ipc, const struct nlmsghdr *header)
 	memcpy(&error, nlmsg_data(header), sizeof(error));
 	if (!error)
 		return 0;
+	if (error > 0 || error < -ERRNO_MAX)
+		return -EPROTO;
 	if (header->nlmsg_type == NLMSG_ERROR) {
 		const struct nlmsgerr *request = nlmsg_data(header);
 
+		if (nlmsg_datalen(header) < (int)sizeof(*request))
+			return -EPROTO;
 		skip = sizeof(*request);
 		if (!(header->nlmsg_flags & NLM_F_CAPPED))
 			skip += NLMSG_ALIGN(request->msg.nlmsg_len) - sizeof(request->msg);

@@ -172,7 +172,7 @@ int ipc_answers(struct ipc *ipc, const struct ipc_answers *answers, int timeout_
 	while (left >= 0) {
 		struct nlmsghdr *header = (struct nlmsghdr *)ipc->buffer;
 
-		for (; IPC_MESSAGE_OK(header, left); header = NLMSG_NEXT(header, left))
+		for (; ipc_message_ok(header, left); header = NLMSG_NEXT(header, left))
 			answer_message(ipc, answers, header);
 		if (answers->over && answers->over(answers->context))
 			return 0;

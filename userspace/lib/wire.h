@@ -88,7 +88,10 @@ struct ipc_list {
 int ipc_dump_list(struct ipc *ipc, uint8_t command, const char *group, struct ipc_list *list);
 
 /* NLMSG_OK() for a signed length. */
-#define IPC_MESSAGE_OK(header, left) ((left) > 0 && NLMSG_OK(header, (unsigned int)(left)))
+static inline bool ipc_message_ok(const struct nlmsghdr *header, int left)
+{
+	return left > 0 && NLMSG_OK(header, (unsigned int)left);
+}
 
 /* Takes the next attribute from *@at; NULL at @end, or if it is malformed. */
 static inline const struct nlattr *ipc_next(const char **at, const char *end)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: LGPL-2.1-only
-/* Decodes a delivered slot.  The result depends only on the log, so it is the same on every host. */
+/* Decodes a delivered slot.  The result depends only on the log, so all hosts agree on it. */
 #include <errno.h>
 #include <stdlib.h>
 

@@ -126,7 +126,11 @@ void follow_deliver(struct session *session)
 	size_t size;
 	void *value;
 
-	while (follow->active && (value = retry_take(session, follow->last + 1, &size))) {
+	/* The owner may decline the first slot, and its proposal has to stay pending then. */
+	while (follow->active && follow->last) {
+		value = retry_take(session, follow->last + 1, &size);
+		if (!value)
+			break;
 		deliver(session, follow->last + 1, value, size);
 		free(value);
 	}

@@ -182,7 +182,7 @@ int link_receive(struct link *link, const struct link_events *events, int timeou
 		} else if (left == -ETIMEDOUT) {
 			return 0;
 		}
-		for (; IPC_MESSAGE_OK(header, left); header = NLMSG_NEXT(header, left)) {
+		for (; ipc_message_ok(header, left); header = NLMSG_NEXT(header, left)) {
 			if (header->nlmsg_type == NLMSG_ERROR)
 				take_refusal(link, events, header);
 			else if (header->nlmsg_type == ipc->family &&

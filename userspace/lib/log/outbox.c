@@ -74,10 +74,14 @@ static int make_room(struct sent *sent, size_t size)
 	return 0;
 }
 
-static bool can_share(const struct sent *sent, enum entry_kind kind, size_t size)
+/* The values of a batch time out together, so they have to be of about the same age. */
+static bool can_share(const struct outbox *outbox, enum entry_kind kind, size_t size)
 {
+	const struct sent *sent = outbox->last;
+
 	return sent && !sent->number && kind == ENTRY_BATCH && sent->kind == ENTRY_BATCH &&
-	       sent->size + size <= ENTRY_ROOM;
+	       sent->size + size <= ENTRY_ROOM &&
+	       now_us() - sent->queued_us < outbox->timeout_us / 16;
 }
 
 static struct sent *add_batch(struct outbox *outbox, enum entry_kind kind, size_t size)
@@ -103,7 +107,7 @@ int outbox_add(struct outbox *outbox, enum entry_kind kind, const void *value, s
 
 	if (size > (size_t)outbox->format->parts_max * ENTRY_ROOM - sizeof(uint32_t))
 		return -EMSGSIZE;
-	if (!can_share(sent, kind, block))
+	if (!can_share(outbox, kind, block))
 		sent = add_batch(outbox, kind, block);
 	else if (make_room(sent, block))
 		sent = NULL;

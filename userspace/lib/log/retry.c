@@ -14,9 +14,15 @@
 #include "../clock.h"
 #include "state.h"
 
-#define for_each_proposal(session, p) \
-	for (struct proposal *p = (session)->retry.proposal; \
-	     p < (session)->retry.proposal + PAXOS_CLIENT_WINDOW; p++)
+static struct proposal *window_end(struct session *session)
+{
+	return session->retry.proposal + PAXOS_CLIENT_WINDOW;
+}
+
+/* Iterates over the window of the enclosing function's session. */
+#define for_each_proposal() \
+	for (struct proposal *proposal = session->retry.proposal; proposal < window_end(session); \
+	     proposal++)
 
 int retry_open(struct session *session)
 {
@@ -85,7 +91,7 @@ void retry_send(struct session *session)
 {
 	if (!session->retry.count)
 		return;
-	for_each_proposal(session, proposal) {
+	for_each_proposal() {
 		if (!is_due(session, proposal))
 			continue;
 		/* Without the kernel's guard, a retry could reach a different log. */
@@ -97,7 +103,7 @@ void retry_send(struct session *session)
 
 void retry_tick(struct session *session, uint64_t now)
 {
-	for_each_proposal(session, proposal) {
+	for_each_proposal() {
 		uint64_t grace = proposal->ticket ? ANSWER_LOST_US : 0;
 
 		proposal->delayed = false;
@@ -112,7 +118,7 @@ void retry_tick(struct session *session, uint64_t now)
 
 static struct proposal *find(struct session *session, uint32_t ticket)
 {
-	for_each_proposal(session, proposal)
+	for_each_proposal()
 		if (ticket && proposal->ticket == ticket)
 			return proposal;
 	return NULL;
@@ -180,7 +186,7 @@ void retry_refused(struct session *session, uint32_t ticket, int error, const ch
 
 void retry_lost(struct session *session)
 {
-	for_each_proposal(session, proposal) {
+	for_each_proposal() {
 		proposal->doubtful |= proposal->ticket || proposal->slot;
 		proposal->held = proposal->doubtful;
 		proposal->ticket = 0;
@@ -191,7 +197,7 @@ void retry_lost(struct session *session)
 
 void retry_release(struct session *session)
 {
-	for_each_proposal(session, proposal)
+	for_each_proposal()
 		proposal->held = false;
 }
 
@@ -199,7 +205,7 @@ void *retry_take(struct session *session, uint64_t slot, size_t *size)
 {
 	if (!session->retry.count)
 		return NULL;
-	for_each_proposal(session, proposal) {
+	for_each_proposal() {
 		void *value = proposal->value;
 
 		/* Only the guard proves that the slot belongs to the log that is being followed. */
@@ -248,7 +254,7 @@ void session_forget(struct session *session, uint64_t from, uint64_t to)
 {
 	if (!session->retry.count)
 		return;
-	for_each_proposal(session, proposal)
+	for_each_proposal()
 		if (proposal->number && proposal->number >= from && proposal->number <= to)
 			release(session, proposal);
 }

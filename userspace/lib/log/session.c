@@ -89,7 +89,7 @@ static void answer(struct session *session, enum link_command command, int error
 		   const char *why)
 {
 	session->command[command].ticket = 0;
-	/* No entry has to be read for such a barrier, so nothing else would detect a shorter log. */
+	/* Such a barrier reads no entry, so nothing else would detect a shorter log. */
 	if (command == LINK_BARRIER && !error && !session_guard(session) &&
 	    slot < session->follow.last && session_check(session) == -EIDRM) {
 		error = -EIDRM;
@@ -244,7 +244,8 @@ static void tick(struct session *session, uint64_t now)
 	session->follow.advanced = false;
 	for (enum link_command command = 0; command < LINK_COMMANDS; command++)
 		if (session->command[command].ticket && now >= session->command[command].lost_us)
-			answer(session, command, -ETIMEDOUT, 0, "the kernel did not answer in time");
+			answer(session, command, -ETIMEDOUT, 0,
+			       "the kernel did not answer in time");
 }
 
 static int time_to_wait(const struct session *session, int timeout_ms)

@@ -141,8 +141,7 @@ int paxos_info(struct paxos *paxos, struct paxos_info *info)
 	size_t size = info->size;
 
 	if (size < sizeof(*info))
-		return machine_refuse(paxos, -EINVAL,
-				      "info.size must be sizeof(struct paxos_info)");
+		return machine_refuse(paxos, -EINVAL, "info.size must be sizeof(info)");
 	/* Callbacks get the last status, because apply() may ask for the slot of every value. */
 	if (!paxos->processing && !paxos->fatal)
 		machine_look(paxos);

@@ -34,12 +34,14 @@ void keeper_claim(struct paxos *paxos)
 		session_request(paxos->session, LINK_CLAIM, slot, MACHINE_COMMAND_MS);
 }
 
-void keeper_answered(struct paxos *paxos, enum link_command command, int error, const char *why)
+void keeper_answered(struct paxos *paxos, enum link_command command, int error, uint64_t slot,
+		     const char *why)
 {
 	struct keeper *keeper = &paxos->keeper;
 
 	paxos->view.stale = true;
 	if (command == LINK_TRIM) {
+		keeper->trimmed = error ? 0 : slot;
 		keeper->urgent = error == -ENOSPC || error == -EUCLEAN;
 		keeper->trim_us = error ? paxos->tick_us : 0;
 	} else {
@@ -56,7 +58,7 @@ static uint64_t find_goal(const struct paxos *paxos)
 	uint64_t applied = paxos->replica.applied;
 	uint64_t goal = space_goal(status, applied, paxos->store.durable.last);
 
-	if (!goal)
+	if (!goal || status->first <= paxos->keeper.trimmed)
 		return 0;
 	if (paxos->keeper.urgent)
 		goal = applied < status->durable ? applied : status->durable;

@@ -83,6 +83,7 @@ struct save {
 };
 
 struct keeper {
+	uint64_t trimmed;	/* the status shows this trim point only after another disk write */
 	bool urgent;		/* the last trim failed, so trim as much as possible */
 	/* After a failure, each operation waits until its time. */
 	uint64_t spill_us, claim_us, trim_us;
@@ -135,7 +136,7 @@ struct paxos {
 
 	uint64_t now_us;	/* when this round's tasks began */
 	uint64_t tick_us;
-	uint64_t progress_us;	/* when a recovery or a save last advanced */
+	uint64_t progress_us;	/* when a recovery last advanced */
 	uint64_t skipped;
 	unsigned int pending;	/* requests */
 	bool processing;	/* callbacks may be running */
@@ -208,7 +209,8 @@ void save_step(struct paxos *paxos);
 /* keeper.c */
 void keeper_step(struct paxos *paxos);
 void keeper_claim(struct paxos *paxos);
-void keeper_answered(struct paxos *paxos, enum link_command command, int error, const char *why);
+void keeper_answered(struct paxos *paxos, enum link_command command, int error, uint64_t slot,
+		     const char *why);
 /* True if the log's entries can extend the current snapshot's tail. */
 bool keeper_extensible(const struct paxos *paxos);
 

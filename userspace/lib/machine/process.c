@@ -82,7 +82,7 @@ static void on_answered(void *context, enum link_command command, int error, uin
 	else if (command == LINK_INSTALLED)
 		recovery_installed(context, error, slot);
 	else
-		keeper_answered(context, command, error, why);
+		keeper_answered(context, command, error, slot, why);
 }
 
 static void on_trimmed(void *context)
@@ -98,6 +98,7 @@ static void on_restarted(void *context)
 	snprintf(paxos->view.problem, sizeof(paxos->view.problem), "the group was restarted");
 	paxos->recovery.wanted = 0;
 	paxos->recovery.restarted = true;
+	paxos->keeper.trimmed = 0;
 	reads_restart(&paxos->reads);
 	recovery_begin(paxos);
 }
@@ -137,7 +138,7 @@ static void expire(struct paxos *paxos)
 			 paxos->view.status.reason : "timed out");
 	outbox_refuse_unsent(&paxos->outbox, false, -EHOSTUNREACH, why);
 	reads_expire(paxos, why);
-	if (paxos->save.phase == SAVE_IDLE) {
+	if (paxos->save.phase == SAVE_IDLE || !paxos->view.valid) {
 		bool serving = paxos->recovery.running && paxos->now_us < paxos->sender.busy_us;
 
 		waiters_expire(paxos, &paxos->save.waiters, paxos->progress_us,
@@ -159,6 +160,7 @@ static bool is_look_due(const struct paxos *paxos, bool tick)
 		return false;
 	return view->growth || paxos->pending || !paxos->recovery.running || !view->valid ||
 	       view->status.state != PAXOS_STATE_OK || paxos->save.phase != SAVE_IDLE ||
+	       view->status.first <= paxos->keeper.trimmed ||
 	       paxos->now_us >= view->read_us + IDLE_LOOK_US;
 }
 

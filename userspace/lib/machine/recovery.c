@@ -35,7 +35,7 @@ static void advance(struct paxos *paxos, const char *activity)
 	session_wake(paxos->session);
 }
 
-static void load(struct paxos *paxos)
+static void verify_store(struct paxos *paxos)
 {
 	int result = store_load(&paxos->store);
 
@@ -97,6 +97,11 @@ static void fetch(struct paxos *paxos, uint64_t slot)
 			     slot);
 		return;
 	}
+	/* After a crash that is normal, and the log has the rest. */
+	if (paxos->store.torn && !paxos->receiver.active)
+		machine_warn(paxos, "the snapshot's tail in %s is damaged after slot %" PRIu64,
+			     paxos->directory, paxos->store.current.end.last);
+	paxos->store.torn = false;
 	paxos->recovery.activity = "waiting for a snapshot from this program on another host";
 	if (receiver_step(&paxos->receiver, slot)) {
 		paxos->view.stale = true;
@@ -191,7 +196,7 @@ void recovery_step(struct paxos *paxos)
 	uint64_t awaited = paxos->import.awaited_slot, wanted = paxos->recovery.wanted;
 
 	if (!paxos->store.loaded) {
-		load(paxos);
+		verify_store(paxos);
 		return;
 	}
 	if (!paxos->view.valid || paxos->save.phase != SAVE_IDLE ||

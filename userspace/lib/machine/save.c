@@ -5,18 +5,24 @@
 #include <unistd.h>
 
 #include "../clock.h"
+#include "../history.h"
 #include "machine.h"
 
 #define DURABLE_US 2000000	/* a node with a failed disk must not prevent a backup */
+
+static const char *describe(int error)
+{
+	if (error == -ESPIPE)
+		return "save() must not write before the descriptor's position";
+	return error == -EXDEV ? "the log was replaced meanwhile" : strerror(-error);
+}
 
 static void fail(struct paxos *paxos, int error)
 {
 	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
 	paxos->save.phase = SAVE_IDLE;
 	paxos->save.retry_us = now_us() + MACHINE_RETRY_US;
-	machine_warn(paxos, "cannot save a snapshot in %s: %s", paxos->directory,
-		     error == -ESPIPE ? "save() must not write before the descriptor's position" :
-					strerror(-error));
+	machine_warn(paxos, "cannot save a snapshot in %s: %s", paxos->directory, describe(error));
 	waiters_complete(paxos, &paxos->save.waiters, UINT64_MAX,
 			 error == -ETIMEDOUT ? -EIO : error, paxos->warning);
 }
@@ -57,6 +63,9 @@ void save_begin(struct paxos *paxos)
 	save->begun_us = paxos->now_us;
 	paxos->sender.wanted = false;
 	result = paxos->options.save(paxos->options.user, save->snap.fd);
+	/* Requests must not time out just because the application has blocked the handle. */
+	if (now_us() - save->begun_us > paxos->outbox.timeout_us / 2)
+		machine_progress(paxos);
 	if (result != PAXOS_SAVE_LATER) {
 		save->phase = SAVE_WRITTEN;
 		save->error = result > 0 ? -EIO : result;
@@ -121,20 +130,28 @@ static int copy_tail(struct paxos *paxos)
 
 /*
  * A node records that a slot is chosen shortly after delivering it.  If the snapshot were ahead of
- * that record, a salvage from this node's disk could not use it.
+ * that record, a salvage from this node's disk could not use it.  Returns SNAP_MORE to wait.
  */
-static bool waits_for_node(struct paxos *paxos)
+static int check_with_node(struct paxos *paxos)
 {
-	struct save *save = &paxos->save;
+	const struct snap_header *header = &paxos->save.snap.header;
+	struct view *view = &paxos->view;
+	enum history_match match = history_match(&view->status.lineage, header->log, header->slot);
 
-	if (!paxos->recovery.running || paxos->view.status.durable >= save->snap.header.slot ||
-	    paxos->now_us >= save->begun_us + DURABLE_US)
-		return false;
-	if (paxos->view.growth) {
-		paxos->view.stale = true;
+	if (!header->slot)
+		return 0;
+	if (!view->valid || match == HISTORY_UNKNOWN)
+		return SNAP_MORE;
+	if (match != HISTORY_SAME)
+		return -EXDEV;
+	if (view->status.durable >= header->slot || view->status.snapshot ||
+	    paxos->now_us >= paxos->save.begun_us + DURABLE_US)
+		return 0;
+	if (view->growth) {
+		view->stale = true;
 		session_wake(paxos->session);
 	}
-	return true;
+	return SNAP_MORE;
 }
 
 void save_step(struct paxos *paxos)
@@ -148,8 +165,11 @@ void save_step(struct paxos *paxos)
 		result = measure(save);
 	if (!result && save->phase == SAVE_SUMMING)
 		result = seal(paxos);
-	if (!result && waits_for_node(paxos))
-		return;
+	if (!result) {
+		result = check_with_node(paxos);
+		if (result == SNAP_MORE)
+			return;
+	}
 	if (!result)
 		result = copy_tail(paxos) ?: store_commit(&paxos->store, &save->snap, STORE_SAVING);
 	session_wake(paxos->session);
@@ -160,6 +180,5 @@ void save_step(struct paxos *paxos)
 	save->phase = SAVE_IDLE;
 	paxos->sender.damaged = 0;
 	paxos->warning[0] = '\0';
-	machine_progress(paxos);
 	waiters_complete(paxos, &save->waiters, paxos->store.current.header.slot, 0, NULL);
 }

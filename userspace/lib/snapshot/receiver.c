@@ -21,9 +21,6 @@
 #define TIMEOUT_FIRST_US 1000000
 #define TIMEOUT_MAX_US (TRANSFER_STALL_US / 2)
 
-#define for_each_read(receiver, r) \
-	for (struct receiver_read *r = (receiver)->read; r < (receiver)->read + RECEIVER_WINDOW; r++)
-
 void receiver_open(struct receiver *receiver, struct session *session, struct store *store,
 		   const struct ipc_status *status)
 {
@@ -153,7 +150,9 @@ static int take_data(struct receiver *receiver, const struct transfer_message *r
 	struct snap *snap = receiver->target;
 	uint64_t size = snap_size(&snap->header), offset = reply->offset;
 
-	for_each_read(receiver, read) {
+	for (unsigned int i = 0; i < RECEIVER_WINDOW; i++) {
+		struct receiver_read *read = &receiver->read[i];
+
 		if (!read->end || offset != read->offset || reply->body.left != read->end - offset)
 			continue;
 		if (reply->serial == read->serial)
@@ -186,7 +185,8 @@ void receiver_take(struct receiver *receiver, uint16_t node, const struct transf
 	if (error == -EAGAIN) {
 		leave_peer(receiver, ASK_US);
 	} else if (error) {
-		fail(receiver, error == -EXDEV ? "it belongs to a different log" : snap_error(error));
+		fail(receiver,
+		     error == -EXDEV ? "it belongs to a different log" : snap_error(error));
 	} else {
 		/* A peer that answers but has nothing new counts as stalled. */
 		if (reply->type == TRANSFER_DATA || reply->end > peer->available)
@@ -222,7 +222,8 @@ static bool send_reads(struct receiver *receiver, uint64_t now)
 	uint64_t size = snap_size(&receiver->target->header);
 	bool reading = false, repeated = false;
 
-	for_each_read(receiver, read) {
+	for (unsigned int i = 0; i < RECEIVER_WINDOW; i++) {
+		struct receiver_read *read = &receiver->read[i];
 		uint64_t end = receiver->next < size ? size : peer->available;
 
 		if (!read->end && receiver->next >= end)

@@ -127,6 +127,7 @@ static int load_tail(struct store *store)
 	if (fstat(snap->tail, &status))
 		return -errno;
 	result = snap_scan_tail(snap, &snap->end, status.st_size, stop_at_ceiling, store);
+	store->torn = result != -ERANGE && snap->end.size < (uint64_t)status.st_size;
 	return result == -EBADMSG || result == -EIO || result == -ERANGE ? 0 : result;
 }
 
@@ -229,6 +230,7 @@ int store_commit(struct store *store, struct snap *snap, const char *name)
 	error = fsync(store->directory) ? -errno : 0;
 	snap_close(&store->current);
 	store->current = *snap;
+	store->torn = false;
 	store->ceiling = UINT64_MAX;
 	*snap = store_blank(store);
 	if (error) {

@@ -16,6 +16,7 @@ struct store {
 	int directory;		/* -1: there is none */
 	bool loaded;		/* @current is verified, or absent */
 	struct snap current;
+	bool torn;		/* the tail that was loaded ends with an invalid record */
 	uint64_t ceiling;	/* the tail's entries after this slot are ignored */
 	struct snap_mark durable;	/* of @current; zeroes without one */
 };
