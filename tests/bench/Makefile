@@ -11,8 +11,16 @@ peers: build/raft
 build/probe: probe.c times.h mark.h | build
 	$(CC) $(CFLAGS) -static -o $@ $<
 
-build/loadgen: $(wildcard loadgen/*) times.h ../../include/uapi/linux/paxos.h | build
-	$(CC) $(CFLAGS) -fno-strict-aliasing -I../../include/uapi -static -s -o $@ loadgen/*.c
+library := ../../userspace/lib/libpaxos.a
+
+$(library):
+	$(MAKE) -C ../../userspace
+
+# The linker would warn about name lookups in libnl, which are not used.
+build/loadgen: $(wildcard loadgen/*) times.h ../../include/uapi/linux/paxos.h $(library) | build
+	$(CC) $(CFLAGS) -fno-strict-aliasing -I../../include/uapi -I../../include -static -s \
+		-Wl,--no-warnings -o $@ loadgen/*.c $(library) \
+		$(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
 
 build/neighbor: neighbor.c times.h | build
 	$(CC) $(CFLAGS) -static -o $@ $<

@@ -14,12 +14,15 @@ ELECTION_MS = 1000
 THIN_BYTES_PER_S = 10e6 / 8
 THIN_VALUE_BYTES = 32768
 
+NETLINK_PER_S = 11700           # at an RTT of 20 ms, with one value in each slot
+
 # The default repetitions for each system.  The order is that of a complete run: etcd's cluster is
 # new for "memory", has seen no loss before "loss", and moves to ext4 for the last two scenarios.
 SCENARIOS = {
     "memory": {"paxos": 3, "etcd": 1},
     "cost": {"paxos": 3, "etcd": 3},
     "raft": {"paxos": 3, "raft": 3},
+    "library": {"paxos": 3},
     "barriers": {"paxos": 3, "etcd": 3},
     "hogs": {"paxos": 3, "etcd": 2},
     "transfer": {"paxos": 7, "etcd": 5},
@@ -128,6 +131,10 @@ def over_raft(view: View, depth: int) -> Series:
     return theirs / view.load("netlink", depth, setting="plain")
 
 
+def library_cost(view: View, form: str) -> Series:
+    return view.ratio(f"{form}, depth 1", "netlink, depth 1", "each_us")
+
+
 def megabytes_per_s(view: View, size: int, setting: str = "fast") -> Series:
     return view.load("netlink", 16, size, setting=setting).map(lambda us: size / us)
 
@@ -174,6 +181,16 @@ ROWS = [
         lambda v: over_raft(v, 1)),
     Row("raft", "Cost of batched canonical/raft / ours, unencrypted, depth 64",
         lambda v: over_raft(v, 64), at_least=1.2),
+    Row("library", "Cost of libpaxos / netlink, depth 1, blocking",
+        lambda v: library_cost(v, "blocking"), at_most=1.1),
+    Row("library", "The same in an event loop",
+        lambda v: library_cost(v, "event loop"), at_most=1.1),
+    Row("library", "The same, and both followers apply the values too",
+        lambda v: library_cost(v, "event loop, three replicas")),
+    Row("library", "Values per second with libpaxos, RTT 20 ms",
+        lambda v: v("event loop, three replicas, RTT 20 ms", "per_s"), at_least=8 * NETLINK_PER_S),
+    Row("library", "The same / netlink",
+        lambda v: v.ratio("event loop, three replicas, RTT 20 ms", "netlink, RTT 20 ms")),
     Row("depths", "Slow links and disks, depth 1: median / reference cost",
         lambda v: (v.load("thread", 1, setting="slow", figure="p50_us") /
                    v.reference(setting="slow")), at_most=1.15),

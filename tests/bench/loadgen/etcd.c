@@ -144,4 +144,4 @@ static void etcd_receive(struct connection *connection)
 	memmove(connection->in, connection->in + at, received);
 }
 
-const struct client etcd_client = { etcd_open, etcd_request, etcd_receive };
+const struct client etcd_client = { etcd_open, etcd_request, etcd_receive, false };

@@ -15,6 +15,7 @@
 
 struct connection {
 	const char *address;	/* of etcd */
+	const char *directory;	/* of libpaxos */
 	bool reads;		/* linearizable reads instead of writes */
 	unsigned int size;	/* of a value */
 	int fd;
@@ -32,9 +33,10 @@ struct client {
 	bool (*request)(struct connection *connection, uint32_t id);
 	/* Reads the replies that have arrived, and calls answered() for each. */
 	void (*receive)(struct connection *connection);
+	bool blocks;		/* receive() waits for the replies itself */
 };
 
-extern const struct client paxos_client, etcd_client;
+extern const struct client paxos_client, library_client, blocking_client, etcd_client;
 
 void flush(struct connection *connection);
 void answered(uint32_t id, enum outcome outcome, uint64_t now);

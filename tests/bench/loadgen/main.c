@@ -19,10 +19,12 @@
 #define REPLIES_AFTER_SIGNAL 20
 
 static const char usage[] =
-	"loadgen paxos|etcd [OPTION]...\n"
+	"loadgen CLIENT [OPTION]...\n"
+	"  CLIENT      paxos (netlink), library (event loop), blocking (paxos_wait) or etcd\n"
 	"  -a ADDRESS  of etcd (127.0.0.1)\n"
+	"  -D PATH     the directory of libpaxos (none)\n"
 	"  -R          linearizable reads instead of writes\n"
-	"  -d DEPTH    requests in flight (1)\n"
+	"  -d DEPTH    requests in flight (1); with 0, libpaxos only applies values\n"
 	"  -s BYTES    size of a value (64)\n"
 	"  -i MS       send no more than one batch of requests in this interval\n"
 	"  -p MS       send a new request after this long without a successful reply\n"
@@ -129,7 +131,7 @@ static void run_window(const struct client *client, uint64_t length, unsigned in
 		wait = until > now ? until - now : 0;
 		timeout.tv_sec = wait / (1000 * MS);
 		timeout.tv_nsec = wait % (1000 * MS);
-		if (ppoll(&input, 1, &timeout, NULL) > 0)
+		if (client->blocks || ppoll(&input, 1, &timeout, NULL) > 0)
 			client->receive(&connection);
 		if (signalled) {
 			count = window->count + REPLIES_AFTER_SIGNAL;
@@ -182,11 +184,14 @@ static void parse_option(int option)
 	case 'a':
 		connection.address = optarg;
 		break;
+	case 'D':
+		connection.directory = optarg;
+		break;
 	case 'R':
 		connection.reads = true;
 		break;
 	case 'd':
-		options.depth = number(1, 4096);
+		options.depth = number(0, 65536);
 		break;
 	case 's':
 		connection.size = number(1, VALUE_MAX);
@@ -228,10 +233,14 @@ int main(int argc, char **argv)
 	const struct client *client = NULL;
 	int option;
 
-	while ((option = getopt(argc, argv, "a:Rd:s:i:p:w:Nk:t:n:")) > 0)
+	while ((option = getopt(argc, argv, "a:D:Rd:s:i:p:w:Nk:t:n:")) > 0)
 		parse_option(option);
 	if (optind == argc - 1 && !strcmp(argv[optind], "paxos"))
 		client = &paxos_client;
+	else if (optind == argc - 1 && !strcmp(argv[optind], "library"))
+		client = &library_client;
+	else if (optind == argc - 1 && !strcmp(argv[optind], "blocking"))
+		client = &blocking_client;
 	else if (optind == argc - 1 && !strcmp(argv[optind], "etcd"))
 		client = &etcd_client;
 	else

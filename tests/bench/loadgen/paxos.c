@@ -145,4 +145,4 @@ static void paxos_receive(struct connection *connection)
 	}
 }
 
-const struct client paxos_client = { paxos_open, paxos_request, paxos_receive };
+const struct client paxos_client = { paxos_open, paxos_request, paxos_receive, false };

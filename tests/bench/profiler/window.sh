@@ -21,7 +21,12 @@ if [ "$1" = seal ]; then
 fi
 find_roles
 fill_memory "$4"
-load "$@" 250 >/tmp/load &
+case $1 in
+paxos | library | blocking)
+	at "${!2}" loadgen "$1" -D "/tmp/state${!2}" -d "$3" -s "$4" -w 100 -t 150 |
+		record "$1" >/tmp/load & ;;
+*)	load "$@" 250 >/tmp/load & ;;
+esac
 sleep 0.12
 probe mark
 sleep 0.1

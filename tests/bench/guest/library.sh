@@ -1,0 +1,42 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# libpaxos, with a directory, compared with raw netlink.  Every load gets a new group, whose journal
+# stays less than half full.
+
+# through CASE CLIENT REPLICAS OPTION...: a load on the leader.  If REPLICAS is "replicas", the
+# program also applies the values on both followers.
+through() {
+	local i replicas=()
+	rm -rf /tmp/state?
+	[ "$3" != replicas ] || for i in "$follower" "$other"; do
+		nsenter --net="/run/netns/n$i" loadgen library -D "/tmp/state$i" -d 0 &
+		replicas+=($!)
+	done
+	at "$leader" loadgen "$2" -D "/tmp/state$leader" "${@:4}" -k "$repetitions" | record "$1"
+	for i in "${replicas[@]}"; do
+		kill -9 "$i"
+		wait "$i" 2>/dev/null || true
+	done
+	end
+}
+
+one_at_a_time() { # case client replicas
+	begin "$((20 + 5 * repetitions))M"
+	through "$1, depth 1" "$2" "$3" -w 150 -n 500
+}
+
+many_at_a_distance() { # case client replicas depth
+	begin "$((24 + 12 * repetitions))M"
+	links 20000
+	through "$1, RTT 20 ms" "$2" "$3" -d "$4" -w 600 -t 200
+}
+
+scenario_library() {
+	one_at_a_time netlink paxos alone
+	one_at_a_time blocking blocking alone
+	one_at_a_time "event loop" library alone
+	one_at_a_time "event loop, three replicas" library replicas
+	many_at_a_distance netlink paxos alone 4096
+	many_at_a_distance "event loop, three replicas" library replicas 4096
+}

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: GPL-2.0
+# The programs are static because those start faster in an emulator.
+CFLAGS ?= -O2 -g
+root := ../../..
+library := $(root)/userspace/lib/libpaxos.a
+link = mkdir -p build && $(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra -Werror -I$(root)/include \
+	-static -Wl,--no-warnings -o $@ $^ $(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
+
+all: build/kv build/kv-stale build/ballast
+
+$(library):
+	$(MAKE) -C $(root)/userspace
+
+build/kv: $(root)/userspace/examples/kv.c $(library)
+	$(link)
+
+build/kv-stale: $(root)/userspace/examples/kv.c stale.c $(library)
+	$(link) -Wl,--wrap=paxos_open,--wrap=paxos_read
+
+build/ballast: ballast.c $(library)
+	$(link)
+
+clean:
+	rm -rf build
+
+.PHONY: all clean

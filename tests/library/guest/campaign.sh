@@ -1,0 +1,179 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The key-value example under load and faults.  Each fault takes a host, checks that it had its
+# intended effect, and ends with three working hosts.
+. /library/servers.sh
+
+count() { echo "$1" >>/tmp/events; }
+counted() { grep -cx "$1" /tmp/events; }
+pause() { usleep $((RANDOM % $1 * 1000)); } # at most this many milliseconds
+
+crash() { # host
+	kill_server "$1" && count kill || return
+	[ -z "$(find "$(directory "$1")" -name 'tail-*' -size +8 2>/dev/null)" ] || count tail
+}
+
+kill_one() { crash "$1" && pause 200 && serve "$1"; }
+
+kill_all() { crash 1 && crash 2 && crash 3 && serve 1 2 3; }
+
+kill_while_saving() {
+	ask "$1" SAVE &>/dev/null &
+	pause 8 && crash "$1" && serve "$1"
+}
+
+kill_while_fetching() {
+	# shellcheck disable=SC2046 # two hosts
+	save_and_trim "$1" $(others "$1") && crash "$1" && wipe "$1" && launch "$1" && pause 60 &&
+		crash "$1" && serve "$1" && count transfer
+}
+
+restart_node() { stop_node "$1" && pause 300 && start_node "$1" 3 && serving "$1" && count restart; }
+
+isolate() { links_of block "$1" && ! px "$1" -t 1.5 barrier kv && count partition; }
+
+isolate_leader() {
+	local host
+	host=$(leader "$1") && isolate "$host" && pause 500 && links_of unblock "$host" &&
+		serving "$host"
+}
+
+# The peers keep the last 1,024 slots in memory even after a trim.
+leave_behind() {
+	local peers
+	read -ra peers < <(others "$1")
+	values "${peers[0]}" 1100 && save_and_trim "${peers[@]}"
+}
+
+# The running server has to replace its state.
+long_partition() {
+	local before
+	before=$(restores "$1")
+	isolate "$1" && leave_behind "$1" && links_of unblock "$1" && serving "$1" &&
+		[ "$(restores "$1")" -gt "$before" ] && count transfer
+}
+
+long_outage() {
+	crash "$1" && stop_node "$1" && leave_behind "$1" && start_node "$1" 3 && count restart &&
+		soon says snapshot-needed field "$1" state && serve "$1" && count transfer
+}
+
+# The library has to trim by itself.  Large values make it save a snapshot.  A small value takes a
+# whole block of the journal but little of the directory, so those make it append to the tail.
+until_trimmed() { # host command...
+	local first end=$((SECONDS + 120))
+	first=$(field "$1" first) || return
+	until trimmed_past "$1" "$first"; do
+		[ $SECONDS -lt $end ] && "${@:2}" >/dev/null || return
+	done
+	count trim
+}
+
+large_values() { until_trimmed "$1" fill "$1" 20; }
+
+small_values() {
+	local host
+	host=$(leader "$1") && until_trimmed "$1" px "$host" bench kv --clients 1 --size 64 --seconds 0.1
+}
+
+faults=(small_values kill_all isolate_leader kill_while_saving restart_node long_partition
+	kill_while_fetching long_outage)
+[ "$size" != long ] || faults+=(large_values kill_while_saving kill_while_saving kill_all
+				kill_one kill_one kill_one kill_one kill_one kill_one kill_one)
+
+under_load() { # hosts command...
+	local status=0
+	# shellcheck disable=SC2086 # several hosts
+	start_clients $1
+	"${@:2}" && sleep 0.5 || status=1
+	stop_clients && return $status
+}
+
+run_faults() { # kills
+	local fault host
+	RANDOM=${seed:-1}
+	: >/tmp/events
+	while [ "$(counted kill)" -lt "$1" ]; do
+		for fault in "${faults[@]}"; do
+			host=$((RANDOM % 3 + 1))
+			pause 300
+			"$fault" $host >/tmp/fault 2>&1 ||
+				{ cat /tmp/fault; echo "$fault $host failed"; return 1; }
+		done
+	done
+}
+
+survives_faults() { # kills
+	local event
+	new_group 3 && serve 1 2 3 && fill 1 20 && under_load "1 2 3" run_faults "$1" || return
+	for event in kill restart partition transfer trim tail; do
+		note "$event: $(counted $event)"
+		[ "$(counted $event)" -gt 0 ] || return
+	done
+	note "snapshot: $(cat /tmp/server?/output | grep -c '^kv: saving a snapshot: Success')"
+	lacks damaged find /tmp/server? && same_state 1 2 3
+}
+
+new_host() { # host id member...
+	add_host "$@" && launch "$1" && serving "$1" && [ "$(restores "$1")" -gt 0 ]
+}
+
+replace_host() {
+	crash 3 && stop_node 3 && save_and_trim 1 2 && new_host 4 4 1 2 &&
+		px 1 -t 60 member replace kv 3 4
+}
+
+# Once host 4 is gone, every value needs the vote of host 1.  After the barrier, that host
+# therefore has all acknowledged values, and the history must stay linearizable.
+salvage() {
+	crash 4 && stop_node 4 && px 1 -t 60 barrier kv && pause 300 && crash 2 && stop_node 2 &&
+		crash 1 && stop_node 1 && paxosctl salvage "$(disk_of 1)" --force && start_node 1 1 &&
+		serve 1 && rm -r /tmp/server3 && new_host 5 5 1 && new_host 3 6 1 &&
+		px 1 -t 60 member promote kv 5 && px 1 -t 60 member promote kv 6
+}
+
+then_equal() { # hosts command...
+	# shellcheck disable=SC2086 # several hosts
+	under_load "$@" && same_state $1
+}
+
+is_linearizable() { # least
+	local host
+	for host in 1 2 3 4 5; do
+		[ -s /tmp/history/$host ] || { echo "host $host had no clients"; return 1; }
+	done
+	linearizable "$1" >>/tmp/notes
+}
+
+finds_lost_write() {
+	sed -i '/^SET p[0-9]*:0 /s/$/1/' /tmp/dump && refuses 1 "no order" linearizable 1
+}
+
+# Delays the group's datagrams to host 3, but not its clients' requests.
+lag() {
+	tc -batch - <<-EOF || return
+		qdisc add dev v3 root handle 1: prio bands 2 priomap $(echo 0{,,,}{,,,})
+		qdisc add dev v3 parent 1:2 netem delay 100ms
+		filter add dev v3 parent 1: protocol ip u32 match ip protocol 17 0xff flowid 1:2
+	EOF
+	sleep 2 && tc qdisc del dev v3 root
+}
+
+finds_stale_reads() {
+	new_group 3 && lead 1 && serve 1 2 && server=kv-stale serve 3 && then_equal "1 2 3" lag &&
+		refuses 1 "no order" linearizable 100
+}
+
+kills=1 operations=1000
+[ "$size" != long ] || kills=100 operations=10000
+
+begin_group "faults under load, seed ${seed:-1}"
+check "all hosts have the same state after kills, restarts and partitions" survives_faults $kills
+check "a blank host replaces a dead one" then_equal "1 2 4" replace_host
+check "the last host is salvaged, and two blank hosts join it" then_equal "1 3 5" salvage
+check "the history of all of this is linearizable" is_linearizable $operations
+check "the check fails for a wrong final state" finds_lost_write
+
+begin_group "a server that does not call paxos_read()"
+check "its history is not linearizable" finds_stale_reads
