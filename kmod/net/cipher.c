@@ -14,7 +14,7 @@
 #include "seal.h"
 
 /* With the key: as many blocks as vector instructions make at a time. */
-#define SHORT_MAX	(3 * CHACHA_BLOCK_SIZE)		/* bytes */
+#define SHORT_MAX	(7 * CHACHA_BLOCK_SIZE)		/* bytes */
 #define HEAD_MAX	(8 * POLY1305_BLOCK_SIZE)	/* bytes */
 
 /* What a ChaCha20 stream is laid over. */
