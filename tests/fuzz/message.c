@@ -24,6 +24,7 @@ static bool write_item(struct paxos_writer *writer, u8 type, const struct paxos_
 {
 	switch (type) {
 	case PAXOS_TABLE:
+	case PAXOS_CHANNEL:
 		return paxos_writer_bytes(writer, item->bytes, item->length);
 	case PAXOS_HELLO:
 		return paxos_writer_disk(writer, item->slot, &item->claim);
@@ -41,7 +42,7 @@ static void look_at(u8 type, const struct paxos_item *item)
 
 	if (paxos_message_has_entries(type) && item->entry.value.length)
 		seen += port_crc(item->entry.value.data, item->entry.value.length);
-	if (type == PAXOS_TABLE && item->length)
+	if ((type == PAXOS_TABLE || type == PAXOS_CHANNEL) && item->length)
 		seen += port_crc(item->bytes, item->length);
 }
 

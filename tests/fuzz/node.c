@@ -38,11 +38,33 @@ static void look(void)
 	};
 }
 
+/* Channel segments bypass the replica.  The node tries to return each message to its sender. */
+static void take_segment(u16 from, const struct paxos_message *segment)
+{
+	int member = paxos_replica_member(w->replica, from);
+	struct paxos_paths *paths = &w->replica->paths;
+	struct paxos_channel_message *message;
+
+	if (member < 0 || !paxos_paths_open(paths, member))
+		return;
+	message = paxos_channel_receive(w->replica, member, segment);
+	if (!message)
+		return;
+	must(message->length && message->length <= PAXOS_VALUE_MAX && message->node == from);
+	must(!message->name[PAXOS_NAME_MAX] && !paxos_table_removed(&w->replica->table, from));
+	message->done = 0;
+	if (paxos_channel_send(w->replica, message))
+		paxos_channel_message_free(message);
+	else
+		paxos_channel_feed(paths, member, w->now_us);
+}
+
 /* A body reaches the node, in memory of its own, from whoever it says. */
 static void arrive(u8 type, u16 from, u32 length)
 {
 	struct paxos_head head = {
 		.cluster = "fuzzed", .type = type, .from = from, .to = SELF,
+		.format = PAXOS_FORMAT_2,
 		.from_session = 1000 * from, .to_session = w->nonce,
 	};
 	struct paxos_message message;
@@ -53,10 +75,14 @@ static void arrive(u8 type, u16 from, u32 length)
 		head.to_session += script_below(&w->script, 3);
 	}
 	memcpy(buf->data, body, length);
-	if (paxos_message_decode(&message, type, buf->data, length, buf))
-		world_offer(w, (struct paxos_event) {
-			.type = PAXOS_EVENT_MESSAGE, .head = &head, .message = &message,
-		});
+	if (paxos_message_decode(&message, type, buf->data, length, buf)) {
+		if (type == PAXOS_CHANNEL)
+			take_segment(from, &message);
+		else
+			world_offer(w, (struct paxos_event) {
+				.type = PAXOS_EVENT_MESSAGE, .head = &head, .message = &message,
+			});
+	}
 	paxos_buf_put(buf);
 }
 
@@ -76,6 +102,7 @@ static void meet(void)
 {
 	struct paxos_message hello = { .type = PAXOS_HELLO, .number = 1, .count = PAXOS_RULES };
 	struct paxos_claim claim = { .known = true, .incarnation = 1 };
+	struct paxos_summary summary = { .quorum = true };
 	struct paxos_writer writer;
 	u16 from, node;
 
@@ -85,7 +112,8 @@ static void meet(void)
 			world_disk((from + node - 1) % MEMBERS + 1, claim.disk);
 			paxos_writer_disk(&writer, (from + node - 1) % MEMBERS + 1, &claim);
 		}
-		paxos_summary_write(&(struct paxos_summary) { .quorum = true }, SELF, &writer);
+		summary.acknowledges = from == MEMBERS;
+		paxos_summary_write(&summary, SELF, &writer);
 		arrive(PAXOS_HELLO, from, paxos_writer_end(&writer, &hello));
 	}
 }

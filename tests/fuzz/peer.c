@@ -204,6 +204,7 @@ static void write_summary(struct peer *peer, struct paxos_writer *writer)
 	u8 flags = script_u8(script);
 	struct paxos_summary summary = {
 		.deaf = flags & 1, .quorum = flags & 2, .finalize = flags & 4, .seeded = flags & 8,
+		.acknowledges = flags & 32,
 		.impairment = flags & 16 ? script_u8(script) : 0,
 	};
 
@@ -225,6 +226,25 @@ static void write_table(struct peer *peer, struct paxos_writer *writer,
 	if (from < length)
 		paxos_writer_bytes(writer, encoded + from,
 				   port_min(length - from, PAXOS_TABLE_PIECE));
+}
+
+/* A segment of a channel message.  Its lengths are small, so that segments often fit together. */
+static void write_segment(struct peer *peer, struct paxos_writer *writer, struct paxos_message *m)
+{
+	static const u8 name[PAXOS_NAME_MAX + 2] = "test";
+	struct script *script = peer->script;
+	struct paxos_value data;
+
+	some_value(script, &data);
+	m->commit = 0;
+	if (script_below(script, 8)) {
+		m->slot = script_below(script, 2) ? 0 : script_below(script, 10);
+		m->echo = data.length + script_below(script, 2) * script_below(script, 10);
+		m->number = 1;
+	}
+	paxos_writer_bytes(writer, name, script_below(script, sizeof(name)));
+	if (script_below(script, 16))
+		paxos_writer_bytes(writer, data.data, data.length);
 }
 
 static void write_items(struct peer *peer, struct paxos_writer *writer, struct paxos_message *m,
@@ -255,6 +275,9 @@ static void write_items(struct peer *peer, struct paxos_writer *writer, struct p
 		m->slot = script_below(script, 4) ? peer->install : m->slot;
 		if (m->count)
 			write_table(peer, writer, m);
+		break;
+	case PAXOS_CHANNEL:
+		write_segment(peer, writer, m);
 		break;
 	}
 }

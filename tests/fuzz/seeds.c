@@ -77,11 +77,13 @@ static void bodies(void)
 	for (m.type = 1; m.type < PAXOS_MESSAGE_TYPES; m.type++) {
 		data[0] = m.type;
 		paxos_writer_begin(&writer, data + 1, PAXOS_MESSAGE_MAX);
+		if (m.type == PAXOS_CHANNEL)
+			paxos_writer_bytes(&writer, (const u8 *)"name", 4);
 		if (m.type == PAXOS_HELLO)
 			paxos_writer_disk(&writer, 2, &claim);
 		else if (m.type == PAXOS_ACCEPTED)
 			paxos_writer_range(&writer, 5, 3);
-		else if (m.type == PAXOS_TABLE)
+		else if (m.type == PAXOS_TABLE || m.type == PAXOS_CHANNEL)
 			paxos_writer_bytes(&writer, value, sizeof(value));
 		else if (m.type == PAXOS_PROMISE || m.type == PAXOS_ACCEPT ||
 			 m.type == PAXOS_FORWARD || m.type == PAXOS_LEARNT)

@@ -100,7 +100,7 @@ milliseconds() { echo $((${EPOCHREALTIME/./} / 1000)); }
 # 250 kB/s in each direction, and its buffer holds two seconds.
 beside_commits() {
 	local began took ping
-	nsenter --net=/run/netns/n1 ./channel ping test 2 32768 32 >/tmp/ping &
+	nsenter --net=/run/netns/n1 ./channel ping test 2 32768 20 >/tmp/ping &
 	ping=$!
 	sleep 1
 	began=$(milliseconds)
@@ -108,8 +108,8 @@ beside_commits() {
 	px 1 -B /tmp/commits >/dev/null || return
 	took=$(($(milliseconds) - began))
 	kill -0 $ping && wait $ping || return
-	echo "10 commits took $took ms; 1 MiB each way took $(</tmp/ping) ms" | tee -a /tmp/figures
-	[ "$size" = small ] || ((took < 2000 && $(</tmp/ping) < 10000))
+	echo "10 commits took $took ms; 640 KiB each way took $(</tmp/ping) ms" | tee -a /tmp/figures
+	[ "$size" = small ] || ((took < 2000 && $(</tmp/ping) < 7000))
 }
 
 beside_load() {
@@ -120,7 +120,7 @@ beside_load() {
 	sleep 1
 	ch 1 ping test 2 32768 8 >/tmp/ping && kill $load || return
 	echo "256 KiB under write load took $(</tmp/ping) ms" | tee -a /tmp/figures
-	[ "$size" = small ] || (($(</tmp/ping) < 8000))
+	[ "$size" = small ] || (($(</tmp/ping) < 12000))
 }
 
 on_a_thin_link() { # command

@@ -86,6 +86,33 @@ kernel_api_reports_ancestry() {
 		kernel_said "log $(field 1 log_id), ancestors: 1"
 }
 
+not_restored="application 'libpaxos' has not restored its state"
+
+lost_state_is_not_ready() {
+	local metrics
+	anew 1 && values 1 50 && px 1 trim kv 20 && px 1 claim set kv other 30 &&
+		px 1 claim set kv libpaxos 20 && px 1 status kv --check && px 1 wait kv ready &&
+		px 1 claim set kv libpaxos 19 && refuses 4 "$not_restored" px 1 status kv --check &&
+		refuses 3 "$not_restored" px 1 -t 0.2 wait kv ready &&
+		refuses 0 "reason: $not_restored" px 1 status kv &&
+		refuses 0 "paxosctl claim del kv libpaxos" px 1 status kv &&
+		is false field 1 healthy && is "$not_restored" reason 1 &&
+		is not-restored field 1 reason_code && metrics=$(px 1 stats --prometheus) || return
+	grep '^paxos_healthy.* 0$' <<<"$metrics" && grep 'code="not-restored"' <<<"$metrics" &&
+		grep '^paxos_claim_restored.*"libpaxos"} 0$' <<<"$metrics" &&
+		grep '^paxos_claim_restored.*"other"} 1$' <<<"$metrics"
+}
+
+lost_state_blocks_nothing() {
+	px 1 claim set kv libpaxos 0 && px 1 propose kv x && px 1 trim kv 25 &&
+		px 1 snapshot-installed kv 30 && is 26 field 1 first &&
+		px 1 claim set kv libpaxos 30 && px 1 status kv --check && px 1 -t 1 wait kv ready
+}
+
+begin "an application that has lost its state"
+ok "a claim below the trim point makes the node not ready" lost_state_is_not_ready
+ok "it blocks no request, and the node is ready once the claim moves" lost_state_blocks_nothing
+
 begin "three nodes without retain"
 ok "trim --all on another node stops at a claim" remote_trim_stops_at_a_claim
 ok "a node without retain waits for a snapshot" no_skip_without_retain
@@ -105,7 +132,9 @@ claim_prevents_the_skip() {
 }
 
 snapshot_passes_the_claim() {
-	px 3 snapshot-installed kv "$(chosen 1)" && is_well 3 && px 3 claim del kv app
+	first_exceeds 3 1 && px 3 claim set kv app 0 &&
+		px 3 snapshot-installed kv "$(chosen 1)" && comes_true 20 is not-restored field 3 reason_code &&
+		px 3 claim del kv app && is_well 3
 }
 
 # The peers trim several times a second, and the returning node is 40 ms away.

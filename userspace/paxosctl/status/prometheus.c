@@ -15,6 +15,7 @@
 #include "../log/upgrade.h"
 #include "prometheus.h"
 #include "../cli/text.h"
+#include "verdict.h"
 
 struct metric {
 	const char *name;
@@ -129,7 +130,7 @@ static void print_state(const struct metric *metric, const struct observed *grou
 
 static void print_healthy(const struct metric *metric, const struct observed *group)
 {
-	sample(metric, group, !node_trouble(&group->status));
+	sample(metric, group, !verdict_trouble(&group->status));
 }
 
 static void print_room(const struct metric *metric, const struct observed *group)
@@ -307,9 +308,7 @@ static void print_peer_can_vote(const struct metric *metric, const struct observ
 
 static void print_reason(const struct metric *metric, const struct observed *group)
 {
-	unsigned int code = node_reason(&group->status);
-
-	labelled(metric, group, "code", code ? name_of_reason(code) : "none", 1);
+	labelled(metric, group, "code", verdict_code(&group->status) ?: "none", 1);
 }
 
 static void print_retain(const struct metric *metric, const struct observed *group)
@@ -323,6 +322,15 @@ static void print_claims(const struct metric *metric, const struct observed *gro
 
 	for (unsigned int i = 0; i < status->claims; i++)
 		labelled(metric, group, "claim", status->claim[i].name, status->claim[i].slot);
+}
+
+static void print_restored(const struct metric *metric, const struct observed *group)
+{
+	const struct ipc_status *status = &group->status;
+
+	for (unsigned int i = 0; i < status->claims; i++)
+		labelled(metric, group, "claim", status->claim[i].name,
+			 !verdict_unrestored(status, &status->claim[i]));
 }
 
 static void print_info(const struct metric *metric, const struct observed *group)
@@ -434,6 +442,9 @@ static const struct metric metrics[] = {
 	{ "paxos_retain_slots", "gauge", "The retain setting; 0 if it is off.", print_retain, 0 },
 	{ "paxos_claim_slot", "gauge",
 	  "A claim protects the slots after this one from automatic trimming.", print_claims, 0 },
+	{ "paxos_claim_restored", "gauge",
+	  "0 if a claim is below the trim point: its application has not restored its state.",
+	  print_restored, 0 },
 	{ "paxos_info", "gauge",
 	  "Always 1; the labels give the module version and the log identity.", print_info, 0 },
 	{ "paxos_log_format", "gauge", "Log format in effect; 0 if the module does not report it.",

@@ -18,6 +18,7 @@
 #include "../cli/text.h"
 #include "../log/claim.h"
 #include "../log/upgrade.h"
+#include "verdict.h"
 #include "why.h"
 
 enum {
@@ -82,7 +83,8 @@ static json_t *peers_json(const struct ipc_status *status)
 
 static void put_health(json_t *json, const struct ipc_status *status)
 {
-	json_object_set_new(json, "reason_code", reason_json(node_reason(status)));
+	json_object_set_new(json, "reason_code",
+			    verdict_code(status) ? json_string(verdict_code(status)) : json_null());
 	json_object_set_new(json, "degraded", json_boolean(group_degraded(status)));
 	json_object_set_new(json, "tolerance", json_integer(status->quorum.tolerance));
 }
@@ -130,7 +132,7 @@ static json_t *replay_json(const struct ipc_replay *replay)
 /* The module's, or what is seen from here; NULL: all is well. */
 static const char *reason_of(const struct ipc_status *status)
 {
-	return status->reason[0] ? status->reason : node_trouble(status);
+	return status->reason[0] ? status->reason : verdict_trouble(status);
 }
 
 static json_t *status_json(const struct ipc_status *status)
@@ -144,7 +146,7 @@ static json_t *status_json(const struct ipc_status *status)
 				 "role", text_role(status->role),
 				 "state", text_state(status->state));
 
-	json_object_set_new(json, "healthy", json_boolean(!node_trouble(status)));
+	json_object_set_new(json, "healthy", json_boolean(!verdict_trouble(status)));
 	if (reason_of(status))
 		json_object_set_new(json, "reason", json_string(reason_of(status)));
 	json_object_set_new(json, "advice", why_advice_json(status));
@@ -225,8 +227,8 @@ static void print_health(const struct ipc_status *status)
 
 	if (reason_of(status))
 		printf("reason: %s\n", reason_of(status));
-	if (node_reason(status))
-		printf("reason code: %s\n", name_of_reason(node_reason(status)));
+	if (verdict_code(status))
+		printf("reason code: %s\n", verdict_code(status));
 	if (status->voters)
 		printf("%s%s: %s%s\n", color_on(color),
 		       group_degraded(status) ? "degraded" : "health", group_health(status, text),
@@ -406,7 +408,7 @@ static void print_status(const struct ipc_status *status)
 
 static void print_check(const struct ipc_status *status)
 {
-	const char *trouble = node_trouble(status);
+	const char *trouble = verdict_trouble(status);
 	char health[GROUP_HEALTH_MAX];
 
 	if (settings.json) {
@@ -434,7 +436,7 @@ static int check(const struct ipc_status *list, unsigned int count, bool strict)
 	int code = EXIT_DONE;
 
 	for (unsigned int i = 0; i < count; i++) {
-		if (node_trouble(&list[i]) || (strict && group_degraded(&list[i])))
+		if (verdict_trouble(&list[i]) || (strict && group_degraded(&list[i])))
 			code = EXIT_UNHEALTHY;
 		print_check(&list[i]);
 	}

@@ -3,7 +3,8 @@
  * paxosctl wait: returns when something is true of a group on this node.
  *
  *	ready		proposals work here: this node takes part, a leader is known if the
- *			group's mode has one, and there is room in the journals
+ *			group's mode has one, and there is room in the journals; also, no claim is
+ *			below the trim point
  *	leader		a leader is known; refused in mode basic, where nobody ever leads
  *	voter		this node votes: its journal is replayed and it is confirmed
  *	safe-to-stop	the other voters are a working majority without this node
@@ -18,6 +19,7 @@
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "verdict.h"
 
 #define POLL_MS 50
 #define OLD_MARGIN_MS 1000	/* for module 0.1.0, which does not report its heartbeat */
@@ -52,7 +54,7 @@ static bool is_leader_known(struct wait *wait, const struct ipc_status *status)
 static bool is_ready(struct wait *wait, const struct ipc_status *status)
 {
 	(void)wait;
-	return !node_unready(status);
+	return !verdict_unready(status);
 }
 
 static bool is_voter(struct wait *wait, const struct ipc_status *status)
@@ -142,7 +144,7 @@ static int print_reached(const struct wait *wait, const struct ipc_status *statu
 
 static int timed_out(const struct wait *wait, const struct ipc_status *status, int timeout_ms)
 {
-	const char *reason = status->reason[0] ? status->reason : node_unready(status);
+	const char *reason = status->reason[0] ? status->reason : verdict_unready(status);
 	char what[48], health[GROUP_HEALTH_MAX];
 
 	if (wait->reached == is_safe_to_stop)

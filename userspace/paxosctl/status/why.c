@@ -16,6 +16,7 @@
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "verdict.h"
 #include "why.h"
 
 #define LINE_MAX_BYTES 512
@@ -453,11 +454,22 @@ static void say_state(json_t *list, const struct ipc_status *status)
 		say_salvage(list, status);
 }
 
+static void say_unrestored(json_t *list, const struct ipc_status *status)
+{
+	for (unsigned int i = 0; i < status->claims; i++)
+		if (verdict_unrestored(status, &status->claim[i]))
+			say(list, "application '%s' needs a snapshot through slot %" PRIu64
+			    " or later: check that it runs here and on a host that has one; only if it is permanently gone: paxosctl claim del %s %s",
+			    status->claim[i].name, status->first - 1, status->group,
+			    status->claim[i].name);
+}
+
 json_t *why_advice_json(const struct ipc_status *status)
 {
 	json_t *list = json_array();
 
 	say_state(list, status);
+	say_unrestored(list, status);
 	say_room(list, status);
 	say_strays(list, status);
 	keys_advise(list, status);
