@@ -201,6 +201,14 @@ static void receive_messages(struct link *link, const struct link_events *events
 		events->message(events->context, from, data, size - sizeof(from));
 }
 
+/* Surplus notifications do no harm. */
+int link_subscribe(struct link *link, bool on)
+{
+	(void)link;
+	(void)on;
+	return 0;
+}
+
 int link_receive(struct link *link, const struct link_events *events, int timeout_ms)
 {
 	char buffer[4096];

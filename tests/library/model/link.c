@@ -28,6 +28,7 @@ struct event {
 struct link {
 	struct link *next;
 	struct node *node;
+	bool muted;		/* not subscribed to notifications */
 	bool misnamed;		/* no group has its name */
 	unsigned int module;
 	int fd;			/* -1 until link_fd() */
@@ -100,13 +101,19 @@ void links_post_learned(const struct node *node)
 	for (struct link *link = links; link; link = link->next) {
 		uint64_t slot = node->delivered;
 
-		if (link->node != node || link->misnamed || link_outdated(link))
+		if (link->node != node || link->misnamed || link->muted || link_outdated(link))
 			continue;
 		if (chance(group.faults.lose_notice))
 			slot = chance(500) ? UINT64_MAX : 0;
 		if (slot)
 			post(link, LEARNED, 0)->result.slot = slot;
 	}
+}
+
+int link_subscribe(struct link *link, bool on)
+{
+	link->muted = !on;
+	return 0;
 }
 
 int link_open(struct link **result, const char *name, char problem[IPC_PROBLEM_MAX])

@@ -10,6 +10,8 @@
 #include "state.h"
 
 #define PULL_SLOTS 128		/* before the caller's other work has a turn */
+#define SOLO_SLOTS 8		/* own ones in a row, after which notifications are turned off */
+#define SOLO_US 5000		/* without a slot, after which they are turned on again */
 
 struct scan {
 	struct session *session;
@@ -108,6 +110,8 @@ static void pull(struct session *session)
 	int error = run_scan(&scan, PULL_SLOTS);
 
 	follow->unsure = true;
+	if (scan.next != from)
+		session->solo.slots = 0;
 	if (!error && scan.next - from < PULL_SLOTS) {
 		follow->unsure = false;
 		follow->end = follow->last;
@@ -133,9 +137,31 @@ void follow_deliver(struct session *session)
 			break;
 		deliver(session, follow->last + 1, value, size);
 		free(value);
+		session->solo.slots += session->solo.slots < SOLO_SLOTS;
 	}
 	if (follow->active && (follow->unsure || follow->last < follow->end))
 		pull(session);
+}
+
+/* Meanwhile the slot of an own result or of a barrier reveals the entries of others. */
+void follow_solo(struct session *session, uint64_t now)
+{
+	struct solo *solo = &session->solo;
+
+	if (solo->check_us ? now < solo->check_us : solo->slots < SOLO_SLOTS)
+		return;
+	if (!solo->check_us) {
+		link_subscribe(session->link, false);
+	} else if (solo->slots < SOLO_SLOTS || solo->checked == session->follow.last) {
+		session->follow.unsure = true;
+		session_wake(session);
+		if (!link_subscribe(session->link, true)) {
+			*solo = (struct solo){ 0 };
+			return;
+		}
+	}
+	solo->checked = session->follow.last;
+	solo->check_us = now + SOLO_US;
 }
 
 void session_follow(struct session *session, uint64_t last)

@@ -22,14 +22,16 @@ struct link {
 	size_t group_size;
 	struct ipc *async, *dump, *call;
 	struct ipc *used;	/* by the last request */
+	int multicast;		/* of the notifications */
 	bool dumping;
 };
 
-static int subscribe(struct ipc *ipc)
+int link_subscribe(struct link *link, bool on)
 {
-	int id = genl_ctrl_resolve_grp(ipc->socket, PAXOS_GENL_NAME, PAXOS_MCGRP_LEARNED_NAME);
+	int error = on ? nl_socket_add_membership(link->async->socket, link->multicast) :
+			 nl_socket_drop_membership(link->async->socket, link->multicast);
 
-	return id < 0 || nl_socket_add_membership(ipc->socket, id) ? -EPROTO : 0;
+	return error ? -EPROTO : 0;
 }
 
 static int connect_all(struct link *link, char problem[IPC_PROBLEM_MAX])
@@ -43,7 +45,9 @@ static int connect_all(struct link *link, char problem[IPC_PROBLEM_MAX])
 			return error;
 	}
 	link->used = link->call;
-	error = subscribe(link->async);
+	link->multicast = genl_ctrl_resolve_grp(link->async->socket, PAXOS_GENL_NAME,
+						PAXOS_MCGRP_LEARNED_NAME);
+	error = link->multicast < 0 ? -EPROTO : link_subscribe(link, true);
 	if (error)
 		snprintf(problem, IPC_PROBLEM_MAX, "cannot subscribe to the log's notifications");
 	return error;
@@ -189,6 +193,8 @@ int link_receive(struct link *link, const struct link_events *events, int timeou
 				 header->nlmsg_len >= NLMSG_HDRLEN + GENL_HDRLEN)
 				take_event(link, events, header);
 		}
+		if (events->single && !ipc->overrun)
+			break;
 	}
 	return 1;
 }

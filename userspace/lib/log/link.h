@@ -40,6 +40,8 @@ struct link_events {
 	void (*learned)(void *context, uint64_t slot);
 	/* A message from the channel. */
 	void (*message)(void *context, uint16_t node, const void *data, size_t size);
+	/* A hint that one event is expected, so that it is not worth looking for more. */
+	bool single;
 };
 
 /* Does not check that @group exists. */
@@ -48,6 +50,9 @@ void link_close(struct link *link);
 const char *link_error(struct link *link, int error);
 /* True if the kernel module was reloaded, so that only a new link can reach the group. */
 bool link_outdated(struct link *link);
+
+/* Turns the learned() events of a link on or off.  They are on at first. */
+int link_subscribe(struct link *link, bool on);
 
 /* Readable when link_receive() has work. */
 int link_fd(struct link *link);

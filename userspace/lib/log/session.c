@@ -34,11 +34,18 @@ static int watch(struct poller *poller, int fd)
 	return epoll_ctl(poller->epoll, EPOLL_CTL_ADD, fd, &event) ? -errno : 0;
 }
 
+static uint64_t due_us(const struct session *session)
+{
+	uint64_t check_us = session->solo.check_us;
+
+	return check_us && check_us < session->tick_us ? check_us : session->tick_us;
+}
+
 /* Setting the timer also clears an earlier expiry, so it never has to be read. */
 static void arm(struct session *session)
 {
 	struct poller *poller = &session->poller;
-	uint64_t at = session->woken ? 1 : session->tick_us;
+	uint64_t at = session->woken ? 1 : due_us(session);
 	struct itimerspec time = { 0 };
 
 	if (poller->epoll < 0 || poller->armed_us == at || session->processing)
@@ -195,6 +202,7 @@ static void reconnect(struct session *session)
 	}
 	link_close(session->link);
 	session->link = link;
+	session->solo = (struct solo){ 0 };
 	session->listening = false;
 	session_status(session, &status);
 	session_check(session);
@@ -248,37 +256,44 @@ static void tick(struct session *session, uint64_t now)
 			       "the kernel did not answer in time");
 }
 
-static int time_to_wait(const struct session *session, int timeout_ms)
+static int time_to_wait(const struct session *session, uint64_t now, int timeout_ms)
 {
-	uint64_t now, left_ms;
+	uint64_t due = due_us(session), left_ms;
 
 	if (!timeout_ms || session->woken)
 		return 0;
-	now = now_us();
-	left_ms = now < session->tick_us ? (session->tick_us - now + 999) / 1000 : 0;
+	left_ms = now < due ? (due - now + 999) / 1000 : 0;
 	return timeout_ms > 0 && (uint64_t)timeout_ms < left_ms ? timeout_ms : (int)left_ms;
 }
 
 void session_process(struct session *session, int timeout_ms)
 {
-	const struct link_events events = { session, on_result, on_refused, on_learned, on_message };
-	uint64_t now = 0;
+	uint64_t now = now_us();
+	const struct link_events events = {
+		session, on_result, on_refused, on_learned, on_message,
+		.single = session->solo.check_us && session->retry.count == 1 &&
+			  now < due_us(session),
+	};
 
 	if (session->processing)
 		return;
-	timeout_ms = time_to_wait(session, timeout_ms);
+	timeout_ms = time_to_wait(session, now, timeout_ms);
 	session->processing = true;
 	session->woken = false;
 	/* Nothing may time out while its answer could be waiting in the socket. */
-	if (link_receive(session->link, &events, timeout_ms) > 0)
-		session->woken = true;
-	else
+	if (link_receive(session->link, &events, timeout_ms) > 0) {
+		session->woken |= !events.single;
+		now = 0;
+	} else if (timeout_ms) {
 		now = now_us();
+	}
 	if (session->suspect) {
 		session->suspect = false;
 		session_check(session);
 	}
 	follow_deliver(session);
+	if (now)
+		follow_solo(session, now);
 	if (now >= session->tick_us)
 		tick(session, now);
 	retry_send(session);

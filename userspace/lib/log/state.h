@@ -38,6 +38,13 @@ struct follow {
 	uint64_t generation;	/* 0: not known yet */
 };
 
+/* While all slots are this session's own, notifications tell it nothing, and are turned off. */
+struct solo {
+	unsigned int slots;	/* own ones in a row */
+	uint64_t check_us;	/* 0: notifications are on */
+	uint64_t checked;	/* the last slot at the previous check */
+};
+
 struct command {
 	uint32_t ticket;	/* 0: none is pending */
 	uint64_t lost_us;
@@ -62,6 +69,7 @@ struct session {
 	uint64_t tick_us, look_us, listen_us;
 	struct poller poller;
 	struct follow follow;
+	struct solo solo;
 	struct retry retry;
 	struct command command[LINK_COMMANDS];
 };
@@ -77,6 +85,8 @@ static inline uint64_t session_guard(const struct session *session)
 
 /* follow.c */
 void follow_deliver(struct session *session);
+/* Turns notifications off or on again, if that is due. */
+void follow_solo(struct session *session, uint64_t now);
 
 /* retry.c */
 int retry_open(struct session *session);
