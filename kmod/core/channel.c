@@ -11,7 +11,7 @@
 #define SEGMENT_MIN	1024u		/* fits one datagram */
 #define SEGMENT_MAX	16384u
 #define SHARE		3u		/* protocol bytes for each channel byte on a busy path */
-#define DELAY_SHARE	32u		/* tolerated queueing delay, as part of the election timeout */
+#define DELAY_SHARE	32u		/* election timeout / tolerated queueing delay */
 
 /* Returns a message with room for @length bytes of data, or NULL without memory. */
 struct paxos_channel_message *paxos_channel_message_new(const char *name, u16 node, u32 length)

@@ -8,8 +8,8 @@
 
 #include "replica.h"
 
-#define PAXOS_CHANNEL_PEER_BYTES	(1u << 20)	/* queued for one peer */
-#define PAXOS_CHANNEL_GROUP_BYTES	(4u << 20)	/* queued for all peers */
+#define PAXOS_CHANNEL_PEER_BYTES	(1024u << 10)	/* queued for one peer */
+#define PAXOS_CHANNEL_GROUP_BYTES	(4096u << 10)	/* queued for all peers */
 #define PAXOS_CHANNEL_COST_MIN		1024u		/* a shorter message counts as this */
 
 struct paxos_paths;
@@ -29,7 +29,7 @@ struct paxos_channel_message {
 struct paxos_channel_path {
 	struct paxos_channel_message *first, *last;	/* queued for sending */
 	u32 bytes;			/* that the queue counts for */
-	u32 credit;			/* bytes of protocol traffic that the queue has yielded to */
+	u32 credit;			/* protocol bytes that the queue has yielded to */
 	struct paxos_channel_message *arriving;
 };
 

@@ -96,7 +96,7 @@ static void messages_of_all_sizes_arrive(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, path_of(lab, A, B)->channel.bytes, 0);
 }
 
-/* Each message has three segments.  The last case leaves the start of one and the end of another. */
+/* Each message has three segments.  The last case keeps the start of one and the end of another. */
 static void a_message_with_a_gap_is_dropped(struct kunit *test)
 {
 	static const u32 lost[] = { 0x1, 0x2, 0x4, 0xe };
