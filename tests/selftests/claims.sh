@@ -98,9 +98,8 @@ lost_state_is_not_ready() {
 		refuses 0 "paxosctl claim del kv libpaxos" px 1 status kv &&
 		is false field 1 healthy && is "$not_restored" reason 1 &&
 		is not-restored field 1 reason_code && metrics=$(px 1 stats --prometheus) || return
-	grep '^paxos_healthy.* 0$' <<<"$metrics" && grep 'code="not-restored"' <<<"$metrics" &&
-		grep '^paxos_claim_restored.*"libpaxos"} 0$' <<<"$metrics" &&
-		grep '^paxos_claim_restored.*"other"} 1$' <<<"$metrics"
+	grep '^paxos_healthy.* 0$' <<<"$metrics" &&
+		grep '^paxos_reason.*code="not-restored",claim="libpaxos"} 1$' <<<"$metrics"
 }
 
 lost_state_blocks_nothing() {

@@ -9,7 +9,9 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "../../lib/history.h"
 #include "histogram.h"
 #include "../cli/node.h"
 #include "../log/upgrade.h"
@@ -308,7 +310,13 @@ static void print_peer_can_vote(const struct metric *metric, const struct observ
 
 static void print_reason(const struct metric *metric, const struct observed *group)
 {
-	labelled(metric, group, "code", verdict_code(&group->status) ?: "none", 1);
+	const char *code = verdict_code(&group->status) ?: "none";
+
+	begin_sample(metric->name, "", group);
+	printf(",code=\"%s\"", code);
+	if (!strcmp(code, VERDICT_NOT_RESTORED))
+		printf(",claim=\"%s\"", claim_lowest(&group->status)->name);
+	puts("} 1");
 }
 
 static void print_retain(const struct metric *metric, const struct observed *group)
@@ -322,15 +330,6 @@ static void print_claims(const struct metric *metric, const struct observed *gro
 
 	for (unsigned int i = 0; i < status->claims; i++)
 		labelled(metric, group, "claim", status->claim[i].name, status->claim[i].slot);
-}
-
-static void print_restored(const struct metric *metric, const struct observed *group)
-{
-	const struct ipc_status *status = &group->status;
-
-	for (unsigned int i = 0; i < status->claims; i++)
-		labelled(metric, group, "claim", status->claim[i].name,
-			 !verdict_unrestored(status, &status->claim[i]));
 }
 
 static void print_info(const struct metric *metric, const struct observed *group)
@@ -442,9 +441,6 @@ static const struct metric metrics[] = {
 	{ "paxos_retain_slots", "gauge", "The retain setting; 0 if it is off.", print_retain, 0 },
 	{ "paxos_claim_slot", "gauge",
 	  "A claim protects the slots after this one from automatic trimming.", print_claims, 0 },
-	{ "paxos_claim_restored", "gauge",
-	  "0 if a claim is below the trim point: its application has not restored its state.",
-	  print_restored, 0 },
 	{ "paxos_info", "gauge",
 	  "Always 1; the labels give the module version and the log identity.", print_info, 0 },
 	{ "paxos_log_format", "gauge", "Log format in effect; 0 if the module does not report it.",

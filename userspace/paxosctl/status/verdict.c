@@ -41,5 +41,5 @@ const char *verdict_code(const struct ipc_status *status)
 {
 	if (node_reason(status))
 		return name_of_reason(node_reason(status));
-	return !node_trouble(status) && unrestored(status) ? "not-restored" : NULL;
+	return !node_trouble(status) && unrestored(status) ? VERDICT_NOT_RESTORED : NULL;
 }

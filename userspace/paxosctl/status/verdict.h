@@ -4,6 +4,8 @@
 
 #include "../../lib/ipc.h"
 
+#define VERDICT_NOT_RESTORED "not-restored"	/* a reason code that the module does not have */
+
 /*
  * The verdicts of cli/node.h, extended to the node's applications.  Each returns NULL if there
  * is nothing to report; a text is valid until the next call.
