@@ -138,7 +138,8 @@ static void expire(struct paxos *paxos)
 			 paxos->view.status.reason : "timed out");
 	outbox_refuse_unsent(&paxos->outbox, false, -EHOSTUNREACH, why);
 	reads_expire(paxos, why);
-	if (paxos->save.phase == SAVE_IDLE || !paxos->view.valid) {
+	if (paxos->save.phase == SAVE_IDLE || !paxos->view.valid ||
+	    !paxos->view.status.lineage.known) {
 		bool serving = paxos->recovery.running && paxos->now_us < paxos->sender.busy_us;
 
 		waiters_expire(paxos, &paxos->save.waiters, paxos->progress_us,
