@@ -434,7 +434,7 @@ static void import(const char *backup)
 	if (fd < 0)
 		err(1, "%s", backup);
 	if (paxos_import(paxos, fd, NULL) || paxos_wait(paxos))
-		errx(1, "cannot import %s: %s", backup, paxos_error(paxos));
+		errx(1, "%s: %s", backup, paxos_error(paxos));
 	close(fd);
 }
 

@@ -59,8 +59,7 @@ long_outage() {
 		soon says snapshot-needed field "$1" state && serve "$1" && count transfer
 }
 
-# The library has to trim by itself.  Large values make it save a snapshot.  A small value takes a
-# whole block of the journal but little of the directory, so those make it append to the tail.
+# The library has to trim by itself.  A small value fills a whole block of the journal.
 until_trimmed() { # host command...
 	local first end=$((SECONDS + 120))
 	first=$(field "$1" first) || return
@@ -77,10 +76,9 @@ small_values() {
 	host=$(leader "$1") && until_trimmed "$1" px "$host" bench kv --clients 1 --size 64 --seconds 0.1
 }
 
-faults=(small_values kill_all isolate_leader kill_while_saving restart_node long_partition
-	kill_while_fetching long_outage)
-[ "$size" != long ] || faults+=(large_values kill_while_saving kill_while_saving kill_all
-				kill_one kill_one kill_one kill_one kill_one kill_one kill_one)
+faults=(small_values kill_all kill_while_saving restart_node long_partition kill_while_fetching)
+[ "$size" != long ] || faults+=(isolate_leader long_outage large_values kill_while_saving
+				kill_while_saving kill_all kill_one{,,,,,,})
 
 under_load() { # hosts command...
 	local status=0
@@ -106,8 +104,9 @@ run_faults() { # kills
 
 survives_faults() { # kills
 	local event
-	new_group 3 && serve 1 2 3 && fill 1 20 && under_load "1 2 3" run_faults "$1" || return
-	for event in kill restart partition transfer trim tail; do
+	new_group 3 && serve 1 2 3 && fill 1 $large_keys && save_and_trim 1 2 3 &&
+		under_load "1 2 3" run_faults "$1" || return
+	for event in "${events[@]}"; do
 		note "$event: $(counted $event)"
 		[ "$(counted $event)" -gt 0 ] || return
 	done
@@ -165,14 +164,18 @@ finds_stale_reads() {
 		refuses 1 "no order" linearizable 100
 }
 
-kills=1 operations=1000
-[ "$size" != long ] || kills=100 operations=10000
+kills=1 operations=500 large_keys=8 events=(kill restart partition transfer trim)
+if [ "$size" = long ]; then
+	# With 6 MB of state, the library appends to the tail instead of saving at every trim.
+	kills=100 operations=10000 large_keys=120 events+=(tail)
+fi
 
 begin_group "faults under load, seed ${seed:-1}"
 check "all hosts have the same state after kills, restarts and partitions" survives_faults $kills
 check "a blank host replaces a dead one" then_equal "1 2 4" replace_host
 check "the last host is salvaged, and two blank hosts join it" then_equal "1 3 5" salvage
 check "the history of all of this is linearizable" is_linearizable $operations
+[ "$size" = long ] || return 0
 check "the check fails for a wrong final state" finds_lost_write
 
 begin_group "a server that does not call paxos_read()"

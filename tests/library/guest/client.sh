@@ -13,8 +13,8 @@ ask() {
 		printf '%s\r\n' "${*:2}" >&3 && read -r -t 60 reply <&3 || return
 		reply=${reply%$'\r'}
 		case $reply in
-		'$-1') ;;
-		'$'*) head -c "${reply:1}" <&3 ;;
+		'$-1' | '$0') ;;
+		'$'*) dd bs="${reply:1}" count=1 iflag=fullblock status=none <&3 ;;
 		-*) echo "$reply" && return 1 ;;
 		*) echo "${reply:1}" ;;
 		esac
@@ -34,12 +34,12 @@ soon() {
 
 serving() { soon ask "$1" GET nothing; } # host
 
-# fill HOST COUNT: writes values that span two slots, to 20 keys.  The state grows to 1 MB.
+# fill HOST COUNT: writes 50 kB, which takes two slots, to each of the first COUNT large keys.
 fill() {
 	local i padding
-	printf -v padding %50000s ''
+	printf -v padding %050000d 0
 	for ((i = 0; i < $2; i++)); do
-		ask "$1" SET "large$((i % 20))" "$RANDOM$padding$RANDOM" >/dev/null || return
+		ask "$1" SET "large$i" "$RANDOM$padding$RANDOM" >/dev/null || return
 	done
 }
 
@@ -81,8 +81,8 @@ same_state() {
 linearizable() {
 	local file never=9223372036854775807 last=9000000000000000000
 	rm -rf /tmp/pairs && mkdir /tmp/pairs || return
-	awk -v never=$never -v last=$last -v least="$1" '
-		$1 == "SET" { if ($2 ~ /^p/) final[$2] = $3; next }
+	grep '^SET p' /tmp/dump | awk -v never=$never -v last=$last -v least="$1" '
+		$1 == "SET" { final[$2] = $3; next }
 		{
 			print $2, $3, $4, $5, $6, $7 >("/tmp/pairs/" $1)
 			pairs[$1]
@@ -98,7 +98,7 @@ linearizable() {
 				}
 			print total + 0 " operations, " unknown + 0 " with an unknown outcome"
 			exit total - unknown < least
-		}' /tmp/dump /tmp/history/* || return
+		}' - /tmp/history/* || return
 	for file in /tmp/pairs/*; do
 		/selftests/redis-linear <"$file" >/tmp/verdict 2>&1 ||
 			{ echo "$file: $(</tmp/verdict)"; return 1; }

@@ -36,6 +36,17 @@ skips_foreign_value() {
 	done
 }
 
+# A handle that has applied only its own values for a while stops listening for notifications.
+follows_after_writing() {
+	local round i slot
+	for round in 1 2 3; do
+		for i in {1..40}; do ask 1 INCR own >/dev/null || return; done
+		ask 2 INCR other && usleep 30000 && slot=$(chosen 1) &&
+			refuses 0 " applied=$slot " ask 1 INFO || return
+	done
+	same_state 1 2 3
+}
+
 # While the peers' servers are paused, there is nobody to fetch from.
 wiped_directory() {
 	local status=0
@@ -52,10 +63,11 @@ damaged_snapshot() {
 		refuses 0 damaged ask 3 INFO && unchanged 3 1 2
 }
 
-# Host 1 is the only source until host 2 returns.
+# Host 1 is the only source, and has to save again.
 damaged_at_sender() {
-	kill_server 2 && kill_server 3 && wipe 3 && corrupt "$(snapshot 1)" && launch 3 && sleep 5 &&
-		note "$(ask 3 INFO)" && serve 2 && unchanged 3 1 2
+	kill_server 2 && kill_server 3 && wipe 3 && corrupt "$(snapshot 1)" &&
+		cp "$(snapshot 1)" /tmp/offered && serve 3 && unchanged 3 1 &&
+		! cmp -s /tmp/offered "$(snapshot 1)" && serve 2
 }
 
 module_reload() {
@@ -63,15 +75,15 @@ module_reload() {
 		unchanged 1 2 3 && is 2 ask 2 INCR n && same_state 1 2 3
 }
 
-take_backup() { is OK ask 2 SAVE && cp "$(snapshot 2)" /tmp/backup && chmod 644 /tmp/backup; }
+take_backup() { is OK ask 2 SAVE && cp "$(snapshot 2)" /tmp/backup && chmod 666 /tmp/backup; }
 
 damaged_backup() {
-	cp /tmp/backup /tmp/damaged && corrupt /tmp/damaged && new_group 3 &&
+	cp -p /tmp/backup /tmp/damaged && corrupt /tmp/damaged && new_group 3 &&
 		launch 1 -i /tmp/damaged && exits_with 1 'cannot import.*(damaged|checksum)'
 }
 
 foreign_snapshot() {
-	cp /tmp/backup "$(snapshot 1)" && launch 1 && exits_with 1 '(another|different) log' &&
+	cp -p /tmp/backup "$(snapshot 1)" && launch 1 && exits_with 1 '(another|different) log' &&
 		cmp /tmp/backup "$(snapshot 1)" && wipe 1
 }
 
@@ -82,7 +94,7 @@ imports() {
 }
 
 second_import() {
-	kill_server 1 && launch 1 -i /tmp/backup && exits_with 1 'cannot import' && serve 1 &&
+	kill_server 1 && launch 1 -i /tmp/backup && exits_with 1 'already has a state' && serve 1 &&
 		unchanged 1 2 3
 }
 
@@ -107,6 +119,7 @@ begin_group "lost and damaged files"
 check "a write on one host is read on the others" answers
 check "bad requests change nothing" refuses_bad_requests
 check "a value from paxosctl is skipped and counted on every host" skips_foreign_value
+check "a host that stops writing soon applies the writes of others" follows_after_writing
 check "a host with a wiped directory is not ready until it is restored" wiped_directory
 check "a damaged snapshot is set aside and replaced" damaged_snapshot
 check "a peer's damaged snapshot is not restored" damaged_at_sender

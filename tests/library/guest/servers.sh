@@ -18,8 +18,11 @@ pid_of() { echo "$(<"/tmp/server$1/pid")"; }
 spawn() { # host program argument...; its standard input is the FIFO "input"
 	local home=/tmp/server$1
 	[ -d "$home" ] || { mkdir "$home" && chown 65534 "$home" && mkfifo "$home/input"; } || return
-	nsenter --net="/run/netns/n$1" setpriv-full --reuid 65534 --regid $users --clear-groups \
-		"/library/build/$2" "${@:3}" <>"$home/input" >>"$home/output" 2>&1 &
+	# The FIFO is opened before the fork, so that it keeps whatever the caller writes next.
+	{
+		nsenter --net="/run/netns/n$1" setpriv-full --reuid 65534 --regid $users \
+			--clear-groups "/library/build/$2" "${@:3}" <&4 &
+	} 4<>"$home/input" >>"$home/output" 2>&1
 	echo $! >"$home/pid"
 	disown
 }

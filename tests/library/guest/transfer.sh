@@ -47,7 +47,7 @@ start_receiver() { # member...
 # The time ends when the new host has restored the state and completed a read.  Sets $elapsed.
 finish_transfer() { # MiB member...
 	local bytes=$(($1 << 20)) written host state
-	px 4 -t 600 wait kv ready && [ "$(stat -c %s "$(directory 4)/snapshot")" -gt $bytes ] &&
+	px 4 -t 150 wait kv ready && [ "$(stat -c %s "$(directory 4)/snapshot")" -gt $bytes ] &&
 		written=$(values_at 4) && is "restored $bytes" grep restored "$(output 4)" || return
 	elapsed=$(($(now_ms) - began)) written=$((written - values_before))
 	note "$1 MiB in $elapsed ms, with $written writes meanwhile;" \
@@ -98,8 +98,9 @@ compare() { # index condition
 	(($2))
 }
 
+# Such a link carries less than 2 MB/s, which has to exceed the rate of writes.
 lossy() {
-	local host status=0
+	local host status=0 writes_per_s=6
 	for host in 1 4; do
 		at $host ip link set eth0 gso_max_segs 1 &&
 			tc qdisc replace dev v$host root netem limit 100000 delay 5ms loss 1% || return
@@ -113,8 +114,6 @@ lossy() {
 
 begin_group "three members"
 check "64 MiB arrive although the sender dies midway" sender_dies
-begin_group "one member, with an RTT of 10 ms and 1% loss in each direction"
-check "64 MiB arrive" lossy
 begin_group "one member"
 check "64 MiB arrive" from_one_host 64
 begin_group "one member, ten times the state"
@@ -122,3 +121,5 @@ check "640 MiB arrive, although the journal is trimmed meanwhile" outlasts_journ
 check "that takes at most 12 times as many milliseconds" compare 0 'large <= 12 * small'
 check "the receiver's peak RSS grows by at most 512 KiB" compare 1 'large <= small + 512'
 check "the sender's peak RSS grows by at most 512 KiB" compare 2 'large <= small + 512'
+begin_group "one member, with an RTT of 10 ms and 1% loss in each direction"
+check "64 MiB arrive" lossy
