@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make [all]	build paxos.so, the module for redis-server; requires libnl-genl-3
+# make [all]	build paxos.so, the module for redis-server; requires libnl-genl-3 and libxxhash
 # make standin.so	build the module with a file in place of the kernel's log, for tests
 # make install	DESTDIR= prefix=/usr/local: install the module, its manual page, the sample
 #		configuration and a drop-in for Debian's service
@@ -25,7 +25,7 @@ override CPPFLAGS += -D_GNU_SOURCE -I../../include/uapi -I../../include \
 # From the environment they come with what ../Makefile added for a program.
 override LDFLAGS := $(filter-out -pie,$(LDFLAGS)) -shared -Wl,-z,relro,-z,now,-z,defs -pthread \
 	-Wl,--exclude-libs,ALL,--gc-sections
-LDLIBS := $(shell $(PKG_CONFIG) --libs libnl-genl-3.0)
+LDLIBS := $(shell $(PKG_CONFIG) --libs libnl-genl-3.0 libxxhash)
 
 library := ../lib/libpaxos.a
 objects := $(patsubst %.c,build/%.o,$(wildcard *.c */*.c))
@@ -39,7 +39,7 @@ paxos.so: $(objects) $(library)
 
 # standin.o defines the functions of lib/log/link.h, so the linker leaves out the library's.
 standin.so: $(objects) build/standin.o $(library)
-	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^
+	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(shell $(PKG_CONFIG) --libs libxxhash)
 
 $(library): FORCE
 	$(MAKE) -C $(@D) $(@F)

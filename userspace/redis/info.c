@@ -39,6 +39,7 @@ static void tell(struct redis_info *info, int crash)
 	redis.info_text(info, "digest", digest.text);
 	redis.info_integer(info, "verified", guard_verified());
 	redis.info_integer(info, "claimed", status.claimed);
+	away_info(info);
 	redis.info_integer(info, "rules", rules_finalized() ? 2 : 1);
 }
 

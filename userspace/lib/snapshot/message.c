@@ -2,11 +2,9 @@
 /* The encoding of transfer messages. */
 #include "message.h"
 
-#define MAGIC 0x31545850	/* "PXT1" */
-
 void transfer_encode(const struct transfer_message *message, unsigned char *at)
 {
-	at = write_u32(at, MAGIC);
+	at = write_u32(at, TRANSFER_MAGIC);
 	at = write_u32(at, message->type);
 	at = write_u64(at, message->serial);
 	at = write_u64(at, message->id);
@@ -20,7 +18,7 @@ bool transfer_decode(struct transfer_message *message, const void *data, size_t 
 	struct reader *reader = &message->body;
 
 	*reader = (struct reader){ .at = data, .left = size };
-	if (read_u32(reader) != MAGIC)
+	if (read_u32(reader) != TRANSFER_MAGIC)
 		return false;
 	message->type = read_u32(reader);
 	message->serial = read_u64(reader);

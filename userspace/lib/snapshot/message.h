@@ -8,12 +8,13 @@
 
 #include "../log/reader.h"
 
+#define TRANSFER_MAGIC 0x31545850		/* "PXT1" */
 #define TRANSFER_HEAD_BYTES 48
 #define TRANSFER_CHUNK_BYTES (30u << 10)	/* with its headers, one 32 KiB kernel allocation */
 #define TRANSFER_STALL_US 5000000		/* then the receiver tries another peer */
 
 enum transfer_type {
-	TRANSFER_ASK = 1,	/* for a state through @slot or later */
+	TRANSFER_ASK = 1,	/* for a state through @slot, whose snapshot reaches @offset */
 	TRANSFER_OFFER = 2,	/* @id, @end, @slot and the snapshot's header */
 	TRANSFER_DECLINE = 3,	/* the peer has nothing suitable at the moment */
 	TRANSFER_READ = 4,	/* @id, and the bytes from @offset to @end */

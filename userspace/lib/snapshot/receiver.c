@@ -130,6 +130,8 @@ static int take_offer(struct receiver *receiver, const struct transfer_message *
 		return error;
 	if (!lineage->known || memcmp(header.log, lineage->id, sizeof(header.log)))
 		return -EXDEV;
+	if (header.slot < receiver->terms.floor)
+		return -EAGAIN;
 	if (receiver->peer.offered && header.id != receiver->target->header.id)
 		return -EAGAIN;
 	receiver->peer.offered = true;
@@ -160,7 +162,8 @@ static int take_data(struct receiver *receiver, const struct transfer_message *r
 		*read = (struct receiver_read){ 0 };
 		receiver->advanced = true;
 		return snap_write(offset < size ? snap->fd : snap->tail, reply->body.at,
-				  reply->body.left, offset < size ? offset : offset - size);
+				  reply->body.left,
+				  offset < size ? snap_position(snap, offset) : offset - size);
 	}
 	return 0;
 }
@@ -204,6 +207,8 @@ static void select_peer(struct receiver *receiver, uint64_t now)
 		const struct ipc_peer *peer = &status->peer[receiver->turn++ % status->peers];
 
 		if (peer->health != PAXOS_HEALTH_OK && peer->health != PAXOS_HEALTH_CATCH_UP)
+			continue;
+		if (receiver->terms.trusted && !receiver->terms.trusted(peer->node))
 			continue;
 		receiver->peer = (struct receiver_peer){
 			.node = peer->node,
@@ -265,17 +270,23 @@ static int verify(struct receiver *receiver)
 static bool check(struct receiver *receiver, uint64_t slot)
 {
 	struct snap *snap = receiver->target;
-	int result = verify(receiver);
+	int result = verify(receiver), verdict = 0;
+	const char *why = NULL;
 
 	if (result == SNAP_MORE)
 		session_wake(receiver->session);
+	/* The tail continues to arrive during the inspection. */
+	if (result >= 0 && receiver->terms.inspect)
+		verdict = receiver->terms.inspect(snap, contiguous(receiver), &why);
+	if (verdict < 0)
+		result = verdict;
 	if (result == -EBADMSG)
 		request(receiver, (struct transfer_message){
 			.type = TRANSFER_DAMAGED,
 			.id = snap->header.id,
 		});
 	if (result >= 0) {
-		if (!snap_verified(snap) || snap->end.last < slot ||
+		if (verdict || !snap_verified(snap) || snap->end.last < slot ||
 		    snap->end.last < receiver->peer.sufficient)
 			return false;
 		result = snap == &receiver->incoming ?
@@ -283,7 +294,7 @@ static bool check(struct receiver *receiver, uint64_t slot)
 			 store_sync(receiver->store);
 	}
 	if (result)
-		fail(receiver, snap_error(result));
+		fail(receiver, why ?: snap_error(result));
 	else
 		receiver_stop(receiver);
 	return !result;
@@ -308,10 +319,16 @@ bool receiver_step(struct receiver *receiver, uint64_t slot)
 		peer->asked_us = now;
 		request(receiver, (struct transfer_message){
 			.type = TRANSFER_ASK,
+			.offset = receiver->terms.floor,
 			.slot = peer->offered ? 0 : slot,
 		});
 	}
 	return false;
+}
+
+uint64_t receiver_bytes(const struct receiver *receiver)
+{
+	return receiver->target ? contiguous(receiver) : 0;
 }
 
 unsigned int receiver_percent(const struct receiver *receiver)

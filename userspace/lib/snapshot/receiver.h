@@ -27,10 +27,22 @@ struct receiver_peer {
 	uint64_t sufficient;	/* slot */
 };
 
+/* The owner's conditions.  Each is optional. */
+struct receiver_terms {
+	uint64_t floor;		/* the snapshot itself must reach this slot, without its tail */
+	bool (*trusted)(uint16_t node);
+	/*
+	 * Judges a snapshot of which @arrived bytes are here, repeatedly.  Returns SNAP_MORE, or 0
+	 * to accept it, or an error and *@why.  -EBADMSG makes the peer replace its snapshot.
+	 */
+	int (*inspect)(const struct snap *snap, uint64_t arrived, const char **why);
+};
+
 struct receiver {
 	struct session *session;
 	struct store *store;
 	const struct ipc_status *status;	/* the owner keeps it current */
+	struct receiver_terms terms;
 
 	bool active;
 	uint64_t serial;
@@ -43,7 +55,7 @@ struct receiver {
 	uint64_t next;		/* offset to request */
 	struct receiver_read read[RECEIVER_WINDOW];
 	bool advanced;		/* data has arrived; the owner clears this */
-	char problem[128];	/* why the last attempt failed; empty: none did */
+	char problem[256];	/* why the last attempt failed; empty: none did */
 };
 
 void receiver_open(struct receiver *receiver, struct session *session, struct store *store,
@@ -54,6 +66,8 @@ bool receiver_step(struct receiver *receiver, uint64_t slot);
 void receiver_take(struct receiver *receiver, uint16_t node, const struct transfer_message *reply);
 /* Abandons the transfer, if there is one. */
 void receiver_stop(struct receiver *receiver);
+/* The bytes that have arrived without a gap. */
+uint64_t receiver_bytes(const struct receiver *receiver);
 /* Percent of the bytes that are known so far. */
 unsigned int receiver_percent(const struct receiver *receiver);
 

@@ -14,10 +14,12 @@ static int read_chunk(const struct snap *snap, const struct transfer_message *re
 
 	if (request->id != snap->header.id || request->end <= request->offset ||
 	    length > TRANSFER_CHUNK_BYTES || request->end > size + snap->end.size ||
-	    (request->offset < size && request->end > size))
+	    (request->offset < size && request->end > size) ||
+	    (snap->bare && request->offset < SNAP_HEADER_BYTES))
 		return -EINVAL;
 	if (request->offset < size)
-		return snap_read(snap->fd, into, length, request->offset) ?: (int)length;
+		return snap_read(snap->fd, into, length, snap_position(snap, request->offset)) ?:
+		       (int)length;
 	return snap_read(snap->tail, into, length, request->offset - size) ?: (int)length;
 }
 
@@ -31,7 +33,8 @@ static int fill_body(struct sender *sender, const struct sender_stock *stock,
 
 	if (request->type == TRANSFER_ASK && request->slot > stock->applied)
 		return -EAGAIN;
-	if (!snap || snap->header.id == sender->damaged) {
+	if (!snap || snap->header.id == sender->damaged ||
+	    (request->type == TRANSFER_ASK && request->offset > snap->header.slot)) {
 		sender->wanted |= request->type == TRANSFER_ASK;
 		return -EAGAIN;
 	}

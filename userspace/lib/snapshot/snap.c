@@ -81,7 +81,7 @@ int snap_write_header(struct snap *snap)
 	unsigned char bytes[SNAP_HEADER_BYTES];
 
 	snap_encode(&snap->header, bytes);
-	return snap_write(snap->fd, bytes, sizeof(bytes), 0);
+	return snap->bare ? 0 : snap_write(snap->fd, bytes, sizeof(bytes), 0);
 }
 
 const char *snap_error(int error)
@@ -163,7 +163,7 @@ static int sum_range(struct snap *snap, struct snap_sum *sum, uint64_t limit)
 			break;
 		if (sum->at - start >= SNAP_STEP_BYTES)
 			return SNAP_MORE;
-		error = snap_read(snap->fd, snap->buffer, block, sum->at);
+		error = snap_read(snap->fd, snap->buffer, block, snap_position(snap, sum->at));
 		if (error)
 			return error;
 		sum->value = XXH64(snap->buffer, block, sum->value);
@@ -276,5 +276,5 @@ void snap_close(struct snap *snap)
 		close(snap->fd);
 	if (snap->tail >= 0)
 		close(snap->tail);
-	*snap = (struct snap){ .fd = -1, .tail = -1, .buffer = snap->buffer };
+	*snap = (struct snap){ .fd = -1, .tail = -1, .bare = snap->bare, .buffer = snap->buffer };
 }

@@ -40,6 +40,7 @@ struct snap_mark {
 struct snap {
 	struct snap_header header;
 	int fd, tail;		/* -1: none */
+	bool bare;		/* the file lacks the header, and so keeps its owner's format */
 	unsigned char *buffer;	/* SNAP_BUFFER_BYTES, shared by all snapshots of a store */
 	struct snap_sum parts, data;
 	struct snap_mark end;	/* of the verified part of the tail */
@@ -56,6 +57,12 @@ static inline uint64_t snap_data_offset(const struct snap_header *header)
 static inline uint64_t snap_size(const struct snap_header *header)
 {
 	return snap_data_offset(header) + header->data_size;
+}
+
+/* Where the byte at @offset of the snapshot is in its file. */
+static inline uint64_t snap_position(const struct snap *snap, uint64_t offset)
+{
+	return snap->bare ? offset - SNAP_HEADER_BYTES : offset;
 }
 
 /* Also sets the id. */

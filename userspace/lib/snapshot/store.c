@@ -17,11 +17,10 @@
 #include "store.h"
 
 #define TAIL_PREFIX "tail-"
-#define TAIL_NAME_BYTES sizeof(TAIL_PREFIX "0123456789abcdef")
 
-static const char *tail_name(char name[TAIL_NAME_BYTES], const struct snap *snap)
+const char *store_tail_name(char name[STORE_TAIL_BYTES], const struct snap *snap)
 {
-	snprintf(name, TAIL_NAME_BYTES, TAIL_PREFIX "%016" PRIx64, snap->header.id);
+	snprintf(name, STORE_TAIL_BYTES, TAIL_PREFIX "%016" PRIx64, snap->header.id);
 	return name;
 }
 
@@ -67,17 +66,22 @@ void store_close(struct store *store)
 
 struct snap store_blank(const struct store *store)
 {
-	return (struct snap){ .fd = -1, .tail = -1, .buffer = store->current.buffer };
+	return (struct snap){
+		.fd = -1,
+		.tail = -1,
+		.bare = store->current.bare,
+		.buffer = store->current.buffer,
+	};
 }
 
 static bool is_stray_tail(const struct store *store, const char *name)
 {
-	char current[TAIL_NAME_BYTES];
+	char current[STORE_TAIL_BYTES];
 	size_t prefix = strlen(TAIL_PREFIX);
 
-	return strlen(name) == TAIL_NAME_BYTES - 1 && !strncmp(name, TAIL_PREFIX, prefix) &&
+	return strlen(name) == STORE_TAIL_BYTES - 1 && !strncmp(name, TAIL_PREFIX, prefix) &&
 	       !name[prefix + strspn(name + prefix, "0123456789abcdef")] &&
-	       strcmp(name, tail_name(current, &store->current));
+	       strcmp(name, store_tail_name(current, &store->current));
 }
 
 static void remove_stray_tails(struct store *store)
@@ -204,10 +208,10 @@ int store_reopen(struct store *store, struct snap *snap, const char *name)
 /* The bytes of a tail follow from its snapshot and the log, so an existing file is reused. */
 int store_open_tail(struct store *store, struct snap *snap)
 {
-	char name[TAIL_NAME_BYTES];
+	char name[STORE_TAIL_BYTES];
 
-	snap->tail = openat(store->directory, tail_name(name, snap), O_RDWR | O_CREAT | O_CLOEXEC,
-			    0600);
+	snap->tail = openat(store->directory, store_tail_name(name, snap),
+			    O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 	return snap->tail < 0 ? -errno : 0;
 }
 
@@ -246,12 +250,12 @@ int store_commit(struct store *store, struct snap *snap, const char *name)
 
 void store_discard(struct store *store, struct snap *snap, const char *name)
 {
-	char tail[TAIL_NAME_BYTES];
+	char tail[STORE_TAIL_BYTES];
 
 	if (snap->fd < 0)
 		return;
 	unlinkat(store->directory, name, 0);
 	if (snap->tail >= 0 && snap->header.id != store->current.header.id)
-		unlinkat(store->directory, tail_name(tail, snap), 0);
+		unlinkat(store->directory, store_tail_name(tail, snap), 0);
 	snap_close(snap);
 }

@@ -11,6 +11,7 @@
 #define STORE_FETCHING	"snapshot.fetching"
 #define STORE_STAGING	"import.staging"
 #define STORE_IMPORT	"import"
+#define STORE_TAIL_BYTES sizeof("tail-0123456789abcdef")
 
 struct store {
 	int directory;		/* -1: there is none */
@@ -40,6 +41,7 @@ int store_sync(struct store *store);
 int store_create(struct store *store, struct snap *snap, const char *name);
 /* Opens the existing file @name, and reads its header. */
 int store_reopen(struct store *store, struct snap *snap, const char *name);
+const char *store_tail_name(char name[STORE_TAIL_BYTES], const struct snap *snap);
 /* Opens or creates the tail that belongs to the header of @snap. */
 int store_open_tail(struct store *store, struct snap *snap);
 /* Makes @snap durable under the name @to. */

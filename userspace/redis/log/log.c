@@ -239,13 +239,15 @@ bool log_end(uint64_t *slot)
 	return true;
 }
 
-const char *log_snapshot_installed(uint64_t slot)
+const char *log_snapshot_installed(uint64_t slot, uint64_t *wanted)
 {
 	static struct ipc_result result;
 	int error = session_call(session, LINK_INSTALLED, slot, CHORE_TIMEOUT_MS, &result);
 
 	if (error)
 		return session_error(session, error);
+	if (result.error == ESTALE)
+		*wanted = result.slot;
 	if (result.error)
 		return result.message[0] ? result.message : strerror(result.error);
 	return NULL;

@@ -83,7 +83,7 @@ void log_barrier(void);
 void log_claim(uint64_t slot);
 /* False if the trim has to be requested again later. */
 bool log_trim(uint64_t slot);
-/* NULL, or why not; waits for the kernel. */
-const char *log_snapshot_installed(uint64_t slot);
+/* NULL, or why not; waits for the kernel.  Sets *@wanted if only a later slot would do. */
+const char *log_snapshot_installed(uint64_t slot, uint64_t *wanted);
 
 #endif

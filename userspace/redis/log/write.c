@@ -69,7 +69,7 @@ void write_flush(void)
 	} else {
 		/* The session sends nothing while it is paused. */
 		outbox_refuse_unsent(&write_outbox, false, -EAGAIN,
-				     away() ? "this host is fetching a snapshot" : "no quorum");
+				     away_reason() ?: "no quorum");
 	}
 }
 

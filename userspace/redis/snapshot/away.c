@@ -1,232 +1,327 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A host that was away for longer than the log reaches back, or that has lost its data, goes on
- * from another host's snapshot.
+ * A host that was away for longer than the log reaches back, or whose data is lost or invalid,
+ * continues from another host's snapshot.
  *
- * The servers of the other hosts are where the group's nodes are, at the port of this one, with the
- * password that replicas would use (masteruser, masterauth).  A thread waits for the network; all
- * else is done in the main thread.
+ * Each step derives the next action from the node's status, the data and the files, so the server
+ * can die at any point.  Steps run from a timer, which waits for the end of a script.
  */
-#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "away.h"
-#include "../server/call.h"
-#include "fetch.h"
-#include "guard.h"
-#include "header.h"
-#include "../log/log.h"
-#include "../log/write.h"
+#include "../commands/script.h"
+#include "../log/peers.h"
 #include "../log/read.h"
 #include "../log/run.h"
-#include "../commands/script.h"
+#include "../log/write.h"
+#include "../server/call.h"
+#include "../server/host.h"
+#include "away.h"
+#include "guard.h"
+#include "incoming.h"
+#include "invalid.h"
+#include "loadable.h"
+#include "offer.h"
 #include "snapshot.h"
+#include "tail.h"
 #include "verify.h"
 
-#define FILE_NAME "temp-paxos.rdb"
-#define AGAIN_MS 1000
-#define WAIT_MS 50		/* between attempts to install a fetched snapshot */
+#define STEP_MS 25
+#define INSTALL_AGAIN_US 500000
+#define PREVIOUS "previous.rdb"
 
 static const char not_yet[] = "";
 
-static bool busy;
-static struct fetch fetch;
-static char problem[256];
-static unsigned int turn;	/* so that another peer is asked next time */
+static struct {
+	bool busy;
+	bool replaying;
+	uint64_t timer;
+	uint64_t wanted;	/* the kernel refused to continue from an earlier slot */
+	uint64_t install_us;	/* do not ask the kernel again before this time */
+	pid_t loader;		/* this process, while Redis loads a peer's snapshot */
+	char file[PATH_MAX], previous[PATH_MAX];
+} state;
 
 bool away(void)
 {
-	return busy;
+	return state.busy;
 }
 
-static void start(struct redis_ctx *ctx, void *user);
-
-static void start_later(const char *why)
+const char *away_reason(void)
 {
-	redis.log(call_ctx, "warning",
-		  "paxos: cannot install a peer's snapshot, retrying: %s",
-		  why);
-	redis.create_timer(call_ctx, AGAIN_MS, start, NULL);
+	if (!state.busy)
+		return NULL;
+	return incoming_problem() ?: invalid_reason() ?: "this host is fetching a snapshot";
 }
 
-static const char *current_status(struct log_status *status)
+void away_info(struct redis_info *info)
 {
-	return log_check() ?: log_status(status);
+	struct incoming_progress progress = incoming_progress();
+
+	redis.info_integer(info, "transfer_node", progress.node);
+	redis.info_integer(info, "transfer_bytes", progress.bytes);
+	redis.info_integer(info, "transfer_percent", progress.percent);
+	redis.info_text(info, "transfer_error", incoming_problem() ?: "");
+	redis.info_integer(info, "transfer_sending", offer_serving());
 }
 
-static bool log_continues(const struct log_status *status, uint64_t slot)
+static uint64_t larger(uint64_t a, uint64_t b)
 {
-	return slot + 1 >= status->first && slot >= status->snapshot;
+	return a > b ? a : b;
 }
 
-/* Follows the log again if the data, saved through slot @durable, allows it.  NULL, or why not. */
-static const char *resume(uint64_t durable)
+/* The node's log continues data that reaches this slot. */
+static uint64_t needed_slot(const struct log_status *status)
 {
-	struct log_status status;
-	const char *why = current_status(&status);
+	return larger(larger(status->first, 1) - 1,
+		      status->needs_snapshot ? larger(status->snapshot, state.wanted) : 0);
+}
 
-	if (why)
-		return why;
-	if (!guard_verified() || !source_of_data()->has_id)
-		return "the data has not been verified";
-	if (!log_continues(&status, run.slot))
-		return "the log was trimmed past the snapshot";
-	if (status.needs_snapshot) {
-		if (durable < status.snapshot)
-			return "the saved snapshot is too old";
-		why = log_snapshot_installed(durable);
-		if (why)
-			return why;
+/* A snapshot before this slot would make clients see entries a second time. */
+static uint64_t floor_slot(void)
+{
+	return guard_verified() ? run.slot : invalid_slot();
+}
+
+/* Tells the node that the data through @slot is durable here.  True if it has accepted that. */
+static bool tell_node(uint64_t slot)
+{
+	uint64_t wanted = 0;
+	const char *why;
+
+	if (now_us() < state.install_us)
+		return false;
+	why = log_snapshot_installed(slot, &wanted);
+	state.wanted = wanted;
+	if (why) {
+		state.install_us = now_us() + INSTALL_AGAIN_US;
+		redis.log(call_ctx, "notice", "paxos: the node cannot continue after slot %llu: %s",
+			  (unsigned long long)slot, why);
 	}
-	busy = false;
+	return !why;
+}
+
+static void resume(void)
+{
+	incoming_close();
+	state.busy = false;
+	state.wanted = 0;
 	log_follow(run.slot);
 	/* Their slots were executed by another host. */
 	read_all();
-	return NULL;
 }
 
 /* NULL if the fetched file may replace the local data, not_yet, or why it may not. */
-static const char *check_fetched(struct source *source)
+static const char *check_fetched(const struct incoming *fetched, const struct log_status *status)
 {
-	struct log_status status;
-	const char *why = current_status(&status);
+	const struct source *source = &fetched->source;
+	uint64_t last = fetched->snap ? fetched->snap->end.last : source->slot;
 	enum verdict verdict = VERDICT_FOREIGN;
 
-	if (why)
-		return why;
-	if (!header_read(FILE_NAME, source))
-		return "the peer does not run a compatible paxos module";
-	if (!memcmp(source->cluster, status.cluster, sizeof(status.cluster)))
-		verdict = verify(source, &status);
+	if (!memcmp(source->cluster, status->cluster, sizeof(status->cluster)))
+		verdict = verify(source, status);
 	if (verdict == VERDICT_FOREIGN || verdict == VERDICT_AHEAD)
-		return "the peer's snapshot belongs to a different log";
-	if (!log_continues(&status, source->slot) || (guard_verified() && source->slot < run.slot))
-		return "the peer's snapshot is too old";
+		return "it belongs to a different log";
+	if (last < needed_slot(status) || source->slot < floor_slot())
+		return "it is too old";
 	/*
 	 * Peers of version 0.1.0 do not announce the log's identity, so a blank node learns it only
 	 * by skipping ahead.  It has no entries to lose, and the snapshot is verified before use.
 	 */
-	if (!status.lineage.known && status.needs_snapshot)
-		return log_snapshot_installed(source->slot) ?: not_yet;
-	return verdict == VERDICT_PENDING ? not_yet : NULL;
+	if (!status->lineage.known && status->needs_snapshot) {
+		tell_node(source->slot);
+		return not_yet;
+	}
+	/* A node with a full journal cannot reach the snapshot's slot before the data is here. */
+	return verdict == VERDICT_PENDING && !fetched->snap ? not_yet : NULL;
 }
 
 /* Unverified data may be the only copy of another log's, unless @fetched supersedes it. */
-static const char *replace_file(const struct source *fetched)
+static bool replace_files(const struct incoming *fetched)
 {
 	const struct source *own = source_of_data();
-	bool superseded = guard_verified() ||
-			  (!memcmp(own->id, fetched->id, sizeof(own->id)) &&
+	bool superseded = guard_verified() || invalid_reason() ||
+			  (!memcmp(own->id, fetched->source.id, sizeof(own->id)) &&
 			   memcmp(own->id, own->cluster, sizeof(own->id)));
 
-	if ((!superseded && (!snapshot_rescue() || !snapshot_keep())) ||
-	    rename(FILE_NAME, snapshot_file()) || !snapshot_sync()) {
-		snprintf(problem, sizeof(problem), "cannot replace the local snapshot: %m");
-		return problem;
-	}
-	return NULL;
+	if (!superseded && (!snapshot_rescue() || !snapshot_keep()))
+		return false;
+	snapshot_path(state.file, "");
+	if (link(state.file, incoming_path(state.previous, PREVIOUS)))
+		state.previous[0] = '\0';
+	return !rename(fetched->file, state.file) && snapshot_sync() &&
+	       (!fetched->snap || tail_install(fetched->snap, fetched->tail));
 }
 
-/* By a timer, which waits for the end of a script. */
-static void install(struct redis_ctx *ctx, void *user)
+/* Only the load shows whether another module accepts its data.  If it does not, Redis exits. */
+static void put_back(void)
 {
-	struct source fetched;
-	const char *why = not_yet;
+	if (state.loader != getpid())
+		return;
+	if (!(state.previous[0] ? rename(state.previous, state.file) : unlink(state.file)))
+		redis.log(NULL, "warning",
+			  "paxos: this server cannot load the peer's snapshot, and keeps its own");
+	snapshot_sync_directory();
+}
 
-	/* A child would put its older file in the place of this one. */
-	if (!(redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD))
-		why = check_fetched(&fetched);
-	if (why == not_yet) {
-		redis.create_timer(ctx, WAIT_MS, install, user);
-		return;
-	}
-	if (!why) {
-		/* The log's identity may have just become known: foreign data ends the server. */
-		guard_check();
-		why = replace_file(&fetched);
-	}
-	if (why) {
-		unlink(FILE_NAME);
-		start_later(why);
-		return;
-	}
+static void load(const struct incoming *fetched)
+{
+	bool vouched = fetched->snap;
+	uint16_t node = fetched->node;
+
 	/* What clients wait for may be in there, or come later: nobody can tell them. */
 	write_abandon();
+	state.loader = getpid();
 	snapshot_load();
+	state.loader = 0;
 	script_begin();
-	redis.log(call_ctx, "notice", "paxos: loaded a peer's snapshot at slot %llu",
-		  (unsigned long long)run.slot);
+	invalid_clear();
+	incoming_close();
+	redis.log(call_ctx, "notice", "paxos: loaded a peer's snapshot at slot %llu from node %u%s",
+		  (unsigned long long)run.slot, node, vouched ? "" : " by SYNC");
 	/* The peer is serving this log, which settles what the entries cannot. */
-	guard_trust(run.slot);
-	guard_check();
-	why = resume(run.slot);
-	if (why)
-		start_later(why);
-}
-
-static void arrived(void *failed)
-{
-	if (failed)
-		start_later(problem);
+	if (vouched)
+		guard_vouch(run.slot);
 	else
-		redis.create_timer(call_ctx, 0, install, NULL);
+		guard_trust(run.slot);
+	guard_check();
 }
 
-static void *work(void *user)
+static void install(const struct incoming *fetched, const struct log_status *status)
 {
-	char why[200], host[ADDRESS_TEXT_MAX];
-
-	(void)user;
-	if (fetch_snapshot(&fetch, FILE_NAME, why, sizeof(why))) {
-		redis.event_loop_one_shot(arrived, NULL);
-		return NULL;
-	}
-	unlink(FILE_NAME);
-	snprintf(problem, sizeof(problem), "%s: %s", address_print(&fetch.from, host), why);
-	redis.event_loop_one_shot(arrived, problem);
-	return NULL;
-}
-
-static void start(struct redis_ctx *ctx, void *user)
-{
-	struct log_status status;
 	const char *why;
-	char port[16];
-	pthread_t thread;
+	char text[128];
+
+	/* A child would put its older file in the place of this one. */
+	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD)
+		return;
+	why = check_fetched(fetched, status);
+	if (why == not_yet)
+		return;
+	if (why) {
+		incoming_reject(why);
+		return;
+	}
+	/* The log's identity may have just become known: foreign data ends the server. */
+	guard_check();
+	if (!replace_files(fetched)) {
+		snprintf(text, sizeof(text), "cannot replace the local snapshot: %m");
+		incoming_reject(text);
+		return;
+	}
+	/* The peers continue to trim during a long load. */
+	if (fetched->snap && status->needs_snapshot)
+		tell_node(fetched->snap->end.last);
+	load(fetched);
+}
+
+/* True if the next step can follow at once. */
+static bool advance(void)
+{
+	const struct incoming *fetched;
+	struct log_status status;
+	uint64_t needed;
+
+	if (!invalid_preserve() || log_check() || log_status(&status))
+		return false;
+	needed = needed_slot(&status);
+	if (guard_verified() && source_of_data()->has_id && tail_reach(run.slot) >= needed &&
+	    (!status.needs_snapshot || snapshot_slot() >= needed)) {
+		if (status.needs_snapshot && !tell_node(snapshot_slot()))
+			return false;
+		state.replaying = tail_reach(run.slot) > run.slot;
+		if (state.replaying)
+			tail_replay(&state.replaying);
+		else
+			resume();
+		return true;
+	}
+	fetched = incoming_step(&status, floor_slot(), larger(larger(needed, floor_slot()), 1));
+	if (fetched)
+		install(fetched, &status);
+	return false;
+}
+
+static void step(struct redis_ctx *ctx, void *user);
+
+static void schedule(int ms)
+{
+	if (state.timer)
+		redis.stop_timer(call_ctx, state.timer, NULL);
+	state.timer = redis.create_timer(call_ctx, ms, step, NULL);
+}
+
+static void step(struct redis_ctx *ctx, void *user)
+{
+	bool more;
 
 	(void)ctx;
 	(void)user;
-	if (!resume(snapshot_slot()))
-		return;
-	why = log_status(&status);
-	if (!why && !status.kernel.peers)
-		why = "this group has no other node";
-	if (why) {
-		start_later(why);
-		return;
-	}
-	fetch.from = status.kernel.peer[turn++ % status.kernel.peers].address;
-	call_setting("port", port, sizeof(port));
-	/* At the same place in both kinds of address. */
-	fetch.from.v4.sin_port = htons(atoi(port));
-	call_setting("masteruser", fetch.user, sizeof(fetch.user));
-	call_setting("masterauth", fetch.password, sizeof(fetch.password));
-	if (pthread_create(&thread, NULL, work, NULL))
-		start_later("cannot create a thread");
-	else
-		pthread_detach(thread);
+	state.timer = 0;
+	more = advance();
+	if (state.busy)
+		schedule(more ? 0 : STEP_MS);
 }
 
 void away_too_long(void)
 {
-	if (busy)
+	if (state.busy)
 		return;
-	busy = true;
+	state.busy = true;
 	log_pause();
 	redis.log(call_ctx, "notice", "paxos: cannot continue from slot %llu: fetching a snapshot",
 		  (unsigned long long)run.slot + 1);
-	redis.create_timer(call_ctx, 0, start, NULL);
+	schedule(0);
+}
+
+static void abandon_writes(struct redis_ctx *ctx, void *user)
+{
+	(void)ctx;
+	(void)user;
+	write_abandon();
+}
+
+static void invalidate(const char *why, uint64_t slot, bool (*trusted)(uint16_t node), bool keep)
+{
+	invalid_mark(why, slot, trusted, keep);
+	state.replaying = false;
+	guard_suspend();
+	incoming_close();
+	/* These are peers of version 0.1.0 that are receiving the data. */
+	redis.free_reply(call_plain(call_ctx, "CLIENT", "Eccc", "KILL", "TYPE", "replica"));
+	/* The current entry may still refer to some of them. */
+	redis.create_timer(call_ctx, 0, abandon_writes, NULL);
+	away_too_long();
+}
+
+void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node))
+{
+	invalidate(why, slot, trusted, true);
+}
+
+void away_await(const char *why, uint64_t slot)
+{
+	invalidate(why, slot, NULL, false);
+}
+
+static void on_message(uint16_t node, const void *data, size_t size)
+{
+	struct transfer_message message;
+
+	if (!transfer_decode(&message, data, size))
+		return;
+	offer_take(node, &message);
+	if (incoming_take(node, &message))
+		schedule(0);
+}
+
+void away_open(void)
+{
+	incoming_close();
+	invalid_open();
+	loadable_open();
+	peers_listen(TRANSFER_MAGIC, on_message);
+	atexit(put_back);
 }

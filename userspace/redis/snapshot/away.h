@@ -3,10 +3,26 @@
 #define PAXOS_REDIS_AWAY_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
+#include "../server/api.h"
+
+void away_open(void);
 /* The log does not have what follows here any more: a peer's snapshot is fetched and loaded. */
 void away_too_long(void);
-/* That is under way. */
+/*
+ * This host's data is wrong.  From now on it is neither served, nor changed by later entries, nor
+ * sent to peers, even after a restart.  It is kept for diagnosis, and replaced by a snapshot at
+ * @slot or later from a node that is @trusted.  May be called while an entry is applied.
+ */
+void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node));
+/* The same for data that is merely obsolete: no copy is kept, and every node is trusted. */
+void away_await(const char *why, uint64_t slot);
+/* One of these is under way. */
 bool away(void);
+/* NULL, or what this host is waiting for. */
+const char *away_reason(void);
+/* Adds the fields about transfers to INFO paxos. */
+void away_info(struct redis_info *info);
 
 #endif

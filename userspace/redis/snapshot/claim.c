@@ -3,12 +3,15 @@
  * Keeps the log entries that no durable snapshot contains, and releases the others.
  *
  * The claim is held whether or not the group has "retain", which can be enabled at any time, even
- * while this server is down.
+ * while this server is down.  A trim never passes the claim, because paxosctl reports a claim below
+ * the trim point as an application that lacks its data.
  */
 #include <stdio.h>
 
 #include "../server/clock.h"
 #include "claim.h"
+#include "guard.h"
+#include "offer.h"
 #include "snapshot.h"
 
 #define RETRY_MS 1000		/* after a failure */
@@ -53,6 +56,7 @@ void claim_answered(const char *why)
 	if (!why) {
 		claim.held = true;
 		claim.problem[0] = '\0';
+		guard_check();
 		return;
 	}
 	claim.next_ms = clock_steady_ms() + RETRY_MS;
@@ -80,9 +84,16 @@ static void set_claim(const struct log_status *status, uint64_t slot)
 	log_claim(slot);
 }
 
+bool claim_trim(const struct log_status *status, uint64_t slot)
+{
+	if (slot > offer_limit() || (status->has_claims && (in_flight || slot > status->claim)))
+		return false;
+	return log_trim(slot);
+}
+
 void claim_update(const struct log_status *status)
 {
-	uint64_t slot = snapshot_slot();
+	uint64_t slot = snapshot_slot() < offer_limit() ? snapshot_slot() : offer_limit();
 
 	/* A claim would keep a node that is still joining from skipping ahead. */
 	if (!status->lineage.known && !status->ready)
@@ -91,7 +102,8 @@ void claim_update(const struct log_status *status)
 		set_claim(status, slot);
 	else
 		run_unclaimed(status);
+	/* A peer that finishes a transfer continues from this node's log. */
 	if (slot > kept && slot != claim.trimmed && slot - kept <= status->chosen &&
-	    log_trim(slot - kept))
+	    !offer_serving() && claim_trim(status, slot - kept))
 		claim.trimmed = slot;
 }

@@ -8,6 +8,8 @@
 void claim_open(uint64_t keep);
 /* Moves the claim and the trim point to the durable snapshot.  Only for verified data. */
 void claim_update(const struct log_status *status);
+/* Trims through @slot.  False if the claim or a transfer does not allow that yet. */
+bool claim_trim(const struct log_status *status, uint64_t slot);
 /* NULL if writes are safe from automatic trimming or the kernel has no claims; else why not. */
 const char *claim_missing(void);
 /* The group or the snapshot was replaced: the claim has to be set again. */

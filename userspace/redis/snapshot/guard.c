@@ -19,7 +19,10 @@
 #include "away.h"
 #include "claim.h"
 #include "guard.h"
+#include "invalid.h"
+#include "offer.h"
 #include "snapshot.h"
+#include "tail.h"
 #include "verify.h"
 
 #define HOLD_MS 5000		/* until requests fail instead of waiting */
@@ -34,6 +37,7 @@ static struct {
 	int64_t since_ms;	/* when requests were last served */
 	int64_t rescue_ms;	/* when to retry saving rejected data */
 	uint64_t trusted;
+	bool vouched;
 	uint64_t timer;
 	char reason[200];
 } guard;
@@ -47,17 +51,26 @@ const char *guard_reason(void)
 {
 	if (guard.verified)
 		return claim_missing();
+	if (invalid_reason())
+		return invalid_reason();
 	return guard.reason[0] ? guard.reason : UNVERIFIED;
 }
 
 bool guard_overdue(void)
 {
-	return guard.since_ms && clock_steady_ms() - guard.since_ms > HOLD_MS;
+	return invalid_reason() || (guard.since_ms && clock_steady_ms() - guard.since_ms > HOLD_MS);
 }
 
 void guard_trust(uint64_t slot)
 {
 	guard.trusted = slot;
+	guard.vouched = false;
+}
+
+void guard_vouch(uint64_t slot)
+{
+	guard.trusted = slot;
+	guard.vouched = true;
 }
 
 /* True if @why is new. */
@@ -98,9 +111,10 @@ static void admit(const struct log_status *status)
 	source_adopt(status);
 	guard.verified = true;
 	guard.attached = status->lineage.known;
-	guard.trusted = 0;
+	guard_trust(0);
 	if (!guard.attached)
 		return;
+	tail_verify(status);
 	redis.log(NULL, "notice", "paxos: resuming from slot %llu",
 		  (unsigned long long)run.slot + 1);
 	if (!away())
@@ -112,6 +126,7 @@ static void examine(const struct log_status *status)
 	enum verdict verdict = verify(source_of_data(), status);
 
 	if (guard.trusted == run.slot && (verdict == VERDICT_UNDECIDED ||
+					  (verdict == VERDICT_PENDING && guard.vouched) ||
 					  (verdict == VERDICT_AHEAD && run.slot <= status->chosen)))
 		verdict = VERDICT_VALID;
 	switch (verdict) {
@@ -150,9 +165,11 @@ void guard_check(void)
 			wait_because(why);
 		return;
 	}
-	if (!guard.attached)
+	if (invalid_reason())
+		away_too_long();
+	else if (!guard.attached)
 		examine(&status);
-	if (guard.verified)
+	if (guard.verified || invalid_reason())
 		claim_update(&status);
 }
 
@@ -182,6 +199,7 @@ void guard_suspend(void)
 	guard.reason[0] = '\0';
 	log_pause();
 	claim_forget();
+	offer_withdraw();
 	read_again();
 	schedule(0);
 }
@@ -199,5 +217,6 @@ void guard_open(void)
 	sync->is_plain = may_send_snapshot;
 	sync->class = COMMAND_REFUSED;
 	sync->why = UNVERIFIED;
+	away_open();
 	schedule(0);
 }

@@ -17,6 +17,8 @@ bool guard_overdue(void);
 void guard_suspend(void);
 /* Accept data at @slot once, if it can be neither verified nor shown to be foreign. */
 void guard_trust(uint64_t slot);
+/* The same, and without waiting for the node: a peer has it under this log's identity. */
+void guard_vouch(uint64_t slot);
 /* Verifies the data if necessary, then updates the claim.  Exits if the data is foreign. */
 void guard_check(void);
 

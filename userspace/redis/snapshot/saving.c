@@ -18,6 +18,7 @@
 #include "../clients/command.h"
 #include "../log/log.h"
 #include "../log/run.h"
+#include "claim.h"
 #include "guard.h"
 #include "saving.h"
 #include "snapshot.h"
@@ -25,11 +26,12 @@
 #define LOOK_MS 200
 #define AGAIN_MS 5000		/* until what has come to nothing is tried again */
 
+static int64_t again;
+
 /* Not while the last try may still be under way. */
 static bool may_try(const struct log_status *status)
 {
 	static uint64_t first, saved;
-	static int64_t again;
 	int64_t now = clock_steady_ms();
 
 	if (now < again && first == status->first && saved == snapshot_slot())
@@ -49,7 +51,8 @@ static void make_room(const struct log_status *status)
 	if (!goal || !may_try(status))
 		return;
 	if (snapshot_slot() >= goal) {
-		log_trim(goal);
+		if (!claim_trim(status, goal))
+			again = 0;
 		return;
 	}
 	/* An error: one is under way, or Redis has said in its log why not. */
@@ -60,16 +63,17 @@ static void make_room(const struct log_status *status)
 	redis.free_reply(reply);
 }
 
-/* A restart could not rely on the file: it is outdated, or "retain" has trimmed past it. */
+/* The file alone would not do for a restart: it is outdated, or the log is trimmed past it. */
 static void refresh(const struct log_status *status)
 {
-	static int64_t again;
+	static int64_t next_ms;
 	uint64_t saved = snapshot_slot();
+	bool tail = snapshot_has_tail() && saved <= run.slot;
 	bool gap = status->retain && saved < run.slot && saved + 1 < status->first;
 
-	if ((!snapshot_outdated() && !gap) || clock_steady_ms() < again)
+	if ((!snapshot_outdated() && !gap && !tail) || clock_steady_ms() < next_ms)
 		return;
-	again = clock_steady_ms() + AGAIN_MS;
+	next_ms = clock_steady_ms() + AGAIN_MS;
 	redis.free_reply(call_plain(call_ctx, "BGSAVE", "E"));
 }
 

@@ -26,8 +26,12 @@
 #include "../commands/script.h"
 #include "../commands/settings.h"
 #include "guard.h"
+#include "invalid.h"
+#include "loadable.h"
+#include "offer.h"
 #include "snapshot.h"
 #include "source.h"
+#include "tail.h"
 #include "unfinished.h"
 
 struct position {
@@ -39,7 +43,7 @@ static struct position durable;
 static int told[2];		/* the pipe */
 static ino_t begun;		/* 0: it goes to no file */
 
-/* header.c depends on the order of the fields. */
+/* rdb.c depends on the order of the fields. */
 static void save(struct redis_io *io, int when)
 {
 	char file[64];
@@ -77,6 +81,11 @@ static bool sync_path(const char *path)
 	if (fd >= 0)
 		close(fd);
 	return synced;
+}
+
+bool snapshot_sync_directory(void)
+{
+	return sync_path(".");
 }
 
 bool snapshot_sync(void)
@@ -138,6 +147,12 @@ const char *snapshot_file(void)
 	return name;
 }
 
+const char *snapshot_path(char path[PATH_MAX], const char *suffix)
+{
+	snprintf(path, PATH_MAX, "%s%s", snapshot_file(), suffix);
+	return path;
+}
+
 /* In the process that saved. */
 static void on_saved(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
 {
@@ -161,8 +176,10 @@ static void on_durable(int fd, void *user, int mask)
 	(void)fd;
 	(void)user;
 	(void)mask;
-	if (collect_saves() && guard_verified() && !call_under_way())
-		guard_check();
+	if (!collect_saves() || !guard_verified() || call_under_way())
+		return;
+	tail_release(durable.slot);
+	guard_check();
 }
 
 bool snapshot_outdated(void)
@@ -172,7 +189,12 @@ bool snapshot_outdated(void)
 
 uint64_t snapshot_slot(void)
 {
-	return snapshot_outdated() ? 0 : durable.slot;
+	return snapshot_outdated() || invalid_reason() ? 0 : tail_reach(durable.slot);
+}
+
+bool snapshot_has_tail(void)
+{
+	return tail_reach(durable.slot) > durable.slot;
 }
 
 /* Links the snapshot file to an unused name, which is returned in @name. */
@@ -230,6 +252,33 @@ void snapshot_load(void)
 		exit(1);
 	}
 	redis.free_reply(reply);
+}
+
+static void set_file(const char *name)
+{
+	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", "dbfilename", name));
+}
+
+const char *snapshot_import(const char *file)
+{
+	int fd = strchr(file, '/') ? -1 : open(file, O_RDONLY | O_CLOEXEC);
+	char own[PATH_MAX];
+	const char *why;
+	struct rdb rdb;
+
+	if (fd < 0)
+		return "it cannot be opened in the server's directory";
+	rdb_scan(fd, &rdb);
+	close(fd);
+	why = rdb.has_source ? "it is not a plain RDB file" : loadable(&rdb);
+	if (why)
+		return why;
+	offer_withdraw();
+	snapshot_path(own, "");
+	set_file(file);
+	snapshot_load();
+	set_file(own);
+	return NULL;
 }
 
 int snapshot_open(struct redis_ctx *ctx)

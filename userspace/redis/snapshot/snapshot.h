@@ -2,6 +2,7 @@
 #ifndef PAXOS_REDIS_SNAPSHOT_H
 #define PAXOS_REDIS_SNAPSHOT_H
 
+#include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -12,22 +13,32 @@
 
 /* Redis's own file, with the log and the slot that it was executed to. */
 int snapshot_open(struct redis_ctx *ctx);
-/* The slot of the durable snapshot; 0 if there is none, or if it is outdated. */
+/* The slot of the durable snapshot with its tail; 0 if there is none, or it is unusable. */
 uint64_t snapshot_slot(void);
 /*
  * The file lacks the log's current identity.  Until it is saved again, the entries that verify it
  * must stay in the log.
  */
 bool snapshot_outdated(void);
+/* The file depends on a tail, which a new save would make unnecessary. */
+bool snapshot_has_tail(void);
 /* Preserves the file, if there is one, under a second name.  False on failure. */
 bool snapshot_keep(void);
 /* Saves data that is newer than the file under another name.  False on failure. */
 bool snapshot_rescue(void);
 /* Redis's file in its folder, which is where the server works. */
 const char *snapshot_file(void);
+/* That name followed by @suffix. */
+const char *snapshot_path(char path[PATH_MAX], const char *suffix);
+bool snapshot_sync_directory(void);
 /* Makes the file and its name durable.  False on failure. */
 bool snapshot_sync(void);
 /* Loads that file in place of all data.  Ends the server if it cannot. */
 void snapshot_load(void);
+/*
+ * Loads the plain RDB file @file, in Redis's directory, as the data of the current slot.  NULL, or
+ * why nothing was changed.  A restart repeats that slot until snapshot_slot() has reached it.
+ */
+const char *snapshot_import(const char *file);
 
 #endif

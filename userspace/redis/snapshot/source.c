@@ -52,7 +52,7 @@ uint32_t source_fingerprint_at(const struct source *source, uint64_t slot)
 	return source->recent[slot % SOURCE_RECENT];
 }
 
-/* header.c expects the identity to be the last pair. */
+/* rdb.c expects the identity to be the last pair. */
 void source_save(struct redis_io *io)
 {
 	redis.save_text(io, RECENT_NAME, strlen(RECENT_NAME));

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Marks this host's data as invalid until a peer's snapshot has replaced it.
+ *
+ * Redis may save the data at any time, so removing the snapshot file would not be enough.  The
+ * marker is a file with three lines: the slot that a replacement must reach and whether to preserve
+ * the data, the nodes to fetch it from, and the reason.  An empty or torn marker also takes effect.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../log/log.h"
+#include "../server/call.h"
+#include "invalid.h"
+#include "snapshot.h"
+
+#define MARKER ".invalid"
+#define COPIES 3
+
+static struct invalid {
+	bool marked;
+	bool keep;
+	bool saving;
+	uint64_t slot;
+	bool (*trusted)(uint16_t node);
+	char nodes[256];	/* each between spaces, for use after a restart; empty: any */
+	char why[200];
+} invalid;
+
+static const char *copy_path(char path[PATH_MAX], unsigned int number)
+{
+	char suffix[32];
+
+	snprintf(suffix, sizeof(suffix), ".diverged-%u", number);
+	return snapshot_path(path, suffix);
+}
+
+static void read_line(FILE *file, char *line, int size)
+{
+	if (file && fgets(line, size, file))
+		line[strcspn(line, "\n")] = '\0';
+}
+
+void invalid_open(void)
+{
+	char path[PATH_MAX], line[64] = "", *rest;
+	FILE *file = fopen(snapshot_path(path, MARKER), "re");
+
+	if (!file && errno == ENOENT)
+		return;
+	invalid = (struct invalid){ .marked = true, .why = "the data is marked as invalid" };
+	read_line(file, line, sizeof(line));
+	read_line(file, invalid.nodes, sizeof(invalid.nodes));
+	read_line(file, invalid.why, sizeof(invalid.why));
+	invalid.slot = strtoull(line, &rest, 10);
+	invalid.keep = !strcmp(rest, " keep");
+	if (file)
+		fclose(file);
+	redis.log(NULL, "warning", "paxos: %s exists, so this host needs a peer's snapshot: %s",
+		  path, invalid.why);
+}
+
+static void list_nodes(void)
+{
+	struct log_status status;
+	size_t length = 0;
+
+	log_status(&status);
+	for (unsigned int i = 0; invalid.trusted && i < status.kernel.peers; i++)
+		if (invalid.trusted(status.kernel.peer[i].node) && length + 8 < sizeof(invalid.nodes))
+			length += sprintf(invalid.nodes + length, " %u ", status.kernel.peer[i].node);
+}
+
+static bool write_marker(void)
+{
+	char path[PATH_MAX];
+	FILE *file = fopen(snapshot_path(path, MARKER), "we");
+	bool written;
+
+	if (!file)
+		return false;
+	fprintf(file, "%llu%s\n%s\n%s\n", (unsigned long long)invalid.slot,
+		invalid.keep ? " keep" : "", invalid.nodes, invalid.why);
+	written = !fflush(file) && !fsync(fileno(file));
+	fclose(file);
+	return written && snapshot_sync_directory();
+}
+
+static void rotate_copies(void)
+{
+	char from[PATH_MAX], to[PATH_MAX];
+
+	for (unsigned int number = COPIES - 1; number; number--)
+		rename(copy_path(from, number), copy_path(to, number + 1));
+}
+
+static void move_aside(void)
+{
+	char path[PATH_MAX];
+
+	if (!rename(snapshot_file(), copy_path(path, 1)))
+		redis.log(NULL, "warning", "paxos: kept the diverged data as %s", path);
+	snapshot_sync_directory();
+}
+
+void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node), bool keep)
+{
+	struct invalid before = invalid;
+
+	if (keep && !before.marked)
+		rotate_copies();
+	invalid = (struct invalid){
+		.marked = true,
+		.keep = before.marked ? before.keep : keep,
+		.saving = before.saving,
+		.slot = slot > before.slot ? slot : before.slot,
+		.trusted = trusted,
+	};
+	snprintf(invalid.why, sizeof(invalid.why), "%s", why);
+	list_nodes();
+	if (write_marker())
+		return;
+	redis.log(NULL, "warning", "paxos: %s, and %s" MARKER " cannot be written: %m; exiting",
+		  why, snapshot_file());
+	if (invalid.keep)
+		move_aside();
+	exit(1);
+}
+
+const char *invalid_reason(void)
+{
+	return invalid.marked ? invalid.why : NULL;
+}
+
+uint64_t invalid_slot(void)
+{
+	return invalid.slot;
+}
+
+bool invalid_trusts(uint16_t node)
+{
+	char word[8];
+
+	if (invalid.trusted)
+		return invalid.trusted(node);
+	snprintf(word, sizeof(word), " %u ", node);
+	return !invalid.nodes[0] || strstr(invalid.nodes, word);
+}
+
+/* If the save fails, the last snapshot is kept instead. */
+bool invalid_preserve(void)
+{
+	char path[PATH_MAX];
+
+	if (!invalid.keep || !access(copy_path(path, 1), F_OK))
+		return true;
+	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD)
+		return false;
+	if (!invalid.saving) {
+		invalid.saving = true;
+		redis.free_reply(call_plain(call_ctx, "BGSAVE", "E"));
+		return false;
+	}
+	move_aside();
+	invalid.keep = false;
+	return true;
+}
+
+void invalid_clear(void)
+{
+	char path[PATH_MAX];
+
+	if (!invalid.marked)
+		return;
+	invalid = (struct invalid){ 0 };
+	unlink(snapshot_path(path, MARKER));
+	snapshot_sync_directory();
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOS_REDIS_INVALID_H
+#define PAXOS_REDIS_INVALID_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Reads the marker that an earlier process has left. */
+void invalid_open(void);
+/* Marks the data as invalid, durably.  With @keep it is preserved.  @trusted may be NULL. */
+void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node), bool keep);
+/* NULL if the data is not marked. */
+const char *invalid_reason(void);
+/* The slot that a replacement must reach; 0 if the data is not marked. */
+uint64_t invalid_slot(void);
+/* A replacement may come from this node. */
+bool invalid_trusts(uint16_t node);
+/* Preserves the data, in steps.  True once that is finished, or unnecessary. */
+bool invalid_preserve(void);
+/* The replacement is durable and loaded. */
+void invalid_clear(void);
+
+#endif

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOS_REDIS_TAIL_H
+#define PAXOS_REDIS_TAIL_H
+
+#include "../../lib/snapshot/snap.h"
+#include "../log/log.h"
+
+/* Makes the tail of @snap, which is the file @path, the durable tail.  False on failure. */
+bool tail_install(const struct snap *snap, const char *path);
+/* After the data was verified: opens the tail if it is needed, and removes it otherwise. */
+void tail_verify(const struct log_status *status);
+/* The last slot that data at @slot reaches with the tail. */
+uint64_t tail_reach(uint64_t slot);
+/* Applies some of the entries after the data, until one of them clears *@proceed. */
+void tail_replay(const bool *proceed);
+/* Removes the tail if a durable snapshot at @slot makes it unnecessary. */
+void tail_release(uint64_t slot);
+
+#endif
