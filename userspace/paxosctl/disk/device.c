@@ -103,6 +103,17 @@ int device_open(const char *path, int *fd, uint64_t *size)
 	return code;
 }
 
+/* An overlay accepts the flag even if its upper layer then refuses every transfer. */
+void device_try_direct_io(int fd)
+{
+	_Alignas(PAXOS_BLOCK_SIZE) char block[PAXOS_BLOCK_SIZE];
+	int flags = fcntl(fd, F_GETFL);
+
+	if (!fcntl(fd, F_SETFL, flags | O_DIRECT) && pread(fd, block, sizeof(block), 0) < 0 &&
+	    errno == EINVAL)
+		fcntl(fd, F_SETFL, flags);
+}
+
 int device_open_block(const char *path, int *fd)
 {
 	struct stat status;
@@ -116,6 +127,8 @@ int device_open_block(const char *path, int *fd)
 		return EXIT_DONE;
 	}
 	durability_warn(path, opened);
+	/* A write that failed must not stay readable in the page cache. */
+	device_try_direct_io(opened);
 	code = loop_attach(path, opened, fd);
 	close(opened);
 	return code;

@@ -11,6 +11,8 @@
 int device_open(const char *path, int *fd, uint64_t *size);
 /* The same for the module: *@fd is always a block device, a loop device if @path is a file. */
 int device_open_block(const char *path, int *fd);
+/* Sets O_DIRECT on @fd if that works. */
+void device_try_direct_io(int fd);
 /* Do both paths name the same device? */
 bool device_same(const char *path, const char *other);
 /* Whose disk a device is. */

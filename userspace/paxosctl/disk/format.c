@@ -7,7 +7,6 @@
  * time, so that a node that was formatted again is not taken for the one before.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -177,7 +176,7 @@ static int write_layout(const struct format *format, int fd)
 	int error;
 
 	/* Best effort: without it the page cache is filled for nothing. */
-	fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) | O_DIRECT);
+	device_try_direct_io(fd);
 	progress_start(&progress, "formatting", format->layout.ring_size);
 	error = layout_write(fd, &format->layout, &progress);
 	progress_end(&progress);

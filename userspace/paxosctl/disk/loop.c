@@ -48,22 +48,44 @@ bool loop_backing_file(dev_t device, char path[PATH_MAX])
 	return read_line(attribute, path, PATH_MAX);
 }
 
+/*
+ * The path in sysfs may name another file in this mount namespace, so it serves only callers
+ * who cannot open @device.
+ */
+static bool is_backed_by(const char *device, const char *attribute, const struct stat *file)
+{
+	int fd = open(device, O_RDONLY | O_CLOEXEC);
+	struct loop_info64 info;
+	char path[PATH_MAX];
+	struct stat other;
+	bool same;
+
+	if (fd < 0)
+		return errno != ENXIO && read_line(attribute, path, sizeof(path)) &&
+		       !stat(path, &other) && other.st_dev == file->st_dev &&
+		       other.st_ino == file->st_ino;
+	same = !ioctl(fd, LOOP_GET_STATUS64, &info) && info.lo_device == file->st_dev &&
+	       info.lo_inode == file->st_ino;
+	close(fd);
+	return same;
+}
+
 unsigned int loop_find(const struct stat *file, char device[LOOP_PATH_MAX])
 {
-	char path[PATH_MAX];
+	char candidate[LOOP_PATH_MAX];
 	unsigned int number, found = 0;
-	struct stat other;
 	glob_t list;
 
 	if (glob("/sys/block/loop*/loop/backing_file", 0, NULL, &list))
 		return 0;
-	for (size_t i = 0; i < list.gl_pathc; i++)
-		found += read_line(list.gl_pathv[i], path, sizeof(path)) && !stat(path, &other) &&
-			 other.st_dev == file->st_dev && other.st_ino == file->st_ino &&
-			 sscanf(list.gl_pathv[i], "/sys/block/loop%u", &number) == 1;
+	for (size_t i = 0; i < list.gl_pathc; i++) {
+		if (sscanf(list.gl_pathv[i], "/sys/block/loop%u", &number) != 1)
+			continue;
+		snprintf(candidate, sizeof(candidate), "/dev/loop%u", number);
+		if (is_backed_by(candidate, list.gl_pathv[i], file) && !found++)
+			memcpy(device, candidate, sizeof(candidate));
+	}
 	globfree(&list);
-	if (found)
-		snprintf(device, LOOP_PATH_MAX, "/dev/loop%u", number);
 	return found;
 }
 
@@ -88,20 +110,19 @@ static bool enable_flushes(int number)
 	return enabled;
 }
 
-/*
- * Returns the open device or a negative errno.  Direct I/O keeps a failed write from staying
- * readable in the page cache; the driver ignores the flag if the file system lacks it.
- */
+/* Returns the open device or a negative errno. */
 static int configure(int number, const char *path, int file)
 {
 	struct loop_config config = {
 		.fd = file,
 		.block_size = PAXOS_BLOCK_SIZE,
-		.info.lo_flags = LO_FLAGS_AUTOCLEAR | LO_FLAGS_DIRECT_IO,
+		.info.lo_flags = LO_FLAGS_AUTOCLEAR,
 	};
 	char device[LOOP_PATH_MAX];
 	int fd, error;
 
+	if (fcntl(file, F_GETFL) & O_DIRECT)
+		config.info.lo_flags |= LO_FLAGS_DIRECT_IO;
 	snprintf((char *)config.info.lo_file_name, LO_NAME_SIZE, "%s", path);
 	snprintf(device, sizeof(device), "/dev/loop%d", number);
 	fd = open(device, O_RDWR | O_EXCL | O_CLOEXEC);

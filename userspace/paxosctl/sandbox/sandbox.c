@@ -389,13 +389,15 @@ static int check_node(const struct plan *plan, unsigned int id)
 static int change_node(struct sandbox *sandbox, const void *request)
 {
 	const struct change *change = request;
-	int code = sandbox_read_plan(sandbox) ?: check_node(&sandbox->plan, change->id);
+	int code = sandbox_read_plan(sandbox);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
 	struct sandbox_node node;
 	enum presence presence;
 	bool changed;
 
-	if (!ipc)
+	if (ipc)
+		code = check_node(&sandbox->plan, change->id);
+	if (code)
 		return code;
 	sandbox_node(sandbox, change->id, &node);
 	code = find_own_group(ipc, &node, &presence);
