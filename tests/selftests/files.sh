@@ -1,0 +1,154 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# Nodes on regular files: locking, loop devices, full file systems and durability warnings.
+# The guest needs mkfs.ext4.
+
+file=/mnt/kv.img
+
+format_file() { paxosctl format "$1" --cluster new --node 1 --voters 1 --size 16M "${@:2}"; }
+
+start_on() { # group device [port]
+	paxosctl group add "$1" --device "$2" --listen "127.0.0.1:${3:-7400}" --key-file "$key_file"
+}
+
+no_loop_device() { lacks . find /sys/devices/virtual/block -name backing_file; }
+
+mount_ext4() {
+	{ [ -e /sys/module/paxos ] || insmod /paxos.ko; } && modprobe brd rd_nr=1 rd_size=32768 &&
+		mkfs.ext4 -q -b 4096 /dev/ram0 && mkdir -p /mnt && mount /dev/ram0 /mnt
+}
+
+init_creates_file() {
+	paxosctl config new $file 127.0.0.1:7400 --key-file "$key_file" >/tmp/kv.conf &&
+		refuses 5 "cannot open $file" start_on kv $file && [ ! -e $file ] &&
+		lacks warning eval 'paxosctl init /tmp/kv.conf --size 16M 2>&1' &&
+		paxosctl propose kv hello && is "$file" field_of kv device &&
+		is $'1\n1' cat /sys/block/loop0/loop/{autoclear,dio}
+}
+
+field_of() { json_value "$2" "$(paxosctl -j status "$1")"; }
+
+drift_compares_files() {
+	mkdir /tmp/drift && ln -s $file /tmp/link.img && touch /mnt/other.img &&
+		sed "s:$file:/tmp/link.img:" /tmp/kv.conf >/tmp/drift/kv.conf &&
+		paxosctl config diff /tmp/drift/kv.conf &&
+		sed "s:$file:/mnt/other.img:" /tmp/kv.conf >/tmp/drift/kv.conf &&
+		refuses 4 "configured /mnt/other.img, running $file" paxosctl config diff /tmp/drift/kv.conf
+}
+
+file_is_exclusive() {
+	ln $file /mnt/alias.img &&
+		refuses 2 "is in use" start_on other /mnt/alias.img 7401 &&
+		refuses 2 "is in use" format_file $file --force &&
+		refuses 2 "is in use" paxosctl salvage $file --force &&
+		refuses 0 '"in_use":true' paxosctl -j inspect $file && rm /mnt/alias.img &&
+		losetup /dev/loop5 $file &&
+		refuses 2 "is backed by $file, which is in use" start_on other /dev/loop5 7401 &&
+		losetup -d /dev/loop5 && paxosctl propose kv again
+}
+
+stop_releases_file() {
+	printf '%s\n' 'down kv' "up /tmp/kv.conf" 'wait kv ready' 'down kv' | paxosctl -B - &&
+		umount /mnt && no_loop_device && mount /dev/ram0 /mnt && paxosctl up /tmp/kv.conf &&
+		paxosctl wait kv ready && is $'hello\nagain' paxosctl learn kv --raw && paxosctl down kv
+}
+
+manual_loop_device() {
+	losetup /dev/loop5 $file && start_on kv /dev/loop5 &&
+		refuses 2 "is in use as /dev/loop5" start_on other $file 7401 &&
+		refuses 2 "is in use as /dev/loop5" format_file $file --force &&
+		paxosctl down kv && losetup -d /dev/loop5
+}
+
+failed_start_leaks_nothing() {
+	refuses 2 "" paxosctl group add kv --device $file --listen 192.0.2.1:7400 --insecure &&
+		no_loop_device &&
+		refuses 2 "too small" start_on kv /mnt/other.img && no_loop_device
+}
+
+relative_path() {
+	cd /mnt && start_on kv kv.img && is $file field_of kv device && paxosctl down kv
+}
+
+namespace_ends() {
+	ip netns add brief && nsenter --net=/run/netns/brief sh -c \
+		"ip link set lo up && paxosctl up /tmp/kv.conf" &&
+		refuses 2 "is in use" paxosctl up /tmp/kv.conf &&
+		ip netns del brief && comes_true 20 no_loop_device
+}
+
+restores_flushes() {
+	local mode=/sys/block/loop0/queue/write_cache
+	start_on kv $file && echo "write through" >$mode && paxosctl down kv &&
+		start_on kv $file && is "write back" cat $mode && paxosctl down kv
+}
+
+full_file_system() {
+	refuses 2 "No space left" format_file /mnt/second.img && [ ! -e /mnt/second.img ] &&
+		refuses 2 "No space left" format_file /mnt/other.img && [ ! -s /mnt/other.img ] &&
+		refuses 1 "No space left" dd if=/dev/zero of=/mnt/filler bs=64k &&
+		start_on kv $file && paxosctl wait kv ready && printf %30000s x >/tmp/value &&
+		yes propose kv --file /tmp/value | head -n 100 | paxosctl -B - >/dev/null &&
+		paxosctl down kv && rm /mnt/filler
+}
+
+salvage_file() {
+	paxosctl config new /tmp/a.img 127.0.0.1:7401 127.0.0.1:7402 --key-file "$key_file" |
+		sed '1a node = 1' >/tmp/a.conf &&
+		sed 's/a.img/b.img/; s/node = 1/node = 2/' /tmp/a.conf >/tmp/b.conf &&
+		printf '%s\n' 'init /tmp/'{a,b}'.conf --size 16M' 'wait a ready' 'propose a kept' \
+			'down b' 'down a' 'salvage /tmp/a.img --force' | paxosctl -B - &&
+		start_on a /tmp/a.img && paxosctl wait a ready && is kept paxosctl learn a --raw &&
+		paxosctl down a && rm /tmp/[ab].img
+}
+
+warns() { # file text
+	refuses 0 "$2" start_on kv "$1" && printf '%s\n' 'wait kv ready' 'propose kv x' 'down kv' |
+		paxosctl -B -
+}
+
+warns_of_nobarrier() {
+	mount -o remount,nobarrier /mnt && warns $file "(ext4) that is mounted without flushes"
+}
+
+warns_of_memory() {
+	refuses 0 "(tmpfs) that keeps files in memory" format_file /tmp/kv.img &&
+		warns /tmp/kv.img "keeps files in memory" && rm /tmp/kv.img &&
+		mkdir /tmp/ramfs && mount -t ramfs none /tmp/ramfs &&
+		refuses 0 "(ramfs) that keeps" format_file /tmp/ramfs/kv.img && umount /tmp/ramfs
+}
+
+warns_of_overlay() {
+	mkdir /tmp/{lower,"up per",work,merged} &&
+		mount -t overlay -o "lowerdir=/tmp/lower,upperdir=/tmp/up per,workdir=/tmp/work" none \
+			/tmp/merged &&
+		refuses 0 "(overlay) that keeps files in memory" format_file /tmp/merged/kv.img &&
+		warns /tmp/merged/kv.img "(overlay)" && rm /tmp/merged/kv.img &&
+		comes_true 5 umount /tmp/merged
+}
+
+absent_devices() {
+	mkdir -p /dev/disk && ln -s /dev /tmp/devices && cd /tmp &&
+		refuses 5 "not created under /dev" format_file /dev/disk/nope --force &&
+		refuses 5 "not created under /dev" format_file /tmp/devices/nope &&
+		refuses 5 "write /dev/ram0 for the device" format_file ram0 &&
+		lacks nope ls /dev /dev/disk && [ ! -e ram0 ]
+}
+
+ok "ext4 on a RAM disk" mount_ext4
+ok "init creates the file, and status shows its path" init_creates_file
+ok "config diff compares files, not their names" drift_compares_files
+ok "a file in use is refused to a second node, format and salvage" file_is_exclusive
+ok "down releases the file and the loop device, and the data stays" stop_releases_file
+ok "a file that was attached by hand is refused by path" manual_loop_device
+ok "a failed start leaves no loop device" failed_start_leaks_nothing
+ok "status shows a relative path as an absolute one" relative_path
+ok "the lock holds across namespaces, and ends with the group's namespace" namespace_ends
+ok "a loop device passes flushes on, whatever its last user set" restores_flushes
+ok "a full file system fails format cleanly, and does not affect a node" full_file_system
+ok "a file can be salvaged" salvage_file
+ok "nobarrier causes a warning" warns_of_nobarrier
+ok "tmpfs and ramfs cause a warning" warns_of_memory
+ok "an overlay on tmpfs causes a warning" warns_of_overlay
+ok "a mistyped device does not become a file" absent_devices
+ok "nothing keeps the file system busy" eval 'umount /mnt && rmmod brd && no_loop_device'
