@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Five hosts in one guest. Host N is a network and mount namespace with the address 10.0.0.N,
-# a RAM disk at /dev/vdb, and its own /etc/paxos and working directory under /hosts/N.
+# a RAM disk at /dev/vdb, its own /etc/paxos and working directory under /hosts/N, and its own
+# /srv and /var/lib/paxos on a shared ext4.
 
 hosts=(1 2 3 4 5)
 holder=()		# by host: the process that keeps its namespaces alive
-PATH=/full:$PATH	# programs whose busybox versions lack options
 
 on() { # host command
-	PAXOS_STATE_DIR=/run/paxos$1 busybox nsenter -t "${holder[$1]}" -m -n -F \
+	busybox nsenter -t "${holder[$1]}" -m -n -F \
 		/bin/bash -o pipefail -c "cd /hosts/$1; $2"
 }
 
@@ -52,11 +52,15 @@ hosts_up() {
 	local i
 	insmod /paxos.ko && modprobe loop && modprobe brd rd_nr=6 rd_size=17408 &&
 		ip link add br0 up type bridge && mkdir -p /etc/paxos && touch /dev/vdb || return
+	# On the guest's root file system, nodes on files would print a warning.
+	truncate -s 320M /ext4.img && mkfs.ext4 -q -m 0 /ext4.img &&
+		mkdir -p /ext4 /srv /var/lib/paxos && mount -o loop /ext4.img /ext4 || return
 	for i in "${hosts[@]}"; do
-		mkdir -p "/hosts/$i/etc/paxos"
+		mkdir -p "/hosts/$i/etc/paxos" "/ext4/$i"/{srv,paxos}
 		read -r "holder[i]" < <(unshare -m -n bash -c 'echo $$; exec sleep 10000d' 2>&-)
 		ip link add "v$i" up master br0 type veth peer name eth0 netns "${holder[i]}" &&
-			on "$i" "mount --bind etc/paxos /etc/paxos &&
+			on "$i" "mount --bind etc/paxos /etc/paxos && mount --bind /ext4/$i/srv /srv &&
+				mount --bind /ext4/$i/paxos /var/lib/paxos &&
 				mount --bind /dev/ram$i /dev/vdb && ifconfig lo up &&
 				ifconfig eth0 10.0.0.$i netmask 255.255.255.0" || return
 	done
@@ -72,7 +76,7 @@ blank_hosts() {
 	local i
 	for i in "${hosts[@]}"; do
 		[ -e "/hosts/$i/etc/paxos/kv.conf" ] || continue
-		lose_disk "$i" && rm -rf "/hosts/$i"/etc/paxos/* "/run/paxos$i" || return
+		lose_disk "$i" && rm -rf "/hosts/$i"/etc/paxos/* "/ext4/$i"/paxos/* || return
 	done
 }
 

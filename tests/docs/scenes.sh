@@ -22,7 +22,8 @@ trim_without_host3() {
 
 before() { # scene
 	case $1 in
-	tutorial | three-hosts | create-a-group) blank_hosts && hello=2 ;;
+	tutorial | quick-start | three-hosts | create-a-group | use-a-file-as-the-disk)
+		blank_hosts && hello=2 ;;
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | free-journal-space) new_group insecure ;;
 	*) $reusable || new_group ;;
@@ -68,7 +69,12 @@ restore_backup() {
 after() { # scene
 	reusable=false
 	case $1 in
-	tutorial) [ "$(on 1 'paxosctl -b group list; losetup -a; ls')" = etc ] ;;
+	tutorial | quick-start)
+		[ "$(on 1 'paxosctl -b group list; losetup -a | grep -v ext4.img
+			ls /var/lib/paxos; ls')" = etc ] ;;
+	use-a-file-as-the-disk)
+		on 1 'paxosctl wait kv ready' && propose_hello && works "1 2 3" &&
+			on_each "1 2 3" 'paxosctl down kv && rm /srv/kv.img' ;;
 	add-a-node) works "1 2 3 4" ;;
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;
