@@ -271,9 +271,9 @@ static void print_next_steps(const struct plan *plan)
 	printf("Stop and restart a node:\n"
 	       "  %spaxosctl sandbox stop 1\n"
 	       "  %spaxosctl sandbox start 1\n", sudo, sudo);
-	printf("Run a replicated counter (in C: counter.c; guide: %s/programming.md):\n"
+	printf("Run a replicated counter (in C: counter.c; guide: %s/%s):\n"
 	       "  %spython3 %s/examples/counter.py sandbox1 counter1\n",
-	       documents, user, documents);
+	       documents, "programming.md", user, documents);
 	printf("Remove the sandbox and its data:\n"
 	       "  %spaxosctl sandbox down\n", sudo);
 }
