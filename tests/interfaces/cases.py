@@ -156,7 +156,10 @@ INSPECTED = {
 RECORD = {"batch": (int, None), "offset": int, "record": RECORDS, "node?": int, "slot?": int,
           "ballot?": BALLOT, "type?": ("noop", "value", "config"), "origin?": int,
           "length?": int, "faulty?": bool}
+SANDBOX = {"groups": [re.compile("sandbox[12]")], "cluster": UUID,
+           "directory": "/var/lib/paxos/sandbox", "gid": 65534}
 
+FILE = "/var/lib/paxos/kv.img"
 ADD = "group add kv --listen 10.1.0.1:7400 --device /dev/vda"
 
 # Files that cases name, and the network; the module is not loaded before these ran.
@@ -469,6 +472,30 @@ STORY = [
     "spoil 1 8300 2000",
     (1, "inspect /dev/vda", 4, INSPECTED),
 
+    # A file as the device, and the sandbox.  On tmpfs they would warn.
+    "mkfs.ext4 -q -F /dev/vde && mkdir -p /var/lib/paxos && mount /dev/vde /var/lib/paxos",
+    (1, f"format {FILE} --cluster {CLUSTER} --node 1 --voters 1 --size 16M", 0,
+     {**FORMATTED, "device": FILE}),
+    (1, f"format {FILE} --cluster new --node 1 --voters 1", 2, "holds node 1"),
+    (1, "format /tmp/lines --cluster new --node 1 --voters 1", 2, "contains other data"),
+    (1, f"format {FILE}.2 --cluster new --node 1 --voters 1", 2, "cannot allocate 256 MiB"),
+    f"rm {FILE}",
+    (1, "sandbox start 1", 5, "there is no sandbox"),
+    (1, "sandbox up 8", 1, "1 to 7 nodes"),
+    (1, "sandbox up --gid nope", 1, "a Unix group"),
+    (1, "sandbox up --size 1M", 1, "16M or more"),
+    (1, "sandbox up 2 --gid nogroup --size 16M", 0, {**SANDBOX, "created": True}),
+    (1, "sandbox up", 0, {**SANDBOX, "created": False}),
+    (1, "sandbox up -b", 0, Text(r"sandbox1\nsandbox2\n")),
+    (1, "sandbox up 3", 2, "different number of nodes"),
+    (1, "sandbox stop 2", 0, {"group": "sandbox2", "node": 2, "changed": True}),
+    (1, "sandbox stop 2", 0, {"group": "sandbox2", "node": 2, "changed": False}),
+    (1, "sandbox stop 3", 5, "no node 3"),
+    (1, "sandbox start 2", 0, {"group": "sandbox2", "node": 2, "changed": True}),
+    (1, "sandbox start 2", 0, Text(r"group sandbox2: already started\n")),
+    (1, "sandbox down", 0, {"stopped": [re.compile("sandbox[12]")], "removed": True}),
+    (1, "sandbox down", 0, Text(r"there is no sandbox\n")),
+
     # For the administrator.
     (1, "genkey", 0, {"key": re.compile("[A-Za-z0-9+/]{43}=")}),
     (1, "completion bash", 0, Text(r"(?s)declare -gA _paxosctl_table=.*")),
@@ -503,6 +530,8 @@ STORY = [
 
 # These ask nothing of the kernel.
 OFFLINE = {"format", "inspect", "salvage", "config check", "config new", "genkey", "completion", "help"}
+# These work without the module, but need root.
+CLEANUP = {"sandbox down"}
 # These take a group, but not one that has to be there.
 NEW_GROUP = {"group add", "up", "init"}
 # These print for shells, files, or on a screen.
