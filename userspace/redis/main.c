@@ -38,6 +38,7 @@
 #include "commands/slot.h"
 #include "snapshot/snapshot.h"
 #include "commands/stream.h"
+#include "commands/stuck.h"
 #include "clients/transaction.h"
 #include "log/turn.h"
 #include "commands/unordered.h"
@@ -45,7 +46,7 @@
 
 #define KEEP_SLOTS 10000	/* behind a snapshot, for hosts that were away for a moment */
 #define USAGE \
-	"usage: --loadmodule paxos.so GROUP [reads local|linearizable] [keep SLOTS] [pipelines PORT] [trust-snapshot SLOT]"
+	"usage: --loadmodule paxos.so GROUP [reads local|linearizable] [keep SLOTS] [pipelines PORT] [trust-snapshot SLOT] [skip-script SLOT.N]"
 
 struct options {
 	const char *group;
@@ -68,6 +69,9 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 			options->local = true;
 		} else if (is_word(argv[i], "reads") && is_word(argv[i + 1], "linearizable")) {
 			options->local = false;
+		} else if (is_word(argv[i], "skip-script")) {
+			if (!stuck_skip(redis.text(argv[i + 1], NULL)))
+				return false;
 		} else if (redis.to_integer(argv[i + 1], &number) || number < 0) {
 			return false;
 		} else if (is_word(argv[i], "keep")) {
@@ -131,11 +135,11 @@ static int open_commands(struct redis_ctx *ctx)
 
 	access_open();
 	payload_open();
-	script_open();
 	settings_open();
 	transaction_open();
 	waiting_open();
-	return error || alike_open(ctx) || unordered_open(ctx) || stream_open(ctx) ||
+	return error || script_open(ctx) || alike_open(ctx) ||
+	       unordered_open(ctx) || stream_open(ctx) ||
 	       digest_open(ctx) || slot_open(ctx) || request_open(ctx);
 }
 

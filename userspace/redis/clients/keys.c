@@ -8,6 +8,7 @@
 #include "changes.h"
 #include "../commands/deadline.h"
 #include "../commands/hash.h"
+#include "../commands/index.h"
 #include "keys.h"
 #include "waiting.h"
 
@@ -86,6 +87,7 @@ static void on_flush(struct redis_ctx *ctx, struct redis_event event, uint64_t s
 	(void)event;
 	if (sub != REDIS_FLUSH_ENDED)
 		return;
+	index_forget();
 	deadline_flushed(info->database);
 	changes_all();
 	waiting_all_keys();
@@ -98,6 +100,7 @@ static void on_swap(struct redis_ctx *ctx, struct redis_event event, uint64_t su
 	(void)ctx;
 	(void)event;
 	(void)sub;
+	index_forget();
 	deadline_swapped(info->first, info->second);
 	changes_all();
 	waiting_all_keys();

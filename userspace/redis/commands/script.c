@@ -1,80 +1,43 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Scripts, by the SHA-1 of their text.  They are learned where the log runs them, so every host
- * knows the same ones, and they are in the snapshot.
+ * Script commands in the log.  Each one is run as EVAL with a text from texts.h, so its result does
+ * not depend on the server's own cache, which may have evicted the script or learned others.
  */
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "../server/host.h"
 #include "../server/call.h"
 #include "../clients/command.h"
+#include "../clients/session.h"
 #include "../log/entry.h"
+#include "../log/rules.h"
 #include "../log/run.h"
 #include "script.h"
-#include "sha1.h"
+#include "steps.h"
+#include "stuck.h"
+#include "texts.h"
 
-#define SCRIPTS_MAX 65536	/* then all are forgotten, and clients bring theirs again */
-#define BUCKETS 1024
+#define NOSCRIPT "NOSCRIPT No matching script. Please use EVAL."
 
-struct script {
-	char name[SHA1_TEXT + 1];
-	struct bytes text;
-	struct script *next;
-};
-
-static struct script *table[BUCKETS];
-static unsigned int count;
-
-static struct script **bucket_of(const char *name)
+static struct redis_string *string_of(const char *text)
 {
-	char head[5] = { 0 };
-
-	memcpy(head, name, 4);
-	return &table[strtoul(head, NULL, 16) % BUCKETS];
+	return redis.string(NULL, text, strlen(text));
 }
 
-static struct script *find(const char *name)
+static struct redis_string *string_of_bytes(const struct bytes *bytes)
 {
-	struct script *script = *bucket_of(name);
-
-	while (script && strncasecmp(script->name, name, SHA1_TEXT))
-		script = script->next;
-	return script;
+	return redis.string(NULL, bytes->size ? (char *)bytes->at : "", bytes->size);
 }
 
-static void forget(void)
+/* The script that EVALSHA finds by @name, or NULL. */
+static struct script *loaded(const struct redis_string *name)
 {
-	for (int i = 0; i < BUCKETS; i++) {
-		struct script *script;
+	size_t size;
+	const char *text = redis.text(name, &size);
+	struct script *script = texts_find(text, size);
 
-		while ((script = table[i])) {
-			table[i] = script->next;
-			bytes_free(&script->text);
-			free(script);
-		}
-	}
-	count = 0;
-}
-
-static void learn(const char *text, size_t size)
-{
-	struct script *script, **bucket;
-	char name[SHA1_TEXT + 1];
-
-	sha1(text, size, name);
-	if (find(name))
-		return;
-	if (count == SCRIPTS_MAX)
-		forget();
-	script = must(calloc(1, sizeof(*script)));
-	memcpy(script->name, name, sizeof(name));
-	bytes_put(&script->text, text, size);
-	bucket = bucket_of(name);
-	script->next = *bucket;
-	*bucket = script;
-	count++;
+	return script && !script->flushed ? script : NULL;
 }
 
 /* A server has one math.random(), which no snapshot holds, and scripts that read draw from. */
@@ -91,10 +54,48 @@ static void seed(void)
 				    (long long)(mixed >> 33)));
 }
 
+/* False for a read that runs on this host alone. */
+static bool is_from_log(void)
+{
+	return call_mode != CALL_READ;
+}
+
 static void on_function(struct redis_filter *filter)
 {
-	(void)filter;
 	seed();
+	stuck_note(filter);
+}
+
+/* A script that has reached Lua's limits on variables has no room for the step counter. */
+static const struct bytes *text_to_run(struct script *script)
+{
+	if (run.rules < 2)
+		return &script->text;
+	if (!script->prepared) {
+		steps_limit(&script->text, &script->limited);
+		if (script->limited.size && !texts_compile(&script->limited))
+			bytes_free(&script->limited);
+		script->prepared = true;
+	}
+	return script->limited.size ? &script->limited : &script->text;
+}
+
+static void replace(struct redis_filter *filter, const char *command, const struct bytes *text)
+{
+	if (command)
+		redis.filter_replace(filter, 0, string_of(command));
+	redis.filter_replace(filter, 1, string_of_bytes(text));
+}
+
+/* Has the server run @script, by @command unless that is NULL. */
+static void start(struct redis_filter *filter, const char *command, struct script *script)
+{
+	texts_use(script);
+	replace(filter, command, text_to_run(script));
+	/* Seeding costs as much as a short script. */
+	if (script->draws)
+		seed();
+	stuck_note(filter);
 }
 
 /* EVAL text ... */
@@ -106,25 +107,117 @@ static void on_eval(struct redis_filter *filter)
 	if (redis.filter_count(filter) < 3)
 		return;
 	text = redis.text(redis.filter_get(filter, 1), &size);
-	learn(text, size);
-	/* To seed costs as much as a short script.  With "load" it may run any other text. */
-	if (memmem(text, size, "random", 6) || memmem(text, size, "load", 4))
-		seed();
+	start(filter, NULL, texts_learn(text, size));
 }
 
-/* SCRIPT LOAD text, SCRIPT FLUSH [how] */
+/* paxos.eval name ...: an EVAL whose text the client's host found in the table. */
+static void on_known_eval(struct redis_filter *filter)
+{
+	struct script *script;
+	const char *name;
+	size_t size;
+
+	if (redis.filter_count(filter) < 3)
+		return;
+	name = redis.text(redis.filter_get(filter, 1), &size);
+	script = texts_find(name, size);
+	if (script)
+		start(filter, "EVAL", script);
+}
+
+static int known_eval_missed(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	(void)argv;
+	(void)argc;
+	return redis.answer_error(ctx,
+				  "TRYAGAIN nothing was changed: the script was evicted meanwhile");
+}
+
+static void start_by_name(struct redis_filter *filter, const char *command)
+{
+	struct script *script;
+
+	if (redis.filter_count(filter) < 3 || run.rules < 2)
+		return;
+	script = loaded(redis.filter_get(filter, 1));
+	if (script)
+		start(filter, command, script);
+	else	/* the server replies NOSCRIPT */
+		redis.filter_replace(filter, 1, string_of(""));
+}
+
+static void on_evalsha(struct redis_filter *filter)
+{
+	start_by_name(filter, "EVAL");
+}
+
+/* The read-only forms reach the log in transactions. */
+static void on_evalsha_ro(struct redis_filter *filter)
+{
+	struct script *script;
+
+	if (is_from_log()) {
+		start_by_name(filter, "EVAL_RO");
+		return;
+	}
+	script = redis.filter_count(filter) < 3 ? NULL : loaded(redis.filter_get(filter, 1));
+	if (script)
+		replace(filter, "EVAL_RO", &script->text);
+}
+
+static void on_eval_ro(struct redis_filter *filter)
+{
+	if (is_from_log() && run.rules >= 2)
+		on_eval(filter);
+}
+
+static void on_function_ro(struct redis_filter *filter)
+{
+	if (is_from_log() && run.rules >= 2)
+		on_function(filter);
+}
+
+/* Rules 1 also flush the table for a command that the server rejects. */
+static bool is_flush(struct redis_filter *filter)
+{
+	int words = redis.filter_count(filter);
+
+	if (words < 2 || !is_word(redis.filter_get(filter, 1), "flush"))
+		return false;
+	return run.rules < 2 || words == 2 ||
+	       (words == 3 && (is_word(redis.filter_get(filter, 2), "sync") ||
+			       is_word(redis.filter_get(filter, 2), "async")));
+}
+
+/* SCRIPT LOAD text, SCRIPT FLUSH [how], SCRIPT EXISTS name... */
 static void on_script(struct redis_filter *filter)
 {
 	int words = redis.filter_count(filter);
 	size_t size;
 	const char *text;
 
-	if (words > 1 && is_word(redis.filter_get(filter, 1), "flush")) {
-		forget();
+	if (is_flush(filter)) {
+		texts_flush();
 	} else if (words == 3 && is_word(redis.filter_get(filter, 1), "load")) {
 		text = redis.text(redis.filter_get(filter, 2), &size);
-		learn(text, size);
+		texts_learn(text, size);
+	} else if (words > 2 && run.rules >= 2 && is_word(redis.filter_get(filter, 1), "exists")) {
+		redis.filter_replace(filter, 0, string_of("paxos.script"));
 	}
+}
+
+/* paxos.script EXISTS name...  The table also holds texts that failed to compile. */
+static int script_exists(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	if (argc < 3)
+		return redis.wrong_arity(ctx);
+	redis.answer_array(ctx, argc - 2);
+	for (int i = 2; i < argc; i++) {
+		struct script *script = loaded(argv[i]);
+
+		redis.answer_integer(ctx, script && texts_compile(&script->text));
+	}
+	return REDIS_OK;
 }
 
 /* The text that EVAL or EVALSHA names; NULL: nobody knows it. */
@@ -136,7 +229,7 @@ static const char *text_of(const struct redis_string *command, const struct redi
 
 	if (is_word(command, "eval"))
 		return text;
-	script = *size == SHA1_TEXT ? find(text) : NULL;
+	script = loaded(word);
 	if (!script)
 		return NULL;
 	*size = script->text.size;
@@ -224,77 +317,135 @@ enum script_when_full script_when_full(struct redis_string **argv, int argc)
 	return reads ? SCRIPT_ADDS_NOTHING : SCRIPT_REFUSED;
 }
 
-/* EVALSHA name ...: as EVAL text ... */
-static bool pack(struct redis_ctx *ctx, struct redis_string **argv, int argc,
-		 struct bytes *operation)
+/* Appends @argv with other first two words, and frees those. */
+static void put_as(struct redis_ctx *ctx, struct redis_string **argv, int argc,
+		   struct bytes *operation, const char *command, struct redis_string *script)
 {
-	struct redis_string **copy;
-	struct script *script;
-	size_t size;
-	const char *name;
-
-	if (argc < 3) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
-	name = redis.text(argv[1], &size);
-	script = size == SHA1_TEXT ? find(name) : NULL;
-	if (!script) {
-		redis.answer_error(ctx, "NOSCRIPT No matching script. Please use EVAL.");
-		return false;
-	}
 	/* The array is the client's own. */
-	copy = must(malloc(argc * sizeof(*copy)));
+	struct redis_string **copy = must(malloc(argc * sizeof(*copy)));
+
 	memcpy(copy, argv, argc * sizeof(*copy));
-	copy[0] = redis.string(NULL, "EVAL", 4);
-	copy[1] = redis.string(NULL, (char *)script->text.at, script->text.size);
+	copy[0] = string_of(command);
+	copy[1] = script;
 	entry_put_command(operation, redis.selected_db(ctx), copy, argc);
 	redis.free_string(NULL, copy[0]);
 	redis.free_string(NULL, copy[1]);
 	free(copy);
+}
+
+/* The word of @command that holds the script called @name, or NULL. */
+static struct redis_string *defined_by(const struct entry_command *command,
+				       const struct redis_string *name)
+{
+	struct redis_string *word = NULL;
+	char digest[SHA1_TEXT + 1];
+	const char *text;
+	size_t size;
+
+	if (command->argc > 2 && is_word(command->argv[0], "eval"))
+		word = command->argv[1];
+	else if (command->argc == 3 && is_word(command->argv[0], "script") &&
+		 is_word(command->argv[1], "load"))
+		word = command->argv[2];
+	if (!word)
+		return NULL;
+	text = redis.text(word, &size);
+	sha1(text, size, digest);
+	return is_word(name, digest) ? word : NULL;
+}
+
+/* A copy of the script called @name if the client's open transaction has it, or NULL. */
+static struct redis_string *queued(struct redis_ctx *ctx, const struct redis_string *name)
+{
+	const struct session *session = session_find(ctx);
+	struct redis_string *text = NULL;
+	struct entry_command command;
+	struct reader reader;
+
+	if (!session)
+		return NULL;
+	reader = (struct reader){ .at = session->commands.at, .left = session->commands.size };
+	while (!text && entry_read_command(&reader, &command)) {
+		text = defined_by(&command, name);
+		if (text)
+			text = redis.string_copy(NULL, text);
+		for (int i = 0; i < command.argc; i++)
+			redis.free_string(NULL, command.argv[i]);
+		free(command.argv);
+	}
+	return text;
+}
+
+/* Rules 1 cannot look up a name, so they need EVAL with the text. */
+static bool pack_evalsha(struct redis_ctx *ctx, struct redis_string **argv, int argc,
+			 struct bytes *operation)
+{
+	struct redis_string *text;
+	struct script *script;
+
+	if (argc < 3 || rules_finalized()) {
+		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
+		return true;
+	}
+	script = loaded(argv[1]);
+	text = script ? string_of_bytes(&script->text) : queued(ctx, argv[1]);
+	if (!text) {
+		redis.answer_error(ctx, NOSCRIPT);
+		return false;
+	}
+	put_as(ctx, argv, argc, operation, "EVAL", text);
 	return true;
 }
 
-void script_save(struct redis_io *io)
+/* The script that will almost certainly still be in the table when this EVAL is applied. */
+static struct script *known(struct redis_ctx *ctx, const struct redis_string *word)
 {
-	redis.save_unsigned(io, count);
-	for (int i = 0; i < BUCKETS; i++) {
-		for (struct script *script = table[i]; script; script = script->next)
-			redis.save_text(io, (char *)script->text.at, script->text.size);
-	}
+	const struct session *session = session_find(ctx);
+	char name[SHA1_TEXT + 1];
+	struct script *script;
+	size_t size;
+	const char *text = redis.text(word, &size);
+
+	/* A transaction may stay open for long, and must not fail halfway. */
+	if (!rules_finalized() || size <= SHA1_TEXT || (session && session->open))
+		return NULL;
+	sha1(text, size, name);
+	script = texts_find(name, SHA1_TEXT);
+	return script && script->recent ? script : NULL;
 }
 
-void script_load(struct redis_io *io)
+static bool pack_eval(struct redis_ctx *ctx, struct redis_string **argv, int argc,
+		      struct bytes *operation)
 {
-	forget();
-	for (uint64_t left = redis.load_unsigned(io); left; left--) {
-		size_t size;
-		char *text = redis.load_text(io, &size);
+	struct script *script = argc < 3 ? NULL : known(ctx, argv[1]);
 
-		learn(text, size);
-		redis.free(text);
-	}
+	if (script)
+		put_as(ctx, argv, argc, operation, "paxos.eval", string_of(script->name));
+	else
+		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
+	return true;
 }
 
-void script_begin(void)
+int script_open(struct redis_ctx *ctx)
 {
-	for (int i = 0; i < BUCKETS; i++) {
-		for (struct script *script = table[i]; script; script = script->next)
-			redis.free_reply(call_plain(call_ctx, "SCRIPT", "Ecb", "LOAD",
-						    script->text.at, script->text.size));
-	}
-}
-
-void script_open(void)
-{
-	static const char *const runs[] = {
-		"eval", "evalsha", "eval_ro", "evalsha_ro", "fcall", "fcall_ro",
+	static const struct {
+		const char *name;
+		void (*alike)(struct redis_filter *filter);
+	} runs[] = {
+		{ "eval", on_eval }, { "eval_ro", on_eval_ro },
+		{ "evalsha", on_evalsha }, { "evalsha_ro", on_evalsha_ro },
+		{ "fcall", on_function }, { "fcall_ro", on_function_ro },
+		{ "paxos.eval", on_known_eval },
 	};
 
-	for (size_t i = 0; i < sizeof(runs) / sizeof(runs[0]); i++)
-		command_named(runs[i])->runs_others = true;
-	command_named("eval")->alike = on_eval;
-	command_named("fcall")->alike = on_function;
+	for (size_t i = 0; i < sizeof(runs) / sizeof(runs[0]); i++) {
+		command_named(runs[i].name)->runs_others = true;
+		command_named(runs[i].name)->alike = runs[i].alike;
+	}
 	command_named("script")->alike = on_script;
-	command_named("evalsha")->pack = pack;
+	command_named("eval")->pack = pack_eval;
+	command_named("evalsha")->pack = pack_evalsha;
+	texts_open();
+	return command_create(ctx, "paxos.eval", known_eval_missed, "", 0) ||
+	       command_create(ctx, "paxos.script", script_exists, "", 0) || stuck_open(ctx);
 }

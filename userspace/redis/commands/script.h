@@ -6,11 +6,7 @@
 
 #include "../server/api.h"
 
-/*
- * The texts of scripts.  EVALSHA goes into the log as EVAL with the text: what it comes to must not
- * depend on what a host has in its cache.
- */
-void script_open(void);
+int script_open(struct redis_ctx *ctx);
 /* @command is EVAL or its kind: does @script say that it writes nothing?  Functions may. */
 bool script_reads(const struct redis_string *command, const struct redis_string *script);
 /* Has Redis know the scripts of the snapshot. */

@@ -394,6 +394,16 @@ static void claim_in_script(struct redis_filter *filter)
 		command_refuse(filter);
 }
 
+/*
+ * Approximate trimming removes whole nodes.  These are the same on all hosts, because their size
+ * limits are replicated settings, and snapshots and DUMP payloads preserve them.
+ */
+static void trim_in_script(struct redis_filter *filter)
+{
+	if (run.rules < 2)
+		command_refuse(filter);
+}
+
 /* XREAD BLOCK waits at this host: it asks for what is to come. */
 static bool waits(struct redis_filter *filter)
 {
@@ -410,6 +420,8 @@ int stream_open(struct redis_ctx *ctx)
 {
 	command_named("xread")->is_plain = waits;
 	command_named("xadd")->alike = xadd;
+	command_named("xtrim")->alike = trim_in_script;
+	command_named("xtrim")->in_scripts = true;
 	command_named("xclaim")->pack = pack_claim;
 	command_named("xclaim")->alike = claim_in_script;
 	command_named("xautoclaim")->pack = pack_autoclaim;

@@ -15,10 +15,14 @@
 #include "../clients/command.h"
 #include "../log/entry.h"
 #include "../log/run.h"
+#include "index.h"
+#include "scan.h"
 #include "unordered.h"
 
 #define CHOSEN_MAX 1000		/* by an SPOP's host; who wants more has all looked at */
 #define CHOSEN_SPARE 7		/* since others may take the same */
+
+#define SKIP_MAX 16		/* see draw() */
 
 struct item {
 	const char *text;
@@ -117,16 +121,21 @@ static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return REDIS_OK;
 }
 
-/* By chance, but the same on every host: the lowest hash with the slot is the first. */
-static void shuffle(struct item *items, size_t count)
+/* Random, but the same on every host. */
+static uint64_t next_seed(void)
 {
 	static uint64_t slot, times;
-	uint64_t seed;
 
 	if (slot != run.slot)
 		times = 0;
 	slot = run.slot;
-	seed = (slot * 1000003 + ++times) * 0x9e3779b97f4a7c15;
+	return (slot * 1000003 + ++times) * 0x9e3779b97f4a7c15;
+}
+
+static void shuffle(struct item *items, size_t count)
+{
+	uint64_t seed = next_seed();
+
 	for (size_t i = 0; i < count; i++) {
 		uint64_t hash = seed;
 
@@ -136,6 +145,86 @@ static void shuffle(struct item *items, size_t count)
 		items[i].hash = hash ^ hash >> 32;
 	}
 	qsort(items, count, sizeof(*items), by_hash);
+}
+
+/*
+ * A member that is not chosen yet.  The first one after a random hash would favor those that follow
+ * large gaps, so a random number of members is skipped.
+ */
+static struct member *draw(struct redis_ctx *ctx, struct index *index)
+{
+	uint64_t random = next_seed();
+	struct member *member;
+
+	random = (random ^ random >> 30) * 0xbf58476d1ce4e5b9;
+	random = (random ^ random >> 27) * 0x94d049bb133111eb;
+	random ^= random >> 31;
+	member = index_seek(ctx, index, random >> (64 - INDEX_HASH_BITS));
+	for (int skip = random % SKIP_MAX; !member || skip-- > 0 || member->chosen;)
+		member = member ? index_next(ctx, index, member) : index_seek(ctx, index, 0);
+	return member;
+}
+
+/* Distinct members of a set, or keys, in random order. */
+struct sample {
+	struct item *items;
+	size_t count;
+	struct redis_reply *reply;	/* holds their texts, or else @texts does */
+	struct bytes texts;
+};
+
+static void sample_index(struct redis_ctx *ctx, struct index *index, size_t want,
+			 struct sample *sample)
+{
+	struct member **members = must(calloc(want + 1, sizeof(*members)));
+	size_t at = 0;
+
+	for (size_t i = 0; i < want; i++) {
+		members[i] = draw(ctx, index);
+		members[i]->chosen = true;
+		bytes_put(&sample->texts, members[i]->text, members[i]->size);
+	}
+	bytes_put(&sample->texts, "", 1);
+	sample->items = must(calloc(want + 1, sizeof(*sample->items)));
+	sample->count = want;
+	for (size_t i = 0; i < want; i++) {
+		sample->items[i].text = (char *)sample->texts.at + at;
+		sample->items[i].size = members[i]->size;
+		at += members[i]->size;
+		members[i]->chosen = false;
+	}
+	free(members);
+}
+
+/* At least @want members of @key, or keys if it is NULL, if there are so many.  False: see reply. */
+static bool sample_take(struct redis_ctx *ctx, struct redis_string *key, size_t want,
+			struct sample *sample)
+{
+	enum redis_key_type type = key ? REDIS_KEY_SET : REDIS_KEY_EMPTY;
+	size_t size = run.rules >= 2 ? index_size(ctx, key, type) : 0;
+
+	if (size > INDEX_SMALL && want <= size / SKIP_MAX) {
+		struct index *index = index_get(ctx, key, type, size);
+
+		sample_index(ctx, index, want, sample);
+		index_put(index);
+		return true;
+	}
+	sample->reply = key ? call_plain(ctx, "SMEMBERS", "Es", key) :
+			      call_plain(ctx, "KEYS", "Ec", "*");
+	if (redis.reply_type(sample->reply) != REDIS_REPLY_ARRAY)
+		return false;
+	sample->items = items_of(sample->reply, false, &sample->count);
+	shuffle(sample->items, sample->count);
+	return true;
+}
+
+static void sample_free(struct sample *sample)
+{
+	if (sample->reply)
+		redis.free_reply(sample->reply);
+	bytes_free(&sample->texts);
+	free(sample->items);
 }
 
 static void take_out(struct redis_ctx *ctx, struct redis_string *key, const struct item *items,
@@ -173,10 +262,8 @@ static int pick(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	bool key = argc > 1 && is_word(argv[1], "randomkey");
 	bool pop = argc > 1 && is_word(argv[1], "spop");
-	struct redis_reply *reply;
+	struct sample sample = { 0 };
 	long long want = 1;
-	struct item *items;
-	size_t count;
 
 	if (argc < 2)
 		return redis.wrong_arity(ctx);
@@ -186,22 +273,18 @@ static int pick(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 			   (pop && want < 0))))
 		return hand_on(ctx, call_plain(ctx, redis.text(argv[1], NULL), "Ev", argv + 2,
 					       (size_t)argc - 2));
-	reply = key ? call_plain(ctx, "KEYS", "Ec", "*") :
-		      call_plain(ctx, "SMEMBERS", "Es", argv[2]);
-	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
-		return hand_on(ctx, reply);
-	items = items_of(reply, false, &count);
-	shuffle(items, count);
+	if (!sample_take(ctx, key ? NULL : argv[2], llabs(want), &sample))
+		return hand_on(ctx, sample.reply);
 	if (argc == 4)
-		answer_some(ctx, items, count, want, pop);
-	else if (count)
-		redis.answer_text(ctx, items[0].text, items[0].size);
+		answer_some(ctx, sample.items, sample.count, want, pop);
+	else if (sample.count)
+		redis.answer_text(ctx, sample.items[0].text, sample.items[0].size);
 	else
 		redis.answer_null(ctx);
 	if (pop)
-		take_out(ctx, argv[2], items, (size_t)want < count ? (size_t)want : count);
-	free(items);
-	redis.free_reply(reply);
+		take_out(ctx, argv[2], sample.items,
+			 (size_t)want < sample.count ? (size_t)want : sample.count);
+	sample_free(&sample);
 	return REDIS_OK;
 }
 
@@ -228,11 +311,10 @@ static int take_members(struct redis_ctx *ctx, struct redis_string *key,
 /* paxos.pop key COUNT|- member...: if too few of these are left, others are taken. */
 static int pop_chosen(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct redis_reply *others = NULL;
+	struct sample others = { 0 };
 	struct redis_string **members;
-	struct item *items = NULL;
 	long long want = 1;
-	size_t left = 0;
+	size_t left;
 	int taken;
 	bool one;
 
@@ -244,18 +326,11 @@ static int pop_chosen(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	members = must(malloc(argc * sizeof(*members)));
 	memcpy(members, argv + 3, (argc - 3) * sizeof(*members));
 	taken = take_members(ctx, argv[1], members, argc - 3, want);
-	if (taken < want)
-		others = call_plain(ctx, "SMEMBERS", "Es", argv[1]);
-	if (others && redis.reply_type(others) != REDIS_REPLY_ARRAY) {
+	if (taken < want && !sample_take(ctx, argv[1], want - taken, &others)) {
 		free(members);
-		return hand_on(ctx, others);
+		return hand_on(ctx, others.reply);
 	}
-	if (others) {
-		items = items_of(others, false, &left);
-		shuffle(items, left);
-		if (left > (size_t)(want - taken))
-			left = want - taken;
-	}
+	left = others.count < (size_t)(want - taken) ? others.count : (size_t)(want - taken);
 	if (!one)
 		redis.answer_set(ctx, taken + left);
 	else if (!taken && !left)
@@ -263,11 +338,9 @@ static int pop_chosen(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	for (int i = 0; i < taken; i++)
 		answer_string(ctx, members[i]);
 	for (size_t i = 0; i < left; i++)
-		redis.answer_text(ctx, items[i].text, items[i].size);
-	take_out(ctx, argv[1], items, left);
-	if (others)
-		redis.free_reply(others);
-	free(items);
+		redis.answer_text(ctx, others.items[i].text, others.items[i].size);
+	take_out(ctx, argv[1], others.items, left);
+	sample_free(&others);
 	free(members);
 	return REDIS_OK;
 }
@@ -312,9 +385,13 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 	return true;
 }
 
+/* paxos.sample is the same command, but scripts that must not write may call it. */
 static void by_pick(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.pick", 10));
+	bool reads = run.rules >= 2 && !is_word(redis.filter_get(filter, 0), "spop");
+	const char *name = reads ? "paxos.sample" : "paxos.pick";
+
+	redis.filter_insert(filter, 0, redis.string(NULL, name, strlen(name)));
 }
 
 static void by_sorted(struct redis_filter *filter)
@@ -342,5 +419,7 @@ int unordered_open(struct redis_ctx *ctx)
 	command_named("spop")->pack = pack_pop;
 	return command_create(ctx, "paxos.sorted", sorted, "readonly", 2) ||
 	       command_create(ctx, "paxos.pick", pick, "write", 2) ||
-	       command_create(ctx, "paxos.pop", pop_chosen, "write", 1);
+	       command_create(ctx, "paxos.sample", pick, "readonly", 2) ||
+	       command_create(ctx, "paxos.pop", pop_chosen, "write", 1) ||
+	       index_open(ctx) || scan_open(ctx);
 }

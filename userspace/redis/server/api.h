@@ -44,6 +44,7 @@ enum {
 enum redis_key_type {
 	REDIS_KEY_EMPTY = 0,
 	REDIS_KEY_LIST = 2,
+	REDIS_KEY_HASH = 3,
 	REDIS_KEY_SET = 4,
 	REDIS_KEY_ZSET = 5,
 	REDIS_KEY_STREAM = 7,

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A script of the log cannot be killed on one host, and the module API cannot undo its writes.
+ * SCRIPT KILL therefore reports the script's position, and the administrator restarts every server
+ * with an argument that makes it skip that position when it replays the log.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../clients/command.h"
+#include "../log/run.h"
+#include "../server/call.h"
+#include "stuck.h"
+
+#define SKIPS_MAX 64
+
+struct position {
+	uint64_t slot;
+	unsigned int script;	/* counted from 1 in each slot */
+};
+
+static struct {
+	struct position current;
+	struct position skip[SKIPS_MAX];
+	unsigned int skips;
+} stuck;
+
+bool stuck_skip(const char *text)
+{
+	struct position position;
+	char rest;
+
+	if (stuck.skips == SKIPS_MAX || text[strspn(text, "0123456789.")] ||
+	    sscanf(text, "%" SCNu64 ".%u%c", &position.slot, &position.script, &rest) != 2)
+		return false;
+	stuck.skip[stuck.skips++] = position;
+	return true;
+}
+
+void stuck_note(struct redis_filter *filter)
+{
+	if (stuck.current.slot != run.slot)
+		stuck.current = (struct position){ .slot = run.slot };
+	stuck.current.script++;
+	for (unsigned int i = 0; i < stuck.skips; i++) {
+		if (stuck.skip[i].slot == run.slot && stuck.skip[i].script == stuck.current.script)
+			redis.filter_replace(filter, 0, redis.string(NULL, "paxos.skipped", 13));
+	}
+}
+
+static int skipped(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	(void)argv;
+	(void)argc;
+	redis.log(ctx, "warning", "paxos: skipped script %" PRIu64 ".%u as configured",
+		  stuck.current.slot, stuck.current.script);
+	return redis.answer_error(ctx, "ERR paxos: the administrator skipped this script");
+}
+
+static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	char text[256];
+
+	(void)argv;
+	(void)argc;
+	snprintf(text, sizeof(text),
+		 "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %" PRIu64 ".%u (see paxos-redis(7))",
+		 stuck.current.slot, stuck.current.script);
+	return redis.answer_error(ctx, text);
+}
+
+/* SCRIPT KILL or FUNCTION KILL during a script.  A read-only script runs here alone. */
+static bool is_kill(struct redis_filter *filter)
+{
+	if (!call_under_way() || redis.filter_count(filter) != 2 ||
+	    !is_word(redis.filter_get(filter, 1), "kill"))
+		return false;
+	if (call_mode != CALL_READ)
+		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.unkillable", 16));
+	return true;
+}
+
+int stuck_open(struct redis_ctx *ctx)
+{
+	command_named("script")->is_plain = is_kill;
+	command_named("function")->is_plain = is_kill;
+	return command_create(ctx, "paxos.skipped", skipped, "", 0) ||
+	       command_create(ctx, "paxos.unkillable", unkillable, "allow-busy deny-script", 0);
+}
