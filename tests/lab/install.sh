@@ -3,10 +3,10 @@
 #
 # Install the Debian packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench]...
+#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|node]...
 #
-# The default is all sets except arm64 and bench.  Missing packages are listed
-# before they are installed; with --list, nothing is installed.
+# The default is all sets except arm64, bench, apps and node.  Missing packages are
+# listed before they are installed; with --list, nothing is installed.
 set -euo pipefail
 
 tools="build-essential pkg-config libnl-3-dev libnl-genl-3-dev libblkid-dev uuid-dev libjansson-dev
@@ -31,6 +31,10 @@ declare -A packages=(
 
 	# make bench: what it is compared with
 	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs"
+
+	# the tier redis-apps, which installs these itself
+	[apps]="python3-celery python3-rq ruby-sidekiq"
+	[node]="nodejs npm"
 
 	# make check-kernels, and whatever takes a chroot
 	[kernels]="debootstrap"
