@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
+# shellcheck disable=SC2154 # lib.sh sets key_file
 # Nodes on regular files: locking, loop devices, full file systems and durability warnings.
 # The guest needs mkfs.ext4.
 

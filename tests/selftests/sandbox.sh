@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
+# shellcheck disable=SC2154 # lib.sh sets key_file
 # paxosctl sandbox: resuming, cleaning up, access without root, and other people's groups and files.
 
 state=/var/lib/paxos

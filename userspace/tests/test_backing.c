@@ -102,7 +102,8 @@ static void test_existing_files(void)
 	tap_ok(format_gives("new", 0, EXIT_REFUSED, "holds node 1"), "a node is not overwritten");
 	tap_ok(make_file("old", 5, 'x') && format_gives("old", 0, EXIT_REFUSED, "other data") &&
 	       size_of("old") == 5, "nor is a small file");
-	tap_ok(make_file("old", 20 << 20, 'x') && format_gives("old", 0, EXIT_REFUSED, "other data"),
+	tap_ok(make_file("old", 20 << 20, 'x') &&
+	       format_gives("old", 0, EXIT_REFUSED, "other data"),
 	       "nor is data at the end of a sparse file");
 	tap_ok(make_file("old", (17 << 20) - 100, 0) && format_gives("old", 0, EXIT_DONE, "") &&
 	       is_private_node("old", 17 << 20), "a file of zeroes keeps its size, in whole blocks");

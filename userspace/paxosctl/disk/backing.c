@@ -52,7 +52,7 @@ static int lock_patiently(int fd, int operation)
 	return 0;
 }
 
-static int lock(const char *path, int fd, uint64_t *size)
+static int lock_exclusive(const char *path, int fd, uint64_t *size)
 {
 	int error = lock_patiently(fd, LOCK_EX);
 	char device[LOOP_PATH_MAX];
@@ -84,7 +84,7 @@ int backing_open(const char *path, int *fd, uint64_t *size)
 	if (*fd < 0)
 		return fail(errno == ENOENT ? EXIT_MISSING : EXIT_REFUSED, "cannot open %s: %s",
 			    path, strerror(errno));
-	code = lock(path, *fd, size);
+	code = lock_exclusive(path, *fd, size);
 	if (code)
 		close(*fd);
 	return code;
@@ -161,7 +161,7 @@ static int check_new_path(const struct backing *file)
 	return EXIT_DONE;
 }
 
-static int create(struct backing *file)
+static int create_file(struct backing *file)
 {
 	int code = check_new_path(file);
 
@@ -190,7 +190,7 @@ int backing_begin(struct backing *file, const char *path)
 	if (code)
 		return code;
 	if (!backing_is_file(path))
-		return create(file);
+		return create_file(file);
 	code = backing_open(path, &file->fd, &file->old_size);
 	file->size = file->old_size;
 	return code;

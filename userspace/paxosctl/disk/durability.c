@@ -23,8 +23,10 @@ struct mount {
 
 static const char in_memory[] = "keeps files in memory, so a reboot loses the node";
 static const char remote[] = "may acknowledge a flush before the data is on a disk";
-static const char no_flush[] = "is mounted without flushes, so a power failure can lose acknowledged values";
-static const char copy_on_write[] = "is copy-on-write, so the node stops if the file system fills up";
+static const char no_flush[] =
+	"is mounted without flushes, so a power failure can lose acknowledged values";
+static const char copy_on_write[] =
+	"is copy-on-write, so the node stops if the file system fills up";
 static const char hidden[] = "does not show whether its upper layer is durable";
 
 static const struct {

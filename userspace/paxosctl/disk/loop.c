@@ -138,7 +138,8 @@ static int configure(int number, const char *path, int file)
 /* Without udev's static nodes, nothing loads the driver on demand. */
 static int open_control(void)
 {
-	char *const modprobe[] = { "/sbin/modprobe", "-q", "loop", NULL }, *const empty[] = { NULL };
+	char *const modprobe[] = { "/sbin/modprobe", "-q", "loop", NULL };
+	char *const empty[] = { NULL };
 	pid_t child;
 
 	if (access(LOOP_CONTROL, F_OK) &&
