@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 #	make check		the directed tests and SEEDS simulations, with sanitizers
-#	make mutants		check that these tests catch deliberate bugs
+#	make mutants		check that these tests catch deliberate bugs; MUTANT=text selects
 #	make fuzz SECONDS=n	run each fuzz target for that long
 #	make clean
 CLANG ?= clang
@@ -33,16 +33,25 @@ check: all
 	$(OUT)/cases
 	$(OUT)/sim $(SEEDS)
 
-mutants: all
-	./mutants
+mutants:
+	./mutants $(OUT) $(MUTANT)
 
 fuzz: $(targets:%=$(OUT)/fuzz-%)
 	fuzz/run $(OUT) $(SECONDS) $(targets)
 
-$(OUT)/cases: $(patsubst %.c,$(OUT)/gcc/%.o,$(wildcard cases/*.c))
-$(OUT)/sim: $(OUT)/gcc/sim.o
-$(OUT)/cases $(OUT)/sim: $(model:%=$(OUT)/gcc/%.o) $(OUT)/gcc/library.a
+$(OUT)/cases $(OUT)/mutant-cases: $(patsubst %.c,$(OUT)/gcc/%.o,$(wildcard cases/*.c))
+$(OUT)/sim $(OUT)/mutant-sim: $(OUT)/gcc/sim.o
+$(OUT)/cases $(OUT)/sim: $(OUT)/gcc/library.a
+$(OUT)/mutant-cases $(OUT)/mutant-sim: $(OUT)/mutant.a
+$(addprefix $(OUT)/,cases sim mutant-cases mutant-sim): $(model:%=$(OUT)/gcc/%.o)
 	$(CC) $(flags) -o $@ $(filter %.o,$^) $(filter %.a,$^) -lxxhash
+
+# For ./mutants: $(OUT)/mutant.c replaces the library's file ORIGINAL.c.
+$(OUT)/mutant.o: $(OUT)/mutant.c
+	$(CC) $(flags) $(includes) -w -iquote $(LIB)/$(dir $(ORIGINAL)) -c -o $@ $<
+
+$(OUT)/mutant.a: $(OUT)/mutant.o $(patsubst %,$(OUT)/gcc/lib/%.o,$(filter-out $(ORIGINAL),$(library)))
+	$(call redirect,system_,$(file <intercepted))
 
 $(OUT)/fuzz-netlink: $(addprefix $(OUT)/clang/,fuzz/netlink.o fuzz/fuzz.o model/util.o client.a)
 	$(CLANG) $(flags) -fsanitize=fuzzer -o $@ $^ $(shell pkg-config --libs libnl-genl-3.0)

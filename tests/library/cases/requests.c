@@ -170,6 +170,35 @@ CASE(wait_prefers_an_unknown_outcome_and_reports_it_once)
 	expect(host_wait(a), 0);
 }
 
+CASE(a_refused_retry_leaves_the_outcome_unknown)
+{
+	struct request *value;
+
+	start_all();
+	node_of(a)->lag_us = SECOND;
+	value = host_submit(a, 100);
+	await(value->applied);
+	node_stop(node_of(a));
+	expect(finish(value), -ETIMEDOUT);
+}
+
+CASE(a_value_inside_a_snapshot_has_an_unknown_outcome)
+{
+	struct request *value;
+
+	a->timeout_ms = 3600000;
+	start_all();
+	node_of(a)->lag_us = SECOND;
+	value = host_submit(a, 100);
+	await(value->applied);
+	node_stop(node_of(a));
+	write_bytes_through(b, 2 * CAPACITY);
+	clients_evict(PAXOS_CLIENTS_MAX);
+	node_start(node_of(a), 0);
+	expect(finish(value), -ETIMEDOUT);
+	catch_up(a);
+}
+
 CASE(requests_survive_a_module_reload)
 {
 	a->polls = true;
@@ -188,6 +217,10 @@ CASE(an_evicted_client_applies_each_value_once)
 	start_all();
 	expect(finish(host_submit(a, 100)), 0);
 	node_of(a)->lag_us = SECOND;
+	/* The rejection of the retry arrives before the library has read that far. */
+	for (int i = 0; i < 300; i++)
+		group_append(NULL, 0, 0, 0);
+	group.capacity = MIB;
 	host_submit(a, 100);
 	world_run(100 * MS);
 	node_stop(node_of(a));

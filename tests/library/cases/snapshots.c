@@ -54,6 +54,24 @@ CASE(a_snapshot_request_does_not_join_an_earlier_save)
 	expect(a->saves, 2);
 }
 
+CASE(the_log_is_trimmed_during_a_long_save_and_nothing_is_lost)
+{
+	world.ballast = MIB;
+	start_all();
+	write_bytes_through(a, CAPACITY);
+	a->defer_save = 1000;
+	a->save_us = 10 * SECOND;
+	host_snapshot(a);
+	await(a->saving);
+	write_bytes_through(a, 2 * CAPACITY);
+	require(a->saving && node_of(a)->trim > a->save_state.count);
+	await(!a->pending);
+	for_each_host(host)
+		host_close(host);
+	disk_cut_power(&a->process.disk);
+	start(a);
+}
+
 CASE(a_failed_restore_is_permanent)
 {
 	start_all();

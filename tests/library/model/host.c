@@ -298,6 +298,7 @@ int host_open(struct host *host)
 	host->state = (struct state) { 0 };
 	host->diverged = false;
 	host->impaired_us = 0;
+	host->last_saved = 0;
 	host->first_trim = process->node->freed;
 	process->injected = false;
 	host->error = paxos_open(&host->paxos, &options);
@@ -350,6 +351,11 @@ struct paxos_info host_info(struct host *host)
 	if (host->state.count != history_count(info.applied) && (host->state.count || !world.base.count))
 		fail("host %u has %lu values at slot %lu, and others have %lu", host->index,
 		     host->state.count, info.applied, history_count(info.applied));
+	/* A salvage can shorten the tail. */
+	if (info.saved < host->last_saved && !process->injected && !group.lineage.ancestors)
+		fail("host %u: the directory went back from slot %lu to %lu", host->index,
+		     host->last_saved, info.saved);
+	host->last_saved = info.saved;
 	host->saved = larger(host->saved, info.saved);
 	return info;
 }

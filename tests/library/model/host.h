@@ -64,6 +64,7 @@ struct host {
 	bool diverged;		/* its state is not a prefix of the history */
 	bool tampered;		/* a test has changed its files behind the library's back */
 	uint64_t saved;		/* the slot through which its directory is known to be durable */
+	uint64_t last_saved;	/* that this handle reported */
 	uint64_t first_trim;	/* the node's trim point when the handle was opened */
 	uint64_t impaired_us;	/* since when it has seen its node without a quorum or the log */
 	uint64_t calls, saves, restores;
