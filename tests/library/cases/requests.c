@@ -227,6 +227,9 @@ CASE(an_evicted_client_applies_each_value_once)
 	clients_evict(1);
 	node_start(node_of(a), 0);
 	host_submit(a, 100);
+	world_run(500 * MS);
+	a->stalled_us = time_us + 2 * SECOND;
+	world_run(2 * SECOND);
 	expect(host_wait(a), 0);
 	world_run(3 * SECOND);
 	expect(b->state.count, 3);
@@ -323,6 +326,22 @@ CASE(the_descriptor_announces_all_work)
 			fail("a request of kind %d waited for the timer", request->kind);
 		/* Nothing announces that a slot has become durable, and a snapshot waits for that. */
 		world_run(213 * MS);
+	}
+}
+
+CASE(a_lone_writer_still_sees_other_values_promptly)
+{
+	a->polls = true;
+	start_all();
+	for (int i = 0; i < 5; i++) {
+		struct request *value;
+
+		for (int own = 0; own < 20; own++)
+			expect(finish(host_submit(a, 8)), 0);
+		value = host_submit(b, 8);
+		expect(finish(value), 0);
+		await(a->state.count == b->state.count);
+		require(time_us - value->ended_us <= 20 * MS);
 	}
 }
 

@@ -421,6 +421,23 @@ CASE(a_save_that_a_salvage_overtakes_is_discarded)
 	start(a);
 }
 
+CASE(a_snapshot_request_expires_while_the_log_has_no_identity)
+{
+	struct request *request;
+
+	start_all();
+	expect(finish(host_submit(a, 100)), 0);
+	a->defer_save = 1000;
+	a->save_us = 4 * SECOND;
+	request = host_snapshot(a);
+	await(a->saving);
+	node_stop(node_of(a));
+	node_replace(node_of(a));
+	node_of(a)->side = 1;
+	node_start(node_of(a), 0);
+	require(finish(request) < 0);
+}
+
 CASE(a_salvage_shortens_the_tail)
 {
 	world.ballast = MIB;

@@ -209,19 +209,21 @@ static void report(const struct link_events *events, const struct event *event)
 int link_receive(struct link *link, const struct link_events *events, int timeout_ms)
 {
 	uint64_t end_us = time_us + timeout_ms * MS;
+	bool single = false;
 
 	require(timeout_ms >= 0 && !link->receiving && !link->learning);
 	while (!link->first && time_us < end_us)
 		block();
 	link->receiving = true;
-	for (int i = 0; i < RECEIVE_MAX && link->first; i++) {
+	for (int i = 0; i < RECEIVE_MAX && link->first && !single; i++) {
 		struct event *event = take(link);
 
 		report(events, event);
 		free(event);
+		single = events->single;
 	}
 	link->receiving = false;
-	return !!link->first;
+	return single || link->first;
 }
 
 /* The errors that every request can get. */
