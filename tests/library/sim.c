@@ -168,7 +168,7 @@ static bool holds_everything(struct host *host)
 {
 	const struct node *node = host->process.node;
 
-	for_each_host(other)
+	for (struct host *other = world.host; is_host(other); other++)
 		if (node->durable < larger(other->saved, other->process.node->trim) ||
 		    node->durable < other->process.node->corrupt)
 			return false;
@@ -179,7 +179,7 @@ static bool holds_everything(struct host *host)
 
 static bool is_expendable(const struct host *host)
 {
-	for_each_host(other)
+	for (struct host *other = world.host; is_host(other); other++)
 		if (other != host && holds_everything(other))
 			return !sim.importing;
 	return false;
@@ -201,7 +201,7 @@ static void cut_power(struct host *host)
 
 static void cut_all_power(struct host *unused)
 {
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		machine_of(host)->power_fails = true;
 		stop_program(host);
 	}
@@ -239,7 +239,7 @@ static void stall(struct host *host)
 static void evict_clients(struct host *host)
 {
 	/* In the kernel this takes 512 slots, so the evicted clients' slots are durable. */
-	for_each_host(other)
+	for (struct host *other = world.host; is_host(other); other++)
 		other->process.node->durable = other->process.node->delivered;
 	clients_evict(between(1, 20));
 }
@@ -305,7 +305,7 @@ static void corrupt_slot(struct host *host)
 	if (is_expendable(host) && !node->corrupt && node->trim < node->durable) {
 		uint64_t slot = between(node->trim + 1, node->durable);
 
-		for_each_host(other)
+		for (struct host *other = world.host; is_host(other); other++)
 			if (other != host && holds_everything(other) &&
 			    other->process.node->durable >= slot)
 				node->corrupt = slot;
@@ -324,7 +324,7 @@ static void plant_foreign_snapshot(struct host *host)
 
 static void restart_on_new_log(void)
 {
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		machine_of(host)->suspect |= host->process.node->seen > group.chosen ||
 					     !group.lineage.ancestors;
 		machine_of(host)->reopened = false;
@@ -334,13 +334,13 @@ static void restart_on_new_log(void)
 	}
 }
 
-static void salvage(struct host *host)
+static void salvage_group(struct host *host)
 {
 	const struct node *node = host->process.node;
 
 	if (sim.importing || machine_of(host)->suspect || host->saved < node->trim ||
-	    node->seen > node->delivered || !node->delivered || (world.base.count && !host->saved) ||
-	    node->corrupt || (group.retain && !node->claims) ||
+	    node->seen > node->delivered || !node->delivered || node->corrupt ||
+	    (world.base.count && !host->saved) || (group.retain && !node->claims) ||
 	    group.lineage.ancestors == PAXOS_ANCESTORS_MAX)
 		return;
 	trace("salvage from host %u through slot %lu", host->index, node->delivered);
@@ -358,7 +358,7 @@ static const struct {
 	INCIDENT(stop_group), INCIDENT(reload_module), INCIDENT(partition), INCIDENT(lag),
 	INCIDENT(stall), INCIDENT(evict_clients), INCIDENT(propose_foreign),
 	INCIDENT(lose_directory), INCIDENT(replace_host), INCIDENT(damage_file),
-	INCIDENT(plant_foreign_snapshot), INCIDENT(corrupt_slot), INCIDENT(salvage),
+	INCIDENT(plant_foreign_snapshot), INCIDENT(corrupt_slot), INCIDENT(salvage_group),
 };
 
 static void step(void)
@@ -371,7 +371,7 @@ static void step(void)
 		trace("host %u: %s", host->index, incidents[which].name);
 		incidents[which].run(host);
 	}
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		supervise(host);
 		add_load(host);
 	}
@@ -398,7 +398,7 @@ static void begin_faults(void)
 		.repeat_message = maybe(300),
 		.corrupt_message = maybe(50),
 	};
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		host->process.fail_memory = memory;
 		host->process.fail_files = files;
 		host->block_us = maybe(3000) * MS;
@@ -413,7 +413,7 @@ static void end_faults(void)
 	sim.incidents = 0;
 	sim.loading = false;
 	group.faults = (struct group_faults) { 0 };
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		host->process.fail_memory = 0;
 		host->process.fail_files = 0;
 		host->process.fuse = 0;
@@ -441,7 +441,7 @@ static void await_all(void)
 {
 	uint64_t end_us = time_us + SETTLE_US;
 
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		while (!is_current(host)) {
 			const struct node *node = host->process.node;
 
@@ -474,7 +474,7 @@ static void check_memory(void)
 	for (size_t i = 0; i < world.requests; i++)
 		if (!world.request[i]->applied && world.request[i]->length > PAXOS_VALUE_MAX / 2)
 			limit += world.request[i]->length;
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		if (host->process.memory > limit)
 			fail("host %u is idle, and holds %zu bytes", host->index,
 			     host->process.memory);
@@ -495,17 +495,17 @@ static void recover(void)
 	/* Delayed requests and the library's backoff can outlast the faults. */
 	run_for(15 * SECOND);
 	await_all();
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		expect_success(host_submit(host, between(VALUE_MIN, group.capacity / 4)));
-		/* A host that falls behind its peers' trims cannot know the outcome of its values. */
+		/* A host that falls behind its peers' trims reports unknown outcomes. */
 		run_for(2 * SECOND);
 	}
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		expect_success(host_read(host));
 		machine_of(host)->suspect = false;
 	}
 	await_all();
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		require(host->state.hash == history_end().hash);
 	check_memory();
 }
@@ -543,7 +543,7 @@ static void import_everywhere(struct bytes backup)
 		}
 		step();
 		restored = 0;
-		for_each_host(other)
+		for (struct host *other = world.host; is_host(other); other++)
 			restored += is_usable(other) && !other->diverged && other->state.count;
 	}
 }
@@ -558,7 +558,7 @@ static void move_to_new_group(void)
 	totals.imports++;
 	world_format();
 	restart_on_new_log();
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		machine_of(host)->reopened = true;
 	while (time_us < sim.machine[0].repair_us)
 		step();
@@ -575,7 +575,7 @@ static void add_totals(void)
 {
 	for (size_t i = 0; i < world.requests; i++)
 		totals.outcome[world.request[i]->outcome]++;
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		totals.saves += host->saves;
 		totals.restores += host->restores;
 	}
@@ -596,7 +596,7 @@ static void simulate(uint64_t seed)
 	group.retain = PICK(0, 0, 0, 20);
 	world.ballast = PICK(0, KIB, 100 * KIB, 400 * KIB);
 	world.audit = 200;
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		host->polls = chance(500);
 		host->timeout_ms = PICK(0, 3000, 30000);
 		host->defer_save = PICK(0, 500, 1000);

@@ -14,21 +14,22 @@
 void add_case(const char *name, void (*run)(void));
 
 #define CASE(name) \
-	static void name(void); \
+	static void case_##name(void); \
 	static void __attribute__((constructor)) add_##name(void) \
 	{ \
-		add_case(#name, name); \
+		add_case(#name, case_##name); \
 	} \
-	static void name(void)
+	static void case_##name(void)
 
 #define expect(actual, expected) expect_at(__FILE__, __LINE__, #actual, actual, expected)
 void expect_at(const char *file, int line, const char *text, long actual, long expected);
 
 /* Runs the world until @condition holds. */
-#define await(condition) \
+#define await(condition) do { \
 	for (uint64_t end_us = time_us + 120 * SECOND; !(condition); world_step(2 * MS)) \
 		if (time_us > end_us) \
-			stuck(__FILE__, __LINE__, #condition)
+			stuck(__FILE__, __LINE__, #condition); \
+} while (0)
 void stuck(const char *file, int line, const char *condition);
 
 extern struct host *const a, *const b, *const c;

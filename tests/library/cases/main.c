@@ -32,7 +32,7 @@ void expect_at(const char *file, int line, const char *text, long actual, long e
 
 void stuck(const char *file, int line, const char *condition)
 {
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		if (host->paxos)
 			printf("# host %u: slot %lu of %lu, error %d: %s\n", host->index,
 			       host_info(host).applied, group.chosen, host->error,
@@ -54,7 +54,7 @@ void start(struct host *host)
 
 void start_all(void)
 {
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		start(host);
 }
 
@@ -86,10 +86,10 @@ struct bytes take_backup(struct host *host)
 
 void start_new_group(void)
 {
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		make_blank(host);
 	world_format();
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
 	start_all();
 }

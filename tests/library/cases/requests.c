@@ -135,7 +135,7 @@ CASE(a_first_value_completes_although_its_log_is_replaced)
 	value = host_submit(a, 100);
 	group_advance(10 * MS);
 	world_format();
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
 	finish(value);
 }
@@ -166,7 +166,8 @@ CASE(wait_prefers_an_unknown_outcome_and_reports_it_once)
 	node_stop(node_of(a));
 	refused = host_submit(a, 100);
 	expect(host_wait(a), -ETIMEDOUT);
-	require(*paxos_error(a->paxos) && unknown->outcome == UNKNOWN && refused->outcome == REFUSED);
+	require(*paxos_error(a->paxos));
+	require(unknown->outcome == UNKNOWN && refused->outcome == REFUSED);
 	expect(host_wait(a), 0);
 }
 
@@ -271,7 +272,7 @@ CASE(entries_of_other_programs_are_skipped)
 
 CASE(an_entry_of_a_later_version_stops_the_handle)
 {
-	const unsigned char entry[40] = "PXL1\x40";
+	static const unsigned char entry[40] = "PXL1\x40";
 
 	start_all();
 	group_append(entry, sizeof(entry), 0, 0);
@@ -286,7 +287,7 @@ CASE(an_entry_of_a_later_version_stops_the_handle)
 
 CASE(without_a_directory_nothing_is_trimmed)
 {
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		host->no_directory = true;
 	start_all();
 	require(finish(host_snapshot(a)) < 0);
@@ -312,7 +313,7 @@ CASE(the_descriptor_announces_all_work)
 {
 	world.ballast = 3 * MIB;
 	group.capacity = 10 * MIB;
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		host->polls = true;
 	start_all();
 	a->defer_save = 500;
@@ -324,7 +325,7 @@ CASE(the_descriptor_announces_all_work)
 		expect(finish(request), 0);
 		if (request->ended_us - request->started_us > 30 * MS)
 			fail("a request of kind %d waited for the timer", request->kind);
-		/* Nothing announces that a slot has become durable, and a snapshot waits for that. */
+		/* A snapshot waits until its slot is durable, which nothing announces. */
 		world_run(213 * MS);
 	}
 }
@@ -351,7 +352,7 @@ static void expect_idle(struct host *host, const char *situation)
 	host->calls = 0;
 	world_run(5 * SECOND);
 	if (host->calls > 250)
-		fail("%s, the descriptor was readable in %lu of 1000 turns", situation, host->calls);
+		fail("%s, the handle had work in %lu of 1000 turns", situation, host->calls);
 }
 
 CASE(a_waiting_handle_does_not_spin)

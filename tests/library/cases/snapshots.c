@@ -66,7 +66,7 @@ CASE(the_log_is_trimmed_during_a_long_save_and_nothing_is_lost)
 	write_bytes_through(a, 2 * CAPACITY);
 	require(a->saving && node_of(a)->trim > a->save_state.count);
 	await(!a->pending);
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		host_close(host);
 	disk_cut_power(&a->process.disk);
 	start(a);
@@ -147,7 +147,7 @@ CASE(a_host_without_its_directory_is_not_ready)
 {
 	start_all();
 	write_bytes_through(a, 2 * CAPACITY);
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		host_close(host);
 	host_wipe(a);
 	expect(host_open(a), 0);
@@ -191,7 +191,7 @@ CASE(a_snapshot_of_another_log_is_left_alone)
 	start_all();
 	write_bytes_through(a, CAPACITY);
 	world_format();
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
 	await(a->error);
 	expect(a->error, -EXDEV);
@@ -209,7 +209,7 @@ CASE(a_salvage_stops_only_the_hosts_that_are_ahead)
 	catch_up(c);
 	world_salvage(a);
 	node_of(a)->side = 0;
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
 	await(b->error && c->error);
 	require(b->error == -EXDEV && c->error == -EXDEV);
@@ -318,7 +318,7 @@ CASE(a_backup_becomes_the_state_of_all_hosts)
 	group_append("other", 5, 0, 0);
 	expect(finish(host_import(b, backup)), 0);
 	expect(finish(host_submit(c, 100)), 0);
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		host_close(host);
 		start(host);
 		expect(host->state.count, state_in(&backup).count + 1);
@@ -352,7 +352,7 @@ CASE(an_import_loses_against_an_earlier_value)
 	node_of(b)->lag_us = SECOND;
 	expect(finish(host_submit(a, 100)), 0);
 	expect(finish(host_import(b, backup)), -ENOTEMPTY);
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		catch_up(host);
 		expect(host->state.count, 1);
 	}
@@ -370,7 +370,7 @@ CASE(an_import_can_be_repeated_if_the_importer_is_lost)
 	require(!host_info(b).ready && !host_info(c).ready);
 	expect(finish(host_import(b, backup)), 0);
 	start(a);
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		catch_up(host);
 		expect(host->state.count, state_in(&backup).count);
 	}
@@ -413,7 +413,7 @@ CASE(a_save_that_a_salvage_overtakes_is_discarded)
 	await(a->saving);
 	node_of(a)->delivered--;
 	world_salvage(a);
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
 	await(a->error);
 	expect(a->error, -EXDEV);
@@ -453,7 +453,7 @@ CASE(a_salvage_shortens_the_tail)
 	host_close(a);
 	node_of(a)->delivered = node_of(a)->trim + 1;
 	world_salvage(a);
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
 	start(a);
 	make_blank(b);

@@ -84,20 +84,20 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 void make_seeds(void)
 {
 	SEED(SUBMIT_VALUE, "value");
-	SEED(ENVELOPE, "\1\1\1\2\0" "\1\0\0\0a" "\0\0\0\0");
+	SEED(ENVELOPE, "\1\1\1\2\0\1\0\0\0a\0\0\0\0");
 	SEED(RESTART, "");
-	SEED(ENVELOPE, "\1\0\2\1\0" "\1\0\0\0a");
-	SEED(RAW, "PXL1\1\0\0\0" "origin..number..clock..." "\1\0\0\0\0\0\0\0" "\1\0\0\0a");
+	SEED(ENVELOPE, "\1\0\2\1\0\1\0\0\0a");
+	SEED(RAW, "PXL1\1\0\0\0origin..number..clock...\1\0\0\0\0\0\0\0\1\0\0\0a");
 	seed_end();
-	SEED(ENVELOPE, "\2\1\2\2\1" "cd");
+	SEED(ENVELOPE, "\2\1\2\2\1cd");
 	SEED(RESTART, "");
-	SEED(ENVELOPE, "\2\1\1\2\0" "\4\0\0\0ab");
+	SEED(ENVELOPE, "\2\1\1\2\0\4\0\0\0ab");
 	seed_end();
-	SEED(FLOOD, "\2\1\1\2\0" "\4\0\0\0ab");
-	SEED(FLOOD, "\2\40\1\2\0" "\4\0\0\0ab");
+	SEED(FLOOD, "\2\1\1\2\0\4\0\0\0ab");
+	SEED(FLOOD, "\2\40\1\2\0\4\0\0\0ab");
 	SEED(RESTART, "");
-	SEED(FLOOD, "\2\1\2\2\1" "cd");
+	SEED(FLOOD, "\2\1\2\2\1cd");
 	seed_end();
-	SEED(ENVELOPE, "\3\1\1\1\0" "\20\0\0\0" "size....sum.....");
+	SEED(ENVELOPE, "\3\1\1\1\0\20\0\0\0size....sum.....");
 	seed_end();
 }

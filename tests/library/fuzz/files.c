@@ -21,7 +21,8 @@ static void write_tail(struct disk *disk, const struct image *image, struct read
 		unsigned char *at = write_u64(tail.data + tail.size,
 					      XXH64(entry.at, entry.left, slot));
 
-		tail.size = write_bytes(write_u32(at, entry.left), entry.at, entry.left) - tail.data;
+		at = write_bytes(write_u32(at, entry.left), entry.at, entry.left);
+		tail.size = at - tail.data;
 	}
 	apply_mask(tail.data, tail.size, mask);
 	snprintf(name, sizeof(name), "tail-%016" PRIx64, image->id);

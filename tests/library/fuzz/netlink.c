@@ -253,7 +253,8 @@ static void seed_last(int type, int error)
 	struct nlmsgerr body = { .error = error };
 
 	nlmsg_put(message, 0, 1, type, 0, error ? NLM_F_ACK_TLVS | NLM_F_CAPPED : 0);
-	nlmsg_append(message, &body, type == NLMSG_DONE ? sizeof(int) : sizeof(body), NLMSG_ALIGNTO);
+	nlmsg_append(message, &body, type == NLMSG_DONE ? sizeof(int) : sizeof(body),
+		     NLMSG_ALIGNTO);
 	if (error)
 		nla_put_string(message, NLMSGERR_ATTR_MSG, "Unknown attribute type");
 	seed_message(message);

@@ -10,9 +10,6 @@
 
 #include "disk.h"
 
-#define for_each_file(disk, f) \
-	for (typeof(&(disk)->file[0]) f = (disk)->file; f < (disk)->file + DISK_FILES; f++)
-
 struct listing {
 	unsigned int count;
 	char name[DISK_FILES][64];
@@ -99,7 +96,7 @@ static struct disk_file *record_of(struct disk *disk, int fd)
 	char path[32];
 
 	require(!fstat(fd, &status));
-	for_each_file(disk, file) {
+	for (struct disk_file *file = disk->file; file < disk->file + DISK_FILES; file++) {
 		if (file->inode == status.st_ino)
 			return file;
 		if (file->inode && !file->name[0] && !fstat(file->fd, &other) && !other.st_nlink)
@@ -131,7 +128,7 @@ static void sync_names(struct disk *disk)
 	struct listing listing;
 
 	list(disk, &listing);
-	for_each_file(disk, file)
+	for (struct disk_file *file = disk->file; file < disk->file + DISK_FILES; file++)
 		file->name[0] = '\0';
 	for (unsigned int i = 0; i < listing.count; i++)
 		strcpy(record_named(disk, listing.name[i])->name, listing.name[i]);
@@ -157,7 +154,7 @@ void disk_synced(struct disk *disk, int fd)
 void disk_wipe(struct disk *disk)
 {
 	nftw(disk->path, remove_one, 4, FTW_DEPTH | FTW_PHYS);
-	for_each_file(disk, file)
+	for (struct disk_file *file = disk->file; file < disk->file + DISK_FILES; file++)
 		forget(file);
 	disk->linked = false;
 }
@@ -206,12 +203,12 @@ void disk_cut_power(struct disk *disk)
 	if (chance(500))
 		sync_names(disk);
 	listing.count = 0;
-	for_each_file(disk, file)
+	for (struct disk_file *file = disk->file; file < disk->file + DISK_FILES; file++)
 		if (file->name[0])
 			strcpy(listing.name[listing.count++], file->name);
 	qsort(listing.name, listing.count, sizeof(*listing.name), compare_names);
 	for (unsigned int i = 0; i < listing.count; i++)
-		for_each_file(disk, file)
+		for (struct disk_file *file = disk->file; file < disk->file + DISK_FILES; file++)
 			if (!strcmp(file->name, listing.name[i]))
 				content[i] = surviving_data(file);
 	disk_wipe(disk);
@@ -225,7 +222,7 @@ void disk_cut_power(struct disk *disk)
 void disk_copy_durable(const struct disk *from, struct disk *to)
 {
 	disk_wipe(to);
-	for_each_file(from, file)
+	for (const struct disk_file *file = from->file; file < from->file + DISK_FILES; file++)
 		if (from->linked && file->name[0])
 			disk_write(to, file->name, file->synced);
 }
@@ -244,7 +241,7 @@ struct bytes disk_read(const struct disk *disk, const char *name)
 
 const struct bytes *disk_read_durable(const struct disk *disk, const char *name)
 {
-	for_each_file(disk, file)
+	for (const struct disk_file *file = disk->file; file < disk->file + DISK_FILES; file++)
 		if (disk->linked && !strcmp(file->name, name))
 			return &file->synced;
 	return NULL;

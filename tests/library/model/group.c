@@ -10,8 +10,6 @@
 #define SLOT_OVERHEAD	512	/* journal bytes per slot */
 #define VOTE_AHEAD	768	/* a node that lags by more slots cannot vote */
 
-#define for_each_node(n) for (struct node *n = group.node; n < group.node + group.nodes; n++)
-
 struct message {
 	struct message *next;
 	uint16_t from, to;
@@ -54,7 +52,7 @@ static unsigned int voters(const struct node *node, bool with_room)
 {
 	unsigned int count = 0;
 
-	for_each_node(peer)
+	for (struct node *peer = group.node; is_node(peer); peer++)
 		count += node_reaches(node, peer) && !(with_room && is_full(peer)) &&
 			 (!peer->snapshot || peer->delivered + VOTE_AHEAD > group.chosen);
 	return count;
@@ -70,7 +68,7 @@ static const struct node *leader_of(const struct node *node)
 {
 	const struct node *best = NULL;
 
-	for_each_node(peer)
+	for (struct node *peer = group.node; is_node(peer); peer++)
 		if (node_reaches(node, peer) && !peer->snapshot &&
 		    (!best || peer->delivered > best->delivered))
 			best = peer;
@@ -82,7 +80,7 @@ bool node_can_commit(const struct node *node)
 	const struct node *leader;
 
 	if (!node) {
-		for_each_node(any)
+		for (struct node *any = group.node; is_node(any); any++)
 			if (node_can_commit(any))
 				return true;
 		return false;
@@ -141,7 +139,7 @@ static bool peer_has(const struct node *node, uint64_t slot, uint64_t *snapshot)
 	uint64_t lowest = UINT64_MAX;
 
 	*snapshot = 0;
-	for_each_node(peer) {
+	for (struct node *peer = group.node; is_node(peer); peer++) {
 		if (!node_reaches(node, peer) || peer->delivered < slot || peer->corrupt == slot)
 			continue;
 		if (peer->trim < slot)
@@ -187,7 +185,7 @@ static void deliver(struct node *node)
 	       group.log[node->delivered + 1].chosen_us + node->lag_us <= time_us)
 		node->delivered++;
 	node->seen = larger(node->seen, node->delivered);
-	for_each_node(peer)
+	for (struct node *peer = group.node; is_node(peer); peer++)
 		if (node_reaches(node, peer) && (peer != node || group.nodes == 1))
 			node->knows_log = true;
 	if (node->delivered != before)
@@ -196,7 +194,7 @@ static void deliver(struct node *node)
 
 static struct node *find_node(uint16_t id)
 {
-	for_each_node(node)
+	for (struct node *node = group.node; is_node(node); node++)
 		if (node->id == id)
 			return node;
 	return NULL;
@@ -262,7 +260,7 @@ void group_advance(uint64_t us)
 {
 	time_us += us;
 	requests_advance();
-	for_each_node(node)
+	for (struct node *node = group.node; is_node(node); node++)
 		if (node_active(node))
 			deliver(node);
 	requests_advance();
@@ -344,7 +342,7 @@ void node_status(const struct node *node, struct ipc_status *status)
 	if (status->state != PAXOS_STATE_OK)
 		snprintf(status->reason, sizeof(status->reason), "the node is in state %u",
 			 status->state);
-	for_each_node(peer)
+	for (struct node *peer = group.node; is_node(peer); peer++)
 		if (peer != node && node->knows_log)
 			peer_status(node, peer, &status->peer[status->peers++]);
 }
@@ -394,7 +392,7 @@ void node_replace(struct node *node)
 
 static void continue_log_from(uint64_t through)
 {
-	for_each_node(node)
+	for (struct node *node = group.node; is_node(node); node++)
 		node_stop(node);
 	requests_clear();
 	deliver_messages(UINT64_MAX);
@@ -422,7 +420,7 @@ void group_salvage(struct node *source)
 						       source->delivered);
 	continue_log_from(source->delivered);
 	source->durable = source->delivered;
-	for_each_node(node)
+	for (struct node *node = group.node; is_node(node); node++)
 		if (node != source)
 			node_replace(node);
 }
@@ -432,7 +430,7 @@ void group_format(void)
 	group.lineage = (struct ipc_lineage) { .known = true };
 	group.last_id = 0;
 	continue_log_from(0);
-	for_each_node(node)
+	for (struct node *node = group.node; is_node(node); node++)
 		node_replace(node);
 }
 
@@ -446,7 +444,7 @@ void group_create(unsigned int nodes, uint64_t capacity)
 		.log = allocate(sizeof(*group.log)),
 	};
 	group_format();
-	for_each_node(node) {
+	for (struct node *node = group.node; is_node(node); node++) {
 		node->version = PAXOS_VERSION_CODE;
 		node_start(node, 0);
 	}

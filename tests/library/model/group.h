@@ -82,6 +82,11 @@ struct group {
 
 extern struct group group;
 
+static inline bool is_node(const struct node *node)
+{
+	return node < group.node + group.nodes;
+}
+
 void group_create(unsigned int nodes, uint64_t capacity);
 void group_destroy(void);
 void group_advance(uint64_t us);

@@ -75,7 +75,8 @@ static void note_import(void)
 	bool possible = false;
 
 	for (size_t i = 0; i < world.requests; i++)
-		possible |= world.request[i]->kind == IMPORT && world.request[i]->outcome != REFUSED;
+		possible |= world.request[i]->kind == IMPORT &&
+			    world.request[i]->outcome != REFUSED;
 	if (!possible || world.length)
 		fail("a backup was restored although %s",
 		     possible ? "values had been applied" : "its import was refused");
@@ -102,7 +103,7 @@ void history_truncate(uint64_t slot)
 		world.history[--world.length].request->applied = false;
 	if (!slot)
 		world.base = (struct state) { 0 };
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		host->diverged |= host->state.count && !is_prefix(&host->state);
 	for (size_t i = 0; i < world.requests; i++)
 		world.request[i]->floor = 0;

@@ -57,7 +57,7 @@ static struct request *request_in(const unsigned char *value, size_t length)
 	return world.request[number];
 }
 
-static void apply(void *user, const void *value, size_t length, void *token)
+static void on_apply(void *user, const void *value, size_t length, void *token)
 {
 	struct request *request = request_in(value, length);
 	struct host *host = user;
@@ -102,7 +102,7 @@ static int finish_save(struct host *host)
 	return 0;
 }
 
-static int save(void *user, int fd)
+static int on_save(void *user, int fd)
 {
 	struct host *host = user;
 
@@ -142,7 +142,7 @@ static struct state read_state(int fd)
 	return state;
 }
 
-static int restore(void *user, int fd)
+static int on_restore(void *user, int fd)
 {
 	struct state state = read_state(fd);
 	struct host *host = user;
@@ -188,7 +188,7 @@ static void end_request(struct request *request, int error)
 		     strerror(-error));
 }
 
-static void done(void *user, void *token, int error, const char *message)
+static void on_done(void *user, void *token, int error, const char *message)
 {
 	struct request *request = token;
 	struct host *host = user;
@@ -287,10 +287,10 @@ int host_open(struct host *host)
 		.group = GROUP_NAME,
 		.directory = host->no_directory ? NULL : host->process.disk.path,
 		.user = host,
-		.apply = apply,
-		.save = save,
-		.restore = restore,
-		.done = done,
+		.apply = on_apply,
+		.save = on_save,
+		.restore = on_restore,
+		.done = on_done,
 		.timeout_ms = host->timeout_ms,
 	};
 
@@ -348,7 +348,8 @@ struct paxos_info host_info(struct host *host)
 	    !process->injected)
 		fail("host %u is ready, but its node is not", host->index);
 	/* Before an import is restored, the state is still empty. */
-	if (host->state.count != history_count(info.applied) && (host->state.count || !world.base.count))
+	if (host->state.count != history_count(info.applied) &&
+	    (host->state.count || !world.base.count))
 		fail("host %u has %lu values at slot %lu, and others have %lu", host->index,
 		     host->state.count, info.applied, history_count(info.applied));
 	/* A salvage can shorten the tail. */

@@ -93,7 +93,10 @@ struct world {
 
 extern struct world world;
 
-#define for_each_host(h) for (struct host *h = world.host; h < world.host + group.nodes; h++)
+static inline bool is_host(const struct host *host)
+{
+	return host < world.host + group.nodes;
+}
 
 void world_create(uint64_t seed, unsigned int nodes, uint64_t capacity);
 void world_destroy(void);

@@ -137,7 +137,7 @@ static int run_install(struct node *node, uint64_t through, uint64_t *slot)
 		return ESTALE;
 	if (through <= node->delivered && (!node->corrupt || node->corrupt > through))
 		return 0;
-	for (struct node *peer = group.node; peer < group.node + group.nodes; peer++) {
+	for (struct node *peer = group.node; is_node(peer); peer++) {
 		if (peer == node || !node_reaches(node, peer) || peer->delivered < through)
 			continue;
 		if (peer->trim <= through) {

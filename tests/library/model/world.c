@@ -12,7 +12,7 @@
  * The library is about to give up the log through @slot.  If the power failed now, a program with
  * no peers and no such log must be able to recover that state from the directory.
  */
-static void audit(struct node *node, uint64_t slot)
+static void audit_directory(struct node *node, uint64_t slot)
 {
 	struct host *host = &world.host[node - group.node], *auditor = &world.host[group.nodes];
 	struct node *isolated = auditor->process.node;
@@ -63,7 +63,7 @@ static void run_hosts(void)
 {
 	if (time_us > TIME_MAX_US)
 		fail("a call does not return");
-	for_each_host(host)
+	for (struct host *host = world.host; is_host(host); host++)
 		host_turn(host);
 }
 
@@ -81,7 +81,7 @@ void world_run(uint64_t us)
 
 static void cut_history(uint64_t slot)
 {
-	for_each_host(host) {
+	for (struct host *host = world.host; is_host(host); host++) {
 		struct node *node = host->process.node;
 
 		node->common = node->unnoticed ? smaller(node->common, slot) : slot;
@@ -107,7 +107,7 @@ void world_create(uint64_t seed, unsigned int nodes, uint64_t capacity)
 {
 	seed_random(seed);
 	group_create(nodes, capacity);
-	group.on_release = audit;
+	group.on_release = audit_directory;
 	group.on_wait = run_hosts;
 	world = (struct world) { .audit = 1000 };
 	for (unsigned int i = 0; i <= nodes; i++) {
