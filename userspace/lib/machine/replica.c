@@ -134,7 +134,10 @@ int replica_restore(struct paxos *paxos)
 	uint64_t offset = SNAP_HEADER_BYTES;
 	int error = 0;
 
-	outbox_abandon(&paxos->outbox, "this host skipped to a snapshot");
+	/* An import that is the next slot skips no value, but it discards unfinished ones. */
+	if (snap->header.slot != replica->applied + 1 ||
+	    snap->header.slot != paxos->import.awaited_slot || replica->parts.count)
+		outbox_abandon(&paxos->outbox, "this host skipped to a snapshot");
 	parts_clear(&replica->parts);
 	while (!error && offset < snap_data_offset(&snap->header))
 		error = read_unfinished(snap, &offset, &replica->parts);
