@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /* Journal usage, computed from a status reply. */
-#include "../port/port.h"
-#include "../../kmod/core/restore.h"
 #include "journal.h"
 
 unsigned int journal_percent(const struct ipc_status *status)
@@ -13,9 +11,9 @@ static unsigned int bytes_filled(const struct ipc_status *status)
 {
 	uint64_t reserve = status->disk_size / 4;
 
-	if (reserve > PAXOS_RING_RESERVE)
-		reserve = PAXOS_RING_RESERVE;
-	reserve += PAXOS_RING_MARGIN;
+	if (reserve > JOURNAL_RESERVE)
+		reserve = JOURNAL_RESERVE;
+	reserve += JOURNAL_MARGIN;
 	if (status->disk_size <= reserve)
 		return 0;
 	return status->disk_used * 100 / (status->disk_size - reserve);
@@ -26,7 +24,7 @@ unsigned int journal_filled(const struct ipc_status *status)
 	unsigned int bytes = bytes_filled(status), slots = 0;
 
 	if (status->delivered > status->first)
-		slots = (status->delivered - status->first) * 100 / PAXOS_LOG_SLOTS_MAX;
+		slots = (status->delivered - status->first) * 100 / JOURNAL_SLOTS_MAX;
 	return bytes > slots ? bytes : slots;
 }
 

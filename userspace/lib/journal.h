@@ -5,6 +5,11 @@
 
 #include "ipc.h"
 
+/* The module's limits.  ../tests/test_layout.c compares them with its source. */
+#define JOURNAL_RESERVE (4u << 20)	/* bytes */
+#define JOURNAL_MARGIN (2u << 20)
+#define JOURNAL_SLOTS_MAX (4u << 20)
+
 /* Of this node's journal, what is used; 0..100. */
 unsigned int journal_percent(const struct ipc_status *status);
 /* Percent of what new values may take, in bytes or in slots; it may be over 100. */
