@@ -131,11 +131,25 @@ static bool poll_add(const struct link *link, int fd)
 	return !epoll_ctl(link->poll, EPOLL_CTL_ADD, fd, &event);
 }
 
+/* PAXOS.PLANT COMMAND...: changes the data of this host alone, to test the divergence checks. */
+static int plant(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	struct redis_reply *reply;
+
+	if (argc < 2)
+		return redis.wrong_arity(ctx);
+	reply = call_plain(ctx, redis.text(argv[1], NULL), "Ev", argv + 2, (size_t)argc - 2);
+	redis.answer_reply(ctx, reply);
+	redis.free_reply(reply);
+	return REDIS_OK;
+}
+
 int link_open(struct link **opened, const char *group, char problem[IPC_PROBLEM_MAX])
 {
 	struct link *link = must(calloc(1, sizeof(*link)));
 	char address[64], path[PATH_MAX];
 
+	redis.create_command(call_ctx, "paxos.plant", plant, "deny-script", 0, 0, 0);
 	call_setting("bind", address, sizeof(address));
 	link->node = address[strlen(address) - 1] - '0';
 	snprintf(link->claim, sizeof(link->claim), "claim%u", link->node);

@@ -5,6 +5,7 @@
 #include "snapshot/away.h"
 #include "commands/deadline.h"
 #include "commands/digest.h"
+#include "divergence/vote.h"
 #include "info.h"
 #include "log/log.h"
 #include "log/rules.h"
@@ -40,6 +41,7 @@ static void tell(struct redis_info *info, int crash)
 	redis.info_integer(info, "verified", guard_verified());
 	redis.info_integer(info, "claimed", status.claimed);
 	away_info(info);
+	vote_info(info);
 	redis.info_integer(info, "rules", rules_finalized() ? 2 : 1);
 }
 

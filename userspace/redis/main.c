@@ -20,6 +20,7 @@
 #include "commands/deadline.h"
 #include "commands/digest.h"
 #include "clients/filter.h"
+#include "divergence/check.h"
 #include "info.h"
 #include "clients/keys.h"
 #include "log/log.h"
@@ -46,19 +47,20 @@
 
 #define KEEP_SLOTS 10000	/* behind a snapshot, for hosts that were away for a moment */
 #define USAGE \
-	"usage: --loadmodule paxos.so GROUP [reads local|linearizable] [keep SLOTS] [pipelines PORT] [trust-snapshot SLOT] [skip-script SLOT.N]"
+	"usage: --loadmodule paxos.so GROUP [NAME VALUE]...: see paxos-redis(7) for the arguments"
 
 struct options {
 	const char *group;
 	bool local;
 	uint64_t keep;
 	uint64_t trusted;
+	uint64_t check_ms;
 	int pipelines;
 };
 
 static bool parse(struct redis_string **argv, int argc, struct options *options)
 {
-	*options = (struct options){ .keep = KEEP_SLOTS };
+	*options = (struct options){ .keep = KEEP_SLOTS, .check_ms = CHECK_INTERVAL_MS };
 	if (argc < 1 || argc % 2 == 0)
 		return false;
 	options->group = redis.text(argv[0], NULL);
@@ -76,6 +78,8 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 			return false;
 		} else if (is_word(argv[i], "keep")) {
 			options->keep = number;
+		} else if (is_word(argv[i], "check-interval") && number <= INT32_MAX) {
+			options->check_ms = number;
 		} else if (is_word(argv[i], "trust-snapshot")) {
 			options->trusted = number;
 		} else if (is_word(argv[i], "pipelines") && number <= UINT16_MAX) {
@@ -192,7 +196,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		return refuse(ctx, why);
 	redis.create_timer(ctx, 0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
-	if (rules_open(ctx))
-		return refuse(ctx, "cannot register PAXOS.FINALIZE");
+	if (rules_open(ctx) || check_open(ctx, options.check_ms))
+		return refuse(ctx, "cannot register the module's commands");
 	return REDIS_OK;
 }

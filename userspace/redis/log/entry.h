@@ -21,6 +21,7 @@ enum operation {
 	OPERATION_EXEC = 2,	/* what was watched, and commands: transaction.c */
 	OPERATION_EXPIRE = 3,	/* a key whose time is up */
 	OPERATION_EXPIRE_FIELDS = 4,	/* the same, and then names: of a hash only these */
+	OPERATION_CHECK = 16,	/* a token, flags and keys to compare: divergence/check.c */
 
 	/* Besides: where it comes from memory is short, so scripts may not add to the data. */
 	OPERATION_FULL = 1 << 8,

@@ -14,6 +14,7 @@
 #include "../server/call.h"
 #include "../server/host.h"
 #include "../commands/deadline.h"
+#include "../divergence/check.h"
 #include "entry.h"
 #include "../commands/hash.h"
 #include "read.h"
@@ -42,13 +43,16 @@ void run_stop(const char *format, ...)
 
 struct redis_reply *run_command(struct reader *reader, bool resp3)
 {
+	const struct command *known;
 	struct entry_command command;
 	struct redis_reply *reply;
 
 	if (!entry_read_command(reader, &command))
 		return NULL;
+	known = command_find(command.argv[0]);
 	reply = call_command(CALL_ENTRY, command.database, command.argv, command.argc, resp3);
 	free(command.argv);
+	check_note(known, reply);
 	deadline_settle(command.database);
 	return reply;
 }
@@ -80,6 +84,9 @@ static void run_operation(struct client *client, struct reader *reader)
 		return;
 	case OPERATION_EXEC:
 		transaction_run(client, reader);
+		return;
+	case OPERATION_CHECK:
+		check_run(reader);
 		return;
 	case OPERATION_EXPIRE:
 		deadline_expire(reader);

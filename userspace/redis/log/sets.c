@@ -9,6 +9,7 @@
 #include "../server/call.h"
 #include "../clients/client.h"
 #include "../clients/command.h"
+#include "../divergence/check.h"
 #include "entry.h"
 #include "rules.h"
 #include "sets.h"
@@ -79,6 +80,7 @@ uint32_t sets_run(struct batch *batch, uint32_t first)
 	rules_note_operation(before.operation);
 	argv[0] = count > 1 ? redis.string(NULL, "MSET", 4) : redis.string(NULL, before.name, 3);
 	reply = call_command(CALL_ENTRY, before.database, argv, 1 + 2 * count, false);
+	check_note(NULL, reply);
 	for (uint32_t i = first; i < first + count; i++)
 		answer(batch_request(batch, i), reply);
 	redis.free_reply(reply);

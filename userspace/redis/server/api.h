@@ -43,6 +43,7 @@ enum {
 
 enum redis_key_type {
 	REDIS_KEY_EMPTY = 0,
+	REDIS_KEY_STRING = 1,
 	REDIS_KEY_LIST = 2,
 	REDIS_KEY_HASH = 3,
 	REDIS_KEY_SET = 4,
@@ -160,6 +161,7 @@ struct redis_api {
 	void (*log)(struct redis_ctx *ctx, const char *level, const char *format, ...)
 		__attribute__((format(printf, 3, 4)));
 	void (*free)(void *memory);
+	int (*server_version)(void);
 
 	int (*filter_count)(struct redis_filter *filter);
 	struct redis_string *(*filter_get)(struct redis_filter *filter, int at);
@@ -189,6 +191,7 @@ struct redis_api {
 	size_t (*reply_length)(struct redis_reply *reply);
 	struct redis_reply *(*reply_element)(struct redis_reply *reply, size_t at);
 	const char *(*reply_text)(struct redis_reply *reply, size_t *size);
+	const char *(*reply_protocol)(struct redis_reply *reply, size_t *size);
 	long long (*reply_integer)(struct redis_reply *reply);
 
 	int (*answer_reply)(struct redis_ctx *ctx, struct redis_reply *reply);
@@ -229,6 +232,10 @@ struct redis_api {
 
 	struct redis_cursor *(*create_cursor)(void);
 	void (*free_cursor)(struct redis_cursor *cursor);
+	unsigned long long (*db_size)(struct redis_ctx *ctx);
+	int (*scan)(struct redis_ctx *ctx, struct redis_cursor *cursor,
+		    void (*found)(struct redis_ctx *, struct redis_string *name, struct redis_key *,
+				  void *user), void *user);
 	int (*scan_key)(struct redis_key *key, struct redis_cursor *cursor,
 			void (*found)(struct redis_key *, struct redis_string *field,
 				      struct redis_string *value, void *user), void *user);

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Each host sends its digests when it executes a check, and the hosts that were faster reply with
+ * theirs.  Any difference raises an alert.  A host replaces its data only if more than half of the
+ * voters, and more hosts than side with it, agree on other digests.
+ *
+ * Server versions format numbers differently, so only hosts with the same version are compared.
+ */
+#include <stdio.h>
+
+#include "../clients/command.h"
+#include "../log/log.h"
+#include "../log/peers.h"
+#include "../log/rules.h"
+#include "../log/run.h"
+#include "../server/bytes.h"
+#include "../server/clock.h"
+#include "../snapshot/away.h"
+#include "vote.h"
+
+#define MAGIC 0x31445850	/* "PXD1" */
+#define MESSAGE_BYTES 36
+#define ROUNDS 32		/* checks that a lagging host can still compare */
+#define REPEATS 3
+#define ALERT_MS 60000		/* between warnings in the server's log */
+
+enum {
+	FLAG_ASKS = 1,
+	FLAG_RESULTS = 2,
+};
+
+struct vote {
+	uint16_t node;
+	struct digests digests;
+};
+
+struct round {
+	uint64_t token;		/* 0: unused */
+	uint64_t slot;
+	struct digests own;
+	unsigned int repeats;
+	bool confirmed;		/* a majority agrees with this host */
+	bool disputed;
+	unsigned int votes;
+	struct vote vote[PAXOS_NODES_MAX];
+};
+
+static struct {
+	struct round round[ROUNDS];
+	unsigned int last;
+	unsigned int trusted_count;
+	uint16_t trusted[PAXOS_NODES_MAX];
+} poll;
+
+static struct {
+	uint64_t confirmed, disputed, repairs;
+	uint64_t confirmed_slot;
+	int64_t alert_ms;
+	char text[128];
+} report;
+
+static bool agree(const struct digests *a, const struct digests *b)
+{
+	return a->data == b->data &&
+	       (!a->has_results || !b->has_results || a->results == b->results);
+}
+
+static void send_vote(const struct round *round, uint16_t node)
+{
+	unsigned char message[MESSAGE_BYTES], *at = write_u32(message, MAGIC);
+
+	at = write_u32(at, redis.server_version());
+	at = write_u32(at, (node ? 0 : FLAG_ASKS) | (round->own.has_results ? FLAG_RESULTS : 0));
+	at = write_u64(at, round->token);
+	at = write_u64(at, round->own.data);
+	write_u64(at, round->own.results);
+	if (node)
+		peers_send(node, message, sizeof(message));
+	else
+		peers_broadcast(message, sizeof(message));
+}
+
+void vote_cast(uint64_t token, const struct digests *digests)
+{
+	poll.last = (poll.last + 1) % ROUNDS;
+	poll.round[poll.last] = (struct round){ .token = token, .slot = run.slot, .own = *digests };
+	send_vote(&poll.round[poll.last], 0);
+}
+
+void vote_repeat(void)
+{
+	struct round *round = &poll.round[poll.last];
+
+	if (round->token && !round->confirmed && round->repeats++ < REPEATS)
+		send_vote(round, 0);
+}
+
+void vote_forget(void)
+{
+	memset(poll.round, 0, sizeof(poll.round));
+}
+
+static void alert(struct round *round, const struct vote *vote)
+{
+	int64_t now = clock_steady_ms();
+
+	snprintf(report.text, sizeof(report.text), "%s from those of node %u at slot %llu",
+		 vote->digests.data == round->own.data ? "results differ" : "keys differ",
+		 vote->node, (unsigned long long)round->slot);
+	report.disputed += !round->disputed;
+	round->disputed = true;
+	if (report.alert_ms && now - report.alert_ms < ALERT_MS)
+		return;
+	report.alert_ms = now;
+	redis.log(NULL, "warning", "paxos: divergence: this host's %s", report.text);
+}
+
+/* A vote that lacks results may agree with both sides, and then counts for this host. */
+static bool supports(const struct digests *vote, const struct digests *digests,
+		     const struct digests *own)
+{
+	return agree(vote, digests) && !agree(vote, own);
+}
+
+static bool is_trusted(uint16_t node)
+{
+	for (unsigned int i = 0; i < poll.trusted_count; i++)
+		if (poll.trusted[i] == node)
+			return true;
+	return false;
+}
+
+static void replace(uint64_t slot)
+{
+	report.repairs++;
+	vote_forget();
+	away_replace("this host's data has diverged", slot, is_trusted);
+}
+
+static void repair(const struct round *round, const struct digests *majority)
+{
+	poll.trusted_count = 0;
+	for (unsigned int i = 0; i < round->votes; i++)
+		if (supports(&round->vote[i].digests, majority, &round->own))
+			poll.trusted[poll.trusted_count++] = round->vote[i].node;
+	redis.log(NULL, "warning",
+		  "paxos: divergence: this host differs from the majority at slot %llu; replacing its data",
+		  (unsigned long long)round->slot);
+	replace(round->slot);
+}
+
+static void judge(struct round *round, const struct vote *latest)
+{
+	unsigned int with = 1, against = 0;
+	struct log_status status;
+
+	if (log_status(&status))
+		return;
+	for (unsigned int i = 0; i < round->votes; i++) {
+		with += agree(&round->vote[i].digests, &round->own);
+		against += supports(&round->vote[i].digests, &latest->digests, &round->own);
+	}
+	if (against > status.voters / 2 && against > with) {
+		repair(round, &latest->digests);
+	} else if (with > status.voters / 2 && with > 1 && !round->confirmed) {
+		round->confirmed = true;
+		report.confirmed++;
+		if (report.confirmed_slot < round->slot)
+			report.confirmed_slot = round->slot;
+	}
+}
+
+static void take_vote(struct round *round, const struct vote *vote)
+{
+	for (unsigned int i = 0; i < round->votes; i++)
+		if (round->vote[i].node == vote->node)
+			return;
+	if (round->votes == PAXOS_NODES_MAX)
+		return;
+	round->vote[round->votes++] = *vote;
+	if (!agree(&vote->digests, &round->own))
+		alert(round, vote);
+	judge(round, vote);
+}
+
+static void on_vote(uint16_t node, const void *message, size_t size)
+{
+	struct reader reader = { .at = message, .left = size };
+	struct vote vote = { .node = node };
+	uint32_t version, flags;
+	uint64_t token;
+
+	read_u32(&reader);
+	version = read_u32(&reader);
+	flags = read_u32(&reader);
+	token = read_u64(&reader);
+	vote.digests.data = read_u64(&reader);
+	vote.digests.results = read_u64(&reader);
+	vote.digests.has_results = flags & FLAG_RESULTS;
+	if (reader.bad || !token || version != (uint32_t)redis.server_version())
+		return;
+	for (struct round *round = poll.round; round < poll.round + ROUNDS; round++) {
+		if (round->token != token)
+			continue;
+		if (flags & FLAG_ASKS)
+			send_vote(round, node);
+		take_vote(round, &vote);
+		return;
+	}
+}
+
+/* PAXOS.RESYNC NODE: the administrator decides where there is no majority. */
+static int resync(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	struct log_status status;
+	bool member = false;
+	long long node = 0;
+
+	if (argc != 2)
+		return redis.wrong_arity(ctx);
+	redis.to_integer(argv[1], &node);
+	log_status(&status);
+	for (unsigned int i = 0; i < status.kernel.peers; i++)
+		member |= status.kernel.peer[i].node == node;
+	if (!member)
+		return redis.answer_error(ctx, "ERR paxos: give the node id of another member");
+	if (!rules_finalized())
+		return redis.answer_error(ctx, "ERR paxos: " RULES_ADVICE);
+	poll.trusted[0] = node;
+	poll.trusted_count = 1;
+	replace(run.slot);
+	return redis.answer_status(ctx, "OK");
+}
+
+void vote_info(struct redis_info *info)
+{
+	redis.info_integer(info, "checks", report.confirmed);
+	redis.info_integer(info, "checked_slot", report.confirmed_slot);
+	redis.info_integer(info, "divergences", report.disputed);
+	redis.info_text(info, "last_divergence", report.text);
+	redis.info_integer(info, "repairs", report.repairs);
+}
+
+int vote_open(struct redis_ctx *ctx)
+{
+	int error = command_create(ctx, "paxos.resync", resync, "admin deny-script", 0);
+	struct command *command = command_named("paxos.resync");
+
+	command->class = COMMAND_OWN;
+	command->admin = true;
+	command->handle = resync;
+	peers_listen(MAGIC, on_vote);
+	return error;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Compares the digests of a check with those of the other hosts. */
+#ifndef PAXOS_REDIS_VOTE_H
+#define PAXOS_REDIS_VOTE_H
+
+#include <stdbool.h>
+
+#include "../server/api.h"
+
+struct digests {
+	uint64_t data;
+	uint64_t results;	/* of the commands since the previous check */
+	bool has_results;
+};
+
+int vote_open(struct redis_ctx *ctx);
+/* This host has executed the check with the random @token in the current slot. */
+void vote_cast(uint64_t token, const struct digests *digests);
+/* Asks again about the last check, if it is undecided. */
+void vote_repeat(void);
+/* The data was replaced, so this host's votes are void. */
+void vote_forget(void);
+void vote_info(struct redis_info *info);
+
+#endif
