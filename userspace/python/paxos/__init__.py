@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: LGPL-2.1-only
+"""Replicated state machines on the log of paxos.ko, through libpaxos(3).
+
+Subclass StateMachine and pass an instance to Replica, or to paxos.aio.Replica under asyncio.
+The guide is /usr/share/doc/paxos/programming.md.
+"""
+
+from ._blocking import Replica
+from ._types import Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
+
+__all__ = ["Error", "Info", "Refused", "Replica", "StateMachine", "Stopped", "UnknownOutcome"]

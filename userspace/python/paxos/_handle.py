@@ -1,0 +1,250 @@
+# SPDX-License-Identifier: LGPL-2.1-only
+"""A libpaxos handle and its requests, independent of how the caller waits."""
+
+import collections
+import ctypes
+import errno
+import itertools
+import math
+import os
+import threading
+import warnings
+import weakref
+from collections.abc import Callable
+from typing import Any
+
+from . import _library
+from ._library import lib
+from ._signals import Deferral
+from ._types import Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
+
+Path = str | os.PathLike[str]
+Bytes = bytes | bytearray | memoryview
+
+# C sees only these numbers, so it holds no reference to a Python object.
+_numbers = itertools.count(1)
+_handles: "weakref.WeakValueDictionary[int, Handle]" = weakref.WeakValueDictionary()
+
+
+class Request:
+    """A call of a libpaxos function that takes a handle, the arguments and a request pointer."""
+
+    def __init__(self, function: Callable[..., int], *arguments: object) -> None:
+        self.number = next(_numbers)
+        self.function = function
+        self.arguments = arguments
+        self.finished = False
+        self.result: Any = None
+        self.error: Error | None = None
+        self.notify: Callable[[], object] | None = None
+
+    @classmethod
+    def submit(cls, value: Bytes) -> "Request":
+        data = value if isinstance(value, bytes) else memoryview(value).tobytes()
+        return cls(lib.paxos_submit, data, len(data))
+
+    def finish(self, error: Error | None, cause: BaseException | None = None) -> None:
+        self.finished, self.error = True, error
+        if error:
+            error.__cause__ = cause
+        if self.notify:
+            self.notify()
+
+    def outcome(self) -> Any:
+        try:
+            if self.error:
+                raise self.error
+            return self.result
+        finally:
+            self.error = None       # its traceback refers to this request
+
+
+class Handle:
+    def __init__(self, group: str, machine: StateMachine[Any], directory: Path | None,
+                 timeout: float) -> None:
+        self._pointer = ctypes.c_void_p()
+        self._lock = threading.RLock()
+        self._machine = machine
+        self._waiting: collections.OrderedDict[int, Request] = collections.OrderedDict()
+        self._pending: dict[int, Request] = {}
+        self._deferral: Deferral | None = None      # set during paxos_process()
+        self._exception: BaseException | None = None        # no callback runs after one
+        self._stop_reason = (errno.EBADF, "the replica is closed")
+        self.before_close: Callable[[], object] | None = None
+
+        _check_arguments(group, machine, directory, timeout)
+        number = next(_numbers)
+        _handles[number] = self
+        options = _library.Options(
+            size=ctypes.sizeof(_library.Options), group=group.encode(), user=number, apply=_apply,
+            done=_done, timeout_ms=math.ceil(timeout * 1000))
+        if directory is not None:
+            options.directory = os.fsencode(directory)
+            options.save, options.restore = _save, _restore
+        if status := lib.paxos_open(self._pointer, options):
+            error = Error(-status, self._message())
+            self.close()
+            raise error
+
+    def __del__(self) -> None:
+        if self._pointer:
+            self.close()
+            warnings.warn("unclosed paxos replica", ResourceWarning)
+
+    def close(self) -> None:
+        with self._lock:
+            self.check_outside_callback()
+            if not self._pointer:
+                return
+            if self.before_close:
+                self.before_close()
+            pointer, self._pointer, self.before_close = self._pointer, ctypes.c_void_p(), None
+            lib.paxos_close(pointer)
+            for requests, kind in (self._pending, UnknownOutcome), (self._waiting, Refused):
+                while requests:
+                    requests.popitem()[1].finish(kind(errno.ECANCELED, self._stop_reason[1]),
+                                                 self._exception)
+
+    def check_open(self) -> None:
+        if not self._pointer:
+            raise Stopped(*self._stop_reason) from self._exception
+
+    def check_outside_callback(self) -> None:
+        with self._lock:
+            if self._deferral:
+                raise RuntimeError("apply(), save() and restore() may call only info()")
+
+    def fileno(self) -> int:
+        return self._query(lib.paxos_fd)
+
+    def info(self) -> Info:
+        info = _library.Info(size=ctypes.sizeof(_library.Info))
+        self._query(lib.paxos_info, info)
+        return Info(info.applied, info.chosen, info.saved, info.skipped, info.node, info.leader,
+                    info.ready, info.reason.decode(errors="replace"))
+
+    def start(self, request: Request) -> None:
+        """Start the request, or queue it until the library has room."""
+        with self._lock:
+            self.check_outside_callback()
+            self.check_open()
+            self._waiting[request.number] = request
+            self._start_waiting()
+
+    def forget(self, request: Request) -> None:
+        """Drop the request. If it has started, it may still take effect."""
+        with self._lock:
+            self._waiting.pop(request.number, None)
+            self._pending.pop(request.number, None)
+
+    def process(self, timeout_ms: int) -> None:
+        """Run the library. If that fails, close the handle; check_open() then raises the cause."""
+        with self._lock:
+            self.check_outside_callback()
+            self.check_open()
+            deferral = Deferral()
+            deferral.run(lambda: self._process(deferral, timeout_ms))
+            if self._exception and not isinstance(self._exception, Exception):
+                raise self._exception       # KeyboardInterrupt or SystemExit
+
+    def _process(self, deferral: Deferral, timeout_ms: int) -> None:
+        self._deferral = deferral
+        try:
+            status = lib.paxos_process(self._pointer, timeout_ms)
+        finally:
+            self._deferral = None
+        if self._exception:
+            self._stop_reason = (errno.ECANCELED, f"the state machine raised {self._exception!r}")
+            self.close()
+        elif status:
+            self._stop_reason = (-status, self._message())
+            self.close()
+        else:
+            self._start_waiting()
+
+    def _start_waiting(self) -> None:
+        while self._waiting:
+            # Recorded first, so that an interrupt cannot make a request start twice.
+            number, request = self._waiting.popitem(last=False)
+            self._pending[number] = request
+            status = request.function(self._pointer, *request.arguments, number)
+            if status:
+                del self._pending[number]
+            if status == -errno.EAGAIN:
+                self._waiting[number] = request
+                self._waiting.move_to_end(number, last=False)
+                return
+            if status:
+                request.finish(Refused(-status, self._message()))
+
+    def _query(self, function: Callable[..., int], *arguments: object) -> int:
+        with self._lock:
+            self.check_open()
+            if (status := function(self._pointer, *arguments)) < 0:
+                raise Error(-status, self._message())
+            return status
+
+    def _message(self) -> str:
+        return str(lib.paxos_error(self._pointer), errors="replace")
+
+    def callback(self, method: Callable[..., int | None], *arguments: object) -> int:
+        """Run a method for the library. No exception may escape, because ctypes discards it."""
+        if not self._exception:
+            try:
+                return method(self, *arguments) or 0
+            except BaseException as exception:
+                self._exception = exception
+        return -errno.ECANCELED
+
+    def _call_machine(self, method: Callable[[Any], object], argument: object) -> object:
+        assert self._deferral
+        return self._deferral.interruptible(lambda: method(argument))
+
+    def on_apply(self, address: int, length: int, number: int) -> None:
+        result = self._call_machine(self._machine.apply, ctypes.string_at(address, length))
+        if request := self._pending.get(number):
+            request.result = result
+
+    def on_save(self, fd: int) -> int:
+        try:
+            with open(fd, "wb", closefd=False) as file:
+                self._call_machine(self._machine.save, file)
+        except Exception as exception:      # the state is intact, and the library tries again
+            import logging                  # slow to import, and rarely needed
+            logging.getLogger("paxos").exception("cannot save a snapshot")
+            number = exception.errno if isinstance(exception, OSError) else None
+            return -number if number in errno.errorcode and number else -errno.EIO
+        return 0
+
+    def on_restore(self, fd: int) -> None:
+        with open(fd, "rb", closefd=False) as file:
+            self._call_machine(self._machine.restore, file)
+
+    def on_done(self, number: int, status: int, message: bytes) -> None:
+        if request := self._pending.pop(number, None):
+            kind = UnknownOutcome if status == -errno.ETIMEDOUT else Refused
+            request.finish(kind(-status, message.decode(errors="replace")) if status else None)
+
+
+def _check_arguments(group: str, machine: StateMachine[Any], directory: Path | None,
+                     timeout: float) -> None:
+    if not isinstance(group, str) or not isinstance(machine, StateMachine):
+        raise TypeError("expected a group name and an instance of paxos.StateMachine")
+    if "\0" in group or (directory is not None and b"\0" in os.fsencode(directory)):
+        raise ValueError("embedded null byte")
+    if not 0 < timeout <= 3600:
+        raise ValueError("timeout must be positive and at most 3600 seconds")
+    kind = type(machine)
+    if directory is not None and (kind.save is StateMachine.save or
+                                  kind.restore is StateMachine.restore):
+        raise TypeError(f"{kind.__name__} must define save() and restore() to use a directory")
+
+
+def _trampoline(method: Callable[..., int | None]) -> Callable[..., int]:
+    return lambda user, *arguments: _handles[user].callback(method, *arguments)
+
+
+_apply = _library.Apply(_trampoline(Handle.on_apply))
+_save = _library.Transfer(_trampoline(Handle.on_save))
+_restore = _library.Transfer(_trampoline(Handle.on_restore))
+_done = _library.Done(_trampoline(Handle.on_done))

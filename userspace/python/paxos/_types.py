@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: LGPL-2.1-only
+"""The public types that the blocking and asyncio interfaces share."""
+
+import abc
+from typing import BinaryIO, Generic, NamedTuple, TypeVar
+
+Result = TypeVar("Result")
+
+
+class Error(OSError):
+    """Base class of all errors. It is raised itself if a replica cannot be opened."""
+
+    def __str__(self) -> str:
+        return self.strerror or super().__str__()
+
+
+class Refused(Error):
+    """The request had no effect and never will."""
+
+
+class UnknownOutcome(Error):
+    """The request may have taken effect, or may take effect later, at most once."""
+
+
+class Stopped(Error):
+    """The replica was closed or has failed, and its state is no longer updated."""
+
+
+class StateMachine(abc.ABC, Generic[Result]):
+    """The replicated state. The type parameter is the return type of apply()."""
+
+    @abc.abstractmethod
+    def apply(self, value: bytes) -> Result:
+        """Change the state deterministically, and return the submitter's result.
+
+        An exception stops the replica, because the state may be half updated. To reject a value,
+        return a result that says so.
+        """
+
+    def save(self, file: BinaryIO) -> None:
+        """Write the state, starting at the file's current position. Required with a directory."""
+        raise NotImplementedError
+
+    def restore(self, file: BinaryIO) -> None:
+        """Replace all state with the rest of the file. An exception stops the replica."""
+        raise NotImplementedError
+
+
+class Info(NamedTuple):
+    """The progress and readiness of a replica; see paxos_info(3)."""
+
+    applied: int
+    chosen: int
+    saved: int
+    skipped: int
+    node: int
+    leader: int
+    ready: bool
+    reason: str
