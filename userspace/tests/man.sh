@@ -126,6 +126,28 @@ words_are_there() {
 	[ -n "$word" ]
 }
 
+# One line for each function, without any spaces.
+prototypes_of_header() {
+	grep '^[a-z].*[ *]paxos_[a-z_]*(' ../include/libpaxos.h | tr -d ' ;' | sort
+}
+
+prototypes_of_manual() {
+	awk '/^\.Ft / { type = substr($0, 5) }
+	     /^\.Fn / && type { sub(/ "/, "("); gsub(/" "/, ","); print type substr($0, 5) ")"; type = "" }
+	' man/*.3 | tr -d ' "' | sort
+}
+
+# Each error that the state machine can report, except the internal EINPROGRESS.
+library_errors_are_there() {
+	local name names
+	names=$(grep -ho -- '-E[A-Z0-9]*\b' lib/machine/{api,import,process,recovery,replica,save}.c |
+		grep -v EINPROGRESS | sort -u)
+	for name in $names; do
+		grep -qE "Er (\\\\-)?${name#-}\b" man/*.3 || { echo "${name#-} is in no page"; return 1; }
+	done
+	[ -n "$name" ]
+}
+
 for page in man/* redis/*.7; do
 	ok "${page##*/}: mandoc -T lint" mandoc_is_clean "$page"
 	ok "${page##*/}: man --warnings" groff_is_clean "$page"
@@ -140,6 +162,9 @@ ok "the example there is a file that is right" the_example_is_right
 ok "the limits in paxos(4) are those of the header" limits_are_true
 ok "all of them are there" limits_are_there
 ok "the words of redis-server's module are in paxos-redis(7)" words_are_there
+ok "the prototypes in section 3 are those of libpaxos.h" \
+	is "$(prototypes_of_header)" prototypes_of_manual
+ok "the errors of libpaxos are in section 3" library_errors_are_there
 ok "tracepoints in paxos(4) are those of the module" \
 	is "$(tracepoints)" eval 'sed -n "s/^\.It Sy //p" man/paxos.4 | sort'
 finish
