@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make                  build the module (for KERNELDIR) and the tools
+# make                  build the module (for KERNELDIR), and the tools with libpaxos
 # make modules, tools   build only one of them
 # make install          install both; make uninstall removes them
 # make dkms-install     install the module through DKMS; make dkms-remove removes it
-# make deb OUT=build    build the packages paxos-dkms, paxos-tools and paxos-redis
+# make deb OUT=build    build the Debian packages
 # make clean            remove build products
 #
 # make demo             run three virtual hosts through a leader failure
@@ -36,11 +36,14 @@ VERSION := $(shell sed -n 's/^\#define PAXOS_VERSION "\(.*\)"/\1/p' include/paxo
 # What the module is built from, and what the tools and the packages are. What builds leave
 # behind in the tree is not among it.
 module_sources = Kbuild $(shell find kmod include -name '*.[ch]' ! -name '*.mod.c' ! -name libpaxos.h)
-sources = $(module_sources) Makefile README.md include/libpaxos.h $(wildcard $(addprefix userspace/, \
+sources = $(module_sources) Makefile README.md include/libpaxos.h include/netlink/paxos.yaml \
+	$(wildcard $(addprefix userspace/, \
 	Makefile lib/Makefile lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
 	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] man/*.[1-9] completion/* systemd/*.in \
 	bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch7] redis/*/*.[ch] redis/*.conf \
-	docs/*.md packaging/dkms.conf))
+	python/paxos/*.py python/paxos/py.typed examples/Makefile examples/*.c examples/*.py \
+	examples/module/Makefile examples/module/Kbuild examples/module/paxos_tail.c \
+	docs/*.md packaging/dkms.conf packaging/install-devel))
 
 all: modules tools
 
@@ -61,9 +64,13 @@ tools:
 unsigned = $(shell grep -qs 'SIG_KEY="output/signing_key.pem"' $(KERNELDIR)/.config && \
 	[ ! -e $(KERNELDIR)/output/signing_key.pem ] && echo CONFIG_MODULE_SIG_ALL=)
 
+# For building other modules against paxos.ko.
+devel = $(DESTDIR)/lib/modules/$(RELEASE)/paxos-devel
+
 # Headers have no System.map, without which modules_install leaves depmod to us.
 install: all
 	$(MAKE) -C $(KERNELDIR) M=$(CURDIR) INSTALL_MOD_PATH=$(DESTDIR) $(unsigned) modules_install
+	userspace/packaging/install-devel $(devel)
 	$(if $(DESTDIR),,depmod $(RELEASE))
 	@[ -n "$(DESTDIR)" ] || [ "$(RELEASE)" = "$$(uname -r)" ] || \
 		echo "paxos.ko was built for kernel $(RELEASE), but $$(uname -r) is running." \
@@ -72,6 +79,7 @@ install: all
 
 uninstall: headers
 	rm -f $(addsuffix /paxos.ko*,$(addprefix $(DESTDIR)/lib/modules/$(RELEASE)/,extra updates))
+	rm -rf $(devel)
 	$(if $(DESTDIR),,depmod $(RELEASE))
 	$(MAKE) -C userspace uninstall DESTDIR=$(DESTDIR) prefix=$(prefix)
 
@@ -82,6 +90,7 @@ dkms-source:
 	done
 	sed 's/#MODULE_VERSION#/$(VERSION)/' userspace/packaging/dkms.conf \
 		>$(DESTDIR)/usr/src/paxos-$(VERSION)/dkms.conf
+	install -m 0755 userspace/packaging/install-devel $(DESTDIR)/usr/src/paxos-$(VERSION)
 
 dkms-install: headers
 	userspace/packaging/dkms install $(VERSION) $(KERNELDIR) $(RELEASE)

@@ -2,13 +2,14 @@
 #
 # make [all]	build libpaxos, paxosctl/paxosctl and redis/paxos.so; Redis itself is not needed
 # make check	unit tests, TAP
-# make install	DESTDIR= prefix=/usr/local: the tool, its manual and completion, a systemd unit,
-#		the header for programs; make uninstall, with the same, takes that away
+# make install	DESTDIR= prefix=/usr/local: install everything except the Redis module
+# make uninstall	with the same variables: remove it
 # make clean
 
 prefix ?= /usr/local
 bindir ?= $(prefix)/bin
 sbindir ?= $(prefix)/sbin
+libdir ?= $(prefix)/lib
 includedir ?= $(prefix)/include
 datadir ?= $(prefix)/share
 mandir ?= $(datadir)/man
@@ -16,6 +17,10 @@ docdir ?= $(datadir)/doc/paxos
 sysconfdir ?= /etc
 unitdir ?= $(prefix)/lib/systemd/system
 zshdir ?= $(datadir)/zsh/site-functions
+# Debian's Python searches python3/ under /usr, but python3.X/ under /usr/local.
+python_minor = $(shell python3 -c 'import sys; print(f".{sys.version_info.minor}")' 2>/dev/null)
+pythondir ?= $(prefix)/lib/python3$(if $(filter /usr,$(prefix)),,$(python_minor))/dist-packages
+LDCONFIG ?= /sbin/ldconfig
 
 # A default of make's own, so that CC from the environment or command line wins.
 ifeq ($(origin CC),default)
@@ -43,7 +48,7 @@ objects := $(sources:.c=.o) $(core) $(library)
 tests := $(patsubst %.c,%,$(wildcard tests/test_*.c))
 
 .SECONDARY:
-.PHONY: all lib redis check install uninstall clean FORCE
+.PHONY: all lib redis check install install-library uninstall clean FORCE
 
 all: $(tool) lib redis
 
@@ -126,8 +131,23 @@ check: $(tool) lib $(tests)
 completions = bash:$(datadir)/bash-completion/completions/paxosctl zsh:$(zshdir)/_paxosctl \
 	fish:$(datadir)/fish/vendor_completions.d/paxosctl.fish
 
+examples := Makefile $(notdir $(wildcard examples/*.c examples/*.py)) \
+	module/Makefile module/Kbuild module/paxos_tail.c
+update_cache = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(LDCONFIG))
+
+install-library: lib
+	$(MAKE) -C lib install DESTDIR=$(DESTDIR) prefix=$(prefix) libdir=$(libdir) \
+		includedir=$(includedir)
+	$(update_cache)
+	install -D -m 0644 -t $(DESTDIR)$(pythondir)/paxos python/paxos/*.py python/paxos/py.typed
+	install -D -m 0644 ../include/netlink/paxos.yaml $(DESTDIR)$(datadir)/paxos/paxos.yaml
+	for file in $(examples); do \
+		case $$file in *.py) mode=0755 ;; *) mode=0644 ;; esac; \
+		install -D -m $$mode examples/$$file $(DESTDIR)$(docdir)/examples/$$file || exit; \
+	done
+
 # Members of a group's gid have no sbin in their PATH. Where both are one folder, there it is.
-install: $(tool) | build
+install: $(tool) install-library | build
 	install -D -m 0755 $(tool) $(DESTDIR)$(sbindir)/paxosctl
 	install -d -m 0755 $(DESTDIR)$(bindir)
 	[ $(DESTDIR)$(bindir) -ef $(DESTDIR)$(sbindir) ] || \
@@ -135,6 +155,12 @@ install: $(tool) | build
 	install -D -m 0644 ../include/uapi/linux/paxos.h $(DESTDIR)$(includedir)/linux/paxos.h
 	for page in man/*; do \
 		install -D -m 0644 $$page $(DESTDIR)$(mandir)/man$${page##*.}/$${page#man/} || exit; \
+	done
+	for page in man/*.3; do \
+		for name in $$(sed -n '/^\.Sh NAME/,/^\.Nd/s/^\.Nm \([a-z_]*\).*/\1.3/p' $$page); do \
+			[ -e man/$$name ] || \
+				ln -sf $${page#man/} $(DESTDIR)$(mandir)/man3/$$name || exit; \
+		done; \
 	done
 	for at in $(completions); do \
 		$(tool) completion $${at%%:*} >build/completion && \
@@ -154,8 +180,10 @@ uninstall:
 	$(MAKE) -s install DESTDIR=$(abspath build/installed)
 	cd build/installed && find . ! -type d -exec sh -c 'cd "$$0/" && rm -f "$$@"' \
 		"$(abspath $(DESTDIR))" {} +
-	rm -rf build/installed
-	for folder in $(docdir)/bpftrace $(docdir)/grafana $(docdir) $(sysconfdir)/paxos; do \
+	rm -rf build/installed $(DESTDIR)$(pythondir)/paxos/__pycache__
+	$(update_cache)
+	for folder in $(addprefix $(docdir)/,bpftrace grafana examples/module examples) $(docdir) \
+		$(pythondir)/paxos $(datadir)/paxos $(sysconfdir)/paxos; do \
 		[ ! -d $(DESTDIR)$$folder ] || \
 			rmdir --ignore-fail-on-non-empty $(DESTDIR)$$folder || exit; \
 	done

@@ -22,7 +22,7 @@ declare -A packages=(
 
 	# make demo: guests
 	[lab]="qemu-system-x86 kmod busybox-static bash-static iproute2 nftables dmsetup cpio xz-utils zstd python3
-		 redis-tools"
+		 redis-tools e2fsprogs"
 
 	# make check: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[check]="git linux-source-6.1 flex bison bc lz4 libelf-dev libssl-dev

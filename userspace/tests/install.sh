@@ -9,8 +9,29 @@ trap 'rm -rf "$work"' EXIT
 
 staged() { (cd "$work/staged" && find . ! -type d | sort); }
 
+version=$(sed -n 's/^#define PAXOS_VERSION "\(.*\)"/\1/p' ../include/paxos/version.h)
+
+# Where Debian's Python looks for modules.
+python_directory() { # prefix
+	/usr/bin/python3 -c 'import site; print(*site.getsitepackages(), sep="\n")' |
+		grep -m 1 "^$1/lib/"
+}
+
 wanted() { # prefix
 	sort <<-EOF
+		.$1/include/libpaxos.h
+		.$1/lib/libpaxos.so
+		.$1/lib/libpaxos.so.0
+		.$1/lib/libpaxos.so.$version
+		.$1/lib/pkgconfig/libpaxos.pc
+		$(printf '%s\n' python/paxos/*.py python/paxos/py.typed |
+			sed "s,^python,.$(python_directory "$1"),")
+		$(printf '%s\n' examples/{Makefile,*.c,*.py,module/{Makefile,Kbuild,paxos_tail.c}} |
+			sed "s,^,.$1/share/doc/paxos/,")
+		.$1/share/man/man3/libpaxos.3
+		$(sed -n "s,^[a-z].*[ *]\(paxos_[a-z_]*\)(.*,.$1/share/man/man3/\1.3,p" \
+			../include/libpaxos.h)
+		.$1/share/paxos/paxos.yaml
 		.$1/bin/paxosctl
 		.$1/include/linux/paxos.h
 		.$1/lib/systemd/system/paxos@.service
@@ -57,6 +78,20 @@ header_is_enough() { # prefix
 		$(pkg-config --cflags libnl-genl-3.0)
 }
 
+examples_build() { # prefix
+	local root=$work/staged$1
+	cp -r "$root/share/doc/paxos/examples" "$work/" &&
+		PKG_CONFIG_SYSROOT_DIR=$work/staged PKG_CONFIG_LIBDIR=$root/lib/pkgconfig \
+			make -s -C "$work/examples" CFLAGS="-Wall -Werror" &&
+		LD_LIBRARY_PATH=$root/lib refuses 1 "usage: counter" "$work/examples/counter"
+}
+
+# This also leaves the __pycache__ that uninstall must remove.
+binding_loads() { # prefix
+	LD_LIBRARY_PATH=$work/staged$1/lib PYTHONPATH=$work/staged$(python_directory "$1") \
+		PYTHONDONTWRITEBYTECODE='' python3 -c 'import paxos.aio'
+}
+
 # Others' files in the same folders stay.
 taken_away() { # prefix
 	touch "$work/staged$1/bin/other" "$work/staged/etc/paxos/kv.conf"
@@ -72,7 +107,10 @@ names_the_tool() { # prefix
 		is 3 grep -c "^Exec[A-Z][a-z]*=-\?$1/sbin/paxosctl " "$work/staged$1/$unit"
 }
 
-in_place() { make -s install prefix="$work/here" sysconfdir="$work/here/etc"; }
+in_place() {
+	make -s install prefix="$work/here" sysconfdir="$work/here/etc" \
+		LDCONFIG="touch $work/ldconfig" && { [ "$(id -u)" != 0 ] || [ -e "$work/ldconfig" ]; }
+}
 
 # All that it says is an error.
 unit_is_clean() {
@@ -94,8 +132,6 @@ commands_are_right() {
 
 # The header's: the module has it by its preprocessor, dkms.conf from the Makefile.
 version_is_one() {
-	local version
-	version=$(sed -n 's/^#define PAXOS_VERSION "\(.*\)"/\1/p' ../include/paxos/version.h)
 	is "$version" sed -n '1s/^paxos (\(.*\)) .*/\1/p' packaging/debian/changelog &&
 		is "$version" eval 'paxosctl/paxosctl --version | cut -d " " -f 2' &&
 		is "$version" make -s -C .. --eval 'version: ; @echo $(VERSION)' version
@@ -106,6 +142,8 @@ ok "staged, for a package" stage /usr
 ok "the unit names the tool there" names_the_tool /usr
 ok "members of a group's gid find the tool" tool_is_found /usr
 ok "programs find the header" header_is_enough /usr
+ok "the installed examples build" examples_build /usr
+ok "the Python binding loads" binding_loads /usr
 ok "make uninstall" taken_away /usr
 ok "staged, where make puts it by itself" stage /usr/local
 ok "the unit names the tool there" names_the_tool /usr/local
