@@ -4,6 +4,7 @@
 # Cache one of Debian's servers with its test suite, and print the directory.
 #
 #	server.sh redis		the installed Redis
+#	server.sh conf		only the redis.conf of Debian's package redis-server
 #	server.sh redis-trixie, valkey-trixie
 #				Debian 13's servers, from a chroot (../lab/chroot.sh)
 #
@@ -36,6 +37,13 @@ make_installed() { # final
 	ln -s /usr/bin/redis-check-rdb "$work/out/src/redis-server"
 }
 
+make_conf() { # final
+	(cd "$work" && apt-get -qq -o APT::Sandbox::User=root download redis-server) ||
+		die "cannot fetch the package redis-server"
+	mkdir -p "$work/out"
+	dpkg-deb --fsys-tarfile "$work"/*.deb | tar -xO ./etc/redis/redis.conf >"$work/out/redis.conf"
+}
+
 # With that release's own libraries.
 make_of() { # final release package chroot
 	local name program
@@ -56,6 +64,8 @@ case "${1-}" in
 redis)
 	version=$(dpkg-query -W -f '${Version}' redis-tools) || die "run tests/lab/install.sh check"
 	cached "redis-$version" make_installed ;;
+conf)
+	cached redis-conf make_conf ;;
 redis-trixie | valkey-trixie)
 	package=${1%-trixie}
 	chroot=$("$lab/chroot.sh" trixie "$package-tools")

@@ -30,6 +30,7 @@
 
 #define HOSTS 3
 #define ANSWERS_MAX 64
+#define CHUNK_BYTES 16384	/* or more */
 #define CLAIM_NAME "redis"
 
 /* A slot, and the file offset at which the next one begins. */
@@ -56,6 +57,7 @@ struct link {
 	struct position read;	/* the last entry that was learned */
 	bool reading;		/* @read is valid */
 	uint32_t tickets;
+	uint64_t chunks;	/* long messages sent */
 	unsigned int answers;
 	struct answer answer[ANSWERS_MAX];
 };
@@ -454,6 +456,14 @@ int link_listen(struct link *link, const char *channel)
 	return 0;
 }
 
+static bool is_over_budget(struct link *link, size_t size)
+{
+	char name[16];
+
+	snprintf(name, sizeof(name), "chunks%u", link->node);
+	return size >= CHUNK_BYTES && exists(link, name) && link->chunks++ >= number_in(link, name);
+}
+
 int link_send(struct link *link, const char *channel, uint16_t node, const void *data, size_t size)
 {
 	struct sockaddr_un address = channel_address(link, node);
@@ -467,7 +477,8 @@ int link_send(struct link *link, const char *channel, uint16_t node, const void 
 	};
 
 	(void)channel;
-	if (!link->listening || is_cut(link, link->node) || is_cut(link, node))
+	if (!link->listening || is_cut(link, link->node) || is_cut(link, node) ||
+	    is_over_budget(link, size))
 		return 0;
 	return sendmsg(link->channel, &message, 0) < 0 ? -errno : 0;
 }

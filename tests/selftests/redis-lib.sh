@@ -94,6 +94,8 @@ redis_logged() { # node text
 	comes_true 30 grep -F "$2" "/tmp/redis$1/log" || { redis_log "$1"; return 1; }
 }
 
+fetched_by_channel() { grep "loaded a peer's snapshot .* from node [0-9]*$" "/tmp/redis$1/log"; } # node
+
 counts() { # node increments result
 	is "$3" eval "at $1 timeout 30 redis-cli -r $2 incr n | tail -n 1" || { redis_log "$1"; return 1; }
 }

@@ -14,8 +14,8 @@ swaps_redis_module() {
 }
 
 exchanges_snapshots() {
-	px 2 trim kv 10 && serve 2 && has_count 2 25 && kill_server 1 &&
-		px 3 trim kv 10 && serve_released 3 && has_count 3 25
+	px 2 trim kv 10 && serve 2 && has_count 2 25 && redis_logged 2 "by SYNC" &&
+		kill_server 1 && px 3 trim kv 10 && serve_released 3 && has_count 3 25
 }
 
 refuses_released_backup() {
@@ -36,6 +36,10 @@ saves_when_overtaken() {
 		serve 1 && has_count 1 20
 }
 
+fetches_without_channels() {
+	serve 2 && has_count 2 20 && redis_logged 2 "by SYNC" && kill_server 2
+}
+
 swaps_kernel_module() { # module count claimed
 	stop_cluster 3 && rmmod paxos && insmod "$1" && start_cluster 3 && has_count 1 "$2" &&
 		counts 1 1 $(($2 + 1)) && is "$3" about 1 claimed
@@ -50,6 +54,7 @@ begin_redis "the kernel module of version 0.1.0"
 options="$options --retain 1000"
 ok "the server runs without a claim and warns about retain" warns_of_retain
 ok "it saves when retain has passed its snapshot" saves_when_overtaken
+ok "a second server fetches a snapshot with SYNC" fetches_without_channels
 ok "it claims the log after an upgrade" swaps_kernel_module /paxos.ko 20 1
 ok "it keeps serving after a rollback" swaps_kernel_module /released/paxos.ko 21 0
 ok "and after a second upgrade" swaps_kernel_module /paxos.ko 22 1

@@ -17,7 +17,7 @@ goes_on_from_snapshot() {
 lost_disk() {
 	saved 1 && saved 2 && is OK rc 1 set since 2 && kill_server 2 && rm -r /tmp/redis2 && serve 2 &&
 		comes_true 60 says 2 rc 2 get since &&
-		grep "loaded a peer's snapshot" /tmp/redis2/log && same_data
+		fetched_by_channel 2 && same_data
 }
 
 # What it lacks the others trimmed meanwhile.
@@ -30,7 +30,7 @@ away_too_long() {
 		is OK rc 1 set since 3 && saved 1 && saved 2 || status=$?
 	plug_in 3
 	[ $status = 0 ] && comes_true 60 says 3 rc 3 get since &&
-		grep "loaded a peer's snapshot" /tmp/redis3/log && is_well 3 && same_data
+		fetched_by_channel 3 && is_well 3 && same_data
 }
 
 # With no points to save at, and more to be kept than the disk holds.  That is 576 of these values.

@@ -164,6 +164,8 @@ static void put_back(void)
 		redis.log(NULL, "warning",
 			  "paxos: this server cannot load the peer's snapshot, and keeps its own");
 	snapshot_sync_directory();
+	/* Redis may be exiting with status 0, after its own check of the file. */
+	_exit(1);
 }
 
 static void load(const struct incoming *fetched)

@@ -24,7 +24,7 @@
 #include "snapshot.h"
 
 #define SYNC_FILE "sync.rdb"
-#define SILENCE_US 2500000	/* on the channel, before each attempt with SYNC */
+#define SILENCE_US 1250000	/* for each peer: the receiver asks all of them before a SYNC */
 #define RETRY_US 1000000
 
 /* There is one thread at a time.  Its result may arrive when it is no longer wanted. */
@@ -48,7 +48,7 @@ static struct {
 	struct receiver receiver;
 	struct ipc_status status;
 	uint64_t last;
-	uint64_t sync_us;	/* no SYNC before this time */
+	uint64_t silent_us;	/* nothing has been arriving since then */
 	uint16_t answered[PAXOS_NODES_MAX];	/* on the channel, since the last SYNC */
 	struct incoming result;
 } transfer;
@@ -211,7 +211,7 @@ static bool open_transfer(void)
 	}
 	transfer.open = true;
 	transfer.store.current.bare = true;
-	transfer.sync_us = now_us() + SILENCE_US;
+	transfer.silent_us = now_us();
 	receiver_open(&transfer.receiver, log_session(), &transfer.store, &transfer.status);
 	transfer.receiver.terms.trusted = invalid_trusts;
 	transfer.receiver.terms.inspect = inspect;
@@ -225,6 +225,8 @@ static void receive(void)
 	char name[STORE_TAIL_BYTES];
 
 	transfer.complete = receiver_step(&transfer.receiver, transfer.last);
+	if (transfer.receiver.peer.offered)
+		transfer.silent_us = now_us();
 	if (transfer.receiver.problem[0])
 		report(transfer.receiver.problem, true);
 	if (!transfer.complete)
@@ -278,7 +280,7 @@ static void start_sync(void)
 		break;
 	}
 	memset(transfer.answered, 0, sizeof(transfer.answered));
-	transfer.sync_us = now_us() + SILENCE_US;
+	transfer.silent_us = now_us();
 }
 
 static void finish_sync(void)
@@ -287,7 +289,7 @@ static void finish_sync(void)
 	const char *why = job.problem[0] ? NULL : unusable(&job.rdb);
 
 	job.wanted = false;
-	transfer.sync_us = now_us() + SILENCE_US;
+	transfer.silent_us = now_us();
 	if (job.problem[0]) {
 		snprintf(text, sizeof(text),
 			 "node %u is silent on the group's channel, and SYNC from %s failed: %s",
@@ -326,9 +328,9 @@ const struct incoming *incoming_step(const struct log_status *status, uint64_t f
 		if (status->kernel.version && status->lineage.known)
 			receive();
 		else if (!attempts.problem[0])
-			transfer.sync_us = 0;
-		if (!transfer.complete && !transfer.receiver.peer.offered && !job_running() &&
-		    now_us() >= transfer.sync_us)
+			transfer.silent_us = 0;
+		if (!transfer.complete && !job_running() &&
+		    now_us() - transfer.silent_us >= (uint64_t)status->kernel.peers * SILENCE_US)
 			start_sync();
 	}
 	return transfer.complete ? &transfer.result : NULL;
