@@ -39,6 +39,7 @@ static struct {
 	bool replaying;
 	uint64_t timer;
 	uint64_t wanted;	/* the kernel refused to continue from an earlier slot */
+	uint8_t wanted_log[SOURCE_ID_BYTES];
 	uint64_t install_us;	/* do not ask the kernel again before this time */
 	pid_t loader;		/* this process, while Redis loads a peer's snapshot */
 	char file[PATH_MAX], previous[PATH_MAX];
@@ -75,8 +76,12 @@ static uint64_t larger(uint64_t a, uint64_t b)
 /* The node's log continues data that reaches this slot. */
 static uint64_t needed_slot(const struct log_status *status)
 {
-	return larger(larger(status->first, 1) - 1,
-		      status->needs_snapshot ? larger(status->snapshot, state.wanted) : 0);
+	uint64_t trimmed = larger(status->first, 1) - 1;
+	bool same_log = !memcmp(state.wanted_log, status->lineage.id, SOURCE_ID_BYTES);
+
+	if (!status->needs_snapshot)
+		return trimmed;
+	return larger(larger(trimmed, status->snapshot), same_log ? state.wanted : 0);
 }
 
 /* A snapshot before this slot would make clients see entries a second time. */
@@ -86,7 +91,7 @@ static uint64_t floor_slot(void)
 }
 
 /* Tells the node that the data through @slot is durable here.  True if it has accepted that. */
-static bool tell_node(uint64_t slot)
+static bool tell_node(const struct log_status *status, uint64_t slot)
 {
 	uint64_t wanted = 0;
 	const char *why;
@@ -95,11 +100,11 @@ static bool tell_node(uint64_t slot)
 		return false;
 	why = log_snapshot_installed(slot, &wanted);
 	state.wanted = wanted;
-	if (why) {
-		state.install_us = now_us() + INSTALL_AGAIN_US;
+	memcpy(state.wanted_log, status->lineage.id, SOURCE_ID_BYTES);
+	if (why && !state.install_us)
 		redis.log(call_ctx, "notice", "paxos: the node cannot continue after slot %llu: %s",
 			  (unsigned long long)slot, why);
-	}
+	state.install_us = why ? now_us() + INSTALL_AGAIN_US : 0;
 	return !why;
 }
 
@@ -108,6 +113,7 @@ static void resume(void)
 	incoming_close();
 	state.busy = false;
 	state.wanted = 0;
+	state.install_us = 0;
 	log_follow(run.slot);
 	/* Their slots were executed by another host. */
 	read_all();
@@ -122,7 +128,8 @@ static const char *check_fetched(const struct incoming *fetched, const struct lo
 
 	if (!memcmp(source->cluster, status->cluster, sizeof(status->cluster)))
 		verdict = verify(source, status);
-	if (verdict == VERDICT_FOREIGN || verdict == VERDICT_AHEAD)
+	if (verdict == VERDICT_FOREIGN || verdict == VERDICT_AHEAD ||
+	    (fetched->snap && memcmp(fetched->snap->header.log, status->lineage.id, SOURCE_ID_BYTES)))
 		return "it belongs to a different log";
 	if (last < needed_slot(status) || source->slot < floor_slot())
 		return "it is too old";
@@ -131,7 +138,7 @@ static const char *check_fetched(const struct incoming *fetched, const struct lo
 	 * by skipping ahead.  It has no entries to lose, and the snapshot is verified before use.
 	 */
 	if (!status->lineage.known && status->needs_snapshot) {
-		tell_node(source->slot);
+		tell_node(status, source->slot);
 		return not_yet;
 	}
 	/* A node with a full journal cannot reach the snapshot's slot before the data is here. */
@@ -215,7 +222,7 @@ static void install(const struct incoming *fetched, const struct log_status *sta
 	}
 	/* The peers continue to trim during a long load. */
 	if (fetched->snap && status->needs_snapshot)
-		tell_node(fetched->snap->end.last);
+		tell_node(status, fetched->snap->end.last);
 	load(fetched);
 }
 
@@ -231,7 +238,7 @@ static bool advance(void)
 	needed = needed_slot(&status);
 	if (guard_verified() && source_of_data()->has_id && tail_reach(run.slot) >= needed &&
 	    (!status.needs_snapshot || snapshot_slot() >= needed)) {
-		if (status.needs_snapshot && !tell_node(snapshot_slot()))
+		if (status.needs_snapshot && !tell_node(&status, snapshot_slot()))
 			return false;
 		state.replaying = tail_reach(run.slot) > run.slot;
 		if (state.replaying)
@@ -319,9 +326,17 @@ static void on_message(uint16_t node, const void *data, size_t size)
 		schedule(0);
 }
 
+/* The previous snapshot may be among these files, so they stay until Redis has loaded its own. */
+static void clean_up(struct redis_ctx *ctx, void *user)
+{
+	(void)ctx;
+	(void)user;
+	incoming_close();
+}
+
 void away_open(void)
 {
-	incoming_close();
+	redis.create_timer(call_ctx, 0, clean_up, NULL);
 	invalid_open();
 	loadable_open();
 	peers_listen(TRANSFER_MAGIC, on_message);

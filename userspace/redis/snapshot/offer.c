@@ -84,7 +84,7 @@ static bool open_file(void)
 	if (fstat(snap->fd, &status) || status.st_ino == offer.damaged || !rdb.has_source ||
 	    !rdb.source.has_id || memcmp(rdb.source.id, source_of_data()->id, SOURCE_ID_BYTES) ||
 	    rdb.source.slot < offer.floor || rdb.source.slot + 1 < offer.first ||
-	    rdb.source.slot > run.slot) {
+	    rdb.source.slot < snapshot_slot() || rdb.source.slot > run.slot) {
 		snap_close(snap);
 		return false;
 	}
