@@ -116,42 +116,36 @@ static void add_string(struct index *index, const struct redis_string *string)
 	add(index, text, size);
 }
 
-static void add_keys(struct redis_ctx *ctx, struct index *index)
+static struct redis_reply *read_all(struct redis_ctx *ctx, const struct index *index)
 {
-	struct redis_reply *all = call_plain(ctx, "KEYS", "Ec", "*");
+	if (!index->key)
+		return call_plain(ctx, "KEYS", "Ec", "*");
+	if (index->type == REDIS_KEY_ZSET)
+		return call_plain(ctx, "ZRANGE", "Escc", index->key, "0", "-1");
+	return call_plain(ctx, index->type == REDIS_KEY_SET ? "SMEMBERS" : "HKEYS", "Es",
+			  index->key);
+}
 
-	for (size_t i = 0; i < redis.reply_length(all); i++) {
-		size_t size;
-		const char *text = redis.reply_text(redis.reply_element(all, i), &size);
+/* @all is an array of strings.  The server's parser would take longer than all the rest. */
+static void add_all(struct index *index, struct redis_reply *all)
+{
+	size_t size;
+	const char *at = redis.reply_protocol(all, &size), *end = at + size;
 
-		add(index, text, size);
+	for (at = (char *)memchr(at, '\n', size) + 1; at < end; at += size + 2) {
+		char *digits_end;
+
+		size = strtoul(at + 1, &digits_end, 10);
+		at = digits_end + 2;
+		add(index, at, size);
 	}
-	redis.free_reply(all);
-}
-
-static void add_found(struct redis_key *key, struct redis_string *name, struct redis_string *value,
-		      void *index)
-{
-	(void)key;
-	(void)value;
-	add_string(index, name);
-}
-
-static void add_members(struct redis_ctx *ctx, struct index *index)
-{
-	struct redis_key *key = redis.open_key(ctx, index->key, REDIS_READ);
-	struct redis_cursor *cursor = redis.create_cursor();
-
-	while (redis.scan_key(key, cursor, add_found, index))
-		;
-	redis.free_cursor(cursor);
-	redis.close_key(key);
 }
 
 static struct index *build(struct redis_ctx *ctx, struct redis_string *key,
 			   enum redis_key_type type, size_t count)
 {
 	struct index *index = must(calloc(1, sizeof(*index)));
+	struct redis_reply *all;
 
 	index->database = redis.selected_db(ctx);
 	index->key = key ? redis.string_copy(NULL, key) : NULL;
@@ -160,10 +154,9 @@ static struct index *build(struct redis_ctx *ctx, struct redis_string *key,
 		index->bits++;
 	index->bytes = sizeof(*index->bucket) << index->bits;
 	index->bucket = must(calloc(1, index->bytes));
-	if (key)
-		add_members(ctx, index);
-	else
-		add_keys(ctx, index);
+	all = read_all(ctx, index);
+	add_all(index, all);
+	redis.free_reply(all);
 	return index;
 }
 
