@@ -25,11 +25,15 @@
 #include "clients/keys.h"
 #include "log/log.h"
 #include "log/write.h"
+#include "commands/order.h"
 #include "commands/payload.h"
+#include "commands/review.h"
 #include "clients/pipelines.h"
 #include "log/read.h"
 #include "clients/request.h"
 #include "log/peers.h"
+#include "log/profile.h"
+#include "log/replay.h"
 #include "log/rules.h"
 #include "log/run.h"
 #include "snapshot/saving.h"
@@ -71,6 +75,9 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 			options->local = true;
 		} else if (is_word(argv[i], "reads") && is_word(argv[i + 1], "linearizable")) {
 			options->local = false;
+		} else if (is_word(argv[i], "allow")) {
+			if (!profile_allow(redis.text(argv[i + 1], NULL)))
+				return false;
 		} else if (is_word(argv[i], "skip-script")) {
 			if (!stuck_skip(redis.text(argv[i + 1], NULL)))
 				return false;
@@ -91,6 +98,30 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 	return true;
 }
 
+static bool info_lacks(const char *section, const char *text)
+{
+	struct redis_reply *reply = call_plain(call_ctx, "INFO", "Ec", section);
+	size_t size;
+	const char *info = redis.reply_text(reply, &size);
+	bool lacks = !memmem(info, size, text, strlen(text));
+
+	redis.free_reply(reply);
+	return lacks;
+}
+
+/* After MODULE LOAD, the server may hold data or commands that are not in the log. */
+static bool is_in_use(int flags)
+{
+	struct redis_reply *functions = call_plain(call_ctx, "FUNCTION", "c", "LIST");
+	bool used = functions && redis.reply_length(functions);
+
+	if (functions)
+		redis.free_reply(functions);
+	return used || flags & REDIS_CTX_MULTI || !info_lacks("keyspace", ":keys=") ||
+	       (!info_lacks("clients", "\nblocked_clients:") &&
+		info_lacks("clients", "\nblocked_clients:0"));
+}
+
 /* NULL, or which of the server's settings cannot be. */
 static const char *conflict(struct redis_ctx *ctx)
 {
@@ -104,6 +135,8 @@ static const char *conflict(struct redis_ctx *ctx)
 		return "this server must not be a replica: all hosts follow the log";
 	if (flags & REDIS_CTX_CLUSTER)
 		return "cluster-enabled must be no: every host has all of the data";
+	if (is_in_use(flags))
+		return "this server has data, blocked clients or a running transaction: load the module at startup, and import the data";
 	return NULL;
 }
 
@@ -119,7 +152,6 @@ static void begin(struct redis_ctx *ctx, void *user)
 	}
 	/* A host that fetches a snapshot need not wait for others that might. */
 	redis.free_reply(call_plain(ctx, "CONFIG", "Eccc", "SET", "repl-diskless-sync-delay", "0"));
-	settings_begin();
 	script_begin();
 	access_begin();
 	guard_check();
@@ -135,16 +167,16 @@ static int refuse(struct redis_ctx *ctx, const char *why)
 /* The first knows what there is; the others say what is special. */
 static int open_commands(struct redis_ctx *ctx)
 {
-	int error = command_open(ctx);
-
+	command_open();
 	access_open();
 	payload_open();
 	settings_open();
 	transaction_open();
 	waiting_open();
-	return error || script_open(ctx) || alike_open(ctx) ||
+	return script_open(ctx) || alike_open(ctx) ||
 	       unordered_open(ctx) || stream_open(ctx) ||
-	       digest_open(ctx) || slot_open(ctx) || request_open(ctx);
+	       digest_open(ctx) || slot_open(ctx) || request_open(ctx) ||
+	       order_open(ctx) || replay_open(ctx) || review_open(ctx);
 }
 
 /* Redis finds it by this name. */
@@ -198,5 +230,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	guard_open();		/* its timer must fire after begin() */
 	if (rules_open(ctx) || check_open(ctx, options.check_ms))
 		return refuse(ctx, "cannot register the module's commands");
+	/* Now, because a client's command can evict keys before the first timer fires. */
+	settings_begin();
 	return REDIS_OK;
 }

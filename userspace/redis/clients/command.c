@@ -2,10 +2,11 @@
 /*
  * What is done with each command.
  *
- * Redis itself says which commands write and which read, so those of later versions and of other
- * modules are in the right class; what that does not tell stands in the table here.
+ * The table in verdicts.c classifies the commands that it knows.  For those of later versions and
+ * of other modules, the server's own read and write flags decide.
  */
 #include <ctype.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,46 +15,26 @@
 #include "../server/call.h"
 #include "command.h"
 #include "../commands/script.h"
+#include "../commands/verdicts.h"
 
 #define SLOTS 4096		/* a power of two, several times the commands that there are */
 
 static struct command table[SLOTS];
 
-#define REPLACED "the log already replicates all data to every host"
-#define DIFFERS "its result could differ between hosts"
+/* The server has a write command that the table cannot find by its name. */
+static bool hidden_writes;
 
-static const struct {
-	const char *names;
-	enum command_class class;
-	const char *why;
-} rules[] = {
-	/* Not flagged as writes; PFCOUNT does write into its key. */
-	{ "pfcount publish spublish xgroup script function eval evalsha fcall", COMMAND_WRITE,
-	  NULL },
-	{ "xinfo object memory eval_ro evalsha_ro fcall_ro", COMMAND_READ, NULL },
-	{ "auth hello client quit reset monitor subscribe unsubscribe psubscribe punsubscribe "
-	  "ssubscribe sunsubscribe sync replconf shutdown debug module", COMMAND_CONNECTION, NULL },
-	{ "replicaof slaveof migrate failover cluster psync restore-asking", COMMAND_REFUSED,
-	  REPLACED },
-	{ "bgrewriteaof", COMMAND_REFUSED, "the log replaces the append-only file" },
-	/* Unless the server has what fields.c needs. */
-	{ "hexpire hpexpire hexpireat hpexpireat hgetex hsetex", COMMAND_REFUSED, DIFFERS },
-};
+/* Under rules 1, scripts are refused these and the commands that the server calls random. */
+#define RULES_1_DIFFER "memory xinfo pubsub latency slowlog object"
 
-static const struct {
-	const char *names;
-	enum redis_key_type type;
-} waiting[] = {
-	{ "blpop brpop blmpop blmove brpoplpush", REDIS_KEY_LIST },
-	{ "bzpopmin bzpopmax bzmpop", REDIS_KEY_ZSET },
-	{ "xreadgroup", REDIS_KEY_STREAM },
-};
+#define for_each_command(command) \
+	for (struct command *command = table; command < table + SLOTS; command++)
 
 static struct command *look(const char *name, size_t size, bool add)
 {
 	unsigned int at = 5381;
 
-	if (size >= sizeof(table[0].name))
+	if (size >= sizeof(table[0].name) || memchr(name, '\0', size))
 		return NULL;
 	for (size_t i = 0; i < size; i++)
 		at = at * 33 + tolower((unsigned char)name[i]);
@@ -147,71 +128,249 @@ static bool has_flag_or_part(struct redis_reply *command, const char *flag)
 	return has;
 }
 
+int command_optional(const char *name)
+{
+	for (int i = 0; verdicts_optional[i]; i++)
+		if (!strcasecmp(verdicts_optional[i], name))
+			return i;
+	return -1;
+}
+
+char command_option(const struct command *command, const char *option)
+{
+	size_t size = strlen(option);
+
+	for (const char *at = command->verdict->options ?: ""; *at;) {
+		size_t length = strcspn(at, ": ");
+
+		if (length == size && at[0] != '.' && !strncasecmp(at, option, size))
+			return at[length] == ':' ? at[length + 1] : '0';
+		at += strcspn(at, " ");
+		at += *at == ' ';
+	}
+	return 0;
+}
+
+bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
+			 const char *option)
+{
+	if (snprintf(name, COMMAND_NAME_MAX, "%s:%.*s", command->name, COMMAND_NAME_MAX,
+		     option) >= COMMAND_NAME_MAX)
+		return false;
+	for (char *at = name; *at; at++)
+		*at = tolower((unsigned char)*at);
+	return true;
+}
+
+bool command_is_unreviewed(const struct command *command)
+{
+	return command->verdict ? command->verdict->kind == UNSAFE : command->foreign;
+}
+
+bool command_is_required(const struct command *command)
+{
+	return command->verdict && command->verdict->kind <= ADAPTED && !command->optional;
+}
+
+bool command_is_usable(const struct command *command)
+{
+	return !command->absent && command->class != COMMAND_REFUSED;
+}
+
+bool command_may_be_alias(const struct redis_string *name)
+{
+	size_t size;
+	const char *text = redis.text(name, &size);
+
+	/* Redis compares names only up to a NUL byte. */
+	return hidden_writes || memchr(text, '\0', size);
+}
+
+bool command_varies(const struct command *command, unsigned int rules)
+{
+	if (rules < 2)
+		return command->differs;
+	return command->verdict &&
+	       (command->verdict->kind == ADAPTED || command->verdict->kind == VARYING);
+}
+
+void command_list_differences(struct bytes *list)
+{
+	for_each_command(command) {
+		if (command->absent && command_is_required(command)) {
+			bytes_put(list, "-", 1);
+			names_add(list, command->name);
+		} else if ((command->optional || command_is_unreviewed(command)) &&
+			   command_is_usable(command)) {
+			names_add(list, command->name);
+		}
+		bytes_put(list, command->additions.at, command->additions.size);
+	}
+}
+
+void command_list_unreviewed(struct bytes *list)
+{
+	char name[COMMAND_NAME_MAX];
+
+	for_each_command(command) {
+		const char *at = (const char *)command->additions.at;
+		const char *end = at + command->additions.size;
+
+		if (command->foreign && !command->absent)
+			names_add(list, command->name);
+		while (names_next(&at, end, name))
+			if (command_optional(name) < 0)
+				names_add(list, name);
+	}
+}
+
+/* COMMAND lists a renamed command under its original name. */
+static bool is_renamed(const char *name, size_t size)
+{
+	struct redis_string *word = redis.string(NULL, name, size);
+	int count, *keys;
+	bool renamed;
+
+	errno = 0;
+	keys = redis.command_keys(call_ctx, &word, 1, &count, NULL);
+	renamed = !keys && errno == ENOENT;
+	redis.free(keys);
+	redis.free_string(NULL, word);
+	return renamed;
+}
+
+static void classify(struct command *command, struct redis_reply *from)
+{
+	if (command->verdict)
+		command->class = command->verdict->class;
+	else if (has_flag_or_part(from, "write"))
+		command->class = COMMAND_WRITE;
+	else if (has_flag_or_part(from, "readonly"))
+		command->class = COMMAND_READ;
+	else
+		command->class = COMMAND_LOCAL;
+}
+
 static void take_command(struct redis_reply *from)
 {
 	struct redis_reply *flags = redis.reply_element(from, 2);
 	struct redis_reply *tips = redis.reply_element(from, 7);
 	size_t size;
 	const char *name = redis.reply_text(redis.reply_element(from, 0), &size);
-	struct command *command = look(name, size, true);
+	struct command *command = look(name, size, false);
 
-	if (!command)
+	if (command ? !command->absent : size > 6 && !memcmp(name, "paxos.", 6))
 		return;
-	if (command_has_flag(flags, "write"))
-		command->class = COMMAND_WRITE;
-	else if (command_has_flag(flags, "readonly"))
-		command->class = COMMAND_READ;
+	if (size >= sizeof(command->name) || is_renamed(name, size)) {
+		hidden_writes |= has_flag_or_part(from, "write") ||
+				 (command && command->verdict && command->verdict->class >= COMMAND_WRITE);
+		return;
+	}
+	command = look(name, size, true);
+	command->absent = false;
+	command->foreign = !command->verdict;
+	command->from_module = command_has_flag(flags, "module");
+	classify(command, from);
 	command->words = redis.reply_integer(redis.reply_element(from, 1));
 	command->admin = has_flag_or_part(from, "admin");
 	command->not_in_scripts = has_flag_or_part(from, "noscript");
 	command->grows = command_has_flag(flags, "denyoom");
-	command->differs = command_has_flag(tips, "nondeterministic_output");
+	command->differs = command_has_flag(tips, "nondeterministic_output") ||
+			   names_find(RULES_1_DIFFER, strlen(RULES_1_DIFFER), name, size);
 }
 
-/* The next of some words; NULL: there was no other. */
-static struct command *next_of(const char **names)
+void command_learn_again(void)
 {
-	size_t size = strcspn(*names, " ");
-	struct command *command = size ? look(*names, size, true) : NULL;
+	struct redis_reply *all = call_plain(call_ctx, "COMMAND", "");
 
-	*names += size + strspn(*names + size, " ");
-	return command;
+	for_each_command(command)
+		command->absent |= command->foreign && command->from_module;
+	for (size_t i = 0; i < redis.reply_length(all); i++)
+		take_command(redis.reply_element(all, i));
+	redis.free_reply(all);
 }
 
-static void take_rules(void)
+static void take_option(struct command *command, struct redis_reply *from)
 {
-	/* Not told of their parts. */
-	static const char *const differ[] = {
-		"memory", "xinfo", "pubsub", "latency", "slowlog", "object",
-	};
-	struct command *command;
+	char option[COMMAND_NAME_MAX], name[COMMAND_NAME_MAX];
+	size_t size;
+	const char *text = redis.reply_text(from, &size), *word = option;
 
-	for (size_t i = 0; i < sizeof(differ) / sizeof(differ[0]); i++)
-		command_named(differ[i])->differs = true;
-	for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
-		const char *names = rules[i].names;
+	snprintf(option, sizeof(option), "%.*s", (int)size, text);
+	if (strchr(option, '|'))
+		word = strchr(option, '|') + 1;
+	if (command_option_name(name, command, word) &&
+	    (!command_option(command, word) || command_optional(name) >= 0) &&
+	    !names_find((const char *)command->additions.at, command->additions.size, name,
+			strlen(name)))
+		names_add(&command->additions, name);
+}
 
-		while ((command = next_of(&names))) {
-			command->class = rules[i].class;
-			command->why = rules[i].why;
+/* @map describes a command, a subcommand or an argument, as in COMMAND DOCS. */
+static void take_options(struct command *command, struct redis_reply *map)
+{
+	for (size_t i = 0; i + 1 < redis.reply_length(map); i += 2) {
+		struct redis_reply *value = redis.reply_element(map, i + 1);
+		size_t size;
+		const char *key = redis.reply_text(redis.reply_element(map, i), &size);
+
+		if (names_find("token", 5, key, size))
+			take_option(command, value);
+		if (!names_find("arguments subcommands", 21, key, size))
+			continue;
+		for (size_t j = 0; j < redis.reply_length(value); j++) {
+			struct redis_reply *part = redis.reply_element(value, j);
+
+			if (redis.reply_type(part) == REDIS_REPLY_ARRAY)
+				take_options(command, part);
+			else
+				take_option(command, part);
 		}
 	}
-	for (size_t i = 0; i < sizeof(waiting) / sizeof(waiting[0]); i++) {
-		const char *names = waiting[i].names;
+}
 
-		while ((command = next_of(&names)))
-			command->waits_for = waiting[i].type;
+static void take_documentation(void)
+{
+	struct redis_reply *all = call_plain(call_ctx, "COMMAND", "c", "DOCS");
+
+	for (size_t i = 0; i + 1 < redis.reply_length(all); i += 2) {
+		size_t size;
+		const char *name = redis.reply_text(redis.reply_element(all, i), &size);
+		struct command *command = look(name, size, false);
+
+		if (command && command->verdict && command->verdict->kind <= ADAPTED)
+			take_options(command, redis.reply_element(all, i + 1));
+	}
+	redis.free_reply(all);
+}
+
+static void take_verdict(const struct command_verdict *verdict)
+{
+	const char *at = verdict->names, *end = at + strlen(at);
+	char name[COMMAND_NAME_MAX];
+
+	while (names_next(&at, end, name)) {
+		struct command *command = command_named(name);
+
+		command->verdict = verdict;
+		command->absent = true;
+		command->waits_for = verdict->waits_for;
+		if (verdict->class == COMMAND_REFUSED) {
+			command->class = COMMAND_REFUSED;
+			command->why = verdict->why;
+		}
 	}
 }
 
-static int refused(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+static void take_optional(const char *name)
 {
-	const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
-	char text[256];
+	size_t size = strcspn(name, ":");
+	struct command *command = look(name, size, true);
 
-	snprintf(text, sizeof(text), "ERR paxos: command not allowed in a script: %s",
-		 command && command->why ? command->why : DIFFERS);
-	return redis.answer_error(ctx, text);
+	if (name[size])
+		command->has_optional = true;
+	else
+		command->optional = true;
 }
 
 void command_refuse(struct redis_filter *filter)
@@ -229,13 +388,12 @@ int command_create(struct redis_ctx *ctx, const char *name, redis_command run, c
 	return redis.create_command(ctx, name, run, flags, key, key, !!key);
 }
 
-int command_open(struct redis_ctx *ctx)
+void command_open(void)
 {
-	struct redis_reply *all = call_plain(ctx, "COMMAND", "");
-
-	for (size_t i = 0; i < redis.reply_length(all); i++)
-		take_command(redis.reply_element(all, i));
-	redis.free_reply(all);
-	take_rules();
-	return command_create(ctx, "paxos.refused", refused, "", 0);
+	for (const struct command_verdict *verdict = verdicts; verdict->names; verdict++)
+		take_verdict(verdict);
+	for (const char *const *name = verdicts_optional; *name; name++)
+		take_optional(*name);
+	command_learn_again();
+	take_documentation();
 }

@@ -6,6 +6,7 @@
 
 #include "../server/api.h"
 #include "../server/bytes.h"
+#include "../server/names.h"
 
 /* What becomes of a client's command. */
 enum command_class {
@@ -19,6 +20,13 @@ enum command_class {
 
 struct command {
 	char name[32];		/* in small letters */
+	const struct command_verdict *verdict;	/* NULL if the table lacks it */
+	bool foreign;		/* the server has it, but neither the table nor this module */
+	bool from_module;
+	bool absent;		/* this server lacks it, or has renamed it */
+	bool optional;		/* it is in verdicts_optional[] */
+	bool has_optional;	/* one of its options is */
+	struct bytes additions;	/* this server's options for it that Redis 7.0 lacks */
 	enum command_class class;
 	const char *why;	/* it is refused */
 	int words;		/* that it has; fewer than none: it may have more */
@@ -28,7 +36,7 @@ struct command {
 	bool runs_others;	/* a script: with the rights of who asks for it */
 	bool only_clients;	/* it is refused in scripts */
 	bool for_scripts;	/* they may call it, though clients are refused */
-	bool differs;		/* its answer may be another on each host */
+	bool differs;		/* for rules 1: see command_varies() */
 	enum redis_key_type waits_for;	/* a key of this type; REDIS_KEY_EMPTY: it never waits */
 
 	/* With these arguments Redis does it, on this host; NULL: as its class says. */
@@ -47,7 +55,7 @@ struct command {
 	bool in_scripts;	/* @alike is for scripts alone */
 };
 
-int command_open(struct redis_ctx *ctx);
+void command_open(void);
 /* NULL: there is none of this name. */
 struct command *command_find(const struct redis_string *name);
 struct command *command_named(const char *name);
@@ -68,6 +76,27 @@ bool command_may_grow(const struct command *command, const struct redis_string *
 /* @name and @first begin it. */
 bool command_may_write(const struct command *command, const struct redis_string *name,
 		       const struct redis_string *first);
+/* After another module was loaded or unloaded. */
+void command_learn_again(void);
+/* Scripts may call it only through its rewrite hook, under these execution rules. */
+bool command_varies(const struct command *command, unsigned int rules);
+/* It needs the administrator's allowance in scripts. */
+bool command_is_unreviewed(const struct command *command);
+/* Entries may assume that every host has it, unless their profile says otherwise. */
+bool command_is_required(const struct command *command);
+bool command_is_usable(const struct command *command);
+/* The table lacks @name, but Redis might run a write command for it. */
+bool command_may_be_alias(const struct redis_string *name);
+/* The position of @name in verdicts_optional[], or -1. */
+int command_optional(const char *name);
+/* The option's suffix in the table ('0' if it has none), or 0 if the table lacks the option. */
+char command_option(const struct command *command, const char *option);
+/* Writes "command:option".  False if that is too long. */
+bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
+			 const char *option);
+/* Appends how this server differs from Redis 7.0, in the names of log/profile.h. */
+void command_list_differences(struct bytes *list);
+void command_list_unreviewed(struct bytes *list);
 /* In whatever letters. */
 bool is_word(const struct redis_string *string, const char *word);
 

@@ -12,6 +12,8 @@
 #include "command.h"
 #include "filter.h"
 #include "../log/read.h"
+#include "../log/replay.h"
+#include "../commands/review.h"
 #include "../commands/rewrite.h"
 #include "../snapshot/guard.h"
 #include "tracking.h"
@@ -19,7 +21,9 @@
 
 static bool is_plain(struct redis_filter *filter, const struct command *command)
 {
-	if (command && command->class == COMMAND_READ && !guard_verified())
+	if (command && command->class == COMMAND_READ && (!guard_verified() || replay_pending()))
+		return false;
+	if (!command && command_may_be_alias(redis.filter_get(filter, 0)))
 		return false;
 	if (command && command->is_plain && command->is_plain(filter))
 		return true;
@@ -54,7 +58,7 @@ static void from_client(struct redis_filter *filter, const struct command *comma
 	tracking_forget();
 	if (command && command->seen)
 		command->seen(filter);
-	if (is_plain(filter, command))
+	if (replay_refuses(filter) || is_plain(filter, command))
 		return;
 	redis.retain_string(NULL, wrapper);
 	redis.filter_insert(filter, 0, wrapper);
@@ -67,8 +71,10 @@ static void see(struct redis_filter *filter)
 
 	if (mode != CALL_NONE)
 		call_begun();
-	if (mode == CALL_PLAIN)
+	if (mode == CALL_PLAIN) {
+		review_nested(filter);
 		return;
+	}
 	command = command_find(redis.filter_get(filter, 0));
 	/* While a script takes long Redis hears clients, too. */
 	if (mode == CALL_SCRIPT && command && command->not_in_scripts)

@@ -15,6 +15,7 @@
 #include "../log/write.h"
 #include "../log/read.h"
 #include "request.h"
+#include "../commands/review.h"
 #include "../commands/script.h"
 #include "session.h"
 #include "../snapshot/guard.h"
@@ -118,6 +119,7 @@ bool request_may_join(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	const struct command *command = command_find(argv[0]);
 
 	return command_joins(command) && (!session || !session->open) &&
+	       !review_request(ctx, command, argv, argc, true) &&
 	       access_may_run(ctx, argv, argc) && !(command->grows && memory_is_short());
 }
 
@@ -135,7 +137,12 @@ static bool is_too_much(const struct command *command, struct redis_string **arg
 static bool is_refused(struct redis_ctx *ctx, const struct command *command,
 		       struct redis_string **argv, int argc)
 {
-	if (!command)		/* Redis says it best */
+	const struct session *session = session_find(ctx);
+	const char *error = review_request(ctx, command, argv, argc, session && session->open);
+
+	if (error)
+		redis.answer_error(ctx, error);
+	else if (!command)		/* Redis says it best */
 		run_here(ctx, CALL_PLAIN, argv, argc);
 	else if (command->class == COMMAND_REFUSED || command->class == COMMAND_CONNECTION)
 		refuse(ctx, command);

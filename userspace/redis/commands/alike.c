@@ -41,6 +41,35 @@ static bool arg_number(struct redis_filter *filter, int at, int64_t *value)
 	return true;
 }
 
+/*
+ * Redis would add its own clock to a relative time that is too large for arg_number().  Returns
+ * the absolute time to store instead, INT64_MAX if that overflows, or 0 for any other argument.
+ */
+static int64_t distant(struct redis_filter *filter, int at, const struct unit *unit)
+{
+	long long value;
+	int64_t ms;
+
+	if (run.rules < 2 || redis.to_integer(redis.filter_get(filter, at), &value) ||
+	    value <= SECONDS_MAX)
+		return 0;
+	if (__builtin_mul_overflow(value, unit->seconds ? 1000 : 1, &ms) ||
+	    __builtin_add_overflow(ms, unit->from_now ? run.clock_ms : 0, &ms))
+		return INT64_MAX;
+	return deadline_stored(ms) ?: ms;
+}
+
+/* Returns true if the caller has to change the unit to absolute milliseconds. */
+static bool replace_distant(struct redis_filter *filter, int at, const struct unit *unit)
+{
+	int64_t stored = distant(filter, at, unit);
+
+	if (stored)
+		redis.filter_replace(filter, at, number(stored));
+	/* In its original unit, Redis rejects the maximum by any clock. */
+	return stored && stored != INT64_MAX;
+}
+
 const struct unit *alike_option(const struct redis_string *word)
 {
 	static const struct unit units[] = {
@@ -81,10 +110,15 @@ static void expire(struct redis_filter *filter)
 	const struct unit *unit = units;
 	int64_t value, at;
 
-	if (redis.filter_count(filter) < 3 || !arg_number(filter, 2, &value))
+	if (redis.filter_count(filter) < 3)
 		return;
 	while (!is_word(redis.filter_get(filter, 0), unit->name))
 		unit++;
+	if (!arg_number(filter, 2, &value)) {
+		if (replace_distant(filter, 2, unit))
+			redis.filter_replace(filter, 0, text("PEXPIREAT"));
+		return;
+	}
 	at = alike_moment(unit, value);
 	/* What is over Redis deletes at once, whatever its clock says. */
 	at = at <= run.clock_ms ? 1 : deadline_stored(at);
@@ -103,10 +137,15 @@ static void setex(struct redis_filter *filter)
 	};
 	int64_t value, at;
 
-	if (redis.filter_count(filter) != 4 || !arg_number(filter, 2, &value) || value <= 0)
+	if (redis.filter_count(filter) != 4)
 		return;
-	at = deadline_stored(alike_moment(&unit, value));
-	if (!at)
+	if (arg_number(filter, 2, &value))
+		at = value > 0 ? deadline_stored(alike_moment(&unit, value)) : 0;
+	else
+		at = distant(filter, 2, &unit);
+	if (at == INT64_MAX)
+		redis.filter_replace(filter, 2, number(at));
+	if (!at || at == INT64_MAX)
 		return;
 	redis.filter_replace(filter, 0, text("SET"));
 	redis.filter_delete(filter, 2);
@@ -114,17 +153,51 @@ static void setex(struct redis_filter *filter)
 	redis.filter_insert(filter, 4, number(at));
 }
 
+/* Redis accepts a repeated option, and uses only the last. */
+static void drop_repeated_units(struct redis_filter *filter, int first)
+{
+	int before = 0;
+
+	for (int i = first; i < redis.filter_count(filter) - 1; i++) {
+		const struct unit *unit = alike_option(redis.filter_get(filter, i));
+
+		if (unit && before && unit == alike_option(redis.filter_get(filter, before))) {
+			redis.filter_delete(filter, before);
+			redis.filter_delete(filter, before);
+			i -= 2;
+		}
+		if (unit)
+			before = i;
+		i += unit || is_word(redis.filter_get(filter, i), "ifeq");
+	}
+}
+
 /* SET key value [...] [EX time], and GETEX key [EX time]: the time becomes PXAT. */
 static void options(struct redis_filter *filter, int first)
 {
-	int count = redis.filter_count(filter);
+	int count;
 
+	if (run.rules >= 2)
+		drop_repeated_units(filter, first);
+	count = redis.filter_count(filter);
 	for (int i = first; i < count - 1; i++) {
 		const struct unit *unit = alike_option(redis.filter_get(filter, i));
 		int64_t value, at;
 
-		if (!unit)
+		if (!unit) {
+			i += run.rules >= 2 && is_word(redis.filter_get(filter, i), "ifeq");
 			continue;
+		}
+		/* With two different units, rewriting the first could make them the same. */
+		for (int j = i + 2; run.rules >= 2 && j < count; j++) {
+			if (alike_option(redis.filter_get(filter, j)))
+				return;
+			j += is_word(redis.filter_get(filter, j), "ifeq");
+		}
+		if (replace_distant(filter, i + 1, unit)) {
+			redis.filter_replace(filter, i, text("PXAT"));
+			return;
+		}
 		if (!arg_number(filter, i + 1, &value) || value <= 0)
 			return;
 		at = alike_moment(unit, value);
@@ -158,18 +231,22 @@ static void restore(struct redis_filter *filter)
 	struct unit unit = { .from_now = true };
 	int64_t value, at;
 
-	if (count < 4 || !arg_number(filter, 2, &value) || value <= 0)
+	if (count < 4)
 		return;
 	for (int i = 4; i < count; i++) {
 		if (is_word(redis.filter_get(filter, i), "absttl"))
 			unit.from_now = false;
 	}
-	at = alike_moment(&unit, value);
-	if (at <= run.clock_ms) {
-		at = 1;
+	if (!arg_number(filter, 2, &value)) {
+		at = distant(filter, 2, &unit);
+	} else if (value <= 0) {
+		return;
+	} else if (alike_moment(&unit, value) <= run.clock_ms) {
+		at = deadline_stored(1);
 		deadline_is_over(redis.filter_get(filter, 1));
+	} else {
+		at = deadline_stored(alike_moment(&unit, value));
 	}
-	at = deadline_stored(at);
 	if (!at)
 		return;
 	redis.filter_replace(filter, 2, number(at));
@@ -201,10 +278,12 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	redis.close_key(key);
 	if (at == REDIS_NO_EXPIRE)
 		return redis.answer_integer(ctx, -1);
-	at -= DEADLINE_SHIFT;
+	/* The most distant times are stored unshifted. */
+	if (at < INT64_MAX / 2 + DEADLINE_SHIFT || (run.rules < 2 && call_mode != CALL_READ))
+		at -= DEADLINE_SHIFT;
 	if (from_now)
 		at = alike_left(at);
-	return redis.answer_integer(ctx, seconds ? (at + 500) / 1000 : at);
+	return redis.answer_integer(ctx, seconds ? at / 1000 + (at % 1000 >= 500) : at);
 }
 
 static void now(struct redis_filter *filter)

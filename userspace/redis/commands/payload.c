@@ -5,13 +5,17 @@
  * A hash from a plain Redis may bring deadlines of fields, which each host would act on by its own
  * clock.  They are shifted in that moment, and the log gets a payload of what has come of it.
  */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "../server/host.h"
 #include "../server/call.h"
+#include "../server/clock.h"
 #include "../clients/command.h"
 #include "../log/entry.h"
+#include "../log/profile.h"
 #include "fields.h"
 #include "hash.h"
 #include "../clients/keys.h"
@@ -21,6 +25,44 @@
 /* A payload's first byte is its type.  These are of hashes with deadlines of fields. */
 #define TYPE_FIELDS_FIRST 22
 #define TYPE_FIELDS_LAST 25
+#define FOOTER 10		/* the RDB version, and a checksum */
+#define TRIAL_LIBRARY "paxos_trial_library"
+#define LIBRARY_MS 100		/* of CPU time; Redis aborts a load after 500 ms on the clock */
+
+static unsigned int version_of(const char *payload, size_t size)
+{
+	const unsigned char *bytes = (const unsigned char *)payload;
+
+	return size < FOOTER ? 0 : bytes[size - FOOTER] | bytes[size - FOOTER + 1] << 8;
+}
+
+unsigned int payload_server_version(void)
+{
+	struct redis_reply *reply = call_plain(call_ctx, "FUNCTION", "Ec", "DUMP");
+	size_t size;
+	const char *text = redis.reply_text(reply, &size);
+	unsigned int version = version_of(text, size);
+
+	redis.free_reply(reply);
+	return version;
+}
+
+/* True if a peer cannot read @payload; then @ctx has the error. */
+static bool is_too_new(struct redis_ctx *ctx, const struct redis_string *payload)
+{
+	size_t size;
+	const char *text = redis.text(payload, &size);
+	unsigned int version = version_of(text, size), node = profile_node_rejecting(version);
+	char error[160];
+
+	if (!node)
+		return false;
+	snprintf(error, sizeof(error),
+		 "ERR paxos: RESTORE refused: the server on node %u cannot read RDB version %u",
+		 node, version);
+	redis.answer_error(ctx, error);
+	return true;
+}
 
 static bool has_field_deadlines(const struct redis_string *payload)
 {
@@ -109,6 +151,11 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 
 	if (reply)
 		redis.free_reply(reply);
+	if (!broken && argc > 3 && is_too_new(ctx, shifted ?: argv[3])) {
+		if (shifted)
+			redis.free_string(NULL, shifted);
+		return false;
+	}
 	if (!broken && argc > 3 && has_field_deadlines(argv[3]))
 		return pack_shifted(ctx, argv, argc, shifted, operation);
 	if (!broken) {
@@ -122,6 +169,49 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 	return false;
 }
 
+static int64_t cpu_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+	return now.tv_sec * 1000ll + now.tv_nsec / 1000000;
+}
+
+/* Runs a library's code under another name.  True if some hosts might reach the time limit. */
+static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *library)
+{
+	static const char head[] = "#!lua name=" TRIAL_LIBRARY;
+	size_t size;
+	const char *text = redis.text(library, &size), *body = memchr(text, '\n', size);
+	struct bytes trial = { 0 };
+	struct redis_reply *reply;
+	int64_t began = cpu_ms();
+	bool slow;
+
+	if (!body || strncasecmp(text, head, strlen("#!lua")))
+		return false;
+	bytes_put(&trial, head, strlen(head));
+	bytes_put(&trial, body, text + size - body);
+	reply = call_plain(ctx, "FUNCTION", "Ecb", "LOAD", trial.at, trial.size);
+	slow = cpu_ms() - began > LIBRARY_MS || payload_timed_out(reply);
+	if (!is_error(reply))
+		redis.free_reply(call_plain(ctx, "FUNCTION", "Ecc", "DELETE", TRIAL_LIBRARY));
+	redis.free_reply(reply);
+	bytes_free(&trial);
+	if (slow)
+		redis.answer_error(ctx,
+				   "ERR FUNCTION LOAD timeout: a replicated library must load within 100 ms");
+	return slow;
+}
+
+bool payload_timed_out(struct redis_reply *reply)
+{
+	size_t size;
+	const char *text = is_error(reply) ? redis.reply_text(reply, &size) : NULL;
+
+	return text && memmem(text, size, "FUNCTION LOAD timeout", 21);
+}
+
 /* FUNCTION RESTORE payload [policy], and what else it does */
 static bool pack_function(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 			  struct bytes *operation)
@@ -132,7 +222,11 @@ static bool pack_function(struct redis_ctx *ctx, struct redis_string **argv, int
 
 	if (broken)
 		redis.answer_reply(ctx, reply);
-	else
+	else if (restores)
+		broken = is_too_new(ctx, argv[2]);
+	else if (argc > 2 && is_word(argv[1], "load"))
+		broken = is_too_slow(ctx, argv[argc - 1]);
+	if (!broken)
 		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
 	if (reply)
 		redis.free_reply(reply);

@@ -2,11 +2,19 @@
 #ifndef PAXOS_REDIS_PAYLOAD_H
 #define PAXOS_REDIS_PAYLOAD_H
 
+#include <stdbool.h>
+
+#include "../server/api.h"
+
 /*
  * RESTORE and FUNCTION RESTORE are tried where the client is before they go into the log.  Redis
  * answers a client whose payload is broken with an error; but where nobody asks, as when it runs
  * the log, it takes that for a broken snapshot, and ends: on all hosts, and at each start again.
  */
 void payload_open(void);
+/* The RDB version that this server writes. */
+unsigned int payload_server_version(void);
+/* @reply says that FUNCTION LOAD reached its time limit. */
+bool payload_timed_out(struct redis_reply *reply);
 
 #endif

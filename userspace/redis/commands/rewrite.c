@@ -3,7 +3,15 @@
 #include "../clients/access.h"
 #include "../clients/memory.h"
 #include "../log/run.h"
+#include "review.h"
 #include "rewrite.h"
+
+static bool for_script;
+
+bool rewrite_for_script(void)
+{
+	return for_script;
+}
 
 void rewrite(struct redis_filter *filter, const struct command *command, enum call_mode mode)
 {
@@ -11,6 +19,9 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 	bool script = mode == CALL_SCRIPT;
 
 	wrote &= script;
+	for_script = script;
+	if (mode != CALL_READ && !review_call(filter, command, script))
+		return;
 	if (!command)
 		return;
 	/* Scripts that only read, too: what the module's own commands call nobody judges. */
@@ -31,8 +42,9 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 		command_refuse(filter);
 	else if (command->alike && (script || !command->in_scripts))
 		command->alike(filter);
-	else if (script && command->differs)
+	else if (script && command_varies(command, run.rules))
 		command_refuse(filter);
+	review_nested(filter);
 }
 
 static int forbidden(struct redis_ctx *ctx, struct redis_string **argv, int argc)

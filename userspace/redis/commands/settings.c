@@ -48,6 +48,8 @@ static const struct {
 	/* With others a payload would be broken for one host, and another would take it. */
 	{ "sanitize-dump-payload", "yes" },
 	{ "rdb-version-check", "strict" },
+	/* Valkey would keep a key whose expiry time is in the past. */
+	{ "import-mode", "no" },
 };
 
 static struct setting *find(const struct redis_string *name)

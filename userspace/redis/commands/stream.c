@@ -31,7 +31,11 @@ static int id_of_xadd(struct redis_string **argv, int argc)
 	int at = 2;
 
 	while (at < argc) {
-		if (is_word(argv[at], "nomkstream")) {
+		/* The administrator may allow these options of Redis 8.2. */
+		bool newer = is_word(argv[at], "keepref") || is_word(argv[at], "delref") ||
+			     is_word(argv[at], "acked");
+
+		if (is_word(argv[at], "nomkstream") || (newer && run.rules >= 2)) {
 			at++;
 		} else if (is_word(argv[at], "limit")) {
 			at += 2;

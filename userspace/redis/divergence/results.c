@@ -7,6 +7,7 @@
 #include <string.h>
 #include <xxhash.h>
 
+#include "../commands/verdicts.h"
 #include "results.h"
 
 #define ERROR_DIGEST 0x9e3779b97f4a7c15ull	/* the text is left out: it may have addresses */
@@ -86,5 +87,9 @@ uint64_t results_digest_of(const struct command *command, struct redis_reply *re
 		return 0;
 	if (command->runs_others || !strncmp(command->name, "paxos.", strlen("paxos.")))
 		return redis.reply_type(reply) == REDIS_REPLY_ERROR ? ERROR_DIGEST : 0;
+	/* Reads in a transaction are not rewritten, and may return the time or a random member. */
+	if (command->class != COMMAND_WRITE &&
+	    (!command->verdict || command->verdict->kind != DETERMINISTIC))
+		return 0;
 	return results_digest(reply);
 }

@@ -27,6 +27,8 @@ enum operation {
 	OPERATION_FULL = 1 << 8,
 	/* Execute it by rules 2: see rules.c. */
 	OPERATION_RULES_2 = 1 << 9,
+	/* It ends with a profile: see profile.h. */
+	OPERATION_PROFILE = 1 << 15,
 };
 
 void entry_put_command(struct bytes *bytes, int database, struct redis_string **argv, int argc);

@@ -17,7 +17,11 @@
 #include "../divergence/check.h"
 #include "entry.h"
 #include "../commands/hash.h"
+#include "../commands/order.h"
+#include "../commands/review.h"
+#include "profile.h"
 #include "read.h"
+#include "replay.h"
 #include "rules.h"
 #include "run.h"
 #include "sets.h"
@@ -52,6 +56,7 @@ struct redis_reply *run_command(struct reader *reader, bool resp3)
 	known = command_find(command.argv[0]);
 	reply = call_command(CALL_ENTRY, command.database, command.argv, command.argc, resp3);
 	free(command.argv);
+	review_reply(reply);
 	check_note(known, reply);
 	deadline_settle(command.database);
 	return reply;
@@ -78,7 +83,9 @@ static void run_operation(struct client *client, struct reader *reader)
 
 	run.full = operation & OPERATION_FULL;
 	rules_note_operation(operation);
-	switch (operation & ~(OPERATION_FULL | OPERATION_RULES_2)) {
+	profile_begin(operation, reader);
+	order_begin();
+	switch (operation & ~(OPERATION_FULL | OPERATION_RULES_2 | OPERATION_PROFILE)) {
 	case OPERATION_COMMAND:
 		run_one(client, reader);
 		return;
@@ -111,6 +118,8 @@ static void run_batch(struct batch *batch)
 			continue;
 		operation.at = (const unsigned char *)read_block(&batch->values, &operation.left);
 		run_operation(batch_request(batch, i++), &operation);
+		order_end();
+		profile_end();
 	}
 }
 
@@ -131,7 +140,9 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 		run.clock_ms = head.clock_ms;
 		rules_note_origin(head.origin);
 	}
+	replay_begin(ours && head.origin == write_outbox.origin);
 	run_batch(&batch);
+	replay_end();
 	batch_close(&batch);
 	read_all();
 }

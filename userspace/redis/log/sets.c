@@ -30,7 +30,8 @@ static bool read_set(struct reader *reader, struct set *set)
 
 	operation.at = (const unsigned char *)read_block(reader, &operation.left);
 	set->operation = operation.at ? read_u32(&operation) : 0;
-	if ((set->operation & ~OPERATION_RULES_2) != OPERATION_COMMAND || read_u32(&operation))
+	if ((set->operation & ~(OPERATION_RULES_2 | OPERATION_PROFILE)) != OPERATION_COMMAND ||
+	    read_u32(&operation))
 		return false;
 	set->database = read_u32(&operation);
 	if (read_u32(&operation) != 3)
@@ -61,7 +62,7 @@ static void answer(struct client *client, struct redis_reply *reply)
 uint32_t sets_run(struct batch *batch, uint32_t first)
 {
 	/* Who has renamed it has each run alone. */
-	uint32_t most = command_look("mset", 4) ? SETS_MAX : 1, count = 0;
+	uint32_t most = !command_look("mset", 4)->absent ? SETS_MAX : 1, count = 0;
 	struct redis_string *argv[1 + 2 * SETS_MAX];
 	struct reader next = batch->values;
 	struct redis_reply *reply;

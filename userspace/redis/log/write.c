@@ -9,6 +9,7 @@
 #include "../snapshot/guard.h"
 #include "entry.h"
 #include "log.h"
+#include "profile.h"
 #include "rules.h"
 #include "write.h"
 
@@ -45,8 +46,10 @@ void write_add(struct client *client, struct bytes *operation)
 	uint32_t word = read_u32(&(struct reader){ .at = operation->at, .left = operation->size });
 	int error;
 
-	if (rules_finalized())
-		write_u32(operation->at, word | OPERATION_RULES_2);
+	if (rules_finalized()) {
+		word |= OPERATION_RULES_2 | profile_attach(operation);
+		write_u32(operation->at, word);
+	}
 	error = outbox_add(&write_outbox, ENTRY_BATCH, operation->at, operation->size, client);
 	bytes_free(operation);
 	if (error == -ENOMEM)

@@ -60,6 +60,7 @@ enum redis_reply_type {
 };
 
 enum redis_ctx_flags {
+	REDIS_CTX_MULTI = 1 << 1,
 	REDIS_CTX_SLAVE = 1 << 3,
 	REDIS_CTX_CLUSTER = 1 << 5,
 	REDIS_CTX_AOF = 1 << 6,
@@ -69,6 +70,7 @@ enum redis_ctx_flags {
 
 enum redis_notify {
 	REDIS_NOTIFY_GENERIC = 1 << 2,
+	REDIS_NOTIFY_LIST = 1 << 4,
 	REDIS_NOTIFY_HASH = 1 << 6,
 	REDIS_NOTIFY_EXPIRED = 1 << 8,
 	REDIS_NOTIFY_LOADED = 1 << 12,
@@ -86,6 +88,7 @@ enum redis_event_id {
 	REDIS_EVENT_PERSISTENCE = 1,
 	REDIS_EVENT_FLUSH = 2,
 	REDIS_EVENT_CLIENT = 4,
+	REDIS_EVENT_MODULE = 9,
 	REDIS_EVENT_SWAP = 11,
 	REDIS_EVENT_LOOP = 15,
 };

@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <stdio.h>
 
+#include "../log/run.h"
 #include "call.h"
 
 enum call_mode call_mode;
@@ -49,7 +50,8 @@ struct redis_reply *call_command(enum call_mode mode, int database, struct redis
 	enum call_mode before = call_enter(mode);
 	struct redis_reply *reply;
 
-	redis.select_db(call_ctx, database);
+	if (redis.select_db(call_ctx, database) != REDIS_OK)
+		run_stop("uses database %d: raise this server's \"databases\" setting", database);
 	ours = argv;
 	our_count = argc;
 	reply = redis.call(call_ctx, redis.text(argv[0], NULL), resp3 ? "E3v" : "Ev", argv + 1,

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Keeps locales, hash order and encodings out of the results of SORT and of sorted sets. */
+#ifndef PAXOS_REDIS_ORDER_H
+#define PAXOS_REDIS_ORDER_H
+
+#include "../server/api.h"
+
+int order_open(struct redis_ctx *ctx);
+/* Around each operation: SORT ALPHA and Lua's "<" compare bytes, whatever the host's locale. */
+void order_begin(void);
+void order_end(void);
+
+#endif

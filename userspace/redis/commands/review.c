@@ -1,0 +1,400 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Decides whether a command may be executed from the log.
+ *
+ * During execution, a refusal and its text may depend only on the table and the entry's profile,
+ * because a script can catch the error and store it.
+ */
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "../log/profile.h"
+#include "../log/run.h"
+#include "../server/call.h"
+#include "payload.h"
+#include "review.h"
+#include "verdicts.h"
+
+#define ALLOW "if it is deterministic, add the module arguments \"allow %s\""
+#define DATABASE_RANGE "ERR DB index is out of range"
+
+struct review {
+	const struct command *command;
+	struct redis_filter *filter;	/* if executing */
+	struct redis_string **argv;	/* on the client's host */
+	int argc;
+	const struct profile *profile;
+};
+
+/* The entry's last command, for review_reply(). */
+static const struct command *executed;
+
+static __attribute__((format(printf, 1, 2))) const char *error(const char *format, ...)
+{
+	static char text[512];
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(text, sizeof(text), format, arguments);
+	va_end(arguments);
+	return text;
+}
+
+static struct redis_string *argument(const struct review *review, int at)
+{
+	return review->filter ? redis.filter_get(review->filter, at) : review->argv[at];
+}
+
+static bool has_nul(const struct redis_string *word)
+{
+	size_t size;
+	const char *text = redis.text(word, &size);
+
+	return memchr(text, '\0', size);
+}
+
+static void stop_without(const char *name)
+{
+	run_stop("uses %.64s, which this server lacks: give it the same version, modules and rename-command settings as the other hosts",
+		 name);
+}
+
+static const char *check_database(const struct review *review, int at)
+{
+	long long number;
+
+	if (at >= review->argc || redis.to_integer(argument(review, at), &number) || number < 0 ||
+	    number > INT_MAX)
+		return NULL;
+	if (!review->filter && number >= profile_databases)
+		return NULL;
+	if (number >= review->profile->databases)
+		return DATABASE_RANGE;
+	if (number >= profile_databases)
+		run_stop("uses database %lld: raise this server's \"databases\" setting", number);
+	return NULL;
+}
+
+/* An option that Redis 7.0 lacks, or any argument in an option's place that the table lacks. */
+static const char *check_addition(const struct review *review, const struct redis_string *word,
+				  bool reviewed)
+{
+	const struct command *command = review->command;
+	char name[COMMAND_NAME_MAX];
+	bool supported;
+
+	if (!command->additions.size && !review->profile->size && !reviewed)
+		return NULL;
+	if (has_nul(word) || !command_option_name(name, command, redis.text(word, NULL)))
+		return NULL;
+	if (reviewed && command_optional(name) < 0)
+		return NULL;
+	supported = names_find((const char *)command->additions.at, command->additions.size, name,
+			       strlen(name));
+	if (profile_has(review->profile, name)) {
+		if (!supported)
+			stop_without(name);
+		return NULL;
+	}
+	if (reviewed || (!review->filter && supported && profile_allows(name)))
+		return error("ERR syntax error: the option %s is not available on every host", name);
+	/* A server that lacks the option reports an error by itself. */
+	return supported ? error("ERR paxos: the option %s has not been reviewed for replication: "
+				 ALLOW, name, name) : NULL;
+}
+
+/* The number of keys in a command with AFTER_KEYS(), or -1. */
+static int count_keys(const struct review *review)
+{
+	int at = -review->command->verdict->first;
+	long long keys;
+
+	if (at <= 0 || at >= review->argc || redis.to_integer(argument(review, at), &keys) ||
+	    keys < 0 || keys > review->argc)
+		return -1;
+	return keys;
+}
+
+/* How many arguments after the option at @at are its values. */
+static int count_values(const struct review *review, int at, char suffix)
+{
+	const struct redis_string *next = at + 1 < review->argc ? argument(review, at + 1) : NULL;
+
+	switch (suffix) {
+	case '*':
+		return review->argc;
+	case 'd':
+		return 1;
+	case 'k':
+		return count_keys(review);
+	case 't':
+		if (next && has_nul(next))
+			return 0;
+		return next && (is_word(next, "=") || is_word(next, "~")) ? 2 : 1;
+	}
+	return suffix - '0';
+}
+
+static const char *check_options(const struct review *review)
+{
+	const struct command *command = review->command;
+	const struct command_verdict *verdict = command->verdict;
+	const char *why = NULL;
+	int at = verdict->first;
+
+	/* Without a known syntax, any argument after the key could be a new option. */
+	if (!verdict->options) {
+		for (at = 2; at < review->argc && !why; at++)
+			why = check_addition(review, argument(review, at), false);
+		return why;
+	}
+	if (at < 0 && count_keys(review) < 0)
+		return NULL;
+	if (at < 0)
+		at = count_keys(review) + 1 - at;
+	for (; at < review->argc && !why; at++) {
+		const struct redis_string *word = argument(review, at);
+		char suffix;
+
+		/* Redis would ignore the rest of the option, but the module's rewriting does not. */
+		if (has_nul(word))
+			return error("ERR syntax error: an option of %s contains a NUL byte",
+				     command->name);
+		suffix = command_option(command, redis.text(word, NULL));
+		if (!suffix || command->has_optional)
+			why = check_addition(review, word, suffix);
+		if (!why && suffix == 'd')
+			why = check_database(review, at + 1);
+		if (suffix)
+			at += count_values(review, at, suffix);
+		else if (strstr(verdict->options, "..."))
+			break;
+	}
+	return why;
+}
+
+static const char *check_arguments(const struct review *review)
+{
+	const struct command_verdict *verdict = review->command->verdict;
+	const char *why = NULL;
+
+	if (verdict->kind == VARYING)
+		return NULL;
+	if (!verdict->database)
+		return check_options(review);
+	for (int at = verdict->database; at < review->argc && !why; at++)
+		why = check_database(review, at);
+	return why;
+}
+
+/* Whether all hosts have a command of the table. */
+static const char *check_presence(const struct command *command, const struct profile *profile)
+{
+	char removed[COMMAND_NAME_MAX + 1] = "-";
+	bool offered = true;
+
+	if (command->optional) {
+		offered = profile_has(profile, command->name);
+	} else if (!command_is_required(command)) {
+		return NULL;
+	} else if (profile->size) {
+		strcpy(removed + 1, command->name);
+		offered = !profile_has(profile, removed);
+	}
+	if (!offered)
+		return error("ERR unknown command '%s': it is not available on every host",
+			     command->name);
+	if (!command_is_usable(command))
+		stop_without(command->name);
+	return NULL;
+}
+
+static const char *check_unreviewed_request(const struct command *command)
+{
+	unsigned int node = profile_node_without(command->name);
+
+	/* The administrator chose to load any other module. */
+	if (command->class == COMMAND_WRITE && (command->verdict || !command->from_module) &&
+	    !profile_allows(command->name))
+		return error("ERR paxos: %s has not been reviewed for replication: " ALLOW,
+			     command->name, command->name);
+	if (node)
+		return error("ERR paxos: %s is not available on every host: node %u lacks it",
+			     command->name, node);
+	return NULL;
+}
+
+const char *review_request(struct redis_ctx *ctx, const struct command *command,
+			   struct redis_string **argv, int argc, bool queued)
+{
+	const struct review review = { command, NULL, argv, argc, &profile_offered };
+
+	if (command && command->class == COMMAND_REFUSED)
+		return NULL;
+	if (command ? command->absent : command_may_be_alias(argv[0]))
+		return error("ERR unknown command '%.64s'", redis.text(argv[0], NULL));
+	if (!command || (command->class != COMMAND_WRITE && !queued))
+		return NULL;
+	if (command->class != COMMAND_OWN &&
+	    (uint32_t)redis.selected_db(ctx) >= profile_offered.databases)
+		return DATABASE_RANGE ": another host has fewer databases";
+	if (command_is_unreviewed(command))
+		return check_unreviewed_request(command);
+	if (!command->verdict)
+		return NULL;
+	if (queued && command->class != COMMAND_OWN && !command_fits(command, argc))
+		return error("ERR wrong number of arguments for '%s' command", command->name);
+	return check_presence(command, review.profile) ?: check_arguments(&review);
+}
+
+static const char *check_unreviewed_call(const struct review *review, bool script)
+{
+	const struct redis_string *word = argument(review, 0);
+	const char *name = redis.text(word, NULL);
+
+	/* The client's host has checked a command that is in the entry itself. */
+	if (script && (has_nul(word) || name[0] == '-' || strchr(name, ':') ||
+		       !profile_has(review->profile, name)))
+		return error("ERR Unknown Redis command called from script: %.64s. Unknown commands must exist on every host and be listed in the paxos module's \"allow\" argument",
+			     name);
+	if (!review->command || review->command->absent)
+		stop_without(name);
+	return NULL;
+}
+
+bool review_call(struct redis_filter *filter, const struct command *command, bool script)
+{
+	const struct review review = {
+		command, filter, NULL, redis.filter_count(filter), &profile_current,
+	};
+	bool unreviewed = !command || command_is_unreviewed(command);
+	const char *why = NULL;
+
+	if (!script)
+		executed = command;
+	if (run.rules < 2) {
+		if (!script && (!command || ((unreviewed || command->optional) && command->absent)))
+			stop_without(redis.text(argument(&review, 0), NULL));
+	} else if (unreviewed) {
+		why = check_unreviewed_call(&review, script);
+	} else if (command->verdict) {
+		why = check_presence(command, review.profile) ?: check_arguments(&review);
+	}
+	if (why)
+		review_refuse(filter, why);
+	return !why;
+}
+
+void review_nested(struct redis_filter *filter)
+{
+	const struct command *command;
+	const char *why;
+
+	if (!profile_current.databases || run.rules < 2 ||
+	    (!profile_current.size && !profile_offered.size))
+		return;
+	command = command_find(redis.filter_get(filter, 0));
+	if (!command || !command_is_required(command))
+		return;
+	why = check_presence(command, &profile_current);
+	if (why)
+		review_refuse(filter, why);
+}
+
+void review_reply(struct redis_reply *reply)
+{
+	/* The client's host has tried each payload and library. */
+	static const char *const local[] = {
+		"OOM ", "BUSY ", "LOADING ", "MISCONF ", "NOREPLICAS ", "READONLY ",
+		"ERR DUMP payload version", "ERR Bad data format",
+	};
+	const char *text;
+	size_t size;
+
+	/* Scripts and other modules can return any error. */
+	if (!reply || redis.reply_type(reply) != REDIS_REPLY_ERROR || !executed ||
+	    !executed->verdict || executed->runs_others)
+		return;
+	text = redis.reply_text(reply, &size);
+	if (run.rules >= 2 && !strcmp(executed->name, "function") && payload_timed_out(reply))
+		run_stop("has a function library that this host was too slow to load: restart it");
+	for (size_t i = 0; i < sizeof(local) / sizeof(local[0]); i++)
+		if (size >= strlen(local[i]) && !memcmp(text, local[i], strlen(local[i])))
+			run_stop("has a %s command that failed on this host only (%.*s): check that this server is as new as the others",
+				 executed->name, size < 200 ? (int)size : 200, text);
+}
+
+void review_refuse(struct redis_filter *filter, const char *text)
+{
+	redis.filter_replace(filter, 0, redis.string(NULL, text, strlen(text)));
+	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.error", 11));
+}
+
+static int answer_error(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	if (argc < 2)
+		return redis.wrong_arity(ctx);
+	return redis.answer_error(ctx, redis.text(argv[1], NULL));
+}
+
+/* For command_refuse().  A script can store the text, so rules 1 keep theirs. */
+static int refused(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
+	const char *why = command && command->why ? command->why :
+						    "its result could differ between hosts";
+	bool named = command && (run.rules >= 2 || call_mode == CALL_READ);
+	bool depends = named && !command->why && command->verdict && command->verdict->why;
+	char text[256];
+
+	snprintf(text, sizeof(text), "ERR paxos: command not allowed in a script: %s%s%s%s",
+		 named ? command->name : "", named ? ": " : "",
+		 depends ? "its result depends on " : "", depends ? command->verdict->why : why);
+	return redis.answer_error(ctx, text);
+}
+
+/* PAXOS.UNREVIEWED: this server's commands and options that the table does not cover. */
+static int list_unreviewed(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	char name[COMMAND_NAME_MAX];
+	struct bytes list = { 0 };
+	const char *at, *end;
+	long count = 0;
+
+	(void)argv;
+	if (argc != 1)
+		return redis.wrong_arity(ctx);
+	command_list_unreviewed(&list);
+	end = (const char *)list.at + list.size;
+	for (at = (const char *)list.at; names_next(&at, end, name);)
+		count++;
+	redis.answer_array(ctx, count);
+	for (at = (const char *)list.at; names_next(&at, end, name);)
+		redis.answer_text(ctx, name, strlen(name));
+	bytes_free(&list);
+	return REDIS_OK;
+}
+
+static void on_module(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
+{
+	(void)ctx;
+	(void)event;
+	(void)sub;
+	(void)data;
+	command_learn_again();
+	profile_refresh();
+}
+
+int review_open(struct redis_ctx *ctx)
+{
+	command_named("paxos.unreviewed")->admin = true;
+	profile_open(ctx);
+	return redis.create_command(ctx, "paxos.unreviewed", list_unreviewed, "admin deny-script",
+				    0, 0, 0) ||
+	       command_create(ctx, "paxos.refused", refused, "", 0) ||
+	       command_create(ctx, "paxos.error", answer_error, "allow-loading no-monitor", 0) ||
+	       redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_MODULE, 1 }, on_module);
+}

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Tells the peers what this server supports, and combines their answers into a profile. */
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../clients/command.h"
+#include "../commands/payload.h"
+#include "../commands/verdicts.h"
+#include "../server/call.h"
+#include "entry.h"
+#include "log.h"
+#include "peers.h"
+#include "profile.h"
+
+#define MAGIC 0x31465850	/* "PXF1" */
+#define ANNOUNCE_MS 2000
+#define DEFAULT_DATABASES 16
+#define TRAILER (3 * sizeof(uint32_t))
+
+/* Valkey 9 continues at RDB version 80, and rejects Redis's versions from 12 on. */
+#define RDB_FOREIGN 12
+#define RDB_VALKEY 80
+
+struct profile profile_offered, profile_current;
+uint32_t profile_databases;
+
+/* A member stays here while it is down, because it will probably return as it was. */
+static struct member {
+	uint16_t node;
+	uint32_t databases, rdb_version;
+	struct bytes names;
+} self, members[PAXOS_NODES_MAX];
+
+static struct bytes allowed, offered;
+
+#define for_each_member(member) \
+	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
+
+bool profile_allow(const char *names)
+{
+	if (!*names)
+		return false;
+	for (; *names; names++) {
+		char c = *names == ',' ? ' ' : tolower((unsigned char)*names);
+
+		if (!isgraph((unsigned char)*names))
+			return false;
+		bytes_put(&allowed, &c, 1);
+	}
+	bytes_put(&allowed, " ", 1);
+	return true;
+}
+
+static bool holds(const struct bytes *list, const char *name)
+{
+	return names_find((const char *)list->at, list->size, name, strlen(name));
+}
+
+bool profile_allows(const char *name)
+{
+	return holds(&allowed, name);
+}
+
+bool profile_has(const struct profile *profile, const char *name)
+{
+	int bit = command_optional(name);
+
+	if (bit >= 0)
+		return profile->optional & 1u << bit;
+	return names_find(profile->names, profile->size, name, strlen(name));
+}
+
+unsigned int profile_node_without(const char *name)
+{
+	for_each_member(member)
+		if (member->node && !holds(&member->names, name))
+			return member->node;
+	return 0;
+}
+
+unsigned int profile_node_rejecting(unsigned int version)
+{
+	bool foreign = version >= RDB_FOREIGN && version < RDB_VALKEY;
+
+	for_each_member(member)
+		if (member->node && (version > member->rdb_version ||
+				     (foreign && member->rdb_version >= RDB_VALKEY)))
+			return member->node;
+	return 0;
+}
+
+/* One host suffices to remove a command, but all must have an addition. */
+static void offer(const struct member *member)
+{
+	const char *at = (const char *)member->names.at, *end = at + member->names.size;
+	char name[COMMAND_NAME_MAX];
+
+	while (names_next(&at, end, name)) {
+		int bit = command_optional(name);
+
+		if (name[0] != '-' && (member != &self || profile_node_without(name)))
+			continue;
+		if (bit >= 0)
+			profile_offered.optional |= 1u << bit;
+		else if ((name[0] == '-' || profile_allows(name)) && !holds(&offered, name))
+			names_add(&offered, name);
+	}
+	if (member->databases < profile_offered.databases)
+		profile_offered.databases = member->databases;
+}
+
+static void combine(void)
+{
+	offered.size = 0;
+	profile_offered = (struct profile){ .databases = self.databases };
+	offer(&self);
+	for_each_member(member)
+		if (member->node)
+			offer(member);
+	profile_offered.names = (const char *)offered.at;
+	profile_offered.size = offered.size;
+}
+
+/* To all members if @node is 0. */
+static void announce(uint16_t node)
+{
+	struct bytes message = { 0 };
+
+	bytes_put_u32(&message, MAGIC);
+	bytes_put_u32(&message, !node);
+	bytes_put_u32(&message, self.databases);
+	bytes_put_u32(&message, self.rdb_version);
+	bytes_put_block(&message, self.names.at, self.names.size);
+	if (node)
+		peers_send(node, message.at, message.size);
+	else
+		peers_broadcast(message.at, message.size);
+	bytes_free(&message);
+}
+
+static struct member *member_of(uint16_t node)
+{
+	for_each_member(member)
+		if (member->node == node)
+			return member;
+	return NULL;
+}
+
+static void on_announcement(uint16_t node, const void *message, size_t size)
+{
+	struct reader reader = { .at = message, .left = size };
+	struct member *member = member_of(node) ?: member_of(0);
+	uint32_t asks, databases, version;
+	const char *names;
+
+	read_u32(&reader);
+	asks = read_u32(&reader);
+	databases = read_u32(&reader);
+	version = read_u32(&reader);
+	names = read_block(&reader, &size);
+	if (reader.bad || !member || !databases)
+		return;
+	member->node = node;
+	member->databases = databases;
+	member->rdb_version = version;
+	member->names.size = 0;
+	bytes_put(&member->names, names, size);
+	combine();
+	if (asks)
+		announce(node);
+}
+
+static void forget_former_members(void)
+{
+	struct log_status status;
+
+	if (log_status(&status))
+		return;
+	for_each_member(member) {
+		bool present = false;
+
+		for (unsigned int i = 0; i < status.kernel.peers; i++)
+			present |= status.kernel.peer[i].node == member->node;
+		if (!present)
+			member->node = 0;
+	}
+	combine();
+}
+
+static void tick(struct redis_ctx *ctx, void *user)
+{
+	(void)user;
+	forget_former_members();
+	announce(0);
+	redis.create_timer(ctx, ANNOUNCE_MS, tick, NULL);
+}
+
+void profile_refresh(void)
+{
+	self.names.size = 0;
+	command_list_differences(&self.names);
+	combine();
+	announce(0);
+}
+
+void profile_open(struct redis_ctx *ctx)
+{
+	char text[32];
+
+	call_setting("databases", text, sizeof(text));
+	profile_databases = strtoul(text, NULL, 10);
+	self.databases = profile_databases;
+	self.rdb_version = payload_server_version();
+	command_list_differences(&self.names);
+	combine();
+	peers_listen(MAGIC, on_announcement);
+	redis.create_timer(ctx, 0, tick, NULL);
+}
+
+uint32_t profile_attach(struct bytes *operation)
+{
+	const struct profile *profile = &profile_offered;
+
+	if (!profile->optional && !profile->size && profile->databases == DEFAULT_DATABASES)
+		return 0;
+	bytes_put(operation, profile->names, profile->size);
+	bytes_put_u32(operation, profile->size);
+	bytes_put_u32(operation, profile->optional);
+	bytes_put_u32(operation, profile->databases);
+	return OPERATION_PROFILE;
+}
+
+void profile_begin(uint32_t operation, struct reader *reader)
+{
+	struct reader trailer = { .left = TRAILER };
+	struct profile profile;
+
+	profile_current = (struct profile){ .databases = DEFAULT_DATABASES };
+	if (!(operation & OPERATION_PROFILE) || reader->left < TRAILER)
+		return;
+	trailer.at = reader->at + reader->left - TRAILER;
+	profile.size = read_u32(&trailer);
+	profile.optional = read_u32(&trailer);
+	profile.databases = read_u32(&trailer);
+	if (profile.size > reader->left - TRAILER)
+		return;
+	reader->left -= TRAILER + profile.size;
+	profile.names = (const char *)reader->at + reader->left;
+	profile_current = profile;
+}
+
+void profile_end(void)
+{
+	profile_current = (struct profile){ 0 };
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * An entry is old if it was chosen before this process started, or if this process has executed it
+ * before.  It changes the data, but publishes no messages and no keyspace notifications.
+ *
+ * Redis cannot suppress invalidations, so clients cannot turn on tracking during the replay.
+ */
+#include <string.h>
+
+#include "../clients/command.h"
+#include "../commands/review.h"
+#include "../commands/rewrite.h"
+#include "../server/call.h"
+#include "log.h"
+#include "replay.h"
+#include "run.h"
+
+#define EVENTS "notify-keyspace-events"
+#define NOTIFY_CLIENTS 3	/* the flags K and E */
+#define LOOK_MS 20
+#define RETRY_MS 500		/* after a barrier has failed */
+
+static struct {
+	uint64_t through;	/* the last old slot */
+	uint64_t executed;	/* the highest slot so far */
+	bool known;		/* false: there was no quorum yet, so any entry may be old */
+	bool old;		/* the current entry */
+} replay;
+
+static struct {
+	unsigned int depth;
+	char events[64];
+} muted;
+
+void replay_mute(void)
+{
+	int types = redis.notified_types();
+
+	if (muted.depth++ || !(types & NOTIFY_CLIENTS))
+		return;
+	call_setting(EVENTS, muted.events, sizeof(muted.events) - 1);
+	/* CONFIG GET omits "n" if "A" is set. */
+	if (types & REDIS_NOTIFY_NEW)
+		strcat(muted.events, "n");
+	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, ""));
+}
+
+void replay_unmute(void)
+{
+	if (--muted.depth || !muted.events[0])
+		return;
+	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, muted.events));
+	muted.events[0] = '\0';
+}
+
+bool replay_pending(void)
+{
+	return run.slot < replay.through;
+}
+
+bool replay_refuses(struct redis_filter *filter)
+{
+	if (!replay_pending() || redis.filter_count(filter) < 3 ||
+	    !is_word(redis.filter_get(filter, 0), "client") ||
+	    !is_word(redis.filter_get(filter, 1), "tracking") ||
+	    !is_word(redis.filter_get(filter, 2), "on"))
+		return false;
+	review_refuse(filter, "LOADING the server is replaying the log");
+	return true;
+}
+
+void replay_begin(bool own)
+{
+	if (own && run.slot > replay.executed) {
+		replay.through = 0;
+		replay.known = true;
+	}
+	replay.old = !replay.known || run.slot <= replay.through || run.slot <= replay.executed;
+	if (run.slot > replay.executed)
+		replay.executed = run.slot;
+	if (replay.old)
+		replay_mute();
+}
+
+void replay_end(void)
+{
+	if (replay.old)
+		replay_unmute();
+	replay.old = false;
+}
+
+static void find_end(struct redis_ctx *ctx, void *user)
+{
+	struct log_status status;
+	bool readable = !replay.known && !log_status(&status);
+
+	(void)user;
+	if (readable)
+		replay.through = status.chosen;
+	if (readable && status.ready)
+		replay.known = log_end(&replay.through);
+	if (!replay.known)
+		redis.create_timer(ctx, readable && status.ready ? RETRY_MS : LOOK_MS, find_end, NULL);
+}
+
+/* paxos.publish PUBLISH|SPUBLISH channel message */
+static int publish_uncounted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	if (argc != 4)
+		return redis.wrong_arity(ctx);
+	if (!replay.old)
+		redis.free_reply(call_plain(ctx, redis.text(argv[1], NULL), "Ess", argv[2], argv[3]));
+	return redis.answer_integer(ctx, 0);
+}
+
+/* Each host has its own subscribers, so a script must not learn their number. */
+static void publish(struct redis_filter *filter)
+{
+	if (redis.filter_count(filter) == 3 &&
+	    (replay.old || (rewrite_for_script() && run.rules >= 2)))
+		redis.filter_insert(filter, 0, redis.string(NULL, "paxos.publish", 13));
+}
+
+int replay_open(struct redis_ctx *ctx)
+{
+	command_named("publish")->alike = publish;
+	command_named("spublish")->alike = publish;
+	find_end(ctx, NULL);
+	return command_create(ctx, "paxos.publish", publish_uncounted,
+			      "may-replicate no-monitor no-slowlog", 0);
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Hides the entries that are replayed after a restart from the clients that connected since. */
+#ifndef PAXOS_REDIS_REPLAY_H
+#define PAXOS_REDIS_REPLAY_H
+
+#include <stdbool.h>
+
+#include "../server/api.h"
+
+int replay_open(struct redis_ctx *ctx);
+/* Old entries remain to be executed. */
+bool replay_pending(void);
+/* For a client's command.  True: it must wait for the replay, and was replaced by an error. */
+bool replay_refuses(struct redis_filter *filter);
+
+/* Around each entry.  @own: this process proposed it. */
+void replay_begin(bool own);
+void replay_end(void);
+
+/* Between these, clients get no keyspace notifications.  They may be nested. */
+void replay_mute(void);
+void replay_unmute(void);
+
+#endif

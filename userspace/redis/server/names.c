@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Lists of names, separated by spaces. */
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "names.h"
+
+static size_t length_of(const char *at, const char *end)
+{
+	const char *space = memchr(at, ' ', end - at);
+
+	return (space ?: end) - at;
+}
+
+void names_add(struct bytes *list, const char *name)
+{
+	bytes_put(list, name, strlen(name));
+	bytes_put(list, " ", 1);
+}
+
+bool names_find(const char *list, size_t size, const char *name, size_t length)
+{
+	for (size_t at = 0, step; at < size; at += step + 1) {
+		step = length_of(list + at, list + size);
+		if (length && step == length && !strncasecmp(list + at, name, length))
+			return true;
+	}
+	return false;
+}
+
+bool names_next(const char **at, const char *end, char name[COMMAND_NAME_MAX])
+{
+	size_t length;
+
+	while (*at < end && **at == ' ')
+		++*at;
+	if (*at >= end)
+		return false;
+	length = length_of(*at, end);
+	snprintf(name, COMMAND_NAME_MAX, "%.*s", (int)length, *at);
+	*at += length;
+	return true;
+}
