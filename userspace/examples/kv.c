@@ -2,16 +2,16 @@
 /*
  * A replicated key-value server.  Run it on every host of a group:
  *
- *	gcc -o kv kv.c $(pkg-config --cflags --libs libpaxos)
+ *	gcc kv.c $(pkg-config --cflags --libs libpaxos) -o kv
  *	./kv [-l ADDRESS] [-p PORT] [-i BACKUP] GROUP DIRECTORY
  *	echo 'INCR visits' | nc -N 127.0.0.1 7379
  *
  * A request is a line of text, and replies have the format of Redis.  There is no authentication.
  *
  *	SET KEY VALUE, INCR KEY		writes
- *	MULTI, commands, EXEC		several lines that are applied atomically; send them together
+ *	MULTI, commands, EXEC		lines that are applied atomically; send them together
  *	GET KEY, DUMP			linearizable reads of one key and of all keys
- *	SAVE				updates DIRECTORY/snapshot; -i imports a copy into a new group
+ *	SAVE				updates DIRECTORY/snapshot, which -i can import
  *	INFO				the state of this host
  *
  * After an error reply nothing has changed.  If the outcome is unknown, the connection is closed.

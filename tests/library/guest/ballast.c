@@ -59,7 +59,8 @@ static void apply(void *user, const void *data, size_t length, void *request)
 {
 	struct value value;
 
-	(void)user, (void)request;
+	(void)user;
+	(void)request;
 	if (length != sizeof(value))
 		errx(1, "a value has %zu bytes", length);
 	memcpy(&value, data, offsetof(struct value, padding));

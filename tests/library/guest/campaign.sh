@@ -78,7 +78,7 @@ small_values() {
 
 faults=(small_values kill_all kill_while_saving restart_node long_partition kill_while_fetching)
 [ "$size" != long ] || faults+=(isolate_leader long_outage large_values kill_while_saving
-				kill_while_saving kill_all kill_one{,,,,,,})
+				kill_while_saving kill_all kill_one{,}{,,,,,,,,,,})
 
 under_load() { # hosts command...
 	local status=0
@@ -104,11 +104,11 @@ run_faults() { # kills
 
 survives_faults() { # kills
 	local event
-	new_group 3 && serve 1 2 3 && fill 1 $large_keys && save_and_trim 1 2 3 &&
+	new_group 3 && serve 1 2 3 && fill 1 "$large_keys" && save_and_trim 1 2 3 &&
 		under_load "1 2 3" run_faults "$1" || return
 	for event in "${events[@]}"; do
-		note "$event: $(counted $event)"
-		[ "$(counted $event)" -gt 0 ] || return
+		note "$event: $(counted "$event")"
+		[ "$(counted "$event")" -gt 0 ] || return
 	done
 	note "snapshot: $(cat /tmp/server?/output | grep -c '^kv: saving a snapshot: Success')"
 	lacks damaged find /tmp/server? && same_state 1 2 3

@@ -13,7 +13,7 @@ ask() {
 		printf '%s\r\n' "${*:2}" >&3 && read -r -t 60 reply <&3 || return
 		reply=${reply%$'\r'}
 		case $reply in
-		'$-1' | '$0') ;;
+		\$-1 | \$0) ;;
 		'$'*) dd bs="${reply:1}" count=1 iflag=fullblock status=none <&3 ;;
 		-*) echo "$reply" && return 1 ;;
 		*) echo "${reply:1}" ;;
