@@ -5,6 +5,8 @@
 . ./hosts.sh
 . ./redis-lib.sh
 
+mkdir -p /var/lib/redis /var/log/redis && chown 65534 /var/log/redis
+
 more=()		# options of the server
 access=()	# and of its clients
 

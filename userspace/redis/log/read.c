@@ -75,7 +75,10 @@ void read_flush(void)
 {
 	if (!fresh.first || asked.first)
 		return;
-	if (guard_verified()) {
+	if (away_overdue()) {
+		move(&fresh, &asked);
+		read_denied(away_reason());
+	} else if (guard_verified()) {
 		move(&fresh, &asked);
 		log_barrier();
 	} else if (guard_overdue()) {

@@ -38,6 +38,7 @@ static struct {
 	bool busy;
 	bool replaying;
 	uint64_t timer;
+	uint64_t since_us;
 	uint64_t wanted;	/* the kernel refused to continue from an earlier slot */
 	uint8_t wanted_log[SOURCE_ID_BYTES];
 	uint64_t install_us;	/* do not ask the kernel again before this time */
@@ -48,6 +49,11 @@ static struct {
 bool away(void)
 {
 	return state.busy;
+}
+
+bool away_overdue(void)
+{
+	return state.busy && now_us() - state.since_us > LOG_TIMEOUT_MS * 1000;
 }
 
 const char *away_reason(void)
@@ -270,6 +276,8 @@ static void step(struct redis_ctx *ctx, void *user)
 	(void)user;
 	state.timer = 0;
 	more = advance();
+	if (away_overdue())
+		read_again();
 	if (state.busy)
 		schedule(more ? 0 : STEP_MS);
 }
@@ -279,6 +287,7 @@ void away_too_long(void)
 	if (state.busy)
 		return;
 	state.busy = true;
+	state.since_us = now_us();
 	log_pause();
 	redis.log(call_ctx, "notice", "paxos: cannot continue from slot %llu: fetching a snapshot",
 		  (unsigned long long)run.slot + 1);
@@ -292,9 +301,9 @@ static void abandon_writes(struct redis_ctx *ctx, void *user)
 	write_abandon();
 }
 
-static void invalidate(const char *why, uint64_t slot, bool (*trusted)(uint16_t node), bool keep)
+void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node))
 {
-	invalid_mark(why, slot, trusted, keep);
+	invalid_mark(why, slot, trusted);
 	state.replaying = false;
 	guard_suspend();
 	incoming_close();
@@ -303,16 +312,6 @@ static void invalidate(const char *why, uint64_t slot, bool (*trusted)(uint16_t 
 	/* The current entry may still refer to some of them. */
 	redis.create_timer(call_ctx, 0, abandon_writes, NULL);
 	away_too_long();
-}
-
-void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node))
-{
-	invalidate(why, slot, trusted, true);
-}
-
-void away_await(const char *why, uint64_t slot)
-{
-	invalidate(why, slot, NULL, false);
 }
 
 static void on_message(uint16_t node, const void *data, size_t size)

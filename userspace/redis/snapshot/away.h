@@ -16,10 +16,10 @@ void away_too_long(void);
  * @slot or later from a node that is @trusted.  May be called while an entry is applied.
  */
 void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node));
-/* The same for data that is merely obsolete: no copy is kept, and every node is trusted. */
-void away_await(const char *why, uint64_t slot);
 /* One of these is under way. */
 bool away(void);
+/* It has lasted so long that reads should fail instead of waiting. */
+bool away_overdue(void);
 /* NULL, or what this host is waiting for. */
 const char *away_reason(void);
 /* Adds the fields about transfers to INFO paxos. */

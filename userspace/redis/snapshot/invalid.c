@@ -3,8 +3,8 @@
  * Marks this host's data as invalid until a peer's snapshot has replaced it.
  *
  * Redis may save the data at any time, so removing the snapshot file would not be enough.  The
- * marker is a file with three lines: the slot that a replacement must reach and whether to preserve
- * the data, the nodes to fetch it from, and the reason.  An empty or torn marker also takes effect.
+ * marker is a file with three lines: the slot that a replacement must reach, the nodes to fetch it
+ * from, and the reason.  An empty or torn marker also takes effect.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -46,17 +46,16 @@ static void read_line(FILE *file, char *line, int size)
 
 void invalid_open(void)
 {
-	char path[PATH_MAX], line[64] = "", *rest;
+	char path[PATH_MAX], line[64] = "";
 	FILE *file = fopen(snapshot_path(path, MARKER), "re");
 
 	if (!file && errno == ENOENT)
 		return;
-	invalid = (struct invalid){ .marked = true, .why = "the data is marked as invalid" };
+	invalid = (struct invalid){ .marked = true, .keep = true, .why = "the data is invalid" };
 	read_line(file, line, sizeof(line));
 	read_line(file, invalid.nodes, sizeof(invalid.nodes));
 	read_line(file, invalid.why, sizeof(invalid.why));
-	invalid.slot = strtoull(line, &rest, 10);
-	invalid.keep = !strcmp(rest, " keep");
+	invalid.slot = strtoull(line, NULL, 10);
 	if (file)
 		fclose(file);
 	redis.log(NULL, "warning", "paxos: %s exists, so this host needs a peer's snapshot: %s",
@@ -69,7 +68,7 @@ static void list_nodes(void)
 	size_t length = 0;
 
 	log_status(&status);
-	for (unsigned int i = 0; invalid.trusted && i < status.kernel.peers; i++)
+	for (unsigned int i = 0; i < status.kernel.peers; i++)
 		if (invalid.trusted(status.kernel.peer[i].node) && length + 8 < sizeof(invalid.nodes))
 			length += sprintf(invalid.nodes + length, " %u ", status.kernel.peer[i].node);
 }
@@ -82,8 +81,7 @@ static bool write_marker(void)
 
 	if (!file)
 		return false;
-	fprintf(file, "%llu%s\n%s\n%s\n", (unsigned long long)invalid.slot,
-		invalid.keep ? " keep" : "", invalid.nodes, invalid.why);
+	fprintf(file, "%llu\n%s\n%s\n", (unsigned long long)invalid.slot, invalid.nodes, invalid.why);
 	written = !fflush(file) && !fsync(fileno(file));
 	fclose(file);
 	return written && snapshot_sync_directory();
@@ -106,15 +104,15 @@ static void move_aside(void)
 	snapshot_sync_directory();
 }
 
-void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node), bool keep)
+void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node))
 {
 	struct invalid before = invalid;
 
-	if (keep && !before.marked)
+	if (!before.marked)
 		rotate_copies();
 	invalid = (struct invalid){
 		.marked = true,
-		.keep = before.marked ? before.keep : keep,
+		.keep = !before.marked || before.keep,
 		.saving = before.saving,
 		.slot = slot > before.slot ? slot : before.slot,
 		.trusted = trusted,

@@ -7,8 +7,8 @@
 
 /* Reads the marker that an earlier process has left. */
 void invalid_open(void);
-/* Marks the data as invalid, durably.  With @keep it is preserved.  @trusted may be NULL. */
-void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node), bool keep);
+/* Marks the data as invalid, durably. */
+void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node));
 /* NULL if the data is not marked. */
 const char *invalid_reason(void);
 /* The slot that a replacement must reach; 0 if the data is not marked. */

@@ -27,8 +27,6 @@
 #include "../commands/settings.h"
 #include "guard.h"
 #include "invalid.h"
-#include "loadable.h"
-#include "offer.h"
 #include "snapshot.h"
 #include "source.h"
 #include "tail.h"
@@ -252,33 +250,6 @@ void snapshot_load(void)
 		exit(1);
 	}
 	redis.free_reply(reply);
-}
-
-static void set_file(const char *name)
-{
-	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", "dbfilename", name));
-}
-
-const char *snapshot_import(const char *file)
-{
-	int fd = strchr(file, '/') ? -1 : open(file, O_RDONLY | O_CLOEXEC);
-	char own[PATH_MAX];
-	const char *why;
-	struct rdb rdb;
-
-	if (fd < 0)
-		return "it cannot be opened in the server's directory";
-	rdb_scan(fd, &rdb);
-	close(fd);
-	why = rdb.has_source ? "it is not a plain RDB file" : loadable(&rdb);
-	if (why)
-		return why;
-	offer_withdraw();
-	snapshot_path(own, "");
-	set_file(file);
-	snapshot_load();
-	set_file(own);
-	return NULL;
 }
 
 int snapshot_open(struct redis_ctx *ctx)

@@ -35,10 +35,5 @@ bool snapshot_sync_directory(void);
 bool snapshot_sync(void);
 /* Loads that file in place of all data.  Ends the server if it cannot. */
 void snapshot_load(void);
-/*
- * Loads the plain RDB file @file, in Redis's directory, as the data of the current slot.  NULL, or
- * why nothing was changed.  A restart repeats that slot until snapshot_slot() has reached it.
- */
-const char *snapshot_import(const char *file);
 
 #endif
