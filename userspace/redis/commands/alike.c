@@ -16,6 +16,7 @@
 #include "../clients/command.h"
 #include "deadline.h"
 #include "fields.h"
+#include "rewrite.h"
 #include "../log/run.h"
 
 #define SECONDS_MAX (INT64_MAX / 4000)	/* nothing overflows below */
@@ -254,6 +255,28 @@ static void restore(struct redis_filter *filter)
 		redis.filter_insert(filter, count, text("ABSTTL"));
 }
 
+/*
+ * If GETSET or GETDEL finds the wrong type, Valkey 8.1.1 withholds the error from a module, and
+ * prepends it to the reply to the module's next call.  GET reports the same error.
+ */
+static void get_and_change(struct redis_filter *filter)
+{
+	int count = redis.filter_count(filter);
+	struct redis_key *key;
+
+	if (rewrite_for_script() || !command_fits(command_find(redis.filter_get(filter, 0)), count))
+		return;
+	key = redis.open_key(call_ctx, redis.filter_get(filter, 1), REDIS_READ | REDIS_NO_TOUCH);
+	if (!key)
+		return;
+	if (redis.key_type(key) != REDIS_KEY_STRING) {
+		redis.filter_replace(filter, 0, text("GET"));
+		if (count > 2)
+			redis.filter_delete(filter, 2);
+	}
+	redis.close_key(key);
+}
+
 /* TTL key and its kind are answered by paxos.ttl. */
 static void ttl(struct redis_filter *filter)
 {
@@ -314,7 +337,8 @@ int alike_open(struct redis_ctx *ctx)
 		{ "expire", expire }, { "pexpire", expire }, { "expireat", expire },
 		{ "pexpireat", expire }, { "setex", setex }, { "psetex", setex }, { "set", set },
 		{ "getex", getex }, { "restore", restore }, { "ttl", ttl }, { "pttl", ttl },
-		{ "expiretime", ttl }, { "pexpiretime", ttl },
+		{ "expiretime", ttl }, { "pexpiretime", ttl }, { "getset", get_and_change },
+		{ "getdel", get_and_change },
 	};
 
 	for (size_t i = 0; i < sizeof(changed) / sizeof(changed[0]); i++)
