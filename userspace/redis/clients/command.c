@@ -27,9 +27,6 @@ static bool hidden_writes;
 /* Under rules 1, scripts are refused these and the commands that the server calls random. */
 #define RULES_1_DIFFER "memory xinfo pubsub latency slowlog object"
 
-#define for_each_command(command) \
-	for (struct command *command = table; command < table + SLOTS; command++)
-
 static struct command *look(const char *name, size_t size, bool add)
 {
 	unsigned int at = 5381;
@@ -196,7 +193,7 @@ bool command_varies(const struct command *command, unsigned int rules)
 
 void command_list_differences(struct bytes *list)
 {
-	for_each_command(command) {
+	for (struct command *command = table; command < table + SLOTS; command++) {
 		if (command->absent && command_is_required(command)) {
 			bytes_put(list, "-", 1);
 			names_add(list, command->name);
@@ -212,7 +209,7 @@ void command_list_unreviewed(struct bytes *list)
 {
 	char name[COMMAND_NAME_MAX];
 
-	for_each_command(command) {
+	for (struct command *command = table; command < table + SLOTS; command++) {
 		const char *at = (const char *)command->additions.at;
 		const char *end = at + command->additions.size;
 
@@ -263,7 +260,8 @@ static void take_command(struct redis_reply *from)
 		return;
 	if (size >= sizeof(command->name) || is_renamed(name, size)) {
 		hidden_writes |= has_flag_or_part(from, "write") ||
-				 (command && command->verdict && command->verdict->class >= COMMAND_WRITE);
+				 (command && command->verdict &&
+				  command->verdict->class >= COMMAND_WRITE);
 		return;
 	}
 	command = look(name, size, true);
@@ -283,7 +281,7 @@ void command_learn_again(void)
 {
 	struct redis_reply *all = call_plain(call_ctx, "COMMAND", "");
 
-	for_each_command(command)
+	for (struct command *command = table; command < table + SLOTS; command++)
 		command->absent |= command->foreign && command->from_module;
 	for (size_t i = 0; i < redis.reply_length(all); i++)
 		take_command(redis.reply_element(all, i));

@@ -14,6 +14,8 @@
 #include "../server/host.h"
 #include "order.h"
 
+#define HIDDEN "no-monitor no-slowlog"	/* the wrapped command appears instead */
+
 static locale_t c_locale;
 
 void order_begin(void)
@@ -96,9 +98,10 @@ static bool parse_sort(struct sort *sort, struct redis_string **argv, int argc)
 static int compare_rows(const void *left, const void *right, void *reply)
 {
 	size_t a = *(const size_t *)left, b = *(const size_t *)right;
+	int order = compare_texts(redis.reply_element(reply, a + 1),
+				  redis.reply_element(reply, b + 1));
 
-	return compare_texts(redis.reply_element(reply, a + 1), redis.reply_element(reply, b + 1)) ?:
-	       compare_texts(redis.reply_element(reply, a), redis.reply_element(reply, b));
+	return order ?: compare_texts(redis.reply_element(reply, a), redis.reply_element(reply, b));
 }
 
 static void store_sorted(struct redis_ctx *ctx, struct redis_string *key,
@@ -251,7 +254,8 @@ static void add_scores(struct redis_filter *filter)
 	const struct command *command = command_find(redis.filter_get(filter, 0));
 	int count = run.rules >= 2 ? redis.filter_count(filter) : 0, at = 2;
 
-	while (at < count && command_option(command, redis.text(redis.filter_get(filter, at), NULL)))
+	while (at < count &&
+	       command_option(command, redis.text(redis.filter_get(filter, at), NULL)))
 		at++;
 	for (; at < count; at += 2)
 		clear_sign(filter, at);
@@ -293,7 +297,8 @@ static void combine(struct redis_filter *filter)
 static bool has_one_score(struct redis_ctx *ctx, struct redis_string *key)
 {
 	struct redis_reply *first = call_plain(ctx, "ZRANGE", "Esccc", key, "0", "0", "WITHSCORES");
-	struct redis_reply *last = call_plain(ctx, "ZRANGE", "Esccc", key, "-1", "-1", "WITHSCORES");
+	struct redis_reply *last = call_plain(ctx, "ZRANGE", "Esccc", key, "-1", "-1",
+					      "WITHSCORES");
 	bool same = redis.reply_type(first) != REDIS_REPLY_ARRAY ||
 		    !compare_texts(redis.reply_element(first, 1), redis.reply_element(last, 1));
 
@@ -332,7 +337,7 @@ static int run_lex(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return redis.answer_error(ctx, text);
 }
 
-static void lex(struct redis_filter *filter)
+static void name_range(struct redis_filter *filter)
 {
 	const struct command *command = command_find(redis.filter_get(filter, 0));
 
@@ -349,8 +354,9 @@ int order_open(struct redis_ctx *ctx)
 	} hooks[] = {
 		{ "sort", sort }, { "sort_ro", sort }, { "zadd", add_scores },
 		{ "zincrby", add_scores }, { "zunionstore", combine }, { "zinterstore", combine },
-		{ "zremrangebylex", lex }, { "zrangestore", lex }, { "zrange", lex },
-		{ "zrangebylex", lex }, { "zrevrangebylex", lex }, { "zlexcount", lex },
+		{ "zremrangebylex", name_range }, { "zrangestore", name_range },
+		{ "zrange", name_range }, { "zrangebylex", name_range },
+		{ "zrevrangebylex", name_range }, { "zlexcount", name_range },
 	};
 
 	for (size_t i = 0; i < sizeof(hooks) / sizeof(hooks[0]); i++) {
@@ -360,9 +366,9 @@ int order_open(struct redis_ctx *ctx)
 		command->in_scripts = command->class == COMMAND_READ;
 	}
 	c_locale = must(newlocale(LC_ALL_MASK, "C", NULL));
-	return command_create(ctx, "paxos.sort", run_sort, "write no-monitor no-slowlog", 0) ||
-	       command_create(ctx, "paxos.sort_ro", run_sort, "readonly no-monitor no-slowlog", 0) ||
-	       command_create(ctx, "paxos.lex", run_lex, "write no-monitor no-slowlog", 0) ||
-	       command_create(ctx, "paxos.lex_ro", run_lex, "readonly no-monitor no-slowlog", 0) ||
-	       command_create(ctx, "paxos.weighted", run_weighted, "write no-monitor no-slowlog", 0);
+	return command_create(ctx, "paxos.sort", run_sort, "write " HIDDEN, 0) ||
+	       command_create(ctx, "paxos.sort_ro", run_sort, "readonly " HIDDEN, 0) ||
+	       command_create(ctx, "paxos.lex", run_lex, "write " HIDDEN, 0) ||
+	       command_create(ctx, "paxos.lex_ro", run_lex, "readonly " HIDDEN, 0) ||
+	       command_create(ctx, "paxos.weighted", run_weighted, "write " HIDDEN, 0);
 }

@@ -100,7 +100,8 @@ static const char *check_addition(const struct review *review, const struct redi
 		return NULL;
 	}
 	if (reviewed || (!review->filter && supported && profile_allows(name)))
-		return error("ERR syntax error: the option %s is not available on every host", name);
+		return error("ERR syntax error: the option %s is not available on every host",
+			     name);
 	/* A server that lacks the option reports an error by itself. */
 	return supported ? error("ERR paxos: the option %s has not been reviewed for replication: "
 				 ALLOW, name, name) : NULL;
@@ -159,7 +160,7 @@ static const char *check_options(const struct review *review)
 		const struct redis_string *word = argument(review, at);
 		char suffix;
 
-		/* Redis would ignore the rest of the option, but the module's rewriting does not. */
+		/* Redis would accept the option, but the rewrite hooks would miss it. */
 		if (has_nul(word))
 			return error("ERR syntax error: an option of %s contains a NUL byte",
 				     command->name);

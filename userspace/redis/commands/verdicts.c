@@ -31,6 +31,7 @@
 #define GEO_WITH "withcoord withdist withhash "
 #define GEO_FROM "frommember:1 fromlonlat:2 byradius:1 bybox:2 "
 #define WEIGHTS "weights:k aggregate sum min max "
+#define FUNCTION_READS "dump kill stats help list libraryname:1 withcode "
 #define TRIM "maxlen:t minid:t = ~ limit:1 "
 
 /* A row without a reason. */
@@ -149,8 +150,8 @@ const struct command_verdict verdicts[] = {
 	SAME("xread", READ, 1, "count:1 block:1 streams:*"),
 	SAME("xreadgroup", WRITE, 1, "group:2 count:1 block:1 noack streams:*",
 	     .waits_for = REDIS_KEY_STREAM),
-	SAME("xgroup", WRITE, 1, "create:3 setid:3 destroy:* createconsumer:* delconsumer:* help "
-	     "$ mkstream entriesread:1"),
+	SAME("xgroup", WRITE, 1,
+	     "create:3 setid:3 $ mkstream entriesread:1 destroy:* createconsumer:* delconsumer:* help"),
 	SAME("xsetid", WRITE, 3, "entriesadded:1 maxdeletedid:1"),
 	{ "xadd", WRITE, ADAPTED, CLOCK, 2, TRIM "nomkstream *:* ..." },
 	{ "xtrim", WRITE, ADAPTED, ENCODING, 2, TRIM },
@@ -164,8 +165,7 @@ const struct command_verdict verdicts[] = {
 	{ "script", WRITE, ADAPTED, "the script cache", 1,
 	  "load:* exists:* show:* flush async sync kill debug yes no help" },
 	{ "function", WRITE, ADAPTED, "a time limit and the payload's version", 1,
-	  "load:* restore:1 delete:* flush async sync append replace dump kill stats help "
-	  "list libraryname:1 withcode" },
+	  "load:* restore:1 delete:* flush async sync append replace " FUNCTION_READS },
 
 	/* Messages */
 	{ "publish spublish", WRITE, ADAPTED, CLIENTS },
@@ -178,8 +178,8 @@ const struct command_verdict verdicts[] = {
 	{ "time", LOCAL, ADAPTED, CLOCK },
 	{ "lolwut", READ, VARYING, CHANCE },
 	{ "multi exec discard watch unwatch asking readonly readwrite", LOCAL, VARYING, CLIENTS },
-	{ "acl bgsave command commandlog config info lastsave latency role save slowlog wait "
-	  "waitaof", LOCAL, VARYING, HOST },
+	{ "acl bgsave command config info lastsave role save wait waitaof", LOCAL, VARYING, HOST },
+	{ "commandlog latency slowlog", LOCAL, VARYING, HOST },
 	{ "auth hello client quit reset monitor sync replconf shutdown debug module",
 	  COMMAND_CONNECTION, VARYING, HOST },
 	{ "replicaof slaveof migrate failover cluster psync restore-asking sflush",

@@ -34,9 +34,6 @@ static struct member {
 
 static struct bytes allowed, offered;
 
-#define for_each_member(member) \
-	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
-
 bool profile_allow(const char *names)
 {
 	if (!*names)
@@ -73,7 +70,7 @@ bool profile_has(const struct profile *profile, const char *name)
 
 unsigned int profile_node_without(const char *name)
 {
-	for_each_member(member)
+	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (member->node && !holds(&member->names, name))
 			return member->node;
 	return 0;
@@ -83,7 +80,7 @@ unsigned int profile_node_rejecting(unsigned int version)
 {
 	bool foreign = version >= RDB_FOREIGN && version < RDB_VALKEY;
 
-	for_each_member(member)
+	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (member->node && (version > member->rdb_version ||
 				     (foreign && member->rdb_version >= RDB_VALKEY)))
 			return member->node;
@@ -115,7 +112,7 @@ static void combine(void)
 	offered.size = 0;
 	profile_offered = (struct profile){ .databases = self.databases };
 	offer(&self);
-	for_each_member(member)
+	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (member->node)
 			offer(member);
 	profile_offered.names = (const char *)offered.at;
@@ -141,7 +138,7 @@ static void announce(uint16_t node)
 
 static struct member *member_of(uint16_t node)
 {
-	for_each_member(member)
+	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
 		if (member->node == node)
 			return member;
 	return NULL;
@@ -177,7 +174,7 @@ static void forget_former_members(void)
 
 	if (log_status(&status))
 		return;
-	for_each_member(member) {
+	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++) {
 		bool present = false;
 
 		for (unsigned int i = 0; i < status.kernel.peers; i++)

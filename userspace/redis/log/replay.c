@@ -100,7 +100,8 @@ static void find_end(struct redis_ctx *ctx, void *user)
 	if (readable && status.ready)
 		replay.known = log_end(&replay.through);
 	if (!replay.known)
-		redis.create_timer(ctx, readable && status.ready ? RETRY_MS : LOOK_MS, find_end, NULL);
+		redis.create_timer(ctx, readable && status.ready ? RETRY_MS : LOOK_MS, find_end,
+				   NULL);
 }
 
 /* paxos.publish PUBLISH|SPUBLISH channel message */
@@ -109,12 +110,13 @@ static int publish_uncounted(struct redis_ctx *ctx, struct redis_string **argv, 
 	if (argc != 4)
 		return redis.wrong_arity(ctx);
 	if (!replay.old)
-		redis.free_reply(call_plain(ctx, redis.text(argv[1], NULL), "Ess", argv[2], argv[3]));
+		redis.free_reply(call_plain(ctx, redis.text(argv[1], NULL), "Ess", argv[2],
+					    argv[3]));
 	return redis.answer_integer(ctx, 0);
 }
 
 /* Each host has its own subscribers, so a script must not learn their number. */
-static void publish(struct redis_filter *filter)
+static void on_message(struct redis_filter *filter)
 {
 	if (redis.filter_count(filter) == 3 &&
 	    (replay.old || (rewrite_for_script() && run.rules >= 2)))
@@ -123,8 +125,8 @@ static void publish(struct redis_filter *filter)
 
 int replay_open(struct redis_ctx *ctx)
 {
-	command_named("publish")->alike = publish;
-	command_named("spublish")->alike = publish;
+	command_named("publish")->alike = on_message;
+	command_named("spublish")->alike = on_message;
 	find_end(ctx, NULL);
 	return command_create(ctx, "paxos.publish", publish_uncounted,
 			      "may-replicate no-monitor no-slowlog", 0);
