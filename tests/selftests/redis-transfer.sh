@@ -71,7 +71,8 @@ transfers_under_load() {
 		until [ -e /tmp/enough ]; do write $i 12 0.08 set hot || sleep 1; done >/tmp/hot$i 2>&1 &
 	done
 	before=$(rss_kib 3)
-	start_node 3 3 && comes_true 120 has_received 12000000 || { redis_log 3; return 1; }
+	start_node 3 3 || return
+	comes_true 120 has_received 12000000 || { redis_log 3; return 1; }
 	echo "the receiver grew by $(($(rss_kib 3) - before)) KiB for 12 MB" | tee /tmp/figures
 	[ $(($(rss_kib 3) - before)) -lt 4000 ] && is snapshot-needed field 3 state || return
 	sender=$(about 3 transfer_node) && survivor=$((3 - sender)) && kill_server "$sender" &&

@@ -135,7 +135,8 @@ static const char *check_fetched(const struct incoming *fetched, const struct lo
 	if (!memcmp(source->cluster, status->cluster, sizeof(status->cluster)))
 		verdict = verify(source, status);
 	if (verdict == VERDICT_FOREIGN || verdict == VERDICT_AHEAD ||
-	    (fetched->snap && memcmp(fetched->snap->header.log, status->lineage.id, SOURCE_ID_BYTES)))
+	    (fetched->snap &&
+	     memcmp(fetched->snap->header.log, status->lineage.id, SOURCE_ID_BYTES)))
 		return "it belongs to a different log";
 	if (last < needed_slot(status) || source->slot < floor_slot())
 		return "it is too old";

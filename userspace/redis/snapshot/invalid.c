@@ -65,12 +65,13 @@ void invalid_open(void)
 static void list_nodes(void)
 {
 	struct log_status status;
+	const struct ipc_peer *peer = status.kernel.peer;
 	size_t length = 0;
 
 	log_status(&status);
 	for (unsigned int i = 0; i < status.kernel.peers; i++)
-		if (invalid.trusted(status.kernel.peer[i].node) && length + 8 < sizeof(invalid.nodes))
-			length += sprintf(invalid.nodes + length, " %u ", status.kernel.peer[i].node);
+		if (invalid.trusted(peer[i].node) && length + 8 < sizeof(invalid.nodes))
+			length += sprintf(invalid.nodes + length, " %u ", peer[i].node);
 }
 
 static bool write_marker(void)
