@@ -147,6 +147,7 @@ clean:
 	$(MAKE) -C tests/kunit clean
 	$(MAKE) -C tests/disk clean
 	$(MAKE) -C tests/fuzz clean
+	$(MAKE) -C tests/library clean
 	$(MAKE) -C tests/selftests clean
 	$(MAKE) -C tests/bench clean
 	$(MAKE) -C tests/upgrade clean

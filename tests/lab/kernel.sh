@@ -86,7 +86,7 @@ add_userland() { # final architecture
 		libc6 libbpf1 libelf1 libmnl0 libbsd0 libmd0 libcap2 zlib1g libselinux1 libpcre2-8-0 \
 		libxtables12 libdevmapper1.02.1 libudev1 libcap-ng0
 	unpack_packages "$2" "$root/devel" libnl-3-dev libnl-genl-3-dev libblkid-dev uuid-dev \
-		libjansson-dev libncurses-dev libsodium-dev
+		libjansson-dev libncurses-dev libsodium-dev libxxhash-dev
 	find "$root/devel" -name '*.so' -delete
 	printf 'KERNEL_ARCH=%q\nKERNEL_USERLAND=%q\n' "$2" "$1/userland" >>"$work/out/env"
 }
