@@ -155,7 +155,6 @@ static void begin(struct redis_ctx *ctx, void *user)
 	script_begin();
 	access_begin();
 	guard_check();
-	pipelines_begin();
 }
 
 static int refuse(struct redis_ctx *ctx, const char *why)

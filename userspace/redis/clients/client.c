@@ -10,6 +10,7 @@
 #include "../server/host.h"
 #include "../server/call.h"
 #include "client.h"
+#include "input.h"
 #include "waiting.h"
 
 enum kind {
@@ -24,6 +25,7 @@ struct answer {
 	struct redis_reply **replies;
 	unsigned int count;
 	char *error;
+	int database;		/* to select if the command did not run */
 };
 
 /* OK, of a command that does nothing: so it need not be made for each. */
@@ -32,6 +34,7 @@ static struct redis_reply *reply_ok;
 void client_open(void)
 {
 	reply_ok = call_plain(call_ctx, "SELECT", "c", "0");
+	input_open();
 }
 
 static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -40,8 +43,11 @@ static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int a
 
 	(void)argv;
 	(void)argc;
+	input_resume(ctx);
 	if (!answer)
 		return redis.answer_reply(ctx, reply_ok);
+	if (answer->kind == ANSWER_ERROR || answer->kind == ANSWER_NULL_ARRAY)
+		redis.select_db(ctx, answer->database);
 	switch (answer->kind) {
 	case ANSWER_ERROR:
 		return redis.answer_error(ctx, answer->error);
@@ -80,6 +86,7 @@ struct client *client_block(struct redis_ctx *ctx)
 				   "ERR this server cannot run other commands on a subscribed connection: use another connection");
 		return NULL;
 	}
+	input_suspend(ctx);
 	client = must(calloc(1, sizeof(*client)));
 	client->id = redis.client_id(ctx);
 	client->database = redis.selected_db(ctx);
@@ -107,6 +114,7 @@ static void give(struct client *client, struct answer answer)
 	struct answer *copy = must(malloc(sizeof(*copy)));
 
 	*copy = answer;
+	copy->database = client ? client->database : 0;
 	if (client)
 		wake(client, copy);
 	else

@@ -9,8 +9,13 @@
 #include <string.h>
 
 #include "../server/call.h"
+#include "../server/caller.h"
+#include "access.h"
 #include "command.h"
 #include "filter.h"
+#include "pipelines.h"
+#include "rejected.h"
+#include "state.h"
 #include "../log/read.h"
 #include "../log/replay.h"
 #include "../commands/review.h"
@@ -29,46 +34,152 @@ static bool is_plain(struct redis_filter *filter, const struct command *command)
 		return true;
 	if (command && command->class == COMMAND_CONNECTION)
 		return true;
-	/* It may be one for the queue of a transaction. */
-	if (transaction_any())
-		return false;
 	if (!command || command->class == COMMAND_LOCAL)
 		return true;
 	return command->class == COMMAND_READ && read_local && !command->runs_others &&
 	       (!command->alike || command->in_scripts);
 }
 
-/* Then CLIENT PAUSE holds it back. */
-static bool may_write(struct redis_filter *filter, const struct command *command)
+/* Inside MULTI these still take effect at once, because only Redis can run them for a client. */
+static bool is_immediate(const struct command *command)
 {
-	if (command && !strcmp(command->name, "exec"))
-		return transaction_any_writes();
+	static const char *const names[] = {
+		"auth", "client", "debug", "hello", "module", "quit", "reset",
+	};
+
+	for (size_t i = 0; command && i < sizeof(names) / sizeof(names[0]); i++)
+		if (!strcmp(command->name, names[i]))
+			return true;
+	return false;
+}
+
+static bool is_exec(const struct command *command)
+{
+	return command && !strcmp(command->name, "exec");
+}
+
+/* Then CLIENT PAUSE holds it back. */
+static bool may_write(struct redis_filter *filter, const struct command *command,
+		      const struct session *session)
+{
+	if (is_exec(command))
+		return session && session->writes;
+	if (pipelines_is_batch(command))
+		return pipelines_batch_writes(filter);
 	return command && redis.filter_count(filter) > 1 &&
 	       command_fits(command, redis.filter_count(filter)) &&
 	       command_may_write(command, redis.filter_get(filter, 0), redis.filter_get(filter, 1));
 }
 
-/* What is put before commands; Redis gets a reference each time. */
-static struct redis_string *writes, *reads;
+/*
+ * The wrappers; Redis gets a reference each time.  It treats "paxos" like a write, which it pauses,
+ * and rejects while it is loading or busy.  It accepts "paxos.read" in all of those states.
+ */
+static struct redis_string *strict, *lenient;
 
-static void from_client(struct redis_filter *filter, const struct command *command)
+static void wrap(struct redis_filter *filter, struct redis_string *wrapper)
 {
-	struct redis_string *wrapper = may_write(filter, command) ? writes : reads;
+	redis.retain_string(NULL, wrapper);
+	redis.filter_insert(filter, 0, wrapper);
+}
 
+/* The wrapper that Redis treats as it would treat the command itself. */
+static struct redis_string *wrapper_for(struct redis_filter *filter, const struct command *command,
+					const struct session *session)
+{
+	enum state state = state_now();
+	static bool granted;
+
+	if (state == STATE_NORMAL)
+		return may_write(filter, command, session) ? strict : lenient;
+	/* At startup, clients can arrive before main.c has granted the wrappers to all users. */
+	if (!granted)
+		access_begin();
+	granted = true;
+	/* A rejected EXEC must end the transaction, so transaction.c rejects it. */
+	if (is_exec(command) ||
+	    state_accepts(state, redis.filter_get(filter, 0),
+			  redis.filter_count(filter) > 1 ? redis.filter_get(filter, 1) : NULL))
+		return lenient;
+	return strict;
+}
+
+/* Then Redis gives its own error.  An ordinary command is spared the second lookup. */
+static bool is_malformed(struct redis_filter *filter, const struct command *command, bool open)
+{
+	if (is_exec(command) || pipelines_is_batch(command))
+		return false;
+	if (!open && command && command_fits(command, redis.filter_count(filter)))
+		return false;
+	return rejected_as_malformed(filter);
+}
+
+/* FUNCTION STATS cannot wait for the log while the script that it asks about is running. */
+static bool asks_about_script(struct redis_filter *filter, const struct command *command)
+{
+	return command && !strcmp(command->name, "function") && redis.filter_count(filter) == 2 &&
+	       is_word(redis.filter_get(filter, 1), "stats") && state_now() == STATE_BUSY;
+}
+
+static void from_client(struct redis_filter *filter, const struct command *command, uint64_t id)
+{
+	struct redis_string *name = redis.filter_get(filter, 0);
+	struct session *session = session_of(id);
+	bool open = session && session->open;
+
+	/* After a pause, Redis 7.0 filters a command again. */
+	if (name == strict || name == lenient)
+		return;
+	rejected_settle(session);
+	tracking_forget();
+	if (is_malformed(filter, command, open) || replay_refuses(filter)) {
+		transaction_break(session);
+		return;
+	}
+	if (command && command->seen)
+		command->seen(filter);
+	if (session && is_word(name, "reset")) {
+		transaction_end(session);
+		session->local_reads = false;
+		return;
+	}
+	if (open ? is_immediate(command) && is_plain(filter, command) :
+		   is_plain(filter, command) || asks_about_script(filter, command)) {
+		if (open)
+			rejected_watch_plain(session, command);
+		/* Only this file may choose the lenient wrapper. */
+		if (is_word(name, "paxos.read")) {
+			wrap(filter, strict);
+			redis.filter_delete(filter, 1);
+		}
+		return;
+	}
+	if (open)
+		rejected_watch_wrapped(session);
+	wrap(filter, wrapper_for(filter, command, session));
+}
+
+/* Another module's call, or a command that Redis does not allow in scripts. */
+static void from_elsewhere(struct redis_filter *filter, const struct command *command)
+{
 	tracking_forget();
 	if (command && command->seen)
 		command->seen(filter);
-	if (replay_refuses(filter) || is_plain(filter, command))
-		return;
-	redis.retain_string(NULL, wrapper);
-	redis.filter_insert(filter, 0, wrapper);
+	if (!is_plain(filter, command))
+		wrap(filter, strict);
 }
 
 static void see(struct redis_filter *filter)
 {
 	enum call_mode mode = call_mode;
+	uint64_t client = caller_of(filter);
 	const struct command *command;
 
+	/* Clients are also served in the middle of a slow script or of loading. */
+	if (client) {
+		from_client(filter, command_find(redis.filter_get(filter, 0)), client);
+		return;
+	}
 	if (mode != CALL_NONE)
 		call_begun();
 	if (mode == CALL_PLAIN) {
@@ -76,7 +187,6 @@ static void see(struct redis_filter *filter)
 		return;
 	}
 	command = command_find(redis.filter_get(filter, 0));
-	/* While a script takes long Redis hears clients, too. */
 	if (mode == CALL_SCRIPT && command && command->not_in_scripts)
 		mode = CALL_NONE;
 	if (mode == CALL_READ && command && command->not_in_scripts &&
@@ -86,14 +196,14 @@ static void see(struct redis_filter *filter)
 	if (mode == CALL_ENTRY)
 		call_mode = CALL_SCRIPT;
 	if (mode == CALL_NONE)
-		from_client(filter, command);
+		from_elsewhere(filter, command);
 	else
 		rewrite(filter, command, mode);
 }
 
 int filter_open(struct redis_ctx *ctx)
 {
-	writes = redis.string(NULL, "paxos", 5);
-	reads = redis.string(NULL, "paxos.read", 10);
+	strict = redis.string(NULL, "paxos", 5);
+	lenient = redis.string(NULL, "paxos.read", 10);
 	return rewrite_open(ctx) || !redis.register_filter(ctx, see, 0);
 }

@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -37,7 +38,6 @@
 #define READ_BYTES 65536
 #define WAITING_BYTES (1u << 30)	/* of one side, or for it; then the link ends */
 #define EVENTS 64
-#define CANNOT "-PAXOSPIPE"	/* what cannot be joined after all; it goes one by one */
 
 /* Bytes that come at one end, and go at the other. */
 struct queue {
@@ -48,16 +48,20 @@ struct queue {
 struct side {
 	int fd;
 	struct queue in, out;
+	bool ended;		/* the peer sends nothing more */
+	uint32_t events;	/* being polled */
 	struct link *link;
 };
 
 struct link {
 	struct side client, server;
 	bool plain;		/* they just talk to each other */
-	bool asked;		/* an answer is awaited */
-	size_t taken;		/* bytes of client.in that it is for */
-	int count;		/* commands in them */
-	int alone;		/* that are left to go one by one */
+	size_t awaited;		/* reply elements that are still to come */
+	size_t taken;		/* bytes of client.in that they are for */
+	int joined;		/* commands in a PAXOS.PIPE whose reply has not begun */
+	bool probing;		/* the command in flight requires authentication */
+	bool authenticated;	/* otherwise the server would disconnect at a long command */
+	bool may_block;		/* the command in flight can wait for ever */
 	bool gone;
 };
 
@@ -102,17 +106,35 @@ static struct command *command_of(const struct resp_command *command)
 	return command_look(command->first.at, command->first.size);
 }
 
-/* It has other than one answer, or changes what those after it mean. */
-static bool changes_connection(const struct resp_command *from)
+static bool is(struct resp_word word, const char *text)
+{
+	return word.size == strlen(text) && !strncasecmp(word.at, text, word.size);
+}
+
+/* After this command, the server no longer sends exactly one reply for each command. */
+static bool changes_connection(const struct resp_command *command)
 {
 	static const char *const names[] = {
-		"multi", "watch", "monitor", "subscribe", "psubscribe", "ssubscribe", "sync",
-		"client", "reset", "quit",
+		"monitor", "subscribe", "psubscribe", "ssubscribe", "unsubscribe", "punsubscribe",
+		"sunsubscribe", "sync", "replconf",
 	};
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		if (is(command->first, names[i]))
+			return true;
+	}
+	return is(command->first, "client") &&
+	       (is(command->second, "reply") || is(command->second, "tracking"));
+}
+
+static bool may_block(const struct resp_command *from, const char *end)
+{
 	const struct command *command = command_of(from);
 
-	for (size_t i = 0; command && i < sizeof(names) / sizeof(names[0]); i++) {
-		if (!strcmp(command->name, names[i]))
+	if (!is(from->first, "xread") && !is(from->first, "xreadgroup"))
+		return command && command->waits_for;
+	for (const char *at = from->words; at + 7 <= end; at++) {
+		if (!strncasecmp(at, "\nblock\r", 7))
 			return true;
 	}
 	return false;
@@ -125,35 +147,41 @@ static void ask(struct link *link)
 	const char *at = head_of(&link->client.in);
 	size_t size = left_in(&link->client.in), more;
 	struct resp_command command;
-	int count = 0;
+	int count = 0, commands = 0;
+	bool blocks, joins;
 	char head[64];
 
 	link->taken = 0;
-	link->count = 0;
 	while ((more = resp_command(at + link->taken, size - link->taken, &command))) {
 		if (more == RESP_BROKEN || changes_connection(&command)) {
 			/* What is before it goes first. */
-			link->plain = !link->count;
+			link->plain = !commands;
 			break;
 		}
-		if (link->count && (link->alone || !command_joins(command_of(&command)) ||
-				    link->count == JOINED_MAX ||
-				    words.size + more > JOINED_BYTES))
+		blocks = may_block(&command, at + link->taken + more);
+		joins = !blocks && command_joins(command_of(&command));
+		if (commands &&
+		    (!joins || commands == JOINED_MAX || words.size + more > JOINED_BYTES))
+			break;
+		link->taken += more;
+		commands++;
+		link->may_block = blocks;
+		link->probing = joins;
+		if (is(command.first, "reset"))
+			link->authenticated = false;
+		if (!joins || !link->authenticated)
 			break;
 		snprintf(head, sizeof(head), "$%d\r\n%d\r\n",
 			 snprintf(NULL, 0, "%d", command.count), command.count);
 		put_text(&words, head);
-		bytes_put(&words, command.words, at + link->taken + more - command.words);
+		bytes_put(&words, command.words, at + link->taken - command.words);
 		count += command.count + 1;
-		link->taken += more;
-		link->count++;
-		if (!command_joins(command_of(&command)))
-			break;
 	}
-	link->asked = link->count;
-	if (link->count == 1) {
+	link->awaited = !!commands;
+	if (commands == 1) {
 		put(&link->server.out, at, link->taken);
-	} else if (link->count) {
+	} else if (commands) {
+		link->joined = commands;
 		snprintf(head, sizeof(head), "*%d\r\n$10\r\nPAXOS.PIPE\r\n", count + 1);
 		put_text(&link->server.out.bytes, head);
 		put(&link->server.out, words.at, words.size);
@@ -161,42 +189,38 @@ static void ask(struct link *link)
 	bytes_free(&words);
 }
 
-static void hand_back(struct link *link, const char *answer, size_t size)
+/* The first element of the reply to PAXOS.PIPE.  An error means that no command has run. */
+static void take_batch_head(struct link *link, const char *at, size_t size)
 {
-	const char *end = memchr(answer, '\n', size);
-
-	/* One error for all of them. */
-	if (link->count > 1 && *answer == '-') {
-		for (int i = 0; i < link->count; i++)
-			put(&link->client.out, answer, size);
-	} else if (link->count > 1) {
-		put(&link->client.out, end + 1, answer + size - end - 1);
-	} else {
-		put(&link->client.out, answer, size);
+	if (*at == '-' && size > 9 && !memcmp(at, "-TRYAGAIN", 9)) {
+		for (int i = 0; i < link->joined; i++)
+			put(&link->client.out, at, size);
+	} else if (*at == '-') {
+		/* Let the server judge each command, or queue it in a transaction. */
+		put(&link->server.out, head_of(&link->client.in), link->taken);
+		link->awaited += link->joined;
 	}
+	link->joined = 0;
 }
 
-/* True: there was an answer. */
+/* Forwards the reply elements that have arrived.  True after the last one. */
 static bool take_answer(struct link *link)
 {
-	const char *at = head_of(&link->server.in);
-	size_t size = resp_answer(at, left_in(&link->server.in));
+	while (link->awaited) {
+		const char *at = head_of(&link->server.in);
+		size_t children, size = resp_element(at, left_in(&link->server.in), &children);
 
-	if (!size)
-		return false;
-	if (size == RESP_BROKEN) {
-		link->gone = true;
-		return false;
+		if (!size)
+			return false;
+		link->awaited += children - 1;
+		link->authenticated |= link->probing && *at != '-';
+		if (link->joined)
+			take_batch_head(link, at, size);
+		else
+			put(&link->client.out, at, size);
+		drop(&link->server.in, size);
 	}
-	link->asked = false;
-	if (link->count > 1 && size > strlen(CANNOT) && !memcmp(at, CANNOT, strlen(CANNOT))) {
-		link->alone = link->count;
-	} else {
-		hand_back(link, at, size);
-		drop(&link->client.in, link->taken);
-		link->alone -= !!link->alone;
-	}
-	drop(&link->server.in, size);
+	drop(&link->client.in, link->taken);
 	return true;
 }
 
@@ -211,32 +235,40 @@ static void move(struct queue *from, struct queue *to)
 static void flush(struct side *side)
 {
 	size_t left = left_in(&side->out);
-	ssize_t size = left ? write(side->fd, head_of(&side->out), left) : 0;
-	struct epoll_event event = { .events = EPOLLIN, .data.ptr = side };
+	ssize_t size = left ? send(side->fd, head_of(&side->out), left, MSG_NOSIGNAL) : 0;
+	struct epoll_event event = { .data.ptr = side };
 
+	/* Like Redis, run what has been received even if the replies cannot be delivered. */
 	if (size < 0 && errno != EAGAIN)
-		side->link->gone = true;
+		size = left;
 	if (size > 0)
 		drop(&side->out, size);
 	if (left_in(&side->out) > WAITING_BYTES)
 		side->link->gone = true;
-	if (left_in(&side->out))
-		event.events |= EPOLLOUT;
-	epoll_ctl(events_fd, EPOLL_CTL_MOD, side->fd, &event);
+	/* Edge-triggered after the end, because a hangup cannot be masked. */
+	event.events = (side->ended ? EPOLLET : EPOLLIN) | (left_in(&side->out) ? EPOLLOUT : 0);
+	if (event.events != side->events)
+		epoll_ctl(events_fd, EPOLL_CTL_MOD, side->fd, &event);
+	side->events = event.events;
 }
 
 static void go_on(struct link *link)
 {
 	do {
-		if (!link->asked && !link->plain)
+		if (!link->awaited && !link->plain)
 			ask(link);
-	} while (link->asked && take_answer(link));
-	if (link->plain) {
+	} while (link->awaited && take_answer(link));
+	if (link->plain)
 		move(&link->client.in, &link->server.out);
+	if (!link->awaited)
 		move(&link->server.in, &link->client.out);
-	}
 	flush(&link->client);
 	flush(&link->server);
+	/* Pass on the end of the stream after the last command, or to end a blocking command. */
+	if (link->client.ended && !left_in(&link->server.out) && (!link->awaited || link->may_block))
+		shutdown(link->server.fd, SHUT_WR);
+	if (link->server.ended && !left_in(&link->client.out))
+		link->gone = true;
 }
 
 static void fill(struct side *side)
@@ -249,7 +281,7 @@ static void fill(struct side *side)
 	if (left_in(&side->in) > WAITING_BYTES)
 		side->link->gone = true;
 	if (!size || (size < 0 && errno != EAGAIN))
-		side->link->gone = true;
+		side->ended = true;
 }
 
 static void free_side(struct side *side)
@@ -274,6 +306,7 @@ static bool watch(struct side *side, struct link *link, int fd)
 
 	side->fd = fd;
 	side->link = link;
+	side->events = event.events;
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 	return !fcntl(fd, F_SETFL, O_NONBLOCK) &&
 	       !epoll_ctl(events_fd, EPOLL_CTL_ADD, fd, &event);
@@ -349,7 +382,7 @@ static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		}
 		if (!request_may_join(ctx, argv + at, count)) {
 			bytes_free(&commands);
-			return redis.answer_error(ctx, CANNOT + 1);
+			return redis.answer_error(ctx, "PAXOSPIPE send these commands separately");
 		}
 		entry_put_command(&commands, redis.selected_db(ctx), argv + at, count);
 		joined++;
@@ -362,6 +395,54 @@ static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	bytes_free(&commands);
 	request_send(ctx, &operation);
 	return REDIS_OK;
+}
+
+bool pipelines_is_batch(const struct command *command)
+{
+	return command && command->handle == join;
+}
+
+bool pipelines_batch_writes(struct redis_filter *filter)
+{
+	int argc = redis.filter_count(filter);
+	long long count;
+
+	for (int at = 1; at < argc; at += count) {
+		const struct command *command;
+
+		if (redis.to_integer(redis.filter_get(filter, at++), &count) || count < 1 ||
+		    count > argc - at)
+			return false;
+		command = command_find(redis.filter_get(filter, at));
+		if (command && command->class == COMMAND_WRITE)
+			return true;
+	}
+	return false;
+}
+
+/* Redis forks to save: a child that outlives it must not keep the port. */
+static void close_in_child(void)
+{
+	close(listener);
+}
+
+static void start(void *user)
+{
+	char text[16];
+	pthread_t thread;
+
+	(void)user;
+	call_setting("port", text, sizeof(text));
+	server.sin_port = htons(atoi(text));
+	events_fd = epoll_create1(EPOLL_CLOEXEC);
+	pthread_atfork(NULL, NULL, close_in_child);
+	if (listen(listener, SOMAXCONN) || pthread_create(&thread, NULL, work, NULL)) {
+		redis.log(call_ctx, "warning",
+			  "paxos: cannot serve the pipeline port: %s",
+			  strerror(errno));
+		return;
+	}
+	pthread_detach(thread);
 }
 
 const char *pipelines_open(struct redis_ctx *ctx, int at)
@@ -392,31 +473,7 @@ const char *pipelines_open(struct redis_ctx *ctx, int at)
 	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
 	if (bind(listener, (struct sockaddr *)&address, sizeof(address)))
 		return "the pipeline port is already in use";
+	/* This runs as soon as the server accepts clients, even if it is still loading. */
+	redis.event_loop_one_shot(start, NULL);
 	return NULL;
-}
-
-/* Redis forks to save: a child that outlives it must not keep the port. */
-static void close_in_child(void)
-{
-	close(listener);
-}
-
-void pipelines_begin(void)
-{
-	char text[16];
-	pthread_t thread;
-
-	if (!port)
-		return;
-	call_setting("port", text, sizeof(text));
-	server.sin_port = htons(atoi(text));
-	events_fd = epoll_create1(EPOLL_CLOEXEC);
-	pthread_atfork(NULL, NULL, close_in_child);
-	if (listen(listener, SOMAXCONN) || pthread_create(&thread, NULL, work, NULL)) {
-		redis.log(call_ctx, "warning",
-			  "paxos: cannot serve the pipeline port: %s",
-			  strerror(errno));
-		return;
-	}
-	pthread_detach(thread);
 }

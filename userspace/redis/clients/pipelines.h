@@ -2,7 +2,7 @@
 #ifndef PAXOS_REDIS_PIPELINES_H
 #define PAXOS_REDIS_PIPELINES_H
 
-#include "../server/api.h"
+#include "command.h"
 
 /*
  * A second port for clients that send many commands without waiting for answers.  On the server's
@@ -10,7 +10,8 @@
  * none.  NULL, or what is wrong.
  */
 const char *pipelines_open(struct redis_ctx *ctx, int port);
-/* Starts to listen: the server does. */
-void pipelines_begin(void);
+/* Is it PAXOS.PIPE, which checks the permissions for each of its commands? */
+bool pipelines_is_batch(const struct command *command);
+bool pipelines_batch_writes(struct redis_filter *filter);
 
 #endif

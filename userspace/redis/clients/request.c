@@ -8,12 +8,17 @@
 
 #include "access.h"
 #include "../server/call.h"
+#include "../server/caller.h"
 #include "command.h"
+#include "denial.h"
+#include "input.h"
 #include "../log/entry.h"
 #include "../log/log.h"
 #include "memory.h"
+#include "pipelines.h"
 #include "../log/write.h"
 #include "../log/read.h"
+#include "rejected.h"
 #include "request.h"
 #include "../commands/review.h"
 #include "../commands/script.h"
@@ -32,14 +37,16 @@ static int refuse(struct redis_ctx *ctx, const struct command *command)
 	char text[256];
 
 	snprintf(text, sizeof(text), "ERR paxos: %s is not allowed: %s", command->name,
-		 command->why ? command->why : "send it without the \"paxos\" prefix");
+		 command->why ?: "send it without the \"paxos\" prefix");
 	return redis.answer_error(ctx, text);
 }
 
-static int forbid(struct redis_ctx *ctx, const struct command *command)
+static int forbid(struct redis_ctx *ctx, const struct command *command, struct redis_string **argv,
+		  int argc)
 {
 	char text[256];
 
+	denial_log(ctx, argv, argc);
 	snprintf(text, sizeof(text), "NOPERM this user has no permissions to run the '%s' command "
 		 "or to access its keys", command->name);
 	return redis.answer_error(ctx, text);
@@ -63,6 +70,7 @@ static int run_here(struct redis_ctx *ctx, enum call_mode mode, struct redis_str
 static int read_here(struct redis_ctx *ctx, const struct command *command,
 		     struct redis_string **argv, int argc)
 {
+	denial_set_client(redis.client_id(ctx));
 	if (command->runs_others)
 		access_limit_to(ctx);
 	run_here(ctx, CALL_READ, argv, argc);
@@ -108,6 +116,9 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	}
 	if (command->waits_for && argc > 2)
 		waiting_begin(client, command, argv, argc, &operation);
+	/* It may wait for ever, so the server must notice if it disconnects. */
+	if (client->waiter)
+		input_resume(ctx);
 	write_add(client, &operation);
 	turn_has_work();
 	return REDIS_OK;
@@ -144,10 +155,12 @@ static bool is_refused(struct redis_ctx *ctx, const struct command *command,
 		redis.answer_error(ctx, error);
 	else if (!command)		/* Redis says it best */
 		run_here(ctx, CALL_PLAIN, argv, argc);
+	else if (command->class == COMMAND_CONNECTION && session && session->open)
+		redis.answer_error(ctx, "ERR Command not allowed inside a transaction");
 	else if (command->class == COMMAND_REFUSED || command->class == COMMAND_CONNECTION)
 		refuse(ctx, command);
-	else if (!access_may_run(ctx, argv, argc))
-		forbid(ctx, command);
+	else if (!pipelines_is_batch(command) && !access_may_run(ctx, argv, argc))
+		forbid(ctx, command, argv, argc);
 	else if (command->class != COMMAND_OWN && is_too_much(command, argv, argc))
 		redis.answer_error(ctx, MEMORY_SHORT);
 	else
@@ -184,6 +197,11 @@ static int request(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	if (redis.wants_keys(ctx))
 		return tracking_tell_keys(ctx);
+	if (!caller_check(ctx, argv) && argc > 1 && is_word(argv[1], "multi"))
+		return redis.answer_error(ctx,
+					  "ERR paxos: MULTI requires Redis 7.2, or a Redis 7.0 linked with -rdynamic");
+	if (argc > 1)
+		rejected_not(session_find(ctx));
 	return argc < 2 ? redis.wrong_arity(ctx) : serve(ctx, argv + 1, argc - 1);
 }
 
@@ -239,7 +257,7 @@ int request_open(struct redis_ctx *ctx)
 	}
 	if (command_create(ctx, "paxos", request, WRAPPER_FLAGS " may-replicate", 0) ||
 	    command_create(ctx, "paxos.read", request,
-			   WRAPPER_FLAGS " readonly getkeys-api", 0))
+			   WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0))
 		return REDIS_ERR;
 	command_named("debug")->is_plain = is_harmless;
 	/* After a pause Redis shows them to the filter once more, as they are. */

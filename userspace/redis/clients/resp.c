@@ -8,7 +8,6 @@
 #include "resp.h"
 
 #define WORDS_MAX (1 << 20)
-#define NESTED_MAX 128		/* arrays within each other */
 
 /* Bytes of the line at @at, its end included; 0: that is not there yet. */
 static size_t line(const char *at, size_t size)
@@ -56,40 +55,28 @@ size_t resp_command(const char *at, size_t size, struct resp_command *command)
 			return 0;
 		if (!i)
 			command->first = word;
+		if (i < 2)
+			command->second = i ? word : (struct resp_word){ 0 };
 		done += more;
 	}
 	return done;
 }
 
-static size_t answer(const char *at, size_t size, int depth)
+size_t resp_element(const char *at, size_t size, size_t *children)
 {
-	size_t done = line(at, size);
+	size_t done = size ? line(at, size) : 0;
 	struct resp_word word;
 	long count;
 
+	*children = 0;
 	if (!done)
 		return 0;
 	if (strchr("$=!", *at))
 		return string(at, size, &word);
-	if (!strchr("*~>%|", *at))
-		return done;
-	if (depth == NESTED_MAX)
-		return RESP_BROKEN;
-	count = strtol(at + 1, NULL, 10);
-	/* Fields and values; and what stands before an answer has that behind it. */
+	count = strchr("*~>%|", *at) ? strtol(at + 1, NULL, 10) : 0;
+	/* A map has fields and values.  Attributes are also followed by the reply itself. */
 	if (*at == '%' || *at == '|')
 		count = 2 * count + (*at == '|');
-	for (; count > 0; count--) {
-		size_t more = done < size ? answer(at + done, size - done, depth + 1) : 0;
-
-		if (!more || more == RESP_BROKEN)
-			return more;
-		done += more;
-	}
+	*children = count > 0 ? count : 0;
 	return done;
-}
-
-size_t resp_answer(const char *at, size_t size)
-{
-	return size ? answer(at, size, 0) : 0;
 }

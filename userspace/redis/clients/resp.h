@@ -17,12 +17,16 @@ struct resp_word {
 struct resp_command {
 	int count;
 	struct resp_word first;		/* its name */
+	struct resp_word second;	/* empty if it has no arguments */
 	const char *words;		/* all of them, as they came: behind the count */
 };
 
 /* How many bytes the command at @at has; 0: not all are there; RESP_BROKEN: it is none. */
 size_t resp_command(const char *at, size_t size, struct resp_command *command);
-/* The same of an answer, of version 2 or 3. */
-size_t resp_answer(const char *at, size_t size);
+/*
+ * The size of the next element of a reply, like resp_command().  An aggregate's element is only its
+ * header, and *@children more elements belong to it.
+ */
+size_t resp_element(const char *at, size_t size, size_t *children);
 
 #endif

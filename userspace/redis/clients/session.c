@@ -4,27 +4,28 @@
  */
 #include <stdlib.h>
 
+#include "../server/caller.h"
 #include "../server/host.h"
 #include "session.h"
 #include "transaction.h"
 
-#define BUCKETS 1024
+#define BUCKETS 16384
 
 static struct session *table[BUCKETS];
 static unsigned int count;
 
-struct session *session_find(struct redis_ctx *ctx)
+struct session *session_of(uint64_t id)
 {
-	struct session *session;
-	uint64_t id;
+	struct session *session = table[id % BUCKETS];
 
-	if (!count)
-		return NULL;
-	id = redis.client_id(ctx);
-	session = table[id % BUCKETS];
 	while (session && session->id != id)
 		session = session->next;
 	return session;
+}
+
+struct session *session_find(struct redis_ctx *ctx)
+{
+	return count ? session_of(redis.client_id(ctx)) : NULL;
 }
 
 struct session *session_make(struct redis_ctx *ctx)
@@ -47,8 +48,8 @@ static void on_client(struct redis_ctx *ctx, struct redis_event event, uint64_t 
 	const struct redis_client_info *info = data;
 	struct session **at = &table[info->id % BUCKETS], *session;
 
-	(void)ctx;
 	(void)event;
+	caller_connected(ctx, sub != REDIS_CLIENT_DISCONNECTED);
 	if (sub != REDIS_CLIENT_DISCONNECTED)
 		return;
 	while (*at && (*at)->id != info->id)
@@ -59,6 +60,7 @@ static void on_client(struct redis_ctx *ctx, struct redis_event event, uint64_t 
 	*at = session->next;
 	count--;
 	transaction_end(session);
+	input_close(&session->input);
 	free(session);
 }
 

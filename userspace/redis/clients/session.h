@@ -7,15 +7,18 @@
 
 #include "../server/api.h"
 #include "../server/bytes.h"
+#include "input.h"
 
-/* What this module remembers of a connection; of most there is nothing. */
+/* What this module remembers of a connection. */
 struct session {
 	uint64_t id;
+	struct input input;
 	bool local_reads;	/* it said READONLY */
 
 	/* Between MULTI and EXEC. */
 	bool open;
 	bool broken;		/* something was refused: nothing will be done */
+	bool undelivered;	/* its last command has not reached the wrapper */
 	bool writes, grows;	/* one of @commands may */
 	int database;		/* before */
 	uint32_t count;		/* of @commands */
@@ -29,6 +32,7 @@ struct session {
 void sessions_open(struct redis_ctx *ctx);
 /* NULL: there is none. */
 struct session *session_find(struct redis_ctx *ctx);
+struct session *session_of(uint64_t id);
 struct session *session_make(struct redis_ctx *ctx);
 
 #endif

@@ -14,24 +14,15 @@
 #include "access.h"
 #include "../server/call.h"
 #include "changes.h"
+#include "denial.h"
 #include "../log/entry.h"
 #include "memory.h"
-#include "request.h"
 #include "../log/run.h"
+#include "../log/turn.h"
+#include "../log/write.h"
+#include "state.h"
 #include "../snapshot/guard.h"
 #include "transaction.h"
-
-static unsigned int open_now, writing_now;
-
-bool transaction_any(void)
-{
-	return open_now;
-}
-
-bool transaction_any_writes(void)
-{
-	return writing_now;
-}
 
 static void unwatch(struct session *session)
 {
@@ -44,8 +35,6 @@ void transaction_end(struct session *session)
 	unwatch(session);
 	bytes_free(&session->commands);
 	session->count = 0;
-	open_now -= session->open;
-	writing_now -= session->writes;
 	session->open = false;
 	session->broken = false;
 	session->writes = false;
@@ -77,7 +66,6 @@ static int multi(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return redis.answer_error(ctx, "ERR MULTI calls can not be nested");
 	session->open = true;
 	session->database = redis.selected_db(ctx);
-	open_now++;
 	return redis.answer_status(ctx, "OK");
 }
 
@@ -147,13 +135,14 @@ static int choose(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	struct redis_reply *reply = call_plain(ctx, "SELECT", "Ev", argv + 1, (size_t)argc - 1);
 	struct session *session = session_find(ctx);
 	bool open = session && session->open;
+	bool failed = redis.reply_type(reply) == REDIS_REPLY_ERROR;
 	long long database;
 
-	if (redis.reply_type(reply) == REDIS_REPLY_ERROR)
+	if (failed)
 		transaction_break(session);
 	else if (redis.to_integer(argv[1], &database) == REDIS_OK)
 		redis.select_db(ctx, database);
-	if (!open || session->broken)
+	if (!open || failed)
 		redis.answer_reply(ctx, reply);
 	else
 		transaction_add(ctx, session, command_named("select"), argv, argc);
@@ -161,28 +150,57 @@ static int choose(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return REDIS_OK;
 }
 
+/* Redis rejects EXEC itself for @reason. */
+static int abort_exec(struct redis_ctx *ctx, struct session *session, const char *reason)
+{
+	char text[256];
+
+	if (session && session->open)
+		redis.select_db(ctx, session->database);
+	if (session)
+		transaction_end(session);
+	snprintf(text, sizeof(text), "EXECABORT Transaction discarded because of%s%s",
+		 reason ? ": " : " previous errors.", reason ?: "");
+	return redis.answer_error(ctx, text);
+}
+
+static bool accepts_queued(enum state state, const struct session *session)
+{
+	struct entry_command command;
+	struct reader reader;
+	bool accepts = true;
+
+	if (!session || state == STATE_NORMAL)
+		return true;
+	reader = (struct reader){ .at = session->commands.at, .left = session->commands.size };
+	while (accepts && entry_read_command(&reader, &command)) {
+		accepts = state_accepts(state, command.argv[0],
+					command.argc > 1 ? command.argv[1] : NULL);
+		for (int i = 0; i < command.argc; i++)
+			redis.free_string(NULL, command.argv[i]);
+		free(command.argv);
+	}
+	return accepts;
+}
+
 static int exec(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
+	enum state state = state_now();
 	struct bytes operation = { 0 };
+	struct client *client;
 
 	(void)argv;
 	if (argc != 1)
-		return wrong_count(ctx, "exec");
+		return abort_exec(ctx, session, "wrong number of arguments for 'exec' command");
+	if (state == STATE_BUSY || !accepts_queued(state, session))
+		return abort_exec(ctx, session, state_error(state));
 	if (!session || !session->open)
 		return redis.answer_error(ctx, "ERR EXEC without MULTI");
-	if (session->broken) {
-		redis.select_db(ctx, session->database);
-		transaction_end(session);
-		return redis.answer_error(ctx, "EXECABORT Transaction discarded because of "
-					  "previous errors.");
-	}
-	if (session->grows && memory_is_short()) {
-		redis.select_db(ctx, session->database);
-		transaction_end(session);
-		return redis.answer_error(ctx, "EXECABORT Transaction discarded because of: "
-					  MEMORY_SHORT);
-	}
+	if (session->broken)
+		return abort_exec(ctx, session, NULL);
+	if (session->grows && memory_is_short())
+		return abort_exec(ctx, session, MEMORY_SHORT);
 	bytes_put_u32(&operation, OPERATION_EXEC |
 		      (memory_is_short() ? OPERATION_FULL : 0));
 	access_put(&operation, ctx);
@@ -191,25 +209,21 @@ static int exec(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	bytes_put_u32(&operation, session->count);
 	bytes_put(&operation, session->commands.at, session->commands.size);
 	transaction_end(session);
-	request_send(ctx, &operation);
+	client = client_block(ctx);
+	if (client) {
+		/* A transaction that does not run must not have changed the database. */
+		client->database = session->database;
+		write_add(client, &operation);
+		turn_has_work();
+	}
+	bytes_free(&operation);
 	return REDIS_OK;
 }
 
-/* SHUTDOWN, while a transaction of another client is open: of one's own it would be refused. */
-static int stop(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	struct redis_reply *reply = call_plain(ctx, "SHUTDOWN", "Evc", argv + 1, (size_t)argc - 1,
-					       "NOW");
-
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
-}
-
-static bool none_is_open(struct redis_filter *filter)
+static bool always(struct redis_filter *filter)
 {
 	(void)filter;
-	return !open_now;
+	return true;
 }
 
 /* Redis says so before it queues a command: it is not there, or has too few words. */
@@ -253,10 +267,7 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 		return abandon(session);
 	session->count++;
 	session->grows |= command->grows;
-	if (argc > 1 && !session->writes && command_may_write(command, argv[0], argv[1])) {
-		session->writes = true;
-		writing_now++;
-	}
+	session->writes |= argc > 1 && command_may_write(command, argv[0], argv[1]);
 	return redis.answer_status(ctx, "QUEUED");
 }
 
@@ -307,6 +318,7 @@ void transaction_run(struct client *client, struct reader *reader)
 		return;
 	}
 	replies = must(calloc(count + 1, sizeof(*replies)));
+	denial_set_client(client ? client->id : 0);
 	access_limit(rules, size);
 	while (done < count && (replies[done] = run_command(reader, client && client->resp3)))
 		done++;
@@ -321,12 +333,12 @@ void transaction_open(void)
 		int (*handle)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 	} own[] = {
 		{ "multi", multi }, { "exec", exec }, { "discard", discard }, { "watch", watch },
-		{ "unwatch", forget }, { "select", choose }, { "shutdown", stop },
+		{ "unwatch", forget }, { "select", choose },
 	};
 
 	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
 		command_named(own[i].name)->class = COMMAND_OWN;
 		command_named(own[i].name)->handle = own[i].handle;
 	}
-	command_named("shutdown")->is_plain = none_is_open;
+	command_named("select")->is_plain = always;
 }

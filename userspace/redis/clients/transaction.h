@@ -11,10 +11,6 @@
  * EXEC puts it into the log as one operation, with the slots as of which the client watched keys.
  */
 void transaction_open(void);
-/* On this host there are some, so each command has to be looked at. */
-bool transaction_any(void);
-/* And one of them may write. */
-bool transaction_any_writes(void);
 /* Queues a command of @session, which is between MULTI and EXEC. */
 int transaction_add(struct redis_ctx *ctx, struct session *session, const struct command *command,
 		    struct redis_string **argv, int argc);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Checks and rewrites the commands that the module runs, and those that its scripts call. */
 #include "../clients/access.h"
+#include "../clients/denial.h"
 #include "../clients/memory.h"
 #include "../log/run.h"
 #include "review.h"
@@ -30,6 +31,7 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 		return;
 	}
 	if (mode != CALL_ENTRY && !access_allows(filter)) {
+		denial_log_script(filter);
 		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.forbidden", 15));
 		return;
 	}

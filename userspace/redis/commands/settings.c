@@ -16,7 +16,6 @@
 #include "settings.h"
 #include "../snapshot/extra.h"
 #include "../snapshot/source.h"
-#include "../clients/transaction.h"
 
 #define VALUE_MAX 64
 
@@ -189,13 +188,13 @@ static bool is_ours(const struct redis_string *name, const struct redis_string *
 	return is_word(name, "maxmemory") || find(name) || is_fixed(name, value);
 }
 
-/* Redis does what has nothing to do with the module; but not in a transaction. */
+/* Redis does what has nothing to do with the module. */
 static bool is_plain(struct redis_filter *filter)
 {
 	int count = redis.filter_count(filter);
 	bool gets = count > 2 && is_word(redis.filter_get(filter, 1), "get");
 
-	if (transaction_any() || (count == 2 && is_word(redis.filter_get(filter, 1), "rewrite")))
+	if (count == 2 && is_word(redis.filter_get(filter, 1), "rewrite"))
 		return false;
 	for (int i = 2; gets && i < count; i++) {
 		if (may_get_memory(redis.filter_get(filter, i)))
@@ -208,8 +207,25 @@ static bool is_plain(struct redis_filter *filter)
 	return true;
 }
 
+static void take_over_memory(void)
+{
+	static bool done;
+	char text[32];
+	uint64_t bytes;
+
+	if (done)
+		return;
+	done = true;
+	call_setting("maxmemory", text, sizeof(text));
+	if (parse_memory(text, &bytes))
+		memory_limit(bytes);
+	set_memory(0);
+}
+
 static int config(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
+	/* CONFIG works while the server is loading, before settings_begin(). */
+	take_over_memory();
 	if (argc > 2 && is_word(argv[1], "get"))
 		return get(ctx, argv, argc);
 	if (argc > 3 && is_word(argv[1], "set"))
@@ -232,13 +248,7 @@ static void set_common(void)
 
 void settings_begin(void)
 {
-	char text[32];
-	uint64_t bytes;
-
-	call_setting("maxmemory", text, sizeof(text));
-	if (parse_memory(text, &bytes))
-		memory_limit(bytes);
-	set_memory(0);
+	take_over_memory();
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
 		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", fixed[i].name,
 					    fixed[i].only));

@@ -16,7 +16,6 @@
 #include "../log/entry.h"
 #include "../log/run.h"
 #include "stream.h"
-#include "../clients/transaction.h"
 
 #define COUNT 100		/* of XAUTOCLAIM, if nothing else is said */
 
@@ -415,7 +414,7 @@ static bool waits(struct redis_filter *filter)
 
 	for (int i = 1; i < count && !is_word(redis.filter_get(filter, i), "streams"); i++) {
 		if (is_word(redis.filter_get(filter, i), "block"))
-			return !transaction_any();
+			return true;
 	}
 	return false;
 }

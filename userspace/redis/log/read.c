@@ -8,6 +8,7 @@
 
 #include "../server/host.h"
 #include "../clients/access.h"
+#include "../clients/denial.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
 #include "../server/call.h"
@@ -106,6 +107,7 @@ static void run_read(struct read *read)
 	size_t size;
 	const char *rules = read_block(&reader, &size);
 
+	denial_set_client(read->client->id);
 	access_limit(rules, reader.bad ? 0 : size);
 	reply = call_command(CALL_READ, read->client->database, read->argv, read->argc,
 			     read->client->resp3);

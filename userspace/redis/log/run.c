@@ -11,6 +11,7 @@
 
 #include "../../lib/log/batch.h"
 #include "../clients/access.h"
+#include "../clients/denial.h"
 #include "../server/call.h"
 #include "../server/host.h"
 #include "../commands/deadline.h"
@@ -68,6 +69,7 @@ static void run_one(struct client *client, struct reader *reader)
 	const char *rules = read_block(reader, &size);
 	struct redis_reply *reply;
 
+	denial_set_client(client ? client->id : 0);
 	access_limit(rules, size);
 	reply = run_command(reader, client && client->resp3);
 	access_unlimit();

@@ -10,6 +10,8 @@
 #include "write.h"
 #include "read.h"
 #include "turn.h"
+#include "../clients/input.h"
+#include "../clients/state.h"
 #include "../clients/waiting.h"
 
 static bool awake, again;
@@ -25,7 +27,9 @@ static void turn_again(void *user)
 {
 	(void)user;
 	again = false;
-	flush();
+	/* In a slow script or while loading, leave it to the end of the outer iteration. */
+	if (state_now() == STATE_NORMAL)
+		flush();
 }
 
 void turn_has_work(void)
@@ -42,7 +46,9 @@ static void on_loop(struct redis_ctx *ctx, struct redis_event event, uint64_t su
 	(void)event;
 	(void)data;
 	awake = sub == REDIS_LOOP_AFTER_SLEEP;
-	if (!awake)
+	if (awake)
+		input_after_poll();
+	else
 		flush();
 }
 

@@ -88,6 +88,8 @@ static const struct {
 	FUNCTION(scan_key, "ScanKey"),
 	FUNCTION(hash_get, "HashGet"),
 	FUNCTION(user_name, "GetCurrentUserName"),
+	FUNCTION(client_user, "GetClientUserNameById"),
+	FUNCTION(log_denial, "ACLAddLogEntry"),
 	FUNCTION(user_by_name, "GetModuleUserFromUserName"),
 	FUNCTION(create_user, "CreateModuleUser"),
 	FUNCTION(free_user, "FreeModuleUser"),
@@ -111,6 +113,7 @@ const char *redis_find_api(struct redis_ctx *ctx)
 		if (find(functions[i].name, (char *)&redis + functions[i].at))
 			return functions[i].name;
 	}
+	find("RedisModule_CommandFilterGetClientId", &redis.filter_client);
 	find("RedisModule_HashFieldMinExpire", &redis.hash_first_deadline);
 	return NULL;
 }

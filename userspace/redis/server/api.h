@@ -59,11 +59,19 @@ enum redis_reply_type {
 	REDIS_REPLY_NULL = 4,
 };
 
+enum redis_denial {
+	REDIS_DENIED_COMMAND = 1,
+	REDIS_DENIED_KEY = 2,
+	REDIS_DENIED_CHANNEL = 3,
+};
+
 enum redis_ctx_flags {
+	REDIS_CTX_LUA = 1 << 0,
 	REDIS_CTX_MULTI = 1 << 1,
 	REDIS_CTX_SLAVE = 1 << 3,
 	REDIS_CTX_CLUSTER = 1 << 5,
 	REDIS_CTX_AOF = 1 << 6,
+	REDIS_CTX_LOADING = 1 << 13,
 	REDIS_CTX_ACTIVE_CHILD = 1 << 18,
 	REDIS_CTX_RESP3 = 1 << 22,
 };
@@ -171,6 +179,8 @@ struct redis_api {
 	int (*filter_insert)(struct redis_filter *filter, int at, struct redis_string *string);
 	int (*filter_replace)(struct redis_filter *filter, int at, struct redis_string *string);
 	int (*filter_delete)(struct redis_filter *filter, int at);
+	/* NULL in Redis 7.0. */
+	unsigned long long (*filter_client)(struct redis_filter *filter);
 
 	struct redis_blocked *(*block_client)(struct redis_ctx *ctx, redis_command reply,
 					      redis_command timeout,
@@ -247,6 +257,9 @@ struct redis_api {
 	long long (*hash_first_deadline)(struct redis_key *key);
 
 	struct redis_string *(*user_name)(struct redis_ctx *ctx);
+	struct redis_string *(*client_user)(struct redis_ctx *ctx, uint64_t id);
+	int (*log_denial)(struct redis_ctx *ctx, struct redis_user *user,
+			  struct redis_string *object, enum redis_denial reason);
 	struct redis_user *(*user_by_name)(struct redis_string *name);
 	struct redis_user *(*create_user)(const char *name);
 	void (*free_user)(struct redis_user *user);
@@ -265,6 +278,12 @@ struct redis_api {
 };
 
 extern struct redis_api redis;
+
+/* The server's own structure for the client of @ctx.  Only caller.c and input.c may use it. */
+static inline void *redis_client_of(struct redis_ctx *ctx)
+{
+	return ((void **)ctx)[2];
+}
 
 /* Finds the functions by the context of OnLoad.  NULL, or the name of one that is not there. */
 const char *redis_find_api(struct redis_ctx *ctx);

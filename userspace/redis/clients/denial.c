@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: GPL-2.0
+/* The module API reports only that a command is denied.  ACL DRYRUN also gives the reason. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "../server/call.h"
+#include "../server/host.h"
+#include "denial.h"
+
+static uint64_t script_client;
+
+/* @text ends like "to run the 'set' command" or "to access the 'name' key". */
+static void add_entry(struct redis_ctx *ctx, struct redis_user *user, const char *text, size_t size)
+{
+	const char *from = memmem(text, size, " the '", 6), *to = memrchr(text, '\'', size);
+	enum redis_denial reason = REDIS_DENIED_COMMAND;
+	struct redis_string *object;
+
+	if (!from || to < from + 6)
+		return;
+	if (memmem(to, text + size - to, " key", 4))
+		reason = REDIS_DENIED_KEY;
+	else if (memmem(to, text + size - to, " channel", 8))
+		reason = REDIS_DENIED_CHANNEL;
+	object = redis.string(NULL, from + 6, to - from - 6);
+	redis.log_denial(ctx, user, object, reason);
+	redis.free_string(NULL, object);
+}
+
+static void log_for(struct redis_ctx *ctx, uint64_t client, struct redis_string **argv, int argc)
+{
+	struct redis_string *name = redis.client_user(ctx, client);
+	struct redis_reply *reply;
+	struct redis_user *user;
+	const char *text;
+	size_t size;
+
+	if (!name)
+		return;
+	user = redis.user_by_name(name);
+	reply = call_plain(call_ctx, "ACL", "csv", "DRYRUN", name, argv, (size_t)argc);
+	text = reply ? redis.reply_text(reply, &size) : NULL;
+	if (user && text)
+		add_entry(ctx, user, text, size);
+	if (reply)
+		redis.free_reply(reply);
+	if (user)
+		redis.free_user(user);
+	redis.free_string(ctx, name);
+}
+
+void denial_log(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	log_for(ctx, redis.client_id(ctx), argv, argc);
+}
+
+void denial_set_client(uint64_t id)
+{
+	script_client = id;
+}
+
+void denial_log_script(struct redis_filter *filter)
+{
+	int argc = redis.filter_count(filter);
+	struct redis_string **argv;
+
+	if (!script_client)
+		return;
+	argv = must(malloc(argc * sizeof(*argv)));
+	for (int i = 0; i < argc; i++)
+		argv[i] = redis.filter_get(filter, i);
+	log_for(call_ctx, script_client, argv, argc);
+	free(argv);
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Redis keeps reading from a blocked client, and moves all unprocessed input to the front of the
+ * buffer each time that the client blocks again.  A pipeline would therefore cost quadratic time.
+ * Redis also drops the unprocessed input as soon as it reads the end of the stream.
+ *
+ * The module API cannot suspend reading, but the server exports the functions with which it does
+ * so during a slow script.  They are internal, so they are used only in the versions whose source
+ * was checked, and not with I/O threads, which own their connections.  They also cost two system
+ * calls, so a second epoll instance finds the few waiting clients that have sent more.
+ */
+#include <dlfcn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+
+#include "../server/call.h"
+#include "../server/host.h"
+#include "input.h"
+#include "session.h"
+
+#define NEWEST_CHECKED 0x0801ff		/* Redis 7.0 to 8.0, and Valkey 8.1 */
+
+static struct {
+	void (*protect)(void *client);	/* also postpones freeing the client */
+	void (*unprotect)(void *client);
+	int epoll;			/* -1 if input cannot be suspended */
+	struct epoll_event *events;
+	unsigned int capacity, polled, suspended;
+} inputs = { .epoll = -1 };
+
+void input_open(void)
+{
+	char threads[16];
+
+	call_setting("io-threads", threads, sizeof(threads));
+	inputs.protect = dlsym(RTLD_DEFAULT, "protectClient");
+	inputs.unprotect = dlsym(RTLD_DEFAULT, "unprotectClient");
+	if (inputs.protect && inputs.unprotect && redis.server_version() <= NEWEST_CHECKED &&
+	    !strcmp(threads, "1"))
+		inputs.epoll = epoll_create1(EPOLL_CLOEXEC);
+	if (inputs.epoll < 0)
+		redis.log(call_ctx, "warning",
+			  "paxos: long pipelines are slow with I/O threads or this server version: send them to the pipeline port (see paxos-redis(7))");
+}
+
+static int socket_of(uint64_t id)
+{
+	struct redis_reply *reply = call_plain(call_ctx, "CLIENT", "ccl", "LIST", "ID",
+					       (long long)id);
+	const char *text;
+	size_t size;
+	int fd;
+
+	if (!reply)
+		return -1;
+	text = redis.reply_text(reply, &size);
+	text = text ? memmem(text, size, " fd=", 4) : NULL;
+	fd = text ? atoi(text + 4) : -1;
+	redis.free_reply(reply);
+	return fd;
+}
+
+static void start_polling(struct input *input, struct redis_ctx *ctx)
+{
+	struct epoll_event event = { .events = EPOLLIN, .data.ptr = input };
+
+	input->client = redis_client_of(ctx);
+	input->fd = socket_of(redis.client_id(ctx));
+	if (epoll_ctl(inputs.epoll, EPOLL_CTL_ADD, input->fd, &event)) {
+		input->fd = -1;
+		return;
+	}
+	if (++inputs.polled > inputs.capacity) {
+		inputs.capacity = 2 * inputs.polled;
+		inputs.events = must(realloc(inputs.events, inputs.capacity * sizeof(event)));
+	}
+}
+
+static void set_suspended(struct input *input, bool suspended)
+{
+	inputs.suspended += suspended - input->suspended;
+	input->suspended = suspended;
+}
+
+void input_suspend(struct redis_ctx *ctx)
+{
+	struct input *input;
+
+	if (inputs.epoll < 0)
+		return;
+	input = &session_make(ctx)->input;
+	if (!input->client)
+		start_polling(input, ctx);
+	set_suspended(input, input->fd >= 0);
+}
+
+void input_resume(struct redis_ctx *ctx)
+{
+	struct session *session = session_find(ctx);
+
+	if (!session || !session->input.suspended)
+		return;
+	set_suspended(&session->input, false);
+	inputs.unprotect(session->input.client);
+}
+
+void input_after_poll(void)
+{
+	int count = 0;
+
+	if (inputs.suspended)
+		count = epoll_wait(inputs.epoll, inputs.events, inputs.polled, 0);
+	for (int i = 0; i < count; i++) {
+		struct input *input = inputs.events[i].data.ptr;
+
+		if (input->suspended)
+			inputs.protect(input->client);
+	}
+}
+
+void input_close(struct input *input)
+{
+	if (!input->client || input->fd < 0)
+		return;
+	set_suspended(input, false);
+	epoll_ctl(inputs.epoll, EPOLL_CTL_DEL, input->fd, NULL);
+	inputs.polled--;
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Stops the server from reading a connection whose command is waiting for the log. */
+#ifndef PAXOS_REDIS_INPUT_H
+#define PAXOS_REDIS_INPUT_H
+
+#include <stdbool.h>
+
+#include "../server/api.h"
+
+/* Part of a session. */
+struct input {
+	void *client;		/* the server's structure; NULL before the first input_suspend() */
+	int fd;			/* -1 if it is not being polled */
+	bool suspended;
+};
+
+void input_open(void);
+void input_suspend(struct redis_ctx *ctx);
+/* Does nothing if the input is not suspended. */
+void input_resume(struct redis_ctx *ctx);
+/* The server has polled its sockets, and is about to read them. */
+void input_after_poll(void);
+/* The server is about to close the connection. */
+void input_close(struct input *input);
+
+#endif
