@@ -32,6 +32,7 @@
 #define GEO_FROM "frommember:1 fromlonlat:2 byradius:1 bybox:2 "
 #define WEIGHTS "weights:k aggregate sum min max "
 #define FUNCTION_READS "dump kill stats help list libraryname:1 withcode "
+#define CONSUMERS "createconsumer:* delconsumer:* "
 #define TRIM "maxlen:t minid:t = ~ limit:1 "
 
 /* A row without a reason. */
@@ -151,7 +152,7 @@ const struct command_verdict verdicts[] = {
 	SAME("xreadgroup", WRITE, 1, "group:2 count:1 block:1 noack streams:*",
 	     .waits_for = REDIS_KEY_STREAM),
 	SAME("xgroup", WRITE, 1,
-	     "create:3 setid:3 $ mkstream entriesread:1 destroy:* createconsumer:* delconsumer:* help"),
+	     "create:3 setid:3 $ mkstream entriesread:1 destroy:* help " CONSUMERS),
 	SAME("xsetid", WRITE, 3, "entriesadded:1 maxdeletedid:1"),
 	{ "xadd", WRITE, ADAPTED, CLOCK, 2, TRIM "nomkstream *:* ..." },
 	{ "xtrim", WRITE, ADAPTED, ENCODING, 2, TRIM },
