@@ -25,11 +25,13 @@ lacks_state() { px "$1" -j status kv | grep '"overtaken":true'; } # node
 
 has_no_leftovers() { is "conf dump.rdb log pid" eval "cd /tmp/redis$1 && echo *"; } # node
 
+claims() { [ "$(px "$1" -q claim list kv | cut -d ' ' -f 2)" -ge "$2" ]; } # node slot
+
 # A trim by hand, because the sample configuration keeps 10000 slots.
 save_and_trim() { # node
 	local slot
 	is 1 rc "$1" get a && slot=$(about "$1" executed) && save_snapshot "$1" &&
-		comes_true 20 says "redis $slot" eval "px $1 -q claim list kv" && px "$1" trim kv "$slot"
+		comes_true 20 claims "$1" "$slot" && px "$1" trim kv "$slot"
 }
 
 loses_its_data() {
