@@ -56,6 +56,9 @@ build:
 
 install: paxos.so
 	install -D -m 0755 paxos.so $(DESTDIR)$(moduledir)/paxos.so
+	install -D -m 0755 migrate/paxos-redis $(DESTDIR)$(prefix)/bin/paxos-redis
+	install -D -m 0644 -t $(DESTDIR)$(prefix)/share/paxos-redis/paxos_redis migrate/paxos_redis/*.py
+	install -D -m 0644 paxos-redis.1 $(DESTDIR)$(mandir)/man1/paxos-redis.1
 	install -D -m 0644 paxos-redis.7 $(DESTDIR)$(mandir)/man7/paxos-redis.7
 	install -D -m 0644 paxos.conf $(DESTDIR)$(docdir)/examples/paxos.conf
 	install -D -m 0644 redis-server.conf $(DESTDIR)$(unitdir)/redis-server.service.d/paxos.conf

@@ -10,6 +10,7 @@
 #include "log/log.h"
 #include "log/rules.h"
 #include "log/run.h"
+#include "migrate/import.h"
 #include "snapshot/guard.h"
 #include "snapshot/snapshot.h"
 #include "clients/waiting.h"
@@ -23,7 +24,7 @@ static void tell(struct redis_info *info, int crash)
 		return;
 	why = log_status(&status);
 	if (!why && !status.reason[0])
-		why = guard_reason();
+		why = guard_reason() ?: import_reason();
 	redis.info_section(info, "log");
 	redis.info_text(info, "state", away() ? "fetching-snapshot" : status.state);
 	redis.info_text(info, "reason", why ? why : status.reason);

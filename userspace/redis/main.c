@@ -21,7 +21,9 @@
 #include "commands/digest.h"
 #include "clients/filter.h"
 #include "divergence/check.h"
+#include "commands/timeline.h"
 #include "info.h"
+#include "migrate/import.h"
 #include "clients/keys.h"
 #include "log/log.h"
 #include "log/write.h"
@@ -146,7 +148,7 @@ static void begin(struct redis_ctx *ctx, void *user)
 	(void)user;
 	if (!run.slot && keys_loaded) {
 		redis.log(ctx, "warning",
-			  "paxos: %s was written without this module. Keep the file, start this server in an empty directory, and import the data through a client",
+			  "paxos: %s was written without this module. Keep the file, start this server in an empty directory, and run paxos-redis import",
 			  snapshot_file());
 		exit(1);
 	}
@@ -227,7 +229,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		return refuse(ctx, why);
 	redis.create_timer(ctx, 0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
-	if (rules_open(ctx) || check_open(ctx, options.check_ms))
+	timeline_open();
+	if (rules_open(ctx) || import_open(ctx) || check_open(ctx, options.check_ms))
 		return refuse(ctx, "cannot register the module's commands");
 	/* Now, because a client's command can evict keys before the first timer fires. */
 	settings_begin();

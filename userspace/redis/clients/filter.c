@@ -20,13 +20,15 @@
 #include "../log/replay.h"
 #include "../commands/review.h"
 #include "../commands/rewrite.h"
+#include "../migrate/import.h"
 #include "../snapshot/guard.h"
 #include "tracking.h"
 #include "transaction.h"
 
 static bool is_plain(struct redis_filter *filter, const struct command *command)
 {
-	if (command && command->class == COMMAND_READ && (!guard_verified() || replay_pending()))
+	if (command && command->class == COMMAND_READ &&
+	    (!guard_verified() || replay_pending() || import_reason()))
 		return false;
 	if (!command && command_may_be_alias(redis.filter_get(filter, 0)))
 		return false;

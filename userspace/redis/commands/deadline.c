@@ -5,8 +5,8 @@
  * Every host has a heap of all deadlines, counted from the entry that set them by its own steady
  * clock: a wall clock that is wrong, or jumps, ends nothing early.  The leader's host proposes that
  * a key is due, if its deadline is still the same; another does if nobody has for a while.  Until
- * that is executed, the key is there, for everybody.  A server that was started anew counts on from
- * its snapshot: its keys end later there, never earlier, and most often another host is in time.
+ * that is executed, the key is there, for everybody.  A restarted server takes the time that has
+ * passed from timeline.c.  Its keys may end later, but never earlier.
  *
  * What is stored is by the wall clock of the host that set it.  If that is far from this host's, a
  * deadline that is met again, with a key that was moved or loaded, does not say how long is left.
@@ -23,6 +23,7 @@
 #include "../log/log.h"
 #include "../log/write.h"
 #include "../log/run.h"
+#include "timeline.h"
 
 #define OTHERS_MS 3000		/* that who does not lead leaves to the leader */
 #define LOOK_MS 1000		/* between looks at who leads */
@@ -333,6 +334,7 @@ static void on_timer(struct redis_ctx *ctx, void *user)
 	free(loaded);
 	loaded = NULL;
 	loaded_count = 0;
+	timeline_note();
 	look_who_leads();
 	tidy_up();
 	propose_due();
@@ -369,7 +371,7 @@ static int by_stored(const void *left, const void *right)
 /* By the entry that is executed. */
 static int64_t when_set(int64_t stored)
 {
-	return clock_steady_ms() + stored - DEADLINE_SHIFT - run.clock_ms;
+	return timeline_applied() + stored - DEADLINE_SHIFT - run.clock_ms;
 }
 
 /* From a snapshot. */
@@ -379,7 +381,7 @@ static int64_t when_loaded(int64_t stored)
 	const struct left *left = loaded_count ?
 		bsearch(&wanted, loaded, loaded_count, sizeof(wanted), by_stored) : NULL;
 
-	return clock_steady_ms() + (left ? left->ms : stored - DEADLINE_SHIFT - loaded_ms);
+	return timeline_saved() + (left ? left->ms : stored - DEADLINE_SHIFT - loaded_ms);
 }
 
 /* With another key, by an entry whose clock says nothing of it if one of the two is wrong. */

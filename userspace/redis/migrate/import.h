@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* The mark of an unfinished import.  The tool paxos-redis sets and clears it. */
+#ifndef PAXOS_REDIS_IMPORT_H
+#define PAXOS_REDIS_IMPORT_H
+
+#include "../clients/command.h"
+
+int import_open(struct redis_ctx *ctx);
+/* NULL, or why the data must not be used. */
+const char *import_reason(void);
+/* For rewrite(): turns a command that the import excludes into an error.  True if it did. */
+bool import_excludes(struct redis_filter *filter, const struct command *command);
+
+#endif
