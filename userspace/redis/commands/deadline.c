@@ -45,6 +45,7 @@ struct due {
 static struct due *heap;
 static unsigned int count, room, tidy = TIDY_MIN;
 static unsigned int strange;	/* of them: by another clock than this host's */
+static int64_t lead;		/* the largest skew() among the others */
 static struct redis_string *over;
 static bool leads;		/* this host, when it was last looked at */
 static uint64_t timer;
@@ -75,9 +76,15 @@ static int64_t apart(void)
 	return ms;
 }
 
+/* By how much it is later than this host's wall clock suggests. */
+static int64_t skew(const struct due *due)
+{
+	return due->at - (due->stored - DEADLINE_SHIFT) - apart();
+}
+
 static bool is_strange(const struct due *due)
 {
-	return llabs(due->at - (due->stored - DEADLINE_SHIFT) - apart()) > CLOCKS_MS;
+	return llabs(skew(due)) > CLOCKS_MS;
 }
 
 static void sink(unsigned int at)
@@ -99,6 +106,10 @@ static void push(struct due due)
 	unsigned int at = count++;
 
 	strange += is_strange(&due);
+	if (!at)
+		lead = 0;
+	if (!is_strange(&due) && skew(&due) > lead)
+		lead = skew(&due);
 	if (count > room) {
 		room = 2 * count + 64;
 		heap = must(realloc(heap, room * sizeof(*heap)));
@@ -374,6 +385,14 @@ static int64_t when_set(int64_t stored)
 	return timeline_applied() + stored - DEADLINE_SHIFT - run.clock_ms;
 }
 
+/* A time that was set earlier, by a clock that may be slightly behind the entry's. */
+static int64_t when_moved(int64_t stored)
+{
+	int64_t at = when_set(stored), latest = stored - DEADLINE_SHIFT + apart() + lead;
+
+	return at > latest ? at : latest;
+}
+
 /* From a snapshot. */
 static int64_t when_loaded(int64_t stored)
 {
@@ -387,7 +406,10 @@ static int64_t when_loaded(int64_t stored)
 /* With another key, by an entry whose clock says nothing of it if one of the two is wrong. */
 static void find_moved(struct due *due)
 {
-	if (!strange && !is_strange(due))
+	bool search = strange || is_strange(due);
+
+	due->at = when_moved(due->stored);
+	if (!search)
 		return;
 	for (unsigned int i = 0; i < count; i++) {
 		if (heap[i].stored == due->stored) {
@@ -471,7 +493,8 @@ void deadline_of_hash(struct redis_ctx *ctx, struct redis_string *key, enum dead
 		if (origin == DEADLINE_LOADED)
 			at[i] = when_loaded(all[i]->stored);
 		else if (!at[i])
-			at[i] = when_set(all[i]->stored);
+			at[i] = origin == DEADLINE_MOVED ? when_moved(all[i]->stored) :
+							   when_set(all[i]->stored);
 		if (all[i]->stored > DEADLINE_SHIFT)
 			push_fields(redis.selected_db(ctx), all[i], at[i]);
 		else
@@ -493,7 +516,8 @@ void deadline_save(struct redis_io *io)
 			all[found++] = (struct left){ heap[i].stored, heap[i].at - now };
 	}
 	qsort(all, found, sizeof(*all), by_stored);
-	redis.save_unsigned(io, now - apart());
+	/* The keys that are not listed must not expire early either. */
+	redis.save_unsigned(io, now - apart() - lead);
 	redis.save_text(io, (const char *)all, found * sizeof(*all));
 	free(all);
 }

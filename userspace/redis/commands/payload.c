@@ -21,6 +21,7 @@
 #include "../clients/keys.h"
 #include "payload.h"
 
+#define LOAD_ERROR "ERR Error registering functions: "
 #define TRIAL "\0paxos trial"	/* a key that nobody has */
 /* A payload's first byte is its type.  These are of hashes with deadlines of fields. */
 #define TYPE_FIELDS_FIRST 22
@@ -209,7 +210,9 @@ bool payload_timed_out(struct redis_reply *reply)
 	size_t size;
 	const char *text = is_error(reply) ? redis.reply_text(reply, &size) : NULL;
 
-	return text && memmem(text, size, "FUNCTION LOAD timeout", 21);
+	/* Other errors echo arguments.  This one comes from a library, which was tried first. */
+	return text && size > strlen(LOAD_ERROR) && !memcmp(text, LOAD_ERROR, strlen(LOAD_ERROR)) &&
+	       memmem(text, size, "FUNCTION LOAD timeout", 21);
 }
 
 /* FUNCTION RESTORE payload [policy], and what else it does */

@@ -341,20 +341,35 @@ static int answer_error(struct redis_ctx *ctx, struct redis_string **argv, int a
 	return redis.answer_error(ctx, redis.text(argv[1], NULL));
 }
 
-/* For command_refuse().  A script can store the text, so rules 1 keep theirs. */
+/* A script can store the text of an error, so rules 1 keep the words of module 0.1.0. */
+static const char *released_reason(const struct command *command)
+{
+	static const char replaced[] =
+		" replicaof slaveof migrate failover cluster psync restore-asking ";
+	char name[COMMAND_NAME_MAX + 2];
+
+	snprintf(name, sizeof(name), " %s ", command ? command->name : "");
+	if (!strncmp(name, " paxos.", strlen(" paxos.")))
+		return "it is the module's own";
+	if (!strcmp(name, " bgrewriteaof "))
+		return "there is no append-only file: the log is one";
+	return strstr(replaced, name) ? "the log does that: all hosts have all of the data" :
+					"it would come to something else on each host";
+}
+
+/* For command_refuse(). */
 static int refused(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
-	const char *why = command && command->why ? command->why :
-						    "its result could differ between hosts";
-	bool named = command && (run.rules >= 2 || call_mode == CALL_READ);
-	bool depends = named && !command->why && command->verdict && command->verdict->why;
-	char text[256];
+	bool depends = command && !command->why && command->verdict && command->verdict->why;
 
-	snprintf(text, sizeof(text), "ERR paxos: command not allowed in a script: %s%s%s%s",
-		 named ? command->name : "", named ? ": " : "",
-		 depends ? "its result depends on " : "", depends ? command->verdict->why : why);
-	return redis.answer_error(ctx, text);
+	if (!command || (run.rules < 2 && call_mode != CALL_READ))
+		return redis.answer_error(ctx, error("ERR paxos: in a script this is refused: %s",
+						     released_reason(command)));
+	return redis.answer_error(ctx, error("ERR paxos: command not allowed in a script: %s: %s%s",
+					     command->name, depends ? "its result depends on " : "",
+					     depends ? command->verdict->why :
+					     command->why ?: "its result could differ between hosts"));
 }
 
 /* PAXOS.UNREVIEWED: this server's commands and options that the table does not cover. */

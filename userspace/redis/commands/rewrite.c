@@ -24,7 +24,7 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 	for_script = script;
 	if (mode != CALL_READ && !review_call(filter, command, script))
 		return;
-	if (!command || import_excludes(filter, command))
+	if (!command || import_excludes(filter, command, mode != CALL_READ))
 		return;
 	/* Scripts that only read, too: what the module's own commands call nobody judges. */
 	if (mode != CALL_ENTRY && command->class == COMMAND_REFUSED && !command->for_scripts) {

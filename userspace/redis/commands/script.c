@@ -46,9 +46,9 @@ static void seed(void)
 	static uint64_t seeded;
 	uint64_t mixed = run.slot * 0x9e3779b97f4a7c15ull + run.clock_ms;
 
-	if (seeded == run.slot)
+	if (seeded == run.entries)
 		return;
-	seeded = run.slot;
+	seeded = run.entries;
 	mixed = (mixed ^ mixed >> 32) * 0x9e3779b97f4a7c15ull;
 	redis.free_reply(call_plain(call_ctx, "EVAL", "Eccl", "math.randomseed(ARGV[1])", "0",
 				    (long long)(mixed >> 33)));

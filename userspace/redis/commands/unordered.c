@@ -124,12 +124,12 @@ static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 /* Random, but the same on every host. */
 static uint64_t next_seed(void)
 {
-	static uint64_t slot, times;
+	static uint64_t entry, times;
 
-	if (slot != run.slot)
+	if (entry != run.entries)
 		times = 0;
-	slot = run.slot;
-	return (slot * 1000003 + ++times) * 0x9e3779b97f4a7c15;
+	entry = run.entries;
+	return (run.slot * 1000003 + ++times) * 0x9e3779b97f4a7c15;
 }
 
 static void shuffle(struct item *items, size_t count)

@@ -67,7 +67,7 @@ void check_run(struct reader *operation)
 	uint64_t token = read_u64(operation);
 	uint32_t flags = read_u32(operation);
 	const struct digests digests = {
-		.data = sample_digest(operation, token),
+		.data = sample_obstacle() ? 0 : sample_digest(operation, token),
 		.results = results.digest,
 		.has_results = !results.unknown,
 	};
@@ -81,7 +81,8 @@ void check_run(struct reader *operation)
 	schedule.leading = token == schedule.token && schedule.sweeping;
 	if (token == schedule.token)
 		schedule.token = 0;
-	vote_cast(token, &digests);
+	if (!sample_obstacle())
+		vote_cast(token, &digests);
 }
 
 static void propose(void)
@@ -150,6 +151,10 @@ int check_open(struct redis_ctx *ctx, uint64_t interval_ms)
 {
 	static struct extra extra = { .name = "paxos-results", .save = save, .load = load };
 
+	if (sample_obstacle())
+		redis.log(ctx, "warning",
+			  "paxos: this host is not checked for divergence, because the command %s is renamed",
+			  sample_obstacle());
 	extra_register(&extra);
 	schedule.interval_ms = interval_ms;
 	if (interval_ms)

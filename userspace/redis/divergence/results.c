@@ -78,18 +78,15 @@ static bool is_local(const struct command *command)
 }
 
 /*
- * A script may return a memory address or a duration without any harm to the data.  Its writes are
- * covered by the comparison of the data, and so are the module's own commands, which may run one.
+ * A script may return a memory address or a duration without any harm to the data, and another
+ * module may reply differently in RESP3.  The comparison of the data covers their writes.
  */
 uint64_t results_digest_of(const struct command *command, struct redis_reply *reply)
 {
-	if (!command || is_local(command))
+	if (!command || !command->verdict || command->runs_others || is_local(command))
 		return 0;
-	if (command->runs_others || !strncmp(command->name, "paxos.", strlen("paxos.")))
-		return redis.reply_type(reply) == REDIS_REPLY_ERROR ? ERROR_DIGEST : 0;
 	/* Reads in a transaction are not rewritten, and may return the time or a random member. */
-	if (command->class != COMMAND_WRITE &&
-	    (!command->verdict || command->verdict->kind != DETERMINISTIC))
+	if (command->class != COMMAND_WRITE && command->verdict->kind != DETERMINISTIC)
 		return 0;
 	return results_digest(reply);
 }

@@ -6,7 +6,8 @@
  * A check must not block the server for long.  Of a large key it therefore covers the type, the
  * length, the expiry time and a part that changes with each check.
  *
- * A sample is a database number, followed by keys.  Each has its name and a count of members.
+ * A sample is a database number, followed by keys.  Each has its name, the number of elements to
+ * compare, and a list of members.
  */
 #include <stdlib.h>
 
@@ -16,8 +17,10 @@
 
 #define KEYS_MAX 256
 #define BYTES_MAX 16384		/* of a sample, unless a single bucket of keys exceeds it */
-#define ELEMENTS_MAX 16384	/* in the keys of a sample */
-#define SMALL_ELEMENTS 1024	/* a key with more is large */
+#define WEIGHT_MAX (256 << 10)	/* estimated bytes that a sample makes each host hash */
+#define KEY_WEIGHT_MAX (32 << 10)	/* a key with more is large */
+#define ELEMENT_MAX (1 << 20)	/* bytes; a key with larger elements is not read */
+#define ELEMENT_WEIGHT 64	/* the least that an element counts */
 #define BYTES_PER_ELEMENT 64	/* for the weight of a string */
 #define MEMBERS 16		/* of a large hash or set */
 #define BUCKETS_MAX 4096	/* visited for one sample, since most may be empty */
@@ -26,7 +29,7 @@
 struct choice {
 	struct bytes *sample;
 	unsigned int keys;
-	size_t elements;
+	size_t weight;
 };
 
 static size_t elements_of(struct redis_key *key)
@@ -36,10 +39,60 @@ static size_t elements_of(struct redis_key *key)
 	return redis.key_type(key) == REDIS_KEY_STRING ? length / BYTES_PER_ELEMENT : length;
 }
 
-static void put_members(struct bytes *sample, struct redis_string *name, bool is_hash)
+struct estimate {
+	size_t bytes, elements;
+};
+
+static void count_element(struct redis_key *key, struct redis_string *field,
+			  struct redis_string *value, void *context)
+{
+	struct estimate *estimate = context;
+	size_t size = 0;
+
+	(void)key;
+	redis.text(field, &size);
+	estimate->bytes += size;
+	if (value) {
+		redis.text(value, &size);
+		estimate->bytes += size;
+	}
+	estimate->elements++;
+}
+
+/* Judged by the first elements.  Commands are avoided, because MONITOR would show them. */
+static size_t element_weight(struct redis_string *name, struct redis_key *key)
+{
+	struct estimate estimate = { 0 };
+	int type = redis.key_type(key);
+
+	if (type == REDIS_KEY_LIST) {
+		struct redis_string *first = redis.list_get(key, 0);
+
+		if (first) {
+			count_element(key, first, NULL, &estimate);
+			redis.free_string(NULL, first);
+		}
+	} else if (type == REDIS_KEY_HASH || type == REDIS_KEY_SET || type == REDIS_KEY_ZSET) {
+		struct redis_cursor *cursor = redis.create_cursor();
+
+		while (redis.scan_key(key, cursor, count_element, &estimate) && !estimate.elements)
+			;
+		redis.free_cursor(cursor);
+	} else if (type != REDIS_KEY_STRING) {
+		struct redis_reply *reply = call_plain(call_ctx, "MEMORY", "Ecs", "USAGE", name);
+
+		if (redis.reply_type(reply) == REDIS_REPLY_INTEGER)
+			estimate = (struct estimate){ redis.reply_integer(reply), elements_of(key) };
+		redis.free_reply(reply);
+	}
+	return ELEMENT_WEIGHT + estimate.bytes / (estimate.elements ?: 1);
+}
+
+static void put_members(struct bytes *sample, struct redis_string *name, bool is_hash, size_t most)
 {
 	struct redis_reply *reply = call_plain(call_ctx, is_hash ? "HRANDFIELD" : "SRANDMEMBER",
-					       "Esl", name, (long long)MEMBERS);
+					       "Esl", name,
+					       (long long)(most < MEMBERS ? most : MEMBERS));
 	size_t count = redis.reply_type(reply) == REDIS_REPLY_ARRAY ? redis.reply_length(reply) : 0;
 
 	bytes_put_u32(sample, count);
@@ -57,20 +110,24 @@ static void choose_key(struct redis_ctx *ctx, struct redis_string *name, struct 
 		       void *context)
 {
 	struct choice *choice = context;
-	size_t size, elements = key ? elements_of(key) : 0;
+	size_t size, weight, span, elements;
 	const char *text = redis.text(name, &size);
-	int type = key ? redis.key_type(key) : REDIS_KEY_EMPTY;
+	int type = redis.key_type(key);
 
 	(void)ctx;
-	if (size > BYTES_MAX)
+	if (!key || size > BYTES_MAX)
 		return;
+	elements = elements_of(key);
+	weight = element_weight(name, key);
+	span = weight > ELEMENT_MAX ? 0 : KEY_WEIGHT_MAX / weight ?: 1;
 	bytes_put_block(choice->sample, text, size);
-	if (elements > SMALL_ELEMENTS && (type == REDIS_KEY_HASH || type == REDIS_KEY_SET))
-		put_members(choice->sample, name, type == REDIS_KEY_HASH);
+	bytes_put_u32(choice->sample, span);
+	if (elements > span && span && (type == REDIS_KEY_HASH || type == REDIS_KEY_SET))
+		put_members(choice->sample, name, type == REDIS_KEY_HASH, span);
 	else
 		bytes_put_u32(choice->sample, 0);
 	choice->keys++;
-	choice->elements += elements < SMALL_ELEMENTS ? elements : SMALL_ELEMENTS;
+	choice->weight += weight * (elements < span ? elements : span);
 }
 
 void sweep_reset(struct sweep *sweep)
@@ -101,7 +158,7 @@ bool sample_choose(struct sweep *sweep, struct bytes *sample)
 		sweep->cursor = redis.create_cursor();
 	for (int buckets = 0; more; buckets++) {
 		if (buckets == BUCKETS_MAX || choice.keys >= KEYS_MAX ||
-		    sample->size >= BYTES_MAX || choice.elements >= ELEMENTS_MAX)
+		    sample->size >= BYTES_MAX || choice.weight >= WEIGHT_MAX)
 			return false;
 		more = redis.scan(call_ctx, sweep->cursor, choose_key, &choice);
 	}
@@ -122,9 +179,10 @@ static uint64_t digest_and_free(struct redis_reply *reply)
 	return digest;
 }
 
-static uint64_t digest_range(struct redis_string *name, int type, size_t length, uint64_t seed)
+static uint64_t digest_range(struct redis_string *name, int type, size_t length, size_t elements,
+			     uint64_t seed)
 {
-	long long span = SMALL_ELEMENTS * (type == REDIS_KEY_STRING ? BYTES_PER_ELEMENT : 1);
+	long long span = elements * (type == REDIS_KEY_STRING ? BYTES_PER_ELEMENT : 1);
 	long long from = seed % (length / span + 1) * span, to = from + span - 1;
 
 	switch (type) {
@@ -166,8 +224,9 @@ static uint64_t digest_key(struct reader *sample, uint64_t seed, struct bytes *s
 	const char *text = read_block(sample, &size);
 	struct redis_string *name = redis.string(NULL, text ?: "", text ? size : 0);
 	struct redis_key *key = redis.open_key(call_ctx, name, INSPECT);
+	size_t span = read_u32(sample);
 	int type = redis.key_type(key);
-	bool large = key && elements_of(key) > SMALL_ELEMENTS;
+	bool large = !span || (key && elements_of(key) > span);
 	uint64_t digest = results_chain(type, key ? redis.key_deadline(key) : 0);
 
 	if (key) {
@@ -177,12 +236,29 @@ static uint64_t digest_key(struct reader *sample, uint64_t seed, struct bytes *s
 	digest = results_chain(digest, length);
 	digest = results_chain(digest, digest_members(sample, name, type));
 	if (large) {
-		digest = results_chain(digest, digest_range(name, type, length, seed));
+		if (span)
+			digest = results_chain(digest,
+					       digest_range(name, type, length, span, seed));
 		redis.free_string(NULL, name);
 	} else {
 		bytes_put(small, &name, sizeof(name));
 	}
 	return digest;
+}
+
+const char *sample_obstacle(void)
+{
+	static const char *const needed[] = {
+		"debug", "getrange", "hget", "lrange", "sismember", "xrevrange", "zrange",
+	};
+
+	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++) {
+		const struct command *command = command_look(needed[i], strlen(needed[i]));
+
+		if (!command || command->absent)
+			return needed[i];
+	}
+	return NULL;
 }
 
 uint64_t sample_digest(struct reader *sample, uint64_t seed)

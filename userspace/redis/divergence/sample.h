@@ -15,6 +15,8 @@ struct sweep {
 /* Appends the next keys of @sweep to @sample.  Returns true if they complete it. */
 bool sample_choose(struct sweep *sweep, struct bytes *sample);
 void sweep_reset(struct sweep *sweep);
+/* NULL, or a command that the digest needs and that was renamed on this host. */
+const char *sample_obstacle(void);
 /* Digests the keys of @sample and all databases' sizes.  @seed selects parts of large keys. */
 uint64_t sample_digest(struct reader *sample, uint64_t seed);
 

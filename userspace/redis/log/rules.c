@@ -62,6 +62,7 @@ void rules_note_origin(uint64_t origin)
 
 void rules_note_operation(uint32_t operation)
 {
+	run.operations++;
 	run.rules = operation & OPERATION_RULES_2 ? 2 : 1;
 	if (run.rules == 2)
 		rules.stage = STAGE_FINAL;

@@ -18,7 +18,7 @@ bool rules_finalized(void);
 /* Marks the random origin of this process as that of a current module. */
 uint64_t rules_mark_origin(uint64_t origin);
 void rules_note_origin(uint64_t origin);
-/* Call with the first word of each operation that is applied; sets run.rules. */
+/* Call with the first word of each operation that is applied; updates struct run. */
 void rules_note_operation(uint32_t operation);
 
 #endif

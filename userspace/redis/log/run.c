@@ -132,6 +132,7 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 	struct batch batch;
 
 	run.slot = slot;
+	run.entries++;
 	source_note(slot, value, size);
 	if (batch_open(&batch, &write_outbox, &run.parts, slot, ours ? value : NULL, size))
 		must(NULL);

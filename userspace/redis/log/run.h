@@ -14,6 +14,8 @@
 extern struct run {
 	uint64_t slot;		/* the last that was executed, or is now */
 	int64_t clock_ms;	/* of its host, since 1970 */
+	/* Counted by this process.  Unlike @slot, they never go back. */
+	uint64_t entries, operations;
 	unsigned int rules;	/* of the operation that is being executed: 1 or 2 */
 	bool full;		/* OPERATION_FULL */
 	struct parts parts;	/* of operations that are not complete yet */

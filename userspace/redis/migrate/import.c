@@ -4,18 +4,22 @@
  * between, every host refuses all other reads and writes, so nobody can take a part of the data for
  * the whole.  The mark is replicated state, and survives restarts.
  *
- * Each command names the importer's random token, which makes it safe to repeat.
+ * Each command names the importer's random token, which makes it safe to repeat.  So does each
+ * transaction of RESTOREs, which has no effect once that import has ended or was replaced.
  */
 #include <stdio.h>
 
 #include "../clients/request.h"
+#include "../commands/review.h"
 #include "../log/rules.h"
+#include "../log/run.h"
 #include "../server/call.h"
 #include "../snapshot/extra.h"
 #include "import.h"
 
-#define TOKEN_BYTES 32
+#define TOKEN_BYTES 16		/* so short that the snapshot's record stays uncompressed */
 #define UNFINISHED "an import is running or was interrupted"
+#define REPLACED "ERR paxos: this import was aborted or restarted"
 #define USAGE "ERR usage: PAXOS.IMPORT BEGIN|RESTART|END|ABORT TOKEN"
 
 static struct {
@@ -23,27 +27,51 @@ static struct {
 	char token[TOKEN_BYTES];	/* of the last import */
 } import;
 
+/* The transaction that began with PAXOS.IMPORTING. */
+static struct {
+	uint64_t operation;
+	bool admitted;
+} batch;
+
 const char *import_reason(void)
 {
 	return import.open ? UNFINISHED : NULL;
 }
 
-bool import_excludes(struct redis_filter *filter, const struct command *command)
+bool import_excludes(struct redis_filter *filter, const struct command *command, bool from_log)
 {
-	static const char name[] = "paxos.importing";
+	bool in_batch = from_log && batch.operation && batch.operation == run.operations;
 
-	if (!import.open || !command || command->class == COMMAND_OWN ||
-	    !strcmp(command->name, "restore") || !strcmp(command->name, "function"))
+	if (in_batch ? batch.admitted : !import.open)
 		return false;
-	redis.filter_replace(filter, 0, redis.string(NULL, name, strlen(name)));
+	if (command->class == COMMAND_OWN || !strcmp(command->name, "paxos.importing"))
+		return false;
+	/* The tool learns the server's RDB version from it. */
+	if (!strcmp(command->name, "function") && redis.filter_count(filter) == 2 &&
+	    is_word(redis.filter_get(filter, 1), "dump"))
+		return false;
+	review_refuse(filter, in_batch ? REPLACED : "TRYAGAIN paxos: " UNFINISHED);
 	return true;
 }
 
-static int refuse(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+/* PAXOS.IMPORTING TOKEN */
+static int begin_batch(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
-	return redis.answer_error(ctx, "TRYAGAIN paxos: " UNFINISHED ": see paxos-redis(1)");
+	size_t size = 0;
+	const char *token = argc == 2 ? redis.text(argv[1], &size) : NULL;
+
+	batch.operation = run.operations;
+	batch.admitted = import.open && size == TOKEN_BYTES && !memcmp(token, import.token, size);
+	return batch.admitted ? redis.answer_status(ctx, "OK") : redis.answer_error(ctx, REPLACED);
+}
+
+static bool has_functions(void)
+{
+	struct redis_reply *reply = call_plain(call_ctx, "FUNCTION", "Ec", "LIST");
+	bool any = redis.reply_type(reply) == REDIS_REPLY_ARRAY && redis.reply_length(reply);
+
+	redis.free_reply(reply);
+	return any;
 }
 
 static bool has_keys(void)
@@ -70,7 +98,7 @@ static const char *execute(struct redis_string *verb, const char *token)
 
 	if (is_word(verb, "end")) {
 		import.open &= !repeated;
-		return repeated ? NULL : "ERR paxos: this import was aborted or restarted";
+		return repeated ? NULL : REPLACED;
 	}
 	if (repeated)
 		return NULL;
@@ -78,8 +106,8 @@ static const char *execute(struct redis_string *verb, const char *token)
 		return "ERR paxos: " UNFINISHED ": if none is running, add --restart";
 	if (!import.open && is_word(verb, "abort"))
 		return "ERR paxos: there is no unfinished import";
-	if (!import.open && has_keys())
-		return "ERR paxos: the group already has keys: import into an empty one";
+	if (!import.open && (has_keys() || has_functions()))
+		return "ERR paxos: the group already has keys or functions: it must be empty";
 	if (import.open)
 		discard_data();
 	import.open = !is_word(verb, "abort");
@@ -136,12 +164,13 @@ int import_open(struct redis_ctx *ctx)
 {
 	static struct extra extra = { .name = "paxos-import", .save = save, .load = load };
 	int error = command_create(ctx, "paxos.import", run_import, "admin deny-script", 0) ||
-		    command_create(ctx, "paxos.importing", refuse, "", 0);
+		    command_create(ctx, "paxos.importing", begin_batch, "deny-script", 0);
 	struct command *command = command_named("paxos.import");
 
 	command->class = COMMAND_OWN;
 	command->admin = true;
 	command->handle = request_import;
+	command_named("paxos.importing")->class = COMMAND_WRITE;
 	extra_register(&extra);
 	return error;
 }

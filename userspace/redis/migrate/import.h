@@ -9,6 +9,6 @@ int import_open(struct redis_ctx *ctx);
 /* NULL, or why the data must not be used. */
 const char *import_reason(void);
 /* For rewrite(): turns a command that the import excludes into an error.  True if it did. */
-bool import_excludes(struct redis_filter *filter, const struct command *command);
+bool import_excludes(struct redis_filter *filter, const struct command *command, bool from_log);
 
 #endif

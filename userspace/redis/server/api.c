@@ -86,6 +86,7 @@ static const struct {
 	FUNCTION(db_size, "DbSize"),
 	FUNCTION(scan, "Scan"),
 	FUNCTION(scan_key, "ScanKey"),
+	FUNCTION(list_get, "ListGet"),
 	FUNCTION(hash_get, "HashGet"),
 	FUNCTION(user_name, "GetCurrentUserName"),
 	FUNCTION(client_user, "GetClientUserNameById"),

@@ -252,6 +252,7 @@ struct redis_api {
 	int (*scan_key)(struct redis_key *key, struct redis_cursor *cursor,
 			void (*found)(struct redis_key *, struct redis_string *field,
 				      struct redis_string *value, void *user), void *user);
+	struct redis_string *(*list_get)(struct redis_key *key, long index);
 	int (*hash_get)(struct redis_key *key, int flags, ...);
 	/* NULL before Redis 8.0, and in Valkey. */
 	long long (*hash_first_deadline)(struct redis_key *key);

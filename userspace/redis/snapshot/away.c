@@ -6,6 +6,7 @@
  * Each step derives the next action from the node's status, the data and the files, so the server
  * can die at any point.  Steps run from a timer, which waits for the end of a script.
  */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -163,8 +164,12 @@ static bool replace_files(const struct incoming *fetched)
 	if (!superseded && (!snapshot_rescue() || !snapshot_keep()))
 		return false;
 	snapshot_path(state.file, "");
-	if (link(state.file, incoming_path(state.previous, PREVIOUS)))
+	unlink(incoming_path(state.previous, PREVIOUS));
+	if (link(state.file, state.previous)) {
+		if (errno != ENOENT)
+			return false;
 		state.previous[0] = '\0';
+	}
 	return !rename(fetched->file, state.file) && snapshot_sync() &&
 	       (!fetched->snap || tail_install(fetched->snap, fetched->tail));
 }

@@ -28,7 +28,7 @@ end
 for _, key in ipairs(found[2]) do
     local payload = redis.call('dump', key)
     if payload then
-        local time = string.format('%d', math.max(redis.call('pexpiretime', key), 0))
+        local time = string.format('%d', math.min(math.max(redis.call('pexpiretime', key), 0), 2^61))
         table.insert(batch, '*6\\r\\n$7\\r\\nRESTORE\\r\\n' .. bulk(key) .. bulk(time) ..
                      bulk(payload) .. '$7\\r\\nREPLACE\\r\\n$6\\r\\nABSTTL\\r\\n')
         bytes = bytes + #batch[#batch]
@@ -63,13 +63,14 @@ def batches(source: Any) -> Iterator[tuple[int, bytes]]:
         yield from zip(found[::2], found[1::2])
 
 
-def commit(group: Any, database: int, count: int, commands: bytes) -> None:
+def commit(group: Any, token: str, database: int, count: int, commands: bytes) -> None:
     """Send the commands as one transaction, which needs one round of consensus."""
     connection = group.connection_pool.get_connection("MULTI")
     try:
-        connection.send_packed_command([*connection.pack_commands([("SELECT", database), ("MULTI",)]),
-                                        commands, *connection.pack_command("EXEC")])
-        for _ in range(count + 2):
+        head = connection.pack_commands([("SELECT", database), ("MULTI",),
+                                         ("PAXOS.IMPORTING", token)])
+        connection.send_packed_command([*head, commands, *connection.pack_command("EXEC")])
+        for _ in range(count + 3):
             connection.read_response()
         for reply in connection.read_response():
             if isinstance(reply, Exception):
@@ -100,26 +101,27 @@ def mark(group: Any, verb: str, token: str) -> None:
 
 
 def abort(group: Any) -> None:
-    mark(group, "ABORT", secrets.token_hex(16))
+    mark(group, "ABORT", secrets.token_hex(8))
 
 
 def copy(source: Any, group: Any, restart: bool) -> int:
     """Return the number of keys that were sent."""
     check_fits(source, group)
-    sizes, token = scratch.databases(source), secrets.token_hex(16)
+    sizes, token = scratch.databases(source), secrets.token_hex(8)
     progress = Progress("importing", "keys", sum(sizes.values()))
     mark(group, "RESTART" if restart else "BEGIN", token)
     try:
-        functions = source.function_dump()
-        persist(lambda: group.function_restore(functions, "REPLACE"))
+        functions = b"".join(source.connection.pack_command("FUNCTION", "RESTORE",
+                                                            source.function_dump(), "REPLACE"))
+        persist(lambda: commit(group, token, 0, 1, functions))
         for database in sizes:
             source.select(database)
             for count, commands in batches(source):
-                persist(lambda: commit(group, database, count, commands))
+                persist(lambda: commit(group, token, database, count, commands))
                 progress.add(count)
         mark(group, "END", token)
     except BaseException:
-        print("The import is unfinished, and the group refuses clients. Run the command again "
-              "with --restart, or run paxos-redis abort.", file=sys.stderr)
+        print("The import did not finish. Unless it was aborted, the group refuses clients: run "
+              "the command again with --restart, or run paxos-redis abort.", file=sys.stderr)
         raise
     return progress.done

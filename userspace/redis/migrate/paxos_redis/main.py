@@ -32,11 +32,14 @@ def connect_group(arguments: argparse.Namespace) -> Any:
 
 
 def fetch_current(group: Any, path: pathlib.Path) -> None:
-    """The first read waits for all acknowledged writes.  Both fail during an import."""
+    """The read waits for all acknowledged writes, and fails during an import."""
     group.execute_command("READWRITE")
     group.exists("paxos-redis")
     snapshot.fetch(group, path)
-    group.exists("paxos-redis")
+    record = snapshot.find_record(path)
+    if not record:
+        raise Failure("the server's snapshot lacks the module's record")
+    snapshot.check_complete(path, record)
 
 
 def run_import(arguments: argparse.Namespace, work: pathlib.Path) -> str:
@@ -59,13 +62,14 @@ def run_abort(arguments: argparse.Namespace, _work: pathlib.Path) -> str:
 
 def run_backup(arguments: argparse.Namespace, work: pathlib.Path) -> str:
     fetch_current(connect_group(arguments), work / "backup.rdb")
-    scratch.verify(arguments.server, work / "backup.rdb", "the snapshot")
     snapshot.publish(work / "backup.rdb", arguments.file)
     return f"wrote {arguments.file.stat().st_size:,} bytes to {arguments.file}"
 
 
 def run_export(arguments: argparse.Namespace, work: pathlib.Path) -> str:
     source = arguments.backup or work / "source.rdb"
+    if arguments.backup and arguments.file.exists() and arguments.file.samefile(source):
+        raise Failure("the export would replace the backup: choose another name")
     if not arguments.backup:
         fetch_current(connect_group(arguments), source)
     with scratch.loaded(source, arguments.server, work) as data:
@@ -112,7 +116,7 @@ def main() -> int:
             raise Failure(f"{arguments.file} is not a regular file")
         if arguments.file and not arguments.file.parent.is_dir():
             raise Failure(f"{arguments.file.parent} is not a directory")
-        if arguments.run != run_abort:
+        if arguments.run not in (run_abort, run_backup):
             arguments.server = scratch.find_program(arguments.server)
         # Next to the output, so that a rename can publish it.
         parent = arguments.file.absolute().parent if arguments.file else None

@@ -33,7 +33,7 @@ for _, key in ipairs(found[2]) do
         end
     end
     local time = redis.call('pexpiretime', key)
-    if time > shift then redis.call('pexpireat', key, plain(time)) end
+    if time > shift and time < 2^62 then redis.call('pexpireat', key, plain(time)) end
 end
 return {found[1], #found[2]}
 """
@@ -56,18 +56,7 @@ def last_lines(output: str) -> str:
     return "\n".join("  " + line for line in output.splitlines()[-4:])
 
 
-def verify(program: list[str], path: pathlib.Path, name: str) -> None:
-    """Check the structure and the checksum of an RDB file.  The server goes by its argv[0]."""
-    check = subprocess.run(["redis-check-rdb", str(path.absolute())], executable=program[0],
-                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                           errors="replace", check=False)
-    if check.returncode:
-        cause = check.stdout.partition("RDB ERROR DETECTED ---\n")[2].partition("\n")[0]
-        raise Failure(f"{name} is damaged, or too new for {program[0]}: "
-                      + (cause or "\n" + last_lines(check.stdout)))
-
-
-def stage(source: pathlib.Path, program: list[str], work: pathlib.Path) -> tuple[list[str], bool]:
+def stage(source: pathlib.Path, work: pathlib.Path) -> tuple[list[str], bool]:
     """Put the source where the server loads it.  Return its options, and if times are shifted."""
     if source.is_dir():
         manifests = list(source.glob("*.manifest"))
@@ -84,7 +73,6 @@ def stage(source: pathlib.Path, program: list[str], work: pathlib.Path) -> tuple
     # An RDB file is also a valid append-only file, and one that has commands after it looks alike.
     record = snapshot.find_record(source)
     if record:
-        verify(program, source, str(source))
         snapshot.strip_record(source, record, work / "appendonly.aof")
     else:
         (work / "appendonly.aof").symlink_to(source.absolute())
@@ -125,7 +113,7 @@ def unshift(server: Any) -> None:
 @contextlib.contextmanager
 def loaded(source: pathlib.Path, program: list[str], work: pathlib.Path) -> Iterator[Any]:
     """Yield a client of a server that has the source's data.  SAVE writes work/plain.rdb."""
-    options, shifted = stage(source, program, work)
+    options, shifted = stage(source, work)
     command = ["redis-server", *program[1:], "--port", "0", "--unixsocket", "socket", "--save", "",
                "--dbfilename", "plain.rdb", "--databases", str(DATABASES), "--appendonly", "yes",
                "--aof-load-truncated", "no", "--auto-aof-rewrite-percentage", "0",

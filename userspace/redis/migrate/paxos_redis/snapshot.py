@@ -3,6 +3,7 @@
 import os
 import pathlib
 import shutil
+import time
 from typing import Any, BinaryIO
 
 from .report import Failure, Progress
@@ -12,6 +13,8 @@ SIGNATURES = (b"REDIS", b"VALKEY")
 MAGIC_BYTES, CHECKSUM_BYTES = 9, 8
 OPCODE_MODULE_AUX, OPCODE_AUX = b"\xf7", b"\xfa"
 TAG_END, TAG_FLOAT, TAG_DOUBLE, TAG_STRING = 0, 3, 4, 5
+CRC_POLYNOMIAL = 0x95ac9329ac4bc9b5     # CRC-64 by Jones, reflected
+IMPORT_MARK = b"\x0cpaxos-import\x05\x14\x01"   # see save() in ../import.c
 DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
 MODULE_TYPE = sum(DIGITS.index(letter) << 6 * place
                   for place, letter in enumerate(reversed("paxos-log")))
@@ -19,13 +22,19 @@ MODULE_TYPE = sum(DIGITS.index(letter) << 6 * place
 
 def fetch(server: Any, path: pathlib.Path) -> None:
     """Write a point-in-time snapshot of the server, as a replica would receive it."""
+    if server.info("cluster").get("cluster_enabled"):
+        raise Failure("the server is part of a Redis Cluster, and has only a part of its data")
+    # SYNC could join a save that began before the last writes.
+    waiting = Progress("waiting for the server's snapshot", "s")
+    while server.info("persistence")["rdb_bgsave_in_progress"]:
+        time.sleep(1)
+        waiting.add(1)
     connection = server.connection_pool.make_connection()
     try:
         connection.send_command("REPLCONF", "rdb-only", "1")
         stream = connection._sock.makefile("rb")
         stream.readline()       # An older server refuses the option, which only saves it work.
         connection.send_command("SYNC")
-        waiting = Progress("waiting for the server's snapshot", "s")
         while (line := stream.readline()) == b"\n":
             waiting.add(1)
         if not line.startswith(b"$"):
@@ -102,14 +111,59 @@ def find_record(path: pathlib.Path) -> tuple[int, int] | None:
                 return None
 
 
+def crc(data: bytes) -> int:
+    value = 0
+    for byte in data:
+        value = CRC_TABLE[(value ^ byte) & 0xff] ^ value >> 8
+    return value
+
+
+def crc_multiply(a: int, b: int) -> int:
+    """Multiply two polynomials modulo the checksum's.  The highest bit is x^0."""
+    product = 0
+    for bit in reversed(range(64)):
+        product ^= b if a >> bit & 1 else 0
+        b = b >> 1 ^ (CRC_POLYNOMIAL if b & 1 else 0)
+    return product
+
+
+def crc_extend(value: int, count: int) -> int:
+    """The checksum after @count more bytes of zero."""
+    factor = 1 << 55    # x^8
+    while count:
+        value = crc_multiply(value, factor) if count & 1 else value
+        factor, count = crc_multiply(factor, factor), count >> 1
+    return value
+
+
+CRC_TABLE = [crc_multiply(byte, 1 << 55) for byte in range(256)]
+
+
+def check_complete(path: pathlib.Path, record: tuple[int, int]) -> None:
+    with path.open("rb") as file:
+        if IMPORT_MARK in file.read(record[1]):
+            raise Failure("the snapshot was saved during an import, and has only a part of its data")
+
+
 def strip_record(source: pathlib.Path, record: tuple[int, int], target: pathlib.Path) -> None:
-    """Copy the file without the record.  The copy has no checksum, so verify the source first."""
-    with source.open("rb") as reader, target.open("wb") as writer:
-        writer.write(reader.read(record[0]))
-        reader.seek(record[1])
+    """Copy the file without the record.
+
+    The checksum is linear, so it is adjusted for the change instead of being computed again.  The
+    server that loads the copy therefore detects any damage in the source.
+    """
+    check_complete(source, record)
+    rest = source.stat().st_size - record[1] - CHECKSUM_BYTES
+    if rest < 1:
+        raise Failure("the RDB file is truncated")
+    with source.open("rb") as reader, target.open("w+b") as writer:
+        head = reader.read(record[1])
+        writer.write(head[:record[0]])
         shutil.copyfileobj(reader, writer, BLOCK)
+        reader.seek(-CHECKSUM_BYTES, os.SEEK_END)
+        if checksum := int.from_bytes(reader.read(), "little"):     # 0: the server computes none
+            checksum ^= crc_extend(crc(head) ^ crc(head[:record[0]]), rest)
         writer.seek(-CHECKSUM_BYTES, os.SEEK_END)
-        writer.write(bytes(CHECKSUM_BYTES))
+        writer.write(checksum.to_bytes(CHECKSUM_BYTES, "little"))
 
 
 def publish(temporary: pathlib.Path, target: pathlib.Path) -> None:
