@@ -265,7 +265,8 @@ static void go_on(struct link *link)
 	flush(&link->client);
 	flush(&link->server);
 	/* Pass on the end of the stream after the last command, or to end a blocking command. */
-	if (link->client.ended && !left_in(&link->server.out) && (!link->awaited || link->may_block))
+	if (link->client.ended && !left_in(&link->server.out) &&
+	    (!link->awaited || link->may_block))
 		shutdown(link->server.fd, SHUT_WR);
 	if (link->server.ended && !left_in(&link->client.out))
 		link->gone = true;

@@ -42,5 +42,6 @@ const char *state_error(enum state state)
 {
 	if (state == STATE_LOADING)
 		return "LOADING Redis is loading the dataset in memory";
-	return "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
+	return "BUSY Redis is busy running a script. "
+	       "You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
 }
