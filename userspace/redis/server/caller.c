@@ -38,13 +38,15 @@ static void locate(void **client, const void *argv)
 {
 	void **field = find_word(client, CLIENT_WORDS, argv);
 	void *server = field ? dlsym(RTLD_DEFAULT, "server") : NULL;
-	ElfW(Sym) *symbol = NULL;
+	void *symbol = NULL;
 	Dl_info info;
+	size_t size;
 
-	if (!server || !dladdr1(server, &info, (void **)&symbol, RTLD_DL_SYMENT) || !symbol)
+	if (!server || !dladdr1(server, &info, &symbol, RTLD_DL_SYMENT) || !symbol)
 		return;
+	size = ((__typeof__(ElfW(Sym)) *)symbol)->st_size;
 	layout.argv = field - client;
-	layout.current = find_word(server, symbol->st_size / sizeof(void *), client);
+	layout.current = find_word(server, size / sizeof(void *), client);
 	if (layout.current)
 		bytes_free(&layout.clients);
 }
