@@ -12,6 +12,7 @@
 #include "caller.h"
 
 #define CLIENT_WORDS 24		/* argv is among the first words of a client */
+#define elf_symbol ElfW(Sym)
 
 static struct {
 	void **current;		/* &server.current_client; NULL until it is located */
@@ -44,7 +45,7 @@ static void locate(void **client, const void *argv)
 
 	if (!server || !dladdr1(server, &info, &symbol, RTLD_DL_SYMENT) || !symbol)
 		return;
-	size = ((__typeof__(ElfW(Sym)) *)symbol)->st_size;
+	size = ((const elf_symbol *)symbol)->st_size;
 	layout.argv = field - client;
 	layout.current = find_word(server, size / sizeof(void *), client);
 	if (layout.current)
