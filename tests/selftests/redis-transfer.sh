@@ -25,7 +25,7 @@ lacks_state() { px "$1" -j status kv | grep '"overtaken":true'; } # node
 
 has_no_leftovers() { is "conf dump.rdb log pid" eval "cd /tmp/redis$1 && echo *"; } # node
 
-claims() { [ "$(px "$1" -q claim list kv | cut -d ' ' -f 2)" -ge "$2" ]; } # node slot
+claims() { [ "$(px "$1" --brief claim list kv | cut -d ' ' -f 2)" -ge "$2" ]; } # node slot
 
 # A trim by hand, because the sample configuration keeps 10000 slots.
 save_and_trim() { # node
