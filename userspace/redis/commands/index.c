@@ -250,11 +250,11 @@ static struct member *first_from(struct redis_ctx *ctx, struct index *index, siz
 			index->count--;
 			index->bytes -= sizeof(*member) + member->size + ALLOCATION_BYTES;
 			free(member);
-		} else if (++bucket >> index->bits) {
-			return NULL;
-		} else {
-			link = &index->bucket[bucket];
+			continue;
 		}
+		if (++bucket >> index->bits)
+			return NULL;
+		link = &index->bucket[bucket];
 	}
 }
 

@@ -4,7 +4,6 @@
  * SCRIPT KILL therefore reports the script's position, and the administrator restarts every server
  * with an argument that makes it skip that position when it replays the log.
  */
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -16,7 +15,7 @@
 #define SKIPS_MAX 64
 
 struct position {
-	uint64_t slot;
+	unsigned long long slot;
 	unsigned int script;	/* counted from 1 in each slot */
 };
 
@@ -32,7 +31,7 @@ bool stuck_skip(const char *text)
 	char rest;
 
 	if (stuck.skips == SKIPS_MAX || text[strspn(text, "0123456789.")] ||
-	    sscanf(text, "%" SCNu64 ".%u%c", &position.slot, &position.script, &rest) != 2)
+	    sscanf(text, "%llu.%u%c", &position.slot, &position.script, &rest) != 2)
 		return false;
 	stuck.skip[stuck.skips++] = position;
 	return true;
@@ -49,11 +48,11 @@ void stuck_note(struct redis_filter *filter)
 	}
 }
 
-static int skipped(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+static int run_skipped(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	(void)argv;
 	(void)argc;
-	redis.log(ctx, "warning", "paxos: skipped script %" PRIu64 ".%u as configured",
+	redis.log(ctx, "warning", "paxos: skipped script %llu.%u as configured",
 		  stuck.current.slot, stuck.current.script);
 	return redis.answer_error(ctx, "ERR paxos: the administrator skipped this script");
 }
@@ -65,7 +64,7 @@ static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	(void)argv;
 	(void)argc;
 	snprintf(text, sizeof(text),
-		 "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %" PRIu64 ".%u (see paxos-redis(7))",
+		 "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
 		 stuck.current.slot, stuck.current.script);
 	return redis.answer_error(ctx, text);
 }
@@ -85,6 +84,6 @@ int stuck_open(struct redis_ctx *ctx)
 {
 	command_named("script")->is_plain = is_kill;
 	command_named("function")->is_plain = is_kill;
-	return command_create(ctx, "paxos.skipped", skipped, "", 0) ||
+	return command_create(ctx, "paxos.skipped", run_skipped, "", 0) ||
 	       command_create(ctx, "paxos.unkillable", unkillable, "allow-busy deny-script", 0);
 }
