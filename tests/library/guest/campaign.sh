@@ -39,11 +39,12 @@ isolate_leader() {
 		serving "$host"
 }
 
-# The peers keep the last 1,024 slots in memory even after a trim.
+# The peers keep the last 1,024 slots in memory even after a trim, and the leader still
+# retransmits the window of slots that it sent when the partition began.
 leave_behind() {
 	local peers
 	read -ra peers < <(others "$1")
-	values "${peers[0]}" 1100 && save_and_trim "${peers[@]}"
+	values "${peers[0]}" 1500 && save_and_trim "${peers[@]}"
 }
 
 # The running server has to replace its state.
