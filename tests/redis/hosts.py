@@ -88,7 +88,7 @@ class Hosts:
                       f" {INSTALL_KEY} && insmod /paxos.ko &&"
                       f" printf '%s\\n' {group} | paxosctl -B - >/dev/null &&"
                       f" {SERVER}")
-        self.lab.must(host, "for i in $(seq 600); do redis-cli ping 2>&1 | grep -q PONG && exit;"
+        self.lab.must(host, "for i in $(seq 600); do redis-cli ping 2>&1 | grep -qE 'PONG|MASTERDOWN' && exit;"
                       " usleep 100000; done; tail -n 20 /data/log; exit 1")
 
     def cut(self, hosts: Sequence[int]) -> None:

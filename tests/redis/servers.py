@@ -17,6 +17,15 @@ PROGRAMS = ["/usr/bin/redis-server", "/usr/bin/redis-check-rdb"]
 
 
 class Client(redis.Redis):
+    def parse_response(self, connection, *arguments, **options):
+        """A host that is down may close the connection right after TRYAGAIN: do not reuse it."""
+        try:
+            return super().parse_response(connection, *arguments, **options)
+        except redis.exceptions.ResponseError as error:
+            if "this host is down" in str(error):
+                connection.disconnect()
+            raise
+
     def save(self):
         """Wait for any background save first: a peer may be fetching a snapshot."""
         deadline = time.monotonic() + 10
@@ -83,7 +92,9 @@ class Servers:
         for _ in range(200):
             try:
                 return self.client(node).ping()
-            except redis.exceptions.RedisError:
+            except redis.exceptions.RedisError as error:
+                if "MASTERDOWN" in str(error):
+                    return True
                 if self.process[node].poll() is not None:
                     break
                 time.sleep(0.05)

@@ -22,8 +22,10 @@ launch() { # node [command...]: starts its server, by that command
 		${trusted:+trust-snapshot "$trusted"}
 }
 
+has_loaded() { rc "$1" ping | grep -E '^(PONG|MASTERDOWN)'; } # node
+
 serve() { # like launch, and waits until the server replies
-	launch "$@" && comes_true 60 says PONG rc "$1" ping && return
+	launch "$@" && comes_true 60 has_loaded "$1" && return
 	tail -n 5 "/tmp/redis$1/log"
 	return 1
 }

@@ -61,6 +61,7 @@ install: paxos.so
 	install -D -m 0644 paxos-redis.1 $(DESTDIR)$(mandir)/man1/paxos-redis.1
 	install -D -m 0644 paxos-redis.7 $(DESTDIR)$(mandir)/man7/paxos-redis.7
 	install -D -m 0644 paxos.conf $(DESTDIR)$(docdir)/examples/paxos.conf
+	install -D -m 0644 haproxy.cfg $(DESTDIR)$(docdir)/examples/haproxy.cfg
 	install -D -m 0644 redis-server.conf $(DESTDIR)$(unitdir)/redis-server.service.d/paxos.conf
 
 clean:

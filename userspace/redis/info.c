@@ -6,6 +6,7 @@
 #include "commands/deadline.h"
 #include "commands/digest.h"
 #include "divergence/vote.h"
+#include "failover/health.h"
 #include "info.h"
 #include "log/log.h"
 #include "log/rules.h"
@@ -41,6 +42,7 @@ static void tell(struct redis_info *info, int crash)
 	redis.info_text(info, "digest", digest.text);
 	redis.info_integer(info, "verified", guard_verified());
 	redis.info_integer(info, "claimed", status.claimed);
+	health_info(info);
 	away_info(info);
 	vote_info(info);
 	redis.info_integer(info, "rules", rules_finalized() ? 2 : 1);

@@ -21,9 +21,12 @@
 #include "commands/digest.h"
 #include "clients/filter.h"
 #include "divergence/check.h"
+#include "failover/health.h"
+#include "failover/sentinel.h"
 #include "commands/timeline.h"
 #include "info.h"
 #include "migrate/import.h"
+#include "stats.h"
 #include "clients/keys.h"
 #include "log/log.h"
 #include "log/write.h"
@@ -57,6 +60,7 @@
 
 struct options {
 	const char *group;
+	const char *service;
 	bool local;
 	uint64_t keep;
 	uint64_t trusted;
@@ -80,6 +84,8 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 		} else if (is_word(argv[i], "allow")) {
 			if (!profile_allow(redis.text(argv[i + 1], NULL)))
 				return false;
+		} else if (is_word(argv[i], "sentinel-name")) {
+			options->service = redis.text(argv[i + 1], NULL);
 		} else if (is_word(argv[i], "skip-script")) {
 			if (!stuck_skip(redis.text(argv[i + 1], NULL)))
 				return false;
@@ -174,6 +180,7 @@ static int open_commands(struct redis_ctx *ctx)
 	settings_open();
 	transaction_open();
 	waiting_open();
+	stats_open();
 	return script_open(ctx) || alike_open(ctx) ||
 	       unordered_open(ctx) || stream_open(ctx) ||
 	       digest_open(ctx) || slot_open(ctx) || request_open(ctx) ||
@@ -232,6 +239,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	timeline_open();
 	if (rules_open(ctx) || import_open(ctx) || check_open(ctx, options.check_ms))
 		return refuse(ctx, "cannot register the module's commands");
+	if (health_open(ctx) || sentinel_open(ctx, options.service ?: options.group))
+		return refuse(ctx, "cannot register PAXOS.HEALTH and SENTINEL");
 	/* Now, because a client's command can evict keys before the first timer fires. */
 	settings_begin();
 	return REDIS_OK;

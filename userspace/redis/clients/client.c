@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../failover/disconnect.h"
 #include "../server/host.h"
 #include "../server/call.h"
 #include "client.h"
@@ -78,9 +79,12 @@ static void free_answer(struct redis_ctx *ctx, void *data)
 
 struct client *client_block(struct redis_ctx *ctx)
 {
-	struct redis_blocked *blocked = redis.block_client(ctx, write_answer, NULL, free_answer, 0);
+	struct redis_blocked *blocked;
 	struct client *client;
 
+	if (disconnect_if_stale(ctx))
+		return NULL;
+	blocked = redis.block_client(ctx, write_answer, NULL, free_answer, 0);
 	if (!blocked) {
 		redis.answer_error(ctx,
 				   "ERR this server cannot run other commands on a subscribed connection: use another connection");

@@ -20,7 +20,7 @@ struct client {
 };
 
 void client_open(void);
-/* NULL: it has an error instead, since Valkey lets nobody wait who has subscribed. */
+/* NULL: it has an error instead, because this host is down or, on Valkey, it has subscribed. */
 struct client *client_block(struct redis_ctx *ctx);
 /* With @reply, which is freed. */
 void client_answer(struct client *client, struct redis_reply *reply);

@@ -386,6 +386,16 @@ int command_create(struct redis_ctx *ctx, const char *name, redis_command run, c
 	return redis.create_command(ctx, name, run, flags, key, key, !!key);
 }
 
+int command_create_probe(struct redis_ctx *ctx, const char *name, redis_command run)
+{
+	struct command *command = command_named(name);
+
+	command->class = COMMAND_CONNECTION;
+	command->not_in_scripts = true;
+	return redis.create_command(ctx, name, run, "deny-script allow-loading allow-busy",
+				    0, 0, 0);
+}
+
 void command_open(void)
 {
 	for (const struct command_verdict *verdict = verdicts; verdict->names; verdict++)

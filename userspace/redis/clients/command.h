@@ -41,6 +41,7 @@ struct command {
 
 	/* With these arguments Redis does it, on this host; NULL: as its class says. */
 	bool (*is_plain)(struct redis_filter *filter);
+	/* For COMMAND_OWN, and to replace a COMMAND_LOCAL outside transactions. */
 	int (*handle)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 	/*
 	 * Appends it to @operation as it goes into the log; NULL: as it came.  False: there is no
@@ -62,6 +63,8 @@ struct command *command_named(const char *name);
 /* One of the module's own: clients and scripts are refused.  Its key is word @key. */
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,
 		   int key);
+/* A command about this host, which clients can run in every state and scripts cannot. */
+int command_create_probe(struct redis_ctx *ctx, const char *name, redis_command run);
 /* Has what a script calls refused: for its @why, or since hosts would differ. */
 void command_refuse(struct redis_filter *filter);
 struct command *command_look(const char *name, size_t size);

@@ -36,7 +36,7 @@ static bool is_plain(struct redis_filter *filter, const struct command *command)
 		return true;
 	if (command && command->class == COMMAND_CONNECTION)
 		return true;
-	if (!command || command->class == COMMAND_LOCAL)
+	if (!command || (command->class == COMMAND_LOCAL && !command->handle))
 		return true;
 	return command->class == COMMAND_READ && read_local && !command->runs_others &&
 	       (!command->alike || command->in_scripts);

@@ -95,14 +95,23 @@ void input_suspend(struct redis_ctx *ctx)
 	set_suspended(input, input->fd >= 0);
 }
 
-void input_resume(struct redis_ctx *ctx)
+static void resume(struct session *session)
 {
-	struct session *session = session_find(ctx);
-
 	if (!session || !session->input.suspended)
 		return;
 	set_suspended(&session->input, false);
 	inputs.unprotect(session->input.client);
+}
+
+void input_resume(struct redis_ctx *ctx)
+{
+	resume(session_find(ctx));
+}
+
+void input_disconnect(uint64_t id)
+{
+	resume(session_of(id));
+	redis.close_client(NULL, id);
 }
 
 void input_after_poll(void)

@@ -18,6 +18,8 @@ void input_open(void);
 void input_suspend(struct redis_ctx *ctx);
 /* Does nothing if the input is not suspended. */
 void input_resume(struct redis_ctx *ctx);
+/* Closes a connection now, although the server would postpone that while it is suspended. */
+void input_disconnect(uint64_t id);
 /* The server has polled its sockets, and is about to read them. */
 void input_after_poll(void);
 /* The server is about to close the connection. */

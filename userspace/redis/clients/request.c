@@ -180,7 +180,7 @@ static int serve(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	}
 	if (open && (command->class != COMMAND_OWN || command->admin))
 		return transaction_add(ctx, session, command, argv, argc);
-	if (command->class == COMMAND_OWN)
+	if (command->class == COMMAND_OWN || (command->class == COMMAND_LOCAL && command->handle))
 		return command->handle(ctx, argv, argc);
 	if (command->class == COMMAND_WRITE)
 		return request_write(ctx, argv, argc);

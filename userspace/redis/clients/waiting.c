@@ -346,6 +346,11 @@ unsigned int waiting_count(void)
 	return count;
 }
 
+bool waiting_has(uint64_t id)
+{
+	return *place_in_table(id);
+}
+
 /* CLIENT UNBLOCK id [TIMEOUT|ERROR]; what else CLIENT does never comes here. */
 static int unblock(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {

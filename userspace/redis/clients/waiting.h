@@ -25,5 +25,7 @@ void waiting_all_keys(void);
 /* Those for whom there may be something try again: at the end of each turn. */
 void waiting_flush(void);
 unsigned int waiting_count(void);
+/* Is the client with this id in a blocking command? */
+bool waiting_has(uint64_t id);
 
 #endif

@@ -18,6 +18,7 @@
 #include "../server/host.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../stats.h"
 #include "deadline.h"
 #include "../log/entry.h"
 #include "../log/log.h"
@@ -229,6 +230,8 @@ static void expire(int database, struct redis_string *name, int64_t stored)
 	if (due)
 		redis.unlink_key(key);
 	redis.close_key(key);
+	/* Plain Redis does not count a key that was given a time in the past. */
+	stats.expired_keys += due && stored != DEADLINE_SHIFT + 1;
 	if (due)
 		redis.notify_key(call_ctx, REDIS_NOTIFY_EXPIRED, "expired", name);
 }
@@ -272,8 +275,10 @@ void deadline_expire_fields(struct reader *reader)
 	if (!fields)
 		return;
 	redis.select_db(call_ctx, database);
-	if (hash_keep(call_ctx, fields, HASH_WITH_DEADLINE))
+	if (hash_keep(call_ctx, fields, HASH_WITH_DEADLINE)) {
+		stats.expired_fields += fields->count;
 		hash_expire(call_ctx, fields);
+	}
 	hash_free(fields);
 }
 

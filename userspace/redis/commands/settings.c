@@ -14,6 +14,7 @@
 #include "../clients/memory.h"
 #include "../clients/request.h"
 #include "settings.h"
+#include "../stats.h"
 #include "../snapshot/extra.h"
 #include "../snapshot/source.h"
 
@@ -196,6 +197,8 @@ static bool is_plain(struct redis_filter *filter)
 
 	if (count == 2 && is_word(redis.filter_get(filter, 1), "rewrite"))
 		return false;
+	if (count == 2 && is_word(redis.filter_get(filter, 1), "resetstat"))
+		return false;
 	for (int i = 2; gets && i < count; i++) {
 		if (may_get_memory(redis.filter_get(filter, i)))
 			return false;
@@ -230,6 +233,8 @@ static int config(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return get(ctx, argv, argc);
 	if (argc > 3 && is_word(argv[1], "set"))
 		return set(ctx, argv, argc);
+	if (argc == 2 && is_word(argv[1], "resetstat"))
+		stats = (struct stats){ 0 };
 	/* What it writes has to be true when the server starts again. */
 	if (argc == 2 && is_word(argv[1], "rewrite"))
 		set_memory(memory_limited_to());

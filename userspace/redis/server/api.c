@@ -55,6 +55,7 @@ static const struct {
 	FUNCTION(answer_error, "ReplyWithError"),
 	FUNCTION(answer_status, "ReplyWithSimpleString"),
 	FUNCTION(answer_text, "ReplyWithStringBuffer"),
+	FUNCTION(answer_verbatim, "ReplyWithVerbatimString"),
 	FUNCTION(answer_integer, "ReplyWithLongLong"),
 	FUNCTION(answer_array, "ReplyWithArray"),
 	FUNCTION(answer_map, "ReplyWithMap"),

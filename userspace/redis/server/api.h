@@ -211,6 +211,7 @@ struct redis_api {
 	int (*answer_error)(struct redis_ctx *ctx, const char *text);
 	int (*answer_status)(struct redis_ctx *ctx, const char *text);
 	int (*answer_text)(struct redis_ctx *ctx, const char *text, size_t size);
+	int (*answer_verbatim)(struct redis_ctx *ctx, const char *text, size_t size);
 	int (*answer_integer)(struct redis_ctx *ctx, long long value);
 	int (*answer_array)(struct redis_ctx *ctx, long length);
 	int (*answer_map)(struct redis_ctx *ctx, long length);

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Client libraries look for another host only when a connection fails, and not after an error
+ * reply.  Connections that use only local commands, such as an administrator's, are never closed.
+ */
+#include <string.h>
+
+#include "../clients/input.h"
+#include "../clients/waiting.h"
+#include "../server/connections.h"
+#include "disconnect.h"
+
+static struct {
+	bool offered;		/* the host has been healthy since the last outage */
+	uint64_t last_stale;	/* client ids only grow */
+} outage;
+
+/* A client that waits for the log is also blocked, but in one of the module's own commands. */
+static bool is_listener(const struct connection *connection)
+{
+	if (strpbrk(connection->flags, "Pt"))
+		return true;
+	return strchr(connection->flags, 'b') &&
+	       (waiting_has(connection->id) || strncmp(connection->command, "paxos", 5));
+}
+
+static void close_listener(const struct connection *connection, void *user)
+{
+	(void)user;
+	if (is_listener(connection))
+		input_disconnect(connection->id);
+}
+
+void disconnect_listeners(void)
+{
+	connections_visit(0, close_listener, NULL);
+}
+
+static void mark_stale(const struct connection *connection, void *user)
+{
+	(void)user;
+	if (connection->id > outage.last_stale)
+		outage.last_stale = connection->id;
+	if (strchr(connection->flags, 'b'))
+		input_disconnect(connection->id);
+}
+
+void disconnect_requesters(void)
+{
+	if (outage.offered)
+		connections_visit(0, mark_stale, NULL);
+	outage.offered = false;
+}
+
+void disconnect_end(void)
+{
+	outage.offered = true;
+	outage.last_stale = 0;
+}
+
+bool disconnect_if_stale(struct redis_ctx *ctx)
+{
+	if (!outage.last_stale || redis.client_id(ctx) > outage.last_stale)
+		return false;
+	redis.answer_error(ctx,
+			   "TRYAGAIN nothing was changed: this host is down; connect to another");
+	/* Redis sends the current client its reply first. */
+	redis.close_client(NULL, redis.client_id(ctx));
+	return true;
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Watches this host's health, and reports it through PAXOS.HEALTH, PING and ROLE. */
+#include <stdio.h>
+
+#include "../clients/command.h"
+#include "../log/log.h"
+#include "../migrate/import.h"
+#include "../server/call.h"
+#include "../server/clock.h"
+#include "../snapshot/away.h"
+#include "../snapshot/guard.h"
+#include "disconnect.h"
+#include "health.h"
+
+/*
+ * The node reports a lost quorum after one election timeout.  Two checks and the grace period add
+ * at most one more, which leaves the clients a third to reconnect.
+ */
+#define CHECKS_PER_ELECTION 4
+#define GRACES_PER_ELECTION 2
+#define LEADERLESS_ELECTIONS 3
+#define CHECK_MIN_MS 10
+#define CHECK_MAX_MS 250
+
+enum problem {
+	PROBLEM_NONE,
+	PROBLEM_HOST,		/* other hosts may be healthy */
+	PROBLEM_HELD,		/* the same, but guard.c still expects to serve the requests */
+	PROBLEM_GROUP,		/* every host has it */
+};
+
+static struct {
+	enum problem problem;
+	char reason[256];
+	int64_t since_ms;	/* when the problem began; 0: there is none */
+	int64_t leaderless_ms;	/* when the node lost its leader; 0: it has one */
+	int64_t election_ms;
+	bool down;
+} health = { .election_ms = PAXOS_ELECTION_DEFAULT_MS };
+
+static enum problem found(enum problem problem, const char *reason)
+{
+	snprintf(health.reason, sizeof(health.reason), "%s", reason);
+	return problem;
+}
+
+/* Returns the time for which @condition has been true. */
+static int64_t track(int64_t *since_ms, bool condition)
+{
+	int64_t now = clock_steady_ms();
+
+	*since_ms = condition ? *since_ms ?: now : 0;
+	return condition ? now - *since_ms : 0;
+}
+
+static enum problem diagnose(void)
+{
+	struct log_status status;
+	const char *why = log_status(&status);
+	int64_t leaderless = track(&health.leaderless_ms, status.ready && !status.leader);
+
+	health.election_ms = status.kernel.election_ms ?: health.election_ms;
+	if (away_reason())
+		return found(PROBLEM_HOST, away_reason());
+	if (guard_reason())
+		return found(guard_overdue() ? PROBLEM_HOST : PROBLEM_HELD, guard_reason());
+	if (why)
+		return found(PROBLEM_HOST, why);
+	if (!status.ready)
+		return found(PROBLEM_HOST, status.reason[0] ? status.reason : status.state);
+	if (leaderless > LEADERLESS_ELECTIONS * health.election_ms)
+		return found(PROBLEM_HOST, "no leader was elected");
+	return import_reason() ? found(PROBLEM_GROUP, import_reason()) : PROBLEM_NONE;
+}
+
+static void update(void)
+{
+	bool was_down = health.down;
+	int64_t lasted;
+
+	health.problem = diagnose();
+	lasted = track(&health.since_ms, health.problem != PROBLEM_NONE);
+	if (health.problem == PROBLEM_NONE) {
+		health.down = false;
+		disconnect_end();
+	} else if (health.problem != PROBLEM_HELD) {
+		health.down |= lasted >= health.election_ms / GRACES_PER_ELECTION;
+	}
+	if (health.down && !was_down)
+		redis.log(NULL, "warning", "paxos: this host is down: %s", health.reason);
+	if (was_down && !health.down)
+		redis.log(NULL, "notice", "paxos: this host is healthy again");
+}
+
+const char *health_problem(void)
+{
+	if (redis.ctx_flags(call_ctx) & REDIS_CTX_LOADING)
+		return "the server is loading a snapshot";
+	if (call_under_way())
+		return "the server is busy running a script";
+	update();
+	return health.problem == PROBLEM_NONE ? NULL : health.reason;
+}
+
+bool health_is_down(void)
+{
+	return health.down;
+}
+
+void health_info(struct redis_info *info)
+{
+	const char *word = health.problem == PROBLEM_NONE ? "ok" : "unhealthy";
+
+	redis.info_text(info, "health", health.down ? "down" : word);
+}
+
+static void tick(struct redis_ctx *ctx, void *user)
+{
+	int64_t ms;
+
+	(void)ctx;
+	(void)user;
+	update();
+	if (health.down && health.problem == PROBLEM_HOST)
+		disconnect_requesters();
+	if (health.down)
+		disconnect_listeners();
+	ms = health.election_ms / CHECKS_PER_ELECTION;
+	ms = ms < CHECK_MAX_MS ? ms : CHECK_MAX_MS;
+	redis.create_timer(call_ctx, ms > CHECK_MIN_MS ? ms : CHECK_MIN_MS, tick, NULL);
+}
+
+/* Redis uses this error code for a replica that has lost its master. */
+static int refuse(struct redis_ctx *ctx, const char *why)
+{
+	char text[sizeof(health.reason) + 32];
+
+	snprintf(text, sizeof(text), "MASTERDOWN paxos: %s", why);
+	return redis.answer_error(ctx, text);
+}
+
+static int check(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	const char *why = health_problem();
+
+	(void)argv;
+	if (argc != 1)
+		return redis.wrong_arity(ctx);
+	return why ? refuse(ctx, why) : redis.answer_status(ctx, "OK");
+}
+
+static bool is_up(struct redis_filter *filter)
+{
+	(void)filter;
+	return !health.down;
+}
+
+/* PING and ROLE. */
+static int probe(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	struct redis_reply *reply;
+
+	if (health.down)
+		return refuse(ctx, health.reason);
+	reply = call_plain(ctx, redis.text(argv[0], NULL), "E0v", argv + 1, (size_t)argc - 1);
+	redis.answer_reply(ctx, reply);
+	redis.free_reply(reply);
+	return REDIS_OK;
+}
+
+int health_open(struct redis_ctx *ctx)
+{
+	struct command *ping = command_named("ping"), *role = command_named("role");
+
+	ping->is_plain = is_up;
+	ping->handle = probe;
+	role->is_plain = is_up;
+	role->handle = probe;
+	redis.create_timer(ctx, 0, tick, NULL);
+	return command_create_probe(ctx, "paxos.health", check);
+}

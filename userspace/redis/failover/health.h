@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Whether clients should use this host.  It is unhealthy as soon as it has a problem, and is then
+ * no longer offered.  It is down once the problem has persisted, and then drives its clients away.
+ */
+#ifndef PAXOS_REDIS_HEALTH_H
+#define PAXOS_REDIS_HEALTH_H
+
+#include <stdbool.h>
+
+#include "../server/api.h"
+
+int health_open(struct redis_ctx *ctx);
+/* NULL, or why this host is unhealthy now.  The text is valid until the next call. */
+const char *health_problem(void);
+bool health_is_down(void);
+/* Adds the field "health" to INFO paxos. */
+void health_info(struct redis_info *info);
+
+#endif

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOS_REDIS_SENTINEL_H
+#define PAXOS_REDIS_SENTINEL_H
+
+#include "../server/api.h"
+
+/* Registers SENTINEL, with one service of this @name. */
+int sentinel_open(struct redis_ctx *ctx, const char *name);
+
+#endif
