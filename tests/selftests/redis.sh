@@ -85,10 +85,11 @@ cut_off_reads() {
 	is OK rc 3 set old 1 && is 1 rc 2 get old || return
 	cut_off 2
 	is OK rc 3 set old 2 || return
-	rc 2 get old >/tmp/cut
+	# The first read may be disconnected instead, when the host finds that it is down.
+	{ rc 2 get old; rc 2 get old; } >/tmp/cut 2>&1
 	cat /tmp/cut
 	plug_in 2
-	grep -q '^TRYAGAIN' /tmp/cut && comes_true 60 says 2 rc 2 get old
+	grep -q '^TRYAGAIN' /tmp/cut && ! grep -qx 1 /tmp/cut && comes_true 60 says 2 rc 2 get old
 }
 
 troubles() {
