@@ -39,12 +39,14 @@ isolate_leader() {
 		serving "$host"
 }
 
-# The peers keep the last 1,024 slots in memory even after a trim, and the leader still
-# retransmits the window of slots that it sent when the partition began.
+# The peers keep the last 1,024 slots in memory even after a trim.  The leader also retransmits what
+# it has queued for the host, so large values fill that queue first.
 leave_behind() {
-	local peers
+	local peers slot
 	read -ra peers < <(others "$1")
-	values "${peers[0]}" 1500 && save_and_trim "${peers[@]}"
+	fill "${peers[0]}" 8 && fill "${peers[0]}" 8 && values "${peers[0]}" 1100 &&
+		slot=$(chosen "${peers[0]}") && save_and_trim "${peers[@]}" &&
+		soon trimmed_past "${peers[0]}" "$slot" && soon trimmed_past "${peers[1]}" "$slot"
 }
 
 # The running server has to replace its state.
