@@ -56,9 +56,10 @@ fill() { # Distinct keys, so that the snapshot has all of the bytes.
 	[ "$(rc 1 get n)" -gt 800 ]
 }
 
+# The peers keep their last 1,024 slots in memory, so more values have to follow the data.
 falls_behind() {
 	fresh_group && serve_all && is OK rc 1 set a 1 && is 1 rc 3 get a && stop_node 3 && fill &&
-		comes_true 20 trimmed_past 1 100 && comes_true 20 trimmed_past 2 100
+		values 1 1100 && comes_true 20 trimmed_past 1 100 && comes_true 20 trimmed_past 2 100
 }
 
 has_received() { [ "$(about 3 transfer_bytes)" -gt "$1" ]; }
