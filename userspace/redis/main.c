@@ -144,7 +144,8 @@ static const char *conflict(struct redis_ctx *ctx)
 	if (flags & REDIS_CTX_CLUSTER)
 		return "cluster-enabled must be no: every host has all of the data";
 	if (is_in_use(flags))
-		return "this server has data, blocked clients or a running transaction: load the module at startup, and import the data";
+		return "this server has data, blocked clients or a running transaction: "
+		       "load the module at startup, and import the data";
 	return NULL;
 }
 

@@ -87,7 +87,8 @@ static void send_data(const char *name, uint16_t node, const void *data, size_t 
 static const uint8_t *contents(uint32_t index, uint32_t *size)
 {
 	static const uint32_t sizes[] = {
-		1, 2, 1023, 1025, 4093, 4095, 4096, 4097, 16385, PAXOS_VALUE_MAX - 1, PAXOS_VALUE_MAX,
+		1, 2, 1023, 1025, 4093, 4095, 4096, 4097, 16385, PAXOS_VALUE_MAX - 1,
+		PAXOS_VALUE_MAX,
 	};
 	static uint8_t pattern[PAXOS_VALUE_MAX + 512];
 
@@ -105,7 +106,8 @@ static const struct nlattr *data_of(const struct nlmsghdr *header, const char *n
 
 	if (header->nlmsg_type == NLMSG_ERROR)
 		raw_refused(raw_error(header, text), text);
-	if (*(const uint8_t *)NLMSG_DATA(header) != PAXOS_CMD_CHANNEL_MESSAGE || header->nlmsg_seq ||
+	if (*(const uint8_t *)NLMSG_DATA(header) != PAXOS_CMD_CHANNEL_MESSAGE ||
+	    header->nlmsg_seq ||
 	    strcmp(raw_string(raw_top(header, PAXOS_A_GROUP), text), "kv") ||
 	    strcmp(raw_string(raw_top(header, PAXOS_A_CHANNEL), text), name) ||
 	    !raw_top(header, PAXOS_A_DATA))
@@ -117,7 +119,8 @@ static bool take_and_echo(const struct nlmsghdr *header, void *name)
 {
 	const struct nlattr *data = data_of(header, name);
 
-	send_data(name, raw_number(raw_top(header, PAXOS_A_NODE)), raw_data(data), raw_size(data), 0);
+	send_data(name, raw_number(raw_top(header, PAXOS_A_NODE)), raw_data(data),
+		  raw_size(data), 0);
 	return false;
 }
 
@@ -170,7 +173,8 @@ static void run_send(const char *name, uint16_t node, uint32_t size, uint32_t co
 	uint32_t sent;
 
 	for (sent = 0; sent < count && !ack.error; sent += !ack.error) {
-		send_data(name, node, zeros, size < sizeof(zeros) ? size : sizeof(zeros), NLM_F_ACK);
+		send_data(name, node, zeros, size < sizeof(zeros) ? size : sizeof(zeros),
+			  NLM_F_ACK);
 		ack = await_ack();
 	}
 	printf("%u queued\n", sent);
@@ -255,7 +259,8 @@ int main(int argc, char **argv)
 	} else if (!strcmp(verb, "send") && argc == 6) {
 		run_send(argv[2], atoi(argv[3]), atoi(argv[4]), atoi(argv[5]));
 	} else if (!strcmp(verb, "ping") && argc == 6) {
-		run_ping(&(struct ping) { argv[2], atoi(argv[3]), atoi(argv[4]), 0 }, atoi(argv[5]));
+		run_ping(&(struct ping) { argv[2], atoi(argv[3]), atoi(argv[4]), 0 },
+			 atoi(argv[5]));
 	} else if (!strcmp(verb, "generation") && argc <= 3) {
 		run_generation(argv[2]);
 	} else {

@@ -358,7 +358,7 @@ static const char *released_reason(const struct command *command)
 }
 
 /* For command_refuse(). */
-static int refused(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+static int answer_refusal(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
 	bool depends = command && !command->why && command->verdict && command->verdict->why;
@@ -369,7 +369,8 @@ static int refused(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return redis.answer_error(ctx, error("ERR paxos: command not allowed in a script: %s: %s%s",
 					     command->name, depends ? "its result depends on " : "",
 					     depends ? command->verdict->why :
-					     command->why ?: "its result could differ between hosts"));
+					     command->why ?:
+					     "its result could differ between hosts"));
 }
 
 /* PAXOS.UNREVIEWED: this server's commands and options that the table does not cover. */
@@ -410,7 +411,7 @@ int review_open(struct redis_ctx *ctx)
 	profile_open(ctx);
 	return redis.create_command(ctx, "paxos.unreviewed", list_unreviewed, "admin deny-script",
 				    0, 0, 0) ||
-	       command_create(ctx, "paxos.refused", refused, "", 0) ||
+	       command_create(ctx, "paxos.refused", answer_refusal, "", 0) ||
 	       command_create(ctx, "paxos.error", answer_error, "allow-loading no-monitor", 0) ||
 	       redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_MODULE, 1 }, on_module);
 }

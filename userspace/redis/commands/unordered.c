@@ -196,7 +196,7 @@ static void sample_index(struct redis_ctx *ctx, struct index *index, size_t want
 	free(members);
 }
 
-/* At least @want members of @key, or keys if it is NULL, if there are so many.  False: see reply. */
+/* At least @want members of @key (keys if it is NULL), if there are so many.  False: see reply. */
 static bool sample_take(struct redis_ctx *ctx, struct redis_string *key, size_t want,
 			struct sample *sample)
 {

@@ -82,7 +82,8 @@ static size_t element_weight(struct redis_string *name, struct redis_key *key)
 		struct redis_reply *reply = call_plain(call_ctx, "MEMORY", "Ecs", "USAGE", name);
 
 		if (redis.reply_type(reply) == REDIS_REPLY_INTEGER)
-			estimate = (struct estimate){ redis.reply_integer(reply), elements_of(key) };
+			estimate = (struct estimate){ redis.reply_integer(reply),
+						      elements_of(key) };
 		redis.free_reply(reply);
 	}
 	return ELEMENT_WEIGHT + estimate.bytes / (estimate.elements ?: 1);

@@ -82,7 +82,8 @@ static bool write_marker(void)
 
 	if (!file)
 		return false;
-	fprintf(file, "%llu\n%s\n%s\n", (unsigned long long)invalid.slot, invalid.nodes, invalid.why);
+	fprintf(file, "%llu\n%s\n%s\n", (unsigned long long)invalid.slot, invalid.nodes,
+		invalid.why);
 	written = !fflush(file) && !fsync(fileno(file));
 	fclose(file);
 	return written && snapshot_sync_directory();

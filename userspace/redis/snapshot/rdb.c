@@ -258,11 +258,11 @@ static bool read_element(struct input *in, struct rdb *rdb, uint8_t type)
 	} else if (type == OPCODE_MODULE_AUX || type == TYPE_MODULE) {
 		skip_layout(in, type == TYPE_MODULE ? "s" : "");
 		read_module_data(in, rdb);
-	} else if (!layouts[type] ||
-		   (rdb->valkey && type > TYPE_LAST_SHARED && type < OPCODE_FIRST)) {
-		return false;
-	} else {
+	} else if (layouts[type] &&
+		   !(rdb->valkey && type > TYPE_LAST_SHARED && type < OPCODE_FIRST)) {
 		skip_layout(in, layouts[type]);
+	} else {
+		return false;
 	}
 	return !in->bad;
 }
