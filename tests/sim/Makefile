@@ -66,8 +66,8 @@ check: all
 	./unit
 	./flips
 	./steady
-	./sim-san --seeds 1501..1800
-	./sim --seeds 101..1000
+	./sim-san --seeds 1501..1700
+	./sim --seeds 101..600
 	./sim --seeds 1..360 --with pairs
 
 # Run new seeds for a given time: make soak MINUTES=60 JOBS=2

@@ -119,7 +119,7 @@ tracepoints() { sed -n 's/^TRACE_EVENT(\(.*\),/\1/p' ../kmod/trace.h | sort; }
 # The words that the module for redis-server takes.
 words_are_there() {
 	local word
-	for word in $(sed -n 's/.*is_word(argv\[i\], "\([a-z]*\)").*/\1/p' redis/main.c | sort -u); do
+	for word in $(sed -n 's/.*is_word(argv\[i\], "\([a-z-]*\)").*/\1/p' redis/main.c | sort -u); do
 		grep -q "^\.It Cm $word " redis/paxos-redis.7 ||
 			{ echo "$word is not in paxos-redis(7)"; return 1; }
 	done
@@ -148,7 +148,7 @@ library_errors_are_there() {
 	[ -n "$name" ]
 }
 
-for page in man/* redis/*.7; do
+for page in man/* redis/*.[17]; do
 	ok "${page##*/}: mandoc -T lint" mandoc_is_clean "$page"
 	ok "${page##*/}: man --warnings" groff_is_clean "$page"
 done
