@@ -150,8 +150,10 @@ static bool is_obsolete(const struct log_status *status)
 		return true;
 	}
 	/* A new snapshot restarts the transfer, which pays only if the tail has outgrown it. */
-	return snap->header.slot < offer.floor || snap->end.last + 1 < status->first ||
-	       snap->end.size / TAIL_FACTOR > snap_size(&snap->header) + status->kernel.disk_size;
+	if (snap->end.size / TAIL_FACTOR > snap_size(&snap->header) + status->kernel.disk_size &&
+	    offer.floor <= snap->header.slot)
+		offer.floor = snap->header.slot + 1;
+	return snap->header.slot < offer.floor || snap->end.last + 1 < status->first;
 }
 
 /* True if more work is ready. */
