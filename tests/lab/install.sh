@@ -27,7 +27,7 @@ declare -A packages=(
 	# make check: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[check]="git linux-source-6.1 flex bison bc lz4 libelf-dev libssl-dev
 		 sparse clang clang-format libclang-rt-14-dev llvm
-		 bpftrace tmux python3-redis locales tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
+		 bpftrace tmux python3-redis locales openssl tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
 
 	# make bench: what it is compared with
 	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs"

@@ -26,6 +26,18 @@ class Client(redis.Redis):
                 connection.disconnect()
             raise
 
+    def await_reads(self):
+        """A server that has just started may still be fetching or loading a snapshot."""
+        deadline = time.monotonic() + 30
+        while True:
+            try:
+                return self.exists("nothing")
+            except (redis.exceptions.ResponseError, redis.exceptions.ConnectionError) as error:
+                lasting = isinstance(error, redis.exceptions.ResponseError) and "TRYAGAIN" not in str(error)
+                if lasting or time.monotonic() > deadline:
+                    raise
+                time.sleep(0.02)
+
     def save(self):
         """Wait for any background save first: a peer may be fetching a snapshot."""
         deadline = time.monotonic() + 10
@@ -142,6 +154,6 @@ class Servers:
         digests = []
         for node in self.process:
             client = self.client(node)
-            client.exists("nothing")
+            client.await_reads()
             digests.append(client.execute_command("DEBUG", "DIGEST"))
         return digests

@@ -368,6 +368,7 @@ int link_status(struct link *link, struct ipc_status *status)
 	status->node = link->node;
 	status->leader = link->node;
 	status->voters = HOSTS;
+	status->disk_size = 64 << 20;
 	status->first = number_in(link, "trimmed") + 1;
 	status->chosen = count_slots(link);
 	status->durable = status->chosen;
