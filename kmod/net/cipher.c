@@ -13,8 +13,8 @@
 #include "../compat.h"
 #include "seal.h"
 
-/* With the key: as many blocks as vector instructions make at a time. */
-#define SHORT_MAX	(7 * CHACHA_BLOCK_SIZE)		/* bytes */
+/* Enough for a small value in libpaxos's envelope.  More would exceed KASAN's stack frame limit. */
+#define SHORT_MAX	(4 * CHACHA_BLOCK_SIZE)		/* bytes */
 #define HEAD_MAX	(8 * POLY1305_BLOCK_SIZE)	/* bytes */
 
 /* What a ChaCha20 stream is laid over. */
