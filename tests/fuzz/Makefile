@@ -14,7 +14,7 @@ FUZZED := $(FLAGS) -fsanitize=fuzzer-no-link
 TARGETS := message journal node path conf
 TOOL := ../../userspace/paxosctl
 TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
-		address number cli/args group/conf cli/output group/setting cli/suggest \
+		address clock number cli/args group/conf cli/output group/setting cli/suggest \
 		cli/text)
 TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi $(shell pkg-config --cflags jansson uuid)
 CORE_OBJECTS := $(patsubst $(CORE)/%.c,$(OUT)/core_%.o,$(wildcard $(CORE)/*.c))

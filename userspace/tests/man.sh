@@ -119,6 +119,7 @@ tracepoints() { sed -n 's/^TRACE_EVENT(\(.*\),/\1/p' ../kmod/trace.h | sort; }
 # The words that the module for redis-server takes.
 words_are_there() {
 	local word
+	# shellcheck disable=SC2013 # words
 	for word in $(sed -n 's/.*is_word(argv\[i\], "\([a-z-]*\)").*/\1/p' redis/main.c | sort -u); do
 		grep -q "^\.It Cm $word " redis/paxos-redis.7 ||
 			{ echo "$word is not in paxos-redis(7)"; return 1; }
