@@ -13,6 +13,7 @@
 #include "../server/host.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/version.h"
 #include "../clients/command.h"
 #include "../log/entry.h"
 #include "../log/profile.h"
@@ -26,34 +27,16 @@
 /* A payload's first byte is its type.  These are of hashes with deadlines of fields. */
 #define TYPE_FIELDS_FIRST 22
 #define TYPE_FIELDS_LAST 25
-#define FOOTER 10		/* the RDB version, and a checksum */
 #define TRIAL_LIBRARY "paxos_trial_library"
 #define LIBRARY_MS 100		/* of CPU time; Redis aborts a load after 500 ms on the clock */
-
-static unsigned int version_of(const char *payload, size_t size)
-{
-	const unsigned char *bytes = (const unsigned char *)payload;
-
-	return size < FOOTER ? 0 : bytes[size - FOOTER] | bytes[size - FOOTER + 1] << 8;
-}
-
-unsigned int payload_server_version(void)
-{
-	struct redis_reply *reply = call_plain(call_ctx, "FUNCTION", "Ec", "DUMP");
-	size_t size;
-	const char *text = redis.reply_text(reply, &size);
-	unsigned int version = version_of(text, size);
-
-	redis.free_reply(reply);
-	return version;
-}
 
 /* True if a peer cannot read @payload; then @ctx has the error. */
 static bool is_too_new(struct redis_ctx *ctx, const struct redis_string *payload)
 {
 	size_t size;
 	const char *text = redis.text(payload, &size);
-	unsigned int version = version_of(text, size), node = profile_node_rejecting(version);
+	unsigned int version = version_of_payload(text, size);
+	unsigned int node = profile_node_rejecting(version);
 	char error[160];
 
 	if (!node)

@@ -12,8 +12,6 @@
  * the log, it takes that for a broken snapshot, and ends: on all hosts, and at each start again.
  */
 void payload_open(void);
-/* The RDB version that this server writes. */
-unsigned int payload_server_version(void);
 /* @reply says that FUNCTION LOAD reached its time limit. */
 bool payload_timed_out(struct redis_reply *reply);
 

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "../clients/command.h"
-#include "../commands/payload.h"
 #include "../commands/verdicts.h"
 #include "../server/call.h"
+#include "../server/version.h"
 #include "entry.h"
 #include "log.h"
 #include "peers.h"
@@ -17,10 +17,6 @@
 #define ANNOUNCE_MS 2000
 #define DEFAULT_DATABASES 16
 #define TRAILER (3 * sizeof(uint32_t))
-
-/* Valkey 9 continues at RDB version 80, and rejects Redis's versions from 12 on. */
-#define RDB_FOREIGN 12
-#define RDB_VALKEY 80
 
 struct profile profile_offered, profile_current;
 uint32_t profile_databases;
@@ -78,11 +74,9 @@ unsigned int profile_node_without(const char *name)
 
 unsigned int profile_node_rejecting(unsigned int version)
 {
-	bool foreign = version >= RDB_FOREIGN && version < RDB_VALKEY;
-
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
-		if (member->node && (version > member->rdb_version ||
-				     (foreign && member->rdb_version >= RDB_VALKEY)))
+		if (member->node && member->rdb_version &&
+		    !version_is_readable(version, member->rdb_version))
 			return member->node;
 	return 0;
 }
@@ -208,7 +202,7 @@ void profile_open(struct redis_ctx *ctx)
 	call_setting("databases", text, sizeof(text));
 	profile_databases = strtoul(text, NULL, 10);
 	self.databases = profile_databases;
-	self.rdb_version = payload_server_version();
+	self.rdb_version = version_of_server();
 	command_list_differences(&self.names);
 	combine();
 	peers_listen(MAGIC, on_announcement);

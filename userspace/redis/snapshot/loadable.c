@@ -12,13 +12,11 @@
 #include <xxhash.h>
 
 #include "../server/call.h"
+#include "../server/version.h"
 #include "extra.h"
 #include "loadable.h"
 
 #define FILTER_HASHES 4
-#define FOOTER_BYTES 10		/* of a payload: the RDB version and a checksum */
-#define VERSION_LAST_SHARED 11	/* after this one, the formats of Redis and Valkey differ */
-#define VERSION_FIRST_VALKEY 80
 
 static char problem[200];
 
@@ -69,34 +67,15 @@ static bool has_modules(const struct rdb *rdb)
 	return rdb->has_modules || count != 1;
 }
 
-/* 0 if the server does not reveal it. */
-static unsigned int own_version(void)
-{
-	static unsigned int version;
-	struct redis_reply *reply;
-	const uint8_t *payload;
-	size_t size;
-
-	if (version)
-		return version;
-	reply = call_plain(call_ctx, "FUNCTION", "Ec", "DUMP");
-	payload = (const uint8_t *)redis.reply_text(reply, &size);
-	if (redis.reply_type(reply) == REDIS_REPLY_STRING && size >= FOOTER_BYTES)
-		version = payload[size - FOOTER_BYTES] | payload[size - FOOTER_BYTES + 1] << 8;
-	redis.free_reply(reply);
-	return version;
-}
-
 const char *loadable_version(const struct rdb *rdb)
 {
-	unsigned int own = own_version();
-	bool valkey = own >= VERSION_FIRST_VALKEY;
+	unsigned int own = version_of_server();
 
 	if (!rdb->version)
 		return "it is not an RDB file";
 	if (!own)
 		return "FUNCTION must not be renamed: restrict it with an ACL instead";
-	if (rdb->version <= (valkey && !rdb->valkey ? VERSION_LAST_SHARED : own))
+	if (version_is_readable(rdb->version, own))
 		return NULL;
 	snprintf(problem, sizeof(problem),
 		 "this server, with RDB version %u, cannot load RDB version %u: install the same server version as on the other hosts",
