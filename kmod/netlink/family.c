@@ -363,7 +363,7 @@ static const struct genl_ops operations[] = {
 	},
 };
 
-/* What the header lists and is not here is told by us: LEARNED, EVENT and CHANNEL_MESSAGE. */
+/* LEARNED, EVENT and CHANNEL_MESSAGE are notifications, so they have no operation. */
 static_assert(ARRAY_SIZE(operations) == PAXOS_CMD_MAX - 3, "each command has an operation");
 
 int __init paxos_nl_register(void)
