@@ -15,6 +15,7 @@
 #include <sys/epoll.h>
 
 #include "../server/call.h"
+#include "../server/connections.h"
 #include "../server/host.h"
 #include "input.h"
 #include "session.h"
@@ -44,21 +45,9 @@ void input_open(void)
 			  "paxos: long pipelines are slow with I/O threads or this server version: send them to the pipeline port (see paxos-redis(7))");
 }
 
-static int socket_of(uint64_t id)
+static void take_socket(const struct connection *connection, void *input)
 {
-	struct redis_reply *reply = call_plain(call_ctx, "CLIENT", "ccl", "LIST", "ID",
-					       (long long)id);
-	const char *text;
-	size_t size;
-	int fd;
-
-	if (!reply)
-		return -1;
-	text = redis.reply_text(reply, &size);
-	text = text ? memmem(text, size, " fd=", 4) : NULL;
-	fd = text ? atoi(text + 4) : -1;
-	redis.free_reply(reply);
-	return fd;
+	((struct input *)input)->fd = connection->fd;
 }
 
 static void start_polling(struct input *input, struct redis_ctx *ctx)
@@ -66,7 +55,8 @@ static void start_polling(struct input *input, struct redis_ctx *ctx)
 	struct epoll_event event = { .events = EPOLLIN, .data.ptr = input };
 
 	input->client = redis_client_of(ctx);
-	input->fd = socket_of(redis.client_id(ctx));
+	input->fd = -1;
+	connections_visit(redis.client_id(ctx), take_socket, input);
 	if (epoll_ctl(inputs.epoll, EPOLL_CTL_ADD, input->fd, &event)) {
 		input->fd = -1;
 		return;

@@ -176,9 +176,7 @@ static bool accepts_queued(enum state state, const struct session *session)
 	while (accepts && entry_read_command(&reader, &command)) {
 		accepts = state_accepts(state, command.argv[0],
 					command.argc > 1 ? command.argv[1] : NULL);
-		for (int i = 0; i < command.argc; i++)
-			redis.free_string(NULL, command.argv[i]);
-		free(command.argv);
+		entry_free_command(&command);
 	}
 	return accepts;
 }

@@ -131,13 +131,6 @@ static struct redis_reply *call_with(struct redis_ctx *ctx, const struct words *
 	return reply;
 }
 
-static int hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
-{
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
-}
-
 static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t stored)
 {
 	struct hash_fields *fields = named(words, stored);
@@ -150,7 +143,7 @@ static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t s
 		deadline_of_fields(redis.selected_db(ctx), fields);
 	else
 		hash_free(fields);
-	return hand_on(ctx, reply);
+	return call_answer(ctx, reply);
 }
 
 /*
@@ -172,7 +165,7 @@ static int end_now(struct redis_ctx *ctx, const struct words *words)
 	}
 	hash_free(fields);
 	if (words->unit_at || redis.reply_type(reply) != REDIS_REPLY_ARRAY)
-		return hand_on(ctx, reply);
+		return call_answer(ctx, reply);
 	redis.answer_array(ctx, redis.reply_length(reply));
 	for (size_t i = 0; i < redis.reply_length(reply); i++) {
 		long long what = redis.reply_integer(redis.reply_element(reply, i));
@@ -194,7 +187,7 @@ static int set(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	words = parse(argv + 1, argc - 1);
 	stored = to_store(&words);
 	if (!stored)
-		return hand_on(ctx, call(ctx, words.argv, words.argc));
+		return call_answer(ctx, call(ctx, words.argv, words.argc));
 	return stored == OVER ? end_now(ctx, &words) : end_later(ctx, &words, stored);
 }
 
@@ -218,7 +211,7 @@ static int ask(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return redis.wrong_arity(ctx);
 	reply = call_plain(ctx, "HPEXPIRETIME", "Ev", argv + 2, (size_t)argc - 2);
 	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
-		return hand_on(ctx, reply);
+		return call_answer(ctx, reply);
 	redis.answer_array(ctx, redis.reply_length(reply));
 	for (size_t i = 0; i < redis.reply_length(reply); i++) {
 		int64_t stored = redis.reply_integer(redis.reply_element(reply, i));

@@ -40,13 +40,6 @@ static int compare_texts(struct redis_reply *left, struct redis_reply *right)
 	       (a_size > b_size) - (a_size < b_size);
 }
 
-static int hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
-{
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
-}
-
 static enum redis_key_type type_of(struct redis_ctx *ctx, struct redis_string *name)
 {
 	struct redis_key *key = redis.open_key(ctx, name, REDIS_READ | REDIS_NO_TOUCH);
@@ -154,7 +147,7 @@ static int sort_with_ties(struct redis_ctx *ctx, const struct sort *sort,
 	struct redis_reply **values;
 
 	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
-		return hand_on(ctx, reply);
+		return call_answer(ctx, reply);
 	order = must(calloc(rows + 1, sizeof(*order)));
 	values = must(calloc(rows * (gets + 1) + 1, sizeof(*values)));
 	for (size_t i = 0; i < rows; i++)
@@ -200,7 +193,7 @@ static int run_sort(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	     sort.alpha && (type == REDIS_KEY_SET || type == REDIS_KEY_ZSET)))
 		sort_with_ties(ctx, &sort, argv + 1);
 	else
-		hand_on(ctx, call_wrapped(ctx, argv, argc));
+		call_answer(ctx, call_wrapped(ctx, argv, argc));
 	free(sort.gets);
 	return REDIS_OK;
 }
@@ -270,7 +263,7 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 		return redis.wrong_arity(ctx);
 	reply = call_wrapped(ctx, argv, argc);
 	if (redis.reply_type(reply) != REDIS_REPLY_INTEGER || !redis.reply_integer(reply))
-		return hand_on(ctx, reply);
+		return call_answer(ctx, reply);
 	/* Every zero is rewritten, because the encoding decides which ones show their sign. */
 	zeros = call_plain(ctx, "ZRANGEBYSCORE", "Escc", argv[2], "0", "0");
 	if (redis.reply_type(zeros) == REDIS_REPLY_ARRAY && redis.reply_length(zeros)) {
@@ -285,7 +278,7 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 		replay_unmute();
 	}
 	redis.free_reply(zeros);
-	return hand_on(ctx, reply);
+	return call_answer(ctx, reply);
 }
 
 static void combine(struct redis_filter *filter)
@@ -330,7 +323,7 @@ static int run_lex(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	if (argc < 5)
 		return redis.wrong_arity(ctx);
 	if (is_in_name_order(ctx, argv[is_word(argv[1], "zrangestore") ? 3 : 2]))
-		return hand_on(ctx, call_wrapped(ctx, argv, argc));
+		return call_answer(ctx, call_wrapped(ctx, argv, argc));
 	snprintf(text, sizeof(text),
 		 "ERR paxos: %s refused: a lexicographical range is undefined if the scores put the members in another order",
 		 command_find(argv[1])->name);

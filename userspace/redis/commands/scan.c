@@ -191,11 +191,8 @@ static int run_scan(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return redis.wrong_arity(ctx);
 	/* The server checks the arguments. */
 	reply = call_plain(ctx, scan.kind.name, "Ev", argv + 2, (size_t)argc - 2);
-	if (redis.reply_type(reply) == REDIS_REPLY_ERROR) {
-		redis.answer_reply(ctx, reply);
-		redis.free_reply(reply);
-		return REDIS_OK;
-	}
+	if (redis.reply_type(reply) == REDIS_REPLY_ERROR)
+		return call_answer(ctx, reply);
 	redis.free_reply(reply);
 	scan.key = scan.kind.type == REDIS_KEY_EMPTY ? NULL : argv[2];
 	cursor = scan.key ? 3 : 2;

@@ -369,9 +369,7 @@ static struct redis_string *queued(struct redis_ctx *ctx, const struct redis_str
 		text = defined_by(&command, name);
 		if (text)
 			text = redis.string_copy(NULL, text);
-		for (int i = 0; i < command.argc; i++)
-			redis.free_string(NULL, command.argv[i]);
-		free(command.argv);
+		entry_free_command(&command);
 	}
 	return text;
 }

@@ -64,13 +64,6 @@ static struct item *items_of(struct redis_reply *reply, bool pairs, size_t *coun
 	return items;
 }
 
-static int hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
-{
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
-}
-
 static void answer_value(struct redis_ctx *ctx, struct redis_reply *value)
 {
 	size_t size;
@@ -101,7 +94,7 @@ static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	reply = call_plain(ctx, values ? "HGETALL" : redis.text(argv[1], NULL), "Ev", argv + 2,
 			   (size_t)argc - 2);
 	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
-		return hand_on(ctx, reply);
+		return call_answer(ctx, reply);
 	items = items_of(reply, map || values, &count);
 	qsort(items, count, sizeof(*items), by_text);
 	if (map)
@@ -271,10 +264,10 @@ static int pick(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	if ((key && argc > 2) || (!key && (argc < 3 || argc > 4)) ||
 	    (argc == 4 && (redis.to_integer(argv[3], &want) || want < -INT32_MAX ||
 			   (pop && want < 0))))
-		return hand_on(ctx, call_plain(ctx, redis.text(argv[1], NULL), "Ev", argv + 2,
-					       (size_t)argc - 2));
+		return call_answer(ctx, call_plain(ctx, redis.text(argv[1], NULL), "Ev", argv + 2,
+						   (size_t)argc - 2));
 	if (!sample_take(ctx, key ? NULL : argv[2], llabs(want), &sample))
-		return hand_on(ctx, sample.reply);
+		return call_answer(ctx, sample.reply);
 	if (argc == 4)
 		answer_some(ctx, sample.items, sample.count, want, pop);
 	else if (sample.count)
@@ -328,7 +321,7 @@ static int pop_chosen(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	taken = take_members(ctx, argv[1], members, argc - 3, want);
 	if (taken < want && !sample_take(ctx, argv[1], want - taken, &others)) {
 		free(members);
-		return hand_on(ctx, others.reply);
+		return call_answer(ctx, others.reply);
 	}
 	left = others.count < (size_t)(want - taken) ? others.count : (size_t)(want - taken);
 	if (!one)

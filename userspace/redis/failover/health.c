@@ -163,9 +163,7 @@ static int probe(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	if (health.down)
 		return refuse(ctx, health.reason);
 	reply = call_plain(ctx, redis.text(argv[0], NULL), "E0v", argv + 1, (size_t)argc - 1);
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
+	return call_answer(ctx, reply);
 }
 
 int health_open(struct redis_ctx *ctx)

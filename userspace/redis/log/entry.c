@@ -34,6 +34,13 @@ void entry_put_command(struct bytes *bytes, int database, struct redis_string **
 	}
 }
 
+void entry_free_command(struct entry_command *command)
+{
+	for (int i = 0; i < command->argc; i++)
+		redis.free_string(NULL, command->argv[i]);
+	free(command->argv);
+}
+
 bool entry_read_command(struct reader *reader, struct entry_command *command)
 {
 	uint32_t argc;
@@ -54,8 +61,6 @@ bool entry_read_command(struct reader *reader, struct entry_command *command)
 	}
 	if (!reader->bad)
 		return true;
-	for (int i = 0; i < command->argc; i++)
-		redis.free_string(NULL, command->argv[i]);
-	free(command->argv);
+	entry_free_command(command);
 	return false;
 }

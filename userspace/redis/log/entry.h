@@ -41,5 +41,6 @@ struct entry_command {
 };
 
 bool entry_read_command(struct reader *reader, struct entry_command *command);
+void entry_free_command(struct entry_command *command);
 
 #endif

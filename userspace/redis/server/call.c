@@ -75,3 +75,10 @@ void call_setting(const char *name, char *value, size_t size)
 	if (reply)
 		redis.free_reply(reply);
 }
+
+int call_answer(struct redis_ctx *ctx, struct redis_reply *reply)
+{
+	redis.answer_reply(ctx, reply);
+	redis.free_reply(reply);
+	return REDIS_OK;
+}

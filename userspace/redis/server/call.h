@@ -38,6 +38,9 @@ struct redis_reply *call_command(enum call_mode mode, int database, struct redis
 /* For the filter, first of all: Redis has its own references to the strings of call_command(). */
 void call_begun(void);
 
+/* Sends @reply to the client and frees it.  Returns REDIS_OK. */
+int call_answer(struct redis_ctx *ctx, struct redis_reply *reply);
+
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);
 

@@ -29,7 +29,10 @@ void connections_visit(uint64_t id, void (*visit)(const struct connection *conne
 	for (const char *line = text; text && (end = memchr(line, '\n', text + size - line));
 	     line = end + 1) {
 		struct connection found = { .id = strtoull(line + strlen("id="), NULL, 10) };
+		char fd[16];
 
+		get_field(line, end, " fd=", fd, sizeof(fd));
+		found.fd = fd[0] ? atoi(fd) : -1;
 		get_field(line, end, " laddr=", found.local, sizeof(found.local));
 		get_field(line, end, " flags=", found.flags, sizeof(found.flags));
 		get_field(line, end, " cmd=", found.command, sizeof(found.command));

@@ -7,6 +7,7 @@
 
 struct connection {
 	uint64_t id;
+	int fd;			/* -1 if it has none */
 	char local[128];	/* the address that the client reached, as in [::1]:6379 */
 	char flags[32];
 	char command[32];	/* the last one */
