@@ -92,7 +92,7 @@ TRIMMED = {"group": "kv", "trimmed": int, "first": int}
 CHANGED = {"group": "kv", "change": ("add", "promote", "remove", "replace", "move"), "id": int,
            "slot": int, "by?": int}
 MEMBERS = {"group": "kv", "slot": int, "members": [PEER]}
-REACHED = {"group": "kv", "reached": ("ready", "leader", "voter", "safe-to-stop", "chosen"),
+REACHED = {"group": "kv", "reached": ("ready", "restored", "leader", "voter", "safe-to-stop", "chosen"),
            "state": str, "leader": (int, None), "delivered": int}
 EVENT = {"time": TIME, "group": str, "sequence": int, "event": str, "node?": int, "state?": str,
          "was?": str, "reason?": str, "leader?": (int, None), "ballot?": (BALLOT, None),
@@ -294,9 +294,10 @@ STORY = [
     (3, "wait kv ready -t 60", 0, REACHED),
     (1, "wait kv leader", 0, REACHED),
     (1, "wait kv voter", 0, REACHED),
+    (1, "wait kv restored", 0, REACHED),
     (1, "wait kv safe-to-stop", 0, REACHED),
     (1, "wait kv chosen 999999 -t 0.2", 3, "timed out after 0.2 s"),
-    (1, "wait kv bliss", 1, "ready|leader|voter|safe-to-stop|chosen"),
+    (1, "wait kv bliss", 1, "ready|restored|leader|voter|safe-to-stop|chosen"),
     (1, "wait kv chosen", 1, "SLOT"),
     (1, "wait kv ready now", 1, "usage: paxosctl wait"),
     (1, "leader kv", 0, {"group": "kv", "leader": int}),

@@ -91,9 +91,9 @@ not_restored="application 'libpaxos' has not restored its state"
 lost_state_is_not_ready() {
 	local metrics
 	anew 1 && values 1 50 && px 1 trim kv 20 && px 1 claim set kv other 30 &&
-		px 1 claim set kv libpaxos 20 && px 1 status kv --check && px 1 wait kv ready &&
+		px 1 claim set kv libpaxos 20 && px 1 status kv --check && px 1 wait kv restored &&
 		px 1 claim set kv libpaxos 19 && refuses 4 "$not_restored" px 1 status kv --check &&
-		refuses 3 "$not_restored" px 1 -t 0.2 wait kv ready &&
+		refuses 3 "$not_restored" px 1 -t 0.2 wait kv restored &&
 		refuses 0 "reason: $not_restored" px 1 status kv &&
 		refuses 0 "paxosctl claim del kv libpaxos" px 1 status kv &&
 		is false field 1 healthy && is "$not_restored" reason 1 &&
@@ -103,14 +103,14 @@ lost_state_is_not_ready() {
 }
 
 lost_state_blocks_nothing() {
-	px 1 claim set kv libpaxos 0 && px 1 propose kv x && px 1 trim kv 25 &&
-		px 1 snapshot-installed kv 30 && is 26 field 1 first &&
-		px 1 claim set kv libpaxos 30 && px 1 status kv --check && px 1 -t 1 wait kv ready
+	px 1 claim set kv libpaxos 0 && px 1 -t 1 wait kv ready && px 1 propose kv x &&
+		px 1 trim kv 25 && px 1 snapshot-installed kv 30 && is 26 field 1 first &&
+		px 1 claim set kv libpaxos 30 && px 1 status kv --check && px 1 -t 1 wait kv restored
 }
 
 begin "an application that has lost its state"
-ok "a claim below the trim point makes the node not ready" lost_state_is_not_ready
-ok "it blocks no request, and the node is ready once the claim moves" lost_state_blocks_nothing
+ok "a claim below the trim point is reported as not restored" lost_state_is_not_ready
+ok "it blocks neither requests nor wait ready, and ends once the claim moves" lost_state_blocks_nothing
 
 begin "three nodes without retain"
 ok "trim --all on another node stops at a claim" remote_trim_stops_at_a_claim

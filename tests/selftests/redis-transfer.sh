@@ -37,7 +37,7 @@ save_and_trim() { # node
 loses_its_data() {
 	fresh_group && serve_all && is OK rc 1 set a 1 && save_and_trim 3 && kill_servers &&
 		rm -r /tmp/redis3 && serve 3 && comes_true 20 lacks_state 3 &&
-		! px 3 -t 1 wait kv ready
+		! px 3 -t 1 wait kv restored
 }
 
 rejoins() {

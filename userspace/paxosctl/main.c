@@ -86,7 +86,7 @@ static const struct command commands[] = {
 	{ "claim list", claim_list_run, NULL, "GROUP", "list the claims on this node", false },
 	{ "upgrade finalize", upgrade_finalize_run, NULL, "GROUP",
 	  "adopt the newest log format; this rules out a downgrade", true },
-	{ "wait", wait_run, NULL, "GROUP ready|leader|voter|safe-to-stop|chosen SLOT",
+	{ "wait", wait_run, NULL, "GROUP ready|restored|leader|voter|safe-to-stop|chosen SLOT",
 	  "wait until a condition holds", false },
 	{ "monitor", monitor_run, monitor_options, "[GROUP] [--count N]",
 	  "print events of one group or all as they occur", false },

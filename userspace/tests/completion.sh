@@ -96,7 +96,7 @@ ok "the same, begun" in_all "basic" paxosctl group add kv --mode b
 ok "nothing, where a number is wanted" in_all "" paxosctl group add kv --heartbeat ''
 ok "a file, where one is wanted" in_all "a-file" paxosctl propose kv --file a-
 ok "what a word may be, behind options and their values" \
-	in_all "chosen leader ready safe-to-stop voter" paxosctl -t 3 wait --json kv ''
+	in_all "chosen leader ready restored safe-to-stop voter" paxosctl -t 3 wait --json kv ''
 ok "what a word may be, behind an address" \
 	proposes bash "--learn" paxosctl group add kv --listen 10.0.0.1 : 7400 --le
 ok "an option with its value in one word: bash" \

@@ -54,7 +54,7 @@ wiped_directory() {
 		launch 3 && soon not_ready 3 && sleep 5 && not_ready 3 &&
 		refuses 0 ready=0 ask 3 INFO && ! ask 3 GET a || status=1
 	kill -CONT "$(pid_of 1)" "$(pid_of 2)"
-	[ $status = 0 ] && px 3 -t 60 wait kv ready && [ -s "$(snapshot 3)" ] &&
+	[ $status = 0 ] && px 3 -t 60 wait kv restored && [ -s "$(snapshot 3)" ] &&
 		soon px 3 status kv --check && unchanged 3 1 2
 }
 

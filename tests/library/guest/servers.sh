@@ -86,7 +86,7 @@ links_of() { # block|unblock host
 }
 
 not_ready() { # host
-	refuses 4 "not healthy" px "$1" status kv --check && ! px "$1" -t 0.1 wait kv ready
+	refuses 4 "not healthy" px "$1" status kv --check && ! px "$1" -t 0.1 wait kv restored
 }
 
 restores() { grep -c '^kv: restoring' "$(output "$1")"; } # host

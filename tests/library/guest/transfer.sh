@@ -47,7 +47,7 @@ start_receiver() { # member...
 # The time ends when the new host has restored the state and completed a read.  Sets $elapsed.
 finish_transfer() { # MiB member...
 	local bytes=$(($1 << 20)) written host state
-	px 4 -t 150 wait kv ready && [ "$(stat -c %s "$(directory 4)/snapshot")" -gt $bytes ] &&
+	px 4 -t 150 wait kv restored && [ "$(stat -c %s "$(directory 4)/snapshot")" -gt $bytes ] &&
 		written=$(values_at 4) && is "restored $bytes" grep restored "$(output 4)" || return
 	elapsed=$(($(now_ms) - began)) written=$((written - values_before))
 	note "$1 MiB in $elapsed ms, with $written writes meanwhile;" \

@@ -3,8 +3,9 @@
  * paxosctl wait: returns when something is true of a group on this node.
  *
  *	ready		proposals work here: this node takes part, a leader is known if the
- *			group's mode has one, and there is room in the journals; also, no claim is
- *			below the trim point
+ *			group's mode has one, and there is room in the journals
+ *	restored	ready, and no claim is below the trim point; "ready" must not require that,
+ *			because scripts wait for it before they start the application
  *	leader		a leader is known; refused in mode basic, where nobody ever leads
  *	voter		this node votes: its journal is replayed and it is confirmed
  *	safe-to-stop	the other voters are a working majority without this node
@@ -52,6 +53,12 @@ static bool is_leader_known(struct wait *wait, const struct ipc_status *status)
 }
 
 static bool is_ready(struct wait *wait, const struct ipc_status *status)
+{
+	(void)wait;
+	return !node_unready(status);
+}
+
+static bool is_restored(struct wait *wait, const struct ipc_status *status)
 {
 	(void)wait;
 	return !verdict_unready(status);
@@ -103,6 +110,7 @@ static int parse_condition(const struct args *args, struct wait *wait)
 {
 	static const struct wait known[] = {
 		{ .what = "ready", .reached = is_ready },
+		{ .what = "restored", .reached = is_restored },
 		{ .what = "leader", .reached = is_leader_known },
 		{ .what = "voter", .reached = is_voter },
 		{ .what = "safe-to-stop", .reached = is_safe_to_stop },
