@@ -41,7 +41,7 @@ sources = $(module_sources) Makefile README.md include/libpaxos.h include/netlin
 	Makefile lib/Makefile lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
 	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] man/*.[1-9] completion/* systemd/*.in \
 	bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] redis/*.conf \
-	redis/migrate/paxos-redis redis/migrate/*/*.py \
+	redis/haproxy.cfg redis/migrate/paxos-redis redis/migrate/*/*.py \
 	python/paxos/*.py python/paxos/py.typed examples/Makefile examples/*.c examples/*.py \
 	examples/module/Makefile examples/module/Kbuild examples/module/paxos_tail.c \
 	docs/*.md packaging/dkms.conf packaging/install-devel))

@@ -68,6 +68,12 @@ stage_from_sources() { # prefix
 			DESTDIR="$work/staged" prefix="$1" && is "$(wanted "$1")" staged
 }
 
+# Uses the copy that stage_from_sources made.
+redis_from_sources() {
+	cp redis/paxos.so "$work/copy/userspace/redis/" &&
+		make -s -C "$work/copy/userspace/redis" -o paxos.so install DESTDIR="$work/redis"
+}
+
 tool_is_found() { # prefix
 	"$work/staged$1/bin/paxosctl" --version
 }
@@ -148,6 +154,7 @@ ok "make uninstall" taken_away /usr
 ok "staged, where make puts it by itself" stage /usr/local
 ok "the unit names the tool there" names_the_tool /usr/local
 ok "staged, from what packages are made of" stage_from_sources /usr
+ok "the Redis module installs from those sources too" redis_from_sources
 ok "in place" in_place
 ok "systemd-analyze verify" unit_is_clean
 ok "the unit's commands are the tool's" commands_are_right
