@@ -70,7 +70,7 @@ stage_from_sources() { # prefix
 
 # Uses the copy that stage_from_sources made.
 redis_from_sources() {
-	cp redis/paxos.so "$work/copy/userspace/redis/" &&
+	touch "$work/copy/userspace/redis/paxos.so" &&
 		make -s -C "$work/copy/userspace/redis" -o paxos.so install DESTDIR="$work/redis"
 }
 
