@@ -62,7 +62,11 @@ keeps_the_others() {
 	done
 }
 
-returns() { plug_in "$victim" && comes_true 20 offers_itself "$victim" && is 1 rc "$victim" get a; }
+returns() {
+	plug_in "$victim" && comes_true 20 offers_itself "$victim" && is 1 rc "$victim" get a && return
+	redis_log "$victim"
+	return 1
+}
 
 begin_redis "a partition"
 ok "three servers start" eval 'fresh_group && serve_all'

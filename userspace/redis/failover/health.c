@@ -34,6 +34,7 @@ static struct {
 	char reason[256];
 	int64_t since_ms;	/* when the problem began; 0: there is none */
 	int64_t leaderless_ms;	/* when the node lost its leader; 0: it has one */
+	int64_t ready_ms;	/* when the node regained its quorum; 0: it has none */
 	int64_t election_ms;
 	bool down;
 } health = { .election_ms = PAXOS_ELECTION_DEFAULT_MS };
@@ -58,6 +59,7 @@ static enum problem diagnose(void)
 	struct log_status status;
 	const char *why = log_status(&status);
 	int64_t leaderless = track(&health.leaderless_ms, status.ready && !status.leader);
+	int64_t ready = track(&health.ready_ms, status.ready);
 
 	health.election_ms = status.kernel.election_ms ?: health.election_ms;
 	if (away_reason())
@@ -68,6 +70,9 @@ static enum problem diagnose(void)
 		return found(PROBLEM_HOST, why);
 	if (!status.ready)
 		return found(PROBLEM_HOST, status.reason[0] ? status.reason : status.state);
+	/* Over a link that has returned in one direction, the node briefly counts a quorum. */
+	if (health.down && ready < health.election_ms / GRACES_PER_ELECTION)
+		return found(PROBLEM_HOST, "the quorum has only just returned");
 	if (leaderless > LEADERLESS_ELECTIONS * health.election_ms)
 		return found(PROBLEM_HOST, "no leader was elected");
 	return import_reason() ? found(PROBLEM_GROUP, import_reason()) : PROBLEM_NONE;
