@@ -64,12 +64,12 @@ class Servers:
         self.program = os.path.join(self.folder, "redis-server")
         shutil.copy(program, self.program)
         os.mkdir(os.path.join(self.folder, "log"))
-        self.control(cluster=1, id=2)
+        self.control(cluster=1, id=2, alone=0 if count == 1 else None)
 
     def __enter__(self):
         for node in range(1, self.count + 1):
             self.start(node)
-        if self.count == 3 and not self.plain:
+        if self.count in (1, 3) and not self.plain:
             self.await_rules()
         return self
 

@@ -367,13 +367,13 @@ int link_status(struct link *link, struct ipc_status *status)
 	status->election_ms = PAXOS_ELECTION_DEFAULT_MS;
 	status->node = link->node;
 	status->leader = link->node;
-	status->voters = HOSTS;
+	status->voters = exists(link, "alone") ? 1 : HOSTS;
 	status->disk_size = 64 << 20;
 	status->first = number_in(link, "trimmed") + 1;
 	status->chosen = count_slots(link);
 	status->durable = status->chosen;
 	status->delivered = status->chosen;
-	for (unsigned int host = 1; host <= HOSTS; host++) {
+	for (unsigned int host = 1; host <= status->voters; host++) {
 		struct ipc_peer *peer = &status->peer[status->peers];
 
 		if (host == link->node)
