@@ -42,9 +42,12 @@ class Comparison(threading.Thread):
         digests = [self.noted(node) for node in nodes]
         slots = sorted(set.intersection(*map(set, digests)), key=int)
         states = [state(self.servers, node) for node in nodes]
+        # A key may expire while the hosts are read one after the other.
+        again = state(self.servers, nodes[0])
+        keys = {key for key in set().union(*states) if again.get(key) == states[0].get(key)}
         differ = [slot for slot in slots if len({host[slot] for host in digests}) > 1]
         where = [f"{len(differ)} digests, first in slot {slot}, after {self.said_before(slot)}" for slot in differ[:1]]
-        return len(slots), [*where, *differences(set().union(*states), states)]
+        return len(slots), [*where, *differences(keys, states)]
 
     def said_before(self, slot: str) -> str:
         """What DEBUG LOG last wrote into the first server's log: the test suite says where it is."""
