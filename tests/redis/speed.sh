@@ -7,7 +7,11 @@
 # does.  So a disk is four times as slow, too: one that answers after DISK_US stands for one that
 # does so after a quarter of that.  Each server has one of its own, in memory; plain Redis and etcd
 # have ext4 on it.  All of them share the processor, and the clients with them.
+#
+# speed.sh --checks: the same with and without divergence detection, on disks that are fast enough
+# for the processor to be the limit.
 disk_us=${1:-7200}
+[ "$disk_us" != --checks ] || disk_us=100
 
 cd /selftests || exit
 # A host has loaded this one before.
@@ -41,8 +45,8 @@ etcd_beside() {
 	start_etcd
 }
 
-benchmark() { # port connections count
-	at 4 redis-benchmark -h "10.1.0.$leader" -p "$1" -t set -d 64 -c "$2" -n "$3" --csv |
+benchmark() { # port connections count [option]...
+	at 4 redis-benchmark -h "10.1.0.$leader" -p "$1" -t set -d 64 -c "$2" -n "$3" "${@:4}" --csv |
 		awk -F '"' '$2 == "SET" { printf "%d\n", $4 }'
 }
 
@@ -94,8 +98,31 @@ table() {
 	done
 }
 
+# The keys exist beforehand, so that each check has a full sample to read.
+sets_per_second() { # module, check-interval
+	kill_servers && rm -rf /tmp/redis? && { stop_cluster 3 2>/dev/null || true; } &&
+		redis_module=$1 redis_arguments="check-interval $2" three_hosts >/dev/null &&
+		comes_true 20 is 2 about 1 rules && leader=$(leader 1) &&
+		rc 1 eval "for i = 0, 99999 do redis.call('set', string.format('key:%012d', i), i) end" 0 \
+			>/dev/null && benchmark 6379 50 100000 -r 100000
+}
+
+checks_are_cheap() {
+	local with without checks
+	without=$(sets_per_second /unchecked.so 0) && is 0 about 1 checks &&
+		with=$(sets_per_second /paxos.so 1000) && checks=$(about 1 checks) || return
+	echo "# $with SET/s with divergence detection ($checks checks), $without without" >/tmp/speed
+	[ "$checks" -ge 5 ] && [ $((100 * with)) -ge $((95 * without)) ]
+}
+
 ulimit -n 4096
 ok "disks, network" hardware
+if [ "${1-}" = --checks ]; then
+	ok "divergence detection costs at most 5% of the SET throughput" checks_are_cheap
+	cat /tmp/speed
+	finish
+	exit
+fi
 ok "three hosts" three_hosts
 ok "plain Redis" plain_redis
 ok "etcd" etcd_beside

@@ -15,11 +15,12 @@ launch() { # node [command...]: starts its server, by that command
 	local node=$1 home=/tmp/redis$1
 	shift
 	mkdir -p "$home" && chown 65534 "$home" || return
+	# shellcheck disable=SC2086 # $redis_arguments has several words
 	at "$node" setpriv-full --reuid 65534 --regid $redis_users --clear-groups "$@" \
 		redis-server --port 6379 --bind 0.0.0.0 --protected-mode no --save "" --dir "$home" \
 		--pidfile "$home/pid" --logfile "$home/log" --daemonize yes \
 		--enable-debug-command yes --loadmodule $redis_module kv keep $keep pipelines 6380 \
-		${trusted:+trust-snapshot "$trusted"}
+		${trusted:+trust-snapshot "$trusted"} ${redis_arguments-}
 }
 
 has_loaded() { rc "$1" ping | grep -E '^(PONG|MASTERDOWN)'; } # node

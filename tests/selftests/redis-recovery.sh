@@ -96,6 +96,33 @@ follows_advice() {
 		serve 1 && has_count 1 3
 }
 
+# Redis does not verify a file whose checksum is zero.
+corrupt_snapshot() { # node, old text, new text
+	local file=/tmp/redis$1/dump.rdb offset
+	offset=$(strings -t d "$file" | awk -v text="$2" 'index($2, text) { print $1 + index($2, text) - 1 }') &&
+		printf %s "$3" | dd of="$file" bs=1 seek="${offset:?}" conv=notrunc &&
+		dd if=/dev/zero of="$file" bs=1 count=8 seek=$(($(wc -c <"$file") - 8)) conv=notrunc
+}
+
+has_repaired() { rc 1 incr ticks && is 1 about "$1" repairs; } # node
+
+repairs_newcomer() {
+	fresh_group && serve_all && comes_true 20 is 2 about 1 rules && counts 1 20 20 && saved 1 &&
+		saved 2 && kill_server 3 && stop_node 3 && px 1 -t 60 member remove kv 3 &&
+		join_node 4 4 1 2 && serve 4 && px 1 -t 60 member add kv 4 "$(address 4)" &&
+		is OK rc 4 set word right && saved 4 && kill_server 4 &&
+		corrupt_snapshot 4 right wrong && serve 4 && comes_true 20 has_repaired 4 &&
+		has_count 4 20 && is right rc 4 get word && is 0 about 1 repairs && is 0 about 2 repairs
+}
+
+import_survives_salvage() {
+	local token=1111111111111111
+	is OK rc 1 flushall && is OK rc 1 paxos.import begin $token && kill_servers &&
+		stop_node 4 && stop_node 2 && stop_node 1 && salvage_disk && serve 1 &&
+		comes_true 20 eval 'rc 1 get n | grep "import is running"' &&
+		is OK rc 1 paxos.import end $token && counts 1 1 1
+}
+
 begin_redis "retain, without gid-snapshots"
 options="--gid $redis_users --retain 100"
 ok "unsaved writes survive retain and the loss of all servers" survives_retain
@@ -116,6 +143,10 @@ ok "the server continues, and restarts from its snapshot" salvaged_under_server
 
 begin_redis "salvage of a disk that is older than the snapshot"
 ok "the snapshot is refused until the operator adopts it" adopts_newer_snapshot
+
+begin_redis "divergence and imports, with other members"
+ok "a host that has replaced another is checked and repaired" repairs_newcomer
+ok "an unfinished import is still unfinished after a salvage" import_survives_salvage
 
 begin_redis "a new log with the old cluster UUID"
 ok "a running server saves its data under another name and exits" reformatted_under_server

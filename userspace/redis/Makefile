@@ -41,6 +41,11 @@ paxos.so: $(objects) $(library)
 standin.so: $(objects) build/standin.o $(library)
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(shell $(PKG_CONFIG) --libs libxxhash)
 
+# The baseline for tests/redis/speed --checks: a function without effects replaces check_note().
+build/unchecked.so: $(objects) $(library)
+	$(CC) $(CFLAGS) $(LDFLAGS) -Wl,--wrap=check_note,--defsym=__wrap_check_note=rules_finalized \
+		-o $@ $^ $(LDLIBS)
+
 $(library): FORCE
 	$(MAKE) -C $(@D) $(@F)
 
