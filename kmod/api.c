@@ -7,13 +7,16 @@
  * it may be deleted at any time, and answers -ESHUTDOWN then.  Who needs it to stay
  * pins it.
  */
+#include <linux/capability.h>
 #include <linux/completion.h>
+#include <linux/cred.h>
 #include <linux/export.h>
 #include <linux/jiffies.h>
 #include <linux/ktime.h>
 #include <linux/module.h>
 #include <linux/sched.h>
 #include <linux/slab.h>
+#include <net/net_namespace.h>
 
 #include "../include/linux/paxos.h"
 #include "disk/log.h"
@@ -78,7 +81,8 @@ EXPORT_SYMBOL_GPL(paxos_group_put);
  * struct paxos_user.
  *
  * Context: process; may sleep.
- * Return: 0; -EINVAL: @user has no name; -ESHUTDOWN: the group goes away.
+ * Return: 0; -EINVAL: @user has no name; -ESHUTDOWN: the group goes away.  With @user->exclusive:
+ * -EOPNOTSUPP: the group was not added as exclusive; -EBUSY: it has an exclusive pin already.
  */
 int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 {
@@ -88,13 +92,18 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 	might_sleep();
 	if (!user->name || !*user->name)
 		return -EINVAL;
+	if (user->exclusive && !group->exclusive)
+		return -EOPNOTSUPP;
 	spin_lock(&pins->lock);
 	if (pins->closed) {
 		err = -ESHUTDOWN;
+	} else if (user->exclusive && pins->exclusive) {
+		err = -EBUSY;
 	} else {
 		kref_get(&group->refs);
 		list_add_tail(&user->node, &pins->users);
 		pins->storage |= user->storage;
+		pins->exclusive |= user->exclusive;
 	}
 	spin_unlock(&pins->lock);
 	if (!err && user->storage) {
@@ -122,6 +131,7 @@ void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user)
 	might_sleep();
 	spin_lock(&pins->lock);
 	list_del(&user->node);
+	pins->exclusive &= !user->exclusive;
 	spin_unlock(&pins->lock);
 	paxos_group_drop(group);
 }
@@ -148,8 +158,10 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 		.state = PAXOS_STATE_STARTING,
 		.first = paxos_log_first(group->log),
 		.delivered = paxos_log_delivered(group->log),
+		.election_ms = group->election_ms,
 	};
 	paxos_group_read_unlock(group);
+	memcpy(status->cluster, group->cluster, sizeof(status->cluster));
 	spin_lock(&page->lock);
 	switch (page->phase) {
 	case PAXOS_PHASE_STARTING:
@@ -168,6 +180,7 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 		status->ballot = view->ballot;
 		status->chosen = view->commit;
 		status->durable = view->durable;
+		status->snapshot = view->snapshot;
 		strscpy(status->reason, view->reason, sizeof(status->reason));
 		paxos_why_silent(group, ktime_to_us(ktime_get()) - page->published_us,
 				 status->reason);
@@ -177,6 +190,61 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 	return 0;
 }
 EXPORT_SYMBOL_GPL(paxos_group_status);
+
+/**
+ * paxos_group_members - list the members of a group and their health
+ * @group: the group
+ * @members: filled in, in no particular order
+ *
+ * Health is a suspicion of this node, and can be wrong.  Do not base safety on it.
+ *
+ * Context: process; does not sleep.
+ * Return: the number of members; -EAGAIN: the group is not running; -ESHUTDOWN: it was deleted.
+ */
+int paxos_group_members(struct paxos_group *group,
+			struct paxos_member_status members[PAXOS_NODES_MAX])
+{
+	const struct paxos_view *view = &group->page.view;
+	int count = 0;
+	u32 i;
+
+	if (READ_ONCE(group->gone))
+		return -ESHUTDOWN;
+	spin_lock(&group->page.lock);
+	if (group->page.phase != PAXOS_PHASE_RUNNING)
+		count = -EAGAIN;
+	for (i = 0; count >= 0 && count < PAXOS_NODES_MAX && i < view->peers; i++) {
+		const struct paxos_peer_view *peer = &view->peer[i];
+
+		if (peer->node && peer->member)
+			members[count++] = (struct paxos_member_status) {
+				.node = peer->node,
+				.voter = peer->voter,
+				.up = peer->up,
+				.health = peer->health,
+			};
+	}
+	spin_unlock(&group->page.lock);
+	return count;
+}
+EXPORT_SYMBOL_GPL(paxos_group_members);
+
+/**
+ * paxos_group_permits - check the current task's right to use a group
+ * @group: the group
+ * @net: the namespace that paxos_group_get() found it in; the caller holds a reference
+ *
+ * For modules that offer a group to processes.  The rule is the one for proposals over netlink.
+ *
+ * Context: process.
+ * Return: true if the task belongs to the group's gid, or has CAP_NET_ADMIN in @net.
+ */
+bool paxos_group_permits(struct paxos_group *group, struct net *net)
+{
+	return (gid_valid(group->gid) && in_egroup_p(group->gid)) ||
+	       ns_capable(net->user_ns, CAP_NET_ADMIN);
+}
+EXPORT_SYMBOL_GPL(paxos_group_permits);
 
 /**
  * paxos_group_identity - get the identity and ancestry of a group's log
@@ -352,7 +420,8 @@ EXPORT_SYMBOL_GPL(paxos_propose_async);
  * @owner: THIS_MODULE, see struct paxos_proposal; or NULL
  * @gfp: how to allocate: GFP_ATOMIC in atomic context
  * @done: as of paxos_propose_async(); its slot S is such that every value that was
- *	answered before this call is at or below S
+ *	chosen before this call is at or below S.  That includes every value that any node
+ *	had delivered, and every proposal that had been answered
  * @ctx: handed to @done
  *
  * Context: any that @gfp allows.
@@ -451,8 +520,8 @@ EXPORT_SYMBOL_GPL(paxos_propose);
  * paxos_barrier - a slot for a linearizable read
  * @group: the group; the caller holds a reference until this returns
  * @timeout: in jiffies; 0 means the default of ten seconds
- * @slot: S, if this returns 0: every value that was answered before this call is
- *	at or below S.  Who has applied all through S reads what is current
+ * @slot: S, if this returns 0: every value that any node had delivered before this call is
+ *	at or below S, as is every answered proposal.  A state that includes S is current
  *
  * Context: process; sleeps, and a fatal signal ends the wait.  Not from a
  * paxos_done_fn.

@@ -103,6 +103,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	group->learn = request->learn;
 	group->gid = request->gid;
 	group->gid_snapshots = request->gid_snapshots;
+	group->exclusive = request->exclusive;
 	group->retain.slots = request->retain;
 	group->listen = request->listen;
 	group->net = net;

@@ -90,6 +90,7 @@ struct paxos_group {
 	u8 learn;			/* enum paxos_learn */
 	kgid_t gid;			/* its members may use the group; or INVALID_GID */
 	bool gid_snapshots;		/* and say what snapshots there are */
+	bool exclusive;			/* only the holder of the exclusive pin changes the log */
 	u8 cluster[16];
 	u16 node;
 	struct paxos_address listen;
@@ -198,6 +199,7 @@ struct paxos_group_request {
 	u16 node;			/* whose the device has to be; 0: not said */
 	kgid_t gid;			/* or INVALID_GID */
 	bool gid_snapshots;		/* its members may trim, too */
+	bool exclusive;			/* the log is reserved for a kernel module */
 	u64 retain;			/* slots to keep; 0: users trim */
 	u8 priority;
 	bool insecure;			/* datagrams are not sealed */

@@ -16,6 +16,7 @@ struct nlattr;
 struct paxos_pins {
 	spinlock_t lock;		/* of all that follows */
 	struct list_head users;		/* struct paxos_user */
+	bool exclusive;			/* one of them is */
 	bool closed;			/* the group goes away: nobody comes */
 	bool storage;			/* came, for good; also read without the lock */
 };

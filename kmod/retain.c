@@ -143,6 +143,9 @@ void paxos_retain_look(struct paxos_group *group)
 	u64 bound, through;
 
 	lockdep_assert_held(&group->lock);
+	/* A peer that was added without the flag could ask for a trim. */
+	if (group->exclusive)
+		return;
 	if (!group->viewed || group->phase != PAXOS_PHASE_RUNNING || group->failed ||
 	    in_flight(&group->retain) || group->now_us < group->retain.again_us)
 		return;

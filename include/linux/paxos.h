@@ -67,6 +67,9 @@ typedef void (*paxos_done_fn)(void *ctx, int err, u64 slot);
  * @delivered: and can be learned here
  * @first: the first slot that is retained
  * @reason: why nothing is chosen, or why this node does not take part; or empty
+ * @snapshot: if not 0, this node needs paxos_snapshot_installed() with at least this slot
+ * @election_ms: this node's election timeout
+ * @cluster: the cluster's UUID
  */
 struct paxos_status {
 	u16 node, leader;
@@ -75,6 +78,22 @@ struct paxos_status {
 	u8 voters, voters_up;
 	u64 ballot, chosen, durable, delivered, first;
 	char reason[PAXOS_REASON_MAX + 1];
+	u64 snapshot;
+	u32 election_ms;
+	u8 cluster[16];
+};
+
+/**
+ * struct paxos_member_status - a member of the newest configuration, as this node sees it
+ * @node: its id
+ * @voter: it votes; otherwise it is a learner
+ * @up: it was heard from within about an election timeout, or is this node
+ * @health: enum paxos_health
+ */
+struct paxos_member_status {
+	u16 node;
+	bool voter, up;
+	u8 health;
 };
 
 /**
@@ -102,6 +121,8 @@ struct paxos_log_identity {
  * struct paxos_user - who needs a group to stay
  * @name: what users know it by, say "pd1 (paxos_disk)": group del is refused with it
  * @storage: memory is freed by what is written through the group
+ * @exclusive: this user alone proposes and trims.  The group must have been added with
+ *	PAXOS_A_EXCLUSIVE, so that netlink has had no chance to do either, and admits one such pin
  *
  * A reference keeps a group's memory only; a pin keeps the group.
  *
@@ -116,6 +137,7 @@ struct paxos_log_identity {
 struct paxos_user {
 	const char *name;
 	bool storage;
+	bool exclusive;
 	/* private: */
 	struct list_head node;
 };
@@ -125,6 +147,9 @@ void paxos_group_put(struct paxos_group *group);
 int paxos_group_pin(struct paxos_group *group, struct paxos_user *user);
 void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user);
 int paxos_group_status(struct paxos_group *group, struct paxos_status *status);
+int paxos_group_members(struct paxos_group *group,
+			struct paxos_member_status members[PAXOS_NODES_MAX]);
+bool paxos_group_permits(struct paxos_group *group, struct net *net);
 int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *identity);
 int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 		  unsigned long timeout, u64 *slot);

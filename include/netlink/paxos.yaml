@@ -832,6 +832,13 @@ attribute-sets:
           min-len: 1
           max-len: value-max
         doc: A channel message
+      -
+        name: exclusive
+        type: flag
+        doc: >-
+          Reserve the log for one kernel module, such as paxos_lock. propose,
+          trim, snapshot-installed, channels and RETAIN are refused (EPERM), and
+          members of GID may use only status and learn
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1205,6 +1212,10 @@ attribute-sets:
         doc: >-
           1 if this node's disk is much slower than those of a majority, or was
           when it recently led. It is then the last choice as leader
+      -
+        name: exclusive
+        type: flag
+        doc: The log is reserved for a kernel module
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1718,7 +1729,8 @@ operations:
         INSECURE (with both, datagrams with and without a key are taken, and
         none is sealed); takes NEXT_KEY beside KEY alone, HEARTBEAT_MS,
         ELECTION_MS, MODE, LEARN, ROLE, NODE (a device of another node is
-        refused), GID, GID_SNAPSHOTS, RETAIN and PRIORITY. Answers with one
+        refused), GID, GID_SNAPSHOTS, RETAIN, PRIORITY and EXCLUSIVE.
+        Answers with one
         GROUP_ADD message: GROUP, NODE, CLUSTER. The acknowledgment, too,
         comes when the disk has said whose it is; who does not wait for it
         finds no group yet (ENOENT, with a message that says so). The journal
@@ -1756,6 +1768,7 @@ operations:
             - key
             - next-key
             - priority
+            - exclusive
         reply:
           attributes:
             - group

@@ -23,7 +23,7 @@
 #include "../extack.h"
 #include "family.h"
 
-static const struct nla_policy group_add_policy[PAXOS_A_PRIORITY + 1] = {
+static const struct nla_policy group_add_policy[PAXOS_A_EXCLUSIVE + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE]	= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE_FD]	= { .type = NLA_S32 },
@@ -41,6 +41,7 @@ static const struct nla_policy group_add_policy[PAXOS_A_PRIORITY + 1] = {
 	[PAXOS_A_KEY]		= { .type = NLA_BINARY },
 	[PAXOS_A_NEXT_KEY]	= { .type = NLA_BINARY },
 	[PAXOS_A_PRIORITY]	= { .type = NLA_U8 },
+	[PAXOS_A_EXCLUSIVE]	= { .type = NLA_FLAG },
 };
 
 static const struct nla_policy group_policy[PAXOS_A_GROUP + 1] = {
@@ -249,7 +250,7 @@ static const struct genl_ops operations[] = {
 	{
 		.cmd = PAXOS_CMD_GROUP_ADD,
 		.doit = group_add_doit,
-		TAKES(group_add_policy, PAXOS_A_PRIORITY),
+		TAKES(group_add_policy, PAXOS_A_EXCLUSIVE),
 	}, {
 		.cmd = PAXOS_CMD_GROUP_DEL,
 		.doit = group_del_doit,

@@ -47,6 +47,11 @@ int paxos_nl_register(void);
 void paxos_nl_unregister(void);
 
 /* rights.c */
+struct paxos_group *paxos_nl_group_to_read(const struct sk_buff *request, const struct nlattr *attr,
+					   struct netlink_ext_ack *extack);
+struct paxos_group *paxos_nl_group_to_write(const struct sk_buff *request,
+					    const struct nlattr *attr,
+					    struct netlink_ext_ack *extack);
 struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const struct nlattr *attr,
 					  struct netlink_ext_ack *extack);
 struct paxos_group *paxos_nl_group_to_trim(const struct sk_buff *request,

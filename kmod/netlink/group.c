@@ -164,6 +164,17 @@ static int check_keys(struct paxos_group_request *request, struct genl_info *inf
 	return -EINVAL;
 }
 
+static int check_retain(bool exclusive, struct genl_info *info)
+{
+	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
+
+	if (!exclusive || !retain || !nla_get_u64(retain))
+		return 0;
+	NL_SET_ERR_MSG_ATTR(info->extack, retain,
+			    "retain is not permitted: a kernel module trims this group's log");
+	return -EPERM;
+}
+
 static int parse_addition(struct addition *addition, struct genl_info *info)
 {
 	struct paxos_group_request *request = &addition->request;
@@ -175,6 +186,7 @@ static int parse_addition(struct addition *addition, struct genl_info *info)
 	request->retain = retain ? nla_get_u64(retain) : 0;
 	request->priority = priority ? nla_get_u8(priority) : 0;
 	request->gid_snapshots = nla_get_flag(info->attrs[PAXOS_A_GID_SNAPSHOTS]);
+	request->exclusive = nla_get_flag(info->attrs[PAXOS_A_EXCLUSIVE]);
 	request->name_attr = info->attrs[PAXOS_A_GROUP];
 	request->device_attr = info->attrs[PAXOS_A_DEVICE];
 	request->listen_attr = info->attrs[PAXOS_A_LISTEN];
@@ -184,7 +196,8 @@ static int parse_addition(struct addition *addition, struct genl_info *info)
 	      parse_times(request, info) ?:
 	      parse_modes(request, info) ?:
 	      parse_owner(request, info) ?:
-	      parse_gid(request, info);
+	      parse_gid(request, info) ?:
+	      check_retain(request->exclusive, info);
 	if (err)
 		return err;
 	if (!request->listen_attr) {
@@ -299,12 +312,16 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	struct paxos_group *group;
 	struct sk_buff *answer;
-	int err = -ENOMEM;
 	void *head;
+	int err;
 
 	group = paxos_nl_group(genl_info_net(info), info->attrs[PAXOS_A_GROUP], info->extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
+	err = check_retain(group->exclusive, info);
+	if (err)
+		goto drop;
+	err = -ENOMEM;
 	answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_SET, group->name, &head);
 	if (answer) {
 		if (retain)
@@ -314,6 +331,7 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 		genlmsg_end(answer, head);
 		err = genlmsg_reply(answer, info);
 	}
+drop:
 	paxos_group_drop(group);
 	return err;
 }

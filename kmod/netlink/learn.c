@@ -72,7 +72,7 @@ int paxos_nl_learn_start(struct netlink_callback *cb, struct netlink_ext_ack *ex
 	learn = kzalloc(sizeof(*learn), GFP_KERNEL);
 	if (!learn)
 		return -ENOMEM;
-	learn->group = paxos_nl_group_to_use(cb->skb, attrs[PAXOS_A_GROUP], extack);
+	learn->group = paxos_nl_group_to_read(cb->skb, attrs[PAXOS_A_GROUP], extack);
 	if (IS_ERR(learn->group)) {
 		err = PTR_ERR(learn->group);
 		goto free;

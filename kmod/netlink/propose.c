@@ -169,7 +169,7 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 	u32 count = 0;
 	int err;
 
-	group = paxos_nl_group_to_use(skb, info->attrs[PAXOS_A_GROUP], info->extack);
+	group = paxos_nl_group_to_write(skb, info->attrs[PAXOS_A_GROUP], info->extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
 	err = paxos_nl_generation(group, info) ?: parse_proposals(info, &pools, &proposals, &count);

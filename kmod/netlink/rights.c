@@ -9,6 +9,9 @@
  * the log, claim it, and read the status that says why nothing is chosen.  To say what
  * snapshots there are, which ends the log that others may read, is a right of its own.
  *
+ * In an exclusive group nobody may propose or trim, and members may only read: a flood of their
+ * barriers could otherwise delay those of the kernel module that owns the log.
+ *
  * A socket can be inherited and passed on.  So both must be members, who opened it and
  * who sends by it: neither can lend the other what it lacks.  The right to a dump is
  * that of who began it.
@@ -66,8 +69,8 @@ static int may_use(const struct paxos_group *group, const struct sk_buff *reques
 }
 
 /* As paxos_nl_group(), for what its users may do; @request names it by @attr. */
-struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const struct nlattr *attr,
-					  struct netlink_ext_ack *extack)
+struct paxos_group *paxos_nl_group_to_read(const struct sk_buff *request, const struct nlattr *attr,
+					   struct netlink_ext_ack *extack)
 {
 	struct paxos_group *group = paxos_nl_group(sock_net(request->sk), attr, extack);
 	int err;
@@ -81,12 +84,44 @@ struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const s
 	return ERR_PTR(err);
 }
 
+static struct paxos_group *refuse_exclusive(struct paxos_group *group, const struct nlattr *attr,
+					    struct netlink_ext_ack *extack)
+{
+	paxos_group_drop(group);
+	NL_SET_ERR_MSG_ATTR(extack, attr,
+			    "not permitted: the log is reserved for a kernel module, such as paxos_lock");
+	return ERR_PTR(-EPERM);
+}
+
+/* The same for barriers, claims and other commands that add no value to the log. */
+struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const struct nlattr *attr,
+					  struct netlink_ext_ack *extack)
+{
+	struct paxos_group *group = paxos_nl_group_to_read(request, attr, extack);
+
+	if (IS_ERR(group) || !group->exclusive || administrates(request))
+		return group;
+	return refuse_exclusive(group, attr, extack);
+}
+
+/* The same for proposals. */
+struct paxos_group *paxos_nl_group_to_write(const struct sk_buff *request,
+					    const struct nlattr *attr,
+					    struct netlink_ext_ack *extack)
+{
+	struct paxos_group *group = paxos_nl_group_to_read(request, attr, extack);
+
+	if (IS_ERR(group) || !group->exclusive)
+		return group;
+	return refuse_exclusive(group, attr, extack);
+}
+
 /* The same for what says that there is a snapshot. */
 struct paxos_group *paxos_nl_group_to_trim(const struct sk_buff *request,
 					   const struct nlattr *attr,
 					   struct netlink_ext_ack *extack)
 {
-	struct paxos_group *group = paxos_nl_group_to_use(request, attr, extack);
+	struct paxos_group *group = paxos_nl_group_to_write(request, attr, extack);
 
 	if (IS_ERR(group) || group->gid_snapshots || administrates(request))
 		return group;

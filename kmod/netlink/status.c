@@ -410,6 +410,7 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    paxos_nl_put_address(skb, PAXOS_STATUS_A_LISTEN, &group->listen) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_MODE, group->mode) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_LEARN, group->learn) || put_gid(skb, group) ||
+	    (group->exclusive && nla_put_flag(skb, PAXOS_STATUS_A_EXCLUSIVE)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_PENDING, atomic_read(&group->queue.pending)) ||
 	    (retain && put_u64(skb, PAXOS_STATUS_A_RETAIN, retain)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_HEARTBEAT_MS, group->heartbeat_ms) ||
@@ -515,8 +516,8 @@ static int put_status_message(struct sk_buff *skb, struct paxos_group *group, vo
 
 int paxos_nl_status(struct sk_buff *skb, struct genl_info *info)
 {
-	struct paxos_group *group = paxos_nl_group_to_use(skb, info->attrs[PAXOS_A_GROUP],
-							  info->extack);
+	struct paxos_group *group = paxos_nl_group_to_read(skb, info->attrs[PAXOS_A_GROUP],
+							   info->extack);
 
 	return paxos_nl_answer_group(group, info, PAXOS_CMD_STATUS, STATUS_ALLOC,
 				     put_status_message, sizeof(struct snapshot), NULL);
