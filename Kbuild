@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-obj-m := paxos.o
+obj-m := paxos.o paxos_lock.o
 
 # Slot numbers and counters are read without a lock.  "make clean" has no configuration.
 ifeq ($(CONFIG_MODULES)-$(CONFIG_64BIT),y-)
@@ -35,6 +35,10 @@ paxos-y := \
 	kmod/core/trim.o kmod/core/renew.o kmod/core/install.o kmod/core/summary.o \
 	kmod/core/identity.o kmod/core/health.o kmod/core/reason.o \
 	kmod/core/succession.o kmod/core/latency.o
+
+paxos_lock-y := \
+	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \
+	kmod/lock/holder.o kmod/lock/device.o
 
 ccflags-y := -I$(src)/include -I$(src)/include/uapi -DPAXOS_INLINE_BUFFERS
 

@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: GPL-2.0 WITH Linux-syscall-note */
+/*
+ * /dev/paxos-lock: cluster-wide locks that the kernel enforces.
+ *
+ * To run a command under a lock, a process enters a cgroup of its own, opens the device, and calls
+ * PAXOS_LOCK_SELECT and PAXOS_LOCK_ACQUIRE.  It then polls for POLLPRI, and starts the command if
+ * PAXOS_LOCK_STATUS reports PAXOS_LOCK_HELD.  No ioctl waits for the network.
+ *
+ * Group names refer to the caller's network namespace.  Names end with a null byte.  Reserved
+ * fields and unknown flags must be zero.
+ */
+#ifndef _UAPI_LINUX_PAXOS_LOCK_H
+#define _UAPI_LINUX_PAXOS_LOCK_H
+
+#include <linux/ioctl.h>
+#include <linux/types.h>
+
+#define PAXOS_LOCK_DEVICE		"/dev/paxos-lock"
+
+#define PAXOS_LOCK_NAME_MAX		55	/* printable ASCII characters other than space */
+#define PAXOS_LOCK_REQUESTS_MAX		256	/* holders and waiters in a group */
+#define PAXOS_LOCK_LEASE_DEFAULT_MS	5000
+#define PAXOS_LOCK_MARGIN_DEFAULT_MS	1000
+#define PAXOS_LOCK_MARGIN_MIN_MS	100
+#define PAXOS_LOCK_TIME_MAX_MS		3600000	/* of a lease, and of a margin */
+
+/**
+ * struct paxos_lock_group - names a group
+ * @name: its name
+ */
+struct paxos_lock_group {
+	char name[32];
+};
+
+#define PAXOS_LOCK_NONBLOCK	(1U << 0)	/* give up if another request is ahead */
+#define PAXOS_LOCK_RESET	(1U << 1)	/* reboot if the holder outlives the margin */
+
+/**
+ * struct paxos_lock_acquire - a request for a lock
+ * @name: of the lock
+ * @cgroup: descriptor of a cgroup v2 directory that contains the caller
+ * @flags: PAXOS_LOCK_NONBLOCK, PAXOS_LOCK_RESET
+ * @lease_ms: the cgroup is killed after this long without a renewal; at least the table's
+ *	@lease_min_ms
+ * @margin_ms: the time that killed processes have to exit
+ */
+struct paxos_lock_acquire {
+	char name[PAXOS_LOCK_NAME_MAX + 1];
+	__s32 cgroup;
+	__u32 flags;
+	__u32 lease_ms;
+	__u32 margin_ms;
+};
+
+/**
+ * enum paxos_lock_state - of a request
+ * @PAXOS_LOCK_PENDING: it is not in the table yet, or it is first and waits for a quorum
+ * @PAXOS_LOCK_QUEUED: it waits behind another request
+ * @PAXOS_LOCK_HELD: it has the lock
+ * @PAXOS_LOCK_FENCED: it has lost the lock, and its processes were killed
+ * @PAXOS_LOCK_BUSY: another request was ahead, and it had PAXOS_LOCK_NONBLOCK
+ * @PAXOS_LOCK_FULL: the table had no room for it
+ * @PAXOS_LOCK_FAILED: the table has halted; see enum paxos_lock_health
+ * @PAXOS_LOCK_RELEASED: its processes have ended by themselves, or it was withdrawn
+ */
+enum paxos_lock_state {
+	PAXOS_LOCK_PENDING,
+	PAXOS_LOCK_QUEUED,
+	PAXOS_LOCK_HELD,
+	PAXOS_LOCK_FENCED,
+	PAXOS_LOCK_BUSY,
+	PAXOS_LOCK_FULL,
+	PAXOS_LOCK_FAILED,
+	PAXOS_LOCK_RELEASED,
+};
+
+/**
+ * struct paxos_lock_status - the request that was made through this descriptor
+ * @token: the fencing token once the lock was granted, or 0
+ * @state: enum paxos_lock_state
+ * @reserved: 0
+ */
+struct paxos_lock_status {
+	__u64 token;
+	__u32 state;
+	__u32 reserved;
+};
+
+#define PAXOS_LOCK_FIRST	(1U << 0)	/* it holds the lock */
+#define PAXOS_LOCK_CHALLENGED	(1U << 1)	/* it will be evicted unless its node answers */
+
+/**
+ * struct paxos_lock_entry - a request in the table
+ * @name: of the lock
+ * @token: the slot at which it was queued, which is its fencing token
+ * @term_ms: its lease plus its margin
+ * @node: the node that made it
+ * @flags: PAXOS_LOCK_FIRST, PAXOS_LOCK_CHALLENGED
+ */
+struct paxos_lock_entry {
+	char name[PAXOS_LOCK_NAME_MAX + 1];
+	__u64 token;
+	__u32 term_ms;
+	__u16 node;
+	__u16 flags;
+};
+
+/**
+ * enum paxos_lock_health - of this node's copy of the table; from FOREIGN on, it has halted
+ * @PAXOS_LOCK_CURRENT: the node has a quorum, and has applied what it knows to be chosen
+ * @PAXOS_LOCK_STALE: it has no quorum, or is catching up
+ * @PAXOS_LOCK_RESTORING: it is searching the log for a checkpoint, and lists no entries
+ * @PAXOS_LOCK_FOREIGN: the log holds the data of another application
+ * @PAXOS_LOCK_TOO_NEW: the log has an entry that needs a newer paxos_lock.ko
+ * @PAXOS_LOCK_STOPPED: the group has ended or was detached, its log is unreadable, or the node
+ *	was removed
+ */
+enum paxos_lock_health {
+	PAXOS_LOCK_CURRENT,
+	PAXOS_LOCK_STALE,
+	PAXOS_LOCK_RESTORING,
+	PAXOS_LOCK_FOREIGN,
+	PAXOS_LOCK_TOO_NEW,
+	PAXOS_LOCK_STOPPED,
+};
+
+/**
+ * struct paxos_lock_counters - events since the group was attached
+ * @grants: locks granted to this node
+ * @fenced: holders that this node has killed
+ * @overdue: those of them that outlived their margin
+ * @challenges: challenges applied, of any node's requests
+ * @evictions: evictions applied, of any node's requests
+ * @renewal_gap_max_ms: the largest part of a lease that had passed before a renewal
+ * @sweep_max_us: the longest time that killing a holder's threads has taken
+ * @reserved: 0
+ */
+struct paxos_lock_counters {
+	__u64 grants, fenced, overdue, challenges, evictions;
+	__u64 renewal_gap_max_ms, sweep_max_us;
+	__u64 reserved[5];
+};
+
+/**
+ * struct paxos_lock_table - this node's copy of a group's table
+ * @entries: in: address of an array of struct paxos_lock_entry, which is filled in queue order
+ * @capacity: in: its length; may be 0
+ * @count: requests in the table, even if that is more than @capacity
+ * @slot: the last slot that was applied
+ * @cluster: the cluster's UUID.  Tokens are comparable only within one cluster
+ * @lease_min_ms: the shortest lease that this node's election timeout allows
+ * @node: this node's id
+ * @health: enum paxos_lock_health
+ * @counters: see there
+ */
+struct paxos_lock_table {
+	__aligned_u64 entries;
+	__u32 capacity;
+	__u32 count;
+	__u64 slot;
+	__u8 cluster[16];
+	__u32 lease_min_ms;
+	__u16 node;
+	__u16 health;
+	struct paxos_lock_counters counters;
+};
+
+#define PAXOS_LOCK_IOCTL	0xb9
+
+/*
+ * Serve locks from a group, which cannot be deleted until it is detached.  Needs CAP_NET_ADMIN.
+ * Repeating it has no effect.  ENOENT: no such group; EOPNOTSUPP: it was not added with
+ * PAXOS_A_EXCLUSIVE; EBUSY: another module uses it.
+ */
+#define PAXOS_LOCK_ATTACH	_IOW(PAXOS_LOCK_IOCTL, 0x80, struct paxos_lock_group)
+
+/*
+ * Undo PAXOS_LOCK_ATTACH, if it was done.  Waits up to two seconds for this node's releases to be
+ * chosen.  Needs CAP_NET_ADMIN.  ENOENT: no such group; EBUSY: this node has holders or waiters.
+ */
+#define PAXOS_LOCK_DETACH	_IOW(PAXOS_LOCK_IOCTL, 0x81, struct paxos_lock_group)
+
+/*
+ * Bind the descriptor to a group, for the ioctls below; they fail with EBADFD otherwise.  Needs
+ * CAP_NET_ADMIN or the group's gid.  ENOENT: no such group; ENXIO: it is not attached; EALREADY:
+ * the descriptor is bound.
+ */
+#define PAXOS_LOCK_SELECT	_IOW(PAXOS_LOCK_IOCTL, 0x82, struct paxos_lock_group)
+
+/* Read the table.  poll() reports POLLIN if its entries or its health have changed since then. */
+#define PAXOS_LOCK_LIST		_IOWR(PAXOS_LOCK_IOCTL, 0x83, struct paxos_lock_table)
+
+/*
+ * Queue a request, and return a new descriptor (close-on-exec) that keeps it alive.  A request that
+ * was not granted is withdrawn when that descriptor is closed.  A lock is released when the
+ * descriptor is closed and the cgroup is empty.  The device's own descriptor keeps nothing alive,
+ * so a supervisor can retain it for PAXOS_LOCK_STATUS.  poll() on it reports POLLPRI once the state
+ * is neither PAXOS_LOCK_PENDING nor PAXOS_LOCK_QUEUED.
+ *
+ * The caller needs the same right as for PAXOS_LOCK_SELECT, and must be in the same network
+ * namespace (EPERM).  It must be able to write to the cgroup's cgroup.kill (EACCES), and needs
+ * CAP_SYS_BOOT for PAXOS_LOCK_RESET (EPERM).  EINVAL: bad name or flags; ERANGE: bad lease or
+ * margin; EBADF: not a cgroup v2 directory; ESRCH: the caller is not in it, or it is threaded;
+ * ENOSPC: this node has PAXOS_LOCK_REQUESTS_MAX requests; ESHUTDOWN: the table has halted;
+ * EALREADY: the descriptor has a request.
+ */
+#define PAXOS_LOCK_ACQUIRE	_IOW(PAXOS_LOCK_IOCTL, 0x84, struct paxos_lock_acquire)
+
+/* ENOENT: the descriptor has no request. */
+#define PAXOS_LOCK_STATUS	_IOR(PAXOS_LOCK_IOCTL, 0x85, struct paxos_lock_status)
+
+#endif /* _UAPI_LINUX_PAXOS_LOCK_H */

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: GPL-2.0
+/* /dev/paxos-lock, and the module's entry and exit.  The uapi header documents the ioctls. */
+#include <linux/capability.h>
+#include <linux/miscdevice.h>
+#include <linux/module.h>
+#include <linux/nsproxy.h>
+#include <linux/slab.h>
+#include <linux/uaccess.h>
+#include <net/net_namespace.h>
+#include <paxos/version.h>
+
+#include "holder.h"
+
+/* An open descriptor.  @space and @holder are set at most once. */
+struct client {
+	struct mutex mutex;		/* serializes its ioctls */
+	struct lock_space *space;
+	struct lock_holder *holder;
+	u64 listed;			/* the machine's changes at the last PAXOS_LOCK_LIST */
+};
+
+static int select_group(struct client *client, struct paxos_group *group, struct net *net)
+{
+	struct lock_space *space;
+
+	if (client->space)
+		return -EALREADY;
+	if (!paxos_group_permits(group, net))
+		return -EPERM;
+	space = lock_space_get(group);
+	if (!space)
+		return -ENXIO;
+	/* Pairs with device_poll(). */
+	smp_store_release(&client->space, space);
+	return 0;
+}
+
+static int group_ioctl(struct client *client, unsigned int cmd, const void __user *user)
+{
+	struct net *net = current->nsproxy->net_ns;
+	struct paxos_lock_group args;
+	struct paxos_group *group;
+	int err;
+
+	if (copy_from_user(&args, user, sizeof(args)))
+		return -EFAULT;
+	if (!memchr(args.name, 0, sizeof(args.name)))
+		return -EINVAL;
+	if (cmd != PAXOS_LOCK_SELECT && !ns_capable(net->user_ns, CAP_NET_ADMIN))
+		return -EPERM;
+	group = paxos_group_get(net, args.name);
+	if (!group)
+		return -ENOENT;
+	if (cmd == PAXOS_LOCK_ATTACH)
+		err = lock_space_attach(group, args.name);
+	else if (cmd == PAXOS_LOCK_DETACH)
+		err = lock_space_detach(group);
+	else
+		err = select_group(client, group, net);
+	paxos_group_put(group);
+	return err;
+}
+
+static void copy_table(struct client *client, struct paxos_lock_table *table,
+		       struct paxos_lock_entry *entries)
+{
+	struct lock_space *space = client->space;
+	const struct lock_machine *m = &space->machine;
+	unsigned int i;
+
+	spin_lock(&space->lock);
+	for (i = 0; i < min(m->count, table->capacity); i++) {
+		const struct lock_row *row = &m->row[i];
+
+		memcpy(entries[i].name, row->request.name, sizeof(entries[i].name));
+		entries[i].token = row->request.token;
+		entries[i].term_ms = row->request.term_ms;
+		entries[i].node = row->request.node;
+		entries[i].flags = (row->first ? PAXOS_LOCK_FIRST : 0) |
+				   (row->request.challenge ? PAXOS_LOCK_CHALLENGED : 0);
+	}
+	table->count = m->count;
+	table->slot = m->slot;
+	table->node = m->node;
+	table->health = m->halted ?: space->health;
+	table->counters = m->counters;
+	client->listed = m->changes;
+	spin_unlock(&space->lock);
+	memcpy(table->cluster, space->cluster, sizeof(table->cluster));
+	table->lease_min_ms = lock_lease_min_ms(space->election_ms);
+	table->counters.fenced = atomic64_read(&space->fences.fenced);
+	table->counters.overdue = atomic64_read(&space->fences.overdue);
+	table->counters.sweep_max_us = atomic64_read(&space->fences.sweep_max_us);
+}
+
+static int list(struct client *client, void __user *user)
+{
+	struct paxos_lock_entry *entries;
+	struct paxos_lock_table table;
+	int err = 0;
+
+	if (copy_from_user(&table, user, sizeof(table)))
+		return -EFAULT;
+	entries = kvmalloc_array(min_t(u32, table.capacity, LOCK_REQUESTS), sizeof(*entries),
+				 GFP_KERNEL_ACCOUNT);
+	if (!entries)
+		return -ENOMEM;
+	copy_table(client, &table, entries);
+	if (copy_to_user(u64_to_user_ptr(table.entries), entries,
+			 min(table.count, table.capacity) * sizeof(*entries)) ||
+	    copy_to_user(user, &table, sizeof(table)))
+		err = -EFAULT;
+	kvfree(entries);
+	return err;
+}
+
+/* A descriptor can be passed on, so the caller needs the right as well as whoever bound it. */
+static bool may_acquire(const struct lock_space *space)
+{
+	struct net *net = current->nsproxy->net_ns;
+	struct paxos_group *group = paxos_group_get(net, space->name);
+	bool permitted = group == space->group && paxos_group_permits(group, net);
+
+	paxos_group_put(group);
+	return permitted;
+}
+
+static int acquire(struct client *client, const void __user *user)
+{
+	struct paxos_lock_acquire args;
+	struct lock_holder *holder;
+	int fd;
+
+	if (client->holder)
+		return -EALREADY;
+	if (copy_from_user(&args, user, sizeof(args)))
+		return -EFAULT;
+	if (!may_acquire(client->space))
+		return READ_ONCE(client->space->machine.halted) ? -ESHUTDOWN : -EPERM;
+	fd = lock_holder_add(client->space, &args, &holder);
+	if (fd < 0)
+		return fd;
+	/* Pairs with device_poll(). */
+	smp_store_release(&client->holder, holder);
+	/* Another thread may be polling, and the request may be decided already. */
+	wake_up_all(&client->space->wait);
+	return fd;
+}
+
+static int status(struct client *client, void __user *user)
+{
+	struct paxos_lock_status answer;
+
+	if (!client->holder)
+		return -ENOENT;
+	answer = lock_holder_status(client->holder);
+	return copy_to_user(user, &answer, sizeof(answer)) ? -EFAULT : 0;
+}
+
+static long dispatch(struct client *client, unsigned int cmd, void __user *user)
+{
+	switch (cmd) {
+	case PAXOS_LOCK_ATTACH:
+	case PAXOS_LOCK_DETACH:
+	case PAXOS_LOCK_SELECT:
+		return group_ioctl(client, cmd, user);
+	case PAXOS_LOCK_LIST:
+		return client->space ? list(client, user) : -EBADFD;
+	case PAXOS_LOCK_ACQUIRE:
+		return client->space ? acquire(client, user) : -EBADFD;
+	case PAXOS_LOCK_STATUS:
+		return client->space ? status(client, user) : -EBADFD;
+	}
+	return -ENOTTY;
+}
+
+static long device_ioctl(struct file *file, unsigned int cmd, unsigned long arg)
+{
+	struct client *client = file->private_data;
+	long result;
+
+	if (mutex_lock_killable(&client->mutex))
+		return -EINTR;
+	result = dispatch(client, cmd, (void __user *)arg);
+	mutex_unlock(&client->mutex);
+	return result;
+}
+
+static __poll_t device_poll(struct file *file, poll_table *wait)
+{
+	struct client *client = file->private_data;
+	/* Pairs with select_group(). */
+	struct lock_space *space = smp_load_acquire(&client->space);
+	struct lock_holder *holder;
+	__poll_t events = 0;
+
+	if (!space)
+		return EPOLLERR;
+	poll_wait(file, &space->wait, wait);
+	/* Pairs with acquire(). */
+	holder = smp_load_acquire(&client->holder);
+	spin_lock(&space->lock);
+	if (client->listed != space->machine.changes)
+		events |= EPOLLIN | EPOLLRDNORM;
+	if (holder && !lock_claim_waits(&holder->claim))
+		events |= EPOLLPRI;
+	spin_unlock(&space->lock);
+	return events;
+}
+
+static int device_open(struct inode *inode, struct file *file)
+{
+	struct client *client = kzalloc(sizeof(*client), GFP_KERNEL_ACCOUNT);
+
+	if (!client)
+		return -ENOMEM;
+	mutex_init(&client->mutex);
+	client->listed = U64_MAX;
+	file->private_data = client;
+	return nonseekable_open(inode, file);
+}
+
+static int device_release(struct inode *inode, struct file *file)
+{
+	struct client *client = file->private_data;
+
+	if (client->holder)
+		lock_holder_put(client->holder);
+	if (client->space)
+		lock_space_put(client->space);
+	kfree(client);
+	return 0;
+}
+
+static const struct file_operations device_operations = {
+	.owner = THIS_MODULE,
+	.open = device_open,
+	.release = device_release,
+	.poll = device_poll,
+	.unlocked_ioctl = device_ioctl,
+	.compat_ioctl = compat_ptr_ioctl,
+};
+
+/* Rights belong to groups, so anybody may open it. */
+static struct miscdevice device = {
+	.minor = MISC_DYNAMIC_MINOR,
+	.name = "paxos-lock",
+	.fops = &device_operations,
+	.mode = 0666,
+};
+
+static int __init paxos_lock_init(void)
+{
+	int err = lock_space_init();
+
+	if (err)
+		return err;
+	err = lock_fence_init();
+	if (err)
+		goto exit_space;
+	err = misc_register(&device);
+	if (!err)
+		return 0;
+	lock_fence_exit();
+exit_space:
+	lock_space_exit();
+	return err;
+}
+module_init(paxos_lock_init);
+
+/* Attached groups and open descriptors pin the module, so only work items can be left. */
+static void __exit paxos_lock_exit(void)
+{
+	misc_deregister(&device);
+	lock_fence_exit();
+	lock_space_exit();
+}
+module_exit(paxos_lock_exit);
+
+MODULE_LICENSE("GPL");
+MODULE_DESCRIPTION("Cluster-wide locks that the kernel enforces");
+MODULE_VERSION(PAXOS_VERSION);

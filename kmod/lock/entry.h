@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Log entries of a lock group.  All numbers are little-endian.  An entry is a header and a list of
+ * requests: one for a command, the whole table for a checkpoint.
+ */
+#ifndef _PAXOS_LOCK_ENTRY_H
+#define _PAXOS_LOCK_ENTRY_H
+
+#include "port.h"
+
+#define LOCK_MAGIC	0x4b4c5850	/* "PXLK" */
+#define LOCK_VERSION	1
+#define LOCK_NAME_SIZE	(PAXOS_LOCK_NAME_MAX + 1)
+
+/* The simulator uses a smaller table. */
+#ifndef LOCK_REQUESTS
+#define LOCK_REQUESTS	PAXOS_LOCK_REQUESTS_MAX
+#endif
+
+enum lock_op {
+	LOCK_NONE,
+	LOCK_ACQUIRE,
+	LOCK_RELEASE,
+	LOCK_CHALLENGE,
+	LOCK_REFUTE,
+	LOCK_EVICT,
+	LOCK_CHECKPOINT,
+};
+
+struct lock_wire_header {
+	__le32 magic;
+	u8 version;		/* a module halts at a version that it does not know */
+	u8 op;
+	__le16 count;
+	__le64 base;		/* a checkpoint holds the table as of this slot; otherwise 0 */
+};
+
+struct lock_wire_request {
+	__le64 owner, serial, token, challenge;
+	__le32 term_ms;
+	__le16 node;
+	__le16 reserved;
+	char name[LOCK_NAME_SIZE];	/* padded with null bytes */
+};
+
+#define LOCK_ENTRY_SIZE(count) \
+	(sizeof(struct lock_wire_header) + (count) * sizeof(struct lock_wire_request))
+
+struct lock_request {
+	u64 owner, serial;	/* its id: a random number for each attach, and a counter */
+	u64 token;		/* slot of its ACQUIRE */
+	u64 challenge;		/* slot of the CHALLENGE that is not refuted, or 0 */
+	u32 term_ms;		/* lease plus margin */
+	u16 node;
+	char name[LOCK_NAME_SIZE];
+};
+
+struct lock_entry {
+	enum lock_op op;
+	unsigned int count;
+	u64 base;
+};
+
+enum lock_verdict {
+	LOCK_ENTRY_VALID,
+	LOCK_ENTRY_INVALID,
+	LOCK_ENTRY_TOO_NEW,
+};
+
+bool lock_name_valid(const char name[LOCK_NAME_SIZE]);
+void lock_entry_put(u8 *value, const struct lock_entry *entry);
+void lock_request_put(u8 *value, unsigned int index, const struct lock_request *request);
+enum lock_verdict lock_entry_get(const u8 *value, size_t length, struct lock_entry *entry);
+void lock_request_get(const u8 *value, unsigned int index, struct lock_request *request);
+
+#endif /* _PAXOS_LOCK_ENTRY_H */

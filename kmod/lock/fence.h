@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A fence kills the processes of a cgroup at a deadline, unless the deadline is extended. */
+#ifndef _PAXOS_LOCK_FENCE_H
+#define _PAXOS_LOCK_FENCE_H
+
+#include <linux/hrtimer.h>
+#include <linux/poll.h>
+#include <linux/workqueue.h>
+
+struct cgroup;
+
+struct lock_fence_counters {
+	atomic64_t fenced, overdue, sweep_max_us;
+};
+
+struct lock_fence {
+	/* Set by the caller before lock_fence_open(). */
+	const char *group, *name;		/* for messages */
+	u32 margin_ms;
+	bool reset;
+	struct lock_fence_counters *counters;
+	void (*changed)(struct lock_fence *fence);	/* the cgroup may have become empty */
+
+	struct cgroup *cgroup;
+	struct file *kill, *events;
+	poll_table poll;
+	wait_queue_head_t *events_head;
+	wait_queue_entry_t events_entry;
+	struct hrtimer timer;
+	struct work_struct kill_work;
+	struct list_head node;			/* PREEMPT_RT: on the list of the sweeper */
+	u64 deadline_ms;			/* CLOCK_BOOTTIME; 0: the timer is not started */
+	unsigned long flags;
+};
+
+/* For work that waits for disks, peers or cgroup_mutex. */
+extern struct workqueue_struct *lock_slow_queue;
+
+static inline u64 lock_now_ms(void)
+{
+	return ktime_to_ms(ktime_get_boottime());
+}
+
+int lock_fence_init(void);
+void lock_fence_exit(void);
+int lock_fence_open(struct lock_fence *fence, int cgroup_fd);
+void lock_fence_close(struct lock_fence *fence);
+void lock_fence_set(struct lock_fence *fence, u64 deadline_ms);
+void lock_fence_let_go(struct lock_fence *fence);
+bool lock_fence_is_over(const struct lock_fence *fence);
+bool lock_fence_has_fired(const struct lock_fence *fence);
+
+#endif /* _PAXOS_LOCK_FENCE_H */

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Creates holders, and ties each to a descriptor. */
+#include <linux/anon_inodes.h>
+#include <linux/capability.h>
+#include <linux/file.h>
+#include <linux/module.h>
+#include <linux/slab.h>
+
+#include "holder.h"
+
+static void release(struct kref *refs)
+{
+	struct lock_holder *holder = container_of(refs, struct lock_holder, refs);
+
+	lock_space_put(holder->space);
+	kfree(holder);
+}
+
+void lock_holder_put(struct lock_holder *holder)
+{
+	kref_put(&holder->refs, release);
+}
+
+static void retire(struct work_struct *work)
+{
+	struct lock_holder *holder = container_of(work, struct lock_holder, retire);
+
+	lock_fence_close(&holder->fence);
+	lock_holder_put(holder);
+}
+
+static void cgroup_changed(struct lock_fence *fence)
+{
+	lock_space_kick(container_of(fence, struct lock_holder, fence)->space);
+}
+
+static int hold_release(struct inode *inode, struct file *file)
+{
+	struct lock_holder *holder = file->private_data;
+
+	lock_fence_let_go(&holder->fence);
+	lock_space_kick(holder->space);
+	lock_holder_put(holder);
+	return 0;
+}
+
+static const struct file_operations hold_operations = {
+	.owner = THIS_MODULE,
+	.release = hold_release,
+};
+
+static int check(const struct lock_space *space, const struct paxos_lock_acquire *args)
+{
+	if (args->name[PAXOS_LOCK_NAME_MAX] ||
+	    args->flags & ~(PAXOS_LOCK_NONBLOCK | PAXOS_LOCK_RESET))
+		return -EINVAL;
+	if (args->lease_ms < lock_lease_min_ms(space->election_ms) ||
+	    args->lease_ms > PAXOS_LOCK_TIME_MAX_MS || args->margin_ms < PAXOS_LOCK_MARGIN_MIN_MS ||
+	    args->margin_ms > PAXOS_LOCK_TIME_MAX_MS)
+		return -ERANGE;
+	return args->flags & PAXOS_LOCK_RESET && !capable(CAP_SYS_BOOT) ? -EPERM : 0;
+}
+
+static struct lock_holder *create(struct lock_space *space, const struct paxos_lock_acquire *args)
+{
+	struct lock_holder *holder = kzalloc(sizeof(*holder), GFP_KERNEL_ACCOUNT);
+
+	if (!holder)
+		return NULL;
+	kref_init(&holder->refs);
+	kref_get(&space->refs);
+	holder->space = space;
+	INIT_WORK(&holder->retire, retire);
+	memcpy(holder->claim.request.name, args->name, strlen(args->name));
+	holder->claim.request.term_ms = args->lease_ms + args->margin_ms;
+	holder->claim.lease_ms = args->lease_ms;
+	holder->claim.nonblock = args->flags & PAXOS_LOCK_NONBLOCK;
+	holder->fence.group = space->name;
+	holder->fence.name = holder->claim.request.name;
+	holder->fence.margin_ms = args->margin_ms;
+	holder->fence.reset = args->flags & PAXOS_LOCK_RESET;
+	holder->fence.counters = &space->fences;
+	holder->fence.changed = cgroup_changed;
+	return holder;
+}
+
+static int enqueue(struct lock_holder *holder)
+{
+	struct lock_space *space = holder->space;
+	int err = 0;
+
+	spin_lock(&space->lock);
+	if (!lock_add(&space->machine, &holder->claim))
+		err = space->machine.halted ? -ESHUTDOWN : -ENOSPC;
+	spin_unlock(&space->lock);
+	lock_space_kick(space);
+	return err;
+}
+
+/* Nothing can fail once the claim is queued, because it may be granted at any time. */
+static int hold(struct lock_holder *holder)
+{
+	int err, fd = get_unused_fd_flags(O_CLOEXEC);
+	struct file *file;
+
+	if (fd < 0)
+		return fd;
+	file = anon_inode_getfile("[paxos-lock]", &hold_operations, holder, O_RDONLY);
+	if (IS_ERR(file)) {
+		put_unused_fd(fd);
+		return PTR_ERR(file);
+	}
+	kref_get(&holder->refs);
+	err = enqueue(holder);
+	if (err) {
+		put_unused_fd(fd);
+		fput(file);
+		return err;
+	}
+	fd_install(fd, file);
+	return fd;
+}
+
+/* Returns the hold descriptor, and a reference in @result; or an error. */
+int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *args,
+		    struct lock_holder **result)
+{
+	struct lock_holder *holder;
+	int fd = check(space, args);
+
+	if (fd)
+		return fd;
+	holder = create(space, args);
+	if (!holder)
+		return -ENOMEM;
+	if (!lock_name_valid(holder->claim.request.name)) {
+		lock_holder_put(holder);
+		return -EINVAL;
+	}
+	kref_get(&holder->refs);
+	fd = lock_fence_open(&holder->fence, args->cgroup) ?: hold(holder);
+	if (fd >= 0) {
+		*result = holder;
+		return fd;
+	}
+	retire(&holder->retire);
+	lock_holder_put(holder);
+	return fd;
+}
+
+struct paxos_lock_status lock_holder_status(struct lock_holder *holder)
+{
+	struct paxos_lock_status status = {};
+
+	spin_lock(&holder->space->lock);
+	status.token = holder->claim.request.token;
+	status.state = holder->claim.state;
+	spin_unlock(&holder->space->lock);
+	/* The timer does not tell the machine. */
+	if (lock_fence_has_fired(&holder->fence))
+		status.state = PAXOS_LOCK_FENCED;
+	return status;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A holder is a local request: a claim in the state machine, and the fence that enforces it. */
+#ifndef _PAXOS_LOCK_HOLDER_H
+#define _PAXOS_LOCK_HOLDER_H
+
+#include "space.h"
+
+struct lock_holder {
+	struct kref refs;		/* the machine's, the hold descriptor's and the device's */
+	struct lock_space *space;
+	struct lock_claim claim;
+	struct lock_fence fence;
+	struct work_struct retire;	/* drops the machine's reference */
+};
+
+int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *args,
+		    struct lock_holder **result);
+void lock_holder_put(struct lock_holder *holder);
+struct paxos_lock_status lock_holder_status(struct lock_holder *holder);
+
+#endif /* _PAXOS_LOCK_HOLDER_H */

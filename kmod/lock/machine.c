@@ -1,0 +1,447 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The lock state machine.  After every call, the caller must arrange for the processes of each
+ * granted claim to be killed at its deadline.
+ */
+#include "machine.h"
+
+static bool same_id(const struct lock_request *a, const struct lock_request *b)
+{
+	return a->owner == b->owner && a->serial == b->serial;
+}
+
+static bool same_name(const struct lock_request *a, const struct lock_request *b)
+{
+	return !memcmp(a->name, b->name, LOCK_NAME_SIZE);
+}
+
+static struct lock_row *find_row(struct lock_machine *m, const struct lock_request *request)
+{
+	struct lock_row *row;
+
+	for (row = m->row; row < m->row + m->count; row++)
+		if (same_id(&row->request, request))
+			return row;
+	return NULL;
+}
+
+static struct lock_row *find_holder(struct lock_machine *m, const struct lock_request *request)
+{
+	struct lock_row *row;
+
+	for (row = m->row; row < m->row + m->count; row++)
+		if (same_name(&row->request, request))
+			return row;
+	return NULL;
+}
+
+static struct lock_claim *find_claim(struct lock_machine *m, const struct lock_request *request)
+{
+	struct lock_claim *claim;
+
+	for (claim = m->claims; claim; claim = claim->next)
+		if (same_id(&claim->request, request))
+			return claim;
+	return NULL;
+}
+
+static void set_state(struct lock_machine *m, struct lock_claim *claim, enum paxos_lock_state state)
+{
+	m->changes += claim->state != state;
+	claim->state = state;
+}
+
+/* @owner must be random: ids are never reused.  Apply the log from slot 1. */
+void lock_init(struct lock_machine *m, u16 node, u64 owner)
+{
+	memset(m, 0, sizeof(*m));
+	m->node = node;
+	m->owner = owner;
+}
+
+/* Returns false if this node has too many claims, or the machine has halted. */
+bool lock_add(struct lock_machine *m, struct lock_claim *claim)
+{
+	struct lock_claim **last = &m->claims;
+
+	if (m->halted || m->claim_count == LOCK_REQUESTS)
+		return false;
+	claim->request.owner = m->owner;
+	claim->request.serial = ++m->serial;
+	claim->request.node = m->node;
+	while (*last)
+		last = &(*last)->next;
+	*last = claim;
+	m->claim_count++;
+	return true;
+}
+
+/* The claim's processes are gone, or it was never granted.  The next step releases its row. */
+void lock_remove(struct lock_machine *m, struct lock_claim *claim)
+{
+	struct lock_row *row = find_row(m, &claim->request);
+	struct lock_claim **link = &m->claims;
+
+	while (*link != claim)
+		link = &(*link)->next;
+	*link = claim->next;
+	m->claim_count--;
+	m->changes++;
+	if (row) {
+		row->claim = NULL;
+		row->retry = 0;
+	}
+	if (lock_claim_waits(claim) || claim->state == PAXOS_LOCK_HELD)
+		set_state(m, claim, PAXOS_LOCK_RELEASED);
+}
+
+/* Leases and grants */
+
+static void extend(struct lock_machine *m, struct lock_claim *claim, u64 now)
+{
+	u64 deadline = m->confirmed + claim->lease_ms;
+	u64 gap = now + claim->lease_ms - claim->deadline;
+
+	if (claim->deadline && deadline > claim->deadline && gap > m->counters.renewal_gap_max_ms)
+		m->counters.renewal_gap_max_ms = gap;
+	claim->deadline = deadline;
+}
+
+/* The only place that grants or extends a lease. */
+static void renew_row(struct lock_machine *m, const struct lock_row *row, u64 now)
+{
+	struct lock_claim *claim = row->claim;
+
+	if (lock_claim_waits(claim) && !row->first)
+		set_state(m, claim, claim->nonblock ? PAXOS_LOCK_BUSY : PAXOS_LOCK_QUEUED);
+	else if (lock_claim_waits(claim))
+		set_state(m, claim, PAXOS_LOCK_PENDING);
+	if (!row->first || row->request.challenge || !m->confirmed)
+		return;
+	/* A new holder starts with most of its lease, so that it can survive an election. */
+	if (lock_claim_waits(claim) && now < m->confirmed + claim->lease_ms / 4) {
+		set_state(m, claim, PAXOS_LOCK_HELD);
+		claim->request.token = row->request.token;
+		m->counters.grants++;
+	}
+	if (claim->state == PAXOS_LOCK_HELD)
+		extend(m, claim, now);
+}
+
+static void renew(struct lock_machine *m, u64 now)
+{
+	struct lock_claim *claim;
+	struct lock_row *row;
+
+	for (claim = m->claims; claim; claim = claim->next)
+		if (claim->state == PAXOS_LOCK_HELD && now >= claim->deadline)
+			set_state(m, claim, PAXOS_LOCK_FENCED);
+	if (m->restoring || m->halted)
+		return;
+	if (m->slot >= m->barrier_slot)
+		m->confirmed = m->barrier_began;
+	for (row = m->row; row < m->row + m->count; row++)
+		if (row->claim)
+			renew_row(m, row, now);
+}
+
+/* A barrier that was started at the time @began or later has returned @slot. */
+void lock_barrier_done(struct lock_machine *m, u64 began, u64 slot, u64 now)
+{
+	m->barrier_began = began;
+	m->barrier_slot = slot;
+	renew(m, now);
+}
+
+/* The claim is not in the table any more.  A holder's lease has normally expired before that. */
+static void lose_row(struct lock_machine *m, struct lock_claim *claim, u64 now)
+{
+	if (claim->state == PAXOS_LOCK_HELD) {
+		set_state(m, claim, PAXOS_LOCK_FENCED);
+		claim->deadline = now < claim->deadline ? now : claim->deadline;
+	} else if (lock_claim_waits(claim)) {
+		set_state(m, claim, PAXOS_LOCK_PENDING);
+	}
+}
+
+/* Waiters fail at once.  Holders keep what is left of their leases. */
+void lock_halt(struct lock_machine *m, enum paxos_lock_health why)
+{
+	struct lock_claim *claim;
+
+	if (m->halted)
+		return;
+	m->halted = why;
+	m->changes++;
+	for (claim = m->claims; claim; claim = claim->next)
+		if (lock_claim_waits(claim))
+			set_state(m, claim, PAXOS_LOCK_FAILED);
+}
+
+/* The replicated table */
+
+static void append(struct lock_machine *m, const struct lock_request *request, u64 now)
+{
+	m->row[m->count] = (struct lock_row) {
+		.request = *request,
+		.claim = find_claim(m, request),
+		.first = !find_holder(m, request),
+		.changed = now,
+	};
+	m->count++;
+	m->changes++;
+}
+
+static void acquire(struct lock_machine *m, u64 slot, struct lock_request *request, u64 now)
+{
+	struct lock_claim *claim = find_claim(m, request);
+
+	request->token = slot;
+	request->challenge = 0;
+	if (m->count < LOCK_REQUESTS)
+		append(m, request, now);
+	else if (claim && lock_claim_waits(claim))
+		set_state(m, claim, PAXOS_LOCK_FULL);
+}
+
+static void delete(struct lock_machine *m, struct lock_row *row, u64 now)
+{
+	struct lock_request request = row->request;
+
+	if (row->claim)
+		lose_row(m, row->claim, now);
+	m->count--;
+	memmove(row, row + 1, (m->row + m->count - row) * sizeof(*row));
+	row = find_holder(m, &request);
+	if (row)
+		row->first = true;
+	m->changes++;
+}
+
+static void mark(struct lock_machine *m, struct lock_row *row, u64 challenge, u64 now)
+{
+	row->request.challenge = challenge;
+	row->changed = now;
+	row->retry = 0;
+	m->changes++;
+}
+
+static void execute(struct lock_machine *m, u64 slot, enum lock_op op, const u8 *value, u64 now)
+{
+	struct lock_request request;
+	struct lock_row *row;
+
+	lock_request_get(value, 0, &request);
+	row = find_row(m, &request);
+	if (!row) {
+		if (op == LOCK_ACQUIRE)
+			acquire(m, slot, &request, now);
+	} else if (op == LOCK_RELEASE) {
+		delete(m, row, now);
+	} else if (op == LOCK_CHALLENGE && !row->request.challenge) {
+		mark(m, row, slot, now);
+		m->counters.challenges++;
+	} else if (op == LOCK_REFUTE && row->request.challenge) {
+		mark(m, row, 0, now);
+	} else if (op == LOCK_EVICT && row->request.challenge &&
+		   row->request.challenge == request.challenge) {
+		delete(m, row, now);
+		m->counters.evictions++;
+	}
+}
+
+/* Checkpoints */
+
+/* The log now begins at @first, and the next call of lock_apply() is for that slot. */
+void lock_trimmed(struct lock_machine *m, u64 first)
+{
+	m->restoring = first;
+	m->count = 0;
+	m->changes++;
+}
+
+/* Eviction timers start again, which only delays an eviction. */
+static void restore(struct lock_machine *m, const struct lock_entry *entry, const u8 *value,
+		    u64 now)
+{
+	struct lock_request request;
+	struct lock_claim *claim;
+	struct lock_row *row;
+	unsigned int i;
+
+	for (i = 0; i < entry->count; i++) {
+		lock_request_get(value, i, &request);
+		append(m, &request, now);
+	}
+	m->slot = entry->base;
+	m->restoring = 0;
+	for (claim = m->claims; claim; claim = claim->next) {
+		row = find_row(m, &claim->request);
+		if (!row || row->request.token != claim->request.token)
+			lose_row(m, claim, now);
+	}
+}
+
+static void note_checkpoint(struct lock_machine *m, u64 base, u64 slot)
+{
+	if (base < m->newest.slot)
+		return;
+	m->checkpoint_retry = 0;
+	m->previous = m->newest;
+	m->newest = (struct lock_checkpoint) { .base = base, .slot = slot };
+}
+
+/*
+ * The slot through which the log may be trimmed, if it is durable through @durable.  The newest
+ * checkpoint is not used, so that a peer that lags slightly can still fetch its slots.
+ */
+u64 lock_trim_point(const struct lock_machine *m, u64 durable)
+{
+	return !m->halted && durable >= m->previous.slot ? m->previous.base : 0;
+}
+
+/*
+ * Apply the next slot; @length is 0 if it has no value.  Returns true if a checkpoint was restored:
+ * the caller must then continue at slot @m->slot + 1, which it has already passed.
+ */
+bool lock_apply(struct lock_machine *m, u64 slot, const u8 *value, size_t length, u64 now)
+{
+	struct lock_entry entry;
+	enum lock_verdict verdict = lock_entry_get(value, length, &entry);
+	bool valid = verdict == LOCK_ENTRY_VALID;
+	bool checkpoint = valid && entry.op == LOCK_CHECKPOINT && entry.base < slot;
+
+	if (verdict == LOCK_ENTRY_TOO_NEW)
+		lock_halt(m, PAXOS_LOCK_TOO_NEW);
+	/* Another application's log must not be written to or trimmed. */
+	if (!valid && length && !m->used && !m->restoring)
+		lock_halt(m, PAXOS_LOCK_FOREIGN);
+	if (m->halted)
+		return false;
+	m->used |= valid;
+	if (m->restoring) {
+		if (!checkpoint || entry.base + 1 < m->restoring)
+			return false;
+		restore(m, &entry, value, now);
+		return true;
+	}
+	if (checkpoint)
+		note_checkpoint(m, entry.base, slot);
+	else if (valid && entry.op != LOCK_CHECKPOINT)
+		execute(m, slot, entry.op, value, now);
+	m->slot = slot;
+	renew(m, now);
+	return false;
+}
+
+/* Proposals */
+
+static void send(struct lock_output *out, enum lock_op op, const struct lock_request *request,
+		 u64 *retry, u64 now)
+{
+	struct lock_entry entry = { .op = op, .count = 1 };
+
+	if (op == LOCK_NONE || now < *retry || out->commands == LOCK_COMMANDS)
+		return;
+	*retry = now + LOCK_RETRY_MS;
+	lock_entry_put(out->command[out->commands], &entry);
+	lock_request_put(out->command[out->commands++], 0, request);
+}
+
+static bool is_silent(const struct lock_view *view, u16 node)
+{
+	unsigned int i;
+
+	for (i = 0; i < view->up_count; i++)
+		if (view->up[i] == node)
+			return false;
+	return true;
+}
+
+static bool is_awaited(const struct lock_machine *m, const struct lock_row *row)
+{
+	const struct lock_claim *claim;
+
+	for (claim = m->claims; claim; claim = claim->next)
+		if (lock_claim_waits(claim) && same_name(&claim->request, &row->request))
+			return true;
+	return false;
+}
+
+static enum lock_op command_for(const struct lock_machine *m, const struct lock_row *row,
+				const struct lock_view *view, u64 now)
+{
+	const struct lock_request *request = &row->request;
+	u64 age = now - row->changed;
+
+	if (request->owner == m->owner) {
+		/* A claim that was refused will never start its processes. */
+		if (!row->claim || !(row->claim->deadline || lock_claim_waits(row->claim)))
+			return LOCK_RELEASE;
+		return request->challenge ? LOCK_REFUTE : LOCK_NONE;
+	}
+	/* The extra quarter covers clocks that are 10% off in opposite directions. */
+	if (request->challenge)
+		return age > request->term_ms + request->term_ms / 4 ? LOCK_EVICT : LOCK_NONE;
+	if (request->node == m->node ||
+	    (view->leads && age >= LOCK_RETRY_MS && is_silent(view, request->node)) ||
+	    (row->first && age >= LOCK_AUDIT_MS && is_awaited(m, row)))
+		return LOCK_CHALLENGE;
+	return LOCK_NONE;
+}
+
+static void write_checkpoint(struct lock_machine *m, u64 now, struct lock_output *out)
+{
+	struct lock_entry entry = { .op = LOCK_CHECKPOINT, .count = m->count, .base = m->slot };
+	unsigned int i;
+
+	if (m->slot < m->newest.slot + LOCK_CHECKPOINT_SLOTS || now < m->checkpoint_retry)
+		return;
+	m->checkpoint_retry = now + LOCK_RETRY_MS;
+	lock_entry_put(out->checkpoint, &entry);
+	for (i = 0; i < m->count; i++)
+		lock_request_put(out->checkpoint, i, &m->row[i].request);
+	out->checkpoint_length = LOCK_ENTRY_SIZE(m->count);
+}
+
+/* Call this after any change, and at least every 100 ms while there are rows or claims. */
+void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
+	       struct lock_output *out)
+{
+	bool barrier = !m->confirmed;
+	struct lock_claim *claim;
+	struct lock_row *row;
+
+	out->barrier = false;
+	out->commands = 0;
+	out->checkpoint_length = 0;
+	renew(m, now);
+	if (m->restoring || m->halted)
+		return;
+	for (row = m->row; row < m->row + m->count; row++)
+		barrier |= row->first && row->claim &&
+			   (lock_claim_waits(row->claim) || row->claim->state == PAXOS_LOCK_HELD);
+	out->barrier = barrier && m->slot >= m->barrier_slot &&
+		       (!m->barrier_began || now >= m->barrier_began + LOCK_RENEW_MS);
+	/* Propose nothing before the log has been read once, since it may be foreign. */
+	if (!m->confirmed)
+		return;
+	for (row = m->row; row < m->row + m->count; row++)
+		send(out, command_for(m, row, view, now), &row->request, &row->retry, now);
+	for (claim = m->claims; claim; claim = claim->next)
+		if (claim->state == PAXOS_LOCK_PENDING && !find_row(m, &claim->request))
+			send(out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
+	if (view->leads)
+		write_checkpoint(m, now, out);
+}
+
+/* Does the table still have requests of this attach? */
+bool lock_has_rows(const struct lock_machine *m)
+{
+	unsigned int i;
+
+	for (i = 0; i < m->count; i++)
+		if (m->row[i].request.owner == m->owner)
+			return true;
+	return false;
+}

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The lock state machine.  It does no I/O, reads no clock and takes no lock.  Times are
+ * milliseconds of the caller's clock, and never 0.  README.md has the protocol and its proof.
+ */
+#ifndef _PAXOS_LOCK_MACHINE_H
+#define _PAXOS_LOCK_MACHINE_H
+
+#include "../../include/uapi/linux/paxos.h"
+#include "entry.h"
+
+#define LOCK_RENEW_MS		500
+#define LOCK_RETRY_MS		1000	/* a command is repeated until its effect shows */
+#define LOCK_AUDIT_MS		60000	/* a waiter challenges even a holder that looks healthy */
+#define LOCK_COMMANDS		16	/* from one step */
+
+#ifndef LOCK_CHECKPOINT_SLOTS
+#define LOCK_CHECKPOINT_SLOTS	256
+#endif
+
+/* A request of this node, for as long as its processes exist. */
+struct lock_claim {
+	struct lock_claim *next;
+	struct lock_request request;	/* the caller sets @name and @term_ms */
+	u32 lease_ms;			/* set by the caller */
+	bool nonblock;			/* set by the caller */
+	enum paxos_lock_state state;
+	u64 deadline;			/* its processes must be killed by then; 0: not granted */
+	u64 retry;
+};
+
+/* Only @request is replicated. */
+struct lock_row {
+	struct lock_request request;
+	struct lock_claim *claim;
+	bool first;			/* no earlier row has its name */
+	u64 changed;			/* when this node applied its last change */
+	u64 retry;
+};
+
+struct lock_checkpoint {
+	u64 base;			/* it holds the table as of this slot */
+	u64 slot;			/* where it is in the log */
+};
+
+struct lock_machine {
+	/* The replicated table, in log order. */
+	struct lock_row row[LOCK_REQUESTS];
+	unsigned int count;
+	u64 slot;			/* applied */
+	bool used;			/* the log has had a valid entry */
+
+	u16 node;
+	u64 owner, serial;
+	struct lock_claim *claims;
+	unsigned int claim_count;
+
+	u64 restoring;			/* not 0: there is no table, and the log begins here */
+	enum paxos_lock_health halted;	/* 0, or why nothing is applied or renewed any more */
+	struct lock_checkpoint newest, previous;
+	u64 checkpoint_retry;
+
+	u64 barrier_began, barrier_slot;	/* answered, but perhaps not applied */
+	u64 confirmed;			/* the table has all that was chosen before this time */
+
+	u64 changes;			/* grows with each change that users can see */
+	struct paxos_lock_counters counters;
+};
+
+/* The node's opinion of its group.  It affects only liveness. */
+struct lock_view {
+	bool leads;			/* it writes checkpoints and challenges silent nodes */
+	unsigned int up_count;
+	u16 up[PAXOS_NODES_MAX];	/* the members that it hears */
+};
+
+/* What a step asks for.  Proposals may be lost, delayed, reordered or duplicated. */
+struct lock_output {
+	bool barrier;			/* start one, unless one is in flight */
+	unsigned int commands;		/* if this is LOCK_COMMANDS, step again */
+	u8 command[LOCK_COMMANDS][LOCK_ENTRY_SIZE(1)];
+	size_t checkpoint_length;	/* 0: none */
+	u8 checkpoint[LOCK_ENTRY_SIZE(LOCK_REQUESTS)];
+};
+
+static inline bool lock_claim_waits(const struct lock_claim *claim)
+{
+	return claim->state == PAXOS_LOCK_PENDING || claim->state == PAXOS_LOCK_QUEUED;
+}
+
+/* An election takes up to two timeouts, and may have to be repeated once. */
+static inline u32 lock_lease_min_ms(u32 election_ms)
+{
+	u32 ms = 4 * election_ms + 2 * LOCK_RENEW_MS;
+
+	return ms > 5 * LOCK_RENEW_MS ? ms : 5 * LOCK_RENEW_MS;
+}
+
+void lock_init(struct lock_machine *m, u16 node, u64 owner);
+bool lock_add(struct lock_machine *m, struct lock_claim *claim);
+void lock_remove(struct lock_machine *m, struct lock_claim *claim);
+bool lock_apply(struct lock_machine *m, u64 slot, const u8 *value, size_t length, u64 now);
+void lock_trimmed(struct lock_machine *m, u64 first);
+void lock_barrier_done(struct lock_machine *m, u64 began, u64 slot, u64 now);
+void lock_halt(struct lock_machine *m, enum paxos_lock_health why);
+void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
+	       struct lock_output *out);
+u64 lock_trim_point(const struct lock_machine *m, u64 durable);
+bool lock_has_rows(const struct lock_machine *m);
+
+#endif /* _PAXOS_LOCK_MACHINE_H */

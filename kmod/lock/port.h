@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What entry.c and machine.c need in order to build both in the kernel and in the tests. */
+#ifndef _PAXOS_LOCK_PORT_H
+#define _PAXOS_LOCK_PORT_H
+
+#ifdef __KERNEL__
+#include <linux/build_bug.h>
+#include <linux/string.h>
+#include <linux/types.h>
+#include <asm/byteorder.h>
+#else
+#include "../core/port.h"
+#endif
+
+#include "../../include/uapi/linux/paxos_lock.h"
+
+#endif /* _PAXOS_LOCK_PORT_H */

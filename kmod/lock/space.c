@@ -1,0 +1,465 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Runs the state machine on a group.  Renewals take the path step(), barrier_done(), update(),
+ * which waits for no memory and no process.  Whatever may wait runs on lock_slow_queue.
+ */
+#define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
+
+#include <linux/module.h>
+#include <linux/random.h>
+#include <linux/slab.h>
+
+#include "holder.h"
+#include "space.h"
+
+#define TICK		(HZ / 10)
+#define IDLE_TICK	HZ
+#define BARRIER_RETRY_MS 100
+#define DETACH_WAIT	(2 * HZ)
+/* The holder may be what writes back memory, so the group counts as storage. */
+#define GFP_LOCK	(GFP_NOIO | __GFP_MEMALLOC)
+
+static LIST_HEAD(spaces);
+static DEFINE_MUTEX(spaces_mutex);
+static struct workqueue_struct *step_queue;
+
+static struct lock_holder *holder_of(struct lock_claim *claim)
+{
+	return container_of(claim, struct lock_holder, claim);
+}
+
+/* Run a step soon.  Any context. */
+void lock_space_kick(struct lock_space *space)
+{
+	mod_delayed_work(step_queue, &space->step, 0);
+}
+
+/* Call after every change to the machine.  A grant is visible only once its timer runs. */
+static void update(struct lock_space *space)
+{
+	struct lock_machine *m = &space->machine;
+	struct lock_claim *claim;
+
+	lockdep_assert_held(&space->lock);
+	for (claim = m->claims; claim; claim = claim->next)
+		lock_fence_set(&holder_of(claim)->fence, claim->deadline);
+	if (space->announced != m->changes)
+		queue_work(step_queue, &space->announce);
+	space->announced = m->changes;
+}
+
+/* Users decide how many pollers there are, so waking them is kept off the renewal path. */
+static void announce(struct work_struct *work)
+{
+	wake_up_all(&container_of(work, struct lock_space, announce)->wait);
+}
+
+/* The log */
+
+static int learn_value(void *ctx, const struct paxos_learned *learned)
+{
+	struct lock_space *space = ctx;
+
+	spin_lock(&space->lock);
+	if (!space->rewind)
+		space->rewind = lock_apply(&space->machine, learned->slot, learned->value,
+					   learned->length, lock_now_ms());
+	update(space);
+	lock_space_kick(space);
+	spin_unlock(&space->lock);
+	return 0;
+}
+
+static int learn_trimmed(void *ctx, u64 first)
+{
+	struct lock_space *space = ctx;
+
+	spin_lock(&space->lock);
+	if (!space->rewind)
+		lock_trimmed(&space->machine, first);
+	lock_space_kick(space);
+	spin_unlock(&space->lock);
+	return 0;
+}
+
+/* Renewals stop, and the timers do the rest. */
+static void learn_stopped(void *ctx, int err)
+{
+	struct lock_space *space = ctx;
+
+	if (err != -ESHUTDOWN)
+		pr_err("group %s: cannot read the log: error %d\n", space->name, err);
+	spin_lock(&space->lock);
+	lock_halt(&space->machine, PAXOS_LOCK_STOPPED);
+	space->ended = err == -ESHUTDOWN;
+	update(space);
+	lock_space_kick(space);
+	spin_unlock(&space->lock);
+}
+
+static const struct paxos_learner_ops learner_ops = {
+	.value = learn_value,
+	.trimmed = learn_trimmed,
+	.stopped = learn_stopped,
+};
+
+static void rewind_learner(struct lock_space *space)
+{
+	u64 next;
+	int err;
+
+	paxos_learn_stop(&space->learner);
+	spin_lock(&space->lock);
+	space->rewind = false;
+	next = space->machine.slot + 1;
+	spin_unlock(&space->lock);
+	err = paxos_learn_start(space->group, next, &space->learner);
+	space->learning = !err;
+	if (err)
+		learn_stopped(space, err);
+}
+
+/* The log contains its own snapshots, so a node that lags may skip to any peer's trim point. */
+static void chores(struct work_struct *work)
+{
+	struct lock_space *space = container_of(work, struct lock_space, chores);
+	struct paxos_status status;
+	bool halted;
+	u64 trim;
+
+	if (READ_ONCE(space->rewind))
+		rewind_learner(space);
+	if (paxos_group_status(space->group, &status))
+		return;
+	spin_lock(&space->lock);
+	trim = lock_trim_point(&space->machine, status.durable);
+	halted = space->machine.halted;
+	spin_unlock(&space->lock);
+	if (status.snapshot && !halted)
+		paxos_snapshot_installed(space->group, status.snapshot);
+	else if (trim >= status.first)
+		paxos_trim(space->group, trim);
+}
+
+static void proposed(void *ctx, int err, u64 slot)
+{
+}
+
+/* The machine repeats a proposal that fails. */
+static void propose(struct lock_space *space, const u8 *value, size_t length)
+{
+	struct paxos_proposal proposal = {
+		.value = value,
+		.length = length,
+		.timeout = msecs_to_jiffies(max_t(u32, space->election_ms, LOCK_RETRY_MS)),
+		.owner = THIS_MODULE,
+	};
+
+	paxos_propose_async(space->group, &proposal, GFP_LOCK, proposed, NULL);
+}
+
+static void barrier_done(void *ctx, int err, u64 slot)
+{
+	struct lock_space *space = ctx;
+
+	spin_lock(&space->lock);
+	if (!err) {
+		lock_barrier_done(&space->machine, space->barrier_began, slot, lock_now_ms());
+		update(space);
+		lock_space_kick(space);
+	}
+	space->barrier_retry = err ? space->barrier_began + BARRIER_RETRY_MS : 0;
+	space->barrier_began = 0;
+	spin_unlock(&space->lock);
+	lock_space_put(space);
+}
+
+static void start_barrier(struct lock_space *space)
+{
+	unsigned long timeout = msecs_to_jiffies(max_t(u32, space->election_ms, LOCK_RETRY_MS));
+	int err;
+
+	kref_get(&space->refs);
+	err = paxos_barrier_async(space->group, timeout, THIS_MODULE, GFP_LOCK, barrier_done,
+				  space);
+	if (err)
+		barrier_done(space, err, 0);
+}
+
+/* The step */
+
+/* Without a leader, as in mode basic, the lowest node that is up takes its duties. */
+static void look(struct lock_space *space, struct paxos_status *status, struct lock_view *view)
+{
+	struct paxos_member_status members[PAXOS_NODES_MAX];
+	int i, count = paxos_group_members(space->group, members);
+	u16 lowest = U16_MAX;
+
+	if (count < 0 || paxos_group_status(space->group, status)) {
+		*status = (struct paxos_status) { .state = PAXOS_STATE_STARTING, .first = U64_MAX };
+		return;
+	}
+	for (i = 0; i < count; i++) {
+		if (!members[i].up)
+			continue;
+		view->up[view->up_count++] = members[i].node;
+		lowest = min(lowest, members[i].node);
+	}
+	view->leads = status->state == PAXOS_STATE_OK && (status->leader ?: lowest) == status->node;
+}
+
+static void assess(struct lock_space *space, const struct paxos_status *status)
+{
+	struct lock_machine *m = &space->machine;
+	enum paxos_lock_health health = PAXOS_LOCK_CURRENT;
+
+	if (status->state == PAXOS_STATE_REMOVED)
+		lock_halt(m, PAXOS_LOCK_STOPPED);
+	if (m->restoring)
+		health = PAXOS_LOCK_RESTORING;
+	else if (status->state != PAXOS_STATE_OK || !m->confirmed ||
+		 m->slot + LOCK_CHECKPOINT_SLOTS < status->chosen)
+		health = PAXOS_LOCK_STALE;
+	m->changes += health != space->health;
+	space->health = health;
+}
+
+static void reap(struct lock_space *space)
+{
+	struct lock_claim *claim, *next;
+
+	for (claim = space->machine.claims; claim; claim = next) {
+		next = claim->next;
+		if (!lock_fence_is_over(&holder_of(claim)->fence))
+			continue;
+		lock_remove(&space->machine, claim);
+		queue_work(lock_slow_queue, &holder_of(claim)->retire);
+	}
+}
+
+/* Returns true once, and only if there are no claims.  The caller must then call teardown(). */
+static bool close_space(struct lock_space *space)
+{
+	if (space->detached || space->machine.claims)
+		return false;
+	WRITE_ONCE(space->detached, true);
+	lock_halt(&space->machine, PAXOS_LOCK_STOPPED);
+	update(space);
+	return true;
+}
+
+static void step(struct work_struct *work)
+{
+	struct lock_space *space = container_of(to_delayed_work(work), struct lock_space, step);
+	struct lock_machine *m = &space->machine;
+	struct lock_output *out = &space->output;
+	struct paxos_status status;
+	struct lock_view view = {};
+	unsigned int i;
+	bool barrier;
+	u64 now;
+
+	/* Otherwise the group stays until this step has ended: see teardown(). */
+	if (READ_ONCE(space->detached))
+		return;
+	look(space, &status, &view);
+	spin_lock(&space->lock);
+	now = lock_now_ms();
+	reap(space);
+	assess(space, &status);
+	lock_step(m, &view, now, out);
+	update(space);
+	barrier = out->barrier && !space->barrier_began && now >= space->barrier_retry;
+	if (barrier)
+		space->barrier_began = now;
+	if (space->rewind || status.snapshot || lock_trim_point(m, status.durable) >= status.first)
+		queue_work(lock_slow_queue, &space->chores);
+	if (space->ended && close_space(space)) {
+		queue_work(lock_slow_queue, &space->end);
+	} else if (out->commands == LOCK_COMMANDS) {
+		lock_space_kick(space);
+	} else {
+		queue_delayed_work(step_queue, &space->step,
+				   m->count || m->claims || !m->confirmed ? TICK : IDLE_TICK);
+	}
+	spin_unlock(&space->lock);
+
+	if (barrier)
+		start_barrier(space);
+	for (i = 0; i < out->commands; i++)
+		propose(space, out->command[i], sizeof(out->command[i]));
+	if (out->checkpoint_length)
+		propose(space, out->checkpoint, out->checkpoint_length);
+}
+
+/* Attaching and detaching */
+
+static void release(struct kref *refs)
+{
+	struct lock_space *space = container_of(refs, struct lock_space, refs);
+
+	cancel_delayed_work_sync(&space->step);
+	cancel_work_sync(&space->announce);
+	kvfree(space);
+}
+
+/* May sleep. */
+void lock_space_put(struct lock_space *space)
+{
+	kref_put(&space->refs, release);
+}
+
+static struct lock_space *find(struct paxos_group *group)
+{
+	struct lock_space *space;
+
+	list_for_each_entry(space, &spaces, list)
+		if (space->group == group)
+			return space;
+	return NULL;
+}
+
+/* Returns NULL if the group is not attached. */
+struct lock_space *lock_space_get(struct paxos_group *group)
+{
+	struct lock_space *space;
+
+	mutex_lock(&spaces_mutex);
+	space = find(group);
+	if (space)
+		kref_get(&space->refs);
+	mutex_unlock(&spaces_mutex);
+	return space;
+}
+
+static void teardown(struct lock_space *space)
+{
+	cancel_delayed_work_sync(&space->step);
+	cancel_work_sync(&space->chores);
+	if (space->learning)
+		paxos_learn_stop(&space->learner);
+	mutex_lock(&spaces_mutex);
+	list_del(&space->list);
+	paxos_group_unpin(space->group, &space->user);
+	mutex_unlock(&spaces_mutex);
+	lock_space_put(space);
+	module_put(THIS_MODULE);
+}
+
+/* The group has ended with its namespace, and its last holder is gone. */
+static void end(struct work_struct *work)
+{
+	teardown(container_of(work, struct lock_space, end));
+}
+
+static int create(struct paxos_group *group, const char *name)
+{
+	struct paxos_status status;
+	struct lock_space *space;
+	int err;
+
+	err = paxos_group_status(group, &status);
+	if (err)
+		return err;
+	space = kvzalloc(sizeof(*space), GFP_KERNEL);
+	if (!space)
+		return -ENOMEM;
+	kref_init(&space->refs);
+	space->group = group;
+	strscpy(space->name, name, sizeof(space->name));
+	memcpy(space->cluster, status.cluster, sizeof(space->cluster));
+	space->election_ms = status.election_ms;
+	space->user.name = KBUILD_MODNAME;
+	space->user.storage = true;
+	space->user.exclusive = true;
+	space->learner.ops = &learner_ops;
+	space->learner.ctx = space;
+	space->learning = true;
+	space->health = PAXOS_LOCK_STALE;
+	INIT_DELAYED_WORK(&space->step, step);
+	INIT_WORK(&space->announce, announce);
+	INIT_WORK(&space->chores, chores);
+	INIT_WORK(&space->end, end);
+	init_waitqueue_head(&space->wait);
+	spin_lock_init(&space->lock);
+	lock_init(&space->machine, status.node, get_random_u64());
+
+	err = paxos_group_pin(group, &space->user);
+	if (err)
+		goto free;
+	err = paxos_learn_start(group, 1, &space->learner);
+	if (err)
+		goto unpin;
+	list_add_tail(&space->list, &spaces);
+	__module_get(THIS_MODULE);
+	lock_space_kick(space);
+	return 0;
+unpin:
+	paxos_group_unpin(group, &space->user);
+free:
+	kvfree(space);
+	return err;
+}
+
+int lock_space_attach(struct paxos_group *group, const char *name)
+{
+	struct lock_space *space;
+	int err;
+
+	/* The owner id must not repeat after a reboot. */
+	err = wait_for_random_bytes();
+	if (err)
+		return err;
+	mutex_lock(&spaces_mutex);
+	space = find(group);
+	if (space)
+		err = READ_ONCE(space->detached) ? -EBUSY : 0;
+	else
+		err = create(group, name);
+	mutex_unlock(&spaces_mutex);
+	return err;
+}
+
+/* Is nothing left to wait for: either a request is in use, or all releases were chosen? */
+static bool is_settled(struct lock_space *space)
+{
+	struct lock_machine *m = &space->machine;
+	struct lock_claim *claim;
+	bool settled;
+
+	spin_lock(&space->lock);
+	settled = !m->claims && (m->halted || !lock_has_rows(m));
+	for (claim = m->claims; claim; claim = claim->next)
+		settled |= !lock_fence_is_over(&holder_of(claim)->fence);
+	spin_unlock(&space->lock);
+	return settled;
+}
+
+int lock_space_detach(struct paxos_group *group)
+{
+	struct lock_space *space = lock_space_get(group);
+	bool closed;
+
+	if (!space)
+		return 0;
+	/* Without the releases, other nodes would have to wait for the leases to expire. */
+	wait_event_killable_timeout(space->wait, is_settled(space), DETACH_WAIT);
+	spin_lock(&space->lock);
+	closed = close_space(space);
+	spin_unlock(&space->lock);
+	if (closed)
+		teardown(space);
+	lock_space_put(space);
+	return closed ? 0 : -EBUSY;
+}
+
+int lock_space_init(void)
+{
+	step_queue = alloc_workqueue("paxos_lock", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
+	return step_queue ? 0 : -ENOMEM;
+}
+
+void lock_space_exit(void)
+{
+	destroy_workqueue(step_queue);
+}

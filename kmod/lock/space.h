@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A space serves the locks of one group: it connects the state machine to the log and to fences. */
+#ifndef _PAXOS_LOCK_SPACE_H
+#define _PAXOS_LOCK_SPACE_H
+
+#include <linux/kref.h>
+
+#include "../../include/linux/paxos.h"
+#include "fence.h"
+#include "machine.h"
+
+struct lock_space {
+	struct kref refs;
+	struct list_head list;		/* of attached spaces */
+	struct paxos_group *group;
+	char name[PAXOS_NAME_MAX + 1];
+	u8 cluster[16];
+	u32 election_ms;
+	struct paxos_user user;
+	struct paxos_learner learner;
+	bool learning;
+	struct delayed_work step;
+	struct work_struct announce;
+	struct work_struct chores;
+	struct work_struct end;
+	struct lock_output output;	/* of @step */
+	struct lock_fence_counters fences;
+	wait_queue_head_t wait;
+
+	/* Not a mutex: a throttled or idle-class process that held it would delay renewals. */
+	spinlock_t lock;
+	struct lock_machine machine;
+	enum paxos_lock_health health;	/* unless the machine has halted */
+	u64 announced;			/* the machine's changes at the last wake-up */
+	u64 barrier_began;		/* of the one in flight, or 0 */
+	u64 barrier_retry;
+	bool rewind;			/* the learner must restart after the table's slot */
+	bool ended;			/* the group has */
+	bool detached;
+};
+
+int lock_space_init(void);
+void lock_space_exit(void);
+int lock_space_attach(struct paxos_group *group, const char *name);
+int lock_space_detach(struct paxos_group *group);
+struct lock_space *lock_space_get(struct paxos_group *group);
+void lock_space_put(struct lock_space *space);
+void lock_space_kick(struct lock_space *space);
+
+#endif /* _PAXOS_LOCK_SPACE_H */
