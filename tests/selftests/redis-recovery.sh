@@ -110,6 +110,7 @@ repairs_newcomer() {
 	fresh_group && serve_all && comes_true 20 is 2 about 1 rules && counts 1 20 20 && saved 1 &&
 		saved 2 && kill_server 3 && stop_node 3 && px 1 -t 60 member remove kv 3 &&
 		join_node 4 4 1 2 && serve 4 && px 1 -t 60 member add kv 4 "$(address 4)" &&
+		has_count 4 20 && comes_true 20 is OK rc 4 paxos.health &&
 		is OK rc 4 set word right && saved 4 && kill_server 4 &&
 		corrupt_snapshot 4 right wrong && serve 4 && comes_true 20 has_repaired 4 &&
 		has_count 4 20 && is right rc 4 get word && is 0 about 1 repairs && is 0 about 2 repairs
