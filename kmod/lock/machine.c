@@ -418,9 +418,9 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	renew(m, now);
 	if (m->restoring || m->halted)
 		return;
-	for (row = m->row; row < m->row + m->count; row++)
-		barrier |= row->first && row->claim &&
-			   (lock_claim_waits(row->claim) || row->claim->state == PAXOS_LOCK_HELD);
+	/* Waiters keep a recent barrier too, so that a hand-over takes only one commit. */
+	for (claim = m->claims; claim; claim = claim->next)
+		barrier |= lock_claim_waits(claim) || claim->state == PAXOS_LOCK_HELD;
 	out->barrier = barrier && m->slot >= m->barrier_slot &&
 		       (!m->barrier_began || now >= m->barrier_began + LOCK_RENEW_MS);
 	/* Propose nothing before the log has been read once, since it may be foreign. */
