@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0
 #
-# make                  build the module (for KERNELDIR), and the tools with libpaxos
+# make                  build the modules (for KERNELDIR), and the tools with libpaxos
 # make modules, tools   build only one of them
 # make install          install both; make uninstall removes them
-# make dkms-install     install the module through DKMS; make dkms-remove removes it
+# make dkms-install     install the modules through DKMS; make dkms-remove removes them
 # make deb OUT=build    build the Debian packages
 # make clean            remove build products
 #
-# make demo             run three virtual hosts through a leader failure
+# make demo             run three virtual hosts through a leader failure and a lock take-over
 # make test             run the quick tests, which need neither root nor virtual machines
 # make check            run the tests that CI runs
 # make lab              run the long campaigns, which make check omits
@@ -32,6 +32,7 @@ DESTDIR ?=
 prefix ?= /usr/local
 OUT ?= build
 VERSION := $(shell sed -n 's/^\#define PAXOS_VERSION "\(.*\)"/\1/p' include/paxos/version.h)
+module_files = $(patsubst %.o,%.ko,$(shell sed -n 's/^obj-m := //p' Kbuild))
 
 # What the module is built from, and what the tools and the packages are. What builds leave
 # behind in the tree is not among it.
@@ -79,7 +80,8 @@ install: all
 	$(MAKE) -C userspace install DESTDIR=$(DESTDIR) prefix=$(prefix)
 
 uninstall: headers
-	rm -f $(addsuffix /paxos.ko*,$(addprefix $(DESTDIR)/lib/modules/$(RELEASE)/,extra updates))
+	rm -f $(foreach directory,extra updates, \
+		$(module_files:%=$(DESTDIR)/lib/modules/$(RELEASE)/$(directory)/%*))
 	rm -rf $(devel)
 	$(if $(DESTDIR),,depmod $(RELEASE))
 	$(MAKE) -C userspace uninstall DESTDIR=$(DESTDIR) prefix=$(prefix)
