@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
-obj-m := paxos.o paxos_lock.o
+obj-m := paxos.o
+# Locks are held by cgroups.
+obj-$(if $(CONFIG_CGROUPS),m) += paxos_lock.o
 
 # Slot numbers and counters are read without a lock.  "make clean" has no configuration.
 ifeq ($(CONFIG_MODULES)-$(CONFIG_64BIT),y-)

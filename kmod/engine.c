@@ -347,7 +347,8 @@ static void publish(struct paxos_group *group)
 		paxos_events_look(group);
 	if (news)
 		paxos_learners_wake(group);
-	if (group->announce && group->net)
+	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
+	if (group->announce && group->net && !group->exclusive)
 		paxos_nl_announce(group->net, group->name, group->announce);
 	group->announce = 0;
 }

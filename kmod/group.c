@@ -216,6 +216,7 @@ static void take_keys(struct paxos_group *group)
 	const struct paxos_group_request *request = group->request;
 	u32 id;
 
+	group->keys->exclusive = group->exclusive;
 	if (request->insecure)
 		paxos_keys_add(group->keys, NULL, group->cluster, &id);
 	if (request->key)

@@ -838,7 +838,9 @@ attribute-sets:
         doc: >-
           Reserve the log for one kernel module, such as paxos_lock. propose,
           trim, snapshot-installed, channels and RETAIN are refused (EPERM), and
-          members of GID may use only status and learn
+          members of GID may use only status and learn. learned is not sent. The
+          group needs KEY or INSECURE even on loopback, and with a key it cannot
+          exchange datagrams with a member that lacks the flag
   -
     name: proposal
     name-prefix: paxos-proposal-a-

@@ -48,12 +48,12 @@ static int group_ioctl(struct client *client, unsigned int cmd, const void __use
 		return -EINVAL;
 	if (cmd != PAXOS_LOCK_SELECT && !ns_capable(net->user_ns, CAP_NET_ADMIN))
 		return -EPERM;
+	if (cmd == PAXOS_LOCK_ATTACH)
+		return lock_space_attach(net, args.name);
 	group = paxos_group_get(net, args.name);
 	if (!group)
 		return -ENOENT;
-	if (cmd == PAXOS_LOCK_ATTACH)
-		err = lock_space_attach(group, args.name);
-	else if (cmd == PAXOS_LOCK_DETACH)
+	if (cmd == PAXOS_LOCK_DETACH)
 		err = lock_space_detach(group);
 	else
 		err = select_group(client, group, net);
@@ -90,7 +90,7 @@ static void copy_table(struct client *client, struct paxos_lock_table *table,
 	table->lease_min_ms = lock_lease_min_ms(space->election_ms);
 	table->counters.fenced = atomic64_read(&space->fences.fenced);
 	table->counters.overdue = atomic64_read(&space->fences.overdue);
-	table->counters.sweep_max_us = atomic64_read(&space->fences.sweep_max_us);
+	table->counters.sweep_max_us = lock_fence_sweep_max_us();
 }
 
 static int list(struct client *client, void __user *user)

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fencing.  At the deadline a timer sends SIGKILL to every thread in the cgroup.  That needs no
+ * Fencing.  At a deadline, a timer sends SIGKILL to every thread in the cgroup.  That needs no
  * thread, mutex or memory, so a holder cannot starve it.  A work item then writes to cgroup.kill,
  * which catches a child that was being forked during the sweep.
+ *
+ * A sweep visits every thread on the host.  All fences share one timer, and a sweep covers all that
+ * have fired, so that many holders do not delay each other's kill.
  *
  * On PREEMPT_RT signals cannot be sent from a hard interrupt.  The timer wakes a thread with the
  * highest real-time priority instead.
@@ -12,6 +15,7 @@
 #include <linux/cgroup.h>
 #include <linux/file.h>
 #include <linux/kthread.h>
+#include <linux/rculist.h>
 #include <linux/reboot.h>
 #include <linux/sched/signal.h>
 #include <uapi/linux/sched/types.h>
@@ -22,22 +26,27 @@
 #define SWEEPS_PER_MARGIN	10
 #define OVERDUE_SWEEP_MS	1000
 
+/* None of these is ever cleared. */
 enum {
 	FENCE_LET_GO,		/* the descriptor is closed */
-	FENCE_FIRED,		/* never cleared: a kill is not taken back */
+	FENCE_OVER,		/* and nothing is left to kill */
+	FENCE_FIRED,
 	FENCE_REPORTED,
 	FENCE_OVERDUE,
+	FENCE_OVERDUE_REPORTED,
 };
 
 struct workqueue_struct *lock_slow_queue;
 
-/* PREEMPT_RT only. */
 static struct {
-	struct task_struct *thread;
-	atomic_t due;
-	struct mutex lock;		/* of @fences */
-	struct list_head fences;
-} sweeper;
+	raw_spinlock_t lock;		/* of the lists, the deadlines and the timer's expiry */
+	struct list_head armed;
+	struct list_head fired;		/* a subset of @armed; also read under RCU */
+	struct hrtimer timer;
+	struct task_struct *sweeper;	/* PREEMPT_RT only */
+	atomic_t sweep_due;
+	u64 sweep_max_us;
+} fences;
 
 /* The same set of threads that cgroup.kill covers.  It is empty for a threaded cgroup. */
 static bool contains(const struct lock_fence *fence, struct task_struct *thread)
@@ -45,61 +54,65 @@ static bool contains(const struct lock_fence *fence, struct task_struct *thread)
 	return cgroup_is_descendant(task_css_set(thread)->dom_cset->dfl_cgrp, fence->cgroup);
 }
 
-static void sweep(struct lock_fence *fence)
+/* The test adds up three counters without their lock, so one reading can miss a moving process. */
+static bool is_populated(const struct lock_fence *fence)
 {
-	atomic64_t *longest = &fence->counters->sweep_max_us;
+	if (cgroup_is_populated(fence->cgroup))
+		return true;
+	/* Keeps the two readings apart. */
+	smp_rmb();
+	return cgroup_is_populated(fence->cgroup);
+}
+
+static void sweep_thread(struct task_struct *thread)
+{
+	struct lock_fence *fence;
+
+	if (thread->flags & PF_KTHREAD)
+		return;
+	list_for_each_entry_rcu(fence, &fences.fired, fired_node) {
+		if (contains(fence, thread) && !test_bit(FENCE_OVER, &fence->flags)) {
+			send_sig(SIGKILL, thread, 1);
+			return;
+		}
+	}
+}
+
+static void sweep(void)
+{
 	struct task_struct *process, *thread;
 	ktime_t began = ktime_get();
-	s64 took, known;
+	u64 took;
 
 	rcu_read_lock();
 	for_each_process_thread(process, thread)
-		if (!(thread->flags & PF_KTHREAD) && contains(fence, thread))
-			send_sig(SIGKILL, thread, 1);
+		sweep_thread(thread);
 	rcu_read_unlock();
-	queue_work(lock_slow_queue, &fence->kill_work);
 	took = ktime_us_delta(ktime_get(), began);
-	known = atomic64_read(longest);
-	while (took > known && !atomic64_try_cmpxchg(longest, &known, took))
-		;
+	if (took > READ_ONCE(fences.sweep_max_us))
+		WRITE_ONCE(fences.sweep_max_us, took);
+}
+
+u64 lock_fence_sweep_max_us(void)
+{
+	return READ_ONCE(fences.sweep_max_us);
 }
 
 static int run_sweeper(void *unused)
 {
-	struct lock_fence *fence;
-
 	for (;;) {
 		set_current_state(TASK_INTERRUPTIBLE);
 		if (kthread_should_stop())
 			break;
-		if (!atomic_xchg(&sweeper.due, 0)) {
+		if (!atomic_xchg(&fences.sweep_due, 0)) {
 			schedule();
 			continue;
 		}
 		__set_current_state(TASK_RUNNING);
-		mutex_lock(&sweeper.lock);
-		list_for_each_entry(fence, &sweeper.fences, node)
-			if (lock_fence_has_fired(fence) && cgroup_is_populated(fence->cgroup))
-				sweep(fence);
-		mutex_unlock(&sweeper.lock);
+		sweep();
 	}
 	__set_current_state(TASK_RUNNING);
 	return 0;
-}
-
-/* Any context. */
-static void fire(struct lock_fence *fence)
-{
-	if (!test_and_set_bit(FENCE_FIRED, &fence->flags))
-		atomic64_inc(&fence->counters->fenced);
-	if (!cgroup_is_populated(fence->cgroup))
-		return;
-	if (IS_ENABLED(CONFIG_PREEMPT_RT)) {
-		atomic_xchg(&sweeper.due, 1);
-		wake_up_process(sweeper.thread);
-	} else {
-		sweep(fence);
-	}
 }
 
 static void kill_work(struct work_struct *work)
@@ -107,55 +120,120 @@ static void kill_work(struct work_struct *work)
 	struct lock_fence *fence = container_of(work, struct lock_fence, kill_work);
 	loff_t position = 0;
 
-	kernel_write(fence->kill, "1", 1, &position);
+	if (!test_bit(FENCE_OVER, &fence->flags))
+		kernel_write(fence->kill, "1", 1, &position);
 	if (!test_and_set_bit(FENCE_REPORTED, &fence->flags))
 		pr_warn_ratelimited("group %s: lost lock %s; killing its holder\n", fence->group,
 				    fence->name);
+	if (test_bit(FENCE_OVERDUE, &fence->flags) &&
+	    !test_and_set_bit(FENCE_OVERDUE_REPORTED, &fence->flags))
+		pr_err_ratelimited("group %s: the holder of lock %s has outlived its margin\n",
+				   fence->group, fence->name);
 }
 
-static void report_overdue(struct lock_fence *fence)
+/* Once this is true it stays so, even if another process enters the cgroup. */
+static bool is_over(struct lock_fence *fence)
 {
-	if (test_and_set_bit(FENCE_OVERDUE, &fence->flags))
-		return;
-	if (fence->reset)
-		emergency_restart();
-	atomic64_inc(&fence->counters->overdue);
-	pr_err_ratelimited("group %s: the holder of lock %s has outlived its margin\n",
-			   fence->group, fence->name);
+	lockdep_assert_held(&fences.lock);
+	if (test_bit(FENCE_OVER, &fence->flags))
+		return true;
+	if (!test_bit(FENCE_LET_GO, &fence->flags) || (fence->deadline_ms && is_populated(fence)))
+		return false;
+	set_bit(FENCE_OVER, &fence->flags);
+	return true;
 }
 
-/* Renewals only move the deadline, so the timer is never cancelled while it is needed. */
+/* Returns true if the fence needs a sweep now. */
+static bool fire(struct lock_fence *fence, u64 now)
+{
+	if (now < fence->due_ms || is_over(fence))
+		return false;
+	if (!test_and_set_bit(FENCE_FIRED, &fence->flags)) {
+		list_add_rcu(&fence->fired_node, &fences.fired);
+		atomic64_inc(&fence->counters->fenced);
+	}
+	if (!is_populated(fence))
+		return false;
+	if (now >= fence->deadline_ms + fence->margin_ms &&
+	    !test_and_set_bit(FENCE_OVERDUE, &fence->flags)) {
+		if (fence->reset)
+			emergency_restart();
+		atomic64_inc(&fence->counters->overdue);
+	}
+	queue_work(lock_slow_queue, &fence->kill_work);
+	return true;
+}
+
+/* When to look again at a fence that was due at @began, if the sweep ended at @now. */
+static u64 next_look(const struct lock_fence *fence, u64 began, u64 now)
+{
+	u64 limit = fence->deadline_ms + fence->margin_ms;
+
+	if (began >= limit)
+		return now + OVERDUE_SWEEP_MS;
+	return min(now + fence->margin_ms / SWEEPS_PER_MARGIN, limit);
+}
+
+static void start_timer(void)
+{
+	struct lock_fence *fence;
+	u64 due = U64_MAX;
+
+	lockdep_assert_held(&fences.lock);
+	list_for_each_entry(fence, &fences.armed, armed_node)
+		if (!test_bit(FENCE_OVER, &fence->flags))
+			due = min(due, fence->due_ms);
+	if (due != U64_MAX)
+		hrtimer_start(&fences.timer, ms_to_ktime(due), HRTIMER_MODE_ABS_HARD);
+}
+
 static enum hrtimer_restart expire(struct hrtimer *timer)
 {
-	struct lock_fence *fence = container_of(timer, struct lock_fence, timer);
-	u64 deadline = READ_ONCE(fence->deadline_ms), now = lock_now_ms(), next = deadline;
+	u64 began = lock_now_ms(), now;
+	struct lock_fence *fence;
+	bool needed = false;
 
-	if (lock_fence_is_over(fence))
-		return HRTIMER_NORESTART;
-	if (now >= deadline || lock_fence_has_fired(fence)) {
-		fire(fence);
-		next = min(now + fence->margin_ms / SWEEPS_PER_MARGIN, deadline + fence->margin_ms);
+	raw_spin_lock(&fences.lock);
+	list_for_each_entry(fence, &fences.armed, armed_node)
+		needed |= fire(fence, began);
+	raw_spin_unlock(&fences.lock);
+
+	if (needed && IS_ENABLED(CONFIG_PREEMPT_RT)) {
+		atomic_xchg(&fences.sweep_due, 1);
+		wake_up_process(fences.sweeper);
+	} else if (needed) {
+		sweep();
 	}
-	if (next <= now) {
-		report_overdue(fence);
-		next = now + OVERDUE_SWEEP_MS;
-	}
-	hrtimer_set_expires(timer, ms_to_ktime(next));
-	return HRTIMER_RESTART;
+
+	now = lock_now_ms();
+	raw_spin_lock(&fences.lock);
+	list_for_each_entry(fence, &fences.fired, fired_node)
+		if (fence->due_ms <= began)
+			fence->due_ms = next_look(fence, began, now);
+	start_timer();
+	raw_spin_unlock(&fences.lock);
+	return HRTIMER_NORESTART;
 }
 
-/* The caller serializes calls for one fence.  A deadline in the past kills at once. */
+/* The caller serializes calls for one fence.  A kill is never taken back. */
 void lock_fence_set(struct lock_fence *fence, u64 deadline_ms)
 {
 	u64 before = fence->deadline_ms;
+	unsigned long flags;
 
-	if (deadline_ms == before || lock_fence_has_fired(fence))
+	if (deadline_ms == before)
 		return;
-	WRITE_ONCE(fence->deadline_ms, deadline_ms);
-	if (!before)
-		hrtimer_start(&fence->timer, ms_to_ktime(deadline_ms), HRTIMER_MODE_ABS_HARD);
-	else if (deadline_ms < before && !lock_fence_is_over(fence))
-		fire(fence);
+	raw_spin_lock_irqsave(&fences.lock, flags);
+	if (!lock_fence_has_fired(fence) && !is_over(fence)) {
+		fence->deadline_ms = deadline_ms;
+		fence->due_ms = deadline_ms;
+		if (!before)
+			list_add(&fence->armed_node, &fences.armed);
+		/* A renewal leaves the timer alone; it expires early, and is started again. */
+		if (!before || deadline_ms < before)
+			start_timer();
+	}
+	raw_spin_unlock_irqrestore(&fences.lock, flags);
 }
 
 void lock_fence_let_go(struct lock_fence *fence)
@@ -164,10 +242,17 @@ void lock_fence_let_go(struct lock_fence *fence)
 }
 
 /* Is there nothing left to kill?  A task leaves its cgroup after it has closed its files. */
-bool lock_fence_is_over(const struct lock_fence *fence)
+bool lock_fence_is_over(struct lock_fence *fence)
 {
-	return test_bit(FENCE_LET_GO, &fence->flags) &&
-	       (!READ_ONCE(fence->deadline_ms) || !cgroup_is_populated(fence->cgroup));
+	unsigned long flags;
+	bool over;
+
+	if (!test_bit(FENCE_LET_GO, &fence->flags))
+		return false;
+	raw_spin_lock_irqsave(&fences.lock, flags);
+	over = is_over(fence);
+	raw_spin_unlock_irqrestore(&fences.lock, flags);
+	return over;
 }
 
 bool lock_fence_has_fired(const struct lock_fence *fence)
@@ -233,9 +318,7 @@ int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 	bool inside;
 	int err;
 
-	hrtimer_setup(&fence->timer, expire, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_HARD);
 	INIT_WORK(&fence->kill_work, kill_work);
-	INIT_LIST_HEAD(&fence->node);
 	err = open_cgroup(fence, cgroup_fd);
 	if (err)
 		return err;
@@ -249,24 +332,21 @@ int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 		return -ESRCH;
 	init_poll_funcptr(&fence->poll, events_watch);
 	vfs_poll(fence->events, &fence->poll);
-	if (IS_ENABLED(CONFIG_PREEMPT_RT)) {
-		mutex_lock(&sweeper.lock);
-		list_add(&fence->node, &sweeper.fences);
-		mutex_unlock(&sweeper.lock);
-	}
 	return 0;
 }
 
-/* May wait for cgroup_mutex. */
+/* The fence is over, or was never set.  May wait for cgroup_mutex. */
 void lock_fence_close(struct lock_fence *fence)
 {
-	hrtimer_cancel(&fence->timer);
-	if (IS_ENABLED(CONFIG_PREEMPT_RT)) {
-		mutex_lock(&sweeper.lock);
-		list_del(&fence->node);
-		mutex_unlock(&sweeper.lock);
-	}
-	cancel_work_sync(&fence->kill_work);
+	raw_spin_lock_irq(&fences.lock);
+	if (fence->deadline_ms)
+		list_del(&fence->armed_node);
+	if (lock_fence_has_fired(fence))
+		list_del_rcu(&fence->fired_node);
+	raw_spin_unlock_irq(&fences.lock);
+	if (lock_fence_has_fired(fence))
+		synchronize_rcu();
+	flush_work(&fence->kill_work);
 	if (fence->events_head)
 		remove_wait_queue(fence->events_head, &fence->events_entry);
 	if (fence->events)
@@ -282,14 +362,12 @@ static int start_sweeper(void)
 	struct sched_attr attr = { .sched_policy = SCHED_FIFO, .sched_priority = MAX_RT_PRIO - 1 };
 	int err;
 
-	mutex_init(&sweeper.lock);
-	INIT_LIST_HEAD(&sweeper.fences);
-	sweeper.thread = kthread_run(run_sweeper, NULL, "paxos_fence");
-	if (IS_ERR(sweeper.thread))
-		return PTR_ERR(sweeper.thread);
-	err = sched_setattr_nocheck(sweeper.thread, &attr);
+	fences.sweeper = kthread_run(run_sweeper, NULL, "paxos_fence");
+	if (IS_ERR(fences.sweeper))
+		return PTR_ERR(fences.sweeper);
+	err = sched_setattr_nocheck(fences.sweeper, &attr);
 	if (err)
-		kthread_stop(sweeper.thread);
+		kthread_stop(fences.sweeper);
 	return err;
 }
 
@@ -297,6 +375,10 @@ int lock_fence_init(void)
 {
 	int err;
 
+	raw_spin_lock_init(&fences.lock);
+	INIT_LIST_HEAD(&fences.armed);
+	INIT_LIST_HEAD(&fences.fired);
+	hrtimer_setup(&fences.timer, expire, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_HARD);
 	lock_slow_queue = alloc_workqueue("paxos_lock_slow",
 					  WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
 	if (!lock_slow_queue)
@@ -310,6 +392,7 @@ int lock_fence_init(void)
 void lock_fence_exit(void)
 {
 	destroy_workqueue(lock_slow_queue);
+	hrtimer_cancel(&fences.timer);
 	if (IS_ENABLED(CONFIG_PREEMPT_RT))
-		kthread_stop(sweeper.thread);
+		kthread_stop(fences.sweeper);
 }

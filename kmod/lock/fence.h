@@ -3,14 +3,14 @@
 #ifndef _PAXOS_LOCK_FENCE_H
 #define _PAXOS_LOCK_FENCE_H
 
-#include <linux/hrtimer.h>
+#include <linux/ktime.h>
 #include <linux/poll.h>
 #include <linux/workqueue.h>
 
 struct cgroup;
 
 struct lock_fence_counters {
-	atomic64_t fenced, overdue, sweep_max_us;
+	atomic64_t fenced, overdue;
 };
 
 struct lock_fence {
@@ -26,14 +26,14 @@ struct lock_fence {
 	poll_table poll;
 	wait_queue_head_t *events_head;
 	wait_queue_entry_t events_entry;
-	struct hrtimer timer;
 	struct work_struct kill_work;
-	struct list_head node;			/* PREEMPT_RT: on the list of the sweeper */
-	u64 deadline_ms;			/* CLOCK_BOOTTIME; 0: the timer is not started */
+	struct list_head armed_node, fired_node;
+	u64 deadline_ms;			/* CLOCK_BOOTTIME; 0: it is not armed */
+	u64 due_ms;				/* when the timer must next look at it */
 	unsigned long flags;
 };
 
-/* For work that waits for disks, peers or cgroup_mutex. */
+/* For work that may wait for cgroup_mutex or for another work item. */
 extern struct workqueue_struct *lock_slow_queue;
 
 static inline u64 lock_now_ms(void)
@@ -43,11 +43,12 @@ static inline u64 lock_now_ms(void)
 
 int lock_fence_init(void);
 void lock_fence_exit(void);
+u64 lock_fence_sweep_max_us(void);
 int lock_fence_open(struct lock_fence *fence, int cgroup_fd);
 void lock_fence_close(struct lock_fence *fence);
 void lock_fence_set(struct lock_fence *fence, u64 deadline_ms);
 void lock_fence_let_go(struct lock_fence *fence);
-bool lock_fence_is_over(const struct lock_fence *fence);
+bool lock_fence_is_over(struct lock_fence *fence);
 bool lock_fence_has_fired(const struct lock_fence *fence);
 
 #endif /* _PAXOS_LOCK_FENCE_H */

@@ -159,5 +159,7 @@ struct paxos_lock_status lock_holder_status(struct lock_holder *holder)
 	/* The timer does not tell the machine. */
 	if (lock_fence_has_fired(&holder->fence))
 		status.state = PAXOS_LOCK_FENCED;
+	else if (status.state == PAXOS_LOCK_HELD && lock_fence_is_over(&holder->fence))
+		status.state = PAXOS_LOCK_RELEASED;
 	return status;
 }

@@ -395,7 +395,7 @@ static void write_checkpoint(struct lock_machine *m, u64 now, struct lock_output
 	struct lock_entry entry = { .op = LOCK_CHECKPOINT, .count = m->count, .base = m->slot };
 	unsigned int i;
 
-	if (m->slot < m->newest.slot + LOCK_CHECKPOINT_SLOTS || now < m->checkpoint_retry)
+	if (now < m->checkpoint_retry)
 		return;
 	m->checkpoint_retry = now + LOCK_RETRY_MS;
 	lock_entry_put(out->checkpoint, &entry);
@@ -428,10 +428,11 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 		return;
 	for (row = m->row; row < m->row + m->count; row++)
 		send(out, command_for(m, row, view, now), &row->request, &row->retry, now);
-	for (claim = m->claims; claim; claim = claim->next)
+	for (claim = m->claims; claim && !view->congested; claim = claim->next)
 		if (claim->state == PAXOS_LOCK_PENDING && !find_row(m, &claim->request))
 			send(out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
-	if (view->leads)
+	/* The leader's module may be detached, and a full journal could not be trimmed. */
+	if (m->slot >= m->newest.slot + (view->leads ? 1 : 2) * LOCK_CHECKPOINT_SLOTS)
 		write_checkpoint(m, now, out);
 }
 

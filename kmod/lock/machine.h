@@ -70,6 +70,7 @@ struct lock_machine {
 /* The node's opinion of its group.  It affects only liveness. */
 struct lock_view {
 	bool leads;			/* it writes checkpoints and challenges silent nodes */
+	bool congested;			/* many of its proposals are unanswered: start no ACQUIRE */
 	unsigned int up_count;
 	u16 up[PAXOS_NODES_MAX];	/* the members that it hears */
 };

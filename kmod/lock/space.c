@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Runs the state machine on a group.  Renewals take the path step(), barrier_done(), update(),
- * which waits for no memory and no process.  Whatever may wait runs on lock_slow_queue.
+ * which waits for no memory and no process.  Whatever may wait runs on other queues.
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
@@ -15,13 +15,14 @@
 #define TICK		(HZ / 10)
 #define IDLE_TICK	HZ
 #define BARRIER_RETRY_MS 100
+#define PROPOSALS_MAX	64	/* leaves room in the group's queue for barriers and refutations */
 #define DETACH_WAIT	(2 * HZ)
 /* The holder may be what writes back memory, so the group counts as storage. */
 #define GFP_LOCK	(GFP_NOIO | __GFP_MEMALLOC)
 
 static LIST_HEAD(spaces);
 static DEFINE_MUTEX(spaces_mutex);
-static struct workqueue_struct *step_queue;
+static struct workqueue_struct *step_queue, *chore_queue;
 
 static struct lock_holder *holder_of(struct lock_claim *claim)
 {
@@ -91,7 +92,6 @@ static void learn_stopped(void *ctx, int err)
 		pr_err("group %s: cannot read the log: error %d\n", space->name, err);
 	spin_lock(&space->lock);
 	lock_halt(&space->machine, PAXOS_LOCK_STOPPED);
-	space->ended = err == -ESHUTDOWN;
 	update(space);
 	lock_space_kick(space);
 	spin_unlock(&space->lock);
@@ -103,11 +103,14 @@ static const struct paxos_learner_ops learner_ops = {
 	.stopped = learn_stopped,
 };
 
-static void rewind_learner(struct lock_space *space)
+static void rewind_learner(struct work_struct *work)
 {
+	struct lock_space *space = container_of(work, struct lock_space, rewinder);
 	u64 next;
 	int err;
 
+	if (!READ_ONCE(space->rewind))
+		return;
 	paxos_learn_stop(&space->learner);
 	spin_lock(&space->lock);
 	space->rewind = false;
@@ -119,7 +122,10 @@ static void rewind_learner(struct lock_space *space)
 		learn_stopped(space, err);
 }
 
-/* The log contains its own snapshots, so a node that lags may skip to any peer's trim point. */
+/*
+ * The log contains its own snapshots, so a node that lags may skip to any peer's trim point.  This
+ * can wait for a peer or a disk until the group is deleted, so detaching does not wait for it.
+ */
 static void chores(struct work_struct *work)
 {
 	struct lock_space *space = container_of(work, struct lock_space, chores);
@@ -127,10 +133,8 @@ static void chores(struct work_struct *work)
 	bool halted;
 	u64 trim;
 
-	if (READ_ONCE(space->rewind))
-		rewind_learner(space);
 	if (paxos_group_status(space->group, &status))
-		return;
+		goto put;
 	spin_lock(&space->lock);
 	trim = lock_trim_point(&space->machine, status.durable);
 	halted = space->machine.halted;
@@ -139,10 +143,24 @@ static void chores(struct work_struct *work)
 		paxos_snapshot_installed(space->group, status.snapshot);
 	else if (trim >= status.first)
 		paxos_trim(space->group, trim);
+put:
+	lock_space_put(space);
+}
+
+static void start_chores(struct lock_space *space)
+{
+	kref_get(&space->refs);
+	if (!queue_work(chore_queue, &space->chores))
+		lock_space_put(space);
 }
 
 static void proposed(void *ctx, int err, u64 slot)
 {
+	struct lock_space *space = ctx;
+
+	if (atomic_dec_return(&space->proposals) == PROPOSALS_MAX / 2)
+		lock_space_kick(space);
+	lock_space_put(space);
 }
 
 /* The machine repeats a proposal that fails. */
@@ -155,7 +173,10 @@ static void propose(struct lock_space *space, const u8 *value, size_t length)
 		.owner = THIS_MODULE,
 	};
 
-	paxos_propose_async(space->group, &proposal, GFP_LOCK, proposed, NULL);
+	kref_get(&space->refs);
+	atomic_inc(&space->proposals);
+	if (paxos_propose_async(space->group, &proposal, GFP_LOCK, proposed, space))
+		proposed(space, -EIO, 0);
 }
 
 static void barrier_done(void *ctx, int err, u64 slot)
@@ -195,6 +216,8 @@ static void look(struct lock_space *space, struct paxos_status *status, struct l
 	int i, count = paxos_group_members(space->group, members);
 	u16 lowest = U16_MAX;
 
+	space->ended = count == -ESHUTDOWN;
+	view->congested = atomic_read(&space->proposals) >= PROPOSALS_MAX;
 	if (count < 0 || paxos_group_status(space->group, status)) {
 		*status = (struct paxos_status) { .state = PAXOS_STATE_STARTING, .first = U64_MAX };
 		return;
@@ -256,10 +279,10 @@ static void step(struct work_struct *work)
 	struct paxos_status status;
 	struct lock_view view = {};
 	unsigned int i;
-	bool barrier;
+	bool barrier, behind;
 	u64 now;
 
-	/* Otherwise the group stays until this step has ended: see teardown(). */
+	/* Otherwise teardown() waits for this step before it drops its reference. */
 	if (READ_ONCE(space->detached))
 		return;
 	look(space, &status, &view);
@@ -272,8 +295,9 @@ static void step(struct work_struct *work)
 	barrier = out->barrier && !space->barrier_began && now >= space->barrier_retry;
 	if (barrier)
 		space->barrier_began = now;
-	if (space->rewind || status.snapshot || lock_trim_point(m, status.durable) >= status.first)
-		queue_work(lock_slow_queue, &space->chores);
+	if (space->rewind)
+		queue_work(lock_slow_queue, &space->rewinder);
+	behind = status.snapshot || lock_trim_point(m, status.durable) >= status.first;
 	if (space->ended && close_space(space)) {
 		queue_work(lock_slow_queue, &space->end);
 	} else if (out->commands == LOCK_COMMANDS) {
@@ -290,6 +314,8 @@ static void step(struct work_struct *work)
 		propose(space, out->command[i], sizeof(out->command[i]));
 	if (out->checkpoint_length)
 		propose(space, out->checkpoint, out->checkpoint_length);
+	if (behind)
+		start_chores(space);
 }
 
 /* Attaching and detaching */
@@ -300,6 +326,7 @@ static void release(struct kref *refs)
 
 	cancel_delayed_work_sync(&space->step);
 	cancel_work_sync(&space->announce);
+	paxos_group_put(space->group);
 	kvfree(space);
 }
 
@@ -335,7 +362,7 @@ struct lock_space *lock_space_get(struct paxos_group *group)
 static void teardown(struct lock_space *space)
 {
 	cancel_delayed_work_sync(&space->step);
-	cancel_work_sync(&space->chores);
+	cancel_work_sync(&space->rewinder);
 	if (space->learning)
 		paxos_learn_stop(&space->learner);
 	mutex_lock(&spaces_mutex);
@@ -352,6 +379,7 @@ static void end(struct work_struct *work)
 	teardown(container_of(work, struct lock_space, end));
 }
 
+/* On success, the space takes over the reference to @group. */
 static int create(struct paxos_group *group, const char *name)
 {
 	struct paxos_status status;
@@ -378,6 +406,7 @@ static int create(struct paxos_group *group, const char *name)
 	space->health = PAXOS_LOCK_STALE;
 	INIT_DELAYED_WORK(&space->step, step);
 	INIT_WORK(&space->announce, announce);
+	INIT_WORK(&space->rewinder, rewind_learner);
 	INIT_WORK(&space->chores, chores);
 	INIT_WORK(&space->end, end);
 	init_waitqueue_head(&space->wait);
@@ -401,8 +430,9 @@ free:
 	return err;
 }
 
-int lock_space_attach(struct paxos_group *group, const char *name)
+int lock_space_attach(struct net *net, const char *name)
 {
+	struct paxos_group *group;
 	struct lock_space *space;
 	int err;
 
@@ -410,6 +440,9 @@ int lock_space_attach(struct paxos_group *group, const char *name)
 	err = wait_for_random_bytes();
 	if (err)
 		return err;
+	group = paxos_group_get(net, name);
+	if (!group)
+		return -ENOENT;
 	mutex_lock(&spaces_mutex);
 	space = find(group);
 	if (space)
@@ -417,6 +450,8 @@ int lock_space_attach(struct paxos_group *group, const char *name)
 	else
 		err = create(group, name);
 	mutex_unlock(&spaces_mutex);
+	if (space || err)
+		paxos_group_put(group);
 	return err;
 }
 
@@ -456,10 +491,17 @@ int lock_space_detach(struct paxos_group *group)
 int lock_space_init(void)
 {
 	step_queue = alloc_workqueue("paxos_lock", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
-	return step_queue ? 0 : -ENOMEM;
+	if (!step_queue)
+		return -ENOMEM;
+	chore_queue = alloc_workqueue("paxos_lock_trim", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	if (chore_queue)
+		return 0;
+	destroy_workqueue(step_queue);
+	return -ENOMEM;
 }
 
 void lock_space_exit(void)
 {
+	destroy_workqueue(chore_queue);
 	destroy_workqueue(step_queue);
 }

@@ -21,9 +21,12 @@ struct lock_space {
 	bool learning;
 	struct delayed_work step;
 	struct work_struct announce;
+	struct work_struct rewinder;
 	struct work_struct chores;
 	struct work_struct end;
 	struct lock_output output;	/* of @step */
+	bool ended;			/* of @step: the group no longer exists */
+	atomic_t proposals;		/* unanswered */
 	struct lock_fence_counters fences;
 	wait_queue_head_t wait;
 
@@ -35,13 +38,12 @@ struct lock_space {
 	u64 barrier_began;		/* of the one in flight, or 0 */
 	u64 barrier_retry;
 	bool rewind;			/* the learner must restart after the table's slot */
-	bool ended;			/* the group has */
 	bool detached;
 };
 
 int lock_space_init(void);
 void lock_space_exit(void);
-int lock_space_attach(struct paxos_group *group, const char *name);
+int lock_space_attach(struct net *net, const char *name);
 int lock_space_detach(struct paxos_group *group);
 struct lock_space *lock_space_get(struct paxos_group *group);
 void lock_space_put(struct lock_space *space);

@@ -117,8 +117,9 @@ bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, 
 		return false;
 	key->taken = true;
 	key->id = *id;
+	/* A member that would accept any process's proposals cannot join an exclusive group. */
 	if (file)
-		derive(key->secret, file, "seal....", cluster);
+		derive(key->secret, file, keys->exclusive ? "sealexcl" : "seal....", cluster);
 	look(keys);
 	return true;
 }

@@ -67,6 +67,7 @@ struct paxos_keys_view {
 /* Guarded by the engine's lock. */
 struct paxos_keys {
 	struct paxos_key key[PAXOS_KEYS_MAX];
+	bool exclusive;			/* set before keys are added */
 	u32 use;			/* index of the one that seals */
 	u64 counter;			/* of the newest datagram; never goes back */
 	u16 node;			/* ours */

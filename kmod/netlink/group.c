@@ -156,7 +156,7 @@ static int check_keys(struct paxos_group_request *request, struct genl_info *inf
 	if (request->key || request->insecure)
 		return 0;
 	/* What is said on this host nobody else hears. */
-	request->insecure = paxos_address_is_loopback(&request->listen);
+	request->insecure = paxos_address_is_loopback(&request->listen) && !request->exclusive;
 	if (request->insecure)
 		return 0;
 	NL_SET_ERR_MSG(info->extack,

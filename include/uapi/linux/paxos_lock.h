@@ -132,7 +132,7 @@ enum paxos_lock_health {
  * @challenges: challenges applied, of any node's requests
  * @evictions: evictions applied, of any node's requests
  * @renewal_gap_max_ms: the largest part of a lease that had passed before a renewal
- * @sweep_max_us: the longest time that killing a holder's threads has taken
+ * @sweep_max_us: the longest time that the timer has taken to kill holders, in any group
  * @reserved: 0
  */
 struct paxos_lock_counters {
