@@ -152,7 +152,8 @@ install: $(tool) install-library | build
 	install -d -m 0755 $(DESTDIR)$(bindir)
 	[ $(DESTDIR)$(bindir) -ef $(DESTDIR)$(sbindir) ] || \
 		ln -sfr $(DESTDIR)$(sbindir)/paxosctl $(DESTDIR)$(bindir)/paxosctl
-	install -D -m 0644 ../include/uapi/linux/paxos.h $(DESTDIR)$(includedir)/linux/paxos.h
+	install -D -m 0644 -t $(DESTDIR)$(includedir)/linux ../include/uapi/linux/paxos.h \
+		../include/uapi/linux/paxos_lock.h
 	for page in man/*; do \
 		install -D -m 0644 $$page $(DESTDIR)$(mandir)/man$${page##*.}/$${page#man/} || exit; \
 	done

@@ -70,7 +70,7 @@ STATUS = {
     "quorum": {"up": int, "need": int, "voters": int}, "chosen": int, "durable": int,
     "delivered": int, "first": int, "damaged": int, "pending": int, "crypto": ("none", "xchacha20-poly1305"),
     "key": KEY, "other_key": (KEY, None),
-    "gid": (int, None), "gid_snapshots": bool, "retain": (int, None),
+    "gid": (int, None), "gid_snapshots": bool, "locks": bool, "retain": (int, None),
     "disk": {"device": str, "size": int, "used": int, "room": ("ok", "full", "low", None),
              "error": (str, None)},
     "snapshot_needed": (int, None), "strays": [STRAY],
@@ -122,7 +122,7 @@ UP = {"group": "kv", "node": int, "cluster": CLUSTER, "peers": [int], "left_out"
 CHECKED = {"file": str, "group": "kv", "device": str, "cluster": (UUID, None), "listen": (ADDRESS, None),
            "node": (int, None), "mode": ("multi", "basic"), "learn": ("leader", "broadcast"),
            "role": ("voter", "learner", None), "heartbeat_ms": int, "election_ms": int,
-           "gid": (int, None), "gid_snapshots": bool, "retain": (int, None),
+           "gid": (int, None), "gid_snapshots": bool, "locks": bool, "retain": (int, None),
            "key_file": (str, None), "next_key_file": (str, None), "priority": int,
            "peers": [{"id": int, "address": ADDRESS, "host?": str, "priority?": int}]}
 RELOADED = {"group": "kv", "added": [int], "changed": [int], "deleted": [int], "settings": [str]}
@@ -158,9 +158,13 @@ RECORD = {"batch": (int, None), "offset": int, "record": RECORDS, "node?": int, 
           "length?": int, "faulty?": bool}
 SANDBOX = {"groups": [re.compile("sandbox[12]")], "cluster": UUID,
            "directory": "/var/lib/paxos/sandbox", "gid": 65534}
+REQUEST = {"node": 1, "token": int, "term_ms": int, "challenged": False}
+LOCKS = {"group": "kv", "node": 1, "cluster": CLUSTER, "slot": int, "health": "current",
+         "stale": False, "locks": [{"name": "held", "holder": REQUEST, "waiters": [REQUEST]}]}
 
 FILE = "/var/lib/paxos/kv.img"
 ADD = "group add kv --listen 10.1.0.1:7400 --device /dev/vda"
+LOCK_ADD = f"{ADD} --key-file /tmp/kv.key --locks"
 
 # Files that cases name, and the network; the module is not loaded before these ran.
 PREPARE = """
@@ -184,6 +188,7 @@ printf '\\377\\376' >/tmp/binary
 echo AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8= >/tmp/kv.key
 cp /tmp/kv.key /tmp/read.key
 chmod 600 /tmp/kv.key
+mkfifo /tmp/fifo
 """
 
 STORY = [
@@ -473,6 +478,41 @@ STORY = [
     "spoil 1 8300 2000",
     (1, "inspect /dev/vda", 4, INSPECTED),
 
+    # A lock group of one node.
+    (1, "config new /dev/vda 10.1.0.1:7400 --locks", 0, Text(r"(?s).*\nlocks = yes\n.*")),
+    f"paxosctl format /dev/vda --cluster {CLUSTER} --node 1 --voters 1 --size 16M --force",
+    (1, f"{LOCK_ADD} --retain 5", 1, "--retain cannot be combined with --locks"),
+    (1, LOCK_ADD, 6, "needs the paxos_lock kernel module"),
+    "insmod /paxos_lock.ko",
+    (3, "locks kv", 2, "not a lock group"),
+    (1, LOCK_ADD, 0, {"group": "kv", "node": 1, "cluster": CLUSTER}),
+    (1, "wait kv ready", 0, REACHED),
+    (1, "propose kv x", 2, "reserved for a kernel module"),
+    (1, "lock kv a -c true", 2, "need cgroup v2"),
+    "mount -t cgroup2 none /sys/fs/cgroup",
+    (1, r"""lock kv a -c 'echo "[$PAXOS_LOCK_TOKEN, \"$PAXOS_CLUSTER\"]"'""", 0, [(int, CLUSTER)]),
+    (1, "lock kv a --no-fork --exclusive --nonblock --lease 5.5 --margin .5 --reset -- echo -j",
+     0, Text("-j\n")),
+    (1, "lock kv a --address 10.1.0.99 --min-hold 0.1 --command 'ip -o -4 addr; exit 9'", 9,
+     Text(r"(?s).* paxoslock0 +inet 10\.1\.0\.99/32 .*")),
+    (1, "lock kv a --address 10.1.0.1 -c true", 2, "already assigned to eth0"),
+    (1, "lock kv a --lease 4.9 -c true", 2, "the minimum is 5 s"),
+    (1, "lock kv 'a b' -c true", 1, "invalid lock name"),
+    (1, "lock -j kv a -- /tmp/missing", 127, "cannot run /tmp/missing"),
+    "for i in 1 2; do px 1 lock kv held -c 'read -r line </tmp/fifo' >/dev/null 2>&1 & done; "
+    "timeout 60 sh -c 'until nsenter --net=/run/netns/n1 paxosctl locks kv | grep -q waiting; "
+    "do sleep 0.2; done'",
+    (1, "locks kv", 0, LOCKS),
+    (1, "locks kv --watch | head -n 3", 0,
+     Text(r"NAME +NODE +TOKEN +STATE\nheld +1 +\d+ +held\nheld +1 +\d+ +waiting\n")),
+    (1, "locks kv other", 0, Text(r"lock other is not held\n")),
+    (1, "lock kv held -n -c 'echo started'", 1, Text("")),
+    (1, "lock kv held --wait 0.1 --conflict-exit-code 75 --verbose -c true", 75,
+     "held by another command"),
+    (1, "down kv", 2, "hold or wait for its locks"),
+    "{ echo; echo; sleep 60; } >/tmp/fifo 2>&1 &",
+    (1, "down kv -t 60", 0, {"group": "kv"}),
+
     # A file as the device, and the sandbox.  On tmpfs they would warn.
     "mkfs.ext4 -q -F /dev/vde && mkdir -p /var/lib/paxos && mount /dev/vde /var/lib/paxos",
     (1, f"format {FILE} --cluster {CLUSTER} --node 1 --voters 1 --size 16M", 0,
@@ -496,6 +536,11 @@ STORY = [
     (1, "sandbox start 2", 0, Text(r"group sandbox2: already started\n")),
     (1, "sandbox down", 0, {"stopped": [re.compile("sandbox[12]")], "removed": True}),
     (1, "sandbox down", 0, Text(r"there is no sandbox\n")),
+    (1, "sandbox up 2 --locks --gid nogroup --size 16M", 0, {**SANDBOX, "created": True}),
+    (1, "status sandbox1", 0, Text(r"(?s)group sandbox1 [^\n]* locks yes\n.*")),
+    "px 1 sandbox stop 2",
+    (1, "lock sandbox1 a -n -t 0.3 -c true", 4, "has no quorum"),
+    "px 1 sandbox down && rmmod paxos_lock",
 
     # For the administrator.
     (1, "genkey", 0, {"key": re.compile("[A-Za-z0-9+/]{43}=")}),

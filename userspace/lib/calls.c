@@ -69,6 +69,8 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 		NLA_PUT_U32(message, PAXOS_A_GID, add->gid);
 	if (add->gid_snapshots)
 		NLA_PUT_FLAG(message, PAXOS_A_GID_SNAPSHOTS);
+	if (add->locks)
+		NLA_PUT_FLAG(message, PAXOS_A_EXCLUSIVE);
 	if (add->retain)
 		NLA_PUT_U64(message, PAXOS_A_RETAIN, add->retain);
 	if (add->priority)
@@ -77,6 +79,17 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 	return ipc_call(ipc, message, 1, take_group, group, IPC_FAMILY_TIMEOUT_MS);
 
 nla_put_failure:
+	nlmsg_free(message);
+	return -ENOMEM;
+}
+
+/* The request is incomplete, so it adds nothing. */
+int ipc_probe_locks(struct ipc *ipc)
+{
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_ADD, "", 0);
+
+	if (message && !nla_put_flag(message, PAXOS_A_EXCLUSIVE))
+		return ipc_call(ipc, message, 1, NULL, NULL, IPC_FAMILY_TIMEOUT_MS);
 	nlmsg_free(message);
 	return -ENOMEM;
 }

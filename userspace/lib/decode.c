@@ -284,6 +284,7 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->shared = attr[PAXOS_STATUS_A_GID];
 	status->gid = ipc_u32(attr[PAXOS_STATUS_A_GID]);
 	status->gid_snapshots = attr[PAXOS_STATUS_A_GID_SNAPSHOTS];
+	status->locks = attr[PAXOS_STATUS_A_EXCLUSIVE];
 	status->pending = ipc_u32(attr[PAXOS_STATUS_A_PENDING]);
 	status->retain = ipc_u64(attr[PAXOS_STATUS_A_RETAIN]);
 	ipc_address(attr[PAXOS_STATUS_A_LISTEN], &status->listen);

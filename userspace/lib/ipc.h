@@ -55,6 +55,7 @@ struct ipc_group_add {
 	bool shared;		/* with the members of group id @gid */
 	uint32_t gid;
 	bool gid_snapshots;	/* they may trim, too, and install snapshots */
+	bool locks;		/* reserve the log for paxos_lock */
 	uint64_t retain;	/* slots to keep; 0: the log is not trimmed by itself */
 	uint8_t priority;
 	uint8_t cluster[16];	/* whose @device has to be, as a file says; or zeroes */
@@ -184,6 +185,7 @@ struct ipc_status {
 	bool shared;		/* with the members of group id @gid */
 	uint32_t gid;
 	bool gid_snapshots;	/* they may trim, too, and install snapshots */
+	bool locks;		/* the log is reserved for paxos_lock */
 	uint32_t pending;	/* requests without an answer */
 	uint64_t retain;	/* slots that the log keeps when it trims itself; 0: it does not */
 	union address listen;
@@ -206,6 +208,8 @@ struct ipc_status {
 };
 
 int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_group *group);
+/* -EOPNOTSUPP if the module is too old for lock groups; otherwise another error. */
+int ipc_probe_locks(struct ipc *ipc);
 /* Returns when the device is free again; -ETIMEDOUT if that takes longer. */
 int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms);
 /* Changes both settings or neither.  @retain 0 disables automatic trimming. */

@@ -20,6 +20,8 @@ extern const struct option trim_options[];
 extern const struct option up_options[];
 extern const struct option bench_options[];
 extern const struct option sandbox_up_options[];
+extern const struct option lock_options[];
+extern const struct option locks_options[];
 
 int format_run(const struct args *args);
 int inspect_run(const struct args *args);
@@ -60,6 +62,8 @@ int claim_set_run(const struct args *args);
 int claim_del_run(const struct args *args);
 int claim_list_run(const struct args *args);
 int upgrade_finalize_run(const struct args *args);
+int lock_run(const struct args *args);
+int locks_run(const struct args *args);
 int wait_run(const struct args *args);
 int monitor_run(const struct args *args);
 int stats_run(const struct args *args);

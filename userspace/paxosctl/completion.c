@@ -97,18 +97,22 @@ static void what_may_stand(const char *text, size_t length, char maybe[MAYBE_MAX
 
 /* The value of @option, as @usage has it. */
 static void print_value(const struct shell *shell, const struct command *command,
-			const char *option)
+			const struct option *option)
 {
 	char key[KEY_MAX], maybe[MAYBE_MAX] = "", dashed[KEY_MAX];
 	const char *at;
 
-	snprintf(dashed, sizeof(dashed), "--%s ", option);
+	snprintf(dashed, sizeof(dashed), "--%s ", option->name);
 	at = strstr(command->usage, dashed);
 	if (at) {
 		at += strlen(dashed);
 		what_may_stand(at, strcspn(at, " []()"), maybe);
 	}
-	snprintf(key, sizeof(key), "%s --%s", command->name, option);
+	snprintf(key, sizeof(key), "%s --%s", command->name, option->name);
+	printf(shell->entry, key, maybe);
+	if (option->val >= OPTION_FIRST)
+		return;
+	snprintf(key, sizeof(key), "%s -%c", command->name, option->val);
 	printf(shell->entry, key, maybe);
 }
 
@@ -140,9 +144,12 @@ static void print_options(const struct shell *shell, const struct command *comma
 	size_t end = 0;
 
 	for (const struct option *own = command->options; own && own->name; own++) {
+		/* An alias follows its option, and is not offered. */
+		if (own > command->options && own->val == own[-1].val)
+			continue;
 		end += snprintf(options + end, sizeof(options) - end, "--%s ", own->name);
 		if (own->has_arg)
-			print_value(shell, command, own->name);
+			print_value(shell, command, own);
 	}
 	for (const struct option *option = global_options; option->name; option++)
 		end += snprintf(options + end, sizeof(options) - end, "%s--%s",

@@ -27,7 +27,7 @@ static const struct command commands[] = {
 	  "GROUP --device DEV --listen ADDR:PORT --key-file FILE|--insecure "
 	  "[--next-key-file FILE] [--mode multi|basic] "
 	  "[--learn leader|broadcast] [--role voter|learner] [--heartbeat MS] [--election MS] "
-	  "[--node ID] [--gid GID] [--gid-snapshots] [--retain SLOTS] [--priority N]",
+	  "[--node ID] [--gid GID] [--gid-snapshots] [--retain SLOTS] [--priority N] [--locks]",
 	  "create a group in this network namespace and start it", true },
 	{ "group del", group_del_run, NULL, "GROUP", "stop and remove a group", true },
 	{ "group list", group_list_run, NULL, "", "list the groups in this namespace", false },
@@ -41,13 +41,13 @@ static const struct command commands[] = {
 	  "start a group from /etc/paxos/GROUP.conf, or reload that file", true },
 	{ "down", group_del_run, NULL, "GROUP", "stop and remove a group", true },
 	{ "sandbox up", sandbox_up_run, sandbox_up_options,
-	  "[NODES] [--gid GID] [--size BYTES[K|M|G]]",
+	  "[NODES] [--gid GID] [--size BYTES[K|M|G]] [--locks]",
 	  "start or resume a trial cluster on this host, backed by files", true },
 	{ "sandbox stop", sandbox_stop_run, NULL, "ID", "stop one node of the sandbox", true },
 	{ "sandbox start", sandbox_start_run, NULL, "ID", "restart one node of the sandbox", true },
 	{ "sandbox down", sandbox_down_run, NULL, "", "remove the sandbox and all its data", true },
 	{ "config new", config_new_run, config_new_options,
-	  "DEVICE ADDR:PORT... [--key-file FILE]",
+	  "DEVICE ADDR:PORT... [--key-file FILE] [--locks]",
 	  "print a configuration file for a new group, to be used on all its hosts", false },
 	{ "config check", config_check_run, NULL, "GROUP|FILE",
 	  "validate a configuration file", false },
@@ -65,6 +65,13 @@ static const struct command commands[] = {
 	{ "leader transfer", leader_transfer_run, NULL, "GROUP NODE",
 	  "transfer leadership to another voter", true },
 	{ "barrier", barrier_run, NULL, "GROUP", "print a slot for a linearizable read", false },
+	{ "lock", lock_run, lock_options,
+	  "GROUP NAME [-n|--nonblock] [-w|--wait SECONDS] [-E|--conflict-exit-code CODE] "
+	  "[-F|--no-fork] [-x|--exclusive] [--verbose] [--lease SECONDS] [--margin SECONDS] "
+	  "[--reset] [--min-hold SECONDS] [--address IP] (-c|--command STRING | -- COMMAND...)",
+	  "run a command under a cluster-wide lock, on at most one host at a time", false },
+	{ "locks", locks_run, locks_options, "GROUP [NAME] [--watch]",
+	  "list the holders and waiters of a lock group", false },
 	{ "member list", member_list_run, NULL, "GROUP", "list the members of a group", false },
 	{ "member add", member_add_run, NULL, "GROUP ID ADDR:PORT",
 	  "add a node formatted with --join as a learner", true },
@@ -362,6 +369,9 @@ static int parse_command(struct args *args, int argc, char **argv)
 	code = match_command(args, argc, argv, &next);
 	if (code || !args->command)
 		return code;
+	for (int i = argc - 1; i > next; i--)
+		if (!strcmp(argv[i], "--"))
+			args->literal = argc - 1 - i;
 	code = args_parse(args, argc - next, argv + next, false, &words);
 	args->word = argv + next + words;
 	args->count = argc - next - words;
@@ -370,7 +380,7 @@ static int parse_command(struct args *args, int argc, char **argv)
 
 int command_line(int argc, char **argv, bool in_batch)
 {
-	struct args args = { 0 };
+	struct args args = { .in_batch = in_batch };
 	int code = parse_command(&args, argc, argv);
 
 	if (code)

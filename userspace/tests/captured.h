@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#define PRINTED_MAX 16384
+#define PRINTED_MAX 32768
 
 /* What was printed between capture() and release(), on both outputs. */
 static char printed[PRINTED_MAX];

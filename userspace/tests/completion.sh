@@ -90,7 +90,7 @@ ok "first words" in_all "$(first_words)" paxosctl ''
 ok "first words, begun" in_all "$(first_words | tr ' ' '\n' | grep '^p' | xargs)" paxosctl p
 ok "second words of each first word" second_words_are_proposed
 ok "options of each command" options_are_proposed
-ok "options, begun" in_all "--learn --listen" paxosctl group add kv --l
+ok "options, begun" in_all "--learn --listen --locks" paxosctl group add kv --l
 ok "what an option may be" in_all "basic multi" paxosctl group add kv --mode ''
 ok "the same, begun" in_all "basic" paxosctl group add kv --mode b
 ok "nothing, where a number is wanted" in_all "" paxosctl group add kv --heartbeat ''
@@ -104,5 +104,6 @@ ok "an option with its value in one word: bash" \
 ok "an option with its value in one word: zsh" proposes zsh "basic" paxosctl group add kv --mode=b
 ok "an option with its value in one word: fish" \
 	proposes fish "--mode=basic" paxosctl group add kv --mode=b
+ok "a short option's value is not counted as a word" in_all "" paxosctl lock -w ''
 ok "shells" in_all "bash fish zsh" paxosctl completion ''
 finish

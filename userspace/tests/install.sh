@@ -34,6 +34,7 @@ wanted() { # prefix
 		.$1/share/paxos/paxos.yaml
 		.$1/bin/paxosctl
 		.$1/include/linux/paxos.h
+		.$1/include/linux/paxos_lock.h
 		.$1/lib/systemd/system/paxos@.service
 		.$1/sbin/paxosctl
 		.$1/share/bash-completion/completions/paxosctl

@@ -15,6 +15,7 @@
 #include "commands.h"
 #include "line.h"
 #include "cli/output.h"
+#include "lock/table.h"
 #include "tap.h"
 
 #define NOON_NS 1796040000123456789ull	/* 2026-11-30 12:00:00.123456789 UTC */
@@ -29,7 +30,7 @@ struct step {
 static const struct step *script;
 static struct ipc_stats groups[2];
 static unsigned int resets;
-static bool missing, status_gone;
+static bool missing, status_gone, locks_detached;
 
 struct ipc *ipc_get(int *code)
 {
@@ -65,7 +66,18 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 			  { .node = 3, .voter = true, .health = PAXOS_HEALTH_UNREACHABLE } },
 	};
 	snprintf(status->group, sizeof(status->group), "%s", group);
+	status->locks = !strcmp(group, "b");
 	return 0;
+}
+
+int lock_table_peek(const char *group, struct lock_table *table)
+{
+	(void)group;
+	*table = (struct lock_table) {
+		.head = { .count = 3, .counters = { 1, 2, 3, 4, 5, 1500, 250, { 0 } } },
+		.entry = { { .flags = PAXOS_LOCK_FIRST | PAXOS_LOCK_CHALLENGED } },
+	};
+	return locks_detached ? -ENXIO : 0;
 }
 
 int ipc_events_join(struct ipc *ipc)
@@ -365,6 +377,38 @@ static void test_stats(void)
 	status_gone = false;
 }
 
+static bool has_lock_sample(const char *name, const char *end)
+{
+	char sample[128];
+
+	snprintf(sample, sizeof(sample), "\npaxos_lock_%s{group=\"b\",node=\"1\"%s\n", name, end);
+	return strstr(printed, sample);
+}
+
+static void test_lock_metrics(void)
+{
+	run(&stats, "b --prometheus");
+	tap_ok(has_lock_sample("holders", "} 1") && has_lock_sample("waiters", "} 2") &&
+	       has_lock_sample("challenged", "} 1"), "lock requests are counted");
+	tap_ok(has_lock_sample("grants_total", "} 1") && has_lock_sample("fenced_total", "} 2") &&
+	       has_lock_sample("overdue_total", "} 3") &&
+	       has_lock_sample("challenges_total", "} 4") &&
+	       has_lock_sample("evictions_total", "} 5"), "each lock counter has its own metric");
+	tap_ok(has_lock_sample("renewal_gap_max_seconds", "} 1.5") &&
+	       has_lock_sample("sweep_max_seconds", "} 0.00025"), "lock times are in seconds");
+	tap_ok(has_lock_sample("health", ",health=\"current\"} 1"), "the lock table's health");
+	locks_detached = true;
+	run(&stats, "b --prometheus");
+	tap_ok(has_lock_sample("health", ",health=\"detached\"} 1") &&
+	       has_lock_sample("health", ",health=\"current\"} 0") &&
+	       !strstr(printed, "\npaxos_lock_holders") &&
+	       strstr(printed, "code=\"locks-detached\""), "a detached group reports only that");
+	locks_detached = false;
+	run(&stats, "kv --prometheus");
+	tap_ok(strstr(printed, "TYPE paxos_lock_health") && !strstr(printed, "\npaxos_lock_"),
+	       "other groups have no lock samples");
+}
+
 int main(int argc, char **argv)
 {
 	setenv("TZ", "UTC", 1);
@@ -378,5 +422,6 @@ int main(int argc, char **argv)
 	test_reader_gone();
 	test_time_is_over();
 	test_stats();
+	test_lock_metrics();
 	return tap_done();
 }

@@ -103,6 +103,20 @@ static void merge_options(struct option *merged, const struct option *own)
 	memset(&merged[count], 0, sizeof(merged[count]));
 }
 
+/* The getopt string for @options: an option whose id is a letter has that as its short form. */
+static void list_letters(char *letters, const struct option *options, bool leading)
+{
+	letters = stpcpy(letters, leading ? "+:" : ":");
+	for (; options->name; options++) {
+		if (options->val >= OPTION_COLOR)
+			continue;
+		*letters++ = options->val;
+		if (options->has_arg)
+			*letters++ = ':';
+	}
+	*letters = '\0';
+}
+
 /* Of @known, without the dashes; NULL: none is near. */
 static const char *nearest_option(const char *word, const struct option *known)
 {
@@ -145,14 +159,14 @@ int args_parse(struct args *args, int argc, char **argv, bool leading, int *next
 {
 	struct option merged[MERGED_MAX];
 	const char *wrong = NULL;
-	char problem[128];
+	char problem[128], letters[2 * MERGED_MAX + 3];
 	int id;
 
 	merge_options(merged, args->command ? args->command->options : NULL);
+	list_letters(letters, merged, leading);
 	opterr = 0;
 	optind = 0;
-	while ((id = getopt_long(argc, argv, leading ? "+:jpbt:fB:hV" : ":jpbt:fB:hV", merged,
-				 NULL)) != -1) {
+	while ((id = getopt_long(argc, argv, letters, merged, NULL)) != -1) {
 		if (global_option(args, id, optarg, &wrong))
 			continue;
 		if (id == '?' || id == ':') {

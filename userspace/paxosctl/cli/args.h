@@ -9,7 +9,7 @@
 #include "../../lib/number.h"
 
 #define ARGS_OPTIONS_MAX 32
-#define OPTION_FIRST 512	/* ids of the commands' own options start here */
+#define OPTION_FIRST 512	/* ids of the commands' own options start here, or are a letter */
 
 struct args;
 
@@ -30,12 +30,14 @@ struct args {
 	const struct command *command;
 	int count;			/* words that are not options */
 	char **word;
+	int literal;			/* how many of them follow "--" */
 	unsigned int options;		/* the command's own options, in order */
 	struct {
 		int id;
 		const char *value;
 	} option[ARGS_OPTIONS_MAX];
 	const char *batch;		/* --batch FILE */
+	bool in_batch;
 	bool help;
 	bool version;
 };

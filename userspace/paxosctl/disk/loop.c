@@ -10,14 +10,13 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <linux/loop.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/sysmacros.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
+#include "../cli/modprobe.h"
 #include "../cli/output.h"
 #include "loop.h"
 #include "paxos/disk.h"
@@ -138,13 +137,8 @@ static int configure(int number, const char *path, int file)
 /* Without udev's static nodes, nothing loads the driver on demand. */
 static int open_control(void)
 {
-	char *const modprobe[] = { "/sbin/modprobe", "-q", "loop", NULL };
-	char *const empty[] = { NULL };
-	pid_t child;
-
-	if (access(LOOP_CONTROL, F_OK) &&
-	    !posix_spawn(&child, modprobe[0], NULL, NULL, modprobe, empty))
-		waitpid(child, NULL, 0);
+	if (access(LOOP_CONTROL, F_OK))
+		modprobe("loop");
 	return open(LOOP_CONTROL, O_RDWR | O_CLOEXEC);
 }
 

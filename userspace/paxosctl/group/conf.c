@@ -574,9 +574,20 @@ static int check_peer(const struct conf *conf, const struct conf_peer *peer)
 	return EXIT_DONE;
 }
 
+static int check_locks(const struct conf *conf)
+{
+	enum setting other = setting_against_locks(&conf->add);
+
+	if (other == SETTINGS)
+		return EXIT_DONE;
+	return conf_fail(conf, EXIT_USAGE, conf->line[other],
+			 "%s cannot be combined with locks (line %u): a lock group trims its own log",
+			 setting_names[other], conf->line[SETTING_LOCKS]);
+}
+
 int conf_check(const struct conf *conf)
 {
-	int code = check_missing(conf);
+	int code = check_missing(conf) ?: check_locks(conf);
 
 	if (!code)
 		code = check_keys(conf);

@@ -47,7 +47,7 @@ static json_t *conf_json(const struct conf *conf)
 	char text[ADDRESS_TEXT_MAX], cluster[UUID_TEXT_MAX];
 
 	return json_pack("{s:o,s:s,s:o,s:o,s:o,s:o,s:s,s:s,s:o,s:i,s:i,s:o,s:b,s:o,s:o,s:o,s:o,"
-			 "s:i}",
+			 "s:i,s:b}",
 			 "file", json_text(conf->path),
 			 "group", conf->group, "device", json_text(conf->device),
 			 "cluster", conf->line[SETTING_CLUSTER] ?
@@ -65,7 +65,8 @@ static json_t *conf_json(const struct conf *conf)
 			 "key_file", add->key_file ? json_text(add->key_file) : json_null(),
 			 "next_key_file",
 			 add->next_key_file ? json_text(add->next_key_file) : json_null(),
-			 "peers", peers_json(conf), "priority", add->priority);
+			 "peers", peers_json(conf), "priority", add->priority,
+			 "locks", add->locks);
 }
 
 static void print_node(const struct conf *conf)
@@ -101,6 +102,8 @@ static void print_conf(const struct conf *conf)
 	if (add->shared)
 		printf("  gid        %" PRIu32 "%s\n", add->gid,
 		       add->gid_snapshots ? ", with gid-snapshots" : "");
+	if (add->locks)
+		puts("  locks      yes");
 	if (add->retain)
 		printf("  retain     %" PRIu64 " slots\n", add->retain);
 	if (conf->line[SETTING_PRIORITY])
@@ -161,23 +164,39 @@ int config_check_run(const struct args *args)
  * all its hosts.  It goes through the same hands as one that was typed.
  */
 
+enum {
+	OPTION_KEY_FILE = OPTION_FIRST,
+	OPTION_LOCKS,
+};
+
 const struct option config_new_options[] = {
-	{ "key-file", required_argument, NULL, OPTION_FIRST },
+	{ "key-file", required_argument, NULL, OPTION_KEY_FILE },
+	{ "locks", no_argument, NULL, OPTION_LOCKS },
 	{ 0 },
 };
 
 static char *write_conf(const struct args *args)
 {
 	char cluster[UUID_TEXT_MAX], *text = NULL;
+	const char *key_file = NULL;
 	uint8_t drawn[16];
+	bool locks = false;
 	size_t size;
 	FILE *file = must(open_memstream(&text, &size));
 
 	uuid_generate_random(drawn);
 	fprintf(file, "[group]\ndevice = %s\ncluster = %s\n", args->word[0],
 		text_uuid(drawn, cluster));
-	if (args->options)
-		fprintf(file, "key_file = %s\n", args->option[0].value);
+	for (unsigned int i = 0; i < args->options; i++) {
+		if (args->option[i].id == OPTION_LOCKS)
+			locks = true;
+		else if (!key_file)
+			key_file = args->option[i].value;
+	}
+	if (locks)
+		fputs("locks = yes\n", file);
+	if (key_file)
+		fprintf(file, "key_file = %s\n", key_file);
 	else
 		fputs("insecure = yes\t; datagrams are neither encrypted nor authenticated\n",
 		      file);

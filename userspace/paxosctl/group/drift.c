@@ -91,6 +91,7 @@ static void compare_fixed(struct drift *drift)
 	if (add->shared)
 		compare(drift, SETTING_GID_SNAPSHOTS, add->gid_snapshots ? "yes" : "no",
 			status->gid_snapshots ? "yes" : "no");
+	compare(drift, SETTING_LOCKS, add->locks ? "yes" : "no", status->locks ? "yes" : "no");
 }
 
 /* A peer whose name does not resolve keeps its current address. */

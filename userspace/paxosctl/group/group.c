@@ -12,6 +12,7 @@
 #include "../commands.h"
 #include "../disk/backing.h"
 #include "../disk/device.h"
+#include "../lock/attach.h"
 #include "drift.h"
 #include "groups.h"
 #include "keyfile.h"
@@ -38,6 +39,7 @@ const struct option group_add_options[] = {
 	{ "key-file", required_argument, NULL, OPTION_FIRST + SETTING_KEY_FILE },
 	{ "next-key-file", required_argument, NULL, OPTION_FIRST + SETTING_NEXT_KEY_FILE },
 	{ "priority", required_argument, NULL, OPTION_FIRST + SETTING_PRIORITY },
+	{ "locks", no_argument, NULL, OPTION_FIRST + SETTING_LOCKS },
 	{ 0 },
 };
 
@@ -56,6 +58,12 @@ static int take_option(const struct args *args, int id, const char *value,
 
 static int check_complete(const struct args *args, const struct ipc_group_add *add)
 {
+	enum setting other = setting_against_locks(add);
+
+	if (other != SETTINGS)
+		return args_fail(args,
+				 "--%s cannot be combined with --locks: a lock group trims its own log",
+				 setting_names[other]);
 	if (!add->device)
 		return args_fail(args, "--device is missing");
 	if (!add->listen.family)
@@ -76,6 +84,13 @@ void group_wipe_keys(struct ipc_group_add *add)
 	explicit_bzero(add->next_key, sizeof(add->next_key));
 }
 
+static int too_old(enum setting setting)
+{
+	return fail(EXIT_REFUSED,
+		    "the loaded module is too old to support %s: stop all groups and run modprobe -r paxos so that the upgraded module is loaded, or remove the setting",
+		    setting_names[setting]);
+}
+
 /*
  * These settings arrived together with the key commands.  A module that has those commands
  * refuses the empty group name; an older one refuses the command itself.
@@ -86,15 +101,15 @@ int group_check_module(struct ipc *ipc, const struct ipc_group_add *add)
 			       add->gid_snapshots ? SETTING_GID_SNAPSHOTS :
 			       add->priority ? SETTING_PRIORITY : SETTINGS;
 
-	if (setting == SETTINGS ||
-	    ipc_key_change(ipc, PAXOS_CMD_KEY_USE, "", 0, false) != -EOPNOTSUPP)
+	if (setting != SETTINGS &&
+	    ipc_key_change(ipc, PAXOS_CMD_KEY_USE, "", 0, false) == -EOPNOTSUPP)
+		return too_old(setting);
+	if (!add->locks)
 		return EXIT_DONE;
-	return fail(EXIT_REFUSED,
-		    "the loaded module is too old to support %s: stop all groups and run modprobe -r paxos so that the upgraded module is loaded, or remove the setting",
-		    setting_names[setting]);
+	return ipc_probe_locks(ipc) == -EOPNOTSUPP ? too_old(SETTING_LOCKS) : lock_load_module();
 }
 
-int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
+static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
 {
 	char problem[IPC_PROBLEM_MAX];
 	int error, code = device_open_block(add->device, &add->device_fd);
@@ -112,15 +127,40 @@ int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *gr
 	return ipc_fail(ipc, error);
 }
 
+int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
+{
+	int code = add->locks ? group_check_module(ipc, add) : EXIT_DONE;
+
+	if (!code)
+		code = add_group(ipc, add, group);
+	if (code)
+		return code;
+	code = group_attach(add);
+	if (code)
+		group_stop(ipc, add->name);
+	return code;
+}
+
+int group_attach(const struct ipc_group_add *add)
+{
+	return add->locks ? lock_attach(add->name) : EXIT_DONE;
+}
+
 int group_stop(struct ipc *ipc, const char *name)
 {
 	struct ipc_status status;
-	bool known = !ipc_status(ipc, name, &status);
-	int error = ipc_group_del(ipc, name,
-				  settings.timeout_ms ? settings.timeout_ms : DEL_TIMEOUT_MS);
+	bool known = !ipc_status(ipc, name, &status), attached = false;
+	int error, code = known && status.locks ? lock_detach(name, &attached) : EXIT_DONE;
 
-	if (error)
-		return ipc_fail(ipc, error);
+	if (code)
+		return code;
+	error = ipc_group_del(ipc, name, settings.timeout_ms ?: DEL_TIMEOUT_MS);
+	if (error) {
+		code = ipc_fail(ipc, error);
+		if (attached && !ipc_status(ipc, name, &status))
+			lock_attach(name);
+		return code;
+	}
 	/* The caller may go on to unmount the file system. */
 	if (known)
 		backing_await_release(status.device);
@@ -139,7 +179,7 @@ static int start_or_verify(struct ipc *ipc, struct ipc_group_add *add, struct ip
 	group->node = status.node;
 	memcpy(group->cluster, status.cluster, sizeof(group->cluster));
 	conf = (struct conf) { .path = "group add", .add = *add };
-	code = drift_verify(ipc, &conf);
+	code = drift_verify(ipc, &conf) ?: group_attach(add);
 	group_wipe_keys(&conf.add);
 	return code;
 }

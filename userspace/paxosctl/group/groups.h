@@ -12,7 +12,9 @@ void group_wipe_keys(struct ipc_group_add *add);
  * it.  The keys must have been read.  Returns an exit status; the error has been printed.
  */
 int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group);
-/* Fails if the loaded module is too old for a setting of @add. */
+/* Attaches a running lock group to paxos_lock, if it is not yet.  Ignores other groups. */
+int group_attach(const struct ipc_group_add *add);
+/* Fails if the loaded module is too old for a setting of @add, or paxos_lock cannot be loaded. */
 int group_check_module(struct ipc *ipc, const struct ipc_group_add *add);
 /* Stop and remove it, within --timeout.  The same. */
 int group_stop(struct ipc *ipc, const char *name);

@@ -267,7 +267,9 @@ static int initialize(struct init *init)
 		code = format(init);
 	if (code)
 		return code;
-	return up->running ? drift_verify(up->ipc, conf) : up_start(up);
+	if (!up->running)
+		return up_start(up);
+	return drift_verify(up->ipc, conf) ?: group_attach(&conf->add);
 }
 
 int init_node(const char *file, uint64_t size)

@@ -11,6 +11,7 @@
 
 #include "../cli/output.h"
 #include "drift.h"
+#include "groups.h"
 #include "keys.h"
 #include "reload.h"
 
@@ -155,7 +156,7 @@ int reload(struct ipc *ipc, const struct conf *conf)
 	if (!code)
 		code = drift_refuse(&drift, is_blocked, "nothing was changed");
 	if (!code)
-		code = apply_all(&drift);
+		code = group_attach(&conf->add) ?: apply_all(&drift);
 	if (!code && settings.json)
 		print_json(changes_json(&drift));
 	else if (!code && !settings.brief)

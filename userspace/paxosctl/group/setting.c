@@ -29,6 +29,7 @@ const char *const setting_names[SETTINGS + 1] = {
 	[SETTING_KEY_FILE] = "key_file",
 	[SETTING_NEXT_KEY_FILE] = "next_key_file",
 	[SETTING_PRIORITY] = "priority",
+	[SETTING_LOCKS] = "locks",
 	[SETTING_CLUSTER] = "cluster",
 };
 
@@ -190,6 +191,8 @@ bool setting_take(enum setting setting, const char *text, struct ipc_group_add *
 		return take_path(text, &add->next_key_file, wants);
 	case SETTING_PRIORITY:
 		return setting_take_priority(text, &add->priority, wants);
+	case SETTING_LOCKS:
+		return take_yes(text, &add->locks, wants);
 	case SETTING_CLUSTER:
 		snprintf(wants, SETTING_WANTS_MAX, "a UUID (see uuidgen)");
 		return !uuid_parse(text, add->cluster) && !uuid_is_null(add->cluster);
@@ -197,6 +200,13 @@ bool setting_take(enum setting setting, const char *text, struct ipc_group_add *
 		break;
 	}
 	return false;
+}
+
+enum setting setting_against_locks(const struct ipc_group_add *add)
+{
+	if (!add->locks)
+		return SETTINGS;
+	return add->retain ? SETTING_RETAIN : add->gid_snapshots ? SETTING_GID_SNAPSHOTS : SETTINGS;
 }
 
 const char *setting_hint(enum setting setting, const char *text)

@@ -21,6 +21,7 @@ enum setting {
 	SETTING_KEY_FILE,
 	SETTING_NEXT_KEY_FILE,
 	SETTING_PRIORITY,
+	SETTING_LOCKS,
 	SETTING_CLUSTER,
 	SETTINGS
 };
@@ -39,5 +40,7 @@ bool setting_take(enum setting setting, const char *text, struct ipc_group_add *
 bool setting_take_priority(const char *text, uint8_t *priority, char wants[SETTING_WANTS_MAX]);
 /* What else can be said of such a @text, to end a message with; may be empty. */
 const char *setting_hint(enum setting setting, const char *text);
+/* The setting of @add that a lock group cannot have; SETTINGS: there is no conflict. */
+enum setting setting_against_locks(const struct ipc_group_add *add);
 
 #endif

@@ -12,6 +12,7 @@
 #include <time.h>
 
 #include "../commands.h"
+#include "../lock/attach.h"
 #include "conf.h"
 #include "drift.h"
 #include "groups.h"
@@ -220,7 +221,9 @@ static int bring_up(struct up *up, bool apply)
 {
 	int code;
 
-	if (up->running && !apply && !settings.idempotent)
+	/* An interrupted command may have left a lock group unattached, which up completes. */
+	if (up->running && !apply && !settings.idempotent &&
+	    !(up->conf.add.locks && lock_is_detached(up->conf.group)))
 		return conf_fail(&up->conf, EXIT_REFUSED, 0,
 				 "group %s is already running; up --reload applies changes to it",
 				 up->conf.group);
@@ -232,7 +235,7 @@ static int bring_up(struct up *up, bool apply)
 	if (!up->running)
 		code = check_disk(&up->conf) ?: up_start(up);
 	else
-		code = drift_verify(up->ipc, &up->conf);
+		code = drift_verify(up->ipc, &up->conf) ?: group_attach(&up->conf.add);
 	return code ? code : print_up(up);
 }
 

@@ -86,9 +86,10 @@ static json_t *plan_json(const struct plan *plan)
 
 	for (unsigned int i = 0; i < plan->nodes; i++)
 		json_array_append_new(ports, json_integer(plan->port[i]));
-	return json_pack("{s:s,s:o,s:I,s:o}", "cluster", text_uuid(plan->cluster, cluster),
+	return json_pack("{s:s,s:o,s:I,s:o,s:b}", "cluster", text_uuid(plan->cluster, cluster),
 			 "ports", ports, "size", (json_int_t)plan->size,
-			 "gid", plan->shared ? json_integer(plan->gid) : json_null());
+			 "gid", plan->shared ? json_integer(plan->gid) : json_null(),
+			 "locks", plan->locks);
 }
 
 static bool parse_plan(json_t *json, struct plan *plan)
@@ -108,6 +109,7 @@ static bool parse_plan(json_t *json, struct plan *plan)
 	plan->size = size;
 	plan->shared = json_is_integer(gid);
 	plan->gid = json_integer_value(gid);
+	plan->locks = json_is_true(json_object_get(json, "locks"));
 	return true;
 }
 
@@ -252,7 +254,11 @@ static int write_conf(const struct sandbox *sandbox, unsigned int id,
 	fprintf(file, "[group]\ndevice = \"%s\"\ncluster = %s\nnode = %u\nkey_file = \"%s/%s\"\n",
 		node->device, text_uuid(plan->cluster, cluster), id, sandbox->directory, KEY_FILE);
 	if (plan->shared)
-		fprintf(file, "gid = %u\ngid-snapshots = yes\n", plan->gid);
+		fprintf(file, "gid = %u\n", plan->gid);
+	if (plan->locks)
+		fputs("locks = yes\n", file);
+	else if (plan->shared)
+		fputs("gid-snapshots = yes\n", file);
 	for (unsigned int i = 0; i < plan->nodes; i++)
 		fprintf(file, "\n[peer %u]\naddress = 127.0.0.1:%u\n", i + 1, plan->port[i]);
 	fclose(file);

@@ -14,6 +14,7 @@ struct plan {
 	uint64_t size;			/* of each journal */
 	bool shared;			/* with the members of @gid */
 	uint32_t gid;
+	bool locks;
 };
 
 /* The sandbox's directory, which stays locked while it is open. */

@@ -19,6 +19,8 @@
 #include "../disk/layout.h"
 #include "../group/groups.h"
 #include "../group/up.h"
+#include "../lock/attach.h"
+#include "../status/verdict.h"
 #include "plan.h"
 
 #define DOC_DIRECTORY "/share/doc/paxos"	/* below the installation prefix */
@@ -30,11 +32,13 @@
 enum {
 	OPTION_GID = OPTION_FIRST,
 	OPTION_SIZE,
+	OPTION_LOCKS,
 };
 
 const struct option sandbox_up_options[] = {
 	{ "gid", required_argument, NULL, OPTION_GID },
 	{ "size", required_argument, NULL, OPTION_SIZE },
+	{ "locks", no_argument, NULL, OPTION_LOCKS },
 	{ 0 },
 };
 
@@ -110,7 +114,8 @@ static int start_node(struct ipc *ipc, const struct sandbox *sandbox, unsigned i
 	if (code)
 		return code;
 	if (presence == RUNNING)
-		return add_missing_peers(ipc, &sandbox->plan, node.group);
+		return add_missing_peers(ipc, &sandbox->plan, node.group) ?:
+		       (sandbox->plan.locks ? lock_attach(node.group) : EXIT_DONE);
 	/* The sandbox has no safety check of its own to override, and init's must hold. */
 	settings.force = false;
 	code = init_node(node.conf, sandbox->plan.size);
@@ -132,14 +137,14 @@ static int await_ready(struct ipc *ipc, const struct sandbox *sandbox)
 		error = ipc_status(ipc, node.group, &status);
 		if (error)
 			return ipc_fail(ipc, error);
-		if (!node_unready(&status) || status.state == PAXOS_STATE_REMOVED)
+		if (!verdict_unusable(&status) || status.state == PAXOS_STATE_REMOVED)
 			id++;
 		else if (now_us() < end_us)
 			usleep(READY_POLL_MS * 1000);
 		else
 			return fail(EXIT_UNKNOWN,
 				    "timed out after %.1f s: %s is running but not ready: %s; see paxosctl status %s",
-				    timeout_ms / 1000.0, node.group, node_unready(&status),
+				    timeout_ms / 1000.0, node.group, verdict_unusable(&status),
 				    node.group);
 	}
 	return EXIT_DONE;
@@ -161,6 +166,8 @@ static int parse_request(const struct args *args, struct plan *request)
 
 		if (args->option[i].id == OPTION_SIZE)
 			code = format_parse_size(args, value, &request->size);
+		else if (args->option[i].id == OPTION_LOCKS)
+			request->locks = true;
 		else if (!setting_take(SETTING_GID, value, &add, wants))
 			code = args_fail(args, "--gid expects %s, not '%s'", wants, value);
 	}
@@ -185,7 +192,7 @@ static void apply_defaults(struct plan *plan)
 
 static int create(struct ipc *ipc, struct sandbox *sandbox, const struct plan *request)
 {
-	const struct ipc_group_add encrypted = { .key_file = "" };
+	const struct ipc_group_add encrypted = { .key_file = "", .locks = request->locks };
 	int code = group_check_module(ipc, &encrypted);
 	struct sandbox_node node;
 	enum presence presence;
@@ -213,6 +220,8 @@ static int check_same(const struct plan *plan, const struct plan *request)
 		other = "--size";
 	else if (request->shared && (!plan->shared || request->gid != plan->gid))
 		other = "--gid";
+	else if (request->locks && !plan->locks)
+		other = "--locks setting";
 	if (!other)
 		return EXIT_DONE;
 	return fail(EXIT_REFUSED,
@@ -265,15 +274,21 @@ static void print_next_steps(const struct plan *plan)
 	char path[PATH_MAX];
 	const char *documents = find_documents(path);
 
-	printf("\nPropose a value, and read the log:\n"
-	       "  %spaxosctl propose sandbox1 hello\n"
-	       "  %spaxosctl learn sandbox%u\n", user, user, plan->nodes);
+	if (plan->locks)
+		printf("\nRun a command under a lock, and list the locks:\n"
+		       "  %spaxosctl lock sandbox1 demo -- sleep 60 &\n"
+		       "  %spaxosctl locks sandbox%u\n", sudo, user, plan->nodes);
+	else
+		printf("\nPropose a value, and read the log:\n"
+		       "  %spaxosctl propose sandbox1 hello\n"
+		       "  %spaxosctl learn sandbox%u\n", user, user, plan->nodes);
 	printf("Stop and restart a node:\n"
 	       "  %spaxosctl sandbox stop 1\n"
 	       "  %spaxosctl sandbox start 1\n", sudo, sudo);
-	printf("Run a replicated counter (in C: counter.c; guide: %s/%s):\n"
-	       "  %spython3 %s/examples/counter.py sandbox1 counter1\n",
-	       documents, "programming.md", user, documents);
+	if (!plan->locks)
+		printf("Run a replicated counter (in C: counter.c; guide: %s/%s):\n"
+		       "  %spython3 %s/examples/counter.py sandbox1 counter1\n",
+		       documents, "programming.md", user, documents);
 	printf("Remove the sandbox and its data:\n"
 	       "  %spaxosctl sandbox down\n", sudo);
 }

@@ -24,7 +24,7 @@ struct metric {
 	const char *type;
 	const char *help;
 	void (*print)(const struct metric *metric, const struct observed *group);
-	unsigned int which;	/* enum paxos_stats_attr, of a plain counter; or path_figure */
+	unsigned int which;	/* enum paxos_stats_attr, of a plain counter; or what @print expects */
 };
 
 /* "name{group="kv",node="1"": the caller closes it. */
@@ -352,6 +352,61 @@ static void print_format_max(const struct metric *metric, const struct observed 
 	sample(metric, group, group->status.log_format_max);
 }
 
+enum lock_figure { LOCK_HOLDERS, LOCK_WAITERS, LOCK_CHALLENGED };
+
+static void print_lock_requests(const struct metric *metric, const struct observed *group)
+{
+	unsigned int count[LOCK_CHALLENGED + 1] = { 0 };
+
+	if (!group->attached)
+		return;
+	for (unsigned int i = 0; i < group->locks.head.count; i++) {
+		unsigned int flags = group->locks.entry[i].flags;
+
+		count[flags & PAXOS_LOCK_FIRST ? LOCK_HOLDERS : LOCK_WAITERS]++;
+		count[LOCK_CHALLENGED] += !!(flags & PAXOS_LOCK_CHALLENGED);
+	}
+	sample(metric, group, count[metric->which]);
+}
+
+#define LOCK_COUNTER(name) offsetof(struct paxos_lock_counters, name)
+
+static void print_lock_counter(const struct metric *metric, const struct observed *group)
+{
+	const char *counters = (const char *)&group->locks.head.counters;
+
+	if (group->attached)
+		sample(metric, group, *(const __u64 *)(counters + metric->which));
+}
+
+static void lock_seconds(const struct metric *metric, const struct observed *group, double seconds)
+{
+	if (!group->attached)
+		return;
+	begin_sample(metric->name, "", group);
+	printf("} %.9g\n", seconds);
+}
+
+static void print_lock_gap(const struct metric *metric, const struct observed *group)
+{
+	lock_seconds(metric, group, group->locks.head.counters.renewal_gap_max_ms / 1e3);
+}
+
+static void print_lock_sweep(const struct metric *metric, const struct observed *group)
+{
+	lock_seconds(metric, group, group->locks.head.counters.sweep_max_us / 1e6);
+}
+
+static void print_lock_health(const struct metric *metric, const struct observed *group)
+{
+	if (!group->status.locks)
+		return;
+	for (unsigned int i = PAXOS_LOCK_CURRENT; i <= PAXOS_LOCK_STOPPED; i++)
+		labelled(metric, group, "health", lock_health_name(i),
+			 group->attached && group->locks.head.health == i);
+	labelled(metric, group, "health", "detached", !group->attached);
+}
+
 static const struct metric metrics[] = {
 	{ "paxos_proposals_total", "counter", "Proposals submitted on this node, by outcome.",
 	  print_proposals, 0 },
@@ -447,6 +502,31 @@ static const struct metric metrics[] = {
 	  print_format, 0 },
 	{ "paxos_log_format_max", "gauge",
 	  "Newest log format that the module supports; 0 if not reported.", print_format_max, 0 },
+	{ "paxos_lock_holders", "gauge", "Locks that are held in the group.",
+	  print_lock_requests, LOCK_HOLDERS },
+	{ "paxos_lock_waiters", "gauge", "Requests in the group that wait for a lock.",
+	  print_lock_requests, LOCK_WAITERS },
+	{ "paxos_lock_challenged", "gauge",
+	  "Requests that will be evicted unless their node answers.",
+	  print_lock_requests, LOCK_CHALLENGED },
+	{ "paxos_lock_grants_total", "counter", "Locks granted to this node.",
+	  print_lock_counter, LOCK_COUNTER(grants) },
+	{ "paxos_lock_fenced_total", "counter", "Holders that this node has killed.",
+	  print_lock_counter, LOCK_COUNTER(fenced) },
+	{ "paxos_lock_overdue_total", "counter", "Killed holders that outlived their margin.",
+	  print_lock_counter, LOCK_COUNTER(overdue) },
+	{ "paxos_lock_challenges_total", "counter", "Challenges of any node's requests.",
+	  print_lock_counter, LOCK_COUNTER(challenges) },
+	{ "paxos_lock_evictions_total", "counter", "Evictions of any node's requests.",
+	  print_lock_counter, LOCK_COUNTER(evictions) },
+	{ "paxos_lock_renewal_gap_max_seconds", "gauge",
+	  "Largest part of a lease that had passed before a renewal.",
+	  print_lock_gap, 0 },
+	{ "paxos_lock_sweep_max_seconds", "gauge",
+	  "Longest time taken to signal the threads of a holder.",
+	  print_lock_sweep, 0 },
+	{ "paxos_lock_health", "gauge", "1 for the health of this node's lock table.",
+	  print_lock_health, 0 },
 };
 
 void prometheus_print(const struct observed *groups, unsigned int count)

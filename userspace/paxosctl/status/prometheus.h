@@ -3,11 +3,14 @@
 #define PAXOSCTL_PROMETHEUS_H
 
 #include "../../lib/ipc.h"
+#include "../lock/table.h"
 
 /* One group of this node, as both commands tell of it. */
 struct observed {
 	struct ipc_stats stats;
 	struct ipc_status status;
+	bool attached;			/* it is a lock group, and @locks is valid */
+	struct lock_table locks;
 };
 
 void prometheus_print(const struct observed *groups, unsigned int count);

@@ -127,6 +127,8 @@ static int observe(struct ipc *ipc, const struct ipc_stats *stats, unsigned int 
 		if (error && (named || ipc_exit_status(error) != EXIT_MISSING))
 			return error;
 		groups[found].stats = stats[i];
+		groups[found].attached = !error && groups[found].status.locks &&
+					 !lock_table_peek(stats[i].group, &groups[found].locks);
 		found += !error;
 	}
 	*count = found;

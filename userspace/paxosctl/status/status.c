@@ -173,6 +173,7 @@ static json_t *status_json(const struct ipc_status *status)
 	keys_json(json, &status->keys);
 	json_object_set_new(json, "gid", status->shared ? json_integer(status->gid) : json_null());
 	json_object_set_new(json, "gid_snapshots", json_boolean(status->gid_snapshots));
+	json_object_set_new(json, "locks", json_boolean(status->locks));
 	json_object_set_new(json, "disk",
 			    json_pack("{s:o,s:I,s:I,s:o,s:o}",
 				      "device", json_text(status->device),
@@ -300,6 +301,8 @@ static void print_header(const struct ipc_status *status)
 	if (status->shared)
 		printf("  gid %" PRIu32 "%s", status->gid,
 		       status->gid_snapshots ? " (may trim)" : "");
+	if (status->locks)
+		printf("  locks yes");
 	putchar('\n');
 	printf("state %s%s%s", color_on(color), text_state(status->state), color_off(color));
 	if (status->since && status->state != PAXOS_STATE_OK)

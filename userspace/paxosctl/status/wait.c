@@ -55,7 +55,7 @@ static bool is_leader_known(struct wait *wait, const struct ipc_status *status)
 static bool is_ready(struct wait *wait, const struct ipc_status *status)
 {
 	(void)wait;
-	return !node_unready(status);
+	return !verdict_unusable(status);
 }
 
 static bool is_restored(struct wait *wait, const struct ipc_status *status)

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Requests a lock, and decides when to stop waiting for it. */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "../cli/output.h"
+#include "acquire.h"
+#include "table.h"
+
+#define HOLD_FD_MIN 10		/* shell scripts use the lower numbers */
+#define RELEASE_WAIT_MS 100
+
+static int64_t now_ms(void)
+{
+	return now_us() / 1000;
+}
+
+static void await(int device, short events, int64_t timeout_ms)
+{
+	struct pollfd pollfd = { .fd = device, .events = events };
+
+	poll(&pollfd, 1, timeout_ms > INT_MAX ? INT_MAX : timeout_ms);
+}
+
+static int table_full(const struct lock_request *request)
+{
+	return fail(EXIT_REFUSED,
+		    "the lock table of group %s is full: it has room for %u holders and waiters",
+		    request->group, PAXOS_LOCK_REQUESTS_MAX);
+}
+
+static int halted(const struct lock_request *request, int device)
+{
+	struct lock_table table;
+
+	return lock_table_refresh(request->group, device, &table) ?:
+	       fail(EXIT_UNHEALTHY, "the lock table of group %s has halted", request->group);
+}
+
+static int refused(const struct lock_request *request, int device, int error)
+{
+	const char *why = strerror(error);
+
+	if (error == ENOSPC)
+		return table_full(request);
+	if (error == ESHUTDOWN)
+		return halted(request, device);
+	if (error == EPERM && request->reset)
+		why = "no permission for --reset, which needs CAP_SYS_BOOT";
+	else if (error == EACCES)
+		why = "no permission to write to cgroup.kill; run as root or in a delegated cgroup";
+	return fail(EXIT_REFUSED, "cannot request lock %s: %s", request->name, why);
+}
+
+/* Like flock(1), this is silent by default, because cron mails any output. */
+static int conflict(const struct lock_request *request)
+{
+	if (request->verbose || settings.json)
+		fail(request->conflict_code, "lock %s of group %s is held by another command",
+		     request->name, request->group);
+	return request->conflict_code;
+}
+
+static int no_quorum(const struct lock_request *request)
+{
+	return fail(EXIT_UNHEALTHY,
+		    "cannot get lock %s: this node of group %s has no quorum or is catching up; see paxosctl status %s",
+		    request->name, request->group, request->group);
+}
+
+static struct paxos_lock_status read_status(int device)
+{
+	struct paxos_lock_status status = { .state = PAXOS_LOCK_FAILED };
+
+	ioctl(device, PAXOS_LOCK_STATUS, &status);
+	return status;
+}
+
+static bool is_waiting(const struct paxos_lock_status *status)
+{
+	return status->state == PAXOS_LOCK_PENDING || status->state == PAXOS_LOCK_QUEUED;
+}
+
+static int conclude(const struct lock_request *request, int device,
+		    const struct paxos_lock_status *status, uint64_t *token)
+{
+	switch (status->state) {
+	case PAXOS_LOCK_HELD:
+		*token = status->token;
+		return EXIT_DONE;
+	case PAXOS_LOCK_BUSY:
+		return conflict(request);
+	case PAXOS_LOCK_FULL:
+		return table_full(request);
+	case PAXOS_LOCK_FAILED:
+		return halted(request, device);
+	}
+	return fail(EXIT_UNHEALTHY, "lock %s was lost before the command started", request->name);
+}
+
+/*
+ * The time to wait for another holder is over, but a free lock must be granted however short that
+ * time was.  So wait for the group's answer, for at most --timeout or the length of an election.
+ */
+static int await_answer(const struct lock_request *request, int device, uint64_t *token)
+{
+	int64_t began_ms = now_ms();
+	struct lock_table table;
+
+	for (;;) {
+		int code = lock_table_refresh(request->group, device, &table);
+		struct paxos_lock_status status = read_status(device);
+		int64_t left_ms = began_ms + (settings.timeout_ms ?: (int)table.head.lease_min_ms) -
+				  now_ms();
+
+		if (code)
+			return code;
+		if (!is_waiting(&status))
+			return conclude(request, device, &status, token);
+		if (request->wait_ms && table.head.health != PAXOS_LOCK_CURRENT)
+			return no_quorum(request);
+		if (status.state == PAXOS_LOCK_QUEUED)
+			return conflict(request);
+		if (left_ms <= 0)
+			return no_quorum(request);
+		await(device, POLLIN | POLLPRI, left_ms);
+	}
+}
+
+static int await_grant(const struct lock_request *request, int device, uint64_t *token)
+{
+	bool forever = request->wait_ms == LOCK_WAIT_FOREVER;
+	int64_t began_ms = now_ms();
+
+	for (;;) {
+		struct paxos_lock_status status = read_status(device);
+		int64_t left_ms;
+
+		if (!is_waiting(&status))
+			return conclude(request, device, &status, token);
+		left_ms = began_ms + request->wait_ms - now_ms();
+		if (!forever && left_ms <= 0)
+			return await_answer(request, device, token);
+		await(device, POLLPRI, forever ? -1 : left_ms);
+	}
+}
+
+int lock_acquire(const struct lock_request *request, int device, int cgroup, uint64_t *token)
+{
+	struct paxos_lock_acquire acquire = {
+		.cgroup = cgroup,
+		.flags = (request->wait_ms ? 0 : PAXOS_LOCK_NONBLOCK) |
+			 (request->reset ? PAXOS_LOCK_RESET : 0),
+		.lease_ms = request->lease_ms,
+		.margin_ms = request->margin_ms,
+	};
+	int fd, hold, code;
+
+	*token = 0;
+	snprintf(acquire.name, sizeof(acquire.name), "%s", request->name);
+	fd = ioctl(device, PAXOS_LOCK_ACQUIRE, &acquire);
+	if (fd < 0)
+		return refused(request, device, errno);
+	hold = fcntl(fd, F_DUPFD, HOLD_FD_MIN);
+	code = hold < 0 ? refused(request, device, errno) : EXIT_DONE;
+	close(fd);
+	if (code)
+		return code;
+	code = await_grant(request, device, token);
+	if (!*token)
+		close(hold);
+	return code;
+}
+
+static bool lists(const struct lock_table *table, uint64_t token)
+{
+	for (unsigned int i = 0; i < table->head.count; i++)
+		if (table->entry[i].token == token)
+			return true;
+	return false;
+}
+
+void lock_await_release(int device, uint64_t token)
+{
+	int64_t left_ms, end_ms = now_ms() + RELEASE_WAIT_MS;
+	struct lock_table table;
+
+	while (!lock_table_read(device, &table) && table.head.health == PAXOS_LOCK_CURRENT &&
+	       lists(&table, token) && (left_ms = end_ms - now_ms()) > 0)
+		await(device, POLLIN, left_ms);
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOSCTL_LOCK_ACQUIRE_H
+#define PAXOSCTL_LOCK_ACQUIRE_H
+
+#include "request.h"
+
+/*
+ * Queues @request on the bound @device and waits for the lock.  On success *@token is not 0, and a
+ * descriptor that keeps the lock stays open across exec.  Otherwise the request is withdrawn, and
+ * the result is the exit status, which --conflict-exit-code can make 0.
+ */
+int lock_acquire(const struct lock_request *request, int device, int cgroup, uint64_t *token);
+
+/* Waits briefly until the request with @token has left this node's table. */
+void lock_await_release(int device, uint64_t token);
+
+#endif

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Signal forwarding.  The child stays in the caller's process group, so job control just works. */
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "relay.h"
+#include "request.h"
+
+void relay_begin(struct relay *relay)
+{
+	static const int forwarded[] = {
+		SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGALRM, SIGWINCH, SIGABRT,
+	};
+	const struct sigaction standard = { .sa_handler = SIG_DFL };
+
+	relay->interrupted = false;
+	sigemptyset(&relay->signals);
+	sigaddset(&relay->signals, SIGCHLD);
+	for (size_t i = 0; i < sizeof(forwarded) / sizeof(forwarded[0]); i++)
+		sigaddset(&relay->signals, forwarded[i]);
+	for (int number = SIGRTMIN; number <= SIGRTMAX; number++)
+		sigaddset(&relay->signals, number);
+	sigprocmask(SIG_BLOCK, &relay->signals, &relay->old_mask);
+	/* If SIGCHLD were ignored, the exit status would be lost. */
+	sigaction(SIGCHLD, &standard, &relay->old_child_action);
+}
+
+/* A terminal signals the whole process group, except that a hangup goes to the session leader. */
+static bool child_got_it(const siginfo_t *info, pid_t child)
+{
+	if (info->si_code != SI_KERNEL || info->si_signo == SIGALRM || getpgid(child) != getpgrp())
+		return false;
+	return info->si_signo != SIGHUP || getsid(0) != getpid();
+}
+
+int relay_wait(struct relay *relay, pid_t child)
+{
+	bool interrupt = false;
+	siginfo_t info;
+	int status = 0;
+
+	while (!waitpid(child, &status, WNOHANG)) {
+		if (sigwaitinfo(&relay->signals, &info) < 0 || info.si_signo == SIGCHLD)
+			continue;
+		interrupt |= info.si_signo == SIGINT;
+		if (!child_got_it(&info, child))
+			kill(child, info.si_signo);
+	}
+	if (!WIFSIGNALED(status))
+		return WEXITSTATUS(status);
+	relay->interrupted = interrupt && WTERMSIG(status) == SIGINT;
+	return EXIT_SIGNAL + WTERMSIG(status);
+}
+
+void relay_end(const struct relay *relay)
+{
+	sigaction(SIGCHLD, &relay->old_child_action, NULL);
+	sigprocmask(SIG_SETMASK, &relay->old_mask, NULL);
+	/* A shell aborts a script on Ctrl-C only if its child died of the signal. */
+	if (relay->interrupted)
+		raise(SIGINT);
+}

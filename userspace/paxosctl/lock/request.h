@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOSCTL_LOCK_REQUEST_H
+#define PAXOSCTL_LOCK_REQUEST_H
+
+#include <limits.h>
+#include <netinet/in.h>
+
+#include "../cli/args.h"
+
+/* As in the shell. */
+#define EXIT_CANNOT_RUN		126
+#define EXIT_NO_COMMAND		127
+#define EXIT_SIGNAL		128	/* plus its number */
+
+#define LOCK_WAIT_FOREVER	(-1)
+
+/* The command line of paxosctl lock. */
+struct lock_request {
+	const char *group, *name;
+	char *const *argv;		/* of the command */
+	char *shell_argv[4];		/* @argv points here for --command */
+	char program[PATH_MAX];		/* see lock_find_program() */
+	int64_t wait_ms;		/* for another holder; 0: --nonblock */
+	int conflict_code;
+	uint32_t lease_ms;		/* 0: the default, until lock_choose_lease() */
+	uint32_t margin_ms;
+	int64_t min_hold_ms;
+	struct in_addr address;		/* 0: none */
+	bool no_fork, reset, verbose;
+};
+
+/* These return an exit status; the error has been printed. */
+
+int lock_check_name(const struct args *args, const char *name);
+int lock_parse(const struct args *args, struct lock_request *request);
+/* Searches PATH as execvp(3) would, so that a mistyped command fails before it waits. */
+int lock_find_program(struct lock_request *request);
+/* Reports that the command cannot be run because of the errno @error. */
+int lock_cannot_run(const struct lock_request *request, int error);
+int lock_choose_lease(struct lock_request *request, uint32_t least_ms);
+
+#endif
