@@ -7,6 +7,7 @@ SANITIZE := -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined \
 LDLIBS := -lsodium
 SEEDS ?= 300
 JOBS ?= 1
+LOCK_SEEDS ?= 1..30
 
 # Sources, relative to the top of the tree and without the suffix.
 CORE := $(patsubst ../../%.c,%,$(wildcard ../../kmod/core/*.c))
@@ -16,21 +17,27 @@ SIM := $(filter-out $(FLIPS) tests/sim/unit,$(patsubst %.c,tests/sim/%,$(wildcar
 SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
 KUNIT := $(patsubst ../%.c,tests/%,$(wildcard ../kunit/*_test.c)) \
 	 $(addprefix tests/kunit/,fixture script archive user/main)
+LOCK := kmod/lock/entry kmod/lock/machine
+LOCK_SIM := $(addprefix tests/sim/locks/,check holder host run) $(LOCK)
+# A small table and frequent checkpoints make full tables and restores common.
+LOCK_SIZES := -DLOCK_REQUESTS=8 -DLOCK_CHECKPOINT_SLOTS=12
 
 plain = $(1:%=build/plain/%.o)
 sanitized = $(1:%=build/sanitized/%.o)
 
-all: sim sim-san unit flips steady
+all: sim sim-san unit flips steady sim-locks unit-locks
 
 sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(CORE))
 steady: $(call plain,tests/sim/load/steady $(PORT) $(CORE))
-sim steady:
+sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(CORE) $(LOCK_SIM))
+sim steady sim-locks:
 	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS)
 
 sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(CORE))
 unit: $(call sanitized,tests/sim/unit $(PORT) $(CORE))
 flips: $(call sanitized,$(FLIPS) $(PORT) $(CORE))
-sim-san unit flips:
+unit-locks: $(call sanitized,tests/sim/locks/unit $(LOCK))
+sim-san unit flips unit-locks:
 	$(CC) $(SANITIZE) -o $@ $^ $(LDLIBS)
 
 # mutants.sh links the files that a mutant changes against these.
@@ -46,8 +53,21 @@ build/sim.o build/kunit.o:
 build/kunit: build/kunit.o build/core.a
 	$(CC) -o $@ $^ $(LDLIBS)
 
+# mutants.sh links the lock machine of a patched TREE, as the program MUTANT.
+without_machine = $(filter-out %/lock/machine.o,$(filter %.o %.a,$^))
+
+mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM)) build/sim.o build/core.a
+	$(CC) -w -s $(LOCK_SIZES) -o $(MUTANT) $(TREE)/kmod/lock/machine.c $(without_machine) \
+		$(LDLIBS)
+
+mutant-unit-locks: unit-locks $(call sanitized,tests/sim/locks/unit $(LOCK))
+	$(CC) -w -c -o $(MUTANT).o $(TREE)/kmod/lock/machine.c
+	$(CC) $(SANITIZE) -o $(MUTANT) $(MUTANT).o $(without_machine)
+
 # Optimizing the test cases would take longer than running them.
 build/plain/tests/kunit/%_test.o build/plain/tests/kunit/script.o: override CFLAGS := -O0 -w
+
+$(call plain,$(LOCK_SIM)): FLAGS += $(LOCK_SIZES)
 
 build/plain/%.o: ../../%.c
 	@mkdir -p $(@D)
@@ -59,16 +79,24 @@ build/sanitized/%.o: ../../%.c
 
 -include $(wildcard build/*/*/*/*.d build/*/*/*/*/*.d)
 
-test: sim mutants-apply
+test: sim unit-locks mutants-apply
 	./sim --seeds 1..100
+	./unit-locks
 
-check: all
+check: all locks
 	./unit
 	./flips
 	./steady
 	./sim-san --seeds 1501..1700
 	./sim --seeds 101..600
 	./sim --seeds 1..360 --with pairs
+
+# The last command shows that an overlap is noticed: a stopped clock is outside the guarantee.
+locks: sim-locks unit-locks
+	./unit-locks
+	./sim-locks --seeds $(LOCK_SEEDS) && echo "ok - locks are safe in seeds $(LOCK_SEEDS)"
+	./sim-locks --failures 100 --with lock-frozen-clocks --without lock-lemmas | \
+		grep -m1 '^seed .*: overlap' && echo "ok - a host that pauses with its clock overlaps"
 
 # Run new seeds for a given time: make soak MINUTES=60 JOBS=2
 SECONDS := $(if $(MINUTES),$(shell expr $(MINUTES) \* 60),$(or $(SECONDS),600))
@@ -83,6 +111,6 @@ mutants-apply:
 	./mutants.sh -n
 
 clean:
-	rm -rf build sim sim-san unit flips steady
+	rm -rf build sim sim-san unit flips steady sim-locks unit-locks
 
-.PHONY: all test check soak mutants mutants-apply clean
+.PHONY: all test check locks soak mutants mutants-apply mutant-sim-locks mutant-unit-locks clean

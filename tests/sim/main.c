@@ -34,6 +34,8 @@ static int run_seeds(u64 first, u64 last, u64 failures_max)
 			break;
 	}
 	tally.cpu_seconds = cpu_seconds() - began;
+	if (application)
+		application->report();
 	tally_print(&tally);
 	return tally.failed ? 1 : 0;
 }

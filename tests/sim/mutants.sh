@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Test the tests: each patch in mutants/ introduces a bug into the core, and the
-# simulator or a KUnit suite must detect it.  See README.md.  The output is TAP.
+# simulator or a KUnit suite must detect it.  Those in locks/mutants/ do the same for the lock
+# state machine.  See README.md.  The output is TAP.
 #
 #	mutants.sh [-s SEEDS] [PATCH...]	build and run the mutants
 #	mutants.sh -n [PATCH...]		only check that they apply without fuzz
@@ -23,7 +24,7 @@ while getopts s:nr option; do
 	esac
 done
 shift $((OPTIND - 1))
-[ $# -gt 0 ] || set -- "$here"/mutants/*.patch
+[ $# -gt 0 ] || set -- "$here"/mutants/*.patch "$here"/locks/mutants/*.patch
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tree=$work/tree
@@ -41,7 +42,7 @@ limited() (
 apply() {
 	rm -rf "$tree"
 	mkdir -p "$tree/kmod"
-	cp -r --parents -t "$tree" kmod/core/*.[ch] include
+	cp -r --parents -t "$tree" kmod/core/*.[ch] kmod/lock/*.[ch] include
 	patch -fs -p1 -F"$2" -d "$tree" <"$1" >&2
 }
 
@@ -88,7 +89,7 @@ build() {
 		"$here/build/$2.o" "$here/build/core.a" -lsodium
 }
 
-# The next three functions print a result, and succeed if the mutant was caught.
+# The next four functions print a result, and succeed if the mutant was caught.
 run_kunit() {
 	local suite=$1 status=0 failed
 
@@ -106,10 +107,10 @@ run_kunit() {
 }
 
 run_simulator() {
-	local options=(${1:+--with "$1"}) status=0 caught seed
+	local options=(${1:+--with "$1"}) program=${2:-sim} first=${3:-1} status=0 caught seed
 
-	limited 240 "$work/mutant" --seeds "1..$seeds" "${options[@]}" >"$work/log" 2>&1 ||
-		status=$?
+	limited 240 "$work/mutant" --seeds "$first..$((first + seeds - 1))" "${options[@]}" \
+		>"$work/log" 2>&1 || status=$?
 	caught=$(sed -n '/^seed /{p;q}' "$work/log")
 	if [ -z "$caught" ]; then
 		echo "none of $seeds seeds failed (exit status $status)"
@@ -117,16 +118,40 @@ run_simulator() {
 	fi
 	seed=${caught#seed }
 	seed=${seed%%[!0-9]*}
-	if ! "$here/sim" --seed "$seed" "${options[@]}" >"$work/log" 2>&1; then
+	if ! "$here/$program" --seed "$seed" "${options[@]}" >"$work/log" 2>&1; then
 		echo "seed $seed fails without the mutant"
 		return 1
 	fi
 	echo "${caught:0:150}"
 }
 
+# A mutant of the lock machine must fail the check or the test case that its header names.
+run_locks() {
+	local program=sim-locks expected result
+
+	expected=$(header Fails "$1")
+	[[ $expected != *_* ]] || program=unit-locks
+	if ! apply "$1" 0 ||
+		! make -s -C "$here" "mutant-$program" TREE="$tree" MUTANT="$work/mutant"; then
+		result="the patch does not apply or does not compile"
+	elif [ $program = sim-locks ]; then
+		result=$(run_simulator "" $program "$(header Seed "$1")") || expected=
+	elif "$here/$program" >"$work/log" 2>&1; then
+		result=$(limited 60 "$work/mutant" 2>&1 | grep -m1 "^not ok.* $expected")
+	else
+		result="$program fails without the mutant"
+	fi
+	echo "${result#not ok * - }"
+	[[ -n $expected && $result = *" $expected"* ]]
+}
+
 run_one() {
 	local suite program=sim
 
+	if [[ $(touched "$1") = kmod/lock/* ]]; then
+		run_locks "$1"
+		return
+	fi
 	suite=$(header KUnit "$1")
 	[ -z "$suite" ] || program=kunit
 	if ! apply "$1" 0 || ! build "$1" $program; then

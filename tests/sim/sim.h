@@ -34,6 +34,7 @@
  *	report.c	what many runs did; how a failure is told
  *	minimise.c	from a failure to a shorter one
  *	soak.c		new seeds for as long as one likes
+ *	locks/		an application: the state machine of paxos_lock.ko
  */
 #ifndef _SIM_H
 #define _SIM_H
@@ -166,6 +167,8 @@ struct config {
 	bool planned_stops;		/* a node hands over before it is restarted */
 	bool pairs;			/* the seed number selects two parts to intensify */
 	u8 incident;			/* enum incident: at the end of the run */
+	bool lemmas;			/* locks/: also check each step of the safety argument */
+	bool frozen_clocks;		/* locks/: a paused host's clock stops, which is unsafe */
 };
 
 struct part {
@@ -658,6 +661,7 @@ struct call {
 	u32 node, life;
 	u64 value;			/* CALL_VALUE: number of it */
 	u64 slot;			/* TRIM, INSTALLED: that; BARRIER: no answer below */
+	u64 answer;			/* the slot in the answer to a command */
 	u16 target;			/* TRANSFER */
 	struct paxos_change change;	/* MEMBER */
 };
@@ -876,6 +880,16 @@ struct verdict {
 	double recovery;		/* from the end of the faults to the end, election timeouts */
 	char rule[200];
 };
+
+/* A state machine on the log.  It replaces the random workload and the checks of recover.c. */
+struct application {
+	void (*configure)(struct sim *sim);	/* adjusts the settings that the seed has drawn */
+	void (*run)(struct sim *sim);		/* the nodes are about to start */
+	void (*exit)(void);			/* after every run, also a failed one */
+	void (*report)(void);			/* prints totals at the end of --seeds */
+};
+
+extern const struct application *application;	/* NULL unless one is linked in */
 
 void sim_run(u64 seed, bool trace, bool print, struct verdict *verdict);
 void sim_voters(struct sim *sim, u32 *masks);

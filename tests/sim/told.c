@@ -464,6 +464,7 @@ static void answer_command(struct node *node, u64 number, const struct paxos_ans
 	struct call *call = model_call_at(node->sim, number);
 
 	call->why = answer->why;
+	call->answer = answer->slot;
 	switch (answer->outcome) {
 	case PAXOS_OUTCOME_CHOSEN:
 		command_done(node, call, answer->slot);

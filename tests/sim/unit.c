@@ -8,19 +8,9 @@
 #include "../../kmod/core/state.h"
 #include "../../kmod/core/message.h"
 #include "../../kmod/core/record.h"
+#include "expect.h"
 
 #define RING_SIZE	(1u << 20)
-
-static unsigned int number, failures;
-static bool good;
-
-#define expect(condition)						\
-	do {								\
-		if (!(condition) && good) {				\
-			printf("# %s:%d: %s\n", __FILE__, __LINE__, #condition); \
-			good = false;					\
-		}							\
-	} while (0)
 
 static u64 random_state = 1;
 
@@ -283,16 +273,6 @@ static void new_clients_are_never_refused(void)
 	}
 	expect(!refused);
 }
-
-static void run(void (*test)(void), const char *name)
-{
-	good = true;
-	test();
-	failures += !good;
-	printf("%s %u - %s\n", good ? "ok" : "not ok", ++number, name);
-}
-
-#define RUN(test)	run(test, #test)
 
 int main(void)
 {

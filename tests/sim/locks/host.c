@@ -1,0 +1,379 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Runs the machine on one node, as kmod/lock/space.c does.  Keep the two in step.  Each work item
+ * starts after a random delay.  A crash of the node is a power cut, which ends all its processes.
+ */
+#include "locks.h"
+
+#define TICK_US			100000
+#define IDLE_TICK_US		SECOND_US
+#define CHORE_TIMEOUT_US	(10 * SECOND_US)
+#define STALL_US		(3 * SECOND_US)
+#define BARRIER_RETRY_MS	100
+#define LEARN_BURST		64
+
+/* Exact for real times since the clock last stopped or started. */
+u64 host_clock_ms(const struct host *host, u64 at_us)
+{
+	s64 passed_us = host->frozen ? 0 : at_us - host->clock_set_us;
+
+	return (host->clock_us + passed_us * host->clock_permille / 1000) / 1000;
+}
+
+u64 host_now_ms(const struct host *host)
+{
+	return host_clock_ms(host, host->sim->now_us);
+}
+
+static void schedule(struct host *host, enum work work, u64 in_us)
+{
+	host->due_us[work] = port_min(host->due_us[work], host->sim->now_us + in_us);
+}
+
+static void kick(struct host *host, enum work work)
+{
+	struct sim *sim = host->sim;
+
+	if (work != WORK_STEP && host->due_us[work] != NEVER)
+		return;
+	schedule(host, work, sim_chance(sim, cluster.stall_ppm) ? sim_below(sim, STALL_US) :
+								  sim_scaled(sim, 10, 2000));
+}
+
+static void update(struct host *host)
+{
+	struct lock_claim *claim;
+
+	for (claim = host->machine.claims; claim; claim = claim->next)
+		holder_update(holder_of(claim));
+}
+
+/* ---- calls into the replica ---- */
+
+static u64 timeout_us(const struct host *host)
+{
+	return 1000ull * port_max(host->node->election_ms, (u32)LOCK_RETRY_MS);
+}
+
+static void submit(struct host *host, u64 call, u64 in_us)
+{
+	sim_push(host->sim, in_us, HAPPENS_GIVE_UP, host->node->index, call);
+	node_take_call(host->node, call);
+}
+
+static bool is_answered(const struct host *host, u64 call)
+{
+	return call && model_call_at(host->sim, call)->state != CALL_PENDING;
+}
+
+static void propose(struct host *host, const u8 *entry, size_t length)
+{
+	u64 value = check_proposal(host, entry, length);
+
+	if (node_has_room(host->node, CALL_VALUE) && !sim_chance(host->sim, cluster.rejected_ppm))
+		submit(host, model_call(host->node, CALL_VALUE, value), timeout_us(host));
+}
+
+static void start_barrier(struct host *host, u64 now)
+{
+	host->barrier_retry = now + BARRIER_RETRY_MS;
+	if (!node_has_room(host->node, CALL_BARRIER))
+		return;
+	host->barrier_began = now;
+	host->barrier = model_call(host->node, CALL_BARRIER, 0);
+	/* Leases rely on this: the answer covers all that any node has delivered. */
+	model_call_at(host->sim, host->barrier)->slot = host->sim->model.top;
+	submit(host, host->barrier, timeout_us(host));
+}
+
+static void barrier_done(struct host *host)
+{
+	const struct call *call = model_call_at(host->sim, host->barrier);
+
+	host->barrier = 0;
+	if (call->state != CALL_CHOSEN)
+		return;
+	host->barrier_retry = 0;
+	lock_barrier_done(&host->machine, host->barrier_began, call->answer, host_now_ms(host));
+	update(host);
+	kick(host, WORK_STEP);
+}
+
+/* ---- the log ---- */
+
+static u64 first_slot(const struct host *host)
+{
+	return paxos_replica_base(host->node->replica)->slot + 1;
+}
+
+static bool can_learn(const struct host *host)
+{
+	const struct node *node = host->node;
+	u32 i;
+
+	if (host->rewind || host->next > node->delivered)
+		return false;
+	for (i = 0; i < node->lost && host->next >= first_slot(host); i++)
+		if (node->lost_slot[i] == host->next)
+			return false;
+	return true;
+}
+
+static void learn_one(struct host *host)
+{
+	struct lock_machine *m = &host->machine;
+	const u8 *entry;
+	size_t length;
+
+	if (host->next < first_slot(host)) {
+		host->next = first_slot(host);
+		trace(host->sim, "n%u: its lock log begins at %llu", host->node->id,
+		      (ull)host->next);
+		lock_trimmed(m, host->next);
+		return;
+	}
+	entry = check_entry(host->sim, host->next, &length);
+	host->rewind = lock_apply(m, host->next++, entry, length, host_now_ms(host));
+	lock_counts[COUNT_RESTORES] += host->rewind;
+	update(host);
+	check_table(host);
+}
+
+static void learn(struct host *host)
+{
+	u32 burst;
+
+	for (burst = sim_scaled(host->sim, 1, LEARN_BURST); burst && can_learn(host); burst--)
+		learn_one(host);
+	kick(host, WORK_STEP);
+}
+
+static void rewind_learner(struct host *host)
+{
+	host->next = host->machine.slot + 1;
+	host->rewind = false;
+}
+
+static void start_chore(struct host *host, enum call_kind kind, u64 slot)
+{
+	struct node *node = host->node;
+
+	if (!node_has_room(node, kind) || node->installing > node->delivered)
+		return;
+	if (kind == CALL_INSTALLED)
+		node->installing = slot;
+	host->chore = model_call(node, kind, 0);
+	model_call_at(host->sim, host->chore)->slot = slot;
+	submit(host, host->chore, CHORE_TIMEOUT_US);
+}
+
+static void end_chore(struct host *host)
+{
+	const struct call *call = model_call_at(host->sim, host->chore);
+
+	if (call->state == CALL_CHOSEN)
+		lock_counts[call->kind == CALL_TRIM ? COUNT_TRIMS : COUNT_INSTALLS]++;
+	host->chore = 0;
+}
+
+static void chores(struct host *host)
+{
+	struct paxos_view status;
+	u64 trim;
+
+	paxos_replica_view(host->node->replica, &status);
+	trim = lock_trim_point(&host->machine, status.durable);
+	if (status.snapshot && !host->machine.halted) {
+		start_chore(host, CALL_INSTALLED, status.snapshot);
+	} else if (trim >= first_slot(host)) {
+		check_trim(host, trim);
+		start_chore(host, CALL_TRIM, trim);
+	}
+}
+
+/* ---- the step ---- */
+
+static void look(const struct host *host, struct paxos_view *status, struct lock_view *view)
+{
+	u16 lowest = UINT16_MAX;
+	u32 i;
+
+	paxos_replica_view(host->node->replica, status);
+	for (i = 0; i < status->peers; i++) {
+		const struct paxos_peer_view *peer = &status->peer[i];
+
+		if (!peer->node || !peer->member || !peer->up)
+			continue;
+		view->up[view->up_count++] = peer->node;
+		lowest = port_min(lowest, peer->node);
+	}
+	view->congested = sim_chance(host->sim, cluster.rejected_ppm);
+	view->leads = status->state == PAXOS_STATE_OK &&
+		      (status->leader ?: lowest) == host->node->id;
+}
+
+static void reap(struct host *host)
+{
+	struct lock_claim *claim, *next;
+
+	for (claim = host->machine.claims; claim; claim = next) {
+		next = claim->next;
+		if (!holder_is_over(holder_of(claim)))
+			continue;
+		holder_retire(holder_of(claim));
+		lock_remove(&host->machine, claim);
+		free(holder_of(claim));
+	}
+}
+
+/* The next step is at the next tick, or when a cgroup becomes empty. */
+static void schedule_step(struct host *host)
+{
+	struct lock_machine *m = &host->machine;
+	u64 tick_us = m->count || m->claims || !m->confirmed ? TICK_US : IDLE_TICK_US;
+	struct lock_claim *claim;
+
+	schedule(host, WORK_STEP, tick_us * 1000 / host->clock_permille);
+	for (claim = m->claims; claim; claim = claim->next)
+		schedule(host, WORK_STEP, holder_of(claim)->exit_us - host->sim->now_us);
+}
+
+static void step(struct host *host)
+{
+	struct lock_machine *m = &host->machine;
+	u64 now = host_now_ms(host);
+	struct lock_view view = {};
+	struct paxos_view status;
+	struct lock_output out;
+	u32 i;
+
+	look(host, &status, &view);
+	reap(host);
+	if (status.state == PAXOS_STATE_REMOVED)
+		lock_halt(m, PAXOS_LOCK_STOPPED);
+	lock_step(m, &view, now, &out);
+	update(host);
+	if (host->rewind)
+		kick(host, WORK_REWIND);
+	if (!host->chore &&
+	    (status.snapshot || lock_trim_point(m, status.durable) >= first_slot(host)))
+		kick(host, WORK_CHORES);
+	if (out.commands == LOCK_COMMANDS)
+		kick(host, WORK_STEP);
+	schedule_step(host);
+	if (out.barrier && !host->barrier && now >= host->barrier_retry)
+		start_barrier(host, now);
+	for (i = 0; i < out.commands; i++)
+		propose(host, out.command[i], sizeof(out.command[i]));
+	if (out.checkpoint_length)
+		propose(host, out.checkpoint, out.checkpoint_length);
+}
+
+void host_work(struct host *host, enum work work)
+{
+	static void (* const items[WORK_KINDS])(struct host *host) = {
+		[WORK_STEP] = step,
+		[WORK_LEARN] = learn,
+		[WORK_REWIND] = rewind_learner,
+		[WORK_BARRIER] = barrier_done,
+		[WORK_CHORES] = chores,
+	};
+
+	host->due_us[work] = NEVER;
+	items[work](host);
+}
+
+void host_request(struct host *host, const struct wish *wish)
+{
+	struct holder *holder = holder_new(host, wish);
+
+	if (!lock_add(&host->machine, &holder->claim)) {
+		free(holder);
+		return;
+	}
+	trace(host->sim, "n%u: request %llu for lock %c, lease %u ms, margin %u ms", host->node->id,
+	      (ull)holder->claim.request.serial, wish->name, wish->lease_ms, wish->margin_ms);
+	kick(host, WORK_STEP);
+}
+
+/* ---- attaching and detaching ---- */
+
+static void attach(struct host *host)
+{
+	memset(host->due_us, 0xff, sizeof(host->due_us));
+	host->life = host->node->life;
+	host->next = 1;
+	host->rewind = false;
+	host->barrier = 0;
+	host->barrier_retry = 0;
+	lock_init(&host->machine, host->node->id, sim_random(host->sim));
+	kick(host, WORK_STEP);
+}
+
+void host_detach(struct host *host)
+{
+	struct lock_claim *claim;
+
+	while ((claim = host->machine.claims)) {
+		host->machine.claims = claim->next;
+		free(holder_of(claim));
+	}
+	host->life = 0;
+}
+
+/* The module is reloaded while the replica runs on, so its last proposals may still be chosen. */
+void host_reattach(struct host *host)
+{
+	if (host->machine.claims)
+		return;
+	trace(host->sim, "n%u attaches its lock group again", host->node->id);
+	lock_counts[COUNT_REATTACHES]++;
+	attach(host);
+}
+
+static void boot(struct host *host, struct node *node)
+{
+	struct sim *sim = node->sim;
+	u32 drift = port_min(sim->config.drift_permille, DRIFT_PERMILLE);
+
+	*host = (struct host) { .sim = sim, .node = node, .clock_set_us = sim->now_us };
+	host->clock_us = sim_between(sim, 100, 100000) * SECOND_US;
+	host->clock_permille = 1000 - drift + (sim_below(sim, 5) ? sim_below(sim, 2) * 2 * drift :
+								   sim_between(sim, 0, 2 * drift));
+	trace(sim, "n%u: its lock clock runs at %u permille", node->id, host->clock_permille);
+	attach(host);
+}
+
+/* A paused virtual machine: neither its clock nor its processes run. */
+static void freeze(struct host *host, bool frozen)
+{
+	struct lock_claim *claim;
+
+	host->clock_us = 1000 * host_now_ms(host);
+	host->clock_set_us = host->sim->now_us;
+	host->frozen = frozen;
+	for (claim = host->machine.claims; claim; claim = claim->next)
+		check_exclusion(holder_of(claim));
+}
+
+/* Call after every event, to pass on what has happened to the node. */
+void host_watch(struct sim *sim, u32 index)
+{
+	struct host *host = &cluster.host[index];
+	struct node *node = sim->node[index];
+
+	if (host->life && (node->state != NODE_UP || node->life != host->life))
+		host_detach(host);
+	if (node->state != NODE_UP)
+		return;
+	if (!host->life)
+		boot(host, node);
+	if (sim->config.frozen_clocks && node->paused != host->frozen)
+		freeze(host, node->paused);
+	if (can_learn(host))
+		kick(host, WORK_LEARN);
+	if (is_answered(host, host->barrier))
+		kick(host, WORK_BARRIER);
+	if (is_answered(host, host->chore))
+		end_chore(host);
+}
