@@ -20,17 +20,19 @@ on_each() { # "host..." command
 	done
 }
 
-# Substitute: runs what paxos@kv.service would run, without the supervising process.
+# Substitute: runs what paxos@GROUP.service would run, without the supervising process.
 systemctl() {
+	local group=kv
+	[[ $* != *paxos@* ]] || group=${!#} group=${group#paxos@}
 	case $* in
-	"start paxos@kv" | "enable --now paxos@kv")
-		paxosctl --idempotent up kv ;;
-	"stop paxos@kv" | "disable --now paxos@kv")
-		paxosctl --idempotent down kv ;;
-	"restart paxos@kv" | reboot)
-		paxosctl down kv && paxosctl up kv ;;
-	"reload paxos@kv")
-		paxosctl up --reload kv ;;
+	"start paxos@$group" | "enable --now paxos@$group")
+		paxosctl --idempotent up "$group" ;;
+	"stop paxos@$group" | "disable --now paxos@$group")
+		paxosctl --idempotent down "$group" ;;
+	"restart paxos@$group" | reboot)
+		paxosctl down "$group" && paxosctl up "$group" ;;
+	"reload paxos@$group")
+		paxosctl up --reload "$group" ;;
 	*)
 		echo "no substitute for: systemctl $*" >&2
 		false ;;
@@ -50,7 +52,8 @@ export -f systemctl scp
 
 hosts_up() {
 	local i
-	insmod /paxos.ko && modprobe loop && modprobe brd rd_nr=6 rd_size=17408 &&
+	insmod /paxos.ko && insmod /paxos_lock.ko && mount -t cgroup2 cgroup2 /sys/fs/cgroup &&
+		modprobe loop && modprobe brd rd_nr=6 rd_size=17408 &&
 		ip link add br0 up type bridge && mkdir -p /etc/paxos && touch /dev/vdb || return
 	# On the guest's root file system, nodes on files would print a warning.
 	truncate -s 320M /ext4.img && mkfs.ext4 -q -m 0 /ext4.img &&
@@ -67,16 +70,17 @@ hosts_up() {
 }
 
 # The host's node stops, and its disk loses the superblocks at both ends.
-lose_disk() { # host
-	on "$1" 'systemctl stop paxos@kv && dd if=/dev/zero of=/dev/vdb bs=64k count=1 &&
-		dd if=/dev/zero of=/dev/vdb bs=64k count=1 seek=271'
+lose_disk() { # host [group]
+	on "$1" "systemctl stop paxos@${2:-kv} && dd if=/dev/zero of=/dev/vdb bs=64k count=1 &&
+		dd if=/dev/zero of=/dev/vdb bs=64k count=1 seek=271"
 }
 
-blank_hosts() {
-	local i
+blank_hosts() { # [group]
+	local i group=${1:-kv}
 	for i in "${hosts[@]}"; do
-		[ -e "/hosts/$i/etc/paxos/kv.conf" ] || continue
-		lose_disk "$i" && rm -rf "/hosts/$i"/etc/paxos/* "/ext4/$i"/paxos/* || return
+		[ -e "/hosts/$i/etc/paxos/$group.conf" ] || continue
+		lose_disk "$i" "$group" &&
+			rm -rf "/hosts/$i"/etc/paxos/* "/ext4/$i"/paxos/* || return
 	done
 }
 

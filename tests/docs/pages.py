@@ -28,6 +28,15 @@ class Command:
     output: list[str] = dataclasses.field(default_factory=list)
 
 
+@dataclasses.dataclass
+class File:
+    """A code block whose first line is a comment with the file's path."""
+
+    section: str
+    path: str
+    text: str
+
+
 def user_pages():
     return [ROOT / "README.md", *sorted(GUIDES.glob("*.md"))]
 
@@ -62,6 +71,13 @@ def commands(page):
         else:
             raise SystemExit(f"{page}:{number}: a console block must start with a prompt")
     return found
+
+
+def files(page):
+    """Yield the files that a page tells its reader to install."""
+    for section in page.read_text().split("\n## ")[1:]:
+        for text, path in re.findall(r"^```\w+\n(# (/\S+)\n.*?)^```", section, re.M | re.S):
+            yield File(anchor(section.partition("\n")[0]), path, text)
 
 
 def samples():

@@ -22,7 +22,7 @@ trim_without_host3() {
 
 before() { # scene
 	case $1 in
-	tutorial | quick-start | three-hosts | create-a-group | use-a-file-as-the-disk)
+	tutorial | locks | quick-start | three-hosts | create-a-group | use-a-file-as-the-disk)
 		blank_hosts && hello=2 ;;
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | free-journal-space) new_group insecure ;;
@@ -75,6 +75,7 @@ after() { # scene
 	use-a-file-as-the-disk)
 		on 1 'paxosctl wait kv ready' && propose_hello && works "1 2 3" &&
 			on_each "1 2 3" 'paxosctl down kv && rm /srv/kv.img' ;;
+	locks) on 3 'paxosctl lock -n locks demo -- true' && blank_hosts locks ;;
 	add-a-node) works "1 2 3 4" ;;
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;
