@@ -9,6 +9,7 @@
 CFLAGS ?= -O2 -g
 WARNINGS := -std=gnu11 -Wall -Wextra -Werror
 clients := rawclient swarm callers channel
+lock_clients := bin/lockcalls bin/lockload
 # What asks three Redis, and what judges their answers.
 redis := redis-load redis-clients redis-linear
 
@@ -16,7 +17,8 @@ tool := ../../userspace/paxosctl/paxosctl
 # NAME: a variable of the tool's own Makefile
 of_tool = $(shell cd ../../userspace && printf 'print:\n\t@echo $$($1)\n' | \
 	$(MAKE) -s --no-print-directory -f Makefile -f - print)
-all: $(clients) misled wire liar starts $(redis) inject.so example bin/paxosctl bin/nsenter
+all: $(clients) misled wire liar starts $(redis) inject.so example bin/paxosctl bin/nsenter \
+	bin/witness $(lock_clients)
 
 $(tool):
 	$(MAKE) -C ../../userspace
@@ -28,6 +30,13 @@ bin/paxosctl: $(tool) | bin
 
 bin/nsenter: programs/nsenter.c | bin
 	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
+
+bin/witness: programs/witness.c | bin
+	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -pthread -static -s -o $@ $<
+
+$(lock_clients): bin/%: programs/%.c programs/lockdev.c programs/lockdev.h \
+		../../include/uapi/linux/paxos_lock.h | bin
+	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -s -o $@ $< programs/lockdev.c
 
 bin:
 	mkdir $@

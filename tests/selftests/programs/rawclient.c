@@ -11,6 +11,7 @@
  *	rawclient keys GROUP			refusals that quote their request: "wiped" or
  *						"quoted" for its keys
  *	rawclient add DEVICE [exclusive]	start a group on it: "add: ERRNO MESSAGE"
+ *	rawclient retain GROUP SLOTS		set it, and add an exclusive group with it
  *	rawclient as GID ...			any of these, by a socket that was opened
  *						before this process went over to that group
  *
@@ -293,6 +294,23 @@ static int keys(int count, char **word)
 	return 0;
 }
 
+static int retain(int count, char **word)
+{
+	(void)count;
+	raw_begin(raw_family, NLM_F_ACK, PAXOS_CMD_GROUP_SET, PAXOS_GENL_VERSION);
+	raw_put_string(PAXOS_A_GROUP, word[0]);
+	raw_put_u64(PAXOS_A_RETAIN, strtoull(word[1], NULL, 10));
+	try("group set");
+
+	raw_begin(raw_family, NLM_F_ACK, PAXOS_CMD_GROUP_ADD, PAXOS_GENL_VERSION);
+	raw_put_string(PAXOS_A_GROUP, word[0]);
+	raw_put_string(PAXOS_A_DEVICE, "/dev/null");
+	raw_put(PAXOS_A_EXCLUSIVE, NULL, 0);
+	raw_put_u64(PAXOS_A_RETAIN, strtoull(word[1], NULL, 10));
+	try("group add");
+	return 0;
+}
+
 static const struct {
 	const char *name;
 	int least;
@@ -306,6 +324,7 @@ static const struct {
 	{ "unread", 1, unread },
 	{ "keys", 1, keys },
 	{ "add", 1, add },
+	{ "retain", 2, retain },
 };
 
 /* As one that got the socket from somebody else. */
@@ -331,7 +350,7 @@ int main(int argc, char **argv)
 		raw_resolve(NULL);
 		return commands[i].run(argc - 2, argv + 2);
 	}
-	fputs("usage: rawclient [as GID] propose|learn|events|learned|strict|unread|keys|add ...\n",
+	fputs("usage: rawclient [as GID] propose|learn|events|learned|strict|unread|keys|add|retain ...\n",
 	      stderr);
 	return 2;
 }

@@ -1,0 +1,68 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# A holder that cannot renew its lease is killed before the next one starts.
+
+. ./locks-lib.sh
+
+partitioned() { # a command that prints the node
+	set -- "$("$@")"
+	local other=$(($1 % 3 + 1)) fenced evictions
+	fenced=$(table_field "$1" fenced) && evictions=$(table_field $other evictions) &&
+		pair "$1" && cut_and_fence "$1" && exits a 137 && grep -F lost a.log &&
+		is $((fenced + 1)) table_field "$1" fenced && is 0 table_field "$1" overdue &&
+		is $((evictions + 1)) table_field $other evictions && is stale table_field "$1" health &&
+		refuses 4 quorum lock "$1" -w 1 kv y -- witness once c &&
+		refuses 4 quorum lock "$1" -n kv y -- witness once c && waits c || return
+	plug_in "$1" && launch "$1" c && eventually has_requests "$1" 2 &&
+		follows_promptly c b signal TERM b
+}
+
+# Its request is evicted meanwhile, so it must queue again.
+partitioned_waiter() {
+	lead 1 && pair 1 && cut_off 2 && eventually has_requests 1 1 && launch 3 c &&
+		follows_promptly c a signal TERM a && plug_in 2 && eventually has_requests 1 2 &&
+		follows_promptly b c signal TERM c
+}
+
+# shellcheck disable=SC2119 # stays_held has a default
+frozen() {
+	pair 1 && kill -STOP "${wrapper[a]}" && echo 1 >"$(cgroup_of a)/cgroup.freeze" &&
+		eventually grep -x 'frozen 1' "$(cgroup_of a)/cgroup.events" && stays_held &&
+		cut_and_fence 1
+}
+
+fork_loop() { pair 2 witness hop a && cut_and_fence 2; }
+
+nested_cgroup() {
+	pair 3 && mkdir "$(cgroup_of a)/inner" &&
+		recorded a pid >"$(cgroup_of a)/inner/cgroup.procs" && cut_and_fence 3
+}
+
+blocked_and_connected() {
+	stuck_pair && echo 1 >"$(cgroup_of a)/cgroup.kill" && sleep "$takeover" &&
+		follows_promptly b a dmsetup resume disk5
+}
+
+blocked_and_partitioned() {
+	stuck_pair && cut_and_fence 1 && has_blocked_process a && is 1 table_field 1 overdue &&
+		kernel_said 'the holder of lock x has outlived its margin'
+}
+
+majority_is_lost() {
+	local cut
+	pair 1 && cut_off 1 && cut_off 2 && cut=$(now_ms) && exits a 137 && waits b && plug_in 2 &&
+		was_fenced "$cut"
+}
+
+begin_locks "fencing"
+quick_scenario "a holder on a partitioned leader is killed before the next starts" \
+	partitioned leader 1
+scenario "so is a holder on a partitioned follower" partitioned follower 3
+scenario "so is a frozen holder, which keeps the lock while it is connected" frozen
+scenario "so is a holder that forks and exits in a loop" fork_loop
+scenario "so is a holder in a nested cgroup" nested_cgroup
+scenario "a holder is killed if the whole group loses its quorum" majority_is_lost
+scenario "a partitioned waiter blocks nobody, and queues again" partitioned_waiter
+scenario "the lock waits for a connected holder in state D" blocked_and_connected
+scenario "a partitioned holder in state D is counted as overdue" blocked_and_partitioned
+end_locks

@@ -1,0 +1,345 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Checks the ioctls of /dev/paxos-lock on group kv against include/uapi/linux/paxos_lock.h.  The
+ * current directory must be a cgroup.
+ *
+ *	lockcalls attach|detach|select		make that call, and print "ok" or the error's name
+ *	lockcalls acquire [OPTION]		the same, for the current directory as the cgroup
+ *		reset				with PAXOS_LOCK_RESET
+ *		user=ID				as this user and group, on a descriptor bound before
+ *		net=FILE			in this network namespace, likewise
+ *	lockcalls get NAME			print the table's health, count, tokens or a counter
+ *	lockcalls arguments			invalid calls fail with the documented errors
+ *	lockcalls fuzz SEED ROUNDS		random calls fail only with documented errors
+ */
+#include <grp.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+
+#include "lockdev.h"
+
+#define PAGE		4096
+#define FUZZ_CALLS	200	/* in one round */
+#define FUZZ_DEVICES	4
+
+static const unsigned long commands[] = {
+	PAXOS_LOCK_ATTACH, PAXOS_LOCK_DETACH, PAXOS_LOCK_SELECT,
+	PAXOS_LOCK_LIST, PAXOS_LOCK_ACQUIRE, PAXOS_LOCK_STATUS,
+};
+
+static int failures;
+
+static const char *result_name(int result)
+{
+	return result < 0 ? strerrorname_np(-result) : "ok";
+}
+
+static void expect(int wanted, int result, const char *what)
+{
+	if (result == wanted)
+		return;
+	printf("%s: wanted %d, got %d (%s)\n", what, wanted, result, result_name(result));
+	failures++;
+}
+
+/* Returns an inaccessible page that follows an accessible one. */
+static char *guard_page(void)
+{
+	char *pages = lockdev_shared(2 * PAGE);
+
+	must(mprotect(pages + PAGE, PAGE, PROT_NONE), "mprotect");
+	return pages + PAGE;
+}
+
+static int events(int device)
+{
+	struct pollfd ready = { .fd = device, .events = POLLIN | POLLPRI };
+
+	must(poll(&ready, 1, 0), "poll");
+	return ready.revents;
+}
+
+static int acquire_here(const char *option)
+{
+	int device = lockdev_select(), cgroup = must(open(".", O_RDONLY), "cgroup");
+	struct paxos_lock_acquire request = lockdev_request(device, cgroup, "raw");
+	unsigned int id;
+
+	if (!strcmp(option, "reset"))
+		request.flags = PAXOS_LOCK_RESET;
+	else if (sscanf(option, "user=%u", &id) == 1)
+		must(setgroups(0, NULL) ?: setgid(id) ?: setuid(id), option);
+	else if (!strncmp(option, "net=", 4))
+		must(setns(must(open(option + 4, O_RDONLY), option), CLONE_NEWNET), option);
+	else if (*option)
+		errx(2, "unknown option %s", option);
+	return lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request);
+}
+
+static unsigned long long counter(const struct paxos_lock_counters *counters, const char *name)
+{
+	if (!strcmp(name, "fenced"))
+		return counters->fenced;
+	if (!strcmp(name, "overdue"))
+		return counters->overdue;
+	if (!strcmp(name, "evictions"))
+		return counters->evictions;
+	if (!strcmp(name, "renewal_gap_max_ms"))
+		return counters->renewal_gap_max_ms;
+	if (!strcmp(name, "sweep_max_us"))
+		return counters->sweep_max_us;
+	errx(2, "unknown field %s", name);
+}
+
+static int print_field(const char *name)
+{
+	static const char * const healths[] = {
+		"current", "stale", "restoring", "foreign", "too-new", "stopped",
+	};
+	struct paxos_lock_entry entries[PAXOS_LOCK_REQUESTS_MAX];
+	struct paxos_lock_table table = {
+		.entries = (unsigned long)entries,
+		.capacity = COUNT(entries),
+	};
+
+	must(lockdev_call(lockdev_select(), PAXOS_LOCK_LIST, &table), "list");
+	if (!strcmp(name, "health"))
+		puts(healths[table.health]);
+	else if (!strcmp(name, "count"))
+		printf("%u\n", table.count);
+	else if (!strcmp(name, "tokens"))
+		for (unsigned int i = 0; i < table.count; i++)
+			printf("%llu\n", entries[i].token);
+	else
+		printf("%llu\n", counter(&table.counters, name));
+	return 0;
+}
+
+/* Invalid arguments */
+
+static void check_unbound(void)
+{
+	struct paxos_lock_group unterminated;
+	char *guard = guard_page();
+	int device = lockdev_open();
+
+	memset(&unterminated, 'k', sizeof(unterminated));
+	for (int i = 0; i < 3; i++) {
+		expect(-EFAULT, lockdev_call(device, commands[i], guard - 1), "truncated group");
+		expect(-EINVAL, lockdev_call(device, commands[i], &unterminated), "long group");
+		expect(-ENOENT, lockdev_group_call(device, commands[i], "other"), "unknown group");
+		expect(-ENOENT, lockdev_group_call(device, commands[i], ""), "empty group");
+		expect(-EBADFD, lockdev_call(device, commands[3 + i], guard - PAGE), "unbound");
+	}
+	expect(-ENOTTY, lockdev_call(device, PAXOS_LOCK_STATUS + 1, guard - PAGE), "unknown ioctl");
+	expect(POLLERR, events(device), "poll while unbound");
+	expect(0, lockdev_group_call(device, PAXOS_LOCK_ATTACH, LOCKDEV_GROUP), "second attach");
+}
+
+static void refused(int device, int error, struct paxos_lock_acquire *request, const char *what)
+{
+	expect(-error, lockdev_call(device, PAXOS_LOCK_ACQUIRE, request), what);
+}
+
+/* The valid request is refused after this assignment to one of its fields. */
+#define REFUSED(error, ...) do {			\
+	struct paxos_lock_acquire bad = valid;		\
+							\
+	bad.__VA_ARGS__;				\
+	refused(device, error, &bad, #__VA_ARGS__);	\
+} while (0)
+
+static void check_requests(int device, struct paxos_lock_acquire valid)
+{
+	int file = must(openat(valid.cgroup, "cgroup.kill", O_WRONLY), "cgroup.kill");
+	int directory = must(open("/tmp", O_RDONLY), "/tmp");
+	int root = must(open("/sys/fs/cgroup", O_RDONLY), "root cgroup");
+	int other;
+
+	must(mkdirat(valid.cgroup, "other", 0755), "mkdir");
+	other = must(openat(valid.cgroup, "other", O_RDONLY), "other");
+	REFUSED(EINVAL, name[0] = 0);
+	REFUSED(EINVAL, name[1] = ' ');
+	REFUSED(EINVAL, name[1] = '\n');
+	REFUSED(EINVAL, name[1] = 0x7f);
+	REFUSED(EINVAL, name[1] = (char)0xe4);
+	REFUSED(EINVAL, name[PAXOS_LOCK_NAME_MAX] = 'n');
+	REFUSED(EINVAL, flags = PAXOS_LOCK_RESET << 1);
+	REFUSED(ERANGE, lease_ms = valid.lease_ms - 1);
+	REFUSED(ERANGE, lease_ms = PAXOS_LOCK_TIME_MAX_MS + 1);
+	REFUSED(ERANGE, margin_ms = PAXOS_LOCK_MARGIN_MIN_MS - 1);
+	REFUSED(ERANGE, margin_ms = PAXOS_LOCK_TIME_MAX_MS + 1);
+	REFUSED(ERANGE, margin_ms = -valid.lease_ms);
+	REFUSED(EBADF, cgroup = -1);
+	REFUSED(EBADF, cgroup = AT_FDCWD);
+	REFUSED(EBADF, cgroup = device);
+	REFUSED(EBADF, cgroup = file);
+	REFUSED(EBADF, cgroup = directory);
+	REFUSED(EBADF, cgroup = root);
+	REFUSED(ESRCH, cgroup = other);
+	must(unlinkat(valid.cgroup, "other", AT_REMOVEDIR), "rmdir");
+	REFUSED(EBADF, cgroup = other);
+	refused(device, EFAULT, (void *)(guard_page() - 8), "truncated request");
+	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_STATUS, &valid), "status without a request");
+}
+
+/* The table has one entry. */
+static void check_list(int device, const struct paxos_lock_acquire *request)
+{
+	char *guard = guard_page();
+	struct paxos_lock_entry *entry = (struct paxos_lock_entry *)guard - 1;
+	struct paxos_lock_table table = { .entries = (unsigned long)guard };
+
+	expect(-EFAULT, lockdev_call(device, PAXOS_LOCK_LIST, guard - 1), "truncated table");
+	expect(0, lockdev_call(device, PAXOS_LOCK_LIST, &table), "list without capacity");
+	expect(1, table.count, "count");
+	table.capacity = ~0U;
+	expect(-EFAULT, lockdev_call(device, PAXOS_LOCK_LIST, &table), "inaccessible entries");
+	table.entries = (unsigned long)entry;
+	expect(0, lockdev_call(device, PAXOS_LOCK_LIST, &table), "list with the largest capacity");
+	expect(0, strcmp(entry->name, request->name), "name");
+	expect(lockdev_status(device).token, entry->token, "token");
+	expect(request->lease_ms + request->margin_ms, entry->term_ms, "term");
+	expect(table.node, entry->node, "node");
+	expect(PAXOS_LOCK_FIRST, entry->flags, "flags");
+}
+
+static int check_arguments(int cgroup)
+{
+	int hold, device = lockdev_select();
+	struct paxos_lock_acquire request = lockdev_request(device, cgroup, "");
+
+	memset(request.name, '~', PAXOS_LOCK_NAME_MAX);
+	check_unbound();
+	check_requests(device, request);
+	expect(0, events(device), "poll after refused requests");
+	expect(-EALREADY, lockdev_group_call(device, PAXOS_LOCK_SELECT, LOCKDEV_GROUP), "rebinding");
+	hold = must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "acquire");
+	expect(FD_CLOEXEC, fcntl(hold, F_GETFD), "descriptor flags");
+	expect(PAXOS_LOCK_HELD, lockdev_outcome(device).state, "outcome");
+	expect(POLLIN | POLLPRI, events(device), "poll after the grant");
+	expect(-EALREADY, lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "second request");
+	expect(-EFAULT, lockdev_call(device, PAXOS_LOCK_STATUS, guard_page() - 1), "truncated status");
+	expect(-EBUSY, lockdev_group_call(device, PAXOS_LOCK_DETACH, LOCKDEV_GROUP), "detach");
+	check_list(device, &request);
+	expect(POLLPRI, events(device), "poll after the list");
+	return !!failures;
+}
+
+/* Fuzzing */
+
+static bool is_documented(int result)
+{
+	static const int errors[] = {
+		EALREADY, EBADF, EBADFD, EBUSY, EFAULT, EINVAL, ENOENT, ENOSPC, ENOTTY, ENXIO,
+		EPERM, ERANGE, ESHUTDOWN, ESRCH,
+	};
+
+	for (size_t i = 0; i < COUNT(errors); i++)
+		if (result == -errors[i])
+			return true;
+	return result >= 0;
+}
+
+/* Starts from a valid argument, and damages every third.  Arguments end at the guard page. */
+static int random_call(int device, int cgroup, char *guard)
+{
+	unsigned long command = commands[random() % COUNT(commands)];
+	size_t size = _IOC_SIZE(command);
+	char *argument = memset(guard - size, 0, size);
+	bool damage = random() % 3 == 0;
+
+	if (command == PAXOS_LOCK_ACQUIRE)
+		*(struct paxos_lock_acquire *)argument = (struct paxos_lock_acquire) {
+			.name = { 'a' + random() % 4 },
+			.cgroup = cgroup,
+			.flags = random() % 2,
+			.lease_ms = 60000,
+			.margin_ms = 1000,
+		};
+	else if (command != PAXOS_LOCK_LIST)
+		strcpy(argument, LOCKDEV_GROUP);
+	for (int bits = damage ? 1 + random() % 3 : 0; bits; bits--)
+		argument[random() % size] ^= 1 << random() % 8;
+	if (command == PAXOS_LOCK_LIST) {
+		struct paxos_lock_table *table = (struct paxos_lock_table *)argument;
+
+		table->entries = (unsigned long)guard - (random() % 2 ? PAGE : random() % 256);
+		table->capacity = random() % 2 ? random() % 8 : random();
+	}
+	if (damage && random() % 4 == 0)
+		argument += random() % size;
+	if (damage && random() % 4 == 0)
+		command = _IOC(random() % 4, PAXOS_LOCK_IOCTL, 0x80 + random() % 8, random() % 256);
+	return lockdev_call(device, command, argument);
+}
+
+static int fuzz_round(int cgroup, int *requests)
+{
+	int devices[FUZZ_DEVICES];
+	char *guard = guard_page();
+
+	for (int i = 0; i < FUZZ_DEVICES; i++)
+		devices[i] = lockdev_open();
+	for (int i = 0; i < FUZZ_CALLS; i++) {
+		int *device = &devices[random() % FUZZ_DEVICES];
+		int result = random_call(*device, cgroup, guard);
+
+		if (!is_documented(result))
+			errx(1, "call %d failed with %s", i, result_name(result));
+		*requests += result > 0;
+		if (random() % 16 == 0)
+			usleep(random() % 4000);
+		if (result > 0 && random() % 2)
+			close(result);
+		events(*device);
+		if (random() % 24 == 0) {
+			close(*device);
+			*device = lockdev_open();
+		}
+	}
+	return 0;
+}
+
+static int fuzz(int seed, int rounds)
+{
+	int cgroup, *requests = lockdev_shared(sizeof(*requests));
+
+	for (int round = 0; round < rounds; round++) {
+		pid_t child = lockdev_fork(&cgroup);
+
+		srandom(seed * 1000003U + round);
+		if (!child)
+			exit(fuzz_round(cgroup, requests));
+		if (lockdev_wait(child))
+			errx(1, "seed %d, round %d failed", seed, round);
+	}
+	printf("seed %d: %d calls, %d requests accepted\n", seed, rounds * FUZZ_CALLS, *requests);
+	return !*requests;
+}
+
+int main(int argc, char **argv)
+{
+	static const char * const names[] = { "attach", "detach", "select" };
+	const char *mode = argc > 1 ? argv[1] : "";
+	int cgroup;
+
+	for (size_t i = 0; i < COUNT(names); i++)
+		if (!strcmp(mode, names[i]))
+			return puts(result_name(lockdev_group_call(lockdev_open(), commands[i],
+								   LOCKDEV_GROUP))) < 0;
+	if (!strcmp(mode, "acquire"))
+		return puts(result_name(acquire_here(argv[2] ?: ""))) < 0;
+	if (!strcmp(mode, "get") && argc == 3)
+		return print_field(argv[2]);
+	if (!strcmp(mode, "arguments")) {
+		pid_t child = lockdev_fork(&cgroup);
+
+		return child ? lockdev_wait(child) : check_arguments(cgroup);
+	}
+	if (!strcmp(mode, "fuzz") && argc == 4)
+		return fuzz(atoi(argv[2]), atoi(argv[3]));
+	errx(2, "usage: lockcalls attach|detach|select|acquire|get|arguments|fuzz ...");
+}
