@@ -3,7 +3,7 @@
 CFLAGS ?= -O2 -g
 override CFLAGS += -std=gnu11 -Wall -Wextra -D_GNU_SOURCE
 
-all: build/probe build/loadgen build/neighbor
+all: build/probe build/loadgen build/neighbor build/holder
 
 # The others that it is compared with; tests/lab/install.sh bench has what this needs.
 peers: build/raft
@@ -23,6 +23,9 @@ build/loadgen: $(wildcard loadgen/*) times.h ../../include/uapi/linux/paxos.h $(
 		$(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
 
 build/neighbor: neighbor.c times.h | build
+	$(CC) $(CFLAGS) -static -o $@ $<
+
+build/holder: holder.c | build
 	$(CC) $(CFLAGS) -static -o $@ $<
 
 build/raft: peers/raft.c times.h | build

@@ -38,7 +38,8 @@ def peer_files(system: str) -> Files:
         tool("make", "-s", "-C", BENCH, "build/raft")
         return {BENCH / "build/raft": "/bench/raft"}
     if system == "etcd":
-        return {pathlib.Path(tool(BENCH / "peers/etcd.sh")): "/bench/etcd",
+        etcd = pathlib.Path(tool(BENCH / "peers/etcd.sh"))
+        return {etcd: "/bench/etcd", etcd.with_name("etcdctl"): "/bench/etcdctl",
                 pathlib.Path("/sbin/mke2fs"): "/bench/mke2fs"}
     return {}
 
@@ -59,11 +60,15 @@ def guest_options(module: pathlib.Path, others: Files,
         BENCH / "build/probe": "/bin/probe",
         BENCH / "build/loadgen": "/bin/loadgen",
         BENCH / "build/neighbor": "/bin/neighbor",
+        BENCH / "build/holder": "/bin/holder",
         BENCH / "guest": "/bench",
         BENCH / "peers/measure.sh": "/bench/peers.sh",
         USERSPACE / "paxosctl/paxosctl": "/bin/paxosctl",
         TESTS / "selftests": "/selftests",
     }
+    # A released module, given with --module, has no locks.
+    if (module / "paxos_lock.ko").exists():
+        files[module / "paxos_lock.ko"] = "/paxos_lock.ko"
     return {"kernel": "stock", "virtual_time": True, "cuts": False, "disks": ["16M"],
             "memory_mb": MEMORY_MB, "append": APPEND,
             "files": [f"{os.fspath(source)}:{target}" for source, target in files.items()],

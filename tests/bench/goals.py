@@ -11,6 +11,7 @@ WORSE = 1.05                    # a cost above this multiple of the baseline fai
 # As the scripts in guest/ configure them.
 RTT_MS = 1
 ELECTION_MS = 1000
+LEASE_MS = 5000
 THIN_BYTES_PER_S = 10e6 / 8
 THIN_VALUE_BYTES = 32768
 
@@ -28,6 +29,7 @@ SCENARIOS = {
     "transfer": {"paxos": 7, "etcd": 5},
     "stop": {"paxos": 5, "etcd": 3},
     "crash": {"paxos": 15, "etcd": 7},
+    "locks": {"paxos": 9, "etcd": 9},
     "slow-link": {"paxos": 3, "etcd": 3},
     "slow-sender": {"paxos": 3, "etcd": 3},
     "thin": {"paxos": 3, "etcd": 2},
@@ -131,6 +133,12 @@ def over_raft(view: View, depth: int) -> Series:
     return theirs / view.load("netlink", depth, setting="plain")
 
 
+def over_etcdctl(view: View, case: str) -> Series:
+    if view.system != "paxos":
+        raise NotMeasured(case)
+    return View(view.results, "locks", "etcd")(case, "ms") / view(case, "ms")
+
+
 def library_cost(view: View, form: str) -> Series:
     return view.ratio(f"{form}, depth 1", "netlink, depth 1", "each_us")
 
@@ -146,6 +154,17 @@ ROWS = [
         lambda v: v("pause", "pause_ms") / RTT_MS, at_most=10),
     Row("crash", "Pause after a crash / election timeout",
         lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=1.15),
+    Row("locks", "Hand-over after an exit, ms", lambda v: v("exit", "ms")),
+    Row("locks", "The same without network delay, ms", lambda v: v("exit, no delay", "ms")),
+    Row("locks", "Hand-over after `kill -9` of holder and wrapper, ms", lambda v: v("kill -9", "ms")),
+    Row("locks", "Hand-over after a partition / lease",
+        lambda v: v("partition", "ms") / LEASE_MS, at_most=2),
+    Row("locks", "Commands that run after that hand-over",
+        lambda v: v("partition", "both").map(lambda both: 1 + both), at_most=1),
+    Row("locks", "Hand-over time of `etcdctl lock` / ours, exit",
+        lambda v: over_etcdctl(v, "exit"), at_least=2),
+    Row("locks", "The same without network delay", lambda v: over_etcdctl(v, "exit, no delay"), at_least=2),
+    Row("locks", "The same, `kill -9`", lambda v: over_etcdctl(v, "kill -9"), at_least=100),
     Row("loss", "Follower, depth 1: throughput at 1% loss / lossless",
         lambda v: v.ratio("1%", "0%"), at_least=0.9),
     Row("loss", "Follower, depth 1: throughput at 5% loss / lossless",
