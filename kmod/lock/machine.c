@@ -271,7 +271,9 @@ static void restore(struct lock_machine *m, const struct lock_entry *entry, cons
 
 	for (i = 0; i < entry->count; i++) {
 		lock_request_get(value, i, &request);
-		append(m, &request, now);
+		/* A claim must have at most one row, whatever the log holds. */
+		if (!find_row(m, &request))
+			append(m, &request, now);
 	}
 	m->slot = entry->base;
 	m->restoring = 0;
@@ -384,7 +386,8 @@ static enum lock_op command_for(const struct lock_machine *m, const struct lock_
 	if (request->challenge)
 		return age > request->term_ms + request->term_ms / 4 ? LOCK_EVICT : LOCK_NONE;
 	if (request->node == m->node ||
-	    (view->leads && age >= LOCK_RETRY_MS && is_silent(view, request->node)) ||
+	    (age >= (view->leads ? LOCK_RETRY_MS : LOCK_AUDIT_MS) &&
+	     is_silent(view, request->node)) ||
 	    (row->first && age >= LOCK_AUDIT_MS && is_awaited(m, row)))
 		return LOCK_CHALLENGE;
 	return LOCK_NONE;

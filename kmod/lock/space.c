@@ -223,7 +223,8 @@ static void look(struct lock_space *space, struct paxos_status *status, struct l
 		return;
 	}
 	for (i = 0; i < count; i++) {
-		if (!members[i].up)
+		/* A node that has lost durable state is still heard, but can release nothing. */
+		if (!members[i].up || members[i].health == PAXOS_HEALTH_FORGOTTEN)
 			continue;
 		view->up[view->up_count++] = members[i].node;
 		lowest = min(lowest, members[i].node);
