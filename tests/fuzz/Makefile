@@ -11,12 +11,13 @@ FLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 	 -fsanitize=address,undefined -fno-sanitize-recover=all
 FUZZED := $(FLAGS) -fsanitize=fuzzer-no-link
 
-TARGETS := message journal node path conf
+TARGETS := message journal node path conf lock
 TOOL := ../../userspace/paxosctl
 TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
 		address clock number cli/args group/conf cli/output group/setting cli/suggest \
 		cli/text)
 TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi $(shell pkg-config --cflags jansson uuid)
+LOCK_OBJECTS := $(OUT)/lock.o $(OUT)/lock_entry.o $(OUT)/lock_machine.o
 CORE_OBJECTS := $(patsubst $(CORE)/%.c,$(OUT)/core_%.o,$(wildcard $(CORE)/*.c))
 
 all: $(TARGETS:%=$(OUT)/%) $(OUT)/seeds
@@ -37,6 +38,9 @@ $(OUT)/path: $(OUT)/path.o $(OUT)/port.o $(CORE_OBJECTS)
 $(OUT)/conf: $(OUT)/conf.o $(TOOL_OBJECTS)
 	$(CLANG) $(FLAGS) -fsanitize=fuzzer -o $@ $^ $(shell pkg-config --libs jansson uuid)
 
+$(OUT)/lock: $(LOCK_OBJECTS)
+	$(CLANG) $(FLAGS) -fsanitize=fuzzer -o $@ $^
+
 $(OUT)/seeds: $(OUT)/seeds.o $(OUT)/port.o $(CORE_OBJECTS)
 	$(CLANG) $(FUZZED) -o $@ $^
 
@@ -45,6 +49,9 @@ $(OUT)/port.o: ../../userspace/port/port.c | $(OUT)
 	$(CLANG) $(FLAGS) -MMD -c -o $@ $<
 
 $(OUT)/core_%.o: $(CORE)/%.c | $(OUT)
+	$(CLANG) $(FUZZED) -MMD -c -o $@ $<
+
+$(OUT)/lock_%.o: ../../kmod/lock/%.c | $(OUT)
 	$(CLANG) $(FUZZED) -MMD -c -o $@ $<
 
 $(OUT)/tool_%.o: $(TOOL)/%.c | $(OUT)
@@ -56,6 +63,8 @@ $(OUT)/tool_%.o: $(TOOL)/../lib/%.c | $(OUT)
 
 # Its checks walk every queue after each step, and tracing them would take most of the time.
 $(OUT)/path.o: override FUZZED := $(FLAGS)
+# A small table and frequent checkpoints bring their limits within reach of short inputs.
+$(LOCK_OBJECTS): override FUZZED += -DLOCK_REQUESTS=6 -DLOCK_CHECKPOINT_SLOTS=4
 $(OUT)/conf.o: override FUZZED += $(TOOL_FLAGS)
 $(OUT)/%.o: %.c | $(OUT)
 	$(CLANG) $(FUZZED) -MMD -c -o $@ $<

@@ -10,6 +10,7 @@
 
 static const struct lock_view leader = { .leads = true, .up_count = 2, .up = { 1, 2 } };
 static const struct lock_view follower = { .up_count = 2, .up = { 1, 2 } };
+static const struct lock_view alone = { .up_count = 1, .up = { 1 } };
 
 static struct lock_machine m;
 static struct lock_output out;
@@ -363,6 +364,20 @@ static void a_waiter_audits_a_holder_that_looks_healthy(void)
 	expect(step(&follower) == LOCK_CHALLENGE);
 }
 
+static void a_follower_takes_over_duties_that_are_overdue(void)
+{
+	begin();
+	command(LOCK_ACQUIRE, remote(1));
+	barrier();
+	now += LOCK_AUDIT_MS - 1;
+	while (slot < 2 * LOCK_CHECKPOINT_SLOTS - 1)
+		apply(NULL, 0);
+	expect(step(&alone) == LOCK_NONE && !out.checkpoint_length);
+	now++;
+	apply(NULL, 0);
+	expect(step(&alone) == LOCK_CHALLENGE && out.checkpoint_length);
+}
+
 /* ---- checkpoints ---- */
 
 static void a_trim_needs_a_durable_checkpoint_and_a_later_one(void)
@@ -383,6 +398,19 @@ static void a_restore_needs_a_checkpoint_that_reaches_the_log(void)
 	lock_trimmed(&m, 11);
 	expect(!checkpoint(9, remote(1)) && !checkpoint(slot + 1, remote(1)) && is_inert());
 	expect(checkpoint(10, remote(1)) && m.slot == 10 && m.count == 1 && !m.restoring);
+}
+
+static void a_checkpoint_cannot_give_a_claim_two_rows(void)
+{
+	struct lock_claim claim;
+
+	begin();
+	add(&claim);
+	slot = 10;
+	lock_trimmed(&m, 11);
+	expect(apply(value, encode(LOCK_CHECKPOINT, 10, &claim.request, 2)));
+	lock_remove(&m, &claim);
+	expect(m.count == 1 && !m.row[0].claim);
 }
 
 static void a_holder_survives_a_restore_only_with_its_own_row(void)
@@ -419,8 +447,10 @@ int main(void)
 	RUN(an_eviction_applies_only_to_its_own_challenge);
 	RUN(a_request_of_an_earlier_attach_is_not_inherited);
 	RUN(a_waiter_audits_a_holder_that_looks_healthy);
+	RUN(a_follower_takes_over_duties_that_are_overdue);
 	RUN(a_trim_needs_a_durable_checkpoint_and_a_later_one);
 	RUN(a_restore_needs_a_checkpoint_that_reaches_the_log);
+	RUN(a_checkpoint_cannot_give_a_claim_two_rows);
 	RUN(a_holder_survives_a_restore_only_with_its_own_row);
 	printf("1..%u\n", number);
 	return !!failures;
