@@ -75,6 +75,7 @@ lose_disk() { # host [group]
 		dd if=/dev/zero of=/dev/vdb bs=64k count=1 seek=271"
 }
 
+# shellcheck disable=SC2120 # scenes.sh passes the argument
 blank_hosts() { # [group]
 	local i group=${1:-kv}
 	for i in "${hosts[@]}"; do
