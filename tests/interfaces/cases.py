@@ -165,6 +165,7 @@ LOCKS = {"group": "kv", "node": 1, "cluster": CLUSTER, "slot": int, "health": "c
 FILE = "/var/lib/paxos/kv.img"
 ADD = "group add kv --listen 10.1.0.1:7400 --device /dev/vda"
 LOCK_ADD = f"{ADD} --key-file /tmp/kv.key --locks"
+END_HOLDERS = "kill $(cat /sys/fs/cgroup/paxos-lock.*/cgroup.procs)"
 
 # Files that cases name, and the network; the module is not loaded before these ran.
 PREPARE = """
@@ -188,7 +189,6 @@ printf '\\377\\376' >/tmp/binary
 echo AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8= >/tmp/kv.key
 cp /tmp/kv.key /tmp/read.key
 chmod 600 /tmp/kv.key
-mkfifo /tmp/fifo
 """
 
 STORY = [
@@ -499,7 +499,7 @@ STORY = [
     (1, "lock kv a --lease 4.9 -c true", 2, "the minimum is 5 s"),
     (1, "lock kv 'a b' -c true", 1, "invalid lock name"),
     (1, "lock -j kv a -- /tmp/missing", 127, "cannot run /tmp/missing"),
-    "for i in 1 2; do px 1 lock kv held -c 'read -r line </tmp/fifo' >/dev/null 2>&1 & done; "
+    "for i in 1 2; do px 1 lock kv held -- sleep 600 >/dev/null 2>&1 & done; "
     "timeout 60 sh -c 'until nsenter --net=/run/netns/n1 paxosctl locks kv | grep -q waiting; "
     "do sleep 0.2; done'",
     (1, "locks kv", 0, LOCKS),
@@ -510,8 +510,14 @@ STORY = [
     (1, "lock kv held --wait 0.1 --conflict-exit-code 75 --verbose -c true", 75,
      "held by another command"),
     (1, "down kv", 2, "hold or wait for its locks"),
-    "{ echo; echo; sleep 60; } >/tmp/fifo 2>&1 &",
+    f"(sleep 1; {END_HOLDERS}) >/dev/null 2>&1 &",
     (1, "down kv -t 60", 0, {"group": "kv"}),
+    f"paxosctl format /dev/vda --cluster {CLUSTER} --node 1 --voters 1 --size 16M --force && "
+    f"px 1 {ADD} --insecure && px 1 wait kv ready && px 1 propose kv x && px 1 down kv && "
+    f"px 1 {LOCK_ADD} && px 1 wait kv leader && px 1 barrier kv",
+    (1, "lock kv a -c true", 4, "another application's data"),
+    (1, "status kv --check", 4, {**JUDGED, "healthy": False, "reason_code": "locks-halted"}),
+    "px 1 down kv",
 
     # A file as the device, and the sandbox.  On tmpfs they would warn.
     "mkfs.ext4 -q -F /dev/vde && mkdir -p /var/lib/paxos && mount /dev/vde /var/lib/paxos",
@@ -538,7 +544,10 @@ STORY = [
     (1, "sandbox down", 0, Text(r"there is no sandbox\n")),
     (1, "sandbox up 2 --locks --gid nogroup --size 16M", 0, {**SANDBOX, "created": True}),
     (1, "status sandbox1", 0, Text(r"(?s)group sandbox1 [^\n]* locks yes\n.*")),
-    "px 1 sandbox stop 2",
+    "px 1 lock sandbox2 a --min-hold 600 -c true",
+    (1, "sandbox down", 2, "sandbox2 is in use"),
+    (1, "lock sandbox1 b -w 60 -c 'echo ran'", 0, Text("ran\n")),
+    f"{END_HOLDERS} && px 1 sandbox stop 2 -t 60",
     (1, "lock sandbox1 a -n -t 0.3 -c true", 4, "has no quorum"),
     "px 1 sandbox down && rmmod paxos_lock",
 

@@ -369,9 +369,6 @@ static int parse_command(struct args *args, int argc, char **argv)
 	code = match_command(args, argc, argv, &next);
 	if (code || !args->command)
 		return code;
-	for (int i = argc - 1; i > next; i--)
-		if (!strcmp(argv[i], "--"))
-			args->literal = argc - 1 - i;
 	code = args_parse(args, argc - next, argv + next, false, &words);
 	args->word = argv + next + words;
 	args->count = argc - next - words;

@@ -16,9 +16,12 @@
 #include "captured.h"
 #include "commands.h"
 #include "disk/device.h"
+#include "group/groups.h"
 #include "group/keyfile.h"
 #include "group/keys.h"
 #include "cli/output.h"
+#include "lock/attach.h"
+#include "lock/table.h"
 #include "tap.h"
 
 #define FOLDER "/tmp/paxos-test-XXXXXX"
@@ -43,6 +46,9 @@ static struct {
 	uint64_t retain;
 	uint8_t priority;
 	int refuse_retain;		/* negative errno */
+	bool old;			/* the module has no lock groups */
+	bool attached;
+	int refuse_attach, refuse_detach, refuse_del;	/* negative errnos */
 } kernel;
 
 struct ipc *ipc_get(int *code)
@@ -103,6 +109,8 @@ int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms)
 	(void)timeout_ms;
 	if (!kernel.up)
 		return -ENOENT;
+	if (kernel.refuse_del || kernel.attached)
+		return kernel.refuse_del ?: -EBUSY;
 	kernel.up = false;
 	kernel.peers = 0;
 	return 0;
@@ -119,6 +127,7 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 	status->keys = kernel.keys;
 	status->version = kernel.version;
 	status->retain = kernel.retain;
+	status->locks = kernel.add.locks;
 	status->priority = kernel.priority;
 	status->heartbeat_ms = kernel.version ? PAXOS_HEARTBEAT_DEFAULT_MS : 0;
 	status->peer[status->peers++] = (struct ipc_peer) {
@@ -252,6 +261,29 @@ int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t p
 	kernel.retain = retain;
 	kernel.priority = priority;
 	return 0;
+}
+
+int ipc_probe_locks(struct ipc *ipc)
+{
+	(void)ipc;
+	return kernel.old ? -EOPNOTSUPP : -EINVAL;
+}
+
+int lock_load_module(void)
+{
+	return EXIT_DONE;
+}
+
+int lock_device_call(unsigned long request, const char *group)
+{
+	int error = request == PAXOS_LOCK_ATTACH ? kernel.refuse_attach :
+		    request == PAXOS_LOCK_DETACH ? kernel.refuse_detach :
+		    kernel.attached ? 0 : -ENXIO;
+
+	(void)group;
+	if (!error)
+		kernel.attached = request != PAXOS_LOCK_DETACH;
+	return error ?: open("/dev/null", O_RDONLY);
 }
 
 static char folder[sizeof(FOLDER)];
@@ -653,6 +685,67 @@ static void test_stay(void)
 	unlink(address.sun_path);
 }
 
+#define LOCKS GROUP "locks = yes\n"
+
+static void test_locks_up(void)
+{
+	static const char *const options[] = { NULL, "reload" };
+	int code;
+
+	memset(&kernel, 0, sizeof(kernel));
+	code = run(LOCKS "retain = 5\n", false);
+	holds(code == EXIT_USAGE && strstr(printed, "kv.conf:6: retain cannot be combined"), code,
+	      "a lock group cannot have retain");
+	code = run(LOCKS "gid = 5\ngid-snapshots = yes\n", false);
+	holds(code == EXIT_USAGE && !kernel.up, code, "a lock group cannot have gid-snapshots");
+	kernel.old = true;
+	code = run(LOCKS, false);
+	holds(code && !kernel.up && strstr(printed, "too old to support locks"), code,
+	      "an old module is named as the cause");
+	kernel.old = false;
+	kernel.refuse_attach = -ENOMEM;
+	code = run(LOCKS, false);
+	holds(code && kernel.add.locks && !kernel.up, code, "a failed attach deletes the group");
+	kernel.refuse_attach = 0;
+	code = run(LOCKS, false);
+	holds(!code && kernel.up && kernel.attached, code, "up attaches a lock group");
+	for (int i = 0; i < 2; i++) {
+		kernel.attached = false;
+		code = run_with(LOCKS, options[i]);
+		holds(!code && kernel.attached, code,
+		      i ? "so does a reload" : "up attaches a lock group that is running");
+	}
+	code = run(GROUP, true);
+	holds(code && strstr(printed, "locks: configured no, running yes"), code,
+	      "a reload cannot change locks");
+}
+
+static int stop(void)
+{
+	int code;
+
+	capture();
+	code = group_stop(NULL, "kv");
+	release();
+	return code;
+}
+
+static void test_locks_down(void)
+{
+	int code;
+
+	kernel.refuse_detach = -EBUSY;
+	code = stop();
+	holds(code && kernel.up && strstr(printed, "is in use"), code, "a holder prevents down");
+	kernel.refuse_detach = 0;
+	kernel.refuse_del = -EBUSY;
+	code = stop();
+	holds(code && kernel.attached, code, "a group that cannot be deleted is attached again");
+	kernel.refuse_del = 0;
+	code = stop();
+	holds(!code && !kernel.up, code, "down detaches and deletes");
+}
+
 int main(void)
 {
 	strcpy(folder, FOLDER);
@@ -670,6 +763,8 @@ int main(void)
 	test_priority();
 	test_old_module();
 	test_stay();
+	test_locks_up();
+	test_locks_down();
 	remove_files("*");
 	rmdir(folder);
 	return tap_done();

@@ -164,6 +164,9 @@ int args_parse(struct args *args, int argc, char **argv, bool leading, int *next
 
 	merge_options(merged, args->command ? args->command->options : NULL);
 	list_letters(letters, merged, leading);
+	for (int i = argc - 1; !leading && i > 0; i--)
+		if (!strcmp(argv[i], "--"))
+			args->literal = argc - 1 - i;
 	opterr = 0;
 	optind = 0;
 	while ((id = getopt_long(argc, argv, letters, merged, NULL)) != -1) {

@@ -6,7 +6,7 @@
 
 #include "modprobe.h"
 
-void modprobe(const char *module)
+void try_modprobe(const char *module)
 {
 	char *const argv[] = { "/sbin/modprobe", "-q", (char *)module, NULL };
 	char *const empty[] = { NULL };

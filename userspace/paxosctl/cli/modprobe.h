@@ -3,6 +3,6 @@
 #define PAXOSCTL_MODPROBE_H
 
 /* Tries to load a kernel module.  The caller checks the result by looking for its device. */
-void modprobe(const char *module);
+void try_modprobe(const char *module);
 
 #endif

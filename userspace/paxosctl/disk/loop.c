@@ -138,7 +138,7 @@ static int configure(int number, const char *path, int file)
 static int open_control(void)
 {
 	if (access(LOOP_CONTROL, F_OK))
-		modprobe("loop");
+		try_modprobe("loop");
 	return open(LOOP_CONTROL, O_RDWR | O_CLOEXEC);
 }
 

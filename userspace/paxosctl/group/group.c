@@ -146,19 +146,27 @@ int group_attach(const struct ipc_group_add *add)
 	return add->locks ? lock_attach(add->name) : EXIT_DONE;
 }
 
+void group_reattach(struct ipc *ipc, const char *name)
+{
+	struct ipc_status status;
+
+	if (!ipc_status(ipc, name, &status))
+		lock_attach(name);
+}
+
 int group_stop(struct ipc *ipc, const char *name)
 {
 	struct ipc_status status;
-	bool known = !ipc_status(ipc, name, &status), attached = false;
-	int error, code = known && status.locks ? lock_detach(name, &attached) : EXIT_DONE;
+	bool known = !ipc_status(ipc, name, &status), detached = false;
+	int error, code = known && status.locks ? lock_detach(name, &detached) : EXIT_DONE;
 
 	if (code)
 		return code;
 	error = ipc_group_del(ipc, name, settings.timeout_ms ?: DEL_TIMEOUT_MS);
 	if (error) {
 		code = ipc_fail(ipc, error);
-		if (attached && !ipc_status(ipc, name, &status))
-			lock_attach(name);
+		if (detached)
+			group_reattach(ipc, name);
 		return code;
 	}
 	/* The caller may go on to unmount the file system. */

@@ -14,6 +14,8 @@ void group_wipe_keys(struct ipc_group_add *add);
 int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group);
 /* Attaches a running lock group to paxos_lock, if it is not yet.  Ignores other groups. */
 int group_attach(const struct ipc_group_add *add);
+/* Undoes lock_detach() after a failure, unless the group is gone. */
+void group_reattach(struct ipc *ipc, const char *name);
 /* Fails if the loaded module is too old for a setting of @add, or paxos_lock cannot be loaded. */
 int group_check_module(struct ipc *ipc, const struct ipc_group_add *add);
 /* Stop and remove it, within --timeout.  The same. */

@@ -34,7 +34,7 @@ static int table_full(const struct lock_request *request)
 		    request->group, PAXOS_LOCK_REQUESTS_MAX);
 }
 
-static int halted(const struct lock_request *request, int device)
+static int table_halted(const struct lock_request *request, int device)
 {
 	struct lock_table table;
 
@@ -49,7 +49,7 @@ static int refused(const struct lock_request *request, int device, int error)
 	if (error == ENOSPC)
 		return table_full(request);
 	if (error == ESHUTDOWN)
-		return halted(request, device);
+		return table_halted(request, device);
 	if (error == EPERM && request->reset)
 		why = "no permission for --reset, which needs CAP_SYS_BOOT";
 	else if (error == EACCES)
@@ -98,7 +98,7 @@ static int conclude(const struct lock_request *request, int device,
 	case PAXOS_LOCK_FULL:
 		return table_full(request);
 	case PAXOS_LOCK_FAILED:
-		return halted(request, device);
+		return table_halted(request, device);
 	}
 	return fail(EXIT_UNHEALTHY, "lock %s was lost before the command started", request->name);
 }

@@ -26,7 +26,7 @@ bool lock_is_detached(const char *group)
 int lock_load_module(void)
 {
 	if (access(PAXOS_LOCK_DEVICE, F_OK))
-		modprobe("paxos_lock");
+		try_modprobe("paxos_lock");
 	if (!access(PAXOS_LOCK_DEVICE, F_OK))
 		return EXIT_DONE;
 	return fail(EXIT_NO_MODULE,
@@ -48,13 +48,12 @@ int lock_attach(const char *group)
 		    strerror(-error));
 }
 
-int lock_detach(const char *group, bool *was)
+int lock_detach(const char *group, bool *done)
 {
 	uint64_t end_us = now_us() + settings.timeout_ms * 1000ull;
 	int error;
 
-	*was = !lock_is_detached(group);
-	if (!*was)
+	if (lock_is_detached(group))
 		return EXIT_DONE;
 	while ((error = call(PAXOS_LOCK_DETACH, group)) == -EBUSY && now_us() < end_us)
 		usleep(DETACH_RETRY_MS * 1000);
@@ -65,5 +64,6 @@ int lock_detach(const char *group, bool *was)
 	if (error)
 		return fail(ipc_exit_status(error), "cannot detach group %s from paxos_lock: %s",
 			    group, strerror(-error));
+	*done = true;
 	return EXIT_DONE;
 }

@@ -12,7 +12,7 @@ bool lock_is_detached(const char *group);
 int lock_load_module(void);
 /* Makes paxos_lock serve @group.  Succeeds if it already does. */
 int lock_attach(const char *group);
-/* Undoes that, waiting up to --timeout for this node's requests to end.  *@was: it was attached. */
-int lock_detach(const char *group, bool *was);
+/* Undoes that, waiting up to --timeout for this node's requests to end.  Sets *@done if it did. */
+int lock_detach(const char *group, bool *done);
 
 #endif

@@ -202,11 +202,12 @@ static void remove_tree(int parent, const char *name, int depth)
 
 static int cgroup_fail(const struct lock_cgroup *cgroup, const char *verb, int error)
 {
-	bool denied = error == EACCES || error == EPERM || error == EROFS;
+	const char *hint = "";
 
+	if (error == EACCES || error == EPERM || error == EROFS)
+		hint = "; run as root or in a delegated cgroup (systemd-run --user --scope)";
 	return fail(EXIT_REFUSED, "cannot %s cgroup %s/%s: %s%s", verb, cgroup->parent_path,
-		    cgroup->name, strerror(error),
-		    denied ? "; run as root or in a delegated cgroup (Delegate=yes, or systemd-run --user --scope)" : "");
+		    cgroup->name, strerror(error), hint);
 }
 
 /* Returns 0 or a positive errno.  EEXIST: the name is taken, or another request interfered. */

@@ -5,7 +5,7 @@
 #include <limits.h>
 #include <stdbool.h>
 
-/* The cgroup of one lock request, below the caller's own.  The numbers are directory descriptors. */
+/* The cgroup of one lock request, below the caller's own.  The integers are descriptors. */
 struct lock_cgroup {
 	char parent_path[PATH_MAX];
 	char name[48];

@@ -47,7 +47,7 @@ static bool is_reserved(const struct ifaddrs *entry, struct in_addr address)
 	return hosts > 1 && (!host || host == hosts);
 }
 
-static int arp_ignore(const char *interface)
+static int read_arp_ignore(const char *interface)
 {
 	char path[64];
 	int value = 0;
@@ -78,8 +78,8 @@ static int check_interface(const struct ifaddrs *entry, struct in_addr address)
 	if (is_reserved(entry, address))
 		return fail(EXIT_REFUSED, "%s is the network or broadcast address of %s",
 			    inet_ntoa(address), name);
-	all = arp_ignore("all");
-	own = arp_ignore(name);
+	all = read_arp_ignore("all");
+	own = read_arp_ignore(name);
 	ignore = all > own ? all : own;
 	if (ignore == 1 || ignore == 2 || ignore == 8)
 		return fail(EXIT_REFUSED,
@@ -108,7 +108,7 @@ static int check_address(struct in_addr address)
 	return code;
 }
 
-static int cannot(const char *what)
+static int setup_failed(const char *what)
 {
 	return fail(EXIT_REFUSED, "--address cannot %s: %s%s", what, strerror(errno),
 		    errno == EPERM || errno == EACCES ?
@@ -121,14 +121,14 @@ static int open_descriptors(struct floating *floating)
 
 	floating->packet = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	if (floating->packet < 0)
-		return cannot("open a packet socket");
+		return setup_failed("open a packet socket");
 	if (access(TUN_DEVICE, F_OK))
-		modprobe("tun");
+		try_modprobe("tun");
 	floating->tun = open(TUN_DEVICE, O_RDWR | O_CLOEXEC);
 	if (floating->tun < 0)
-		return cannot("open " TUN_DEVICE);
+		return setup_failed("open " TUN_DEVICE);
 	if (ioctl(floating->tun, TUNSETIFF, &request))
-		return cannot("create a tun device");
+		return setup_failed("create a tun device");
 	return EXIT_DONE;
 }
 
@@ -143,7 +143,7 @@ int floating_prepare(struct floating *floating, struct in_addr address)
 	return code;
 }
 
-/* The device is point-to-point, so the prefix length is 32.  Packet sockets pass these ioctls on. */
+/* The device is point-to-point, so the prefix length is 32.  Packet sockets take these ioctls. */
 int floating_assign(const struct floating *floating)
 {
 	struct sockaddr_in address = { .sin_family = AF_INET, .sin_addr = floating->address };

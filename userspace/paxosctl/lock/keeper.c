@@ -78,7 +78,8 @@ static void sleep_until(uint64_t end_us)
 	sigemptyset(&term);
 	sigaddset(&term, SIGTERM);
 	while ((now = now_us()) < end_us) {
-		struct timespec left = { (end_us - now) / 1000000, (end_us - now) % 1000000 * 1000 };
+		uint64_t left_us = end_us - now;
+		struct timespec left = { left_us / 1000000, left_us % 1000000 * 1000 };
 
 		if (sigtimedwait(&term, NULL, &left) == SIGTERM)
 			break;

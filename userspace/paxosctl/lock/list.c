@@ -59,7 +59,8 @@ static json_t *table_json(const char *group, const struct lock_table *table)
 		}
 		waiters = json_array();
 		json_array_append_new(locks, json_pack("{s:s,s:o,s:o}", "name", e->name,
-						       "holder", entry_json(e), "waiters", waiters));
+						       "holder", entry_json(e),
+						       "waiters", waiters));
 	}
 	return json_pack("{s:s,s:i,s:s,s:I,s:s,s:b,s:o}", "group", group, "node", head->node,
 			 "cluster", text_uuid(head->cluster, cluster),

@@ -313,22 +313,32 @@ static void print_sandbox(const struct sandbox *sandbox, bool created)
 	print_next_steps(plan);
 }
 
-/* Stops the sandbox's groups, and appends their names to @stopped. */
+/*
+ * Stops the sandbox's groups, and appends their names to @stopped.  Lock groups are all detached
+ * first: if one has a holder, the others must keep running, or it would lose its quorum.
+ */
 static int stop_all(const struct sandbox *sandbox, json_t *stopped)
 {
 	int code = EXIT_DONE;
 	/* After a reboot, the module may not even exist for the running kernel. */
 	struct ipc *ipc = ipc_module_loaded() ? ipc_get(&code) : NULL;
-	struct sandbox_node node;
-	enum presence presence;
+	enum presence presence[PAXOS_VOTERS_MAX] = { ABSENT };
+	struct sandbox_node node[PAXOS_VOTERS_MAX];
+	bool detached[PAXOS_VOTERS_MAX] = { false };
 
-	for (unsigned int id = 1; ipc && !code && id <= PAXOS_VOTERS_MAX; id++) {
-		sandbox_node(sandbox, id, &node);
-		code = find_group(ipc, &node, &presence);
-		if (code || presence != RUNNING)
-			continue;
-		code = group_stop(ipc, node.group);
-		json_array_append_new(stopped, json_string(node.group));
+	for (unsigned int i = 0; ipc && !code && i < PAXOS_VOTERS_MAX; i++) {
+		sandbox_node(sandbox, i + 1, &node[i]);
+		code = find_group(ipc, &node[i], &presence[i]);
+		if (!code && presence[i] == RUNNING)
+			code = lock_detach(node[i].group, &detached[i]);
+	}
+	for (unsigned int i = 0; i < PAXOS_VOTERS_MAX; i++) {
+		if (!code && presence[i] == RUNNING) {
+			code = group_stop(ipc, node[i].group);
+			json_array_append_new(stopped, json_string(node[i].group));
+		}
+		if (code && detached[i])
+			group_reattach(ipc, node[i].group);
 	}
 	return code;
 }

@@ -24,7 +24,7 @@ struct metric {
 	const char *type;
 	const char *help;
 	void (*print)(const struct metric *metric, const struct observed *group);
-	unsigned int which;	/* enum paxos_stats_attr, of a plain counter; or what @print expects */
+	unsigned int which;	/* for @print: enum paxos_stats_attr, if a plain counter */
 };
 
 /* "name{group="kv",node="1"": the caller closes it. */

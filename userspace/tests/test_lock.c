@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: GPL-2.0
+/* paxosctl lock and locks against a fake /dev/paxos-lock: parsing, waiting, signals and output. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdarg.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "captured.h"
+#include "commands.h"
+#include "line.h"
+#include "lock/acquire.h"
+#include "lock/cgroup.h"
+#include "lock/relay.h"
+#include "lock/table.h"
+#include "tap.h"
+
+#define TOKEN 7
+
+static struct fake {
+	int refuse;		/* errno of PAXOS_LOCK_ACQUIRE */
+	unsigned int pending;	/* status reads before @state is reported */
+	unsigned int state, health;
+	struct paxos_lock_acquire acquire;
+	int hold;		/* hangs up once the request is withdrawn */
+} kernel;
+
+static const struct paxos_lock_entry entries[] = {
+	{ "b", 3, 6000, 1, PAXOS_LOCK_FIRST | PAXOS_LOCK_CHALLENGED },
+	{ "a", 4, 6000, 2, PAXOS_LOCK_FIRST },
+	{ "b", 5, 7000, 3, 0 },
+	{ "b", 6, 6000, 2, 0 },
+};
+
+int lock_device_call(unsigned long request, const char *group)
+{
+	(void)request;
+	(void)group;
+	return open("/dev/null", O_RDWR);
+}
+
+int lock_table_read(int device, struct lock_table *table)
+{
+	(void)device;
+	table->head = (struct paxos_lock_table) {
+		.count = 4, .slot = 9, .node = 2, .lease_min_ms = 50, .health = kernel.health,
+	};
+	memcpy(table->entry, entries, sizeof(entries));
+	return 0;
+}
+
+int ioctl(int fd, unsigned long request, ...)
+{
+	struct paxos_lock_status *status;
+	int ends[2];
+	va_list list;
+	void *data;
+
+	(void)fd;
+	va_start(list, request);
+	data = va_arg(list, void *);
+	va_end(list);
+	if (request == PAXOS_LOCK_ACQUIRE) {
+		kernel.acquire = *(struct paxos_lock_acquire *)data;
+		errno = kernel.refuse;
+		if (kernel.refuse || pipe2(ends, O_NONBLOCK | O_CLOEXEC))
+			return -1;
+		kernel.hold = ends[0];
+		return ends[1];
+	}
+	status = data;
+	status->state = kernel.pending ? PAXOS_LOCK_PENDING : kernel.state;
+	status->token = status->state == PAXOS_LOCK_HELD ? TOKEN : 0;
+	kernel.pending -= !!kernel.pending;
+	return 0;
+}
+
+static struct lock_request request;
+static uint64_t token;
+
+static int parse(const struct args *args)
+{
+	return lock_parse(args, &request) ?: lock_find_program(&request) ?:
+	       lock_choose_lease(&request, 3000);
+}
+
+static int acquire(const struct args *args)
+{
+	return parse(args) ?: lock_acquire(&request, lock_device_call(0, ""), -1, &token);
+}
+
+static const struct command parser = { "lock", parse, lock_options, "", "", false };
+static const struct command locker = { "lock", acquire, lock_options, "", "", false };
+static const struct command lister = { "locks", locks_run, locks_options, "", "", false };
+
+/* An empty @text means that nothing may be printed. */
+static bool gives(const struct command *command, const char *line, int wanted, const char *text)
+{
+	int code;
+
+	capture();
+	code = line_run(command, line);
+	release();
+	if (code == wanted && (*text ? !!strstr(printed, text) : !*printed))
+		return true;
+	printf("# %s: exit %d, printed: %s\n", line, code, printed);
+	return false;
+}
+
+static void test_options(void)
+{
+	tap_ok(gives(&parser, "g a -- sh", 0, "") && request.wait_ms == LOCK_WAIT_FOREVER &&
+	       request.lease_ms == 5000 && request.margin_ms == 1000 &&
+	       request.conflict_code == 1 && !strcmp(request.program, "/bin/sh"), "the defaults");
+	tap_ok(gives(&parser, "-xFw.25 -E 0 g a --lease 3 --margin 0.1 -- sh", 0, "") &&
+	       request.no_fork && request.wait_ms == 250 && !request.conflict_code &&
+	       request.lease_ms == 3000 && request.margin_ms == 100, "short options and fractions");
+	tap_ok(gives(&parser, "--timeout 2 g a -- sh", 0, "") && request.wait_ms == 2000,
+	       "--timeout is --wait, as in flock(1)");
+	tap_ok(gives(&parser, "--nb -w 3 g a -- sh", 0, "") && !request.wait_ms, "-n overrides -w");
+	tap_ok(gives(&parser, "g a -- sh -j -n --help", 0, "") && !settings.json && request.wait_ms,
+	       "the command's options are left alone");
+	tap_ok(gives(&parser, "g a -c exit", 0, "") && !strcmp(request.argv[1], "-c") &&
+	       !strcmp(request.program, "/bin/sh") && !request.argv[3], "-c runs a shell");
+	request.lease_ms = 0;
+	tap_ok(!lock_choose_lease(&request, 9000) && request.lease_ms == 9000,
+	       "the default lease grows with the election timeout");
+}
+
+static void test_bad_lines(void)
+{
+	static const struct {
+		const char *line;
+		int code;
+		const char *text;
+	} cases[] = {
+		{ "g a", 1, "the command is missing" },
+		{ "g a --", 1, "the command is missing" },
+		{ "g a rm -f x", 1, "put -- before the command 'rm'" },
+		{ "g -- sh x", 1, "must come before --" },
+		{ "g a -c x -- sh", 1, "too many arguments" },
+		{ "g a -s -- sh", 1, "unknown option -s" },
+		{ "g \xc3\xa4 -- sh", 1, "invalid lock name" },
+		{ "g 12345678901234567890123456789012345678901234567890123456 -- sh", 1, "to 55" },
+		{ "g a -w -1 -- sh", 1, "--wait expects" },
+		{ "g a -w nan -- sh", 1, "--wait expects" },
+		{ "g a -E 256 -- sh", 1, "0 to 255" },
+		{ "g a --lease 0 -- sh", 1, "0.001 to 3600" },
+		{ "g a --lease 2.999 -- sh", 2, "the minimum is 3 s" },
+		{ "g a --margin 0.099 -- sh", 1, "0.1 to 3600" },
+		{ "g a --address 10.0.0.1/24 -- sh", 1, "unicast IPv4" },
+		{ "g a --address 127.0.0.2 -- sh", 1, "unicast IPv4" },
+		{ "g a --address 224.0.0.1 -- sh", 1, "unicast IPv4" },
+		{ "g a -- no-such-program", 127, "No such file" },
+		{ "g a -- passwd", 126, "Permission denied" },
+		{ "g a -- /tmp", 126, "Permission denied" },
+	};
+	char name[128];
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		if (cases[i].code == EXIT_CANNOT_RUN)
+			setenv("PATH", "/etc", 1);
+		snprintf(name, sizeof(name), "refused: %s", cases[i].line);
+		tap_ok(gives(&parser, cases[i].line, cases[i].code, cases[i].text), name);
+	}
+	setenv("PATH", "/missing:/bin", 1);
+}
+
+static bool is_withdrawn(void)
+{
+	char byte;
+
+	return kernel.refuse || !read(kernel.hold, &byte, 1);
+}
+
+static void fails(struct fake fake, const char *line, int code, const char *text, const char *name)
+{
+	kernel = fake;
+	tap_ok(gives(&locker, line, code, text) && !token && is_withdrawn(), name);
+}
+
+static void test_waiting(void)
+{
+	kernel = (struct fake) { .pending = 3, .state = PAXOS_LOCK_HELD };
+	tap_ok(gives(&locker, "g a -w 0 --reset -- sh", 0, "") && token == TOKEN &&
+	       !is_withdrawn() && kernel.acquire.flags == (PAXOS_LOCK_NONBLOCK | PAXOS_LOCK_RESET),
+	       "a free lock is granted although the answer comes after the deadline");
+	fails((struct fake) { .state = PAXOS_LOCK_BUSY }, "g a -n -E 0 -- sh", 0, "",
+	      "a conflict has no token even if its exit status is 0");
+	fails((struct fake) { .state = PAXOS_LOCK_QUEUED }, "g a -w .01 -- sh", 1, "",
+	      "-w ends in a silent conflict");
+	fails((struct fake) { .state = PAXOS_LOCK_QUEUED, .health = PAXOS_LOCK_STALE },
+	      "g a -w .01 -- sh", 4, "no quorum", "a stale table does not prove a conflict");
+	fails((struct fake) { .state = PAXOS_LOCK_PENDING }, "g a -n -- sh", 4, "no quorum",
+	      "-n gives up on a group that does not answer");
+	fails((struct fake) { .state = PAXOS_LOCK_FULL }, "g a -- sh", 2, "is full", "a full table");
+	fails((struct fake) { .refuse = ENOSPC }, "g a -- sh", 2, "is full", "a full node");
+	fails((struct fake) { .refuse = EPERM }, "g a --reset -- sh", 2, "CAP_SYS_BOOT",
+	      "--reset without the capability");
+	fails((struct fake) { .state = PAXOS_LOCK_FAILED, .health = PAXOS_LOCK_TOO_NEW },
+	      "g a -- sh", 4, "needs a newer paxos_lock", "a table that halts");
+	fails((struct fake) { .state = PAXOS_LOCK_FENCED }, "g a -- sh", 4, "was lost",
+	      "a lock that is lost before the command starts");
+}
+
+static void test_listing(void)
+{
+	kernel = (struct fake) { 0 };
+	tap_ok(gives(&lister, "g", 0, "NAME  NODE  TOKEN  STATE\n"
+				      "a     2     4      held\n"
+				      "b     1     3      held, challenged\n"
+				      "b     3     5      waiting\n"
+				      "b     2     6      waiting\n"), "waiters follow their holder");
+	tap_ok(gives(&lister, "g -b", 0, "a 2 4\nb 1 3\n"), "-b lists the holders");
+	tap_ok(gives(&lister, "g b -j", 0, "\"locks\":[{\"name\":\"b\",\"holder\":{\"node\":1,"
+		     "\"token\":3,\"term_ms\":6000,\"challenged\":true},\"waiters\":[{\"node\":3,"),
+	       "one lock as JSON");
+	kernel.health = PAXOS_LOCK_STALE;
+	tap_ok(gives(&lister, "g", 0, "may be stale") &&
+	       gives(&lister, "g -j", 0, "\"stale\":true"), "a stale list says so");
+	kernel.health = PAXOS_LOCK_FOREIGN;
+	tap_ok(gives(&lister, "g", 4, "has halted"), "a halted table is an error");
+}
+
+/* @wanted is NULL if the mount does not contain @own. */
+static bool locates(const char *root_and_point, const char *type, const char *own,
+		    const char *wanted)
+{
+	char line[256], path[PATH_MAX];
+
+	snprintf(line, sizeof(line), "3 1 0:6 %s rw shared:4 - %s none rw\n", root_and_point, type);
+	return cgroup_locate(line, own, path) ? wanted && !strcmp(path, wanted) : !wanted;
+}
+
+static void test_mounts(void)
+{
+	tap_ok(locates("/ /cg", "cgroup2", "/", "/cg") &&
+	       locates("/ /c\\040g", "cgroup2", "/a/b", "/c g/a/b"), "a cgroup below its mount");
+	tap_ok(locates("/a /cg", "cgroup2", "/a/b", "/cg/b") &&
+	       locates("/a /cg", "cgroup2", "/ab", NULL), "a mount of a subtree");
+	tap_ok(locates("/ /cg", "cgroup", "/", NULL), "cgroup v1 is not used");
+	tap_ok(locates("/ /cg", "cgroup2", "/../a", NULL), "a cgroup outside the namespace");
+}
+
+static int relayed(const char *script)
+{
+	struct relay relay;
+	pid_t child;
+	int code;
+
+	relay_begin(&relay);
+	child = fork();
+	if (!child) {
+		relay_end(&relay);
+		execl("/bin/sh", "sh", "-c", script, NULL);
+		_exit(EXIT_NO_COMMAND);
+	}
+	code = relay_wait(&relay, child);
+	relay_end(&relay);
+	return code;
+}
+
+static void test_signals(void)
+{
+	tap_ok(relayed("kill -TERM $PPID; exec sleep 20") == 128 + SIGTERM, "a signal is forwarded");
+	signal(SIGCHLD, SIG_IGN);
+	tap_ok(relayed("exit 9") == 9, "the exit status survives an ignored SIGCHLD");
+}
+
+int main(void)
+{
+	setenv("PATH", "/missing:/bin", 1);
+	unsetenv("SHELL");
+	test_options();
+	test_bad_lines();
+	test_waiting();
+	test_listing();
+	test_mounts();
+	test_signals();
+	return tap_done();
+}
