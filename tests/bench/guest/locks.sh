@@ -8,7 +8,7 @@
 contend() { # node
 	local lock=(paxosctl lock kv name)
 	[ "$system" = paxos ] || lock=(/bench/etcdctl --endpoints "10.1.0.$1:2379" lock --ttl 5 name)
-	nsenter --net="/run/netns/n$1" "${lock[@]}" -- holder >&"$starts" 2>>/tmp/locks.log &
+	nsenter --net="/run/netns/n$1" "${lock[@]}" -- holder 1>&"$starts" 2>/dev/null &
 	wrapper=$!
 }
 
@@ -20,6 +20,7 @@ by_partition() { cut_off "$node" && holder 0; }
 # The holder's node rotates, so leaders and followers are measured alike.
 hand_over() { # case fault
 	local node=$((repetition % nodes + 1)) old old_wrapper new fault started both=0
+	local limit=$((SECONDS + 60))
 	contend $node
 	old_wrapper=$wrapper
 	read -rt 60 -u "$starts" _ old
@@ -27,7 +28,11 @@ hand_over() { # case fault
 	# Vary the phase of the renewals.
 	sleep "$((1 + repetition % 2)).$((repetition * 3 % 10))3"
 	fault=$("$2")
-	read -rt 30 -u "$starts" started new || { tail /tmp/locks.log >&2; false; }
+	# An etcdctl that waits can lose its session in an election.  Restart it, as systemd would.
+	until read -rt 0.2 -u "$starts" started new; do
+		((SECONDS < limit))
+		[ -e "/proc/$wrapper/exe" ] || contend $((node % nodes + 1))
+	done
 	[ ! -e "/proc/$old/exe" ] || both=1
 	echo "{\"ms\":$((started - fault))e-3,\"both\":$both}" | record "$1"
 	kill -9 "$old" "$old_wrapper" 2>/dev/null || true
