@@ -431,6 +431,16 @@ def c_counter_saves_a_snapshot_when_the_journal_fills():
     assert len(machine.values) <= 1, "the counter did not save a snapshot"
 
 
+@case
+def command_runs_under_a_lock():
+    run("insmod", "/paxos_lock.ko")
+    run("mount", "-t", "cgroup2", "cgroup2", "/sys/fs/cgroup")
+    sandbox("down")
+    sandbox("up", "--size", "17M", "--locks")
+    run("paxosctl", "lock", "sandbox1", "job", "--",
+        "paxosctl", "lock", "-n", "-E", "9", "sandbox2", "job", "--", "true", status=9)
+
+
 def main():
     tap = Tap()
     new_sandbox()
