@@ -72,6 +72,9 @@ class Hosts:
 
     def up(self, hosts, group=GROUP):
         on_each(lambda host: self.paxosctl(host, f"up {group}"), hosts)
+        self.await_ready(hosts, group)
+
+    def await_ready(self, hosts, group=GROUP):
         on_each(lambda host: self.paxosctl(host, f"wait {group} ready"), hosts)
 
     def leader(self, host):
