@@ -39,13 +39,15 @@ restarts() { pair 1 && restarted_node_knows 3; }
 
 is_trimmed_past() { holds "$(field "$1" first) > $2 + 1"; } # node slot
 
-# Stop node 3, and trim the others' logs beyond its end.  They must first notice that it is down, or
-# they would queue the new slots for it.
+# Start jobs a and b on node 2, stop node 3, and trim the others' logs beyond its end.  Node 1 has
+# queued the new slots for node 3, so it is restarted.  The long leases outlast that.
 leave_behind() {
 	local slot
-	stop_node 3 && sleep $((2 * election_ms / 1000)) && slot=$(chosen 1) &&
-		raw 2 lockload churn 400 &&
-		eventually is_trimmed_past 1 "$slot" && eventually is_trimmed_past 2 "$slot"
+	lease=$patience launch 2 a && starts a && lease=$patience launch 2 b &&
+		eventually has_requests 3 2 && { [[ $options = *basic* ]] || lead 1; } && stop_node 3 &&
+		slot=$(chosen 1) && raw 1 lockload churn 400 && eventually has_requests 1 2 &&
+		eventually is_trimmed_past 1 "$slot" && eventually is_trimmed_past 2 "$slot" &&
+		restart_node 1
 }
 
 snapshots_needed() { dmesg | awk '/snapshot needed/ { n++ } END { print n + 0 }'; }
@@ -57,7 +59,7 @@ node_3_catches_up() {
 }
 
 catches_up_from_a_checkpoint() {
-	pair 1 && leave_behind && node_3_catches_up && restarted_node_knows 3 &&
+	leave_behind && node_3_catches_up && restarted_node_knows 3 &&
 		launch 3 c && eventually has_requests 3 3 && follows_promptly b a signal TERM a &&
 		follows_promptly c b signal TERM b
 }
@@ -65,7 +67,7 @@ catches_up_from_a_checkpoint() {
 # The node is detached while it learns that it needs a snapshot, so that it stays in that state.
 stops_while_behind() {
 	local began
-	pair 1 && leave_behind && cut_off 3 && start_node 3 3 && is ok at 3 lockcalls detach &&
+	leave_behind && cut_off 3 && start_node 3 3 && is ok at 3 lockcalls detach &&
 		plug_in 3 && comes_true "$lease" is snapshot-needed field 3 state &&
 		survey 3 '.*, snapshot [1-9][0-9]*' &&
 		cut_off 3 &&
@@ -119,7 +121,7 @@ works_in_mode_basic() {
 		pair 1 && cut_and_fence 1
 }
 
-trims_in_mode_basic() { pair 1 && leave_behind && node_3_catches_up; }
+trims_in_mode_basic() { leave_behind && node_3_catches_up; }
 
 # The command moves to another namespace, and the wrapper is killed, so nothing keeps n3.
 namespace_ends_with_a_holder() {
@@ -141,7 +143,7 @@ ordinary_group_is_refused() {
 
 foreign_log_is_left_alone() {
 	local last sum
-	last=$(chosen 1) && sum=$(log_sum 1 1 "$last") && stop_node 1 && options=--locks start_cluster 1 &&
+	last=$(chosen 1) && sum=$(log_sum 1 1 "$last") && stop_node 1 && options=--locks start_node 1 1 &&
 		eventually is foreign table_field 1 health && refuses 4 halted lock 1 kv x -- witness once a &&
 		waits a && sleep "$takeover" && is "$sum" log_sum 1 1 "$last" &&
 		is 600 sh -c 'nsenter --net=/run/netns/n1 paxosctl learn kv --raw | grep -c .'

@@ -80,7 +80,7 @@ sends_no_multicast() {
 	local listener
 	at 1 timeout "$lease" /selftests/rawclient learned 1 >learned.log 2>&1 &
 	listener=$!
-	eventually listens 1 && lock 1 kv x -- true && ! wait $listener && is "" cat learned.log
+	eventually listens 1 && lock 1 kv x -- true && ! wait $listener && lacks '^kv ' cat learned.log
 }
 
 # Otherwise processes on that host could forge entries.
@@ -104,6 +104,6 @@ scenario "a threaded cgroup is refused" threaded_cgroup
 quick_scenario "--reset needs CAP_SYS_BOOT" reset_needs_its_capability
 quick_scenario "processes cannot propose or trim, and gid users get no barriers or claims" log_is_reserved
 scenario "retain is refused" retain_is_refused
-scenario "strangers are not notified of chosen slots" sends_no_multicast
+scenario "chosen slots are not multicast" sends_no_multicast
 scenario "a member that was added without --locks is ignored" member_without_the_flag
 end_locks

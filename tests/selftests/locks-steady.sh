@@ -26,8 +26,9 @@ waiter_costs_two_slots_a_minute() {
 	pair 1 && before=$(chosen 1) && stays_held 125 && is $((before + 4)) chosen 1
 }
 
+# The disks must be idle first.  A leader whose write hangs steps down, and none could succeed it.
 disks_hang() {
-	pair 1 && dmsetup suspend --noflush disk1 disk2 disk3 && stays_held 20 &&
+	pair 1 && sleep 5 && dmsetup suspend --noflush disk1 disk2 disk3 && stays_held 20 &&
 		dmsetup resume disk1 disk2 disk3 && stays_held && follows_promptly b a signal TERM a
 }
 
@@ -81,7 +82,7 @@ RANDOM=${seed:-1}
 begin_locks "long-lived locks"
 scenario "a held lock without waiters writes nothing for 120 s" writes_nothing
 scenario "a waiter costs two slots a minute" waiter_costs_two_slots_a_minute
-scenario "a holder survives 20 s in which all journal disks hang" disks_hang
+scenario "a holder survives 20 s in which all idle journal disks hang" disks_hang
 scenario "a user who floods a group on slow disks gets no holder killed" user_floods
 scenario "40 leader failures kill nobody" leaders_fail 40
 scenario "the smallest journal never fills under churn" journal_never_fills

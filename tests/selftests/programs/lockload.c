@@ -125,7 +125,7 @@ static int close_round(int cgroup, int delay_us, const char *path)
 	usleep(delay_us);
 	close(request.hold);
 	status = lockdev_outcome(request.device);
-	if (status.state == PAXOS_LOCK_RELEASED && !status.token)
+	if (status.state == PAXOS_LOCK_RELEASED)
 		return WITHDRAWN;
 	file = must(open(path, O_WRONLY | O_APPEND | O_CREAT, 0666), path);
 	must(flock(file, LOCK_EX | LOCK_NB), "another holder is running");

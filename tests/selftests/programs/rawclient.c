@@ -305,6 +305,7 @@ static int retain(int count, char **word)
 	raw_begin(raw_family, NLM_F_ACK, PAXOS_CMD_GROUP_ADD, PAXOS_GENL_VERSION);
 	raw_put_string(PAXOS_A_GROUP, word[0]);
 	raw_put_string(PAXOS_A_DEVICE, "/dev/null");
+	raw_put(PAXOS_A_DEVICE_FD, &(int32_t){ -1 }, sizeof(int32_t));
 	raw_put(PAXOS_A_EXCLUSIVE, NULL, 0);
 	raw_put_u64(PAXOS_A_RETAIN, strtoull(word[1], NULL, 10));
 	try("group add");
