@@ -36,7 +36,7 @@ struct paxos_group {
 	u64 now_us;
 	u32 heartbeat_ms, election_ms;
 	u8 phase;
-	bool viewed, failed;
+	bool viewed, failed, exclusive;
 	/* Returned by the fakes below. */
 	const struct paxos_super_claim *claim;
 	u64 checkpoint;
@@ -150,6 +150,17 @@ static void a_huge_retain_does_not_overflow(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, next_request(group), 0);
 }
 
+static void an_exclusive_group_ignores_a_trim_that_a_peer_requests(struct kunit *test)
+{
+	struct paxos_group *group = new_group(test);
+
+	group->retain.slots = 0;
+	group->page.view.trim_asked = 4000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
+	group->exclusive = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+}
+
 static void repeated_skips_approach_the_end_but_pass_no_claim(struct kunit *test)
 {
 	struct paxos_super_claim claim = { "app", cpu_to_le64(9800) };
@@ -228,6 +239,7 @@ static void after_trimming_everything_replay_begins_at_the_table(struct kunit *t
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_claim_that_barely_moves_causes_no_trim),
 	KUNIT_CASE(a_huge_retain_does_not_overflow),
+	KUNIT_CASE(an_exclusive_group_ignores_a_trim_that_a_peer_requests),
 	KUNIT_CASE(repeated_skips_approach_the_end_but_pass_no_claim),
 	KUNIT_CASE(after_catching_up_the_next_skip_is_minimal),
 	KUNIT_CASE(only_a_request_past_the_slot_is_cancelled),
