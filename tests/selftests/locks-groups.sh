@@ -39,41 +39,32 @@ restarts() { pair 1 && restarted_node_knows 3; }
 
 is_trimmed_past() { holds "$(field "$1" first) > $2 + 1"; } # node slot
 
-# Start jobs a and b on node 2, stop node 3, and trim the others' logs beyond its end.  Node 1 has
-# queued the new slots for node 3, so it is restarted.  The long leases outlast that.
-leave_behind() {
+# Node 3 is down while the others trim their logs beyond its end.  It may still receive the slots
+# that they have queued for it, so it does not always need a checkpoint.
+returns_after_trims() {
 	local slot
-	lease=$patience launch 2 a && starts a && lease=$patience launch 2 b &&
-		eventually has_requests 3 2 && { [[ $options = *basic* ]] || lead 1; } && stop_node 3 &&
-		slot=$(chosen 1) && raw 1 lockload churn 400 && eventually has_requests 1 2 &&
+	pair 1 && stop_node 3 && slot=$(chosen 1) && raw 2 lockload churn 400 &&
 		eventually is_trimmed_past 1 "$slot" && eventually is_trimmed_past 2 "$slot" &&
-		restart_node 1
+		start_node 3 3 && same_table 1 3
 }
 
-snapshots_needed() { dmesg | awk '/snapshot needed/ { n++ } END { print n + 0 }'; }
-
-node_3_catches_up() {
-	local before
-	before=$(snapshots_needed) && start_node 3 3 && same_table 1 3 &&
-		holds "$(snapshots_needed) > $before"
+catches_up() {
+	returns_after_trims && restarted_node_knows 3 && launch 3 c && eventually has_requests 3 3 &&
+		follows_promptly b a signal TERM a && follows_promptly c b signal TERM b
 }
 
-catches_up_from_a_checkpoint() {
-	leave_behind && node_3_catches_up && restarted_node_knows 3 &&
-		launch 3 c && eventually has_requests 3 3 && follows_promptly b a signal TERM a &&
-		follows_promptly c b signal TERM b
-}
-
-# The node is detached while it learns that it needs a snapshot, so that it stays in that state.
+# A new node is behind all trim points.  It is detached while it joins, so that it stays behind.
 stops_while_behind() {
 	local began
-	leave_behind && cut_off 3 && start_node 3 3 && is ok at 3 lockcalls detach &&
-		plug_in 3 && comes_true "$lease" is snapshot-needed field 3 state &&
-		survey 3 '.*, snapshot [1-9][0-9]*' &&
-		cut_off 3 &&
-		is ok at 3 lockcalls attach && sleep 1 && began=$(now_ms) && stop_node 3 &&
-		holds "$(now_ms) - $began < $lease * 1000" && plug_in 3 && start_node 3 3 &&
-		same_table 1 3 && runs a
+	pair 1 && raw 2 lockload churn 300 && eventually is_trimmed_past 1 0 &&
+		eventually is_trimmed_past 2 0 && eventually is_trimmed_past 3 0 &&
+		join_node 5 5 1 2 3 && is ok at 5 lockcalls detach &&
+		px 1 -t 60 member add kv 5 "$(address 5)" &&
+		comes_true "$takeover" is snapshot-needed field 5 state &&
+		survey 5 '.*, snapshot [1-9][0-9]*' && cut_off 5 && is ok at 5 lockcalls attach &&
+		usleep 300000 && began=$(now_ms) && stop_node 5 &&
+		holds "$(now_ms) - $began < $lease * 1000" && plug_in 5 && start_joined 5 1 2 3 &&
+		same_table 1 5 && runs a && px 1 -t 60 member remove kv 5 && stop_node 5
 }
 
 trims_without_the_leader() {
@@ -121,8 +112,6 @@ works_in_mode_basic() {
 		pair 1 && cut_and_fence 1
 }
 
-trims_in_mode_basic() { leave_behind && node_3_catches_up; }
-
 # The command moves to another namespace, and the wrapper is killed, so nothing keeps n3.
 namespace_ends_with_a_holder() {
 	pair 3 nsenter --net=/run/netns/n5 witness run a && kill -KILL "${wrapper[a]}" &&
@@ -153,9 +142,9 @@ begin_locks "lock groups"
 quick_scenario "the kernel API reports members, status and exclusive pins" api_reports_the_group
 scenario "group del, detach and rmmod are refused while there are requests" is_pinned
 scenario "a restarted node rebuilds the table" restarts
-quick_scenario "a node behind all trim points restores a checkpoint, also after a restart" \
-	catches_up_from_a_checkpoint
-scenario "such a node can be stopped while it is partitioned" stops_while_behind
+scenario "a node that was down during trims catches up, also after a restart" catches_up
+quick_scenario "a node behind all trim points stops while partitioned, and restores a checkpoint" \
+	stops_while_behind
 scenario "the log is trimmed although the leader is detached" trims_without_the_leader
 scenario "a learner joins a trimmed log and takes a lock" learner_joins
 scenario "a partitioned learner is fenced" learner_is_fenced
@@ -166,7 +155,7 @@ scenario "a salvaged node evicts the lost holder" salvage
 
 begin_locks "mode basic" --mode basic
 scenario "locks are renewed, handed over and fenced without a leader" works_in_mode_basic
-scenario "checkpoints are written without a leader" trims_in_mode_basic
+scenario "checkpoints are written without a leader" returns_after_trims
 
 begin_locks "namespaces"
 settled="1 2"

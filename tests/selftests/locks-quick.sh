@@ -1,17 +1,15 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# The lock scenarios that make check has time for.  The debug kernel gets only those of the ioctls.
+# The lock scenarios that make check has time for.
 
 . ./locks-lib.sh
 
 begin_locks "locks"
 quick_only=1
 . ./locks-calls.sh
-if [ "$size" != small ]; then
-	. ./locks.sh
-	. ./locks-rights.sh
-	. ./locks-fencing.sh
-	. ./locks-groups.sh
-fi
+. ./locks.sh
+. ./locks-rights.sh
+. ./locks-fencing.sh
+. ./locks-groups.sh
 quick_only=
 end_locks
