@@ -156,7 +156,7 @@ static int race_close(int rounds, const char *path)
 		granted += !status;
 		withdrawn += !!status;
 		if (delay_us > 30000000 || granted > 10 * rounds)
-			errx(1, "%d granted and %d withdrawn: there is no race", granted, withdrawn);
+			errx(1, "no race: %d granted and %d withdrawn", granted, withdrawn);
 	}
 	printf("%d granted, %d withdrawn\n", granted, withdrawn);
 	return 0;
