@@ -32,7 +32,7 @@ DESTDIR ?=
 prefix ?= /usr/local
 OUT ?= build
 VERSION := $(shell sed -n 's/^\#define PAXOS_VERSION "\(.*\)"/\1/p' include/paxos/version.h)
-module_files = $(patsubst %.o,%.ko,$(shell sed -n 's/^obj-m := //p' Kbuild))
+module_files = paxos.ko paxos_lock.ko
 
 # What the module is built from, and what the tools and the packages are. What builds leave
 # behind in the tree is not among it.
