@@ -76,7 +76,7 @@ enum paxos_lock_state {
 
 /**
  * struct paxos_lock_status - the request that was made through this descriptor
- * @token: the fencing token once the lock was granted, or 0
+ * @token: the fencing token once the lock was granted, or 0.  Only @state says if it is held
  * @state: enum paxos_lock_state
  * @reserved: 0
  */
