@@ -43,16 +43,16 @@ callers_ask() { # seed number
 }
 
 # Else they would not have come far.  Three commands are what the kernel says, not they: EOPNOTSUPP.
-# PEER_ADD (4), PEER_DEL (5) and KEY_DROP (22) need an earlier change, which a short run may lack.
+# And two are about peers, which have to be members first: among few messages none may be.
 # CHANNEL_SEND (28) needs a peer in contact, and these callers have none.
 each_was_accepted() {
-	local exempt=28
-	[ "$size" != small ] || exempt='4|5|22|28'
-	awk -v exempt="^($exempt)\$" '{ asked[$1] += $2; accepted[$1] += $3; error[$1] = $4 }
+	local spared=0
+	[ "$size" != small ] || spared=2
+	awk -v spared=$spared '{ asked[$1] += $2; accepted[$1] += $3; error[$1] = $4 }
 		END { for (i in asked) { print i, asked[i], accepted[i], error[i]
 				none += asked[i] >= 50 && !accepted[i] && error[i] != "EOPNOTSUPP" &&
-					i !~ exempt }
-			exit none > 0 }' /tmp/asked
+					i != 28 }
+			exit none > spared }' /tmp/asked
 }
 
 # ---- disks ----

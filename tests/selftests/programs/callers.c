@@ -27,7 +27,7 @@
 #define ASKED_MAX	4096u	/* requests whose answer is counted */
 #define SOCKET_AGE	3000u	/* requests, about; then what is unanswered goes with it */
 #define TOGETHER	32u	/* requests that leave at once, or the way there would cost most */
-#define ATTRS_MAX	16u
+#define ATTRS_MAX	17u
 
 enum kind { GROUP, DEVICE, FD, ADDRESS, FLAG, U8, U16, U32, U64, MS, KEY, KEY_ID, PROPOSAL, DATA };
 
@@ -35,7 +35,7 @@ static const uint8_t kind_of[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_GROUP] = GROUP, [PAXOS_A_DEVICE] = DEVICE, [PAXOS_A_DEVICE_FD] = FD,
 	[PAXOS_A_LISTEN] = ADDRESS, [PAXOS_A_ADDRESS] = ADDRESS,
 	[PAXOS_A_INSECURE] = FLAG, [PAXOS_A_FORCE] = FLAG, [PAXOS_A_RESET] = FLAG,
-	[PAXOS_A_ALL] = FLAG, [PAXOS_A_GID_SNAPSHOTS] = FLAG,
+	[PAXOS_A_ALL] = FLAG, [PAXOS_A_GID_SNAPSHOTS] = FLAG, [PAXOS_A_EXCLUSIVE] = FLAG,
 	[PAXOS_A_MODE] = U8, [PAXOS_A_LEARN] = U8, [PAXOS_A_ROLE] = U8, [PAXOS_A_MEMBER_OP] = U8,
 	[PAXOS_A_NODE] = U16, [PAXOS_A_OTHER] = U16, [PAXOS_A_GID] = U32,
 	[PAXOS_A_HEARTBEAT_MS] = MS, [PAXOS_A_ELECTION_MS] = MS, [PAXOS_A_TIMEOUT_MS] = MS,
@@ -51,7 +51,7 @@ static const uint8_t takes[PAXOS_CMD_MAX + 1][ATTRS_MAX] = {
 		PAXOS_A_DEVICE, PAXOS_A_DEVICE_FD, PAXOS_A_LISTEN, PAXOS_A_INSECURE,
 		PAXOS_A_HEARTBEAT_MS, PAXOS_A_ELECTION_MS, PAXOS_A_MODE, PAXOS_A_LEARN,
 		PAXOS_A_ROLE, PAXOS_A_NODE, PAXOS_A_GID, PAXOS_A_RETAIN, PAXOS_A_GID_SNAPSHOTS,
-		PAXOS_A_KEY, PAXOS_A_NEXT_KEY, PAXOS_A_PRIORITY,
+		PAXOS_A_KEY, PAXOS_A_NEXT_KEY, PAXOS_A_PRIORITY, PAXOS_A_EXCLUSIVE,
 	},
 	[PAXOS_CMD_PEER_ADD] = { PAXOS_A_NODE, PAXOS_A_ADDRESS },
 	[PAXOS_CMD_PEER_DEL] = { PAXOS_A_NODE },
@@ -79,7 +79,7 @@ static const uint8_t takes[PAXOS_CMD_MAX + 1][ATTRS_MAX] = {
 
 static const char *device;
 static uint64_t random_state;
-static uint32_t key_id;		/* that an answer told last */
+static uint32_t key_id[2];	/* the last two in replies: only the unused one can be dropped */
 static uint8_t command_of[ASKED_MAX];
 static unsigned int asked[PAXOS_CMD_MAX + 2], accepted[PAXOS_CMD_MAX + 2];
 static int refused[PAXOS_CMD_MAX + 2];
@@ -175,7 +175,7 @@ static struct nlattr *put_right(uint16_t type, int device_fd)
 	case KEY:
 		return put_key(type);
 	case KEY_ID:
-		number = below(4) ? key_id : 0;
+		number = below(4) ? key_id[below(2)] : 0;
 		return raw_put(type, &number, sizeof(number));
 	case DATA:
 		return raw_put(type, data, below(32) ? below(100) : sizeof(data) - below(16));
@@ -265,8 +265,10 @@ static void count(const struct nlmsghdr *header)
 	if (header->nlmsg_type != raw_family)
 		return;
 	id = raw_top(header, PAXOS_A_KEY_ID);
-	if (id)
-		key_id = raw_number(id);
+	if (id && raw_number(id) != key_id[0]) {
+		key_id[1] = key_id[0];
+		key_id[0] = raw_number(id);
+	}
 }
 
 /* What has come by now; what did not fit is lost. */
