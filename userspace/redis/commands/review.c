@@ -181,11 +181,16 @@ static const char *check_arguments(const struct review *review)
 {
 	const struct command_verdict *verdict = review->command->verdict;
 	const char *why = NULL;
+	long long number;
 
 	if (verdict->kind == VARYING)
 		return NULL;
 	if (!verdict->database)
 		return check_options(review);
+	/* Redis reports a malformed number before one that is out of range, and changes nothing. */
+	for (int at = verdict->database; at < review->argc; at++)
+		if (redis.to_integer(argument(review, at), &number))
+			return NULL;
 	for (int at = verdict->database; at < review->argc && !why; at++)
 		why = check_database(review, at);
 	return why;
