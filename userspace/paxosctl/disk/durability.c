@@ -9,6 +9,7 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
+#include "../cli/mountinfo.h"
 #include "../cli/output.h"
 #include "durability.h"
 
@@ -80,23 +81,6 @@ static bool find_mount_of(int fd, const char *path, struct mount *mount)
 	return found && parse_mount(mount);
 }
 
-/* Undoes the octal escapes of mountinfo, in place. */
-static char *unescape(char *text)
-{
-	char *to = text;
-
-	for (const char *from = text; *from; to++) {
-		if (*from == '\\' && strspn(from + 1, "01234567") >= 3) {
-			*to = (from[1] - '0') << 6 | (from[2] - '0') << 3 | (from[3] - '0');
-			from += 4;
-		} else {
-			*to = *from++;
-		}
-	}
-	*to = '\0';
-	return text;
-}
-
 /* NULL: no risk is known.  @depth counts the overlays above @mount. */
 static const char *mount_risk(struct mount *mount, unsigned int depth)
 {
@@ -107,7 +91,7 @@ static const char *mount_risk(struct mount *mount, unsigned int depth)
 			if (!strcmp(option, unsafe_options[i]))
 				return no_flush;
 		if (!strncmp(option, "upperdir=", strlen("upperdir=")))
-			upper = unescape(option + strlen("upperdir="));
+			upper = mountinfo_unescape(option + strlen("upperdir="));
 	}
 	if (!strcmp(mount->type, "overlay")) {
 		struct mount below = { 0 };

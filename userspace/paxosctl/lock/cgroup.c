@@ -20,6 +20,7 @@
 
 #include <linux/magic.h>
 
+#include "../cli/mountinfo.h"
 #include "../cli/output.h"
 #include "cgroup.h"
 
@@ -33,23 +34,6 @@ static int open_directory(int parent, const char *name)
 	return openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 }
 
-/* mountinfo writes a space as \040. */
-static char *unescape(char *text)
-{
-	char *to = text;
-
-	for (const char *from = text; *from; from++) {
-		if (*from == '\\' && strspn(from + 1, "01234567") >= 3) {
-			*to++ = (from[1] - '0') << 6 | (from[2] - '0') << 3 | (from[3] - '0');
-			from += 3;
-		} else {
-			*to++ = *from;
-		}
-	}
-	*to = '\0';
-	return text;
-}
-
 bool cgroup_locate(char *line, const char *own, char path[PATH_MAX])
 {
 	const char *root;
@@ -59,7 +43,7 @@ bool cgroup_locate(char *line, const char *own, char path[PATH_MAX])
 		return false;
 	for (int i = 0; i < 3; i++)
 		strsep(&line, " ");
-	root = line ? unescape(strsep(&line, " ")) : NULL;
+	root = line ? mountinfo_unescape(strsep(&line, " ")) : NULL;
 	if (!line)
 		return false;
 	length = strcmp(root, "/") ? strlen(root) : 0;
@@ -69,7 +53,7 @@ bool cgroup_locate(char *line, const char *own, char path[PATH_MAX])
 	/* The process is outside the root of its cgroup namespace. */
 	if (!strncmp(own, "/..", 3) && (!own[3] || own[3] == '/'))
 		return false;
-	return snprintf(path, PATH_MAX, "%s%s", unescape(strsep(&line, " ")),
+	return snprintf(path, PATH_MAX, "%s%s", mountinfo_unescape(strsep(&line, " ")),
 			strcmp(own, "/") ? own : "") < PATH_MAX;
 }
 
