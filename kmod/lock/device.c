@@ -251,19 +251,19 @@ static struct miscdevice device = {
 
 static int __init paxos_lock_init(void)
 {
-	int err = lock_space_init();
+	int err = lock_fence_init();
 
 	if (err)
 		return err;
-	err = lock_fence_init();
+	err = lock_space_init();
 	if (err)
-		goto exit_space;
+		goto exit_fence;
 	err = misc_register(&device);
 	if (!err)
 		return 0;
-	lock_fence_exit();
-exit_space:
 	lock_space_exit();
+exit_fence:
+	lock_fence_exit();
 	return err;
 }
 module_init(paxos_lock_init);
@@ -272,8 +272,8 @@ module_init(paxos_lock_init);
 static void __exit paxos_lock_exit(void)
 {
 	misc_deregister(&device);
-	lock_fence_exit();
 	lock_space_exit();
+	lock_fence_exit();
 }
 module_exit(paxos_lock_exit);
 

@@ -36,13 +36,13 @@ enum {
 	FENCE_OVERDUE_REPORTED,
 };
 
-struct workqueue_struct *lock_slow_queue;
-
 static struct {
 	raw_spinlock_t lock;		/* of the lists, the deadlines and the timer's expiry */
 	struct list_head armed;
 	struct list_head fired;		/* a subset of @armed; also read under RCU */
 	struct hrtimer timer;
+	/* Not shared: lock_fence_close() flushes from a work item, and there is one rescuer. */
+	struct workqueue_struct *kill_queue;
 	struct task_struct *sweeper;	/* PREEMPT_RT only */
 	atomic_t sweep_due;
 	u64 sweep_max_us;
@@ -160,7 +160,7 @@ static bool fire(struct lock_fence *fence, u64 now)
 			emergency_restart();
 		atomic64_inc(&fence->counters->overdue);
 	}
-	queue_work(lock_slow_queue, &fence->kill_work);
+	queue_work(fences.kill_queue, &fence->kill_work);
 	return true;
 }
 
@@ -379,19 +379,19 @@ int lock_fence_init(void)
 	INIT_LIST_HEAD(&fences.armed);
 	INIT_LIST_HEAD(&fences.fired);
 	hrtimer_setup(&fences.timer, expire, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_HARD);
-	lock_slow_queue = alloc_workqueue("paxos_lock_slow",
-					  WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
-	if (!lock_slow_queue)
+	fences.kill_queue = alloc_workqueue("paxos_lock_kill",
+					    WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
+	if (!fences.kill_queue)
 		return -ENOMEM;
 	err = IS_ENABLED(CONFIG_PREEMPT_RT) ? start_sweeper() : 0;
 	if (err)
-		destroy_workqueue(lock_slow_queue);
+		destroy_workqueue(fences.kill_queue);
 	return err;
 }
 
 void lock_fence_exit(void)
 {
-	destroy_workqueue(lock_slow_queue);
+	destroy_workqueue(fences.kill_queue);
 	hrtimer_cancel(&fences.timer);
 	if (IS_ENABLED(CONFIG_PREEMPT_RT))
 		kthread_stop(fences.sweeper);

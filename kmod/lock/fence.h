@@ -33,9 +33,6 @@ struct lock_fence {
 	unsigned long flags;
 };
 
-/* For work that may wait for cgroup_mutex or for another work item. */
-extern struct workqueue_struct *lock_slow_queue;
-
 static inline u64 lock_now_ms(void)
 {
 	return ktime_to_ms(ktime_get_boottime());

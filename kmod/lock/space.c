@@ -23,6 +23,8 @@
 static LIST_HEAD(spaces);
 static DEFINE_MUTEX(spaces_mutex);
 static struct workqueue_struct *step_queue, *chore_queue;
+/* For work that may wait for cgroup_mutex or for a work item of another queue. */
+static struct workqueue_struct *slow_queue;
 
 static struct lock_holder *holder_of(struct lock_claim *claim)
 {
@@ -257,7 +259,7 @@ static void reap(struct lock_space *space)
 		if (!lock_fence_is_over(&holder_of(claim)->fence))
 			continue;
 		lock_remove(&space->machine, claim);
-		queue_work(lock_slow_queue, &holder_of(claim)->retire);
+		queue_work(slow_queue, &holder_of(claim)->retire);
 	}
 }
 
@@ -297,10 +299,10 @@ static void step(struct work_struct *work)
 	if (barrier)
 		space->barrier_began = now;
 	if (space->rewind)
-		queue_work(lock_slow_queue, &space->rewinder);
+		queue_work(slow_queue, &space->rewinder);
 	behind = status.snapshot || lock_trim_point(m, status.durable) >= status.first;
 	if (space->ended && close_space(space)) {
-		queue_work(lock_slow_queue, &space->end);
+		queue_work(slow_queue, &space->end);
 	} else if (out->commands == LOCK_COMMANDS) {
 		lock_space_kick(space);
 	} else {
@@ -495,14 +497,20 @@ int lock_space_init(void)
 	if (!step_queue)
 		return -ENOMEM;
 	chore_queue = alloc_workqueue("paxos_lock_trim", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	if (chore_queue)
+	if (!chore_queue)
+		goto destroy_step;
+	slow_queue = alloc_workqueue("paxos_lock_slow", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
+	if (slow_queue)
 		return 0;
+	destroy_workqueue(chore_queue);
+destroy_step:
 	destroy_workqueue(step_queue);
 	return -ENOMEM;
 }
 
 void lock_space_exit(void)
 {
+	destroy_workqueue(slow_queue);
 	destroy_workqueue(chore_queue);
 	destroy_workqueue(step_queue);
 }
