@@ -21,7 +21,7 @@ NETLINK_PER_S = 11700           # at an RTT of 20 ms, with one value in each slo
 # new for "memory", has seen no loss before "loss", and moves to ext4 for the last two scenarios.
 SCENARIOS = {
     "memory": {"paxos": 3, "etcd": 1},
-    "cost": {"paxos": 3, "etcd": 3},
+    "cost": {"paxos": 7, "etcd": 3},
     "raft": {"paxos": 3, "raft": 3},
     "library": {"paxos": 3},
     "barriers": {"paxos": 3, "etcd": 3},
@@ -242,11 +242,11 @@ GUARDED = [
 ]
 
 
-def guarded_costs(results: Results, scenario: str) -> dict[str, float]:
+def guarded_costs(results: Results, scenario: str) -> dict[str, Series]:
     """The costs that the baseline bounds, in multiples of the same run's reference cost."""
     view = View(results, scenario)
     return {f"{way}, {by}, depth {depth}, {size} B, {nodes} nodes, {setting}":
-            round(view.load(way, depth, size, by=by, nodes=nodes, setting=setting).median /
-                  view.reference(nodes, setting), 3)
+            view.load(way, depth, size, by=by, nodes=nodes, setting=setting) /
+            view.reference(nodes, setting)
             for scenarios, loads in GUARDED if scenario in scenarios
             for way, by, depth, size, nodes, setting in loads}
