@@ -97,13 +97,14 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 	spin_lock(&pins->lock);
 	if (pins->closed) {
 		err = -ESHUTDOWN;
-	} else if (user->exclusive && pins->exclusive) {
+	} else if (user->exclusive && pins->owner) {
 		err = -EBUSY;
 	} else {
 		kref_get(&group->refs);
 		list_add_tail(&user->node, &pins->users);
 		pins->storage |= user->storage;
-		pins->exclusive |= user->exclusive;
+		if (user->exclusive)
+			pins->owner = user;
 	}
 	spin_unlock(&pins->lock);
 	if (!err && user->storage) {
@@ -131,7 +132,8 @@ void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user)
 	might_sleep();
 	spin_lock(&pins->lock);
 	list_del(&user->node);
-	pins->exclusive &= !user->exclusive;
+	if (pins->owner == user)
+		pins->owner = NULL;
 	spin_unlock(&pins->lock);
 	paxos_group_drop(group);
 }

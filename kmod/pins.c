@@ -43,3 +43,16 @@ void paxos_pins_end(struct paxos_pins *pins)
 	pins->closed = true;
 	spin_unlock(&pins->lock);
 }
+
+/* Copies the name of the exclusive user, cut to @size.  Returns false if there is none. */
+bool paxos_pins_owner(struct paxos_pins *pins, char *name, size_t size)
+{
+	bool owned;
+
+	spin_lock(&pins->lock);
+	owned = pins->owner;
+	if (owned)
+		strscpy(name, pins->owner->name, size);
+	spin_unlock(&pins->lock);
+	return owned;
+}

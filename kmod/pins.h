@@ -12,11 +12,12 @@
 
 struct netlink_ext_ack;
 struct nlattr;
+struct paxos_user;
 
 struct paxos_pins {
 	spinlock_t lock;		/* of all that follows */
 	struct list_head users;		/* struct paxos_user */
-	bool exclusive;			/* one of them is */
+	const struct paxos_user *owner;	/* the one of them that is exclusive, or NULL */
 	bool closed;			/* the group goes away: nobody comes */
 	bool storage;			/* came, for good; also read without the lock */
 };
@@ -43,5 +44,6 @@ void paxos_pins_init(struct paxos_pins *pins);
 int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 		     struct netlink_ext_ack *extack);
 void paxos_pins_end(struct paxos_pins *pins);
+bool paxos_pins_owner(struct paxos_pins *pins, char *name, size_t size);
 
 #endif /* _PAXOS_PINS_H */

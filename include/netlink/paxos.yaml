@@ -1218,6 +1218,12 @@ attribute-sets:
         name: exclusive
         type: flag
         doc: The log is reserved for a kernel module
+      -
+        name: owner
+        type: string
+        doc: >-
+          The name under which that module has pinned the group, at most
+          PAXOS_NAME_MAX bytes; absent until it has
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-

@@ -400,7 +400,7 @@ static int create(struct paxos_group *group, const char *name)
 	strscpy(space->name, name, sizeof(space->name));
 	memcpy(space->cluster, status.cluster, sizeof(space->cluster));
 	space->election_ms = status.election_ms;
-	space->user.name = KBUILD_MODNAME;
+	space->user.name = PAXOS_LOCK_OWNER;
 	space->user.storage = true;
 	space->user.exclusive = true;
 	space->learner.ops = &learner_ops;

@@ -396,6 +396,16 @@ static bool put_gid(struct sk_buff *skb, const struct paxos_group *group)
 		(group->gid_snapshots && nla_put_flag(skb, PAXOS_STATUS_A_GID_SNAPSHOTS)));
 }
 
+static bool put_exclusive(struct sk_buff *skb, struct paxos_group *group)
+{
+	char owner[PAXOS_NAME_MAX + 1];
+
+	return group->exclusive &&
+	       (nla_put_flag(skb, PAXOS_STATUS_A_EXCLUSIVE) ||
+		(paxos_pins_owner(&group->pins, owner, sizeof(owner)) &&
+		 nla_put_string(skb, PAXOS_STATUS_A_OWNER, owner)));
+}
+
 static int put_status(struct sk_buff *skb, struct paxos_group *group, const struct snapshot *shot)
 {
 	u64 retain = READ_ONCE(group->retain.slots);
@@ -410,7 +420,7 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    paxos_nl_put_address(skb, PAXOS_STATUS_A_LISTEN, &group->listen) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_MODE, group->mode) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_LEARN, group->learn) || put_gid(skb, group) ||
-	    (group->exclusive && nla_put_flag(skb, PAXOS_STATUS_A_EXCLUSIVE)) ||
+	    put_exclusive(skb, group) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_PENDING, atomic_read(&group->queue.pending)) ||
 	    (retain && put_u64(skb, PAXOS_STATUS_A_RETAIN, retain)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_HEARTBEAT_MS, group->heartbeat_ms) ||

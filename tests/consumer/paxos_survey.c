@@ -9,6 +9,13 @@
 #include <linux/nsproxy.h>
 #include <linux/paxos.h>
 
+static bool own;
+module_param(own, bool, 0);
+MODULE_PARM_DESC(own, "only pin the group exclusively, until the module is unloaded");
+
+static struct paxos_user owner = { .name = KBUILD_MODNAME, .exclusive = true };
+static struct paxos_group *owned;
+
 static int print_status(struct paxos_group *group)
 {
 	struct paxos_status status;
@@ -62,8 +69,13 @@ static int __init survey_init(void)
 
 	if (!group)
 		return -ENOENT;
-	print_pins(group);
-	err = print_status(group) ?: print_members(group);
+	if (own) {
+		err = paxos_group_pin(group, &owner);
+		owned = group;
+	} else {
+		print_pins(group);
+		err = print_status(group) ?: print_members(group);
+	}
 	paxos_group_put(group);
 	return err;
 }
@@ -71,6 +83,8 @@ module_init(survey_init);
 
 static void __exit survey_exit(void)
 {
+	if (owned)
+		paxos_group_unpin(owned, &owner);
 }
 module_exit(survey_exit);
 

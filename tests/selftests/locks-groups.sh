@@ -25,6 +25,13 @@ api_reports_the_group() {
 		eventually survey 1 'member '{1,2}' voter up' 'member 3 voter down'
 }
 
+another_module_owns_the_group() {
+	is ok at 1 lockcalls detach && refuses 4 'not attached' px 1 status kv --check &&
+		at 1 insmod /paxos_survey.ko own=1 && eventually px 1 status kv --check &&
+		is false field 1 locks && refuses 2 'in use by paxos_survey' px 1 group del kv &&
+		rmmod paxos_survey && is ok at 1 lockcalls attach && is true field 1 locks
+}
+
 is_pinned() {
 	pair 1 && refuses 2 'in use' px 1 group del kv && refuses 2 'in use' px 2 group del kv &&
 		is EBUSY at 1 lockcalls detach && refuses 1 '' rmmod paxos_lock && stays_held "$term" &&
@@ -140,6 +147,8 @@ foreign_log_is_left_alone() {
 
 begin_locks "lock groups"
 quick_scenario "the kernel API reports members, status and exclusive pins" api_reports_the_group
+quick_scenario "a group that another module owns is healthy without paxos_lock" \
+	another_module_owns_the_group
 scenario "group del, detach and rmmod are refused while there are requests" is_pinned
 scenario "a restarted node rebuilds the table" restarts
 scenario "a node that was down during trims catches up, also after a restart" catches_up

@@ -4,6 +4,7 @@
  * absent or shorter than its type reads as zero, so an older module does not
  * crash a newer tool.
  */
+#include <linux/paxos_lock.h>
 #include <string.h>
 
 #include "journal.h"
@@ -244,6 +245,14 @@ static void decode_replay(struct nlattr *nest, struct ipc_replay *replay)
 	replay->error = ipc_u32(attr[PAXOS_REPLAY_A_ERROR]);
 }
 
+/* Another kernel module may own an exclusive group. */
+static bool is_lock_group(struct nlattr **attr)
+{
+	const struct nlattr *owner = attr[PAXOS_STATUS_A_OWNER];
+
+	return attr[PAXOS_STATUS_A_EXCLUSIVE] && (!owner || !nla_strcmp(owner, PAXOS_LOCK_OWNER));
+}
+
 void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 {
 	struct nlattr *attr[PAXOS_STATUS_A_MAX + 1], *nest = top[PAXOS_A_STATUS], *log_id;
@@ -284,7 +293,7 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->shared = attr[PAXOS_STATUS_A_GID];
 	status->gid = ipc_u32(attr[PAXOS_STATUS_A_GID]);
 	status->gid_snapshots = attr[PAXOS_STATUS_A_GID_SNAPSHOTS];
-	status->locks = attr[PAXOS_STATUS_A_EXCLUSIVE];
+	status->locks = is_lock_group(attr);
 	status->pending = ipc_u32(attr[PAXOS_STATUS_A_PENDING]);
 	status->retain = ipc_u64(attr[PAXOS_STATUS_A_RETAIN]);
 	ipc_address(attr[PAXOS_STATUS_A_LISTEN], &status->listen);
