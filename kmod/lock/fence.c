@@ -5,7 +5,7 @@
  * which catches a child that was being forked during the sweep.
  *
  * A sweep visits every thread on the host.  All fences share one timer, and a sweep covers all that
- * have fired, so that many holders do not delay each other's kill.
+ * have fired, so that many holders need only one sweep.  It delays the timer by its duration.
  *
  * On PREEMPT_RT signals cannot be sent from a hard interrupt.  The timer wakes a thread with the
  * highest real-time priority instead.
@@ -31,6 +31,7 @@ enum {
 	FENCE_LET_GO,		/* the descriptor is closed */
 	FENCE_OVER,		/* and nothing is left to kill */
 	FENCE_FIRED,
+	FENCE_EMPTIED,		/* since it fired; a later process is killed, but is not overdue */
 	FENCE_REPORTED,
 	FENCE_OVERDUE,
 	FENCE_OVERDUE_REPORTED,
@@ -48,10 +49,10 @@ static struct {
 	u64 sweep_max_us;
 } fences;
 
-/* The same set of threads that cgroup.kill covers.  It is empty for a threaded cgroup. */
-static bool contains(const struct lock_fence *fence, struct task_struct *thread)
+/* The innermost cgroup whose cgroup.kill covers @thread.  It is never a threaded cgroup. */
+static struct cgroup *domain_of(struct task_struct *thread)
 {
-	return cgroup_is_descendant(task_css_set(thread)->dom_cset->dfl_cgrp, fence->cgroup);
+	return task_css_set(thread)->dom_cset->dfl_cgrp;
 }
 
 /* The test adds up three counters without their lock, so one reading can miss a moving process. */
@@ -64,29 +65,34 @@ static bool is_populated(const struct lock_fence *fence)
 	return cgroup_is_populated(fence->cgroup);
 }
 
-static void sweep_thread(struct task_struct *thread)
+/* Most threads are in the same cgroup as the one before, so @spared saves searching the fences. */
+static void sweep_thread(struct task_struct *thread, struct cgroup **spared)
 {
+	struct cgroup *cgroup = domain_of(thread);
 	struct lock_fence *fence;
 
-	if (thread->flags & PF_KTHREAD)
+	if (thread->flags & PF_KTHREAD || cgroup == *spared)
 		return;
 	list_for_each_entry_rcu(fence, &fences.fired, fired_node) {
-		if (contains(fence, thread) && !test_bit(FENCE_OVER, &fence->flags)) {
+		if (cgroup_is_descendant(cgroup, fence->cgroup) &&
+		    !test_bit(FENCE_OVER, &fence->flags)) {
 			send_sig(SIGKILL, thread, 1);
 			return;
 		}
 	}
+	*spared = cgroup;
 }
 
 static void sweep(void)
 {
 	struct task_struct *process, *thread;
 	ktime_t began = ktime_get();
+	struct cgroup *spared = NULL;
 	u64 took;
 
 	rcu_read_lock();
 	for_each_process_thread(process, thread)
-		sweep_thread(thread);
+		sweep_thread(thread, &spared);
 	rcu_read_unlock();
 	took = ktime_us_delta(ktime_get(), began);
 	if (took > READ_ONCE(fences.sweep_max_us))
@@ -152,9 +158,11 @@ static bool fire(struct lock_fence *fence, u64 now)
 		list_add_rcu(&fence->fired_node, &fences.fired);
 		atomic64_inc(&fence->counters->fenced);
 	}
-	if (!is_populated(fence))
+	if (!is_populated(fence)) {
+		set_bit(FENCE_EMPTIED, &fence->flags);
 		return false;
-	if (now >= fence->deadline_ms + fence->margin_ms &&
+	}
+	if (now >= fence->deadline_ms + fence->margin_ms && !test_bit(FENCE_EMPTIED, &fence->flags) &&
 	    !test_and_set_bit(FENCE_OVERDUE, &fence->flags)) {
 		if (fence->reset)
 			emergency_restart();
@@ -164,7 +172,7 @@ static bool fire(struct lock_fence *fence, u64 now)
 	return true;
 }
 
-/* When to look again at a fence that was due at @began, if the sweep ended at @now. */
+/* When to look again at a fence, if the timer ran from @began until @now. */
 static u64 next_look(const struct lock_fence *fence, u64 began, u64 now)
 {
 	u64 limit = fence->deadline_ms + fence->margin_ms;
@@ -207,8 +215,9 @@ static enum hrtimer_restart expire(struct hrtimer *timer)
 
 	now = lock_now_ms();
 	raw_spin_lock(&fences.lock);
+	/* A sweep counts for every fence that has fired, or their sweeps could run back to back. */
 	list_for_each_entry(fence, &fences.fired, fired_node)
-		if (fence->due_ms <= began)
+		if (needed || fence->due_ms <= began)
 			fence->due_ms = next_look(fence, began, now);
 	start_timer();
 	raw_spin_unlock(&fences.lock);
@@ -326,7 +335,7 @@ int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 	if (kernel_write(fence->kill, "0", 1, &position) != -ERANGE)
 		return -EACCES;
 	rcu_read_lock();
-	inside = contains(fence, current);
+	inside = cgroup_is_descendant(domain_of(current), fence->cgroup);
 	rcu_read_unlock();
 	if (!inside)
 		return -ESRCH;

@@ -15,16 +15,19 @@
 #define TICK		(HZ / 10)
 #define IDLE_TICK	HZ
 #define BARRIER_RETRY_MS 100
-#define PROPOSALS_MAX	64	/* leaves room in the group's queue for barriers and refutations */
+#define CONGESTED	64	/* new requests wait while this many proposals are unanswered */
+#define PROPOSALS_MAX	1024	/* leaves room in the group's queue for barriers */
 #define DETACH_WAIT	(2 * HZ)
 /* The holder may be what writes back memory, so the group counts as storage. */
 #define GFP_LOCK	(GFP_NOIO | __GFP_MEMALLOC)
 
 static LIST_HEAD(spaces);
 static DEFINE_MUTEX(spaces_mutex);
-static struct workqueue_struct *step_queue, *chore_queue;
-/* For work that may wait for cgroup_mutex or for a work item of another queue. */
-static struct workqueue_struct *slow_queue;
+/*
+ * Under memory pressure, each queue may have only its rescuer.  Renewals depend on steps and on
+ * rewinds, which wait for the learner.  Chores may wait for a peer, memory or cgroup_mutex.
+ */
+static struct workqueue_struct *step_queue, *rewind_queue, *chore_queue;
 
 static struct lock_holder *holder_of(struct lock_claim *claim)
 {
@@ -124,9 +127,16 @@ static void rewind_learner(struct work_struct *work)
 		learn_stopped(space, err);
 }
 
+static void end_chores(struct lock_space *space)
+{
+	lock_space_put(space);
+	module_put(THIS_MODULE);
+}
+
 /*
  * The log contains its own snapshots, so a node that lags may skip to any peer's trim point.  This
  * can wait for a peer or a disk until the group is deleted, so detaching does not wait for it.
+ * It pins the module, so that rmmod fails instead of hanging.
  */
 static void chores(struct work_struct *work)
 {
@@ -146,21 +156,22 @@ static void chores(struct work_struct *work)
 	else if (trim >= status.first)
 		paxos_trim(space->group, trim);
 put:
-	lock_space_put(space);
+	end_chores(space);
 }
 
 static void start_chores(struct lock_space *space)
 {
 	kref_get(&space->refs);
+	__module_get(THIS_MODULE);
 	if (!queue_work(chore_queue, &space->chores))
-		lock_space_put(space);
+		end_chores(space);
 }
 
 static void proposed(void *ctx, int err, u64 slot)
 {
 	struct lock_space *space = ctx;
 
-	if (atomic_dec_return(&space->proposals) == PROPOSALS_MAX / 2)
+	if (atomic_dec_return(&space->proposals) == CONGESTED / 2)
 		lock_space_kick(space);
 	lock_space_put(space);
 }
@@ -176,8 +187,8 @@ static void propose(struct lock_space *space, const u8 *value, size_t length)
 	};
 
 	kref_get(&space->refs);
-	atomic_inc(&space->proposals);
-	if (paxos_propose_async(space->group, &proposal, GFP_LOCK, proposed, space))
+	if (atomic_inc_return(&space->proposals) > PROPOSALS_MAX ||
+	    paxos_propose_async(space->group, &proposal, GFP_LOCK, proposed, space))
 		proposed(space, -EIO, 0);
 }
 
@@ -219,7 +230,7 @@ static void look(struct lock_space *space, struct paxos_status *status, struct l
 	u16 lowest = U16_MAX;
 
 	space->ended = count == -ESHUTDOWN;
-	view->congested = atomic_read(&space->proposals) >= PROPOSALS_MAX;
+	view->congested = atomic_read(&space->proposals) >= CONGESTED;
 	if (count < 0 || paxos_group_status(space->group, status)) {
 		*status = (struct paxos_status) { .state = PAXOS_STATE_STARTING, .first = U64_MAX };
 		return;
@@ -259,7 +270,7 @@ static void reap(struct lock_space *space)
 		if (!lock_fence_is_over(&holder_of(claim)->fence))
 			continue;
 		lock_remove(&space->machine, claim);
-		queue_work(slow_queue, &holder_of(claim)->retire);
+		queue_work(chore_queue, &holder_of(claim)->retire);
 	}
 }
 
@@ -299,10 +310,10 @@ static void step(struct work_struct *work)
 	if (barrier)
 		space->barrier_began = now;
 	if (space->rewind)
-		queue_work(slow_queue, &space->rewinder);
+		queue_work(rewind_queue, &space->rewinder);
 	behind = status.snapshot || lock_trim_point(m, status.durable) >= status.first;
 	if (space->ended && close_space(space)) {
-		queue_work(slow_queue, &space->end);
+		queue_work(chore_queue, &space->end);
 	} else if (out->commands == LOCK_COMMANDS) {
 		lock_space_kick(space);
 	} else {
@@ -496,11 +507,12 @@ int lock_space_init(void)
 	step_queue = alloc_workqueue("paxos_lock", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
 	if (!step_queue)
 		return -ENOMEM;
-	chore_queue = alloc_workqueue("paxos_lock_trim", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	chore_queue = alloc_workqueue("paxos_lock_chores", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	if (!chore_queue)
 		goto destroy_step;
-	slow_queue = alloc_workqueue("paxos_lock_slow", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
-	if (slow_queue)
+	rewind_queue = alloc_workqueue("paxos_lock_rewind",
+				       WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
+	if (rewind_queue)
 		return 0;
 	destroy_workqueue(chore_queue);
 destroy_step:
@@ -510,7 +522,7 @@ destroy_step:
 
 void lock_space_exit(void)
 {
-	destroy_workqueue(slow_queue);
 	destroy_workqueue(chore_queue);
+	destroy_workqueue(rewind_queue);
 	destroy_workqueue(step_queue);
 }

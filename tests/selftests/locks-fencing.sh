@@ -48,6 +48,19 @@ blocked_and_partitioned() {
 		kernel_said 'the holder of lock x has outlived its margin'
 }
 
+# A process outside the cgroup keeps the descriptor open, so the fence stays armed.  An overdue
+# holder is what --reset reacts to.
+latecomer() {
+	local cgroup overdue
+	overdue=$(table_field 1 overdue) &&
+		pair 1 sh -c 'sleep 1000 & echo $! >keeper; exec witness run a' &&
+		cgroup=$(cgroup_of a) && cat keeper >"$cgroups/a/cgroup.procs" &&
+		kill -KILL "${wrapper[a]}" && cut_and_fence 1 || return
+	(echo 0 >"$cgroup/cgroup.procs" && exec sleep "$patience") &
+	wrapper[late]=$!
+	exits late 137 && is "$overdue" table_field 1 overdue
+}
+
 majority_is_lost() {
 	local cut
 	pair 1 && cut_off 1 && cut_off 2 && cut=$(now_ms) && exits a 137 && waits b && plug_in 2 &&
@@ -63,6 +76,7 @@ scenario "so is a holder that forks and exits in a loop" fork_loop
 scenario "so is a holder in a nested cgroup" nested_cgroup
 scenario "a holder is killed if the whole group loses its quorum" majority_is_lost
 scenario "a partitioned waiter blocks nobody, and queues again" partitioned_waiter
+scenario "a process that enters a fenced cgroup later is killed, but is not overdue" latecomer
 scenario "the lock waits for a connected holder in state D" blocked_and_connected
 scenario "a partitioned holder in state D is counted as overdue" blocked_and_partitioned
 end_locks

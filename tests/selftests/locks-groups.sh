@@ -61,17 +61,31 @@ catches_up() {
 }
 
 # A new node is behind all trim points.  It is detached while it joins, so that it stays behind.
-stops_while_behind() {
-	local began
+wait_for_a_snapshot() { # its id
 	pair 1 && raw 2 lockload churn 300 && eventually is_trimmed_past 1 0 &&
 		eventually is_trimmed_past 2 0 && eventually is_trimmed_past 3 0 &&
-		join_node 5 5 1 2 3 && is ok at 5 lockcalls detach &&
-		px 1 -t 60 member add kv 5 "$(address 5)" &&
+		join_node 5 "$1" 1 2 3 && is ok at 5 lockcalls detach &&
+		px 1 -t 60 member add kv "$1" "$(address 5)" &&
 		comes_true "$takeover" is snapshot-needed field 5 state &&
 		survey 5 '.*, snapshot [1-9][0-9]*' && cut_off 5 && is ok at 5 lockcalls attach &&
-		usleep 300000 && began=$(now_ms) && stop_node 5 &&
+		usleep 300000
+}
+
+stops_while_behind() {
+	local began
+	wait_for_a_snapshot 5 && began=$(now_ms) && stop_node 5 &&
 		holds "$(now_ms) - $began < $lease * 1000" && plug_in 5 && start_joined 5 1 2 3 &&
 		same_table 1 5 && runs a && px 1 -t 60 member remove kv 5 && stop_node 5
+}
+
+unloads_while_behind() {
+	local i
+	wait_for_a_snapshot 6 && kill_job b && kill_job a || return
+	for i in 1 2 3 5; do
+		eventually is ok at $i lockcalls detach || return
+	done
+	sleep 1 && refuses 1 '' rmmod paxos_lock && px 1 -t 60 member remove kv 6 && stop_node 5 &&
+		eventually rmmod paxos_lock && insmod /paxos_lock.ko
 }
 
 trims_without_the_leader() {
@@ -154,6 +168,7 @@ scenario "a restarted node rebuilds the table" restarts
 scenario "a node that was down during trims catches up, also after a restart" catches_up
 quick_scenario "a node behind all trim points stops while partitioned, and restores a checkpoint" \
 	stops_while_behind
+scenario "rmmod fails at once while a detached node waits for its peers" unloads_while_behind
 scenario "the log is trimmed although the leader is detached" trims_without_the_leader
 scenario "a learner joins a trimmed log and takes a lock" learner_joins
 scenario "a partitioned learner is fenced" learner_is_fenced

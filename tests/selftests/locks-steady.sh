@@ -78,6 +78,19 @@ journal_never_fills() {
 	runs a && waits b && has_requests 1 202 && same_table 1 2 && same_table 1 3
 }
 
+# Each release is repeated every second, and stays pending for an election timeout.
+releases_pile_up() {
+	local i pending most=0
+	lead 2 || return
+	raw 1 lockload fill 256 >fill.log 2>&1 &
+	eventually grep -qx held fill.log && cut_off 1 && kill_job raw || return
+	for ((i = 0; i < 20; i++)); do
+		sleep 1 && pending=$(field 1 pending) || return
+		most=$((pending > most ? pending : most))
+	done
+	holds "$most >= 1024 && $most < 1100"
+}
+
 RANDOM=${seed:-1}
 begin_locks "long-lived locks"
 scenario "a held lock without waiters writes nothing for 120 s" writes_nothing
@@ -86,4 +99,7 @@ scenario "a holder survives 20 s in which all idle journal disks hang" disks_han
 scenario "a user who floods a group on slow disks gets no holder killed" user_floods
 scenario "40 leader failures kill nobody" leaders_fail 40
 scenario "the smallest journal never fills under churn" journal_never_fills
+
+timing="--heartbeat 800 --election 8000" patience=200 begin_locks "a long election timeout"
+patience=200 scenario "a partitioned node leaves room in its queue for barriers" releases_pile_up
 end_locks

@@ -39,7 +39,8 @@ struct paxos_lock_group {
 /**
  * struct paxos_lock_acquire - a request for a lock
  * @name: of the lock
- * @cgroup: descriptor of a cgroup v2 directory that contains the caller
+ * @cgroup: descriptor of a cgroup v2 directory that contains the caller.  Do not reuse the cgroup
+ *	after the holder has been fenced
  * @flags: PAXOS_LOCK_NONBLOCK, PAXOS_LOCK_RESET
  * @lease_ms: the cgroup is killed after this long without a renewal; at least the table's
  *	@lease_min_ms
