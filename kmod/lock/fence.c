@@ -24,7 +24,7 @@
 #include "fence.h"
 
 #define SWEEPS_PER_MARGIN	10
-#define OVERDUE_SWEEP_MS	1000
+#define SWEEP_PERIOD_MAX_MS	1000
 
 /* None of these is ever cleared. */
 enum {
@@ -149,10 +149,15 @@ static bool is_over(struct lock_fence *fence)
 	return true;
 }
 
-/* Returns true if the fence needs a sweep now. */
+/*
+ * Returns true if the fence needs a sweep now.  One that has fired is examined even if it is not
+ * due, because the sweeps of other fences keep postponing it.
+ */
 static bool fire(struct lock_fence *fence, u64 now)
 {
-	if (now < fence->due_ms || is_over(fence))
+	bool due = now >= fence->due_ms;
+
+	if ((!due && !lock_fence_has_fired(fence)) || is_over(fence))
 		return false;
 	if (!test_and_set_bit(FENCE_FIRED, &fence->flags)) {
 		list_add_rcu(&fence->fired_node, &fences.fired);
@@ -169,7 +174,7 @@ static bool fire(struct lock_fence *fence, u64 now)
 		atomic64_inc(&fence->counters->overdue);
 	}
 	queue_work(fences.kill_queue, &fence->kill_work);
-	return true;
+	return due;
 }
 
 /* When to look again at a fence, if the timer ran from @began until @now. */
@@ -178,8 +183,8 @@ static u64 next_look(const struct lock_fence *fence, u64 began, u64 now)
 	u64 limit = fence->deadline_ms + fence->margin_ms;
 
 	if (began >= limit)
-		return now + OVERDUE_SWEEP_MS;
-	return min(now + fence->margin_ms / SWEEPS_PER_MARGIN, limit);
+		return now + SWEEP_PERIOD_MAX_MS;
+	return min3(now + fence->margin_ms / SWEEPS_PER_MARGIN, now + SWEEP_PERIOD_MAX_MS, limit);
 }
 
 static void start_timer(void)
@@ -215,7 +220,7 @@ static enum hrtimer_restart expire(struct hrtimer *timer)
 
 	now = lock_now_ms();
 	raw_spin_lock(&fences.lock);
-	/* A sweep counts for every fence that has fired, or their sweeps could run back to back. */
+	/* A sweep counts for every fence that has fired, so that staggered ones share it. */
 	list_for_each_entry(fence, &fences.fired, fired_node)
 		if (needed || fence->due_ms <= began)
 			fence->due_ms = next_look(fence, began, now);

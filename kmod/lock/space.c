@@ -24,10 +24,11 @@
 static LIST_HEAD(spaces);
 static DEFINE_MUTEX(spaces_mutex);
 /*
- * Under memory pressure, each queue may have only its rescuer.  Renewals depend on steps and on
- * rewinds, which wait for the learner.  Chores may wait for a peer, memory or cgroup_mutex.
+ * Under memory pressure a queue may have only its rescuer, so work is queued by what it can wait
+ * for.  Steps wait for nothing, rewinds for the learner, and chores for a peer or a disk.  Clean-up
+ * can wait for memory or cgroup_mutex; no renewal depends on it.
  */
-static struct workqueue_struct *step_queue, *rewind_queue, *chore_queue;
+static struct workqueue_struct *step_queue, *rewind_queue, *chore_queue, *cleanup_queue;
 
 static struct lock_holder *holder_of(struct lock_claim *claim)
 {
@@ -270,7 +271,7 @@ static void reap(struct lock_space *space)
 		if (!lock_fence_is_over(&holder_of(claim)->fence))
 			continue;
 		lock_remove(&space->machine, claim);
-		queue_work(chore_queue, &holder_of(claim)->retire);
+		queue_work(cleanup_queue, &holder_of(claim)->retire);
 	}
 }
 
@@ -313,7 +314,7 @@ static void step(struct work_struct *work)
 		queue_work(rewind_queue, &space->rewinder);
 	behind = status.snapshot || lock_trim_point(m, status.durable) >= status.first;
 	if (space->ended && close_space(space)) {
-		queue_work(chore_queue, &space->end);
+		queue_work(cleanup_queue, &space->end);
 	} else if (out->commands == LOCK_COMMANDS) {
 		lock_space_kick(space);
 	} else {
@@ -504,25 +505,24 @@ int lock_space_detach(struct paxos_group *group)
 
 int lock_space_init(void)
 {
-	step_queue = alloc_workqueue("paxos_lock", WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
-	if (!step_queue)
-		return -ENOMEM;
-	chore_queue = alloc_workqueue("paxos_lock_chores", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	if (!chore_queue)
-		goto destroy_step;
-	rewind_queue = alloc_workqueue("paxos_lock_rewind",
-				       WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
-	if (rewind_queue)
+	unsigned int flags = WQ_UNBOUND | WQ_MEM_RECLAIM;
+
+	step_queue = alloc_workqueue("paxos_lock", flags | WQ_HIGHPRI, 0);
+	rewind_queue = alloc_workqueue("paxos_lock_rewind", flags | WQ_HIGHPRI, 0);
+	chore_queue = alloc_workqueue("paxos_lock_trim", flags, 0);
+	cleanup_queue = alloc_workqueue("paxos_lock_cleanup", WQ_UNBOUND, 0);
+	if (step_queue && rewind_queue && chore_queue && cleanup_queue)
 		return 0;
-	destroy_workqueue(chore_queue);
-destroy_step:
-	destroy_workqueue(step_queue);
+	lock_space_exit();
 	return -ENOMEM;
 }
 
 void lock_space_exit(void)
 {
-	destroy_workqueue(chore_queue);
-	destroy_workqueue(rewind_queue);
-	destroy_workqueue(step_queue);
+	struct workqueue_struct *queues[] = { cleanup_queue, chore_queue, rewind_queue, step_queue };
+	unsigned int i;
+
+	for (i = 0; i < ARRAY_SIZE(queues); i++)
+		if (queues[i])
+			destroy_workqueue(queues[i]);
 }

@@ -50,15 +50,28 @@ blocked_and_partitioned() {
 
 # A process outside the cgroup keeps the descriptor open, so the fence stays armed.  An overdue
 # holder is what --reset reacts to.
-latecomer() {
-	local cgroup overdue
-	overdue=$(table_field 1 overdue) &&
-		pair 1 sh -c 'sleep 1000 & echo $! >keeper; exec witness run a' &&
-		cgroup=$(cgroup_of a) && cat keeper >"$cgroups/a/cgroup.procs" &&
-		kill -KILL "${wrapper[a]}" && cut_and_fence 1 || return
-	(echo 0 >"$cgroup/cgroup.procs" && exec sleep "$patience") &
+leave_a_fence() {
+	pair 1 sh -c 'sleep 1000 & echo $! >keeper; exec witness run a' &&
+		cat keeper >"$cgroups/a/cgroup.procs" && kill -KILL "${wrapper[a]}"
+}
+
+latecomer_is_killed() {
+	local began
+	began=$(now_ms)
+	(echo 0 >"$(cgroup_of a)/cgroup.procs" && exec sleep "$patience") &
 	wrapper[late]=$!
-	exits late 137 && is "$overdue" table_field 1 overdue
+	exits late 137 && holds "$(now_ms) - $began < 1500"
+}
+
+latecomer() {
+	local overdue
+	overdue=$(table_field 1 overdue) && leave_a_fence && cut_and_fence 1 && latecomer_is_killed &&
+		is "$overdue" table_field 1 overdue
+}
+
+# A tenth of this margin is 6 s.
+latecomer_within_the_margin() {
+	margin=60 leave_a_fence && cut_off 1 && eventually is_gone a && latecomer_is_killed
 }
 
 majority_is_lost() {
@@ -77,6 +90,7 @@ scenario "so is a holder in a nested cgroup" nested_cgroup
 scenario "a holder is killed if the whole group loses its quorum" majority_is_lost
 scenario "a partitioned waiter blocks nobody, and queues again" partitioned_waiter
 scenario "a process that enters a fenced cgroup later is killed, but is not overdue" latecomer
+scenario "it is killed within a second, however long the margin is" latecomer_within_the_margin
 scenario "the lock waits for a connected holder in state D" blocked_and_connected
 scenario "a partitioned holder in state D is counted as overdue" blocked_and_partitioned
 end_locks
