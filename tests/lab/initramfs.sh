@@ -125,7 +125,7 @@ done
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-key=$(cat "$lab"/{initramfs.sh,init,leaks} <(echo "$kernel") | sha256sum)
+key=$(cat "$lab"/{initramfs.sh,init,leaks} "$kernel/env" | sha256sum)
 base=$cache/initramfs-${key:0:16}
 if [ ! -e "$base" ]; then
 	root=$scratch/base
