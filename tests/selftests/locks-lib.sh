@@ -147,7 +147,7 @@ cut_and_fence() { # node of job a
 start_holders() {
 	rm -f load.log
 	(enter raw && cd "$cgroups"/raw &&
-		exec nsenter --net=/run/netns/n2 lockload expiry "$@") >load.log 2>&1 &
+		exec nsenter --net=/run/netns/n2 lockload expiry "$@" "${margin}000") >load.log 2>&1 &
 	load=$!
 	eventually grep -qx held load.log
 }
@@ -156,8 +156,11 @@ count_fenced() { kill -USR1 "$load" && wait "$load" && sed -n 's/^fenced //p' lo
 
 # A full table expires at once.  Killed processes count as gone, though they are not reaped yet.
 all_expire_together() {
-	local overdue
-	overdue=$(table_field 2 overdue) && start_holders 256 0 && cut_off 2 && sleep "$term" &&
+	local overdue margin=$margin
+	# On the debug kernel, 256 processes need several seconds to exit.
+	[ "$size" != small ] || margin=10
+	overdue=$(table_field 2 overdue) && start_holders 256 0 && cut_off 2 &&
+		sleep $((lease + margin)) &&
 		lacks 'populated 1' cat "$cgroups"/raw/child.*/cgroup.events && count_fenced &&
 		is 256 cat fenced && is "$overdue" table_field 2 overdue
 }

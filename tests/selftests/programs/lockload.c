@@ -8,7 +8,8 @@
  *	lockload close ROUNDS FILE	close requests for lock x about when they are granted.  Each
  *					holder appends its token to FILE
  *	lockload detach ROUNDS		detach the group while barriers and releases are in flight
- *	lockload expiry COUNT STEP_MS	start COUNT holders whose leases differ by STEP_MS, and
+ *	lockload expiry COUNT STEP_MS MARGIN_MS
+ *					start COUNT holders whose leases differ by STEP_MS, and
  *					print "held".  After SIGUSR1, check which were killed
  */
 #include <poll.h>
@@ -27,11 +28,10 @@ struct request {
 	int device, hold;
 };
 
-static struct request submit(int device, int cgroup, const char *name, int extra_lease_ms)
+static struct request submit(int device, int cgroup, const char *name)
 {
 	struct paxos_lock_acquire request = lockdev_request(device, cgroup, name);
 
-	request.lease_ms += extra_lease_ms;
 	return (struct request) {
 		.device = device,
 		.hold = must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "acquire"),
@@ -59,7 +59,7 @@ static int fill(int cgroup, int count)
 
 	for (int i = 0; i < count; i++) {
 		snprintf(name, sizeof(name), "lock-%d", i);
-		devices[i] = submit(lockdev_select(), cgroup, name, 0).device;
+		devices[i] = submit(lockdev_select(), cgroup, name).device;
 	}
 	for (int i = 0; i < count; i++)
 		await_grant(devices[i]);
@@ -92,7 +92,7 @@ static int churn(int cgroup, int count)
 		if (i >= CHURN_DEPTH)
 			withdraw_once_queued(requests[i % CHURN_DEPTH]);
 		if (i < count)
-			requests[i % CHURN_DEPTH] = submit(lockdev_select(), cgroup, "x", 0);
+			requests[i % CHURN_DEPTH] = submit(lockdev_select(), cgroup, "x");
 	}
 	return 0;
 }
@@ -104,7 +104,7 @@ static int flood(int cgroup, int seconds)
 
 	for (time_t end = time(NULL) + seconds; time(NULL) < end; count += FLOOD_BURST) {
 		for (int i = 0; i < FLOOD_BURST; i++)
-			requests[i] = submit(lockdev_select(), cgroup, "x", 0);
+			requests[i] = submit(lockdev_select(), cgroup, "x");
 		usleep(FLOOD_PAUSE_US);
 		for (int i = 0; i < FLOOD_BURST; i++) {
 			close(requests[i].hold);
@@ -118,7 +118,7 @@ static int flood(int cgroup, int seconds)
 /* A request that was granted must stay exclusive after the close, since its cgroup is not empty. */
 static int close_round(int cgroup, int delay_us, const char *path)
 {
-	struct request request = submit(lockdev_select(), cgroup, "x", 0);
+	struct request request = submit(lockdev_select(), cgroup, "x");
 	struct paxos_lock_status status;
 	int file;
 
@@ -213,8 +213,9 @@ static int race_detach(int rounds)
 }
 
 /* The parent keeps the device's descriptor, which reports the state but keeps nothing alive. */
-static pid_t start_holder(int device, int number, int extra_lease_ms)
+static pid_t start_holder(int device, int number, int extra_lease_ms, int margin_ms)
 {
+	struct paxos_lock_acquire request;
 	int cgroup;
 	char name[32];
 	pid_t child = lockdev_fork(&cgroup);
@@ -222,12 +223,15 @@ static pid_t start_holder(int device, int number, int extra_lease_ms)
 	if (child)
 		return child;
 	snprintf(name, sizeof(name), "expiry-%d", number);
-	submit(device, cgroup, name, extra_lease_ms);
+	request = lockdev_request(device, cgroup, name);
+	request.lease_ms += extra_lease_ms;
+	request.margin_ms = margin_ms;
+	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &request), "acquire");
 	exit(pause());
 }
 
 /* A holder must have been killed if and only if it is reported as fenced, and be counted once. */
-static int race_expiry(int count, int step_ms)
+static int race_expiry(int count, int step_ms, int margin_ms)
 {
 	int devices[count], device = lockdev_select(), fenced = 0, signal;
 	unsigned long long before = lockdev_table(device).counters.fenced;
@@ -239,7 +243,7 @@ static int race_expiry(int count, int step_ms)
 	sigprocmask(SIG_BLOCK, &resume, NULL);
 	for (int i = 0; i < count; i++) {
 		devices[i] = lockdev_select();
-		children[i] = start_holder(devices[i], i, i * step_ms);
+		children[i] = start_holder(devices[i], i, i * step_ms, margin_ms);
 	}
 	for (int i = 0; i < count; i++)
 		await_grant(devices[i]);
@@ -273,8 +277,8 @@ int main(int argc, char **argv)
 		return race_close(count, argv[3]);
 	if (!strcmp(mode, "detach"))
 		return race_detach(count);
-	if (!strcmp(mode, "expiry") && argc == 4)
-		return race_expiry(count, atoi(argv[3]));
+	if (!strcmp(mode, "expiry") && argc == 5)
+		return race_expiry(count, atoi(argv[3]), atoi(argv[4]));
 	child = lockdev_fork(&cgroup);
 	if (child)
 		return lockdev_wait(child);
