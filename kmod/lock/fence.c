@@ -167,7 +167,8 @@ static bool fire(struct lock_fence *fence, u64 now)
 		set_bit(FENCE_EMPTIED, &fence->flags);
 		return false;
 	}
-	if (now >= fence->deadline_ms + fence->margin_ms && !test_bit(FENCE_EMPTIED, &fence->flags) &&
+	if (now >= fence->deadline_ms + fence->margin_ms &&
+	    !test_bit(FENCE_EMPTIED, &fence->flags) &&
 	    !test_and_set_bit(FENCE_OVERDUE, &fence->flags)) {
 		if (fence->reset)
 			emergency_restart();

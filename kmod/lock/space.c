@@ -519,7 +519,9 @@ int lock_space_init(void)
 
 void lock_space_exit(void)
 {
-	struct workqueue_struct *queues[] = { cleanup_queue, chore_queue, rewind_queue, step_queue };
+	struct workqueue_struct *queues[] = {
+		cleanup_queue, chore_queue, rewind_queue, step_queue
+	};
 	unsigned int i;
 
 	for (i = 0; i < ARRAY_SIZE(queues); i++)

@@ -16,7 +16,7 @@
 #include <linux/types.h>
 
 #define PAXOS_LOCK_DEVICE		"/dev/paxos-lock"
-#define PAXOS_LOCK_OWNER		"paxos_lock"	/* PAXOS_STATUS_A_OWNER of an attached group */
+#define PAXOS_LOCK_OWNER		"paxos_lock"	/* in PAXOS_STATUS_A_OWNER */
 
 #define PAXOS_LOCK_NAME_MAX		55	/* printable ASCII characters other than space */
 #define PAXOS_LOCK_REQUESTS_MAX		256	/* holders and waiters in a group */
