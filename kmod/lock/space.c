@@ -172,6 +172,10 @@ static void proposed(void *ctx, int err, u64 slot)
 {
 	struct lock_space *space = ctx;
 
+	spin_lock(&space->lock);
+	if (!err)
+		space->proposed_slot = max(space->proposed_slot, slot);
+	spin_unlock(&space->lock);
 	if (atomic_dec_return(&space->proposals) == CONGESTED / 2)
 		lock_space_kick(space);
 	lock_space_put(space);
@@ -470,6 +474,13 @@ int lock_space_attach(struct net *net, const char *name)
 	return err;
 }
 
+/* A request that was withdrawn may still enter the table, and must then be released. */
+static bool has_released_all(struct lock_space *space)
+{
+	return !atomic_read(&space->proposals) && space->machine.slot >= space->proposed_slot &&
+	       !lock_has_rows(&space->machine);
+}
+
 /* Is nothing left to wait for: either a request is in use, or all releases were chosen? */
 static bool is_settled(struct lock_space *space)
 {
@@ -478,7 +489,7 @@ static bool is_settled(struct lock_space *space)
 	bool settled;
 
 	spin_lock(&space->lock);
-	settled = !m->claims && (m->halted || !lock_has_rows(m));
+	settled = !m->claims && (m->halted || has_released_all(space));
 	for (claim = m->claims; claim; claim = claim->next)
 		settled |= !lock_fence_is_over(&holder_of(claim)->fence);
 	spin_unlock(&space->lock);
@@ -488,12 +499,18 @@ static bool is_settled(struct lock_space *space)
 int lock_space_detach(struct paxos_group *group)
 {
 	struct lock_space *space = lock_space_get(group);
+	unsigned long end = jiffies + DETACH_WAIT;
 	bool closed;
 
 	if (!space)
 		return 0;
-	/* Without the releases, other nodes would have to wait for the leases to expire. */
-	wait_event_killable_timeout(space->wait, is_settled(space), DETACH_WAIT);
+	/*
+	 * Without the releases, other nodes would have to wait for the leases to expire.  The
+	 * answer to a proposal wakes nobody, so look again at each tick.
+	 */
+	while (time_before(jiffies, end))
+		if (wait_event_killable_timeout(space->wait, is_settled(space), TICK))
+			break;
 	spin_lock(&space->lock);
 	closed = close_space(space);
 	spin_unlock(&space->lock);

@@ -35,6 +35,7 @@ struct lock_space {
 	struct lock_machine machine;
 	enum paxos_lock_health health;	/* unless the machine has halted */
 	u64 announced;			/* the machine's changes at the last wake-up */
+	u64 proposed_slot;		/* the highest in which a proposal was chosen */
 	u64 barrier_began;		/* of the one in flight, or 0 */
 	u64 barrier_retry;
 	bool rewind;			/* the learner must restart after the table's slot */

@@ -39,6 +39,14 @@ close_races_grant() { # nodes
 
 detach_races_barriers() { on_nodes "1 1" lockload detach "$rounds" && still_works; }
 
+# The request is withdrawn before it is chosen.  If it stayed in the table, it would block the lock.
+detach_after_withdrawal() {
+	lead 1 && netem 3 delay 150ms && raw 1 lockcalls acquire && is ok at 1 lockcalls detach &&
+		sleep 2 && has_requests 2 0
+	local status=$?
+	netem 3 off && return $status
+}
+
 # The barrier of the last attach is still in flight when the group is deleted.
 detach_without_quorum() {
 	cut_off 1 && on_nodes 1 lockload detach 3 && restart_without_quorum && plug_in 1 && still_works
@@ -52,5 +60,6 @@ quick_scenario "random calls do no harm" fuzzing
 quick_scenario "a close races with the grant" close_races_grant 2
 scenario "the same on three nodes at once" close_races_grant "1 2 3"
 quick_scenario "detaching races with barriers, requests and attaching" detach_races_barriers
+quick_scenario "detaching releases a request that was still in flight" detach_after_withdrawal
 scenario "detaching and deleting while a barrier has no quorum" detach_without_quorum
 end_locks
