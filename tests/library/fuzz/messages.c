@@ -77,6 +77,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 void make_seeds(void)
 {
 	static const unsigned char zeroes[TRANSFER_HEAD_BYTES + HEADER_BYTES];
+	static const unsigned char longer[] = { [TRANSFER_HEAD_BYTES + 9] = 1 };
 	static const uint8_t actions[] = { 0, KEEP_ORIGINAL, SEAL };
 
 	for (size_t i = 0; i < COUNT(actions); i++) {
@@ -84,6 +85,16 @@ void make_seeds(void)
 			seed_byte(actions[i]);
 			seed_piece(zeroes, i ? sizeof(zeroes) : TRANSFER_HEAD_BYTES + 8);
 		}
+		seed_end();
+	}
+	/* One of these makes the first record of the tail seem longer than the tail. */
+	for (int message = 0; message < 8; message++) {
+		for (int before = 0; before < message; before++) {
+			seed_byte(0);
+			seed_piece(NULL, 0);
+		}
+		seed_byte(0);
+		seed_piece(longer, sizeof(longer));
 		seed_end();
 	}
 }

@@ -261,9 +261,13 @@ static int verify(struct receiver *receiver)
 {
 	struct snap *snap = receiver->target;
 	uint64_t size = snap_size(&snap->header), limit = contiguous(receiver);
+	uint64_t available = receiver->peer.available;
+	int result = snap_verify(snap, limit) ?:
+		     snap_scan_tail(snap, &snap->end, limit > size ? limit - size : 0, NULL, NULL);
 
-	return snap_verify(snap, limit) ?:
-	       snap_scan_tail(snap, &snap->end, limit > size ? limit - size : 0, NULL, NULL);
+	/* A peer offers only whole records, so one that extends further has a damaged length. */
+	return !result && limit >= available && size + snap->end.size < available ? -EBADMSG :
+										    result;
 }
 
 /* Returns true if the transfer is complete. */
