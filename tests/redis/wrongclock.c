@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Preloaded into a server: its wall clock is wrong by WRONG_S seconds.
+ * Preloaded into a server: its wall clock is wrong by WRONG_S seconds.  Snapshots are written
+ * slowly, so that the times that they contain differ if they are not taken together.
  */
 #define _GNU_SOURCE
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -38,4 +40,15 @@ time_t time(time_t *now)
 	if (now)
 		*now = precise.tv_sec;
 	return precise.tv_sec;
+}
+
+size_t fwrite(const void *data, size_t size, size_t count, FILE *file)
+{
+	size_t written;
+
+	usleep(2000);
+	flockfile(file);
+	written = fwrite_unlocked(data, size, count, file);
+	funlockfile(file);
+	return written;
 }

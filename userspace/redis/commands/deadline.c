@@ -384,10 +384,10 @@ static int by_stored(const void *left, const void *right)
 	return (a->stored > b->stored) - (a->stored < b->stored);
 }
 
-/* By the entry that is executed. */
+/* By the entry that is executed.  The steady clock rounds down, so add a millisecond. */
 static int64_t when_set(int64_t stored)
 {
-	return timeline_applied() + stored - DEADLINE_SHIFT - run.clock_ms;
+	return timeline_applied() + 1 + stored - DEADLINE_SHIFT - run.clock_ms;
 }
 
 /* A time that was set earlier, by a clock that may be slightly behind the entry's. */
@@ -513,7 +513,8 @@ void deadline_of_hash(struct redis_ctx *ctx, struct redis_string *key, enum dead
 void deadline_save(struct redis_io *io)
 {
 	struct left *all = must(calloc(strange + 1, sizeof(*all)));
-	int64_t now = clock_steady_ms();
+	/* The loader counts from this time, so a later one would end the keys early. */
+	int64_t now = timeline_saving();
 	size_t found = 0;
 
 	for (unsigned int i = 0; i < count; i++) {

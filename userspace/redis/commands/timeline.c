@@ -47,6 +47,8 @@ static struct {
 	int64_t saved;
 } boots;
 
+static int64_t saving;
+
 static uint64_t checksum(void)
 {
 	return XXH64(&timeline, offsetof(struct timeline, checksum), 0);
@@ -111,10 +113,16 @@ int64_t timeline_saved(void)
 	return boots.saved;
 }
 
+int64_t timeline_saving(void)
+{
+	return saving;
+}
+
 static void save(struct bytes *bytes)
 {
+	saving = clock_steady_ms();
 	bytes_put(bytes, timeline.boot, BOOT_BYTES);
-	bytes_put_u64(bytes, clock_steady_ms());
+	bytes_put_u64(bytes, saving);
 }
 
 static void load(struct reader *reader)
