@@ -15,7 +15,7 @@ void timeline_note(void);
 int64_t timeline_applied(void);
 /* When the snapshot that is being loaded was saved, or the present if another host saved it. */
 int64_t timeline_saved(void);
-/* The same for the snapshot that is being written, after settings_save(). */
+/* The time recorded in the snapshot that is being written.  Valid after settings_save(). */
 int64_t timeline_saving(void);
 
 #endif
