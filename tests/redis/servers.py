@@ -88,6 +88,15 @@ class Servers:
     def place(self, node, name=""):
         return os.path.join(self.folder, str(node), name)
 
+    def tls_options(self, port):
+        """Return the server options for TLS on that port, and the certificate for host 1."""
+        key, certificate = (os.path.join(self.folder, name) for name in ("key", "certificate"))
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", key,
+                        "-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1",
+                        "-out", certificate], check=True, capture_output=True)
+        return ["--tls-port", str(port), "--tls-cert-file", certificate, "--tls-key-file", key,
+                "--tls-auth-clients", "no"], certificate
+
     def launch(self, node):
         os.makedirs(self.place(node), exist_ok=True)
         arguments = [self.program, "--port", str(self.port), "--bind", f"127.0.0.{node}",

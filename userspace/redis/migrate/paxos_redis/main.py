@@ -16,10 +16,20 @@ from .report import Failure
 
 SCHEMES = ("redis://", "rediss://", "unix://")
 
+# redis-py 4.3 needs these to report a reset connection, but defines them only for TCP.
+redis.UnixDomainSocketConnection.host = "unix"
+redis.UnixDomainSocketConnection.port = "socket"
+
 
 def connect(url: str, password_variable: str) -> Any:
-    server = redis.Redis.from_url(url, password=os.environ.get(password_variable),
-                                  socket_connect_timeout=10, socket_timeout=120)
+    # redis-py 4.3 accepts this option only for TCP.
+    options = {} if url.startswith("unix://") else {"socket_connect_timeout": 10}
+    try:
+        server = redis.Redis.from_url(url, password=os.environ.get(password_variable),
+                                      socket_timeout=120, **options)
+        server.connection_pool.make_connection()
+    except TypeError as error:
+        raise Failure(f"the URL has an unsupported option: {error}") from error
     server.info("server")
     return server
 
