@@ -24,6 +24,7 @@
 #include "../log/log.h"
 #include "../log/write.h"
 #include "../log/run.h"
+#include "latest.h"
 #include "timeline.h"
 
 #define OTHERS_MS 3000		/* that who does not lead leaves to the leader */
@@ -35,6 +36,7 @@
 struct due {
 	int64_t at;		/* by this host's steady clock */
 	int64_t stored;		/* the deadline as Redis has it */
+	struct latest *latest;
 	int database;
 	bool of_fields;
 	union {
@@ -106,6 +108,7 @@ static void push(struct due due)
 {
 	unsigned int at = count++;
 
+	due.latest = latest_get(due.of_fields ? due.fields->key : due.key, due.stored, due.at);
 	strange += is_strange(&due);
 	if (!at)
 		lead = 0;
@@ -123,6 +126,7 @@ static void push(struct due due)
 static void forget(const struct due *due)
 {
 	strange -= is_strange(due);
+	latest_put(due->latest);
 	if (due->of_fields)
 		hash_free(due->fields);
 	else
@@ -328,6 +332,10 @@ static void propose_due(void)
 			pop();
 			continue;
 		}
+		if (due.at < due.latest->at) {
+			put_off_first(due.latest->at);
+			continue;
+		}
 		if (due.of_fields) {
 			propose_fields(&due);
 			i += due.fields->count - 1;
@@ -411,15 +419,14 @@ static int64_t when_loaded(int64_t stored)
 /* With another key, by an entry whose clock says nothing of it if one of the two is wrong. */
 static void find_moved(struct due *due)
 {
-	bool search = strange || is_strange(due);
+	bool search = strange || is_strange(due), found = false;
 
 	due->at = when_moved(due->stored);
-	if (!search)
-		return;
-	for (unsigned int i = 0; i < count; i++) {
-		if (heap[i].stored == due->stored) {
+	/* Other keys may have the same stored time by another clock, so take the latest. */
+	for (unsigned int i = 0; search && i < count; i++) {
+		if (heap[i].stored == due->stored && (!found || heap[i].at > due->at)) {
 			due->at = heap[i].at;
-			return;
+			found = true;
 		}
 	}
 }
@@ -458,6 +465,13 @@ void deadline_of_fields(int database, struct hash_fields *fields)
 {
 	push_fields(database, fields, when_set(fields->stored));
 	wake_in_time();
+}
+
+bool deadline_is_extended(const struct redis_string *key, int64_t stored)
+{
+	const struct latest *latest = latest_find(key, stored);
+
+	return latest && latest->at < when_set(stored);
 }
 
 static int by_fields(const void *stored, const void *element)
@@ -510,18 +524,37 @@ void deadline_of_hash(struct redis_ctx *ctx, struct redis_string *key, enum dead
 	wake_in_time();
 }
 
+/* The loader applies an entry to every key with its stored time, so each must have the longest. */
+static size_t list_strange(struct left *all, int64_t now)
+{
+	size_t found = 0, distinct = 0;
+
+	for (unsigned int i = 0; i < count; i++) {
+		if (is_strange(&heap[i]))
+			all[found++] = (struct left){ heap[i].stored, INT64_MIN };
+	}
+	qsort(all, found, sizeof(*all), by_stored);
+	for (size_t i = 0; i < found; i++) {
+		if (!distinct || all[i].stored != all[distinct - 1].stored)
+			all[distinct++] = all[i];
+	}
+	for (unsigned int i = 0; distinct && i < count; i++) {
+		const struct left own = { heap[i].stored, heap[i].at - now };
+		struct left *listed = bsearch(&own, all, distinct, sizeof(own), by_stored);
+
+		if (listed && listed->ms < own.ms)
+			*listed = own;
+	}
+	return distinct;
+}
+
 void deadline_save(struct redis_io *io)
 {
 	struct left *all = must(calloc(strange + 1, sizeof(*all)));
 	/* The loader counts from this time, so a later one would end the keys early. */
 	int64_t now = timeline_saving();
-	size_t found = 0;
+	size_t found = list_strange(all, now);
 
-	for (unsigned int i = 0; i < count; i++) {
-		if (is_strange(&heap[i]))
-			all[found++] = (struct left){ heap[i].stored, heap[i].at - now };
-	}
-	qsort(all, found, sizeof(*all), by_stored);
 	/* The keys that are not listed must not expire early either. */
 	redis.save_unsigned(io, now - apart() - lead);
 	redis.save_text(io, (const char *)all, found * sizeof(*all));

@@ -137,7 +137,8 @@ static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t s
 	struct redis_reply *reply;
 
 	/* Those that have it already are waited for already. */
-	hash_keep(ctx, fields, HASH_OTHERS);
+	if (!deadline_is_extended(fields->key, stored))
+		hash_keep(ctx, fields, HASH_OTHERS);
 	reply = call_with(ctx, words, stored);
 	if (hash_keep(ctx, fields, HASH_WITH_DEADLINE))
 		deadline_of_fields(redis.selected_db(ctx), fields);

@@ -20,6 +20,7 @@ struct redis_blocked;
 struct redis_filter;
 struct redis_info;
 struct redis_cursor;
+struct redis_dict;
 
 enum {
 	REDIS_OK = 0,
@@ -243,6 +244,11 @@ struct redis_api {
 	void (*key_at)(struct redis_ctx *ctx, int at);
 	int *(*command_keys)(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 			     int *count, int **flags);
+
+	struct redis_dict *(*create_dict)(struct redis_ctx *ctx);
+	void *(*dict_get)(struct redis_dict *dict, void *key, size_t size, int *missing);
+	int (*dict_set)(struct redis_dict *dict, void *key, size_t size, void *value);
+	int (*dict_delete)(struct redis_dict *dict, void *key, size_t size, void *old);
 
 	struct redis_cursor *(*create_cursor)(void);
 	void (*free_cursor)(struct redis_cursor *cursor);
