@@ -175,6 +175,8 @@ static void proposed(void *ctx, int err, u64 slot)
 	spin_lock(&space->lock);
 	if (!err)
 		space->proposed_slot = max(space->proposed_slot, slot);
+	else
+		space->doubt_until = lock_now_ms() + jiffies_to_msecs(DETACH_WAIT);
 	spin_unlock(&space->lock);
 	if (atomic_dec_return(&space->proposals) == CONGESTED / 2)
 		lock_space_kick(space);
@@ -474,11 +476,14 @@ int lock_space_attach(struct net *net, const char *name)
 	return err;
 }
 
-/* A request that was withdrawn may still enter the table, and must then be released. */
+/*
+ * A request that was withdrawn may still enter the table, even if its proposal has failed, and must
+ * then be released.
+ */
 static bool has_released_all(struct lock_space *space)
 {
 	return !atomic_read(&space->proposals) && space->machine.slot >= space->proposed_slot &&
-	       !lock_has_rows(&space->machine);
+	       lock_now_ms() >= space->doubt_until && !lock_has_rows(&space->machine);
 }
 
 /* Is nothing left to wait for: either a request is in use, or all releases were chosen? */

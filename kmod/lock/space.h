@@ -36,6 +36,7 @@ struct lock_space {
 	enum paxos_lock_health health;	/* unless the machine has halted */
 	u64 announced;			/* the machine's changes at the last wake-up */
 	u64 proposed_slot;		/* the highest in which a proposal was chosen */
+	u64 doubt_until;		/* detaching waits for a failed proposal until then */
 	u64 barrier_began;		/* of the one in flight, or 0 */
 	u64 barrier_retry;
 	bool rewind;			/* the learner must restart after the table's slot */

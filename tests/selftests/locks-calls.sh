@@ -40,11 +40,11 @@ close_races_grant() { # nodes
 detach_races_barriers() { on_nodes "1 1" lockload detach "$rounds" && still_works; }
 
 # The request is withdrawn before it is chosen.  If it stayed in the table, it would block the lock.
-detach_after_withdrawal() {
-	lead 1 && netem 3 delay 150ms && raw 1 lockcalls acquire && is ok at 1 lockcalls detach &&
+detach_after_withdrawal() { # leader, delay of the messages from node 1
+	lead "$1" && netem 1 delay "$2" && raw 1 lockcalls acquire && is ok at 1 lockcalls detach &&
 		sleep 2 && has_requests 2 0
 	local status=$?
-	netem 3 off && return $status
+	netem 1 off && return $status
 }
 
 # The barrier of the last attach is still in flight when the group is deleted.
@@ -60,6 +60,9 @@ quick_scenario "random calls do no harm" fuzzing
 quick_scenario "a close races with the grant" close_races_grant 2
 scenario "the same on three nodes at once" close_races_grant "1 2 3"
 quick_scenario "detaching races with barriers, requests and attaching" detach_races_barriers
-quick_scenario "detaching releases a request that was still in flight" detach_after_withdrawal
+quick_scenario "detaching releases a request that was still in flight" \
+	detach_after_withdrawal 1 300ms
+quick_scenario "also if its proposal times out before it is chosen" \
+	detach_after_withdrawal 2 1400ms
 scenario "detaching and deleting while a barrier has no quorum" detach_without_quorum
 end_locks
