@@ -99,20 +99,29 @@ table() {
 }
 
 # The keys exist beforehand, so that each check has a full sample to read.
-sets_per_second() { # module, check-interval
+fresh_group() { # module, check-interval
 	kill_servers && rm -rf /tmp/redis? && { stop_cluster 3 2>/dev/null || true; } &&
-		redis_module=$1 redis_arguments="check-interval $2" three_hosts >/dev/null &&
+		redis_module=$1 redis_arguments="check-interval $2" three_hosts &&
 		comes_true 20 is 2 about 1 rules && leader=$(leader 1) &&
-		rc 1 eval "for i = 0, 99999 do redis.call('set', string.format('key:%012d', i), i) end" 0 \
-			>/dev/null && benchmark 6379 50 100000 -r 100000
+		rc 1 eval "for i = 0, 99999 do redis.call('set', string.format('key:%012d', i), i) end" 0
+}
+
+# One pipeline gives every log entry the same number of commands.  Separate connections settle by
+# chance into one or two entries per round, which changes the throughput by 8%.
+sets_per_second() { # module, check-interval; prints the rate and the number of log entries
+	local before rate
+	fresh_group "$@" >/dev/null && before=$(about "$leader" executed) &&
+		rate=$(benchmark 6380 1 400000 -r 100000 -P 50) &&
+		echo "$rate $(($(about "$leader" executed) - before))"
 }
 
 checks_are_cheap() {
 	local with without checks
-	without=$(sets_per_second /unchecked.so 0) && is 0 about 1 checks &&
-		with=$(sets_per_second /paxos.so 1000) && checks=$(about 1 checks) || return
-	echo "# $with SET/s with divergence detection ($checks checks), $without without" >/tmp/speed
-	[ "$checks" -ge 5 ] && [ $((100 * with)) -ge $((95 * without)) ]
+	read -ra without < <(sets_per_second /unchecked.so 0) && is 0 about 1 checks &&
+		read -ra with < <(sets_per_second /paxos.so 1000) && checks=$(about 1 checks) || return
+	echo "# ${with[0]} SET/s with divergence detection (${with[1]} entries, $checks checks)," \
+		"${without[0]} without (${without[1]} entries)" >/tmp/speed
+	[ "$checks" -ge 5 ] && [ $((100 * with[0])) -ge $((95 * without[0])) ]
 }
 
 ulimit -n 4096
