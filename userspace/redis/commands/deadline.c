@@ -104,11 +104,17 @@ static void sink(unsigned int at)
 	heap[at] = due;
 }
 
+static uint64_t id_of(const struct due *due)
+{
+	return latest_id(due->database, due->of_fields ? due->fields->key : due->key,
+			 due->of_fields, due->stored);
+}
+
 static void push(struct due due)
 {
 	unsigned int at = count++;
 
-	due.latest = latest_get(due.of_fields ? due.fields->key : due.key, due.stored, due.at);
+	due.latest = latest_get(id_of(&due), due.at);
 	strange += is_strange(&due);
 	if (!at)
 		lead = 0;
@@ -167,7 +173,7 @@ static bool holds(const struct due *due)
 	redis.select_db(call_ctx, due->database);
 	if (due->of_fields)
 		return hash_keep(call_ctx, due->fields, HASH_WITH_DEADLINE);
-	return stored_for(call_ctx, due->key) == due->stored;
+	return due->at >= due->latest->at && stored_for(call_ctx, due->key) == due->stored;
 }
 
 /* Leaves out what @keep says no to. */
@@ -213,10 +219,15 @@ void deadline_flushed(int database)
 void deadline_swapped(int first, int second)
 {
 	for (unsigned int i = 0; i < count; i++) {
-		if (heap[i].database == first)
-			heap[i].database = second;
-		else if (heap[i].database == second)
-			heap[i].database = first;
+		if (heap[i].database != first && heap[i].database != second)
+			continue;
+		heap[i].database = heap[i].database == first ? second : first;
+		latest_put(heap[i].latest);
+	}
+	/* The ids have changed, and a new one may equal an old one. */
+	for (unsigned int i = 0; i < count; i++) {
+		if (heap[i].database == first || heap[i].database == second)
+			heap[i].latest = latest_get(id_of(&heap[i]), heap[i].at);
 	}
 }
 
@@ -332,6 +343,7 @@ static void propose_due(void)
 			pop();
 			continue;
 		}
+		/* The later countdown may be for other fields, so this one is kept. */
 		if (due.at < due.latest->at) {
 			put_off_first(due.latest->at);
 			continue;
@@ -447,7 +459,10 @@ void deadline_of_key(struct redis_ctx *ctx, int database, struct redis_string *n
 		due.at = when_loaded(due.stored);
 	else if (origin == DEADLINE_MOVED)
 		find_moved(&due);
-	push(due);
+	if (latest_covers(id_of(&due), due.at))
+		redis.free_string(NULL, due.key);
+	else
+		push(due);
 	wake_in_time();
 }
 
@@ -467,11 +482,10 @@ void deadline_of_fields(int database, struct hash_fields *fields)
 	wake_in_time();
 }
 
-bool deadline_is_extended(const struct redis_string *key, int64_t stored)
+bool deadline_is_extended(int database, const struct hash_fields *fields)
 {
-	const struct latest *latest = latest_find(key, stored);
-
-	return latest && latest->at < when_set(stored);
+	return !latest_covers(latest_id(database, fields->key, true, fields->stored),
+			      when_set(fields->stored));
 }
 
 static int by_fields(const void *stored, const void *element)

@@ -36,8 +36,8 @@ void deadline_of_key(struct redis_ctx *ctx, int database, struct redis_string *k
 void deadline_of_hash(struct redis_ctx *ctx, struct redis_string *key, enum deadline_origin origin);
 /* The entry that is executed has given @fields their deadline; takes them. */
 void deadline_of_fields(int database, struct hash_fields *fields);
-/* True if the current entry gives @key a stored time that it already has, but a later end. */
-bool deadline_is_extended(const struct redis_string *key, int64_t stored);
+/* True if the current entry makes @fields end later than any countdown for their stored time. */
+bool deadline_is_extended(int database, const struct hash_fields *fields);
 void deadline_flushed(int database);
 void deadline_swapped(int first, int second);
 

@@ -137,7 +137,7 @@ static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t s
 	struct redis_reply *reply;
 
 	/* Those that have it already are waited for already. */
-	if (!deadline_is_extended(fields->key, stored))
+	if (!deadline_is_extended(redis.selected_db(ctx), fields))
 		hash_keep(ctx, fields, HASH_OTHERS);
 	reply = call_with(ctx, words, stored);
 	if (hash_keep(ctx, fields, HASH_WITH_DEADLINE))

@@ -2,9 +2,7 @@
 /*
  * A countdown is valid while its key has the stored expiry time that it was started for.  If two
  * hosts' clocks differ, a key can get the same stored time twice, meaning two different moments.
- * The earlier countdown then still looks valid, so it must wait for the later one.
- *
- * The database is left out, because SWAPDB changes it.  A false match can only delay an expiry.
+ * The earlier countdown then still looks valid, so it must yield to the later one.
  */
 #include <stdlib.h>
 #include <xxhash.h>
@@ -14,12 +12,13 @@
 
 static struct redis_dict *by_id;
 
-static uint64_t id_of(const struct redis_string *key, int64_t stored)
+uint64_t latest_id(int database, const struct redis_string *key, bool of_fields, int64_t stored)
 {
+	const int64_t numbers[] = { database, of_fields, stored };
 	size_t size;
 	const char *text = redis.text(key, &size);
 
-	return XXH64(text, size, stored);
+	return XXH64(text, size, XXH64(numbers, sizeof(numbers), 0));
 }
 
 static struct latest *find(uint64_t id)
@@ -29,14 +28,15 @@ static struct latest *find(uint64_t id)
 	return redis.dict_get(by_id, &id, sizeof(id), NULL);
 }
 
-const struct latest *latest_find(const struct redis_string *key, int64_t stored)
+bool latest_covers(uint64_t id, int64_t at)
 {
-	return find(id_of(key, stored));
+	const struct latest *latest = find(id);
+
+	return latest && latest->at >= at;
 }
 
-struct latest *latest_get(const struct redis_string *key, int64_t stored, int64_t at)
+struct latest *latest_get(uint64_t id, int64_t at)
 {
-	uint64_t id = id_of(key, stored);
 	struct latest *latest = find(id);
 
 	if (!latest) {
