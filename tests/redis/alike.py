@@ -10,6 +10,7 @@ import redis
 from servers import Servers
 
 DATABASES = 16
+DIGEST_AT = "data digest at slot"     # in the server's log
 ANSWER_S = 300          # a busy machine, and scripts that take long
 PAUSE_S = 0.2           # between digests, and more where they take long
 
@@ -17,10 +18,12 @@ PAUSE_S = 0.2           # between digests, and more where they take long
 class Comparison(threading.Thread):
     """Has all servers note digests at the same slots, until the result is wanted."""
 
-    def __init__(self, servers: Servers) -> None:
+    def __init__(self, servers: Servers, only_at_end: bool = False) -> None:
         super().__init__(daemon=True)
         self.servers = servers
         self.ended = threading.Event()
+        if only_at_end:
+            self.ended.set()
         self.start()
 
     def run(self) -> None:
@@ -47,12 +50,17 @@ class Comparison(threading.Thread):
         keys = {key for key in set().union(*states) if again.get(key) == states[0].get(key)}
         differ = [slot for slot in slots if len({host[slot] for host in digests}) > 1]
         where = [f"{len(differ)} digests, first in slot {slot}, after {self.said_before(slot)}" for slot in differ[:1]]
-        return len(slots), [*where, *differences(keys, states)]
+        alarms = [line for node in nodes for line in re.findall("paxos: divergence.*", self.output(node))]
+        return len(slots), [*([] if slots else ["no digest was compared"]), *where, *alarms,
+                            *differences(keys, states)]
+
+    def output(self, node: int) -> str:
+        with open(self.servers.place(node, "output"), errors="replace") as output:
+            return output.read()
 
     def said_before(self, slot: str) -> str:
         """What DEBUG LOG last wrote into the first server's log: the test suite says where it is."""
-        with open(self.servers.place(1, "output"), errors="replace") as output:
-            before = output.read().partition(f"digest of all through slot {slot}:")[0]
+        before = self.output(1).partition(f"{DIGEST_AT} {slot}:")[0]
         return before.rpartition("DEBUG LOG: ")[2].partition("\n")[0]
 
     def take_last(self, node: int) -> None:
@@ -68,8 +76,7 @@ class Comparison(threading.Thread):
                 time.sleep(1)
 
     def noted(self, node: int) -> dict[str, str]:
-        with open(self.servers.place(node, "output"), errors="replace") as output:
-            return dict(re.findall(r"digest of all through slot (\d+): (\w+)", output.read()))
+        return dict(re.findall(DIGEST_AT + r" (\d+): (\w+)", self.output(node)))
 
 
 def differences(keys: list | set, hosts: list[dict]) -> list[str]:
