@@ -136,7 +136,7 @@ static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t s
 	struct hash_fields *fields = named(words, stored);
 	struct redis_reply *reply;
 
-	/* Those that have it already are waited for already. */
+	/* Fields that already have this time keep their countdown, unless it ends too early. */
 	if (!deadline_is_extended(redis.selected_db(ctx), fields))
 		hash_keep(ctx, fields, HASH_OTHERS);
 	reply = call_with(ctx, words, stored);
