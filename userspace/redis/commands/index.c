@@ -59,15 +59,14 @@ static void discard(struct index **link)
 	index_free(index);
 }
 
-/* Discards the indexes that exceed the limits or have outgrown their buckets. */
+/* Discards the indexes that exceed the limits. */
 static void enforce_limits(void)
 {
 	struct index **link = &cached;
 	size_t count = 0, bytes = 0;
 
 	while (*link) {
-		if (count == INDEXES_MAX || bytes + (*link)->bytes > BYTES_MAX ||
-		    (*link)->count > (size_t)4 << (*link)->bits) {
+		if (count == INDEXES_MAX || bytes + (*link)->bytes > BYTES_MAX) {
 			discard(link);
 			continue;
 		}
@@ -91,6 +90,24 @@ static size_t bucket_of(const struct index *index, uint64_t hash)
 	return hash >> (INDEX_HASH_BITS - index->bits);
 }
 
+/* Doubles the number of buckets.  A chain is in hash order, so it splits at one point. */
+static void grow(struct index *index)
+{
+	size_t buckets = (size_t)1 << index->bits++;
+
+	index->bucket = must(realloc(index->bucket, 2 * buckets * sizeof(*index->bucket)));
+	index->bytes += buckets * sizeof(*index->bucket);
+	for (size_t i = buckets; i--;) {
+		struct member **link = &index->bucket[2 * i];
+
+		*link = index->bucket[i];
+		while (*link && bucket_of(index, (*link)->hash) == 2 * i)
+			link = &(*link)->next;
+		index->bucket[2 * i + 1] = *link;
+		*link = NULL;
+	}
+}
+
 static void add(struct index *index, const char *text, size_t size)
 {
 	uint64_t hash = XXH64(text, size, 0) >> (64 - INDEX_HASH_BITS);
@@ -106,6 +123,8 @@ static void add(struct index *index, const char *text, size_t size)
 	*link = member;
 	index->count++;
 	index->bytes += sizeof(*member) + size + ALLOCATION_BYTES;
+	if (index->count > (size_t)2 << index->bits)
+		grow(index);
 }
 
 static void add_string(struct index *index, const struct redis_string *string)
@@ -282,7 +301,7 @@ static void announce(struct redis_filter *filter, int key)
 
 	for (struct index *index = cached; index && key < count; index = index->next) {
 		index->announced = has_key(index, redis.filter_get(filter, key));
-		for (int i = key + 1; index->announced && i < count; i++)
+		for (int i = key + 1; index->announced && i < count && index->bytes <= BYTES_MAX; i++)
 			add_string(index, redis.filter_get(filter, i));
 	}
 	enforce_limits();
