@@ -25,7 +25,9 @@
 #include "failover/sentinel.h"
 #include "commands/timeline.h"
 #include "info.h"
+#include "migrate/adopt.h"
 #include "migrate/import.h"
+#include "migrate/sync.h"
 #include "stats.h"
 #include "clients/keys.h"
 #include "log/log.h"
@@ -106,17 +108,6 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 	return true;
 }
 
-static bool info_lacks(const char *section, const char *text)
-{
-	struct redis_reply *reply = call_plain(call_ctx, "INFO", "Ec", section);
-	size_t size;
-	const char *info = redis.reply_text(reply, &size);
-	bool lacks = !memmem(info, size, text, strlen(text));
-
-	redis.free_reply(reply);
-	return lacks;
-}
-
 /* After MODULE LOAD, the server may hold data or commands that are not in the log. */
 static bool is_in_use(int flags)
 {
@@ -125,9 +116,9 @@ static bool is_in_use(int flags)
 
 	if (functions)
 		redis.free_reply(functions);
-	return used || flags & REDIS_CTX_MULTI || !info_lacks("keyspace", ":keys=") ||
-	       (!info_lacks("clients", "\nblocked_clients:") &&
-		info_lacks("clients", "\nblocked_clients:0"));
+	return used || flags & REDIS_CTX_MULTI || call_info_has("keyspace", ":keys=") ||
+	       (call_info_has("clients", "\nblocked_clients:") &&
+		!call_info_has("clients", "\nblocked_clients:0"));
 }
 
 /* NULL, or which of the server's settings cannot be. */
@@ -217,7 +208,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	if (!parse(argv, argc, &options))
 		return refuse(ctx, USAGE);
 	call_open(ctx);
-	why = conflict(ctx);
+	why = conflict(ctx) ?: adopt_portable_file();
 	if (!why)
 		why = log_open(options.group, &events) ?: write_open();
 	if (why)
@@ -238,6 +229,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	redis.create_timer(ctx, 0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
 	timeline_open();
+	sync_open();
 	if (rules_open(ctx) || import_open(ctx) || check_open(ctx, options.check_ms))
 		return refuse(ctx, "cannot register the module's commands");
 	if (health_open(ctx) || sentinel_open(ctx, options.service ?: options.group))

@@ -5,11 +5,10 @@
  * Redis also drops the unprocessed input as soon as it reads the end of the stream.
  *
  * The module API cannot suspend reading, but the server exports the functions with which it does
- * so during a slow script.  They are internal, so they are used only in the versions whose source
- * was checked, and not with I/O threads, which own their connections.  They also cost two system
- * calls, so a second epoll instance finds the few waiting clients that have sent more.
+ * so during a slow script.  They cannot be used with I/O threads, which own their connections.
+ * They also cost two system calls, so a second epoll instance finds the few waiting clients that
+ * have sent more.
  */
-#include <dlfcn.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -19,8 +18,6 @@
 #include "../server/host.h"
 #include "input.h"
 #include "session.h"
-
-#define NEWEST_CHECKED 0x0801ff		/* Redis 7.0 to 8.0, and Valkey 8.1 */
 
 static struct {
 	void (*protect)(void *client);	/* also postpones freeing the client */
@@ -35,10 +32,9 @@ void input_open(void)
 	char threads[16];
 
 	call_setting("io-threads", threads, sizeof(threads));
-	inputs.protect = dlsym(RTLD_DEFAULT, "protectClient");
-	inputs.unprotect = dlsym(RTLD_DEFAULT, "unprotectClient");
-	if (inputs.protect && inputs.unprotect && redis.server_version() <= NEWEST_CHECKED &&
-	    !strcmp(threads, "1"))
+	inputs.protect = redis_find_internal("protectClient");
+	inputs.unprotect = redis_find_internal("unprotectClient");
+	if (inputs.protect && inputs.unprotect && !strcmp(threads, "1"))
 		inputs.epoll = epoll_create1(EPOLL_CLOEXEC);
 	if (inputs.epoll < 0)
 		redis.log(call_ctx, "warning",

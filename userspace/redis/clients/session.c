@@ -28,19 +28,24 @@ struct session *session_find(struct redis_ctx *ctx)
 	return count ? session_of(redis.client_id(ctx)) : NULL;
 }
 
-struct session *session_make(struct redis_ctx *ctx)
+struct session *session_make_for(uint64_t id)
 {
-	struct session *session = session_find(ctx), **at;
+	struct session *session = session_of(id), **at;
 
 	if (session)
 		return session;
 	session = must(calloc(1, sizeof(*session)));
-	session->id = redis.client_id(ctx);
+	session->id = id;
 	at = &table[session->id % BUCKETS];
 	session->next = *at;
 	*at = session;
 	count++;
 	return session;
+}
+
+struct session *session_make(struct redis_ctx *ctx)
+{
+	return session_make_for(redis.client_id(ctx));
 }
 
 static void on_client(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)

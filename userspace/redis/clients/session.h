@@ -5,6 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "../migrate/sync.h"
 #include "../server/api.h"
 #include "../server/bytes.h"
 #include "input.h"
@@ -13,6 +14,7 @@
 struct session {
 	uint64_t id;
 	struct input input;
+	enum sync_handshake handshake;
 	bool local_reads;	/* it said READONLY */
 
 	/* Between MULTI and EXEC. */
@@ -34,5 +36,6 @@ void sessions_open(struct redis_ctx *ctx);
 struct session *session_find(struct redis_ctx *ctx);
 struct session *session_of(uint64_t id);
 struct session *session_make(struct redis_ctx *ctx);
+struct session *session_make_for(uint64_t id);
 
 #endif

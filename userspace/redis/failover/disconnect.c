@@ -7,6 +7,7 @@
 
 #include "../clients/input.h"
 #include "../clients/waiting.h"
+#include "../migrate/export.h"
 #include "../server/connections.h"
 #include "disconnect.h"
 
@@ -41,7 +42,7 @@ static void mark_stale(const struct connection *connection, void *user)
 	(void)user;
 	if (connection->id > outage.last_stale)
 		outage.last_stale = connection->id;
-	if (strchr(connection->flags, 'b'))
+	if (strchr(connection->flags, 'b') && !export_has(connection->id))
 		input_disconnect(connection->id);
 }
 

@@ -15,6 +15,7 @@
 #include "../log/run.h"
 #include "../server/call.h"
 #include "../snapshot/extra.h"
+#include "../snapshot/rdb.h"
 #include "import.h"
 
 #define TOKEN_BYTES 16		/* so short that the snapshot's record stays uncompressed */
@@ -143,6 +144,7 @@ static int request_import(struct redis_ctx *ctx, struct redis_string **argv, int
 	return request_write(ctx, argv, argc);
 }
 
+/* rdb.c reads the first byte. */
 static void save(struct bytes *bytes)
 {
 	bytes_put_u32(bytes, import.open);
@@ -162,7 +164,7 @@ static void load(struct reader *reader)
 
 int import_open(struct redis_ctx *ctx)
 {
-	static struct extra extra = { .name = "paxos-import", .save = save, .load = load };
+	static struct extra extra = { .name = RDB_IMPORT_NAME, .save = save, .load = load };
 	int error = command_create(ctx, "paxos.import", run_import, "admin deny-script", 0) ||
 		    command_create(ctx, "paxos.importing", begin_batch, "deny-script", 0);
 	struct command *command = command_named("paxos.import");

@@ -2,7 +2,11 @@
 /*
  * Redis's functions, found by name when the module is loaded.
  */
+#include <dlfcn.h>
+
 #include "api.h"
+
+#define NEWEST_REVIEWED 0x0801ff	/* Redis 7.0 to 8.0, and Valkey 8.1 */
 
 struct redis_api redis;
 
@@ -122,4 +126,9 @@ const char *redis_find_api(struct redis_ctx *ctx)
 	find("RedisModule_CommandFilterGetClientId", &redis.filter_client);
 	find("RedisModule_HashFieldMinExpire", &redis.hash_first_deadline);
 	return NULL;
+}
+
+void *redis_find_internal(const char *name)
+{
+	return redis.server_version() <= NEWEST_REVIEWED ? dlsym(RTLD_DEFAULT, name) : NULL;
 }

@@ -295,5 +295,7 @@ static inline void *redis_client_of(struct redis_ctx *ctx)
 
 /* Finds the functions by the context of OnLoad.  NULL, or the name of one that is not there. */
 const char *redis_find_api(struct redis_ctx *ctx);
+/* A function outside the module API, or NULL if this server version's source was not reviewed. */
+void *redis_find_internal(const char *name);
 
 #endif

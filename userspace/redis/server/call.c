@@ -7,6 +7,7 @@
  */
 #include <stddef.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "../log/run.h"
 #include "call.h"
@@ -81,4 +82,15 @@ int call_answer(struct redis_ctx *ctx, struct redis_reply *reply)
 	redis.answer_reply(ctx, reply);
 	redis.free_reply(reply);
 	return REDIS_OK;
+}
+
+bool call_info_has(const char *section, const char *text)
+{
+	struct redis_reply *reply = call_plain(call_ctx, "INFO", "Ec", section);
+	size_t size;
+	const char *info = redis.reply_text(reply, &size);
+	bool found = memmem(info, size, text, strlen(text));
+
+	redis.free_reply(reply);
+	return found;
 }

@@ -43,6 +43,8 @@ int call_answer(struct redis_ctx *ctx, struct redis_reply *reply);
 
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);
+/* True if this section of INFO contains @text. */
+bool call_info_has(const char *section, const char *text);
 
 /* Some words, plainly; the caller frees the reply. */
 #define call_plain(ctx, command, ...) ({ \

@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../clients/command.h"
 #include "../log/write.h"
 #include "../log/read.h"
 #include "../log/run.h"
@@ -29,7 +28,6 @@
 #define QUICK_MS 20		/* between checks while requests are waiting */
 #define SLOW_MS 500
 #define RESCUE_MS 10000
-#define UNVERIFIED "the data has not been verified against the log yet"
 
 static struct {
 	bool verified;
@@ -53,7 +51,7 @@ const char *guard_reason(void)
 		return claim_missing();
 	if (invalid_reason())
 		return invalid_reason();
-	return guard.reason[0] ? guard.reason : UNVERIFIED;
+	return guard.reason[0] ? guard.reason : GUARD_UNVERIFIED;
 }
 
 bool guard_overdue(void)
@@ -204,19 +202,8 @@ void guard_suspend(void)
 	schedule(0);
 }
 
-static bool may_send_snapshot(struct redis_filter *filter)
-{
-	(void)filter;
-	return guard.verified;
-}
-
 void guard_open(void)
 {
-	struct command *sync = command_named("sync");
-
-	sync->is_plain = may_send_snapshot;
-	sync->class = COMMAND_REFUSED;
-	sync->why = UNVERIFIED;
 	away_open();
 	schedule(0);
 }

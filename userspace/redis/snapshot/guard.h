@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define GUARD_UNVERIFIED "the data has not been verified against the log yet"
+
 void guard_open(void);
 /* The data in memory is known to belong to the group's log. */
 bool guard_verified(void);

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Sends a client a new snapshot in portable form, as the reply to its SYNC. */
+#ifndef PAXOS_REDIS_EXPORT_H
+#define PAXOS_REDIS_EXPORT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "../server/api.h"
+
+/* For a command handler.  Requires output_open(). */
+int export_start(struct redis_ctx *ctx);
+/* True if an export to this client is in progress. */
+bool export_has(uint64_t client);
+
+#endif

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * redis-cli --rdb gets a portable file from export.c.  Every other client gets the module's own
+ * snapshot from Redis.
+ *
+ * redis-cli sends "REPLCONF capa eof" and then "REPLCONF rdb-only 1".  Peers, including those of
+ * version 0.1.0, send them in the opposite order, and paxos-redis sends only the second.
+ */
+#include "../clients/command.h"
+#include "../clients/output.h"
+#include "../clients/session.h"
+#include "../log/rules.h"
+#include "../server/call.h"
+#include "../server/caller.h"
+#include "../snapshot/guard.h"
+#include "export.h"
+#include "sync.h"
+
+static bool can_stream;
+
+static bool sets(struct redis_filter *filter, const char *option, const char *value)
+{
+	return redis.filter_count(filter) == 3 && is_word(redis.filter_get(filter, 1), option) &&
+	       is_word(redis.filter_get(filter, 2), value);
+}
+
+static void on_replconf(struct redis_filter *filter)
+{
+	uint64_t id = caller_of(filter);
+	struct session *session = id ? session_make_for(id) : NULL;
+
+	if (!session)
+		return;
+	if (sets(filter, "capa", "eof"))
+		session->handshake = HANDSHAKE_EOF;
+	else if (sets(filter, "rdb-only", "1") && session->handshake == HANDSHAKE_EOF)
+		session->handshake = HANDSHAKE_EXPORT;
+	else
+		session->handshake = HANDSHAKE_NONE;
+}
+
+/* NULL, or why redis-cli gets the module's snapshot. */
+static const char *obstacle(void)
+{
+	if (!can_stream)
+		return "this server version has not been reviewed";
+	/* Version 0.1.0 cannot start from a portable file. */
+	if (!rules_finalized())
+		return "the group is not finalized";
+	/* Redis sends its snapshot without a file, which may be the only way to rescue the data. */
+	if (call_info_has("persistence", "rdb_last_bgsave_status:err"))
+		return "the last save failed";
+	return NULL;
+}
+
+static bool is_left_to_redis(struct redis_filter *filter)
+{
+	const struct session *session = session_of(caller_of(filter));
+	const char *why;
+
+	if (!guard_verified() || (session && session->open))
+		return false;
+	if (!session || session->handshake != HANDSHAKE_EXPORT)
+		return true;
+	why = obstacle();
+	if (why)
+		redis.log(call_ctx, "warning",
+			  "paxos: redis-cli --rdb gets a file that plain Redis cannot load, because %s; paxos-redis export --backup converts it",
+			  why);
+	return why;
+}
+
+static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	const struct session *session = session_find(ctx);
+
+	(void)argv;
+	if (argc != 1)
+		return redis.wrong_arity(ctx);
+	if (!guard_verified())
+		return redis.answer_error(ctx, "ERR paxos: sync is not allowed: " GUARD_UNVERIFIED);
+	if (!can_stream || !session || session->handshake != HANDSHAKE_EXPORT)
+		return redis.answer_error(ctx,
+					  "ERR paxos: sync is not allowed: send it without the \"paxos\" prefix");
+	return export_start(ctx);
+}
+
+void sync_open(void)
+{
+	struct command *sync = command_named("sync");
+
+	can_stream = output_open();
+	command_named("replconf")->seen = on_replconf;
+	sync->class = COMMAND_OWN;
+	sync->is_plain = is_left_to_redis;
+	sync->handle = handle;
+}
