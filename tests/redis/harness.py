@@ -35,6 +35,13 @@ def raises(text, call, *arguments, **options):
     raise AssertionError(f"no error, but {result}")
 
 
+def until(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.01)
+
+
 def run_case(tap, function, servers, *clients):
     name, began = function.__name__.replace("_", " "), time.time()
     try:
