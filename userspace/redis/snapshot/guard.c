@@ -94,10 +94,12 @@ static void reject(enum verdict verdict)
 		return;
 	}
 	redis.log(NULL, "warning",
-		  "paxos: the data at slot %llu %s; exiting. Do not delete %s: it may be the only copy. If another host serves this group's data, rename the file and restart; otherwise see RECOVERY in paxos-redis(7)",
+		  "paxos: the data at slot %llu %s; exiting. Do not delete %s: it may be the only copy. If another host serves this group's data, rename the file and restart. %s RECOVERY in paxos-redis(7)",
 		  (unsigned long long)run.slot,
 		  verdict == VERDICT_AHEAD ? "has writes that the salvaged log lacks" :
-		  "belongs to a different log", snapshot_file());
+		  "belongs to a different log", snapshot_file(),
+		  verdict == VERDICT_AHEAD ? "Otherwise see" :
+		  "To fill a new group from it, rename it, restart, and run paxos-redis restore FILE. See");
 	exit(1);
 }
 
