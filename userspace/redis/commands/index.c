@@ -301,7 +301,9 @@ static void announce(struct redis_filter *filter, int key)
 
 	for (struct index *index = cached; index && key < count; index = index->next) {
 		index->announced = has_key(index, redis.filter_get(filter, key));
-		for (int i = key + 1; index->announced && i < count && index->bytes <= BYTES_MAX; i++)
+		if (!index->announced)
+			continue;
+		for (int i = key + 1; i < count && index->bytes <= BYTES_MAX; i++)
 			add_string(index, redis.filter_get(filter, i));
 	}
 	enforce_limits();

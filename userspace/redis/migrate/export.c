@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * An export first waits for a save.  A thread then converts the file into a socket pair, from which
- * a timer refills the client's output buffer, so memory use does not depend on the size of the data.
+ * a timer refills the client's output buffer, so memory use does not grow with the data.
  *
  * The reply has the format of diskless replication: a random mark, the file, and the mark again.
  * After a failure the connection is closed without the second mark.
@@ -50,7 +50,7 @@ struct export {
 	int64_t active_ms;	/* the last keepalive, or when the window last had room */
 
 	uint64_t slot;		/* that the file must include */
-	int previous;		/* the file at the start, held open so that its inode is not reused */
+	int previous;		/* the old file, held open so that its inode is not reused */
 	bool saving;		/* this export has started a save */
 
 	int file;
