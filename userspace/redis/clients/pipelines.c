@@ -37,6 +37,7 @@
 #define JOINED_BYTES 24000	/* of them: a slot holds 32768 */
 #define READ_BYTES 65536
 #define WAITING_BYTES (1u << 30)	/* of one side, or for it; then the link ends */
+#define BACKLOG_BYTES (256u << 10)	/* see is_throttled() */
 #define EVENTS 64
 
 /* Bytes that come at one end, and go at the other. */
@@ -232,6 +233,14 @@ static void move(struct queue *from, struct queue *to)
 	drop(from, size);
 }
 
+/* Unrequested output stays in the server, which has limits for it, until the client reads. */
+static bool is_throttled(const struct side *side)
+{
+	const struct link *link = side->link;
+
+	return link->plain && side == &link->server && left_in(&link->client.out) > BACKLOG_BYTES;
+}
+
 static void flush(struct side *side)
 {
 	size_t left = left_in(&side->out);
@@ -245,8 +254,9 @@ static void flush(struct side *side)
 		drop(&side->out, size);
 	if (left_in(&side->out) > WAITING_BYTES)
 		side->link->gone = true;
-	/* Edge-triggered after the end, because a hangup cannot be masked. */
-	event.events = (side->ended ? EPOLLET : EPOLLIN) | (left_in(&side->out) ? EPOLLOUT : 0);
+	/* Edge-triggered while not reading, because a hangup cannot be masked. */
+	event.events = side->ended || is_throttled(side) ? EPOLLET : EPOLLIN;
+	event.events |= left_in(&side->out) ? EPOLLOUT : 0;
 	if (event.events != side->events)
 		epoll_ctl(events_fd, EPOLL_CTL_MOD, side->fd, &event);
 	side->events = event.events;
@@ -285,10 +295,14 @@ static void fill(struct side *side)
 		side->ended = true;
 }
 
+/* A forked child shares the socket, so close() alone would neither end it nor stop its events. */
 static void free_side(struct side *side)
 {
-	if (side->fd >= 0)
+	if (side->fd >= 0) {
+		epoll_ctl(events_fd, EPOLL_CTL_DEL, side->fd, NULL);
+		shutdown(side->fd, SHUT_RDWR);
 		close(side->fd);
+	}
 	bytes_free(&side->in.bytes);
 	bytes_free(&side->out.bytes);
 }
