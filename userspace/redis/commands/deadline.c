@@ -147,11 +147,17 @@ static void pop(void)
 		sink(0);
 }
 
+/* The caller restores the order of the heap. */
+static void move(struct due *due, int64_t at)
+{
+	strange -= is_strange(due);
+	due->at = at;
+	strange += is_strange(due);
+}
+
 static void put_off_first(int64_t at)
 {
-	strange -= is_strange(&heap[0]);
-	heap[0].at = at;
-	strange += is_strange(&heap[0]);
+	move(&heap[0], at);
 	sink(0);
 }
 
@@ -192,11 +198,53 @@ static void sift(bool (*keep)(const struct due *due))
 		sink(i);
 }
 
+/* Removes the names that are in @seen for the same id, and adds the others. */
+static void drop_repeated_fields(struct due *due, struct redis_dict *seen)
+{
+	struct hash_fields *fields = due->fields;
+	struct bytes id = { 0 };
+	size_t kept = 0;
+
+	for (size_t i = 0; i < fields->count; i++) {
+		size_t size;
+		const char *name = redis.text(fields->names[i], &size);
+
+		id.size = 0;
+		bytes_put_u64(&id, due->latest->id);
+		bytes_put(&id, name, size);
+		if (redis.dict_set(seen, id.at, id.size, NULL) == REDIS_OK)
+			fields->names[kept++] = fields->names[i];
+		else
+			redis.free_string(NULL, fields->names[i]);
+	}
+	fields->count = kept;
+	bytes_free(&id);
+}
+
+/*
+ * A field that gets the same time again, or whose hash is copied again, is in several countdowns
+ * that all hold.  This leaves it in one, which must then be the latest.  Call sift() afterwards.
+ */
+static void merge_fields(void)
+{
+	struct redis_dict *seen = redis.create_dict(NULL);
+
+	for (struct due *due = heap; due < heap + count; due++) {
+		if (!due->of_fields || due->latest->countdowns == 1)
+			continue;
+		drop_repeated_fields(due, seen);
+		if (due->at < due->latest->at)
+			move(due, due->latest->at);
+	}
+	redis.free_dict(NULL, seen);
+}
+
 /* Who prolongs a deadline again and again leaves the old ones in the heap. */
 static void tidy_up(void)
 {
 	if (count < tidy)
 		return;
+	merge_fields();
 	sift(holds);
 	tidy = 2 * count + TIDY_MIN;
 	for (unsigned int i = 0; hash_has_deadlines() && i < count; i++)

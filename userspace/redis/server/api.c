@@ -87,6 +87,7 @@ static const struct {
 	FUNCTION(key_at, "KeyAtPos"),
 	FUNCTION(command_keys, "GetCommandKeysWithFlags"),
 	FUNCTION(create_dict, "CreateDict"),
+	FUNCTION(free_dict, "FreeDict"),
 	FUNCTION(dict_get, "DictGetC"),
 	FUNCTION(dict_set, "DictSetC"),
 	FUNCTION(dict_delete, "DictDelC"),

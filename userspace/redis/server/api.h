@@ -246,6 +246,7 @@ struct redis_api {
 			     int *count, int **flags);
 
 	struct redis_dict *(*create_dict)(struct redis_ctx *ctx);
+	void (*free_dict)(struct redis_ctx *ctx, struct redis_dict *dict);
 	void *(*dict_get)(struct redis_dict *dict, void *key, size_t size, int *missing);
 	int (*dict_set)(struct redis_dict *dict, void *key, size_t size, void *value);
 	int (*dict_delete)(struct redis_dict *dict, void *key, size_t size, void *old);
