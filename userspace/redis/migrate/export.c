@@ -27,14 +27,18 @@
 #include "../snapshot/rdb.h"
 #include "../snapshot/snapshot.h"
 #include "export.h"
+#include "import.h"
 #include "portable.h"
 
 #define EXPORTS_MAX 8
-#define WINDOW_BYTES (512 << 10)	/* of unsent output */
+#define WINDOW_BYTES (128 << 10)	/* of unsent output */
+#define STEP_CHUNKS 8
 #define MARK_BYTES 40
 #define WAITING_MS 20			/* between steps */
 #define SENDING_MS 1
 #define KEEPALIVE_MS 1000
+#define SAVES_MAX 3			/* FLUSHALL cancels a save */
+#define FAILURE_MS 60000
 
 enum export_state {
 	EXPORT_WAITING,
@@ -51,18 +55,19 @@ struct export {
 
 	uint64_t slot;		/* that the file must include */
 	int previous;		/* the old file, held open so that its inode is not reused */
-	bool saving;		/* this export has started a save */
+	unsigned int saves;	/* that this export has started */
 
 	int file;
 	int sockets[2];		/* the timer's end and the thread's */
 	pthread_t thread;
 	const char *result;	/* of the thread */
-	const char *aborted;	/* NULL, or why the timer stopped reading */
+	const char *aborted;	/* NULL, or why the export must fail */
 	int64_t timeout_ms;
 	char mark[MARK_BYTES + 1];
 };
 
 static struct export *exports[EXPORTS_MAX];
+static int64_t failure_ends_ms;
 
 static void put_text(const struct export *export, const char *text)
 {
@@ -149,17 +154,40 @@ static bool open_new_file(struct export *export, struct rdb *rdb)
 	return false;
 }
 
+static bool last_save_failed(void)
+{
+	return call_info_has("persistence", "rdb_last_bgsave_status:err");
+}
+
+bool export_cannot_save(void)
+{
+	return clock_steady_ms() < failure_ends_ms && last_save_failed();
+}
+
+static void save(struct export *export)
+{
+	if (export->saves && last_save_failed()) {
+		failure_ends_ms = clock_steady_ms() + FAILURE_MS;
+		refuse(export, "ERR",
+		       "the save failed (see the server's log); repeat this command within a minute to get a snapshot that only paxos-redis can read");
+	} else if (export->saves++ == SAVES_MAX) {
+		refuse(export, "TRYAGAIN", "the save was cancelled repeatedly");
+	} else {
+		redis.free_reply(call_plain(call_ctx, "BGSAVE", "E"));
+	}
+}
+
 static void await_file(struct export *export)
 {
 	struct rdb rdb;
 
 	if (!output_is_connected(export->client)) {
 		export->state = EXPORT_DONE;
-	} else if (!guard_verified()) {
-		refuse(export, "TRYAGAIN", GUARD_UNVERIFIED);
+	} else if (export->aborted || !guard_verified()) {
+		refuse(export, "TRYAGAIN", export->aborted ?: GUARD_UNVERIFIED);
 	} else if (open_new_file(export, &rdb)) {
 		if (rdb.importing)
-			refuse(export, "TRYAGAIN", "an import is running or was interrupted");
+			refuse(export, "TRYAGAIN", IMPORT_UNFINISHED);
 		else
 			begin_sending(export);
 	} else if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD) {
@@ -167,12 +195,8 @@ static void await_file(struct export *export)
 			return;
 		export->active_ms = clock_steady_ms();
 		put_text(export, "\n");
-	} else if (export->saving) {
-		refuse(export, "ERR",
-		       "the save failed (see the server's log); until one succeeds, this command sends a snapshot that plain Redis cannot load");
 	} else {
-		export->saving = true;
-		redis.free_reply(call_plain(call_ctx, "BGSAVE", "E"));
+		save(export);
 	}
 }
 
@@ -192,7 +216,7 @@ static void send_more(struct export *export)
 		return;
 	}
 	/* A client that is being closed accepts no output, so the count must be limited too. */
-	for (size_t i = 0; i < WINDOW_BYTES / sizeof(chunk); i++) {
+	for (size_t i = 0; i < STEP_CHUNKS; i++) {
 		ssize_t size;
 
 		if (output_pending(export->client) >= WINDOW_BYTES)
@@ -286,4 +310,14 @@ bool export_has(uint64_t client)
 			return true;
 	}
 	return false;
+}
+
+void export_abort_all(const char *why)
+{
+	for (int i = 0; i < EXPORTS_MAX; i++) {
+		if (exports[i] && exports[i]->state == EXPORT_SENDING)
+			stop_sending(exports[i], why);
+		else if (exports[i])
+			exports[i]->aborted = why;
+	}
 }

@@ -19,7 +19,6 @@
 #include "import.h"
 
 #define TOKEN_BYTES 16		/* so short that the snapshot's record stays uncompressed */
-#define UNFINISHED "an import is running or was interrupted"
 #define REPLACED "ERR paxos: this import was aborted or restarted"
 #define USAGE "ERR usage: PAXOS.IMPORT BEGIN|RESTART|END|ABORT TOKEN"
 
@@ -36,7 +35,7 @@ static struct {
 
 const char *import_reason(void)
 {
-	return import.open ? UNFINISHED : NULL;
+	return import.open ? IMPORT_UNFINISHED : NULL;
 }
 
 bool import_excludes(struct redis_filter *filter, const struct command *command, bool from_log)
@@ -51,7 +50,7 @@ bool import_excludes(struct redis_filter *filter, const struct command *command,
 	if (!strcmp(command->name, "function") && redis.filter_count(filter) == 2 &&
 	    is_word(redis.filter_get(filter, 1), "dump"))
 		return false;
-	review_refuse(filter, in_batch ? REPLACED : "TRYAGAIN paxos: " UNFINISHED);
+	review_refuse(filter, in_batch ? REPLACED : "TRYAGAIN paxos: " IMPORT_UNFINISHED);
 	return true;
 }
 
@@ -104,7 +103,7 @@ static const char *execute(struct redis_string *verb, const char *token)
 	if (repeated)
 		return NULL;
 	if (import.open && is_word(verb, "begin"))
-		return "ERR paxos: " UNFINISHED ": if none is running, add --restart";
+		return "ERR paxos: " IMPORT_UNFINISHED ": if none is running, add --restart";
 	if (!import.open && is_word(verb, "abort"))
 		return "ERR paxos: there is no unfinished import";
 	if (!import.open && (has_keys() || has_functions()))

@@ -5,6 +5,8 @@
 
 #include "../clients/command.h"
 
+#define IMPORT_UNFINISHED "an import is running or was interrupted"
+
 int import_open(struct redis_ctx *ctx);
 /* NULL, or why the data must not be used. */
 const char *import_reason(void);

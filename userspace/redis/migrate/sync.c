@@ -14,6 +14,7 @@
 #include "../server/caller.h"
 #include "../snapshot/guard.h"
 #include "export.h"
+#include "import.h"
 #include "sync.h"
 
 static bool can_stream;
@@ -48,8 +49,10 @@ static const char *obstacle(void)
 	if (!rules_finalized())
 		return "the group is not finalized";
 	/* Redis sends its snapshot without a file, which may be the only way to rescue the data. */
-	if (call_info_has("persistence", "rdb_last_bgsave_status:err"))
-		return "the last save failed";
+	if (command_named("bgsave")->absent)
+		return "BGSAVE is renamed";
+	if (export_cannot_save())
+		return "its save has just failed";
 	return NULL;
 }
 
@@ -62,6 +65,8 @@ static bool is_left_to_redis(struct redis_filter *filter)
 		return false;
 	if (!session || session->handshake != HANDSHAKE_EXPORT)
 		return true;
+	if (import_reason())
+		return false;
 	why = obstacle();
 	if (why)
 		redis.log(call_ctx, "warning",
@@ -79,6 +84,8 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return redis.wrong_arity(ctx);
 	if (!guard_verified())
 		return redis.answer_error(ctx, "ERR paxos: sync is not allowed: " GUARD_UNVERIFIED);
+	if (import_reason())
+		return redis.answer_error(ctx, "TRYAGAIN paxos: " IMPORT_UNFINISHED);
 	if (!can_stream || !session || session->handshake != HANDSHAKE_EXPORT)
 		return redis.answer_error(ctx,
 					  "ERR paxos: sync is not allowed: send it without the \"paxos\" prefix");

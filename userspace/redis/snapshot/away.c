@@ -17,6 +17,7 @@
 #include "../log/read.h"
 #include "../log/run.h"
 #include "../log/write.h"
+#include "../migrate/export.h"
 #include "../server/call.h"
 #include "../server/host.h"
 #include "away.h"
@@ -315,6 +316,7 @@ void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node)
 	incoming_close();
 	/* These are peers of version 0.1.0 that are receiving the data. */
 	redis.free_reply(call_plain(call_ctx, "CLIENT", "Eccc", "KILL", "TYPE", "replica"));
+	export_abort_all("this host's data is being replaced");
 	/* The current entry may still refer to some of them. */
 	redis.create_timer(call_ctx, 0, abandon_writes, NULL);
 	away_too_long();
