@@ -57,6 +57,8 @@ struct side {
 struct link {
 	struct side client, server;
 	bool plain;		/* they just talk to each other */
+	bool streaming;		/* it is plain because of a command such as SUBSCRIBE */
+	bool shut;		/* the server has been sent the end of the stream */
 	size_t awaited;		/* reply elements that are still to come */
 	size_t taken;		/* bytes of client.in that they are for */
 	int joined;		/* commands in a PAXOS.PIPE whose reply has not begun */
@@ -157,6 +159,7 @@ static void ask(struct link *link)
 		if (more == RESP_BROKEN || changes_connection(&command)) {
 			/* What is before it goes first. */
 			link->plain = !commands;
+			link->streaming = link->plain && more != RESP_BROKEN;
 			break;
 		}
 		blocks = may_block(&command, at + link->taken + more);
@@ -238,7 +241,8 @@ static bool is_throttled(const struct side *side)
 {
 	const struct link *link = side->link;
 
-	return link->plain && side == &link->server && left_in(&link->client.out) > BACKLOG_BYTES;
+	return link->streaming && side == &link->server &&
+	       left_in(&link->client.out) > BACKLOG_BYTES;
 }
 
 static void flush(struct side *side)
@@ -275,9 +279,12 @@ static void go_on(struct link *link)
 	flush(&link->client);
 	flush(&link->server);
 	/* Pass on the end of the stream after the last command, or to end a blocking command. */
-	if (link->client.ended && !left_in(&link->server.out) &&
-	    (!link->awaited || link->may_block))
+	if (link->client.ended && !link->shut && !left_in(&link->server.out) &&
+	    (!link->awaited || link->may_block)) {
+		/* Only once, because each call raises another event. */
 		shutdown(link->server.fd, SHUT_WR);
+		link->shut = true;
+	}
 	if (link->server.ended && !left_in(&link->client.out))
 		link->gone = true;
 }

@@ -55,6 +55,7 @@ struct export {
 
 	uint64_t slot;		/* that the file must include */
 	int previous;		/* the old file, held open so that its inode is not reused */
+	bool failed_before;	/* Redis would report that failure for a cancelled save too */
 	unsigned int saves;	/* that this export has started */
 
 	int file;
@@ -166,7 +167,7 @@ bool export_cannot_save(void)
 
 static void save(struct export *export)
 {
-	if (export->saves && last_save_failed()) {
+	if (export->saves > export->failed_before && last_save_failed()) {
 		failure_ends_ms = clock_steady_ms() + FAILURE_MS;
 		refuse(export, "ERR",
 		       "the save failed (see the server's log); repeat this command within a minute to get a snapshot that only paxos-redis can read");
@@ -296,6 +297,7 @@ int export_start(struct redis_ctx *ctx)
 		.active_ms = clock_steady_ms(),
 		.slot = run.slot,
 		.previous = open(snapshot_file(), O_RDONLY | O_CLOEXEC),
+		.failed_before = last_save_failed(),
 		.file = -1,
 		.sockets = { -1, -1 },
 	};
