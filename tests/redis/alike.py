@@ -35,10 +35,13 @@ class Comparison(threading.Thread):
                 client.execute_command("PAXOS.DIGEST")
             took = time.time() - began
 
-    def result(self) -> tuple[int, list[str]]:
-        """In how many slots they were compared, and what differs."""
+    def stop(self) -> None:
         self.ended.set()
         self.join()
+
+    def result(self) -> tuple[int, list[str]]:
+        """In how many slots they were compared, and what differs."""
+        self.stop()
         nodes = list(self.servers.process)
         for node in nodes:
             self.take_last(node)
