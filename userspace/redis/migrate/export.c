@@ -165,7 +165,7 @@ bool export_cannot_save(void)
 	return clock_steady_ms() < failure_ends_ms && last_save_failed();
 }
 
-static void save(struct export *export)
+static void request_save(struct export *export)
 {
 	if (export->saves > export->failed_before && last_save_failed()) {
 		failure_ends_ms = clock_steady_ms() + FAILURE_MS;
@@ -197,7 +197,7 @@ static void await_file(struct export *export)
 		export->active_ms = clock_steady_ms();
 		put_text(export, "\n");
 	} else {
-		save(export);
+		request_save(export);
 	}
 }
 
