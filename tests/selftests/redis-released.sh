@@ -13,6 +13,12 @@ swaps_redis_module() {
 		kill_server 1 && serve_released 1 && has_count 1 25
 }
 
+# The group is not finalized, so the file is not in portable form.
+starts_from_cli_backup() {
+	kill_server 1 && serve 1 && has_count 1 25 && rc 1 --rdb /tmp/cli-backup && kill_server 1 &&
+		cp /tmp/cli-backup /tmp/redis1/dump.rdb && serve_released 1 && has_count 1 25
+}
+
 exchanges_snapshots() {
 	px 2 trim kv 10 && serve 2 && has_count 2 25 && redis_logged 2 "by SYNC" &&
 		kill_server 1 && px 3 trim kv 10 && serve_released 3 && has_count 3 25
@@ -47,6 +53,7 @@ swaps_kernel_module() { # module count claimed
 
 begin_redis "both Redis modules on a new group"
 ok "each module opens the other's snapshot" swaps_redis_module
+ok "version 0.1.0 starts from the output of redis-cli --rdb" starts_from_cli_backup
 ok "each module fetches a snapshot from the other" exchanges_snapshots
 ok "a backup by version 0.1.0 is refused on a new log" refuses_released_backup
 
