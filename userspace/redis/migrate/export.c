@@ -170,7 +170,7 @@ static void request_save(struct export *export)
 	if (export->saves > export->failed_before && last_save_failed()) {
 		failure_ends_ms = clock_steady_ms() + FAILURE_MS;
 		refuse(export, "ERR",
-		       "the save failed (see the server's log); repeat this command within a minute to get a snapshot that only paxos-redis can read");
+		       "the save failed (see the server's log); repeat this command within a minute to get a snapshot that plain Redis cannot load");
 	} else if (export->saves++ == SAVES_MAX) {
 		refuse(export, "TRYAGAIN", "the save was cancelled repeatedly");
 	} else {

@@ -99,7 +99,7 @@ static void reject(enum verdict verdict)
 		  verdict == VERDICT_AHEAD ? "has writes that the salvaged log lacks" :
 		  "belongs to a different log", snapshot_file(),
 		  verdict == VERDICT_AHEAD ? "Otherwise see" :
-		  "To fill a new group from it, rename it, restart, and run paxos-redis restore FILE. See");
+		  "To restore it into a new group, rename it, start the servers, and run paxos-redis restore FILE. See");
 	exit(1);
 }
 
