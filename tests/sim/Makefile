@@ -53,7 +53,7 @@ build/sim.o build/kunit.o:
 build/kunit: build/kunit.o build/core.a
 	$(CC) -o $@ $^ $(LDLIBS)
 
-# mutants.sh links the lock machine of a patched TREE, as the program MUTANT.
+# mutants.sh links the lock machine of a mutated TREE, as the program MUTANT.
 without_machine = $(filter-out %/lock/machine.o,$(filter %.o %.a,$^))
 
 mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM)) build/sim.o build/core.a

@@ -1,13 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Test the tests: each patch in mutants/ introduces a bug into the core, and the
+# Test the tests: each file in mutants/ introduces a bug into the core, and the
 # simulator or a KUnit suite must detect it.  Those in locks/mutants/ do the same for the lock
 # state machine.  See README.md.  The output is TAP.
 #
-#	mutants.sh [-s SEEDS] [PATCH...]	build and run the mutants
-#	mutants.sh -n [PATCH...]		only check that they apply without fuzz
-#	mutants.sh -r [PATCH...]		refresh their line numbers and context
+#	mutants.sh [-s SEEDS] [MUTANT...]	build and run the mutants
+#	mutants.sh -n [MUTANT...]		only check that they apply
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -15,22 +14,20 @@ top=$here/../..
 seeds=300
 action=run_all
 
-while getopts s:nr option; do
+while getopts s:n option; do
 	case $option in
 	s) seeds=$OPTARG ;;
 	n) action=check_all ;;
-	r) action=refresh_all ;;
 	*) exit 2 ;;
 	esac
 done
 shift $((OPTIND - 1))
-[ $# -gt 0 ] || set -- "$here"/mutants/*.patch "$here"/locks/mutants/*.patch
+[ $# -gt 0 ] || set -- "$here"/mutants/*.mutant "$here"/locks/mutants/*.mutant
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tree=$work/tree
 
 header() { sed -n "s/^$1: //p" "$2"; }
-touched() { sed -n 's/^+++ b\///p' "$1"; }
 
 # limited SECONDS COMMAND...: limit CPU time, which does not depend on the machine's load.
 limited() (
@@ -38,55 +35,33 @@ limited() (
 	exec "${@:2}"
 )
 
-# apply PATCH FUZZ: make $tree a patched copy of the core.
+# apply MUTANT: make $tree a mutated copy of the core, and list the changed files in $changed.
 apply() {
 	rm -rf "$tree"
 	mkdir -p "$tree/kmod"
 	cp -r --parents -t "$tree" kmod/core/*.[ch] kmod/lock/*.[ch] include
-	patch -fs -p1 -F"$2" -d "$tree" <"$1" >&2
+	changed=$(tests/lab/mutate "$tree" "$1")
 }
 
 check_all() {
-	local patch stale=
+	local verdict=ok
 
-	for patch; do
-		patch -fs -p1 -F0 --dry-run <"$patch" >/dev/null || stale+=" ${patch##*/}"
-	done
+	tests/lab/mutate -n . "$@" || verdict="not ok"
 	echo "1..1"
-	echo "${stale:+not }ok 1 - $# mutants apply without fuzz"
-	[ -n "$stale" ] || return 0
-	echo "# refresh these with $0 -r:$stale"
-	return 1
+	echo "$verdict 1 - $# mutants apply"
+	[ "$verdict" = ok ]
 }
 
-refresh_all() {
-	local patch file status=0
-
-	for patch; do
-		if ! apply "$patch" 2; then
-			echo "${patch##*/} no longer applies; edit it by hand" >&2
-			status=1
-			continue
-		fi
-		sed '/^--- a\//,$d' "$patch" >"$work/new"
-		for file in $(touched "$patch"); do
-			diff -u --label "a/$file" --label "b/$file" "$file" "$tree/$file" || true
-		done >>"$work/new"
-		cp "$work/new" "$patch"
-	done
-	return $status
-}
-
-# build PATCH PROGRAM: compile the changed files, and take all other objects from the archive.
+# build PROGRAM: compile the changed files, and take all other objects from the archive.
 build() {
 	local file sources=()
 
-	for file in $(touched "$1"); do
+	for file in $changed; do
 		sources+=("$tree/$file")
 	done
-	! grep -q '^+++ b/.*\.h$' "$1" || sources=("$tree"/kmod/core/*.c)
+	[[ $changed != *.h* ]] || sources=("$tree"/kmod/core/*.c)
 	"${CC:-cc}" -std=gnu11 -O1 -w -o "$work/mutant" "${sources[@]}" \
-		"$here/build/$2.o" "$here/build/core.a" -lsodium
+		"$here/build/$1.o" "$here/build/core.a" -lsodium
 }
 
 # The next four functions print a result, and succeed if the mutant was caught.
@@ -131,9 +106,9 @@ run_locks() {
 
 	expected=$(header Fails "$1")
 	[[ $expected != *_* ]] || program=unit-locks
-	if ! apply "$1" 0 ||
+	if ! apply "$1" ||
 		! make -s -C "$here" "mutant-$program" TREE="$tree" MUTANT="$work/mutant"; then
-		result="the patch does not apply or does not compile"
+		result="the mutant does not apply or does not compile"
 	elif [ $program = sim-locks ]; then
 		result=$(run_simulator "" $program "$(header Seed "$1")") || expected=
 	elif "$here/$program" >"$work/log" 2>&1; then
@@ -148,14 +123,14 @@ run_locks() {
 run_one() {
 	local suite program=sim
 
-	if [[ $(touched "$1") = kmod/lock/* ]]; then
+	if [[ $(header File "$1") = kmod/lock/* ]]; then
 		run_locks "$1"
 		return
 	fi
 	suite=$(header KUnit "$1")
 	[ -z "$suite" ] || program=kunit
-	if ! apply "$1" 0 || ! build "$1" $program; then
-		echo "the patch does not apply or does not compile"
+	if ! apply "$1" || ! build $program; then
+		echo "the mutant does not apply or does not compile"
 		return 1
 	elif [ -n "$suite" ]; then
 		run_kunit "$suite"
@@ -165,21 +140,21 @@ run_one() {
 }
 
 run_all() {
-	local patch result verdict number=0 survived=0
+	local mutant result verdict number=0 survived=0
 
 	make -s -C "$here" sim build/sim.o build/core.a
 	! grep -q '^KUnit: ' "$@" || make -s -C "$here" build/kunit
 	echo "1..$#"
-	for patch; do
+	for mutant; do
 		verdict=ok
-		result=$(run_one "$patch") || { verdict="not ok"; survived=$((survived + 1)); }
-		echo "$verdict $((++number)) - $(basename "$patch" .patch) # $result"
+		result=$(run_one "$mutant") || { verdict="not ok"; survived=$((survived + 1)); }
+		echo "$verdict $((++number)) - $(basename "$mutant" .mutant) # $result"
 	done
 	echo "# $# mutants, $survived survived"
 	[ "$survived" = 0 ]
 }
 
-realpath -e -- "$@" >"$work/patches"
-mapfile -t patches <"$work/patches"
+realpath -e -- "$@" >"$work/mutants"
+mapfile -t mutants <"$work/mutants"
 cd "$top"
-$action "${patches[@]}"
+$action "${mutants[@]}"
