@@ -53,6 +53,13 @@ build/sim.o build/kunit.o:
 build/kunit: build/kunit.o build/core.a
 	$(CC) -o $@ $^ $(LDLIBS)
 
+# These print a digest of all that the core produces.  See digest/same-behavior.
+DIGESTED := replica_step replica_flush replica_view paths_next batch_encode
+
+build/sim-digest build/kunit-digest: build/%-digest: $(call plain,tests/sim/digest/digest) \
+		build/%.o build/core.a
+	$(CC) $(DIGESTED:%=-Wl,--wrap=paxos_%) -o $@ $^ $(LDLIBS)
+
 # mutants.sh links the lock machine of a mutated TREE, as the program MUTANT.
 without_machine = $(filter-out %/lock/machine.o,$(filter %.o %.a,$^))
 
@@ -83,13 +90,20 @@ test: sim unit-locks mutants-apply
 	./sim --seeds 1..100
 	./unit-locks
 
-check: all locks
+check: all locks digest
 	./unit
 	./flips
 	./steady
 	./sim-san --seeds 1501..1700
 	./sim --seeds 101..600
 	./sim --seeds 1..360 --with pairs
+
+seed_digest = "$$(build/sim-digest --seed $1 | grep '^digest ')"
+
+digest: build/sim-digest
+	[ $(call seed_digest,1) = $(call seed_digest,1) ] && \
+		[ $(call seed_digest,1) != $(call seed_digest,2) ] && \
+		echo "ok - the digest is repeatable, and depends on the run"
 
 # The last command shows that an overlap is noticed: a stopped clock is outside the guarantee.
 locks: sim-locks unit-locks
@@ -113,4 +127,5 @@ mutants-apply:
 clean:
 	rm -rf build sim sim-san unit flips steady sim-locks unit-locks
 
-.PHONY: all test check locks soak mutants mutants-apply mutant-sim-locks mutant-unit-locks clean
+.PHONY: all test check digest locks soak mutants mutants-apply \
+	mutant-sim-locks mutant-unit-locks clean
