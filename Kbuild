@@ -8,35 +8,37 @@ ifeq ($(CONFIG_MODULES)-$(CONFIG_64BIT),y-)
 $(error paxos.ko requires a 64-bit kernel)
 endif
 
-paxos-y := \
-	kmod/main.o kmod/group.o kmod/groups.o kmod/start.o kmod/engine.o kmod/request.o \
-	kmod/callers.o kmod/outcome.o kmod/chores.o kmod/notices.o \
-	kmod/why.o kmod/events.o kmod/stats.o kmod/retain.o kmod/log_claims.o \
-	kmod/serve.o kmod/buf.o kmod/pins.o kmod/watchdog.o kmod/priority.o kmod/handover.o \
-	kmod/extack.o kmod/trace.o kmod/api.o kmod/learners.o kmod/resume.o \
-	kmod/net/socket.o kmod/net/direct.o kmod/net/transmit.o kmod/net/seal.o \
-	kmod/net/cipher.o kmod/net/receive.o kmod/net/peers.o kmod/net/strays.o \
-	kmod/disk/journal.o kmod/disk/replay.o kmod/disk/ahead.o kmod/disk/recovery.o \
-	kmod/disk/archive.o kmod/disk/marks.o kmod/disk/super.o kmod/disk/device.o \
-	kmod/disk/log.o \
-	kmod/netlink/family.o kmod/netlink/args.o kmod/netlink/rights.o \
-	kmod/netlink/asker.o kmod/netlink/group.o kmod/netlink/learn.o \
-	kmod/netlink/propose.o kmod/netlink/command.o kmod/netlink/status.o \
-	kmod/netlink/stats.o kmod/netlink/events.o kmod/netlink/key.o kmod/netlink/channel.o \
-	kmod/core/entry.o kmod/core/message.o kmod/core/datagram.o kmod/core/pieces.o \
-	kmod/core/path.o kmod/core/lane.o kmod/core/inbox.o kmod/core/congestion.o \
-	kmod/core/retry.o kmod/core/spare.o kmod/core/channel.o \
-	kmod/core/sector.o kmod/core/record.o kmod/core/superblock.o kmod/core/restore.o \
-	kmod/core/replica.o kmod/core/effects.o kmod/core/slots.o kmod/core/acceptor.o \
-	kmod/core/proposer.o kmod/core/learner.o kmod/core/election.o \
-	kmod/core/session.o kmod/core/clients.o kmod/core/rules.o kmod/core/pending.o \
-	kmod/core/catchup.o kmod/core/feed.o kmod/core/contact.o kmod/core/claims.o \
-	kmod/core/agreement.o kmod/core/view.o kmod/core/table.o kmod/core/config.o \
-	kmod/core/members.o kmod/core/faulty.o kmod/core/basic.o kmod/core/barrier.o \
-	kmod/core/transfer.o kmod/core/membership.o kmod/core/fullness.o \
-	kmod/core/trim.o kmod/core/renew.o kmod/core/install.o kmod/core/summary.o \
-	kmod/core/identity.o kmod/core/health.o kmod/core/reason.o \
-	kmod/core/succession.o kmod/core/latency.o
+paxos-y := $(addprefix kmod/, \
+	main.o api.o buf.o extack.o group.o groups.o learners.o pins.o request.o trace.o)
+paxos-y += $(addprefix kmod/engine/, \
+	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o resume.o \
+	retain.o serve.o start.o thread.o watchdog.o)
+paxos-y += $(addprefix kmod/status/, \
+	diagnose.o events.o notices.o stats.o)
+paxos-y += $(addprefix kmod/net/, \
+	cipher.o direct.o peers.o seal.o socket.o strays.o transmit.o)
+paxos-y += $(addprefix kmod/disk/, \
+	ahead.o archive.o device.o journal.o log.o marks.o recovery.o replay.o super.o)
+paxos-y += $(addprefix kmod/netlink/, \
+	args.o channel.o command.o events.o family.o group.o key.o learn.o propose.o requester.o \
+	rights.o stats.o status.o)
+paxos-y += $(addprefix kmod/core/, \
+	reason.o replica.o restore.o view.o)
+paxos-y += $(addprefix kmod/core/format/, \
+	clients.o config.o datagram.o dedup.o entry.o message.o record.o sector.o summary.o \
+	superblock.o table.o)
+paxos-y += $(addprefix kmod/core/transport/, \
+	channel.o congestion.o fragment.o inbox.o lane.o path.o)
+paxos-y += $(addprefix kmod/core/state/, \
+	effects.o health.o slots.o timers.o watermark.o)
+paxos-y += $(addprefix kmod/core/consensus/, \
+	acceptor.o catchup.o deferred.o faulty.o feed.o learner.o pending.o propose.o)
+paxos-y += $(addprefix kmod/core/leader/, \
+	barrier.o basic.o election.o latency.o space.o succession.o transfer.o)
+paxos-y += $(addprefix kmod/core/snapshot/, \
+	install.o renew.o trim.o)
+paxos-y += $(addprefix kmod/core/membership/, \
+	crosscheck.o hello.o identity.o members.o membership.o upgrade.o)
 
 paxos_lock-y := \
 	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \

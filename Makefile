@@ -40,9 +40,9 @@ module_sources = Kbuild $(shell find kmod include -name '*.[ch]' ! -name '*.mod.
 sources = $(module_sources) Makefile README.md include/libpaxos.h include/netlink/paxos.yaml \
 	$(wildcard $(addprefix userspace/, \
 	Makefile lib/Makefile lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
-	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] man/*.[1-9] completion/* systemd/*.in \
-	bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] redis/*.conf \
-	redis/haproxy.cfg redis/migrate/paxos-redis redis/migrate/*/*.py \
+	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] port/core.mk man/*.[1-9] completion/* \
+	systemd/*.in bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] \
+	redis/*.conf redis/haproxy.cfg redis/migrate/paxos-redis redis/migrate/*/*.py \
 	python/paxos/*.py python/paxos/py.typed examples/Makefile examples/*.c examples/*.py \
 	examples/module/Makefile examples/module/Kbuild examples/module/paxos_tail.c \
 	docs/*.md packaging/dkms.conf packaging/install-devel))

@@ -21,7 +21,7 @@
 #include "../include/linux/paxos.h"
 #include "disk/log.h"
 #include "group.h"
-#include "why.h"
+#include "status/diagnose.h"
 
 /* One request of a kernel caller. */
 struct call {

@@ -35,11 +35,11 @@
 
 #include "disk/journal.h"
 #include "disk/log.h"
-#include "engine.h"
+#include "engine/engine.h"
 #include "extack.h"
 #include "group.h"
-#include "netlink/asker.h"
 #include "netlink/family.h"
+#include "netlink/requester.h"
 
 static void wake(void *data)
 {

@@ -17,28 +17,28 @@
 #include <linux/wait.h>
 #include <linux/workqueue.h>
 
-#include "chores.h"
-#include "core/datagram.h"
-#include "core/pieces.h"
+#include "core/format/datagram.h"
 #include "core/replica.h"
-#include "events.h"
-#include "handover.h"
+#include "core/transport/fragment.h"
+#include "engine/claims.h"
+#include "engine/diskwork.h"
+#include "engine/handover.h"
+#include "engine/resume.h"
+#include "engine/retain.h"
+#include "engine/serve.h"
+#include "engine/watchdog.h"
 #include "learners.h"
-#include "log_claims.h"
-#include "notices.h"
 #include "net/peers.h"
+#include "net/seal.h"
+#include "net/strays.h"
+#include "net/transmit.h"
 #include "netlink/channel.h"
 #include "pins.h"
 #include "request.h"
-#include "resume.h"
-#include "retain.h"
-#include "net/seal.h"
-#include "serve.h"
-#include "stats.h"
-#include "net/strays.h"
-#include "net/transmit.h"
-#include "watchdog.h"
-#include "why.h"
+#include "status/diagnose.h"
+#include "status/events.h"
+#include "status/notices.h"
+#include "status/stats.h"
 
 struct net;
 struct netlink_ext_ack;
@@ -212,7 +212,7 @@ struct paxos_net {
 	struct list_head groups;	/* read under RCU too */
 	unsigned int count;
 	long numbered;			/* so many ever were on the list */
-	struct mutex sockets_lock;	/* netlink sockets that ask: netlink/asker.c */
+	struct mutex sockets_lock;	/* netlink sockets that ask: netlink/requester.c */
 	struct list_head sockets;
 };
 

@@ -13,7 +13,7 @@
 
 #include "../include/uapi/linux/paxos.h"
 #include "compat.h"
-#include "core/message.h"
+#include "core/format/message.h"
 
 struct paxos_recovery;
 
@@ -123,7 +123,7 @@ TRACE_EVENT(paxos_leader,
 		  __entry->leader, __entry->ballot >> 16, __entry->ballot & 0xffff)
 );
 
-/* A message came, whole; what @ballot and @slot are, is its type's to say: core/message.h. */
+/* A message came, whole; what @ballot and @slot are, is its type's to say: core/format/message.h. */
 TRACE_EVENT(paxos_message,
 	TP_PROTO(const char *group, u16 node, u16 from, u8 type, u64 ballot, u64 slot),
 	TP_ARGS(group, node, from, type, ballot, slot),

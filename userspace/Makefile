@@ -43,7 +43,9 @@ here := $(dir $(lastword $(MAKEFILE_LIST)))
 tool := paxosctl/paxosctl
 sources := $(wildcard paxosctl/*.c paxosctl/*/*.c)
 library := lib/libpaxos.a
-core := $(patsubst ../kmod/core/%.c,build/core_%.o,$(wildcard ../kmod/core/*.c)) build/port.o
+CORE := ../kmod/core
+include $(here)port/core.mk
+core := $(call core_objects,build/core) build/port.o
 objects := $(sources:.c=.o) $(core) $(library)
 tests := $(patsubst %.c,%,$(wildcard tests/test_*.c))
 
@@ -75,7 +77,8 @@ build/completion_%.inc: completion/% | build
 	sed 's/[\\"]/\\&/g; s/\t/\\t/g; s/.*/"&\\n"/' $< >$@
 
 # The core has its own ideas of warnings: see tests/kunit.
-build/core_%.o: ../kmod/core/%.c | build
+build/core/%.o: $(CORE)/%.c
+	@mkdir -p $(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(CORE_WARNINGS) -MMD -MP -c -o $@ $<
 
 build/port.o: port/port.c | build
@@ -104,7 +107,8 @@ build/tool.a build/sanitized.a:
 	rm -f $@
 	$(AR) qcsT $@ $^
 
-build/san_core_%.o: ../kmod/core/%.c | build
+build/san_core/%.o: $(CORE)/%.c
+	@mkdir -p $(@D)
 	$(CC) $(CPPFLAGS) $(CFLAGS) $(CORE_WARNINGS) $(SANITIZE) -MMD -MP -c -o $@ $<
 
 build/san_port.o: port/port.c | build
@@ -195,4 +199,4 @@ clean:
 	rm -rf build
 	rm -f $(tool) paxosctl/*.[od] paxosctl/*/*.[od] tests/*.o tests/*.d $(tests)
 
--include $(wildcard build/*.d build/*/*.d paxosctl/*.d paxosctl/*/*.d tests/*.d)
+-include $(wildcard build/*.d build/*/*.d build/*/*/*.d paxosctl/*.d paxosctl/*/*.d tests/*.d)

@@ -2,7 +2,7 @@
 /*
  * Disk format: what stands on the reserved block device.
  *
- * Shared by the module (kmod/core/sector.c, record.c, superblock.c) and the tools
+ * Shared by the module (kmod/core/format/sector.c, record.c, superblock.c) and the tools
  * (paxosctl format, inspect).  Everything is little-endian; every structure carries its
  * own device offset and a crc32c.  kmod/disk/README.md has the rest.
  *
@@ -220,7 +220,7 @@ struct paxos_batch_header {
  * Beside enum paxos_entry_type, which readers see: a no-op, from which on the log's rules
  * are of version @sequence.  Who does not know that version cannot read the entry: so it
  * stops before the slot, and never goes by the wrong rules.  From version 3 on, such an entry
- * in slot 1 carries the log's seed in @incarnation and @nonce (kmod/core/identity.c).
+ * in slot 1 carries the log's seed in @incarnation and @nonce (kmod/core/membership/identity.c).
  */
 #define PAXOS_ENTRY_RULES	4
 

@@ -13,8 +13,8 @@
 #ifndef _PAXOS_CORE_EFFECTS_H
 #define _PAXOS_CORE_EFFECTS_H
 
-#include "message.h"
-#include "record.h"
+#include "format/message.h"
+#include "format/record.h"
 
 #define PAXOS_SENDS_MAX		64u	/* messages in one set of effects */
 #define PAXOS_ARENA_SIZE	(192u << 10)	/* bytes of bodies in one set */

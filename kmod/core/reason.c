@@ -6,7 +6,7 @@
  * paxosctl 0.1.0 matches three phrases, which must not change: "no quorum: ",
  * " know other members since " and "another disk has its id".
  */
-#include "state.h"
+#include "state/state.h"
 
 /* Append to the reason text, truncating it if necessary. */
 #define append(view, ...) do {							\

@@ -3,8 +3,8 @@
  * Replica: puts the rooms together.  step() takes one event in, flush() says
  * what is to be done; no I/O, no clock, no lock, no sleeping, no allocation.
  */
-#include "datagram.h"
-#include "state.h"
+#include "format/datagram.h"
+#include "state/state.h"
 
 /* What one step may send by itself, besides what flush writes. */
 #define STEP_SENDS	8u

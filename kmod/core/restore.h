@@ -3,8 +3,8 @@
 #ifndef _PAXOS_CORE_RESTORE_H
 #define _PAXOS_CORE_RESTORE_H
 
+#include "format/superblock.h"
 #include "replica.h"
-#include "superblock.h"
 
 /* Retained slots whose place on the device is remembered, at most. */
 #define PAXOS_LOG_SLOTS_MAX	(4u << 20)

@@ -3,7 +3,7 @@
  * View: what the world may know of a replica.
  */
 #include "../../include/paxos/version.h"
-#include "state.h"
+#include "state/state.h"
 
 static bool peer_up(const struct paxos_replica *r, unsigned int i)
 {

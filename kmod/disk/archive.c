@@ -260,7 +260,7 @@ static bool is_damage(int err)
 
 /*
  * Find it where the index says, as often as that changes: a journal that begins anew
- * (core/renew.c) has it elsewhere, and its place before may be another batch's.
+ * (core/snapshot/renew.c) has it elsewhere, and its place before may be another batch's.
  */
 static int find_newest(struct paxos_journal *journal, u64 slot, struct paxos_record *record)
 {

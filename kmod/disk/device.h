@@ -11,7 +11,7 @@
 #include <linux/mutex.h>
 #include <linux/sizes.h>
 
-#include "../core/superblock.h"
+#include "../core/format/superblock.h"
 
 struct block_device;
 struct file;

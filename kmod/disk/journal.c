@@ -33,7 +33,7 @@
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
 
-#include "../stats.h"
+#include "../status/stats.h"
 #include "../trace.h"
 #include "private.h"
 

@@ -3,7 +3,7 @@
  * Marks: where in the ring replay could begin, and moving its beginning on.
  *
  * A trim point T makes room: a batch is needed only if it, or one before it, holds
- * a record of a slot above T that was not written anew since (core/renew.c).  To find
+ * a record of a slot above T that was not written anew since (core/snapshot/renew.c).  To find
  * the first such one without reading the ring back, the first batch of each stretch of
  * the ring is marked with the highest slot that came before it.  Replay from a marked
  * batch on meets all of a slot's records, or none that counts: what is dropped is a
@@ -123,7 +123,7 @@ bool paxos_journal_worth(struct paxos_journal *journal, u64 slot, bool all)
 	u64 used = paxos_journal_used(journal);
 
 	return !paxos_ring_low(&journal->ring, used) ||
-	       /* What is open may be in its way: then core/renew.c comes next. */
+	       /* What is open may be in its way: then core/snapshot/renew.c comes next. */
 	       (all && journal->ring.size - used >= 3 * PAXOS_BATCH_MAX) ||
 	       (find_start(journal, &table, &start) &&
 		paxos_ring_distance(&journal->ring,

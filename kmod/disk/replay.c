@@ -3,7 +3,7 @@
  * Replay: the start of a node, from what stands in its journal to a replica
  * that holds it.
  *
- * The ring is read ahead of the parsing (ahead.c); core/record.c says what is a batch,
+ * The ring is read ahead of the parsing (ahead.c); core/format/record.c says what is a batch,
  * what is the end, and what is damage (disk/README.md, "Starting"), core/restore.c what
  * does not follow from what came before.  Each record goes to the replica, each slot
  * that the replica then delivers to the log.  What was

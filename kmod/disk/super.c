@@ -2,7 +2,7 @@
 /*
  * Super: the four copies of the superblock, read and rewritten.
  *
- * core/superblock.c decides which copy counts.  Here they are moved: an update
+ * core/format/superblock.c decides which copy counts.  Here they are moved: an update
  * is drafted, then written to one copy after the other, each with
  * PREFLUSH | FUA, and counts only when all four hold it (disk/README.md).  Copies
  * that were invalid or old when the device was opened are brought to the one

@@ -14,7 +14,7 @@
 #include <linux/printk.h>
 #include <net/ipv6.h>
 
-#include "../engine.h"
+#include "../engine/engine.h"
 #include "../group.h"
 #include "peers.h"
 

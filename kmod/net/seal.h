@@ -7,7 +7,7 @@
 #ifndef _PAXOS_SEAL_H
 #define _PAXOS_SEAL_H
 
-#include "../core/datagram.h"
+#include "../core/format/datagram.h"
 #include "../core/replica.h"
 
 #define PAXOS_KEYS_MAX		2u	/* one that seals, and one more that is taken */

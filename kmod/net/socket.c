@@ -19,7 +19,7 @@
 #include <net/sock.h>
 #include <net/udp.h>
 
-#include "../core/path.h"
+#include "../core/transport/path.h"
 #include "../extack.h"
 #include "socket.h"
 

@@ -9,7 +9,7 @@
 #include <linux/types.h>
 #include <linux/uio.h>
 
-#include "../core/table.h"
+#include "../core/format/table.h"
 #include "direct.h"
 
 struct net;

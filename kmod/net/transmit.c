@@ -8,10 +8,10 @@
  * ring has room for all that one step may say.  So is rule 7: a node that has
  * forgotten is silent until its superblock says so.
  *
- * The paths of the core (core/path.h) then decide which fragments leave when.
+ * The paths of the core (core/transport/path.h) then decide which fragments leave when.
  *
  * What goes to several members is laid out, and sealed, once for all that speak format 2; large
- * bodies go in as large datagrams as are known to get there (core/pieces.h).
+ * bodies go in as large datagrams as are known to get there (core/transport/fragment.h).
  *
  * All of it is called with the engine's lock held.
  */

@@ -7,8 +7,8 @@
 #define _PAXOS_TRANSMIT_H
 
 #include "../core/effects.h"
-#include "../core/path.h"
 #include "../core/replica.h"
+#include "../core/transport/path.h"
 #include "socket.h"
 
 struct paxos_group;

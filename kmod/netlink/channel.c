@@ -12,8 +12,8 @@
 
 #include "../extack.h"
 #include "../group.h"
-#include "asker.h"
 #include "family.h"
+#include "requester.h"
 
 void paxos_channels_init(struct paxos_channels *channels)
 {

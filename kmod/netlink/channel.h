@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The netlink side of channels: which socket receives which channel.  See core/channel.h. */
+/* The netlink side of channels: which socket receives which channel.  See core/transport/channel.h. */
 #ifndef _PAXOS_NETLINK_CHANNEL_H
 #define _PAXOS_NETLINK_CHANNEL_H
 
 #include <linux/mutex.h>
 
-#include "../core/channel.h"
+#include "../core/transport/channel.h"
 
 struct paxos_asker;
 struct paxos_group;

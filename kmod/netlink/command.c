@@ -8,8 +8,8 @@
 
 #include "../extack.h"
 #include "../group.h"
-#include "asker.h"
 #include "family.h"
+#include "requester.h"
 
 /* Fills in @request from what a command was given. */
 typedef int (*parse_fn)(struct paxos_request *request, struct paxos_group *group,

@@ -6,7 +6,7 @@
 #include <linux/ktime.h>
 #include <net/netlink.h>
 
-#include "../events.h"
+#include "../status/events.h"
 #include "family.h"
 
 /* Room for an event with the longest text. */

@@ -10,8 +10,8 @@
 
 #include "../extack.h"
 #include "../group.h"
-#include "asker.h"
 #include "family.h"
+#include "requester.h"
 
 /* A group add that is not answered yet. */
 struct addition {

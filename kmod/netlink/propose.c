@@ -9,8 +9,8 @@
 
 #include "../extack.h"
 #include "../group.h"
-#include "asker.h"
 #include "family.h"
+#include "requester.h"
 
 static const struct nla_policy proposal_policy[PAXOS_PROPOSAL_A_MAX + 1] = {
 	[PAXOS_PROPOSAL_A_VALUE]	= { .type = NLA_BINARY },

@@ -9,7 +9,7 @@
 #include "../compat.h"
 #include "../extack.h"
 #include "../group.h"
-#include "../stats.h"
+#include "../status/stats.h"
 #include "family.h"
 
 static bool put_histogram(struct sk_buff *skb, int type, const struct paxos_histogram *histogram)

@@ -15,8 +15,8 @@
 #include "../disk/log.h"
 #include "../extack.h"
 #include "../group.h"
-#include "../notices.h"
-#include "../why.h"
+#include "../status/diagnose.h"
+#include "../status/notices.h"
 #include "family.h"
 
 /* Room for the status of a group of the greatest size, and of all peers there may be. */

@@ -6,18 +6,20 @@
 CFLAGS ?= -O1 -g
 KMOD := ../../kmod
 KUNIT := ../kunit/user
+CORE := $(KMOD)/core
+include ../../userspace/port/core.mk
 
 flags := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers \
 	-Wno-sign-compare -Wdeclaration-after-statement -Werror -I$(KUNIT) \
 	-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 # Of the kernel's headers kernel.h has what is used; they are empty.
 headers := $(filter-out linux/types.h,$(sort $(shell sed -n 's/^\#include <\(.*\)>$$/\1/p' \
-	$(KMOD)/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch])))
+	$(KMOD)/*.h $(KMOD)/engine/*.h $(KMOD)/status/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch])))
 kernel := -D_GNU_SOURCE -D_PAXOS_TRACE_H -include kernel.h -Ibuild/include
 
 disk := archive journal log marks recovery replay super
 objects := $(disk:%=build/disk_%.o) $(patsubst %.c,build/%.o,$(wildcard *.c))
-shared := $(patsubst $(KMOD)/core/%.c,$(KUNIT)/build/core_%.o,$(wildcard $(KMOD)/core/*.c)) \
+shared := $(call core_objects,$(KUNIT)/build/core) \
 	$(KUNIT)/build/fixture.o $(KUNIT)/build/archive.o $(KUNIT)/build/main.o
 
 check: build/disk
@@ -27,10 +29,10 @@ build/disk: $(objects) $(shared)
 	$(CC) $(CFLAGS) $(flags) -o $@ $^
 
 build/disk_%.o: $(KMOD)/disk/%.c | build/include
-	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -c -o $@ $<
+	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
 
 build/%.o: %.c | build/include
-	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -c -o $@ $<
+	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
 
 build/include:
 	mkdir -p $(addprefix $@/,$(sort $(dir $(headers))))

@@ -12,7 +12,7 @@
 #include "../../kmod/buf.h"
 #include "../../kmod/disk/log.h"
 #include "../../kmod/disk/private.h"
-#include "../../kmod/stats.h"
+#include "../../kmod/status/stats.h"
 
 #define DISK_SIZE	((u64)PAXOS_DEVICE_MIN)
 

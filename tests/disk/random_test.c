@@ -147,7 +147,7 @@ static void choose(struct story *story)
 		voter_chosen(story->lab, ballot, slot - 1);
 }
 
-/* If kmod/callers.c allows it. */
+/* If kmod/engine/dispatch.c allows it. */
 static void trim_to(struct story *story, u64 slot)
 {
 	struct paxos_journal *journal = disks[A].journal;
@@ -224,7 +224,7 @@ static u32 open_bytes(const struct story *story)
 
 /*
  * However full the journal is: what is chosen is trimmed, and then what is open is in no way, if
- * one batch has room for it (core/renew.c).
+ * one batch has room for it (core/snapshot/renew.c).
  */
 static void make_room(struct story *story)
 {

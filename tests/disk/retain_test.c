@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Retain: what kmod/retain.c asks for makes room. */
+/* Retain: what kmod/engine/retain.c asks for makes room. */
 #include "disk.h"
 
 /* Of a group and of its requests, what it knows. */
@@ -23,7 +23,7 @@ struct paxos_request {
 };
 
 struct paxos_group;
-#include "../../kmod/retain.h"
+#include "../../kmod/engine/retain.h"
 
 struct paxos_group {
 	spinlock_t lock;
@@ -61,7 +61,7 @@ static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *r
 #define paxos_chores_checkpoint(group)	((group)->checkpoint)
 #define paxos_others_commit(view)	((view)->peer[B].commit)
 
-#include "../../kmod/retain.c"
+#include "../../kmod/engine/retain.c"
 
 /* Eight slots are chosen, and elections have filled the rest. */
 static struct lab *fill(struct kunit *test)

@@ -5,6 +5,7 @@ CLANG ?= clang
 SECONDS ?= 20
 CORE ?= ../../kmod/core
 OUT := bin
+include ../../userspace/port/core.mk
 
 FLAGS := -std=gnu11 -O1 -g -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare \
 	 -Wno-missing-field-initializers -fno-omit-frame-pointer \
@@ -18,7 +19,7 @@ TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
 		cli/text)
 TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi $(shell pkg-config --cflags jansson uuid)
 LOCK_OBJECTS := $(OUT)/lock.o $(OUT)/lock_entry.o $(OUT)/lock_machine.o
-CORE_OBJECTS := $(patsubst $(CORE)/%.c,$(OUT)/core_%.o,$(wildcard $(CORE)/*.c))
+CORE_OBJECTS := $(call core_objects,$(OUT)/core)
 
 all: $(TARGETS:%=$(OUT)/%) $(OUT)/seeds
 
@@ -46,20 +47,21 @@ $(OUT)/seeds: $(OUT)/seeds.o $(OUT)/port.o $(CORE_OBJECTS)
 
 # The port is not what is looked for.
 $(OUT)/port.o: ../../userspace/port/port.c | $(OUT)
-	$(CLANG) $(FLAGS) -MMD -c -o $@ $<
+	$(CLANG) $(FLAGS) -MMD -MP -c -o $@ $<
 
-$(OUT)/core_%.o: $(CORE)/%.c | $(OUT)
-	$(CLANG) $(FUZZED) -MMD -c -o $@ $<
+$(OUT)/core/%.o: $(CORE)/%.c
+	@mkdir -p $(@D)
+	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
 
 $(OUT)/lock_%.o: ../../kmod/lock/%.c | $(OUT)
-	$(CLANG) $(FUZZED) -MMD -c -o $@ $<
+	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
 
 $(OUT)/tool_%.o: $(TOOL)/%.c | $(OUT)
 	@mkdir -p $(@D)
-	$(CLANG) $(FUZZED) $(TOOL_FLAGS) -MMD -c -o $@ $<
+	$(CLANG) $(FUZZED) $(TOOL_FLAGS) -MMD -MP -c -o $@ $<
 
 $(OUT)/tool_%.o: $(TOOL)/../lib/%.c | $(OUT)
-	$(CLANG) $(FUZZED) $(TOOL_FLAGS) -MMD -c -o $@ $<
+	$(CLANG) $(FUZZED) $(TOOL_FLAGS) -MMD -MP -c -o $@ $<
 
 # Its checks walk every queue after each step, and tracing them would take most of the time.
 $(OUT)/path.o: override FUZZED := $(FLAGS)
@@ -67,12 +69,12 @@ $(OUT)/path.o: override FUZZED := $(FLAGS)
 $(LOCK_OBJECTS): override FUZZED += -DLOCK_REQUESTS=6 -DLOCK_CHECKPOINT_SLOTS=4
 $(OUT)/conf.o: override FUZZED += $(TOOL_FLAGS)
 $(OUT)/%.o: %.c | $(OUT)
-	$(CLANG) $(FUZZED) -MMD -c -o $@ $<
+	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
 
 $(OUT):
 	mkdir -p $@
 
--include $(wildcard $(OUT)/*.d $(OUT)/*/*.d)
+-include $(wildcard $(OUT)/*.d $(OUT)/*/*.d $(OUT)/*/*/*.d)
 
 clean:
 	rm -rf $(OUT)

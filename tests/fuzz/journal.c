@@ -9,7 +9,7 @@
  */
 #include "script.h"
 
-#include "../../kmod/core/record.h"
+#include "../../kmod/core/format/record.h"
 
 #define RING		(2u << 20)	/* bytes */
 #define BATCHES_MAX	24u

@@ -9,8 +9,8 @@
 #include "script.h"
 #include "../../userspace/port/port.h"
 
-#include "../../kmod/core/inbox.h"
-#include "../../kmod/core/table.h"
+#include "../../kmod/core/transport/inbox.h"
+#include "../../kmod/core/format/table.h"
 
 #define DATAGRAM	0x40
 #define PIECES	0x41

@@ -5,9 +5,9 @@
  */
 #include "peer.h"
 
-#include "../../kmod/core/agreement.h"
-#include "../../kmod/core/ballot.h"
-#include "../../kmod/core/summary.h"
+#include "../../kmod/core/membership/crosscheck.h"
+#include "../../kmod/core/format/ballot.h"
+#include "../../kmod/core/format/summary.h"
 
 #define BABBLE_MAX	200u		/* bytes */
 

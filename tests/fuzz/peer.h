@@ -5,8 +5,8 @@
 
 #include "script.h"
 
-#include "../../kmod/core/message.h"
-#include "../../kmod/core/table.h"
+#include "../../kmod/core/format/message.h"
+#include "../../kmod/core/format/table.h"
 
 #define NODES		6u		/* 4 to 6 are strangers */
 

@@ -11,8 +11,8 @@
 
 #include "script.h"
 
-#include "../../kmod/core/table.h"
-#include "../../kmod/core/datagram.h"
+#include "../../kmod/core/format/table.h"
+#include "../../kmod/core/format/datagram.h"
 
 #define SCRIPTS		48u
 #define SCRIPT_MAX	4096u

@@ -5,7 +5,7 @@
 
 #include "peer.h"
 
-#include "../../kmod/core/state.h"
+#include "../../kmod/core/state/state.h"
 
 #define RING		(4u << 20)	/* bytes */
 #define SELF		1u

@@ -5,7 +5,8 @@
 #	make clean
 KERNELDIR ?= $(shell . "$$(../lab/kernel.sh debug)/env" && echo "$$KERNELDIR")
 
-core := $(patsubst ../../kmod/core/%.c,%,$(wildcard ../../kmod/core/*.c))
+CORE := ../../kmod/core
+include ../../userspace/port/core.mk
 tests := $(patsubst %.c,%,$(wildcard *_test.c)) fixture script archive
 
 modules:
@@ -15,7 +16,7 @@ CFLAGS ?= -O1 -g
 user_flags := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers \
 	-Wno-sign-compare -Wdeclaration-after-statement -Werror -Iuser \
 	-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
-objects := $(core:%=user/build/core_%.o) $(tests:%=user/build/%.o) user/build/main.o \
+objects := $(call core_objects,user/build/core) $(tests:%=user/build/%.o) user/build/main.o \
 	user/build/seal.o user/build/chacha20poly1305.o
 
 user: user/build/kunit
@@ -24,17 +25,18 @@ user: user/build/kunit
 user/build/kunit: $(objects)
 	$(CC) $(CFLAGS) $(user_flags) -o $@ $^ -lsodium
 
-user/build/core_%.o: ../../kmod/core/%.c | user/build
-	$(CC) $(CFLAGS) $(user_flags) -MMD -c -o $@ $<
+user/build/core/%.o: $(CORE)/%.c
+	@mkdir -p $(@D)
+	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build/seal.o: ../../kmod/net/seal.c | user/build
-	$(CC) $(CFLAGS) $(user_flags) -MMD -c -o $@ $<
+	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build/%.o: %.c | user/build
-	$(CC) $(CFLAGS) $(user_flags) -MMD -c -o $@ $<
+	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build/%.o: user/%.c | user/build
-	$(CC) $(CFLAGS) $(user_flags) -MMD -c -o $@ $<
+	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build:
 	mkdir -p $@

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Channels: who may use them, their bounds, their priority, and the reassembly of segments. */
 #include "fixture.h"
-#include "../../kmod/core/lane.h"
+#include "../../kmod/core/transport/lane.h"
 
 /* A and B run, and have reliable paths to each other.  C runs version 0.1.0. */
 static struct lab *pair(struct kunit *test)

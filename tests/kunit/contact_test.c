@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Contact: which disk, which life (rule 10).  A is real; the others are puppets. */
 #include "script.h"
-#include "../../kmod/core/datagram.h"
+#include "../../kmod/core/format/datagram.h"
 
 static const u8 other_disk[16] = { 0xee };
 

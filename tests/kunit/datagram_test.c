@@ -2,7 +2,7 @@
 /* Datagrams: both formats, and what a network may do to them. */
 #include "fixture.h"
 
-#include "../../kmod/core/datagram.h"
+#include "../../kmod/core/format/datagram.h"
 
 #define PIECE	1000u			/* bytes, so that more is left to be changed */
 

@@ -14,7 +14,7 @@
 #include <kunit/test.h>
 #include <linux/mm.h>
 
-#include "../../kmod/core/state.h"
+#include "../../kmod/core/state/state.h"
 
 enum { A, B, C, D, E, F, NODES_MAX };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Net: three hosts that run only their paths (kmod/core/path.h), joined by links in virtual time.
+ * Net: three hosts that run only their paths (kmod/core/transport/path.h), joined by links in virtual time.
  *
  * Each message carries a serial number and a pattern.  A receiver checks the pattern of every
  * message and, on a reliable path, that bulk messages arrive in order and only once.
@@ -9,7 +9,7 @@
 #define _KUNIT_NET_H
 
 #include "fixture.h"
-#include "../../kmod/core/lane.h"
+#include "../../kmod/core/transport/lane.h"
 
 #define HOSTS		3
 #define NET_TIMEOUT_US	1000000u	/* the election timeout */

@@ -2,7 +2,7 @@
 /* Pieces: the search for the largest datagram that reaches a peer. */
 #include "fixture.h"
 
-#include "../../kmod/core/pieces.h"
+#include "../../kmod/core/transport/fragment.h"
 
 /* Probes of at most @most bytes are answered for @seconds: what is known then? */
 static u16 find_size(struct paxos_way *way, u64 *now_us, u32 most, u32 seconds)

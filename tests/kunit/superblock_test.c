@@ -2,7 +2,7 @@
 /* Superblock: which of the four copies counts, if any. */
 #include "fixture.h"
 
-#include "../../kmod/core/superblock.h"
+#include "../../kmod/core/format/superblock.h"
 
 #define DEVICE_SIZE	(PAXOS_DEVICE_MIN + (1ull << 20))
 

@@ -50,17 +50,20 @@ misled: programs/misled.c ../../include/paxos/disk.h
 wire: programs/wire.c
 	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -static -o $@ $<
 
+CORE := ../../kmod/core
+include ../../userspace/port/core.mk
+
 # Datagrams as the module makes them, of what the fuzzer's peers say.
 lies := ../fuzz/peer.c ../../kmod/net/seal.c ../../userspace/port/port.c \
-	../kunit/user/chacha20poly1305.c $(wildcard ../../kmod/core/*.c)
+	../kunit/user/chacha20poly1305.c $(core_sources)
 
-liar: programs/liar.c $(lies) $(wildcard ../fuzz/*.h ../../kmod/net/*.h ../../kmod/core/*.h)
+liar: programs/liar.c $(lies) $(wildcard ../fuzz/*.h ../../kmod/net/*.h) $(core_headers)
 	$(CC) -D_GNU_SOURCE -I../kunit/user $(WARNINGS) -Wno-stringop-overflow -Wno-sign-compare -Wno-unused-parameter \
 		-Wno-missing-field-initializers $(CFLAGS) -static -o $@ programs/liar.c $(lies) -lsodium
 
-layout := ../../kmod/core/superblock.c ../../userspace/port/port.c
+layout := ../../kmod/core/format/superblock.c ../../userspace/port/port.c
 
-starts: programs/starts.c programs/raw.c programs/raw.h $(layout) $(wildcard ../../kmod/core/*.h)
+starts: programs/starts.c programs/raw.c programs/raw.h $(layout) $(core_headers)
 	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) -Wno-sign-compare -Wno-unused-parameter \
 		$(CFLAGS) -static -o $@ programs/starts.c programs/raw.c $(layout)
 

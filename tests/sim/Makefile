@@ -9,8 +9,11 @@ SEEDS ?= 300
 JOBS ?= 1
 LOCK_SEEDS ?= 1..30
 
+CORE := ../../kmod/core
+include ../../userspace/port/core.mk
+
 # Sources, relative to the top of the tree and without the suffix.
-CORE := $(patsubst ../../%.c,%,$(wildcard ../../kmod/core/*.c))
+REPLICA := $(core_sources:../../%.c=%)
 PORT := userspace/port/port
 FLIPS := $(patsubst %.c,tests/sim/%,$(wildcard flips*.c))
 SIM := $(filter-out $(FLIPS) tests/sim/unit,$(patsubst %.c,tests/sim/%,$(wildcard *.c)))
@@ -27,21 +30,21 @@ sanitized = $(1:%=build/sanitized/%.o)
 
 all: sim sim-san unit flips steady sim-locks unit-locks
 
-sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(CORE))
-steady: $(call plain,tests/sim/load/steady $(PORT) $(CORE))
-sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(CORE) $(LOCK_SIM))
+sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA))
+steady: $(call plain,tests/sim/load/steady $(PORT) $(REPLICA))
+sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(LOCK_SIM))
 sim steady sim-locks:
 	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS)
 
-sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(CORE))
-unit: $(call sanitized,tests/sim/unit $(PORT) $(CORE))
-flips: $(call sanitized,$(FLIPS) $(PORT) $(CORE))
+sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(REPLICA))
+unit: $(call sanitized,tests/sim/unit $(PORT) $(REPLICA))
+flips: $(call sanitized,$(FLIPS) $(PORT) $(REPLICA))
 unit-locks: $(call sanitized,tests/sim/locks/unit $(LOCK))
 sim-san unit flips unit-locks:
 	$(CC) $(SANITIZE) -o $@ $^ $(LDLIBS)
 
 # mutants.sh links the files that a mutant changes against these.
-build/core.a: $(call plain,$(CORE))
+build/core.a: $(call plain,$(REPLICA))
 	rm -f $@
 	$(AR) rcs $@ $^
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Archive: old slots, read back from the disk of a node that runs, as kmod/disk/archive.c and
- * kmod/serve.c do: for peers that lag, and for the table at a later slot.  What rotted
+ * kmod/engine/serve.c do: for peers that lag, and for the table at a later slot.  What rotted
  * meanwhile is found here, and brought to the core.
  */
 #include "sim.h"

@@ -10,7 +10,7 @@
 #define _FLIPS_H
 
 #include "../../userspace/port/port.h"
-#include "../../kmod/core/state.h"
+#include "../../kmod/core/state/state.h"
 #include "../../kmod/core/restore.h"
 
 #define FLIPS_SLACK	(64u << 10)	/* bytes after the ring that nobody uses */

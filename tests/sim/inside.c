@@ -4,7 +4,7 @@
  * nothing stays behind there when all is answered.
  */
 #include "sim.h"
-#include "../../kmod/core/state.h"
+#include "../../kmod/core/state/state.h"
 
 /* What the replica still waits for; NULL: nothing. */
 const char *inside_busy(const struct node *node)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Runs with a key: kmod/net/seal.c encrypts and decrypts every datagram, and its replay windows
- * decide which ones reach the core, as in kmod/net/receive.c.
+ * decide which ones reach the core, as in kmod/engine/receive.c.
  */
 #include "sim.h"
 #include "../../kmod/net/seal.h"

@@ -39,7 +39,7 @@ limited() (
 apply() {
 	rm -rf "$tree"
 	mkdir -p "$tree/kmod"
-	cp -r --parents -t "$tree" kmod/core/*.[ch] kmod/lock/*.[ch] include
+	cp -r --parents -t "$tree" kmod/core/{,*/}*.[ch] kmod/lock/*.[ch] include
 	changed=$(tests/lab/mutate "$tree" "$1")
 }
 
@@ -59,7 +59,7 @@ build() {
 	for file in $changed; do
 		sources+=("$tree/$file")
 	done
-	[[ $changed != *.h* ]] || sources=("$tree"/kmod/core/*.c)
+	[[ $changed != *.h* ]] || sources=("$tree"/kmod/core/{,*/}*.c)
 	"${CC:-cc}" -std=gnu11 -O1 -w -o "$work/mutant" "${sources[@]}" \
 		"$here/build/$1.o" "$here/build/core.a" -lsodium
 }

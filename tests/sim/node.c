@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Node: the shell of one replica, in the order of kmod/engine.c.
+ * Node: the shell of one replica, in the order of kmod/engine/thread.c.
  *
  * What waits is brought to the core: an ended write, proposals, packets, time;
  * then the core says what is to be done, and the next write begins.  Messages

@@ -6,7 +6,7 @@
  *	sim.c		a run: from the seed to the verdict
  *	draw.c		what a seed draws: cluster, network, disks, load, faults
  *	queue.c		events in the order of time
- *	node.c		the shell of one replica, as kmod/engine.c is
+ *	node.c		the shell of one replica, as kmod/engine/thread.c is
  *	start.c		a node's start: replay of its journal
  *	archive.c	old slots, read back while it runs
  *	disk.c		its device: superblocks, ring, writes in flight, torn by a crash
@@ -42,8 +42,8 @@
 #include <setjmp.h>
 
 #include "../../userspace/port/port.h"
-#include "../../kmod/core/ballot.h"
-#include "../../kmod/core/path.h"
+#include "../../kmod/core/format/ballot.h"
+#include "../../kmod/core/transport/path.h"
 #include "../../kmod/core/restore.h"
 
 #define NODES_MAX	31u		/* that ever live in one run */

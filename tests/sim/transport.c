@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Transport: drives a node's paths (kmod/core/path.h), as kmod/net/transmit.c and
- * kmod/net/receive.c do.  Each fragment and each ACK is a datagram of its own on the network.
+ * Transport: drives a node's paths (kmod/core/transport/path.h), as kmod/net/transmit.c and
+ * kmod/engine/receive.c do.  Each fragment and each ACK is a datagram of its own on the network.
  */
 #include "sim.h"
 

@@ -5,9 +5,9 @@
  * by one, the codecs and the rows of kmod/core/README.md are in tests/kunit.
  */
 #include "../../userspace/port/port.h"
-#include "../../kmod/core/state.h"
-#include "../../kmod/core/message.h"
-#include "../../kmod/core/record.h"
+#include "../../kmod/core/state/state.h"
+#include "../../kmod/core/format/message.h"
+#include "../../kmod/core/format/record.h"
 #include "expect.h"
 
 #define RING_SIZE	(1u << 20)

@@ -5,9 +5,10 @@ CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 TODAY := ../..
 RELEASES := 2bb225b 0e419a1
 
-# Build the core of the tree $1.  The first release has no clients.c.
-build_core = $(CC) $(CFLAGS) -fPIC -shared -Wl,-Bsymbolic -I$1 -I. -o $@ core.c \
-	$$(ls $1/kmod/core/*.c | grep -E '/(table|session|config|entry|clients)\.c$$') \
+# Build the table of the tree $1.  The releases have a flat kmod/core, and the first has no clients.c.
+build_core = $(CC) $(CFLAGS) -fPIC -shared -Wl,-Bsymbolic -I$1/kmod/core/format -I$1/kmod/core \
+	-o $@ core.c \
+	$$(find $1/kmod/core | grep -E '/(table|session|dedup|config|entry|clients)\.c$$') \
 	$1/userspace/port/port.c
 
 check: tables today.so $(RELEASES:%=released-%.so)
@@ -19,7 +20,7 @@ check: tables today.so $(RELEASES:%=released-%.so)
 tables: tables.c core.h $(TODAY)/include/paxos/disk.h
 	$(CC) $(CFLAGS) -I$(TODAY) -o $@ tables.c -ldl
 
-today.so: core.c core.h $(wildcard $(TODAY)/kmod/core/*.[ch] $(TODAY)/include/*/*.h)
+today.so: core.c core.h $(wildcard $(TODAY)/kmod/core/format/*.[ch] $(TODAY)/include/*/*.h)
 	$(call build_core,$(TODAY))
 
 # Not $(shell): a clone without that commit is to fail here, in words.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* One version's table as a struct core: compiled once with the headers of each. */
-#include "kmod/core/table.h"
+#include "table.h"
 #include "core.h"
 
 static struct paxos_table table, other;

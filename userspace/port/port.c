@@ -4,7 +4,7 @@
  * table, or by the processor's instruction where there is one.
  */
 #include "port.h"
-#include "../../kmod/core/entry.h"
+#include "../../kmod/core/format/entry.h"
 
 struct buf_account buf_account;
 

@@ -116,7 +116,7 @@ bool node_refuses_values(const struct node *node);
 void node_status(const struct node *node, struct ipc_status *status);
 void node_send(struct node *from, uint16_t to, const void *data, size_t size);
 
-/* clients.c: deduplication, as in kmod/core/clients.c. */
+/* clients.c: deduplication, as in kmod/core/format/clients.c. */
 void clients_clear(void);
 /* True if the proposal is never delivered again.  *@first is its slot, or 0 if that is unknown. */
 bool clients_delivered(uint64_t client, uint64_t sequence, uint64_t *first);

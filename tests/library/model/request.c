@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Queued requests, with the results that the uapi header and kmod/outcome.c define. */
+/* Queued requests, with the results that the uapi header and kmod/engine/outcome.c define. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -24,7 +24,7 @@
 #include <linux/genetlink.h>
 #include <linux/paxos.h>
 
-#include "../../../kmod/core/superblock.h"
+#include "../../../kmod/core/format/superblock.h"
 #include "../../../userspace/port/port.h"
 #include "raw.h"
 

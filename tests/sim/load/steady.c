@@ -5,7 +5,7 @@
  *	steady [-v] [TEXT]		runs the cases whose name contains TEXT
  *
  * The simulator has what breaks a group; this has what wears it out.  Three nodes, each
- * with an engine as kmod/engine.c runs it, whose work takes time; a receive buffer that
+ * with an engine as kmod/engine/thread.c runs it, whose work takes time; a receive buffer that
  * overflows; a disk with one write in flight; and callers who propose again as soon as
  * they are answered.  Links have a delay, a loss rate, a bandwidth and a finite queue.  A case
  * may compare its throughput with the same load on a healthy group.  TAP; -v says how far
@@ -14,7 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../../../kmod/core/state.h"
+#include "../../../kmod/core/state/state.h"
 #include "../../../userspace/port/port.h"
 
 #define NODES		3u
@@ -34,7 +34,7 @@
 #define NETWORK_NS	30000u		/* one way */
 #define WRITE_NS	50000u
 
-#define DRAIN_MAX	64u		/* as kmod/engine.c */
+#define DRAIN_MAX	64u		/* as kmod/engine/thread.c */
 #define RUN_NS_MAX	(HEARTBEAT_MS * 1000000u / 8)
 #define SERVE_BODY	(16u << 10)
 #define RECEIVE_BUFFER	(8u << 20)
@@ -108,7 +108,7 @@ struct node {
 	struct kept *log;
 	u64 first;			/* slot in it */
 	struct { u64 first, from, count; u32 bytes; } job[NODES];
-	u32 credit;			/* as in kmod/serve.c */
+	u32 credit;			/* as in kmod/engine/serve.c */
 	bool more;			/* to be done at once */
 	bool away, hangs;
 	u32 lost;			/* datagrams, for want of room */
@@ -501,7 +501,7 @@ static void write_batch(struct node *n)
 	paxos_batch_start(&n->batch, n->writing + 1);
 }
 
-/* One round of everything, as run_replica() of kmod/engine.c. */
+/* One round of everything, as run_replica() of kmod/engine/thread.c. */
 static void run(struct node *n)
 {
 	struct paxos_event tick = { .type = PAXOS_EVENT_TICK };

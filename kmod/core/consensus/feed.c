@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Feeds: sending a lagging peer the slots that it lacks, as fast as its path takes them.
+ *
+ * A feed is a cursor.  It sends delivered slots as LEARNT, from memory or through the caller's
+ * journal.  A feed that *follows* the log has no end: the leader continues it with ACCEPTs, and
+ * when it reaches the newest slot the peer gets the same ACCEPTs as everyone else again.
+ *
+ * The leader also starts such a feed by itself when a peer's path is backlogged.  A slow follower
+ * therefore falls behind without a gap in its stream, and never slows the others.
+ */
+#include "../state/state.h"
+
+static void begin(struct paxos_replica *r, u8 to, u64 from, u64 last)
+{
+	r->feeds.feed[to] = (struct paxos_feed) { .next = from, .last = last };
+	r->feeds.active |= paxos_bit(to);
+	r->feeds.following &= ~paxos_bit(to);
+	if (last == PAXOS_LEARN_ALL)
+		r->feeds.following |= paxos_bit(to);
+}
+
+void paxos_feed_end(struct paxos_replica *r, unsigned int member)
+{
+	/* It was left out of the commit notices. */
+	if (r->feeds.following & paxos_bit(member) && r->told == r->commit && r->told)
+		r->told--;
+	r->feeds.active &= ~paxos_bit(member);
+	r->feeds.following &= ~paxos_bit(member);
+}
+
+/* A peer wants slots from m->slot on.  This replaces whatever it was being sent. */
+void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	bool reliable = paxos_reliable(&r->paths, from);
+	u64 count = port_min(m->number, reliable ? PAXOS_SLOT_LIMIT : PAXOS_LEARN_SLOTS);
+
+	if (!m->slot || !count)
+		paxos_feed_end(r, from);
+	else if (reliable && m->number == PAXOS_LEARN_ALL)
+		begin(r, from, m->slot, PAXOS_LEARN_ALL);
+	else
+		begin(r, from, m->slot, m->slot + count - 1);
+}
+
+/* The leader is about to propose in its next slot.  Backlogged peers get that by a feed. */
+void paxos_feed_backlogged(struct paxos_replica *r)
+{
+	u32 members = r->everyone & r->paths.backlogged & ~r->feeds.active;
+	unsigned int i;
+
+	for (i = 0; members >> i && i < r->members; i++)
+		if (members & paxos_bit(i) && paxos_in_contact(r, i))
+			begin(r, i, r->next_slot, PAXOS_LEARN_ALL);
+}
+
+/* Is @slot in memory, and worth an answer?  What is lost here below the trim point stays lost. */
+static bool is_served(const struct paxos_replica *r, u64 slot)
+{
+	const struct paxos_slot *at = paxos_slot_at(r, slot);
+
+	return at && !(at->faulty && slot <= r->trim);
+}
+
+/* One LEARNT from memory: only slots known to be chosen (rule 5). */
+static void send_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u64 last)
+{
+	struct paxos_message m = { .type = PAXOS_LEARNT, .commit = r->commit };
+	struct paxos_feed *feed = &r->feeds.feed[to];
+	struct paxos_writer writer;
+	struct paxos_item item;
+	struct paxos_slot *at;
+
+	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+	while (feed->next <= last && writer.used < PAXOS_LEARN_BODY) {
+		at = paxos_slot_at(r, feed->next);
+		if (!at || !core_check(r, at->chosen))
+			break;
+		/* Rule 9: of a value that is lost here, the peer may have a copy. */
+		item = (struct paxos_item) {
+			.slot = at->slot,
+			.ballot = at->learned ? at->learned : at->ballot,
+			.flags = at->faulty ? PAXOS_ITEM_FAULTY : 0,
+			.entry = at->entry,
+		};
+		if (!paxos_writer_entry(&writer, &item))
+			break;
+		feed->next++;
+	}
+	if (!paxos_reliable(&r->paths, to))
+		feed->bytes += writer.used;
+	if (feed->bytes >= PAXOS_LEARN_BYTES)
+		feed->last = feed->next - 1;
+	if (feed->next > port_min(last, feed->last))
+		m.slot = feed->next - 1;
+	paxos_send_body(fx, paxos_bit(to), 0, m.type, paxos_writer_end(&writer, &m));
+}
+
+/* Have the caller read about @bytes from its journal; it then calls paxos_replica_served(). */
+static void read_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u64 last,
+			u32 bytes)
+{
+	struct paxos_feed *feed = &r->feeds.feed[to];
+
+	feed->reading = true;
+	fx->serve[fx->serves++] = (struct paxos_serve) {
+		.to = to,
+		.from = feed->next,
+		.count = last - feed->next + 1,
+		.bytes = port_max(bytes, PAXOS_BACKLOG_BYTES),
+	};
+}
+
+/**
+ * paxos_replica_served() - a read of old slots has ended, and all of it was sent
+ * @r: the replica
+ * @member: for whom it was
+ * @from: its first slot
+ * @count: how many slots it covered; 0 if it failed
+ */
+void paxos_replica_served(struct paxos_replica *r, u32 member, u64 from, u64 count)
+{
+	struct paxos_feed *feed = &r->feeds.feed[member];
+
+	feed->reading = false;
+	/* The peer may have asked for other slots in the meantime. */
+	if (from != feed->next)
+		return;
+	feed->next += count;
+	if (!count)
+		paxos_feed_end(r, member);
+}
+
+/* Send one message, of at most about @room bytes if it is read from the journal. */
+static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u32 room)
+{
+	bool leads = paxos_leads(r) && r->feeds.following & r->everyone & paxos_bit(to);
+	struct paxos_feed *feed = &r->feeds.feed[to];
+	u64 last = port_min(feed->last, r->delivered);
+
+	if (feed->next > last && leads && feed->next < r->next_slot) {
+		feed->next = paxos_proposer_replay(r, fx, paxos_bit(to), feed->next);
+		feed->announced = false;
+	} else if (feed->next > last) {
+		paxos_feed_end(r, to);
+	} else if (leads && !feed->announced) {
+		/* The peer cannot deliver the next slots until it knows its own are chosen. */
+		paxos_proposer_announce(r, fx, to);
+		feed->announced = true;
+	} else if (is_served(r, feed->next)) {
+		send_chosen(r, fx, to, last);
+	} else if (feed->next <= r->trim) {
+		paxos_trim_refuse(r, to, 0, fx);
+		paxos_feed_end(r, to);
+	} else {
+		read_chosen(r, fx, to, last, room);
+	}
+}
+
+static void feed_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
+{
+	u32 room = paxos_paths_room(&r->paths, to), start = fx->arena_used;
+	struct paxos_feed *feed = &r->feeds.feed[to];
+
+	if (r->feeds.following & paxos_bit(to)) {
+		if (!paxos_in_contact(r, to))
+			paxos_feed_end(r, to);
+		if (feed->next <= r->peer[to].commit && !feed->reading)
+			feed->next = r->peer[to].commit + 1;
+	}
+	while (r->feeds.active & paxos_bit(to) && !feed->reading && !r->failed &&
+	       fx->arena_used - start < room) {
+		/* The next flush continues. */
+		r->feeds.moved = true;
+		if (!paxos_room(fx, 2 * PAXOS_MESSAGE_MAX) || fx->serves == PAXOS_SERVES_MAX)
+			return;
+		feed_one(r, fx, to, room - (fx->arena_used - start));
+	}
+}
+
+/* Peers take turns, because one feed can fill the effects. */
+void paxos_feed_flush(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	unsigned int n, i;
+
+	r->feeds.moved = false;
+	if (!r->feeds.active)
+		return;
+	r->feeds.turn = (r->feeds.turn + 1) % r->members;
+	for (n = 0; n < r->members; n++) {
+		i = (r->feeds.turn + n) % r->members;
+		if (r->feeds.active & paxos_bit(i))
+			feed_peer(r, fx, i);
+	}
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Wire encoding of struct paxos_summary.  Pure.
+ *
+ * A summary is sent as an unconfirmed disk item with the receiver's id, because version 0.1.0
+ * ignores such an item.
+ */
+#include "../../../include/paxos/version.h"
+#include "summary.h"
+
+#define DEAF		0x1
+#define QUORUM		0x2
+#define FINALIZE	0x4
+#define SEEDED		0x8
+#define ACKNOWLEDGES	0x8000
+
+#define FOUNDER_SHIFT	16	/* above the impairment */
+
+/* These share a field with the write latency, which has the low 32 bits. */
+#define PRIORITY_SHIFT	32
+#define SLOW		0x10000000000ull
+#define STOPPING	0x20000000000ull
+
+void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct paxos_writer *writer)
+{
+	struct paxos_claim item = {
+		.life = summary->version,
+		.incarnation = summary->links,
+		.durable = summary->write_us | (u64)summary->priority << PRIORITY_SHIFT |
+			   (summary->slow ? SLOW : 0) | (summary->stopping ? STOPPING : 0),
+		.promised = summary->impairment | summary->founder_rules << FOUNDER_SHIFT,
+		.written = (summary->deaf ? DEAF : 0) | (summary->quorum ? QUORUM : 0) |
+			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
+			   (summary->acknowledges ? ACKNOWLEDGES : 0),
+	};
+
+	memcpy(item.disk, summary->seed, sizeof(item.disk));
+	paxos_writer_disk(writer, to, &item);
+}
+
+void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxos_message *hello)
+{
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+
+	while (paxos_message_next(hello, &cursor, &item)) {
+		if (item.slot != to || item.claim.known)
+			continue;
+		*summary = (struct paxos_summary) {
+			.version = item.claim.life,
+			.impairment = item.claim.promised,
+			.links = item.claim.incarnation,
+			.write_us = item.claim.durable,
+			.priority = item.claim.durable >> PRIORITY_SHIFT,
+			.slow = item.claim.durable & SLOW,
+			.stopping = item.claim.durable & STOPPING,
+			.founder_rules = item.claim.promised >> FOUNDER_SHIFT,
+			.deaf = item.claim.written & DEAF,
+			.quorum = item.claim.written & QUORUM,
+			.finalize = item.claim.written & FINALIZE,
+			.seeded = item.claim.written & SEEDED,
+			.acknowledges = item.claim.written & ACKNOWLEDGES,
+		};
+		memcpy(summary->seed, item.claim.disk, sizeof(summary->seed));
+		return;
+	}
+	/* Version 0.1.0 sends no summary, and can only run logs whose seed is zero. */
+	*summary = (struct paxos_summary) {
+		.version = PAXOS_VERSION_CODE_OF(0, 1, 0),
+		.links = PAXOS_VOTERS_MAX,
+		.quorum = hello->echo != 0,
+		.seeded = hello->commit != 0,
+	};
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Write latency: how fast each voter's disk is, and which disks are slow.
+ *
+ * The caller reports the time that the device took, which excludes the time that a busy node needs
+ * to notice a completion.  Each node sends the mean of its last period in its HELLOs.  A disk is
+ * slow only in comparison: a majority of the voters must be much faster, for several periods.
+ * Safety depends on none of this.
+ */
+#include "../state/state.h"
+
+#define PERIOD_US	250000u		/* or until the first write after that */
+#define SLOW_FACTOR	4u		/* a slow write takes this many times as long, */
+#define SLOW_MARGIN_US	5000u		/* and this much longer than that */
+#define SLOW_PERIODS	3u
+#define HOLD_US		30000000ull	/* doubles with each strike */
+#define STRIKES_MAX	5u
+
+/* @writes more journal writes have completed, which took the device @total_us together. */
+void paxos_replica_wrote(struct paxos_replica *r, u64 writes, u64 total_us)
+{
+	r->latency.writes += writes;
+	r->latency.total_us += total_us;
+}
+
+/* The latency that @member reports; 0: unknown. */
+u32 paxos_latency_of(const struct paxos_replica *r, unsigned int member)
+{
+	return member == r->self ? r->latency.write_us : r->peer[member].summary.write_us;
+}
+
+bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int member,
+			       unsigned int than)
+{
+	u64 write_us = paxos_latency_of(r, member);
+
+	return write_us && SLOW_FACTOR * write_us + SLOW_MARGIN_US < paxos_latency_of(r, than);
+}
+
+/* Could a majority commit much faster without @member, going by the latest reports? */
+bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member)
+{
+	unsigned int i;
+	u32 faster = 0;
+
+	for (i = 0; i < r->members; i++)
+		if (paxos_latency_much_faster(r, i, member) && paxos_health_able(r, i))
+			faster |= paxos_bit(i);
+	return paxos_is_window_majority(r, faster);
+}
+
+/* Does @member report that its disk is slow, or was slow when it recently led? */
+bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member)
+{
+	if (member != r->self)
+		return r->peer[member].summary.slow;
+	return r->latency.slow || r->now_us < r->latency.hold_until_us;
+}
+
+/*
+ * A disk may be slow only at times, or only while its node leads.  The hold keeps leadership from
+ * returning to it, for longer after each recurrence.
+ */
+static void hold(struct paxos_replica *r)
+{
+	struct paxos_latency *l = &r->latency;
+
+	if (r->now_us < l->hold_until_us)
+		return;
+	if (r->now_us - l->hold_until_us > HOLD_US << STRIKES_MAX)
+		l->strikes = 0;
+	l->hold_until_us = r->now_us + (HOLD_US << l->strikes);
+	l->strikes += l->strikes < STRIKES_MAX;
+}
+
+static void judge_period(struct paxos_replica *r)
+{
+	struct paxos_latency *l = &r->latency;
+
+	if (!paxos_latency_outpaced(r, r->self))
+		l->slow_periods = 0;
+	else if (!l->slow_periods++)
+		l->slow_since_us = r->now_us;
+	l->slow_periods = port_min(l->slow_periods, (u8)SLOW_PERIODS);
+	l->slow = l->slow_periods == SLOW_PERIODS &&
+		  r->now_us - l->slow_since_us >= paxos_settle_us(r);
+	if (l->slow && paxos_leads(r))
+		hold(r);
+}
+
+/* An election cannot wait for the end of a period to notice that writes have become slow. */
+static void track_peak(struct paxos_replica *r)
+{
+	u64 wait_us = r->awaited_lsn > r->durable_lsn ? r->now_us - r->waiting_us : 0;
+	struct paxos_latency *l = &r->latency;
+
+	if (wait_us < l->peak_us && r->now_us < l->peak_until_us)
+		return;
+	l->peak_us = port_min(wait_us, (u64)PAXOS_HUNG_MIN_US);
+	l->peak_until_us = r->now_us + PAXOS_PHASE_1_WRITES * l->peak_us;
+}
+
+/* An idle node learns nothing new about its disk, so its last verdict stands. */
+void paxos_latency_tick(struct paxos_replica *r)
+{
+	struct paxos_latency *l = &r->latency;
+	u32 total_us = port_min(l->total_us, (u64)~0u), writes = port_min(l->writes, (u64)~0u);
+
+	track_peak(r);
+	if (!writes || (l->write_us && r->now_us - l->period_us < PERIOD_US))
+		return;
+	l->write_us = total_us / writes ?: 1;
+	l->writes = 0;
+	l->total_us = 0;
+	l->period_us = r->now_us;
+	judge_period(r);
+}
+
+static u32 voters_within(const struct paxos_replica *r, u64 write_us)
+{
+	u32 voters = paxos_bit(r->self);
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (paxos_in_contact(r, i) && paxos_latency_of(r, i) <= write_us)
+			voters |= paxos_bit(i);
+	return voters;
+}
+
+/* How long a write takes on this node and on the fastest majority that includes it. */
+u64 paxos_latency_of_quorum(const struct paxos_replica *r)
+{
+	u64 own_us = port_max((u64)r->latency.write_us, r->latency.peak_us);
+	u64 least_us = ~0ull, write_us;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		write_us = port_max(own_us, (u64)paxos_latency_of(r, i));
+		if (write_us < least_us && paxos_is_window_majority(r, voters_within(r, write_us)))
+			least_us = write_us;
+	}
+	return port_min(least_us == ~0ull ? own_us : least_us, (u64)PAXOS_HUNG_MIN_US);
+}

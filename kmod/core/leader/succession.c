@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Succession: which voter should lead next, and when a leader hands over by itself.
+ *
+ * All nodes order the voters in the same way: healthy disks first, then by priority, then by id.
+ * A leader hands over to the first suitable one when it is about to stop, when its journal is full
+ * or its disk is slow, or when that voter has a higher priority.  After a leader has failed, the
+ * followers campaign in the same order.  transfer.c moves the leadership, and safety depends on
+ * none of this.
+ */
+#include "../../../include/paxos/version.h"
+#include "../state/state.h"
+
+#define BACKOFF_MAX	6u	/* doublings of the time between attempts for priority */
+
+static u8 priority_of(const struct paxos_replica *r, unsigned int i)
+{
+	return i == r->self ? r->settings.priority : r->peer[i].summary.priority;
+}
+
+static bool precedes(const struct paxos_replica *r, unsigned int a, unsigned int b)
+{
+	if (paxos_latency_slow(r, a) != paxos_latency_slow(r, b))
+		return paxos_latency_slow(r, b);
+	if (priority_of(r, a) != priority_of(r, b))
+		return priority_of(r, a) > priority_of(r, b);
+	return r->member[a].node < r->member[b].node;
+}
+
+static bool is_able_peer(const struct paxos_replica *r, unsigned int i)
+{
+	return i != r->self && r->newest.voters & paxos_bit(i) && paxos_health_able(r, i) &&
+	       !r->peer[i].summary.stopping;
+}
+
+/*
+ * How many followers campaign before this one when the leader has failed?  Version 0.1.0 picks a
+ * random time, so nobody waits for it.
+ */
+unsigned int paxos_succession_rank(const struct paxos_replica *r)
+{
+	int leader = paxos_leader(r), i;
+	unsigned int rank = 0;
+
+	for (i = 0; i < r->members; i++)
+		rank += i != leader && is_able_peer(r, i) && precedes(r, i, r->self) &&
+			r->peer[i].summary.version >= PAXOS_VERSION_CODE_OF(0, 2, 0);
+	return rank;
+}
+
+/* ---- choosing a successor ---- */
+
+static bool is_eligible(const struct paxos_replica *r, unsigned int i)
+{
+	return is_able_peer(r, i) && r->peer[i].summary.quorum &&
+	       r->peer[i].commit + PAXOS_AHEAD >= r->commit;
+}
+
+/* Would the group be no worse off if @i led?  A move that is optional requires this. */
+static bool is_fit(const struct paxos_replica *r, unsigned int i)
+{
+	return is_able_peer(r, i) && !paxos_latency_slow(r, i) && !paxos_latency_outpaced(r, i) &&
+	       r->peer[i].summary.links >= paxos_health_links(r);
+}
+
+static bool suits(const struct paxos_replica *r, unsigned int i, enum paxos_cause cause)
+{
+	u64 fit_since_us = r->succession.member[i].fit_since_us;
+
+	switch (cause) {
+	case PAXOS_CAUSE_SLOW:
+		return is_fit(r, i) && paxos_latency_much_faster(r, i, r->self);
+	case PAXOS_CAUSE_PRIORITY:
+		return priority_of(r, i) > r->settings.priority && fit_since_us &&
+		       r->now_us - fit_since_us >= paxos_settle_us(r);
+	default:
+		return true;
+	}
+}
+
+/* Has @i answered lately, and does it reach a majority that does not need this node? */
+static unsigned int readiness(const struct paxos_replica *r, unsigned int i)
+{
+	const struct paxos_peer *peer = &r->peer[i];
+	bool recent = r->listened_us < peer->acked_us + 2 * paxos_heartbeat_us(r) + peer->rtt_us;
+
+	return 2 * recent + (peer->summary.links >= r->newest.majority);
+}
+
+static bool is_better(const struct paxos_replica *r, unsigned int a, unsigned int b)
+{
+	if (readiness(r, a) != readiness(r, b))
+		return readiness(r, a) > readiness(r, b);
+	return precedes(r, a, b);
+}
+
+/* The best successor for @cause that is not among @excluded; -1: there is none. */
+static int choose(const struct paxos_replica *r, enum paxos_cause cause, u32 excluded)
+{
+	int best = -1, i;
+
+	for (i = 0; i < r->members; i++)
+		if (!(excluded & paxos_bit(i)) && is_eligible(r, i) && suits(r, i, cause) &&
+		    (best < 0 || is_better(r, i, best)))
+			best = i;
+	return best;
+}
+
+/* New values wait during an attempt, so it gets little more time than the PREPARE should take. */
+static u64 attempt_us(const struct paxos_replica *r, unsigned int to)
+{
+	u64 expected_us = (u64)r->peer[to].rtt_us + 2ull * paxos_latency_of(r, to);
+
+	return port_min(2 * (paxos_heartbeat_us(r) + expected_us), paxos_hung_us(r));
+}
+
+/* Ask the best voter that has not been tried yet; false if none is left. */
+static bool attempt(struct paxos_replica *r, enum paxos_cause cause)
+{
+	struct paxos_succession *s = &r->succession;
+	int to = choose(r, cause, cause == s->last.cause ? s->tried : 0);
+
+	if (to < 0)
+		return false;
+	s->tried = (cause == s->last.cause ? s->tried : 0) | paxos_bit(to);
+	s->last.cause = cause;
+	s->last.to = r->member[to].node;
+	s->last.number++;
+	s->last_us = r->now_us;
+	paxos_transfer_begin(r, s->last.to, cause, attempt_us(r, to));
+	return true;
+}
+
+/* ---- a full journal, a slow disk and priority ---- */
+
+/* A new priority anywhere is a newer instruction than any earlier transfer. */
+static void priorities_changed(struct paxos_succession *s)
+{
+	s->pinned = 0;
+	s->backoff = 0;
+}
+
+void paxos_replica_set_priority(struct paxos_replica *r, u8 priority)
+{
+	if (priority == r->settings.priority)
+		return;
+	r->settings.priority = priority;
+	priorities_changed(&r->succession);
+	paxos_contact_greet_all(r);
+}
+
+static void watch(struct paxos_replica *r, unsigned int i)
+{
+	struct paxos_successor *member = &r->succession.member[i];
+
+	if (!paxos_leads(r) || !priority_of(r, i) || !is_fit(r, i))
+		member->fit_since_us = 0;
+	else if (!member->fit_since_us)
+		member->fit_since_us = r->now_us;
+	if (!paxos_in_contact(r, i))
+		return;
+	if (member->node == r->member[i].node && member->priority != priority_of(r, i))
+		priorities_changed(&r->succession);
+	member->node = r->member[i].node;
+	member->priority = priority_of(r, i);
+}
+
+static bool is_pinned(const struct paxos_replica *r)
+{
+	return paxos_leads(r) && r->succession.pinned == r->ballot;
+}
+
+/* Has @pause_us passed since the last attempt? */
+static bool rested(const struct paxos_replica *r, u64 pause_us)
+{
+	return !r->succession.last_us || r->now_us - r->succession.last_us >= pause_us;
+}
+
+/* Try the voters in turn, and begin again with the best. */
+static bool attempt_in_turn(struct paxos_replica *r, enum paxos_cause cause)
+{
+	if (choose(r, cause, 0) < 0)
+		return false;
+	if (choose(r, cause, r->succession.tried) < 0)
+		r->succession.tried = 0;
+	return attempt(r, cause);
+}
+
+/* The backoff limits the damage from a preferred node that keeps failing. */
+static void follow_priority(struct paxos_replica *r)
+{
+	struct paxos_succession *s = &r->succession;
+
+	if (rested(r, paxos_settle_us(r) << (BACKOFF_MAX + 1)))
+		s->backoff = 0;
+	if (!is_pinned(r) && rested(r, paxos_settle_us(r) << s->backoff) &&
+	    attempt_in_turn(r, PAXOS_CAUSE_PRIORITY))
+		s->backoff += s->backoff < BACKOFF_MAX;
+}
+
+void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *fx)
+{
+	unsigned int i;
+
+	if (r->settings.mode == PAXOS_MODE_BASIC || r->succession.stopping)
+		return;
+	for (i = 0; i < r->members; i++)
+		watch(r, i);
+	if (!paxos_leads(r))
+		r->succession.tried = 0;
+	if (!paxos_leads(r) || r->transfer_to || !rested(r, 2 * paxos_election_us(r)))
+		return;
+	if (fx->journal_full && !r->no_room)
+		attempt_in_turn(r, PAXOS_CAUSE_FULL);
+	else if (!r->latency.slow || !attempt_in_turn(r, PAXOS_CAUSE_SLOW))
+		follow_priority(r);
+}
+
+/* ---- a planned stop ---- */
+
+/*
+ * This node is about to stop: it tells its peers, hands over if it leads, and never campaigns
+ * again.  It keeps voting.  The view reports when there is nothing left to wait for.
+ */
+void paxos_replica_prepare_stop(struct paxos_replica *r, u64 now_us)
+{
+	struct paxos_succession *s = &r->succession;
+	unsigned int i;
+
+	if (s->stopping)
+		return;
+	s->stopping = true;
+	s->stop_us = now_us;
+	s->led = r->ballot && r->settings.mode != PAXOS_MODE_BASIC;
+	paxos_contact_greet_all(r);
+	for (i = 0; i < r->members; i++)
+		r->peer[i].greeted_us = 0;
+	if (r->wanted)
+		paxos_election_step_down(r);
+}
+
+/* Will a majority still be there when this node has stopped? */
+static bool quorum_remains(const struct paxos_replica *r)
+{
+	unsigned int i;
+	u32 others = 0;
+
+	for (i = 0; i < r->members; i++)
+		if (i != r->self && paxos_in_contact(r, i) && !r->peer[i].forgotten &&
+		    !r->peer[i].summary.stopping)
+			others |= paxos_bit(i);
+	return paxos_is_window_majority(r, others);
+}
+
+void paxos_succession_flush(struct paxos_replica *r)
+{
+	struct paxos_succession *s = &r->succession;
+
+	if (!s->stopping || !s->led || !paxos_leads(r))
+		return;
+	s->stop_us = r->now_us;
+	if (!quorum_remains(r) || (!r->transfer_to && !attempt(r, PAXOS_CAUSE_STOP)))
+		s->led = false;
+}
+
+static bool has_said_goodbye(const struct paxos_replica *r)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (r->peer[i].reachable && !r->peer[i].greeted_us)
+			return false;
+	return true;
+}
+
+/*
+ * The new leader has to fetch the slots that our promise reported as chosen, and perhaps no other
+ * node knows that they are.
+ */
+static bool is_relieved(const struct paxos_replica *r)
+{
+	int leader = paxos_leader(r);
+
+	return !r->ballot && leader >= 0 && r->peer[leader].commit >= r->promise.commit;
+}
+
+static bool may_stop(const struct paxos_replica *r)
+{
+	const struct paxos_succession *s = &r->succession;
+
+	if (r->failed || (!paxos_leads(r) && r->now_us >= s->stop_us + paxos_hung_us(r)))
+		return true;
+	return has_said_goodbye(r) && (!s->led || is_relieved(r));
+}
+
+void paxos_succession_report(const struct paxos_replica *r, struct paxos_summary *summary)
+{
+	summary->write_us = r->latency.write_us;
+	summary->priority = r->settings.priority;
+	summary->slow = paxos_latency_slow(r, r->self);
+	summary->stopping = r->succession.stopping;
+}
+
+void paxos_succession_view(const struct paxos_replica *r, struct paxos_view *v)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		v->peer[i].priority = priority_of(r, i);
+		v->peer[i].slow = v->peer[i].up && paxos_latency_slow(r, i);
+	}
+	v->slow = v->peer[r->self].slow;
+	v->pinned = is_pinned(r);
+	v->handover = r->succession.last;
+	v->may_stop = r->succession.stopping && may_stop(r);
+}

@@ -1,0 +1,779 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Contact: who is there, and with which disk (rule 10).
+ *
+ * Each start of a node draws a nonce, its session.  A HELLO that names the
+ * receiver's session proves that its sender is alive now; from then on each
+ * datagram names both sessions, so that one delayed from an earlier life
+ * decides nothing.
+ *
+ * A HELLO also says which disk each id was confirmed to have.  The first disk
+ * that shows up for an id is written to the journal and is the only one ever
+ * taken for it.  A fresh voter takes part only when every voter has confirmed
+ * the very same disks.
+ *
+ * What a peer once said of itself, durably, it never says less of: its starts, its
+ * promise, its commit index, the length of its journal, so that no vote that it gave
+ * can be missing.  HELLOs spread what is known of each.  Who does say
+ * less is an older image of that disk: it is told so, and votes no more (rule 7).
+ * An image that was started often enough says no less; but a disk keeps the sessions
+ * of its newest starts, and a HELLO tells its receiver which one of them is known.
+ */
+#include "../../../include/paxos/version.h"
+#include "../format/datagram.h"
+#include "../state/state.h"
+
+/* This node's own disk is known from the start; so is what the superblock lists. */
+void paxos_contact_init(struct paxos_replica *r)
+{
+	r->confirmed = !r->settings.fresh && !r->settings.join;
+}
+
+/*
+ * May a datagram of @from be listened to?  Both sessions must be of now.  If
+ * they are not, one of us was restarted: say hello.
+ */
+bool paxos_contact_check(struct paxos_replica *r, const struct paxos_head *head, u8 from)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	if (head->to_session == r->settings.nonce && head->from_session == peer->session)
+		return true;
+	peer->greet = true;
+	r->chores = true;
+	return false;
+}
+
+/* The leader that we hear, for those that do not; ourselves if we lead. */
+static u64 leader_heard(const struct paxos_replica *r)
+{
+	int leader = paxos_leader(r);
+
+	if (paxos_leads(r))
+		return r->ballot;
+	/* We could not relay to it. */
+	if (leader >= 0 && r->peer[leader].deaf)
+		return 0;
+	return r->now_us - r->leader_heard_us < paxos_election_us(r) ? r->leader_ballot : 0;
+}
+
+/* What may be held against us: nothing that could be lost. */
+static void own_claim(const struct paxos_replica *r, struct paxos_claim *claim)
+{
+	*claim = (struct paxos_claim) {
+		.known = true,
+		.incarnation = r->settings.incarnation,
+		.life = paxos_life(r->settings.nonce),
+		.promised = r->vowed,
+		.durable = r->durable,
+		.written = r->durable_lsn,
+	};
+	memcpy(claim->disk, r->settings.disk, sizeof(claim->disk));
+}
+
+/* A confirmation counts when it is durable. */
+static bool confirmed_durably(const struct paxos_replica *r, unsigned int i)
+{
+	return i != r->self && r->member[i].node && r->member[i].known &&
+	       r->peer[i].pin_lsn <= r->durable_lsn;
+}
+
+/* Not while we join: then we know nothing of it. */
+static void say_who_votes(const struct paxos_replica *r, struct paxos_writer *writer)
+{
+	struct paxos_governs own;
+	struct paxos_claim claim;
+
+	paxos_governs_of(&r->table, r->settings.node, &own);
+	paxos_governs_say(&own, &claim);
+	if (own.known)
+		paxos_writer_disk(writer, r->settings.node, &claim);
+}
+
+/* Which disk each of the members @who was confirmed to have, as far as there is room. */
+static void say_disks(const struct paxos_replica *r, struct paxos_writer *writer, u8 to, u32 who)
+{
+	struct paxos_claim claim;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		if (!(who & paxos_bit(i)) || !confirmed_durably(r, i))
+			continue;
+		claim = r->peer[i].claim;
+		/* It is told of the life that we met ourselves: hearsay may be of an image. */
+		if (i == to && r->peer[i].session && !r->peer[i].forgotten) {
+			claim.incarnation = r->peer[i].incarnation;
+			claim.life = paxos_life(r->peer[i].session);
+		}
+		claim.known = true;
+		memcpy(claim.disk, r->member[i].disk, sizeof(claim.disk));
+		paxos_writer_disk(writer, r->member[i].node, &claim);
+	}
+}
+
+static void say_summary(const struct paxos_replica *r, struct paxos_writer *writer, u16 node,
+			bool deaf)
+{
+	struct paxos_summary summary = {
+		.version = PAXOS_VERSION_CODE,
+		.impairment = paxos_health_impairment(r),
+		.links = paxos_health_links(r),
+		.founder_rules = r->founder.rules,
+		.deaf = deaf,
+		.acknowledges = !r->settings.unacknowledged,
+		.quorum = paxos_health_quorum(r),
+		.finalize = r->upgrade.announced,
+		.seeded = r->table.slot != 0,
+	};
+
+	memcpy(summary.seed, r->table.seed, sizeof(summary.seed));
+	paxos_succession_report(r, &summary);
+	paxos_summary_write(&summary, node, writer);
+}
+
+/* Itself, who votes, the summary, the voters of two configurations, the receiver. */
+static_assert(PAXOS_BODY_SIZE + (4 + 2 * PAXOS_VOTERS_MAX) * sizeof(struct paxos_wire_disk) <=
+	      PAXOS_HELLO_MAX, "what a HELLO must say fits a datagram");
+
+/*
+ * One datagram: pieces are taken from those alone who are in contact.  Of a large group only
+ * voters and the receiver itself are sure to find room.  @to is the index of @node, or -1 for a
+ * reply to the datagram at hand.
+ */
+static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 node, int to)
+{
+	struct paxos_message m = { .type = PAXOS_HELLO, .commit = r->commit };
+	u32 receiver = to < 0 ? 0 : paxos_bit(to), first = r->voters | receiver;
+	struct paxos_writer writer;
+	struct paxos_claim claim;
+
+	own_claim(r, &claim);
+	m.number = claim.incarnation;
+	m.ballot = claim.promised;
+	m.slot = claim.durable;
+	m.echo = leader_heard(r);
+	m.index = fx->journal_used;
+	m.count = PAXOS_RULES;
+	m.flags = (r->confirmed ? 0 : PAXOS_FLAG_FRESH) |
+		  (r->forgotten ? PAXOS_FLAG_FORGOTTEN : 0) | paxos_fullness_flag(fx);
+	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_HELLO_MAX);
+	paxos_writer_disk(&writer, r->settings.node, &claim);
+	say_who_votes(r, &writer);
+	say_summary(r, &writer, node, receiver && !paxos_in_contact(r, to));
+	if (receiver) {
+		say_disks(r, &writer, to, first);
+		say_disks(r, &writer, to, ~first);
+	}
+	paxos_send_body(fx, receiver, 0, m.type, paxos_writer_end(&writer, &m));
+}
+
+/* Reply to a non-member's HELLO.  The reply names no other disks, so it provokes no such reply. */
+void paxos_contact_reply(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
+{
+	write_hello(r, fx, node, -1);
+}
+
+static void send_hello(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
+{
+	write_hello(r, fx, r->member[to].node, to);
+	r->peer[to].greeted_us = r->now_us;
+	r->peer[to].greet = false;
+	if (r->peer[to].asked)
+		r->peer[to].answered_us = r->now_us;
+	r->peer[to].asked = false;
+}
+
+/*
+ * Was @node removed by a change that is complete?  Before it is, the others may lack what
+ * it knows of the slots that it governs (row 36).
+ */
+bool paxos_contact_gone(const struct paxos_replica *r, u16 node)
+{
+	return paxos_table_removed(&r->table, node) &&
+	       (r->complete >= r->table.newest.slot ||
+		paxos_config_find(&r->table.older, node) < 0);
+}
+
+/* It goes back to the very session that spoke: to nobody else does it mean anything. */
+static void refuse(struct paxos_replica *r, struct paxos_effects *fx, u64 why, u16 node)
+{
+	struct paxos_message m = {
+		.type = PAXOS_REFUSED,
+		.slot = r->complete,
+		.number = why,
+		.flags = (paxos_contact_gone(r, node) ? PAXOS_FLAG_COMPLETE : 0) |
+			 (r->confirmed ? 0 : PAXOS_FLAG_FRESH),
+	};
+
+	paxos_reply(fx, &m);
+}
+
+/* Said once for as long as it goes on. */
+static bool is_news(const struct paxos_replica *r, u64 last_us)
+{
+	return !last_us || r->now_us - last_us > 4 * paxos_election_us(r);
+}
+
+/* Somebody that claims to be @from, and is not it. */
+static void refuse_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 from, u8 why)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	refuse(r, fx, why, r->member[from].node);
+	if (is_news(r, peer->refused_us) || peer->refused_why != why)
+		paxos_notice(r, PAXOS_NOTICE_REFUSED, r->member[from].node, 0, why);
+	peer->refused = true;
+	peer->refused_us = r->now_us;
+	peer->refused_why = why;
+}
+
+/* Our own log shows that the sender's id was removed (rule 13). */
+void paxos_contact_removed(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
+{
+	refuse(r, fx, PAXOS_REFUSED_REMOVED, node);
+}
+
+/* Somebody whose id is not in the configuration. */
+void paxos_contact_stranger(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
+			    struct paxos_effects *fx)
+{
+	/* A removal from this log must not stop the node with that id in another log. */
+	u8 why = paxos_table_removed(&r->table, node) && !paxos_identity_foreign(r, hello, node) ?
+		 PAXOS_REFUSED_REMOVED : PAXOS_REFUSED_UNKNOWN;
+
+	/* Who joins knows no configuration to refuse by. */
+	if (paxos_joining(r))
+		return;
+	refuse(r, fx, why, node);
+	if (node != r->stranger || is_news(r, r->stranger_us))
+		paxos_notice(r, PAXOS_NOTICE_REFUSED, node, 0, why);
+	r->stranger = node;
+	r->stranger_us = r->now_us;
+}
+
+/*
+ * A life of @peer, its @incarnation'th, has said so much.  What earlier lives said
+ * is kept apart: of it, no HELLO of this life may fall short.
+ */
+void paxos_claim_more(struct paxos_peer *peer, const struct paxos_claim *said)
+{
+	struct paxos_claim *claim = &peer->claim;
+
+	if (said->incarnation > claim->incarnation) {
+		peer->settled_promised = claim->promised;
+		peer->settled_durable = claim->durable;
+		peer->settled_written = claim->written;
+		claim->incarnation = said->incarnation;
+		claim->life = said->life;
+	} else if (said->incarnation == claim->incarnation) {
+		claim->life = claim->life ?: said->life;
+	} else if (said->incarnation < claim->incarnation) {
+		peer->settled_promised = port_max(peer->settled_promised, said->promised);
+		peer->settled_durable = port_max(peer->settled_durable, said->durable);
+		peer->settled_written = port_max(peer->settled_written, said->written);
+	}
+	claim->promised = port_max(claim->promised, said->promised);
+	claim->durable = port_max(claim->durable, said->durable);
+	claim->written = port_max(claim->written, said->written);
+}
+
+/* @from reports that the log is chosen through @commit. */
+void paxos_contact_commit(struct paxos_replica *r, u8 from, u64 commit)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	peer->commit = port_max(peer->commit, commit);
+	if (commit && commit + PAXOS_WINDOW >= r->commit)
+		peer->near_us = r->now_us;
+}
+
+/* What a message tells of what is durable at its sender, by the time that it left. */
+void paxos_contact_said(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	struct paxos_peer *peer = &r->peer[from];
+	struct paxos_claim said = { .incarnation = peer->incarnation };
+
+	if (peer->forgotten)
+		return;
+	switch (m->type) {
+	case PAXOS_PROMISE:
+		said.promised = m->ballot;
+		said.written = m->echo;
+		break;
+	case PAXOS_ACCEPTED:
+		said.promised = m->ballot;
+		said.written = m->number;
+		break;
+	case PAXOS_PREPARE:
+		said.promised = m->ballot;
+		break;
+	/* A leader's own votes are in its journal, too; older modules do not say how far it is. */
+	case PAXOS_ACCEPT:
+		said.promised = m->ballot;
+		said.written = m->number;
+		break;
+	case PAXOS_HEARTBEAT:
+		if (m->flags & PAXOS_FLAG_QUIET && paxos_rules_known(r, from) > 1)
+			said.written = m->echo;
+		break;
+	case PAXOS_HEARTBEAT_ACK:
+		said.durable = m->slot;
+		break;
+	default:
+		return;
+	}
+	paxos_claim_more(peer, &said);
+}
+
+/* What the sender of a HELLO knows of others, of the disks that we know, too. */
+static void hear_of_others(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+	int of;
+
+	while (paxos_message_next(m, &cursor, &item)) {
+		of = paxos_replica_member(r, item.slot);
+		if (of < 0 || of == r->self || of == from || r->peer[of].forgotten)
+			continue;
+		if (!item.claim.known || !r->member[of].known ||
+		    memcmp(item.claim.disk, r->member[of].disk, 16))
+			continue;
+		paxos_claim_more(&r->peer[of], &item.claim);
+	}
+}
+
+/*
+ * Rule 10: does this HELLO, which names our session, fall short of what its
+ * sender's disk once said?  One that was delayed says no more than it did, but
+ * never less than what the lives before it said.
+ */
+static bool is_stale(const struct paxos_replica *r, const struct paxos_head *head,
+		     const struct paxos_message *m, u64 written, u8 from)
+{
+	const struct paxos_peer *peer = &r->peer[from];
+	const struct paxos_claim *claim = &peer->claim;
+	bool other = peer->session && head->from_session != peer->session;
+
+	/* It knows that it votes no more; but if the true one is here, it is not it. */
+	if (m->flags & PAXOS_FLAG_FORGOTTEN)
+		return other && !peer->forgotten && paxos_in_contact(r, from);
+	/* A disk never has two lives of one number; a stale copy that was refused is not one. */
+	if (m->number < claim->incarnation ||
+	    (other && !peer->forgotten && m->number == peer->incarnation) ||
+	    (m->number == claim->incarnation && claim->life &&
+	     claim->life != paxos_life(head->from_session)))
+		return true;
+	if (m->number == claim->incarnation)
+		return m->ballot < peer->settled_promised || m->slot < peer->settled_durable ||
+		       written < peer->settled_written;
+	return m->ballot < claim->promised || m->slot < claim->durable ||
+	       written < claim->written;
+}
+
+/* Was our start number @incarnation the one of @life, as far as this disk knows? */
+static bool was_ours(const struct paxos_replica *r, u64 incarnation, u32 life)
+{
+	u64 ours = r->settings.incarnation;
+	u32 known;
+
+	if (incarnation >= ours)
+		return incarnation == ours && life == paxos_life(r->settings.nonce);
+	known = r->settings.life[incarnation % PAXOS_LIVES];
+	return ours - incarnation >= PAXOS_LIVES || !known || known == life;
+}
+
+/*
+ * Rule 10: does the sender know a start of this very disk that this disk does not? Then
+ * it is an image of before that start.  Nobody takes anything of ours before it has told
+ * us so: its HELLO is what tells us its session.
+ */
+static bool knows_another_us(const struct paxos_replica *r, const struct paxos_message *m)
+{
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+
+	while (paxos_message_next(m, &cursor, &item))
+		if (item.slot == r->settings.node && item.claim.known && item.claim.life &&
+		    !memcmp(item.claim.disk, r->settings.disk, sizeof(item.claim.disk)))
+			return !was_ours(r, item.claim.incarnation, item.claim.life);
+	return false;
+}
+
+/* Rule 7: this disk once said what it knows nothing of. */
+static void forget(struct paxos_replica *r, u16 by)
+{
+	if (!r->forgotten)
+		r->forgotten_by = by;
+	r->forgotten = true;
+}
+
+/*
+ * The first disk seen under an id becomes the id's disk.  Of one that no
+ * configuration lists, that is nothing to be kept.
+ */
+static void pin(struct paxos_replica *r, struct paxos_effects *fx, u8 member, const u8 *disk)
+{
+	struct paxos_member *of = &r->member[member];
+
+	of->known = true;
+	memcpy(of->disk, disk, sizeof(of->disk));
+	if (!((r->newest.members | r->older.members) & paxos_bit(member)))
+		return;
+	/* Replay finds the id in the configuration by then. */
+	paxos_record_commit(r, fx);
+	paxos_claims_record(r, fx, member);
+	fx->batch->urgent = true;
+	r->peer[member].pin_lsn = fx->batch->sequence;
+}
+
+/*
+ * Rule 10: does this HELLO confirm, for every voter, the disk that we know?  Who was
+ * formatted with other voters may know all of ours, and yet counts votes by its own.
+ */
+static bool confirms_ours(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+	u32 same = 0;
+	int member;
+
+	if (r->differ & paxos_bit(from))
+		return false;
+	while (paxos_message_next(m, &cursor, &item)) {
+		member = paxos_replica_member(r, item.slot);
+		if (member >= 0 && r->member[member].known && item.claim.known &&
+		    !memcmp(r->member[member].disk, item.claim.disk, 16))
+			same |= paxos_bit(member);
+	}
+	return (same & r->voters) == r->voters;
+}
+
+/*
+ * A voter of the first configuration that is confirmed has seen every voter confirm the same
+ * disks, us too: some of them may be gone for good before we see so ourselves.
+ */
+static bool vouches(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	return !(m->flags & PAXOS_FLAG_FRESH) && r->voters & paxos_bit(from) &&
+	       !r->table.newest.slot && r->peer[from].agrees;
+}
+
+/*
+ * Rule 10: no first voter takes part before all of them know each other's disks.  So one that
+ * does, and that we do not know, is of a group that began without us.
+ */
+static bool began_without_us(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	return !(m->flags & PAXOS_FLAG_FRESH) && !r->member[from].known && !r->confirmed &&
+	       !r->settings.join && r->voters & paxos_bit(from);
+}
+
+/* The sender is alive: its session is the one that counts from now on. */
+static void establish(struct paxos_replica *r, const struct paxos_head *head,
+		      const struct paxos_message *m, u8 from)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	peer->claimed = head->from_session;
+	peer->claimed_life = m->number;
+	peer->unmet = false;
+	if (peer->session == head->from_session)
+		return;
+	peer->session = head->from_session;
+	peer->met[m->number % PAXOS_LIVES] = paxos_life(head->from_session);
+	peer->format = head->format;
+	peer->incarnation = m->number;
+	peer->commit = 0;
+	peer->deaf_since_us = 0;
+	peer->trim = 0;
+	memset(peer->lost, 0, sizeof(peer->lost));
+	/* What it refused to serve in its last life, it is asked again. */
+	r->install.refused &= ~paxos_bit(from);
+	peer->streamed = 0;
+	paxos_feed_end(r, from);
+	paxos_summary_read(&peer->summary, r->settings.node, m);
+	paxos_paths_connect(&r->paths, from, head->format,
+			    peer->summary.acknowledges && !r->settings.unacknowledged);
+	peer->collected = (struct paxos_collected) {};
+	peer->greet = true;
+}
+
+/*
+ * Our next HELLO is for the sender of this one, unless that is an earlier life: anybody may send
+ * again what it once said, and must not come between us and the newest.  As long as its disk is
+ * not known, lives of several may be counted: then all that the newest has is the next word.
+ */
+static void claim_answer(struct paxos_replica *r, const struct paxos_head *head,
+			 const struct paxos_message *m, u8 from)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	if (m->number < peer->claimed_life && (r->member[from].known || peer->greet))
+		return;
+	if (peer->claimed != head->from_session)
+		peer->unmet = m->number > peer->claim.incarnation;
+	peer->claimed = head->from_session;
+	peer->claimed_life = m->number;
+}
+
+/*
+ * Does @session, which said HELLO, belong to a life of @member that nobody had met by then?  Of
+ * any other, that may be said by whoever recorded it.
+ */
+bool paxos_replica_unmet(const struct paxos_replica *r, u32 member, u64 session)
+{
+	return r->peer[member].unmet && r->peer[member].claimed == session;
+}
+
+/*
+ * It does not know us yet, and waits; but anybody may send again what it once said.  So an
+ * answer is due at once as seldom as all that is said of our own accord.
+ */
+static void answer_soon(struct paxos_replica *r, struct paxos_peer *peer)
+{
+	peer->greet = true;
+	peer->asked = true;
+	if (!peer->answered_us || r->now_us - peer->answered_us >= paxos_heartbeat_us(r) / 8)
+		peer->greeted_us = 0;
+}
+
+/*
+ * This node may have met a non-member that was then reformatted, and added by a change that
+ * this node missed.  Only a confirmed node is ahead, so its disk is the one that the log names.
+ */
+static void drop_earlier_disk(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	struct paxos_member *member = &r->member[from];
+	struct paxos_cursor cursor = {};
+	struct paxos_item own;
+
+	if (!member->known || (r->newest.members | r->older.members) & paxos_bit(from) ||
+	    !paxos_message_next(m, &cursor, &own) || own.slot != member->node ||
+	    !memcmp(member->disk, own.claim.disk, sizeof(member->disk)) ||
+	    !paxos_identity_ahead(r, m, member->node))
+		return;
+	paxos_members_reset(r, from);
+	member->known = false;
+}
+
+/* Is this HELLO of a life that we met before the present one: delayed, or sent again? */
+static bool is_over(const struct paxos_replica *r, const struct paxos_head *head,
+		    const struct paxos_message *m, u8 from)
+{
+	const struct paxos_peer *peer = &r->peer[from];
+
+	/* An image counts from a lower number: the life that is silent may be the earlier one. */
+	if (m->flags & PAXOS_FLAG_FORGOTTEN && !peer->forgotten && !paxos_in_contact(r, from))
+		return false;
+	return head->from_session != peer->session && m->number <= peer->incarnation &&
+	       peer->met[m->number % PAXOS_LIVES] == paxos_life(head->from_session);
+}
+
+void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
+		    const struct paxos_message *m, u8 from, struct paxos_effects *fx)
+{
+	const struct paxos_member *member = &r->member[from];
+	struct paxos_peer *peer = &r->peer[from];
+	struct paxos_cursor cursor = {};
+	struct paxos_item own;
+
+	drop_earlier_disk(r, m, from);
+	if (!paxos_message_next(m, &cursor, &own) || own.slot != head->from)
+		return;
+	/* A second host with this id, or a blank disk under an old one. */
+	if (member->known && memcmp(member->disk, own.claim.disk, sizeof(member->disk))) {
+		refuse_peer(r, fx, from, PAXOS_REFUSED_DISK);
+		return;
+	}
+	/*
+	 * Of a start of ours it is true whenever it was said; and this HELLO may be the one
+	 * that tells us the session by which we are taken.  What we still know we tell.
+	 */
+	if (knows_another_us(r, m))
+		forget(r, head->from);
+	claim_answer(r, head, m, from);
+	if (head->to_session != r->settings.nonce) {
+		/* This may be old: answer, decide nothing. */
+		answer_soon(r, peer);
+		return;
+	}
+	/* Its disk was not recorded, so earlier sessions may have been another disk's. */
+	if (!member->known && peer->session && peer->session != head->from_session)
+		paxos_members_reset(r, from);
+	if (is_over(r, head, m, from))
+		return;
+	if (is_stale(r, head, m, own.claim.written, from)) {
+		refuse_peer(r, fx, from, PAXOS_REFUSED_STALE);
+		return;
+	}
+	if (began_without_us(r, m, from)) {
+		peer->refused = true;
+		peer->refused_us = r->now_us;
+		peer->refused_why = PAXOS_REFUSED_UNKNOWN;
+		return;
+	}
+	if (paxos_identity_foreign(r, m, head->from)) {
+		if (peer->session == head->from_session)
+			paxos_members_reset(r, from);
+		refuse_peer(r, fx, from, PAXOS_REFUSED_UNKNOWN);
+		return;
+	}
+	establish(r, head, m, from);
+	/* Unless there is another that claims to be it. */
+	if (r->now_us - peer->refused_us > paxos_election_us(r))
+		peer->refused = false;
+	paxos_summary_read(&peer->summary, r->settings.node, m);
+	paxos_health_heard(r, from);
+	peer->heard_us = r->now_us;
+	paxos_contact_commit(r, from, m->commit);
+	paxos_fullness_heard(r, m, from);
+	peer->forgotten = m->flags & PAXOS_FLAG_FORGOTTEN;
+	peer->fresh = m->flags & PAXOS_FLAG_FRESH;
+	peer->rules = m->count;
+	peer->leader_ballot = paxos_ballot_valid(m->echo) ? m->echo : 0;
+	paxos_governs_hear(m, head->from, &peer->governs);
+	paxos_agreement_look(r);
+	/* One of two founders with different voter lists will be reformatted. */
+	if (!member->known && (r->confirmed || !peer->fresh || !(r->differ & paxos_bit(from))))
+		pin(r, fx, from, own.claim.disk);
+	peer->agrees = confirms_ours(r, m, from);
+	if (vouches(r, m, from)) {
+		r->vouched = true;
+		r->founder.rules = r->founder.rules ?: peer->summary.founder_rules;
+	}
+	if (!peer->forgotten)
+		paxos_claim_more(peer, &(struct paxos_claim) {
+			.incarnation = m->number,
+			.life = paxos_life(head->from_session),
+			.promised = m->ballot,
+			.durable = m->slot,
+			.written = own.claim.written,
+		});
+	paxos_claims_met(r, fx, from);
+	hear_of_others(r, m, from);
+	if (m->flags & PAXOS_FLAG_FRESH && r->confirmed)
+		answer_soon(r, peer);
+}
+
+/* A peer does not take us for who we say we are. */
+void paxos_on_refused(struct paxos_replica *r, const struct paxos_head *head,
+		      const struct paxos_message *m)
+{
+	if (head->to_session != r->settings.nonce)
+		return;
+	if (is_news(r, r->refused_us) || r->refused_why != m->number)
+		paxos_notice(r, PAXOS_NOTICE_REFUSED_US, head->from, 0, m->number);
+	r->refused_us = r->now_us;
+	r->refused_by = head->from;
+	r->refused_why = m->number;
+	r->refused_fresh = m->flags & PAXOS_FLAG_FRESH;
+	switch (m->number) {
+	case PAXOS_REFUSED_STALE:
+		forget(r, head->from);
+		break;
+	case PAXOS_REFUSED_REMOVED:
+		r->removed = true;
+		r->gone |= (m->flags & PAXOS_FLAG_COMPLETE) != 0;
+		paxos_membership_told(r, m->slot);
+		break;
+	}
+}
+
+/* Rule 10: all voters have durably confirmed the same disks, and so have we. */
+static bool all_agree(const struct paxos_replica *r)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		if (i == r->self || !(r->voters & paxos_bit(i)))
+			continue;
+		if (!r->vouched && !(r->peer[i].agrees && r->member[i].known))
+			return false;
+		if (r->peer[i].pin_lsn > r->durable_lsn)
+			return false;
+	}
+	return true;
+}
+
+/*
+ * Say hello often to who is not in contact, and, being fresh, to all; else now
+ * and then, so that followers, who have nothing to say to each other, know who
+ * is up.  Who has gone has nothing more to say.
+ */
+void paxos_contact_tick(struct paxos_replica *r)
+{
+	u64 seldom = paxos_election_us(r) / 4;
+	unsigned int i;
+
+	/* More of the log may be known by now. */
+	paxos_agreement_look(r);
+	if (r->gone || r->founder.displaced_by)
+		return;
+	if (paxos_health_changed(r))
+		paxos_contact_greet_all(r);
+	for (i = 0; i < r->members; i++) {
+		struct paxos_peer *peer = &r->peer[i];
+		bool often = !r->confirmed || !paxos_in_contact(r, i);
+
+		if (r->now_us - peer->greeted_us >= (often ? 2 * paxos_heartbeat_us(r) : seldom))
+			peer->greet = true;
+	}
+}
+
+/* A fresh node whose peers all agree writes so; it takes part when that is durable. */
+void paxos_contact_written(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	struct paxos_record record = { .type = PAXOS_RECORD_CONFIRMED };
+
+	if (r->confirmed || r->failed || r->settings.join || r->founder.displaced_by)
+		return;
+	if (r->confirmed_lsn) {
+		if (r->confirmed_lsn <= r->durable_lsn) {
+			r->confirmed = true;
+			paxos_notice(r, PAXOS_NOTICE_CONFIRMED, 0, 0, 0);
+			/* A sole founder has already waited while it listened. */
+			if (r->everyone)
+				paxos_election_patience(r);
+		}
+		return;
+	}
+	if (paxos_identity_listens(r) || !all_agree(r) || !paxos_batch_has_room(fx->batch, 1, 0))
+		return;
+	r->founder.rules = paxos_rules_of_founders(r);
+	record.ballot = r->founder.rules;
+	paxos_batch_append(fx->batch, &record);
+	fx->batch->urgent = true;
+	r->confirmed_lsn = fx->batch->sequence;
+}
+
+/* Send every peer a HELLO now. */
+void paxos_contact_greet_all(struct paxos_replica *r)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		r->peer[i].greet = true;
+	r->chores = true;
+}
+
+/* No more than one HELLO per peer in an eighth of a heartbeat, but for answer_soon(). */
+void paxos_contact_flush(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	unsigned int i;
+
+	paxos_contact_written(r, fx);
+	for (i = 0; i < r->members; i++) {
+		struct paxos_peer *peer = &r->peer[i];
+
+		if (!peer->greet || !peer->reachable)
+			continue;
+		if (peer->greeted_us && r->now_us - peer->greeted_us < paxos_heartbeat_us(r) / 8) {
+			r->chores = true;
+			continue;
+		}
+		if (!paxos_room(fx, PAXOS_SMALL_MESSAGE))
+			return;
+		send_hello(r, fx, i);
+	}
+}

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Channels: see channel.h.
+ *
+ * A message waits in its path's queue, and enters the bulk lane in segments.  The lane is first in,
+ * first out, so priority comes from keeping segments short and from the moment at which they enter.
+ */
+#include "../state/state.h"
+#include "lane.h"
+
+#define SEGMENT_MIN	1024u		/* fits one datagram */
+#define SEGMENT_MAX	16384u
+#define SHARE		3u		/* protocol bytes for each channel byte on a busy path */
+#define DELAY_SHARE	32u		/* election timeout / tolerated queueing delay */
+
+/* Returns a message with room for @length bytes of data, or NULL without memory. */
+struct paxos_channel_message *paxos_channel_message_new(const char *name, u16 node, u32 length)
+{
+	struct paxos_buf *buf = paxos_buf_new(sizeof(struct paxos_channel_message) + length);
+	struct paxos_channel_message *message;
+
+	if (!buf)
+		return NULL;
+	message = (struct paxos_channel_message *)paxos_buf_data(buf);
+	memset(message, 0, sizeof(*message));
+	message->self = buf;
+	message->node = node;
+	message->length = length;
+	memcpy(message->name, name, strnlen(name, PAXOS_NAME_MAX));
+	return message;
+}
+
+void paxos_channel_message_free(struct paxos_channel_message *message)
+{
+	if (message)
+		paxos_buf_put(message->self);
+}
+
+/*
+ * A node that is joining or has missed a membership change cannot go by its own configuration.
+ * It needs a snapshot from a confirmed peer before it can learn the present one.
+ */
+static bool is_member(const struct paxos_replica *r, u32 member)
+{
+	const struct paxos_peer *peer = &r->peer[member];
+
+	if (member == r->self || paxos_table_removed(&r->table, r->member[member].node))
+		return false;
+	if (r->everyone & paxos_bit(member))
+		return true;
+	return !peer->fresh && (paxos_joining(r) || peer->governs.newest > r->table.newest.slot);
+}
+
+/* The replica would also take protocol messages from the present session of @member. */
+static bool is_trusted(const struct paxos_replica *r, u32 member)
+{
+	return !r->failed && !r->founder.displaced_by && r->peer[member].session &&
+	       (r->confirmed || paxos_identity_trusts(r, member));
+}
+
+/* ---- sending ---- */
+
+static u32 cost_of(const struct paxos_channel_message *message)
+{
+	return port_max(message->length, PAXOS_CHANNEL_COST_MIN);
+}
+
+static u32 queued_bytes(const struct paxos_paths *paths)
+{
+	u32 bytes = 0, member;
+
+	for (member = 0; member < PAXOS_MEMBERS_MAX; member++)
+		if (paths->path[member])
+			bytes += paths->path[member]->channel.bytes;
+	return bytes;
+}
+
+/**
+ * paxos_channel_send() - queue a message for the member that it names
+ * @r: a started replica
+ * @message: taken over, unless it is refused
+ *
+ * Return: PAXOS_WHY_NONE, or why it is refused: NOT_MEMBER, NO_ANSWER (not in contact), OLDER (the
+ * peer's module has no channels) or BUSY (the queue is full, or there is no memory).
+ */
+enum paxos_why paxos_channel_send(struct paxos_replica *r, struct paxos_channel_message *message)
+{
+	int member = paxos_replica_member(r, message->node);
+	struct paxos_paths *paths = &r->paths;
+	struct paxos_channel_path *channel;
+	struct paxos_path *path;
+
+	if (member < 0 || !is_member(r, member))
+		return PAXOS_WHY_NOT_MEMBER;
+	if (!is_trusted(r, member) || !paxos_in_contact(r, member))
+		return PAXOS_WHY_NO_ANSWER;
+	/* Acknowledgments and channels both came with version 0.2.0. */
+	if (!paths->link[member].acknowledges)
+		return PAXOS_WHY_OLDER;
+	path = paxos_paths_open(paths, member);
+	if (!path || path->channel.bytes + cost_of(message) > PAXOS_CHANNEL_PEER_BYTES ||
+	    queued_bytes(paths) + cost_of(message) > PAXOS_CHANNEL_GROUP_BYTES)
+		return PAXOS_WHY_BUSY;
+	channel = &path->channel;
+	message->number = paxos_paths_number(paths);
+	if (channel->first) {
+		channel->last->next = message;
+	} else {
+		channel->first = message;
+		channel->credit = 0;
+	}
+	channel->last = message;
+	channel->bytes += cost_of(message);
+	paths->work |= paxos_bit(member);
+	return PAXOS_WHY_NONE;
+}
+
+static void drop_first(struct paxos_channel_path *channel)
+{
+	struct paxos_channel_message *message = channel->first;
+
+	channel->first = message->next;
+	channel->bytes -= cost_of(message);
+	paxos_channel_message_free(message);
+}
+
+/* The peer is silent or its session has ended. */
+void paxos_channel_discard(struct paxos_channel_path *channel)
+{
+	while (channel->first)
+		drop_first(channel);
+}
+
+/* Would a segment use only capacity that protocol traffic does not need now? */
+static bool is_spare(const struct paxos_paths *paths, struct paxos_path *path)
+{
+	struct paxos_lane *lane = &path->bulk;
+
+	if (paxos_lane_next(lane) || lane->tail - lane->head >= PAXOS_BULK_MAX / 4)
+		return false;
+	/* While a queue builds up in the network, keep only a little data in flight. */
+	return lane->rtt.latest_us - lane->rtt.min_us <= paths->timeout_us / DELAY_SHARE ||
+	       path->started_bytes < PAXOS_CWND_INITIAL;
+}
+
+/* Has protocol traffic had its share, so that @bytes are due even on a busy path? */
+static bool is_due(const struct paxos_path *path, u32 bytes)
+{
+	return path->channel.credit >= SHARE * bytes && !paxos_lane_crowded(&path->bulk);
+}
+
+/* Put the next @bytes of @message into the bulk lane; false if that fails. */
+static bool send_segment(struct paxos_paths *paths, u32 member,
+			 const struct paxos_channel_message *message, u32 bytes, u64 now_us)
+{
+	struct paxos_message fields = {
+		.slot = message->done, .number = message->number, .echo = message->length,
+	};
+	u32 name = strnlen(message->name, PAXOS_NAME_MAX), refused;
+	u32 length = PAXOS_BODY_SIZE + 2 * sizeof(__le32) + name + bytes;
+	struct paxos_buf *body = paxos_buf_new(length);
+	struct paxos_writer writer;
+
+	if (!body)
+		return false;
+	paxos_writer_begin(&writer, paxos_buf_data(body), length);
+	paxos_writer_bytes(&writer, (const u8 *)message->name, name);
+	paxos_writer_bytes(&writer, message->data + message->done, bytes);
+	paxos_writer_end(&writer, &fields);
+	refused = paxos_paths_send(paths, paxos_bit(member), PAXOS_CHANNEL, body, length, now_us);
+	paxos_buf_put(body);
+	return !refused;
+}
+
+/* Move as much of the queue for @member into its bulk lane as its priority allows. */
+void paxos_channel_feed(struct paxos_paths *paths, u32 member, u64 now_us)
+{
+	struct paxos_path *path = paths->path[member];
+	struct paxos_channel_path *channel = &path->channel;
+	struct paxos_channel_message *message;
+	u32 bytes, credit;
+
+	while ((message = channel->first)) {
+		/* Protocol messages wait behind a segment, for about a quarter of a round trip. */
+		bytes = port_min(port_max(path->congestion.window / 4, SEGMENT_MIN), SEGMENT_MAX);
+		bytes = port_min(bytes, message->length - message->done);
+		if (!is_spare(paths, path) && !is_due(path, port_max(bytes, SEGMENT_MIN)))
+			return;
+		credit = port_min(channel->credit, SHARE * PAXOS_VALUE_MAX);
+		if (!send_segment(paths, member, message, bytes, now_us)) {
+			drop_first(channel);
+			continue;
+		}
+		channel->credit = credit - port_min(credit, SHARE * port_max(bytes, SEGMENT_MIN));
+		message->done += bytes;
+		if (message->done == message->length)
+			drop_first(channel);
+	}
+}
+
+/* ---- receiving ---- */
+
+/* Start the message whose first segment is @m; NULL if that is malformed, or without memory. */
+static struct paxos_channel_message *begin(const struct paxos_message *m,
+					   const struct paxos_item *name, u16 node)
+{
+	struct paxos_channel_message *message;
+	char text[PAXOS_NAME_MAX + 1] = {};
+
+	if (!m->echo || m->echo > PAXOS_VALUE_MAX || !name->length || name->length > PAXOS_NAME_MAX)
+		return NULL;
+	memcpy(text, name->bytes, name->length);
+	message = paxos_channel_message_new(text, node, m->echo);
+	if (message)
+		message->number = m->number;
+	return message;
+}
+
+/**
+ * paxos_channel_receive() - take a segment
+ * @r: the replica
+ * @member: its sender, whose present session it belongs to
+ * @m: a decoded message of type PAXOS_CHANNEL
+ *
+ * A path delivers segments in order, so a message with a gap is never completed.
+ *
+ * Return: the message that @m completes, which the caller must free; otherwise NULL.
+ */
+struct paxos_channel_message *paxos_channel_receive(struct paxos_replica *r, u32 member,
+						    const struct paxos_message *m)
+{
+	struct paxos_path *path = r->paths.path[member];
+	struct paxos_channel_message *message;
+	struct paxos_cursor cursor = {};
+	struct paxos_item name, data;
+
+	if (!path || !is_member(r, member) || !is_trusted(r, member) ||
+	    !paxos_message_next(m, &cursor, &name) || !paxos_message_next(m, &cursor, &data))
+		return NULL;
+	if (!m->slot) {
+		paxos_channel_message_free(path->channel.arriving);
+		path->channel.arriving = begin(m, &name, r->member[member].node);
+	}
+	message = path->channel.arriving;
+	if (!message || m->number != message->number || m->slot != message->done ||
+	    data.length > message->length - message->done)
+		return NULL;
+	memcpy(message->data + message->done, data.bytes, data.length);
+	message->done += data.length;
+	if (message->done < message->length)
+		return NULL;
+	path->channel.arriving = NULL;
+	return message;
+}

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Round-trip time estimation (RFC 6298) and congestion control (NewReno, as in RFC 9002) for
+ * one path.  Pure: the caller supplies the time.
+ */
+#ifndef _PAXOS_CORE_CONGESTION_H
+#define _PAXOS_CORE_CONGESTION_H
+
+#include "../port.h"
+
+#define PAXOS_GRANULARITY_US	1000u		/* the shortest timer */
+#define PAXOS_ACK_DELAY_US	2000u		/* the longest that a receiver delays an ACK */
+#define PAXOS_CWND_INITIAL	14720u		/* bytes */
+#define PAXOS_CWND_MIN		3000u		/* two Ethernet frames */
+#define PAXOS_CWND_MAX		(2u << 20)
+
+struct paxos_rtt {
+	u32 latest_us;			/* 0: there is no sample yet */
+	u32 smoothed_us;
+	u32 variance_us;
+	u32 min_us;
+	u8 reordering;			/* extra wait before a loss is declared, in quarter RTTs */
+};
+
+struct paxos_congestion {
+	u32 window;			/* bytes */
+	u32 threshold;			/* slow start ends here */
+	u32 in_flight;			/* bytes sent, and neither acknowledged nor lost */
+	u32 acked;			/* bytes that count towards the next additive increase */
+	u64 limited_us;			/* half of the window was last in use then */
+
+	/* The last reduction.  It covers everything that was sent before @recovery_us. */
+	u64 recovery_us;
+	u32 window_before, threshold_before;
+	u32 lost;			/* bytes */
+
+	/* Pacing: a token bucket. */
+	s64 credit;			/* bytes */
+	u64 credit_us;
+};
+
+void paxos_rtt_init(struct paxos_rtt *rtt, u32 guess_us);
+void paxos_rtt_sample(struct paxos_rtt *rtt, u64 sample_us);
+u64 paxos_rtt_loss_us(const struct paxos_rtt *rtt);
+
+/* The retransmission timeout before any backoff. */
+static inline u64 paxos_rtt_timeout_us(const struct paxos_rtt *rtt)
+{
+	return rtt->smoothed_us + port_max(4ull * rtt->variance_us, PAXOS_GRANULARITY_US) +
+	       PAXOS_ACK_DELAY_US;
+}
+
+void paxos_congestion_init(struct paxos_congestion *c);
+u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rtt, u64 now_us);
+void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us);
+void paxos_congestion_acked(struct paxos_congestion *c, u32 bytes, u64 sent_us);
+bool paxos_congestion_signal(struct paxos_congestion *c, u64 sent_us, u64 now_us);
+bool paxos_congestion_lost(struct paxos_congestion *c, u32 bytes, u64 sent_us, u64 now_us);
+void paxos_congestion_undo(struct paxos_congestion *c);
+
+#endif /* _PAXOS_CORE_CONGESTION_H */

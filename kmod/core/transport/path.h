@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Paths: the transport between the replica and the socket.
+ *
+ * There is one path for each peer's session.  It fragments messages, retransmits the datagrams
+ * that the peer does not acknowledge, and limits bulk data to a congestion window.  A datagram is
+ * acknowledged when it arrives, not when its contents are durable, so a slow disk never looks
+ * like loss.  README.md, "Transport", has the design.
+ *
+ * A path can still lose a message: when a queue is full, or when the peer stays silent.  Safety
+ * never depends on it, and the replica repeats a request that has no effect (paxos_retry_us()).
+ *
+ * The caller drives it, with one thread:
+ *
+ *	paxos_paths_send()	for each message of the replica that may leave (rule 1)
+ *	paxos_paths_receive()	for each authentic datagram of a peer's present session
+ *	paxos_paths_peek()	for bulk messages, then paxos_paths_consume() once stepped
+ *	paxos_paths_expire()	when paxos_paths_next_us() has passed
+ *	paxos_paths_next()	after any of these, until it returns false; send each burst with
+ *				paxos_paths_ack() appended, and call paxos_paths_sent()
+ */
+#ifndef _PAXOS_CORE_PATH_H
+#define _PAXOS_CORE_PATH_H
+
+#include "../replica.h"
+#include "channel.h"
+#include "inbox.h"
+
+#define PAXOS_CONTROL_MAX	256u		/* control messages queued for one peer */
+#define PAXOS_BACKLOG_BYTES	(64u << 10)	/* may wait for the window, or one window if more */
+
+/* A message in a lane.  Its body is shared by the paths that it was sent on. */
+struct paxos_outgoing {
+	struct paxos_buf *buf;
+	u32 message;
+	u32 unsent, unacked;		/* masks of fragments */
+	u32 queued_us;			/* the low bits of the time */
+	u16 length;
+	u16 size;			/* of each fragment but the last */
+	u16 after;			/* as in struct paxos_head */
+	u8 type, pieces;
+};
+
+/* Consecutive fragments of one message, sent together under consecutive counters. */
+struct paxos_inflight {
+	u64 sent_us;
+	u32 counter;			/* of the first datagram: the low bits */
+	u32 pending;			/* bit n: datagram n is neither acknowledged nor lost */
+	u32 index;			/* of the message in its lane */
+	u16 bytes;			/* of each datagram */
+	u8 first;			/* fragment */
+};
+
+/*
+ * Control and bulk messages have separate lanes.  Control datagrams overtake bulk ones in the
+ * host's queues, so each lane needs its own RTT and its own loss detection.
+ */
+struct paxos_lane {
+	struct paxos_outgoing *outgoing;
+	struct paxos_inflight *flight;
+	u32 capacity;			/* of both rings; their indices are free running */
+	u32 head, tail;
+	u32 next;			/* no earlier message has unsent fragments */
+	u32 started;			/* from this one on, no message was sent at all */
+	u8 fresh;			/* the same for the fragments of the one before it */
+	u32 flight_head, flight_tail;
+
+	struct paxos_rtt rtt;
+	u32 largest;			/* counter of the newest datagram that was acknowledged */
+	u32 suspect;			/* counter of a datagram that was declared lost */
+	bool suspected;			/* @suspect is set */
+	bool probe;			/* the next datagram ignores the window */
+	u8 timeouts;			/* since the last acknowledgment */
+	u64 acked_us;			/* a datagram was last acknowledged */
+	u64 active_us;			/* something was last sent or acknowledged */
+	u64 loss_us;			/* a datagram is then old enough to be lost; ~0: none is */
+};
+
+struct paxos_path {
+	struct paxos_buf *self;		/* the memory that this is in */
+	struct paxos_lane control, bulk;
+	struct paxos_congestion congestion;
+	u32 waiting_bytes;		/* of bulk messages that were not started */
+	u32 started_bytes;		/* of those that were, until the peer consumes them */
+	u32 last_bulk;			/* number of the newest; 0: the stream starts anew */
+	u64 heard_us;			/* an ACK arrived, or the path became busy */
+	u64 paced_us;			/* bulk data waits until then; ~0: it does not */
+	bool consumes;			/* the peer has reported a message as consumed */
+	bool ping;			/* ask for an ACK */
+
+	u32 resolved, lost;		/* recent datagrams, for the loss rate */
+	u64 retransmitted;
+	struct paxos_channel_path channel;
+
+	struct paxos_inbox inbox;
+	struct paxos_outgoing control_outgoing[PAXOS_CONTROL_MAX], bulk_outgoing[PAXOS_BULK_MAX];
+	struct paxos_inflight control_flight[PAXOS_CONTROL_MAX], bulk_flight[PAXOS_BULK_MAX];
+};
+
+/* What is known about a peer before its path is allocated. */
+struct paxos_link {
+	u8 format;			/* of its datagrams; 0: there is no session */
+	bool acknowledges;		/* false for version 0.1.0 */
+	u16 datagram;			/* bytes that reach it; 0: PAXOS_DATAGRAM_SIZE */
+};
+
+/* Masks are of member indices. */
+struct paxos_paths {
+	u64 timeout_us;			/* a silent peer's messages are discarded after this */
+	u32 initial_rtt_us;
+	u32 message;			/* number of the newest */
+	u32 open;			/* these have a path */
+	u32 work;			/* these may have something to send */
+	u32 backlogged;			/* these have no room for more bulk messages */
+	u32 arrived;			/* these have complete bulk messages in their inbox */
+	bool overdue;			/* an ACK must be sent before more is received */
+	u32 turn;			/* the inbox that was served last */
+	struct paxos_link link[PAXOS_MEMBERS_MAX];
+	struct paxos_path *path[PAXOS_MEMBERS_MAX];
+	u8 missing[PAXOS_BODY_SIZE];	/* the body of a MISSING */
+};
+
+/* Datagrams to be sent: @count fragments of one message, from number @first on. */
+struct paxos_burst {
+	u32 to;
+	u32 message;
+	const u8 *body;
+	u16 length, size, after;
+	u8 type, pieces, first, count;
+	bool ack_now;
+	bool bulk;
+};
+
+/* What paxos_paths_receive() made of a datagram. */
+enum paxos_received {
+	PAXOS_RECEIVED_DONE,		/* stored, acted on or dropped */
+	PAXOS_RECEIVED_CONTROL,		/* it is a whole message: step it now */
+	PAXOS_RECEIVED_NO_MEMORY,
+};
+
+/* Must a message of @type and @length bytes take the bulk lane? */
+static inline bool paxos_is_bulk(u8 type, u32 length)
+{
+	return paxos_message_is_bulk(type) || length > PAXOS_PIECE_MAX;
+}
+
+/* For the replica. */
+void paxos_paths_init(struct paxos_paths *paths, u64 heartbeat_us, u64 election_us);
+void paxos_paths_exit(struct paxos_paths *paths);
+void paxos_paths_connect(struct paxos_paths *paths, u32 member, u8 format, bool acknowledges);
+struct paxos_path *paxos_paths_open(struct paxos_paths *paths, u32 member);
+void paxos_paths_close(struct paxos_paths *paths, u32 member);
+void paxos_paths_abandon(struct paxos_paths *paths);
+u32 paxos_paths_room(const struct paxos_paths *paths, u32 member);
+bool paxos_paths_pending(const struct paxos_paths *paths, u32 member, u64 queued_us);
+bool paxos_paths_receiving(const struct paxos_paths *paths, u32 member);
+void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view);
+
+/* The path to @member, if that retransmits and delivers bulk messages in order; else NULL. */
+static inline const struct paxos_path *paxos_reliable(const struct paxos_paths *paths, u32 member)
+{
+	return paths->link[member].acknowledges ? paths->path[member] : NULL;
+}
+
+/* For the caller that drives them. */
+struct paxos_paths *paxos_replica_paths(struct paxos_replica *replica);
+u32 paxos_paths_number(struct paxos_paths *paths);
+u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_buf *body, u32 length,
+		     u64 now_us);
+bool paxos_paths_next(struct paxos_paths *paths, u64 now_us, struct paxos_burst *burst);
+bool paxos_paths_ack(struct paxos_paths *paths, u32 member, u16 node, u64 now_us,
+		     struct paxos_wire_ack *ack);
+void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst, u32 to,
+		      u64 counter, u64 now_us);
+void paxos_paths_resize(struct paxos_paths *paths, u32 member, u16 datagram);
+void paxos_paths_rekey(struct paxos_paths *paths);
+
+enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
+					const struct paxos_datagram *datagram, u64 now_us);
+void paxos_paths_missing(struct paxos_paths *paths, u32 member, u32 message, u32 wanted);
+int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_whole *whole);
+void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct paxos_whole *whole,
+			 u64 now_us);
+
+u64 paxos_paths_next_us(const struct paxos_paths *paths);
+void paxos_paths_expire(struct paxos_paths *paths, u64 now_us);
+
+#endif /* _PAXOS_CORE_PATH_H */

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Log claims: an application's statement that it still needs every slot after a given one
+ * on this node.  (core/state/watermark.c is unrelated: it tracks what peers report about their disks.)
+ *
+ * Claims are stored in the superblock, so they can be changed while the journal is full.
+ * One change is written at a time, by the work item that writes all superblocks.
+ *
+ * A change starts only when no automatic trim that would pass it is in flight, and until it
+ * is durable, retain.c respects both the old and the new claims.  Automatic trimming
+ * therefore keeps every slot that is after both the claim and the trim point in the reply.
+ */
+#include <linux/string.h>
+
+#include "../disk/journal.h"
+#include "../group.h"
+
+static_assert(PAXOS_CLAIMS_MAX == PAXOS_DISK_CLAIMS);
+static_assert(sizeof_field(struct paxos_super_claim, name) == PAXOS_NAME_MAX + 1);
+
+/* Called once, before the group becomes visible. */
+void paxos_log_claims_load(struct paxos_group *group)
+{
+	struct paxos_log_claims *claims = &group->claims;
+	u32 i;
+
+	memcpy(claims->next, paxos_journal_super(group->journal)->claim, sizeof(claims->next));
+	for (i = 0; i < PAXOS_CLAIMS_MAX; i++)
+		claims->next[i].name[PAXOS_NAME_MAX] = 0;
+	memcpy(claims->durable, claims->next, sizeof(claims->durable));
+}
+
+static const struct paxos_super_claim *lower(const struct paxos_super_claim *lowest,
+					     const struct paxos_super_claim *claim)
+{
+	if (!*claim->name || (lowest && le64_to_cpu(lowest->slot) <= le64_to_cpu(claim->slot)))
+		return lowest;
+	return claim;
+}
+
+/* The claim that bounds automatic trimming, or NULL if there is none. */
+const struct paxos_super_claim *paxos_log_claims_lowest(const struct paxos_group *group)
+{
+	const struct paxos_super_claim *lowest = NULL;
+	u32 i;
+
+	for (i = 0; i < PAXOS_CLAIMS_MAX; i++) {
+		lowest = lower(lowest, &group->claims.durable[i]);
+		lowest = lower(lowest, &group->claims.next[i]);
+	}
+	return lowest;
+}
+
+static struct paxos_super_claim *find(struct paxos_log_claims *claims, const char *name)
+{
+	u32 i;
+
+	for (i = 0; i < PAXOS_CLAIMS_MAX; i++)
+		if (!strcmp(claims->next[i].name, name))
+			return &claims->next[i];
+	return NULL;
+}
+
+static int apply(struct paxos_log_claims *claims, const struct paxos_request *request)
+{
+	struct paxos_super_claim *claim = find(claims, request->claim);
+
+	if (request->kind == PAXOS_KIND_CLAIM_DEL) {
+		if (!claim)
+			return -ENOENT;
+		memset(claim, 0, sizeof(*claim));
+		return 0;
+	}
+	claim = claim ?: find(claims, "");
+	if (!claim)
+		return -ENOSPC;
+	strscpy_pad(claim->name, request->claim, sizeof(claim->name));
+	claim->slot = cpu_to_le64(request->through);
+	return 0;
+}
+
+static void reply(struct paxos_group *group, struct paxos_request *request, int error)
+{
+	/* Unlike the journal's trim point, this one includes a trim that is being written. */
+	request->slot = paxos_replica_base(group->replica)->slot;
+	paxos_queue_finish(&group->queue, request, error);
+}
+
+/* Start a CLAIM_SET or CLAIM_DEL.  Returns false if @request has to keep waiting. */
+bool paxos_log_claims_change(struct paxos_group *group, struct paxos_request *request)
+{
+	struct paxos_log_claims *claims = &group->claims;
+	int err;
+
+	lockdep_assert_held(&group->lock);
+	if (READ_ONCE(claims->writing) != PAXOS_CHORE_IDLE ||
+	    (request->kind == PAXOS_KIND_CLAIM_SET && paxos_retain_cancel(group, request->through)))
+		return false;
+	err = apply(claims, request);
+	if (err || !memcmp(claims->next, claims->durable, sizeof(claims->next))) {
+		reply(group, request, err);
+		return true;
+	}
+	paxos_queue_given(&group->queue, request);
+	claims->cookie = request->cookie;
+	/* Pairs with paxos_log_claims_write(). */
+	smp_store_release(&claims->writing, PAXOS_CHORE_ASKED);
+	queue_work(paxos_chores_workqueue, &group->chores.super_work);
+	return true;
+}
+
+/* Write the pending change, if any.  Called by the superblock work item; sleeps. */
+void paxos_log_claims_write(struct paxos_group *group)
+{
+	struct paxos_log_claims *claims = &group->claims;
+
+	/* Pairs with paxos_log_claims_change(). */
+	if (smp_load_acquire(&claims->writing) != PAXOS_CHORE_ASKED)
+		return;
+	claims->error = paxos_journal_claims(group->journal, claims->next);
+	/* Pairs with paxos_log_claims_complete(). */
+	smp_store_release(&claims->writing, PAXOS_CHORE_DONE);
+	paxos_engine_wake(group);
+}
+
+/* If a write has finished, publish its claims and reply, unless the request has timed out. */
+void paxos_log_claims_complete(struct paxos_group *group)
+{
+	struct paxos_log_claims *claims = &group->claims;
+	struct paxos_request *request;
+
+	lockdep_assert_held(&group->lock);
+	/* Pairs with paxos_log_claims_write(). */
+	if (smp_load_acquire(&claims->writing) != PAXOS_CHORE_DONE)
+		return;
+	spin_lock(&group->page.lock);
+	if (claims->error)
+		memcpy(claims->next, claims->durable, sizeof(claims->next));
+	else
+		memcpy(claims->durable, claims->next, sizeof(claims->durable));
+	spin_unlock(&group->page.lock);
+	WRITE_ONCE(claims->writing, PAXOS_CHORE_IDLE);
+	request = paxos_queue_find(&group->queue, claims->cookie);
+	if (request)
+		reply(group, request, claims->error ? -EIO : 0);
+}

@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Outcomes of requests, as errors and as words: include/uapi/linux/paxos.h lists
+ * the errors of each command, and paxos_outcome_text() says what to do about them.
+ */
+#include <linux/errno.h>
+#include <linux/kernel.h>
+
+#include "../../include/uapi/linux/paxos.h"
+#include "outcome.h"
+
+/* Why a command was refused, as an error. */
+static int why_error(enum paxos_kind kind, u8 why)
+{
+	switch (why) {
+	case PAXOS_WHY_NOT_MEMBER:
+		return kind == PAXOS_KIND_MEMBER ? -ENOENT : -EINVAL;
+	case PAXOS_WHY_IS_MEMBER:
+		return -EEXIST;
+	case PAXOS_WHY_USED_ID:
+		return -EKEYREJECTED;
+	case PAXOS_WHY_BEHIND:
+		return -EAGAIN;
+	case PAXOS_WHY_NO_ANSWER:
+	case PAXOS_WHY_NO_PEER:
+	case PAXOS_WHY_NO_LEADER:
+		return -EHOSTUNREACH;
+	case PAXOS_WHY_OLDER:
+		return -EPROTONOSUPPORT;
+	case PAXOS_WHY_MAJORITY:
+		return -EPERM;
+	case PAXOS_WHY_BUSY:
+		return -EBUSY;
+	case PAXOS_WHY_OVERTAKEN:
+	case PAXOS_WHY_TRIMMED:
+	case PAXOS_WHY_OUTLIVED:
+		return -ESTALE;
+	case PAXOS_WHY_NOT_CHOSEN:
+		return -ERANGE;
+	case PAXOS_WHY_TOO_LITTLE:
+		return -ENOSPC;
+	case PAXOS_WHY_DAMAGED:
+		return -EUCLEAN;
+	default:
+		return -EINVAL;
+	}
+}
+
+static int withdrawn_error(enum paxos_kind kind, bool failed)
+{
+	/* These need no quorum: nothing but this node is in their way. */
+	if (kind == PAXOS_KIND_TRIM || kind == PAXOS_KIND_CLAIM_SET ||
+	    kind == PAXOS_KIND_CLAIM_DEL || (kind == PAXOS_KIND_INSTALLED && failed))
+		return failed ? -EIO : -ETIMEDOUT;
+	return -EHOSTUNREACH;
+}
+
+int paxos_outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 why, bool failed)
+{
+	switch (outcome) {
+	case PAXOS_OUTCOME_CHOSEN:
+		return 0;
+	case PAXOS_OUTCOME_WITHDRAWN:
+		return why ? why_error(kind, why) : withdrawn_error(kind, failed);
+	case PAXOS_OUTCOME_FULL:
+		return -ENOSPC;
+	case PAXOS_OUTCOME_STALE:
+		return why ? why_error(kind, why) : -ESTALE;
+	case PAXOS_OUTCOME_REFUSED:
+		return why_error(kind, why);
+	case PAXOS_OUTCOME_UNKNOWN:
+		break;
+	}
+	/* Nothing is left unknown of a read. */
+	if (kind == PAXOS_KIND_BARRIER)
+		return -EHOSTUNREACH;
+	return failed ? -EIO : -ETIMEDOUT;
+}
+
+/* The node that a refusal is about. */
+static u16 node_of(const struct paxos_request *request)
+{
+	const struct paxos_change *change = &request->change;
+
+	if (request->kind != PAXOS_KIND_MEMBER)
+		return request->node;
+	return change->op == PAXOS_MEMBER_REPLACE && request->why != PAXOS_WHY_NOT_VOTER ?
+	       change->other : change->node;
+}
+
+__printf(2, 3)
+static void say(char *text, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	vscnprintf(text, PAXOS_MESSAGE_TEXT_MAX + 1, format, args);
+	va_end(args);
+}
+
+/* Of a command that was refused for a reason. */
+static void why_text(const struct paxos_request *request, char *text)
+{
+	switch (request->why) {
+	case PAXOS_WHY_NOT_MEMBER:
+		say(text, "no such member: see paxosctl member list");
+		break;
+	case PAXOS_WHY_IS_MEMBER:
+		say(text, "node %u is already a member; to change its address, use member move",
+		    node_of(request));
+		break;
+	case PAXOS_WHY_NOT_VOTER:
+		say(text, "node %u is not a voter", node_of(request));
+		break;
+	case PAXOS_WHY_IS_VOTER:
+		say(text, "node %u is already a voter", node_of(request));
+		break;
+	case PAXOS_WHY_USED_ID:
+		say(text, "node id %u was used before; format the disk with a new id",
+		    node_of(request));
+		break;
+	case PAXOS_WHY_BEHIND:
+		say(text, "node %u has not caught up or cannot vote; try again later",
+		    node_of(request));
+		break;
+	case PAXOS_WHY_NO_ANSWER:
+		say(text, "node %u does not respond; check that it is at that address with --join",
+		    node_of(request));
+		break;
+	case PAXOS_WHY_OLDER:
+		say(text, "node %u runs a module that is too old for this group; upgrade it first",
+		    node_of(request));
+		break;
+	case PAXOS_WHY_NOT_JOINING:
+		say(text, "node %u was formatted without --join; reformat that node with --join",
+		    node_of(request));
+		break;
+	case PAXOS_WHY_MAJORITY:
+		say(text, "the group would lose its working majority; use --force to proceed");
+		break;
+	case PAXOS_WHY_BUSY:
+		say(text, "another change is in progress; try again when it is complete");
+		break;
+	case PAXOS_WHY_OVERTAKEN:
+		say(text, "another change came first; check paxosctl member list and retry");
+		break;
+	case PAXOS_WHY_TOO_MANY:
+		say(text, "limit reached: at most %u nodes, %u voters and %u removed nodes",
+		    PAXOS_NODES_MAX, PAXOS_VOTERS_MAX, PAXOS_REMOVED_MAX);
+		break;
+	case PAXOS_WHY_LAST_VOTER:
+		say(text, "node %u is the last voter", node_of(request));
+		break;
+	case PAXOS_WHY_NOT_CHOSEN:
+		say(text, "slot %llu is not chosen and durable %s", request->through,
+		    request->kind == PAXOS_KIND_TRIM ? "here yet" : "on any reachable peer");
+		break;
+	case PAXOS_WHY_TRIMMED:
+		say(text, "trimmed at every peer: install a snapshot of slot %llu or later",
+		    request->slot);
+		break;
+	case PAXOS_WHY_TOO_LITTLE:
+		say(text, "the journal is full: trim more slots, at most through slot %llu",
+		    request->slot);
+		break;
+	case PAXOS_WHY_DAMAGED:
+		say(text, "slot %llu is corrupt; await repair, or trim through %llu or later",
+		    request->slot, request->checkpoint);
+		break;
+	case PAXOS_WHY_NO_PEER:
+		say(text, "no reachable peer can serve slot %llu", request->through);
+		break;
+	case PAXOS_WHY_NO_LEADER:
+		say(text, "no leader is known: see the reason in paxosctl status");
+		break;
+	case PAXOS_WHY_MODE:
+		say(text, "there is no leader in mode basic");
+		break;
+	case PAXOS_WHY_OUTLIVED:
+		say(text, "the sequence is too old or the client was evicted: outcome unknown");
+		break;
+	}
+}
+
+static void finalize_text(const struct paxos_request *request, char *text)
+{
+	if (request->why == PAXOS_WHY_OLDER)
+		say(text, "node %llu runs an older module; upgrade it first", request->slot);
+	else if (request->why == PAXOS_WHY_NO_ANSWER)
+		say(text, "node %llu is unreachable; start it or remove it first", request->slot);
+	else if (request->why == PAXOS_WHY_NOT_MEMBER)
+		say(text, "this node is not an active member; finalize on another node");
+	else
+		why_text(request, text);
+}
+
+/* Of a command that took too long, or could not be. */
+static void error_text(const struct paxos_request *request, char *text)
+{
+	switch (-request->error) {
+	case EHOSTUNREACH:
+		if (request->kind == PAXOS_KIND_BARRIER)
+			say(text, "no majority confirmed the barrier in time: see paxosctl status");
+		else
+			say(text, "no quorum, or this node is not running; nothing was changed");
+		break;
+	case ETIMEDOUT:
+		if (request->kind == PAXOS_KIND_TRANSFER)
+			say(text, "leadership was not transferred in time: see paxosctl leader");
+		else if (request->kind == PAXOS_KIND_MEMBER)
+			say(text, "outcome unknown: see paxosctl member list");
+		else
+			say(text, "timed out; the operation may still complete");
+		break;
+	case EIO:
+		say(text, "this node has stopped: see paxosctl status and the kernel log");
+		break;
+	case ENOSPC:
+		if (request->kind == PAXOS_KIND_CLAIM_SET)
+			say(text, "this node already has %u claims; delete one first",
+			    PAXOS_CLAIMS_MAX);
+		else
+			say(text, "the journal is full: trim the log");
+		break;
+	case ENOMEM:
+		say(text, "out of memory; nothing was changed, try again");
+		break;
+	case ESHUTDOWN:
+		say(text, "the group was stopped on this node");
+		break;
+	default:
+		say(text, "operation failed: error %d; see the kernel log", -request->error);
+		break;
+	}
+}
+
+void paxos_outcome_text(const struct paxos_request *request, char *text)
+{
+	*text = 0;
+	if (!request->error)
+		return;
+	if (request->kind == PAXOS_KIND_CLAIM_DEL && request->error == -ENOENT)
+		say(text, "no such claim: %s", request->claim);
+	else if (request->kind == PAXOS_KIND_FINALIZE && request->why)
+		finalize_text(request, text);
+	else if (request->why)
+		why_text(request, text);
+	else if (request->kind != PAXOS_KIND_PROPOSE)
+		error_text(request, text);
+}

@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * From datagrams to messages for the core.
+ *
+ * A control message is stepped at once.  A bulk message waits in the inbox of its sender's path
+ * until the core has room for it, so a slow disk delays neither heartbeats nor acknowledgments.
+ *
+ * All of it is called by the engine, with the engine's lock held.
+ */
+#include "../buf.h"
+#include "../group.h"
+#include "../trace.h"
+#include "engine.h"
+#include "receive.h"
+
+#define DRAIN_MAX	64u	/* datagrams of one run */
+
+static void count(struct paxos_group *group, enum paxos_stats_attr which)
+{
+	paxos_stats_add(&group->stats, which, 1);
+}
+
+/* Is it of this life of ours, and of the one that the member has proven? */
+static bool same_session(struct paxos_group *group, u32 member, const struct paxos_head *head)
+{
+	return head->to_session == group->nonce &&
+	       head->from_session == paxos_replica_session(group->replica, member);
+}
+
+/*
+ * Decode a message of one datagram.  It is copied to where nobody else writes, and is over with
+ * its step, before the next datagram is taken.
+ */
+static bool take_control(struct paxos_group *group, const struct paxos_datagram *datagram)
+{
+	struct paxos_incoming *in = group->incoming;
+
+	memmove(in->datagram, datagram->piece, datagram->length);
+	if (paxos_message_decode(&in->message, in->head.type, in->datagram, datagram->length, NULL))
+		return true;
+	count(group, PAXOS_STATS_A_MALFORMED);
+	return false;
+}
+
+/* Give a datagram of the present session to its path; true if it is a control message. */
+static bool take_on_path(struct paxos_group *group, u32 member,
+			 const struct paxos_datagram *datagram)
+{
+	enum paxos_received received = paxos_paths_receive(group->transmit.paths, member, datagram,
+							   group->now_us);
+
+	if (received == PAXOS_RECEIVED_NO_MEMORY)
+		count(group, PAXOS_STATS_A_NO_MEMORY);
+	return received == PAXOS_RECEIVED_CONTROL;
+}
+
+/* Is the datagram of @length bytes for us, and whole?  If not, that is counted. */
+static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
+			  struct paxos_datagram *datagram)
+{
+	struct paxos_incoming *in = group->incoming;
+
+	switch (paxos_unseal(group->keys, datagram, data, length, group->cluster, in->datagram)) {
+	case PAXOS_DROPPED_MALFORMED:
+		count(group, PAXOS_STATS_A_MALFORMED);
+		paxos_stray(group, PAXOS_STRAY_MALFORMED, 0, 0);
+		return false;
+	case PAXOS_DROPPED_FOREIGN:
+		count(group, PAXOS_STATS_A_FOREIGN);
+		paxos_stray(group, PAXOS_STRAY_CLUSTER, 0, 0);
+		return false;
+	case PAXOS_DROPPED_BROKEN:
+		count(group, PAXOS_STATS_A_BROKEN);
+		paxos_stray(group, PAXOS_STRAY_BROKEN, 0, 0);
+		return false;
+	case PAXOS_DROPPED_NO_KEY:
+	case PAXOS_DROPPED_SEALED:
+		count(group, PAXOS_STATS_A_NO_KEY);
+		paxos_stray_no_key(group, &datagram->head);
+		return false;
+	case PAXOS_DROPPED_NOT:
+		break;
+	}
+	in->head = datagram->head;
+	if (in->head.to == group->node)
+		return true;
+	count(group, PAXOS_STATS_A_FOREIGN);
+	paxos_stray(group, PAXOS_STRAY_NODE, in->head.to, 0);
+	return false;
+}
+
+/*
+ * Did a datagram of member number @member, which was opened, come before?  That is counted.
+ * @same: it is of the session at hand.
+ */
+static bool is_replayed(struct paxos_group *group, int member, bool same)
+{
+	const struct paxos_head *head = &group->incoming->head;
+
+	if (same ? paxos_keys_replayed(group->keys, member, head) :
+		   paxos_keys_outlived(group->keys, member, head)) {
+		count(group, PAXOS_STATS_A_REPLAYED);
+		return true;
+	}
+	if (same)
+		paxos_keys_heard(group->keys, member, head);
+	return false;
+}
+
+/* The @length bytes of a datagram came; true if it is a control message for the core. */
+static bool take_datagram(struct paxos_group *group, const u8 *data, u32 length)
+{
+	struct paxos_incoming *in = group->incoming;
+	struct paxos_datagram datagram;
+	int member;
+	bool same;
+
+	count(group, PAXOS_STATS_A_RECEIVED);
+	if (!open_datagram(group, data, length, &datagram))
+		return false;
+	member = paxos_replica_member(group->replica, in->head.from);
+	same = member >= 0 && same_session(group, member, &in->head);
+	if (member >= 0 && is_replayed(group, member, same))
+		return false;
+	if (in->head.type == PAXOS_HELLO)
+		paxos_peers_heard(group);
+	/* A control message of another session prompts a HELLO. */
+	if (same ? !take_on_path(group, member, &datagram) :
+		   in->head.pieces > 1 || in->head.type == PAXOS_ACK ||
+		   paxos_message_is_bulk(in->head.type))
+		return false;
+	if (!take_control(group, &datagram))
+		return false;
+	if (in->head.type != PAXOS_MISSING)
+		return true;
+	if (same)
+		paxos_transmit_missing(group, member, in->message.number, in->message.slot);
+	return false;
+}
+
+/* The core has seen the HELLO at hand: of its sender's newest life, the head tells the keys. */
+static void hear_keys(struct paxos_group *group)
+{
+	const struct paxos_head *head = &group->incoming->head;
+	int member = paxos_replica_member(group->replica, head->from);
+	struct paxos_head mine;
+
+	if (member < 0)
+		return;
+	paxos_replica_head(group->replica, member, PAXOS_HELLO, &mine);
+	if (mine.to_session == head->from_session)
+		paxos_keys_heard(group->keys, member, head);
+}
+
+static bool step_message(struct paxos_group *group, const struct paxos_head *head,
+			 const struct paxos_message *message)
+{
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_MESSAGE, .head = head, .message = message,
+	};
+
+	if (!paxos_engine_step(group, &event))
+		return false;
+	trace_paxos_message(group->name, group->node, head->from, message->type, message->ballot,
+			    message->slot);
+	return true;
+}
+
+/* Step @whole, which is from the present session of @member; false if there is no room. */
+static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_whole *whole)
+{
+	struct paxos_message message;
+	struct paxos_head head;
+
+	if (whole->type != PAXOS_CHANNEL && !paxos_transmit_room(&group->transmit, true)) {
+		group->blocked = true;
+		return false;
+	}
+	if (!paxos_message_decode(&message, whole->type, whole->buf->data, whole->length,
+				  whole->buf)) {
+		count(group, PAXOS_STATS_A_MALFORMED);
+		return true;
+	}
+	if (whole->type == PAXOS_CHANNEL) {
+		paxos_channels_receive(group, member, &message);
+		return true;
+	}
+	paxos_replica_head_from(group->replica, member, whole->type, &head);
+	return step_message(group, &head, &message);
+}
+
+/*
+ * Step the bulk messages of the members *@willing.  A member whose message finds no room is taken
+ * out of that mask.  Returns true if time ran out.
+ */
+static bool take_bulk(struct paxos_group *group, u32 *willing)
+{
+	struct paxos_paths *paths = group->transmit.paths;
+	struct paxos_whole whole;
+	int member;
+
+	while ((member = paxos_paths_peek(paths, *willing, &whole)) >= 0) {
+		/* The step may close the path. */
+		paxos_buf_get(whole.buf);
+		if (step_bulk(group, member, &whole))
+			paxos_paths_consume(paths, member, &whole, group->now_us);
+		else
+			*willing &= ~BIT(member);
+		paxos_buf_put(whole.buf);
+		if (whole.length > PAXOS_PIECE_MAX && paxos_engine_took_long(group))
+			return true;
+	}
+	return false;
+}
+
+/* Read one datagram, and keep it if it is a control message; false if there was none. */
+static bool read_datagram(struct paxos_group *group)
+{
+	struct paxos_incoming *in = group->incoming;
+	const u8 *data;
+	int length;
+
+	length = paxos_socket_receive(&group->transmit.socket, &data, in->datagram,
+				      sizeof(in->datagram), &in->source);
+	if (length == -EBADMSG)
+		count(group, PAXOS_STATS_A_BROKEN);
+	in->kept = length >= 0 && take_datagram(group, data, length);
+	return length != -EAGAIN;
+}
+
+/* Take what has come from the network; true if there may be more. */
+bool paxos_receive(struct paxos_group *group)
+{
+	struct paxos_incoming *in = group->incoming;
+	u32 willing = ~0u, i;
+
+	for (i = 0; i < DRAIN_MAX; i++) {
+		if (take_bulk(group, &willing))
+			return true;
+		if (!in->kept && !read_datagram(group)) {
+			/* All that had come when this run began. */
+			group->fx->read_us = group->now_us;
+			return false;
+		}
+		if (group->transmit.paths->overdue)
+			paxos_transmit_due(group);
+		if (!in->kept)
+			continue;
+		if (!step_message(group, &in->head, &in->message))
+			return false;
+		if (in->head.type == PAXOS_HELLO)
+			hear_keys(group);
+		in->kept = false;
+	}
+	return true;
+}
+
+/* Nobody listens yet, or any more. */
+bool paxos_receive_drop(struct paxos_group *group)
+{
+	struct paxos_incoming *in = group->incoming;
+	unsigned int i;
+	const u8 *data;
+
+	for (i = 0; i < DRAIN_MAX; i++)
+		if (paxos_socket_receive(&group->transmit.socket, &data, in->datagram,
+					 sizeof(in->datagram), &in->source) == -EAGAIN)
+			return false;
+	return true;
+}

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Retain: a log of which only the newest slots are needed trims itself; and so does one
+ * that a user of another node has trimmed for all.
+ *
+ * Each node does so for itself, by the same request as a user's trim, with all that this
+ * waits for.  Where values are so large that the journal would fill up first, half of what
+ * is there goes.
+ *
+ * With retain, a node that is behind its peers' trim points skips the missing slots, by the
+ * same request as an installed snapshot.  Readers see that as a trim.  Neither a trim nor a
+ * skip ever passes a claim (log_claims.c).
+ *
+ * The engine's, under its lock.
+ */
+#include <linux/ktime.h>
+
+#include "../disk/journal.h"
+#include "../group.h"
+
+/* A trim costs a table and a superblock: not for less than this part of what is kept. */
+#define PART		8u
+#define LEAST		1024u		/* slots */
+#define AGAIN_US	USEC_PER_SEC	/* after one that was refused */
+#define SKIP_ELECTIONS	4u		/* timeout of a skip, in election timeouts */
+#define SKIPS_MAX	16u
+
+static void retain_done(struct paxos_request *request)
+{
+	struct paxos_group *group = container_of(request, struct paxos_group, retain.request);
+	u64 heartbeat_us = (u64)group->heartbeat_ms * USEC_PER_MSEC;
+	struct paxos_retain *retain = &group->retain;
+
+	/* -ESTALE: the peers have trimmed again, and waiting only widens the gap. */
+	if (request->error)
+		retain->again_us = ktime_to_us(ktime_get()) +
+				   (request->error == -ESTALE ? heartbeat_us : AGAIN_US);
+	/* Pairs with in_flight(): the next request is written after this. */
+	smp_store_release(&retain->asked, false);
+	/* A caller of paxos_retain_cancel() may be waiting. */
+	paxos_engine_wake(group);
+}
+
+static bool in_flight(const struct paxos_retain *retain)
+{
+	/* Pairs with retain_done(). */
+	return smp_load_acquire(&retain->asked);
+}
+
+/* The trim point that a nearly full journal needs, at most @bound; 0: none would help. */
+static u64 trim_for_space(const struct paxos_group *group, u64 bound)
+{
+	const struct paxos_view *view = &group->page.view;
+	u64 held = view->delivered - view->trim, through;
+
+	/* Following a slow claim slot by slot would write more tables than it frees space. */
+	if (bound - view->trim < held / PART)
+		return 0;
+	/* Of a journal that is low half may not be worth a trim. */
+	if (paxos_journal_low(group->journal))
+		through = min(view->durable, view->delivered);
+	else
+		through = max(view->trim + (held + 1) / 2, paxos_chores_checkpoint(group));
+	return through > view->trim ? min(through, bound) : 0;
+}
+
+/* The slot to trim through, at most @bound; 0: no trim is due. */
+static u64 trim_through(const struct paxos_group *group, u64 bound)
+{
+	const struct paxos_view *view = &group->page.view;
+	u64 slots = group->retain.slots, through = 0, surplus;
+
+	if (bound <= view->trim || view->delivered <= view->trim)
+		return 0;
+	if (view->trim_asked > view->trim && view->trim_asked <= view->delivered)
+		through = min(view->trim_asked, bound);
+	if (!slots)
+		return through;
+	surplus = min(view->delivered > slots ? view->delivered - slots : 0, bound);
+	if (surplus >= view->trim + max_t(u64, slots / PART, LEAST))
+		through = max(through, surplus);
+	if ((!through || through < paxos_chores_checkpoint(group)) &&
+	    paxos_journal_trim_due(group->journal))
+		through = max(through, trim_for_space(group, bound));
+	return through;
+}
+
+/* Does this node have to skip ahead, and can it do so without passing @bound? */
+static bool skip_due(const struct paxos_group *group, u64 bound)
+{
+	const struct paxos_view *view = &group->page.view;
+
+	return group->retain.slots && view->state == PAXOS_STATE_SNAPSHOT_NEEDED &&
+	       view->snapshot > view->commit && view->snapshot <= bound;
+}
+
+static void submit(struct paxos_group *group, enum paxos_kind kind, u64 through, u32 timeout_ms)
+{
+	struct paxos_retain *retain = &group->retain;
+	LIST_HEAD(requests);
+
+	retain->request = (struct paxos_request) {
+		.kind = kind,
+		.through = through,
+		.timeout_ms = timeout_ms,
+		.done = retain_done,
+	};
+	retain->asked = true;
+	list_add(&retain->request.list, &requests);
+	if (paxos_queue_add(&group->queue, &requests))
+		retain->asked = false;
+	else
+		paxos_engine_wake(group);
+}
+
+/*
+ * The first attempt skips only the slots that no peer has.  Under load the peers may trim
+ * again before this node has caught up, so each further attempt halves what is left to fetch.
+ */
+static void skip(struct paxos_group *group, u64 bound)
+{
+	const struct paxos_view *view = &group->page.view;
+	u64 end = max(paxos_others_commit(view), view->snapshot), through;
+	u32 timeout_ms = SKIP_ELECTIONS * group->election_ms;
+	struct paxos_retain *retain = &group->retain;
+
+	if (group->now_us - retain->skip_us >= (u64)timeout_ms * USEC_PER_MSEC)
+		retain->skips = 0;
+	through = end - ((end - view->snapshot) >> retain->skips);
+	retain->skips = min(retain->skips + 1, SKIPS_MAX);
+	retain->skip_us = group->now_us;
+	submit(group, PAXOS_KIND_INSTALLED, min(through, bound), timeout_ms);
+}
+
+static u64 bound_of(const struct paxos_super_claim *claim)
+{
+	return claim ? le64_to_cpu(claim->slot) : U64_MAX;
+}
+
+void paxos_retain_look(struct paxos_group *group)
+{
+	const struct paxos_view *view = &group->page.view;
+	u64 bound, through;
+
+	lockdep_assert_held(&group->lock);
+	/* A peer that was added without the flag could ask for a trim. */
+	if (group->exclusive)
+		return;
+	if (!group->viewed || group->phase != PAXOS_PHASE_RUNNING || group->failed ||
+	    in_flight(&group->retain) || group->now_us < group->retain.again_us)
+		return;
+	if (view->state == PAXOS_STATE_OK && view->commit >= paxos_others_commit(view))
+		group->retain.skips = 0;
+	bound = bound_of(paxos_log_claims_lowest(group));
+	through = trim_through(group, bound);
+	if (skip_due(group, bound))
+		skip(group, bound);
+	else if (through)
+		submit(group, PAXOS_KIND_TRIM, through, PAXOS_TIMEOUT_MAX_MS);
+}
+
+/* The claim that prevents a trim or a skip which is due, or NULL. */
+const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *group)
+{
+	const struct paxos_super_claim *claim = paxos_log_claims_lowest(group);
+
+	if (!claim)
+		return NULL;
+	if (skip_due(group, U64_MAX))
+		return skip_due(group, bound_of(claim)) ? NULL : claim;
+	return trim_through(group, U64_MAX) && !trim_through(group, bound_of(claim)) ? claim : NULL;
+}
+
+/*
+ * If a trim or skip past @slot is in flight, cancel it and return true.  It may still take
+ * effect; the engine runs again once it has ended, and takes commands before it starts another.
+ */
+bool paxos_retain_cancel(struct paxos_group *group, u64 slot)
+{
+	struct paxos_request *request = &group->retain.request;
+
+	lockdep_assert_held(&group->lock);
+	if (!in_flight(&group->retain) || request->through <= slot)
+		return false;
+	if (!request->abandoned) {
+		paxos_queue_abandon(&group->queue, request);
+		paxos_engine_wake(group);
+	}
+	return true;
+}
+
+/* Keep @slots slots from now on; 0 disables retain.  Takes the engine lock. */
+void paxos_retain_set(struct paxos_group *group, u64 slots)
+{
+	mutex_lock(&group->lock);
+	if (slots != group->retain.slots)
+		paxos_retain_cancel(group, 0);
+	WRITE_ONCE(group->retain.slots, slots);
+	mutex_unlock(&group->lock);
+	paxos_engine_wake(group);
+}

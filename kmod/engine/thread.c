@@ -1,0 +1,485 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Engine: what runs a group.
+ *
+ * One thread per group calls run() while there is work.  run() takes the engine
+ * lock, brings everything that waits (an ended journal write, requests, peers'
+ * addresses, datagrams, time) to the core, carries out what the core says, and
+ * prepares the next journal write, which leaves when the lock was given back.
+ * Everybody else only marks work and wakes the thread: callers, the socket, the
+ * end of a write, a timer.  The thread waits neither for a write to complete nor for
+ * memory that only a disk could free; if submitting a write blocks, see watchdog.c.
+ *
+ * An event that the core has no room for is kept and offered again; to make
+ * room, the batch is then written even if nobody else waits for it.
+ *
+ * Callers are answered after the lock was given back.
+ *
+ * While the host sleeps, or becomes an image on a disk, the thread is frozen: nothing is
+ * promised that the image does not know.  Afterwards it first sees whether the disk is
+ * still this node's.
+ */
+#define pr_fmt(fmt) "paxos: " fmt
+
+#include <linux/freezer.h>
+#include <linux/kthread.h>
+#include <linux/math64.h>
+#include <linux/rcuwait.h>
+
+#include "../compat.h"
+#include "../disk/journal.h"
+#include "../disk/log.h"
+#include "../group.h"
+#include "../netlink/family.h"
+#include "../status/diagnose.h"
+#include "../status/notices.h"
+#include "../trace.h"
+#include "dispatch.h"
+#include "engine.h"
+#include "priority.h"
+#include "receive.h"
+
+#define FLUSH_MAX	64u	/* flushes of one run */
+#define RUN_SHARE	8u	/* a run ends after this part of a heartbeat's time */
+#define VIEW_US		5000u	/* a run that comes after this publishes all that is known, */
+#define VIEW_MAX_US	25000u	/* and there is one before this */
+#define BLOCKED_US	1000u	/* when to try again without being woken */
+#define REST_MAX	HZ	/* how long a host that is to sleep waits for a disk */
+
+static u64 clock_us(void)
+{
+	return ktime_to_us(ktime_get());
+}
+
+/*
+ * Has this run taken as long as it may?  However large the values: what is left waits for
+ * the next, which looks at the clock first, and beats in time.
+ */
+bool paxos_engine_took_long(const struct paxos_group *group)
+{
+	return clock_us() - group->now_us >=
+	       (u64)group->heartbeat_ms * USEC_PER_MSEC / RUN_SHARE;
+}
+
+static void count(struct paxos_group *group, enum paxos_stats_attr which)
+{
+	paxos_stats_add(&group->stats, which, 1);
+}
+
+static void count_delivered(struct paxos_group *group, const struct paxos_chosen *chosen, u32 slots)
+{
+	const struct paxos_chosen *end = chosen + slots;
+	u64 values = 0, bytes = 0;
+
+	for (; chosen < end; chosen++) {
+		if (chosen->repair)
+			continue;
+		trace_paxos_chosen(group->name, group->node, chosen->slot, chosen->ballot,
+				   chosen->type, chosen->entry.value.length);
+		if (chosen->type == PAXOS_ENTRY_VALUE) {
+			values++;
+			bytes += chosen->entry.value.length;
+		} else {
+			count(group, chosen->type == PAXOS_ENTRY_CONFIG ? PAXOS_STATS_A_CONFIGS :
+									  PAXOS_STATS_A_NOOPS);
+		}
+	}
+	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUES, values);
+	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUE_BYTES, bytes);
+	group->delivered_bytes += bytes;
+}
+
+static void carry_out(struct paxos_group *group)
+{
+	struct paxos_effects *fx = group->fx;
+	u32 i;
+
+	if (fx->forget) {
+		paxos_chores_forget(group);
+		paxos_transmit_drop_held(&group->transmit);
+	}
+	if (fx->config)
+		paxos_peers_configured(group);
+	if (fx->introduced)
+		paxos_peers_introduced(group);
+	for (i = 0; i < fx->sends; i++) {
+		paxos_transmit(group, &fx->send[i]);
+		if (fx->send[i].type == PAXOS_REFUSED)
+			paxos_stray_refused(group, &fx->send[i]);
+	}
+	if (fx->skipped)
+		paxos_log_skip(group->log, fx->skipped);
+	if (fx->chosens) {
+		paxos_log_deliver(group->log, fx->chosen, fx->chosens);
+		count_delivered(group, fx->chosen, fx->chosens);
+	}
+	if (fx->chosens || fx->skipped)
+		group->announce = paxos_log_delivered(group->log);
+	for (i = 0; i < fx->answers; i++)
+		paxos_callers_answer(group, &fx->answer[i]);
+	for (i = 0; i < fx->serves; i++)
+		paxos_serve_begin(group, &fx->serve[i]);
+	for (i = 0; i < fx->notices; i++) {
+		if (paxos_notice_due(&group->quiet, &fx->notice[i], group->now_us))
+			paxos_notice_print(group->name, group->node, &fx->notice[i]);
+		paxos_events_notice(group, &fx->notice[i]);
+	}
+	if (fx->trimmed)
+		paxos_chores_trimmed(group, fx->trimmed);
+	paxos_effects_reset(fx);
+}
+
+/*
+ * One write at most ends in a run, and what is told to be left allows for that.  It changes
+ * with what is used, and with a trim, which makes room for slots, too.
+ */
+static void ask_room(struct paxos_group *group)
+{
+	u64 trimmed = paxos_journal_trimmed(group->journal);
+	u64 used = paxos_journal_used(group->journal);
+
+	if (used == group->room_used && trimmed == group->room_trimmed)
+		return;
+	group->room_used = used;
+	group->room_trimmed = trimmed;
+	group->fx->journal_used = div64_u64(used * 1000, paxos_journal_size(group->journal));
+	group->fx->journal_filling = paxos_journal_filling(group->journal);
+	group->fx->journal_full = paxos_journal_full(group->journal);
+	group->fx->journal_low = paxos_journal_low(group->journal);
+	group->fx->journal_stale = paxos_journal_stale(group->journal);
+}
+
+/* Bring one event to the core; false: no room, offer it again. */
+bool paxos_engine_step(struct paxos_group *group, struct paxos_event *event)
+{
+	bool taken = false;
+
+	/* GIVE_UP sends nothing, and must work while a hung disk holds every message back. */
+	if (event->type == PAXOS_EVENT_GIVE_UP || paxos_transmit_room(&group->transmit, false)) {
+		event->now_us = group->now_us;
+		taken = paxos_replica_step(group->replica, event, group->fx);
+	}
+	if (!taken)
+		group->blocked = true;
+	else if (paxos_said(group->fx))
+		carry_out(group);
+	return taken;
+}
+
+/* A journal write has ended: tell the core, and let go what waited for it. */
+static void take_written(struct paxos_group *group)
+{
+	struct paxos_event event;
+	u64 durable;
+
+	if (paxos_journal_error(group->journal) && !group->failed) {
+		pr_err("group %s: %s\n", group->name, paxos_resumed(&group->resume) ?
+		       PAXOS_RESUMED_REASON : "suspended because its journal failed");
+		group->failed = true;
+		paxos_transmit_drop_held(&group->transmit);
+		/* Nothing is written again: a full batch must not keep callers from an answer. */
+		paxos_batch_drop(group->batch);
+	}
+	if (group->failed) {
+		event = (struct paxos_event) { .type = PAXOS_EVENT_FAILED };
+		if (!group->failure_told)
+			group->failure_told = paxos_engine_step(group, &event);
+		return;
+	}
+	durable = paxos_journal_durable(group->journal);
+	if (durable > group->durable) {
+		group->durable = durable;
+		paxos_transmit_durable(group);
+	}
+	if (group->durable == group->durable_told)
+		return;
+	event = (struct paxos_event) { .type = PAXOS_EVENT_WRITTEN, .lsn = group->durable };
+	if (paxos_engine_step(group, &event))
+		group->durable_told = event.lsn;
+}
+
+/* Let the core say what is to be done; true if it was cut short. */
+static bool flush(struct paxos_group *group)
+{
+	unsigned int i;
+
+	for (i = 0; i < FLUSH_MAX && !(i && paxos_engine_took_long(group)); i++) {
+		if (!paxos_transmit_room(&group->transmit, false)) {
+			group->blocked = true;
+			return false;
+		}
+		if (!paxos_replica_flush(group->replica, group->now_us, group->fx))
+			return false;
+		carry_out(group);
+		if (paxos_replica_rests(group->replica))
+			return false;
+	}
+	return true;
+}
+
+/* Prepare the next write; true if it makes room. */
+static bool write_batch(struct paxos_group *group)
+{
+	struct paxos_batch *batch = group->batch;
+	bool forced = group->blocked && batch->records;
+	u8 rules = paxos_replica_rules(group->replica);
+	struct paxos_vow vow;
+
+	if (group->failed || !(batch->urgent || forced) || paxos_journal_busy(group->journal) ||
+	    paxos_chores_hold(&group->chores))
+		return false;
+	paxos_chores_rules(group, rules);
+	if (!paxos_journal_bears(group->journal, rules))
+		return false;
+	paxos_replica_vow(group->replica, &vow);
+	group->write = paxos_journal_prepare(group->journal, batch, &vow);
+	/* Without memory for the write, a later run tries again. */
+	return group->write && group->blocked;
+}
+
+static void tick(struct paxos_group *group)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_TICK };
+
+	paxos_why_late(group, group->now_us - paxos_replica_next_us(group->replica));
+	paxos_engine_step(group, &event);
+}
+
+static bool run_replica(struct paxos_group *group)
+{
+	struct paxos_paths *paths = group->transmit.paths;
+	bool more;
+
+	ask_room(group);
+	take_written(group);
+	paxos_log_claims_complete(group);
+	if (READ_ONCE(group->peers.changed))
+		paxos_peers_tell(group);
+	if (READ_ONCE(group->chores.losses))
+		paxos_chores_tell_lost(group);
+	if (group->failed || paxos_queue_next_us(&group->queue) <= group->now_us)
+		paxos_callers_due(group);
+	paxos_callers_take(group);
+	more = paxos_receive(group);
+	/* Unread ACKs would look like loss, but a flood must not stop the timers either. */
+	if (group->now_us - (more ? BLOCKED_US : 0) >= paxos_paths_next_us(paths))
+		paxos_paths_expire(paths, group->now_us);
+	if (paths->work)
+		paxos_transmit_due(group);
+	if (group->now_us >= paxos_replica_next_us(group->replica))
+		tick(group);
+	more |= flush(group);
+	more |= paxos_serve_send(group, group->delivered_bytes);
+	group->delivered_bytes = 0;
+	/* Delivering slots makes room for the bulk messages that wait. */
+	more |= paths->arrived && group->announce;
+	more |= write_batch(group);
+	return more;
+}
+
+/* When to run again if nobody wakes the engine. */
+static u64 next_us(struct paxos_group *group)
+{
+	u64 next = paxos_queue_next_us(&group->queue);
+
+	if (group->phase != PAXOS_PHASE_RUNNING)
+		return next;
+	next = min(next, paxos_replica_next_us(group->replica));
+	next = min(next, paxos_replica_flush_us(group->replica));
+	next = min(next, paxos_paths_next_us(group->transmit.paths));
+	next = min(next, group->now_us + (u64)group->heartbeat_ms * USEC_PER_MSEC);
+	if (!group->viewed)
+		next = min(next, group->page.viewed_us + VIEW_MAX_US);
+	return group->blocked ? max(next, group->now_us + BLOCKED_US) : next;
+}
+
+/* How this node is, and since when. */
+static void publish_state(struct paxos_group *group, struct paxos_page *page)
+{
+	u8 state = page->stopped_state;
+
+	if (group->phase == PAXOS_PHASE_STARTING)
+		state = PAXOS_STATE_STARTING;
+	else if (group->phase == PAXOS_PHASE_RUNNING)
+		state = page->view.state;
+	if (state == page->state)
+		return;
+	page->state = state;
+	page->since_us = group->now_us;
+}
+
+/* Does the page need no more than to say how far the log is? */
+static bool moves_on(struct paxos_group *group, struct paxos_page *page)
+{
+	return group->phase == PAXOS_PHASE_RUNNING && page->phase == group->phase &&
+	       group->now_us - page->viewed_us < VIEW_US &&
+	       page->room == paxos_why_room(group) &&
+	       paxos_replica_view_moves(group->replica, &page->view);
+}
+
+static void publish_all(struct paxos_group *group, struct paxos_page *page)
+{
+	page->phase = group->phase;
+	if (group->phase == PAXOS_PHASE_RUNNING) {
+		paxos_why_view(group, &page->view);
+		page->room = paxos_why_room(group);
+	}
+	publish_state(group, page);
+	page->strays = group->strays;
+	page->keys = group->keys->view;
+	page->viewed_us = group->now_us;
+}
+
+static void publish(struct paxos_group *group)
+{
+	struct paxos_page *page = &group->page;
+	bool news = group->announce;
+
+	spin_lock(&page->lock);
+	/* What was replayed can be learned now. */
+	news |= page->phase != group->phase;
+	group->viewed = !moves_on(group, page);
+	if (group->viewed)
+		publish_all(group, page);
+	page->published_us = group->now_us;
+	spin_unlock(&page->lock);
+	if (group->viewed)
+		paxos_events_look(group);
+	if (news)
+		paxos_learners_wake(group);
+	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
+	if (group->announce && group->net && !group->exclusive)
+		paxos_nl_announce(group->net, group->name, group->announce);
+	group->announce = 0;
+}
+
+/* One round of everything; true if there is more to do at once. */
+static bool run(struct paxos_group *group)
+{
+	bool write, more = false;
+
+	mutex_lock(&group->lock);
+	group->now_us = clock_us();
+	group->blocked = false;
+	group->write = false;
+	paxos_queue_take(&group->queue);
+	if (group->phase == PAXOS_PHASE_RUNNING) {
+		more = run_replica(group);
+	} else {
+		more = paxos_receive_drop(group);
+		paxos_callers_due(group);
+		if (group->phase == PAXOS_PHASE_STOPPED)
+			paxos_callers_refuse(group);
+	}
+	publish(group);
+	paxos_peers_look(group);
+	paxos_retain_look(group);
+	group->wake_us = next_us(group);
+	write = group->write;
+	mutex_unlock(&group->lock);
+
+	if (write) {
+		paxos_watchdog_arm(&group->watchdog);
+		paxos_journal_submit(group->journal);
+		paxos_watchdog_disarm(&group->watchdog);
+	}
+	if (!list_empty(&group->queue.done))
+		paxos_requests_complete(&group->queue.done);
+	if (group->channels.first)
+		paxos_channels_deliver(group);
+	return more;
+}
+
+/*
+ * The host is about to sleep: what is on its way to the disk arrives before.  In an image it
+ * would go on later, over what somebody else has written who started from the disk meanwhile.
+ * A device that sleeps already, as a loop device may, keeps nobody from it.
+ */
+static void rest(struct paxos_group *group)
+{
+	unsigned long end = jiffies + REST_MAX;
+
+	while ((paxos_journal_busy(group->journal) || paxos_chores_write(&group->chores)) &&
+	       time_before(jiffies, end))
+		schedule_timeout_idle(1);
+}
+
+/*
+ * The host slept, or was about to: is the disk still this node's?  The host sleeps during no
+ * start, and one that is under way is changing what would be looked at.
+ */
+static void check_disk(struct paxos_group *group)
+{
+	bool running;
+
+	mutex_lock(&group->lock);
+	running = group->phase == PAXOS_PHASE_RUNNING;
+	mutex_unlock(&group->lock);
+	if (!running)
+		return;
+	paxos_watchdog_arm(&group->watchdog);
+	paxos_journal_wake(group->journal);
+	paxos_watchdog_disarm(&group->watchdog);
+}
+
+static enum hrtimer_restart ring(struct hrtimer *timer)
+{
+	struct paxos_group *group = container_of(timer, struct paxos_group, alarm);
+
+	WRITE_ONCE(group->alarm_us, U64_MAX);
+	paxos_engine_wake(group);
+	return HRTIMER_NORESTART;
+}
+
+/*
+ * There is a run when it is time for one.  An alarm that is set to an earlier time stays, since
+ * under load the time moves on with each run: one run too many costs less than that.
+ */
+static void set_alarm(struct paxos_group *group)
+{
+	if (group->wake_us >= READ_ONCE(group->alarm_us))
+		return;
+	WRITE_ONCE(group->alarm_us, group->wake_us);
+	hrtimer_start(&group->alarm, ns_to_ktime(group->wake_us * NSEC_PER_USEC), HRTIMER_MODE_ABS);
+}
+
+int paxos_engine_thread(void *data)
+{
+	struct paxos_group *group = data;
+	unsigned long memory = current->flags;
+	struct paxos_priority priority;
+	bool slept;
+
+	hrtimer_setup(&group->alarm, ring, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
+	group->alarm_us = U64_MAX;
+	paxos_watchdog_init(&group->watchdog);
+	paxos_priority_init(&priority);
+	slept = paxos_set_freezable();
+	while (!kthread_should_stop()) {
+		if (freezing(current)) {
+			rest(group);
+			slept |= try_to_freeze();
+		}
+		paxos_priority_update(&priority);
+		paxos_memory_begin(&group->pins);
+		paxos_chores_tidy(group);
+		if (slept)
+			check_disk(group);
+		slept = false;
+		clear_bit(0, &group->work);
+		/* What is marked from here on is seen, or wakes the engine. */
+		smp_mb__after_atomic();
+		/* What a disk that is quick has written meanwhile, for one. */
+		if (run(group) || test_bit(0, &group->work)) {
+			cond_resched();
+			continue;
+		}
+		set_alarm(group);
+		rcuwait_wait_event(&group->wait, test_bit(0, &group->work) ||
+				   kthread_should_stop() || freezing(current), TASK_INTERRUPTIBLE);
+	}
+	paxos_watchdog_stop(&group->watchdog);
+	hrtimer_cancel(&group->alarm);
+	paxos_memory_end(memory);
+	return 0;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Why nothing is chosen here: the replica's reason, and what the shell knows besides. */
+#ifndef _PAXOS_WHY_H
+#define _PAXOS_WHY_H
+
+#include <linux/types.h>
+
+#include "../../include/uapi/linux/paxos.h"
+
+struct paxos_group;
+struct paxos_view;
+
+/* A slot that is proposed and not chosen: since when.  The engine's, under its lock. */
+struct paxos_stall {
+	u64 slot;			/* 0: there is none */
+	u64 since_us;
+	u64 commit;			/* this node's, and since when others have more */
+	u64 behind_us;
+	/* How often lately the engine came to its turn much too late, when last, by how much. */
+	u32 late;
+	u64 late_us, late_by_us;
+};
+
+void paxos_why_view(struct paxos_group *group, struct paxos_view *view);
+void paxos_why_cannot_vote(struct paxos_view *view, bool deaf);
+bool paxos_why_silent(const struct paxos_group *group, u64 silent_us,
+		      char reason[PAXOS_REASON_MAX + 1]);
+void paxos_why_late(struct paxos_group *group, u64 late_us);
+u64 paxos_others_commit(const struct paxos_view *view);
+u8 paxos_why_room(const struct paxos_group *group);
+
+#endif /* _PAXOS_WHY_H */
