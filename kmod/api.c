@@ -111,7 +111,7 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 		mutex_lock(&group->lock);
 		paxos_socket_use_reserves(&group->transmit.socket);
 		mutex_unlock(&group->lock);
-		/* For paxos_chores_tidy(). */
+		/* For paxos_diskwork_free_idle(). */
 		paxos_engine_wake(group);
 	}
 	return err;
@@ -149,8 +149,8 @@ EXPORT_SYMBOL_GPL(paxos_group_unpin);
  */
 int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 {
-	struct paxos_page *page = &group->page;
-	const struct paxos_view *view = &page->view;
+	struct paxos_published *published = &group->published;
+	const struct paxos_view *view = &published->view;
 
 	if (!paxos_group_read_trylock(group))
 		return -ESHUTDOWN;
@@ -164,13 +164,13 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 	};
 	paxos_group_read_unlock(group);
 	memcpy(status->cluster, group->cluster, sizeof(status->cluster));
-	spin_lock(&page->lock);
-	switch (page->phase) {
+	spin_lock(&published->lock);
+	switch (published->phase) {
 	case PAXOS_PHASE_STARTING:
 		break;
 	case PAXOS_PHASE_STOPPED:
-		status->state = page->stopped_state;
-		strscpy(status->reason, page->reason, sizeof(status->reason));
+		status->state = published->stopped_state;
+		strscpy(status->reason, published->reason, sizeof(status->reason));
 		break;
 	case PAXOS_PHASE_RUNNING:
 		status->leader = view->leader;
@@ -184,11 +184,11 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 		status->durable = view->durable;
 		status->snapshot = view->snapshot;
 		strscpy(status->reason, view->reason, sizeof(status->reason));
-		paxos_why_silent(group, ktime_to_us(ktime_get()) - page->published_us,
-				 status->reason);
+		paxos_diagnose_silent(group, ktime_to_us(ktime_get()) - published->published_us,
+				      status->reason);
 		break;
 	}
-	spin_unlock(&page->lock);
+	spin_unlock(&published->lock);
 	return 0;
 }
 EXPORT_SYMBOL_GPL(paxos_group_status);
@@ -206,14 +206,14 @@ EXPORT_SYMBOL_GPL(paxos_group_status);
 int paxos_group_members(struct paxos_group *group,
 			struct paxos_member_status members[PAXOS_NODES_MAX])
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 	int count = 0;
 	u32 i;
 
 	if (READ_ONCE(group->gone))
 		return -ESHUTDOWN;
-	spin_lock(&group->page.lock);
-	if (group->page.phase != PAXOS_PHASE_RUNNING)
+	spin_lock(&group->published.lock);
+	if (group->published.phase != PAXOS_PHASE_RUNNING)
 		count = -EAGAIN;
 	for (i = 0; count >= 0 && count < PAXOS_NODES_MAX && i < view->peers; i++) {
 		const struct paxos_peer_view *peer = &view->peer[i];
@@ -226,7 +226,7 @@ int paxos_group_members(struct paxos_group *group,
 				.health = peer->health,
 			};
 	}
-	spin_unlock(&group->page.lock);
+	spin_unlock(&group->published.lock);
 	return count;
 }
 EXPORT_SYMBOL_GPL(paxos_group_members);
@@ -259,14 +259,14 @@ EXPORT_SYMBOL_GPL(paxos_group_permits);
  */
 int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *identity)
 {
-	const struct paxos_lineage *lineage = &group->page.view.lineage;
+	const struct paxos_lineage *lineage = &group->published.view.lineage;
 	bool known;
 	u32 i;
 
 	if (READ_ONCE(group->gone))
 		return -ESHUTDOWN;
 	memset(identity, 0, sizeof(*identity));
-	spin_lock(&group->page.lock);
+	spin_lock(&group->published.lock);
 	known = lineage->known;
 	memcpy(identity->id, lineage->id, sizeof(identity->id));
 	identity->ancestors = lineage->ancestors;
@@ -274,7 +274,7 @@ int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *i
 		memcpy(identity->ancestor[i].id, lineage->ancestor[i].id, sizeof(identity->id));
 		identity->ancestor[i].through = lineage->ancestor[i].through;
 	}
-	spin_unlock(&group->page.lock);
+	spin_unlock(&group->published.lock);
 	return known ? 0 : -EAGAIN;
 }
 EXPORT_SYMBOL_GPL(paxos_group_identity);

@@ -63,14 +63,14 @@ static int alloc_parts(struct paxos_group *group)
 	group->fx->batch = group->batch;
 	if (!group->fx->arena)
 		return -ENOMEM;
-	paxos_chores_init(&group->chores);
+	paxos_diskwork_init(&group->diskwork);
 	return paxos_transmit_init(&group->transmit, group->replica);
 }
 
 /* Nobody uses them any more: not the thread, not the start, not the server. */
 static void free_parts(struct paxos_group *group)
 {
-	paxos_chores_exit(&group->chores);
+	paxos_diskwork_exit(&group->diskwork);
 	paxos_transmit_exit(&group->transmit);
 	kvfree_sensitive(group->keys, sizeof(*group->keys));
 	kfree(group->incoming);
@@ -110,7 +110,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	kref_init(&group->refs);
 	init_rwsem(&group->readers);
 	mutex_init(&group->lock);
-	spin_lock_init(&group->page.lock);
+	spin_lock_init(&group->published.lock);
 	spin_lock_init(&group->peers.lock);
 	rcuwait_init(&group->wait);
 	INIT_WORK(&group->start_work, start_work);
@@ -223,7 +223,7 @@ static void take_keys(struct paxos_group *group)
 		paxos_keys_add(group->keys, request->key, group->cluster, &id);
 	if (request->next_key)
 		paxos_keys_add(group->keys, request->next_key, group->cluster, &id);
-	group->page.keys = group->keys->view;
+	group->published.keys = group->keys->view;
 }
 
 /* The parts of group add that wait for the disk, and those that need to know what it says. */
@@ -237,7 +237,7 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 	if (err)
 		return err;
 	take_keys(group);
-	paxos_log_claims_load(group);
+	paxos_claims_load(group);
 	group->log = paxos_log_new(group->journal);
 	if (!group->log)
 		return -ENOMEM;
@@ -265,7 +265,7 @@ static void begin_group(struct paxos_net *pn, struct paxos_group *group)
 	paxos_socket_attach(&group->transmit.socket, wake, group);
 	paxos_journal_on_end(group->journal, wake, group);
 	paxos_journal_count(group->journal, &group->stats);
-	paxos_chores_attach(group);
+	paxos_diskwork_attach(group);
 	wake_up_process(group->thread);
 	/* From here on others may end it; that waits for start_work. */
 	mutex_lock(&pn->lock);
@@ -377,7 +377,7 @@ static void end_work(struct work_struct *work)
 	kthread_stop(group->thread);
 	/* Without the thread no job begins. */
 	paxos_server_stop(&group->server);
-	paxos_chores_stop(&group->chores);
+	paxos_diskwork_stop(&group->diskwork);
 
 	mutex_lock(&group->lock);
 	group->phase = PAXOS_PHASE_STOPPED;
@@ -403,8 +403,8 @@ static void end_work(struct work_struct *work)
 
 	if (group->end.net) {
 		paxos_events_gone(group, group->end.net);
-		paxos_asker_send(group->end.asker, group->end.answer);
-		paxos_asker_put(group->end.asker);
+		paxos_requester_send(group->end.requester, group->end.answer);
+		paxos_requester_put(group->end.requester);
 		put_net(group->end.net);
 	}
 	paxos_group_drop(group);
@@ -440,15 +440,15 @@ struct paxos_group *paxos_group_detach(struct net *net, const char *name, const 
  * paxos_group_end - end a group that was taken off the list, and say so later
  * @group: the group; the caller loses it
  * @net: its network namespace
- * @asker: who gets @answer when the device is free; with a reference, taken over
+ * @requester: who gets @answer when the device is free; with a reference, taken over
  * @answer: what it gets; taken over
  */
-void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_asker *asker,
+void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_requester *requester,
 		     struct sk_buff *answer)
 {
 	/* The namespace stays until the answer was sent. */
 	group->end.net = get_net(net);
-	group->end.asker = asker;
+	group->end.requester = requester;
 	group->end.answer = answer;
 	queue_work(paxos_groups_workqueue, &group->end_work);
 }
@@ -478,17 +478,17 @@ void paxos_group_end_all(struct net *net)
  */
 bool paxos_group_knows(struct paxos_group *group, u16 node)
 {
-	struct paxos_page *page = &group->page;
+	struct paxos_published *published = &group->published;
 	bool running, known;
 	u32 i;
 
-	spin_lock(&page->lock);
-	running = page->phase == PAXOS_PHASE_RUNNING;
-	known = running && page->view.voters_up < page->view.need &&
-		page->view.state != PAXOS_STATE_UNCONFIRMED;
-	for (i = 0; running && i < page->view.peers; i++)
-		known |= page->view.peer[i].node == node;
-	spin_unlock(&page->lock);
+	spin_lock(&published->lock);
+	running = published->phase == PAXOS_PHASE_RUNNING;
+	known = running && published->view.voters_up < published->view.need &&
+		published->view.state != PAXOS_STATE_UNCONFIRMED;
+	for (i = 0; running && i < published->view.peers; i++)
+		known |= published->view.peer[i].node == node;
+	spin_unlock(&published->lock);
 	if (running || !group->first_start)
 		return known || group->join || !running;
 	for (i = 0; i < group->members; i++)

@@ -42,7 +42,7 @@
 
 struct net;
 struct netlink_ext_ack;
-struct paxos_asker;
+struct paxos_requester;
 struct paxos_group_request;
 struct paxos_journal;
 struct paxos_log;
@@ -55,7 +55,7 @@ enum paxos_phase {
 };
 
 /* What readers of the status see: published by the engine. */
-struct paxos_page {
+struct paxos_published {
 	spinlock_t lock;		/* of the rest; process context */
 	struct paxos_view view;		/* valid once running */
 	enum paxos_phase phase;
@@ -75,7 +75,7 @@ struct paxos_page {
 struct paxos_incoming {
 	bool kept;			/* @message waits to be stepped */
 	struct paxos_address source;
-	struct paxos_head head;
+	struct paxos_hdr hdr;
 	struct paxos_message message;
 	u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* one that is longer than any shows it */
 };
@@ -116,13 +116,13 @@ struct paxos_group {
 	u8 progress;			/* of the replay, percent */
 
 	struct paxos_queue queue;
-	struct paxos_page page;
+	struct paxos_published published;
 	struct paxos_server server;
-	struct paxos_chores chores;
+	struct paxos_diskwork diskwork;
 	struct paxos_peers peers;
 	struct paxos_resume resume;
 	struct paxos_retain retain;
-	struct paxos_log_claims claims;
+	struct paxos_claims claims;
 	struct paxos_channels channels;
 	struct paxos_learners learners;
 	struct paxos_pins pins;
@@ -154,11 +154,11 @@ struct paxos_group {
 	u64 now_us;			/* of this run */
 	u64 wake_us;			/* when to run at the latest */
 	u64 durable;			/* LSN: sends that wait for no more than it may leave */
-	u64 durable_told;		/* the core knows */
+	u64 durable_reported;		/* the core knows */
 	u64 room_used;			/* of the journal, when the core was told of its room */
 	u64 room_trimmed;		/* through this slot, then */
 	bool failed;			/* the journal did: nothing is written again */
-	bool failure_told;
+	bool failure_reported;
 	bool blocked;			/* this run met a refusal for want of room */
 	bool write;			/* this run has prepared a journal write */
 	bool viewed;			/* and published all that it knows */
@@ -175,7 +175,7 @@ struct paxos_group {
 	/* Whom to tell that the group is gone; set before end_work is queued. */
 	struct {
 		struct net *net;	/* with a reference; NULL: nobody */
-		struct paxos_asker *asker;
+		struct paxos_requester *requester;
 		struct sk_buff *answer;
 	} end;
 };
@@ -226,7 +226,7 @@ extern struct workqueue_struct *paxos_storage_workqueue;
  * For what makes room on a full disk, and has peers catch up: storage may wait for that, so
  * it waits for no memory.
  */
-extern struct workqueue_struct *paxos_chores_workqueue;
+extern struct workqueue_struct *paxos_diskwork_workqueue;
 
 /* Why a group that is being added is not there yet. */
 #define PAXOS_GROUP_COMING	"group %s is being added: waiting for its disk"
@@ -247,7 +247,7 @@ int paxos_group_create(struct net *net, struct paxos_group_request *request,
 		       struct netlink_ext_ack *extack);
 struct paxos_group *paxos_group_detach(struct net *net, const char *name, const struct nlattr *attr,
 				       struct netlink_ext_ack *extack);
-void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_asker *asker,
+void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_requester *requester,
 		     struct sk_buff *answer);
 bool paxos_group_knows(struct paxos_group *group, u16 node);
 void paxos_group_end_all(struct net *net);

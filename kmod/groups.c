@@ -15,7 +15,7 @@
 struct workqueue_struct *paxos_groups_workqueue;
 struct workqueue_struct *paxos_workqueue;
 struct workqueue_struct *paxos_storage_workqueue;
-struct workqueue_struct *paxos_chores_workqueue;
+struct workqueue_struct *paxos_diskwork_workqueue;
 
 unsigned int paxos_net_id;
 

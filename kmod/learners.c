@@ -68,7 +68,7 @@ static int read_next(struct paxos_learner *learner, struct paxos_chosen *chosen,
 	}
 	err = NOT_YET;
 	*first = paxos_log_first(group->log);
-	if (READ_ONCE(group->page.phase) == PAXOS_PHASE_STARTING ||
+	if (READ_ONCE(group->published.phase) == PAXOS_PHASE_STARTING ||
 	    (learner->next > paxos_log_delivered(group->log) && learner->next >= *first))
 		goto unlock;
 	err = paxos_log_read(group->log, learner->next, true, chosen);

@@ -25,7 +25,7 @@ static int __net_init net_begin(struct net *net)
 static void __net_exit net_end(struct net *net)
 {
 	paxos_group_end_all(net);
-	paxos_askers_forget(net);
+	paxos_requesters_forget(net);
 }
 
 static struct pernet_operations net_operations = {
@@ -44,8 +44,8 @@ static void destroy_workqueues(void)
 		destroy_workqueue(paxos_workqueue);
 	if (paxos_storage_workqueue)
 		destroy_workqueue(paxos_storage_workqueue);
-	if (paxos_chores_workqueue)
-		destroy_workqueue(paxos_chores_workqueue);
+	if (paxos_diskwork_workqueue)
+		destroy_workqueue(paxos_diskwork_workqueue);
 }
 
 static int __init paxos_begin(void)
@@ -56,9 +56,9 @@ static int __init paxos_begin(void)
 	paxos_groups_workqueue = alloc_workqueue("paxos_groups", WQ_UNBOUND | WQ_FREEZABLE, 0);
 	paxos_workqueue = alloc_workqueue("paxos", WQ_UNBOUND, 0);
 	paxos_storage_workqueue = alloc_workqueue("paxos_storage", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
-	paxos_chores_workqueue = alloc_workqueue("paxos_chores", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
+	paxos_diskwork_workqueue = alloc_workqueue("paxos_chores", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
 	if (!paxos_groups_workqueue || !paxos_workqueue || !paxos_storage_workqueue ||
-	    !paxos_chores_workqueue)
+	    !paxos_diskwork_workqueue)
 		goto destroy_workqueues;
 	/* As a device: sockets are closed before the namespace's devices go. */
 	err = register_pernet_device(&net_operations);

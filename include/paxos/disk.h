@@ -42,7 +42,7 @@
  * holds.  A disk whose journal names version N bears it as its own, so that a module that knows
  * less refuses it.
  */
-#define PAXOS_RULES		3u
+#define PAXOS_LOG_FORMAT		3u
 
 #define PAXOS_SUPER_COPIES	4u
 #define PAXOS_RING_OFFSET	8192u		/* bytes from the device's start */
@@ -56,7 +56,7 @@
 #define PAXOS_DEVICE_MIN	(PAXOS_RING_MIN + PAXOS_RING_OFFSET + PAXOS_RING_TAIL)
 
 #define PAXOS_DISK_MEMBERS_MAX	31u
-#define PAXOS_LIVES		32u		/* starts that a disk remembers */
+#define PAXOS_SESSION_TAGS		32u		/* starts that a disk remembers */
 
 enum paxos_super_state {
 	PAXOS_SUPER_FRESH = 1,		/* formatted, never confirmed by its peers */
@@ -118,7 +118,7 @@ struct paxos_super {
 	__le64 start_sequence;		/* sequence of that batch; the first is 1 */
 	__le64 session_offset;		/* device offset of the session table; 0: none */
 	struct paxos_super_member member[PAXOS_DISK_MEMBERS_MAX];
-	__le32 life[PAXOS_LIVES];	/* of the newest starts, by number: of their sessions */
+	__le32 session_tag[PAXOS_SESSION_TAGS];	/* of the newest starts, by number: of their sessions */
 	/*
 	 * Of a node that goes on alone (paxosctl salvage), else zero.  @cluster is its own then,
 	 * and configurations of slots before @alone mean this node, nobody else.
@@ -149,7 +149,7 @@ struct paxos_sector {
 /*
  * A module that meets a type which it does not know leaves the disk alone: its node does not
  * start.  One that meets a known type with something new in @reserved does not see that.  So
- * either raises PAXOS_RULES: kmod/HACKING.md, "To add a journal record".
+ * either raises PAXOS_LOG_FORMAT: kmod/HACKING.md, "To add a journal record".
  */
 enum paxos_record_type {
 	PAXOS_RECORD_ACCEPTED = 1,	/* accepted @slot at @ballot; payload: entry */
@@ -157,7 +157,7 @@ enum paxos_record_type {
 	PAXOS_RECORD_CHOSEN = 3,	/* all up to @slot are chosen */
 	/*
 	 * Disk of node @slot is confirmed; payload: its UUID.  @incarnation, @nonce: the
-	 * newest start of it that is known, and struct paxos_super's @life of that; @ballot,
+	 * newest start of it that is known, and struct paxos_super's @session_tag of that; @ballot,
 	 * @sequence: what it had promised, and knew to be chosen, by then.  0: not known.
 	 * Before the bootstrap, a non-member in @slot knows this node's id with another disk.
 	 */
@@ -222,10 +222,10 @@ struct paxos_batch_header {
  * stops before the slot, and never goes by the wrong rules.  From version 3 on, such an entry
  * in slot 1 carries the log's seed in @incarnation and @nonce (kmod/core/membership/identity.c).
  */
-#define PAXOS_ENTRY_RULES	4
+#define PAXOS_ENTRY_FORMAT	4
 
 /* How an entry (value with its proposal id) is written on the wire. */
-struct paxos_entry_head {
+struct paxos_entry_hdr {
 	__u8 type;			/* enum paxos_entry_type */
 	__u8 client;			/* 1: @incarnation is a client's id */
 	__le16 origin;			/* node */
@@ -236,7 +236,7 @@ struct paxos_entry_head {
 };
 
 /* The value of a CONFIG entry: this, then one struct paxos_config_node per node. */
-struct paxos_config_head {
+struct paxos_config_hdr {
 	__le64 base;			/* slot of the configuration that this one replaces */
 	__u8 members;			/* 1..PAXOS_DISK_MEMBERS_MAX, by ascending id */
 	__u8 reserved[7];
@@ -256,10 +256,10 @@ static_assert(sizeof(struct paxos_super_member) == 32, "member is 32 bytes");
 static_assert(sizeof(struct paxos_super) == PAXOS_BLOCK_SIZE, "superblock is a block");
 static_assert(sizeof(struct paxos_sector) == PAXOS_SECTOR_SIZE, "sector is a sector");
 static_assert(sizeof(struct paxos_record_tag) == 64, "tag is 64 bytes");
-static_assert(sizeof(struct paxos_config_head) == 16, "config head is 16 bytes");
+static_assert(sizeof(struct paxos_config_hdr) == 16, "config head is 16 bytes");
 static_assert(sizeof(struct paxos_config_node) == 40, "config node is 40 bytes");
 static_assert(sizeof(struct paxos_batch_header) == 96, "batch header is 96 bytes");
-static_assert(sizeof(struct paxos_entry_head) == 32, "entry head is 32 bytes");
+static_assert(sizeof(struct paxos_entry_hdr) == 32, "entry head is 32 bytes");
 
 /* Offset of superblock copy @copy on a device of @device_size bytes. */
 static inline __u64 paxos_super_offset(unsigned int copy, __u64 device_size)

@@ -86,7 +86,7 @@ enum paxos_why {
 	PAXOS_WHY_NO_LEADER,
 	PAXOS_WHY_MODE,			/* there is no leader in mode basic */
 	PAXOS_WHY_TOO_LITTLE,		/* trim: it frees less than it takes; @slot would do */
-	PAXOS_WHY_OUTLIVED,		/* client: sequence below its window, or evicted */
+	PAXOS_WHY_SUPERSEDED,		/* client: sequence below its window, or evicted */
 	PAXOS_WHY_DAMAGED,		/* trim: @slot is lost here, and no peer gave it yet */
 	PAXOS_WHY_OLDER,		/* the node to be added does not know the log's rules */
 	PAXOS_WHY_NOT_JOINING,		/* the node to be added was formatted without --join */
@@ -191,7 +191,7 @@ struct paxos_effects {
 };
 
 /* Is there anything to carry out? */
-static inline bool paxos_said(const struct paxos_effects *fx)
+static inline bool paxos_effects_pending(const struct paxos_effects *fx)
 {
 	return fx->sends || fx->chosens || fx->answers || fx->serves || fx->notices ||
 	       fx->forget || fx->config || fx->trimmed || fx->skipped || fx->introduced;
@@ -216,7 +216,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_TICK,		/* time has passed */
 	PAXOS_EVENT_MESSAGE,		/* a whole body came: head, message */
 	PAXOS_EVENT_PROPOSE,		/* entry value, cookie (not 0) */
-	PAXOS_EVENT_GIVE_UP,		/* the caller of cookie waits no longer */
+	PAXOS_EVENT_CANCEL,		/* the caller of cookie waits no longer */
 	PAXOS_EVENT_WRITTEN,		/* all records through lsn are durable */
 	PAXOS_EVENT_FAILED,		/* the journal failed: fail-stop */
 	PAXOS_EVENT_BARRIER,		/* cookie: answered with a slot */
@@ -228,7 +228,7 @@ enum paxos_event_type {
 	PAXOS_EVENT_REACHABLE,		/* node has an address now */
 	PAXOS_EVENT_UNREACHABLE,	/* node has none any more */
 	/*
-	 * Raise the log format to PAXOS_RULES; cookie.  May be refused as BUSY, NOT_MEMBER,
+	 * Raise the log format to PAXOS_LOG_FORMAT; cookie.  May be refused as BUSY, NOT_MEMBER,
 	 * OLDER or NO_ANSWER; with the last two, the answer's slot is the member's node id.
 	 */
 	PAXOS_EVENT_FINALIZE,
@@ -256,7 +256,7 @@ struct paxos_event {
 	u64 now_us;			/* of a clock that never goes back */
 	union {
 		struct {
-			const struct paxos_head *head;
+			const struct paxos_hdr *hdr;
 			const struct paxos_message *message;
 		};
 		struct {

@@ -44,31 +44,31 @@ static inline unsigned int port_popcount(u32 mask)
 
 static __always_inline u32 port_crc_short(u32 crc, const u8 *data, size_t length)
 {
-	u64 sum = crc;
+	u64 csum = crc;
 
 	for (; length >= 64; length -= 64, data += 64) {
-		port_crc_step(sum, "q", u64, data);
-		port_crc_step(sum, "q", u64, data + 8);
-		port_crc_step(sum, "q", u64, data + 16);
-		port_crc_step(sum, "q", u64, data + 24);
-		port_crc_step(sum, "q", u64, data + 32);
-		port_crc_step(sum, "q", u64, data + 40);
-		port_crc_step(sum, "q", u64, data + 48);
-		port_crc_step(sum, "q", u64, data + 56);
+		port_crc_step(csum, "q", u64, data);
+		port_crc_step(csum, "q", u64, data + 8);
+		port_crc_step(csum, "q", u64, data + 16);
+		port_crc_step(csum, "q", u64, data + 24);
+		port_crc_step(csum, "q", u64, data + 32);
+		port_crc_step(csum, "q", u64, data + 40);
+		port_crc_step(csum, "q", u64, data + 48);
+		port_crc_step(csum, "q", u64, data + 56);
 	}
 	if (!length)
-		return sum;
+		return csum;
 	if (length & 32) {
-		port_crc_step(sum, "q", u64, data);
-		port_crc_step(sum, "q", u64, data + 8);
-		port_crc_step(sum, "q", u64, data + 16);
-		port_crc_step(sum, "q", u64, data + 24);
+		port_crc_step(csum, "q", u64, data);
+		port_crc_step(csum, "q", u64, data + 8);
+		port_crc_step(csum, "q", u64, data + 16);
+		port_crc_step(csum, "q", u64, data + 24);
 		length -= 32;
 		data += 32;
 	}
 	for (; length >= 8; length -= 8, data += 8)
-		port_crc_step(sum, "q", u64, data);
-	crc = sum;
+		port_crc_step(csum, "q", u64, data);
+	crc = csum;
 	if (length >= 4) {
 		port_crc_step(crc, "l", u32, data);
 		length -= 4;

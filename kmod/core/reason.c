@@ -31,13 +31,13 @@ static void append_nodes(struct paxos_view *v, const char *label, u32 members)
 
 /* Each function below writes the text and returns the code, or returns 0 if it does not apply. */
 
-static u16 say_id_in_use(const struct paxos_replica *r, struct paxos_view *v, u16 by)
+static u16 explain_id_in_use(const struct paxos_replica *r, struct paxos_view *v, u16 by)
 {
 	append(v, "node %u refused this node: another disk has its id %u", by, r->settings.node);
 	return PAXOS_REASON_ID_IN_USE;
 }
 
-static u16 say_join_required(struct paxos_view *v, u16 by)
+static u16 explain_join_required(struct paxos_view *v, u16 by)
 {
 	append(v,
 	       "bootstrap: node %u belongs to a group that began without this node; reformat this node with --join",
@@ -45,7 +45,7 @@ static u16 say_join_required(struct paxos_view *v, u16 by)
 	return PAXOS_REASON_JOIN_REQUIRED;
 }
 
-static u16 say_mismatch(struct paxos_view *v, u16 node)
+static u16 explain_mismatch(struct paxos_view *v, u16 node)
 {
 	append(v,
 	       "bootstrap: node %u was formatted with a different voter list; reformat the node whose list is wrong",
@@ -53,7 +53,7 @@ static u16 say_mismatch(struct paxos_view *v, u16 node)
 	return PAXOS_REASON_BOOTSTRAP_MISMATCH;
 }
 
-static u16 say_stopped(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 {
 	if (r->failed) {
 		append(v, "suspended: the disk or an internal check failed; see the kernel log");
@@ -70,7 +70,7 @@ static u16 say_stopped(const struct paxos_replica *r, struct paxos_view *v)
 		       r->settings.node);
 		return PAXOS_REASON_REMOVED;
 	} else if (r->founder.displaced_by) {
-		return say_id_in_use(r, v, r->founder.displaced_by);
+		return explain_id_in_use(r, v, r->founder.displaced_by);
 	} else if (r->outvoted) {
 		append_nodes(v, "suspended: nodes ", r->differ);
 		append(v, " know other members since slot %llu; compare `member list` on each node",
@@ -83,7 +83,7 @@ static u16 say_stopped(const struct paxos_replica *r, struct paxos_view *v)
 	return paxos_health_impairment(r);
 }
 
-static u16 say_refused(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_refused(const struct paxos_replica *r, struct paxos_view *v)
 {
 	u16 own = r->settings.node, by = r->refused_by;
 
@@ -93,7 +93,7 @@ static u16 say_refused(const struct paxos_replica *r, struct paxos_view *v)
 	if (r->confirmed && (r->refused_fresh || paxos_config_find(&r->table.newest, by) < 0))
 		return 0;
 	if (r->refused_why == PAXOS_REFUSED_DISK)
-		return say_id_in_use(r, v, by);
+		return explain_id_in_use(r, v, by);
 	/* A lagging peer may not know yet that this node was added. */
 	if (r->refused_why != PAXOS_REFUSED_UNKNOWN || (r->settings.join && r->confirmed))
 		return 0;
@@ -107,7 +107,7 @@ static u16 say_refused(const struct paxos_replica *r, struct paxos_view *v)
 	return r->refused_fresh ? PAXOS_REASON_BOOTSTRAP_MISMATCH : PAXOS_REASON_JOIN_REQUIRED;
 }
 
-static u16 say_joining(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_joining(const struct paxos_replica *r, struct paxos_view *v)
 {
 	bool contact = false, behind = paxos_joining(r);
 	unsigned int i;
@@ -132,7 +132,7 @@ static u16 say_joining(const struct paxos_replica *r, struct paxos_view *v)
 	return PAXOS_REASON_JOIN_WAITING;
 }
 
-static u16 say_bootstrap(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_bootstrap(const struct paxos_replica *r, struct paxos_view *v)
 {
 	u32 absent = 0, waiting = 0;
 	unsigned int i;
@@ -141,9 +141,9 @@ static u16 say_bootstrap(const struct paxos_replica *r, struct paxos_view *v)
 		if (i == r->self || !(r->voters & paxos_bit(i)))
 			continue;
 		if (r->differ & paxos_bit(i))
-			return say_mismatch(v, r->member[i].node);
+			return explain_mismatch(v, r->member[i].node);
 		if (r->peer[i].refused && r->peer[i].refused_why == PAXOS_REFUSED_UNKNOWN)
-			return say_join_required(v, r->member[i].node);
+			return explain_join_required(v, r->member[i].node);
 		if (r->peer[i].agrees)
 			continue;
 		waiting |= paxos_bit(i);
@@ -163,15 +163,15 @@ static u16 say_bootstrap(const struct paxos_replica *r, struct paxos_view *v)
 	return PAXOS_REASON_BOOTSTRAP_WAITING;
 }
 
-static u16 say_unconfirmed(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_unconfirmed(const struct paxos_replica *r, struct paxos_view *v)
 {
 	if (r->confirmed)
 		return 0;
-	return r->settings.join ? say_joining(r, v) : say_bootstrap(r, v);
+	return r->settings.join ? explain_joining(r, v) : explain_bootstrap(r, v);
 }
 
 /* Rule 9: the log cannot pass a slot whose value no reachable node has. */
-static u16 say_corrupt(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_corrupt(const struct paxos_replica *r, struct paxos_view *v)
 {
 	unsigned long long slot = paxos_faulty_blocked(r);
 
@@ -183,7 +183,7 @@ static u16 say_corrupt(const struct paxos_replica *r, struct paxos_view *v)
 	return PAXOS_REASON_VALUE_CORRUPT;
 }
 
-static u16 say_snapshot(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_snapshot(const struct paxos_replica *r, struct paxos_view *v)
 {
 	if (r->snapshot_needed)
 		append(v, "snapshot needed: no reachable peer still has slot %llu",
@@ -196,7 +196,7 @@ static u16 say_snapshot(const struct paxos_replica *r, struct paxos_view *v)
 	return r->snapshot_needed ? PAXOS_REASON_SNAPSHOT_NEEDED : PAXOS_REASON_SNAPSHOT_FOR_REPAIR;
 }
 
-static u16 say_no_quorum(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_no_quorum(const struct paxos_replica *r, struct paxos_view *v)
 {
 	u32 unreachable = 0, forgotten = 0, behind = 0;
 	unsigned int i;
@@ -206,7 +206,7 @@ static u16 say_no_quorum(const struct paxos_replica *r, struct paxos_view *v)
 	for (i = 0; i < v->peers; i++) {
 		if (!v->peer[i].voter)
 			continue;
-		if (!v->peer[i].up || r->peer[i].deaf)
+		if (!v->peer[i].up || r->peer[i].one_way)
 			unreachable |= paxos_bit(i);
 		else if (v->peer[i].health == PAXOS_HEALTH_FORGOTTEN)
 			forgotten |= paxos_bit(i);
@@ -220,7 +220,7 @@ static u16 say_no_quorum(const struct paxos_replica *r, struct paxos_view *v)
 	return PAXOS_REASON_NO_QUORUM;
 }
 
-static u16 say_group_full(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_group_full(const struct paxos_replica *r, struct paxos_view *v)
 {
 	unsigned int i;
 	u32 full = 0;
@@ -235,14 +235,14 @@ static u16 say_group_full(const struct paxos_replica *r, struct paxos_view *v)
 	return PAXOS_REASON_GROUP_FULL;
 }
 
-static u16 say_no_leader(const struct paxos_replica *r, struct paxos_view *v)
+static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v)
 {
-	int leader = paxos_leader(r), relay = paxos_pending_way(r);
+	int leader = paxos_leader(r), relay = paxos_pending_next_hop(r);
 	u16 other = relay < 0 ? 0 : paxos_ballot_node(r->peer[relay].leader_ballot);
 
 	if (r->settings.mode == PAXOS_MODE_BASIC)
 		return 0;
-	if (leader >= 0 && r->peer[leader].deaf) {
+	if (leader >= 0 && r->peer[leader].one_way) {
 		append(v, "the leader, node %u, receives nothing from this node", v->leader);
 	} else if (v->leader) {
 		return 0;
@@ -265,9 +265,10 @@ void paxos_reason_view(const struct paxos_replica *r, struct paxos_view *v)
 	if (v->state == PAXOS_STATE_STARTING)
 		return;
 	if (v->state == PAXOS_STATE_SNAPSHOT_NEEDED)
-		v->reason_code = say_corrupt(r, v) ?: say_snapshot(r, v);
+		v->reason_code = explain_corrupt(r, v) ?: explain_snapshot(r, v);
 	else
-		v->reason_code = say_stopped(r, v) ?: say_refused(r, v) ?: say_unconfirmed(r, v) ?:
-				 say_corrupt(r, v) ?: say_no_quorum(r, v) ?:
-				 say_group_full(r, v) ?: say_no_leader(r, v);
+		v->reason_code = explain_stopped(r, v) ?: explain_refused(r, v) ?:
+		explain_unconfirmed(r, v) ?:
+				 explain_corrupt(r, v) ?: explain_no_quorum(r, v) ?:
+				 explain_group_full(r, v) ?: explain_no_leader(r, v);
 }

@@ -50,15 +50,15 @@ void paxos_replica_init(struct paxos_replica *r, const struct paxos_settings *se
 	r->role = PAXOS_ROLE_FOLLOWER;
 	r->sequence = 1;
 	r->barriers = 1;
-	r->way = -1;
+	r->next_hop = -1;
 	r->restoring = true;
-	paxos_contact_init(r);
+	paxos_admission_init(r);
 }
 
 /* Put every reference that is held; the memory stays the caller's. */
 void paxos_replica_exit(struct paxos_replica *r)
 {
-	paxos_proposer_stop(r);
+	paxos_propose_stop(r);
 	paxos_acceptor_release(r);
 	paxos_pending_clear(r);
 	paxos_membership_clear(r);
@@ -94,15 +94,15 @@ u16 paxos_replica_peer(const struct paxos_replica *r, u32 index, struct paxos_en
 }
 
 /* A batch's header was read back; false if it takes something back. */
-bool paxos_replica_restore(struct paxos_replica *r, const struct paxos_vow *vow)
+bool paxos_replica_restore(struct paxos_replica *r, const struct paxos_hard_state *hard_state)
 {
-	if (vow->promised < r->promised || vow->ballot_used < r->ballot_used ||
-	    vow->promised < vow->ballot_used || vow->trim < r->trim_vowed)
+	if (hard_state->promised < r->promised || hard_state->ballot_used < r->ballot_used ||
+	    hard_state->promised < hard_state->ballot_used || hard_state->trim < r->trim_vowed)
 		return false;
-	r->trim_vowed = vow->trim;
-	r->promised = vow->promised;
-	r->ballot_used = vow->ballot_used;
-	r->highest_round = port_max(r->highest_round, paxos_ballot_round(vow->promised));
+	r->trim_vowed = hard_state->trim;
+	r->promised = hard_state->promised;
+	r->ballot_used = hard_state->ballot_used;
+	r->highest_round = port_max(r->highest_round, paxos_ballot_round(hard_state->promised));
 	return true;
 }
 
@@ -134,9 +134,9 @@ static void restore_entry(struct paxos_slot *slot, const struct paxos_record *re
 
 static bool restore_slot(struct paxos_replica *r, const struct paxos_record *record)
 {
-	struct paxos_slot *slot = paxos_slot_claim(r, record->slot);
+	struct paxos_slot *slot = paxos_slot_alloc(r, record->slot);
 
-	paxos_rules_recorded(r, &record->entry);
+	paxos_note_log_format(r, &record->entry);
 	if (record->slot && record->slot <= r->trim)
 		return true;
 	if (!record->slot || !paxos_ballot_valid(record->ballot))
@@ -144,11 +144,11 @@ static bool restore_slot(struct paxos_replica *r, const struct paxos_record *rec
 	/* What is delivered and lost was written anew when its value came. */
 	if (record->slot <= r->delivered && record->type == PAXOS_RECORD_LEARNED &&
 	    !record->faulty)
-		paxos_faulty_restored(r, record->slot);
+		paxos_repair_remove(r, record->slot);
 	if (!slot)
 		return record->slot <= r->delivered;
 	if (record->type == PAXOS_RECORD_LEARNED) {
-		paxos_proposer_outlived(r, record->ballot);
+		paxos_prepare_saw_chosen(r, record->ballot);
 		slot->learned = record->ballot;
 		slot->chosen = true;
 		restore_entry(slot, record);
@@ -165,7 +165,7 @@ static bool restore_slot(struct paxos_replica *r, const struct paxos_record *rec
 		    (slot->faulty && paxos_entry_equal(&slot->entry, &record->entry)))
 			restore_entry(slot, record);
 		if (!slot->faulty && slot->slot <= r->delivered)
-			paxos_faulty_restored(r, slot->slot);
+			paxos_repair_remove(r, slot->slot);
 	}
 	paxos_learner_advance(r);
 	return true;
@@ -196,11 +196,11 @@ bool paxos_replica_restore_record(struct paxos_replica *r, const struct paxos_re
 		}
 		r->member[member].known = true;
 		memcpy(r->member[member].disk, record->disk, sizeof(record->disk));
-		paxos_claims_restore(r, record, member);
+		paxos_watermark_restore(r, record, member);
 		return true;
 	case PAXOS_RECORD_CONFIRMED:
 		r->confirmed = true;
-		r->founder.rules = record->ballot;
+		r->founder.log_format = record->ballot;
 		return true;
 	case PAXOS_RECORD_TABLE:
 		return paxos_trim_restore_record(r, record);
@@ -245,7 +245,7 @@ bool paxos_replica_start(struct paxos_replica *r, u64 now_us)
 	r->tick_us = now_us;
 	r->moved_us = now_us;
 	r->vowed = r->promised;
-	paxos_election_patience(r);
+	paxos_election_reset_timer(r);
 	paxos_identity_start(r);
 	/* A header said so of a table that is not there: it was lost. */
 	return !r->failed && r->delivered == r->commit && r->trim_vowed <= r->trim;
@@ -268,54 +268,54 @@ static u64 first_slot(const struct paxos_message *m)
 }
 
 /* @member is the sender's index, or -1. */
-static void on_hello(struct paxos_replica *r, const struct paxos_head *head,
+static void on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		     const struct paxos_message *m, int member, struct paxos_effects *fx)
 {
-	if (paxos_identity_on_rival(r, m, head->from, fx))
+	if (paxos_identity_on_rival(r, m, hdr->from, fx))
 		return;
 	/* It may have been added, or have moved, while this node was down. */
-	if ((member < 0 || !paxos_linked(r, member)) && paxos_identity_ahead(r, m, head->from)) {
-		member = paxos_members_claim(r, head->from);
+	if ((member < 0 || !paxos_linked(r, member)) && paxos_identity_ahead(r, m, hdr->from)) {
+		member = paxos_peer_alloc(r, hdr->from);
 		if (member >= 0)
-			fx->introduced = head->from;
+			fx->introduced = hdr->from;
 	}
-	if (member < 0 || paxos_contact_gone(r, head->from))
-		paxos_contact_stranger(r, m, head->from, fx);
+	if (member < 0 || paxos_removal_complete(r, hdr->from))
+		paxos_refuse_nonmember(r, m, hdr->from, fx);
 	else
-		paxos_on_hello(r, head, m, member, fx);
+		paxos_on_hello(r, hdr, m, member, fx);
 }
 
-static void on_message(struct paxos_replica *r, const struct paxos_head *head,
+static void on_message(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		       const struct paxos_message *m, struct paxos_effects *fx)
 {
-	int member = paxos_replica_member(r, head->from);
+	int member = paxos_replica_member(r, hdr->from);
 	struct paxos_peer *peer;
 	u8 from = member;
 
-	if (head->to != r->settings.node || head->from == r->settings.node)
+	if (hdr->to != r->settings.node || hdr->from == r->settings.node)
 		return;
 	if (m->type == PAXOS_HELLO) {
-		on_hello(r, head, m, member, fx);
+		on_hello(r, hdr, m, member, fx);
 		return;
 	}
 	if (m->type == PAXOS_REFUSED)
-		paxos_identity_on_refused(r, head, m);
+		paxos_identity_on_refused(r, hdr, m);
 	if (member < 0) {
 		/* Rule 10: not in the configuration. */
-		if (paxos_table_removed(&r->table, head->from) && wants_to_lead(m))
-			paxos_contact_removed(r, head->from, fx);
+		if (paxos_table_removed(&r->table, hdr->from) && wants_to_lead(m))
+			paxos_refuse_removed(r, hdr->from, fx);
 		return;
 	}
 	if (m->type == PAXOS_REFUSED) {
-		paxos_on_refused(r, head, m);
+		paxos_on_refused(r, hdr, m);
 		return;
 	}
-	if (!paxos_contact_check(r, head, from) ||
+	if (!paxos_hello_check_sessions(r, hdr, from) ||
 	    (!r->confirmed && !paxos_identity_trusts(r, from)))
 		return;
 	peer = &r->peer[from];
 	peer->heard_us = r->now_us;
-	paxos_contact_commit(r, from, m->commit);
+	paxos_peer_on_commit_report(r, from, m->commit);
 	peer->streamed = first_slot(m) ?: peer->streamed;
 
 	switch (m->type) {
@@ -324,15 +324,15 @@ static void on_message(struct paxos_replica *r, const struct paxos_head *head,
 	case PAXOS_ACCEPT:
 	case PAXOS_HEARTBEAT:
 		/* Only its owner proposes at a ballot. */
-		if (paxos_ballot_node(m->ballot) != head->from)
+		if (paxos_ballot_node(m->ballot) != hdr->from)
 			return;
 	}
 	/* Rule 13: who was removed does not lead any more. */
-	if (wants_to_lead(m) && paxos_table_removed(&r->table, head->from)) {
-		paxos_contact_removed(r, head->from, fx);
+	if (wants_to_lead(m) && paxos_table_removed(&r->table, hdr->from)) {
+		paxos_refuse_removed(r, hdr->from, fx);
 		return;
 	}
-	paxos_contact_said(r, m, from);
+	paxos_watermark_on_message(r, m, from);
 	switch (m->type) {
 	case PAXOS_PREVOTE:
 		paxos_on_prevote(r, m, from, fx);
@@ -362,21 +362,21 @@ static void on_message(struct paxos_replica *r, const struct paxos_head *head,
 		paxos_on_heartbeat_ack(r, m, from);
 		break;
 	case PAXOS_FORWARD:
-		peer->called_us = r->now_us;
+		peer->requested_us = r->now_us;
 		paxos_on_forward(r, m, fx);
 		break;
 	case PAXOS_LEARN:
 		paxos_on_learn(r, m, from);
 		break;
 	case PAXOS_LEARNT:
-		r->peer[from].owes_us = 0;
+		r->peer[from].unanswered_us = 0;
 		paxos_on_learnt(r, m, from, fx);
 		break;
 	case PAXOS_TRIMMED:
 		paxos_on_trimmed(r, m, from);
 		break;
 	case PAXOS_BARRIER:
-		peer->called_us = r->now_us;
+		peer->requested_us = r->now_us;
 		paxos_on_barrier(r, m, from);
 		break;
 	case PAXOS_BARRIER_ANSWER:
@@ -399,11 +399,11 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	r->tick_us = r->now_us + paxos_heartbeat_us(r) / 4;
 	if (r->failed)
 		return;
-	paxos_contact_tick(r);
+	paxos_hello_tick(r);
 	paxos_latency_tick(r);
 	paxos_election_tick(r, fx);
 	paxos_succession_tick(r, fx);
-	paxos_proposer_tick(r, fx);
+	paxos_propose_tick(r, fx);
 	paxos_catchup_tick(r, fx);
 	paxos_learner_tick(r, fx);
 	paxos_trim_tick(r, fx);
@@ -424,16 +424,16 @@ static void on_written(struct paxos_replica *r, u64 lsn, struct paxos_effects *f
 		r->durable = r->recorded;
 	else if (r->flying_lsn <= r->durable_lsn)
 		r->durable = port_max(r->durable, r->flying);
-	paxos_proposer_written(r);
+	paxos_propose_written(r);
 	paxos_learner_written(r);
-	paxos_contact_written(r, fx);
+	paxos_admission_written(r, fx);
 }
 
 /* Rule 7: from now on, no promise, no vote, no ballot of ours. */
 static void stop_voting(struct paxos_replica *r)
 {
 	if (r->role != PAXOS_ROLE_FOLLOWER)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 	paxos_acceptor_release(r);
 }
 
@@ -453,7 +453,7 @@ static void note_waiting(struct paxos_replica *r, const struct paxos_effects *fx
 /* Fail-stop: this node says nothing more; the group goes on without it. */
 static void on_failed(struct paxos_replica *r)
 {
-	paxos_election_step_down(r);
+	paxos_become_follower(r);
 	r->failed = true;
 }
 
@@ -463,12 +463,12 @@ static void on_reachable(struct paxos_replica *r, u16 node, bool reachable)
 
 	/* No member that we know of, but it may know more. */
 	if (member < 0 && reachable && node && !paxos_table_removed(&r->table, node))
-		member = paxos_members_claim(r, node);
+		member = paxos_peer_alloc(r, node);
 	if (member < 0 || member == r->self)
 		return;
 	r->peer[member].reachable = reachable;
-	r->peer[member].greet = reachable;
-	r->peer[member].greeted_us = 0;
+	r->peer[member].hello_due = reachable;
+	r->peer[member].hello_sent_us = 0;
 	/* If it is no member, nothing keeps its index. */
 	if (!reachable)
 		paxos_members_refresh(r);
@@ -489,12 +489,12 @@ static bool on_propose(struct paxos_replica *r, const struct paxos_event *event,
 	return paxos_pending_add(r, &waiting, fx);
 }
 
-static void on_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
+static void on_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
-	if (!paxos_barrier_give_up(r, cookie, fx) && !paxos_transfer_give_up(r, cookie, fx) &&
-	    !paxos_membership_give_up(r, cookie, fx) && !paxos_trim_give_up(r, cookie, fx) &&
-	    !paxos_install_give_up(r, cookie, fx) && !paxos_upgrade_give_up(r, cookie, fx))
-		paxos_pending_give_up(r, cookie, fx);
+	if (!paxos_barrier_cancel(r, cookie, fx) && !paxos_transfer_cancel(r, cookie, fx) &&
+	    !paxos_membership_cancel(r, cookie, fx) && !paxos_trim_cancel(r, cookie, fx) &&
+	    !paxos_install_cancel(r, cookie, fx) && !paxos_upgrade_cancel(r, cookie, fx))
+		paxos_pending_cancel(r, cookie, fx);
 }
 
 /* All that the journal holds at a start is durable; its next batch is the first of ours. */
@@ -515,9 +515,9 @@ static void note_time(struct paxos_replica *r, u64 now_us, const struct paxos_ef
 	u64 most_us = 2 * paxos_election_us(r);
 
 	r->now_us = port_max(r->now_us, now_us);
-	r->listened_us = r->now_us;
+	r->drained_us = r->now_us;
 	if (fx->read_us && fx->read_us < r->now_us)
-		r->listened_us = port_max(fx->read_us, r->now_us - port_min(r->now_us, most_us));
+		r->drained_us = port_max(fx->read_us, r->now_us - port_min(r->now_us, most_us));
 }
 
 /* Does it move values along, and nothing else? */
@@ -537,13 +537,13 @@ static bool is_routine(const struct paxos_event *event)
 	}
 }
 
-static bool step_room(const struct paxos_replica *r, const struct paxos_event *event,
+static bool step_fits(const struct paxos_replica *r, const struct paxos_event *event,
 		      const struct paxos_effects *fx)
 {
 	u32 records = PAXOS_STEP_RECORDS, bytes = PAXOS_STEP_BYTES, arena = STEP_ARENA;
 
 	/* A timeout writes and sends nothing, so it does not wait for a hung disk. */
-	if (event->type == PAXOS_EVENT_GIVE_UP)
+	if (event->type == PAXOS_EVENT_CANCEL)
 		return fx->answers + STEP_ANSWERS <= PAXOS_ANSWERS_MAX;
 	/* Rule 7: to the superblock before all else; flush says so. */
 	if (r->forgotten && !r->forget_told)
@@ -592,19 +592,19 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
 	/* These free room, and write nothing. */
 	bool always = event->type == PAXOS_EVENT_FAILED || event->type == PAXOS_EVENT_WRITTEN;
 
-	if (!always && !step_room(r, event, fx))
+	if (!always && !step_fits(r, event, fx))
 		return false;
 	note_time(r, event->now_us, fx);
 	r->low = fx->journal_low;
 	note_start(r, fx);
-	r->chores |= !is_routine(event);
+	r->slow_path |= !is_routine(event);
 	switch (event->type) {
 	case PAXOS_EVENT_TICK:
 		on_tick(r, fx);
 		break;
 	case PAXOS_EVENT_MESSAGE:
 		if (!r->failed && !r->founder.displaced_by)
-			on_message(r, event->head, event->message, fx);
+			on_message(r, event->hdr, event->message, fx);
 		break;
 	case PAXOS_EVENT_PROPOSE:
 		return on_propose(r, event, fx);
@@ -627,11 +627,11 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
 		break;
 	case PAXOS_EVENT_REPAIR:
 		/* What a failed disk no longer gives may be there: the next start sees. */
-		if (!r->failed && !paxos_faulty_lost(r, event->slot))
+		if (!r->failed && !paxos_repair_add(r, event->slot))
 			r->forgotten = true;
 		break;
-	case PAXOS_EVENT_GIVE_UP:
-		on_give_up(r, event->cookie, fx);
+	case PAXOS_EVENT_CANCEL:
+		on_cancel(r, event->cookie, fx);
 		break;
 	case PAXOS_EVENT_WRITTEN:
 		if (!r->failed)
@@ -652,18 +652,18 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
  * Is there more to do than to move values along?  Some event that is no routine has said so,
  * or it is under way, and may go on as soon as something is chosen or durable.
  */
-static bool has_chores(const struct paxos_replica *r)
+static bool needs_slow_path(const struct paxos_replica *r)
 {
-	return r->chores || !r->confirmed || r->barriers_open || r->repairs || r->trim_cookie ||
+	return r->slow_path || !r->confirmed || r->barriers_open || r->repairs || r->trim_cookie ||
 	       r->change.phase || r->complete != r->table.newest.slot || r->transfer_to ||
 	       r->transfer_wanted || r->install.wanted || r->upgrade.cookie ||
 	       r->settings.mode == PAXOS_MODE_BASIC;
 }
 
-static void flush_chores(struct paxos_replica *r, struct paxos_effects *fx)
+static void flush_slow_path(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	r->chores = false;
-	paxos_faulty_flush(r, fx);
+	r->slow_path = false;
+	paxos_repair_flush(r, fx);
 	paxos_upgrade_flush(r, fx);
 	paxos_basic_flush(r, fx);
 	paxos_barrier_flush(r, fx);
@@ -672,9 +672,9 @@ static void flush_chores(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_membership_flush(r, fx);
 	paxos_install_flush(r, fx);
 	paxos_trim_flush(r, fx);
-	paxos_contact_flush(r, fx);
+	paxos_hello_flush(r, fx);
 	/* They may have been cut short. */
-	r->chores |= paxos_said(fx);
+	r->slow_path |= paxos_effects_pending(fx);
 }
 
 /**
@@ -684,7 +684,7 @@ static void flush_chores(struct paxos_replica *r, struct paxos_effects *fx)
  * @fx: empty effects; filled as far as there is room
  *
  * Return: true if it said something: carry it out, reset @fx, and call again, unless
- * paxos_replica_rests().
+ * paxos_replica_idle().
  */
 bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effects *fx)
 {
@@ -697,37 +697,37 @@ bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effec
 		paxos_learner_deliver(r, fx);
 	flush_notices(r, fx);
 	if (!r->restoring && !r->failed) {
-		if (r->promise.fragment < r->promise.fragments)
+		if (r->promise.part < r->promise.parts)
 			paxos_acceptor_flush(r, fx);
-		paxos_fullness_flush(r, fx);
-		paxos_proposer_flush(r, fx);
+		paxos_space_flush(r, fx);
+		paxos_propose_flush(r, fx);
 		paxos_pending_flush(r, fx);
 		paxos_feed_flush(r, fx);
-		paxos_election_flush(r, fx);
+		paxos_heartbeat_flush(r, fx);
 		paxos_catchup_flush(r, fx);
-		if (has_chores(r))
-			flush_chores(r, fx);
+		if (needs_slow_path(r))
+			flush_slow_path(r, fx);
 		note_waiting(r, fx);
 	}
-	return paxos_said(fx);
+	return paxos_effects_pending(fx);
 }
 
 /*
  * Flush has said something: was that all?  If not, or if it is hard to tell, it is to be called
  * again.
  */
-bool paxos_replica_rests(const struct paxos_replica *r)
+bool paxos_replica_idle(const struct paxos_replica *r)
 {
 	return r->delivered == r->commit && r->config_told && r->forget_told == r->forgotten &&
-	       !r->notices && !has_chores(r) && r->promise.fragment >= r->promise.fragments &&
+	       !r->notices && !needs_slow_path(r) && r->promise.part >= r->promise.parts &&
 	       (!r->unanswered || r->now_us < r->retry_us) && !r->feeds.moved &&
-	       !(paxos_leads(r) ? paxos_proposer_has_next(r) : paxos_pending_next(r));
+	       !(paxos_leads(r) ? paxos_propose_has_next(r) : paxos_pending_next(r));
 }
 
 /* What the next batch's header says. */
-void paxos_replica_vow(const struct paxos_replica *r, struct paxos_vow *vow)
+void paxos_replica_hard_state(const struct paxos_replica *r, struct paxos_hard_state *hard_state)
 {
-	*vow = (struct paxos_vow) {
+	*hard_state = (struct paxos_hard_state) {
 		.promised = r->promised,
 		.ballot_used = r->ballot_used,
 		.trim = r->trim,
@@ -740,24 +740,24 @@ void paxos_replica_vow(const struct paxos_replica *r, struct paxos_vow *vow)
  * caller's.  A HELLO answers the newest life that said so, of which nobody knows what it
  * speaks; all else goes to the one that has proven that it is alive.
  */
-void paxos_replica_head(const struct paxos_replica *r, u32 to, u8 type, struct paxos_head *head)
+void paxos_replica_hdr(const struct paxos_replica *r, u32 to, u8 type, struct paxos_hdr *hdr)
 {
-	*head = (struct paxos_head) {
+	*hdr = (struct paxos_hdr) {
 		.type = type,
-		.format = type == PAXOS_HELLO ? PAXOS_FORMAT_1 : r->peer[to].format,
+		.format = type == PAXOS_HELLO ? PAXOS_WIRE_V1 : r->peer[to].format,
 		.from = r->settings.node,
 		.to = r->member[to].node,
 		.from_session = r->settings.nonce,
-		.to_session = type == PAXOS_HELLO ? r->peer[to].claimed : r->peer[to].session,
+		.to_session = type == PAXOS_HELLO ? r->peer[to].hello_session : r->peer[to].session,
 	};
-	memcpy(head->cluster, r->settings.cluster, sizeof(head->cluster));
+	memcpy(hdr->cluster, r->settings.cluster, sizeof(hdr->cluster));
 }
 
 /* The head of a message of @type that came from the present session of member @from. */
-void paxos_replica_head_from(const struct paxos_replica *r, u32 from, u8 type,
-			     struct paxos_head *head)
+void paxos_replica_hdr_from(const struct paxos_replica *r, u32 from, u8 type,
+			    struct paxos_hdr *hdr)
 {
-	*head = (struct paxos_head) {
+	*hdr = (struct paxos_hdr) {
 		.type = type,
 		.from = r->member[from].node,
 		.to = r->settings.node,
@@ -781,5 +781,5 @@ u64 paxos_replica_next_us(const struct paxos_replica *r)
 /* When flush has something to say though nothing has happened; ~0: never. */
 u64 paxos_replica_flush_us(const struct paxos_replica *r)
 {
-	return r->failed ? ~0ull : port_min(paxos_election_tells_us(r), paxos_spare_due_us(r));
+	return r->failed ? ~0ull : port_min(paxos_heartbeat_notice_us(r), paxos_deferred_due_us(r));
 }

@@ -53,7 +53,7 @@ struct paxos_settings {
 	bool unacknowledged;		/* for tests: send no ACKs, like version 0.1.0 */
 	u64 incarnation;		/* of this start, durable already */
 	u64 nonce;			/* random, not 0: also this start's session */
-	u32 life[PAXOS_LIVES];		/* of earlier starts, by number; 0: not known */
+	u32 session_tag[PAXOS_SESSION_TAGS];	/* of earlier starts, by number; 0: not known */
 	u64 seed;			/* of the generator of random timeouts */
 	u32 heartbeat_ms;
 	u32 election_ms;
@@ -69,11 +69,11 @@ struct paxos_peer_view {
 	bool can_vote;			/* a voter that is up, caught up and able to vote */
 	u16 reason_code;		/* enum paxos_reason: why it cannot; 0: not reported */
 	u32 version;			/* PAXOS_VERSION_CODE of its module; 0: not heard from */
-	u8 rules;			/* newest log format it supports; 0: not heard from */
+	u8 log_format;			/* newest log format it supports; 0: not heard from */
 	u8 priority;
 	bool slow;			/* its disk is, or was when it recently led */
 	bool accepted;			/* in slot @open of the view, as far as we know */
-	bool deaf;			/* it reports that it does not hear this node */
+	bool one_way;			/* it reports that it does not hear this node */
 	bool heard;
 	u64 heard_us;			/* time since it was last heard of */
 	u32 rtt_us;
@@ -125,7 +125,7 @@ struct paxos_view {
 	bool pinned;			/* it leads on request, whatever the priorities are */
 	bool may_stop;			/* paxos_replica_prepare_stop() has finished */
 	struct paxos_handover handover;	/* the latest */
-	u8 rules;			/* log format in effect */
+	u8 log_format;			/* log format in effect */
 	struct paxos_lineage lineage;
 	u16 reason_code;		/* enum paxos_reason; 0 if @reason is empty */
 	char reason[PAXOS_REASON_MAX + 1];
@@ -142,7 +142,8 @@ size_t paxos_replica_size(void);
 void paxos_replica_init(struct paxos_replica *replica, const struct paxos_settings *settings);
 void paxos_replica_exit(struct paxos_replica *replica);
 
-bool paxos_replica_restore(struct paxos_replica *replica, const struct paxos_vow *vow);
+bool paxos_replica_restore(struct paxos_replica *replica,
+			   const struct paxos_hard_state *hard_state);
 bool paxos_replica_restore_record(struct paxos_replica *replica, const struct paxos_record *record);
 bool paxos_replica_restore_table(struct paxos_replica *replica, const struct paxos_table *table);
 bool paxos_replica_start(struct paxos_replica *replica, u64 now_us);
@@ -150,13 +151,14 @@ bool paxos_replica_start(struct paxos_replica *replica, u64 now_us);
 bool paxos_replica_step(struct paxos_replica *replica, const struct paxos_event *event,
 			struct paxos_effects *fx);
 bool paxos_replica_flush(struct paxos_replica *replica, u64 now_us, struct paxos_effects *fx);
-bool paxos_replica_rests(const struct paxos_replica *replica);
+bool paxos_replica_idle(const struct paxos_replica *replica);
 
-void paxos_replica_vow(const struct paxos_replica *replica, struct paxos_vow *vow);
-void paxos_replica_head(const struct paxos_replica *replica, u32 to, u8 type,
-			struct paxos_head *head);
-void paxos_replica_head_from(const struct paxos_replica *replica, u32 from, u8 type,
-			     struct paxos_head *head);
+void paxos_replica_hard_state(const struct paxos_replica *replica,
+			      struct paxos_hard_state *hard_state);
+void paxos_replica_hdr(const struct paxos_replica *replica, u32 to, u8 type,
+		       struct paxos_hdr *hdr);
+void paxos_replica_hdr_from(const struct paxos_replica *replica, u32 from, u8 type,
+			    struct paxos_hdr *hdr);
 u64 paxos_replica_session(const struct paxos_replica *replica, u32 member);
 const struct paxos_table *paxos_replica_base(const struct paxos_replica *replica);
 const struct paxos_table *paxos_replica_table(const struct paxos_replica *replica);
@@ -165,18 +167,18 @@ void paxos_replica_trim_all(struct paxos_replica *replica, u64 slot, u64 now_us)
 void paxos_replica_wrote(struct paxos_replica *replica, u64 writes, u64 total_us);
 void paxos_replica_set_priority(struct paxos_replica *replica, u8 priority);
 void paxos_replica_prepare_stop(struct paxos_replica *replica, u64 now_us);
-void paxos_replica_base_again(struct paxos_replica *replica, struct paxos_effects *fx);
+void paxos_replica_rewrite_base(struct paxos_replica *replica, struct paxos_effects *fx);
 const struct paxos_config *paxos_replica_config(const struct paxos_replica *replica);
 int paxos_replica_member(const struct paxos_replica *replica, u16 node);
 u16 paxos_replica_peer(const struct paxos_replica *replica, u32 index,
 		       struct paxos_endpoint *endpoint);
 u64 paxos_replica_damaged(const struct paxos_replica *replica, u64 *first);
 void paxos_replica_view(const struct paxos_replica *replica, struct paxos_view *view);
-bool paxos_replica_view_moves(const struct paxos_replica *replica, struct paxos_view *view);
+bool paxos_replica_view_advance(const struct paxos_replica *replica, struct paxos_view *view);
 bool paxos_replica_lost(const struct paxos_replica *replica, u64 slot);
-bool paxos_replica_unmet(const struct paxos_replica *replica, u32 member, u64 session);
+bool paxos_replica_is_new_session(const struct paxos_replica *replica, u32 member, u64 session);
 bool paxos_replica_removed(const struct paxos_replica *replica, u16 node);
-u8 paxos_replica_rules(const struct paxos_replica *replica);
+u8 paxos_replica_log_format(const struct paxos_replica *replica);
 u64 paxos_replica_next_us(const struct paxos_replica *replica);
 u64 paxos_replica_flush_us(const struct paxos_replica *replica);
 

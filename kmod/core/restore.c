@@ -50,8 +50,8 @@ void paxos_restore_settings(const struct paxos_super *super, struct paxos_settin
 	settings->alone = le64_to_cpu(super->alone);
 	memcpy(settings->ancestor, super->ancestor, sizeof(settings->ancestor));
 	settings->incarnation = le64_to_cpu(super->incarnation) + 1;
-	for (i = 0; i < PAXOS_LIVES; i++)
-		settings->life[i] = le32_to_cpu(super->life[i]);
+	for (i = 0; i < PAXOS_SESSION_TAGS; i++)
+		settings->session_tag[i] = le32_to_cpu(super->session_tag[i]);
 	for (i = 0; i < settings->members; i++, member++, to++) {
 		to->node = le16_to_cpu(member->node);
 		to->voter = member->voter;
@@ -66,7 +66,7 @@ bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *re
 {
 	*restore = (struct paxos_restore) {
 		.replica = replica,
-		.vow = {
+		.hard_state = {
 			.promised = le64_to_cpu(super->promised),
 			.trim = le64_to_cpu(super->trim),
 		},
@@ -75,7 +75,7 @@ bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *re
 	};
 	paxos_replay_start(&restore->at, ring, le64_to_cpu(super->start_offset),
 			   le64_to_cpu(super->start_sequence));
-	return paxos_replica_restore(replica, &restore->vow) ||
+	return paxos_replica_restore(replica, &restore->hard_state) ||
 	       paxos_restore_damaged(restore, "the superblock's promise is invalid");
 }
 
@@ -125,7 +125,7 @@ static bool types_known(const struct paxos_batch_view *view)
 /* A batch was read: what its header says of the node. */
 bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch_view *view)
 {
-	struct paxos_vow *vow = &restore->vow;
+	struct paxos_hard_state *hard_state = &restore->hard_state;
 
 	/* The header's checksum holds, so it was written like that: nothing is lost. */
 	restore->newer = !types_known(view);
@@ -133,11 +133,11 @@ bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch
 		return paxos_restore_damaged(restore,
 					     "a newer module wrote the journal; use that version");
 	/* The superblock's promise may be the newer one. */
-	vow->promised = port_max(vow->promised, view->vow.promised);
-	vow->ballot_used = port_max(vow->ballot_used, view->vow.ballot_used);
-	vow->trim = port_max(vow->trim, view->vow.trim);
-	vow->incarnation = view->vow.incarnation;
-	return paxos_replica_restore(restore->replica, vow) ||
+	hard_state->promised = port_max(hard_state->promised, view->hard_state.promised);
+	hard_state->ballot_used = port_max(hard_state->ballot_used, view->hard_state.ballot_used);
+	hard_state->trim = port_max(hard_state->trim, view->hard_state.trim);
+	hard_state->incarnation = view->hard_state.incarnation;
+	return paxos_replica_restore(restore->replica, hard_state) ||
 	       paxos_restore_damaged(restore,
 				     "a batch has a lower promise than an earlier batch");
 }
@@ -200,8 +200,8 @@ bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index)
  * there is nothing to write; and a table stands where it is, durable by the flush that
  * comes first, and takes more room than idle starts may.
  */
-bool paxos_restore_again(const struct paxos_batch_view *view, u32 index,
-			 const struct paxos_record *record, u64 delivered)
+bool paxos_restore_needs_rewrite(const struct paxos_batch_view *view, u32 index,
+				 const struct paxos_record *record, u64 delivered)
 {
 	switch (record->type) {
 	case PAXOS_RECORD_TABLE:

@@ -16,7 +16,7 @@
 struct paxos_restore {
 	struct paxos_replica *replica;
 	struct paxos_replay at;		/* where replay stands; at.damage: what was found */
-	struct paxos_vow vow;		/* as all that was read has it */
+	struct paxos_hard_state hard_state;	/* as all that was read has it */
 	bool newer;			/* a record's type is not known here: no damage */
 	u64 table_sequence;		/* of the batch that the superblock names; 0: none */
 	u64 base, highest;		/* slot: trimmed; with an entry, ever */
@@ -31,8 +31,8 @@ bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch
 bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_record *record);
 bool paxos_restore_end(struct paxos_restore *restore);
 bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index);
-bool paxos_restore_again(const struct paxos_batch_view *view, u32 index,
-			 const struct paxos_record *record, u64 delivered);
+bool paxos_restore_needs_rewrite(const struct paxos_batch_view *view, u32 index,
+				 const struct paxos_record *record, u64 delivered);
 bool paxos_restore_slot(struct paxos_table *table, const struct paxos_entry *entry);
 bool paxos_restore_damaged(struct paxos_restore *restore, const char *what);
 

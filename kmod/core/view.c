@@ -11,7 +11,7 @@ static bool peer_up(const struct paxos_replica *r, unsigned int i)
 
 	if (i == r->self)
 		return true;
-	return peer->session && peer->heard_us && r->listened_us <=
+	return peer->session && peer->heard_us && r->drained_us <=
 	       peer->heard_us + paxos_election_us(r) + paxos_heartbeat_us(r);
 }
 
@@ -26,7 +26,7 @@ static bool votes(const struct paxos_replica *r, unsigned int i)
 {
 	if (i == r->self)
 		return !r->failed && !r->forgotten && !r->outvoted && !r->founder.displaced_by;
-	return peer_up(r, i) && !peer_forgot(r, i) && !r->peer[i].deaf &&
+	return peer_up(r, i) && !peer_forgot(r, i) && !r->peer[i].one_way &&
 	       (r->peer[i].summary.impairment != PAXOS_REASON_SNAPSHOT_NEEDED ||
 		r->peer[i].commit + PAXOS_AHEAD > r->commit);
 }
@@ -74,7 +74,7 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.up = peer_up(r, i),
 		.health = peer_health(r, i),
 		.accepted = open && open->votes & paxos_bit(i),
-		.deaf = peer->deaf,
+		.one_way = peer->one_way,
 		.heard = peer->heard_us != 0,
 		.heard_us = peer->heard_us ? r->now_us - peer->heard_us : 0,
 		.rtt_us = peer->rtt_us,
@@ -86,7 +86,8 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.endpoint = r->member[i].endpoint,
 	};
 	if (v->version)
-		v->rules = i == r->self ? PAXOS_RULES : port_min(paxos_rules_known(r, i), 255);
+		v->log_format = i == r->self ?
+		PAXOS_LOG_FORMAT : port_min(paxos_peer_log_format(r, i), 255);
 	if (v->up)
 		v->reason_code = i == r->self ? paxos_health_impairment(r) :
 						peer->summary.impairment;
@@ -147,7 +148,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		.need = r->newest.majority,
 		.voter = !!(r->newest.voters & paxos_bit(r->self)),
 		.damaged = r->repairs + (paxos_faulty_blocked(r) != 0),
-		.rules = r->table.rules,
+		.log_format = r->table.log_format,
 		.peers = r->members,
 	};
 	for (i = 0; i < r->members; i++) {
@@ -165,7 +166,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
  * Bring @v up to date as to how far the log is, which is quick.  False if there is more to
  * say that cannot wait: what callers were just told of, or what may soon be otherwise.
  */
-bool paxos_replica_view_moves(const struct paxos_replica *r, struct paxos_view *v)
+bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view *v)
 {
 	u16 leader = r->leader_ballot ? paxos_ballot_node(r->leader_ballot) : 0;
 	u8 role = r->voters & paxos_bit(r->self) ? r->role : PAXOS_ROLE_LEARNER;
@@ -173,7 +174,7 @@ bool paxos_replica_view_moves(const struct paxos_replica *r, struct paxos_view *
 	if (v->state != PAXOS_STATE_OK || v->damaged || r->failed || r->forgotten ||
 	    r->outvoted || r->repairs || v->role != role || v->leader != leader ||
 	    v->config != r->table.newest.slot || v->trim != r->trim || v->peers != r->members ||
-	    v->rules != r->table.rules || !v->lineage.known || r->founder.displaced_by ||
+	    v->log_format != r->table.log_format || !v->lineage.known || r->founder.displaced_by ||
 	    r->succession.stopping)
 		return false;
 	/* The tolerance changes when a new configuration takes effect. */

@@ -105,8 +105,8 @@ static void free_chunks(struct paxos_archive *archive)
 	mutex_unlock(&archive->trim_lock);
 }
 
-/* The archive's part of paxos_journal_tidy(). */
-void paxos_archive_tidy(struct paxos_journal *journal, bool reserve)
+/* The archive's part of paxos_journal_free_idle(). */
+void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve)
 {
 	struct paxos_archive *archive = &journal->archive;
 	u32 i;
@@ -244,7 +244,7 @@ static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool ag
 	if (err)
 		return err;
 	switch (paxos_batch_entry(&journal->archive.view, slot, record)) {
-	case PAXOS_READ_WHOLE:
+	case PAXOS_READ_INTACT:
 		return 0;
 	case PAXOS_READ_NO_VALUE:
 		return -EBADMSG;

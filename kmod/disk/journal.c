@@ -11,7 +11,7 @@
  *
  * A batch may need memory: the large buffer, or a chunk of the slot index.  If there is
  * none, the batch stays with the engine, which retries.  A journal that backs storage
- * allocates all of it in advance (paxos_journal_tidy()).
+ * allocates all of it in advance (paxos_journal_free_idle()).
  *
  * Counters advance only after a good write.  A failed one is final: what the
  * device holds then is unknown, so nothing further is written, and the node
@@ -86,20 +86,20 @@ static int allocate(struct paxos_journal *journal, struct netlink_ext_ack *extac
 }
 
 /**
- * paxos_journal_tidy() - free idle memory, or allocate all memory in advance
+ * paxos_journal_free_idle() - free idle memory, or allocate all memory in advance
  * @journal: replayed
  * @reserve: allocate everything that reads and writes can need, and free nothing
  *
  * A buffer is idle if it was not used since the last call.  An allocation that fails is retried
  * by the next call.  For the journal's writer, in process context; does not wait for the disk.
  */
-void paxos_journal_tidy(struct paxos_journal *journal, bool reserve)
+void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 {
 	if (reserve)
 		large_buffer(journal);
 	else if (!paxos_journal_busy(journal))
 		paxos_lazy_expire(&journal->large);
-	paxos_archive_tidy(journal, reserve);
+	paxos_archive_free_idle(journal, reserve);
 }
 
 /**
@@ -314,7 +314,7 @@ static int note_records(struct paxos_journal *journal, const struct paxos_batch 
 
 	flight->slots = 0;
 	flight->holds_table = false;
-	flight->whole = batch->whole;
+	flight->self_contained = batch->self_contained;
 	for (i = 0; i < batch->records; i++) {
 		record = &batch->record[i];
 		switch (record->type) {
@@ -342,7 +342,7 @@ static int note_records(struct paxos_journal *journal, const struct paxos_batch 
  * with the next sequence.  On error @batch is unchanged.
  */
 int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
-			 const struct paxos_vow *vow)
+			 const struct paxos_hard_state *hard_state)
 {
 	bool small = paxos_batch_size(batch) <= PAXOS_SMALL_BATCH;
 	struct paxos_flight *flight = &journal->flight;
@@ -359,7 +359,7 @@ int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batc
 		return err;
 	flight->sequence = batch->sequence;
 	flight->address = journal->address;
-	flight->bytes = paxos_batch_encode(batch, &journal->ring, vow, flight->address,
+	flight->bytes = paxos_batch_encode(batch, &journal->ring, hard_state, flight->address,
 					   journal->previous_crc, flight->data, &flight->crc);
 	WRITE_ONCE(journal->next_sequence, flight->sequence + 1);
 	paxos_batch_start(batch, journal->next_sequence);
@@ -372,7 +372,7 @@ void paxos_flight_land(struct paxos_journal *journal)
 	struct paxos_flight *flight = &journal->flight;
 
 	paxos_marks_batch(journal, flight->sequence, flight->address,
-			  flight->whole ? flight->table : journal->archive.highest);
+			  flight->self_contained ? flight->table : journal->archive.highest);
 	if (flight->holds_table)
 		paxos_marks_table(journal, flight->sequence, flight->address, flight->table);
 	paxos_archive_note(journal, flight->slot, flight->slots, flight->address);
@@ -419,7 +419,7 @@ static void write_ended(struct bio *bio)
  * paxos_journal_prepare() - make a write of what was gathered
  * @journal: replayed, not busy
  * @batch: that replay or the last write has started; started anew here
- * @vow: the node's promise and the like: durable along with the batch
+ * @hard_state: the node's promise and the like: durable along with the batch
  *
  * Process context, under the engine's lock.  On success the journal is busy,
  * and paxos_journal_submit() must follow.
@@ -428,7 +428,7 @@ static void write_ended(struct bio *bio)
  * memory is short and the caller must retry later.
  */
 bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
-			   const struct paxos_vow *vow)
+			   const struct paxos_hard_state *hard_state)
 {
 	int err;
 
@@ -436,7 +436,7 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
 		return false;
 	if (WARN_ON_ONCE(paxos_journal_busy(journal)))
 		return false;
-	err = paxos_flight_prepare(journal, batch, vow);
+	err = paxos_flight_prepare(journal, batch, hard_state);
 	if (err == -ENOMEM)
 		return false;
 	if (err) {

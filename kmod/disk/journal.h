@@ -42,7 +42,7 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
 void paxos_journal_close(struct paxos_journal *journal);
 
 /* Free the memory that was idle since the last call; with @reserve, allocate all of it. */
-void paxos_journal_tidy(struct paxos_journal *journal, bool reserve);
+void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve);
 
 /* The superblock that counts. */
 const struct paxos_super *paxos_journal_super(const struct paxos_journal *journal);
@@ -91,7 +91,7 @@ void paxos_journal_on_end(struct paxos_journal *journal, void (*wake)(void *), v
  * the write's end.
  */
 bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
-			   const struct paxos_vow *vow);
+			   const struct paxos_hard_state *hard_state);
 void paxos_journal_submit(struct paxos_journal *journal);
 
 bool paxos_journal_busy(const struct paxos_journal *journal);	/* a write is in flight */
@@ -131,17 +131,17 @@ int paxos_journal_read(struct paxos_journal *journal, u64 slot, struct paxos_rec
  * writes batches.
  */
 int paxos_journal_forget(struct paxos_journal *journal);
-int paxos_journal_rules(struct paxos_journal *journal, u32 rules);
+int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format);
 int paxos_journal_trim(struct paxos_journal *journal, u64 slot);
 
 /* Replace the PAXOS_DISK_CLAIMS claims in the superblock; same calling rules. */
 int paxos_journal_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims);
 
 /*
- * Has paxos_journal_rules() done so?  Until then the engine writes nothing: a module that does
- * not know @rules must refuse the disk before the journal names them.
+ * Has paxos_journal_set_format() done so?  Until then the engine writes nothing: a module that does
+ * not know @log_format must refuse the disk before the journal names them.
  */
-bool paxos_journal_bears(const struct paxos_journal *journal, u32 rules);
+bool paxos_journal_has_format(const struct paxos_journal *journal, u32 log_format);
 
 /*
  * Is a trim to @slot worth the room that its table takes?  With the journal low, those

@@ -282,9 +282,9 @@ int paxos_journal_forget(struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_rules() - the log reaches version @rules of its rules
+ * paxos_journal_set_format() - the log reaches version @log_format of its rules
  * @journal: open
- * @rules: from now on the disk is of this version, so that modules that know less refuse
+ * @log_format: from now on the disk is of this version, so that modules that know less refuse
  *	it: they would take what the journal holds from then on for damage
  *
  * Process context, one caller at a time; sleeps.
@@ -292,13 +292,13 @@ int paxos_journal_forget(struct paxos_journal *journal)
  * Return: 0 when all superblock copies say so, or a negative error: then the journal
  * has failed.
  */
-int paxos_journal_rules(struct paxos_journal *journal, u32 rules)
+int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format)
 {
 	int err;
 
-	if (paxos_journal_bears(journal, rules))
+	if (paxos_journal_has_format(journal, log_format))
 		return 0;
-	paxos_supers_draft(&journal->supers)->version = cpu_to_le32(rules);
+	paxos_supers_draft(&journal->supers)->version = cpu_to_le32(log_format);
 	err = paxos_supers_commit(&journal->supers);
 	if (err)
 		paxos_journal_fail(journal, err);
@@ -330,7 +330,7 @@ int paxos_journal_claims(struct paxos_journal *journal, const struct paxos_super
 }
 
 /* What counts is durable in all copies, and its version only rises. */
-bool paxos_journal_bears(const struct paxos_journal *journal, u32 rules)
+bool paxos_journal_has_format(const struct paxos_journal *journal, u32 log_format)
 {
-	return le32_to_cpu(READ_ONCE(journal->supers.now.version)) >= rules;
+	return le32_to_cpu(READ_ONCE(journal->supers.now.version)) >= log_format;
 }

@@ -44,7 +44,7 @@ struct paxos_flight {
 	u32 bytes;
 	u32 crc;			/* of its header */
 	bool holds_table;
-	bool whole;			/* replay needs nothing before it */
+	bool self_contained;		/* replay needs nothing before it */
 	u64 table;			/* slot of the table that it holds */
 	u32 slots;			/* entries in @slot */
 	u64 slot[PAXOS_BATCH_RECORDS_MAX];	/* that it holds an entry for */
@@ -142,7 +142,7 @@ static inline u64 paxos_ring_distance(const struct paxos_ring *ring, u64 from, u
 void paxos_recovery_end(struct paxos_journal *journal, int error);
 
 int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
-			 const struct paxos_vow *vow);
+			 const struct paxos_hard_state *hard_state);
 void paxos_flight_land(struct paxos_journal *journal);
 
 void paxos_journal_fail(struct paxos_journal *journal, int err);
@@ -158,7 +158,7 @@ void paxos_marks_note(struct paxos_journal *journal, const struct paxos_record *
 
 int paxos_archive_open(struct paxos_journal *journal);
 void paxos_archive_close(struct paxos_journal *journal);
-void paxos_archive_tidy(struct paxos_journal *journal, bool reserve);
+void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve);
 int paxos_archive_add_chunk(u32 **place);
 void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address);
 void paxos_archive_trim(struct paxos_journal *journal, u64 through);

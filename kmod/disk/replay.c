@@ -305,7 +305,7 @@ static int wipe_torn(struct paxos_journal *journal)
  * the next start, with a journal that ends just before it, could not tell.  Writing
  * mends it, or will fail when the journal gets there.
  */
-static void mend_tail(struct replay *replay)
+static void repair_tail(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
 	struct paxos_sector *sector = journal->large.memory;
@@ -366,14 +366,14 @@ static int rewrite_last(struct replay *replay, bool with_table)
 		/* Its value stays where the archive has it, until it is laid out. */
 		if (!paxos_batch_record(&archive->view, i, NULL, &record))
 			err = -EUCLEAN;
-		else if (paxos_restore_again(&archive->view, i, &record,
-					     paxos_log_delivered(replay->log)))
+		else if (paxos_restore_needs_rewrite(&archive->view, i, &record,
+						     paxos_log_delivered(replay->log)))
 			paxos_batch_append(batch, &record);
 	}
 	if (!err && with_table)
-		paxos_replica_base_again(replay->replica, replay->fx);
+		paxos_replica_rewrite_base(replay->replica, replay->fx);
 	if (!err)
-		err = paxos_flight_prepare(journal, batch, &replay->restore.vow);
+		err = paxos_flight_prepare(journal, batch, &replay->restore.hard_state);
 	mutex_unlock(&archive->lock);
 	if (!err)
 		err = paxos_device_write(&journal->device, journal->flight.address,
@@ -396,7 +396,7 @@ static int save_promise(struct replay *replay)
 		return err;
 	draft = paxos_supers_draft(&journal->supers);
 	draft->promised = cpu_to_le64(max(le64_to_cpu(draft->promised),
-					  replay->restore.vow.promised));
+					  replay->restore.hard_state.promised));
 	return paxos_supers_commit(&journal->supers);
 }
 
@@ -416,9 +416,9 @@ static int settle(struct replay *replay, bool torn)
 	if (err)
 		return err;
 	if (replay->restore.at.unreadable)
-		mend_tail(replay);
+		repair_tail(replay);
 	WRITE_ONCE(journal->next_sequence, replay->restore.at.sequence);
-	paxos_replica_vow(replay->replica, &replay->restore.vow);
+	paxos_replica_hard_state(replay->replica, &replay->restore.hard_state);
 	if (!replay->found->batches)
 		return 0;
 	with_table = table_lags(replay);

@@ -150,7 +150,7 @@ int paxos_supers_check(struct paxos_supers *supers)
 	found = &copies[good];
 	if (found->incarnation == ours->incarnation &&
 	    !memcmp(found->disk, ours->disk, sizeof(ours->disk)) &&
-	    !memcmp(found->life, ours->life, sizeof(ours->life)))
+	    !memcmp(found->session_tag, ours->session_tag, sizeof(ours->session_tag)))
 		err = 0;
 free:
 	vfree(copies);

@@ -19,9 +19,9 @@ static_assert(PAXOS_CLAIMS_MAX == PAXOS_DISK_CLAIMS);
 static_assert(sizeof_field(struct paxos_super_claim, name) == PAXOS_NAME_MAX + 1);
 
 /* Called once, before the group becomes visible. */
-void paxos_log_claims_load(struct paxos_group *group)
+void paxos_claims_load(struct paxos_group *group)
 {
-	struct paxos_log_claims *claims = &group->claims;
+	struct paxos_claims *claims = &group->claims;
 	u32 i;
 
 	memcpy(claims->next, paxos_journal_super(group->journal)->claim, sizeof(claims->next));
@@ -39,7 +39,7 @@ static const struct paxos_super_claim *lower(const struct paxos_super_claim *low
 }
 
 /* The claim that bounds automatic trimming, or NULL if there is none. */
-const struct paxos_super_claim *paxos_log_claims_lowest(const struct paxos_group *group)
+const struct paxos_super_claim *paxos_claims_lowest(const struct paxos_group *group)
 {
 	const struct paxos_super_claim *lowest = NULL;
 	u32 i;
@@ -51,7 +51,7 @@ const struct paxos_super_claim *paxos_log_claims_lowest(const struct paxos_group
 	return lowest;
 }
 
-static struct paxos_super_claim *find(struct paxos_log_claims *claims, const char *name)
+static struct paxos_super_claim *find(struct paxos_claims *claims, const char *name)
 {
 	u32 i;
 
@@ -61,7 +61,7 @@ static struct paxos_super_claim *find(struct paxos_log_claims *claims, const cha
 	return NULL;
 }
 
-static int apply(struct paxos_log_claims *claims, const struct paxos_request *request)
+static int apply(struct paxos_claims *claims, const struct paxos_request *request)
 {
 	struct paxos_super_claim *claim = find(claims, request->claim);
 
@@ -87,13 +87,13 @@ static void reply(struct paxos_group *group, struct paxos_request *request, int 
 }
 
 /* Start a CLAIM_SET or CLAIM_DEL.  Returns false if @request has to keep waiting. */
-bool paxos_log_claims_change(struct paxos_group *group, struct paxos_request *request)
+bool paxos_claims_change(struct paxos_group *group, struct paxos_request *request)
 {
-	struct paxos_log_claims *claims = &group->claims;
+	struct paxos_claims *claims = &group->claims;
 	int err;
 
 	lockdep_assert_held(&group->lock);
-	if (READ_ONCE(claims->writing) != PAXOS_CHORE_IDLE ||
+	if (READ_ONCE(claims->writing) != PAXOS_WORK_IDLE ||
 	    (request->kind == PAXOS_KIND_CLAIM_SET && paxos_retain_cancel(group, request->through)))
 		return false;
 	err = apply(claims, request);
@@ -103,43 +103,43 @@ bool paxos_log_claims_change(struct paxos_group *group, struct paxos_request *re
 	}
 	paxos_queue_given(&group->queue, request);
 	claims->cookie = request->cookie;
-	/* Pairs with paxos_log_claims_write(). */
-	smp_store_release(&claims->writing, PAXOS_CHORE_ASKED);
-	queue_work(paxos_chores_workqueue, &group->chores.super_work);
+	/* Pairs with paxos_claims_write(). */
+	smp_store_release(&claims->writing, PAXOS_WORK_QUEUED);
+	queue_work(paxos_diskwork_workqueue, &group->diskwork.super_work);
 	return true;
 }
 
 /* Write the pending change, if any.  Called by the superblock work item; sleeps. */
-void paxos_log_claims_write(struct paxos_group *group)
+void paxos_claims_write(struct paxos_group *group)
 {
-	struct paxos_log_claims *claims = &group->claims;
+	struct paxos_claims *claims = &group->claims;
 
-	/* Pairs with paxos_log_claims_change(). */
-	if (smp_load_acquire(&claims->writing) != PAXOS_CHORE_ASKED)
+	/* Pairs with paxos_claims_change(). */
+	if (smp_load_acquire(&claims->writing) != PAXOS_WORK_QUEUED)
 		return;
 	claims->error = paxos_journal_claims(group->journal, claims->next);
-	/* Pairs with paxos_log_claims_complete(). */
-	smp_store_release(&claims->writing, PAXOS_CHORE_DONE);
+	/* Pairs with paxos_claims_complete(). */
+	smp_store_release(&claims->writing, PAXOS_WORK_DONE);
 	paxos_engine_wake(group);
 }
 
 /* If a write has finished, publish its claims and reply, unless the request has timed out. */
-void paxos_log_claims_complete(struct paxos_group *group)
+void paxos_claims_complete(struct paxos_group *group)
 {
-	struct paxos_log_claims *claims = &group->claims;
+	struct paxos_claims *claims = &group->claims;
 	struct paxos_request *request;
 
 	lockdep_assert_held(&group->lock);
-	/* Pairs with paxos_log_claims_write(). */
-	if (smp_load_acquire(&claims->writing) != PAXOS_CHORE_DONE)
+	/* Pairs with paxos_claims_write(). */
+	if (smp_load_acquire(&claims->writing) != PAXOS_WORK_DONE)
 		return;
-	spin_lock(&group->page.lock);
+	spin_lock(&group->published.lock);
 	if (claims->error)
 		memcpy(claims->next, claims->durable, sizeof(claims->next));
 	else
 		memcpy(claims->durable, claims->next, sizeof(claims->durable));
-	spin_unlock(&group->page.lock);
-	WRITE_ONCE(claims->writing, PAXOS_CHORE_IDLE);
+	spin_unlock(&group->published.lock);
+	WRITE_ONCE(claims->writing, PAXOS_WORK_IDLE);
 	request = paxos_queue_find(&group->queue, claims->cookie);
 	if (request)
 		reply(group, request, claims->error ? -EIO : 0);

@@ -1,29 +1,29 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* Log claims: named, durable bounds that automatic trimming never passes. */
-#ifndef _PAXOS_LOG_CLAIMS_H
-#define _PAXOS_LOG_CLAIMS_H
+#ifndef _PAXOS_CLAIMS_H
+#define _PAXOS_CLAIMS_H
 
 #include "diskwork.h"
 
 struct paxos_request;
 
 /* Guarded by the engine lock, except as noted. */
-struct paxos_log_claims {
+struct paxos_claims {
 	/* Changed under the page lock as well, so either lock is enough for reading. */
 	struct paxos_super_claim durable[PAXOS_CLAIMS_MAX];
 	/* Equal to @durable unless a change is being written; constant during the write. */
 	struct paxos_super_claim next[PAXOS_CLAIMS_MAX];
-	enum paxos_chore writing;
+	enum paxos_work_state writing;
 	int error;			/* set by the work item before it is done */
 	u64 cookie;			/* of the request that is being written */
 };
 
-void paxos_log_claims_load(struct paxos_group *group);
-void paxos_log_claims_write(struct paxos_group *group);
+void paxos_claims_load(struct paxos_group *group);
+void paxos_claims_write(struct paxos_group *group);
 
 /* Under the engine lock. */
-bool paxos_log_claims_change(struct paxos_group *group, struct paxos_request *request);
-void paxos_log_claims_complete(struct paxos_group *group);
-const struct paxos_super_claim *paxos_log_claims_lowest(const struct paxos_group *group);
+bool paxos_claims_change(struct paxos_group *group, struct paxos_request *request);
+void paxos_claims_complete(struct paxos_group *group);
+const struct paxos_super_claim *paxos_claims_lowest(const struct paxos_group *group);
 
-#endif /* _PAXOS_LOG_CLAIMS_H */
+#endif /* _PAXOS_CLAIMS_H */

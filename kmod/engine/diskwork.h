@@ -4,8 +4,8 @@
  * tables at new trim points, and superblocks.  And what readers of the disk found
  * out, for the engine.
  */
-#ifndef _PAXOS_CHORES_H
-#define _PAXOS_CHORES_H
+#ifndef _PAXOS_DISKWORK_H
+#define _PAXOS_DISKWORK_H
 
 #include <linux/spinlock.h>
 #include <linux/workqueue.h>
@@ -16,23 +16,23 @@
 
 struct paxos_group;
 
-enum paxos_chore {
-	PAXOS_CHORE_IDLE,
-	PAXOS_CHORE_ASKED,		/* the work item has it */
-	PAXOS_CHORE_DONE,		/* the engine has it again */
+enum paxos_work_state {
+	PAXOS_WORK_IDLE,
+	PAXOS_WORK_QUEUED,		/* the work item has it */
+	PAXOS_WORK_DONE,		/* the engine has it again */
 };
 
-struct paxos_chores {
+struct paxos_diskwork {
 	struct work_struct table_work;
 	struct work_struct super_work;
 
 	/* The engine's. */
 	struct paxos_lazy tables;	/* holds @table and @checkpoint */
-	u64 tidy_us;			/* when paxos_chores_tidy() is due */
+	u64 tidy_us;			/* when paxos_diskwork_free_idle() is due */
 	bool reserved;			/* it has seen that the group backs storage */
 
 	/* The engine's, but the table and its error while asked. */
-	enum paxos_chore tabling;
+	enum paxos_work_state tabling;
 	u64 table_slot;
 	struct paxos_table *table;
 	int table_error;
@@ -47,55 +47,55 @@ struct paxos_chores {
 	u64 table_lacks;		/* slot that is lost here, for anybody; 0: none */
 
 	/* From the engine to the work item and back. */
-	enum paxos_chore forgetting;	/* rule 7; final */
+	enum paxos_work_state forgetting;	/* rule 7; final */
 	int forget_error;		/* valid when done */
 	u64 trimmed;			/* to be written; 0: nothing */
-	u8 rules;			/* version that the superblock is to bear */
+	u8 log_format;			/* version that the superblock is to bear */
 
 	spinlock_t lock;		/* of what follows; process context */
 	u32 losses;
 	u64 lost[PAXOS_LOST_MAX];	/* slots whose value a reader found lost */
 };
 
-void paxos_chores_init(struct paxos_chores *chores);
-void paxos_chores_exit(struct paxos_chores *chores);
-bool paxos_chores_write(struct paxos_chores *chores);
-void paxos_chores_stop(struct paxos_chores *chores);
+void paxos_diskwork_init(struct paxos_diskwork *diskwork);
+void paxos_diskwork_exit(struct paxos_diskwork *diskwork);
+bool paxos_diskwork_writing(struct paxos_diskwork *diskwork);
+void paxos_diskwork_stop(struct paxos_diskwork *diskwork);
 
-void paxos_chores_attach(struct paxos_group *group);
+void paxos_diskwork_attach(struct paxos_group *group);
 
 /* The slot that a trim waits for, since it is lost here; 0: none. */
-static inline u64 paxos_chores_lacks(const struct paxos_chores *chores)
+static inline u64 paxos_diskwork_missing_slot(const struct paxos_diskwork *diskwork)
 {
-	return READ_ONCE(chores->table_lacks);
+	return READ_ONCE(diskwork->table_lacks);
 }
 
 /* The engine. */
-void paxos_chores_tidy(struct paxos_group *group);
-void paxos_chores_tell_lost(struct paxos_group *group);
-const struct paxos_table *paxos_chores_table(struct paxos_group *group, u64 slot,
-					     bool await_repair);
-u64 paxos_chores_checkpoint(const struct paxos_group *group);
-void paxos_chores_table_done(struct paxos_group *group);
-void paxos_chores_forget(struct paxos_group *group);
-void paxos_chores_trimmed(struct paxos_group *group, u64 slot);
-void paxos_chores_rules(struct paxos_group *group, u8 rules);
+void paxos_diskwork_free_idle(struct paxos_group *group);
+void paxos_diskwork_report_lost(struct paxos_group *group);
+const struct paxos_table *paxos_diskwork_table(struct paxos_group *group, u64 slot,
+					       bool await_repair);
+u64 paxos_diskwork_checkpoint(const struct paxos_group *group);
+void paxos_diskwork_table_done(struct paxos_group *group);
+void paxos_diskwork_forget(struct paxos_group *group);
+void paxos_diskwork_trimmed(struct paxos_group *group, u64 slot);
+void paxos_diskwork_set_format(struct paxos_group *group, u8 log_format);
 
 /*
  * Rule 7: is this node about to write down that it has forgotten, or did that fail?
  * Until then it says nothing, and writes nothing else.
  */
-static inline bool paxos_chores_hold(const struct paxos_chores *chores)
+static inline bool paxos_diskwork_hold(const struct paxos_diskwork *diskwork)
 {
 	/* Pairs with super_work(). */
-	switch (smp_load_acquire(&chores->forgetting)) {
-	case PAXOS_CHORE_IDLE:
+	switch (smp_load_acquire(&diskwork->forgetting)) {
+	case PAXOS_WORK_IDLE:
 		return false;
-	case PAXOS_CHORE_ASKED:
+	case PAXOS_WORK_QUEUED:
 		return true;
 	default:
-		return chores->forget_error;
+		return diskwork->forget_error;
 	}
 }
 
-#endif /* _PAXOS_CHORES_H */
+#endif /* _PAXOS_DISKWORK_H */

@@ -76,7 +76,7 @@ static void finish_early(struct paxos_group *group, struct paxos_request *reques
 }
 
 /* The core's answer; nobody may wait for it any more. */
-void paxos_callers_answer(struct paxos_group *group, const struct paxos_answer *answer)
+void paxos_dispatch_answer(struct paxos_group *group, const struct paxos_answer *answer)
 {
 	struct paxos_request *request = paxos_queue_find(&group->queue, answer->cookie);
 
@@ -88,12 +88,12 @@ void paxos_callers_answer(struct paxos_group *group, const struct paxos_answer *
 static void finish_waiting(struct paxos_group *group, struct paxos_request *request)
 {
 	struct paxos_answer answer = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
-	u64 lacks = paxos_chores_lacks(&group->chores);
+	u64 lacks = paxos_diskwork_missing_slot(&group->diskwork);
 
 	if (request->kind == PAXOS_KIND_TRIM && lacks && lacks <= request->through) {
 		answer.why = PAXOS_WHY_DAMAGED;
 		answer.slot = lacks;
-		request->checkpoint = paxos_chores_checkpoint(group);
+		request->checkpoint = paxos_diskwork_checkpoint(group);
 	}
 	finish(group, request, &answer);
 }
@@ -102,7 +102,7 @@ static void finish_waiting(struct paxos_group *group, struct paxos_request *requ
  * Callers whose time is over: the core says what became of their requests.
  * With a failed journal nobody's wait makes sense any more.
  */
-void paxos_callers_due(struct paxos_group *group)
+void paxos_dispatch_due(struct paxos_group *group)
 {
 	u64 until_us = group->failed ? U64_MAX - 1 : group->now_us;
 	struct paxos_request *request;
@@ -114,7 +114,7 @@ void paxos_callers_due(struct paxos_group *group)
 			continue;
 		}
 		event = (struct paxos_event) {
-			.type = PAXOS_EVENT_GIVE_UP,
+			.type = PAXOS_EVENT_CANCEL,
 			.cookie = request->cookie,
 		};
 		/* The core may answer at once, or when it knows (rule 11). */
@@ -131,7 +131,7 @@ void paxos_callers_due(struct paxos_group *group)
 }
 
 /* Nothing that waits was ever seen by the core, and nothing will be. */
-void paxos_callers_refuse(struct paxos_group *group)
+void paxos_dispatch_refuse(struct paxos_group *group)
 {
 	struct paxos_request *request, *next;
 
@@ -210,7 +210,7 @@ static void refuse_trim(struct paxos_group *group, struct paxos_request *request
 	struct paxos_answer answer = {
 		.outcome = PAXOS_OUTCOME_REFUSED,
 		.why = why,
-		.slot = group->page.view.durable,
+		.slot = group->published.view.durable,
 	};
 
 	finish(group, request, &answer);
@@ -223,15 +223,15 @@ static void refuse_trim(struct paxos_group *group, struct paxos_request *request
  */
 static u8 objection(struct paxos_group *group, const struct paxos_request *request, bool *wait)
 {
-	*wait = request->through > group->page.view.durable ||
+	*wait = request->through > group->published.view.durable ||
 		/* The last one is durable, but has not made its room yet. */
 		paxos_replica_base(group->replica)->slot > paxos_journal_trimmed(group->journal);
 	if (!paxos_journal_low(group->journal))
 		return 0;
-	if (request->through > group->page.view.durable)
+	if (request->through > group->published.view.durable)
 		return PAXOS_WHY_NOT_CHOSEN;
 	if (!*wait && !paxos_journal_worth(group->journal, request->through,
-					   request->through == group->page.view.durable))
+					   request->through == group->published.view.durable))
 		return PAXOS_WHY_TOO_LITTLE;
 	return 0;
 }
@@ -268,7 +268,7 @@ static bool give_trim(struct paxos_group *group, struct paxos_request *request)
 	if (wait)
 		return false;
 	/* An automatic trim does not wait for a repair: it is retried with a later slot. */
-	table = paxos_chores_table(group, request->through, request != &group->retain.request);
+	table = paxos_diskwork_table(group, request->through, request != &group->retain.request);
 	if (IS_ERR(table)) {
 		paxos_queue_finish(&group->queue, request, PTR_ERR(table));
 		return true;
@@ -276,7 +276,7 @@ static bool give_trim(struct paxos_group *group, struct paxos_request *request)
 	if (!table || !give(group, request, table))
 		return false;
 	trim_others(group, request);
-	paxos_chores_table_done(group);
+	paxos_diskwork_table_done(group);
 	return true;
 }
 
@@ -308,11 +308,11 @@ static void give_installed(struct paxos_group *group, struct paxos_request *requ
 		give(group, request, NULL);
 		return;
 	}
-	table = wait ? NULL : paxos_chores_table(group, request->through, false);
+	table = wait ? NULL : paxos_diskwork_table(group, request->through, false);
 	if (IS_ERR(table))
 		give(group, request, NULL);
 	else if (table && give(group, request, table))
-		paxos_chores_table_done(group);
+		paxos_diskwork_table_done(group);
 	else
 		*builder_free = false;
 }
@@ -333,7 +333,7 @@ static void take_commands(struct paxos_group *group)
 			break;
 		case PAXOS_KIND_CLAIM_SET:
 		case PAXOS_KIND_CLAIM_DEL:
-			claims = claims && paxos_log_claims_change(group, request);
+			claims = claims && paxos_claims_change(group, request);
 			break;
 		case PAXOS_KIND_BARRIER:
 			barriers = barriers && give(group, request, NULL);
@@ -363,7 +363,7 @@ static noinline void take_requests(struct paxos_group *group)
 	struct paxos_request *request;
 
 	if (group->failed)
-		paxos_callers_refuse(group);
+		paxos_dispatch_refuse(group);
 	take_commands(group);
 	while ((request = paxos_queue_waiting(&group->queue)))
 		if (!give(group, request, NULL))
@@ -373,7 +373,7 @@ static noinline void take_requests(struct paxos_group *group)
 }
 
 /* Bring what waits to the core, as far as it has room. */
-void paxos_callers_take(struct paxos_group *group)
+void paxos_dispatch_take(struct paxos_group *group)
 {
 	if (!list_empty(&group->queue.waiting) || !list_empty(&group->queue.commands))
 		take_requests(group);

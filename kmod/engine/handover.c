@@ -60,9 +60,9 @@ static void log_handover(struct paxos_group *group, const struct paxos_handover 
 }
 
 /* The engine of a running group has published a new view. */
-void paxos_handover_look(struct paxos_group *group)
+void paxos_handover_poll(struct paxos_group *group)
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 
 	lockdep_assert_held(&group->lock);
 	paxos_replica_set_priority(group->replica, group->leadership.priority);
@@ -88,7 +88,7 @@ static bool prepare_stop(struct paxos_group *group)
 		paxos_replica_prepare_stop(group->replica, now_us);
 		paxos_engine_wake(group);
 	}
-	running &= now_us - group->page.published_us < silent_us;
+	running &= now_us - group->published.published_us < silent_us;
 	mutex_unlock(&group->lock);
 	return running;
 }

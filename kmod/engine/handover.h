@@ -19,7 +19,7 @@ struct paxos_leadership {
 
 void paxos_handover_init(struct paxos_leadership *leadership, u8 priority);
 void paxos_handover_set_priority(struct paxos_group *group, u8 priority);
-void paxos_handover_look(struct paxos_group *group);
+void paxos_handover_poll(struct paxos_group *group);
 void paxos_handover_before_stop(struct paxos_group *group);
 int paxos_handover_register(void);
 void paxos_handover_unregister(void);

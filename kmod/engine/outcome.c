@@ -33,7 +33,7 @@ static int why_error(enum paxos_kind kind, u8 why)
 		return -EBUSY;
 	case PAXOS_WHY_OVERTAKEN:
 	case PAXOS_WHY_TRIMMED:
-	case PAXOS_WHY_OUTLIVED:
+	case PAXOS_WHY_SUPERSEDED:
 		return -ESTALE;
 	case PAXOS_WHY_NOT_CHOSEN:
 		return -ERANGE;
@@ -176,7 +176,7 @@ static void why_text(const struct paxos_request *request, char *text)
 	case PAXOS_WHY_MODE:
 		say(text, "there is no leader in mode basic");
 		break;
-	case PAXOS_WHY_OUTLIVED:
+	case PAXOS_WHY_SUPERSEDED:
 		say(text, "the sequence is too old or the client was evicted: outcome unknown");
 		break;
 	}

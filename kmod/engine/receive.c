@@ -21,10 +21,10 @@ static void count(struct paxos_group *group, enum paxos_stats_attr which)
 }
 
 /* Is it of this life of ours, and of the one that the member has proven? */
-static bool same_session(struct paxos_group *group, u32 member, const struct paxos_head *head)
+static bool same_session(struct paxos_group *group, u32 member, const struct paxos_hdr *hdr)
 {
-	return head->to_session == group->nonce &&
-	       head->from_session == paxos_replica_session(group->replica, member);
+	return hdr->to_session == group->nonce &&
+	       hdr->from_session == paxos_replica_session(group->replica, member);
 }
 
 /*
@@ -35,8 +35,8 @@ static bool take_control(struct paxos_group *group, const struct paxos_datagram 
 {
 	struct paxos_incoming *in = group->incoming;
 
-	memmove(in->datagram, datagram->piece, datagram->length);
-	if (paxos_message_decode(&in->message, in->head.type, in->datagram, datagram->length, NULL))
+	memmove(in->datagram, datagram->frag, datagram->length);
+	if (paxos_message_decode(&in->message, in->hdr.type, in->datagram, datagram->length, NULL))
 		return true;
 	count(group, PAXOS_STATS_A_MALFORMED);
 	return false;
@@ -69,23 +69,23 @@ static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
 		count(group, PAXOS_STATS_A_FOREIGN);
 		paxos_stray(group, PAXOS_STRAY_CLUSTER, 0, 0);
 		return false;
-	case PAXOS_DROPPED_BROKEN:
+	case PAXOS_DROPPED_CORRUPT:
 		count(group, PAXOS_STATS_A_BROKEN);
 		paxos_stray(group, PAXOS_STRAY_BROKEN, 0, 0);
 		return false;
 	case PAXOS_DROPPED_NO_KEY:
 	case PAXOS_DROPPED_SEALED:
 		count(group, PAXOS_STATS_A_NO_KEY);
-		paxos_stray_no_key(group, &datagram->head);
+		paxos_stray_no_key(group, &datagram->hdr);
 		return false;
-	case PAXOS_DROPPED_NOT:
+	case PAXOS_DROPPED_NONE:
 		break;
 	}
-	in->head = datagram->head;
-	if (in->head.to == group->node)
+	in->hdr = datagram->hdr;
+	if (in->hdr.to == group->node)
 		return true;
 	count(group, PAXOS_STATS_A_FOREIGN);
-	paxos_stray(group, PAXOS_STRAY_NODE, in->head.to, 0);
+	paxos_stray(group, PAXOS_STRAY_NODE, in->hdr.to, 0);
 	return false;
 }
 
@@ -95,15 +95,15 @@ static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
  */
 static bool is_replayed(struct paxos_group *group, int member, bool same)
 {
-	const struct paxos_head *head = &group->incoming->head;
+	const struct paxos_hdr *hdr = &group->incoming->hdr;
 
-	if (same ? paxos_keys_replayed(group->keys, member, head) :
-		   paxos_keys_outlived(group->keys, member, head)) {
+	if (same ? paxos_keys_replayed(group->keys, member, hdr) :
+		   paxos_keys_superseded(group->keys, member, hdr)) {
 		count(group, PAXOS_STATS_A_REPLAYED);
 		return true;
 	}
 	if (same)
-		paxos_keys_heard(group->keys, member, head);
+		paxos_keys_on_report(group->keys, member, hdr);
 	return false;
 }
 
@@ -118,20 +118,20 @@ static bool take_datagram(struct paxos_group *group, const u8 *data, u32 length)
 	count(group, PAXOS_STATS_A_RECEIVED);
 	if (!open_datagram(group, data, length, &datagram))
 		return false;
-	member = paxos_replica_member(group->replica, in->head.from);
-	same = member >= 0 && same_session(group, member, &in->head);
+	member = paxos_replica_member(group->replica, in->hdr.from);
+	same = member >= 0 && same_session(group, member, &in->hdr);
 	if (member >= 0 && is_replayed(group, member, same))
 		return false;
-	if (in->head.type == PAXOS_HELLO)
+	if (in->hdr.type == PAXOS_HELLO)
 		paxos_peers_heard(group);
 	/* A control message of another session prompts a HELLO. */
 	if (same ? !take_on_path(group, member, &datagram) :
-		   in->head.pieces > 1 || in->head.type == PAXOS_ACK ||
-		   paxos_message_is_bulk(in->head.type))
+		   in->hdr.frags > 1 || in->hdr.type == PAXOS_ACK ||
+	    paxos_message_is_bulk(in->hdr.type))
 		return false;
 	if (!take_control(group, &datagram))
 		return false;
-	if (in->head.type != PAXOS_MISSING)
+	if (in->hdr.type != PAXOS_MISSING)
 		return true;
 	if (same)
 		paxos_transmit_missing(group, member, in->message.number, in->message.slot);
@@ -141,52 +141,52 @@ static bool take_datagram(struct paxos_group *group, const u8 *data, u32 length)
 /* The core has seen the HELLO at hand: of its sender's newest life, the head tells the keys. */
 static void hear_keys(struct paxos_group *group)
 {
-	const struct paxos_head *head = &group->incoming->head;
-	int member = paxos_replica_member(group->replica, head->from);
-	struct paxos_head mine;
+	const struct paxos_hdr *hdr = &group->incoming->hdr;
+	int member = paxos_replica_member(group->replica, hdr->from);
+	struct paxos_hdr mine;
 
 	if (member < 0)
 		return;
-	paxos_replica_head(group->replica, member, PAXOS_HELLO, &mine);
-	if (mine.to_session == head->from_session)
-		paxos_keys_heard(group->keys, member, head);
+	paxos_replica_hdr(group->replica, member, PAXOS_HELLO, &mine);
+	if (mine.to_session == hdr->from_session)
+		paxos_keys_on_report(group->keys, member, hdr);
 }
 
-static bool step_message(struct paxos_group *group, const struct paxos_head *head,
+static bool step_message(struct paxos_group *group, const struct paxos_hdr *hdr,
 			 const struct paxos_message *message)
 {
 	struct paxos_event event = {
-		.type = PAXOS_EVENT_MESSAGE, .head = head, .message = message,
+		.type = PAXOS_EVENT_MESSAGE, .hdr = hdr, .message = message,
 	};
 
 	if (!paxos_engine_step(group, &event))
 		return false;
-	trace_paxos_message(group->name, group->node, head->from, message->type, message->ballot,
+	trace_paxos_message(group->name, group->node, hdr->from, message->type, message->ballot,
 			    message->slot);
 	return true;
 }
 
-/* Step @whole, which is from the present session of @member; false if there is no room. */
-static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_whole *whole)
+/* Step @rx, which is from the present session of @member; false if there is no room. */
+static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_rx_message *rx)
 {
 	struct paxos_message message;
-	struct paxos_head head;
+	struct paxos_hdr hdr;
 
-	if (whole->type != PAXOS_CHANNEL && !paxos_transmit_room(&group->transmit, true)) {
+	if (rx->type != PAXOS_CHANNEL && !paxos_transmit_room(&group->transmit, true)) {
 		group->blocked = true;
 		return false;
 	}
-	if (!paxos_message_decode(&message, whole->type, whole->buf->data, whole->length,
-				  whole->buf)) {
+	if (!paxos_message_decode(&message, rx->type, rx->buf->data, rx->length,
+				  rx->buf)) {
 		count(group, PAXOS_STATS_A_MALFORMED);
 		return true;
 	}
-	if (whole->type == PAXOS_CHANNEL) {
+	if (rx->type == PAXOS_CHANNEL) {
 		paxos_channels_receive(group, member, &message);
 		return true;
 	}
-	paxos_replica_head_from(group->replica, member, whole->type, &head);
-	return step_message(group, &head, &message);
+	paxos_replica_hdr_from(group->replica, member, rx->type, &hdr);
+	return step_message(group, &hdr, &message);
 }
 
 /*
@@ -196,18 +196,18 @@ static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_
 static bool take_bulk(struct paxos_group *group, u32 *willing)
 {
 	struct paxos_paths *paths = group->transmit.paths;
-	struct paxos_whole whole;
+	struct paxos_rx_message rx;
 	int member;
 
-	while ((member = paxos_paths_peek(paths, *willing, &whole)) >= 0) {
+	while ((member = paxos_paths_peek(paths, *willing, &rx)) >= 0) {
 		/* The step may close the path. */
-		paxos_buf_get(whole.buf);
-		if (step_bulk(group, member, &whole))
-			paxos_paths_consume(paths, member, &whole, group->now_us);
+		paxos_buf_get(rx.buf);
+		if (step_bulk(group, member, &rx))
+			paxos_paths_consume(paths, member, &rx, group->now_us);
 		else
 			*willing &= ~BIT(member);
-		paxos_buf_put(whole.buf);
-		if (whole.length > PAXOS_PIECE_MAX && paxos_engine_took_long(group))
+		paxos_buf_put(rx.buf);
+		if (rx.length > PAXOS_FRAG_SIZE && paxos_engine_took_long(group))
 			return true;
 	}
 	return false;
@@ -246,9 +246,9 @@ bool paxos_receive(struct paxos_group *group)
 			paxos_transmit_due(group);
 		if (!in->kept)
 			continue;
-		if (!step_message(group, &in->head, &in->message))
+		if (!step_message(group, &in->hdr, &in->message))
 			return false;
-		if (in->head.type == PAXOS_HELLO)
+		if (in->hdr.type == PAXOS_HELLO)
 			hear_keys(group);
 		in->kept = false;
 	}

@@ -50,7 +50,7 @@ static bool in_flight(const struct paxos_retain *retain)
 /* The trim point that a nearly full journal needs, at most @bound; 0: none would help. */
 static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 	u64 held = view->delivered - view->trim, through;
 
 	/* Following a slow claim slot by slot would write more tables than it frees space. */
@@ -60,14 +60,14 @@ static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 	if (paxos_journal_low(group->journal))
 		through = min(view->durable, view->delivered);
 	else
-		through = max(view->trim + (held + 1) / 2, paxos_chores_checkpoint(group));
+		through = max(view->trim + (held + 1) / 2, paxos_diskwork_checkpoint(group));
 	return through > view->trim ? min(through, bound) : 0;
 }
 
 /* The slot to trim through, at most @bound; 0: no trim is due. */
 static u64 trim_through(const struct paxos_group *group, u64 bound)
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 	u64 slots = group->retain.slots, through = 0, surplus;
 
 	if (bound <= view->trim || view->delivered <= view->trim)
@@ -79,7 +79,7 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 	surplus = min(view->delivered > slots ? view->delivered - slots : 0, bound);
 	if (surplus >= view->trim + max_t(u64, slots / PART, LEAST))
 		through = max(through, surplus);
-	if ((!through || through < paxos_chores_checkpoint(group)) &&
+	if ((!through || through < paxos_diskwork_checkpoint(group)) &&
 	    paxos_journal_trim_due(group->journal))
 		through = max(through, trim_for_space(group, bound));
 	return through;
@@ -88,7 +88,7 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 /* Does this node have to skip ahead, and can it do so without passing @bound? */
 static bool skip_due(const struct paxos_group *group, u64 bound)
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 
 	return group->retain.slots && view->state == PAXOS_STATE_SNAPSHOT_NEEDED &&
 	       view->snapshot > view->commit && view->snapshot <= bound;
@@ -119,7 +119,7 @@ static void submit(struct paxos_group *group, enum paxos_kind kind, u64 through,
  */
 static void skip(struct paxos_group *group, u64 bound)
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 	u64 end = max(paxos_others_commit(view), view->snapshot), through;
 	u32 timeout_ms = SKIP_ELECTIONS * group->election_ms;
 	struct paxos_retain *retain = &group->retain;
@@ -137,9 +137,9 @@ static u64 bound_of(const struct paxos_super_claim *claim)
 	return claim ? le64_to_cpu(claim->slot) : U64_MAX;
 }
 
-void paxos_retain_look(struct paxos_group *group)
+void paxos_retain_poll(struct paxos_group *group)
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 	u64 bound, through;
 
 	lockdep_assert_held(&group->lock);
@@ -151,7 +151,7 @@ void paxos_retain_look(struct paxos_group *group)
 		return;
 	if (view->state == PAXOS_STATE_OK && view->commit >= paxos_others_commit(view))
 		group->retain.skips = 0;
-	bound = bound_of(paxos_log_claims_lowest(group));
+	bound = bound_of(paxos_claims_lowest(group));
 	through = trim_through(group, bound);
 	if (skip_due(group, bound))
 		skip(group, bound);
@@ -162,7 +162,7 @@ void paxos_retain_look(struct paxos_group *group)
 /* The claim that prevents a trim or a skip which is due, or NULL. */
 const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *group)
 {
-	const struct paxos_super_claim *claim = paxos_log_claims_lowest(group);
+	const struct paxos_super_claim *claim = paxos_claims_lowest(group);
 
 	if (!claim)
 		return NULL;

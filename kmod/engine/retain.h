@@ -17,7 +17,7 @@ struct paxos_retain {
 void paxos_retain_set(struct paxos_group *group, u64 slots);
 
 /* Under the engine lock. */
-void paxos_retain_look(struct paxos_group *group);
+void paxos_retain_poll(struct paxos_group *group);
 bool paxos_retain_cancel(struct paxos_group *group, u64 slot);
 const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *group);
 

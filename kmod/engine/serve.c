@@ -65,7 +65,7 @@ void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serv
 	spin_unlock(&server->lock);
 	kvfree(table);
 	if (begun)
-		queue_work(paxos_chores_workqueue, &server->work);
+		queue_work(paxos_diskwork_workqueue, &server->work);
 }
 
 /* A body to be sent, or NULL. */
@@ -283,7 +283,7 @@ static void send_table(struct paxos_group *group, u32 member, const u8 *encoded,
 	struct paxos_served *served;
 	u32 i;
 
-	for (i = 0; i < DIV_ROUND_UP(length, PAXOS_TABLE_PIECE); i++) {
+	for (i = 0; i < DIV_ROUND_UP(length, PAXOS_TABLE_PART_SIZE); i++) {
 		await_room(&group->server);
 		served = served_new(member, PAXOS_TABLE);
 		if (served)

@@ -23,19 +23,19 @@
 static void stopped(struct paxos_group *group, enum paxos_reason code, const char *why, int err)
 {
 	u8 state = code == PAXOS_REASON_STATE_LOST ? PAXOS_STATE_FORGOTTEN : PAXOS_STATE_SUSPENDED;
-	struct paxos_page *page = &group->page;
+	struct paxos_published *published = &group->published;
 
-	spin_lock(&page->lock);
-	page->stopped_state = state;
-	page->reason_code = code;
+	spin_lock(&published->lock);
+	published->stopped_state = state;
+	published->reason_code = code;
 	if (state == PAXOS_STATE_FORGOTTEN)
-		scnprintf(page->reason, sizeof(page->reason), "%s: replace the node", why);
+		scnprintf(published->reason, sizeof(published->reason), "%s: replace the node", why);
 	else if (err)
-		scnprintf(page->reason, sizeof(page->reason), "%s: error %d", why, -err);
+		scnprintf(published->reason, sizeof(published->reason), "%s: error %d", why, -err);
 	else
-		strscpy(page->reason, why, sizeof(page->reason));
-	spin_unlock(&page->lock);
-	pr_err("group %s: %s\n", group->name, page->reason);
+		strscpy(published->reason, why, sizeof(published->reason));
+	spin_unlock(&published->lock);
+	pr_err("group %s: %s\n", group->name, published->reason);
 	mutex_lock(&group->lock);
 	group->phase = PAXOS_PHASE_STOPPED;
 	mutex_unlock(&group->lock);
@@ -81,7 +81,7 @@ static bool begin_running(struct paxos_group *group)
 
 	mutex_lock(&group->lock);
 	group->durable = paxos_journal_durable(group->journal);
-	group->durable_told = group->durable;
+	group->durable_reported = group->durable;
 	group->now_us = ktime_to_us(ktime_get());
 	started = paxos_replica_start(group->replica, group->now_us);
 	if (started)

@@ -95,7 +95,7 @@ static void carry_out(struct paxos_group *group)
 	u32 i;
 
 	if (fx->forget) {
-		paxos_chores_forget(group);
+		paxos_diskwork_forget(group);
 		paxos_transmit_drop_held(&group->transmit);
 	}
 	if (fx->config)
@@ -116,7 +116,7 @@ static void carry_out(struct paxos_group *group)
 	if (fx->chosens || fx->skipped)
 		group->announce = paxos_log_delivered(group->log);
 	for (i = 0; i < fx->answers; i++)
-		paxos_callers_answer(group, &fx->answer[i]);
+		paxos_dispatch_answer(group, &fx->answer[i]);
 	for (i = 0; i < fx->serves; i++)
 		paxos_serve_begin(group, &fx->serve[i]);
 	for (i = 0; i < fx->notices; i++) {
@@ -125,7 +125,7 @@ static void carry_out(struct paxos_group *group)
 		paxos_events_notice(group, &fx->notice[i]);
 	}
 	if (fx->trimmed)
-		paxos_chores_trimmed(group, fx->trimmed);
+		paxos_diskwork_trimmed(group, fx->trimmed);
 	paxos_effects_reset(fx);
 }
 
@@ -155,13 +155,13 @@ bool paxos_engine_step(struct paxos_group *group, struct paxos_event *event)
 	bool taken = false;
 
 	/* GIVE_UP sends nothing, and must work while a hung disk holds every message back. */
-	if (event->type == PAXOS_EVENT_GIVE_UP || paxos_transmit_room(&group->transmit, false)) {
+	if (event->type == PAXOS_EVENT_CANCEL || paxos_transmit_room(&group->transmit, false)) {
 		event->now_us = group->now_us;
 		taken = paxos_replica_step(group->replica, event, group->fx);
 	}
 	if (!taken)
 		group->blocked = true;
-	else if (paxos_said(group->fx))
+	else if (paxos_effects_pending(group->fx))
 		carry_out(group);
 	return taken;
 }
@@ -182,8 +182,8 @@ static void take_written(struct paxos_group *group)
 	}
 	if (group->failed) {
 		event = (struct paxos_event) { .type = PAXOS_EVENT_FAILED };
-		if (!group->failure_told)
-			group->failure_told = paxos_engine_step(group, &event);
+		if (!group->failure_reported)
+			group->failure_reported = paxos_engine_step(group, &event);
 		return;
 	}
 	durable = paxos_journal_durable(group->journal);
@@ -191,11 +191,11 @@ static void take_written(struct paxos_group *group)
 		group->durable = durable;
 		paxos_transmit_durable(group);
 	}
-	if (group->durable == group->durable_told)
+	if (group->durable == group->durable_reported)
 		return;
 	event = (struct paxos_event) { .type = PAXOS_EVENT_WRITTEN, .lsn = group->durable };
 	if (paxos_engine_step(group, &event))
-		group->durable_told = event.lsn;
+		group->durable_reported = event.lsn;
 }
 
 /* Let the core say what is to be done; true if it was cut short. */
@@ -211,7 +211,7 @@ static bool flush(struct paxos_group *group)
 		if (!paxos_replica_flush(group->replica, group->now_us, group->fx))
 			return false;
 		carry_out(group);
-		if (paxos_replica_rests(group->replica))
+		if (paxos_replica_idle(group->replica))
 			return false;
 	}
 	return true;
@@ -222,17 +222,17 @@ static bool write_batch(struct paxos_group *group)
 {
 	struct paxos_batch *batch = group->batch;
 	bool forced = group->blocked && batch->records;
-	u8 rules = paxos_replica_rules(group->replica);
-	struct paxos_vow vow;
+	u8 log_format = paxos_replica_log_format(group->replica);
+	struct paxos_hard_state hard_state;
 
 	if (group->failed || !(batch->urgent || forced) || paxos_journal_busy(group->journal) ||
-	    paxos_chores_hold(&group->chores))
+	    paxos_diskwork_hold(&group->diskwork))
 		return false;
-	paxos_chores_rules(group, rules);
-	if (!paxos_journal_bears(group->journal, rules))
+	paxos_diskwork_set_format(group, log_format);
+	if (!paxos_journal_has_format(group->journal, log_format))
 		return false;
-	paxos_replica_vow(group->replica, &vow);
-	group->write = paxos_journal_prepare(group->journal, batch, &vow);
+	paxos_replica_hard_state(group->replica, &hard_state);
+	group->write = paxos_journal_prepare(group->journal, batch, &hard_state);
 	/* Without memory for the write, a later run tries again. */
 	return group->write && group->blocked;
 }
@@ -241,7 +241,7 @@ static void tick(struct paxos_group *group)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_TICK };
 
-	paxos_why_late(group, group->now_us - paxos_replica_next_us(group->replica));
+	paxos_diagnose_late(group, group->now_us - paxos_replica_next_us(group->replica));
 	paxos_engine_step(group, &event);
 }
 
@@ -252,14 +252,14 @@ static bool run_replica(struct paxos_group *group)
 
 	ask_room(group);
 	take_written(group);
-	paxos_log_claims_complete(group);
+	paxos_claims_complete(group);
 	if (READ_ONCE(group->peers.changed))
-		paxos_peers_tell(group);
-	if (READ_ONCE(group->chores.losses))
-		paxos_chores_tell_lost(group);
+		paxos_peers_report(group);
+	if (READ_ONCE(group->diskwork.losses))
+		paxos_diskwork_report_lost(group);
 	if (group->failed || paxos_queue_next_us(&group->queue) <= group->now_us)
-		paxos_callers_due(group);
-	paxos_callers_take(group);
+		paxos_dispatch_due(group);
+	paxos_dispatch_take(group);
 	more = paxos_receive(group);
 	/* Unread ACKs would look like loss, but a flood must not stop the timers either. */
 	if (group->now_us - (more ? BLOCKED_US : 0) >= paxos_paths_next_us(paths))
@@ -289,62 +289,62 @@ static u64 next_us(struct paxos_group *group)
 	next = min(next, paxos_paths_next_us(group->transmit.paths));
 	next = min(next, group->now_us + (u64)group->heartbeat_ms * USEC_PER_MSEC);
 	if (!group->viewed)
-		next = min(next, group->page.viewed_us + VIEW_MAX_US);
+		next = min(next, group->published.viewed_us + VIEW_MAX_US);
 	return group->blocked ? max(next, group->now_us + BLOCKED_US) : next;
 }
 
 /* How this node is, and since when. */
-static void publish_state(struct paxos_group *group, struct paxos_page *page)
+static void publish_state(struct paxos_group *group, struct paxos_published *published)
 {
-	u8 state = page->stopped_state;
+	u8 state = published->stopped_state;
 
 	if (group->phase == PAXOS_PHASE_STARTING)
 		state = PAXOS_STATE_STARTING;
 	else if (group->phase == PAXOS_PHASE_RUNNING)
-		state = page->view.state;
-	if (state == page->state)
+		state = published->view.state;
+	if (state == published->state)
 		return;
-	page->state = state;
-	page->since_us = group->now_us;
+	published->state = state;
+	published->since_us = group->now_us;
 }
 
 /* Does the page need no more than to say how far the log is? */
-static bool moves_on(struct paxos_group *group, struct paxos_page *page)
+static bool moves_on(struct paxos_group *group, struct paxos_published *published)
 {
-	return group->phase == PAXOS_PHASE_RUNNING && page->phase == group->phase &&
-	       group->now_us - page->viewed_us < VIEW_US &&
-	       page->room == paxos_why_room(group) &&
-	       paxos_replica_view_moves(group->replica, &page->view);
+	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
+	       group->now_us - published->viewed_us < VIEW_US &&
+	       published->room == paxos_diagnose_room(group) &&
+	       paxos_replica_view_advance(group->replica, &published->view);
 }
 
-static void publish_all(struct paxos_group *group, struct paxos_page *page)
+static void publish_all(struct paxos_group *group, struct paxos_published *published)
 {
-	page->phase = group->phase;
+	published->phase = group->phase;
 	if (group->phase == PAXOS_PHASE_RUNNING) {
-		paxos_why_view(group, &page->view);
-		page->room = paxos_why_room(group);
+		paxos_diagnose_view(group, &published->view);
+		published->room = paxos_diagnose_room(group);
 	}
-	publish_state(group, page);
-	page->strays = group->strays;
-	page->keys = group->keys->view;
-	page->viewed_us = group->now_us;
+	publish_state(group, published);
+	published->strays = group->strays;
+	published->keys = group->keys->view;
+	published->viewed_us = group->now_us;
 }
 
 static void publish(struct paxos_group *group)
 {
-	struct paxos_page *page = &group->page;
+	struct paxos_published *published = &group->published;
 	bool news = group->announce;
 
-	spin_lock(&page->lock);
+	spin_lock(&published->lock);
 	/* What was replayed can be learned now. */
-	news |= page->phase != group->phase;
-	group->viewed = !moves_on(group, page);
+	news |= published->phase != group->phase;
+	group->viewed = !moves_on(group, published);
 	if (group->viewed)
-		publish_all(group, page);
-	page->published_us = group->now_us;
-	spin_unlock(&page->lock);
+		publish_all(group, published);
+	published->published_us = group->now_us;
+	spin_unlock(&published->lock);
 	if (group->viewed)
-		paxos_events_look(group);
+		paxos_events_poll(group);
 	if (news)
 		paxos_learners_wake(group);
 	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
@@ -367,13 +367,13 @@ static bool run(struct paxos_group *group)
 		more = run_replica(group);
 	} else {
 		more = paxos_receive_drop(group);
-		paxos_callers_due(group);
+		paxos_dispatch_due(group);
 		if (group->phase == PAXOS_PHASE_STOPPED)
-			paxos_callers_refuse(group);
+			paxos_dispatch_refuse(group);
 	}
 	publish(group);
-	paxos_peers_look(group);
-	paxos_retain_look(group);
+	paxos_peers_poll(group);
+	paxos_retain_poll(group);
 	group->wake_us = next_us(group);
 	write = group->write;
 	mutex_unlock(&group->lock);
@@ -399,7 +399,7 @@ static void rest(struct paxos_group *group)
 {
 	unsigned long end = jiffies + REST_MAX;
 
-	while ((paxos_journal_busy(group->journal) || paxos_chores_write(&group->chores)) &&
+	while ((paxos_journal_busy(group->journal) || paxos_diskwork_writing(&group->diskwork)) &&
 	       time_before(jiffies, end))
 		schedule_timeout_idle(1);
 }
@@ -462,7 +462,7 @@ int paxos_engine_thread(void *data)
 		}
 		paxos_priority_update(&priority);
 		paxos_memory_begin(&group->pins);
-		paxos_chores_tidy(group);
+		paxos_diskwork_free_idle(group);
 		if (slept)
 			check_disk(group);
 		slept = false;

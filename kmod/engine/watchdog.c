@@ -24,7 +24,7 @@ static void expire_requests(struct paxos_group *group)
 	mutex_lock(&group->lock);
 	group->now_us = ktime_to_us(ktime_get());
 	paxos_queue_take(&group->queue);
-	paxos_callers_due(group);
+	paxos_dispatch_due(group);
 	mutex_unlock(&group->lock);
 	paxos_requests_complete(&group->queue.done);
 	paxos_memory_end(memory);
@@ -39,7 +39,7 @@ static void watchdog_work(struct work_struct *work)
 	    atomic_cmpxchg(&watchdog->state, ARMED, TAKEN_OVER) != DISARMED)
 		expire_requests(group);
 	if (atomic_read(&watchdog->state) != DISARMED)
-		queue_delayed_work(paxos_chores_workqueue, &watchdog->work, PERIOD);
+		queue_delayed_work(paxos_diskwork_workqueue, &watchdog->work, PERIOD);
 }
 
 void paxos_watchdog_init(struct paxos_watchdog *watchdog)
@@ -52,7 +52,7 @@ void paxos_watchdog_arm(struct paxos_watchdog *watchdog)
 {
 	WRITE_ONCE(watchdog->armed, jiffies);
 	atomic_set_release(&watchdog->state, ARMED);
-	queue_delayed_work(paxos_chores_workqueue, &watchdog->work, PERIOD);
+	queue_delayed_work(paxos_diskwork_workqueue, &watchdog->work, PERIOD);
 }
 
 /* The timer normally stays pending, which is cheaper than restarting it for every write. */

@@ -68,49 +68,49 @@ static inline u8 *append(u8 *at, const u8 *data, u32 length)
 }
 
 /* Each call of the library costs more than copying a short message, so there is only one. */
-static void make_tag(u8 *tag, const u8 *key, const u8 *head, u32 head_size, const u8 *sealed,
+static void make_tag(u8 *tag, const u8 *key, const u8 *hdr, u32 hdr_size, const u8 *sealed,
 		     u32 length)
 {
-	__le64 lengths[] = { cpu_to_le64(head_size), cpu_to_le64(length) };
+	__le64 lengths[] = { cpu_to_le64(hdr_size), cpu_to_le64(length) };
 	u8 input[HEAD_MAX + SHORT_MAX + sizeof(lengths)] __uninitialized;
 	struct poly1305_desc_ctx sum __uninitialized;
 	u8 *end;
 
-	end = append(append(input, head, head_size), sealed, length);
+	end = append(append(input, hdr, hdr_size), sealed, length);
 	memcpy(end, lengths, sizeof(lengths));
 	poly1305_init(&sum, key);
 	poly1305_update(&sum, input, end + sizeof(lengths) - input);
 	poly1305_final(&sum, tag);
 }
 
-/* @to becomes the @length bytes of @text, sealed, and the tag over them and @head. */
-void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *head, u32 head_size, u64 nonce,
+/* @to becomes the @length bytes of @text, sealed, and the tag over them and @hdr. */
+void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce,
 		   const u8 *key)
 {
 	struct cover cover __uninitialized;
 
-	if (length > SHORT_MAX || head_size > HEAD_MAX) {
-		chacha20poly1305_encrypt(to, text, length, head, head_size, nonce, key);
+	if (length > SHORT_MAX || hdr_size > HEAD_MAX) {
+		chacha20poly1305_encrypt(to, text, length, hdr, hdr_size, nonce, key);
 		return;
 	}
 	lay_over(&cover, text, length, nonce, key);
 	memcpy(to, cover.text, length);
-	make_tag(to + length, cover.key, head, head_size, to, length);
+	make_tag(to + length, cover.key, hdr, hdr_size, to, length);
 	memzero_explicit(&cover, sizeof(cover));
 }
 
 /* Open the @length bytes at @sealed, behind which their tag stands; false: it is not right. */
-bool paxos_decrypt(u8 *sealed, u32 length, const u8 *head, u32 head_size, u64 nonce, const u8 *key)
+bool paxos_decrypt(u8 *sealed, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce, const u8 *key)
 {
 	u8 tag[PAXOS_TAG_SIZE];
 	struct cover cover __uninitialized;
 	bool same;
 
-	if (length > SHORT_MAX || head_size > HEAD_MAX)
-		return chacha20poly1305_decrypt(sealed, sealed, length + PAXOS_TAG_SIZE, head,
-						head_size, nonce, key);
+	if (length > SHORT_MAX || hdr_size > HEAD_MAX)
+		return chacha20poly1305_decrypt(sealed, sealed, length + PAXOS_TAG_SIZE, hdr,
+						hdr_size, nonce, key);
 	lay_over(&cover, sealed, length, nonce, key);
-	make_tag(tag, cover.key, head, head_size, sealed, length);
+	make_tag(tag, cover.key, hdr, hdr_size, sealed, length);
 	same = !crypto_memneq(tag, sealed + length, sizeof(tag));
 	if (same)
 		memcpy(sealed, cover.text, length);

@@ -4,7 +4,7 @@
  *
  * The core speaks of members by index, and indices are given out anew as
  * configurations come and go; users and configurations speak of node ids.  This
- * table is by id; paxos_peers_tell() maps it to indices for transmit.c, and tells
+ * table is by id; paxos_peers_report() maps it to indices for transmit.c, and tells
  * the core who has an address.
  *
  * Locks: the engine's, then the table's.
@@ -40,7 +40,7 @@ static struct paxos_peer_address *claim(struct paxos_peers *peers, u16 node)
 	peer = find(peers, 0);
 	if (peer)
 		*peer = (struct paxos_peer_address) {
-			.node = node, .told = PAXOS_TOLD_NOTHING,
+			.node = node, .told = PAXOS_REPORTED_NOTHING,
 		};
 	return peer;
 }
@@ -125,7 +125,7 @@ static void map(struct paxos_group *group)
 	u32 i;
 
 	memset(group->transmit.address, 0, sizeof(group->transmit.address));
-	memset(group->transmit.way, 0, sizeof(group->transmit.way));
+	memset(group->transmit.pmtu, 0, sizeof(group->transmit.pmtu));
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
 		peer = &group->peers.at[i];
 		member = paxos_replica_member(group->replica, peer->node);
@@ -153,7 +153,7 @@ void paxos_peers_configured(struct paxos_group *group)
 		if (peer->member && paxos_replica_member(group->replica, peer->node) < 0)
 			*peer = (struct paxos_peer_address) {};
 		/* An index that is new knows of no address. */
-		peer->told = PAXOS_TOLD_NOTHING;
+		peer->told = PAXOS_REPORTED_NOTHING;
 	}
 	map(group);
 	peers->changed = true;
@@ -167,7 +167,7 @@ static bool is_up(const struct paxos_view *view, u16 node)
 
 	for (i = 0; i < view->peers; i++)
 		if (view->peer[i].node == node)
-			return view->peer[i].up && !view->peer[i].deaf;
+			return view->peer[i].up && !view->peer[i].one_way;
 	return false;
 }
 
@@ -195,13 +195,13 @@ static bool try_next(struct paxos_peer_address *peer)
 void paxos_peers_introduced(struct paxos_group *group)
 {
 	const struct paxos_incoming *in = group->incoming;
-	u64 incarnation = in->message.number, counter = in->head.counter;
+	u64 incarnation = in->message.number, counter = in->hdr.counter;
 	struct paxos_peer_address *peer;
 
 	lockdep_assert_held(&group->lock);
 	spin_lock(&group->peers.lock);
-	peer = claim(&group->peers, in->head.from);
-	if (peer && (in->head.key == PAXOS_KEY_NONE || incarnation > peer->incarnation ||
+	peer = claim(&group->peers, in->hdr.from);
+	if (peer && (in->hdr.key == PAXOS_KEY_NONE || incarnation > peer->incarnation ||
 		     (incarnation == peer->incarnation && counter > peer->counter))) {
 		peer->incarnation = incarnation;
 		peer->counter = counter;
@@ -216,7 +216,7 @@ void paxos_peers_introduced(struct paxos_group *group)
  * What users give may be older than the configuration, as a file is after member move, or
  * newer.  So a node that does not answer at one address is looked for at the next.
  */
-void paxos_peers_look(struct paxos_group *group)
+void paxos_peers_poll(struct paxos_group *group)
 {
 	struct paxos_peers *peers = &group->peers;
 	struct paxos_peer_address *peer;
@@ -230,7 +230,7 @@ void paxos_peers_look(struct paxos_group *group)
 	spin_lock(&peers->lock);
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
 		peer = &peers->at[i];
-		if (peer->node && !is_up(&group->page.view, peer->node) && try_next(peer))
+		if (peer->node && !is_up(&group->published.view, peer->node) && try_next(peer))
 			peers->changed = true;
 	}
 	spin_unlock(&peers->lock);
@@ -243,13 +243,14 @@ void paxos_peers_look(struct paxos_group *group)
 void paxos_peers_heard(struct paxos_group *group)
 {
 	const struct paxos_address *source = &group->incoming->source;
-	u16 node = group->incoming->head.from;
+	u16 node = group->incoming->hdr.from;
 	int member = paxos_replica_member(group->replica, node);
 
 	lockdep_assert_held(&group->lock);
 	if (member < 0 || same_address(source, &group->transmit.address[member]) ||
-	    is_up(&group->page.view, node) ||
-	    !paxos_replica_unmet(group->replica, member, group->incoming->head.from_session))
+	    is_up(&group->published.view, node) ||
+	    !paxos_replica_is_new_session(group->replica, member,
+					  group->incoming->hdr.from_session))
 		return;
 	paxos_stray(group, PAXOS_STRAY_MOVED, node, 0);
 }
@@ -277,7 +278,7 @@ static void compare(struct paxos_group *group, struct telling *telling)
 			continue;
 		reachable = paxos_peer_address(peer)->sa.sa_family;
 		tell = reachable ? paxos_replica_member(group->replica, peer->node) :
-				   PAXOS_TOLD_NOTHING;
+				   PAXOS_REPORTED_NOTHING;
 		if (peer->told != tell) {
 			telling->peer[telling->count].node = peer->node;
 			telling->peer[telling->count++].reachable = reachable;
@@ -296,13 +297,13 @@ static void told(struct paxos_group *group, u16 node, bool reachable)
 	peer = find(&group->peers, node);
 	if (peer)
 		peer->told = reachable ? paxos_replica_member(group->replica, node) :
-					 PAXOS_TOLD_NOTHING;
+					 PAXOS_REPORTED_NOTHING;
 	map(group);
 	spin_unlock(&group->peers.lock);
 }
 
 /* Map the addresses to indices, and tell the core what has changed. */
-void paxos_peers_tell(struct paxos_group *group)
+void paxos_peers_report(struct paxos_group *group)
 {
 	struct paxos_peers *peers = &group->peers;
 	struct telling telling = {};

@@ -17,7 +17,7 @@ struct paxos_group;
 #define PAXOS_PEERS_MAX		64u	/* ids with an address; more than there are nodes */
 
 /* The core was told that a node is reachable while it had an index (-1: none), or not. */
-#define PAXOS_TOLD_NOTHING	(-2)
+#define PAXOS_REPORTED_NOTHING	(-2)
 
 /* Where an address came from, in order of preference. */
 enum paxos_address_source {
@@ -30,7 +30,7 @@ enum paxos_address_source {
 struct paxos_peer_address {
 	u16 node;			/* 0: free */
 	bool member;			/* the core knows it by index */
-	s8 told;			/* engine: see PAXOS_TOLD_NOTHING */
+	s8 told;			/* engine: see PAXOS_REPORTED_NOTHING */
 	u8 turn;			/* the source that is tried first */
 	struct paxos_address from[PAXOS_ADDRESS_SOURCES];	/* family 0: none */
 	u64 incarnation, counter;	/* of the HELLO whose address was observed */
@@ -63,8 +63,8 @@ int paxos_peers_take_back(struct paxos_group *group, u16 node);
 
 /* The engine. */
 void paxos_peers_configured(struct paxos_group *group);
-void paxos_peers_tell(struct paxos_group *group);
-void paxos_peers_look(struct paxos_group *group);
+void paxos_peers_report(struct paxos_group *group);
+void paxos_peers_poll(struct paxos_group *group);
 void paxos_peers_introduced(struct paxos_group *group);
 void paxos_peers_heard(struct paxos_group *group);
 

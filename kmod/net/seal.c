@@ -19,13 +19,13 @@
 
 #include "seal.h"
 
-static_assert(sizeof(struct paxos_wire_head) - offsetof(struct paxos_wire_head, from_session) >=
+static_assert(sizeof(struct paxos_wire_hdr) - offsetof(struct paxos_wire_hdr, from_session) >=
 	      XCHACHA20POLY1305_NONCE_SIZE && PAXOS_KEY_SIZE == CHACHA20POLY1305_KEY_SIZE &&
 	      PAXOS_TAG_SIZE == CHACHA20POLY1305_AUTHTAG_SIZE, "the head has a nonce");
 
-static const u8 *nonce_of(const void *head)
+static const u8 *nonce_of(const void *hdr)
 {
-	return (const u8 *)head + offsetof(struct paxos_wire_head, from_session);
+	return (const u8 *)hdr + offsetof(struct paxos_wire_hdr, from_session);
 }
 
 /* 32 bytes that only who has @file knows, others for each @purpose (8 bytes) and cluster. */
@@ -78,7 +78,7 @@ static void look(struct paxos_keys *keys)
 {
 	const struct paxos_key *key = &keys->key[keys->use], *other = &keys->key[!keys->use];
 
-	keys->view.own.format = PAXOS_FORMAT_2;
+	keys->view.own.format = PAXOS_WIRE_V2;
 	keys->view.own.key = key->id;
 	keys->view.own.other_key = other->taken ? other->id : key->id;
 }
@@ -158,42 +158,42 @@ void paxos_keys_drop(struct paxos_keys *keys, u32 id)
 	look(keys);
 }
 
-/* Is @kept for datagrams with @head? */
-static bool suits(const struct paxos_subkey *kept, const struct paxos_head *head)
+/* Is @kept for datagrams with @hdr? */
+static bool suits(const struct paxos_subkey *kept, const struct paxos_hdr *hdr)
 {
-	return kept->from_session == head->from_session && kept->to_session == head->to_session;
+	return kept->from_session == hdr->from_session && kept->to_session == hdr->to_session;
 }
 
 /* Make it so; @wire is the same head. */
 static void make_subkey(struct paxos_subkey *subkey, const struct paxos_key *key,
-			const struct paxos_head *head, const void *wire)
+			const struct paxos_hdr *hdr, const void *wire)
 {
-	subkey->from_session = head->from_session;
-	subkey->to_session = head->to_session;
+	subkey->from_session = hdr->from_session;
+	subkey->to_session = hdr->to_session;
 	paxos_subkey(subkey->secret, key->secret, nonce_of(wire));
 }
 
 /*
- * Make a datagram of the @length bytes at @piece: what goes around them is in @frame, and what
+ * Make a datagram of the @length bytes at @frag: what goes around them is in @frame, and what
  * stands for them is returned.  That is in @room (PAXOS_TAG_SIZE bytes more), if a key seals.
  */
-const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct paxos_head *head,
-		     const u8 *piece, u32 length, u8 *room)
+const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct paxos_hdr *hdr,
+		     const u8 *frag, u32 length, u8 *room)
 {
 	struct paxos_key *key = &keys->key[keys->use];
-	struct paxos_subkey *subkey = &key->to[head->to % PAXOS_MEMBERS_MAX];
+	struct paxos_subkey *subkey = &key->to[hdr->to % PAXOS_MEMBERS_MAX];
 
-	head->key = keys->view.own.key;
-	head->other_key = keys->view.own.other_key;
-	head->counter = ++keys->counter;
+	hdr->key = keys->view.own.key;
+	hdr->other_key = keys->view.own.other_key;
+	hdr->counter = ++keys->counter;
 	if (key->id == PAXOS_KEY_NONE) {
-		paxos_datagram_frame(frame, head, piece, length);
-		return piece;
+		paxos_datagram_frame(frame, hdr, frag, length);
+		return frag;
 	}
-	paxos_datagram_head(frame, head);
-	if (!suits(subkey, head))
-		make_subkey(subkey, key, head, &frame->head);
-	paxos_encrypt(room, piece, length, (u8 *)&frame->head, frame->head_size, head->counter,
+	paxos_datagram_hdr(frame, hdr);
+	if (!suits(subkey, hdr))
+		make_subkey(subkey, key, hdr, &frame->hdr);
+	paxos_encrypt(room, frag, length, (u8 *)&frame->hdr, frame->hdr_size, hdr->counter,
 		      subkey->secret);
 	memcpy(&frame->tag, room + length, sizeof(frame->tag));
 	return room;
@@ -202,15 +202,15 @@ const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct 
 /* Open @datagram, which lies in @room; false: it is not what was sent. */
 static bool open(struct paxos_key *key, const struct paxos_datagram *datagram, u8 *room)
 {
-	const struct paxos_head *head = &datagram->head;
-	struct paxos_subkey *kept = &key->from[head->from % PAXOS_MEMBERS_MAX], other;
-	u32 head_size = datagram->piece - room;
-	bool known = suits(kept, head), opened;
-	u8 *piece = room + head_size;
+	const struct paxos_hdr *hdr = &datagram->hdr;
+	struct paxos_subkey *kept = &key->from[hdr->from % PAXOS_MEMBERS_MAX], other;
+	u32 hdr_size = datagram->frag - room;
+	bool known = suits(kept, hdr), opened;
+	u8 *frag = room + hdr_size;
 
 	if (!known)
-		make_subkey(&other, key, head, room);
-	opened = paxos_decrypt(piece, datagram->length, room, head_size, head->counter,
+		make_subkey(&other, key, hdr, room);
+	opened = paxos_decrypt(frag, datagram->length, room, hdr_size, hdr->counter,
 			       known ? kept->secret : other.secret);
 	if (known)
 		return opened;
@@ -225,14 +225,14 @@ static bool open(struct paxos_key *key, const struct paxos_datagram *datagram, u
  * What is for several nodes is for this one alone from here on.  If none of the sessions is ours,
  * it is for an earlier life of ours.
  */
-static void pick_own(const struct paxos_keys *keys, struct paxos_head *head)
+static void pick_own(const struct paxos_keys *keys, struct paxos_hdr *hdr)
 {
-	const u8 *at = head->other_sessions, *end = at + head->others * PAXOS_OTHER_SIZE;
+	const u8 *at = hdr->other_sessions, *end = at + hdr->others * PAXOS_OTHER_SIZE;
 	bool shared = false, ours = false;
 	__le64 session;
 
 	/* Our own came back: that is for others. */
-	if (head->from == keys->node)
+	if (hdr->from == keys->node)
 		return;
 	for (; at < end; at += sizeof(session)) {
 		memcpy(&session, at, sizeof(session));
@@ -241,8 +241,8 @@ static void pick_own(const struct paxos_keys *keys, struct paxos_head *head)
 	}
 	if (!shared)
 		return;
-	head->to = keys->node;
-	head->to_session = ours ? keys->session : 0;
+	hdr->to = keys->node;
+	hdr->to_session = ours ? keys->session : 0;
 }
 
 /* Is there a key that opens anything? */
@@ -260,71 +260,71 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 				const u8 *data, size_t length, const u8 *cluster, u8 *room)
 {
 	enum paxos_dropped dropped;
-	struct paxos_head *head;
+	struct paxos_hdr *hdr;
 	struct paxos_key *key;
 
 	/* Nobody may change it between the look at its tag and its use. */
 	if (data != room && have_secret(keys) && length <= PAXOS_DATAGRAM_MAX)
 		data = memcpy(room, data, length);
 	dropped = paxos_datagram_open(datagram, data, length, cluster);
-	if (dropped != PAXOS_DROPPED_NOT && dropped != PAXOS_DROPPED_SEALED)
+	if (dropped != PAXOS_DROPPED_NONE && dropped != PAXOS_DROPPED_SEALED)
 		return dropped;
-	key = find(keys, datagram->head.key);
-	if (!key || (datagram->format == PAXOS_FORMAT_1 && paxos_keys_seal(keys)))
+	key = find(keys, datagram->hdr.key);
+	if (!key || (datagram->format == PAXOS_WIRE_V1 && paxos_keys_seal(keys)))
 		return PAXOS_DROPPED_NO_KEY;
 	if (dropped == PAXOS_DROPPED_SEALED && !open(key, datagram, room))
-		return PAXOS_DROPPED_BROKEN;
-	head = &datagram->head;
+		return PAXOS_DROPPED_CORRUPT;
+	hdr = &datagram->hdr;
 	datagram->trailer = 0;
-	if (head->pieces == 1 && datagram->length > head->size) {
-		datagram->trailer = datagram->length - head->size;
-		datagram->length = head->size;
+	if (hdr->frags == 1 && datagram->length > hdr->size) {
+		datagram->trailer = datagram->length - hdr->size;
+		datagram->length = hdr->size;
 	}
-	if (head->others && head->to != keys->node)
-		pick_own(keys, head);
-	return PAXOS_DROPPED_NOT;
+	if (hdr->others && hdr->to != keys->node)
+		pick_own(keys, hdr);
+	return PAXOS_DROPPED_NONE;
 }
 
-/* A datagram of @member was opened: its @head tells which keys that has. */
-void paxos_keys_heard(struct paxos_keys *keys, u32 member, const struct paxos_head *head)
+/* A datagram of @member was opened: its @hdr tells which keys that has. */
+void paxos_keys_on_report(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr)
 {
 	struct paxos_node_keys *of = keys->view.of;
 	u32 i;
 
 	/* One that was delayed, or recorded, tells how it was. */
-	if (head->key != PAXOS_KEY_NONE) {
-		if (keys->heard[member].session == head->from_session &&
-		    keys->heard[member].counter > head->counter)
+	if (hdr->key != PAXOS_KEY_NONE) {
+		if (keys->heard[member].session == hdr->from_session &&
+		    keys->heard[member].counter > hdr->counter)
 			return;
-		keys->heard[member].session = head->from_session;
-		keys->heard[member].counter = head->counter;
+		keys->heard[member].session = hdr->from_session;
+		keys->heard[member].counter = hdr->counter;
 	}
 	/* It may have had another index: what was said by that is old. */
-	for (i = 0; of[member].node != head->from && i < PAXOS_MEMBERS_MAX; i++)
-		if (of[i].node == head->from)
+	for (i = 0; of[member].node != hdr->from && i < PAXOS_MEMBERS_MAX; i++)
+		if (of[i].node == hdr->from)
 			of[i].node = 0;
 	of[member] = (struct paxos_node_keys) {
-		.node = head->from,
-		.format = head->format,
-		.key = head->key,
-		.other_key = head->other_key,
+		.node = hdr->from,
+		.format = hdr->format,
+		.key = hdr->key,
+		.other_key = hdr->other_key,
 	};
 }
 
 static struct paxos_window *window_of(const struct paxos_keys *keys, u32 member,
-				      const struct paxos_head *head)
+				      const struct paxos_hdr *hdr)
 {
-	return &find(keys, head->key)->window[member][paxos_message_is_bulk(head->type)];
+	return &find(keys, hdr->key)->window[member][paxos_message_is_bulk(hdr->type)];
 }
 
-/* The lowest counter of the key and the session of @head that is beyond all closed windows. */
-static u64 first_open(const struct paxos_keys *keys, const struct paxos_head *head)
+/* The lowest counter of the key and the session of @hdr that is beyond all closed windows. */
+static u64 first_open(const struct paxos_keys *keys, const struct paxos_hdr *hdr)
 {
 	const struct paxos_closed *closed;
 	u64 first = 0;
 
 	for (closed = keys->closed; closed < keys->closed + PAXOS_CLOSED_MAX; closed++)
-		if (closed->session == head->from_session && closed->key == head->key)
+		if (closed->session == hdr->from_session && closed->key == hdr->key)
 			first = port_max(first, closed->newest + 1);
 	return first;
 }
@@ -333,12 +333,12 @@ static u64 first_open(const struct paxos_keys *keys, const struct paxos_head *he
  * Of a datagram of @member that was opened, and does not name both present sessions: was it, or a
  * later one of its sender's life, taken already?
  */
-bool paxos_keys_outlived(const struct paxos_keys *keys, u32 member, const struct paxos_head *head)
+bool paxos_keys_superseded(const struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr)
 {
-	const struct paxos_window *window = window_of(keys, member, head);
+	const struct paxos_window *window = window_of(keys, member, hdr);
 
-	return (window->session == head->from_session && head->counter <= window->newest) ||
-	       head->counter < first_open(keys, head);
+	return (window->session == hdr->from_session && hdr->counter <= window->newest) ||
+	       hdr->counter < first_open(keys, hdr);
 }
 
 /* False: @counter came before, or is too old to tell. */
@@ -365,17 +365,17 @@ static bool take(struct paxos_window *window, u64 counter)
  * Did this datagram, which was opened and is of the present session of @member, come before?
  * What has a sum alone is let through: who replays that could write it as well.
  */
-bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_head *head)
+bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr)
 {
 	struct paxos_window *window;
 
-	if (head->key == PAXOS_KEY_NONE)
+	if (hdr->key == PAXOS_KEY_NONE)
 		return false;
-	window = window_of(keys, member, head);
-	if (window->session != head->from_session) {
-		close_window(keys, head->key, window);
-		window->session = head->from_session;
-		window->first = first_open(keys, head);
+	window = window_of(keys, member, hdr);
+	if (window->session != hdr->from_session) {
+		close_window(keys, hdr->key, window);
+		window->session = hdr->from_session;
+		window->first = first_open(keys, hdr);
 	}
-	return !take(window, head->counter);
+	return !take(window, hdr->counter);
 }

@@ -101,19 +101,19 @@ bool paxos_keys_have(const struct paxos_keys *keys, u32 id);
 void paxos_keys_use(struct paxos_keys *keys, u32 id);
 void paxos_keys_drop(struct paxos_keys *keys, u32 id);
 
-const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct paxos_head *head,
-		     const u8 *piece, u32 length, u8 *room);
+const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct paxos_hdr *hdr,
+		     const u8 *frag, u32 length, u8 *room);
 enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *datagram,
 				const u8 *data, size_t length, const u8 *cluster, u8 *room);
-void paxos_keys_heard(struct paxos_keys *keys, u32 member, const struct paxos_head *head);
-bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_head *head);
-bool paxos_keys_outlived(const struct paxos_keys *keys, u32 member, const struct paxos_head *head);
+void paxos_keys_on_report(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);
+bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);
+bool paxos_keys_superseded(const struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);
 
 /* cipher.c; the key that XChaCha20 makes of @key and the first 16 bytes of @nonce */
 void paxos_subkey(u8 *subkey, const u8 *key, const u8 *nonce);
-void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *head, u32 head_size, u64 nonce,
+void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce,
 		   const u8 *key);
-bool paxos_decrypt(u8 *sealed, u32 length, const u8 *head, u32 head_size, u64 nonce,
+bool paxos_decrypt(u8 *sealed, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce,
 		   const u8 *key);
 
 #endif /* _PAXOS_SEAL_H */

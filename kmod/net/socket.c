@@ -422,10 +422,10 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 {
 	struct paxos_address address = *to;
 	union {
-		struct cmsghdr head;
+		struct cmsghdr hdr;
 		u8 room[CMSG_SPACE(sizeof(segment))];
 	} control = {
-		.head = {
+		.hdr = {
 			.cmsg_level = SOL_UDP,
 			.cmsg_type = UDP_SEGMENT,
 			.cmsg_len = CMSG_LEN(sizeof(segment)),
@@ -450,7 +450,7 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 		sent = paxos_direct_send(&s->paths, s->socket->sk, &to->in, parts, count, length);
 	if (sent)
 		return sent;
-	*(u16 *)CMSG_DATA(&control.head) = segment;
+	*(u16 *)CMSG_DATA(&control.hdr) = segment;
 	return kernel_sendmsg(s->socket, &message, parts, count, length);
 }
 

@@ -34,7 +34,7 @@ void paxos_stray(struct paxos_group *group, enum paxos_stray_kind kind, u16 node
 
 	lockdep_assert_held(&group->lock);
 	/* Our own, sent back to us: nobody has a wrong address. */
-	if (kind == PAXOS_STRAY_NODE && group->incoming->head.from == group->node)
+	if (kind == PAXOS_STRAY_NODE && group->incoming->hdr.from == group->node)
 		return;
 	stray->count++;
 	stray->last_us = group->now_us;
@@ -45,11 +45,11 @@ void paxos_stray(struct paxos_group *group, enum paxos_stray_kind kind, u16 node
 		tell(group);
 }
 
-/* Nobody here can open the datagram at hand.  What @head says of its sender nobody vouches for. */
-void paxos_stray_no_key(struct paxos_group *group, const struct paxos_head *head)
+/* Nobody here can open the datagram at hand.  What @hdr says of its sender nobody vouches for. */
+void paxos_stray_no_key(struct paxos_group *group, const struct paxos_hdr *hdr)
 {
-	paxos_stray(group, PAXOS_STRAY_NO_KEY, head->from, 0);
-	group->strays.of[PAXOS_STRAY_NO_KEY - 1].key = head->key;
+	paxos_stray(group, PAXOS_STRAY_NO_KEY, hdr->from, 0);
+	group->strays.of[PAXOS_STRAY_NO_KEY - 1].key = hdr->key;
 }
 
 static_assert(PAXOS_REFUSAL_DISK == PAXOS_REFUSED_DISK &&
@@ -63,7 +63,7 @@ void paxos_stray_refused(struct paxos_group *group, const struct paxos_send *sen
 	struct paxos_message said;
 
 	if (paxos_message_decode(&said, send->type, send->body, send->length, NULL))
-		paxos_stray(group, PAXOS_STRAY_REFUSED, group->incoming->head.from, said.number);
+		paxos_stray(group, PAXOS_STRAY_REFUSED, group->incoming->hdr.from, said.number);
 }
 
 /*

@@ -27,7 +27,7 @@ struct paxos_strays {
 };
 
 void paxos_stray(struct paxos_group *group, enum paxos_stray_kind kind, u16 node, u8 why);
-void paxos_stray_no_key(struct paxos_group *group, const struct paxos_head *head);
+void paxos_stray_no_key(struct paxos_group *group, const struct paxos_hdr *hdr);
 void paxos_stray_unsent(struct paxos_group *group, const struct paxos_address *to, u16 node,
 			int err);
 void paxos_stray_refused(struct paxos_group *group, const struct paxos_send *send);

@@ -59,19 +59,20 @@ bool paxos_transmit_room(const struct paxos_transmit *transmit, bool bulk)
  */
 static bool is_silent(const struct paxos_group *group)
 {
-	return paxos_chores_hold(&group->chores) || group->failed || paxos_resumed(&group->resume);
+	return paxos_diskwork_hold(&group->diskwork) || group->failed ||
+	       paxos_resumed(&group->resume);
 }
 
 /* Lay out datagram number @at of those that leave together: @length bytes and what goes around. */
-static void lay_out_piece(struct paxos_group *group, u32 at, struct paxos_head *head,
-			  const u8 *piece, u32 length, u8 *room)
+static void lay_out_frag(struct paxos_group *group, u32 at, struct paxos_hdr *hdr,
+			 const u8 *frag, u32 length, u8 *room)
 {
 	struct kvec *part = &group->transmit.part[at * PAXOS_DATAGRAM_PARTS];
 	struct paxos_frame *frame = &group->transmit.frame[at];
 
-	piece = paxos_seal(group->keys, frame, head, piece, length, room);
-	part[0] = (struct kvec) { &frame->head, frame->head_size };
-	part[1] = (struct kvec) { (void *)piece, length };
+	frag = paxos_seal(group->keys, frame, hdr, frag, length, room);
+	part[0] = (struct kvec) { &frame->hdr, frame->hdr_size };
+	part[1] = (struct kvec) { (void *)frag, length };
 	part[2] = (struct kvec) { &frame->tag, frame->tag_size };
 }
 
@@ -79,7 +80,7 @@ static void lay_out_piece(struct paxos_group *group, u32 at, struct paxos_head *
  * The same with the fragments of @burst.  Returns the first one's counter.  @acks bytes follow
  * an unfragmented body.
  */
-static u64 lay_out(struct paxos_group *group, struct paxos_head *head,
+static u64 lay_out(struct paxos_group *group, struct paxos_hdr *hdr,
 		   const struct paxos_burst *burst, u32 acks)
 {
 	struct paxos_transmit *transmit = &group->transmit;
@@ -88,14 +89,14 @@ static u64 lay_out(struct paxos_group *group, struct paxos_head *head,
 	u32 i, size;
 
 	for (i = 0; i < burst->count; i++) {
-		head->piece = burst->first + i;
-		size = paxos_piece_length(burst->length, burst->size, head->piece) + acks;
-		lay_out_piece(group, i, head, body + head->piece * (u32)burst->size, size, room);
+		hdr->frag = burst->first + i;
+		size = paxos_frag_length(burst->length, burst->size, hdr->frag) + acks;
+		lay_out_frag(group, i, hdr, body + hdr->frag * (u32)burst->size, size, room);
 		room += size + PAXOS_TAG_SIZE;
 	}
 	/* Last: the host may have been resumed meanwhile. */
 	transmit->laid_out = is_silent(group) ? 0 : burst->count;
-	return head->counter + 1 - burst->count;
+	return hdr->counter + 1 - burst->count;
 }
 
 static size_t bytes_of(const struct kvec *part)
@@ -152,7 +153,7 @@ static bool send_together(struct paxos_group *group, u32 member, enum paxos_traf
 	}
 	/* This host was told that they are too large, and cuts them. */
 	if (sent == -EMSGSIZE)
-		paxos_way_forget(&transmit->way[member], group->now_us);
+		paxos_pmtu_reset(&transmit->pmtu[member], group->now_us);
 	/* A full buffer has room for some of them, perhaps. */
 	if (sent == -EMSGSIZE || sent == -EAGAIN || sent == -ENOBUFS)
 		return false;
@@ -178,71 +179,71 @@ static void send_to_member(struct paxos_group *group, u32 member, enum paxos_tra
 }
 
 /* The head of @burst for @member. */
-static void head_for(struct paxos_group *group, u32 member, const struct paxos_burst *burst,
-		     struct paxos_head *head)
+static void hdr_for(struct paxos_group *group, u32 member, const struct paxos_burst *burst,
+		    struct paxos_hdr *hdr)
 {
-	paxos_replica_head(group->replica, member, burst->type, head);
+	paxos_replica_hdr(group->replica, member, burst->type, hdr);
 	/* A HELLO is in format 1 for who is not upgraded: who seals is, and does not take that. */
 	if (paxos_keys_seal(group->keys) ||
-	    paxos_keys_peer_seals(group->keys, member, head->to))
-		head->format = PAXOS_FORMAT_2;
-	head->message = burst->message;
-	head->pieces = burst->pieces;
-	head->size = burst->size;
-	head->after = burst->after;
-	head->ack_now = burst->ack_now;
+	    paxos_keys_peer_seals(group->keys, member, hdr->to))
+		hdr->format = PAXOS_WIRE_V2;
+	hdr->message = burst->message;
+	hdr->frags = burst->frags;
+	hdr->size = burst->size;
+	hdr->after = burst->after;
+	hdr->ack_now = burst->ack_now;
 }
 
 /* May so many others get the same datagrams, which are no more of them for that? */
 static bool may_share(u32 others, u32 length)
 {
-	u32 size = PAXOS_AROUND_SIZE + (others | 1) * PAXOS_OTHER_SIZE + length;
+	u32 size = PAXOS_DATAGRAM_OVERHEAD + (others | 1) * PAXOS_OTHER_SIZE + length;
 
 	return others <= PAXOS_OTHERS_MAX &&
-	       (length > PAXOS_PIECE_MAX || size <= PAXOS_DATAGRAM_SIZE);
+	       (length > PAXOS_FRAG_SIZE || size <= PAXOS_DATAGRAM_SIZE);
 }
 
 /*
  * Who gets the same datagrams: the first of the members @to, and all others that speak format 2
- * as it does, as far as there is room.  Their @head is filled in.
+ * as it does, as far as there is room.  Their @hdr is filled in.
  */
 static u32 share(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
-		 struct paxos_head *head)
+		 struct paxos_hdr *hdr)
 {
 	__le64 *session = group->transmit.other_sessions;
 	u32 member = __ffs(to), all = 1u << member;
-	struct paxos_head other;
+	struct paxos_hdr other;
 
-	head_for(group, member, burst, head);
-	if (head->format != PAXOS_FORMAT_2)
+	hdr_for(group, member, burst, hdr);
+	if (hdr->format != PAXOS_WIRE_V2)
 		return all;
-	for (to &= to - 1; to && may_share(head->others + 1, burst->length); to &= to - 1) {
+	for (to &= to - 1; to && may_share(hdr->others + 1, burst->length); to &= to - 1) {
 		member = __ffs(to);
-		head_for(group, member, burst, &other);
+		hdr_for(group, member, burst, &other);
 		/* Who was not met has no session to be named by. */
-		if (other.format != PAXOS_FORMAT_2 || !other.to_session)
+		if (other.format != PAXOS_WIRE_V2 || !other.to_session)
 			continue;
-		session[head->others++] = cpu_to_le64(other.to_session);
+		session[hdr->others++] = cpu_to_le64(other.to_session);
 		all |= 1u << member;
 	}
 	/* Nobody's: a head that fills blocks of 16 bytes is sealed sooner. */
-	if (!(head->others & 1) && paxos_keys_seal(group->keys))
-		session[head->others++] = 0;
-	head->other_sessions = (const u8 *)session;
+	if (!(hdr->others & 1) && paxos_keys_seal(group->keys))
+		session[hdr->others++] = 0;
+	hdr->other_sessions = (const u8 *)session;
 	return all;
 }
 
 /* Copy an unfragmented body, and append the ACKs that are due to the members @to: their bytes. */
 static u32 add_acks(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
-		    const struct paxos_head *head)
+		    const struct paxos_hdr *hdr)
 {
-	u32 room = PAXOS_DATAGRAM_SIZE - PAXOS_AROUND_SIZE - head->others * PAXOS_OTHER_SIZE;
+	u32 room = PAXOS_DATAGRAM_SIZE - PAXOS_DATAGRAM_OVERHEAD - hdr->others * PAXOS_OTHER_SIZE;
 	struct paxos_transmit *transmit = &group->transmit;
 	struct paxos_endpoint endpoint;
 	u32 used = burst->length;
 	struct paxos_wire_ack ack;
 
-	if (burst->pieces > 1 ||
+	if (burst->frags > 1 ||
 	    !(paxos_message_is_tracked(burst->type) || burst->type == PAXOS_ACK))
 		return 0;
 	for (; to && used + sizeof(ack) <= room; to &= to - 1) {
@@ -270,14 +271,14 @@ static enum paxos_traffic traffic_of(struct paxos_group *group, u32 member, u8 t
 static void send_burst(struct paxos_group *group, const struct paxos_burst *burst, bool queued)
 {
 	u32 to = burst->to, all, acks;
-	struct paxos_head head;
+	struct paxos_hdr hdr;
 	u64 counter;
 
 	while (to) {
-		all = share(group, to, burst, &head);
+		all = share(group, to, burst, &hdr);
 		to &= ~all;
-		acks = add_acks(group, all, burst, &head);
-		counter = lay_out(group, &head, burst, acks);
+		acks = add_acks(group, all, burst, &hdr);
+		counter = lay_out(group, &hdr, burst, acks);
 		if (queued)
 			paxos_paths_sent(group->transmit.paths, burst, all, counter, group->now_us);
 		for (; all; all &= all - 1)
@@ -292,7 +293,7 @@ static struct paxos_burst single(struct paxos_group *group, u32 to, u8 type, con
 {
 	return (struct paxos_burst) {
 		.to = to, .message = paxos_paths_number(group->transmit.paths), .type = type,
-		.body = body, .length = length, .size = length, .pieces = 1, .count = 1,
+		.body = body, .length = length, .size = length, .frags = 1, .count = 1,
 	};
 }
 
@@ -314,19 +315,19 @@ static int send_probe(struct paxos_group *group, u32 member, u16 size)
 		.type = PAXOS_MISSING, .number = PAXOS_PROBE, .slot = size,
 	};
 	struct paxos_transmit *transmit = &group->transmit;
-	struct paxos_burst burst = { .type = PAXOS_MISSING, .pieces = 1 };
+	struct paxos_burst burst = { .type = PAXOS_MISSING, .frags = 1 };
 	u8 *padded = transmit->sealed + PAXOS_DATAGRAM_MAX;
-	u32 length = size - PAXOS_AROUND_SIZE;
+	u32 length = size - PAXOS_DATAGRAM_OVERHEAD;
 	struct paxos_writer writer;
-	struct paxos_head head;
+	struct paxos_hdr hdr;
 
-	head_for(group, member, &burst, &head);
-	if (head.format != PAXOS_FORMAT_2 || !head.to_session)
+	hdr_for(group, member, &burst, &hdr);
+	if (hdr.format != PAXOS_WIRE_V2 || !hdr.to_session)
 		return 0;
 	memset(padded, 0, length);
 	paxos_writer_begin(&writer, padded, length);
-	head.size = paxos_writer_end(&writer, &fields);
-	lay_out_piece(group, 0, &head, padded, length, transmit->sealed);
+	hdr.size = paxos_writer_end(&writer, &fields);
+	lay_out_frag(group, 0, &hdr, padded, length, transmit->sealed);
 	return paxos_socket_probe(&transmit->socket, &transmit->address[member], transmit->part,
 				  PAXOS_DATAGRAM_PARTS, size);
 }
@@ -335,19 +336,19 @@ static int send_probe(struct paxos_group *group, u32 member, u16 size)
 static void probe(struct paxos_group *group, u32 to)
 {
 	struct paxos_transmit *transmit = &group->transmit;
-	struct paxos_way *way;
+	struct paxos_pmtu *pmtu;
 	u32 member;
 	u16 size;
 
 	for (; to; to &= to - 1) {
 		member = __ffs(to);
-		way = &transmit->way[member];
-		if (group->now_us < way->next_us || !transmit->address[member].sa.sa_family ||
+		pmtu = &transmit->pmtu[member];
+		if (group->now_us < pmtu->next_us || !transmit->address[member].sa.sa_family ||
 		    is_silent(group))
 			continue;
-		while ((size = paxos_way_probe(way, group->now_us)) &&
+		while ((size = paxos_pmtu_probe(pmtu, group->now_us)) &&
 		       send_probe(group, member, size) == -EMSGSIZE)
-			paxos_way_closed(way, group->now_us);
+			paxos_pmtu_reject(pmtu, group->now_us);
 	}
 }
 
@@ -358,7 +359,7 @@ static void resize(struct paxos_group *group, u32 to)
 
 	for (; to; to &= to - 1)
 		paxos_paths_resize(transmit->paths, __ffs(to),
-				   paxos_way_size(&transmit->way[__ffs(to)], group->now_us));
+				   paxos_pmtu_size(&transmit->pmtu[__ffs(to)], group->now_us));
 }
 
 /* Send whatever the paths have ready. */
@@ -374,7 +375,7 @@ void paxos_transmit_due(struct paxos_group *group)
 	}
 	while (paxos_paths_next(transmit->paths, group->now_us, &burst)) {
 		send_burst(group, &burst, true);
-		if (burst.length <= PAXOS_PIECE_MAX)
+		if (burst.length <= PAXOS_FRAG_SIZE)
 			continue;
 		probe(group, burst.to);
 		resize(group, burst.to);
@@ -385,7 +386,7 @@ void paxos_transmit_due(struct paxos_group *group)
 void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxos_buf *body,
 			 u32 length)
 {
-	if (length > PAXOS_PIECE_MAX)
+	if (length > PAXOS_FRAG_SIZE)
 		resize(group, to);
 	to = paxos_paths_send(group->transmit.paths, to, type, body, length, group->now_us);
 	if (to)
@@ -398,7 +399,7 @@ void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxo
  * are limited by session, so that a flood of one's leaves the others their answers; which
  * sessions share a limit changes about each second.
  */
-static bool may_answer(struct paxos_group *group, const struct paxos_head *asked)
+static bool may_answer(struct paxos_group *group, const struct paxos_hdr *asked)
 {
 	u32 hash = jhash_1word(asked->from_session, group->now_us >> 20);
 	u64 *next_us = &group->transmit.answer_us[hash % PAXOS_ANSWERED_MAX];
@@ -410,30 +411,30 @@ static bool may_answer(struct paxos_group *group, const struct paxos_head *asked
 }
 
 /* Answer the datagram whose head was @asked; small bodies only. */
-static void send_to_source(struct paxos_group *group, const struct paxos_head *asked,
+static void send_to_source(struct paxos_group *group, const struct paxos_hdr *asked,
 			   const struct paxos_address *source, u8 type, const u8 *data, u32 length)
 {
 	struct paxos_burst burst = single(group, 0, type, data, length);
-	struct paxos_head head = {
+	struct paxos_hdr hdr = {
 		.type = type,
-		.format = paxos_keys_seal(group->keys) ? PAXOS_FORMAT_2 : asked->format,
+		.format = paxos_keys_seal(group->keys) ? PAXOS_WIRE_V2 : asked->format,
 		.from = group->node,
 		.to = asked->from,
 		.from_session = group->nonce,
 		.to_session = asked->from_session,
 		.message = burst.message,
-		.pieces = 1,
+		.frags = 1,
 		.size = length,
 	};
 	int err;
 
 	if (!may_answer(group, asked))
 		return;
-	memcpy(head.cluster, group->cluster, sizeof(head.cluster));
-	lay_out(group, &head, &burst, 0);
+	memcpy(hdr.cluster, group->cluster, sizeof(hdr.cluster));
+	lay_out(group, &hdr, &burst, 0);
 	err = send_singly(group, source, PAXOS_TRAFFIC_CONTROL);
 	if (err)
-		paxos_stray_unsent(group, source, head.to, err);
+		paxos_stray_unsent(group, source, hdr.to, err);
 }
 
 static void hold(struct paxos_group *group, const struct paxos_send *send, struct paxos_buf *body)
@@ -459,7 +460,7 @@ void paxos_transmit(struct paxos_group *group, const struct paxos_send *send)
 	if (waits && (group->failed || WARN_ON_ONCE(!send->to)))
 		return;
 	if (!send->to) {
-		send_to_source(group, &group->incoming->head, &group->incoming->source,
+		send_to_source(group, &group->incoming->hdr, &group->incoming->source,
 			       send->type, send->body, send->length);
 		return;
 	}
@@ -506,7 +507,7 @@ void paxos_transmit_drop_held(struct paxos_transmit *transmit)
 static void confirm_probe(struct paxos_group *group, u32 member, u64 size)
 {
 	struct paxos_message fields = {
-		.type = PAXOS_MISSING, .number = PAXOS_PROBE_CAME, .slot = size,
+		.type = PAXOS_MISSING, .number = PAXOS_PROBE_ACK, .slot = size,
 	};
 	struct paxos_writer writer;
 	u8 body[PAXOS_BODY_SIZE];
@@ -526,8 +527,8 @@ void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, 
 	lockdep_assert_held(&group->lock);
 	if (message == PAXOS_PROBE)
 		confirm_probe(group, member, wanted);
-	else if (message == PAXOS_PROBE_CAME)
-		paxos_way_passed(&transmit->way[member], wanted, group->now_us);
+	else if (message == PAXOS_PROBE_ACK)
+		paxos_pmtu_confirm(&transmit->pmtu[member], wanted, group->now_us);
 	else if (message <= U32_MAX)
 		paxos_paths_missing(transmit->paths, member, message, wanted);
 }

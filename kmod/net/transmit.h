@@ -22,7 +22,7 @@ struct paxos_group;
 #define PAXOS_DATAGRAM_PARTS	3u	/* a head, a piece, a tag */
 
 /* Room for all sealed pieces of a body; or for a probe, before and after that. */
-#define PAXOS_SEALED_SIZE	(PAXOS_MESSAGE_MAX + PAXOS_PIECES_MAX * PAXOS_TAG_SIZE)
+#define PAXOS_SEALED_SIZE	(PAXOS_MESSAGE_MAX + PAXOS_FRAGS_MAX * PAXOS_TAG_SIZE)
 static_assert(PAXOS_SEALED_SIZE >= 2 * PAXOS_DATAGRAM_MAX, "a probe has room");
 
 /* One message that waits for its records. */
@@ -44,14 +44,14 @@ struct paxos_transmit {
 	bool spares;			/* buffers are kept for the bodies to come */
 	u32 singly;			/* members that pieces do not reach together, */
 	u64 singly_us;			/* as far as is known since then */
-	struct paxos_way way[PAXOS_MEMBERS_MAX];	/* by index */
+	struct paxos_pmtu pmtu[PAXOS_MEMBERS_MAX];	/* by index */
 	u64 answer_us[PAXOS_ANSWERED_MAX];	/* no refusal before: by a session's hash */
 	u8 *sealed;			/* PAXOS_SEALED_SIZE bytes: the pieces that leave */
 	/* Of the body that is being sent. */
 	u32 laid_out;			/* datagrams; PAXOS_DATAGRAM_PARTS of @part each */
 	__le64 other_sessions[PAXOS_OTHERS_MAX];
-	struct kvec part[PAXOS_DATAGRAM_PARTS * PAXOS_PIECES_MAX];
-	struct paxos_frame frame[PAXOS_PIECES_MAX];
+	struct kvec part[PAXOS_DATAGRAM_PARTS * PAXOS_FRAGS_MAX];
+	struct paxos_frame frame[PAXOS_FRAGS_MAX];
 	u8 acked[PAXOS_DATAGRAM_SIZE];	/* a small body, followed by acknowledgments */
 };
 

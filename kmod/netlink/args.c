@@ -178,14 +178,14 @@ int paxos_nl_put_address(struct sk_buff *skb, int type, const struct paxos_addre
 }
 
 /* An answer about group @name, with plenty of room for more; NULL: no memory. */
-struct sk_buff *paxos_nl_answer_new(struct genl_info *info, u8 cmd, const char *name, void **head)
+struct sk_buff *paxos_nl_answer_new(struct genl_info *info, u8 cmd, const char *name, void **hdr)
 {
 	struct sk_buff *skb = genlmsg_new(NLMSG_DEFAULT_SIZE, GFP_KERNEL);
 
 	if (!skb)
 		return NULL;
-	*head = genlmsg_put_reply(skb, info, &paxos_family, 0, cmd);
-	if (!*head || nla_put_string(skb, PAXOS_A_GROUP, name)) {
+	*hdr = genlmsg_put_reply(skb, info, &paxos_family, 0, cmd);
+	if (!*hdr || nla_put_string(skb, PAXOS_A_GROUP, name)) {
 		nlmsg_free(skb);
 		return NULL;
 	}

@@ -22,9 +22,9 @@ void paxos_channels_init(struct paxos_channels *channels)
 
 static void unbind(struct paxos_channel_binding *binding)
 {
-	if (binding->asker)
-		paxos_asker_put(binding->asker);
-	binding->asker = NULL;
+	if (binding->requester)
+		paxos_requester_put(binding->requester);
+	binding->requester = NULL;
 }
 
 /* The group ends, and its thread has stopped. */
@@ -45,13 +45,14 @@ static struct paxos_channel_binding *find(struct paxos_channels *channels, const
 
 	lockdep_assert_held(&channels->lock);
 	for (i = 0; i < PAXOS_CHANNELS_MAX; i++)
-		if (channels->binding[i].asker && !strcmp(channels->binding[i].name, name))
+		if (channels->binding[i].requester && !strcmp(channels->binding[i].name, name))
 			return &channels->binding[i];
 	return NULL;
 }
 
-/* Bind channel @name to *@asker.  If the binding keeps that reference, *@asker becomes NULL. */
-static int bind(struct paxos_channels *channels, const char *name, struct paxos_asker **asker,
+/* Bind channel @name to *@requester.  If the binding keeps that reference, *@requester becomes NULL. */
+static int bind(struct paxos_channels *channels, const char *name,
+		struct paxos_requester **requester,
 		struct genl_info *info)
 {
 	struct paxos_channel_binding *binding, *unused = NULL;
@@ -59,13 +60,13 @@ static int bind(struct paxos_channels *channels, const char *name, struct paxos_
 
 	for (i = 0; i < PAXOS_CHANNELS_MAX; i++) {
 		binding = &channels->binding[i];
-		if (binding->asker && paxos_asker_closed(binding->asker))
+		if (binding->requester && paxos_requester_closed(binding->requester))
 			unbind(binding);
-		if (!binding->asker)
+		if (!binding->requester)
 			unused = binding;
 	}
 	binding = find(channels, name);
-	if (binding && binding->asker == *asker)
+	if (binding && binding->requester == *requester)
 		return 0;
 	if (binding) {
 		paxos_extack(info->extack, info->attrs[PAXOS_A_CHANNEL],
@@ -78,7 +79,7 @@ static int bind(struct paxos_channels *channels, const char *name, struct paxos_
 		return -ENOSPC;
 	}
 	strscpy(unused->name, name, sizeof(unused->name));
-	swap(unused->asker, *asker);
+	swap(unused->requester, *requester);
 	return 0;
 }
 
@@ -86,24 +87,24 @@ static int open_channel(struct paxos_group *group, struct sk_buff *skb, struct g
 {
 	struct paxos_channels *channels = &group->channels;
 	char name[PAXOS_NAME_MAX + 1];
-	struct paxos_asker *asker;
+	struct paxos_requester *requester;
 	int err;
 
 	err = paxos_nl_name(name, "channel", info->attrs[PAXOS_A_CHANNEL], info->extack);
 	if (err)
 		return err;
-	asker = paxos_asker_get(skb, info);
-	if (!asker)
+	requester = paxos_requester_get(skb, info);
+	if (!requester)
 		return -ENOMEM;
 	mutex_lock(&channels->lock);
 	if (channels->closed)
 		err = paxos_nl_no_group(genl_info_net(info), group->name,
 					info->attrs[PAXOS_A_GROUP], info->extack);
 	else
-		err = bind(channels, name, &asker, info);
+		err = bind(channels, name, &requester, info);
 	mutex_unlock(&channels->lock);
-	if (asker)
-		paxos_asker_put(asker);
+	if (requester)
+		paxos_requester_put(requester);
 	return err;
 }
 
@@ -272,7 +273,7 @@ void paxos_channels_deliver(struct paxos_group *group)
 		binding = find(channels, message->name);
 		skb = binding ? encode(group, message) : NULL;
 		if (skb)
-			paxos_asker_send(binding->asker, skb);
+			paxos_requester_send(binding->requester, skb);
 		paxos_channel_message_free(message);
 	}
 	mutex_unlock(&channels->lock);

@@ -7,12 +7,12 @@
 
 #include "../core/transport/channel.h"
 
-struct paxos_asker;
+struct paxos_requester;
 struct paxos_group;
 
 struct paxos_channel_binding {
 	char name[PAXOS_NAME_MAX + 1];
-	struct paxos_asker *asker;	/* with a reference; NULL or closed: this entry is free */
+	struct paxos_requester *requester;	/* with a reference; NULL or closed: this entry is free */
 };
 
 struct paxos_channels {

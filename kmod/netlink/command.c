@@ -31,7 +31,7 @@ static int queue(struct sk_buff *skb, struct genl_info *info, enum paxos_kind ki
 		 parse_fn parse)
 {
 	struct paxos_group *group;
-	struct paxos_asked *asked;
+	struct paxos_nl_request *nlreq;
 	LIST_HEAD(list);
 	int err;
 
@@ -39,20 +39,20 @@ static int queue(struct sk_buff *skb, struct genl_info *info, enum paxos_kind ki
 	if (IS_ERR(group))
 		return PTR_ERR(group);
 	err = -ENOMEM;
-	asked = paxos_asked_new(room);
-	if (!asked)
+	nlreq = paxos_nl_request_new(room);
+	if (!nlreq)
 		goto drop;
-	asked->request.kind = kind;
-	list_add(&asked->node, &list);
-	err = paxos_nl_timeout(info->attrs[PAXOS_A_TIMEOUT_MS], &asked->request.timeout_ms,
+	nlreq->request.kind = kind;
+	list_add(&nlreq->node, &list);
+	err = paxos_nl_timeout(info->attrs[PAXOS_A_TIMEOUT_MS], &nlreq->request.timeout_ms,
 			       info->extack) ?:
 	      paxos_nl_generation(group, info);
 	if (!err && parse)
-		err = parse(&asked->request, group, info);
+		err = parse(&nlreq->request, group, info);
 	if (!err)
 		err = paxos_ask(skb, info, group, &list, 1);
 	if (!list_empty(&list))
-		paxos_asked_free(asked);
+		paxos_nl_request_free(nlreq);
 drop:
 	paxos_group_drop(group);
 	return err;

@@ -95,7 +95,7 @@ static bool put_event(struct sk_buff *skb, const char *name, u64 sequence,
 void paxos_nl_event(struct net *net, const char *name, u64 sequence, const struct paxos_news *news)
 {
 	struct sk_buff *skb;
-	void *head;
+	void *hdr;
 
 	if (!genl_has_listeners(&paxos_family, net, PAXOS_MULTICAST_EVENTS))
 		return;
@@ -105,12 +105,12 @@ void paxos_nl_event(struct net *net, const char *name, u64 sequence, const struc
 		genl_set_err(&paxos_family, net, 0, PAXOS_MULTICAST_EVENTS, -ENOBUFS);
 		return;
 	}
-	head = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_EVENT);
-	if (!head || put_event(skb, name, sequence, news)) {
+	hdr = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_EVENT);
+	if (!hdr || put_event(skb, name, sequence, news)) {
 		nlmsg_free(skb);
 		return;
 	}
-	genlmsg_end(skb, head);
+	genlmsg_end(skb, hdr);
 	genlmsg_multicast_netns(&paxos_family, net, skb, 0, PAXOS_MULTICAST_EVENTS,
 				GFP_NOWAIT | __GFP_NOWARN);
 }
@@ -119,7 +119,7 @@ void paxos_nl_event(struct net *net, const char *name, u64 sequence, const struc
 void paxos_nl_announce(struct net *net, const char *name, u64 slot)
 {
 	struct sk_buff *skb;
-	void *head;
+	void *hdr;
 
 	if (!genl_has_listeners(&paxos_family, net, PAXOS_MULTICAST_LEARNED))
 		return;
@@ -130,13 +130,13 @@ void paxos_nl_announce(struct net *net, const char *name, u64 slot)
 		genl_set_err(&paxos_family, net, 0, PAXOS_MULTICAST_LEARNED, -ENOBUFS);
 		return;
 	}
-	head = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_LEARNED);
-	if (!head || nla_put_string(skb, PAXOS_A_GROUP, name) ||
+	hdr = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_LEARNED);
+	if (!hdr || nla_put_string(skb, PAXOS_A_GROUP, name) ||
 	    nla_put_u64_64bit(skb, PAXOS_A_SLOT, slot, PAXOS_A_PAD)) {
 		nlmsg_free(skb);
 		return;
 	}
-	genlmsg_end(skb, head);
+	genlmsg_end(skb, hdr);
 	genlmsg_multicast_netns(&paxos_family, net, skb, 0, PAXOS_MULTICAST_LEARNED,
 				GFP_NOWAIT | __GFP_NOWARN);
 }

@@ -371,19 +371,19 @@ int __init paxos_nl_register(void)
 {
 	int err;
 
-	err = paxos_askers_begin();
+	err = paxos_requesters_init();
 	if (err)
 		return err;
 	paxos_family.ops = operations;
 	paxos_family.n_ops = ARRAY_SIZE(operations);
 	err = genl_register_family(&paxos_family);
 	if (err)
-		paxos_askers_end();
+		paxos_requesters_exit();
 	return err;
 }
 
 void paxos_nl_unregister(void)
 {
 	genl_unregister_family(&paxos_family);
-	paxos_askers_end();
+	paxos_requesters_exit();
 }

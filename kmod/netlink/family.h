@@ -26,7 +26,7 @@ void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 		  struct netlink_ext_ack *extack);
 int paxos_nl_acknowledge(struct sk_buff *skb, struct genl_info *info);
 struct sk_buff *paxos_nl_answer_new(struct genl_info *info, u8 cmd, const char *name,
-				    void **head);
+				    void **hdr);
 void paxos_nl_wipe_key(struct nlattr *attr);
 int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack);
 int paxos_nl_name(char *name, const char *what, const struct nlattr *attr,
@@ -125,8 +125,8 @@ int paxos_nl_channel_send(struct sk_buff *skb, struct genl_info *info);
 
 /* asker.c */
 int paxos_nl_results(struct sk_buff *skb, struct genl_info *info);
-int paxos_askers_begin(void);
-void paxos_askers_end(void);
-void paxos_askers_forget(struct net *net);
+int paxos_requesters_init(void);
+void paxos_requesters_exit(void);
+void paxos_requesters_forget(struct net *net);
 
 #endif /* _PAXOS_NETLINK_H */

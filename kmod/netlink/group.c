@@ -19,10 +19,10 @@ struct addition {
 	char name[PAXOS_NAME_MAX + 1];
 	char device[PAXOS_DEVICE_PATH_MAX + 1];
 	u8 key[PAXOS_KEYS_MAX][PAXOS_KEY_SIZE];
-	struct paxos_asker *asker;	/* with a reference */
+	struct paxos_requester *requester;	/* with a reference */
 	struct sk_buff *skb;		/* a clone of the request's: attributes lie in it */
 	struct sk_buff *answer;
-	void *head;			/* of the answer */
+	void *hdr;			/* of the answer */
 };
 
 /* @device gets what users call it. */
@@ -210,8 +210,8 @@ static int parse_addition(struct addition *addition, struct genl_info *info)
 
 static void free_addition(struct addition *addition)
 {
-	if (addition->asker)
-		paxos_asker_put(addition->asker);
+	if (addition->requester)
+		paxos_requester_put(addition->requester);
 	kfree_skb(addition->skb);
 	nlmsg_free(addition->answer);
 	kfree_sensitive(addition);
@@ -229,11 +229,11 @@ static void added(struct paxos_group_request *request, const struct paxos_group 
 		WARN_ON_ONCE(nla_put_u16(answer, PAXOS_A_NODE, group->node) ||
 			     nla_put(answer, PAXOS_A_CLUSTER, sizeof(group->cluster),
 				     group->cluster));
-		genlmsg_end(answer, addition->head);
+		genlmsg_end(answer, addition->hdr);
 		addition->answer = NULL;
-		err = paxos_asker_send(addition->asker, answer);
+		err = paxos_requester_send(addition->requester, answer);
 	}
-	paxos_asker_acknowledge(addition->asker, addition->skb, err, extack);
+	paxos_requester_acknowledge(addition->requester, addition->skb, err, extack);
 	free_addition(addition);
 }
 
@@ -251,12 +251,12 @@ int paxos_nl_group_add(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		goto free;
 	addition->request.done = added;
-	addition->asker = paxos_asker_get(skb, info);
+	addition->requester = paxos_requester_get(skb, info);
 	addition->skb = netlink_skb_clone(skb, GFP_KERNEL);
 	addition->answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_ADD, addition->name,
-					       &addition->head);
+					       &addition->hdr);
 	err = -ENOMEM;
-	if (!addition->asker || !addition->skb || !addition->answer)
+	if (!addition->requester || !addition->skb || !addition->answer)
 		goto free;
 	err = paxos_group_create(genl_info_net(info), &addition->request, info->extack);
 	if (!err)
@@ -271,24 +271,24 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 	const struct nlattr *attr = info->attrs[PAXOS_A_GROUP];
 	char name[PAXOS_NAME_MAX + 1];
 	struct net *net = genl_info_net(info);
-	struct paxos_asker *asker;
+	struct paxos_requester *requester;
 	struct paxos_group *group;
 	struct sk_buff *answer;
-	void *head;
+	void *hdr;
 	int err;
 
 	err = paxos_nl_name(name, "group", attr, info->extack);
 	if (err)
 		return err;
 	/* Later there may be no memory for it, and somebody waits. */
-	asker = paxos_asker_get(skb, info);
-	if (!asker)
+	requester = paxos_requester_get(skb, info);
+	if (!requester)
 		return -ENOMEM;
 	err = -ENOMEM;
-	answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_DEL, name, &head);
+	answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_DEL, name, &hdr);
 	if (!answer)
-		goto put_asker;
-	genlmsg_end(answer, head);
+		goto put_requester;
+	genlmsg_end(answer, hdr);
 	group = paxos_group_detach(net, name, attr, info->extack);
 	err = PTR_ERR_OR_ZERO(group);
 	if (!group)
@@ -296,13 +296,13 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		goto free_answer;
 	err = paxos_nl_acknowledge(skb, info);
-	paxos_group_end(group, net, asker, answer);
+	paxos_group_end(group, net, requester, answer);
 	return err;
 
 free_answer:
 	nlmsg_free(answer);
-put_asker:
-	paxos_asker_put(asker);
+put_requester:
+	paxos_requester_put(requester);
 	return err;
 }
 
@@ -312,7 +312,7 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	struct paxos_group *group;
 	struct sk_buff *answer;
-	void *head;
+	void *hdr;
 	int err;
 
 	group = paxos_nl_group(genl_info_net(info), info->attrs[PAXOS_A_GROUP], info->extack);
@@ -322,13 +322,13 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		goto drop;
 	err = -ENOMEM;
-	answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_SET, group->name, &head);
+	answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_SET, group->name, &hdr);
 	if (answer) {
 		if (retain)
 			paxos_retain_set(group, nla_get_u64(retain));
 		if (priority)
 			paxos_handover_set_priority(group, nla_get_u8(priority));
-		genlmsg_end(answer, head);
+		genlmsg_end(answer, hdr);
 		err = genlmsg_reply(answer, info);
 	}
 drop:
@@ -377,9 +377,9 @@ static struct sk_buff *peer_answer(struct genl_info *info, u8 cmd, const struct 
 				   u16 node, const struct paxos_address *address)
 {
 	struct sk_buff *answer;
-	void *head;
+	void *hdr;
 
-	answer = paxos_nl_answer_new(info, cmd, group->name, &head);
+	answer = paxos_nl_answer_new(info, cmd, group->name, &hdr);
 	if (!answer)
 		return NULL;
 	if (nla_put_u16(answer, PAXOS_A_NODE, node) ||
@@ -387,7 +387,7 @@ static struct sk_buff *peer_answer(struct genl_info *info, u8 cmd, const struct 
 		nlmsg_free(answer);
 		return NULL;
 	}
-	genlmsg_end(answer, head);
+	genlmsg_end(answer, hdr);
 	return answer;
 }
 

@@ -25,7 +25,7 @@ static const char *key_text(u32 id, char text[KEY_TEXT_MAX])
 /* An answer about a group: made before the engine's lock is taken, under which nobody waits. */
 struct answer {
 	struct sk_buff *skb;
-	void *head;
+	void *hdr;
 };
 
 /*
@@ -40,7 +40,7 @@ static struct paxos_group *hold_group(struct genl_info *info, u8 cmd, struct ans
 
 	if (IS_ERR(group))
 		return group;
-	answer->skb = paxos_nl_answer_new(info, cmd, group->name, &answer->head);
+	answer->skb = paxos_nl_answer_new(info, cmd, group->name, &answer->hdr);
 	if (!answer->skb)
 		goto drop;
 	mutex_lock(&group->lock);
@@ -57,9 +57,9 @@ drop:
 
 static void let_go(struct paxos_group *group)
 {
-	spin_lock(&group->page.lock);
-	group->page.keys = group->keys->view;
-	spin_unlock(&group->page.lock);
+	spin_lock(&group->published.lock);
+	group->published.keys = group->keys->view;
+	spin_unlock(&group->published.lock);
 	mutex_unlock(&group->lock);
 	paxos_group_drop(group);
 }
@@ -68,7 +68,7 @@ static void let_go(struct paxos_group *group)
 static const struct paxos_node_keys *find_member(const struct paxos_group *group, u32 id,
 						 bool seals)
 {
-	const struct paxos_view *view = &group->page.view;
+	const struct paxos_view *view = &group->published.view;
 	const struct paxos_node_keys *keys;
 	u32 i;
 
@@ -102,7 +102,7 @@ static int use_key(struct paxos_group *group, u32 id, bool force, struct netlink
 
 	if (!force && group->keys->view.own.key != id)
 		member = find_member(group, id, false);
-	if (member && member->format == PAXOS_FORMAT_1)
+	if (member && member->format == PAXOS_WIRE_V1)
 		paxos_extack(extack, NULL,
 			     "node %u runs an older module without encryption; upgrade it or use --force",
 			     member->node);
@@ -145,7 +145,7 @@ static int reply(struct genl_info *info, struct answer *answer, u32 id, int err)
 	}
 	/* There is room: the message is much larger than this. */
 	WARN_ON_ONCE(nla_put_u32(answer->skb, PAXOS_A_KEY_ID, id));
-	genlmsg_end(answer->skb, answer->head);
+	genlmsg_end(answer->skb, answer->hdr);
 	return genlmsg_reply(answer->skb, info);
 }
 

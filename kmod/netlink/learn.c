@@ -40,7 +40,7 @@ static int choose_slots(struct learn *learn, struct nlattr **attrs,
 	u64 first = paxos_log_first(log);
 	u64 count = U64_MAX;
 
-	if (READ_ONCE(learn->group->page.phase) == PAXOS_PHASE_STARTING) {
+	if (READ_ONCE(learn->group->published.phase) == PAXOS_PHASE_STARTING) {
 		paxos_extack(extack, NULL, "group %s is starting: try again when it is ready",
 			     learn->group->name);
 		return -EAGAIN;
@@ -98,25 +98,25 @@ static int put_first(struct sk_buff *skb, struct netlink_callback *cb, struct le
 {
 	struct paxos_group *group = learn->group;
 	u64 first, chosen;
-	void *head;
+	void *hdr;
 
 	if (!paxos_group_read_trylock(group))
 		return -ESHUTDOWN;
 	first = paxos_log_first(group->log);
 	chosen = paxos_log_delivered(group->log);
 	paxos_group_read_unlock(group);
-	spin_lock(&group->page.lock);
-	chosen = max(chosen, group->page.view.commit);
-	spin_unlock(&group->page.lock);
+	spin_lock(&group->published.lock);
+	chosen = max(chosen, group->published.view.commit);
+	spin_unlock(&group->published.lock);
 
-	head = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq, &paxos_family,
-			   NLM_F_MULTI, PAXOS_CMD_LEARN);
-	if (!head || nla_put_string(skb, PAXOS_A_GROUP, group->name) ||
+	hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq, &paxos_family,
+			  NLM_F_MULTI, PAXOS_CMD_LEARN);
+	if (!hdr || nla_put_string(skb, PAXOS_A_GROUP, group->name) ||
 	    nla_put_u64_64bit(skb, PAXOS_A_FIRST, first, PAXOS_A_PAD) ||
 	    nla_put_u64_64bit(skb, PAXOS_A_CHOSEN, chosen, PAXOS_A_PAD) ||
 	    nla_put_u64_64bit(skb, PAXOS_A_GENERATION, group->generation, PAXOS_A_PAD))
 		return -EMSGSIZE;
-	genlmsg_end(skb, head);
+	genlmsg_end(skb, hdr);
 	return skb->len;
 }
 
@@ -125,11 +125,11 @@ static int put_entry(struct sk_buff *skb, struct netlink_callback *cb,
 {
 	const struct paxos_value *value = &chosen->entry.value;
 	struct nlattr *nest;
-	void *head;
+	void *hdr;
 
-	head = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq, &paxos_family,
-			   NLM_F_MULTI, PAXOS_CMD_LEARN);
-	if (!head)
+	hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq, &paxos_family,
+			  NLM_F_MULTI, PAXOS_CMD_LEARN);
+	if (!hdr)
 		return -EMSGSIZE;
 	nest = nla_nest_start(skb, PAXOS_A_ENTRY);
 	if (!nest ||
@@ -142,10 +142,10 @@ static int put_entry(struct sk_buff *skb, struct netlink_callback *cb,
 	    nla_put(skb, PAXOS_ENTRY_A_VALUE, value->length, value->data))
 		goto cancel;
 	nla_nest_end(skb, nest);
-	genlmsg_end(skb, head);
+	genlmsg_end(skb, hdr);
 	return 0;
 cancel:
-	genlmsg_cancel(skb, head);
+	genlmsg_cancel(skb, hdr);
 	return -EMSGSIZE;
 }
 

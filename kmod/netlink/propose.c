@@ -92,12 +92,12 @@ static int parse_client(struct paxos_request *request, struct nlattr **tb,
 }
 
 /* Make one proposal of @attr, the first of about @expected. */
-static struct paxos_asked *parse_proposal(const struct nlattr *attr, struct pools *pools,
-					  u32 expected, struct netlink_ext_ack *extack)
+static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct pools *pools,
+					       u32 expected, struct netlink_ext_ack *extack)
 {
 	struct nlattr *tb[PAXOS_PROPOSAL_A_MAX + 1] = {};
 	const struct nlattr *value;
-	struct paxos_asked *asked;
+	struct paxos_nl_request *nlreq;
 	int err = 0;
 	u8 *data;
 
@@ -109,30 +109,30 @@ static struct paxos_asked *parse_proposal(const struct nlattr *attr, struct pool
 	err = check_value(value, attr, extack);
 	if (err)
 		return ERR_PTR(err);
-	asked = paxos_asked_take(&pools->requests, expected);
-	if (!asked)
+	nlreq = paxos_nl_request_submit(&pools->requests, expected);
+	if (!nlreq)
 		return ERR_PTR(-ENOMEM);
-	data = paxos_pool_take(&pools->values, nla_len(value), expected, &asked->request.value);
-	err = paxos_nl_timeout(tb[PAXOS_PROPOSAL_A_TIMEOUT_MS], &asked->request.timeout_ms,
+	data = paxos_pool_take(&pools->values, nla_len(value), expected, &nlreq->request.value);
+	err = paxos_nl_timeout(tb[PAXOS_PROPOSAL_A_TIMEOUT_MS], &nlreq->request.timeout_ms,
 			       extack) ?:
-	      parse_client(&asked->request, tb, extack);
+	      parse_client(&nlreq->request, tb, extack);
 	if (err || !data) {
-		paxos_asked_free(asked);
+		paxos_nl_request_free(nlreq);
 		return ERR_PTR(err ?: -ENOMEM);
 	}
-	asked->request.kind = PAXOS_KIND_PROPOSE;
-	asked->request.data = memcpy(data, nla_data(value), nla_len(value));
-	asked->request.length = nla_len(value);
+	nlreq->request.kind = PAXOS_KIND_PROPOSE;
+	nlreq->request.data = memcpy(data, nla_data(value), nla_len(value));
+	nlreq->request.length = nla_len(value);
 	if (tb[PAXOS_PROPOSAL_A_COOKIE])
-		memcpy(&asked->cookie, nla_data(tb[PAXOS_PROPOSAL_A_COOKIE]), sizeof(u64));
-	return asked;
+		memcpy(&nlreq->cookie, nla_data(tb[PAXOS_PROPOSAL_A_COOKIE]), sizeof(u64));
+	return nlreq;
 }
 
 /* Make proposals of all that the request holds, on @list, *@count of them. */
 static int parse_proposals(struct genl_info *info, struct pools *pools, struct list_head *list,
 			   u32 *count)
 {
-	struct paxos_asked *asked;
+	struct paxos_nl_request *nlreq;
 	const struct nlattr *attr;
 	int rem;
 
@@ -145,10 +145,10 @@ static int parse_proposals(struct genl_info *info, struct pools *pools, struct l
 				     PAXOS_INFLIGHT_MAX);
 			return -ENOBUFS;
 		}
-		asked = parse_proposal(attr, pools, rem / attr->nla_len, info->extack);
-		if (IS_ERR(asked))
-			return PTR_ERR(asked);
-		list_add_tail(&asked->node, list);
+		nlreq = parse_proposal(attr, pools, rem / attr->nla_len, info->extack);
+		if (IS_ERR(nlreq))
+			return PTR_ERR(nlreq);
+		list_add_tail(&nlreq->node, list);
 		++*count;
 	}
 	if (*count)
@@ -160,10 +160,10 @@ static int parse_proposals(struct genl_info *info, struct pools *pools, struct l
 int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 {
 	struct pools pools = {
-		.requests.gfp = PAXOS_ASKED_GFP,
+		.requests.gfp = PAXOS_NL_REQUEST_GFP,
 		.values.gfp = GFP_KERNEL_ACCOUNT,
 	};
-	struct paxos_asked *asked, *next;
+	struct paxos_nl_request *nlreq, *next;
 	struct paxos_group *group;
 	LIST_HEAD(proposals);
 	u32 count = 0;
@@ -177,8 +177,8 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 	paxos_pool_end(&pools.values);
 	if (!err)
 		err = paxos_ask(skb, info, group, &proposals, count);
-	list_for_each_entry_safe(asked, next, &proposals, node)
-		paxos_asked_free(asked);
+	list_for_each_entry_safe(nlreq, next, &proposals, node)
+		paxos_nl_request_free(nlreq);
 	paxos_group_drop(group);
 	return err;
 }

@@ -3,7 +3,7 @@
  * Netlink requests that are answered later, by the engine, each exactly once and
  * with the sequence number of its request: proposals and commands.
  *
- * A struct paxos_asker stands for a netlink socket that has asked for something: it
+ * A struct paxos_requester stands for a netlink socket that has asked for something: it
  * counts what is unanswered or not delivered yet, and keeps the answers that
  * the socket's receive buffer refused.  It lives until the socket is released;
  * what was asked holds references.  So do requests that no engine answers (group add,
@@ -27,7 +27,7 @@
 
 #define RESULTS_MAX	64u	/* results of one message */
 
-struct paxos_asker {
+struct paxos_requester {
 	struct paxos_owner owner;
 	struct list_head node;		/* of paxos_net.sockets */
 	struct kref refs;
@@ -41,172 +41,173 @@ struct paxos_asker {
 	struct list_head results;	/* not delivered yet */
 };
 
-static void asker_free(struct kref *refs)
+static void requester_free(struct kref *refs)
 {
-	kfree(container_of(refs, struct paxos_asker, refs));
+	kfree(container_of(refs, struct paxos_requester, refs));
 }
 
-void paxos_asker_put(struct paxos_asker *asker)
+void paxos_requester_put(struct paxos_requester *requester)
 {
-	kref_put(&asker->refs, asker_free);
+	kref_put(&requester->refs, requester_free);
 }
 
 /* One of about @expected zeroed requests from @pool; NULL without memory. */
-struct paxos_asked *paxos_asked_take(struct paxos_pool *pool, u32 expected)
+struct paxos_nl_request *paxos_nl_request_submit(struct paxos_pool *pool, u32 expected)
 {
-	struct paxos_asked *asked;
+	struct paxos_nl_request *nlreq;
 	struct paxos_buf *memory;
 
-	asked = paxos_pool_take(pool, sizeof(*asked), expected, &memory);
-	if (asked)
-		asked->memory = memory;
-	return asked;
+	nlreq = paxos_pool_take(pool, sizeof(*nlreq), expected, &memory);
+	if (nlreq)
+		nlreq->memory = memory;
+	return nlreq;
 }
 
 /* A single request with a buffer of @room bytes, if any; NULL without memory. */
-struct paxos_asked *paxos_asked_new(size_t room)
+struct paxos_nl_request *paxos_nl_request_new(size_t room)
 {
-	struct paxos_pool pool = { .gfp = PAXOS_ASKED_GFP };
-	struct paxos_asked *asked = paxos_asked_take(&pool, 1);
+	struct paxos_pool pool = { .gfp = PAXOS_NL_REQUEST_GFP };
+	struct paxos_nl_request *nlreq = paxos_nl_request_submit(&pool, 1);
 
 	paxos_pool_end(&pool);
-	if (!asked || !room)
-		return asked;
-	asked->request.value = paxos_buf_alloc(room, GFP_KERNEL_ACCOUNT);
-	if (asked->request.value)
-		return asked;
-	paxos_asked_free(asked);
+	if (!nlreq || !room)
+		return nlreq;
+	nlreq->request.value = paxos_buf_alloc(room, GFP_KERNEL_ACCOUNT);
+	if (nlreq->request.value)
+		return nlreq;
+	paxos_nl_request_free(nlreq);
 	return NULL;
 }
 
-void paxos_asked_free(struct paxos_asked *asked)
+void paxos_nl_request_free(struct paxos_nl_request *nlreq)
 {
-	paxos_buf_put(asked->request.value);
-	if (asked->asker) {
-		paxos_group_drop(asked->group);
-		paxos_asker_put(asked->asker);
+	paxos_buf_put(nlreq->request.value);
+	if (nlreq->requester) {
+		paxos_group_drop(nlreq->group);
+		paxos_requester_put(nlreq->requester);
 	}
-	paxos_buf_put(asked->memory);
+	paxos_buf_put(nlreq->memory);
 }
 
-static void asked_done(struct paxos_owner *owner, struct list_head *requests);
+static void nlreq_done(struct paxos_owner *owner, struct list_head *requests);
 
 /* By socket: its port may be another's before we hear that it was closed. */
-static struct paxos_asker *asker_find(struct paxos_net *pn, const struct sock *sk)
+static struct paxos_requester *requester_find(struct paxos_net *pn, const struct sock *sk)
 {
-	struct paxos_asker *asker;
+	struct paxos_requester *requester;
 
 	lockdep_assert_held(&pn->sockets_lock);
-	list_for_each_entry(asker, &pn->sockets, node)
-		if (asker->sk == sk)
-			return asker;
+	list_for_each_entry(requester, &pn->sockets, node)
+		if (requester->sk == sk)
+			return requester;
 	return NULL;
 }
 
 /* The asker of @skb's sender, with a reference; made if there is none and @make. */
-static struct paxos_asker *asker_get(struct net *net, struct sk_buff *skb, bool make)
+static struct paxos_requester *requester_get(struct net *net, struct sk_buff *skb, bool make)
 {
 	const struct sock *sk = NETLINK_CB(skb).sk;
 	struct paxos_net *pn = paxos_net(net);
-	struct paxos_asker *asker;
+	struct paxos_requester *requester;
 
 	mutex_lock(&pn->sockets_lock);
-	asker = asker_find(pn, sk);
-	if (!asker && make) {
-		asker = kzalloc(sizeof(*asker), GFP_KERNEL_ACCOUNT);
-		if (!asker)
+	requester = requester_find(pn, sk);
+	if (!requester && make) {
+		requester = kzalloc(sizeof(*requester), GFP_KERNEL_ACCOUNT);
+		if (!requester)
 			goto unlock;
-		asker->owner.done = asked_done;
-		kref_init(&asker->refs);
-		mutex_init(&asker->lock);
-		asker->net = net;
-		asker->sk = sk;
-		asker->portid = NETLINK_CB(skb).portid;
-		INIT_LIST_HEAD(&asker->pending);
-		INIT_LIST_HEAD(&asker->results);
-		list_add(&asker->node, &pn->sockets);
+		requester->owner.done = nlreq_done;
+		kref_init(&requester->refs);
+		mutex_init(&requester->lock);
+		requester->net = net;
+		requester->sk = sk;
+		requester->portid = NETLINK_CB(skb).portid;
+		INIT_LIST_HEAD(&requester->pending);
+		INIT_LIST_HEAD(&requester->results);
+		list_add(&requester->node, &pn->sockets);
 	}
-	if (asker)
-		kref_get(&asker->refs);
+	if (requester)
+		kref_get(&requester->refs);
 unlock:
 	mutex_unlock(&pn->sockets_lock);
-	return asker;
+	return requester;
 }
 
 /**
- * paxos_asker_get() - who sent a request, to be answered later
+ * paxos_requester_get() - who sent a request, to be answered later
  * @skb: the request's
  * @info: the request's
  *
  * Return: the asker with a reference, or NULL without memory.
  */
-struct paxos_asker *paxos_asker_get(struct sk_buff *skb, struct genl_info *info)
+struct paxos_requester *paxos_requester_get(struct sk_buff *skb, struct genl_info *info)
 {
-	return asker_get(genl_info_net(info), skb, true);
+	return requester_get(genl_info_net(info), skb, true);
 }
 
 /* Of a socket that was closed the port may be another's. */
-static bool is_there(const struct paxos_asker *asker)
+static bool is_there(const struct paxos_requester *requester)
 {
-	lockdep_assert_held(&asker->lock);
-	return !asker->released && !sock_flag(asker->sk, SOCK_DEAD);
+	lockdep_assert_held(&requester->lock);
+	return !requester->released && !sock_flag(requester->sk, SOCK_DEAD);
 }
 
 /* Has its socket been closed?  Process context. */
-bool paxos_asker_closed(struct paxos_asker *asker)
+bool paxos_requester_closed(struct paxos_requester *requester)
 {
 	bool closed;
 
-	mutex_lock(&asker->lock);
-	closed = !is_there(asker);
-	mutex_unlock(&asker->lock);
+	mutex_lock(&requester->lock);
+	closed = !is_there(requester);
+	mutex_unlock(&requester->lock);
 	return closed;
 }
 
 /**
- * paxos_asker_send() - answer a request, if somebody is there still
- * @asker: of paxos_asker_get()
+ * paxos_requester_send() - answer a request, if somebody is there still
+ * @requester: of paxos_requester_get()
  * @answer: taken over
  *
  * Process context.
  *
  * Return: 0, or why it did not arrive.
  */
-int paxos_asker_send(struct paxos_asker *asker, struct sk_buff *answer)
+int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *answer)
 {
 	int err = -ECONNREFUSED;
 
-	mutex_lock(&asker->lock);
-	if (is_there(asker))
-		err = genlmsg_unicast(asker->net, answer, asker->portid);
+	mutex_lock(&requester->lock);
+	if (is_there(requester))
+		err = genlmsg_unicast(requester->net, answer, requester->portid);
 	else
 		nlmsg_free(answer);
-	mutex_unlock(&asker->lock);
+	mutex_unlock(&requester->lock);
 	return err;
 }
 
 /**
- * paxos_asker_acknowledge() - do late what netlink does when a doit returns
- * @asker: of paxos_asker_get()
+ * paxos_requester_acknowledge() - do late what netlink does when a doit returns
+ * @requester: of paxos_requester_get()
  * @request: netlink_skb_clone() of the request, from the doit, which returned -EINTR
  * @err: 0, or why it failed
  * @extack: and its text; attributes lie in @request
  *
  * Process context.
  */
-void paxos_asker_acknowledge(struct paxos_asker *asker, struct sk_buff *request, int err,
-			     struct netlink_ext_ack *extack)
+void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_buff *request,
+				 int err,
+				 struct netlink_ext_ack *extack)
 {
 	unsigned int flags = memalloc_noio_save();
 
-	mutex_lock(&asker->lock);
-	if (is_there(asker)) {
+	mutex_lock(&requester->lock);
+	if (is_there(requester)) {
 		/* It answers by the socket that the request came to; a clone belongs to none. */
-		request->sk = asker->net->genl_sock;
+		request->sk = requester->net->genl_sock;
 		paxos_nl_end(request, nlmsg_hdr(request), err, extack);
 		request->sk = NULL;
 	}
-	mutex_unlock(&asker->lock);
+	mutex_unlock(&requester->lock);
 	memalloc_noio_restore(flags);
 }
 
@@ -226,12 +227,12 @@ static int put_answer(struct sk_buff *skb, const struct paxos_request *request)
 }
 
 struct attr_u32 {
-	struct nlattr head;
+	struct nlattr hdr;
 	u32 value;
 };
 
 struct attr_u64 {
-	struct nlattr head;
+	struct nlattr hdr;
 	u64 value;
 } __packed;
 
@@ -246,7 +247,7 @@ static struct attr_u64 attr_u64(u16 type, u64 value)
 }
 
 /* The result of a request that succeeded, in one piece.  Only if attributes need no padding. */
-static int put_success(struct sk_buff *skb, const struct paxos_asked *asked)
+static int put_success(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
 {
 	struct {
 		struct nlattr nest;
@@ -259,25 +260,25 @@ static int put_success(struct sk_buff *skb, const struct paxos_asked *asked)
 		return -EMSGSIZE;
 	result = __skb_put(skb, sizeof(*result));
 	result->nest = (struct nlattr) { sizeof(*result), PAXOS_A_RESULT | NLA_F_NESTED };
-	result->cookie = attr_u64(PAXOS_RESULT_A_COOKIE, asked->cookie);
+	result->cookie = attr_u64(PAXOS_RESULT_A_COOKIE, nlreq->cookie);
 	result->error = attr_u32(PAXOS_RESULT_A_ERROR, 0);
-	result->slot = attr_u64(PAXOS_RESULT_A_SLOT, asked->request.slot);
-	result->ballot = attr_u64(PAXOS_RESULT_A_BALLOT, asked->request.ballot);
+	result->slot = attr_u64(PAXOS_RESULT_A_SLOT, nlreq->request.slot);
+	result->ballot = attr_u64(PAXOS_RESULT_A_BALLOT, nlreq->request.ballot);
 	return 0;
 }
 
-static int put_result(struct sk_buff *skb, const struct paxos_asked *asked)
+static int put_result(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
 {
 	struct nlattr *nest;
 
-	if (!asked->request.error && IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
-		return put_success(skb, asked);
+	if (!nlreq->request.error && IS_ENABLED(CONFIG_HAVE_EFFICIENT_UNALIGNED_ACCESS))
+		return put_success(skb, nlreq);
 	nest = nla_nest_start(skb, PAXOS_A_RESULT);
 	if (!nest)
 		return -EMSGSIZE;
-	if (nla_put_u64_64bit(skb, PAXOS_RESULT_A_COOKIE, asked->cookie, PAXOS_RESULT_A_PAD) ||
-	    nla_put_u32(skb, PAXOS_RESULT_A_ERROR, -asked->request.error) ||
-	    put_answer(skb, &asked->request)) {
+	if (nla_put_u64_64bit(skb, PAXOS_RESULT_A_COOKIE, nlreq->cookie, PAXOS_RESULT_A_PAD) ||
+	    nla_put_u32(skb, PAXOS_RESULT_A_ERROR, -nlreq->request.error) ||
+	    put_answer(skb, &nlreq->request)) {
 		nla_nest_cancel(skb, nest);
 		return -EMSGSIZE;
 	}
@@ -290,14 +291,15 @@ static int put_result(struct sk_buff *skb, const struct paxos_asked *asked)
 			 3 * nla_total_size_64bit(sizeof(u64)))
 
 /* Room for the results from @first on, no more than they take where that is known. */
-static size_t results_size(const struct paxos_asker *asker, const struct paxos_asked *first)
+static size_t results_size(const struct paxos_requester *requester,
+			   const struct paxos_nl_request *first)
 {
 	size_t size = nla_total_size(PAXOS_NAME_MAX + 1);
-	const struct paxos_asked *asked = first;
+	const struct paxos_nl_request *nlreq = first;
 	u32 count = 0;
 
-	list_for_each_entry_from(asked, &asker->results, node) {
-		if (asked->request.error || size + CHOSEN_SIZE > GENLMSG_DEFAULT_SIZE)
+	list_for_each_entry_from(nlreq, &requester->results, node) {
+		if (nlreq->request.error || size + CHOSEN_SIZE > GENLMSG_DEFAULT_SIZE)
 			return GENLMSG_DEFAULT_SIZE;
 		if (count++ == RESULTS_MAX)
 			break;
@@ -307,37 +309,38 @@ static size_t results_size(const struct paxos_asker *asker, const struct paxos_a
 }
 
 /* A message of the first results that belong together; *@count says how many. */
-static struct sk_buff *results_message(struct paxos_asker *asker, u32 *count)
+static struct sk_buff *results_message(struct paxos_requester *requester, u32 *count)
 {
-	struct paxos_asked *first = list_first_entry(&asker->results, struct paxos_asked, node);
-	struct paxos_asked *asked;
+	struct paxos_nl_request *first = list_first_entry(&requester->results,
+							  struct paxos_nl_request, node);
+	struct paxos_nl_request *nlreq;
 	struct sk_buff *skb;
-	void *head;
+	void *hdr;
 
 	*count = 0;
 	/*
 	 * The engine may wait for whoever allocates here.  No reserves, even if the engine may:
 	 * the socket would lose what comes from there.
 	 */
-	skb = genlmsg_new(results_size(asker, first),
+	skb = genlmsg_new(results_size(requester, first),
 			  GFP_KERNEL | __GFP_NORETRY | __GFP_NOMEMALLOC);
 	if (!skb)
 		return NULL;
-	head = genlmsg_put(skb, asker->portid, first->seq, &paxos_family, 0, first->cmd);
-	if (!head || nla_put_string(skb, PAXOS_A_GROUP, first->group->name))
+	hdr = genlmsg_put(skb, requester->portid, first->seq, &paxos_family, 0, first->cmd);
+	if (!hdr || nla_put_string(skb, PAXOS_A_GROUP, first->group->name))
 		goto free;
-	list_for_each_entry(asked, &asker->results, node) {
-		if (*count == RESULTS_MAX || asked->seq != first->seq ||
-		    asked->cmd != first->cmd || asked->group != first->group)
+	list_for_each_entry(nlreq, &requester->results, node) {
+		if (*count == RESULTS_MAX || nlreq->seq != first->seq ||
+		    nlreq->cmd != first->cmd || nlreq->group != first->group)
 			break;
 		/* Those with a text are longer: what does not fit comes next. */
-		if (put_result(skb, asked))
+		if (put_result(skb, nlreq))
 			break;
 		++*count;
 	}
 	if (!*count)
 		goto free;
-	genlmsg_end(skb, head);
+	genlmsg_end(skb, hdr);
 	return skb;
 free:
 	nlmsg_free(skb);
@@ -349,91 +352,92 @@ free:
  * The engine may wait for the lock, and storage for the engine: no memory that
  * only storage can free.
  */
-static void send_results(struct paxos_asker *asker)
+static void send_results(struct paxos_requester *requester)
 {
 	unsigned int flags = memalloc_noio_save();
-	struct paxos_asked *asked;
+	struct paxos_nl_request *nlreq;
 	struct sk_buff *skb;
 	u32 count;
 	int err;
 
-	while (!list_empty(&asker->results) && is_there(asker)) {
-		skb = results_message(asker, &count);
+	while (!list_empty(&requester->results) && is_there(requester)) {
+		skb = results_message(requester, &count);
 		if (!skb)
 			break;
-		err = genlmsg_unicast(asker->net, skb, asker->portid);
+		err = genlmsg_unicast(requester->net, skb, requester->portid);
 		/* Anything else says that nobody is there to want them. */
 		if (err == -EAGAIN || err == -ENOMEM || err == -ENOBUFS)
 			break;
 		while (count--) {
-			asked = list_first_entry(&asker->results, struct paxos_asked, node);
-			list_del(&asked->node);
-			asker->inflight--;
-			paxos_asked_free(asked);
+			nlreq = list_first_entry(&requester->results, struct paxos_nl_request,
+						 node);
+			list_del(&nlreq->node);
+			requester->inflight--;
+			paxos_nl_request_free(nlreq);
 		}
 	}
 	memalloc_noio_restore(flags);
 }
 
 /* The engine: these requests have their answers. */
-static void asked_done(struct paxos_owner *owner, struct list_head *requests)
+static void nlreq_done(struct paxos_owner *owner, struct list_head *requests)
 {
-	struct paxos_asker *asker = container_of(owner, struct paxos_asker, owner);
-	struct paxos_asked *asked, *next;
+	struct paxos_requester *requester = container_of(owner, struct paxos_requester, owner);
+	struct paxos_nl_request *nlreq, *next;
 
-	kref_get(&asker->refs);
-	mutex_lock(&asker->lock);
-	list_for_each_entry_safe(asked, next, requests, request.list) {
-		if (asker->released) {
-			list_del(&asked->node);
-			paxos_asked_free(asked);
+	kref_get(&requester->refs);
+	mutex_lock(&requester->lock);
+	list_for_each_entry_safe(nlreq, next, requests, request.list) {
+		if (requester->released) {
+			list_del(&nlreq->node);
+			paxos_nl_request_free(nlreq);
 		} else {
-			list_move_tail(&asked->node, &asker->results);
+			list_move_tail(&nlreq->node, &requester->results);
 		}
 	}
-	send_results(asker);
-	mutex_unlock(&asker->lock);
-	paxos_asker_put(asker);
+	send_results(requester);
+	mutex_unlock(&requester->lock);
+	paxos_requester_put(requester);
 }
 
 /* Count them against what the socket may have unanswered. */
-static int admit(struct paxos_asker *asker, struct list_head *list, u32 count,
+static int admit(struct paxos_requester *requester, struct list_head *list, u32 count,
 		 struct list_head *requests, struct netlink_ext_ack *extack)
 {
-	struct paxos_asked *asked;
+	struct paxos_nl_request *nlreq;
 
-	mutex_lock(&asker->lock);
-	if (asker->released) {
-		mutex_unlock(&asker->lock);
+	mutex_lock(&requester->lock);
+	if (requester->released) {
+		mutex_unlock(&requester->lock);
 		return -EAGAIN;
 	}
-	if (asker->inflight + count > PAXOS_INFLIGHT_MAX) {
+	if (requester->inflight + count > PAXOS_INFLIGHT_MAX) {
 		paxos_extack(extack, NULL, "this socket has %u requests in flight; the limit is %u",
-			     asker->inflight, PAXOS_INFLIGHT_MAX);
-		mutex_unlock(&asker->lock);
+			     requester->inflight, PAXOS_INFLIGHT_MAX);
+		mutex_unlock(&requester->lock);
 		return -ENOBUFS;
 	}
-	asker->inflight += count;
-	list_for_each_entry(asked, list, node)
-		list_add_tail(&asked->request.list, requests);
-	list_splice_tail_init(list, &asker->pending);
-	mutex_unlock(&asker->lock);
+	requester->inflight += count;
+	list_for_each_entry(nlreq, list, node)
+		list_add_tail(&nlreq->request.list, requests);
+	list_splice_tail_init(list, &requester->pending);
+	mutex_unlock(&requester->lock);
 	return 0;
 }
 
-static void take_ownership(struct genl_info *info, struct paxos_asker *asker,
+static void take_ownership(struct genl_info *info, struct paxos_requester *requester,
 			   struct paxos_group *group, struct list_head *list, u32 count)
 {
-	struct paxos_asked *asked;
+	struct paxos_nl_request *nlreq;
 
-	refcount_add(count, &asker->refs.refcount);
+	refcount_add(count, &requester->refs.refcount);
 	refcount_add(count, &group->refs.refcount);
-	list_for_each_entry(asked, list, node) {
-		asked->asker = asker;
-		asked->group = group;
-		asked->seq = info->snd_seq;
-		asked->cmd = info->genlhdr->cmd;
-		asked->request.owner = &asker->owner;
+	list_for_each_entry(nlreq, list, node) {
+		nlreq->requester = requester;
+		nlreq->group = group;
+		nlreq->seq = info->snd_seq;
+		nlreq->cmd = info->genlhdr->cmd;
+		nlreq->request.owner = &requester->owner;
 	}
 }
 
@@ -442,7 +446,7 @@ static void take_ownership(struct genl_info *info, struct paxos_asker *asker,
  * @skb: the request's
  * @info: the request's
  * @group: whom it is for
- * @list: of struct paxos_asked, all of one request; what is left on it on return
+ * @list: of struct paxos_nl_request, all of one request; what is left on it on return
  *	is the caller's to free
  * @count: entries of @list
  *
@@ -451,15 +455,15 @@ static void take_ownership(struct genl_info *info, struct paxos_asker *asker,
 int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
 	      struct list_head *list, u32 count)
 {
-	struct paxos_asker *asker = asker_get(genl_info_net(info), skb, true);
+	struct paxos_requester *requester = requester_get(genl_info_net(info), skb, true);
 	struct paxos_request *request;
 	LIST_HEAD(requests);
 	int err;
 
-	if (!asker)
+	if (!requester)
 		return -ENOMEM;
-	take_ownership(info, asker, group, list, count);
-	err = admit(asker, list, count, &requests, info->extack);
+	take_ownership(info, requester, group, list, count);
+	err = admit(requester, list, count, &requests, info->extack);
 	if (err)
 		goto put;
 
@@ -472,55 +476,55 @@ int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *g
 	}
 	paxos_engine_wake(group);
 put:
-	paxos_asker_put(asker);
+	paxos_requester_put(requester);
 	return err;
 }
 
 int paxos_nl_results(struct sk_buff *skb, struct genl_info *info)
 {
-	struct paxos_asker *asker = asker_get(genl_info_net(info), skb, false);
+	struct paxos_requester *requester = requester_get(genl_info_net(info), skb, false);
 
-	if (!asker)
+	if (!requester)
 		return 0;
-	mutex_lock(&asker->lock);
-	send_results(asker);
-	mutex_unlock(&asker->lock);
-	paxos_asker_put(asker);
+	mutex_lock(&requester->lock);
+	send_results(requester);
+	mutex_unlock(&requester->lock);
+	paxos_requester_put(requester);
 	return 0;
 }
 
 /* Its socket ends: from now on nothing is sent, nor asked. */
-static void asker_close(struct paxos_asker *asker)
+static void requester_close(struct paxos_requester *requester)
 {
-	mutex_lock(&asker->lock);
-	asker->released = true;
-	mutex_unlock(&asker->lock);
+	mutex_lock(&requester->lock);
+	requester->released = true;
+	mutex_unlock(&requester->lock);
 }
 
 /* Nobody waits for the answers of one that is closed. */
-static void asker_release(struct paxos_asker *asker)
+static void requester_release(struct paxos_requester *requester)
 {
-	struct paxos_asked *asked, *next;
+	struct paxos_nl_request *nlreq, *next;
 
-	mutex_lock(&asker->lock);
-	list_for_each_entry_safe(asked, next, &asker->results, node) {
-		list_del(&asked->node);
-		paxos_asked_free(asked);
+	mutex_lock(&requester->lock);
+	list_for_each_entry_safe(nlreq, next, &requester->results, node) {
+		list_del(&nlreq->node);
+		paxos_nl_request_free(nlreq);
 	}
 	/* These are freed when the core has said what became of them. */
-	list_for_each_entry_safe(asked, next, &asker->pending, node) {
-		list_del_init(&asked->node);
-		paxos_queue_abandon(&asked->group->queue, &asked->request);
-		paxos_engine_wake(asked->group);
+	list_for_each_entry_safe(nlreq, next, &requester->pending, node) {
+		list_del_init(&nlreq->node);
+		paxos_queue_abandon(&nlreq->group->queue, &nlreq->request);
+		paxos_engine_wake(nlreq->group);
 	}
-	mutex_unlock(&asker->lock);
-	paxos_asker_put(asker);
+	mutex_unlock(&requester->lock);
+	paxos_requester_put(requester);
 }
 
 static int socket_released(struct notifier_block *block, unsigned long event, void *data)
 {
 	const struct netlink_notify *notify = data;
-	struct paxos_asker *asker, *next;
+	struct paxos_requester *requester, *next;
 	struct paxos_net *pn;
 	LIST_HEAD(released);
 
@@ -528,15 +532,15 @@ static int socket_released(struct notifier_block *block, unsigned long event, vo
 		return NOTIFY_DONE;
 	pn = paxos_net(notify->net);
 	mutex_lock(&pn->sockets_lock);
-	list_for_each_entry_safe(asker, next, &pn->sockets, node)
-		if (asker->portid == notify->portid && sock_flag(asker->sk, SOCK_DEAD)) {
+	list_for_each_entry_safe(requester, next, &pn->sockets, node)
+		if (requester->portid == notify->portid && sock_flag(requester->sk, SOCK_DEAD)) {
 			/* At once: we may be told of another's end, which had that port. */
-			asker_close(asker);
-			list_move(&asker->node, &released);
+			requester_close(requester);
+			list_move(&requester->node, &released);
 		}
 	mutex_unlock(&pn->sockets_lock);
-	list_for_each_entry_safe(asker, next, &released, node)
-		asker_release(asker);
+	list_for_each_entry_safe(requester, next, &released, node)
+		requester_release(requester);
 	return NOTIFY_DONE;
 }
 
@@ -544,25 +548,25 @@ static struct notifier_block release_notifier = {
 	.notifier_call = socket_released,
 };
 
-int __init paxos_askers_begin(void)
+int __init paxos_requesters_init(void)
 {
 	return netlink_register_notifier(&release_notifier);
 }
 
-void paxos_askers_end(void)
+void paxos_requesters_exit(void)
 {
 	netlink_unregister_notifier(&release_notifier);
 }
 
 /* The module goes: sockets that have asked may be open still, with no answer due. */
-void paxos_askers_forget(struct net *net)
+void paxos_requesters_forget(struct net *net)
 {
 	struct paxos_net *pn = paxos_net(net);
-	struct paxos_asker *asker, *next;
+	struct paxos_requester *requester, *next;
 
-	list_for_each_entry_safe(asker, next, &pn->sockets, node) {
-		list_del(&asker->node);
-		asker_close(asker);
-		asker_release(asker);
+	list_for_each_entry_safe(requester, next, &pn->sockets, node) {
+		list_del(&requester->node);
+		requester_close(requester);
+		requester_release(requester);
 	}
 }

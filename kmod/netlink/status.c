@@ -66,33 +66,34 @@ static void formatted_view(const struct paxos_group *group, struct paxos_view *v
 
 static void take_snapshot(struct paxos_group *group, struct snapshot *shot)
 {
-	struct paxos_page *page = &group->page;
+	struct paxos_published *published = &group->published;
 
 	memset(shot, 0, sizeof(*shot));
-	spin_lock(&page->lock);
+	spin_lock(&published->lock);
 	shot->now_us = ktime_to_us(ktime_get());
-	shot->phase = page->phase;
-	shot->room = page->room;
-	shot->since = page->state;
-	shot->since_us = page->since_us;
-	shot->published_us = page->published_us;
-	shot->view_age_us = shot->now_us - page->viewed_us;
-	shot->strays = page->strays;
-	shot->keys = page->keys;
-	shot->stopped_state = page->stopped_state;
+	shot->phase = published->phase;
+	shot->room = published->room;
+	shot->since = published->state;
+	shot->since_us = published->since_us;
+	shot->published_us = published->published_us;
+	shot->view_age_us = shot->now_us - published->viewed_us;
+	shot->strays = published->strays;
+	shot->keys = published->keys;
+	shot->stopped_state = published->stopped_state;
 	memcpy(shot->claim, group->claims.durable, sizeof(shot->claim));
-	memcpy(shot->view.reason, page->reason, sizeof(shot->view.reason));
-	shot->view.reason_code = page->reason_code;
-	if (page->phase == PAXOS_PHASE_RUNNING)
-		shot->view = page->view;
-	spin_unlock(&page->lock);
+	memcpy(shot->view.reason, published->reason, sizeof(shot->view.reason));
+	shot->view.reason_code = published->reason_code;
+	if (published->phase == PAXOS_PHASE_RUNNING)
+		shot->view = published->view;
+	spin_unlock(&published->lock);
 	spin_lock(&group->peers.lock);
 	memcpy(shot->address, group->peers.at, sizeof(shot->address));
 	spin_unlock(&group->peers.lock);
 	if (shot->phase == PAXOS_PHASE_RUNNING) {
-		if (paxos_why_silent(group, shot->now_us - shot->published_us, shot->view.reason)) {
+		if (paxos_diagnose_silent(group, shot->now_us - shot->published_us,
+					  shot->view.reason)) {
 			shot->view.reason_code = PAXOS_REASON_ENGINE_STALLED;
-			paxos_why_cannot_vote(&shot->view, true);
+			paxos_diagnose_cannot_vote(&shot->view, true);
 		}
 		return;
 	}
@@ -153,7 +154,7 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 	    nla_put_u8(skb, PAXOS_PEER_A_CAN_VOTE, peer->can_vote) ||
 	    (peer->reason_code && nla_put_u16(skb, PAXOS_PEER_A_REASON_CODE, peer->reason_code)) ||
 	    (peer->version && nla_put_u32(skb, PAXOS_PEER_A_VERSION, peer->version)) ||
-	    (peer->rules && nla_put_u8(skb, PAXOS_PEER_A_LOG_FORMAT_MAX, peer->rules)) ||
+	    (peer->log_format && nla_put_u8(skb, PAXOS_PEER_A_LOG_FORMAT_MAX, peer->log_format)) ||
 	    (peer->version && nla_put_u8(skb, PAXOS_PEER_A_PRIORITY, peer->priority)) ||
 	    nla_put_u8(skb, PAXOS_PEER_A_SLOW_DISK, peer->slow) ||
 	    nla_put_u32(skb, PAXOS_PEER_A_RTT_US, peer->rtt_us) ||
@@ -279,7 +280,7 @@ static bool put_view(struct sk_buff *skb, const struct snapshot *shot)
 	       nla_put_u8(skb, PAXOS_STATUS_A_CAN_VOTE, view->can_vote) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_PINNED, view->pinned) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_SLOW_DISK, view->slow) ||
-	       (view->rules && nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT, view->rules)) ||
+	       (view->log_format && nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT, view->log_format)) ||
 	       (view->leader && nla_put_u16(skb, PAXOS_STATUS_A_LEADER, view->leader)) ||
 	       put_u64(skb, PAXOS_STATUS_A_BALLOT, view->ballot) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_VOTERS, view->voters) ||
@@ -427,7 +428,7 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    nla_put_u32(skb, PAXOS_STATUS_A_ELECTION_MS, group->election_ms) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_PRIORITY, READ_ONCE(group->leadership.priority)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_RULES) ||
+	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_LOG_FORMAT) ||
 	    put_keys(skb, shot) || put_view(skb, shot) || put_lineage(skb, &shot->view.lineage) ||
 	    put_claims(skb, shot))
 		return -EMSGSIZE;
@@ -452,7 +453,7 @@ int paxos_nl_answer_group(struct paxos_group *group, struct genl_info *info, u8 
 			  paxos_put_group_fn put, size_t size, paxos_unsent_fn unsent)
 {
 	struct sk_buff *answer;
-	void *memory, *head;
+	void *memory, *hdr;
 	int err = -ENOMEM;
 
 	if (IS_ERR(group))
@@ -462,12 +463,12 @@ int paxos_nl_answer_group(struct paxos_group *group, struct genl_info *info, u8 
 	if (!memory || !answer)
 		goto free;
 	err = -EMSGSIZE;
-	head = genlmsg_put_reply(answer, info, &paxos_family, 0, cmd);
-	if (!head)
+	hdr = genlmsg_put_reply(answer, info, &paxos_family, 0, cmd);
+	if (!hdr)
 		goto free;
 	err = put(answer, group, memory);
 	if (!err) {
-		genlmsg_end(answer, head);
+		genlmsg_end(answer, hdr);
 		err = genlmsg_reply(answer, info);
 		answer = NULL;
 	}
@@ -490,7 +491,7 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cm
 	struct paxos_net *pn = paxos_net(sock_net(skb->sk));
 	void *memory = kmalloc(size, GFP_KERNEL);
 	struct paxos_group *group;
-	void *head;
+	void *hdr;
 	int err = 0;
 
 	if (!memory)
@@ -499,15 +500,15 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cm
 	list_for_each_entry(group, &pn->groups, list) {
 		if (group->number <= cb->args[0] || !group->ready)
 			continue;
-		head = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
-				   &paxos_family, NLM_F_MULTI, cmd);
-		err = head ? put(skb, group, memory) : -EMSGSIZE;
-		if (err && head)
-			genlmsg_cancel(skb, head);
+		hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
+				  &paxos_family, NLM_F_MULTI, cmd);
+		err = hdr ? put(skb, group, memory) : -EMSGSIZE;
+		if (err && hdr)
+			genlmsg_cancel(skb, hdr);
 		if (err == -EMSGSIZE)
 			break;
 		if (!err)
-			genlmsg_end(skb, head);
+			genlmsg_end(skb, hdr);
 		err = 0;
 		cb->args[0] = group->number;
 	}
@@ -605,7 +606,7 @@ static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 	struct paxos_group *group = (struct paxos_group *)cb->args[0];
 	struct snapshot *shot = kmalloc(sizeof(*shot), GFP_KERNEL);
 	struct paxos_peer_view peer;
-	void *head;
+	void *hdr;
 	u32 i;
 
 	if (!shot)
@@ -615,19 +616,19 @@ static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 	for (i = cb->args[1]; peer_at(shot, i, &peer); i++) {
 		if (!peer.node || !wanted(group, &peer, shot))
 			continue;
-		head = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
-				   &paxos_family, NLM_F_MULTI, cmd);
-		if (!head)
+		hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
+				  &paxos_family, NLM_F_MULTI, cmd);
+		if (!hdr)
 			break;
 		if (nla_put_string(skb, PAXOS_A_GROUP, group->name) ||
 		    (cmd == PAXOS_CMD_MEMBER_GET &&
 		     nla_put_u64_64bit(skb, PAXOS_A_SLOT, shot->view.config, PAXOS_A_PAD)) ||
 		    put_peer(skb, PAXOS_A_PEER, group, &peer, shot)) {
-			genlmsg_cancel(skb, head);
+			genlmsg_cancel(skb, hdr);
 			break;
 		}
-		genl_dump_check_consistent(cb, head);
-		genlmsg_end(skb, head);
+		genl_dump_check_consistent(cb, hdr);
+		genlmsg_end(skb, hdr);
 	}
 	cb->args[1] = i;
 	kfree(shot);
@@ -659,7 +660,7 @@ int paxos_nl_member_get_start(struct netlink_callback *cb, struct netlink_ext_ac
 	if (err)
 		return err;
 	group = (struct paxos_group *)cb->args[0];
-	if (READ_ONCE(group->page.phase) == PAXOS_PHASE_RUNNING)
+	if (READ_ONCE(group->published.phase) == PAXOS_PHASE_RUNNING)
 		return 0;
 	paxos_extack(extack, NULL, "group %s is not running: see its status", group->name);
 	paxos_group_drop(group);

@@ -15,7 +15,7 @@
 #include "diagnose.h"
 
 /* How much room the journal has, as the core was told: enum paxos_room. */
-u8 paxos_why_room(const struct paxos_group *group)
+u8 paxos_diagnose_room(const struct paxos_group *group)
 {
 	if (group->fx->journal_low)
 		return PAXOS_ROOM_LOW;
@@ -37,16 +37,16 @@ static size_t say(struct paxos_view *view, enum paxos_reason code, const char *f
 }
 
 /*
- * This node cannot vote, for a reason that the replica does not know.  @deaf: it does not read
+ * This node cannot vote, for a reason that the replica does not know.  @one_way: it does not read
  * its socket either, so it cannot vouch for the other voters.
  */
-void paxos_why_cannot_vote(struct paxos_view *view, bool deaf)
+void paxos_diagnose_cannot_vote(struct paxos_view *view, bool one_way)
 {
 	u32 i;
 
 	view->tolerance -= view->can_vote;
 	view->can_vote = false;
-	view->safe_to_stop &= !deaf;
+	view->safe_to_stop &= !one_way;
 	for (i = 0; i < view->peers; i++) {
 		if (!view->peer[i].self)
 			continue;
@@ -146,7 +146,7 @@ static void say_hang(const struct paxos_group *group, struct paxos_view *view)
 	say(view, PAXOS_REASON_DISK_HUNG,
 	    "the disk has not responded for %llu s; this node cannot vote until a write completes on %s",
 	    div_u64(waits_us, USEC_PER_SEC), paxos_journal_device(group->journal));
-	paxos_why_cannot_vote(view, group->blocked);
+	paxos_diagnose_cannot_vote(view, group->blocked);
 }
 
 /* Is the oldest slot that this leader proposed in the same for so long that all is not well? */
@@ -227,7 +227,7 @@ static void say_stuck(const struct paxos_group *group, struct paxos_view *view)
  * The engine should have looked at the time @late_us ago.  With half an election timeout the
  * others all but take this node for dead.
  */
-void paxos_why_late(struct paxos_group *group, u64 late_us)
+void paxos_diagnose_late(struct paxos_group *group, u64 late_us)
 {
 	struct paxos_stall *stall = &group->stall;
 
@@ -254,8 +254,8 @@ static void say_late(const struct paxos_group *group, struct paxos_view *view)
  * The engine, which publishes once a heartbeat, has not done so for @silent_us: @reason says
  * it if that is too long.  To submit a write waits where a device takes no requests.
  */
-bool paxos_why_silent(const struct paxos_group *group, u64 silent_us,
-		      char reason[PAXOS_REASON_MAX + 1])
+bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
+			   char reason[PAXOS_REASON_MAX + 1])
 {
 	if (!too_long(group, silent_us))
 		return false;
@@ -265,13 +265,13 @@ bool paxos_why_silent(const struct paxos_group *group, u64 silent_us,
 	return true;
 }
 
-void paxos_why_view(struct paxos_group *group, struct paxos_view *view)
+void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 {
 	lockdep_assert_held(&group->lock);
 	paxos_replica_view(group->replica, view);
 	say_disk(group, view);
-	say_room(group, view, paxos_why_room(group));
-	say_claim(group, view, paxos_why_room(group));
+	say_room(group, view, paxos_diagnose_room(group));
+	say_claim(group, view, paxos_diagnose_room(group));
 	say_hang(group, view);
 	if (stalls(group, view) && !view->reason[0])
 		say_stall(group, view);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /* Why nothing is chosen here: the replica's reason, and what the shell knows besides. */
-#ifndef _PAXOS_WHY_H
-#define _PAXOS_WHY_H
+#ifndef _PAXOS_DIAGNOSE_H
+#define _PAXOS_DIAGNOSE_H
 
 #include <linux/types.h>
 
@@ -21,12 +21,12 @@ struct paxos_stall {
 	u64 late_us, late_by_us;
 };
 
-void paxos_why_view(struct paxos_group *group, struct paxos_view *view);
-void paxos_why_cannot_vote(struct paxos_view *view, bool deaf);
-bool paxos_why_silent(const struct paxos_group *group, u64 silent_us,
-		      char reason[PAXOS_REASON_MAX + 1]);
-void paxos_why_late(struct paxos_group *group, u64 late_us);
+void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view);
+void paxos_diagnose_cannot_vote(struct paxos_view *view, bool one_way);
+bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
+			   char reason[PAXOS_REASON_MAX + 1]);
+void paxos_diagnose_late(struct paxos_group *group, u64 late_us);
 u64 paxos_others_commit(const struct paxos_view *view);
-u8 paxos_why_room(const struct paxos_group *group);
+u8 paxos_diagnose_room(const struct paxos_group *group);
 
-#endif /* _PAXOS_WHY_H */
+#endif /* _PAXOS_DIAGNOSE_H */

@@ -110,7 +110,7 @@ static const char *blocking_claim(const struct paxos_group *group)
 
 static void tell_room(struct paxos_group *group)
 {
-	struct paxos_news news = { .type = PAXOS_HAPPENED_ROOM, .now = group->page.room };
+	struct paxos_news news = { .type = PAXOS_HAPPENED_ROOM, .now = group->published.room };
 
 	if (news.now == group->events.room)
 		return;
@@ -168,13 +168,13 @@ static bool is_viewed(const struct paxos_view *view, u16 node, u32 hint)
 	return false;
 }
 
-static void tell_member(struct paxos_group *group, struct paxos_told_peer *told, bool member,
+static void tell_member(struct paxos_group *group, struct paxos_reported_peer *told, bool member,
 			bool voter)
 {
 	struct paxos_news news = {
 		.type = PAXOS_HAPPENED_MEMBER,
 		.node = told->node,
-		.number = group->page.view.config,
+		.number = group->published.view.config,
 		.member = member,
 		.voter = voter,
 	};
@@ -190,7 +190,7 @@ static void tell_member(struct paxos_group *group, struct paxos_told_peer *told,
 /* Those of whom nothing is known any more. */
 static void tell_lost_peers(struct paxos_group *group, const struct paxos_view *view)
 {
-	struct paxos_told_peer *told;
+	struct paxos_reported_peer *told;
 	u32 i;
 
 	for (i = 0; i < PAXOS_MEMBERS_MAX; i++) {
@@ -203,9 +203,9 @@ static void tell_lost_peers(struct paxos_group *group, const struct paxos_view *
 }
 
 /* What was told of @node; @hint: where it is likely to stand. */
-static struct paxos_told_peer *told_peer(struct paxos_events *events, u16 node, u32 hint)
+static struct paxos_reported_peer *told_peer(struct paxos_events *events, u16 node, u32 hint)
 {
-	struct paxos_told_peer *free = NULL;
+	struct paxos_reported_peer *free = NULL;
 	u32 i;
 
 	if (events->peer[hint].node == node)
@@ -217,12 +217,13 @@ static struct paxos_told_peer *told_peer(struct paxos_events *events, u16 node, 
 			free = &events->peer[i];
 	}
 	/* There are no more nodes than entries, and those that are gone have none. */
-	*free = (struct paxos_told_peer) { .node = node, .health = PAXOS_HEALTH_UNREACHABLE };
+	*free = (struct paxos_reported_peer) { .node = node, .health = PAXOS_HEALTH_UNREACHABLE };
 	return free;
 }
 
 /* Under load a peer may lag and catch up all the time. */
-static bool too_soon(const struct paxos_group *group, const struct paxos_told_peer *told, u8 health)
+static bool too_soon(const struct paxos_group *group, const struct paxos_reported_peer *told,
+		     u8 health)
 {
 	bool lags = told->health == PAXOS_HEALTH_OK && health == PAXOS_HEALTH_CATCH_UP;
 	bool has_caught_up = told->health == PAXOS_HEALTH_CATCH_UP && health == PAXOS_HEALTH_OK;
@@ -231,7 +232,7 @@ static bool too_soon(const struct paxos_group *group, const struct paxos_told_pe
 	       group->now_us - told->health_us < (u64)group->election_ms * USEC_PER_MSEC;
 }
 
-static void tell_health(struct paxos_group *group, struct paxos_told_peer *told, u8 health)
+static void tell_health(struct paxos_group *group, struct paxos_reported_peer *told, u8 health)
 {
 	struct paxos_news news = {
 		.type = PAXOS_HAPPENED_PEER,
@@ -250,7 +251,7 @@ static void tell_health(struct paxos_group *group, struct paxos_told_peer *told,
 static void tell_peers(struct paxos_group *group, const struct paxos_view *view)
 {
 	const struct paxos_peer_view *peer;
-	struct paxos_told_peer *told;
+	struct paxos_reported_peer *told;
 	u32 i;
 
 	tell_lost_peers(group, view);
@@ -265,10 +266,10 @@ static void tell_peers(struct paxos_group *group, const struct paxos_view *view)
 	}
 }
 
-void paxos_events_look(struct paxos_group *group)
+void paxos_events_poll(struct paxos_group *group)
 {
-	const struct paxos_page *page = &group->page;
-	const struct paxos_view *view = &page->view;
+	const struct paxos_published *published = &group->published;
+	const struct paxos_view *view = &published->view;
 
 	/* The page is written under this lock alone; but for the reason of a start that failed. */
 	lockdep_assert_held(&group->lock);
@@ -278,7 +279,8 @@ void paxos_events_look(struct paxos_group *group)
 	case PAXOS_PHASE_STARTING:
 		break;
 	case PAXOS_PHASE_STOPPED:
-		tell_state(group, page->stopped_state, page->reason_code, page->reason);
+		tell_state(group, published->stopped_state, published->reason_code,
+			   published->reason);
 		break;
 	case PAXOS_PHASE_RUNNING:
 		tell_state(group, view->state, view->reason_code, view->reason);
@@ -288,7 +290,7 @@ void paxos_events_look(struct paxos_group *group)
 		tell_slots(group, view);
 		tell_filling(group);
 		tell_room(group);
-		paxos_handover_look(group);
+		paxos_handover_poll(group);
 		group->events.viewed = true;
 		break;
 	}
@@ -321,7 +323,7 @@ void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *n
 		news.type = PAXOS_HAPPENED_TWO_VALUES;
 		break;
 	default:
-		/* The status shows it: paxos_events_look() will see. */
+		/* The status shows it: paxos_events_poll() will see. */
 		return;
 	}
 	if (news.text && too_many_refusals(group))

@@ -11,7 +11,7 @@ struct net;
 struct paxos_group;
 
 /* What listeners were last told of a node. */
-struct paxos_told_peer {
+struct paxos_reported_peer {
 	u16 node;			/* 0: the entry is free */
 	u8 health;			/* enum paxos_health */
 	bool member, voter;
@@ -29,7 +29,7 @@ struct paxos_events {
 	u64 trim;
 	u64 refusals_us;		/* since when refusals are counted */
 	u32 refusals;
-	struct paxos_told_peer peer[PAXOS_MEMBERS_MAX];
+	struct paxos_reported_peer peer[PAXOS_MEMBERS_MAX];
 };
 
 /* One event; enum paxos_happened says which of these it has. */
@@ -44,7 +44,7 @@ struct paxos_news {
 };
 
 /* Tell of what has changed since the last look.  The engine, at the end of a run. */
-void paxos_events_look(struct paxos_group *group);
+void paxos_events_poll(struct paxos_group *group);
 /* Tell of what the core wants people to know.  The engine. */
 void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *notice);
 /* Tell @net that the group is gone.  Who ends it: nobody else is there any more. */

@@ -9,14 +9,14 @@ static struct lab *with_slots(struct kunit *test, bool reserve)
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
 	u64 ballot = voter_ballot(lab), slot;
 
-	paxos_journal_tidy(disks[A].journal, reserve);
+	paxos_journal_free_idle(disks[A].journal, reserve);
 	for (slot = 1; slot <= SLOTS; slot++) {
 		say_accept(lab, B, A, ballot, slot, "value", slot - 1);
 		/* These batches are too large for the small buffer. */
 		if (slot % 200 && slot < SLOTS)
 			continue;
-		paxos_journal_tidy(disks[A].journal, reserve);
-		paxos_journal_tidy(disks[A].journal, reserve);
+		paxos_journal_free_idle(disks[A].journal, reserve);
+		paxos_journal_free_idle(disks[A].journal, reserve);
 		voter_write(lab);
 	}
 	voter_chosen(lab, ballot, SLOTS);
@@ -65,9 +65,9 @@ static void idle_memory_is_freed(struct kunit *test)
 	disk_trim(lab, A, 2 * PAXOS_INDEX_CHUNK - 2);
 	voter_write(lab);
 	KUNIT_EXPECT_EQ(test, read_slot(SLOTS, true), 0);
-	paxos_journal_tidy(journal, false);
+	paxos_journal_free_idle(journal, false);
 	KUNIT_EXPECT_TRUE(test, journal->archive.buffers.memory);
-	paxos_journal_tidy(journal, false);
+	paxos_journal_free_idle(journal, false);
 	KUNIT_EXPECT_FALSE(test, journal->archive.buffers.memory || journal->large.memory);
 	KUNIT_EXPECT_EQ(test, index_chunks(&journal->archive), 2);
 	KUNIT_EXPECT_EQ(test, read_slot(SLOTS, true), 0);
@@ -75,7 +75,7 @@ static void idle_memory_is_freed(struct kunit *test)
 
 	disk_trim(lab, A, SLOTS);
 	voter_write(lab);
-	paxos_journal_tidy(journal, false);
+	paxos_journal_free_idle(journal, false);
 	KUNIT_EXPECT_EQ(test, index_chunks(&journal->archive), 0);
 }
 

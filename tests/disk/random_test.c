@@ -186,8 +186,8 @@ static void endanger(struct story *story)
 
 static void idle(struct story *story)
 {
-	paxos_journal_tidy(disks[A].journal, false);
-	paxos_journal_tidy(disks[A].journal, false);
+	paxos_journal_free_idle(disks[A].journal, false);
+	paxos_journal_free_idle(disks[A].journal, false);
 }
 
 static void run(struct story *story)

@@ -29,7 +29,7 @@ struct paxos_group {
 	spinlock_t lock;
 	struct {
 		struct paxos_view view;
-	} page;
+	} published;
 	struct paxos_journal *journal;
 	struct paxos_retain retain;
 	struct list_head queue;
@@ -57,8 +57,8 @@ static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *r
 	request->abandoned = true;
 }
 
-#define paxos_log_claims_lowest(group)	((group)->claim)
-#define paxos_chores_checkpoint(group)	((group)->checkpoint)
+#define paxos_claims_lowest(group)	((group)->claim)
+#define paxos_diskwork_checkpoint(group)	((group)->checkpoint)
 #define paxos_others_commit(view)	((view)->peer[B].commit)
 
 #include "../../kmod/engine/retain.c"
@@ -85,11 +85,11 @@ static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *te
 		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
 		.viewed = true, .retain.slots = 1000,
 	};
-	const struct paxos_view *view = &group.page.view;
+	const struct paxos_view *view = &group.published.view;
 	u64 through;
 
-	paxos_replica_view(lab->node[A].replica, &group.page.view);
-	paxos_retain_look(&group);
+	paxos_replica_view(lab->node[A].replica, &group.published.view);
+	paxos_retain_poll(&group);
 	through = group.retain.request.through;
 	KUNIT_ASSERT_TRUE(test, through);
 	KUNIT_ASSERT_TRUE(test, paxos_journal_worth(group.journal, through,
@@ -108,7 +108,7 @@ static struct paxos_group *new_group(struct kunit *test)
 	group = (struct paxos_group) {
 		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
 		.viewed = true, .retain.slots = 1000, .election_ms = 1000,
-		.page.view = { .commit = 5000, .durable = 5000, .delivered = 5000 },
+		.published.view = { .commit = 5000, .durable = 5000, .delivered = 5000 },
 	};
 	return &group;
 }
@@ -117,7 +117,7 @@ static struct paxos_group *new_group(struct kunit *test)
 static u64 next_request(struct paxos_group *group)
 {
 	retain_done(&group->retain.request);
-	paxos_retain_look(group);
+	paxos_retain_poll(group);
 	return group->retain.asked ? group->retain.request.through : 0;
 }
 
@@ -155,7 +155,7 @@ static void an_exclusive_group_ignores_a_trim_that_a_peer_requests(struct kunit 
 	struct paxos_group *group = new_group(test);
 
 	group->retain.slots = 0;
-	group->page.view.trim_asked = 4000;
+	group->published.view.trim_asked = 4000;
 	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
 	group->exclusive = true;
 	KUNIT_EXPECT_EQ(test, next_request(group), 0);
@@ -166,7 +166,7 @@ static void repeated_skips_approach_the_end_but_pass_no_claim(struct kunit *test
 	struct paxos_super_claim claim = { "app", cpu_to_le64(9800) };
 	struct paxos_group *group = new_group(test);
 
-	fall_behind(&group->page.view);
+	fall_behind(&group->published.view);
 	group->claim = &claim;
 	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
 	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_INSTALLED);
@@ -182,7 +182,7 @@ static void repeated_skips_approach_the_end_but_pass_no_claim(struct kunit *test
 static void after_catching_up_the_next_skip_is_minimal(struct kunit *test)
 {
 	struct paxos_group *group = new_group(test);
-	struct paxos_view *view = &group->page.view;
+	struct paxos_view *view = &group->published.view;
 
 	fall_behind(view);
 	KUNIT_ASSERT_EQ(test, next_request(group), 9000);
@@ -197,7 +197,7 @@ static void only_a_request_past_the_slot_is_cancelled(struct kunit *test)
 {
 	struct paxos_group *group = new_group(test);
 
-	fall_behind(&group->page.view);
+	fall_behind(&group->published.view);
 	KUNIT_ASSERT_EQ(test, next_request(group), 9000);
 	KUNIT_EXPECT_FALSE(test, paxos_retain_cancel(group, 9000));
 	KUNIT_EXPECT_FALSE(test, group->retain.request.abandoned);

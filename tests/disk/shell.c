@@ -141,12 +141,13 @@ static void write_batch(struct lab *lab, u8 which)
 {
 	struct paxos_journal *journal = disks[which].journal;
 	struct node *node = &lab->node[which];
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	bool prepared;
 
-	KUNIT_EXPECT_EQ(lab->test, paxos_journal_rules(journal, paxos_replica_rules(node->replica)),
+	KUNIT_EXPECT_EQ(lab->test,
+			paxos_journal_set_format(journal, paxos_replica_log_format(node->replica)),
 			0);
-	paxos_replica_vow(node->replica, &vow);
+	paxos_replica_hard_state(node->replica, &vow);
 	/* Each write first finds no memory.  If it needs some, the second attempt succeeds. */
 	allocations_fail = true;
 	prepared = paxos_journal_prepare(journal, node->batch, &vow);

@@ -32,7 +32,7 @@ static struct journal {
 	u8 *values;			/* what values are made of */
 	u8 *scratch;
 	struct paxos_batch *batch;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	u64 offset;
 	u32 crc, batches;
 	bool last_hit;			/* a sector of the last batch was */

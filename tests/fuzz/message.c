@@ -27,7 +27,7 @@ static bool write_item(struct paxos_writer *writer, u8 type, const struct paxos_
 	case PAXOS_CHANNEL:
 		return paxos_writer_bytes(writer, item->bytes, item->length);
 	case PAXOS_HELLO:
-		return paxos_writer_disk(writer, item->slot, &item->claim);
+		return paxos_writer_disk(writer, item->slot, &item->watermark);
 	case PAXOS_ACCEPTED:
 		return paxos_writer_range(writer, item->slot, item->ballot);
 	default:
@@ -84,18 +84,18 @@ static void put_sum_right(u8 *data, size_t size)
 	struct paxos_wire_tag tag = {};
 	u32 crc = port_crc32c(~0u, cluster, sizeof(cluster));
 
-	if (size >= sizeof(struct paxos_wire_head_1) && !memcmp(data, "PPX1", 4)) {
-		at = offsetof(struct paxos_wire_head_1, tag);
+	if (size >= sizeof(struct paxos_wire_hdr_v1) && !memcmp(data, "PPX1", 4)) {
+		at = offsetof(struct paxos_wire_hdr_v1, tag);
 		memcpy(data + at, &tag, sizeof(tag));
 		/* The released version has none. */
-		if (data[offsetof(struct paxos_wire_head_1, format)] < PAXOS_FORMAT_2)
+		if (data[offsetof(struct paxos_wire_hdr_v1, format)] < PAXOS_WIRE_V2)
 			return;
-	} else if (size >= PAXOS_HEAD_SIZE + PAXOS_TAG_SIZE && !memcmp(data, "PPX2", 4)) {
+	} else if (size >= PAXOS_HDR_SIZE + PAXOS_TAG_SIZE && !memcmp(data, "PPX2", 4)) {
 		size = at;
 	} else {
 		return;
 	}
-	tag.sum = cpu_to_le32(~port_crc32c(crc, data, size));
+	tag.csum = cpu_to_le32(~port_crc32c(crc, data, size));
 	memcpy(data + at, &tag, sizeof(tag));
 }
 
@@ -103,11 +103,11 @@ static u32 frame(u8 *out, const struct paxos_datagram *datagram)
 {
 	struct paxos_frame around;
 
-	paxos_datagram_frame(&around, &datagram->head, datagram->piece, datagram->length);
-	memcpy(out, &around.head, around.head_size);
-	memcpy(out + around.head_size, datagram->piece, datagram->length);
-	memcpy(out + around.head_size + datagram->length, &around.tag, around.tag_size);
-	return around.head_size + datagram->length + around.tag_size;
+	paxos_datagram_frame(&around, &datagram->hdr, datagram->frag, datagram->length);
+	memcpy(out, &around.hdr, around.hdr_size);
+	memcpy(out + around.hdr_size, datagram->frag, datagram->length);
+	memcpy(out + around.hdr_size + datagram->length, &around.tag, around.tag_size);
+	return around.hdr_size + datagram->length + around.tag_size;
 }
 
 static void try_datagram(u8 *data, size_t size)
@@ -120,15 +120,15 @@ static void try_datagram(u8 *data, size_t size)
 	if (paxos_datagram_open(&datagram, data, size, cluster))
 		return;
 	/* What it came in; its sender may speak a newer one. */
-	format = memcmp(data, "PPX2", 4) ? PAXOS_FORMAT_1 : PAXOS_FORMAT_2;
-	must(datagram.head.format >= format);
-	datagram.head.format = format;
+	format = memcmp(data, "PPX2", 4) ? PAXOS_WIRE_V1 : PAXOS_WIRE_V2;
+	must(datagram.hdr.format >= format);
+	datagram.hdr.format = format;
 	length = frame(first, &datagram);
 	must(length == size);
 	must(!paxos_datagram_open(&back, first, length, cluster));
 	/* We speak format 2, whoever's words we use. */
-	must(back.head.format == PAXOS_FORMAT_2);
-	back.head.format = format;
+	must(back.hdr.format == PAXOS_WIRE_V2);
+	back.hdr.format = format;
 	must(frame(second, &back) == length && !memcmp(first, second, length));
 }
 
@@ -137,20 +137,20 @@ static void try_pieces(const u8 *data, size_t size)
 {
 	static struct paxos_inbox inbox;
 	struct script script = { data, size };
-	struct paxos_datagram datagram = { .piece = first };
-	struct paxos_head *head = &datagram.head;
-	struct paxos_whole whole;
+	struct paxos_datagram datagram = { .frag = first };
+	struct paxos_hdr *head = &datagram.hdr;
+	struct paxos_rx_message whole;
 	struct paxos_ask ask;
 	u64 now_us = 1, counter = 0;
 
 	paxos_inbox_init(&inbox, script_u8(&script) % 2, 1000000);
 	while (script.left) {
-		*head = (struct paxos_head) { .type = script_u8(&script), .counter = ++counter };
+		*head = (struct paxos_hdr) { .type = script_u8(&script), .counter = ++counter };
 		head->message = script_below(&script, 70);
 		head->after = script_below(&script, 3);
-		head->pieces = 1 + script_below(&script, PAXOS_PIECES_MAX);
-		head->piece = script_below(&script, head->pieces);
-		head->size = script_u8(&script) % 4 ? PAXOS_PIECE_MAX : script_take(&script, 2);
+		head->frags = 1 + script_below(&script, PAXOS_FRAGS_MAX);
+		head->frag = script_below(&script, head->frags);
+		head->size = script_u8(&script) % 4 ? PAXOS_FRAG_SIZE : script_take(&script, 2);
 		datagram.length = script_u8(&script) % 2 ? head->size :
 				  script_below(&script, head->size + 1);
 		paxos_inbox_take(&inbox, &datagram, now_us);

@@ -62,9 +62,9 @@ static void take_segment(u16 from, const struct paxos_message *segment)
 /* A body reaches the node, in memory of its own, from whoever it says. */
 static void arrive(u8 type, u16 from, u32 length)
 {
-	struct paxos_head head = {
+	struct paxos_hdr head = {
 		.cluster = "fuzzed", .type = type, .from = from, .to = SELF,
-		.format = PAXOS_FORMAT_2,
+		.format = PAXOS_WIRE_V2,
 		.from_session = 1000 * from, .to_session = w->nonce,
 	};
 	struct paxos_message message;
@@ -80,7 +80,7 @@ static void arrive(u8 type, u16 from, u32 length)
 			take_segment(from, &message);
 		else
 			world_offer(w, (struct paxos_event) {
-				.type = PAXOS_EVENT_MESSAGE, .head = &head, .message = &message,
+				.type = PAXOS_EVENT_MESSAGE, .hdr = &head, .message = &message,
 			});
 	}
 	paxos_buf_put(buf);
@@ -100,8 +100,9 @@ static void babble(u8 type, u16 from)
 
 static void meet(void)
 {
-	struct paxos_message hello = { .type = PAXOS_HELLO, .number = 1, .count = PAXOS_RULES };
-	struct paxos_claim claim = { .known = true, .incarnation = 1 };
+	struct paxos_message hello = { .type = PAXOS_HELLO, .number = 1,
+	.count = PAXOS_LOG_FORMAT };
+	struct paxos_watermark claim = { .known = true, .incarnation = 1 };
 	struct paxos_summary summary = { .quorum = true };
 	struct paxos_writer writer;
 	u16 from, node;
@@ -252,7 +253,7 @@ static void call(void)
 		event.node = 1 + script_below(&w->script, NODES);
 		break;
 	case 8:
-		event.type = PAXOS_EVENT_GIVE_UP;
+		event.type = PAXOS_EVENT_CANCEL;
 		break;
 	case 9:
 		event.type = PAXOS_EVENT_FINALIZE;

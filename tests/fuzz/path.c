@@ -17,7 +17,7 @@
 #define PEER		0u		/* each end's member index for the other */
 
 struct packet {
-	struct paxos_head head;
+	struct paxos_hdr head;
 	struct paxos_buf *payload;
 	u32 length;			/* without the trailer */
 };
@@ -67,9 +67,9 @@ static void check_lane(const struct paxos_path *path, const struct paxos_lane *l
 	must(lane->flight_tail - lane->flight_head <= lane->capacity);
 	for (i = lane->head; i != lane->tail; i++) {
 		out = paxos_lane_at(lane, i);
-		must(out->buf->refs && out->pieces <= PAXOS_PIECES_MAX);
+		must(out->buf->refs && out->frags <= PAXOS_FRAGS_MAX);
 		must(!(out->unsent & ~out->unacked));
-		must(!(out->unacked & ~paxos_pieces_all(out->pieces)));
+		must(!(out->unacked & ~paxos_frags_mask(out->frags)));
 		must(!out->unsent || !paxos_serial_before(i, lane->next));
 		*(paxos_serial_before(i, lane->started) ? &started : &waiting) += out->length;
 	}
@@ -136,7 +136,7 @@ static u32 queue(struct end *end, u8 type, u32 length)
 static bool consume(struct end *end)
 {
 	static u8 body[PAXOS_MESSAGE_MAX];
-	struct paxos_whole whole;
+	struct paxos_rx_message whole;
 	u32 serial;
 
 	if (paxos_paths_peek(&end->paths, ~0u, &whole) < 0)
@@ -157,16 +157,16 @@ static void receive(const struct packet *packet)
 {
 	struct paxos_paths *paths = &w.end[packet->head.to - 1].paths;
 	struct paxos_datagram datagram = {
-		.head = packet->head,
-		.piece = packet->payload->data,
+		.hdr = packet->head,
+		.frag = packet->payload->data,
 		.length = packet->length,
 		.trailer = packet->payload->length - packet->length,
 	};
 	struct paxos_message m;
 
 	if (paxos_paths_receive(paths, PEER, &datagram, w.now_us) == PAXOS_RECEIVED_CONTROL &&
-	    datagram.head.type == PAXOS_MISSING &&
-	    paxos_message_decode(&m, PAXOS_MISSING, datagram.piece, datagram.length, NULL))
+	    datagram.hdr.type == PAXOS_MISSING &&
+	    paxos_message_decode(&m, PAXOS_MISSING, datagram.frag, datagram.length, NULL))
 		paxos_paths_missing(paths, PEER, m.number, m.slot);
 }
 
@@ -183,14 +183,14 @@ static void lose(u32 first, u32 count)
 
 static void send_datagram(struct end *end, const struct paxos_burst *burst, u32 piece)
 {
-	u32 length = paxos_piece_length(burst->length, burst->size, piece);
+	u32 length = paxos_frag_length(burst->length, burst->size, piece);
 	u16 to = end == w.end ? 2 : 1;
 	struct paxos_wire_ack ack;
-	bool acks = burst->pieces == 1 && paxos_paths_ack(&end->paths, PEER, to, w.now_us, &ack);
+	bool acks = burst->frags == 1 && paxos_paths_ack(&end->paths, PEER, to, w.now_us, &ack);
 	struct packet packet = {
 		.head = {
-			.type = burst->type, .to = to, .message = burst->message, .piece = piece,
-			.pieces = burst->pieces, .size = burst->size, .after = burst->after,
+			.type = burst->type, .to = to, .message = burst->message, .frag = piece,
+			.frags = burst->frags, .size = burst->size, .after = burst->after,
 			.ack_now = burst->ack_now, .key = end->key, .counter = ++end->counter,
 		},
 		.payload = buf_new(length + (acks ? sizeof(ack) : 0)),
@@ -219,7 +219,7 @@ static void run(struct end *end)
 	if (paxos_paths_next_us(&end->paths) <= w.now_us)
 		paxos_paths_expire(&end->paths, w.now_us);
 	while (paxos_paths_next(&end->paths, w.now_us, &burst)) {
-		must(--left && burst.count && burst.first + burst.count <= burst.pieces);
+		must(--left && burst.count && burst.first + burst.count <= burst.frags);
 		for (i = 0; i < burst.count; i++)
 			send_datagram(end, &burst, burst.first + i);
 		paxos_paths_sent(&end->paths, &burst, burst.to, end->counter + 1 - burst.count,
@@ -261,7 +261,7 @@ static void forge(struct end *end)
 	static const u8 types[] = { PAXOS_ACCEPT, PAXOS_LEARNT, PAXOS_HEARTBEAT, PAXOS_ACK };
 	struct end *peer = &w.end[end == w.end];
 	struct packet packet = { .head.to = end - w.end + 1 };
-	struct paxos_head *head = &packet.head;
+	struct paxos_hdr *head = &packet.head;
 	struct paxos_wire_ack ack;
 	u32 count, trailer;
 
@@ -271,12 +271,12 @@ static void forge(struct end *end)
 	head->after = below(8) ? below(3) : below(1 << 15);
 	head->ack_now = below(2);
 	head->key = below(8) ? peer->key : below(3);
-	head->size = below(4) ? PAXOS_PIECE_MAX : below(1 << 16);
-	head->pieces = below(2) ? 1 : below(PAXOS_PIECES_MAX + 2);
+	head->size = below(4) ? PAXOS_FRAG_SIZE : below(1 << 16);
+	head->frags = below(2) ? 1 : below(PAXOS_FRAGS_MAX + 2);
 	/* The last fragment of the largest message is where a copy would overflow. */
 	if (head->size && !below(4))
-		head->pieces = paxos_pieces_count(PAXOS_MESSAGE_MAX, head->size);
-	head->piece = below(2) ? head->pieces - 1 : below(head->pieces + 1);
+		head->frags = paxos_frags_count(PAXOS_MESSAGE_MAX, head->size);
+	head->frag = below(2) ? head->frags - 1 : below(head->frags + 1);
 	packet.length = below(2) ? head->size : below(head->size + 1);
 	trailer = below(4) ? sizeof(ack) : below(sizeof(ack));
 	forge_ack(end, head->to, &ack);
@@ -437,7 +437,7 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 	mode = script_u8(&w.script);
 	w.hostile = mode % 2;
 	w.acknowledges = mode & 0x10;
-	w.format = w.acknowledges || mode & 0x4 ? PAXOS_FORMAT_2 : PAXOS_FORMAT_1;
+	w.format = w.acknowledges || mode & 0x4 ? PAXOS_WIRE_V2 : PAXOS_WIRE_V1;
 	for (i = 0; i < 2; i++) {
 		paxos_paths_init(&w.end[i].paths, TIMEOUT_US / 10, TIMEOUT_US);
 		w.end[i].paths.message = mode & 0x2 ? ~0u - below(256) : 0;

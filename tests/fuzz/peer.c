@@ -127,8 +127,8 @@ static void some_entry(struct peer *peer, struct paxos_entry *entry)
 		},
 	};
 	if (entry->type == PAXOS_ENTRY_NOOP && script_below(script, 4) == 1) {
-		entry->type = PAXOS_ENTRY_RULES;
-		entry->id.sequence = 2 + script_below(script, PAXOS_RULES - 1);
+		entry->type = PAXOS_ENTRY_FORMAT;
+		entry->id.sequence = 2 + script_below(script, PAXOS_LOG_FORMAT - 1);
 		return;
 	}
 	if (entry->type == PAXOS_ENTRY_NOOP)
@@ -162,11 +162,11 @@ void peer_entries(struct peer *peer, struct paxos_writer *writer, u32 count)
 static void write_claims(struct peer *peer, struct paxos_writer *writer, u16 from, u32 count)
 {
 	struct script *script = peer->script;
-	struct paxos_claim claim;
+	struct paxos_watermark claim;
 	u16 node = from;
 
 	while (count--) {
-		claim = (struct paxos_claim) {
+		claim = (struct paxos_watermark) {
 			.known = true,
 			.incarnation = script_below(script, 4) ? 1 : some_number(peer),
 			.promised = script_below(script, 8) ? 0 : peer_ballot(peer),
@@ -182,19 +182,19 @@ static void write_claims(struct peer *peer, struct paxos_writer *writer, u16 fro
 static void write_governs(struct peer *peer, struct paxos_writer *writer, u16 from)
 {
 	struct script *script = peer->script;
-	struct paxos_governs governs;
-	struct paxos_claim claim;
+	struct paxos_config_digest governs;
+	struct paxos_watermark claim;
 
-	paxos_governs_of(peer->table, from, &governs);
+	paxos_config_digest_of(peer->table, from, &governs);
 	if (script_below(script, 2)) {
 		governs.older = governs.newest;
-		governs.older_sum = governs.newest_sum;
+		governs.older_csum = governs.newest_csum;
 		governs.newest = peer_slot(peer);
 		governs.through = governs.newest;
 	}
 	governs.voter ^= script_below(script, 4) == 1;
-	governs.newest_sum ^= script_below(script, 8) == 1;
-	paxos_governs_say(&governs, &claim);
+	governs.newest_csum ^= script_below(script, 8) == 1;
+	paxos_config_digest_encode(&governs, &claim);
 	paxos_writer_disk(writer, from, &claim);
 }
 
@@ -203,7 +203,8 @@ static void write_summary(struct peer *peer, struct paxos_writer *writer)
 	struct script *script = peer->script;
 	u8 flags = script_u8(script);
 	struct paxos_summary summary = {
-		.deaf = flags & 1, .quorum = flags & 2, .finalize = flags & 4, .seeded = flags & 8,
+		.one_way = flags & 1, .quorum = flags & 2, .finalize = flags & 4,
+		.seeded = flags & 8,
 		.acknowledges = flags & 32,
 		.impairment = flags & 16 ? script_u8(script) : 0,
 	};
@@ -216,7 +217,7 @@ static void write_summary(struct peer *peer, struct paxos_writer *writer)
 static void write_table(struct peer *peer, struct paxos_writer *writer,
 			const struct paxos_message *m)
 {
-	u32 length, from = m->index * PAXOS_TABLE_PIECE;
+	u32 length, from = m->index * PAXOS_TABLE_PART_SIZE;
 	static struct paxos_table table;
 
 	table = *peer->table;
@@ -225,7 +226,7 @@ static void write_table(struct peer *peer, struct paxos_writer *writer,
 	encoded[script_take(peer->script, 4) % length] ^= !script_below(peer->script, 4);
 	if (from < length)
 		paxos_writer_bytes(writer, encoded + from,
-				   port_min(length - from, PAXOS_TABLE_PIECE));
+				   port_min(length - from, PAXOS_TABLE_PART_SIZE));
 }
 
 /* A segment of a channel message.  Its lengths are small, so that segments often fit together. */

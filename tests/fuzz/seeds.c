@@ -60,7 +60,7 @@ static void scripts(void)
 static void bodies(void)
 {
 	static u8 data[1 + PAXOS_MESSAGE_MAX], value[] = "value";
-	struct paxos_claim claim = { .known = true, .incarnation = 3, .promised = 0x10001 };
+	struct paxos_watermark claim = { .known = true, .incarnation = 3, .promised = 0x10001 };
 	struct paxos_item item = {
 		.slot = 7, .ballot = 0x10001,
 		.entry = {
@@ -96,9 +96,9 @@ static void others(void)
 {
 	static u8 data[1 + PAXOS_TABLE_SIZE_MAX];
 	static struct paxos_table table;
-	struct paxos_head head = {
+	struct paxos_hdr head = {
 		.type = PAXOS_ACCEPT, .cluster = "cluster", .from = 1, .to = 2, .from_session = 3,
-		.pieces = 1,
+		.frags = 1,
 	};
 	struct paxos_frame frame;
 	struct paxos_config config = { .members = 2 };
@@ -106,19 +106,19 @@ static void others(void)
 	config.member[0] = (struct paxos_config_member) { .node = 1, .voter = true };
 	config.member[1] = (struct paxos_config_member) { .node = 2, .voter = true };
 	data[0] = 0x40;
-	for (head.format = PAXOS_FORMAT_1; head.format <= PAXOS_FORMAT_2; head.format++) {
+	for (head.format = PAXOS_WIRE_V1; head.format <= PAXOS_WIRE_V2; head.format++) {
 		paxos_datagram_frame(&frame, &head, (const u8 *)"", 1);
-		memcpy(data + 1, &frame.head, frame.head_size);
-		data[1 + frame.head_size] = 0;
-		save("datagram", head.format, data, 1 + frame.head_size + 1 + frame.tag_size);
+		memcpy(data + 1, &frame.hdr, frame.hdr_size);
+		data[1 + frame.hdr_size] = 0;
+		save("datagram", head.format, data, 1 + frame.hdr_size + 1 + frame.tag_size);
 		/* The next one is for three nodes. */
 		head.others = 2;
 		head.other_sessions = (const u8 *)"others' sessions";
 	}
 	paxos_table_first(&table, &config);
 	data[0] = 0x42;
-	for (table.slot = 1; table.rules <= PAXOS_RULES; table.rules++)
-		save("table", table.rules, data, 1 + paxos_table_encode(&table, data + 1));
+	for (table.slot = 1; table.log_format <= PAXOS_LOG_FORMAT; table.log_format++)
+		save("table", table.log_format, data, 1 + paxos_table_encode(&table, data + 1));
 	data[0] = 0x43;
 	save("config", 0, data, 1 + paxos_config_encode(&config, 0, data + 1));
 }

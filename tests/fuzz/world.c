@@ -208,10 +208,10 @@ static void flush(struct world *w)
 /* Lay the batch out where it goes, in w->scratch; returns its length. */
 u32 world_write_begin(struct world *w)
 {
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	u32 length;
 
-	paxos_replica_vow(w->replica, &vow);
+	paxos_replica_hard_state(w->replica, &vow);
 	w->last_offset = w->offset;
 	length = paxos_batch_encode(w->batch, &w->ring, &vow, w->offset, w->crc, w->scratch,
 				    &w->crc);
@@ -271,7 +271,7 @@ static bool restore_record(struct world *w, const struct paxos_record *from)
 static bool restore_batch(struct world *w, const struct paxos_batch_view *view)
 {
 	struct paxos_record record;
-	bool good = paxos_replica_restore(w->replica, &view->vow);
+	bool good = paxos_replica_restore(w->replica, &view->hard_state);
 	u32 i;
 
 	for (i = 0; i < view->records && good; i++) {

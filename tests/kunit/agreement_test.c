@@ -2,22 +2,23 @@
 /* Agreement on who votes: a node whose table is wrong is told so by its peers (rule 13). */
 #include "fixture.h"
 
-static struct paxos_governs says(u64 through, u64 newest, u64 older)
+static struct paxos_config_digest says(u64 through, u64 newest, u64 older)
 {
-	return (struct paxos_governs) {
+	return (struct paxos_config_digest) {
 		.known = true, .voter = true, .through = through,
 		.newest = newest, .older = older,
-		.newest_sum = newest + 7, .older_sum = older + 7,
+		.newest_csum = newest + 7, .older_csum = older + 7,
 	};
 }
 
-static bool differ(struct paxos_governs a, struct paxos_governs b)
+static bool differ(struct paxos_config_digest a, struct paxos_config_digest b)
 {
 	u64 slot, same;
-	bool result = paxos_governs_differ(&a, &b, &slot);
+	bool result = paxos_config_digest_conflicts(&a, &b, &slot);
 
 	/* Whoever asks. */
-	return paxos_governs_differ(&b, &a, &same) == result && (!result || slot == same) &&
+	return paxos_config_digest_conflicts(&b, &a, &same) == result &&
+	       (!result || slot == same) &&
 	       result;
 }
 
@@ -28,21 +29,22 @@ static void who_knows_less_of_the_log_does_not_differ(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, differ(says(500, 500, 0), says(2000, 1000, 500)));
 	/* Two changes ago: who knows the newest cannot tell any more. */
 	KUNIT_EXPECT_FALSE(test, differ(says(400, 0, 0), says(2000, 1000, 500)));
-	KUNIT_EXPECT_FALSE(test, differ((struct paxos_governs) {}, says(2000, 1000, 500)));
+	KUNIT_EXPECT_FALSE(test, differ((struct paxos_config_digest) {}, says(2000, 1000, 500)));
 }
 
 static void who_lacks_a_configuration_differs(struct kunit *test)
 {
-	struct paxos_governs other = says(900, 500, 0);
+	struct paxos_config_digest other = says(900, 500, 0);
 	u64 slot;
 
 	KUNIT_EXPECT_TRUE(test, differ(says(500, 0, 0), says(900, 500, 0)));
 	KUNIT_EXPECT_TRUE(test, differ(says(2000, 0, 0), says(900, 500, 0)));
 	KUNIT_EXPECT_TRUE(test, differ(says(600, 0, 0), says(2000, 1000, 500)));
 	/* The same slot, and another configuration in it. */
-	other.newest_sum++;
+	other.newest_csum++;
 	KUNIT_EXPECT_TRUE(test, differ(says(600, 500, 0), other));
-	KUNIT_EXPECT_TRUE(test, paxos_governs_differ(&other, &(struct paxos_governs) {
+	KUNIT_EXPECT_TRUE(test,
+			  paxos_config_digest_conflicts(&other, &(struct paxos_config_digest) {
 		.known = true, .through = 600,
 	}, &slot));
 	KUNIT_EXPECT_EQ(test, slot, 500ull);
@@ -108,7 +110,7 @@ static struct lab *replaced(struct kunit *test)
 static void expect_to_learn_nothing(struct lab *lab, u8 which)
 {
 	struct paxos_replica *r = lab->node[which].replica;
-	struct paxos_slot *next = paxos_slot_claim(r, r->delivered + 1);
+	struct paxos_slot *next = paxos_slot_alloc(r, r->delivered + 1);
 
 	KUNIT_EXPECT_EQ(lab->test, r->commit, r->delivered);
 	KUNIT_ASSERT_NOT_NULL(lab->test, next);
@@ -221,11 +223,11 @@ static void who_says_nothing_does_not_differ(struct kunit *test)
 	for (i = A; i <= C; i++)
 		lab_hello(lab, i, A, lab->node[i].disk, lab->node[i].session,
 			  lab->node[A].session, 7);
-	KUNIT_EXPECT_FALSE(test, r->peer[B].governs.known);
+	KUNIT_EXPECT_FALSE(test, r->peer[B].config_digest.known);
 	KUNIT_EXPECT_EQ(test, r->differ, 0u);
 	lab_elect(lab, A);
 	lab_live(lab, 1000);
-	KUNIT_EXPECT_TRUE(test, r->peer[B].governs.known);
+	KUNIT_EXPECT_TRUE(test, r->peer[B].config_digest.known);
 	KUNIT_EXPECT_TRUE(test, chooses(lab, A, "x"));
 }
 
@@ -247,14 +249,14 @@ static void it_is_said_as_older_modules_can_read_it(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, letter);
 	KUNIT_EXPECT_TRUE(test, paxos_message_next(&letter->message, &cursor, &item));
 	KUNIT_EXPECT_EQ(test, item.slot, B + 1ull);
-	KUNIT_EXPECT_FALSE(test, memcmp(item.claim.disk, lab->node[B].disk, 16));
+	KUNIT_EXPECT_FALSE(test, memcmp(item.watermark.disk, lab->node[B].disk, 16));
 	while (paxos_message_next(&letter->message, &cursor, &item)) {
 		more += item.slot == B + 1;
 		/* The summary is an unconfirmed disk of the receiver. */
-		if (item.slot == A + 1 && !item.claim.known)
+		if (item.slot == A + 1 && !item.watermark.known)
 			summaries++;
 		else
-			KUNIT_EXPECT_EQ(test, item.claim.known, item.slot != B + 1);
+			KUNIT_EXPECT_EQ(test, item.watermark.known, item.slot != B + 1);
 	}
 	KUNIT_EXPECT_EQ(test, summaries, 1);
 	KUNIT_EXPECT_EQ(test, more, 1);

@@ -58,7 +58,7 @@ void archive_place(struct node *node)
 			node->table_place = here;
 		else if (record->slot && (record->type == PAXOS_RECORD_ACCEPTED ||
 					  record->type == PAXOS_RECORD_LEARNED) &&
-			 (!slot->sequence || node->batch->whole))
+			 (!slot->sequence || node->batch->self_contained))
 			*slot = here;
 	}
 }

@@ -15,7 +15,7 @@ static void ask_barrier(struct lab *lab, u8 node, u64 cookie)
 static void give_up(struct lab *lab, u8 node, u64 cookie)
 {
 	lab_event(lab, node, (struct paxos_event) {
-		.type = PAXOS_EVENT_GIVE_UP, .cookie = cookie,
+		.type = PAXOS_EVENT_CANCEL, .cookie = cookie,
 	});
 }
 
@@ -594,7 +594,7 @@ static void who_hears_no_leader_asks_a_peer_that_does(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_FORWARD), 0);
 	/* Not from one that takes us for the leader. */
 	r->peer[B].leader_ballot = ballot_of(1, C);
-	KUNIT_EXPECT_EQ(test, paxos_pending_way(r), -1);
+	KUNIT_EXPECT_EQ(test, paxos_pending_next_hop(r), -1);
 }
 
 /* ---- mode basic ---- */
@@ -619,7 +619,7 @@ static void begin_round(struct lab *lab, u64 ballot)
 	r->reported_slot = 0;
 	r->reported_commit = 0;
 	r->promises = paxos_bit(A);
-	paxos_barrier_begun(r);
+	paxos_barrier_on_prepare(r);
 }
 
 static void win_round(struct lab *lab)
@@ -662,7 +662,7 @@ static void a_round_that_ends_too_early_does_not(struct kunit *test)
 	r->reported_commit = 1;
 	paxos_barrier_flush(r, lab->node[A].fx);
 	KUNIT_EXPECT_EQ(test, lab->node[A].fx->answers, 0);
-	paxos_election_step_down(r);
+	paxos_become_follower(r);
 	KUNIT_EXPECT_TRUE(test, paxos_barrier_wanted(r));
 	expect_none(lab, A);
 }
@@ -676,7 +676,7 @@ static void a_confirmed_barrier_outlives_its_round(struct kunit *test)
 	ask_barrier(lab, A, 7);
 	begin_round(lab, ballot_of(3, A));
 	win_round(lab);
-	paxos_election_step_down(r);
+	paxos_become_follower(r);
 	KUNIT_EXPECT_FALSE(test, paxos_barrier_wanted(r));
 	lab_tick(lab, A, 1);
 	expect_slot(lab, A, 7, 0);

@@ -10,7 +10,7 @@ static struct lab *pair(struct kunit *test)
 
 	lab_reliable(lab, A, B);
 	lab_reliable(lab, B, A);
-	paxos_paths_connect(&lab->node[A].replica->paths, C, PAXOS_FORMAT_2, false);
+	paxos_paths_connect(&lab->node[A].replica->paths, C, PAXOS_WIRE_V2, false);
 	return lab;
 }
 
@@ -157,9 +157,9 @@ static void a_non_member_is_heard_only_if_it_knows_a_later_configuration(struct 
 	struct lab *lab = pair(test);
 	struct paxos_replica *r = lab->node[B].replica;
 
-	r->everyone &= ~paxos_bit(A);
+	r->other_members &= ~paxos_bit(A);
 	KUNIT_EXPECT_EQ(test, forge(lab, "test", 4, 4), 0);
-	r->peer[A].governs.newest = 5;
+	r->peer[A].config_digest.newest = 5;
 	KUNIT_EXPECT_EQ(test, forge(lab, "test", 4, 4), 4);
 	r->peer[A].fresh = true;
 	KUNIT_EXPECT_EQ(test, forge(lab, "test", 4, 4), 0);
@@ -196,18 +196,18 @@ static void a_busy_path_gives_channels_a_quarter(struct kunit *test)
 static void segments_do_not_count_as_protocol_progress(struct kunit *test)
 {
 	struct paxos_datagram half = {
-		.head = { .type = PAXOS_CHANNEL, .message = 1, .pieces = 2, .size = 100 },
+		.hdr = { .type = PAXOS_CHANNEL, .message = 1, .frags = 2, .size = 100 },
 		.length = 100,
 	};
 	struct lab *lab = pair(test);
 	struct paxos_paths *paths = &lab->node[B].replica->paths;
 
-	half.piece = lab->scratch;
+	half.frag = lab->scratch;
 	paxos_paths_receive(paths, A, &half, 1000);
 	KUNIT_EXPECT_FALSE(test, paxos_paths_receiving(paths, A));
 	KUNIT_EXPECT_EQ(test, paths->path[A]->inbox.protocol_us, 0);
-	half.head.type = PAXOS_LEARNT;
-	half.head.message++;
+	half.hdr.type = PAXOS_LEARNT;
+	half.hdr.message++;
 	paxos_paths_receive(paths, A, &half, 2000);
 	KUNIT_EXPECT_TRUE(test, paxos_paths_receiving(paths, A));
 }

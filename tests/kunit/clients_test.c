@@ -32,7 +32,7 @@ static void clients_exit(struct kunit *test)
 static void raise_rules(struct world *w, u64 rules)
 {
 	struct paxos_entry entry = {
-		.type = PAXOS_ENTRY_RULES, .id = { .origin = 1, .sequence = rules },
+		.type = PAXOS_ENTRY_FORMAT, .id = { .origin = 1, .sequence = rules },
 	};
 	u64 first;
 
@@ -69,7 +69,7 @@ static void new_clients_are_well_though_the_filter_is_full(struct kunit *test)
 	memset(w->table.filter, 0xff, sizeof(w->table.filter));
 	KUNIT_EXPECT_FALSE(test, delivers(w, 1ull << 40, 1));
 	raise_rules(w, 2);
-	KUNIT_EXPECT_EQ(test, w->table.rules, 2);
+	KUNIT_EXPECT_EQ(test, w->table.log_format, 2);
 	clients_come_and_go(test, w, 1ull << 40, 4 * PAXOS_CLIENTS_MAX);
 	/* Who was there stayed so. */
 	KUNIT_EXPECT_EQ(test, w->table.evictions, 4ull * PAXOS_CLIENTS_MAX);
@@ -124,7 +124,7 @@ static void a_table_of_version_2_survives_being_written_and_read(struct kunit *t
 	length = paxos_table_encode(&w->table, w->bytes);
 	KUNIT_EXPECT_TRUE(test, paxos_table_decode(&w->other, w->bytes, length));
 	/* Of a version to come: refused. */
-	w->table.rules = PAXOS_RULES + 1;
+	w->table.log_format = PAXOS_LOG_FORMAT + 1;
 	length = paxos_table_encode(&w->table, w->bytes);
 	KUNIT_EXPECT_FALSE(test, paxos_table_decode(&w->other, w->bytes, length));
 }

@@ -61,7 +61,7 @@ static void the_estimate_is_the_rtt_of_the_link(struct kunit *test)
 	u32 i;
 
 	for (i = 0; i < ARRAY_SIZE(rtts_us); i++) {
-		net_connect(net, A, B, PAXOS_FORMAT_2, true);
+		net_connect(net, A, B, PAXOS_WIRE_V2, true);
 		warm(test, rtts_us[i]);
 		paxos_paths_view(&net->host[A].paths, B, &view);
 		KUNIT_EXPECT_EQ(test, view.rtt_us, rtts_us[i]);

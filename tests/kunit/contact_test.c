@@ -246,16 +246,16 @@ static void a_hello_of_a_large_group_fits_a_datagram(struct kunit *test)
 static u8 format_for(struct lab *lab, u8 to, u8 type)
 {
 	const struct paxos_replica *r = lab->node[A].replica;
-	struct paxos_head head;
+	struct paxos_hdr head;
 
-	paxos_replica_head(r, paxos_replica_member(r, lab->node[to].id), type, &head);
+	paxos_replica_hdr(r, paxos_replica_member(r, lab->node[to].id), type, &head);
 	return head.format;
 }
 
 /* Hosts are upgraded one at a time; and one may get its old module back. */
 static void each_peer_is_spoken_to_in_the_format_that_it_reads(struct kunit *test)
 {
-	static const u8 formats[] = { PAXOS_FORMAT_1, PAXOS_FORMAT_2, PAXOS_FORMAT_1 };
+	static const u8 formats[] = { PAXOS_WIRE_V1, PAXOS_WIRE_V2, PAXOS_WIRE_V1 };
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
 	u64 session = lab->node[B].session;
 	u32 i;
@@ -264,14 +264,14 @@ static void each_peer_is_spoken_to_in_the_format_that_it_reads(struct kunit *tes
 		lab->format = formats[i];
 		lab_hello(lab, B, A, lab->node[B].disk, ++session, lab->node[A].session, ~0u);
 		KUNIT_EXPECT_EQ(test, format_for(lab, B, PAXOS_ACCEPT), formats[i]);
-		KUNIT_EXPECT_NE(test, format_for(lab, C, PAXOS_ACCEPT), PAXOS_FORMAT_2);
+		KUNIT_EXPECT_NE(test, format_for(lab, C, PAXOS_ACCEPT), PAXOS_WIRE_V2);
 		/* Nobody knows what its next start speaks. */
-		KUNIT_EXPECT_EQ(test, format_for(lab, B, PAXOS_HELLO), PAXOS_FORMAT_1);
+		KUNIT_EXPECT_EQ(test, format_for(lab, B, PAXOS_HELLO), PAXOS_WIRE_V1);
 	}
 	/* Who may be anybody, and tells of no session of ours, changes nothing. */
-	lab->format = PAXOS_FORMAT_2;
+	lab->format = PAXOS_WIRE_V2;
 	lab_hello(lab, B, A, lab->node[B].disk, ++session, 0, ~0u);
-	KUNIT_EXPECT_EQ(test, format_for(lab, B, PAXOS_ACCEPT), PAXOS_FORMAT_1);
+	KUNIT_EXPECT_EQ(test, format_for(lab, B, PAXOS_ACCEPT), PAXOS_WIRE_V1);
 }
 
 /* It was recorded, and comes in a flood: a node is not made to flood another one. */
@@ -352,15 +352,15 @@ static void a_life_that_was_met_tells_no_address(struct kunit *test)
 	lab_hello(lab, B, A, disk, 2005, lab->node[A].session, ~0u);
 	lab->now_us += 5000000;
 	lab_hello(lab, B, A, disk, 2005, lab->node[A].session, ~0u);
-	KUNIT_EXPECT_FALSE(test, paxos_replica_unmet(r, B, 2005));
+	KUNIT_EXPECT_FALSE(test, paxos_replica_is_new_session(r, B, 2005));
 	lab_hello(lab, B, A, disk, 2004, 0, ~0u);
-	KUNIT_EXPECT_FALSE(test, paxos_replica_unmet(r, B, 2004));
+	KUNIT_EXPECT_FALSE(test, paxos_replica_is_new_session(r, B, 2004));
 	lab_hello(lab, B, A, disk, 2006, 0, ~0u);
 	lab_hello(lab, B, A, disk, 2005, 0, ~0u);
-	KUNIT_EXPECT_TRUE(test, paxos_replica_unmet(r, B, 2006));
-	KUNIT_EXPECT_FALSE(test, paxos_replica_unmet(r, B, 2005));
+	KUNIT_EXPECT_TRUE(test, paxos_replica_is_new_session(r, B, 2006));
+	KUNIT_EXPECT_FALSE(test, paxos_replica_is_new_session(r, B, 2005));
 	lab_hello(lab, B, A, disk, 2006, lab->node[A].session, ~0u);
-	KUNIT_EXPECT_FALSE(test, paxos_replica_unmet(r, B, 2006));
+	KUNIT_EXPECT_FALSE(test, paxos_replica_is_new_session(r, B, 2006));
 }
 
 /* The impostor is gone, and nobody is there: no word of refusing any more. */
@@ -528,9 +528,9 @@ static void a_life_that_was_met_is_no_image(struct kunit *test)
 	struct lab *lab = b_said(test, 0, 0);
 	u64 i;
 
-	for (i = 6; i < 5 + PAXOS_LIVES; i++)
+	for (i = 6; i < 5 + PAXOS_SESSION_TAGS; i++)
 		KUNIT_EXPECT_FALSE(test, is_refused(lab, 2000 + i, i, ballot_of(i, C), i));
-	for (i = 5; i < 5 + PAXOS_LIVES; i++)
+	for (i = 5; i < 5 + PAXOS_SESSION_TAGS; i++)
 		KUNIT_EXPECT_FALSE(test, is_refused(lab, 2000 + i, i, ballot_of(i, C), i));
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].session, 2000 + i - 1);
 	KUNIT_EXPECT_FALSE(test, lab->node[A].replica->peer[B].refused);
@@ -573,7 +573,7 @@ static void what_is_noted_of_a_life_is_not_held_against_it(struct kunit *test)
 	KUNIT_EXPECT_LT(test, b->replica->vowed, ballot);
 	/* B, too, says hello to A's new life. */
 	lab_boot(lab, A);
-	KUNIT_EXPECT_EQ(test, peer->claim.promised, ballot);
+	KUNIT_EXPECT_EQ(test, peer->watermark.promised, ballot);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_REFUSED), 0);
 	KUNIT_EXPECT_EQ(test, peer->session, b->session);
 	lab_settle(lab);
@@ -606,7 +606,7 @@ static void what_was_acknowledged_is_held_against_it(struct kunit *test)
 
 	ack.ballot = ballot;
 	say_promise(lab, B, A, ballot, NULL, 0);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].claim.promised, ballot);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].watermark.promised, ballot);
 	lab_say(lab, B, A, &ack, NULL, 0);
 	say_accepted(lab, B, A, ballot_of(99, B), 1, 1);
 	KUNIT_EXPECT_TRUE(test, is_refused(lab, 2996, 6, ballot, 30));
@@ -619,14 +619,14 @@ static void others_say_what_it_said(struct kunit *test)
 {
 	struct lab *lab = b_said(test, ballot_of(1, C), 1);
 	struct paxos_message c = {};
-	struct paxos_claim claim = {
+	struct paxos_watermark claim = {
 		.incarnation = 5, .promised = ballot_of(4, C), .durable = 8,
 	};
 
 	lab_claims(lab, C, A, lab->node[C].session, &c, B, &claim);
 	KUNIT_EXPECT_TRUE(test, is_refused(lab, 2996, 6, ballot_of(3, C), 8));
 	/* That a newer life was seen elsewhere does not make up for it. */
-	claim = (struct paxos_claim) { .incarnation = 6, .promised = ballot_of(3, C) };
+	claim = (struct paxos_watermark) { .incarnation = 6, .promised = ballot_of(3, C) };
 	lab_claims(lab, C, A, lab->node[C].session, &c, B, &claim);
 	KUNIT_EXPECT_TRUE(test, is_refused(lab, 2996, 6, ballot_of(3, C), 8));
 	KUNIT_EXPECT_TRUE(test, is_refused(lab, 2995, 5, ballot_of(4, C), 8));
@@ -641,9 +641,9 @@ static void who_is_told_of_another_life_of_its_own_has_forgotten(struct kunit *t
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
 	struct paxos_replica *r = lab->node[A].replica;
-	struct paxos_claim met = {
+	struct paxos_watermark met = {
 		.incarnation = lab->node[A].incarnation,
-		.life = paxos_life(lab->node[A].session),
+		.session_tag = paxos_session_tag(lab->node[A].session),
 	};
 	struct paxos_message c = { .number = 1 };
 
@@ -652,10 +652,10 @@ static void who_is_told_of_another_life_of_its_own_has_forgotten(struct kunit *t
 	lab_claims(lab, C, A, lab->node[C].session, &c, A, &met);
 	KUNIT_EXPECT_FALSE(test, r->forgotten);
 	KUNIT_EXPECT_NE(test, r->peer[C].session, 0ull);
-	met.life = 0;
+	met.session_tag = 0;
 	lab_claims(lab, C, A, lab->node[C].session, &c, A, &met);
 	KUNIT_EXPECT_FALSE(test, r->forgotten);
-	met.life = paxos_life(lab->node[A].session + 1);
+	met.session_tag = paxos_session_tag(lab->node[A].session + 1);
 	lab_claims(lab, C, A, lab->node[C].session, &c, A, &met);
 	KUNIT_EXPECT_TRUE(test, r->forgotten);
 }
@@ -667,10 +667,10 @@ static bool image_is_told(struct kunit *test, bool first)
 	u64 met = lab->node[A].incarnation;
 	u8 i;
 
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->peer[A].claim.incarnation, met);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->peer[A].watermark.incarnation, met);
 	lab_power_cut(lab, A);
 	/* The disk that comes back had another start of that number. */
-	lab->node[A].life[met % PAXOS_LIVES] ^= 1;
+	lab->node[A].life[met % PAXOS_SESSION_TAGS] ^= 1;
 	lab->nodes = 1;
 	lab_boot(lab, A);
 	lab->nodes = 3;
@@ -708,7 +708,7 @@ static void review_hearsay_takes_knowledge_away(struct kunit *test)
 {
 	struct lab *lab = b_said(test, ballot_of(1, C), 1);
 	struct paxos_message c = {};
-	struct paxos_claim claim = { .incarnation = 6, .life = 77 };
+	struct paxos_watermark claim = { .incarnation = 6, .session_tag = 77 };
 	struct letter *hello;
 	struct paxos_cursor cursor = {};
 	struct paxos_item item;
@@ -719,8 +719,8 @@ static void review_hearsay_takes_knowledge_away(struct kunit *test)
 	hello = lab_take(lab, A, B, PAXOS_HELLO);
 	KUNIT_ASSERT_NOT_NULL(test, hello);
 	while (paxos_message_next(&hello->message, &cursor, &item))
-		if (item.slot == B + 1 && item.claim.known)
-			KUNIT_EXPECT_EQ(test, item.claim.life, paxos_life(2005));
+		if (item.slot == B + 1 && item.watermark.known)
+			KUNIT_EXPECT_EQ(test, item.watermark.session_tag, paxos_session_tag(2005));
 }
 
 /* REVIEW: a peer that starts again and again must leave the reserve alone. */
@@ -772,7 +772,7 @@ static void hearsay_is_of_a_disk(struct kunit *test)
 {
 	struct lab *lab = b_said(test, 0, 0);
 	struct paxos_message c = {};
-	struct paxos_claim claim = { .incarnation = 50, .promised = ballot_of(9, C) };
+	struct paxos_watermark claim = { .incarnation = 50, .promised = ballot_of(9, C) };
 
 	lab->node[B].disk[0] ^= 1;
 	lab_claims(lab, C, A, lab->node[C].session, &c, B, &claim);

@@ -12,7 +12,7 @@ static void pass(struct lab *lab, u32 ms)
 		for (i = 0; i < 3; i++)
 			if (lab->node[i].up &&
 			    (paxos_replica_next_us(lab->node[i].replica) <= lab->now_us ||
-			     lab->node[i].replica->chores))
+			     lab->node[i].replica->slow_path))
 				lab_tick(lab, i, 0);
 		lab_settle(lab);
 	}
@@ -51,7 +51,7 @@ static void nor_does_it_come_between_two(struct kunit *test)
 			paxos_leads(lab->node[B].replica), 0);
 }
 
-/* Two lives, PAXOS_LIVES apart, whose sessions have one mark. */
+/* Two lives, PAXOS_SESSION_TAGS apart, whose sessions have one mark. */
 static void a_new_life_with_an_old_mark_is_met(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
@@ -59,7 +59,7 @@ static void a_new_life_with_an_old_mark_is_met(struct kunit *test)
 	struct paxos_message own = { .number = 5 };
 
 	lab_claims(lab, B, A, 2005, &own, 0, NULL);
-	own.number += PAXOS_LIVES;
+	own.number += PAXOS_SESSION_TAGS;
 	lab_claims(lab, B, A, (1ull << 32) + 2005, &own, 0, NULL);
 	KUNIT_EXPECT_EQ(test, b->session, (1ull << 32) + 2005);
 }

@@ -15,11 +15,11 @@ struct line {
 };
 
 static const u8 cluster[16] = "cluster", other_cluster[16] = "clusteR";
-static const u8 formats[] = { PAXOS_FORMAT_1, PAXOS_FORMAT_2 };
+static const u8 formats[] = { PAXOS_WIRE_V1, PAXOS_WIRE_V2 };
 
 static const u8 others[2 * PAXOS_OTHER_SIZE] = "others' sessions";
 
-static const struct paxos_head sample = {
+static const struct paxos_hdr sample = {
 	.type = PAXOS_ACCEPT,
 	.cluster = "cluster",
 	.from = 0x101,
@@ -27,8 +27,8 @@ static const struct paxos_head sample = {
 	.from_session = 0x1111222233334444ull,
 	.to_session = 0x5555666677778888ull,
 	.message = 0x99990000,
-	.piece = 7,
-	.pieces = 8,
+	.frag = 7,
+	.frags = 8,
 	.size = PIECE,
 	.others = 2,
 	.other_sessions = others,
@@ -50,16 +50,16 @@ static void line_exit(struct kunit *test)
 	kvfree(test->priv);
 }
 
-static void send(struct line *line, struct paxos_head head, u8 format, u32 length)
+static void send(struct line *line, struct paxos_hdr head, u8 format, u32 length)
 {
 	struct paxos_frame frame;
 
 	head.format = format;
 	paxos_datagram_frame(&frame, &head, line->piece, length);
-	memcpy(line->sent, &frame.head, frame.head_size);
-	memcpy(line->sent + frame.head_size, line->piece, length);
-	memcpy(line->sent + frame.head_size + length, &frame.tag, frame.tag_size);
-	line->length = frame.head_size + length + frame.tag_size;
+	memcpy(line->sent, &frame.hdr, frame.hdr_size);
+	memcpy(line->sent + frame.hdr_size, line->piece, length);
+	memcpy(line->sent + frame.hdr_size + length, &frame.tag, frame.tag_size);
+	line->length = frame.hdr_size + length + frame.tag_size;
 	memcpy(line->came, line->sent, line->length);
 }
 
@@ -71,43 +71,43 @@ static enum paxos_dropped opened(struct line *line, u32 length)
 static void a_datagram_comes_as_it_was_sent(struct kunit *test)
 {
 	struct line *line = test->priv;
-	const struct paxos_head *head = &line->datagram.head;
+	const struct paxos_hdr *head = &line->datagram.hdr;
 	u32 i;
 
 	for (i = 0; i < ARRAY_SIZE(formats); i++) {
 		send(line, sample, formats[i], PIECE);
-		KUNIT_ASSERT_EQ(test, opened(line, line->length), PAXOS_DROPPED_NOT);
+		KUNIT_ASSERT_EQ(test, opened(line, line->length), PAXOS_DROPPED_NONE);
 		KUNIT_EXPECT_EQ(test, memcmp(head->cluster, cluster, sizeof(cluster)), 0);
 		KUNIT_EXPECT_TRUE(test, head->type == sample.type && head->from == sample.from &&
 				  head->to == sample.to);
 		KUNIT_EXPECT_TRUE(test, head->from_session == sample.from_session &&
 				  head->to_session == sample.to_session);
-		KUNIT_EXPECT_TRUE(test, head->message == sample.message && head->piece == 7 &&
-				  head->pieces == 8);
-		KUNIT_EXPECT_EQ(test, head->format, PAXOS_FORMAT_2);
+		KUNIT_EXPECT_TRUE(test, head->message == sample.message && head->frag == 7 &&
+				  head->frags == 8);
+		KUNIT_EXPECT_EQ(test, head->format, PAXOS_WIRE_V2);
 		KUNIT_EXPECT_EQ(test, head->size,
-				formats[i] == PAXOS_FORMAT_2 ? PIECE : PAXOS_PIECE_MAX_1);
-		KUNIT_EXPECT_EQ(test, head->others, formats[i] == PAXOS_FORMAT_2 ? 2 : 0);
+				formats[i] == PAXOS_WIRE_V2 ? PIECE : PAXOS_FRAG_SIZE_V1);
+		KUNIT_EXPECT_EQ(test, head->others, formats[i] == PAXOS_WIRE_V2 ? 2 : 0);
 		KUNIT_EXPECT_EQ(test, memcmp(head->other_sessions ?: others, others,
 					     sizeof(others)), 0);
 		KUNIT_EXPECT_EQ(test, line->datagram.length, PIECE);
-		KUNIT_EXPECT_EQ(test, memcmp(line->datagram.piece, line->piece, PIECE), 0);
+		KUNIT_EXPECT_EQ(test, memcmp(line->datagram.frag, line->piece, PIECE), 0);
 	}
 }
 
 /* A piece fills what each path carries, and no datagram is longer than its format allows. */
 static void a_full_piece_has_the_length_that_every_path_carries(struct kunit *test)
 {
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 	struct line *line = test->priv;
 
 	head.others = 1;
-	send(line, head, PAXOS_FORMAT_2, PAXOS_PIECE_MAX);
+	send(line, head, PAXOS_WIRE_V2, PAXOS_FRAG_SIZE);
 	KUNIT_EXPECT_EQ(test, line->length, 1232);
-	KUNIT_EXPECT_EQ(test, opened(line, line->length), PAXOS_DROPPED_NOT);
-	send(line, sample, PAXOS_FORMAT_1, PAXOS_PIECE_MAX_1);
+	KUNIT_EXPECT_EQ(test, opened(line, line->length), PAXOS_DROPPED_NONE);
+	send(line, sample, PAXOS_WIRE_V1, PAXOS_FRAG_SIZE_V1);
 	KUNIT_EXPECT_EQ(test, line->length, 1452);
-	KUNIT_EXPECT_EQ(test, opened(line, line->length), PAXOS_DROPPED_NOT);
+	KUNIT_EXPECT_EQ(test, opened(line, line->length), PAXOS_DROPPED_NONE);
 	KUNIT_EXPECT_EQ(test, opened(line, line->length + 1), PAXOS_DROPPED_MALFORMED);
 }
 
@@ -128,18 +128,18 @@ static void a_host_of_the_released_version_is_understood(struct kunit *test)
 		'b', 'o', 'd', 'y',
 	};
 	struct line *line = test->priv;
-	const struct paxos_head *head = &line->datagram.head;
+	const struct paxos_hdr *head = &line->datagram.hdr;
 
 	memcpy(line->came, released, sizeof(released));
-	KUNIT_ASSERT_EQ(test, opened(line, sizeof(released)), PAXOS_DROPPED_NOT);
-	KUNIT_EXPECT_EQ(test, head->format, PAXOS_FORMAT_1);
+	KUNIT_ASSERT_EQ(test, opened(line, sizeof(released)), PAXOS_DROPPED_NONE);
+	KUNIT_EXPECT_EQ(test, head->format, PAXOS_WIRE_V1);
 	KUNIT_EXPECT_TRUE(test, head->type == PAXOS_HEARTBEAT && head->from == 3 && head->to == 4);
 	KUNIT_EXPECT_EQ(test, head->from_session, 0x8000000000000005ull);
 	KUNIT_EXPECT_TRUE(test, head->to_session == 6 && head->message == 9);
-	KUNIT_EXPECT_TRUE(test, !head->piece && head->pieces == 1);
+	KUNIT_EXPECT_TRUE(test, !head->frag && head->frags == 1);
 	KUNIT_EXPECT_EQ(test, head->size, 1372);
 	KUNIT_EXPECT_EQ(test, line->datagram.length, 4);
-	KUNIT_EXPECT_EQ(test, memcmp(line->datagram.piece, "body", 4), 0);
+	KUNIT_EXPECT_EQ(test, memcmp(line->datagram.frag, "body", 4), 0);
 }
 
 /* What is sent to such a host differs from that only where it does not look. */
@@ -155,7 +155,7 @@ static void a_host_of_the_released_version_understands(struct kunit *test)
 		[72] = 0, 0, 0x99, 0x99, 7, 0, 8, 0,
 	};
 
-	send(line, sample, PAXOS_FORMAT_1, PIECE);
+	send(line, sample, PAXOS_WIRE_V1, PIECE);
 	memcpy(expected + 56, line->sent + 56, 4);
 	KUNIT_EXPECT_EQ(test, memcmp(line->sent, expected, sizeof(expected)), 0);
 	KUNIT_EXPECT_EQ(test, memcmp(line->sent + sizeof(expected), line->piece, PIECE), 0);
@@ -170,7 +170,7 @@ static void no_changed_bit_gets_through(struct kunit *test)
 		send(line, sample, formats[i], 100);
 		for (bit = 0, through = 0; bit < line->length * 8; bit++) {
 			line->came[bit / 8] ^= 1 << bit % 8;
-			through += opened(line, line->length) == PAXOS_DROPPED_NOT;
+			through += opened(line, line->length) == PAXOS_DROPPED_NONE;
 			line->came[bit / 8] ^= 1 << bit % 8;
 		}
 		KUNIT_EXPECT_EQ(test, through, 0);
@@ -194,7 +194,7 @@ static void no_words_that_changed_places_get_through(struct kunit *test)
 					continue;
 				memcpy(line->came + at, &b, 2);
 				memcpy(line->came + at + by, &a, 2);
-				through += opened(line, line->length) == PAXOS_DROPPED_NOT;
+				through += opened(line, line->length) == PAXOS_DROPPED_NONE;
 				tried++;
 				memcpy(line->came + at, &a, 2);
 				memcpy(line->came + at + by, &b, 2);
@@ -213,14 +213,14 @@ static void what_is_cut_short_is_refused(struct kunit *test)
 	for (i = 0; i < ARRAY_SIZE(formats); i++) {
 		send(line, sample, formats[i], 100);
 		for (cut = 0; cut < line->length; cut++)
-			KUNIT_EXPECT_NE(test, opened(line, cut), PAXOS_DROPPED_NOT);
-		KUNIT_EXPECT_NE(test, opened(line, line->length + 1), PAXOS_DROPPED_NOT);
+			KUNIT_EXPECT_NE(test, opened(line, cut), PAXOS_DROPPED_NONE);
+		KUNIT_EXPECT_NE(test, opened(line, line->length + 1), PAXOS_DROPPED_NONE);
 	}
 }
 
 static void another_cluster_is_told_apart(struct kunit *test)
 {
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 	struct line *line = test->priv;
 	u32 i;
 
@@ -232,35 +232,35 @@ static void another_cluster_is_told_apart(struct kunit *test)
 		memcpy(head.cluster, other_cluster, sizeof(other_cluster));
 		send(line, head, formats[i], 100);
 		KUNIT_EXPECT_EQ(test, opened(line, line->length),
-				formats[i] == PAXOS_FORMAT_2 ? PAXOS_DROPPED_BROKEN :
+				formats[i] == PAXOS_WIRE_V2 ? PAXOS_DROPPED_CORRUPT :
 							       PAXOS_DROPPED_FOREIGN);
 	}
 }
 
-static bool is_taken(struct line *line, struct paxos_head head)
+static bool is_taken(struct line *line, struct paxos_hdr head)
 {
 	u32 i, taken = 0;
 
 	for (i = 0; i < ARRAY_SIZE(formats); i++) {
 		send(line, head, formats[i], 100);
-		taken += opened(line, line->length) == PAXOS_DROPPED_NOT;
+		taken += opened(line, line->length) == PAXOS_DROPPED_NONE;
 	}
 	return taken;
 }
 
 #define WITH(field, value) \
-	({ struct paxos_head h_ = sample; h_.field = value; is_taken(test->priv, h_); })
+	({ struct paxos_hdr h_ = sample; h_.field = value; is_taken(test->priv, h_); })
 
 static void a_head_that_makes_no_sense_is_refused(struct kunit *test)
 {
-	KUNIT_EXPECT_TRUE(test, WITH(piece, 0));
+	KUNIT_EXPECT_TRUE(test, WITH(frag, 0));
 	KUNIT_EXPECT_FALSE(test, WITH(type, 0));
 	KUNIT_EXPECT_FALSE(test, WITH(type, PAXOS_MESSAGE_TYPES));
 	KUNIT_EXPECT_FALSE(test, WITH(from, 0));
 	KUNIT_EXPECT_FALSE(test, WITH(from_session, 0));
-	KUNIT_EXPECT_FALSE(test, WITH(pieces, 0));
-	KUNIT_EXPECT_FALSE(test, WITH(pieces, 7));
-	KUNIT_EXPECT_FALSE(test, WITH(pieces, PAXOS_PIECES_MAX + 1));
+	KUNIT_EXPECT_FALSE(test, WITH(frags, 0));
+	KUNIT_EXPECT_FALSE(test, WITH(frags, 7));
+	KUNIT_EXPECT_FALSE(test, WITH(frags, PAXOS_FRAGS_MAX + 1));
 }
 
 static void no_more_nodes_than_vote_get_the_same_datagram(struct kunit *test)
@@ -269,11 +269,11 @@ static void no_more_nodes_than_vote_get_the_same_datagram(struct kunit *test)
 	u8 i;
 
 	for (i = 0; i <= PAXOS_OTHERS_MAX + 1; i++) {
-		send(line, sample, PAXOS_FORMAT_2, 100);
-		line->came[offsetof(struct paxos_wire_head, others)] = i;
+		send(line, sample, PAXOS_WIRE_V2, 100);
+		line->came[offsetof(struct paxos_wire_hdr, others)] = i;
 		KUNIT_EXPECT_EQ(test, opened(line, line->length),
-				i == 2 ? PAXOS_DROPPED_NOT :
-				i <= PAXOS_OTHERS_MAX ? PAXOS_DROPPED_BROKEN :
+				i == 2 ? PAXOS_DROPPED_NONE :
+				i <= PAXOS_OTHERS_MAX ? PAXOS_DROPPED_CORRUPT :
 							PAXOS_DROPPED_MALFORMED);
 	}
 }

@@ -36,7 +36,7 @@ static void patience_is_one_to_two_timeouts(struct kunit *test)
 	u32 i;
 
 	for (i = 0; i < 1000; i++) {
-		paxos_election_patience(r);
+		paxos_election_reset_timer(r);
 		least = port_min(least, r->deadline_us - r->now_us);
 		most = port_max(most, r->deadline_us - r->now_us);
 	}
@@ -400,7 +400,7 @@ static void a_commit_index_rides_on_the_next_accept(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, lab_deliver(lab, B, A, PAXOS_ACCEPTED));
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_HEARTBEAT), 1);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, C, PAXOS_HEARTBEAT), 0);
-	KUNIT_EXPECT_EQ(test, paxos_replica_flush_us(r), lab->now_us + PAXOS_TELL_US);
+	KUNIT_EXPECT_EQ(test, paxos_replica_flush_us(r), lab->now_us + PAXOS_COMMIT_NOTICE_US);
 	lab_propose(lab, A, "w", 2);
 	KUNIT_EXPECT_EQ(test, paxos_replica_flush_us(r), ~0ull);
 	lab_write(lab, A);
@@ -423,9 +423,9 @@ static void a_new_leader_answers_for_what_it_chooses(struct kunit *test)
 	lab_propose(lab, B, "v", 1);
 	lab_settle(lab);
 	KUNIT_EXPECT_GE(test, r->commit, 2ull);
-	paxos_election_lead(r);
+	paxos_become_leader(r);
 	KUNIT_EXPECT_EQ(test, r->answered, r->commit);
-	paxos_election_step_down(r);
+	paxos_become_follower(r);
 }
 
 static struct kunit_case cases[] = {

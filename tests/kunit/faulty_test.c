@@ -247,7 +247,7 @@ static void a_delivered_value_is_repaired_from_a_peer(struct kunit *test)
 	/* ... and it is written down. */
 	lab_boot(lab, C);
 	KUNIT_EXPECT_EQ(test, r->repairs, 0);
-	KUNIT_EXPECT_FALSE(test, paxos_faulty_is_lost(r, 2));
+	KUNIT_EXPECT_FALSE(test, paxos_repair_is_queued(r, 2));
 }
 
 /* Who lost it itself gives nothing to others. */
@@ -383,7 +383,7 @@ static void a_failed_disk_is_not_forgetting(struct kunit *test)
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_FAILED });
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_REPAIR, .slot = 2 });
 	KUNIT_EXPECT_FALSE(test, r->forgotten);
-	KUNIT_EXPECT_FALSE(test, paxos_faulty_is_lost(r, 2));
+	KUNIT_EXPECT_FALSE(test, paxos_repair_is_queued(r, 2));
 }
 
 /*

@@ -80,7 +80,7 @@ static void expect_live(struct lab *lab)
 {
 	struct paxos_replica *r = lab->node[A].replica;
 
-	KUNIT_EXPECT_EQ(lab->test, paxos_feed_live(r), r->everyone);
+	KUNIT_EXPECT_EQ(lab->test, paxos_feed_live(r), r->other_members);
 	propose(lab, "live", 9999);
 	KUNIT_EXPECT_EQ(lab->test, read_stream(lab, r->next_slot - 1).accepts, 1);
 }
@@ -210,7 +210,7 @@ static void a_peer_without_acks_gets_a_bounded_range(struct kunit *test)
 
 	say_learn(lab, C, 1, PAXOS_LEARN_SLOTS + 10);
 	KUNIT_EXPECT_EQ(test, read_stream(lab, 1).learnt, PAXOS_LEARN_SLOTS + 10);
-	paxos_paths_connect(&lab->node[A].replica->paths, C, PAXOS_FORMAT_2, false);
+	paxos_paths_connect(&lab->node[A].replica->paths, C, PAXOS_WIRE_V2, false);
 	say_learn(lab, C, 1, PAXOS_LEARN_ALL);
 	KUNIT_EXPECT_EQ(test, read_stream(lab, 1).learnt, PAXOS_LEARN_SLOTS);
 	expect_live(lab);
@@ -333,12 +333,12 @@ static void a_fragment_from_a_deaf_leader_does_not_stop_catchup(struct kunit *te
 	struct lab *lab = follower(test);
 	struct paxos_replica *r = lab->node[C].replica;
 	struct paxos_datagram fragment = {
-		.head = { .type = PAXOS_ACCEPT, .message = 9, .pieces = 29, .size = 1136 },
-		.piece = lab->scratch, .length = 1136,
+		.hdr = { .type = PAXOS_ACCEPT, .message = 9, .frags = 29, .size = 1136 },
+		.frag = lab->scratch, .length = 1136,
 	};
 	u32 ms;
 
-	r->peer[A].deaf = true;
+	r->peer[A].one_way = true;
 	paxos_paths_receive(&r->paths, A, &fragment, lab->now_us);
 	say_heartbeat(lab, A, C, ballot_of(1, A), 5);
 	lab_tick(lab, C, 25);
@@ -360,7 +360,7 @@ static void a_peer_without_acks_gets_a_bounded_number_of_bytes(struct kunit *tes
 	u64 bytes = 0, last = 0;
 
 	memset(text, 'v', PAXOS_VALUE_MAX - 1);
-	paxos_paths_connect(&r->paths, C, PAXOS_FORMAT_2, false);
+	paxos_paths_connect(&r->paths, C, PAXOS_WIRE_V2, false);
 	while (r->commit < 24) {
 		lab_propose(lab, A, text, r->next_slot);
 		lab_write(lab, A);

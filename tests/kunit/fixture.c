@@ -142,7 +142,7 @@ static void letter_remove(struct lab *lab, u32 at)
 		(lab->letters - at) * sizeof(lab->letter[0]));
 }
 
-static void letter_add(struct lab *lab, u8 from, u8 to, const struct paxos_head *head, u64 lsn,
+static void letter_add(struct lab *lab, u8 from, u8 to, const struct paxos_hdr *head, u64 lsn,
 		       const u8 *body, u32 length)
 {
 	struct letter *letter;
@@ -168,10 +168,10 @@ static void letter_add(struct lab *lab, u8 from, u8 to, const struct paxos_head 
 void lab_send(struct lab *lab, u8 from, u8 to, u8 type, const u8 *body, u32 length)
 {
 	const struct paxos_replica *r = lab->node[from].replica;
-	struct paxos_head head;
+	struct paxos_hdr head;
 
-	paxos_replica_head(r, paxos_replica_member(r, lab->node[to].id), type, &head);
-	head.pieces = 1;
+	paxos_replica_hdr(r, paxos_replica_member(r, lab->node[to].id), type, &head);
+	head.frags = 1;
 	letter_add(lab, from, to, &head, 0, body, length);
 }
 
@@ -245,7 +245,7 @@ u8 lab_node_at(struct lab *lab, u8 which, u32 index)
 static void absorb_send(struct lab *lab, u8 from, const struct paxos_send *send)
 {
 	struct node *node = &lab->node[from];
-	struct paxos_head head = {};
+	struct paxos_hdr head = {};
 	u32 i;
 	u8 to;
 
@@ -254,19 +254,19 @@ static void absorb_send(struct lab *lab, u8 from, const struct paxos_send *send)
 		if (!(send->to & paxos_bit(i)) || to >= lab->nodes ||
 		    node->no_address & paxos_bit(to))
 			continue;
-		paxos_replica_head(node->replica, i, send->type, &head);
-		head.pieces = 1;
+		paxos_replica_hdr(node->replica, i, send->type, &head);
+		head.frags = 1;
 		letter_add(lab, from, to, &head, send->lsn, send->body, send->length);
 	}
 	if (send->to || !node->asked)
 		return;
-	head = (struct paxos_head) {
+	head = (struct paxos_hdr) {
 		.type = send->type,
 		.from = node->id,
 		.to = node->asked->from,
 		.from_session = node->session,
 		.to_session = node->asked->from_session,
-		.pieces = 1,
+		.frags = 1,
 	};
 	letter_add(lab, from, node_of(head.to), &head, send->lsn, send->body, send->length);
 }
@@ -360,7 +360,7 @@ void lab_event(struct lab *lab, u8 which, struct paxos_event event)
 	event.now_us = lab->now_us;
 	if (lab->journal)
 		lab->journal->ask_room(lab, which);
-	node->asked = event.type == PAXOS_EVENT_MESSAGE ? event.head : NULL;
+	node->asked = event.type == PAXOS_EVENT_MESSAGE ? event.hdr : NULL;
 	if (!paxos_replica_step(node->replica, &event, node->fx)) {
 		drain(lab, which);
 		lab_write(lab, which);
@@ -370,7 +370,7 @@ void lab_event(struct lab *lab, u8 which, struct paxos_event event)
 		failed = true;
 	if (!failed)
 		KUNIT_EXPECT_FALSE_MSG(lab->test, node->replica->failed, "a core_check() failed");
-	node->asked = node->asked ? node->asked : &(struct paxos_head) {};
+	node->asked = node->asked ? node->asked : &(struct paxos_hdr) {};
 	drain(lab, which);
 	node->asked = NULL;
 	tell_addresses(lab, which);
@@ -415,13 +415,13 @@ void lab_member(struct lab *lab, u8 asked, u8 op, u8 which, u8 other, bool force
 /* Lay the batch out where it goes on the device; only the sectors in the mask come. */
 static u32 put_batch(struct lab *lab, struct node *node, u64 sectors)
 {
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	u32 length, i;
 	u8 *at;
 
 	node->offset = paxos_ring_place(&node->ring, node->offset);
 	archive_place(node);
-	paxos_replica_vow(node->replica, &vow);
+	paxos_replica_hard_state(node->replica, &vow);
 	length = paxos_batch_encode(node->batch, &node->ring, &vow, node->offset,
 				    node->previous_crc, lab->scratch, &node->previous_crc);
 	at = node->device + node->offset - node->ring.offset;
@@ -530,7 +530,7 @@ static void restore_batch(struct lab *lab, u8 which, const struct paxos_batch_vi
 	struct paxos_buf *buf;
 	u32 i;
 
-	KUNIT_EXPECT_TRUE(lab->test, paxos_replica_restore(node->replica, &view->vow));
+	KUNIT_EXPECT_TRUE(lab->test, paxos_replica_restore(node->replica, &view->hard_state));
 	for (i = 0; i < view->records; i++) {
 		KUNIT_EXPECT_TRUE(lab->test, paxos_batch_record(view, i, NULL, &record));
 		buf = test_buf(record.entry.value.data,
@@ -601,7 +601,7 @@ static void node_settings(const struct lab *lab, const struct node *node,
 		.election_ms = ELECTION_MS,
 	};
 	memcpy(settings->disk, node->disk, sizeof(settings->disk));
-	memcpy(settings->life, node->life, sizeof(settings->life));
+	memcpy(settings->session_tag, node->life, sizeof(settings->session_tag));
 	for (i = 0; i < settings->members; i++) {
 		settings->member[i].node = lab->node[i].id;
 		settings->member[i].voter = lab->node[i].voter || node->blank;
@@ -620,7 +620,7 @@ static void boot_alone(struct lab *lab, u8 which)
 	node->incarnation++;
 	node->session = 1000 * node->id + 100000 * node->images + node->incarnation;
 	node_settings(lab, node, settings);
-	node->life[node->incarnation % PAXOS_LIVES] = paxos_life(node->session);
+	node->life[node->incarnation % PAXOS_SESSION_TAGS] = paxos_session_tag(node->session);
 	memset(node->replica, 0, paxos_replica_size());
 	memset(node->log, 0, sizeof(node->log));
 	paxos_effects_reset(node->fx);
@@ -780,11 +780,11 @@ void lab_meet(struct lab *lab)
 struct paxos_paths *lab_reliable(struct lab *lab, u8 which, u8 peer)
 {
 	struct paxos_replica *r = lab->node[which].replica;
-	struct paxos_datagram ack = { .head = { .type = PAXOS_ACK, .pieces = 1 } };
+	struct paxos_datagram ack = { .hdr = { .type = PAXOS_ACK, .frags = 1 } };
 	u32 member = paxos_replica_member(r, lab->node[peer].id);
 
-	ack.piece = lab->scratch;
-	paxos_paths_connect(&r->paths, member, PAXOS_FORMAT_2, true);
+	ack.frag = lab->scratch;
+	paxos_paths_connect(&r->paths, member, PAXOS_WIRE_V2, true);
 	paxos_paths_receive(&r->paths, member, &ack, lab->now_us);
 	KUNIT_ASSERT_NOT_NULL(lab->test, paxos_reliable(&r->paths, member));
 	return &r->paths;
@@ -826,7 +826,7 @@ void lab_again(struct lab *lab, const struct letter *taken)
 	paxos_buf_get(letter.buf);
 	lab_event(lab, letter.to, (struct paxos_event) {
 		.type = PAXOS_EVENT_MESSAGE,
-		.head = &letter.head,
+		.hdr = &letter.head,
 		.message = &letter.message,
 	});
 	paxos_buf_put(letter.buf);
@@ -1050,7 +1050,7 @@ u32 letter_items(const struct letter *letter)
 static void send_to(struct lab *lab, u8 from, u8 to, struct paxos_writer *writer,
 		    const struct paxos_message *fields, u64 session, u64 to_session)
 {
-	struct paxos_head head = {
+	struct paxos_hdr head = {
 		.cluster = "cluster",
 		.type = fields->type,
 		.format = lab->format,
@@ -1058,7 +1058,7 @@ static void send_to(struct lab *lab, u8 from, u8 to, struct paxos_writer *writer
 		.to = to + 1,
 		.from_session = session,
 		.to_session = to_session,
-		.pieces = 1,
+		.frags = 1,
 	};
 	struct letter letter = { .from = from, .to = to, .head = head };
 	u32 length = paxos_writer_end(writer, fields);
@@ -1097,7 +1097,7 @@ void lab_hello(struct lab *lab, u8 from, u8 to, const u8 *disk, u64 session, u64
 		.flags = lab->fresh ? PAXOS_FLAG_FRESH : 0,
 	};
 	const struct node *sender = &lab->node[from];
-	struct paxos_claim claim;
+	struct paxos_watermark claim;
 	struct paxos_writer writer;
 	u8 i;
 
@@ -1124,11 +1124,11 @@ void lab_hello(struct lab *lab, u8 from, u8 to, const u8 *disk, u64 session, u64
  * or of none if @of_other is NULL.
  */
 void lab_claims(struct lab *lab, u8 from, u8 to, u64 session, const struct paxos_message *own,
-		u8 other, const struct paxos_claim *of_other)
+		u8 other, const struct paxos_watermark *of_other)
 {
 	struct paxos_message hello = *own;
 	struct paxos_writer writer;
-	struct paxos_claim claim;
+	struct paxos_watermark claim;
 
 	hello.type = PAXOS_HELLO;
 	paxos_writer_begin(&writer, lab->scratch, PAXOS_MESSAGE_MAX);

@@ -26,7 +26,7 @@ enum { A, B, C, D, E, F, NODES_MAX };
 struct letter {
 	u8 from, to;			/* nodes */
 	u64 lsn;			/* waits for this write of its sender's */
-	struct paxos_head head;
+	struct paxos_hdr head;
 	struct paxos_message message;
 	struct paxos_buf *buf;
 };
@@ -56,13 +56,13 @@ struct node {
 	u64 incarnation, session;
 	u64 alone;			/* as its superblock would have it */
 	u8 founders;			/* if @blank: the initial voters are the first so many */
-	u32 life[PAXOS_LIVES];		/* as its superblock would keep them */
+	u32 life[PAXOS_SESSION_TAGS];	/* as its superblock would keep them */
 
 	struct paxos_replica *replica;
 	struct paxos_batch *batch;
 	struct paxos_effects *fx;
 	u8 *arena;
-	const struct paxos_head *asked;	/* head of the message being stepped */
+	const struct paxos_hdr *asked;	/* head of the message being stepped */
 
 	struct paxos_ring ring;
 	u8 *device;			/* RING_SIZE */
@@ -187,7 +187,7 @@ void lab_say(struct lab *lab, u8 from, u8 to, const struct paxos_message *fields
 void lab_hello(struct lab *lab, u8 from, u8 to, const u8 *disk, u64 session, u64 to_session,
 	       u32 confirms);
 void lab_claims(struct lab *lab, u8 from, u8 to, u64 session, const struct paxos_message *own,
-		u8 other, const struct paxos_claim *of_other);
+		u8 other, const struct paxos_watermark *of_other);
 void say_prepare(struct lab *lab, u8 from, u8 to, u64 ballot, u64 first);
 void say_promise(struct lab *lab, u8 from, u8 to, u64 ballot, const struct paxos_item *items,
 		 u32 count);
@@ -212,9 +212,9 @@ const char *accepted_text(struct lab *lab, u8 node, u64 slot);
 u64 accepted_ballot(struct lab *lab, u8 node, u64 slot);
 u32 log_find(struct lab *lab, u8 node, const char *text);	/* in how many slots it is */
 
-static inline void claim_of(struct paxos_claim *claim, const u8 *disk)
+static inline void claim_of(struct paxos_watermark *claim, const u8 *disk)
 {
-	*claim = (struct paxos_claim) { .known = true };
+	*claim = (struct paxos_watermark) { .known = true };
 	memcpy(claim->disk, disk, sizeof(claim->disk));
 }
 

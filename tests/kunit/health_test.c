@@ -108,9 +108,9 @@ static void a_view_from_during_a_change_is_not_reused(struct kunit *test)
 	lab_member(lab, A, PAXOS_MEMBER_REMOVE, C, A, false, 1);
 	lab_live(lab, 500);
 	lab_view(lab, A);
-	KUNIT_EXPECT_TRUE(test, paxos_replica_view_moves(lab->node[A].replica, &lab->view));
+	KUNIT_EXPECT_TRUE(test, paxos_replica_view_advance(lab->node[A].replica, &lab->view));
 	lab->view.delivered = lab->view.config;
-	KUNIT_EXPECT_FALSE(test, paxos_replica_view_moves(lab->node[A].replica, &lab->view));
+	KUNIT_EXPECT_FALSE(test, paxos_replica_view_advance(lab->node[A].replica, &lab->view));
 }
 
 static struct kunit_case cases[] = {

@@ -12,7 +12,7 @@ enum { OLD, OTHER, NEW };
 
 struct place {
 	struct paxos_paths paths;
-	u8 body[PAXOS_MESSAGE_MAX + PAXOS_PIECE_MAX];
+	u8 body[PAXOS_MESSAGE_MAX + PAXOS_FRAG_SIZE];
 	u8 got[PAXOS_MESSAGE_MAX];	/* the message that was consumed last */
 	u32 got_length;
 	u32 from;			/* the member that sends */
@@ -30,7 +30,7 @@ static int place_init(struct kunit *test)
 		p->body[i] = i ^ i >> 8;
 	paxos_paths_init(&p->paths, TIMEOUT_US / 10, TIMEOUT_US);
 	for (i = OLD; i <= NEW; i++)
-		paxos_paths_connect(&p->paths, i, PAXOS_FORMAT_2, i == NEW);
+		paxos_paths_connect(&p->paths, i, PAXOS_WIRE_V2, i == NEW);
 	p->now_us = 1000000;
 	test->priv = p;
 	return 0;
@@ -45,28 +45,28 @@ static void place_exit(struct kunit *test)
 	test_bufs_exit(test);
 }
 
-static struct paxos_head head_of(u32 message, u16 piece, u32 length)
+static struct paxos_hdr head_of(u32 message, u16 piece, u32 length)
 {
-	return (struct paxos_head) {
+	return (struct paxos_hdr) {
 		.type = PAXOS_ACCEPT,
 		.message = message,
-		.piece = piece,
-		.pieces = paxos_pieces_count(length, PAXOS_PIECE_MAX),
-		.size = PAXOS_PIECE_MAX,
+		.frag = piece,
+		.frags = paxos_frags_count(length, PAXOS_FRAG_SIZE),
+		.size = PAXOS_FRAG_SIZE,
 	};
 }
 
-static void arrive(struct place *p, const struct paxos_head *head, const u8 *data, u32 length)
+static void arrive(struct place *p, const struct paxos_hdr *head, const u8 *data, u32 length)
 {
-	struct paxos_datagram datagram = { .head = *head, .piece = data, .length = length };
+	struct paxos_datagram datagram = { .hdr = *head, .frag = data, .length = length };
 
-	datagram.head.counter = head->counter ?: ++p->counter;
+	datagram.hdr.counter = head->counter ?: ++p->counter;
 	paxos_paths_receive(&p->paths, p->from, &datagram, p->now_us);
 }
 
 static bool consume(struct place *p)
 {
-	struct paxos_whole whole;
+	struct paxos_rx_message whole;
 	int member = paxos_paths_peek(&p->paths, ~0u, &whole);
 
 	if (member < 0)
@@ -77,7 +77,7 @@ static bool consume(struct place *p)
 	return true;
 }
 
-static bool take_piece(struct place *p, const struct paxos_head *head, const u8 *data, u32 length)
+static bool take_piece(struct place *p, const struct paxos_hdr *head, const u8 *data, u32 length)
 {
 	arrive(p, head, data, length);
 	return consume(p);
@@ -86,10 +86,10 @@ static bool take_piece(struct place *p, const struct paxos_head *head, const u8 
 /* One fragment of a message of @length bytes arrives.  Is there a message to consume then? */
 static bool take(struct place *p, u32 message, u16 piece, u32 length)
 {
-	struct paxos_head head = head_of(message, piece, length);
+	struct paxos_hdr head = head_of(message, piece, length);
 
-	return take_piece(p, &head, p->body + piece * PAXOS_PIECE_MAX,
-			  paxos_piece_length(length, PAXOS_PIECE_MAX, piece));
+	return take_piece(p, &head, p->body + piece * PAXOS_FRAG_SIZE,
+			  paxos_frag_length(length, PAXOS_FRAG_SIZE, piece));
 }
 
 static bool whole_is(const struct place *p, u32 length)
@@ -122,7 +122,7 @@ static bool asks_after(struct place *p, u64 us, struct paxos_message *m)
 static void a_body_is_whole_in_any_order_of_its_pieces(struct kunit *test)
 {
 	static const u32 lengths[] = {
-		PAXOS_PIECE_MAX + 1, 2 * PAXOS_PIECE_MAX, 9001, PAXOS_MESSAGE_MAX - 1,
+		PAXOS_FRAG_SIZE + 1, 2 * PAXOS_FRAG_SIZE, 9001, PAXOS_MESSAGE_MAX - 1,
 		PAXOS_MESSAGE_MAX,
 	};
 	struct place *p = test->priv;
@@ -130,7 +130,7 @@ static void a_body_is_whole_in_any_order_of_its_pieces(struct kunit *test)
 
 	for (i = 0; i < 2 * ARRAY_SIZE(lengths); i++) {
 		p->from = i % 2 ? NEW : OLD;
-		pieces = paxos_pieces_count(lengths[i / 2], PAXOS_PIECE_MAX);
+		pieces = paxos_frags_count(lengths[i / 2], PAXOS_FRAG_SIZE);
 		for (first = 0; first < pieces; first++) {
 			message++;
 			for (k = 0; k < pieces; k++)
@@ -144,16 +144,16 @@ static void a_body_is_whole_in_any_order_of_its_pieces(struct kunit *test)
 /* Anybody may have sent the first fragment, while unencrypted datagrams were still accepted. */
 static void a_body_is_of_pieces_of_one_key(struct kunit *test)
 {
-	const u32 size = PAXOS_PIECE_MAX;
+	const u32 size = PAXOS_FRAG_SIZE;
 	struct place *p = test->priv;
-	struct paxos_head head;
+	struct paxos_hdr head;
 
 	for (p->from = OTHER; p->from <= NEW; p->from++) {
 		head = head_of(1, 1, 2 * size);
 		KUNIT_EXPECT_FALSE(test, take_piece(p, &head, p->body + 1, size));
 		head.key = 7;
 		KUNIT_EXPECT_FALSE(test, take_piece(p, &head, p->body + size, size));
-		head.piece = 0;
+		head.frag = 0;
 		KUNIT_EXPECT_TRUE(test, take_piece(p, &head, p->body, size));
 		KUNIT_EXPECT_TRUE(test, whole_is(p, 2 * size));
 	}
@@ -162,19 +162,19 @@ static void a_body_is_of_pieces_of_one_key(struct kunit *test)
 /* The sender chooses the size: it may be of an older version, or use jumbo frames. */
 static void pieces_may_have_any_size(struct kunit *test)
 {
-	static const u16 sizes[] = { 1028, 1159, PAXOS_PIECE_MAX_1, 8880, 32767 };
+	static const u16 sizes[] = { 1028, 1159, PAXOS_FRAG_SIZE_V1, 8880, 32767 };
 	struct place *p = test->priv;
 	u32 i, length;
 
 	for (i = 0; i < ARRAY_SIZE(sizes); i++) {
-		struct paxos_head head = head_of(1 + i, 0, PAXOS_MESSAGE_MAX);
+		struct paxos_hdr head = head_of(1 + i, 0, PAXOS_MESSAGE_MAX);
 
 		head.size = sizes[i];
-		head.pieces = paxos_pieces_count(PAXOS_MESSAGE_MAX, sizes[i]);
-		for (; head.piece < head.pieces; head.piece++) {
-			length = paxos_piece_length(PAXOS_MESSAGE_MAX, sizes[i], head.piece);
-			KUNIT_EXPECT_EQ(test, head.piece == head.pieces - 1,
-					take_piece(p, &head, p->body + head.piece * sizes[i],
+		head.frags = paxos_frags_count(PAXOS_MESSAGE_MAX, sizes[i]);
+		for (; head.frag < head.frags; head.frag++) {
+			length = paxos_frag_length(PAXOS_MESSAGE_MAX, sizes[i], head.frag);
+			KUNIT_EXPECT_EQ(test, head.frag == head.frags - 1,
+					take_piece(p, &head, p->body + head.frag * sizes[i],
 						   length));
 		}
 		KUNIT_EXPECT_TRUE(test, whole_is(p, PAXOS_MESSAGE_MAX));
@@ -203,23 +203,23 @@ static void pieces_of_different_bodies_never_combine(struct kunit *test)
 	u32 i, which, length;
 
 	for (i = 0; i < 14; i++) {
-		struct paxos_head head = head_of(1000 * (i + 1), 1, 2000);
+		struct paxos_hdr head = head_of(1000 * (i + 1), 1, 2000);
 
 		which = i / 2;
-		length = 2000 - PAXOS_PIECE_MAX;
+		length = 2000 - PAXOS_FRAG_SIZE;
 		p->from = i % 2 ? NEW : OLD;
 		KUNIT_EXPECT_FALSE(test, take(p, head.message, 0, 2000));
 		if (which == 1)
 			head.message += 100;
 		if (which == 2)
-			paxos_paths_connect(&p->paths, p->from, PAXOS_FORMAT_2, p->from == NEW);
+			paxos_paths_connect(&p->paths, p->from, PAXOS_WIRE_V2, p->from == NEW);
 		if (which == 3)
 			p->from = OTHER;
 		if (which == 4)
 			head.type = PAXOS_PROMISE;
 		if (which == 5) {
-			head.pieces = 3;
-			length = PAXOS_PIECE_MAX;
+			head.frags = 3;
+			length = PAXOS_FRAG_SIZE;
 		}
 		if (which == 6)
 			head.size++;
@@ -237,19 +237,19 @@ static void hostile_pieces_are_refused(struct kunit *test)
 		{ 0, 1, 0 },				{ 0, 1, PAXOS_MESSAGE_MAX + 1 },
 		{ 1, 1, 100 },				{ 0, 0, 100 },
 		{ 2, 2, 100 },				{ 65535, 2, 100 },
-		{ 0, 2, 100 },				{ 0, 2, PAXOS_PIECE_MAX + 1 },
-		{ 1, 2, 0 },				{ 1, 2, PAXOS_PIECE_MAX + 1 },
-		{ 0, 65535, PAXOS_PIECE_MAX },		{ 0, 32, PAXOS_PIECE_MAX },
-		{ 28, 29, PAXOS_PIECE_MAX },
+		{ 0, 2, 100 },				{ 0, 2, PAXOS_FRAG_SIZE + 1 },
+		{ 1, 2, 0 },				{ 1, 2, PAXOS_FRAG_SIZE + 1 },
+		{ 0, 65535, PAXOS_FRAG_SIZE },		{ 0, 32, PAXOS_FRAG_SIZE },
+		{ 28, 29, PAXOS_FRAG_SIZE },
 	};
 	struct place *p = test->priv;
 	u32 i;
 
 	p->from = NEW;
 	for (i = 0; i < ARRAY_SIZE(bad); i++) {
-		struct paxos_head head = head_of(1, bad[i].piece, 2000);
+		struct paxos_hdr head = head_of(1, bad[i].piece, 2000);
 
-		head.pieces = bad[i].pieces;
+		head.frags = bad[i].pieces;
 		arrive(p, &head, p->body, bad[i].length);
 		KUNIT_EXPECT_EQ_MSG(test, inbox_of(p)->tail, 0, "case %u is stored", i);
 		KUNIT_EXPECT_EQ_MSG(test, inbox_of(p)->unreported, 0, "case %u is acknowledged", i);
@@ -306,7 +306,7 @@ static void the_oldest_body_makes_room(struct kunit *test)
 	for (i = 2000; i < 2000 + 2 * PAXOS_INBOX_BYTES / PAXOS_MESSAGE_MAX; i++)
 		take(p, i, 0, PAXOS_MESSAGE_MAX);
 	KUNIT_EXPECT_LE(test, inbox_of(p)->bytes, PAXOS_INBOX_BYTES);
-	for (i = 0; i < paxos_pieces_count(PAXOS_MESSAGE_MAX, PAXOS_PIECE_MAX); i++)
+	for (i = 0; i < paxos_frags_count(PAXOS_MESSAGE_MAX, PAXOS_FRAG_SIZE); i++)
 		take(p, 3000, i, PAXOS_MESSAGE_MAX);
 	KUNIT_EXPECT_TRUE(test, whole_is(p, PAXOS_MESSAGE_MAX));
 }
@@ -314,7 +314,7 @@ static void the_oldest_body_makes_room(struct kunit *test)
 /* Returns how many of @count complete messages of @length bytes the inbox takes. */
 static u32 flood(struct place *p, u32 count, u32 length)
 {
-	struct paxos_head head = { .type = PAXOS_ACCEPT, .pieces = 1 };
+	struct paxos_hdr head = { .type = PAXOS_ACCEPT, .frags = 1 };
 
 	for (head.message = 1; head.message <= count; head.message++)
 		arrive(p, &head, p->body, length);
@@ -329,7 +329,7 @@ static void an_inbox_is_bounded(struct kunit *test)
 
 	for (p->from = OTHER; p->from <= NEW; p->from++) {
 		KUNIT_EXPECT_EQ(test, flood(p, PAXOS_BULK_MAX + 1, 100), PAXOS_BULK_MAX);
-		paxos_paths_connect(&p->paths, p->from, PAXOS_FORMAT_2, p->from == NEW);
+		paxos_paths_connect(&p->paths, p->from, PAXOS_WIRE_V2, p->from == NEW);
 		p->counter = 31;
 		KUNIT_EXPECT_EQ(test, flood(p, most + 1, 32768), most);
 	}
@@ -359,7 +359,7 @@ static u32 transmit(struct place *p, struct paxos_burst *last)
 
 	while (paxos_paths_next(&p->paths, p->now_us, &burst)) {
 		paxos_paths_sent(&p->paths, &burst, burst.to, 1, p->now_us);
-		pieces |= paxos_pieces_all(burst.count) << burst.first;
+		pieces |= paxos_frags_mask(burst.count) << burst.first;
 		*last = burst;
 	}
 	return pieces;

@@ -206,7 +206,7 @@ static const struct chosen_id {
 
 static void an_id_is_delivered_once(struct kunit *test)
 {
-	struct paxos_session session = {};
+	struct paxos_dedup session = {};
 	const struct chosen_id *c;
 
 	for (c = chosen_ids; c < chosen_ids + ARRAY_SIZE(chosen_ids); c++) {
@@ -217,11 +217,11 @@ static void an_id_is_delivered_once(struct kunit *test)
 			.sequence = c->sequence,
 		};
 
-		KUNIT_EXPECT_EQ_MSG(test, paxos_session_delivered(&session, &id), !c->delivered,
+		KUNIT_EXPECT_EQ_MSG(test, paxos_dedup_delivered(&session, &id), !c->delivered,
 				    "%s", c->story);
-		KUNIT_EXPECT_EQ_MSG(test, paxos_session_deliver(&session, &id), c->delivered, "%s",
+		KUNIT_EXPECT_EQ_MSG(test, paxos_dedup_deliver(&session, &id), c->delivered, "%s",
 				    c->story);
-		KUNIT_EXPECT_TRUE_MSG(test, paxos_session_delivered(&session, &id), "%s",
+		KUNIT_EXPECT_TRUE_MSG(test, paxos_dedup_delivered(&session, &id), "%s",
 				      c->story);
 	}
 }
@@ -335,21 +335,21 @@ static void no_more_than_a_session_window_is_in_flight(struct kunit *test)
 
 	lab_propose(lab, C, "v", 1);
 	id = forwarded_id(lab, A);
-	for (i = 1; i < PAXOS_SESSION_WINDOW + 5; i++)
+	for (i = 1; i < PAXOS_DEDUP_WINDOW + 5; i++)
 		lab_propose(lab, C, "v", i + 1);
 	while ((letter = lab_take(lab, C, A, PAXOS_FORWARD)))
 		items += letter_items(letter);
-	KUNIT_EXPECT_EQ(test, items, PAXOS_SESSION_WINDOW - 1);
+	KUNIT_EXPECT_EQ(test, items, PAXOS_DEDUP_WINDOW - 1);
 	chosen(lab, 1, &id);
 	last = forwarded_id(lab, A);
-	KUNIT_EXPECT_EQ(test, last.sequence, PAXOS_SESSION_WINDOW + 1ull);
+	KUNIT_EXPECT_EQ(test, last.sequence, PAXOS_DEDUP_WINDOW + 1ull);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_FORWARD), 0);
 }
 
 static void give_up(struct lab *lab, u64 cookie)
 {
 	lab_event(lab, C, (struct paxos_event) {
-		.type = PAXOS_EVENT_GIVE_UP,
+		.type = PAXOS_EVENT_CANCEL,
 		.cookie = cookie,
 	});
 }

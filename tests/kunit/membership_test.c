@@ -309,7 +309,7 @@ static void of_two_changes_one_comes_first(struct kunit *test)
 static void a_change_is_given_up(struct kunit *test)
 {
 	struct lab *lab = led(test, 3);
-	struct paxos_event event = { .type = PAXOS_EVENT_GIVE_UP, .cookie = 7 };
+	struct paxos_event event = { .type = PAXOS_EVENT_CANCEL, .cookie = 7 };
 
 	lab_power_cut(lab, A);
 	lab_live(lab, 100);
@@ -672,7 +672,7 @@ static void an_index_is_given_back_clean(struct kunit *test)
 	/* D is no member, but has an address. */
 	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_REACHABLE, .node = 4 });
 	KUNIT_EXPECT_EQ(test, paxos_replica_member(r, 4), 3);
-	paxos_slot_claim(r, 1)->votes = bit | 1;
+	paxos_slot_alloc(r, 1)->votes = bit | 1;
 	r->promises = bit | 1;
 	r->prevotes = bit | 1;
 	r->install.refused = bit | 1;
@@ -689,13 +689,13 @@ static void an_index_is_given_back_clean(struct kunit *test)
 	r->promises = 0;
 	r->prevotes = 0;
 	/* The next that comes gets another, as long as there are. */
-	KUNIT_EXPECT_EQ(test, paxos_members_claim(r, 5), 4);
+	KUNIT_EXPECT_EQ(test, paxos_peer_alloc(r, 5), 4);
 	/* Members never lack one, however many strangers there are. */
 	for (i = 6; i < 60; i++)
 		lab_event(lab, A, (struct paxos_event) {
 			.type = PAXOS_EVENT_REACHABLE, .node = i,
 		});
-	KUNIT_EXPECT_EQ(test, paxos_members_claim(r, 77), -1);
+	KUNIT_EXPECT_EQ(test, paxos_peer_alloc(r, 77), -1);
 	paxos_members_refresh(r);
 	KUNIT_EXPECT_EQ(test, paxos_count(r->voters), 3);
 }
@@ -750,7 +750,7 @@ static void what_another_disk_said_does_not_count(struct kunit *test)
 
 	lab_campaign(lab, A);
 	lab_write(lab, A);
-	paxos_slot_claim(r, 1)->votes = 7;
+	paxos_slot_alloc(r, 1)->votes = 7;
 	r->promises = 7;
 	r->prevotes = 7;
 	memcpy(r->table.newest.member[B].disk, r->member[B].disk, 16);

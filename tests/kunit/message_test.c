@@ -15,7 +15,7 @@ static const u8 kinds[PAXOS_MESSAGE_TYPES] = {
 	[PAXOS_CHANNEL] = BYTES,
 };
 
-static const struct paxos_claim claim = {
+static const struct paxos_watermark claim = {
 	.known = true,
 	.disk = "a disk's uuid!!",
 	.incarnation = 7,
@@ -96,7 +96,7 @@ static void expect_item(struct kunit *test, u8 type, u32 i, const struct paxos_i
 		KUNIT_EXPECT_EQ(test, memcmp(item->bytes, "bytes", 5), 0);
 	} else {
 		KUNIT_EXPECT_EQ(test, item->slot, i + 1ull);
-		KUNIT_EXPECT_EQ(test, memcmp(&item->claim, &claim, sizeof(claim)), 0);
+		KUNIT_EXPECT_EQ(test, memcmp(&item->watermark, &claim, sizeof(claim)), 0);
 	}
 }
 
@@ -176,7 +176,7 @@ static void a_wrong_count_of_items_is_refused(struct kunit *test)
 static void a_wrong_length_of_a_value_is_refused(struct kunit *test)
 {
 	struct lab *lab = test->priv;
-	struct paxos_entry_head *head = (struct paxos_entry_head *)
+	struct paxos_entry_hdr *head = (struct paxos_entry_hdr *)
 		(lab->scratch + PAXOS_BODY_SIZE + sizeof(struct paxos_wire_entry));
 	static const u32 lengths[] = {
 		0, 2, 63, 64, 200, PAXOS_VALUE_MAX, PAXOS_VALUE_MAX + 1, 0x7fffffff, 0xffffffff,
@@ -195,7 +195,7 @@ static void a_wrong_length_of_a_value_is_refused(struct kunit *test)
 static void an_entry_that_makes_no_sense_is_refused(struct kunit *test)
 {
 	struct lab *lab = test->priv;
-	struct paxos_entry_head *head = (struct paxos_entry_head *)
+	struct paxos_entry_hdr *head = (struct paxos_entry_hdr *)
 		(lab->scratch + PAXOS_BODY_SIZE + sizeof(struct paxos_wire_entry));
 	u32 length = write_body(lab->scratch, PAXOS_ACCEPT);
 	u32 type;

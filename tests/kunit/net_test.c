@@ -43,8 +43,8 @@ int net_init(struct kunit *test)
 		net->pattern[i] = i ^ i >> 8;
 	for (i = 0; i < HOSTS; i++)
 		paxos_paths_init(&net->host[i].paths, NET_TIMEOUT_US / 10, NET_TIMEOUT_US);
-	net_connect(net, A, B, PAXOS_FORMAT_2, true);
-	net_connect(net, A, C, PAXOS_FORMAT_2, true);
+	net_connect(net, A, B, PAXOS_WIRE_V2, true);
+	net_connect(net, A, C, PAXOS_WIRE_V2, true);
 	net_delay(net, NET_RTT_US);
 	return 0;
 }
@@ -107,12 +107,12 @@ static void post(struct net *net, struct net_packet *packet)
 static void send_datagram(struct net *net, u8 from, u8 to, const struct paxos_burst *burst, u32 n)
 {
 	u32 piece = burst->first + n;
-	u32 length = paxos_piece_length(burst->length, burst->size, piece);
+	u32 length = paxos_frag_length(burst->length, burst->size, piece);
 	struct net_host *host = &net->host[from];
 	u64 due_us = cross(net, &host->to[to], burst);
 	struct net_packet *packet;
 	struct paxos_wire_ack ack;
-	bool acks = burst->pieces == 1 &&
+	bool acks = burst->frags == 1 &&
 		    paxos_paths_ack(&host->paths, to, to + 1, net->now_us, &ack);
 
 	if (due_us == PAXOS_NEVER)
@@ -121,13 +121,13 @@ static void send_datagram(struct net *net, u8 from, u8 to, const struct paxos_bu
 	KUNIT_ASSERT_NOT_NULL(net->test, packet);
 	packet->due_us = due_us;
 	packet->datagram = (struct paxos_datagram) {
-		.head = {
+		.hdr = {
 			.type = burst->type, .from = from + 1, .to = to + 1,
-			.message = burst->message, .piece = piece, .pieces = burst->pieces,
+			.message = burst->message, .frag = piece, .frags = burst->frags,
 			.size = burst->size, .after = burst->after, .ack_now = burst->ack_now,
 			.key = host->key, .counter = host->counter + 1 + n,
 		},
-		.piece = packet->data, .length = length, .trailer = acks ? sizeof(ack) : 0,
+		.frag = packet->data, .length = length, .trailer = acks ? sizeof(ack) : 0,
 	};
 	memcpy(packet->data, burst->body + piece * burst->size, length);
 	if (acks)
@@ -187,7 +187,7 @@ static u32 check_body(struct net *net, const u8 *body, u32 length)
 static void consume(struct net *net, u8 to)
 {
 	struct paxos_paths *paths = &net->host[to].paths;
-	struct paxos_whole whole;
+	struct paxos_rx_message whole;
 	struct net_link *link;
 	u32 serial;
 	int from;
@@ -206,7 +206,7 @@ static void consume(struct net *net, u8 to)
 
 static void receive(struct net *net, const struct paxos_datagram *datagram)
 {
-	u8 from = datagram->head.from - 1, to = datagram->head.to - 1;
+	u8 from = datagram->hdr.from - 1, to = datagram->hdr.to - 1;
 	struct net_link *link = &net->host[from].to[to];
 	struct net_host *host = &net->host[to];
 	enum paxos_received result;
@@ -214,13 +214,13 @@ static void receive(struct net *net, const struct paxos_datagram *datagram)
 
 	result = paxos_paths_receive(&host->paths, from, datagram, net->now_us);
 	host->no_memory += result == PAXOS_RECEIVED_NO_MEMORY;
-	if (result == PAXOS_RECEIVED_CONTROL && datagram->head.type == PAXOS_MISSING) {
+	if (result == PAXOS_RECEIVED_CONTROL && datagram->hdr.type == PAXOS_MISSING) {
 		KUNIT_ASSERT_TRUE(net->test,
-				  paxos_message_decode(&m, PAXOS_MISSING, datagram->piece,
+				  paxos_message_decode(&m, PAXOS_MISSING, datagram->frag,
 						       datagram->length, NULL));
 		paxos_paths_missing(&host->paths, from, m.number, m.slot);
 	} else if (result == PAXOS_RECEIVED_CONTROL) {
-		check_body(net, datagram->piece, datagram->length);
+		check_body(net, datagram->frag, datagram->length);
 		link->stepped++;
 		link->stepped_us = net->now_us;
 	}
@@ -310,7 +310,7 @@ void net_expect_done(struct net *net, u8 to, u32 consumed)
 static void nothing_is_sent_twice_without_loss(struct kunit *test)
 {
 	static const u32 lengths[] = {
-		4, PAXOS_PIECE_MAX, PAXOS_PIECE_MAX + 1, 5000, PAXOS_MESSAGE_MAX,
+		4, PAXOS_FRAG_SIZE, PAXOS_FRAG_SIZE + 1, 5000, PAXOS_MESSAGE_MAX,
 	};
 	struct net *net = test->priv;
 	u32 i;

@@ -154,8 +154,8 @@ static void an_ack_for_another_node_is_ignored(struct kunit *test)
 	struct net *net = warm(test);
 	struct paxos_wire_ack ack[2] = { { .node = cpu_to_le16(C + 1) } };
 	struct paxos_datagram datagram = {
-		.head = { .type = PAXOS_ACK, .to = A + 1, .pieces = 1 },
-		.piece = (const u8 *)ack, .trailer = sizeof(ack),
+		.hdr = { .type = PAXOS_ACK, .to = A + 1, .frags = 1 },
+		.frag = (const u8 *)ack, .trailer = sizeof(ack),
 	};
 
 	net_send(net, TO_B, PAXOS_HEARTBEAT, SMALL);
@@ -252,7 +252,7 @@ static void a_receiver_discards_its_inbox_within_the_session(struct kunit *test)
 	net->host[B].stalled = true;
 	net_stream(net, LARGE, NET_TIMEOUT_US);
 	KUNIT_ASSERT_EQ(test, net->host[A].paths.backlogged, TO_B);
-	paxos_paths_connect(&net->host[B].paths, A, PAXOS_FORMAT_2, true);
+	paxos_paths_connect(&net->host[B].paths, A, PAXOS_WIRE_V2, true);
 	net_run(net, 2 * NET_TIMEOUT_US);
 	KUNIT_EXPECT_EQ(test, net->host[A].paths.backlogged, 0);
 }
@@ -309,7 +309,7 @@ static void a_new_session_gets_nothing_of_the_old_one(struct kunit *test)
 	send_many(net, TO_B, PAXOS_ACCEPT, LARGE, 4);
 	net_send(net, TO_B, PAXOS_HEARTBEAT, SMALL);
 	link_to(net, B)->down = false;
-	net_connect(net, A, B, PAXOS_FORMAT_2, true);
+	net_connect(net, A, B, PAXOS_WIRE_V2, true);
 	KUNIT_EXPECT_EQ(test, net->host[A].paths.backlogged, 0);
 	net_send(net, TO_B, PAXOS_ACCEPT, FIVE);
 	net_run(net, 10000);
@@ -406,7 +406,7 @@ static void message_numbers_wrap_around(struct kunit *test)
 	u32 before;
 
 	for (before = 0; before < 8; before++) {
-		net_connect(net, A, B, PAXOS_FORMAT_2, true);
+		net_connect(net, A, B, PAXOS_WIRE_V2, true);
 		net->host[A].paths.message = ~0u - before;
 		exchange(net);
 		exchange(net);
@@ -429,7 +429,7 @@ static void counters_wrap_around(struct kunit *test)
 	u64 before;
 
 	for (before = 1; before <= 12; before++) {
-		net_connect(net, A, B, PAXOS_FORMAT_2, true);
+		net_connect(net, A, B, PAXOS_WIRE_V2, true);
 		net->host[A].counter = (before << 32) - before;
 		exchange(net);
 	}
@@ -460,15 +460,15 @@ static void a_peer_without_acks_uses_missing(struct kunit *test)
 	struct net_link *link = link_to(net, B), *back = &net->host[B].to[A];
 	u8 format;
 
-	for (format = PAXOS_FORMAT_1; format <= PAXOS_FORMAT_2; format++) {
+	for (format = PAXOS_WIRE_V1; format <= PAXOS_WIRE_V2; format++) {
 		/* Format 1 has no room for an ACK, whatever the peer claims. */
-		net_connect(net, A, B, format, format == PAXOS_FORMAT_1);
+		net_connect(net, A, B, format, format == PAXOS_WIRE_V1);
 		net->now_us = ((u64)format << 32) - NET_RTT_US;
 		*link = (struct net_link) { .delay_us = NET_RTT_US / 2, .lose = 0x5 };
 		back->missing = 0;
 		KUNIT_EXPECT_EQ(test, net_send(net, TO_B, PAXOS_HEARTBEAT, SMALL), TO_B);
 		send_many(net, TO_B, PAXOS_ACCEPT, LARGE, 2);
-		KUNIT_EXPECT_EQ(test, link->bulk, format == PAXOS_FORMAT_1 ? 2 * 24 : 2 * 29);
+		KUNIT_EXPECT_EQ(test, link->bulk, format == PAXOS_WIRE_V1 ? 2 * 24 : 2 * 29);
 		link->bulk = 0;
 		net_run(net, NET_RTT_US);
 		KUNIT_EXPECT_EQ(test, link->consumed, 1);

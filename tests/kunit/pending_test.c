@@ -130,13 +130,13 @@ static void an_outlived_sequence_is_stale(struct kunit *test)
 	client_chosen(lab, 1, 77, 100, 2);
 	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 0);
 	client_chosen(lab, 2, 77, 5, 3);
-	expect_answer(lab, 0, 1, PAXOS_OUTCOME_STALE, PAXOS_WHY_OUTLIVED, 0);
+	expect_answer(lab, 0, 1, PAXOS_OUTCOME_STALE, PAXOS_WHY_SUPERSEDED, 0);
 	propose_client(lab, C, 77, 92, 2);
-	expect_answer(lab, 1, 2, PAXOS_OUTCOME_STALE, PAXOS_WHY_OUTLIVED, 0);
+	expect_answer(lab, 1, 2, PAXOS_OUTCOME_STALE, PAXOS_WHY_SUPERSEDED, 0);
 	propose_client(lab, C, 77, 0, 3);
-	expect_answer(lab, 2, 3, PAXOS_OUTCOME_STALE, PAXOS_WHY_OUTLIVED, 0);
+	expect_answer(lab, 2, 3, PAXOS_OUTCOME_STALE, PAXOS_WHY_SUPERSEDED, 0);
 	propose_client(lab, C, 77, ~0ull, 4);
-	expect_answer(lab, 3, 4, PAXOS_OUTCOME_STALE, PAXOS_WHY_OUTLIVED, 0);
+	expect_answer(lab, 3, 4, PAXOS_OUTCOME_STALE, PAXOS_WHY_SUPERSEDED, 0);
 }
 
 /* It was delivered while it waited here for a leader: it need not be chosen again. */
@@ -164,10 +164,10 @@ static void clients_wait_for_room(struct kunit *test)
 	while ((letter = lab_take(lab, C, A, PAXOS_FORWARD)))
 		items += letter_items(letter);
 	KUNIT_EXPECT_EQ(test, items, PAXOS_CLIENTS_OUTSTANDING);
-	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_GIVE_UP, .cookie = 1 });
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = 1 });
 	expect_answer(lab, 0, 1, PAXOS_OUTCOME_UNKNOWN, 0, 0);
 	i = PAXOS_CLIENTS_OUTSTANDING + 2;
-	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_GIVE_UP, .cookie = i });
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = i });
 	/* It was never sent, but another attempt of that client may have been. */
 	expect_answer(lab, 1, i, PAXOS_OUTCOME_UNKNOWN, 0, 0);
 	client_chosen(lab, 1, 1000, 1, 3);
@@ -222,7 +222,7 @@ static void who_is_no_member_proposes_nothing(struct kunit *test)
 	lab_propose(lab, C, "x", 1);
 	lab_drop(lab, C, A, 0);
 	say_heartbeat(lab, A, C, ballot_of(1, A), 0);
-	r->sequence = 1 + PAXOS_SESSION_WINDOW;
+	r->sequence = 1 + PAXOS_DEDUP_WINDOW;
 	lab_propose(lab, C, "y", 2);
 	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 0);
 	/* As if a CONFIG had removed it. */
@@ -299,7 +299,7 @@ static struct lab *led_by_a(struct kunit *test)
 	lab_live(lab, 500);
 	lab_elect(lab, A);
 	lab_live(lab, 500);
-	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->rules, PAXOS_RULES);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->log_format, PAXOS_LOG_FORMAT);
 	return lab;
 }
 
@@ -309,7 +309,7 @@ static void an_abandoned_client_proposal_is_not_resent(struct kunit *test)
 
 	propose_client(lab, C, 7, 1, 1);
 	KUNIT_EXPECT_EQ(test, lab_drop(lab, C, A, PAXOS_FORWARD), 1);
-	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_GIVE_UP, .cookie = 1 });
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = 1 });
 	lab_live(lab, 1000);
 	KUNIT_EXPECT_EQ(test, log_find(lab, A, "v"), 0);
 }
@@ -347,7 +347,7 @@ static void a_proposal_that_waited_for_a_leader_expires(struct kunit *test)
 
 static void a_timeout_needs_no_journal_space(struct kunit *test)
 {
-	struct paxos_event event = { .type = PAXOS_EVENT_GIVE_UP, .cookie = 1 };
+	struct paxos_event event = { .type = PAXOS_EVENT_CANCEL, .cookie = 1 };
 	struct paxos_record record = { .type = PAXOS_RECORD_CHOSEN };
 	struct lab *lab = proposer(test);
 	struct node *node = &lab->node[C];

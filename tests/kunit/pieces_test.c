@@ -5,15 +5,15 @@
 #include "../../kmod/core/transport/fragment.h"
 
 /* Probes of at most @most bytes are answered for @seconds: what is known then? */
-static u16 find_size(struct paxos_way *way, u64 *now_us, u32 most, u32 seconds)
+static u16 find_size(struct paxos_pmtu *way, u64 *now_us, u32 most, u32 seconds)
 {
 	u64 end_us = *now_us + seconds * 1000000ull;
 	u16 size;
 
 	for (; *now_us < end_us; *now_us += 10000) {
-		size = paxos_way_probe(way, *now_us);
+		size = paxos_pmtu_probe(way, *now_us);
 		if (size && size <= most)
-			paxos_way_passed(way, size, *now_us + 5000);
+			paxos_pmtu_confirm(way, size, *now_us + 5000);
 	}
 	return way->size;
 }
@@ -27,7 +27,7 @@ static void the_largest_size_that_gets_there_is_found(struct kunit *test)
 		{ 9000, 8952 }, { 1500, 1452 }, { 1280, 0 }, { 1500, 1452 }, { 8951, 1452 },
 		{ 8952, 8952 }, { 1451, 0 },
 	};
-	struct paxos_way way = {};
+	struct paxos_pmtu way = {};
 	u64 now_us = 1000000;
 	u32 i;
 
@@ -39,44 +39,44 @@ static void the_largest_size_that_gets_there_is_found(struct kunit *test)
 /* A few datagrams get lost on any way. */
 static void a_size_is_given_up_after_several_probes(struct kunit *test)
 {
-	struct paxos_way way = {};
+	struct paxos_pmtu way = {};
 	u32 i;
 
 	for (i = 0; i < PAXOS_PROBES; i++)
-		KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, i * PAXOS_PROBE_WAIT_US), 8952);
-	KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, i * PAXOS_PROBE_WAIT_US - 1), 0);
-	KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, i * PAXOS_PROBE_WAIT_US), 1452);
+		KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, i * PAXOS_PROBE_WAIT_US), 8952);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, i * PAXOS_PROBE_WAIT_US - 1), 0);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, i * PAXOS_PROBE_WAIT_US), 1452);
 	/* What comes too late, or was never sent, is nothing. */
-	paxos_way_passed(&way, 8952, 0);
-	paxos_way_passed(&way, 0, 0);
+	paxos_pmtu_confirm(&way, 8952, 0);
+	paxos_pmtu_confirm(&way, 0, 0);
 	KUNIT_EXPECT_EQ(test, way.size, 0);
-	paxos_way_passed(&way, 1452, 0);
+	paxos_pmtu_confirm(&way, 1452, 0);
 	KUNIT_EXPECT_EQ(test, way.size, 1452);
 }
 
 /* The path may be another one since, and nobody need say so. */
 static void a_size_is_known_for_a_while(struct kunit *test)
 {
-	struct paxos_way way = {};
+	struct paxos_pmtu way = {};
 
-	paxos_way_passed(&way, paxos_way_probe(&way, 5), 10);
-	KUNIT_EXPECT_EQ(test, paxos_way_size(&way, 10 + PAXOS_WAY_US - 1), 8952);
-	KUNIT_EXPECT_EQ(test, paxos_way_size(&way, 10 + PAXOS_WAY_US), 0);
+	paxos_pmtu_confirm(&way, paxos_pmtu_probe(&way, 5), 10);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_size(&way, 10 + PAXOS_PMTU_VALID_US - 1), 8952);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_size(&way, 10 + PAXOS_PMTU_VALID_US), 0);
 	/* It is asked for in time. */
-	KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, 10 + PAXOS_PROBE_AGAIN_US), 8952);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, 10 + PAXOS_PROBE_INTERVAL_US), 8952);
 }
 
 /* What this host itself cannot send is not tried again and again. */
 static void a_size_that_cannot_leave_is_passed_over(struct kunit *test)
 {
-	struct paxos_way way = {};
+	struct paxos_pmtu way = {};
 
-	KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, 5), 8952);
-	paxos_way_closed(&way, 5);
-	KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, 5), 1452);
-	paxos_way_closed(&way, 5);
-	KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, 5), 0);
-	KUNIT_EXPECT_EQ(test, paxos_way_probe(&way, 5 + PAXOS_PROBE_AGAIN_US), 8952);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, 5), 8952);
+	paxos_pmtu_reject(&way, 5);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, 5), 1452);
+	paxos_pmtu_reject(&way, 5);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, 5), 0);
+	KUNIT_EXPECT_EQ(test, paxos_pmtu_probe(&way, 5 + PAXOS_PROBE_INTERVAL_US), 8952);
 }
 
 static struct kunit_case cases[] = {

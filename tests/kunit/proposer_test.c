@@ -280,7 +280,7 @@ static void hostile_fragments_are_refused(struct kunit *test)
 	fragment(lab, 1, 0, 0, 1);
 	fragment(lab, 1, 1, 1, 1);
 	fragment(lab, 1, 65535, 65535, 1);
-	fragment(lab, 1, 0, PAXOS_FRAGMENTS_MAX + 1, 1);
+	fragment(lab, 1, 0, PAXOS_PROMISE_PARTS_MAX + 1, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_CANDIDATE);
 	fragment(lab, 1, 0, 1, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_LEADER);
@@ -396,7 +396,7 @@ static void what_was_learnt_beyond_a_hole_is_proposed_as_it_is(struct kunit *tes
 	struct paxos_slot *slot;
 
 	lab_elect(lab, A);
-	slot = paxos_slot_claim(lab->node[A].replica, 3);
+	slot = paxos_slot_alloc(lab->node[A].replica, 3);
 	slot->chosen = true;
 	slot->learned = item.ballot;
 	slot->entry = item.entry;

@@ -11,7 +11,7 @@
 
 #define SECTOR		PAXOS_SECTOR_SIZE
 
-static const struct paxos_vow vow = {
+static const struct paxos_hard_state vow = {
 	.promised = 0x50001,
 	.ballot_used = 0x40001,
 	.trim = 3,
@@ -143,7 +143,7 @@ static void records_of_every_type_come_back_as_written(struct kunit *test)
 		paxos_batch_append(node->batch, &records[i]);
 	put(lab, node);
 	KUNIT_ASSERT_TRUE(test, parse(lab, node, node->ring.offset, &view));
-	KUNIT_EXPECT_EQ(test, memcmp(&view.vow, &vow, sizeof(vow)), 0);
+	KUNIT_EXPECT_EQ(test, memcmp(&view.hard_state, &vow, sizeof(vow)), 0);
 	KUNIT_EXPECT_EQ(test, view.sequence, 1ull);
 	KUNIT_ASSERT_EQ(test, view.records, (u32)ARRAY_SIZE(records));
 	for (i = 0; i < ARRAY_SIZE(records); i++) {
@@ -167,7 +167,7 @@ static void a_batch_without_records_says_the_promise(struct kunit *test)
 
 	KUNIT_EXPECT_EQ(test, put(lab, node), PAXOS_BLOCK_SIZE);
 	KUNIT_ASSERT_TRUE(test, parse(lab, node, node->ring.offset, &view));
-	KUNIT_EXPECT_EQ(test, view.vow.promised, vow.promised);
+	KUNIT_EXPECT_EQ(test, view.hard_state.promised, vow.promised);
 	KUNIT_EXPECT_EQ(test, view.records, 0);
 }
 
@@ -181,7 +181,7 @@ static void a_batch_with_room_never_outgrows_its_limit(struct kunit *test)
 	u64 offset;
 
 	for (i = 0; i < ARRAY_SIZE(sizes); i++) {
-		u32 bytes = sizes[i] + sizeof(struct paxos_entry_head);
+		u32 bytes = sizes[i] + sizeof(struct paxos_entry_hdr);
 
 		for (records = 0; paxos_batch_has_room(node->batch, 1, bytes); records++)
 			add_value(node, records + 1, sizes[i]);
@@ -894,7 +894,7 @@ static void an_acceptance_that_was_outlived_stays_so(struct kunit *test)
 		.entry = item_of(1, 0, "x").entry,
 	};
 	struct paxos_record newer = older;
-	struct paxos_vow promise = { .promised = ballot_of(3, C) };
+	struct paxos_hard_state promise = { .promised = ballot_of(3, C) };
 	unsigned int i;
 
 	newer.ballot = ballot_of(3, C);
@@ -971,7 +971,7 @@ static void a_start_writes_again_what_still_counts(struct kunit *test)
 		bool counts = i != 1 && i != 4 && i != count - 1 && i != 6;
 
 		KUNIT_ASSERT_TRUE(test, paxos_batch_record(&view, i, NULL, &back));
-		KUNIT_EXPECT_EQ_MSG(test, paxos_restore_again(&view, i, &back, 6), counts,
+		KUNIT_EXPECT_EQ_MSG(test, paxos_restore_needs_rewrite(&view, i, &back, 6), counts,
 				    "record %u", i);
 	}
 }
@@ -988,7 +988,7 @@ static void a_journal_that_takes_something_back_is_refused(struct kunit *test)
 		.entry = item_of(1, 0, "x").entry,
 	};
 	struct paxos_record learned = record, gap = record, peer = record, chosen = record;
-	struct paxos_vow promise = { .promised = ballot_of(3, B) };
+	struct paxos_hard_state promise = { .promised = ballot_of(3, B) };
 
 	r->restoring = true;
 	KUNIT_EXPECT_FALSE(test, paxos_replica_restore_record(r, &record));
@@ -996,7 +996,7 @@ static void a_journal_that_takes_something_back_is_refused(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_replica_restore_record(r, &record));
 	promise.promised--;
 	KUNIT_EXPECT_FALSE(test, paxos_replica_restore(r, &promise));
-	promise = (struct paxos_vow) { ballot_of(4, A), ballot_of(5, A) };
+	promise = (struct paxos_hard_state) { ballot_of(4, A), ballot_of(5, A) };
 	KUNIT_EXPECT_FALSE(test, paxos_replica_restore(r, &promise));
 	chosen.type = PAXOS_RECORD_CHOSEN;
 	chosen.slot = 2;
@@ -1050,7 +1050,7 @@ static void what_is_read_back_is_never_half_there(struct kunit *test)
 	put(lab, node);
 	for (i = 0; i < count; i++) {
 		KUNIT_ASSERT_TRUE(test, parse(lab, node, node->ring.offset, &view));
-		KUNIT_EXPECT_EQ(test, paxos_batch_record(&view, i, NULL, &back), PAXOS_READ_WHOLE);
+		KUNIT_EXPECT_EQ(test, paxos_batch_record(&view, i, NULL, &back), PAXOS_READ_INTACT);
 		if (!view.tags[i].length)
 			continue;
 		spoil_payload(node, &view, i);

@@ -155,13 +155,13 @@ static void a_learn_without_effect_goes_to_another_peer(struct kunit *test)
 static void a_learn_is_not_repeated_while_slots_arrive(struct kunit *test)
 {
 	struct paxos_datagram half = {
-		.head = { .type = PAXOS_LEARNT, .message = 1, .pieces = 2, .size = 100 },
+		.hdr = { .type = PAXOS_LEARNT, .message = 1, .frags = 2, .size = 100 },
 		.length = 100,
 	};
 	struct lab *lab = follower(test);
 
 	KUNIT_EXPECT_EQ(test, requests_within(lab, 200, 5, PAXOS_LEARN), 1);
-	half.piece = lab->scratch;
+	half.frag = lab->scratch;
 	paxos_paths_receive(&lab->node[C].replica->paths, A, &half, lab->now_us);
 	KUNIT_EXPECT_EQ(test, requests_within(lab, 800, 5, PAXOS_LEARN), 0);
 	lab_reliable(lab, C, A);

@@ -6,7 +6,7 @@
 
 static u8 rules_of(struct lab *lab, u8 node)
 {
-	return lab->node[node].replica->table.rules;
+	return lab->node[node].replica->table.log_format;
 }
 
 static void expect_rules(struct lab *lab, u8 rules)
@@ -37,7 +37,7 @@ static void a_ballot_begins_with_the_newest_rules(struct kunit *test)
 	struct lab *lab = lab_start(test, 3, 7);
 
 	lab_live(lab, 3000);
-	expect_rules(lab, PAXOS_RULES);
+	expect_rules(lab, PAXOS_LOG_FORMAT);
 	/* That took no slot more, and readers see the no-op that it is. */
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->delivered, 1ull);
 	KUNIT_EXPECT_EQ(test, lab->node[A].log[1].type, PAXOS_ENTRY_NOOP);
@@ -46,7 +46,7 @@ static void a_ballot_begins_with_the_newest_rules(struct kunit *test)
 	lab_boot(lab, A);
 	lab_live(lab, 3000);
 	change_leaders(lab);
-	expect_rules(lab, PAXOS_RULES);
+	expect_rules(lab, PAXOS_LOG_FORMAT);
 	KUNIT_EXPECT_GT(test, lab->node[B].replica->delivered, 1ull);
 	KUNIT_EXPECT_EQ(test, paxos_slot_at(lab->node[B].replica, 2)->entry.type,
 			PAXOS_ENTRY_NOOP);
@@ -79,31 +79,31 @@ static void the_disk_is_marked_before_the_rules_rise(struct kunit *test)
 	struct paxos_item item = {
 		.slot = 1,
 		.ballot = m.ballot,
-		.entry = { .type = PAXOS_ENTRY_RULES, .id = { .origin = 1, .sequence = 2 } },
+		.entry = { .type = PAXOS_ENTRY_FORMAT, .id = { .origin = 1, .sequence = 2 } },
 	};
 
-	KUNIT_EXPECT_EQ(test, paxos_replica_rules(lab->node[C].replica), 1);
+	KUNIT_EXPECT_EQ(test, paxos_replica_log_format(lab->node[C].replica), 1);
 	lab_say(lab, A, C, &m, &item, 1);
-	KUNIT_EXPECT_EQ(test, paxos_replica_rules(lab->node[C].replica), 2);
+	KUNIT_EXPECT_EQ(test, paxos_replica_log_format(lab->node[C].replica), 2);
 	lab_write(lab, C);
 	lab_power_cut(lab, C);
 	lab_boot(lab, C);
 	KUNIT_EXPECT_EQ(test, rules_of(lab, C), 1);
-	KUNIT_EXPECT_EQ(test, paxos_replica_rules(lab->node[C].replica), 2);
+	KUNIT_EXPECT_EQ(test, paxos_replica_log_format(lab->node[C].replica), 2);
 }
 
 static void rules_that_are_not_known_cannot_be_read(struct kunit *test)
 {
-	struct paxos_entry entry = { .type = PAXOS_ENTRY_RULES, .id.origin = 1 };
-	struct paxos_entry_head head;
+	struct paxos_entry entry = { .type = PAXOS_ENTRY_FORMAT, .id.origin = 1 };
+	struct paxos_entry_hdr head;
 	u64 rules;
 
-	for (rules = 0; rules < PAXOS_RULES + 3; rules++) {
+	for (rules = 0; rules < PAXOS_LOG_FORMAT + 3; rules++) {
 		entry.id.sequence = rules;
 		paxos_entry_encode((u8 *)&head, &entry);
 		KUNIT_EXPECT_EQ_MSG(test, paxos_entry_decode(&entry, (u8 *)&head, sizeof(head),
 							     NULL),
-				    rules > 1 && rules <= PAXOS_RULES, "version %llu", rules);
+				    rules > 1 && rules <= PAXOS_LOG_FORMAT, "version %llu", rules);
 	}
 }
 
@@ -115,12 +115,12 @@ static void who_cannot_read_the_log_is_not_added(struct kunit *test)
 	lab_live(lab, 3000);
 	joiner = lab_join(lab);
 	/* As if there were a version that it does not know. */
-	lab->node[A].replica->table.rules = PAXOS_RULES + 1;
+	lab->node[A].replica->table.log_format = PAXOS_LOG_FORMAT + 1;
 	lab_member(lab, A, PAXOS_MEMBER_ADD, joiner, A, false, 7);
 	lab_live(lab, 4000);
 	KUNIT_ASSERT_EQ(test, lab->node[A].answers, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[A].answer[0].why, PAXOS_WHY_OLDER);
-	lab->node[A].replica->table.rules = PAXOS_RULES;
+	lab->node[A].replica->table.log_format = PAXOS_LOG_FORMAT;
 	lab_member(lab, A, PAXOS_MEMBER_ADD, joiner, A, false, 8);
 	lab_live(lab, 4000);
 	KUNIT_ASSERT_EQ(test, lab->node[A].answers, 2);
@@ -160,7 +160,7 @@ static void an_existing_log_waits_for_finalization(struct kunit *test)
 	expect_rules(lab, 1);
 	follower = paxos_leads(lab->node[A].replica) ? B : A;
 	KUNIT_EXPECT_EQ(test, finalize(lab, follower)->outcome, PAXOS_OUTCOME_CHOSEN);
-	expect_rules(lab, PAXOS_RULES);
+	expect_rules(lab, PAXOS_LOG_FORMAT);
 	KUNIT_EXPECT_EQ(test, finalize(lab, C)->outcome, PAXOS_OUTCOME_CHOSEN);
 	/* Its identity remains the cluster UUID, which existing snapshots carry. */
 	KUNIT_EXPECT_FALSE(test, memcmp(lab_view(lab, A)->lineage.id,
@@ -173,7 +173,7 @@ static void finalization_works_without_a_leader(struct kunit *test)
 
 	lab->mode = PAXOS_MODE_BASIC;
 	KUNIT_EXPECT_EQ(test, finalize(upgraded(test), B)->outcome, PAXOS_OUTCOME_CHOSEN);
-	expect_rules(lab, PAXOS_RULES);
+	expect_rules(lab, PAXOS_LOG_FORMAT);
 }
 
 static void finalization_notices_a_member_that_just_stopped(struct kunit *test)

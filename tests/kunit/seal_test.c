@@ -25,16 +25,16 @@ struct line {
 static const u8 cluster[16] = "cluster", other_cluster[16] = "clusteR";
 static const u8 file[PAXOS_KEY_SIZE] = "one", other_file[PAXOS_KEY_SIZE] = "two";
 
-static const struct paxos_head sample = {
+static const struct paxos_hdr sample = {
 	.type = PAXOS_ACCEPT,
-	.format = PAXOS_FORMAT_2,
+	.format = PAXOS_WIRE_V2,
 	.cluster = "cluster",
 	.from = 1,
 	.to = 2,
 	.from_session = 0x1111222233334444ull,
 	.to_session = 0x5555666677778888ull,
 	.message = 9,
-	.pieces = 1,
+	.frags = 1,
 	.size = PIECE,
 };
 
@@ -61,16 +61,16 @@ static u32 add(struct paxos_keys *keys, const u8 *from)
 	return paxos_keys_add(keys, from, cluster, &id) ? id : ~0u;
 }
 
-static void send(struct line *line, struct paxos_head head, u32 length)
+static void send(struct line *line, struct paxos_hdr head, u32 length)
 {
 	const u8 *piece = paxos_seal(&line->from, &line->frame, &head, line->piece, length,
 				     line->room);
 	const struct paxos_frame *frame = &line->frame;
 
-	memcpy(line->sent, &frame->head, frame->head_size);
-	memcpy(line->sent + frame->head_size, piece, length);
-	memcpy(line->sent + frame->head_size + length, &frame->tag, frame->tag_size);
-	line->length = frame->head_size + length + frame->tag_size;
+	memcpy(line->sent, &frame->hdr, frame->hdr_size);
+	memcpy(line->sent + frame->hdr_size, piece, length);
+	memcpy(line->sent + frame->hdr_size + length, &frame->tag, frame->tag_size);
+	line->length = frame->hdr_size + length + frame->tag_size;
 }
 
 static enum paxos_dropped opened(struct line *line, u32 length)
@@ -88,23 +88,23 @@ static enum paxos_dropped arrives(struct line *line)
 static void a_sealed_datagram_is_read_by_who_has_the_key(struct kunit *test)
 {
 	struct line *line = test->priv;
-	const struct paxos_head *head = &line->datagram.head;
+	const struct paxos_hdr *head = &line->datagram.hdr;
 	u32 id = add(&line->from, file), i, plain = 0;
 
 	KUNIT_EXPECT_EQ(test, add(&line->to, file), id);
 	send(line, sample, PIECE);
 	for (i = 0; i + 8 <= PIECE; i++)
-		plain += !memcmp(line->sent + PAXOS_HEAD_SIZE + i, line->piece + i, 8);
+		plain += !memcmp(line->sent + PAXOS_HDR_SIZE + i, line->piece + i, 8);
 	KUNIT_EXPECT_EQ(test, plain, 0);
-	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
+	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 	KUNIT_EXPECT_EQ(test, line->datagram.length, PIECE);
-	KUNIT_EXPECT_EQ(test, memcmp(line->datagram.piece, line->piece, PIECE), 0);
+	KUNIT_EXPECT_EQ(test, memcmp(line->datagram.frag, line->piece, PIECE), 0);
 	KUNIT_EXPECT_TRUE(test, head->type == sample.type && head->from == 1 && head->to == 2 &&
 			  head->key == id && head->other_key == id && head->counter == 1);
 }
 
 /* XChaCha20-Poly1305 by the group's key, of @length bytes? */
-static void is_what_any_implementation_seals(struct kunit *test, const struct paxos_head *head,
+static void is_what_any_implementation_seals(struct kunit *test, const struct paxos_hdr *head,
 					     u32 length)
 {
 	struct line *line = test->priv;
@@ -112,11 +112,11 @@ static void is_what_any_implementation_seals(struct kunit *test, const struct pa
 	bool opened;
 
 	send(line, *head, length);
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
-	KUNIT_EXPECT_EQ(test, memcmp(line->datagram.piece, line->piece, length), 0);
-	opened = xchacha20poly1305_decrypt(line->came, sent + PAXOS_HEAD_SIZE,
-					   length + PAXOS_TAG_SIZE, sent, PAXOS_HEAD_SIZE,
-					   sent + offsetof(struct paxos_wire_head, from_session),
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
+	KUNIT_EXPECT_EQ(test, memcmp(line->datagram.frag, line->piece, length), 0);
+	opened = xchacha20poly1305_decrypt(line->came, sent + PAXOS_HDR_SIZE,
+					   length + PAXOS_TAG_SIZE, sent, PAXOS_HDR_SIZE,
+					   sent + offsetof(struct paxos_wire_hdr, from_session),
 					   line->from.key[0].secret);
 	KUNIT_EXPECT_TRUE(test, opened);
 	KUNIT_EXPECT_EQ(test, memcmp(line->came, line->piece, length), 0);
@@ -127,7 +127,7 @@ static void what_is_sealed_is_opened_by_any_implementation(struct kunit *test)
 {
 	static const u64 sessions[] = { 5, 5, 6, 5, 5 };
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 	u32 i;
 
 	add(&line->from, file);
@@ -151,8 +151,8 @@ static void what_is_for_several_nodes_each_takes_for_itself(struct kunit *test)
 	} nodes[] = { { 2, 20, 20 }, { 3, 30, 30 }, { 4, 41, 0 } };
 	__le64 others[] = { cpu_to_le64(30), cpu_to_le64(40) };
 	struct line *line = test->priv;
-	const struct paxos_head *came = &line->datagram.head;
-	struct paxos_head head = sample;
+	const struct paxos_hdr *came = &line->datagram.hdr;
+	struct paxos_hdr head = sample;
 	u32 i, sealed;
 
 	head.to_session = 20;
@@ -164,22 +164,22 @@ static void what_is_for_several_nodes_each_takes_for_itself(struct kunit *test)
 		for (i = 0; i < ARRAY_SIZE(nodes); i++) {
 			paxos_keys_begin(&line->to, nodes[i].node, nodes[i].session);
 			send(line, head, PIECE);
-			KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
+			KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 			KUNIT_EXPECT_EQ(test, came->to, nodes[i].node);
 			KUNIT_EXPECT_EQ(test, came->to_session, nodes[i].to_session);
-			KUNIT_EXPECT_EQ(test, memcmp(line->datagram.piece, line->piece, PIECE), 0);
+			KUNIT_EXPECT_EQ(test, memcmp(line->datagram.frag, line->piece, PIECE), 0);
 		}
 	}
 	/* Who sent it is not meant, should it come back. */
 	paxos_keys_begin(&line->to, sample.from, sample.from_session);
-	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
+	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 	KUNIT_EXPECT_EQ(test, came->to, 2);
 	/* Nobody else is named: it came to the wrong node, which is to say so. */
 	paxos_keys_begin(&line->to, 4, 41);
 	head.others = 1;
 	others[0] = 0;
 	send(line, head, PIECE);
-	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
+	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 	KUNIT_EXPECT_EQ(test, came->to, 2);
 }
 
@@ -187,16 +187,16 @@ static void what_is_for_several_nodes_each_takes_for_itself(struct kunit *test)
 static void padding_is_sealed_and_no_body(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 
 	add(&line->from, file);
 	add(&line->to, file);
 	head.size = 48;
 	send(line, head, PIECE);
-	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
+	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 	KUNIT_EXPECT_EQ(test, line->datagram.length, 48);
 	line->sent[line->length - PAXOS_TAG_SIZE - 1] ^= 1;
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_BROKEN);
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_CORRUPT);
 }
 
 /* Of another implementation: a file of bytes 0 to 31 in a cluster "cluster". */
@@ -215,7 +215,7 @@ static void no_changed_bit_gets_through_of(struct kunit *test, u32 length)
 {
 	struct line *line = test->priv;
 	static const u8 session[PAXOS_OTHER_SIZE];
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 	u32 bit, through = 0, broken = 0;
 
 	head.others = 1;
@@ -224,8 +224,8 @@ static void no_changed_bit_gets_through_of(struct kunit *test, u32 length)
 	for (bit = 0; bit < line->length * 8; bit++) {
 		memcpy(line->came, line->sent, line->length);
 		line->came[bit / 8] ^= 1 << bit % 8;
-		through += opened(line, line->length) == PAXOS_DROPPED_NOT;
-		broken += opened(line, line->length) == PAXOS_DROPPED_BROKEN;
+		through += opened(line, line->length) == PAXOS_DROPPED_NONE;
+		broken += opened(line, line->length) == PAXOS_DROPPED_CORRUPT;
 	}
 	KUNIT_EXPECT_EQ(test, through, 0);
 	KUNIT_EXPECT_GT(test, broken, (length + PAXOS_TAG_SIZE) * 8);
@@ -251,7 +251,7 @@ static void what_is_cut_short_is_refused(struct kunit *test)
 	send(line, sample, 100);
 	for (cut = 0; cut <= line->length + 1; cut++) {
 		memcpy(line->came, line->sent, sizeof(line->came));
-		KUNIT_EXPECT_EQ(test, opened(line, cut) == PAXOS_DROPPED_NOT, cut == line->length);
+		KUNIT_EXPECT_EQ(test, opened(line, cut) == PAXOS_DROPPED_NONE, cut == line->length);
 	}
 }
 
@@ -259,7 +259,7 @@ static void what_is_cut_short_is_refused(struct kunit *test)
 static void one_file_makes_another_key_in_each_cluster(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 	u32 id;
 
 	add(&line->to, file);
@@ -272,13 +272,13 @@ static void one_file_makes_another_key_in_each_cluster(struct kunit *test)
 	line->from.key[0].id = line->to.key[0].id;
 	line->from.view.own.key = line->to.key[0].id;
 	send(line, head, 100);
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_BROKEN);
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_CORRUPT);
 }
 
 static void nobody_is_talked_into_less(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head old = sample;
+	struct paxos_hdr old = sample;
 
 	add(&line->from, NULL);
 	add(&line->to, file);
@@ -286,12 +286,12 @@ static void nobody_is_talked_into_less(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NO_KEY);
 	/* Who seals may take what is not sealed, but not the old format. */
 	add(&line->to, NULL);
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
-	old.format = PAXOS_FORMAT_1;
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
+	old.format = PAXOS_WIRE_V1;
 	send(line, old, 100);
 	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NO_KEY);
 	paxos_keys_use(&line->to, PAXOS_KEY_NONE);
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 	/* And who has no key does not take what has one. */
 	paxos_keys_drop(&line->to, line->to.view.own.other_key);
 	add(&line->from, file);
@@ -312,18 +312,18 @@ static void keys_change_without_a_gap(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, add(&line->from, NULL), ~0u);
 	KUNIT_EXPECT_EQ(test, add(&line->from, file), one);
 	send(line, sample, 100);
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
-	KUNIT_EXPECT_TRUE(test, line->datagram.head.key == one &&
-			  line->datagram.head.other_key == two);
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
+	KUNIT_EXPECT_TRUE(test, line->datagram.hdr.key == one &&
+			  line->datagram.hdr.other_key == two);
 	paxos_keys_use(&line->from, two);
 	send(line, sample, 100);
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
-	KUNIT_EXPECT_EQ(test, line->datagram.head.key, two);
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
+	KUNIT_EXPECT_EQ(test, line->datagram.hdr.key, two);
 	/* No nonce comes twice, whatever seals. */
-	KUNIT_EXPECT_EQ(test, line->datagram.head.counter, 2);
+	KUNIT_EXPECT_EQ(test, line->datagram.hdr.counter, 2);
 	paxos_keys_use(&line->to, two);
 	paxos_keys_drop(&line->to, one);
-	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NOT);
+	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 	paxos_keys_use(&line->from, one);
 	send(line, sample, 100);
 	KUNIT_EXPECT_EQ(test, arrives(line), PAXOS_DROPPED_NO_KEY);
@@ -334,7 +334,7 @@ static void keys_change_without_a_gap(struct kunit *test)
 static void what_comes_again_is_told(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 	u32 i, newest = 0, wrong = 0, fresh = 0;
 	u64 random = 1, at;
 	bool again;
@@ -368,7 +368,7 @@ static void what_comes_again_is_told(struct kunit *test)
 static void no_hello_of_a_session_is_taken_twice(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 
 	head.key = add(&line->to, file);
 	head.type = PAXOS_HELLO;
@@ -381,7 +381,7 @@ static void no_hello_of_a_session_is_taken_twice(struct kunit *test)
 static void a_key_that_is_back_knows_what_came(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 
 	head.key = add(&line->to, file);
 	head.counter = 1;
@@ -404,17 +404,17 @@ static void a_key_that_is_back_knows_what_came(struct kunit *test)
 static void a_session_that_is_back_knows_what_came(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample, image;
+	struct paxos_hdr head = sample, image;
 
 	head.key = add(&line->to, file);
 	head.counter = 70;
 	image = head;
 	image.from_session++;
 	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
-	KUNIT_EXPECT_TRUE(test, paxos_keys_outlived(&line->to, MEMBER, &head));
-	KUNIT_EXPECT_FALSE(test, paxos_keys_outlived(&line->to, MEMBER, &image));
+	KUNIT_EXPECT_TRUE(test, paxos_keys_superseded(&line->to, MEMBER, &head));
+	KUNIT_EXPECT_FALSE(test, paxos_keys_superseded(&line->to, MEMBER, &image));
 	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &image));
-	KUNIT_EXPECT_TRUE(test, paxos_keys_outlived(&line->to, MEMBER, &head));
+	KUNIT_EXPECT_TRUE(test, paxos_keys_superseded(&line->to, MEMBER, &head));
 	KUNIT_EXPECT_TRUE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
 	head.counter++;
 	KUNIT_EXPECT_FALSE(test, paxos_keys_replayed(&line->to, MEMBER, &head));
@@ -425,30 +425,30 @@ static void a_session_that_is_back_knows_what_came(struct kunit *test)
 static void what_a_node_says_last_of_its_keys_counts(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 
 	head.key = 7;
-	paxos_keys_heard(&line->to, MEMBER, &head);
+	paxos_keys_on_report(&line->to, MEMBER, &head);
 	head.key = 8;
-	paxos_keys_heard(&line->to, MEMBER + 1, &head);
+	paxos_keys_on_report(&line->to, MEMBER + 1, &head);
 	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, 8);
 }
 
 static void a_late_datagram_tells_nothing_of_keys(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample, late = sample;
+	struct paxos_hdr head = sample, late = sample;
 
 	late.key = add(&line->to, file);
 	late.counter = 1;
 	head.key = add(&line->to, other_file);
 	head.counter = 2;
-	paxos_keys_heard(&line->to, MEMBER, &head);
-	paxos_keys_heard(&line->to, MEMBER, &late);
+	paxos_keys_on_report(&line->to, MEMBER, &head);
+	paxos_keys_on_report(&line->to, MEMBER, &late);
 	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, head.key);
 	/* Unless it was a thief's key that made it look late. */
 	paxos_keys_drop(&line->to, head.key);
-	paxos_keys_heard(&line->to, MEMBER, &late);
+	paxos_keys_on_report(&line->to, MEMBER, &late);
 	KUNIT_EXPECT_EQ(test, paxos_keys_of(&line->to.view, head.from)->key, late.key);
 }
 
@@ -456,7 +456,7 @@ static void a_late_datagram_tells_nothing_of_keys(struct kunit *test)
 static void who_is_overtaken_is_taken(struct kunit *test)
 {
 	struct line *line = test->priv;
-	struct paxos_head head = sample;
+	struct paxos_hdr head = sample;
 
 	head.key = add(&line->to, file);
 	head.type = PAXOS_HEARTBEAT;

@@ -358,7 +358,7 @@ static void writes_may_outlast_the_election_timeout(struct kunit *test)
 	for (i = 0; i < 3; i++) {
 		lab->node[i].replica->settings.heartbeat_ms = 10;
 		lab->node[i].replica->settings.election_ms = 30;
-		paxos_election_patience(lab->node[i].replica);
+		paxos_election_reset_timer(lab->node[i].replica);
 		/* The disks were fast until now. */
 		paxos_replica_wrote(lab->node[i].replica, 1, FAST_US);
 	}

@@ -218,8 +218,8 @@ static void another_version_is_refused(struct kunit *test)
 {
 	KUNIT_EXPECT_EQ(test, choose_of_version(test, 0), PAXOS_SUPER_VERSION);
 	KUNIT_EXPECT_EQ(test, choose_of_version(test, PAXOS_DISK_VERSION), PAXOS_SUPER_GOOD);
-	KUNIT_EXPECT_EQ(test, choose_of_version(test, PAXOS_RULES), PAXOS_SUPER_GOOD);
-	KUNIT_EXPECT_EQ(test, choose_of_version(test, PAXOS_RULES + 1), PAXOS_SUPER_VERSION);
+	KUNIT_EXPECT_EQ(test, choose_of_version(test, PAXOS_LOG_FORMAT), PAXOS_SUPER_GOOD);
+	KUNIT_EXPECT_EQ(test, choose_of_version(test, PAXOS_LOG_FORMAT + 1), PAXOS_SUPER_VERSION);
 }
 
 #define AT(field)	offsetof(struct paxos_super, field)

@@ -241,7 +241,7 @@ static void sessions_follow_the_members(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, propose(w, 3, 2), PAXOS_ENTRY_NOOP);
 	KUNIT_EXPECT_EQ(test, propose(w, 4, 1), PAXOS_ENTRY_NOOP);
 	KUNIT_EXPECT_EQ(test, propose(w, 4, 2), PAXOS_ENTRY_VALUE);
-	KUNIT_EXPECT_EQ(test, w->table.sessions, 3);
+	KUNIT_EXPECT_EQ(test, w->table.dedups, 3);
 }
 
 /* ---- rule 8: clients ---- */
@@ -447,19 +447,19 @@ static const char *spoil(struct paxos_table *t, unsigned int which)
 		t->removed[t->removeds++] = 1;
 		return "a member that is removed";
 	case 12:
-		t->sessions--;
+		t->dedups--;
 		return "a member without a session";
 	case 13:
-		t->session[1] = t->session[0];
+		t->dedup[1] = t->dedup[0];
 		return "two sessions of one member";
 	case 14:
-		t->session[1].node = 77;
+		t->dedup[1].node = 77;
 		return "the session of no member";
 	case 15:
-		t->session[2].newest++;
+		t->dedup[2].newest++;
 		return "a newest sequence that was not delivered";
 	case 16:
-		t->session[0].newest = ~0ull;
+		t->dedup[0].newest = ~0ull;
 		return "a sequence that sums might wrap with";
 	case 17:
 		t->client[5].client = 0;

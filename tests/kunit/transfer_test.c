@@ -125,7 +125,7 @@ static void without_a_leader_it_is_given_up(struct kunit *test)
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
 
 	transfer(lab, A, B);
-	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_GIVE_UP, .cookie = 5 });
+	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = 5 });
 	KUNIT_EXPECT_EQ(test, answer(lab, A)->why, PAXOS_WHY_NO_LEADER);
 }
 

@@ -121,7 +121,7 @@ static void a_second_trim_waits_for_the_first(struct kunit *test)
 	lab_trim(lab, C, 4, 2);
 	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 1);
 	expect_answer(lab, C, 1, PAXOS_OUTCOME_CHOSEN, 0, 3);
-	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_GIVE_UP, .cookie = 2 });
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = 2 });
 	expect_answer(lab, C, 2, PAXOS_OUTCOME_UNKNOWN, 0, 0);
 	lab_write(lab, C);
 	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 2);
@@ -182,7 +182,7 @@ static void a_lost_table_is_damage(struct kunit *test)
 {
 	struct lab *lab = trimmer(test);
 	struct paxos_replica *r = lab->node[C].replica;
-	const struct paxos_vow lower = { .trim = 2 }, higher = { .trim = 3 };
+	const struct paxos_hard_state lower = { .trim = 2 }, higher = { .trim = 3 };
 
 	r->restoring = true;
 	KUNIT_EXPECT_TRUE(test, paxos_replica_restore(r, &higher));
@@ -679,7 +679,7 @@ static void who_does_not_answer_is_not_waited_for(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, asked[1], 2);
 	lab_install(lab, C, 26, 10);
 	expect_answer(lab, C, 10, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_BUSY, 25);
-	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_GIVE_UP, .cookie = 9 });
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = 9 });
 	expect_answer(lab, C, 9, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_PEER, 0);
 	KUNIT_EXPECT_FALSE(test, lab->node[C].replica->install.wanted);
 }
@@ -762,7 +762,7 @@ static void proposals_below_a_snapshot_are_unknown(struct kunit *test)
 	lab_install(lab, C, 35, 9);
 	meet_again(lab, 40);
 	KUNIT_EXPECT_TRUE(test, lab_table(lab, A, 35));
-	lab->node[A].table->session[2] = (struct paxos_session) {
+	lab->node[A].table->dedup[2] = (struct paxos_dedup) {
 		.node = 3, .incarnation = r->settings.incarnation, .nonce = r->settings.nonce,
 		.newest = 1, .delivered = { 2 },
 	};

@@ -116,7 +116,7 @@ holds_all() {
 		END { exit at < acknowledged }' /tmp/lines /tmp/said
 }
 
-# An entry that a released module cannot read (PAXOS_ENTRY_RULES) among the first of the ring.
+# An entry that a released module cannot read (PAXOS_ENTRY_FORMAT) among the first of the ring.
 names_rules() {
 	od -A n -v -t u1 -w512 -j 8192 -N 65536 $base | awk '
 		$1 " " $2 " " $3 " " $4 == "66 84 67 72" {

@@ -77,7 +77,7 @@ static enum paxos_read read_slot(struct node *node, u64 slot, struct reading *re
 		read_batch(node, address, reading);
 		if (reading->whole)
 			read = paxos_batch_entry(&reading->view, slot, record);
-		if (read != PAXOS_READ_WHOLE)
+		if (read != PAXOS_READ_INTACT)
 			node->unread = slot;
 	}
 	if (!address || (read && record->ballot != node->ballot[slot])) {
@@ -86,7 +86,7 @@ static enum paxos_read read_slot(struct node *node, u64 slot, struct reading *re
 			.ballot = node->ballot[slot],
 			.entry = node->sim->model.slot[slot].entry,
 		};
-		read = PAXOS_READ_WHOLE;
+		read = PAXOS_READ_INTACT;
 	}
 	return read;
 }

@@ -465,8 +465,8 @@ static void note_records(struct node *node)
 	flight->commit = 0;
 	flight->table = 0;
 	flight->pins = 0;
-	flight->laid = (struct laid) { .whole = node->batch->whole };
-	if (node->batch->whole)
+	flight->laid = (struct laid) { .whole = node->batch->self_contained };
+	if (node->batch->self_contained)
 		fault_did(FAULT_RENEWED);
 	for (i = 0; i < node->batch->records; i++) {
 		if (disk_is_entry(&node->batch->record[i]))
@@ -477,7 +477,7 @@ static void note_records(struct node *node)
 }
 
 /* Lay the node's batch out; the write is in flight from now on. */
-void disk_begin(struct node *node, const struct paxos_vow *vow)
+void disk_begin(struct node *node, const struct paxos_hard_state *vow)
 {
 	struct sim *sim = node->sim;
 	struct disk *disk = &node->disk;

@@ -172,7 +172,7 @@ static const char *check_slot(const struct start *start, u64 slot)
 	const struct holding *held = &image->slot[slot];
 	bool delivered = slot <= image->delivered;
 
-	if (delivered && paxos_faulty_is_lost(start->replica, slot) != expected.lost[slot])
+	if (delivered && paxos_repair_is_queued(start->replica, slot) != expected.lost[slot])
 		return "a delivered value is lost, or not, and it is not known";
 	if (!at)
 		return delivered ? NULL : "an acceptance is missing";

@@ -51,7 +51,7 @@ struct image {
 	u8 *bytes;			/* FLIPS_DEVICE */
 	struct paxos_ring ring;
 	struct version version[VERSIONS];
-	struct paxos_vow vow;		/* of the last batch */
+	struct paxos_hard_state vow;	/* of the last batch */
 	u64 address;			/* where the next batch goes */
 	u64 sequence;			/* of the next batch */
 	u32 previous_crc;

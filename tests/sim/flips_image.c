@@ -297,7 +297,7 @@ static void format(struct image *image)
 	paxos_table_first(&image->table, config);
 	paxos_super_ring(super, &image->ring);
 	stamp_ring(image);
-	image->vow = (struct paxos_vow) { .promised = paxos_ballot(1, 1), .incarnation = 7 };
+	image->vow = (struct paxos_hard_state) { .promised = paxos_ballot(1, 1), .incarnation = 7 };
 	image->address = image->ring.offset;
 	image->sequence = 1;
 	paxos_batch_start(&gathered, image->sequence);

@@ -18,8 +18,8 @@ static void log_identity(struct sim *sim, u8 *id)
 {
 	const struct paxos_proposal_id *first = &model_slot(sim, 1)->entry.id;
 	__le64 seed[2] = { cpu_to_le64(first->incarnation), cpu_to_le64(first->nonce) };
-	bool seeded = model_slot(sim, 1)->entry.type == PAXOS_ENTRY_RULES &&
-		      first->sequence >= PAXOS_RULES_SEED;
+	bool seeded = model_slot(sim, 1)->entry.type == PAXOS_ENTRY_FORMAT &&
+		      first->sequence >= PAXOS_LOG_FORMAT_SEED;
 	u32 i;
 
 	for (i = 0; i < sizeof(sim->uuid); i++)
@@ -41,7 +41,7 @@ static const char *wrong_field(const struct node *node)
 	log_identity(sim, id);
 	if (!view.lineage.known || memcmp(view.lineage.id, id, sizeof(id)))
 		return "log identity";
-	if (view.rules != sim->model.rules)
+	if (view.log_format != sim->model.rules)
 		return "log format";
 	for (i = 0; i < view.peers; i++)
 		if (view.peer[i].can_vote)

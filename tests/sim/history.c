@@ -146,7 +146,7 @@ static bool origin_delivers(struct sim *sim, const struct paxos_proposal_id *id)
 		memset(s->seen + s->room, 0, room - s->room);
 		s->room = room;
 	}
-	if (id->sequence + PAXOS_SESSION_WINDOW <= s->newest || s->seen[id->sequence])
+	if (id->sequence + PAXOS_DEDUP_WINDOW <= s->newest || s->seen[id->sequence])
 		return false;
 	s->seen[id->sequence] = 1;
 	s->newest = port_max(s->newest, id->sequence);
@@ -271,11 +271,11 @@ u8 history_apply(struct sim *sim, u64 slot, const struct paxos_entry *entry, u8 
 {
 	const struct paxos_proposal_id *id = &entry->id;
 
-	if (entry->type == PAXOS_ENTRY_RULES)
+	if (entry->type == PAXOS_ENTRY_FORMAT)
 		raise_rules(sim, slot, id->sequence);
-	if (slot == 1 && !sim->config.upgrade && sim->model.rules != PAXOS_RULES)
+	if (slot == 1 && !sim->config.upgrade && sim->model.rules != PAXOS_LOG_FORMAT)
 		sim_fail(sim, "upgrade: a new group does not begin with the newest log format");
-	if (entry->type == PAXOS_ENTRY_NOOP || entry->type == PAXOS_ENTRY_RULES)
+	if (entry->type == PAXOS_ENTRY_NOOP || entry->type == PAXOS_ENTRY_FORMAT)
 		return PAXOS_ENTRY_NOOP;
 	if (!id->origin || id->origin > NODES_MAX || !sim->node[id->origin - 1])
 		sim_fail(sim, "validity: slot %llu is of node %u, which never was", (ull)slot,

@@ -16,7 +16,7 @@ const char *inside_busy(const struct node *node)
 		return "queue of who does not lead";
 	if (r->waiting_head != r->waiting_tail)
 		return "waiting proposals";
-	for (i = 0; i < PAXOS_SESSION_WINDOW; i++)
+	for (i = 0; i < PAXOS_DEDUP_WINDOW; i++)
 		if (r->outstanding[i].entry.type)
 			return "outstanding proposals";
 	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
@@ -37,7 +37,7 @@ const char *inside_busy(const struct node *node)
 /* Does the replica know that the value of @slot is lost here? */
 bool inside_lost(const struct node *node, u64 slot)
 {
-	return paxos_faulty_is_lost(node->replica, slot);
+	return paxos_repair_is_queued(node->replica, slot);
 }
 
 /*
@@ -46,7 +46,7 @@ bool inside_lost(const struct node *node, u64 slot)
  */
 void inside_come_round(struct node *node)
 {
-	((struct paxos_replica *)node->replica)->claimed_last = 0;
+	((struct paxos_replica *)node->replica)->next_index = 0;
 }
 
 /* Rule 13: whose votes does the node count in @slot?  It must be those of all others. */

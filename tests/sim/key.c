@@ -32,7 +32,7 @@ static u8 *append(u8 *to, const void *data, u32 length)
 struct paxos_buf *key_seal(struct node *node, const struct packet *packet)
 {
 	const struct paxos_buf *payload = packet->payload;
-	struct paxos_head head = packet->head;
+	struct paxos_hdr head = packet->head;
 	struct paxos_frame frame;
 	struct paxos_buf *sealed;
 	const u8 *text;
@@ -42,15 +42,15 @@ struct paxos_buf *key_seal(struct node *node, const struct packet *packet)
 		return NULL;
 	/* Datagrams that the network drops are not encrypted, but have used their counters. */
 	node->keys->counter = head.counter - 1;
-	sealed = buf_new(payload->length + PAXOS_AROUND_SIZE);
+	sealed = buf_new(payload->length + PAXOS_DATAGRAM_OVERHEAD);
 	text = paxos_seal(node->keys, &frame, &head, payload->data, payload->length, room);
-	to = append(sealed->data, &frame.head, frame.head_size);
+	to = append(sealed->data, &frame.hdr, frame.hdr_size);
 	to = append(to, text, payload->length);
 	append(to, &frame.tag, frame.tag_size);
 	return sealed;
 }
 
-static bool is_replayed(struct node *node, const struct paxos_head *head)
+static bool is_replayed(struct node *node, const struct paxos_hdr *head)
 {
 	int member = paxos_replica_member(node->replica, head->from);
 
@@ -59,7 +59,7 @@ static bool is_replayed(struct node *node, const struct paxos_head *head)
 	if (head->to_session == node->nonce &&
 	    head->from_session == paxos_replica_session(node->replica, member))
 		return paxos_keys_replayed(node->keys, member, head);
-	return paxos_keys_outlived(node->keys, member, head);
+	return paxos_keys_superseded(node->keys, member, head);
 }
 
 /* Decrypt @packet.  Returns false if it is dropped as a replay. */
@@ -71,14 +71,14 @@ bool key_open(struct node *node, struct packet *packet)
 	if (!sealed)
 		return true;
 	if (paxos_unseal(node->keys, &in, sealed->data, sealed->length, node->sim->uuid, room) !=
-	    PAXOS_DROPPED_NOT || in.length != packet->length ||
+	    PAXOS_DROPPED_NONE || in.length != packet->length ||
 	    in.length + in.trailer != payload->length ||
-	    memcmp(in.piece, payload->data, payload->length))
+	    memcmp(in.frag, payload->data, payload->length))
 		sim_fail(node->sim, "key: n%u cannot decrypt an intact datagram", node->id);
-	if (is_replayed(node, &in.head)) {
+	if (is_replayed(node, &in.hdr)) {
 		fault_did(FAULT_REPLAYED);
 		return false;
 	}
-	packet->head = in.head;
+	packet->head = in.hdr;
 	return true;
 }

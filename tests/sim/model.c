@@ -361,7 +361,7 @@ void model_started(struct node *node)
 }
 
 /* All that was durable must have come back. */
-void model_replay_end(struct node *node, const struct paxos_vow *vow)
+void model_replay_end(struct node *node, const struct paxos_hard_state *vow)
 {
 	struct model *model = &node->sim->model;
 	u32 self = 1u << node->index, i;

@@ -68,14 +68,14 @@ static void keep(struct packet **place, const struct packet *packet)
 static u64 cross_link(struct sim *sim, const struct packet *packet)
 {
 	u64 *busy_us = &sim->network.busy_us[packet->from][packet->to];
-	u64 bytes = packet->payload->length + PAXOS_AROUND_SIZE;
+	u64 bytes = packet->payload->length + PAXOS_DATAGRAM_OVERHEAD;
 	const struct config *config = &sim->config;
 
 	if (!config->link_rate || !(config->thin_nodes & (1u << packet->from | 1u << packet->to)))
 		return sim->now_us;
 	/* Older modules have no congestion control, so liveness is not promised for them. */
 	if (sim->network.healed &&
-	    port_min(packet->format, sim->node[packet->to]->format) < PAXOS_RULES)
+	    port_min(packet->format, sim->node[packet->to]->format) < PAXOS_LOG_FORMAT)
 		return sim->now_us;
 	*busy_us = port_max(*busy_us, sim->now_us);
 	if ((*busy_us - sim->now_us) * config->link_rate + bytes > config->link_queue)
@@ -87,7 +87,7 @@ static u64 cross_link(struct sim *sim, const struct packet *packet)
 /* @packet stays the caller's. */
 void network_send(struct sim *sim, struct packet *packet)
 {
-	const struct paxos_head *head = &packet->head;
+	const struct paxos_hdr *head = &packet->head;
 	const struct config *config = &sim->config;
 	struct network *network = &sim->network;
 	u32 from = packet->from, to = packet->to;

@@ -63,7 +63,7 @@ void node_init(struct sim *sim, u32 index, bool joins)
 	node->index = index;
 	node->id = index == TWIN ? sim->config.twin : index + 1;
 	node->joins = joins;
-	node->format = PAXOS_RULES;
+	node->format = PAXOS_LOG_FORMAT;
 	node->file = joins ? history_newest(sim)->members : (1u << sim->config.members) - 1;
 	node->clock_permille = sim_between(sim, 1000 - sim->config.drift_permille,
 					   1000 + sim->config.drift_permille);
@@ -203,11 +203,11 @@ static void send(struct node *node, const struct paxos_send *send)
 
 static void begin_serving(struct node *node, const struct paxos_serve *serve)
 {
-	struct paxos_head head;
+	struct paxos_hdr head;
 	u32 to;
 
 	/* By the time its index may be another's, or nobody's, if it was removed. */
-	paxos_replica_head(node->replica, serve->to, PAXOS_LEARNT, &head);
+	paxos_replica_hdr(node->replica, serve->to, PAXOS_LEARNT, &head);
 	if (!head.to)
 		return;
 	to = head.to - 1u;
@@ -307,7 +307,7 @@ bool node_step(struct node *node, struct paxos_event *event)
 	event->now_us = node_clock_us(node);
 	fx->batch = node->batch;
 	ask_room(node);
-	if (event->type == PAXOS_EVENT_GIVE_UP ||
+	if (event->type == PAXOS_EVENT_CANCEL ||
 	    node->held_tail - node->held_head + PAXOS_SENDS_MAX <= HELD_MAX)
 		taken = paxos_replica_step(node->replica, event, fx);
 	if (taken)
@@ -359,8 +359,8 @@ static void take_written(struct node *node)
 			release(node);
 	}
 	event.lsn = node->durable;
-	if (node->durable > node->durable_told && node_step(node, &event))
-		node->durable_told = node->durable;
+	if (node->durable > node->durable_reported && node_step(node, &event))
+		node->durable_reported = node->durable;
 	release(node);
 }
 
@@ -482,17 +482,17 @@ static void take_losses(struct node *node)
 }
 
 /* Step a message of host @from; false if the core has no room for it. */
-bool node_take_message(struct node *node, u32 from, const struct paxos_head *head,
+bool node_take_message(struct node *node, u32 from, const struct paxos_hdr *head,
 		       const struct paxos_message *message)
 {
 	struct paxos_event event = {
-		.type = PAXOS_EVENT_MESSAGE, .head = head, .message = message,
+		.type = PAXOS_EVENT_MESSAGE, .hdr = head, .message = message,
 	};
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	bool taken;
 
 	trace_message(node, "<-", from, message);
-	paxos_replica_vow(node->replica, &vow);
+	paxos_replica_hard_state(node->replica, &vow);
 	node->incoming = head;
 	node->incoming_from = from;
 	taken = node_step(node, &event);
@@ -529,7 +529,7 @@ static void flush(struct node *node)
 		more = paxos_replica_flush(node->replica, node_clock_us(node), &sim->fx);
 		carry_out(node);
 		/* The power may have gone while it wrote a superblock. */
-		if (!more || node->state != NODE_UP || paxos_replica_rests(node->replica))
+		if (!more || node->state != NODE_UP || paxos_replica_idle(node->replica))
 			return;
 	}
 	sim_fail(sim, "flush never ends");
@@ -538,12 +538,12 @@ static void flush(struct node *node)
 void node_write(struct node *node)
 {
 	bool forced = node->blocked && node->batch->records;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 
 	if (node->failed || node->disk.flight->busy || node->disk.ended ||
 	    !(node->batch->urgent || forced))
 		return;
-	paxos_replica_vow(node->replica, &vow);
+	paxos_replica_hard_state(node->replica, &vow);
 	disk_begin(node, &vow);
 }
 
@@ -639,7 +639,7 @@ static bool withdraw(struct node *node, u64 number)
 /* Its caller waits no longer. */
 void node_give_up(struct node *node, u64 number)
 {
-	struct paxos_event event = { .type = PAXOS_EVENT_GIVE_UP, .cookie = number };
+	struct paxos_event event = { .type = PAXOS_EVENT_CANCEL, .cookie = number };
 	struct sim *sim = node->sim;
 
 	if (model_call_at(sim, number)->state != CALL_PENDING || node->state != NODE_UP ||

@@ -313,6 +313,6 @@ void recover(struct sim *sim)
 	/* The replayed HELLOs have been survived, and are expensive to simulate. */
 	sim->config.echo_us *= ECHO_SLOWDOWN;
 	check_if(sim, config->broken_link, degraded_link);
-	check_if(sim, sim->model.rules < PAXOS_RULES, upgrade_finish);
+	check_if(sim, sim->model.rules < PAXOS_LOG_FORMAT, upgrade_finish);
 	check_if(sim, config->incident, incident_run);
 }

@@ -168,7 +168,7 @@ static void say_promise(struct node *node, const struct paxos_message *m)
 void model_took_prepare(struct node *node, u64 ballot, u64 promised)
 {
 	u32 owner = paxos_ballot_node(ballot) - 1;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	u64 removed;
 
 	if (owner >= NODES_MAX || ballot <= promised)
@@ -176,7 +176,7 @@ void model_took_prepare(struct node *node, u64 ballot, u64 promised)
 	removed = node->sim->model.removed[owner];
 	if (!removed || removed > node->delivered)
 		return;
-	paxos_replica_vow(node->replica, &vow);
+	paxos_replica_hard_state(node->replica, &vow);
 	if (vow.promised == ballot)
 		sim_fail(node->sim, "rule 13: n%u promises %llu.%u, of a node that it knows was removed",
 			 node->id, BALLOT(ballot));

@@ -310,7 +310,7 @@ bool queue_pop(struct queue *queue, struct happening *happening);
 
 struct packet {
 	struct packet *next;		/* while it is free */
-	struct paxos_head head;
+	struct paxos_hdr head;
 	struct paxos_buf *payload;	/* @length bytes of a body, then perhaps an ACK */
 	u32 length;
 	struct paxos_buf *sealed;	/* with a key: the datagram, until it is decrypted */
@@ -340,7 +340,7 @@ void packet_free(struct packet *packet);
 /* ---- transport.c ---- */
 
 void transport_send(struct node *node, u32 to, const struct paxos_message *m);
-void transport_reply(struct node *node, const struct paxos_head *asked,
+void transport_reply(struct node *node, const struct paxos_hdr *asked,
 		     const struct paxos_message *m);
 void transport_send_due(struct node *node);
 void transport_receive(struct node *node);
@@ -395,7 +395,7 @@ struct flight {
 	bool busy;
 	u64 sequence, address;
 	u32 bytes, crc;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	struct laid laid;
 	u64 commit, table;		/* recorded in it */
 	u64 took_us;
@@ -460,7 +460,7 @@ void disk_trim(struct node *node, u64 slot);
 bool disk_new_life(struct node *node);
 bool disk_table_lags(const struct node *node);
 bool disk_is_stale(const struct disk *disk);
-void disk_begin(struct node *node, const struct paxos_vow *vow);
+void disk_begin(struct node *node, const struct paxos_hard_state *vow);
 void disk_end(struct node *node);
 void disk_crash(struct node *node);
 bool disk_wipe(struct node *node, u64 address, u64 sequence);
@@ -516,7 +516,7 @@ struct held {
 	u32 to;
 	u8 type;
 	struct paxos_buf *body;
-	struct paxos_head asked;	/* to 0: of what it answers */
+	struct paxos_hdr asked;		/* to 0: of what it answers */
 };
 
 /* Calls that the core had no room for. */
@@ -558,7 +558,7 @@ struct node {
 	struct paxos_replica *replica;
 	struct paxos_batch *batch;
 	struct disk disk;
-	u64 durable, durable_told;	/* LSN; as the core knows */
+	u64 durable, durable_reported;	/* LSN; as the core knows */
 
 	u64 clock_offset_us;
 	u32 clock_permille;		/* its speed */
@@ -574,7 +574,7 @@ struct node {
 	struct packet *inbox[INBOX_MAX];
 	struct waiting commands;	/* these go before values */
 	struct waiting values;
-	const struct paxos_head *incoming;	/* of the event at hand */
+	const struct paxos_hdr *incoming;	/* of the event at hand */
 	u32 incoming_from;		/* index */
 	u64 counter;			/* of its datagrams */
 
@@ -620,7 +620,7 @@ void node_take_call(struct node *node, u64 number);
 void node_give_up(struct node *node, u64 number);
 void node_write(struct node *node);
 void node_read_own(struct node *node, u8 type, struct paxos_buf *body, struct paxos_message *m);
-bool node_take_message(struct node *node, u32 from, const struct paxos_head *head,
+bool node_take_message(struct node *node, u32 from, const struct paxos_hdr *head,
 		       const struct paxos_message *message);
 bool node_hook(struct node *node);	/* may be its last moment: false if it was */
 u64 node_clock_us(const struct node *node);
@@ -777,7 +777,7 @@ void model_gathered(struct node *node);
 void model_written(struct node *node);
 void model_replay_begin(struct node *node);
 void model_replayed(struct node *node, const struct paxos_record *record);
-void model_replay_end(struct node *node, const struct paxos_vow *vow);
+void model_replay_end(struct node *node, const struct paxos_hard_state *vow);
 void model_started(struct node *node);
 
 /* said.c */

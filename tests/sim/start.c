@@ -26,7 +26,7 @@ static void init_replica(struct node *node)
 		.seed = sim_random(sim),
 		.heartbeat_ms = node->heartbeat_ms,
 		.election_ms = node->election_ms,
-		.unacknowledged = node->format < PAXOS_RULES,
+		.unacknowledged = node->format < PAXOS_LOG_FORMAT,
 		.priority = node->priority,
 	};
 
@@ -134,7 +134,7 @@ static void rewrite_last(struct replaying *replaying, bool with_table)
 	struct paxos_batch_view view;
 	const u8 *window = disk_window(&node->disk, replaying->last_address, wrapped);
 	struct paxos_record record;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	u32 i;
 
 	if (!paxos_batch_parse(&node->disk.ring, window, PAXOS_BATCH_MAX,
@@ -143,7 +143,7 @@ static void rewrite_last(struct replaying *replaying, bool with_table)
 	for (i = 0; i < view.records; i++) {
 		if (!paxos_batch_record(&view, i, NULL, &record))
 			sim_fail(node->sim, "replay: the last batch reads otherwise now");
-		if (!paxos_restore_again(&view, i, &record, node->delivered))
+		if (!paxos_restore_needs_rewrite(&view, i, &record, node->delivered))
 			continue;
 		buf_own_value(&record.entry.value);
 		paxos_batch_append(node->batch, &record);
@@ -151,9 +151,9 @@ static void rewrite_last(struct replaying *replaying, bool with_table)
 	}
 	if (with_table) {
 		fault_did(FAULT_TABLE_AGAIN);
-		paxos_replica_base_again(node->replica, &node->sim->fx);
+		paxos_replica_rewrite_base(node->replica, &node->sim->fx);
 	}
-	paxos_replica_vow(node->replica, &vow);
+	paxos_replica_hard_state(node->replica, &vow);
 	disk_begin(node, &vow);
 }
 
@@ -245,7 +245,7 @@ void node_started(struct node *node)
 		return;
 	}
 	node->durable = node->disk.next_sequence - 1;
-	node->durable_told = node->durable;
+	node->durable_reported = node->durable;
 	node->disk.ended = false;
 	node->state = NODE_UP;
 	trace(sim, "n%u.%u is up: delivered %llu", node->id, node->life,
@@ -287,9 +287,9 @@ static void settle(struct replaying *replaying)
 	bool with_table;
 
 	if (node->mute)
-		node->gathered_promise = replaying->restore.vow.promised;
+		node->gathered_promise = replaying->restore.hard_state.promised;
 	else
-		model_replay_end(node, &replaying->restore.vow);
+		model_replay_end(node, &replaying->restore.hard_state);
 	disk->address = replaying->restore.at.offset;
 	disk->previous_crc = replaying->restore.at.previous_crc;
 	disk->next_sequence = replaying->restore.at.sequence;
@@ -304,7 +304,7 @@ static void settle(struct replaying *replaying)
 	/* The same without taking room in the ring. */
 	disk->draft = disk->super;
 	disk->draft.promised = cpu_to_le64(port_max(le64_to_cpu(disk->draft.promised),
-						    replaying->restore.vow.promised));
+						    replaying->restore.hard_state.promised));
 	if (!replaying->any || disk_commit(node))
 		node_started(node);
 	else

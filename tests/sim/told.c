@@ -442,7 +442,7 @@ static void command_done(struct node *node, const struct call *call, u64 slot)
 		change_done(node, call);
 		break;
 	case CALL_FINALIZE:
-		if (node->sim->model.rules != PAXOS_RULES)
+		if (node->sim->model.rules != PAXOS_LOG_FORMAT)
 			sim_fail(node->sim, "upgrade: n%u reports success too early",
 				 node->id);
 		break;

@@ -57,10 +57,10 @@ static const char *role_name(u8 role)
 static void state_up(struct sim *sim, const struct node *node, const char *state)
 {
 	struct paxos_view view;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 
 	paxos_replica_view(node->replica, &view);
-	paxos_replica_vow(node->replica, &vow);
+	paxos_replica_hard_state(node->replica, &vow);
 	trace_line(sim, "n%-2u %-8s %-9s %2u %5llu.%-2u %5llu.%-2u %5llu.%-2u %7llu %7llu %7llu %7llu %6llu  %s%s",
 		   node->id, state, role_name(view.role), view.leader, ROUND(view.ballot),
 		   ROUND(vow.promised), ROUND(vow.ballot_used),
@@ -120,7 +120,7 @@ static u32 add_items(char *text, u32 size, u32 used, const struct paxos_message 
 	while (m->items && paxos_message_next(m, &cursor, &item)) {
 		if (shown++ == 4)
 			return add(text, size, used, " ... %u items", m->items);
-		if (item.claim.known)
+		if (item.watermark.known)
 			continue;
 		if (m->type == PAXOS_ACCEPTED)
 			used = add(text, size, used, " %llu+%llu", (unsigned long long)item.slot,

@@ -18,10 +18,10 @@ static u32 node_of(const struct node *node, u16 id)
 }
 
 /* Send fragment @head->piece of @burst to host @to, followed by @ack unless that is NULL. */
-static void send_datagram(struct node *node, u32 to, const struct paxos_head *head,
+static void send_datagram(struct node *node, u32 to, const struct paxos_hdr *head,
 			  const struct paxos_burst *burst, const struct paxos_wire_ack *ack)
 {
-	u32 length = paxos_piece_length(burst->length, burst->size, head->piece);
+	u32 length = paxos_frag_length(burst->length, burst->size, head->frag);
 	struct packet packet = {
 		.head = *head,
 		.payload = buf_new(length + (ack ? sizeof(*ack) : 0)),
@@ -32,14 +32,14 @@ static void send_datagram(struct node *node, u32 to, const struct paxos_head *he
 		.format = node->format,
 	};
 
-	packet.head.format = PAXOS_FORMAT_2;
+	packet.head.format = PAXOS_WIRE_V2;
 	packet.head.message = burst->message;
-	packet.head.pieces = burst->pieces;
+	packet.head.frags = burst->frags;
 	packet.head.size = burst->size;
 	packet.head.after = burst->after;
 	packet.head.ack_now = burst->ack_now;
 	packet.head.counter = ++node->counter;
-	memcpy(packet.payload->data, burst->body + head->piece * burst->size, length);
+	memcpy(packet.payload->data, burst->body + head->frag * burst->size, length);
 	if (ack)
 		memcpy(packet.payload->data + length, ack, sizeof(*ack));
 	network_send(node->sim, &packet);
@@ -51,13 +51,13 @@ static void send_burst(struct node *node, u32 member, const struct paxos_burst *
 	struct paxos_paths *paths = paxos_replica_paths(node->replica);
 	u64 now_us = node_clock_us(node), counter = node->counter + 1;
 	struct paxos_wire_ack ack;
-	struct paxos_head head;
+	struct paxos_hdr head;
 	bool acks;
 	u32 to;
 
-	paxos_replica_head(node->replica, member, burst->type, &head);
+	paxos_replica_hdr(node->replica, member, burst->type, &head);
 	to = node_of(node, head.to);
-	acks = burst->length + sizeof(ack) <= PAXOS_PIECE_MAX && burst->type != PAXOS_HELLO &&
+	acks = burst->length + sizeof(ack) <= PAXOS_FRAG_SIZE && burst->type != PAXOS_HELLO &&
 	       paxos_paths_ack(paths, member, head.to, now_us, &ack);
 	if (queued)
 		paxos_paths_sent(paths, burst, 1u << member, counter, now_us);
@@ -67,8 +67,8 @@ static void send_burst(struct node *node, u32 member, const struct paxos_burst *
 	if (head.to && addresses_have(node, head.to) && !node->failed) {
 		if (!node->sim->node[to])
 			sim_fail(node->sim, "a message to node %u, which never was", head.to);
-		for (head.piece = burst->first; head.piece < burst->first + burst->count;
-		     head.piece++)
+		for (head.frag = burst->first; head.frag < burst->first + burst->count;
+		     head.frag++)
 			send_datagram(node, to, &head, burst, acks ? &ack : NULL);
 	}
 	node->counter = counter + burst->count - 1;
@@ -90,7 +90,7 @@ static struct paxos_burst single(struct node *node, const struct paxos_message *
 	return (struct paxos_burst) {
 		.message = paxos_paths_number(paxos_replica_paths(node->replica)),
 		.type = m->type, .body = m->buf->data, .length = m->buf->length,
-		.size = m->buf->length, .pieces = 1, .count = 1,
+		.size = m->buf->length, .frags = 1, .count = 1,
 	};
 }
 
@@ -121,11 +121,11 @@ void transport_send(struct node *node, u32 to, const struct paxos_message *m)
 }
 
 /* Send @m to the source of the datagram that had head @asked. */
-void transport_reply(struct node *node, const struct paxos_head *asked,
+void transport_reply(struct node *node, const struct paxos_hdr *asked,
 		     const struct paxos_message *m)
 {
 	struct paxos_burst burst = single(node, m);
-	struct paxos_head head = {
+	struct paxos_hdr head = {
 		.type = m->type,
 		.from = node->id,
 		.to = asked->from,
@@ -153,15 +153,15 @@ static bool take_bulk(struct node *node, u32 *willing)
 {
 	struct paxos_paths *paths = paxos_replica_paths(node->replica);
 	struct paxos_message message;
-	struct paxos_whole whole;
-	struct paxos_head head;
+	struct paxos_rx_message whole;
+	struct paxos_hdr head;
 	int member;
 	bool taken;
 
 	while ((member = paxos_paths_peek(paths, *willing, &whole)) >= 0) {
 		paxos_buf_get(whole.buf);
 		decode(node, whole.type, whole.buf, whole.length, &message);
-		paxos_replica_head_from(node->replica, member, whole.type, &head);
+		paxos_replica_hdr_from(node->replica, member, whole.type, &head);
 		node->blocked |= node->held_tail - node->held_head + 2 * PAXOS_SENDS_MAX > HELD_MAX;
 		taken = node->held_tail - node->held_head + 2 * PAXOS_SENDS_MAX <= HELD_MAX &&
 			node_take_message(node, node_of(node, head.from), &head, &message);
@@ -187,15 +187,15 @@ static bool is_control(struct node *node, struct packet *packet)
 	if (!key_open(node, packet))
 		return false;
 	datagram = (struct paxos_datagram) {
-		.head = packet->head,
-		.piece = packet->payload->data,
+		.hdr = packet->head,
+		.frag = packet->payload->data,
 		.length = packet->length,
 		.trailer = packet->payload->length - packet->length,
 	};
 	if (member < 0 || packet->head.to_session != node->nonce ||
 	    packet->head.from_session != paxos_replica_session(node->replica, member))
 		return packet->head.type != PAXOS_ACK && packet->head.type != PAXOS_MISSING &&
-		       packet->head.pieces == 1 && !paxos_message_is_bulk(packet->head.type);
+		       packet->head.frags == 1 && !paxos_message_is_bulk(packet->head.type);
 	if (paxos_paths_receive(paths, member, &datagram, node_clock_us(node)) !=
 	    PAXOS_RECEIVED_CONTROL)
 		return false;

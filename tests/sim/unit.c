@@ -48,7 +48,7 @@ static void blank(void)
 
 static u32 encode(u32 records, u32 length, u64 sequence, u64 address)
 {
-	static const struct paxos_vow vow = { .promised = 0x30007, .ballot_used = 0x30007 };
+	static const struct paxos_hard_state vow = { .promised = 0x30007, .ballot_used = 0x30007 };
 	static struct paxos_batch batch;
 	struct paxos_record record = { .type = PAXOS_RECORD_ACCEPTED, .ballot = 0x30007 };
 	struct paxos_buf *buf = buf_new(length);
@@ -213,17 +213,17 @@ static void noise_on_a_body_is_refused_or_walked(void)
 static void a_session_delivers_each_sequence_once(void)
 {
 	static bool delivered[SEQUENCES + 1];
-	struct paxos_session session = {};
+	struct paxos_dedup session = {};
 	struct paxos_proposal_id id = { .origin = 1, .incarnation = 3, .nonce = 9 };
 	u64 low = 1, done = 0;
 
 	while (done < SEQUENCES) {
-		id.sequence = random_below(16) ? low + random_below(PAXOS_SESSION_WINDOW) :
+		id.sequence = random_below(16) ? low + random_below(PAXOS_DEDUP_WINDOW) :
 						 1 + random_below(low);
 		if (id.sequence > SEQUENCES)
 			continue;
-		expect(paxos_session_delivered(&session, &id) == delivered[id.sequence]);
-		expect(paxos_session_deliver(&session, &id) == !delivered[id.sequence]);
+		expect(paxos_dedup_delivered(&session, &id) == delivered[id.sequence]);
+		expect(paxos_dedup_deliver(&session, &id) == !delivered[id.sequence]);
 		done += !delivered[id.sequence];
 		delivered[id.sequence] = true;
 		while (low <= SEQUENCES && delivered[low])
@@ -233,7 +233,7 @@ static void a_session_delivers_each_sequence_once(void)
 
 static void an_older_start_is_never_delivered_again(void)
 {
-	struct paxos_session session = {};
+	struct paxos_dedup session = {};
 	struct paxos_proposal_id id = { .origin = 1, .nonce = 1 };
 	u64 newest = 0;
 	u32 i;
@@ -242,13 +242,13 @@ static void an_older_start_is_never_delivered_again(void)
 		id.incarnation = 1 + random_below(50);
 		id.nonce = id.incarnation * 7;
 		id.sequence = i + 1;
-		expect(paxos_session_deliver(&session, &id) == (id.incarnation >= newest));
+		expect(paxos_dedup_deliver(&session, &id) == (id.incarnation >= newest));
 		newest = port_max(newest, id.incarnation);
 	}
 	id.incarnation = newest;
 	id.nonce = 1;
 	id.sequence++;
-	expect(!paxos_session_deliver(&session, &id));
+	expect(!paxos_dedup_deliver(&session, &id));
 }
 
 /* ---- clients ---- */
@@ -258,7 +258,8 @@ static void new_clients_are_never_refused(void)
 {
 	static const struct paxos_config first = { .members = 1, .member = { { .node = 1 } } };
 	static struct paxos_table table;
-	struct paxos_entry entry = { .type = PAXOS_ENTRY_RULES, .id = { .origin = 1, .sequence = 2 } };
+	struct paxos_entry entry = { .type = PAXOS_ENTRY_FORMAT,
+	.id = { .origin = 1, .sequence = 2 } };
 	u32 refused = 0, i;
 	u64 slot;
 

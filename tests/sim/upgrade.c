@@ -18,7 +18,7 @@ void upgrade_begin(struct sim *sim)
 		return;
 	for (i = 0; i < sim->config.members; i++)
 		if (!i || sim_below(sim, 2))
-			sim->node[i]->format = sim_between(sim, 1, PAXOS_RULES - 1);
+			sim->node[i]->format = sim_between(sim, 1, PAXOS_LOG_FORMAT - 1);
 	sim_push(sim, sim_below(sim, 2 * SECOND_US), HAPPENS_UPGRADE, 0, 0);
 }
 
@@ -31,7 +31,7 @@ void upgrade_hello(const struct sim *sim, const struct packet *packet, struct pa
 static void upgrade(struct node *node)
 {
 	trace(node->sim, "n%u is upgraded", node->id);
-	node->format = PAXOS_RULES;
+	node->format = PAXOS_LOG_FORMAT;
 	node_crash(node, "to be upgraded");
 	sim_push(node->sim, 1000, HAPPENS_START, node->index, node->life);
 }
@@ -43,7 +43,7 @@ void upgrade_next(struct sim *sim)
 
 	if (!sim->faults)
 		return;
-	if (node->format == PAXOS_RULES)
+	if (node->format == PAXOS_LOG_FORMAT)
 		admin_finalize(node);
 	else if (!sim->fragile)
 		upgrade(node);
@@ -90,7 +90,7 @@ void upgrade_finish(struct sim *sim)
 	u32 i;
 
 	for_each_node(i, recover_members(sim)) {
-		if (sim->node[i]->format == PAXOS_RULES || !recover_intact(sim))
+		if (sim->node[i]->format == PAXOS_LOG_FORMAT || !recover_intact(sim))
 			continue;
 		upgrade(sim->node[i]);
 		recover_expect(sim, "after an upgrade");

@@ -42,10 +42,10 @@ static bool read(const uint8_t *data, uint32_t length)
 }
 
 /* The first release has only one log format. */
-#ifndef PAXOS_RULES
-#define PAXOS_RULES 1
+#ifndef PAXOS_LOG_FORMAT
+#define PAXOS_LOG_FORMAT 1
 #endif
 
 const struct core core = {
-	.format = PAXOS_RULES, .begin = begin, .apply = apply, .write = write, .read = read,
+	.format = PAXOS_LOG_FORMAT, .begin = begin, .apply = apply, .write = write, .read = read,
 };

@@ -55,11 +55,11 @@ static const struct core *load(const char *path)
 /* ---- entries, as they are on the wire ---- */
 
 struct entry {
-	struct paxos_entry_head head;
+	struct paxos_entry_hdr head;
 	union {
 		char value[8];
 		struct {
-			struct paxos_config_head config;
+			struct paxos_config_hdr config;
 			struct paxos_config_node node[4];
 		};
 	};
@@ -78,7 +78,7 @@ static struct entry entry_of(uint8_t type, uint16_t origin, uint64_t incarnation
 			.nonce = htole64(nonce),
 			.sequence = htole64(sequence),
 		},
-		.length = sizeof(struct paxos_entry_head) + value,
+		.length = sizeof(struct paxos_entry_hdr) + value,
 	};
 }
 
@@ -92,7 +92,7 @@ static struct entry client_entry(uint64_t client, uint64_t sequence)
 
 static struct entry format_entry(unsigned int format)
 {
-	return entry_of(PAXOS_ENTRY_RULES, 1, 0, 0, format, 0);
+	return entry_of(PAXOS_ENTRY_FORMAT, 1, 0, 0, format, 0);
 }
 
 static uint64_t newest;			/* slot of the newest configuration */
@@ -107,7 +107,7 @@ static struct entry config_entry(uint64_t incarnation, uint64_t sequence)
 	fourth += drawn() % 2;
 	entry = entry_of(PAXOS_ENTRY_CONFIG, 1, incarnation, 7, sequence,
 			 sizeof(entry.config) + nodes * sizeof(entry.node[0]));
-	entry.config = (struct paxos_config_head) {
+	entry.config = (struct paxos_config_hdr) {
 		.base = htole64(drawn() % 4 ? newest : newest / 2), .members = nodes,
 	};
 	for (i = 0; i < nodes; i++) {

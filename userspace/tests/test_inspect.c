@@ -39,7 +39,7 @@ static int file;
 static struct {
 	struct paxos_ring ring;
 	struct paxos_batch *batch;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	uint64_t offset;
 	uint32_t crc;
 	uint64_t place[8], bytes[8];	/* of batch 1, 2, ... */
@@ -65,7 +65,7 @@ static void fresh(void)
 	memcpy(device, blank, DEVICE_SIZE);
 	device_size = DEVICE_SIZE;
 	paxos_super_ring(super_at(0), &journal.ring);
-	journal.vow = (struct paxos_vow) {
+	journal.vow = (struct paxos_hard_state) {
 		.promised = BALLOT, .ballot_used = 0, .incarnation = 1,
 	};
 	journal.offset = PAXOS_RING_OFFSET;
@@ -470,7 +470,7 @@ static void test_strangers(void)
 	run(false);
 	check(report.code == EXIT_MISSING, "nor is an empty one");
 	used();
-	super_at(0)->version = cpu_to_le32(PAXOS_RULES + 1);
+	super_at(0)->version = cpu_to_le32(PAXOS_LOG_FORMAT + 1);
 	seal_all(super_at(0));
 	run(false);
 	check(report.code == EXIT_REFUSED && says("error.message", "upgrade paxosctl"),

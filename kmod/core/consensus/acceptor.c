@@ -39,7 +39,7 @@ void paxos_promise_ballot(struct paxos_replica *r, struct paxos_effects *fx, u64
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(ballot));
 	fx->batch->urgent = true;
 	if (r->ballot && r->ballot < ballot)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 }
 
 void paxos_acceptor_release(struct paxos_replica *r)
@@ -53,18 +53,18 @@ void paxos_acceptor_release(struct paxos_replica *r)
 	promise->ballot = 0;
 }
 
-static bool fits_fragment(u32 used, const struct paxos_entry *entry)
+static bool fits_part(u32 used, const struct paxos_entry *entry)
 {
 	return used + sizeof(struct paxos_wire_entry) + paxos_entry_size(entry) <=
 	       PAXOS_MESSAGE_MAX;
 }
 
 /* One past the last item of the fragment that begins with item @from. */
-static u16 fragment_end(const struct paxos_promise *promise, u16 from)
+static u16 part_end(const struct paxos_promise *promise, u16 from)
 {
 	u32 used = PAXOS_BODY_SIZE;
 
-	while (from < promise->items && fits_fragment(used, &promise->item[from].entry)) {
+	while (from < promise->items && fits_part(used, &promise->item[from].entry)) {
 		used += sizeof(struct paxos_wire_entry) +
 			paxos_entry_size(&promise->item[from].entry);
 		from++;
@@ -72,14 +72,14 @@ static u16 fragment_end(const struct paxos_promise *promise, u16 from)
 	return from;
 }
 
-static u16 count_fragments(const struct paxos_promise *promise)
+static u16 count_parts(const struct paxos_promise *promise)
 {
-	u16 fragments = 1;
-	u16 at = fragment_end(promise, 0);
+	u16 parts = 1;
+	u16 at = part_end(promise, 0);
 
-	for (; at < promise->items; at = fragment_end(promise, at))
-		fragments++;
-	return fragments;
+	for (; at < promise->items; at = part_end(promise, at))
+		parts++;
+	return parts;
 }
 
 static void freeze_slot(struct paxos_promise *promise, const struct paxos_slot *slot)
@@ -97,7 +97,7 @@ static void freeze_slot(struct paxos_promise *promise, const struct paxos_slot *
  * for the promise's own record (rule 1); records of what it reports come
  * earlier in the journal, or in the same batch.
  */
-static void freeze_answer(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+static void freeze_promise(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_promise *promise = &r->promise;
 	u64 slot = port_max(m->slot, r->commit + 1);
@@ -118,23 +118,23 @@ static void freeze_answer(struct paxos_replica *r, const struct paxos_message *m
 		if (at)
 			promise->lsn = port_max(promise->lsn, at->lsn);
 	}
-	promise->fragments = count_fragments(promise);
+	promise->parts = count_parts(promise);
 }
 
 /* On a slow link the answer takes longer than the candidate waits before it asks again. */
-static bool is_on_its_way(const struct paxos_replica *r)
+static bool promise_in_flight(const struct paxos_replica *r)
 {
 	const struct paxos_promise *promise = &r->promise;
 
 	return paxos_reliable(&r->paths, promise->to) &&
-	       (promise->fragment < promise->fragments ||
+	       (promise->part < promise->parts ||
 		paxos_paths_pending(&r->paths, promise->to, promise->sent_us));
 }
 
 /* Has the answer to the newest ballot that this node promised made progress after @since_us? */
 bool paxos_acceptor_answering(const struct paxos_replica *r, u64 since_us)
 {
-	return r->promise.ballot && r->promise.ballot == r->promised && is_on_its_way(r) &&
+	return r->promise.ballot && r->promise.ballot == r->promised && promise_in_flight(r) &&
 	       paxos_reliable(&r->paths, r->promise.to)->bulk.acked_us > since_us;
 }
 
@@ -151,7 +151,7 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 	}
 	/* Rule 6. */
 	if (m->slot <= r->trim) {
-		paxos_trim_refuse(r, from, m->ballot, fx);
+		paxos_send_trimmed(r, from, m->ballot, fx);
 		return;
 	}
 	if (m->ballot > r->promised && !paxos_may_promise(r))
@@ -161,21 +161,21 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 	 * given its time: no late pre-vote makes us campaign against it.
 	 */
 	if (m->ballot > r->promised && r->wanted)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 	else if (m->ballot > r->promised)
-		paxos_election_patience(r);
+		paxos_election_reset_timer(r);
 	paxos_promise_ballot(r, fx, m->ballot);
 	/* The same question again gets the same answer, so that fragments add up. */
 	if (promise->ballot != m->ballot || promise->to != from || promise->first != m->slot)
-		freeze_answer(r, m, from);
-	else if (is_on_its_way(r))
+		freeze_promise(r, m, from);
+	else if (promise_in_flight(r))
 		return;
 	promise->next = 0;
-	promise->fragment = 0;
+	promise->part = 0;
 }
 
 /* The next fragment of the frozen answer, if its promise is durable (rule 1). */
-static bool send_fragment(struct paxos_replica *r, struct paxos_effects *fx)
+static bool send_part(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_promise *promise = &r->promise;
 	struct paxos_message m = {
@@ -185,22 +185,22 @@ static bool send_fragment(struct paxos_replica *r, struct paxos_effects *fx)
 		.commit = promise->commit,
 		.number = promise->number,
 		.echo = promise->lsn,
-		.index = promise->fragment,
-		.count = promise->fragments,
+		.index = promise->part,
+		.count = promise->parts,
 	};
 	struct paxos_writer writer;
 	u16 end;
 
-	if (!promise->ballot || promise->fragment == promise->fragments ||
-	    promise->lsn > r->durable_lsn || !paxos_room(fx, PAXOS_MESSAGE_MAX) ||
+	if (!promise->ballot || promise->part == promise->parts ||
+	    promise->lsn > r->durable_lsn || !paxos_effects_fit(fx, PAXOS_MESSAGE_MAX) ||
 	    !paxos_paths_room(&r->paths, promise->to))
 		return false;
-	end = fragment_end(promise, promise->next);
-	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+	end = part_end(promise, promise->next);
+	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 	for (; promise->next < end; promise->next++)
 		if (!core_check(r, paxos_writer_entry(&writer, &promise->item[promise->next])))
 			return false;
-	promise->fragment++;
+	promise->part++;
 	promise->sent_us = r->now_us;
 	paxos_send_body(fx, paxos_bit(promise->to), promise->lsn, m.type,
 			paxos_writer_end(&writer, &m));
@@ -210,11 +210,11 @@ static bool send_fragment(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	/* Rule 6: the log may have been trimmed while the answer waited for room on its path. */
-	if (!r->promise.fragment && r->promise.first <= r->trim) {
+	if (!r->promise.part && r->promise.first <= r->trim) {
 		paxos_acceptor_release(r);
-		r->promise.fragments = 0;
+		r->promise.parts = 0;
 	}
-	while (send_fragment(r, fx))
+	while (send_part(r, fx))
 		;
 }
 
@@ -222,8 +222,8 @@ void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
  * May @slot hold @item?  A chosen slot has one value for ever; and, rule 3, a ballot
  * has one for each slot.
  */
-static bool one_value(struct paxos_replica *r, const struct paxos_slot *slot,
-		      const struct paxos_item *item, u64 ballot)
+static bool may_hold(struct paxos_replica *r, const struct paxos_slot *slot,
+		     const struct paxos_item *item, u64 ballot)
 {
 	bool again = slot->ballot == ballot;
 
@@ -237,13 +237,13 @@ static bool one_value(struct paxos_replica *r, const struct paxos_slot *slot,
 }
 
 /* Rule 9: what is delivered already is also told again. */
-static void repair(struct paxos_replica *r, u64 ballot, const struct paxos_item *item,
-		   struct paxos_effects *fx)
+static void repair_delivered(struct paxos_replica *r, u64 ballot, const struct paxos_item *item,
+			     struct paxos_effects *fx)
 {
 	struct paxos_item again = *item;
 
 	again.ballot = ballot;
-	paxos_faulty_repair(r, &again, fx);
+	paxos_repair_slot(r, &again, fx);
 }
 
 /*
@@ -253,9 +253,9 @@ static void repair(struct paxos_replica *r, u64 ballot, const struct paxos_item 
 static bool accept_slot(struct paxos_replica *r, u64 ballot, const struct paxos_item *item,
 			struct paxos_effects *fx, u64 *lsn)
 {
-	struct paxos_slot *slot = paxos_slot_claim(r, item->slot);
+	struct paxos_slot *slot = paxos_slot_alloc(r, item->slot);
 
-	if (!slot || !one_value(r, slot, item, ballot))
+	if (!slot || !may_hold(r, slot, item, ballot))
 		return false;
 	/*
 	 * Outlived: a higher ballot chose it.  What is said of a chosen slot bears a ballot
@@ -271,7 +271,7 @@ static bool accept_slot(struct paxos_replica *r, u64 ballot, const struct paxos_
 		if (fx->journal_full && item->entry.type == PAXOS_ENTRY_VALUE && !slot->ballot)
 			return false;
 		if (slot->faulty && slot->slot <= r->delivered) {
-			repair(r, ballot, item, fx);
+			repair_delivered(r, ballot, item, fx);
 			return false;
 		}
 		paxos_entry_assign(&slot->entry, &item->entry);
@@ -306,7 +306,7 @@ static void run_add(struct run *run, struct paxos_writer *writer, u64 slot)
 static bool promise_is_done(const struct paxos_promise *promise, u64 ballot)
 {
 	return promise->ballot && (promise->ballot < ballot ||
-				   promise->fragment == promise->fragments);
+				   promise->part == promise->parts);
 }
 
 void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 from,
@@ -315,7 +315,7 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 	struct paxos_message accepted = {
 		.type = PAXOS_ACCEPTED,
 		.ballot = m->ballot,
-		.flags = paxos_fullness_flag(fx),
+		.flags = paxos_full_flag(fx),
 	};
 	struct paxos_cursor cursor = {};
 	struct paxos_writer writer;
@@ -328,14 +328,14 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 		paxos_nack(r, from, m->ballot, fx);
 		return;
 	}
-	paxos_election_heard(r, m->ballot);
+	paxos_follow_leader(r, m->ballot);
 	if (paxos_may_promise(r) || (paxos_may_vote(r) && m->ballot == r->promised)) {
 		/* Rule 2: accepting at a ballot promises it; one promise for all slots. */
 		paxos_promise_ballot(r, fx, m->ballot);
 		if (promise_is_done(&r->promise, m->ballot))
 			paxos_acceptor_release(r);
 		lsn = r->promised_lsn;
-		paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_SMALL_MESSAGE);
+		paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_SMALL_MESSAGE);
 		while (paxos_message_next(m, &cursor, &item))
 			if (accept_slot(r, m->ballot, &item, fx, &lsn))
 				run_add(&run, &writer, item.slot);
@@ -346,12 +346,13 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 			accepted.commit = r->commit;
 			accepted.number = lsn;
 			/* Rule 1: leaves when promise and records are durable. */
-			paxos_send_body(fx, paxos_broadcasts(r) ? r->everyone | paxos_bit(from) :
+			paxos_send_body(fx,
+					paxos_broadcasts(r) ? r->other_members | paxos_bit(from) :
 					paxos_bit(from), lsn, PAXOS_ACCEPTED,
 					paxos_writer_end(&writer, &accepted));
 		}
 		if (trimmed)
-			paxos_trim_refuse(r, from, m->ballot, fx);
+			paxos_send_trimmed(r, from, m->ballot, fx);
 	}
 	paxos_learner_commit_index(r, m->ballot, m->commit);
 	/* The commit notice for these slots may have overtaken them. */

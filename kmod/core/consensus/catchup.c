@@ -45,26 +45,26 @@ static void learn_slot(struct paxos_replica *r, const struct paxos_item *item, u
 	struct paxos_slot *slot;
 
 	if (lost)
-		paxos_faulty_told(r, item->slot, from);
+		paxos_faulty_on_report(r, item->slot, from);
 	if (item->slot <= r->delivered) {
 		if (!lost)
-			paxos_faulty_repair(r, item, fx);
+			paxos_repair_slot(r, item, fx);
 		return;
 	}
-	if (paxos_proposer_decides(r, item->slot)) {
+	if (paxos_accept_decides(r, item->slot)) {
 		slot = paxos_slot_at(r, item->slot);
 		if (slot && !(r->differ & paxos_bit(from)) &&
 		    (lost ? holds_chosen(slot, item) :
 			    paxos_entry_equal(&slot->entry, &item->entry)))
-			paxos_proposer_told(r, item);
+			paxos_accept_on_chosen(r, item);
 		return;
 	}
-	paxos_proposer_outlived(r, item->ballot);
+	paxos_prepare_saw_chosen(r, item->ballot);
 	if (lost) {
 		learn_lost(r, item);
 		return;
 	}
-	slot = paxos_slot_claim(r, item->slot);
+	slot = paxos_slot_alloc(r, item->slot);
 	if (!slot || (slot->chosen && !slot->faulty))
 		return;
 	slot->chosen = true;
@@ -107,7 +107,7 @@ static bool is_held(const struct paxos_replica *r, u64 slot)
 }
 
 /* How many slots are missing here, from the next one through @target, before one that is not? */
-static u64 missing(const struct paxos_replica *r, u64 target)
+static u64 count_missing(const struct paxos_replica *r, u64 target)
 {
 	u64 most = port_min(target - r->commit, (u64)PAXOS_LEARN_SLOTS), count = 0;
 
@@ -117,7 +117,7 @@ static u64 missing(const struct paxos_replica *r, u64 target)
 }
 
 /* Can @member send this node an unbroken stream of LEARNTs and ACCEPTs? */
-static bool streams(const struct paxos_replica *r, int member)
+static bool can_stream(const struct paxos_replica *r, int member)
 {
 	return member >= 0 && member != r->self && member == paxos_leader(r) &&
 	       paxos_reliable(&r->paths, member) && paxos_linked(r, member) && paxos_may_promise(r);
@@ -136,14 +136,14 @@ static bool is_stuck(const struct paxos_replica *r)
 }
 
 /* Ask @peer for the slots through @target. */
-static void ask(struct paxos_replica *r, struct paxos_effects *fx, u8 peer, u64 target)
+static void send_learn(struct paxos_replica *r, struct paxos_effects *fx, u8 peer, u64 target)
 {
 	struct paxos_message m = { .type = PAXOS_LEARN, .slot = r->commit + 1 };
-	bool follow = streams(r, peer) && !is_stuck(r);
+	bool follow = can_stream(r, peer) && !is_stuck(r);
 	u64 all = port_max(target, m.slot) - r->commit;
-	u64 count = missing(r, r->commit + all) ?: port_min(all, PAXOS_LEARN_SLOTS);
+	u64 count = count_missing(r, r->commit + all) ?: port_min(all, PAXOS_LEARN_SLOTS);
 
-	if (!paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	if (!paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	if (count == PAXOS_LEARN_SLOTS && paxos_reliable(&r->paths, peer) && !is_stuck(r))
 		count = all;
@@ -156,7 +156,7 @@ static void ask(struct paxos_replica *r, struct paxos_effects *fx, u8 peer, u64 
 		.following = follow,
 	};
 	if (r->peer[peer].commit > r->commit)
-		paxos_asked(r, peer);
+		paxos_expect_reply(r, peer);
 	paxos_send(fx, paxos_bit(peer), 0, &m);
 }
 
@@ -167,17 +167,17 @@ static bool has_next_slot(const struct paxos_replica *r, unsigned int i)
 }
 
 /* Whom to ask: the leader, or the next peer after the last that has our next slot; -1: none. */
-static int knows_more(const struct paxos_replica *r)
+static int pick_source(const struct paxos_replica *r)
 {
 	int leader = paxos_leader(r);
 	unsigned int n, i;
 
-	if (streams(r, leader) && !is_stuck(r) && has_next_slot(r, leader))
+	if (can_stream(r, leader) && !is_stuck(r) && has_next_slot(r, leader))
 		return leader;
 	for (n = 1; n <= r->members; n++) {
 		i = (r->fetch.peer + n) % r->members;
 		/* A peer that does not hear this node is tried only after the others. */
-		if (has_next_slot(r, i) && (is_stuck(r) || !r->peer[i].deaf))
+		if (has_next_slot(r, i) && (is_stuck(r) || !r->peer[i].one_way))
 			return i;
 	}
 	for (i = 0; i < r->members; i++)
@@ -196,32 +196,32 @@ static bool is_arriving(const struct paxos_replica *r, int member)
 /* Behind, and not moving: ask, or ask somebody else. */
 void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	int peer = knows_more(r);
-	u64 patience_us;
+	int peer = pick_source(r);
+	u64 timeout_us;
 
 	/* A full journal takes nothing in. */
 	if (peer < 0 || fx->journal_full || !may_learn(r)) {
 		r->fetch.through = 0;
 		return;
 	}
-	patience_us = paxos_retry_us(r, r->fetch.through ? r->fetch.peer : peer, 0);
-	if (r->now_us - port_max(r->moved_us, r->fetch.asked_us) >= patience_us &&
+	timeout_us = paxos_retry_us(r, r->fetch.through ? r->fetch.peer : peer, 0);
+	if (r->now_us - port_max(r->moved_us, r->fetch.asked_us) >= timeout_us &&
 	    !is_arriving(r, r->fetch.peer) && !is_arriving(r, paxos_leader(r)))
-		ask(r, fx, peer, r->peer[peer].commit);
+		send_learn(r, fx, peer, r->peer[peer].commit);
 }
 
 /*
  * What was asked for has come: go on with the same peer, but not for what the leader's
  * ACCEPTs bring anyway, lest everything came, and were written, twice.
  */
-static void go_on(struct paxos_replica *r, struct paxos_effects *fx)
+static void continue_fetch(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	const struct paxos_peer *asked = &r->peer[r->fetch.peer];
 
 	r->fetch.through = 0;
 	if (!r->fetch.following && asked->session && asked->commit > r->commit + PAXOS_WINDOW &&
 	    asked->trim <= r->commit)
-		ask(r, fx, r->fetch.peer, asked->commit);
+		send_learn(r, fx, r->fetch.peer, asked->commit);
 }
 
 /*
@@ -230,16 +230,16 @@ static void go_on(struct paxos_replica *r, struct paxos_effects *fx)
  */
 static void fill_gap(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u64 patience = paxos_heartbeat_us(r) / 16;
+	u64 delay_us = paxos_heartbeat_us(r) / 16;
 	int peer;
 
 	if (r->fetch.through ||
-	    r->now_us - port_max(r->moved_us, r->behind_us) < patience ||
-	    !missing(r, r->heard_commit))
+	    r->now_us - port_max(r->moved_us, r->behind_us) < delay_us ||
+	    !count_missing(r, r->heard_commit))
 		return;
-	peer = knows_more(r);
+	peer = pick_source(r);
 	if (peer >= 0)
-		ask(r, fx, peer, r->heard_commit);
+		send_learn(r, fx, peer, r->heard_commit);
 }
 
 /* A commit notice can overtake the leader's stream, so only a gap in the stream itself counts. */
@@ -247,16 +247,16 @@ static void repair_stream(struct paxos_replica *r, struct paxos_effects *fx, u8 
 {
 	if (has_gap(r, leader) && !is_stuck(r) && r->peer[leader].trim <= r->commit &&
 	    (!r->fetch.through || r->fetch.peer == leader))
-		ask(r, fx, leader, r->peer[leader].commit);
+		send_learn(r, fx, leader, r->peer[leader].commit);
 }
 
 /* A new leader delivers nothing until it has the slots that promises report as chosen. */
 static void fetch_reported(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	int peer = r->fetch.through ? -1 : knows_more(r);
+	int peer = r->fetch.through ? -1 : pick_source(r);
 
 	if (peer >= 0)
-		ask(r, fx, peer, r->peer[peer].commit);
+		send_learn(r, fx, peer, r->peer[peer].commit);
 }
 
 void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
@@ -264,13 +264,13 @@ void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	int leader;
 
 	if (r->fetch.through && r->commit >= r->fetch.through)
-		go_on(r, fx);
+		continue_fetch(r, fx);
 	if (fx->journal_full || !may_learn(r))
 		return;
 	if (paxos_leads(r) && r->reported_commit > r->commit)
 		fetch_reported(r, fx);
 	leader = paxos_leader(r);
-	if (streams(r, leader) && r->peer[leader].streamed)
+	if (can_stream(r, leader) && r->peer[leader].streamed)
 		repair_stream(r, fx, leader);
 	else if (r->heard_commit > r->commit)
 		fill_gap(r, fx);

@@ -11,12 +11,12 @@
 #include "../state/state.h"
 
 #define BATCH_US	500u	/* a proposal this long after a batch triggers the next one */
-#define HOLD_US		PAXOS_TELL_US	/* without such a proposal, the next batch leaves then */
+#define HOLD_US		PAXOS_COMMIT_NOTICE_US	/* without such a proposal, the next batch leaves then */
 #define VALUE_BYTES	512u	/* larger ones cost more to encrypt twice than a reply costs */
 #define SLOTS_MAX	16u
 
 /* Is exactly one small value waiting for a slot? */
-static bool is_light(const struct paxos_replica *r)
+static bool one_small_value_waits(const struct paxos_replica *r)
 {
 	u32 queued = r->queue_tail - r->queue_head, waiting = r->waiting_tail - r->waiting_head;
 	const struct paxos_value *value = queued ?
@@ -27,65 +27,66 @@ static bool is_light(const struct paxos_replica *r)
 }
 
 /* The members whose ACCEPTs can wait.  One whose callers wait for slots is not among them. */
-static u32 spare_members(const struct paxos_replica *r)
+static u32 deferrable_members(const struct paxos_replica *r)
 {
-	u32 live = paxos_feed_live(r), spare = live & ~r->spare.fastest;
+	u32 live = paxos_feed_live(r), deferred = live & ~r->deferred.fastest;
 	unsigned int i;
 
 	if (r->settings.mode == PAXOS_MODE_BASIC || paxos_broadcasts(r) || r->transfer_to)
 		return 0;
 	for (i = 0; i < r->members; i++)
 		if (!paxos_reliable(&r->paths, i) ||
-		    r->now_us < r->peer[i].called_us + paxos_heartbeat_us(r))
-			spare &= ~paxos_bit(i);
-	return paxos_is_window_majority(r, (live & ~spare) | paxos_bit(r->self)) ? spare : 0;
+		    r->now_us < r->peer[i].requested_us + paxos_heartbeat_us(r))
+			deferred &= ~paxos_bit(i);
+	return paxos_is_window_majority(r, (live & ~deferred) | paxos_bit(r->self)) ? deferred : 0;
 }
 
 /* Send the slots that were held back.  Whatever finds no room is lost, and fetched later. */
-static void release(struct paxos_replica *r, struct paxos_effects *fx)
+static void send_deferred(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	struct paxos_spare *spare = &r->spare;
+	struct paxos_deferred *deferred = &r->deferred;
 
-	while (spare->from < r->next_slot && paxos_room(fx, 2 * PAXOS_MESSAGE_MAX))
-		spare->from = paxos_proposer_replay(r, fx, spare->members, spare->from);
-	spare->members = 0;
-	spare->sent_us = r->now_us;
+	while (deferred->from < r->next_slot && paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX))
+		deferred->from = paxos_accept_replay(r, fx, deferred->members, deferred->from);
+	deferred->members = 0;
+	deferred->sent_us = r->now_us;
 }
 
 /* The leader is about to propose.  Decide who gets that later: @r->spare.members. */
-void paxos_spare_begin(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_deferred_begin(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	struct paxos_spare *spare = &r->spare;
-	bool soon = spare->members || r->now_us - spare->sent_us < BATCH_US;
-	u32 members = soon && is_light(r) ? spare_members(r) : 0;
+	struct paxos_deferred *deferred = &r->deferred;
+	bool soon = deferred->members || r->now_us - deferred->sent_us < BATCH_US;
+	u32 members = soon && one_small_value_waits(r) ? deferrable_members(r) : 0;
 
-	if (spare->members && spare->members != members)
-		release(r, fx);
+	if (deferred->members && deferred->members != members)
+		send_deferred(r, fx);
 	if (!members) {
-		spare->sent_us = r->now_us;
-	} else if (!spare->members) {
-		spare->members = members;
-		spare->from = r->next_slot;
+		deferred->sent_us = r->now_us;
+	} else if (!deferred->members) {
+		deferred->members = members;
+		deferred->from = r->next_slot;
 	}
 }
 
 /* The leader has @proposed, or had nothing to propose. */
-void paxos_spare_flush(struct paxos_replica *r, struct paxos_effects *fx, bool proposed)
+void paxos_deferred_flush(struct paxos_replica *r, struct paxos_effects *fx, bool proposed)
 {
-	struct paxos_spare *spare = &r->spare;
+	struct paxos_deferred *deferred = &r->deferred;
 
-	if (!spare->members ||
-	    (r->now_us - spare->sent_us < (proposed ? BATCH_US : HOLD_US) &&
-	     r->next_slot - spare->from < SLOTS_MAX && !(spare->members & ~spare_members(r))))
+	if (!deferred->members ||
+	    (r->now_us - deferred->sent_us < (proposed ? BATCH_US : HOLD_US) &&
+	     r->next_slot - deferred->from < SLOTS_MAX &&
+	     !(deferred->members & ~deferrable_members(r))))
 		return;
-	release(r, fx);
+	send_deferred(r, fx);
 	/* Between them, the two ACCEPTs have told everyone. */
 	if (proposed)
-		r->told = r->commit;
+		r->commit_sent = r->commit;
 }
 
 /* When the held slots are due; ~0: there are none. */
-u64 paxos_spare_due_us(const struct paxos_replica *r)
+u64 paxos_deferred_due_us(const struct paxos_replica *r)
 {
-	return r->spare.members ? r->spare.sent_us + HOLD_US : PAXOS_NEVER;
+	return r->deferred.members ? r->deferred.sent_us + HOLD_US : PAXOS_NEVER;
 }

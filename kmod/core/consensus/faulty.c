@@ -64,7 +64,7 @@ u64 paxos_faulty_blocked(const struct paxos_replica *r)
 /* ---- delivered slots whose value is lost here ---- */
 
 /* The first place in the list that is not below @slot. */
-static u32 place(const struct paxos_replica *r, u64 slot)
+static u32 repair_position(const struct paxos_replica *r, u64 slot)
 {
 	u32 low = 0, high = r->repairs, middle;
 
@@ -78,9 +78,9 @@ static u32 place(const struct paxos_replica *r, u64 slot)
 	return low;
 }
 
-bool paxos_faulty_is_lost(const struct paxos_replica *r, u64 slot)
+bool paxos_repair_is_queued(const struct paxos_replica *r, u64 slot)
 {
-	u32 at = place(r, slot);
+	u32 at = repair_position(r, slot);
 
 	return at < r->repairs && r->repair[at] == slot;
 }
@@ -90,17 +90,17 @@ bool paxos_replica_lost(const struct paxos_replica *r, u64 slot)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
 
-	return paxos_faulty_is_lost(r, slot) || (at && at->entry.type && at->faulty);
+	return paxos_repair_is_queued(r, slot) || (at && at->entry.type && at->faulty);
 }
 
 /* Is a value lost in any slot through @through? */
-bool paxos_faulty_any(const struct paxos_replica *r, u64 through)
+bool paxos_repair_any(const struct paxos_replica *r, u64 through)
 {
 	return r->repairs && r->repair[0] <= through;
 }
 
 /* What @member told of @slot, if that holds us up: our next one, or the first to be repaired. */
-static struct paxos_told_lost *told_lost(struct paxos_replica *r, u64 slot, u8 member)
+static struct paxos_loss_report *loss_report_for(struct paxos_replica *r, u64 slot, u8 member)
 {
 	if (slot == r->commit + 1)
 		return &r->peer[member].lost[0];
@@ -110,9 +110,9 @@ static struct paxos_told_lost *told_lost(struct paxos_replica *r, u64 slot, u8 m
 }
 
 /* A peer that was asked for @slot has lost its value, too. */
-void paxos_faulty_told(struct paxos_replica *r, u64 slot, u8 from)
+void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from)
 {
-	struct paxos_told_lost *lost = told_lost(r, slot, from);
+	struct paxos_loss_report *lost = loss_report_for(r, slot, from);
 
 	if (!lost)
 		return;
@@ -123,9 +123,9 @@ void paxos_faulty_told(struct paxos_replica *r, u64 slot, u8 from)
 }
 
 /* Has @member lost the value of @slot, and fetched it from nobody for a while? */
-bool paxos_faulty_at(struct paxos_replica *r, u64 slot, u8 member)
+bool paxos_faulty_at_peer(struct paxos_replica *r, u64 slot, u8 member)
 {
-	const struct paxos_told_lost *lost = told_lost(r, slot, member);
+	const struct paxos_loss_report *lost = loss_report_for(r, slot, member);
 
 	return lost && lost->slot == slot &&
 	       lost->last_us - lost->since_us >= paxos_election_us(r);
@@ -135,11 +135,11 @@ bool paxos_faulty_at(struct paxos_replica *r, u64 slot, u8 member)
  * The value of a delivered slot is lost here, and is to be fetched.  False if there
  * are more of them than that can be called repair: rule 7.
  */
-bool paxos_faulty_lost(struct paxos_replica *r, u64 slot)
+bool paxos_repair_add(struct paxos_replica *r, u64 slot)
 {
-	u32 at = place(r, slot);
+	u32 at = repair_position(r, slot);
 
-	if (slot <= r->trim || slot > r->delivered || paxos_faulty_is_lost(r, slot))
+	if (slot <= r->trim || slot > r->delivered || paxos_repair_is_queued(r, slot))
 		return true;
 	if (r->repairs == PAXOS_REPAIRS_MAX)
 		return false;
@@ -149,27 +149,27 @@ bool paxos_faulty_lost(struct paxos_replica *r, u64 slot)
 	return true;
 }
 
-static void strike_out(struct paxos_replica *r, u64 slot)
+static void remove_repair(struct paxos_replica *r, u64 slot)
 {
-	u32 at = place(r, slot);
+	u32 at = repair_position(r, slot);
 
 	r->repairs--;
 	memmove(&r->repair[at], &r->repair[at + 1], (r->repairs - at) * sizeof(r->repair[0]));
 }
 
 /* Replay: a later record of a delivered slot has its value. */
-void paxos_faulty_restored(struct paxos_replica *r, u64 slot)
+void paxos_repair_remove(struct paxos_replica *r, u64 slot)
 {
-	if (paxos_faulty_is_lost(r, slot))
-		strike_out(r, slot);
+	if (paxos_repair_is_queued(r, slot))
+		remove_repair(r, slot);
 }
 
 /*
  * The value that was chosen in a delivered slot, at @ballot.  If it is lost here it
  * is written again, and the shell is told again; false if there is no room for that.
  */
-bool paxos_faulty_repair(struct paxos_replica *r, const struct paxos_item *item,
-			 struct paxos_effects *fx)
+bool paxos_repair_slot(struct paxos_replica *r, const struct paxos_item *item,
+		       struct paxos_effects *fx)
 {
 	struct paxos_slot *slot = paxos_slot_at(r, item->slot);
 	struct paxos_record record = {
@@ -179,7 +179,7 @@ bool paxos_faulty_repair(struct paxos_replica *r, const struct paxos_item *item,
 		.entry = item->entry,
 	};
 
-	if (!paxos_faulty_is_lost(r, item->slot))
+	if (!paxos_repair_is_queued(r, item->slot))
 		return true;
 	if (slot && !paxos_entry_equal(&slot->entry, &item->entry)) {
 		paxos_notice(r, PAXOS_NOTICE_TWO_VALUES, 0, item->slot, 0);
@@ -202,7 +202,7 @@ bool paxos_faulty_repair(struct paxos_replica *r, const struct paxos_item *item,
 		.entry = item->entry,
 		.repair = true,
 	};
-	strike_out(r, item->slot);
+	remove_repair(r, item->slot);
 	paxos_notice(r, PAXOS_NOTICE_REPAIRED, r->settings.node, item->slot, 0);
 	/* The next one may be asked for at once. */
 	r->repair_us = 0;
@@ -219,7 +219,7 @@ static bool repair_from_memory(struct paxos_replica *r, u64 slot, struct paxos_e
 		return false;
 	item.ballot = at->learned ? at->learned : at->ballot;
 	item.entry = at->entry;
-	return paxos_faulty_repair(r, &item, fx);
+	return paxos_repair_slot(r, &item, fx);
 }
 
 /*
@@ -259,7 +259,7 @@ static int next_holder(const struct paxos_replica *r, u64 slot)
 }
 
 /* Ask one peer for one slot; when all were asked, it is the next slot's turn. */
-static void ask(struct paxos_replica *r, u64 slot, struct paxos_effects *fx)
+static void send_repair_request(struct paxos_replica *r, u64 slot, struct paxos_effects *fx)
 {
 	struct paxos_message m = { .type = PAXOS_LEARN, .slot = slot, .number = 1 };
 	int peer = next_holder(r, slot);
@@ -274,15 +274,15 @@ static void ask(struct paxos_replica *r, u64 slot, struct paxos_effects *fx)
 }
 
 /* One at a time, and what is missing at the end of the log comes first. */
-void paxos_faulty_flush(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_repair_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 slot;
 
 	if (!r->repairs || r->fetch.through || fx->journal_full ||
 	    (r->repair_us && r->now_us - r->repair_us < paxos_heartbeat_us(r) / 2) ||
-	    !paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	slot = r->repair[r->repair_turn % r->repairs];
 	if (!repair_from_memory(r, slot, fx))
-		ask(r, slot, fx);
+		send_repair_request(r, slot, fx);
 }

@@ -11,7 +11,7 @@
  */
 #include "../state/state.h"
 
-static void begin(struct paxos_replica *r, u8 to, u64 from, u64 last)
+static void begin_feed(struct paxos_replica *r, u8 to, u64 from, u64 last)
 {
 	r->feeds.feed[to] = (struct paxos_feed) { .next = from, .last = last };
 	r->feeds.active |= paxos_bit(to);
@@ -23,8 +23,8 @@ static void begin(struct paxos_replica *r, u8 to, u64 from, u64 last)
 void paxos_feed_end(struct paxos_replica *r, unsigned int member)
 {
 	/* It was left out of the commit notices. */
-	if (r->feeds.following & paxos_bit(member) && r->told == r->commit && r->told)
-		r->told--;
+	if (r->feeds.following & paxos_bit(member) && r->commit_sent == r->commit && r->commit_sent)
+		r->commit_sent--;
 	r->feeds.active &= ~paxos_bit(member);
 	r->feeds.following &= ~paxos_bit(member);
 }
@@ -38,20 +38,20 @@ void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 f
 	if (!m->slot || !count)
 		paxos_feed_end(r, from);
 	else if (reliable && m->number == PAXOS_LEARN_ALL)
-		begin(r, from, m->slot, PAXOS_LEARN_ALL);
+		begin_feed(r, from, m->slot, PAXOS_LEARN_ALL);
 	else
-		begin(r, from, m->slot, m->slot + count - 1);
+		begin_feed(r, from, m->slot, m->slot + count - 1);
 }
 
 /* The leader is about to propose in its next slot.  Backlogged peers get that by a feed. */
 void paxos_feed_backlogged(struct paxos_replica *r)
 {
-	u32 members = r->everyone & r->paths.backlogged & ~r->feeds.active;
+	u32 members = r->other_members & r->paths.backlogged & ~r->feeds.active;
 	unsigned int i;
 
 	for (i = 0; members >> i && i < r->members; i++)
 		if (members & paxos_bit(i) && paxos_in_contact(r, i))
-			begin(r, i, r->next_slot, PAXOS_LEARN_ALL);
+			begin_feed(r, i, r->next_slot, PAXOS_LEARN_ALL);
 }
 
 /* Is @slot in memory, and worth an answer?  What is lost here below the trim point stays lost. */
@@ -71,7 +71,7 @@ static void send_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to
 	struct paxos_item item;
 	struct paxos_slot *at;
 
-	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 	while (feed->next <= last && writer.used < PAXOS_LEARN_BODY) {
 		at = paxos_slot_at(r, feed->next);
 		if (!at || !core_check(r, at->chosen))
@@ -134,23 +134,23 @@ void paxos_replica_served(struct paxos_replica *r, u32 member, u64 from, u64 cou
 /* Send one message, of at most about @room bytes if it is read from the journal. */
 static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u32 room)
 {
-	bool leads = paxos_leads(r) && r->feeds.following & r->everyone & paxos_bit(to);
+	bool leads = paxos_leads(r) && r->feeds.following & r->other_members & paxos_bit(to);
 	struct paxos_feed *feed = &r->feeds.feed[to];
 	u64 last = port_min(feed->last, r->delivered);
 
 	if (feed->next > last && leads && feed->next < r->next_slot) {
-		feed->next = paxos_proposer_replay(r, fx, paxos_bit(to), feed->next);
+		feed->next = paxos_accept_replay(r, fx, paxos_bit(to), feed->next);
 		feed->announced = false;
 	} else if (feed->next > last) {
 		paxos_feed_end(r, to);
 	} else if (leads && !feed->announced) {
 		/* The peer cannot deliver the next slots until it knows its own are chosen. */
-		paxos_proposer_announce(r, fx, to);
+		paxos_accept_announce(r, fx, to);
 		feed->announced = true;
 	} else if (is_served(r, feed->next)) {
 		send_chosen(r, fx, to, last);
 	} else if (feed->next <= r->trim) {
-		paxos_trim_refuse(r, to, 0, fx);
+		paxos_send_trimmed(r, to, 0, fx);
 		paxos_feed_end(r, to);
 	} else {
 		read_chosen(r, fx, to, last, room);
@@ -172,7 +172,7 @@ static void feed_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 	       fx->arena_used - start < room) {
 		/* The next flush continues. */
 		r->feeds.moved = true;
-		if (!paxos_room(fx, 2 * PAXOS_MESSAGE_MAX) || fx->serves == PAXOS_SERVES_MAX)
+		if (!paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) || fx->serves == PAXOS_SERVES_MAX)
 			return;
 		feed_one(r, fx, to, room - (fx->arena_used - start));
 	}

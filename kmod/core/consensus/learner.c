@@ -9,7 +9,7 @@
 #include "../state/state.h"
 
 /* The next slot is known to be chosen. */
-static void move_on(struct paxos_replica *r)
+static void advance_commit(struct paxos_replica *r)
 {
 	r->commit++;
 	r->moved_us = r->now_us;
@@ -27,7 +27,7 @@ void paxos_learner_advance(struct paxos_replica *r)
 		at = paxos_slot_at(r, r->commit + 1);
 		if (!at || !at->chosen)
 			return;
-		move_on(r);
+		advance_commit(r);
 	}
 }
 
@@ -57,7 +57,7 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 		if (!at->chosen)
 			break;
 		if (!r->outvoted)
-			move_on(r);
+			advance_commit(r);
 	}
 	paxos_learner_advance(r);
 }
@@ -69,7 +69,8 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
  * Rule 5: our own copy is what was chosen only if it was accepted at exactly that
  * ballot.  If it was not, or came not at all, a peer tells when it has delivered it.
  */
-static void count_vote(struct paxos_replica *r, struct paxos_slot *slot, u64 ballot, u8 member)
+static void count_broadcast_vote(struct paxos_replica *r, struct paxos_slot *slot, u64 ballot,
+				 u8 member)
 {
 	if (slot->chosen || ballot < slot->voted)
 		return;
@@ -100,9 +101,9 @@ void paxos_learner_on_accepted(struct paxos_replica *r, const struct paxos_messa
 		slot = port_max(item.slot, r->commit + 1);
 		last = port_min(item.slot + item.ballot, r->delivered + PAXOS_AHEAD + 1);
 		for (; slot < last; slot++) {
-			at = paxos_slot_claim(r, slot);
+			at = paxos_slot_alloc(r, slot);
 			if (at)
-				count_vote(r, at, m->ballot, from);
+				count_broadcast_vote(r, at, m->ballot, from);
 		}
 	}
 	paxos_learner_advance(r);
@@ -119,7 +120,7 @@ void paxos_learner_written(struct paxos_replica *r)
 	for (slot = r->commit + 1; slot <= r->delivered + PAXOS_AHEAD; slot++) {
 		at = paxos_slot_at(r, slot);
 		if (at && at->ballot && at->lsn <= r->durable_lsn)
-			count_vote(r, at, at->ballot, r->self);
+			count_broadcast_vote(r, at, at->ballot, r->self);
 	}
 	paxos_learner_advance(r);
 }
@@ -150,7 +151,7 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	if (chosen->type == PAXOS_ENTRY_CONFIG || r->delivered + 1 ==
 	    r->table.newest.slot + PAXOS_WINDOW)
 		paxos_membership_changed(r, chosen->type == PAXOS_ENTRY_CONFIG);
-	if (at->faulty && !paxos_faulty_lost(r, at->slot))
+	if (at->faulty && !paxos_repair_add(r, at->slot))
 		r->forgotten = true;
 	return true;
 }

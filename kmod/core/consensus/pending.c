@@ -13,12 +13,12 @@
 #include "../state/state.h"
 
 /* All that left: own ones by sequence, then clients'. */
-#define OUTSTANDING_MAX	(PAXOS_SESSION_WINDOW + PAXOS_CLIENTS_OUTSTANDING)
+#define OUTSTANDING_MAX	(PAXOS_DEDUP_WINDOW + PAXOS_CLIENTS_OUTSTANDING)
 
 static struct paxos_outstanding *outstanding_at(struct paxos_replica *r, u32 i)
 {
-	return i < PAXOS_SESSION_WINDOW ? &r->outstanding[i] :
-					  &r->client[i - PAXOS_SESSION_WINDOW];
+	return i < PAXOS_DEDUP_WINDOW ? &r->outstanding[i] :
+					  &r->client[i - PAXOS_DEDUP_WINDOW];
 }
 
 /* Answer @cookie, if anybody waits for it, with all that @answer says. */
@@ -30,7 +30,7 @@ void paxos_answer(struct paxos_effects *fx, u64 cookie, const struct paxos_answe
 	fx->answer[fx->answers++].cookie = cookie;
 }
 
-static void answer(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome)
+static void answer_outcome(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome)
 {
 	struct paxos_answer a = { .outcome = outcome };
 
@@ -43,7 +43,7 @@ static void answer_unsent(struct paxos_effects *fx, const struct paxos_waiting *
 {
 	if (w->client && outcome == PAXOS_OUTCOME_WITHDRAWN)
 		outcome = PAXOS_OUTCOME_UNKNOWN;
-	answer(fx, w->cookie, outcome);
+	answer_outcome(fx, w->cookie, outcome);
 }
 
 /*
@@ -57,14 +57,14 @@ static void answer_delivered(struct paxos_effects *fx, u64 cookie, bool client, 
 	if (client)
 		a = (struct paxos_answer) {
 			.outcome = first ? PAXOS_OUTCOME_CHOSEN : PAXOS_OUTCOME_STALE,
-			.why = first ? PAXOS_WHY_NONE : PAXOS_WHY_OUTLIVED,
+			.why = first ? PAXOS_WHY_NONE : PAXOS_WHY_SUPERSEDED,
 			.slot = first,
 		};
 	paxos_answer(fx, cookie, &a);
 }
 
 /* Only members propose: of nobody else is anything delivered (rules 7, 13). */
-bool paxos_pending_may(const struct paxos_replica *r)
+bool paxos_pending_allowed(const struct paxos_replica *r)
 {
 	return !r->failed && !r->forgotten && !r->founder.displaced_by &&
 	       r->newest.members & paxos_bit(r->self);
@@ -86,7 +86,7 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 	struct paxos_waiting *w = &r->waiting[r->waiting_tail % PAXOS_WAITING_MAX];
 	u64 cookie = waiting->cookie, first;
 
-	if (!paxos_pending_may(r)) {
+	if (!paxos_pending_allowed(r)) {
 		answer_unsent(fx, waiting, PAXOS_OUTCOME_WITHDRAWN);
 		return true;
 	}
@@ -98,8 +98,8 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 		answer_delivered(fx, cookie, true, first);
 		return true;
 	}
-	if (paxos_fullness_refuses(r, fx) && waiting->type == PAXOS_ENTRY_VALUE) {
-		answer(fx, cookie, PAXOS_OUTCOME_FULL);
+	if (paxos_refuses_values(r, fx) && waiting->type == PAXOS_ENTRY_VALUE) {
+		answer_outcome(fx, cookie, PAXOS_OUTCOME_FULL);
 		return true;
 	}
 	if (r->waiting_tail - r->waiting_head == PAXOS_WAITING_MAX)
@@ -121,14 +121,14 @@ static void drop_waiting(struct paxos_waiting *w)
 }
 
 /* Place @hole is free: those behind it move up, so that it does not count as taken. */
-static void close_ranks(struct paxos_replica *r, u32 hole)
+static void remove_waiting(struct paxos_replica *r, u32 hole)
 {
 	for (; hole + 1 != r->waiting_tail; hole++)
 		r->waiting[hole % PAXOS_WAITING_MAX] = r->waiting[(hole + 1) % PAXOS_WAITING_MAX];
 	r->waiting_tail--;
 }
 
-static void release(struct paxos_replica *r, struct paxos_outstanding *o)
+static void release_outstanding(struct paxos_replica *r, struct paxos_outstanding *o)
 {
 	r->unanswered--;
 	r->unanswered_bytes -= o->entry.value.length;
@@ -137,7 +137,7 @@ static void release(struct paxos_replica *r, struct paxos_outstanding *o)
 }
 
 /* The caller waits no longer: what never left is withdrawn, the rest is unknown (rule 11). */
-void paxos_pending_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
+void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	u32 i;
 
@@ -147,7 +147,7 @@ void paxos_pending_give_up(struct paxos_replica *r, u64 cookie, struct paxos_eff
 		if (w->cookie == cookie) {
 			answer_unsent(fx, w, PAXOS_OUTCOME_WITHDRAWN);
 			drop_waiting(w);
-			close_ranks(r, i);
+			remove_waiting(r, i);
 			return;
 		}
 	}
@@ -155,10 +155,10 @@ void paxos_pending_give_up(struct paxos_replica *r, u64 cookie, struct paxos_eff
 		struct paxos_outstanding *o = outstanding_at(r, i);
 
 		if (o->entry.type && o->cookie == cookie) {
-			answer(fx, cookie, PAXOS_OUTCOME_UNKNOWN);
+			answer_outcome(fx, cookie, PAXOS_OUTCOME_UNKNOWN);
 			o->cookie = 0;
 			if (o->entry.id.client)
-				release(r, o);
+				release_outstanding(r, o);
 			return;
 		}
 	}
@@ -167,10 +167,10 @@ void paxos_pending_give_up(struct paxos_replica *r, u64 cookie, struct paxos_eff
 /* When it is to be offered again; 0: at once. */
 static u64 retry_at(const struct paxos_replica *r, const struct paxos_outstanding *o)
 {
-	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->way, o->resent) : 0;
+	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->next_hop, o->resent) : 0;
 }
 
-static struct paxos_outstanding *free_client(struct paxos_replica *r)
+static struct paxos_outstanding *find_free_client(struct paxos_replica *r)
 {
 	u32 i;
 
@@ -191,14 +191,14 @@ u8 paxos_pending_next(const struct paxos_replica *r)
  * The next proposal leaves: it gets its id and joins the outstanding ones.
  * NULL if none waits, or if sequence s - W is not delivered yet (rule 8).
  */
-struct paxos_outstanding *paxos_pending_leave(struct paxos_replica *r)
+struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 {
 	struct paxos_waiting *w = &r->waiting[r->waiting_head % PAXOS_WAITING_MAX];
 	struct paxos_outstanding *o;
 
 	if (r->waiting_head == r->waiting_tail)
 		return NULL;
-	o = w->client ? free_client(r) : &r->outstanding[r->sequence % PAXOS_SESSION_WINDOW];
+	o = w->client ? find_free_client(r) : &r->outstanding[r->sequence % PAXOS_DEDUP_WINDOW];
 	if (!o || o->entry.type)
 		return NULL;
 	*o = (struct paxos_outstanding) {
@@ -243,7 +243,7 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 		answer_delivered(fx, o->cookie, true, first);
 		if (o->cookie && first == chosen->slot)
 			fx->answer[fx->answers - 1].ballot = chosen->ballot;
-		release(r, o);
+		release_outstanding(r, o);
 	}
 }
 
@@ -257,7 +257,7 @@ void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen 
 			     u64 first, struct paxos_effects *fx)
 {
 	const struct paxos_proposal_id *id = &chosen->entry.id;
-	struct paxos_outstanding *o = &r->outstanding[id->sequence % PAXOS_SESSION_WINDOW];
+	struct paxos_outstanding *o = &r->outstanding[id->sequence % PAXOS_DEDUP_WINDOW];
 	struct paxos_answer a;
 
 	if (!r->unanswered)
@@ -277,7 +277,7 @@ void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen 
 		.ballot = chosen->ballot,
 	};
 	paxos_answer(fx, o->cookie, &a);
-	release(r, o);
+	release_outstanding(r, o);
 }
 
 /* There is a new leader: all that is outstanding is offered to it at once. */
@@ -327,7 +327,7 @@ static void forwards_add(struct paxos_replica *r, struct paxos_effects *fx, stru
 	if (f->open && (f->flags != flags || f->writer.used + size > PAXOS_BODY_TARGET))
 		forwards_close(fx, f, leader);
 	if (!f->open) {
-		paxos_writer_begin(&f->writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+		paxos_writer_begin(&f->writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 		f->open = true;
 		f->flags = flags;
 	}
@@ -335,8 +335,8 @@ static void forwards_add(struct paxos_replica *r, struct paxos_effects *fx, stru
 }
 
 /* Expired, or delivered unnoticed: in a slot that a snapshot covers, or before it was sent. */
-static bool settled(struct paxos_replica *r, struct paxos_outstanding *o,
-		    struct paxos_effects *fx)
+static bool resolve_if_settled(struct paxos_replica *r, struct paxos_outstanding *o,
+			       struct paxos_effects *fx)
 {
 	const struct paxos_proposal_id *id = &o->entry.id;
 	u64 first;
@@ -345,9 +345,9 @@ static bool settled(struct paxos_replica *r, struct paxos_outstanding *o,
 	    !(paxos_table_delivered(&r->table, id, &first) || has_expired(r, o)))
 		return false;
 	if (o->cookie == PAXOS_MEMBERSHIP_COOKIE)
-		paxos_membership_give_up(r, r->change.cookie, fx);
+		paxos_membership_cancel(r, r->change.cookie, fx);
 	answer_delivered(fx, o->cookie, id->client, first);
-	release(r, o);
+	release_outstanding(r, o);
 	return true;
 }
 
@@ -371,13 +371,13 @@ static struct paxos_outstanding *next_due(struct paxos_replica *r, u32 *i,
 			continue;
 		if (r->now_us < retry_at(r, o))
 			r->retry_us = port_min(r->retry_us, retry_at(r, o));
-		else if (!settled(r, o, fx))
+		else if (!resolve_if_settled(r, o, fx))
 			return o;
 	}
 	return NULL;
 }
 
-static void tried(struct paxos_replica *r, struct paxos_outstanding *o)
+static void note_attempt(struct paxos_replica *r, struct paxos_outstanding *o)
 {
 	o->resent += o->sent_us && o->resent < PAXOS_DOUBLINGS_MAX;
 	o->sent_us = r->now_us;
@@ -385,29 +385,29 @@ static void tried(struct paxos_replica *r, struct paxos_outstanding *o)
 }
 
 /* As leader: what left for an earlier leader, or fell out of the queue, gets a slot here. */
-static void requeue(struct paxos_replica *r, struct paxos_effects *fx)
+static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
 	u32 i = 0, sent = 0;
 
 	while ((o = next_due(r, &i, fx))) {
 		if (sent++ == PAXOS_RESENDS_MAX ||
-		    !(paxos_proposer_knows(r, &o->entry.id) ||
-		      paxos_proposer_enqueue(r, &o->entry, o->epoch))) {
+		    !(paxos_forward_is_known(r, &o->entry.id) ||
+		      paxos_forward_enqueue(r, &o->entry, o->epoch))) {
 			r->retry_us = r->now_us;
 			return;
 		}
-		tried(r, o);
+		note_attempt(r, o);
 	}
 }
 
-/* Is @o still on its way to @way, or has the present leader proposed it already? */
-static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstanding *o, u8 way)
+/* Is @o still on its way to @next_hop, or has the present leader proposed it already? */
+static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstanding *o, u8 next_hop)
 {
 	const struct paxos_slot *at;
 	u64 slot;
 
-	if (paxos_paths_pending(&r->paths, way, o->sent_us))
+	if (paxos_paths_pending(&r->paths, next_hop, o->sent_us))
 		return true;
 	for (slot = r->delivered + 1; (at = paxos_slot_at(r, slot)); slot++)
 		if (at->ballot && at->ballot == r->leader_ballot &&
@@ -417,7 +417,7 @@ static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstandi
 	return false;
 }
 
-static void forward(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
+static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
 {
 	struct paxos_outstanding *o;
 	struct forwards f = {};
@@ -427,14 +427,14 @@ static void forward(struct paxos_replica *r, struct paxos_effects *fx, u8 leader
 		return;
 	while ((o = next_due(r, &i, fx))) {
 		if (o->sent_us && is_in_progress(r, o, leader)) {
-			tried(r, o);
+			note_attempt(r, o);
 			continue;
 		}
 		/* A path with a window limits the rate by itself. */
 		if (!sent)
 			most = paxos_reliable(&r->paths, leader) ? ~0u :
 			       paxos_resend_bytes(r->delivered, &r->retried_slot);
-		if (sent++ == PAXOS_RESENDS_MAX || !paxos_room(fx, 2 * PAXOS_MESSAGE_MAX)) {
+		if (sent++ == PAXOS_RESENDS_MAX || !paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX)) {
 			r->retry_us = r->now_us;
 			break;
 		}
@@ -443,14 +443,14 @@ static void forward(struct paxos_replica *r, struct paxos_effects *fx, u8 leader
 			r->retry_us = r->now_us + paxos_heartbeat_us(r) / 4;
 			break;
 		}
-		tried(r, o);
+		note_attempt(r, o);
 		bytes += o->entry.value.length;
 		forwards_add(r, fx, &f, leader, o, PAXOS_FLAG_RETRY);
 	}
 	/* No more than the leader's socket has room for, beside those of others. */
-	while (paxos_room(fx, 2 * PAXOS_MESSAGE_MAX) &&
+	while (paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) &&
 	       r->unanswered_bytes < PAXOS_FORWARD_BYTES) {
-		o = paxos_pending_leave(r);
+		o = paxos_pending_issue(r);
 		if (!o)
 			break;
 		forwards_add(r, fx, &f, leader, o, 0);
@@ -479,34 +479,34 @@ static void refuse_waiting(struct paxos_replica *r, struct paxos_effects *fx,
 }
 
 /* Is a change of the configuration among them? */
-static bool holds_change(struct paxos_replica *r)
+static bool has_config_proposal(struct paxos_replica *r)
 {
 	u32 i;
 
 	for (i = r->waiting_head; i != r->waiting_tail; i++)
 		if (r->waiting[i % PAXOS_WAITING_MAX].cookie == PAXOS_MEMBERSHIP_COOKIE)
 			return true;
-	for (i = 0; i < PAXOS_SESSION_WINDOW; i++)
+	for (i = 0; i < PAXOS_DEDUP_WINDOW; i++)
 		if (r->outstanding[i].cookie == PAXOS_MEMBERSHIP_COOKIE)
 			return true;
 	return false;
 }
 
 /* No member any more: nobody takes what left, or says what became of it. */
-static void abandon(struct paxos_replica *r, struct paxos_effects *fx)
+static void abandon_proposals(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
 	u32 i;
 
-	if (holds_change(r) && fx->answers < PAXOS_ANSWERS_MAX)
-		paxos_membership_give_up(r, r->change.cookie, fx);
+	if (has_config_proposal(r) && fx->answers < PAXOS_ANSWERS_MAX)
+		paxos_membership_cancel(r, r->change.cookie, fx);
 	refuse_waiting(r, fx, PAXOS_OUTCOME_WITHDRAWN, false);
 	for (i = 0; i < OUTSTANDING_MAX && fx->answers < PAXOS_ANSWERS_MAX; i++) {
 		o = outstanding_at(r, i);
 		if (!o->entry.type)
 			continue;
-		answer(fx, o->cookie, PAXOS_OUTCOME_UNKNOWN);
-		release(r, o);
+		answer_outcome(fx, o->cookie, PAXOS_OUTCOME_UNKNOWN);
+		release_outstanding(r, o);
 	}
 }
 
@@ -514,19 +514,19 @@ static void abandon(struct paxos_replica *r, struct paxos_effects *fx)
  * Row 19: the leader if we reach it, else a peer that hears one and passes things on.  What
  * does not leave for a leader that may be gone can be withdrawn.
  */
-int paxos_pending_way(const struct paxos_replica *r)
+int paxos_pending_next_hop(const struct paxos_replica *r)
 {
-	int direct = paxos_leader(r), way;
+	int direct = paxos_leader(r), next_hop;
 	u16 leader;
 
 	if (direct >= 0 && paxos_linked(r, direct))
 		return direct;
-	for (way = 0; way < r->members; way++) {
-		leader = paxos_ballot_node(r->peer[way].leader_ballot);
+	for (next_hop = 0; next_hop < r->members; next_hop++) {
+		leader = paxos_ballot_node(r->peer[next_hop].leader_ballot);
 		/* A node that lost durable state relays no barriers (rule 7). */
-		if (leader && leader != r->settings.node && paxos_linked(r, way) &&
-		    !r->peer[way].forgotten)
-			return way;
+		if (leader && leader != r->settings.node && paxos_linked(r, next_hop) &&
+		    !r->peer[next_hop].forgotten)
+			return next_hop;
 	}
 	return -1;
 }
@@ -557,25 +557,25 @@ void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!paxos_pending_any(r))
 		return;
-	if (!paxos_pending_may(r)) {
-		abandon(r, fx);
+	if (!paxos_pending_allowed(r)) {
+		abandon_proposals(r, fx);
 		return;
 	}
 	if (r->table.evictions - r->renewed >= PAXOS_EVICTED_MAX / 4)
 		renew_epochs(r);
-	if (paxos_fullness_refuses(r, fx))
+	if (paxos_refuses_values(r, fx))
 		refuse_waiting(r, fx, PAXOS_OUTCOME_FULL, true);
 	if (paxos_leads(r)) {
-		r->way = -1;
-		requeue(r, fx);
+		r->next_hop = -1;
+		requeue_due(r, fx);
 		return;
 	}
 	/* In mode basic every node proposes its own (basic.c). */
 	if (!r->confirmed || r->settings.mode == PAXOS_MODE_BASIC)
 		return;
-	r->way = paxos_pending_way(r);
-	if (r->way >= 0)
-		forward(r, fx, r->way);
+	r->next_hop = paxos_pending_next_hop(r);
+	if (r->next_hop >= 0)
+		forward_proposals(r, fx, r->next_hop);
 }
 
 void paxos_pending_clear(struct paxos_replica *r)

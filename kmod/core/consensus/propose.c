@@ -10,7 +10,7 @@
 #include "../state/state.h"
 
 /* Proposed in by our own ballot: from then on its votes decide the slot. */
-static bool is_ours(const struct paxos_replica *r, const struct paxos_slot *slot)
+static bool at_own_ballot(const struct paxos_replica *r, const struct paxos_slot *slot)
 {
 	return paxos_leads(r) && slot->ballot == r->ballot;
 }
@@ -22,11 +22,11 @@ static bool is_ours(const struct paxos_replica *r, const struct paxos_slot *slot
  * promises said are chosen we shall not propose in; and what we learn before we
  * get to what they reported is what we shall propose.
  */
-bool paxos_proposer_decides(struct paxos_replica *r, u64 slot)
+bool paxos_accept_decides(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
 
-	return r->ballot && (!paxos_leads(r) || (at && is_ours(r, at)) ||
+	return r->ballot && (!paxos_leads(r) || (at && at_own_ballot(r, at)) ||
 			     slot >= port_max(r->next_slot, r->reported_slot + 1));
 }
 
@@ -34,12 +34,12 @@ bool paxos_proposer_decides(struct paxos_replica *r, u64 slot)
  * What a promise says of one slot; false without room for it.  Phase 2a: the
  * value is the one with the highest ballot among all promises.
  */
-static bool report(struct paxos_replica *r, struct paxos_slot *slot,
-		   const struct paxos_item *item, u8 member)
+static bool merge_report(struct paxos_replica *r, struct paxos_slot *slot,
+			 const struct paxos_item *item, u8 member)
 {
 	u64 ballot = item->flags & PAXOS_ITEM_CHOSEN ? PAXOS_REPORT_CHOSEN : item->ballot;
 
-	if (is_ours(r, slot))
+	if (at_own_ballot(r, slot))
 		return true;
 	r->reported_slot = port_max(r->reported_slot, slot->slot);
 	if (item->flags & PAXOS_ITEM_FAULTY)
@@ -52,11 +52,11 @@ static bool report(struct paxos_replica *r, struct paxos_slot *slot,
 }
 
 /* The candidate's own promise, once durable, says what its acceptor holds. */
-static bool report_own(struct paxos_replica *r)
+static bool merge_own_promise(struct paxos_replica *r)
 {
 	struct paxos_item item;
 	struct paxos_slot *at;
-	bool whole = true;
+	bool complete = true;
 	u64 slot;
 
 	paxos_faulty_forget_reports(r, r->self);
@@ -65,9 +65,9 @@ static bool report_own(struct paxos_replica *r)
 		if (!at || !(at->ballot || at->chosen))
 			continue;
 		paxos_slot_report(at, &item);
-		whole &= report(r, at, &item, r->self);
+		complete &= merge_report(r, at, &item, r->self);
 	}
-	return whole;
+	return complete;
 }
 
 /*
@@ -82,10 +82,10 @@ static void promise_complete(struct paxos_replica *r, u8 member, u64 first, u64 
 	if (paxos_leads(r))
 		r->next_slot = port_max(r->next_slot, commit + 1);
 	else if (paxos_is_window_majority(r, r->promises))
-		paxos_election_lead(r);
+		paxos_become_leader(r);
 }
 
-static void prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 first)
+static void send_prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 first)
 {
 	struct paxos_message m = {
 		.type = PAXOS_PREPARE,
@@ -95,7 +95,7 @@ static void prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u
 	};
 
 	/* Rule 3: it leaves when our own promise to this ballot is durable. */
-	if (paxos_room(fx, PAXOS_BODY_SIZE))
+	if (paxos_effects_fit(fx, PAXOS_BODY_SIZE))
 		paxos_send(fx, to, r->ballot_lsn, &m);
 }
 
@@ -103,40 +103,40 @@ static void prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u
  * Whose promise is of use: voters, of either configuration.  If a value is lost
  * (rule 9) anybody may hold a copy, and acceptors are all.
  */
-static u32 promises_wanted(const struct paxos_replica *r)
+static u32 missing_promises(const struct paxos_replica *r)
 {
-	return (r->faults ? r->everyone : r->voters & r->everyone) & ~r->promises;
+	return (r->faults ? r->other_members : r->voters & r->other_members) & ~r->promises;
 }
 
 /*
  * Ask for promises for all slots that we do not know to be chosen.  Who has begun
  * to answer is asked the same again, so that its fragments add up.
  */
-void paxos_proposer_prepare(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_prepare_send(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u32 wanted = promises_wanted(r), anew = wanted;
+	u32 wanted = missing_promises(r), remaining = wanted;
 	unsigned int i;
 
 	r->prepared_us = r->now_us;
 	for (i = 0; i < r->members; i++) {
 		if (!(wanted & paxos_bit(i)) || !r->peer[i].collected.number)
 			continue;
-		prepare(r, fx, paxos_bit(i), r->peer[i].collected.first);
-		anew &= ~paxos_bit(i);
+		send_prepare(r, fx, paxos_bit(i), r->peer[i].collected.first);
+		remaining &= ~paxos_bit(i);
 	}
-	prepare(r, fx, anew, r->commit + 1);
+	send_prepare(r, fx, remaining, r->commit + 1);
 }
 
 /*
  * Begin or go on with the fragments of one answer; false if this is of another,
  * or came already (rule 4).
  */
-static bool collect(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+static bool collect_part(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_collected *c = &r->peer[from].collected;
 	u64 bit = 1ull << (m->index % 64);
 
-	if (!m->count || m->count > PAXOS_FRAGMENTS_MAX || m->index >= m->count ||
+	if (!m->count || m->count > PAXOS_PROMISE_PARTS_MAX || m->index >= m->count ||
 	    m->number < c->number)
 		return false;
 	if (m->number > c->number) {
@@ -145,9 +145,9 @@ static bool collect(struct paxos_replica *r, const struct paxos_message *m, u8 f
 		};
 		paxos_faulty_forget_reports(r, from);
 	}
-	if (m->count != c->count || m->slot != c->first || c->fragment[m->index / 64] & bit)
+	if (m->count != c->count || m->slot != c->first || c->part[m->index / 64] & bit)
 		return false;
-	c->fragment[m->index / 64] |= bit;
+	c->part[m->index / 64] |= bit;
 	c->got++;
 	return true;
 }
@@ -157,15 +157,15 @@ static bool collect(struct paxos_replica *r, const struct paxos_message *m, u8 f
  * one, that would be taken for the one that chose it, and copies of ballots in between for
  * what was chosen (holds_chosen() in catchup.c).  So ballots of ours are above it.
  */
-void paxos_proposer_outlived(struct paxos_replica *r, u64 ballot)
+void paxos_prepare_saw_chosen(struct paxos_replica *r, u64 ballot)
 {
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(ballot));
 	if (r->ballot && r->ballot < ballot)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 }
 
 /* Merge what a fragment reports; false if some of it is out of our reach as yet. */
-static bool merge_fragment(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+static bool merge_part(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_cursor cursor = {};
 	struct paxos_slot *slot;
@@ -177,11 +177,11 @@ static bool merge_fragment(struct paxos_replica *r, const struct paxos_message *
 		if (!(item.flags & PAXOS_ITEM_CHOSEN) && !paxos_ballot_valid(item.ballot))
 			continue;
 		if (item.flags & PAXOS_ITEM_CHOSEN && paxos_ballot_valid(item.ballot))
-			paxos_proposer_outlived(r, item.ballot);
+			paxos_prepare_saw_chosen(r, item.ballot);
 		if (!r->ballot)
 			return false;
-		slot = paxos_slot_claim(r, item.slot);
-		if (!slot || !report(r, slot, &item, from))
+		slot = paxos_slot_alloc(r, item.slot);
+		if (!slot || !merge_report(r, slot, &item, from))
 			return false;
 	}
 	return true;
@@ -198,9 +198,9 @@ static bool promise_fits(const struct paxos_replica *r, const struct paxos_messa
 }
 
 /* As candidate: has part of a promise that is still incomplete arrived after @since_us? */
-bool paxos_proposer_collecting(const struct paxos_replica *r, u64 since_us)
+bool paxos_prepare_collecting(const struct paxos_replica *r, u64 since_us)
 {
-	u32 wanted = r->role == PAXOS_ROLE_CANDIDATE && r->ballot ? promises_wanted(r) : 0;
+	u32 wanted = r->role == PAXOS_ROLE_CANDIDATE && r->ballot ? missing_promises(r) : 0;
 	const struct paxos_path *path;
 	unsigned int i;
 
@@ -222,9 +222,9 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 	struct paxos_collected *c = &r->peer[from].collected;
 	bool full;
 
-	if (!promise_fits(r, m, from) || !collect(r, m, from))
+	if (!promise_fits(r, m, from) || !collect_part(r, m, from))
 		return;
-	if (!merge_fragment(r, m, from)) {
+	if (!merge_part(r, m, from)) {
 		full = r->faults == PAXOS_FAULTS_MAX;
 		*c = (struct paxos_collected) {};
 		paxos_faulty_forget_reports(r, from);
@@ -234,7 +234,7 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 		 * meanwhile.  A leader asks again later.
 		 */
 		if (!paxos_leads(r) && !full)
-			paxos_election_step_down(r);
+			paxos_become_follower(r);
 		return;
 	}
 	/* A candidate keeps its round while fragments still arrive. */
@@ -258,7 +258,7 @@ static void count_vote(struct paxos_replica *r, struct paxos_slot *slot, u8 memb
 	slot->votes |= paxos_bit(member);
 	if (!paxos_is_majority(r, slot->slot, slot->votes))
 		return;
-	r->spare.fastest = slot->votes;
+	r->deferred.fastest = slot->votes;
 	chosen_by_votes(r, slot);
 }
 
@@ -278,9 +278,9 @@ static struct paxos_slot *open_slot(struct paxos_replica *r, u64 slot)
 /*
  * A peer knows @item to be chosen, and it is what we hold in that slot: if we proposed it
  * there, we need not wait for votes that got lost on their way here.  What a higher ballot
- * chose is not for ours to vouch for (paxos_proposer_outlived()).
+ * chose is not for ours to vouch for (paxos_prepare_saw_chosen()).
  */
-void paxos_proposer_told(struct paxos_replica *r, const struct paxos_item *item)
+void paxos_accept_on_chosen(struct paxos_replica *r, const struct paxos_item *item)
 {
 	struct paxos_slot *at = paxos_leads(r) ? open_slot(r, item->slot) : NULL;
 
@@ -300,7 +300,7 @@ void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u
 		paxos_learner_on_accepted(r, m, from);
 		return;
 	}
-	paxos_fullness_heard(r, m, from);
+	paxos_peer_on_space_report(r, m, from);
 	/* It follows: under load the answers to heartbeats may wait behind many of these. */
 	r->peer[from].acked_us = r->now_us;
 	while (paxos_message_next(m, &cursor, &item)) {
@@ -316,13 +316,13 @@ void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u
 }
 
 /* Records became durable: our own promise, our own votes (rule 1). */
-void paxos_proposer_written(struct paxos_replica *r)
+void paxos_propose_written(struct paxos_replica *r)
 {
 	struct paxos_slot *at;
 	u64 slot;
 
 	if (r->role == PAXOS_ROLE_CANDIDATE && r->ballot && r->ballot_lsn <= r->durable_lsn &&
-	    !(r->promises & paxos_bit(r->self)) && report_own(r))
+	    !(r->promises & paxos_bit(r->self)) && merge_own_promise(r))
 		promise_complete(r, r->self, r->first, r->commit);
 	if (!paxos_leads(r))
 		return;
@@ -355,7 +355,7 @@ static void accepts_close(struct paxos_replica *r, struct paxos_effects *fx, str
 	a->open = false;
 	/* The commit index rides along (rule 5: see paxos_on_learnt()). */
 	if (!(paxos_feed_live(r) & ~a->to))
-		r->told = r->commit;
+		r->commit_sent = r->commit;
 	/* A node alone accepts by itself. */
 	if (a->to)
 		paxos_send_body(fx, a->to, 0, m.type, paxos_writer_end(&a->writer, &m));
@@ -380,7 +380,7 @@ static void accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struc
 	if (a->open && (a->to != to || accepts_full(a, slot)))
 		accepts_close(r, fx, a);
 	if (!a->open) {
-		paxos_writer_begin(&a->writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+		paxos_writer_begin(&a->writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 		a->open = true;
 		a->to = to;
 	}
@@ -391,11 +391,11 @@ static void accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struc
  * Room for one more slot in the journal, and for what it may send.  Values leave some for a
  * step: no heartbeat is to wait for the disk.
  */
-static bool propose_room(const struct paxos_effects *fx, const struct paxos_entry *entry)
+static bool can_fit_slot(const struct paxos_effects *fx, const struct paxos_entry *entry)
 {
 	return paxos_batch_has_room(fx->batch, 2 + PAXOS_STEP_RECORDS,
 				    entry->value.length + PAXOS_STEP_BYTES) &&
-	       paxos_room(fx, 2 * PAXOS_MESSAGE_MAX);
+	       paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX);
 }
 
 /*
@@ -420,36 +420,36 @@ static bool propose_in(struct paxos_replica *r, struct paxos_effects *fx, struct
 		r->open_bytes += entry->value.length;
 	r->next_slot++;
 	paxos_record_accepted(r, fx, slot);
-	accepts_add(r, fx, a, slot, paxos_feed_live(r) & ~r->spare.members);
+	accepts_add(r, fx, a, slot, paxos_feed_live(r) & ~r->deferred.members);
 	return true;
 }
 
 /* False without room for it. */
-static bool propose(struct paxos_replica *r, struct paxos_effects *fx, struct accepts *a,
-		    const struct paxos_entry *entry)
+static bool propose_entry(struct paxos_replica *r, struct paxos_effects *fx, struct accepts *a,
+			  const struct paxos_entry *entry)
 {
-	struct paxos_slot *slot = paxos_slot_claim(r, r->next_slot);
+	struct paxos_slot *slot = paxos_slot_alloc(r, r->next_slot);
 
-	return slot && propose_room(fx, entry) && propose_in(r, fx, a, slot, entry);
+	return slot && can_fit_slot(fx, entry) && propose_in(r, fx, a, slot, entry);
 }
 
 /*
  * A change of members that was under way when this node went on alone.  Nobody is left to
  * ask for it, and it may take out this very node.
  */
-static bool is_left_behind(const struct paxos_replica *r, const struct paxos_slot *at)
+static bool is_abandoned_config(const struct paxos_replica *r, const struct paxos_slot *at)
 {
 	return at->report.type == PAXOS_ENTRY_CONFIG && at->slot < r->settings.alone;
 }
 
 /* What promises reported for the slot; a no-op if it is free, so that no hole stays. */
-static struct paxos_entry recovered(struct paxos_replica *r, u64 slot)
+static struct paxos_entry recovered_entry(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
 
 	if (at && at->chosen && !at->faulty)
 		return at->entry;
-	return at && at->report_ballot && !is_left_behind(r, at) ? at->report : paxos_noop(r);
+	return at && at->report_ballot && !is_abandoned_config(r, at) ? at->report : paxos_noop(r);
 }
 
 /*
@@ -473,8 +473,8 @@ static bool propose_recovered(struct paxos_replica *r, struct paxos_effects *fx,
 	while (r->next_slot <= r->reported_slot || r->noop_due) {
 		if (!may_propose(r))
 			return false;
-		entry = recovered(r, r->next_slot);
-		if (!propose(r, fx, a, &entry))
+		entry = recovered_entry(r, r->next_slot);
+		if (!propose_entry(r, fx, a, &entry))
 			return false;
 		if (r->next_slot > r->reported_slot + 1)
 			r->noop_due = false;
@@ -483,17 +483,17 @@ static bool propose_recovered(struct paxos_replica *r, struct paxos_effects *fx,
 }
 
 /* Without room for new values; all else has the reserve (disk/README.md, "A full disk"). */
-static bool holds_back(const struct paxos_replica *r, const struct paxos_effects *fx, u8 type)
+static bool lacks_space(const struct paxos_replica *r, const struct paxos_effects *fx, u8 type)
 {
-	return type == PAXOS_ENTRY_VALUE && paxos_fullness_refuses(r, fx);
+	return type == PAXOS_ENTRY_VALUE && paxos_refuses_values(r, fx);
 }
 
 /* May a proposal be given the next slot?  (rules 8, 13) */
-static bool admits(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
+static bool may_admit(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
 {
 	if (entry->id.client)
 		return paxos_clients_admit(&r->table, &entry->id, epoch);
-	return paxos_membership_may_propose(r, entry);
+	return paxos_propose_allows_config(r, entry);
 }
 
 static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx, struct accepts *a)
@@ -504,8 +504,8 @@ static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx, st
 	if (r->queue_head == r->queue_tail)
 		return false;
 	/* Its origin tries again. */
-	if (!holds_back(r, fx, entry->type) && admits(r, entry, queued->epoch) &&
-	    !propose(r, fx, a, entry))
+	if (!lacks_space(r, fx, entry->type) && may_admit(r, entry, queued->epoch) &&
+	    !propose_entry(r, fx, a, entry))
 		return false;
 	paxos_entry_clear(entry);
 	r->queue_head++;
@@ -520,11 +520,11 @@ static bool propose_own(struct paxos_replica *r, struct paxos_effects *fx, struc
 	u8 type = paxos_pending_next(r);
 	struct paxos_slot *slot;
 
-	if (!type || !propose_room(fx, &largest) || holds_back(r, fx, type))
+	if (!type || !can_fit_slot(fx, &largest) || lacks_space(r, fx, type))
 		return false;
-	slot = paxos_slot_claim(r, r->next_slot);
-	own = slot ? paxos_pending_leave(r) : NULL;
-	if (!own || !admits(r, &own->entry, own->epoch))
+	slot = paxos_slot_alloc(r, r->next_slot);
+	own = slot ? paxos_pending_issue(r) : NULL;
+	if (!own || !may_admit(r, &own->entry, own->epoch))
 		return own;
 	return propose_in(r, fx, a, slot, &own->entry);
 }
@@ -548,18 +548,18 @@ static bool propose_filler(struct paxos_replica *r, struct paxos_effects *fx, st
 	if (!needs_filler(r))
 		return false;
 	filler = paxos_noop(r);
-	return propose(r, fx, a, &filler);
+	return propose_entry(r, fx, a, &filler);
 }
 
 /* The log's rules are to change at once. */
-static bool propose_rules(struct paxos_replica *r, struct paxos_effects *fx, struct accepts *a)
+static bool propose_format(struct paxos_replica *r, struct paxos_effects *fx, struct accepts *a)
 {
 	struct paxos_entry noop;
 
-	if (!paxos_rules_wanted(r))
+	if (!paxos_noop_raises_format(r))
 		return false;
 	noop = paxos_noop(r);
-	return propose(r, fx, a, &noop);
+	return propose_entry(r, fx, a, &noop);
 }
 
 /*
@@ -572,25 +572,25 @@ static bool propose_next(struct paxos_replica *r, struct paxos_effects *fx, stru
 	struct paxos_entry entry;
 
 	if (at && at->chosen) {
-		entry = recovered(r, r->next_slot);
-		return !holds_back(r, fx, entry.type) && propose(r, fx, a, &entry);
+		entry = recovered_entry(r, r->next_slot);
+		return !lacks_space(r, fx, entry.type) && propose_entry(r, fx, a, &entry);
 	}
-	return propose_rules(r, fx, a) || propose_queued(r, fx, a) ||
+	return propose_format(r, fx, a) || propose_queued(r, fx, a) ||
 	       propose_own(r, fx, a) || propose_filler(r, fx, a);
 }
 
 /* Is there anything that the next slot could have? */
-bool paxos_proposer_has_next(const struct paxos_replica *r)
+bool paxos_propose_has_next(const struct paxos_replica *r)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, r->next_slot);
 
 	return r->queue_head != r->queue_tail || paxos_pending_next(r) || r->noop_due ||
 	       r->next_slot <= r->reported_slot || (at && at->chosen) || needs_filler(r) ||
-	       paxos_rules_wanted(r);
+	       paxos_noop_raises_format(r);
 }
 
 /* Learn broadcast: our own acceptor's 2b, when it is durable; a datagram may get lost. */
-static void tell_own_votes(struct paxos_replica *r, struct paxos_effects *fx, u64 first)
+static void broadcast_own_votes(struct paxos_replica *r, struct paxos_effects *fx, u64 first)
 {
 	struct paxos_message m = {
 		.type = PAXOS_ACCEPTED,
@@ -599,15 +599,16 @@ static void tell_own_votes(struct paxos_replica *r, struct paxos_effects *fx, u6
 	};
 	struct paxos_writer writer;
 
-	if (first == r->next_slot || !r->everyone || !paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	if (first == r->next_slot || !r->other_members ||
+	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_SMALL_MESSAGE);
+	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_SMALL_MESSAGE);
 	paxos_writer_range(&writer, first, r->next_slot - first);
-	paxos_send_body(fx, r->everyone, fx->batch->sequence, m.type,
+	paxos_send_body(fx, r->other_members, fx->batch->sequence, m.type,
 			paxos_writer_end(&writer, &m));
 }
 
-void paxos_proposer_flush(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct accepts a = {};
 	u64 first;
@@ -616,31 +617,31 @@ void paxos_proposer_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	/* What we have learnt meanwhile, we need not propose. */
 	r->next_slot = port_max(r->next_slot, r->commit + 1);
-	if (r->low || !paxos_proposer_has_next(r)) {
-		paxos_spare_flush(r, fx, false);
+	if (r->low || !paxos_propose_has_next(r)) {
+		paxos_deferred_flush(r, fx, false);
 		return;
 	}
-	paxos_spare_begin(r, fx);
+	paxos_deferred_begin(r, fx);
 	paxos_feed_backlogged(r);
 	first = r->next_slot;
 	if (propose_recovered(r, fx, &a) && !r->transfer_to && !paxos_basic_closing(r))
 		while (may_propose(r) && propose_next(r, fx, &a))
 			;
 	accepts_close(r, fx, &a);
-	paxos_spare_flush(r, fx, first != r->next_slot);
+	paxos_deferred_flush(r, fx, first != r->next_slot);
 	if (paxos_broadcasts(r))
-		tell_own_votes(r, fx, first);
+		broadcast_own_votes(r, fx, first);
 }
 
 /* Send the members @to one ACCEPT with our proposals from @from on.  Returns the next slot. */
-u64 paxos_proposer_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from)
+u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from)
 {
 	struct accepts a = {};
 	struct paxos_slot *at;
 
 	for (; from < open_end(r); from++) {
 		at = paxos_slot_at(r, from);
-		if (!at || !is_ours(r, at) || at->faulty || !(to & ~at->votes))
+		if (!at || !at_own_ballot(r, at) || at->faulty || !(to & ~at->votes))
 			continue;
 		if (a.open && accepts_full(&a, at))
 			break;
@@ -651,18 +652,18 @@ u64 paxos_proposer_replay(struct paxos_replica *r, struct paxos_effects *fx, u32
 }
 
 /* Send @to the commit index in order with its other bulk messages: in an empty ACCEPT. */
-void paxos_proposer_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
+void paxos_accept_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 {
 	struct accepts a = { .to = paxos_bit(to), .open = true };
 
-	paxos_writer_begin(&a.writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+	paxos_writer_begin(&a.writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 	accepts_close(r, fx, &a);
 }
 
 /* The voters that should be asked again to accept @at. */
-static u32 overdue(const struct paxos_replica *r, const struct paxos_slot *at)
+static u32 overdue_voters(const struct paxos_replica *r, const struct paxos_slot *at)
 {
-	u32 members = r->voters & r->everyone & ~at->votes;
+	u32 members = r->voters & r->other_members & ~at->votes;
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
@@ -681,13 +682,13 @@ static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
 
 	for (slot = r->commit + 1; slot < open_end(r); slot++) {
 		at = open_slot(r, slot);
-		to = at ? overdue(r, at) : 0;
+		to = at ? overdue_voters(r, at) : 0;
 		if (!to)
 			continue;
 		if (!sent)
 			most = paxos_resend_bytes(r->commit, &r->resent_commit);
 		if (sent == PAXOS_RESENDS_MAX || bytes >= most ||
-		    !paxos_room(fx, 2 * PAXOS_MESSAGE_MAX))
+		    !paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX))
 			break;
 		at->sent_us = r->now_us;
 		at->resent += at->resent < PAXOS_DOUBLINGS_MAX;
@@ -698,17 +699,17 @@ static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
 	accepts_close(r, fx, &a);
 }
 
-void paxos_proposer_tick(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_propose_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (paxos_leads(r))
 		resend_open(r, fx);
-	if (r->ballot && r->ballot_lsn <= r->durable_lsn && promises_wanted(r) &&
+	if (r->ballot && r->ballot_lsn <= r->durable_lsn && missing_promises(r) &&
 	    r->now_us - r->prepared_us >= paxos_heartbeat_us(r))
-		paxos_proposer_prepare(r, fx);
+		paxos_prepare_send(r, fx);
 }
 
 /* Is this proposal on its way already: queued, or open in a slot? */
-bool paxos_proposer_knows(struct paxos_replica *r, const struct paxos_proposal_id *id)
+bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal_id *id)
 {
 	struct paxos_slot *at;
 	u64 slot;
@@ -726,7 +727,7 @@ bool paxos_proposer_knows(struct paxos_replica *r, const struct paxos_proposal_i
 }
 
 /* Queue a proposal for a slot; false if the queue is full: its origin retries. */
-bool paxos_proposer_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
+bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
 {
 	if (r->queue_tail - r->queue_head == PAXOS_QUEUE_MAX)
 		return false;
@@ -753,8 +754,8 @@ static u64 epoch_of(const struct paxos_replica *r, const struct paxos_item *item
 }
 
 /* Row 19: its sender does not reach the leader, but we do.  Once, not in circles. */
-static void relay(struct paxos_replica *r, const struct paxos_message *m,
-		  struct paxos_effects *fx)
+static void relay_forward(struct paxos_replica *r, const struct paxos_message *m,
+			  struct paxos_effects *fx)
 {
 	struct paxos_message to = {
 		.type = PAXOS_FORWARD,
@@ -767,7 +768,7 @@ static void relay(struct paxos_replica *r, const struct paxos_message *m,
 
 	if (!r->leader_ballot || leader < 0 || !r->peer[leader].session)
 		return;
-	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_MESSAGE_MAX);
+	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 	while (paxos_message_next(m, &cursor, &item)) {
 		item.slot = epoch_of(r, &item);
 		if (!paxos_writer_entry(&writer, &item))
@@ -786,28 +787,28 @@ void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
 
 	if (!paxos_leads(r)) {
 		if (!(m->flags & PAXOS_FLAG_RELAYED))
-			relay(r, m, fx);
+			relay_forward(r, m, fx);
 		return;
 	}
 	while (paxos_message_next(m, &cursor, &item)) {
 		if (item.entry.type == PAXOS_ENTRY_NOOP ||
 		    paxos_table_delivered(&r->table, &item.entry.id, &first))
 			continue;
-		if (m->flags & PAXOS_FLAG_RETRY && paxos_proposer_knows(r, &item.entry.id))
+		if (m->flags & PAXOS_FLAG_RETRY && paxos_forward_is_known(r, &item.entry.id))
 			continue;
-		if (!paxos_proposer_enqueue(r, &item.entry, epoch_of(r, &item)))
+		if (!paxos_forward_enqueue(r, &item.entry, epoch_of(r, &item)))
 			return;
 	}
 }
 
 /* No longer leader or candidate: what was queued is tried again by its origins. */
-void paxos_proposer_stop(struct paxos_replica *r)
+void paxos_propose_stop(struct paxos_replica *r)
 {
 	for (; r->queue_head != r->queue_tail; r->queue_head++)
 		paxos_entry_clear(&r->queue[r->queue_head % PAXOS_QUEUE_MAX].entry);
 	r->ballot = 0;
 	r->promises = 0;
 	r->open_bytes = 0;
-	r->spare = (struct paxos_spare) {};
+	r->deferred = (struct paxos_deferred) {};
 	r->noop_due = false;
 }

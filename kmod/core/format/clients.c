@@ -93,9 +93,9 @@ void paxos_clients_raise(struct paxos_table *t)
 	memset(t->filter, 0, sizeof(t->filter));
 }
 
-static bool has_gone(const struct paxos_table *t, u64 client)
+static bool was_evicted(const struct paxos_table *t, u64 client)
 {
-	return t->rules < 2 ? in_filter(t, client) : is_marked(t, client);
+	return t->log_format < 2 ? in_filter(t, client) : is_marked(t, client);
 }
 
 /* Room for one more client: the one that was unused for the longest goes. */
@@ -107,7 +107,7 @@ static struct paxos_client *evict(struct paxos_table *t)
 	for (i = 1; i < t->clients; i++)
 		if (t->client[i].used < oldest->used)
 			oldest = &t->client[i];
-	if (t->rules < 2)
+	if (t->log_format < 2)
 		add_to_filter(t, oldest->client);
 	else
 		t->evicted[t->evictions++ % PAXOS_EVICTED_MAX] = mark_of(oldest->client);
@@ -121,7 +121,7 @@ bool paxos_client_delivered(const struct paxos_table *t, const struct paxos_prop
 	const struct paxos_client *c = find_client(t, id->incarnation);
 
 	if (!c)
-		return has_gone(t, id->incarnation);
+		return was_evicted(t, id->incarnation);
 	if (id->sequence > c->newest)
 		return false;
 	if (id->sequence + PAXOS_CLIENT_WINDOW <= c->newest)
@@ -161,7 +161,7 @@ void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id 
 /* Never 0, which is what version 0.1.0 sends in its place. */
 u64 paxos_clients_epoch(const struct paxos_table *t)
 {
-	return t->rules < 2 ? EPOCH_FILTER : EPOCH_MARKS + t->evictions;
+	return t->log_format < 2 ? EPOCH_FILTER : EPOCH_MARKS + t->evictions;
 }
 
 /* The epoch for a proposal that has to wait.  One that is already delivered gets the oldest. */
@@ -178,7 +178,7 @@ u64 paxos_clients_stamp(const struct paxos_table *t, u64 client, u64 sequence)
 /* Could a delivery since @epoch be forgotten by the end of the window that follows @t? */
 bool paxos_clients_expired(const struct paxos_table *t, u64 epoch)
 {
-	if (t->rules < 2 || t->clients < PAXOS_CLIENTS_MAX)
+	if (t->log_format < 2 || t->clients < PAXOS_CLIENTS_MAX)
 		return false;
 	return epoch == EPOCH_FILTER ||
 	       paxos_clients_epoch(t) + PAXOS_WINDOW >= epoch + PAXOS_EVICTED_MAX;
@@ -191,14 +191,14 @@ bool paxos_clients_admit(const struct paxos_table *t, const struct paxos_proposa
 	u64 first;
 
 	/* An open slot may raise the format, which clears the filter. */
-	if (t->rules < 2)
+	if (t->log_format < 2)
 		return !paxos_client_delivered(t, id, &first);
 	return !paxos_clients_expired(t, epoch);
 }
 
 /* ---- can a table be so? ---- */
 
-static bool client_sound(const struct paxos_table *t, const struct paxos_client *client)
+static bool client_valid(const struct paxos_table *t, const struct paxos_client *client)
 {
 	unsigned int i;
 
@@ -211,12 +211,12 @@ static bool client_sound(const struct paxos_table *t, const struct paxos_client 
 }
 
 /* Each is there once; and no slot is of two of them, so that the oldest is one. */
-bool paxos_clients_sound(const struct paxos_table *t)
+bool paxos_clients_valid(const struct paxos_table *t)
 {
 	unsigned int i, k;
 
 	for (i = 0; i < t->clients; i++) {
-		if (!client_sound(t, &t->client[i]))
+		if (!client_valid(t, &t->client[i]))
 			return false;
 		for (k = 0; k < i; k++)
 			if (t->client[k].client == t->client[i].client ||

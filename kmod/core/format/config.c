@@ -34,14 +34,14 @@ void paxos_config_node_encode(const struct paxos_config_member *member, u8 *out)
 /* Returns the length, at most PAXOS_CONFIG_SIZE_MAX bytes. */
 u32 paxos_config_encode(const struct paxos_config *config, u64 base, u8 *out)
 {
-	struct paxos_config_head head = {
+	struct paxos_config_hdr hdr = {
 		.base = cpu_to_le64(base),
 		.members = config->members,
 	};
-	u32 used = sizeof(head);
+	u32 used = sizeof(hdr);
 	unsigned int i;
 
-	memcpy(out, &head, sizeof(head));
+	memcpy(out, &hdr, sizeof(hdr));
 	for (i = 0; i < config->members; i++, used += sizeof(struct paxos_config_node))
 		paxos_config_node_encode(&config->member[i], out + used);
 	return used;
@@ -68,15 +68,15 @@ bool paxos_config_node_decode(struct paxos_config_member *member, const u8 *data
 bool paxos_config_decode(struct paxos_config *config, u64 *base, const u8 *data, u32 length)
 {
 	struct paxos_reader reader = { .at = data, .left = length };
-	struct paxos_config_head head;
+	struct paxos_config_hdr hdr;
 	unsigned int voters = 0, i;
 	const u8 *node;
 
-	if (!paxos_read_into(&reader, &head, sizeof(head)) || !head.members ||
-	    head.members > PAXOS_NODES_MAX)
+	if (!paxos_read_into(&reader, &hdr, sizeof(hdr)) || !hdr.members ||
+	    hdr.members > PAXOS_NODES_MAX)
 		return false;
-	*config = (struct paxos_config) { .members = head.members };
-	for (i = 0; i < head.members; i++) {
+	*config = (struct paxos_config) { .members = hdr.members };
+	for (i = 0; i < hdr.members; i++) {
 		node = paxos_read(&reader, sizeof(struct paxos_config_node));
 		if (!node || !paxos_config_node_decode(&config->member[i], node))
 			return false;
@@ -84,6 +84,6 @@ bool paxos_config_decode(struct paxos_config *config, u64 *base, const u8 *data,
 			return false;
 		voters += config->member[i].voter;
 	}
-	*base = le64_to_cpu(head.base);
+	*base = le64_to_cpu(hdr.base);
 	return !reader.left && voters && voters <= PAXOS_VOTERS_MAX;
 }

@@ -20,27 +20,27 @@
 
 #include "message.h"
 
-#define PAXOS_FORMAT_1		1
-#define PAXOS_FORMAT_2		2
+#define PAXOS_WIRE_V1		1
+#define PAXOS_WIRE_V2		2
 
-#define PAXOS_MAGIC_1		0x31585050u	/* "PPX1" */
-#define PAXOS_MAGIC_2		0x32585050u	/* "PPX2" */
+#define PAXOS_MAGIC_V1		0x31585050u	/* "PPX1" */
+#define PAXOS_MAGIC_V2		0x32585050u	/* "PPX2" */
 #define PAXOS_CLUSTER_SHORT	4u	/* bytes of a cluster's id in format 2: they tell strays */
 
 #define PAXOS_DATAGRAM_SIZE	1232u	/* fits any path of IPv6: 1280 - 40 - 8 */
 #define PAXOS_DATAGRAM_MAX	8952u	/* fits a jumbo frame, of 9000 */
-#define PAXOS_DATAGRAM_MAX_1	1452u	/* of format 1; fits an Ethernet frame */
+#define PAXOS_DATAGRAM_MAX_V1	1452u	/* of format 1; fits an Ethernet frame */
 
-struct paxos_wire_head {
+struct paxos_wire_hdr {
 	__le32 magic;
 	__u8 type;
-	__u8 piece;			/* 0 .. pieces - 1 */
-	__u8 pieces;			/* 1: the body is whole */
+	__u8 frag;			/* 0 .. pieces - 1 */
+	__u8 frags;			/* 1: the body is whole */
 	__u8 others;			/* nodes that it is for besides @to */
 	__le16 from;			/* node ids */
 	__le16 to;
 	__le16 size;			/* bytes of the body in each piece but the last */
-	__le16 stream;			/* @after of struct paxos_head, and PAXOS_WIRE_ACK_NOW */
+	__le16 stream;			/* @after of struct paxos_hdr, and PAXOS_WIRE_ACK_NOW */
 	__le32 key;			/* id of the one that seals this; 0: a sum is all */
 	__le32 other_key;		/* one more that the sender takes; the same: no other */
 	__le64 from_session;		/* the sender's nonce of this start */
@@ -68,11 +68,11 @@ struct paxos_wire_ack {
 };
 
 struct paxos_wire_tag {
-	__le32 sum;			/* crc32c of the cluster's id and all that is before it */
+	__le32 csum;			/* crc32c of the cluster's id and all that is before it */
 	__u8 reserved[12];		/* 0 */
 };
 
-struct paxos_wire_head_1 {
+struct paxos_wire_hdr_v1 {
 	__le32 magic;
 	__u8 version;			/* 1 */
 	__u8 type;
@@ -86,66 +86,66 @@ struct paxos_wire_head_1 {
 	__le64 reserved2;
 	struct paxos_wire_tag tag;	/* if @format is 2: summed with zeros here; else 0 */
 	__le32 message;
-	__le16 piece;
-	__le16 pieces;
+	__le16 frag;
+	__le16 frags;
 };					/* then the piece */
 
-#define PAXOS_HEAD_SIZE		sizeof(struct paxos_wire_head)
+#define PAXOS_HDR_SIZE		sizeof(struct paxos_wire_hdr)
 #define PAXOS_TAG_SIZE		sizeof(struct paxos_wire_tag)
 
 /* Bytes of a body in a datagram that gets everywhere, for one node or two. */
-#define PAXOS_AROUND_SIZE	(PAXOS_HEAD_SIZE + PAXOS_TAG_SIZE)
-#define PAXOS_PIECE_MAX		(PAXOS_DATAGRAM_SIZE - PAXOS_AROUND_SIZE - PAXOS_OTHER_SIZE)
-#define PAXOS_PIECE_MAX_1	(PAXOS_DATAGRAM_MAX_1 - sizeof(struct paxos_wire_head_1))
-#define PAXOS_PIECES_MAX	32u	/* of one body: bits of a word */
+#define PAXOS_DATAGRAM_OVERHEAD	(PAXOS_HDR_SIZE + PAXOS_TAG_SIZE)
+#define PAXOS_FRAG_SIZE		(PAXOS_DATAGRAM_SIZE - PAXOS_DATAGRAM_OVERHEAD - PAXOS_OTHER_SIZE)
+#define PAXOS_FRAG_SIZE_V1	(PAXOS_DATAGRAM_MAX_V1 - sizeof(struct paxos_wire_hdr_v1))
+#define PAXOS_FRAGS_MAX	32u	/* of one body: bits of a word */
 #define PAXOS_OTHERS_MAX	(PAXOS_VOTERS_MAX - 2)	/* besides the sender and the first */
 #define PAXOS_OTHER_SIZE	sizeof(__le64)	/* a session */
-#define PAXOS_HELLO_MAX		(PAXOS_DATAGRAM_SIZE - sizeof(struct paxos_wire_head_1))
+#define PAXOS_HELLO_MAX		(PAXOS_DATAGRAM_SIZE - sizeof(struct paxos_wire_hdr_v1))
 
-static_assert(sizeof(struct paxos_wire_head) == 56, "head is 56 bytes");
-static_assert(offsetof(struct paxos_wire_head, counter) ==
-	      offsetof(struct paxos_wire_head, from_session) + 16, "the nonce is in one piece");
+static_assert(sizeof(struct paxos_wire_hdr) == 56, "head is 56 bytes");
+static_assert(offsetof(struct paxos_wire_hdr, counter) ==
+	      offsetof(struct paxos_wire_hdr, from_session) + 16, "the nonce is in one piece");
 static_assert(sizeof(struct paxos_wire_tag) == 16, "tag is 16 bytes");
-static_assert(sizeof(struct paxos_wire_head_1) == 80, "head of format 1 is 80 bytes");
-static_assert(PAXOS_PIECES_MAX * (PAXOS_PIECE_MAX - (PAXOS_OTHERS_MAX - 1) * PAXOS_OTHER_SIZE) >=
+static_assert(sizeof(struct paxos_wire_hdr_v1) == 80, "head of format 1 is 80 bytes");
+static_assert(PAXOS_FRAGS_MAX * (PAXOS_FRAG_SIZE - (PAXOS_OTHERS_MAX - 1) * PAXOS_OTHER_SIZE) >=
 	      PAXOS_MESSAGE_MAX, "a body fits its pieces");
 
 /* What goes around a piece. */
 struct paxos_frame {
 	union {
 		struct {
-			struct paxos_wire_head head;
+			struct paxos_wire_hdr hdr;
 			__le64 other_sessions[PAXOS_OTHERS_MAX];
 		};
-		struct paxos_wire_head_1 head_1;
+		struct paxos_wire_hdr_v1 hdr_v1;
 	};
 	struct paxos_wire_tag tag;
-	u32 head_size;
+	u32 hdr_size;
 	u32 tag_size;
 };
 
 /* A datagram that came, taken apart where it lies. */
 struct paxos_datagram {
-	struct paxos_head head;
+	struct paxos_hdr hdr;
 	u8 format;			/* that it came in */
-	const u8 *piece;		/* right behind the head and the others' sessions */
-	u32 length;			/* of @piece, bytes */
+	const u8 *frag;			/* right behind the head and the others' sessions */
+	u32 length;			/* of @frag, bytes */
 	u32 trailer;			/* bytes after it: see struct paxos_wire_ack */
 };
 
 /* Why a datagram is not listened to. */
 enum paxos_dropped {
-	PAXOS_DROPPED_NOT,
+	PAXOS_DROPPED_NONE,
 	PAXOS_DROPPED_MALFORMED,	/* none of ours, or of another version */
 	PAXOS_DROPPED_FOREIGN,		/* another cluster's */
-	PAXOS_DROPPED_BROKEN,		/* it is not what was sent */
+	PAXOS_DROPPED_CORRUPT,		/* it is not what was sent */
 	PAXOS_DROPPED_SEALED,		/* only its key tells; anybody may have written its head */
 	PAXOS_DROPPED_NO_KEY,		/* and that key, or the lack of one, is not taken here */
 };
 
-void paxos_datagram_head(struct paxos_frame *frame, const struct paxos_head *head);
-void paxos_datagram_frame(struct paxos_frame *frame, const struct paxos_head *head,
-			  const u8 *piece, u32 length);
+void paxos_datagram_hdr(struct paxos_frame *frame, const struct paxos_hdr *hdr);
+void paxos_datagram_frame(struct paxos_frame *frame, const struct paxos_hdr *hdr,
+			  const u8 *frag, u32 length);
 enum paxos_dropped paxos_datagram_open(struct paxos_datagram *datagram, const u8 *data,
 				       size_t length, const u8 *cluster);
 

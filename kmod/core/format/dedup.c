@@ -9,16 +9,16 @@
  */
 #include "table.h"
 
-static bool marked(const struct paxos_session *s, u64 sequence)
+static bool marked(const struct paxos_dedup *s, u64 sequence)
 {
-	u64 at = sequence % PAXOS_SESSION_WINDOW;
+	u64 at = sequence % PAXOS_DEDUP_WINDOW;
 
 	return s->delivered[at / 64] >> (at % 64) & 1;
 }
 
-static void mark(struct paxos_session *s, u64 sequence, bool on)
+static void mark(struct paxos_dedup *s, u64 sequence, bool on)
 {
-	u64 at = sequence % PAXOS_SESSION_WINDOW;
+	u64 at = sequence % PAXOS_DEDUP_WINDOW;
 	u64 bit = 1ull << (at % 64);
 
 	if (on)
@@ -28,35 +28,35 @@ static void mark(struct paxos_session *s, u64 sequence, bool on)
 }
 
 /* Below the window, of an older start, or of a twin with the same count. */
-static bool outlived(const struct paxos_session *s, const struct paxos_proposal_id *id)
+static bool superseded(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (id->incarnation != s->incarnation)
 		return id->incarnation < s->incarnation;
-	return id->nonce != s->nonce || id->sequence + PAXOS_SESSION_WINDOW <= s->newest;
+	return id->nonce != s->nonce || id->sequence + PAXOS_DEDUP_WINDOW <= s->newest;
 }
 
 /* Was it delivered, or can it never be? */
-bool paxos_session_delivered(const struct paxos_session *s, const struct paxos_proposal_id *id)
+bool paxos_dedup_delivered(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
-	if (outlived(s, id))
+	if (superseded(s, id))
 		return true;
 	return id->incarnation == s->incarnation && id->sequence <= s->newest &&
 	       marked(s, id->sequence);
 }
 
-static port_rare bool deliver_any(struct paxos_session *s, const struct paxos_proposal_id *id)
+static port_rare bool deliver_any(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
-	if (paxos_session_delivered(s, id))
+	if (paxos_dedup_delivered(s, id))
 		return false;
 	if (id->incarnation != s->incarnation)
-		*s = (struct paxos_session) {
+		*s = (struct paxos_dedup) {
 			.node = s->node,
 			.incarnation = id->incarnation,
 			.nonce = id->nonce,
 			.newest = id->sequence - 1,
 		};
-	if (id->sequence - s->newest > PAXOS_SESSION_WINDOW && id->sequence > s->newest)
-		s->newest = id->sequence - PAXOS_SESSION_WINDOW;
+	if (id->sequence - s->newest > PAXOS_DEDUP_WINDOW && id->sequence > s->newest)
+		s->newest = id->sequence - PAXOS_DEDUP_WINDOW;
 	while (s->newest < id->sequence)
 		mark(s, ++s->newest, false);
 	mark(s, id->sequence, true);
@@ -64,7 +64,7 @@ static port_rare bool deliver_any(struct paxos_session *s, const struct paxos_pr
 }
 
 /* It is chosen in the next slot: true if it is delivered, false if it is a no-op. */
-bool paxos_session_deliver(struct paxos_session *s, const struct paxos_proposal_id *id)
+bool paxos_dedup_deliver(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (id->sequence != s->newest + 1 || id->incarnation != s->incarnation ||
 	    id->nonce != s->nonce)

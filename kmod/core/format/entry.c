@@ -4,9 +4,9 @@
  */
 #include "entry.h"
 
-static struct paxos_entry_head head_of(const struct paxos_entry *entry)
+static struct paxos_entry_hdr head_of(const struct paxos_entry *entry)
 {
-	return (struct paxos_entry_head) {
+	return (struct paxos_entry_hdr) {
 		.type = entry->type,
 		.client = entry->id.client,
 		.origin = cpu_to_le16(entry->id.origin),
@@ -20,19 +20,19 @@ static struct paxos_entry_head head_of(const struct paxos_entry *entry)
 /* Which proposal it is, in few bits: of one whose value is lost, too.  Never 0. */
 u32 paxos_entry_mark(const struct paxos_entry *entry)
 {
-	struct paxos_entry_head head = head_of(entry);
+	struct paxos_entry_hdr hdr = head_of(entry);
 
-	return port_crc(&head, sizeof(head)) ?: 1;
+	return port_crc(&hdr, sizeof(hdr)) ?: 1;
 }
 
 /* @out has room for paxos_entry_size() bytes. */
 void paxos_entry_encode(u8 *out, const struct paxos_entry *entry)
 {
-	struct paxos_entry_head head = head_of(entry);
+	struct paxos_entry_hdr hdr = head_of(entry);
 
-	memcpy(out, &head, sizeof(head));
+	memcpy(out, &hdr, sizeof(hdr));
 	if (entry->value.length)
-		memcpy(out + sizeof(head), entry->value.data, entry->value.length);
+		memcpy(out + sizeof(hdr), entry->value.data, entry->value.length);
 }
 
 /* The same of what has not been looked at yet: false if it makes no sense, either. */

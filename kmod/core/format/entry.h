@@ -83,7 +83,7 @@ static inline void paxos_entry_clear(struct paxos_entry *entry)
 /* Bytes that an entry takes on the wire. */
 static inline u32 paxos_entry_size(const struct paxos_entry *entry)
 {
-	return sizeof(struct paxos_entry_head) + entry->value.length;
+	return sizeof(struct paxos_entry_hdr) + entry->value.length;
 }
 
 /* ---- reading them: inline, since a datagram has many ---- */
@@ -92,13 +92,13 @@ static inline u32 paxos_entry_size(const struct paxos_entry *entry)
 static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 {
 	const struct paxos_proposal_id *id = &entry->id;
-	bool rules = entry->type == PAXOS_ENTRY_RULES;
-	bool noop = entry->type == PAXOS_ENTRY_NOOP || rules;
+	bool raises_format = entry->type == PAXOS_ENTRY_FORMAT;
+	bool noop = entry->type == PAXOS_ENTRY_NOOP || raises_format;
 
-	if (!entry->type || entry->type > PAXOS_ENTRY_RULES || !id->origin ||
+	if (!entry->type || entry->type > PAXOS_ENTRY_FORMAT || !id->origin ||
 	    entry->value.length > PAXOS_VALUE_MAX || noop != !entry->value.length)
 		return false;
-	if (rules && (id->sequence < 2 || id->sequence > PAXOS_RULES))
+	if (raises_format && (id->sequence < 2 || id->sequence > PAXOS_LOG_FORMAT))
 		return false;
 	/* A client proposes values; it has an id. */
 	if (id->client && (entry->type != PAXOS_ENTRY_VALUE || !id->incarnation || id->nonce))
@@ -114,25 +114,25 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_reader *reader,
 				    struct paxos_buf *buf)
 {
-	struct paxos_entry_head head;
+	struct paxos_entry_hdr hdr;
 	const u8 *data;
 	u32 value;
 
-	if (!paxos_read_into(reader, &head, sizeof(head)))
+	if (!paxos_read_into(reader, &hdr, sizeof(hdr)))
 		return false;
-	value = le32_to_cpu(head.length);
+	value = le32_to_cpu(hdr.length);
 	data = paxos_read(reader, value);
-	if (!data || head.client > 1)
+	if (!data || hdr.client > 1)
 		return false;
-	entry->id.incarnation = le64_to_cpu(head.incarnation);
-	entry->id.nonce = le64_to_cpu(head.nonce);
-	entry->id.sequence = le64_to_cpu(head.sequence);
-	entry->id.origin = le16_to_cpu(head.origin);
-	entry->id.client = head.client;
+	entry->id.incarnation = le64_to_cpu(hdr.incarnation);
+	entry->id.nonce = le64_to_cpu(hdr.nonce);
+	entry->id.sequence = le64_to_cpu(hdr.sequence);
+	entry->id.origin = le16_to_cpu(hdr.origin);
+	entry->id.client = hdr.client;
 	entry->value.buf = value ? buf : NULL;
 	entry->value.data = value ? data : NULL;
 	entry->value.length = value;
-	entry->type = head.type;
+	entry->type = hdr.type;
 	return true;
 }
 

@@ -86,16 +86,16 @@ static bool next_disk(struct paxos_reader *reader, struct paxos_item *item)
 	if (!paxos_read_into(reader, &wire, sizeof(wire)))
 		return false;
 	item->slot = le16_to_cpu(wire.node);
-	item->claim = (struct paxos_claim) {
+	item->watermark = (struct paxos_watermark) {
 		.known = wire.known,
-		.life = le32_to_cpu(wire.life),
+		.session_tag = le32_to_cpu(wire.session_tag),
 		.incarnation = le64_to_cpu(wire.incarnation),
 		.promised = le64_to_cpu(wire.promised),
 		.durable = le64_to_cpu(wire.durable),
 		.written = le64_to_cpu(wire.written),
 	};
-	memcpy(item->claim.disk, wire.disk, sizeof(wire.disk));
-	return item->slot && wire.known <= 1 && item->claim.durable <= PAXOS_SLOT_LIMIT;
+	memcpy(item->watermark.disk, wire.disk, sizeof(wire.disk));
+	return item->slot && wire.known <= 1 && item->watermark.durable <= PAXOS_SLOT_LIMIT;
 }
 
 static bool next_bytes(struct paxos_reader *reader, struct paxos_item *item)
@@ -142,7 +142,7 @@ static inline bool next_item(const struct paxos_message *message, struct paxos_r
 }
 
 /* An entry may be lost, but if it is there, it makes sense. */
-static bool is_sound(const struct paxos_item *item)
+static bool is_valid(const struct paxos_item *item)
 {
 	return item->flags & PAXOS_ITEM_FAULTY || paxos_entry_valid(&item->entry);
 }
@@ -183,7 +183,7 @@ bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data
 		return false;
 	for (i = 0; i < message->items; i++) {
 		if (!next_item(message, &reader, &item) ||
-		    (types[type].items == ITEM_ENTRY && !is_sound(&item)))
+		    (types[type].items == ITEM_ENTRY && !is_valid(&item)))
 			return false;
 	}
 	return !reader.left;
@@ -259,22 +259,23 @@ bool paxos_writer_range(struct paxos_writer *writer, u64 first, u64 count)
 	return true;
 }
 
-bool paxos_writer_disk(struct paxos_writer *writer, u16 node, const struct paxos_claim *claim)
+bool paxos_writer_disk(struct paxos_writer *writer, u16 node,
+		       const struct paxos_watermark *watermark)
 {
 	struct paxos_wire_disk wire = {
 		.node = cpu_to_le16(node),
-		.known = claim->known,
-		.life = cpu_to_le32(claim->life),
-		.incarnation = cpu_to_le64(claim->incarnation),
-		.promised = cpu_to_le64(claim->promised),
-		.durable = cpu_to_le64(claim->durable),
-		.written = cpu_to_le64(claim->written),
+		.known = watermark->known,
+		.session_tag = cpu_to_le32(watermark->session_tag),
+		.incarnation = cpu_to_le64(watermark->incarnation),
+		.promised = cpu_to_le64(watermark->promised),
+		.durable = cpu_to_le64(watermark->durable),
+		.written = cpu_to_le64(watermark->written),
 	};
 	u8 *at = writer_take(writer, sizeof(wire));
 
 	if (!at)
 		return false;
-	memcpy(wire.disk, claim->disk, sizeof(wire.disk));
+	memcpy(wire.disk, watermark->disk, sizeof(wire.disk));
 	memcpy(at, &wire, sizeof(wire));
 	return true;
 }

@@ -95,18 +95,18 @@ enum paxos_message_type {
 #define PAXOS_REFUSED_REMOVED	4	/* that id was removed */
 
 /* What a node is known to have said of itself, durably: it never says less again. */
-struct paxos_claim {
+struct paxos_watermark {
 	bool known;			/* @disk is confirmed */
 	u8 disk[16];
 	u64 incarnation;
-	u32 life;			/* paxos_life() of that start's session; 0: not known */
+	u32 session_tag;		/* paxos_session_tag() of that start's session; 0: not known */
 	u64 promised;			/* ballot */
 	u64 durable;			/* commit index */
 	u64 written;			/* batches of its journal */
 };
 
 /* What tells two starts of one number apart, but by a chance of 2^-32. */
-static inline u32 paxos_life(u64 session)
+static inline u32 paxos_session_tag(u64 session)
 {
 	return (u32)session ?: 1;
 }
@@ -123,7 +123,7 @@ struct paxos_wire_body {
 	__le16 items;
 };
 
-/* Entry item: this, then struct paxos_entry_head and the value. */
+/* Entry item: this, then struct paxos_entry_hdr and the value. */
 struct paxos_wire_entry {
 	__le64 slot;
 	__le64 ballot;
@@ -141,7 +141,7 @@ struct paxos_wire_disk {
 	__le16 node;
 	__u8 known;			/* 1: @disk is confirmed */
 	__u8 reserved;
-	__le32 life;			/* of @incarnation; 0: not known */
+	__le32 session_tag;		/* of @incarnation; 0: not known */
 	__u8 disk[16];
 	__le64 incarnation;
 	__le64 promised;		/* ballot */
@@ -150,7 +150,7 @@ struct paxos_wire_disk {
 };
 
 #define PAXOS_BODY_SIZE		sizeof(struct paxos_wire_body)
-#define PAXOS_ITEM_SIZE		(sizeof(struct paxos_wire_entry) + sizeof(struct paxos_entry_head))
+#define PAXOS_ITEM_SIZE		(sizeof(struct paxos_wire_entry) + sizeof(struct paxos_entry_hdr))
 
 /* A body: room for one value of the greatest length. */
 #define PAXOS_MESSAGE_MAX	(PAXOS_BODY_SIZE + PAXOS_ITEM_SIZE + PAXOS_VALUE_MAX)
@@ -165,7 +165,7 @@ static_assert(sizeof(struct paxos_wire_body) == 48, "body is 48 bytes");
 
 #define PAXOS_KEY_NONE		0u	/* the id of the key that is none */
 
-struct paxos_head {
+struct paxos_hdr {
 	u8 type;
 	u8 format;			/* to be sent in; of what came: its sender's newest */
 	u8 cluster[16];
@@ -174,8 +174,8 @@ struct paxos_head {
 	u64 from_session;
 	u64 to_session;
 	u32 message;
-	u16 piece;
-	u16 pieces;
+	u16 frag;
+	u16 frags;
 	u16 size;			/* bytes of the body in each piece but the last */
 	u16 after;			/* it follows bulk message @message - @after; 0: none */
 	bool ack_now;			/* the receiver should not delay its ACK */
@@ -193,7 +193,7 @@ struct paxos_item {
 	u32 mark;			/* FAULTY: of the entry whose value is lost; 0: not known */
 	union {
 		struct paxos_entry entry;	/* borrowed from the message's buffer */
-		struct paxos_claim claim;	/* disk */
+		struct paxos_watermark watermark;	/* disk */
 		struct {
 			const u8 *bytes;	/* table: this much of it */
 			u32 length;
@@ -239,7 +239,8 @@ bool paxos_message_next(const struct paxos_message *message, struct paxos_cursor
 void paxos_writer_begin(struct paxos_writer *writer, u8 *start, u32 room);
 bool paxos_writer_entry(struct paxos_writer *writer, const struct paxos_item *item);
 bool paxos_writer_range(struct paxos_writer *writer, u64 first, u64 count);
-bool paxos_writer_disk(struct paxos_writer *writer, u16 node, const struct paxos_claim *claim);
+bool paxos_writer_disk(struct paxos_writer *writer, u16 node,
+		       const struct paxos_watermark *watermark);
 bool paxos_writer_bytes(struct paxos_writer *writer, const u8 *bytes, u32 length);
 u32 paxos_writer_end(struct paxos_writer *writer, const struct paxos_message *fields);
 

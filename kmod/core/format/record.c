@@ -34,7 +34,7 @@ void paxos_batch_start(struct paxos_batch *batch, u64 sequence)
 {
 	batch->sequence = sequence;
 	batch->urgent = false;
-	batch->whole = false;
+	batch->self_contained = false;
 	batch->records = 0;
 	batch->bytes = 0;
 }
@@ -209,25 +209,26 @@ static u32 header_crc(const struct paxos_sector *sector, u32 records)
 	return ~crc;
 }
 
-/* Stamp the @sectors of a batch, and make the header's second copy, its @head last ones. */
-static void seal(struct paxos_sector *sector, u32 sectors, u32 head, u32 payload,
+/* Stamp the @sectors of a batch, and make the header's second copy, its @hdr_sectors last ones. */
+static void seal(struct paxos_sector *sector, u32 sectors, u32 hdr_sectors, u32 payload,
 		 const struct paxos_ring *ring, u64 sequence, u64 address)
 {
-	u32 behind = sectors - head, i, sum;
+	u32 behind = sectors - hdr_sectors, i, csum;
 
 	for (i = 0; i < behind; i++) {
-		if (i < head + payload) {
-			sum = paxos_sector_sum(&sector[i]);
+		if (i < hdr_sectors + payload) {
+			csum = paxos_sector_csum(&sector[i]);
 		} else {
 			memset(sector[i].data, 0, PAXOS_SECTOR_DATA);
-			sum = PAXOS_SECTOR_EMPTY_SUM;
+			csum = PAXOS_SECTOR_EMPTY_CSUM;
 		}
-		paxos_sector_seal(&sector[i], ring, sequence, address + i * PAXOS_SECTOR_SIZE, sum);
-		if (i >= head)
+		paxos_sector_seal(&sector[i], ring, sequence, address + i * PAXOS_SECTOR_SIZE,
+				  csum);
+		if (i >= hdr_sectors)
 			continue;
 		memcpy(sector[behind + i].data, sector[i].data, PAXOS_SECTOR_DATA);
 		paxos_sector_seal(&sector[behind + i], ring, sequence,
-				  address + (behind + i) * PAXOS_SECTOR_SIZE, sum);
+				  address + (behind + i) * PAXOS_SECTOR_SIZE, csum);
 	}
 }
 
@@ -235,7 +236,7 @@ static void seal(struct paxos_sector *sector, u32 sectors, u32 head, u32 payload
  * paxos_batch_encode() - lay a batch out, ready to be written
  * @batch: what was gathered; it is dropped: the caller starts it anew
  * @ring: the ring it goes to
- * @vow: the node's promise and the like, at this moment
+ * @hard_state: the node's promise and the like, at this moment
  * @address: device offset it will stand at
  * @previous_crc: header crc of the batch before it
  * @out: paxos_batch_size() bytes
@@ -244,27 +245,28 @@ static void seal(struct paxos_sector *sector, u32 sectors, u32 head, u32 payload
  * Return: its length, bytes; a multiple of PAXOS_BLOCK_SIZE.
  */
 u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
-		       const struct paxos_vow *vow, u64 address, u32 previous_crc, u8 *out,
+		       const struct paxos_hard_state *hard_state, u64 address, u32 previous_crc,
+		       u8 *out,
 		       u32 *crc)
 {
 	struct paxos_sector *sector = (struct paxos_sector *)out;
-	u32 head = header_sectors(batch->records);
+	u32 hdr_sectors = header_sectors(batch->records);
 	u32 sectors = batch_sectors(batch->records, batch->bytes);
-	struct stream tags = { .sector = sector }, payload = { .sector = sector + head };
+	struct stream tags = { .sector = sector }, payload = { .sector = sector + hdr_sectors };
 	struct paxos_batch_header header = {
 		.magic = cpu_to_le32(PAXOS_BATCH_MAGIC),
 		.sequence = cpu_to_le64(batch->sequence),
 		.address = cpu_to_le64(address),
 		.sectors = cpu_to_le32(sectors),
-		.header_sectors = cpu_to_le32(head),
+		.header_sectors = cpu_to_le32(hdr_sectors),
 		.payload_bytes = cpu_to_le32(batch->bytes),
 		.previous_crc = cpu_to_le32(previous_crc),
 		.records = cpu_to_le16(batch->records),
 		.node = cpu_to_le16(ring->node),
-		.promised = cpu_to_le64(vow->promised),
-		.ballot_used = cpu_to_le64(vow->ballot_used),
-		.trim = cpu_to_le64(vow->trim),
-		.incarnation = cpu_to_le64(vow->incarnation),
+		.promised = cpu_to_le64(hard_state->promised),
+		.ballot_used = cpu_to_le64(hard_state->ballot_used),
+		.trim = cpu_to_le64(hard_state->trim),
+		.incarnation = cpu_to_le64(hard_state->incarnation),
 	};
 	const struct paxos_record *record, *end = batch->record + batch->records;
 
@@ -277,7 +279,8 @@ u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 		stream_end(&payload);
 	*crc = header_crc(sector, batch->records);
 	((struct paxos_batch_header *)sector->data)->crc = cpu_to_le32(*crc);
-	seal(sector, sectors, head, sectors_of(batch->bytes), ring, batch->sequence, address);
+	seal(sector, sectors, hdr_sectors, sectors_of(batch->bytes), ring, batch->sequence,
+	     address);
 	paxos_batch_drop(batch);
 	return sectors * PAXOS_SECTOR_SIZE;
 }
@@ -555,7 +558,7 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 		.sectors = le32_to_cpu(header->sectors),
 		.crc = le32_to_cpu(header->crc),
 		.records = le16_to_cpu(header->records),
-		.vow = {
+		.hard_state = {
 			.promised = le64_to_cpu(header->promised),
 			.ballot_used = le64_to_cpu(header->ballot_used),
 			.trim = le64_to_cpu(header->trim),
@@ -652,7 +655,7 @@ enum paxos_read paxos_batch_record(const struct paxos_batch_view *view, u32 inde
 				   struct paxos_buf *buf, struct paxos_record *record)
 {
 	if (read_record(view, index, buf, record))
-		return record->faulty ? PAXOS_READ_NO_VALUE : PAXOS_READ_WHOLE;
+		return record->faulty ? PAXOS_READ_NO_VALUE : PAXOS_READ_INTACT;
 	*record = (struct paxos_record) {};
 	return PAXOS_READ_LOST;
 }

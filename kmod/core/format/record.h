@@ -48,7 +48,7 @@ struct paxos_record {
 };
 
 /* What a batch's header says of the node as a whole. */
-struct paxos_vow {
+struct paxos_hard_state {
 	u64 promised;			/* highest ballot promised */
 	u64 ballot_used;		/* highest ballot campaigned with */
 	u64 trim;
@@ -62,7 +62,7 @@ struct paxos_vow {
 struct paxos_batch {
 	u64 sequence;
 	bool urgent;
-	bool whole;			/* with its table, replay needs nothing before it */
+	bool self_contained;		/* with its table, replay needs nothing before it */
 	u32 records;
 	u32 bytes;			/* of payload */
 	struct paxos_record record[PAXOS_BATCH_RECORDS_MAX];
@@ -83,7 +83,7 @@ struct paxos_ring {
  */
 enum paxos_read {
 	PAXOS_READ_LOST,		/* more than a value, or it makes no sense (rule 7) */
-	PAXOS_READ_WHOLE,
+	PAXOS_READ_INTACT,
 	PAXOS_READ_NO_VALUE,		/* the value is lost, all else is there (rule 9) */
 };
 
@@ -104,7 +104,7 @@ struct paxos_batch_view {
 	u32 sectors;
 	u32 crc;			/* of the header: the next batch names it */
 	u32 records;
-	struct paxos_vow vow;
+	struct paxos_hard_state hard_state;
 	u32 unreadable;			/* sectors that the disk did not give */
 	u32 faulty;			/* records whose value is lost */
 	const char *damage;		/* what else is (rule 7); NULL: nothing */
@@ -149,15 +149,16 @@ void paxos_batch_add(struct paxos_batch *batch, u16 type, u64 slot, u64 ballot,
 		     const struct paxos_entry *entry);
 void paxos_batch_append(struct paxos_batch *batch, const struct paxos_record *record);
 u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
-		       const struct paxos_vow *vow, u64 address, u32 previous_crc, u8 *out,
+		       const struct paxos_hard_state *hard_state, u64 address, u32 previous_crc,
+		       u8 *out,
 		       u32 *crc);
 
-/* paxos_sector_sum() of a sector whose data are zeros. */
-#define PAXOS_SECTOR_EMPTY_SUM	0x49e3d239u
+/* paxos_sector_csum() of a sector whose data are zeros. */
+#define PAXOS_SECTOR_EMPTY_CSUM	0x49e3d239u
 
-u32 paxos_sector_sum(const struct paxos_sector *sector);
+u32 paxos_sector_csum(const struct paxos_sector *sector);
 void paxos_sector_seal(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
-		       u64 address, u32 sum);
+		       u64 address, u32 csum);
 void paxos_sector_stamp(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
 			u64 address);
 void paxos_sector_unreadable(struct paxos_sector *sector);

@@ -7,19 +7,19 @@
 #include "record.h"
 
 /* Begin the sum of a stamp: over the data, which two sectors may have in common. */
-u32 paxos_sector_sum(const struct paxos_sector *sector)
+u32 paxos_sector_csum(const struct paxos_sector *sector)
 {
 	return port_crc32c(~0u, sector->data, sizeof(sector->data));
 }
 
-/* Go on with @sum, of the data in @sector, which are batch @sequence's. */
+/* Go on with @csum, of the data in @sector, which are batch @sequence's. */
 void paxos_sector_seal(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
-		       u64 address, u32 sum)
+		       u64 address, u32 csum)
 {
 	sector->sequence = cpu_to_le64(sequence);
 	sector->address = cpu_to_le64(address);
 	sector->disk_tag = cpu_to_le32(ring->disk_tag);
-	sector->crc = cpu_to_le32(~port_crc32c(sum, &sector->sequence,
+	sector->crc = cpu_to_le32(~port_crc32c(csum, &sector->sequence,
 					       offsetof(struct paxos_sector, crc) -
 					       sizeof(sector->data)));
 }
@@ -28,7 +28,7 @@ void paxos_sector_seal(struct paxos_sector *sector, const struct paxos_ring *rin
 void paxos_sector_stamp(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
 			u64 address)
 {
-	paxos_sector_seal(sector, ring, sequence, address, paxos_sector_sum(sector));
+	paxos_sector_seal(sector, ring, sequence, address, paxos_sector_csum(sector));
 }
 
 /* No batch gets so far; and no stamp vouches for it. */

@@ -23,13 +23,13 @@
 
 void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct paxos_writer *writer)
 {
-	struct paxos_claim item = {
-		.life = summary->version,
+	struct paxos_watermark item = {
+		.session_tag = summary->version,
 		.incarnation = summary->links,
 		.durable = summary->write_us | (u64)summary->priority << PRIORITY_SHIFT |
 			   (summary->slow ? SLOW : 0) | (summary->stopping ? STOPPING : 0),
-		.promised = summary->impairment | summary->founder_rules << FOUNDER_SHIFT,
-		.written = (summary->deaf ? DEAF : 0) | (summary->quorum ? QUORUM : 0) |
+		.promised = summary->impairment | summary->founder_format << FOUNDER_SHIFT,
+		.written = (summary->one_way ? DEAF : 0) | (summary->quorum ? QUORUM : 0) |
 			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
 			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
@@ -44,24 +44,24 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 	struct paxos_item item;
 
 	while (paxos_message_next(hello, &cursor, &item)) {
-		if (item.slot != to || item.claim.known)
+		if (item.slot != to || item.watermark.known)
 			continue;
 		*summary = (struct paxos_summary) {
-			.version = item.claim.life,
-			.impairment = item.claim.promised,
-			.links = item.claim.incarnation,
-			.write_us = item.claim.durable,
-			.priority = item.claim.durable >> PRIORITY_SHIFT,
-			.slow = item.claim.durable & SLOW,
-			.stopping = item.claim.durable & STOPPING,
-			.founder_rules = item.claim.promised >> FOUNDER_SHIFT,
-			.deaf = item.claim.written & DEAF,
-			.quorum = item.claim.written & QUORUM,
-			.finalize = item.claim.written & FINALIZE,
-			.seeded = item.claim.written & SEEDED,
-			.acknowledges = item.claim.written & ACKNOWLEDGES,
+			.version = item.watermark.session_tag,
+			.impairment = item.watermark.promised,
+			.links = item.watermark.incarnation,
+			.write_us = item.watermark.durable,
+			.priority = item.watermark.durable >> PRIORITY_SHIFT,
+			.slow = item.watermark.durable & SLOW,
+			.stopping = item.watermark.durable & STOPPING,
+			.founder_format = item.watermark.promised >> FOUNDER_SHIFT,
+			.one_way = item.watermark.written & DEAF,
+			.quorum = item.watermark.written & QUORUM,
+			.finalize = item.watermark.written & FINALIZE,
+			.seeded = item.watermark.written & SEEDED,
+			.acknowledges = item.watermark.written & ACKNOWLEDGES,
 		};
-		memcpy(summary->seed, item.claim.disk, sizeof(summary->seed));
+		memcpy(summary->seed, item.watermark.disk, sizeof(summary->seed));
 		return;
 	}
 	/* Version 0.1.0 sends no summary, and can only run logs whose seed is zero. */

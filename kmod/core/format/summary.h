@@ -9,12 +9,12 @@ struct paxos_summary {
 	u32 version;			/* PAXOS_VERSION_CODE of its module */
 	u16 impairment;			/* enum paxos_reason: why it cannot vote; 0: it can */
 	u8 links;			/* other voters that it considers able to vote */
-	u8 founder_rules;		/* as in struct paxos_founder */
+	u8 founder_format;		/* as in struct paxos_founder */
 	u32 write_us;			/* latency of its journal writes; 0: unknown */
 	u8 priority;
 	bool slow;			/* its disk is, or was when it recently led */
 	bool stopping;			/* it is about to stop */
-	bool deaf;			/* it does not hear the receiver */
+	bool one_way;			/* it does not hear the receiver */
 	bool quorum;			/* it is in contact with a majority */
 	bool finalize;			/* a caller there waits for the newest log format */
 	bool acknowledges;		/* it sends ACKs (path.h) */

@@ -169,7 +169,8 @@ enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_S
 		return PAXOS_SUPER_NONE;
 	if (invalid >= 2)
 		return PAXOS_SUPER_DAMAGED;
-	if (le32_to_cpu(copy[best].version) - PAXOS_DISK_VERSION > PAXOS_RULES - PAXOS_DISK_VERSION)
+	if (le32_to_cpu(copy[best].version) - PAXOS_DISK_VERSION > PAXOS_LOG_FORMAT -
+	    PAXOS_DISK_VERSION)
 		return PAXOS_SUPER_VERSION;
 	if (!super_sensible(&copy[best]))
 		return PAXOS_SUPER_SENSELESS;
@@ -268,7 +269,8 @@ void paxos_super_begin(struct paxos_super *super, u64 nonce)
 	u64 incarnation = le64_to_cpu(super->incarnation) + 1;
 
 	super->incarnation = cpu_to_le64(incarnation);
-	super->life[incarnation % PAXOS_LIVES] = cpu_to_le32(paxos_life(nonce));
+	super->session_tag[incarnation % PAXOS_SESSION_TAGS] =
+		cpu_to_le32(paxos_session_tag(nonce));
 }
 
 /* Slots through @trim are only in the table now, which is in the batch at @table. */

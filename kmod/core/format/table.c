@@ -10,12 +10,12 @@ void paxos_table_first(struct paxos_table *t, const struct paxos_config *config)
 	unsigned int i;
 
 	memset(t, 0, sizeof(*t));
-	t->rules = 1;
+	t->log_format = 1;
 	t->newest = *config;
 	t->older = *config;
-	t->sessions = config->members;
+	t->dedups = config->members;
 	for (i = 0; i < config->members; i++)
-		t->session[i].node = config->member[i].node;
+		t->dedup[i].node = config->member[i].node;
 }
 
 const struct paxos_config *paxos_table_config(const struct paxos_table *t, u64 slot)
@@ -35,27 +35,27 @@ bool paxos_table_removed(const struct paxos_table *t, u16 node)
 
 /* ---- origins ---- */
 
-static struct paxos_session *find_session(const struct paxos_table *t, u16 node)
+static struct paxos_dedup *find_dedup(const struct paxos_table *t, u16 node)
 {
 	unsigned int i;
 
-	for (i = 0; i < t->sessions; i++)
-		if (t->session[i].node == node)
-			return (struct paxos_session *)&t->session[i];
+	for (i = 0; i < t->dedups; i++)
+		if (t->dedup[i].node == node)
+			return (struct paxos_dedup *)&t->dedup[i];
 	return NULL;
 }
 
 bool paxos_table_delivered(const struct paxos_table *t, const struct paxos_proposal_id *id,
 			   u64 *first)
 {
-	const struct paxos_session *session;
+	const struct paxos_dedup *dedup;
 
 	*first = 0;
 	if (id->client)
 		return paxos_client_delivered(t, id, first);
-	session = find_session(t, id->origin);
+	dedup = find_dedup(t, id->origin);
 	/* Of no member: nothing of it is delivered. */
-	return !session || paxos_session_delivered(session, id);
+	return !dedup || paxos_dedup_delivered(dedup, id);
 }
 
 /* ---- members ---- */
@@ -121,29 +121,29 @@ static bool follows(const struct paxos_table *t, const struct paxos_config *conf
 /* The last of the sessions goes to its place: they are in the order of ids. */
 static void sort_last(struct paxos_table *t)
 {
-	struct paxos_session last;
+	struct paxos_dedup last;
 	unsigned int i;
 
-	for (i = t->sessions - 1; i && t->session[i - 1].node > t->session[i].node; i--) {
-		last = t->session[i];
-		t->session[i] = t->session[i - 1];
-		t->session[i - 1] = last;
+	for (i = t->dedups - 1; i && t->dedup[i - 1].node > t->dedup[i].node; i--) {
+		last = t->dedup[i];
+		t->dedup[i] = t->dedup[i - 1];
+		t->dedup[i - 1] = last;
 	}
 }
 
 /* Origins that stay keep their session; the others begin, and end, with membership. */
-static void move_sessions(struct paxos_table *t)
+static void move_dedups(struct paxos_table *t)
 {
 	unsigned int i, k = 0;
 
-	for (i = 0; i < t->sessions; i++)
-		if (paxos_config_find(&t->newest, t->session[i].node) >= 0)
-			t->session[k++] = t->session[i];
-	t->sessions = k;
+	for (i = 0; i < t->dedups; i++)
+		if (paxos_config_find(&t->newest, t->dedup[i].node) >= 0)
+			t->dedup[k++] = t->dedup[i];
+	t->dedups = k;
 	for (i = 0; i < t->newest.members; i++) {
-		if (find_session(t, t->newest.member[i].node))
+		if (find_dedup(t, t->newest.member[i].node))
 			continue;
-		t->session[t->sessions++] = (struct paxos_session) {
+		t->dedup[t->dedups++] = (struct paxos_dedup) {
 			.node = t->newest.member[i].node,
 		};
 		sort_last(t);
@@ -165,16 +165,16 @@ static port_rare bool apply_config(struct paxos_table *t, const struct paxos_ent
 	t->older = t->newest;
 	t->newest = *config;
 	t->newest.slot = t->slot;
-	move_sessions(t);
+	move_dedups(t);
 	return true;
 }
 
-/* The log is of @rules from the next slot on. */
-static void raise_rules(struct paxos_table *t, u64 rules)
+/* The log is of @log_format from the next slot on. */
+static void raise_format(struct paxos_table *t, u64 log_format)
 {
-	if (t->rules < 2 && rules >= 2)
+	if (t->log_format < 2 && log_format >= 2)
 		paxos_clients_raise(t);
-	t->rules = port_max((u64)t->rules, rules);
+	t->log_format = port_max((u64)t->log_format, log_format);
 }
 
 static void take_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
@@ -187,11 +187,11 @@ static void take_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
 /* Is the proposal delivered in the table's slot?  If not, *@first is the one that it has. */
 static bool deliver(struct paxos_table *t, const struct paxos_proposal_id *id, u64 *first)
 {
-	struct paxos_session *session;
+	struct paxos_dedup *dedup;
 
 	if (!id->client) {
-		session = find_session(t, id->origin);
-		return session && paxos_session_deliver(session, id);
+		dedup = find_dedup(t, id->origin);
+		return dedup && paxos_dedup_deliver(dedup, id);
 	}
 	if (paxos_client_delivered(t, id, first))
 		return false;
@@ -203,9 +203,9 @@ u8 paxos_table_apply(struct paxos_table *t, const struct paxos_entry *entry, u64
 {
 	t->slot++;
 	*first = 0;
-	if (entry->type == PAXOS_ENTRY_RULES) {
-		raise_rules(t, entry->id.sequence);
-		if (t->slot == 1 && t->rules >= PAXOS_RULES_SEED)
+	if (entry->type == PAXOS_ENTRY_FORMAT) {
+		raise_format(t, entry->id.sequence);
+		if (t->slot == 1 && t->log_format >= PAXOS_LOG_FORMAT_SEED)
 			take_seed(t, &entry->id);
 		return PAXOS_ENTRY_NOOP;
 	}
@@ -249,14 +249,14 @@ static u8 *put_config(u8 *at, const struct paxos_config *config)
 	return at + 2 + length;
 }
 
-#define SESSION_BYTES	(2 + 3 * 8 + PAXOS_SESSION_WINDOW / 8)
+#define DEDUP_BYTES	(2 + 3 * 8 + PAXOS_DEDUP_WINDOW / 8)
 #define CLIENT_BYTES	(3 * 8 + PAXOS_CLIENT_WINDOW * 8)
-#define GONE_BYTES	(8 + PAXOS_EVICTED_MAX * PAXOS_EVICTED_BYTES)
+#define EVICTED_BYTES	(8 + PAXOS_EVICTED_MAX * PAXOS_EVICTED_BYTES)
 
 static_assert(2 * 8 + 16 + 2 * (2 + PAXOS_CONFIG_SIZE_MAX) + 2 + 2 * PAXOS_REMOVED_MAX +
-	      2 + PAXOS_NODES_MAX * SESSION_BYTES + 2 + PAXOS_CLIENTS_MAX * CLIENT_BYTES +
-	      GONE_BYTES <= PAXOS_TABLE_SIZE_MAX, "any table fits");
-static_assert(GONE_BYTES >= PAXOS_FILTER_BITS / 8, "with a filter, too");
+	      2 + PAXOS_NODES_MAX * DEDUP_BYTES + 2 + PAXOS_CLIENTS_MAX * CLIENT_BYTES +
+	      EVICTED_BYTES <= PAXOS_TABLE_SIZE_MAX, "any table fits");
+static_assert(EVICTED_BYTES >= PAXOS_FILTER_BITS / 8, "with a filter, too");
 
 /*
  * What a table of a later version than 1 begins with, in place of its slot: no slot is so
@@ -265,14 +265,14 @@ static_assert(GONE_BYTES >= PAXOS_FILTER_BITS / 8, "with a filter, too");
 #define VERSIONED	0x8000000000000000ull
 
 /* Who has gone: the filter, or how many, and the marks of the newest of them. */
-static u8 *put_gone(u8 *at, const struct paxos_table *t)
+static u8 *put_evicted(u8 *at, const struct paxos_table *t)
 {
 	u32 marks = port_min(t->evictions, (u64)PAXOS_EVICTED_MAX), i;
 	__le64 mark;
 
-	for (i = 0; i < PAXOS_FILTER_BITS / 64 && t->rules < 2; i++)
+	for (i = 0; i < PAXOS_FILTER_BITS / 64 && t->log_format < 2; i++)
 		at = put64(at, t->filter[i]);
-	if (t->rules < 2)
+	if (t->log_format < 2)
 		return at;
 	at = put64(at, t->evictions);
 	for (i = 0; i < marks; i++) {
@@ -288,24 +288,24 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 	unsigned int i, k;
 	u8 *at = out;
 
-	if (t->rules > 1)
-		at = put64(at, VERSIONED | t->rules);
+	if (t->log_format > 1)
+		at = put64(at, VERSIONED | t->log_format);
 	at = put64(at, t->slot);
-	if (t->rules >= PAXOS_RULES_SEED)
+	if (t->log_format >= PAXOS_LOG_FORMAT_SEED)
 		at = put_bytes(at, t->seed, sizeof(t->seed));
 	at = put_config(at, &t->older);
 	at = put_config(at, &t->newest);
 	at = put16(at, t->removeds);
 	for (i = 0; i < t->removeds; i++)
 		at = put16(at, t->removed[i]);
-	at = put16(at, t->sessions);
-	for (i = 0; i < t->sessions; i++) {
-		at = put16(at, t->session[i].node);
-		at = put64(at, t->session[i].incarnation);
-		at = put64(at, t->session[i].nonce);
-		at = put64(at, t->session[i].newest);
-		for (k = 0; k < PAXOS_SESSION_WINDOW / 64; k++)
-			at = put64(at, t->session[i].delivered[k]);
+	at = put16(at, t->dedups);
+	for (i = 0; i < t->dedups; i++) {
+		at = put16(at, t->dedup[i].node);
+		at = put64(at, t->dedup[i].incarnation);
+		at = put64(at, t->dedup[i].nonce);
+		at = put64(at, t->dedup[i].newest);
+		for (k = 0; k < PAXOS_DEDUP_WINDOW / 64; k++)
+			at = put64(at, t->dedup[i].delivered[k]);
 	}
 	at = put16(at, t->clients);
 	for (i = 0; i < t->clients; i++) {
@@ -315,7 +315,7 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 		for (k = 0; k < PAXOS_CLIENT_WINDOW; k++)
 			at = put64(at, t->client[i].slot[k]);
 	}
-	return put_gone(at, t) - out;
+	return put_evicted(at, t) - out;
 }
 
 struct reader {
@@ -358,14 +358,14 @@ static bool get_config(struct reader *r, struct paxos_config *config)
 	return true;
 }
 
-static void get_gone(struct reader *r, struct paxos_table *t)
+static void get_evicted(struct reader *r, struct paxos_table *t)
 {
 	u32 marks, i;
 	__le64 mark;
 
-	for (i = 0; i < PAXOS_FILTER_BITS / 64 && t->rules < 2; i++)
+	for (i = 0; i < PAXOS_FILTER_BITS / 64 && t->log_format < 2; i++)
 		t->filter[i] = get64(r);
-	if (t->rules < 2)
+	if (t->log_format < 2)
 		return;
 	t->evictions = get64(r);
 	marks = port_min(t->evictions, (u64)PAXOS_EVICTED_MAX);
@@ -377,24 +377,24 @@ static void get_gone(struct reader *r, struct paxos_table *t)
 }
 
 /* The version, where there is one, and the slot. */
-static void get_head(struct reader *r, struct paxos_table *t)
+static void get_hdr(struct reader *r, struct paxos_table *t)
 {
-	u64 head = get64(r);
+	u64 hdr = get64(r);
 
-	t->rules = 1;
-	t->slot = head;
-	if (!(head & VERSIONED))
+	t->log_format = 1;
+	t->slot = hdr;
+	if (!(hdr & VERSIONED))
 		return;
-	head -= VERSIONED;
-	t->rules = head > 1 && head <= PAXOS_RULES ? head : 0;
+	hdr -= VERSIONED;
+	t->log_format = hdr > 1 && hdr <= PAXOS_LOG_FORMAT ? hdr : 0;
 	t->slot = get64(r);
-	if (t->rules >= PAXOS_RULES_SEED)
+	if (t->log_format >= PAXOS_LOG_FORMAT_SEED)
 		get_bytes(r, t->seed, sizeof(t->seed));
 }
 
 /* ---- can a table be so?  It may be a peer's, or what is left on a disk. ---- */
 
-static bool removed_sound(const struct paxos_table *t)
+static bool removed_valid(const struct paxos_table *t)
 {
 	unsigned int i, k;
 
@@ -409,7 +409,7 @@ static bool removed_sound(const struct paxos_table *t)
 }
 
 /* The newest configuration follows from the older one. */
-static bool configs_sound(const struct paxos_table *t)
+static bool configs_valid(const struct paxos_table *t)
 {
 	unsigned int all = t->newest.members, i;
 	const struct paxos_config_member *member;
@@ -434,33 +434,33 @@ static bool configs_sound(const struct paxos_table *t)
 	return t->newest.slot || t->older.members == t->newest.members;
 }
 
-static bool session_sound(const struct paxos_session *session)
+static bool dedup_valid(const struct paxos_dedup *dedup)
 {
 	const struct paxos_proposal_id newest = {
-		.incarnation = session->incarnation,
-		.nonce = session->nonce,
-		.sequence = session->newest,
+		.incarnation = dedup->incarnation,
+		.nonce = dedup->nonce,
+		.sequence = dedup->newest,
 	};
 
-	return session->newest <= PAXOS_SLOT_LIMIT &&
-	       (!session->newest || paxos_session_delivered(session, &newest));
+	return dedup->newest <= PAXOS_SLOT_LIMIT &&
+	       (!dedup->newest || paxos_dedup_delivered(dedup, &newest));
 }
 
-static bool sessions_sound(const struct paxos_table *t)
+static bool dedups_valid(const struct paxos_table *t)
 {
 	unsigned int i;
 
-	for (i = 0; i < t->sessions; i++)
-		if (t->session[i].node != t->newest.member[i].node ||
-		    !session_sound(&t->session[i]))
+	for (i = 0; i < t->dedups; i++)
+		if (t->dedup[i].node != t->newest.member[i].node ||
+		    !dedup_valid(&t->dedup[i]))
 			return false;
-	return t->sessions == t->newest.members;
+	return t->dedups == t->newest.members;
 }
 
-static bool sound(const struct paxos_table *t)
+static bool table_valid(const struct paxos_table *t)
 {
-	return t->slot <= PAXOS_SLOT_LIMIT && removed_sound(t) && configs_sound(t) &&
-	       sessions_sound(t) && paxos_clients_sound(t);
+	return t->slot <= PAXOS_SLOT_LIMIT && removed_valid(t) && configs_valid(t) &&
+	       dedups_valid(t) && paxos_clients_valid(t);
 }
 
 /* False if it is malformed; @table is garbage then. */
@@ -470,8 +470,8 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 	unsigned int i, k;
 
 	memset(t, 0, sizeof(*t));
-	get_head(&r, t);
-	if (!t->rules || !get_config(&r, &t->older) || !get_config(&r, &t->newest))
+	get_hdr(&r, t);
+	if (!t->log_format || !get_config(&r, &t->older) || !get_config(&r, &t->newest))
 		return false;
 	t->removeds = get16(&r);
 	if (t->removeds > PAXOS_REMOVED_MAX)
@@ -481,13 +481,13 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 	k = get16(&r);
 	if (k > PAXOS_NODES_MAX)
 		return false;
-	for (t->sessions = k, i = 0; i < t->sessions; i++) {
-		t->session[i].node = get16(&r);
-		t->session[i].incarnation = get64(&r);
-		t->session[i].nonce = get64(&r);
-		t->session[i].newest = get64(&r);
-		for (k = 0; k < PAXOS_SESSION_WINDOW / 64; k++)
-			t->session[i].delivered[k] = get64(&r);
+	for (t->dedups = k, i = 0; i < t->dedups; i++) {
+		t->dedup[i].node = get16(&r);
+		t->dedup[i].incarnation = get64(&r);
+		t->dedup[i].nonce = get64(&r);
+		t->dedup[i].newest = get64(&r);
+		for (k = 0; k < PAXOS_DEDUP_WINDOW / 64; k++)
+			t->dedup[i].delivered[k] = get64(&r);
 	}
 	t->clients = get16(&r);
 	if (t->clients > PAXOS_CLIENTS_MAX)
@@ -499,6 +499,6 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 		for (k = 0; k < PAXOS_CLIENT_WINDOW; k++)
 			t->client[i].slot[k] = get64(&r);
 	}
-	get_gone(&r, t);
-	return !r.short_of && !r.rest.left && sound(t);
+	get_evicted(&r, t);
+	return !r.short_of && !r.rest.left && table_valid(t);
 }

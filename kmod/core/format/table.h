@@ -13,7 +13,7 @@
 #include "entry.h"
 
 #define PAXOS_WINDOW		256u	/* slots open at once; the alpha of rule 13 */
-#define PAXOS_SESSION_WINDOW	512u	/* proposals of one origin in flight (rule 8) */
+#define PAXOS_DEDUP_WINDOW	512u	/* proposals of one origin in flight (rule 8) */
 
 /*
  * Clients that have gone and are still known to have been there: a retry of one is a
@@ -23,7 +23,7 @@
 #define PAXOS_EVICTED_BYTES	5u	/* of the mark of each */
 #define PAXOS_FILTER_BITS	65536u	/* of the filter that held them by rules of version 1 */
 
-#define PAXOS_RULES_SEED	3u	/* the first log format in which a log has a seed */
+#define PAXOS_LOG_FORMAT_SEED	3u	/* the first log format in which a log has a seed */
 
 /* Where a node is reached; @family 0: not known here. */
 struct paxos_endpoint {
@@ -47,12 +47,12 @@ struct paxos_config {
 };
 
 /* What one origin had delivered: the window below and at @newest. */
-struct paxos_session {
+struct paxos_dedup {
 	u16 node;
 	u64 incarnation;
 	u64 nonce;
 	u64 newest;
-	u64 delivered[PAXOS_SESSION_WINDOW / 64];
+	u64 delivered[PAXOS_DEDUP_WINDOW / 64];
 };
 
 /* What one client had delivered, and where: sequences newest - 7 .. newest. */
@@ -65,15 +65,15 @@ struct paxos_client {
 
 struct paxos_table {
 	u64 slot;			/* all through it is applied */
-	u8 rules;			/* version of them that the next slot is applied by */
+	u8 log_format;			/* version of them that the next slot is applied by */
 	u8 seed[16];			/* of the log's identity (identity.c) */
 	struct paxos_config older;	/* governs until the newest does */
 	struct paxos_config newest;	/* .members 0: unknown, this node is joining */
 	struct paxos_config draft;	/* room to read one; means nothing */
 	u16 removeds;
 	u16 removed[PAXOS_REMOVED_MAX];	/* ids, in the order of their removal */
-	u8 sessions;
-	struct paxos_session session[PAXOS_NODES_MAX];	/* members of the newest, in its order */
+	u8 dedups;
+	struct paxos_dedup dedup[PAXOS_NODES_MAX];	/* members of the newest, in its order */
 	u16 clients;
 	struct paxos_client client[PAXOS_CLIENTS_MAX];
 	/* Who may have gone gets nothing delivered. */
@@ -86,8 +86,8 @@ struct paxos_table {
 #define PAXOS_TABLE_SIZE_MAX	(80u << 10)
 
 /* It travels in pieces, each as long as that but the last. */
-#define PAXOS_TABLE_PIECES	4u
-#define PAXOS_TABLE_PIECE	(PAXOS_TABLE_SIZE_MAX / PAXOS_TABLE_PIECES)
+#define PAXOS_TABLE_PARTS	4u
+#define PAXOS_TABLE_PART_SIZE	(PAXOS_TABLE_SIZE_MAX / PAXOS_TABLE_PARTS)
 
 void paxos_table_first(struct paxos_table *table, const struct paxos_config *config);
 
@@ -112,7 +112,7 @@ u32 paxos_table_encode(const struct paxos_table *table, u8 *out);
 bool paxos_table_decode(struct paxos_table *table, const u8 *data, u32 length);
 
 /* config.c: the value of a CONFIG entry. */
-#define PAXOS_CONFIG_SIZE_MAX	(sizeof(struct paxos_config_head) +	\
+#define PAXOS_CONFIG_SIZE_MAX	(sizeof(struct paxos_config_hdr) +	\
 				 PAXOS_NODES_MAX * sizeof(struct paxos_config_node))
 
 u32 paxos_config_encode(const struct paxos_config *config, u64 base, u8 *out);
@@ -131,11 +131,11 @@ u64 paxos_clients_stamp(const struct paxos_table *table, u64 client, u64 sequenc
 bool paxos_clients_expired(const struct paxos_table *table, u64 epoch);
 bool paxos_clients_admit(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			 u64 epoch);
-bool paxos_clients_sound(const struct paxos_table *table);
+bool paxos_clients_valid(const struct paxos_table *table);
 
 /* session.c */
-bool paxos_session_deliver(struct paxos_session *session, const struct paxos_proposal_id *id);
-bool paxos_session_delivered(const struct paxos_session *session,
-			     const struct paxos_proposal_id *id);
+bool paxos_dedup_deliver(struct paxos_dedup *dedup, const struct paxos_proposal_id *id);
+bool paxos_dedup_delivered(const struct paxos_dedup *dedup,
+			   const struct paxos_proposal_id *id);
 
 #endif /* _PAXOS_CORE_TABLE_H */

@@ -26,13 +26,13 @@ static bool is_basic(const struct paxos_replica *r)
 	return r->settings.mode == PAXOS_MODE_BASIC;
 }
 
-static void drop(struct paxos_replica *r, struct paxos_barrier *b)
+static void free_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
 	*b = (struct paxos_barrier) {};
 	r->barriers_open--;
 }
 
-static struct paxos_barrier *add(struct paxos_replica *r, u8 from)
+static struct paxos_barrier *alloc_barrier(struct paxos_replica *r, u8 from)
 {
 	u32 i;
 
@@ -49,11 +49,11 @@ static struct paxos_barrier *add(struct paxos_replica *r, u8 from)
 }
 
 /* From this moment on the leader knows how far the log must be chosen for it. */
-static void count(struct paxos_replica *r, struct paxos_barrier *b)
+static void assign_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
-	if (!paxos_leads(r) || b->counted || b->confirmed || is_basic(r))
+	if (!paxos_leads(r) || b->assigned || b->confirmed || is_basic(r))
 		return;
-	b->counted = true;
+	b->assigned = true;
 	b->slot = port_max(r->next_slot - 1, r->commit);
 	b->round = r->heartbeat + 1;
 }
@@ -64,19 +64,19 @@ bool paxos_barrier_add(struct paxos_replica *r, u64 cookie, struct paxos_effects
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
 	struct paxos_barrier *b;
 
-	if (!paxos_pending_may(r)) {
+	if (!paxos_pending_allowed(r)) {
 		paxos_answer(fx, cookie, &withdrawn);
 		return true;
 	}
-	b = add(r, r->self);
+	b = alloc_barrier(r, r->self);
 	if (!b)
 		return false;
 	b->cookie = cookie;
-	count(r, b);
+	assign_barrier(r, b);
 	return true;
 }
 
-bool paxos_barrier_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
+bool paxos_barrier_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
 	u32 left = r->barriers_open;
@@ -87,24 +87,24 @@ bool paxos_barrier_give_up(struct paxos_replica *r, u64 cookie, struct paxos_eff
 		if (!b->number || b->cookie != cookie)
 			continue;
 		paxos_answer(fx, cookie, &withdrawn);
-		drop(r, b);
+		free_barrier(r, b);
 		return true;
 	}
 	return false;
 }
 
 /* Nobody answers to index @from any more. */
-void paxos_barrier_forget(struct paxos_replica *r, u8 from)
+void paxos_barrier_forget_member(struct paxos_replica *r, u8 from)
 {
 	u32 i;
 
 	for (i = 0; i < PAXOS_BARRIERS_MAX; i++)
 		if (r->barrier[i].number && r->barrier[i].from == from)
-			drop(r, &r->barrier[i]);
+			free_barrier(r, &r->barrier[i]);
 }
 
 /* The one that @from, in its present life, asked for as @number; NULL: none. */
-static struct paxos_barrier *find_asked(struct paxos_replica *r, u8 from, u64 number)
+static struct paxos_barrier *find_peer_barrier(struct paxos_replica *r, u8 from, u64 number)
 {
 	struct paxos_barrier *b;
 	u32 i;
@@ -126,16 +126,16 @@ void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8
 
 	if (is_basic(r) || (relayed && !paxos_leads(r)))
 		return;
-	b = find_asked(r, from, m->number);
+	b = find_peer_barrier(r, from, m->number);
 	if (!b)
-		b = add(r, from);
+		b = alloc_barrier(r, from);
 	if (!b)
 		return;
 	b->relayed = relayed;
 	b->asked = m->number;
 	b->session = r->peer[from].session;
 	b->asked_us = r->now_us;
-	count(r, b);
+	assign_barrier(r, b);
 }
 
 /*
@@ -161,7 +161,7 @@ void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message
 /* ---- the leader, or, in mode basic, whose round it is ---- */
 
 /* Those that acknowledged heartbeat @round; a leader always agrees with itself. */
-static u32 acknowledged(const struct paxos_replica *r, u64 round)
+static u32 acked_members(const struct paxos_replica *r, u64 round)
 {
 	u32 mask = paxos_bit(r->self);
 	unsigned int i;
@@ -176,16 +176,16 @@ static u32 acknowledged(const struct paxos_replica *r, u64 round)
  * Late promises may tell of slots that were chosen before the call, so they count as
  * long as it is not confirmed (rows 35, 37).
  */
-static void confirm(struct paxos_replica *r, struct paxos_barrier *b)
+static void confirm_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
-	if (!b->counted || b->confirmed || !paxos_leads(r))
+	if (!b->assigned || b->confirmed || !paxos_leads(r))
 		return;
 	b->slot = port_max(b->slot, port_max(r->reported_slot, r->reported_commit));
 	/* config(S + 1) is known when all up to S is delivered. */
 	if (r->delivered < b->slot || !paxos_is_majority(r, b->slot + 1, r->promises))
 		return;
 	if (is_basic(r) ? b->round != r->ballot :
-			  !paxos_is_majority(r, b->slot + 1, acknowledged(r, b->round)))
+			  !paxos_is_majority(r, b->slot + 1, acked_members(r, b->round)))
 		return;
 	b->confirmed = true;
 	b->round = r->ballot;
@@ -198,7 +198,7 @@ bool paxos_barrier_wanted(const struct paxos_replica *r)
 	const struct paxos_barrier *b;
 
 	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
-		if (b->number && !b->counted)
+		if (b->number && !b->assigned)
 			return true;
 		left -= b->number != 0;
 	}
@@ -206,7 +206,7 @@ bool paxos_barrier_wanted(const struct paxos_replica *r)
 }
 
 /* Mode basic: a phase 1 begins, after all the calls that were made so far. */
-void paxos_barrier_begun(struct paxos_replica *r)
+void paxos_barrier_on_prepare(struct paxos_replica *r)
 {
 	struct paxos_barrier *b;
 
@@ -215,7 +215,7 @@ void paxos_barrier_begun(struct paxos_replica *r)
 	for (b = r->barrier; b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number || b->confirmed)
 			continue;
-		b->counted = true;
+		b->assigned = true;
 		b->slot = r->commit;
 		b->round = r->ballot;
 	}
@@ -232,20 +232,21 @@ void paxos_barrier_stop(struct paxos_replica *r)
 	for (b = r->barrier; b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number)
 			continue;
-		confirm(r, b);
+		confirm_barrier(r, b);
 		if (b->confirmed)
 			continue;
 		if (is_own(r, b))
-			b->counted = false;
+			b->assigned = false;
 		else
-			drop(r, b);
+			free_barrier(r, b);
 	}
 }
 
 /* ---- flush ---- */
 
 /* False: no room. */
-static bool answer(struct paxos_replica *r, struct paxos_barrier *b, struct paxos_effects *fx)
+static bool answer_barrier(struct paxos_replica *r, struct paxos_barrier *b,
+			   struct paxos_effects *fx)
 {
 	struct paxos_answer own = {
 		.outcome = PAXOS_OUTCOME_CHOSEN, .slot = b->slot, .ballot = b->round,
@@ -258,63 +259,64 @@ static bool answer(struct paxos_replica *r, struct paxos_barrier *b, struct paxo
 		.number = b->asked,
 	};
 
-	if (fx->answers == PAXOS_ANSWERS_MAX || !paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	if (fx->answers == PAXOS_ANSWERS_MAX || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return false;
 	if (is_own(r, b))
 		paxos_answer(fx, b->cookie, &own);
 	else if (r->peer[b->from].session == b->session)
 		paxos_send(fx, paxos_bit(b->from), 0, &m);
-	drop(r, b);
+	free_barrier(r, b);
 	return true;
 }
 
-/* Should @b be sent to @way, which is the leader or a peer that reaches it? */
-static bool is_due(const struct paxos_replica *r, const struct paxos_barrier *b, int way)
+/* Should @b be sent to @next_hop, which is the leader or a peer that reaches it? */
+static bool request_is_due(const struct paxos_replica *r, const struct paxos_barrier *b,
+			   int next_hop)
 {
-	return way >= 0 && way != b->from && !b->relayed &&
+	return next_hop >= 0 && next_hop != b->from && !b->relayed &&
 	       (!b->sent_us || b->sent_to != r->leader_ballot ||
-		r->now_us - b->sent_us >= paxos_retry_us(r, way, 0));
+		r->now_us - b->sent_us >= paxos_retry_us(r, next_hop, 0));
 }
 
 /* One request covers every barrier through @number; 0: none is due. */
-static void ask(struct paxos_effects *fx, int way, u64 number, u16 flags)
+static void send_barrier(struct paxos_effects *fx, int next_hop, u64 number, u16 flags)
 {
 	struct paxos_message m = { .type = PAXOS_BARRIER, .number = number, .flags = flags };
 
 	if (number)
-		paxos_send(fx, paxos_bit(way), 0, &m);
+		paxos_send(fx, paxos_bit(next_hop), 0, &m);
 }
 
 /* Ask for this node's barriers, and separately for those that it relays. */
-static void ask_all(struct paxos_replica *r, int way, struct paxos_effects *fx)
+static void send_due_barriers(struct paxos_replica *r, int next_hop, struct paxos_effects *fx)
 {
 	u64 own = 0, relayed = 0, *newest;
 	u32 left = r->barriers_open;
 	struct paxos_barrier *b;
 
-	if (way < 0 || !paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	if (next_hop < 0 || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
 		left -= b->number != 0;
-		if (!b->number || b->counted || b->confirmed || !is_due(r, b, way))
+		if (!b->number || b->assigned || b->confirmed || !request_is_due(r, b, next_hop))
 			continue;
 		b->sent_us = r->now_us;
 		b->sent_to = r->leader_ballot;
 		newest = is_own(r, b) ? &own : &relayed;
 		*newest = port_max(*newest, b->number);
 	}
-	ask(fx, way, own, 0);
-	ask(fx, way, relayed, PAXOS_FLAG_RELAYED);
+	send_barrier(fx, next_hop, own, 0);
+	send_barrier(fx, next_hop, relayed, PAXOS_FLAG_RELAYED);
 }
 
 /* A peer that asks no more has its answer, or gave up. */
-static bool outlived(const struct paxos_replica *r, const struct paxos_barrier *b)
+static bool has_expired(const struct paxos_replica *r, const struct paxos_barrier *b)
 {
 	return !is_own(r, b) && r->now_us - b->asked_us > 2 * paxos_election_us(r);
 }
 
 /* Rule 7: who has forgotten tells peers nothing that it confirmed, and asks for nothing. */
-static void abandon(struct paxos_replica *r, struct paxos_effects *fx)
+static void abandon_barriers(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
 	struct paxos_barrier *b;
@@ -326,7 +328,7 @@ static void abandon(struct paxos_replica *r, struct paxos_effects *fx)
 			return;
 		if (is_own(r, b))
 			paxos_answer(fx, b->cookie, &withdrawn);
-		drop(r, b);
+		free_barrier(r, b);
 	}
 }
 
@@ -334,29 +336,30 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u32 left = r->barriers_open;
 	struct paxos_barrier *b;
-	bool beat = false;
+	bool need_heartbeat = false;
 
 	if (r->forgotten || r->founder.displaced_by) {
-		abandon(r, fx);
+		abandon_barriers(r, fx);
 		return;
 	}
 	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number)
 			continue;
 		left--;
-		if (outlived(r, b)) {
-			drop(r, b);
+		if (has_expired(r, b)) {
+			free_barrier(r, b);
 			continue;
 		}
-		count(r, b);
-		confirm(r, b);
-		if (b->confirmed && !answer(r, b, fx))
+		assign_barrier(r, b);
+		confirm_barrier(r, b);
+		if (b->confirmed && !answer_barrier(r, b, fx))
 			return;
-		beat |= b->number && b->counted && b->round > r->heartbeat;
+		need_heartbeat |= b->number && b->assigned && b->round > r->heartbeat;
 	}
 	/* In mode basic nobody asks anybody. */
 	if (r->barriers_open && !is_basic(r) && !paxos_leads(r))
-		ask_all(r, paxos_pending_way(r), fx);
-	if (beat && paxos_leads(r) && !is_basic(r) && paxos_room(fx, PAXOS_SMALL_MESSAGE))
-		paxos_election_beat(r, fx);
+		send_due_barriers(r, paxos_pending_next_hop(r), fx);
+	if (need_heartbeat && paxos_leads(r) && !is_basic(r) &&
+	    paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
+		paxos_heartbeat_send(r, fx);
 }

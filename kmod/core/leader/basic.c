@@ -21,14 +21,14 @@ static bool is_basic(const struct paxos_replica *r)
 }
 
 /* Something came of the round: others may be let through a little sooner. */
-static void shrink(struct paxos_replica *r)
+static void shrink_backoff(struct paxos_replica *r)
 {
 	r->backoff_us /= 2;
 	if (r->backoff_us < paxos_heartbeat_us(r))
 		r->backoff_us = 0;
 }
 
-static void grow(struct paxos_replica *r)
+static void grow_backoff(struct paxos_replica *r)
 {
 	r->backoff_us = port_min(port_max(2 * r->backoff_us, paxos_heartbeat_us(r)),
 				 BACKOFF_TIMEOUTS * paxos_election_us(r));
@@ -41,16 +41,16 @@ void paxos_basic_refused(struct paxos_replica *r)
 		return;
 	r->round = false;
 	if (r->commit >= r->first)
-		shrink(r);
+		shrink_backoff(r);
 	else
-		grow(r);
+		grow_backoff(r);
 	r->round_us = r->now_us + paxos_heartbeat_us(r) +
 		      ((port_max(r->backoff_us, paxos_heartbeat_us(r)) *
 			(paxos_random(r) & 0xffff)) >> 16);
 }
 
 /* Does any peer know more than we do?  Then we fetch it. */
-static bool lags(const struct paxos_replica *r)
+static bool lags_behind_peer(const struct paxos_replica *r)
 {
 	unsigned int i;
 
@@ -87,10 +87,10 @@ void paxos_basic_tick(struct paxos_replica *r)
 	if (r->now_us < r->deadline_us)
 		return;
 	if (!r->round)
-		r->gap = !lags(r) && sees_gap(r);
+		r->gap = !lags_behind_peer(r) && sees_gap(r);
 	else if (!paxos_leads(r) || r->now_us - r->moved_us >= 2 * paxos_election_us(r))
-		paxos_election_step_down(r);
-	paxos_election_patience(r);
+		paxos_become_follower(r);
+	paxos_election_reset_timer(r);
 }
 
 /*
@@ -103,10 +103,10 @@ bool paxos_basic_closing(const struct paxos_replica *r)
 }
 
 /* All that this round proposed is chosen, and told. */
-static bool is_done(const struct paxos_replica *r)
+static bool round_is_done(const struct paxos_replica *r)
 {
 	return r->round && paxos_leads(r) && r->delivered + 1 == r->next_slot &&
-	       r->reported_slot < r->next_slot && r->told == r->commit &&
+	       r->reported_slot < r->next_slot && r->commit_sent == r->commit &&
 	       r->queue_head == r->queue_tail &&
 	       (paxos_basic_closing(r) || !paxos_pending_any(r));
 }
@@ -119,23 +119,23 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	/* All that waited has its slot: what was tried before, too. */
 	r->round_full |= paxos_leads(r) && r->queue_head == r->queue_tail &&
 			 r->now_us < r->retry_us;
-	if (is_done(r)) {
-		shrink(r);
+	if (round_is_done(r)) {
+		shrink_backoff(r);
 		r->round = false;
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 	}
 	if (r->round || r->now_us < r->round_us || !paxos_may_promise(r) || !r->voters ||
-	    !paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	if (!r->gap && !paxos_barrier_wanted(r) && !paxos_pending_any(r) && !r->upgrade.announced)
 		return;
 	/* Rule 10: peers can refuse a stale disk copy before it uses a ballot. */
-	if (!paxos_health_quorum(r) || paxos_trim_keeps_from_leading(r))
+	if (!paxos_health_quorum(r) || paxos_lags_behind_trim(r))
 		return;
 	/* Rounds that follow each other keep learner.c's tick from it. */
 	if (paxos_batch_has_room(fx->batch, 1, 0))
 		paxos_record_commit(r, fx);
-	paxos_election_campaign(r, fx);
+	paxos_become_candidate(r, fx);
 	r->round = r->ballot != 0;
 	r->round_full = false;
 	r->gap = false;

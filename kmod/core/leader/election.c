@@ -17,7 +17,7 @@ static u64 turn_us(const struct paxos_replica *r)
 }
 
 /* Begin to be patient anew: one to two election timeouts. */
-void paxos_election_patience(struct paxos_replica *r)
+void paxos_election_reset_timer(struct paxos_replica *r)
 {
 	u64 timeout = paxos_election_us(r);
 
@@ -26,7 +26,7 @@ void paxos_election_patience(struct paxos_replica *r)
 }
 
 /* Neither candidate nor leader any more. */
-void paxos_election_step_down(struct paxos_replica *r)
+void paxos_become_follower(struct paxos_replica *r)
 {
 	paxos_barrier_stop(r);
 	paxos_basic_refused(r);
@@ -35,8 +35,8 @@ void paxos_election_step_down(struct paxos_replica *r)
 	r->transfer_to = 0;
 	if (r->ballot && r->leader_ballot == r->ballot)
 		r->leader_ballot = 0;
-	paxos_proposer_stop(r);
-	paxos_election_patience(r);
+	paxos_propose_stop(r);
+	paxos_election_reset_timer(r);
 }
 
 static bool is_basic(const struct paxos_replica *r)
@@ -48,23 +48,23 @@ static bool is_basic(const struct paxos_replica *r)
  * A message of the owner of @ballot, which is not below our promise: it leads.  In
  * mode basic it only has its round, and nobody waits for more.
  */
-void paxos_election_heard(struct paxos_replica *r, u64 ballot)
+void paxos_follow_leader(struct paxos_replica *r, u64 ballot)
 {
 	if (r->ballot == ballot)
 		return;
 	if (r->role != PAXOS_ROLE_FOLLOWER)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(ballot));
 	if (r->leader_ballot != ballot && !is_basic(r)) {
 		r->leader_ballot = ballot;
 		paxos_pending_retry_all(r);
 	}
 	r->leader_heard_us = r->now_us;
-	paxos_election_patience(r);
+	paxos_election_reset_timer(r);
 }
 
 /* A majority promised: lead.  What to propose first is the proposer's matter. */
-void paxos_election_lead(struct paxos_replica *r)
+void paxos_become_leader(struct paxos_replica *r)
 {
 	unsigned int i;
 
@@ -75,8 +75,8 @@ void paxos_election_lead(struct paxos_replica *r)
 	r->noop_due = !is_basic(r) || (r->next_slot == 1 && !paxos_pending_any(r));
 	r->moved_us = r->now_us;
 	r->open_bytes = 0;
-	r->open_most = PAXOS_OPEN_BYTES_FIRST;
-	r->told = 0;
+	r->open_most = PAXOS_OPEN_BYTES_INITIAL;
+	r->commit_sent = 0;
 	r->untold = ~0ull;
 	r->answered = r->commit;
 	r->heartbeat_us = 0;
@@ -96,7 +96,7 @@ static u64 next_ballot(const struct paxos_replica *r)
 }
 
 /* Phase 1. */
-void paxos_election_campaign(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_become_candidate(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 ballot = next_ballot(r);
 	unsigned int i;
@@ -109,7 +109,7 @@ void paxos_election_campaign(struct paxos_replica *r, struct paxos_effects *fx)
 	r->leader_ballot = 0;
 	r->ballot = r->promised;
 	r->ballot_used = r->ballot;
-	paxos_barrier_begun(r);
+	paxos_barrier_on_prepare(r);
 	r->ballot_lsn = r->promised_lsn;
 	r->promises = 0;
 	r->first = r->commit + 1;
@@ -119,8 +119,8 @@ void paxos_election_campaign(struct paxos_replica *r, struct paxos_effects *fx)
 	r->faults = 0;
 	for (i = 0; i < r->members; i++)
 		r->peer[i].collected = (struct paxos_collected) {};
-	paxos_election_patience(r);
-	paxos_proposer_prepare(r, fx);
+	paxos_election_reset_timer(r);
+	paxos_prepare_send(r, fx);
 }
 
 static void send_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
@@ -131,15 +131,15 @@ static void send_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
 		.commit = r->commit,
 	};
 
-	paxos_send(fx, r->voters & r->everyone & ~r->prevotes, 0, &m);
+	paxos_send(fx, r->voters & r->other_members & ~r->prevotes, 0, &m);
 }
 
 /* Would a majority have us?  Nobody's state changes by the question. */
-static void ask_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
+static void begin_prevote(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 ballot = next_ballot(r);
 
-	paxos_election_step_down(r);
+	paxos_become_follower(r);
 	if (!ballot)
 		return;
 	r->role = PAXOS_ROLE_CANDIDATE;
@@ -148,7 +148,7 @@ static void ask_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
 	r->prevote_until_us = r->now_us + turn_us(r);
 	r->prevotes = paxos_bit(r->self);
 	if (paxos_is_window_majority(r, r->prevotes))
-		paxos_election_campaign(r, fx);
+		paxos_become_candidate(r, fx);
 	else
 		send_prevotes(r, fx);
 }
@@ -156,7 +156,7 @@ static void ask_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
 static bool hears_leader(const struct paxos_replica *r)
 {
 	return paxos_leads(r) || (r->leader_ballot &&
-				  r->listened_us < r->leader_heard_us + paxos_election_us(r));
+				  r->drained_us < r->leader_heard_us + paxos_election_us(r));
 }
 
 /* On a thin link, large promises take longer than a timeout.  A new election would start over. */
@@ -164,7 +164,7 @@ static bool phase_1_is_moving(const struct paxos_replica *r)
 {
 	u64 since_us = r->now_us - port_min(r->now_us, paxos_election_us(r) / 2);
 
-	return paxos_acceptor_answering(r, since_us) || paxos_proposer_collecting(r, since_us);
+	return paxos_acceptor_answering(r, since_us) || paxos_prepare_collecting(r, since_us);
 }
 
 void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8 from,
@@ -197,7 +197,7 @@ void paxos_on_prevote_yes(struct paxos_replica *r, const struct paxos_message *m
 		return;
 	r->prevotes |= paxos_bit(from);
 	if (paxos_is_window_majority(r, r->prevotes))
-		paxos_election_campaign(r, fx);
+		paxos_become_candidate(r, fx);
 }
 
 /* Our ballot came too late somewhere: give it up; the next is above what we learnt. */
@@ -207,7 +207,7 @@ void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m)
 	if (!m->number || m->ballot <= m->number)
 		return;
 	if (m->number == r->ballot || m->number == r->wanted)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 }
 
 void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, u8 from,
@@ -220,17 +220,17 @@ void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, 
 		.number = m->number,
 		.echo = m->echo,
 		.index = fx->journal_used,
-		.flags = paxos_fullness_flag(fx),
+		.flags = paxos_full_flag(fx),
 	};
 
 	if (m->ballot < r->promised) {
 		paxos_nack(r, from, m->ballot, fx);
 		return;
 	}
-	paxos_election_heard(r, m->ballot);
+	paxos_follow_leader(r, m->ballot);
 	r->no_room = m->flags & PAXOS_FLAG_FULL;
 	if (m->slot)
-		paxos_trim_told(r, from, m->slot - 1);
+		paxos_peer_on_trim_report(r, from, m->slot - 1);
 	paxos_learner_commit_index(r, m->ballot, m->commit);
 	ack.commit = r->commit;
 	if (fx->batch->urgent || r->awaited_lsn > r->durable_lsn)
@@ -246,7 +246,7 @@ void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message 
 	/* The echo is a time of ours; who makes one up gains nothing by the future. */
 	if (!paxos_leads(r) || m->ballot != r->ballot || m->echo > r->now_us)
 		return;
-	paxos_fullness_heard(r, m, from);
+	paxos_peer_on_space_report(r, m, from);
 	peer->acked_us = port_max(peer->acked_us, m->echo);
 	if (m->number <= r->heartbeat)
 		peer->acked = port_max(peer->acked, m->number);
@@ -256,7 +256,7 @@ void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message 
 }
 
 /* A heartbeat to the members @to; quiet: it only carries the commit index, now. */
-static void beat(struct paxos_replica *r, struct paxos_effects *fx, u32 to, bool quiet)
+static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u32 to, bool quiet)
 {
 	struct paxos_message m = {
 		.type = PAXOS_HEARTBEAT,
@@ -269,16 +269,16 @@ static void beat(struct paxos_replica *r, struct paxos_effects *fx, u32 to, bool
 	};
 
 	if (!(paxos_feed_live(r) & ~to))
-		r->told = r->commit;
+		r->commit_sent = r->commit;
 	paxos_send(fx, to, 0, &m);
 }
 
 /* One that wants to be acknowledged. */
-void paxos_election_beat(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	r->heartbeat_us = r->now_us;
 	r->heartbeat++;
-	beat(r, fx, r->everyone, false);
+	send_heartbeat(r, fx, r->other_members, false);
 }
 
 /* A follower whose next batch is full reads nothing until its write has completed. */
@@ -294,7 +294,7 @@ static bool heard_by_majority(const struct paxos_replica *r)
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (r->listened_us < r->peer[i].acked_us + silence_us(r, i))
+		if (r->drained_us < r->peer[i].acked_us + silence_us(r, i))
 			heard |= paxos_bit(i);
 	return paxos_is_window_majority(r, heard);
 }
@@ -305,13 +305,13 @@ static bool heard_by_majority(const struct paxos_replica *r)
  */
 static bool catch_up_stuck(struct paxos_replica *r, const struct paxos_effects *fx)
 {
-	return r->commit + 1 < r->next_slot && !paxos_proposer_decides(r, r->commit + 1) &&
+	return r->commit + 1 < r->next_slot && !paxos_accept_decides(r, r->commit + 1) &&
 	       !fx->journal_full &&
 	       r->now_us - r->moved_us >= 2 * paxos_election_us(r);
 }
 
 /* Removed, and the change is complete: the others go on without us. */
-static bool has_left(const struct paxos_replica *r)
+static bool removal_took_effect(const struct paxos_replica *r)
 {
 	return !(r->newest.voters & paxos_bit(r->self)) && r->complete == r->table.newest.slot;
 }
@@ -319,13 +319,13 @@ static bool has_left(const struct paxos_replica *r)
 static void leader_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!heard_by_majority(r) || catch_up_stuck(r, fx) || paxos_disk_hangs(r) ||
-	    r->low || has_left(r)) {
-		paxos_election_step_down(r);
+	    r->low || removal_took_effect(r)) {
+		paxos_become_follower(r);
 		return;
 	}
 	if (r->now_us - r->heartbeat_us < paxos_heartbeat_us(r))
 		return;
-	paxos_election_beat(r, fx);
+	paxos_heartbeat_send(r, fx);
 }
 
 /* The time that phase 1 may spend writing, beyond the half timeout that is always there. */
@@ -336,22 +336,22 @@ static u64 disk_allowance_us(const struct paxos_replica *r)
 	return writing_us - port_min(writing_us, paxos_election_us(r) / 2);
 }
 
-static bool is_due(const struct paxos_replica *r)
+static bool election_is_due(const struct paxos_replica *r)
 {
 	u64 timeout_us = r->leader_heard_us + paxos_election_us(r);
 
 	/* No node has campaigned since the leader was last heard. */
 	if (r->leader_ballot && r->promised <= r->leader_ballot)
-		return r->listened_us > timeout_us &&
-		       r->listened_us >= timeout_us + paxos_succession_rank(r) * turn_us(r);
-	return r->listened_us >= r->deadline_us &&
-	       r->listened_us >= r->deadline_us + disk_allowance_us(r);
+		return r->drained_us > timeout_us &&
+		       r->drained_us >= timeout_us + paxos_succession_rank(r) * turn_us(r);
+	return r->drained_us >= r->deadline_us &&
+	       r->drained_us >= r->deadline_us + disk_allowance_us(r);
 }
 
 void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (phase_1_is_moving(r))
-		paxos_election_patience(r);
+		paxos_election_reset_timer(r);
 	if (is_basic(r)) {
 		paxos_basic_tick(r);
 		return;
@@ -361,27 +361,28 @@ void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	}
 	if (r->leader_ballot &&
-	    r->listened_us >= r->leader_heard_us + 2 * paxos_election_us(r))
+	    r->drained_us >= r->leader_heard_us + 2 * paxos_election_us(r))
 		r->leader_ballot = 0;
 	if (!paxos_may_lead(r) || paxos_disk_hangs(r))
 		return;
-	if (is_due(r) && !paxos_trim_keeps_from_leading(r))
-		ask_prevotes(r, fx);
+	if (election_is_due(r) && !paxos_lags_behind_trim(r))
+		begin_prevote(r, fx);
 	/* A voter that heard the leader a little later withholds its pre-vote a little longer. */
 	else if (r->wanted && r->now_us < r->prevote_until_us)
 		send_prevotes(r, fx);
 }
 
 /* Do followers learn from the leader what is chosen, and lack some of it? */
-static bool has_news(const struct paxos_replica *r)
+static bool commit_notice_due(const struct paxos_replica *r)
 {
-	return paxos_leads(r) && r->told < r->commit && (is_basic(r) || !paxos_broadcasts(r));
+	return paxos_leads(r) && r->commit_sent < r->commit &&
+	       (is_basic(r) || !paxos_broadcasts(r));
 }
 
 /* Whose callers wait for what was chosen since any of them were told? */
-static u32 proposers(const struct paxos_replica *r)
+static u32 waiting_origins(const struct paxos_replica *r)
 {
-	u64 slot = port_max(r->told, r->answered) + 1;
+	u64 slot = port_max(r->commit_sent, r->answered) + 1;
 	struct paxos_slot *at;
 	u32 origins = 0;
 	int origin;
@@ -392,7 +393,7 @@ static u32 proposers(const struct paxos_replica *r)
 		if (origin >= 0)
 			origins |= paxos_bit(origin);
 	}
-	return origins & r->everyone;
+	return origins & r->other_members;
 }
 
 /*
@@ -400,29 +401,29 @@ static u32 proposers(const struct paxos_replica *r)
  * heartbeat.  Who proposed what is chosen hears of it at once; and in mode basic everybody,
  * since the round ends with that.
  */
-static void tell_commit(struct paxos_replica *r, struct paxos_effects *fx)
+static void send_commit_notice(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (r->untold != r->told) {
-		r->untold = r->told;
+	if (r->untold != r->commit_sent) {
+		r->untold = r->commit_sent;
 		r->untold_us = r->now_us;
 	}
-	if (is_basic(r) || r->now_us - r->untold_us >= PAXOS_TELL_US)
-		beat(r, fx, paxos_feed_live(r) | proposers(r), true);
+	if (is_basic(r) || r->now_us - r->untold_us >= PAXOS_COMMIT_NOTICE_US)
+		send_heartbeat(r, fx, paxos_feed_live(r) | waiting_origins(r), true);
 	else
-		beat(r, fx, proposers(r), true);
+		send_heartbeat(r, fx, waiting_origins(r), true);
 	r->answered = r->commit;
 }
 
-void paxos_election_flush(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (!paxos_leads(r) || !paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	if (!paxos_leads(r) || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	if (has_news(r))
-		tell_commit(r, fx);
+	if (commit_notice_due(r))
+		send_commit_notice(r, fx);
 }
 
 /* When flush is to tell the followers what is chosen; ~0: they know. */
-u64 paxos_election_tells_us(const struct paxos_replica *r)
+u64 paxos_heartbeat_notice_us(const struct paxos_replica *r)
 {
-	return has_news(r) ? r->untold_us + PAXOS_TELL_US : ~0ull;
+	return commit_notice_due(r) ? r->untold_us + PAXOS_COMMIT_NOTICE_US : ~0ull;
 }

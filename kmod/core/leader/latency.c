@@ -61,7 +61,7 @@ bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member)
  * A disk may be slow only at times, or only while its node leads.  The hold keeps leadership from
  * returning to it, for longer after each recurrence.
  */
-static void hold(struct paxos_replica *r)
+static void extend_slow_hold(struct paxos_replica *r)
 {
 	struct paxos_latency *l = &r->latency;
 
@@ -73,7 +73,7 @@ static void hold(struct paxos_replica *r)
 	l->strikes += l->strikes < STRIKES_MAX;
 }
 
-static void judge_period(struct paxos_replica *r)
+static void evaluate_period(struct paxos_replica *r)
 {
 	struct paxos_latency *l = &r->latency;
 
@@ -85,7 +85,7 @@ static void judge_period(struct paxos_replica *r)
 	l->slow = l->slow_periods == SLOW_PERIODS &&
 		  r->now_us - l->slow_since_us >= paxos_settle_us(r);
 	if (l->slow && paxos_leads(r))
-		hold(r);
+		extend_slow_hold(r);
 }
 
 /* An election cannot wait for the end of a period to notice that writes have become slow. */
@@ -113,7 +113,7 @@ void paxos_latency_tick(struct paxos_replica *r)
 	l->writes = 0;
 	l->total_us = 0;
 	l->period_us = r->now_us;
-	judge_period(r);
+	evaluate_period(r);
 }
 
 static u32 voters_within(const struct paxos_replica *r, u64 write_us)

@@ -10,13 +10,13 @@
 #include "../state/state.h"
 
 /* What @fx's owner says of itself in HELLO, ACCEPTED and HEARTBEAT_ACK. */
-u16 paxos_fullness_flag(const struct paxos_effects *fx)
+u16 paxos_full_flag(const struct paxos_effects *fx)
 {
 	return fx->journal_filling ? PAXOS_FLAG_FULL : 0;
 }
 
 /* One of these came from member @from. */
-void paxos_fullness_heard(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	r->peer[from].full = m->flags & PAXOS_FLAG_FULL;
 	if (m->type != PAXOS_ACCEPTED)
@@ -24,7 +24,8 @@ void paxos_fullness_heard(struct paxos_replica *r, const struct paxos_message *m
 }
 
 /* Voters that are there, with room or without. */
-static u32 voters_there(const struct paxos_replica *r, const struct paxos_effects *fx, bool full)
+static u32 reachable_voters(const struct paxos_replica *r, const struct paxos_effects *fx,
+			    bool full)
 {
 	u32 found = fx->journal_filling == full ? paxos_bit(r->self) : 0;
 	unsigned int i;
@@ -37,43 +38,43 @@ static u32 voters_there(const struct paxos_replica *r, const struct paxos_effect
 }
 
 /* Somebody is full, and so there is no majority with room. */
-static bool no_majority(const struct paxos_replica *r, const struct paxos_effects *fx)
+static bool majority_is_full(const struct paxos_replica *r, const struct paxos_effects *fx)
 {
-	return voters_there(r, fx, true) &&
-	       !paxos_is_window_majority(r, voters_there(r, fx, false));
+	return reachable_voters(r, fx, true) &&
+	       !paxos_is_window_majority(r, reachable_voters(r, fx, false));
 }
 
 /*
  * No new values of this node's callers?  Where there is no room at all they could not be
  * answered either: what is chosen is not learnt there.
  */
-bool paxos_fullness_refuses(const struct paxos_replica *r, const struct paxos_effects *fx)
+bool paxos_refuses_values(const struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	return r->no_room || fx->journal_full;
 }
 
-static void judge(struct paxos_replica *r, struct paxos_effects *fx)
+static void update_group_full(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	bool before = r->no_room;
 
-	r->no_room = no_majority(r, fx);
-	if (before && !r->no_room && paxos_leads(r) && paxos_room(fx, PAXOS_SMALL_MESSAGE))
-		paxos_election_beat(r, fx);
+	r->no_room = majority_is_full(r, fx);
+	if (before && !r->no_room && paxos_leads(r) && paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
+		paxos_heartbeat_send(r, fx);
 }
 
 /*
  * Who proposes judges by what it hears of the voters; all others believe the leader's
  * heartbeats, as long as there is one.
  */
-void paxos_fullness_flush(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_space_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	/* After a trim, values are proposed again at once: nobody waits for the next heartbeat. */
 	if (r->full && !fx->journal_filling)
-		paxos_contact_greet_all(r);
+		paxos_schedule_hellos(r);
 	r->used = fx->journal_used;
 	r->full = fx->journal_filling;
 	if (paxos_leads(r) || r->settings.mode == PAXOS_MODE_BASIC)
-		judge(r, fx);
+		update_group_full(r, fx);
 	else if (!r->leader_ballot)
 		r->no_room = false;
 }

@@ -63,7 +63,7 @@ static bool is_fit(const struct paxos_replica *r, unsigned int i)
 	       r->peer[i].summary.links >= paxos_health_links(r);
 }
 
-static bool suits(const struct paxos_replica *r, unsigned int i, enum paxos_cause cause)
+static bool suits_cause(const struct paxos_replica *r, unsigned int i, enum paxos_cause cause)
 {
 	u64 fit_since_us = r->succession.member[i].fit_since_us;
 
@@ -82,7 +82,7 @@ static bool suits(const struct paxos_replica *r, unsigned int i, enum paxos_caus
 static unsigned int readiness(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
-	bool recent = r->listened_us < peer->acked_us + 2 * paxos_heartbeat_us(r) + peer->rtt_us;
+	bool recent = r->drained_us < peer->acked_us + 2 * paxos_heartbeat_us(r) + peer->rtt_us;
 
 	return 2 * recent + (peer->summary.links >= r->newest.majority);
 }
@@ -95,12 +95,12 @@ static bool is_better(const struct paxos_replica *r, unsigned int a, unsigned in
 }
 
 /* The best successor for @cause that is not among @excluded; -1: there is none. */
-static int choose(const struct paxos_replica *r, enum paxos_cause cause, u32 excluded)
+static int choose_successor(const struct paxos_replica *r, enum paxos_cause cause, u32 excluded)
 {
 	int best = -1, i;
 
 	for (i = 0; i < r->members; i++)
-		if (!(excluded & paxos_bit(i)) && is_eligible(r, i) && suits(r, i, cause) &&
+		if (!(excluded & paxos_bit(i)) && is_eligible(r, i) && suits_cause(r, i, cause) &&
 		    (best < 0 || is_better(r, i, best)))
 			best = i;
 	return best;
@@ -115,10 +115,10 @@ static u64 attempt_us(const struct paxos_replica *r, unsigned int to)
 }
 
 /* Ask the best voter that has not been tried yet; false if none is left. */
-static bool attempt(struct paxos_replica *r, enum paxos_cause cause)
+static bool attempt_handover(struct paxos_replica *r, enum paxos_cause cause)
 {
 	struct paxos_succession *s = &r->succession;
-	int to = choose(r, cause, cause == s->last.cause ? s->tried : 0);
+	int to = choose_successor(r, cause, cause == s->last.cause ? s->tried : 0);
 
 	if (to < 0)
 		return false;
@@ -146,10 +146,10 @@ void paxos_replica_set_priority(struct paxos_replica *r, u8 priority)
 		return;
 	r->settings.priority = priority;
 	priorities_changed(&r->succession);
-	paxos_contact_greet_all(r);
+	paxos_schedule_hellos(r);
 }
 
-static void watch(struct paxos_replica *r, unsigned int i)
+static void track_fitness(struct paxos_replica *r, unsigned int i)
 {
 	struct paxos_successor *member = &r->succession.member[i];
 
@@ -171,7 +171,7 @@ static bool is_pinned(const struct paxos_replica *r)
 }
 
 /* Has @pause_us passed since the last attempt? */
-static bool rested(const struct paxos_replica *r, u64 pause_us)
+static bool pause_elapsed(const struct paxos_replica *r, u64 pause_us)
 {
 	return !r->succession.last_us || r->now_us - r->succession.last_us >= pause_us;
 }
@@ -179,11 +179,11 @@ static bool rested(const struct paxos_replica *r, u64 pause_us)
 /* Try the voters in turn, and begin again with the best. */
 static bool attempt_in_turn(struct paxos_replica *r, enum paxos_cause cause)
 {
-	if (choose(r, cause, 0) < 0)
+	if (choose_successor(r, cause, 0) < 0)
 		return false;
-	if (choose(r, cause, r->succession.tried) < 0)
+	if (choose_successor(r, cause, r->succession.tried) < 0)
 		r->succession.tried = 0;
-	return attempt(r, cause);
+	return attempt_handover(r, cause);
 }
 
 /* The backoff limits the damage from a preferred node that keeps failing. */
@@ -191,9 +191,9 @@ static void follow_priority(struct paxos_replica *r)
 {
 	struct paxos_succession *s = &r->succession;
 
-	if (rested(r, paxos_settle_us(r) << (BACKOFF_MAX + 1)))
+	if (pause_elapsed(r, paxos_settle_us(r) << (BACKOFF_MAX + 1)))
 		s->backoff = 0;
-	if (!is_pinned(r) && rested(r, paxos_settle_us(r) << s->backoff) &&
+	if (!is_pinned(r) && pause_elapsed(r, paxos_settle_us(r) << s->backoff) &&
 	    attempt_in_turn(r, PAXOS_CAUSE_PRIORITY))
 		s->backoff += s->backoff < BACKOFF_MAX;
 }
@@ -205,10 +205,10 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 	if (r->settings.mode == PAXOS_MODE_BASIC || r->succession.stopping)
 		return;
 	for (i = 0; i < r->members; i++)
-		watch(r, i);
+		track_fitness(r, i);
 	if (!paxos_leads(r))
 		r->succession.tried = 0;
-	if (!paxos_leads(r) || r->transfer_to || !rested(r, 2 * paxos_election_us(r)))
+	if (!paxos_leads(r) || r->transfer_to || !pause_elapsed(r, 2 * paxos_election_us(r)))
 		return;
 	if (fx->journal_full && !r->no_room)
 		attempt_in_turn(r, PAXOS_CAUSE_FULL);
@@ -232,11 +232,11 @@ void paxos_replica_prepare_stop(struct paxos_replica *r, u64 now_us)
 	s->stopping = true;
 	s->stop_us = now_us;
 	s->led = r->ballot && r->settings.mode != PAXOS_MODE_BASIC;
-	paxos_contact_greet_all(r);
+	paxos_schedule_hellos(r);
 	for (i = 0; i < r->members; i++)
-		r->peer[i].greeted_us = 0;
+		r->peer[i].hello_sent_us = 0;
 	if (r->wanted)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 }
 
 /* Will a majority still be there when this node has stopped? */
@@ -259,16 +259,16 @@ void paxos_succession_flush(struct paxos_replica *r)
 	if (!s->stopping || !s->led || !paxos_leads(r))
 		return;
 	s->stop_us = r->now_us;
-	if (!quorum_remains(r) || (!r->transfer_to && !attempt(r, PAXOS_CAUSE_STOP)))
+	if (!quorum_remains(r) || (!r->transfer_to && !attempt_handover(r, PAXOS_CAUSE_STOP)))
 		s->led = false;
 }
 
-static bool has_said_goodbye(const struct paxos_replica *r)
+static bool stop_announced(const struct paxos_replica *r)
 {
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (r->peer[i].reachable && !r->peer[i].greeted_us)
+		if (r->peer[i].reachable && !r->peer[i].hello_sent_us)
 			return false;
 	return true;
 }
@@ -277,7 +277,7 @@ static bool has_said_goodbye(const struct paxos_replica *r)
  * The new leader has to fetch the slots that our promise reported as chosen, and perhaps no other
  * node knows that they are.
  */
-static bool is_relieved(const struct paxos_replica *r)
+static bool successor_caught_up(const struct paxos_replica *r)
 {
 	int leader = paxos_leader(r);
 
@@ -290,7 +290,7 @@ static bool may_stop(const struct paxos_replica *r)
 
 	if (r->failed || (!paxos_leads(r) && r->now_us >= s->stop_us + paxos_hung_us(r)))
 		return true;
-	return has_said_goodbye(r) && (!s->led || is_relieved(r));
+	return stop_announced(r) && (!s->led || successor_caught_up(r));
 }
 
 void paxos_succession_report(const struct paxos_replica *r, struct paxos_summary *summary)

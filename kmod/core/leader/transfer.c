@@ -9,7 +9,7 @@
 #include "../state/state.h"
 
 /* Why @node cannot be the leader now, as far as we know. */
-static u8 objection(const struct paxos_replica *r, u16 node)
+static u8 check_target(const struct paxos_replica *r, u16 node)
 {
 	int at = paxos_replica_member(r, node);
 	const struct paxos_peer *peer;
@@ -27,8 +27,8 @@ static u8 objection(const struct paxos_replica *r, u16 node)
 	return PAXOS_WHY_NONE;
 }
 
-static void finish(struct paxos_replica *r, enum paxos_outcome outcome, u8 why,
-		   struct paxos_effects *fx)
+static void finish_transfer(struct paxos_replica *r, enum paxos_outcome outcome, u8 why,
+			    struct paxos_effects *fx)
 {
 	struct paxos_answer answer = {
 		.outcome = outcome,
@@ -47,7 +47,7 @@ void paxos_transfer_add(struct paxos_replica *r, u16 node, u64 cookie,
 {
 	struct paxos_answer refused = { .outcome = PAXOS_OUTCOME_REFUSED };
 
-	refused.why = r->transfer_wanted ? PAXOS_WHY_BUSY : objection(r, node);
+	refused.why = r->transfer_wanted ? PAXOS_WHY_BUSY : check_target(r, node);
 	if (refused.why) {
 		paxos_answer(fx, cookie, &refused);
 		return;
@@ -58,14 +58,14 @@ void paxos_transfer_add(struct paxos_replica *r, u16 node, u64 cookie,
 	r->transfer_sent_us = 0;
 }
 
-bool paxos_transfer_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
+bool paxos_transfer_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	if (!r->transfer_wanted || r->transfer_cookie != cookie)
 		return false;
 	if (r->transfer_asked_us)
-		finish(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
+		finish_transfer(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
 	else
-		finish(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_LEADER, fx);
+		finish_transfer(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_LEADER, fx);
 	return true;
 }
 
@@ -79,11 +79,11 @@ void paxos_transfer_begin(struct paxos_replica *r, u16 node, enum paxos_cause ca
 }
 
 /* As leader: an administrator wants @node to lead. */
-static void requested(struct paxos_replica *r, u16 node)
+static void on_transfer_request(struct paxos_replica *r, u16 node)
 {
 	if (node == r->settings.node)
 		r->succession.pinned = r->ballot;
-	else if (!r->transfer_to && !objection(r, node))
+	else if (!r->transfer_to && !check_target(r, node))
 		paxos_transfer_begin(r, node, PAXOS_CAUSE_REQUEST, paxos_election_us(r));
 }
 
@@ -95,8 +95,8 @@ static void take_over(struct paxos_replica *r, const struct paxos_message *m,
 	    !paxos_may_lead(r) || paxos_disk_hangs(r))
 		return;
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(m->ballot));
-	paxos_election_step_down(r);
-	paxos_election_campaign(r, fx);
+	paxos_become_follower(r);
+	paxos_become_candidate(r, fx);
 	if (m->number == PAXOS_CAUSE_REQUEST)
 		r->succession.pinned = r->ballot;
 }
@@ -109,14 +109,15 @@ void paxos_on_transfer(struct paxos_replica *r, const struct paxos_message *m, u
 		return;
 	if (!m->ballot) {
 		if (paxos_leads(r))
-			requested(r, m->slot);
+			on_transfer_request(r, m->slot);
 	} else if (m->slot == r->settings.node && paxos_ballot_valid(m->ballot) &&
 		   paxos_ballot_node(m->ballot) == r->member[from].node) {
 		take_over(r, m, fx);
 	}
 }
 
-static void send(struct paxos_replica *r, u8 to, u64 ballot, u16 node, struct paxos_effects *fx)
+static void send_transfer(struct paxos_replica *r, u8 to, u64 ballot, u16 node,
+			  struct paxos_effects *fx)
 {
 	struct paxos_message m = {
 		.type = PAXOS_TRANSFER,
@@ -136,17 +137,17 @@ static void hand_over(struct paxos_replica *r, struct paxos_effects *fx)
 
 	if (to < 0 || r->now_us >= r->transfer_until_us) {
 		r->transfer_to = 0;
-		r->chores = true;
+		r->slow_path = true;
 		return;
 	}
 	if (r->transfer_told_us && r->now_us - r->transfer_told_us < paxos_heartbeat_us(r) / 8)
 		return;
 	r->transfer_told_us = r->now_us;
-	send(r, to, r->ballot, r->transfer_to, fx);
+	send_transfer(r, to, r->ballot, r->transfer_to, fx);
 }
 
 /* To the leader, again and again for an election timeout: datagrams get lost. */
-static void ask(struct paxos_replica *r, struct paxos_effects *fx)
+static void request_transfer(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int leader = paxos_leader(r);
 
@@ -159,30 +160,30 @@ static void ask(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	r->transfer_sent_us = r->now_us;
 	if (paxos_leads(r))
-		requested(r, r->transfer_wanted);
+		on_transfer_request(r, r->transfer_wanted);
 	else
-		send(r, leader, 0, r->transfer_wanted, fx);
+		send_transfer(r, leader, 0, r->transfer_wanted, fx);
 }
 
 /* How long a caller waits for the outcome.  An election needs several writes. */
-static u64 patience_us(const struct paxos_replica *r)
+static u64 transfer_timeout_us(const struct paxos_replica *r)
 {
 	return 3 * paxos_election_us(r) + 8 * paxos_latency_of_quorum(r);
 }
 
 void paxos_transfer_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (!paxos_room(fx, 2 * PAXOS_SMALL_MESSAGE) || fx->answers == PAXOS_ANSWERS_MAX)
+	if (!paxos_effects_fit(fx, 2 * PAXOS_SMALL_MESSAGE) || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
 	/* Even a node that already leads is asked, so that it stays despite the priorities. */
 	if (r->transfer_wanted)
-		ask(r, fx);
+		request_transfer(r, fx);
 	if (r->transfer_wanted && r->leader_ballot &&
 	    paxos_ballot_node(r->leader_ballot) == r->transfer_wanted)
-		finish(r, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, fx);
+		finish_transfer(r, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, fx);
 	else if (r->transfer_wanted && r->transfer_asked_us &&
-		 r->now_us - r->transfer_asked_us >= patience_us(r))
-		finish(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
+		 r->now_us - r->transfer_asked_us >= transfer_timeout_us(r))
+		finish_transfer(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
 	if (r->transfer_to)
 		hand_over(r, fx);
 }

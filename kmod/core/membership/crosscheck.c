@@ -20,11 +20,11 @@
 #include "../state/state.h"
 
 /* Of who votes, and with which disks, in any order; where they are reached is no matter. */
-static u32 sum_of(const struct paxos_config *config)
+static u32 config_csum(const struct paxos_config *config)
 {
 	const struct paxos_config_member *member;
 	unsigned int i;
-	u32 sum = 0;
+	u32 csum = 0;
 	u8 bytes[19];
 
 	for (i = 0; i < config->members; i++) {
@@ -33,82 +33,86 @@ static u32 sum_of(const struct paxos_config *config)
 		bytes[1] = member->node >> 8;
 		bytes[2] = member->voter;
 		memcpy(bytes + 3, member->disk, sizeof(member->disk));
-		sum += port_crc(bytes, sizeof(bytes));
+		csum += port_crc(bytes, sizeof(bytes));
 	}
-	return sum;
+	return csum;
 }
 
 /* What @node, whose table this is, has to say; nothing while it joins. */
-void paxos_governs_of(const struct paxos_table *table, u16 node, struct paxos_governs *out)
+void paxos_config_digest_of(const struct paxos_table *table, u16 node,
+			    struct paxos_config_digest *out)
 {
 	int at = paxos_config_find(&table->newest, node);
 
-	*out = (struct paxos_governs) {
+	*out = (struct paxos_config_digest) {
 		.known = table->newest.members != 0,
 		.voter = at >= 0 && table->newest.member[at].voter,
 		.through = table->slot,
 		.newest = table->newest.slot,
 		.older = table->older.slot,
-		.newest_sum = sum_of(&table->newest),
-		.older_sum = sum_of(&table->older),
+		.newest_csum = config_csum(&table->newest),
+		.older_csum = config_csum(&table->older),
 	};
 }
 
 /* The newest that @of knew when it knew all through @slot; false: it knows no more. */
-static bool as_of(const struct paxos_governs *of, u64 slot, u64 *config, u32 *sum)
+static bool config_as_of(const struct paxos_config_digest *of, u64 slot, u64 *config, u32 *csum)
 {
 	bool newest = of->newest <= slot;
 
 	*config = newest ? of->newest : of->older;
-	*sum = newest ? of->newest_sum : of->older_sum;
+	*csum = newest ? of->newest_csum : of->older_csum;
 	return *config <= slot;
 }
 
 /* Can they not both be right?  @slot: of the configuration that they differ about. */
-bool paxos_governs_differ(const struct paxos_governs *a, const struct paxos_governs *b,
-			  u64 *slot)
+bool paxos_config_digest_conflicts(const struct paxos_config_digest *a,
+				   const struct paxos_config_digest *b,
+				   u64 *slot)
 {
 	u64 both = port_min(a->through, b->through), of_a, of_b;
-	u32 sum_a, sum_b;
+	u32 csum_a, csum_b;
 
-	if (!a->known || !b->known || !as_of(a, both, &of_a, &sum_a) ||
-	    !as_of(b, both, &of_b, &sum_b))
+	if (!a->known || !b->known || !config_as_of(a, both, &of_a, &csum_a) ||
+	    !config_as_of(b, both, &of_b, &csum_b))
 		return false;
 	*slot = port_max(of_a, of_b);
-	return of_a != of_b || sum_a != sum_b;
+	return of_a != of_b || csum_a != csum_b;
 }
 
 /*
  * On the wire it is one more disk of the sender's, which is not confirmed: that means
  * nothing to a node that does not look for it.
  */
-void paxos_governs_say(const struct paxos_governs *own, struct paxos_claim *claim)
+void paxos_config_digest_encode(const struct paxos_config_digest *own,
+				struct paxos_watermark *watermark)
 {
-	*claim = (struct paxos_claim) {
-		.life = own->voter,
+	*watermark = (struct paxos_watermark) {
+		.session_tag = own->voter,
 		.incarnation = own->newest,
 		.promised = own->older,
 		.durable = own->through,
-		.written = own->newest_sum | (u64)own->older_sum << 32,
+		.written = own->newest_csum | (u64)own->older_csum << 32,
 	};
 }
 
-void paxos_governs_hear(const struct paxos_message *hello, u16 from, struct paxos_governs *out)
+void paxos_config_digest_decode(const struct paxos_message *hello, u16 from,
+				struct paxos_config_digest *out)
 {
 	struct paxos_cursor cursor = {};
 	struct paxos_item item;
 
-	*out = (struct paxos_governs) {};
+	*out = (struct paxos_config_digest) {};
 	while (paxos_message_next(hello, &cursor, &item))
-		if (item.slot == from && !item.claim.known)
-			*out = (struct paxos_governs) {
+		if (item.slot == from && !item.watermark.known)
+			*out = (struct paxos_config_digest) {
 				.known = true,
-				.voter = item.claim.life,
-				.through = item.claim.durable,
-				.newest = item.claim.incarnation,
-				.older = item.claim.promised,
-				.newest_sum = item.claim.written,
-				.older_sum = item.claim.written >> 32,
+				.voter = item.watermark.session_tag,
+				.through = item.watermark.durable,
+				.newest = item.watermark.incarnation,
+				.older = item.watermark.promised,
+				.newest_csum = item.watermark.written,
+				.older_csum = item.watermark.written >> 32,
 			};
 }
 
@@ -116,7 +120,8 @@ void paxos_governs_hear(const struct paxos_message *hello, u16 from, struct paxo
  * Those that contradict @own; @slot: the newest configuration that this is about.  Who has
  * forgotten is known to be wrong, and has no say.
  */
-static u32 against(const struct paxos_replica *r, const struct paxos_governs *own, u64 *slot)
+static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_config_digest *own,
+			   u64 *slot)
 {
 	u32 differ = 0;
 	unsigned int i;
@@ -125,7 +130,7 @@ static u32 against(const struct paxos_replica *r, const struct paxos_governs *ow
 	*slot = 0;
 	for (i = 0; i < r->members; i++) {
 		if (i == r->self || r->peer[i].forgotten ||
-		    !paxos_governs_differ(own, &r->peer[i].governs, &about))
+		    !paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &about))
 			continue;
 		/* A joiner may have met a second bootstrap, or another log. */
 		if (r->settings.join && !r->confirmed &&
@@ -138,7 +143,7 @@ static u32 against(const struct paxos_replica *r, const struct paxos_governs *ow
 }
 
 /* Those that were met, and know enough of the log to contradict; or never say anything. */
-static u32 in_favour(const struct paxos_replica *r)
+static u32 find_supporters(const struct paxos_replica *r)
 {
 	u32 with = paxos_bit(r->self);
 	const struct paxos_peer *peer;
@@ -147,7 +152,7 @@ static u32 in_favour(const struct paxos_replica *r)
 	for (i = 0; i < r->members; i++) {
 		peer = &r->peer[i];
 		if (peer->session && !peer->forgotten && !(r->differ & paxos_bit(i)) &&
-		    (!peer->governs.known || peer->governs.through >= r->differ_slot))
+		    (!peer->config_digest.known || peer->config_digest.through >= r->differ_slot))
 			with |= paxos_bit(i);
 	}
 	return with & r->newest.voters;
@@ -155,12 +160,12 @@ static u32 in_favour(const struct paxos_replica *r)
 
 static bool is_outvoted(const struct paxos_replica *r)
 {
-	u32 with = in_favour(r), voters = 0;
+	u32 with = find_supporters(r), voters = 0;
 	unsigned int i;
 
 	/* An unconfirmed node has never voted, so it is no evidence against a running group. */
 	for (i = 0; i < r->members; i++)
-		if (r->differ & paxos_bit(i) && r->peer[i].governs.voter &&
+		if (r->differ & paxos_bit(i) && r->peer[i].config_digest.voter &&
 		    !(r->confirmed && r->peer[i].fresh))
 			voters |= paxos_bit(i);
 	return voters && (!paxos_quorum_has(&r->newest, with) ||
@@ -168,24 +173,24 @@ static bool is_outvoted(const struct paxos_replica *r)
 }
 
 /* Something was heard, or delivered: may our votes still be counted, and may we count? */
-void paxos_agreement_look(struct paxos_replica *r)
+void paxos_crosscheck_update(struct paxos_replica *r)
 {
-	struct paxos_governs own;
+	struct paxos_config_digest own;
 	bool outvoted;
 
-	paxos_governs_of(&r->table, r->settings.node, &own);
-	r->differ = against(r, &own, &r->differ_slot);
+	paxos_config_digest_of(&r->table, r->settings.node, &own);
+	r->differ = find_dissenters(r, &own, &r->differ_slot);
 	outvoted = r->differ && is_outvoted(r);
 	if (outvoted == r->outvoted)
 		return;
 	r->outvoted = outvoted;
 	if (!outvoted) {
 		paxos_learner_advance(r);
-		paxos_election_patience(r);
+		paxos_election_reset_timer(r);
 		return;
 	}
 	paxos_notice(r, PAXOS_NOTICE_OUTVOTED, 0, r->differ_slot, 0);
 	if (r->role != PAXOS_ROLE_FOLLOWER)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 	paxos_acceptor_release(r);
 }

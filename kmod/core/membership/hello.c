@@ -24,7 +24,7 @@
 #include "../state/state.h"
 
 /* This node's own disk is known from the start; so is what the superblock lists. */
-void paxos_contact_init(struct paxos_replica *r)
+void paxos_admission_init(struct paxos_replica *r)
 {
 	r->confirmed = !r->settings.fresh && !r->settings.join;
 }
@@ -33,14 +33,14 @@ void paxos_contact_init(struct paxos_replica *r)
  * May a datagram of @from be listened to?  Both sessions must be of now.  If
  * they are not, one of us was restarted: say hello.
  */
-bool paxos_contact_check(struct paxos_replica *r, const struct paxos_head *head, u8 from)
+bool paxos_hello_check_sessions(struct paxos_replica *r, const struct paxos_hdr *hdr, u8 from)
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	if (head->to_session == r->settings.nonce && head->from_session == peer->session)
+	if (hdr->to_session == r->settings.nonce && hdr->from_session == peer->session)
 		return true;
-	peer->greet = true;
-	r->chores = true;
+	peer->hello_due = true;
+	r->slow_path = true;
 	return false;
 }
 
@@ -52,74 +52,75 @@ static u64 leader_heard(const struct paxos_replica *r)
 	if (paxos_leads(r))
 		return r->ballot;
 	/* We could not relay to it. */
-	if (leader >= 0 && r->peer[leader].deaf)
+	if (leader >= 0 && r->peer[leader].one_way)
 		return 0;
 	return r->now_us - r->leader_heard_us < paxos_election_us(r) ? r->leader_ballot : 0;
 }
 
 /* What may be held against us: nothing that could be lost. */
-static void own_claim(const struct paxos_replica *r, struct paxos_claim *claim)
+static void own_watermark(const struct paxos_replica *r, struct paxos_watermark *watermark)
 {
-	*claim = (struct paxos_claim) {
+	*watermark = (struct paxos_watermark) {
 		.known = true,
 		.incarnation = r->settings.incarnation,
-		.life = paxos_life(r->settings.nonce),
+		.session_tag = paxos_session_tag(r->settings.nonce),
 		.promised = r->vowed,
 		.durable = r->durable,
 		.written = r->durable_lsn,
 	};
-	memcpy(claim->disk, r->settings.disk, sizeof(claim->disk));
+	memcpy(watermark->disk, r->settings.disk, sizeof(watermark->disk));
 }
 
 /* A confirmation counts when it is durable. */
 static bool confirmed_durably(const struct paxos_replica *r, unsigned int i)
 {
 	return i != r->self && r->member[i].node && r->member[i].known &&
-	       r->peer[i].pin_lsn <= r->durable_lsn;
+	       r->peer[i].disk_lsn <= r->durable_lsn;
 }
 
 /* Not while we join: then we know nothing of it. */
-static void say_who_votes(const struct paxos_replica *r, struct paxos_writer *writer)
+static void put_config_digest(const struct paxos_replica *r, struct paxos_writer *writer)
 {
-	struct paxos_governs own;
-	struct paxos_claim claim;
+	struct paxos_config_digest own;
+	struct paxos_watermark watermark;
 
-	paxos_governs_of(&r->table, r->settings.node, &own);
-	paxos_governs_say(&own, &claim);
+	paxos_config_digest_of(&r->table, r->settings.node, &own);
+	paxos_config_digest_encode(&own, &watermark);
 	if (own.known)
-		paxos_writer_disk(writer, r->settings.node, &claim);
+		paxos_writer_disk(writer, r->settings.node, &watermark);
 }
 
-/* Which disk each of the members @who was confirmed to have, as far as there is room. */
-static void say_disks(const struct paxos_replica *r, struct paxos_writer *writer, u8 to, u32 who)
+/* Which disk each of the members @members was confirmed to have, as far as there is room. */
+static void put_disks(const struct paxos_replica *r, struct paxos_writer *writer, u8 to,
+		      u32 members)
 {
-	struct paxos_claim claim;
+	struct paxos_watermark watermark;
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++) {
-		if (!(who & paxos_bit(i)) || !confirmed_durably(r, i))
+		if (!(members & paxos_bit(i)) || !confirmed_durably(r, i))
 			continue;
-		claim = r->peer[i].claim;
+		watermark = r->peer[i].watermark;
 		/* It is told of the life that we met ourselves: hearsay may be of an image. */
 		if (i == to && r->peer[i].session && !r->peer[i].forgotten) {
-			claim.incarnation = r->peer[i].incarnation;
-			claim.life = paxos_life(r->peer[i].session);
+			watermark.incarnation = r->peer[i].incarnation;
+			watermark.session_tag = paxos_session_tag(r->peer[i].session);
 		}
-		claim.known = true;
-		memcpy(claim.disk, r->member[i].disk, sizeof(claim.disk));
-		paxos_writer_disk(writer, r->member[i].node, &claim);
+		watermark.known = true;
+		memcpy(watermark.disk, r->member[i].disk, sizeof(watermark.disk));
+		paxos_writer_disk(writer, r->member[i].node, &watermark);
 	}
 }
 
-static void say_summary(const struct paxos_replica *r, struct paxos_writer *writer, u16 node,
-			bool deaf)
+static void put_summary(const struct paxos_replica *r, struct paxos_writer *writer, u16 node,
+			bool one_way)
 {
 	struct paxos_summary summary = {
 		.version = PAXOS_VERSION_CODE,
 		.impairment = paxos_health_impairment(r),
 		.links = paxos_health_links(r),
-		.founder_rules = r->founder.rules,
-		.deaf = deaf,
+		.founder_format = r->founder.log_format,
+		.one_way = one_way,
 		.acknowledges = !r->settings.unacknowledged,
 		.quorum = paxos_health_quorum(r),
 		.finalize = r->upgrade.announced,
@@ -145,30 +146,30 @@ static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 n
 	struct paxos_message m = { .type = PAXOS_HELLO, .commit = r->commit };
 	u32 receiver = to < 0 ? 0 : paxos_bit(to), first = r->voters | receiver;
 	struct paxos_writer writer;
-	struct paxos_claim claim;
+	struct paxos_watermark watermark;
 
-	own_claim(r, &claim);
-	m.number = claim.incarnation;
-	m.ballot = claim.promised;
-	m.slot = claim.durable;
+	own_watermark(r, &watermark);
+	m.number = watermark.incarnation;
+	m.ballot = watermark.promised;
+	m.slot = watermark.durable;
 	m.echo = leader_heard(r);
 	m.index = fx->journal_used;
-	m.count = PAXOS_RULES;
+	m.count = PAXOS_LOG_FORMAT;
 	m.flags = (r->confirmed ? 0 : PAXOS_FLAG_FRESH) |
-		  (r->forgotten ? PAXOS_FLAG_FORGOTTEN : 0) | paxos_fullness_flag(fx);
-	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_HELLO_MAX);
-	paxos_writer_disk(&writer, r->settings.node, &claim);
-	say_who_votes(r, &writer);
-	say_summary(r, &writer, node, receiver && !paxos_in_contact(r, to));
+		  (r->forgotten ? PAXOS_FLAG_FORGOTTEN : 0) | paxos_full_flag(fx);
+	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_HELLO_MAX);
+	paxos_writer_disk(&writer, r->settings.node, &watermark);
+	put_config_digest(r, &writer);
+	put_summary(r, &writer, node, receiver && !paxos_in_contact(r, to));
 	if (receiver) {
-		say_disks(r, &writer, to, first);
-		say_disks(r, &writer, to, ~first);
+		put_disks(r, &writer, to, first);
+		put_disks(r, &writer, to, ~first);
 	}
 	paxos_send_body(fx, receiver, 0, m.type, paxos_writer_end(&writer, &m));
 }
 
 /* Reply to a non-member's HELLO.  The reply names no other disks, so it provokes no such reply. */
-void paxos_contact_reply(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
+void paxos_hello_reply(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
 {
 	write_hello(r, fx, node, -1);
 }
@@ -176,8 +177,8 @@ void paxos_contact_reply(struct paxos_replica *r, u16 node, struct paxos_effects
 static void send_hello(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 {
 	write_hello(r, fx, r->member[to].node, to);
-	r->peer[to].greeted_us = r->now_us;
-	r->peer[to].greet = false;
+	r->peer[to].hello_sent_us = r->now_us;
+	r->peer[to].hello_due = false;
 	if (r->peer[to].asked)
 		r->peer[to].answered_us = r->now_us;
 	r->peer[to].asked = false;
@@ -187,7 +188,7 @@ static void send_hello(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
  * Was @node removed by a change that is complete?  Before it is, the others may lack what
  * it knows of the slots that it governs (row 36).
  */
-bool paxos_contact_gone(const struct paxos_replica *r, u16 node)
+bool paxos_removal_complete(const struct paxos_replica *r, u16 node)
 {
 	return paxos_table_removed(&r->table, node) &&
 	       (r->complete >= r->table.newest.slot ||
@@ -195,13 +196,13 @@ bool paxos_contact_gone(const struct paxos_replica *r, u16 node)
 }
 
 /* It goes back to the very session that spoke: to nobody else does it mean anything. */
-static void refuse(struct paxos_replica *r, struct paxos_effects *fx, u64 why, u16 node)
+static void send_refused(struct paxos_replica *r, struct paxos_effects *fx, u64 why, u16 node)
 {
 	struct paxos_message m = {
 		.type = PAXOS_REFUSED,
 		.slot = r->complete,
 		.number = why,
-		.flags = (paxos_contact_gone(r, node) ? PAXOS_FLAG_COMPLETE : 0) |
+		.flags = (paxos_removal_complete(r, node) ? PAXOS_FLAG_COMPLETE : 0) |
 			 (r->confirmed ? 0 : PAXOS_FLAG_FRESH),
 	};
 
@@ -209,7 +210,7 @@ static void refuse(struct paxos_replica *r, struct paxos_effects *fx, u64 why, u
 }
 
 /* Said once for as long as it goes on. */
-static bool is_news(const struct paxos_replica *r, u64 last_us)
+static bool notice_is_due(const struct paxos_replica *r, u64 last_us)
 {
 	return !last_us || r->now_us - last_us > 4 * paxos_election_us(r);
 }
@@ -219,8 +220,8 @@ static void refuse_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 fr
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	refuse(r, fx, why, r->member[from].node);
-	if (is_news(r, peer->refused_us) || peer->refused_why != why)
+	send_refused(r, fx, why, r->member[from].node);
+	if (notice_is_due(r, peer->refused_us) || peer->refused_why != why)
 		paxos_notice(r, PAXOS_NOTICE_REFUSED, r->member[from].node, 0, why);
 	peer->refused = true;
 	peer->refused_us = r->now_us;
@@ -228,13 +229,13 @@ static void refuse_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 fr
 }
 
 /* Our own log shows that the sender's id was removed (rule 13). */
-void paxos_contact_removed(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
+void paxos_refuse_removed(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
 {
-	refuse(r, fx, PAXOS_REFUSED_REMOVED, node);
+	send_refused(r, fx, PAXOS_REFUSED_REMOVED, node);
 }
 
 /* Somebody whose id is not in the configuration. */
-void paxos_contact_stranger(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
+void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
 			    struct paxos_effects *fx)
 {
 	/* A removal from this log must not stop the node with that id in another log. */
@@ -244,8 +245,8 @@ void paxos_contact_stranger(struct paxos_replica *r, const struct paxos_message 
 	/* Who joins knows no configuration to refuse by. */
 	if (paxos_joining(r))
 		return;
-	refuse(r, fx, why, node);
-	if (node != r->stranger || is_news(r, r->stranger_us))
+	send_refused(r, fx, why, node);
+	if (node != r->stranger || notice_is_due(r, r->stranger_us))
 		paxos_notice(r, PAXOS_NOTICE_REFUSED, node, 0, why);
 	r->stranger = node;
 	r->stranger_us = r->now_us;
@@ -255,78 +256,78 @@ void paxos_contact_stranger(struct paxos_replica *r, const struct paxos_message 
  * A life of @peer, its @incarnation'th, has said so much.  What earlier lives said
  * is kept apart: of it, no HELLO of this life may fall short.
  */
-void paxos_claim_more(struct paxos_peer *peer, const struct paxos_claim *said)
+void paxos_watermark_raise(struct paxos_peer *peer, const struct paxos_watermark *reported)
 {
-	struct paxos_claim *claim = &peer->claim;
+	struct paxos_watermark *watermark = &peer->watermark;
 
-	if (said->incarnation > claim->incarnation) {
-		peer->settled_promised = claim->promised;
-		peer->settled_durable = claim->durable;
-		peer->settled_written = claim->written;
-		claim->incarnation = said->incarnation;
-		claim->life = said->life;
-	} else if (said->incarnation == claim->incarnation) {
-		claim->life = claim->life ?: said->life;
-	} else if (said->incarnation < claim->incarnation) {
-		peer->settled_promised = port_max(peer->settled_promised, said->promised);
-		peer->settled_durable = port_max(peer->settled_durable, said->durable);
-		peer->settled_written = port_max(peer->settled_written, said->written);
+	if (reported->incarnation > watermark->incarnation) {
+		peer->settled_promised = watermark->promised;
+		peer->settled_durable = watermark->durable;
+		peer->settled_written = watermark->written;
+		watermark->incarnation = reported->incarnation;
+		watermark->session_tag = reported->session_tag;
+	} else if (reported->incarnation == watermark->incarnation) {
+		watermark->session_tag = watermark->session_tag ?: reported->session_tag;
+	} else if (reported->incarnation < watermark->incarnation) {
+		peer->settled_promised = port_max(peer->settled_promised, reported->promised);
+		peer->settled_durable = port_max(peer->settled_durable, reported->durable);
+		peer->settled_written = port_max(peer->settled_written, reported->written);
 	}
-	claim->promised = port_max(claim->promised, said->promised);
-	claim->durable = port_max(claim->durable, said->durable);
-	claim->written = port_max(claim->written, said->written);
+	watermark->promised = port_max(watermark->promised, reported->promised);
+	watermark->durable = port_max(watermark->durable, reported->durable);
+	watermark->written = port_max(watermark->written, reported->written);
 }
 
 /* @from reports that the log is chosen through @commit. */
-void paxos_contact_commit(struct paxos_replica *r, u8 from, u64 commit)
+void paxos_peer_on_commit_report(struct paxos_replica *r, u8 from, u64 commit)
 {
 	struct paxos_peer *peer = &r->peer[from];
 
 	peer->commit = port_max(peer->commit, commit);
 	if (commit && commit + PAXOS_WINDOW >= r->commit)
-		peer->near_us = r->now_us;
+		peer->caught_up_us = r->now_us;
 }
 
 /* What a message tells of what is durable at its sender, by the time that it left. */
-void paxos_contact_said(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+void paxos_watermark_on_message(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_peer *peer = &r->peer[from];
-	struct paxos_claim said = { .incarnation = peer->incarnation };
+	struct paxos_watermark reported = { .incarnation = peer->incarnation };
 
 	if (peer->forgotten)
 		return;
 	switch (m->type) {
 	case PAXOS_PROMISE:
-		said.promised = m->ballot;
-		said.written = m->echo;
+		reported.promised = m->ballot;
+		reported.written = m->echo;
 		break;
 	case PAXOS_ACCEPTED:
-		said.promised = m->ballot;
-		said.written = m->number;
+		reported.promised = m->ballot;
+		reported.written = m->number;
 		break;
 	case PAXOS_PREPARE:
-		said.promised = m->ballot;
+		reported.promised = m->ballot;
 		break;
 	/* A leader's own votes are in its journal, too; older modules do not say how far it is. */
 	case PAXOS_ACCEPT:
-		said.promised = m->ballot;
-		said.written = m->number;
+		reported.promised = m->ballot;
+		reported.written = m->number;
 		break;
 	case PAXOS_HEARTBEAT:
-		if (m->flags & PAXOS_FLAG_QUIET && paxos_rules_known(r, from) > 1)
-			said.written = m->echo;
+		if (m->flags & PAXOS_FLAG_QUIET && paxos_peer_log_format(r, from) > 1)
+			reported.written = m->echo;
 		break;
 	case PAXOS_HEARTBEAT_ACK:
-		said.durable = m->slot;
+		reported.durable = m->slot;
 		break;
 	default:
 		return;
 	}
-	paxos_claim_more(peer, &said);
+	paxos_watermark_raise(peer, &reported);
 }
 
 /* What the sender of a HELLO knows of others, of the disks that we know, too. */
-static void hear_of_others(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+static void merge_gossip(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_cursor cursor = {};
 	struct paxos_item item;
@@ -336,10 +337,10 @@ static void hear_of_others(struct paxos_replica *r, const struct paxos_message *
 		of = paxos_replica_member(r, item.slot);
 		if (of < 0 || of == r->self || of == from || r->peer[of].forgotten)
 			continue;
-		if (!item.claim.known || !r->member[of].known ||
-		    memcmp(item.claim.disk, r->member[of].disk, 16))
+		if (!item.watermark.known || !r->member[of].known ||
+		    memcmp(item.watermark.disk, r->member[of].disk, 16))
 			continue;
-		paxos_claim_more(&r->peer[of], &item.claim);
+		paxos_watermark_raise(&r->peer[of], &item.watermark);
 	}
 }
 
@@ -348,39 +349,39 @@ static void hear_of_others(struct paxos_replica *r, const struct paxos_message *
  * sender's disk once said?  One that was delayed says no more than it did, but
  * never less than what the lives before it said.
  */
-static bool is_stale(const struct paxos_replica *r, const struct paxos_head *head,
+static bool is_stale(const struct paxos_replica *r, const struct paxos_hdr *hdr,
 		     const struct paxos_message *m, u64 written, u8 from)
 {
 	const struct paxos_peer *peer = &r->peer[from];
-	const struct paxos_claim *claim = &peer->claim;
-	bool other = peer->session && head->from_session != peer->session;
+	const struct paxos_watermark *watermark = &peer->watermark;
+	bool other = peer->session && hdr->from_session != peer->session;
 
 	/* It knows that it votes no more; but if the true one is here, it is not it. */
 	if (m->flags & PAXOS_FLAG_FORGOTTEN)
 		return other && !peer->forgotten && paxos_in_contact(r, from);
 	/* A disk never has two lives of one number; a stale copy that was refused is not one. */
-	if (m->number < claim->incarnation ||
+	if (m->number < watermark->incarnation ||
 	    (other && !peer->forgotten && m->number == peer->incarnation) ||
-	    (m->number == claim->incarnation && claim->life &&
-	     claim->life != paxos_life(head->from_session)))
+	    (m->number == watermark->incarnation && watermark->session_tag &&
+	     watermark->session_tag != paxos_session_tag(hdr->from_session)))
 		return true;
-	if (m->number == claim->incarnation)
+	if (m->number == watermark->incarnation)
 		return m->ballot < peer->settled_promised || m->slot < peer->settled_durable ||
 		       written < peer->settled_written;
-	return m->ballot < claim->promised || m->slot < claim->durable ||
-	       written < claim->written;
+	return m->ballot < watermark->promised || m->slot < watermark->durable ||
+	       written < watermark->written;
 }
 
-/* Was our start number @incarnation the one of @life, as far as this disk knows? */
-static bool was_ours(const struct paxos_replica *r, u64 incarnation, u32 life)
+/* Was our start number @incarnation the one of @session_tag, as far as this disk knows? */
+static bool is_own_session(const struct paxos_replica *r, u64 incarnation, u32 session_tag)
 {
 	u64 ours = r->settings.incarnation;
 	u32 known;
 
 	if (incarnation >= ours)
-		return incarnation == ours && life == paxos_life(r->settings.nonce);
-	known = r->settings.life[incarnation % PAXOS_LIVES];
-	return ours - incarnation >= PAXOS_LIVES || !known || known == life;
+		return incarnation == ours && session_tag == paxos_session_tag(r->settings.nonce);
+	known = r->settings.session_tag[incarnation % PAXOS_SESSION_TAGS];
+	return ours - incarnation >= PAXOS_SESSION_TAGS || !known || known == session_tag;
 }
 
 /*
@@ -388,20 +389,22 @@ static bool was_ours(const struct paxos_replica *r, u64 incarnation, u32 life)
  * it is an image of before that start.  Nobody takes anything of ours before it has told
  * us so: its HELLO is what tells us its session.
  */
-static bool knows_another_us(const struct paxos_replica *r, const struct paxos_message *m)
+static bool proves_rollback(const struct paxos_replica *r, const struct paxos_message *m)
 {
 	struct paxos_cursor cursor = {};
 	struct paxos_item item;
 
 	while (paxos_message_next(m, &cursor, &item))
-		if (item.slot == r->settings.node && item.claim.known && item.claim.life &&
-		    !memcmp(item.claim.disk, r->settings.disk, sizeof(item.claim.disk)))
-			return !was_ours(r, item.claim.incarnation, item.claim.life);
+		if (item.slot == r->settings.node && item.watermark.known &&
+		    item.watermark.session_tag &&
+		    !memcmp(item.watermark.disk, r->settings.disk, sizeof(item.watermark.disk)))
+			return !is_own_session(r, item.watermark.incarnation,
+					       item.watermark.session_tag);
 	return false;
 }
 
 /* Rule 7: this disk once said what it knows nothing of. */
-static void forget(struct paxos_replica *r, u16 by)
+static void mark_forgotten(struct paxos_replica *r, u16 by)
 {
 	if (!r->forgotten)
 		r->forgotten_by = by;
@@ -412,7 +415,8 @@ static void forget(struct paxos_replica *r, u16 by)
  * The first disk seen under an id becomes the id's disk.  Of one that no
  * configuration lists, that is nothing to be kept.
  */
-static void pin(struct paxos_replica *r, struct paxos_effects *fx, u8 member, const u8 *disk)
+static void record_disk(struct paxos_replica *r, struct paxos_effects *fx, u8 member,
+			const u8 *disk)
 {
 	struct paxos_member *of = &r->member[member];
 
@@ -422,9 +426,9 @@ static void pin(struct paxos_replica *r, struct paxos_effects *fx, u8 member, co
 		return;
 	/* Replay finds the id in the configuration by then. */
 	paxos_record_commit(r, fx);
-	paxos_claims_record(r, fx, member);
+	paxos_watermark_record(r, fx, member);
 	fx->batch->urgent = true;
-	r->peer[member].pin_lsn = fx->batch->sequence;
+	r->peer[member].disk_lsn = fx->batch->sequence;
 }
 
 /*
@@ -442,8 +446,8 @@ static bool confirms_ours(const struct paxos_replica *r, const struct paxos_mess
 		return false;
 	while (paxos_message_next(m, &cursor, &item)) {
 		member = paxos_replica_member(r, item.slot);
-		if (member >= 0 && r->member[member].known && item.claim.known &&
-		    !memcmp(r->member[member].disk, item.claim.disk, 16))
+		if (member >= 0 && r->member[member].known && item.watermark.known &&
+		    !memcmp(r->member[member].disk, item.watermark.disk, 16))
 			same |= paxos_bit(member);
 	}
 	return (same & r->voters) == r->voters;
@@ -470,22 +474,22 @@ static bool began_without_us(const struct paxos_replica *r, const struct paxos_m
 }
 
 /* The sender is alive: its session is the one that counts from now on. */
-static void establish(struct paxos_replica *r, const struct paxos_head *head,
-		      const struct paxos_message *m, u8 from)
+static void establish_session(struct paxos_replica *r, const struct paxos_hdr *hdr,
+			      const struct paxos_message *m, u8 from)
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	peer->claimed = head->from_session;
-	peer->claimed_life = m->number;
-	peer->unmet = false;
-	if (peer->session == head->from_session)
+	peer->hello_session = hdr->from_session;
+	peer->hello_incarnation = m->number;
+	peer->new_session = false;
+	if (peer->session == hdr->from_session)
 		return;
-	peer->session = head->from_session;
-	peer->met[m->number % PAXOS_LIVES] = paxos_life(head->from_session);
-	peer->format = head->format;
+	peer->session = hdr->from_session;
+	peer->seen_tag[m->number % PAXOS_SESSION_TAGS] = paxos_session_tag(hdr->from_session);
+	peer->format = hdr->format;
 	peer->incarnation = m->number;
 	peer->commit = 0;
-	peer->deaf_since_us = 0;
+	peer->one_way_since_us = 0;
 	peer->trim = 0;
 	memset(peer->lost, 0, sizeof(peer->lost));
 	/* What it refused to serve in its last life, it is asked again. */
@@ -493,10 +497,10 @@ static void establish(struct paxos_replica *r, const struct paxos_head *head,
 	peer->streamed = 0;
 	paxos_feed_end(r, from);
 	paxos_summary_read(&peer->summary, r->settings.node, m);
-	paxos_paths_connect(&r->paths, from, head->format,
+	paxos_paths_connect(&r->paths, from, hdr->format,
 			    peer->summary.acknowledges && !r->settings.unacknowledged);
 	peer->collected = (struct paxos_collected) {};
-	peer->greet = true;
+	peer->hello_due = true;
 }
 
 /*
@@ -504,38 +508,38 @@ static void establish(struct paxos_replica *r, const struct paxos_head *head,
  * again what it once said, and must not come between us and the newest.  As long as its disk is
  * not known, lives of several may be counted: then all that the newest has is the next word.
  */
-static void claim_answer(struct paxos_replica *r, const struct paxos_head *head,
-			 const struct paxos_message *m, u8 from)
+static void note_hello_session(struct paxos_replica *r, const struct paxos_hdr *hdr,
+			       const struct paxos_message *m, u8 from)
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	if (m->number < peer->claimed_life && (r->member[from].known || peer->greet))
+	if (m->number < peer->hello_incarnation && (r->member[from].known || peer->hello_due))
 		return;
-	if (peer->claimed != head->from_session)
-		peer->unmet = m->number > peer->claim.incarnation;
-	peer->claimed = head->from_session;
-	peer->claimed_life = m->number;
+	if (peer->hello_session != hdr->from_session)
+		peer->new_session = m->number > peer->watermark.incarnation;
+	peer->hello_session = hdr->from_session;
+	peer->hello_incarnation = m->number;
 }
 
 /*
  * Does @session, which said HELLO, belong to a life of @member that nobody had met by then?  Of
  * any other, that may be said by whoever recorded it.
  */
-bool paxos_replica_unmet(const struct paxos_replica *r, u32 member, u64 session)
+bool paxos_replica_is_new_session(const struct paxos_replica *r, u32 member, u64 session)
 {
-	return r->peer[member].unmet && r->peer[member].claimed == session;
+	return r->peer[member].new_session && r->peer[member].hello_session == session;
 }
 
 /*
  * It does not know us yet, and waits; but anybody may send again what it once said.  So an
  * answer is due at once as seldom as all that is said of our own accord.
  */
-static void answer_soon(struct paxos_replica *r, struct paxos_peer *peer)
+static void schedule_reply(struct paxos_replica *r, struct paxos_peer *peer)
 {
-	peer->greet = true;
+	peer->hello_due = true;
 	peer->asked = true;
 	if (!peer->answered_us || r->now_us - peer->answered_us >= paxos_heartbeat_us(r) / 8)
-		peer->greeted_us = 0;
+		peer->hello_sent_us = 0;
 }
 
 /*
@@ -550,7 +554,7 @@ static void drop_earlier_disk(struct paxos_replica *r, const struct paxos_messag
 
 	if (!member->known || (r->newest.members | r->older.members) & paxos_bit(from) ||
 	    !paxos_message_next(m, &cursor, &own) || own.slot != member->node ||
-	    !memcmp(member->disk, own.claim.disk, sizeof(member->disk)) ||
+	    !memcmp(member->disk, own.watermark.disk, sizeof(member->disk)) ||
 	    !paxos_identity_ahead(r, m, member->node))
 		return;
 	paxos_members_reset(r, from);
@@ -558,19 +562,20 @@ static void drop_earlier_disk(struct paxos_replica *r, const struct paxos_messag
 }
 
 /* Is this HELLO of a life that we met before the present one: delayed, or sent again? */
-static bool is_over(const struct paxos_replica *r, const struct paxos_head *head,
-		    const struct paxos_message *m, u8 from)
+static bool is_past_session(const struct paxos_replica *r, const struct paxos_hdr *hdr,
+			    const struct paxos_message *m, u8 from)
 {
 	const struct paxos_peer *peer = &r->peer[from];
 
 	/* An image counts from a lower number: the life that is silent may be the earlier one. */
 	if (m->flags & PAXOS_FLAG_FORGOTTEN && !peer->forgotten && !paxos_in_contact(r, from))
 		return false;
-	return head->from_session != peer->session && m->number <= peer->incarnation &&
-	       peer->met[m->number % PAXOS_LIVES] == paxos_life(head->from_session);
+	return hdr->from_session != peer->session && m->number <= peer->incarnation &&
+	       peer->seen_tag[m->number % PAXOS_SESSION_TAGS] ==
+	       paxos_session_tag(hdr->from_session);
 }
 
-void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
+void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		    const struct paxos_message *m, u8 from, struct paxos_effects *fx)
 {
 	const struct paxos_member *member = &r->member[from];
@@ -579,10 +584,10 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
 	struct paxos_item own;
 
 	drop_earlier_disk(r, m, from);
-	if (!paxos_message_next(m, &cursor, &own) || own.slot != head->from)
+	if (!paxos_message_next(m, &cursor, &own) || own.slot != hdr->from)
 		return;
 	/* A second host with this id, or a blank disk under an old one. */
-	if (member->known && memcmp(member->disk, own.claim.disk, sizeof(member->disk))) {
+	if (member->known && memcmp(member->disk, own.watermark.disk, sizeof(member->disk))) {
 		refuse_peer(r, fx, from, PAXOS_REFUSED_DISK);
 		return;
 	}
@@ -590,20 +595,20 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
 	 * Of a start of ours it is true whenever it was said; and this HELLO may be the one
 	 * that tells us the session by which we are taken.  What we still know we tell.
 	 */
-	if (knows_another_us(r, m))
-		forget(r, head->from);
-	claim_answer(r, head, m, from);
-	if (head->to_session != r->settings.nonce) {
+	if (proves_rollback(r, m))
+		mark_forgotten(r, hdr->from);
+	note_hello_session(r, hdr, m, from);
+	if (hdr->to_session != r->settings.nonce) {
 		/* This may be old: answer, decide nothing. */
-		answer_soon(r, peer);
+		schedule_reply(r, peer);
 		return;
 	}
 	/* Its disk was not recorded, so earlier sessions may have been another disk's. */
-	if (!member->known && peer->session && peer->session != head->from_session)
+	if (!member->known && peer->session && peer->session != hdr->from_session)
 		paxos_members_reset(r, from);
-	if (is_over(r, head, m, from))
+	if (is_past_session(r, hdr, m, from))
 		return;
-	if (is_stale(r, head, m, own.claim.written, from)) {
+	if (is_stale(r, hdr, m, own.watermark.written, from)) {
 		refuse_peer(r, fx, from, PAXOS_REFUSED_STALE);
 		return;
 	}
@@ -613,69 +618,69 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
 		peer->refused_why = PAXOS_REFUSED_UNKNOWN;
 		return;
 	}
-	if (paxos_identity_foreign(r, m, head->from)) {
-		if (peer->session == head->from_session)
+	if (paxos_identity_foreign(r, m, hdr->from)) {
+		if (peer->session == hdr->from_session)
 			paxos_members_reset(r, from);
 		refuse_peer(r, fx, from, PAXOS_REFUSED_UNKNOWN);
 		return;
 	}
-	establish(r, head, m, from);
+	establish_session(r, hdr, m, from);
 	/* Unless there is another that claims to be it. */
 	if (r->now_us - peer->refused_us > paxos_election_us(r))
 		peer->refused = false;
 	paxos_summary_read(&peer->summary, r->settings.node, m);
-	paxos_health_heard(r, from);
+	paxos_health_on_report(r, from);
 	peer->heard_us = r->now_us;
-	paxos_contact_commit(r, from, m->commit);
-	paxos_fullness_heard(r, m, from);
+	paxos_peer_on_commit_report(r, from, m->commit);
+	paxos_peer_on_space_report(r, m, from);
 	peer->forgotten = m->flags & PAXOS_FLAG_FORGOTTEN;
 	peer->fresh = m->flags & PAXOS_FLAG_FRESH;
-	peer->rules = m->count;
+	peer->log_format = m->count;
 	peer->leader_ballot = paxos_ballot_valid(m->echo) ? m->echo : 0;
-	paxos_governs_hear(m, head->from, &peer->governs);
-	paxos_agreement_look(r);
+	paxos_config_digest_decode(m, hdr->from, &peer->config_digest);
+	paxos_crosscheck_update(r);
 	/* One of two founders with different voter lists will be reformatted. */
 	if (!member->known && (r->confirmed || !peer->fresh || !(r->differ & paxos_bit(from))))
-		pin(r, fx, from, own.claim.disk);
+		record_disk(r, fx, from, own.watermark.disk);
 	peer->agrees = confirms_ours(r, m, from);
 	if (vouches(r, m, from)) {
 		r->vouched = true;
-		r->founder.rules = r->founder.rules ?: peer->summary.founder_rules;
+		r->founder.log_format = r->founder.log_format ?: peer->summary.founder_format;
 	}
 	if (!peer->forgotten)
-		paxos_claim_more(peer, &(struct paxos_claim) {
+		paxos_watermark_raise(peer, &(struct paxos_watermark) {
 			.incarnation = m->number,
-			.life = paxos_life(head->from_session),
+			.session_tag = paxos_session_tag(hdr->from_session),
 			.promised = m->ballot,
 			.durable = m->slot,
-			.written = own.claim.written,
+			.written = own.watermark.written,
 		});
-	paxos_claims_met(r, fx, from);
-	hear_of_others(r, m, from);
+	paxos_watermark_record_new(r, fx, from);
+	merge_gossip(r, m, from);
 	if (m->flags & PAXOS_FLAG_FRESH && r->confirmed)
-		answer_soon(r, peer);
+		schedule_reply(r, peer);
 }
 
 /* A peer does not take us for who we say we are. */
-void paxos_on_refused(struct paxos_replica *r, const struct paxos_head *head,
+void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		      const struct paxos_message *m)
 {
-	if (head->to_session != r->settings.nonce)
+	if (hdr->to_session != r->settings.nonce)
 		return;
-	if (is_news(r, r->refused_us) || r->refused_why != m->number)
-		paxos_notice(r, PAXOS_NOTICE_REFUSED_US, head->from, 0, m->number);
+	if (notice_is_due(r, r->refused_us) || r->refused_why != m->number)
+		paxos_notice(r, PAXOS_NOTICE_REFUSED_US, hdr->from, 0, m->number);
 	r->refused_us = r->now_us;
-	r->refused_by = head->from;
+	r->refused_by = hdr->from;
 	r->refused_why = m->number;
 	r->refused_fresh = m->flags & PAXOS_FLAG_FRESH;
 	switch (m->number) {
 	case PAXOS_REFUSED_STALE:
-		forget(r, head->from);
+		mark_forgotten(r, hdr->from);
 		break;
 	case PAXOS_REFUSED_REMOVED:
 		r->removed = true;
-		r->gone |= (m->flags & PAXOS_FLAG_COMPLETE) != 0;
-		paxos_membership_told(r, m->slot);
+		r->removal_complete |= (m->flags & PAXOS_FLAG_COMPLETE) != 0;
+		paxos_membership_on_report(r, m->slot);
 		break;
 	}
 }
@@ -690,7 +695,7 @@ static bool all_agree(const struct paxos_replica *r)
 			continue;
 		if (!r->vouched && !(r->peer[i].agrees && r->member[i].known))
 			return false;
-		if (r->peer[i].pin_lsn > r->durable_lsn)
+		if (r->peer[i].disk_lsn > r->durable_lsn)
 			return false;
 	}
 	return true;
@@ -701,28 +706,29 @@ static bool all_agree(const struct paxos_replica *r)
  * and then, so that followers, who have nothing to say to each other, know who
  * is up.  Who has gone has nothing more to say.
  */
-void paxos_contact_tick(struct paxos_replica *r)
+void paxos_hello_tick(struct paxos_replica *r)
 {
-	u64 seldom = paxos_election_us(r) / 4;
+	u64 idle_interval_us = paxos_election_us(r) / 4;
 	unsigned int i;
 
 	/* More of the log may be known by now. */
-	paxos_agreement_look(r);
-	if (r->gone || r->founder.displaced_by)
+	paxos_crosscheck_update(r);
+	if (r->removal_complete || r->founder.displaced_by)
 		return;
 	if (paxos_health_changed(r))
-		paxos_contact_greet_all(r);
+		paxos_schedule_hellos(r);
 	for (i = 0; i < r->members; i++) {
 		struct paxos_peer *peer = &r->peer[i];
 		bool often = !r->confirmed || !paxos_in_contact(r, i);
 
-		if (r->now_us - peer->greeted_us >= (often ? 2 * paxos_heartbeat_us(r) : seldom))
-			peer->greet = true;
+		if (r->now_us - peer->hello_sent_us >=
+		    (often ? 2 * paxos_heartbeat_us(r) : idle_interval_us))
+			peer->hello_due = true;
 	}
 }
 
 /* A fresh node whose peers all agree writes so; it takes part when that is durable. */
-void paxos_contact_written(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_record record = { .type = PAXOS_RECORD_CONFIRMED };
 
@@ -733,46 +739,47 @@ void paxos_contact_written(struct paxos_replica *r, struct paxos_effects *fx)
 			r->confirmed = true;
 			paxos_notice(r, PAXOS_NOTICE_CONFIRMED, 0, 0, 0);
 			/* A sole founder has already waited while it listened. */
-			if (r->everyone)
-				paxos_election_patience(r);
+			if (r->other_members)
+				paxos_election_reset_timer(r);
 		}
 		return;
 	}
 	if (paxos_identity_listens(r) || !all_agree(r) || !paxos_batch_has_room(fx->batch, 1, 0))
 		return;
-	r->founder.rules = paxos_rules_of_founders(r);
-	record.ballot = r->founder.rules;
+	r->founder.log_format = paxos_founders_log_format(r);
+	record.ballot = r->founder.log_format;
 	paxos_batch_append(fx->batch, &record);
 	fx->batch->urgent = true;
 	r->confirmed_lsn = fx->batch->sequence;
 }
 
 /* Send every peer a HELLO now. */
-void paxos_contact_greet_all(struct paxos_replica *r)
+void paxos_schedule_hellos(struct paxos_replica *r)
 {
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		r->peer[i].greet = true;
-	r->chores = true;
+		r->peer[i].hello_due = true;
+	r->slow_path = true;
 }
 
-/* No more than one HELLO per peer in an eighth of a heartbeat, but for answer_soon(). */
-void paxos_contact_flush(struct paxos_replica *r, struct paxos_effects *fx)
+/* No more than one HELLO per peer in an eighth of a heartbeat, but for schedule_reply(). */
+void paxos_hello_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	unsigned int i;
 
-	paxos_contact_written(r, fx);
+	paxos_admission_written(r, fx);
 	for (i = 0; i < r->members; i++) {
 		struct paxos_peer *peer = &r->peer[i];
 
-		if (!peer->greet || !peer->reachable)
+		if (!peer->hello_due || !peer->reachable)
 			continue;
-		if (peer->greeted_us && r->now_us - peer->greeted_us < paxos_heartbeat_us(r) / 8) {
-			r->chores = true;
+		if (peer->hello_sent_us &&
+		    r->now_us - peer->hello_sent_us < paxos_heartbeat_us(r) / 8) {
+			r->slow_path = true;
 			continue;
 		}
-		if (!paxos_room(fx, PAXOS_SMALL_MESSAGE))
+		if (!paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 			return;
 		send_hello(r, fx, i);
 	}

@@ -18,7 +18,7 @@
 static_assert(PAXOS_ANCESTORS_MAX == PAXOS_DISK_ANCESTORS, "every ancestor can be reported");
 
 /* Put a new seed into the no-op for slot 1.  The disk UUID and the nonce are both random. */
-void paxos_identity_seed(const struct paxos_replica *r, struct paxos_proposal_id *id)
+void paxos_noop_seed(const struct paxos_replica *r, struct paxos_proposal_id *id)
 {
 	__le64 disk[2];
 
@@ -90,13 +90,14 @@ bool paxos_identity_foreign(const struct paxos_replica *r, const struct paxos_me
 			    u16 from)
 {
 	struct paxos_summary summary;
-	struct paxos_governs governs;
+	struct paxos_config_digest config_digest;
 
 	paxos_summary_read(&summary, r->settings.node, hello);
 	if (r->table.slot && summary.seeded && memcmp(summary.seed, r->table.seed, 16))
 		return true;
-	paxos_governs_hear(hello, from, &governs);
-	return governs.voter && !governs.newest && !paxos_joining(r) && !was_member(r, from);
+	paxos_config_digest_decode(hello, from, &config_digest);
+	return config_digest.voter && !config_digest.newest && !paxos_joining(r) &&
+	       !was_member(r, from);
 }
 
 /*
@@ -111,7 +112,7 @@ bool paxos_identity_trusts(const struct paxos_replica *r, unsigned int member)
 	const u8 *seed = seed_of(r);
 
 	if (!summary->seeded)
-		return !(paxos_joining(r) && peer->fresh && peer->governs.voter);
+		return !(paxos_joining(r) && peer->fresh && peer->config_digest.voter);
 	return seed && !memcmp(seed, summary->seed, sizeof(summary->seed));
 }
 
@@ -136,8 +137,9 @@ static enum named named_in(const struct paxos_replica *r, const struct paxos_mes
 	if (hello->flags & PAXOS_FLAG_FRESH)
 		return NAMED_NO_DISK;
 	while (paxos_message_next(hello, &cursor, &item))
-		if (item.slot == r->settings.node && item.claim.known)
-			return memcmp(item.claim.disk, r->settings.disk, 16) ? NAMED_OTHER_DISK :
+		if (item.slot == r->settings.node && item.watermark.known)
+			return memcmp(item.watermark.disk, r->settings.disk,
+				      16) ? NAMED_OTHER_DISK :
 									       NAMED_OUR_DISK;
 	return NAMED_NO_DISK;
 }
@@ -146,15 +148,15 @@ static enum named named_in(const struct paxos_replica *r, const struct paxos_mes
 bool paxos_identity_ahead(const struct paxos_replica *r, const struct paxos_message *hello,
 			  u16 from)
 {
-	struct paxos_governs own, governs;
+	struct paxos_config_digest own, config_digest;
 	u64 slot;
 
-	paxos_governs_hear(hello, from, &governs);
-	if (governs.newest <= r->table.slot || paxos_table_removed(&r->table, from))
+	paxos_config_digest_decode(hello, from, &config_digest);
+	if (config_digest.newest <= r->table.slot || paxos_table_removed(&r->table, from))
 		return false;
-	paxos_governs_of(&r->table, r->settings.node, &own);
+	paxos_config_digest_of(&r->table, r->settings.node, &own);
 	return named_in(r, hello) == NAMED_OUR_DISK && !paxos_identity_foreign(r, hello, from) &&
-	       !paxos_governs_differ(&own, &governs, &slot);
+	       !paxos_config_digest_conflicts(&own, &config_digest, &slot);
 }
 
 /* ---- a founder on a blank disk ---- */
@@ -175,10 +177,10 @@ void paxos_identity_start(struct paxos_replica *r)
 /* A sole founder needs nobody's confirmation, so it listens before it confirms itself. */
 bool paxos_identity_listens(const struct paxos_replica *r)
 {
-	return is_sole_voter(r) && r->listened_us < r->founder.listen_until_us;
+	return is_sole_voter(r) && r->drained_us < r->founder.listen_until_us;
 }
 
-static void displace(struct paxos_replica *r, u16 by)
+static void mark_displaced(struct paxos_replica *r, u16 by)
 {
 	r->founder.displaced_by = by;
 	paxos_notice(r, PAXOS_NOTICE_REFUSED_US, by, 0, PAXOS_REFUSED_DISK);
@@ -217,23 +219,23 @@ bool paxos_identity_on_rival(struct paxos_replica *r, const struct paxos_message
 		return false;
 	paxos_summary_read(&summary, r->settings.node, hello);
 	if (!r->confirmed) {
-		displace(r, from);
+		mark_displaced(r, from);
 		record_rival(fx, from);
 	} else if (summary.quorum || is_sole_voter(r)) {
 		r->founder.challenged = true;
-		paxos_contact_reply(r, from, fx);
+		paxos_hello_reply(r, from, fx);
 	} else {
-		paxos_contact_stranger(r, hello, from, fx);
+		paxos_refuse_nonmember(r, hello, from, fx);
 	}
 	return true;
 }
 
 /* A refusal that names this node's session cannot be a replay. */
-void paxos_identity_on_refused(struct paxos_replica *r, const struct paxos_head *head,
+void paxos_identity_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 			       const struct paxos_message *m)
 {
-	if (r->founder.challenged && head->to_session == r->settings.nonce &&
+	if (r->founder.challenged && hdr->to_session == r->settings.nonce &&
 	    m->number == PAXOS_REFUSED_DISK && !(m->flags & PAXOS_FLAG_FRESH) &&
-	    !was_member(r, head->from))
-		displace(r, head->from);
+	    !was_member(r, hdr->from))
+		mark_displaced(r, hdr->from);
 }

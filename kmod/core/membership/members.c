@@ -16,7 +16,7 @@
  * The index of @node, a new one if need be; -1 without a free one.  Those given
  * back are taken again as late as can be: what still waits to be sent names them.
  */
-int paxos_members_claim(struct paxos_replica *r, u16 node)
+int paxos_peer_alloc(struct paxos_replica *r, u16 node)
 {
 	int at = paxos_replica_member(r, node);
 	unsigned int n, i;
@@ -24,10 +24,10 @@ int paxos_members_claim(struct paxos_replica *r, u16 node)
 	if (at >= 0)
 		return at;
 	for (n = 0; n < PAXOS_MEMBERS_MAX; n++) {
-		i = (r->claimed_last + n) % PAXOS_MEMBERS_MAX;
+		i = (r->next_index + n) % PAXOS_MEMBERS_MAX;
 		if (r->member[i].node)
 			continue;
-		r->claimed_last = i + 1;
+		r->next_index = i + 1;
 		r->member[i] = (struct paxos_member) { .node = node };
 		r->peer[i] = (struct paxos_peer) { .acked_us = r->now_us };
 		r->members = port_max(r->members, i + 1);
@@ -37,7 +37,7 @@ int paxos_members_claim(struct paxos_replica *r, u16 node)
 }
 
 /* What this index has said is not of whom it stands for from now on. */
-static void forget_said(struct paxos_replica *r, unsigned int index)
+static void forget_votes(struct paxos_replica *r, unsigned int index)
 {
 	u32 others = ~paxos_bit(index);
 	unsigned int i;
@@ -47,16 +47,16 @@ static void forget_said(struct paxos_replica *r, unsigned int index)
 	r->promises &= others;
 	r->prevotes &= others;
 	r->differ &= others;
-	r->spare.members &= others;
+	r->deferred.members &= others;
 	paxos_faulty_forget_reports(r, index);
 	paxos_feed_end(r, index);
 	paxos_paths_close(&r->paths, index);
 }
 
 /* Whoever has this index next must not be taken for who had it. */
-static void give_back(struct paxos_replica *r, unsigned int index)
+static void free_index(struct paxos_replica *r, unsigned int index)
 {
-	forget_said(r, index);
+	forget_votes(r, index);
 	r->install.refused &= ~paxos_bit(index);
 	if (r->install.peer == index)
 		r->install.asked_us = 0;
@@ -65,7 +65,7 @@ static void give_back(struct paxos_replica *r, unsigned int index)
 	if (r->promise.to == index)
 		paxos_acceptor_release(r);
 	if (index != r->self)
-		paxos_barrier_forget(r, index);
+		paxos_barrier_forget_member(r, index);
 	r->member[index] = (struct paxos_member) {};
 	r->peer[index] = (struct paxos_peer) {};
 }
@@ -95,16 +95,16 @@ static bool keeps_index(const struct paxos_replica *r, unsigned int index)
 }
 
 /* Of who is named: there is room for all of them, if no others have it. */
-static int claim_named(struct paxos_replica *r, u16 node)
+static int alloc_named(struct paxos_replica *r, u16 node)
 {
-	int at = paxos_members_claim(r, node);
+	int at = paxos_peer_alloc(r, node);
 	unsigned int i;
 
 	for (i = 0; at < 0 && i < r->members; i++) {
 		if (is_named(r, i))
 			continue;
-		give_back(r, i);
-		at = paxos_members_claim(r, node);
+		free_index(r, i);
+		at = paxos_peer_alloc(r, node);
 	}
 	return at;
 }
@@ -112,9 +112,9 @@ static int claim_named(struct paxos_replica *r, u16 node)
 /* Discard the session with @index and everything that it reported, but keep its address. */
 void paxos_members_reset(struct paxos_replica *r, unsigned int index)
 {
-	forget_said(r, index);
+	forget_votes(r, index);
 	r->peer[index] = (struct paxos_peer) {
-		.reachable = r->peer[index].reachable, .greet = true,
+		.reachable = r->peer[index].reachable, .hello_due = true,
 	};
 }
 
@@ -133,7 +133,7 @@ static void set_disk(struct paxos_replica *r, unsigned int index, const u8 *disk
  * Is @config of a cluster that this node left with its log, to go on alone?  Its other
  * members are of no account: they do not know this cluster.
  */
-bool paxos_left_behind(const struct paxos_replica *r, const struct paxos_config *config)
+bool paxos_predates_salvage(const struct paxos_replica *r, const struct paxos_config *config)
 {
 	return r->settings.alone && config->slot < r->settings.alone;
 }
@@ -148,7 +148,7 @@ static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos
 
 	for (i = 0; i < config->members; i++) {
 		from = &config->member[i];
-		at = claim_named(r, from->node);
+		at = alloc_named(r, from->node);
 		if (!core_check(r, at >= 0))
 			return quorum;
 		if (at != r->self && memcmp(from->disk, none, sizeof(none)))
@@ -159,7 +159,7 @@ static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos
 		if (from->voter)
 			quorum.voters |= paxos_bit(at);
 	}
-	if (paxos_left_behind(r, config)) {
+	if (paxos_predates_salvage(r, config)) {
 		quorum.members = paxos_bit(r->self);
 		quorum.voters = quorum.members;
 	}
@@ -190,7 +190,7 @@ void paxos_members_refresh(struct paxos_replica *r)
 
 	for (i = 0; i < r->members; i++)
 		if (r->member[i].node && !keeps_index(r, i))
-			give_back(r, i);
+			free_index(r, i);
 	/* This node may be confirmed below, and then trusts all of its sessions. */
 	paxos_identity_drop_foreign(r);
 	r->newest = quorum_of(r, &t->newest);
@@ -201,11 +201,11 @@ void paxos_members_refresh(struct paxos_replica *r)
 	if (t->newest.slot && r->delivered + 1 < t->newest.slot + PAXOS_WINDOW)
 		r->voters |= r->older.voters;
 	/* Who was removed hears of it, until the change is complete. */
-	r->everyone = (r->newest.members | r->older.members) & ~paxos_bit(r->self);
+	r->other_members = (r->newest.members | r->older.members) & ~paxos_bit(r->self);
 	if (lists_us(r, &t->newest) || lists_us(r, &t->older))
 		r->confirmed = true;
 	r->config_told = false;
-	r->chores = true;
+	r->slow_path = true;
 }
 
 /* The configuration that the superblock names is the first. */
@@ -219,7 +219,7 @@ void paxos_members_init(struct paxos_replica *r)
 
 	for (i = 0; i < settings->members; i++) {
 		from = &settings->member[i];
-		member = &r->member[paxos_members_claim(r, from->node)];
+		member = &r->member[paxos_peer_alloc(r, from->node)];
 		member->known = from->known;
 		memcpy(member->disk, from->disk, sizeof(member->disk));
 		first->member[i] = (struct paxos_config_member) {
@@ -229,7 +229,7 @@ void paxos_members_init(struct paxos_replica *r)
 	first->members = settings->join ? 0 : settings->members;
 	paxos_table_first(&r->table, first);
 	paxos_table_first(&r->base, &r->table.newest);
-	r->self = paxos_members_claim(r, settings->node);
+	r->self = paxos_peer_alloc(r, settings->node);
 	member = &r->member[r->self];
 	member->known = true;
 	memcpy(member->disk, settings->disk, sizeof(member->disk));

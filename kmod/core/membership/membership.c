@@ -42,7 +42,7 @@ static bool knows_all_durably(const struct paxos_replica *r, unsigned int member
 {
 	if (member == r->self)
 		return r->durable >= slot;
-	return r->peer[member].claim.durable >= slot && !r->peer[member].forgotten;
+	return r->peer[member].watermark.durable >= slot && !r->peer[member].forgotten;
 }
 
 /*
@@ -63,7 +63,7 @@ static bool is_complete(const struct paxos_replica *r)
 	return paxos_quorum_has(&r->newest, know);
 }
 
-static void complete(struct paxos_replica *r)
+static void mark_complete(struct paxos_replica *r)
 {
 	r->complete = r->table.newest.slot;
 	if (r->complete_told < r->complete)
@@ -73,11 +73,11 @@ static void complete(struct paxos_replica *r)
 }
 
 /* A peer refuses us as removed, and says which configuration is complete. */
-void paxos_membership_told(struct paxos_replica *r, u64 slot)
+void paxos_membership_on_report(struct paxos_replica *r, u64 slot)
 {
 	if (r->complete < r->table.newest.slot && slot >= r->table.newest.slot &&
 	    paxos_table_removed(&r->table, r->settings.node))
-		complete(r);
+		mark_complete(r);
 }
 
 /* A CONFIG was delivered, @new, or the one before the newest went out of force. */
@@ -95,7 +95,7 @@ void paxos_membership_changed(struct paxos_replica *r, bool new)
 }
 
 /* May the leader give @entry a slot?  A CONFIG only when the last change is complete. */
-bool paxos_membership_may_propose(struct paxos_replica *r, const struct paxos_entry *entry)
+bool paxos_propose_allows_config(struct paxos_replica *r, const struct paxos_entry *entry)
 {
 	struct paxos_slot *at;
 	u64 slot;
@@ -120,8 +120,8 @@ bool paxos_replica_removed(const struct paxos_replica *r, u16 node)
 
 /* ---- what a caller of this node wants ---- */
 
-static void finish(struct paxos_replica *r, const struct paxos_answer *answer,
-		   struct paxos_effects *fx)
+static void finish_change(struct paxos_replica *r, const struct paxos_answer *answer,
+			  struct paxos_effects *fx)
 {
 	struct paxos_membership *c = &r->change;
 	bool applicant = c->applicant;
@@ -137,10 +137,10 @@ static void finish_with(struct paxos_replica *r, enum paxos_outcome outcome, u8 
 {
 	struct paxos_answer answer = { .outcome = outcome, .why = why, .slot = r->change.slot };
 
-	finish(r, &answer, fx);
+	finish_change(r, &answer, fx);
 }
 
-static void enter(struct paxos_replica *r, u8 phase)
+static void enter_phase(struct paxos_replica *r, u8 phase)
 {
 	r->change.phase = phase;
 	r->change.since_us = r->now_us;
@@ -150,7 +150,7 @@ static bool is_voter(const struct paxos_replica *r, u16 node)
 {
 	int at = paxos_config_find(&r->table.newest, node);
 
-	if (paxos_left_behind(r, &r->table.newest))
+	if (paxos_predates_salvage(r, &r->table.newest))
 		return node == r->settings.node;
 	return at >= 0 && r->table.newest.member[at].voter;
 }
@@ -169,7 +169,7 @@ static u32 bit_of(const struct paxos_replica *r, u16 node)
 }
 
 /* Would voters that are here be a majority, with @more and without @less?  0: nobody. */
-static bool would_work(const struct paxos_replica *r, u16 more, u16 less)
+static bool keeps_quorum(const struct paxos_replica *r, u16 more, u16 less)
 {
 	u32 voters = (r->newest.voters & ~bit_of(r, less)) | bit_of(r, more), up = 0;
 	unsigned int i;
@@ -180,7 +180,7 @@ static bool would_work(const struct paxos_replica *r, u16 more, u16 less)
 	return paxos_count(up & voters) > paxos_count(voters) / 2;
 }
 
-static u8 objection_to_add(const struct paxos_replica *r, u16 node)
+static u8 check_add(const struct paxos_replica *r, u16 node)
 {
 	if (is_member(r, node))
 		return PAXOS_WHY_IS_MEMBER;
@@ -190,7 +190,7 @@ static u8 objection_to_add(const struct paxos_replica *r, u16 node)
 }
 
 /* Rule 13: a voter is added only from a learner that has caught up. */
-static u8 objection_to_voter(const struct paxos_replica *r, u16 node)
+static u8 check_promote(const struct paxos_replica *r, u16 node)
 {
 	int at = paxos_replica_member(r, node);
 
@@ -205,7 +205,7 @@ static u8 objection_to_voter(const struct paxos_replica *r, u16 node)
 	return PAXOS_WHY_NONE;
 }
 
-static u8 objection_to_removal(const struct paxos_replica *r, u16 node)
+static u8 check_remove(const struct paxos_replica *r, u16 node)
 {
 	if (!is_member(r, node))
 		return PAXOS_WHY_NOT_MEMBER;
@@ -213,7 +213,7 @@ static u8 objection_to_removal(const struct paxos_replica *r, u16 node)
 }
 
 /* Why it makes no sense as things are now; NONE: it does. */
-static u8 objection(const struct paxos_replica *r, const struct paxos_change *change)
+static u8 check_change(const struct paxos_replica *r, const struct paxos_change *change)
 {
 	u8 voters = paxos_count(r->newest.voters), why;
 	u16 more = 0, less = 0;
@@ -228,18 +228,18 @@ static u8 objection(const struct paxos_replica *r, const struct paxos_change *ch
 		return PAXOS_WHY_NOT_VOTER;
 	switch (change->op) {
 	case PAXOS_MEMBER_ADD:
-		return objection_to_add(r, change->node);
+		return check_add(r, change->node);
 	case PAXOS_MEMBER_MOVE:
 		return is_member(r, change->node) ? PAXOS_WHY_NONE : PAXOS_WHY_NOT_MEMBER;
 	case PAXOS_MEMBER_PROMOTE:
 		more = change->node;
-		why = objection_to_voter(r, more);
+		why = check_promote(r, more);
 		if (!why && voters == PAXOS_VOTERS_MAX)
 			why = PAXOS_WHY_TOO_MANY;
 		break;
 	case PAXOS_MEMBER_REMOVE:
 		less = change->node;
-		why = objection_to_removal(r, less);
+		why = check_remove(r, less);
 		if (why || !is_voter(r, less))
 			return why;
 		if (voters == 1)
@@ -248,15 +248,15 @@ static u8 objection(const struct paxos_replica *r, const struct paxos_change *ch
 	default:
 		less = change->node;
 		more = change->other;
-		why = objection_to_removal(r, less);
+		why = check_remove(r, less);
 		if (!why && !is_voter(r, less))
 			why = PAXOS_WHY_NOT_VOTER;
 		if (!why)
-			why = objection_to_voter(r, more);
+			why = check_promote(r, more);
 	}
 	if (why)
 		return why;
-	return change->force || would_work(r, more, less) ? PAXOS_WHY_NONE : PAXOS_WHY_MAJORITY;
+	return change->force || keeps_quorum(r, more, less) ? PAXOS_WHY_NONE : PAXOS_WHY_MAJORITY;
 }
 
 /* The disks that we know, and that are ours to tell, durably. */
@@ -267,7 +267,7 @@ static void fill_in_disks(const struct paxos_replica *r, struct paxos_config *co
 
 	for (i = 0; i < config->members; i++) {
 		at = paxos_replica_member(r, config->member[i].node);
-		if (at >= 0 && r->member[at].known && r->peer[at].pin_lsn <= r->durable_lsn)
+		if (at >= 0 && r->member[at].known && r->peer[at].disk_lsn <= r->durable_lsn)
 			memcpy(config->member[i].disk, r->member[at].disk, 16);
 	}
 }
@@ -321,12 +321,12 @@ static void promote(struct paxos_config *config, u16 node)
  * The first change of a node that went on alone takes out all whom it left behind, so that
  * the log says to others, too, who votes.
  */
-static void leave_behind(const struct paxos_replica *r, struct paxos_config *config)
+static void drop_salvaged_members(const struct paxos_replica *r, struct paxos_config *config)
 {
 	const struct paxos_config *newest = &r->table.newest;
 	unsigned int i;
 
-	if (!paxos_left_behind(r, newest))
+	if (!paxos_predates_salvage(r, newest))
 		return;
 	for (i = 0; i < newest->members; i++)
 		if (newest->member[i].node != r->settings.node &&
@@ -336,7 +336,7 @@ static void leave_behind(const struct paxos_replica *r, struct paxos_config *con
 }
 
 /* The configuration that comes of it, where there is room for one. */
-static const struct paxos_config *changed(struct paxos_replica *r)
+static const struct paxos_config *build_config(struct paxos_replica *r)
 {
 	const struct paxos_change *change = &r->change.change;
 	struct paxos_config *config = &r->table.draft;
@@ -359,13 +359,13 @@ static const struct paxos_config *changed(struct paxos_replica *r)
 		promote(config, change->other);
 		remove_member(config, change->node);
 	}
-	leave_behind(r, config);
+	drop_salvaged_members(r, config);
 	fill_in_addresses(change, config);
 	fill_in_disks(r, config);
 	return config;
 }
 
-static void propose(struct paxos_replica *r, struct paxos_effects *fx)
+static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_membership *c = &r->change;
 	struct paxos_waiting waiting = {
@@ -373,7 +373,7 @@ static void propose(struct paxos_replica *r, struct paxos_effects *fx)
 		.cookie = PAXOS_MEMBERSHIP_COOKIE,
 		.type = PAXOS_ENTRY_CONFIG,
 	};
-	u8 why = objection(r, &c->change);
+	u8 why = check_change(r, &c->change);
 
 	if (why) {
 		finish_with(r, PAXOS_OUTCOME_REFUSED, why, fx);
@@ -382,10 +382,10 @@ static void propose(struct paxos_replica *r, struct paxos_effects *fx)
 	/* It is written where the addresses stand that it takes in: only once. */
 	if (r->waiting_tail - r->waiting_head == PAXOS_WAITING_MAX)
 		return;
-	waiting.value.length = paxos_config_encode(changed(r), r->table.newest.slot,
+	waiting.value.length = paxos_config_encode(build_config(r), r->table.newest.slot,
 						   c->change.data);
 	if (paxos_pending_add(r, &waiting, fx))
-		enter(r, PHASE_PROPOSED);
+		enter_phase(r, PHASE_PROPOSED);
 }
 
 /* ADD: the node gets an index and an address, to be asked who it is. */
@@ -395,7 +395,7 @@ static void begin_contact(struct paxos_replica *r, struct paxos_effects *fx)
 	int at;
 
 	c->applicant = c->change.node;
-	at = paxos_members_claim(r, c->applicant);
+	at = paxos_peer_alloc(r, c->applicant);
 	if (at < 0) {
 		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_TOO_MANY, fx);
 		return;
@@ -407,7 +407,7 @@ static void begin_contact(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 	r->member[at].endpoint = c->change.endpoint;
 	r->config_told = false;
-	enter(r, PHASE_CONTACT);
+	enter_phase(r, PHASE_CONTACT);
 }
 
 /* Somebody wants @change; answered when it is complete, or known to be in vain. */
@@ -417,7 +417,7 @@ void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *ch
 	struct paxos_membership *c = &r->change;
 	struct paxos_answer refused = { .outcome = PAXOS_OUTCOME_REFUSED };
 
-	refused.why = c->phase ? PAXOS_WHY_BUSY : objection(r, change);
+	refused.why = c->phase ? PAXOS_WHY_BUSY : check_change(r, change);
 	if (refused.why) {
 		paxos_answer(fx, cookie, &refused);
 		return;
@@ -429,11 +429,11 @@ void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *ch
 	if (change->op == PAXOS_MEMBER_ADD)
 		begin_contact(r, fx);
 	else
-		enter(r, PHASE_READY);
+		enter_phase(r, PHASE_READY);
 }
 
 /* Does our CONFIG still wait to leave? */
-static bool never_left(const struct paxos_replica *r)
+static bool config_is_unsent(const struct paxos_replica *r)
 {
 	u32 i;
 
@@ -443,15 +443,15 @@ static bool never_left(const struct paxos_replica *r)
 	return false;
 }
 
-bool paxos_membership_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
+bool paxos_membership_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	bool withdrawn = r->change.phase < PHASE_PROPOSED;
 
 	if (!r->change.phase || r->change.cookie != cookie)
 		return false;
 	if (r->change.phase == PHASE_PROPOSED) {
-		withdrawn = never_left(r);
-		paxos_pending_give_up(r, PAXOS_MEMBERSHIP_COOKIE, fx);
+		withdrawn = config_is_unsent(r);
+		paxos_pending_cancel(r, PAXOS_MEMBERSHIP_COOKIE, fx);
 	}
 	finish_with(r, withdrawn ? PAXOS_OUTCOME_WITHDRAWN : PAXOS_OUTCOME_UNKNOWN,
 		    PAXOS_WHY_NONE, fx);
@@ -469,7 +469,7 @@ void paxos_membership_delivered(struct paxos_replica *r, const struct paxos_chos
 		return;
 	}
 	r->change.slot = chosen->slot;
-	enter(r, PHASE_SETTLE);
+	enter_phase(r, PHASE_SETTLE);
 }
 
 static bool waited(const struct paxos_replica *r, u32 timeouts)
@@ -481,9 +481,9 @@ static void step_contact(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int at = paxos_replica_member(r, r->change.applicant);
 
-	if (at >= 0 && r->member[at].known && r->peer[at].pin_lsn <= r->durable_lsn &&
+	if (at >= 0 && r->member[at].known && r->peer[at].disk_lsn <= r->durable_lsn &&
 	    paxos_in_contact(r, at)) {
-		enter(r, PHASE_READY);
+		enter_phase(r, PHASE_READY);
 	} else if (at >= 0 && r->peer[at].refused &&
 		   r->peer[at].refused_why == PAXOS_REFUSED_UNKNOWN) {
 		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_JOINING, fx);
@@ -500,10 +500,10 @@ static void step_ready(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!r->confirmed)
 		return;
 	/* It could not read the log, whose format may be about to change (rules.c). */
-	if (at >= 0 && paxos_rules_known(r, at) < paxos_replica_rules(r))
+	if (at >= 0 && paxos_peer_log_format(r, at) < paxos_replica_log_format(r))
 		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OLDER, fx);
 	else if (r->complete == r->table.newest.slot)
-		propose(r, fx);
+		propose_config(r, fx);
 	else if (waited(r, 2))
 		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_BUSY, fx);
 }
@@ -539,7 +539,7 @@ void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (r->complete < r->table.newest.slot) {
 		write_commit(r, fx);
 		if (is_complete(r))
-			complete(r);
+			mark_complete(r);
 	}
 	if (r->change.phase && fx->answers < PAXOS_ANSWERS_MAX)
 		step_change(r, fx);

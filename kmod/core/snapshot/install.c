@@ -10,7 +10,7 @@
  */
 #include "../state/state.h"
 
-static void refuse(struct paxos_effects *fx, u64 cookie, u8 why, u64 slot)
+static void refuse_install(struct paxos_effects *fx, u64 cookie, u8 why, u64 slot)
 {
 	struct paxos_answer a = { .outcome = PAXOS_OUTCOME_REFUSED, .why = why, .slot = slot };
 
@@ -22,7 +22,7 @@ static bool is_joining(const struct paxos_replica *r)
 	return !r->table.newest.members;
 }
 
-static void begin(struct paxos_replica *r, u64 slot, u64 cookie)
+static void begin_install(struct paxos_replica *r, u64 slot, u64 cookie)
 {
 	struct paxos_install *install = &r->install;
 
@@ -42,23 +42,23 @@ void paxos_install(struct paxos_replica *r, u64 slot, u64 cookie, struct paxos_e
 	struct paxos_answer done = { .outcome = PAXOS_OUTCOME_CHOSEN, .slot = slot };
 
 	if (r->failed || slot > PAXOS_SLOT_LIMIT)
-		refuse(fx, cookie, PAXOS_WHY_NOT_CHOSEN, r->commit);
+		refuse_install(fx, cookie, PAXOS_WHY_NOT_CHOSEN, r->commit);
 	else if (slot < r->trim)
-		refuse(fx, cookie, PAXOS_WHY_TRIMMED, r->trim);
-	else if (slot <= r->commit && !is_joining(r) && !paxos_faulty_any(r, slot))
+		refuse_install(fx, cookie, PAXOS_WHY_TRIMMED, r->trim);
+	else if (slot <= r->commit && !is_joining(r) && !paxos_repair_any(r, slot))
 		paxos_answer(fx, cookie, &done);
 	else if (r->install.wanted && r->install.cookie)
-		refuse(fx, cookie, PAXOS_WHY_BUSY, r->install.slot);
+		refuse_install(fx, cookie, PAXOS_WHY_BUSY, r->install.slot);
 	else
-		begin(r, slot, cookie);
+		begin_install(r, slot, cookie);
 }
 
 /* The caller waits no longer: nothing was changed, whoever may serve it later. */
-bool paxos_install_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
+bool paxos_install_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	if (!cookie || !r->install.wanted || r->install.cookie != cookie)
 		return false;
-	refuse(fx, cookie, PAXOS_WHY_NO_PEER, 0);
+	refuse_install(fx, cookie, PAXOS_WHY_NO_PEER, 0);
 	r->install.wanted = false;
 	return true;
 }
@@ -96,7 +96,7 @@ void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *
 /* For the shell: how many bodies an encoded table of @length bytes makes. */
 u32 paxos_table_bodies(u32 length)
 {
-	return length ? (length - 1) / PAXOS_TABLE_PIECE + 1 : 0;
+	return length ? (length - 1) / PAXOS_TABLE_PART_SIZE + 1 : 0;
 }
 
 /*
@@ -105,7 +105,7 @@ u32 paxos_table_bodies(u32 length)
  */
 u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
 {
-	u32 offset = index * PAXOS_TABLE_PIECE;
+	u32 offset = index * PAXOS_TABLE_PART_SIZE;
 	struct paxos_message m = {
 		.type = PAXOS_TABLE,
 		.slot = slot,
@@ -116,7 +116,8 @@ u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
 	struct paxos_writer writer;
 
 	paxos_writer_begin(&writer, out, PAXOS_MESSAGE_MAX);
-	paxos_writer_bytes(&writer, table + offset, port_min(length - offset, PAXOS_TABLE_PIECE));
+	paxos_writer_bytes(&writer, table + offset,
+			   port_min(length - offset, PAXOS_TABLE_PART_SIZE));
 	return paxos_writer_end(&writer, &m);
 }
 
@@ -138,7 +139,7 @@ u32 paxos_table_refusal(u64 slot, u64 trim, u8 *out)
 /* ---- who wants it ---- */
 
 /* Has it refused, or would it? */
-static bool refuses(const struct paxos_replica *r, unsigned int i)
+static bool peer_refuses(const struct paxos_replica *r, unsigned int i)
 {
 	return r->install.refused & paxos_bit(i) || r->peer[i].trim > r->install.slot;
 }
@@ -148,16 +149,16 @@ static bool refuses(const struct paxos_replica *r, unsigned int i)
  * know no more than we want to, and those that do not answer, come last: who is joining
  * may be among many others that are.
  */
-static int candidate(const struct paxos_replica *r)
+static int pick_table_source(const struct paxos_replica *r)
 {
 	unsigned int n, i;
 	int other = -1;
 
 	for (n = 1; n <= r->members; n++) {
 		i = (r->install.peer + n) % r->members;
-		if (i != r->self && paxos_in_contact(r, i) && !refuses(r, i) &&
+		if (i != r->self && paxos_in_contact(r, i) && !peer_refuses(r, i) &&
 		    r->peer[i].commit >= r->install.slot) {
-			if (r->peer[i].commit > r->install.slot && !paxos_is_mute(r, i))
+			if (r->peer[i].commit > r->install.slot && !paxos_is_unresponsive(r, i))
 				return i;
 			if (other < 0)
 				other = i;
@@ -167,36 +168,36 @@ static int candidate(const struct paxos_replica *r)
 }
 
 /* The lowest trim point of those that refuse; 0: nobody does. */
-static u64 oldest(const struct paxos_replica *r)
+static u64 lowest_refusing_trim(const struct paxos_replica *r)
 {
 	u64 lowest = ~0ull;
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (i != r->self && paxos_in_contact(r, i) && refuses(r, i))
+		if (i != r->self && paxos_in_contact(r, i) && peer_refuses(r, i))
 			lowest = port_min(lowest, r->peer[i].trim);
 	return lowest == ~0ull ? 0 : lowest;
 }
 
 /* Nobody in contact serves it: if that is for good, say so. */
-static void give_in(struct paxos_replica *r, struct paxos_effects *fx)
+static void fail_if_trimmed(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_install *install = &r->install;
-	u64 slot = oldest(r);
+	u64 slot = lowest_refusing_trim(r);
 
 	if (!slot || !install->cookie || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
-	refuse(fx, install->cookie, PAXOS_WHY_TRIMMED, slot);
+	refuse_install(fx, install->cookie, PAXOS_WHY_TRIMMED, slot);
 	install->wanted = false;
 }
 
 /* All through it was learnt slot by slot meanwhile. */
-static bool overtaken(struct paxos_replica *r, struct paxos_effects *fx)
+static bool finish_if_learned(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_install *install = &r->install;
 
 	if (install->slot > r->commit || is_joining(r) || fx->answers == PAXOS_ANSWERS_MAX ||
-	    paxos_faulty_any(r, install->slot) || !paxos_trim_ready(r))
+	    paxos_repair_any(r, install->slot) || !paxos_trim_ready(r))
 		return false;
 	install->wanted = false;
 	paxos_install(r, install->slot, install->cookie, fx);
@@ -210,35 +211,35 @@ void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	int peer;
 
 	if (is_joining(r) && !install->wanted)
-		begin(r, 0, 0);
-	if (install->wanted && overtaken(r, fx))
+		begin_install(r, 0, 0);
+	if (install->wanted && finish_if_learned(r, fx))
 		return;
 	/* The shell that is asked reads its journal: be patient. */
-	if (!install->wanted || (install->asked_us && !refuses(r, install->peer) &&
+	if (!install->wanted || (install->asked_us && !peer_refuses(r, install->peer) &&
 				 r->now_us - install->asked_us < paxos_election_us(r)))
 		return;
-	peer = candidate(r);
+	peer = pick_table_source(r);
 	if (peer < 0) {
-		give_in(r, fx);
+		fail_if_trimmed(r, fx);
 		return;
 	}
-	if (!paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	if (!paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	install->peer = peer;
 	install->asked_us = r->now_us;
-	paxos_asked(r, peer);
+	paxos_expect_reply(r, peer);
 	m.slot = install->slot;
 	paxos_send(fx, paxos_bit(peer), 0, &m);
 }
 
 /* One more piece is here; false if it does not fit what came before. */
-static bool take_piece(struct paxos_install *install, const struct paxos_message *m,
-		       const struct paxos_item *piece)
+static bool store_part(struct paxos_install *install, const struct paxos_message *m,
+		       const struct paxos_item *part)
 {
 	bool last = m->index + 1 == m->count;
 
-	if (m->count > PAXOS_TABLE_PIECES || m->index >= m->count || !piece->length ||
-	    (last ? piece->length > PAXOS_TABLE_PIECE : piece->length != PAXOS_TABLE_PIECE))
+	if (m->count > PAXOS_TABLE_PARTS || m->index >= m->count || !part->length ||
+	    (last ? part->length > PAXOS_TABLE_PART_SIZE : part->length != PAXOS_TABLE_PART_SIZE))
 		return false;
 	if (install->count != m->count) {
 		install->count = m->count;
@@ -246,15 +247,15 @@ static bool take_piece(struct paxos_install *install, const struct paxos_message
 		memset(install->length, 0, sizeof(install->length));
 	}
 	install->got += !install->length[m->index];
-	install->length[m->index] = piece->length;
-	memcpy(install->data + m->index * PAXOS_TABLE_PIECE, piece->bytes, piece->length);
+	install->length[m->index] = part->length;
+	memcpy(install->data + m->index * PAXOS_TABLE_PART_SIZE, part->bytes, part->length);
 	return true;
 }
 
 /* All pieces are here: is it the table that we want? */
 static bool read_table(struct paxos_install *install)
 {
-	u32 length = (install->count - 1) * PAXOS_TABLE_PIECE +
+	u32 length = (install->count - 1) * PAXOS_TABLE_PART_SIZE +
 		     install->length[install->count - 1];
 
 	return paxos_table_decode(&install->table, install->data, length) &&
@@ -266,18 +267,18 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 {
 	struct paxos_install *install = &r->install;
 	struct paxos_cursor cursor = {};
-	struct paxos_item piece;
+	struct paxos_item part;
 
-	r->peer[from].owes_us = 0;
+	r->peer[from].unanswered_us = 0;
 	/* Rule 8: exactly at that slot, from who knows all through it to be chosen. */
 	if (!install->wanted || m->slot != install->slot || m->commit < m->slot)
 		return;
 	if (!m->count) {
-		paxos_trim_told(r, from, m->number);
+		paxos_peer_on_trim_report(r, from, m->number);
 		install->refused |= paxos_bit(from);
 		return;
 	}
-	if (!paxos_message_next(m, &cursor, &piece) || !take_piece(install, m, &piece) ||
+	if (!paxos_message_next(m, &cursor, &part) || !store_part(install, m, &part) ||
 	    install->got < install->count)
 		return;
 	if (!read_table(install)) {
@@ -286,14 +287,15 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 		return;
 	}
 	/* Chosen, and about to be delivered: it is told again. */
-	if (overtaken(r, fx) || (install->slot > r->delivered && install->slot <= r->commit &&
-				 !is_joining(r)))
+	if (finish_if_learned(r, fx) ||
+	    (install->slot > r->delivered && install->slot <= r->commit &&
+	     !is_joining(r)))
 		return;
 	install->wanted = false;
 	if (install->slot > r->delivered || is_joining(r))
 		paxos_trim_jump(r, &install->table, install->cookie, fx);
 	else if (install->slot > r->trim)
-		paxos_trim_take(r, &install->table, install->cookie, fx);
+		paxos_trim_to_snapshot(r, &install->table, install->cookie, fx);
 	else
 		paxos_install(r, install->slot, install->cookie, fx);
 }

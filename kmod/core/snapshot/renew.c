@@ -11,7 +11,7 @@
 #include "../state/state.h"
 
 /* Slots behind the trim point of which the journal has something. */
-static struct paxos_slot *open_slot(struct paxos_replica *r, u64 slot)
+static struct paxos_slot *recorded_slot(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
 
@@ -19,7 +19,7 @@ static struct paxos_slot *open_slot(struct paxos_replica *r, u64 slot)
 }
 
 /* Does one batch take all of it?  What rotted is repaired first. */
-static bool fits(struct paxos_replica *r, const struct paxos_effects *fx)
+static bool fits_one_batch(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	u32 records = PAXOS_STEP_RECORDS + PAXOS_MEMBERS_MAX;
 	u32 bytes = PAXOS_STEP_BYTES + PAXOS_TABLE_SIZE_MAX +
@@ -28,7 +28,7 @@ static bool fits(struct paxos_replica *r, const struct paxos_effects *fx)
 	u64 slot;
 
 	for (slot = r->trim + 1; slot <= r->trim + PAXOS_SLOTS; slot++) {
-		at = open_slot(r, slot);
+		at = recorded_slot(r, slot);
 		if (!at)
 			continue;
 		if (at->faulty)
@@ -47,20 +47,20 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!fx->journal_stale || !r->trim || r->commit != r->trim || r->forgotten ||
 	    r->trim_lsn > r->durable_lsn || r->trim_cookie)
 		return;
-	if (!fits(r, fx)) {
+	if (!fits_one_batch(r, fx)) {
 		/* In mode basic others' rounds may pass it by, and keep us from one. */
 		r->gap = true;
 		return;
 	}
-	paxos_replica_base_again(r, fx);
+	paxos_replica_rewrite_base(r, fx);
 	for (slot = r->trim + 1; slot <= r->trim + PAXOS_SLOTS; slot++) {
-		at = open_slot(r, slot);
+		at = recorded_slot(r, slot);
 		if (at && at->learned)
 			paxos_record_learned(r, fx, at);
 		else if (at)
 			paxos_record_accepted(r, fx, at);
 	}
-	fx->batch->whole = true;
+	fx->batch->self_contained = true;
 	/* The shell is told once more, when it is durable. */
 	r->trim_told = r->trim - 1;
 }

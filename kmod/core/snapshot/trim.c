@@ -9,8 +9,8 @@
  */
 #include "../state/state.h"
 
-static void answer(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome, u8 why,
-		   u64 slot)
+static void answer_trim(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome, u8 why,
+			u64 slot)
 {
 	struct paxos_answer a = { .outcome = outcome, .why = why, .slot = slot };
 
@@ -44,18 +44,18 @@ static void record_base(struct paxos_replica *r, u64 cookie, struct paxos_effect
 	};
 
 	paxos_batch_append(fx->batch, &record);
-	paxos_claims_keep(r, fx);
+	paxos_watermark_record_all(r, fx);
 	fx->batch->urgent = true;
 	r->trim_lsn = fx->batch->sequence;
 	r->trim_cookie = cookie;
 }
 
 /**
- * paxos_replica_base_again() - write the table at the trim point once more
+ * paxos_replica_rewrite_base() - write the table at the trim point once more
  * @r: restored
  * @fx: of whose batch it and what must stand behind it become a part
  */
-void paxos_replica_base_again(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_replica_rewrite_base(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	record_base(r, 0, fx);
 }
@@ -69,16 +69,16 @@ void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64
 		   struct paxos_effects *fx)
 {
 	if (r->failed) {
-		answer(fx, cookie, PAXOS_OUTCOME_WITHDRAWN, PAXOS_WHY_NONE, 0);
+		answer_trim(fx, cookie, PAXOS_OUTCOME_WITHDRAWN, PAXOS_WHY_NONE, 0);
 		return;
 	}
 	if (table->slot <= r->trim) {
-		answer(fx, cookie, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, r->trim);
+		answer_trim(fx, cookie, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, r->trim);
 		return;
 	}
 	if (table->slot > port_min(r->durable, r->delivered)) {
-		answer(fx, cookie, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_CHOSEN,
-		       port_min(r->durable, r->delivered));
+		answer_trim(fx, cookie, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_CHOSEN,
+			    port_min(r->durable, r->delivered));
 		return;
 	}
 	paxos_trim_flush(r, fx);
@@ -87,11 +87,11 @@ void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64
 }
 
 /* The caller waits no longer for what was written, but is not durable yet. */
-bool paxos_trim_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
+bool paxos_trim_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	if (!cookie || r->trim_cookie != cookie)
 		return false;
-	answer(fx, cookie, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, 0);
+	answer_trim(fx, cookie, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, 0);
 	r->trim_cookie = 0;
 	return true;
 }
@@ -118,7 +118,7 @@ static void drop_slots(struct paxos_replica *r)
  * promised stays promised, what was accepted above it stays accepted; below it
  * nobody gets a promise any more (rule 6).
  */
-static void jump(struct paxos_replica *r, const struct paxos_table *table)
+static void jump_to_table(struct paxos_replica *r, const struct paxos_table *table)
 {
 	set_base(r, table);
 	r->table = *table;
@@ -139,11 +139,11 @@ void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u
 {
 	/* What it proposed, or was promised, may lie below. */
 	if (r->role != PAXOS_ROLE_FOLLOWER)
-		paxos_election_step_down(r);
+		paxos_become_follower(r);
 	paxos_trim_flush(r, fx);
-	jump(r, table);
+	jump_to_table(r, table);
 	record_base(r, cookie, fx);
-	paxos_recorded(r, r->trim, r->trim_lsn);
+	paxos_note_commit_recorded(r, r->trim, r->trim_lsn);
 	paxos_pending_retry_all(r);
 }
 
@@ -151,8 +151,8 @@ void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u
  * The same where all through @table's slot was delivered: values that are lost here, and
  * that no peer has, are in the snapshot (rule 9).
  */
-void paxos_trim_take(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
-		     struct paxos_effects *fx)
+void paxos_trim_to_snapshot(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
+			    struct paxos_effects *fx)
 {
 	paxos_trim_flush(r, fx);
 	set_base(r, table);
@@ -176,7 +176,7 @@ void paxos_replica_trim_all(struct paxos_replica *r, u64 slot, u64 now_us)
 }
 
 /* It is said by a refusal that nobody asked for: nodes of before take it for no more than that. */
-static void tell_all(struct paxos_replica *r, struct paxos_effects *fx)
+static void broadcast_trim_request(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_message m = {
 		.type = PAXOS_TRIMMED,
@@ -186,10 +186,10 @@ static void tell_all(struct paxos_replica *r, struct paxos_effects *fx)
 	};
 
 	if (!r->trim_all || r->now_us - r->trim_said_us < paxos_heartbeat_us(r) ||
-	    !paxos_room(fx, PAXOS_SMALL_MESSAGE))
+	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	r->trim_said_us = r->now_us;
-	paxos_send(fx, r->everyone, 0, &m);
+	paxos_send(fx, r->other_members, 0, &m);
 	if (r->now_us - r->trim_all_us >= 2 * paxos_election_us(r))
 		r->trim_all = 0;
 }
@@ -207,7 +207,7 @@ bool paxos_trim_restore(struct paxos_replica *r, const struct paxos_table *table
 	if (!r->restoring || r->delivered != r->commit || !table->newest.members)
 		return false;
 	if (table->slot > r->delivered || first) {
-		jump(r, table);
+		jump_to_table(r, table);
 		r->recorded = table->slot;
 		r->durable = table->slot;
 	} else if (table->slot > r->trim) {
@@ -231,7 +231,7 @@ bool paxos_trim_restore_record(struct paxos_replica *r, const struct paxos_recor
  * Rule 6: a refusal, of the PREPARE or ACCEPT at @ballot, or of a LEARN (0).  It is
  * no promise: nothing is known here of slots that are trimmed, they only look free.
  */
-void paxos_trim_refuse(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx)
+void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx)
 {
 	struct paxos_message m = {
 		.type = PAXOS_TRIMMED,
@@ -244,7 +244,7 @@ void paxos_trim_refuse(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_
 }
 
 /* A peer says that it has trimmed slots through @point. */
-void paxos_trim_told(struct paxos_replica *r, u8 from, u64 point)
+void paxos_peer_on_trim_report(struct paxos_replica *r, u8 from, u64 point)
 {
 	r->peer[from].trim = port_max(r->peer[from].trim, point);
 }
@@ -254,7 +254,7 @@ void paxos_trim_told(struct paxos_replica *r, u8 from, u64 point)
  * a majority leaves it to them to lead.  But if the others that are here are one, they hold
  * all that was chosen, and wait for nobody: who is ahead may be half dead, and never lead.
  */
-bool paxos_trim_keeps_from_leading(const struct paxos_replica *r)
+bool paxos_lags_behind_trim(const struct paxos_replica *r)
 {
 	u32 may_promise = paxos_bit(r->self);
 	bool refused = false;
@@ -273,20 +273,20 @@ bool paxos_trim_keeps_from_leading(const struct paxos_replica *r)
 }
 
 /* Those that promised do not accept: they are here, but no more than that. */
-static bool leads_in_vain(const struct paxos_replica *r)
+static bool leader_is_stalled(const struct paxos_replica *r)
 {
 	return paxos_leads(r) && r->now_us - r->moved_us >= 2 * paxos_election_us(r);
 }
 
 void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
-	paxos_trim_told(r, from, m->slot);
+	paxos_peer_on_trim_report(r, from, m->slot);
 	if (m->number) {
 		if (m->number <= m->commit)
 			r->trim_asked = port_max(r->trim_asked, m->number);
 		return;
 	}
-	r->peer[from].owes_us = 0;
+	r->peer[from].unanswered_us = 0;
 	/* What it began to promise it cannot go on with: it is asked anew. */
 	if (m->ballot && m->ballot == r->ballot && !(r->promises & paxos_bit(from))) {
 		r->peer[from].collected = (struct paxos_collected) {};
@@ -295,8 +295,8 @@ void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8
 	/* We lag too far to lead: catch up; that voter may lead meanwhile. */
 	if (m->ballot && m->ballot == r->ballot && m->slot > r->commit &&
 	    r->voters & paxos_bit(from) &&
-	    (paxos_trim_keeps_from_leading(r) || leads_in_vain(r)))
-		paxos_election_step_down(r);
+	    (paxos_lags_behind_trim(r) || leader_is_stalled(r)))
+		paxos_become_follower(r);
 	/* Somebody else may have it still. */
 	if (r->fetch.through && r->fetch.peer == from) {
 		r->fetch.through = 0;
@@ -310,7 +310,7 @@ void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8
  * its disk may hang for good.  What peers have lost, those that are away may have: a voter
  * waits for them as long as they are a majority.  (Who joins knows too little to tell.)
  */
-static u64 first_held(struct paxos_replica *r, u64 slot)
+static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 {
 	u32 here = paxos_bit(r->self);
 	u64 lowest = ~0ull;
@@ -325,9 +325,9 @@ static u64 first_held(struct paxos_replica *r, u64 slot)
 			continue;
 		if (r->peer[i].trim >= slot)
 			lowest = port_min(lowest, r->peer[i].trim);
-		else if (paxos_faulty_at(r, slot, i))
+		else if (paxos_faulty_at_peer(r, slot, i))
 			lost = true;
-		else if (!paxos_is_mute(r, i))
+		else if (!paxos_is_unresponsive(r, i))
 			return 0;
 	}
 	if (lost && r->voters & paxos_bit(r->self) && !paxos_is_window_majority(r, here))
@@ -342,8 +342,8 @@ static u64 first_held(struct paxos_replica *r, u64 slot)
  */
 void paxos_trim_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u64 needed = first_held(r, r->commit + 1);
-	u64 repair = r->repairs ? first_held(r, r->repair[0]) : 0;
+	u64 needed = first_available_slot(r, r->commit + 1);
+	u64 repair = r->repairs ? first_available_slot(r, r->repair[0]) : 0;
 
 	if ((needed && (!r->snapshot_needed || r->commit + 1 >= r->snapshot_told)) ||
 	    (repair && (!r->repair_needs || r->repair[0] >= r->snapshot_told))) {
@@ -352,13 +352,13 @@ void paxos_trim_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 	r->snapshot_needed = needed;
 	r->repair_needs = repair;
-	tell_all(r, fx);
+	broadcast_trim_request(r, fx);
 }
 
 void paxos_trim_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!r->trim_cookie || r->trim_lsn > r->durable_lsn || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
-	answer(fx, r->trim_cookie, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, r->trim);
+	answer_trim(fx, r->trim_cookie, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, r->trim);
 	r->trim_cookie = 0;
 }

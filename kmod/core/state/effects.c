@@ -23,13 +23,13 @@ void paxos_notice(struct paxos_replica *r, u8 type, u16 node, u64 slot, u8 why)
 }
 
 /* Is there room for one more message of @bytes? */
-bool paxos_room(const struct paxos_effects *fx, u32 bytes)
+bool paxos_effects_fit(const struct paxos_effects *fx, u32 bytes)
 {
 	return fx->sends + 2 <= PAXOS_SENDS_MAX && fx->arena_used + bytes <= PAXOS_ARENA_SIZE;
 }
 
 /* Where the next body is written; who does has asked for room. */
-u8 *paxos_body_room(struct paxos_effects *fx)
+u8 *paxos_effects_buffer(struct paxos_effects *fx)
 {
 	return fx->arena + fx->arena_used;
 }
@@ -41,7 +41,7 @@ void paxos_send_body(struct paxos_effects *fx, u32 to, u64 lsn, u8 type, u32 len
 		.lsn = lsn,
 		.to = to,
 		.type = type,
-		.body = paxos_body_room(fx),
+		.body = paxos_effects_buffer(fx),
 		.length = length,
 	};
 	fx->arena_used += (length + 7) & ~7u;
@@ -52,7 +52,7 @@ static void send_fields(struct paxos_effects *fx, u32 to, u64 lsn,
 {
 	struct paxos_writer writer;
 
-	paxos_writer_begin(&writer, paxos_body_room(fx), PAXOS_BODY_SIZE);
+	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_BODY_SIZE);
 	paxos_send_body(fx, to, lsn, message->type, paxos_writer_end(&writer, message));
 }
 

@@ -45,16 +45,16 @@ bool paxos_health_stuck(const struct paxos_replica *r, unsigned int member)
  * A summary arrived from @from, whose heard_us is not updated yet.  The first HELLO after a
  * silence normally reports that the peer does not hear us, so only a lasting report counts.
  */
-void paxos_health_heard(struct paxos_replica *r, u8 from)
+void paxos_health_on_report(struct paxos_replica *r, u8 from)
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	if (!peer->summary.deaf)
-		peer->deaf_since_us = 0;
-	else if (!peer->deaf_since_us || !paxos_in_contact(r, from))
-		peer->deaf_since_us = r->now_us;
-	peer->deaf = peer->deaf_since_us &&
-		     r->now_us - peer->deaf_since_us >= paxos_heartbeat_us(r);
+	if (!peer->summary.one_way)
+		peer->one_way_since_us = 0;
+	else if (!peer->one_way_since_us || !paxos_in_contact(r, from))
+		peer->one_way_since_us = r->now_us;
+	peer->one_way = peer->one_way_since_us &&
+		     r->now_us - peer->one_way_since_us >= paxos_heartbeat_us(r);
 }
 
 /* Is this node in contact with a majority of the voters? */
@@ -75,7 +75,7 @@ bool paxos_health_lags(const struct paxos_replica *r, unsigned int member)
 	const struct paxos_peer *peer = &r->peer[member];
 
 	return peer->commit + PAXOS_WINDOW < r->commit &&
-	       (!peer->near_us || r->now_us - peer->near_us > paxos_election_us(r));
+	       (!peer->caught_up_us || r->now_us - peer->caught_up_us > paxos_election_us(r));
 }
 
 /* An acceptor has no memory for slots that are too far ahead of its log. */
@@ -139,7 +139,7 @@ static bool has_successor(const struct paxos_replica *r, u32 able)
 	return false;
 }
 
-static int spare(const struct paxos_quorum *quorum, u32 able)
+static int margin(const struct paxos_quorum *quorum, u32 able)
 {
 	return (int)paxos_count(able & quorum->voters) - quorum->majority;
 }
@@ -154,6 +154,6 @@ void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
 	for (i = 0; i < r->members; i++)
 		v->peer[i].can_vote = able & r->newest.voters & paxos_bit(i);
 	v->can_vote = v->peer[r->self].can_vote;
-	v->tolerance = port_min(spare(next, able), spare(&r->newest, able));
+	v->tolerance = port_min(margin(next, able), margin(&r->newest, able));
 	v->safe_to_stop = paxos_is_window_majority(r, able & ~self) && has_successor(r, able);
 }

@@ -15,7 +15,7 @@ static void forget_report(struct paxos_slot *slot)
 }
 
 /* Slot @slot, brought to memory if need be; NULL if there is no room for it. */
-struct paxos_slot *paxos_slot_claim(struct paxos_replica *r, u64 slot)
+struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = &r->slot[slot & (PAXOS_SLOTS - 1)];
 
@@ -89,7 +89,7 @@ void paxos_slots_clear(struct paxos_replica *r)
  * Record @lsn tells that all through @slot is chosen.  With steady traffic each batch
  * tells more while the one before it is being written: so both are known.
  */
-void paxos_recorded(struct paxos_replica *r, u64 slot, u64 lsn)
+void paxos_note_commit_recorded(struct paxos_replica *r, u64 slot, u64 lsn)
 {
 	if (r->recorded_lsn < lsn) {
 		r->flying = r->recorded;
@@ -110,7 +110,7 @@ void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 	if (r->recorded == r->commit)
 		return;
 	paxos_batch_add(fx->batch, PAXOS_RECORD_CHOSEN, r->commit, 0, &none);
-	paxos_recorded(r, r->commit, fx->batch->sequence);
+	paxos_note_commit_recorded(r, r->commit, fx->batch->sequence);
 }
 
 static void record_slot(struct paxos_replica *r, struct paxos_effects *fx,
@@ -118,7 +118,7 @@ static void record_slot(struct paxos_replica *r, struct paxos_effects *fx,
 {
 	paxos_record_commit(r, fx);
 	paxos_batch_add(fx->batch, type, slot->slot, ballot, &slot->entry);
-	paxos_rules_recorded(r, &slot->entry);
+	paxos_note_log_format(r, &slot->entry);
 	slot->lsn = fx->batch->sequence;
 }
 

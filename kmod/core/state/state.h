@@ -53,7 +53,7 @@
  * So many at first, and as many more as were chosen: where leaders change faster than
  * a whole window is chosen, each change would only write that window once more.
  */
-#define PAXOS_OPEN_BYTES_FIRST	(64u * 1024)
+#define PAXOS_OPEN_BYTES_INITIAL	(64u * 1024)
 #define PAXOS_WAITING_MAX	512u	/* own proposals that have not left yet */
 #define PAXOS_FORWARD_BYTES	(1024u * 1024)	/* of them that left for the leader, unanswered */
 #define PAXOS_QUEUE_MAX		1024u	/* forwarded proposals that wait for a slot */
@@ -64,12 +64,12 @@
 #define PAXOS_LEARN_SLOTS	256u	/* for one LEARN, on a path without a window */
 #define PAXOS_LEARN_BYTES	(512u << 10)	/* the same in bytes, about */
 #define PAXOS_LEARN_BODY	(16u << 10)	/* bytes of one LEARNT, about */
-#define PAXOS_FRAGMENTS_MAX	(PAXOS_AHEAD + 1)	/* of one promise */
+#define PAXOS_PROMISE_PARTS_MAX	(PAXOS_AHEAD + 1)	/* of one promise */
 #define PAXOS_RESENDS_MAX	32u	/* slots or proposals sent again in one go */
 #define PAXOS_DOUBLINGS_MAX	8u	/* of the time until something is sent again */
 #define PAXOS_RESEND_BYTES	(64u << 10)	/* and of their values in one tick, about */
-#define PAXOS_RESEND_LEAST	4096u	/* the same where nothing came of the last */
-#define PAXOS_TELL_US		1000u	/* followers know what is chosen after this at most */
+#define PAXOS_RESEND_BYTES_MIN	4096u	/* the same where nothing came of the last */
+#define PAXOS_COMMIT_NOTICE_US		1000u	/* followers know what is chosen after this at most */
 #define PAXOS_COMMIT_LAZY_US	500000u	/* an idle node writes its commit index after this */
 
 /*
@@ -158,7 +158,7 @@ struct paxos_barrier {
 	u64 cookie;			/* own: the caller's */
 	u8 from;			/* member; self: own */
 	bool relayed;			/* goes to the leader, if that is us, or nowhere */
-	bool counted;			/* leader: @slot and @round are set */
+	bool assigned;			/* leader: @slot and @round are set */
 	bool confirmed;			/* @slot is the answer */
 	u64 slot;
 	u64 round;			/* what must be confirmed: see barrier.c */
@@ -194,7 +194,7 @@ struct paxos_upgrade {
 /* Guards against a second bootstrap of an existing group (identity.c). */
 struct paxos_founder {
 	u64 listen_until_us;
-	u8 rules;			/* that all founders supported at bootstrap; 0: unknown */
+	u8 log_format;			/* that all founders supported at bootstrap; 0: unknown */
 	bool challenged;		/* a non-member was asked to prove its claim */
 	u16 displaced_by;		/* a node that knows our id with another disk; 0: none */
 };
@@ -209,7 +209,7 @@ struct paxos_install {
 	u64 oldest;			/* the lowest trim point that refused; 0: none did */
 	u32 refused;			/* mask of peers that did */
 	u16 count, got;			/* pieces */
-	u32 length[PAXOS_TABLE_PIECES];	/* of each piece, bytes; 0: missing */
+	u32 length[PAXOS_TABLE_PARTS];	/* of each piece, bytes; 0: missing */
 	u8 data[PAXOS_TABLE_SIZE_MAX];
 	struct paxos_table table;	/* room to read it */
 };
@@ -223,7 +223,7 @@ struct paxos_promise {
 	u64 number;
 	u64 lsn;			/* the promise is durable through it */
 	u64 sent_us;			/* of the last fragment so far */
-	u16 items, next, fragment, fragments;
+	u16 items, next, part, parts;
 	struct paxos_item item[PAXOS_AHEAD];	/* each holds a reference */
 };
 
@@ -232,11 +232,11 @@ struct paxos_collected {
 	u64 number;			/* of the answer being collected; 0: none */
 	u64 first;			/* slot of the question */
 	u16 count, got;
-	u64 fragment[(PAXOS_FRAGMENTS_MAX + 63) / 64];
+	u64 part[(PAXOS_PROMISE_PARTS_MAX + 63) / 64];
 };
 
 /* A peer has lost the value of a slot that we lack, and said so first and last. */
-struct paxos_told_lost {
+struct paxos_loss_report {
 	u64 slot;
 	u64 since_us, last_us;
 };
@@ -258,7 +258,7 @@ struct paxos_feeds {
 };
 
 /* The leader's ACCEPTs that are held back for the members outside the fastest majority. */
-struct paxos_spare {
+struct paxos_deferred {
 	u32 fastest;			/* mask: their votes chose the newest slot */
 	u32 members;			/* mask: they lack the slots from @from on; 0: none does */
 	u64 from;
@@ -282,45 +282,45 @@ struct paxos_peer {
 	bool forgotten;			/* it says so (rule 7) */
 	bool fresh;			/* it is not confirmed yet (rule 10) */
 	bool agrees;			/* it confirmed the very disks that we did */
-	bool greet;			/* a HELLO is due */
+	bool hello_due;			/* a HELLO is due */
 	bool asked;			/* and it is an answer */
-	u64 greeted_us;
+	u64 hello_sent_us;
 	u64 answered_us;		/* when the last answer left; 0: never */
 	u64 session;			/* its nonce; 0: not in contact */
 	u8 format;			/* of datagrams: the newest that it speaks */
-	u64 claimed;			/* session of the newest life that said HELLO */
-	u64 claimed_life;		/* the number of that */
-	bool unmet;			/* when that first spoke, nobody had met it */
-	u32 met[PAXOS_LIVES];		/* of its lives that we met, by number: of their sessions */
+	u64 hello_session;		/* session of the newest life that said HELLO */
+	u64 hello_incarnation;		/* the number of that */
+	bool new_session;		/* when that first spoke, nobody had met it */
+	u32 seen_tag[PAXOS_SESSION_TAGS];	/* of its lives that we met, by number: of their sessions */
 	u64 incarnation;
 	u64 heard_us;			/* 0: never */
 	u64 acked_us;			/* leader: when the last acknowledged heartbeat left */
 	u64 commit;			/* the highest commit index it told */
-	u64 near_us;			/* when it last was not a window behind; 0: never */
+	u64 caught_up_us;		/* when it last was not a window behind; 0: never */
 	u64 trim;			/* its trim point, as last told */
-	struct paxos_told_lost lost[2];	/* of our next slot; of the first one to be repaired */
-	struct paxos_claim claim;	/* what it is known to hold durably (rule 10) */
+	struct paxos_loss_report lost[2];	/* of our next slot; of the first one to be repaired */
+	struct paxos_watermark watermark;	/* what it is known to hold durably (rule 10) */
 	u64 settled_promised;		/* of it, said in lives before claim.incarnation */
 	u64 settled_durable;
 	u64 settled_written;
-	u64 noted;			/* number of its life that the journal knows */
-	u32 noted_life;
+	u64 recorded_incarnation;	/* number of its life that the journal knows */
+	u32 recorded_tag;
 	u64 leader_ballot;		/* of the leader that it hears; 0: none */
-	struct paxos_governs governs;	/* who votes, as it said last */
+	struct paxos_config_digest config_digest;	/* who votes, as it said last */
 	struct paxos_summary summary;	/* from its last HELLO */
-	u64 deaf_since_us;		/* it has reported since then that it does not hear us */
-	bool deaf;			/* and for long enough to count */
+	u64 one_way_since_us;		/* it has reported since then that it does not hear us */
+	bool one_way;			/* and for long enough to count */
 	u64 acked;			/* leader: number of the last acknowledged heartbeat */
 	u64 promise_first;		/* of its complete promise for our ballot */
 	u32 rtt_us;
 	u64 idle_us;			/* a heartbeat sent then found it not writing */
-	u64 called_us;			/* it last sent a FORWARD or a BARRIER */
+	u64 requested_us;		/* it last sent a FORWARD or a BARRIER */
 	u64 streamed;			/* first slot of its last ACCEPT or LEARNT; 0: none came */
 	bool full;			/* it has little room for new values */
 	u16 used;			/* of 1000 parts of its journal, as last told */
-	u16 rules;			/* newest version of the log's that it knows; 0: 1 */
-	u64 pin_lsn;			/* of the record that confirms its disk */
-	u64 owes_us;			/* since then it owes us old slots, or a table; 0: not */
+	u16 log_format;			/* newest version of the log's that it knows; 0: 1 */
+	u64 disk_lsn;			/* of the record that confirms its disk */
+	u64 unanswered_us;		/* since then it owes us old slots, or a table; 0: not */
 	struct paxos_collected collected;
 };
 
@@ -328,11 +328,11 @@ struct paxos_replica {
 	struct paxos_settings settings;
 	u8 self;			/* index of this node among the members */
 	u8 members;			/* indices in use are below; some may be free */
-	u8 claimed_last;		/* the next index to be tried */
+	u8 next_index;			/* the next index to be tried */
 	struct paxos_member member[PAXOS_MEMBERS_MAX];
 	struct paxos_quorum older, newest;	/* of the table's configurations */
 	u32 voters;			/* of either, while both are in force */
-	u32 everyone;			/* members of either, but this one */
+	u32 other_members;		/* members of either, but this one */
 	u64 complete;			/* the newest configuration known to be (rule 13) */
 	u64 complete_told;
 	struct paxos_table table;	/* through @delivered */
@@ -353,7 +353,7 @@ struct paxos_replica {
 	u8 encoded[PAXOS_TABLE_SIZE_MAX];	/* @base, until @trim_lsn is durable */
 
 	bool restoring;
-	bool chores;			/* other than values, flush may have something to do */
+	bool slow_path;			/* other than values, flush may have something to do */
 	bool counting;			/* @durable_lsn is known */
 	bool failed;			/* fail-stop */
 	bool low;			/* the journal has room for a table only: see record.h */
@@ -361,7 +361,7 @@ struct paxos_replica {
 	bool forget_told;
 	u16 forgotten_by;		/* node that knows more of us than we do; 0: found here */
 	bool removed;			/* a peer said so: no member any more */
-	bool gone;			/* and nobody needs it any more */
+	bool removal_complete;		/* and nobody needs it any more */
 	bool config_told;
 	bool confirmed;			/* rule 10: may vote and propose */
 	bool vouched;			/* a confirmed voter knows this disk by our id */
@@ -378,7 +378,7 @@ struct paxos_replica {
 	u64 stranger_us;
 
 	u64 now_us;
-	u64 listened_us;		/* who was silent until then was, as far as we know */
+	u64 drained_us;			/* who was silent until then was, as far as we know */
 	u64 tick_us;			/* when the next tick is due */
 	u64 random;
 
@@ -435,7 +435,7 @@ struct paxos_replica {
 	u64 resent_commit;		/* commit index when ACCEPTs were last sent again */
 	u64 heartbeat;			/* number of the last */
 	u64 heartbeat_us;
-	u64 told;			/* commit index that the others were told */
+	u64 commit_sent;		/* commit index that the others were told */
 	u64 untold, untold_us;		/* they know no more than that since then */
 	u64 answered;			/* commit index that who proposed was told */
 	u32 faults;
@@ -447,12 +447,12 @@ struct paxos_replica {
 	u32 waiting_head, waiting_tail;
 	struct paxos_waiting waiting[PAXOS_WAITING_MAX];
 	u64 sequence;			/* of the next that leaves */
-	struct paxos_outstanding outstanding[PAXOS_SESSION_WINDOW];
+	struct paxos_outstanding outstanding[PAXOS_DEDUP_WINDOW];
 	struct paxos_outstanding client[PAXOS_CLIENTS_OUTSTANDING];
 	u64 renewed;			/* evictions when their epochs were last renewed */
 	u32 unanswered;			/* outstanding ones, of either kind */
 	u64 unanswered_bytes;		/* of their values */
-	int way;			/* member that they are forwarded to; -1: none */
+	int next_hop;			/* member that they are forwarded to; -1: none */
 	u64 retried_slot;		/* delivered through it when some were last sent again */
 	u64 retry_us;			/* none of them is due before */
 
@@ -460,7 +460,7 @@ struct paxos_replica {
 	struct paxos_fetch fetch;
 	u64 behind_us;			/* since when @heard_commit is ahead; if it is */
 	struct paxos_feeds feeds;
-	struct paxos_spare spare;
+	struct paxos_deferred deferred;
 	struct paxos_paths paths;
 
 	struct paxos_barrier barrier[PAXOS_BARRIERS_MAX];
@@ -570,7 +570,7 @@ static inline u64 paxos_election_us(const struct paxos_replica *r)
  */
 static inline u32 paxos_resend_bytes(u64 now, u64 *before)
 {
-	u32 most = now == *before ? PAXOS_RESEND_LEAST : PAXOS_RESEND_BYTES;
+	u32 most = now == *before ? PAXOS_RESEND_BYTES_MIN : PAXOS_RESEND_BYTES;
 
 	*before = now;
 	return most;
@@ -635,35 +635,35 @@ static inline bool paxos_in_contact(const struct paxos_replica *r, unsigned int 
 	const struct paxos_peer *peer = &r->peer[member];
 
 	return peer->session && peer->heard_us &&
-	       r->listened_us <= peer->heard_us + paxos_election_us(r);
+	       r->drained_us <= peer->heard_us + paxos_election_us(r);
 }
 
 /* Does the link to @member work in both directions? */
 static inline bool paxos_linked(const struct paxos_replica *r, unsigned int member)
 {
-	return paxos_in_contact(r, member) && !r->peer[member].deaf;
+	return paxos_in_contact(r, member) && !r->peer[member].one_way;
 }
 
 /* @member was asked for old slots, or for a table. */
-static inline void paxos_asked(struct paxos_replica *r, unsigned int member)
+static inline void paxos_expect_reply(struct paxos_replica *r, unsigned int member)
 {
-	if (!r->peer[member].owes_us)
-		r->peer[member].owes_us = r->now_us;
+	if (!r->peer[member].unanswered_us)
+		r->peer[member].unanswered_us = r->now_us;
 }
 
 /* Whoever does not say so much as that it has none of them, may have what it likes. */
-static inline bool paxos_is_mute(const struct paxos_replica *r, unsigned int member)
+static inline bool paxos_is_unresponsive(const struct paxos_replica *r, unsigned int member)
 {
 	const struct paxos_peer *peer = &r->peer[member];
 
-	return peer->owes_us && r->now_us - peer->owes_us >= paxos_election_us(r) &&
+	return peer->unanswered_us && r->now_us - peer->unanswered_us >= paxos_election_us(r) &&
 	       !paxos_paths_receiving(&r->paths, member);
 }
 
 /* The members that get the leader's ACCEPTs as it proposes, and not later by a feed. */
 static inline u32 paxos_feed_live(const struct paxos_replica *r)
 {
-	return r->everyone & ~r->feeds.following & ~r->paths.backlogged;
+	return r->other_members & ~r->feeds.following & ~r->paths.backlogged;
 }
 
 /* The index of the leader that this node follows; -1: none. */
@@ -684,24 +684,24 @@ static inline bool paxos_leads(const struct paxos_replica *r)
 }
 
 /* members.c */
-int paxos_members_claim(struct paxos_replica *r, u16 node);
+int paxos_peer_alloc(struct paxos_replica *r, u16 node);
 void paxos_members_reset(struct paxos_replica *r, unsigned int index);
 void paxos_members_init(struct paxos_replica *r);
 void paxos_members_refresh(struct paxos_replica *r);
-bool paxos_left_behind(const struct paxos_replica *r, const struct paxos_config *config);
+bool paxos_predates_salvage(const struct paxos_replica *r, const struct paxos_config *config);
 
 /* replica.c */
 void paxos_notice(struct paxos_replica *r, u8 type, u16 node, u64 slot, u8 why);
 u64 paxos_random(struct paxos_replica *r);
-bool paxos_room(const struct paxos_effects *fx, u32 bytes);
-u8 *paxos_body_room(struct paxos_effects *fx);
+bool paxos_effects_fit(const struct paxos_effects *fx, u32 bytes);
+u8 *paxos_effects_buffer(struct paxos_effects *fx);
 void paxos_send_body(struct paxos_effects *fx, u32 to, u64 lsn, u8 type, u32 length);
 void paxos_send(struct paxos_effects *fx, u32 to, u64 lsn, const struct paxos_message *message);
 void paxos_reply(struct paxos_effects *fx, const struct paxos_message *message);
 
 /* slots.c */
 void paxos_slot_report(const struct paxos_slot *slot, struct paxos_item *item);
-struct paxos_slot *paxos_slot_claim(struct paxos_replica *r, u64 slot);
+struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot);
 bool paxos_slots_blocked(const struct paxos_replica *r, u64 last);
 void paxos_slots_forget_reports(struct paxos_replica *r);
 void paxos_slots_clear(struct paxos_replica *r);
@@ -710,30 +710,30 @@ void paxos_record_accepted(struct paxos_replica *r, struct paxos_effects *fx,
 void paxos_record_learned(struct paxos_replica *r, struct paxos_effects *fx,
 			  struct paxos_slot *slot);
 void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_recorded(struct paxos_replica *r, u64 slot, u64 lsn);
+void paxos_note_commit_recorded(struct paxos_replica *r, u64 slot, u64 lsn);
 
 /* contact.c */
-void paxos_contact_init(struct paxos_replica *r);
-bool paxos_contact_check(struct paxos_replica *r, const struct paxos_head *head, u8 from);
-void paxos_on_hello(struct paxos_replica *r, const struct paxos_head *head,
+void paxos_admission_init(struct paxos_replica *r);
+bool paxos_hello_check_sessions(struct paxos_replica *r, const struct paxos_hdr *hdr, u8 from);
+void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		    const struct paxos_message *m, u8 from, struct paxos_effects *fx);
-void paxos_contact_commit(struct paxos_replica *r, u8 from, u64 commit);
-void paxos_contact_said(struct paxos_replica *r, const struct paxos_message *m, u8 from);
-void paxos_on_refused(struct paxos_replica *r, const struct paxos_head *head,
+void paxos_peer_on_commit_report(struct paxos_replica *r, u8 from, u64 commit);
+void paxos_watermark_on_message(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		      const struct paxos_message *m);
-void paxos_contact_removed(struct paxos_replica *r, u16 node, struct paxos_effects *fx);
-bool paxos_contact_gone(const struct paxos_replica *r, u16 node);
-void paxos_contact_stranger(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
+void paxos_refuse_removed(struct paxos_replica *r, u16 node, struct paxos_effects *fx);
+bool paxos_removal_complete(const struct paxos_replica *r, u16 node);
+void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
 			    struct paxos_effects *fx);
-void paxos_contact_tick(struct paxos_replica *r);
-void paxos_contact_written(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_contact_flush(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_claim_more(struct paxos_peer *peer, const struct paxos_claim *said);
-void paxos_contact_reply(struct paxos_replica *r, u16 node, struct paxos_effects *fx);
-void paxos_contact_greet_all(struct paxos_replica *r);
+void paxos_hello_tick(struct paxos_replica *r);
+void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_hello_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_watermark_raise(struct paxos_peer *peer, const struct paxos_watermark *reported);
+void paxos_hello_reply(struct paxos_replica *r, u16 node, struct paxos_effects *fx);
+void paxos_schedule_hellos(struct paxos_replica *r);
 
 /* identity.c */
-void paxos_identity_seed(const struct paxos_replica *r, struct paxos_proposal_id *id);
+void paxos_noop_seed(const struct paxos_replica *r, struct paxos_proposal_id *id);
 void paxos_identity_view(const struct paxos_replica *r, struct paxos_lineage *lineage);
 bool paxos_identity_foreign(const struct paxos_replica *r, const struct paxos_message *hello,
 			    u16 from);
@@ -746,14 +746,14 @@ void paxos_identity_start(struct paxos_replica *r);
 bool paxos_identity_listens(const struct paxos_replica *r);
 bool paxos_identity_on_rival(struct paxos_replica *r, const struct paxos_message *hello, u16 from,
 			     struct paxos_effects *fx);
-void paxos_identity_on_refused(struct paxos_replica *r, const struct paxos_head *head,
+void paxos_identity_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 			       const struct paxos_message *m);
 
 /* health.c */
 u16 paxos_health_impairment(const struct paxos_replica *r);
 bool paxos_health_stuck(const struct paxos_replica *r, unsigned int member);
 bool paxos_health_changed(struct paxos_replica *r);
-void paxos_health_heard(struct paxos_replica *r, u8 from);
+void paxos_health_on_report(struct paxos_replica *r, u8 from);
 bool paxos_health_quorum(const struct paxos_replica *r);
 bool paxos_health_lags(const struct paxos_replica *r, unsigned int member);
 bool paxos_health_able(const struct paxos_replica *r, unsigned int member);
@@ -764,13 +764,13 @@ void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v);
 void paxos_reason_view(const struct paxos_replica *r, struct paxos_view *v);
 
 /* claims.c */
-void paxos_claims_record(struct paxos_replica *r, struct paxos_effects *fx, u8 member);
-void paxos_claims_met(struct paxos_replica *r, struct paxos_effects *fx, u8 member);
-void paxos_claims_keep(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_claims_restore(struct paxos_replica *r, const struct paxos_record *record, u8 member);
+void paxos_watermark_record(struct paxos_replica *r, struct paxos_effects *fx, u8 member);
+void paxos_watermark_record_new(struct paxos_replica *r, struct paxos_effects *fx, u8 member);
+void paxos_watermark_record_all(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_watermark_restore(struct paxos_replica *r, const struct paxos_record *record, u8 member);
 
 /* agreement.c */
-void paxos_agreement_look(struct paxos_replica *r);
+void paxos_crosscheck_update(struct paxos_replica *r);
 
 /* acceptor.c */
 void paxos_promise_ballot(struct paxos_replica *r, struct paxos_effects *fx, u64 ballot);
@@ -784,33 +784,33 @@ void paxos_acceptor_release(struct paxos_replica *r);
 void paxos_nack(struct paxos_replica *r, u8 to, u64 refused, struct paxos_effects *fx);
 
 /* proposer.c */
-void paxos_proposer_prepare(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_prepare_send(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8 from);
 void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from);
 void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
 		      struct paxos_effects *fx);
-void paxos_proposer_written(struct paxos_replica *r);
-void paxos_proposer_tick(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_proposer_flush(struct paxos_replica *r, struct paxos_effects *fx);
-bool paxos_proposer_collecting(const struct paxos_replica *r, u64 since_us);
-bool paxos_proposer_has_next(const struct paxos_replica *r);
-bool paxos_proposer_decides(struct paxos_replica *r, u64 slot);
-void paxos_proposer_told(struct paxos_replica *r, const struct paxos_item *item);
-void paxos_proposer_outlived(struct paxos_replica *r, u64 ballot);
-bool paxos_proposer_knows(struct paxos_replica *r, const struct paxos_proposal_id *id);
-bool paxos_proposer_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch);
-u64 paxos_proposer_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from);
-void paxos_proposer_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to);
-void paxos_proposer_stop(struct paxos_replica *r);
+void paxos_propose_written(struct paxos_replica *r);
+void paxos_propose_tick(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx);
+bool paxos_prepare_collecting(const struct paxos_replica *r, u64 since_us);
+bool paxos_propose_has_next(const struct paxos_replica *r);
+bool paxos_accept_decides(struct paxos_replica *r, u64 slot);
+void paxos_accept_on_chosen(struct paxos_replica *r, const struct paxos_item *item);
+void paxos_prepare_saw_chosen(struct paxos_replica *r, u64 ballot);
+bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal_id *id);
+bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch);
+u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from);
+void paxos_accept_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to);
+void paxos_propose_stop(struct paxos_replica *r);
 
 /* rules.c */
-u16 paxos_rules_known(const struct paxos_replica *r, unsigned int member);
-u8 paxos_rules_of_founders(const struct paxos_replica *r);
-bool paxos_rules_wanted(const struct paxos_replica *r);
-void paxos_rules_recorded(struct paxos_replica *r, const struct paxos_entry *entry);
+u16 paxos_peer_log_format(const struct paxos_replica *r, unsigned int member);
+u8 paxos_founders_log_format(const struct paxos_replica *r);
+bool paxos_noop_raises_format(const struct paxos_replica *r);
+void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *entry);
 struct paxos_entry paxos_noop(struct paxos_replica *r);
 void paxos_upgrade_add(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
-bool paxos_upgrade_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_upgrade_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
 void paxos_upgrade_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* learner.c */
@@ -822,15 +822,15 @@ void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* election.c */
-void paxos_election_patience(struct paxos_replica *r);
-void paxos_election_heard(struct paxos_replica *r, u64 ballot);
-void paxos_election_lead(struct paxos_replica *r);
-void paxos_election_campaign(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_election_step_down(struct paxos_replica *r);
+void paxos_election_reset_timer(struct paxos_replica *r);
+void paxos_follow_leader(struct paxos_replica *r, u64 ballot);
+void paxos_become_leader(struct paxos_replica *r);
+void paxos_become_candidate(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_become_follower(struct paxos_replica *r);
 void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_election_beat(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_election_flush(struct paxos_replica *r, struct paxos_effects *fx);
-u64 paxos_election_tells_us(const struct paxos_replica *r);
+void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx);
+u64 paxos_heartbeat_notice_us(const struct paxos_replica *r);
 void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		      struct paxos_effects *fx);
 void paxos_on_prevote_yes(struct paxos_replica *r, const struct paxos_message *m, u8 from,
@@ -845,15 +845,15 @@ bool paxos_faulty_report(struct paxos_replica *r, u64 slot, u64 ballot, u8 membe
 void paxos_faulty_forget_reports(struct paxos_replica *r, u8 member);
 bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot);
 u64 paxos_faulty_blocked(const struct paxos_replica *r);
-bool paxos_faulty_lost(struct paxos_replica *r, u64 slot);
-bool paxos_faulty_is_lost(const struct paxos_replica *r, u64 slot);
-bool paxos_faulty_any(const struct paxos_replica *r, u64 through);
-void paxos_faulty_told(struct paxos_replica *r, u64 slot, u8 from);
-bool paxos_faulty_at(struct paxos_replica *r, u64 slot, u8 member);
-void paxos_faulty_restored(struct paxos_replica *r, u64 slot);
-void paxos_faulty_flush(struct paxos_replica *r, struct paxos_effects *fx);
-bool paxos_faulty_repair(struct paxos_replica *r, const struct paxos_item *item,
-			 struct paxos_effects *fx);
+bool paxos_repair_add(struct paxos_replica *r, u64 slot);
+bool paxos_repair_is_queued(const struct paxos_replica *r, u64 slot);
+bool paxos_repair_any(const struct paxos_replica *r, u64 through);
+void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from);
+bool paxos_faulty_at_peer(struct paxos_replica *r, u64 slot, u8 member);
+void paxos_repair_remove(struct paxos_replica *r, u64 slot);
+void paxos_repair_flush(struct paxos_replica *r, struct paxos_effects *fx);
+bool paxos_repair_slot(struct paxos_replica *r, const struct paxos_item *item,
+		       struct paxos_effects *fx);
 
 /* basic.c */
 void paxos_basic_tick(struct paxos_replica *r);
@@ -863,20 +863,20 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* barrier.c */
 bool paxos_barrier_add(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
-bool paxos_barrier_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_barrier_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
 void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8 from);
 void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			     struct paxos_effects *fx);
-void paxos_barrier_forget(struct paxos_replica *r, u8 from);
+void paxos_barrier_forget_member(struct paxos_replica *r, u8 from);
 bool paxos_barrier_wanted(const struct paxos_replica *r);
-void paxos_barrier_begun(struct paxos_replica *r);
+void paxos_barrier_on_prepare(struct paxos_replica *r);
 void paxos_barrier_stop(struct paxos_replica *r);
 void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* transfer.c */
 void paxos_transfer_add(struct paxos_replica *r, u16 node, u64 cookie,
 			struct paxos_effects *fx);
-bool paxos_transfer_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_transfer_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
 void paxos_on_transfer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		       struct paxos_effects *fx);
 void paxos_transfer_begin(struct paxos_replica *r, u16 node, enum paxos_cause cause, u64 limit_us);
@@ -885,35 +885,35 @@ void paxos_transfer_flush(struct paxos_replica *r, struct paxos_effects *fx);
 /* membership.c */
 void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *change,
 			  u64 cookie, struct paxos_effects *fx);
-bool paxos_membership_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_membership_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
 void paxos_membership_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 				struct paxos_effects *fx);
 void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_membership_clear(struct paxos_replica *r);
 void paxos_membership_changed(struct paxos_replica *r, bool new);
-void paxos_membership_told(struct paxos_replica *r, u64 slot);
-bool paxos_membership_may_propose(struct paxos_replica *r, const struct paxos_entry *entry);
+void paxos_membership_on_report(struct paxos_replica *r, u64 slot);
+bool paxos_propose_allows_config(struct paxos_replica *r, const struct paxos_entry *entry);
 
 /* fullness.c */
-u16 paxos_fullness_flag(const struct paxos_effects *fx);
-void paxos_fullness_heard(struct paxos_replica *r, const struct paxos_message *m, u8 from);
-bool paxos_fullness_refuses(const struct paxos_replica *r, const struct paxos_effects *fx);
-void paxos_fullness_flush(struct paxos_replica *r, struct paxos_effects *fx);
+u16 paxos_full_flag(const struct paxos_effects *fx);
+void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+bool paxos_refuses_values(const struct paxos_replica *r, const struct paxos_effects *fx);
+void paxos_space_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* trim.c */
 void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
 		   struct paxos_effects *fx);
-bool paxos_trim_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_trim_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
 void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
 		     struct paxos_effects *fx);
-void paxos_trim_take(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
-		     struct paxos_effects *fx);
+void paxos_trim_to_snapshot(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
+			    struct paxos_effects *fx);
 bool paxos_trim_restore(struct paxos_replica *r, const struct paxos_table *table);
 bool paxos_trim_restore_record(struct paxos_replica *r, const struct paxos_record *record);
-void paxos_trim_refuse(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx);
-void paxos_trim_told(struct paxos_replica *r, u8 from, u64 point);
+void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx);
+void paxos_peer_on_trim_report(struct paxos_replica *r, u8 from, u64 point);
 void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8 from);
-bool paxos_trim_keeps_from_leading(const struct paxos_replica *r);
+bool paxos_lags_behind_trim(const struct paxos_replica *r);
 void paxos_trim_tick(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_trim_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
@@ -928,7 +928,7 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* install.c */
 void paxos_install(struct paxos_replica *r, u64 slot, u64 cookie, struct paxos_effects *fx);
-bool paxos_install_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_install_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
 void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			   struct paxos_effects *fx);
 void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 from,
@@ -942,9 +942,9 @@ void paxos_feed_end(struct paxos_replica *r, unsigned int member);
 void paxos_feed_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* spare.c */
-void paxos_spare_begin(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_spare_flush(struct paxos_replica *r, struct paxos_effects *fx, bool proposed);
-u64 paxos_spare_due_us(const struct paxos_replica *r);
+void paxos_deferred_begin(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_deferred_flush(struct paxos_replica *r, struct paxos_effects *fx, bool proposed);
+u64 paxos_deferred_due_us(const struct paxos_replica *r);
 
 /* retry.c */
 u64 paxos_retry_us(const struct paxos_replica *r, int member, u8 retries);
@@ -955,12 +955,12 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *waiting,
 		       struct paxos_effects *fx);
 void paxos_answer(struct paxos_effects *fx, u64 cookie, const struct paxos_answer *answer);
-void paxos_pending_give_up(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
-bool paxos_pending_may(const struct paxos_replica *r);
+void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_pending_allowed(const struct paxos_replica *r);
 bool paxos_pending_any(const struct paxos_replica *r);
-int paxos_pending_way(const struct paxos_replica *r);
+int paxos_pending_next_hop(const struct paxos_replica *r);
 u8 paxos_pending_next(const struct paxos_replica *r);
-struct paxos_outstanding *paxos_pending_leave(struct paxos_replica *r);
+struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r);
 void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 			     u64 first, struct paxos_effects *fx);
 void paxos_pending_retry_all(struct paxos_replica *r);

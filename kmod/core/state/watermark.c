@@ -12,25 +12,25 @@
 #include "state.h"
 
 /* The record that confirms @member's disk, with what is known of it. */
-void paxos_claims_record(struct paxos_replica *r, struct paxos_effects *fx, u8 member)
+void paxos_watermark_record(struct paxos_replica *r, struct paxos_effects *fx, u8 member)
 {
 	struct paxos_peer *peer = &r->peer[member];
-	const struct paxos_claim *claim = &peer->claim;
+	const struct paxos_watermark *watermark = &peer->watermark;
 	struct paxos_record record = {
 		.type = PAXOS_RECORD_PEER,
 		.slot = r->member[member].node,
-		.ballot = claim->promised,
+		.ballot = watermark->promised,
 		.entry.id = {
-			.incarnation = claim->incarnation,
-			.nonce = claim->life,
-			.sequence = claim->durable,
+			.incarnation = watermark->incarnation,
+			.nonce = watermark->session_tag,
+			.sequence = watermark->durable,
 		},
 	};
 
 	memcpy(record.disk, r->member[member].disk, sizeof(record.disk));
 	paxos_batch_append(fx->batch, &record);
-	peer->noted = claim->incarnation;
-	peer->noted_life = claim->life;
+	peer->recorded_incarnation = watermark->incarnation;
+	peer->recorded_tag = watermark->session_tag;
 }
 
 static bool is_kept(const struct paxos_replica *r, u8 member)
@@ -40,42 +40,43 @@ static bool is_kept(const struct paxos_replica *r, u8 member)
 }
 
 /* @member was met, in a life that the journal does not know yet. */
-void paxos_claims_met(struct paxos_replica *r, struct paxos_effects *fx, u8 member)
+void paxos_watermark_record_new(struct paxos_replica *r, struct paxos_effects *fx, u8 member)
 {
 	const struct paxos_peer *peer = &r->peer[member];
 
 	if (!is_kept(r, member) || peer->forgotten || fx->journal_full ||
-	    (peer->noted == peer->claim.incarnation && peer->noted_life == peer->claim.life))
+	    (peer->recorded_incarnation == peer->watermark.incarnation &&
+	     peer->recorded_tag == peer->watermark.session_tag))
 		return;
 	/* Replay finds the id in the configuration by then. */
 	paxos_record_commit(r, fx);
-	paxos_claims_record(r, fx, member);
+	paxos_watermark_record(r, fx, member);
 	fx->batch->urgent = true;
 }
 
 /* A table is written: what stands before it may go. */
-void paxos_claims_keep(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_watermark_record_all(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
 		if (is_kept(r, i))
-			paxos_claims_record(r, fx, i);
+			paxos_watermark_record(r, fx, i);
 }
 
 /* What the journal says of @member is as good as if it were said now. */
-void paxos_claims_restore(struct paxos_replica *r, const struct paxos_record *record, u8 member)
+void paxos_watermark_restore(struct paxos_replica *r, const struct paxos_record *record, u8 member)
 {
-	const struct paxos_proposal_id *life = &record->entry.id;
+	const struct paxos_proposal_id *session_tag = &record->entry.id;
 	struct paxos_peer *peer = &r->peer[member];
-	struct paxos_claim said = {
-		.incarnation = life->incarnation,
-		.life = life->nonce,
+	struct paxos_watermark reported = {
+		.incarnation = session_tag->incarnation,
+		.session_tag = session_tag->nonce,
 		.promised = record->ballot,
-		.durable = life->sequence,
+		.durable = session_tag->sequence,
 	};
 
-	paxos_claim_more(peer, &said);
-	peer->noted = peer->claim.incarnation;
-	peer->noted_life = peer->claim.life;
+	paxos_watermark_raise(peer, &reported);
+	peer->recorded_incarnation = peer->watermark.incarnation;
+	peer->recorded_tag = peer->watermark.session_tag;
 }

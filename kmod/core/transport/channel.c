@@ -46,9 +46,10 @@ static bool is_member(const struct paxos_replica *r, u32 member)
 
 	if (member == r->self || paxos_table_removed(&r->table, r->member[member].node))
 		return false;
-	if (r->everyone & paxos_bit(member))
+	if (r->other_members & paxos_bit(member))
 		return true;
-	return !peer->fresh && (paxos_joining(r) || peer->governs.newest > r->table.newest.slot);
+	return !peer->fresh &&
+	       (paxos_joining(r) || peer->config_digest.newest > r->table.newest.slot);
 }
 
 /* The replica would also take protocol messages from the present session of @member. */

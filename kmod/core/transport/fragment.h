@@ -7,8 +7,8 @@
  *
  * Pure: time comes in as an argument.
  */
-#ifndef _PAXOS_CORE_PIECES_H
-#define _PAXOS_CORE_PIECES_H
+#ifndef _PAXOS_CORE_FRAGMENT_H
+#define _PAXOS_CORE_FRAGMENT_H
 
 #include "../format/datagram.h"
 
@@ -16,15 +16,15 @@
 
 #define PAXOS_PROBES		3u	/* of one size without an answer: it does not get there */
 #define PAXOS_PROBE_WAIT_US	250000u	/* for an answer */
-#define PAXOS_PROBE_AGAIN_US	1000000u	/* then all sizes are tried again */
-#define PAXOS_WAY_US		3000000u	/* an answer counts, since a path may change */
+#define PAXOS_PROBE_INTERVAL_US	1000000u	/* then all sizes are tried again */
+#define PAXOS_PMTU_VALID_US		3000000u	/* an answer counts, since a path may change */
 
 /* Numbers of a MISSING that is about a datagram of so many bytes as its slot says. */
 #define PAXOS_PROBE		0x100000000ull	/* this one, with its padding: say that it came */
-#define PAXOS_PROBE_CAME	0x200000000ull
+#define PAXOS_PROBE_ACK	0x200000000ull
 
 /* How large the datagrams are that get to a node. */
-struct paxos_way {
+struct paxos_pmtu {
 	u16 size;			/* bytes; 0: no larger ones than everywhere */
 	u64 until_us;			/* and from then on, too */
 	u16 tried;			/* bytes of a probe that was not answered; 0: none */
@@ -39,29 +39,29 @@ static inline bool paxos_serial_before(u32 a, u32 b)
 }
 
 /* The mask of the first @count pieces; all 32 bits if there are more. */
-static inline u32 paxos_pieces_all(u32 count)
+static inline u32 paxos_frags_mask(u32 count)
 {
 	return count >= 32 ? ~0u : (1u << count) - 1;
 }
 
 /* How many pieces of @size bytes a body of @length bytes makes. */
-static inline u16 paxos_pieces_count(u32 length, u32 size)
+static inline u16 paxos_frags_count(u32 length, u32 size)
 {
 	return (length + size - 1) / size;
 }
 
-/* Bytes of piece number @piece of a body of @length bytes. */
-static inline u32 paxos_piece_length(u32 length, u32 size, u16 piece)
+/* Bytes of piece number @frag of a body of @length bytes. */
+static inline u32 paxos_frag_length(u32 length, u32 size, u16 frag)
 {
-	return port_min(length - piece * size, size);
+	return port_min(length - frag * size, size);
 }
 
-u16 paxos_pieces_size(u32 length, u8 format, u32 datagram, u32 nodes);
+u16 paxos_frag_size(u32 length, u8 format, u32 datagram, u32 nodes);
 
-u16 paxos_way_size(const struct paxos_way *way, u64 now_us);
-u16 paxos_way_probe(struct paxos_way *way, u64 now_us);
-void paxos_way_passed(struct paxos_way *way, u64 size, u64 now_us);
-void paxos_way_closed(struct paxos_way *way, u64 now_us);
-void paxos_way_forget(struct paxos_way *way, u64 now_us);
+u16 paxos_pmtu_size(const struct paxos_pmtu *pmtu, u64 now_us);
+u16 paxos_pmtu_probe(struct paxos_pmtu *pmtu, u64 now_us);
+void paxos_pmtu_confirm(struct paxos_pmtu *pmtu, u64 size, u64 now_us);
+void paxos_pmtu_reject(struct paxos_pmtu *pmtu, u64 now_us);
+void paxos_pmtu_reset(struct paxos_pmtu *pmtu, u64 now_us);
 
-#endif /* _PAXOS_CORE_PIECES_H */
+#endif /* _PAXOS_CORE_FRAGMENT_H */

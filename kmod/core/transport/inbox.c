@@ -16,9 +16,9 @@ static struct paxos_incoming_message *at(struct paxos_inbox *inbox, u32 index)
 	return &inbox->message[index % PAXOS_BULK_MAX];
 }
 
-static u32 room_of(u32 pieces, u32 size)
+static u32 room_of(u32 frags, u32 size)
 {
-	return port_min(pieces * size, PAXOS_MESSAGE_MAX);
+	return port_min(frags * size, PAXOS_MESSAGE_MAX);
 }
 
 void paxos_inbox_init(struct paxos_inbox *inbox, bool ordered, u64 timeout_us)
@@ -36,7 +36,7 @@ static void release(struct paxos_inbox *inbox, struct paxos_incoming_message *m)
 		return;
 	inbox->complete -= !m->lacks;
 	inbox->protocol -= m->type != PAXOS_CHANNEL;
-	inbox->bytes -= room_of(m->pieces, m->size);
+	inbox->bytes -= room_of(m->frags, m->size);
 	paxos_buf_put(m->buf);
 	m->buf = NULL;
 }
@@ -56,26 +56,26 @@ static void drop_finished(struct paxos_inbox *inbox)
 		inbox->head++;
 }
 
-static bool is_valid(const struct paxos_head *head, u32 length)
+static bool is_valid(const struct paxos_hdr *hdr, u32 length)
 {
-	bool last = head->piece == head->pieces - 1;
-	u32 size = head->size;
+	bool last = hdr->frag == hdr->frags - 1;
+	u32 size = hdr->size;
 
-	if (!head->pieces || head->pieces > PAXOS_PIECES_MAX || head->piece >= head->pieces ||
+	if (!hdr->frags || hdr->frags > PAXOS_FRAGS_MAX || hdr->frag >= hdr->frags ||
 	    !length)
 		return false;
-	if (head->pieces == 1)
+	if (hdr->frags == 1)
 		return length <= PAXOS_MESSAGE_MAX;
 	return (last ? length <= size : length == size) &&
-	       (head->pieces - 1) * size < PAXOS_MESSAGE_MAX &&
-	       head->piece * size + length <= PAXOS_MESSAGE_MAX;
+	       (hdr->frags - 1) * size < PAXOS_MESSAGE_MAX &&
+	       hdr->frag * size + length <= PAXOS_MESSAGE_MAX;
 }
 
-static bool was_consumed(const struct paxos_inbox *inbox, const struct paxos_head *head)
+static bool was_consumed(const struct paxos_inbox *inbox, const struct paxos_hdr *hdr)
 {
 	return inbox->ordered && inbox->consumed_counter &&
-	       head->counter < inbox->consumed_counter + COMPARABLE &&
-	       !paxos_serial_before(inbox->consumed, head->message);
+	       hdr->counter < inbox->consumed_counter + COMPARABLE &&
+	       !paxos_serial_before(inbox->consumed, hdr->message);
 }
 
 /* Where message @number is, or would be inserted. */
@@ -107,22 +107,22 @@ static void make_room(struct paxos_inbox *inbox)
 static int begin(struct paxos_inbox *inbox, const struct paxos_datagram *datagram,
 		 struct paxos_incoming_message *m)
 {
-	const struct paxos_head *head = &datagram->head;
-	u32 size = head->pieces == 1 ? datagram->length : head->size;
-	u32 room = room_of(head->pieces, size);
+	const struct paxos_hdr *hdr = &datagram->hdr;
+	u32 size = hdr->frags == 1 ? datagram->length : hdr->size;
+	u32 room = room_of(hdr->frags, size);
 
 	if (inbox->bytes + room > PAXOS_INBOX_BYTES)
 		return PAXOS_INBOX_REFUSED;
 	*m = (struct paxos_incoming_message) {
 		.buf = paxos_buf_new(room),
-		.message = head->message,
-		.lacks = paxos_pieces_all(head->pieces),
-		.key = head->key,
-		.counter = head->counter,
-		.after = head->after,
+		.message = hdr->message,
+		.lacks = paxos_frags_mask(hdr->frags),
+		.key = hdr->key,
+		.counter = hdr->counter,
+		.after = hdr->after,
 		.size = size,
-		.type = head->type,
-		.pieces = head->pieces,
+		.type = hdr->type,
+		.frags = hdr->frags,
 	};
 	if (!m->buf)
 		return PAXOS_INBOX_NO_MEMORY;
@@ -150,10 +150,10 @@ static void insert(struct paxos_inbox *inbox, u32 index, const struct paxos_inco
 
 static bool fits(const struct paxos_incoming_message *m, const struct paxos_datagram *datagram)
 {
-	const struct paxos_head *head = &datagram->head;
+	const struct paxos_hdr *hdr = &datagram->hdr;
 
-	return m->type == head->type && m->key == head->key && m->pieces == head->pieces &&
-	       m->size == (head->pieces == 1 ? datagram->length : head->size);
+	return m->type == hdr->type && m->key == hdr->key && m->frags == hdr->frags &&
+	       m->size == (hdr->frags == 1 ? datagram->length : hdr->size);
 }
 
 /* Channel traffic must not make the replica believe that an answer is on its way. */
@@ -167,12 +167,12 @@ static void progress(struct paxos_inbox *inbox, const struct paxos_incoming_mess
 static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
 		    const struct paxos_datagram *datagram, u64 now_us)
 {
-	u32 piece = datagram->head.piece, offset = piece * m->size;
-	bool last = piece + 1 == m->pieces;
+	u32 frag = datagram->hdr.frag, offset = frag * m->size;
+	bool last = frag + 1 == m->frags;
 	u64 due_us = now_us + ((u64)PAXOS_MISSING_WAIT_US << m->tries);
 
-	memcpy(paxos_buf_data(m->buf) + offset, datagram->piece, datagram->length);
-	m->lacks &= ~(1u << piece);
+	memcpy(paxos_buf_data(m->buf) + offset, datagram->frag, datagram->length);
+	m->lacks &= ~(1u << frag);
 	inbox->complete += !m->lacks;
 	if (last)
 		m->length = offset + datagram->length;
@@ -191,22 +191,22 @@ static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
 /* Store a bulk datagram.  A duplicate counts as taken. */
 int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *datagram, u64 now_us)
 {
-	const struct paxos_head *head = &datagram->head;
+	const struct paxos_hdr *hdr = &datagram->hdr;
 	struct paxos_incoming_message *m, new;
 	int result;
 	u32 index;
 
-	if (!is_valid(head, datagram->length))
+	if (!is_valid(hdr, datagram->length))
 		return PAXOS_INBOX_REFUSED;
-	if (was_consumed(inbox, head))
+	if (was_consumed(inbox, hdr))
 		return PAXOS_INBOX_TAKEN;
-	inbox->counter = head->counter;
-	index = position(inbox, head->message);
+	inbox->counter = hdr->counter;
+	index = position(inbox, hdr->message);
 	m = at(inbox, index);
-	if (index == inbox->tail || m->message != head->message) {
+	if (index == inbox->tail || m->message != hdr->message) {
 		if (!inbox->ordered) {
 			make_room(inbox);
-			index = position(inbox, head->message);
+			index = position(inbox, hdr->message);
 			m = at(inbox, index);
 		}
 		if (inbox->tail - inbox->head == PAXOS_BULK_MAX)
@@ -218,7 +218,7 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 		drop_finished(inbox);
 	} else if (m->buf && m->lacks && !fits(m, datagram)) {
 		/* The sender starts a message again after its key or the path MTU has changed. */
-		if (!paxos_serial_before(m->counter, head->counter))
+		if (!paxos_serial_before(m->counter, hdr->counter))
 			return PAXOS_INBOX_REFUSED;
 		result = begin(inbox, datagram, &new);
 		if (result)
@@ -226,7 +226,7 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 		release(inbox, m);
 		*m = new;
 	}
-	if (m->buf && m->lacks & 1u << head->piece)
+	if (m->buf && m->lacks & 1u << hdr->frag)
 		copy_in(inbox, m, datagram, now_us);
 	return PAXOS_INBOX_TAKEN;
 }
@@ -237,7 +237,7 @@ static bool is_next(const struct paxos_inbox *inbox, const struct paxos_incoming
 }
 
 /* The next message for the replica; false if there is none. */
-bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_whole *whole)
+bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx)
 {
 	struct paxos_incoming_message *m = NULL;
 	u32 index = inbox->head;
@@ -251,7 +251,7 @@ bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_whole *whole)
 		if (m->buf && !m->lacks)
 			break;
 	}
-	*whole = (struct paxos_whole) {
+	*rx = (struct paxos_rx_message) {
 		.buf = m->buf, .length = m->length, .index = index, .type = m->type,
 	};
 	return true;
@@ -270,10 +270,10 @@ static void pass(struct paxos_inbox *inbox, const struct paxos_incoming_message 
 	want_ack(inbox, now_us + PAXOS_ACK_DELAY_US);
 }
 
-/* The replica has taken @whole. */
-void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_whole *whole, u64 now_us)
+/* The replica has taken @rx. */
+void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_message *rx, u64 now_us)
 {
-	struct paxos_incoming_message *m = at(inbox, whole->index);
+	struct paxos_incoming_message *m = at(inbox, rx->index);
 
 	release(inbox, m);
 	drop_finished(inbox);

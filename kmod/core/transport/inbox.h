@@ -25,10 +25,10 @@ struct paxos_incoming_message {
 	u32 key;			/* all fragments must have the same one */
 	u32 counter;			/* of the first fragment that arrived */
 	u32 due_us;			/* of the next MISSING: the low bits of the time */
-	u16 after;			/* as in struct paxos_head */
+	u16 after;			/* as in struct paxos_hdr */
 	u16 size;
 	u16 length;
-	u8 type, pieces, tries;
+	u8 type, frags, tries;
 };
 
 /* Datagrams that arrived: counter 32 * @index + n sets bit n. */
@@ -61,7 +61,7 @@ struct paxos_inbox {
 };
 
 /* A complete message.  @buf stays the inbox's until paxos_inbox_consume(). */
-struct paxos_whole {
+struct paxos_rx_message {
 	struct paxos_buf *buf;
 	u32 length;
 	u32 index;
@@ -78,8 +78,8 @@ void paxos_inbox_init(struct paxos_inbox *inbox, bool ordered, u64 timeout_us);
 void paxos_inbox_exit(struct paxos_inbox *inbox);
 
 int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *datagram, u64 now_us);
-bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_whole *whole);
-void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_whole *whole, u64 now_us);
+bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx);
+void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_message *rx, u64 now_us);
 bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask *ask);
 
 void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, u64 now_us);

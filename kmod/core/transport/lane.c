@@ -67,7 +67,7 @@ static void count_resolved(struct paxos_path *path, u32 datagrams, bool lost)
 }
 
 /* Stop tracking the datagrams in flight. */
-void paxos_lane_ground(struct paxos_path *path, struct paxos_lane *lane)
+void paxos_lane_drop_inflight(struct paxos_path *path, struct paxos_lane *lane)
 {
 	lane->flight_head = lane->flight_tail;
 	lane->loss_us = PAXOS_NEVER;
@@ -84,15 +84,15 @@ void paxos_lane_clear(struct paxos_path *path, struct paxos_lane *lane)
 
 	for (i = lane->flight_head; i != lane->flight_tail; i++)
 		count_resolved(path, port_popcount(flight_at(lane, i)->pending), true);
-	paxos_lane_ground(path, lane);
+	paxos_lane_drop_inflight(path, lane);
 	while (!paxos_lane_empty(lane))
 		paxos_lane_retire(path, lane);
 }
 
-/* Send the fragments in mask @pieces of message @index again. */
-void paxos_lane_resend(struct paxos_lane *lane, u32 index, u32 pieces)
+/* Send the fragments in mask @frags of message @index again. */
+void paxos_lane_resend(struct paxos_lane *lane, u32 index, u32 frags)
 {
-	paxos_lane_at(lane, index)->unsent |= pieces;
+	paxos_lane_at(lane, index)->unsent |= frags;
 	if (paxos_serial_before(index, lane->next))
 		lane->next = index;
 }
@@ -108,7 +108,7 @@ struct paxos_outgoing *paxos_lane_next(struct paxos_lane *lane)
 
 static void drop_resolved(struct paxos_lane *lane)
 {
-	while (paxos_lane_flying(lane) && !flight_at(lane, lane->flight_head)->pending)
+	while (paxos_lane_has_inflight(lane) && !flight_at(lane, lane->flight_head)->pending)
 		lane->flight_head++;
 }
 
@@ -135,7 +135,7 @@ static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_burst *burst, u64 counter, u64 now_us)
 {
-	u32 datagrams = paxos_pieces_all(burst->count), index = lane->next;
+	u32 datagrams = paxos_frags_mask(burst->count), index = lane->next;
 	struct paxos_outgoing *out = paxos_lane_at(lane, index);
 	struct paxos_inflight *flight;
 
@@ -154,12 +154,12 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 	lane->active_us = now_us;
 	if (!path->inbox.ordered)
 		return;
-	if (!paxos_lane_may_fly(lane)) {
+	if (!paxos_lane_can_track(lane)) {
 		flight = flight_at(lane, lane->flight_head);
 		declare_lost(path, lane, flight, flight->pending, now_us);
 		drop_resolved(lane);
 	}
-	if (!paxos_lane_flying(lane))
+	if (!paxos_lane_has_inflight(lane))
 		lane->largest = counter - 1;
 	flight = flight_at(lane, lane->flight_tail++);
 	*flight = (struct paxos_inflight) {
@@ -213,7 +213,7 @@ static void detect_loss(struct paxos_path *path, struct paxos_lane *lane, u64 no
 		flight = flight_at(lane, i);
 		if (!paxos_serial_before(flight->counter, lane->largest))
 			break;
-		overtaken = flight->pending & paxos_pieces_all(lane->largest - flight->counter);
+		overtaken = flight->pending & paxos_frags_mask(lane->largest - flight->counter);
 		if (!overtaken)
 			continue;
 		if (now_us < flight->sent_us + age_us) {
@@ -282,7 +282,7 @@ u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 	if (sent_us)
 		paxos_rtt_sample(&lane->rtt, now_us - port_min(sent_us + delay_us, now_us));
 	drop_resolved(lane);
-	if (paxos_lane_flying(lane))
+	if (paxos_lane_has_inflight(lane))
 		detect_loss(path, lane, now_us);
 	else
 		lane->loss_us = PAXOS_NEVER;
@@ -294,7 +294,7 @@ u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 most_us)
 {
 	u64 timeout_us = paxos_rtt_timeout_us(&lane->rtt);
 
-	if (!paxos_lane_flying(lane))
+	if (!paxos_lane_has_inflight(lane))
 		return PAXOS_NEVER;
 	if (lane->loss_us != PAXOS_NEVER)
 		return lane->loss_us;
@@ -330,6 +330,6 @@ void paxos_lane_expire(struct paxos_path *path, struct paxos_lane *lane, u64 now
 		lane->timeouts += lane->timeouts < DOUBLINGS_MAX;
 		lane->active_us = now_us;
 	} else {
-		paxos_lane_ground(path, lane);
+		paxos_lane_drop_inflight(path, lane);
 	}
 }

@@ -21,13 +21,13 @@ static inline bool paxos_lane_crowded(const struct paxos_lane *lane)
 	return lane->tail - lane->head >= PAXOS_BULK_MAX - 2 * PAXOS_SENDS_MAX;
 }
 
-static inline bool paxos_lane_flying(const struct paxos_lane *lane)
+static inline bool paxos_lane_has_inflight(const struct paxos_lane *lane)
 {
 	return lane->flight_head != lane->flight_tail;
 }
 
 /* Can another burst be tracked?  If not, only a probe is sent, and it displaces the oldest. */
-static inline bool paxos_lane_may_fly(const struct paxos_lane *lane)
+static inline bool paxos_lane_can_track(const struct paxos_lane *lane)
 {
 	return lane->flight_tail - lane->flight_head < lane->capacity;
 }
@@ -35,15 +35,15 @@ static inline bool paxos_lane_may_fly(const struct paxos_lane *lane)
 /* What a datagram of @size body bytes takes on the wire, about. */
 static inline u32 paxos_wire_bytes(u32 size)
 {
-	return size + PAXOS_AROUND_SIZE + 28;
+	return size + PAXOS_DATAGRAM_OVERHEAD + 28;
 }
 
 void paxos_lane_init(struct paxos_lane *lane, struct paxos_outgoing *outgoing,
 		     struct paxos_inflight *flight, u32 capacity, u32 rtt_us);
 void paxos_lane_retire(struct paxos_path *path, struct paxos_lane *lane);
-void paxos_lane_ground(struct paxos_path *path, struct paxos_lane *lane);
+void paxos_lane_drop_inflight(struct paxos_path *path, struct paxos_lane *lane);
 void paxos_lane_clear(struct paxos_path *path, struct paxos_lane *lane);
-void paxos_lane_resend(struct paxos_lane *lane, u32 index, u32 pieces);
+void paxos_lane_resend(struct paxos_lane *lane, u32 index, u32 frags);
 struct paxos_outgoing *paxos_lane_next(struct paxos_lane *lane);
 void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_burst *burst, u64 counter, u64 now_us);

@@ -75,7 +75,7 @@ void paxos_paths_connect(struct paxos_paths *paths, u32 member, u8 format, bool 
 {
 	paxos_paths_close(paths, member);
 	paths->link[member].format = format;
-	paths->link[member].acknowledges = acknowledges && format == PAXOS_FORMAT_2;
+	paths->link[member].acknowledges = acknowledges && format == PAXOS_WIRE_V2;
 }
 
 /* Followers exchange only HELLOs, so a path is allocated on first use.  NULL if it cannot be. */
@@ -168,10 +168,10 @@ u32 paxos_paths_number(struct paxos_paths *paths)
 /* Fragment @out for a datagram that names @nodes receivers; all fragments are then unsent. */
 static void cut(struct paxos_outgoing *out, const struct paxos_link *link, u32 nodes)
 {
-	out->size = paxos_pieces_size(out->length, link->format,
-				      link->datagram ?: PAXOS_DATAGRAM_SIZE, nodes);
-	out->pieces = out->size < out->length ? paxos_pieces_count(out->length, out->size) : 1;
-	out->unsent = paxos_pieces_all(out->pieces);
+	out->size = paxos_frag_size(out->length, link->format,
+				    link->datagram ?: PAXOS_DATAGRAM_SIZE, nodes);
+	out->frags = out->size < out->length ? paxos_frags_count(out->length, out->size) : 1;
+	out->unsent = paxos_frags_mask(out->frags);
 	out->unacked = out->unsent;
 }
 
@@ -182,7 +182,7 @@ static bool has_space(struct paxos_path *path, struct paxos_lane *lane, u32 leng
 	if (lane->tail - lane->head == lane->capacity)
 		return false;
 	if (lane == &path->control)
-		return paxos_lane_may_fly(lane);
+		return paxos_lane_can_track(lane);
 	return path->waiting_bytes + path->started_bytes + length <= QUEUED_BYTES_MAX;
 }
 
@@ -251,7 +251,7 @@ static u32 admit(struct paxos_path *path, const struct paxos_outgoing *out, u32 
 	/* Flow control: the peer's inbox has room for this much. */
 	if (lane->next == lane->started && path->started_bytes + out->length > PAXOS_CWND_MAX)
 		return 0;
-	if (c->in_flight >= c->window || !paxos_lane_may_fly(lane))
+	if (c->in_flight >= c->window || !paxos_lane_can_track(lane))
 		return 0;
 	/* Many small bursts would cost more CPU time than a few large ones. */
 	free = c->window - c->in_flight;
@@ -281,7 +281,7 @@ static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *
 	struct paxos_outgoing *out = paxos_lane_next(lane);
 	u32 first = 0, count = 1;
 
-	if (!out || !(lane->probe || paxos_lane_may_fly(lane))) {
+	if (!out || !(lane->probe || paxos_lane_can_track(lane))) {
 		lane = &path->bulk;
 		out = paxos_lane_next(lane);
 		if (!out)
@@ -298,7 +298,7 @@ static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *
 		.size = out->size,
 		.after = out->after,
 		.type = out->type,
-		.pieces = out->pieces,
+		.frags = out->frags,
 		.first = first,
 		.count = count,
 		.bulk = lane == &path->bulk,
@@ -350,7 +350,7 @@ static bool next_feedback(struct paxos_paths *paths, struct paxos_path *path, u6
 	burst->message = paxos_paths_number(paths);
 	burst->body = paths->missing;
 	burst->size = burst->length;
-	burst->pieces = 1;
+	burst->frags = 1;
 	burst->count = 1;
 	return true;
 }
@@ -414,7 +414,7 @@ void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst
 			continue;
 		lane = burst->bulk ? &path->bulk : &path->control;
 		paxos_lane_sent(path, lane, burst, counter, now_us);
-		if (!is_reliable(path) && burst->pieces == 1 && lane->head + 1 == lane->tail)
+		if (!is_reliable(path) && burst->frags == 1 && lane->head + 1 == lane->tail)
 			paxos_lane_retire(path, lane);
 		changed(paths, member);
 	}
@@ -430,7 +430,7 @@ static void restart_bulk(struct paxos_paths *paths, u32 member)
 	/* Version 0.1.0 would ignore them, and the replica repeats what is still needed. */
 	while (!is_reliable(path) && lane->head != lane->started)
 		paxos_lane_retire(path, lane);
-	paxos_lane_ground(path, lane);
+	paxos_lane_drop_inflight(path, lane);
 	for (i = lane->head; i != lane->tail; i++)
 		if (paxos_lane_at(lane, i)->unacked)
 			cut(paxos_lane_at(lane, i), &paths->link[member], PAXOS_VOTERS_MAX);
@@ -558,12 +558,12 @@ static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_
 		      u64 now_us)
 {
 	struct paxos_reader reader = {
-		.at = datagram->piece + datagram->length, .left = datagram->trailer,
+		.at = datagram->frag + datagram->length, .left = datagram->trailer,
 	};
 	struct paxos_wire_ack ack;
 
 	while (paxos_read_into(&reader, &ack, sizeof(ack))) {
-		if (le16_to_cpu(ack.node) != datagram->head.to)
+		if (le16_to_cpu(ack.node) != datagram->hdr.to)
 			continue;
 		on_ack(paths, paths->path[member], &ack, now_us);
 		changed(paths, member);
@@ -575,20 +575,20 @@ static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_
 enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 					const struct paxos_datagram *datagram, u64 now_us)
 {
-	const struct paxos_head *head = &datagram->head;
-	bool bulk = head->pieces > 1 || paxos_is_bulk(head->type, datagram->length);
+	const struct paxos_hdr *hdr = &datagram->hdr;
+	bool bulk = hdr->frags > 1 || paxos_is_bulk(hdr->type, datagram->length);
 	struct paxos_path *path;
 	int result;
 
-	if (!paxos_message_is_tracked(head->type) && head->type != PAXOS_ACK)
-		return head->pieces == 1 ? PAXOS_RECEIVED_CONTROL : PAXOS_RECEIVED_DONE;
+	if (!paxos_message_is_tracked(hdr->type) && hdr->type != PAXOS_ACK)
+		return hdr->frags == 1 ? PAXOS_RECEIVED_CONTROL : PAXOS_RECEIVED_DONE;
 	path = bulk || paths->link[member].acknowledges ? paxos_paths_open(paths, member) : NULL;
 	if (path && is_reliable(path)) {
 		read_acks(paths, member, datagram, now_us);
-		if (head->ack_now)
+		if (hdr->ack_now)
 			path->inbox.ack_us = now_us;
 	}
-	if (head->type != PAXOS_ACK && bulk) {
+	if (hdr->type != PAXOS_ACK && bulk) {
 		result = path ? paxos_inbox_take(&path->inbox, datagram, now_us) :
 				PAXOS_INBOX_NO_MEMORY;
 		if (result)
@@ -596,39 +596,39 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 								 PAXOS_RECEIVED_DONE;
 		set_member(&paths->arrived, member, path->inbox.complete);
 	}
-	if (path && is_reliable(path) && head->type != PAXOS_ACK) {
-		paxos_inbox_arrived(&path->inbox, head->counter, now_us);
+	if (path && is_reliable(path) && hdr->type != PAXOS_ACK) {
+		paxos_inbox_arrived(&path->inbox, hdr->counter, now_us);
 		paths->overdue |= path->inbox.unreported == PAXOS_ACK_WORDS;
 	}
 	if (path && path->inbox.ack_us <= now_us)
 		paths->work |= 1u << member;
-	return bulk || head->type == PAXOS_ACK ? PAXOS_RECEIVED_DONE : PAXOS_RECEIVED_CONTROL;
+	return bulk || hdr->type == PAXOS_ACK ? PAXOS_RECEIVED_DONE : PAXOS_RECEIVED_CONTROL;
 }
 
 /* Get the next bulk message of the members @among, round-robin.  Returns its sender, or -1. */
-int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_whole *whole)
+int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_rx_message *rx)
 {
 	u32 left = paths->arrived & among, later, member;
 
 	while (left) {
 		later = left & ~1u << paths->turn;
 		member = __builtin_ctz(later ?: left);
-		if (paxos_inbox_peek(&paths->path[member]->inbox, whole))
+		if (paxos_inbox_peek(&paths->path[member]->inbox, rx))
 			return member;
 		left &= ~(1u << member);
 	}
 	return -1;
 }
 
-/* The replica has taken @whole.  That step may have closed the path, so it is checked again. */
-void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct paxos_whole *whole,
+/* The replica has taken @rx.  That step may have closed the path, so it is checked again. */
+void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct paxos_rx_message *rx,
 			 u64 now_us)
 {
 	struct paxos_path *path = paths->path[member];
-	struct paxos_whole next;
+	struct paxos_rx_message next;
 
 	paths->turn = member;
-	if (!path || !paxos_inbox_peek(&path->inbox, &next) || next.buf != whole->buf)
+	if (!path || !paxos_inbox_peek(&path->inbox, &next) || next.buf != rx->buf)
 		return;
 	paxos_inbox_consume(&path->inbox, &next, now_us);
 	set_member(&paths->arrived, member, path->inbox.complete);
@@ -641,7 +641,7 @@ static u64 ping_us(const struct paxos_paths *paths, const struct paxos_path *pat
 {
 	const struct paxos_lane *lane = &path->bulk;
 
-	if (!is_reliable(path) || paxos_lane_empty(lane) || paxos_lane_flying(lane))
+	if (!is_reliable(path) || paxos_lane_empty(lane) || paxos_lane_has_inflight(lane))
 		return PAXOS_NEVER;
 	return port_max(lane->active_us, path->heard_us) + paths->timeout_us / 8;
 }

@@ -37,8 +37,8 @@ struct paxos_outgoing {
 	u32 queued_us;			/* the low bits of the time */
 	u16 length;
 	u16 size;			/* of each fragment but the last */
-	u16 after;			/* as in struct paxos_head */
-	u8 type, pieces;
+	u16 after;			/* as in struct paxos_hdr */
+	u8 type, frags;
 };
 
 /* Consecutive fragments of one message, sent together under consecutive counters. */
@@ -126,7 +126,7 @@ struct paxos_burst {
 	u32 message;
 	const u8 *body;
 	u16 length, size, after;
-	u8 type, pieces, first, count;
+	u8 type, frags, first, count;
 	bool ack_now;
 	bool bulk;
 };
@@ -141,7 +141,7 @@ enum paxos_received {
 /* Must a message of @type and @length bytes take the bulk lane? */
 static inline bool paxos_is_bulk(u8 type, u32 length)
 {
-	return paxos_message_is_bulk(type) || length > PAXOS_PIECE_MAX;
+	return paxos_message_is_bulk(type) || length > PAXOS_FRAG_SIZE;
 }
 
 /* For the replica. */
@@ -178,8 +178,8 @@ void paxos_paths_rekey(struct paxos_paths *paths);
 enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 					const struct paxos_datagram *datagram, u64 now_us);
 void paxos_paths_missing(struct paxos_paths *paths, u32 member, u32 message, u32 wanted);
-int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_whole *whole);
-void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct paxos_whole *whole,
+int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_rx_message *rx);
+void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct paxos_rx_message *rx,
 			 u64 now_us);
 
 u64 paxos_paths_next_us(const struct paxos_paths *paths);

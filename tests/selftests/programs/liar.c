@@ -36,7 +36,7 @@ struct target {
 };
 
 static struct target target[NODES_LIED_TO + 1];		/* by node */
-static struct paxos_claim claim[SELF + 1];		/* of whom, as the others have it */
+static struct paxos_watermark claim[SELF + 1];		/* of whom, as the others have it */
 static struct paxos_keys keys;
 static struct paxos_table table;
 static u8 cluster[16], body[PAXOS_MESSAGE_MAX];
@@ -147,14 +147,14 @@ static void send_datagram(u32 to, const u8 *data, u32 size, bool soon)
 
 /* ---- a member ---- */
 
-static void send_piece(struct paxos_head *head, const u8 *piece, u32 length)
+static void send_piece(struct paxos_hdr *head, const u8 *piece, u32 length)
 {
-	static u8 room[PAXOS_PIECE_MAX + PAXOS_TAG_SIZE];
+	static u8 room[PAXOS_FRAG_SIZE + PAXOS_TAG_SIZE];
 	struct paxos_frame frame;
 	const u8 *sealed = paxos_seal(&keys, &frame, head, piece, length, room);
-	u8 data[sizeof(frame) + PAXOS_PIECE_MAX], *at = data;
+	u8 data[sizeof(frame) + PAXOS_FRAG_SIZE], *at = data;
 
-	at = mempcpy(at, &frame.head, frame.head_size);
+	at = mempcpy(at, &frame.hdr, frame.hdr_size);
 	at = mempcpy(at, sealed, length);
 	at = mempcpy(at, &frame.tag, frame.tag_size);
 	send_datagram(head->to, data, at - data, head->type == PAXOS_HELLO);
@@ -163,11 +163,11 @@ static void send_piece(struct paxos_head *head, const u8 *piece, u32 length)
 static void send_body(u32 to, u8 type, u32 length)
 {
 	static u32 message;
-	struct paxos_head head = {
-		.type = type, .format = PAXOS_FORMAT_2, .from = SELF, .to = to,
+	struct paxos_hdr head = {
+		.type = type, .format = PAXOS_WIRE_V2, .from = SELF, .to = to,
 		.from_session = own_session, .to_session = target[to].session,
-		.message = ++message, .size = PAXOS_PIECE_MAX,
-		.pieces = (length + PAXOS_PIECE_MAX - 1) / PAXOS_PIECE_MAX,
+		.message = ++message, .size = PAXOS_FRAG_SIZE,
+		.frags = (length + PAXOS_FRAG_SIZE - 1) / PAXOS_FRAG_SIZE,
 	};
 	u32 at, size;
 
@@ -175,13 +175,13 @@ static void send_body(u32 to, u8 type, u32 length)
 	if (!below(32))
 		head.to_session += below(3);
 	if (!below(64))
-		head.pieces = 1 + below(PAXOS_PIECES_MAX);
+		head.frags = 1 + below(PAXOS_FRAGS_MAX);
 	if (!below(64))
 		head.size = draw();
-	for (at = 0; at < length; at += size, head.piece++) {
-		size = port_min(length - at, PAXOS_PIECE_MAX);
+	for (at = 0; at < length; at += size, head.frag++) {
+		size = port_min(length - at, PAXOS_FRAG_SIZE);
 		/* Some of them get lost. */
-		if (head.piece < head.pieces && below(64))
+		if (head.frag < head.frags && below(64))
 			send_piece(&head, body + at, size);
 	}
 }
@@ -189,12 +189,12 @@ static void send_body(u32 to, u8 type, u32 length)
 /* As it should be: so many starts, and no less than it ever said. */
 static void say_hello(u32 to)
 {
-	const struct paxos_claim *own = &claim[SELF];
+	const struct paxos_watermark *own = &claim[SELF];
 	struct paxos_message m = {
 		.type = PAXOS_HELLO, .number = own->incarnation + 1, .ballot = own->promised,
-		.slot = own->durable, .count = PAXOS_RULES,
+		.slot = own->durable, .count = PAXOS_LOG_FORMAT,
 	};
-	struct paxos_claim said = *own;
+	struct paxos_watermark said = *own;
 	struct paxos_writer writer;
 
 	said.written += 1u << 20;
@@ -213,9 +213,9 @@ static void learn_claims(const struct paxos_message *m)
 	struct paxos_item item;
 
 	while (paxos_message_next(m, &cursor, &item))
-		if (item.slot <= SELF && item.claim.known &&
+		if (item.slot <= SELF && item.watermark.known &&
 		    (item.slot != SELF || !claim[SELF].known))
-			claim[item.slot] = item.claim;
+			claim[item.slot] = item.watermark;
 }
 
 static void hear(void)
@@ -227,21 +227,22 @@ static void hear(void)
 	ssize_t length;
 
 	while ((length = recv(fd, data, sizeof(data), MSG_DONTWAIT)) >= 0) {
-		if (paxos_unseal(&keys, &datagram, data, length, cluster, data) != PAXOS_DROPPED_NOT ||
-		    datagram.head.pieces > 1 || datagram.head.from > NODES_LIED_TO ||
-		    !paxos_message_decode(&m, datagram.head.type, datagram.piece,
+		if (paxos_unseal(&keys, &datagram, data, length, cluster,
+				 data) != PAXOS_DROPPED_NONE ||
+		    datagram.hdr.frags > 1 || datagram.hdr.from > NODES_LIED_TO ||
+		    !paxos_message_decode(&m, datagram.hdr.type, datagram.frag,
 					  datagram.length, NULL))
 			continue;
-		from = &target[datagram.head.from];
+		from = &target[datagram.hdr.from];
 		from->ballot = port_max(from->ballot, m.ballot);
 		from->commit = port_max(from->commit, m.commit);
 		from->number = m.number;
 		if (m.type != PAXOS_HELLO)
 			continue;
 		learn_claims(&m);
-		from->session = datagram.head.from_session;
-		if (datagram.head.to_session != own_session && claim[SELF].known)
-			say_hello(datagram.head.from);
+		from->session = datagram.hdr.from_session;
+		if (datagram.hdr.to_session != own_session && claim[SELF].known)
+			say_hello(datagram.hdr.from);
 	}
 }
 
@@ -307,12 +308,13 @@ static void be_member(const char *path)
 /* A head that is right as far as it can be read on the way, and what cannot be made without a key. */
 static u32 forge(u8 *data, u32 to, u32 id)
 {
-	u32 length = below(8) ? below(PAXOS_PIECE_MAX + 1) : below(PAXOS_DATAGRAM_MAX);
+	u32 length = below(8) ? below(PAXOS_FRAG_SIZE + 1) : below(PAXOS_DATAGRAM_MAX);
 	u8 sessions[PAXOS_OTHERS_MAX * PAXOS_OTHER_SIZE];
-	struct paxos_head head = {
-		.type = 1 + below(PAXOS_MESSAGE_TYPES), .format = below(4) ? PAXOS_FORMAT_2 : PAXOS_FORMAT_1,
+	struct paxos_hdr head = {
+		.type = 1 + below(PAXOS_MESSAGE_TYPES),
+		.format = below(4) ? PAXOS_WIRE_V2 : PAXOS_WIRE_V1,
 		.from = 1 + below(4), .to = to, .from_session = draw(), .to_session = draw(),
-		.counter = draw(), .message = draw(), .pieces = 1, .size = PAXOS_PIECE_MAX,
+		.counter = draw(), .message = draw(), .frags = 1, .size = PAXOS_FRAG_SIZE,
 		.key = below(4) ? id : below(2), .other_key = id,
 		.others = below(PAXOS_OTHERS_MAX + 1), .other_sessions = sessions,
 	};
@@ -322,15 +324,15 @@ static u32 forge(u8 *data, u32 to, u32 id)
 
 	memcpy(head.cluster, cluster, sizeof(cluster));
 	if (!below(8))
-		head.pieces = below(64);
+		head.frags = below(64);
 	if (!below(16))
 		head.cluster[below(16)] ^= 1;
 	fill(data + sizeof(frame), length);
 	paxos_datagram_frame(&frame, &head, data + sizeof(frame), length);
-	memcpy(data, &frame.head, frame.head_size);
-	memmove(data + frame.head_size, data + sizeof(frame), length);
-	memcpy(data + frame.head_size + length, &frame.tag, frame.tag_size);
-	length += frame.head_size + frame.tag_size;
+	memcpy(data, &frame.hdr, frame.hdr_size);
+	memmove(data + frame.hdr_size, data + sizeof(frame), length);
+	memcpy(data + frame.hdr_size + length, &frame.tag, frame.tag_size);
+	length += frame.hdr_size + frame.tag_size;
 	if (!below(4))
 		data[below(length)] ^= 1 << below(8);
 	return below(8) ? length : below(length);

@@ -106,7 +106,7 @@ static void put(uint8_t *sectors, uint32_t at, const uint8_t *from, uint32_t len
 /* The configuration in @payload that @tag names. */
 static void mislead(uint8_t *payload, const struct paxos_record_tag *tag)
 {
-	uint8_t value[sizeof(struct paxos_config_head) +
+	uint8_t value[sizeof(struct paxos_config_hdr) +
 		      PAXOS_DISK_MEMBERS_MAX * sizeof(struct paxos_config_node)];
 	uint32_t length = le32toh(tag->length);
 	struct paxos_config_node last;

@@ -69,7 +69,7 @@ struct load {
 struct letter {
 	struct letter *next;
 	u64 at_ns;
-	struct paxos_head head;
+	struct paxos_hdr head;
 	u32 length, trailer;
 	u8 data[];
 };
@@ -172,7 +172,8 @@ static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 			n->dropped++;
 			return NEVER;
 		}
-		n->link_ns += 8000ull * (bytes + PAXOS_AROUND_SIZE + FRAME_BYTES) / load->mbits;
+		n->link_ns += 8000ull * (bytes + PAXOS_DATAGRAM_OVERHEAD +
+					 FRAME_BYTES) / load->mbits;
 		at_ns = n->link_ns;
 	}
 	if (from == &node[2] || to == 2)
@@ -182,12 +183,12 @@ static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 
 static void post_piece(struct node *from, u32 to, const struct paxos_burst *burst, u32 piece)
 {
-	u32 length = paxos_piece_length(burst->length, burst->size, piece), trailer = 0;
+	u32 length = paxos_frag_length(burst->length, burst->size, piece), trailer = 0;
 	struct paxos_wire_ack ack;
 	struct letter *letter;
 	u64 at_ns;
 
-	if (burst->pieces == 1 && burst->type != PAXOS_HELLO &&
+	if (burst->frags == 1 && burst->type != PAXOS_HELLO &&
 	    paxos_paths_ack(&from->r->paths, to, to + 1, now_ns / 1000, &ack))
 		trailer = sizeof(ack);
 	spend(from, DATAGRAM_NS + length / BYTES_A_NS);
@@ -197,12 +198,12 @@ static void post_piece(struct node *from, u32 to, const struct paxos_burst *burs
 		return;
 	letter = malloc(sizeof(*letter) + length + trailer);
 	*letter = (struct letter) { .at_ns = at_ns, .length = length, .trailer = trailer };
-	paxos_replica_head(from->r, to, burst->type, &letter->head);
-	letter->head.format = PAXOS_FORMAT_2;
+	paxos_replica_hdr(from->r, to, burst->type, &letter->head);
+	letter->head.format = PAXOS_WIRE_V2;
 	letter->head.counter = from->counter;
 	letter->head.message = burst->message;
-	letter->head.piece = piece;
-	letter->head.pieces = burst->pieces;
+	letter->head.frag = piece;
+	letter->head.frags = burst->frags;
 	letter->head.size = burst->size;
 	letter->head.after = burst->after;
 	letter->head.ack_now = burst->ack_now;
@@ -238,7 +239,7 @@ static void post(struct node *from, u32 to, u8 type, const u8 *body, u32 length)
 {
 	struct paxos_burst once = {
 		.to = to, .type = type, .body = body, .length = length, .size = length,
-		.pieces = 1, .count = 1,
+		.frags = 1, .count = 1,
 	};
 	struct paxos_buf *buf = buf_new(length);
 	u32 i;
@@ -373,12 +374,12 @@ static void take_proposals(struct node *n)
 	}
 }
 
-static bool step_body(struct node *n, const struct paxos_head *head, const u8 *body, u32 length,
+static bool step_body(struct node *n, const struct paxos_hdr *head, const u8 *body, u32 length,
 		      struct paxos_buf *buf)
 {
 	struct paxos_message message;
 	struct paxos_event event = {
-		.type = PAXOS_EVENT_MESSAGE, .head = head, .message = &message,
+		.type = PAXOS_EVENT_MESSAGE, .hdr = head, .message = &message,
 	};
 
 	if (!paxos_message_decode(&message, head->type, body, length, buf))
@@ -388,12 +389,12 @@ static bool step_body(struct node *n, const struct paxos_head *head, const u8 *b
 
 static void take_bulk(struct node *n, u32 *willing)
 {
-	struct paxos_whole whole;
-	struct paxos_head head;
+	struct paxos_rx_message whole;
+	struct paxos_hdr head;
 	int from;
 
 	while ((from = paxos_paths_peek(&n->r->paths, *willing, &whole)) >= 0) {
-		paxos_replica_head_from(n->r, from, whole.type, &head);
+		paxos_replica_hdr_from(n->r, from, whole.type, &head);
 		if (step_body(n, &head, whole.buf->data, whole.length, whole.buf))
 			paxos_paths_consume(&n->r->paths, from, &whole, now_ns / 1000);
 		else
@@ -404,7 +405,7 @@ static void take_bulk(struct node *n, u32 *willing)
 static bool is_control(struct node *n, const struct letter *letter)
 {
 	struct paxos_datagram datagram = {
-		.head = letter->head, .piece = letter->data, .length = letter->length,
+		.hdr = letter->head, .frag = letter->data, .length = letter->length,
 		.trailer = letter->trailer,
 	};
 	u32 from = letter->head.from - 1;

@@ -72,7 +72,7 @@ struct inspection {
 	uint64_t slot_first, slot_last;	/* with an entry; 0: none */
 	uint64_t accepted, learned, chosen;	/* newest slot of such a record */
 	uint64_t delivered, trim;
-	struct paxos_vow vow;
+	struct paxos_hard_state vow;
 	uint64_t next, end;		/* where the journal ends: batch, and device offset */
 	enum paxos_replay_result tail;
 

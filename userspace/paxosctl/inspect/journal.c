@@ -389,9 +389,9 @@ static void take_over(struct reading *reading)
 	seen->state = view->state;
 	seen->voters = view->voters;
 	seen->is_voter = view->voter;
-	seen->log_format = view->rules;
+	seen->log_format = view->log_format;
 	seen->lineage = view->lineage;
-	seen->vow = reading->restore.vow;
+	seen->vow = reading->restore.hard_state;
 	seen->delivered = view->delivered;
 	seen->trim = view->trim;
 	seen->next = reading->restore.at.sequence;

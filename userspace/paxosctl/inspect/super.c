@@ -121,7 +121,7 @@ static int judge(struct inspection *seen, enum paxos_super_result result, uint32
 	case PAXOS_SUPER_VERSION:
 		return fail(EXIT_REFUSED,
 			    "%s has format version %u, but this paxosctl supports up to %u: upgrade paxosctl",
-			    seen->image.path, le32toh(seen->super->version), PAXOS_RULES);
+			    seen->image.path, le32toh(seen->super->version), PAXOS_LOG_FORMAT);
 	case PAXOS_SUPER_DAMAGED:
 		refuse_damaged(seen, invalid);
 		break;

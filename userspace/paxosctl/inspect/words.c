@@ -24,7 +24,7 @@ const char *word_entry(unsigned int type)
 	case PAXOS_ENTRY_VALUE:
 		return "value";
 	case PAXOS_ENTRY_NOOP:
-	case PAXOS_ENTRY_RULES:
+	case PAXOS_ENTRY_FORMAT:
 		return "noop";
 	case PAXOS_ENTRY_CONFIG:
 		return "config";
