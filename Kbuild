@@ -23,22 +23,24 @@ paxos-y += $(addprefix kmod/netlink/, \
 	args.o channel.o command.o events.o family.o group.o key.o learn.o propose.o requester.o \
 	rights.o stats.o status.o)
 paxos-y += $(addprefix kmod/core/, \
-	reason.o replica.o restore.o view.o)
+	channel_access.o reason.o replica.o restore.o view.o)
 paxos-y += $(addprefix kmod/core/format/, \
 	clients.o config.o datagram.o dedup.o entry.o message.o record.o sector.o summary.o \
 	superblock.o table.o)
 paxos-y += $(addprefix kmod/core/transport/, \
 	channel.o congestion.o fragment.o inbox.o lane.o path.o)
 paxos-y += $(addprefix kmod/core/state/, \
-	effects.o health.o slots.o timers.o watermark.o)
+	effects.o health.o peers.o slots.o timers.o watermark.o)
 paxos-y += $(addprefix kmod/core/consensus/, \
-	acceptor.o catchup.o deferred.o faulty.o feed.o learner.o pending.o propose.o)
+	accept.o acceptor.o catchup.o deferred.o faulty.o feed.o forward.o learner.o noop.o \
+	pending.o prepare.o propose.o repair.o)
 paxos-y += $(addprefix kmod/core/leader/, \
-	barrier.o basic.o election.o latency.o space.o succession.o transfer.o)
+	barrier.o basic.o election.o heartbeat.o latency.o role.o space.o succession.o \
+	transfer.o)
 paxos-y += $(addprefix kmod/core/snapshot/, \
 	install.o renew.o trim.o)
 paxos-y += $(addprefix kmod/core/membership/, \
-	crosscheck.o hello.o identity.o members.o membership.o upgrade.o)
+	admission.o crosscheck.o hello.o identity.o members.o membership.o upgrade.o)
 
 paxos_lock-y := \
 	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \

@@ -240,7 +240,7 @@ static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v
 	int leader = paxos_leader(r), relay = paxos_pending_next_hop(r);
 	u16 other = relay < 0 ? 0 : paxos_ballot_node(r->peer[relay].leader_ballot);
 
-	if (r->settings.mode == PAXOS_MODE_BASIC)
+	if (paxos_is_basic(r))
 		return 0;
 	if (leader >= 0 && r->peer[leader].one_way) {
 		append(v, "the leader, node %u, receives nothing from this node", v->leader);

@@ -71,17 +71,6 @@ struct paxos_paths *paxos_replica_paths(struct paxos_replica *r)
 	return &r->paths;
 }
 
-/* Index of the member with id @node; -1 if it is not in the configuration. */
-int paxos_replica_member(const struct paxos_replica *r, u16 node)
-{
-	unsigned int i;
-
-	for (i = 0; i < r->members; i++)
-		if (node && r->member[i].node == node)
-			return i;
-	return -1;
-}
-
 /*
  * Who has @index, and where the configuration says that it is reached; 0: nobody
  * has.  Indices are below PAXOS_MEMBERS_MAX; one that was given back may be
@@ -403,7 +392,8 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_latency_tick(r);
 	paxos_election_tick(r, fx);
 	paxos_succession_tick(r, fx);
-	paxos_propose_tick(r, fx);
+	paxos_accept_tick(r, fx);
+	paxos_prepare_tick(r, fx);
 	paxos_catchup_tick(r, fx);
 	paxos_learner_tick(r, fx);
 	paxos_trim_tick(r, fx);
@@ -424,7 +414,8 @@ static void on_written(struct paxos_replica *r, u64 lsn, struct paxos_effects *f
 		r->durable = r->recorded;
 	else if (r->flying_lsn <= r->durable_lsn)
 		r->durable = port_max(r->durable, r->flying);
-	paxos_propose_written(r);
+	paxos_prepare_written(r);
+	paxos_accept_written(r);
 	paxos_learner_written(r);
 	paxos_admission_written(r, fx);
 }
@@ -657,7 +648,7 @@ static bool needs_slow_path(const struct paxos_replica *r)
 	return r->slow_path || !r->confirmed || r->barriers_open || r->repairs || r->trim_cookie ||
 	       r->change.phase || r->complete != r->table.newest.slot || r->transfer_to ||
 	       r->transfer_wanted || r->install.wanted || r->upgrade.cookie ||
-	       r->settings.mode == PAXOS_MODE_BASIC;
+	       paxos_is_basic(r);
 }
 
 static void flush_slow_path(struct paxos_replica *r, struct paxos_effects *fx)
@@ -700,7 +691,7 @@ bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effec
 		if (r->promise.part < r->promise.parts)
 			paxos_acceptor_flush(r, fx);
 		paxos_space_flush(r, fx);
-		paxos_propose_flush(r, fx);
+		paxos_propose_flush(r, fx, r->transfer_to || paxos_basic_closing(r));
 		paxos_pending_flush(r, fx);
 		paxos_feed_flush(r, fx);
 		paxos_heartbeat_flush(r, fx);

@@ -14,10 +14,9 @@
 
 #include "effects.h"
 
+struct paxos_channel_message;
+struct paxos_paths;
 struct paxos_replica;
-
-/* Nodes that are known by index: members, and one that is about to be. */
-#define PAXOS_MEMBERS_MAX	(PAXOS_NODES_MAX + 1)
 
 struct paxos_member_settings {
 	u16 node;
@@ -181,5 +180,12 @@ bool paxos_replica_removed(const struct paxos_replica *replica, u16 node);
 u8 paxos_replica_log_format(const struct paxos_replica *replica);
 u64 paxos_replica_next_us(const struct paxos_replica *replica);
 u64 paxos_replica_flush_us(const struct paxos_replica *replica);
+struct paxos_paths *paxos_replica_paths(struct paxos_replica *replica);
+void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view);
+
+enum paxos_why paxos_channel_send(struct paxos_replica *replica,
+				  struct paxos_channel_message *message);
+struct paxos_channel_message *paxos_channel_receive(struct paxos_replica *replica, u32 member,
+						    const struct paxos_message *segment);
 
 #endif /* _PAXOS_CORE_REPLICA_H */

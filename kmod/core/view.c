@@ -61,6 +61,19 @@ static const struct paxos_slot *oldest_open(const struct paxos_replica *r)
 	return slot && slot->proposed ? slot : NULL;
 }
 
+void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view)
+{
+	const struct paxos_path *path = paxos_reliable(paths, member);
+
+	if (!path)
+		return;
+	if (path->control.rtt.latest_us)
+		view->rtt_us = path->control.rtt.smoothed_us;
+	view->window = path->congestion.window;
+	view->loss_ppm = path->lost * 1000000u / port_max(path->resolved, 1);
+	view->retransmitted = path->retransmitted;
+}
+
 static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxos_peer_view *v)
 {
 	const struct paxos_slot *open = oldest_open(r);

@@ -8,6 +8,7 @@
  */
 #include "script.h"
 
+#include "../../kmod/core/replica.h"
 #include "../../kmod/core/transport/lane.h"
 
 #define TIMEOUT_US	1000000u

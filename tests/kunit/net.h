@@ -9,6 +9,7 @@
 #define _KUNIT_NET_H
 
 #include "fixture.h"
+#include "../../kmod/core/replica.h"
 #include "../../kmod/core/transport/lane.h"
 
 #define HOSTS		3

@@ -22,6 +22,22 @@ void paxos_nack(struct paxos_replica *r, u8 to, u64 refused, struct paxos_effect
 }
 
 /*
+ * Rule 6: a refusal, of the PREPARE or ACCEPT at @ballot, or of a LEARN (0).  It is
+ * no promise: nothing is known here of slots that are trimmed, they only look free.
+ */
+void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx)
+{
+	struct paxos_message m = {
+		.type = PAXOS_TRIMMED,
+		.ballot = ballot,
+		.slot = r->trim,
+		.commit = r->commit,
+	};
+
+	paxos_send(fx, paxos_bit(to), 0, &m);
+}
+
+/*
  * Promise @ballot: nothing below it is accepted any more.  In memory at once,
  * durable at the LSN.
  */

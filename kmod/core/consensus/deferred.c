@@ -32,7 +32,7 @@ static u32 deferrable_members(const struct paxos_replica *r)
 	u32 live = paxos_feed_live(r), deferred = live & ~r->deferred.fastest;
 	unsigned int i;
 
-	if (r->settings.mode == PAXOS_MODE_BASIC || paxos_broadcasts(r) || r->transfer_to)
+	if (paxos_is_basic(r) || paxos_broadcasts(r) || r->transfer_to)
 		return 0;
 	for (i = 0; i < r->members; i++)
 		if (!paxos_reliable(&r->paths, i) ||

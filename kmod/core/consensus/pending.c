@@ -21,15 +21,6 @@ static struct paxos_outstanding *outstanding_at(struct paxos_replica *r, u32 i)
 					  &r->client[i - PAXOS_DEDUP_WINDOW];
 }
 
-/* Answer @cookie, if anybody waits for it, with all that @answer says. */
-void paxos_answer(struct paxos_effects *fx, u64 cookie, const struct paxos_answer *answer)
-{
-	if (!cookie || cookie == PAXOS_MEMBERSHIP_COOKIE)
-		return;
-	fx->answer[fx->answers] = *answer;
-	fx->answer[fx->answers++].cookie = cookie;
-}
-
 static void answer_outcome(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome)
 {
 	struct paxos_answer a = { .outcome = outcome };
@@ -571,7 +562,7 @@ void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	}
 	/* In mode basic every node proposes its own (basic.c). */
-	if (!r->confirmed || r->settings.mode == PAXOS_MODE_BASIC)
+	if (!r->confirmed || paxos_is_basic(r))
 		return;
 	r->next_hop = paxos_pending_next_hop(r);
 	if (r->next_hop >= 0)

@@ -12,6 +12,14 @@
 #include "../../../include/paxos/disk.h"
 #include "../../../include/uapi/linux/paxos.h"
 
+/* Nodes that are known by index: members, and one that is about to be. */
+#define PAXOS_MEMBERS_MAX	(PAXOS_NODES_MAX + 1)
+
+static inline u32 paxos_bit(unsigned int member)
+{
+	return 1u << member;
+}
+
 /* Nobody gets to such slots by counting; above it, sums of slots might wrap. */
 #define PAXOS_SLOT_LIMIT	0x4000000000000000ull
 

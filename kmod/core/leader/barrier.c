@@ -21,11 +21,6 @@ static bool is_own(const struct paxos_replica *r, const struct paxos_barrier *b)
 	return b->from == r->self;
 }
 
-static bool is_basic(const struct paxos_replica *r)
-{
-	return r->settings.mode == PAXOS_MODE_BASIC;
-}
-
 static void free_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
 	*b = (struct paxos_barrier) {};
@@ -51,7 +46,7 @@ static struct paxos_barrier *alloc_barrier(struct paxos_replica *r, u8 from)
 /* From this moment on the leader knows how far the log must be chosen for it. */
 static void assign_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
-	if (!paxos_leads(r) || b->assigned || b->confirmed || is_basic(r))
+	if (!paxos_leads(r) || b->assigned || b->confirmed || paxos_is_basic(r))
 		return;
 	b->assigned = true;
 	b->slot = port_max(r->next_slot - 1, r->commit);
@@ -124,7 +119,7 @@ void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8
 	bool relayed = m->flags & PAXOS_FLAG_RELAYED;
 	struct paxos_barrier *b;
 
-	if (is_basic(r) || (relayed && !paxos_leads(r)))
+	if (paxos_is_basic(r) || (relayed && !paxos_leads(r)))
 		return;
 	b = find_peer_barrier(r, from, m->number);
 	if (!b)
@@ -184,7 +179,7 @@ static void confirm_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 	/* config(S + 1) is known when all up to S is delivered. */
 	if (r->delivered < b->slot || !paxos_is_majority(r, b->slot + 1, r->promises))
 		return;
-	if (is_basic(r) ? b->round != r->ballot :
+	if (paxos_is_basic(r) ? b->round != r->ballot :
 			  !paxos_is_majority(r, b->slot + 1, acked_members(r, b->round)))
 		return;
 	b->confirmed = true;
@@ -210,7 +205,7 @@ void paxos_barrier_on_prepare(struct paxos_replica *r)
 {
 	struct paxos_barrier *b;
 
-	if (!is_basic(r))
+	if (!paxos_is_basic(r))
 		return;
 	for (b = r->barrier; b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number || b->confirmed)
@@ -357,9 +352,9 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		need_heartbeat |= b->number && b->assigned && b->round > r->heartbeat;
 	}
 	/* In mode basic nobody asks anybody. */
-	if (r->barriers_open && !is_basic(r) && !paxos_leads(r))
+	if (r->barriers_open && !paxos_is_basic(r) && !paxos_leads(r))
 		send_due_barriers(r, paxos_pending_next_hop(r), fx);
-	if (need_heartbeat && paxos_leads(r) && !is_basic(r) &&
+	if (need_heartbeat && paxos_leads(r) && !paxos_is_basic(r) &&
 	    paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		paxos_heartbeat_send(r, fx);
 }

@@ -15,11 +15,6 @@
 /* Waits grow to this many election timeouts. */
 #define BACKOFF_TIMEOUTS	4u
 
-static bool is_basic(const struct paxos_replica *r)
-{
-	return r->settings.mode == PAXOS_MODE_BASIC;
-}
-
 /* Something came of the round: others may be let through a little sooner. */
 static void shrink_backoff(struct paxos_replica *r)
 {
@@ -99,7 +94,7 @@ void paxos_basic_tick(struct paxos_replica *r)
  */
 bool paxos_basic_closing(const struct paxos_replica *r)
 {
-	return is_basic(r) && r->round_full && paxos_barrier_wanted(r);
+	return paxos_is_basic(r) && r->round_full && paxos_barrier_wanted(r);
 }
 
 /* All that this round proposed is chosen, and told. */
@@ -114,7 +109,7 @@ static bool round_is_done(const struct paxos_replica *r)
 /* The next round, if anything asks for one; or the end of this one. */
 void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (!is_basic(r))
+	if (!paxos_is_basic(r))
 		return;
 	/* All that waited has its slot: what was tried before, too. */
 	r->round_full |= paxos_leads(r) && r->queue_head == r->queue_tail &&

@@ -9,20 +9,6 @@
  */
 #include "../state/state.h"
 
-/* What @fx's owner says of itself in HELLO, ACCEPTED and HEARTBEAT_ACK. */
-u16 paxos_full_flag(const struct paxos_effects *fx)
-{
-	return fx->journal_filling ? PAXOS_FLAG_FULL : 0;
-}
-
-/* One of these came from member @from. */
-void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_message *m, u8 from)
-{
-	r->peer[from].full = m->flags & PAXOS_FLAG_FULL;
-	if (m->type != PAXOS_ACCEPTED)
-		r->peer[from].used = port_min(m->index, 1000);
-}
-
 /* Voters that are there, with room or without. */
 static u32 reachable_voters(const struct paxos_replica *r, const struct paxos_effects *fx,
 			    bool full)
@@ -42,15 +28,6 @@ static bool majority_is_full(const struct paxos_replica *r, const struct paxos_e
 {
 	return reachable_voters(r, fx, true) &&
 	       !paxos_is_window_majority(r, reachable_voters(r, fx, false));
-}
-
-/*
- * No new values of this node's callers?  Where there is no room at all they could not be
- * answered either: what is chosen is not learnt there.
- */
-bool paxos_refuses_values(const struct paxos_replica *r, const struct paxos_effects *fx)
-{
-	return r->no_room || fx->journal_full;
 }
 
 static void update_group_full(struct paxos_replica *r, struct paxos_effects *fx)
@@ -73,7 +50,7 @@ void paxos_space_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		paxos_schedule_hellos(r);
 	r->used = fx->journal_used;
 	r->full = fx->journal_filling;
-	if (paxos_leads(r) || r->settings.mode == PAXOS_MODE_BASIC)
+	if (paxos_leads(r) || paxos_is_basic(r))
 		update_group_full(r, fx);
 	else if (!r->leader_ballot)
 		r->no_room = false;

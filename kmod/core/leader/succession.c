@@ -202,7 +202,7 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 {
 	unsigned int i;
 
-	if (r->settings.mode == PAXOS_MODE_BASIC || r->succession.stopping)
+	if (paxos_is_basic(r) || r->succession.stopping)
 		return;
 	for (i = 0; i < r->members; i++)
 		track_fitness(r, i);
@@ -231,7 +231,7 @@ void paxos_replica_prepare_stop(struct paxos_replica *r, u64 now_us)
 		return;
 	s->stopping = true;
 	s->stop_us = now_us;
-	s->led = r->ballot && r->settings.mode != PAXOS_MODE_BASIC;
+	s->led = r->ballot && !paxos_is_basic(r);
 	paxos_schedule_hellos(r);
 	for (i = 0; i < r->members; i++)
 		r->peer[i].hello_sent_us = 0;

@@ -14,7 +14,7 @@ static u8 check_target(const struct paxos_replica *r, u16 node)
 	int at = paxos_replica_member(r, node);
 	const struct paxos_peer *peer;
 
-	if (r->settings.mode == PAXOS_MODE_BASIC)
+	if (paxos_is_basic(r))
 		return PAXOS_WHY_MODE;
 	if (at < 0 || !(r->newest.members & paxos_bit(at)))
 		return PAXOS_WHY_NOT_MEMBER;
@@ -105,7 +105,7 @@ static void take_over(struct paxos_replica *r, const struct paxos_message *m,
 void paxos_on_transfer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		       struct paxos_effects *fx)
 {
-	if (m->slot > PAXOS_NODE_ID_MAX || r->settings.mode == PAXOS_MODE_BASIC)
+	if (m->slot > PAXOS_NODE_ID_MAX || paxos_is_basic(r))
 		return;
 	if (!m->ballot) {
 		if (paxos_leads(r))

@@ -23,12 +23,6 @@
 #include "../format/datagram.h"
 #include "../state/state.h"
 
-/* This node's own disk is known from the start; so is what the superblock lists. */
-void paxos_admission_init(struct paxos_replica *r)
-{
-	r->confirmed = !r->settings.fresh && !r->settings.join;
-}
-
 /*
  * May a datagram of @from be listened to?  Both sessions must be of now.  If
  * they are not, one of us was restarted: say hello.
@@ -184,148 +178,6 @@ static void send_hello(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 	r->peer[to].asked = false;
 }
 
-/*
- * Was @node removed by a change that is complete?  Before it is, the others may lack what
- * it knows of the slots that it governs (row 36).
- */
-bool paxos_removal_complete(const struct paxos_replica *r, u16 node)
-{
-	return paxos_table_removed(&r->table, node) &&
-	       (r->complete >= r->table.newest.slot ||
-		paxos_config_find(&r->table.older, node) < 0);
-}
-
-/* It goes back to the very session that spoke: to nobody else does it mean anything. */
-static void send_refused(struct paxos_replica *r, struct paxos_effects *fx, u64 why, u16 node)
-{
-	struct paxos_message m = {
-		.type = PAXOS_REFUSED,
-		.slot = r->complete,
-		.number = why,
-		.flags = (paxos_removal_complete(r, node) ? PAXOS_FLAG_COMPLETE : 0) |
-			 (r->confirmed ? 0 : PAXOS_FLAG_FRESH),
-	};
-
-	paxos_reply(fx, &m);
-}
-
-/* Said once for as long as it goes on. */
-static bool notice_is_due(const struct paxos_replica *r, u64 last_us)
-{
-	return !last_us || r->now_us - last_us > 4 * paxos_election_us(r);
-}
-
-/* Somebody that claims to be @from, and is not it. */
-static void refuse_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 from, u8 why)
-{
-	struct paxos_peer *peer = &r->peer[from];
-
-	send_refused(r, fx, why, r->member[from].node);
-	if (notice_is_due(r, peer->refused_us) || peer->refused_why != why)
-		paxos_notice(r, PAXOS_NOTICE_REFUSED, r->member[from].node, 0, why);
-	peer->refused = true;
-	peer->refused_us = r->now_us;
-	peer->refused_why = why;
-}
-
-/* Our own log shows that the sender's id was removed (rule 13). */
-void paxos_refuse_removed(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
-{
-	send_refused(r, fx, PAXOS_REFUSED_REMOVED, node);
-}
-
-/* Somebody whose id is not in the configuration. */
-void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
-			    struct paxos_effects *fx)
-{
-	/* A removal from this log must not stop the node with that id in another log. */
-	u8 why = paxos_table_removed(&r->table, node) && !paxos_identity_foreign(r, hello, node) ?
-		 PAXOS_REFUSED_REMOVED : PAXOS_REFUSED_UNKNOWN;
-
-	/* Who joins knows no configuration to refuse by. */
-	if (paxos_joining(r))
-		return;
-	send_refused(r, fx, why, node);
-	if (node != r->stranger || notice_is_due(r, r->stranger_us))
-		paxos_notice(r, PAXOS_NOTICE_REFUSED, node, 0, why);
-	r->stranger = node;
-	r->stranger_us = r->now_us;
-}
-
-/*
- * A life of @peer, its @incarnation'th, has said so much.  What earlier lives said
- * is kept apart: of it, no HELLO of this life may fall short.
- */
-void paxos_watermark_raise(struct paxos_peer *peer, const struct paxos_watermark *reported)
-{
-	struct paxos_watermark *watermark = &peer->watermark;
-
-	if (reported->incarnation > watermark->incarnation) {
-		peer->settled_promised = watermark->promised;
-		peer->settled_durable = watermark->durable;
-		peer->settled_written = watermark->written;
-		watermark->incarnation = reported->incarnation;
-		watermark->session_tag = reported->session_tag;
-	} else if (reported->incarnation == watermark->incarnation) {
-		watermark->session_tag = watermark->session_tag ?: reported->session_tag;
-	} else if (reported->incarnation < watermark->incarnation) {
-		peer->settled_promised = port_max(peer->settled_promised, reported->promised);
-		peer->settled_durable = port_max(peer->settled_durable, reported->durable);
-		peer->settled_written = port_max(peer->settled_written, reported->written);
-	}
-	watermark->promised = port_max(watermark->promised, reported->promised);
-	watermark->durable = port_max(watermark->durable, reported->durable);
-	watermark->written = port_max(watermark->written, reported->written);
-}
-
-/* @from reports that the log is chosen through @commit. */
-void paxos_peer_on_commit_report(struct paxos_replica *r, u8 from, u64 commit)
-{
-	struct paxos_peer *peer = &r->peer[from];
-
-	peer->commit = port_max(peer->commit, commit);
-	if (commit && commit + PAXOS_WINDOW >= r->commit)
-		peer->caught_up_us = r->now_us;
-}
-
-/* What a message tells of what is durable at its sender, by the time that it left. */
-void paxos_watermark_on_message(struct paxos_replica *r, const struct paxos_message *m, u8 from)
-{
-	struct paxos_peer *peer = &r->peer[from];
-	struct paxos_watermark reported = { .incarnation = peer->incarnation };
-
-	if (peer->forgotten)
-		return;
-	switch (m->type) {
-	case PAXOS_PROMISE:
-		reported.promised = m->ballot;
-		reported.written = m->echo;
-		break;
-	case PAXOS_ACCEPTED:
-		reported.promised = m->ballot;
-		reported.written = m->number;
-		break;
-	case PAXOS_PREPARE:
-		reported.promised = m->ballot;
-		break;
-	/* A leader's own votes are in its journal, too; older modules do not say how far it is. */
-	case PAXOS_ACCEPT:
-		reported.promised = m->ballot;
-		reported.written = m->number;
-		break;
-	case PAXOS_HEARTBEAT:
-		if (m->flags & PAXOS_FLAG_QUIET && paxos_peer_log_format(r, from) > 1)
-			reported.written = m->echo;
-		break;
-	case PAXOS_HEARTBEAT_ACK:
-		reported.durable = m->slot;
-		break;
-	default:
-		return;
-	}
-	paxos_watermark_raise(peer, &reported);
-}
-
 /* What the sender of a HELLO knows of others, of the disks that we know, too. */
 static void merge_gossip(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -403,14 +255,6 @@ static bool proves_rollback(const struct paxos_replica *r, const struct paxos_me
 	return false;
 }
 
-/* Rule 7: this disk once said what it knows nothing of. */
-static void mark_forgotten(struct paxos_replica *r, u16 by)
-{
-	if (!r->forgotten)
-		r->forgotten_by = by;
-	r->forgotten = true;
-}
-
 /*
  * The first disk seen under an id becomes the id's disk.  Of one that no
  * configuration lists, that is nothing to be kept.
@@ -429,38 +273,6 @@ static void record_disk(struct paxos_replica *r, struct paxos_effects *fx, u8 me
 	paxos_watermark_record(r, fx, member);
 	fx->batch->urgent = true;
 	r->peer[member].disk_lsn = fx->batch->sequence;
-}
-
-/*
- * Rule 10: does this HELLO confirm, for every voter, the disk that we know?  Who was
- * formatted with other voters may know all of ours, and yet counts votes by its own.
- */
-static bool confirms_ours(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
-{
-	struct paxos_cursor cursor = {};
-	struct paxos_item item;
-	u32 same = 0;
-	int member;
-
-	if (r->differ & paxos_bit(from))
-		return false;
-	while (paxos_message_next(m, &cursor, &item)) {
-		member = paxos_replica_member(r, item.slot);
-		if (member >= 0 && r->member[member].known && item.watermark.known &&
-		    !memcmp(r->member[member].disk, item.watermark.disk, 16))
-			same |= paxos_bit(member);
-	}
-	return (same & r->voters) == r->voters;
-}
-
-/*
- * A voter of the first configuration that is confirmed has seen every voter confirm the same
- * disks, us too: some of them may be gone for good before we see so ourselves.
- */
-static bool vouches(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
-{
-	return !(m->flags & PAXOS_FLAG_FRESH) && r->voters & paxos_bit(from) &&
-	       !r->table.newest.slot && r->peer[from].agrees;
 }
 
 /*
@@ -588,7 +400,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		return;
 	/* A second host with this id, or a blank disk under an old one. */
 	if (member->known && memcmp(member->disk, own.watermark.disk, sizeof(member->disk))) {
-		refuse_peer(r, fx, from, PAXOS_REFUSED_DISK);
+		paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_DISK);
 		return;
 	}
 	/*
@@ -596,7 +408,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	 * that tells us the session by which we are taken.  What we still know we tell.
 	 */
 	if (proves_rollback(r, m))
-		mark_forgotten(r, hdr->from);
+		paxos_mark_forgotten(r, hdr->from);
 	note_hello_session(r, hdr, m, from);
 	if (hdr->to_session != r->settings.nonce) {
 		/* This may be old: answer, decide nothing. */
@@ -609,7 +421,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	if (is_past_session(r, hdr, m, from))
 		return;
 	if (is_stale(r, hdr, m, own.watermark.written, from)) {
-		refuse_peer(r, fx, from, PAXOS_REFUSED_STALE);
+		paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_STALE);
 		return;
 	}
 	if (began_without_us(r, m, from)) {
@@ -621,7 +433,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	if (paxos_identity_foreign(r, m, hdr->from)) {
 		if (peer->session == hdr->from_session)
 			paxos_members_reset(r, from);
-		refuse_peer(r, fx, from, PAXOS_REFUSED_UNKNOWN);
+		paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_UNKNOWN);
 		return;
 	}
 	establish_session(r, hdr, m, from);
@@ -642,11 +454,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	/* One of two founders with different voter lists will be reformatted. */
 	if (!member->known && (r->confirmed || !peer->fresh || !(r->differ & paxos_bit(from))))
 		record_disk(r, fx, from, own.watermark.disk);
-	peer->agrees = confirms_ours(r, m, from);
-	if (vouches(r, m, from)) {
-		r->vouched = true;
-		r->founder.log_format = r->founder.log_format ?: peer->summary.founder_format;
-	}
+	paxos_admission_on_hello(r, m, from);
 	if (!peer->forgotten)
 		paxos_watermark_raise(peer, &(struct paxos_watermark) {
 			.incarnation = m->number,
@@ -659,46 +467,6 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	merge_gossip(r, m, from);
 	if (m->flags & PAXOS_FLAG_FRESH && r->confirmed)
 		schedule_reply(r, peer);
-}
-
-/* A peer does not take us for who we say we are. */
-void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
-		      const struct paxos_message *m)
-{
-	if (hdr->to_session != r->settings.nonce)
-		return;
-	if (notice_is_due(r, r->refused_us) || r->refused_why != m->number)
-		paxos_notice(r, PAXOS_NOTICE_REFUSED_US, hdr->from, 0, m->number);
-	r->refused_us = r->now_us;
-	r->refused_by = hdr->from;
-	r->refused_why = m->number;
-	r->refused_fresh = m->flags & PAXOS_FLAG_FRESH;
-	switch (m->number) {
-	case PAXOS_REFUSED_STALE:
-		mark_forgotten(r, hdr->from);
-		break;
-	case PAXOS_REFUSED_REMOVED:
-		r->removed = true;
-		r->removal_complete |= (m->flags & PAXOS_FLAG_COMPLETE) != 0;
-		paxos_membership_on_report(r, m->slot);
-		break;
-	}
-}
-
-/* Rule 10: all voters have durably confirmed the same disks, and so have we. */
-static bool all_agree(const struct paxos_replica *r)
-{
-	unsigned int i;
-
-	for (i = 0; i < r->members; i++) {
-		if (i == r->self || !(r->voters & paxos_bit(i)))
-			continue;
-		if (!r->vouched && !(r->peer[i].agrees && r->member[i].known))
-			return false;
-		if (r->peer[i].disk_lsn > r->durable_lsn)
-			return false;
-	}
-	return true;
 }
 
 /*
@@ -725,42 +493,6 @@ void paxos_hello_tick(struct paxos_replica *r)
 		    (often ? 2 * paxos_heartbeat_us(r) : idle_interval_us))
 			peer->hello_due = true;
 	}
-}
-
-/* A fresh node whose peers all agree writes so; it takes part when that is durable. */
-void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
-{
-	struct paxos_record record = { .type = PAXOS_RECORD_CONFIRMED };
-
-	if (r->confirmed || r->failed || r->settings.join || r->founder.displaced_by)
-		return;
-	if (r->confirmed_lsn) {
-		if (r->confirmed_lsn <= r->durable_lsn) {
-			r->confirmed = true;
-			paxos_notice(r, PAXOS_NOTICE_CONFIRMED, 0, 0, 0);
-			/* A sole founder has already waited while it listened. */
-			if (r->other_members)
-				paxos_election_reset_timer(r);
-		}
-		return;
-	}
-	if (paxos_identity_listens(r) || !all_agree(r) || !paxos_batch_has_room(fx->batch, 1, 0))
-		return;
-	r->founder.log_format = paxos_founders_log_format(r);
-	record.ballot = r->founder.log_format;
-	paxos_batch_append(fx->batch, &record);
-	fx->batch->urgent = true;
-	r->confirmed_lsn = fx->batch->sequence;
-}
-
-/* Send every peer a HELLO now. */
-void paxos_schedule_hellos(struct paxos_replica *r)
-{
-	unsigned int i;
-
-	for (i = 0; i < r->members; i++)
-		r->peer[i].hello_due = true;
-	r->slow_path = true;
 }
 
 /* No more than one HELLO per peer in an eighth of a heartbeat, but for schedule_reply(). */

@@ -17,16 +17,6 @@
 
 static_assert(PAXOS_ANCESTORS_MAX == PAXOS_DISK_ANCESTORS, "every ancestor can be reported");
 
-/* Put a new seed into the no-op for slot 1.  The disk UUID and the nonce are both random. */
-void paxos_noop_seed(const struct paxos_replica *r, struct paxos_proposal_id *id)
-{
-	__le64 disk[2];
-
-	memcpy(disk, r->settings.disk, sizeof(disk));
-	id->incarnation = le64_to_cpu(disk[0] ^ disk[1]);
-	id->nonce = r->settings.nonce;
-}
-
 /*
  * A node without slots uses its peers' seed if they agree, so that its application can check a
  * snapshot before installing it.  Returns NULL if the seed is unknown.

@@ -12,30 +12,6 @@
  */
 #include "../state/state.h"
 
-/*
- * The index of @node, a new one if need be; -1 without a free one.  Those given
- * back are taken again as late as can be: what still waits to be sent names them.
- */
-int paxos_peer_alloc(struct paxos_replica *r, u16 node)
-{
-	int at = paxos_replica_member(r, node);
-	unsigned int n, i;
-
-	if (at >= 0)
-		return at;
-	for (n = 0; n < PAXOS_MEMBERS_MAX; n++) {
-		i = (r->next_index + n) % PAXOS_MEMBERS_MAX;
-		if (r->member[i].node)
-			continue;
-		r->next_index = i + 1;
-		r->member[i] = (struct paxos_member) { .node = node };
-		r->peer[i] = (struct paxos_peer) { .acked_us = r->now_us };
-		r->members = port_max(r->members, i + 1);
-		return i;
-	}
-	return -1;
-}
-
 /* What this index has said is not of whom it stands for from now on. */
 static void forget_votes(struct paxos_replica *r, unsigned int index)
 {
@@ -127,15 +103,6 @@ static void set_disk(struct paxos_replica *r, unsigned int index, const u8 *disk
 		paxos_members_reset(r, index);
 	member->known = true;
 	memcpy(member->disk, disk, sizeof(member->disk));
-}
-
-/*
- * Is @config of a cluster that this node left with its log, to go on alone?  Its other
- * members are of no account: they do not know this cluster.
- */
-bool paxos_predates_salvage(const struct paxos_replica *r, const struct paxos_config *config)
-{
-	return r->settings.alone && config->slot < r->settings.alone;
 }
 
 static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos_config *config)

@@ -94,24 +94,6 @@ void paxos_membership_changed(struct paxos_replica *r, bool new)
 	paxos_members_refresh(r);
 }
 
-/* May the leader give @entry a slot?  A CONFIG only when the last change is complete. */
-bool paxos_propose_allows_config(struct paxos_replica *r, const struct paxos_entry *entry)
-{
-	struct paxos_slot *at;
-	u64 slot;
-
-	if (entry->type != PAXOS_ENTRY_CONFIG)
-		return true;
-	if (r->complete < r->table.newest.slot)
-		return false;
-	for (slot = r->delivered + 1; slot < r->next_slot; slot++) {
-		at = paxos_slot_at(r, slot);
-		if (at && at->entry.type == PAXOS_ENTRY_CONFIG)
-			return false;
-	}
-	return true;
-}
-
 /* Was @node a member, and is it none any more?  Then its id never is again. */
 bool paxos_replica_removed(const struct paxos_replica *r, u16 node)
 {

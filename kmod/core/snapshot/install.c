@@ -17,11 +17,6 @@ static void refuse_install(struct paxos_effects *fx, u64 cookie, u8 why, u64 slo
 	paxos_answer(fx, cookie, &a);
 }
 
-static bool is_joining(const struct paxos_replica *r)
-{
-	return !r->table.newest.members;
-}
-
 static void begin_install(struct paxos_replica *r, u64 slot, u64 cookie)
 {
 	struct paxos_install *install = &r->install;
@@ -45,7 +40,7 @@ void paxos_install(struct paxos_replica *r, u64 slot, u64 cookie, struct paxos_e
 		refuse_install(fx, cookie, PAXOS_WHY_NOT_CHOSEN, r->commit);
 	else if (slot < r->trim)
 		refuse_install(fx, cookie, PAXOS_WHY_TRIMMED, r->trim);
-	else if (slot <= r->commit && !is_joining(r) && !paxos_repair_any(r, slot))
+	else if (slot <= r->commit && !paxos_joining(r) && !paxos_repair_any(r, slot))
 		paxos_answer(fx, cookie, &done);
 	else if (r->install.wanted && r->install.cookie)
 		refuse_install(fx, cookie, PAXOS_WHY_BUSY, r->install.slot);
@@ -80,7 +75,7 @@ void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *
 	};
 
 	/* Nobody inherits a table that peers contradict. */
-	if (is_joining(r) || r->outvoted || m->slot > r->delivered)
+	if (paxos_joining(r) || r->outvoted || m->slot > r->delivered)
 		return;
 	if (m->slot < r->trim)
 		paxos_send(fx, paxos_bit(from), 0, &refusal);
@@ -196,7 +191,7 @@ static bool finish_if_learned(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_install *install = &r->install;
 
-	if (install->slot > r->commit || is_joining(r) || fx->answers == PAXOS_ANSWERS_MAX ||
+	if (install->slot > r->commit || paxos_joining(r) || fx->answers == PAXOS_ANSWERS_MAX ||
 	    paxos_repair_any(r, install->slot) || !paxos_trim_ready(r))
 		return false;
 	install->wanted = false;
@@ -210,7 +205,7 @@ void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	struct paxos_install *install = &r->install;
 	int peer;
 
-	if (is_joining(r) && !install->wanted)
+	if (paxos_joining(r) && !install->wanted)
 		begin_install(r, 0, 0);
 	if (install->wanted && finish_if_learned(r, fx))
 		return;
@@ -289,10 +284,10 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 	/* Chosen, and about to be delivered: it is told again. */
 	if (finish_if_learned(r, fx) ||
 	    (install->slot > r->delivered && install->slot <= r->commit &&
-	     !is_joining(r)))
+	     !paxos_joining(r)))
 		return;
 	install->wanted = false;
-	if (install->slot > r->delivered || is_joining(r))
+	if (install->slot > r->delivered || paxos_joining(r))
 		paxos_trim_jump(r, &install->table, install->cookie, fx);
 	else if (install->slot > r->trim)
 		paxos_trim_to_snapshot(r, &install->table, install->cookie, fx);

@@ -227,51 +227,6 @@ bool paxos_trim_restore_record(struct paxos_replica *r, const struct paxos_recor
 
 /* ---- what peers want of it, and what we want of them ---- */
 
-/*
- * Rule 6: a refusal, of the PREPARE or ACCEPT at @ballot, or of a LEARN (0).  It is
- * no promise: nothing is known here of slots that are trimmed, they only look free.
- */
-void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx)
-{
-	struct paxos_message m = {
-		.type = PAXOS_TRIMMED,
-		.ballot = ballot,
-		.slot = r->trim,
-		.commit = r->commit,
-	};
-
-	paxos_send(fx, paxos_bit(to), 0, &m);
-}
-
-/* A peer says that it has trimmed slots through @point. */
-void paxos_peer_on_trim_report(struct paxos_replica *r, u8 from, u64 point)
-{
-	r->peer[from].trim = port_max(r->peer[from].trim, point);
-}
-
-/*
- * Rule 6 refuses our PREPARE at voters that have trimmed our next slot.  Who needs them for
- * a majority leaves it to them to lead.  But if the others that are here are one, they hold
- * all that was chosen, and wait for nobody: who is ahead may be half dead, and never lead.
- */
-bool paxos_lags_behind_trim(const struct paxos_replica *r)
-{
-	u32 may_promise = paxos_bit(r->self);
-	bool refused = false;
-	unsigned int i;
-
-	for (i = 0; i < r->members; i++) {
-		if (i == r->self || !(r->voters & paxos_bit(i)) || !paxos_in_contact(r, i) ||
-		    r->peer[i].forgotten)
-			continue;
-		if (r->peer[i].trim > r->commit)
-			refused = true;
-		else
-			may_promise |= paxos_bit(i);
-	}
-	return refused && !paxos_is_window_majority(r, may_promise);
-}
-
 /* Those that promised do not accept: they are here, but no more than that. */
 static bool leader_is_stalled(const struct paxos_replica *r)
 {

@@ -68,3 +68,12 @@ void paxos_reply(struct paxos_effects *fx, const struct paxos_message *message)
 {
 	send_fields(fx, 0, 0, message);
 }
+
+/* Answer @cookie, if anybody waits for it, with all that @answer says. */
+void paxos_answer(struct paxos_effects *fx, u64 cookie, const struct paxos_answer *answer)
+{
+	if (!cookie || cookie == PAXOS_MEMBERSHIP_COOKIE)
+		return;
+	fx->answer[fx->answers] = *answer;
+	fx->answer[fx->answers++].cookie = cookie;
+}

@@ -113,6 +113,22 @@ void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_note_commit_recorded(r, r->commit, fx->batch->sequence);
 }
 
+/* The journal has @entry from now on, whatever becomes of it. */
+void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *entry)
+{
+	if (entry->type == PAXOS_ENTRY_FORMAT)
+		r->recorded_rules = port_max((u64)r->recorded_rules, entry->id.sequence);
+}
+
+/*
+ * The newest version that the journal names with its next batch, for the shell: it marks the
+ * disk with it before.  A module that does not know it would take the journal for damaged.
+ */
+u8 paxos_replica_log_format(const struct paxos_replica *r)
+{
+	return port_max(r->table.log_format, r->recorded_rules);
+}
+
 static void record_slot(struct paxos_replica *r, struct paxos_effects *fx,
 			struct paxos_slot *slot, u16 type, u64 ballot)
 {

@@ -86,6 +86,7 @@
 #define PAXOS_STEP_BYTES	512u
 
 static_assert(PAXOS_WINDOW + PAXOS_WINDOW <= PAXOS_AHEAD, "followers may lag by a window");
+static_assert(2 * PAXOS_SENDS_MAX <= PAXOS_BULK_RESERVE, "a lane has room for one flush");
 
 struct paxos_slot {
 	u64 slot;			/* 0: unused */
@@ -272,6 +273,13 @@ struct paxos_fetch {
 	u64 asked_us;
 	u8 peer;
 	bool following;			/* its count was PAXOS_LEARN_ALL */
+};
+
+/* Gathers slots into ACCEPTs, each as full as a datagram, or one large value. */
+struct paxos_accepts {
+	struct paxos_writer writer;
+	u32 to;
+	bool open;
 };
 
 struct paxos_peer {
@@ -520,11 +528,6 @@ static inline struct paxos_slot *paxos_slot_at(const struct paxos_replica *r, u6
 	return at->slot == slot && slot ? (struct paxos_slot *)at : NULL;
 }
 
-static inline u32 paxos_bit(unsigned int member)
-{
-	return 1u << member;
-}
-
 static inline unsigned int paxos_count(u32 mask)
 {
 	return port_popcount(mask);
@@ -683,6 +686,23 @@ static inline bool paxos_leads(const struct paxos_replica *r)
 	return r->role == PAXOS_ROLE_LEADER;
 }
 
+/* Proposed in by our own ballot: from then on its votes decide the slot. */
+static inline bool paxos_at_own_ballot(const struct paxos_replica *r, const struct paxos_slot *slot)
+{
+	return paxos_leads(r) && slot->ballot == r->ballot;
+}
+
+/* One past the last slot that can be open, whatever promises say is chosen. */
+static inline u64 paxos_open_end(const struct paxos_replica *r)
+{
+	return port_min(r->next_slot, r->delivered + PAXOS_WINDOW + 1);
+}
+
+static inline bool paxos_is_basic(const struct paxos_replica *r)
+{
+	return r->settings.mode == PAXOS_MODE_BASIC;
+}
+
 /* members.c */
 int paxos_peer_alloc(struct paxos_replica *r, u16 node);
 void paxos_members_reset(struct paxos_replica *r, unsigned int index);
@@ -725,6 +745,9 @@ void paxos_refuse_removed(struct paxos_replica *r, u16 node, struct paxos_effect
 bool paxos_removal_complete(const struct paxos_replica *r, u16 node);
 void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
 			    struct paxos_effects *fx);
+void paxos_refuse_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 from, u8 why);
+void paxos_mark_forgotten(struct paxos_replica *r, u16 by);
+void paxos_admission_on_hello(struct paxos_replica *r, const struct paxos_message *m, u8 from);
 void paxos_hello_tick(struct paxos_replica *r);
 void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_hello_flush(struct paxos_replica *r, struct paxos_effects *fx);
@@ -733,7 +756,6 @@ void paxos_hello_reply(struct paxos_replica *r, u16 node, struct paxos_effects *
 void paxos_schedule_hellos(struct paxos_replica *r);
 
 /* identity.c */
-void paxos_noop_seed(const struct paxos_replica *r, struct paxos_proposal_id *id);
 void paxos_identity_view(const struct paxos_replica *r, struct paxos_lineage *lineage);
 bool paxos_identity_foreign(const struct paxos_replica *r, const struct paxos_message *hello,
 			    u16 from);
@@ -789,9 +811,6 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from);
 void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
 		      struct paxos_effects *fx);
-void paxos_propose_written(struct paxos_replica *r);
-void paxos_propose_tick(struct paxos_replica *r, struct paxos_effects *fx);
-void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx);
 bool paxos_prepare_collecting(const struct paxos_replica *r, u64 since_us);
 bool paxos_propose_has_next(const struct paxos_replica *r);
 bool paxos_accept_decides(struct paxos_replica *r, u64 slot);
@@ -801,6 +820,15 @@ bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal
 bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch);
 u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from);
 void paxos_accept_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to);
+void paxos_prepare_written(struct paxos_replica *r);
+void paxos_prepare_tick(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_accept_written(struct paxos_replica *r);
+void paxos_accept_tick(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a,
+		       const struct paxos_slot *slot, u32 to);
+void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx,
+			 struct paxos_accepts *a);
+void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool hold);
 void paxos_propose_stop(struct paxos_replica *r);
 
 /* rules.c */
@@ -824,6 +852,7 @@ void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx);
 /* election.c */
 void paxos_election_reset_timer(struct paxos_replica *r);
 void paxos_follow_leader(struct paxos_replica *r, u64 ballot);
+u64 paxos_next_ballot(const struct paxos_replica *r);
 void paxos_become_leader(struct paxos_replica *r);
 void paxos_become_candidate(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_become_follower(struct paxos_replica *r);
@@ -892,7 +921,6 @@ void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_membership_clear(struct paxos_replica *r);
 void paxos_membership_changed(struct paxos_replica *r, bool new);
 void paxos_membership_on_report(struct paxos_replica *r, u64 slot);
-bool paxos_propose_allows_config(struct paxos_replica *r, const struct paxos_entry *entry);
 
 /* fullness.c */
 u16 paxos_full_flag(const struct paxos_effects *fx);

@@ -35,5 +35,14 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 	    paxos_paths_pending(&r->paths, member, at->sent_us))
 		return false;
 	/* Not while the peer writes it to a slow disk.  Mode basic has no heartbeats to tell. */
-	return r->peer[member].idle_us > at->sent_us || r->settings.mode == PAXOS_MODE_BASIC;
+	return r->peer[member].idle_us > at->sent_us || paxos_is_basic(r);
+}
+
+/* Begin to be patient anew: one to two election timeouts. */
+void paxos_election_reset_timer(struct paxos_replica *r)
+{
+	u64 timeout = paxos_election_us(r);
+
+	/* No 64-bit division in the core: the top bits of a 32-bit product do. */
+	r->deadline_us = r->now_us + timeout + ((timeout * (paxos_random(r) & 0xffff)) >> 16);
 }

@@ -11,6 +11,70 @@
  */
 #include "state.h"
 
+/*
+ * A life of @peer, its @incarnation'th, has said so much.  What earlier lives said
+ * is kept apart: of it, no HELLO of this life may fall short.
+ */
+void paxos_watermark_raise(struct paxos_peer *peer, const struct paxos_watermark *reported)
+{
+	struct paxos_watermark *watermark = &peer->watermark;
+
+	if (reported->incarnation > watermark->incarnation) {
+		peer->settled_promised = watermark->promised;
+		peer->settled_durable = watermark->durable;
+		peer->settled_written = watermark->written;
+		watermark->incarnation = reported->incarnation;
+		watermark->session_tag = reported->session_tag;
+	} else if (reported->incarnation == watermark->incarnation) {
+		watermark->session_tag = watermark->session_tag ?: reported->session_tag;
+	} else if (reported->incarnation < watermark->incarnation) {
+		peer->settled_promised = port_max(peer->settled_promised, reported->promised);
+		peer->settled_durable = port_max(peer->settled_durable, reported->durable);
+		peer->settled_written = port_max(peer->settled_written, reported->written);
+	}
+	watermark->promised = port_max(watermark->promised, reported->promised);
+	watermark->durable = port_max(watermark->durable, reported->durable);
+	watermark->written = port_max(watermark->written, reported->written);
+}
+
+/* What a message tells of what is durable at its sender, by the time that it left. */
+void paxos_watermark_on_message(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	struct paxos_peer *peer = &r->peer[from];
+	struct paxos_watermark reported = { .incarnation = peer->incarnation };
+
+	if (peer->forgotten)
+		return;
+	switch (m->type) {
+	case PAXOS_PROMISE:
+		reported.promised = m->ballot;
+		reported.written = m->echo;
+		break;
+	case PAXOS_ACCEPTED:
+		reported.promised = m->ballot;
+		reported.written = m->number;
+		break;
+	case PAXOS_PREPARE:
+		reported.promised = m->ballot;
+		break;
+	/* A leader's own votes are in its journal, too; older modules do not say how far it is. */
+	case PAXOS_ACCEPT:
+		reported.promised = m->ballot;
+		reported.written = m->number;
+		break;
+	case PAXOS_HEARTBEAT:
+		if (m->flags & PAXOS_FLAG_QUIET && paxos_peer_log_format(r, from) > 1)
+			reported.written = m->echo;
+		break;
+	case PAXOS_HEARTBEAT_ACK:
+		reported.durable = m->slot;
+		break;
+	default:
+		return;
+	}
+	paxos_watermark_raise(peer, &reported);
+}
+
 /* The record that confirms @member's disk, with what is known of it. */
 void paxos_watermark_record(struct paxos_replica *r, struct paxos_effects *fx, u8 member)
 {

@@ -5,7 +5,6 @@
  * A message waits in its path's queue, and enters the bulk lane in segments.  The lane is first in,
  * first out, so priority comes from keeping segments short and from the moment at which they enter.
  */
-#include "../state/state.h"
 #include "lane.h"
 
 #define SEGMENT_MIN	1024u		/* fits one datagram */
@@ -36,29 +35,6 @@ void paxos_channel_message_free(struct paxos_channel_message *message)
 		paxos_buf_put(message->self);
 }
 
-/*
- * A node that is joining or has missed a membership change cannot go by its own configuration.
- * It needs a snapshot from a confirmed peer before it can learn the present one.
- */
-static bool is_member(const struct paxos_replica *r, u32 member)
-{
-	const struct paxos_peer *peer = &r->peer[member];
-
-	if (member == r->self || paxos_table_removed(&r->table, r->member[member].node))
-		return false;
-	if (r->other_members & paxos_bit(member))
-		return true;
-	return !peer->fresh &&
-	       (paxos_joining(r) || peer->config_digest.newest > r->table.newest.slot);
-}
-
-/* The replica would also take protocol messages from the present session of @member. */
-static bool is_trusted(const struct paxos_replica *r, u32 member)
-{
-	return !r->failed && !r->founder.displaced_by && r->peer[member].session &&
-	       (r->confirmed || paxos_identity_trusts(r, member));
-}
-
 /* ---- sending ---- */
 
 static u32 cost_of(const struct paxos_channel_message *message)
@@ -76,32 +52,16 @@ static u32 queued_bytes(const struct paxos_paths *paths)
 	return bytes;
 }
 
-/**
- * paxos_channel_send() - queue a message for the member that it names
- * @r: a started replica
- * @message: taken over, unless it is refused
- *
- * Return: PAXOS_WHY_NONE, or why it is refused: NOT_MEMBER, NO_ANSWER (not in contact), OLDER (the
- * peer's module has no channels) or BUSY (the queue is full, or there is no memory).
- */
-enum paxos_why paxos_channel_send(struct paxos_replica *r, struct paxos_channel_message *message)
+/* Queue @message for @member, and take it over.  Returns false without room or memory. */
+bool paxos_channel_enqueue(struct paxos_paths *paths, u32 member,
+			   struct paxos_channel_message *message)
 {
-	int member = paxos_replica_member(r, message->node);
-	struct paxos_paths *paths = &r->paths;
+	struct paxos_path *path = paxos_paths_open(paths, member);
 	struct paxos_channel_path *channel;
-	struct paxos_path *path;
 
-	if (member < 0 || !is_member(r, member))
-		return PAXOS_WHY_NOT_MEMBER;
-	if (!is_trusted(r, member) || !paxos_in_contact(r, member))
-		return PAXOS_WHY_NO_ANSWER;
-	/* Acknowledgments and channels both came with version 0.2.0. */
-	if (!paths->link[member].acknowledges)
-		return PAXOS_WHY_OLDER;
-	path = paxos_paths_open(paths, member);
 	if (!path || path->channel.bytes + cost_of(message) > PAXOS_CHANNEL_PEER_BYTES ||
 	    queued_bytes(paths) + cost_of(message) > PAXOS_CHANNEL_GROUP_BYTES)
-		return PAXOS_WHY_BUSY;
+		return false;
 	channel = &path->channel;
 	message->number = paxos_paths_number(paths);
 	if (channel->first) {
@@ -113,7 +73,7 @@ enum paxos_why paxos_channel_send(struct paxos_replica *r, struct paxos_channel_
 	channel->last = message;
 	channel->bytes += cost_of(message);
 	paths->work |= paxos_bit(member);
-	return PAXOS_WHY_NONE;
+	return true;
 }
 
 static void drop_first(struct paxos_channel_path *channel)
@@ -217,30 +177,22 @@ static struct paxos_channel_message *begin(const struct paxos_message *m,
 	return message;
 }
 
-/**
- * paxos_channel_receive() - take a segment
- * @r: the replica
- * @member: its sender, whose present session it belongs to
- * @m: a decoded message of type PAXOS_CHANNEL
- *
- * A path delivers segments in order, so a message with a gap is never completed.
- *
- * Return: the message that @m completes, which the caller must free; otherwise NULL.
+/*
+ * Add the segment @m from @node to the message that is arriving on @path.  Returns the message if
+ * it is now complete, and NULL otherwise.
  */
-struct paxos_channel_message *paxos_channel_receive(struct paxos_replica *r, u32 member,
-						    const struct paxos_message *m)
+struct paxos_channel_message *paxos_channel_reassemble(struct paxos_path *path, u16 node,
+						       const struct paxos_message *m)
 {
-	struct paxos_path *path = r->paths.path[member];
 	struct paxos_channel_message *message;
 	struct paxos_cursor cursor = {};
 	struct paxos_item name, data;
 
-	if (!path || !is_member(r, member) || !is_trusted(r, member) ||
-	    !paxos_message_next(m, &cursor, &name) || !paxos_message_next(m, &cursor, &data))
+	if (!paxos_message_next(m, &cursor, &name) || !paxos_message_next(m, &cursor, &data))
 		return NULL;
 	if (!m->slot) {
 		paxos_channel_message_free(path->channel.arriving);
-		path->channel.arriving = begin(m, &name, r->member[member].node);
+		path->channel.arriving = begin(m, &name, node);
 	}
 	message = path->channel.arriving;
 	if (!message || m->number != message->number || m->slot != message->done ||

@@ -6,12 +6,13 @@
 #ifndef _PAXOS_CORE_CHANNEL_H
 #define _PAXOS_CORE_CHANNEL_H
 
-#include "../replica.h"
+#include "../format/message.h"
 
 #define PAXOS_CHANNEL_PEER_BYTES	(1024u << 10)	/* queued for one peer */
 #define PAXOS_CHANNEL_GROUP_BYTES	(4096u << 10)	/* queued for all peers */
 #define PAXOS_CHANNEL_COST_MIN		1024u		/* a shorter message counts as this */
 
+struct paxos_path;
 struct paxos_paths;
 
 struct paxos_channel_message {
@@ -36,10 +37,11 @@ struct paxos_channel_path {
 struct paxos_channel_message *paxos_channel_message_new(const char *name, u16 node, u32 length);
 void paxos_channel_message_free(struct paxos_channel_message *message);
 
-enum paxos_why paxos_channel_send(struct paxos_replica *replica,
-				  struct paxos_channel_message *message);
-struct paxos_channel_message *paxos_channel_receive(struct paxos_replica *replica, u32 member,
-						    const struct paxos_message *segment);
+/* For channel_access.c, which checks the membership first. */
+bool paxos_channel_enqueue(struct paxos_paths *paths, u32 member,
+			   struct paxos_channel_message *message);
+struct paxos_channel_message *paxos_channel_reassemble(struct paxos_path *path, u16 node,
+						       const struct paxos_message *segment);
 
 /* For path.c. */
 void paxos_channel_feed(struct paxos_paths *paths, u32 member, u64 now_us);

@@ -18,7 +18,7 @@ static inline bool paxos_lane_empty(const struct paxos_lane *lane)
 /* The rest of a bulk lane is reserved for what one flush of the replica may add. */
 static inline bool paxos_lane_crowded(const struct paxos_lane *lane)
 {
-	return lane->tail - lane->head >= PAXOS_BULK_MAX - 2 * PAXOS_SENDS_MAX;
+	return lane->tail - lane->head >= PAXOS_BULK_MAX - PAXOS_BULK_RESERVE;
 }
 
 static inline bool paxos_lane_has_inflight(const struct paxos_lane *lane)

@@ -144,19 +144,6 @@ bool paxos_paths_receiving(const struct paxos_paths *paths, u32 member)
 	return paths->path[member] && paths->path[member]->inbox.protocol;
 }
 
-void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view)
-{
-	const struct paxos_path *path = paxos_reliable(paths, member);
-
-	if (!path)
-		return;
-	if (path->control.rtt.latest_us)
-		view->rtt_us = path->control.rtt.smoothed_us;
-	view->window = path->congestion.window;
-	view->loss_ppm = path->lost * 1000000u / port_max(path->resolved, 1);
-	view->retransmitted = path->retransmitted;
-}
-
 /* ---- sending ---- */
 
 /* The number for the next message, which is never 0. */

@@ -22,11 +22,11 @@
 #ifndef _PAXOS_CORE_PATH_H
 #define _PAXOS_CORE_PATH_H
 
-#include "../replica.h"
 #include "channel.h"
 #include "inbox.h"
 
 #define PAXOS_CONTROL_MAX	256u		/* control messages queued for one peer */
+#define PAXOS_BULK_RESERVE	128u		/* bulk messages that one flush may add */
 #define PAXOS_BACKLOG_BYTES	(64u << 10)	/* may wait for the window, or one window if more */
 
 /* A message in a lane.  Its body is shared by the paths that it was sent on. */
@@ -154,7 +154,6 @@ void paxos_paths_abandon(struct paxos_paths *paths);
 u32 paxos_paths_room(const struct paxos_paths *paths, u32 member);
 bool paxos_paths_pending(const struct paxos_paths *paths, u32 member, u64 queued_us);
 bool paxos_paths_receiving(const struct paxos_paths *paths, u32 member);
-void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view);
 
 /* The path to @member, if that retransmits and delivers bulk messages in order; else NULL. */
 static inline const struct paxos_path *paxos_reliable(const struct paxos_paths *paths, u32 member)
@@ -163,7 +162,6 @@ static inline const struct paxos_path *paxos_reliable(const struct paxos_paths *
 }
 
 /* For the caller that drives them. */
-struct paxos_paths *paxos_replica_paths(struct paxos_replica *replica);
 u32 paxos_paths_number(struct paxos_paths *paths);
 u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_buf *body, u32 length,
 		     u64 now_us);

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Access to channels: which peers may exchange channel messages with this node.
+ */
+#include "state/state.h"
+
+/*
+ * A node that is joining or has missed a membership change cannot go by its own configuration.
+ * It needs a snapshot from a confirmed peer before it can learn the present one.
+ */
+static bool is_member(const struct paxos_replica *r, u32 member)
+{
+	const struct paxos_peer *peer = &r->peer[member];
+
+	if (member == r->self || paxos_table_removed(&r->table, r->member[member].node))
+		return false;
+	if (r->other_members & paxos_bit(member))
+		return true;
+	return !peer->fresh &&
+	       (paxos_joining(r) || peer->config_digest.newest > r->table.newest.slot);
+}
+
+/* The replica would also take protocol messages from the present session of @member. */
+static bool is_trusted(const struct paxos_replica *r, u32 member)
+{
+	return !r->failed && !r->founder.displaced_by && r->peer[member].session &&
+	       (r->confirmed || paxos_identity_trusts(r, member));
+}
+
+/**
+ * paxos_channel_send() - queue a message for the member that it names
+ * @r: a started replica
+ * @message: taken over, unless it is refused
+ *
+ * Return: PAXOS_WHY_NONE, or why it is refused: NOT_MEMBER, NO_ANSWER (not in contact), OLDER (the
+ * peer's module has no channels) or BUSY (the queue is full, or there is no memory).
+ */
+enum paxos_why paxos_channel_send(struct paxos_replica *r, struct paxos_channel_message *message)
+{
+	int member = paxos_replica_member(r, message->node);
+
+	if (member < 0 || !is_member(r, member))
+		return PAXOS_WHY_NOT_MEMBER;
+	if (!is_trusted(r, member) || !paxos_in_contact(r, member))
+		return PAXOS_WHY_NO_ANSWER;
+	/* Acknowledgments and channels both came with version 0.2.0. */
+	if (!r->paths.link[member].acknowledges)
+		return PAXOS_WHY_OLDER;
+	return paxos_channel_enqueue(&r->paths, member, message) ? PAXOS_WHY_NONE : PAXOS_WHY_BUSY;
+}
+
+/**
+ * paxos_channel_receive() - take a segment
+ * @r: the replica
+ * @member: its sender, whose present session it belongs to
+ * @m: a decoded message of type PAXOS_CHANNEL
+ *
+ * A path delivers segments in order, so a message with a gap is never completed.
+ *
+ * Return: the message that @m completes, which the caller must free; otherwise NULL.
+ */
+struct paxos_channel_message *paxos_channel_receive(struct paxos_replica *r, u32 member,
+						    const struct paxos_message *m)
+{
+	struct paxos_path *path = r->paths.path[member];
+
+	if (!path || !is_member(r, member) || !is_trusted(r, member))
+		return NULL;
+	return paxos_channel_reassemble(path, r->member[member].node, m);
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Forwarded proposals: the leader's queue, and relaying for a node that cannot reach the leader.
+ */
+#include "../state/state.h"
+
+/* Is this proposal on its way already: queued, or open in a slot? */
+bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal_id *id)
+{
+	struct paxos_slot *at;
+	u64 slot;
+	u32 i;
+
+	for (slot = r->delivered + 1; slot < paxos_open_end(r); slot++) {
+		at = paxos_slot_at(r, slot);
+		if (at && at->entry.type != PAXOS_ENTRY_NOOP && paxos_id_equal(&at->entry.id, id))
+			return true;
+	}
+	for (i = r->queue_head; i != r->queue_tail; i++)
+		if (paxos_id_equal(&r->queue[i % PAXOS_QUEUE_MAX].entry.id, id))
+			return true;
+	return false;
+}
+
+/* Queue a proposal for a slot; false if the queue is full: its origin retries. */
+bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
+{
+	if (r->queue_tail - r->queue_head == PAXOS_QUEUE_MAX)
+		return false;
+	r->queue[r->queue_tail % PAXOS_QUEUE_MAX].epoch = epoch;
+	paxos_entry_assign(&r->queue[r->queue_tail++ % PAXOS_QUEUE_MAX].entry, entry);
+	return true;
+}
+
+/*
+ * The epoch of a forwarded proposal.  Version 0.1.0 sends none, so assume that each slot
+ * which its origin lacks has evicted a client.
+ */
+static u64 epoch_of(const struct paxos_replica *r, const struct paxos_item *item)
+{
+	u64 epoch, lag;
+	int origin;
+
+	if (item->slot || !item->entry.id.client)
+		return item->slot;
+	epoch = paxos_clients_epoch(&r->table);
+	origin = paxos_replica_member(r, item->entry.id.origin);
+	lag = r->delivered - (origin < 0 ? 0 : port_min(r->peer[origin].commit, r->delivered));
+	return epoch - port_min(lag, r->table.evictions);
+}
+
+/* Row 19: its sender does not reach the leader, but we do.  Once, not in circles. */
+static void relay_forward(struct paxos_replica *r, const struct paxos_message *m,
+			  struct paxos_effects *fx)
+{
+	struct paxos_message to = {
+		.type = PAXOS_FORWARD,
+		.flags = m->flags | PAXOS_FLAG_RELAYED,
+	};
+	int leader = paxos_replica_member(r, paxos_ballot_node(r->leader_ballot));
+	struct paxos_cursor cursor = {};
+	struct paxos_writer writer;
+	struct paxos_item item;
+
+	if (!r->leader_ballot || leader < 0 || !r->peer[leader].session)
+		return;
+	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
+	while (paxos_message_next(m, &cursor, &item)) {
+		item.slot = epoch_of(r, &item);
+		if (!paxos_writer_entry(&writer, &item))
+			break;
+	}
+	paxos_send_body(fx, paxos_bit(leader), 0, to.type, paxos_writer_end(&writer, &to));
+}
+
+/* Proposals of others, forwarded to us as the leader. */
+void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
+		      struct paxos_effects *fx)
+{
+	struct paxos_cursor cursor = {};
+	struct paxos_item item;
+	u64 first;
+
+	if (!paxos_leads(r)) {
+		if (!(m->flags & PAXOS_FLAG_RELAYED))
+			relay_forward(r, m, fx);
+		return;
+	}
+	while (paxos_message_next(m, &cursor, &item)) {
+		if (item.entry.type == PAXOS_ENTRY_NOOP ||
+		    paxos_table_delivered(&r->table, &item.entry.id, &first))
+			continue;
+		if (m->flags & PAXOS_FLAG_RETRY && paxos_forward_is_known(r, &item.entry.id))
+			continue;
+		if (!paxos_forward_enqueue(r, &item.entry, epoch_of(r, &item)))
+			return;
+	}
+}

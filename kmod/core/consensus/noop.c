@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * No-ops: filling a slot, raising the log format, and seeding a new log.
+ */
+#include "../state/state.h"
+
+/*
+ * The newest version that all founders support.  For a founder that this incarnation has not
+ * heard from, use what was recorded at the bootstrap: slot 1 is the only chance to get a seed.
+ */
+u8 paxos_founders_log_format(const struct paxos_replica *r)
+{
+	u16 log_format = PAXOS_LOG_FORMAT, recorded = r->founder.log_format ?: 1, known;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		known = r->peer[i].session ? paxos_peer_log_format(r, i) : recorded;
+		if (r->other_members & paxos_bit(i))
+			log_format = port_min(log_format, known);
+	}
+	return log_format;
+}
+
+/* The newest version that every member knows, as it says in its present life. */
+static u16 common_log_format(const struct paxos_replica *r)
+{
+	u16 log_format = PAXOS_LOG_FORMAT;
+	unsigned int i;
+
+	if (r->next_slot == 1)
+		return paxos_founders_log_format(r);
+	for (i = 0; i < r->members; i++) {
+		if (!(r->other_members & paxos_bit(i)))
+			continue;
+		if (!paxos_in_contact(r, i))
+			return r->table.log_format;
+		log_format = port_min(log_format, paxos_peer_log_format(r, i));
+	}
+	return log_format;
+}
+
+/* Is a caller on any member waiting for finalization? */
+static bool is_requested(const struct paxos_replica *r)
+{
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (r->peer[i].summary.finalize && r->other_members & paxos_bit(i))
+			return true;
+	return r->upgrade.announced;
+}
+
+/* Should our next no-op raise them?  Once is enough, as long as that slot is open. */
+bool paxos_noop_raises_format(const struct paxos_replica *r)
+{
+	return r->table.log_format < PAXOS_LOG_FORMAT && (r->next_slot == 1 || is_requested(r)) &&
+	       (r->raised <= r->delivered || r->raised == r->next_slot) &&
+	       common_log_format(r) > r->table.log_format;
+}
+
+/* Put a new seed into the no-op for slot 1.  The disk UUID and the nonce are both random. */
+static void put_seed(const struct paxos_replica *r, struct paxos_proposal_id *id)
+{
+	__le64 disk[2];
+
+	memcpy(disk, r->settings.disk, sizeof(disk));
+	id->incarnation = le64_to_cpu(disk[0] ^ disk[1]);
+	id->nonce = r->settings.nonce;
+}
+
+/* What fills the next slot, where there is nothing else to propose. */
+struct paxos_entry paxos_noop(struct paxos_replica *r)
+{
+	struct paxos_entry noop = {
+		.type = PAXOS_ENTRY_NOOP,
+		.id.origin = r->settings.node,
+	};
+
+	if (paxos_noop_raises_format(r)) {
+		noop.type = PAXOS_ENTRY_FORMAT;
+		noop.id.sequence = common_log_format(r);
+		r->raised = r->next_slot;
+		if (r->next_slot == 1 && noop.id.sequence >= PAXOS_LOG_FORMAT_SEED)
+			put_seed(r, &noop.id);
+	}
+	return noop;
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Heartbeats, their acknowledgments, and commit notices.
+ */
+#include "../state/state.h"
+
+void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+			struct paxos_effects *fx)
+{
+	struct paxos_message ack = {
+		.type = PAXOS_HEARTBEAT_ACK,
+		.ballot = m->ballot,
+		.slot = r->durable,
+		.number = m->number,
+		.echo = m->echo,
+		.index = fx->journal_used,
+		.flags = paxos_full_flag(fx),
+	};
+
+	if (m->ballot < r->promised) {
+		paxos_nack(r, from, m->ballot, fx);
+		return;
+	}
+	paxos_follow_leader(r, m->ballot);
+	r->no_room = m->flags & PAXOS_FLAG_FULL;
+	if (m->slot)
+		paxos_peer_on_trim_report(r, from, m->slot - 1);
+	paxos_learner_commit_index(r, m->ballot, m->commit);
+	ack.commit = r->commit;
+	if (fx->batch->urgent || r->awaited_lsn > r->durable_lsn)
+		ack.flags |= PAXOS_FLAG_WRITING;
+	if (paxos_may_vote(r) && !(m->flags & PAXOS_FLAG_QUIET))
+		paxos_send(fx, paxos_bit(from), 0, &ack);
+}
+
+void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message *m, u8 from)
+{
+	struct paxos_peer *peer = &r->peer[from];
+
+	/* The echo is a time of ours; who makes one up gains nothing by the future. */
+	if (!paxos_leads(r) || m->ballot != r->ballot || m->echo > r->now_us)
+		return;
+	paxos_peer_on_space_report(r, m, from);
+	peer->acked_us = port_max(peer->acked_us, m->echo);
+	if (m->number <= r->heartbeat)
+		peer->acked = port_max(peer->acked, m->number);
+	peer->rtt_us = port_min(r->now_us - m->echo, (u64)~0u);
+	if (!(m->flags & PAXOS_FLAG_WRITING))
+		peer->idle_us = port_max(peer->idle_us, m->echo);
+}
+
+/* A heartbeat to the members @to; quiet: it only carries the commit index, now. */
+static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u32 to, bool quiet)
+{
+	struct paxos_message m = {
+		.type = PAXOS_HEARTBEAT,
+		.ballot = r->ballot,
+		.slot = r->trim + 1,
+		.commit = r->commit,
+		.number = r->heartbeat,
+		.echo = quiet ? r->durable_lsn : r->now_us,
+		.flags = (quiet ? PAXOS_FLAG_QUIET : 0) | (r->no_room ? PAXOS_FLAG_FULL : 0),
+	};
+
+	if (!(paxos_feed_live(r) & ~to))
+		r->commit_sent = r->commit;
+	paxos_send(fx, to, 0, &m);
+}
+
+/* One that wants to be acknowledged. */
+void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	r->heartbeat_us = r->now_us;
+	r->heartbeat++;
+	send_heartbeat(r, fx, r->other_members, false);
+}
+
+/* Do followers learn from the leader what is chosen, and lack some of it? */
+static bool commit_notice_due(const struct paxos_replica *r)
+{
+	return paxos_leads(r) && r->commit_sent < r->commit &&
+	       (paxos_is_basic(r) || !paxos_broadcasts(r));
+}
+
+/* Whose callers wait for what was chosen since any of them were told? */
+static u32 waiting_origins(const struct paxos_replica *r)
+{
+	u64 slot = port_max(r->commit_sent, r->answered) + 1;
+	struct paxos_slot *at;
+	u32 origins = 0;
+	int origin;
+
+	for (; slot <= r->commit; slot++) {
+		at = paxos_slot_at(r, slot);
+		origin = at ? paxos_replica_member(r, at->entry.id.origin) : -1;
+		if (origin >= 0)
+			origins |= paxos_bit(origin);
+	}
+	return origins & r->other_members;
+}
+
+/*
+ * A new commit index rides on the next ACCEPT, and if there is none for a while, on a
+ * heartbeat.  Who proposed what is chosen hears of it at once; and in mode basic everybody,
+ * since the round ends with that.
+ */
+static void send_commit_notice(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	if (r->untold != r->commit_sent) {
+		r->untold = r->commit_sent;
+		r->untold_us = r->now_us;
+	}
+	if (paxos_is_basic(r) || r->now_us - r->untold_us >= PAXOS_COMMIT_NOTICE_US)
+		send_heartbeat(r, fx, paxos_feed_live(r) | waiting_origins(r), true);
+	else
+		send_heartbeat(r, fx, waiting_origins(r), true);
+	r->answered = r->commit;
+}
+
+void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	if (!paxos_leads(r) || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
+		return;
+	if (commit_notice_due(r))
+		send_commit_notice(r, fx);
+}
+
+/* When flush is to tell the followers what is chosen; ~0: they know. */
+u64 paxos_heartbeat_notice_us(const struct paxos_replica *r)
+{
+	return commit_notice_due(r) ? r->untold_us + PAXOS_COMMIT_NOTICE_US : ~0ull;
+}
