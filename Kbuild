@@ -12,9 +12,9 @@ paxos-y := $(addprefix kmod/, \
 	main.o api.o buf.o extack.o group.o groups.o learners.o pins.o request.o trace.o)
 paxos-y += $(addprefix kmod/engine/, \
 	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o resume.o \
-	retain.o serve.o start.o thread.o watchdog.o)
+	retain.o serve.o start.o step.o thread.o watchdog.o)
 paxos-y += $(addprefix kmod/status/, \
-	diagnose.o events.o notices.o stats.o)
+	diagnose.o events.o notices.o publish.o stats.o)
 paxos-y += $(addprefix kmod/net/, \
 	cipher.o direct.o peers.o seal.o socket.o strays.o transmit.o)
 paxos-y += $(addprefix kmod/disk/, \

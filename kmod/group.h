@@ -22,6 +22,7 @@
 #include "core/transport/fragment.h"
 #include "engine/claims.h"
 #include "engine/diskwork.h"
+#include "engine/engine.h"
 #include "engine/handover.h"
 #include "engine/resume.h"
 #include "engine/retain.h"
@@ -38,6 +39,7 @@
 #include "status/diagnose.h"
 #include "status/events.h"
 #include "status/notices.h"
+#include "status/publish.h"
 #include "status/stats.h"
 
 struct net;
@@ -47,29 +49,6 @@ struct paxos_group_request;
 struct paxos_journal;
 struct paxos_log;
 struct task_struct;
-
-enum paxos_phase {
-	PAXOS_PHASE_STARTING,		/* the journal is being replayed */
-	PAXOS_PHASE_RUNNING,		/* the replica is the engine's */
-	PAXOS_PHASE_STOPPED,		/* the replica never runs; see @stopped_state */
-};
-
-/* What readers of the status see: published by the engine. */
-struct paxos_published {
-	spinlock_t lock;		/* of the rest; process context */
-	struct paxos_view view;		/* valid once running */
-	enum paxos_phase phase;
-	u8 stopped_state;		/* enum paxos_state */
-	u8 state;			/* the same, whatever the phase; 0: not yet */
-	u8 room;			/* enum paxos_room; valid once running */
-	u64 since_us;			/* when @state became so */
-	u64 published_us;		/* when the engine last wrote this, */
-	u64 viewed_us;			/* and when more than how far the log is */
-	struct paxos_strays strays;
-	struct paxos_keys_view keys;
-	char reason[PAXOS_REASON_MAX + 1];	/* of having stopped */
-	u16 reason_code;		/* enum paxos_reason, of @reason */
-};
 
 /* The datagram at hand: kept if the core has no room for its message yet. */
 struct paxos_incoming {

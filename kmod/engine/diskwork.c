@@ -18,7 +18,7 @@
 #include "../disk/log.h"
 #include "../group.h"
 #include "diskwork.h"
-#include "engine.h"
+#include "step.h"
 
 static struct paxos_group *group_of(struct paxos_diskwork *diskwork)
 {
@@ -122,7 +122,7 @@ void paxos_diskwork_report_lost(struct paxos_group *group)
 		spin_lock(&diskwork->lock);
 		event.slot = diskwork->lost[--diskwork->losses];
 		spin_unlock(&diskwork->lock);
-		if (!paxos_engine_step(group, &event)) {
+		if (!paxos_step_event(group, &event)) {
 			keep_lost(diskwork, event.slot);
 			return;
 		}

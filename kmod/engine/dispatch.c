@@ -14,8 +14,8 @@
 #include "../trace.h"
 #include "diskwork.h"
 #include "dispatch.h"
-#include "engine.h"
 #include "outcome.h"
+#include "step.h"
 
 static void count_proposal(struct paxos_group *group, const struct paxos_request *request,
 			   const struct paxos_answer *answer, int error)
@@ -118,7 +118,7 @@ void paxos_dispatch_due(struct paxos_group *group)
 			.cookie = request->cookie,
 		};
 		/* The core may answer at once, or when it knows (rule 11). */
-		if (!paxos_engine_step(group, &event))
+		if (!paxos_step_event(group, &event))
 			return;
 		request = paxos_queue_find(&group->queue, event.cookie);
 		if (!request)
@@ -199,7 +199,7 @@ static bool give(struct paxos_group *group, struct paxos_request *request,
 	struct paxos_event event = event_of(request, table);
 
 	paxos_queue_given(&group->queue, request);
-	if (paxos_engine_step(group, &event))
+	if (paxos_step_event(group, &event))
 		return true;
 	paxos_queue_refused(&group->queue, request);
 	return false;

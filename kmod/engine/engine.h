@@ -3,14 +3,13 @@
 #ifndef _PAXOS_ENGINE_H
 #define _PAXOS_ENGINE_H
 
-#include <linux/types.h>
-
-struct paxos_event;
 struct paxos_group;
 
-/* Bring one event to the core; false: no room, offer it again.  Under the engine's lock. */
-bool paxos_engine_took_long(const struct paxos_group *group);
-bool paxos_engine_step(struct paxos_group *group, struct paxos_event *event);
+enum paxos_phase {
+	PAXOS_PHASE_STARTING,		/* the journal is being replayed */
+	PAXOS_PHASE_RUNNING,		/* the replica is the engine's */
+	PAXOS_PHASE_STOPPED,		/* the replica never runs; see @stopped_state */
+};
 
 /* The group's thread; @data is the group. */
 int paxos_engine_thread(void *data);

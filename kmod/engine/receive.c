@@ -10,8 +10,8 @@
 #include "../buf.h"
 #include "../group.h"
 #include "../trace.h"
-#include "engine.h"
 #include "receive.h"
+#include "step.h"
 
 #define DRAIN_MAX	64u	/* datagrams of one run */
 
@@ -159,7 +159,7 @@ static bool step_message(struct paxos_group *group, const struct paxos_hdr *hdr,
 		.type = PAXOS_EVENT_MESSAGE, .hdr = hdr, .message = message,
 	};
 
-	if (!paxos_engine_step(group, &event))
+	if (!paxos_step_event(group, &event))
 		return false;
 	trace_paxos_message(group->name, group->node, hdr->from, message->type, message->ballot,
 			    message->slot);
@@ -207,7 +207,7 @@ static bool take_bulk(struct paxos_group *group, u32 *willing)
 		else
 			*willing &= ~BIT(member);
 		paxos_buf_put(rx.buf);
-		if (rx.length > PAXOS_FRAG_SIZE && paxos_engine_took_long(group))
+		if (rx.length > PAXOS_FRAG_SIZE && paxos_step_out_of_time(group))
 			return true;
 	}
 	return false;

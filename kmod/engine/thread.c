@@ -23,111 +23,23 @@
 
 #include <linux/freezer.h>
 #include <linux/kthread.h>
+#include <linux/ktime.h>
 #include <linux/math64.h>
 #include <linux/rcuwait.h>
 
 #include "../compat.h"
 #include "../disk/journal.h"
-#include "../disk/log.h"
 #include "../group.h"
-#include "../netlink/family.h"
 #include "../status/diagnose.h"
-#include "../status/notices.h"
-#include "../trace.h"
+#include "../status/publish.h"
 #include "dispatch.h"
 #include "engine.h"
 #include "priority.h"
 #include "receive.h"
+#include "step.h"
 
-#define FLUSH_MAX	64u	/* flushes of one run */
-#define RUN_SHARE	8u	/* a run ends after this part of a heartbeat's time */
-#define VIEW_US		5000u	/* a run that comes after this publishes all that is known, */
-#define VIEW_MAX_US	25000u	/* and there is one before this */
 #define BLOCKED_US	1000u	/* when to try again without being woken */
 #define REST_MAX	HZ	/* how long a host that is to sleep waits for a disk */
-
-static u64 clock_us(void)
-{
-	return ktime_to_us(ktime_get());
-}
-
-/*
- * Has this run taken as long as it may?  However large the values: what is left waits for
- * the next, which looks at the clock first, and beats in time.
- */
-bool paxos_engine_took_long(const struct paxos_group *group)
-{
-	return clock_us() - group->now_us >=
-	       (u64)group->heartbeat_ms * USEC_PER_MSEC / RUN_SHARE;
-}
-
-static void count(struct paxos_group *group, enum paxos_stats_attr which)
-{
-	paxos_stats_add(&group->stats, which, 1);
-}
-
-static void count_delivered(struct paxos_group *group, const struct paxos_chosen *chosen, u32 slots)
-{
-	const struct paxos_chosen *end = chosen + slots;
-	u64 values = 0, bytes = 0;
-
-	for (; chosen < end; chosen++) {
-		if (chosen->repair)
-			continue;
-		trace_paxos_chosen(group->name, group->node, chosen->slot, chosen->ballot,
-				   chosen->type, chosen->entry.value.length);
-		if (chosen->type == PAXOS_ENTRY_VALUE) {
-			values++;
-			bytes += chosen->entry.value.length;
-		} else {
-			count(group, chosen->type == PAXOS_ENTRY_CONFIG ? PAXOS_STATS_A_CONFIGS :
-									  PAXOS_STATS_A_NOOPS);
-		}
-	}
-	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUES, values);
-	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUE_BYTES, bytes);
-	group->delivered_bytes += bytes;
-}
-
-static void carry_out(struct paxos_group *group)
-{
-	struct paxos_effects *fx = group->fx;
-	u32 i;
-
-	if (fx->forget) {
-		paxos_diskwork_forget(group);
-		paxos_transmit_drop_held(&group->transmit);
-	}
-	if (fx->config)
-		paxos_peers_configured(group);
-	if (fx->introduced)
-		paxos_peers_introduced(group);
-	for (i = 0; i < fx->sends; i++) {
-		paxos_transmit(group, &fx->send[i]);
-		if (fx->send[i].type == PAXOS_REFUSED)
-			paxos_stray_refused(group, &fx->send[i]);
-	}
-	if (fx->skipped)
-		paxos_log_skip(group->log, fx->skipped);
-	if (fx->chosens) {
-		paxos_log_deliver(group->log, fx->chosen, fx->chosens);
-		count_delivered(group, fx->chosen, fx->chosens);
-	}
-	if (fx->chosens || fx->skipped)
-		group->announce = paxos_log_delivered(group->log);
-	for (i = 0; i < fx->answers; i++)
-		paxos_dispatch_answer(group, &fx->answer[i]);
-	for (i = 0; i < fx->serves; i++)
-		paxos_serve_begin(group, &fx->serve[i]);
-	for (i = 0; i < fx->notices; i++) {
-		if (paxos_notice_due(&group->quiet, &fx->notice[i], group->now_us))
-			paxos_notice_print(group->name, group->node, &fx->notice[i]);
-		paxos_events_notice(group, &fx->notice[i]);
-	}
-	if (fx->trimmed)
-		paxos_diskwork_trimmed(group, fx->trimmed);
-	paxos_effects_reset(fx);
-}
 
 /*
  * One write at most ends in a run, and what is told to be left allows for that.  It changes
@@ -149,23 +61,6 @@ static void ask_room(struct paxos_group *group)
 	group->fx->journal_stale = paxos_journal_stale(group->journal);
 }
 
-/* Bring one event to the core; false: no room, offer it again. */
-bool paxos_engine_step(struct paxos_group *group, struct paxos_event *event)
-{
-	bool taken = false;
-
-	/* GIVE_UP sends nothing, and must work while a hung disk holds every message back. */
-	if (event->type == PAXOS_EVENT_CANCEL || paxos_transmit_room(&group->transmit, false)) {
-		event->now_us = group->now_us;
-		taken = paxos_replica_step(group->replica, event, group->fx);
-	}
-	if (!taken)
-		group->blocked = true;
-	else if (paxos_effects_pending(group->fx))
-		carry_out(group);
-	return taken;
-}
-
 /* A journal write has ended: tell the core, and let go what waited for it. */
 static void take_written(struct paxos_group *group)
 {
@@ -183,7 +78,7 @@ static void take_written(struct paxos_group *group)
 	if (group->failed) {
 		event = (struct paxos_event) { .type = PAXOS_EVENT_FAILED };
 		if (!group->failure_reported)
-			group->failure_reported = paxos_engine_step(group, &event);
+			group->failure_reported = paxos_step_event(group, &event);
 		return;
 	}
 	durable = paxos_journal_durable(group->journal);
@@ -194,27 +89,8 @@ static void take_written(struct paxos_group *group)
 	if (group->durable == group->durable_reported)
 		return;
 	event = (struct paxos_event) { .type = PAXOS_EVENT_WRITTEN, .lsn = group->durable };
-	if (paxos_engine_step(group, &event))
+	if (paxos_step_event(group, &event))
 		group->durable_reported = event.lsn;
-}
-
-/* Let the core say what is to be done; true if it was cut short. */
-static bool flush(struct paxos_group *group)
-{
-	unsigned int i;
-
-	for (i = 0; i < FLUSH_MAX && !(i && paxos_engine_took_long(group)); i++) {
-		if (!paxos_transmit_room(&group->transmit, false)) {
-			group->blocked = true;
-			return false;
-		}
-		if (!paxos_replica_flush(group->replica, group->now_us, group->fx))
-			return false;
-		carry_out(group);
-		if (paxos_replica_idle(group->replica))
-			return false;
-	}
-	return true;
 }
 
 /* Prepare the next write; true if it makes room. */
@@ -242,7 +118,7 @@ static void tick(struct paxos_group *group)
 	struct paxos_event event = { .type = PAXOS_EVENT_TICK };
 
 	paxos_diagnose_late(group, group->now_us - paxos_replica_next_us(group->replica));
-	paxos_engine_step(group, &event);
+	paxos_step_event(group, &event);
 }
 
 static bool run_replica(struct paxos_group *group)
@@ -268,7 +144,7 @@ static bool run_replica(struct paxos_group *group)
 		paxos_transmit_due(group);
 	if (group->now_us >= paxos_replica_next_us(group->replica))
 		tick(group);
-	more |= flush(group);
+	more |= paxos_step_flush(group);
 	more |= paxos_serve_send(group, group->delivered_bytes);
 	group->delivered_bytes = 0;
 	/* Delivering slots makes room for the bulk messages that wait. */
@@ -289,68 +165,8 @@ static u64 next_us(struct paxos_group *group)
 	next = min(next, paxos_paths_next_us(group->transmit.paths));
 	next = min(next, group->now_us + (u64)group->heartbeat_ms * USEC_PER_MSEC);
 	if (!group->viewed)
-		next = min(next, group->published.viewed_us + VIEW_MAX_US);
+		next = min(next, group->published.viewed_us + PAXOS_PUBLISH_MAX_US);
 	return group->blocked ? max(next, group->now_us + BLOCKED_US) : next;
-}
-
-/* How this node is, and since when. */
-static void publish_state(struct paxos_group *group, struct paxos_published *published)
-{
-	u8 state = published->stopped_state;
-
-	if (group->phase == PAXOS_PHASE_STARTING)
-		state = PAXOS_STATE_STARTING;
-	else if (group->phase == PAXOS_PHASE_RUNNING)
-		state = published->view.state;
-	if (state == published->state)
-		return;
-	published->state = state;
-	published->since_us = group->now_us;
-}
-
-/* Does the page need no more than to say how far the log is? */
-static bool moves_on(struct paxos_group *group, struct paxos_published *published)
-{
-	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
-	       group->now_us - published->viewed_us < VIEW_US &&
-	       published->room == paxos_diagnose_room(group) &&
-	       paxos_replica_view_advance(group->replica, &published->view);
-}
-
-static void publish_all(struct paxos_group *group, struct paxos_published *published)
-{
-	published->phase = group->phase;
-	if (group->phase == PAXOS_PHASE_RUNNING) {
-		paxos_diagnose_view(group, &published->view);
-		published->room = paxos_diagnose_room(group);
-	}
-	publish_state(group, published);
-	published->strays = group->strays;
-	published->keys = group->keys->view;
-	published->viewed_us = group->now_us;
-}
-
-static void publish(struct paxos_group *group)
-{
-	struct paxos_published *published = &group->published;
-	bool news = group->announce;
-
-	spin_lock(&published->lock);
-	/* What was replayed can be learned now. */
-	news |= published->phase != group->phase;
-	group->viewed = !moves_on(group, published);
-	if (group->viewed)
-		publish_all(group, published);
-	published->published_us = group->now_us;
-	spin_unlock(&published->lock);
-	if (group->viewed)
-		paxos_events_poll(group);
-	if (news)
-		paxos_learners_wake(group);
-	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
-	if (group->announce && group->net && !group->exclusive)
-		paxos_nl_announce(group->net, group->name, group->announce);
-	group->announce = 0;
 }
 
 /* One round of everything; true if there is more to do at once. */
@@ -359,7 +175,7 @@ static bool run(struct paxos_group *group)
 	bool write, more = false;
 
 	mutex_lock(&group->lock);
-	group->now_us = clock_us();
+	group->now_us = ktime_to_us(ktime_get());
 	group->blocked = false;
 	group->write = false;
 	paxos_queue_take(&group->queue);
@@ -371,7 +187,7 @@ static bool run(struct paxos_group *group)
 		if (group->phase == PAXOS_PHASE_STOPPED)
 			paxos_dispatch_refuse(group);
 	}
-	publish(group);
+	paxos_publish(group);
 	paxos_peers_poll(group);
 	paxos_retain_poll(group);
 	group->wake_us = next_us(group);

@@ -14,7 +14,7 @@
 #include <linux/printk.h>
 #include <net/ipv6.h>
 
-#include "../engine/engine.h"
+#include "../engine/step.h"
 #include "../group.h"
 #include "peers.h"
 
@@ -323,7 +323,7 @@ void paxos_peers_report(struct paxos_group *group)
 				PAXOS_EVENT_REACHABLE : PAXOS_EVENT_UNREACHABLE,
 			.node = telling.peer[i].node,
 		};
-		if (!paxos_engine_step(group, &event)) {
+		if (!paxos_step_event(group, &event)) {
 			/* What is left is found again. */
 			WRITE_ONCE(peers->changed, true);
 			return;

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Step: passes events to the core, flushes it, and carries out the effects that it returns.
+ *
+ * The engine's inputs (thread.c, dispatch.c and receive.c) call this file, which calls the
+ * outputs: the transmitter, the log, outcome.c, serve.c, diskwork.c and the notices.  No output
+ * steps the core, so a step never nests in another.
+ *
+ * Everything here runs under the engine lock: in the engine thread, or in the watchdog's work
+ * item while that thread is blocked.
+ */
+#include <linux/ktime.h>
+
+#include "../disk/log.h"
+#include "../group.h"
+#include "../status/notices.h"
+#include "../trace.h"
+#include "dispatch.h"
+#include "step.h"
+
+#define FLUSH_MAX	64u	/* flushes of one run */
+#define RUN_SHARE	8u	/* a run ends after this part of a heartbeat's time */
+
+/*
+ * Has this run taken as long as it may?  However large the values: what is left waits for
+ * the next, which looks at the clock first, and beats in time.
+ */
+bool paxos_step_out_of_time(const struct paxos_group *group)
+{
+	return ktime_to_us(ktime_get()) - group->now_us >=
+	       (u64)group->heartbeat_ms * USEC_PER_MSEC / RUN_SHARE;
+}
+
+static void count(struct paxos_group *group, enum paxos_stats_attr which)
+{
+	paxos_stats_add(&group->stats, which, 1);
+}
+
+static void count_delivered(struct paxos_group *group, const struct paxos_chosen *chosen, u32 slots)
+{
+	const struct paxos_chosen *end = chosen + slots;
+	u64 values = 0, bytes = 0;
+
+	for (; chosen < end; chosen++) {
+		if (chosen->repair)
+			continue;
+		trace_paxos_chosen(group->name, group->node, chosen->slot, chosen->ballot,
+				   chosen->type, chosen->entry.value.length);
+		if (chosen->type == PAXOS_ENTRY_VALUE) {
+			values++;
+			bytes += chosen->entry.value.length;
+		} else {
+			count(group, chosen->type == PAXOS_ENTRY_CONFIG ? PAXOS_STATS_A_CONFIGS :
+									  PAXOS_STATS_A_NOOPS);
+		}
+	}
+	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUES, values);
+	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUE_BYTES, bytes);
+	group->delivered_bytes += bytes;
+}
+
+static void carry_out(struct paxos_group *group)
+{
+	struct paxos_effects *fx = group->fx;
+	u32 i;
+
+	if (fx->forget) {
+		paxos_diskwork_forget(group);
+		paxos_transmit_drop_held(&group->transmit);
+	}
+	if (fx->config)
+		paxos_peers_configured(group);
+	if (fx->introduced)
+		paxos_peers_introduced(group);
+	for (i = 0; i < fx->sends; i++) {
+		paxos_transmit(group, &fx->send[i]);
+		if (fx->send[i].type == PAXOS_REFUSED)
+			paxos_stray_refused(group, &fx->send[i]);
+	}
+	if (fx->skipped)
+		paxos_log_skip(group->log, fx->skipped);
+	if (fx->chosens) {
+		paxos_log_deliver(group->log, fx->chosen, fx->chosens);
+		count_delivered(group, fx->chosen, fx->chosens);
+	}
+	if (fx->chosens || fx->skipped)
+		group->announce = paxos_log_delivered(group->log);
+	for (i = 0; i < fx->answers; i++)
+		paxos_dispatch_answer(group, &fx->answer[i]);
+	for (i = 0; i < fx->serves; i++)
+		paxos_serve_begin(group, &fx->serve[i]);
+	for (i = 0; i < fx->notices; i++) {
+		if (paxos_notice_due(&group->quiet, &fx->notice[i], group->now_us))
+			paxos_notice_print(group->name, group->node, &fx->notice[i]);
+		paxos_events_notice(group, &fx->notice[i]);
+	}
+	if (fx->trimmed)
+		paxos_diskwork_trimmed(group, fx->trimmed);
+	paxos_effects_reset(fx);
+}
+
+/* Bring one event to the core; false: no room, offer it again. */
+bool paxos_step_event(struct paxos_group *group, struct paxos_event *event)
+{
+	bool taken = false;
+
+	/* GIVE_UP sends nothing, and must work while a hung disk holds every message back. */
+	if (event->type == PAXOS_EVENT_CANCEL || paxos_transmit_room(&group->transmit, false)) {
+		event->now_us = group->now_us;
+		taken = paxos_replica_step(group->replica, event, group->fx);
+	}
+	if (!taken)
+		group->blocked = true;
+	else if (paxos_effects_pending(group->fx))
+		carry_out(group);
+	return taken;
+}
+
+/* Let the core say what is to be done; true if it was cut short. */
+bool paxos_step_flush(struct paxos_group *group)
+{
+	unsigned int i;
+
+	for (i = 0; i < FLUSH_MAX && !(i && paxos_step_out_of_time(group)); i++) {
+		if (!paxos_transmit_room(&group->transmit, false)) {
+			group->blocked = true;
+			return false;
+		}
+		if (!paxos_replica_flush(group->replica, group->now_us, group->fx))
+			return false;
+		carry_out(group);
+		if (paxos_replica_idle(group->replica))
+			return false;
+	}
+	return true;
+}

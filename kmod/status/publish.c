@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Publish: updates the status snapshot (struct paxos_published) at the end of each run of the
+ * engine, and then notifies event listeners and learners.
+ *
+ * Building the whole view is too expensive for every commit.  A run that has only advanced the
+ * log therefore updates just the log positions, unless the view is VIEW_US old.
+ *
+ * Called by the engine thread, under the engine lock.
+ */
+#include "../group.h"
+#include "../netlink/family.h"
+#include "diagnose.h"
+#include "events.h"
+#include "publish.h"
+
+#define VIEW_US		5000u	/* a run rebuilds a view that is at least this old */
+
+/* How this node is, and since when. */
+static void publish_state(struct paxos_group *group, struct paxos_published *published)
+{
+	u8 state = published->stopped_state;
+
+	if (group->phase == PAXOS_PHASE_STARTING)
+		state = PAXOS_STATE_STARTING;
+	else if (group->phase == PAXOS_PHASE_RUNNING)
+		state = published->view.state;
+	if (state == published->state)
+		return;
+	published->state = state;
+	published->since_us = group->now_us;
+}
+
+/* Does the page need no more than to say how far the log is? */
+static bool moves_on(struct paxos_group *group, struct paxos_published *published)
+{
+	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
+	       group->now_us - published->viewed_us < VIEW_US &&
+	       published->room == paxos_diagnose_room(group) &&
+	       paxos_replica_view_advance(group->replica, &published->view);
+}
+
+static void publish_all(struct paxos_group *group, struct paxos_published *published)
+{
+	published->phase = group->phase;
+	if (group->phase == PAXOS_PHASE_RUNNING) {
+		paxos_diagnose_view(group, &published->view);
+		published->room = paxos_diagnose_room(group);
+	}
+	publish_state(group, published);
+	published->strays = group->strays;
+	published->keys = group->keys->view;
+	published->viewed_us = group->now_us;
+}
+
+void paxos_publish(struct paxos_group *group)
+{
+	struct paxos_published *published = &group->published;
+	bool news = group->announce;
+
+	spin_lock(&published->lock);
+	/* What was replayed can be learned now. */
+	news |= published->phase != group->phase;
+	group->viewed = !moves_on(group, published);
+	if (group->viewed)
+		publish_all(group, published);
+	published->published_us = group->now_us;
+	spin_unlock(&published->lock);
+	if (group->viewed)
+		paxos_events_poll(group);
+	if (news)
+		paxos_learners_wake(group);
+	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
+	if (group->announce && group->net && !group->exclusive)
+		paxos_nl_announce(group->net, group->name, group->announce);
+	group->announce = 0;
+}
