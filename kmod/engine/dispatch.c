@@ -6,65 +6,14 @@
  * the table at it: one trim after the other.
  */
 #include <linux/kernel.h>
-#include <linux/ktime.h>
 
 #include "../disk/journal.h"
 #include "../disk/log.h"
 #include "../group.h"
-#include "../trace.h"
 #include "diskwork.h"
 #include "dispatch.h"
 #include "outcome.h"
 #include "step.h"
-
-static void count_proposal(struct paxos_group *group, const struct paxos_request *request,
-			   const struct paxos_answer *answer, int error)
-{
-	static const enum paxos_stats_attr which[] = {
-		[PAXOS_OUTCOME_CHOSEN] = PAXOS_STATS_A_CHOSEN,
-		[PAXOS_OUTCOME_UNKNOWN] = PAXOS_STATS_A_UNKNOWN,
-		[PAXOS_OUTCOME_WITHDRAWN] = PAXOS_STATS_A_WITHDRAWN,
-		[PAXOS_OUTCOME_FULL] = PAXOS_STATS_A_FULL,
-		[PAXOS_OUTCOME_STALE] = PAXOS_STATS_A_STALE,
-	};
-	/* The run may have begun long before this. */
-	u64 took_us = ktime_to_us(ktime_get()) - request->queued_us;
-
-	trace_paxos_answered(group->name, group->node, answer->slot, took_us, error);
-	/* Commands alone are refused. */
-	if (WARN_ON_ONCE(answer->outcome >= ARRAY_SIZE(which)))
-		return;
-	paxos_stats_add(&group->stats, which[answer->outcome], 1);
-	if (answer->outcome == PAXOS_OUTCOME_CHOSEN)
-		paxos_histogram_add(&group->stats.now.commit, took_us);
-}
-
-static void finish(struct paxos_group *group, struct paxos_request *request,
-		   const struct paxos_answer *answer)
-{
-	static const struct paxos_answer unknown = { .outcome = PAXOS_OUTCOME_UNKNOWN };
-	bool fails = group->failed || group->phase == PAXOS_PHASE_STOPPED;
-	int error;
-
-	/* Rule 11: it may have left the host that ran on after the image was made. */
-	if (answer->outcome != PAXOS_OUTCOME_CHOSEN && paxos_resumed(&group->resume)) {
-		answer = &unknown;
-		fails = true;
-	}
-	/* Another attempt with the same client and sequence may still be chosen. */
-	if (answer->outcome == PAXOS_OUTCOME_WITHDRAWN && request->kind == PAXOS_KIND_PROPOSE &&
-	    request->client)
-		answer = &unknown;
-	error = paxos_outcome_error(request->kind, answer->outcome, answer->why, fails);
-	if (request->kind == PAXOS_KIND_PROPOSE)
-		count_proposal(group, request, answer, error);
-	else if (request->kind == PAXOS_KIND_BARRIER && answer->outcome == PAXOS_OUTCOME_CHOSEN)
-		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, 1);
-	request->why = answer->why;
-	request->slot = answer->slot;
-	request->ballot = answer->ballot;
-	paxos_queue_finish(&group->queue, request, error);
-}
 
 /* The core never had it, or has nothing more to say about it. */
 static void finish_early(struct paxos_group *group, struct paxos_request *request,
@@ -72,16 +21,7 @@ static void finish_early(struct paxos_group *group, struct paxos_request *reques
 {
 	struct paxos_answer answer = { .outcome = outcome, .why = why };
 
-	finish(group, request, &answer);
-}
-
-/* The core's answer; nobody may wait for it any more. */
-void paxos_dispatch_answer(struct paxos_group *group, const struct paxos_answer *answer)
-{
-	struct paxos_request *request = paxos_queue_find(&group->queue, answer->cookie);
-
-	if (request)
-		finish(group, request, answer);
+	paxos_outcome_finish(group, request, &answer);
 }
 
 /* Its time is over, and the core never had it. */
@@ -95,7 +35,7 @@ static void finish_waiting(struct paxos_group *group, struct paxos_request *requ
 		answer.slot = lacks;
 		request->checkpoint = paxos_diskwork_checkpoint(group);
 	}
-	finish(group, request, &answer);
+	paxos_outcome_finish(group, request, &answer);
 }
 
 /*
@@ -213,7 +153,7 @@ static void refuse_trim(struct paxos_group *group, struct paxos_request *request
 		.slot = group->published.view.durable,
 	};
 
-	finish(group, request, &answer);
+	paxos_outcome_finish(group, request, &answer);
 }
 
 /*
@@ -256,7 +196,7 @@ static bool give_trim(struct paxos_group *group, struct paxos_request *request)
 
 	if (request->through <= answer.slot) {
 		trim_others(group, request);
-		finish(group, request, &answer);
+		paxos_outcome_finish(group, request, &answer);
 		return true;
 	}
 	why = request->through > paxos_log_delivered(group->log) ?

@@ -6,13 +6,10 @@
 #ifndef _PAXOS_DISPATCH_H
 #define _PAXOS_DISPATCH_H
 
-#include "../core/effects.h"
-
 struct paxos_group;
 
 void paxos_dispatch_due(struct paxos_group *group);
 void paxos_dispatch_take(struct paxos_group *group);
 void paxos_dispatch_refuse(struct paxos_group *group);
-void paxos_dispatch_answer(struct paxos_group *group, const struct paxos_answer *answer);
 
 #endif /* _PAXOS_DISPATCH_H */

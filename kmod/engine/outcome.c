@@ -5,8 +5,11 @@
  */
 #include <linux/errno.h>
 #include <linux/kernel.h>
+#include <linux/ktime.h>
 
 #include "../../include/uapi/linux/paxos.h"
+#include "../group.h"
+#include "../trace.h"
 #include "outcome.h"
 
 /* Why a command was refused, as an error. */
@@ -55,7 +58,8 @@ static int withdrawn_error(enum paxos_kind kind, bool failed)
 	return -EHOSTUNREACH;
 }
 
-int paxos_outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 why, bool failed)
+/* -errno, or 0; @failed: this node's journal did, or its start. */
+static int outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 why, bool failed)
 {
 	switch (outcome) {
 	case PAXOS_OUTCOME_CHOSEN:
@@ -75,6 +79,64 @@ int paxos_outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 why
 	if (kind == PAXOS_KIND_BARRIER)
 		return -EHOSTUNREACH;
 	return failed ? -EIO : -ETIMEDOUT;
+}
+
+static void count_proposal(struct paxos_group *group, const struct paxos_request *request,
+			   const struct paxos_answer *answer, int error)
+{
+	static const enum paxos_stats_attr which[] = {
+		[PAXOS_OUTCOME_CHOSEN] = PAXOS_STATS_A_CHOSEN,
+		[PAXOS_OUTCOME_UNKNOWN] = PAXOS_STATS_A_UNKNOWN,
+		[PAXOS_OUTCOME_WITHDRAWN] = PAXOS_STATS_A_WITHDRAWN,
+		[PAXOS_OUTCOME_FULL] = PAXOS_STATS_A_FULL,
+		[PAXOS_OUTCOME_STALE] = PAXOS_STATS_A_STALE,
+	};
+	/* The run may have begun long before this. */
+	u64 took_us = ktime_to_us(ktime_get()) - request->queued_us;
+
+	trace_paxos_answered(group->name, group->node, answer->slot, took_us, error);
+	/* Commands alone are refused. */
+	if (WARN_ON_ONCE(answer->outcome >= ARRAY_SIZE(which)))
+		return;
+	paxos_stats_add(&group->stats, which[answer->outcome], 1);
+	if (answer->outcome == PAXOS_OUTCOME_CHOSEN)
+		paxos_histogram_add(&group->stats.now.commit, took_us);
+}
+
+void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *request,
+			  const struct paxos_answer *answer)
+{
+	static const struct paxos_answer unknown = { .outcome = PAXOS_OUTCOME_UNKNOWN };
+	bool fails = group->failed || group->phase == PAXOS_PHASE_STOPPED;
+	int error;
+
+	/* Rule 11: it may have left the host that ran on after the image was made. */
+	if (answer->outcome != PAXOS_OUTCOME_CHOSEN && paxos_resumed(&group->resume)) {
+		answer = &unknown;
+		fails = true;
+	}
+	/* Another attempt with the same client and sequence may still be chosen. */
+	if (answer->outcome == PAXOS_OUTCOME_WITHDRAWN && request->kind == PAXOS_KIND_PROPOSE &&
+	    request->client)
+		answer = &unknown;
+	error = outcome_error(request->kind, answer->outcome, answer->why, fails);
+	if (request->kind == PAXOS_KIND_PROPOSE)
+		count_proposal(group, request, answer, error);
+	else if (request->kind == PAXOS_KIND_BARRIER && answer->outcome == PAXOS_OUTCOME_CHOSEN)
+		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, 1);
+	request->why = answer->why;
+	request->slot = answer->slot;
+	request->ballot = answer->ballot;
+	paxos_queue_finish(&group->queue, request, error);
+}
+
+/* The core's answer; nobody may wait for it any more. */
+void paxos_outcome_answer(struct paxos_group *group, const struct paxos_answer *answer)
+{
+	struct paxos_request *request = paxos_queue_find(&group->queue, answer->cookie);
+
+	if (request)
+		paxos_outcome_finish(group, request, answer);
 }
 
 /* The node that a refusal is about. */

@@ -5,8 +5,12 @@
 
 #include "../request.h"
 
-/* -errno, or 0; @failed: this node's journal did, or its start. */
-int paxos_outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 why, bool failed);
+struct paxos_group;
+
+/* Under the engine lock. */
+void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *request,
+			  const struct paxos_answer *answer);
+void paxos_outcome_answer(struct paxos_group *group, const struct paxos_answer *answer);
 
 /*
  * What is wrong with an answered @request, and what to do; empty if nothing is, or

@@ -15,7 +15,7 @@
 #include "../group.h"
 #include "../status/notices.h"
 #include "../trace.h"
-#include "dispatch.h"
+#include "outcome.h"
 #include "step.h"
 
 #define FLUSH_MAX	64u	/* flushes of one run */
@@ -86,7 +86,7 @@ static void carry_out(struct paxos_group *group)
 	if (fx->chosens || fx->skipped)
 		group->announce = paxos_log_delivered(group->log);
 	for (i = 0; i < fx->answers; i++)
-		paxos_dispatch_answer(group, &fx->answer[i]);
+		paxos_outcome_answer(group, &fx->answer[i]);
 	for (i = 0; i < fx->serves; i++)
 		paxos_serve_begin(group, &fx->serve[i]);
 	for (i = 0; i < fx->notices; i++) {
