@@ -18,7 +18,6 @@
 #include "../disk/log.h"
 #include "../group.h"
 #include "diskwork.h"
-#include "step.h"
 
 static struct paxos_group *group_of(struct paxos_diskwork *diskwork)
 {
@@ -84,7 +83,7 @@ static void super_work(struct work_struct *work)
 }
 
 /* What finds no room here will be found again. */
-static void keep_lost(struct paxos_diskwork *diskwork, u64 slot)
+void paxos_diskwork_add_lost(struct paxos_diskwork *diskwork, u64 slot)
 {
 	u32 i;
 
@@ -101,7 +100,7 @@ static void note_lost(void *data, u64 slot)
 {
 	struct paxos_group *group = data;
 
-	keep_lost(&group->diskwork, slot);
+	paxos_diskwork_add_lost(&group->diskwork, slot);
 	paxos_engine_wake(group);
 }
 
@@ -111,22 +110,15 @@ void paxos_diskwork_attach(struct paxos_group *group)
 	paxos_journal_on_lost(group->journal, note_lost, group);
 }
 
-/* The engine: tell the core of values that were found lost. */
-void paxos_diskwork_report_lost(struct paxos_group *group)
+/* Remove a lost slot from the list; false if it is empty.  Only the engine removes slots. */
+bool paxos_diskwork_take_lost(struct paxos_diskwork *diskwork, u64 *slot)
 {
-	struct paxos_diskwork *diskwork = &group->diskwork;
-	struct paxos_event event = { .type = PAXOS_EVENT_REPAIR };
-
-	lockdep_assert_held(&group->lock);
-	while (READ_ONCE(diskwork->losses)) {
-		spin_lock(&diskwork->lock);
-		event.slot = diskwork->lost[--diskwork->losses];
-		spin_unlock(&diskwork->lock);
-		if (!paxos_step_event(group, &event)) {
-			keep_lost(diskwork, event.slot);
-			return;
-		}
-	}
+	if (!READ_ONCE(diskwork->losses))
+		return false;
+	spin_lock(&diskwork->lock);
+	*slot = diskwork->lost[--diskwork->losses];
+	spin_unlock(&diskwork->lock);
+	return true;
 }
 
 void paxos_diskwork_init(struct paxos_diskwork *diskwork)

@@ -63,6 +63,7 @@ bool paxos_diskwork_writing(struct paxos_diskwork *diskwork);
 void paxos_diskwork_stop(struct paxos_diskwork *diskwork);
 
 void paxos_diskwork_attach(struct paxos_group *group);
+void paxos_diskwork_add_lost(struct paxos_diskwork *diskwork, u64 slot);
 
 /* The slot that a trim waits for, since it is lost here; 0: none. */
 static inline u64 paxos_diskwork_missing_slot(const struct paxos_diskwork *diskwork)
@@ -72,7 +73,7 @@ static inline u64 paxos_diskwork_missing_slot(const struct paxos_diskwork *diskw
 
 /* The engine. */
 void paxos_diskwork_free_idle(struct paxos_group *group);
-void paxos_diskwork_report_lost(struct paxos_group *group);
+bool paxos_diskwork_take_lost(struct paxos_diskwork *diskwork, u64 *slot);
 const struct paxos_table *paxos_diskwork_table(struct paxos_group *group, u64 slot,
 					       bool await_repair);
 u64 paxos_diskwork_checkpoint(const struct paxos_group *group);

@@ -93,6 +93,42 @@ static void take_written(struct paxos_group *group)
 		group->durable_reported = event.lsn;
 }
 
+/* Report to the core which peers have gained or lost an address.  Rare, so kept out of line. */
+static noinline void report_peers(struct paxos_group *group)
+{
+	struct paxos_peer_changes changes = {};
+	struct paxos_event event;
+	u32 i;
+
+	paxos_peers_collect(group, &changes);
+	for (i = 0; i < changes.count; i++) {
+		event = (struct paxos_event) {
+			.type = changes.peer[i].reachable ?
+				PAXOS_EVENT_REACHABLE : PAXOS_EVENT_UNREACHABLE,
+			.node = changes.peer[i].node,
+		};
+		if (!paxos_step_event(group, &event)) {
+			/* The next run collects the remaining changes again. */
+			WRITE_ONCE(group->peers.changed, true);
+			return;
+		}
+		paxos_peers_reported(group, changes.peer[i].node, changes.peer[i].reachable);
+	}
+}
+
+/* Ask the core to repair the slots that readers of the log found corrupt (rule 9).  Also rare. */
+static noinline void report_lost_slots(struct paxos_group *group)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_REPAIR };
+
+	while (paxos_diskwork_take_lost(&group->diskwork, &event.slot)) {
+		if (!paxos_step_event(group, &event)) {
+			paxos_diskwork_add_lost(&group->diskwork, event.slot);
+			return;
+		}
+	}
+}
+
 /* Prepare the next write; true if it makes room. */
 static bool write_batch(struct paxos_group *group)
 {
@@ -130,9 +166,9 @@ static bool run_replica(struct paxos_group *group)
 	take_written(group);
 	paxos_claims_complete(group);
 	if (READ_ONCE(group->peers.changed))
-		paxos_peers_report(group);
+		report_peers(group);
 	if (READ_ONCE(group->diskwork.losses))
-		paxos_diskwork_report_lost(group);
+		report_lost_slots(group);
 	if (group->failed || paxos_queue_next_us(&group->queue) <= group->now_us)
 		paxos_dispatch_due(group);
 	paxos_dispatch_take(group);

@@ -4,7 +4,7 @@
  *
  * The core speaks of members by index, and indices are given out anew as
  * configurations come and go; users and configurations speak of node ids.  This
- * table is by id; paxos_peers_report() maps it to indices for transmit.c, and tells
+ * table is by id; paxos_peers_collect() maps it to indices for transmit.c, and tells
  * the core who has an address.
  *
  * Locks: the engine's, then the table's.
@@ -14,7 +14,6 @@
 #include <linux/printk.h>
 #include <net/ipv6.h>
 
-#include "../engine/step.h"
 #include "../group.h"
 #include "peers.h"
 
@@ -255,17 +254,8 @@ void paxos_peers_heard(struct paxos_group *group)
 	paxos_stray(group, PAXOS_STRAY_MOVED, node, 0);
 }
 
-/* What is to be told the core. */
-struct telling {
-	u32 count;
-	struct {
-		u16 node;
-		bool reachable;
-	} peer[PAXOS_PEERS_MAX];
-};
-
 /* What the core does not know yet; entries that nobody needs any more are freed. */
-static void compare(struct paxos_group *group, struct telling *telling)
+static void compare(struct paxos_group *group, struct paxos_peer_changes *changes)
 {
 	struct paxos_peer_address *peer;
 	bool reachable;
@@ -280,8 +270,8 @@ static void compare(struct paxos_group *group, struct telling *telling)
 		tell = reachable ? paxos_replica_member(group->replica, peer->node) :
 				   PAXOS_REPORTED_NOTHING;
 		if (peer->told != tell) {
-			telling->peer[telling->count].node = peer->node;
-			telling->peer[telling->count++].reachable = reachable;
+			changes->peer[changes->count].node = peer->node;
+			changes->peer[changes->count++].reachable = reachable;
 		} else if (!reachable && !peer->member) {
 			*peer = (struct paxos_peer_address) {};
 		}
@@ -289,7 +279,7 @@ static void compare(struct paxos_group *group, struct telling *telling)
 }
 
 /* The core knows; a node that joins may have given @node an index right now. */
-static void told(struct paxos_group *group, u16 node, bool reachable)
+void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable)
 {
 	struct paxos_peer_address *peer;
 
@@ -302,32 +292,15 @@ static void told(struct paxos_group *group, u16 node, bool reachable)
 	spin_unlock(&group->peers.lock);
 }
 
-/* Map the addresses to indices, and tell the core what has changed. */
-void paxos_peers_report(struct paxos_group *group)
+/* Map the addresses to member indices, and add what the core has to be told to @changes. */
+void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *changes)
 {
 	struct paxos_peers *peers = &group->peers;
-	struct telling telling = {};
-	struct paxos_event event;
-	u32 i;
 
 	lockdep_assert_held(&group->lock);
 	spin_lock(&peers->lock);
 	peers->changed = false;
 	map(group);
-	compare(group, &telling);
+	compare(group, changes);
 	spin_unlock(&peers->lock);
-
-	for (i = 0; i < telling.count; i++) {
-		event = (struct paxos_event) {
-			.type = telling.peer[i].reachable ?
-				PAXOS_EVENT_REACHABLE : PAXOS_EVENT_UNREACHABLE,
-			.node = telling.peer[i].node,
-		};
-		if (!paxos_step_event(group, &event)) {
-			/* What is left is found again. */
-			WRITE_ONCE(peers->changed, true);
-			return;
-		}
-		told(group, telling.peer[i].node, telling.peer[i].reachable);
-	}
 }

@@ -43,6 +43,15 @@ struct paxos_peers {
 	struct paxos_peer_address at[PAXOS_PEERS_MAX];
 };
 
+/* The nodes whose reachability has to be reported to the core. */
+struct paxos_peer_changes {
+	u32 count;
+	struct {
+		u16 node;
+		bool reachable;
+	} peer[PAXOS_PEERS_MAX];
+};
+
 /* The address that counts; family 0: none. */
 static inline const struct paxos_address *paxos_peer_address(const struct paxos_peer_address *peer)
 {
@@ -63,7 +72,8 @@ int paxos_peers_take_back(struct paxos_group *group, u16 node);
 
 /* The engine. */
 void paxos_peers_configured(struct paxos_group *group);
-void paxos_peers_report(struct paxos_group *group);
+void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *changes);
+void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable);
 void paxos_peers_poll(struct paxos_group *group);
 void paxos_peers_introduced(struct paxos_group *group);
 void paxos_peers_heard(struct paxos_group *group);
