@@ -30,27 +30,6 @@ void paxos_claims_load(struct paxos_group *group)
 	memcpy(claims->durable, claims->next, sizeof(claims->durable));
 }
 
-static const struct paxos_super_claim *lower(const struct paxos_super_claim *lowest,
-					     const struct paxos_super_claim *claim)
-{
-	if (!*claim->name || (lowest && le64_to_cpu(lowest->slot) <= le64_to_cpu(claim->slot)))
-		return lowest;
-	return claim;
-}
-
-/* The claim that bounds automatic trimming, or NULL if there is none. */
-const struct paxos_super_claim *paxos_claims_lowest(const struct paxos_group *group)
-{
-	const struct paxos_super_claim *lowest = NULL;
-	u32 i;
-
-	for (i = 0; i < PAXOS_CLAIMS_MAX; i++) {
-		lowest = lower(lowest, &group->claims.durable[i]);
-		lowest = lower(lowest, &group->claims.next[i]);
-	}
-	return lowest;
-}
-
 static struct paxos_super_claim *find(struct paxos_claims *claims, const char *name)
 {
 	u32 i;

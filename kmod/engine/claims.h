@@ -24,6 +24,26 @@ void paxos_claims_write(struct paxos_group *group);
 /* Under the engine lock. */
 bool paxos_claims_change(struct paxos_group *group, struct paxos_request *request);
 void paxos_claims_complete(struct paxos_group *group);
-const struct paxos_super_claim *paxos_claims_lowest(const struct paxos_group *group);
+
+static inline const struct paxos_super_claim *
+paxos_claims_lower(const struct paxos_super_claim *lowest, const struct paxos_super_claim *claim)
+{
+	if (!*claim->name || (lowest && le64_to_cpu(lowest->slot) <= le64_to_cpu(claim->slot)))
+		return lowest;
+	return claim;
+}
+
+/* The claim that bounds automatic trimming, or NULL if there is none. */
+static inline const struct paxos_super_claim *paxos_claims_lowest(const struct paxos_claims *claims)
+{
+	const struct paxos_super_claim *lowest = NULL;
+	u32 i;
+
+	for (i = 0; i < PAXOS_CLAIMS_MAX; i++) {
+		lowest = paxos_claims_lower(lowest, &claims->durable[i]);
+		lowest = paxos_claims_lower(lowest, &claims->next[i]);
+	}
+	return lowest;
+}
 
 #endif /* _PAXOS_CLAIMS_H */

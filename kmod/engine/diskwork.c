@@ -268,12 +268,6 @@ const struct paxos_table *paxos_diskwork_table(struct paxos_group *group, u64 sl
 	return NULL;
 }
 
-/* If the last trim met a corrupt record, the first slot after it that works; otherwise 0. */
-u64 paxos_diskwork_checkpoint(const struct paxos_group *group)
-{
-	return paxos_diskwork_missing_slot(&group->diskwork) ? group->diskwork.checkpoint->slot : 0;
-}
-
 /* The core has taken the table. */
 void paxos_diskwork_table_done(struct paxos_group *group)
 {

@@ -76,11 +76,16 @@ void paxos_diskwork_free_idle(struct paxos_group *group);
 bool paxos_diskwork_take_lost(struct paxos_diskwork *diskwork, u64 *slot);
 const struct paxos_table *paxos_diskwork_table(struct paxos_group *group, u64 slot,
 					       bool await_repair);
-u64 paxos_diskwork_checkpoint(const struct paxos_group *group);
 void paxos_diskwork_table_done(struct paxos_group *group);
 void paxos_diskwork_forget(struct paxos_group *group);
 void paxos_diskwork_trimmed(struct paxos_group *group, u64 slot);
 void paxos_diskwork_set_format(struct paxos_group *group, u8 log_format);
+
+/* If the last trim met a corrupt record, the first slot after it that works; otherwise 0. */
+static inline u64 paxos_diskwork_checkpoint(const struct paxos_diskwork *diskwork)
+{
+	return paxos_diskwork_missing_slot(diskwork) ? diskwork->checkpoint->slot : 0;
+}
 
 /*
  * Rule 7: is this node about to write down that it has forgotten, or did that fail?

@@ -33,7 +33,7 @@ static void finish_waiting(struct paxos_group *group, struct paxos_request *requ
 	if (request->kind == PAXOS_KIND_TRIM && lacks && lacks <= request->through) {
 		answer.why = PAXOS_WHY_DAMAGED;
 		answer.slot = lacks;
-		request->checkpoint = paxos_diskwork_checkpoint(group);
+		request->checkpoint = paxos_diskwork_checkpoint(&group->diskwork);
 	}
 	paxos_outcome_finish(group, request, &answer);
 }

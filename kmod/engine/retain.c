@@ -60,7 +60,8 @@ static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 	if (paxos_journal_low(group->journal))
 		through = min(view->durable, view->delivered);
 	else
-		through = max(view->trim + (held + 1) / 2, paxos_diskwork_checkpoint(group));
+		through = max(view->trim + (held + 1) / 2,
+			      paxos_diskwork_checkpoint(&group->diskwork));
 	return through > view->trim ? min(through, bound) : 0;
 }
 
@@ -79,7 +80,7 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 	surplus = min(view->delivered > slots ? view->delivered - slots : 0, bound);
 	if (surplus >= view->trim + max_t(u64, slots / PART, LEAST))
 		through = max(through, surplus);
-	if ((!through || through < paxos_diskwork_checkpoint(group)) &&
+	if ((!through || through < paxos_diskwork_checkpoint(&group->diskwork)) &&
 	    paxos_journal_trim_due(group->journal))
 		through = max(through, trim_for_space(group, bound));
 	return through;
@@ -151,7 +152,7 @@ void paxos_retain_poll(struct paxos_group *group)
 		return;
 	if (view->state == PAXOS_STATE_OK && view->commit >= paxos_others_commit(view))
 		group->retain.skips = 0;
-	bound = bound_of(paxos_claims_lowest(group));
+	bound = bound_of(paxos_claims_lowest(&group->claims));
 	through = trim_through(group, bound);
 	if (skip_due(group, bound))
 		skip(group, bound);
@@ -162,7 +163,7 @@ void paxos_retain_poll(struct paxos_group *group)
 /* The claim that prevents a trim or a skip which is due, or NULL. */
 const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *group)
 {
-	const struct paxos_super_claim *claim = paxos_claims_lowest(group);
+	const struct paxos_super_claim *claim = paxos_claims_lowest(&group->claims);
 
 	if (!claim)
 		return NULL;

@@ -184,18 +184,6 @@ static void say_stall(const struct paxos_group *group, struct paxos_view *view)
 	scnprintf(view->reason + used, size - used, ": see their status");
 }
 
-/* Through which slot others know the log. */
-u64 paxos_others_commit(const struct paxos_view *view)
-{
-	u64 commit = 0;
-	u32 i;
-
-	for (i = 0; i < view->peers; i++)
-		if (!view->peer[i].self && view->peer[i].up)
-			commit = max(commit, view->peer[i].commit);
-	return commit;
-}
-
 /*
  * Under load others are ahead all the time, and slots come all the time.  Here none does,
  * though they are heard: what brings it gets lost.

@@ -6,9 +6,9 @@
 #include <linux/types.h>
 
 #include "../../include/uapi/linux/paxos.h"
+#include "../core/replica.h"
 
 struct paxos_group;
-struct paxos_view;
 
 /* A slot that is proposed and not chosen: since when.  The engine's, under its lock. */
 struct paxos_stall {
@@ -26,7 +26,18 @@ void paxos_diagnose_cannot_vote(struct paxos_view *view, bool one_way);
 bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 			   char reason[PAXOS_REASON_MAX + 1]);
 void paxos_diagnose_late(struct paxos_group *group, u64 late_us);
-u64 paxos_others_commit(const struct paxos_view *view);
 u8 paxos_diagnose_room(const struct paxos_group *group);
+
+/* Through which slot others know the log. */
+static inline u64 paxos_others_commit(const struct paxos_view *view)
+{
+	u64 commit = 0;
+	u32 i;
+
+	for (i = 0; i < view->peers; i++)
+		if (!view->peer[i].self && view->peer[i].up)
+			commit = max(commit, view->peer[i].commit);
+	return commit;
+}
 
 #endif /* _PAXOS_DIAGNOSE_H */

@@ -38,8 +38,12 @@ struct paxos_group {
 	u8 phase;
 	bool viewed, failed, exclusive;
 	/* Returned by the fakes below. */
-	const struct paxos_super_claim *claim;
-	u64 checkpoint;
+	struct {
+		const struct paxos_super_claim *lowest;
+	} claims;
+	struct {
+		u64 checkpoint;
+	} diskwork;
 };
 
 static int paxos_queue_add(struct list_head *queue, struct list_head *requests)
@@ -57,9 +61,9 @@ static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *r
 	request->abandoned = true;
 }
 
-#define paxos_claims_lowest(group)	((group)->claim)
-#define paxos_diskwork_checkpoint(group)	((group)->checkpoint)
-#define paxos_others_commit(view)	((view)->peer[B].commit)
+#define paxos_claims_lowest(claims)		((claims)->lowest)
+#define paxos_diskwork_checkpoint(diskwork)	((diskwork)->checkpoint)
+#define paxos_others_commit(view)		((view)->peer[B].commit)
 
 #include "../../kmod/engine/retain.c"
 
@@ -134,7 +138,7 @@ static void a_claim_that_barely_moves_causes_no_trim(struct kunit *test)
 	struct paxos_super_claim claim = { "app", cpu_to_le64(10) };
 	struct paxos_group *group = new_group(test);
 
-	group->claim = &claim;
+	group->claims.lowest = &claim;
 	KUNIT_EXPECT_EQ(test, next_request(group), 0);
 	KUNIT_EXPECT_TRUE(test, paxos_retain_blocker(group) == &claim);
 	claim.slot = cpu_to_le64(2000);
@@ -167,7 +171,7 @@ static void repeated_skips_approach_the_end_but_pass_no_claim(struct kunit *test
 	struct paxos_group *group = new_group(test);
 
 	fall_behind(&group->published.view);
-	group->claim = &claim;
+	group->claims.lowest = &claim;
 	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
 	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_INSTALLED);
 	KUNIT_EXPECT_EQ(test, next_request(group), 9500);
