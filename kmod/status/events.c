@@ -290,7 +290,6 @@ void paxos_events_poll(struct paxos_group *group)
 		tell_slots(group, view);
 		tell_filling(group);
 		tell_room(group);
-		paxos_handover_poll(group);
 		group->events.viewed = true;
 		break;
 	}
