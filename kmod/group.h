@@ -5,7 +5,6 @@
 #ifndef _PAXOS_GROUP_H
 #define _PAXOS_GROUP_H
 
-#include <linux/hrtimer.h>
 #include <linux/kref.h>
 #include <linux/list.h>
 #include <linux/mutex.h>
@@ -111,8 +110,6 @@ struct paxos_group {
 	/* How the engine is woken: any context. */
 	struct rcuwait wait;
 	unsigned long work;		/* bit 0: there is some */
-	struct hrtimer alarm;		/* the engine's own */
-	u64 alarm_us;			/* when it rings; U64_MAX: it is not set */
 
 	/*
 	 * The engine's lock, and what it guards.  Never held while a disk is
@@ -124,6 +121,7 @@ struct paxos_group {
 	struct paxos_replica *replica;	/* the start's until running */
 	struct paxos_batch *batch;
 	struct paxos_effects *fx;
+	struct paxos_engine engine;
 	struct paxos_transmit transmit;
 	struct paxos_keys *keys;
 	struct paxos_incoming *incoming;
@@ -131,22 +129,13 @@ struct paxos_group {
 	struct paxos_leadership leadership;
 	u64 nonce;
 	u64 now_us;			/* of this run */
-	u64 wake_us;			/* when to run at the latest */
 	u64 durable;			/* LSN: sends that wait for no more than it may leave */
-	u64 durable_reported;		/* the core knows */
-	u64 room_used;			/* of the journal, when the core was told of its room */
-	u64 room_trimmed;		/* through this slot, then */
 	bool failed;			/* the journal did: nothing is written again */
-	bool failure_reported;
 	bool blocked;			/* this run met a refusal for want of room */
-	bool write;			/* this run has prepared a journal write */
-	bool viewed;			/* and published all that it knows */
+	bool viewed;			/* this run has published the whole view */
 	struct paxos_strays strays;
 	struct paxos_stall stall;
-	struct paxos_quiet quiet;
 	u64 foreign_us;			/* when the log may be told of a foreign datagram */
-	u64 delivered_bytes;		/* of values, in this run */
-	u64 announce;			/* highest slot not yet announced; 0: none */
 
 	struct paxos_group_request *request;	/* start_work's; NULL once it was answered */
 	struct work_struct start_work;

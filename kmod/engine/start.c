@@ -81,7 +81,7 @@ static bool begin_running(struct paxos_group *group)
 
 	mutex_lock(&group->lock);
 	group->durable = paxos_journal_durable(group->journal);
-	group->durable_reported = group->durable;
+	group->engine.durable_reported = group->durable;
 	group->now_us = ktime_to_us(ktime_get());
 	started = paxos_replica_start(group->replica, group->now_us);
 	if (started)

@@ -56,7 +56,7 @@ static void count_delivered(struct paxos_group *group, const struct paxos_chosen
 	}
 	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUES, values);
 	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUE_BYTES, bytes);
-	group->delivered_bytes += bytes;
+	group->engine.delivered_bytes += bytes;
 }
 
 static void carry_out(struct paxos_group *group)
@@ -84,13 +84,13 @@ static void carry_out(struct paxos_group *group)
 		count_delivered(group, fx->chosen, fx->chosens);
 	}
 	if (fx->chosens || fx->skipped)
-		group->announce = paxos_log_delivered(group->log);
+		group->engine.announce = paxos_log_delivered(group->log);
 	for (i = 0; i < fx->answers; i++)
 		paxos_outcome_answer(group, &fx->answer[i]);
 	for (i = 0; i < fx->serves; i++)
 		paxos_serve_begin(group, &fx->serve[i]);
 	for (i = 0; i < fx->notices; i++) {
-		if (paxos_notice_due(&group->quiet, &fx->notice[i], group->now_us))
+		if (paxos_notice_due(&group->engine.quiet, &fx->notice[i], group->now_us))
 			paxos_notice_print(group->name, group->node, &fx->notice[i]);
 		paxos_events_notice(group, &fx->notice[i]);
 	}

@@ -50,10 +50,10 @@ static void ask_room(struct paxos_group *group)
 	u64 trimmed = paxos_journal_trimmed(group->journal);
 	u64 used = paxos_journal_used(group->journal);
 
-	if (used == group->room_used && trimmed == group->room_trimmed)
+	if (used == group->engine.room_used && trimmed == group->engine.room_trimmed)
 		return;
-	group->room_used = used;
-	group->room_trimmed = trimmed;
+	group->engine.room_used = used;
+	group->engine.room_trimmed = trimmed;
 	group->fx->journal_used = div64_u64(used * 1000, paxos_journal_size(group->journal));
 	group->fx->journal_filling = paxos_journal_filling(group->journal);
 	group->fx->journal_full = paxos_journal_full(group->journal);
@@ -77,8 +77,8 @@ static void take_written(struct paxos_group *group)
 	}
 	if (group->failed) {
 		event = (struct paxos_event) { .type = PAXOS_EVENT_FAILED };
-		if (!group->failure_reported)
-			group->failure_reported = paxos_step_event(group, &event);
+		if (!group->engine.failure_reported)
+			group->engine.failure_reported = paxos_step_event(group, &event);
 		return;
 	}
 	durable = paxos_journal_durable(group->journal);
@@ -86,11 +86,11 @@ static void take_written(struct paxos_group *group)
 		group->durable = durable;
 		paxos_transmit_durable(group);
 	}
-	if (group->durable == group->durable_reported)
+	if (group->durable == group->engine.durable_reported)
 		return;
 	event = (struct paxos_event) { .type = PAXOS_EVENT_WRITTEN, .lsn = group->durable };
 	if (paxos_step_event(group, &event))
-		group->durable_reported = event.lsn;
+		group->engine.durable_reported = event.lsn;
 }
 
 /* Report to the core which peers have gained or lost an address.  Rare, so kept out of line. */
@@ -144,9 +144,9 @@ static bool write_batch(struct paxos_group *group)
 	if (!paxos_journal_has_format(group->journal, log_format))
 		return false;
 	paxos_replica_hard_state(group->replica, &hard_state);
-	group->write = paxos_journal_prepare(group->journal, batch, &hard_state);
+	group->engine.write = paxos_journal_prepare(group->journal, batch, &hard_state);
 	/* Without memory for the write, a later run tries again. */
-	return group->write && group->blocked;
+	return group->engine.write && group->blocked;
 }
 
 static void tick(struct paxos_group *group)
@@ -181,10 +181,10 @@ static bool run_replica(struct paxos_group *group)
 	if (group->now_us >= paxos_replica_next_us(group->replica))
 		tick(group);
 	more |= paxos_step_flush(group);
-	more |= paxos_serve_send(group, group->delivered_bytes);
-	group->delivered_bytes = 0;
+	more |= paxos_serve_send(group, group->engine.delivered_bytes);
+	group->engine.delivered_bytes = 0;
 	/* Delivering slots makes room for the bulk messages that wait. */
-	more |= paths->arrived && group->announce;
+	more |= paths->arrived && group->engine.announce;
 	more |= write_batch(group);
 	return more;
 }
@@ -213,7 +213,7 @@ static bool run(struct paxos_group *group)
 	mutex_lock(&group->lock);
 	group->now_us = ktime_to_us(ktime_get());
 	group->blocked = false;
-	group->write = false;
+	group->engine.write = false;
 	paxos_queue_take(&group->queue);
 	if (group->phase == PAXOS_PHASE_RUNNING) {
 		more = run_replica(group);
@@ -226,8 +226,8 @@ static bool run(struct paxos_group *group)
 	paxos_publish(group);
 	paxos_peers_poll(group);
 	paxos_retain_poll(group);
-	group->wake_us = next_us(group);
-	write = group->write;
+	group->engine.wake_us = next_us(group);
+	write = group->engine.write;
 	mutex_unlock(&group->lock);
 
 	if (write) {
@@ -276,9 +276,9 @@ static void check_disk(struct paxos_group *group)
 
 static enum hrtimer_restart ring(struct hrtimer *timer)
 {
-	struct paxos_group *group = container_of(timer, struct paxos_group, alarm);
+	struct paxos_group *group = container_of(timer, struct paxos_group, engine.alarm);
 
-	WRITE_ONCE(group->alarm_us, U64_MAX);
+	WRITE_ONCE(group->engine.alarm_us, U64_MAX);
 	paxos_engine_wake(group);
 	return HRTIMER_NORESTART;
 }
@@ -287,12 +287,13 @@ static enum hrtimer_restart ring(struct hrtimer *timer)
  * There is a run when it is time for one.  An alarm that is set to an earlier time stays, since
  * under load the time moves on with each run: one run too many costs less than that.
  */
-static void set_alarm(struct paxos_group *group)
+static void set_alarm(struct paxos_engine *engine)
 {
-	if (group->wake_us >= READ_ONCE(group->alarm_us))
+	if (engine->wake_us >= READ_ONCE(engine->alarm_us))
 		return;
-	WRITE_ONCE(group->alarm_us, group->wake_us);
-	hrtimer_start(&group->alarm, ns_to_ktime(group->wake_us * NSEC_PER_USEC), HRTIMER_MODE_ABS);
+	WRITE_ONCE(engine->alarm_us, engine->wake_us);
+	hrtimer_start(&engine->alarm, ns_to_ktime(engine->wake_us * NSEC_PER_USEC),
+		      HRTIMER_MODE_ABS);
 }
 
 int paxos_engine_thread(void *data)
@@ -302,8 +303,8 @@ int paxos_engine_thread(void *data)
 	struct paxos_priority priority;
 	bool slept;
 
-	hrtimer_setup(&group->alarm, ring, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
-	group->alarm_us = U64_MAX;
+	hrtimer_setup(&group->engine.alarm, ring, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
+	group->engine.alarm_us = U64_MAX;
 	paxos_watchdog_init(&group->watchdog);
 	paxos_priority_init(&priority);
 	slept = paxos_set_freezable();
@@ -326,12 +327,12 @@ int paxos_engine_thread(void *data)
 			cond_resched();
 			continue;
 		}
-		set_alarm(group);
+		set_alarm(&group->engine);
 		rcuwait_wait_event(&group->wait, test_bit(0, &group->work) ||
 				   kthread_should_stop() || freezing(current), TASK_INTERRUPTIBLE);
 	}
 	paxos_watchdog_stop(&group->watchdog);
-	hrtimer_cancel(&group->alarm);
+	hrtimer_cancel(&group->engine.alarm);
 	paxos_memory_end(memory);
 	return 0;
 }

@@ -56,7 +56,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 void paxos_publish(struct paxos_group *group)
 {
 	struct paxos_published *published = &group->published;
-	bool news = group->announce;
+	bool news = group->engine.announce;
 
 	spin_lock(&published->lock);
 	/* What was replayed can be learned now. */
@@ -74,7 +74,7 @@ void paxos_publish(struct paxos_group *group)
 	if (news)
 		paxos_learners_wake(group);
 	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
-	if (group->announce && group->net && !group->exclusive)
-		paxos_nl_announce(group->net, group->name, group->announce);
-	group->announce = 0;
+	if (group->engine.announce && group->net && !group->exclusive)
+		paxos_nl_announce(group->net, group->name, group->engine.announce);
+	group->engine.announce = 0;
 }
