@@ -135,7 +135,6 @@ struct paxos_group {
 	bool viewed;			/* this run has published the whole view */
 	struct paxos_strays strays;
 	struct paxos_stall stall;
-	u64 foreign_us;			/* when the log may be told of a foreign datagram */
 
 	struct paxos_group_request *request;	/* start_work's; NULL once it was answered */
 	struct work_struct start_work;

@@ -20,9 +20,9 @@
 
 static void tell(struct paxos_group *group)
 {
-	if (group->now_us < group->foreign_us)
+	if (group->now_us < group->strays.foreign_us)
 		return;
-	group->foreign_us = group->now_us + FOREIGN_US;
+	group->strays.foreign_us = group->now_us + FOREIGN_US;
 	pr_notice("group %s: dropped a datagram of another cluster from %pISpc (logged at most once a minute)\n",
 		  group->name, &group->incoming->source.sa);
 }

@@ -24,6 +24,7 @@ struct paxos_stray {
 /* The engine's, under its lock; what is published of it, under that of the page. */
 struct paxos_strays {
 	struct paxos_stray of[PAXOS_STRAY_KINDS];	/* kind 1 is the first */
+	u64 foreign_us;			/* earliest time to log another cluster's datagram */
 };
 
 void paxos_stray(struct paxos_group *group, enum paxos_stray_kind kind, u16 node, u8 why);
