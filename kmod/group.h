@@ -58,6 +58,12 @@ struct paxos_incoming {
 	u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* one that is longer than any shows it */
 };
 
+/*
+ * Other modules see struct paxos_group only as an opaque pointer.  Hide its definition from
+ * genksyms, or every change to it would alter the CRCs of the exported symbols, and force those
+ * modules to be rebuilt.
+ */
+#ifndef __GENKSYMS__
 struct paxos_group {
 	/* Set by group add, constant then. */
 	char name[PAXOS_NAME_MAX + 1];
@@ -146,6 +152,7 @@ struct paxos_group {
 		struct sk_buff *answer;
 	} end;
 };
+#endif /* !__GENKSYMS__ */
 
 /* What group add was asked for, until it is answered. */
 struct paxos_group_request {
