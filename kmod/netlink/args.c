@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * What the commands share: the family that they answer in, and what requests name: groups,
- * nodes, addresses, times.
+ * The genl_family structure and the helpers that the command handlers share: acknowledgments, reply
+ * allocation, and parsers for groups, nodes, keys, addresses and timeouts.  The helpers keep no
+ * state and run in process context.  A parser that fails sets an extack message.
  */
 #include <linux/module.h>
 #include <net/netlink.h>
@@ -19,7 +20,7 @@ static const struct genl_multicast_group multicasts[] = {
 	},
 };
 
-/* Its operations are put in when it is registered: family.c. */
+/* paxos_nl_register() fills in the operations. */
 struct genl_family paxos_family = {
 	.name = PAXOS_GENL_NAME,
 	.version = PAXOS_GENL_VERSION,
@@ -29,11 +30,14 @@ struct genl_family paxos_family = {
 	.module = THIS_MODULE,
 	.mcgrps = multicasts,
 	.n_mcgrps = ARRAY_SIZE(multicasts),
-	/* No attribute is older than strict checking. */
+	/* Validate every command strictly; the family has no legacy commands. */
 	.resv_start_op = PAXOS_CMD_UNSPEC + 1,
 };
 
-/* Say how a request has ended, in place of netlink, whose doit is told so by -EINTR. */
+/*
+ * Send the acknowledgment or error for @request.  The doit must return -EINTR, so that netlink does
+ * not send another one.
+ */
 void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 		  struct netlink_ext_ack *extack)
 {
@@ -44,25 +48,25 @@ void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 }
 
 /*
- * Acknowledge a request now, in place of generic netlink, so that no answer
- * from another thread comes before it.  To be returned by the
- * doit, which must not fail any more.
+ * Acknowledge a request before its doit returns, so that a reply from another thread cannot
+ * overtake the acknowledgment.  The doit must not fail afterwards, and must return this function's
+ * result.
  */
 int paxos_nl_acknowledge(struct sk_buff *skb, struct genl_info *info)
 {
 	paxos_nl_end(skb, info->nlhdr, 0, NULL);
-	/* Netlink's own way to say that an answer was sent already. */
+	/* netlink_rcv_skb() sends no acknowledgment for -EINTR. */
 	return -EINTR;
 }
 
-/* Leave nothing of a key in the request, which others may see yet; @attr may be NULL. */
+/* Erase a key from the request, whose buffer outlives the handler.  @attr may be NULL. */
 void paxos_nl_wipe_key(struct nlattr *attr)
 {
 	if (attr)
 		memzero_explicit(nla_data(attr), nla_len(attr));
 }
 
-/* Take a key out of the request into @key, of PAXOS_KEY_SIZE bytes. */
+/* Copy the key in @attr to @key, which has PAXOS_KEY_SIZE bytes, and erase it from the request. */
 int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack)
 {
 	u32 length = nla_len(attr);
@@ -75,7 +79,10 @@ int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack)
 	return -EINVAL;
 }
 
-/* Read the name of a group or claim (@what) into @name, of PAXOS_NAME_MAX + 1 bytes. */
+/*
+ * Validate the name in @attr and copy it to @name, which has PAXOS_NAME_MAX + 1 bytes.  @what is
+ * "group", "claim" or "channel", for error messages.
+ */
 int paxos_nl_name(char *name, const char *what, const struct nlattr *attr,
 		  struct netlink_ext_ack *extack)
 {
@@ -91,7 +98,7 @@ int paxos_nl_name(char *name, const char *what, const struct nlattr *attr,
 	return -EINVAL;
 }
 
-/* There is no group @name, which @attr names, or not yet. */
+/* Report that group @name does not exist or is still being created.  Returns -ENOENT. */
 int paxos_nl_no_group(struct net *net, const char *name, const struct nlattr *attr,
 		      struct netlink_ext_ack *extack)
 {
@@ -100,7 +107,7 @@ int paxos_nl_no_group(struct net *net, const char *name, const struct nlattr *at
 	return -ENOENT;
 }
 
-/* The group that @attr names, with a reference. */
+/* Look up the group named in @attr.  Returns it with a reference, or an ERR_PTR(). */
 struct paxos_group *paxos_nl_group(struct net *net, const struct nlattr *attr,
 				   struct netlink_ext_ack *extack)
 {
@@ -126,7 +133,7 @@ int paxos_nl_generation(const struct paxos_group *group, struct genl_info *info)
 	return -EIDRM;
 }
 
-/* The node that attribute @type names. */
+/* Parse the mandatory node id in attribute @type. */
 int paxos_nl_node(struct genl_info *info, int type, u16 *node)
 {
 	const struct nlattr *attr = info->attrs[type];
@@ -142,7 +149,7 @@ int paxos_nl_node(struct genl_info *info, int type, u16 *node)
 	return -EINVAL;
 }
 
-/* The address of a peer that a request brings. */
+/* Parse PAXOS_A_ADDRESS, which must have the same family as the group's listen address. */
 int paxos_nl_peer_address(const struct paxos_group *group, struct genl_info *info,
 			  struct paxos_address *address)
 {
@@ -161,7 +168,7 @@ int paxos_nl_peer_address(const struct paxos_group *group, struct genl_info *inf
 	return -EAFNOSUPPORT;
 }
 
-/* The timeout in @attr; NULL: the default. */
+/* Parse the timeout in @attr, or use the default if @attr is NULL. */
 int paxos_nl_timeout(const struct nlattr *attr, u32 *timeout_ms, struct netlink_ext_ack *extack)
 {
 	*timeout_ms = attr ? nla_get_u32(attr) : PAXOS_TIMEOUT_DEFAULT_MS;
@@ -177,7 +184,10 @@ int paxos_nl_put_address(struct sk_buff *skb, int type, const struct paxos_addre
 	return nla_put(skb, type, paxos_address_length(address), address);
 }
 
-/* An answer about group @name, with plenty of room for more; NULL: no memory. */
+/*
+ * Allocate a reply of NLMSG_DEFAULT_SIZE and add the group name.  *@hdr is set for genlmsg_end().
+ * Returns NULL if out of memory.
+ */
 struct sk_buff *paxos_nl_answer_new(struct genl_info *info, u8 cmd, const char *name, void **hdr)
 {
 	struct sk_buff *skb = genlmsg_new(NLMSG_DEFAULT_SIZE, GFP_KERNEL);

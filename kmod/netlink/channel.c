@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink commands for channels, and the delivery of their messages to sockets.
+ * Netlink commands for channels, and the delivery of their messages to sockets.  The commands run
+ * in netlink handlers, and the engine thread receives and delivers the messages.
  *
- * A binding holds a reference to the socket's asker, and none to the group.  Closing the socket
+ * A binding holds a reference to the socket's requester, and none to the group.  Closing the socket
  * needs no cleanup here, because the binding of a closed socket counts as free.
  *
- * Locks: paxos_channels.lock, then the asker's.  Neither is taken under the engine lock.
+ * Lock order: paxos_channels.lock, requester->lock.  Neither is taken under the engine lock.
  */
 #include <linux/sched/mm.h>
 #include <net/netlink.h>
@@ -27,7 +28,7 @@ static void unbind(struct paxos_channel_binding *binding)
 	binding->requester = NULL;
 }
 
-/* The group ends, and its thread has stopped. */
+/* Drop all bindings.  Called during group teardown, after the engine thread has stopped. */
 void paxos_channels_close(struct paxos_channels *channels)
 {
 	u32 i;
@@ -50,10 +51,12 @@ static struct paxos_channel_binding *find(struct paxos_channels *channels, const
 	return NULL;
 }
 
-/* Bind channel @name to *@requester.  If the binding keeps that reference, *@requester becomes NULL. */
+/*
+ * Bind channel @name to *@requester.  If the binding takes over the caller's reference, *@requester
+ * is set to NULL.
+ */
 static int bind(struct paxos_channels *channels, const char *name,
-		struct paxos_requester **requester,
-		struct genl_info *info)
+		struct paxos_requester **requester, struct genl_info *info)
 {
 	struct paxos_channel_binding *binding, *unused = NULL;
 	u32 i;
@@ -202,7 +205,7 @@ int paxos_nl_channel_send(struct sk_buff *skb, struct genl_info *info)
 	return with_group(skb, info, send_message);
 }
 
-/* The engine, under its lock: @segment came from @member. */
+/* Process @segment from @member, and queue its message if complete.  Needs the engine lock. */
 void paxos_channels_receive(struct paxos_group *group, u32 member,
 			    const struct paxos_message *segment)
 {
@@ -235,7 +238,7 @@ static struct sk_buff *encode(const struct paxos_group *group,
 	struct sk_buff *skb;
 	int err;
 
-	/* No reserves: the socket would drop what comes from there. */
+	/* Do not use the memory reserves: the socket would drop a pfmemalloc skb. */
 	skb = alloc_skb_with_frags(linear, paged, 0, &err,
 				   GFP_NOIO | __GFP_NORETRY | __GFP_NOMEMALLOC | __GFP_NOWARN);
 	if (!skb)
@@ -258,7 +261,7 @@ static struct sk_buff *encode(const struct paxos_group *group,
 	return skb;
 }
 
-/* The engine, without its lock: pass what has arrived to the sockets. */
+/* Send the queued messages to their sockets.  Engine thread, without the engine lock. */
 void paxos_channels_deliver(struct paxos_group *group)
 {
 	struct paxos_channels *channels = &group->channels;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The netlink side of channels: which socket receives which channel.  See core/transport/channel.h. */
+/* The bindings of channels to netlink sockets.  See also core/transport/channel.h. */
 #ifndef _PAXOS_NETLINK_CHANNEL_H
 #define _PAXOS_NETLINK_CHANNEL_H
 
@@ -12,14 +12,15 @@ struct paxos_group;
 
 struct paxos_channel_binding {
 	char name[PAXOS_NAME_MAX + 1];
-	struct paxos_requester *requester;	/* with a reference; NULL or closed: this entry is free */
+	/* Holds a reference.  The binding is free if this is NULL or its socket is closed. */
+	struct paxos_requester *requester;
 };
 
 struct paxos_channels {
 	struct mutex lock;		/* protects @closed and @binding */
 	bool closed;
 	struct paxos_channel_binding binding[PAXOS_CHANNELS_MAX];
-	/* Arrived during this run of the engine.  Only its thread uses these. */
+	/* Messages received in this engine iteration.  Only the engine thread uses this list. */
 	struct paxos_channel_message *first, *last;
 };
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink commands that wait for consensus, peers or the disk: acknowledged when
- * they are queued, and answered later (asker.c).
+ * Netlink commands that wait for consensus, peers or the disk.  Each handler parses its attributes
+ * into a request, queues it for the engine and acknowledges it.  The result is sent later, by
+ * requester.c.
  */
 #include <linux/slab.h>
 #include <net/netlink.h>
@@ -11,11 +12,11 @@
 #include "family.h"
 #include "requester.h"
 
-/* Fills in @request from what a command was given. */
+/* Fills in @request from the command's attributes. */
 typedef int (*parse_fn)(struct paxos_request *request, struct paxos_group *group,
 			struct genl_info *info);
 
-/* Who may ask for it? */
+/* Look up the group, with the permission check for a request of @kind. */
 static struct paxos_group *find_group(struct sk_buff *skb, struct genl_info *info,
 				      enum paxos_kind kind)
 {
@@ -26,7 +27,7 @@ static struct paxos_group *find_group(struct sk_buff *skb, struct genl_info *inf
 	return paxos_nl_group_to_use(skb, name, info->extack);
 }
 
-/* Queue one request, with a buffer of @room bytes, that @parse fills in. */
+/* Queue one request with a value buffer of @room bytes.  @parse, if not NULL, fills it in. */
 static int queue(struct sk_buff *skb, struct genl_info *info, enum paxos_kind kind, size_t room,
 		 parse_fn parse)
 {
@@ -74,7 +75,10 @@ int paxos_nl_leader_transfer(struct sk_buff *skb, struct genl_info *info)
 	return queue(skb, info, PAXOS_KIND_TRANSFER, 0, parse_transfer);
 }
 
-/* Where the node is reached: every member will be told so. */
+/*
+ * Parse the node's address.  It goes into the configuration, so every member must be able to use
+ * it.
+ */
 static int parse_place(struct paxos_change *change, const struct paxos_group *group,
 		       struct genl_info *info)
 {
@@ -112,7 +116,7 @@ static void note_place(struct paxos_change *change, u8 *data, u16 node,
 {
 	struct paxos_config_member member = { .node = node };
 
-	/* What others cannot use they are not told. */
+	/* Skip unused entries and addresses that peers cannot use (link-local or wildcard). */
 	if (!node || !address->sa.sa_family || change->addresses == PAXOS_NODES_MAX ||
 	    !paxos_address_endpoint(address, &member.endpoint) ||
 	    !memchr_inv(member.endpoint.address, 0, sizeof(member.endpoint.address)))
@@ -121,7 +125,10 @@ static void note_place(struct paxos_change *change, u8 *data, u16 node,
 						  sizeof(struct paxos_config_node));
 }
 
-/* What this node was told of where others are goes into the configuration, where that lacks it. */
+/*
+ * Attach this node's listen address and its peers' addresses to the request.  The new configuration
+ * takes from them any address that it lacks.
+ */
 static void note_places(struct paxos_request *request, struct paxos_group *group)
 {
 	u8 *data = request->value->data;
@@ -192,7 +199,7 @@ static int parse_trim(struct paxos_request *request, struct paxos_group *group,
 	return parse_slot(request, group, info);
 }
 
-/* Those that a group is shared with have a say on this node alone. */
+/* Members of the gid may trim only this node, so PAXOS_A_ALL needs CAP_NET_ADMIN. */
 int paxos_nl_trim(struct sk_buff *skb, struct genl_info *info)
 {
 	int err = nla_get_flag(info->attrs[PAXOS_A_ALL]) ?

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink multicast of events.  An event may be lost, for want of memory or of room
- * in a listener's buffer: they are counted, so that the listener sees it.
+ * The EVENT and LEARNED multicasts.  They are sent from process context, normally by the engine
+ * thread, and their allocations do not wait.  A message is lost if memory or a listener's receive
+ * buffer runs out.  Events carry a sequence number, so a listener can detect the loss.
+ *
+ * The put_*() helpers return true if the skb is full.
  */
 #include <linux/ktime.h>
 #include <net/netlink.h>
@@ -9,7 +12,7 @@
 #include "../status/events.h"
 #include "family.h"
 
-/* Room for an event with the longest text. */
+/* Payload size of an event with the longest text. */
 #define EVENT_ALLOC	(NLMSG_ALIGN(GENL_HDRLEN) + 256u + PAXOS_NAME_MAX + PAXOS_REASON_MAX)
 
 static bool put_u64(struct sk_buff *skb, int type, u64 value)
@@ -32,7 +35,7 @@ static bool put_change(struct sk_buff *skb, int now, int was, const struct paxos
 	return nla_put_u8(skb, now, news->now) || (news->was && nla_put_u8(skb, was, news->was));
 }
 
-/* What an event of its type has. */
+/* Append the attributes that are specific to the event's type. */
 static bool put_details(struct sk_buff *skb, const struct paxos_news *news)
 {
 	switch (news->type) {
@@ -91,7 +94,7 @@ static bool put_event(struct sk_buff *skb, const char *name, u64 sequence,
 	return false;
 }
 
-/* Tell who listens that something happened to group @name.  Process context; may be lost. */
+/* Multicast an event of group @name.  Process context; the event may be lost. */
 void paxos_nl_event(struct net *net, const char *name, u64 sequence, const struct paxos_news *news)
 {
 	struct sk_buff *skb;
@@ -101,7 +104,7 @@ void paxos_nl_event(struct net *net, const char *name, u64 sequence, const struc
 		return;
 	skb = genlmsg_new(EVENT_ALLOC, GFP_NOWAIT | __GFP_NOWARN | __GFP_NOMEMALLOC);
 	if (!skb) {
-		/* They know then that something is missing. */
+		/* Report the loss to the listeners. */
 		genl_set_err(&paxos_family, net, 0, PAXOS_MULTICAST_EVENTS, -ENOBUFS);
 		return;
 	}
@@ -115,7 +118,7 @@ void paxos_nl_event(struct net *net, const char *name, u64 sequence, const struc
 				GFP_NOWAIT | __GFP_NOWARN);
 }
 
-/* Tell who listens that @slot was delivered, or else that news was lost.  Process context. */
+/* Multicast that the slots through @slot were delivered.  Process context. */
 void paxos_nl_announce(struct net *net, const char *name, u64 slot)
 {
 	struct sk_buff *skb;
@@ -126,7 +129,7 @@ void paxos_nl_announce(struct net *net, const char *name, u64 slot)
 	skb = genlmsg_new(nla_total_size(PAXOS_NAME_MAX + 1) + nla_total_size_64bit(sizeof(u64)),
 			  GFP_NOWAIT | __GFP_NOWARN | __GFP_NOMEMALLOC);
 	if (!skb) {
-		/* They look for themselves then. */
+		/* ENOBUFS prompts the listeners to check the log themselves. */
 		genl_set_err(&paxos_family, net, 0, PAXOS_MULTICAST_LEARNED, -ENOBUFS);
 		return;
 	}

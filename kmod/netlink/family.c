@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The generic netlink family: its table of commands.  The commands themselves
- * are in the other files here, what they share in args.c.
+ * The attribute policies and the operation table of the generic netlink family.  The handlers are
+ * in the other files of this directory, and their shared helpers are in args.c.
  *
- * Commands run in their caller's context, side by side (parallel_ops), but
- * generic netlink holds a lock of its own across each doit and across the first
- * part of each dump: none of them waits for a disk, a peer or a thread, nor for a lock
- * that is held meanwhile, or one slow disk would stop every family of the host.
- * Those that must wait are answered later, group add's acknowledgment included.
+ * Handlers run concurrently (parallel_ops) in the sender's process context.  However, generic
+ * netlink holds a global lock across each doit and across the first part of each dump.  A handler
+ * must therefore not wait for a disk, a peer or a thread, nor for a lock that is held during such a
+ * wait: one slow disk would stall every family on the host.  Commands that have to wait send their
+ * reply later, and GROUP_ADD defers its acknowledgment too.
  *
- * Policies say what each command takes; limits that a user can meet are checked
- * in code, since a policy can only say that it failed.
+ * The policies list the attributes of each command.  The handlers check the limits that a user can
+ * exceed, because a policy failure cannot explain itself.
  *
- * Each doit and each start of a dump comes by here for the sake of its error
- * message: it lies in an extack of ours, on the stack, and is sent before that
- * goes.  (On old kernels netlink's has no room for text, and a dump has none at
- * all until it has started.)
+ * Every doit and every dump start goes through a wrapper that provides an on-stack extack and sends
+ * the error before it returns.  On old kernels netlink's own extack has no buffer for formatted
+ * text, and a dump has no extack until it has started.
  */
 #include <linux/module.h>
 #include <net/netlink.h>
@@ -162,18 +161,20 @@ static const struct nla_policy channel_send_policy[PAXOS_A_DATA + 1] = {
 	[PAXOS_A_DATA]		= { .type = NLA_BINARY },
 };
 
-/* What a command takes: a policy, with the highest attribute it names. */
+/* An operation that needs CAP_NET_ADMIN: its policy, and the highest attribute in that policy. */
 #define TAKES(policy_of, highest)					\
 	.policy = (policy_of), .maxattr = (highest), .flags = GENL_UNS_ADMIN_PERM
-/* The same of one that users of a group may give too: it asks for their right itself. */
+/* An operation that members of the group's gid may also use.  Its handler checks permissions. */
 #define TAKES_FROM_USERS(policy_of, highest)				\
 	.policy = (policy_of), .maxattr = (highest)
 /*
- * A command that reads no attribute.  A policy that allows none cannot be said:
- * a .maxattr of 0 stands for the family's, and the policy is read so far.
+ * An operation that needs CAP_NET_ADMIN and ignores all attributes.  An empty policy cannot be
+ * expressed: a .maxattr of 0 selects the family's maxattr, and netlink would index the policy up to
+ * that value.
  */
 #define TAKES_ANYTHING	.flags = GENL_UNS_ADMIN_PERM
 
+/* Send the error with the message in @own.  -EINTR stops netlink from sending a second one. */
 static int refuse(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 		  struct paxos_extack *own)
 {
@@ -202,8 +203,9 @@ static int start(struct netlink_callback *cb,
 }
 
 /*
- * A command's handler, paxos_nl_NAME(), as generic netlink calls it: with an extack that
- * has room.  Operations name these, so that none can lack its handler.
+ * Define NAME_doit(), which calls the handler paxos_nl_NAME() with an extack that can hold
+ * formatted text.  The operation table refers to these wrappers, so a missing handler is a build
+ * error.
  */
 #define DOIT(name)							\
 static int name##_doit(struct sk_buff *skb, struct genl_info *info)	\
@@ -211,7 +213,7 @@ static int name##_doit(struct sk_buff *skb, struct genl_info *info)	\
 	return doit(skb, info, paxos_nl_##name);			\
 }
 
-/* The same of one that begins a dump, paxos_nl_NAME_start(). */
+/* Likewise, define NAME_start() for the dump start handler paxos_nl_NAME_start(). */
 #define START(name)							\
 static int name##_start(struct netlink_callback *cb)			\
 {									\
@@ -278,7 +280,7 @@ static const struct genl_ops operations[] = {
 		.doit = propose_doit,
 		TAKES_FROM_USERS(propose_policy, PAXOS_A_GENERATION),
 	}, {
-		/* Reads no attribute, and needs no right: it was there when this was asked for. */
+		/* No policy, and no permission check: the original requests were checked. */
 		.cmd = PAXOS_CMD_RESULTS,
 		.doit = results_doit,
 	}, {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Netlink: the generic netlink family, see include/uapi/linux/paxos.h. */
+/* Functions of the generic netlink family.  include/uapi/linux/paxos.h defines its messages. */
 #ifndef _PAXOS_NETLINK_H
 #define _PAXOS_NETLINK_H
 
@@ -13,7 +13,7 @@ struct paxos_group;
 struct paxos_news;
 struct paxos_view;
 
-/* Multicast groups, as the family lists them. */
+/* Indices into paxos_family.mcgrps. */
 enum paxos_multicast {
 	PAXOS_MULTICAST_LEARNED,
 	PAXOS_MULTICAST_EVENTS,
@@ -82,9 +82,12 @@ int paxos_nl_peer_get_dump(struct sk_buff *skb, struct netlink_callback *cb);
 int paxos_nl_member_get_start(struct netlink_callback *cb, struct netlink_ext_ack *extack);
 int paxos_nl_member_get_dump(struct sk_buff *skb, struct netlink_callback *cb);
 int paxos_nl_group_dump_done(struct netlink_callback *cb);
-/* Puts one group's message, by help of some memory; -EMSGSIZE: no room. */
+/*
+ * Append the attributes of @group to @skb, using the scratch buffer @memory.  Returns 0, -EMSGSIZE
+ * if @skb is full, or -ENOENT if the group is being deleted.
+ */
 typedef int (*paxos_put_group_fn)(struct sk_buff *skb, struct paxos_group *group, void *memory);
-/* What was put, by help of that memory, has not reached the one who asked. */
+/* Called if the reply could not be built or sent.  @memory is the same scratch buffer. */
 typedef void (*paxos_unsent_fn)(struct paxos_group *group, const void *memory);
 int paxos_nl_answer_group(struct paxos_group *group, struct genl_info *info, u8 cmd, size_t room,
 			  paxos_put_group_fn put, size_t size, paxos_unsent_fn unsent);
@@ -123,7 +126,7 @@ int paxos_nl_finalize(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_channel_open(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_channel_send(struct sk_buff *skb, struct genl_info *info);
 
-/* asker.c */
+/* requester.c */
 int paxos_nl_results(struct sk_buff *skb, struct genl_info *info);
 int paxos_requesters_init(void);
 void paxos_requesters_exit(void);

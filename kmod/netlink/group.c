@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink commands that make, change and end groups.  All of them answer with
- * data; group del does so from the group's teardown, when the device is free, and
- * group add when the disk has said whose it is: its acknowledgment comes then, too.
+ * Netlink commands that create, configure and delete groups, and that set their peers' addresses.
+ * Each sends a reply message.
+ *
+ * Two replies are deferred to the paxos_groups workqueue.  GROUP_ADD sends its reply and its
+ * acknowledgment once the superblocks have been read and the node id is known.  GROUP_DEL is
+ * acknowledged at once, and replies from the group's teardown once the device is released.
  */
 #include <linux/cred.h>
 #include <linux/slab.h>
@@ -13,19 +16,20 @@
 #include "family.h"
 #include "requester.h"
 
-/* A group add that is not answered yet. */
+/* A GROUP_ADD request that is waiting for its reply. */
 struct addition {
 	struct paxos_group_request request;
 	char name[PAXOS_NAME_MAX + 1];
 	char device[PAXOS_DEVICE_PATH_MAX + 1];
 	u8 key[PAXOS_KEYS_MAX][PAXOS_KEY_SIZE];
-	struct paxos_requester *requester;	/* with a reference */
-	struct sk_buff *skb;		/* a clone of the request's: attributes lie in it */
+	/* Holds a reference. */
+	struct paxos_requester *requester;
+	struct sk_buff *skb;		/* clone of the request; keeps its attributes valid */
 	struct sk_buff *answer;
-	void *hdr;			/* of the answer */
+	void *hdr;			/* generic netlink header of @answer */
 };
 
-/* @device gets what users call it. */
+/* Parse the device's file descriptor, and copy its path, which is only for display, to @device. */
 static int parse_device(struct paxos_group_request *request, char *device, struct genl_info *info)
 {
 	const struct nlattr *fd = info->attrs[PAXOS_A_DEVICE_FD];
@@ -59,7 +63,7 @@ static int parse_times(struct paxos_group_request *request, struct genl_info *in
 			     PAXOS_HEARTBEAT_MAX_MS);
 		return -EINVAL;
 	}
-	/* A heartbeat that was set alone takes the default ratio along. */
+	/* By default the election timeout is at least 10 heartbeats. */
 	request->election_ms = election ? nla_get_u32(election) :
 			       max_t(u32, PAXOS_ELECTION_DEFAULT_MS, 10 * request->heartbeat_ms);
 	if (request->election_ms < 3 * request->heartbeat_ms ||
@@ -73,7 +77,7 @@ static int parse_times(struct paxos_group_request *request, struct genl_info *in
 	return 0;
 }
 
-/* @attr of enum paxos_mode or the like, whose last is @last; absent: the first. */
+/* Parse an enum attribute, such as enum paxos_mode, with values 1 to @last.  The default is 1. */
 static int parse_choice(u8 *choice, const struct nlattr *attr, u8 last, const char *what,
 			struct netlink_ext_ack *extack)
 {
@@ -103,14 +107,14 @@ static int parse_modes(struct paxos_group_request *request, struct genl_info *in
 	return -EINVAL;
 }
 
-/* Whose the device has to be, if that was said. */
+/* Parse the optional node id that the device must have been formatted with. */
 static int parse_owner(struct paxos_group_request *request, struct genl_info *info)
 {
 	request->node_attr = info->attrs[PAXOS_A_NODE];
 	return request->node_attr ? paxos_nl_node(info, PAXOS_A_NODE, &request->node) : 0;
 }
 
-/* Who may use the group without CAP_NET_ADMIN, by a number of the caller's. */
+/* Parse the gid that may use the group without CAP_NET_ADMIN, in the caller's user namespace. */
 static int parse_gid(struct paxos_group_request *request, struct genl_info *info)
 {
 	const struct nlattr *attr = info->attrs[PAXOS_A_GID];
@@ -126,7 +130,7 @@ static int parse_gid(struct paxos_group_request *request, struct genl_info *info
 	return -EINVAL;
 }
 
-/* Whatever else is wrong, the keys go out of the request first. */
+/* Runs before the other parsers, so that both keys are erased from the request on any error. */
 static int parse_keys(struct addition *addition, struct genl_info *info)
 {
 	struct nlattr *key = info->attrs[PAXOS_A_KEY], *next = info->attrs[PAXOS_A_NEXT_KEY];
@@ -144,7 +148,7 @@ static int parse_keys(struct addition *addition, struct genl_info *info)
 	return err;
 }
 
-/* Which keys a group is to begin with: one that seals, and perhaps one more that is taken. */
+/* Check the initial keys: one for sending, and optionally a second one that is also accepted. */
 static int check_keys(struct paxos_group_request *request, struct genl_info *info)
 {
 	request->insecure = nla_get_flag(info->attrs[PAXOS_A_INSECURE]);
@@ -155,7 +159,7 @@ static int check_keys(struct paxos_group_request *request, struct genl_info *inf
 	}
 	if (request->key || request->insecure)
 		return 0;
-	/* What is said on this host nobody else hears. */
+	/* Loopback traffic stays on this host, so only an exclusive group needs a key there. */
 	request->insecure = paxos_address_is_loopback(&request->listen) && !request->exclusive;
 	if (request->insecure)
 		return 0;
@@ -217,7 +221,7 @@ static void free_addition(struct addition *addition)
 	kfree_sensitive(addition);
 }
 
-/* The disk has answered: so can we. */
+/* The done callback of paxos_group_create(): send the reply and the acknowledgment. */
 static void added(struct paxos_group_request *request, const struct paxos_group *group, int err,
 		  struct netlink_ext_ack *extack)
 {
@@ -225,7 +229,7 @@ static void added(struct paxos_group_request *request, const struct paxos_group 
 	struct sk_buff *answer = addition->answer;
 
 	if (!err) {
-		/* There is room: the message is much larger than these. */
+		/* Cannot fail: the skb is much larger than these attributes. */
 		WARN_ON_ONCE(nla_put_u16(answer, PAXOS_A_NODE, group->node) ||
 			     nla_put(answer, PAXOS_A_CLUSTER, sizeof(group->cluster),
 				     group->cluster));
@@ -280,7 +284,7 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 	err = paxos_nl_name(name, "group", attr, info->extack);
 	if (err)
 		return err;
-	/* Later there may be no memory for it, and somebody waits. */
+	/* Allocate the reply now: teardown cannot fail, and the caller waits for the reply. */
 	requester = paxos_requester_get(skb, info);
 	if (!requester)
 		return -ENOMEM;
@@ -347,7 +351,7 @@ static bool was_removed(struct paxos_group *group, u16 node)
 	return removed;
 }
 
-/* The node whose address a request brings. */
+/* Parse the node id of a PEER_ADD, and check that it can be a peer of this node. */
 static int parse_peer(struct paxos_group *group, struct genl_info *info, u16 *node)
 {
 	const struct nlattr *attr = info->attrs[PAXOS_A_NODE];
@@ -372,7 +376,7 @@ static int parse_peer(struct paxos_group *group, struct genl_info *info, u16 *no
 	return 0;
 }
 
-/* Made before anything is done: what fails for want of memory has done nothing. */
+/* Build the reply before changing any state, so that -ENOMEM leaves the group unchanged. */
 static struct sk_buff *peer_answer(struct genl_info *info, u8 cmd, const struct paxos_group *group,
 				   u16 node, const struct paxos_address *address)
 {

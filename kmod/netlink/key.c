@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink commands that change which keys a group has, while it runs.
+ * Netlink commands that change the keys of a running group.  The handlers modify group->keys under
+ * the engine lock.
  *
- * What would part this node from a member that it is in contact with is refused, unless it is
- * forced.  A member that is away does not count: the status names it when it is back.
+ * A change that would cut this node off from a reachable member is refused unless it is forced.
+ * Unreachable members are not checked; the status reports a mismatch when they return.
  */
 #include <net/netlink.h>
 
@@ -11,9 +12,9 @@
 #include "../group.h"
 #include "family.h"
 
-#define KEY_TEXT_MAX	9	/* bytes */
+#define KEY_TEXT_MAX	9	/* 8 hex digits and a NUL */
 
-/* As people are told of it. */
+/* Format a key id for an error message. */
 static const char *key_text(u32 id, char text[KEY_TEXT_MAX])
 {
 	if (id == PAXOS_KEY_NONE)
@@ -22,15 +23,16 @@ static const char *key_text(u32 id, char text[KEY_TEXT_MAX])
 	return text;
 }
 
-/* An answer about a group: made before the engine's lock is taken, under which nobody waits. */
+/* A reply, allocated in advance because nothing may wait for memory under the engine lock. */
 struct answer {
 	struct sk_buff *skb;
 	void *hdr;
 };
 
 /*
- * The group that a request names, with a reference and the engine's lock, and an answer to
- * @cmd.  Who ends it closes its socket under that lock, and frees its keys only then.
+ * Look up the request's group, allocate a reply to @cmd and take the engine lock.  Returns the
+ * group with a reference, or an ERR_PTR().  Teardown closes the group's socket under the engine
+ * lock and frees the keys only afterwards, so an open socket means that the keys are valid.
  */
 static struct paxos_group *hold_group(struct genl_info *info, u8 cmd, struct answer *answer)
 {
@@ -55,6 +57,7 @@ drop:
 	return ERR_PTR(err);
 }
 
+/* Publish the keys in the status snapshot, then drop the engine lock and the reference. */
 static void let_go(struct paxos_group *group)
 {
 	spin_lock(&group->published.lock);
@@ -64,7 +67,10 @@ static void let_go(struct paxos_group *group)
 	paxos_group_drop(group);
 }
 
-/* A member in contact that lacks key @id, or, with @seals, seals with it; NULL: none does. */
+/*
+ * Find a reachable member that sends with key @id (if @seals) or does not accept it (otherwise).
+ * Returns that member's keys, or NULL.
+ */
 static const struct paxos_node_keys *find_member(const struct paxos_group *group, u32 id,
 						 bool seals)
 {
@@ -136,14 +142,14 @@ static int drop_key(struct paxos_group *group, u32 id, bool force, struct netlin
 	return 0;
 }
 
-/* Say which key it was; or, if @err, nothing. */
+/* Send the reply with key @id, or free it if @err is set. */
 static int reply(struct genl_info *info, struct answer *answer, u32 id, int err)
 {
 	if (err) {
 		nlmsg_free(answer->skb);
 		return err;
 	}
-	/* There is room: the message is much larger than this. */
+	/* Cannot fail: the skb is much larger than this attribute. */
 	WARN_ON_ONCE(nla_put_u32(answer->skb, PAXOS_A_KEY_ID, id));
 	genlmsg_end(answer->skb, answer->hdr);
 	return genlmsg_reply(answer->skb, info);
@@ -178,7 +184,7 @@ wipe:
 	return err;
 }
 
-/* Change what becomes of a key that is there. */
+/* Common part of KEY_USE and KEY_DROP: check that the key is loaded, then apply the operation. */
 static int change(struct genl_info *info, u8 cmd,
 		  int (*what)(struct paxos_group *group, u32 id, bool force,
 			      struct netlink_ext_ack *extack))

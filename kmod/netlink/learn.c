@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink dump of chosen values.
+ * The LEARN dump, which reads chosen values from the log.  Each dump keeps its position in a
+ * structure in cb->args[0].
  *
- * The first part of a dump is made inside the caller's sendmsg, under generic
- * netlink's lock: it holds the first message only.  All others are made in
- * recvmsg, where waiting for the disk hurts nobody but the reader.
+ * The first part of a dump is generated inside the caller's sendmsg(), under the global generic
+ * netlink lock, so it contains only the header message.  The entries are generated in recvmsg(),
+ * where waiting for the disk delays only the reader.
  */
 #include <linux/slab.h>
 #include <net/netlink.h>
@@ -16,13 +17,13 @@
 #include "../group.h"
 #include "family.h"
 
-/* Room for an entry of the greatest length; with the skb's own part, a power of two. */
+/* Fits the largest entry, and stays within a 64 KiB allocation with the skb's overhead. */
 #define DUMP_ALLOC	(60u << 10)
 
 struct learn {
-	struct paxos_group *group;	/* with a reference */
-	u64 next, last;			/* slots still to be sent */
-	bool begun;			/* the first message was sent */
+	struct paxos_group *group;	/* holds a reference */
+	u64 next, last;			/* inclusive range of slots still to be sent */
+	bool begun;			/* the header message was sent */
 	bool read;			/* @chosen holds slot @next */
 	struct paxos_chosen chosen;
 };
@@ -32,7 +33,7 @@ static struct learn **learn_of(struct netlink_callback *cb)
 	return (struct learn **)&cb->args[0];
 }
 
-/* Which slots; the caller holds the log. */
+/* Set the range of slots to dump.  The caller holds group->readers. */
 static int choose_slots(struct learn *learn, struct nlattr **attrs,
 			struct netlink_ext_ack *extack)
 {
@@ -94,6 +95,7 @@ free:
 	return err;
 }
 
+/* Append the header message: the group's name, first slot, commit index and generation. */
 static int put_first(struct sk_buff *skb, struct netlink_callback *cb, struct learn *learn)
 {
 	struct paxos_group *group = learn->group;
@@ -160,18 +162,18 @@ static int read_error(int err)
 {
 	switch (err) {
 	case -ENOENT:
-		/* Trimmed meanwhile. */
+		/* The slot was trimmed during the dump. */
 		return -ESTALE;
 	case -EBADMSG:
 	case -EUCLEAN:
-		/* Its value is lost here, and is being fetched from peers (rule 9). */
+		/* The value is corrupt on this node, and is being fetched from peers (rule 9). */
 		return -EAGAIN;
 	default:
 		return err;
 	}
 }
 
-/* As many entries as fit.  An entry that was read but does not fit is kept. */
+/* Append as many entries as fit.  An entry that does not fit is kept for the next call. */
 static int put_entries(struct sk_buff *skb, struct netlink_callback *cb, struct learn *learn)
 {
 	struct paxos_log *log = learn->group->log;

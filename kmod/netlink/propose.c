@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink proposals: PROPOSE is acknowledged when all of its proposals are
- * queued, and each is answered later (asker.c).
+ * The PROPOSE handler.  It queues all proposals of a request or none, and then acknowledges the
+ * request.  Each proposal's result is sent later, by requester.c.
  */
 #include <linux/nospec.h>
 #include <linux/slab.h>
@@ -26,8 +26,8 @@ struct pools {
 };
 
 /*
- * nla_parse_nested() for a well-formed proposal, at a fraction of its cost.  False: something is
- * unusual, and nla_parse_nested() must decide.
+ * A much cheaper nla_parse_nested() for well-formed proposals.  Returns false on anything unusual,
+ * and the caller then falls back to nla_parse_nested().
  */
 static bool parse_quickly(struct nlattr **tb, const struct nlattr *proposal)
 {
@@ -68,7 +68,7 @@ static int check_value(const struct nlattr *value, const struct nlattr *proposal
 	return 0;
 }
 
-/* Whose proposal it is: a client's, or this node's own. */
+/* Parse the optional client id and sequence number.  Without them, this node assigns the id. */
 static int parse_client(struct paxos_request *request, struct nlattr **tb,
 			struct netlink_ext_ack *extack)
 {
@@ -91,7 +91,7 @@ static int parse_client(struct paxos_request *request, struct nlattr **tb,
 	return -EINVAL;
 }
 
-/* Make one proposal of @attr, the first of about @expected. */
+/* Build a request from @attr.  About @expected proposals remain, including this one. */
 static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct pools *pools,
 					       u32 expected, struct netlink_ext_ack *extack)
 {
@@ -128,7 +128,7 @@ static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct
 	return nlreq;
 }
 
-/* Make proposals of all that the request holds, on @list, *@count of them. */
+/* Append a request to @list for each PAXOS_A_PROPOSAL, and count them in *@count. */
 static int parse_proposals(struct genl_info *info, struct pools *pools, struct list_head *list,
 			   u32 *count)
 {

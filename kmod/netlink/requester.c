@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink requests that are answered later, by the engine, each exactly once and
- * with the sequence number of its request: proposals and commands.
+ * Deferred replies to proposals and queued commands.  Each request gets exactly one result, which
+ * carries the request's netlink sequence number.
  *
- * A struct paxos_requester stands for a netlink socket that has asked for something: it
- * counts what is unanswered or not delivered yet, and keeps the answers that
- * the socket's receive buffer refused.  It lives until the socket is released;
- * what was asked holds references.  So do requests that no engine answers (group add,
- * group del), whose answers are sent once.  While asker->lock is held and the asker is
- * not released, the socket's namespace is alive.
+ * A struct paxos_requester represents a netlink socket that has sent such a request.  It counts the
+ * requests whose results are not delivered yet, and keeps the results that did not fit in the
+ * socket's receive buffer.  The namespace's list holds a reference until the socket is released,
+ * and each request holds another.  So do channel bindings, and GROUP_ADD and GROUP_DEL, whose
+ * replies bypass the engine and are never resent.  While requester->lock is held and the requester
+ * is not released, the socket's namespace is alive.
  *
- * Locks: paxos_net.sockets_lock, then asker->lock, then the group's queue.
+ * Netlink handlers submit requests.  Results are sent by the caller of paxos_requests_complete(),
+ * which is normally the engine thread, without the engine lock.  All functions here may sleep.
+ *
+ * Lock order: paxos_net.sockets_lock, requester->lock, the lock of the group's queue.
  */
 #include <linux/netlink.h>
 #include <linux/notifier.h>
@@ -25,20 +28,20 @@
 #include "family.h"
 #include "requester.h"
 
-#define RESULTS_MAX	64u	/* results of one message */
+#define RESULTS_MAX	64u	/* maximum results per message */
 
 struct paxos_requester {
 	struct paxos_owner owner;
-	struct list_head node;		/* of paxos_net.sockets */
+	struct list_head node;		/* in paxos_net.sockets */
 	struct kref refs;
-	struct mutex lock;		/* of all that follows */
+	struct mutex lock;		/* protects the fields below */
 	struct net *net;
-	const struct sock *sk;		/* may be gone once @released */
+	const struct sock *sk;		/* may be freed once @released is set */
 	u32 portid;
 	bool released;
-	u32 inflight;			/* requests on the two lists */
-	struct list_head pending;	/* not answered yet */
-	struct list_head results;	/* not delivered yet */
+	u32 inflight;			/* requests in @pending and @results */
+	struct list_head pending;	/* requests that have no result yet */
+	struct list_head results;	/* requests whose result is not delivered yet */
 };
 
 static void requester_free(struct kref *refs)
@@ -51,7 +54,10 @@ void paxos_requester_put(struct paxos_requester *requester)
 	kref_put(&requester->refs, requester_free);
 }
 
-/* One of about @expected zeroed requests from @pool; NULL without memory. */
+/*
+ * Allocate a zeroed request from @pool.  @expected estimates how many will be allocated, including
+ * this one.  Returns NULL if out of memory.
+ */
 struct paxos_nl_request *paxos_nl_request_submit(struct paxos_pool *pool, u32 expected)
 {
 	struct paxos_nl_request *nlreq;
@@ -63,7 +69,10 @@ struct paxos_nl_request *paxos_nl_request_submit(struct paxos_pool *pool, u32 ex
 	return nlreq;
 }
 
-/* A single request with a buffer of @room bytes, if any; NULL without memory. */
+/*
+ * Allocate one request, with a value buffer of @room bytes unless @room is 0.  Returns NULL if out
+ * of memory.
+ */
 struct paxos_nl_request *paxos_nl_request_new(size_t room)
 {
 	struct paxos_pool pool = { .gfp = PAXOS_NL_REQUEST_GFP };
@@ -91,7 +100,7 @@ void paxos_nl_request_free(struct paxos_nl_request *nlreq)
 
 static void nlreq_done(struct paxos_owner *owner, struct list_head *requests);
 
-/* By socket: its port may be another's before we hear that it was closed. */
+/* Match by socket, because a port id can be reused before the release notification arrives. */
 static struct paxos_requester *requester_find(struct paxos_net *pn, const struct sock *sk)
 {
 	struct paxos_requester *requester;
@@ -103,7 +112,10 @@ static struct paxos_requester *requester_find(struct paxos_net *pn, const struct
 	return NULL;
 }
 
-/* The asker of @skb's sender, with a reference; made if there is none and @make. */
+/*
+ * Return the requester of the socket that sent @skb, with a reference.  If there is none, allocate
+ * one if @make is set.  Returns NULL if that fails or @make is not set.
+ */
 static struct paxos_requester *requester_get(struct net *net, struct sk_buff *skb, bool make)
 {
 	const struct sock *sk = NETLINK_CB(skb).sk;
@@ -134,25 +146,25 @@ unlock:
 }
 
 /**
- * paxos_requester_get() - who sent a request, to be answered later
- * @skb: the request's
- * @info: the request's
+ * paxos_requester_get() - find or create the requester of the sending socket
+ * @skb: the request
+ * @info: generic netlink information of the request
  *
- * Return: the asker with a reference, or NULL without memory.
+ * Return: the requester with a reference, or NULL if out of memory.
  */
 struct paxos_requester *paxos_requester_get(struct sk_buff *skb, struct genl_info *info)
 {
 	return requester_get(genl_info_net(info), skb, true);
 }
 
-/* Of a socket that was closed the port may be another's. */
+/* Check this before sending: the port id of a closed socket may belong to another socket. */
 static bool is_there(const struct paxos_requester *requester)
 {
 	lockdep_assert_held(&requester->lock);
 	return !requester->released && !sock_flag(requester->sk, SOCK_DEAD);
 }
 
-/* Has its socket been closed?  Process context. */
+/* True if the requester's socket has been closed.  Process context. */
 bool paxos_requester_closed(struct paxos_requester *requester)
 {
 	bool closed;
@@ -164,13 +176,13 @@ bool paxos_requester_closed(struct paxos_requester *requester)
 }
 
 /**
- * paxos_requester_send() - answer a request, if somebody is there still
- * @requester: of paxos_requester_get()
- * @answer: taken over
+ * paxos_requester_send() - send a message to a requester, unless its socket is closed
+ * @requester: from paxos_requester_get()
+ * @answer: the message; always consumed
  *
- * Process context.
+ * Context: Process context.
  *
- * Return: 0, or why it did not arrive.
+ * Return: 0, -ECONNREFUSED if the socket is closed, or the error of genlmsg_unicast().
  */
 int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *answer)
 {
@@ -186,23 +198,22 @@ int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *answ
 }
 
 /**
- * paxos_requester_acknowledge() - do late what netlink does when a doit returns
- * @requester: of paxos_requester_get()
- * @request: netlink_skb_clone() of the request, from the doit, which returned -EINTR
- * @err: 0, or why it failed
- * @extack: and its text; attributes lie in @request
+ * paxos_requester_acknowledge() - send a deferred acknowledgment or error
+ * @requester: from paxos_requester_get()
+ * @request: netlink_skb_clone() of the request, made by a doit that returned -EINTR
+ * @err: 0 or a negative errno
+ * @extack: the error message; its attribute pointer must point into @request
  *
- * Process context.
+ * Context: Process context.
  */
 void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_buff *request,
-				 int err,
-				 struct netlink_ext_ack *extack)
+				 int err, struct netlink_ext_ack *extack)
 {
 	unsigned int flags = memalloc_noio_save();
 
 	mutex_lock(&requester->lock);
 	if (is_there(requester)) {
-		/* It answers by the socket that the request came to; a clone belongs to none. */
+		/* netlink_ack() replies through request->sk, which is NULL in a clone. */
 		request->sk = requester->net->genl_sock;
 		paxos_nl_end(request, nlmsg_hdr(request), err, extack);
 		request->sk = NULL;
@@ -213,7 +224,7 @@ void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_bu
 
 static int put_answer(struct sk_buff *skb, const struct paxos_request *request)
 {
-	/* One refusal says what would be granted. */
+	/* With PAXOS_WHY_TRIMMED, the slot is the oldest snapshot that would be accepted. */
 	bool slot = !request->error || request->why == PAXOS_WHY_TRIMMED;
 	char text[PAXOS_MESSAGE_TEXT_MAX + 1];
 
@@ -246,7 +257,10 @@ static struct attr_u64 attr_u64(u16 type, u64 value)
 	return (struct attr_u64) { { sizeof(struct attr_u64), type }, value };
 }
 
-/* The result of a request that succeeded, in one piece.  Only if attributes need no padding. */
+/*
+ * Fast path: append a successful result with a single __skb_put().  Valid only on architectures
+ * where 64-bit attributes need no padding.
+ */
 static int put_success(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
 {
 	struct {
@@ -286,11 +300,14 @@ static int put_result(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
 	return 0;
 }
 
-/* What put_result() takes for a value that was chosen; all else may have a text. */
+/* Size of a successful proposal's result.  Other results may also carry a message string. */
 #define CHOSEN_SIZE	(nla_total_size(0) + nla_total_size(sizeof(u32)) + \
 			 3 * nla_total_size_64bit(sizeof(u64)))
 
-/* Room for the results from @first on, no more than they take where that is known. */
+/*
+ * Payload size for a message with the results from @first on.  Falls back to the default size if a
+ * result is an error, whose length is unknown, or if the results need more than that.
+ */
 static size_t results_size(const struct paxos_requester *requester,
 			   const struct paxos_nl_request *first)
 {
@@ -308,7 +325,10 @@ static size_t results_size(const struct paxos_requester *requester,
 	return size;
 }
 
-/* A message of the first results that belong together; *@count says how many. */
+/*
+ * Build one message from the oldest results that share a sequence number, command and group.
+ * *@count is set to the number of results in it.  Returns NULL on failure.
+ */
 static struct sk_buff *results_message(struct paxos_requester *requester, u32 *count)
 {
 	struct paxos_nl_request *first = list_first_entry(&requester->results,
@@ -319,8 +339,8 @@ static struct sk_buff *results_message(struct paxos_requester *requester, u32 *c
 
 	*count = 0;
 	/*
-	 * The engine may wait for whoever allocates here.  No reserves, even if the engine may:
-	 * the socket would lose what comes from there.
+	 * The engine may be waiting for requester->lock, so do not retry the allocation.  Do not
+	 * use the memory reserves, even if the engine may: the socket would drop a pfmemalloc skb.
 	 */
 	skb = genlmsg_new(results_size(requester, first),
 			  GFP_KERNEL | __GFP_NORETRY | __GFP_NOMEMALLOC);
@@ -333,7 +353,7 @@ static struct sk_buff *results_message(struct paxos_requester *requester, u32 *c
 		if (*count == RESULTS_MAX || nlreq->seq != first->seq ||
 		    nlreq->cmd != first->cmd || nlreq->group != first->group)
 			break;
-		/* Those with a text are longer: what does not fit comes next. */
+		/* Results with a message string may not fit; they go into the next skb. */
 		if (put_result(skb, nlreq))
 			break;
 		++*count;
@@ -348,9 +368,9 @@ free:
 }
 
 /*
- * Send what the socket takes; the rest stays for RESULTS, or for later answers.
- * The engine may wait for the lock, and storage for the engine: no memory that
- * only storage can free.
+ * Send results until the socket's receive buffer is full.  The rest are retried on
+ * PAXOS_CMD_RESULTS or when more requests complete.  The engine may wait for requester->lock, and a
+ * storage driver may wait for the engine, so allocations here must not start I/O.
  */
 static void send_results(struct paxos_requester *requester)
 {
@@ -365,7 +385,7 @@ static void send_results(struct paxos_requester *requester)
 		if (!skb)
 			break;
 		err = genlmsg_unicast(requester->net, skb, requester->portid);
-		/* Anything else says that nobody is there to want them. */
+		/* Retry these later.  Any other error means that the receiver is gone. */
 		if (err == -EAGAIN || err == -ENOMEM || err == -ENOBUFS)
 			break;
 		while (count--) {
@@ -379,7 +399,7 @@ static void send_results(struct paxos_requester *requester)
 	memalloc_noio_restore(flags);
 }
 
-/* The engine: these requests have their answers. */
+/* The paxos_owner.done callback: @requests have completed, so send their results. */
 static void nlreq_done(struct paxos_owner *owner, struct list_head *requests)
 {
 	struct paxos_requester *requester = container_of(owner, struct paxos_requester, owner);
@@ -400,7 +420,10 @@ static void nlreq_done(struct paxos_owner *owner, struct list_head *requests)
 	paxos_requester_put(requester);
 }
 
-/* Count them against what the socket may have unanswered. */
+/*
+ * Charge the @count requests on @list to the socket's PAXOS_INFLIGHT_MAX limit.  On success, move
+ * them to the pending list and link their struct paxos_request into @requests.
+ */
 static int admit(struct paxos_requester *requester, struct list_head *list, u32 count,
 		 struct list_head *requests, struct netlink_ext_ack *extack)
 {
@@ -442,15 +465,15 @@ static void take_ownership(struct genl_info *info, struct paxos_requester *reque
 }
 
 /**
- * paxos_ask() - acknowledge a request, and have it answered later
- * @skb: the request's
- * @info: the request's
- * @group: whom it is for
- * @list: of struct paxos_nl_request, all of one request; what is left on it on return
- *	is the caller's to free
- * @count: entries of @list
+ * paxos_ask() - acknowledge a netlink request and queue its work for the engine
+ * @skb: the netlink request
+ * @info: generic netlink information of the request
+ * @group: the target group
+ * @list: the struct paxos_nl_request entries parsed from @skb; the caller must free any that
+ *	are still on the list on return
+ * @count: number of entries on @list
  *
- * Return: what the doit is to return.
+ * Return: the doit's return value: -EINTR if the request was acknowledged, or an error.
  */
 int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
 	      struct list_head *list, u32 count)
@@ -467,7 +490,7 @@ int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *g
 	if (err)
 		goto put;
 
-	/* From here on each of them gets its answer, whatever happens. */
+	/* From here on every request gets a result, even if the queue is closed. */
 	err = paxos_nl_acknowledge(skb, info);
 	if (paxos_queue_add(&group->queue, &requests)) {
 		list_for_each_entry(request, &requests, list)
@@ -493,7 +516,7 @@ int paxos_nl_results(struct sk_buff *skb, struct genl_info *info)
 	return 0;
 }
 
-/* Its socket ends: from now on nothing is sent, nor asked. */
+/* Mark the socket as released: no more messages are sent, and no more requests are admitted. */
 static void requester_close(struct paxos_requester *requester)
 {
 	mutex_lock(&requester->lock);
@@ -501,7 +524,7 @@ static void requester_close(struct paxos_requester *requester)
 	mutex_unlock(&requester->lock);
 }
 
-/* Nobody waits for the answers of one that is closed. */
+/* Drop a closed requester's results, abandon its pending requests and put the list's reference. */
 static void requester_release(struct paxos_requester *requester)
 {
 	struct paxos_nl_request *nlreq, *next;
@@ -511,7 +534,7 @@ static void requester_release(struct paxos_requester *requester)
 		list_del(&nlreq->node);
 		paxos_nl_request_free(nlreq);
 	}
-	/* These are freed when the core has said what became of them. */
+	/* nlreq_done() frees these when they complete. */
 	list_for_each_entry_safe(nlreq, next, &requester->pending, node) {
 		list_del_init(&nlreq->node);
 		paxos_queue_abandon(&nlreq->group->queue, &nlreq->request);
@@ -534,7 +557,11 @@ static int socket_released(struct notifier_block *block, unsigned long event, vo
 	mutex_lock(&pn->sockets_lock);
 	list_for_each_entry_safe(requester, next, &pn->sockets, node)
 		if (requester->portid == notify->portid && sock_flag(requester->sk, SOCK_DEAD)) {
-			/* At once: we may be told of another's end, which had that port. */
+			/*
+			 * Close it under sockets_lock.  This notification may be for another socket
+			 * with the same port id, so requester->sk can be freed as soon as the lock
+			 * is dropped.
+			 */
 			requester_close(requester);
 			list_move(&requester->node, &released);
 		}
@@ -558,7 +585,10 @@ void paxos_requesters_exit(void)
 	netlink_unregister_notifier(&release_notifier);
 }
 
-/* The module goes: sockets that have asked may be open still, with no answer due. */
+/*
+ * Release all requesters of @net when the namespace exits or the module is unloaded.  Their sockets
+ * may still be open, but no result is outstanding.
+ */
 void paxos_requesters_forget(struct net *net)
 {
 	struct paxos_net *pn = paxos_net(net);

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Askers: netlink sockets that asked for something which is answered later, and
- * what they asked for.
- */
+/* Netlink requests whose replies are deferred, and the sockets (requesters) that sent them. */
 #ifndef _PAXOS_REQUESTER_H
 #define _PAXOS_REQUESTER_H
 
@@ -16,33 +13,33 @@ struct paxos_requester;
 struct paxos_group;
 struct sk_buff;
 
-/* A request of a netlink socket.  Who makes it fills in @request and @cookie. */
+/* A queued netlink request.  The command handler fills in @request and @cookie. */
 struct paxos_nl_request {
 	struct paxos_request request;
-	struct paxos_buf *memory;	/* that this structure is in, with a reference */
-	struct list_head node;		/* of the asker */
-	struct paxos_requester *requester;	/* with a reference; NULL: not admitted */
-	struct paxos_group *group;	/* with a reference */
-	u32 seq;
-	u8 cmd;				/* of the request, and of its answer */
-	u64 cookie;			/* the user's */
+	struct paxos_buf *memory;	/* reference to the buffer that holds this structure */
+	struct list_head node;		/* in the requester's pending or results list */
+	/* Both are NULL until the request is submitted, and then hold a reference. */
+	struct paxos_requester *requester;
+	struct paxos_group *group;
+	u32 seq;			/* netlink sequence number of the request */
+	u8 cmd;				/* command of the request and of its reply */
+	u64 cookie;			/* user's value, echoed in the result */
 };
 
-/* For pools of these.  The caller, who may be anybody, accounts for the memory. */
+/* For request pools.  The sender may be unprivileged, so the memory is charged to its cgroup. */
 #define PAXOS_NL_REQUEST_GFP	(GFP_KERNEL_ACCOUNT | __GFP_ZERO)
 
 struct paxos_nl_request *paxos_nl_request_submit(struct paxos_pool *pool, u32 expected);
 struct paxos_nl_request *paxos_nl_request_new(size_t room);
 void paxos_nl_request_free(struct paxos_nl_request *nlreq);
 
-/* Who sent a request, for an answer that is not one of a struct paxos_nl_request. */
+/* For replies and messages that do not go through a struct paxos_nl_request. */
 struct paxos_requester *paxos_requester_get(struct sk_buff *skb, struct genl_info *info);
 void paxos_requester_put(struct paxos_requester *requester);
 bool paxos_requester_closed(struct paxos_requester *requester);
 int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *answer);
 void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_buff *request,
-				 int err,
-				 struct netlink_ext_ack *extack);
+				 int err, struct netlink_ext_ack *extack);
 
 int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
 	      struct list_head *list, u32 count);

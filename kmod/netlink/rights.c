@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Who may do what over netlink.
+ * Permission checks for netlink commands.  They keep no state and run in the sender's context.
  *
- * CAP_NET_ADMIN in the user namespace that owns the network namespace is enough for
- * all, by netlink's own rules, and all that changes anything wants it: netlink asks
- * for it itself, by the flags of the family's table.  A group may have been made for a
- * group of users: its members may use it too, that is propose, ask for barriers, read
- * the log, claim it, and read the status that says why nothing is chosen.  To say what
- * snapshots there are, which ends the log that others may read, is a right of its own.
+ * CAP_NET_ADMIN in the user namespace that owns the network namespace permits every command.
+ * Administrative commands require it, and netlink enforces that through the flags in the operation
+ * table.  A group may also be created with a gid.  Members of that Unix group may propose, request
+ * barriers, read the log, set claims and read the status, which explains why nothing is being
+ * chosen.  Trimming and installing snapshots discard slots that other users may want to read, so
+ * they need a separate permission (gid_snapshots).
  *
- * In an exclusive group nobody may propose or trim, and members may only read: a flood of their
- * barriers could otherwise delay those of the kernel module that owns the log.
+ * In an exclusive group nobody may propose or trim, and members of the gid may only read: a flood
+ * of their barriers could otherwise delay those of the kernel module that owns the log.
  *
- * A socket can be inherited and passed on.  So both must be members, who opened it and
- * who sends by it: neither can lend the other what it lacks.  The right to a dump is
- * that of who began it.
- *
- * All of it runs in the sender's context.
+ * A socket can be inherited or passed to another process.  Both its opener and the sender must
+ * therefore be members of the gid, so that neither can lend its permissions to the other.  A dump
+ * is checked only when it starts.
  */
 #include <linux/cred.h>
 #include <linux/file.h>
@@ -42,7 +40,7 @@ static bool is_member(const struct cred *cred, kgid_t gid)
 	return member;
 }
 
-/* 0, or -EPERM: who sent @request may not use @group. */
+/* Returns 0 if the sender of @request is an administrator or a member of the gid, else -EPERM. */
 static int may_use(const struct paxos_group *group, const struct sk_buff *request,
 		   const struct nlattr *attr, struct netlink_ext_ack *extack)
 {
@@ -68,7 +66,7 @@ static int may_use(const struct paxos_group *group, const struct sk_buff *reques
 	return -EPERM;
 }
 
-/* As paxos_nl_group(), for what its users may do; @request names it by @attr. */
+/* Like paxos_nl_group(), but also check that the sender may read the group's log and status. */
 struct paxos_group *paxos_nl_group_to_read(const struct sk_buff *request, const struct nlattr *attr,
 					   struct netlink_ext_ack *extack)
 {
@@ -93,7 +91,7 @@ static struct paxos_group *refuse_exclusive(struct paxos_group *group, const str
 	return ERR_PTR(-EPERM);
 }
 
-/* The same for barriers, claims and other commands that add no value to the log. */
+/* Look up a group for a barrier, a claim or another command that adds no value to the log. */
 struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const struct nlattr *attr,
 					  struct netlink_ext_ack *extack)
 {
@@ -104,7 +102,7 @@ struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const s
 	return refuse_exclusive(group, attr, extack);
 }
 
-/* The same for proposals. */
+/* Look up a group for a proposal. */
 struct paxos_group *paxos_nl_group_to_write(const struct sk_buff *request,
 					    const struct nlattr *attr,
 					    struct netlink_ext_ack *extack)
@@ -116,7 +114,7 @@ struct paxos_group *paxos_nl_group_to_write(const struct sk_buff *request,
 	return refuse_exclusive(group, attr, extack);
 }
 
-/* The same for what says that there is a snapshot. */
+/* Look up a group for TRIM, SNAPSHOT_INSTALLED or a channel command. */
 struct paxos_group *paxos_nl_group_to_trim(const struct sk_buff *request,
 					   const struct nlattr *attr,
 					   struct netlink_ext_ack *extack)
@@ -131,7 +129,10 @@ struct paxos_group *paxos_nl_group_to_trim(const struct sk_buff *request,
 	return ERR_PTR(-EPERM);
 }
 
-/* Of a command that only in this form wants more than its users have; @advice is for them. */
+/*
+ * Require CAP_NET_ADMIN for the privileged form of a command that members of the gid may otherwise
+ * use.  @advice suggests an alternative in the error message.
+ */
 int paxos_nl_may_administrate(const struct sk_buff *request, struct netlink_ext_ack *extack,
 			      const char *advice)
 {

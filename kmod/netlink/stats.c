@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink: what a group has counted.  Figures are read without a lock of the
- * engine's, see stats.c.  A reset whose answer cannot be sent resets nothing.
+ * The STATS command and dump.  The handlers read the counters without the engine lock; see
+ * status/stats.c.  A reset is undone if its reply cannot be sent.
  */
 #include <linux/slab.h>
 #include <net/netlink.h>
@@ -31,6 +31,7 @@ static bool put_histogram(struct sk_buff *skb, int type, const struct paxos_hist
 static int put_figures(struct sk_buff *skb, const struct paxos_group *group,
 		       const struct paxos_figures *figures)
 {
+	/* Counters that are numbered after PAXOS_STATS_A_PAD. */
 	static const int later[] = {
 		PAXOS_STATS_A_BROKEN, PAXOS_STATS_A_NO_KEY, PAXOS_STATS_A_REPLAYED,
 	};

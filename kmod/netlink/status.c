@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Netlink reads that never wait: status, groups and peers.  They see the page
- * that the engine publishes, never the replica; the journal's figures are read
- * only while nobody closes it, and who finds it being closed finds no group.
+ * Netlink queries that never wait for the disk: STATUS, GROUP_GET, PEER_GET and MEMBER_GET.  The
+ * handlers read the status snapshot that the engine publishes, never the replica.  They read the
+ * journal only under paxos_group_read_trylock(), and treat a group whose journal is being closed as
+ * nonexistent.
+ *
+ * The put_*() helpers that return bool return true if the skb is full.
  */
 #include <linux/cred.h>
 #include <linux/slab.h>
@@ -19,27 +22,27 @@
 #include "../status/notices.h"
 #include "family.h"
 
-/* Room for the status of a group of the greatest size, and of all peers there may be. */
+/* Message size for the status of the largest group, with the maximum number of peers. */
 #define STATUS_ALLOC	24576u
 
-/* What one message is made of: a copy, taken at once. */
+/* A private copy of the published state, from which one message is built. */
 struct snapshot {
 	enum paxos_phase phase;
 	u8 stopped_state;
-	u8 room;			/* 0 unless running */
-	bool since;			/* the next is known */
-	u64 since_us;			/* when the state became so */
+	u8 room;			/* enum paxos_room; 0 unless running */
+	bool since;			/* @since_us is valid */
+	u64 since_us;			/* time of the last state change */
 	u64 published_us;
 	u64 view_age_us;
 	u64 now_us;
 	struct paxos_super_claim claim[PAXOS_CLAIMS_MAX];
 	struct paxos_strays strays;
 	struct paxos_keys_view keys;
-	struct paxos_view view;		/* only a part of it unless running */
+	struct paxos_view view;		/* only partly filled in unless running */
 	struct paxos_peer_address address[PAXOS_PEERS_MAX];
 };
 
-/* The replica does not run, but the disk says who was a member at format. */
+/* Fill in @view for a replica that is not running, from the members recorded at format time. */
 static void formatted_view(const struct paxos_group *group, struct paxos_view *view)
 {
 	struct paxos_peer_view *peer;
@@ -102,7 +105,7 @@ static void take_snapshot(struct paxos_group *group, struct snapshot *shot)
 	formatted_view(group, &shot->view);
 }
 
-/* The address of @node, of which a user or the configuration told; NULL: nobody did. */
+/* The address of @node, from PEER_ADD or the configuration, or NULL if none is known. */
 static const struct paxos_address *address_of(const struct paxos_group *group,
 					      const struct snapshot *shot, u16 node)
 {
@@ -119,7 +122,7 @@ static const struct paxos_address *address_of(const struct paxos_group *group,
 	return NULL;
 }
 
-/* Which keys the node has, as far as it was heard. */
+/* Append the wire format and key ids that @node last reported, if any. */
 static bool put_peer_keys(struct sk_buff *skb, const struct snapshot *shot, u16 node)
 {
 	const struct paxos_node_keys *keys = paxos_keys_of(&shot->keys, node);
@@ -139,7 +142,7 @@ static bool put_peer_path(struct sk_buff *skb, const struct paxos_peer_view *pee
 				  PAXOS_PEER_A_PAD));
 }
 
-/* What is known of the node, in a nest of @type. */
+/* Append the status of @peer as a nest of @type. */
 static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *group,
 		    const struct paxos_peer_view *peer, const struct snapshot *shot)
 {
@@ -186,8 +189,8 @@ static bool viewed(const struct snapshot *shot, u16 node)
 }
 
 /*
- * Number @i of all that is known of nodes: those of the view come first, then those
- * that only have an address.  False: none has that number; *@peer .node 0: skip it.
+ * Get the @i-th known node: first the nodes in the view, then those that only have an address.
+ * Returns false if @i is past the end.  The caller must skip an entry whose node id is 0.
  */
 static bool peer_at(const struct snapshot *shot, u32 i, struct paxos_peer_view *peer)
 {
@@ -225,7 +228,7 @@ static bool put_u64(struct sk_buff *skb, int type, u64 value)
 	return nla_put_u64_64bit(skb, type, value, PAXOS_STATUS_A_PAD);
 }
 
-/* Times are told as they are now: of what happened at @us, how long ago that was. */
+/* Milliseconds from timestamp @us to the time of the snapshot. */
 static u64 ago_ms(const struct snapshot *shot, u64 us)
 {
 	return shot->now_us > us ? div_u64(shot->now_us - us, USEC_PER_MSEC) : 0;
@@ -265,7 +268,7 @@ static bool put_strays(struct sk_buff *skb, const struct snapshot *shot)
 	return false;
 }
 
-/* What the replica says. */
+/* Append the replica's state. */
 static bool put_view(struct sk_buff *skb, const struct snapshot *shot)
 {
 	const struct paxos_view *view = &shot->view;
@@ -337,7 +340,7 @@ static bool put_count(struct sk_buff *skb, int type, u64 value)
 	return nla_put_u64_64bit(skb, type, value, PAXOS_REPLAY_A_PAD);
 }
 
-/* What the start found; the caller holds the journal. */
+/* Append the results of journal replay.  The caller holds group->readers. */
 static bool put_replay(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_recovery *found = paxos_journal_recovery(group->journal);
@@ -362,13 +365,13 @@ static bool put_replay(struct sk_buff *skb, const struct paxos_group *group)
 	return false;
 }
 
-/* What the journal says; the caller holds it. */
+/* Append the state of the journal and the log.  The caller holds group->readers. */
 static bool put_journal(struct sk_buff *skb, const struct paxos_group *group)
 {
 	const struct paxos_super *super = paxos_journal_super(group->journal);
 	int err = paxos_journal_error(group->journal);
 
-	/* Of a disk that somebody else took there is nothing to mend. */
+	/* -ESTALE is not a disk failure: another host may have started from the disk. */
 	return (err && err != -ESTALE && nla_put_u32(skb, PAXOS_STATUS_A_DISK_ERROR, -err)) ||
 	       put_u64(skb, PAXOS_STATUS_A_INCARNATION, le64_to_cpu(super->incarnation)) ||
 	       put_u64(skb, PAXOS_STATUS_A_DELIVERED, paxos_log_delivered(group->log)) ||
@@ -388,7 +391,7 @@ static bool put_keys(struct sk_buff *skb, const struct snapshot *shot)
 		nla_put_u32(skb, PAXOS_STATUS_A_OTHER_KEY, own->other_key));
 }
 
-/* Whose members may use it, as who reads this calls them. */
+/* Append the group's gid, mapped into the reader's user namespace. */
 static bool put_gid(struct sk_buff *skb, const struct paxos_group *group)
 {
 	return gid_valid(group->gid) &&
@@ -446,8 +449,9 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 }
 
 /*
- * The answer to a question about @group, whose reference goes, or why there is none: @put
- * gets @size bytes, and the answer has @room.
+ * Reply to a query about @group and drop its reference.  If @group is an ERR_PTR(), return that
+ * error.  @put fills in a reply of @room bytes, using a scratch buffer of @size bytes.  @unsent, if
+ * not NULL, is called if @put or sending fails.
  */
 int paxos_nl_answer_group(struct paxos_group *group, struct genl_info *info, u8 cmd, size_t room,
 			  paxos_put_group_fn put, size_t size, paxos_unsent_fn unsent)
@@ -482,8 +486,9 @@ free:
 }
 
 /*
- * A dump with one message for each group of the namespace; @put gets @size bytes.  It goes
- * on after group number cb->args[0]: those that come and go meanwhile move no other.
+ * Dump one message for each group of the namespace.  @put gets a scratch buffer of @size bytes.
+ * The dump resumes after the group whose number is cb->args[0]. Group numbers are stable, so adding
+ * or deleting groups during the dump does not skip or repeat any others.
  */
 int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 			 paxos_put_group_fn put, size_t size)
@@ -575,7 +580,7 @@ static int group_dump_start(struct netlink_callback *cb, struct netlink_ext_ack 
 	group = paxos_nl_group(sock_net(cb->skb->sk), attrs[PAXOS_A_GROUP], extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
-	/* Given back in done. */
+	/* paxos_nl_group_dump_done() drops the reference. */
 	cb->args[0] = (long)group;
 	return 0;
 }
@@ -586,7 +591,10 @@ int paxos_nl_group_dump_done(struct netlink_callback *cb)
 	return 0;
 }
 
-/* What the numbers of nodes hold for: other configurations, or members, have others. */
+/*
+ * A value for cb->seq that changes with the configuration or the number of nodes in the view,
+ * because either can change the indices of peer_at().
+ */
 static u32 peers_generation(const struct snapshot *shot)
 {
 	if (shot->phase != PAXOS_PHASE_RUNNING)
@@ -595,8 +603,8 @@ static u32 peers_generation(const struct snapshot *shot)
 }
 
 /*
- * A dump of nodes that goes on at number cb->args[1]; its reader is told if the
- * configuration changed meanwhile.
+ * Dump the nodes that @wanted selects, resuming at index cb->args[1]. The reader gets
+ * NLM_F_DUMP_INTR if the configuration changes during the dump.
  */
 static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 		      bool (*wanted)(const struct paxos_group *group,
