@@ -1,16 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0 WITH Linux-syscall-note
 #
-# The generic netlink family "paxos" in the kernel's format for such specifications
-# (Documentation/netlink of Linux), for programs that generate their client, and for
-# tools/net/ynl.  include/uapi/linux/paxos.h has the same for people, and says more;
-# tests/static/netlink-spec compares them, and what kmod/netlink/family.c takes.
+# The generic netlink family "paxos" in the kernel's specification format (see
+# Documentation/netlink in Linux), for client generators and tools/net/ynl.
+# include/uapi/linux/paxos.h documents the same interface in more detail.
+# tests/static/netlink-spec compares both with the policies in kmod/netlink/family.c.
 ---
 name: paxos
 protocol: genetlink-legacy
 uapi-header: linux/paxos.h
 doc: >-
-  Hosts that agree on an ordered log of values (Multi-Paxos): groups, their members,
-  proposals, the log, and what is to be known of them.
+  Replicated logs based on Multi-Paxos: manage groups and their members, propose
+  values, read the log, and query status and statistics.
 
 c-family-name: paxos-genl-name
 c-version-name: paxos-genl-version
@@ -52,37 +52,37 @@ definitions:
     type: const
     name: node-id-max
     value: 65535
-    doc: node ids are 1..this
+    doc: highest node id; the lowest is 1
   -
     type: const
     name: inflight-max
     value: 256
-    doc: unanswered proposals and commands of a socket
+    doc: queued requests in flight per socket
   -
     type: const
     name: timeout-max-ms
     value: 3600000
-    doc: of one proposal or command
+    doc: longest TIMEOUT_MS
   -
     type: const
     name: heartbeat-min-ms
     value: 10
-    doc: of HEARTBEAT_MS
+    doc: shortest HEARTBEAT_MS
   -
     type: const
     name: heartbeat-max-ms
     value: 10000
-    doc: of HEARTBEAT_MS
+    doc: longest HEARTBEAT_MS
   -
     type: const
     name: election-max-ms
     value: 120000
-    doc: of ELECTION_MS
+    doc: longest ELECTION_MS
   -
     type: const
     name: priority-max
     value: 255
-    doc: Highest PRIORITY
+    doc: highest PRIORITY
   -
     type: const
     name: key-size
@@ -107,12 +107,12 @@ definitions:
     type: const
     name: client-window
     value: 8
-    doc: newest sequences remembered of a client
+    doc: sequence numbers remembered per client
   -
     type: const
     name: removed-max
     value: 1024
-    doc: nodes removed in the life of a cluster
+    doc: nodes ever removed from a cluster
   -
     type: const
     name: claims-max
@@ -132,28 +132,28 @@ definitions:
     type: const
     name: histogram-buckets
     value: 28
-    doc: of each latency in STATS
+    doc: buckets of a latency histogram in STATS
   -
     type: const
     name: heartbeat-default-ms
     value: 100
-    doc: without HEARTBEAT_MS
+    doc: default HEARTBEAT_MS
   -
     type: const
     name: election-default-ms
     value: 1000
-    doc: without ELECTION_MS, or 10 heartbeats
+    doc: default, or 10 heartbeats if longer
   -
     type: const
     name: timeout-default-ms
     value: 10000
-    doc: without TIMEOUT_MS
+    doc: default TIMEOUT_MS
   -
     type: enum
     name: mode
     enum-name: paxos-mode
     name-prefix: paxos-mode-
-    doc: who proposes
+    doc: which nodes propose values
     value-start: 1
     entries:
       -
@@ -167,16 +167,17 @@ definitions:
     name: learn
     enum-name: paxos-learn
     name-prefix: paxos-learn-
-    doc: how nodes learn what is chosen
+    doc: how nodes learn that a value is chosen
     value-start: 1
     entries:
       -
         name: leader
-        doc: the commit index rides on the leader's messages
+        doc: from the commit index in the leader's messages
       -
         name: broadcast
         doc: >-
-          acceptors tell every node: a message delay less
+          acceptors send their votes to every node, which saves one message
+          delay
   -
     type: enum
     name: member-op
@@ -187,19 +188,19 @@ definitions:
     entries:
       -
         name: add
-        doc: NODE, which is up with --join, becomes a learner
+        doc: add NODE as a learner; it must be running and formatted with --join
       -
         name: promote
-        doc: the caught-up learner NODE becomes a voter
+        doc: make the caught-up learner NODE a voter
       -
         name: remove
-        doc: NODE is no member any more, and its id never is again
+        doc: remove NODE; its id can never be used again
       -
         name: replace
-        doc: the learner OTHER becomes a voter in place of NODE
+        doc: make the learner OTHER a voter in place of NODE
       -
         name: move
-        doc: NODE, a member, is reached at ADDRESS from now on
+        doc: change the address of member NODE to ADDRESS
   -
     type: enum
     name: entry-type
@@ -211,7 +212,8 @@ definitions:
       -
         name: noop
         doc: >-
-          nothing: a leader's filler, or a duplicate that was delivered before
+          a no-op: a gap that a leader filled, or a duplicate of a value that
+          was already delivered
       -
         name: value
         doc: a value
@@ -223,61 +225,62 @@ definitions:
     name: role
     enum-name: paxos-role
     name-prefix: paxos-role-
-    doc: >-
-      PAXOS_STATUS_A_ROLE, PAXOS_A_ROLE: what this node does
+    doc: the role of a node (PAXOS_STATUS_A_ROLE, PAXOS_A_ROLE)
     value-start: 1
     entries:
       -
         name: follower
-        doc: votes, and leaves proposing to the leader
+        doc: a voter that forwards its proposals to the leader
       -
         name: candidate
-        doc: votes, and wants to lead
+        doc: a voter that is trying to become the leader
       -
         name: leader
-        doc: votes, and proposes for all
+        doc: the voter that proposes values for all nodes
       -
         name: learner
-        doc: does not vote
+        doc: a member that does not vote
   -
     type: enum
     name: state
     enum-name: paxos-state
     name-prefix: paxos-state-
-    doc: >-
-      PAXOS_STATUS_A_STATE: may this node take part?
+    doc: whether this node can participate (PAXOS_STATUS_A_STATE)
     value-start: 1
     entries:
       -
         name: starting
-        doc: its journal is being replayed
+        doc: the journal is being replayed
       -
         name: unconfirmed
         doc: >-
-          a fresh voter that waits until every voter named at format has
+          a newly formatted voter, waiting until every initial voter has
           confirmed one disk for each node id
       -
         name: ok
-        doc: takes part
+        doc: the node participates normally
       -
         name: forgotten
-        doc: lost something that it had promised; replace it
+        doc: >-
+          the node has lost durable state that it had promised, and must be
+          replaced
       -
         name: suspended
         doc: >-
-          its disk failed, or peers know other members than it does; it
+          the disk failed, or peers report a different membership; the node
           neither votes nor proposes
       -
         name: no-quorum
-        doc: takes part, but hears no majority
+        doc: the node participates, but cannot reach a majority
       -
         name: removed
-        doc: is no member any more; it may be deleted
+        doc: >-
+          the node was removed from the configuration; its group may be deleted
       -
         name: snapshot-needed
         doc: >-
-          every peer has trimmed what this node lacks: install a snapshot of
-          the application, then say SNAPSHOT_INSTALLED
+          every peer has trimmed slots that this node lacks. Install a snapshot
+          of the application, then send SNAPSHOT_INSTALLED
       -
         name: joining
         doc: formatted to join; not yet added to the group
@@ -286,95 +289,101 @@ definitions:
     name: health
     enum-name: paxos-health
     name-prefix: paxos-health-
-    doc: PAXOS_PEER_A_HEALTH
+    doc: the health of a peer (PAXOS_PEER_A_HEALTH)
     value-start: 1
     entries:
       -
         name: ok
-        doc: heard of within an election timeout
+        doc: heard from within an election timeout
       -
         name: catch-up
-        doc: heard of, but more than a window behind
+        doc: reachable, but more than a window of slots behind
       -
         name: unreachable
-        doc: not heard of, or without an address
+        doc: not heard from recently, or its address is unknown
       -
         name: refused
         doc: >-
-          a host that claims this id has another disk than the one confirmed
-          for it, or an older state of it: a restored image
+          the host that uses this id has a different disk than the confirmed
+          one, or a stale copy of that disk; or, during bootstrap, it belongs to
+          a group that began without this node
       -
         name: forgotten
-        doc: lost something that it had promised; it does not vote
+        doc: has lost durable state that it had promised, and does not vote
   -
     type: enum
     name: room
     enum-name: paxos-room
     name-prefix: paxos-room-
-    doc: room in the journal of a node
+    doc: free space in a node's journal
     value-start: 1
     entries:
       -
         name: ok
-        doc: there is
+        doc: there is enough free space
       -
         name: full
         doc: >-
-          little: no new values while no majority has more, and soon none here
+          the journal is full or almost full. This node refuses new values, or
+          soon will, and the group refuses them unless a majority has more space
       -
         name: low
         doc: >-
-          for nothing but a trim: this node does not vote until then
+          there is space only for a trim; this node does not vote until it is
+          trimmed
   -
     type: enum
     name: stray-kind
     enum-name: paxos-stray-kind
     name-prefix: paxos-stray-
-    doc: why a datagram was dropped
+    doc: why a datagram was dropped or reported (PAXOS_STRAY_A_KIND)
     value-start: 1
     entries:
       -
         name: cluster
-        doc: it is of another cluster
+        doc: the datagram belongs to another cluster
       -
         name: node
         doc: >-
-          it is for another node, NODE: its sender has a wrong address
+          the datagram is for another node, NODE; its sender has a wrong address
+          for that node
       -
         name: refused
-        doc: >-
-          its sender says it is NODE and is refused: REFUSAL, WHY
+        doc: the sender claims to be NODE and is refused; see REFUSAL and WHY
       -
         name: malformed
-        doc: it is none of this module's, or of another version's
+        doc: >-
+          the datagram is not in this protocol, or is in an unsupported version
+          of it
       -
         name: moved
         doc: >-
-          none was dropped, but NODE, which does not answer where this node looks
-          for it, speaks from elsewhere
+          nothing was dropped, but NODE does not respond at its known address
+          and sends from a different one
       -
         name: unsent
         doc: >-
-          none came, but one to NODE, at ADDRESS, could not leave this host: ERROR
+          an outgoing datagram for NODE at ADDRESS could not be sent; see ERROR
       -
         name: broken
         doc: >-
-          its tag is wrong: it was changed on its way, or forged
+          the datagram's tag is wrong: it was corrupted in transit, or forged
       -
         name: no-key
         doc: >-
-          its sender, who says to be NODE, seals with KEY, which is not taken here
+          the sender claims to be NODE and uses KEY, which this node does not
+          accept
   -
     type: enum
     name: refusal
     enum-name: paxos-refusal
     name-prefix: paxos-refusal-
-    doc: why a node was refused
+    doc: why a node was refused (PAXOS_STRAY_A_REFUSAL)
     value-start: 1
     entries:
       -
         name: disk
-        doc: its id is another disk's
+        doc: its id belongs to a different disk
       -
         name: unknown
         doc: >-
@@ -382,7 +391,8 @@ definitions:
       -
         name: stale
         doc: >-
-          it once said more than its disk holds: a restored image
+          its disk is older than the state it last reported, as after a restore
+          from a backup
       -
         name: removed
         doc: its id was removed
@@ -391,86 +401,84 @@ definitions:
     name: happened
     enum-name: paxos-happened
     name-prefix: paxos-happened-
-    doc: >-
-      PAXOS_EVENT_A_TYPE: what happened, and what else is told of it
+    doc: event types (PAXOS_EVENT_A_TYPE) and their attributes
     value-start: 1
     entries:
       -
         name: group-added
         doc: >-
-          the group was created here, as NODE; in state starting. Its events
-          are counted from this one on
+          the group was created on this host as NODE, in state starting. This
+          is the group's first event
       -
         name: group-gone
-        doc: it was deleted here, and its device is free
+        doc: the group was deleted on this host, and its device was released
       -
         name: state
         doc: >-
-          the state of this node is STATE now, and was STATE_WAS; REASON as in
-          STATUS, if there is one
+          this node's state changed from STATE_WAS to STATE. REASON, if
+          present, is as in STATUS
       -
         name: role
         doc: >-
-          the role of this node is ROLE now, and was ROLE_WAS (absent: it had
-          none yet)
+          this node's role changed from ROLE_WAS to ROLE. ROLE_WAS is absent
+          for the first role
       -
         name: leader
         doc: >-
-          NODE leads, with BALLOT; NODE absent: no leader is known
+          NODE is the leader, with BALLOT. NODE is absent if no leader is known
       -
         name: peer
         doc: >-
-          the health of peer NODE is HEALTH now, and was HEALTH_WAS. That a
-          peer lags and has caught up is told once in an election timeout at
-          most
+          the health of peer NODE changed from HEALTH_WAS to HEALTH. A peer
+          that lags and catches up is reported at most once per election timeout
       -
         name: member
         doc: >-
-          NODE is a member (MEMBER 1) or is not (0), and votes (VOTER 1) or
-          does not, by the configuration of SLOT (0: the first), the newest
+          the newest configuration, chosen in SLOT (0 for the initial one),
+          determines whether NODE is a MEMBER and a VOTER
       -
         name: complete
         doc: >-
-          the configuration of SLOT is complete: nodes that it left out may go
+          the change to the configuration in SLOT is complete, so the nodes that
+          it removed may be stopped
       -
         name: confirmed
         doc: >-
-          first start: all voters have confirmed each other's disks
+          bootstrap is complete: all voters have confirmed each other's disks
       -
         name: refused
-        doc: >-
-          a host that claims to be NODE was refused: WHY
+        doc: a host that claims to be NODE was refused; WHY gives the reason
       -
         name: refused-us
-        doc: >-
-          NODE refused this node: WHY
+        doc: NODE refused this node; WHY gives the reason
       -
         name: trimmed
         doc: slots through SLOT are trimmed here
       -
         name: room
         doc: >-
-          the room in this node's journal is ROOM now; may name a CLAIM
+          the free space in this node's journal changed to ROOM; may name a
+          CLAIM
       -
         name: damaged
         doc: >-
-          the values of COUNT slots are damaged here now, and fetched from
-          peers; COUNT 0: none is any more
+          COUNT slots have corrupt values on this node, and are being fetched
+          from peers. COUNT is 0 when none is left
       -
         name: repaired
-        doc: slot SLOT was damaged and is whole again
+        doc: the corrupt slot SLOT was repaired
       -
         name: two-values
         doc: >-
-          two values for SLOT at one ballot, of NODE if that is known: a node
-          lies, or was run twice
+          two different values were seen for SLOT at one ballot, from NODE if
+          the sender is known. A node is faulty, or was run twice
       -
         name: filling
         doc: >-
-          three quarters of what new values may take of this node's journal are
-          used: it is to be trimmed before there is no ROOM. Told again only if
-          half was free in between, and for a log that trims itself only if a
-          CLAIM prevents that
+          three quarters of this node's journal space for new values are used,
+          so the log should be trimmed. The event repeats only after usage has
+          fallen below half. With automatic trimming, it is sent only if a
+          CLAIM prevents the trim
   -
     type: enum
     name: reason
@@ -629,15 +637,16 @@ attribute-sets:
         name: device
         type: string
         doc: >-
-          What status calls the block device: the path that the caller opened
+          The path by which the caller opened the block device; used only for
+          display
       -
         name: device-fd
         type: s32
         doc: >-
           The caller's descriptor of the block device, opened with O_RDWR |
-          O_EXCL; the group is created on the open file, and the caller may
-          close it when it has its answer. Who keeps it open keeps the device
-          in use after the group is gone
+          O_EXCL. The group uses the open file, and the caller may close the
+          descriptor once it has the reply. A descriptor that stays open keeps
+          the device busy after the group is deleted
       -
         name: listen
         type: binary
@@ -648,8 +657,8 @@ attribute-sets:
         name: insecure
         type: flag
         doc: >-
-          The caller accepts that datagrams are neither encrypted nor
-          authenticated: the key `none`
+          Allow datagrams that are neither encrypted nor authenticated. This
+          counts as the key `none`
       -
         name: heartbeat-ms
         type: u32
@@ -739,12 +748,13 @@ attribute-sets:
         type: u8
         enum: role
         doc: >-
-          PAXOS_ROLE_FOLLOWER (a voter) or PAXOS_ROLE_LEARNER: what the caller
-          takes this node for; EINVAL if its configuration says otherwise
+          The expected role of this node: PAXOS_ROLE_FOLLOWER (a voter) or
+          PAXOS_ROLE_LEARNER. The request fails with EINVAL if the node's
+          configuration differs
       -
         name: timeout-ms
         type: u32
-        doc: Of a queued command, default PAXOS_TIMEOUT_DEFAULT_MS
+        doc: Timeout of a queued command; default PAXOS_TIMEOUT_DEFAULT_MS
       -
         name: member-op
         type: u8
@@ -771,16 +781,16 @@ attribute-sets:
         name: gid
         type: u32
         doc: >-
-          Group id, of the caller's user namespace, whose members may use the
-          group: propose, barrier, learn and status (not its dump), if both
-          are members, who opened the socket and who sends by it
+          Unix group whose members may use the group, as an id in the caller's
+          user namespace. See "Permissions" in include/uapi/linux/paxos.h
       -
         name: retain
         type: u64
         doc: >-
-          Slots that the log keeps when it trims itself, fewer if the journal
-          would be full; absent or 0: it does not. The node also skips slots
-          that it lacks and its peers have trimmed. Neither passes a claim
+          Number of slots that automatic trimming keeps, or fewer if the journal
+          would fill up. Absent or 0 disables automatic trimming. With RETAIN,
+          the node also skips missing slots that its peers have trimmed. It
+          never trims or skips past a claim
       -
         name: all
         type: flag
@@ -788,28 +798,29 @@ attribute-sets:
         name: gid-snapshots
         type: flag
         doc: >-
-          Members of GID may say as well what snapshots there are: trim and
-          snapshot-installed
+          Members of GID may also use TRIM and SNAPSHOT_INSTALLED, and channels,
+          which can supply a snapshot
       -
         name: key
         type: binary
         checks:
           exact-len: key-size
         doc: >-
-          What all nodes of the group have: datagrams are encrypted and
-          authenticated by it. It is wiped from the request, and never told
+          PAXOS_KEY_SIZE bytes: the key, shared by all nodes of the group, that
+          encrypts and authenticates datagrams. The kernel erases it from the
+          request and never reports it
       -
         name: next-key
         type: binary
         checks:
           exact-len: key-size
-        doc: One more, whose datagrams are taken, too
+        doc: A second key, which is accepted on incoming datagrams
       -
         name: key-id
         type: u32
         doc: >-
-          What a key is called, which is no secret: the same on all nodes of
-          the group, and another one in another cluster; 0: `none`
+          Public identifier of a key; 0 is the key `none`. A key has the same
+          id on all nodes of a group, and a different id in another cluster
       -
         name: claim
         type: string
@@ -819,8 +830,8 @@ attribute-sets:
         name: priority
         type: u8
         doc: >-
-          Of this node, default 0. A leader hands over to a healthy voter with
-          a higher one
+          Leadership priority of this node; default 0. A leader hands over to a
+          healthy voter with a higher priority
       -
         name: channel
         type: string
@@ -877,18 +888,19 @@ attribute-sets:
         name: sequence
         type: u64
         doc: >-
-          From 1; with CLIENT. No more than PAXOS_CLIENT_WINDOW - 1 below the
-          newest that was chosen, else ESTALE
+          The client's sequence number, starting at 1; only with CLIENT. A
+          proposal gets ESTALE if this is PAXOS_CLIENT_WINDOW or more below the
+          client's newest chosen sequence number
   -
     name: result
     name-prefix: paxos-result-a-
     enum-name: paxos-result-attr
-    doc: what became of one proposal
+    doc: the outcome of one proposal or queued command
     attributes:
       -
         name: cookie
         type: u64
-        doc: Of the proposal
+        doc: The proposal's COOKIE
       -
         name: error
         type: u32
@@ -903,20 +915,23 @@ attribute-sets:
       -
         name: slot
         type: u64
-        doc: The slot it was chosen in; with ERROR 0 only
+        doc: >-
+          The slot in which the value was chosen, or as described for the
+          command. Present if ERROR is 0, and with ESTALE from
+          SNAPSHOT_INSTALLED
       -
         name: ballot
         type: u64
         doc: >-
-          Ballot at which this node holds it: round in the high 48 bits, node
-          in the low 16
+          Ballot at which this node holds the value: the round in the high 48
+          bits, and the node id in the low 16
       -
         name: pad
         type: pad
       -
         name: message
         type: string
-        doc: What is wrong and what to do; with some ERRORs
+        doc: The cause of the error and how to fix it; only with some errors
   -
     name: entry
     name-prefix: paxos-entry-a-
@@ -930,12 +945,12 @@ attribute-sets:
         name: ballot
         type: u64
         doc: >-
-          Ballot at which this node holds it (nodes may differ in it, never in
-          the value)
+          Ballot at which this node holds the entry. The ballot may differ
+          between nodes; the value never does
       -
         name: origin
         type: u16
-        doc: Node that proposed it
+        doc: Node that proposed the entry
       -
         name: type
         type: u8
@@ -967,7 +982,7 @@ attribute-sets:
       -
         name: incarnation
         type: u64
-        doc: How often this node was started
+        doc: Number of times this node has started
       -
         name: role
         type: u8
@@ -980,8 +995,8 @@ attribute-sets:
         name: reason
         type: string
         doc: >-
-          Why nothing is chosen, or why this node does not take part; absent
-          when all is well
+          Why nothing is being chosen, or why this node does not participate;
+          absent if there is no problem
       -
         name: leader
         type: u16
@@ -989,7 +1004,7 @@ attribute-sets:
       -
         name: ballot
         type: u64
-        doc: Highest ballot promised, or heard of the leader
+        doc: Highest ballot that this node has promised or seen from the leader
       -
         name: voters
         type: u8
@@ -997,7 +1012,9 @@ attribute-sets:
       -
         name: voters-up
         type: u8
-        doc: Voters heard of within an election timeout, this one included
+        doc: >-
+          Number of voters heard from within an election timeout, including this
+          node
       -
         name: chosen
         type: u64
@@ -1024,7 +1041,7 @@ attribute-sets:
       -
         name: disk-used
         type: u64
-        doc: Bytes of it in use
+        doc: Bytes of the journal ring in use
       -
         name: progress
         type: u8
@@ -1038,7 +1055,8 @@ attribute-sets:
         type: nest
         nested-attributes: peer
         multi-attr: true
-        doc: One per other node of the configuration
+        doc: >-
+          One for each other node that is in the configuration or has an address
       -
         name: pad
         type: pad
@@ -1058,74 +1076,72 @@ attribute-sets:
         name: damaged
         type: u64
         doc: >-
-          Slots whose value rotted here and is being fetched from peers;
-          absent: none
+          Number of slots whose value is corrupt on this node and is being
+          fetched from peers; absent if 0
       -
         name: replay
         type: nest
         nested-attributes: replay
-        doc: What the start found on the disk; absent while it is being replayed
+        doc: >-
+          Results of the journal replay at startup; absent until the replay has
+          ended
       -
         name: state-ms
         type: u64
-        doc: How long STATE has been what it is
+        doc: Time since STATE last changed
       -
         name: room
         type: u8
         enum: room
-        doc: >-
-          Room in the journal; absent until this node runs
+        doc: Free space in the journal; absent until this node is running
       -
         name: disk-error
         type: u32
         doc: >-
-          A positive errno: the write to the disk that failed, and suspended
-          this node; absent: none did
+          Positive errno of the failed write that suspended this node; absent if
+          no write failed
       -
         name: snapshot
         type: u64
         doc: >-
-          In state snapshot-needed: install one of all through this slot, or a
-          later one; absent: none is needed
+          In state snapshot-needed: the application must install a snapshot
+          through this slot or a later one; absent if no snapshot is needed
       -
         name: stray
         type: nest
         nested-attributes: stray
         multi-attr: true
-        doc: >-
-          One for each kind of which there were any: datagrams that came and
-          were not for this group
+        doc: One for each kind of unexpected datagram that has occurred
       -
         name: gid
         type: u32
         doc: >-
-          Group id, in the reader's user namespace, whose members may use the
-          group; absent: none
+          Unix group whose members may use the group, as an id in the reader's
+          user namespace; absent if there is none
       -
         name: pending
         type: u32
         doc: >-
-          Requests of this node's callers, netlink's and the kernel's, that
-          have no answer yet
+          Number of requests from this node's netlink and kernel callers that
+          have no result yet
       -
         name: retain
         type: u64
         doc: >-
-          Slots that the log keeps when it trims itself; absent: it does not
+          Number of slots that automatic trimming keeps; absent if automatic
+          trimming is disabled
       -
         name: gid-snapshots
         type: flag
-        doc: Members of GID may trim and say snapshot-installed
+        doc: Members of GID may use TRIM, SNAPSHOT_INSTALLED and channels
       -
         name: key
         type: u32
-        doc: >-
-          Id of the key that seals what this node sends; 0: `none`
+        doc: Id of the key that this node sends with; 0 is the key `none`
       -
         name: other-key
         type: u32
-        doc: >-
-          Of one more that it takes; absent: there is no other
+        doc: Id of a second key that this node accepts; absent if there is none
       -
         name: reason-code
         type: u16
@@ -1267,7 +1283,8 @@ attribute-sets:
     name: stray
     name-prefix: paxos-stray-a-
     enum-name: paxos-stray-attr
-    doc: dropped datagrams of one kind, and the last of them
+    doc: >-
+      the count of unexpected datagrams of one kind, and details of the latest
     attributes:
       -
         name: kind
@@ -1276,26 +1293,25 @@ attribute-sets:
       -
         name: count
         type: u64
-        doc: How many came since the group was created here
+        doc: Number of occurrences since the group was created on this node
       -
         name: ago-ms
         type: u64
-        doc: How long ago the last came
+        doc: Time since the latest occurrence
       -
         name: address
         type: binary
         doc: >-
-          struct sockaddr_in or sockaddr_in6: where it came from
+          struct sockaddr_in or sockaddr_in6: the source address, or the
+          destination for kind UNSENT
       -
         name: node
         type: u16
-        doc: >-
-          See stray-kind; absent: none
+        doc: See enum paxos_stray_kind; absent if no node is involved
       -
         name: why
         type: string
-        doc: >-
-          REFUSAL in words; absent: none
+        doc: REFUSAL as text; only with REFUSAL
       -
         name: pad
         type: pad
@@ -1303,68 +1319,69 @@ attribute-sets:
         name: refusal
         type: u8
         enum: refusal
-        doc: >-
-          absent: none
+        doc: Absent unless a node was refused
       -
         name: error
         type: u8
-        doc: >-
-          an errno, positive; absent: none
+        doc: Positive errno of the failed send; only for kind UNSENT
       -
         name: key
         type: u32
         doc: >-
-          id of a key; 0: `none`; absent: no key is at fault
+          Id of the sender's key, where 0 is the key `none`; only for kind
+          NO_KEY
   -
     name: replay
     name-prefix: paxos-replay-a-
     enum-name: paxos-replay-attr
-    doc: what the start of a group found on its disk
+    doc: results of the journal replay when the group started
     attributes:
       -
         name: batches
         type: u64
-        doc: Writes that were read back
+        doc: Number of journal batches (writes) replayed
       -
         name: records
         type: u64
-        doc: Records in them
+        doc: Number of records in those batches
       -
         name: slots
         type: u64
-        doc: Slots above the trim point, through the highest that has a record
+        doc: >-
+          Number of slots from the trim point to the highest slot that has a
+          record
       -
         name: bytes
         type: u64
-        doc: Of the ring that were read back
+        doc: Bytes of the journal ring replayed
       -
         name: time-us
         type: u64
-        doc: How long the start took
+        doc: Duration of the startup
       -
         name: torn
         type: u64
         doc: >-
-          Sequence of a torn last write that was dropped: nobody had been told
-          of it; absent: none
+          Sequence number of a torn last write, which was never acknowledged and
+          was dropped; absent if there was none
       -
         name: damaged
         type: u64
-        doc: >-
-          Slots whose value had rotted; absent: none
+        doc: Number of slots whose value was corrupt; absent if 0
       -
         name: first-damaged
         type: u64
-        doc: The first of them
+        doc: The first corrupt slot; only with DAMAGED
       -
         name: lost
         type: string
-        doc: What shows that this node has forgotten; absent if it has not
+        doc: >-
+          The evidence that this node has lost durable state; absent if it has
+          not
       -
         name: error
         type: u32
-        doc: >-
-          A positive errno: why the start failed; absent: it did not
+        doc: Positive errno with which the startup failed; absent on success
       -
         name: pad
         type: pad
@@ -1382,7 +1399,8 @@ attribute-sets:
         name: address
         type: binary
         doc: >-
-          struct sockaddr_in or sockaddr_in6: ; absent until PEER_ADD gave one
+          struct sockaddr_in or sockaddr_in6: its address, from PEER_ADD or the
+          configuration; absent if unknown
       -
         name: voter
         type: u8
@@ -1394,16 +1412,15 @@ attribute-sets:
       -
         name: rtt-us
         type: u32
-        doc: Round-trip time; 0 = none yet
+        doc: Round-trip time; 0 if not measured yet
       -
         name: chosen
         type: u64
-        doc: The commit index it last told
+        doc: The commit index that it last reported
       -
         name: heard-ms
         type: u64
-        doc: >-
-          Time since it was last heard of; absent: never
+        doc: Time since it was last heard from; absent if it never was
       -
         name: pad
         type: pad
@@ -1413,39 +1430,39 @@ attribute-sets:
         display-hint: uuid
         checks:
           exact-len: 16
-        doc: >-
-          Disk UUID; absent: none confirmed yet
+        doc: Disk UUID; absent until a disk is confirmed
       -
         name: member
         type: u8
-        doc: >-
-          0: an address was given, but it is no member (yet)
+        doc: 1 if it is a member; 0 if it only has an address
       -
         name: used
         type: u16
         doc: >-
-          How much of its journal is used, of 1000 parts, as it last told;
-          absent: it never did
+          The journal usage that it last reported, in thousandths; absent if it
+          has not been heard from
       -
         name: full
         type: u8
         doc: >-
-          1: it takes no new values until it is trimmed, as it last told
+          1 if it last reported that it accepts no new values until its log is
+          trimmed
       -
         name: key
         type: u32
         doc: >-
-          As in status, of what came from it last; absent: nothing did
+          As in STATUS, according to its latest datagram; absent if none was
+          received
       -
         name: other-key
         type: u32
-        doc: The same
+        doc: As in STATUS, according to its latest datagram
       -
         name: format
         type: u8
         doc: >-
-          The newest format of datagrams that it speaks; 1: that of modules
-          which know no keys; absent: nothing came from it
+          The newest wire format that it supports, where 1 is that of modules
+          without encryption; absent if no datagram was received
       -
         name: can-vote
         type: u8
@@ -1499,8 +1516,8 @@ attribute-sets:
     name-prefix: paxos-event-a-
     enum-name: paxos-event-attr
     doc: >-
-      one event of a group; enum paxos_happened says what is in it besides
-      TYPE, SEQUENCE and TIME_NS
+      one event of a group. TYPE, SEQUENCE and TIME_NS are always present; enum
+      paxos_happened lists the other attributes of each type
     attributes:
       -
         name: type
@@ -1510,16 +1527,16 @@ attribute-sets:
         name: sequence
         type: u64
         doc: >-
-          Counts the group's events from 1; a gap: some were lost
+          Number of the event in its group, starting at 1; a gap means that
+          events were lost
       -
         name: time-ns
         type: u64
-        doc: >-
-          When it happened: nanoseconds since 1970, by this node's clock
+        doc: Time of the event in nanoseconds since 1970, by this node's clock
       -
         name: node
         type: u16
-        doc: The node that it is about
+        doc: The node that the event concerns
       -
         name: state
         type: u8
@@ -1590,34 +1607,35 @@ attribute-sets:
     name: stats
     name-prefix: paxos-stats-a-
     enum-name: paxos-stats-attr
-    doc: >-
-      what a group has counted on this node, since it was created here or
-      RESET
+    doc: a group's counters on this node, since its creation or the last RESET
     attributes:
       -
         name: since-ms
         type: u64
-        doc: How long ago that was
+        doc: Time since the creation or the last RESET
       -
         name: chosen
         type: u64
-        doc: Proposals of this node's callers that were chosen
+        doc: Local proposals that were chosen
       -
         name: unknown
         type: u64
-        doc: Whose outcome is unknown (ETIMEDOUT, EIO)
+        doc: Local proposals with an unknown outcome (ETIMEDOUT, EIO)
       -
         name: withdrawn
         type: u64
-        doc: Withdrawn for want of a quorum (EHOSTUNREACH)
+        doc: >-
+          Local proposals withdrawn because there was no quorum (EHOSTUNREACH)
       -
         name: full
         type: u64
-        doc: Refused for want of room in the journal (ENOSPC)
+        doc: Local proposals refused because the journal was full (ENOSPC)
       -
         name: stale
         type: u64
-        doc: Of clients, outlived or evicted (ESTALE)
+        doc: >-
+          Local proposals with a superseded sequence number or an evicted client
+          (ESTALE)
       -
         name: barriers
         type: u64
@@ -1625,39 +1643,43 @@ attribute-sets:
       -
         name: values
         type: u64
-        doc: Slots delivered here that hold a value
+        doc: Delivered slots that hold a value
       -
         name: noops
         type: u64
-        doc: That hold nothing
+        doc: Delivered slots that hold a no-op
       -
         name: configs
         type: u64
-        doc: That hold a configuration
+        doc: Delivered slots that hold a configuration
       -
         name: value-bytes
         type: u64
-        doc: Of the values delivered
+        doc: Total size of the delivered values
       -
         name: leaders
         type: u64
-        doc: How often another node was seen to lead
+        doc: Number of times this node saw a new leader, including itself
       -
         name: received
         type: u64
-        doc: Datagrams that came
+        doc: Datagrams received
       -
         name: malformed
         type: u64
-        doc: Of them, dropped as malformed
+        doc: Received datagrams dropped as malformed
       -
         name: foreign
         type: u64
-        doc: As another cluster's, or another node's
+        doc: >-
+          Received datagrams dropped because they were for another cluster or
+          node
       -
         name: no-memory
         type: u64
-        doc: For want of memory
+        doc: >-
+          Received datagrams dropped for lack of memory, and failures to
+          allocate an outgoing message
       -
         name: sent
         type: u64
@@ -1665,15 +1687,15 @@ attribute-sets:
       -
         name: unsent
         type: u64
-        doc: That the network stack did not take
+        doc: Datagrams that the network stack refused to send
       -
         name: writes
         type: u64
-        doc: Writes to the journal that ended well
+        doc: Successful journal writes
       -
         name: written-bytes
         type: u64
-        doc: Of them
+        doc: Total size of the successful journal writes
       -
         name: pad
         type: pad
@@ -1682,45 +1704,45 @@ attribute-sets:
         type: nest
         nested-attributes: histogram
         doc: >-
-          Of the CHOSEN: from the moment the proposal was queued until it was
-          delivered here
+          Latency of the CHOSEN proposals, from queueing to delivery on this
+          node
       -
         name: write
         type: nest
         nested-attributes: histogram
-        doc: >-
-          Of the WRITES: from the moment one left for the device until it was
-          durable
+        doc: Latency of the WRITES, from submission until they were durable
       -
         name: broken
         type: u64
-        doc: Of those RECEIVED, dropped as changed on their way, or forged
+        doc: Received datagrams dropped as corrupted in transit or forged
       -
         name: no-key
         type: u64
-        doc: Of them, as sealed with a key that is not taken, or by none
+        doc: >-
+          Received datagrams dropped because this node does not accept their
+          key, which may be `none`
       -
         name: replayed
         type: u64
-        doc: Of them, as having come before
+        doc: Received datagrams dropped as replays
   -
     name: histogram
     name-prefix: paxos-histogram-a-
     enum-name: paxos-histogram-attr
-    doc: how long something took
+    doc: a latency histogram
     attributes:
       -
         name: sum-us
         type: u64
-        doc: All together
+        doc: Sum of all samples
       -
         name: bucket
         type: u64
         multi-attr: true
         doc: >-
-          PAXOS_HISTOGRAM_BUCKETS times: number i, from 0, tells how many took
-          at most 2^i us and more than the bucket before allows; the last, all
-          that took longer
+          Repeated PAXOS_HISTOGRAM_BUCKETS times. Bucket i, starting at 0,
+          counts the samples of at most 2^i us that are too long for the
+          previous bucket. The last bucket also counts all longer samples
       -
         name: pad
         type: pad
@@ -1732,28 +1754,29 @@ operations:
     -
       name: group-add
       doc: >-
-        Create a group in this namespace and start it. Needs GROUP, DEVICE,
-        DEVICE_FD, LISTEN and, unless that is a loopback address, KEY or
-        INSECURE (with both, datagrams with and without a key are taken, and
-        none is sealed); takes NEXT_KEY beside KEY alone, HEARTBEAT_MS,
-        ELECTION_MS, MODE, LEARN, ROLE, NODE (a device of another node is
-        refused), GID, GID_SNAPSHOTS, RETAIN, PRIORITY and EXCLUSIVE.
-        Answers with one
-        GROUP_ADD message: GROUP, NODE, CLUSTER. The acknowledgment, too,
-        comes when the disk has said whose it is; who does not wait for it
-        finds no group yet (ENOENT, with a message that says so). The journal
-        is replayed afterwards, in state "starting".
-        EEXIST: the name is taken, or another
-        group here is this node of this cluster; EBUSY: the device or the
-        address is in use; EMEDIUMTYPE: the device holds something else, or is
-        another node's; EPROTONOSUPPORT: it has another version of the disk
-        format; EUCLEAN: its superblocks are damaged; ENOSPC: too many groups,
-        or too small a device, or smaller than at format; EFBIG: too large a
-        ring; EBADF: DEVICE_FD is not open; EACCES: not open for reading and
-        writing; EROFS: the device is read-only; ENOTBLK: not a block device;
-        EOPNOTSUPP: a zoned device; EADDRNOTAVAIL: LISTEN is not a local
-        address, or exists in several VRFs; EAFNOSUPPORT: it is neither IPv4
-        nor IPv6; EIO and the like: the device cannot be read.
+        Create a group in this namespace and start it. Requires GROUP, DEVICE,
+        DEVICE_FD and LISTEN, and also KEY or INSECURE unless LISTEN is a
+        loopback address. With both KEY and INSECURE, the node accepts
+        encrypted and unencrypted datagrams, and sends unencrypted ones.
+        Optional: NEXT_KEY (only with KEY and without INSECURE), HEARTBEAT_MS,
+        ELECTION_MS, MODE, LEARN, ROLE, NODE (the device must belong to this
+        node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY and EXCLUSIVE. Reply:
+        GROUP, NODE, CLUSTER. The reply and the acknowledgment are sent once
+        the superblocks have been read. Until then, requests for the group fail
+        with ENOENT and a message that explains this. The journal is replayed
+        afterwards, in state "starting". EEXIST: the name is in use, or another
+        group here is the same node of the same cluster. EBUSY: the device or
+        the address is in use. EMEDIUMTYPE: the device holds other data, or
+        belongs to another node. EPROTONOSUPPORT: the device has a different
+        version of the disk format. EUCLEAN: the superblocks are corrupt.
+        ENOSPC: there are too many groups, or the device is too small or has
+        shrunk since it was formatted. EFBIG: the journal ring is too large.
+        EBADF: DEVICE_FD is not open. EACCES: DEVICE_FD is not open for reading
+        and writing. EROFS: the device is read-only. ENOTBLK: DEVICE_FD is not
+        a block device. EOPNOTSUPP: the device is zoned. EADDRNOTAVAIL: LISTEN
+        is not a local address, or exists in several VRFs. EAFNOSUPPORT: LISTEN
+        is neither IPv4 nor IPv6. EIO and similar errors: the device cannot be
+        read.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -1785,11 +1808,11 @@ operations:
     -
       name: group-del
       doc: >-
-        Stop and remove GROUP. Acknowledged at once; answered with a GROUP_DEL
-        message (GROUP) when the device is free again. What is pending in the
-        group is answered with ESHUTDOWN before. EBUSY: kernel code needs the
-        group to stay; the message says who. A leader hands over first, which
-        delays the answer by at most two seconds.
+        Stop and remove GROUP. Acknowledged at once. The group's pending
+        requests complete with ESHUTDOWN, and the reply (GROUP) is sent once the
+        device has been released. A leader first hands over, which delays the
+        reply by at most two seconds. EBUSY: kernel code has pinned the group;
+        the error message names that code.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -1802,7 +1825,7 @@ operations:
     -
       name: group-get
       doc: >-
-        Dump: one message per group: GROUP, NODE, CLUSTER, DEVICE, LISTEN.
+        Dump the groups, one message each: GROUP, NODE, CLUSTER, DEVICE, LISTEN.
       attribute-set: paxos
       flags: [uns-admin-perm]
       dump:
@@ -1816,12 +1839,13 @@ operations:
     -
       name: peer-add
       doc: >-
-        Tell GROUP that node NODE is reached at ADDRESS; a known peer gets the
-        new address. Answers with PEER_ADD: GROUP, NODE, ADDRESS. EINVAL: NODE
-        is this node itself, or not in the configuration (allowed without a
-        quorum, because this node may have missed a membership change), or
-        ADDRESS has no port or is no one host's; EAFNOSUPPORT: the group
-        listens on the other family; ENOSPC: too many nodes have addresses.
+        Set or replace the ADDRESS of peer NODE of GROUP. Reply: GROUP, NODE,
+        ADDRESS. EINVAL: NODE is this node, ADDRESS has no port or is not a
+        unicast address, or NODE is not in the configuration. The last case is
+        allowed while there is no quorum, because this node may have missed a
+        membership change. EKEYREJECTED: NODE was removed from the group.
+        EAFNOSUPPORT: the group listens on the other address family. ENOSPC:
+        too many nodes have addresses.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -1838,8 +1862,8 @@ operations:
     -
       name: peer-del
       doc: >-
-        Forget the address of peer NODE of GROUP. Answers with PEER_DEL:
-        GROUP, NODE. ENOENT: none was given.
+        Delete the address that PEER_ADD set for peer NODE of GROUP. Reply:
+        GROUP, NODE. ENOENT: no address was set.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -1854,7 +1878,8 @@ operations:
     -
       name: peer-get
       doc: >-
-        Dump: the peers of GROUP, one message each: GROUP, and one PEER.
+        Dump the peers of GROUP that have an address, one message each: GROUP,
+        PEER.
       attribute-set: paxos
       flags: [uns-admin-perm]
       dump:
@@ -1868,12 +1893,13 @@ operations:
     -
       name: propose
       doc: >-
-        Propose the values of each PROPOSAL (repeated) in GROUP. Acknowledged
-        when all are queued (ENOBUFS: none was, over PAXOS_INFLIGHT_MAX;
-        EMSGSIZE: a value is longer than PAXOS_VALUE_MAX; EINVAL: empty). Each
-        is answered exactly once, in a later PROPOSE message with the sequence
-        number of the request: GROUP and RESULTs (repeated). Answers that the
-        receive buffer refused are kept and sent again on PAXOS_CMD_RESULTS.
+        Propose the value of each PROPOSAL (repeated) in GROUP. Acknowledged
+        once all proposals are queued; on an error, none is queued. Each
+        proposal gets exactly one RESULT, in a later PROPOSE message with the
+        request's sequence number: GROUP, RESULT (repeated). Results that do
+        not fit in the receive buffer are kept, and PAXOS_CMD_RESULTS resends
+        them. ENOBUFS: the socket would exceed PAXOS_INFLIGHT_MAX. EMSGSIZE: a
+        value is longer than PAXOS_VALUE_MAX. EINVAL: a value is empty.
       attribute-set: paxos
       do:
         request:
@@ -1887,7 +1913,9 @@ operations:
             - result
     -
       name: results
-      doc: Send what answers are kept for this socket.
+      doc: >-
+        Send the results that were kept because this socket's receive buffer was
+        full.
       attribute-set: paxos
       do:
         reply:
@@ -1897,15 +1925,16 @@ operations:
     -
       name: learn
       doc: >-
-        Dump of the chosen values of GROUP from slot SLOT (default: the first
-        there is), at most COUNT (default: all that are chosen now). The first
-        message holds GROUP, FIRST (first retained slot), CHOSEN (commit
-        index) and GENERATION; then come messages with an ENTRY each. ESTALE:
-        SLOT is trimmed (the message names the first there is), or was while
-        it was read; EAGAIN: the group is starting, or the value of a slot is
-        damaged and being fetched from peers; ESHUTDOWN: the group went away;
-        EIO and the like: the disk cannot be read. After any of these go on
-        from the slot after the last.
+        Dump at most COUNT chosen slots of GROUP, starting at SLOT. By default
+        the dump starts at the first retained slot and covers all slots
+        delivered so far. The first message holds GROUP, FIRST (first retained
+        slot), CHOSEN (commit index) and GENERATION. Each further message holds
+        one ENTRY. After an error, resume at the slot after the last one
+        received. ESTALE: SLOT is trimmed (the error message names the first
+        retained slot), or a slot was trimmed during the dump. EAGAIN: the
+        group is starting, or a slot's value is corrupt and is being fetched
+        from peers. ESHUTDOWN: the group was deleted. EIO and similar errors:
+        the disk cannot be read.
       attribute-set: paxos
       dump:
         request:
@@ -1923,9 +1952,9 @@ operations:
     -
       name: learned
       doc: >-
-        Multicast to "learned" when new slots were delivered: GROUP, SLOT (the
-        highest). Several slots may share one message, and one may be lost:
-        read with LEARN from where you are.
+        Multicast to "learned" when new slots have been delivered: GROUP, SLOT
+        (the highest). One message may cover several slots, and messages may be
+        lost, so use LEARN to read on from the last slot received.
       attribute-set: paxos
       mcgrp: learned
       event:
@@ -1934,7 +1963,9 @@ operations:
           - slot
     -
       name: status
-      doc: Answers with STATUS of GROUP; as a dump, of each group.
+      doc: >-
+        Get the status of GROUP, or dump that of every group. Reply: GROUP,
+        STATUS.
       attribute-set: paxos
       do:
         request:
@@ -1952,11 +1983,10 @@ operations:
     -
       name: barrier
       doc: >-
-        Ask for a slot S such that every value answered before this request is
-        at or below S; takes TIMEOUT_MS. Queued, and answered by a BARRIER
-        message with the request's sequence number: GROUP and one RESULT whose
-        SLOT is S. RESULT errors: EHOSTUNREACH: no majority confirmed it in
-        time.
+        Get a slot S of GROUP such that every value acknowledged before this
+        request is at or below S. Takes TIMEOUT_MS. Queued. Reply: GROUP and
+        one RESULT, whose SLOT is S. RESULT errors: EHOSTUNREACH: no majority
+        confirmed the barrier in time.
       attribute-set: paxos
       do:
         request:
@@ -1971,10 +2001,12 @@ operations:
     -
       name: leader-transfer
       doc: >-
-        Have NODE, a caught-up voter, lead GROUP; takes TIMEOUT_MS. Queued,
-        and answered by a LEADER_TRANSFER message with a RESULT. RESULT
-        errors: EINVAL: not a voter; EAGAIN: it has not caught up; ETIMEDOUT:
-        another node leads; EHOSTUNREACH: no leader.
+        Make NODE, a caught-up voter, the leader of GROUP. NODE then leads
+        regardless of priorities, until it loses the leadership or any node's
+        PRIORITY changes. Takes TIMEOUT_MS. Queued. Reply: GROUP, RESULT.
+        RESULT errors: EINVAL: NODE is not a voter. EAGAIN: NODE has not caught
+        up. ETIMEDOUT: another node is the leader. EHOSTUNREACH: there is no
+        leader.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -1990,16 +2022,18 @@ operations:
     -
       name: member-change
       doc: >-
-        Change the configuration of GROUP: MEMBER_OP, NODE, and for ADD the
-        ADDRESS, for REPLACE the OTHER node that takes NODE's place; takes
-        FORCE and TIMEOUT_MS. Queued, and answered by a MEMBER_CHANGE message
-        with a RESULT when the change is complete; its SLOT is that of the new
-        configuration. RESULT errors: EINVAL, EEXIST, ENOENT (NODE is no
-        member), EKEYREJECTED (the id was used before), EAGAIN (it has not
-        caught up), EPERM (a working majority would be lost: FORCE), EBUSY
-        (another change is under way), ESTALE (another change came first),
-        ETIMEDOUT (unknown), EHOSTUNREACH (NODE does not answer, or no quorum:
-        nothing was changed).
+        Change the configuration of GROUP. Requires MEMBER_OP and NODE. ADD
+        and MOVE also require ADDRESS, and REPLACE requires OTHER, the node that
+        takes NODE's place. Takes FORCE and TIMEOUT_MS. Queued. Reply, once
+        the change is complete: GROUP and a RESULT whose SLOT is that of the new
+        configuration. RESULT errors: EINVAL: the change is not valid for this
+        configuration. EEXIST: NODE is already a member. ENOENT: NODE is not a
+        member. EKEYREJECTED: the node id was used before. EAGAIN: the node
+        has not caught up. EPERM: the group would lose its working majority;
+        FORCE overrides this. EBUSY: another change is in progress. ESTALE:
+        another change was chosen first. ETIMEDOUT: the outcome is unknown.
+        EHOSTUNREACH: NODE does not respond, or there is no quorum; nothing was
+        changed.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2019,9 +2053,9 @@ operations:
     -
       name: member-get
       doc: >-
-        Dump: the members of GROUP's configuration, one message each: GROUP,
-        SLOT (of the configuration; 0: the first), and one PEER. EAGAIN: the
-        group does not run (yet).
+        Dump the members of GROUP's configuration, one message each: GROUP, SLOT
+        (of the configuration; 0 for the initial one), PEER. EAGAIN: the group
+        is starting or has stopped.
       attribute-set: paxos
       flags: [uns-admin-perm]
       dump:
@@ -2036,14 +2070,15 @@ operations:
     -
       name: trim
       doc: >-
-        Forget slots of GROUP through SLOT on this node, and free their room.
-        Queued, and answered by a TRIM message with a RESULT whose SLOT is the
-        trim point then. RESULT errors: ERANGE: SLOT is not chosen and durable
-        here yet; ENOSPC: the journal is so full that a trim must free more
-        than this one would; EUCLEAN: a record through SLOT is corrupt and was
-        not repaired in time; the message names a later slot that works. Claims
-        on this node do not restrict TRIM. With ALL the other nodes that are up
-        are told to do the same, each when it has SLOT.
+        Discard the slots of GROUP through SLOT on this node, and free their
+        journal space. Claims on this node do not restrict TRIM. With ALL, the
+        other reachable nodes are asked to do the same, each once it has SLOT.
+        Takes TIMEOUT_MS. Queued. Reply: GROUP and a RESULT whose SLOT is the
+        resulting trim point. RESULT errors: ERANGE: SLOT is not yet chosen and
+        durable on this node. ENOSPC: the journal is so full that a trim must
+        free more space than this one would. EUCLEAN: a record through SLOT is
+        corrupt and was not repaired in time; the message names a later slot
+        that works.
       attribute-set: paxos
       do:
         request:
@@ -2060,10 +2095,12 @@ operations:
     -
       name: snapshot-installed
       doc: >-
-        The application has installed a snapshot of all through SLOT: learn on
-        from there. Queued, and answered like TRIM. RESULT errors: ERANGE:
-        nobody in contact knows so far; ESTALE: below every peer's trim point,
-        RESULT SLOT is the oldest that serves; EHOSTUNREACH: no peer answers.
+        Report that the application has installed a snapshot through SLOT, so
+        that the node resumes learning after that slot. Queued, with the same
+        reply as TRIM. RESULT errors: ERANGE: no reachable node knows that SLOT
+        is chosen. ESTALE: SLOT is below every peer's trim point; the RESULT's
+        SLOT is the oldest snapshot that would be accepted. EHOSTUNREACH: no
+        peer responds.
       attribute-set: paxos
       do:
         request:
@@ -2079,9 +2116,10 @@ operations:
     -
       name: event
       doc: >-
-        Multicast to "events" when something happened to a group: GROUP,
-        EVENT. Events of a group are counted; who finds a gap, or gets ENOBUFS
-        from its socket, has missed some: STATUS says how things stand.
+        Multicast to "events" for each event of a group: GROUP, EVENT. The
+        events of a group are numbered. A listener that sees a gap, or gets
+        ENOBUFS from its socket, has missed events and should read the current
+        state with STATUS.
       attribute-set: paxos
       mcgrp: events
       event:
@@ -2091,10 +2129,11 @@ operations:
     -
       name: stats
       doc: >-
-        Answers with what GROUP has counted: GROUP, NODE, STATS; with RESET it
-        is counted from 0 again, for everybody who asks, from just what was
-        answered (what could not be sent was not reset; a client that dies
-        before it reads has). As a dump, of each group; that takes no RESET.
+        Get the statistics of GROUP, or dump those of every group. Reply:
+        GROUP, NODE, STATS. RESET subtracts exactly the reported values from
+        the counters, for all readers. Nothing is reset if the reply cannot be
+        sent, but the values are lost if the client exits before reading it. A
+        dump does not accept RESET.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2116,10 +2155,10 @@ operations:
     -
       name: key-add
       doc: >-
-        Have GROUP take what is sealed with KEY, too; or with INSECURE, what is
-        not sealed. This and the next two answer with a message of theirs:
-        GROUP, KEY_ID; and what is so already is no error. ENOSPC: there are
-        two keys
+        Make GROUP also accept datagrams that are encrypted with KEY or, with
+        INSECURE, unencrypted datagrams. Adding a key that is already loaded is
+        not an error. Reply: GROUP, KEY_ID. ENOSPC: two keys are already
+        loaded.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2135,8 +2174,9 @@ operations:
     -
       name: key-use
       doc: >-
-        Have GROUP seal with the key KEY_ID, which it takes. ENOENT: it does
-        not; EBUSY: a member in contact does not (FORCE)
+        Make GROUP send with the loaded key KEY_ID. It is not an error if it
+        already does. Reply: GROUP, KEY_ID. ENOENT: the key is not loaded.
+        EBUSY: a reachable member does not accept the key; FORCE overrides this.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2152,8 +2192,9 @@ operations:
     -
       name: key-drop
       doc: >-
-        Have GROUP forget the key KEY_ID. ENOENT: it is not there; EINVAL:
-        this node seals with it; EBUSY: a member in contact does (FORCE)
+        Remove the key KEY_ID from GROUP. Reply: GROUP, KEY_ID. ENOENT: the
+        key is not loaded. EINVAL: this node sends with the key. EBUSY: a
+        reachable member sends with the key; FORCE overrides this.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2169,12 +2210,13 @@ operations:
     -
       name: claim-set
       doc: >-
-        Create or move the claim named CLAIM on this node's log of GROUP:
-        automatic trimming (RETAIN, or a TRIM with ALL on another node) keeps
-        every slot after SLOT. Takes TIMEOUT_MS. Queued, and answered with a
-        RESULT once the claim is durable. RESULT SLOT is the trim point; if it
-        is above SLOT, the slots between them were already trimmed. RESULT
-        errors: ENOSPC: there are PAXOS_CLAIMS_MAX claims.
+        Create or move the claim named CLAIM on this node's log of GROUP.
+        Automatic trimming (RETAIN, or a TRIM with ALL on another node) then
+        keeps every slot after SLOT. Takes TIMEOUT_MS. Queued. Reply, once
+        the claim is durable: GROUP and a RESULT whose SLOT is the trim point.
+        If that is above the requested SLOT, the slots between them were already
+        trimmed. RESULT errors: ENOSPC: there are already PAXOS_CLAIMS_MAX
+        claims.
       attribute-set: paxos
       do:
         request:
@@ -2191,8 +2233,8 @@ operations:
     -
       name: claim-del
       doc: >-
-        Remove the claim named CLAIM. Queued, and answered like CLAIM_SET.
-        RESULT errors: ENOENT: no such claim.
+        Remove the claim named CLAIM. Queued, with the same reply as CLAIM_SET.
+        RESULT errors: ENOENT: there is no such claim.
       attribute-set: paxos
       do:
         request:
@@ -2207,12 +2249,12 @@ operations:
     -
       name: finalize
       doc: >-
-        Raise the log format of GROUP to the newest that this module supports;
-        older modules cannot run the group afterwards. Takes TIMEOUT_MS.
-        Queued, and answered with a RESULT once the format is in effect on this
-        node; it is not an error if it already was. RESULT errors:
-        EPROTONOSUPPORT: a member runs an older module; EHOSTUNREACH: a member
-        is unreachable; ETIMEDOUT: the outcome is unknown.
+        Raise the log format of GROUP to the newest that this module supports.
+        Older modules cannot run the group afterwards. It is not an error if
+        the format is already in effect. Takes TIMEOUT_MS. Queued. Reply,
+        once the format is in effect on this node: GROUP, RESULT. RESULT
+        errors: EPROTONOSUPPORT: a member runs an older module. EHOSTUNREACH: a
+        member is unreachable. ETIMEDOUT: the outcome is unknown.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2228,7 +2270,7 @@ operations:
       name: group-set
       doc: >-
         Change settings of the running GROUP: RETAIN (0 disables it) and
-        PRIORITY. Answers with GROUP_SET: GROUP.
+        PRIORITY. Reply: GROUP.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2244,9 +2286,9 @@ operations:
       name: channel-open
       doc: >-
         Make this socket the receiver of CHANNEL of GROUP on this node, until
-        the socket is closed or the group stops. Only acknowledged; repeating
-        it is not an error. EADDRINUSE: another socket has the channel; ENOSPC:
-        PAXOS_CHANNELS_MAX channels are open.
+        the socket is closed or the group stops. Repeating the request is not
+        an error. There is no reply. EADDRINUSE: another socket has the
+        channel. ENOSPC: PAXOS_CHANNELS_MAX channels are open.
       attribute-set: paxos
       do:
         request:
@@ -2259,11 +2301,11 @@ operations:
         Send DATA to CHANNEL of GROUP on member NODE, over the group's socket
         and with its key. Nothing is written to the journal. Delivery is best
         effort, and protocol traffic has priority. There is no reply, and the
-        channel need not be open here. ENOBUFS: the queue is full, try again
-        later; EMSGSIZE: DATA is longer than PAXOS_VALUE_MAX; EINVAL: DATA is
-        empty, or NODE is this node; ENXIO: NODE is not a member; EHOSTUNREACH:
-        NODE is not in contact, or the group is not running; EPROTONOSUPPORT:
-        NODE runs a module without channels.
+        channel need not be open here. ENOBUFS: the queue is full; try again
+        later. EMSGSIZE: DATA is longer than PAXOS_VALUE_MAX. EINVAL: DATA is
+        empty, or NODE is this node. ENXIO: NODE is not a member.
+        EHOSTUNREACH: NODE is unreachable, or the group is not running.
+        EPROTONOSUPPORT: NODE runs a module without channels.
       attribute-set: paxos
       do:
         request:
