@@ -21,7 +21,7 @@ void paxos_channels_init(struct paxos_channels *channels)
 	mutex_init(&channels->lock);
 }
 
-static void unbind(struct paxos_channel_binding *binding)
+static void unbind_channel(struct paxos_channel_binding *binding)
 {
 	if (binding->requester)
 		paxos_requester_put(binding->requester);
@@ -36,11 +36,11 @@ void paxos_channels_close(struct paxos_channels *channels)
 	mutex_lock(&channels->lock);
 	channels->closed = true;
 	for (i = 0; i < PAXOS_CHANNELS_MAX; i++)
-		unbind(&channels->binding[i]);
+		unbind_channel(&channels->binding[i]);
 	mutex_unlock(&channels->lock);
 }
 
-static struct paxos_channel_binding *find(struct paxos_channels *channels, const char *name)
+static struct paxos_channel_binding *find_binding(struct paxos_channels *channels, const char *name)
 {
 	u32 i;
 
@@ -55,8 +55,8 @@ static struct paxos_channel_binding *find(struct paxos_channels *channels, const
  * Bind channel @name to *@requester.  If the binding takes over the caller's reference, *@requester
  * is set to NULL.
  */
-static int bind(struct paxos_channels *channels, const char *name,
-		struct paxos_requester **requester, struct genl_info *info)
+static int bind_channel(struct paxos_channels *channels, const char *name,
+			struct paxos_requester **requester, struct genl_info *info)
 {
 	struct paxos_channel_binding *binding, *unused = NULL;
 	u32 i;
@@ -64,11 +64,11 @@ static int bind(struct paxos_channels *channels, const char *name,
 	for (i = 0; i < PAXOS_CHANNELS_MAX; i++) {
 		binding = &channels->binding[i];
 		if (binding->requester && paxos_requester_closed(binding->requester))
-			unbind(binding);
+			unbind_channel(binding);
 		if (!binding->requester)
 			unused = binding;
 	}
-	binding = find(channels, name);
+	binding = find_binding(channels, name);
 	if (binding && binding->requester == *requester)
 		return 0;
 	if (binding) {
@@ -104,7 +104,7 @@ static int open_channel(struct paxos_group *group, struct sk_buff *skb, struct g
 		err = paxos_nl_no_group(genl_info_net(info), group->name,
 					info->attrs[PAXOS_A_GROUP], info->extack);
 	else
-		err = bind(channels, name, &requester, info);
+		err = bind_channel(channels, name, &requester, info);
 	mutex_unlock(&channels->lock);
 	if (requester)
 		paxos_requester_put(requester);
@@ -122,7 +122,7 @@ static int check_data(const struct nlattr *data, struct netlink_ext_ack *extack)
 	return length ? -EMSGSIZE : -EINVAL;
 }
 
-static int refuse(enum paxos_why why, u16 node, struct genl_info *info)
+static int explain_send_failure(enum paxos_why why, u16 node, struct genl_info *info)
 {
 	const struct nlattr *attr = info->attrs[PAXOS_A_NODE];
 
@@ -173,7 +173,7 @@ static int send_message(struct paxos_group *group, struct sk_buff *skb, struct g
 	mutex_unlock(&group->lock);
 	if (why) {
 		paxos_channel_message_free(message);
-		return refuse(why, node, info);
+		return explain_send_failure(why, node, info);
 	}
 	paxos_engine_wake(group);
 	return 0;
@@ -226,8 +226,8 @@ void paxos_channels_receive(struct paxos_group *group, u32 member,
  * Most of a long message goes into separate pages.  A linear buffer would be rounded up to 64 KiB,
  * which may be hard to allocate and would count in full against the socket's receive buffer.
  */
-static struct sk_buff *encode(const struct paxos_group *group,
-			      const struct paxos_channel_message *message)
+static struct sk_buff *encode_message(const struct paxos_group *group,
+				      const struct paxos_channel_message *message)
 {
 	u32 padded = NLA_ALIGN(message->length), paged = round_down(padded, PAGE_SIZE);
 	size_t linear = genlmsg_total_size(2 * nla_total_size(PAXOS_NAME_MAX + 1) +
@@ -273,8 +273,8 @@ void paxos_channels_deliver(struct paxos_group *group)
 	mutex_lock(&channels->lock);
 	while ((message = channels->first)) {
 		channels->first = message->next;
-		binding = find(channels, message->name);
-		skb = binding ? encode(group, message) : NULL;
+		binding = find_binding(channels, message->name);
+		skb = binding ? encode_message(group, message) : NULL;
 		if (skb)
 			paxos_requester_send(binding->requester, skb);
 		paxos_channel_message_free(message);

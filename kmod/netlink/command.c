@@ -27,9 +27,9 @@ static struct paxos_group *find_group(struct sk_buff *skb, struct genl_info *inf
 	return paxos_nl_group_to_use(skb, name, info->extack);
 }
 
-/* Queue one request with a value buffer of @room bytes.  @parse, if not NULL, fills it in. */
-static int queue(struct sk_buff *skb, struct genl_info *info, enum paxos_kind kind, size_t room,
-		 parse_fn parse)
+/* Queue one request with a value buffer of @value_size bytes.  @parse, if not NULL, fills it in. */
+static int queue_command(struct sk_buff *skb, struct genl_info *info, enum paxos_kind kind,
+			 size_t value_size, parse_fn parse)
 {
 	struct paxos_group *group;
 	struct paxos_nl_request *nlreq;
@@ -40,7 +40,7 @@ static int queue(struct sk_buff *skb, struct genl_info *info, enum paxos_kind ki
 	if (IS_ERR(group))
 		return PTR_ERR(group);
 	err = -ENOMEM;
-	nlreq = paxos_nl_request_new(room);
+	nlreq = paxos_nl_request_new(value_size);
 	if (!nlreq)
 		goto drop;
 	nlreq->request.kind = kind;
@@ -51,7 +51,7 @@ static int queue(struct sk_buff *skb, struct genl_info *info, enum paxos_kind ki
 	if (!err && parse)
 		err = parse(&nlreq->request, group, info);
 	if (!err)
-		err = paxos_ask(skb, info, group, &list, 1);
+		err = paxos_nl_submit(skb, info, group, &list, 1);
 	if (!list_empty(&list))
 		paxos_nl_request_free(nlreq);
 drop:
@@ -61,7 +61,7 @@ drop:
 
 int paxos_nl_barrier(struct sk_buff *skb, struct genl_info *info)
 {
-	return queue(skb, info, PAXOS_KIND_BARRIER, 0, NULL);
+	return queue_command(skb, info, PAXOS_KIND_BARRIER, 0, NULL);
 }
 
 static int parse_transfer(struct paxos_request *request, struct paxos_group *group,
@@ -72,15 +72,15 @@ static int parse_transfer(struct paxos_request *request, struct paxos_group *gro
 
 int paxos_nl_leader_transfer(struct sk_buff *skb, struct genl_info *info)
 {
-	return queue(skb, info, PAXOS_KIND_TRANSFER, 0, parse_transfer);
+	return queue_command(skb, info, PAXOS_KIND_TRANSFER, 0, parse_transfer);
 }
 
 /*
  * Parse the node's address.  It goes into the configuration, so every member must be able to use
  * it.
  */
-static int parse_place(struct paxos_change *change, const struct paxos_group *group,
-		       struct genl_info *info)
+static int parse_endpoint(struct paxos_change *change, const struct paxos_group *group,
+			  struct genl_info *info)
 {
 	struct paxos_address address;
 	int err;
@@ -111,8 +111,8 @@ static int parse_replaced(struct paxos_change *change, struct genl_info *info)
 	return -EINVAL;
 }
 
-static void note_place(struct paxos_change *change, u8 *data, u16 node,
-		       const struct paxos_address *address)
+static void attach_address(struct paxos_change *change, u8 *data, u16 node,
+			   const struct paxos_address *address)
 {
 	struct paxos_config_member member = { .node = node };
 
@@ -129,17 +129,17 @@ static void note_place(struct paxos_change *change, u8 *data, u16 node,
  * Attach this node's listen address and its peers' addresses to the request.  The new configuration
  * takes from them any address that it lacks.
  */
-static void note_places(struct paxos_request *request, struct paxos_group *group)
+static void attach_addresses(struct paxos_request *request, struct paxos_group *group)
 {
 	u8 *data = request->value->data;
 	u32 i;
 
 	BUILD_BUG_ON(PAXOS_CONFIG_SIZE_MAX < PAXOS_NODES_MAX * sizeof(struct paxos_config_node));
-	note_place(&request->change, data, group->node, &group->listen);
+	attach_address(&request->change, data, group->node, &group->listen);
 	spin_lock(&group->peers.lock);
 	for (i = 0; i < PAXOS_PEERS_MAX; i++)
-		note_place(&request->change, data, group->peers.at[i].node,
-			   paxos_peer_address(&group->peers.at[i]));
+		attach_address(&request->change, data, group->peers.at[i].node,
+			       paxos_peer_address(&group->peers.at[i]));
 	spin_unlock(&group->peers.lock);
 }
 
@@ -159,11 +159,11 @@ static int parse_change(struct paxos_request *request, struct paxos_group *group
 		return err;
 	change->op = nla_get_u8(op);
 	change->force = nla_get_flag(info->attrs[PAXOS_A_FORCE]);
-	note_places(request, group);
+	attach_addresses(request, group);
 	switch (change->op) {
 	case PAXOS_MEMBER_ADD:
 	case PAXOS_MEMBER_MOVE:
-		return parse_place(change, group, info);
+		return parse_endpoint(change, group, info);
 	case PAXOS_MEMBER_REPLACE:
 		return parse_replaced(change, info);
 	case PAXOS_MEMBER_PROMOTE:
@@ -176,7 +176,7 @@ static int parse_change(struct paxos_request *request, struct paxos_group *group
 
 int paxos_nl_member_change(struct sk_buff *skb, struct genl_info *info)
 {
-	return queue(skb, info, PAXOS_KIND_MEMBER, PAXOS_CONFIG_SIZE_MAX, parse_change);
+	return queue_command(skb, info, PAXOS_KIND_MEMBER, PAXOS_CONFIG_SIZE_MAX, parse_change);
 }
 
 static int parse_slot(struct paxos_request *request, struct paxos_group *group,
@@ -203,9 +203,9 @@ static int parse_trim(struct paxos_request *request, struct paxos_group *group,
 int paxos_nl_trim(struct sk_buff *skb, struct genl_info *info)
 {
 	int err = nla_get_flag(info->attrs[PAXOS_A_ALL]) ?
-		  paxos_nl_may_administrate(skb, info->extack, "trim on each node") : 0;
+		  paxos_nl_require_admin(skb, info->extack, "trim on each node") : 0;
 
-	return err ?: queue(skb, info, PAXOS_KIND_TRIM, 0, parse_trim);
+	return err ?: queue_command(skb, info, PAXOS_KIND_TRIM, 0, parse_trim);
 }
 
 static int parse_installed(struct paxos_request *request, struct paxos_group *group,
@@ -222,7 +222,7 @@ static int parse_installed(struct paxos_request *request, struct paxos_group *gr
 
 int paxos_nl_snapshot_installed(struct sk_buff *skb, struct genl_info *info)
 {
-	return queue(skb, info, PAXOS_KIND_INSTALLED, 0, parse_installed);
+	return queue_command(skb, info, PAXOS_KIND_INSTALLED, 0, parse_installed);
 }
 
 static int parse_claim_name(struct paxos_request *request, struct paxos_group *group,
@@ -244,15 +244,15 @@ static int parse_claim(struct paxos_request *request, struct paxos_group *group,
 
 int paxos_nl_claim_set(struct sk_buff *skb, struct genl_info *info)
 {
-	return queue(skb, info, PAXOS_KIND_CLAIM_SET, 0, parse_claim);
+	return queue_command(skb, info, PAXOS_KIND_CLAIM_SET, 0, parse_claim);
 }
 
 int paxos_nl_claim_del(struct sk_buff *skb, struct genl_info *info)
 {
-	return queue(skb, info, PAXOS_KIND_CLAIM_DEL, 0, parse_claim_name);
+	return queue_command(skb, info, PAXOS_KIND_CLAIM_DEL, 0, parse_claim_name);
 }
 
 int paxos_nl_finalize(struct sk_buff *skb, struct genl_info *info)
 {
-	return queue(skb, info, PAXOS_KIND_FINALIZE, 0, NULL);
+	return queue_command(skb, info, PAXOS_KIND_FINALIZE, 0, NULL);
 }

@@ -174,32 +174,32 @@ static const struct nla_policy channel_send_policy[PAXOS_A_DATA + 1] = {
  */
 #define TAKES_ANYTHING	.flags = GENL_UNS_ADMIN_PERM
 
-/* Send the error with the message in @own.  -EINTR stops netlink from sending a second one. */
-static int refuse(struct sk_buff *skb, const struct nlmsghdr *request, int err,
-		  struct paxos_extack *own)
+/* Send the error with the message in @buf.  -EINTR stops netlink from sending a second one. */
+static int send_error(struct sk_buff *skb, const struct nlmsghdr *request, int err,
+		      struct paxos_extack *buf)
 {
-	paxos_nl_end(skb, request, err, &own->extack);
+	paxos_nl_end(skb, request, err, &buf->extack);
 	return -EINTR;
 }
 
-static int doit(struct sk_buff *skb, struct genl_info *info,
-		int (*handler)(struct sk_buff *skb, struct genl_info *info))
+static int call_doit(struct sk_buff *skb, struct genl_info *info,
+		     int (*handler)(struct sk_buff *skb, struct genl_info *info))
 {
-	struct paxos_extack own = {};
+	struct paxos_extack buf = {};
 	int err;
 
-	info->extack = &own.extack;
+	info->extack = &buf.extack;
 	err = handler(skb, info);
-	return err && err != -EINTR ? refuse(skb, info->nlhdr, err, &own) : err;
+	return err && err != -EINTR ? send_error(skb, info->nlhdr, err, &buf) : err;
 }
 
-static int start(struct netlink_callback *cb,
-		 int (*handler)(struct netlink_callback *cb, struct netlink_ext_ack *extack))
+static int call_start(struct netlink_callback *cb,
+		      int (*handler)(struct netlink_callback *cb, struct netlink_ext_ack *extack))
 {
-	struct paxos_extack own = {};
-	int err = handler(cb, &own.extack);
+	struct paxos_extack buf = {};
+	int err = handler(cb, &buf.extack);
 
-	return err ? refuse(cb->skb, cb->nlh, err, &own) : 0;
+	return err ? send_error(cb->skb, cb->nlh, err, &buf) : 0;
 }
 
 /*
@@ -210,14 +210,14 @@ static int start(struct netlink_callback *cb,
 #define DOIT(name)							\
 static int name##_doit(struct sk_buff *skb, struct genl_info *info)	\
 {									\
-	return doit(skb, info, paxos_nl_##name);			\
+	return call_doit(skb, info, paxos_nl_##name);			\
 }
 
 /* Likewise, define NAME_start() for the dump start handler paxos_nl_NAME_start(). */
 #define START(name)							\
 static int name##_start(struct netlink_callback *cb)			\
 {									\
-	return start(cb, paxos_nl_##name##_start);			\
+	return call_start(cb, paxos_nl_##name##_start);			\
 }
 
 DOIT(group_add)

@@ -25,8 +25,7 @@ extern struct genl_family paxos_family;
 void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 		  struct netlink_ext_ack *extack);
 int paxos_nl_acknowledge(struct sk_buff *skb, struct genl_info *info);
-struct sk_buff *paxos_nl_answer_new(struct genl_info *info, u8 cmd, const char *name,
-				    void **hdr);
+struct sk_buff *paxos_nl_reply_new(struct genl_info *info, u8 cmd, const char *name, void **hdr);
 void paxos_nl_wipe_key(struct nlattr *attr);
 int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack);
 int paxos_nl_name(char *name, const char *what, const struct nlattr *attr,
@@ -57,8 +56,8 @@ struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const s
 struct paxos_group *paxos_nl_group_to_trim(const struct sk_buff *request,
 					   const struct nlattr *attr,
 					   struct netlink_ext_ack *extack);
-int paxos_nl_may_administrate(const struct sk_buff *request, struct netlink_ext_ack *extack,
-			      const char *advice);
+int paxos_nl_require_admin(const struct sk_buff *request, struct netlink_ext_ack *extack,
+			   const char *advice);
 
 /* group.c */
 int paxos_nl_group_add(struct sk_buff *skb, struct genl_info *info);
@@ -83,16 +82,17 @@ int paxos_nl_member_get_start(struct netlink_callback *cb, struct netlink_ext_ac
 int paxos_nl_member_get_dump(struct sk_buff *skb, struct netlink_callback *cb);
 int paxos_nl_group_dump_done(struct netlink_callback *cb);
 /*
- * Append the attributes of @group to @skb, using the scratch buffer @memory.  Returns 0, -EMSGSIZE
+ * Append the attributes of @group to @skb, using the buffer @scratch.  Returns 0, -EMSGSIZE
  * if @skb is full, or -ENOENT if the group is being deleted.
  */
-typedef int (*paxos_put_group_fn)(struct sk_buff *skb, struct paxos_group *group, void *memory);
-/* Called if the reply could not be built or sent.  @memory is the same scratch buffer. */
-typedef void (*paxos_unsent_fn)(struct paxos_group *group, const void *memory);
-int paxos_nl_answer_group(struct paxos_group *group, struct genl_info *info, u8 cmd, size_t room,
-			  paxos_put_group_fn put, size_t size, paxos_unsent_fn unsent);
+typedef int (*paxos_put_group_fn)(struct sk_buff *skb, struct paxos_group *group, void *scratch);
+/* Called if the reply could not be built or sent.  @scratch is the same buffer. */
+typedef void (*paxos_unsent_fn)(struct paxos_group *group, const void *scratch);
+int paxos_nl_reply_group(struct paxos_group *group, struct genl_info *info, u8 cmd,
+			 size_t reply_size, paxos_put_group_fn put, size_t scratch_size,
+			 paxos_unsent_fn unsent);
 int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
-			 paxos_put_group_fn put, size_t size);
+			 paxos_put_group_fn put, size_t scratch_size);
 
 /* stats.c */
 int paxos_nl_stats(struct sk_buff *skb, struct genl_info *info);

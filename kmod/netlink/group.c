@@ -17,7 +17,7 @@
 #include "requester.h"
 
 /* A GROUP_ADD request that is waiting for its reply. */
-struct addition {
+struct group_add {
 	struct paxos_group_request request;
 	char name[PAXOS_NAME_MAX + 1];
 	char device[PAXOS_DEVICE_PATH_MAX + 1];
@@ -25,8 +25,8 @@ struct addition {
 	/* Holds a reference. */
 	struct paxos_requester *requester;
 	struct sk_buff *skb;		/* clone of the request; keeps its attributes valid */
-	struct sk_buff *answer;
-	void *hdr;			/* generic netlink header of @answer */
+	struct sk_buff *reply;
+	void *hdr;			/* generic netlink header of @reply */
 };
 
 /* Parse the device's file descriptor, and copy its path, which is only for display, to @device. */
@@ -50,7 +50,7 @@ static int parse_device(struct paxos_group_request *request, char *device, struc
 	return 0;
 }
 
-static int parse_times(struct paxos_group_request *request, struct genl_info *info)
+static int parse_timeouts(struct paxos_group_request *request, struct genl_info *info)
 {
 	const struct nlattr *heartbeat = info->attrs[PAXOS_A_HEARTBEAT_MS];
 	const struct nlattr *election = info->attrs[PAXOS_A_ELECTION_MS];
@@ -78,8 +78,8 @@ static int parse_times(struct paxos_group_request *request, struct genl_info *in
 }
 
 /* Parse an enum attribute, such as enum paxos_mode, with values 1 to @last.  The default is 1. */
-static int parse_choice(u8 *choice, const struct nlattr *attr, u8 last, const char *what,
-			struct netlink_ext_ack *extack)
+static int parse_enum(u8 *choice, const struct nlattr *attr, u8 last, const char *what,
+		      struct netlink_ext_ack *extack)
 {
 	*choice = attr ? nla_get_u8(attr) : 1;
 	if (*choice && *choice <= last)
@@ -93,10 +93,10 @@ static int parse_modes(struct paxos_group_request *request, struct genl_info *in
 	const struct nlattr *role = info->attrs[PAXOS_A_ROLE];
 	int err;
 
-	err = parse_choice(&request->mode, info->attrs[PAXOS_A_MODE], PAXOS_MODE_BASIC, "mode",
-			   info->extack) ?:
-	      parse_choice(&request->learn, info->attrs[PAXOS_A_LEARN], PAXOS_LEARN_BROADCAST,
-			   "learning mode", info->extack);
+	err = parse_enum(&request->mode, info->attrs[PAXOS_A_MODE], PAXOS_MODE_BASIC, "mode",
+			 info->extack) ?:
+	      parse_enum(&request->learn, info->attrs[PAXOS_A_LEARN], PAXOS_LEARN_BROADCAST,
+			 "learning mode", info->extack);
 	if (err || !role)
 		return err;
 	request->role_attr = role;
@@ -108,7 +108,7 @@ static int parse_modes(struct paxos_group_request *request, struct genl_info *in
 }
 
 /* Parse the optional node id that the device must have been formatted with. */
-static int parse_owner(struct paxos_group_request *request, struct genl_info *info)
+static int parse_expected_node(struct paxos_group_request *request, struct genl_info *info)
 {
 	request->node_attr = info->attrs[PAXOS_A_NODE];
 	return request->node_attr ? paxos_nl_node(info, PAXOS_A_NODE, &request->node) : 0;
@@ -131,19 +131,19 @@ static int parse_gid(struct paxos_group_request *request, struct genl_info *info
 }
 
 /* Runs before the other parsers, so that both keys are erased from the request on any error. */
-static int parse_keys(struct addition *addition, struct genl_info *info)
+static int parse_keys(struct group_add *add, struct genl_info *info)
 {
 	struct nlattr *key = info->attrs[PAXOS_A_KEY], *next = info->attrs[PAXOS_A_NEXT_KEY];
-	struct paxos_group_request *request = &addition->request;
+	struct paxos_group_request *request = &add->request;
 	int err = 0;
 
 	if (key) {
-		err = paxos_nl_key(addition->key[0], key, info->extack);
-		request->key = addition->key[0];
+		err = paxos_nl_key(add->key[0], key, info->extack);
+		request->key = add->key[0];
 	}
 	if (next) {
-		err = paxos_nl_key(addition->key[1], next, info->extack) ?: err;
-		request->next_key = addition->key[1];
+		err = paxos_nl_key(add->key[1], next, info->extack) ?: err;
+		request->next_key = add->key[1];
 	}
 	return err;
 }
@@ -179,14 +179,14 @@ static int check_retain(bool exclusive, struct genl_info *info)
 	return -EPERM;
 }
 
-static int parse_addition(struct addition *addition, struct genl_info *info)
+static int parse_group_add(struct group_add *add, struct genl_info *info)
 {
-	struct paxos_group_request *request = &addition->request;
+	struct paxos_group_request *request = &add->request;
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	int err;
 
-	request->name = addition->name;
+	request->name = add->name;
 	request->retain = retain ? nla_get_u64(retain) : 0;
 	request->priority = priority ? nla_get_u8(priority) : 0;
 	request->gid_snapshots = nla_get_flag(info->attrs[PAXOS_A_GID_SNAPSHOTS]);
@@ -194,12 +194,12 @@ static int parse_addition(struct addition *addition, struct genl_info *info)
 	request->name_attr = info->attrs[PAXOS_A_GROUP];
 	request->device_attr = info->attrs[PAXOS_A_DEVICE];
 	request->listen_attr = info->attrs[PAXOS_A_LISTEN];
-	err = parse_keys(addition, info) ?:
-	      paxos_nl_name(addition->name, "group", request->name_attr, info->extack) ?:
-	      parse_device(request, addition->device, info) ?:
-	      parse_times(request, info) ?:
+	err = parse_keys(add, info) ?:
+	      paxos_nl_name(add->name, "group", request->name_attr, info->extack) ?:
+	      parse_device(request, add->device, info) ?:
+	      parse_timeouts(request, info) ?:
 	      parse_modes(request, info) ?:
-	      parse_owner(request, info) ?:
+	      parse_expected_node(request, info) ?:
 	      parse_gid(request, info) ?:
 	      check_retain(request->exclusive, info);
 	if (err)
@@ -212,61 +212,60 @@ static int parse_addition(struct addition *addition, struct genl_info *info)
 	       check_keys(request, info);
 }
 
-static void free_addition(struct addition *addition)
+static void free_group_add(struct group_add *add)
 {
-	if (addition->requester)
-		paxos_requester_put(addition->requester);
-	kfree_skb(addition->skb);
-	nlmsg_free(addition->answer);
-	kfree_sensitive(addition);
+	if (add->requester)
+		paxos_requester_put(add->requester);
+	kfree_skb(add->skb);
+	nlmsg_free(add->reply);
+	kfree_sensitive(add);
 }
 
 /* The done callback of paxos_group_create(): send the reply and the acknowledgment. */
-static void added(struct paxos_group_request *request, const struct paxos_group *group, int err,
-		  struct netlink_ext_ack *extack)
+static void group_add_done(struct paxos_group_request *request, const struct paxos_group *group,
+			   int err, struct netlink_ext_ack *extack)
 {
-	struct addition *addition = container_of(request, struct addition, request);
-	struct sk_buff *answer = addition->answer;
+	struct group_add *add = container_of(request, struct group_add, request);
+	struct sk_buff *reply = add->reply;
 
 	if (!err) {
 		/* Cannot fail: the skb is much larger than these attributes. */
-		WARN_ON_ONCE(nla_put_u16(answer, PAXOS_A_NODE, group->node) ||
-			     nla_put(answer, PAXOS_A_CLUSTER, sizeof(group->cluster),
+		WARN_ON_ONCE(nla_put_u16(reply, PAXOS_A_NODE, group->node) ||
+			     nla_put(reply, PAXOS_A_CLUSTER, sizeof(group->cluster),
 				     group->cluster));
-		genlmsg_end(answer, addition->hdr);
-		addition->answer = NULL;
-		err = paxos_requester_send(addition->requester, answer);
+		genlmsg_end(reply, add->hdr);
+		add->reply = NULL;
+		err = paxos_requester_send(add->requester, reply);
 	}
-	paxos_requester_acknowledge(addition->requester, addition->skb, err, extack);
-	free_addition(addition);
+	paxos_requester_acknowledge(add->requester, add->skb, err, extack);
+	free_group_add(add);
 }
 
 int paxos_nl_group_add(struct sk_buff *skb, struct genl_info *info)
 {
-	struct addition *addition = kzalloc(sizeof(*addition), GFP_KERNEL);
+	struct group_add *add = kzalloc(sizeof(*add), GFP_KERNEL);
 	int err;
 
-	if (!addition) {
+	if (!add) {
 		paxos_nl_wipe_key(info->attrs[PAXOS_A_KEY]);
 		paxos_nl_wipe_key(info->attrs[PAXOS_A_NEXT_KEY]);
 		return -ENOMEM;
 	}
-	err = parse_addition(addition, info);
+	err = parse_group_add(add, info);
 	if (err)
 		goto free;
-	addition->request.done = added;
-	addition->requester = paxos_requester_get(skb, info);
-	addition->skb = netlink_skb_clone(skb, GFP_KERNEL);
-	addition->answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_ADD, addition->name,
-					       &addition->hdr);
+	add->request.done = group_add_done;
+	add->requester = paxos_requester_get(skb, info);
+	add->skb = netlink_skb_clone(skb, GFP_KERNEL);
+	add->reply = paxos_nl_reply_new(info, PAXOS_CMD_GROUP_ADD, add->name, &add->hdr);
 	err = -ENOMEM;
-	if (!addition->requester || !addition->skb || !addition->answer)
+	if (!add->requester || !add->skb || !add->reply)
 		goto free;
-	err = paxos_group_create(genl_info_net(info), &addition->request, info->extack);
+	err = paxos_group_create(genl_info_net(info), &add->request, info->extack);
 	if (!err)
 		return -EINTR;
 free:
-	free_addition(addition);
+	free_group_add(add);
 	return err;
 }
 
@@ -277,7 +276,7 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 	struct net *net = genl_info_net(info);
 	struct paxos_requester *requester;
 	struct paxos_group *group;
-	struct sk_buff *answer;
+	struct sk_buff *reply;
 	void *hdr;
 	int err;
 
@@ -289,22 +288,22 @@ int paxos_nl_group_del(struct sk_buff *skb, struct genl_info *info)
 	if (!requester)
 		return -ENOMEM;
 	err = -ENOMEM;
-	answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_DEL, name, &hdr);
-	if (!answer)
+	reply = paxos_nl_reply_new(info, PAXOS_CMD_GROUP_DEL, name, &hdr);
+	if (!reply)
 		goto put_requester;
-	genlmsg_end(answer, hdr);
+	genlmsg_end(reply, hdr);
 	group = paxos_group_detach(net, name, attr, info->extack);
 	err = PTR_ERR_OR_ZERO(group);
 	if (!group)
 		err = paxos_nl_no_group(net, name, attr, info->extack);
 	if (err)
-		goto free_answer;
+		goto free_reply;
 	err = paxos_nl_acknowledge(skb, info);
-	paxos_group_end(group, net, requester, answer);
+	paxos_group_end(group, net, requester, reply);
 	return err;
 
-free_answer:
-	nlmsg_free(answer);
+free_reply:
+	nlmsg_free(reply);
 put_requester:
 	paxos_requester_put(requester);
 	return err;
@@ -315,7 +314,7 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	struct paxos_group *group;
-	struct sk_buff *answer;
+	struct sk_buff *reply;
 	void *hdr;
 	int err;
 
@@ -326,14 +325,14 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		goto drop;
 	err = -ENOMEM;
-	answer = paxos_nl_answer_new(info, PAXOS_CMD_GROUP_SET, group->name, &hdr);
-	if (answer) {
+	reply = paxos_nl_reply_new(info, PAXOS_CMD_GROUP_SET, group->name, &hdr);
+	if (reply) {
 		if (retain)
 			paxos_retain_set(group, nla_get_u64(retain));
 		if (priority)
 			paxos_handover_set_priority(group, nla_get_u8(priority));
-		genlmsg_end(answer, hdr);
-		err = genlmsg_reply(answer, info);
+		genlmsg_end(reply, hdr);
+		err = genlmsg_reply(reply, info);
 	}
 drop:
 	paxos_group_drop(group);
@@ -377,27 +376,28 @@ static int parse_peer(struct paxos_group *group, struct genl_info *info, u16 *no
 }
 
 /* Build the reply before changing any state, so that -ENOMEM leaves the group unchanged. */
-static struct sk_buff *peer_answer(struct genl_info *info, u8 cmd, const struct paxos_group *group,
-				   u16 node, const struct paxos_address *address)
+static struct sk_buff *peer_reply_new(struct genl_info *info, u8 cmd,
+				      const struct paxos_group *group, u16 node,
+				      const struct paxos_address *address)
 {
-	struct sk_buff *answer;
+	struct sk_buff *reply;
 	void *hdr;
 
-	answer = paxos_nl_answer_new(info, cmd, group->name, &hdr);
-	if (!answer)
+	reply = paxos_nl_reply_new(info, cmd, group->name, &hdr);
+	if (!reply)
 		return NULL;
-	if (nla_put_u16(answer, PAXOS_A_NODE, node) ||
-	    (address && paxos_nl_put_address(answer, PAXOS_A_ADDRESS, address))) {
-		nlmsg_free(answer);
+	if (nla_put_u16(reply, PAXOS_A_NODE, node) ||
+	    (address && paxos_nl_put_address(reply, PAXOS_A_ADDRESS, address))) {
+		nlmsg_free(reply);
 		return NULL;
 	}
-	genlmsg_end(answer, hdr);
-	return answer;
+	genlmsg_end(reply, hdr);
+	return reply;
 }
 
 int paxos_nl_peer_add(struct sk_buff *skb, struct genl_info *info)
 {
-	struct sk_buff *answer = NULL;
+	struct sk_buff *reply = NULL;
 	struct paxos_address address;
 	struct paxos_group *group;
 	u16 node;
@@ -413,8 +413,8 @@ int paxos_nl_peer_add(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		goto drop;
 	err = -ENOMEM;
-	answer = peer_answer(info, PAXOS_CMD_PEER_ADD, group, node, &address);
-	if (!answer)
+	reply = peer_reply_new(info, PAXOS_CMD_PEER_ADD, group, node, &address);
+	if (!reply)
 		goto drop;
 	err = paxos_peers_give(group, node, &address);
 	if (err) {
@@ -422,17 +422,17 @@ int paxos_nl_peer_add(struct sk_buff *skb, struct genl_info *info)
 			     "limit of %u peer addresses reached; delete one", PAXOS_PEERS_MAX);
 		goto drop;
 	}
-	err = genlmsg_reply(answer, info);
-	answer = NULL;
+	err = genlmsg_reply(reply, info);
+	reply = NULL;
 drop:
-	nlmsg_free(answer);
+	nlmsg_free(reply);
 	paxos_group_drop(group);
 	return err;
 }
 
 int paxos_nl_peer_del(struct sk_buff *skb, struct genl_info *info)
 {
-	struct sk_buff *answer = NULL;
+	struct sk_buff *reply = NULL;
 	struct paxos_group *group;
 	u16 node;
 	int err;
@@ -444,8 +444,8 @@ int paxos_nl_peer_del(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		goto drop;
 	err = -ENOMEM;
-	answer = peer_answer(info, PAXOS_CMD_PEER_DEL, group, node, NULL);
-	if (!answer)
+	reply = peer_reply_new(info, PAXOS_CMD_PEER_DEL, group, node, NULL);
+	if (!reply)
 		goto drop;
 	err = paxos_peers_take_back(group, node);
 	if (err) {
@@ -453,10 +453,10 @@ int paxos_nl_peer_del(struct sk_buff *skb, struct genl_info *info)
 			     "no address was added for node %u; nothing to delete", node);
 		goto drop;
 	}
-	err = genlmsg_reply(answer, info);
-	answer = NULL;
+	err = genlmsg_reply(reply, info);
+	reply = NULL;
 drop:
-	nlmsg_free(answer);
+	nlmsg_free(reply);
 	paxos_group_drop(group);
 	return err;
 }

@@ -24,7 +24,7 @@ static const char *key_text(u32 id, char text[KEY_TEXT_MAX])
 }
 
 /* A reply, allocated in advance because nothing may wait for memory under the engine lock. */
-struct answer {
+struct key_reply {
 	struct sk_buff *skb;
 	void *hdr;
 };
@@ -34,7 +34,7 @@ struct answer {
  * group with a reference, or an ERR_PTR().  Teardown closes the group's socket under the engine
  * lock and frees the keys only afterwards, so an open socket means that the keys are valid.
  */
-static struct paxos_group *hold_group(struct genl_info *info, u8 cmd, struct answer *answer)
+static struct paxos_group *lock_group(struct genl_info *info, u8 cmd, struct key_reply *reply)
 {
 	const struct nlattr *attr = info->attrs[PAXOS_A_GROUP];
 	struct paxos_group *group = paxos_nl_group(genl_info_net(info), attr, info->extack);
@@ -42,14 +42,14 @@ static struct paxos_group *hold_group(struct genl_info *info, u8 cmd, struct ans
 
 	if (IS_ERR(group))
 		return group;
-	answer->skb = paxos_nl_answer_new(info, cmd, group->name, &answer->hdr);
-	if (!answer->skb)
+	reply->skb = paxos_nl_reply_new(info, cmd, group->name, &reply->hdr);
+	if (!reply->skb)
 		goto drop;
 	mutex_lock(&group->lock);
 	if (group->transmit.socket.socket)
 		return group;
 	mutex_unlock(&group->lock);
-	nlmsg_free(answer->skb);
+	nlmsg_free(reply->skb);
 	NL_SET_ERR_MSG_ATTR(info->extack, attr, "the group is being deleted");
 	err = -ENOENT;
 drop:
@@ -58,7 +58,7 @@ drop:
 }
 
 /* Publish the keys in the status snapshot, then drop the engine lock and the reference. */
-static void let_go(struct paxos_group *group)
+static void unlock_group(struct paxos_group *group)
 {
 	spin_lock(&group->published.lock);
 	group->published.keys = group->keys->view;
@@ -71,8 +71,8 @@ static void let_go(struct paxos_group *group)
  * Find a reachable member that sends with key @id (if @seals) or does not accept it (otherwise).
  * Returns that member's keys, or NULL.
  */
-static const struct paxos_node_keys *find_member(const struct paxos_group *group, u32 id,
-						 bool seals)
+static const struct paxos_node_keys *find_blocking_member(const struct paxos_group *group, u32 id,
+							  bool seals)
 {
 	const struct paxos_view *view = &group->published.view;
 	const struct paxos_node_keys *keys;
@@ -88,13 +88,13 @@ static const struct paxos_node_keys *find_member(const struct paxos_group *group
 	return NULL;
 }
 
-static int add_key(struct paxos_group *group, const u8 *file, u32 *id,
+static int add_key(struct paxos_group *group, const u8 *key, u32 *id,
 		   struct netlink_ext_ack *extack)
 {
 	const struct paxos_node_keys *own = &group->keys->view.own;
 	char one[KEY_TEXT_MAX], other[KEY_TEXT_MAX];
 
-	if (paxos_keys_add(group->keys, file, group->cluster, id))
+	if (paxos_keys_add(group->keys, key, group->cluster, id))
 		return 0;
 	paxos_extack(extack, NULL, "two keys are loaded, %s and %s; `key drop` one of them first",
 		     key_text(own->key, one), key_text(own->other_key, other));
@@ -107,7 +107,7 @@ static int use_key(struct paxos_group *group, u32 id, bool force, struct netlink
 	char text[KEY_TEXT_MAX];
 
 	if (!force && group->keys->view.own.key != id)
-		member = find_member(group, id, false);
+		member = find_blocking_member(group, id, false);
 	if (member && member->format == PAXOS_WIRE_V1)
 		paxos_extack(extack, NULL,
 			     "node %u runs an older module without encryption; upgrade it or use --force",
@@ -124,7 +124,7 @@ static int use_key(struct paxos_group *group, u32 id, bool force, struct netlink
 
 static int drop_key(struct paxos_group *group, u32 id, bool force, struct netlink_ext_ack *extack)
 {
-	const struct paxos_node_keys *member = force ? NULL : find_member(group, id, true);
+	const struct paxos_node_keys *member = force ? NULL : find_blocking_member(group, id, true);
 	char text[KEY_TEXT_MAX];
 
 	if (group->keys->view.own.key == id) {
@@ -143,16 +143,16 @@ static int drop_key(struct paxos_group *group, u32 id, bool force, struct netlin
 }
 
 /* Send the reply with key @id, or free it if @err is set. */
-static int reply(struct genl_info *info, struct answer *answer, u32 id, int err)
+static int send_key_reply(struct genl_info *info, struct key_reply *reply, u32 id, int err)
 {
 	if (err) {
-		nlmsg_free(answer->skb);
+		nlmsg_free(reply->skb);
 		return err;
 	}
 	/* Cannot fail: the skb is much larger than this attribute. */
-	WARN_ON_ONCE(nla_put_u32(answer->skb, PAXOS_A_KEY_ID, id));
-	genlmsg_end(answer->skb, answer->hdr);
-	return genlmsg_reply(answer->skb, info);
+	WARN_ON_ONCE(nla_put_u32(reply->skb, PAXOS_A_KEY_ID, id));
+	genlmsg_end(reply->skb, reply->hdr);
+	return genlmsg_reply(reply->skb, info);
 }
 
 int paxos_nl_key_add(struct sk_buff *skb, struct genl_info *info)
@@ -160,40 +160,40 @@ int paxos_nl_key_add(struct sk_buff *skb, struct genl_info *info)
 	bool none = nla_get_flag(info->attrs[PAXOS_A_INSECURE]);
 	struct nlattr *attr = info->attrs[PAXOS_A_KEY];
 	struct paxos_group *group;
-	u8 file[PAXOS_KEY_SIZE];
-	struct answer answer;
+	u8 key[PAXOS_KEY_SIZE];
+	struct key_reply reply;
 	int err;
 	u32 id;
 
-	err = attr ? paxos_nl_key(file, attr, info->extack) : 0;
+	err = attr ? paxos_nl_key(key, attr, info->extack) : 0;
 	if (!err && !attr == !none) {
 		NL_SET_ERR_MSG(info->extack, "specify exactly one key: a key file or `none`");
 		err = -EINVAL;
 	}
 	if (err)
 		goto wipe;
-	group = hold_group(info, PAXOS_CMD_KEY_ADD, &answer);
+	group = lock_group(info, PAXOS_CMD_KEY_ADD, &reply);
 	err = PTR_ERR_OR_ZERO(group);
 	if (err)
 		goto wipe;
-	err = add_key(group, none ? NULL : file, &id, info->extack);
-	let_go(group);
-	err = reply(info, &answer, id, err);
+	err = add_key(group, none ? NULL : key, &id, info->extack);
+	unlock_group(group);
+	err = send_key_reply(info, &reply, id, err);
 wipe:
-	memzero_explicit(file, sizeof(file));
+	memzero_explicit(key, sizeof(key));
 	return err;
 }
 
 /* Common part of KEY_USE and KEY_DROP: check that the key is loaded, then apply the operation. */
-static int change(struct genl_info *info, u8 cmd,
-		  int (*what)(struct paxos_group *group, u32 id, bool force,
-			      struct netlink_ext_ack *extack))
+static int change_key(struct genl_info *info, u8 cmd,
+		      int (*op)(struct paxos_group *group, u32 id, bool force,
+				struct netlink_ext_ack *extack))
 {
 	const struct nlattr *attr = info->attrs[PAXOS_A_KEY_ID];
 	bool force = nla_get_flag(info->attrs[PAXOS_A_FORCE]);
 	struct paxos_group *group;
 	char text[KEY_TEXT_MAX];
-	struct answer answer;
+	struct key_reply reply;
 	int err;
 	u32 id;
 
@@ -202,7 +202,7 @@ static int change(struct genl_info *info, u8 cmd,
 		return -EINVAL;
 	}
 	id = nla_get_u32(attr);
-	group = hold_group(info, cmd, &answer);
+	group = lock_group(info, cmd, &reply);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
 	if (!paxos_keys_have(group->keys, id)) {
@@ -211,18 +211,18 @@ static int change(struct genl_info *info, u8 cmd,
 			     key_text(id, text));
 		err = -ENOENT;
 	} else {
-		err = what(group, id, force, info->extack);
+		err = op(group, id, force, info->extack);
 	}
-	let_go(group);
-	return reply(info, &answer, id, err);
+	unlock_group(group);
+	return send_key_reply(info, &reply, id, err);
 }
 
 int paxos_nl_key_use(struct sk_buff *skb, struct genl_info *info)
 {
-	return change(info, PAXOS_CMD_KEY_USE, use_key);
+	return change_key(info, PAXOS_CMD_KEY_USE, use_key);
 }
 
 int paxos_nl_key_drop(struct sk_buff *skb, struct genl_info *info)
 {
-	return change(info, PAXOS_CMD_KEY_DROP, drop_key);
+	return change_key(info, PAXOS_CMD_KEY_DROP, drop_key);
 }

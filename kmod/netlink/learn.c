@@ -23,7 +23,7 @@
 struct learn {
 	struct paxos_group *group;	/* holds a reference */
 	u64 next, last;			/* inclusive range of slots still to be sent */
-	bool begun;			/* the header message was sent */
+	bool header_sent;		/* the header message was sent */
 	bool read;			/* @chosen holds slot @next */
 	struct paxos_chosen chosen;
 };
@@ -96,7 +96,7 @@ free:
 }
 
 /* Append the header message: the group's name, first slot, commit index and generation. */
-static int put_first(struct sk_buff *skb, struct netlink_callback *cb, struct learn *learn)
+static int put_header(struct sk_buff *skb, struct netlink_callback *cb, struct learn *learn)
 {
 	struct paxos_group *group = learn->group;
 	u64 first, chosen;
@@ -151,7 +151,7 @@ cancel:
 	return -EMSGSIZE;
 }
 
-static void forget(struct learn *learn)
+static void release_entry(struct learn *learn)
 {
 	if (learn->read)
 		paxos_buf_put(learn->chosen.entry.value.buf);
@@ -188,7 +188,7 @@ static int put_entries(struct sk_buff *skb, struct netlink_callback *cb, struct 
 		}
 		if (put_entry(skb, cb, &learn->chosen))
 			return skb->len ?: -EMSGSIZE;
-		forget(learn);
+		release_entry(learn);
 		learn->next++;
 	}
 	return skb->len;
@@ -199,9 +199,9 @@ int paxos_nl_learn_dump(struct sk_buff *skb, struct netlink_callback *cb)
 	struct learn *learn = *learn_of(cb);
 	int result;
 
-	if (!learn->begun) {
-		learn->begun = true;
-		return put_first(skb, cb, learn);
+	if (!learn->header_sent) {
+		learn->header_sent = true;
+		return put_header(skb, cb, learn);
 	}
 	down_read(&learn->group->readers);
 	result = learn->group->gone ? -ESHUTDOWN : put_entries(skb, cb, learn);
@@ -215,7 +215,7 @@ int paxos_nl_learn_done(struct netlink_callback *cb)
 
 	if (!learn)
 		return 0;
-	forget(learn);
+	release_entry(learn);
 	paxos_group_drop(learn->group);
 	kfree(learn);
 	return 0;

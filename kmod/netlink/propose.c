@@ -29,7 +29,7 @@ struct pools {
  * A much cheaper nla_parse_nested() for well-formed proposals.  Returns false on anything unusual,
  * and the caller then falls back to nla_parse_nested().
  */
-static bool parse_quickly(struct nlattr **tb, const struct nlattr *proposal)
+static bool parse_attrs_fast(struct nlattr **tb, const struct nlattr *proposal)
 {
 	struct nlattr *attr;
 	u32 type;
@@ -101,7 +101,7 @@ static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct
 	int err = 0;
 	u8 *data;
 
-	if (!parse_quickly(tb, attr))
+	if (!parse_attrs_fast(tb, attr))
 		err = nla_parse_nested(tb, PAXOS_PROPOSAL_A_MAX, attr, proposal_policy, extack);
 	if (err)
 		return ERR_PTR(err);
@@ -109,7 +109,7 @@ static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct
 	err = check_value(value, attr, extack);
 	if (err)
 		return ERR_PTR(err);
-	nlreq = paxos_nl_request_submit(&pools->requests, expected);
+	nlreq = paxos_nl_request_alloc(&pools->requests, expected);
 	if (!nlreq)
 		return ERR_PTR(-ENOMEM);
 	data = paxos_pool_take(&pools->values, nla_len(value), expected, &nlreq->request.value);
@@ -176,7 +176,7 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 	paxos_pool_end(&pools.requests);
 	paxos_pool_end(&pools.values);
 	if (!err)
-		err = paxos_ask(skb, info, group, &proposals, count);
+		err = paxos_nl_submit(skb, info, group, &proposals, count);
 	list_for_each_entry_safe(nlreq, next, &proposals, node)
 		paxos_nl_request_free(nlreq);
 	paxos_group_drop(group);

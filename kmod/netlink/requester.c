@@ -58,7 +58,7 @@ void paxos_requester_put(struct paxos_requester *requester)
  * Allocate a zeroed request from @pool.  @expected estimates how many will be allocated, including
  * this one.  Returns NULL if out of memory.
  */
-struct paxos_nl_request *paxos_nl_request_submit(struct paxos_pool *pool, u32 expected)
+struct paxos_nl_request *paxos_nl_request_alloc(struct paxos_pool *pool, u32 expected)
 {
 	struct paxos_nl_request *nlreq;
 	struct paxos_buf *memory;
@@ -70,18 +70,18 @@ struct paxos_nl_request *paxos_nl_request_submit(struct paxos_pool *pool, u32 ex
 }
 
 /*
- * Allocate one request, with a value buffer of @room bytes unless @room is 0.  Returns NULL if out
- * of memory.
+ * Allocate one request, with a value buffer of @value_size bytes unless that is 0.  Returns NULL if
+ * out of memory.
  */
-struct paxos_nl_request *paxos_nl_request_new(size_t room)
+struct paxos_nl_request *paxos_nl_request_new(size_t value_size)
 {
 	struct paxos_pool pool = { .gfp = PAXOS_NL_REQUEST_GFP };
-	struct paxos_nl_request *nlreq = paxos_nl_request_submit(&pool, 1);
+	struct paxos_nl_request *nlreq = paxos_nl_request_alloc(&pool, 1);
 
 	paxos_pool_end(&pool);
-	if (!nlreq || !room)
+	if (!nlreq || !value_size)
 		return nlreq;
-	nlreq->request.value = paxos_buf_alloc(room, GFP_KERNEL_ACCOUNT);
+	nlreq->request.value = paxos_buf_alloc(value_size, GFP_KERNEL_ACCOUNT);
 	if (nlreq->request.value)
 		return nlreq;
 	paxos_nl_request_free(nlreq);
@@ -98,7 +98,7 @@ void paxos_nl_request_free(struct paxos_nl_request *nlreq)
 	paxos_buf_put(nlreq->memory);
 }
 
-static void nlreq_done(struct paxos_owner *owner, struct list_head *requests);
+static void requests_done(struct paxos_owner *owner, struct list_head *requests);
 
 /* Match by socket, because a port id can be reused before the release notification arrives. */
 static struct paxos_requester *requester_find(struct paxos_net *pn, const struct sock *sk)
@@ -114,9 +114,9 @@ static struct paxos_requester *requester_find(struct paxos_net *pn, const struct
 
 /*
  * Return the requester of the socket that sent @skb, with a reference.  If there is none, allocate
- * one if @make is set.  Returns NULL if that fails or @make is not set.
+ * one if @create is set.  Returns NULL if that fails or @create is not set.
  */
-static struct paxos_requester *requester_get(struct net *net, struct sk_buff *skb, bool make)
+static struct paxos_requester *requester_get(struct net *net, struct sk_buff *skb, bool create)
 {
 	const struct sock *sk = NETLINK_CB(skb).sk;
 	struct paxos_net *pn = paxos_net(net);
@@ -124,11 +124,11 @@ static struct paxos_requester *requester_get(struct net *net, struct sk_buff *sk
 
 	mutex_lock(&pn->sockets_lock);
 	requester = requester_find(pn, sk);
-	if (!requester && make) {
+	if (!requester && create) {
 		requester = kzalloc(sizeof(*requester), GFP_KERNEL_ACCOUNT);
 		if (!requester)
 			goto unlock;
-		requester->owner.done = nlreq_done;
+		requester->owner.done = requests_done;
 		kref_init(&requester->refs);
 		mutex_init(&requester->lock);
 		requester->net = net;
@@ -158,7 +158,7 @@ struct paxos_requester *paxos_requester_get(struct sk_buff *skb, struct genl_inf
 }
 
 /* Check this before sending: the port id of a closed socket may belong to another socket. */
-static bool is_there(const struct paxos_requester *requester)
+static bool socket_is_open(const struct paxos_requester *requester)
 {
 	lockdep_assert_held(&requester->lock);
 	return !requester->released && !sock_flag(requester->sk, SOCK_DEAD);
@@ -170,7 +170,7 @@ bool paxos_requester_closed(struct paxos_requester *requester)
 	bool closed;
 
 	mutex_lock(&requester->lock);
-	closed = !is_there(requester);
+	closed = !socket_is_open(requester);
 	mutex_unlock(&requester->lock);
 	return closed;
 }
@@ -178,21 +178,21 @@ bool paxos_requester_closed(struct paxos_requester *requester)
 /**
  * paxos_requester_send() - send a message to a requester, unless its socket is closed
  * @requester: from paxos_requester_get()
- * @answer: the message; always consumed
+ * @reply: the message; always consumed
  *
  * Context: Process context.
  *
  * Return: 0, -ECONNREFUSED if the socket is closed, or the error of genlmsg_unicast().
  */
-int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *answer)
+int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *reply)
 {
 	int err = -ECONNREFUSED;
 
 	mutex_lock(&requester->lock);
-	if (is_there(requester))
-		err = genlmsg_unicast(requester->net, answer, requester->portid);
+	if (socket_is_open(requester))
+		err = genlmsg_unicast(requester->net, reply, requester->portid);
 	else
-		nlmsg_free(answer);
+		nlmsg_free(reply);
 	mutex_unlock(&requester->lock);
 	return err;
 }
@@ -212,7 +212,7 @@ void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_bu
 	unsigned int flags = memalloc_noio_save();
 
 	mutex_lock(&requester->lock);
-	if (is_there(requester)) {
+	if (socket_is_open(requester)) {
 		/* netlink_ack() replies through request->sk, which is NULL in a clone. */
 		request->sk = requester->net->genl_sock;
 		paxos_nl_end(request, nlmsg_hdr(request), err, extack);
@@ -222,7 +222,7 @@ void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_bu
 	memalloc_noio_restore(flags);
 }
 
-static int put_answer(struct sk_buff *skb, const struct paxos_request *request)
+static int put_result_details(struct sk_buff *skb, const struct paxos_request *request)
 {
 	/* With PAXOS_WHY_TRIMMED, the slot is the oldest snapshot that would be accepted. */
 	bool slot = !request->error || request->why == PAXOS_WHY_TRIMMED;
@@ -292,7 +292,7 @@ static int put_result(struct sk_buff *skb, const struct paxos_nl_request *nlreq)
 		return -EMSGSIZE;
 	if (nla_put_u64_64bit(skb, PAXOS_RESULT_A_COOKIE, nlreq->cookie, PAXOS_RESULT_A_PAD) ||
 	    nla_put_u32(skb, PAXOS_RESULT_A_ERROR, -nlreq->request.error) ||
-	    put_answer(skb, &nlreq->request)) {
+	    put_result_details(skb, &nlreq->request)) {
 		nla_nest_cancel(skb, nest);
 		return -EMSGSIZE;
 	}
@@ -380,7 +380,7 @@ static void send_results(struct paxos_requester *requester)
 	u32 count;
 	int err;
 
-	while (!list_empty(&requester->results) && is_there(requester)) {
+	while (!list_empty(&requester->results) && socket_is_open(requester)) {
 		skb = results_message(requester, &count);
 		if (!skb)
 			break;
@@ -400,7 +400,7 @@ static void send_results(struct paxos_requester *requester)
 }
 
 /* The paxos_owner.done callback: @requests have completed, so send their results. */
-static void nlreq_done(struct paxos_owner *owner, struct list_head *requests)
+static void requests_done(struct paxos_owner *owner, struct list_head *requests)
 {
 	struct paxos_requester *requester = container_of(owner, struct paxos_requester, owner);
 	struct paxos_nl_request *nlreq, *next;
@@ -424,8 +424,8 @@ static void nlreq_done(struct paxos_owner *owner, struct list_head *requests)
  * Charge the @count requests on @list to the socket's PAXOS_INFLIGHT_MAX limit.  On success, move
  * them to the pending list and link their struct paxos_request into @requests.
  */
-static int admit(struct paxos_requester *requester, struct list_head *list, u32 count,
-		 struct list_head *requests, struct netlink_ext_ack *extack)
+static int admit_requests(struct paxos_requester *requester, struct list_head *list, u32 count,
+			  struct list_head *requests, struct netlink_ext_ack *extack)
 {
 	struct paxos_nl_request *nlreq;
 
@@ -448,8 +448,8 @@ static int admit(struct paxos_requester *requester, struct list_head *list, u32 
 	return 0;
 }
 
-static void take_ownership(struct genl_info *info, struct paxos_requester *requester,
-			   struct paxos_group *group, struct list_head *list, u32 count)
+static void attach_requests(struct genl_info *info, struct paxos_requester *requester,
+			    struct paxos_group *group, struct list_head *list, u32 count)
 {
 	struct paxos_nl_request *nlreq;
 
@@ -465,7 +465,7 @@ static void take_ownership(struct genl_info *info, struct paxos_requester *reque
 }
 
 /**
- * paxos_ask() - acknowledge a netlink request and queue its work for the engine
+ * paxos_nl_submit() - acknowledge a netlink request and queue its work for the engine
  * @skb: the netlink request
  * @info: generic netlink information of the request
  * @group: the target group
@@ -475,8 +475,8 @@ static void take_ownership(struct genl_info *info, struct paxos_requester *reque
  *
  * Return: the doit's return value: -EINTR if the request was acknowledged, or an error.
  */
-int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
-	      struct list_head *list, u32 count)
+int paxos_nl_submit(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
+		    struct list_head *list, u32 count)
 {
 	struct paxos_requester *requester = requester_get(genl_info_net(info), skb, true);
 	struct paxos_request *request;
@@ -485,8 +485,8 @@ int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *g
 
 	if (!requester)
 		return -ENOMEM;
-	take_ownership(info, requester, group, list, count);
-	err = admit(requester, list, count, &requests, info->extack);
+	attach_requests(info, requester, group, list, count);
+	err = admit_requests(requester, list, count, &requests, info->extack);
 	if (err)
 		goto put;
 
@@ -534,7 +534,7 @@ static void requester_release(struct paxos_requester *requester)
 		list_del(&nlreq->node);
 		paxos_nl_request_free(nlreq);
 	}
-	/* nlreq_done() frees these when they complete. */
+	/* requests_done() frees these when they complete. */
 	list_for_each_entry_safe(nlreq, next, &requester->pending, node) {
 		list_del_init(&nlreq->node);
 		paxos_queue_abandon(&nlreq->group->queue, &nlreq->request);

@@ -29,19 +29,19 @@ struct paxos_nl_request {
 /* For request pools.  The sender may be unprivileged, so the memory is charged to its cgroup. */
 #define PAXOS_NL_REQUEST_GFP	(GFP_KERNEL_ACCOUNT | __GFP_ZERO)
 
-struct paxos_nl_request *paxos_nl_request_submit(struct paxos_pool *pool, u32 expected);
-struct paxos_nl_request *paxos_nl_request_new(size_t room);
+struct paxos_nl_request *paxos_nl_request_alloc(struct paxos_pool *pool, u32 expected);
+struct paxos_nl_request *paxos_nl_request_new(size_t value_size);
 void paxos_nl_request_free(struct paxos_nl_request *nlreq);
 
 /* For replies and messages that do not go through a struct paxos_nl_request. */
 struct paxos_requester *paxos_requester_get(struct sk_buff *skb, struct genl_info *info);
 void paxos_requester_put(struct paxos_requester *requester);
 bool paxos_requester_closed(struct paxos_requester *requester);
-int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *answer);
+int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *reply);
 void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_buff *request,
 				 int err, struct netlink_ext_ack *extack);
 
-int paxos_ask(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
-	      struct list_head *list, u32 count);
+int paxos_nl_submit(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
+		    struct list_head *list, u32 count);
 
 #endif /* _PAXOS_REQUESTER_H */

@@ -26,28 +26,28 @@
 #include "../group.h"
 #include "family.h"
 
-static bool administrates(const struct sk_buff *request)
+static bool is_admin(const struct sk_buff *request)
 {
 	return netlink_ns_capable(request, sock_net(request->sk)->user_ns, CAP_NET_ADMIN);
 }
 
-static bool is_member(const struct cred *cred, kgid_t gid)
+static bool cred_in_group(const struct cred *cred, kgid_t gid)
 {
-	const struct cred *mine = override_creds(cred);
+	const struct cred *old_cred = override_creds(cred);
 	bool member = in_egroup_p(gid);
 
-	revert_creds(mine);
+	revert_creds(old_cred);
 	return member;
 }
 
 /* Returns 0 if the sender of @request is an administrator or a member of the gid, else -EPERM. */
-static int may_use(const struct paxos_group *group, const struct sk_buff *request,
-		   const struct nlattr *attr, struct netlink_ext_ack *extack)
+static int check_gid_access(const struct paxos_group *group, const struct sk_buff *request,
+			    const struct nlattr *attr, struct netlink_ext_ack *extack)
 {
 	const struct file *socket = NETLINK_CB(request).sk->sk_socket->file;
 	gid_t gid;
 
-	if (administrates(request))
+	if (is_admin(request))
 		return 0;
 	if (!gid_valid(group->gid)) {
 		NL_SET_ERR_MSG(extack, "not permitted: needs CAP_NET_ADMIN here (run as root)");
@@ -59,7 +59,7 @@ static int may_use(const struct paxos_group *group, const struct sk_buff *reques
 			     "not permitted: needs CAP_NET_ADMIN here, or group id %u", gid);
 		return -EPERM;
 	}
-	if (socket && is_member(socket->f_cred, group->gid))
+	if (socket && cred_in_group(socket->f_cred, group->gid))
 		return 0;
 	paxos_extack(extack, attr, "not permitted: the socket was not opened by group id %u",
 		     gid);
@@ -75,7 +75,7 @@ struct paxos_group *paxos_nl_group_to_read(const struct sk_buff *request, const 
 
 	if (IS_ERR(group))
 		return group;
-	err = may_use(group, request, attr, extack);
+	err = check_gid_access(group, request, attr, extack);
 	if (!err)
 		return group;
 	paxos_group_drop(group);
@@ -97,7 +97,7 @@ struct paxos_group *paxos_nl_group_to_use(const struct sk_buff *request, const s
 {
 	struct paxos_group *group = paxos_nl_group_to_read(request, attr, extack);
 
-	if (IS_ERR(group) || !group->exclusive || administrates(request))
+	if (IS_ERR(group) || !group->exclusive || is_admin(request))
 		return group;
 	return refuse_exclusive(group, attr, extack);
 }
@@ -121,7 +121,7 @@ struct paxos_group *paxos_nl_group_to_trim(const struct sk_buff *request,
 {
 	struct paxos_group *group = paxos_nl_group_to_write(request, attr, extack);
 
-	if (IS_ERR(group) || group->gid_snapshots || administrates(request))
+	if (IS_ERR(group) || group->gid_snapshots || is_admin(request))
 		return group;
 	paxos_group_drop(group);
 	NL_SET_ERR_MSG_ATTR(extack, attr,
@@ -133,10 +133,10 @@ struct paxos_group *paxos_nl_group_to_trim(const struct sk_buff *request,
  * Require CAP_NET_ADMIN for the privileged form of a command that members of the gid may otherwise
  * use.  @advice suggests an alternative in the error message.
  */
-int paxos_nl_may_administrate(const struct sk_buff *request, struct netlink_ext_ack *extack,
-			      const char *advice)
+int paxos_nl_require_admin(const struct sk_buff *request, struct netlink_ext_ack *extack,
+			   const char *advice)
 {
-	if (administrates(request))
+	if (is_admin(request))
 		return 0;
 	paxos_extack(extack, NULL, "not permitted: needs CAP_NET_ADMIN here; or %s", advice);
 	return -EPERM;

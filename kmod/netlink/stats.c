@@ -32,7 +32,7 @@ static int put_figures(struct sk_buff *skb, const struct paxos_group *group,
 		       const struct paxos_figures *figures)
 {
 	/* Counters that are numbered after PAXOS_STATS_A_PAD. */
-	static const int later[] = {
+	static const int after_pad[] = {
 		PAXOS_STATS_A_BROKEN, PAXOS_STATS_A_NO_KEY, PAXOS_STATS_A_REPLAYED,
 	};
 	struct nlattr *nest;
@@ -47,8 +47,9 @@ static int put_figures(struct sk_buff *skb, const struct paxos_group *group,
 	for (i = PAXOS_STATS_A_UNSPEC + 1; i < PAXOS_STATS_A_PAD; i++)
 		if (nla_put_u64_64bit(skb, i, figures->count[i], PAXOS_STATS_A_PAD))
 			return -EMSGSIZE;
-	for (i = 0; i < ARRAY_SIZE(later); i++)
-		if (nla_put_u64_64bit(skb, later[i], figures->count[later[i]], PAXOS_STATS_A_PAD))
+	for (i = 0; i < ARRAY_SIZE(after_pad); i++)
+		if (nla_put_u64_64bit(skb, after_pad[i], figures->count[after_pad[i]],
+				      PAXOS_STATS_A_PAD))
 			return -EMSGSIZE;
 	if (put_histogram(skb, PAXOS_STATS_A_COMMIT, &figures->commit) ||
 	    put_histogram(skb, PAXOS_STATS_A_WRITE, &figures->write))
@@ -79,7 +80,7 @@ static int put_stats_reset(struct sk_buff *skb, struct paxos_group *group, void 
 	return put_figures(skb, group, figures);
 }
 
-static void unsent(struct paxos_group *group, const void *figures)
+static void undo_reset(struct paxos_group *group, const void *figures)
 {
 	paxos_stats_give_back(&group->stats, figures);
 }
@@ -90,9 +91,9 @@ int paxos_nl_stats(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group *group = paxos_nl_group(genl_info_net(info),
 						   info->attrs[PAXOS_A_GROUP], info->extack);
 
-	return paxos_nl_answer_group(group, info, PAXOS_CMD_STATS, NLMSG_DEFAULT_SIZE,
-				     reset ? put_stats_reset : put_stats_message,
-				     sizeof(struct paxos_figures), reset ? unsent : NULL);
+	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATS, NLMSG_DEFAULT_SIZE,
+				    reset ? put_stats_reset : put_stats_message,
+				    sizeof(struct paxos_figures), reset ? undo_reset : NULL);
 }
 
 int paxos_nl_stats_dump(struct sk_buff *skb, struct netlink_callback *cb)

@@ -67,47 +67,47 @@ static void formatted_view(const struct paxos_group *group, struct paxos_view *v
 	view->tolerance = -(view->voters / 2 + 1);
 }
 
-static void take_snapshot(struct paxos_group *group, struct snapshot *shot)
+static void take_snapshot(struct paxos_group *group, struct snapshot *snap)
 {
 	struct paxos_published *published = &group->published;
 
-	memset(shot, 0, sizeof(*shot));
+	memset(snap, 0, sizeof(*snap));
 	spin_lock(&published->lock);
-	shot->now_us = ktime_to_us(ktime_get());
-	shot->phase = published->phase;
-	shot->room = published->room;
-	shot->since = published->state;
-	shot->since_us = published->since_us;
-	shot->published_us = published->published_us;
-	shot->view_age_us = shot->now_us - published->viewed_us;
-	shot->strays = published->strays;
-	shot->keys = published->keys;
-	shot->stopped_state = published->stopped_state;
-	memcpy(shot->claim, group->claims.durable, sizeof(shot->claim));
-	memcpy(shot->view.reason, published->reason, sizeof(shot->view.reason));
-	shot->view.reason_code = published->reason_code;
+	snap->now_us = ktime_to_us(ktime_get());
+	snap->phase = published->phase;
+	snap->room = published->room;
+	snap->since = published->state;
+	snap->since_us = published->since_us;
+	snap->published_us = published->published_us;
+	snap->view_age_us = snap->now_us - published->viewed_us;
+	snap->strays = published->strays;
+	snap->keys = published->keys;
+	snap->stopped_state = published->stopped_state;
+	memcpy(snap->claim, group->claims.durable, sizeof(snap->claim));
+	memcpy(snap->view.reason, published->reason, sizeof(snap->view.reason));
+	snap->view.reason_code = published->reason_code;
 	if (published->phase == PAXOS_PHASE_RUNNING)
-		shot->view = published->view;
+		snap->view = published->view;
 	spin_unlock(&published->lock);
 	spin_lock(&group->peers.lock);
-	memcpy(shot->address, group->peers.at, sizeof(shot->address));
+	memcpy(snap->address, group->peers.at, sizeof(snap->address));
 	spin_unlock(&group->peers.lock);
-	if (shot->phase == PAXOS_PHASE_RUNNING) {
-		if (paxos_diagnose_silent(group, shot->now_us - shot->published_us,
-					  shot->view.reason)) {
-			shot->view.reason_code = PAXOS_REASON_ENGINE_STALLED;
-			paxos_diagnose_cannot_vote(&shot->view, true);
+	if (snap->phase == PAXOS_PHASE_RUNNING) {
+		if (paxos_diagnose_silent(group, snap->now_us - snap->published_us,
+					  snap->view.reason)) {
+			snap->view.reason_code = PAXOS_REASON_ENGINE_STALLED;
+			paxos_diagnose_cannot_vote(&snap->view, true);
 		}
 		return;
 	}
-	shot->view.state = shot->phase == PAXOS_PHASE_STARTING ? PAXOS_STATE_STARTING :
-								 shot->stopped_state;
-	formatted_view(group, &shot->view);
+	snap->view.state = snap->phase == PAXOS_PHASE_STARTING ? PAXOS_STATE_STARTING :
+								 snap->stopped_state;
+	formatted_view(group, &snap->view);
 }
 
 /* The address of @node, from PEER_ADD or the configuration, or NULL if none is known. */
 static const struct paxos_address *address_of(const struct paxos_group *group,
-					      const struct snapshot *shot, u16 node)
+					      const struct snapshot *snap, u16 node)
 {
 	const struct paxos_address *address;
 	u32 i;
@@ -115,17 +115,17 @@ static const struct paxos_address *address_of(const struct paxos_group *group,
 	if (node == group->node)
 		return &group->listen;
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
-		address = paxos_peer_address(&shot->address[i]);
-		if (shot->address[i].node == node && address->sa.sa_family)
+		address = paxos_peer_address(&snap->address[i]);
+		if (snap->address[i].node == node && address->sa.sa_family)
 			return address;
 	}
 	return NULL;
 }
 
 /* Append the wire format and key ids that @node last reported, if any. */
-static bool put_peer_keys(struct sk_buff *skb, const struct snapshot *shot, u16 node)
+static bool put_peer_keys(struct sk_buff *skb, const struct snapshot *snap, u16 node)
 {
-	const struct paxos_node_keys *keys = paxos_keys_of(&shot->keys, node);
+	const struct paxos_node_keys *keys = paxos_keys_of(&snap->keys, node);
 
 	return keys && (nla_put_u8(skb, PAXOS_PEER_A_FORMAT, keys->format) ||
 			nla_put_u32(skb, PAXOS_PEER_A_KEY, keys->key) ||
@@ -144,10 +144,10 @@ static bool put_peer_path(struct sk_buff *skb, const struct paxos_peer_view *pee
 
 /* Append the status of @peer as a nest of @type. */
 static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *group,
-		    const struct paxos_peer_view *peer, const struct snapshot *shot)
+		    const struct paxos_peer_view *peer, const struct snapshot *snap)
 {
-	const struct paxos_address *address = address_of(group, shot, peer->node);
-	u64 heard_ms = div_u64(peer->heard_us + shot->view_age_us, USEC_PER_MSEC);
+	const struct paxos_address *address = address_of(group, snap, peer->node);
+	u64 heard_ms = div_u64(peer->heard_us + snap->view_age_us, USEC_PER_MSEC);
 	struct nlattr *nest = nla_nest_start(skb, type);
 
 	if (!nest || nla_put_u16(skb, PAXOS_PEER_A_NODE, peer->node) ||
@@ -172,18 +172,18 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 		return -EMSGSIZE;
 	if (peer->known && nla_put(skb, PAXOS_PEER_A_DISK, sizeof(peer->disk), peer->disk))
 		return -EMSGSIZE;
-	if (put_peer_keys(skb, shot, peer->node) || put_peer_path(skb, peer))
+	if (put_peer_keys(skb, snap, peer->node) || put_peer_path(skb, peer))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
 }
 
-static bool viewed(const struct snapshot *shot, u16 node)
+static bool in_view(const struct snapshot *snap, u16 node)
 {
 	u32 i;
 
-	for (i = 0; i < shot->view.peers; i++)
-		if (shot->view.peer[i].node == node)
+	for (i = 0; i < snap->view.peers; i++)
+		if (snap->view.peer[i].node == node)
 			return true;
 	return false;
 }
@@ -192,34 +192,34 @@ static bool viewed(const struct snapshot *shot, u16 node)
  * Get the @i-th known node: first the nodes in the view, then those that only have an address.
  * Returns false if @i is past the end.  The caller must skip an entry whose node id is 0.
  */
-static bool peer_at(const struct snapshot *shot, u32 i, struct paxos_peer_view *peer)
+static bool peer_at(const struct snapshot *snap, u32 i, struct paxos_peer_view *peer)
 {
 	const struct paxos_peer_address *address;
 
-	if (i < shot->view.peers) {
-		*peer = shot->view.peer[i];
+	if (i < snap->view.peers) {
+		*peer = snap->view.peer[i];
 		return true;
 	}
-	i -= shot->view.peers;
+	i -= snap->view.peers;
 	if (i >= PAXOS_PEERS_MAX)
 		return false;
-	address = &shot->address[i];
+	address = &snap->address[i];
 	*peer = (struct paxos_peer_view) { .health = PAXOS_HEALTH_UNREACHABLE };
-	if (paxos_peer_address(address)->sa.sa_family && !viewed(shot, address->node))
+	if (paxos_peer_address(address)->sa.sa_family && !in_view(snap, address->node))
 		peer->node = address->node;
 	return true;
 }
 
 static int put_peers(struct sk_buff *skb, const struct paxos_group *group,
-		     const struct snapshot *shot)
+		     const struct snapshot *snap)
 {
 	struct paxos_peer_view peer;
 	int err = 0;
 	u32 i;
 
-	for (i = 0; !err && peer_at(shot, i, &peer); i++)
+	for (i = 0; !err && peer_at(snap, i, &peer); i++)
 		if (peer.node && peer.node != group->node)
-			err = put_peer(skb, PAXOS_STATUS_A_PEER, group, &peer, shot);
+			err = put_peer(skb, PAXOS_STATUS_A_PEER, group, &peer, snap);
 	return err;
 }
 
@@ -229,14 +229,14 @@ static bool put_u64(struct sk_buff *skb, int type, u64 value)
 }
 
 /* Milliseconds from timestamp @us to the time of the snapshot. */
-static u64 ago_ms(const struct snapshot *shot, u64 us)
+static u64 ago_ms(const struct snapshot *snap, u64 us)
 {
-	return shot->now_us > us ? div_u64(shot->now_us - us, USEC_PER_MSEC) : 0;
+	return snap->now_us > us ? div_u64(snap->now_us - us, USEC_PER_MSEC) : 0;
 }
 
-static bool put_stray(struct sk_buff *skb, const struct snapshot *shot, enum paxos_stray_kind kind)
+static bool put_stray(struct sk_buff *skb, const struct snapshot *snap, enum paxos_stray_kind kind)
 {
-	const struct paxos_stray *stray = paxos_stray_of(&shot->strays, kind);
+	const struct paxos_stray *stray = paxos_stray_of(&snap->strays, kind);
 	struct nlattr *nest;
 
 	if (!stray)
@@ -244,7 +244,7 @@ static bool put_stray(struct sk_buff *skb, const struct snapshot *shot, enum pax
 	nest = nla_nest_start(skb, PAXOS_STATUS_A_STRAY);
 	if (!nest || nla_put_u8(skb, PAXOS_STRAY_A_KIND, kind) ||
 	    nla_put_u64_64bit(skb, PAXOS_STRAY_A_COUNT, stray->count, PAXOS_STRAY_A_PAD) ||
-	    nla_put_u64_64bit(skb, PAXOS_STRAY_A_AGO_MS, ago_ms(shot, stray->last_us),
+	    nla_put_u64_64bit(skb, PAXOS_STRAY_A_AGO_MS, ago_ms(snap, stray->last_us),
 			      PAXOS_STRAY_A_PAD) ||
 	    paxos_nl_put_address(skb, PAXOS_STRAY_A_ADDRESS, &stray->source) ||
 	    (stray->node && nla_put_u16(skb, PAXOS_STRAY_A_NODE, stray->node)) ||
@@ -258,20 +258,20 @@ static bool put_stray(struct sk_buff *skb, const struct snapshot *shot, enum pax
 	return false;
 }
 
-static bool put_strays(struct sk_buff *skb, const struct snapshot *shot)
+static bool put_strays(struct sk_buff *skb, const struct snapshot *snap)
 {
 	u32 kind;
 
 	for (kind = 1; kind <= PAXOS_STRAY_KINDS; kind++)
-		if (put_stray(skb, shot, kind))
+		if (put_stray(skb, snap, kind))
 			return true;
 	return false;
 }
 
 /* Append the replica's state. */
-static bool put_view(struct sk_buff *skb, const struct snapshot *shot)
+static bool put_view(struct sk_buff *skb, const struct snapshot *snap)
 {
-	const struct paxos_view *view = &shot->view;
+	const struct paxos_view *view = &snap->view;
 
 	return nla_put_u8(skb, PAXOS_STATUS_A_ROLE, view->role) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_STATE, view->state) ||
@@ -293,9 +293,9 @@ static bool put_view(struct sk_buff *skb, const struct snapshot *shot)
 	       put_u64(skb, PAXOS_STATUS_A_DURABLE, view->durable) ||
 	       (view->damaged && put_u64(skb, PAXOS_STATUS_A_DAMAGED, view->damaged)) ||
 	       (view->snapshot && put_u64(skb, PAXOS_STATUS_A_SNAPSHOT, view->snapshot)) ||
-	       (shot->since &&
-		put_u64(skb, PAXOS_STATUS_A_STATE_MS, ago_ms(shot, shot->since_us))) ||
-	       (shot->room && nla_put_u8(skb, PAXOS_STATUS_A_ROOM, shot->room));
+	       (snap->since &&
+		put_u64(skb, PAXOS_STATUS_A_STATE_MS, ago_ms(snap, snap->since_us))) ||
+	       (snap->room && nla_put_u8(skb, PAXOS_STATUS_A_ROOM, snap->room));
 }
 
 static bool put_lineage(struct sk_buff *skb, const struct paxos_lineage *lineage)
@@ -317,12 +317,12 @@ static bool put_lineage(struct sk_buff *skb, const struct paxos_lineage *lineage
 	return nla_put(skb, PAXOS_STATUS_A_LOG_ID, sizeof(lineage->id), lineage->id);
 }
 
-static bool put_claims(struct sk_buff *skb, const struct snapshot *shot)
+static bool put_claims(struct sk_buff *skb, const struct snapshot *snap)
 {
 	const struct paxos_super_claim *claim;
 	struct nlattr *nest;
 
-	for (claim = shot->claim; claim < shot->claim + PAXOS_CLAIMS_MAX; claim++) {
+	for (claim = snap->claim; claim < snap->claim + PAXOS_CLAIMS_MAX; claim++) {
 		if (!*claim->name)
 			continue;
 		nest = nla_nest_start(skb, PAXOS_STATUS_A_CLAIM);
@@ -343,23 +343,23 @@ static bool put_count(struct sk_buff *skb, int type, u64 value)
 /* Append the results of journal replay.  The caller holds group->readers. */
 static bool put_replay(struct sk_buff *skb, const struct paxos_group *group)
 {
-	const struct paxos_recovery *found = paxos_journal_recovery(group->journal);
+	const struct paxos_recovery *recovery = paxos_journal_recovery(group->journal);
 	struct nlattr *nest;
 
-	if (!found)
+	if (!recovery)
 		return false;
 	nest = nla_nest_start(skb, PAXOS_STATUS_A_REPLAY);
-	if (!nest || put_count(skb, PAXOS_REPLAY_A_BATCHES, found->batches) ||
-	    put_count(skb, PAXOS_REPLAY_A_RECORDS, found->records) ||
-	    put_count(skb, PAXOS_REPLAY_A_SLOTS, found->slots) ||
-	    put_count(skb, PAXOS_REPLAY_A_BYTES, found->bytes) ||
-	    put_count(skb, PAXOS_REPLAY_A_TIME_US, found->took_us) ||
-	    (found->torn && put_count(skb, PAXOS_REPLAY_A_TORN, found->torn)) ||
-	    (found->damaged &&
-	     (put_count(skb, PAXOS_REPLAY_A_DAMAGED, found->damaged) ||
-	      put_count(skb, PAXOS_REPLAY_A_FIRST_DAMAGED, found->first_damaged))) ||
-	    (found->lost && nla_put_string(skb, PAXOS_REPLAY_A_LOST, found->lost)) ||
-	    (found->error && nla_put_u32(skb, PAXOS_REPLAY_A_ERROR, -found->error)))
+	if (!nest || put_count(skb, PAXOS_REPLAY_A_BATCHES, recovery->batches) ||
+	    put_count(skb, PAXOS_REPLAY_A_RECORDS, recovery->records) ||
+	    put_count(skb, PAXOS_REPLAY_A_SLOTS, recovery->slots) ||
+	    put_count(skb, PAXOS_REPLAY_A_BYTES, recovery->bytes) ||
+	    put_count(skb, PAXOS_REPLAY_A_TIME_US, recovery->took_us) ||
+	    (recovery->torn && put_count(skb, PAXOS_REPLAY_A_TORN, recovery->torn)) ||
+	    (recovery->damaged &&
+	     (put_count(skb, PAXOS_REPLAY_A_DAMAGED, recovery->damaged) ||
+	      put_count(skb, PAXOS_REPLAY_A_FIRST_DAMAGED, recovery->first_damaged))) ||
+	    (recovery->lost && nla_put_string(skb, PAXOS_REPLAY_A_LOST, recovery->lost)) ||
+	    (recovery->error && nla_put_u32(skb, PAXOS_REPLAY_A_ERROR, -recovery->error)))
 		return true;
 	nla_nest_end(skb, nest);
 	return false;
@@ -382,9 +382,9 @@ static bool put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	       put_u64(skb, PAXOS_STATUS_A_DISK_USED, paxos_journal_used(group->journal));
 }
 
-static bool put_keys(struct sk_buff *skb, const struct snapshot *shot)
+static bool put_keys(struct sk_buff *skb, const struct snapshot *snap)
 {
-	const struct paxos_node_keys *own = &shot->keys.own;
+	const struct paxos_node_keys *own = &snap->keys.own;
 
 	return nla_put_u32(skb, PAXOS_STATUS_A_KEY, own->key) ||
 	       (own->other_key != own->key &&
@@ -410,7 +410,7 @@ static bool put_exclusive(struct sk_buff *skb, struct paxos_group *group)
 		 nla_put_string(skb, PAXOS_STATUS_A_OWNER, owner)));
 }
 
-static int put_status(struct sk_buff *skb, struct paxos_group *group, const struct snapshot *shot)
+static int put_status(struct sk_buff *skb, struct paxos_group *group, const struct snapshot *snap)
 {
 	u64 retain = READ_ONCE(group->retain.slots);
 	struct nlattr *nest;
@@ -432,17 +432,17 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    nla_put_u8(skb, PAXOS_STATUS_A_PRIORITY, READ_ONCE(group->leadership.priority)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_LOG_FORMAT) ||
-	    put_keys(skb, shot) || put_view(skb, shot) || put_lineage(skb, &shot->view.lineage) ||
-	    put_claims(skb, shot))
+	    put_keys(skb, snap) || put_view(skb, snap) || put_lineage(skb, &snap->view.lineage) ||
+	    put_claims(skb, snap))
 		return -EMSGSIZE;
-	if (shot->phase == PAXOS_PHASE_STARTING &&
+	if (snap->phase == PAXOS_PHASE_STARTING &&
 	    nla_put_u8(skb, PAXOS_STATUS_A_PROGRESS, READ_ONCE(group->progress)))
 		return -EMSGSIZE;
 	if (!paxos_group_read_trylock(group))
 		return -ENOENT;
 	full = put_journal(skb, group) || put_replay(skb, group);
 	paxos_group_read_unlock(group);
-	if (full || put_strays(skb, shot) || put_peers(skb, group, shot))
+	if (full || put_strays(skb, snap) || put_peers(skb, group, snap))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -450,56 +450,57 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 
 /*
  * Reply to a query about @group and drop its reference.  If @group is an ERR_PTR(), return that
- * error.  @put fills in a reply of @room bytes, using a scratch buffer of @size bytes.  @unsent, if
- * not NULL, is called if @put or sending fails.
+ * error.  @put fills in a reply of @reply_size bytes, using a scratch buffer of @scratch_size
+ * bytes.  @unsent, if not NULL, is called if @put or sending fails.
  */
-int paxos_nl_answer_group(struct paxos_group *group, struct genl_info *info, u8 cmd, size_t room,
-			  paxos_put_group_fn put, size_t size, paxos_unsent_fn unsent)
+int paxos_nl_reply_group(struct paxos_group *group, struct genl_info *info, u8 cmd,
+			 size_t reply_size, paxos_put_group_fn put, size_t scratch_size,
+			 paxos_unsent_fn unsent)
 {
-	struct sk_buff *answer;
-	void *memory, *hdr;
+	struct sk_buff *reply;
+	void *scratch, *hdr;
 	int err = -ENOMEM;
 
 	if (IS_ERR(group))
 		return PTR_ERR(group);
-	memory = kmalloc(size, GFP_KERNEL);
-	answer = genlmsg_new(room, GFP_KERNEL);
-	if (!memory || !answer)
+	scratch = kmalloc(scratch_size, GFP_KERNEL);
+	reply = genlmsg_new(reply_size, GFP_KERNEL);
+	if (!scratch || !reply)
 		goto free;
 	err = -EMSGSIZE;
-	hdr = genlmsg_put_reply(answer, info, &paxos_family, 0, cmd);
+	hdr = genlmsg_put_reply(reply, info, &paxos_family, 0, cmd);
 	if (!hdr)
 		goto free;
-	err = put(answer, group, memory);
+	err = put(reply, group, scratch);
 	if (!err) {
-		genlmsg_end(answer, hdr);
-		err = genlmsg_reply(answer, info);
-		answer = NULL;
+		genlmsg_end(reply, hdr);
+		err = genlmsg_reply(reply, info);
+		reply = NULL;
 	}
 	if (err && unsent)
-		unsent(group, memory);
+		unsent(group, scratch);
 free:
-	nlmsg_free(answer);
-	kfree(memory);
+	nlmsg_free(reply);
+	kfree(scratch);
 	paxos_group_drop(group);
 	return err;
 }
 
 /*
- * Dump one message for each group of the namespace.  @put gets a scratch buffer of @size bytes.
- * The dump resumes after the group whose number is cb->args[0]. Group numbers are stable, so adding
- * or deleting groups during the dump does not skip or repeat any others.
+ * Dump one message for each group of the namespace.  @put gets a scratch buffer of @scratch_size
+ * bytes.  The dump resumes after the group whose number is cb->args[0]. Group numbers are stable,
+ * so adding or deleting groups during the dump does not skip or repeat any others.
  */
 int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
-			 paxos_put_group_fn put, size_t size)
+			 paxos_put_group_fn put, size_t scratch_size)
 {
 	struct paxos_net *pn = paxos_net(sock_net(skb->sk));
-	void *memory = kmalloc(size, GFP_KERNEL);
+	void *scratch = kmalloc(scratch_size, GFP_KERNEL);
 	struct paxos_group *group;
 	void *hdr;
 	int err = 0;
 
-	if (!memory)
+	if (!scratch)
 		return -ENOMEM;
 	mutex_lock(&pn->lock);
 	list_for_each_entry(group, &pn->groups, list) {
@@ -507,7 +508,7 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cm
 			continue;
 		hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
 				  &paxos_family, NLM_F_MULTI, cmd);
-		err = hdr ? put(skb, group, memory) : -EMSGSIZE;
+		err = hdr ? put(skb, group, scratch) : -EMSGSIZE;
 		if (err && hdr)
 			genlmsg_cancel(skb, hdr);
 		if (err == -EMSGSIZE)
@@ -518,16 +519,16 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cm
 		cb->args[0] = group->number;
 	}
 	mutex_unlock(&pn->lock);
-	kfree(memory);
+	kfree(scratch);
 	return skb->len ?: err;
 }
 
-static int put_status_message(struct sk_buff *skb, struct paxos_group *group, void *memory)
+static int put_status_message(struct sk_buff *skb, struct paxos_group *group, void *scratch)
 {
-	struct snapshot *shot = memory;
+	struct snapshot *snap = scratch;
 
-	take_snapshot(group, shot);
-	return put_status(skb, group, shot);
+	take_snapshot(group, snap);
+	return put_status(skb, group, snap);
 }
 
 int paxos_nl_status(struct sk_buff *skb, struct genl_info *info)
@@ -535,14 +536,14 @@ int paxos_nl_status(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group *group = paxos_nl_group_to_read(skb, info->attrs[PAXOS_A_GROUP],
 							   info->extack);
 
-	return paxos_nl_answer_group(group, info, PAXOS_CMD_STATUS, STATUS_ALLOC,
-				     put_status_message, sizeof(struct snapshot), NULL);
+	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATUS, STATUS_ALLOC,
+				    put_status_message, sizeof(struct snapshot), NULL);
 }
 
 int paxos_nl_status_start(struct netlink_callback *cb, struct netlink_ext_ack *extack)
 {
 	cb->min_dump_alloc = STATUS_ALLOC;
-	return paxos_nl_may_administrate(cb->skb, extack, "name a group");
+	return paxos_nl_require_admin(cb->skb, extack, "name a group");
 }
 
 int paxos_nl_status_dump(struct sk_buff *skb, struct netlink_callback *cb)
@@ -551,7 +552,7 @@ int paxos_nl_status_dump(struct sk_buff *skb, struct netlink_callback *cb)
 				    sizeof(struct snapshot));
 }
 
-static int put_group_message(struct sk_buff *skb, struct paxos_group *group, void *memory)
+static int put_group_message(struct sk_buff *skb, struct paxos_group *group, void *scratch)
 {
 	int err;
 
@@ -595,34 +596,34 @@ int paxos_nl_group_dump_done(struct netlink_callback *cb)
  * A value for cb->seq that changes with the configuration or the number of nodes in the view,
  * because either can change the indices of peer_at().
  */
-static u32 peers_generation(const struct snapshot *shot)
+static u32 peers_generation(const struct snapshot *snap)
 {
-	if (shot->phase != PAXOS_PHASE_RUNNING)
+	if (snap->phase != PAXOS_PHASE_RUNNING)
 		return 1;
-	return 2 + (u32)shot->view.config * (PAXOS_NODES_MAX + 1) + shot->view.peers;
+	return 2 + (u32)snap->view.config * (PAXOS_NODES_MAX + 1) + snap->view.peers;
 }
 
 /*
- * Dump the nodes that @wanted selects, resuming at index cb->args[1]. The reader gets
+ * Dump the nodes that @filter selects, resuming at index cb->args[1].  The reader gets
  * NLM_F_DUMP_INTR if the configuration changes during the dump.
  */
 static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
-		      bool (*wanted)(const struct paxos_group *group,
+		      bool (*filter)(const struct paxos_group *group,
 				     const struct paxos_peer_view *peer,
-				     const struct snapshot *shot))
+				     const struct snapshot *snap))
 {
 	struct paxos_group *group = (struct paxos_group *)cb->args[0];
-	struct snapshot *shot = kmalloc(sizeof(*shot), GFP_KERNEL);
+	struct snapshot *snap = kmalloc(sizeof(*snap), GFP_KERNEL);
 	struct paxos_peer_view peer;
 	void *hdr;
 	u32 i;
 
-	if (!shot)
+	if (!snap)
 		return -ENOMEM;
-	take_snapshot(group, shot);
-	cb->seq = peers_generation(shot);
-	for (i = cb->args[1]; peer_at(shot, i, &peer); i++) {
-		if (!peer.node || !wanted(group, &peer, shot))
+	take_snapshot(group, snap);
+	cb->seq = peers_generation(snap);
+	for (i = cb->args[1]; peer_at(snap, i, &peer); i++) {
+		if (!peer.node || !filter(group, &peer, snap))
 			continue;
 		hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
 				  &paxos_family, NLM_F_MULTI, cmd);
@@ -630,8 +631,8 @@ static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 			break;
 		if (nla_put_string(skb, PAXOS_A_GROUP, group->name) ||
 		    (cmd == PAXOS_CMD_MEMBER_GET &&
-		     nla_put_u64_64bit(skb, PAXOS_A_SLOT, shot->view.config, PAXOS_A_PAD)) ||
-		    put_peer(skb, PAXOS_A_PEER, group, &peer, shot)) {
+		     nla_put_u64_64bit(skb, PAXOS_A_SLOT, snap->view.config, PAXOS_A_PAD)) ||
+		    put_peer(skb, PAXOS_A_PEER, group, &peer, snap)) {
 			genlmsg_cancel(skb, hdr);
 			break;
 		}
@@ -639,7 +640,7 @@ static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 		genlmsg_end(skb, hdr);
 	}
 	cb->args[1] = i;
-	kfree(shot);
+	kfree(snap);
 	return skb->len;
 }
 
@@ -649,9 +650,9 @@ int paxos_nl_peer_get_start(struct netlink_callback *cb, struct netlink_ext_ack 
 }
 
 static bool has_address(const struct paxos_group *group, const struct paxos_peer_view *peer,
-			const struct snapshot *shot)
+			const struct snapshot *snap)
 {
-	return peer->node != group->node && address_of(group, shot, peer->node);
+	return peer->node != group->node && address_of(group, snap, peer->node);
 }
 
 /* One message for each peer that has an address. */
@@ -676,7 +677,7 @@ int paxos_nl_member_get_start(struct netlink_callback *cb, struct netlink_ext_ac
 }
 
 static bool is_member(const struct paxos_group *group, const struct paxos_peer_view *peer,
-		      const struct snapshot *shot)
+		      const struct snapshot *snap)
 {
 	return peer->member;
 }
