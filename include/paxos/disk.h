@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Disk format: what stands on the reserved block device.
+ * The on-disk format of a node's block device.
  *
- * Shared by the module (kmod/core/format/sector.c, record.c, superblock.c) and the tools
- * (paxosctl format, inspect).  Everything is little-endian; every structure carries its
- * own device offset and a crc32c.  kmod/disk/README.md has the rest.
+ * This header is shared by the module (sector.c, record.c and superblock.c in kmod/core/format)
+ * and the tools (paxosctl format and inspect).  All fields are little-endian.  Superblocks,
+ * sectors and batches each carry their own device offset and a crc32c.  kmod/disk/README.md
+ * describes how they are used.
  *
  *	offset 0		superblock copy 0
  *	4096			superblock copy 1
@@ -12,11 +13,11 @@
  *	ring end ..		unused (format --size)
  *	last 8192 bytes		superblock copies 2 and 3
  *
- * (of the device rounded down to 4 KiB).
+ * The end of the device is rounded down to a multiple of 4 KiB.
  *
- * The includer provides the fixed-width __le types (linux/types.h does) and
- * the conversions.  crc32c here means Castagnoli, seed ~0, final inversion:
- * the value that RFC 3720 gives for "123456789" is 0xe3069283.
+ * The including file provides the byte order conversions; linux/types.h provides the __le types.
+ * crc32c means the Castagnoli polynomial with seed ~0 and a final inversion, as in RFC 3720: the
+ * checksum of "123456789" is 0xe3069283.
  */
 #ifndef _PAXOS_DISK_H
 #define _PAXOS_DISK_H
@@ -34,47 +35,51 @@
 
 #define PAXOS_SUPER_MAGIC	0x5245505553585050ull	/* "PPXSUPER" */
 #define PAXOS_BATCH_MAGIC	0x48435442u		/* "BTCH" */
-/* As it is formatted, and the oldest that is read: a higher one refuses the disks there are. */
+/*
+ * The superblock version of a newly formatted disk, and the oldest version that can be read.
+ * Raising it would make the module refuse existing disks.
+ */
 #define PAXOS_DISK_VERSION	1u
 
 /*
- * The newest version of the log's rules: of what the same slots come to, and of what a journal
- * holds.  A disk whose journal names version N bears it as its own, so that a module that knows
- * less refuses it.
+ * The newest log format version.  The log format determines how chosen slots are interpreted and
+ * which records a journal may hold.  Before a journal refers to format N, the superblock version
+ * is raised to N, so that a module without that format refuses the disk.
  */
-#define PAXOS_LOG_FORMAT		3u
+#define PAXOS_LOG_FORMAT	3u
 
 #define PAXOS_SUPER_COPIES	4u
-#define PAXOS_RING_OFFSET	8192u		/* bytes from the device's start */
-#define PAXOS_RING_TAIL		8192u		/* bytes kept after the ring */
-#define PAXOS_BATCH_MAX		262144u		/* bytes of one batch on disk */
+#define PAXOS_RING_OFFSET	8192u		/* bytes from the start of the device */
+#define PAXOS_RING_TAIL		8192u		/* bytes reserved after the ring */
+#define PAXOS_BATCH_MAX		262144u		/* maximum size of a batch on disk, bytes */
 #define PAXOS_BATCH_SECTORS	(PAXOS_BATCH_MAX / PAXOS_SECTOR_SIZE)
 #define PAXOS_BATCH_RECORDS_MAX	1024u		/* records in one batch */
-#define PAXOS_RING_MIN		(16u << 20)	/* bytes; the least useful ring */
-/* Bytes that no ring reaches: its blocks are counted in 32 bits. */
+#define PAXOS_RING_MIN		(16u << 20)	/* minimum ring size, bytes */
+/* A ring must be smaller than this many bytes, because its block numbers have 32 bits. */
 #define PAXOS_RING_LIMIT	((__u64)0xffffffffu * PAXOS_BLOCK_SIZE)
 #define PAXOS_DEVICE_MIN	(PAXOS_RING_MIN + PAXOS_RING_OFFSET + PAXOS_RING_TAIL)
 
 #define PAXOS_DISK_MEMBERS_MAX	31u
-#define PAXOS_SESSION_TAGS		32u		/* starts that a disk remembers */
+#define PAXOS_SESSION_TAGS	32u		/* incarnations that a disk records */
 
 enum paxos_super_state {
 	PAXOS_SUPER_FRESH = 1,		/* formatted, never confirmed by its peers */
 	PAXOS_SUPER_OK = 2,
-	PAXOS_SUPER_FORGOTTEN = 3,	/* lost something it had promised: rule 7 */
+	PAXOS_SUPER_FORGOTTEN = 3,	/* has lost durable state (rule 7) */
 };
 
 /*
- * One voter of the first configuration; or this node, no voter, formatted to join.
- * Later configurations are in the log, and in the table.
+ * A voter of the initial configuration.  A node that was formatted to join has a single entry,
+ * which lists the node itself as a non-voter.  Later configurations are in the log and in the
+ * membership and deduplication table.
  */
 struct paxos_super_member {
 	__le16 node;
-	__u8 voter;			/* 1: votes */
+	__u8 voter;			/* 1: voter; 0: non-voter */
 	__u8 known;			/* 1: @disk is confirmed */
 	__le32 reserved;
 	__u8 disk[16];			/* disk UUID */
-	__le64 incarnation;		/* highest seen */
+	__le64 incarnation;		/* highest incarnation seen of this member */
 };
 
 #define PAXOS_DISK_ANCESTORS	8u
@@ -93,37 +98,40 @@ struct paxos_super_claim {
 };
 
 /*
- * Superblock: four copies, each one block.  The copy with the highest sequence
- * among the valid ones counts.  @crc is over the whole block with itself zero.
+ * The superblock.  There are four copies of one block each, and the valid copy with the highest
+ * @sequence is authoritative.  @crc covers the whole block, with @crc itself taken as zero.
  */
 struct paxos_super {
 	__le64 magic;
 	__le32 version;
 	__le32 crc;
 	__le64 address;			/* device offset of this copy, bytes */
-	__le64 sequence;		/* of this update; the first is 1 */
+	__le64 sequence;		/* update number, starting at 1 */
 	__u8 cluster[16];		/* cluster UUID */
 	__u8 disk[16];			/* disk UUID, new at each format */
 	__le16 node;			/* this node's id */
 	__u8 state;			/* enum paxos_super_state */
 	__u8 members;			/* number of entries in @member */
 	__le32 reserved0;
-	__le64 incarnation;		/* starts of this node so far; 0 after format */
-	__le64 promised;		/* ballot */
-	__le64 trim;			/* slots up to it are trimmed */
-	__le64 device_size;		/* bytes, at format */
+	__le64 incarnation;		/* number of times started; 0 after format */
+	__le64 promised;		/* highest ballot promised */
+	__le64 trim;			/* trim point: the last trimmed slot; 0: none */
+	__le64 device_size;		/* size when formatted, bytes */
 	__le64 ring_offset;		/* bytes */
 	__le64 ring_size;		/* bytes, a multiple of PAXOS_BLOCK_SIZE */
 	__le64 start_offset;		/* device offset of the first batch to replay */
-	__le64 start_sequence;		/* sequence of that batch; the first is 1 */
-	__le64 session_offset;		/* device offset of the session table; 0: none */
+	__le64 start_sequence;		/* sequence number of that batch, starting at 1 */
+	/* Device offset of the batch that holds the table at the trim point; 0: no table. */
+	__le64 session_offset;
 	struct paxos_super_member member[PAXOS_DISK_MEMBERS_MAX];
-	__le32 session_tag[PAXOS_SESSION_TAGS];	/* of the newest starts, by number: of their sessions */
+	/* Session tags of the newest incarnations, indexed by incarnation modulo the array size. */
+	__le32 session_tag[PAXOS_SESSION_TAGS];
 	/*
-	 * Of a node that goes on alone (paxosctl salvage), else zero.  @cluster is its own then,
-	 * and configurations of slots before @alone mean this node, nobody else.
+	 * These two fields are zero unless the disk was salvaged (paxosctl salvage).  A salvaged
+	 * node has a new @cluster, and treats each configuration in a slot before @alone as if it
+	 * listed only this node.
 	 */
-	__u8 ring_cluster[16];		/* that the journal bears */
+	__u8 ring_cluster[16];		/* cluster UUID used in batch headers */
 	__le64 alone;
 	/* Version 0.1.0 ignores these two, but preserves them when it rewrites the superblock. */
 	struct paxos_super_ancestor ancestor[PAXOS_DISK_ANCESTORS];	/* newest first */
@@ -132,84 +140,91 @@ struct paxos_super {
 };
 
 /*
- * Every 512-byte sector of the ring: 488 bytes of data and a stamp that tells
- * whose it is.  format writes all of them with sequence 0 and zero data.
- * @crc is over the 508 bytes before it.
+ * Every 512-byte sector of the ring holds 488 bytes of data and a stamp that identifies its
+ * batch, address and disk.  Formatting writes all sectors with sequence 0 and zeroed data.  @crc
+ * covers the preceding 508 bytes.
  */
 #define PAXOS_SECTOR_DATA	488u
 
 struct paxos_sector {
 	__u8 data[PAXOS_SECTOR_DATA];
-	__le64 sequence;		/* of the batch; 0: never written */
+	__le64 sequence;		/* batch sequence number; 0: no batch */
 	__le64 address;			/* device offset of this sector, bytes */
 	__le32 disk_tag;		/* first 4 bytes of the disk UUID */
 	__le32 crc;
 };
 
 /*
- * A module that meets a type which it does not know leaves the disk alone: its node does not
- * start.  One that meets a known type with something new in @reserved does not see that.  So
- * either raises PAXOS_LOG_FORMAT: kmod/HACKING.md, "To add a journal record".
+ * A module that finds an unknown record type leaves the disk unchanged and does not start the
+ * node.  New data in the @reserved field of a known type is silently ignored.  Both kinds of
+ * change therefore require a new PAXOS_LOG_FORMAT (kmod/HACKING.md, "To add a journal record").
  */
 enum paxos_record_type {
 	PAXOS_RECORD_ACCEPTED = 1,	/* accepted @slot at @ballot; payload: entry */
-	PAXOS_RECORD_LEARNED = 2,	/* learnt that @slot is chosen; payload: entry */
-	PAXOS_RECORD_CHOSEN = 3,	/* all up to @slot are chosen */
+	PAXOS_RECORD_LEARNED = 2,	/* @slot is known to be chosen; payload: entry */
+	PAXOS_RECORD_CHOSEN = 3,	/* all slots through @slot are chosen */
 	/*
-	 * Disk of node @slot is confirmed; payload: its UUID.  @incarnation, @nonce: the
-	 * newest start of it that is known, and struct paxos_super's @session_tag of that; @ballot,
-	 * @sequence: what it had promised, and knew to be chosen, by then.  0: not known.
-	 * Before the bootstrap, a non-member in @slot knows this node's id with another disk.
+	 * The disk of node @slot is confirmed; payload: the disk UUID.  @incarnation is that
+	 * node's newest known incarnation, and @nonce is the session tag of that incarnation (see
+	 * struct paxos_super).  @ballot and @sequence are the promise and the commit index that
+	 * the node had reported by then.  Each is 0 if unknown.
+	 *
+	 * Before the bootstrap, a record whose @slot is a non-member means that this non-member
+	 * has recorded another disk for this node's id.
 	 */
 	PAXOS_RECORD_PEER = 4,
 	/* Every voter confirmed the same disks.  @ballot: their common log format; 0: unknown. */
 	PAXOS_RECORD_CONFIRMED = 5,
-	PAXOS_RECORD_TABLE = 6,		/* what the log says through @slot; payload: table */
-	PAXOS_RECORD_TYPES		/* a new one goes before this */
+	PAXOS_RECORD_TABLE = 6,		/* the table as of @slot; payload: table */
+	PAXOS_RECORD_TYPES		/* add new types before this one */
 };
 
 /*
- * One record of a batch: stands in both header copies, with all that there is to
- * know of an entry but its value.  So a value that rots is known to be missing,
- * slot by slot, and whose it was (rules 8, 9).
+ * The description of one record in a batch.  It is stored in both header copies, and holds every
+ * part of an entry except the value.  If a value is corrupt, its slot, ballot and proposal id are
+ * therefore still known (rules 8, 9).
+ *
+ * In the field comments, "entry" means an ACCEPTED or LEARNED record.  PAXOS_RECORD_PEER
+ * describes how PEER records use the fields.
  */
 struct paxos_record_tag {
 	__le64 slot;
-	__le64 ballot;			/* its low 16 bits: the node that proposed */
-	__le64 incarnation;		/* entry: of the origin; or the client's id.  PEER */
-	__le64 nonce;			/* entry: drawn by the origin at that start.  PEER */
-	__le64 sequence;		/* entry.  PEER: commit index */
-	__le32 offset;			/* in the batch's payload, bytes */
-	__le32 length;			/* of its payload (an entry's value), bytes */
-	__le32 crc;			/* of its payload */
+	__le64 ballot;			/* the low 16 bits are the proposer's node id */
+	__le64 incarnation;		/* entry: the origin's incarnation, or a client id */
+	__le64 nonce;			/* entry: the origin's session in that incarnation */
+	__le64 sequence;		/* entry: the proposal's sequence number */
+	__le32 offset;			/* position in the batch's payload, bytes */
+	__le32 length;			/* size of the payload (an entry's value), bytes */
+	__le32 crc;			/* checksum of the payload */
 	__le16 type;			/* enum paxos_record_type */
-	__le16 origin;			/* entry: node whose caller asked for it */
+	__le16 origin;			/* entry: the node where it was proposed */
 	__u8 entry;			/* enum paxos_entry_type; 0: no entry */
 	__u8 client;			/* 1: @incarnation is a client's id */
 	__u8 reserved[6];
 };
 
 /*
- * Batch: [header sectors][payload sectors][unused][header sectors again], the
- * whole a multiple of PAXOS_BLOCK_SIZE, each part starting with a sector.  The
- * header is this structure and the tags; @crc covers both with itself zero.
- * Batches never wrap: one that might not fit (less than PAXOS_BATCH_MAX left
- * before the ring's end) starts at the ring's start.
+ * A batch is laid out as [header sectors][payload sectors][padding][header sectors again].  Each
+ * part begins a new sector, and the total size is a multiple of PAXOS_BLOCK_SIZE.  The header
+ * consists of this structure and the tags; @crc covers both, with @crc itself taken as zero.
+ *
+ * Batches never wrap.  If less than PAXOS_BATCH_MAX remains before the end of the ring, the next
+ * batch goes to the start of the ring.
  */
 struct paxos_batch_header {
 	__le32 magic;
 	__le32 crc;
-	__le64 sequence;		/* this is also the LSN of its records */
+	__le64 sequence;		/* batch number, also the LSN of its records */
 	__le64 address;			/* device offset of the batch, bytes */
-	__le32 sectors;			/* of the whole batch */
-	__le32 header_sectors;		/* of one header copy */
+	__le32 sectors;			/* size of the whole batch */
+	__le32 header_sectors;		/* size of one header copy */
 	__le32 payload_bytes;
 	__le32 reserved;
-	__le32 previous_crc;		/* header crc of the batch before; 0: first */
+	__le32 previous_crc;		/* @crc of the previous batch; 0 in the first batch */
 	__le16 records;
 	__le16 node;
 	__u8 cluster[16];
-	__le64 promised;		/* ballot */
+	__le64 promised;		/* highest ballot promised */
 	__le64 ballot_used;		/* highest ballot this node campaigned with */
 	__le64 trim;
 	__le64 incarnation;
@@ -217,39 +232,40 @@ struct paxos_batch_header {
 };
 
 /*
- * Beside enum paxos_entry_type, which readers see: a no-op, from which on the log's rules
- * are of version @sequence.  Who does not know that version cannot read the entry: so it
- * stops before the slot, and never goes by the wrong rules.  From version 3 on, such an entry
- * in slot 1 carries the log's seed in @incarnation and @nonce (kmod/core/membership/identity.c).
+ * An internal entry type, in addition to those of enum paxos_entry_type that readers see.  It is
+ * a no-op that switches the log to format version @sequence from its slot on.  A module without
+ * that format cannot decode the entry, so it stops before the slot and never applies the log in
+ * the wrong format.  Since format 3, such an entry in slot 1 carries the log's seed in
+ * @incarnation and @nonce (kmod/core/membership/identity.c).
  */
 #define PAXOS_ENTRY_FORMAT	4
 
-/* How an entry (value with its proposal id) is written on the wire. */
+/* The wire header of an entry, which is a value together with its proposal id. */
 struct paxos_entry_hdr {
 	__u8 type;			/* enum paxos_entry_type */
 	__u8 client;			/* 1: @incarnation is a client's id */
-	__le16 origin;			/* node */
-	__le32 length;			/* of the value that follows, bytes */
-	__le64 incarnation;		/* of the origin */
-	__le64 nonce;			/* drawn by the origin at that start */
+	__le16 origin;			/* the node where the entry was proposed */
+	__le32 length;			/* size of the value that follows, bytes */
+	__le64 incarnation;		/* the origin's incarnation, or a client id */
+	__le64 nonce;			/* the origin's session in that incarnation */
 	__le64 sequence;
 };
 
-/* The value of a CONFIG entry: this, then one struct paxos_config_node per node. */
+/* The value of a CONFIG entry is this header, followed by a struct paxos_config_node per node. */
 struct paxos_config_hdr {
 	__le64 base;			/* slot of the configuration that this one replaces */
-	__u8 members;			/* 1..PAXOS_DISK_MEMBERS_MAX, by ascending id */
+	__u8 members;			/* 1..PAXOS_DISK_MEMBERS_MAX nodes, sorted by id */
 	__u8 reserved[7];
 };
 
 struct paxos_config_node {
 	__le16 node;
 	__u8 voter;
-	__u8 family;			/* of @address: 4, 6; 0: none was given */
+	__u8 family;			/* IP version of @address, 4 or 6; 0: no address */
 	__le16 port;
 	__le16 reserved;
-	__u8 address[16];		/* in network order, the first 4 bytes for IPv4 */
-	__u8 disk[16];			/* disk UUID; zero: of the first configuration */
+	__u8 address[16];		/* network byte order; IPv4 uses the first 4 bytes */
+	__u8 disk[16];			/* disk UUID; zero: a member of the initial configuration */
 };
 
 static_assert(sizeof(struct paxos_super_member) == 32, "member is 32 bytes");

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Ahead: the ring as replay reads it.
+ * Read-ahead of the ring for replay.
  *
- * Replay looks at a window of the ring that moves on with it.  While it parses, what
- * comes behind the window is being read: whatever room there is in memory is asked
- * for, in several reads, which are waited for in their order, once the window
- * reaches what they bring.  Only then does it count that one has failed, since what comes
- * later may not be part of the journal at all; and what it was to bring is read once more,
- * without the places that are bad.
+ * Replay parses a window that slides along the ring.  Meanwhile, several reads fill the free part
+ * of the buffer with the data after the window.  Each read is waited for, in order, when the
+ * window reaches its data.  A read error is ignored until then, because the data may lie beyond
+ * the end of the journal.  If the data is needed, it is read again, skipping unreadable blocks.
  *
- * The memory is a ring as well.  It is mapped twice, the second time right after the
- * first, so that neither a window nor a read ever wraps, and nothing is moved.
+ * The buffer is circular too.  It is mapped twice in a row, so that neither a window nor a read
+ * wraps, and no data has to be moved.
  *
- * Process context, of the thread that starts the group; sleeps.  A read belongs to
- * the device until its end has been waited for.
+ * All state is in struct paxos_ahead, which replay owns.  The functions run in the work item that
+ * starts the group, and sleep.  A read's memory belongs to the device until take() has waited for
+ * the read.
  */
 #include <linux/blkdev.h>
 #include <linux/mm.h>
@@ -41,15 +40,15 @@ static void *map_twice(void *memory, size_t bytes)
 }
 
 /**
- * paxos_ahead_open() - prepare to read a ring in order
- * @ahead: to be filled in
- * @device: open
- * @ring: on it
- * @from: device offset where the first window will begin
+ * paxos_ahead_open() - prepare to read a ring sequentially
+ * @ahead: read-ahead state to initialize
+ * @device: open device
+ * @ring: the ring on @device
+ * @from: device offset of the first window
  *
- * Nothing is read yet.
+ * No read is submitted yet.
  *
- * Return: 0 or -ENOMEM; paxos_ahead_close() undoes either.
+ * Return: 0 or -ENOMEM.  Call paxos_ahead_close() in both cases.
  */
 int paxos_ahead_open(struct paxos_ahead *ahead, struct paxos_device *device,
 		     const struct paxos_ring *ring, u64 from)
@@ -81,7 +80,7 @@ static void read_ended(struct bio *bio)
 	complete(&read->ended);
 }
 
-/* Ask for the next bytes of the ring, up to its end. */
+/* Submit the next read.  A read stops at the end of the ring. */
 static void ask(struct paxos_ahead *ahead)
 {
 	const struct paxos_ring *ring = ahead->ring;
@@ -107,7 +106,7 @@ static void ask(struct paxos_ahead *ahead)
 	submit_bio(&read->bio);
 }
 
-/* Ask for as much as there is room for. */
+/* Submit reads until the buffer is full. */
 static void fill(struct paxos_ahead *ahead)
 {
 	while (ahead->flying < PAXOS_AHEAD_READS &&
@@ -115,7 +114,7 @@ static void fill(struct paxos_ahead *ahead)
 		ask(ahead);
 }
 
-/* The oldest read has ended, or is waited for.  If it failed, what of it can be had? */
+/* Wait for the oldest read.  If it failed and its data is @wanted, salvage the readable blocks. */
 static void take(struct paxos_ahead *ahead, bool wanted)
 {
 	struct paxos_ahead_read *read = ahead->read[ahead->oldest];
@@ -131,8 +130,8 @@ static void take(struct paxos_ahead *ahead, bool wanted)
 }
 
 /**
- * paxos_ahead_close() - wait for what is under way, and free the memory
- * @ahead: that paxos_ahead_open() was called for; or zeroed
+ * paxos_ahead_close() - wait for the reads in flight, and free the memory
+ * @ahead: read-ahead state that was passed to paxos_ahead_open(), or is zeroed
  */
 void paxos_ahead_close(struct paxos_ahead *ahead)
 {
@@ -147,13 +146,14 @@ void paxos_ahead_close(struct paxos_ahead *ahead)
 }
 
 /**
- * paxos_ahead_window() - have PAXOS_REPLAY_WINDOW bytes of the ring
- * @ahead: open
- * @offset: on the device, where the window begins; not before the last one
- * @at: set to where its bytes are, until the next call
+ * paxos_ahead_window() - get PAXOS_REPLAY_WINDOW bytes of the ring
+ * @ahead: open read-ahead state
+ * @offset: device offset of the window; must not precede the previous window in ring order
+ * @at: set to the window's data, which is valid until the next call
  *
- * Return: 0, or the error of a read that was to bring one of them, from a device that
- * fails; single blocks that are bad say so themselves (paxos_device_salvage()).
+ * Single unreadable blocks are not an error; paxos_device_salvage() marks them in the data.
+ *
+ * Return: 0, or a negative error if the device failed to read the window.
  */
 int paxos_ahead_window(struct paxos_ahead *ahead, u64 offset, const u8 **at)
 {
@@ -182,16 +182,16 @@ static bool is_since(struct paxos_device *device, const struct paxos_ring *ring,
 }
 
 /**
- * paxos_ahead_measure() - about how many bytes of the ring there are to replay
- * @device: open
- * @ring: on it
- * @super: says where the first batch is
- * @scratch: PAXOS_BLOCK_SIZE bytes, page-aligned
+ * paxos_ahead_measure() - estimate how many bytes of the ring must be replayed
+ * @device: open device
+ * @ring: the ring on @device
+ * @super: superblock with the position of the first batch
+ * @scratch: page-aligned buffer of PAXOS_BLOCK_SIZE bytes
  *
- * Sequences grow with the distance from there, up to the journal's end.  For people
- * who wait: what has rotted makes it wrong, and nothing else depends on it.
+ * Sequence numbers increase from the first batch to the end of the journal, so a binary search
+ * finds that end.  Corruption can make the result wrong, but it is only used to report progress.
  *
- * Return: bytes, to the next PAXOS_BATCH_MAX.
+ * Return: the estimate in bytes, which may be up to PAXOS_BATCH_MAX too high.
  */
 u64 paxos_ahead_measure(struct paxos_device *device, const struct paxos_ring *ring,
 			const struct paxos_super *super, u8 *scratch)
@@ -206,7 +206,7 @@ u64 paxos_ahead_measure(struct paxos_device *device, const struct paxos_ring *ri
 		address = from + middle;
 		if (address >= ring->offset + ring->size)
 			address -= ring->size;
-		/* Behind that there may be a gap, since batches never wrap. */
+		/* Batches never wrap, so the sectors after @last may be an unused gap. */
 		if (is_since(device, ring, min(address, last), sequence, scratch))
 			low = middle;
 		else

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Ahead: the ring as replay reads it, ahead of the parsing.  Private to the journal. */
+/* Read-ahead of the ring for replay.  Private to the journal. */
 #ifndef _PAXOS_AHEAD_H
 #define _PAXOS_AHEAD_H
 
@@ -7,9 +7,9 @@
 
 #include "device.h"
 
-/* Bytes that one read asks for: enough to stream. */
+/* The size of one read in bytes, large enough for sequential throughput. */
 #define PAXOS_AHEAD_READ	SZ_128K
-/* Of the ring in memory: the window that the parser looks at, and as much ahead of it. */
+/* The buffer size: the window that replay parses, plus the same amount of read-ahead. */
 #define PAXOS_AHEAD_BYTES	(2 * PAXOS_REPLAY_WINDOW)
 #define PAXOS_AHEAD_READS	(PAXOS_AHEAD_BYTES / PAXOS_AHEAD_READ)
 
@@ -17,7 +17,7 @@ struct paxos_ahead_read {
 	struct bio bio;
 	struct bio_vec vecs[PAXOS_AHEAD_READ / PAXOS_BLOCK_SIZE];
 	struct completion ended;
-	u64 offset;			/* on the device */
+	u64 offset;			/* device offset of the read */
 	u32 bytes;
 };
 
@@ -25,19 +25,22 @@ struct paxos_ahead {
 	struct paxos_device *device;
 	const struct paxos_ring *ring;
 	void *memory;			/* PAXOS_AHEAD_BYTES */
-	u8 *twice;			/* the same, mapped two times in a row */
+	u8 *twice;			/* @memory, mapped twice in a row */
 
-	/* Counted in bytes from where replay began; in memory, modulo its size. */
-	u64 window;			/* begins here */
-	u64 here;			/* read through here */
-	u64 asked;			/* and under way through here */
+	/*
+	 * Byte positions, counted from where replay began.  Modulo PAXOS_AHEAD_BYTES, they are
+	 * offsets into the buffer.
+	 */
+	u64 window;			/* start of the window */
+	u64 here;			/* end of the finished reads */
+	u64 asked;			/* end of the submitted reads */
 
-	u64 offset;			/* of the window's first byte, on the device */
-	u64 next;			/* of the first byte not asked for, on the device */
-	int err;			/* of a read, and of whatever comes after it */
+	u64 offset;			/* device offset of the window */
+	u64 next;			/* device offset of the next read to submit */
+	int err;			/* first read error; all later windows return it too */
 
-	u32 oldest;			/* read that is under way */
-	u32 flying;			/* reads that are */
+	u32 oldest;			/* index in @read of the oldest read in flight */
+	u32 flying;			/* number of reads in flight */
 	struct paxos_ahead_read *read[PAXOS_AHEAD_READS];
 };
 

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Archive: old slots, read back from the ring.
+ * The archive reads old slots back from the ring.  It owns the slot index and a read cache.
  *
- * An index says for each slot in which batch its newest entry stands.  An entry
- * of the index changes only when that batch is durable, so that a reader always
- * finds a whole batch; who may still be waiting for a batch keeps the value in
- * memory until then (log.c).  It covers the slots above the trim point, and moves
- * on with it.
+ * The index maps each slot above the trim point to the batch with the slot's newest entry.  An
+ * index element changes only when that batch is durable, so a reader always finds a complete
+ * batch.  Until then, log.c keeps the value in memory.
  *
- * The index is written by the end of a journal write, from any context, and by
- * replay; it is read locklessly.  Reading a slot sleeps, and readers take turns:
- * the last batch and some of what follows it stay in memory, so that reading
- * slots in order costs one transfer per 256 KiB.  When room in the ring was freed since,
- * another batch may stand there: then it is read again.
+ * Replay and the write completion handler, which runs in any context, update the index.  It is
+ * read locklessly.  Reading a slot sleeps, and the archive's mutex serializes the readers.  The
+ * last batch read and the data after it stay cached, so reading slots in order costs one transfer
+ * per 256 KiB.  Freeing ring space invalidates the cache, because a new batch may then be written
+ * to a cached address.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -114,7 +112,7 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve)
 	for (i = 0; reserve && i < chunks(archive); i++)
 		if (!archive->index[i] && paxos_archive_add_chunk(&archive->index[i]))
 			break;
-	/* A reader may be waiting for the disk. */
+	/* Do not block: a reader may hold the lock while it waits for the disk. */
 	if (!mutex_trylock(&archive->lock))
 		return;
 	if (reserve) {
@@ -129,8 +127,9 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve)
 }
 
 /*
- * The newest entries of these @count @slots, which were reserved in the index, are durable in the
- * batch at @address.  One caller at a time, any context.
+ * Point the index elements of the @count slots in @slots at the durable batch at @address.  The
+ * elements must have been reserved with paxos_archive_reserve().  Any context, but only one
+ * caller at a time.
  */
 void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address)
 {
@@ -142,14 +141,17 @@ void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 cou
 		slot = *slots++;
 		if (slot <= READ_ONCE(archive->base))
 			continue;
-		/* Pairs with find_newest(): who sees it, sees that its place was freed before. */
+		/*
+		 * Pairs with find_newest(): a reader that sees the new block number also sees the
+		 * earlier update of journal->freed that made the block available.
+		 */
 		smp_store_release(index_of(archive, slot), block);
 		if (slot > archive->highest)
 			WRITE_ONCE(archive->highest, slot);
 	}
 }
 
-/* Slots through @through will not be read any more.  Process context. */
+/* Remove the slots through @through from the index.  Process context. */
 void paxos_archive_trim(struct paxos_journal *journal, u64 through)
 {
 	struct paxos_archive *archive = &journal->archive;
@@ -164,12 +166,12 @@ void paxos_archive_trim(struct paxos_journal *journal, u64 through)
 			WRITE_ONCE(*entry, 0);
 	}
 	if (through > archive->base)
-		/* From here on their places are other slots': paxos_journal_trimmed(). */
+		/* Pairs with paxos_journal_trimmed().  Later slots may reuse the elements. */
 		smp_store_release(&archive->base, through);
 	mutex_unlock(&archive->trim_lock);
 }
 
-/* Is the batch at @address in what was read ahead? */
+/* Parse the batch at @address from the read cache.  Return false if it is absent or invalid. */
 static bool parse(struct paxos_journal *journal, u64 address)
 {
 	struct paxos_archive *archive = &journal->archive;
@@ -183,7 +185,7 @@ static bool parse(struct paxos_journal *journal, u64 address)
 				 address, archive->scratch, &archive->view);
 }
 
-/* What was read before room was freed may be of another batch than stands there. */
+/* Drop the cache if ring space was freed, because cached batches may have been overwritten. */
 static void forget_freed(struct paxos_journal *journal)
 {
 	struct paxos_archive *archive = &journal->archive;
@@ -197,12 +199,12 @@ static void forget_freed(struct paxos_journal *journal)
 }
 
 /**
- * paxos_archive_load() - have the batch at @address parsed, in archive.view
- * @journal: open, its archive locked
- * @address: where a durable batch stands
- * @again: read it from the device, whatever is in memory
+ * paxos_archive_load() - parse the batch at @address into archive.view
+ * @journal: open journal, with archive.lock held
+ * @address: device offset of a durable batch
+ * @again: read the batch from the device even if it is cached
  *
- * Return: 0, -EUCLEAN if its header is no longer whole, -ENOMEM, or an error of the device.
+ * Return: 0, -EUCLEAN if the batch header is corrupt, -ENOMEM, or a device error.
  */
 int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
 {
@@ -233,7 +235,10 @@ int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
 	return -EUCLEAN;
 }
 
-/* Find it in the batch at @address: -EBADMSG: its value is lost, -EUCLEAN: all of it. */
+/*
+ * Read the entry of @slot from the batch at @address.  -EBADMSG means that its value is lost, and
+ * -EUCLEAN that the whole record is lost.
+ */
 static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool again,
 		   struct paxos_record *record)
 {
@@ -259,8 +264,9 @@ static bool is_damage(int err)
 }
 
 /*
- * Find it where the index says, as often as that changes: a journal that begins anew
- * (core/snapshot/renew.c) has it elsewhere, and its place before may be another batch's.
+ * Read the entry of @slot from the batch that the index points to.  If that fails and the index
+ * has changed, retry: a journal renewal (core/snapshot/renew.c) moves the entry, and another
+ * batch may have overwritten its old location.
  */
 static int find_newest(struct paxos_journal *journal, u64 slot, struct paxos_record *record)
 {
@@ -283,14 +289,17 @@ static int find_newest(struct paxos_journal *journal, u64 slot, struct paxos_rec
 	return err;
 }
 
-/* Give @value memory of its own. */
+/* Copy @value out of the read cache into a buffer of its own. */
 static int own(struct paxos_value *value)
 {
 	struct paxos_buf *buf;
 
 	if (!value->data)
 		return 0;
-	/* Under a lock that a trim needs, and storage may need that: no waiting for memory. */
+	/*
+	 * Do not wait for memory: trimming needs the lock held here, and storage backed by this
+	 * group may need a trim to make progress.
+	 */
 	buf = paxos_buf_alloc(value->length, GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN);
 	if (!buf)
 		return -ENOMEM;
@@ -300,7 +309,7 @@ static int own(struct paxos_value *value)
 	return 0;
 }
 
-/* @value: is the value wanted whatever it is?  Else only that of a configuration is. */
+/* Read the entry of @slot.  Unless @value is set, only a configuration's value is returned. */
 static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 		      struct paxos_record *record)
 {
@@ -319,7 +328,7 @@ static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 	mutex_unlock(&archive->lock);
 	if (err || !value)
 		record->entry.value.data = NULL;
-	/* It may have been trimmed meanwhile, and overwritten. */
+	/* The slot may have been trimmed and overwritten during the read. */
 	if (err == -ENOENT || (err && slot <= paxos_journal_trimmed(journal)))
 		return -ENOENT;
 	if (is_damage(err) && journal->lost)
@@ -332,15 +341,15 @@ static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 
 /**
  * paxos_journal_read() - read the newest entry of a slot from the device
- * @journal: open
- * @slot: one whose newest entry is durable
- * @record: set; its entry holds the only reference to its buffer, if any
+ * @journal: open journal
+ * @slot: slot whose newest entry is durable
+ * @record: receives the record; its entry holds the only reference to its buffer, if any
  *
- * Process context, several callers at once; sleeps.
+ * Process context; sleeps.  Concurrent calls are allowed.
  *
- * Return: 0; -ENOENT if the journal holds nothing for @slot, or no longer; -EBADMSG if
- * the value is lost, and all else is in @record (rule 9); -EUCLEAN if more is, and nothing
- * is in @record; -ENOMEM; or an error of the device.
+ * Return: 0; -ENOENT if @slot has no record or is trimmed; -EBADMSG if the value is lost, with
+ * the rest of @record filled in (rule 9); -EUCLEAN if the whole record is lost, in which case
+ * @record must not be used; -ENOMEM; or a device error.
  */
 int paxos_journal_read(struct paxos_journal *journal, u64 slot, struct paxos_record *record)
 {
@@ -348,12 +357,13 @@ int paxos_journal_read(struct paxos_journal *journal, u64 slot, struct paxos_rec
 }
 
 /**
- * paxos_journal_peek() - the same, of whose value only the length is wanted
- * @journal: open
- * @slot: one whose newest entry is durable
- * @record: set; a configuration's value it has, as paxos_journal_read()
+ * paxos_journal_peek() - read the newest entry of a slot without copying its value
+ * @journal: open journal
+ * @slot: slot whose newest entry is durable
+ * @record: receives the record, with only the length of the value.  A configuration is returned
+ *	with its value, as by paxos_journal_read().
  *
- * Return: as paxos_journal_read().
+ * Return: the same as paxos_journal_read().
  */
 int paxos_journal_peek(struct paxos_journal *journal, u64 slot, struct paxos_record *record)
 {

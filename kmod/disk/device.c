@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Device: the block device that a group has for itself.
+ * A group's dedicated block device, and synchronous I/O on it.
  *
- * A user opens it, exclusively, and hands over the open file: so the rights, the
- * mount namespace and the device cgroup that count are the user's, and nothing of
- * a path, which may lead through a file system that never answers, is walked
- * under generic netlink's lock.  An open file can be handed over twice, though:
- * which devices are taken is noted here, for all namespaces.
+ * Userspace opens the device exclusively and passes the file descriptor.  The caller's
+ * permissions, mount namespace and device cgroup therefore apply.  It also avoids a path lookup
+ * under the generic netlink lock, which could block on an unresponsive file system.  The same
+ * open file could be passed twice, so this file keeps a list of the devices in use in all
+ * namespaces.
  *
- * The device's page cache is never used; what is here moves whole 4 KiB blocks
- * between the device and memory of the caller's, and waits.  (The journal's
- * batches do not come by here: they do not wait.)
+ * Transfers bypass the page cache.  They move whole 4 KiB blocks between the device and the
+ * caller's memory, and wait for completion.  The engine's batches are asynchronous, and journal.c
+ * submits them itself.
  *
- * Everything here sleeps and is called in process context.  Transfers of one
- * device take turns under its lock, with one bio that was allocated when it was
- * opened: storage may stand on this module, so no transfer may wait for memory
- * that only storage can free.
+ * Callers must be in process context and able to sleep.  The device's mutex serializes its
+ * transfers, which share one preallocated bio.  Storage may be backed by this module, so a
+ * transfer must not wait for memory that only writeback to that storage could free.
  */
 #include <linux/blkdev.h>
 #include <linux/file.h>
@@ -29,8 +28,8 @@
 #include "../extack.h"
 #include "device.h"
 
-static LIST_HEAD(claimed);		/* devices that groups have */
-static DEFINE_MUTEX(claims);		/* guards it; nothing is waited for */
+static LIST_HEAD(claimed);		/* devices in use by a group */
+static DEFINE_MUTEX(claims);		/* protects the list; never held across I/O */
 
 static int claim(struct paxos_device *device)
 {
@@ -47,7 +46,7 @@ static int claim(struct paxos_device *device)
 	return err;
 }
 
-/* Is it an open block device that the opener has for itself? */
+/* Check that @file is a block device, opened exclusively for reading and writing. */
 static int check_file(const struct file *file, struct netlink_ext_ack *extack)
 {
 	if (!S_ISBLK(file_inode(file)->i_mode)) {
@@ -59,7 +58,7 @@ static int check_file(const struct file *file, struct netlink_ext_ack *extack)
 			       "permission denied: the device must be open for reading and writing");
 		return -EACCES;
 	}
-	/* The kernel does not keep O_EXCL, but it makes such a file the device's holder. */
+	/* O_EXCL is not kept in f_flags, but an exclusive open makes the file the holder. */
 	if (READ_ONCE(I_BDEV(file->f_mapping->host)->bd_holder) != file) {
 		NL_SET_ERR_MSG(extack, "the device must be opened with O_EXCL");
 		return -EINVAL;
@@ -67,7 +66,7 @@ static int check_file(const struct file *file, struct netlink_ext_ack *extack)
 	return 0;
 }
 
-/* Is it a device that a group can live on? */
+/* Check that the device is suitable for a journal. */
 static int check_device(const struct paxos_device *device, struct netlink_ext_ack *extack)
 {
 	unsigned int sector = bdev_logical_block_size(device->bdev);
@@ -91,15 +90,14 @@ static int check_device(const struct paxos_device *device, struct netlink_ext_ac
 }
 
 /**
- * paxos_device_open() - take a device that a user has opened
- * @device: to be filled in, zeroed
- * @fd: descriptor of the current task, of a block device that was opened with
- *	O_RDWR | O_EXCL
- * @extack: says why not, and what to do
+ * paxos_device_open() - take over a device that userspace has opened
+ * @device: zeroed structure to initialize
+ * @fd: the current task's descriptor of a block device, opened with O_RDWR | O_EXCL
+ * @extack: receives the cause of an error and the remedy
  *
- * Does not wait.  The user may close @fd afterwards.
+ * Does not wait for the disk.  Userspace may close @fd afterwards.
  *
- * Return: 0, or a negative error; then there is nothing to close.
+ * Return: 0, or a negative error, in which case paxos_device_close() must not be called.
  */
 int paxos_device_open(struct paxos_device *device, int fd, struct netlink_ext_ack *extack)
 {
@@ -114,7 +112,7 @@ int paxos_device_open(struct paxos_device *device, int fd, struct netlink_ext_ac
 	if (err)
 		goto put;
 	device->file = file;
-	/* Of the device itself; file_inode() is the node in /dev. */
+	/* f_mapping belongs to the device itself, whereas file_inode() is the node in /dev. */
 	device->bdev = I_BDEV(file->f_mapping->host);
 	device->size = bdev_nr_bytes(device->bdev);
 	mutex_init(&device->lock);
@@ -131,19 +129,18 @@ put:
 }
 
 /**
- * paxos_device_close() - give the device back
- * @device: with no transfer under way
+ * paxos_device_close() - release the device
+ * @device: open device with no transfer in flight
  *
- * If nobody else has the file open, the kernel's claim is gone on return, or, if a
- * user's task calls this (to undo a failed request), on its return from its system
- * call.
+ * Unless the file has other references, the exclusive open ends before this function returns.  If
+ * a user task calls it to undo a failed request, the open ends when the system call returns.
  */
 void paxos_device_close(struct paxos_device *device)
 {
 	mutex_lock(&claims);
 	list_del(&device->node);
 	mutex_unlock(&claims);
-	/* A kernel thread's fput() is delayed; the other is for these only. */
+	/* In a kernel thread fput() is deferred.  Only kernel threads may use __fput_sync(). */
 	if (current->flags & PF_KTHREAD)
 		__fput_sync(device->file);
 	else
@@ -154,11 +151,11 @@ void paxos_device_close(struct paxos_device *device)
 
 /**
  * paxos_device_map() - add memory to a bio
- * @bio: with room for its pages
- * @data: page-aligned memory, of vmalloc() or directly mapped
- * @bytes: of it
+ * @bio: bio with free vectors for the pages
+ * @data: page-aligned memory, from vmalloc() or the direct mapping
+ * @bytes: size of @data
  *
- * Return: how many bytes found room.
+ * Return: the number of bytes added, which is less than @bytes if the bio is full.
  */
 size_t paxos_device_map(struct bio *bio, void *data, size_t bytes)
 {
@@ -214,9 +211,9 @@ static int transfer(struct paxos_device *device, blk_opf_t operation, u64 offset
 }
 
 /**
- * paxos_device_read() - read whole blocks, and wait
- * @device: open
- * @offset: bytes from the device's start, a multiple of PAXOS_BLOCK_SIZE
+ * paxos_device_read() - read whole blocks synchronously
+ * @device: open device
+ * @offset: device offset in bytes, a multiple of PAXOS_BLOCK_SIZE
  * @data: page-aligned memory
  * @bytes: a multiple of PAXOS_BLOCK_SIZE
  *
@@ -227,23 +224,23 @@ int paxos_device_read(struct paxos_device *device, u64 offset, void *data, size_
 	return transfer(device, REQ_OP_READ | REQ_SYNC, offset, data, bytes);
 }
 
-/* Is it about a place on the medium, perhaps, and not about all of the device? */
+/* True if @err may indicate an unreadable block rather than a failure of the whole device. */
 static bool is_bad_place(int err)
 {
 	return err == -ENODATA || err == -EIO || err == -EILSEQ;
 }
 
 /**
- * paxos_device_salvage() - read whole blocks of the ring, and wait
- * @device: open
- * @offset: bytes from the device's start, a multiple of PAXOS_BLOCK_SIZE
+ * paxos_device_salvage() - read whole blocks of the ring synchronously, tolerating bad blocks
+ * @device: open device
+ * @offset: device offset in bytes, a multiple of PAXOS_BLOCK_SIZE
  * @data: page-aligned memory
  * @bytes: a multiple of PAXOS_BLOCK_SIZE
  *
- * What cannot be read is read again, block by block; in the place of a block that is bad,
- * each sector says so (paxos_sector_unreadable()).
+ * After a media error, the range is read again block by block.  Each sector of an unreadable
+ * block is marked in @data with paxos_sector_unreadable().
  *
- * Return: 0, or a negative error: then the device fails, and not a place on it.
+ * Return: 0, or a negative error if the device as a whole is failing.
  */
 int paxos_device_salvage(struct paxos_device *device, u64 offset, void *data, size_t bytes)
 {
@@ -266,12 +263,12 @@ int paxos_device_salvage(struct paxos_device *device, u64 offset, void *data, si
 }
 
 /**
- * paxos_device_write() - write whole blocks, and wait
- * @device: open
- * @offset: bytes from the device's start, a multiple of PAXOS_BLOCK_SIZE
+ * paxos_device_write() - write whole blocks synchronously
+ * @device: open device
+ * @offset: device offset in bytes, a multiple of PAXOS_BLOCK_SIZE
  * @data: page-aligned memory
  * @bytes: a multiple of PAXOS_BLOCK_SIZE
- * @flags: REQ_PREFLUSH, REQ_FUA
+ * @flags: any of REQ_PREFLUSH and REQ_FUA
  *
  * Return: 0 or a negative error.
  */
@@ -282,8 +279,8 @@ int paxos_device_write(struct paxos_device *device, u64 offset, void *data, size
 }
 
 /**
- * paxos_device_flush() - make durable what was written, by whomever
- * @device: open
+ * paxos_device_flush() - make all completed writes durable, including those of earlier openers
+ * @device: open device
  *
  * Return: 0 or a negative error.
  */

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Device: the reserved block device, opened exclusively by a user, and synchronous
- * transfers to and from it.  Private to the journal.
- */
+/* The exclusively opened block device, and synchronous I/O on it.  Private to the journal. */
 #ifndef _PAXOS_DEVICE_H
 #define _PAXOS_DEVICE_H
 
@@ -17,19 +14,19 @@ struct block_device;
 struct file;
 struct netlink_ext_ack;
 
-/* Blocks of one read that may be bad; with more, it is the device that fails. */
+/* The most unreadable blocks that one read tolerates.  More count as a device failure. */
 #define PAXOS_DEVICE_BAD_MAX	8u
 
-/* Bytes that one synchronous bio moves at most: enough to stream. */
+/* The maximum size of a synchronous bio in bytes, large enough for sequential throughput. */
 #define PAXOS_DEVICE_CHUNK	SZ_1M
 
 struct paxos_device {
-	struct list_head node;		/* of all devices that groups have */
+	struct list_head node;		/* in the list of all devices in use */
 	struct file *file;
 	struct block_device *bdev;
 	u64 size;			/* bytes */
-	bool disowned;			/* nothing is written any more; final */
-	struct mutex lock;		/* of what follows: one transfer at a time */
+	bool disowned;			/* all writes fail with -ESTALE; never cleared */
+	struct mutex lock;		/* protects @bio and @vecs; serializes transfers */
 	struct bio bio;
 	struct bio_vec vecs[PAXOS_DEVICE_CHUNK / PAXOS_BLOCK_SIZE];
 };

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Journal: what a node must never forget, on its own block device.
+ * The journal holds a node's durable state on a dedicated block device.  This file opens and
+ * closes the journal, writes batches and accounts for free space.
  *
- * The engine gathers records into a batch and hands it over when the device is
- * free: one write is in flight at a time, and all that comes up meanwhile
- * shares the next (group commit).  A batch is laid out in one buffer, under the
- * engine's lock, and leaves as one bio, after the lock was given back: a device
- * that hangs must hang nobody but the engine.  The bio is FUA and without
- * PREFLUSH, since all that it builds on is durable already.
+ * The engine collects records in a batch and writes the batch when the device is idle.  Only one
+ * write is in flight, and all records that arrive meanwhile share the next one (group commit).  A
+ * batch is encoded into one buffer under the engine lock.  It is submitted as one bio after the
+ * lock is dropped, so that a hung device blocks only the engine thread.  The bio has FUA but no
+ * PREFLUSH, because everything that the batch depends on is already durable.
  *
- * A batch may need memory: the large buffer, or a chunk of the slot index.  If there is
- * none, the batch stays with the engine, which retries.  A journal that backs storage
- * allocates all of it in advance (paxos_journal_free_idle()).
+ * A batch may need memory: the large buffer, or a chunk of the slot index.  If the allocation
+ * fails, the engine keeps the batch and retries.  A journal that backs storage allocates all of
+ * this memory in advance (paxos_journal_free_idle()).
  *
- * Counters advance only after a good write.  A failed one is final: what the
- * device holds then is unknown, so nothing further is written, and the node
- * votes no more (fail-stop).  What has not been trimmed is never overwritten.
+ * Counters advance only after a successful write.  A failed write leaves the contents of the
+ * device unknown, so nothing more is written and the node stops voting (fail-stop).  Untrimmed
+ * records are never overwritten.
  *
- * Owner of the write path is whoever holds the engine's lock; submitting, by the
- * engine's thread alone, and the end of a write, in any context, even inside of
- * submit_bio(), touch what the owner leaves alone while @busy is set.  Readers of
- * counters need no lock.
+ * The engine lock protects the write path while @busy is clear.  While @busy is set, the write
+ * state belongs to the submission, in the engine thread, and then to the completion handler.
+ * That handler runs in any context, possibly inside submit_bio().  The counters can be read
+ * without a lock.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -57,7 +57,7 @@ static void map_buffer(struct bio_vec *vec, u8 *block, u32 bytes)
 		};
 }
 
-/* NULL without memory. */
+/* Return the large write buffer, allocating it if necessary, or NULL if that fails. */
 static u8 *large_buffer(struct paxos_journal *journal)
 {
 	bool mapped = journal->large.memory;
@@ -70,7 +70,7 @@ static u8 *large_buffer(struct paxos_journal *journal)
 
 static int allocate(struct paxos_journal *journal, struct netlink_ext_ack *extack)
 {
-	/* The index counts blocks of the ring in 32 bits. */
+	/* The slot index stores ring block numbers in 32 bits. */
 	if (journal->ring.size >= PAXOS_RING_LIMIT) {
 		NL_SET_ERR_MSG(extack, "journal exceeds 16 TiB; format with a smaller --size");
 		return -EFBIG;
@@ -87,11 +87,12 @@ static int allocate(struct paxos_journal *journal, struct netlink_ext_ack *extac
 
 /**
  * paxos_journal_free_idle() - free idle memory, or allocate all memory in advance
- * @journal: replayed
+ * @journal: replayed journal
  * @reserve: allocate everything that reads and writes can need, and free nothing
  *
  * A buffer is idle if it was not used since the last call.  An allocation that fails is retried
- * by the next call.  For the journal's writer, in process context; does not wait for the disk.
+ * by the next call.  Called by the journal's writer, in process context; does not wait for the
+ * disk.
  */
 void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 {
@@ -103,12 +104,12 @@ void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 }
 
 /**
- * paxos_journal_take() - take an open device for a journal
- * @fd: the current task's, of a block device that paxosctl format has prepared
- * @path: what users call it
- * @extack: says why not, and what to do
+ * paxos_journal_take() - create a journal on an open device
+ * @fd: the current task's descriptor of a block device that paxosctl format has prepared
+ * @path: the device's name, for messages and status
+ * @extack: receives the cause of an error and the remedy
  *
- * Process context; waits for no disk.  paxos_journal_open() is to follow, or
+ * Process context; does not wait for the disk.  The next call must be paxos_journal_open() or
  * paxos_journal_close().
  *
  * Return: the journal, or an error pointer.
@@ -134,20 +135,20 @@ free:
 }
 
 /**
- * paxos_journal_open() - read the superblocks
- * @journal: just taken
- * @extack: says why not, and what to do
+ * paxos_journal_open() - read the superblocks and allocate the buffers
+ * @journal: journal from paxos_journal_take()
+ * @extack: receives the cause of an error and the remedy
  *
- * Process context; waits for the disk.  Nothing is written.  A journal whose
- * superblock says PAXOS_SUPER_FORGOTTEN opens too.
+ * Process context; waits for the disk, but writes nothing.  A journal in state
+ * PAXOS_SUPER_FORGOTTEN can be opened too.
  *
- * Return: 0, or a negative error; then it can only be closed.
+ * Return: 0, or a negative error, after which the journal can only be closed.
  */
 int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *extack)
 {
 	int err = paxos_supers_open(&journal->supers, &journal->device, extack);
 
-	/* A node that has run before is in zones that accept random writes. */
+	/* Allow a zoned device if a node has run on it, because its zones accept random writes. */
 	if (bdev_is_zoned(journal->device.bdev) && !journal->supers.now.incarnation &&
 	    err != -ENOMEM) {
 		NL_SET_ERR_MSG(extack,
@@ -161,14 +162,14 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
 }
 
 /**
- * paxos_journal_close() - wait for what is in flight and give the device back
- * @journal: that nobody uses any more, opened or only taken
+ * paxos_journal_close() - wait for the write in flight, release the device and free the journal
+ * @journal: journal without remaining users; it need not have been opened
  *
- * The claim is gone on return (paxos_device_close()).
+ * paxos_device_close() describes when the exclusive open ends.
  */
 void paxos_journal_close(struct paxos_journal *journal)
 {
-	/* The last to go is the end of a write, after its last touch. */
+	/* write_ended() drops its reference only after its last use of the journal. */
 	if (!atomic_dec_and_test(&journal->users))
 		wait_for_completion(&journal->unused);
 	paxos_supers_close(&journal->supers);
@@ -177,11 +178,13 @@ void paxos_journal_close(struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_super() - the superblock that counts
- * @journal: open
+ * paxos_journal_super() - get the authoritative superblock
+ * @journal: open journal
  *
- * Return: a superblock, of which who it belongs to never changes; all else only in
- * paxos_journal_begin(), _replay(), _trim(), _rules(), _claims() and _forget().
+ * The cluster, node and disk ids never change.  The other fields change only in
+ * paxos_journal_begin(), _replay(), _trim(), _set_format(), _claims() and _forget().
+ *
+ * Return: the in-memory copy of the superblock.
  */
 const struct paxos_super *paxos_journal_super(const struct paxos_journal *journal)
 {
@@ -189,10 +192,10 @@ const struct paxos_super *paxos_journal_super(const struct paxos_journal *journa
 }
 
 /**
- * paxos_journal_on_end() - say whom to wake when a write has ended
- * @journal: open, idle
- * @wake: called from any context; must only wake somebody
- * @data: for it; lives until paxos_journal_close() returns
+ * paxos_journal_on_end() - set the callback for completed writes
+ * @journal: open journal with no write in flight
+ * @wake: called from any context; must only wake a thread
+ * @data: argument of @wake; must stay valid until paxos_journal_close() returns
  */
 void paxos_journal_on_end(struct paxos_journal *journal, void (*wake)(void *), void *data)
 {
@@ -201,9 +204,9 @@ void paxos_journal_on_end(struct paxos_journal *journal, void (*wake)(void *), v
 }
 
 /**
- * paxos_journal_count() - say where writes are counted
- * @journal: open, idle
- * @stats: lives until paxos_journal_close() returns
+ * paxos_journal_count() - set the statistics in which writes are counted
+ * @journal: open journal with no write in flight
+ * @stats: must stay valid until paxos_journal_close() returns
  */
 void paxos_journal_count(struct paxos_journal *journal, struct paxos_stats *stats)
 {
@@ -211,12 +214,12 @@ void paxos_journal_count(struct paxos_journal *journal, struct paxos_stats *stat
 }
 
 /**
- * paxos_journal_on_lost() - say whom to tell that a value is lost
- * @journal: open, read by nobody yet
- * @lost: called when a read of @slot finds its value damaged (rule 9), or what else
- *	it held; in process context, by several readers at once, and perhaps again and
- *	again for one slot: PAXOS_EVENT_REPAIR is to follow
- * @data: for it; lives until paxos_journal_close() returns
+ * paxos_journal_on_lost() - set the callback for corrupt slots
+ * @journal: open journal that has no readers yet
+ * @lost: called with the slot number when a read finds the slot's value (rule 9) or its whole
+ *	record corrupt.  It runs in process context, possibly in several readers at once and
+ *	repeatedly for one slot.  It should arrange for PAXOS_EVENT_REPAIR.
+ * @data: first argument of @lost; must stay valid until paxos_journal_close() returns
  */
 void paxos_journal_on_lost(struct paxos_journal *journal, void (*lost)(void *, u64), void *data)
 {
@@ -234,7 +237,7 @@ static void fail(struct paxos_journal *journal, int err)
 {
 	const char *what = "journal write failed";
 
-	/* The first error is the cause. */
+	/* Keep the first error, which is the root cause. */
 	if (READ_ONCE(journal->error))
 		return;
 	if (err == -ENOSPC && journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX)
@@ -249,12 +252,13 @@ static void fail(struct paxos_journal *journal, int err)
 }
 
 /**
- * paxos_journal_wake() - go on after the host slept, if the device is as it was
- * @journal: that has begun an incarnation
+ * paxos_journal_wake() - check after a host resume that the device is unchanged
+ * @journal: journal on which paxos_journal_begin() has succeeded
  *
- * Somebody else may have started from the device meanwhile: then what this node has in
- * memory is the past, and it must not vote (rule 7), nor write a superblock, even if it had
- * failed before.  Process context; waits for the disk.
+ * The node may have been started elsewhere from this device while the host slept.  In that case
+ * the state in memory is stale, and the journal fails: the node must neither vote (rule 7) nor
+ * write a superblock.  The check also runs if the journal has already failed, to prevent those
+ * superblock writes.  Process context; waits for the disk.
  */
 void paxos_journal_wake(struct paxos_journal *journal)
 {
@@ -268,10 +272,11 @@ void paxos_journal_wake(struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_disown() - write nothing more: what is in memory may be older than the device
- * @journal: taken
+ * paxos_journal_disown() - stop all writes, because the state in memory may be older than the
+ * disk
+ * @journal: journal from paxos_journal_take(); it need not be open
  *
- * A start fails at its next write.  Any context; the caller wakes the journal's owner.
+ * A startup in progress fails at its next write.  Any context; the caller wakes the engine.
  */
 void paxos_journal_disown(struct paxos_journal *journal)
 {
@@ -279,7 +284,7 @@ void paxos_journal_disown(struct paxos_journal *journal)
 	WRITE_ONCE(journal->device.disowned, true);
 }
 
-/* A superblock could not be written.  Process context. */
+/* Fail the journal after an unsuccessful superblock update.  Process context. */
 void paxos_journal_fail(struct paxos_journal *journal, int err)
 {
 	fail(journal, err);
@@ -287,8 +292,9 @@ void paxos_journal_fail(struct paxos_journal *journal, int err)
 }
 
 /*
- * A table above all that the ring has of slots is a snapshot's: what is there will
- * not be read again, and slots may go on far above it.
+ * Record that the batch holds the table at @slot.  A table above every slot in the ring comes
+ * from a snapshot.  The older slots will not be read again, and the next slots may be far beyond
+ * the range of the index, so advance the index immediately.
  */
 static void note_table(struct paxos_journal *journal, u64 slot)
 {
@@ -304,7 +310,10 @@ static void note_table(struct paxos_journal *journal, u64 slot)
 		paxos_archive_trim(journal, slot);
 }
 
-/* Note what @batch holds: 0, -ENOSPC if a slot is out of bounds, or -ENOMEM.  Idempotent. */
+/*
+ * Record the slots and the table of @batch in journal->flight, and reserve their index elements.
+ * Return 0, -ENOSPC if a slot is beyond the index, or -ENOMEM.  Idempotent.
+ */
 static int note_records(struct paxos_journal *journal, const struct paxos_batch *batch)
 {
 	struct paxos_flight *flight = &journal->flight;
@@ -338,8 +347,8 @@ static int note_records(struct paxos_journal *journal, const struct paxos_batch 
 }
 
 /*
- * Lay @batch out in a buffer, for the place where it goes; it is started anew
- * with the next sequence.  On error @batch is unchanged.
+ * Encode @batch into a write buffer for the next position in the ring, then restart @batch with
+ * the next sequence number.  On error @batch is unchanged.
  */
 int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
 			 const struct paxos_hard_state *hard_state)
@@ -366,7 +375,7 @@ int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batc
 	return 0;
 }
 
-/* The batch in flight is durable: move on past it.  Any context. */
+/* The batch in flight is durable: index it, and advance the write position.  Any context. */
 void paxos_flight_land(struct paxos_journal *journal)
 {
 	struct paxos_flight *flight = &journal->flight;
@@ -381,11 +390,11 @@ void paxos_flight_land(struct paxos_journal *journal)
 	WRITE_ONCE(journal->taken, journal->taken + paxos_ring_distance(&journal->ring,
 									flight->address,
 									journal->address));
-	/* Whoever sees this LSN as durable finds its slots in the index. */
+	/* A reader that sees this LSN as durable also finds the batch's slots in the index. */
 	smp_store_release(&journal->durable, flight->sequence);
 }
 
-/* The batch in flight is durable: one writer, since one is in flight at a time. */
+/* Count a successful write.  No lock is needed, because only one write is in flight. */
 static void count_write(struct paxos_journal *journal)
 {
 	struct paxos_stats *stats = journal->stats;
@@ -408,7 +417,7 @@ static void write_ended(struct bio *bio)
 		count_write(journal);
 		paxos_flight_land(journal);
 	}
-	/* From here on the owner may begin the next write. */
+	/* After this store, the engine may prepare the next write. */
 	smp_store_release(&journal->busy, false);
 	wake(journal);
 	if (atomic_dec_and_test(&journal->users))
@@ -416,15 +425,15 @@ static void write_ended(struct bio *bio)
 }
 
 /**
- * paxos_journal_prepare() - make a write of what was gathered
- * @journal: replayed, not busy
- * @batch: that replay or the last write has started; started anew here
- * @hard_state: the node's promise and the like: durable along with the batch
+ * paxos_journal_prepare() - encode a batch for writing
+ * @journal: replayed journal with no write in flight
+ * @batch: batch started by replay or by the previous call; restarted on success
+ * @hard_state: the node's promise and related state, which become durable with the batch
  *
- * Process context, under the engine's lock.  On success the journal is busy,
- * and paxos_journal_submit() must follow.
+ * Process context, under the engine lock.  On success the journal is busy, and
+ * paxos_journal_submit() must follow.
  *
- * Return: true if there is a write.  Otherwise paxos_journal_error() reports a failure, or
+ * Return: true if a write was prepared.  Otherwise paxos_journal_error() reports a failure, or
  * memory is short and the caller must retry later.
  */
 bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
@@ -451,11 +460,11 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
 }
 
 /**
- * paxos_journal_submit() - write what was prepared
- * @journal: with a write that paxos_journal_prepare() made
+ * paxos_journal_submit() - submit the prepared batch
+ * @journal: journal on which paxos_journal_prepare() has returned true
  *
- * Process context, without a lock: the device may be slow to take it.  Does not
- * wait for the device's answer, which may have come on return all the same.
+ * Process context.  The caller must hold no lock, because submission can block.  This function
+ * does not wait for the write, but the write may complete before it returns.
  */
 void paxos_journal_submit(struct paxos_journal *journal)
 {
@@ -465,9 +474,9 @@ void paxos_journal_submit(struct paxos_journal *journal)
 	trace_paxos_journal_write(journal->path, journal->flight.sequence,
 				  journal->flight.address, journal->flight.bytes);
 	/*
-	 * REQ_FUA alone: rule 1 needs this batch durable, and all that it builds
-	 * on is so already (disk/README.md, "Writing").  REQ_SYNC | REQ_IDLE is what
-	 * writeback throttling lets pass.
+	 * Rule 1 needs this batch to be durable.  REQ_FUA suffices, because everything that the
+	 * batch depends on is already durable (disk/README.md, "Writing").  REQ_SYNC | REQ_IDLE
+	 * exempts the write from writeback throttling.
 	 */
 	bio_init(&journal->bio, journal->device.bdev, journal->flight.vecs, blocks,
 		 REQ_OP_WRITE | REQ_SYNC | REQ_IDLE | REQ_FUA);
@@ -486,10 +495,10 @@ void paxos_journal_submit(struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_busy() - is a write in flight?
- * @journal: open
+ * paxos_journal_busy() - check whether a write is in flight
+ * @journal: open journal
  *
- * Return: false if not; then all that the last write has changed is seen.
+ * Return: true if a write is in flight.  After false, all effects of the last write are visible.
  */
 bool paxos_journal_busy(const struct paxos_journal *journal)
 {
@@ -498,11 +507,11 @@ bool paxos_journal_busy(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_waits_us() - for how long has the disk not answered?
- * @journal: open
- * @now_us: ktime_get()
+ * paxos_journal_waits_us() - get the age of the write in flight
+ * @journal: open journal
+ * @now_us: the current ktime_get(), in microseconds
  *
- * Return: the age of the write in flight, in us; 0: there is none.
+ * Return: the age in microseconds, or 0 if no write is in flight.
  */
 u64 paxos_journal_waits_us(const struct paxos_journal *journal, u64 now_us)
 {
@@ -515,10 +524,10 @@ u64 paxos_journal_waits_us(const struct paxos_journal *journal, u64 now_us)
 }
 
 /**
- * paxos_journal_error() - has a write failed?
- * @journal: open
+ * paxos_journal_error() - check whether the journal has failed
+ * @journal: open journal
  *
- * Return: the error, negative and final (-ENOSPC: no room is left), or 0.
+ * Return: 0, or a permanent negative error (-ENOSPC if there is no free space).
  */
 int paxos_journal_error(const struct paxos_journal *journal)
 {
@@ -526,10 +535,10 @@ int paxos_journal_error(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_durable() - all records through this LSN are durable
- * @journal: open
+ * paxos_journal_durable() - get the LSN through which all records are durable
+ * @journal: open journal
  *
- * Return: the LSN; 0 before replay has ended.
+ * Return: the LSN, or 0 until replay has finished.
  */
 u64 paxos_journal_durable(const struct paxos_journal *journal)
 {
@@ -538,17 +547,17 @@ u64 paxos_journal_durable(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_gathering() - the LSN of records that are appended now
- * @journal: open
+ * paxos_journal_gathering() - get the LSN of the batch that is being filled
+ * @journal: open journal
  *
- * Return: the LSN; 0 before replay has ended.
+ * Return: the LSN, or 0 until replay has found the end of the journal.
  */
 u64 paxos_journal_gathering(const struct paxos_journal *journal)
 {
 	return READ_ONCE(journal->next_sequence);
 }
 
-/* Slots that the index has room for.  A snapshot may be ahead of all that it holds. */
+/* Return the free capacity of the slot index.  After a snapshot, @base may exceed @highest. */
 static u64 slots_left(const struct paxos_journal *journal)
 {
 	const struct paxos_archive *archive = &journal->archive;
@@ -563,10 +572,10 @@ static u64 reserved_slots(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_filling() - will there soon be no room for new values?
- * @journal: open
+ * paxos_journal_filling() - check whether the space for new values is nearly used up
+ * @journal: open journal
  *
- * Return: true if no new ones should be proposed.
+ * Return: true if no new values should be proposed.
  */
 bool paxos_journal_filling(const struct paxos_journal *journal)
 {
@@ -575,12 +584,13 @@ bool paxos_journal_filling(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_trim_due() - should a log that trims itself do so now?
- * @journal: open
+ * paxos_journal_trim_due() - check whether automatic trimming should start
+ * @journal: open journal
  *
- * New values go on coming while it does: half as much again still fits, or PAXOS_TRIM_AHEAD.
+ * New values keep arriving during a trim, so the trim starts early: while the ring can still take
+ * another half of the used space, or PAXOS_TRIM_AHEAD if that is less.
  *
- * Return: true if it would be filling otherwise.
+ * Return: true if paxos_journal_filling() would soon become true without a trim.
  */
 bool paxos_journal_trim_due(const struct paxos_journal *journal)
 {
@@ -592,11 +602,11 @@ bool paxos_journal_trim_due(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_uses() - is so much of the room for new values used?
- * @journal: open
- * @quarters: of it; 1 to 4
+ * paxos_journal_uses() - check whether a given fraction of the space for new values is used
+ * @journal: open journal
+ * @quarters: the fraction, in quarters (1 to 4)
  *
- * Return: true if paxos_journal_filling() would be so with 4 / @quarters of what there is.
+ * Return: true if paxos_journal_filling() would be true at 4 / @quarters times the current usage.
  */
 bool paxos_journal_uses(const struct paxos_journal *journal, u32 quarters)
 {
@@ -608,10 +618,10 @@ bool paxos_journal_uses(const struct paxos_journal *journal, u32 quarters)
 }
 
 /**
- * paxos_journal_full() - is there no room for new values?
- * @journal: open
+ * paxos_journal_full() - check whether the space for new values is used up
+ * @journal: open journal
  *
- * Promises and what else keeps the group going may use the reserve.
+ * Promises and the other records that keep the group running may still use the reserve.
  *
  * Return: true if only the reserve is left.
  */
@@ -622,10 +632,10 @@ bool paxos_journal_full(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_low() - is the reserve all but used up, too?
- * @journal: open
+ * paxos_journal_low() - check whether the reserve is nearly used up too
+ * @journal: open journal
  *
- * Return: true if there is room for a trim, and for nothing else.
+ * Return: true if the remaining space must be kept for a trim.
  */
 bool paxos_journal_low(const struct paxos_journal *journal)
 {
@@ -634,10 +644,10 @@ bool paxos_journal_low(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_size() - how large the ring is
- * @journal: open
+ * paxos_journal_size() - get the size of the ring
+ * @journal: open journal
  *
- * Return: bytes.
+ * Return: the size in bytes.
  */
 u64 paxos_journal_size(const struct paxos_journal *journal)
 {
@@ -645,24 +655,24 @@ u64 paxos_journal_size(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_used() - how much of the ring is taken
- * @journal: open
+ * paxos_journal_used() - get the used space of the ring
+ * @journal: open journal
  *
- * Return: bytes.
+ * Return: the used space in bytes.
  */
 u64 paxos_journal_used(const struct paxos_journal *journal)
 {
-	/* Pairs with paxos_journal_trim(): what was freed, was taken before. */
+	/* Pairs with commit_start().  Reading @freed first ensures that it is at most @taken. */
 	u64 freed = smp_load_acquire(&journal->freed);
 
 	return READ_ONCE(journal->taken) - freed;
 }
 
 /**
- * paxos_journal_slots() - how many slots can be remembered
- * @journal: open
+ * paxos_journal_slots() - get the capacity of the slot index
+ * @journal: open journal
  *
- * Return: the number, a power of two, of those above the trim point.
+ * Return: the maximum number of slots above the trim point, a power of two.
  */
 u64 paxos_journal_slots(const struct paxos_journal *journal)
 {
@@ -670,10 +680,10 @@ u64 paxos_journal_slots(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_trimmed() - the slot through which nothing is retained
- * @journal: open
+ * paxos_journal_trimmed() - get the last slot that is no longer retained
+ * @journal: open journal
  *
- * Return: the slot, 0 if none was trimmed.
+ * Return: the slot, or 0 if nothing was trimmed.
  */
 u64 paxos_journal_trimmed(const struct paxos_journal *journal)
 {
@@ -682,10 +692,10 @@ u64 paxos_journal_trimmed(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_device() - what users call the device
- * @journal: open
+ * paxos_journal_device() - get the name of the device
+ * @journal: open journal
  *
- * Return: the path that the journal was opened with.
+ * Return: the path that was passed to paxos_journal_take().
  */
 const char *paxos_journal_device(const struct paxos_journal *journal)
 {

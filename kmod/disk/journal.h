@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Journal: the reserved block device of one group.  Superblock, ring, group
- * commit with one write in flight, replay, and reads of old slots.
+ * The interface to a group's journal: opening, replay, writing, free space, reading old slots and
+ * superblock updates.  The definitions have the full kernel-doc.
  */
 #ifndef _PAXOS_JOURNAL_H
 #define _PAXOS_JOURNAL_H
@@ -13,82 +13,81 @@ struct paxos_journal;
 struct paxos_log;
 struct paxos_stats;
 
-/* What a start has found on the disk. */
+/* The result of recovery at startup. */
 struct paxos_recovery {
 	u64 batches;
 	u64 records;
-	u64 slots;			/* above the trim point, through the highest recorded */
-	u64 bytes;			/* of the ring, from the first batch to the last */
+	u64 slots;			/* slots from the trim point to the highest recorded one */
+	u64 bytes;			/* ring bytes from the first batch through the last */
 	u64 torn;			/* sequence of the torn batch that was dropped; 0: none */
-	u64 damaged;			/* slots whose value is lost (rule 9) */
-	u64 first_damaged;		/* of them; 0: none is */
+	u64 damaged;			/* number of slots whose value is lost (rule 9) */
+	u64 first_damaged;		/* first of those slots; 0: none */
 	u64 took_us;
-	const char *lost;		/* why the node has forgotten (rule 7); NULL: it has not */
-	int error;			/* why the start failed; 0: it did not */
+	const char *lost;		/* why durable state is lost (rule 7); NULL: it is not */
+	int error;			/* negative error if recovery failed, else 0 */
 };
 
 /*
- * Take the block device that the current task has open as @fd, and that users
- * call @path; then read its superblocks, which may take as long as the disk
- * likes.  On error the extack says why and what to do.  Process context.
+ * paxos_journal_take() takes over the block device that the current task has open as @fd; @path
+ * is its name in messages.  paxos_journal_open() then reads the superblocks, which can block
+ * indefinitely.  On error, @extack has the cause and the remedy.  Process context.
  */
 struct paxos_journal *paxos_journal_take(int fd, const char *path, struct netlink_ext_ack *extack);
 int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *extack);
 
 /*
- * Wait for what is in flight and give the device back: the claim is gone on
- * return (in a user's task: on return from its system call).
+ * Wait for the write in flight and release the device.  The exclusive open ends on return or, in
+ * a user task, when the system call returns.
  */
 void paxos_journal_close(struct paxos_journal *journal);
 
 /* Free the memory that was idle since the last call; with @reserve, allocate all of it. */
 void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve);
 
-/* The superblock that counts. */
+/* Return the authoritative superblock. */
 const struct paxos_super *paxos_journal_super(const struct paxos_journal *journal);
 
 /*
- * Begin a new incarnation: durable in all four superblock copies on return.
- * The number is in paxos_journal_super()->incarnation then.
+ * Begin a new incarnation.  On success its number is durable in all four superblock copies, and
+ * is available as paxos_journal_super()->incarnation.
  */
 int paxos_journal_begin(struct paxos_journal *journal, u64 nonce);
 
 /*
- * Replay the ring into @replica and @log, then write what the last batch held
- * once more with PREFLUSH|FUA.  On return all that was read is durable and
- * @batch is started with the next sequence.  -EUCLEAN: the node has forgotten
- * (the superblock says so already, durably); *why says what was found.
- * *@progress runs from 0 to 100; *@stop ends the replay early with -EINTR.
- * After any error the journal must not be written; slots that were delivered
- * until then can be read.
+ * Replay the ring into @replica and @log, then rewrite the records of the last batch with
+ * PREFLUSH|FUA.  On success, everything that was read is durable, and the batch of @fx is started
+ * with the next sequence number.  -EUCLEAN means that the node has lost durable state and that
+ * the superblock already records this; *@why describes the damage.  *@progress runs from 0 to
+ * 100.  Setting *@stop aborts the replay with -EINTR.  After any error the journal must not be
+ * written, but the slots delivered so far can be read.
  */
 int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *replica,
 			 struct paxos_effects *fx, struct paxos_log *log, u8 *progress,
 			 const bool *stop, const char **why);
 
 /*
- * The host slept: fail-stop, with -ESTALE, if somebody else has started from the device
- * since paxos_journal_begin().  Process context; waits for the disk.
+ * Call after the host resumes.  Fails the journal with -ESTALE if the node was started elsewhere
+ * from this device since paxos_journal_begin().  Process context; waits for the disk.
  */
 void paxos_journal_wake(struct paxos_journal *journal);
 
-/* Fail-stop, with -ESTALE, whatever the device holds.  Any context. */
+/* Fail the journal with -ESTALE, regardless of the device's contents.  Any context. */
 void paxos_journal_disown(struct paxos_journal *journal);
 
-/* What it has found, for anybody; NULL while it is under way. */
+/* Return the result of recovery, or NULL while recovery is running.  Any context. */
 const struct paxos_recovery *paxos_journal_recovery(const struct paxos_journal *journal);
 
-/* Count writes in @stats from now on: once, before the first. */
+/* Count writes in @stats.  Call this once, before the first write. */
 void paxos_journal_count(struct paxos_journal *journal, struct paxos_stats *stats);
 
-/* Called when a write has ended, from any context: must only wake somebody. */
+/* Set the callback for completed writes.  It runs in any context, and must only wake a thread. */
 void paxos_journal_on_end(struct paxos_journal *journal, void (*wake)(void *), void *data);
 
 /*
- * Write @batch: one bio, FUA.  Not while busy.  The batch is encoded in prepare,
- * under the engine's lock, and started anew with the next sequence; if that says
- * true, submit must follow, without the lock.  Process context; neither waits for
- * the write's end.
+ * Write @batch as one FUA bio; the journal must not be busy.  paxos_journal_prepare() runs under
+ * the engine lock, encodes the batch and restarts it with the next sequence number.  If it
+ * returns true, the caller must drop the lock and call paxos_journal_submit().  Process context;
+ * neither function waits for the write to complete.
  */
 bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
 			   const struct paxos_hard_state *hard_state);
@@ -96,57 +95,60 @@ void paxos_journal_submit(struct paxos_journal *journal);
 
 bool paxos_journal_busy(const struct paxos_journal *journal);	/* a write is in flight */
 u64 paxos_journal_waits_us(const struct paxos_journal *journal, u64 now_us);
-int paxos_journal_error(const struct paxos_journal *journal);	/* of a write: final */
+int paxos_journal_error(const struct paxos_journal *journal);	/* 0, or a permanent error */
 u64 paxos_journal_durable(const struct paxos_journal *journal);	/* LSN */
 bool paxos_journal_trim_due(const struct paxos_journal *journal);
-bool paxos_journal_filling(const struct paxos_journal *journal);	/* propose no more */
+bool paxos_journal_filling(const struct paxos_journal *journal);	/* stop proposing */
 bool paxos_journal_uses(const struct paxos_journal *journal, u32 quarters);
-bool paxos_journal_full(const struct paxos_journal *journal);	/* for new values */
-bool paxos_journal_low(const struct paxos_journal *journal);	/* for all but a trim */
+bool paxos_journal_full(const struct paxos_journal *journal);	/* no new values */
+bool paxos_journal_low(const struct paxos_journal *journal);	/* only a trim fits */
 bool paxos_journal_stale(struct paxos_journal *journal);
-u64 paxos_journal_size(const struct paxos_journal *journal);	/* bytes of the ring */
+u64 paxos_journal_size(const struct paxos_journal *journal);	/* ring size, bytes */
 u64 paxos_journal_used(const struct paxos_journal *journal);
-u64 paxos_journal_trimmed(const struct paxos_journal *journal);	/* slots through it are gone */
+u64 paxos_journal_trimmed(const struct paxos_journal *journal);	/* last trimmed slot */
 const char *paxos_journal_device(const struct paxos_journal *journal);
 
 /*
- * What finds the value of a slot lost says so (rule 9): the engine brings
- * PAXOS_EVENT_REPAIR to the core.  Process context, several at once, perhaps again
- * and again for one slot: it must only take note and wake somebody.
+ * Set the callback for a read that finds a slot's value lost (rule 9); the engine then passes
+ * PAXOS_EVENT_REPAIR to the core.  The callback runs in process context, possibly concurrently
+ * and repeatedly for one slot.  It must only record the slot and wake a thread.
  */
 void paxos_journal_on_lost(struct paxos_journal *journal, void (*lost)(void *, u64), void *data);
 
 /*
- * Read the newest record of @slot from the device into a new buffer: the
- * record's value points into it and holds its only reference.  Sleeps.
- * -EBADMSG: its value is lost, all else is there; -EUCLEAN: more than that is.
+ * Read the newest record of @slot from the device into a new buffer, to which the record's value
+ * holds the only reference.  Sleeps.  Returns -EBADMSG if only the value is lost, and -EUCLEAN if
+ * the whole record is lost.
  */
 int paxos_journal_read(struct paxos_journal *journal, u64 slot, struct paxos_record *record);
 
 /*
- * Rule 7: PAXOS_SUPER_FORGOTTEN is durable in all superblock copies on return of 0.
- * The table at @slot is durable in the ring (effects.h, trimmed): the superblock
- * says so, and what only older slots needed is free.  Both sleep, are called by one
- * thread at a time (chores.c), never while the group starts, and while the engine
- * writes batches.
+ * Superblock updates.  When one returns 0, it is durable in all copies.
+ *
+ * paxos_journal_forget() records PAXOS_SUPER_FORGOTTEN (rule 7).  paxos_journal_set_format()
+ * raises the disk's version.  paxos_journal_trim() records the table at @slot, which must be
+ * durable in the ring (@trimmed in effects.h), and frees the space that only older slots needed.
+ *
+ * These functions sleep.  After startup, one work item calls them (engine/diskwork.c), possibly
+ * while the engine writes batches.  During startup, only replay may call them.
  */
 int paxos_journal_forget(struct paxos_journal *journal);
 int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format);
 int paxos_journal_trim(struct paxos_journal *journal, u64 slot);
 
-/* Replace the PAXOS_DISK_CLAIMS claims in the superblock; same calling rules. */
+/* Replace the PAXOS_DISK_CLAIMS claims in the superblock.  Same context as the updates above. */
 int paxos_journal_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims);
 
 /*
- * Has paxos_journal_set_format() done so?  Until then the engine writes nothing: a module that does
- * not know @log_format must refuse the disk before the journal names them.
+ * True once the superblock version is at least @log_format.  The engine writes no batch until
+ * then, because a module without that format must refuse the disk before the journal uses it.
  */
 bool paxos_journal_has_format(const struct paxos_journal *journal, u32 log_format);
 
 /*
- * Is a trim to @slot worth the room that its table takes?  With the journal low, those
- * that are not would make it impossible to trim at all.  For the engine, while no trim
- * is under way.
+ * True if a trim through @slot justifies the space that its table takes.  When the journal is
+ * low, trims that free too little would use up the space that any further trim needs.  @all means
+ * that @slot is the durable commit index.  Called by the engine while no trim is in progress.
  */
 bool paxos_journal_worth(struct paxos_journal *journal, u64 slot, bool all);
 

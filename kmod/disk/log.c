@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Log: the slots that were delivered, for readers (learn, catch-up).
+ * The log of delivered slots, for learners and for peers that catch up.
  *
- * The engine delivers, in slot order; readers come from anywhere and never touch
- * the replica.  The newest slots are kept in memory, with a reference to each
- * value's buffer; older ones are read back from the journal.
+ * The engine thread appends slots in order under the engine lock; during startup, replay does.
+ * Readers run in any task and never touch the replica.  The newest slots are cached in memory,
+ * with a reference to each value's buffer.  Older slots are read back from the journal.
  *
- * A slot may be delivered before its own record is durable on this node: then
- * the journal has nothing for it yet, or, worse, an older acceptance of another
- * value.  So a slot leaves memory only when the records that were being gathered
- * at its delivery are durable.  Room for that is bounded by what two batches can
- * hold and by the slots that may wait behind one of them.
+ * A slot may be delivered before its record is durable on this node.  Until then, the journal has
+ * either no record of the slot or an older accepted value.  A slot is therefore evicted from
+ * memory only when the batch that was being filled at its delivery is durable.  The extra space
+ * for this is bounded by the capacity of two batches, plus the slots that may wait for one of
+ * them.
  *
- * Readers copy a slot under a spinlock, held for a few instructions, and the engine moves
- * past the oldest slots under it.  Then it alone has their places: buffers are put, and new
- * slots put there, without the lock, and the highest delivered slot says what can be read.
+ * Readers copy a slot under a briefly held spinlock, and the engine advances @oldest under the
+ * same lock.  The evicted ring elements then belong to the engine, which puts their buffers and
+ * stores new slots in them without the lock.  It publishes each new slot by advancing @delivered.
  *
- * What was trimmed is gone from the journal (archive.c), and so from here.  A value
- * that was lost (rule 9) is delivered as one of which only the length is known; it
- * is found in the journal once it was repaired.
+ * Trimmed slots are removed from the journal (archive.c), and cannot be read here either.  A lost
+ * value (rule 9) is delivered with only its length.  After the repair, it can be read from the
+ * journal.
  */
 #include <linux/bitmap.h>
 #include <linux/mm.h>
@@ -31,32 +31,34 @@
 #include "private.h"
 
 /*
- * Slots that can be in memory while the journal lags; a power of two, at least
- * PAXOS_LOG_MEMORY + 2 * PAXOS_BATCH_RECORDS_MAX + the slots that may be
- * accepted ahead of what is delivered + PAXOS_CHOSEN_MAX that come at once.
+ * The capacity of the cache, which fills up while the journal lags.  It is a power of two, and at
+ * least the sum of PAXOS_LOG_MEMORY, 2 * PAXOS_BATCH_RECORDS_MAX, the slots that may be accepted
+ * ahead of delivery, and the PAXOS_CHOSEN_MAX slots that one call delivers.
  */
 #define RING_SLOTS	(4 * PAXOS_LOG_MEMORY)
 
 struct kept {
 	struct paxos_entry entry;
 	u64 ballot;
-	u64 lsn;			/* its record has this one at the latest */
+	u64 lsn;			/* upper bound on the LSN of the slot's record */
 };
 
 struct paxos_log {
 	struct paxos_journal *journal;
-	u64 first;			/* at least: see paxos_log_first() */
-	u64 slots;			/* bits of @noop, a power of two */
+	u64 first;			/* lower bound on paxos_log_first() */
+	u64 slots;			/* number of bits in @noop, a power of two */
 	/*
-	 * Bit per slot, modulo @slots: delivered as a no-op, whatever its entry
-	 * (rule 8).  Written by the engine before the slot is published.
+	 * One bit per slot, modulo @slots.  A set bit means that the slot was delivered as a
+	 * no-op, regardless of its entry (rule 8).  The engine writes the bit before it publishes
+	 * the slot.
 	 */
 	unsigned long *noop;
 
-	u64 delivered;			/* the engine's; read by anybody */
-	spinlock_t lock;		/* of what follows */
-	u64 oldest;			/* slot in memory; above @delivered: none */
-	struct kept ring[RING_SLOTS];	/* from @oldest to @delivered; else the engine's */
+	u64 delivered;			/* highest delivered slot; read without a lock */
+	spinlock_t lock;		/* protects @oldest and the cached slots */
+	u64 oldest;			/* oldest cached slot; above @delivered if there is none */
+	/* Slots @oldest to @delivered.  Only the engine may touch the other elements. */
+	struct kept ring[RING_SLOTS];
 };
 
 static struct kept *kept_of(struct paxos_log *log, u64 slot)
@@ -65,12 +67,12 @@ static struct kept *kept_of(struct paxos_log *log, u64 slot)
 }
 
 /**
- * paxos_log_new() - an empty log
- * @journal: whose slots it will hold; outlives it
+ * paxos_log_new() - allocate an empty log
+ * @journal: open journal that stores the slots; must outlive the log
  *
  * Process context.
  *
- * Return: the log, or NULL without memory.
+ * Return: the log, or NULL if the allocation fails.
  */
 struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 {
@@ -96,8 +98,8 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 }
 
 /**
- * paxos_log_free() - end of a log
- * @log: that nobody uses any more
+ * paxos_log_free() - free a log
+ * @log: log without remaining users
  *
  * Process context.
  */
@@ -110,8 +112,9 @@ void paxos_log_free(struct paxos_log *log)
 }
 
 /*
- * Let slots go that are too many and can be read back, before @count more come.  Two for one:
- * what has piled up while the journal lagged goes again.
+ * Before @count slots are added, evict the oldest slots in excess of PAXOS_LOG_MEMORY whose
+ * records are durable.  Evict up to two for each new slot, so that the cache shrinks again after
+ * the journal has lagged.
  */
 static void let_go(struct paxos_log *log, u32 count)
 {
@@ -130,13 +133,13 @@ static void let_go(struct paxos_log *log, u32 count)
 		paxos_buf_put(kept_of(log, from)->entry.value.buf);
 }
 
-/* The value of a slot that was delivered without it is here. */
+/* Store the repaired value of a slot that was delivered without one. */
 static void repair(struct paxos_log *log, const struct paxos_chosen *chosen)
 {
 	struct kept *kept = kept_of(log, chosen->slot);
 	struct paxos_entry old = { };
 
-	/* On the device it is when its record is durable. */
+	/* An evicted slot can be read from the device once the repaired record is durable. */
 	if (chosen->slot < log->oldest)
 		return;
 	if (chosen->entry.value.buf)
@@ -149,7 +152,7 @@ static void repair(struct paxos_log *log, const struct paxos_chosen *chosen)
 	paxos_entry_clear(&old);
 }
 
-/* The slot after the last one, whose record is that of batch @lsn at the latest. */
+/* Append the next slot.  Its record is in batch @lsn or an earlier one. */
 static void keep(struct paxos_log *log, const struct paxos_chosen *chosen, u64 lsn)
 {
 	struct kept *kept = kept_of(log, chosen->slot);
@@ -159,18 +162,19 @@ static void keep(struct paxos_log *log, const struct paxos_chosen *chosen, u64 l
 	kept->entry = chosen->entry;
 	kept->ballot = chosen->ballot;
 	kept->lsn = lsn;
-	/* Pairs with paxos_log_delivered(): what it says is there can be read. */
+	/* Pairs with paxos_log_delivered(): the slot is complete before readers can see it. */
 	smp_store_release(&log->delivered, chosen->slot);
 }
 
 /**
- * paxos_log_deliver() - slots were delivered
- * @log: of the group
- * @chosen: each the slot after the last one, or one that was repaired; borrowed
- * @count: of them
+ * paxos_log_deliver() - add delivered slots to the log
+ * @log: the group's log
+ * @chosen: array whose elements are each the next slot or a repaired slot; the log takes its own
+ *	buffer references
+ * @count: number of elements in @chosen
  *
- * If there is no place for one, none comes behind it: readers keep what there is.  The
- * engine's (or replay's), process context.
+ * If a slot does not fit, it is dropped along with all later slots, and the earlier slots stay
+ * readable.  Called by the engine or by replay, in process context.
  */
 void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen, u32 count)
 {
@@ -183,17 +187,17 @@ void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen,
 			repair(log, chosen);
 		else if (chosen->slot == log->delivered + 1 && chosen->slot < end)
 			keep(log, chosen, lsn);
-		else	/* A journal that failed never catches up; any other has to. */
+		else	/* Only a failed journal can lag far enough to fill the cache. */
 			WARN_ON_ONCE(!paxos_journal_error(log->journal));
 	}
 }
 
 /**
- * paxos_log_skip() - a snapshot takes the place of what comes next
- * @log: of the group
- * @through: the slot after it is the next to be delivered
+ * paxos_log_skip() - skip the slots that a snapshot replaces
+ * @log: the group's log
+ * @through: last slot of the snapshot; delivery continues with the next slot
  *
- * The engine's (or replay's), process context.
+ * Called by the engine or by replay, in process context.
  */
 void paxos_log_skip(struct paxos_log *log, u64 through)
 {
@@ -212,10 +216,12 @@ void paxos_log_skip(struct paxos_log *log, u64 through)
 }
 
 /**
- * paxos_log_first() - the first retained slot; any context
- * @log: of the group
+ * paxos_log_first() - get the first retained slot
+ * @log: the group's log
  *
- * Return: the slot: the one after the trim point, or after a snapshot.
+ * Any context.
+ *
+ * Return: the slot after the trim point or after the last snapshot, whichever is higher.
  */
 u64 paxos_log_first(const struct paxos_log *log)
 {
@@ -223,14 +229,16 @@ u64 paxos_log_first(const struct paxos_log *log)
 }
 
 /**
- * paxos_log_delivered() - the highest delivered slot; any context
- * @log: of the group
+ * paxos_log_delivered() - get the highest delivered slot
+ * @log: the group's log
  *
- * Return: the slot; less than paxos_log_first() if there is none.
+ * Any context.
+ *
+ * Return: the slot, which is less than paxos_log_first() if no slot is retained.
  */
 u64 paxos_log_delivered(const struct paxos_log *log)
 {
-	/* Pairs with paxos_log_deliver(). */
+	/* Pairs with keep() and paxos_log_skip(). */
 	return smp_load_acquire(&log->delivered);
 }
 
@@ -275,18 +283,18 @@ static bool retained(const struct paxos_log *log, u64 slot)
 
 /**
  * paxos_log_read() - read a delivered slot
- * @log: of the group
- * @slot: which one
- * @may_sleep: may it be read from the device?
- * @chosen: set; its entry holds a reference to its buffer, if any, that the
- *	caller puts.  The ballot of a slot from the device is that of the newest
- *	acceptance, which may be above the one it was delivered with.
+ * @log: the group's log
+ * @slot: slot to read
+ * @may_sleep: whether the slot may be read from the device
+ * @chosen: receives the slot.  Its entry holds a reference to its buffer, if any, which the
+ *	caller must put.  A slot from the device has the ballot of its newest record, which may be
+ *	higher than the ballot at delivery.
  *
  * Process context.
  *
- * Return: 0; -ENOENT outside of what is retained and delivered; -EAGAIN if it
- * would have to sleep; -EBADMSG if its value is lost, and all else is in @chosen; or an
- * error of paxos_journal_read(), and nothing is.
+ * Return: 0; -ENOENT if @slot is trimmed or not yet delivered; -EAGAIN if the read would have to
+ * sleep; -EBADMSG if the value is lost, with the other fields of @chosen filled in; or another
+ * error from paxos_journal_read(), with @chosen zeroed.
  */
 int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos_chosen *chosen)
 {
@@ -296,7 +304,7 @@ int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos
 	*chosen = (struct paxos_chosen) { };
 	if (!retained(log, slot))
 		return -ENOENT;
-	/* Of a value that was lost when it was delivered, the journal may know more. */
+	/* If the cached slot lacks its value, the journal may have a repaired copy. */
 	if (read_memory(log, slot, chosen) && !is_lost(chosen))
 		return 0;
 	if (!may_sleep)
@@ -311,7 +319,7 @@ int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos
 	return err;
 }
 
-/* Apply the slot after @table's, or leave it as it was. */
+/* Apply the next slot to @table.  On error @table is unchanged. */
 static int apply_next(struct paxos_log *log, struct paxos_table *table)
 {
 	u64 slot = table->slot + 1;
@@ -326,7 +334,7 @@ static int apply_next(struct paxos_log *log, struct paxos_table *table)
 		err = 0;
 	} else {
 		err = paxos_journal_peek(log->journal, slot, &record);
-		/* Rule 9: all but the value is there. */
+		/* Rule 9: only the value is lost, and the rest of the entry is intact. */
 		if (err == -EBADMSG)
 			err = 0;
 	}
@@ -338,7 +346,10 @@ static int apply_next(struct paxos_log *log, struct paxos_table *table)
 	return err;
 }
 
-/* A block that is lost takes several slots along: have all of them fetched at once. */
+/*
+ * A corrupt block usually affects several slots.  Read the following slots too, so that all
+ * losses are reported and fetched together.
+ */
 static void find_losses(struct paxos_log *log, u64 slot, u64 to)
 {
 	u64 last = min(to, slot + PAXOS_LOST_MAX - 1);
@@ -351,18 +362,18 @@ static void find_losses(struct paxos_log *log, u64 slot, u64 to)
 }
 
 /**
- * paxos_log_table() - bring a table to a later slot
- * @log: of the group
- * @table: at some slot, the trim point or one above
- * @to: the slot that it shall be at; delivered
- * @stop: once true, ends it early
+ * paxos_log_table() - advance a table to a later slot
+ * @log: the group's log
+ * @table: table at the trim point or a later slot
+ * @to: delivered slot to advance to
+ * @stop: aborts the operation when it becomes true
  *
- * Process context; sleeps, as long as reading all slots between takes.
+ * Process context; sleeps while it reads all slots in between.  Even after an error, @table is
+ * valid for the slot that it has reached.
  *
- * Return: 0; -EINTR; -ENOENT if a slot was trimmed meanwhile, or @to is not
- * delivered; -EUCLEAN if what the table needs of the slot after it is lost: it is being
- * fetched from peers, and this may go on from there; or an error of paxos_journal_read().
- * The table is that of its slot in any case.
+ * Return: 0; -EINTR; -ENOENT if a slot was trimmed meanwhile or @to is not delivered; -EUCLEAN if
+ * the table needs lost data of the next slot, in which case that slot is fetched from peers and a
+ * later call can continue; or another error from paxos_journal_read().
  */
 int paxos_log_table(struct paxos_log *log, struct paxos_table *table, u64 to, const bool *stop)
 {

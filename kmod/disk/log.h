@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Log: what was delivered, for readers.  Readers never touch the replica: they
- * see the newest slots in memory and older ones on the device.
- */
+/* The interface for appending delivered slots to the log and for reading them back. */
 #ifndef _PAXOS_LOG_H
 #define _PAXOS_LOG_H
 
@@ -12,40 +9,43 @@ struct paxos_journal;
 struct paxos_log;
 struct paxos_table;
 
-/* Slots found lost that are told of at once. */
+/* The maximum number of lost slots that are reported for repair at once. */
 #define PAXOS_LOST_MAX		64u
 
-/* Delivered slots kept in memory, more while the journal lags; a power of two. */
+/* The number of delivered slots kept in memory, or more while the journal lags; a power of two. */
 #define PAXOS_LOG_MEMORY	1024u
 
 struct paxos_log *paxos_log_new(struct paxos_journal *journal);
 void paxos_log_free(struct paxos_log *log);
 
 /*
- * The engine, in slot order: @chosen was delivered.  Or its value, which was lost
- * when it was delivered, has been repaired (rule 9).
+ * Called by the engine, in slot order.  Each element of @chosen is a newly delivered slot, or the
+ * repaired value of a slot that was delivered without one (rule 9).
  */
 void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen, u32 count);
 
-/* The engine: a snapshot takes the place of all through @through (effects.h, skipped). */
+/*
+ * Called by the engine when a snapshot replaces all slots through @through (@skipped in
+ * effects.h).
+ */
 void paxos_log_skip(struct paxos_log *log, u64 through);
 
 u64 paxos_log_first(const struct paxos_log *log);	/* first retained slot */
-u64 paxos_log_delivered(const struct paxos_log *log);	/* 0: none */
+u64 paxos_log_delivered(const struct paxos_log *log);	/* highest delivered slot */
 
 /*
- * Slot @slot, between first and delivered: from memory, else (if @may_sleep)
- * from the device; -EAGAIN if it would have to sleep; -EBADMSG if its value is
- * lost here (rule 9), -EUCLEAN if all of it is: either is being repaired from peers.
- * On success @chosen's entry holds a reference to its buffer (if any) that the caller
- * puts.
+ * Read a retained, delivered slot from memory or, if @may_sleep, from the device.  Returns
+ * -EAGAIN if the read would have to sleep, -EBADMSG if this node has lost the value (rule 9), and
+ * -EUCLEAN if it has lost the whole record.  Both kinds of loss are repaired from peers.  On
+ * success the entry in @chosen holds a reference to its buffer, if any, which the caller must
+ * put.
  */
 int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos_chosen *chosen);
 
 /*
- * Bring @table from its slot to slot @to, which is delivered.  Sleeps.  -EINTR: *@stop
- * was set; -ENOENT: a slot was trimmed meanwhile; -EUCLEAN: the next one is lost here.  Of
- * a value only the bytes may be.
+ * Advance @table to the delivered slot @to.  Sleeps.  Returns -EINTR if *@stop was set, -ENOENT
+ * if a slot was trimmed meanwhile, and -EUCLEAN if this node has lost the next slot's record.
+ * Losing only the bytes of an ordinary value is harmless, because the table does not need them.
  */
 int paxos_log_table(struct paxos_log *log, struct paxos_table *table, u64 to, const bool *stop);
 

@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Marks: where in the ring replay could begin, and moving its beginning on.
+ * Marks are the positions in the ring where replay could begin.  This file maintains them,
+ * advances the start of the journal, and makes the other superblock updates of a running node.
  *
- * A trim point T makes room: a batch is needed only if it, or one before it, holds
- * a record of a slot above T that was not written anew since (core/snapshot/renew.c).  To find
- * the first such one without reading the ring back, the first batch of each stretch of
- * the ring is marked with the highest slot that came before it.  Replay from a marked
- * batch on meets all of a slot's records, or none that counts: what is dropped is a
- * beginning of the journal.
+ * After a trim through slot T, a batch is needed only if it or an earlier batch holds a record of
+ * a slot above T that has not been rewritten since (core/snapshot/renew.c).  Marks locate the
+ * first needed batch without reading the ring.  The ring is divided into intervals, and the first
+ * batch of each interval is marked with the highest slot recorded before it.  Only a prefix of
+ * the journal is ever dropped, so replay from a marked batch sees either all records of a slot or
+ * none that matters.
  *
- * What else a start needs is in every batch (promise, ballot used), in the TABLE
- * batch, which is kept (members, sessions, all through T), or goes to the superblock
- * with the new beginning (confirmed disks).
+ * The other state that a startup needs survives the trim.  Every batch holds the promise and the
+ * highest ballot used.  The TABLE batch, which is kept, holds the membership and deduplication
+ * state through T.  The confirmed disks are written to the superblock along with the new start.
  *
- * Marks are made where the journal's batches land, in any context; they are read,
- * and superblocks written, by one work item at a time.
+ * Replay and the write completion handler, which runs in any context, set marks under the marks'
+ * spinlock.  One work item at a time writes the superblocks: first the one that starts the group,
+ * then the superblock work item (engine/diskwork.c).  The engine thread also reads the marks.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -25,7 +27,7 @@
 
 #include "private.h"
 
-/* Stretches of a ring, at most, and the least that one is long. */
+/* The maximum number of mark intervals in a ring, and the minimum size of an interval. */
 #define STRETCHES_MAX	16384u
 #define STRETCH_MIN	(64u << 10)	/* bytes */
 
@@ -35,7 +37,7 @@ int paxos_marks_open(struct paxos_journal *journal)
 	u64 size = journal->ring.size;
 
 	spin_lock_init(&marks->lock);
-	/* The ring is less than 16 TiB. */
+	/* The ring is smaller than 16 TiB, so the interval fits in 32 bits. */
 	marks->stretch = max_t(u64, STRETCH_MIN, div_u64(size, STRETCHES_MAX) + 1);
 	marks->count = div_u64(size - 1, marks->stretch) + 1;
 	marks->last = marks->count;
@@ -51,8 +53,8 @@ void paxos_marks_close(struct paxos_journal *journal)
 }
 
 /*
- * Batch @sequence at @address is durable; replay needs no slot above @before of the
- * batches before it.  In the order of the journal, any context.
+ * Record that batch @sequence at @address is durable.  Replay needs no slot above @before from
+ * the earlier batches.  Calls must be in journal order.  Any context.
  */
 void paxos_marks_batch(struct paxos_journal *journal, u64 sequence, u64 address, u64 before)
 {
@@ -60,7 +62,7 @@ void paxos_marks_batch(struct paxos_journal *journal, u64 sequence, u64 address,
 	u32 at = div_u64(address - journal->ring.offset, marks->stretch);
 	unsigned long flags;
 
-	/* Of a stretch one is enough, unless replay needs nothing before this one. */
+	/* One mark per interval is enough, unless replay needs no batch before this one. */
 	if (at == marks->last && !(journal->flight.holds_table && before <= journal->flight.table))
 		return;
 	marks->last = at;
@@ -71,7 +73,7 @@ void paxos_marks_batch(struct paxos_journal *journal, u64 sequence, u64 address,
 	spin_unlock_irqrestore(&marks->lock, flags);
 }
 
-/* That batch holds the table at @slot.  Any context. */
+/* Record that batch @sequence at @address holds the table at @slot.  Any context. */
 void paxos_marks_table(struct paxos_journal *journal, u64 sequence, u64 address, u64 slot)
 {
 	struct paxos_marks *marks = &journal->marks;
@@ -84,7 +86,7 @@ void paxos_marks_table(struct paxos_journal *journal, u64 sequence, u64 address,
 	spin_unlock_irqrestore(&marks->lock, flags);
 }
 
-/* Remember what @record says of disks, until a superblock is written. */
+/* Save the disk confirmations in @record for the next commit_start(). */
 void paxos_marks_note(struct paxos_journal *journal, const struct paxos_record *record)
 {
 	unsigned long flags;
@@ -94,7 +96,10 @@ void paxos_marks_note(struct paxos_journal *journal, const struct paxos_record *
 	spin_unlock_irqrestore(&journal->marks.lock, flags);
 }
 
-/* The last marked batch that replay could begin with, if the table is @table. */
+/*
+ * Find the newest marked batch at which replay could begin, given the TABLE batch @table.  Return
+ * false if there is none after the current start.
+ */
 static bool find_start(struct paxos_journal *journal, const struct paxos_mark *table,
 		       struct paxos_mark *start)
 {
@@ -109,7 +114,7 @@ static bool find_start(struct paxos_journal *journal, const struct paxos_mark *t
 		spin_lock_irq(&marks->lock);
 		mark = marks->mark[i];
 		spin_unlock_irq(&marks->lock);
-		/* The TABLE batch itself is needed. */
+		/* Replay must not begin after the TABLE batch. */
 		if (mark.sequence > start->sequence && mark.sequence <= table->sequence &&
 		    mark.before <= table->before)
 			*start = mark;
@@ -123,7 +128,10 @@ bool paxos_journal_worth(struct paxos_journal *journal, u64 slot, bool all)
 	u64 used = paxos_journal_used(journal);
 
 	return !paxos_ring_low(&journal->ring, used) ||
-	       /* What is open may be in its way: then core/snapshot/renew.c comes next. */
+	       /*
+	 * Undecided slots may keep a complete trim from freeing space.  Allow it anyway, because
+	 * a renewal (core/snapshot/renew.c) then follows.
+	 */
 	       (all && journal->ring.size - used >= 3 * PAXOS_BATCH_MAX) ||
 	       (find_start(journal, &table, &start) &&
 		paxos_ring_distance(&journal->ring,
@@ -143,11 +151,13 @@ static struct paxos_mark newest_table(struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_stale() - would it be worth beginning anew?
- * @journal: replayed
+ * paxos_journal_stale() - check whether renewing the journal would be worthwhile
+ * @journal: replayed journal
  *
- * Return: true if so much is used, should none of it be of slots that can be trimmed.  Not while
- * a table is about to make its room, nor if another one would not fit.
+ * The core renews the journal only if it also has no slots that could be trimmed.
+ *
+ * Return: true if at least PAXOS_RING_RENEW bytes are used, the superblock already refers to the
+ * newest table, and another table would fit.
  */
 bool paxos_journal_stale(struct paxos_journal *journal)
 {
@@ -160,7 +170,10 @@ bool paxos_journal_stale(struct paxos_journal *journal)
 	       journal->ring.size - used >= 2 * PAXOS_BATCH_MAX;
 }
 
-/* Write the draft, which names @table now, and where replay begins then, at the latest. */
+/*
+ * Set the draft superblock's table to @table and its replay start to the newest usable mark.
+ * Then commit the draft, and free the space before that start.
+ */
 static int commit_start(struct paxos_journal *journal, const struct paxos_mark *table)
 {
 	u64 from = le64_to_cpu(journal->supers.now.start_offset);
@@ -180,28 +193,28 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 	if (err)
 		return err;
 
-	/* Only now: what the superblock says is needed must stay. */
+	/* Free nothing before the commit, because the old superblock still needs that data. */
 	paxos_archive_trim(journal, table->before);
 	/* Pairs with paxos_journal_used() and forget_freed(). */
 	smp_store_release(&journal->freed,
 			  journal->freed + paxos_ring_distance(&journal->ring, from,
 							       start.address));
-	/* Pairs with paxos_journal_stale(): it has made its room. */
+	/* Pairs with paxos_journal_stale(): the space is freed before the table is published. */
 	smp_store_release(&journal->marks.named, table->address);
 	return 0;
 }
 
 /**
  * paxos_journal_begin() - begin a new incarnation
- * @journal: replayed, and not damaged
- * @nonce: the session of this start
+ * @journal: journal that was replayed without error
+ * @nonce: the session of the new incarnation
  *
- * Repairs superblock copies first, if need be, and moves the start of the next replay
- * on, as far as the trim point allows: a trim makes room by slots, starts and elections
- * of an idle group take it without any.  Sleeps.
+ * Repairs stale superblock copies first.  Also advances the start of the next replay as far as
+ * the trim point allows.  Restarts and elections in an idle group use space without adding slots,
+ * so no trim would reclaim that space.  Sleeps.
  *
- * Return: 0 when it is durable in all copies, or a negative error: the node
- * must not start.
+ * Return: 0 when the incarnation is durable in all copies, or a negative error, in which case the
+ * node must not start.
  */
 int paxos_journal_begin(struct paxos_journal *journal, u64 nonce)
 {
@@ -214,8 +227,10 @@ int paxos_journal_begin(struct paxos_journal *journal, u64 nonce)
 			  journal->supers.stale);
 	paxos_super_begin(draft, nonce);
 	/*
-	 * Nothing moves where nothing was trimmed: what peers are known to have said stands
-	 * behind tables alone.  Nor yet with a newer table: the core tells of it when it runs.
+	 * Use a table with sequence 0, which leaves the start unchanged, in two cases.  Without a
+	 * trim point the whole journal is needed, because the peers' last reported state is
+	 * rewritten only after a table.  If the newest table is above the trim point, the core
+	 * reports it once it runs, and paxos_journal_trim() then advances the start.
 	 */
 	if (!draft->trim || table.before != le64_to_cpu(draft->trim))
 		table = (struct paxos_mark) {
@@ -229,15 +244,15 @@ int paxos_journal_begin(struct paxos_journal *journal, u64 nonce)
 }
 
 /**
- * paxos_journal_trim() - move the trim point on
- * @journal: replayed
- * @slot: the table at it is durable in the ring
+ * paxos_journal_trim() - advance the trim point
+ * @journal: replayed journal
+ * @slot: slot whose table is durable in the ring
  *
- * The superblock names that table, or a newer one that is durable; then slots
- * through its own are gone, and so is what of the ring only they needed.  Process
- * context, one caller at a time; sleeps.
+ * Updates the superblock to refer to the newest durable table, which is at @slot or later.  Then
+ * drops the slots through that table's slot, and frees the ring space that only they needed.
+ * Process context, one caller at a time; sleeps.
  *
- * Return: 0, or a negative error: then the journal has failed.
+ * Return: 0, or a negative error.  A write error also fails the journal.
  */
 int paxos_journal_trim(struct paxos_journal *journal, u64 slot)
 {
@@ -251,20 +266,20 @@ int paxos_journal_trim(struct paxos_journal *journal, u64 slot)
 		return 0;
 	paxos_supers_draft(&journal->supers);
 	err = commit_start(journal, &table);
-	/* Final, as for a batch. */
+	/* As with a batch, a write error is permanent. */
 	if (err)
 		paxos_journal_fail(journal, err);
 	return err;
 }
 
 /**
- * paxos_journal_forget() - this node has forgotten, for good (rule 7)
- * @journal: open
+ * paxos_journal_forget() - record permanently that this node has lost durable state (rule 7)
+ * @journal: open journal
  *
  * Process context, one caller at a time; sleeps.
  *
- * Return: 0 when all superblock copies say so, or a negative error: then the journal
- * has failed.
+ * Return: 0 when all superblock copies hold PAXOS_SUPER_FORGOTTEN, or a negative error, in which
+ * case the journal has failed.
  */
 int paxos_journal_forget(struct paxos_journal *journal)
 {
@@ -282,15 +297,15 @@ int paxos_journal_forget(struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_set_format() - the log reaches version @log_format of its rules
- * @journal: open
- * @log_format: from now on the disk is of this version, so that modules that know less refuse
- *	it: they would take what the journal holds from then on for damage
+ * paxos_journal_set_format() - raise the disk's version to a new log format
+ * @journal: open journal
+ * @log_format: the log format version that the journal is about to use
  *
- * Process context, one caller at a time; sleeps.
+ * Modules without @log_format then refuse the disk.  Otherwise they would mistake the new records
+ * for corruption.  Process context, one caller at a time; sleeps.
  *
- * Return: 0 when all superblock copies say so, or a negative error: then the journal
- * has failed.
+ * Return: 0 when all superblock copies have at least this version, or a negative error, in which
+ * case the journal has failed.
  */
 int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format)
 {
@@ -309,13 +324,13 @@ int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format)
 
 /**
  * paxos_journal_claims() - replace the applications' claims on the log
- * @journal: replayed
- * @claims: PAXOS_DISK_CLAIMS entries
+ * @journal: replayed journal
+ * @claims: array of PAXOS_DISK_CLAIMS claims
  *
  * Needs no space in the ring.  Process context, one caller at a time; sleeps.
  *
- * Return: 0 when all superblock copies hold them, or a negative error: then the journal
- * has failed.
+ * Return: 0 when all superblock copies hold the claims, or a negative error, in which case the
+ * journal has failed.
  */
 int paxos_journal_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims)
 {
@@ -329,7 +344,7 @@ int paxos_journal_claims(struct paxos_journal *journal, const struct paxos_super
 	return err;
 }
 
-/* What counts is durable in all copies, and its version only rises. */
+/* No lock is needed: supers.now is durable in all copies, and its version only increases. */
 bool paxos_journal_has_format(const struct paxos_journal *journal, u32 log_format)
 {
 	return le32_to_cpu(READ_ONCE(journal->supers.now.version)) >= log_format;

@@ -1,15 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Inside the journal's room, whose parts are
- *
- *	device.c	the block device and synchronous transfers
- *	super.c		superblock copies
- *	journal.c	opening, closing, and the write path
- *	replay.c	the start: from what stands on the device to a replica
- *	ahead.c		the ring as the start reads it
- *	recovery.c	what the start has found, for people
- *	archive.c	where old slots stand, and reading them back
- *	marks.c		where replay may begin: trimming
+ * The journal's internal state, and the functions that its source files share.  README.md lists
+ * these files.
  */
 #ifndef _PAXOS_JOURNAL_PRIVATE_H
 #define _PAXOS_JOURNAL_PRIVATE_H
@@ -21,12 +13,12 @@
 #include "journal.h"
 #include "super.h"
 
-/* As PAXOS_RING_RESERVE, in the index of slots; at most a quarter of it. */
+/* The slot index's counterpart of PAXOS_RING_RESERVE, capped at a quarter of the index. */
 #define PAXOS_SLOTS_RESERVE	8192u
-/* As PAXOS_RING_LOW: for the slots of a batch in flight and of one that was gathered. */
+/* The slot index's counterpart of PAXOS_RING_LOW: the batch in flight and the next one must fit. */
 #define PAXOS_SLOTS_LOW		(2u * PAXOS_BATCH_RECORDS_MAX)
 
-/* So many bytes before the ring would be filling, a log that trims itself begins to. */
+/* Automatic trimming starts at most this many bytes before paxos_ring_filling() becomes true. */
 #define PAXOS_TRIM_AHEAD	(64u << 20)
 
 /* Batches up to this size are written without allocating memory. */
@@ -35,62 +27,63 @@
 /* Entries in one chunk of the slot index. */
 #define PAXOS_INDEX_CHUNK	1024u
 
-/* A batch on its way to the device, and what becomes true when it arrives. */
+/* The batch in flight, and the state that paxos_flight_land() publishes once it is durable. */
 struct paxos_flight {
 	u64 address;
 	u64 sequence;
-	u8 *data;			/* in one of the journal's two buffers */
-	struct bio_vec *vecs;		/* of that buffer */
+	u8 *data;			/* the encoded batch, in the small or the large buffer */
+	struct bio_vec *vecs;		/* the pages of that buffer */
 	u32 bytes;
-	u32 crc;			/* of its header */
+	u32 crc;			/* checksum of the batch header */
 	bool holds_table;
-	bool self_contained;		/* replay needs nothing before it */
-	u64 table;			/* slot of the table that it holds */
+	bool self_contained;		/* replay needs no earlier batch */
+	u64 table;			/* slot of the batch's table, if @holds_table */
 	u32 slots;			/* entries in @slot */
-	u64 slot[PAXOS_BATCH_RECORDS_MAX];	/* that it holds an entry for */
+	u64 slot[PAXOS_BATCH_RECORDS_MAX];	/* slots that have an entry in the batch */
 };
 
-/* Reading old slots. */
+/* The slot index, and the cache for reading old slots from the ring. */
 struct paxos_archive {
 	/*
-	 * By slot, modulo @slots: the ring's block where the batch with the slot's
-	 * newest entry begins, plus one; 0: none.  Written when that batch is durable.
+	 * The index is an array of chunks, indexed by slot modulo @slots.  An element holds 1
+	 * plus the ring block number of the batch with the slot's newest entry, or 0 if there is
+	 * none.  It is set when that batch is durable.
 	 *
-	 * The journal's writer allocates each chunk before it writes a slot of that chunk.
-	 * It frees unused chunks with both locks held and no write in flight.
+	 * The journal's writer allocates a chunk before it writes any slot of that chunk.  It
+	 * frees unused chunks with both locks held and no write in flight.
 	 */
 	u32 **index;
-	u64 slots;			/* entries of @index, a power of two */
-	struct mutex trim_lock;		/* of moving @base on */
-	u64 base;			/* slots base + 1 .. base + slots may have one */
-	u64 highest;			/* slot with an entry, ever */
+	u64 slots;			/* capacity of @index in slots, a power of two */
+	struct mutex trim_lock;		/* serializes advancing @base */
+	u64 base;			/* @index covers slots base + 1 .. base + slots */
+	u64 highest;			/* highest slot indexed so far, initially @base */
 
-	struct mutex lock;		/* of all below: one reader at a time */
+	struct mutex lock;		/* protects the fields below, and serializes readers */
 	struct paxos_lazy buffers;	/* holds @raw and @scratch */
-	u8 *raw;			/* PAXOS_BATCH_MAX: read ahead, for dumps in order */
+	u8 *raw;			/* read cache of PAXOS_BATCH_MAX bytes */
 	u64 raw_address;
 	u32 raw_bytes;
-	u8 *scratch;			/* PAXOS_BATCH_MAX: @view points into it */
-	struct paxos_batch_view view;	/* .sectors 0: none */
-	u64 freed;			/* of the journal, when @raw and @view were read */
+	u8 *scratch;			/* PAXOS_BATCH_MAX bytes that @view points into */
+	struct paxos_batch_view view;	/* the last batch parsed; none if .sectors is 0 */
+	u64 freed;			/* the journal's @freed when @raw and @view were read */
 };
 
 /* A batch where replay may begin. */
 struct paxos_mark {
-	u64 sequence;			/* 0: none */
+	u64 sequence;			/* the batch's sequence number; 0: unused mark */
 	u64 address;
-	u64 before;			/* no batch before it has a slot above */
+	u64 before;			/* replay needs no higher slot from earlier batches */
 };
 
 struct paxos_marks {
-	u32 stretch;			/* bytes of ring for each mark */
-	u32 count;
-	u32 last;			/* stretch of the newest batch; @count: none */
-	spinlock_t lock;		/* irq-safe; of what follows */
-	struct paxos_mark *mark;	/* by stretch: its first batch in this round */
-	struct paxos_mark table;	/* the newest TABLE batch; @before: its slot */
-	struct paxos_super noted;	/* what the journal says of disks */
-	u64 named;			/* address of the table that the superblocks name */
+	u32 stretch;			/* size of a mark interval, bytes */
+	u32 count;			/* number of intervals in the ring */
+	u32 last;			/* interval of the newest batch; @count: none yet */
+	spinlock_t lock;		/* IRQ-safe; protects @mark, @table and @noted */
+	struct paxos_mark *mark;	/* per interval: its first batch in this pass of the ring */
+	struct paxos_mark table;	/* newest durable TABLE batch; .before is its slot */
+	struct paxos_super noted;	/* collects PEER and CONFIRMED records for the superblock */
+	u64 named;			/* address of the superblock's TABLE batch */
 };
 
 struct paxos_journal {
@@ -100,13 +93,16 @@ struct paxos_journal {
 	struct paxos_archive archive;
 	struct paxos_marks marks;
 	char *path;
-	struct paxos_recovery recovery;	/* the start's until @recovered */
+	struct paxos_recovery recovery;	/* private to replay until @recovered is set */
 	bool recovered;
 
-	/* The writer's: who calls paxos_journal_prepare(), or replay before it. */
-	u64 next_sequence;		/* of the batch that is gathered; 0 before replay's end */
+	/*
+	 * Sequence number of the batch being filled; 0 until replay has found the journal's end.
+	 * Only the writer changes it: first replay, then the caller of paxos_journal_prepare().
+	 */
+	u64 next_sequence;
 
-	/* Where the next batch goes; at rest unless @busy. */
+	/* The position and buffers of the next write.  While @busy, they belong to that write. */
 	u64 address;
 	u32 previous_crc;
 	struct paxos_flight flight;
@@ -116,24 +112,27 @@ struct paxos_journal {
 	struct bio_vec small_vecs[PAXOS_SMALL_BATCH / PAXOS_BLOCK_SIZE];
 	struct bio_vec large_vecs[PAXOS_BATCH_MAX / PAXOS_BLOCK_SIZE];
 
-	/* For anybody, lockless. */
+	/* These fields may be read from any context without a lock. */
 	bool busy;
 	int error;
-	u64 durable;			/* LSN */
-	/* Bytes of the ring, gaps before its end included, since replay began. */
+	u64 durable;			/* highest durable LSN */
+	/*
+	 * Running totals of ring bytes used and freed, counted from where replay began.  They
+	 * include the gap that is skipped at the end of the ring.
+	 */
 	u64 taken, freed;
 
 	struct paxos_stats *stats;	/* where writes are counted */
-	u64 submitted_us;		/* when the flight left */
+	u64 submitted_us;		/* when the batch in flight was prepared */
 	void (*wake)(void *data);
 	void *wake_data;
 	void (*lost)(void *data, u64 slot);
 	void *lost_data;
-	atomic_t users;			/* the opener, and a flight */
+	atomic_t users;			/* 1 for the opener, plus 1 for a write in flight */
 	struct completion unused;
 };
 
-/* Bytes from device offset @from to @to, in the order of the ring. */
+/* Return the distance in bytes from device offset @from to @to, wrapping at the ring's end. */
 static inline u64 paxos_ring_distance(const struct paxos_ring *ring, u64 from, u64 to)
 {
 	return to >= from ? to - from : to + ring->size - from;
@@ -169,13 +168,16 @@ static inline u32 **paxos_archive_chunk(const struct paxos_archive *archive, u64
 	return &archive->index[(slot & (archive->slots - 1)) / PAXOS_INDEX_CHUNK];
 }
 
-/* Has the index a place for @slot, or no need of one? */
+/* True if @slot is within the range of the index, or is already trimmed. */
 static inline bool paxos_archive_reaches(const struct paxos_archive *archive, u64 slot)
 {
 	return slot <= READ_ONCE(archive->base) + archive->slots;
 }
 
-/* Prepare paxos_archive_note() for @slot: 0, -ENOSPC or -ENOMEM.  For the journal's writer. */
+/*
+ * Allocate the index element for @slot, so that paxos_archive_note() cannot fail.  Return 0,
+ * -ENOSPC or -ENOMEM.  Only the journal's writer may call this.
+ */
 static inline int paxos_archive_reserve(struct paxos_journal *journal, u64 slot)
 {
 	u32 **chunk = paxos_archive_chunk(&journal->archive, slot);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Recovery: what a start has found on the disk, for people: in the kernel log, as a
- * tracepoint, and in the status for as long as the group lives.
+ * Reports the result of recovery in the kernel log, in a tracepoint, and in the status for the
+ * lifetime of the group.
  *
- * Replay counts (replay.c); when it is over, nothing changes any more, and anybody
- * may read.
+ * replay.c fills in journal->recovery, in the work item that starts the group.  After
+ * paxos_recovery_end() the structure is constant, and may be read from any context.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -29,7 +29,7 @@ static void print_damage(const struct paxos_journal *journal)
 		       journal->path, found->lost);
 }
 
-/* The start is over: with @error, if it has failed. */
+/* Log and publish the result of recovery.  @error is 0 if recovery succeeded. */
 void paxos_recovery_end(struct paxos_journal *journal, int error)
 {
 	struct paxos_recovery *found = &journal->recovery;
@@ -46,10 +46,10 @@ void paxos_recovery_end(struct paxos_journal *journal, int error)
 }
 
 /**
- * paxos_journal_recovery() - what the start has found
- * @journal: open
+ * paxos_journal_recovery() - get the result of recovery
+ * @journal: open journal
  *
- * Return: what does not change any more; NULL while the start is under way.
+ * Return: the final result, or NULL while recovery is running.
  */
 const struct paxos_recovery *paxos_journal_recovery(const struct paxos_journal *journal)
 {

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Replay: the start of a node, from what stands in its journal to a replica
- * that holds it.
+ * Replay rebuilds a node's replica and log from its journal at startup.
  *
- * The ring is read ahead of the parsing (ahead.c); core/format/record.c says what is a batch,
- * what is the end, and what is damage (disk/README.md, "Starting"), core/restore.c what
- * does not follow from what came before.  Each record goes to the replica, each slot
- * that the replica then delivers to the log.  What was
- * trimmed is in a table, whose batch the superblock names: it comes first, and slots
- * through its own are passed over.
+ * ahead.c reads the ring ahead of the parser.  core/format/record.c distinguishes batches, the
+ * end of the journal and corruption (disk/README.md, "Starting").  core/restore.c detects records
+ * that are inconsistent with earlier ones.  Each record is passed to the replica, and each slot
+ * that the replica then delivers is added to the log.  Trimmed slots are represented by a table,
+ * in the batch that the superblock refers to.  That table is restored first, and the slots that
+ * it covers are skipped.
  *
- * Nothing is sent before this is over, and what was read may have come from a
- * cache that forgets: so the last batch is written once more, with a flush
- * before it.  Damage is written to the superblocks before anything else; unless some of
- * the journal could not be read: what seems lost then may come back with the disk; or it
- * is a newer module's.
+ * The data that was read may have come from a volatile cache.  Before the node sends anything,
+ * replay therefore flushes the device and rewrites the last batch.  Corruption is recorded in the
+ * superblocks before any other write, with two exceptions.  If part of the journal was
+ * unreadable, the data may return when the disk recovers.  If a newer module wrote the journal,
+ * nothing is lost.
  *
- * Runs in the thread that starts the group, which owns everything meanwhile.
+ * Replay runs in the work item that starts the group, which has exclusive use of the replica and
+ * the journal's write state until replay ends.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -32,15 +32,15 @@
 #include "log.h"
 #include "private.h"
 
-#define TELL_MS		2000		/* progress in the kernel log */
-/* Less is read before anybody asks how far it is. */
+#define TELL_MS		2000		/* interval between progress messages */
+/* Progress is not estimated until this many bytes have been replayed. */
 #define MEASURE_BYTES	(16u << 20)
 
 static const char bad_place[] =
 	"a required part of the journal cannot be read: the disk has an unreadable block";
 static const char no_memory[] = "out of memory during replay; restart the group";
 
-/* A replay under way. */
+/* The state of a replay in progress. */
 struct replay {
 	struct paxos_journal *journal;
 	struct paxos_replica *replica;
@@ -52,13 +52,13 @@ struct replay {
 	struct paxos_ahead ahead;
 	u8 *scratch;			/* PAXOS_BATCH_MAX */
 
-	struct paxos_table *table;	/* room to read it */
-	const u8 *tail;			/* PAXOS_REPLAY_WINDOW from the journal's end on */
+	struct paxos_table *table;	/* buffer for the table at the trim point */
+	const u8 *tail;			/* PAXOS_REPLAY_WINDOW bytes after the journal's end */
 
 	struct paxos_recovery *found;
-	u64 total;			/* bytes that there are to replay, about */
-	u64 last_address;		/* of the last batch, if there is one */
-	unsigned long told;		/* jiffies */
+	u64 total;			/* estimated bytes to replay; 0: not estimated yet */
+	u64 last_address;		/* device offset of the last batch, if there is one */
+	unsigned long told;		/* time of the last progress message, jiffies */
 };
 
 static void tell_progress(struct replay *replay)
@@ -82,8 +82,8 @@ static void tell_progress(struct replay *replay)
 }
 
 /*
- * In restore, the replica has nothing to say but what is delivered, and that it has
- * forgotten: then false.
+ * Flush the replica, and add the slots that it delivers to the log.  During a restore, its only
+ * other effect is a report that it has lost durable state; return false in that case.
  */
 static bool deliver(struct replay *replay)
 {
@@ -107,7 +107,7 @@ static bool is_entry(const struct paxos_record *record)
 	return record->type == PAXOS_RECORD_ACCEPTED || record->type == PAXOS_RECORD_LEARNED;
 }
 
-/* A table in the journal: of a trim, or of a snapshot above all that was before. */
+/* Handle a TABLE record.  It comes from a trim or, if above all earlier slots, from a snapshot. */
 static void note_table(struct replay *replay, const struct paxos_batch_view *view, u64 slot)
 {
 	struct paxos_journal *journal = replay->journal;
@@ -154,8 +154,8 @@ static bool restore_records(struct replay *replay, const struct paxos_batch_view
 }
 
 /*
- * The values of a batch share one buffer, which lives as long as anybody needs any of
- * them.  False: *@err says why, or the journal is damaged.
+ * Restore the records of one batch.  Their values share one reference-counted buffer.  On
+ * failure, return false with *@err set, or with *@err left at 0 if the journal is corrupt.
  */
 static bool restore_batch(struct replay *replay, struct paxos_batch_view *view, int *err)
 {
@@ -180,7 +180,11 @@ static bool restore_batch(struct replay *replay, struct paxos_batch_view *view, 
 	return good;
 }
 
-/* Rule 7: before any other write or message, and for good; unless nothing is lost. */
+/*
+ * Handle a journal that cannot be replayed.  Rule 7: record the loss of durable state
+ * permanently, before any other write or message.  Skip that if the data may not be lost, because
+ * a newer module wrote it or a block was merely unreadable.
+ */
 static int forget(struct replay *replay, const char **why)
 {
 	struct paxos_journal *journal = replay->journal;
@@ -208,8 +212,8 @@ static int forget(struct replay *replay, const char **why)
 }
 
 /*
- * The table at the trim point, from the batch that the superblock names.  False:
- * *@err says why, or it is lost (rule 7).
+ * Restore the table at the trim point from the batch that the superblock refers to.  On failure,
+ * return false with *@err set, or with *@err 0 if the table is lost (rule 7).
  */
 static bool restore_table(struct replay *replay, int *err)
 {
@@ -237,7 +241,7 @@ static bool restore_table(struct replay *replay, int *err)
 	return true;
 }
 
-/* Read and restore, to the journal's end. */
+/* Restore all batches.  Return 0, 1 if the journal ends in a torn batch, or a negative error. */
 static int scan(struct replay *replay, const bool *stop, const char **why)
 {
 	struct paxos_journal *journal = replay->journal;
@@ -283,9 +287,8 @@ static int scan(struct replay *replay, const bool *stop, const char **why)
 }
 
 /*
- * The batch that was torn, and the one that takes its place, bear the same
- * sequence.  Were the second torn too, the remains of both could look like one
- * that is complete, hence damaged.  So none is left of the first.
+ * Erase a torn batch.  The batch that replaces it has the same sequence number.  If that write
+ * were torn too, the remains of both could look like one complete but corrupt batch.
  */
 static int wipe_torn(struct paxos_journal *journal)
 {
@@ -301,9 +304,9 @@ static int wipe_torn(struct paxos_journal *journal)
 }
 
 /*
- * What comes behind the journal's end, and could not be read, is of no account now.  But
- * the next start, with a journal that ends just before it, could not tell.  Writing
- * mends it, or will fail when the journal gets there.
+ * Rewrite the unreadable blocks after the end of the journal.  They are harmless at this point,
+ * but a later recovery whose journal ends just before one could not tell whether it held a batch.
+ * If the write does not repair a block, the journal fails when it reaches that block.
  */
 static void repair_tail(struct replay *replay)
 {
@@ -333,9 +336,9 @@ static void repair_tail(struct replay *replay)
 }
 
 /*
- * Starts and elections of an idle group take room that no trim gives back: no slot
- * stands above the trim point.  Is there so much of it that the table, at which replay
- * must begin at the latest, is worth being written once more?
+ * True if the table should be rewritten at the end of the journal.  Restarts and elections in an
+ * idle group use space that no trim reclaims, because there is no slot above the trim point.
+ * Replay cannot begin after the table, so only a new copy of the table frees that space.
  */
 static bool table_lags(struct replay *replay)
 {
@@ -350,7 +353,7 @@ static bool table_lags(struct replay *replay)
 	       journal->ring.size - paxos_journal_used(journal) >= 2 * PAXOS_BATCH_MAX;
 }
 
-/* The last batch once more, and the promise as it is now, after a flush. */
+/* Flush the device, and write the last batch's records again with the current promise. */
 static int rewrite_last(struct replay *replay, bool with_table)
 {
 	struct paxos_journal *journal = replay->journal;
@@ -363,7 +366,7 @@ static int rewrite_last(struct replay *replay, bool with_table)
 	mutex_lock(&archive->lock);
 	err = paxos_archive_load(journal, replay->last_address, false);
 	for (i = 0; !err && i < archive->view.records; i++) {
-		/* Its value stays where the archive has it, until it is laid out. */
+		/* The value stays in the archive's cache until the batch is encoded. */
 		if (!paxos_batch_record(&archive->view, i, NULL, &record))
 			err = -EUCLEAN;
 		else if (paxos_restore_needs_rewrite(&archive->view, i, &record,
@@ -384,7 +387,10 @@ static int rewrite_last(struct replay *replay, bool with_table)
 	return err;
 }
 
-/* The same without taking room in the ring, so that crash loops do not fill it. */
+/*
+ * Like rewrite_last(), but write the promise to the superblock instead of the ring, so that a
+ * crash loop cannot fill the ring.
+ */
 static int save_promise(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
@@ -400,7 +406,7 @@ static int save_promise(struct replay *replay)
 	return paxos_supers_commit(&journal->supers);
 }
 
-/* All that was read becomes durable; the journal is ready to be written. */
+/* Make everything that was read durable, and prepare the journal for writing. */
 static int settle(struct replay *replay, bool torn)
 {
 	struct paxos_journal *journal = replay->journal;
@@ -427,7 +433,7 @@ static int settle(struct replay *replay, bool torn)
 	else
 		err = rewrite_last(replay, with_table);
 	if (!err) {
-		/* As paxos_flight_land() does. */
+		/* Pairs with paxos_journal_durable(), as in paxos_flight_land(). */
 		smp_store_release(&journal->durable, journal->next_sequence - 1);
 	}
 	return err;
@@ -463,7 +469,7 @@ static int run(struct replay *replay, const bool *stop, const char **why)
 	return ret;
 }
 
-/* For people. */
+/* Complete the recovery statistics and publish them. */
 static void report(struct replay *replay, u64 began_us, int err, const char *why)
 {
 	struct paxos_recovery *found = replay->found;
@@ -478,19 +484,19 @@ static void report(struct replay *replay, u64 began_us, int err, const char *why
 
 /**
  * paxos_journal_replay() - restore a replica and its log from the ring
- * @journal: just opened
- * @replica: initialised, not started
- * @fx: effects with a batch that is empty; it is started with the next sequence
- * @log: empty
- * @progress: runs from 0 to 100
- * @stop: once true, ends the replay early with -EINTR
- * @why: set on error, to what was found; a constant string, or NULL
+ * @journal: newly opened journal
+ * @replica: initialized replica that has not been started
+ * @fx: effects with an empty batch, which is started with the next sequence number
+ * @log: empty log
+ * @progress: updated with the percentage done
+ * @stop: aborts the replay with -EINTR when it becomes true
+ * @why: on error, set to a constant string that describes the cause, or to NULL
  *
- * On success all that was read is durable, and the journal may be written.
- * After -EUCLEAN it must not be: the node has forgotten, and the superblock says
- * so, durably.  Process context; takes as long as reading the ring does.
+ * On success, everything that was read is durable, and the journal may be written.  -EUCLEAN
+ * means that the node has lost durable state and that the superblock durably records this; the
+ * journal must not be written.  Process context; sleeps while it reads the ring.
  *
- * Return: 0, -EUCLEAN, -EINTR, -ENOMEM, -EPROTONOSUPPORT or an error of the device.
+ * Return: 0, -EUCLEAN, -EINTR, -ENOMEM, -EPROTONOSUPPORT or a device error.
  */
 int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *replica,
 			 struct paxos_effects *fx, struct paxos_log *log, u8 *progress,
@@ -516,7 +522,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 		err = run(replay, stop, why);
 	else
 		err = -ENOMEM;
-	/* What was read too far ahead nobody has waited for yet. */
+	/* Reads beyond the end of the journal may still be in flight. */
 	paxos_ahead_close(&replay->ahead);
 	if (err == -ENOMEM)
 		*why = no_memory;

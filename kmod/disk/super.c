@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Super: the four copies of the superblock, read and rewritten.
+ * Reading and updating the four superblock copies.
  *
- * core/format/superblock.c decides which copy counts.  Here they are moved: an update
- * is drafted, then written to one copy after the other, each with
- * PREFLUSH | FUA, and counts only when all four hold it (disk/README.md).  Copies
- * that were invalid or old when the device was opened are brought to the one
- * that counts before anything new is written: else one torn write more could
- * leave two invalid ones.
+ * core/format/superblock.c chooses the authoritative copy; this file does the I/O and owns struct
+ * paxos_supers.  An update is prepared as a draft and then written to each copy in turn, with
+ * PREFLUSH | FUA.  It takes effect only when all four copies hold it (disk/README.md).  Copies
+ * that were invalid or old when the device was opened are repaired before the first update.
+ * Otherwise one more torn write could leave two invalid copies.
  *
- * Owned by the one thread that starts the group; everything here sleeps.  Who checks
- * them looks only at what changes with a start.
+ * There is no lock.  Updates come from the work item that starts the group, and later from the
+ * superblock work item (engine/diskwork.c).  The engine thread may run paxos_supers_check()
+ * concurrently, because it compares only fields that are constant after startup.  The functions
+ * that do I/O sleep.
  */
 #include <linux/blk_types.h>
 #include <linux/netlink.h>
@@ -61,7 +62,7 @@ static int explain_choice(enum paxos_super_result result, u32 invalid,
 	return -EUCLEAN;
 }
 
-/* One that cannot be read is like one that rotted; with more, it is the device's error. */
+/* Treat one unreadable copy as corrupt.  If a second read fails, return the device's error. */
 static int read_copies(struct paxos_device *device, struct paxos_super *copies)
 {
 	unsigned int i, bad = 0;
@@ -81,14 +82,14 @@ static int read_copies(struct paxos_device *device, struct paxos_super *copies)
 }
 
 /**
- * paxos_supers_open() - read the copies and choose the one that counts
- * @supers: to be filled in, zeroed
- * @device: open
- * @extack: says why not, and what to do
+ * paxos_supers_open() - read the copies and choose the authoritative one
+ * @supers: zeroed structure to initialize
+ * @device: open device
+ * @extack: receives the cause of an error and the remedy
  *
  * Nothing is written.
  *
- * Return: 0, or a negative error; then there is nothing to close.
+ * Return: 0, or a negative error, in which case nothing remains allocated.
  */
 int paxos_supers_open(struct paxos_supers *supers, struct paxos_device *device,
 		      struct netlink_ext_ack *extack)
@@ -123,13 +124,15 @@ free:
 }
 
 /**
- * paxos_supers_check() - has somebody else started from the device?
- * @supers: open, since this node's start
+ * paxos_supers_check() - check whether the node was started elsewhere from this device
+ * @supers: superblocks that have been open since this node started
  *
- * Each start counts up, and leaves a number that it has drawn.
+ * Every startup increments the incarnation and records a random session tag, so comparing these
+ * detects another startup.  After any error except -ENOMEM, all further updates fail, because
+ * they could undo those of the other instance.
  *
- * Return: 0 if not; -ESTALE if so; or why that cannot be said.  But for 0 and -ENOMEM, no
- * update is possible any more: it would undo somebody else's.
+ * Return: 0 if there was no other startup, -ESTALE if there was one or the superblocks are no
+ * longer valid, or another negative error if the check could not be made.
  */
 int paxos_supers_check(struct paxos_supers *supers)
 {
@@ -185,9 +188,9 @@ static int write_copies(struct paxos_supers *supers, const struct paxos_super *s
 
 /**
  * paxos_supers_draft() - begin an update
- * @supers: open
+ * @supers: open superblocks
  *
- * Return: a copy of the superblock that counts, to be changed and committed.
+ * Return: a copy of the authoritative superblock, to be changed and then committed.
  */
 struct paxos_super *paxos_supers_draft(struct paxos_supers *supers)
 {
@@ -197,11 +200,13 @@ struct paxos_super *paxos_supers_draft(struct paxos_supers *supers)
 
 /**
  * paxos_supers_commit() - write the draft
- * @supers: with a draft
+ * @supers: superblocks on which paxos_supers_draft() was called
  *
- * Return: 0 when all four copies hold it, durably: now it counts.  Else a
- * negative error, and it must not be acted upon; then no further update is
- * possible, since some copies may hold this one.
+ * After an error the caller must not act on the draft.  All further updates fail too, because
+ * some copies may already hold the draft.
+ *
+ * Return: 0 when the draft is durable in all four copies and has become authoritative, or a
+ * negative error.
  */
 int paxos_supers_commit(struct paxos_supers *supers)
 {

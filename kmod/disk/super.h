@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Super: the four superblock copies on the device.  Private to the journal. */
+/* Reading and updating the four superblock copies.  Private to the journal. */
 #ifndef _PAXOS_SUPER_H
 #define _PAXOS_SUPER_H
 
@@ -7,11 +7,11 @@
 
 struct paxos_supers {
 	struct paxos_device *device;
-	struct paxos_super now;		/* the one that counts */
-	struct paxos_super draft;	/* the next one, until all copies are written */
-	struct paxos_super *block;	/* page-aligned: one copy on its way */
-	u32 stale;			/* mask of copies to be brought to @now first */
-	int error;			/* of a write: final */
+	struct paxos_super now;		/* the authoritative superblock */
+	struct paxos_super draft;	/* the next superblock, until all copies are written */
+	struct paxos_super *block;	/* page-aligned buffer for writing one copy */
+	u32 stale;			/* mask of the copies to repair before the next update */
+	int error;			/* from a write or a check; prevents all further updates */
 };
 
 int paxos_supers_open(struct paxos_supers *supers, struct paxos_device *device,
