@@ -11,8 +11,8 @@
  * wraps, and no data has to be moved.
  *
  * All state is in struct paxos_ahead, which replay owns.  The functions run in the work item that
- * starts the group, and sleep.  A read's memory belongs to the device until take() has waited for
- * the read.
+ * starts the group, and sleep.  A read's memory belongs to the device until finish_read() has
+ * waited for the read.
  */
 #include <linux/blkdev.h>
 #include <linux/mm.h>
@@ -26,7 +26,7 @@ static void *map_twice(void *memory, size_t bytes)
 {
 	unsigned int count = bytes / PAGE_SIZE, i;
 	struct page **pages = kvmalloc_array(count, 2 * sizeof(*pages), GFP_KERNEL);
-	void *twice;
+	void *mirror;
 
 	if (!pages)
 		return NULL;
@@ -34,9 +34,9 @@ static void *map_twice(void *memory, size_t bytes)
 		pages[i] = vmalloc_to_page(memory + i * PAGE_SIZE);
 		pages[count + i] = pages[i];
 	}
-	twice = vmap(pages, 2 * count, VM_MAP, PAGE_KERNEL);
+	mirror = vmap(pages, 2 * count, VM_MAP, PAGE_KERNEL);
 	kvfree(pages);
-	return twice;
+	return mirror;
 }
 
 /**
@@ -62,8 +62,8 @@ int paxos_ahead_open(struct paxos_ahead *ahead, struct paxos_device *device,
 	ahead->next = from;
 	ahead->memory = vmalloc(PAXOS_AHEAD_BYTES);
 	if (ahead->memory)
-		ahead->twice = map_twice(ahead->memory, PAXOS_AHEAD_BYTES);
-	if (!ahead->twice)
+		ahead->mirror = map_twice(ahead->memory, PAXOS_AHEAD_BYTES);
+	if (!ahead->mirror)
 		return -ENOMEM;
 	for (i = 0; i < PAXOS_AHEAD_READS; i++) {
 		ahead->read[i] = kmalloc(sizeof(*ahead->read[i]), GFP_KERNEL);
@@ -73,7 +73,7 @@ int paxos_ahead_open(struct paxos_ahead *ahead, struct paxos_device *device,
 	return 0;
 }
 
-static void read_ended(struct bio *bio)
+static void read_end_io(struct bio *bio)
 {
 	struct paxos_ahead_read *read = bio->bi_private;
 
@@ -81,52 +81,53 @@ static void read_ended(struct bio *bio)
 }
 
 /* Submit the next read.  A read stops at the end of the ring. */
-static void ask(struct paxos_ahead *ahead)
+static void submit_read(struct paxos_ahead *ahead)
 {
 	const struct paxos_ring *ring = ahead->ring;
 	struct paxos_ahead_read *read =
-		ahead->read[(ahead->oldest + ahead->flying) % PAXOS_AHEAD_READS];
+		ahead->read[(ahead->oldest + ahead->in_flight) % PAXOS_AHEAD_READS];
 	u64 left = ring->offset + ring->size - ahead->next;
 
 	bio_init(&read->bio, ahead->device->bdev, read->vecs, ARRAY_SIZE(read->vecs),
 		 REQ_OP_READ | REQ_SYNC);
 	read->offset = ahead->next;
 	read->bio.bi_iter.bi_sector = read->offset >> SECTOR_SHIFT;
-	read->bio.bi_end_io = read_ended;
+	read->bio.bi_end_io = read_end_io;
 	read->bio.bi_private = read;
 	init_completion(&read->ended);
 	read->bytes = paxos_device_map(&read->bio,
-				       ahead->twice + ahead->asked % PAXOS_AHEAD_BYTES,
+				       ahead->mirror + ahead->submitted % PAXOS_AHEAD_BYTES,
 				       min_t(u64, left, PAXOS_AHEAD_READ));
-	ahead->asked += read->bytes;
+	ahead->submitted += read->bytes;
 	ahead->next += read->bytes;
 	if (read->bytes == left)
 		ahead->next = ring->offset;
-	ahead->flying++;
+	ahead->in_flight++;
 	submit_bio(&read->bio);
 }
 
 /* Submit reads until the buffer is full. */
-static void fill(struct paxos_ahead *ahead)
+static void submit_reads(struct paxos_ahead *ahead)
 {
-	while (ahead->flying < PAXOS_AHEAD_READS &&
-	       ahead->asked + PAXOS_AHEAD_READ <= ahead->window + PAXOS_AHEAD_BYTES)
-		ask(ahead);
+	while (ahead->in_flight < PAXOS_AHEAD_READS &&
+	       ahead->submitted + PAXOS_AHEAD_READ <= ahead->window + PAXOS_AHEAD_BYTES)
+		submit_read(ahead);
 }
 
 /* Wait for the oldest read.  If it failed and its data is @wanted, salvage the readable blocks. */
-static void take(struct paxos_ahead *ahead, bool wanted)
+static void finish_read(struct paxos_ahead *ahead, bool wanted)
 {
 	struct paxos_ahead_read *read = ahead->read[ahead->oldest];
 
 	wait_for_completion_io(&read->ended);
 	if (read->bio.bi_status && wanted && !ahead->err)
-		ahead->err = paxos_device_salvage(ahead->device, read->offset,
-						  ahead->twice + ahead->here % PAXOS_AHEAD_BYTES,
-						  read->bytes);
-	ahead->here += read->bytes;
+		ahead->err =
+			paxos_device_salvage(ahead->device, read->offset,
+					     ahead->mirror + ahead->finished % PAXOS_AHEAD_BYTES,
+					     read->bytes);
+	ahead->finished += read->bytes;
 	ahead->oldest = (ahead->oldest + 1) % PAXOS_AHEAD_READS;
-	ahead->flying--;
+	ahead->in_flight--;
 }
 
 /**
@@ -137,11 +138,11 @@ void paxos_ahead_close(struct paxos_ahead *ahead)
 {
 	u32 i;
 
-	while (ahead->flying)
-		take(ahead, false);
+	while (ahead->in_flight)
+		finish_read(ahead, false);
 	for (i = 0; i < PAXOS_AHEAD_READS; i++)
 		kfree(ahead->read[i]);
-	vunmap(ahead->twice);
+	vunmap(ahead->mirror);
 	vfree(ahead->memory);
 }
 
@@ -159,18 +160,18 @@ int paxos_ahead_window(struct paxos_ahead *ahead, u64 offset, const u8 **at)
 {
 	ahead->window += paxos_ring_distance(ahead->ring, ahead->offset, offset);
 	ahead->offset = offset;
-	fill(ahead);
-	while (!ahead->err && ahead->here < ahead->window + PAXOS_REPLAY_WINDOW) {
-		take(ahead, true);
-		fill(ahead);
+	submit_reads(ahead);
+	while (!ahead->err && ahead->finished < ahead->window + PAXOS_REPLAY_WINDOW) {
+		finish_read(ahead, true);
+		submit_reads(ahead);
 	}
-	*at = ahead->twice + ahead->window % PAXOS_AHEAD_BYTES;
+	*at = ahead->mirror + ahead->window % PAXOS_AHEAD_BYTES;
 	return ahead->err;
 }
 
 /* Does the sector at device offset @address belong to batch @sequence or a later one? */
-static bool is_since(struct paxos_device *device, const struct paxos_ring *ring, u64 address,
-		     u64 sequence, u8 *scratch)
+static bool sector_is_since(struct paxos_device *device, const struct paxos_ring *ring, u64 address,
+			    u64 sequence, u8 *scratch)
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)scratch;
 
@@ -207,7 +208,7 @@ u64 paxos_ahead_measure(struct paxos_device *device, const struct paxos_ring *ri
 		if (address >= ring->offset + ring->size)
 			address -= ring->size;
 		/* Batches never wrap, so the sectors after @last may be an unused gap. */
-		if (is_since(device, ring, min(address, last), sequence, scratch))
+		if (sector_is_since(device, ring, min(address, last), sequence, scratch))
 			low = middle;
 		else
 			high = middle;

@@ -25,22 +25,22 @@ struct paxos_ahead {
 	struct paxos_device *device;
 	const struct paxos_ring *ring;
 	void *memory;			/* PAXOS_AHEAD_BYTES */
-	u8 *twice;			/* @memory, mapped twice in a row */
+	u8 *mirror;			/* @memory, mapped twice in a row */
 
 	/*
 	 * Byte positions, counted from where replay began.  Modulo PAXOS_AHEAD_BYTES, they are
 	 * offsets into the buffer.
 	 */
 	u64 window;			/* start of the window */
-	u64 here;			/* end of the finished reads */
-	u64 asked;			/* end of the submitted reads */
+	u64 finished;			/* end of the finished reads */
+	u64 submitted;			/* end of the submitted reads */
 
 	u64 offset;			/* device offset of the window */
 	u64 next;			/* device offset of the next read to submit */
 	int err;			/* first read error; all later windows return it too */
 
 	u32 oldest;			/* index in @read of the oldest read in flight */
-	u32 flying;			/* number of reads in flight */
+	u32 in_flight;			/* number of reads in flight */
 	struct paxos_ahead_read *read[PAXOS_AHEAD_READS];
 };
 

@@ -21,7 +21,7 @@
 #include "../buf.h"
 #include "private.h"
 
-static u32 chunks(const struct paxos_archive *archive)
+static u32 chunk_count(const struct paxos_archive *archive)
 {
 	return archive->slots / PAXOS_INDEX_CHUNK;
 }
@@ -35,7 +35,7 @@ int paxos_archive_open(struct paxos_journal *journal)
 	archive->base = le64_to_cpu(journal->supers.now.trim);
 	archive->highest = archive->base;
 	archive->slots = paxos_ring_slots(&journal->ring);
-	archive->index = kvcalloc(chunks(archive), sizeof(*archive->index), GFP_KERNEL);
+	archive->index = kvcalloc(chunk_count(archive), sizeof(*archive->index), GFP_KERNEL);
 	return archive->index ? 0 : -ENOMEM;
 }
 
@@ -45,7 +45,7 @@ void paxos_archive_close(struct paxos_journal *journal)
 	u32 i;
 
 	paxos_lazy_free(&archive->buffers);
-	for (i = 0; archive->index && i < chunks(archive); i++)
+	for (i = 0; archive->index && i < chunk_count(archive); i++)
 		kfree(archive->index[i]);
 	kvfree(archive->index);
 }
@@ -59,12 +59,12 @@ static u32 *index_of(struct paxos_archive *archive, u64 slot)
 	return chunk ? &chunk[slot % PAXOS_INDEX_CHUNK] : NULL;
 }
 
-int paxos_archive_add_chunk(u32 **place)
+int paxos_archive_add_chunk(u32 **chunkp)
 {
 	u32 *chunk = kcalloc(PAXOS_INDEX_CHUNK, sizeof(*chunk), PAXOS_LAZY_GFP);
 
 	/* Pairs with index_of(). */
-	smp_store_release(place, chunk);
+	smp_store_release(chunkp, chunk);
 	return chunk ? 0 : -ENOMEM;
 }
 
@@ -76,7 +76,7 @@ static bool get_buffers(struct paxos_archive *archive)
 	return archive->raw;
 }
 
-static void forget_batches(struct paxos_archive *archive)
+static void drop_cache(struct paxos_archive *archive)
 {
 	archive->view.sectors = 0;
 	archive->raw_bytes = 0;
@@ -109,7 +109,7 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve)
 	struct paxos_archive *archive = &journal->archive;
 	u32 i;
 
-	for (i = 0; reserve && i < chunks(archive); i++)
+	for (i = 0; reserve && i < chunk_count(archive); i++)
 		if (!archive->index[i] && paxos_archive_add_chunk(&archive->index[i]))
 			break;
 	/* Do not block: a reader may hold the lock while it waits for the disk. */
@@ -119,7 +119,7 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve)
 		get_buffers(archive);
 	} else {
 		if (paxos_lazy_expire(&archive->buffers))
-			forget_batches(archive);
+			drop_cache(archive);
 		if (!paxos_journal_busy(journal))
 			free_chunks(archive);
 	}
@@ -172,7 +172,7 @@ void paxos_archive_trim(struct paxos_journal *journal, u64 through)
 }
 
 /* Parse the batch at @address from the read cache.  Return false if it is absent or invalid. */
-static bool parse(struct paxos_journal *journal, u64 address)
+static bool parse_cached(struct paxos_journal *journal, u64 address)
 {
 	struct paxos_archive *archive = &journal->archive;
 	u32 skip;
@@ -186,7 +186,7 @@ static bool parse(struct paxos_journal *journal, u64 address)
 }
 
 /* Drop the cache if ring space was freed, because cached batches may have been overwritten. */
-static void forget_freed(struct paxos_journal *journal)
+static void drop_cache_if_freed(struct paxos_journal *journal)
 {
 	struct paxos_archive *archive = &journal->archive;
 	/* Pairs with commit_start(). */
@@ -195,18 +195,18 @@ static void forget_freed(struct paxos_journal *journal)
 	if (archive->freed == freed)
 		return;
 	archive->freed = freed;
-	forget_batches(archive);
+	drop_cache(archive);
 }
 
 /**
  * paxos_archive_load() - parse the batch at @address into archive.view
  * @journal: open journal, with archive.lock held
  * @address: device offset of a durable batch
- * @again: read the batch from the device even if it is cached
+ * @reread: read the batch from the device even if it is cached
  *
  * Return: 0, -EUCLEAN if the batch header is corrupt, -ENOMEM, or a device error.
  */
-int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
+int paxos_archive_load(struct paxos_journal *journal, u64 address, bool reread)
 {
 	struct paxos_archive *archive = &journal->archive;
 	u64 end = journal->ring.offset + journal->ring.size;
@@ -215,11 +215,11 @@ int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
 	lockdep_assert_held(&archive->lock);
 	if (!get_buffers(archive))
 		return -ENOMEM;
-	forget_freed(journal);
-	if (!again && archive->view.sectors && archive->view.address == address)
+	drop_cache_if_freed(journal);
+	if (!reread && archive->view.sectors && archive->view.address == address)
 		return 0;
 	archive->view.sectors = 0;
-	if (!again && parse(journal, address))
+	if (!reread && parse_cached(journal, address))
 		return 0;
 	archive->view.sectors = 0;
 	archive->raw_address = address;
@@ -229,7 +229,7 @@ int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
 	if (err)
 		return err;
 	archive->raw_bytes = min_t(u64, end - address, PAXOS_BATCH_MAX);
-	if (parse(journal, address))
+	if (parse_cached(journal, address))
 		return 0;
 	archive->view.sectors = 0;
 	return -EUCLEAN;
@@ -239,13 +239,13 @@ int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again)
  * Read the entry of @slot from the batch at @address.  -EBADMSG means that its value is lost, and
  * -EUCLEAN that the whole record is lost.
  */
-static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool again,
+static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool reread,
 		   struct paxos_record *record)
 {
 	int err;
 
 	*record = (struct paxos_record) { };
-	err = paxos_archive_load(journal, address, again);
+	err = paxos_archive_load(journal, address, reread);
 	if (err)
 		return err;
 	switch (paxos_batch_entry(&journal->archive.view, slot, record)) {
@@ -258,7 +258,7 @@ static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool ag
 	}
 }
 
-static bool is_damage(int err)
+static bool is_corruption(int err)
 {
 	return err == -EBADMSG || err == -EUCLEAN;
 }
@@ -283,14 +283,14 @@ static int find_newest(struct paxos_journal *journal, u64 slot, struct paxos_rec
 			return -ENOENT;
 		address = journal->ring.offset + (block - 1) * (u64)PAXOS_BLOCK_SIZE;
 		err = find_at(journal, address, slot, false, record);
-		if (is_damage(err))
+		if (is_corruption(err))
 			err = find_at(journal, address, slot, true, record);
-	} while (is_damage(err) && READ_ONCE(*index) != block);
+	} while (is_corruption(err) && READ_ONCE(*index) != block);
 	return err;
 }
 
 /* Copy @value out of the read cache into a buffer of its own. */
-static int own(struct paxos_value *value)
+static int copy_value(struct paxos_value *value)
 {
 	struct paxos_buf *buf;
 
@@ -324,14 +324,14 @@ static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 	err = find_newest(journal, slot, record);
 	value |= record->entry.type == PAXOS_ENTRY_CONFIG;
 	if (!err && value)
-		err = own(&record->entry.value);
+		err = copy_value(&record->entry.value);
 	mutex_unlock(&archive->lock);
 	if (err || !value)
 		record->entry.value.data = NULL;
 	/* The slot may have been trimmed and overwritten during the read. */
 	if (err == -ENOENT || (err && slot <= paxos_journal_trimmed(journal)))
 		return -ENOENT;
-	if (is_damage(err) && journal->lost)
+	if (is_corruption(err) && journal->lost)
 		journal->lost(journal->lost_data, slot);
 	if (err && err != -ENOMEM)
 		pr_err_ratelimited("%s: cannot read slot %llu back: error %d\n", journal->path,

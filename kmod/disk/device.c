@@ -28,20 +28,20 @@
 #include "../extack.h"
 #include "device.h"
 
-static LIST_HEAD(claimed);		/* devices in use by a group */
+static LIST_HEAD(devices_in_use);	/* devices in use by a group */
 static DEFINE_MUTEX(claims);		/* protects the list; never held across I/O */
 
-static int claim(struct paxos_device *device)
+static int register_device(struct paxos_device *device)
 {
 	struct paxos_device *other;
 	int err = 0;
 
 	mutex_lock(&claims);
-	list_for_each_entry(other, &claimed, node)
+	list_for_each_entry(other, &devices_in_use, node)
 		if (other->bdev == device->bdev)
 			err = -EBUSY;
 	if (!err)
-		list_add(&device->node, &claimed);
+		list_add(&device->node, &devices_in_use);
 	mutex_unlock(&claims);
 	return err;
 }
@@ -119,7 +119,7 @@ int paxos_device_open(struct paxos_device *device, int fd, struct netlink_ext_ac
 	err = check_device(device, extack);
 	if (err)
 		goto put;
-	err = claim(device);
+	err = register_device(device);
 	if (!err)
 		return 0;
 	NL_SET_ERR_MSG(extack, "device is in use by another group");
@@ -173,8 +173,8 @@ size_t paxos_device_map(struct bio *bio, void *data, size_t bytes)
 	return mapped;
 }
 
-static int transfer(struct paxos_device *device, blk_opf_t operation, u64 offset, void *data,
-		    size_t bytes)
+static int sync_transfer(struct paxos_device *device, blk_opf_t operation, u64 offset, void *data,
+			 size_t bytes)
 {
 	unsigned int flags;
 	size_t part;
@@ -221,11 +221,11 @@ static int transfer(struct paxos_device *device, blk_opf_t operation, u64 offset
  */
 int paxos_device_read(struct paxos_device *device, u64 offset, void *data, size_t bytes)
 {
-	return transfer(device, REQ_OP_READ | REQ_SYNC, offset, data, bytes);
+	return sync_transfer(device, REQ_OP_READ | REQ_SYNC, offset, data, bytes);
 }
 
 /* True if @err may indicate an unreadable block rather than a failure of the whole device. */
-static bool is_bad_place(int err)
+static bool is_media_error(int err)
 {
 	return err == -ENODATA || err == -EIO || err == -EILSEQ;
 }
@@ -248,13 +248,13 @@ int paxos_device_salvage(struct paxos_device *device, u64 offset, void *data, si
 	u32 bad = 0, i;
 	size_t at;
 
-	if (!is_bad_place(err))
+	if (!is_media_error(err))
 		return err;
 	for (at = 0; at < bytes; at += PAXOS_BLOCK_SIZE) {
 		err = paxos_device_read(device, offset + at, data + at, PAXOS_BLOCK_SIZE);
 		if (!err)
 			continue;
-		if (!is_bad_place(err) || ++bad > PAXOS_DEVICE_BAD_MAX)
+		if (!is_media_error(err) || ++bad > PAXOS_DEVICE_BAD_MAX)
 			return err;
 		for (i = 0; i < PAXOS_BLOCK_SIZE; i += PAXOS_SECTOR_SIZE)
 			paxos_sector_unreadable(data + at + i);
@@ -275,7 +275,7 @@ int paxos_device_salvage(struct paxos_device *device, u64 offset, void *data, si
 int paxos_device_write(struct paxos_device *device, u64 offset, void *data, size_t bytes,
 		       blk_opf_t flags)
 {
-	return transfer(device, REQ_OP_WRITE | REQ_SYNC | flags, offset, data, bytes);
+	return sync_transfer(device, REQ_OP_WRITE | REQ_SYNC | flags, offset, data, bytes);
 }
 
 /**

@@ -68,7 +68,7 @@ static u8 *large_buffer(struct paxos_journal *journal)
 	return buffer;
 }
 
-static int allocate(struct paxos_journal *journal, struct netlink_ext_ack *extack)
+static int alloc_buffers(struct paxos_journal *journal, struct netlink_ext_ack *extack)
 {
 	/* The slot index stores ring block numbers in 32 bits. */
 	if (journal->ring.size >= PAXOS_RING_LIMIT) {
@@ -158,7 +158,7 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
 	if (err)
 		return err;
 	paxos_super_ring(&journal->supers.now, &journal->ring);
-	return allocate(journal, extack);
+	return alloc_buffers(journal, extack);
 }
 
 /**
@@ -169,7 +169,7 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
  */
 void paxos_journal_close(struct paxos_journal *journal)
 {
-	/* write_ended() drops its reference only after its last use of the journal. */
+	/* write_end_io() drops its reference only after its last use of the journal. */
 	if (!atomic_dec_and_test(&journal->users))
 		wait_for_completion(&journal->unused);
 	paxos_supers_close(&journal->supers);
@@ -227,13 +227,13 @@ void paxos_journal_on_lost(struct paxos_journal *journal, void (*lost)(void *, u
 	journal->lost_data = data;
 }
 
-static void wake(struct paxos_journal *journal)
+static void wake_engine(struct paxos_journal *journal)
 {
 	if (journal->wake)
 		journal->wake(journal->wake_data);
 }
 
-static void fail(struct paxos_journal *journal, int err)
+static void record_failure(struct paxos_journal *journal, int err)
 {
 	const char *what = "journal write failed";
 
@@ -268,7 +268,7 @@ void paxos_journal_wake(struct paxos_journal *journal)
 		err = paxos_supers_check(&journal->supers);
 	while (err == -ENOMEM && !schedule_timeout_idle(HZ / 10));
 	if (err)
-		fail(journal, err);
+		record_failure(journal, err);
 }
 
 /**
@@ -287,8 +287,8 @@ void paxos_journal_disown(struct paxos_journal *journal)
 /* Fail the journal after an unsuccessful superblock update.  Process context. */
 void paxos_journal_fail(struct paxos_journal *journal, int err)
 {
-	fail(journal, err);
-	wake(journal);
+	record_failure(journal, err);
+	wake_engine(journal);
 }
 
 /*
@@ -376,7 +376,7 @@ int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batc
 }
 
 /* The batch in flight is durable: index it, and advance the write position.  Any context. */
-void paxos_flight_land(struct paxos_journal *journal)
+void paxos_flight_complete(struct paxos_journal *journal)
 {
 	struct paxos_flight *flight = &journal->flight;
 
@@ -404,7 +404,7 @@ static void count_write(struct paxos_journal *journal)
 	paxos_histogram_add(&stats->now.write, ktime_to_us(ktime_get()) - journal->submitted_us);
 }
 
-static void write_ended(struct bio *bio)
+static void write_end_io(struct bio *bio)
 {
 	struct paxos_journal *journal = bio->bi_private;
 	int err = blk_status_to_errno(bio->bi_status);
@@ -412,14 +412,14 @@ static void write_ended(struct bio *bio)
 	trace_paxos_journal_written(journal->path, journal->flight.sequence,
 				    journal->flight.bytes, err);
 	if (err) {
-		fail(journal, err);
+		record_failure(journal, err);
 	} else {
 		count_write(journal);
-		paxos_flight_land(journal);
+		paxos_flight_complete(journal);
 	}
 	/* After this store, the engine may prepare the next write. */
 	smp_store_release(&journal->busy, false);
-	wake(journal);
+	wake_engine(journal);
 	if (atomic_dec_and_test(&journal->users))
 		complete(&journal->unused);
 }
@@ -449,8 +449,8 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
 	if (err == -ENOMEM)
 		return false;
 	if (err) {
-		fail(journal, err);
-		wake(journal);
+		record_failure(journal, err);
+		wake_engine(journal);
 		return false;
 	}
 	WRITE_ONCE(journal->submitted_us, ktime_to_us(ktime_get()));
@@ -481,7 +481,7 @@ void paxos_journal_submit(struct paxos_journal *journal)
 	bio_init(&journal->bio, journal->device.bdev, journal->flight.vecs, blocks,
 		 REQ_OP_WRITE | REQ_SYNC | REQ_IDLE | REQ_FUA);
 	journal->bio.bi_iter.bi_sector = journal->flight.address >> SECTOR_SHIFT;
-	journal->bio.bi_end_io = write_ended;
+	journal->bio.bi_end_io = write_end_io;
 	journal->bio.bi_private = journal;
 	/* map_buffer() has added the pages. */
 	journal->bio.bi_vcnt = blocks;
@@ -502,7 +502,7 @@ void paxos_journal_submit(struct paxos_journal *journal)
  */
 bool paxos_journal_busy(const struct paxos_journal *journal)
 {
-	/* Pairs with write_ended(). */
+	/* Pairs with write_end_io(). */
 	return smp_load_acquire(&journal->busy);
 }
 
@@ -542,7 +542,7 @@ int paxos_journal_error(const struct paxos_journal *journal)
  */
 u64 paxos_journal_durable(const struct paxos_journal *journal)
 {
-	/* Pairs with paxos_flight_land(). */
+	/* Pairs with paxos_flight_complete(). */
 	return smp_load_acquire(&journal->durable);
 }
 

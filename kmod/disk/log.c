@@ -37,7 +37,7 @@
  */
 #define RING_SLOTS	(4 * PAXOS_LOG_MEMORY)
 
-struct kept {
+struct cached_slot {
 	struct paxos_entry entry;
 	u64 ballot;
 	u64 lsn;			/* upper bound on the LSN of the slot's record */
@@ -58,10 +58,10 @@ struct paxos_log {
 	spinlock_t lock;		/* protects @oldest and the cached slots */
 	u64 oldest;			/* oldest cached slot; above @delivered if there is none */
 	/* Slots @oldest to @delivered.  Only the engine may touch the other elements. */
-	struct kept ring[RING_SLOTS];
+	struct cached_slot ring[RING_SLOTS];
 };
 
-static struct kept *kept_of(struct paxos_log *log, u64 slot)
+static struct cached_slot *cache_element(struct paxos_log *log, u64 slot)
 {
 	return &log->ring[slot & (RING_SLOTS - 1)];
 }
@@ -106,7 +106,7 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 void paxos_log_free(struct paxos_log *log)
 {
 	for (; log->oldest <= log->delivered; log->oldest++)
-		paxos_entry_clear(&kept_of(log, log->oldest)->entry);
+		paxos_entry_clear(&cache_element(log, log->oldest)->entry);
 	kvfree(log->noop);
 	vfree(log);
 }
@@ -116,13 +116,13 @@ void paxos_log_free(struct paxos_log *log)
  * records are durable.  Evict up to two for each new slot, so that the cache shrinks again after
  * the journal has lagged.
  */
-static void let_go(struct paxos_log *log, u32 count)
+static void evict_slots(struct paxos_log *log, u32 count)
 {
 	u64 durable = paxos_journal_durable(log->journal);
 	u64 from = log->oldest, to = from;
 
 	while (to < from + 2 * count && log->delivered + 1 > to + PAXOS_LOG_MEMORY &&
-	       kept_of(log, to)->lsn <= durable)
+	       cache_element(log, to)->lsn <= durable)
 		to++;
 	if (to == from)
 		return;
@@ -130,13 +130,13 @@ static void let_go(struct paxos_log *log, u32 count)
 	log->oldest = to;
 	spin_unlock(&log->lock);
 	for (; from < to; from++)
-		paxos_buf_put(kept_of(log, from)->entry.value.buf);
+		paxos_buf_put(cache_element(log, from)->entry.value.buf);
 }
 
 /* Store the repaired value of a slot that was delivered without one. */
-static void repair(struct paxos_log *log, const struct paxos_chosen *chosen)
+static void repair_slot(struct paxos_log *log, const struct paxos_chosen *chosen)
 {
-	struct kept *kept = kept_of(log, chosen->slot);
+	struct cached_slot *cached = cache_element(log, chosen->slot);
 	struct paxos_entry old = { };
 
 	/* An evicted slot can be read from the device once the repaired record is durable. */
@@ -145,23 +145,23 @@ static void repair(struct paxos_log *log, const struct paxos_chosen *chosen)
 	if (chosen->entry.value.buf)
 		paxos_buf_get(chosen->entry.value.buf);
 	spin_lock(&log->lock);
-	old = kept->entry;
-	kept->entry = chosen->entry;
-	kept->lsn = paxos_journal_gathering(log->journal);
+	old = cached->entry;
+	cached->entry = chosen->entry;
+	cached->lsn = paxos_journal_gathering(log->journal);
 	spin_unlock(&log->lock);
 	paxos_entry_clear(&old);
 }
 
 /* Append the next slot.  Its record is in batch @lsn or an earlier one. */
-static void keep(struct paxos_log *log, const struct paxos_chosen *chosen, u64 lsn)
+static void append_slot(struct paxos_log *log, const struct paxos_chosen *chosen, u64 lsn)
 {
-	struct kept *kept = kept_of(log, chosen->slot);
+	struct cached_slot *cached = cache_element(log, chosen->slot);
 
 	assign_bit(chosen->slot & (log->slots - 1), log->noop, chosen->type == PAXOS_ENTRY_NOOP);
 	paxos_buf_get(chosen->entry.value.buf);
-	kept->entry = chosen->entry;
-	kept->ballot = chosen->ballot;
-	kept->lsn = lsn;
+	cached->entry = chosen->entry;
+	cached->ballot = chosen->ballot;
+	cached->lsn = lsn;
 	/* Pairs with paxos_log_delivered(): the slot is complete before readers can see it. */
 	smp_store_release(&log->delivered, chosen->slot);
 }
@@ -180,13 +180,13 @@ void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen,
 {
 	u64 lsn = paxos_journal_gathering(log->journal), end;
 
-	let_go(log, count);
+	evict_slots(log, count);
 	end = min(log->oldest + RING_SLOTS, paxos_log_first(log) + log->slots);
 	for (; count; count--, chosen++) {
 		if (chosen->slot <= log->delivered)
-			repair(log, chosen);
+			repair_slot(log, chosen);
 		else if (chosen->slot == log->delivered + 1 && chosen->slot < end)
-			keep(log, chosen, lsn);
+			append_slot(log, chosen, lsn);
 		else	/* Only a failed journal can lag far enough to fill the cache. */
 			WARN_ON_ONCE(!paxos_journal_error(log->journal));
 	}
@@ -212,7 +212,7 @@ void paxos_log_skip(struct paxos_log *log, u64 through)
 	smp_store_release(&log->delivered, through);
 	spin_unlock(&log->lock);
 	for (; from <= last; from++)
-		paxos_entry_clear(&kept_of(log, from)->entry);
+		paxos_entry_clear(&cache_element(log, from)->entry);
 }
 
 /**
@@ -238,12 +238,12 @@ u64 paxos_log_first(const struct paxos_log *log)
  */
 u64 paxos_log_delivered(const struct paxos_log *log)
 {
-	/* Pairs with keep() and paxos_log_skip(). */
+	/* Pairs with append_slot() and paxos_log_skip(). */
 	return smp_load_acquire(&log->delivered);
 }
 
-static void describe(const struct paxos_log *log, u64 slot, u64 ballot,
-		     const struct paxos_entry *entry, struct paxos_chosen *chosen)
+static void fill_chosen(const struct paxos_log *log, u64 slot, u64 ballot,
+			const struct paxos_entry *entry, struct paxos_chosen *chosen)
 {
 	bool noop = test_bit(slot & (log->slots - 1), log->noop);
 
@@ -257,26 +257,26 @@ static void describe(const struct paxos_log *log, u64 slot, u64 ballot,
 
 static bool read_memory(struct paxos_log *log, u64 slot, struct paxos_chosen *chosen)
 {
-	const struct kept *kept = kept_of(log, slot);
-	bool here;
+	const struct cached_slot *cached = cache_element(log, slot);
+	bool found;
 
 	spin_lock(&log->lock);
-	here = slot >= log->oldest;
-	if (here) {
-		describe(log, slot, kept->ballot, &kept->entry, chosen);
+	found = slot >= log->oldest;
+	if (found) {
+		fill_chosen(log, slot, cached->ballot, &cached->entry, chosen);
 		if (chosen->entry.value.buf)
 			paxos_buf_get(chosen->entry.value.buf);
 	}
 	spin_unlock(&log->lock);
-	return here;
+	return found;
 }
 
-static bool is_lost(const struct paxos_chosen *chosen)
+static bool value_is_lost(const struct paxos_chosen *chosen)
 {
 	return chosen->entry.value.length && !chosen->entry.value.data;
 }
 
-static bool retained(const struct paxos_log *log, u64 slot)
+static bool is_retained(const struct paxos_log *log, u64 slot)
 {
 	return slot >= paxos_log_first(log) && slot <= paxos_log_delivered(log);
 }
@@ -302,20 +302,20 @@ int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos
 	int err;
 
 	*chosen = (struct paxos_chosen) { };
-	if (!retained(log, slot))
+	if (!is_retained(log, slot))
 		return -ENOENT;
 	/* If the cached slot lacks its value, the journal may have a repaired copy. */
-	if (read_memory(log, slot, chosen) && !is_lost(chosen))
+	if (read_memory(log, slot, chosen) && !value_is_lost(chosen))
 		return 0;
 	if (!may_sleep)
 		return -EAGAIN;
 	*chosen = (struct paxos_chosen) { };
 	err = paxos_journal_read(log->journal, slot, &record);
-	if (err && !retained(log, slot))
+	if (err && !is_retained(log, slot))
 		return -ENOENT;
 	if (err && err != -EBADMSG)
 		return err;
-	describe(log, slot, record.ballot, &record.entry, chosen);
+	fill_chosen(log, slot, record.ballot, &record.entry, chosen);
 	return err;
 }
 
@@ -327,7 +327,7 @@ static int apply_next(struct paxos_log *log, struct paxos_table *table)
 	struct paxos_record record;
 	int err;
 
-	if (!retained(log, slot))
+	if (!is_retained(log, slot))
 		return -ENOENT;
 	if (read_memory(log, slot, &chosen)) {
 		record.entry = chosen.entry;
@@ -339,7 +339,7 @@ static int apply_next(struct paxos_log *log, struct paxos_table *table)
 			err = 0;
 	}
 	if (err)
-		return retained(log, slot) ? err : -ENOENT;
+		return is_retained(log, slot) ? err : -ENOENT;
 	if (!paxos_restore_slot(table, &record.entry))
 		err = -EUCLEAN;
 	paxos_buf_put(record.entry.value.buf);
@@ -350,7 +350,7 @@ static int apply_next(struct paxos_log *log, struct paxos_table *table)
  * A corrupt block usually affects several slots.  Read the following slots too, so that all
  * losses are reported and fetched together.
  */
-static void find_losses(struct paxos_log *log, u64 slot, u64 to)
+static void report_lost_slots(struct paxos_log *log, u64 slot, u64 to)
 {
 	u64 last = min(to, slot + PAXOS_LOST_MAX - 1);
 	struct paxos_record record;
@@ -384,6 +384,6 @@ int paxos_log_table(struct paxos_log *log, struct paxos_table *table, u64 to, co
 		cond_resched();
 	}
 	if (err == -EUCLEAN)
-		find_losses(log, table->slot + 1, to);
+		report_lost_slots(log, table->slot + 1, to);
 	return err;
 }

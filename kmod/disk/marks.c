@@ -28,8 +28,8 @@
 #include "private.h"
 
 /* The maximum number of mark intervals in a ring, and the minimum size of an interval. */
-#define STRETCHES_MAX	16384u
-#define STRETCH_MIN	(64u << 10)	/* bytes */
+#define INTERVALS_MAX	16384u
+#define INTERVAL_MIN	(64u << 10)	/* bytes */
 
 int paxos_marks_open(struct paxos_journal *journal)
 {
@@ -38,12 +38,12 @@ int paxos_marks_open(struct paxos_journal *journal)
 
 	spin_lock_init(&marks->lock);
 	/* The ring is smaller than 16 TiB, so the interval fits in 32 bits. */
-	marks->stretch = max_t(u64, STRETCH_MIN, div_u64(size, STRETCHES_MAX) + 1);
+	marks->stretch = max_t(u64, INTERVAL_MIN, div_u64(size, INTERVALS_MAX) + 1);
 	marks->count = div_u64(size - 1, marks->stretch) + 1;
 	marks->last = marks->count;
 	marks->mark = kvcalloc(marks->count, sizeof(*marks->mark), GFP_KERNEL);
-	marks->noted = journal->supers.now;
-	marks->named = le64_to_cpu(journal->supers.now.session_offset);
+	marks->confirmed = journal->supers.now;
+	marks->super_table = le64_to_cpu(journal->supers.now.session_offset);
 	return marks->mark ? 0 : -ENOMEM;
 }
 
@@ -92,7 +92,7 @@ void paxos_marks_note(struct paxos_journal *journal, const struct paxos_record *
 	unsigned long flags;
 
 	spin_lock_irqsave(&journal->marks.lock, flags);
-	paxos_super_note(&journal->marks.noted, record);
+	paxos_super_note(&journal->marks.confirmed, record);
 	spin_unlock_irqrestore(&journal->marks.lock, flags);
 }
 
@@ -129,9 +129,9 @@ bool paxos_journal_worth(struct paxos_journal *journal, u64 slot, bool all)
 
 	return !paxos_ring_low(&journal->ring, used) ||
 	       /*
-	 * Undecided slots may keep a complete trim from freeing space.  Allow it anyway, because
-	 * a renewal (core/snapshot/renew.c) then follows.
-	 */
+		* Undecided slots may keep a complete trim from freeing space.  Allow it anyway,
+		* because a renewal (core/snapshot/renew.c) then follows.
+		*/
 	       (all && journal->ring.size - used >= 3 * PAXOS_BATCH_MAX) ||
 	       (find_start(journal, &table, &start) &&
 		paxos_ring_distance(&journal->ring,
@@ -162,11 +162,11 @@ static struct paxos_mark newest_table(struct paxos_journal *journal)
 bool paxos_journal_stale(struct paxos_journal *journal)
 {
 	/* Pairs with commit_start(). */
-	u64 named = smp_load_acquire(&journal->marks.named);
+	u64 super_table = smp_load_acquire(&journal->marks.super_table);
 	struct paxos_mark table = newest_table(journal);
 	u64 used = paxos_journal_used(journal);
 
-	return table.sequence && table.address == named && used >= PAXOS_RING_RENEW &&
+	return table.sequence && table.address == super_table && used >= PAXOS_RING_RENEW &&
 	       journal->ring.size - used >= 2 * PAXOS_BATCH_MAX;
 }
 
@@ -186,7 +186,7 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 		start.sequence = le64_to_cpu(draft->start_sequence);
 	}
 	spin_lock_irq(&journal->marks.lock);
-	paxos_super_take(draft, &journal->marks.noted);
+	paxos_super_take(draft, &journal->marks.confirmed);
 	spin_unlock_irq(&journal->marks.lock);
 	paxos_super_trim(draft, table->before, table->address, start.address, start.sequence);
 	err = paxos_supers_commit(&journal->supers);
@@ -195,12 +195,12 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 
 	/* Free nothing before the commit, because the old superblock still needs that data. */
 	paxos_archive_trim(journal, table->before);
-	/* Pairs with paxos_journal_used() and forget_freed(). */
+	/* Pairs with paxos_journal_used() and drop_cache_if_freed(). */
 	smp_store_release(&journal->freed,
 			  journal->freed + paxos_ring_distance(&journal->ring, from,
 							       start.address));
 	/* Pairs with paxos_journal_stale(): the space is freed before the table is published. */
-	smp_store_release(&journal->marks.named, table->address);
+	smp_store_release(&journal->marks.super_table, table->address);
 	return 0;
 }
 

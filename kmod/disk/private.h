@@ -27,7 +27,7 @@
 /* Entries in one chunk of the slot index. */
 #define PAXOS_INDEX_CHUNK	1024u
 
-/* The batch in flight, and the state that paxos_flight_land() publishes once it is durable. */
+/* The batch in flight, and the state that paxos_flight_complete() publishes once it is durable. */
 struct paxos_flight {
 	u64 address;
 	u64 sequence;
@@ -79,11 +79,11 @@ struct paxos_marks {
 	u32 stretch;			/* size of a mark interval, bytes */
 	u32 count;			/* number of intervals in the ring */
 	u32 last;			/* interval of the newest batch; @count: none yet */
-	spinlock_t lock;		/* IRQ-safe; protects @mark, @table and @noted */
+	spinlock_t lock;		/* IRQ-safe; protects @mark, @table and @confirmed */
 	struct paxos_mark *mark;	/* per interval: its first batch in this pass of the ring */
 	struct paxos_mark table;	/* newest durable TABLE batch; .before is its slot */
-	struct paxos_super noted;	/* collects PEER and CONFIRMED records for the superblock */
-	u64 named;			/* address of the superblock's TABLE batch */
+	struct paxos_super confirmed;	/* PEER and CONFIRMED records, for the superblock */
+	u64 super_table;		/* address of the superblock's TABLE batch */
 };
 
 struct paxos_journal {
@@ -142,7 +142,7 @@ void paxos_recovery_end(struct paxos_journal *journal, int error);
 
 int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
 			 const struct paxos_hard_state *hard_state);
-void paxos_flight_land(struct paxos_journal *journal);
+void paxos_flight_complete(struct paxos_journal *journal);
 
 void paxos_journal_fail(struct paxos_journal *journal, int err);
 u64 paxos_journal_gathering(const struct paxos_journal *journal);
@@ -158,10 +158,10 @@ void paxos_marks_note(struct paxos_journal *journal, const struct paxos_record *
 int paxos_archive_open(struct paxos_journal *journal);
 void paxos_archive_close(struct paxos_journal *journal);
 void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve);
-int paxos_archive_add_chunk(u32 **place);
+int paxos_archive_add_chunk(u32 **chunkp);
 void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address);
 void paxos_archive_trim(struct paxos_journal *journal, u64 through);
-int paxos_archive_load(struct paxos_journal *journal, u64 address, bool again);
+int paxos_archive_load(struct paxos_journal *journal, u64 address, bool reread);
 
 static inline u32 **paxos_archive_chunk(const struct paxos_archive *archive, u64 slot)
 {

@@ -32,11 +32,11 @@
 #include "log.h"
 #include "private.h"
 
-#define TELL_MS		2000		/* interval between progress messages */
+#define PROGRESS_MS	2000		/* interval between progress messages */
 /* Progress is not estimated until this many bytes have been replayed. */
 #define MEASURE_BYTES	(16u << 20)
 
-static const char bad_place[] =
+static const char unreadable_block[] =
 	"a required part of the journal cannot be read: the disk has an unreadable block";
 static const char no_memory[] = "out of memory during replay; restart the group";
 
@@ -58,10 +58,10 @@ struct replay {
 	struct paxos_recovery *found;
 	u64 total;			/* estimated bytes to replay; 0: not estimated yet */
 	u64 last_address;		/* device offset of the last batch, if there is one */
-	unsigned long told;		/* time of the last progress message, jiffies */
+	unsigned long last_report;	/* time of the last progress message, jiffies */
 };
 
-static void tell_progress(struct replay *replay)
+static void report_progress(struct replay *replay)
 {
 	const struct paxos_recovery *found = replay->found;
 	struct paxos_journal *journal = replay->journal;
@@ -74,9 +74,9 @@ static void tell_progress(struct replay *replay)
 						    &journal->supers.now, journal->large.memory);
 	total = max(replay->total, found->bytes + 1);
 	WRITE_ONCE(*replay->progress, div64_u64(found->bytes * 100, total));
-	if (time_before(jiffies, replay->told + msecs_to_jiffies(TELL_MS)))
+	if (time_before(jiffies, replay->last_report + msecs_to_jiffies(PROGRESS_MS)))
 		return;
-	replay->told = jiffies;
+	replay->last_report = jiffies;
 	pr_info("%s: replaying: %llu batches, %llu of about %llu MiB\n", journal->path,
 		found->batches, found->bytes >> 20, total >> 20);
 }
@@ -85,7 +85,7 @@ static void tell_progress(struct replay *replay)
  * Flush the replica, and add the slots that it delivers to the log.  During a restore, its only
  * other effect is a report that it has lost durable state; return false in that case.
  */
-static bool deliver(struct replay *replay)
+static bool deliver_slots(struct replay *replay)
 {
 	struct paxos_effects *fx = replay->fx;
 	bool forgotten = false, more;
@@ -134,7 +134,8 @@ static bool restore_record(struct replay *replay, const struct paxos_record *rec
 	} else {
 		paxos_marks_note(journal, record);
 	}
-	return deliver(replay) || paxos_restore_damaged(&replay->restore, PAXOS_DAMAGE_VALUES);
+	return deliver_slots(replay) ||
+	       paxos_restore_damaged(&replay->restore, PAXOS_DAMAGE_VALUES);
 }
 
 static bool restore_records(struct replay *replay, const struct paxos_batch_view *view,
@@ -185,7 +186,7 @@ static bool restore_batch(struct replay *replay, struct paxos_batch_view *view, 
  * permanently, before any other write or message.  Skip that if the data may not be lost, because
  * a newer module wrote it or a block was merely unreadable.
  */
-static int forget(struct replay *replay, const char **why)
+static int handle_damage(struct replay *replay, const char **why)
 {
 	struct paxos_journal *journal = replay->journal;
 	int err;
@@ -197,7 +198,7 @@ static int forget(struct replay *replay, const char **why)
 	    journal->supers.now.state != PAXOS_SUPER_FORGOTTEN) {
 		pr_err("%s: journal cannot be read at byte %llu, after %llu batches: %s\n",
 		       journal->path, replay->restore.at.offset, replay->found->batches, *why);
-		*why = bad_place;
+		*why = unreadable_block;
 		return -EIO;
 	}
 	pr_err("%s: journal corrupt at byte %llu, after %llu batches: %s\n", journal->path,
@@ -222,7 +223,7 @@ static bool restore_table(struct replay *replay, int *err)
 	u64 address = le64_to_cpu(super->session_offset);
 	u8 *buffer = journal->large.memory;
 	struct paxos_batch_view view;
-	bool whole;
+	bool parsed;
 
 	*err = 0;
 	if (!super->trim)
@@ -230,19 +231,19 @@ static bool restore_table(struct replay *replay, int *err)
 	*err = paxos_device_salvage(&journal->device, address, buffer, PAXOS_BATCH_MAX);
 	if (*err)
 		return false;
-	whole = paxos_batch_parse(&journal->ring, buffer, PAXOS_BATCH_MAX, address,
-				  replay->scratch, &view);
-	if (!paxos_restore_table(&replay->restore, super, whole ? &view : NULL, replay->table)) {
+	parsed = paxos_batch_parse(&journal->ring, buffer, PAXOS_BATCH_MAX, address,
+				   replay->scratch, &view);
+	if (!paxos_restore_table(&replay->restore, super, parsed ? &view : NULL, replay->table)) {
 		replay->restore.at.unreadable = paxos_sectors_unreadable(buffer, PAXOS_BATCH_MAX);
 		return false;
 	}
 	paxos_marks_table(journal, view.sequence, address, le64_to_cpu(super->trim));
-	deliver(replay);
+	deliver_slots(replay);
 	return true;
 }
 
 /* Restore all batches.  Return 0, 1 if the journal ends in a torn batch, or a negative error. */
-static int scan(struct replay *replay, const bool *stop, const char **why)
+static int scan_journal(struct replay *replay, const bool *stop, const char **why)
 {
 	struct paxos_journal *journal = replay->journal;
 	enum paxos_replay_result result;
@@ -265,21 +266,21 @@ static int scan(struct replay *replay, const bool *stop, const char **why)
 		offset = replay->restore.at.offset;
 		result = paxos_replay_next(&replay->restore.at, at, replay->scratch, &view);
 		if (result == PAXOS_REPLAY_DAMAGED)
-			return forget(replay, why);
+			return handle_damage(replay, why);
 		if (result != PAXOS_REPLAY_BATCH)
 			break;
 		if (!restore_batch(replay, &view, &err)) {
 			if (!err)
-				return forget(replay, why);
+				return handle_damage(replay, why);
 			return err;
 		}
 		replay->found->bytes += paxos_ring_distance(&journal->ring, offset,
 							    replay->restore.at.offset);
-		tell_progress(replay);
+		report_progress(replay);
 		cond_resched();
 	}
 	if (!paxos_restore_end(&replay->restore))
-		return forget(replay, why);
+		return handle_damage(replay, why);
 	replay->tail = at;
 	if (result == PAXOS_REPLAY_TORN)
 		replay->found->torn = replay->restore.at.sequence;
@@ -340,7 +341,7 @@ static void repair_tail(struct replay *replay)
  * idle group use space that no trim reclaims, because there is no slot above the trim point.
  * Replay cannot begin after the table, so only a new copy of the table frees that space.
  */
-static bool table_lags(struct replay *replay)
+static bool table_needs_rewrite(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
 	const struct paxos_mark *table = &journal->marks.table;
@@ -383,7 +384,7 @@ static int rewrite_last(struct replay *replay, bool with_table)
 					 journal->flight.data, journal->flight.bytes,
 					 REQ_PREFLUSH | REQ_FUA);
 	if (!err)
-		paxos_flight_land(journal);
+		paxos_flight_complete(journal);
 	return err;
 }
 
@@ -407,7 +408,7 @@ static int save_promise(struct replay *replay)
 }
 
 /* Make everything that was read durable, and prepare the journal for writing. */
-static int settle(struct replay *replay, bool torn)
+static int make_durable(struct replay *replay, bool torn)
 {
 	struct paxos_journal *journal = replay->journal;
 	bool with_table;
@@ -427,19 +428,19 @@ static int settle(struct replay *replay, bool torn)
 	paxos_replica_hard_state(replay->replica, &replay->restore.hard_state);
 	if (!replay->found->batches)
 		return 0;
-	with_table = table_lags(replay);
+	with_table = table_needs_rewrite(replay);
 	if (paxos_journal_low(journal) && !with_table)
 		err = save_promise(replay);
 	else
 		err = rewrite_last(replay, with_table);
 	if (!err) {
-		/* Pairs with paxos_journal_durable(), as in paxos_flight_land(). */
+		/* Pairs with paxos_journal_durable(), as in paxos_flight_complete(). */
 		smp_store_release(&journal->durable, journal->next_sequence - 1);
 	}
 	return err;
 }
 
-static int run(struct replay *replay, const bool *stop, const char **why)
+static int run_replay(struct replay *replay, const bool *stop, const char **why)
 {
 	struct paxos_journal *journal = replay->journal;
 	bool begun;
@@ -447,15 +448,15 @@ static int run(struct replay *replay, const bool *stop, const char **why)
 
 	begun = paxos_restore_begin(&replay->restore, replay->replica, &journal->ring,
 				    &journal->supers.now);
-	replay->told = jiffies;
+	replay->last_report = jiffies;
 	WRITE_ONCE(*replay->progress, 0);
 	if (!begun)
-		return forget(replay, why);
+		return handle_damage(replay, why);
 	if (!restore_table(replay, &ret)) {
 		*why = "the table at the trim point cannot be read";
-		return ret ?: forget(replay, why);
+		return ret ?: handle_damage(replay, why);
 	}
-	ret = scan(replay, stop, why);
+	ret = scan_journal(replay, stop, why);
 	if (ret < 0)
 		return ret;
 	WRITE_ONCE(*replay->progress, 100);
@@ -463,14 +464,14 @@ static int run(struct replay *replay, const bool *stop, const char **why)
 		*why = "this disk has lost durable state";
 		return -EUCLEAN;
 	}
-	ret = settle(replay, ret);
+	ret = make_durable(replay, ret);
 	if (ret)
 		*why = "cannot make the replayed journal durable";
 	return ret;
 }
 
 /* Complete the recovery statistics and publish them. */
-static void report(struct replay *replay, u64 began_us, int err, const char *why)
+static void report_recovery(struct replay *replay, u64 began_us, int err, const char *why)
 {
 	struct paxos_recovery *found = replay->found;
 	const struct paxos_archive *archive = &replay->journal->archive;
@@ -519,7 +520,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 	replay->scratch = vmalloc(PAXOS_BATCH_MAX);
 	replay->table = vmalloc(sizeof(*replay->table));
 	if (replay->scratch && replay->table)
-		err = run(replay, stop, why);
+		err = run_replay(replay, stop, why);
 	else
 		err = -ENOMEM;
 	/* Reads beyond the end of the journal may still be in flight. */
@@ -527,7 +528,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 	if (err == -ENOMEM)
 		*why = no_memory;
 	if (err != -EINTR)
-		report(replay, began_us, err, *why);
+		report_recovery(replay, began_us, err, *why);
 	vfree(replay->table);
 	vfree(replay->scratch);
 	kvfree(replay);
