@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Cipher: what seal.c wants of ChaCha20-Poly1305 (RFC 8439), of the kernel's library.
+ * ChaCha20-Poly1305 (RFC 8439) and HChaCha20 for seal.c, built on the kernel's crypto library.
  *
- * Its chacha20poly1305_encrypt() makes the key of the tag in a call of its own, and one block
- * alone without vector instructions.  Of a short text that is most of the work: so here the key
- * and the text are one call, which gives the same bytes in half the time.
+ * The library's chacha20poly1305_encrypt() generates the Poly1305 key in a separate call, and
+ * computes that single block without vector instructions.  For a short message that is most of the
+ * work.  This file generates the Poly1305 key and encrypts a short message in one call, which gives
+ * the same bytes in half the time.
+ *
+ * The functions keep no state.  They run in the context of their callers in seal.c.
  */
 #include <crypto/algapi.h>
 #include <crypto/chacha20poly1305.h>
@@ -17,9 +20,9 @@
 #define SHORT_MAX	(4 * CHACHA_BLOCK_SIZE)		/* bytes */
 #define HEAD_MAX	(8 * POLY1305_BLOCK_SIZE)	/* bytes */
 
-/* What a ChaCha20 stream is laid over. */
+/* The input and output of one ChaCha20 call. */
 struct cover {
-	u8 key[CHACHA_BLOCK_SIZE];	/* of the tag: its first half */
+	u8 key[CHACHA_BLOCK_SIZE];	/* block 0; its first half is the Poly1305 key */
 	u8 text[SHORT_MAX];
 };
 
@@ -29,7 +32,7 @@ static void load_key(u32 *words, const u8 *key)
 	le32_to_cpu_array(words, PAXOS_KEY_SIZE / sizeof(u32));
 }
 
-/* HChaCha20, by which XChaCha20 makes a key of another one and of most of a nonce. */
+/* HChaCha20: derive the XChaCha20 @subkey from @key and the first 16 bytes of @nonce. */
 void paxos_subkey(u8 *subkey, const u8 *key, const u8 *nonce)
 {
 	u32 words[PAXOS_KEY_SIZE / sizeof(u32)];
@@ -44,9 +47,10 @@ void paxos_subkey(u8 *subkey, const u8 *key, const u8 *nonce)
 	memzero_explicit(&state, sizeof(state));
 }
 
+/* Fill @cover with the Poly1305 key, and with @text XORed with the key stream. */
 static void lay_over(struct cover *cover, const u8 *text, u32 length, u64 nonce, const u8 *key)
 {
-	__le64 input[] = { 0, cpu_to_le64(nonce) };	/* from block 0 on */
+	__le64 input[] = { 0, cpu_to_le64(nonce) };	/* block counter 0, then the nonce */
 	u32 words[PAXOS_KEY_SIZE / sizeof(u32)];
 	struct chacha_state state;
 
@@ -67,7 +71,10 @@ static inline u8 *append(u8 *at, const u8 *data, u32 length)
 	return at + length + -length % POLY1305_BLOCK_SIZE;
 }
 
-/* Each call of the library costs more than copying a short message, so there is only one. */
+/*
+ * Compute the Poly1305 tag.  A library call costs more than copying a short message, so the input
+ * is gathered for a single update.
+ */
 static void make_tag(u8 *tag, const u8 *key, const u8 *hdr, u32 hdr_size, const u8 *sealed,
 		     u32 length)
 {
@@ -83,7 +90,7 @@ static void make_tag(u8 *tag, const u8 *key, const u8 *hdr, u32 hdr_size, const 
 	poly1305_final(&sum, tag);
 }
 
-/* @to becomes the @length bytes of @text, sealed, and the tag over them and @hdr. */
+/* Encrypt the @length bytes of @text into @to, and append a tag over @hdr and the ciphertext. */
 void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce,
 		   const u8 *key)
 {
@@ -99,7 +106,10 @@ void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *hdr, u32 hdr_si
 	memzero_explicit(&cover, sizeof(cover));
 }
 
-/* Open the @length bytes at @sealed, behind which their tag stands; false: it is not right. */
+/*
+ * Decrypt the @length bytes at @sealed in place.  Their tag follows them.  Return false if the tag
+ * is wrong.
+ */
 bool paxos_decrypt(u8 *sealed, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce, const u8 *key)
 {
 	u8 tag[PAXOS_TAG_SIZE];

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Direct: an IPv4 datagram that is laid out here, in one piece, and handed to IP.
+ * A fast path that builds a single IPv4 datagram in a linear skb and passes it to the IP layer.
  *
- * For each datagram sendmsg() looks for a route, and gathers what is to be sent page by page:
- * for a small one that is as much work as all that comes after it.  Here the route to an
- * address is kept, as a connected socket keeps its only one.  Whatever is not simple is
- * sendmsg()'s: IPv6, broadcast, a full buffer, a host whose BPF programs judge addresses.
+ * For each datagram, sendmsg() looks up a route and gathers the payload page by page.  For a small
+ * datagram that costs as much as the rest of the send path.  This file caches a route for each
+ * destination in struct paxos_routes, as a connected socket does for its only destination.  All
+ * special cases are left to sendmsg(): IPv6, broadcast, a full send buffer, and hosts with cgroup
+ * BPF programs that check destination addresses.
  *
- * All of it is called with the engine's lock held.
+ * Sending requires the engine lock.  The cache is emptied when the socket is closed.
  */
 #include <linux/bpf-cgroup.h>
 #include <linux/ip.h>
@@ -26,7 +27,7 @@
 /* A multipath route stays valid when its gateway dies; only a new lookup avoids the gateway. */
 #define ROUTE_LIFETIME	HZ
 
-/* Hosts of a group mostly differ in the last bits of their addresses. */
+/* Return the cache entry for @to.  The addresses in a group mostly differ in their low bits. */
 static struct paxos_route *path_to(struct paxos_routes *paths, const struct sockaddr_in *to)
 {
 	return &paths->at[(ntohl(to->sin_addr.s_addr) + ntohs(to->sin_port)) % PAXOS_PATHS];
@@ -38,7 +39,7 @@ static void forget(struct paxos_route *path)
 	path->route = NULL;
 }
 
-/* Before the socket is closed: its network namespace may end then. */
+/* Release all routes.  Call this before closing the socket, because its namespace may then exit. */
 void paxos_routes_forget(struct paxos_routes *paths)
 {
 	u32 i;
@@ -47,7 +48,7 @@ void paxos_routes_forget(struct paxos_routes *paths)
 		forget(&paths->at[i]);
 }
 
-/* Look for a route to @to; false: there is none that is simple. */
+/* Look up and cache the route to @to.  Return false if there is no unicast route. */
 static bool find(struct sock *sk, struct paxos_route *path, const struct sockaddr_in *to)
 {
 	const struct inet_sock *inet = inet_sk(sk);
@@ -79,7 +80,10 @@ static bool leads_to(const struct paxos_route *path, const struct sockaddr_in *t
 	       time_before(jiffies, path->expires) && dst_check(path->route, 0);
 }
 
-/* Room for @length bytes behind the headers; NULL: the buffer is full, or there is no memory. */
+/*
+ * Allocate an skb for @length bytes of payload, with headroom for all headers.  Return NULL if the
+ * send buffer is full or the allocation fails.
+ */
 static struct sk_buff *new_datagram(struct sock *sk, const struct dst_entry *route, size_t length)
 {
 	size_t before = route->header_len + sizeof(struct iphdr) + sizeof(struct udphdr);
@@ -109,7 +113,7 @@ static void put_udp_header(struct sk_buff *skb, const struct sock *sk,
 	udp_set_csum(false, skb, path->from, path->to, skb->len);
 }
 
-/* Without DF: who cannot carry a datagram cuts it (see socket.c). */
+/* DF is not set, so that routers may fragment the datagram.  See paxos_socket_open(). */
 static void put_ip_header(struct sk_buff *skb, struct paxos_route *path)
 {
 	struct iphdr *ip = skb_push(skb, sizeof(*ip));
@@ -127,8 +131,8 @@ static void put_ip_header(struct sk_buff *skb, struct paxos_route *path)
 }
 
 /*
- * Send @count parts, @length bytes, as one datagram.  Returns @length, 0 if it is for sendmsg(),
- * or -errno.
+ * Send @count @parts, with @length bytes in total, as one datagram.  Return @length, -errno, or 0
+ * if the caller must use sendmsg() instead.
  */
 int paxos_direct_send(struct paxos_routes *paths, struct sock *sk, const struct sockaddr_in *to,
 		      const struct kvec *parts, size_t count, size_t length)
@@ -152,6 +156,6 @@ int paxos_direct_send(struct paxos_routes *paths, struct sock *sk, const struct 
 	skb->mark = READ_ONCE(sk->sk_mark);
 	SNMP_INC_STATS(sock_net(sk)->mib.udp_statistics, UDP_MIB_OUTDATAGRAMS);
 	err = ip_local_out(sock_net(sk), sk, skb);
-	/* What is above 0 says how a queue fared: that is a loss on the way. */
+	/* A positive value is a NET_XMIT_* code of the qdisc.  Treat it as loss in the network. */
 	return err < 0 ? err : length;
 }

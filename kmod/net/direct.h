@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Direct: small IPv4 datagrams, on routes that are kept. */
+/* The fast path for single IPv4 datagrams, and its route cache. */
 #ifndef _PAXOS_DIRECT_H
 #define _PAXOS_DIRECT_H
 
@@ -10,16 +10,16 @@
 struct dst_entry;
 struct sock;
 
-/* Two addresses may want the same place: then each looks for its route again. */
+/* Entries in the cache.  Two destinations that hash to the same entry evict each other's route. */
 #define PAXOS_PATHS	64u
 
-/* How an address is reached. */
+/* The cached route to one destination address and port. */
 struct paxos_route {
 	__be32 to, from;
 	__be16 port;
-	u16 id;				/* of the next datagram, should somebody cut it */
+	u16 id;				/* IP ID of the next datagram, needed if it is fragmented */
 	unsigned long expires;		/* jiffies */
-	struct dst_entry *route;	/* NULL: not known */
+	struct dst_entry *route;	/* holds a reference; NULL: the entry is empty */
 };
 
 struct paxos_routes {

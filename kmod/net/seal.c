@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Seal: XChaCha20-Poly1305 over each datagram, by a key that all hosts of a group have.
+ * Sealing: each datagram is encrypted and authenticated with XChaCha20-Poly1305, under a key that
+ * all hosts of the group share.
  *
- * The nonce stands in the head: the sessions of both nodes, and a counter.  A session is drawn
- * anew with each start, and the counter goes on through all that a start sends: to any node, under
- * any key, a piece once more.  So no nonce comes twice.  The head stays readable; the tag is
- * over it, too.  XChaCha20 makes a key of the sessions, and ChaCha20 goes on with that: the key
- * is kept as long as the sessions stay the same.
+ * The nonce is part of the header, and consists of the sessions of both nodes and a counter.  Each
+ * incarnation generates a random session, and uses one counter for all its datagrams, whatever
+ * their receiver or key, and including retransmissions.  A nonce is therefore never reused.  The
+ * header is authenticated but not encrypted.  XChaCha20 derives a subkey from the two sessions and
+ * runs ChaCha20 with it, so the subkey is cached until a session changes.
  *
- * There is no handshake and no state for a session but which counters have come, so who has no
- * key can have nothing done here.  What a node takes is what its administrator gave it, so
- * nobody can talk it into less.
+ * There is no handshake, and a session needs no state besides its replay windows, so a sender
+ * without the key cannot change any state here.  Nothing is negotiated either: a node accepts only
+ * the keys that its administrator loaded, which rules out downgrade attacks.
  *
- * Keys change one host after the other: two are taken, and one of them seals.  Who seals with none
- * speaks format 1 as well, which hosts that are not upgraded want; who has a key does not.
+ * Keys are rotated one host at a time, so a node accepts up to two keys and sends with one of them.
+ * A node that sends without a key also supports wire format 1, for hosts that are not upgraded yet.
+ * A node that sends with a key does not.
+ *
+ * All state is in struct paxos_keys.  Once the group runs, the engine and the netlink key commands
+ * call this file with the engine lock held.  The unit tests and the simulator also build it.
  */
 #include <crypto/chacha20poly1305.h>
 
@@ -28,7 +33,10 @@ static const u8 *nonce_of(const void *hdr)
 	return (const u8 *)hdr + offsetof(struct paxos_wire_hdr, from_session);
 }
 
-/* 32 bytes that only who has @file knows, others for each @purpose (8 bytes) and cluster. */
+/*
+ * Derive 32 secret bytes from the contents of the key @file.  The result differs for each @purpose
+ * (8 bytes) and each @cluster.
+ */
 static void derive(u8 *out, const u8 *file, const char *purpose, const u8 *cluster)
 {
 	static const u8 zeros[PAXOS_KEY_SIZE];
@@ -42,6 +50,7 @@ static void derive(u8 *out, const u8 *file, const char *purpose, const u8 *clust
 	memzero_explicit(sealed, sizeof(sealed));
 }
 
+/* Return the public id of the key in @file.  The id is never PAXOS_KEY_NONE. */
 static u32 id_of(const u8 *file, const u8 *cluster)
 {
 	u8 name[PAXOS_KEY_SIZE];
@@ -63,7 +72,7 @@ static struct paxos_key *find(const struct paxos_keys *keys, u32 id)
 	return NULL;
 }
 
-/* What is known of the keys of @node; NULL: it was not heard. */
+/* Return the key ids that @node last reported, or NULL if it has not been heard from. */
 const struct paxos_node_keys *paxos_keys_of(const struct paxos_keys_view *view, u16 node)
 {
 	u32 i;
@@ -83,6 +92,7 @@ static void look(struct paxos_keys *keys)
 	keys->view.own.other_key = other->taken ? other->id : key->id;
 }
 
+/* Reset @window, and remember its highest counter so that its datagrams cannot be replayed. */
 static void close_window(struct paxos_keys *keys, u32 key, struct paxos_window *window)
 {
 	if (window->session)
@@ -103,8 +113,9 @@ static void close_windows(struct paxos_keys *keys, struct paxos_key *key)
 }
 
 /*
- * Take what is sealed with the key of @file (PAXOS_KEY_SIZE bytes; NULL: with none), too; *@id
- * is that key's then.  The first that is added seals.  False: there are two others.
+ * Also accept datagrams that are sealed with the key in @file (PAXOS_KEY_SIZE bytes), or
+ * unencrypted datagrams if @file is NULL.  Set *@id to the key's id.  The first key that is added
+ * is used for sending.  Return false if two other keys are loaded.
  */
 bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, u32 *id)
 {
@@ -124,7 +135,7 @@ bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, 
 	return true;
 }
 
-/* A start of @node has drawn its @session: what is for several nodes names it. */
+/* Record this incarnation's @session, which identifies @node in datagrams for several receivers. */
 void paxos_keys_begin(struct paxos_keys *keys, u16 node, u64 session)
 {
 	keys->node = node;
@@ -136,14 +147,14 @@ bool paxos_keys_have(const struct paxos_keys *keys, u32 id)
 	return find(keys, id);
 }
 
-/* Seal with @id, which is there. */
+/* Send with key @id, which must be loaded. */
 void paxos_keys_use(struct paxos_keys *keys, u32 id)
 {
 	keys->use = find(keys, id) - keys->key;
 	look(keys);
 }
 
-/* Forget @id, which is there, and does not seal. */
+/* Erase key @id, which must be loaded and must not be the sending key. */
 void paxos_keys_drop(struct paxos_keys *keys, u32 id)
 {
 	struct paxos_key *key = find(keys, id);
@@ -152,19 +163,21 @@ void paxos_keys_drop(struct paxos_keys *keys, u32 id)
 	memzero_explicit(key->to, sizeof(key->to));
 	memzero_explicit(key->from, sizeof(key->from));
 	close_windows(keys, key);
-	/* Who stole it may have named any counter. */
+	/*
+	 * An attacker with the key may have sent a high counter, which would block later reports.
+	 */
 	memset(keys->heard, 0, sizeof(keys->heard));
 	key->taken = false;
 	look(keys);
 }
 
-/* Is @kept for datagrams with @hdr? */
+/* Was the cached subkey derived for the two sessions in @hdr? */
 static bool suits(const struct paxos_subkey *kept, const struct paxos_hdr *hdr)
 {
 	return kept->from_session == hdr->from_session && kept->to_session == hdr->to_session;
 }
 
-/* Make it so; @wire is the same head. */
+/* Derive @subkey for the two sessions in @hdr.  @wire is the encoded form of @hdr. */
 static void make_subkey(struct paxos_subkey *subkey, const struct paxos_key *key,
 			const struct paxos_hdr *hdr, const void *wire)
 {
@@ -174,8 +187,9 @@ static void make_subkey(struct paxos_subkey *subkey, const struct paxos_key *key
 }
 
 /*
- * Make a datagram of the @length bytes at @frag: what goes around them is in @frame, and what
- * stands for them is returned.  That is in @room (PAXOS_TAG_SIZE bytes more), if a key seals.
+ * Build a datagram for the @length bytes at @frag.  Store its header and tag in @frame, and return
+ * its payload.  Without a key, the payload is @frag itself.  With a key, it is the ciphertext in
+ * @room, which must have space for @length + PAXOS_TAG_SIZE bytes.
  */
 const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct paxos_hdr *hdr,
 		     const u8 *frag, u32 length, u8 *room)
@@ -199,7 +213,9 @@ const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct 
 	return room;
 }
 
-/* Open @datagram, which lies in @room; false: it is not what was sent. */
+/*
+ * Authenticate and decrypt @datagram, whose bytes are in @room.  Return false if the tag is wrong.
+ */
 static bool open(struct paxos_key *key, const struct paxos_datagram *datagram, u8 *room)
 {
 	const struct paxos_hdr *hdr = &datagram->hdr;
@@ -214,7 +230,7 @@ static bool open(struct paxos_key *key, const struct paxos_datagram *datagram, u
 			       known ? kept->secret : other.secret);
 	if (known)
 		return opened;
-	/* Anybody may name sessions: only who has the key changes what is kept. */
+	/* Sessions can be forged, so only an authentic datagram may replace the cached subkey. */
 	if (opened)
 		*kept = other;
 	memzero_explicit(&other, sizeof(other));
@@ -222,8 +238,9 @@ static bool open(struct paxos_key *key, const struct paxos_datagram *datagram, u
 }
 
 /*
- * What is for several nodes is for this one alone from here on.  If none of the sessions is ours,
- * it is for an earlier life of ours.
+ * Rewrite the header of a datagram for several receivers as if it were addressed to this node
+ * alone.  If it does not list this node's session, it was meant for an earlier incarnation, and
+ * @hdr->to_session becomes 0.
  */
 static void pick_own(const struct paxos_keys *keys, struct paxos_hdr *hdr)
 {
@@ -231,7 +248,7 @@ static void pick_own(const struct paxos_keys *keys, struct paxos_hdr *hdr)
 	bool shared = false, ours = false;
 	__le64 session;
 
-	/* Our own came back: that is for others. */
+	/* This node's own datagram was reflected.  It is meant for the other nodes. */
 	if (hdr->from == keys->node)
 		return;
 	for (; at < end; at += sizeof(session)) {
@@ -245,16 +262,18 @@ static void pick_own(const struct paxos_keys *keys, struct paxos_hdr *hdr)
 	hdr->to_session = ours ? keys->session : 0;
 }
 
-/* Is there a key that opens anything? */
+/* Is any loaded key a real one, as opposed to PAXOS_KEY_NONE? */
 static bool have_secret(const struct paxos_keys *keys)
 {
 	return keys->view.own.key != PAXOS_KEY_NONE || keys->view.own.other_key != PAXOS_KEY_NONE;
 }
 
 /*
- * Take the @length bytes of @data apart; what is sealed is opened in @room, which has place for
- * any datagram, and may be where it lies.  Only if they were not dropped is @datagram to be
- * believed; of PAXOS_DROPPED_NO_KEY it has the head as anybody may have written it.
+ * Parse the @length bytes of @data into @datagram.  A sealed datagram is decrypted in @room, which
+ * must have space for PAXOS_DATAGRAM_MAX bytes and may be the same as @data.
+ *
+ * @datagram can be trusted only if this returns PAXOS_DROPPED_NONE.  After PAXOS_DROPPED_NO_KEY it
+ * holds the unauthenticated header.
  */
 enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *datagram,
 				const u8 *data, size_t length, const u8 *cluster, u8 *room)
@@ -263,7 +282,7 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 	struct paxos_hdr *hdr;
 	struct paxos_key *key;
 
-	/* Nobody may change it between the look at its tag and its use. */
+	/* Work on a private copy, so that the sender cannot change it after the tag is checked. */
 	if (data != room && have_secret(keys) && length <= PAXOS_DATAGRAM_MAX)
 		data = memcpy(room, data, length);
 	dropped = paxos_datagram_open(datagram, data, length, cluster);
@@ -285,13 +304,13 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 	return PAXOS_DROPPED_NONE;
 }
 
-/* A datagram of @member was opened: its @hdr tells which keys that has. */
+/* Record which keys @member has, from the header of a datagram that paxos_unseal() accepted. */
 void paxos_keys_on_report(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr)
 {
 	struct paxos_node_keys *of = keys->view.of;
 	u32 i;
 
-	/* One that was delayed, or recorded, tells how it was. */
+	/* Ignore a delayed or replayed datagram, because its key ids may be out of date. */
 	if (hdr->key != PAXOS_KEY_NONE) {
 		if (keys->heard[member].session == hdr->from_session &&
 		    keys->heard[member].counter > hdr->counter)
@@ -299,7 +318,7 @@ void paxos_keys_on_report(struct paxos_keys *keys, u32 member, const struct paxo
 		keys->heard[member].session = hdr->from_session;
 		keys->heard[member].counter = hdr->counter;
 	}
-	/* It may have had another index: what was said by that is old. */
+	/* The node may have had another member index before.  Clear that stale entry. */
 	for (i = 0; of[member].node != hdr->from && i < PAXOS_MEMBERS_MAX; i++)
 		if (of[i].node == hdr->from)
 			of[i].node = 0;
@@ -317,7 +336,7 @@ static struct paxos_window *window_of(const struct paxos_keys *keys, u32 member,
 	return &find(keys, hdr->key)->window[member][paxos_message_is_bulk(hdr->type)];
 }
 
-/* The lowest counter of the key and the session of @hdr that is beyond all closed windows. */
+/* Return the lowest counter above all closed windows with the key and sender session of @hdr. */
 static u64 first_open(const struct paxos_keys *keys, const struct paxos_hdr *hdr)
 {
 	const struct paxos_closed *closed;
@@ -330,8 +349,9 @@ static u64 first_open(const struct paxos_keys *keys, const struct paxos_hdr *hdr
 }
 
 /*
- * Of a datagram of @member that was opened, and does not name both present sessions: was it, or a
- * later one of its sender's life, taken already?
+ * Replay check for a datagram from @member that paxos_unseal() accepted, but that does not name the
+ * current sessions of both nodes.  Return true if this datagram, or a later one of the same sender
+ * session, was already received.
  */
 bool paxos_keys_superseded(const struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr)
 {
@@ -341,7 +361,7 @@ bool paxos_keys_superseded(const struct paxos_keys *keys, u32 member, const stru
 	       hdr->counter < first_open(keys, hdr);
 }
 
-/* False: @counter came before, or is too old to tell. */
+/* Mark @counter as received.  Return false if it is a duplicate, or too old for the window. */
 static bool take(struct paxos_window *window, u64 counter)
 {
 	u64 word = counter / 64, newest = window->newest / 64, bit = 1ull << counter % 64, fresh;
@@ -362,8 +382,9 @@ static bool take(struct paxos_window *window, u64 counter)
 }
 
 /*
- * Did this datagram, which was opened and is of the present session of @member, come before?
- * What has a sum alone is let through: who replays that could write it as well.
+ * Replay check for a datagram that paxos_unseal() accepted, and that belongs to the current session
+ * of @member.  Record its counter, and return true if it must be dropped.  A datagram with only a
+ * checksum always passes, because an attacker who can replay it can also forge it.
  */
 bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr)
 {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Seal: the keys of a group, and what they make of its datagrams.
+ * The keys of a group, and the encryption and replay protection of its datagrams.
  *
- * Keys have ids, which are no secret.  `none` is one, too: what it seals has a sum for a tag.
+ * Each key has a public id.  The pseudo-key `none` (PAXOS_KEY_NONE) is handled like any other key,
+ * but its datagrams are not encrypted, and their tag is a checksum.
  */
 #ifndef _PAXOS_SEAL_H
 #define _PAXOS_SEAL_H
@@ -10,84 +11,92 @@
 #include "../core/format/datagram.h"
 #include "../core/replica.h"
 
-#define PAXOS_KEYS_MAX		2u	/* one that seals, and one more that is taken */
-#define PAXOS_WINDOW_WORDS	64u	/* 4096 datagrams, less a word */
-#define PAXOS_CLOSED_MAX	128u	/* windows that are remembered; then the oldest goes */
+#define PAXOS_KEYS_MAX		2u	/* the sending key, and one more that is accepted */
+/* A replay window covers the last 4096 counters, minus the unused bits of its newest word. */
+#define PAXOS_WINDOW_WORDS	64u
+#define PAXOS_CLOSED_MAX	128u	/* closed windows kept; the oldest is overwritten */
 
-/* Which datagrams of a session have come, of those that do not overtake each other. */
+/* A replay window: the counters received from one sender session, on one lane (control or bulk). */
 struct paxos_window {
 	u64 session;
-	u64 first;			/* lower counters came before it was opened */
-	u64 newest;			/* the highest counter */
-	u64 seen[PAXOS_WINDOW_WORDS];	/* a bit each */
+	/* Lower counters belong to a closed window, and are rejected. */
+	u64 first;
+	u64 newest;			/* highest counter received */
+	u64 seen[PAXOS_WINDOW_WORDS];	/* ring with one bit for each counter */
 };
 
-/* What is left of a window when another session, or key, takes its place: both may come back. */
+/*
+ * The remains of a window that was reset for another session or key.  The old session or key may
+ * return, and its counters must then still be rejected.
+ */
 struct paxos_closed {
 	u64 session;
 	u64 newest;
 	u32 key;
 };
 
-/* What a key is for all that one session sends to another. */
+/* The XChaCha20 subkey for all datagrams from one session to another. */
 struct paxos_subkey {
-	u64 from_session;		/* 0: none */
+	u64 from_session;		/* 0: no subkey is cached */
 	u64 to_session;
 	u8 secret[PAXOS_KEY_SIZE];
 };
 
-/* A key as a group uses it: another cluster makes another one of the same file. */
+/* A loaded key.  Its id and secret are derived from the key file and the cluster's UUID. */
 struct paxos_key {
-	bool taken;			/* false: there is none here, not even `none` */
+	/* False: the entry is empty, and does not even hold `none`. */
+	bool taken;
 	u32 id;
 	u8 secret[PAXOS_KEY_SIZE];
-	/* Made of @secret last, to seal and to open: by the other node's id, modulo. */
+	/* Cached subkeys for sending and receiving, indexed by node id modulo the array size. */
 	struct paxos_subkey to[PAXOS_MEMBERS_MAX], from[PAXOS_MEMBERS_MAX];
 	/*
-	 * Of what it sealed, by sender; [1]: of bulk, which may be late by thousands.  Each key has
-	 * its own, so that who stole one cannot use up the counters of the next.
+	 * Replay windows, by the sender's member index.  [0] is for control messages, and [1] for
+	 * bulk messages, which may lag by thousands of counters.  Each key has its own windows, so
+	 * that an attacker who stole one key cannot exhaust the counters of the next.
 	 */
 	struct paxos_window window[PAXOS_MEMBERS_MAX][2];
 };
 
-/* Which keys a node has, as its heads say. */
+/* The key ids of one node, as reported in its datagram headers. */
 struct paxos_node_keys {
-	u16 node;			/* 0: it was not heard */
-	u8 format;			/* newest of datagrams that it speaks */
-	u32 key;			/* that it seals with, */
-	u32 other_key;			/* and one more that it takes; the same: no other */
+	u16 node;			/* 0: the entry is empty */
+	u8 format;			/* newest wire format that the node supports */
+	u32 key;			/* id of its sending key */
+	/* The id of its second accepted key; equal to @key if it has none. */
+	u32 other_key;
 };
 
-/* What may be known of keys: ids. */
+/* The key ids of this node and its peers, for the status.  This holds no secrets. */
 struct paxos_keys_view {
 	struct paxos_node_keys own;
-	struct paxos_node_keys of[PAXOS_MEMBERS_MAX];	/* by index */
+	struct paxos_node_keys of[PAXOS_MEMBERS_MAX];	/* by member index */
 };
 
-/* Guarded by the engine's lock. */
+/* Protected by the engine lock. */
 struct paxos_keys {
 	struct paxos_key key[PAXOS_KEYS_MAX];
-	bool exclusive;			/* set before keys are added */
-	u32 use;			/* index of the one that seals */
-	u64 counter;			/* of the newest datagram; never goes back */
-	u16 node;			/* ours */
+	bool exclusive;			/* the group is exclusive; set before keys are added */
+	u32 use;			/* index in @key of the sending key */
+	u64 counter;			/* counter of the last datagram sent; never decreases */
+	u16 node;			/* this node's id */
 	u64 session;
 	struct paxos_keys_view view;
 	struct {
 		u64 session;
 		u64 counter;
-	} heard[PAXOS_MEMBERS_MAX];	/* the sealed datagram that @view has its word from */
-	struct paxos_closed closed[PAXOS_CLOSED_MAX];
-	u32 next_closed;
+	} heard[PAXOS_MEMBERS_MAX];	/* the sealed datagram that last updated @view.of[] */
+	struct paxos_closed closed[PAXOS_CLOSED_MAX];	/* a ring */
+	u32 next_closed;		/* next index in @closed; free running */
 };
 
-/* Does a key seal what this node sends?  Then it speaks format 2 alone. */
+/* Does this node encrypt its datagrams?  If so, it uses only wire format 2. */
 static inline bool paxos_keys_seal(const struct paxos_keys *keys)
 {
 	return keys->view.own.key != PAXOS_KEY_NONE;
 }
 
-/* The same of node @node, whose index is @member, as far as it was heard. */
+/* Does @node, whose index is @member, encrypt its datagrams?  False if that is not known. */
 static inline bool paxos_keys_peer_seals(const struct paxos_keys *keys, u32 member, u16 node)
 {
 	return keys->view.of[member].node == node && keys->view.of[member].key != PAXOS_KEY_NONE;
@@ -109,7 +118,7 @@ void paxos_keys_on_report(struct paxos_keys *keys, u32 member, const struct paxo
 bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);
 bool paxos_keys_superseded(const struct paxos_keys *keys, u32 member, const struct paxos_hdr *hdr);
 
-/* cipher.c; the key that XChaCha20 makes of @key and the first 16 bytes of @nonce */
+/* cipher.c */
 void paxos_subkey(u8 *subkey, const u8 *key, const u8 *nonce);
 void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce,
 		   const u8 *key);

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The UDP socket of a group, IPv4 or IPv6.
+ * The IPv4 or IPv6 UDP socket of a group, and helpers for addresses.
  *
- * A kernel socket holds no reference to its network namespace: it is closed in
- * the namespace's exit hook at the latest (group.c).  It is bound in the doit
- * of group add, with that caller's rights.  Sending and
- * receiving happen in process context, under the engine's lock, and never block;
- * the data-ready callback, in any context, only wakes the engine.
+ * The socket is bound in the netlink handler of `group add`, with the caller's permissions.  A
+ * kernel socket holds no reference to its network namespace, so the namespace's exit hook closes it
+ * at the latest (group.c).
+ *
+ * Sending and receiving run in process context with the engine lock held, and never block.  The
+ * data-ready callback runs in any context, and only wakes the engine.
  */
 #include <linux/net.h>
 #include <linux/pkt_sched.h>
@@ -23,10 +24,10 @@
 #include "../extack.h"
 #include "socket.h"
 
-/* Room for a window of large values, counted in skbs' true sizes. */
+/* Space for a window of large values.  The kernel charges each skb's truesize. */
 #define RECEIVE_BUFFER	(8 << 20)	/* bytes */
 #define SEND_BUFFER	(4 << 20)	/* bytes */
-#define SEND_RESERVE	(256 << 10)	/* and so many that values leave to what is urgent */
+#define SEND_RESERVE	(256 << 10)	/* additional bytes that only control datagrams may use */
 /* A congestion window limits what each peer has in the buffer, so there is room for all of them. */
 #define SEND_WINDOWS	(PAXOS_MEMBERS_MAX * 2 * PAXOS_CWND_MAX)
 
@@ -49,7 +50,7 @@ static bool address_usable(const struct paxos_address *address, bool local)
 	       (local || type != IPV6_ADDR_ANY);
 }
 
-/* Read an address a user gave; @local: to bind to, so the wildcard is fine. */
+/* Parse and validate the address in @attr.  A @local address, for bind(), may be the wildcard. */
 int paxos_address_parse(struct paxos_address *address, const struct nlattr *attr, bool local,
 			struct netlink_ext_ack *extack)
 {
@@ -74,7 +75,7 @@ int paxos_address_parse(struct paxos_address *address, const struct nlattr *attr
 		NL_SET_ERR_MSG_ATTR(extack, attr, "address is neither IPv4 nor IPv6");
 		return -EAFNOSUPPORT;
 	}
-	/* The port stands at the same place in both. */
+	/* sockaddr_in and sockaddr_in6 have the port at the same offset. */
 	if (!address->in.sin_port) {
 		NL_SET_ERR_MSG_ATTR(extack, attr, "address has no port");
 		return -EINVAL;
@@ -90,7 +91,10 @@ bad_length:
 	return -EINVAL;
 }
 
-/* As the configuration has it; false if others cannot use it: link-local. */
+/*
+ * Convert @address to the form that is stored in a configuration.  Return false for an IPv6
+ * link-local address, which other hosts could not use.
+ */
 bool paxos_address_endpoint(const struct paxos_address *address, struct paxos_endpoint *endpoint)
 {
 	*endpoint = (struct paxos_endpoint) { .port = ntohs(address->in.sin_port) };
@@ -104,7 +108,10 @@ bool paxos_address_endpoint(const struct paxos_address *address, struct paxos_en
 	return !(ipv6_addr_type(&address->in6.sin6_addr) & IPV6_ADDR_LINKLOCAL);
 }
 
-/* Family 0 if a socket of @family cannot reach it, or nobody can. */
+/*
+ * Convert @endpoint to a socket address.  The result has family 0 if the endpoint is invalid, or if
+ * a socket of @family cannot reach it.
+ */
 void paxos_address_of_endpoint(struct paxos_address *address,
 			       const struct paxos_endpoint *endpoint, sa_family_t family)
 {
@@ -122,7 +129,7 @@ void paxos_address_of_endpoint(struct paxos_address *address,
 		memset(address, 0, sizeof(*address));
 }
 
-/* Does what is sent from there stay on this host? */
+/* Datagrams that are sent from a loopback address never leave this host. */
 bool paxos_address_is_loopback(const struct paxos_address *address)
 {
 	if (address->sa.sa_family == AF_INET)
@@ -141,7 +148,7 @@ static void set_buffers(struct sock *sk)
 	sk->sk_userlocks |= SOCK_RCVBUF_LOCK | SOCK_SNDBUF_LOCK;
 	WRITE_ONCE(sk->sk_rcvbuf, RECEIVE_BUFFER);
 	WRITE_ONCE(sk->sk_sndbuf, SEND_BUFFER);
-	/* Storage may stand on this group: never wait for storage here. */
+	/* Writeback may depend on this group, so allocations must not wait for I/O. */
 	sk->sk_allocation = GFP_NOIO;
 	release_sock(sk);
 }
@@ -172,7 +179,7 @@ static int bind_to_vrf(struct sock *sk, const struct paxos_address *address)
 	return index > 0 ? sock_bindtoindex(sk, index, true) : index;
 }
 
-/* Make @s a socket bound to @listen, named by @attr. */
+/* Create the socket and bind it to @listen.  Error messages refer to the attribute @attr. */
 int paxos_socket_open(struct paxos_socket *s, struct net *net, const struct paxos_address *listen,
 		      const struct nlattr *attr, struct netlink_ext_ack *extack)
 {
@@ -181,7 +188,7 @@ int paxos_socket_open(struct paxos_socket *s, struct net *net, const struct paxo
 	int err;
 
 	err = sock_create_kern(net, listen->sa.sa_family, SOCK_DGRAM, IPPROTO_UDP, &socket);
-	/* So it calls what is a lack of memory, too. */
+	/* sock_create_kern() also reports allocation failures with these two errors. */
 	if (err == -ENFILE || err == -ENOBUFS)
 		err = -ENOMEM;
 	if (err == -ENOMEM)
@@ -193,17 +200,17 @@ int paxos_socket_open(struct paxos_socket *s, struct net *net, const struct paxo
 	if (listen->sa.sa_family == AF_INET6)
 		ip6_sock_set_v6only(socket->sk);
 	else
-		/* Who cannot carry a datagram cuts it; to tell us so might get lost. */
+		/* Let routers fragment, since ICMP "fragmentation needed" messages may be lost. */
 		ip_sock_set_mtu_discover(socket->sk, IP_PMTUDISC_OMIT);
 	set_buffers(socket->sk);
 	err = bind_to_vrf(socket->sk, listen);
 	if (err)
 		goto release;
-	/* void *: later kernels have another pointer type here. */
+	/* The cast is needed because newer kernels use another pointer type here. */
 	err = kernel_bind(socket, (void *)&address, paxos_address_length(&address));
 	if (err)
 		goto release;
-	/* What was sent together stays together on its way in, where the kernel can do that. */
+	/* Receive a segmented (GSO) send as one skb, where the kernel supports that. */
 	set_option(socket, SOL_UDP, UDP_GRO, 1);
 	s->socket = socket;
 	return 0;
@@ -238,7 +245,7 @@ static void data_ready(struct sock *sk)
 	read_unlock_bh(&sk->sk_callback_lock);
 }
 
-/* From now on call @ready, in any context, when something has come. */
+/* Call @ready whenever a datagram arrives.  It may be called in any context. */
 void paxos_socket_attach(struct paxos_socket *s, void (*ready)(void *), void *data)
 {
 	struct sock *sk = s->socket->sk;
@@ -253,8 +260,8 @@ void paxos_socket_attach(struct paxos_socket *s, void (*ready)(void *), void *da
 }
 
 /*
- * Storage stands on the group: what the socket sends may come from the reserves of memory,
- * and what came by them is not dropped.
+ * For a group that backs storage: let the socket send from the memory reserves, and accept incoming
+ * skbs that were allocated from them.
  */
 void paxos_socket_use_reserves(struct paxos_socket *s)
 {
@@ -262,14 +269,13 @@ void paxos_socket_use_reserves(struct paxos_socket *s)
 		sk_set_memalloc(s->socket->sk);
 }
 
-/* Let go of what came together. */
 static void drop_bunch(struct paxos_socket *s)
 {
 	consume_skb(s->bunch);
 	s->bunch = NULL;
 }
 
-/* Twice does no harm. */
+/* Close the socket, unless it is already closed. */
 void paxos_socket_close(struct paxos_socket *s)
 {
 	struct sock *sk;
@@ -289,14 +295,20 @@ void paxos_socket_close(struct paxos_socket *s)
 	sock_release(s->socket);
 	s->socket = NULL;
 	if (sock_flag(sk, SOCK_MEMALLOC)) {
-		/* It corrects the socket's accounts, as datagrams on their way in do. */
+		/*
+		 * sk_clear_memalloc() updates the socket's memory accounting, as the receive path
+		 * does, so wait until no datagram is being delivered.
+		 */
 		synchronize_net();
 		sk_clear_memalloc(sk);
 	}
 	sock_put(sk);
 }
 
-/* Nobody else reads; and who queues a datagram calls data_ready() after that. */
+/*
+ * No lock is needed: the engine is the only reader, and data_ready() is called after each datagram
+ * is queued.
+ */
 static bool is_empty(struct sock *sk)
 {
 	return skb_queue_empty_lockless(&sk->sk_receive_queue) &&
@@ -308,7 +320,7 @@ static void read_source(const struct sk_buff *skb, sa_family_t family,
 {
 	memset(source, 0, sizeof(*source));
 	source->sa.sa_family = family;
-	/* The port stands at the same place in both. */
+	/* sockaddr_in and sockaddr_in6 have the port at the same offset. */
 	source->in.sin_port = udp_hdr(skb)->source;
 	if (family == AF_INET) {
 		source->in.sin_addr.s_addr = ip_hdr(skb)->saddr;
@@ -330,7 +342,10 @@ static void count_received(const struct sock *sk, int counter)
 	SNMP_INC_STATS(sock_net(sk)->mib.udp_statistics, counter);
 }
 
-/* Take what came together, or a single datagram: 0, or -errno (-EAGAIN: there is none). */
+/*
+ * Dequeue the next skb, which holds one datagram or a GRO batch.  Return 0 or -errno; -EAGAIN means
+ * that the queue is empty.
+ */
 static int take_bunch(struct paxos_socket *s, struct paxos_address *source)
 {
 	struct sock *sk = s->socket->sk;
@@ -342,7 +357,7 @@ static int take_bunch(struct paxos_socket *s, struct paxos_address *source)
 	skb = skb_recv_udp(sk, MSG_DONTWAIT, &err);
 	if (!skb)
 		return err;
-	/* Something else stood there while it was queued. */
+	/* UDP used this field as dev_scratch while the skb was queued. */
 	skb->dev = NULL;
 	if (udp_lib_checksum_complete(skb)) {
 		count_received(sk, UDP_MIB_CSUMERRORS);
@@ -359,7 +374,7 @@ static int take_bunch(struct paxos_socket *s, struct paxos_address *source)
 	return 0;
 }
 
-/* Where the @length bytes at @at lie together; NULL: nowhere. */
+/* Return the address of the @length bytes at offset @at, or NULL unless they are contiguous. */
 static const u8 *in_one_place(const struct sk_buff *skb, u32 at, u32 length)
 {
 	u32 i, begin, end = skb_headlen(skb);
@@ -381,10 +396,13 @@ static const u8 *in_one_place(const struct sk_buff *skb, u32 at, u32 length)
 }
 
 /*
- * One datagram: its length, or -errno (-EAGAIN: there is none).  It is at *@data until the next
- * call: where it came, which is read only and may be written to by who has sent it; or in the
- * @size bytes of @room, cut to that.  Nobody calls ready() for what is left of a bunch: read
- * until there is none.
+ * Receive one datagram.  Return its length or -errno; -EAGAIN means that there is none.
+ *
+ * *@data is valid until the next call.  It points either into the skb, or to a copy in @room that
+ * is truncated to @size bytes.  Data in the skb is read-only, and a local sender may still modify
+ * it.  @source is set only for the first datagram of a GRO batch.
+ *
+ * The ready() callback is not called for the rest of a batch, so read until -EAGAIN.
  */
 int paxos_socket_receive(struct paxos_socket *s, const u8 **data, u8 *room, u32 size,
 			 struct paxos_address *source)
@@ -413,9 +431,10 @@ int paxos_socket_receive(struct paxos_socket *s, const u8 **data, u8 *room, u32 
 }
 
 /*
- * Send @count parts, @length bytes, as one datagram, or, unless @segment is 0, as datagrams
- * of so many bytes each.  An error is like a loss.  A control datagram finds room behind a full
- * buffer, and overtakes values in the device's queue.
+ * Send @count @parts, with @length bytes in total.  They form one datagram if @segment is 0, and
+ * otherwise datagrams of @segment bytes each (GSO).  Return the bytes sent or -errno; the caller
+ * treats an error as packet loss.  A control datagram may use space that bulk data cannot fill, and
+ * overtakes bulk data in the device's queue.
  */
 int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, struct kvec *parts,
 		      size_t count, size_t length, u16 segment, enum paxos_traffic traffic)
@@ -442,7 +461,7 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 
 	if (!s->socket)
 		return -ENOTCONN;
-	/* Nobody else sends. */
+	/* The engine lock serializes senders, so these can be set for each datagram. */
 	WRITE_ONCE(s->socket->sk->sk_sndbuf, send_limit[traffic]);
 	WRITE_ONCE(s->socket->sk->sk_priority,
 		   traffic == PAXOS_TRAFFIC_CONTROL ? TC_PRIO_CONTROL : TC_PRIO_BESTEFFORT);
@@ -454,7 +473,7 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 	return kernel_sendmsg(s->socket, &message, parts, count, length);
 }
 
-/* May datagrams be cut on their way?  Those of IPv6 may be here alone. */
+/* Allow or forbid IP fragmentation.  With IPv6, only the sending host can fragment. */
 static void let_cut(struct paxos_socket *s, bool cut)
 {
 	if (s->socket->sk->sk_family == AF_INET6)
@@ -465,8 +484,8 @@ static void let_cut(struct paxos_socket *s, bool cut)
 }
 
 /*
- * Send a datagram that gets there in one piece, or not at all.  -EMSGSIZE: this host knows that
- * it does not.
+ * Send a path MTU probe, which must not be fragmented.  -EMSGSIZE means that this host already
+ * knows the datagram to be too large.
  */
 int paxos_socket_probe(struct paxos_socket *s, const struct paxos_address *to, struct kvec *parts,
 		       size_t count, size_t length)

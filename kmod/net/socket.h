@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Socket: the UDP socket of one group. */
+/* The UDP socket of one group, and socket addresses. */
 #ifndef _PAXOS_SOCKET_H
 #define _PAXOS_SOCKET_H
 
@@ -19,7 +19,7 @@ struct sk_buff;
 struct sock;
 struct socket;
 
-/* IPv4 or IPv6 address and port; family 0: none. */
+/* An IPv4 or IPv6 address and port.  Family 0 means no address. */
 struct paxos_address {
 	union {
 		struct sockaddr sa;
@@ -37,12 +37,15 @@ enum paxos_traffic {
 
 struct paxos_socket {
 	struct socket *socket;		/* NULL: closed */
-	void (*ready)(void *data);
+	void (*ready)(void *data);	/* called with @data when a datagram arrives */
 	void *data;
 	void (*saved_data_ready)(struct sock *sk);
 	struct paxos_routes paths;
-	/* Datagrams that came together, @segment bytes each but for the last; the next is @at. */
-	struct sk_buff *bunch;		/* NULL: none are left */
+	/*
+	 * The skb that is being read, or NULL.  With GRO it holds several datagrams, of @segment
+	 * bytes each except for the last.  @at is the offset of the next one.
+	 */
+	struct sk_buff *bunch;
 	u32 at, segment;
 };
 

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * From a message of the core to datagrams.
+ * Turns the messages of the core into datagrams.
  *
- * Rule 1 is kept here: a message that names a journal position leaves when the
- * journal is durable through it, never earlier; until then it stands in a ring
- * that was allocated with the group.  The engine steps the core only while the
- * ring has room for all that one step may say.  So is rule 7: a node that has
- * forgotten is silent until its superblock says so.
+ * This file enforces rule 1: a message that carries an LSN is sent only when the journal is durable
+ * through that LSN.  Until then it is held in a ring that was allocated with the group.  The engine
+ * steps the core only while the ring has space for all the messages that one step can produce.
+ * This file also enforces rule 7: a node that has lost durable state sends nothing until its
+ * superblocks record the loss.
  *
- * The paths of the core (core/transport/path.h) then decide which fragments leave when.
+ * The paths of the core (core/transport/path.h) then decide when each fragment is sent.
  *
- * What goes to several members is laid out, and sealed, once for all that speak format 2; large
- * bodies go in as large datagrams as are known to get there (core/transport/fragment.h).
+ * A message for several members is built and sealed once for all those that use wire format 2.  A
+ * large message uses the largest datagrams that are known to arrive (core/transport/fragment.h).
  *
- * All of it is called with the engine's lock held.
+ * The state is in struct paxos_transmit.  Apart from initialization and exit, all functions are
+ * called by the engine with the engine lock held.
  */
 #include <linux/jhash.h>
 #include <linux/slab.h>
@@ -44,8 +45,9 @@ void paxos_transmit_exit(struct paxos_transmit *transmit)
 }
 
 /*
- * Is there room for what one step or flush may say?  A @bulk message leaves that much again, so
- * that heartbeats are answered while votes wait for a slow disk.
+ * Can the ring hold all the messages that one step or flush can produce?  The step for a @bulk
+ * message must leave that much space again, so that heartbeats are still answered while votes wait
+ * for a slow disk.
  */
 bool paxos_transmit_room(const struct paxos_transmit *transmit, bool bulk)
 {
@@ -54,8 +56,9 @@ bool paxos_transmit_room(const struct paxos_transmit *transmit, bool bulk)
 }
 
 /*
- * Rule 7: not before the superblock says what became of us.  Nor a node that has stopped: if it is
- * an image, its nonces were used.
+ * Rule 7: send nothing until the superblocks record the loss of durable state.  A node that has
+ * stopped sends nothing either, because one that was restored from a VM snapshot would reuse
+ * nonces.
  */
 static bool is_silent(const struct paxos_group *group)
 {
@@ -63,7 +66,7 @@ static bool is_silent(const struct paxos_group *group)
 	       paxos_resumed(&group->resume);
 }
 
-/* Lay out datagram number @at of those that leave together: @length bytes and what goes around. */
+/* Build datagram number @at of a burst from the @length bytes at @frag, a header and a tag. */
 static void lay_out_frag(struct paxos_group *group, u32 at, struct paxos_hdr *hdr,
 			 const u8 *frag, u32 length, u8 *room)
 {
@@ -77,8 +80,8 @@ static void lay_out_frag(struct paxos_group *group, u32 at, struct paxos_hdr *hd
 }
 
 /*
- * The same with the fragments of @burst.  Returns the first one's counter.  @acks bytes follow
- * an unfragmented body.
+ * Build a datagram for each fragment of @burst, and return the counter of the first.  An
+ * unfragmented message is followed by @acks bytes of acknowledgments.
  */
 static u64 lay_out(struct paxos_group *group, struct paxos_hdr *hdr,
 		   const struct paxos_burst *burst, u32 acks)
@@ -94,7 +97,7 @@ static u64 lay_out(struct paxos_group *group, struct paxos_hdr *hdr,
 		lay_out_frag(group, i, hdr, body + hdr->frag * (u32)burst->size, size, room);
 		room += size + PAXOS_TAG_SIZE;
 	}
-	/* Last: the host may have been resumed meanwhile. */
+	/* Check this last, because a VM snapshot may have been restored in the meantime. */
 	transmit->laid_out = is_silent(group) ? 0 : burst->count;
 	return hdr->counter + 1 - burst->count;
 }
@@ -104,7 +107,7 @@ static size_t bytes_of(const struct kvec *part)
 	return part[0].iov_len + part[1].iov_len + part[2].iov_len;
 }
 
-/* Send what was laid out, one datagram after the other.  Returns 0, or the last -errno. */
+/* Send the built datagrams one at a time.  Return 0, or the last -errno. */
 static int send_singly(struct paxos_group *group, const struct paxos_address *to,
 		       enum paxos_traffic traffic)
 {
@@ -124,11 +127,12 @@ static int send_singly(struct paxos_group *group, const struct paxos_address *to
 	return err;
 }
 
-#define SINGLY_US	USEC_PER_SEC	/* then it is tried again: there may be another way */
+/* Then GSO is tried again, since the route may have changed. */
+#define SINGLY_US	USEC_PER_SEC
 
 /*
- * Send what was laid out to @member through the network stack together, which cuts it apart
- * again at the device.  False if it cannot: for want of checksums in the device, say.
+ * Send the built datagrams to @member in one call, using UDP segmentation offload (GSO).  Return
+ * false if they must be sent one at a time, for example because the device has no checksum offload.
  */
 static bool send_together(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
 {
@@ -143,7 +147,7 @@ static bool send_together(struct paxos_group *group, u32 member, enum paxos_traf
 		return false;
 	for (i = 0; i < count; i++)
 		size += bytes_of(&transmit->part[i * PAXOS_DATAGRAM_PARTS]);
-	/* All are as long as the first, but for the last. */
+	/* All datagrams but the last have the size of the first. */
 	sent = paxos_socket_send(&transmit->socket, &transmit->address[member], transmit->part,
 				 count * PAXOS_DATAGRAM_PARTS, size, bytes_of(transmit->part),
 				 traffic);
@@ -151,10 +155,10 @@ static bool send_together(struct paxos_group *group, u32 member, enum paxos_traf
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_SENT, count);
 		return true;
 	}
-	/* This host was told that they are too large, and cuts them. */
+	/* This host has learned a smaller path MTU, and will fragment these datagrams. */
 	if (sent == -EMSGSIZE)
 		paxos_pmtu_reset(&transmit->pmtu[member], group->now_us);
-	/* A full buffer has room for some of them, perhaps. */
+	/* These errors do not disable GSO.  A full send buffer may still take single datagrams. */
 	if (sent == -EMSGSIZE || sent == -EAGAIN || sent == -ENOBUFS)
 		return false;
 	if (!transmit->singly)
@@ -163,7 +167,7 @@ static bool send_together(struct paxos_group *group, u32 member, enum paxos_traf
 	return false;
 }
 
-/* Send what was laid out to @member. */
+/* Send the built datagrams to @member. */
 static void send_to_member(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
 {
 	const struct paxos_address *to = &group->transmit.address[member];
@@ -178,12 +182,15 @@ static void send_to_member(struct paxos_group *group, u32 member, enum paxos_tra
 				   paxos_replica_peer(group->replica, member, &endpoint), err);
 }
 
-/* The head of @burst for @member. */
+/* Fill in the header of @burst for @member. */
 static void hdr_for(struct paxos_group *group, u32 member, const struct paxos_burst *burst,
 		    struct paxos_hdr *hdr)
 {
 	paxos_replica_hdr(group->replica, member, burst->type, hdr);
-	/* A HELLO is in format 1 for who is not upgraded: who seals is, and does not take that. */
+	/*
+	 * A HELLO uses wire format 1 for the sake of nodes that are not upgraded.  A node that
+	 * encrypts is upgraded, and neither sends nor accepts that format.
+	 */
 	if (paxos_keys_seal(group->keys) ||
 	    paxos_keys_peer_seals(group->keys, member, hdr->to))
 		hdr->format = PAXOS_WIRE_V2;
@@ -194,7 +201,7 @@ static void hdr_for(struct paxos_group *group, u32 member, const struct paxos_bu
 	hdr->ack_now = burst->ack_now;
 }
 
-/* May so many others get the same datagrams, which are no more of them for that? */
+/* Can a message of @length bytes list @others extra receivers without needing more datagrams? */
 static bool may_share(u32 others, u32 length)
 {
 	u32 size = PAXOS_DATAGRAM_OVERHEAD + (others | 1) * PAXOS_OTHER_SIZE + length;
@@ -204,8 +211,9 @@ static bool may_share(u32 others, u32 length)
 }
 
 /*
- * Who gets the same datagrams: the first of the members @to, and all others that speak format 2
- * as it does, as far as there is room.  Their @hdr is filled in.
+ * Return the mask of members that get the same datagrams, and fill in their @hdr.  These are the
+ * first member in @to and, if it uses wire format 2, as many others with that format as fit in the
+ * header.
  */
 static u32 share(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
 		 struct paxos_hdr *hdr)
@@ -220,20 +228,23 @@ static u32 share(struct paxos_group *group, u32 to, const struct paxos_burst *bu
 	for (to &= to - 1; to && may_share(hdr->others + 1, burst->length); to &= to - 1) {
 		member = __ffs(to);
 		hdr_for(group, member, burst, &other);
-		/* Who was not met has no session to be named by. */
+		/* Extra receivers are listed by session, so the session must be known. */
 		if (other.format != PAXOS_WIRE_V2 || !other.to_session)
 			continue;
 		session[hdr->others++] = cpu_to_le64(other.to_session);
 		all |= 1u << member;
 	}
-	/* Nobody's: a head that fills blocks of 16 bytes is sealed sooner. */
+	/* Pad with a zero session: a header of whole 16-byte blocks is authenticated faster. */
 	if (!(hdr->others & 1) && paxos_keys_seal(group->keys))
 		session[hdr->others++] = 0;
 	hdr->other_sessions = (const u8 *)session;
 	return all;
 }
 
-/* Copy an unfragmented body, and append the ACKs that are due to the members @to: their bytes. */
+/*
+ * Copy an unfragmented message to @transmit->acked, and append the ACKs that are due to the members
+ * @to.  Return the size of the ACKs in bytes; if it is 0, nothing was copied.
+ */
 static u32 add_acks(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
 		    const struct paxos_hdr *hdr)
 {
@@ -267,7 +278,7 @@ static enum paxos_traffic traffic_of(struct paxos_group *group, u32 member, u8 t
 							       PAXOS_TRAFFIC_UNLIMITED;
 }
 
-/* Send @burst.  If it is @queued on its receivers' paths, these are told its counters. */
+/* Send @burst.  If it is @queued on its receivers' paths, report its counters to them. */
 static void send_burst(struct paxos_group *group, const struct paxos_burst *burst, bool queued)
 {
 	u32 to = burst->to, all, acks;
@@ -287,7 +298,7 @@ static void send_burst(struct paxos_group *group, const struct paxos_burst *burs
 	}
 }
 
-/* A message of one datagram that no path keeps. */
+/* Return a burst for a message of one datagram that is not queued on any path. */
 static struct paxos_burst single(struct paxos_group *group, u32 to, u8 type, const u8 *body,
 				 u32 length)
 {
@@ -297,6 +308,7 @@ static struct paxos_burst single(struct paxos_group *group, u32 to, u8 type, con
 	};
 }
 
+/* Send a control message without retransmission.  A bulk message is dropped. */
 static void send_once(struct paxos_group *group, u32 to, u8 type, const u8 *body, u32 length)
 {
 	struct paxos_burst burst = single(group, to, type, body, length);
@@ -306,8 +318,8 @@ static void send_once(struct paxos_group *group, u32 to, u8 type, const u8 *body
 }
 
 /*
- * Send @member a datagram of @size bytes that nobody on its way may cut, and that is padding but
- * for a few.  Returns 0, or -errno.
+ * Send @member a path MTU probe: a MISSING that is padded to a datagram of @size bytes and must not
+ * be fragmented.  Return -errno on failure.
  */
 static int send_probe(struct paxos_group *group, u32 member, u16 size)
 {
@@ -332,7 +344,7 @@ static int send_probe(struct paxos_group *group, u32 member, u16 size)
 				  PAXOS_DATAGRAM_PARTS, size);
 }
 
-/* Large bodies go to the members @to: see now and then how large datagrams get there. */
+/* Large messages are being sent to the members @to, so probe their path MTUs when that is due. */
 static void probe(struct paxos_group *group, u32 to)
 {
 	struct paxos_transmit *transmit = &group->transmit;
@@ -352,7 +364,7 @@ static void probe(struct paxos_group *group, u32 to)
 	}
 }
 
-/* Tell the paths to the members @to how large a datagram may be. */
+/* Update the maximum datagram size of the paths to the members @to. */
 static void resize(struct paxos_group *group, u32 to)
 {
 	struct paxos_transmit *transmit = &group->transmit;
@@ -395,9 +407,10 @@ void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxo
 }
 
 /*
- * Refusals go to where the question came from, and whoever recorded that may say anywhere.  They
- * are limited by session, so that a flood of one's leaves the others their answers; which
- * sessions share a limit changes about each second.
+ * Rate limit for refusals.  A refusal goes to the source address of the request, which an attacker
+ * who replays the request can forge.  The limit is per sender session, so that a flood from one
+ * session does not suppress the replies to others.  The hash that assigns sessions to buckets
+ * changes about once a second.
  */
 static bool may_answer(struct paxos_group *group, const struct paxos_hdr *asked)
 {
@@ -410,7 +423,7 @@ static bool may_answer(struct paxos_group *group, const struct paxos_hdr *asked)
 	return true;
 }
 
-/* Answer the datagram whose head was @asked; small bodies only. */
+/* Reply to the datagram from @source whose header was @asked.  The reply must fit one datagram. */
 static void send_to_source(struct paxos_group *group, const struct paxos_hdr *asked,
 			   const struct paxos_address *source, u8 type, const u8 *data, u32 length)
 {
@@ -441,7 +454,7 @@ static void hold(struct paxos_group *group, const struct paxos_send *send, struc
 {
 	struct paxos_transmit *transmit = &group->transmit;
 
-	/* The engine promises room: a loss if not so. */
+	/* The engine checked for space before the step.  Without space, the message is lost. */
 	if (WARN_ON_ONCE(transmit->held_tail - transmit->held_head == PAXOS_HELD_MAX))
 		return;
 	paxos_buf_get(body);
@@ -450,7 +463,7 @@ static void hold(struct paxos_group *group, const struct paxos_send *send, struc
 	};
 }
 
-/* Carry out one message of the core's. */
+/* Send one message of the core, or hold it until its LSN is durable (rule 1). */
 void paxos_transmit(struct paxos_group *group, const struct paxos_send *send)
 {
 	bool waits = send->lsn > group->durable;
@@ -481,7 +494,7 @@ void paxos_transmit(struct paxos_group *group, const struct paxos_send *send)
 	paxos_buf_put(body);
 }
 
-/* The journal is durable through group->durable: let go what waited for that. */
+/* Send the held messages whose LSNs are at or below group->durable. */
 void paxos_transmit_durable(struct paxos_group *group)
 {
 	struct paxos_transmit *transmit = &group->transmit;
@@ -497,7 +510,7 @@ void paxos_transmit_durable(struct paxos_group *group)
 	}
 }
 
-/* The journal failed: what waited for it is never said. */
+/* Discard all held messages, because the journal has failed or the group is being freed. */
 void paxos_transmit_drop_held(struct paxos_transmit *transmit)
 {
 	for (; transmit->held_head != transmit->held_tail; transmit->held_head++)
@@ -517,8 +530,9 @@ static void confirm_probe(struct paxos_group *group, u32 member, u64 size)
 }
 
 /*
- * @member lacks the pieces in mask @wanted of our body number @message.  Or it is about a datagram
- * of @wanted bytes: one has come from there, or one of ours has got there.
+ * Handle a MISSING from @member.  Normally, @member lacks the fragments in the mask @wanted of this
+ * node's message number @message.  PAXOS_PROBE instead marks a path MTU probe of @wanted bytes from
+ * @member, and PAXOS_PROBE_ACK confirms that this node's probe of that size arrived.
  */
 void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, u64 wanted)
 {

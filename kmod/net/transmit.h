@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Transmit: from a message of the core to datagrams: held until it may leave
- * (rule 1), queued on the receivers' paths, addressed and encrypted.
+ * The send path: messages of the core are held until their records are durable (rule 1), queued on
+ * the receivers' paths, addressed and encrypted.
  */
 #ifndef _PAXOS_TRANSMIT_H
 #define _PAXOS_TRANSMIT_H
@@ -13,19 +13,19 @@
 
 struct paxos_group;
 
-/* Messages that wait for a journal write; at least two sets of effects. */
+/* Messages that can wait for a journal write.  A power of 2, and at least 4 * PAXOS_SENDS_MAX. */
 #define PAXOS_HELD_MAX		512u
 
-#define PAXOS_ANSWERED_MAX	16u	/* sessions that are refused at a time, */
-#define PAXOS_ANSWER_US		20000u	/* each once in so long */
+#define PAXOS_ANSWERED_MAX	16u	/* hash buckets of the rate limit for refusals */
+#define PAXOS_ANSWER_US		20000u	/* minimum time between refusals in one bucket */
 
-#define PAXOS_DATAGRAM_PARTS	3u	/* a head, a piece, a tag */
+#define PAXOS_DATAGRAM_PARTS	3u	/* header, fragment and tag */
 
-/* Room for all sealed pieces of a body; or for a probe, before and after that. */
+/* Space for all sealed fragments of a message, or for the plaintext and ciphertext of a probe. */
 #define PAXOS_SEALED_SIZE	(PAXOS_MESSAGE_MAX + PAXOS_FRAGS_MAX * PAXOS_TAG_SIZE)
 static_assert(PAXOS_SEALED_SIZE >= 2 * PAXOS_DATAGRAM_MAX, "a probe has room");
 
-/* One message that waits for its records. */
+/* A message that waits until the journal is durable through @lsn. */
 struct paxos_held {
 	u64 lsn;
 	struct paxos_buf *body;
@@ -33,26 +33,30 @@ struct paxos_held {
 	u8 type;
 };
 
-/* Guarded by the engine's lock. */
+/* Protected by the engine lock. */
 struct paxos_transmit {
 	struct paxos_socket socket;
-	struct paxos_address address[PAXOS_MEMBERS_MAX];	/* by index; family 0: none */
+	/* By member index; family 0: none. */
+	struct paxos_address address[PAXOS_MEMBERS_MAX];
 	struct paxos_held *held;	/* ring of PAXOS_HELD_MAX */
-	u32 held_head, held_tail;	/* oldest, next; free running */
-	struct paxos_paths *paths;	/* the replica's */
-	u32 key;			/* id of the one that sealed the last burst */
-	bool spares;			/* buffers are kept for the bodies to come */
-	u32 singly;			/* members that pieces do not reach together, */
-	u64 singly_us;			/* as far as is known since then */
-	struct paxos_pmtu pmtu[PAXOS_MEMBERS_MAX];	/* by index */
-	u64 answer_us[PAXOS_ANSWERED_MAX];	/* no refusal before: by a session's hash */
-	u8 *sealed;			/* PAXOS_SEALED_SIZE bytes: the pieces that leave */
-	/* Of the body that is being sent. */
-	u32 laid_out;			/* datagrams; PAXOS_DATAGRAM_PARTS of @part each */
+	u32 held_head, held_tail;	/* oldest and next free entry; free running */
+	struct paxos_paths *paths;	/* owned by the replica */
+	u32 key;			/* id of the key that sealed the last burst */
+	bool spares;			/* paxos_spares_begin() was called */
+	u32 singly;			/* mask of members for which GSO has failed */
+	u64 singly_us;			/* time of the first of those failures */
+	struct paxos_pmtu pmtu[PAXOS_MEMBERS_MAX];	/* by member index */
+	u64 answer_us[PAXOS_ANSWERED_MAX];	/* earliest time of each bucket's next refusal */
+	u8 *sealed;			/* PAXOS_SEALED_SIZE bytes for encrypted fragments */
+
+	/*
+	 * The burst that is being sent.  Each datagram has PAXOS_DATAGRAM_PARTS entries in @part.
+	 */
+	u32 laid_out;			/* number of datagrams that were built */
 	__le64 other_sessions[PAXOS_OTHERS_MAX];
 	struct kvec part[PAXOS_DATAGRAM_PARTS * PAXOS_FRAGS_MAX];
 	struct paxos_frame frame[PAXOS_FRAGS_MAX];
-	u8 acked[PAXOS_DATAGRAM_SIZE];	/* a small body, followed by acknowledgments */
+	u8 acked[PAXOS_DATAGRAM_SIZE];	/* a small message, followed by acknowledgments */
 };
 
 int paxos_transmit_init(struct paxos_transmit *transmit, struct paxos_replica *replica);
