@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* /dev/paxos-lock, and the module's entry and exit.  The uapi header documents the ioctls. */
+/*
+ * /dev/paxos-lock, and the initialization and exit of paxos_lock.ko.  The uapi header documents the
+ * ioctls.
+ *
+ * Each open descriptor has a struct client.  The file operations run in the calling process, and
+ * the client's mutex serializes its ioctls.
+ */
 #include <linux/capability.h>
 #include <linux/miscdevice.h>
 #include <linux/module.h>
@@ -16,7 +22,7 @@ struct client {
 	struct mutex mutex;		/* serializes its ioctls */
 	struct lock_space *space;
 	struct lock_holder *holder;
-	u64 listed;			/* the machine's changes at the last PAXOS_LOCK_LIST */
+	u64 listed;			/* machine.changes at the last PAXOS_LOCK_LIST */
 };
 
 static int select_group(struct client *client, struct paxos_group *group, struct net *net)
@@ -114,7 +120,7 @@ static int list(struct client *client, void __user *user)
 	return err;
 }
 
-/* A descriptor can be passed on, so the caller needs the right as well as whoever bound it. */
+/* A descriptor can be passed to another process, so check the caller's permission again. */
 static bool may_acquire(const struct lock_space *space)
 {
 	struct net *net = current->nsproxy->net_ns;
@@ -241,7 +247,7 @@ static const struct file_operations device_operations = {
 	.compat_ioctl = compat_ptr_ioctl,
 };
 
-/* Rights belong to groups, so anybody may open it. */
+/* Permissions are checked for each group, so any user may open the device. */
 static struct miscdevice device = {
 	.minor = MISC_DYNAMIC_MINOR,
 	.name = "paxos-lock",

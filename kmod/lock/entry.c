@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Encoding and validation of log entries.  Values in the log are not aligned. */
+/*
+ * Encoding and validation of log entries.  Values in the log are not aligned, so they are accessed
+ * with memcpy().  The functions have no state, and may be called in any context.
+ */
 #include "entry.h"
 
 static_assert(sizeof(struct lock_wire_header) == 16, "the log format has changed");

@@ -49,7 +49,7 @@ struct lock_wire_request {
 struct lock_request {
 	u64 owner, serial;	/* its id: a random number for each attach, and a counter */
 	u64 token;		/* slot of its ACQUIRE */
-	u64 challenge;		/* slot of the CHALLENGE that is not refuted, or 0 */
+	u64 challenge;		/* slot of the unrefuted CHALLENGE, or 0 */
 	u32 term_ms;		/* lease plus margin */
 	u16 node;
 	char name[LOCK_NAME_SIZE];

@@ -7,8 +7,9 @@
  * A sweep visits every thread on the host.  All fences share one timer, and a sweep covers all that
  * have fired, so that many holders need only one sweep.  It delays the timer by its duration.
  *
- * On PREEMPT_RT signals cannot be sent from a hard interrupt.  The timer wakes a thread with the
- * highest real-time priority instead.
+ * The timer runs in hard interrupt context, so a raw spinlock protects the lists of fences.  On
+ * PREEMPT_RT signals cannot be sent from a hard interrupt.  The timer wakes a thread with the
+ * highest real-time priority instead.  The lock_fence_*() functions are called in process context.
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
@@ -26,23 +27,28 @@
 #define SWEEPS_PER_MARGIN	10
 #define SWEEP_PERIOD_MAX_MS	1000
 
-/* None of these is ever cleared. */
+/* Bits of lock_fence.flags.  None of them is ever cleared. */
 enum {
 	FENCE_LET_GO,		/* the descriptor is closed */
-	FENCE_OVER,		/* and nothing is left to kill */
-	FENCE_FIRED,
-	FENCE_EMPTIED,		/* since it fired; a later process is killed, but is not overdue */
-	FENCE_REPORTED,
-	FENCE_OVERDUE,
-	FENCE_OVERDUE_REPORTED,
+	FENCE_OVER,		/* the descriptor is closed, and nothing is left to kill */
+	FENCE_FIRED,		/* the deadline has passed */
+	/* Seen empty after firing; a later process is killed, but is not overdue. */
+	FENCE_EMPTIED,
+	FENCE_REPORTED,		/* the loss of the lock was logged */
+	FENCE_OVERDUE,		/* a process has outlived the margin */
+	FENCE_OVERDUE_REPORTED,	/* FENCE_OVERDUE was logged */
 };
 
 static struct {
-	raw_spinlock_t lock;		/* of the lists, the deadlines and the timer's expiry */
+	/* Protects the lists, the deadlines and the timer's expiry. */
+	raw_spinlock_t lock;
 	struct list_head armed;
 	struct list_head fired;		/* a subset of @armed; also read under RCU */
 	struct hrtimer timer;
-	/* Not shared: lock_fence_close() flushes from a work item, and there is one rescuer. */
+	/*
+	 * A separate queue: lock_fence_close() flushes kill_work from another work item, and a
+	 * queue has only one rescuer.
+	 */
 	struct workqueue_struct *kill_queue;
 	struct task_struct *sweeper;	/* PREEMPT_RT only */
 	atomic_t sweep_due;
@@ -55,7 +61,10 @@ static struct cgroup *domain_of(struct task_struct *thread)
 	return task_css_set(thread)->dom_cset->dfl_cgrp;
 }
 
-/* The test adds up three counters without their lock, so one reading can miss a moving process. */
+/*
+ * cgroup_is_populated() adds three counters without their lock, so a single reading can miss a
+ * process that is moving.
+ */
 static bool is_populated(const struct lock_fence *fence)
 {
 	if (cgroup_is_populated(fence->cgroup))
@@ -178,7 +187,7 @@ static bool fire(struct lock_fence *fence, u64 now)
 	return due;
 }
 
-/* When to look again at a fence, if the timer ran from @began until @now. */
+/* Return when to check @fence again, if the timer ran from @began until @now. */
 static u64 next_look(const struct lock_fence *fence, u64 began, u64 now)
 {
 	u64 limit = fence->deadline_ms + fence->margin_ms;
@@ -230,7 +239,10 @@ static enum hrtimer_restart expire(struct hrtimer *timer)
 	return HRTIMER_NORESTART;
 }
 
-/* The caller serializes calls for one fence.  A kill is never taken back. */
+/*
+ * Arm @fence or move its deadline.  This has no effect once the fence has fired.  The caller
+ * serializes calls for one fence.
+ */
 void lock_fence_set(struct lock_fence *fence, u64 deadline_ms)
 {
 	u64 before = fence->deadline_ms;
@@ -337,7 +349,7 @@ int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 	err = open_cgroup(fence, cgroup_fd);
 	if (err)
 		return err;
-	/* Some permissions are checked only by a write.  This one is out of range if it passes. */
+	/* Some permissions are checked only on write.  "0" fails with -ERANGE if they pass. */
 	if (kernel_write(fence->kill, "0", 1, &position) != -ERANGE)
 		return -EACCES;
 	rcu_read_lock();
@@ -350,7 +362,7 @@ int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 	return 0;
 }
 
-/* The fence is over, or was never set.  May wait for cgroup_mutex. */
+/* The fence must be over, or must never have been armed.  May wait for cgroup_mutex. */
 void lock_fence_close(struct lock_fence *fence)
 {
 	raw_spin_lock_irq(&fences.lock);

@@ -15,9 +15,9 @@ struct lock_fence_counters {
 
 struct lock_fence {
 	/* Set by the caller before lock_fence_open(). */
-	const char *group, *name;		/* for messages */
-	u32 margin_ms;
-	bool reset;
+	const char *group, *name;		/* for log messages */
+	u32 margin_ms;				/* time that killed processes have to exit */
+	bool reset;				/* reboot if a process outlives the margin */
 	struct lock_fence_counters *counters;
 	void (*changed)(struct lock_fence *fence);	/* the cgroup may have become empty */
 
@@ -28,9 +28,9 @@ struct lock_fence {
 	wait_queue_entry_t events_entry;
 	struct work_struct kill_work;
 	struct list_head armed_node, fired_node;
-	u64 deadline_ms;			/* CLOCK_BOOTTIME; 0: it is not armed */
-	u64 due_ms;				/* when the timer must next look at it */
-	unsigned long flags;
+	u64 deadline_ms;			/* CLOCK_BOOTTIME; 0: not armed */
+	u64 due_ms;				/* when the timer must next check this fence */
+	unsigned long flags;			/* FENCE_* bits of fence.c */
 };
 
 static inline u64 lock_now_ms(void)

@@ -1,5 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Creates holders, and ties each to a descriptor. */
+/*
+ * Creates holders, and ties each to the "hold" descriptor that PAXOS_LOCK_ACQUIRE returns.
+ *
+ * A holder's claim is protected by the lock of its space.  The functions run in the ioctls and file
+ * operations of the calling process.  The exceptions are the cgroup's wake-up callback, which only
+ * schedules a step, and the work item that retires a holder.
+ */
 #include <linux/anon_inodes.h>
 #include <linux/capability.h>
 #include <linux/file.h>
@@ -121,7 +127,7 @@ static int hold(struct lock_holder *holder)
 	return fd;
 }
 
-/* Returns the hold descriptor, and a reference in @result; or an error. */
+/* Return the hold descriptor or -errno.  On success, *@result is the holder, with a reference. */
 int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *args,
 		    struct lock_holder **result)
 {
@@ -156,7 +162,7 @@ struct paxos_lock_status lock_holder_status(struct lock_holder *holder)
 	status.token = holder->claim.request.token;
 	status.state = holder->claim.state;
 	spin_unlock(&holder->space->lock);
-	/* The timer does not tell the machine. */
+	/* The fence's timer does not update the state machine, so check the fence too. */
 	if (lock_fence_has_fired(&holder->fence))
 		status.state = PAXOS_LOCK_FENCED;
 	else if (status.state == PAXOS_LOCK_HELD && lock_fence_is_over(&holder->fence))

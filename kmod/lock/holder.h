@@ -6,7 +6,8 @@
 #include "space.h"
 
 struct lock_holder {
-	struct kref refs;		/* the machine's, the hold descriptor's and the device's */
+	/* Held by the machine, the hold descriptor and the client. */
+	struct kref refs;
 	struct lock_space *space;
 	struct lock_claim claim;
 	struct lock_fence fence;

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The lock state machine.  After every call, the caller must arrange for the processes of each
- * granted claim to be killed at its deadline.
+ * The lock state machine: the replicated table, this node's claims, and their leases.
+ *
+ * All state is in struct lock_machine, and the caller serializes all calls; space.c does so with
+ * lock_space.lock.  After every call, the caller must arrange for the processes of each granted
+ * claim to be killed at its deadline.
  */
 #include "machine.h"
 

@@ -10,9 +10,9 @@
 #include "entry.h"
 
 #define LOCK_RENEW_MS		500
-#define LOCK_RETRY_MS		1000	/* a command is repeated until its effect shows */
+#define LOCK_RETRY_MS		1000	/* a command is repeated until it takes effect */
 #define LOCK_AUDIT_MS		60000	/* a waiter challenges even a holder that looks healthy */
-#define LOCK_COMMANDS		16	/* from one step */
+#define LOCK_COMMANDS		16	/* maximum commands from one step */
 
 #ifndef LOCK_CHECKPOINT_SLOTS
 #define LOCK_CHECKPOINT_SLOTS	256
@@ -25,8 +25,8 @@ struct lock_claim {
 	u32 lease_ms;			/* set by the caller */
 	bool nonblock;			/* set by the caller */
 	enum paxos_lock_state state;
-	u64 deadline;			/* its processes must be killed by then; 0: not granted */
-	u64 retry;
+	u64 deadline;			/* when its processes must be killed; 0: not granted */
+	u64 retry;			/* earliest time of its next command */
 };
 
 /* Only @request is replicated. */
@@ -35,7 +35,7 @@ struct lock_row {
 	struct lock_claim *claim;
 	bool first;			/* no earlier row has its name */
 	u64 changed;			/* when this node applied its last change */
-	u64 retry;
+	u64 retry;			/* earliest time of its next command */
 };
 
 struct lock_checkpoint {
@@ -47,7 +47,7 @@ struct lock_machine {
 	/* The replicated table, in log order. */
 	struct lock_row row[LOCK_REQUESTS];
 	unsigned int count;
-	u64 slot;			/* applied */
+	u64 slot;			/* last slot that was applied */
 	bool used;			/* the log has had a valid entry */
 
 	u16 node;
@@ -55,29 +55,31 @@ struct lock_machine {
 	struct lock_claim *claims;
 	unsigned int claim_count;
 
-	u64 restoring;			/* not 0: there is no table, and the log begins here */
+	/* First slot of the log while searching for a checkpoint; else 0. */
+	u64 restoring;
 	enum paxos_lock_health halted;	/* 0, or why nothing is applied or renewed any more */
 	struct lock_checkpoint newest, previous;
 	u64 checkpoint_retry;
 
-	u64 barrier_began, barrier_slot;	/* answered, but perhaps not applied */
-	u64 confirmed;			/* the table has all that was chosen before this time */
+	u64 barrier_began, barrier_slot;	/* last completed barrier; may not be applied yet */
+	u64 confirmed;			/* the table reflects all slots chosen before this time */
 
 	u64 changes;			/* grows with each change that users can see */
 	struct paxos_lock_counters counters;
 };
 
-/* The node's opinion of its group.  It affects only liveness. */
+/* This node's view of its group.  It affects only liveness. */
 struct lock_view {
-	bool leads;			/* it writes checkpoints and challenges silent nodes */
-	bool congested;			/* many of its proposals are unanswered: start no ACQUIRE */
+	/* This node writes checkpoints and challenges silent nodes. */
+	bool leads;
+	bool congested;			/* many proposals are in flight: start no ACQUIRE */
 	unsigned int up_count;
-	u16 up[PAXOS_NODES_MAX];	/* the members that it hears */
+	u16 up[PAXOS_NODES_MAX];	/* ids of the members that this node hears from */
 };
 
-/* What a step asks for.  Proposals may be lost, delayed, reordered or duplicated. */
+/* The actions that a step requests.  Proposals may be lost, delayed, reordered or duplicated. */
 struct lock_output {
-	bool barrier;			/* start one, unless one is in flight */
+	bool barrier;			/* start a barrier, unless one is in flight */
 	unsigned int commands;		/* if this is LOCK_COMMANDS, step again */
 	u8 command[LOCK_COMMANDS][LOCK_ENTRY_SIZE(1)];
 	size_t checkpoint_length;	/* 0: none */

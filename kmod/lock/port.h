@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What entry.c and machine.c need in order to build both in the kernel and in the tests. */
+/* The includes that let entry.c and machine.c build both in the kernel and in the tests. */
 #ifndef _PAXOS_LOCK_PORT_H
 #define _PAXOS_LOCK_PORT_H
 

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Runs the state machine on a group.  Renewals take the path step(), barrier_done(), update(),
- * which waits for no memory and no process.  Whatever may wait runs on other queues.
+ * Runs the lock state machine on one group.
+ *
+ * This file owns the list of attached spaces and the workqueues that run them.  lock_space.lock
+ * protects a space's machine, which is driven by the step work item and by the learner and
+ * completion callbacks of paxos.ko.  Attaching and detaching run in ioctls.
+ *
+ * Renewals take the path step(), barrier_done(), update(), which never waits for memory or for a
+ * process.  Work that may wait runs on other queues.
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
@@ -18,15 +24,15 @@
 #define CONGESTED	64	/* new requests wait while this many proposals are unanswered */
 #define PROPOSALS_MAX	1024	/* leaves room in the group's queue for barriers */
 #define DETACH_WAIT	(2 * HZ)
-/* The holder may be what writes back memory, so the group counts as storage. */
+/* A holder may be responsible for writeback, so the group counts as storage. */
 #define GFP_LOCK	(GFP_NOIO | __GFP_MEMALLOC)
 
 static LIST_HEAD(spaces);
 static DEFINE_MUTEX(spaces_mutex);
 /*
- * Under memory pressure a queue may have only its rescuer, so work is queued by what it can wait
- * for.  Steps wait for nothing, rewinds for the learner, and chores for a peer or a disk.  Clean-up
- * can wait for memory or cgroup_mutex; no renewal depends on it.
+ * Under memory pressure a queue may have only its rescuer, so work items are separated by what they
+ * can wait for.  Steps never wait, rewinds wait for the learner, and trims wait for a peer or a
+ * disk.  Cleanup can wait for memory or cgroup_mutex; no renewal depends on it.
  */
 static struct workqueue_struct *step_queue, *rewind_queue, *chore_queue, *cleanup_queue;
 
@@ -41,7 +47,9 @@ void lock_space_kick(struct lock_space *space)
 	mod_delayed_work(step_queue, &space->step, 0);
 }
 
-/* Call after every change to the machine.  A grant is visible only once its timer runs. */
+/*
+ * Call after every change to the machine, so that users see a grant only once its fence is armed.
+ */
 static void update(struct lock_space *space)
 {
 	struct lock_machine *m = &space->machine;
@@ -89,7 +97,7 @@ static int learn_trimmed(void *ctx, u64 first)
 	return 0;
 }
 
-/* Renewals stop, and the timers do the rest. */
+/* Renewals stop, so the fences kill the holders when their leases expire. */
 static void learn_stopped(void *ctx, int err)
 {
 	struct lock_space *space = ctx;
@@ -135,8 +143,10 @@ static void end_chores(struct lock_space *space)
 }
 
 /*
- * The log contains its own snapshots, so a node that lags may skip to any peer's trim point.  This
- * can wait for a peer or a disk until the group is deleted, so detaching does not wait for it.
+ * Trim the log, or skip ahead if this node needs a snapshot.  The log contains its own checkpoints,
+ * so a node that lags may skip to any peer's trim point.
+ *
+ * This can wait for a peer or a disk until the group is deleted, so detaching does not wait for it.
  * It pins the module, so that rmmod fails instead of hanging.
  */
 static void chores(struct work_struct *work)
@@ -229,7 +239,10 @@ static void start_barrier(struct lock_space *space)
 
 /* The step */
 
-/* Without a leader, as in mode basic, the lowest node that is up takes its duties. */
+/*
+ * Read the group's @status, and derive @view from it.  Without a leader, as in mode basic, the
+ * lowest node that is up takes the leader's duties.
+ */
 static void look(struct lock_space *space, struct paxos_status *status, struct lock_view *view)
 {
 	struct paxos_member_status members[PAXOS_NODES_MAX];
@@ -303,7 +316,7 @@ static void step(struct work_struct *work)
 	bool barrier, behind;
 	u64 now;
 
-	/* Otherwise teardown() waits for this step before it drops its reference. */
+	/* If the space is not detached yet, teardown() will wait for this step to finish. */
 	if (READ_ONCE(space->detached))
 		return;
 	look(space, &status, &view);
@@ -486,7 +499,7 @@ static bool has_released_all(struct lock_space *space)
 	       lock_now_ms() >= space->doubt_until && !lock_has_rows(&space->machine);
 }
 
-/* Is nothing left to wait for: either a request is in use, or all releases were chosen? */
+/* Can detaching stop waiting?  It can if a request is still in use, or all releases were chosen. */
 static bool is_settled(struct lock_space *space)
 {
 	struct lock_machine *m = &space->machine;
@@ -510,8 +523,8 @@ int lock_space_detach(struct paxos_group *group)
 	if (!space)
 		return 0;
 	/*
-	 * Without the releases, other nodes would have to wait for the leases to expire.  The
-	 * answer to a proposal wakes nobody, so look again at each tick.
+	 * Without the releases, other nodes would have to wait for the leases to expire.  A
+	 * completed proposal does not wake this queue, so check again at each tick.
 	 */
 	while (time_before(jiffies, end))
 		if (wait_event_killable_timeout(space->wait, is_settled(space), TICK))

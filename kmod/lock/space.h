@@ -11,35 +11,35 @@
 
 struct lock_space {
 	struct kref refs;
-	struct list_head list;		/* of attached spaces */
+	struct list_head list;		/* in the list of attached spaces */
 	struct paxos_group *group;
 	char name[PAXOS_NAME_MAX + 1];
 	u8 cluster[16];
 	u32 election_ms;
 	struct paxos_user user;
 	struct paxos_learner learner;
-	bool learning;
+	bool learning;			/* @learner is started */
 	struct delayed_work step;
 	struct work_struct announce;
 	struct work_struct rewinder;
 	struct work_struct chores;
 	struct work_struct end;
-	struct lock_output output;	/* of @step */
-	bool ended;			/* of @step: the group no longer exists */
-	atomic_t proposals;		/* unanswered */
+	struct lock_output output;	/* used only by @step */
+	bool ended;			/* used only by @step: the group no longer exists */
+	atomic_t proposals;		/* proposals in flight */
 	struct lock_fence_counters fences;
 	wait_queue_head_t wait;
 
 	/* Not a mutex: a throttled or idle-class process that held it would delay renewals. */
 	spinlock_t lock;
 	struct lock_machine machine;
-	enum paxos_lock_health health;	/* unless the machine has halted */
-	u64 announced;			/* the machine's changes at the last wake-up */
-	u64 proposed_slot;		/* the highest in which a proposal was chosen */
-	u64 doubt_until;		/* detaching waits for a failed proposal until then */
-	u64 barrier_began;		/* of the one in flight, or 0 */
-	u64 barrier_retry;
-	bool rewind;			/* the learner must restart after the table's slot */
+	enum paxos_lock_health health;	/* reported unless the machine has halted */
+	u64 announced;			/* machine.changes at the last wake-up */
+	u64 proposed_slot;		/* highest slot in which a local proposal was chosen */
+	u64 doubt_until;		/* until then (ms), a failed proposal delays detaching */
+	u64 barrier_began;		/* start time (ms) of the barrier in flight, or 0 */
+	u64 barrier_retry;		/* earliest start (ms) of a barrier after a failure, or 0 */
+	bool rewind;			/* the learner must restart after machine.slot */
 	bool detached;
 };
 

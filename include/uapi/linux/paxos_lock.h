@@ -27,7 +27,7 @@
 
 /**
  * struct paxos_lock_group - names a group
- * @name: its name
+ * @name: the name of the group
  */
 struct paxos_lock_group {
 	char name[32];
@@ -38,7 +38,7 @@ struct paxos_lock_group {
 
 /**
  * struct paxos_lock_acquire - a request for a lock
- * @name: of the lock
+ * @name: the name of the lock
  * @cgroup: descriptor of a cgroup v2 directory that contains the caller.  Do not reuse the cgroup
  *	after the holder has been fenced
  * @flags: PAXOS_LOCK_NONBLOCK, PAXOS_LOCK_RESET
@@ -55,13 +55,13 @@ struct paxos_lock_acquire {
 };
 
 /**
- * enum paxos_lock_state - of a request
+ * enum paxos_lock_state - the state of a request
  * @PAXOS_LOCK_PENDING: it is not in the table yet, or it is first and waits for a quorum
  * @PAXOS_LOCK_QUEUED: it waits behind another request
  * @PAXOS_LOCK_HELD: it has the lock
  * @PAXOS_LOCK_FENCED: it has lost the lock, and its processes were killed
  * @PAXOS_LOCK_BUSY: another request was ahead, and it had PAXOS_LOCK_NONBLOCK
- * @PAXOS_LOCK_FULL: the table had no room for it
+ * @PAXOS_LOCK_FULL: the table had no space for it
  * @PAXOS_LOCK_FAILED: the table has halted; see enum paxos_lock_health
  * @PAXOS_LOCK_RELEASED: its processes have ended by themselves, or it was withdrawn
  */
@@ -78,7 +78,7 @@ enum paxos_lock_state {
 
 /**
  * struct paxos_lock_status - the request that was made through this descriptor
- * @token: the fencing token once the lock was granted, or 0.  Only @state says if it is held
+ * @token: the fencing token once the lock was granted, or 0.  Only @state shows if it is held
  * @state: enum paxos_lock_state
  * @reserved: 0
  */
@@ -89,11 +89,11 @@ struct paxos_lock_status {
 };
 
 #define PAXOS_LOCK_FIRST	(1U << 0)	/* it holds the lock */
-#define PAXOS_LOCK_CHALLENGED	(1U << 1)	/* it will be evicted unless its node answers */
+#define PAXOS_LOCK_CHALLENGED	(1U << 1)	/* it will be evicted unless its node replies */
 
 /**
  * struct paxos_lock_entry - a request in the table
- * @name: of the lock
+ * @name: the name of the lock
  * @token: the slot at which it was queued, which is its fencing token
  * @term_ms: its lease plus its margin
  * @node: the node that made it
@@ -108,8 +108,8 @@ struct paxos_lock_entry {
 };
 
 /**
- * enum paxos_lock_health - of this node's copy of the table; from FOREIGN on, it has halted
- * @PAXOS_LOCK_CURRENT: the node has a quorum, and has applied what it knows to be chosen
+ * enum paxos_lock_health - the state of this node's table; from FOREIGN on, it has halted
+ * @PAXOS_LOCK_CURRENT: the node has a quorum, and has applied the slots known to be chosen
  * @PAXOS_LOCK_STALE: it has no quorum, or is catching up
  * @PAXOS_LOCK_RESTORING: it is searching the log for a checkpoint, and lists no entries
  * @PAXOS_LOCK_FOREIGN: the log holds the data of another application
@@ -130,9 +130,9 @@ enum paxos_lock_health {
  * struct paxos_lock_counters - events since the group was attached
  * @grants: locks granted to this node
  * @fenced: holders that this node has killed
- * @overdue: those of them that outlived their margin
- * @challenges: challenges applied, of any node's requests
- * @evictions: evictions applied, of any node's requests
+ * @overdue: killed holders that outlived their margin
+ * @challenges: challenges applied to any node's requests
+ * @evictions: evictions applied to any node's requests
  * @renewal_gap_max_ms: the largest part of a lease that had passed before a renewal
  * @sweep_max_us: the longest time that the timer has taken to kill holders, in any group
  * @reserved: 0
@@ -153,7 +153,7 @@ struct paxos_lock_counters {
  * @lease_min_ms: the shortest lease that this node's election timeout allows
  * @node: this node's id
  * @health: enum paxos_lock_health
- * @counters: see there
+ * @counters: events since the group was attached
  */
 struct paxos_lock_table {
 	__aligned_u64 entries;
@@ -199,7 +199,7 @@ struct paxos_lock_table {
  * so a supervisor can retain it for PAXOS_LOCK_STATUS.  poll() on it reports POLLPRI once the state
  * is neither PAXOS_LOCK_PENDING nor PAXOS_LOCK_QUEUED.
  *
- * The caller needs the same right as for PAXOS_LOCK_SELECT, and must be in the same network
+ * The caller needs the same permission as for PAXOS_LOCK_SELECT, and must be in the same network
  * namespace (EPERM).  It must be able to write to the cgroup's cgroup.kill (EACCES), and needs
  * CAP_SYS_BOOT for PAXOS_LOCK_RESET (EPERM).  EINVAL: bad name or flags; ERANGE: bad lease or
  * margin; EBADF: not a cgroup v2 directory; ESRCH: the caller is not in it, or it is threaded;
