@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * API for other kernel code: include/linux/paxos.h.
+ * The API for other kernel code, declared in include/linux/paxos.h.  learners.c has the rest.
  *
- * A module that calls these functions pins this one by their symbols, a
- * reference to a group keeps the group's memory, and neither keeps the group:
- * it may be deleted at any time, and answers -ESHUTDOWN then.  Who needs it to stay
- * pins it.
+ * Proposals, barriers and commands become requests on the group's queue (request.c), and queries
+ * read the published status.  This file owns only the requests that it allocates.  Each function
+ * runs in its caller's context, which its kernel-doc states.
+ *
+ * A module that uses these symbols keeps paxos.ko loaded, and a reference to a group keeps the
+ * group's memory.  Neither prevents the group from being deleted, after which calls fail with
+ * -ESHUTDOWN.  A caller that needs the group to keep running must pin it.
  */
 #include <linux/capability.h>
 #include <linux/completion.h>
@@ -26,27 +29,27 @@
 /* One request of a kernel caller. */
 struct call {
 	struct paxos_request request;
-	struct paxos_group *group;	/* alive until the answer was given */
-	struct module *owner;		/* of @done; pinned until it has returned */
+	struct paxos_group *group;	/* valid until the request is completed */
+	struct module *owner;		/* module of @done; pinned until @done has returned */
 	paxos_done_fn done;
 	void *ctx;
 };
 
-/* The same of a caller that sleeps: it and the answer share this. */
+/* The request of a caller that sleeps.  The caller and the completion callback share it. */
 struct waiting {
-	struct call call;		/* first: who frees it, frees all */
+	struct call call;		/* must be first: call_free() frees the whole struct */
 	refcount_t refs;
 	struct completion answered;
 };
 
 /**
  * paxos_group_get - find a group by its name
- * @net: network namespace it was created in
- * @name: its name
+ * @net: the network namespace that the group was created in
+ * @name: the group's name
  *
  * Context: any.
- * Return: the group with a reference, to be given back with paxos_group_put();
- * NULL if there is none.
+ * Return: the group, with a reference that paxos_group_put() releases; NULL if there is no such
+ * group.
  */
 struct paxos_group *paxos_group_get(struct net *net, const char *name)
 {
@@ -55,10 +58,10 @@ struct paxos_group *paxos_group_get(struct net *net, const char *name)
 EXPORT_SYMBOL_GPL(paxos_group_get);
 
 /**
- * paxos_group_put - give back a reference to a group
+ * paxos_group_put - release a reference to a group
  * @group: the group, or NULL
  *
- * Proposals that are still unanswered are answered all the same.
+ * Proposals that are in flight are still completed.
  *
  * Context: any.
  */
@@ -72,16 +75,16 @@ EXPORT_SYMBOL_GPL(paxos_group_put);
 /**
  * paxos_group_pin - keep a group from being deleted
  * @group: the group; a reference is held until paxos_group_unpin()
- * @user: who uses it; paxos.ko's until then
+ * @user: describes the caller; owned by paxos.ko until paxos_group_unpin()
  *
- * While there is a pin, group del is refused, and says by whom the group is in use.  The
- * end of the group's network namespace ends it all the same: it answers -ESHUTDOWN then.
+ * While a group is pinned, `group del` fails with a message that names a user.  The exit of the
+ * group's network namespace still stops the group, and calls then fail with -ESHUTDOWN.
  *
- * With @user->storage, the group may use the kernel's reserves of memory from now on: see
+ * If @user->storage is set, the group may use the kernel's memory reserves until it stops.  See
  * struct paxos_user.
  *
  * Context: process; may sleep.
- * Return: 0; -EINVAL: @user has no name; -ESHUTDOWN: the group goes away.  With @user->exclusive:
+ * Return: 0; -EINVAL: @user has no name; -ESHUTDOWN: the group was deleted.  With @user->exclusive:
  * -EOPNOTSUPP: the group was not added as exclusive; -EBUSY: it has an exclusive pin already.
  */
 int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
@@ -111,7 +114,7 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 		mutex_lock(&group->lock);
 		paxos_socket_use_reserves(&group->transmit.socket);
 		mutex_unlock(&group->lock);
-		/* For paxos_diskwork_free_idle(). */
+		/* Let paxos_diskwork_free_idle() allocate the buffers that storage needs. */
 		paxos_engine_wake(group);
 	}
 	return err;
@@ -119,9 +122,9 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 EXPORT_SYMBOL_GPL(paxos_group_pin);
 
 /**
- * paxos_group_unpin - let a group be deleted again
+ * paxos_group_unpin - remove a pin from a group
  * @group: the group
- * @user: of a paxos_group_pin() that returned 0
+ * @user: the argument of a successful paxos_group_pin()
  *
  * Context: process; may sleep.
  */
@@ -140,12 +143,12 @@ void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user)
 EXPORT_SYMBOL_GPL(paxos_group_unpin);
 
 /**
- * paxos_group_status - what this node knows of a group
+ * paxos_group_status - get this node's view of a group
  * @group: the group
  * @status: filled in
  *
  * Context: process; does not sleep.
- * Return: 0; -ESHUTDOWN: the group goes away.
+ * Return: 0; -ESHUTDOWN: the group was deleted.
  */
 int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 {
@@ -198,7 +201,7 @@ EXPORT_SYMBOL_GPL(paxos_group_status);
  * @group: the group
  * @members: filled in, in no particular order
  *
- * Health is a suspicion of this node, and can be wrong.  Do not base safety on it.
+ * Health is this node's estimate, and can be wrong.  Do not base safety on it.
  *
  * Context: process; does not sleep.
  * Return: the number of members; -EAGAIN: the group is not running; -ESHUTDOWN: it was deleted.
@@ -232,11 +235,12 @@ int paxos_group_members(struct paxos_group *group,
 EXPORT_SYMBOL_GPL(paxos_group_members);
 
 /**
- * paxos_group_permits - check the current task's right to use a group
+ * paxos_group_permits - check the current task's permission to use a group
  * @group: the group
  * @net: the namespace that paxos_group_get() found it in; the caller holds a reference
  *
- * For modules that offer a group to processes.  The rule is the one for proposals over netlink.
+ * For modules that offer a group to processes.  The check is the same as for proposals over
+ * netlink.
  *
  * Context: process.
  * Return: true if the task belongs to the group's gid, or has CAP_NET_ADMIN in @net.
@@ -296,7 +300,7 @@ static u32 timeout_ms(unsigned long timeout)
 	return timeout ? jiffies_to_msecs(min(timeout, most)) : PAXOS_TIMEOUT_DEFAULT_MS;
 }
 
-/* @size: of a struct call, or of a struct waiting. */
+/* @size is the size of either struct call or struct waiting. */
 static struct call *call_new(struct paxos_group *group, enum paxos_kind kind,
 			     unsigned long timeout, size_t size, gfp_t gfp)
 {
@@ -311,7 +315,9 @@ static struct call *call_new(struct paxos_group *group, enum paxos_kind kind,
 	return call;
 }
 
-/* In atomic context the buffer is kmalloc'ed, and may be freed here too. */
+/*
+ * Safe in atomic context if @call was allocated there, because its value then came from kmalloc().
+ */
 static void call_free(struct call *call)
 {
 	paxos_buf_put(call->request.value);
@@ -358,7 +364,9 @@ refuse:
 	return err;
 }
 
-/* Submit @call, which may be NULL for want of memory, and have @done called with its outcome. */
+/*
+ * Submit @call, and arrange for @done to get its outcome.  @call is NULL if its allocation failed.
+ */
 static int submit_async(struct call *call, struct module *owner, paxos_done_fn done, void *ctx)
 {
 	int err = -ENODEV;
@@ -387,21 +395,21 @@ static int check(const struct paxos_proposal *proposal)
 }
 
 /**
- * paxos_propose_async - propose a value, and be called with the outcome
+ * paxos_propose_async - propose a value, and get the outcome in a callback
  * @group: the group
- * @proposal: what to propose; copied before this returns
- * @gfp: how to allocate: GFP_ATOMIC in atomic context
- * @done: called exactly once if this returns 0, and never if not; in process
- *	context with no lock held, perhaps before this returns.  It may propose
- *	again with this function, and may put the group; it must not sleep for
- *	long, since the group's other work waits, nor wait for another proposal
- * @ctx: handed to @done
+ * @proposal: the value and its options; copied before this returns
+ * @gfp: allocation flags; GFP_ATOMIC in atomic context
+ * @done: called exactly once if this returns 0, and otherwise never.  It runs in process context
+ *	with no lock held, possibly before this returns.  It may call this function again, and may
+ *	put the group.  It must not wait for another proposal or sleep for long, because it blocks
+ *	the group's other work
+ * @ctx: passed to @done
  *
  * Context: any that @gfp allows.
- * Return: 0 if the proposal is on its way; -EINVAL (empty, or a client without a
- * sequence), -EMSGSIZE (longer than PAXOS_VALUE_MAX), -ENOMEM, -ENOBUFS (too many
- * unanswered ones in this group), -ENODEV (the owner is being unloaded),
- * -ESHUTDOWN (the group goes away).
+ * Return: 0: the proposal was queued; -EINVAL: the value is empty, or only one of client and
+ * sequence is set; -EMSGSIZE: the value is longer than PAXOS_VALUE_MAX; -ENOMEM; -ENOBUFS: the
+ * group has too many requests in flight; -ENODEV: the owner module is being unloaded;
+ * -ESHUTDOWN: the group was deleted.
  */
 int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *proposal,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
@@ -416,18 +424,18 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
 EXPORT_SYMBOL_GPL(paxos_propose_async);
 
 /**
- * paxos_barrier_async - ask for a slot for a linearizable read
+ * paxos_barrier_async - request a slot for a linearizable read, and get it in a callback
  * @group: the group
  * @timeout: in jiffies; 0 means the default of ten seconds
- * @owner: THIS_MODULE, see struct paxos_proposal; or NULL
- * @gfp: how to allocate: GFP_ATOMIC in atomic context
- * @done: as of paxos_propose_async(); its slot S is such that every value that was
- *	chosen before this call is at or below S.  That includes every value that any node
- *	had delivered, and every proposal that had been answered
- * @ctx: handed to @done
+ * @owner: THIS_MODULE or NULL; see struct paxos_proposal
+ * @gfp: allocation flags; GFP_ATOMIC in atomic context
+ * @done: as for paxos_propose_async().  It gets a slot S such that every value that was chosen
+ *	before this call is at or below S.  That includes every value that any node had delivered,
+ *	and every proposal that had been acknowledged
+ * @ctx: passed to @done
  *
  * Context: any that @gfp allows.
- * Return: as of paxos_propose_async().
+ * Return: as for paxos_propose_async().
  */
 int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct module *owner,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
@@ -443,7 +451,7 @@ static void waiting_put(struct waiting *waiting)
 		kfree(waiting);
 }
 
-/* The answer for a caller that sleeps, or was killed. */
+/* Completion callback for a synchronous caller, which may have been killed in the meantime. */
 static void waiting_done(struct paxos_request *request)
 {
 	struct waiting *waiting = container_of(request, struct waiting, call.request);
@@ -454,7 +462,8 @@ static void waiting_done(struct paxos_request *request)
 }
 
 /*
- * Submit @call, of a struct waiting, or NULL for want of memory, and wait for its answer.
+ * Submit @call and wait for its outcome.  @call is part of a struct waiting, or NULL if its
+ * allocation failed.
  */
 static int submit_and_wait(struct call *call, u64 *slot)
 {
@@ -463,7 +472,7 @@ static int submit_and_wait(struct call *call, u64 *slot)
 
 	if (!call)
 		return -ENOMEM;
-	/* One for the caller, one for the answer. */
+	/* One reference for the caller, and one for the completion callback. */
 	refcount_set(&waiting->refs, 2);
 	init_completion(&waiting->answered);
 	call->request.done = waiting_done;
@@ -473,7 +482,7 @@ static int submit_and_wait(struct call *call, u64 *slot)
 		return err;
 	}
 	if (wait_for_completion_killable(&waiting->answered)) {
-		/* The request lives on until it is answered, or with us. */
+		/* The request stays allocated until both references are dropped. */
 		paxos_queue_abandon(&call->group->queue, &call->request);
 		paxos_engine_wake(call->group);
 		err = -EINTR;
@@ -489,17 +498,16 @@ static int submit_and_wait(struct call *call, u64 *slot)
 /**
  * paxos_propose - propose a value and wait until it is chosen
  * @group: the group; the caller holds a reference until this returns
- * @value: the bytes
+ * @value: the bytes to propose
  * @length: 1..PAXOS_VALUE_MAX
  * @timeout: in jiffies; 0 means the default of ten seconds
- * @slot: the slot it was chosen in, if this returns 0; may be NULL
+ * @slot: on success, set to the slot that the value was chosen in; may be NULL
  *
- * Context: process; sleeps, and a fatal signal ends the wait.  Not from a
- * paxos_done_fn.
- * Return: 0; -EINVAL, -EMSGSIZE, -ENOMEM, -ENOBUFS as paxos_propose_async();
- * -ETIMEDOUT or -EINTR (killed) or -EIO (this node was suspended): the outcome
- * is unknown; -EHOSTUNREACH: it never left this node, and never will; -ENOSPC:
- * the journal is full; -ESHUTDOWN: the group went away.
+ * Context: process; sleeps, and a fatal signal ends the wait.  Not from a paxos_done_fn.
+ * Return: 0; -EINVAL, -EMSGSIZE, -ENOMEM, -ENOBUFS as for paxos_propose_async(); -ETIMEDOUT,
+ * -EINTR (killed) or -EIO (this node was suspended): the outcome is unknown; -EHOSTUNREACH: the
+ * proposal was withdrawn before it left this node; -ENOSPC: the journal is full; -ESHUTDOWN: the
+ * group was deleted.
  */
 int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 		  unsigned long timeout, u64 *slot)
@@ -519,16 +527,16 @@ int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 EXPORT_SYMBOL_GPL(paxos_propose);
 
 /**
- * paxos_barrier - a slot for a linearizable read
+ * paxos_barrier - get a slot for a linearizable read
  * @group: the group; the caller holds a reference until this returns
  * @timeout: in jiffies; 0 means the default of ten seconds
- * @slot: S, if this returns 0: every value that any node had delivered before this call is
- *	at or below S, as is every answered proposal.  A state that includes S is current
+ * @slot: on success, set to a slot S.  Every value that any node had delivered before this call is
+ *	at or below S, as is every acknowledged proposal.  A state machine that has applied the log
+ *	through S is therefore up to date
  *
- * Context: process; sleeps, and a fatal signal ends the wait.  Not from a
- * paxos_done_fn.
- * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as paxos_propose_async(); -EINTR;
- * -EHOSTUNREACH: no majority confirmed it in time.
+ * Context: process; sleeps, and a fatal signal ends the wait.  Not from a paxos_done_fn.
+ * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -EINTR;
+ * -EHOSTUNREACH: no majority confirmed the barrier in time.
  */
 int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
 {
@@ -538,7 +546,7 @@ int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
 }
 EXPORT_SYMBOL_GPL(paxos_barrier);
 
-/* A command of this node's own, however long it takes. */
+/* Run a trim or a snapshot installation on this node, and wait for it with the longest timeout. */
 static int command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
 {
 	struct call *call = call_new(group, kind, msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS),
@@ -551,14 +559,15 @@ static int command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
 }
 
 /**
- * paxos_trim - forget slots on this node
+ * paxos_trim - discard old slots on this node
  * @group: the group; the caller holds a reference until this returns
- * @slot: the state machine has a durable snapshot of all through it
+ * @slot: the new trim point; the state machine must have a durable snapshot through this slot
  *
- * Context: process; sleeps until the trim point is durable, and a fatal signal ends
- * the wait.  Not from a paxos_done_fn.
- * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as paxos_propose_async(); -EINTR;
- * -ERANGE: @slot is not delivered here yet; -EIO: the disk failed.
+ * Context: process; sleeps until the trim point is durable, and a fatal signal ends the wait.
+ * Not from a paxos_done_fn.
+ * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -EINTR; -ETIMEDOUT;
+ * -ERANGE: this node has not delivered @slot yet; -ENOSPC: the journal is full, and this trim would
+ * free too little; -EUCLEAN: a slot at or below @slot is corrupt; -EIO: the disk failed.
  */
 int paxos_trim(struct paxos_group *group, u64 slot)
 {
@@ -567,15 +576,15 @@ int paxos_trim(struct paxos_group *group, u64 slot)
 EXPORT_SYMBOL_GPL(paxos_trim);
 
 /**
- * paxos_snapshot_installed - the state machine has installed a snapshot
+ * paxos_snapshot_installed - report that the state machine has installed a snapshot
  * @group: the group; the caller holds a reference until this returns
- * @slot: the snapshot is of all through it; learning goes on behind it
+ * @slot: the last slot that the snapshot covers; learning resumes after it
  *
- * Context: process; sleeps until a peer has told what else it takes, and that is
- * durable; a fatal signal ends the wait.  Not from a paxos_done_fn.
- * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as paxos_propose_async(); -EINTR;
- * -EINVAL: 0 is no slot; -ERANGE: nobody in contact knows so far; -ESTALE: below
- * every peer's trim point; -EHOSTUNREACH: no peer answers.
+ * Context: process; sleeps until the membership and deduplication table for @slot has been fetched
+ * from a peer and is durable.  A fatal signal ends the wait.  Not from a paxos_done_fn.
+ * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -EINTR; -EINVAL: @slot is
+ * 0 or too large; -ERANGE: no reachable peer knows @slot to be chosen; -ESTALE: @slot is below
+ * every peer's trim point; -EHOSTUNREACH: no peer replies.
  */
 int paxos_snapshot_installed(struct paxos_group *group, u64 slot)
 {
@@ -615,7 +624,7 @@ static int change_claim(struct paxos_group *group, enum paxos_kind kind, const c
  *
  * Context: process; sleeps until the claim is durable, and a fatal signal ends the wait.
  * Not from a paxos_done_fn.
- * Return: 0; -EINVAL; -ENOMEM, -ENOBUFS, -ESHUTDOWN as paxos_propose_async(); -ENOSPC:
+ * Return: 0; -EINVAL; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -ENOSPC:
  * there are PAXOS_CLAIMS_MAX claims; -ETIMEDOUT, -EINTR or -EIO: the outcome is unknown.
  */
 int paxos_claim_set(struct paxos_group *group, const char *name, u64 slot, unsigned long timeout,
@@ -628,11 +637,11 @@ EXPORT_SYMBOL_GPL(paxos_claim_set);
 /**
  * paxos_claim_del - remove a claim from this node's log
  * @group: the group; the caller holds a reference until this returns
- * @name: of the claim
+ * @name: the name of the claim
  * @timeout: in jiffies; 0 means the default of ten seconds
  *
- * Context: as paxos_claim_set().
- * Return: as paxos_claim_set(); -ENOENT: no such claim.
+ * Context: as for paxos_claim_set().
+ * Return: as for paxos_claim_set(); -ENOENT: no such claim.
  */
 int paxos_claim_del(struct paxos_group *group, const char *name, unsigned long timeout)
 {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Buffers: see buf.h.  References may be taken anywhere and are given back in
- * process context only, since large buffers may be vmalloc'ed.
+ * Allocation of the buffers of buf.h, and a per-CPU cache of large ones.
  *
- * A kernel may zero all memory that it gives away, as Debian's does: for a large value that takes
- * as long as to copy it, twice.  So some large buffers are kept when nobody has them any more, to
- * be used again.  Not those that count as memory of who asked for them, and not where KASAN is to
- * see who uses a buffer that is gone.
+ * A reference may be taken in any context.  It must be dropped in process context, because a large
+ * buffer may come from vmalloc().
+ *
+ * Some kernels, such as Debian's, zero every allocation (init_on_alloc).  For a large value that
+ * takes as long as two copies, so some freed large buffers are cached as spares.  Buffers that are
+ * charged to a memory cgroup are not cached, and none are with KASAN, which must be able to detect
+ * a use after free.
  */
 #include <linux/mm.h>
 #include <linux/percpu.h>
@@ -16,8 +18,8 @@
 #include "buf.h"
 #include "core/port.h"
 
-#define SPARE_ORDERS	5u	/* of 1 to 16 pages: no body has more */
-#define SPARE_MAX	16u	/* of each order, on each processor */
+#define SPARE_ORDERS	5u	/* 1 to 16 pages; no message is larger */
+#define SPARE_MAX	16u	/* spares of each order on each CPU */
 
 struct spares {
 	spinlock_t lock;		/* process context */
@@ -25,9 +27,9 @@ struct spares {
 	struct paxos_buf *buf[SPARE_ORDERS][SPARE_MAX];
 };
 
-/* Each processor has its own, so that groups have nothing to do with each other. */
+/* The cache is per CPU, so that groups do not contend for it. */
 static DEFINE_PER_CPU(struct spares, spares) = { .lock = __SPIN_LOCK_UNLOCKED(spares.lock) };
-static atomic_t users;			/* without any, none is kept */
+static atomic_t users;			/* while this is 0, nothing is cached */
 
 static void *allocate(size_t length, gfp_t gfp)
 {
@@ -36,7 +38,7 @@ static void *allocate(size_t length, gfp_t gfp)
 	return kmalloc(length, gfp | __GFP_NOWARN);
 }
 
-/* Nobody waits for the lock: who is moved to another processor may meet somebody there. */
+/* The lock is contended only after a task has migrated to another CPU, so just try it. */
 static struct paxos_buf *take_spare(u32 order)
 {
 	struct spares *here = raw_cpu_ptr(&spares);
@@ -66,7 +68,10 @@ static bool keep_spare(struct paxos_buf *buf, u32 order)
 
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 {
-	/* Many are of a power of two: with this in front they would take twice the pages. */
+	/*
+	 * Allocate large data separately.  Its size is often a power of two, so adding the header
+	 * would double the pages.
+	 */
 	bool alone = sizeof(struct paxos_buf) + length > PAGE_SIZE;
 	u32 order = get_order(length);
 	bool spare = alone && order < SPARE_ORDERS && gfpflags_allow_blocking(gfp) &&
@@ -92,7 +97,7 @@ out:
 	return buf;
 }
 
-/* Storage may depend on the group, so this never waits for I/O. */
+/* Writeback may depend on the group, so this never waits for I/O. */
 struct paxos_buf *paxos_buf_new(u32 length)
 {
 	return paxos_buf_alloc(length, GFP_NOIO | __GFP_NOWARN);
@@ -110,7 +115,7 @@ static void release(struct paxos_buf *buf)
 	kfree(buf);
 }
 
-/* The last reference is gone. */
+/* Called when the last reference is dropped. */
 void paxos_buf_free(struct paxos_buf *buf)
 {
 	if (!buf->spare || !keep_spare(buf, buf->spare - 1))
@@ -145,13 +150,13 @@ void *paxos_pool_take(struct paxos_pool *pool, u32 size, u32 expected, struct pa
 	return pool->buf->data + pool->used - size;
 }
 
-/* What was taken stays valid until its buffer is put. */
+/* Release the pool.  Each allocation stays valid until its own reference is dropped. */
 void paxos_pool_end(struct paxos_pool *pool)
 {
 	paxos_buf_put(pool->buf);
 }
 
-/* Who has many buffers, one after the other, says so, and when that is over. */
+/* Enable the cache until the matching paxos_spares_end().  Each group is one user. */
 void paxos_spares_begin(void)
 {
 	atomic_inc(&users);
@@ -174,7 +179,10 @@ static void release_spares(struct spares *there)
 	spin_unlock(&there->lock);
 }
 
-/* Who keeps one meanwhile has the lock before us, or sees that nobody uses it. */
+/*
+ * The last user empties the cache.  A concurrent keep_spare() either gets the lock first, so that
+ * its buffer is freed here, or sees that there are no users.
+ */
 void paxos_spares_end(void)
 {
 	int cpu;

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * All that differs between the kernels this module builds for, and nothing
- * else knows.  Where it can, it gives an older kernel what the newest has, so
- * that the code reads as for that.  What is there is found by probing headers
- * (macros here, Kbuild for what is no macro), never by version: distributions
- * backport.
+ * All differences between the supported kernels; no other file may depend on them.  Where possible,
+ * this file gives an older kernel the newest interface, so that the rest of the code is written for
+ * the newest kernel.  Features are detected by probing the headers (macros here, everything else in
+ * Kbuild), never by version number, because distributions backport them.
  */
 #ifndef _PAXOS_COMPAT_H
 #define _PAXOS_COMPAT_H
@@ -16,7 +15,7 @@
 #include <net/genetlink.h>
 
 #ifndef PAXOS_HAVE_GENL_INFO_DUMP
-/* Where the parsed attributes of the dump are that @cb belongs to. */
+/* Return the structure that holds the parsed attributes of the dump @cb. */
 static inline const struct genl_dumpit_info *genl_info_dump(struct netlink_callback *cb)
 {
 	return genl_dumpit_info(cb);
@@ -36,7 +35,7 @@ static inline const struct genl_dumpit_info *genl_info_dump(struct netlink_callb
 #define GENL_MCAST_CAP_NET_ADMIN	GENL_UNS_ADMIN_PERM
 #endif
 
-/* set_freezable(), which says nothing in a kernel that cannot sleep. */
+/* set_freezable() returns void without CONFIG_FREEZER. */
 static inline bool paxos_set_freezable(void)
 {
 #ifdef CONFIG_FREEZER
@@ -66,7 +65,7 @@ static inline void hrtimer_setup(struct hrtimer *timer,
 }
 #endif
 
-/* In a tracepoint's assignments, after __string() of the same two. */
+/* For use in TP_fast_assign(), with the same arguments as the matching __string(). */
 #ifdef PAXOS_HAVE_ASSIGN_STR_OF_ONE
 #define paxos_assign_str(field, text)	__assign_str(field)
 #else

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Error messages with numbers in them.  Process context.
- */
+/* Formatted netlink error messages.  This file has no state, and is called in process context. */
 #include <linux/kernel.h>
 
 #include "extack.h"
 
 /**
- * paxos_extack() - give a request's error a message with numbers in it
- * @extack: of a struct paxos_extack
- * @attr: the attribute at fault, or NULL
- * @format: of what is PAXOS_MESSAGE_TEXT_MAX bytes in the end, at most
+ * paxos_extack() - set a formatted error message for a netlink request
+ * @extack: must be embedded in a struct paxos_extack
+ * @attr: the attribute that caused the error, or NULL
+ * @format: printf format; the result is truncated to PAXOS_MESSAGE_TEXT_MAX bytes
  */
 void paxos_extack(struct netlink_ext_ack *extack, const struct nlattr *attr,
 		  const char *format, ...)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Extack: the message of a request's error.  Netlink's own has no room for text
- * on old kernels, so each request brings room along: all extacks that this
- * module hands around are part of a struct paxos_extack (netlink/family.c makes them).
+ * Netlink error messages (extended ACKs) with a buffer for formatted text, which struct
+ * netlink_ext_ack lacks on older kernels.  Every extack that this module passes around is embedded
+ * in a struct paxos_extack.  netlink/family.c sets one up for each netlink request.
  */
 #ifndef _PAXOS_EXTACK_H
 #define _PAXOS_EXTACK_H
@@ -13,7 +13,7 @@
 
 struct paxos_extack {
 	struct netlink_ext_ack extack;
-	char text[PAXOS_MESSAGE_TEXT_MAX + 1];	/* that extack._msg may point to */
+	char text[PAXOS_MESSAGE_TEXT_MAX + 1];	/* extack._msg may point here */
 };
 
 __printf(3, 4)

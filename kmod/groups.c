@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The groups of a network namespace: found by name, from any context.
+ * The list of groups in each network namespace, and the module's workqueue pointers.
  *
- * The list holds a reference to each.  Whoever finds one gets another, and drops it; the
- * memory goes with the last.  group.c has how groups come and go.
+ * Lookups by name use RCU, and work in any context.  Changes to the list hold paxos_net.lock.  The
+ * list holds a reference to each group, a lookup takes another, and the group's memory is freed
+ * with the last one.  group.c creates and stops groups.
  */
 #include <linux/ctype.h>
 #include <linux/slab.h>
@@ -19,7 +20,7 @@ struct workqueue_struct *paxos_diskwork_workqueue;
 
 unsigned int paxos_net_id;
 
-/* What this module keeps for a network namespace. */
+/* Return this module's state for @net. */
 struct paxos_net *paxos_net(struct net *net)
 {
 	return net_generic(net, paxos_net_id);
@@ -32,13 +33,13 @@ static void release(struct kref *refs)
 	kfree_rcu(group, rcu);
 }
 
-/* Give back a reference.  Any context. */
+/* Drop a reference.  Any context. */
 void paxos_group_drop(struct paxos_group *group)
 {
 	kref_put(&group->refs, release);
 }
 
-/* The group @name of @net with a reference, or NULL.  Any context. */
+/* Return group @name of @net with a new reference, or NULL.  Any context. */
 struct paxos_group *paxos_group_find(struct net *net, const char *name)
 {
 	struct paxos_net *pn = paxos_net(net);
@@ -55,7 +56,7 @@ found:
 	return group;
 }
 
-/* Is group @name of @net being added, and its disk has not said yet whose it is? */
+/* Is group @name of @net being added, and still waiting for its superblocks to be read? */
 bool paxos_group_coming(struct net *net, const char *name)
 {
 	struct paxos_net *pn = paxos_net(net);
@@ -76,7 +77,7 @@ void paxos_group_unlist(struct paxos_net *pn, struct paxos_group *group)
 	pn->count--;
 }
 
-/* Reserve the name, so that the lock need not be held while the device is read. */
+/* Add @group to the list to reserve its name, so that its device can be read without the lock. */
 int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 		       const struct paxos_group_request *request, struct netlink_ext_ack *extack)
 {

@@ -14,10 +14,10 @@
 
 struct paxos_lazy {
 	void *memory;			/* page-aligned; NULL: not allocated */
-	bool used;			/* since the last paxos_lazy_expire() */
+	bool used;			/* used since the last paxos_lazy_expire() */
 };
 
-/* Return the buffer, or NULL without memory.  A newly allocated buffer is zeroed. */
+/* Return the buffer, or NULL if the allocation fails.  A newly allocated buffer is zeroed. */
 static inline void *paxos_lazy_get(struct paxos_lazy *lazy, size_t size)
 {
 	if (!lazy->memory)
@@ -32,7 +32,7 @@ static inline void paxos_lazy_free(struct paxos_lazy *lazy)
 	lazy->memory = NULL;
 }
 
-/* Free the buffer unless it was used since the last call.  Return true if there is none now. */
+/* Free the buffer unless it was used since the last call.  Return true if none is allocated. */
 static inline bool paxos_lazy_expire(struct paxos_lazy *lazy)
 {
 	if (!lazy->used)

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Learners in the kernel: include/linux/paxos.h.
+ * Kernel learners, declared in include/linux/paxos.h.
  *
- * Each learner is a work item, woken when something was delivered, that reads the
- * log from where it stands and hands out slot after slot, with no lock held.
- * The log is held for each read only: whoever ends the group waits for that, and
- * for no learner; the learner then finds it gone.
+ * Each learner is a work item on the workqueue "paxos" or "paxos_storage", which the engine queues
+ * when slots are delivered.  It reads the log from its own position, and passes one slot at a time
+ * to its callbacks with no lock held.  The group keeps only the list of its learners.
+ *
+ * A learner holds group->readers only during each read.  The teardown of a group therefore waits
+ * for reads but not for callbacks, and the learner's next read fails with -ESHUTDOWN.
  */
 #include <linux/export.h>
 #include <linux/sched.h>
@@ -15,8 +17,8 @@
 #include "group.h"
 #include "learners.h"
 
-#define BURST		64u		/* slots of one run of a learner */
-#define AGAIN		(HZ / 20)	/* when a slot that was not taken is offered again */
+#define BURST		64u		/* maximum slots in one run of the work item */
+#define AGAIN		(HZ / 20)	/* delay before a slot is retried after -EAGAIN */
 
 static void learn_work(struct work_struct *work);
 
@@ -31,7 +33,7 @@ static void wake(struct paxos_learner *learner)
 	mod_delayed_work(learner->queue, &learner->work, 0);
 }
 
-/* Slots were delivered.  Process context. */
+/* Run all learners, because new slots were delivered.  Process context. */
 void paxos_learners_wake(struct paxos_group *group)
 {
 	struct paxos_learners *learners = &group->learners;
@@ -43,7 +45,7 @@ void paxos_learners_wake(struct paxos_group *group)
 	spin_unlock(&learners->lock);
 }
 
-/* The log is gone: learners find out, and no new ones come. */
+/* The group is being deleted.  Refuse new learners, and wake the others so that they stop. */
 void paxos_learners_close(struct paxos_group *group)
 {
 	spin_lock(&group->learners.lock);
@@ -52,10 +54,13 @@ void paxos_learners_close(struct paxos_group *group)
 	paxos_learners_wake(group);
 }
 
-/* Of read_next(); no error, for a device may have any. */
+/* A result of read_next().  It is positive because a device can return any errno. */
 #define NOT_YET		1
 
-/* Read slot @next: 0, NOT_YET: not delivered, -ESTALE: trimmed, *@first is the oldest. */
+/*
+ * Read slot @learner->next into @chosen.  Return 0, NOT_YET if the slot is not delivered yet, or
+ * -errno.  After -ESTALE the slot is trimmed, and *@first is the oldest retained slot.
+ */
 static int read_next(struct paxos_learner *learner, struct paxos_chosen *chosen, u64 *first)
 {
 	struct paxos_group *group = learner->group;
@@ -75,7 +80,7 @@ static int read_next(struct paxos_learner *learner, struct paxos_chosen *chosen,
 	*first = paxos_log_first(group->log);
 	if (err == -ENOENT)
 		err = -ESTALE;
-	/* Lost here, and being fetched from peers (rule 9); or there is no memory now. */
+	/* Retry later: the value is being repaired from peers (rule 9), or memory is short. */
 	if (err == -EBADMSG || err == -EUCLEAN || err == -ENOMEM)
 		err = -EAGAIN;
 unlock:
@@ -100,7 +105,7 @@ static int hand_out(struct paxos_learner *learner, const struct paxos_chosen *ch
 	return learner->ops->value(learner->ctx, &learned);
 }
 
-/* One step on; 1: there may be more. */
+/* Process the next slot.  Return 1 if there may be more, 0 if there is none, or -errno. */
 static int learn_one(struct paxos_learner *learner)
 {
 	struct paxos_chosen chosen;
@@ -144,7 +149,7 @@ static void learn_work(struct work_struct *work)
 	if (more > 0) {
 		queue_delayed_work(learner->queue, &learner->work, 0);
 	} else if (more == -EAGAIN) {
-		/* Not taken, or not there. */
+		/* A callback deferred the slot, or the slot is temporarily unreadable. */
 		queue_delayed_work(learner->queue, &learner->work, AGAIN);
 	} else if (more < 0) {
 		learner->ended = true;
@@ -156,11 +161,11 @@ static void learn_work(struct work_struct *work)
 /**
  * paxos_learn_start - follow the log of a group
  * @group: the group; a reference is held until paxos_learn_stop()
- * @from: the first slot wanted, from 1
- * @learner: with @ops and @ctx; paxos.ko's until paxos_learn_stop() returns
+ * @from: the first slot to learn; at least 1
+ * @learner: has @ops and @ctx set; owned by paxos.ko until paxos_learn_stop() returns
  *
  * Context: process.
- * Return: 0; -EINVAL; -ESHUTDOWN: the group goes away.
+ * Return: 0; -EINVAL: @from is 0 or @ops is NULL; -ESHUTDOWN: the group was deleted.
  */
 int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner *learner)
 {
@@ -189,8 +194,8 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 EXPORT_SYMBOL_GPL(paxos_learn_start);
 
 /**
- * paxos_learn_resume - offer at once what a learner did not take
- * @learner: that was started, and not stopped
+ * paxos_learn_resume - immediately retry a slot that a learner deferred with -EAGAIN
+ * @learner: a learner that was started and has not been stopped
  *
  * Context: any.
  */
@@ -201,12 +206,12 @@ void paxos_learn_resume(struct paxos_learner *learner)
 EXPORT_SYMBOL_GPL(paxos_learn_resume);
 
 /**
- * paxos_learn_stop - end a learner
- * @learner: that was started; also one that has ended by itself
+ * paxos_learn_stop - stop a learner
+ * @learner: a learner that was started; this is needed even after its stopped() callback
  *
- * None of its ops runs on return, or ever again.
+ * On return, none of the learner's callbacks is running or will run again.
  *
- * Context: process; sleeps.  Not from one of its ops.
+ * Context: process; sleeps.  Not from one of the learner's callbacks.
  */
 void paxos_learn_stop(struct paxos_learner *learner)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Learners: kernel code that learns what is chosen, slot by slot. */
+/* The list of a group's kernel learners, which receive the chosen slots in order. */
 #ifndef _PAXOS_LEARNERS_H
 #define _PAXOS_LEARNERS_H
 
@@ -9,9 +9,9 @@
 struct paxos_group;
 
 struct paxos_learners {
-	spinlock_t lock;		/* process context */
-	struct list_head list;
-	bool closed;			/* the group goes away */
+	spinlock_t lock;		/* protects the rest; process context */
+	struct list_head list;		/* of struct paxos_learner */
+	bool closed;			/* the group is being deleted: refuse new learners */
 };
 
 void paxos_learners_init(struct paxos_learners *learners);

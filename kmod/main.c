@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Module entry and exit: parts come up in order and go down in the mirror
- * image.  Groups hold references to the module, so exit finds none alive; what
- * may still run is the very end of a group's teardown, which is flushed.
+ * Module initialization and exit, and the hooks for network namespaces.  This file creates the
+ * workqueues and registers the other components; exit undoes that in reverse order.  All of it runs
+ * in process context.
+ *
+ * Each group holds a reference to the module, so no group exists at exit.  Only the tail of a
+ * group's teardown may still be running, and destroy_workqueue() waits for it.
  */
 #include <linux/module.h>
 #include <net/net_namespace.h>
@@ -37,7 +40,7 @@ static struct pernet_operations net_operations = {
 
 static void destroy_workqueues(void)
 {
-	/* The end of a group stops its readers and its chores: it comes first. */
+	/* This queue goes first, because a group's teardown stops work on the other queues. */
 	if (paxos_groups_workqueue)
 		destroy_workqueue(paxos_groups_workqueue);
 	if (paxos_workqueue)
@@ -52,7 +55,10 @@ static int __init paxos_begin(void)
 {
 	int err = -ENOMEM;
 
-	/* The host does not sleep while a group starts: its disk must be as it was read. */
+	/*
+	 * Freezable: if the host slept while a group starts, the disk could change after it was
+	 * read.
+	 */
 	paxos_groups_workqueue = alloc_workqueue("paxos_groups", WQ_UNBOUND | WQ_FREEZABLE, 0);
 	paxos_workqueue = alloc_workqueue("paxos", WQ_UNBOUND, 0);
 	paxos_storage_workqueue = alloc_workqueue("paxos_storage", WQ_UNBOUND | WQ_MEM_RECLAIM, 0);
@@ -60,7 +66,7 @@ static int __init paxos_begin(void)
 	if (!paxos_groups_workqueue || !paxos_workqueue || !paxos_storage_workqueue ||
 	    !paxos_diskwork_workqueue)
 		goto destroy_workqueues;
-	/* As a device: sockets are closed before the namespace's devices go. */
+	/* Register as a pernet device, so that sockets close before the namespace's devices go. */
 	err = register_pernet_device(&net_operations);
 	if (err)
 		goto destroy_workqueues;

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Pins: who needs a group to stay.  A pin and group del meet under a lock: either the pin
- * is there first, and the group stays, or the group is closed first, and the user hears of
- * it.  The end of a namespace asks nobody.
+ * Pins keep a group from being deleted while a kernel user needs it.
  *
- * Storage cleans pages through its group, so whatever a write passes through takes memory
- * from the reserves if there is no other: threads and work items by paxos_memory_begin(),
- * the socket by a flag.  What is in flight is bounded (README.md, "Sizes").
+ * paxos_pins.lock orders paxos_group_pin() against `group del`.  Either the pin comes first and the
+ * deletion fails, or the group is closed first and the pin fails.  The exit of a network namespace
+ * ignores pins.  All functions run in process context.
+ *
+ * A storage user writes back dirty pages through its group, so the whole write path may use the
+ * memory reserves: threads and work items through paxos_memory_begin(), and the socket through
+ * SOCK_MEMALLOC.  The memory in flight is bounded (README.md, "Sizes").
  */
 #include "../include/linux/paxos.h"
 #include "extack.h"
@@ -18,7 +20,10 @@ void paxos_pins_init(struct paxos_pins *pins)
 	INIT_LIST_HEAD(&pins->users);
 }
 
-/* The group is to be deleted, as @attr names it: 0, and nobody comes any more; or -EBUSY. */
+/*
+ * Prepare to delete the group that @attr names.  Return -EBUSY if it is pinned.  Otherwise return
+ * 0, and refuse all later pins.
+ */
 int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 		     struct netlink_ext_ack *extack)
 {
@@ -36,7 +41,7 @@ int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 	return err;
 }
 
-/* The group ends, whoever uses it. */
+/* Refuse all later pins.  The group stops with its namespace, even if it is pinned. */
 void paxos_pins_end(struct paxos_pins *pins)
 {
 	spin_lock(&pins->lock);
@@ -44,7 +49,7 @@ void paxos_pins_end(struct paxos_pins *pins)
 	spin_unlock(&pins->lock);
 }
 
-/* Copies the name of the exclusive user, cut to @size.  Returns false if there is none. */
+/* Copy the name of the exclusive user, truncated to @size.  Return false if there is none. */
 bool paxos_pins_owner(struct paxos_pins *pins, char *name, size_t size)
 {
 	bool owned;

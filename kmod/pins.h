@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Pins: kernel users that a group must not be deleted under; and what storage among them
- * asks of memory.
- */
+/* The kernel users that have pinned a group, and the allocation scope for storage users. */
 #ifndef _PAXOS_PINS_H
 #define _PAXOS_PINS_H
 
@@ -15,17 +12,18 @@ struct nlattr;
 struct paxos_user;
 
 struct paxos_pins {
-	spinlock_t lock;		/* of all that follows */
-	struct list_head users;		/* struct paxos_user */
-	const struct paxos_user *owner;	/* the one of them that is exclusive, or NULL */
-	bool closed;			/* the group goes away: nobody comes */
-	bool storage;			/* came, for good; also read without the lock */
+	spinlock_t lock;		/* protects the rest */
+	struct list_head users;		/* of struct paxos_user */
+	const struct paxos_user *owner;	/* the exclusive user, or NULL */
+	bool closed;			/* the group is being deleted: refuse new pins */
+	/* Set by the first storage user, and never cleared.  Also read without the lock. */
+	bool storage;
 };
 
 /*
- * What a write passes through waits for no memory that only storage can free, and may take
- * from the reserves if storage stands on the group: it is there to free memory.  Until
- * paxos_memory_end(), which takes what this returned.
+ * Enter the allocation scope of the write path.  Allocations in it never wait for I/O, which could
+ * depend on this group.  If the group backs storage they may also use the reserves, because the
+ * write frees memory.  Pass the result to paxos_memory_end() to leave the scope.
  */
 static inline unsigned long paxos_memory_begin(const struct paxos_pins *pins)
 {

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Requests of this host's callers.
+ * The queue of requests from this host's callers (struct paxos_queue).
  *
- * A request is queued from any context, under an irq-safe spinlock.  From then
- * on it is the engine's: waiting until the core has taken it, given until the
- * core has answered, then done.  Commands do not wait behind proposals that the
- * core has no room for.  Its memory is its caller's again
- * when done() is called, which happens exactly once, from the engine's thread,
- * its watchdog or the group's teardown, with no lock held.
+ * A request is queued from any context, under an IRQ-safe spinlock.  From then on the engine lock
+ * protects it.  It is "waiting" until the core accepts it, "given" until the core reports its
+ * outcome, and then "done".  Commands have their own list, so that they do not wait behind
+ * proposals that the core has no space for.
  *
- * A caller that loses interest says so with paxos_queue_abandon(); the request
- * is then treated as if its deadline had come.
+ * The caller owns the request's memory again when its done() callback is called.  That happens
+ * exactly once and with no lock held, from the engine thread, the watchdog or the group's teardown.
  *
- * Most requests are answered long before their deadline.  Requests therefore enter the tree
- * of deadlines only when the earliest deadline outside of it has come.
+ * A caller that stops waiting calls paxos_queue_abandon().  The request is then treated as if its
+ * deadline had passed.
+ *
+ * Most requests complete long before their deadline.  Requests therefore enter the deadline tree
+ * only when the earliest deadline outside the tree has passed.
  */
 #include <linux/ktime.h>
 
@@ -32,7 +33,7 @@ void paxos_queue_init(struct paxos_queue *queue)
 	queue->unsorted_us = U64_MAX;
 }
 
-/* Queue all of @requests, or none: -ESHUTDOWN.  Any context. */
+/* Queue all of @requests, or queue none and return -ESHUTDOWN.  Any context. */
 int paxos_queue_add(struct paxos_queue *queue, struct list_head *requests)
 {
 	u64 now_us = ktime_to_us(ktime_get());
@@ -57,7 +58,7 @@ int paxos_queue_add(struct paxos_queue *queue, struct list_head *requests)
 	return err;
 }
 
-/* The caller of @request, which cannot complete meanwhile, waits no longer.  Any context. */
+/* Make @request time out now.  It must not be freed during this call.  Any context. */
 void paxos_queue_abandon(struct paxos_queue *queue, struct paxos_request *request)
 {
 	unsigned long flags;
@@ -74,7 +75,10 @@ static bool before(struct rb_node *a, const struct rb_node *b)
 	       rb_entry(b, struct paxos_request, by_deadline)->deadline_us;
 }
 
-/* Put @request in its place in the tree, unless it was given up.  If abandoned, it is due now. */
+/*
+ * Insert @request into the deadline tree, unless paxos_queue_given_up() has cleared its deadline.
+ * An abandoned request becomes due immediately.
+ */
 static void sort_deadline(struct paxos_queue *queue, struct paxos_request *request)
 {
 	bool abandoned = READ_ONCE(request->abandoned);
@@ -104,7 +108,7 @@ static void sort_deadlines(struct paxos_queue *queue)
 	queue->unsorted_us = U64_MAX;
 }
 
-/* Where @request waits. */
+/* Return the list on which @request waits for the core. */
 static struct list_head *home(struct paxos_queue *queue, const struct paxos_request *request)
 {
 	return request->kind == PAXOS_KIND_PROPOSE ? &queue->waiting : &queue->commands;
@@ -137,34 +141,35 @@ static noinline void take_incoming(struct paxos_queue *queue)
 		sort_deadlines(queue);
 }
 
-/* Take over what callers have queued and abandoned. */
+/* Move new requests to the engine's lists, and make abandoned requests due. */
 void paxos_queue_take(struct paxos_queue *queue)
 {
-	/* Who comes this very moment wakes the engine. */
+	/* The unlocked check is safe, because a caller that races with it wakes the engine. */
 	if (!list_empty_careful(&queue->incoming) || READ_ONCE(queue->abandoned))
 		take_incoming(queue);
 }
 
-/* The proposal that the core shall get next, or NULL. */
+/* Return the next proposal for the core, or NULL. */
 struct paxos_request *paxos_queue_waiting(struct paxos_queue *queue)
 {
 	return list_first_entry_or_null(&queue->waiting, struct paxos_request, list);
 }
 
-/* The core is about to get @request: it may answer within that very step. */
+/* Mark @request as given.  Call this before the step, because the core may complete it there. */
 void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
 {
 	list_del_init(&request->list);
 	hash_add(queue->given, &request->hash, request->cookie);
 }
 
-/* It had no room for @request, which waits on, before all others of its list. */
+/* The core had no space for @request.  Put it back at the head of its list. */
 void paxos_queue_refused(struct paxos_queue *queue, struct paxos_request *request)
 {
 	hash_del(&request->hash);
 	list_add(&request->list, home(queue, request));
 }
 
+/* Return the given request with @cookie, or NULL. */
 struct paxos_request *paxos_queue_find(struct paxos_queue *queue, u64 cookie)
 {
 	struct paxos_request *request;
@@ -175,7 +180,7 @@ struct paxos_request *paxos_queue_find(struct paxos_queue *queue, u64 cookie)
 	return NULL;
 }
 
-/* A request whose time is over, or NULL. */
+/* Return a request whose deadline has passed, or NULL. */
 struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us)
 {
 	if (queue->unsorted_us <= now_us)
@@ -185,7 +190,7 @@ struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us)
 	       NULL;
 }
 
-/* The core was told that nobody waits for @request; it will answer in its time. */
+/* Clear the deadline of @request.  After a cancellation, the core may report the outcome later. */
 void paxos_queue_given_up(struct paxos_queue *queue, struct paxos_request *request)
 {
 	request->unsorted = false;
@@ -195,7 +200,7 @@ void paxos_queue_given_up(struct paxos_queue *queue, struct paxos_request *reque
 	RB_CLEAR_NODE(&request->by_deadline);
 }
 
-/* When paxos_queue_due() may have something to say; the end of time if never. */
+/* Return the earliest time at which a request may be due, or U64_MAX if there is no deadline. */
 u64 paxos_queue_next_us(struct paxos_queue *queue)
 {
 	struct rb_node *first = rb_first_cached(&queue->deadlines);
@@ -206,7 +211,7 @@ u64 paxos_queue_next_us(struct paxos_queue *queue)
 		   rb_entry(first, struct paxos_request, by_deadline)->deadline_us);
 }
 
-/* @request has its answer: @error, and what else stands in it already. */
+/* Move @request to the done list with @error.  The caller has set its other result fields. */
 void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request, int error)
 {
 	request->error = error;
@@ -219,7 +224,7 @@ void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request
 	atomic_dec(&queue->pending);
 }
 
-/* The group goes away: nothing more comes in, and all that is there is answered. */
+/* The group is being deleted.  Refuse new requests, and finish all others with -ESHUTDOWN. */
 void paxos_queue_close(struct paxos_queue *queue)
 {
 	struct paxos_request *request, *other;
@@ -238,7 +243,10 @@ void paxos_queue_close(struct paxos_queue *queue)
 		paxos_queue_finish(queue, request, -ESHUTDOWN);
 }
 
-/* Hand the answers out.  Process context, no lock held. */
+/*
+ * Call the callbacks of the requests on @done.  Consecutive requests with the same owner are passed
+ * as one batch.  Process context, no lock held.
+ */
 void paxos_requests_complete(struct list_head *done)
 {
 	struct paxos_request *first, *request;

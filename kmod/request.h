@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Requests: proposals and commands of this host's callers, from the moment they
- * are queued until each was answered exactly once.
+ * The proposals and commands of this host's callers, and the queue that holds each of them until it
+ * is completed exactly once.
  */
 #ifndef _PAXOS_REQUEST_H
 #define _PAXOS_REQUEST_H
@@ -17,13 +17,14 @@
 #include "core/effects.h"
 
 #define PAXOS_CALLERS_MAX	4096u	/* unanswered requests of kernel callers */
-#define PAXOS_QUEUE_BITS	10	/* log2 of the hash buckets */
+#define PAXOS_QUEUE_BITS	10	/* log2 of the number of hash buckets */
 
+/* The type of a request.  Each comment lists the fields of struct paxos_request that it uses. */
 enum paxos_kind {
 	PAXOS_KIND_PROPOSE,		/* @value, @data, @length; @client, @sequence */
 	PAXOS_KIND_BARRIER,
 	PAXOS_KIND_TRANSFER,		/* @node */
-	PAXOS_KIND_MEMBER,		/* @change; @value: room for the configuration */
+	PAXOS_KIND_MEMBER,		/* @change; @value is a buffer for the configuration */
 	PAXOS_KIND_TRIM,		/* @through, @all */
 	PAXOS_KIND_INSTALLED,		/* @through */
 	PAXOS_KIND_CLAIM_SET,		/* @claim, @through */
@@ -31,80 +32,84 @@ enum paxos_kind {
 	PAXOS_KIND_FINALIZE,
 };
 
-/* A caller that takes its answers in batches. */
+/* A caller whose requests are completed in batches. */
 struct paxos_owner {
 	/* @requests is linked by paxos_request.list.  Process context, no lock held. */
 	void (*done)(struct paxos_owner *owner, struct list_head *requests);
 };
 
 /*
- * Embedded in what the caller knows of its request.  The caller fills @kind and
- * what belongs to it, @timeout_ms, and either @owner or @done.  It owns the memory
- * again when that callback is called.
+ * A request, embedded in the caller's own structure.  The caller sets @kind, the fields for that
+ * kind, @timeout_ms, and either @owner or @done.  It owns the memory again when that callback is
+ * called.
  */
 struct paxos_request {
-	struct list_head list;		/* incoming, waiting, commands or done */
-	struct hlist_node hash;		/* when the core or log_claims.c has it */
+	/* In the queue's incoming, waiting, commands or done list. */
+	struct list_head list;
+	/* Hashed while the core or engine/claims.c has the request. */
+	struct hlist_node hash;
 	struct rb_node by_deadline;
 	enum paxos_kind kind;
-	struct paxos_buf *value;	/* put before the callback */
+	struct paxos_buf *value;	/* this reference is dropped before the callback */
 	union {
 		struct {
-			const u8 *data;	/* in @value */
+			const u8 *data;	/* points into @value */
 			u32 length;
-			u64 client;	/* 0: none */
+			u64 client;	/* client id; 0: none */
 			u64 sequence;
 		};
 		u16 node;
 		struct paxos_change change;
 		struct {
-			u64 through;	/* a slot */
-			bool all;	/* trim: on all nodes */
-			u64 checkpoint;	/* reply, PAXOS_WHY_DAMAGED: see chores.h */
+			u64 through;	/* the slot of the trim, snapshot or claim */
+			bool all;	/* trim on all nodes */
+			/* With PAXOS_WHY_DAMAGED, the result of paxos_diskwork_checkpoint(). */
+			u64 checkpoint;
 			char claim[PAXOS_NAME_MAX + 1];
 		};
 	};
-	u64 cookie;			/* for the core; unique in the group, not 0 */
-	u64 epoch;			/* of a proposal that had to wait here; else 0 */
-	u32 timeout_ms;			/* from when it is queued */
-	u64 queued_us;			/* when that was */
+	u64 cookie;			/* id for the core; unique in the group, and never 0 */
+	/* Paxos_clients_stamp() if the proposal had to wait; else 0. */
+	u64 epoch;
+	u32 timeout_ms;			/* counted from @queued_us */
+	u64 queued_us;			/* time of paxos_queue_add() */
 	u64 deadline_us;
-	bool unsorted;			/* @deadline_us counts, but is not in the tree yet */
-	bool abandoned;			/* the caller waits no longer */
-	int error;			/* the answer: 0 or -errno */
-	u8 why;				/* enum paxos_why */
-	u64 slot, ballot;
+	bool unsorted;			/* @deadline_us applies, but is not in the tree yet */
+	bool abandoned;			/* the caller has stopped waiting */
+	int error;			/* result: 0 or -errno */
+	u8 why;				/* result: enum paxos_why */
+	u64 slot, ballot;		/* result: see struct paxos_answer */
 	struct paxos_owner *owner;
 	void (*done)(struct paxos_request *request);	/* process context, no lock held */
 };
 
 struct paxos_queue {
-	spinlock_t lock;		/* irq-safe; guards the next three */
+	spinlock_t lock;		/* IRQ-safe; protects the next three fields */
 	struct list_head incoming;
-	bool abandoned;			/* some request is */
-	bool closed;			/* the group goes away */
+	bool abandoned;			/* a request was abandoned since paxos_queue_take() */
+	bool closed;			/* the group is being deleted: refuse new requests */
 	atomic_t callers;		/* unanswered requests of kernel callers */
-	atomic_t pending;		/* requests that have no answer yet, of anybody */
+	atomic_t pending;		/* unanswered requests of all callers */
 
-	/* Under the engine's lock. */
-	struct list_head waiting;	/* proposals that the core has not seen */
-	struct list_head commands;	/* all else that it has not seen */
-	DECLARE_HASHTABLE(given, PAXOS_QUEUE_BITS);	/* to the core, by cookie */
+	/* Protected by the engine lock. */
+	struct list_head waiting;	/* proposals not yet given to the core */
+	struct list_head commands;	/* other requests not yet given to the core */
+	DECLARE_HASHTABLE(given, PAXOS_QUEUE_BITS);	/* given requests, by cookie */
 	struct rb_root_cached deadlines;
-	u64 unsorted_us;		/* no deadline outside of the tree is earlier */
-	u64 cookie;			/* of the newest request */
+	u64 unsorted_us;		/* lower bound of the deadlines outside the tree */
+	u64 cookie;			/* cookie of the newest request */
 
-	/* Filled under that lock, and completed by the same thread after it has unlocked. */
+	/* Filled under the engine lock.  The same thread completes these after unlocking. */
 	struct list_head done;
 };
 
 void paxos_queue_init(struct paxos_queue *queue);
 
-/* Callers. */
+/* For callers, in any context. */
 int paxos_queue_add(struct paxos_queue *queue, struct list_head *requests);
 void paxos_queue_abandon(struct paxos_queue *queue, struct paxos_request *request);
 
-/* The engine. */
+/* For the engine.  All but paxos_requests_complete() need the engine lock. */
 void paxos_queue_take(struct paxos_queue *queue);
 struct paxos_request *paxos_queue_waiting(struct paxos_queue *queue);
 void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Tracepoints are made here: see trace.h. */
+/* Instantiates the tracepoints that trace.h declares. */
 #include "disk/journal.h"
 
 #define CREATE_TRACE_POINTS

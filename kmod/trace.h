@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Tracepoints, paxos:*, for perf, bpftrace and tracefs: fields are named and counted as
- * in status and in the kernel log.
+ * The paxos:* tracepoints, for perf, bpftrace and tracefs.  Their fields have the same names and
+ * units as in the status and the kernel log.
  */
 #undef TRACE_SYSTEM
 #define TRACE_SYSTEM paxos
@@ -17,7 +17,7 @@
 
 struct paxos_recovery;
 
-/* As status names them. */
+/* The states, with the names that the status uses. */
 #define PAXOS_STATES(type)						\
 	type(PAXOS_STATE_STARTING,		"starting")		\
 	type(PAXOS_STATE_UNCONFIRMED,		"unconfirmed")		\
@@ -30,8 +30,9 @@ struct paxos_recovery;
 	type(PAXOS_STATE_JOINING,		"unconfirmed")
 
 /*
- * Tools that read the ring buffer by themselves, perf and trace-cmd, know no enum by name.
- * The kernel puts numbers in their places, but not behind quotes within a format.
+ * perf and trace-cmd parse the ring buffer themselves, and cannot resolve enum names.
+ * TRACE_DEFINE_ENUM() makes the kernel substitute the numbers, but that does not work after
+ * quotation marks inside a format string.
  */
 #define PAXOS_TRACE_NUMBER(type, ...)			TRACE_DEFINE_ENUM(type);
 PAXOS_STATES(PAXOS_TRACE_NUMBER)
@@ -44,7 +45,7 @@ PAXOS_MESSAGES(PAXOS_TRACE_NUMBER)
 #define paxos_show_message(value) \
 	__print_symbolic(value, PAXOS_MESSAGES(PAXOS_TRACE_MESSAGE) { 0, "none" })
 
-/* A start is over, well or not. */
+/* Recovery of a journal has ended, successfully or with an error. */
 TRACE_EVENT(paxos_recovery,
 	TP_PROTO(const char *device, const struct paxos_recovery *found),
 	TP_ARGS(device, found),
@@ -80,7 +81,7 @@ TRACE_EVENT(paxos_recovery,
 		  __entry->took_us, __entry->error, __get_str(lost))
 );
 
-/* The state of this node, as status tells it, is another; @reason may be empty. */
+/* This node's state, as the status reports it, has changed.  @reason may be empty. */
 TRACE_EVENT(paxos_state,
 	TP_PROTO(const char *group, u16 node, u8 now, u8 was, const char *reason),
 	TP_ARGS(group, node, now, was, reason),
@@ -103,7 +104,7 @@ TRACE_EVENT(paxos_state,
 		  __get_str(reason))
 );
 
-/* This node sees another one lead, or nobody: @leader 0. */
+/* This node's view of the leader has changed.  @leader is 0 if no leader is known. */
 TRACE_EVENT(paxos_leader,
 	TP_PROTO(const char *group, u16 node, u16 leader, u64 ballot),
 	TP_ARGS(group, node, leader, ballot),
@@ -123,7 +124,10 @@ TRACE_EVENT(paxos_leader,
 		  __entry->leader, __entry->ballot >> 16, __entry->ballot & 0xffff)
 );
 
-/* A message came, whole; what @ballot and @slot are, is its type's to say: core/format/message.h. */
+/*
+ * The core has processed a message.  core/format/message.h defines @ballot and @slot for each
+ * message type.
+ */
 TRACE_EVENT(paxos_message,
 	TP_PROTO(const char *group, u16 node, u16 from, u8 type, u64 ballot, u64 slot),
 	TP_ARGS(group, node, from, type, ballot, slot),
@@ -148,7 +152,7 @@ TRACE_EVENT(paxos_message,
 		  __entry->ballot >> 16, __entry->ballot & 0xffff, __entry->slot)
 );
 
-/* A slot is chosen, and all before it: it can be learned here from now on. */
+/* A slot was delivered: it and all earlier slots are chosen, and can be learned on this node. */
 TRACE_EVENT(paxos_chosen,
 	TP_PROTO(const char *group, u16 node, u64 slot, u64 ballot, u8 type, u32 bytes),
 	TP_ARGS(group, node, slot, ballot, type, bytes),
@@ -173,7 +177,7 @@ TRACE_EVENT(paxos_chosen,
 		  __entry->ballot & 0xffff, __entry->type, __entry->bytes)
 );
 
-/* A proposal of a caller of this node is answered: @error 0: it is chosen. */
+/* A local caller's proposal has completed.  @error is 0 if it was chosen. */
 TRACE_EVENT(paxos_answered,
 	TP_PROTO(const char *group, u16 node, u64 slot, u64 took_us, int error),
 	TP_ARGS(group, node, slot, took_us, error),
@@ -195,7 +199,7 @@ TRACE_EVENT(paxos_answered,
 		  __entry->node, __entry->slot, __entry->took_us, __entry->error)
 );
 
-/* A batch leaves for the device. */
+/* A journal batch is submitted to the device. */
 TRACE_EVENT(paxos_journal_write,
 	TP_PROTO(const char *device, u64 sequence, u64 address, u32 bytes),
 	TP_ARGS(device, sequence, address, bytes),
@@ -215,7 +219,7 @@ TRACE_EVENT(paxos_journal_write,
 		  __entry->sequence, __entry->address, __entry->bytes)
 );
 
-/* It is durable, or the journal has failed: fail-stop. */
+/* A journal write has completed.  The batch is durable, or @error is set and the node stops. */
 TRACE_EVENT(paxos_journal_written,
 	TP_PROTO(const char *device, u64 sequence, u32 bytes, int error),
 	TP_ARGS(device, sequence, bytes, error),

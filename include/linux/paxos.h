@@ -18,14 +18,14 @@ struct paxos_group;
 
 /**
  * struct paxos_proposal - a value to propose
- * @value: the bytes; copied before paxos_propose_async() returns
+ * @value: the bytes to propose; copied before paxos_propose_async() returns
  * @length: 1..PAXOS_VALUE_MAX
  * @timeout: in jiffies; 0 means the default of ten seconds
  * @client: 0; or a client id, so that retries of @sequence through any node are
  *	deduplicated, within the limits described at PAXOS_PROPOSAL_A_CLIENT
- * @sequence: from 1; with @client
- * @owner: THIS_MODULE: it cannot be unloaded until its paxos_done_fn has returned;
- *	or NULL, if that cannot happen
+ * @sequence: the client's sequence number, starting at 1; must be 0 if @client is 0
+ * @owner: THIS_MODULE, which then cannot be unloaded until its paxos_done_fn has returned; or NULL
+ *	if the caller cannot be unloaded before then anyway
  */
 struct paxos_proposal {
 	const void *value;
@@ -37,7 +37,7 @@ struct paxos_proposal {
 };
 
 /**
- * typedef paxos_done_fn - a proposal or a barrier was answered
+ * typedef paxos_done_fn - completion callback of a proposal or a barrier
  * @ctx: as given to paxos_propose_async() or paxos_barrier_async()
  * @err: 0; -ETIMEDOUT, -EIO (suspended), -ESHUTDOWN or -ESTALE (the sequence is too
  *	old, or the client was evicted): the outcome is unknown; -EHOSTUNREACH: withdrawn
@@ -45,28 +45,28 @@ struct paxos_proposal {
  *	-ENOSPC: this attempt was refused, but another attempt with the same client and
  *	sequence may still be chosen.  For a barrier: -EHOSTUNREACH (no majority
  *	confirmed it in time), -ESHUTDOWN
- * @slot: the slot it was chosen in, or of the barrier, if @err is 0
+ * @slot: if @err is 0, the slot that the value was chosen in, or the barrier's slot
  *
- * Called exactly once, in process context, with no lock held; it may propose
- * again and may put the group.
+ * Called exactly once, in process context, with no lock held.  It may call paxos_propose_async()
+ * again, and may put the group.
  */
 typedef void (*paxos_done_fn)(void *ctx, int err, u64 slot);
 
 /**
- * struct paxos_status - what a node knows of its group and of itself
+ * struct paxos_status - a node's view of its group and of itself
  * @node: this node's id
- * @leader: the leader's; 0: none is known
+ * @leader: the leader's id; 0 if no leader is known
  * @role: enum paxos_role
  * @state: enum paxos_state
- * @voter: this node votes
- * @voters: how many there are
- * @voters_up: those heard of within an election timeout, this node included
- * @ballot: highest ballot promised, or heard of the leader
- * @chosen: all slots up to it are chosen
- * @durable: and on this disk
- * @delivered: and can be learned here
+ * @voter: true if this node is a voter
+ * @voters: the number of voters
+ * @voters_up: the number of voters heard from within an election timeout, including this node
+ * @ballot: the highest ballot that this node has promised or has seen from the leader
+ * @chosen: all slots through this one are known to be chosen
+ * @durable: all slots through this one are chosen and durable on this node's disk
+ * @delivered: all slots through this one are chosen and were delivered on this node
  * @first: the first slot that is retained
- * @reason: why nothing is chosen, or why this node does not take part; or empty
+ * @reason: why nothing can be chosen, or why this node does not take part; may be empty
  * @snapshot: if not 0, this node needs paxos_snapshot_installed() with at least this slot
  * @election_ms: this node's election timeout
  * @cluster: the cluster's UUID
@@ -118,21 +118,25 @@ struct paxos_log_identity {
 };
 
 /**
- * struct paxos_user - who needs a group to stay
- * @name: what users know it by, say "pd1 (paxos_disk)": group del is refused with it
- * @storage: memory is freed by what is written through the group
- * @exclusive: this user alone proposes and trims.  The group must have been added with
- *	PAXOS_A_EXCLUSIVE, so that netlink has had no chance to do either, and admits one such pin
+ * struct paxos_user - a kernel user that pins a group
+ * @name: shown to administrators when `group del` is refused, for example "pd1 (paxos_disk)"
+ * @storage: this user writes back memory through the group
+ * @exclusive: only this user proposes and trims.  The group must have been added with
+ *	PAXOS_A_EXCLUSIVE, so that neither was ever possible over netlink.  A group accepts one
+ *	exclusive pin at a time
  *
- * A reference keeps a group's memory only; a pin keeps the group.
+ * A reference keeps only the group's memory.  A pin also keeps the group from being deleted.
  *
- * Storage that stands on a group - pages are cleaned by proposals, or by what a learner does
- * - says so here, on each host: memory may be short because nothing is written back, so the
- * group takes from the kernel's reserves (PF_MEMALLOC) then, until it ends.  Storage does so
- * too: @gfp of its proposals is GFP_NOIO | __GFP_MEMALLOC, what it calls from threads of its
- * own stands between memalloc_noreclaim_save() and _restore(), and its workqueues have
- * WQ_MEM_RECLAIM.  It pins before paxos_learn_start(), and its learners' ops wait for no
- * memory either; they run as the group does.
+ * Set @storage on every host if dirty pages are cleaned by proposals or by the work of a learner.
+ * Memory may then be short because writeback waits for the group, so the group uses the kernel's
+ * reserves (PF_MEMALLOC) until it stops.  A storage user must do the same:
+ *
+ * - Pass GFP_NOIO | __GFP_MEMALLOC as the @gfp of its proposals.
+ * - In its own threads, call this API between memalloc_noreclaim_save() and
+ *   memalloc_noreclaim_restore().
+ * - Create its workqueues with WQ_MEM_RECLAIM.
+ * - Pin the group before calling paxos_learn_start().
+ * - Not wait for memory in its learner callbacks, which run in the group's allocation scope.
  */
 struct paxos_user {
 	const char *name;
@@ -166,12 +170,12 @@ int paxos_claim_del(struct paxos_group *group, const char *name, unsigned long t
 
 /**
  * struct paxos_learned - one chosen slot
- * @slot: its number
- * @ballot: at which this node holds it
- * @origin: node that proposed it
+ * @slot: the slot number
+ * @ballot: the ballot at which this node holds the entry
+ * @origin: the id of the node that proposed the entry
  * @type: enum paxos_entry_type
- * @value: the bytes, with type PAXOS_ENTRY_VALUE only; valid until the op returns
- * @length: of @value
+ * @value: the bytes if @type is PAXOS_ENTRY_VALUE, else NULL; valid until the callback returns
+ * @length: the length of @value in bytes
  */
 struct paxos_learned {
 	u64 slot, ballot;
@@ -182,18 +186,18 @@ struct paxos_learned {
 };
 
 /**
- * struct paxos_learner_ops - what a learner is told
- * @value: the next slot, in order, each once.  0: taken.  -EAGAIN: not yet, offer it
- *	again later (or at paxos_learn_resume()).  Any other error ends the learner
- * @trimmed: the next slot is gone; @first is the oldest there is, and the next if
- *	this returns 0.  An error ends the learner.  A learner does not hold back automatic
- *	trimming; paxos_claim_set() does
- * @stopped: the learner has ended: -ESHUTDOWN (the group went away), what an op
- *	returned, or what reading the slot failed with.  The last call, and there
- *	is none if paxos_learn_stop() came first
+ * struct paxos_learner_ops - the callbacks of a learner
+ * @value: receives each slot once, in order.  Return 0 to consume the slot, or -EAGAIN to receive
+ *	it again later or at paxos_learn_resume().  Any other error stops the learner
+ * @trimmed: the next slot was trimmed, and @first is the oldest retained slot.  Return 0 to
+ *	continue at @first.  An error other than -EAGAIN stops the learner.  A learner does not hold
+ *	back automatic trimming; use paxos_claim_set() for that
+ * @stopped: the learner has stopped.  The error is -ESHUTDOWN (the group was deleted), the result
+ *	of another callback, or the error from reading a slot.  This is the last call, and is not
+ *	made if paxos_learn_stop() came first
  *
- * All in process context, one at a time, with no lock held.  They may sleep, and may
- * propose; they must not call paxos_learn_stop().
+ * The callbacks run one at a time, in process context, with no lock held.  They may sleep and may
+ * propose, but must not call paxos_learn_stop().
  */
 struct paxos_learner_ops {
 	int (*value)(void *ctx, const struct paxos_learned *learned);
@@ -202,11 +206,11 @@ struct paxos_learner_ops {
 };
 
 /**
- * struct paxos_learner - somebody who follows the log
- * @ops: what it is told
- * @ctx: handed to them
+ * struct paxos_learner - a kernel user that follows the log
+ * @ops: the callbacks
+ * @ctx: passed to each callback
  *
- * The rest is paxos.ko's, from paxos_learn_start() until paxos_learn_stop() returns.
+ * paxos.ko owns the other fields from paxos_learn_start() until paxos_learn_stop() returns.
  */
 struct paxos_learner {
 	const struct paxos_learner_ops *ops;
