@@ -36,7 +36,7 @@ struct call {
 };
 
 /* The request of a caller that sleeps.  The caller and the completion callback share it. */
-struct waiting {
+struct sync_call {
 	struct call call;		/* must be first: call_free() frees the whole struct */
 	refcount_t refs;
 	struct completion answered;
@@ -295,12 +295,12 @@ static void call_done(struct paxos_request *request)
 
 static u32 timeout_ms(unsigned long timeout)
 {
-	unsigned long most = msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS);
+	unsigned long limit = msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS);
 
-	return timeout ? jiffies_to_msecs(min(timeout, most)) : PAXOS_TIMEOUT_DEFAULT_MS;
+	return timeout ? jiffies_to_msecs(min(timeout, limit)) : PAXOS_TIMEOUT_DEFAULT_MS;
 }
 
-/* @size is the size of either struct call or struct waiting. */
+/* @size is the size of either struct call or struct sync_call. */
 static struct call *call_new(struct paxos_group *group, enum paxos_kind kind,
 			     unsigned long timeout, size_t size, gfp_t gfp)
 {
@@ -343,7 +343,7 @@ static struct call *proposal_new(struct paxos_group *group, const struct paxos_p
 	return call;
 }
 
-static int submit(struct call *call)
+static int submit_call(struct call *call)
 {
 	struct paxos_group *group = call->group;
 	LIST_HEAD(requests);
@@ -378,7 +378,7 @@ static int submit_async(struct call *call, struct module *owner, paxos_done_fn d
 	call->ctx = ctx;
 	if (!try_module_get(owner))
 		goto free;
-	err = submit(call);
+	err = submit_call(call);
 	if (!err)
 		return 0;
 	module_put(owner);
@@ -387,7 +387,7 @@ free:
 	return err;
 }
 
-static int check(const struct paxos_proposal *proposal)
+static int check_proposal(const struct paxos_proposal *proposal)
 {
 	if (!proposal->length || !proposal->value || !proposal->client != !proposal->sequence)
 		return -EINVAL;
@@ -414,7 +414,7 @@ static int check(const struct paxos_proposal *proposal)
 int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *proposal,
 			gfp_t gfp, paxos_done_fn done, void *ctx)
 {
-	int err = check(proposal);
+	int err = check_proposal(proposal);
 
 	if (err)
 		return err;
@@ -445,43 +445,43 @@ int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct
 }
 EXPORT_SYMBOL_GPL(paxos_barrier_async);
 
-static void waiting_put(struct waiting *waiting)
+static void sync_call_put(struct sync_call *sync_call)
 {
-	if (refcount_dec_and_test(&waiting->refs))
-		kfree(waiting);
+	if (refcount_dec_and_test(&sync_call->refs))
+		kfree(sync_call);
 }
 
 /* Completion callback for a synchronous caller, which may have been killed in the meantime. */
-static void waiting_done(struct paxos_request *request)
+static void sync_call_done(struct paxos_request *request)
 {
-	struct waiting *waiting = container_of(request, struct waiting, call.request);
+	struct sync_call *sync_call = container_of(request, struct sync_call, call.request);
 
-	atomic_dec(&waiting->call.group->queue.callers);
-	complete(&waiting->answered);
-	waiting_put(waiting);
+	atomic_dec(&sync_call->call.group->queue.callers);
+	complete(&sync_call->answered);
+	sync_call_put(sync_call);
 }
 
 /*
- * Submit @call and wait for its outcome.  @call is part of a struct waiting, or NULL if its
+ * Submit @call and wait for its outcome.  @call is part of a struct sync_call, or NULL if its
  * allocation failed.
  */
 static int submit_and_wait(struct call *call, u64 *slot)
 {
-	struct waiting *waiting = container_of(call, struct waiting, call);
+	struct sync_call *sync_call = container_of(call, struct sync_call, call);
 	int err;
 
 	if (!call)
 		return -ENOMEM;
 	/* One reference for the caller, and one for the completion callback. */
-	refcount_set(&waiting->refs, 2);
-	init_completion(&waiting->answered);
-	call->request.done = waiting_done;
-	err = submit(call);
+	refcount_set(&sync_call->refs, 2);
+	init_completion(&sync_call->answered);
+	call->request.done = sync_call_done;
+	err = submit_call(call);
 	if (err) {
 		call_free(call);
 		return err;
 	}
-	if (wait_for_completion_killable(&waiting->answered)) {
+	if (wait_for_completion_killable(&sync_call->answered)) {
 		/* The request stays allocated until both references are dropped. */
 		paxos_queue_abandon(&call->group->queue, &call->request);
 		paxos_engine_wake(call->group);
@@ -491,7 +491,7 @@ static int submit_and_wait(struct call *call, u64 *slot)
 		if (!err && slot)
 			*slot = call->request.slot;
 	}
-	waiting_put(waiting);
+	sync_call_put(sync_call);
 	return err;
 }
 
@@ -520,8 +520,8 @@ int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 	int err;
 
 	might_sleep();
-	err = check(&proposal);
-	return err ?: submit_and_wait(proposal_new(group, &proposal, sizeof(struct waiting),
+	err = check_proposal(&proposal);
+	return err ?: submit_and_wait(proposal_new(group, &proposal, sizeof(struct sync_call),
 						   GFP_KERNEL), slot);
 }
 EXPORT_SYMBOL_GPL(paxos_propose);
@@ -541,16 +541,16 @@ EXPORT_SYMBOL_GPL(paxos_propose);
 int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
 {
 	might_sleep();
-	return submit_and_wait(call_new(group, PAXOS_KIND_BARRIER, timeout, sizeof(struct waiting),
-					GFP_KERNEL), slot);
+	return submit_and_wait(call_new(group, PAXOS_KIND_BARRIER, timeout,
+					sizeof(struct sync_call), GFP_KERNEL), slot);
 }
 EXPORT_SYMBOL_GPL(paxos_barrier);
 
 /* Run a trim or a snapshot installation on this node, and wait for it with the longest timeout. */
-static int command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
+static int run_command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
 {
 	struct call *call = call_new(group, kind, msecs_to_jiffies(PAXOS_TIMEOUT_MAX_MS),
-				     sizeof(struct waiting), GFP_KERNEL);
+				     sizeof(struct sync_call), GFP_KERNEL);
 
 	might_sleep();
 	if (call)
@@ -571,7 +571,7 @@ static int command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
  */
 int paxos_trim(struct paxos_group *group, u64 slot)
 {
-	return command(group, PAXOS_KIND_TRIM, slot);
+	return run_command(group, PAXOS_KIND_TRIM, slot);
 }
 EXPORT_SYMBOL_GPL(paxos_trim);
 
@@ -590,7 +590,7 @@ int paxos_snapshot_installed(struct paxos_group *group, u64 slot)
 {
 	if (!slot || slot >= PAXOS_SLOT_LIMIT)
 		return -EINVAL;
-	return command(group, PAXOS_KIND_INSTALLED, slot);
+	return run_command(group, PAXOS_KIND_INSTALLED, slot);
 }
 EXPORT_SYMBOL_GPL(paxos_snapshot_installed);
 
@@ -602,7 +602,7 @@ static int change_claim(struct paxos_group *group, enum paxos_kind kind, const c
 	might_sleep();
 	if (!name || !paxos_name_valid(name) || slot >= PAXOS_SLOT_LIMIT)
 		return -EINVAL;
-	call = call_new(group, kind, timeout, sizeof(struct waiting), GFP_KERNEL);
+	call = call_new(group, kind, timeout, sizeof(struct sync_call), GFP_KERNEL);
 	if (!call)
 		return -ENOMEM;
 	strscpy(call->request.claim, name, sizeof(call->request.claim));

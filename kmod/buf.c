@@ -31,7 +31,7 @@ struct spares {
 static DEFINE_PER_CPU(struct spares, spares) = { .lock = __SPIN_LOCK_UNLOCKED(spares.lock) };
 static atomic_t users;			/* while this is 0, nothing is cached */
 
-static void *allocate(size_t length, gfp_t gfp)
+static void *alloc_memory(size_t length, gfp_t gfp)
 {
 	if (gfpflags_allow_blocking(gfp))
 		return kvmalloc(length, gfp);
@@ -41,28 +41,28 @@ static void *allocate(size_t length, gfp_t gfp)
 /* The lock is contended only after a task has migrated to another CPU, so just try it. */
 static struct paxos_buf *take_spare(u32 order)
 {
-	struct spares *here = raw_cpu_ptr(&spares);
+	struct spares *cache = raw_cpu_ptr(&spares);
 	struct paxos_buf *buf = NULL;
 
-	if (!spin_trylock(&here->lock))
+	if (!spin_trylock(&cache->lock))
 		return NULL;
-	if (here->count[order])
-		buf = here->buf[order][--here->count[order]];
-	spin_unlock(&here->lock);
+	if (cache->count[order])
+		buf = cache->buf[order][--cache->count[order]];
+	spin_unlock(&cache->lock);
 	return buf;
 }
 
 static bool keep_spare(struct paxos_buf *buf, u32 order)
 {
-	struct spares *here = raw_cpu_ptr(&spares);
+	struct spares *cache = raw_cpu_ptr(&spares);
 	bool kept;
 
-	if (!spin_trylock(&here->lock))
+	if (!spin_trylock(&cache->lock))
 		return false;
-	kept = atomic_read(&users) && here->count[order] < SPARE_MAX;
+	kept = atomic_read(&users) && cache->count[order] < SPARE_MAX;
 	if (kept)
-		here->buf[order][here->count[order]++] = buf;
-	spin_unlock(&here->lock);
+		cache->buf[order][cache->count[order]++] = buf;
+	spin_unlock(&cache->lock);
 	return kept;
 }
 
@@ -72,21 +72,21 @@ struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 	 * Allocate large data separately.  Its size is often a power of two, so adding the header
 	 * would double the pages.
 	 */
-	bool alone = sizeof(struct paxos_buf) + length > PAGE_SIZE;
+	bool separate = sizeof(struct paxos_buf) + length > PAGE_SIZE;
 	u32 order = get_order(length);
-	bool spare = alone && order < SPARE_ORDERS && gfpflags_allow_blocking(gfp) &&
+	bool spare = separate && order < SPARE_ORDERS && gfpflags_allow_blocking(gfp) &&
 		     !(gfp & __GFP_ACCOUNT) && !IS_ENABLED(CONFIG_KASAN);
 	struct paxos_buf *buf = spare ? take_spare(order) : NULL;
 
 	if (buf)
 		goto out;
-	buf = allocate(sizeof(*buf) + (alone ? 0 : length), gfp);
+	buf = alloc_memory(sizeof(*buf) + (separate ? 0 : length), gfp);
 	if (!buf)
 		return NULL;
 	buf->spare = spare ? order + 1 : 0;
 	buf->data = (u8 *)(buf + 1);
-	if (alone)
-		buf->data = allocate(spare ? PAGE_SIZE << order : length, gfp);
+	if (separate)
+		buf->data = alloc_memory(spare ? PAGE_SIZE << order : length, gfp);
 	if (!buf->data) {
 		kfree(buf);
 		return NULL;
@@ -108,7 +108,7 @@ u8 *paxos_buf_data(struct paxos_buf *buf)
 	return buf->data;
 }
 
-static void release(struct paxos_buf *buf)
+static void free_buf(struct paxos_buf *buf)
 {
 	if (buf->data != (u8 *)(buf + 1))
 		kvfree(buf->data);
@@ -119,7 +119,7 @@ static void release(struct paxos_buf *buf)
 void paxos_buf_free(struct paxos_buf *buf)
 {
 	if (!buf->spare || !keep_spare(buf, buf->spare - 1))
-		release(buf);
+		free_buf(buf);
 }
 
 /**
@@ -162,21 +162,21 @@ void paxos_spares_begin(void)
 	atomic_inc(&users);
 }
 
-static void release_spares(struct spares *there)
+static void release_spares(struct spares *cache)
 {
 	struct paxos_buf *buf;
 	u32 order;
 
-	spin_lock(&there->lock);
+	spin_lock(&cache->lock);
 	for (order = 0; order < SPARE_ORDERS; order++) {
-		while (there->count[order]) {
-			buf = there->buf[order][--there->count[order]];
-			spin_unlock(&there->lock);
-			release(buf);
-			spin_lock(&there->lock);
+		while (cache->count[order]) {
+			buf = cache->buf[order][--cache->count[order]];
+			spin_unlock(&cache->lock);
+			free_buf(buf);
+			spin_lock(&cache->lock);
 		}
 	}
-	spin_unlock(&there->lock);
+	spin_unlock(&cache->lock);
 }
 
 /*

@@ -26,7 +26,7 @@ struct paxos_net *paxos_net(struct net *net)
 	return net_generic(net, paxos_net_id);
 }
 
-static void release(struct kref *refs)
+static void free_group(struct kref *refs)
 {
 	struct paxos_group *group = container_of(refs, struct paxos_group, refs);
 
@@ -36,7 +36,7 @@ static void release(struct kref *refs)
 /* Drop a reference.  Any context. */
 void paxos_group_drop(struct paxos_group *group)
 {
-	kref_put(&group->refs, release);
+	kref_put(&group->refs, free_group);
 }
 
 /* Return group @name of @net with a new reference, or NULL.  Any context. */

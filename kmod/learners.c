@@ -17,8 +17,8 @@
 #include "group.h"
 #include "learners.h"
 
-#define BURST		64u		/* maximum slots in one run of the work item */
-#define AGAIN		(HZ / 20)	/* delay before a slot is retried after -EAGAIN */
+#define SLOTS_PER_RUN	64u		/* maximum slots in one run of the work item */
+#define RETRY_DELAY	(HZ / 20)	/* delay before a slot is retried after -EAGAIN */
 
 static void learn_work(struct work_struct *work);
 
@@ -28,7 +28,7 @@ void paxos_learners_init(struct paxos_learners *learners)
 	INIT_LIST_HEAD(&learners->list);
 }
 
-static void wake(struct paxos_learner *learner)
+static void wake_learner(struct paxos_learner *learner)
 {
 	mod_delayed_work(learner->queue, &learner->work, 0);
 }
@@ -41,7 +41,7 @@ void paxos_learners_wake(struct paxos_group *group)
 
 	spin_lock(&learners->lock);
 	list_for_each_entry(learner, &learners->list, node)
-		wake(learner);
+		wake_learner(learner);
 	spin_unlock(&learners->lock);
 }
 
@@ -88,7 +88,7 @@ unlock:
 	return err;
 }
 
-static int hand_out(struct paxos_learner *learner, const struct paxos_chosen *chosen)
+static int deliver_slot(struct paxos_learner *learner, const struct paxos_chosen *chosen)
 {
 	const struct paxos_entry *entry = &chosen->entry;
 	struct paxos_learned learned = {
@@ -124,7 +124,7 @@ static int learn_one(struct paxos_learner *learner)
 	}
 	if (err)
 		return err;
-	err = hand_out(learner, &chosen);
+	err = deliver_slot(learner, &chosen);
 	paxos_buf_put(chosen.entry.value.buf);
 	if (err)
 		return err;
@@ -144,13 +144,13 @@ static void learn_work(struct work_struct *work)
 		return;
 	if (learner->queue == paxos_storage_workqueue)
 		paxos_memory_begin(&learner->group->pins);
-	for (i = 0; i < BURST && more > 0; i++)
+	for (i = 0; i < SLOTS_PER_RUN && more > 0; i++)
 		more = learn_one(learner);
 	if (more > 0) {
 		queue_delayed_work(learner->queue, &learner->work, 0);
 	} else if (more == -EAGAIN) {
 		/* A callback deferred the slot, or the slot is temporarily unreadable. */
-		queue_delayed_work(learner->queue, &learner->work, AGAIN);
+		queue_delayed_work(learner->queue, &learner->work, RETRY_DELAY);
 	} else if (more < 0) {
 		learner->ended = true;
 		learner->ops->stopped(learner->ctx, more);
@@ -186,7 +186,7 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	} else {
 		kref_get(&group->refs);
 		list_add_tail(&learner->node, &learners->list);
-		wake(learner);
+		wake_learner(learner);
 	}
 	spin_unlock(&learners->lock);
 	return err;
@@ -201,7 +201,7 @@ EXPORT_SYMBOL_GPL(paxos_learn_start);
  */
 void paxos_learn_resume(struct paxos_learner *learner)
 {
-	wake(learner);
+	wake_learner(learner);
 }
 EXPORT_SYMBOL_GPL(paxos_learn_resume);
 

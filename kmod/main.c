@@ -14,7 +14,7 @@
 #include "group.h"
 #include "netlink/family.h"
 
-static int __net_init net_begin(struct net *net)
+static int __net_init netns_init(struct net *net)
 {
 	struct paxos_net *pn = paxos_net(net);
 
@@ -25,15 +25,15 @@ static int __net_init net_begin(struct net *net)
 	return 0;
 }
 
-static void __net_exit net_end(struct net *net)
+static void __net_exit netns_exit(struct net *net)
 {
 	paxos_group_end_all(net);
 	paxos_requesters_forget(net);
 }
 
 static struct pernet_operations net_operations = {
-	.init = net_begin,
-	.exit = net_end,
+	.init = netns_init,
+	.exit = netns_exit,
 	.id = &paxos_net_id,
 	.size = sizeof(struct paxos_net),
 };
@@ -51,7 +51,7 @@ static void destroy_workqueues(void)
 		destroy_workqueue(paxos_diskwork_workqueue);
 }
 
-static int __init paxos_begin(void)
+static int __init paxos_init(void)
 {
 	int err = -ENOMEM;
 
@@ -87,7 +87,7 @@ destroy_workqueues:
 	return err;
 }
 
-static void __exit paxos_end(void)
+static void __exit paxos_exit(void)
 {
 	paxos_nl_unregister();
 	paxos_handover_unregister();
@@ -95,8 +95,8 @@ static void __exit paxos_end(void)
 	destroy_workqueues();
 }
 
-module_init(paxos_begin);
-module_exit(paxos_end);
+module_init(paxos_init);
+module_exit(paxos_exit);
 MODULE_ALIAS_GENL_FAMILY(PAXOS_GENL_NAME);
 MODULE_DESCRIPTION("Replicated log based on Multi-Paxos");
 MODULE_LICENSE("GPL");

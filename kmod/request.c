@@ -69,7 +69,7 @@ void paxos_queue_abandon(struct paxos_queue *queue, struct paxos_request *reques
 	spin_unlock_irqrestore(&queue->lock, flags);
 }
 
-static bool before(struct rb_node *a, const struct rb_node *b)
+static bool deadline_before(struct rb_node *a, const struct rb_node *b)
 {
 	return rb_entry(a, struct paxos_request, by_deadline)->deadline_us <
 	       rb_entry(b, struct paxos_request, by_deadline)->deadline_us;
@@ -91,7 +91,7 @@ static void sort_deadline(struct paxos_queue *queue, struct paxos_request *reque
 	if (abandoned)
 		request->deadline_us = 0;
 	request->unsorted = false;
-	rb_add_cached(&request->by_deadline, &queue->deadlines, before);
+	rb_add_cached(&request->by_deadline, &queue->deadlines, deadline_before);
 }
 
 static void sort_deadlines(struct paxos_queue *queue)
@@ -109,7 +109,8 @@ static void sort_deadlines(struct paxos_queue *queue)
 }
 
 /* Return the list on which @request waits for the core. */
-static struct list_head *home(struct paxos_queue *queue, const struct paxos_request *request)
+static struct list_head *waiting_list(struct paxos_queue *queue,
+				      const struct paxos_request *request)
 {
 	return request->kind == PAXOS_KIND_PROPOSE ? &queue->waiting : &queue->commands;
 }
@@ -133,7 +134,7 @@ static noinline void take_incoming(struct paxos_queue *queue)
 		RB_CLEAR_NODE(&request->by_deadline);
 		request->unsorted = true;
 		queue->unsorted_us = min(queue->unsorted_us, request->deadline_us);
-		if (home(queue, request) == &queue->commands)
+		if (waiting_list(queue, request) == &queue->commands)
 			list_move_tail(&request->list, &queue->commands);
 	}
 	list_splice_tail(&incoming, &queue->waiting);
@@ -166,7 +167,7 @@ void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
 void paxos_queue_refused(struct paxos_queue *queue, struct paxos_request *request)
 {
 	hash_del(&request->hash);
-	list_add(&request->list, home(queue, request));
+	list_add(&request->list, waiting_list(queue, request));
 }
 
 /* Return the given request with @cookie, or NULL. */

@@ -99,7 +99,7 @@ static void copy_table(struct client *client, struct paxos_lock_table *table,
 	table->counters.sweep_max_us = lock_fence_sweep_max_us();
 }
 
-static int list(struct client *client, void __user *user)
+static int list_ioctl(struct client *client, void __user *user)
 {
 	struct paxos_lock_entry *entries;
 	struct paxos_lock_table table;
@@ -131,7 +131,7 @@ static bool may_acquire(const struct lock_space *space)
 	return permitted;
 }
 
-static int acquire(struct client *client, const void __user *user)
+static int acquire_ioctl(struct client *client, const void __user *user)
 {
 	struct paxos_lock_acquire args;
 	struct lock_holder *holder;
@@ -153,7 +153,7 @@ static int acquire(struct client *client, const void __user *user)
 	return fd;
 }
 
-static int status(struct client *client, void __user *user)
+static int status_ioctl(struct client *client, void __user *user)
 {
 	struct paxos_lock_status answer;
 
@@ -163,7 +163,7 @@ static int status(struct client *client, void __user *user)
 	return copy_to_user(user, &answer, sizeof(answer)) ? -EFAULT : 0;
 }
 
-static long dispatch(struct client *client, unsigned int cmd, void __user *user)
+static long dispatch_ioctl(struct client *client, unsigned int cmd, void __user *user)
 {
 	switch (cmd) {
 	case PAXOS_LOCK_ATTACH:
@@ -171,11 +171,11 @@ static long dispatch(struct client *client, unsigned int cmd, void __user *user)
 	case PAXOS_LOCK_SELECT:
 		return group_ioctl(client, cmd, user);
 	case PAXOS_LOCK_LIST:
-		return client->space ? list(client, user) : -EBADFD;
+		return client->space ? list_ioctl(client, user) : -EBADFD;
 	case PAXOS_LOCK_ACQUIRE:
-		return client->space ? acquire(client, user) : -EBADFD;
+		return client->space ? acquire_ioctl(client, user) : -EBADFD;
 	case PAXOS_LOCK_STATUS:
-		return client->space ? status(client, user) : -EBADFD;
+		return client->space ? status_ioctl(client, user) : -EBADFD;
 	}
 	return -ENOTTY;
 }
@@ -187,7 +187,7 @@ static long device_ioctl(struct file *file, unsigned int cmd, unsigned long arg)
 
 	if (mutex_lock_killable(&client->mutex))
 		return -EINTR;
-	result = dispatch(client, cmd, (void __user *)arg);
+	result = dispatch_ioctl(client, cmd, (void __user *)arg);
 	mutex_unlock(&client->mutex);
 	return result;
 }
@@ -203,7 +203,7 @@ static __poll_t device_poll(struct file *file, poll_table *wait)
 	if (!space)
 		return EPOLLERR;
 	poll_wait(file, &space->wait, wait);
-	/* Pairs with acquire(). */
+	/* Pairs with acquire_ioctl(). */
 	holder = smp_load_acquire(&client->holder);
 	spin_lock(&space->lock);
 	if (client->listed != space->machine.changes)

@@ -29,7 +29,7 @@
 
 /* Bits of lock_fence.flags.  None of them is ever cleared. */
 enum {
-	FENCE_LET_GO,		/* the descriptor is closed */
+	FENCE_FD_CLOSED,	/* the descriptor is closed */
 	FENCE_OVER,		/* the descriptor is closed, and nothing is left to kill */
 	FENCE_FIRED,		/* the deadline has passed */
 	/* Seen empty after firing; a later process is killed, but is not overdue. */
@@ -152,7 +152,8 @@ static bool is_over(struct lock_fence *fence)
 	lockdep_assert_held(&fences.lock);
 	if (test_bit(FENCE_OVER, &fence->flags))
 		return true;
-	if (!test_bit(FENCE_LET_GO, &fence->flags) || (fence->deadline_ms && is_populated(fence)))
+	if (!test_bit(FENCE_FD_CLOSED, &fence->flags) ||
+	    (fence->deadline_ms && is_populated(fence)))
 		return false;
 	set_bit(FENCE_OVER, &fence->flags);
 	return true;
@@ -162,7 +163,7 @@ static bool is_over(struct lock_fence *fence)
  * Returns true if the fence needs a sweep now.  One that has fired is examined even if it is not
  * due, because the sweeps of other fences keep postponing it.
  */
-static bool fire(struct lock_fence *fence, u64 now)
+static bool check_fence(struct lock_fence *fence, u64 now)
 {
 	bool due = now >= fence->due_ms;
 
@@ -188,7 +189,7 @@ static bool fire(struct lock_fence *fence, u64 now)
 }
 
 /* Return when to check @fence again, if the timer ran from @began until @now. */
-static u64 next_look(const struct lock_fence *fence, u64 began, u64 now)
+static u64 next_check_ms(const struct lock_fence *fence, u64 began, u64 now)
 {
 	u64 limit = fence->deadline_ms + fence->margin_ms;
 
@@ -210,7 +211,7 @@ static void start_timer(void)
 		hrtimer_start(&fences.timer, ms_to_ktime(due), HRTIMER_MODE_ABS_HARD);
 }
 
-static enum hrtimer_restart expire(struct hrtimer *timer)
+static enum hrtimer_restart fence_timer(struct hrtimer *timer)
 {
 	u64 began = lock_now_ms(), now;
 	struct lock_fence *fence;
@@ -218,7 +219,7 @@ static enum hrtimer_restart expire(struct hrtimer *timer)
 
 	raw_spin_lock(&fences.lock);
 	list_for_each_entry(fence, &fences.armed, armed_node)
-		needed |= fire(fence, began);
+		needed |= check_fence(fence, began);
 	raw_spin_unlock(&fences.lock);
 
 	if (needed && IS_ENABLED(CONFIG_PREEMPT_RT)) {
@@ -233,7 +234,7 @@ static enum hrtimer_restart expire(struct hrtimer *timer)
 	/* A sweep counts for every fence that has fired, so that staggered ones share it. */
 	list_for_each_entry(fence, &fences.fired, fired_node)
 		if (needed || fence->due_ms <= began)
-			fence->due_ms = next_look(fence, began, now);
+			fence->due_ms = next_check_ms(fence, began, now);
 	start_timer();
 	raw_spin_unlock(&fences.lock);
 	return HRTIMER_NORESTART;
@@ -263,9 +264,9 @@ void lock_fence_set(struct lock_fence *fence, u64 deadline_ms)
 	raw_spin_unlock_irqrestore(&fences.lock, flags);
 }
 
-void lock_fence_let_go(struct lock_fence *fence)
+void lock_fence_fd_closed(struct lock_fence *fence)
 {
-	set_bit(FENCE_LET_GO, &fence->flags);
+	set_bit(FENCE_FD_CLOSED, &fence->flags);
 }
 
 /* Is there nothing left to kill?  A task leaves its cgroup after it has closed its files. */
@@ -274,7 +275,7 @@ bool lock_fence_is_over(struct lock_fence *fence)
 	unsigned long flags;
 	bool over;
 
-	if (!test_bit(FENCE_LET_GO, &fence->flags))
+	if (!test_bit(FENCE_FD_CLOSED, &fence->flags))
 		return false;
 	raw_spin_lock_irqsave(&fences.lock, flags);
 	over = is_over(fence);
@@ -405,7 +406,7 @@ int lock_fence_init(void)
 	raw_spin_lock_init(&fences.lock);
 	INIT_LIST_HEAD(&fences.armed);
 	INIT_LIST_HEAD(&fences.fired);
-	hrtimer_setup(&fences.timer, expire, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_HARD);
+	hrtimer_setup(&fences.timer, fence_timer, CLOCK_BOOTTIME, HRTIMER_MODE_ABS_HARD);
 	fences.kill_queue = alloc_workqueue("paxos_lock_kill",
 					    WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
 	if (!fences.kill_queue)

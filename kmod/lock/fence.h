@@ -44,7 +44,7 @@ u64 lock_fence_sweep_max_us(void);
 int lock_fence_open(struct lock_fence *fence, int cgroup_fd);
 void lock_fence_close(struct lock_fence *fence);
 void lock_fence_set(struct lock_fence *fence, u64 deadline_ms);
-void lock_fence_let_go(struct lock_fence *fence);
+void lock_fence_fd_closed(struct lock_fence *fence);
 bool lock_fence_is_over(struct lock_fence *fence);
 bool lock_fence_has_fired(const struct lock_fence *fence);
 

@@ -14,7 +14,7 @@
 
 #include "holder.h"
 
-static void release(struct kref *refs)
+static void free_holder(struct kref *refs)
 {
 	struct lock_holder *holder = container_of(refs, struct lock_holder, refs);
 
@@ -24,10 +24,10 @@ static void release(struct kref *refs)
 
 void lock_holder_put(struct lock_holder *holder)
 {
-	kref_put(&holder->refs, release);
+	kref_put(&holder->refs, free_holder);
 }
 
-static void retire(struct work_struct *work)
+static void retire_holder(struct work_struct *work)
 {
 	struct lock_holder *holder = container_of(work, struct lock_holder, retire);
 
@@ -44,7 +44,7 @@ static int hold_release(struct inode *inode, struct file *file)
 {
 	struct lock_holder *holder = file->private_data;
 
-	lock_fence_let_go(&holder->fence);
+	lock_fence_fd_closed(&holder->fence);
 	lock_space_kick(holder->space);
 	lock_holder_put(holder);
 	return 0;
@@ -55,7 +55,7 @@ static const struct file_operations hold_operations = {
 	.release = hold_release,
 };
 
-static int check(const struct lock_space *space, const struct paxos_lock_acquire *args)
+static int check_args(const struct lock_space *space, const struct paxos_lock_acquire *args)
 {
 	if (args->name[PAXOS_LOCK_NAME_MAX] ||
 	    args->flags & ~(PAXOS_LOCK_NONBLOCK | PAXOS_LOCK_RESET))
@@ -67,7 +67,8 @@ static int check(const struct lock_space *space, const struct paxos_lock_acquire
 	return args->flags & PAXOS_LOCK_RESET && !capable(CAP_SYS_BOOT) ? -EPERM : 0;
 }
 
-static struct lock_holder *create(struct lock_space *space, const struct paxos_lock_acquire *args)
+static struct lock_holder *alloc_holder(struct lock_space *space,
+					const struct paxos_lock_acquire *args)
 {
 	struct lock_holder *holder = kzalloc(sizeof(*holder), GFP_KERNEL_ACCOUNT);
 
@@ -76,7 +77,7 @@ static struct lock_holder *create(struct lock_space *space, const struct paxos_l
 	kref_init(&holder->refs);
 	kref_get(&space->refs);
 	holder->space = space;
-	INIT_WORK(&holder->retire, retire);
+	INIT_WORK(&holder->retire, retire_holder);
 	memcpy(holder->claim.request.name, args->name, strlen(args->name));
 	holder->claim.request.term_ms = args->lease_ms + args->margin_ms;
 	holder->claim.lease_ms = args->lease_ms;
@@ -90,7 +91,7 @@ static struct lock_holder *create(struct lock_space *space, const struct paxos_l
 	return holder;
 }
 
-static int enqueue(struct lock_holder *holder)
+static int enqueue_claim(struct lock_holder *holder)
 {
 	struct lock_space *space = holder->space;
 	int err = 0;
@@ -104,7 +105,7 @@ static int enqueue(struct lock_holder *holder)
 }
 
 /* Nothing can fail once the claim is queued, because it may be granted at any time. */
-static int hold(struct lock_holder *holder)
+static int install_hold_fd(struct lock_holder *holder)
 {
 	int err, fd = get_unused_fd_flags(O_CLOEXEC);
 	struct file *file;
@@ -117,7 +118,7 @@ static int hold(struct lock_holder *holder)
 		return PTR_ERR(file);
 	}
 	kref_get(&holder->refs);
-	err = enqueue(holder);
+	err = enqueue_claim(holder);
 	if (err) {
 		put_unused_fd(fd);
 		fput(file);
@@ -132,11 +133,11 @@ int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *a
 		    struct lock_holder **result)
 {
 	struct lock_holder *holder;
-	int fd = check(space, args);
+	int fd = check_args(space, args);
 
 	if (fd)
 		return fd;
-	holder = create(space, args);
+	holder = alloc_holder(space, args);
 	if (!holder)
 		return -ENOMEM;
 	if (!lock_name_valid(holder->claim.request.name)) {
@@ -144,12 +145,12 @@ int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *a
 		return -EINVAL;
 	}
 	kref_get(&holder->refs);
-	fd = lock_fence_open(&holder->fence, args->cgroup) ?: hold(holder);
+	fd = lock_fence_open(&holder->fence, args->cgroup) ?: install_hold_fd(holder);
 	if (fd >= 0) {
 		*result = holder;
 		return fd;
 	}
-	retire(&holder->retire);
+	retire_holder(&holder->retire);
 	lock_holder_put(holder);
 	return fd;
 }

@@ -100,7 +100,7 @@ void lock_remove(struct lock_machine *m, struct lock_claim *claim)
 
 /* Leases and grants */
 
-static void extend(struct lock_machine *m, struct lock_claim *claim, u64 now)
+static void extend_lease(struct lock_machine *m, struct lock_claim *claim, u64 now)
 {
 	u64 deadline = m->confirmed + claim->lease_ms;
 	u64 gap = now + claim->lease_ms - claim->deadline;
@@ -128,10 +128,10 @@ static void renew_row(struct lock_machine *m, const struct lock_row *row, u64 no
 		m->counters.grants++;
 	}
 	if (claim->state == PAXOS_LOCK_HELD)
-		extend(m, claim, now);
+		extend_lease(m, claim, now);
 }
 
-static void renew(struct lock_machine *m, u64 now)
+static void renew_leases(struct lock_machine *m, u64 now)
 {
 	struct lock_claim *claim;
 	struct lock_row *row;
@@ -153,7 +153,7 @@ void lock_barrier_done(struct lock_machine *m, u64 began, u64 slot, u64 now)
 {
 	m->barrier_began = began;
 	m->barrier_slot = slot;
-	renew(m, now);
+	renew_leases(m, now);
 }
 
 /* The claim is not in the table any more.  A holder's lease has normally expired before that. */
@@ -183,7 +183,7 @@ void lock_halt(struct lock_machine *m, enum paxos_lock_health why)
 
 /* The replicated table */
 
-static void append(struct lock_machine *m, const struct lock_request *request, u64 now)
+static void append_row(struct lock_machine *m, const struct lock_request *request, u64 now)
 {
 	m->row[m->count] = (struct lock_row) {
 		.request = *request,
@@ -195,19 +195,19 @@ static void append(struct lock_machine *m, const struct lock_request *request, u
 	m->changes++;
 }
 
-static void acquire(struct lock_machine *m, u64 slot, struct lock_request *request, u64 now)
+static void apply_acquire(struct lock_machine *m, u64 slot, struct lock_request *request, u64 now)
 {
 	struct lock_claim *claim = find_claim(m, request);
 
 	request->token = slot;
 	request->challenge = 0;
 	if (m->count < LOCK_REQUESTS)
-		append(m, request, now);
+		append_row(m, request, now);
 	else if (claim && lock_claim_waits(claim))
 		set_state(m, claim, PAXOS_LOCK_FULL);
 }
 
-static void delete(struct lock_machine *m, struct lock_row *row, u64 now)
+static void delete_row(struct lock_machine *m, struct lock_row *row, u64 now)
 {
 	struct lock_request request = row->request;
 
@@ -221,7 +221,7 @@ static void delete(struct lock_machine *m, struct lock_row *row, u64 now)
 	m->changes++;
 }
 
-static void mark(struct lock_machine *m, struct lock_row *row, u64 challenge, u64 now)
+static void set_challenge(struct lock_machine *m, struct lock_row *row, u64 challenge, u64 now)
 {
 	row->request.challenge = challenge;
 	row->changed = now;
@@ -229,7 +229,8 @@ static void mark(struct lock_machine *m, struct lock_row *row, u64 challenge, u6
 	m->changes++;
 }
 
-static void execute(struct lock_machine *m, u64 slot, enum lock_op op, const u8 *value, u64 now)
+static void apply_command(struct lock_machine *m, u64 slot, enum lock_op op, const u8 *value,
+			  u64 now)
 {
 	struct lock_request request;
 	struct lock_row *row;
@@ -238,17 +239,17 @@ static void execute(struct lock_machine *m, u64 slot, enum lock_op op, const u8 
 	row = find_row(m, &request);
 	if (!row) {
 		if (op == LOCK_ACQUIRE)
-			acquire(m, slot, &request, now);
+			apply_acquire(m, slot, &request, now);
 	} else if (op == LOCK_RELEASE) {
-		delete(m, row, now);
+		delete_row(m, row, now);
 	} else if (op == LOCK_CHALLENGE && !row->request.challenge) {
-		mark(m, row, slot, now);
+		set_challenge(m, row, slot, now);
 		m->counters.challenges++;
 	} else if (op == LOCK_REFUTE && row->request.challenge) {
-		mark(m, row, 0, now);
+		set_challenge(m, row, 0, now);
 	} else if (op == LOCK_EVICT && row->request.challenge &&
 		   row->request.challenge == request.challenge) {
-		delete(m, row, now);
+		delete_row(m, row, now);
 		m->counters.evictions++;
 	}
 }
@@ -276,7 +277,7 @@ static void restore(struct lock_machine *m, const struct lock_entry *entry, cons
 		lock_request_get(value, i, &request);
 		/* A claim must have at most one row, whatever the log holds. */
 		if (!find_row(m, &request))
-			append(m, &request, now);
+			append_row(m, &request, now);
 	}
 	m->slot = entry->base;
 	m->restoring = 0;
@@ -333,16 +334,16 @@ bool lock_apply(struct lock_machine *m, u64 slot, const u8 *value, size_t length
 	if (checkpoint)
 		note_checkpoint(m, entry.base, slot);
 	else if (valid && entry.op != LOCK_CHECKPOINT)
-		execute(m, slot, entry.op, value, now);
+		apply_command(m, slot, entry.op, value, now);
 	m->slot = slot;
-	renew(m, now);
+	renew_leases(m, now);
 	return false;
 }
 
 /* Proposals */
 
-static void send(struct lock_output *out, enum lock_op op, const struct lock_request *request,
-		 u64 *retry, u64 now)
+static void add_command(struct lock_output *out, enum lock_op op,
+			const struct lock_request *request, u64 *retry, u64 now)
 {
 	struct lock_entry entry = { .op = op, .count = 1 };
 
@@ -421,7 +422,7 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	out->barrier = false;
 	out->commands = 0;
 	out->checkpoint_length = 0;
-	renew(m, now);
+	renew_leases(m, now);
 	if (m->restoring || m->halted)
 		return;
 	/* Waiters keep a recent barrier too, so that a hand-over takes only one commit. */
@@ -433,10 +434,10 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	if (!m->confirmed)
 		return;
 	for (row = m->row; row < m->row + m->count; row++)
-		send(out, command_for(m, row, view, now), &row->request, &row->retry, now);
+		add_command(out, command_for(m, row, view, now), &row->request, &row->retry, now);
 	for (claim = m->claims; claim && !view->congested; claim = claim->next)
 		if (claim->state == PAXOS_LOCK_PENDING && !find_row(m, &claim->request))
-			send(out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
+			add_command(out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
 	/* The leader's module may be detached, and a full journal could not be trimmed. */
 	if (m->slot >= m->newest.slot + (view->leads ? 1 : 2) * LOCK_CHECKPOINT_SLOTS)
 		write_checkpoint(m, now, out);

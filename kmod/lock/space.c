@@ -6,8 +6,8 @@
  * protects a space's machine, which is driven by the step work item and by the learner and
  * completion callbacks of paxos.ko.  Attaching and detaching run in ioctls.
  *
- * Renewals take the path step(), barrier_done(), update(), which never waits for memory or for a
- * process.  Work that may wait runs on other queues.
+ * Renewals take the path step(), barrier_done(), sync_fences(), which never waits for memory or for
+ * a process.  Work that may wait runs on other queues.
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
@@ -34,7 +34,7 @@ static DEFINE_MUTEX(spaces_mutex);
  * can wait for.  Steps never wait, rewinds wait for the learner, and trims wait for a peer or a
  * disk.  Cleanup can wait for memory or cgroup_mutex; no renewal depends on it.
  */
-static struct workqueue_struct *step_queue, *rewind_queue, *chore_queue, *cleanup_queue;
+static struct workqueue_struct *step_queue, *rewind_queue, *trim_queue, *cleanup_queue;
 
 static struct lock_holder *holder_of(struct lock_claim *claim)
 {
@@ -50,7 +50,7 @@ void lock_space_kick(struct lock_space *space)
 /*
  * Call after every change to the machine, so that users see a grant only once its fence is armed.
  */
-static void update(struct lock_space *space)
+static void sync_fences(struct lock_space *space)
 {
 	struct lock_machine *m = &space->machine;
 	struct lock_claim *claim;
@@ -64,7 +64,7 @@ static void update(struct lock_space *space)
 }
 
 /* Users decide how many pollers there are, so waking them is kept off the renewal path. */
-static void announce(struct work_struct *work)
+static void wake_pollers(struct work_struct *work)
 {
 	wake_up_all(&container_of(work, struct lock_space, announce)->wait);
 }
@@ -79,7 +79,7 @@ static int learn_value(void *ctx, const struct paxos_learned *learned)
 	if (!space->rewind)
 		space->rewind = lock_apply(&space->machine, learned->slot, learned->value,
 					   learned->length, lock_now_ms());
-	update(space);
+	sync_fences(space);
 	lock_space_kick(space);
 	spin_unlock(&space->lock);
 	return 0;
@@ -106,7 +106,7 @@ static void learn_stopped(void *ctx, int err)
 		pr_err("group %s: cannot read the log: error %d\n", space->name, err);
 	spin_lock(&space->lock);
 	lock_halt(&space->machine, PAXOS_LOCK_STOPPED);
-	update(space);
+	sync_fences(space);
 	lock_space_kick(space);
 	spin_unlock(&space->lock);
 }
@@ -136,7 +136,7 @@ static void rewind_learner(struct work_struct *work)
 		learn_stopped(space, err);
 }
 
-static void end_chores(struct lock_space *space)
+static void end_trim_work(struct lock_space *space)
 {
 	lock_space_put(space);
 	module_put(THIS_MODULE);
@@ -149,9 +149,9 @@ static void end_chores(struct lock_space *space)
  * This can wait for a peer or a disk until the group is deleted, so detaching does not wait for it.
  * It pins the module, so that rmmod fails instead of hanging.
  */
-static void chores(struct work_struct *work)
+static void trim_work(struct work_struct *work)
 {
-	struct lock_space *space = container_of(work, struct lock_space, chores);
+	struct lock_space *space = container_of(work, struct lock_space, trim);
 	struct paxos_status status;
 	bool halted;
 	u64 trim;
@@ -167,18 +167,18 @@ static void chores(struct work_struct *work)
 	else if (trim >= status.first)
 		paxos_trim(space->group, trim);
 put:
-	end_chores(space);
+	end_trim_work(space);
 }
 
-static void start_chores(struct lock_space *space)
+static void start_trim_work(struct lock_space *space)
 {
 	kref_get(&space->refs);
 	__module_get(THIS_MODULE);
-	if (!queue_work(chore_queue, &space->chores))
-		end_chores(space);
+	if (!queue_work(trim_queue, &space->trim))
+		end_trim_work(space);
 }
 
-static void proposed(void *ctx, int err, u64 slot)
+static void proposal_done(void *ctx, int err, u64 slot)
 {
 	struct lock_space *space = ctx;
 
@@ -205,8 +205,8 @@ static void propose(struct lock_space *space, const u8 *value, size_t length)
 
 	kref_get(&space->refs);
 	if (atomic_inc_return(&space->proposals) > PROPOSALS_MAX ||
-	    paxos_propose_async(space->group, &proposal, GFP_LOCK, proposed, space))
-		proposed(space, -EIO, 0);
+	    paxos_propose_async(space->group, &proposal, GFP_LOCK, proposal_done, space))
+		proposal_done(space, -EIO, 0);
 }
 
 static void barrier_done(void *ctx, int err, u64 slot)
@@ -216,7 +216,7 @@ static void barrier_done(void *ctx, int err, u64 slot)
 	spin_lock(&space->lock);
 	if (!err) {
 		lock_barrier_done(&space->machine, space->barrier_began, slot, lock_now_ms());
-		update(space);
+		sync_fences(space);
 		lock_space_kick(space);
 	}
 	space->barrier_retry = err ? space->barrier_began + BARRIER_RETRY_MS : 0;
@@ -243,7 +243,8 @@ static void start_barrier(struct lock_space *space)
  * Read the group's @status, and derive @view from it.  Without a leader, as in mode basic, the
  * lowest node that is up takes the leader's duties.
  */
-static void look(struct lock_space *space, struct paxos_status *status, struct lock_view *view)
+static void read_group_view(struct lock_space *space, struct paxos_status *status,
+			    struct lock_view *view)
 {
 	struct paxos_member_status members[PAXOS_NODES_MAX];
 	int i, count = paxos_group_members(space->group, members);
@@ -265,7 +266,7 @@ static void look(struct lock_space *space, struct paxos_status *status, struct l
 	view->leads = status->state == PAXOS_STATE_OK && (status->leader ?: lowest) == status->node;
 }
 
-static void assess(struct lock_space *space, const struct paxos_status *status)
+static void update_health(struct lock_space *space, const struct paxos_status *status)
 {
 	struct lock_machine *m = &space->machine;
 	enum paxos_lock_health health = PAXOS_LOCK_CURRENT;
@@ -281,7 +282,7 @@ static void assess(struct lock_space *space, const struct paxos_status *status)
 	space->health = health;
 }
 
-static void reap(struct lock_space *space)
+static void reap_claims(struct lock_space *space)
 {
 	struct lock_claim *claim, *next;
 
@@ -294,14 +295,14 @@ static void reap(struct lock_space *space)
 	}
 }
 
-/* Returns true once, and only if there are no claims.  The caller must then call teardown(). */
+/* Returns true once, and only if there are no claims.  teardown_space() must follow. */
 static bool close_space(struct lock_space *space)
 {
 	if (space->detached || space->machine.claims)
 		return false;
 	WRITE_ONCE(space->detached, true);
 	lock_halt(&space->machine, PAXOS_LOCK_STOPPED);
-	update(space);
+	sync_fences(space);
 	return true;
 }
 
@@ -316,16 +317,16 @@ static void step(struct work_struct *work)
 	bool barrier, behind;
 	u64 now;
 
-	/* If the space is not detached yet, teardown() will wait for this step to finish. */
+	/* If the space is not detached yet, teardown_space() will wait for this step to finish. */
 	if (READ_ONCE(space->detached))
 		return;
-	look(space, &status, &view);
+	read_group_view(space, &status, &view);
 	spin_lock(&space->lock);
 	now = lock_now_ms();
-	reap(space);
-	assess(space, &status);
+	reap_claims(space);
+	update_health(space, &status);
 	lock_step(m, &view, now, out);
-	update(space);
+	sync_fences(space);
 	barrier = out->barrier && !space->barrier_began && now >= space->barrier_retry;
 	if (barrier)
 		space->barrier_began = now;
@@ -349,12 +350,12 @@ static void step(struct work_struct *work)
 	if (out->checkpoint_length)
 		propose(space, out->checkpoint, out->checkpoint_length);
 	if (behind)
-		start_chores(space);
+		start_trim_work(space);
 }
 
 /* Attaching and detaching */
 
-static void release(struct kref *refs)
+static void free_space(struct kref *refs)
 {
 	struct lock_space *space = container_of(refs, struct lock_space, refs);
 
@@ -367,10 +368,10 @@ static void release(struct kref *refs)
 /* May sleep. */
 void lock_space_put(struct lock_space *space)
 {
-	kref_put(&space->refs, release);
+	kref_put(&space->refs, free_space);
 }
 
-static struct lock_space *find(struct paxos_group *group)
+static struct lock_space *find_space(struct paxos_group *group)
 {
 	struct lock_space *space;
 
@@ -386,14 +387,14 @@ struct lock_space *lock_space_get(struct paxos_group *group)
 	struct lock_space *space;
 
 	mutex_lock(&spaces_mutex);
-	space = find(group);
+	space = find_space(group);
 	if (space)
 		kref_get(&space->refs);
 	mutex_unlock(&spaces_mutex);
 	return space;
 }
 
-static void teardown(struct lock_space *space)
+static void teardown_space(struct lock_space *space)
 {
 	cancel_delayed_work_sync(&space->step);
 	cancel_work_sync(&space->rewinder);
@@ -408,13 +409,13 @@ static void teardown(struct lock_space *space)
 }
 
 /* The group has ended with its namespace, and its last holder is gone. */
-static void end(struct work_struct *work)
+static void end_work(struct work_struct *work)
 {
-	teardown(container_of(work, struct lock_space, end));
+	teardown_space(container_of(work, struct lock_space, end));
 }
 
 /* On success, the space takes over the reference to @group. */
-static int create(struct paxos_group *group, const char *name)
+static int create_space(struct paxos_group *group, const char *name)
 {
 	struct paxos_status status;
 	struct lock_space *space;
@@ -439,10 +440,10 @@ static int create(struct paxos_group *group, const char *name)
 	space->learning = true;
 	space->health = PAXOS_LOCK_STALE;
 	INIT_DELAYED_WORK(&space->step, step);
-	INIT_WORK(&space->announce, announce);
+	INIT_WORK(&space->announce, wake_pollers);
 	INIT_WORK(&space->rewinder, rewind_learner);
-	INIT_WORK(&space->chores, chores);
-	INIT_WORK(&space->end, end);
+	INIT_WORK(&space->trim, trim_work);
+	INIT_WORK(&space->end, end_work);
 	init_waitqueue_head(&space->wait);
 	spin_lock_init(&space->lock);
 	lock_init(&space->machine, status.node, get_random_u64());
@@ -478,11 +479,11 @@ int lock_space_attach(struct net *net, const char *name)
 	if (!group)
 		return -ENOENT;
 	mutex_lock(&spaces_mutex);
-	space = find(group);
+	space = find_space(group);
 	if (space)
 		err = READ_ONCE(space->detached) ? -EBUSY : 0;
 	else
-		err = create(group, name);
+		err = create_space(group, name);
 	mutex_unlock(&spaces_mutex);
 	if (space || err)
 		paxos_group_put(group);
@@ -533,7 +534,7 @@ int lock_space_detach(struct paxos_group *group)
 	closed = close_space(space);
 	spin_unlock(&space->lock);
 	if (closed)
-		teardown(space);
+		teardown_space(space);
 	lock_space_put(space);
 	return closed ? 0 : -EBUSY;
 }
@@ -544,9 +545,9 @@ int lock_space_init(void)
 
 	step_queue = alloc_workqueue("paxos_lock", flags | WQ_HIGHPRI, 0);
 	rewind_queue = alloc_workqueue("paxos_lock_rewind", flags | WQ_HIGHPRI, 0);
-	chore_queue = alloc_workqueue("paxos_lock_trim", flags, 0);
+	trim_queue = alloc_workqueue("paxos_lock_trim", flags, 0);
 	cleanup_queue = alloc_workqueue("paxos_lock_cleanup", WQ_UNBOUND, 0);
-	if (step_queue && rewind_queue && chore_queue && cleanup_queue)
+	if (step_queue && rewind_queue && trim_queue && cleanup_queue)
 		return 0;
 	lock_space_exit();
 	return -ENOMEM;
@@ -555,7 +556,7 @@ int lock_space_init(void)
 void lock_space_exit(void)
 {
 	struct workqueue_struct *queues[] = {
-		cleanup_queue, chore_queue, rewind_queue, step_queue
+		cleanup_queue, trim_queue, rewind_queue, step_queue
 	};
 	unsigned int i;
 

@@ -22,7 +22,7 @@ struct lock_space {
 	struct delayed_work step;
 	struct work_struct announce;
 	struct work_struct rewinder;
-	struct work_struct chores;
+	struct work_struct trim;
 	struct work_struct end;
 	struct lock_output output;	/* used only by @step */
 	bool ended;			/* used only by @step: the group no longer exists */

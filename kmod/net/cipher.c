@@ -18,10 +18,10 @@
 
 /* Enough for a small value in libpaxos's envelope.  More would exceed KASAN's stack frame limit. */
 #define SHORT_MAX	(4 * CHACHA_BLOCK_SIZE)		/* bytes */
-#define HEAD_MAX	(8 * POLY1305_BLOCK_SIZE)	/* bytes */
+#define HDR_MAX		(8 * POLY1305_BLOCK_SIZE)	/* bytes */
 
 /* The input and output of one ChaCha20 call. */
-struct cover {
+struct stream {
 	u8 key[CHACHA_BLOCK_SIZE];	/* block 0; its first half is the Poly1305 key */
 	u8 text[SHORT_MAX];
 };
@@ -47,24 +47,24 @@ void paxos_subkey(u8 *subkey, const u8 *key, const u8 *nonce)
 	memzero_explicit(&state, sizeof(state));
 }
 
-/* Fill @cover with the Poly1305 key, and with @text XORed with the key stream. */
-static void lay_over(struct cover *cover, const u8 *text, u32 length, u64 nonce, const u8 *key)
+/* Fill @stream with the Poly1305 key, and with @text XORed with the key stream. */
+static void xor_stream(struct stream *stream, const u8 *text, u32 length, u64 nonce, const u8 *key)
 {
 	__le64 input[] = { 0, cpu_to_le64(nonce) };	/* block counter 0, then the nonce */
 	u32 words[PAXOS_KEY_SIZE / sizeof(u32)];
 	struct chacha_state state;
 
-	memset(cover->key, 0, sizeof(cover->key));
-	memcpy(cover->text, text, length);
+	memset(stream->key, 0, sizeof(stream->key));
+	memcpy(stream->text, text, length);
 	load_key(words, key);
 	chacha_init(&state, words, (const u8 *)input);
-	chacha20_crypt(&state, cover->key, cover->key, sizeof(cover->key) + length);
+	chacha20_crypt(&state, stream->key, stream->key, sizeof(stream->key) + length);
 	memzero_explicit(words, sizeof(words));
 	memzero_explicit(&state, sizeof(state));
 }
 
 /* Copy @data to @at and pad it with zeros to whole blocks.  Return the end of the padding. */
-static inline u8 *append(u8 *at, const u8 *data, u32 length)
+static inline u8 *append_padded(u8 *at, const u8 *data, u32 length)
 {
 	memcpy(at, data, length);
 	memset(at + length, 0, POLY1305_BLOCK_SIZE);
@@ -79,31 +79,31 @@ static void make_tag(u8 *tag, const u8 *key, const u8 *hdr, u32 hdr_size, const 
 		     u32 length)
 {
 	__le64 lengths[] = { cpu_to_le64(hdr_size), cpu_to_le64(length) };
-	u8 input[HEAD_MAX + SHORT_MAX + sizeof(lengths)] __uninitialized;
-	struct poly1305_desc_ctx sum __uninitialized;
+	u8 input[HDR_MAX + SHORT_MAX + sizeof(lengths)] __uninitialized;
+	struct poly1305_desc_ctx poly __uninitialized;
 	u8 *end;
 
-	end = append(append(input, hdr, hdr_size), sealed, length);
+	end = append_padded(append_padded(input, hdr, hdr_size), sealed, length);
 	memcpy(end, lengths, sizeof(lengths));
-	poly1305_init(&sum, key);
-	poly1305_update(&sum, input, end + sizeof(lengths) - input);
-	poly1305_final(&sum, tag);
+	poly1305_init(&poly, key);
+	poly1305_update(&poly, input, end + sizeof(lengths) - input);
+	poly1305_final(&poly, tag);
 }
 
 /* Encrypt the @length bytes of @text into @to, and append a tag over @hdr and the ciphertext. */
 void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce,
 		   const u8 *key)
 {
-	struct cover cover __uninitialized;
+	struct stream stream __uninitialized;
 
-	if (length > SHORT_MAX || hdr_size > HEAD_MAX) {
+	if (length > SHORT_MAX || hdr_size > HDR_MAX) {
 		chacha20poly1305_encrypt(to, text, length, hdr, hdr_size, nonce, key);
 		return;
 	}
-	lay_over(&cover, text, length, nonce, key);
-	memcpy(to, cover.text, length);
-	make_tag(to + length, cover.key, hdr, hdr_size, to, length);
-	memzero_explicit(&cover, sizeof(cover));
+	xor_stream(&stream, text, length, nonce, key);
+	memcpy(to, stream.text, length);
+	make_tag(to + length, stream.key, hdr, hdr_size, to, length);
+	memzero_explicit(&stream, sizeof(stream));
 }
 
 /*
@@ -113,18 +113,18 @@ void paxos_encrypt(u8 *to, const u8 *text, u32 length, const u8 *hdr, u32 hdr_si
 bool paxos_decrypt(u8 *sealed, u32 length, const u8 *hdr, u32 hdr_size, u64 nonce, const u8 *key)
 {
 	u8 tag[PAXOS_TAG_SIZE];
-	struct cover cover __uninitialized;
-	bool same;
+	struct stream stream __uninitialized;
+	bool valid;
 
-	if (length > SHORT_MAX || hdr_size > HEAD_MAX)
+	if (length > SHORT_MAX || hdr_size > HDR_MAX)
 		return chacha20poly1305_decrypt(sealed, sealed, length + PAXOS_TAG_SIZE, hdr,
 						hdr_size, nonce, key);
-	lay_over(&cover, sealed, length, nonce, key);
-	make_tag(tag, cover.key, hdr, hdr_size, sealed, length);
-	same = !crypto_memneq(tag, sealed + length, sizeof(tag));
-	if (same)
-		memcpy(sealed, cover.text, length);
-	memzero_explicit(&cover, sizeof(cover));
+	xor_stream(&stream, sealed, length, nonce, key);
+	make_tag(tag, stream.key, hdr, hdr_size, sealed, length);
+	valid = !crypto_memneq(tag, sealed + length, sizeof(tag));
+	if (valid)
+		memcpy(sealed, stream.text, length);
+	memzero_explicit(&stream, sizeof(stream));
 	memzero_explicit(tag, sizeof(tag));
-	return same;
+	return valid;
 }

@@ -11,7 +11,7 @@ struct dst_entry;
 struct sock;
 
 /* Entries in the cache.  Two destinations that hash to the same entry evict each other's route. */
-#define PAXOS_PATHS	64u
+#define PAXOS_ROUTES_MAX	64u
 
 /* The cached route to one destination address and port. */
 struct paxos_route {
@@ -23,11 +23,11 @@ struct paxos_route {
 };
 
 struct paxos_routes {
-	struct paxos_route at[PAXOS_PATHS];
+	struct paxos_route at[PAXOS_ROUTES_MAX];
 };
 
-int paxos_direct_send(struct paxos_routes *paths, struct sock *sk, const struct sockaddr_in *to,
+int paxos_direct_send(struct paxos_routes *routes, struct sock *sk, const struct sockaddr_in *to,
 		      const struct kvec *parts, size_t count, size_t length);
-void paxos_routes_forget(struct paxos_routes *paths);
+void paxos_routes_flush(struct paxos_routes *routes);
 
 #endif /* _PAXOS_DIRECT_H */

@@ -37,7 +37,7 @@ static const u8 *nonce_of(const void *hdr)
  * Derive 32 secret bytes from the contents of the key @file.  The result differs for each @purpose
  * (8 bytes) and each @cluster.
  */
-static void derive(u8 *out, const u8 *file, const char *purpose, const u8 *cluster)
+static void derive_secret(u8 *out, const u8 *file, const char *purpose, const u8 *cluster)
 {
 	static const u8 zeros[PAXOS_KEY_SIZE];
 	u8 sealed[PAXOS_KEY_SIZE + PAXOS_TAG_SIZE];
@@ -56,18 +56,18 @@ static u32 id_of(const u8 *file, const u8 *cluster)
 	u8 name[PAXOS_KEY_SIZE];
 	__le32 id;
 
-	derive(name, file, "name....", cluster);
+	derive_secret(name, file, "name....", cluster);
 	memcpy(&id, name, sizeof(id));
 	memzero_explicit(name, sizeof(name));
 	return le32_to_cpu(id) == PAXOS_KEY_NONE ? 1 : le32_to_cpu(id);
 }
 
-static struct paxos_key *find(const struct paxos_keys *keys, u32 id)
+static struct paxos_key *find_key(const struct paxos_keys *keys, u32 id)
 {
 	u32 i;
 
 	for (i = 0; i < PAXOS_KEYS_MAX; i++)
-		if (keys->key[i].taken && keys->key[i].id == id)
+		if (keys->key[i].loaded && keys->key[i].id == id)
 			return (struct paxos_key *)&keys->key[i];
 	return NULL;
 }
@@ -83,13 +83,13 @@ const struct paxos_node_keys *paxos_keys_of(const struct paxos_keys_view *view, 
 	return NULL;
 }
 
-static void look(struct paxos_keys *keys)
+static void update_own_view(struct paxos_keys *keys)
 {
 	const struct paxos_key *key = &keys->key[keys->use], *other = &keys->key[!keys->use];
 
 	keys->view.own.format = PAXOS_WIRE_V2;
 	keys->view.own.key = key->id;
-	keys->view.own.other_key = other->taken ? other->id : key->id;
+	keys->view.own.other_key = other->loaded ? other->id : key->id;
 }
 
 /* Reset @window, and remember its highest counter so that its datagrams cannot be replayed. */
@@ -119,19 +119,20 @@ static void close_windows(struct paxos_keys *keys, struct paxos_key *key)
  */
 bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, u32 *id)
 {
-	struct paxos_key *key = &keys->key[keys->key[0].taken];
+	struct paxos_key *key = &keys->key[keys->key[0].loaded];
 
 	*id = file ? id_of(file, cluster) : PAXOS_KEY_NONE;
-	if (find(keys, *id))
+	if (find_key(keys, *id))
 		return true;
-	if (key->taken)
+	if (key->loaded)
 		return false;
-	key->taken = true;
+	key->loaded = true;
 	key->id = *id;
 	/* A member that would accept any process's proposals cannot join an exclusive group. */
 	if (file)
-		derive(key->secret, file, keys->exclusive ? "sealexcl" : "seal....", cluster);
-	look(keys);
+		derive_secret(key->secret, file, keys->exclusive ? "sealexcl" : "seal....",
+			      cluster);
+	update_own_view(keys);
 	return true;
 }
 
@@ -144,20 +145,20 @@ void paxos_keys_begin(struct paxos_keys *keys, u16 node, u64 session)
 
 bool paxos_keys_have(const struct paxos_keys *keys, u32 id)
 {
-	return find(keys, id);
+	return find_key(keys, id);
 }
 
 /* Send with key @id, which must be loaded. */
 void paxos_keys_use(struct paxos_keys *keys, u32 id)
 {
-	keys->use = find(keys, id) - keys->key;
-	look(keys);
+	keys->use = find_key(keys, id) - keys->key;
+	update_own_view(keys);
 }
 
 /* Erase key @id, which must be loaded and must not be the sending key. */
 void paxos_keys_drop(struct paxos_keys *keys, u32 id)
 {
-	struct paxos_key *key = find(keys, id);
+	struct paxos_key *key = find_key(keys, id);
 
 	memzero_explicit(key->secret, sizeof(key->secret));
 	memzero_explicit(key->to, sizeof(key->to));
@@ -167,14 +168,14 @@ void paxos_keys_drop(struct paxos_keys *keys, u32 id)
 	 * An attacker with the key may have sent a high counter, which would block later reports.
 	 */
 	memset(keys->heard, 0, sizeof(keys->heard));
-	key->taken = false;
-	look(keys);
+	key->loaded = false;
+	update_own_view(keys);
 }
 
 /* Was the cached subkey derived for the two sessions in @hdr? */
-static bool suits(const struct paxos_subkey *kept, const struct paxos_hdr *hdr)
+static bool subkey_matches(const struct paxos_subkey *cached, const struct paxos_hdr *hdr)
 {
-	return kept->from_session == hdr->from_session && kept->to_session == hdr->to_session;
+	return cached->from_session == hdr->from_session && cached->to_session == hdr->to_session;
 }
 
 /* Derive @subkey for the two sessions in @hdr.  @wire is the encoded form of @hdr. */
@@ -205,7 +206,7 @@ const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct 
 		return frag;
 	}
 	paxos_datagram_hdr(frame, hdr);
-	if (!suits(subkey, hdr))
+	if (!subkey_matches(subkey, hdr))
 		make_subkey(subkey, key, hdr, &frame->hdr);
 	paxos_encrypt(room, frag, length, (u8 *)&frame->hdr, frame->hdr_size, hdr->counter,
 		      subkey->secret);
@@ -216,25 +217,25 @@ const u8 *paxos_seal(struct paxos_keys *keys, struct paxos_frame *frame, struct 
 /*
  * Authenticate and decrypt @datagram, whose bytes are in @room.  Return false if the tag is wrong.
  */
-static bool open(struct paxos_key *key, const struct paxos_datagram *datagram, u8 *room)
+static bool decrypt_datagram(struct paxos_key *key, const struct paxos_datagram *datagram, u8 *room)
 {
 	const struct paxos_hdr *hdr = &datagram->hdr;
-	struct paxos_subkey *kept = &key->from[hdr->from % PAXOS_MEMBERS_MAX], other;
+	struct paxos_subkey *cached = &key->from[hdr->from % PAXOS_MEMBERS_MAX], other;
 	u32 hdr_size = datagram->frag - room;
-	bool known = suits(kept, hdr), opened;
+	bool known = subkey_matches(cached, hdr), authentic;
 	u8 *frag = room + hdr_size;
 
 	if (!known)
 		make_subkey(&other, key, hdr, room);
-	opened = paxos_decrypt(frag, datagram->length, room, hdr_size, hdr->counter,
-			       known ? kept->secret : other.secret);
+	authentic = paxos_decrypt(frag, datagram->length, room, hdr_size, hdr->counter,
+				  known ? cached->secret : other.secret);
 	if (known)
-		return opened;
+		return authentic;
 	/* Sessions can be forged, so only an authentic datagram may replace the cached subkey. */
-	if (opened)
-		*kept = other;
+	if (authentic)
+		*cached = other;
 	memzero_explicit(&other, sizeof(other));
-	return opened;
+	return authentic;
 }
 
 /*
@@ -242,7 +243,7 @@ static bool open(struct paxos_key *key, const struct paxos_datagram *datagram, u
  * alone.  If it does not list this node's session, it was meant for an earlier incarnation, and
  * @hdr->to_session becomes 0.
  */
-static void pick_own(const struct paxos_keys *keys, struct paxos_hdr *hdr)
+static void select_own_session(const struct paxos_keys *keys, struct paxos_hdr *hdr)
 {
 	const u8 *at = hdr->other_sessions, *end = at + hdr->others * PAXOS_OTHER_SIZE;
 	bool shared = false, ours = false;
@@ -288,10 +289,10 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 	dropped = paxos_datagram_open(datagram, data, length, cluster);
 	if (dropped != PAXOS_DROPPED_NONE && dropped != PAXOS_DROPPED_SEALED)
 		return dropped;
-	key = find(keys, datagram->hdr.key);
+	key = find_key(keys, datagram->hdr.key);
 	if (!key || (datagram->format == PAXOS_WIRE_V1 && paxos_keys_seal(keys)))
 		return PAXOS_DROPPED_NO_KEY;
-	if (dropped == PAXOS_DROPPED_SEALED && !open(key, datagram, room))
+	if (dropped == PAXOS_DROPPED_SEALED && !decrypt_datagram(key, datagram, room))
 		return PAXOS_DROPPED_CORRUPT;
 	hdr = &datagram->hdr;
 	datagram->trailer = 0;
@@ -300,7 +301,7 @@ enum paxos_dropped paxos_unseal(struct paxos_keys *keys, struct paxos_datagram *
 		datagram->length = hdr->size;
 	}
 	if (hdr->others && hdr->to != keys->node)
-		pick_own(keys, hdr);
+		select_own_session(keys, hdr);
 	return PAXOS_DROPPED_NONE;
 }
 
@@ -333,11 +334,11 @@ void paxos_keys_on_report(struct paxos_keys *keys, u32 member, const struct paxo
 static struct paxos_window *window_of(const struct paxos_keys *keys, u32 member,
 				      const struct paxos_hdr *hdr)
 {
-	return &find(keys, hdr->key)->window[member][paxos_message_is_bulk(hdr->type)];
+	return &find_key(keys, hdr->key)->window[member][paxos_message_is_bulk(hdr->type)];
 }
 
 /* Return the lowest counter above all closed windows with the key and sender session of @hdr. */
-static u64 first_open(const struct paxos_keys *keys, const struct paxos_hdr *hdr)
+static u64 first_allowed_counter(const struct paxos_keys *keys, const struct paxos_hdr *hdr)
 {
 	const struct paxos_closed *closed;
 	u64 first = 0;
@@ -358,11 +359,11 @@ bool paxos_keys_superseded(const struct paxos_keys *keys, u32 member, const stru
 	const struct paxos_window *window = window_of(keys, member, hdr);
 
 	return (window->session == hdr->from_session && hdr->counter <= window->newest) ||
-	       hdr->counter < first_open(keys, hdr);
+	       hdr->counter < first_allowed_counter(keys, hdr);
 }
 
 /* Mark @counter as received.  Return false if it is a duplicate, or too old for the window. */
-static bool take(struct paxos_window *window, u64 counter)
+static bool accept_counter(struct paxos_window *window, u64 counter)
 {
 	u64 word = counter / 64, newest = window->newest / 64, bit = 1ull << counter % 64, fresh;
 	u64 *seen = &window->seen[word % PAXOS_WINDOW_WORDS];
@@ -396,7 +397,7 @@ bool paxos_keys_replayed(struct paxos_keys *keys, u32 member, const struct paxos
 	if (window->session != hdr->from_session) {
 		close_window(keys, hdr->key, window);
 		window->session = hdr->from_session;
-		window->first = first_open(keys, hdr);
+		window->first = first_allowed_counter(keys, hdr);
 	}
-	return !take(window, hdr->counter);
+	return !accept_counter(window, hdr->counter);
 }

@@ -45,7 +45,7 @@ struct paxos_subkey {
 /* A loaded key.  Its id and secret are derived from the key file and the cluster's UUID. */
 struct paxos_key {
 	/* False: the entry is empty, and does not even hold `none`. */
-	bool taken;
+	bool loaded;
 	u32 id;
 	u8 secret[PAXOS_KEY_SIZE];
 	/* Cached subkeys for sending and receiving, indexed by node id modulo the array size. */

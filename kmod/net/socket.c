@@ -269,10 +269,10 @@ void paxos_socket_use_reserves(struct paxos_socket *s)
 		sk_set_memalloc(s->socket->sk);
 }
 
-static void drop_bunch(struct paxos_socket *s)
+static void free_rx_skb(struct paxos_socket *s)
 {
-	consume_skb(s->bunch);
-	s->bunch = NULL;
+	consume_skb(s->rx_skb);
+	s->rx_skb = NULL;
 }
 
 /* Close the socket, unless it is already closed. */
@@ -282,8 +282,8 @@ void paxos_socket_close(struct paxos_socket *s)
 
 	if (!s->socket)
 		return;
-	drop_bunch(s);
-	paxos_routes_forget(&s->paths);
+	free_rx_skb(s);
+	paxos_routes_flush(&s->routes);
 	sk = s->socket->sk;
 	write_lock_bh(&sk->sk_callback_lock);
 	if (sk->sk_user_data) {
@@ -309,7 +309,7 @@ void paxos_socket_close(struct paxos_socket *s)
  * No lock is needed: the engine is the only reader, and data_ready() is called after each datagram
  * is queued.
  */
-static bool is_empty(struct sock *sk)
+static bool rx_queue_empty(struct sock *sk)
 {
 	return skb_queue_empty_lockless(&sk->sk_receive_queue) &&
 	       skb_queue_empty_lockless(&udp_sk(sk)->reader_queue);
@@ -346,13 +346,13 @@ static void count_received(const struct sock *sk, int counter)
  * Dequeue the next skb, which holds one datagram or a GRO batch.  Return 0 or -errno; -EAGAIN means
  * that the queue is empty.
  */
-static int take_bunch(struct paxos_socket *s, struct paxos_address *source)
+static int dequeue_skb(struct paxos_socket *s, struct paxos_address *source)
 {
 	struct sock *sk = s->socket->sk;
 	struct sk_buff *skb;
 	int err;
 
-	if (is_empty(sk))
+	if (rx_queue_empty(sk))
 		return -EAGAIN;
 	skb = skb_recv_udp(sk, MSG_DONTWAIT, &err);
 	if (!skb)
@@ -367,7 +367,7 @@ static int take_bunch(struct paxos_socket *s, struct paxos_address *source)
 	}
 	count_received(sk, UDP_MIB_INDATAGRAMS);
 	read_source(skb, sk->sk_family, source);
-	s->bunch = skb;
+	s->rx_skb = skb;
 	s->at = 0;
 	s->segment = skb_is_gso(skb) && skb_shinfo(skb)->gso_type & SKB_GSO_UDP_L4 ?
 		     skb_shinfo(skb)->gso_size : skb->len;
@@ -375,7 +375,7 @@ static int take_bunch(struct paxos_socket *s, struct paxos_address *source)
 }
 
 /* Return the address of the @length bytes at offset @at, or NULL unless they are contiguous. */
-static const u8 *in_one_place(const struct sk_buff *skb, u32 at, u32 length)
+static const u8 *contiguous_data(const struct sk_buff *skb, u32 at, u32 length)
 {
 	u32 i, begin, end = skb_headlen(skb);
 	const skb_frag_t *frag;
@@ -412,22 +412,22 @@ int paxos_socket_receive(struct paxos_socket *s, const u8 **data, u8 *room, u32 
 
 	if (!s->socket)
 		return -EAGAIN;
-	if (s->bunch && s->at == s->bunch->len)
-		drop_bunch(s);
-	if (!s->bunch) {
-		err = take_bunch(s, source);
+	if (s->rx_skb && s->at == s->rx_skb->len)
+		free_rx_skb(s);
+	if (!s->rx_skb) {
+		err = dequeue_skb(s, source);
 		if (err)
 			return err;
 	}
 	at = s->at;
-	length = min(s->segment, s->bunch->len - at);
+	length = min(s->segment, s->rx_skb->len - at);
 	s->at += length;
-	*data = in_one_place(s->bunch, at, length);
+	*data = contiguous_data(s->rx_skb, at, length);
 	if (*data)
 		return length;
 	*data = room;
 	length = min(length, size);
-	return skb_copy_bits(s->bunch, at, room, length) ?: length;
+	return skb_copy_bits(s->rx_skb, at, room, length) ?: length;
 }
 
 /*
@@ -466,7 +466,7 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 	WRITE_ONCE(s->socket->sk->sk_priority,
 		   traffic == PAXOS_TRAFFIC_CONTROL ? TC_PRIO_CONTROL : TC_PRIO_BESTEFFORT);
 	if (!segment && to->sa.sa_family == AF_INET)
-		sent = paxos_direct_send(&s->paths, s->socket->sk, &to->in, parts, count, length);
+		sent = paxos_direct_send(&s->routes, s->socket->sk, &to->in, parts, count, length);
 	if (sent)
 		return sent;
 	*(u16 *)CMSG_DATA(&control.hdr) = segment;
@@ -474,13 +474,13 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 }
 
 /* Allow or forbid IP fragmentation.  With IPv6, only the sending host can fragment. */
-static void let_cut(struct paxos_socket *s, bool cut)
+static void allow_fragmentation(struct paxos_socket *s, bool allow)
 {
 	if (s->socket->sk->sk_family == AF_INET6)
-		set_option(s->socket, SOL_IPV6, IPV6_DONTFRAG, !cut);
+		set_option(s->socket, SOL_IPV6, IPV6_DONTFRAG, !allow);
 	else
 		set_option(s->socket, SOL_IP, IP_MTU_DISCOVER,
-			   cut ? IP_PMTUDISC_OMIT : IP_PMTUDISC_PROBE);
+			   allow ? IP_PMTUDISC_OMIT : IP_PMTUDISC_PROBE);
 }
 
 /*
@@ -500,8 +500,8 @@ int paxos_socket_probe(struct paxos_socket *s, const struct paxos_address *to, s
 
 	if (!s->socket)
 		return -ENOTCONN;
-	let_cut(s, false);
+	allow_fragmentation(s, false);
 	sent = kernel_sendmsg(s->socket, &message, parts, count, length);
-	let_cut(s, true);
+	allow_fragmentation(s, true);
 	return sent;
 }

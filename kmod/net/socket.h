@@ -40,12 +40,12 @@ struct paxos_socket {
 	void (*ready)(void *data);	/* called with @data when a datagram arrives */
 	void *data;
 	void (*saved_data_ready)(struct sock *sk);
-	struct paxos_routes paths;
+	struct paxos_routes routes;
 	/*
 	 * The skb that is being read, or NULL.  With GRO it holds several datagrams, of @segment
 	 * bytes each except for the last.  @at is the offset of the next one.
 	 */
-	struct sk_buff *bunch;
+	struct sk_buff *rx_skb;
 	u32 at, segment;
 };
 

@@ -67,8 +67,8 @@ static bool is_silent(const struct paxos_group *group)
 }
 
 /* Build datagram number @at of a burst from the @length bytes at @frag, a header and a tag. */
-static void lay_out_frag(struct paxos_group *group, u32 at, struct paxos_hdr *hdr,
-			 const u8 *frag, u32 length, u8 *room)
+static void build_datagram(struct paxos_group *group, u32 at, struct paxos_hdr *hdr,
+			   const u8 *frag, u32 length, u8 *room)
 {
 	struct kvec *part = &group->transmit.part[at * PAXOS_DATAGRAM_PARTS];
 	struct paxos_frame *frame = &group->transmit.frame[at];
@@ -83,8 +83,8 @@ static void lay_out_frag(struct paxos_group *group, u32 at, struct paxos_hdr *hd
  * Build a datagram for each fragment of @burst, and return the counter of the first.  An
  * unfragmented message is followed by @acks bytes of acknowledgments.
  */
-static u64 lay_out(struct paxos_group *group, struct paxos_hdr *hdr,
-		   const struct paxos_burst *burst, u32 acks)
+static u64 build_burst(struct paxos_group *group, struct paxos_hdr *hdr,
+		       const struct paxos_burst *burst, u32 acks)
 {
 	struct paxos_transmit *transmit = &group->transmit;
 	const u8 *body = acks ? transmit->acked : burst->body;
@@ -94,15 +94,15 @@ static u64 lay_out(struct paxos_group *group, struct paxos_hdr *hdr,
 	for (i = 0; i < burst->count; i++) {
 		hdr->frag = burst->first + i;
 		size = paxos_frag_length(burst->length, burst->size, hdr->frag) + acks;
-		lay_out_frag(group, i, hdr, body + hdr->frag * (u32)burst->size, size, room);
+		build_datagram(group, i, hdr, body + hdr->frag * (u32)burst->size, size, room);
 		room += size + PAXOS_TAG_SIZE;
 	}
 	/* Check this last, because a VM snapshot may have been restored in the meantime. */
-	transmit->laid_out = is_silent(group) ? 0 : burst->count;
+	transmit->datagrams = is_silent(group) ? 0 : burst->count;
 	return hdr->counter + 1 - burst->count;
 }
 
-static size_t bytes_of(const struct kvec *part)
+static size_t datagram_size(const struct kvec *part)
 {
 	return part[0].iov_len + part[1].iov_len + part[2].iov_len;
 }
@@ -116,9 +116,9 @@ static int send_singly(struct paxos_group *group, const struct paxos_address *to
 	int sent, err = 0;
 	u32 i;
 
-	for (i = 0; i < transmit->laid_out; i++, part += PAXOS_DATAGRAM_PARTS) {
+	for (i = 0; i < transmit->datagrams; i++, part += PAXOS_DATAGRAM_PARTS) {
 		sent = paxos_socket_send(&transmit->socket, to, part, PAXOS_DATAGRAM_PARTS,
-					 bytes_of(part), 0, traffic);
+					 datagram_size(part), 0, traffic);
 		if (sent < 0)
 			err = sent;
 		paxos_stats_add(&group->stats, sent < 0 ? PAXOS_STATS_A_UNSENT :
@@ -127,29 +127,29 @@ static int send_singly(struct paxos_group *group, const struct paxos_address *to
 	return err;
 }
 
-/* Then GSO is tried again, since the route may have changed. */
-#define SINGLY_US	USEC_PER_SEC
+/* GSO is tried again this long after a failure, because the route may have changed. */
+#define NO_GSO_US	USEC_PER_SEC
 
 /*
  * Send the built datagrams to @member in one call, using UDP segmentation offload (GSO).  Return
  * false if they must be sent one at a time, for example because the device has no checksum offload.
  */
-static bool send_together(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
+static bool send_gso(struct paxos_group *group, u32 member, enum paxos_traffic traffic)
 {
 	struct paxos_transmit *transmit = &group->transmit;
-	u32 count = transmit->laid_out, i;
+	u32 count = transmit->datagrams, i;
 	size_t size = 0;
 	int sent;
 
-	if (group->now_us - transmit->singly_us >= SINGLY_US)
-		transmit->singly = 0;
-	if (count <= 1 || transmit->singly & (1u << member))
+	if (group->now_us - transmit->no_gso_us >= NO_GSO_US)
+		transmit->no_gso = 0;
+	if (count <= 1 || transmit->no_gso & (1u << member))
 		return false;
 	for (i = 0; i < count; i++)
-		size += bytes_of(&transmit->part[i * PAXOS_DATAGRAM_PARTS]);
+		size += datagram_size(&transmit->part[i * PAXOS_DATAGRAM_PARTS]);
 	/* All datagrams but the last have the size of the first. */
 	sent = paxos_socket_send(&transmit->socket, &transmit->address[member], transmit->part,
-				 count * PAXOS_DATAGRAM_PARTS, size, bytes_of(transmit->part),
+				 count * PAXOS_DATAGRAM_PARTS, size, datagram_size(transmit->part),
 				 traffic);
 	if (sent >= 0) {
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_SENT, count);
@@ -161,9 +161,9 @@ static bool send_together(struct paxos_group *group, u32 member, enum paxos_traf
 	/* These errors do not disable GSO.  A full send buffer may still take single datagrams. */
 	if (sent == -EMSGSIZE || sent == -EAGAIN || sent == -ENOBUFS)
 		return false;
-	if (!transmit->singly)
-		transmit->singly_us = group->now_us;
-	transmit->singly |= 1u << member;
+	if (!transmit->no_gso)
+		transmit->no_gso_us = group->now_us;
+	transmit->no_gso |= 1u << member;
 	return false;
 }
 
@@ -174,7 +174,7 @@ static void send_to_member(struct paxos_group *group, u32 member, enum paxos_tra
 	struct paxos_endpoint endpoint;
 	int err;
 
-	if (!to->sa.sa_family || send_together(group, member, traffic))
+	if (!to->sa.sa_family || send_gso(group, member, traffic))
 		return;
 	err = send_singly(group, to, traffic);
 	if (err)
@@ -183,8 +183,8 @@ static void send_to_member(struct paxos_group *group, u32 member, enum paxos_tra
 }
 
 /* Fill in the header of @burst for @member. */
-static void hdr_for(struct paxos_group *group, u32 member, const struct paxos_burst *burst,
-		    struct paxos_hdr *hdr)
+static void fill_hdr(struct paxos_group *group, u32 member, const struct paxos_burst *burst,
+		     struct paxos_hdr *hdr)
 {
 	paxos_replica_hdr(group->replica, member, burst->type, hdr);
 	/*
@@ -215,19 +215,19 @@ static bool may_share(u32 others, u32 length)
  * first member in @to and, if it uses wire format 2, as many others with that format as fit in the
  * header.
  */
-static u32 share(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
-		 struct paxos_hdr *hdr)
+static u32 pick_receivers(struct paxos_group *group, u32 to, const struct paxos_burst *burst,
+			  struct paxos_hdr *hdr)
 {
 	__le64 *session = group->transmit.other_sessions;
 	u32 member = __ffs(to), all = 1u << member;
 	struct paxos_hdr other;
 
-	hdr_for(group, member, burst, hdr);
+	fill_hdr(group, member, burst, hdr);
 	if (hdr->format != PAXOS_WIRE_V2)
 		return all;
 	for (to &= to - 1; to && may_share(hdr->others + 1, burst->length); to &= to - 1) {
 		member = __ffs(to);
-		hdr_for(group, member, burst, &other);
+		fill_hdr(group, member, burst, &other);
 		/* Extra receivers are listed by session, so the session must be known. */
 		if (other.format != PAXOS_WIRE_V2 || !other.to_session)
 			continue;
@@ -286,10 +286,10 @@ static void send_burst(struct paxos_group *group, const struct paxos_burst *burs
 	u64 counter;
 
 	while (to) {
-		all = share(group, to, burst, &hdr);
+		all = pick_receivers(group, to, burst, &hdr);
 		to &= ~all;
 		acks = add_acks(group, all, burst, &hdr);
-		counter = lay_out(group, &hdr, burst, acks);
+		counter = build_burst(group, &hdr, burst, acks);
 		if (queued)
 			paxos_paths_sent(group->transmit.paths, burst, all, counter, group->now_us);
 		for (; all; all &= all - 1)
@@ -299,8 +299,8 @@ static void send_burst(struct paxos_group *group, const struct paxos_burst *burs
 }
 
 /* Return a burst for a message of one datagram that is not queued on any path. */
-static struct paxos_burst single(struct paxos_group *group, u32 to, u8 type, const u8 *body,
-				 u32 length)
+static struct paxos_burst single_burst(struct paxos_group *group, u32 to, u8 type, const u8 *body,
+				       u32 length)
 {
 	return (struct paxos_burst) {
 		.to = to, .message = paxos_paths_number(group->transmit.paths), .type = type,
@@ -311,7 +311,7 @@ static struct paxos_burst single(struct paxos_group *group, u32 to, u8 type, con
 /* Send a control message without retransmission.  A bulk message is dropped. */
 static void send_once(struct paxos_group *group, u32 to, u8 type, const u8 *body, u32 length)
 {
-	struct paxos_burst burst = single(group, to, type, body, length);
+	struct paxos_burst burst = single_burst(group, to, type, body, length);
 
 	if (!paxos_is_bulk(type, length))
 		send_burst(group, &burst, false);
@@ -333,19 +333,19 @@ static int send_probe(struct paxos_group *group, u32 member, u16 size)
 	struct paxos_writer writer;
 	struct paxos_hdr hdr;
 
-	hdr_for(group, member, &burst, &hdr);
+	fill_hdr(group, member, &burst, &hdr);
 	if (hdr.format != PAXOS_WIRE_V2 || !hdr.to_session)
 		return 0;
 	memset(padded, 0, length);
 	paxos_writer_begin(&writer, padded, length);
 	hdr.size = paxos_writer_end(&writer, &fields);
-	lay_out_frag(group, 0, &hdr, padded, length, transmit->sealed);
+	build_datagram(group, 0, &hdr, padded, length, transmit->sealed);
 	return paxos_socket_probe(&transmit->socket, &transmit->address[member], transmit->part,
 				  PAXOS_DATAGRAM_PARTS, size);
 }
 
 /* Large messages are being sent to the members @to, so probe their path MTUs when that is due. */
-static void probe(struct paxos_group *group, u32 to)
+static void probe_pmtu(struct paxos_group *group, u32 to)
 {
 	struct paxos_transmit *transmit = &group->transmit;
 	struct paxos_pmtu *pmtu;
@@ -365,7 +365,7 @@ static void probe(struct paxos_group *group, u32 to)
 }
 
 /* Update the maximum datagram size of the paths to the members @to. */
-static void resize(struct paxos_group *group, u32 to)
+static void resize_paths(struct paxos_group *group, u32 to)
 {
 	struct paxos_transmit *transmit = &group->transmit;
 
@@ -389,8 +389,8 @@ void paxos_transmit_due(struct paxos_group *group)
 		send_burst(group, &burst, true);
 		if (burst.length <= PAXOS_FRAG_SIZE)
 			continue;
-		probe(group, burst.to);
-		resize(group, burst.to);
+		probe_pmtu(group, burst.to);
+		resize_paths(group, burst.to);
 	}
 }
 
@@ -399,7 +399,7 @@ void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxo
 			 u32 length)
 {
 	if (length > PAXOS_FRAG_SIZE)
-		resize(group, to);
+		resize_paths(group, to);
 	to = paxos_paths_send(group->transmit.paths, to, type, body, length, group->now_us);
 	if (to)
 		send_once(group, to, type, body->data, length);
@@ -412,45 +412,46 @@ void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxo
  * session does not suppress the replies to others.  The hash that assigns sessions to buckets
  * changes about once a second.
  */
-static bool may_answer(struct paxos_group *group, const struct paxos_hdr *asked)
+static bool may_send_refusal(struct paxos_group *group, const struct paxos_hdr *request)
 {
-	u32 hash = jhash_1word(asked->from_session, group->now_us >> 20);
-	u64 *next_us = &group->transmit.answer_us[hash % PAXOS_ANSWERED_MAX];
+	u32 hash = jhash_1word(request->from_session, group->now_us >> 20);
+	u64 *next_us = &group->transmit.refusal_us[hash % PAXOS_REFUSAL_BUCKETS];
 
 	if (group->now_us < *next_us)
 		return false;
-	*next_us = group->now_us + PAXOS_ANSWER_US;
+	*next_us = group->now_us + PAXOS_REFUSAL_US;
 	return true;
 }
 
-/* Reply to the datagram from @source whose header was @asked.  The reply must fit one datagram. */
-static void send_to_source(struct paxos_group *group, const struct paxos_hdr *asked,
+/* Reply to the datagram from @source with the header @request.  The reply is one datagram. */
+static void send_to_source(struct paxos_group *group, const struct paxos_hdr *request,
 			   const struct paxos_address *source, u8 type, const u8 *data, u32 length)
 {
-	struct paxos_burst burst = single(group, 0, type, data, length);
+	struct paxos_burst burst = single_burst(group, 0, type, data, length);
 	struct paxos_hdr hdr = {
 		.type = type,
-		.format = paxos_keys_seal(group->keys) ? PAXOS_WIRE_V2 : asked->format,
+		.format = paxos_keys_seal(group->keys) ? PAXOS_WIRE_V2 : request->format,
 		.from = group->node,
-		.to = asked->from,
+		.to = request->from,
 		.from_session = group->nonce,
-		.to_session = asked->from_session,
+		.to_session = request->from_session,
 		.message = burst.message,
 		.frags = 1,
 		.size = length,
 	};
 	int err;
 
-	if (!may_answer(group, asked))
+	if (!may_send_refusal(group, request))
 		return;
 	memcpy(hdr.cluster, group->cluster, sizeof(hdr.cluster));
-	lay_out(group, &hdr, &burst, 0);
+	build_burst(group, &hdr, &burst, 0);
 	err = send_singly(group, source, PAXOS_TRAFFIC_CONTROL);
 	if (err)
 		paxos_stray_unsent(group, source, hdr.to, err);
 }
 
-static void hold(struct paxos_group *group, const struct paxos_send *send, struct paxos_buf *body)
+static void hold_message(struct paxos_group *group, const struct paxos_send *send,
+			 struct paxos_buf *body)
 {
 	struct paxos_transmit *transmit = &group->transmit;
 
@@ -488,7 +489,7 @@ void paxos_transmit(struct paxos_group *group, const struct paxos_send *send)
 	}
 	memcpy(body->data, send->body, send->length);
 	if (waits)
-		hold(group, send, body);
+		hold_message(group, send, body);
 	else
 		paxos_transmit_body(group, send->to, send->type, body, send->length);
 	paxos_buf_put(body);

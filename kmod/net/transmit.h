@@ -16,8 +16,8 @@ struct paxos_group;
 /* Messages that can wait for a journal write.  A power of 2, and at least 4 * PAXOS_SENDS_MAX. */
 #define PAXOS_HELD_MAX		512u
 
-#define PAXOS_ANSWERED_MAX	16u	/* hash buckets of the rate limit for refusals */
-#define PAXOS_ANSWER_US		20000u	/* minimum time between refusals in one bucket */
+#define PAXOS_REFUSAL_BUCKETS	16u	/* hash buckets of the rate limit for refusals */
+#define PAXOS_REFUSAL_US	20000u	/* minimum time between refusals in one bucket */
 
 #define PAXOS_DATAGRAM_PARTS	3u	/* header, fragment and tag */
 
@@ -43,16 +43,16 @@ struct paxos_transmit {
 	struct paxos_paths *paths;	/* owned by the replica */
 	u32 key;			/* id of the key that sealed the last burst */
 	bool spares;			/* paxos_spares_begin() was called */
-	u32 singly;			/* mask of members for which GSO has failed */
-	u64 singly_us;			/* time of the first of those failures */
+	u32 no_gso;			/* mask of members for which GSO has failed */
+	u64 no_gso_us;			/* time of the first of those failures */
 	struct paxos_pmtu pmtu[PAXOS_MEMBERS_MAX];	/* by member index */
-	u64 answer_us[PAXOS_ANSWERED_MAX];	/* earliest time of each bucket's next refusal */
+	u64 refusal_us[PAXOS_REFUSAL_BUCKETS];	/* earliest time of the next refusal */
 	u8 *sealed;			/* PAXOS_SEALED_SIZE bytes for encrypted fragments */
 
 	/*
 	 * The burst that is being sent.  Each datagram has PAXOS_DATAGRAM_PARTS entries in @part.
 	 */
-	u32 laid_out;			/* number of datagrams that were built */
+	u32 datagrams;			/* number of datagrams that were built */
 	__le64 other_sessions[PAXOS_OTHERS_MAX];
 	struct kvec part[PAXOS_DATAGRAM_PARTS * PAXOS_FRAGS_MAX];
 	struct paxos_frame frame[PAXOS_FRAGS_MAX];
