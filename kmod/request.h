@@ -69,7 +69,7 @@ struct paxos_request {
 		};
 	};
 	u64 cookie;			/* id for the core; unique in the group, and never 0 */
-	/* Paxos_clients_stamp() if the proposal had to wait; else 0. */
+	/* The result of paxos_clients_stamp() if the proposal had to wait here; else 0. */
 	u64 epoch;
 	u32 timeout_ms;			/* counted from @queued_us */
 	u64 queued_us;			/* time of paxos_queue_add() */

@@ -28,7 +28,7 @@
 #define RECEIVE_BUFFER	(8 << 20)	/* bytes */
 #define SEND_BUFFER	(4 << 20)	/* bytes */
 #define SEND_RESERVE	(256 << 10)	/* additional bytes that only control datagrams may use */
-/* A congestion window limits what each peer has in the buffer, so there is room for all of them. */
+/* Space for all peers.  A congestion window limits the share of each. */
 #define SEND_WINDOWS	(PAXOS_MEMBERS_MAX * 2 * PAXOS_CWND_MAX)
 
 static const int send_limit[] = {
