@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Ballots: proposal numbers.  A ballot is (round, node) packed in a u64, the
- * round in the high 48 bits, so that ballots compare as numbers and no two
- * nodes ever use the same one.  0 is "none".  (Paxos Made Simple, 2.2.)
+ * Ballots (proposal numbers).  A ballot packs a round into the high 48 bits of a u64 and a node id
+ * into the low 16.  Ballots therefore compare as integers, and no two nodes use the same one (Paxos
+ * Made Simple, section 2.2). 0 means no ballot.
  */
 #ifndef _PAXOS_CORE_BALLOT_H
 #define _PAXOS_CORE_BALLOT_H
@@ -13,8 +13,8 @@
 #define PAXOS_ROUND_MAX		((1ull << PAXOS_ROUND_BITS) - 1)
 
 /*
- * Rounds that far from the end are refused when a peer sends them: nobody gets
- * there by counting, and a round must never wrap.
+ * A round above this limit is refused when a peer sends it.  Counting never reaches the limit, and
+ * the margin above it keeps rounds from wrapping.
  */
 #define PAXOS_ROUND_LIMIT	(PAXOS_ROUND_MAX - (1ull << 32))
 
@@ -33,7 +33,7 @@ static inline u16 paxos_ballot_node(u64 ballot)
 	return ballot & 0xffff;
 }
 
-/* A ballot that a peer may name: it has an owner and does not near the end. */
+/* True if a peer may send @ballot: its node and round are nonzero, and the round is in range. */
 static inline bool paxos_ballot_valid(u64 ballot)
 {
 	return paxos_ballot_node(ballot) && paxos_ballot_round(ballot) &&

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Clients: exactly once, for who may come through any node (rule 8).
+ * Exactly-once delivery for clients, which may submit a proposal through any node (rule 8).
  *
- * A client that was unused for the longest goes when there is no room for one more.
- * A retry of it must not be taken for a new client's proposal; so who has gone leaves a
- * mark, until PAXOS_EVICTED_MAX others have gone after it.  Marks are so long that
- * hardly ever a new client has that of another: in 5 of 10^9 cases, after any number of
- * clients.
+ * When the table has no space for a new client, the least recently active one is evicted.  Its
+ * retries must not be mistaken for a new client's proposals, so the table keeps a hash of its id,
+ * called a mark, for the next PAXOS_EVICTED_MAX evictions.  A new client matches a mark with a
+ * probability of 5 in 10^9, however many clients there have been.
  *
- * By rules of version 1 who has gone is in a Bloom filter, for ever: it fills up, and
- * takes more and more new clients for those that have gone.
+ * Log format 1 instead keeps evicted clients in a Bloom filter forever.  As the filter fills, it
+ * mistakes more and more new clients for evicted ones.
+ *
+ * All state is in the caller's struct paxos_table.  It changes only in paxos_table_apply().
  */
 #include "table.h"
 
@@ -25,7 +26,7 @@ static struct paxos_client *find_client(const struct paxos_table *t, u64 client)
 	return NULL;
 }
 
-/* Bits that stand for @client, well mixed; no two clients have all the same. */
+/* Hash a client id.  The function is a bijection, so different ids have different hashes. */
 static u64 mixed(u64 client)
 {
 	u64 z = client + 0x9e3779b97f4a7c15ull;
@@ -35,7 +36,7 @@ static u64 mixed(u64 client)
 	return z ^ z >> 31;
 }
 
-/* ---- version 1: three bits of a filter ---- */
+/* ---- log format 1: three bits per client in a Bloom filter ---- */
 
 static u32 filter_bit(u64 client, unsigned int which)
 {
@@ -66,7 +67,7 @@ static void add_to_filter(struct paxos_table *t, u64 client)
 	}
 }
 
-/* ---- from version 2 on: marks of the newest that have gone ---- */
+/* ---- log format 2 and later: marks of the most recently evicted clients ---- */
 
 static u64 mark_of(u64 client)
 {
@@ -85,8 +86,9 @@ static bool is_marked(const struct paxos_table *t, u64 client)
 }
 
 /*
- * The filter cannot tell whom it holds, and may take anybody for one of them: so who has
- * gone before is forgotten with it, and new clients are well at once.
+ * Leave log format 1.  The filter cannot be converted to marks and may match almost any client, so
+ * it is cleared.  Clients that were evicted earlier are forgotten, and the filter's false positives
+ * end at once.
  */
 void paxos_clients_raise(struct paxos_table *t)
 {
@@ -98,7 +100,7 @@ static bool was_evicted(const struct paxos_table *t, u64 client)
 	return t->log_format < 2 ? in_filter(t, client) : is_marked(t, client);
 }
 
-/* Room for one more client: the one that was unused for the longest goes. */
+/* Evict the least recently active client, and return its element for reuse. */
 static struct paxos_client *evict(struct paxos_table *t)
 {
 	struct paxos_client *oldest = &t->client[0];
@@ -114,7 +116,11 @@ static struct paxos_client *evict(struct paxos_table *t)
 	return oldest;
 }
 
-/* Was it delivered, or can it never be?  @first: in which slot; 0: not known any more. */
+/*
+ * True if proposal @id was delivered or can never be delivered.  Within the client's window,
+ * *@first is set to the slot of the delivery, or to 0 if there was none.  Otherwise it is
+ * unchanged.
+ */
 bool paxos_client_delivered(const struct paxos_table *t, const struct paxos_proposal_id *id,
 			    u64 *first)
 {
@@ -130,7 +136,7 @@ bool paxos_client_delivered(const struct paxos_table *t, const struct paxos_prop
 	return *first != 0;
 }
 
-/* It is delivered in @t->slot. */
+/* Record that proposal @id is delivered in slot @t->slot. */
 void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id *id)
 {
 	struct paxos_client *c = find_client(t, id->incarnation);
@@ -158,13 +164,16 @@ void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id 
 #define EPOCH_FILTER	1u	/* log format 1, which does not count evictions */
 #define EPOCH_MARKS	2u	/* later formats: plus the number of evictions */
 
-/* Never 0, which is what version 0.1.0 sends in its place. */
+/* The table's current epoch.  It is never 0, because version 0.1.0 sends 0 for no epoch. */
 u64 paxos_clients_epoch(const struct paxos_table *t)
 {
 	return t->log_format < 2 ? EPOCH_FILTER : EPOCH_MARKS + t->evictions;
 }
 
-/* The epoch for a proposal that has to wait.  One that is already delivered gets the oldest. */
+/*
+ * The epoch to store with a proposal that has to wait.  A proposal that is already delivered gets
+ * the oldest epoch.
+ */
 u64 paxos_clients_stamp(const struct paxos_table *t, u64 client, u64 sequence)
 {
 	struct paxos_proposal_id id = { .incarnation = client, .sequence = sequence };
@@ -175,7 +184,7 @@ u64 paxos_clients_stamp(const struct paxos_table *t, u64 client, u64 sequence)
 	return paxos_clients_epoch(t);
 }
 
-/* Could a delivery since @epoch be forgotten by the end of the window that follows @t? */
+/* True if a delivery since @epoch could be forgotten within PAXOS_WINDOW slots after @t. */
 bool paxos_clients_expired(const struct paxos_table *t, u64 epoch)
 {
 	if (t->log_format < 2 || t->clients < PAXOS_CLIENTS_MAX)
@@ -184,19 +193,19 @@ bool paxos_clients_expired(const struct paxos_table *t, u64 epoch)
 	       paxos_clients_epoch(t) + PAXOS_WINDOW >= epoch + PAXOS_EVICTED_MAX;
 }
 
-/* May a client's proposal from @epoch be given a slot in the window that follows @t? */
+/* True if a client's proposal from @epoch may get one of the PAXOS_WINDOW slots after @t. */
 bool paxos_clients_admit(const struct paxos_table *t, const struct paxos_proposal_id *id,
 			 u64 epoch)
 {
 	u64 first;
 
-	/* An open slot may raise the format, which clears the filter. */
+	/* An undecided slot may raise the log format, which clears the filter. */
 	if (t->log_format < 2)
 		return !paxos_client_delivered(t, id, &first);
 	return !paxos_clients_expired(t, epoch);
 }
 
-/* ---- can a table be so? ---- */
+/* ---- validation of a decoded table ---- */
 
 static bool client_valid(const struct paxos_table *t, const struct paxos_client *client)
 {
@@ -210,7 +219,10 @@ static bool client_valid(const struct paxos_table *t, const struct paxos_client 
 	       client->slot[client->newest % PAXOS_CLIENT_WINDOW];
 }
 
-/* Each is there once; and no slot is of two of them, so that the oldest is one. */
+/*
+ * Check the clients of a decoded table.  Their ids must differ, and so must their @used slots, so
+ * that the choice of a client to evict is unambiguous.
+ */
 bool paxos_clients_valid(const struct paxos_table *t)
 {
 	unsigned int i, k;
@@ -225,7 +237,7 @@ bool paxos_clients_valid(const struct paxos_table *t)
 	}
 	if (t->clients == PAXOS_CLIENTS_MAX)
 		return t->evictions <= t->slot;
-	/* Nobody goes before there is no room. */
+	/* No client is evicted before the table is full. */
 	for (i = 0; i < PAXOS_FILTER_BITS / 64; i++)
 		if (t->filter[i])
 			return false;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Configurations as bytes: the value of a CONFIG entry, whole, so that nobody
- * needs the ones before it.
+ * The encoding of a configuration, which is the value of a CONFIG entry.  It lists all members, so
+ * it can be read without the earlier configurations.
+ *
+ * This file has no state and may be called from any context.
  */
 #include "table.h"
 
-/* Index of @node in @config; -1: it is no member. */
+/* Returns the index of @node in @config, or -1 if it is not a member. */
 int paxos_config_find(const struct paxos_config *config, u16 node)
 {
 	unsigned int i;
@@ -16,7 +18,7 @@ int paxos_config_find(const struct paxos_config *config, u16 node)
 	return -1;
 }
 
-/* As struct paxos_config_node. */
+/* Encode @member into @out as a struct paxos_config_node. */
 void paxos_config_node_encode(const struct paxos_config_member *member, u8 *out)
 {
 	struct paxos_config_node node = {
@@ -31,7 +33,10 @@ void paxos_config_node_encode(const struct paxos_config_member *member, u8 *out)
 	memcpy(out, &node, sizeof(node));
 }
 
-/* Returns the length, at most PAXOS_CONFIG_SIZE_MAX bytes. */
+/*
+ * Encode @config as the replacement for the configuration in slot @base.  Returns the length, at
+ * most PAXOS_CONFIG_SIZE_MAX bytes.
+ */
 u32 paxos_config_encode(const struct paxos_config *config, u64 base, u8 *out)
 {
 	struct paxos_config_hdr hdr = {
@@ -47,7 +52,7 @@ u32 paxos_config_encode(const struct paxos_config *config, u64 base, u8 *out)
 	return used;
 }
 
-/* The same back; false: none can be so. */
+/* Decode the struct paxos_config_node at @data.  Returns false if its fields are invalid. */
 bool paxos_config_node_decode(struct paxos_config_member *member, const u8 *data)
 {
 	struct paxos_config_node node;
@@ -64,7 +69,10 @@ bool paxos_config_node_decode(struct paxos_config_member *member, const u8 *data
 	       (node.family == 0 || node.family == 4 || node.family == 6);
 }
 
-/* @config->slot is left 0.  False if it is malformed, or no configuration can be so. */
+/*
+ * Decode a configuration and the slot *@base of the one that it replaces.  @config->slot is set to
+ * 0.  Returns false if the encoding is malformed or the configuration is invalid.
+ */
 bool paxos_config_decode(struct paxos_config *config, u64 *base, const u8 *data, u32 length)
 {
 	struct paxos_reader reader = { .at = data, .left = length };

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Datagrams, made and taken apart.  What comes in is anybody's: nothing of it is told before
- * its length, its fields and its sum are right.  Pure.
+ * Building and parsing datagram headers.  Received bytes are untrusted: a datagram is accepted only
+ * after its length, header fields and checksum have been checked. net/seal.c calls these functions
+ * and handles encryption.
+ *
+ * This file has no state and may be called from any context.
  */
 #include "datagram.h"
 #include "reader.h"
 
-/* Of a head, whose tag is still zeros if it has one, and of what stands behind it. */
+/*
+ * Checksum the cluster UUID, a header of @size bytes and the @length bytes that follow it.  In a
+ * format 1 header, the tag field must be zero.
+ */
 static inline struct paxos_wire_tag sum_of(const u8 *cluster, const void *hdr, size_t size,
 					   const u8 *frag, u32 length)
 {
@@ -43,7 +49,7 @@ static void frame_1(struct paxos_frame *frame, const struct paxos_hdr *hdr, cons
 	frame->tag_size = 0;
 }
 
-/* The head of a datagram in format 2; what stands behind it is the caller's. */
+/* Encode @hdr in format 2.  The caller supplies the fragment and fills in the tag. */
 void paxos_datagram_hdr(struct paxos_frame *frame, const struct paxos_hdr *hdr)
 {
 	struct paxos_wire_hdr *wire = &frame->hdr;
@@ -73,7 +79,7 @@ void paxos_datagram_hdr(struct paxos_frame *frame, const struct paxos_hdr *hdr)
 	frame->tag_size = sizeof(frame->tag);
 }
 
-/* What goes around the @length bytes of @frag without a key, in the format that @hdr says. */
+/* Build the header and checksum of an unencrypted datagram, in wire format @hdr->format. */
 void paxos_datagram_frame(struct paxos_frame *frame, const struct paxos_hdr *hdr,
 			  const u8 *frag, u32 length)
 {
@@ -127,7 +133,10 @@ static enum paxos_dropped open_1(struct paxos_datagram *datagram, struct paxos_r
 		return PAXOS_DROPPED_FOREIGN;
 	came = wire.tag;
 	memset(&wire.tag, 0, sizeof(wire.tag));
-	/* A sum without a format is one whose format was lost on the way. */
+	/*
+	 * A format 1 sender leaves the tag zero.  A nonzero tag then means that the format field
+	 * was corrupted.
+	 */
 	if (hdr->format == PAXOS_WIRE_V2)
 		tag = sum_of(cluster, &wire, sizeof(wire), datagram->frag, datagram->length);
 	return memcmp(&tag, &came, sizeof(tag)) ? PAXOS_DROPPED_CORRUPT : PAXOS_DROPPED_NONE;
@@ -174,15 +183,15 @@ static enum paxos_dropped open_2(struct paxos_datagram *datagram, struct paxos_r
 		return PAXOS_DROPPED_FOREIGN;
 	if (hdr->key != PAXOS_KEY_NONE)
 		return PAXOS_DROPPED_SEALED;
-	/* The piece is right behind the others. */
+	/* The other receivers' sessions and the fragment are contiguous. */
 	tag = sum_of(cluster, &wire, sizeof(wire), others,
 		     wire.others * PAXOS_OTHER_SIZE + datagram->length);
 	return memcmp(&tag, &came, sizeof(tag)) ? PAXOS_DROPPED_CORRUPT : PAXOS_DROPPED_NONE;
 }
 
 /*
- * Take the @length bytes of @data apart, which came to a node of @cluster.  Only if it was
- * not dropped, or is sealed, does @datagram say anything.
+ * Parse the @length bytes at @data, which a node of @cluster has received.  @datagram is valid only
+ * if the result is PAXOS_DROPPED_NONE or PAXOS_DROPPED_SEALED.
  */
 enum paxos_dropped paxos_datagram_open(struct paxos_datagram *datagram, const u8 *data,
 				       size_t length, const u8 *cluster)

@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Datagrams: a head, a piece of a body, and a tag over both.
+ * The datagram format: a header, one fragment of a message body, and a tag that covers both.
  *
- * Format 2 is what nodes speak.  Its datagrams fit every path that carries IPv6, until larger
- * ones are known to get there (pieces.h); the head says how large the pieces are.  The tag is
- * that of a key, which also hides the piece (../seal.c); or, without one, a sum that finds what
- * UDP's does not: two words that changed places, say.
+ * Wire format 2 is the normal one.  Its datagrams fit every IPv6 path, unless a probe has shown
+ * that larger ones arrive (transport/fragment.h); the header gives the fragment size.  With a key,
+ * the fragment is encrypted and the tag authenticates the datagram (net/seal.c).  Without one, the
+ * tag is a CRC, which detects errors that the UDP checksum misses, such as swapped words.
  *
- * What goes to several nodes is made once: a datagram names the session of each, since one that
- * was delayed from an earlier life of a node must decide nothing there.  The first of them stands
- * in the head with its id, the others behind it; who finds its own is meant.
+ * A datagram for several nodes is built once.  It names the session of each receiver, so that a
+ * delayed datagram has no effect on a later incarnation.  The header holds the id and session of
+ * the first receiver, and the sessions of the others follow it.  A node that finds its own session
+ * there is a receiver.
  *
- * Format 1 is for the hosts of a group that are not upgraded yet (core/README.md).  They
- * do not read the words where a node says that it speaks format 2, and where the sum stands
- * then.  Without a key, a HELLO has this format: it may be for a start that nobody knows yet.
+ * Wire format 1 is for hosts that have not been upgraded yet (core/README.md).  They ignore the
+ * header fields in which newer modules announce format 2 and store a checksum.  Without a key, a
+ * HELLO always uses format 1, because it may reach a new incarnation whose format is unknown.
  */
 #ifndef _PAXOS_CORE_DATAGRAM_H
 #define _PAXOS_CORE_DATAGRAM_H
@@ -25,30 +26,35 @@
 
 #define PAXOS_MAGIC_V1		0x31585050u	/* "PPX1" */
 #define PAXOS_MAGIC_V2		0x32585050u	/* "PPX2" */
-#define PAXOS_CLUSTER_SHORT	4u	/* bytes of a cluster's id in format 2: they tell strays */
+/* Bytes of the cluster UUID in a format 2 header, enough to recognize stray datagrams. */
+#define PAXOS_CLUSTER_SHORT	4u
 
-#define PAXOS_DATAGRAM_SIZE	1232u	/* fits any path of IPv6: 1280 - 40 - 8 */
-#define PAXOS_DATAGRAM_MAX	8952u	/* fits a jumbo frame, of 9000 */
-#define PAXOS_DATAGRAM_MAX_V1	1452u	/* of format 1; fits an Ethernet frame */
+#define PAXOS_DATAGRAM_SIZE	1232u	/* fits every IPv6 path: 1280 - 40 - 8 */
+#define PAXOS_DATAGRAM_MAX	8952u	/* fits a jumbo frame of 9000 bytes */
+#define PAXOS_DATAGRAM_MAX_V1	1452u	/* limit in format 1; fits an Ethernet frame */
 
+/*
+ * The header in format 2.  The sessions of the other receivers, the fragment and the tag follow it.
+ * @from_session, @to_session and @counter together are the encryption nonce.
+ */
 struct paxos_wire_hdr {
 	__le32 magic;
 	__u8 type;
-	__u8 frag;			/* 0 .. pieces - 1 */
-	__u8 frags;			/* 1: the body is whole */
-	__u8 others;			/* nodes that it is for besides @to */
+	__u8 frag;			/* fragment number, from 0 to @frags - 1 */
+	__u8 frags;			/* number of fragments; 1: unfragmented */
+	__u8 others;			/* number of receivers other than @to */
 	__le16 from;			/* node ids */
 	__le16 to;
-	__le16 size;			/* bytes of the body in each piece but the last */
-	__le16 stream;			/* @after of struct paxos_hdr, and PAXOS_WIRE_ACK_NOW */
-	__le32 key;			/* id of the one that seals this; 0: a sum is all */
-	__le32 other_key;		/* one more that the sender takes; the same: no other */
-	__le64 from_session;		/* the sender's nonce of this start */
-	__le64 to_session;		/* the receiver's, as far as known; else 0 */
-	__le64 counter;			/* of the sender's datagrams; these three: the nonce */
+	__le16 size;			/* body bytes per fragment; only the last may have fewer */
+	__le16 stream;			/* paxos_hdr.after, ORed with PAXOS_WIRE_ACK_NOW */
+	__le32 key;			/* id of the sealing key; 0: checksum only */
+	__le32 other_key;		/* second key that the sender accepts; @key if none */
+	__le64 from_session;		/* random number that the sender chose at startup */
+	__le64 to_session;		/* the receiver's session; 0: unknown */
+	__le64 counter;			/* datagram number, counted per sender */
 	__u8 cluster[PAXOS_CLUSTER_SHORT];
-	__le32 message;			/* number of the body, per sender */
-};					/* then the others' sessions, the piece, the tag */
+	__le32 message;			/* message number, counted per sender */
+};
 
 #define PAXOS_WIRE_ACK_NOW	0x8000u
 #define PAXOS_ACK_WORDS		5u
@@ -58,8 +64,8 @@ struct paxos_wire_hdr {
  * Version 0.1.0 ignores them, and @stream too.
  */
 struct paxos_wire_ack {
-	__le16 node;			/* whose datagrams these are */
-	__le16 delay_us;		/* since the last of them arrived */
+	__le16 node;			/* node that sent the acknowledged datagrams */
+	__le16 delay_us;		/* time since the last of them arrived */
 	__le32 consumed;		/* number of the last bulk message that was processed */
 	struct {
 		__le32 index;		/* bit n: counter 32 * @index + n arrived, modulo 2^32 */
@@ -68,38 +74,40 @@ struct paxos_wire_ack {
 };
 
 struct paxos_wire_tag {
-	__le32 csum;			/* crc32c of the cluster's id and all that is before it */
+	__le32 csum;			/* crc32c of the cluster UUID and all preceding bytes */
 	__u8 reserved[12];		/* 0 */
 };
 
+/* The header in format 1.  Only the fragment follows it. */
 struct paxos_wire_hdr_v1 {
 	__le32 magic;
 	__u8 version;			/* 1 */
 	__u8 type;
-	__le16 format;			/* the newest that the sender speaks; 0: this one */
+	__le16 format;			/* newest wire format of the sender; 0: format 1 */
 	__u8 cluster[16];
 	__le16 from;
 	__le16 to;
-	__le32 other_key;		/* if @format is 2: as above; else 0 */
+	__le32 other_key;		/* as in struct paxos_wire_hdr if @format is 2; else 0 */
 	__le64 from_session;
 	__le64 to_session;
 	__le64 reserved2;
-	struct paxos_wire_tag tag;	/* if @format is 2: summed with zeros here; else 0 */
+	/* If @format is 2, the checksum, computed with this field zeroed; else 0. */
+	struct paxos_wire_tag tag;
 	__le32 message;
 	__le16 frag;
 	__le16 frags;
-};					/* then the piece */
+};
 
 #define PAXOS_HDR_SIZE		sizeof(struct paxos_wire_hdr)
 #define PAXOS_TAG_SIZE		sizeof(struct paxos_wire_tag)
 
-/* Bytes of a body in a datagram that gets everywhere, for one node or two. */
 #define PAXOS_DATAGRAM_OVERHEAD	(PAXOS_HDR_SIZE + PAXOS_TAG_SIZE)
+/* Body bytes in a datagram of PAXOS_DATAGRAM_SIZE that has one or two receivers. */
 #define PAXOS_FRAG_SIZE		(PAXOS_DATAGRAM_SIZE - PAXOS_DATAGRAM_OVERHEAD - PAXOS_OTHER_SIZE)
 #define PAXOS_FRAG_SIZE_V1	(PAXOS_DATAGRAM_MAX_V1 - sizeof(struct paxos_wire_hdr_v1))
-#define PAXOS_FRAGS_MAX	32u	/* of one body: bits of a word */
-#define PAXOS_OTHERS_MAX	(PAXOS_VOTERS_MAX - 2)	/* besides the sender and the first */
-#define PAXOS_OTHER_SIZE	sizeof(__le64)	/* a session */
+#define PAXOS_FRAGS_MAX		32u	/* per body; a u32 mask has one bit for each */
+#define PAXOS_OTHERS_MAX	(PAXOS_VOTERS_MAX - 2)	/* all but the sender and @to */
+#define PAXOS_OTHER_SIZE	sizeof(__le64)	/* one other receiver's session */
 #define PAXOS_HELLO_MAX		(PAXOS_DATAGRAM_SIZE - sizeof(struct paxos_wire_hdr_v1))
 
 static_assert(sizeof(struct paxos_wire_hdr) == 56, "head is 56 bytes");
@@ -110,7 +118,7 @@ static_assert(sizeof(struct paxos_wire_hdr_v1) == 80, "head of format 1 is 80 by
 static_assert(PAXOS_FRAGS_MAX * (PAXOS_FRAG_SIZE - (PAXOS_OTHERS_MAX - 1) * PAXOS_OTHER_SIZE) >=
 	      PAXOS_MESSAGE_MAX, "a body fits its pieces");
 
-/* What goes around a piece. */
+/* The encoded header and tag that are sent before and after a fragment. */
 struct paxos_frame {
 	union {
 		struct {
@@ -120,27 +128,27 @@ struct paxos_frame {
 		struct paxos_wire_hdr_v1 hdr_v1;
 	};
 	struct paxos_wire_tag tag;
-	u32 hdr_size;
-	u32 tag_size;
+	u32 hdr_size;			/* bytes, including the used part of @other_sessions */
+	u32 tag_size;			/* bytes; 0 in format 1 */
 };
 
-/* A datagram that came, taken apart where it lies. */
+/* A received datagram, parsed in place. */
 struct paxos_datagram {
 	struct paxos_hdr hdr;
-	u8 format;			/* that it came in */
-	const u8 *frag;			/* right behind the head and the others' sessions */
-	u32 length;			/* of @frag, bytes */
-	u32 trailer;			/* bytes after it: see struct paxos_wire_ack */
+	u8 format;			/* wire format of this datagram */
+	const u8 *frag;			/* the fragment, which follows the receivers' sessions */
+	u32 length;			/* length of @frag, in bytes */
+	u32 trailer;			/* bytes after @frag; see struct paxos_wire_ack */
 };
 
-/* Why a datagram is not listened to. */
+/* Why a received datagram is dropped. */
 enum paxos_dropped {
 	PAXOS_DROPPED_NONE,
-	PAXOS_DROPPED_MALFORMED,	/* none of ours, or of another version */
-	PAXOS_DROPPED_FOREIGN,		/* another cluster's */
-	PAXOS_DROPPED_CORRUPT,		/* it is not what was sent */
-	PAXOS_DROPPED_SEALED,		/* only its key tells; anybody may have written its head */
-	PAXOS_DROPPED_NO_KEY,		/* and that key, or the lack of one, is not taken here */
+	PAXOS_DROPPED_MALFORMED,	/* invalid header, or an unknown wire format */
+	PAXOS_DROPPED_FOREIGN,		/* from another cluster */
+	PAXOS_DROPPED_CORRUPT,		/* the tag does not match */
+	PAXOS_DROPPED_SEALED,		/* encrypted; the header is not authenticated yet */
+	PAXOS_DROPPED_NO_KEY,		/* this node does not accept its key, or requires one */
 };
 
 void paxos_datagram_hdr(struct paxos_frame *frame, const struct paxos_hdr *hdr);

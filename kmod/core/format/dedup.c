@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sessions: exactly once (rule 8).
+ * Exactly-once delivery for the proposals of nodes (rule 8); clients.c handles those of clients.
  *
- * A proposal that was retried may be chosen in two slots; only the first is
- * delivered.  The table that decides is a function of the log alone: per
- * origin a window of sequences, so that proposals in flight together may be
- * chosen out of order.
+ * A retried proposal may be chosen in two slots, and only the first is delivered.  The table
+ * records a window of sequence numbers for each origin, because proposals that are in flight
+ * together may be chosen out of order.  The result depends only on the log.
+ *
+ * All state is in the caller's struct paxos_table.  It changes only in paxos_table_apply().
  */
 #include "table.h"
 
@@ -27,7 +28,10 @@ static void mark(struct paxos_dedup *s, u64 sequence, bool on)
 		s->delivered[at / 64] &= ~bit;
 }
 
-/* Below the window, of an older start, or of a twin with the same count. */
+/*
+ * True if @id is below the window, is from an older incarnation, or is from a different session
+ * with the same incarnation number.
+ */
 static bool superseded(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (id->incarnation != s->incarnation)
@@ -35,7 +39,7 @@ static bool superseded(const struct paxos_dedup *s, const struct paxos_proposal_
 	return id->nonce != s->nonce || id->sequence + PAXOS_DEDUP_WINDOW <= s->newest;
 }
 
-/* Was it delivered, or can it never be? */
+/* True if proposal @id was delivered or can never be delivered. */
 bool paxos_dedup_delivered(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (superseded(s, id))
@@ -44,6 +48,7 @@ bool paxos_dedup_delivered(const struct paxos_dedup *s, const struct paxos_propo
 	       marked(s, id->sequence);
 }
 
+/* The slow path of paxos_dedup_deliver(): @id is out of order or from another session. */
 static port_rare bool deliver_any(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (paxos_dedup_delivered(s, id))
@@ -63,7 +68,10 @@ static port_rare bool deliver_any(struct paxos_dedup *s, const struct paxos_prop
 	return true;
 }
 
-/* It is chosen in the next slot: true if it is delivered, false if it is a no-op. */
+/*
+ * Record that proposal @id was chosen in the next slot.  Returns true if it is delivered, and false
+ * if it becomes a no-op.
+ */
 bool paxos_dedup_deliver(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (id->sequence != s->newest + 1 || id->incarnation != s->incarnation ||

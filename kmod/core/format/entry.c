@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Entries as bytes: the form that they have on the wire.
+ * The wire encoding of entries: a struct paxos_entry_hdr followed by the value.  This file has no
+ * state and may be called from any context.
  */
 #include "entry.h"
 
@@ -17,7 +18,10 @@ static struct paxos_entry_hdr head_of(const struct paxos_entry *entry)
 	};
 }
 
-/* Which proposal it is, in few bits: of one whose value is lost, too.  Never 0. */
+/*
+ * A nonzero 32-bit fingerprint of the proposal in @entry.  It covers only the header, so it can be
+ * computed even if the value is lost.
+ */
 u32 paxos_entry_mark(const struct paxos_entry *entry)
 {
 	struct paxos_entry_hdr hdr = head_of(entry);
@@ -25,7 +29,7 @@ u32 paxos_entry_mark(const struct paxos_entry *entry)
 	return port_crc(&hdr, sizeof(hdr)) ?: 1;
 }
 
-/* @out has room for paxos_entry_size() bytes. */
+/* Encode @entry into @out, which must hold paxos_entry_size() bytes. */
 void paxos_entry_encode(u8 *out, const struct paxos_entry *entry)
 {
 	struct paxos_entry_hdr hdr = head_of(entry);
@@ -35,7 +39,7 @@ void paxos_entry_encode(u8 *out, const struct paxos_entry *entry)
 		memcpy(out + sizeof(hdr), entry->value.data, entry->value.length);
 }
 
-/* The same of what has not been looked at yet: false if it makes no sense, either. */
+/* Decode an entry like paxos_entry_read(), and also return false if it is invalid. */
 bool paxos_entry_decode(struct paxos_entry *entry, const u8 *data, u32 length,
 			struct paxos_buf *buf)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Entries: what a slot holds.  A value, or a no-op, with the id of the proposal
- * that it came from (rule 8).
+ * Entries, which are the contents of slots: a value, a no-op or a configuration, with the id of its
+ * proposal (rule 8).
  */
 #ifndef _PAXOS_CORE_ENTRY_H
 #define _PAXOS_CORE_ENTRY_H
@@ -12,7 +12,7 @@
 #include "../../../include/paxos/disk.h"
 #include "../../../include/uapi/linux/paxos.h"
 
-/* Nodes that are known by index: members, and one that is about to be. */
+/* Maximum number of nodes that have a member index: the members, and one that is being added. */
 #define PAXOS_MEMBERS_MAX	(PAXOS_NODES_MAX + 1)
 
 static inline u32 paxos_bit(unsigned int member)
@@ -20,12 +20,12 @@ static inline u32 paxos_bit(unsigned int member)
 	return 1u << member;
 }
 
-/* Nobody gets to such slots by counting; above it, sums of slots might wrap. */
+/* Highest valid slot.  No log grows this long, and sums of higher slot numbers could overflow. */
 #define PAXOS_SLOT_LIMIT	0x4000000000000000ull
 
 /*
- * A value: bytes inside a buffer of the shell's.  Who stores one in a structure
- * of its own takes a reference to the buffer.
+ * A value: @length bytes at @data, inside the reference-counted buffer @buf.  Code that stores a
+ * value in its own structure must take a reference to the buffer.
  */
 struct paxos_value {
 	struct paxos_buf *buf;
@@ -34,15 +34,16 @@ struct paxos_value {
 };
 
 /*
- * Who proposed it: a start of a node (count and random number), and a sequence; or
- * a client, which may come through any node.
+ * The identity of a proposal: its proposer and a sequence number.  The proposer is either one
+ * incarnation of a node, identified by @origin, @incarnation and @nonce, or a client, which may
+ * submit through any node.
  */
 struct paxos_proposal_id {
-	u64 incarnation;		/* or the client's id, not 0 */
-	u64 nonce;			/* client: 0 */
-	u64 sequence;			/* from 1 */
-	u16 origin;			/* node that it came through */
-	bool client;
+	u64 incarnation;		/* incarnation of @origin, or the nonzero client id */
+	u64 nonce;			/* session of @origin; 0 for a client */
+	u64 sequence;			/* counts from 1 */
+	u16 origin;			/* node where the proposal was submitted */
+	bool client;			/* the proposer is a client */
 };
 
 struct paxos_entry {
@@ -59,7 +60,10 @@ static inline bool paxos_id_equal(const struct paxos_proposal_id *a,
 	       a->nonce == b->nonce && a->sequence == b->sequence;
 }
 
-/* Rule 3: is this the very same entry?  One whose value is lost has no data (rule 9). */
+/*
+ * Rule 3: true if @a and @b are the same entry.  A lost value has no data (rule 9), so only its
+ * length is compared.
+ */
 static inline bool paxos_entry_equal(const struct paxos_entry *a, const struct paxos_entry *b)
 {
 	return a->type == b->type && paxos_id_equal(&a->id, &b->id) &&
@@ -69,7 +73,7 @@ static inline bool paxos_entry_equal(const struct paxos_entry *a, const struct p
 		!memcmp(a->value.data, b->value.data, a->value.length));
 }
 
-/* Replace what @to holds by @from, moving the references along. */
+/* Copy @from to @to.  Takes a reference to the new value's buffer and drops the old one. */
 static inline void paxos_entry_assign(struct paxos_entry *to, const struct paxos_entry *from)
 {
 	struct paxos_buf *old = to->value.buf;
@@ -88,15 +92,15 @@ static inline void paxos_entry_clear(struct paxos_entry *entry)
 	paxos_entry_assign(entry, &none);
 }
 
-/* Bytes that an entry takes on the wire. */
+/* Size of @entry on the wire, in bytes. */
 static inline u32 paxos_entry_size(const struct paxos_entry *entry)
 {
 	return sizeof(struct paxos_entry_hdr) + entry->value.length;
 }
 
-/* ---- reading them: inline, since a datagram has many ---- */
+/* ---- decoding, inline because one datagram holds many entries ---- */
 
-/* Can an entry be like this?  Its value's bytes are not looked at. */
+/* Check that the fields of @entry are consistent.  The value's bytes are not examined. */
 static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 {
 	const struct paxos_proposal_id *id = &entry->id;
@@ -108,16 +112,17 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 		return false;
 	if (raises_format && (id->sequence < 2 || id->sequence > PAXOS_LOG_FORMAT))
 		return false;
-	/* A client proposes values; it has an id. */
+	/* A client proposes only values, and has a nonzero id and no nonce. */
 	if (id->client && (entry->type != PAXOS_ENTRY_VALUE || !id->incarnation || id->nonce))
 		return false;
-	/* Sequences count from 1, and never get far. */
+	/* Sequence numbers count from 1 and never exceed 2^62. */
 	return noop || id->sequence - 1 < 1ull << 62;
 }
 
 /*
- * Read an entry; its value stays where it is, kept by @buf, of which no reference is taken.
- * False if there is none.
+ * Decode the next entry from @reader.  The value is not copied: it points into @buf, and no
+ * reference is taken.  Returns false if the input is too short or its client flag is invalid.
+ * paxos_entry_valid() makes the remaining checks.
  */
 static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_reader *reader,
 				    struct paxos_buf *buf)

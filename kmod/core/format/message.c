@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Wire codec.  Whatever comes from the network is checked here, every length
- * included, before anybody else sees it; a decoded message can be walked
- * without further checks.  Pure.
+ * Encoding and decoding of messages.  paxos_message_decode() checks the structure of a received
+ * body, including every length, so its items can then be read without further checks.
+ *
+ * This file has no state and may be called from any context.
  */
 #include "ballot.h"
 #include "message.h"
@@ -12,7 +13,7 @@ enum item_kind { ITEM_NONE, ITEM_ENTRY, ITEM_RANGE, ITEM_DISK, ITEM_BYTES };
 static const struct {
 	const char *name;
 	enum item_kind items;
-	bool ballot;			/* must name a valid ballot */
+	bool ballot;			/* the ballot field must be valid */
 } types[PAXOS_MESSAGE_TYPES] = {
 #define MESSAGE_TYPE(type, number, name, items, ballot) \
 	[type] = { name, items, ballot },
@@ -26,20 +27,26 @@ const char *paxos_message_name(u8 type)
 	return "unknown";
 }
 
-/* May there be values in its body? */
+/* True if the items of @type are entries, which may contain values. */
 bool paxos_message_has_entries(u8 type)
 {
 	return type < PAXOS_MESSAGE_TYPES && types[type].items == ITEM_ENTRY;
 }
 
-/* Does it go with values, which may be many?  All else must not wait behind those. */
+/*
+ * True if @type can carry large amounts of data.  Such messages use the bulk lane, so that control
+ * messages do not queue behind them.
+ */
 bool paxos_message_is_bulk(u8 type)
 {
 	return type == PAXOS_ACCEPT || type == PAXOS_LEARNT || type == PAXOS_FORWARD ||
 	       type == PAXOS_PROMISE || type == PAXOS_TABLE || type == PAXOS_CHANNEL;
 }
 
-/* Does a path retransmit it?  The others set up sessions, or are a path's own feedback. */
+/*
+ * True if a path retransmits messages of @type.  The other types set up sessions or are the path's
+ * own feedback.
+ */
 bool paxos_message_is_tracked(u8 type)
 {
 	return type != PAXOS_HELLO && type != PAXOS_REFUSED && type != PAXOS_MISSING &&
@@ -74,7 +81,7 @@ static bool next_range(struct paxos_reader *reader, struct paxos_item *item)
 		return false;
 	item->slot = le64_to_cpu(wire.first);
 	item->ballot = le64_to_cpu(wire.count);
-	/* Slots are few at a time: a range that is long, or wraps, is no range. */
+	/* A vote covers few slots, so reject a range that is very long or wraps. */
 	return item->slot && item->ballot && item->ballot <= 1u << 16 &&
 	       item->slot + item->ballot > item->slot;
 }
@@ -109,7 +116,7 @@ static bool next_bytes(struct paxos_reader *reader, struct paxos_item *item)
 	return item->bytes;
 }
 
-/* Rule 9: it tells of what was accepted, or is chosen, though the value is lost. */
+/* Rule 9: these types report an accepted or chosen slot even if its value is lost. */
 static bool may_lack_entry(u8 type)
 {
 	return type == PAXOS_PROMISE || type == PAXOS_LEARNT;
@@ -136,20 +143,21 @@ static inline bool next_item(const struct paxos_message *message, struct paxos_r
 {
 	if (types[message->type].items != ITEM_ENTRY)
 		return next_other(message, reader, item);
-	/* Of these there are many, and they fill in all there is. */
+	/* Entries are the hot path. next_entry() sets every field, so @item needs no clearing. */
 	return next_entry(reader, message->buf, item) &&
 	       (item->entry.type || may_lack_entry(message->type));
 }
 
-/* An entry may be lost, but if it is there, it makes sense. */
+/* A FAULTY item has no entry.  Any other entry item must hold a valid one. */
 static bool is_valid(const struct paxos_item *item)
 {
 	return item->flags & PAXOS_ITEM_FAULTY || paxos_entry_valid(&item->entry);
 }
 
 /*
- * Read a whole body of @length bytes.  The message borrows @data, and its
- * entries' values name @buf as what keeps it.  False if anything is malformed.
+ * Decode and validate a complete body of @length bytes.  Returns false if it is malformed.
+ * @message points into @data.  The values of its entries record @buf as their buffer, but no
+ * reference is taken.
  */
 bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data, size_t length,
 			  struct paxos_buf *buf)
@@ -189,7 +197,7 @@ bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data
 	return !reader.left;
 }
 
-/* The next item of a decoded message; false at the end. */
+/* Read the next item of a decoded message into @item.  Returns false after the last one. */
 bool paxos_message_next(const struct paxos_message *message, struct paxos_cursor *cursor,
 			struct paxos_item *item)
 {
@@ -203,7 +211,7 @@ bool paxos_message_next(const struct paxos_message *message, struct paxos_cursor
 	return true;
 }
 
-/* Begin a body in @room bytes at @start, at least PAXOS_BODY_SIZE of them. */
+/* Start a body in the @room bytes at @start.  @room must be at least PAXOS_BODY_SIZE. */
 void paxos_writer_begin(struct paxos_writer *writer, u8 *start, u32 room)
 {
 	*writer = (struct paxos_writer) {
@@ -224,7 +232,10 @@ static u8 *writer_take(struct paxos_writer *writer, u32 bytes)
 	return at;
 }
 
-/* Each of these adds one item; false, and nothing changed, without room. */
+/*
+ * Each of the next four functions appends one item.  If the item does not fit, it returns false and
+ * changes nothing.
+ */
 bool paxos_writer_entry(struct paxos_writer *writer, const struct paxos_item *item)
 {
 	struct paxos_wire_entry wire = {
@@ -292,7 +303,7 @@ bool paxos_writer_bytes(struct paxos_writer *writer, const u8 *bytes, u32 length
 	return true;
 }
 
-/* Put the fixed fields before the items; returns the body's length, bytes. */
+/* Write the fixed fields in front of the items.  Returns the body's length in bytes. */
 u32 paxos_writer_end(struct paxos_writer *writer, const struct paxos_message *fields)
 {
 	struct paxos_wire_body wire = {

@@ -1,35 +1,163 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Messages: what nodes say to each other, and how it looks on the wire.
+ * Protocol messages: their types, their wire format and their decoded form.
  *
- * A datagram is a head and (a piece of) a body: datagram.h.  A body is the same
- * fixed fields for every type, then items of the one kind that the type has.  All
- * little-endian.  The head is made per destination, the body once for all.
+ * An encoded message, called a body, is a struct paxos_wire_body followed by items.  Every type
+ * has the same fixed fields and at most one kind of item.  All integers are little-endian.  A
+ * body is built once for all of its receivers; the type and the addressing are in the datagram
+ * header (datagram.h).
  *
- *	type		ballot	slot	commit	number	echo	items
- *	HELLO		promise	durable	commit	incarn.	leader	disks (own first; agreement.c)
- *	REFUSED		-	-	-	reason	-	-
- *	PREVOTE		wanted	-	commit	-	-	-
- *	PREVOTE_YES	wanted	-	-	-	-	-
- *	PREPARE		ballot	first	commit	-	-	-
- *	PROMISE		ballot	first	commit	answer	-	entries (index of count)
- *	NACK		promise	-	-	refused	-	-
- *	ACCEPT		ballot	-	commit	durable	-	entries (durable: batches)
- *	ACCEPTED	ballot	-	commit	-	-	ranges
- *	HEARTBEAT	ballot	first	commit	seq	time	- (QUIET: batches durable, no time)
- *	HEARTBEAT_ACK	ballot	durable	commit	seq	time	-
- *	FORWARD		-	-	-	-	-	entries (slot: epoch; clients.c)
- *	LEARN		-	from	-	count	-	- (or PAXOS_LEARN_ALL)
- *	LEARNT		-	last	commit	-	-	entries (last: the end of it)
- *	TRIMMED		refused	point	commit	all	-	- (all: trim through it, too)
- *	BARRIER		-	-	-	number	-	-
- *	BARRIER_ANSWER	ballot	slot	commit	number	-	-
- *	TRANSFER	ballot	node	commit	number	-	-
- *	TABLE_WANTED	-	slot	-	-	-	-
- *	TABLE		-	slot	commit	oldest	-	bytes (index of count; 0: refused)
- *	MISSING		-	-	-	message	-	- (slot: which pieces; pieces.h)
- *	ACK		has no body: it only carries acknowledgments (datagram.h)
- *	CHANNEL		-	offset	-	message	length	bytes (name, then data; channel.c)
+ * This comment specifies the fields of each type.  Fields that are not listed are sent as 0.
+ * "commit" without a description is the sender's commit index.  Flag names omit the prefix
+ * PAXOS_FLAG_, or PAXOS_ITEM_ in items.  An LSN is the sequence number of a journal batch.
+ * Receivers record the values marked (*) in the sender's struct paxos_watermark (rule 10).
+ *
+ * HELLO: establishes a session and reports the sender's state.  Always a single datagram.
+ *	ballot	the sender's durable promise (*)
+ *	slot	the sender's durable commit index (*)
+ *	commit
+ *	number	the sender's incarnation (*)
+ *	echo	ballot of the leader that the sender is or can relay to; 0: none
+ *	index	used part of the sender's journal, in thousandths
+ *	count	newest log format that the sender supports; 0 means format 1
+ *	flags	FRESH, FORGOTTEN, FULL
+ *	items	disks (struct paxos_wire_disk), in this order:
+ *		1. the sender's own disk; @written is its durable LSN (*)
+ *		2. the sender's configuration digest, with the sender's id and @known 0
+ *		   (membership/crosscheck.c); omitted while the sender is joining
+ *		3. the sender's summary, with the receiver's id and @known 0 (summary.c)
+ *		4. the disks that the sender has recorded for other members, as many as fit,
+ *		   starting with the voters and the receiver; omitted in paxos_hello_reply()
+ *
+ * REFUSED: rejects a HELLO, or a PREVOTE or PREPARE from a removed node.
+ *	slot	slot of the newest configuration whose change the sender knows to be complete
+ *	number	the reason, PAXOS_REFUSED_*
+ *	flags	FRESH, COMPLETE
+ *
+ * PREVOTE: checks whether an election could succeed.
+ *	ballot	the ballot that the sender wants to campaign with
+ *	commit
+ *
+ * PREVOTE_YES: grants a pre-vote.
+ *	ballot	copied from the PREVOTE
+ *
+ * PREPARE: phase 1a.
+ *	ballot	the sender's ballot (*)
+ *	slot	first slot that the promise must cover
+ *	commit
+ *
+ * PROMISE: phase 1b.  A long reply is split into parts that differ only in index and items.
+ *	ballot	the promised ballot (*)
+ *	slot	copied from the PREPARE
+ *	commit	the sender's commit index when it built the reply
+ *	number	number of the reply, so that parts of different replies are not mixed (rule 4)
+ *	echo	LSN that makes the promise and the reported entries durable (*)
+ *	index	number of this part, from 0
+ *	count	number of parts
+ *	items	entries from slot on and above commit, each with the ballot at which it was
+ *		accepted or learned; flags CHOSEN or FAULTY
+ *
+ * NACK: rejects a PREVOTE, PREPARE, ACCEPT or HEARTBEAT whose ballot is too low.
+ *	ballot	the sender's promise
+ *	number	the rejected ballot
+ *
+ * ACCEPT: phase 2a.  Without items, it only announces the commit index.
+ *	ballot	the sender's ballot (*)
+ *	commit
+ *	number	the sender's durable LSN (*); 0 from older modules
+ *	items	entries to accept; the receiver ignores their own ballot fields
+ *
+ * ACCEPTED: phase 2b.  When a proposer broadcasts its own votes, number and flags are 0.
+ *	ballot	the ballot at which the slots were accepted (*)
+ *	commit
+ *	number	LSN that makes these votes durable (*)
+ *	flags	FULL
+ *	items	ranges of accepted slots (struct paxos_wire_range)
+ *
+ * HEARTBEAT: confirms leadership and announces the commit index.
+ *	ballot	the leader's ballot
+ *	slot	the leader's trim point + 1
+ *	commit
+ *	number	heartbeat sequence number; a QUIET heartbeat repeats the last one
+ *	echo	the leader's clock in microseconds.  With QUIET, its durable LSN (*), which
+ *		receivers use only if the leader supports a log format above 1.
+ *	flags	QUIET, FULL
+ *
+ * HEARTBEAT_ACK: acknowledges a HEARTBEAT that is not QUIET.
+ *	ballot	copied from the HEARTBEAT
+ *	slot	the sender's durable commit index (*)
+ *	commit
+ *	number	copied from the HEARTBEAT
+ *	echo	copied from the HEARTBEAT
+ *	index	used part of the sender's journal, in thousandths
+ *	flags	FULL, WRITING
+ *
+ * FORWARD: passes proposals to the leader.
+ *	flags	RETRY, RELAYED
+ *	items	proposed entries.  An item's slot field holds the proposal's epoch (clients.c),
+ *		or 0 from version 0.1.0; its ballot is 0.
+ *
+ * LEARN: requests chosen slots, and replaces the sender's previous request.
+ *	slot	first slot
+ *	number	number of slots, or PAXOS_LEARN_ALL
+ *
+ * LEARNT: carries chosen slots.
+ *	slot	last slot of the reply, if this message ends it; otherwise 0.  Always 0 in
+ *		messages that are read from the journal (engine/serve.c).
+ *	commit	the sender's commit index; from the journal, its last delivered slot
+ *	items	chosen entries, each with a ballot that is not below the one that chose it;
+ *		flag FAULTY
+ *
+ * TRIMMED: rejects a PREPARE, ACCEPT or LEARN for a trimmed slot (rule 6), or requests a trim.
+ *	ballot	the rejected ballot; 0 for a LEARN and in a trim request
+ *	slot	the sender's trim point
+ *	commit
+ *	number	in a trim request, the slot through which the receiver should trim; otherwise 0
+ *
+ * BARRIER: requests a slot for a linearizable read.
+ *	number	the sender's barrier number; the request also covers its earlier barriers
+ *	flags	RELAYED
+ *
+ * BARRIER_ANSWER: the reply to a BARRIER.
+ *	ballot	the ballot of the leader that confirmed the barrier
+ *	slot	the barrier's slot
+ *	commit
+ *	number	copied from the BARRIER
+ *
+ * TRANSFER: from the leader, makes the receiver campaign; to the leader, requests a transfer.
+ *	ballot	the leader's ballot; 0 in a request to the leader
+ *	slot	id of the node that should lead
+ *	commit
+ *	number	enum paxos_cause
+ *
+ * TABLE_WANTED: requests the table (table.h) for a snapshot.
+ *	slot	the slot of the table
+ *
+ * TABLE: one part of an encoded table, or a refusal because the slot is below the trim point.
+ *	slot	copied from the TABLE_WANTED
+ *	commit	equal to slot; in a refusal, the sender's commit index or trim point
+ *	number	in a refusal, the sender's trim point; otherwise 0
+ *	index	number of this part, from 0
+ *	count	number of parts; 0 in a refusal
+ *	items	one byte string of PAXOS_TABLE_PART_SIZE bytes, or fewer in the last part; none
+ *		in a refusal
+ *
+ * MISSING: requests lost fragments on a path without ACKs, or probes the path MTU.
+ *	slot	bitmask of the missing fragments; in a probe or its reply, the size of the probe
+ *		datagram in bytes
+ *	number	message number (struct paxos_hdr) of the incomplete message, or PAXOS_PROBE or
+ *		PAXOS_PROBE_ACK (transport/fragment.h)
+ *
+ * ACK: has no body.  Its datagram carries only a struct paxos_wire_ack (datagram.h).
+ *
+ * CHANNEL: one segment of a message between programs (transport/channel.c).
+ *	slot	offset of the segment in the channel message, in bytes
+ *	number	number of the channel message
+ *	echo	length of the channel message, in bytes
+ *	items	two byte strings: the channel's name, then the segment's data
+ *
+ * An entry item is a struct paxos_wire_entry followed by the entry.  A byte string is a __le32
+ * length followed by that many bytes.
  */
 #ifndef _PAXOS_CORE_MESSAGE_H
 #define _PAXOS_CORE_MESSAGE_H
@@ -37,8 +165,8 @@
 #include "entry.h"
 
 /*
- * Each type: its number on the wire, its name for people, what its items are, and whether it
- * must name a valid ballot.
+ * One line per message type: the enumerator, its number on the wire, its printable name, the kind
+ * of its items, and whether the ballot field must hold a valid ballot.
  */
 #define PAXOS_MESSAGES(type)								\
 	type(PAXOS_HELLO,		 1, "hello",		ITEM_DISK,	false)	\
@@ -71,46 +199,60 @@ enum paxos_message_type {
 	PAXOS_MESSAGE_TYPES
 };
 
-/* message.flags */
-#define PAXOS_FLAG_RETRY	0x1	/* FORWARD: may have come before */
-#define PAXOS_FLAG_QUIET	0x2	/* HEARTBEAT: wants no answer */
+/* Bits of paxos_message.flags */
+#define PAXOS_FLAG_RETRY	0x1	/* FORWARD: the proposals may be duplicates */
+#define PAXOS_FLAG_QUIET	0x2	/* HEARTBEAT: the receiver sends no HEARTBEAT_ACK */
 #define PAXOS_FLAG_FRESH	0x4	/* HELLO, REFUSED: the sender is not confirmed yet */
-#define PAXOS_FLAG_FORGOTTEN	0x8	/* HELLO: the sender votes no more (rule 7) */
-#define PAXOS_FLAG_RELAYED	0x10	/* FORWARD: came through a peer; goes no further */
-#define PAXOS_FLAG_FULL		0x40	/* little room for new values; HEARTBEAT: at no majority */
-#define PAXOS_FLAG_COMPLETE	0x20	/* REFUSED: as removed, and that change is complete */
-#define PAXOS_FLAG_WRITING	0x80	/* HEARTBEAT_ACK: the sender waits for its disk */
+#define PAXOS_FLAG_FORGOTTEN	0x8	/* HELLO: the sender lost durable state (rule 7) */
+#define PAXOS_FLAG_RELAYED	0x10	/* FORWARD, BARRIER: already relayed; do not relay again */
+/*
+ * HELLO, ACCEPTED, HEARTBEAT_ACK: the sender's journal is nearly full.  HEARTBEAT: no majority of
+ * the voters has space for new values.
+ */
+#define PAXOS_FLAG_FULL		0x40
+#define PAXOS_FLAG_COMPLETE	0x20	/* REFUSED: the receiver's removal is complete */
+#define PAXOS_FLAG_WRITING	0x80	/* HEARTBEAT_ACK: the sender is waiting for a write */
 
-/* As the count of a LEARN: also the slots that are chosen or proposed later (feed.c). */
+/*
+ * As the number of a LEARN: also send the slots that are chosen or proposed later
+ * (consensus/feed.c).
+ */
 #define PAXOS_LEARN_ALL		(~0ull)
 
-/* item.flags */
-#define PAXOS_ITEM_CHOSEN	0x1	/* PROMISE: known to be chosen */
-#define PAXOS_ITEM_FAULTY	0x2
+/* Bits of paxos_item.flags */
+#define PAXOS_ITEM_CHOSEN	0x1	/* PROMISE: the entry is known to be chosen */
+#define PAXOS_ITEM_FAULTY	0x2	/* PROMISE, LEARNT: the value is lost (rule 9) */
 
-/* Why a HELLO was refused: number of REFUSED.  Users see enum paxos_refusal, the same numbers. */
-#define PAXOS_REFUSED_DISK	1	/* that id is another disk's */
-#define PAXOS_REFUSED_UNKNOWN	2	/* that id is not in the configuration */
-#define PAXOS_REFUSED_STALE	3	/* it once said more: a restored image (rule 10) */
-#define PAXOS_REFUSED_REMOVED	4	/* that id was removed */
+/* Reasons in the number field of a REFUSED.  The public enum paxos_refusal has the same values. */
+#define PAXOS_REFUSED_DISK	1	/* the id belongs to another disk */
+#define PAXOS_REFUSED_UNKNOWN	2	/* the id is not in the configuration */
+#define PAXOS_REFUSED_STALE	3	/* the disk is older than it once reported (rule 10) */
+#define PAXOS_REFUSED_REMOVED	4	/* the id was removed */
 
-/* What a node is known to have said of itself, durably: it never says less again. */
+/*
+ * The durable state that a node has reported.  It can only grow, so a node that later reports less
+ * is running on a stale disk copy (rule 10).
+ */
 struct paxos_watermark {
 	bool known;			/* @disk is confirmed */
 	u8 disk[16];
 	u64 incarnation;
-	u32 session_tag;		/* paxos_session_tag() of that start's session; 0: not known */
+	u32 session_tag;		/* paxos_session_tag() of its session; 0: unknown */
 	u64 promised;			/* ballot */
 	u64 durable;			/* commit index */
-	u64 written;			/* batches of its journal */
+	u64 written;			/* LSN of the node's journal */
 };
 
-/* What tells two starts of one number apart, but by a chance of 2^-32. */
+/*
+ * A nonzero 32-bit tag of @session.  It distinguishes two runs that have the same incarnation
+ * number, except with a probability of 2^-32.
+ */
 static inline u32 paxos_session_tag(u64 session)
 {
 	return (u32)session ?: 1;
 }
 
+/* The fixed fields of every message; the top of this file gives their meaning for each type. */
 struct paxos_wire_body {
 	__le64 ballot;
 	__le64 slot;
@@ -120,87 +262,95 @@ struct paxos_wire_body {
 	__le16 index;
 	__le16 count;
 	__le16 flags;
-	__le16 items;
+	__le16 items;			/* number of items that follow */
 };
 
-/* Entry item: this, then struct paxos_entry_hdr and the value. */
+/* An entry item.  A struct paxos_entry_hdr and the value follow, unless the item is FAULTY. */
 struct paxos_wire_entry {
 	__le64 slot;
 	__le64 ballot;
-	__le32 flags;
-	__le32 mark;			/* FAULTY: paxos_entry_mark() of it; 0: not known */
+	__le32 flags;			/* PAXOS_ITEM_* */
+	__le32 mark;			/* FAULTY: paxos_entry_mark() of the entry; 0: unknown */
 };
 
+/* A range item: @count consecutive slots from @first on. */
 struct paxos_wire_range {
 	__le64 first;
 	__le64 count;
 };
 
-/* What the sender knows of a node, or says of itself: durably (rule 10). */
+/*
+ * A disk item: the struct paxos_watermark of @node, which may be the sender itself (rule 10).  With
+ * @known 0, the fields carry a configuration digest or a summary instead; see HELLO.
+ */
 struct paxos_wire_disk {
 	__le16 node;
 	__u8 known;			/* 1: @disk is confirmed */
 	__u8 reserved;
-	__le32 session_tag;		/* of @incarnation; 0: not known */
+	__le32 session_tag;		/* session tag of @incarnation; 0: unknown */
 	__u8 disk[16];
 	__le64 incarnation;
 	__le64 promised;		/* ballot */
-	__le64 durable;			/* slot */
-	__le64 written;			/* batch */
+	__le64 durable;			/* commit index */
+	__le64 written;			/* LSN */
 };
 
 #define PAXOS_BODY_SIZE		sizeof(struct paxos_wire_body)
 #define PAXOS_ITEM_SIZE		(sizeof(struct paxos_wire_entry) + sizeof(struct paxos_entry_hdr))
 
-/* A body: room for one value of the greatest length. */
+/* Maximum size of a body, in bytes: enough for one value of the maximum length. */
 #define PAXOS_MESSAGE_MAX	(PAXOS_BODY_SIZE + PAXOS_ITEM_SIZE + PAXOS_VALUE_MAX)
 
-#define PAXOS_ITEMS_MAX		0xffffu	/* in one body */
+#define PAXOS_ITEMS_MAX		0xffffu	/* items in one body */
 
-/* A journal batch has room for the records of any body, and some of a step's own. */
+/* One journal batch must hold a record for every item of a body, plus the step's own records. */
 #define PAXOS_BODY_ITEMS_MAX	((PAXOS_MESSAGE_MAX - PAXOS_BODY_SIZE) / PAXOS_ITEM_SIZE)
 static_assert(PAXOS_BODY_ITEMS_MAX <= PAXOS_BATCH_RECORDS_MAX - 8, "a body's items fit a batch");
 
 static_assert(sizeof(struct paxos_wire_body) == 48, "body is 48 bytes");
 
-#define PAXOS_KEY_NONE		0u	/* the id of the key that is none */
+#define PAXOS_KEY_NONE		0u	/* key id of an unencrypted datagram */
 
+/* The decoded header of a datagram; see struct paxos_wire_hdr. */
 struct paxos_hdr {
 	u8 type;
-	u8 format;			/* to be sent in; of what came: its sender's newest */
+	/* Sending: the wire format to use.  Receiving: the newest one that the sender supports. */
+	u8 format;
 	u8 cluster[16];
 	u16 from;
 	u16 to;
 	u64 from_session;
 	u64 to_session;
-	u32 message;
+	u32 message;			/* message number, counted per sender */
 	u16 frag;
 	u16 frags;
-	u16 size;			/* bytes of the body in each piece but the last */
-	u16 after;			/* it follows bulk message @message - @after; 0: none */
+	u16 size;			/* body bytes per fragment; only the last may have fewer */
+	u16 after;			/* preceding bulk message: @message - @after; 0: none */
 	bool ack_now;			/* the receiver should not delay its ACK */
-	u32 key;			/* that seals the datagram; PAXOS_KEY_NONE: a sum is all */
-	u32 other_key;			/* one more that its sender takes; @key: no other */
-	u64 counter;			/* of datagrams, per sender */
-	u8 others;			/* so many more nodes get the same datagram; */
-	const u8 *other_sessions;	/* theirs, as a datagram has them */
+	u32 key;			/* id of the sealing key; PAXOS_KEY_NONE: checksum only */
+	u32 other_key;			/* second key that the sender accepts; @key if none */
+	u64 counter;			/* datagram number, counted per sender */
+	u8 others;			/* number of receivers other than @to */
+	const u8 *other_sessions;	/* their sessions, as an array of __le64 */
 };
 
+/* A decoded item of any kind. */
 struct paxos_item {
-	u64 slot;			/* range: first; disk: node */
-	u64 ballot;			/* range: count */
-	u32 flags;
-	u32 mark;			/* FAULTY: of the entry whose value is lost; 0: not known */
+	u64 slot;			/* range item: first slot; disk item: node id */
+	u64 ballot;			/* range item: number of slots */
+	u32 flags;			/* PAXOS_ITEM_* */
+	u32 mark;			/* FAULTY: paxos_entry_mark() of the entry; 0: unknown */
 	union {
-		struct paxos_entry entry;	/* borrowed from the message's buffer */
-		struct paxos_watermark watermark;	/* disk */
+		struct paxos_entry entry;	/* the value points into the message's buffer */
+		struct paxos_watermark watermark;	/* disk item */
 		struct {
-			const u8 *bytes;	/* table: this much of it */
+			const u8 *bytes;	/* byte string of @length bytes */
 			u32 length;
 		};
 	};
 };
 
+/* A decoded message, or the fixed fields of a message to send. */
 struct paxos_message {
 	u8 type;
 	u64 ballot;
@@ -212,22 +362,22 @@ struct paxos_message {
 	u16 count;
 	u16 flags;
 	u16 items;
-	const u8 *data;			/* the items, checked */
-	u32 length;			/* of @data, bytes */
-	struct paxos_buf *buf;		/* what @data lies in */
+	const u8 *data;			/* the encoded items, already validated */
+	u32 length;			/* length of @data, in bytes */
+	struct paxos_buf *buf;		/* buffer that contains @data; may be NULL */
 };
 
-/* Where an iteration over a message's items stands; start with zero. */
+/* The position of paxos_message_next() in a message's items.  Initialize it to zero. */
 struct paxos_cursor {
-	struct paxos_reader rest;	/* behind the items that were read, if any */
-	u16 item;
+	struct paxos_reader rest;	/* the unread items; valid once @item is nonzero */
+	u16 item;			/* number of items read so far */
 };
 
 /* Writes a body into memory that the caller owns. */
 struct paxos_writer {
 	u8 *start;
-	u32 room;			/* bytes from @start */
-	u32 used;
+	u32 room;			/* size of the buffer at @start, in bytes */
+	u32 used;			/* bytes used, including the fixed fields */
 	u16 items;
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Reader: where one stands in bytes that came from outside.  Whoever decodes them moves on
- * by this alone, so nothing is read beyond their end.
+ * A bounds-checked cursor over untrusted bytes.  Decoders advance only through these functions, so
+ * they cannot read past the end of their input.
  */
 #ifndef _PAXOS_CORE_READER_H
 #define _PAXOS_CORE_READER_H
@@ -10,10 +10,13 @@
 
 struct paxos_reader {
 	const u8 *at;
-	size_t left;			/* bytes from @at */
+	size_t left;			/* unread bytes, starting at @at */
 };
 
-/* The next @length bytes, where they are; NULL, and nothing moved, if so many are not left. */
+/*
+ * Consume @length bytes and return a pointer to them.  If fewer are left, return NULL and consume
+ * nothing.
+ */
 static inline const u8 *paxos_read(struct paxos_reader *reader, size_t length)
 {
 	const u8 *at = reader->at;
@@ -25,7 +28,7 @@ static inline const u8 *paxos_read(struct paxos_reader *reader, size_t length)
 	return at;
 }
 
-/* Copy the next @size bytes into @what, of the format that is read; false: too few. */
+/* Consume @size bytes and copy them to @what.  Returns false if fewer are left. */
 static inline bool paxos_read_into(struct paxos_reader *reader, void *what, size_t size)
 {
 	if (size > reader->left)

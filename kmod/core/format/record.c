@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Journal codec: batches of records into sectors, and back.
+ * Encoding batches of journal records into sectors, and parsing and replaying them.
  *
- * A batch is gathered as a list of records that refer to the values' buffers,
- * and laid out once, when it is written.  Each sector bears a stamp (sector.c), so
- * that replay can tell a write that was torn (never acknowledged, dropped) from one
- * that rotted.  Where that cost nothing but values, they are known to be missing
- * (rule 9); else something was forgotten (rule 7).  Pure: who owns the device
- * moves the bytes.
+ * A batch is collected as a list of records that reference the values' buffers, and is encoded
+ * once, when it is written.  Each sector has a stamp (sector.c), so replay can distinguish a torn
+ * write, which was never acknowledged and is dropped, from later corruption.  If the corruption
+ * affects only values, they are reported as faulty (rule 9).  Any other corruption means that the
+ * node has lost durable state (rule 7).
+ *
+ * This file has no state and does no I/O.  The core appends records during a step or flush; disk/
+ * encodes, reads and replays batches, and paxosctl reads them.  Each caller serializes access to
+ * the structures that it passes in.
  */
 #include "record.h"
 
@@ -29,7 +32,7 @@ static u32 batch_sectors(u32 records, u32 payload)
 	return (sectors + PAXOS_BLOCK_SECTORS - 1) & ~(PAXOS_BLOCK_SECTORS - 1);
 }
 
-/* Begin to gather the batch that will bear @sequence. */
+/* Initialize @batch as an empty batch with the LSN @sequence. */
 void paxos_batch_start(struct paxos_batch *batch, u64 sequence)
 {
 	batch->sequence = sequence;
@@ -39,14 +42,17 @@ void paxos_batch_start(struct paxos_batch *batch, u64 sequence)
 	batch->bytes = 0;
 }
 
-/* Consecutive records with values in the same buffer share one reference: does @record hold it? */
+/*
+ * Consecutive records whose values are in the same buffer share one reference.  True if @record is
+ * the first of them, which holds that reference.
+ */
 static bool holds_reference(const struct paxos_batch *batch, const struct paxos_record *record)
 {
 	return record->entry.value.buf &&
 	       (record == batch->record || record->entry.value.buf != record[-1].entry.value.buf);
 }
 
-/* Forget what was gathered: the references to values are put. */
+/* Empty @batch and drop its references to value buffers. */
 void paxos_batch_drop(struct paxos_batch *batch)
 {
 	const struct paxos_record *record, *end = batch->record + batch->records;
@@ -57,7 +63,7 @@ void paxos_batch_drop(struct paxos_batch *batch)
 	paxos_batch_start(batch, batch->sequence);
 }
 
-/* Would @records more, with @bytes of payload in all, still fit? */
+/* True if @batch can take @records more records with a total payload of @bytes. */
 bool paxos_batch_has_room(const struct paxos_batch *batch, u32 records, u32 bytes)
 {
 	return batch->records + records <= PAXOS_BATCH_RECORDS_MAX &&
@@ -72,8 +78,8 @@ u32 paxos_batch_size(const struct paxos_batch *batch)
 }
 
 /*
- * Append a record of a slot: there is room, paxos_batch_has_room() said so.  The value's
- * buffer is referenced.
+ * Append a record for @slot, and keep a reference to the value's buffer.  The caller must have
+ * checked paxos_batch_has_room().
  */
 void paxos_batch_add(struct paxos_batch *batch, u16 type, u64 slot, u64 ballot,
 		     const struct paxos_entry *entry)
@@ -91,7 +97,7 @@ void paxos_batch_add(struct paxos_batch *batch, u16 type, u64 slot, u64 ballot,
 		paxos_buf_get(entry->value.buf);
 }
 
-/* The same of any record. */
+/* Like paxos_batch_add(), but for a record of any type, including PEER. */
 void paxos_batch_append(struct paxos_batch *batch, const struct paxos_record *record)
 {
 	struct paxos_record *to = &batch->record[batch->records];
@@ -104,10 +110,10 @@ void paxos_batch_append(struct paxos_batch *batch, const struct paxos_record *re
 	batch->bytes += to->length;
 }
 
-/* A place in a run of sectors, as if their data were one stream. */
+/* A write position in consecutive sectors, whose data areas are treated as one byte stream. */
 struct stream {
 	struct paxos_sector *sector;
-	u32 at;				/* in sector->data */
+	u32 at;				/* offset in sector->data */
 };
 
 static void put_in_parts(struct stream *stream, const void *data, u32 length)
@@ -127,7 +133,7 @@ static void put_in_parts(struct stream *stream, const void *data, u32 length)
 	}
 }
 
-/* Most of it finds room in the sector. */
+/* Append @data to @stream.  The fast path handles data that fits in the current sector. */
 static inline void stream_put(struct stream *stream, const void *data, u32 length)
 {
 	if (length > PAXOS_SECTOR_DATA - stream->at) {
@@ -138,13 +144,13 @@ static inline void stream_put(struct stream *stream, const void *data, u32 lengt
 	stream->at += length;
 }
 
-/* What is left of the sector that it ends in is zeros. */
+/* Zero the rest of the stream's last sector. */
 static void stream_end(struct stream *stream)
 {
 	memset(stream->sector->data + stream->at, 0, PAXOS_SECTOR_DATA - stream->at);
 }
 
-/* Returns its crc, for the tag. */
+/* Append the payload of @record to @stream.  Returns the payload's CRC, for the record's tag. */
 static u32 put_payload(struct stream *stream, const struct paxos_record *record)
 {
 	u32 crc = ~0u;
@@ -185,7 +191,7 @@ static void put_split_tag(struct stream *stream, const struct paxos_record *reco
 	put_in_parts(stream, &tag, sizeof(tag));
 }
 
-/* Most are made where they go. */
+/* Append the tag of @record.  It is built in place unless it crosses a sector boundary. */
 static inline void put_tag(struct stream *stream, const struct paxos_record *record, u32 crc)
 {
 	if (sizeof(struct paxos_record_tag) > PAXOS_SECTOR_DATA - stream->at) {
@@ -196,7 +202,7 @@ static inline void put_tag(struct stream *stream, const struct paxos_record *rec
 	stream->at += sizeof(struct paxos_record_tag);
 }
 
-/* The header's crc, 0 in itself yet; it lies in the sectors from @sector on. */
+/* The CRC of the header and tags that start at @sector.  The header's crc field must be 0. */
 static u32 header_crc(const struct paxos_sector *sector, u32 records)
 {
 	u32 left = sizeof(struct paxos_batch_header) + records * sizeof(struct paxos_record_tag);
@@ -209,7 +215,10 @@ static u32 header_crc(const struct paxos_sector *sector, u32 records)
 	return ~crc;
 }
 
-/* Stamp the @sectors of a batch, and make the header's second copy, its @hdr_sectors last ones. */
+/*
+ * Stamp all @sectors of a batch, zero the unused ones, and copy the header into the last
+ * @hdr_sectors.  @payload is the number of payload sectors.
+ */
 static void seal(struct paxos_sector *sector, u32 sectors, u32 hdr_sectors, u32 payload,
 		 const struct paxos_ring *ring, u64 sequence, u64 address)
 {
@@ -233,21 +242,20 @@ static void seal(struct paxos_sector *sector, u32 sectors, u32 hdr_sectors, u32 
 }
 
 /**
- * paxos_batch_encode() - lay a batch out, ready to be written
- * @batch: what was gathered; it is dropped: the caller starts it anew
- * @ring: the ring it goes to
- * @hard_state: the node's promise and the like, at this moment
- * @address: device offset it will stand at
- * @previous_crc: header crc of the batch before it
- * @out: paxos_batch_size() bytes
- * @crc: set to the crc of its header, for the next one
+ * paxos_batch_encode() - encode a batch for writing
+ * @batch: the records; emptied on return, and the caller starts the next batch
+ * @ring: the ring that the batch is written to
+ * @hard_state: the node's current hard state, for the header
+ * @address: device offset at which the batch will be written
+ * @previous_crc: header CRC of the previous batch
+ * @out: output buffer of paxos_batch_size() bytes
+ * @crc: set to the header CRC, which is the next batch's @previous_crc
  *
- * Return: its length, bytes; a multiple of PAXOS_BLOCK_SIZE.
+ * Return: the encoded length in bytes, a multiple of PAXOS_BLOCK_SIZE.
  */
 u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 		       const struct paxos_hard_state *hard_state, u64 address, u32 previous_crc,
-		       u8 *out,
-		       u32 *crc)
+		       u8 *out, u32 *crc)
 {
 	struct paxos_sector *sector = (struct paxos_sector *)out;
 	u32 hdr_sectors = header_sectors(batch->records);
@@ -285,32 +293,35 @@ u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 	return sectors * PAXOS_SECTOR_SIZE;
 }
 
-/* Is there room for nothing but a trim, with so much used? */
+/* True if, with @used bytes in use, the ring has space only for a trim. */
 bool paxos_ring_low(const struct paxos_ring *ring, u64 used)
 {
 	return ring->size - used < PAXOS_RING_LOW;
 }
 
-/* Is there no room for new values, then? */
+/* True if, with @used bytes in use, the ring has no space for new values. */
 bool paxos_ring_full(const struct paxos_ring *ring, u64 used)
 {
 	return paxos_ring_low(ring, used) ||
 	       ring->size - used < port_min((u64)PAXOS_RING_RESERVE, ring->size / 4);
 }
 
-/* Is it time to propose no new ones? */
+/* True if, with @used bytes in use, the ring is so nearly full that new proposals should stop. */
 bool paxos_ring_filling(const struct paxos_ring *ring, u64 used)
 {
 	return paxos_ring_full(ring, used + port_min((u64)PAXOS_RING_MARGIN, ring->size - used));
 }
 
-/* Where a batch goes that would begin at @offset: it never wraps. */
+/*
+ * Returns the device offset for the batch that follows one ending at @offset.  A batch never wraps,
+ * so it moves to the start of the ring if the largest batch would not fit.
+ */
 u64 paxos_ring_place(const struct paxos_ring *ring, u64 offset)
 {
 	return offset + PAXOS_BATCH_MAX > ring->offset + ring->size ? ring->offset : offset;
 }
 
-/* Gather @bytes of the stream that starts with @sector. */
+/* Copy the first @bytes of data in the sectors at @sector to @to, skipping the stamps. */
 static void gather(u8 *to, const struct paxos_sector *sector, u32 bytes)
 {
 	u32 part;
@@ -321,7 +332,7 @@ static void gather(u8 *to, const struct paxos_sector *sector, u32 bytes)
 	}
 }
 
-/* Could this be what begins the header of batch @sequence at @address? */
+/* Check the fixed fields of @header, except its CRC, for batch @sequence at @address. */
 static bool header_plausible(const struct paxos_batch_header *header,
 			     const struct paxos_ring *ring, u64 sequence, u64 address)
 {
@@ -340,8 +351,8 @@ static bool header_plausible(const struct paxos_batch_header *header,
 }
 
 /*
- * Is there a whole header copy in the first @room sectors from @sector on, for
- * batch @sequence at @address?  It is gathered to @scratch.
+ * True if an intact header of batch @sequence at @address starts at @sector and fits in @room
+ * sectors.  The header and its tags are copied to @scratch.
  */
 static bool header_at(const struct paxos_ring *ring, const struct paxos_sector *sector, u32 room,
 		      u64 sequence, u64 address, u8 *scratch)
@@ -364,9 +375,9 @@ static bool header_at(const struct paxos_ring *ring, const struct paxos_sector *
 }
 
 /*
- * Find a whole copy of the header: one is enough.  The first stands at the start;
- * the second ends with the last sector that bears the batch's stamp.  Nowhere else
- * is looked: a value may hold bytes that look like a header.
+ * Find an intact copy of the header and leave it in @scratch.  The first copy is at the start of
+ * the batch, and the second ends with the last sector that has the batch's stamp.  No other
+ * position is accepted, because a value may contain bytes that look like a header.
  */
 static bool find_header(const struct paxos_ring *ring, const struct paxos_sector *sector,
 			u32 sectors, u64 sequence, u64 address, u8 *scratch)
@@ -391,9 +402,9 @@ static bool find_header(const struct paxos_ring *ring, const struct paxos_sector
 }
 
 /*
- * The sequence that the first sectors at @address bear: the highest, if they do not
- * agree.  A batch is a block at least.  Of one block nothing may be left, since a
- * disk may lose as much at once: then the next one tells.
+ * Returns the highest sequence number among the valid stamps in the first block at @address, which
+ * belongs entirely to one batch.  A disk can lose a whole block at once, so if that block has no
+ * valid stamp, use the next one that does.  Returns 0 if there is none.
  */
 static u64 stamped_sequence(const struct paxos_ring *ring, const struct paxos_sector *sector,
 			    u32 sectors, u64 address)
@@ -414,8 +425,9 @@ static u64 stamped_sequence(const struct paxos_ring *ring, const struct paxos_se
 }
 
 /*
- * Was all of the batch written, as far as its stamps say?  What is rotten or went
- * there from elsewhere was; what is older never came, or was lost.
+ * True if the stamps show that the whole batch was written.  A corrupt, unreadable or misdirected
+ * sector counts as written, and the last two kinds are noted in @view.  A valid stamp of another
+ * batch means that the sector was never written or has been lost.
  */
 static bool all_written(const struct paxos_ring *ring, const struct paxos_sector *sector,
 			struct paxos_batch_view *view)
@@ -444,9 +456,9 @@ static bool all_written(const struct paxos_ring *ring, const struct paxos_sector
 }
 
 /*
- * Rule 9: may the payload of this record be missing?  Only the value of an entry
- * that was accepted or learnt: the header has all else of it.  What a configuration
- * says, nobody could do without, but who has the table of a later slot.
+ * Rule 9: true if the node can continue without this record's payload.  That holds for the value of
+ * an accepted or learned entry, because the tag has the rest of the entry.  A configuration is
+ * needed, unless a table already covers its slot.
  */
 static bool may_be_faulty(const struct paxos_batch_view *view, const struct paxos_record_tag *tag)
 {
@@ -457,7 +469,7 @@ static bool may_be_faulty(const struct paxos_batch_view *view, const struct paxo
 		le64_to_cpu(tag->slot) <= view->trim);
 }
 
-/* What else than a value was lost with the payload of a record (rule 7). */
+/* Describe the loss of a payload that the node cannot continue without (rule 7). */
 static const char *what_was_lost(const struct paxos_record_tag *tag)
 {
 	switch (le16_to_cpu(tag->type)) {
@@ -478,7 +490,7 @@ static bool record_lost(const struct paxos_batch_view *view, u32 index)
 	return view->lost[index / 64] >> (index % 64) & 1;
 }
 
-/* What is it that the records whose payload is damaged have lost? */
+/* Classify the records with a corrupt payload, and set @view->faulty and @view->damage. */
 static void judge_losses(struct paxos_batch_view *view)
 {
 	const struct paxos_record_tag *tag = view->tags;
@@ -496,7 +508,7 @@ static void judge_losses(struct paxos_batch_view *view)
 	}
 }
 
-/* Where the payload of a record stands; NULL: not within the batch's. */
+/* Returns the payload of a record, or NULL if the tag points outside the batch's payload. */
 static const u8 *payload_of(const struct paxos_batch_view *view, const struct paxos_record_tag *tag)
 {
 	struct paxos_reader reader = { .at = view->payload, .left = view->payload_bytes };
@@ -506,7 +518,7 @@ static const u8 *payload_of(const struct paxos_batch_view *view, const struct pa
 	return paxos_read(&reader, le32_to_cpu(tag->length));
 }
 
-/* Check each record's payload; false if a tag makes no sense. */
+/* Verify the CRC of each record's payload.  Returns false if a tag points outside the payload. */
 static bool check_payload(struct paxos_batch_view *view)
 {
 	const struct paxos_record_tag *tag = view->tags;
@@ -525,17 +537,17 @@ static bool check_payload(struct paxos_batch_view *view)
 }
 
 /**
- * paxos_batch_parse() - read a batch back
- * @ring: the ring it stands in
- * @sectors: its bytes, and perhaps more after it
- * @length: of @sectors, bytes; PAXOS_BLOCK_SIZE at least
+ * paxos_batch_parse() - parse a batch that was read from disk
+ * @ring: the ring that holds the batch
+ * @sectors: the batch's sectors, possibly followed by others
+ * @length: length of @sectors in bytes, at least PAXOS_BLOCK_SIZE
  * @address: device offset of @sectors
  * @scratch: PAXOS_BATCH_MAX bytes, 8-byte aligned; the view points into it
  * @view: set on success
  *
- * Return: true if all of the batch was written, and a copy of its header is whole.
- * Its payload may be damaged: @view->faulty and @view->damage say so, and
- * paxos_batch_record() does of each record.
+ * Return: true if the whole batch was written and one copy of its header is intact.  The payload
+ * may still be corrupt: see @view->faulty and @view->damage, or paxos_batch_record() for a single
+ * record.
  */
 bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 length, u64 address,
 		       u8 *scratch, struct paxos_batch_view *view)
@@ -575,7 +587,10 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 	return check_payload(view);
 }
 
-/* The entry that a tag tells of, its value in @payload; NULL: it is lost. */
+/*
+ * Build @entry from @tag and the value at @payload, which is NULL if the value is lost.  Returns
+ * false if the entry is invalid.
+ */
 static bool read_entry(const struct paxos_record_tag *tag, const u8 *payload,
 		       struct paxos_buf *buf, struct paxos_entry *entry)
 {
@@ -599,7 +614,10 @@ static bool read_entry(const struct paxos_record_tag *tag, const u8 *payload,
 	return tag->client <= 1 && paxos_entry_valid(entry);
 }
 
-/* False if it makes no sense, or if more than a value is lost: @record is garbage then. */
+/*
+ * Decode record @index.  Returns false, and leaves @record undefined, if the record is inconsistent
+ * or has lost more than a value.
+ */
 static bool read_record(const struct paxos_batch_view *view, u32 index, struct paxos_buf *buf,
 			struct paxos_record *record)
 {
@@ -641,15 +659,15 @@ static bool read_record(const struct paxos_batch_view *view, u32 index, struct p
 }
 
 /**
- * paxos_batch_record() - what a record of a batch that was read back says
+ * paxos_batch_record() - decode one record of a parsed batch
  * @view: the batch
- * @index: of the record
- * @buf: what keeps the view's memory, which an entry's value points into; no
+ * @index: index of the record
+ * @buf: the buffer that holds the view's memory, which an entry's value points into; no
  *	reference is taken
- * @record: set; of a value that is lost, the length is all there is, and @record->faulty
- *	says so; of what is lost altogether, nothing is there
+ * @record: the result.  If only the value is lost, @record->faulty is set and the value has a
+ *	length but no data.  If the whole record is lost, @record is zeroed.
  *
- * Return: what is left of it; PAXOS_READ_LOST is 0.
+ * Return: how much of the record survived; PAXOS_READ_LOST is 0.
  */
 enum paxos_read paxos_batch_record(const struct paxos_batch_view *view, u32 index,
 				   struct paxos_buf *buf, struct paxos_record *record)
@@ -660,7 +678,10 @@ enum paxos_read paxos_batch_record(const struct paxos_batch_view *view, u32 inde
 	return PAXOS_READ_LOST;
 }
 
-/* The same of the newest entry of @slot in that batch; LOST, too, if it has none. */
+/*
+ * Like paxos_batch_record(), for the newest entry of @slot in the batch.  Also returns
+ * PAXOS_READ_LOST if the batch has no such entry.
+ */
 enum paxos_read paxos_batch_entry(const struct paxos_batch_view *view, u64 slot,
 				  struct paxos_record *record)
 {
@@ -677,7 +698,7 @@ enum paxos_read paxos_batch_entry(const struct paxos_batch_view *view, u64 slot,
 	return PAXOS_READ_LOST;
 }
 
-/* Begin a replay at the batch with @sequence, which should stand at @offset. */
+/* Start a replay with batch @sequence, which is expected at device offset @offset. */
 void paxos_replay_start(struct paxos_replay *replay, const struct paxos_ring *ring, u64 offset,
 			u64 sequence)
 {
@@ -706,8 +727,8 @@ static enum paxos_replay_result damaged(struct paxos_replay *replay, const char 
 }
 
 /*
- * How many sectors the batch has whose first one stands whole: what that one
- * holds, its own stamp vouches for.  0: it is not there, or makes no sense.
+ * Returns the length in sectors of the expected batch, from its first sector alone; the stamp's CRC
+ * covers the header fields there.  Returns 0 if that sector is missing or inconsistent.
  */
 static u32 extent(const struct paxos_replay *replay, const struct paxos_sector *sector)
 {
@@ -723,17 +744,17 @@ static u32 extent(const struct paxos_replay *replay, const struct paxos_sector *
 }
 
 /*
- * No batch stands where the next one should, N+1: is this the journal's end, a
- * torn write, or damage?  (disk/README.md, the table of "Starting".)
+ * The next batch, N+1, could not be parsed.  Decide whether this is the end of the journal, a torn
+ * write or damage; see the table under "Starting" in disk/README.md.
  *
- * Torn is what has sectors of N+1 beside older ones, all of them whole.  With a
- * rotten one among them it may be that, or an acknowledged batch of which one
- * sector rotted and others were lost: nobody can tell, so it is damage.
+ * A torn write leaves sectors of N+1 mixed with older ones, all with valid stamps.  If a sector is
+ * also corrupt, the write may have been torn, or it may have been acknowledged and then have lost
+ * some sectors.  The two cases cannot be distinguished, so both count as damage.
  *
- * What cannot be read is what a power cut may leave of a sector that was being
- * written, or a bad place that only format has seen.  Neither is in the way of who
- * finds the next batch not begun, or not complete, by stamps that are whole.  But if
- * nothing is left of the block where it would begin, it may have been acknowledged.
+ * An unreadable sector may result from a power cut during its write, or be a bad block that has not
+ * been written since the disk was formatted.  It is harmless if valid stamps show that N+1 was not
+ * started or not completed.  Without such stamps, an unreadable first block counts as damage,
+ * because it may have held an acknowledged batch.
  */
 static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8 *window)
 {
@@ -743,7 +764,7 @@ static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8
 	bool begun = false;
 
 	for (i = 0; i < PAXOS_REPLAY_WINDOW / PAXOS_SECTOR_SIZE; i++) {
-		/* The ring is all but full: from here on is what was read already. */
+		/* In a nearly full ring, stop at the batches that were already replayed. */
 		if (!replay->first && paxos_replay_address(replay, i) == replay->start)
 			break;
 		stamp = paxos_sector_check(&sector[i], replay->ring, replay->sequence,
@@ -757,7 +778,7 @@ static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8
 			ours++;
 			break;
 		case PAXOS_STAMP_OLDER:
-			/* Without an extent, at least the first sector belongs to it. */
+			/* If the batch's length is unknown, only the first sector counts. */
 			older += i < port_max(sectors, 1);
 			break;
 		case PAXOS_STAMP_LATER:
@@ -790,14 +811,16 @@ static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8
 
 /**
  * paxos_replay_next() - read the next batch of the journal
- * @replay: where replay stands; moves on past a whole batch
- * @window: PAXOS_REPLAY_WINDOW bytes of the ring from replay->offset on, going
- *	on at the ring's start after its end
+ * @replay: the replay position; advanced if the result is PAXOS_REPLAY_BATCH
+ * @window: PAXOS_REPLAY_WINDOW bytes of the ring from replay->offset on, wrapping around at the
+ *	end of the ring
  * @scratch: PAXOS_BATCH_MAX bytes, 8-byte aligned; the view points into it
- * @view: set with PAXOS_REPLAY_BATCH
+ * @view: set if the result is PAXOS_REPLAY_BATCH
  *
- * After END or TORN, replay->offset, ->sequence and ->previous_crc are those of
- * the next batch to write.
+ * After END or TORN, replay->offset, ->sequence and ->previous_crc are those of the next batch to
+ * write.
+ *
+ * Return: PAXOS_REPLAY_BATCH, or the reason why the journal ends here.
  */
 enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8 *window,
 					   u8 *scratch, struct paxos_batch_view *view)
@@ -814,7 +837,7 @@ enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8
 	view->trim = replay->trim;
 	if (view->damage)
 		judge_losses(view);
-	/* Rule 9 is for values; without anything else, the node has forgotten. */
+	/* Rule 9 covers only values.  Any other loss is a loss of durable state. */
 	if (view->damage)
 		return damaged(replay, view->damage);
 	replay->first = false;

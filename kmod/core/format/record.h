@@ -1,144 +1,147 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Records: the journal's batches, gathered, encoded and read back.
- * Pure; who owns the device moves the bytes.
- */
+/* The journal's records, batches and sector stamps, the ring's space thresholds, and replay. */
 #ifndef _PAXOS_CORE_RECORD_H
 #define _PAXOS_CORE_RECORD_H
 
 #include "table.h"
 
-/* Two largest batches: how far beyond the last whole batch replay looks. */
+/* How far replay looks beyond the last intact batch: twice the maximum batch size. */
 #define PAXOS_REPLAY_WINDOW	(2 * PAXOS_BATCH_MAX)	/* bytes */
 
 /*
- * Room in the ring that new values leave alone: for promises, a new ballot's no-op and
- * windows of re-accepts.  At most a quarter of the ring.
+ * Ring space that new values may not use.  It is kept for promises, a new ballot's no-op and
+ * windows of re-accepted slots.  paxos_ring_full() limits it to a quarter of the ring.
  */
 #define PAXOS_RING_RESERVE	(4u << 20)	/* bytes */
 
-/* So much before that nothing new is proposed: what is open then still fits everywhere. */
+/*
+ * New proposals stop this many bytes before the reserve is reached, so that the undecided slots
+ * still fit on every node.
+ */
 #define PAXOS_RING_MARGIN	(2u << 20)
 
 /*
- * The last of it is for a trim: with less, a node promises and accepts nothing more,
- * so that a table always fits, and room comes back.  The five are a batch in flight and
- * one that was gathered when this mark was passed, a gap before the ring's end, the
- * table's own, and one for what is written once in a node's life (PEER, CONFIRMED).
+ * With less free space than this, a node stops promising and accepting, so that the table for a
+ * trim always fits and space can be reclaimed.  The five batches are: one in flight and one being
+ * filled when the threshold is crossed, the gap at the end of the ring, the table's batch, and one
+ * for records that are written only once (PEER, CONFIRMED).
  */
 #define PAXOS_RING_LOW		(5u * PAXOS_BATCH_MAX)
 /*
- * So much behind the table at the trim point, none of it of a slot, is worth writing it
- * once more: half of that at least comes back.
+ * Startup rewrites the table at the trim point if this many bytes follow it and hold no slot.  That
+ * reclaims at least half of them.
  */
 #define PAXOS_RING_IDLE		(2u * PAXOS_TABLE_SIZE_MAX)
-/* So much in use, with no slot to trim to, is worth beginning anew (renew.c). */
+/*
+ * The journal is renewed (snapshot/renew.c) if this many bytes are in use and there is no slot to
+ * trim.
+ */
 #define PAXOS_RING_RENEW	(4u * PAXOS_BATCH_MAX)
-/* With so little left, a trim that makes less room than that is not worth its table. */
+/* Below PAXOS_RING_LOW, a trim must free this many bytes to justify writing its table. */
 #define PAXOS_RING_WORTH	(2u * PAXOS_BATCH_MAX)
 
+/* A journal record in memory; struct paxos_record_tag is its form on disk. */
 struct paxos_record {
 	u16 type;			/* enum paxos_record_type */
-	u64 slot;			/* PEER: node */
+	u64 slot;			/* PEER: node id */
 	u64 ballot;
-	struct paxos_entry entry;	/* ACCEPTED, LEARNED; TABLE: .value; PEER: .id */
-	bool faulty;			/* read back: the entry's value is lost (rule 9) */
-	u8 disk[16];			/* PEER */
-	u32 offset, length;		/* of its payload; the batch's own */
+	/* ACCEPTED, LEARNED; TABLE uses only .value, PEER only .id */
+	struct paxos_entry entry;
+	bool faulty;			/* set when reading: the entry's value is lost (rule 9) */
+	u8 disk[16];			/* PEER: disk UUID */
+	u32 offset, length;		/* bytes in the batch's payload; set when it is added */
 };
 
-/* What a batch's header says of the node as a whole. */
+/* The node-wide state that every batch header stores. */
 struct paxos_hard_state {
 	u64 promised;			/* highest ballot promised */
 	u64 ballot_used;		/* highest ballot campaigned with */
-	u64 trim;
+	u64 trim;			/* trim point */
 	u64 incarnation;
 };
 
-/*
- * Batch that is being gathered.  @sequence is the LSN of all its records.
- * @urgent: somebody waits for it; write it as soon as the device is free.
- */
+/* A batch that is being filled with records. */
 struct paxos_batch {
-	u64 sequence;
-	bool urgent;
-	bool self_contained;		/* with its table, replay needs nothing before it */
+	u64 sequence;			/* the LSN of all its records */
+	bool urgent;			/* has a waiter: write it as soon as the device is free */
+	bool self_contained;		/* has a table, and replay needs no earlier batch */
 	u32 records;
-	u32 bytes;			/* of payload */
+	u32 bytes;			/* total payload of the records */
 	struct paxos_record record[PAXOS_BATCH_RECORDS_MAX];
 };
 
-/* Whose ring it is, and where; the same for every batch of one device. */
+/* The identity and location of a ring, which are the same for every batch on a device. */
 struct paxos_ring {
 	u8 cluster[16];
 	u16 node;
-	u32 disk_tag;
+	u32 disk_tag;			/* first 4 bytes of the disk UUID */
 	u64 offset;			/* device offset of the ring, bytes */
 	u64 size;			/* bytes */
 };
 
 /*
- * What is left of a record that was read back.  Who gets LOST has nothing: a
- * configuration, a table or a peer's disk cannot be half there.
+ * How much of a record survived on disk.  Only a value can be missing by itself: a damaged
+ * configuration, table or PEER record is LOST entirely.
  */
 enum paxos_read {
-	PAXOS_READ_LOST,		/* more than a value, or it makes no sense (rule 7) */
+	PAXOS_READ_LOST,		/* inconsistent, or lacks more than a value (rule 7) */
 	PAXOS_READ_INTACT,
-	PAXOS_READ_NO_VALUE,		/* the value is lost, all else is there (rule 9) */
+	PAXOS_READ_NO_VALUE,		/* only the value is lost (rule 9) */
 };
 
-/* What a sector's stamp says, to who looks for batch @sequence at @address. */
+/* How a sector's stamp compares with the expected batch and address (paxos_sector_check()). */
 enum paxos_stamp {
-	PAXOS_STAMP_OURS,		/* of this batch */
-	PAXOS_STAMP_OLDER,		/* of one before it, or blank */
-	PAXOS_STAMP_LATER,		/* of one after it */
-	PAXOS_STAMP_ELSEWHERE,		/* of this disk, but not of this place: misdirected */
-	PAXOS_STAMP_INVALID,		/* rotten, or another disk's */
-	PAXOS_STAMP_UNREADABLE,		/* the disk gave nothing: paxos_sector_unreadable() */
+	PAXOS_STAMP_OURS,		/* written by the expected batch */
+	PAXOS_STAMP_OLDER,		/* written by an earlier batch, or unused */
+	PAXOS_STAMP_LATER,		/* written by a later batch */
+	PAXOS_STAMP_ELSEWHERE,		/* meant for another address on this disk: misdirected */
+	PAXOS_STAMP_INVALID,		/* corrupt, or from another disk */
+	PAXOS_STAMP_UNREADABLE,		/* the read failed; see paxos_sector_unreadable() */
 };
 
-/* A batch read back: what its header says, and its records. */
+/* A batch that was read from disk.  @tags and @payload point into the caller's scratch buffer. */
 struct paxos_batch_view {
 	u64 sequence;
 	u64 address;
 	u32 sectors;
-	u32 crc;			/* of the header: the next batch names it */
+	u32 crc;			/* header CRC, which the next batch's header repeats */
 	u32 records;
 	struct paxos_hard_state hard_state;
-	u32 unreadable;			/* sectors that the disk did not give */
-	u32 faulty;			/* records whose value is lost */
-	const char *damage;		/* what else is (rule 7); NULL: nothing */
-	u64 misdirected;		/* highest sequence of a sector from elsewhere */
-	u64 trim;			/* what slots through it held is in a table */
-	u64 lost[PAXOS_BATCH_RECORDS_MAX / 64];	/* records whose payload is damaged */
+	u32 unreadable;			/* number of sectors that could not be read */
+	u32 faulty;			/* number of records that lack only their value */
+	const char *damage;		/* description of any other loss (rule 7); NULL: none */
+	u64 misdirected;		/* highest sequence in a misdirected sector; 0: none */
+	u64 trim;			/* a table replaces the slots through this one */
+	u64 lost[PAXOS_BATCH_RECORDS_MAX / 64];	/* bitmap of records with a corrupt payload */
 	const struct paxos_record_tag *tags;
 	const u8 *payload;
 	u32 payload_bytes;
 };
 
 enum paxos_replay_result {
-	PAXOS_REPLAY_BATCH,		/* a batch, values perhaps damaged: the view is valid */
+	PAXOS_REPLAY_BATCH,		/* the view holds a batch, which may lack some values */
 	PAXOS_REPLAY_END,		/* the journal ends here */
-	PAXOS_REPLAY_TORN,		/* it ends here; a torn write was dropped */
-	PAXOS_REPLAY_DAMAGED,		/* something acknowledged is lost: rule 7 */
+	/* the journal ends here with a torn write, which is ignored */
+	PAXOS_REPLAY_TORN,
+	PAXOS_REPLAY_DAMAGED,		/* acknowledged data is lost (rule 7) */
 };
 
-/* Where replay stands. */
+/* The position and state of a journal replay. */
 struct paxos_replay {
 	const struct paxos_ring *ring;
-	u64 sequence;			/* of the batch expected next */
-	u64 offset;			/* device offset where it must stand */
-	u64 start;			/* device offset of the first one */
-	u32 previous_crc;		/* header crc of the batch before; 0: unknown */
-	bool first;			/* none was read yet */
-	u64 trim;			/* of the table that was read before; 0: none was */
-	u64 misdirected;		/* highest sequence of a sector found elsewhere */
+	u64 sequence;			/* sequence number of the next batch */
+	u64 offset;			/* device offset of the next batch */
+	u64 start;			/* device offset of the first batch */
+	u32 previous_crc;		/* header CRC of the previous batch; 0: unknown */
+	bool first;			/* no batch has been read yet */
+	u64 trim;			/* slot of the table that was loaded first; 0: none */
+	u64 misdirected;		/* highest sequence in a misdirected sector; 0: none */
 	/*
-	 * Some of it could not be read, and may be there all the same: what seems lost then
-	 * keeps the node from running, but it has not forgotten yet.
+	 * Some sectors could not be read, but may still be intact.  An apparent loss then keeps the
+	 * node from running, but does not mark it as forgotten.
 	 */
 	bool unreadable;
-	const char *damage;		/* what is wrong, with PAXOS_REPLAY_DAMAGED */
+	const char *damage;		/* description of a PAXOS_REPLAY_DAMAGED result */
 };
 
 void paxos_batch_start(struct paxos_batch *batch, u64 sequence);
@@ -150,10 +153,9 @@ void paxos_batch_add(struct paxos_batch *batch, u16 type, u64 slot, u64 ballot,
 void paxos_batch_append(struct paxos_batch *batch, const struct paxos_record *record);
 u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 		       const struct paxos_hard_state *hard_state, u64 address, u32 previous_crc,
-		       u8 *out,
-		       u32 *crc);
+		       u8 *out, u32 *crc);
 
-/* paxos_sector_csum() of a sector whose data are zeros. */
+/* paxos_sector_csum() of a sector whose data is all zeros. */
 #define PAXOS_SECTOR_EMPTY_CSUM	0x49e3d239u
 
 u32 paxos_sector_csum(const struct paxos_sector *sector);

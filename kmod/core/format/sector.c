@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Sector: the stamp that each sector of the ring bears, from format on.  It says
- * which batch wrote the sector, where, and on which disk, and vouches for the data
- * beside it.  Pure.
+ * Sector stamps.  Every sector of the journal ring has a stamp from the time that the disk is
+ * formatted.  The stamp names the batch that wrote the sector, the sector's address and the disk,
+ * and has a CRC that also covers the sector's data.
+ *
+ * This file has no state and may be called from any context.
  */
 #include "record.h"
 
-/* Begin the sum of a stamp: over the data, which two sectors may have in common. */
+/* The partial CRC of a sector's data.  Sectors with the same data can share the result. */
 u32 paxos_sector_csum(const struct paxos_sector *sector)
 {
 	return port_crc32c(~0u, sector->data, sizeof(sector->data));
 }
 
-/* Go on with @csum, of the data in @sector, which are batch @sequence's. */
+/* Stamp @sector for batch @sequence at @address.  @csum is its paxos_sector_csum(). */
 void paxos_sector_seal(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
 		       u64 address, u32 csum)
 {
@@ -24,17 +26,20 @@ void paxos_sector_seal(struct paxos_sector *sector, const struct paxos_ring *rin
 					       sizeof(sector->data)));
 }
 
-/* Make the data in @sector that of batch @sequence; 0: nobody's. */
+/* Checksum and stamp @sector for batch @sequence at @address.  Sequence 0 means unused. */
 void paxos_sector_stamp(struct paxos_sector *sector, const struct paxos_ring *ring, u64 sequence,
 			u64 address)
 {
 	paxos_sector_seal(sector, ring, sequence, address, paxos_sector_csum(sector));
 }
 
-/* No batch gets so far; and no stamp vouches for it. */
+/*
+ * Marks an unreadable sector in memory.  No batch reaches this sequence number, and the marked
+ * sector has no valid stamp.
+ */
 #define UNREADABLE	0x4c4244414552554eull
 
-/* Say in the place of @sector that the device could not read it. */
+/* Fill the buffer @sector with a marker for a sector that the device could not read. */
 void paxos_sector_unreadable(struct paxos_sector *sector)
 {
 	memset(sector, 0, sizeof(*sector));
@@ -48,7 +53,7 @@ static bool is_unreadable(const struct paxos_sector *sector)
 	       sector->address == sector->sequence;
 }
 
-/* Was that said of any sector in these @bytes? */
+/* True if any sector in the @bytes at @sectors is marked as unreadable. */
 bool paxos_sectors_unreadable(const u8 *sectors, u32 bytes)
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)sectors;
@@ -60,6 +65,7 @@ bool paxos_sectors_unreadable(const u8 *sectors, u32 bytes)
 	return false;
 }
 
+/* Classify @sector, which was read from @address, relative to batch @sequence. */
 enum paxos_stamp paxos_sector_check(const struct paxos_sector *sector,
 				    const struct paxos_ring *ring, u64 sequence, u64 address)
 {

@@ -1,26 +1,28 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Wire encoding of struct paxos_summary.  Pure.
+ * The wire encoding of struct paxos_summary.  A summary is sent as an unconfirmed disk item with
+ * the receiver's id, because version 0.1.0 ignores such an item.
  *
- * A summary is sent as an unconfirmed disk item with the receiver's id, because version 0.1.0
- * ignores such an item.
+ * This file has no state and may be called from any context.
  */
 #include "../../../include/paxos/version.h"
 #include "summary.h"
 
+/* Flags in the item's @written field. */
 #define DEAF		0x1
 #define QUORUM		0x2
 #define FINALIZE	0x4
 #define SEEDED		0x8
 #define ACKNOWLEDGES	0x8000
 
-#define FOUNDER_SHIFT	16	/* above the impairment */
+#define FOUNDER_SHIFT	16	/* in @promised, above the impairment */
 
-/* These share a field with the write latency, which has the low 32 bits. */
+/* These share @durable with the write latency, which has the low 32 bits. */
 #define PRIORITY_SHIFT	32
 #define SLOW		0x10000000000ull
 #define STOPPING	0x20000000000ull
 
+/* Append @summary to a HELLO for node @to. */
 void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct paxos_writer *writer)
 {
 	struct paxos_watermark item = {
@@ -38,6 +40,7 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 	paxos_writer_disk(writer, to, &item);
 }
 
+/* Extract the summary from @hello, which was sent to node @to. */
 void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxos_message *hello)
 {
 	struct paxos_cursor cursor = {};

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Superblock: four copies, of which the newest valid one counts, even if it
- * alone bears its sequence (disk/README.md).  One invalid copy is repaired by
- * whoever writes; two or more are damage that nobody may guess about.  Pure.
+ * The superblock has four copies.  The newest valid one is authoritative, even if no other copy has
+ * its sequence number (disk/README.md).  One invalid copy is repaired by the next write.  With two
+ * or more, the newest state may be lost, so the disk is refused.
+ *
+ * This file has no state and does no I/O.  Its callers, mainly disk/ and paxosctl, own the
+ * superblocks in memory and serialize access to them.
  */
 #include "message.h"
 #include "superblock.h"
 
-/* Modules of version 1 do not know of nodes that went on alone. */
+/* Lowest version of a salvaged disk.  Modules that know only version 1 do not support salvage. */
 #define SALVAGED_VERSION	2u
 
 static u32 super_crc(const struct paxos_super *super)
@@ -22,13 +25,14 @@ static u32 super_crc(const struct paxos_super *super)
 	return ~crc;
 }
 
+/* Set the address and CRC of @super, so that it can be written as copy number @copy. */
 void paxos_super_seal(struct paxos_super *super, unsigned int copy, u64 device_size)
 {
 	super->address = cpu_to_le64(paxos_super_offset(copy, device_size));
 	super->crc = cpu_to_le32(super_crc(super));
 }
 
-/* Is this a whole copy, of any version, that belongs at @address? */
+/* True if @super is an intact copy, of any version, that belongs at @address. */
 bool paxos_super_valid(const struct paxos_super *super, u64 address)
 {
 	return le64_to_cpu(super->magic) == PAXOS_SUPER_MAGIC &&
@@ -37,8 +41,8 @@ bool paxos_super_valid(const struct paxos_super *super, u64 address)
 }
 
 /*
- * The members are the voters of the first configuration, this node among them and
- * each once; or this node alone, no voter, which is to join (rule 10).
+ * The member list must hold either the initial voters, including this node and without duplicates,
+ * or only this node as a non-voter that will join a group (rule 10).
  */
 static bool members_sensible(const struct paxos_super *super)
 {
@@ -60,7 +64,7 @@ static bool members_sensible(const struct paxos_super *super)
 	return self && voters <= PAXOS_VOTERS_MAX && (voters || super->members == 1);
 }
 
-/* Could a batch stand at @offset? */
+/* True if a batch can start at device offset @offset. */
 static bool place_sensible(const struct paxos_super *super, u64 offset)
 {
 	u64 ring = le64_to_cpu(super->ring_offset);
@@ -69,7 +73,7 @@ static bool place_sensible(const struct paxos_super *super, u64 offset)
 	       offset - ring <= le64_to_cpu(super->ring_size) - PAXOS_BATCH_MAX;
 }
 
-/* Where replay begins; with the trim point, a table that holds what was before. */
+/* Check the position where replay begins.  A trimmed log also needs the position of its table. */
 static bool start_sensible(const struct paxos_super *super)
 {
 	u64 trim = le64_to_cpu(super->trim);
@@ -98,8 +102,9 @@ static bool super_sensible(const struct paxos_super *super)
 }
 
 /*
- * The bytes of a device of @device_size that count: those that there were at format.  Volumes
- * grow, and the copies at the end stay where it was.  @first: the two copies at the start.
+ * Returns the size to use for a device of @device_size bytes: its size when it was formatted,
+ * unless it has shrunk.  A volume may grow, but the last two copies stay at its original end.
+ * @first holds the two copies at the start of the device.
  */
 u64 paxos_super_size(const struct paxos_super first[2], u64 device_size)
 {
@@ -117,9 +122,9 @@ u64 paxos_super_size(const struct paxos_super first[2], u64 device_size)
 }
 
 /*
- * Is the device of another size than at format?  The copies at its end are looked
- * for where it ends now: there are none then, or those of an earlier format, which
- * must not be taken for this one's.  So only those at the start are asked.
+ * Check whether the device has changed size since it was formatted.  In that case the last two
+ * copies were read from the wrong place, which holds either no superblocks or those of an earlier
+ * format.  Only the first two copies are therefore examined.
  */
 static enum paxos_super_result check_size(const struct paxos_super copy[PAXOS_SUPER_COPIES],
 					  u64 device_size, u32 invalid_mask)
@@ -140,9 +145,9 @@ static enum paxos_super_result check_size(const struct paxos_super copy[PAXOS_SU
 }
 
 /*
- * Say which of the four @copy counts.  On PAXOS_SUPER_GOOD *@good is its index;
- * *@invalid_mask has a bit for each copy that is invalid or older than it and
- * must be written again before anything else.
+ * Choose the authoritative superblock among the four blocks in @copy.  On PAXOS_SUPER_GOOD, *@good
+ * is its index, and *@invalid_mask has a bit for each invalid or older copy.  Those copies must be
+ * rewritten before any other write.
  */
 enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_SUPER_COPIES],
 					   u64 device_size, unsigned int *good, u32 *invalid_mask)
@@ -194,15 +199,15 @@ void paxos_super_ring(const struct paxos_super *super, struct paxos_ring *ring)
 	ring->size = le64_to_cpu(super->ring_size);
 }
 
-/* Is this node one that was formatted to join a group that it does not know? */
+/* True if this node was formatted to join an existing group, whose members it does not know. */
 bool paxos_super_joins(const struct paxos_super *super)
 {
 	return super->members == 1 && !super->member[0].voter;
 }
 
 /*
- * Keep what a record says of disks, for the time when the record is no longer in
- * the ring: which ones are confirmed, and that all are (rule 10).
+ * Copy the contents of a PEER or CONFIRMED record into @super, so that they survive when the record
+ * leaves the ring: a member's confirmed disk, or that all disks are confirmed (rule 10).
  */
 void paxos_super_note(struct paxos_super *super, const struct paxos_record *record)
 {
@@ -223,8 +228,8 @@ void paxos_super_note(struct paxos_super *super, const struct paxos_record *reco
 }
 
 /*
- * Take over what @noted knows of disks.  A node that has forgotten stays so, for
- * ever (rule 7).
+ * Copy the members' disks and the state from @noted, which paxos_super_note() has updated.  Only a
+ * FRESH state is replaced, because FORGOTTEN is permanent (rule 7).
  */
 void paxos_super_take(struct paxos_super *super, const struct paxos_super *noted)
 {
@@ -246,11 +251,13 @@ static void add_ancestor(struct paxos_super *super, u64 through)
 }
 
 /*
- * From now on the node is all there is of a cluster of its own, @cluster, with the log as it
- * is here.  Whoever was a member takes it for a stranger's, and it them: none of their votes
- * is ever counted, nor any of its own by them.  @last: the highest slot that the journal names.
- * @chosen: the commit index on this disk; the old log may have other values in later slots.
- * Modules that would take the journal for damaged are told that it is of another version.
+ * Make this node the only member of the new cluster @cluster, with the log on its disk.  The node
+ * and its former peers then drop each other's datagrams, so neither counts the other's votes.  The
+ * version is raised so that older modules report an unsupported version instead of a damaged
+ * journal.
+ *
+ * @chosen is the commit index on this disk; the old log may have other values in later slots.
+ * @last is the highest slot in the journal.
  */
 void paxos_super_salvage(struct paxos_super *super, const u8 cluster[16], u64 chosen, u64 last)
 {
@@ -263,7 +270,7 @@ void paxos_super_salvage(struct paxos_super *super, const u8 cluster[16], u64 ch
 	super->sequence = cpu_to_le64(le64_to_cpu(super->sequence) + 1);
 }
 
-/* The next start, whose session is @nonce: no other ever bears its number. */
+/* Begin a new incarnation with the session @nonce.  Incarnation numbers are never reused. */
 void paxos_super_begin(struct paxos_super *super, u64 nonce)
 {
 	u64 incarnation = le64_to_cpu(super->incarnation) + 1;
@@ -273,7 +280,10 @@ void paxos_super_begin(struct paxos_super *super, u64 nonce)
 		cpu_to_le32(paxos_session_tag(nonce));
 }
 
-/* Slots through @trim are only in the table now, which is in the batch at @table. */
+/*
+ * Record that the slots through @trim are replaced by the table in the batch at device offset
+ * @table, and that replay begins with batch @start_sequence at @start_offset.
+ */
 void paxos_super_trim(struct paxos_super *super, u64 trim, u64 table, u64 start_offset,
 		      u64 start_sequence)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Superblock: checked, chosen among its copies, and encoded.  Pure. */
+/* Validating, choosing among and updating the copies of the superblock. */
 #ifndef _PAXOS_CORE_SUPERBLOCK_H
 #define _PAXOS_CORE_SUPERBLOCK_H
 
@@ -7,22 +7,20 @@
 
 enum paxos_super_result {
 	PAXOS_SUPER_GOOD,
-	PAXOS_SUPER_NONE,		/* no copy bears our magic: not ours */
-	PAXOS_SUPER_VERSION,		/* a version we do not know */
-	PAXOS_SUPER_DAMAGED,		/* two or more copies invalid */
+	PAXOS_SUPER_NONE,		/* no copy has the magic number */
+	PAXOS_SUPER_VERSION,		/* the version is not supported */
+	PAXOS_SUPER_DAMAGED,		/* two or more copies are invalid */
 	PAXOS_SUPER_SHRUNK,		/* the device is smaller than at format */
 	PAXOS_SUPER_GROWN,		/* the device is larger than at format */
-	PAXOS_SUPER_SENSELESS,		/* valid, but its fields make no sense */
+	PAXOS_SUPER_SENSELESS,		/* the CRC is valid, but the fields are inconsistent */
 };
 
-/* The copies as read, one block each; good: index of the one that counts. */
 enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_SUPER_COPIES],
 					   u64 device_size, unsigned int *good,
 					   u32 *invalid_mask);
 
 bool paxos_super_valid(const struct paxos_super *super, u64 address);
 
-/* Make @super the block to write as copy @copy: its address and crc. */
 u64 paxos_super_size(const struct paxos_super first[2], u64 device_size);
 void paxos_super_seal(struct paxos_super *super, unsigned int copy, u64 device_size);
 

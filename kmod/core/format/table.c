@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Table: what the log says of members and of what was delivered, slot by slot.
+ * Applying log entries to the table (table.h), and encoding and validating tables.
+ *
+ * This file has no state; the caller owns each table and serializes access to it.  The replica
+ * applies each slot that it delivers, in paxos_learner_deliver(), and restore.c builds tables from
+ * journal records.
  */
 #include "table.h"
 
-/* The table of an empty log, whose first configuration is @config. */
+/* Initialize @t for an empty log whose initial configuration is @config. */
 void paxos_table_first(struct paxos_table *t, const struct paxos_config *config)
 {
 	unsigned int i;
@@ -54,7 +58,7 @@ bool paxos_table_delivered(const struct paxos_table *t, const struct paxos_propo
 	if (id->client)
 		return paxos_client_delivered(t, id, first);
 	dedup = find_dedup(t, id->origin);
-	/* Of no member: nothing of it is delivered. */
+	/* Proposals from a non-member are never delivered. */
 	return !dedup || paxos_dedup_delivered(dedup, id);
 }
 
@@ -67,14 +71,14 @@ static bool has_disk(const struct paxos_config_member *member)
 	return memcmp(member->disk, none, sizeof(none)) != 0;
 }
 
-/* May the id mean what @member says?  It means one disk, once and for all. */
+/* True if @member keeps the disk of @known.  Once an id has a disk, that disk never changes. */
 static bool same_node(const struct paxos_config_member *known,
 		      const struct paxos_config_member *member)
 {
 	return !has_disk(known) || !memcmp(known->disk, member->disk, sizeof(known->disk));
 }
 
-/* A disk stands for one id: its promises are one node's. */
+/* True if no two members share a disk.  The promises on a disk must count for only one node. */
 static bool disks_differ(const struct paxos_config *config)
 {
 	unsigned int i, k;
@@ -87,18 +91,19 @@ static bool disks_differ(const struct paxos_config *config)
 	return true;
 }
 
-/* Who comes anew comes with its disk, and under an id that was nobody's before. */
+/* A new member must name its disk, and must not reuse a removed id. */
 static bool may_join(const struct paxos_table *t, const struct paxos_config_member *member)
 {
 	return has_disk(member) && !paxos_table_removed(t, member->node);
 }
 
+/* True if @config, which replaces the one in slot @base, is a valid successor of @t->newest. */
 static bool follows(const struct paxos_table *t, const struct paxos_config *config, u64 base)
 {
 	unsigned int new = 0, gone = 0, i;
 	int at;
 
-	/* Another one came first, or is not in force yet. */
+	/* Refuse if another change was chosen first, or the last one is not yet in effect. */
 	if (base != t->newest.slot ||
 	    (t->newest.slot && t->slot < t->newest.slot + PAXOS_WINDOW) ||
 	    !disks_differ(config))
@@ -110,7 +115,7 @@ static bool follows(const struct paxos_table *t, const struct paxos_config *conf
 			return false;
 		new += at < 0;
 	}
-	/* Both are known by index, while both are in force. */
+	/* While both configurations are in use, every member of either needs an index. */
 	if (t->newest.members + new > PAXOS_NODES_MAX)
 		return false;
 	for (i = 0; i < t->newest.members; i++)
@@ -118,7 +123,7 @@ static bool follows(const struct paxos_table *t, const struct paxos_config *conf
 	return t->removeds + gone <= PAXOS_REMOVED_MAX;
 }
 
-/* The last of the sessions goes to its place: they are in the order of ids. */
+/* Move the last element of @t->dedup to its place in the order of node ids. */
 static void sort_last(struct paxos_table *t)
 {
 	struct paxos_dedup last;
@@ -131,7 +136,10 @@ static void sort_last(struct paxos_table *t)
 	}
 }
 
-/* Origins that stay keep their session; the others begin, and end, with membership. */
+/*
+ * Update @t->dedup for a new configuration: keep the state of the remaining members, drop that of
+ * removed members, and start new members empty.
+ */
 static void move_dedups(struct paxos_table *t)
 {
 	unsigned int i, k = 0;
@@ -169,7 +177,7 @@ static port_rare bool apply_config(struct paxos_table *t, const struct paxos_ent
 	return true;
 }
 
-/* The log is of @log_format from the next slot on. */
+/* Use @log_format from the next slot on, unless the log already has a newer format. */
 static void raise_format(struct paxos_table *t, u64 log_format)
 {
 	if (t->log_format < 2 && log_format >= 2)
@@ -184,7 +192,10 @@ static void take_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
 	memcpy(t->seed, seed, sizeof(t->seed));
 }
 
-/* Is the proposal delivered in the table's slot?  If not, *@first is the one that it has. */
+/*
+ * Record proposal @id as delivered in slot @t->slot.  Returns false if it must be a no-op instead;
+ * for a client's duplicate, *@first is then the slot of the earlier delivery, if known.
+ */
 static bool deliver(struct paxos_table *t, const struct paxos_proposal_id *id, u64 *first)
 {
 	struct paxos_dedup *dedup;
@@ -217,7 +228,7 @@ u8 paxos_table_apply(struct paxos_table *t, const struct paxos_entry *entry, u64
 	return entry->type;
 }
 
-/* ---- as bytes: no more than is in use, little-endian ---- */
+/* ---- encoding: little-endian, and only the array elements that are in use ---- */
 
 static u8 *put_bytes(u8 *at, const void *data, u32 length)
 {
@@ -243,7 +254,7 @@ static u8 *put_config(u8 *at, const struct paxos_config *config)
 {
 	u32 length;
 
-	/* In a table, the base says which slot it is of. */
+	/* In a table, the base field holds the configuration's own slot. */
 	length = paxos_config_encode(config, config->slot, at + 2);
 	put16(at, length);
 	return at + 2 + length;
@@ -259,12 +270,12 @@ static_assert(2 * 8 + 16 + 2 * (2 + PAXOS_CONFIG_SIZE_MAX) + 2 + 2 * PAXOS_REMOV
 static_assert(EVICTED_BYTES >= PAXOS_FILTER_BITS / 8, "with a filter, too");
 
 /*
- * What a table of a later version than 1 begins with, in place of its slot: no slot is so
- * high, so who knows version 1 alone refuses it.
+ * From log format 2 on, a table begins with this bit ORed with its format, where format 1 has the
+ * slot.  No slot is that high, so a module that knows only format 1 refuses the table.
  */
 #define VERSIONED	0x8000000000000000ull
 
-/* Who has gone: the filter, or how many, and the marks of the newest of them. */
+/* Encode the evicted clients: the filter in log format 1, otherwise their count and marks. */
 static u8 *put_evicted(u8 *at, const struct paxos_table *t)
 {
 	u32 marks = port_min(t->evictions, (u64)PAXOS_EVICTED_MAX), i;
@@ -282,7 +293,7 @@ static u8 *put_evicted(u8 *at, const struct paxos_table *t)
 	return at;
 }
 
-/* Returns the length; @out has room for PAXOS_TABLE_SIZE_MAX bytes. */
+/* Encode @t into @out, which must hold PAXOS_TABLE_SIZE_MAX bytes.  Returns the length. */
 u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 {
 	unsigned int i, k;
@@ -320,7 +331,7 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 
 struct reader {
 	struct paxos_reader rest;
-	bool short_of;			/* it ended too early: what was read is 0 */
+	bool short_of;			/* the input ended early; all further reads return 0 */
 };
 
 static void get_bytes(struct reader *r, void *to, u32 length)
@@ -376,7 +387,7 @@ static void get_evicted(struct reader *r, struct paxos_table *t)
 	}
 }
 
-/* The version, where there is one, and the slot. */
+/* Decode the log format, the slot and the seed.  An unsupported format is stored as 0. */
 static void get_hdr(struct reader *r, struct paxos_table *t)
 {
 	u64 hdr = get64(r);
@@ -392,7 +403,7 @@ static void get_hdr(struct reader *r, struct paxos_table *t)
 		get_bytes(r, t->seed, sizeof(t->seed));
 }
 
-/* ---- can a table be so?  It may be a peer's, or what is left on a disk. ---- */
+/* ---- validation of a table from a peer or from disk ---- */
 
 static bool removed_valid(const struct paxos_table *t)
 {
@@ -408,7 +419,7 @@ static bool removed_valid(const struct paxos_table *t)
 	return true;
 }
 
-/* The newest configuration follows from the older one. */
+/* Check that the newest configuration is a valid successor of the older one. */
 static bool configs_valid(const struct paxos_table *t)
 {
 	unsigned int all = t->newest.members, i;
@@ -428,7 +439,7 @@ static bool configs_valid(const struct paxos_table *t)
 			return false;
 		all += at < 0;
 	}
-	/* As in follows(): both are known by index. */
+	/* As in follows(), every member of either configuration needs an index. */
 	if (all > PAXOS_NODES_MAX)
 		return false;
 	return t->newest.slot || t->older.members == t->newest.members;
@@ -463,7 +474,7 @@ static bool table_valid(const struct paxos_table *t)
 	       dedups_valid(t) && paxos_clients_valid(t);
 }
 
-/* False if it is malformed; @table is garbage then. */
+/* Decode and validate a table.  Returns false, and leaves @t undefined, if it is malformed. */
 bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 {
 	struct reader r = { .rest = { .at = data, .left = length } };

@@ -1,109 +1,117 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Table: all that the log through a slot says, besides its values.  Who the
- * members are (rule 13) and what was delivered (rule 8).
+ * The table: the state that results from applying the log through some slot.  It holds the
+ * membership (rule 13) and the deduplication state (rule 8), but no values.
  *
- * A pure function of the log: every node that has applied the same slots holds
- * the same table, byte for byte.  A node keeps it at its trim point, in the
- * journal, and gives it to who begins from a snapshot.
+ * The table depends only on the log, so nodes that have applied the same slots have identical
+ * tables, byte for byte.  A node stores the table for its trim point in the journal, and sends a
+ * table to a peer that installs a snapshot.
  */
 #ifndef _PAXOS_CORE_TABLE_H
 #define _PAXOS_CORE_TABLE_H
 
 #include "entry.h"
 
-#define PAXOS_WINDOW		256u	/* slots open at once; the alpha of rule 13 */
-#define PAXOS_DEDUP_WINDOW	512u	/* proposals of one origin in flight (rule 8) */
+#define PAXOS_WINDOW		256u	/* maximum undecided slots; the alpha of rule 13 */
+#define PAXOS_DEDUP_WINDOW	512u	/* maximum proposals in flight per origin (rule 8) */
 
 /*
- * Clients that have gone and are still known to have been there: a retry of one is a
- * no-op until so many more have gone after it, and then taken for a new client's.
+ * The number of evicted clients that the table remembers.  An evicted client's retry is a no-op
+ * until this many more clients have been evicted.  After that it is treated as a new client's.
  */
 #define PAXOS_EVICTED_MAX	5120u
-#define PAXOS_EVICTED_BYTES	5u	/* of the mark of each */
-#define PAXOS_FILTER_BITS	65536u	/* of the filter that held them by rules of version 1 */
+#define PAXOS_EVICTED_BYTES	5u	/* encoded size of an evicted client's mark */
+#define PAXOS_FILTER_BITS	65536u	/* size of the Bloom filter of log format 1 */
 
 #define PAXOS_LOG_FORMAT_SEED	3u	/* the first log format in which a log has a seed */
 
-/* Where a node is reached; @family 0: not known here. */
+/* A node's network address. */
 struct paxos_endpoint {
-	u8 family;			/* 4, 6 */
+	u8 family;			/* IP version, 4 or 6; 0: the address is unknown */
 	u16 port;
-	u8 address[16];			/* network order; IPv4: the first 4 */
+	u8 address[16];			/* network byte order; IPv4 uses the first 4 bytes */
 };
 
 struct paxos_config_member {
 	u16 node;
 	bool voter;
-	u8 disk[16];			/* zero in the first configuration */
+	u8 disk[16];			/* disk UUID; zero in the initial configuration */
 	struct paxos_endpoint endpoint;
 };
 
-/* Who the members are, by ascending id; governs slots from @slot + PAXOS_WINDOW on. */
+/*
+ * A configuration: the members, sorted by id.  It governs the slots from @slot + PAXOS_WINDOW on,
+ * except that the initial configuration governs from slot 1.
+ */
 struct paxos_config {
-	u64 slot;			/* of the CONFIG entry; 0: the first, governs from 1 on */
+	u64 slot;			/* slot of the CONFIG entry; 0: the initial configuration */
 	u8 members;
 	struct paxos_config_member member[PAXOS_NODES_MAX];
 };
 
-/* What one origin had delivered: the window below and at @newest. */
+/* The delivered proposals of one origin node, in a window of sequence numbers up to @newest. */
 struct paxos_dedup {
 	u16 node;
-	u64 incarnation;
-	u64 nonce;
-	u64 newest;
-	u64 delivered[PAXOS_DEDUP_WINDOW / 64];
+	u64 incarnation;		/* newest incarnation with a delivered proposal */
+	u64 nonce;			/* session of that incarnation */
+	u64 newest;			/* highest delivered sequence number */
+	u64 delivered[PAXOS_DEDUP_WINDOW / 64];	/* bitmap, by sequence modulo the window */
 };
 
-/* What one client had delivered, and where: sequences newest - 7 .. newest. */
+/* The delivered proposals of one client, for the sequence numbers @newest - 7 to @newest. */
 struct paxos_client {
-	u64 client;
+	u64 client;			/* client id */
 	u64 used;			/* slot of its newest delivery */
-	u64 newest;
-	u64 slot[PAXOS_CLIENT_WINDOW];	/* by sequence; 0: not delivered */
+	u64 newest;			/* highest delivered sequence number */
+	u64 slot[PAXOS_CLIENT_WINDOW];	/* delivery slot, by sequence modulo the window; 0: none */
 };
 
 struct paxos_table {
-	u64 slot;			/* all through it is applied */
-	u8 log_format;			/* version of them that the next slot is applied by */
-	u8 seed[16];			/* of the log's identity (identity.c) */
-	struct paxos_config older;	/* governs until the newest does */
-	struct paxos_config newest;	/* .members 0: unknown, this node is joining */
-	struct paxos_config draft;	/* room to read one; means nothing */
-	u16 removeds;
-	u16 removed[PAXOS_REMOVED_MAX];	/* ids, in the order of their removal */
-	u8 dedups;
-	struct paxos_dedup dedup[PAXOS_NODES_MAX];	/* members of the newest, in its order */
-	u16 clients;
+	u64 slot;			/* last applied slot */
+	u8 log_format;			/* log format that applies to the next slot */
+	u8 seed[16];			/* seed of the log's identity (membership/identity.c) */
+	struct paxos_config older;	/* governs until @newest takes effect */
+	struct paxos_config newest;	/* .members is 0 while this node is joining */
+	struct paxos_config draft;	/* scratch space for decoding; not part of the state */
+	u16 removeds;			/* number of ids in @removed */
+	u16 removed[PAXOS_REMOVED_MAX];	/* node ids, in the order of their removal */
+	u8 dedups;			/* number of elements in @dedup */
+	struct paxos_dedup dedup[PAXOS_NODES_MAX];	/* one per member of @newest, in order */
+	u16 clients;			/* number of elements in @client */
 	struct paxos_client client[PAXOS_CLIENTS_MAX];
-	/* Who may have gone gets nothing delivered. */
-	u64 evictions;
-	u64 evicted[PAXOS_EVICTED_MAX];	/* marks, by number of the eviction */
-	u64 filter[PAXOS_FILTER_BITS / 64];	/* rules of version 1, in place of these */
+	/* Evicted clients.  A proposal from a client that matches is not delivered (clients.c). */
+	u64 evictions;			/* number of evictions since log format 2 took effect */
+	u64 evicted[PAXOS_EVICTED_MAX];	/* ring of marks, indexed by eviction number */
+	u64 filter[PAXOS_FILTER_BITS / 64];	/* Bloom filter, used instead in log format 1 */
 };
 
-/* Bytes of an encoded table, at most. */
+/* Maximum size of an encoded table, in bytes. */
 #define PAXOS_TABLE_SIZE_MAX	(80u << 10)
 
-/* It travels in pieces, each as long as that but the last. */
+/* A table is sent in parts, one per TABLE message.  Only the last part may be shorter. */
 #define PAXOS_TABLE_PARTS	4u
 #define PAXOS_TABLE_PART_SIZE	(PAXOS_TABLE_SIZE_MAX / PAXOS_TABLE_PARTS)
 
 void paxos_table_first(struct paxos_table *table, const struct paxos_config *config);
 
 /*
- * @entry is chosen in the slot after @table->slot.  Returns the type that it is
- * delivered as: NOOP for what was delivered before, is outlived, or is a CONFIG
- * that does not follow from the newest.  @first: the slot where a client's
- * proposal was delivered; 0: not known (any more).
+ * Apply @entry, which was chosen in slot @table->slot + 1.  Returns the type that it is delivered
+ * as.  That is NOOP for a duplicate, a superseded proposal, a format change, or a CONFIG that is
+ * not a valid successor of the newest configuration.
+ *
+ * *@first is set to the slot where the proposal was first delivered: this slot, or an earlier one
+ * for a client's duplicate.  It is 0 if that slot is unknown.
  */
 u8 paxos_table_apply(struct paxos_table *table, const struct paxos_entry *entry, u64 *first);
 
-/* Was it delivered, or can it never be?  @first as above. */
+/*
+ * True if proposal @id was delivered or can never be delivered.  For a client's proposal, *@first
+ * is set to the slot of its delivery if that is still known; otherwise it is set to 0.
+ */
 bool paxos_table_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			   u64 *first);
 
-/* Who governs @slot; known if @slot <= table->slot + PAXOS_WINDOW. */
+/* The configuration that governs @slot, which must not exceed table->slot + PAXOS_WINDOW. */
 const struct paxos_config *paxos_table_config(const struct paxos_table *table, u64 slot);
 
 bool paxos_table_removed(const struct paxos_table *table, u16 node);
@@ -133,9 +141,8 @@ bool paxos_clients_admit(const struct paxos_table *table, const struct paxos_pro
 			 u64 epoch);
 bool paxos_clients_valid(const struct paxos_table *table);
 
-/* session.c */
+/* dedup.c */
 bool paxos_dedup_deliver(struct paxos_dedup *dedup, const struct paxos_proposal_id *id);
-bool paxos_dedup_delivered(const struct paxos_dedup *dedup,
-			   const struct paxos_proposal_id *id);
+bool paxos_dedup_delivered(const struct paxos_dedup *dedup, const struct paxos_proposal_id *id);
 
 #endif /* _PAXOS_CORE_TABLE_H */
