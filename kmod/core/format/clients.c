@@ -27,7 +27,7 @@ static struct paxos_client *find_client(const struct paxos_table *t, u64 client)
 }
 
 /* Hash a client id.  The function is a bijection, so different ids have different hashes. */
-static u64 mixed(u64 client)
+static u64 hash_client(u64 client)
 {
 	u64 z = client + 0x9e3779b97f4a7c15ull;
 
@@ -40,7 +40,7 @@ static u64 mixed(u64 client)
 
 static u32 filter_bit(u64 client, unsigned int which)
 {
-	return mixed(client) >> (16 * which) & (PAXOS_FILTER_BITS - 1);
+	return hash_client(client) >> (16 * which) & (PAXOS_FILTER_BITS - 1);
 }
 
 static bool in_filter(const struct paxos_table *t, u64 client)
@@ -71,7 +71,7 @@ static void add_to_filter(struct paxos_table *t, u64 client)
 
 static u64 mark_of(u64 client)
 {
-	return mixed(client) >> (64 - MARK_BITS);
+	return hash_client(client) >> (64 - MARK_BITS);
 }
 
 static bool is_marked(const struct paxos_table *t, u64 client)
@@ -101,7 +101,7 @@ static bool was_evicted(const struct paxos_table *t, u64 client)
 }
 
 /* Evict the least recently active client, and return its element for reuse. */
-static struct paxos_client *evict(struct paxos_table *t)
+static struct paxos_client *evict_client(struct paxos_table *t)
 {
 	struct paxos_client *oldest = &t->client[0];
 	unsigned int i;
@@ -142,7 +142,7 @@ void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id 
 	struct paxos_client *c = find_client(t, id->incarnation);
 
 	if (!c) {
-		c = t->clients < PAXOS_CLIENTS_MAX ? &t->client[t->clients++] : evict(t);
+		c = t->clients < PAXOS_CLIENTS_MAX ? &t->client[t->clients++] : evict_client(t);
 		*c = (struct paxos_client) { .client = id->incarnation };
 	}
 	if (id->sequence > c->newest + PAXOS_CLIENT_WINDOW)

@@ -13,8 +13,8 @@
  * Checksum the cluster UUID, a header of @size bytes and the @length bytes that follow it.  In a
  * format 1 header, the tag field must be zero.
  */
-static inline struct paxos_wire_tag sum_of(const u8 *cluster, const void *hdr, size_t size,
-					   const u8 *frag, u32 length)
+static inline struct paxos_wire_tag csum_tag(const u8 *cluster, const void *hdr, size_t size,
+					     const u8 *frag, u32 length)
 {
 	u32 crc = port_crc32c(~0u, cluster, 16);
 
@@ -24,8 +24,8 @@ static inline struct paxos_wire_tag sum_of(const u8 *cluster, const void *hdr, s
 	};
 }
 
-static void frame_1(struct paxos_frame *frame, const struct paxos_hdr *hdr, const u8 *frag,
-		    u32 length)
+static void frame_v1(struct paxos_frame *frame, const struct paxos_hdr *hdr, const u8 *frag,
+		     u32 length)
 {
 	struct paxos_wire_hdr_v1 *wire = &frame->hdr_v1;
 
@@ -44,7 +44,7 @@ static void frame_1(struct paxos_frame *frame, const struct paxos_hdr *hdr, cons
 		.frags = cpu_to_le16(hdr->frags),
 	};
 	memcpy(wire->cluster, hdr->cluster, sizeof(wire->cluster));
-	wire->tag = sum_of(hdr->cluster, wire, sizeof(*wire), frag, length);
+	wire->tag = csum_tag(hdr->cluster, wire, sizeof(*wire), frag, length);
 	frame->hdr_size = sizeof(*wire);
 	frame->tag_size = 0;
 }
@@ -84,25 +84,25 @@ void paxos_datagram_frame(struct paxos_frame *frame, const struct paxos_hdr *hdr
 			  const u8 *frag, u32 length)
 {
 	if (hdr->format != PAXOS_WIRE_V2) {
-		frame_1(frame, hdr, frag, length);
+		frame_v1(frame, hdr, frag, length);
 		return;
 	}
 	paxos_datagram_hdr(frame, hdr);
-	frame->tag = sum_of(hdr->cluster, &frame->hdr, frame->hdr_size, frag, length);
+	frame->tag = csum_tag(hdr->cluster, &frame->hdr, frame->hdr_size, frag, length);
 }
 
-static bool head_sensible(const struct paxos_hdr *hdr)
+static bool hdr_valid(const struct paxos_hdr *hdr)
 {
 	return hdr->type && hdr->type < PAXOS_MESSAGE_TYPES && hdr->from &&
 	       hdr->from_session && hdr->frags && hdr->frags <= PAXOS_FRAGS_MAX &&
 	       hdr->frag < hdr->frags;
 }
 
-static enum paxos_dropped open_1(struct paxos_datagram *datagram, struct paxos_reader *reader,
-				 const u8 *cluster)
+static enum paxos_dropped open_v1(struct paxos_datagram *datagram, struct paxos_reader *reader,
+				  const u8 *cluster)
 {
 	struct paxos_hdr *hdr = &datagram->hdr;
-	struct paxos_wire_tag tag = {}, came;
+	struct paxos_wire_tag tag = {}, received;
 	struct paxos_wire_hdr_v1 wire;
 	u16 format;
 
@@ -127,26 +127,26 @@ static enum paxos_dropped open_1(struct paxos_datagram *datagram, struct paxos_r
 	datagram->format = PAXOS_WIRE_V1;
 	datagram->length = reader->left;
 	datagram->frag = paxos_read(reader, reader->left);
-	if (!head_sensible(hdr))
+	if (!hdr_valid(hdr))
 		return PAXOS_DROPPED_MALFORMED;
 	if (memcmp(wire.cluster, cluster, sizeof(wire.cluster)))
 		return PAXOS_DROPPED_FOREIGN;
-	came = wire.tag;
+	received = wire.tag;
 	memset(&wire.tag, 0, sizeof(wire.tag));
 	/*
 	 * A format 1 sender leaves the tag zero.  A nonzero tag then means that the format field
 	 * was corrupted.
 	 */
 	if (hdr->format == PAXOS_WIRE_V2)
-		tag = sum_of(cluster, &wire, sizeof(wire), datagram->frag, datagram->length);
-	return memcmp(&tag, &came, sizeof(tag)) ? PAXOS_DROPPED_CORRUPT : PAXOS_DROPPED_NONE;
+		tag = csum_tag(cluster, &wire, sizeof(wire), datagram->frag, datagram->length);
+	return memcmp(&tag, &received, sizeof(tag)) ? PAXOS_DROPPED_CORRUPT : PAXOS_DROPPED_NONE;
 }
 
-static enum paxos_dropped open_2(struct paxos_datagram *datagram, struct paxos_reader *reader,
-				 const u8 *cluster)
+static enum paxos_dropped open_v2(struct paxos_datagram *datagram, struct paxos_reader *reader,
+				  const u8 *cluster)
 {
 	struct paxos_hdr *hdr = &datagram->hdr;
-	struct paxos_wire_tag came, tag;
+	struct paxos_wire_tag received, tag;
 	struct paxos_wire_hdr wire;
 	const u8 *others;
 
@@ -158,7 +158,7 @@ static enum paxos_dropped open_2(struct paxos_datagram *datagram, struct paxos_r
 	datagram->format = PAXOS_WIRE_V2;
 	datagram->length = reader->left - sizeof(tag);
 	datagram->frag = paxos_read(reader, datagram->length);
-	paxos_read_into(reader, &came, sizeof(came));
+	paxos_read_into(reader, &received, sizeof(received));
 	hdr->type = wire.type;
 	hdr->format = PAXOS_WIRE_V2;
 	hdr->from = le16_to_cpu(wire.from);
@@ -177,16 +177,16 @@ static enum paxos_dropped open_2(struct paxos_datagram *datagram, struct paxos_r
 	hdr->others = wire.others;
 	hdr->other_sessions = others;
 	memcpy(hdr->cluster, cluster, sizeof(hdr->cluster));
-	if (!head_sensible(hdr))
+	if (!hdr_valid(hdr))
 		return PAXOS_DROPPED_MALFORMED;
 	if (memcmp(wire.cluster, cluster, sizeof(wire.cluster)))
 		return PAXOS_DROPPED_FOREIGN;
 	if (hdr->key != PAXOS_KEY_NONE)
 		return PAXOS_DROPPED_SEALED;
 	/* The other receivers' sessions and the fragment are contiguous. */
-	tag = sum_of(cluster, &wire, sizeof(wire), others,
-		     wire.others * PAXOS_OTHER_SIZE + datagram->length);
-	return memcmp(&tag, &came, sizeof(tag)) ? PAXOS_DROPPED_CORRUPT : PAXOS_DROPPED_NONE;
+	tag = csum_tag(cluster, &wire, sizeof(wire), others,
+		       wire.others * PAXOS_OTHER_SIZE + datagram->length);
+	return memcmp(&tag, &received, sizeof(tag)) ? PAXOS_DROPPED_CORRUPT : PAXOS_DROPPED_NONE;
 }
 
 /*
@@ -203,9 +203,9 @@ enum paxos_dropped paxos_datagram_open(struct paxos_datagram *datagram, const u8
 		return PAXOS_DROPPED_MALFORMED;
 	switch (le32_to_cpu(magic)) {
 	case PAXOS_MAGIC_V1:
-		return open_1(datagram, &reader, cluster);
+		return open_v1(datagram, &reader, cluster);
 	case PAXOS_MAGIC_V2:
-		return open_2(datagram, &reader, cluster);
+		return open_v2(datagram, &reader, cluster);
 	}
 	return PAXOS_DROPPED_MALFORMED;
 }

@@ -10,14 +10,14 @@
  */
 #include "table.h"
 
-static bool marked(const struct paxos_dedup *s, u64 sequence)
+static bool window_test(const struct paxos_dedup *s, u64 sequence)
 {
 	u64 at = sequence % PAXOS_DEDUP_WINDOW;
 
 	return s->delivered[at / 64] >> (at % 64) & 1;
 }
 
-static void mark(struct paxos_dedup *s, u64 sequence, bool on)
+static void window_assign(struct paxos_dedup *s, u64 sequence, bool on)
 {
 	u64 at = sequence % PAXOS_DEDUP_WINDOW;
 	u64 bit = 1ull << (at % 64);
@@ -32,7 +32,7 @@ static void mark(struct paxos_dedup *s, u64 sequence, bool on)
  * True if @id is below the window, is from an older incarnation, or is from a different session
  * with the same incarnation number.
  */
-static bool superseded(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
+static bool is_superseded(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (id->incarnation != s->incarnation)
 		return id->incarnation < s->incarnation;
@@ -42,14 +42,14 @@ static bool superseded(const struct paxos_dedup *s, const struct paxos_proposal_
 /* True if proposal @id was delivered or can never be delivered. */
 bool paxos_dedup_delivered(const struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
-	if (superseded(s, id))
+	if (is_superseded(s, id))
 		return true;
 	return id->incarnation == s->incarnation && id->sequence <= s->newest &&
-	       marked(s, id->sequence);
+	       window_test(s, id->sequence);
 }
 
 /* The slow path of paxos_dedup_deliver(): @id is out of order or from another session. */
-static port_rare bool deliver_any(struct paxos_dedup *s, const struct paxos_proposal_id *id)
+static port_rare bool deliver_slow_path(struct paxos_dedup *s, const struct paxos_proposal_id *id)
 {
 	if (paxos_dedup_delivered(s, id))
 		return false;
@@ -63,8 +63,8 @@ static port_rare bool deliver_any(struct paxos_dedup *s, const struct paxos_prop
 	if (id->sequence - s->newest > PAXOS_DEDUP_WINDOW && id->sequence > s->newest)
 		s->newest = id->sequence - PAXOS_DEDUP_WINDOW;
 	while (s->newest < id->sequence)
-		mark(s, ++s->newest, false);
-	mark(s, id->sequence, true);
+		window_assign(s, ++s->newest, false);
+	window_assign(s, id->sequence, true);
 	return true;
 }
 
@@ -76,7 +76,7 @@ bool paxos_dedup_deliver(struct paxos_dedup *s, const struct paxos_proposal_id *
 {
 	if (id->sequence != s->newest + 1 || id->incarnation != s->incarnation ||
 	    id->nonce != s->nonce)
-		return deliver_any(s, id);
-	mark(s, ++s->newest, true);
+		return deliver_slow_path(s, id);
+	window_assign(s, ++s->newest, true);
 	return true;
 }

@@ -5,7 +5,7 @@
  */
 #include "entry.h"
 
-static struct paxos_entry_hdr head_of(const struct paxos_entry *entry)
+static struct paxos_entry_hdr make_entry_hdr(const struct paxos_entry *entry)
 {
 	return (struct paxos_entry_hdr) {
 		.type = entry->type,
@@ -24,7 +24,7 @@ static struct paxos_entry_hdr head_of(const struct paxos_entry *entry)
  */
 u32 paxos_entry_mark(const struct paxos_entry *entry)
 {
-	struct paxos_entry_hdr hdr = head_of(entry);
+	struct paxos_entry_hdr hdr = make_entry_hdr(entry);
 
 	return port_crc(&hdr, sizeof(hdr)) ?: 1;
 }
@@ -32,7 +32,7 @@ u32 paxos_entry_mark(const struct paxos_entry *entry)
 /* Encode @entry into @out, which must hold paxos_entry_size() bytes. */
 void paxos_entry_encode(u8 *out, const struct paxos_entry *entry)
 {
-	struct paxos_entry_hdr hdr = head_of(entry);
+	struct paxos_entry_hdr hdr = make_entry_hdr(entry);
 
 	memcpy(out, &hdr, sizeof(hdr));
 	if (entry->value.length)

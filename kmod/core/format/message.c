@@ -122,8 +122,8 @@ static bool may_lack_entry(u8 type)
 	return type == PAXOS_PROMISE || type == PAXOS_LEARNT;
 }
 
-static port_rare bool next_other(const struct paxos_message *message, struct paxos_reader *reader,
-				 struct paxos_item *item)
+static port_rare bool next_non_entry(const struct paxos_message *message,
+				     struct paxos_reader *reader, struct paxos_item *item)
 {
 	*item = (struct paxos_item) {};
 	switch (types[message->type].items) {
@@ -142,14 +142,14 @@ static inline bool next_item(const struct paxos_message *message, struct paxos_r
 			     struct paxos_item *item)
 {
 	if (types[message->type].items != ITEM_ENTRY)
-		return next_other(message, reader, item);
+		return next_non_entry(message, reader, item);
 	/* Entries are the hot path. next_entry() sets every field, so @item needs no clearing. */
 	return next_entry(reader, message->buf, item) &&
 	       (item->entry.type || may_lack_entry(message->type));
 }
 
 /* A FAULTY item has no entry.  Any other entry item must hold a valid one. */
-static bool is_valid(const struct paxos_item *item)
+static bool entry_item_valid(const struct paxos_item *item)
 {
 	return item->flags & PAXOS_ITEM_FAULTY || paxos_entry_valid(&item->entry);
 }
@@ -191,7 +191,7 @@ bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data
 		return false;
 	for (i = 0; i < message->items; i++) {
 		if (!next_item(message, &reader, &item) ||
-		    (types[type].items == ITEM_ENTRY && !is_valid(&item)))
+		    (types[type].items == ITEM_ENTRY && !entry_item_valid(&item)))
 			return false;
 	}
 	return !reader.left;
@@ -221,7 +221,7 @@ void paxos_writer_begin(struct paxos_writer *writer, u8 *start, u32 room)
 	};
 }
 
-static u8 *writer_take(struct paxos_writer *writer, u32 bytes)
+static u8 *writer_reserve(struct paxos_writer *writer, u32 bytes)
 {
 	u8 *at = writer->start + writer->used;
 
@@ -244,7 +244,8 @@ bool paxos_writer_entry(struct paxos_writer *writer, const struct paxos_item *it
 		.flags = cpu_to_le32(item->flags),
 	};
 	bool faulty = item->flags & PAXOS_ITEM_FAULTY;
-	u8 *at = writer_take(writer, sizeof(wire) + (faulty ? 0 : paxos_entry_size(&item->entry)));
+	u8 *at = writer_reserve(writer,
+				sizeof(wire) + (faulty ? 0 : paxos_entry_size(&item->entry)));
 
 	if (!at)
 		return false;
@@ -262,7 +263,7 @@ bool paxos_writer_range(struct paxos_writer *writer, u64 first, u64 count)
 		.first = cpu_to_le64(first),
 		.count = cpu_to_le64(count),
 	};
-	u8 *at = writer_take(writer, sizeof(wire));
+	u8 *at = writer_reserve(writer, sizeof(wire));
 
 	if (!at)
 		return false;
@@ -282,7 +283,7 @@ bool paxos_writer_disk(struct paxos_writer *writer, u16 node,
 		.durable = cpu_to_le64(watermark->durable),
 		.written = cpu_to_le64(watermark->written),
 	};
-	u8 *at = writer_take(writer, sizeof(wire));
+	u8 *at = writer_reserve(writer, sizeof(wire));
 
 	if (!at)
 		return false;
@@ -294,7 +295,7 @@ bool paxos_writer_disk(struct paxos_writer *writer, u16 node,
 bool paxos_writer_bytes(struct paxos_writer *writer, const u8 *bytes, u32 length)
 {
 	__le32 wire = cpu_to_le32(length);
-	u8 *at = writer_take(writer, sizeof(wire) + length);
+	u8 *at = writer_reserve(writer, sizeof(wire) + length);
 
 	if (!at)
 		return false;

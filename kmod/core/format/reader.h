@@ -28,12 +28,12 @@ static inline const u8 *paxos_read(struct paxos_reader *reader, size_t length)
 	return at;
 }
 
-/* Consume @size bytes and copy them to @what.  Returns false if fewer are left. */
-static inline bool paxos_read_into(struct paxos_reader *reader, void *what, size_t size)
+/* Consume @size bytes and copy them into @to.  Returns false if fewer are left. */
+static inline bool paxos_read_into(struct paxos_reader *reader, void *to, size_t size)
 {
 	if (size > reader->left)
 		return false;
-	memcpy(what, paxos_read(reader, size), size);
+	memcpy(to, paxos_read(reader, size), size);
 	return true;
 }
 

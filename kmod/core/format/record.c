@@ -116,7 +116,7 @@ struct stream {
 	u32 at;				/* offset in sector->data */
 };
 
-static void put_in_parts(struct stream *stream, const void *data, u32 length)
+static void stream_put_split(struct stream *stream, const void *data, u32 length)
 {
 	u32 part;
 
@@ -137,7 +137,7 @@ static void put_in_parts(struct stream *stream, const void *data, u32 length)
 static inline void stream_put(struct stream *stream, const void *data, u32 length)
 {
 	if (length > PAXOS_SECTOR_DATA - stream->at) {
-		put_in_parts(stream, data, length);
+		stream_put_split(stream, data, length);
 		return;
 	}
 	memcpy(stream->sector->data + stream->at, data, length);
@@ -188,7 +188,7 @@ static void put_split_tag(struct stream *stream, const struct paxos_record *reco
 	struct paxos_record_tag tag;
 
 	make_tag(&tag, record, crc);
-	put_in_parts(stream, &tag, sizeof(tag));
+	stream_put_split(stream, &tag, sizeof(tag));
 }
 
 /* Append the tag of @record.  It is built in place unless it crosses a sector boundary. */
@@ -219,12 +219,12 @@ static u32 header_crc(const struct paxos_sector *sector, u32 records)
  * Stamp all @sectors of a batch, zero the unused ones, and copy the header into the last
  * @hdr_sectors.  @payload is the number of payload sectors.
  */
-static void seal(struct paxos_sector *sector, u32 sectors, u32 hdr_sectors, u32 payload,
-		 const struct paxos_ring *ring, u64 sequence, u64 address)
+static void seal_batch(struct paxos_sector *sector, u32 sectors, u32 hdr_sectors, u32 payload,
+		       const struct paxos_ring *ring, u64 sequence, u64 address)
 {
-	u32 behind = sectors - hdr_sectors, i, csum;
+	u32 second_hdr = sectors - hdr_sectors, i, csum;
 
-	for (i = 0; i < behind; i++) {
+	for (i = 0; i < second_hdr; i++) {
 		if (i < hdr_sectors + payload) {
 			csum = paxos_sector_csum(&sector[i]);
 		} else {
@@ -235,9 +235,9 @@ static void seal(struct paxos_sector *sector, u32 sectors, u32 hdr_sectors, u32 
 				  csum);
 		if (i >= hdr_sectors)
 			continue;
-		memcpy(sector[behind + i].data, sector[i].data, PAXOS_SECTOR_DATA);
-		paxos_sector_seal(&sector[behind + i], ring, sequence,
-				  address + (behind + i) * PAXOS_SECTOR_SIZE, csum);
+		memcpy(sector[second_hdr + i].data, sector[i].data, PAXOS_SECTOR_DATA);
+		paxos_sector_seal(&sector[second_hdr + i], ring, sequence,
+				  address + (second_hdr + i) * PAXOS_SECTOR_SIZE, csum);
 	}
 }
 
@@ -287,8 +287,8 @@ u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 		stream_end(&payload);
 	*crc = header_crc(sector, batch->records);
 	((struct paxos_batch_header *)sector->data)->crc = cpu_to_le32(*crc);
-	seal(sector, sectors, hdr_sectors, sectors_of(batch->bytes), ring, batch->sequence,
-	     address);
+	seal_batch(sector, sectors, hdr_sectors, sectors_of(batch->bytes), ring, batch->sequence,
+		   address);
 	paxos_batch_drop(batch);
 	return sectors * PAXOS_SECTOR_SIZE;
 }
@@ -322,7 +322,7 @@ u64 paxos_ring_place(const struct paxos_ring *ring, u64 offset)
 }
 
 /* Copy the first @bytes of data in the sectors at @sector to @to, skipping the stamps. */
-static void gather(u8 *to, const struct paxos_sector *sector, u32 bytes)
+static void gather_data(u8 *to, const struct paxos_sector *sector, u32 bytes)
 {
 	u32 part;
 
@@ -360,12 +360,12 @@ static bool header_at(const struct paxos_ring *ring, const struct paxos_sector *
 	struct paxos_batch_header *header = (struct paxos_batch_header *)scratch;
 	u32 length, crc;
 
-	gather(scratch, sector, sizeof(*header));
+	gather_data(scratch, sector, sizeof(*header));
 	if (!header_plausible(header, ring, sequence, address) ||
 	    le32_to_cpu(header->header_sectors) > room)
 		return false;
 	length = sizeof(*header) + le16_to_cpu(header->records) * sizeof(struct paxos_record_tag);
-	gather(scratch, sector, length);
+	gather_data(scratch, sector, length);
 	crc = le32_to_cpu(header->crc);
 	header->crc = 0;
 	if (port_crc(scratch, length) != crc)
@@ -383,7 +383,7 @@ static bool find_header(const struct paxos_ring *ring, const struct paxos_sector
 			u32 sectors, u64 sequence, u64 address, u8 *scratch)
 {
 	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
-	u32 end = sectors, least, i;
+	u32 end = sectors, lowest, i;
 
 	if (header_at(ring, sector, sectors, sequence, address, scratch))
 		return true;
@@ -391,9 +391,9 @@ static bool find_header(const struct paxos_ring *ring, const struct paxos_sector
 					 address + (end - 1) * PAXOS_SECTOR_SIZE) !=
 			      PAXOS_STAMP_OURS)
 		end--;
-	least = header_sectors(PAXOS_BATCH_RECORDS_MAX);
-	least = end > least ? end - least : 1;
-	for (i = end; i-- > least;)
+	lowest = header_sectors(PAXOS_BATCH_RECORDS_MAX);
+	lowest = end > lowest ? end - lowest : 1;
+	for (i = end; i-- > lowest;)
 		if (header_at(ring, sector + i, end - i, sequence, address, scratch) &&
 		    i + le32_to_cpu(header->header_sectors) == end &&
 		    le32_to_cpu(header->sectors) == end)
@@ -491,7 +491,7 @@ static bool record_lost(const struct paxos_batch_view *view, u32 index)
 }
 
 /* Classify the records with a corrupt payload, and set @view->faulty and @view->damage. */
-static void judge_losses(struct paxos_batch_view *view)
+static void classify_losses(struct paxos_batch_view *view)
 {
 	const struct paxos_record_tag *tag = view->tags;
 	u32 i;
@@ -532,7 +532,7 @@ static bool check_payload(struct paxos_batch_view *view)
 		if (port_crc(payload, le32_to_cpu(tag->length)) != le32_to_cpu(tag->crc))
 			view->lost[i / 64] |= 1ull << (i % 64);
 	}
-	judge_losses(view);
+	classify_losses(view);
 	return true;
 }
 
@@ -554,15 +554,15 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)sectors;
 	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
-	u32 have = port_min(length / PAXOS_SECTOR_SIZE, PAXOS_BATCH_SECTORS);
+	u32 available = port_min(length / PAXOS_SECTOR_SIZE, PAXOS_BATCH_SECTORS);
 	u64 sequence;
 	u8 *payload;
 
-	if (have < PAXOS_BLOCK_SECTORS)
+	if (available < PAXOS_BLOCK_SECTORS)
 		return false;
-	sequence = stamped_sequence(ring, sector, have, address);
-	if (!sequence || !find_header(ring, sector, have, sequence, address, scratch) ||
-	    le32_to_cpu(header->sectors) > have)
+	sequence = stamped_sequence(ring, sector, available, address);
+	if (!sequence || !find_header(ring, sector, available, sequence, address, scratch) ||
+	    le32_to_cpu(header->sectors) > available)
 		return false;
 	*view = (struct paxos_batch_view) {
 		.sequence = sequence,
@@ -583,7 +583,7 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 	payload = scratch + sizeof(*header) + view->records * sizeof(struct paxos_record_tag);
 	view->payload = payload;
 	view->payload_bytes = le32_to_cpu(header->payload_bytes);
-	gather(payload, sector + le32_to_cpu(header->header_sectors), view->payload_bytes);
+	gather_data(payload, sector + le32_to_cpu(header->header_sectors), view->payload_bytes);
 	return check_payload(view);
 }
 
@@ -720,7 +720,7 @@ u64 paxos_replay_address(const struct paxos_replay *replay, u32 sector)
 	return address < ring->offset + ring->size ? address : address - ring->size;
 }
 
-static enum paxos_replay_result damaged(struct paxos_replay *replay, const char *what)
+static enum paxos_replay_result report_damage(struct paxos_replay *replay, const char *what)
 {
 	replay->damage = what;
 	return PAXOS_REPLAY_DAMAGED;
@@ -730,7 +730,7 @@ static enum paxos_replay_result damaged(struct paxos_replay *replay, const char 
  * Returns the length in sectors of the expected batch, from its first sector alone; the stamp's CRC
  * covers the header fields there.  Returns 0 if that sector is missing or inconsistent.
  */
-static u32 extent(const struct paxos_replay *replay, const struct paxos_sector *sector)
+static u32 next_batch_sectors(const struct paxos_replay *replay, const struct paxos_sector *sector)
 {
 	struct paxos_batch_header header;
 
@@ -756,12 +756,13 @@ static u32 extent(const struct paxos_replay *replay, const struct paxos_sector *
  * started or not completed.  Without such stamps, an unreadable first block counts as damage,
  * because it may have held an acknowledged batch.
  */
-static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8 *window)
+static enum paxos_replay_result classify_tail(struct paxos_replay *replay, const u8 *window)
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)window;
-	u32 sectors = extent(replay, sector), ours = 0, older = 0, bad = 0, later = 0, i;
+	u32 sectors = next_batch_sectors(replay, sector);
+	u32 ours = 0, older = 0, bad = 0, later = 0, i;
 	enum paxos_stamp stamp;
-	bool begun = false;
+	bool start_unreadable = false;
 
 	for (i = 0; i < PAXOS_REPLAY_WINDOW / PAXOS_SECTOR_SIZE; i++) {
 		/* In a nearly full ring, stop at the batches that were already replayed. */
@@ -772,7 +773,7 @@ static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8
 		switch (stamp) {
 		case PAXOS_STAMP_UNREADABLE:
 			replay->unreadable = true;
-			begun |= i < PAXOS_BLOCK_SECTORS;
+			start_unreadable |= i < PAXOS_BLOCK_SECTORS;
 			break;
 		case PAXOS_STAMP_OURS:
 			ours++;
@@ -791,21 +792,21 @@ static enum paxos_replay_result judge_tail(struct paxos_replay *replay, const u8
 		}
 	}
 	if (later)
-		return damaged(replay,
-			       "a later batch was written, so an acknowledged batch is lost");
+		return report_damage(replay,
+				     "a later batch was written, so an acknowledged batch is lost");
 	if (bad && ours)
-		return damaged(replay, "the metadata of the last batch is corrupt");
+		return report_damage(replay, "the metadata of the last batch is corrupt");
 	if (bad)
-		return damaged(replay, "a sector after the last batch has no valid stamp");
+		return report_damage(replay, "a sector after the last batch has no valid stamp");
 	if (replay->misdirected >= replay->sequence)
-		return damaged(replay, "part of a lost batch was written to a wrong address");
-	if (begun && !older)
-		return damaged(replay,
-			       "a block that may hold the newest batch cannot be read");
+		return report_damage(replay, "part of a lost batch was written to a wrong address");
+	if (start_unreadable && !older)
+		return report_damage(replay,
+				     "a block that may hold the newest batch cannot be read");
 	if (!ours)
 		return PAXOS_REPLAY_END;
 	if (!older)
-		return damaged(replay, "the last batch is complete but inconsistent");
+		return report_damage(replay, "the last batch is complete but inconsistent");
 	return PAXOS_REPLAY_TORN;
 }
 
@@ -830,16 +831,16 @@ enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8
 	if (!paxos_batch_parse(replay->ring, window, PAXOS_BATCH_MAX, replay->offset, scratch,
 			       view) ||
 	    view->sequence != replay->sequence)
-		return judge_tail(replay, window);
+		return classify_tail(replay, window);
 	if (!replay->first && le32_to_cpu(header->previous_crc) != replay->previous_crc)
-		return damaged(replay, "a batch does not follow the one before it");
+		return report_damage(replay, "a batch does not follow the one before it");
 	replay->unreadable |= view->unreadable;
 	view->trim = replay->trim;
 	if (view->damage)
-		judge_losses(view);
+		classify_losses(view);
 	/* Rule 9 covers only values.  Any other loss is a loss of durable state. */
 	if (view->damage)
-		return damaged(replay, view->damage);
+		return report_damage(replay, view->damage);
 	replay->first = false;
 	replay->sequence++;
 	replay->previous_crc = view->crc;

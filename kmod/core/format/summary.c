@@ -9,7 +9,7 @@
 #include "summary.h"
 
 /* Flags in the item's @written field. */
-#define DEAF		0x1
+#define ONE_WAY		0x1
 #define QUORUM		0x2
 #define FINALIZE	0x4
 #define SEEDED		0x8
@@ -31,7 +31,7 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 		.durable = summary->write_us | (u64)summary->priority << PRIORITY_SHIFT |
 			   (summary->slow ? SLOW : 0) | (summary->stopping ? STOPPING : 0),
 		.promised = summary->impairment | summary->founder_format << FOUNDER_SHIFT,
-		.written = (summary->one_way ? DEAF : 0) | (summary->quorum ? QUORUM : 0) |
+		.written = (summary->one_way ? ONE_WAY : 0) | (summary->quorum ? QUORUM : 0) |
 			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
 			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
@@ -58,7 +58,7 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.slow = item.watermark.durable & SLOW,
 			.stopping = item.watermark.durable & STOPPING,
 			.founder_format = item.watermark.promised >> FOUNDER_SHIFT,
-			.one_way = item.watermark.written & DEAF,
+			.one_way = item.watermark.written & ONE_WAY,
 			.quorum = item.watermark.written & QUORUM,
 			.finalize = item.watermark.written & FINALIZE,
 			.seeded = item.watermark.written & SEEDED,

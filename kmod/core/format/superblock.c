@@ -44,7 +44,7 @@ bool paxos_super_valid(const struct paxos_super *super, u64 address)
  * The member list must hold either the initial voters, including this node and without duplicates,
  * or only this node as a non-voter that will join a group (rule 10).
  */
-static bool members_sensible(const struct paxos_super *super)
+static bool members_valid(const struct paxos_super *super)
 {
 	unsigned int voters = 0, i, k;
 	bool self = false;
@@ -65,7 +65,7 @@ static bool members_sensible(const struct paxos_super *super)
 }
 
 /* True if a batch can start at device offset @offset. */
-static bool place_sensible(const struct paxos_super *super, u64 offset)
+static bool batch_offset_valid(const struct paxos_super *super, u64 offset)
 {
 	u64 ring = le64_to_cpu(super->ring_offset);
 
@@ -74,31 +74,31 @@ static bool place_sensible(const struct paxos_super *super, u64 offset)
 }
 
 /* Check the position where replay begins.  A trimmed log also needs the position of its table. */
-static bool start_sensible(const struct paxos_super *super)
+static bool replay_start_valid(const struct paxos_super *super)
 {
 	u64 trim = le64_to_cpu(super->trim);
 	u64 table = le64_to_cpu(super->session_offset);
 
-	if (!place_sensible(super, le64_to_cpu(super->start_offset)) ||
+	if (!batch_offset_valid(super, le64_to_cpu(super->start_offset)) ||
 	    trim >= PAXOS_SLOT_LIMIT)
 		return false;
 	if (!trim)
 		return !table && super->start_offset == super->ring_offset &&
 		       le64_to_cpu(super->start_sequence) == 1;
-	return place_sensible(super, table) && super->start_sequence;
+	return batch_offset_valid(super, table) && super->start_sequence;
 }
 
-static bool super_sensible(const struct paxos_super *super)
+static bool super_fields_valid(const struct paxos_super *super)
 {
 	u64 offset = le64_to_cpu(super->ring_offset);
 	u64 size = le64_to_cpu(super->ring_size);
 	u64 device = le64_to_cpu(super->device_size);
 
 	return super->node && super->state >= PAXOS_SUPER_FRESH &&
-	       super->state <= PAXOS_SUPER_FORGOTTEN && members_sensible(super) &&
+	       super->state <= PAXOS_SUPER_FORGOTTEN && members_valid(super) &&
 	       offset == PAXOS_RING_OFFSET && size >= PAXOS_RING_MIN &&
 	       !(size % PAXOS_BLOCK_SIZE) && size <= device &&
-	       offset + size + PAXOS_RING_TAIL <= device && start_sensible(super);
+	       offset + size + PAXOS_RING_TAIL <= device && replay_start_valid(super);
 }
 
 /*
@@ -177,7 +177,7 @@ enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_S
 	if (le32_to_cpu(copy[best].version) - PAXOS_DISK_VERSION > PAXOS_LOG_FORMAT -
 	    PAXOS_DISK_VERSION)
 		return PAXOS_SUPER_VERSION;
-	if (!super_sensible(&copy[best]))
+	if (!super_fields_valid(&copy[best]))
 		return PAXOS_SUPER_SENSELESS;
 	for (i = 0; i < PAXOS_SUPER_COPIES; i++)
 		if (copy[i].sequence != copy[best].sequence)

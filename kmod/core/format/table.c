@@ -72,14 +72,14 @@ static bool has_disk(const struct paxos_config_member *member)
 }
 
 /* True if @member keeps the disk of @known.  Once an id has a disk, that disk never changes. */
-static bool same_node(const struct paxos_config_member *known,
-		      const struct paxos_config_member *member)
+static bool keeps_disk(const struct paxos_config_member *known,
+		       const struct paxos_config_member *member)
 {
 	return !has_disk(known) || !memcmp(known->disk, member->disk, sizeof(known->disk));
 }
 
 /* True if no two members share a disk.  The promises on a disk must count for only one node. */
-static bool disks_differ(const struct paxos_config *config)
+static bool disks_unique(const struct paxos_config *config)
 {
 	unsigned int i, k;
 
@@ -98,19 +98,20 @@ static bool may_join(const struct paxos_table *t, const struct paxos_config_memb
 }
 
 /* True if @config, which replaces the one in slot @base, is a valid successor of @t->newest. */
-static bool follows(const struct paxos_table *t, const struct paxos_config *config, u64 base)
+static bool config_may_follow(const struct paxos_table *t, const struct paxos_config *config,
+			      u64 base)
 {
-	unsigned int new = 0, gone = 0, i;
+	unsigned int new = 0, removed = 0, i;
 	int at;
 
 	/* Refuse if another change was chosen first, or the last one is not yet in effect. */
 	if (base != t->newest.slot ||
 	    (t->newest.slot && t->slot < t->newest.slot + PAXOS_WINDOW) ||
-	    !disks_differ(config))
+	    !disks_unique(config))
 		return false;
 	for (i = 0; i < config->members; i++) {
 		at = paxos_config_find(&t->newest, config->member[i].node);
-		if (at >= 0 ? !same_node(&t->newest.member[at], &config->member[i]) :
+		if (at >= 0 ? !keeps_disk(&t->newest.member[at], &config->member[i]) :
 			      !may_join(t, &config->member[i]))
 			return false;
 		new += at < 0;
@@ -119,12 +120,12 @@ static bool follows(const struct paxos_table *t, const struct paxos_config *conf
 	if (t->newest.members + new > PAXOS_NODES_MAX)
 		return false;
 	for (i = 0; i < t->newest.members; i++)
-		gone += paxos_config_find(config, t->newest.member[i].node) < 0;
-	return t->removeds + gone <= PAXOS_REMOVED_MAX;
+		removed += paxos_config_find(config, t->newest.member[i].node) < 0;
+	return t->removeds + removed <= PAXOS_REMOVED_MAX;
 }
 
 /* Move the last element of @t->dedup to its place in the order of node ids. */
-static void sort_last(struct paxos_table *t)
+static void sort_last_dedup(struct paxos_table *t)
 {
 	struct paxos_dedup last;
 	unsigned int i;
@@ -140,7 +141,7 @@ static void sort_last(struct paxos_table *t)
  * Update @t->dedup for a new configuration: keep the state of the remaining members, drop that of
  * removed members, and start new members empty.
  */
-static void move_dedups(struct paxos_table *t)
+static void update_dedups(struct paxos_table *t)
 {
 	unsigned int i, k = 0;
 
@@ -154,7 +155,7 @@ static void move_dedups(struct paxos_table *t)
 		t->dedup[t->dedups++] = (struct paxos_dedup) {
 			.node = t->newest.member[i].node,
 		};
-		sort_last(t);
+		sort_last_dedup(t);
 	}
 }
 
@@ -165,7 +166,7 @@ static port_rare bool apply_config(struct paxos_table *t, const struct paxos_ent
 	u64 base;
 
 	if (!paxos_config_decode(config, &base, entry->value.data, entry->value.length) ||
-	    !follows(t, config, base))
+	    !config_may_follow(t, config, base))
 		return false;
 	for (i = 0; i < t->newest.members; i++)
 		if (paxos_config_find(config, t->newest.member[i].node) < 0)
@@ -173,7 +174,7 @@ static port_rare bool apply_config(struct paxos_table *t, const struct paxos_ent
 	t->older = t->newest;
 	t->newest = *config;
 	t->newest.slot = t->slot;
-	move_dedups(t);
+	update_dedups(t);
 	return true;
 }
 
@@ -185,7 +186,7 @@ static void raise_format(struct paxos_table *t, u64 log_format)
 	t->log_format = port_max((u64)t->log_format, log_format);
 }
 
-static void take_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
+static void set_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
 {
 	__le64 seed[2] = { cpu_to_le64(id->incarnation), cpu_to_le64(id->nonce) };
 
@@ -196,7 +197,7 @@ static void take_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
  * Record proposal @id as delivered in slot @t->slot.  Returns false if it must be a no-op instead;
  * for a client's duplicate, *@first is then the slot of the earlier delivery, if known.
  */
-static bool deliver(struct paxos_table *t, const struct paxos_proposal_id *id, u64 *first)
+static bool deliver_proposal(struct paxos_table *t, const struct paxos_proposal_id *id, u64 *first)
 {
 	struct paxos_dedup *dedup;
 
@@ -217,10 +218,10 @@ u8 paxos_table_apply(struct paxos_table *t, const struct paxos_entry *entry, u64
 	if (entry->type == PAXOS_ENTRY_FORMAT) {
 		raise_format(t, entry->id.sequence);
 		if (t->slot == 1 && t->log_format >= PAXOS_LOG_FORMAT_SEED)
-			take_seed(t, &entry->id);
+			set_seed(t, &entry->id);
 		return PAXOS_ENTRY_NOOP;
 	}
-	if (entry->type == PAXOS_ENTRY_NOOP || !deliver(t, &entry->id, first))
+	if (entry->type == PAXOS_ENTRY_NOOP || !deliver_proposal(t, &entry->id, first))
 		return PAXOS_ENTRY_NOOP;
 	*first = t->slot;
 	if (entry->type == PAXOS_ENTRY_CONFIG && !apply_config(t, entry))
@@ -331,13 +332,13 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 
 struct reader {
 	struct paxos_reader rest;
-	bool short_of;			/* the input ended early; all further reads return 0 */
+	bool truncated;			/* the input ended early; all further reads return 0 */
 };
 
 static void get_bytes(struct reader *r, void *to, u32 length)
 {
-	r->short_of |= !paxos_read_into(&r->rest, to, length);
-	if (r->short_of)
+	r->truncated |= !paxos_read_into(&r->rest, to, length);
+	if (r->truncated)
 		memset(to, 0, length);
 }
 
@@ -363,7 +364,7 @@ static bool get_config(struct reader *r, struct paxos_config *config)
 	const u8 *data = paxos_read(&r->rest, length);
 	u64 slot = 0;
 
-	if (r->short_of || !data || !paxos_config_decode(config, &slot, data, length))
+	if (r->truncated || !data || !paxos_config_decode(config, &slot, data, length))
 		return false;
 	config->slot = slot;
 	return true;
@@ -427,7 +428,7 @@ static bool configs_valid(const struct paxos_table *t)
 	int at;
 
 	if (t->newest.slot > t->slot || t->older.slot > t->newest.slot ||
-	    !disks_differ(&t->newest))
+	    !disks_unique(&t->newest))
 		return false;
 	if (t->older.slot && t->newest.slot < t->older.slot + PAXOS_WINDOW)
 		return false;
@@ -435,11 +436,11 @@ static bool configs_valid(const struct paxos_table *t)
 		member = &t->older.member[i];
 		at = paxos_config_find(&t->newest, member->node);
 		if (at < 0 ? !paxos_table_removed(t, member->node) :
-			     !same_node(member, &t->newest.member[at]))
+			     !keeps_disk(member, &t->newest.member[at]))
 			return false;
 		all += at < 0;
 	}
-	/* As in follows(), every member of either configuration needs an index. */
+	/* As in config_may_follow(), every member of either configuration needs an index. */
 	if (all > PAXOS_NODES_MAX)
 		return false;
 	return t->newest.slot || t->older.members == t->newest.members;
@@ -511,5 +512,5 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 			t->client[i].slot[k] = get64(&r);
 	}
 	get_evicted(&r, t);
-	return !r.short_of && !r.rest.left && table_valid(t);
+	return !r.truncated && !r.rest.left && table_valid(t);
 }
