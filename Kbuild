@@ -30,7 +30,7 @@ paxos-y += $(addprefix kmod/core/format/, \
 paxos-y += $(addprefix kmod/core/transport/, \
 	channel.o congestion.o fragment.o inbox.o lane.o path.o)
 paxos-y += $(addprefix kmod/core/state/, \
-	effects.o health.o peers.o slots.o timers.o watermark.o)
+	durable.o effects.o health.o peers.o slots.o timers.o watermark.o)
 paxos-y += $(addprefix kmod/core/consensus/, \
 	accept.o acceptor.o catchup.o deferred.o faulty.o feed.o forward.o learner.o noop.o \
 	pending.o prepare.o propose.o repair.o)

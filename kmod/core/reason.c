@@ -58,9 +58,9 @@ static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 	if (r->failed) {
 		append(v, "suspended: the disk or an internal check failed; see the kernel log");
 	} else if (r->forgotten) {
-		if (r->forgotten_by)
+		if (r->admission.forgotten_by)
 			append(v, "forgotten: node %u knows a later state of this disk",
-			       r->forgotten_by);
+			       r->admission.forgotten_by);
 		else
 			append(v, "forgotten: this disk has lost durable state");
 		append(v, "; this node must be replaced (`member replace %u`)", r->settings.node);
@@ -71,10 +71,10 @@ static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 		return PAXOS_REASON_REMOVED;
 	} else if (r->founder.displaced_by) {
 		return explain_id_in_use(r, v, r->founder.displaced_by);
-	} else if (r->outvoted) {
-		append_nodes(v, "suspended: nodes ", r->differ);
+	} else if (r->crosscheck.outvoted) {
+		append_nodes(v, "suspended: nodes ", r->crosscheck.dissenters);
 		append(v, " know other members since slot %llu; compare `member list` on each node",
-		       (unsigned long long)r->differ_slot);
+		       (unsigned long long)r->crosscheck.slot);
 		if (!r->confirmed && !r->settings.join)
 			return PAXOS_REASON_BOOTSTRAP_MISMATCH;
 	} else {
@@ -85,17 +85,19 @@ static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 
 static u16 explain_refused(const struct paxos_replica *r, struct paxos_view *v)
 {
-	u16 own = r->settings.node, by = r->refused_by;
+	u16 own = r->settings.node, by = r->admission.refused_by;
 
-	if (!r->refused_us || r->now_us - r->refused_us >= 4 * paxos_election_us(r))
+	if (!r->admission.refused_us ||
+	    r->now_us - r->admission.refused_us >= 4 * paxos_election_us(r))
 		return 0;
 	/* A refusal by a non-member or a blank disk says nothing about a confirmed node. */
-	if (r->confirmed && (r->refused_fresh || paxos_config_find(&r->table.newest, by) < 0))
+	if (r->confirmed &&
+	    (r->admission.refused_fresh || paxos_config_find(&r->table.newest, by) < 0))
 		return 0;
-	if (r->refused_why == PAXOS_REFUSED_DISK)
+	if (r->admission.refused_why == PAXOS_REFUSED_DISK)
 		return explain_id_in_use(r, v, by);
 	/* A lagging peer may not know yet that this node was added. */
-	if (r->refused_why != PAXOS_REFUSED_UNKNOWN || (r->settings.join && r->confirmed))
+	if (r->admission.refused_why != PAXOS_REFUSED_UNKNOWN || (r->settings.join && r->confirmed))
 		return 0;
 	if (r->settings.join) {
 		append(v, "joining: waiting for `member add %u`", own);
@@ -104,7 +106,8 @@ static u16 explain_refused(const struct paxos_replica *r, struct paxos_view *v)
 	append(v, "node %u refused this node: its configuration has no node %u", by, own);
 	if (r->confirmed)
 		return PAXOS_REASON_NOT_MEMBER;
-	return r->refused_fresh ? PAXOS_REASON_BOOTSTRAP_MISMATCH : PAXOS_REASON_JOIN_REQUIRED;
+	return r->admission.refused_fresh ?
+	       PAXOS_REASON_BOOTSTRAP_MISMATCH : PAXOS_REASON_JOIN_REQUIRED;
 }
 
 static u16 explain_joining(const struct paxos_replica *r, struct paxos_view *v)
@@ -140,11 +143,11 @@ static u16 explain_bootstrap(const struct paxos_replica *r, struct paxos_view *v
 	for (i = 0; i < r->members; i++) {
 		if (i == r->self || !(r->voters & paxos_bit(i)))
 			continue;
-		if (r->differ & paxos_bit(i))
+		if (r->crosscheck.dissenters & paxos_bit(i))
 			return explain_mismatch(v, r->member[i].node);
 		if (r->peer[i].refused && r->peer[i].refused_why == PAXOS_REFUSED_UNKNOWN)
 			return explain_join_required(v, r->member[i].node);
-		if (r->peer[i].agrees)
+		if (r->peer[i].confirms_disks)
 			continue;
 		waiting |= paxos_bit(i);
 		if (!paxos_in_contact(r, i))
@@ -185,15 +188,15 @@ static u16 explain_corrupt(const struct paxos_replica *r, struct paxos_view *v)
 
 static u16 explain_snapshot(const struct paxos_replica *r, struct paxos_view *v)
 {
-	if (r->snapshot_needed)
+	if (r->snapshot.needed)
 		append(v, "snapshot needed: no reachable peer still has slot %llu",
 		       (unsigned long long)r->commit + 1);
 	else
 		append(v,
 		       "snapshot needed: slot %llu is corrupt here, and no reachable peer has it",
-		       (unsigned long long)r->repair[0]);
+		       (unsigned long long)r->repair.slot[0]);
 	append(v, "; install one through %llu or later", (unsigned long long)v->snapshot);
-	return r->snapshot_needed ? PAXOS_REASON_SNAPSHOT_NEEDED : PAXOS_REASON_SNAPSHOT_FOR_REPAIR;
+	return r->snapshot.needed ? PAXOS_REASON_SNAPSHOT_NEEDED : PAXOS_REASON_SNAPSHOT_FOR_REPAIR;
 }
 
 static u16 explain_no_quorum(const struct paxos_replica *r, struct paxos_view *v)
@@ -225,7 +228,7 @@ static u16 explain_group_full(const struct paxos_replica *r, struct paxos_view *
 	unsigned int i;
 	u32 full = 0;
 
-	if (!r->no_room)
+	if (!r->space.group_full)
 		return 0;
 	for (i = 0; i < v->peers; i++)
 		if (v->peer[i].voter && v->peer[i].full)
@@ -247,7 +250,7 @@ static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v
 	} else if (v->leader) {
 		return 0;
 	} else if (other && other != r->member[relay].node && r->peer[relay].heard_us >
-		   r->leader_heard_us + paxos_election_us(r) + paxos_heartbeat_us(r)) {
+		   r->election.leader_heard_us + paxos_election_us(r) + paxos_heartbeat_us(r)) {
 		/* The relay heard the leader after this node last did. */
 		append(v, "this node receives nothing from the leader, node %u", other);
 	} else {

@@ -14,22 +14,17 @@
 /* What the shell is told besides messages and slots, each once. */
 static void flush_notices(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	fx->forget = r->forgotten && !r->forget_told;
-	r->forget_told = r->forgotten;
+	fx->forget = r->forgotten && !r->forget_reported;
+	r->forget_reported = r->forgotten;
 	if (fx->forget) {
 		paxos_paths_abandon(&r->paths);
-		paxos_notice(r, PAXOS_NOTICE_FORGOTTEN, r->forgotten_by, 0,
-			     r->forgotten_by ? PAXOS_REFUSED_STALE : 0);
+		paxos_notice(r, PAXOS_NOTICE_FORGOTTEN, r->admission.forgotten_by, 0,
+			     r->admission.forgotten_by ? PAXOS_REFUSED_STALE : 0);
 	}
 	/* Who replays has no use for addresses yet: it is told after the start. */
-	fx->config = !r->restoring && !r->config_told;
-	r->config_told |= fx->config;
-	fx->skipped = r->skipped;
-	r->skipped = 0;
-	if (!r->restoring && r->trim > r->trim_told && r->trim_lsn <= r->durable_lsn) {
-		fx->trimmed = r->trim;
-		r->trim_told = r->trim;
-	}
+	fx->config = !r->restoring && !r->config_reported;
+	r->config_reported |= fx->config;
+	paxos_trim_report(r, fx);
 	memcpy(fx->notice, r->notice, r->notices * sizeof(r->notice[0]));
 	fx->notices = r->notices;
 	r->notices = 0;
@@ -48,9 +43,9 @@ void paxos_replica_init(struct paxos_replica *r, const struct paxos_settings *se
 	paxos_members_init(r);
 	r->random = settings->seed | 1;
 	r->role = PAXOS_ROLE_FOLLOWER;
-	r->sequence = 1;
-	r->barriers = 1;
-	r->next_hop = -1;
+	r->pending.sequence = 1;
+	r->barriers.next_number = 1;
+	r->pending.next_hop = -1;
 	r->restoring = true;
 	paxos_admission_init(r);
 }
@@ -85,12 +80,14 @@ u16 paxos_replica_peer(const struct paxos_replica *r, u32 index, struct paxos_en
 /* A batch's header was read back; false if it takes something back. */
 bool paxos_replica_restore(struct paxos_replica *r, const struct paxos_hard_state *hard_state)
 {
-	if (hard_state->promised < r->promised || hard_state->ballot_used < r->ballot_used ||
-	    hard_state->promised < hard_state->ballot_used || hard_state->trim < r->trim_vowed)
+	if (hard_state->promised < paxos_promised(r) ||
+	    hard_state->ballot_used < r->acceptor.ballot_used ||
+	    hard_state->promised < hard_state->ballot_used ||
+	    hard_state->trim < r->snapshot.trim_in_header)
 		return false;
-	r->trim_vowed = hard_state->trim;
-	r->promised = hard_state->promised;
-	r->ballot_used = hard_state->ballot_used;
+	r->snapshot.trim_in_header = hard_state->trim;
+	r->acceptor.promised.value = hard_state->promised;
+	r->acceptor.ballot_used = hard_state->ballot_used;
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(hard_state->promised));
 	return true;
 }
@@ -106,8 +103,7 @@ static bool restore_chosen(struct paxos_replica *r, u64 through)
 		slot->chosen = true;
 		r->commit++;
 	}
-	r->recorded = r->commit;
-	r->durable = r->commit;
+	paxos_note_commit_restored(r, r->commit);
 	return true;
 }
 
@@ -143,7 +139,7 @@ static bool restore_slot(struct paxos_replica *r, const struct paxos_record *rec
 		restore_entry(slot, record);
 	} else {
 		/* Rule 2: the header's promise covers it. */
-		if (record->ballot > r->promised)
+		if (record->ballot > paxos_promised(r))
 			return false;
 		/* Each start writes the last batch again, what it has outlived included. */
 		if (record->ballot < slot->ballot)
@@ -204,14 +200,14 @@ bool paxos_replica_restore_record(struct paxos_replica *r, const struct paxos_re
  */
 bool paxos_replica_restore_table(struct paxos_replica *r, const struct paxos_table *table)
 {
-	r->trim_told = table->slot;
+	r->snapshot.trim_reported = table->slot;
 	return paxos_trim_restore(r, table);
 }
 
 /* The table at the trim point: what serves of the kind table begin with. */
 const struct paxos_table *paxos_replica_base(const struct paxos_replica *r)
 {
-	return &r->base;
+	return &r->snapshot.base;
 }
 
 /* The table through the last delivered slot. */
@@ -233,11 +229,11 @@ bool paxos_replica_start(struct paxos_replica *r, u64 now_us)
 	r->now_us = now_us;
 	r->tick_us = now_us;
 	r->moved_us = now_us;
-	r->vowed = r->promised;
+	r->acceptor.promised.durable = paxos_promised(r);
 	paxos_election_reset_timer(r);
 	paxos_identity_start(r);
 	/* A header said so of a table that is not there: it was lost. */
-	return !r->failed && r->delivered == r->commit && r->trim_vowed <= r->trim;
+	return !r->failed && r->delivered == r->commit && r->snapshot.trim_in_header <= r->trim;
 }
 
 static bool wants_to_lead(const struct paxos_message *m)
@@ -305,7 +301,7 @@ static void on_message(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	peer = &r->peer[from];
 	peer->heard_us = r->now_us;
 	paxos_peer_on_commit_report(r, from, m->commit);
-	peer->streamed = first_slot(m) ?: peer->streamed;
+	peer->stream_slot = first_slot(m) ?: peer->stream_slot;
 
 	switch (m->type) {
 	case PAXOS_PREVOTE:
@@ -402,18 +398,8 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 
 static void on_written(struct paxos_replica *r, u64 lsn, struct paxos_effects *fx)
 {
-	if (lsn > r->durable_lsn) {
-		r->durable_lsn = lsn;
-		r->waiting_us = r->now_us;
-	}
-	if (r->promised_lsn <= r->durable_lsn)
-		r->vowed = r->promised;
-	else if (r->vow_flying_lsn <= r->durable_lsn)
-		r->vowed = port_max(r->vowed, r->vow_flying);
-	if (r->recorded_lsn <= r->durable_lsn)
-		r->durable = r->recorded;
-	else if (r->flying_lsn <= r->durable_lsn)
-		r->durable = port_max(r->durable, r->flying);
+	paxos_durable_written(r, lsn);
+	paxos_acceptor_written(r);
 	paxos_prepare_written(r);
 	paxos_accept_written(r);
 	paxos_learner_written(r);
@@ -426,19 +412,6 @@ static void stop_voting(struct paxos_replica *r)
 	if (r->role != PAXOS_ROLE_FOLLOWER)
 		paxos_become_follower(r);
 	paxos_acceptor_release(r);
-}
-
-/*
- * Does somebody wait for the disk?  The batch at hand is on its way when we are
- * asked again.
- */
-static void note_waiting(struct paxos_replica *r, const struct paxos_effects *fx)
-{
-	if (!fx->batch->urgent)
-		return;
-	if (r->awaited_lsn <= r->durable_lsn)
-		r->waiting_us = r->now_us;
-	r->awaited_lsn = fx->batch->sequence;
 }
 
 /* Fail-stop: this node says nothing more; the group goes on without it. */
@@ -488,15 +461,6 @@ static void on_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects 
 		paxos_pending_cancel(r, cookie, fx);
 }
 
-/* All that the journal holds at a start is durable; its next batch is the first of ours. */
-static void note_start(struct paxos_replica *r, const struct paxos_effects *fx)
-{
-	if (r->counting || r->restoring)
-		return;
-	r->counting = true;
-	r->durable_lsn = port_max(r->durable_lsn, fx->batch->sequence - 1);
-}
-
 /*
  * A node that is slow to read what came to it hears nobody: it must not think that nobody
  * spoke.  But nor may it think so for ever.
@@ -537,7 +501,7 @@ static bool step_fits(const struct paxos_replica *r, const struct paxos_event *e
 	if (event->type == PAXOS_EVENT_CANCEL)
 		return fx->answers + STEP_ANSWERS <= PAXOS_ANSWERS_MAX;
 	/* Rule 7: to the superblock before all else; flush says so. */
-	if (r->forgotten && !r->forget_told)
+	if (r->forgotten && !r->forget_reported)
 		return false;
 	/* These append their items; an empty batch has room for any of them. */
 	if (event->type == PAXOS_EVENT_MESSAGE &&
@@ -586,8 +550,7 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
 	if (!always && !step_fits(r, event, fx))
 		return false;
 	note_time(r, event->now_us, fx);
-	r->low = fx->journal_low;
-	note_start(r, fx);
+	paxos_durable_begin(r, fx);
 	r->slow_path |= !is_routine(event);
 	switch (event->type) {
 	case PAXOS_EVENT_TICK:
@@ -645,9 +608,10 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
  */
 static bool needs_slow_path(const struct paxos_replica *r)
 {
-	return r->slow_path || !r->confirmed || r->barriers_open || r->repairs || r->trim_cookie ||
-	       r->change.phase || r->complete != r->table.newest.slot || r->transfer_to ||
-	       r->transfer_wanted || r->install.wanted || r->upgrade.cookie ||
+	return r->slow_path || !r->confirmed || r->barriers.count || r->repair.count ||
+	       r->snapshot.cookie ||
+	       r->change.phase || r->complete != r->table.newest.slot || r->transfer.to ||
+	       r->transfer.request_node || r->install.active || r->upgrade.cookie ||
 	       paxos_is_basic(r);
 }
 
@@ -680,25 +644,24 @@ static void flush_slow_path(struct paxos_replica *r, struct paxos_effects *fx)
 bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effects *fx)
 {
 	note_time(r, now_us, fx);
-	r->low = fx->journal_low;
-	note_start(r, fx);
+	paxos_durable_begin(r, fx);
 	if (r->forgotten || r->founder.displaced_by)
 		stop_voting(r);
 	if (r->delivered < r->commit)
 		paxos_learner_deliver(r, fx);
 	flush_notices(r, fx);
 	if (!r->restoring && !r->failed) {
-		if (r->promise.part < r->promise.parts)
+		if (r->acceptor.promise.part < r->acceptor.promise.parts)
 			paxos_acceptor_flush(r, fx);
 		paxos_space_flush(r, fx);
-		paxos_propose_flush(r, fx, r->transfer_to || paxos_basic_closing(r));
+		paxos_propose_flush(r, fx, r->transfer.to || paxos_basic_closing(r));
 		paxos_pending_flush(r, fx);
 		paxos_feed_flush(r, fx);
 		paxos_heartbeat_flush(r, fx);
 		paxos_catchup_flush(r, fx);
 		if (needs_slow_path(r))
 			flush_slow_path(r, fx);
-		note_waiting(r, fx);
+		paxos_durable_flush(r, fx);
 	}
 	return paxos_effects_pending(fx);
 }
@@ -709,9 +672,11 @@ bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effec
  */
 bool paxos_replica_idle(const struct paxos_replica *r)
 {
-	return r->delivered == r->commit && r->config_told && r->forget_told == r->forgotten &&
-	       !r->notices && !needs_slow_path(r) && r->promise.part >= r->promise.parts &&
-	       (!r->unanswered || r->now_us < r->retry_us) && !r->feeds.moved &&
+	return r->delivered == r->commit && r->config_reported &&
+	       r->forget_reported == r->forgotten &&
+	       !r->notices && !needs_slow_path(r) &&
+	       r->acceptor.promise.part >= r->acceptor.promise.parts &&
+	       (!r->pending.unanswered || r->now_us < r->pending.retry_us) && !r->feeds.moved &&
 	       !(paxos_leads(r) ? paxos_propose_has_next(r) : paxos_pending_next(r));
 }
 
@@ -719,8 +684,8 @@ bool paxos_replica_idle(const struct paxos_replica *r)
 void paxos_replica_hard_state(const struct paxos_replica *r, struct paxos_hard_state *hard_state)
 {
 	*hard_state = (struct paxos_hard_state) {
-		.promised = r->promised,
-		.ballot_used = r->ballot_used,
+		.promised = paxos_promised(r),
+		.ballot_used = r->acceptor.ballot_used,
 		.trim = r->trim,
 		.incarnation = r->settings.incarnation,
 	};

@@ -18,14 +18,16 @@ static bool peer_up(const struct paxos_replica *r, unsigned int i)
 /* Does it know less than it should, by its own word or by what it says of who votes? */
 static bool peer_forgot(const struct paxos_replica *r, unsigned int i)
 {
-	return r->peer[i].forgotten || (r->differ & paxos_bit(i) && !r->outvoted);
+	return r->peer[i].forgotten ||
+	       (r->crosscheck.dissenters & paxos_bit(i) && !r->crosscheck.outvoted);
 }
 
 /* Does it vote, as far as we know? */
 static bool votes(const struct paxos_replica *r, unsigned int i)
 {
 	if (i == r->self)
-		return !r->failed && !r->forgotten && !r->outvoted && !r->founder.displaced_by;
+		return !r->failed && !r->forgotten && !r->crosscheck.outvoted &&
+		!r->founder.displaced_by;
 	return peer_up(r, i) && !peer_forgot(r, i) && !r->peer[i].one_way &&
 	       (r->peer[i].summary.impairment != PAXOS_REASON_SNAPSHOT_NEEDED ||
 		r->peer[i].commit + PAXOS_AHEAD > r->commit);
@@ -55,7 +57,7 @@ static const struct paxos_slot *oldest_open(const struct paxos_replica *r)
 {
 	struct paxos_slot *slot;
 
-	if (!paxos_leads(r) || r->next_slot <= r->commit + 1)
+	if (!paxos_leads(r) || r->proposer.next_slot <= r->commit + 1)
 		return NULL;
 	slot = paxos_slot_at(r, r->commit + 1);
 	return slot && slot->proposed ? slot : NULL;
@@ -91,8 +93,8 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.heard = peer->heard_us != 0,
 		.heard_us = peer->heard_us ? r->now_us - peer->heard_us : 0,
 		.rtt_us = peer->rtt_us,
-		.used = i == r->self ? r->used : peer->used,
-		.full = i == r->self ? r->full : peer->full,
+		.used = i == r->self ? r->space.used : peer->used,
+		.full = i == r->self ? r->space.full : peer->full,
 		.commit = i == r->self ? r->commit : peer->commit,
 		.version = i == r->self ? PAXOS_VERSION_CODE : peer->summary.version,
 		.known = r->member[i].known,
@@ -118,9 +120,9 @@ static u8 state_of(const struct paxos_replica *r, const struct paxos_view *v)
 		return PAXOS_STATE_FORGOTTEN;
 	if (paxos_removed(r))
 		return PAXOS_STATE_REMOVED;
-	if (r->outvoted || (r->founder.displaced_by && r->confirmed))
+	if (r->crosscheck.outvoted || (r->founder.displaced_by && r->confirmed))
 		return PAXOS_STATE_SUSPENDED;
-	if (r->snapshot_needed || r->repair_needs)
+	if (r->snapshot.needed || r->snapshot.needed_for_repair)
 		return PAXOS_STATE_SNAPSHOT_NEEDED;
 	if (!r->confirmed && r->settings.join)
 		return PAXOS_STATE_JOINING;
@@ -134,7 +136,7 @@ static u8 state_of(const struct paxos_replica *r, const struct paxos_view *v)
 /* How far a snapshot has to reach, if one is needed; 0: none is. */
 static u64 snapshot_of(const struct paxos_replica *r)
 {
-	u64 first_kept = r->snapshot_needed ? r->snapshot_needed : r->repair_needs;
+	u64 first_kept = r->snapshot.needed ? r->snapshot.needed : r->snapshot.needed_for_repair;
 
 	return first_kept ? first_kept - 1 : 0;
 }
@@ -148,19 +150,19 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 	*v = (struct paxos_view) {
 		.role = r->voters & paxos_bit(r->self) ? r->role : PAXOS_ROLE_LEARNER,
 		.leader = r->leader_ballot ? paxos_ballot_node(r->leader_ballot) : 0,
-		.ballot = port_max(r->promised, r->leader_ballot),
+		.ballot = port_max(paxos_promised(r), r->leader_ballot),
 		.commit = r->commit,
-		.durable = r->durable,
+		.durable = r->journal.commit.durable,
 		.delivered = r->delivered,
 		.config = r->table.newest.slot,
 		.trim = r->trim,
-		.trim_asked = r->trim_asked,
+		.trim_asked = r->snapshot.trim_requested,
 		.open = open ? open->slot : 0,
 		.snapshot = snapshot_of(r),
 		.voters = paxos_count(r->newest.voters),
 		.need = r->newest.majority,
 		.voter = !!(r->newest.voters & paxos_bit(r->self)),
-		.damaged = r->repairs + (paxos_faulty_blocked(r) != 0),
+		.damaged = r->repair.count + (paxos_faulty_blocked(r) != 0),
 		.log_format = r->table.log_format,
 		.peers = r->members,
 	};
@@ -185,7 +187,7 @@ bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view
 	u8 role = r->voters & paxos_bit(r->self) ? r->role : PAXOS_ROLE_LEARNER;
 
 	if (v->state != PAXOS_STATE_OK || v->damaged || r->failed || r->forgotten ||
-	    r->outvoted || r->repairs || v->role != role || v->leader != leader ||
+	    r->crosscheck.outvoted || r->repair.count || v->role != role || v->leader != leader ||
 	    v->config != r->table.newest.slot || v->trim != r->trim || v->peers != r->members ||
 	    v->log_format != r->table.log_format || !v->lineage.known || r->founder.displaced_by ||
 	    r->succession.stopping)
@@ -194,7 +196,7 @@ bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view
 	if (v->config && v->delivered + 1 < v->config + PAXOS_WINDOW)
 		return false;
 	v->commit = r->commit;
-	v->durable = r->durable;
+	v->durable = r->journal.commit.durable;
 	v->delivered = r->delivered;
 	v->open = v->open > r->commit ? v->open : 0;
 	v->peer[r->self].commit = r->commit;

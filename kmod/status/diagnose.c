@@ -9,7 +9,7 @@
 #include <linux/kernel.h>
 #include <linux/math64.h>
 
-#include "../core/leader/latency.h"
+#include "../core/leader/leader.h"
 #include "../disk/journal.h"
 #include "../group.h"
 #include "diagnose.h"

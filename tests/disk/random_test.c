@@ -86,7 +86,7 @@ static void check(struct story *story)
 	u64 first = paxos_log_first(disks[A].log), last = paxos_log_delivered(disks[A].log), slot;
 	u32 i;
 
-	KUNIT_ASSERT_TRUE(story->lab->test, story->r->vowed >= story->promised);
+	KUNIT_ASSERT_TRUE(story->lab->test, story->r->acceptor.promised.durable >= story->promised);
 	for (slot = story->r->commit + 1; slot <= story->r->commit + OPEN_MAX; slot++)
 		check_open(story, slot);
 	for (i = 0; i < 6 && first <= last; i++)
@@ -97,7 +97,7 @@ static void check(struct story *story)
 static bool note(struct story *story)
 {
 	if (!disks[A].off)
-		story->promised = story->r->vowed;
+		story->promised = story->r->acceptor.promised.durable;
 	return !disks[A].off;
 }
 
@@ -153,7 +153,7 @@ static void trim_to(struct story *story, u64 slot)
 	struct paxos_journal *journal = disks[A].journal;
 
 	if (story->r->trim > paxos_journal_trimmed(journal) ||
-	    !paxos_journal_worth(journal, slot, slot == story->r->durable))
+	    !paxos_journal_worth(journal, slot, slot == story->r->journal.commit.durable))
 		return;
 	disk_trim(story->lab, A, slot);
 	voter_write(story->lab);
@@ -164,9 +164,9 @@ static void trim(struct story *story)
 {
 	struct paxos_replica *r = story->r;
 
-	if (r->durable > r->trim)
-		trim_to(story, draw(story, 3) ? r->durable :
-			r->trim + 1 + draw(story, r->durable - r->trim));
+	if (r->journal.commit.durable > r->trim)
+		trim_to(story, draw(story, 3) ? r->journal.commit.durable :
+			r->trim + 1 + draw(story, r->journal.commit.durable - r->trim));
 }
 
 static void hold_superblocks(struct story *story)
@@ -233,8 +233,8 @@ static void make_room(struct story *story)
 	disks[A].batches = 0;
 	disks[A].supers = 0;
 	disk_write_late(story->lab, A);
-	if (r->durable > r->trim)
-		trim_to(story, r->durable);
+	if (r->journal.commit.durable > r->trim)
+		trim_to(story, r->journal.commit.durable);
 	voter_tick(story->lab, 1000);
 	check(story);
 	if (open_bytes(story) > PAXOS_BATCH_MAX / 2)
@@ -258,7 +258,7 @@ static void what_was_said_stands(struct kunit *test)
 	run(&story);
 	make_room(&story);
 	printf("# %llu slots chosen, %llu batches, %u trims, %u power cuts\n", story.r->commit,
-	       story.r->durable_lsn, story.trims, story.cuts);
+	       story.r->journal.durable_lsn, story.trims, story.cuts);
 }
 
 static struct kunit_case cases[] = {

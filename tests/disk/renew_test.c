@@ -17,7 +17,7 @@ static struct lab *start(struct kunit *test)
 	voter_accept(lab, ballot, 2, "y");
 	voter_accept(lab, ballot, 3, "old");
 	voter_chosen(lab, ballot, 2);
-	KUNIT_ASSERT_EQ(test, lab->node[A].replica->durable, 2ull);
+	KUNIT_ASSERT_EQ(test, lab->node[A].replica->journal.commit.durable, 2ull);
 	return lab;
 }
 

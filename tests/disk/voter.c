@@ -5,7 +5,7 @@
 /* A ballot of B's above all that A has promised. */
 u64 voter_ballot(const struct lab *lab)
 {
-	return ballot_of(paxos_ballot_round(lab->node[A].replica->promised) + 1, B);
+	return ballot_of(paxos_ballot_round(lab->node[A].replica->acceptor.promised.value) + 1, B);
 }
 
 /* What A was told is durable, or will never be. */
@@ -31,7 +31,7 @@ bool voter_barrier(struct lab *lab)
 	say_prepare(lab, B, A, ballot, r->commit + 1);
 	voter_write(lab);
 	voter_tick(lab, 10);
-	return r->vowed == ballot;
+	return r->acceptor.promised.durable == ballot;
 }
 
 /* Is it accepted? */

@@ -26,10 +26,10 @@ static void look(void)
 
 	peer = (struct peer) {
 		.script = &w->script,
-		.promised = r->promised, .ballot = r->ballot,
+		.promised = r->acceptor.promised.value, .ballot = r->ballot,
 		.delivered = r->delivered, .commit = r->commit, .trim = r->trim,
-		.next_slot = r->next_slot, .install = r->install.slot,
-		.heartbeat = r->heartbeat, .answers = r->answers,
+		.next_slot = r->proposer.next_slot, .install = r->install.slot,
+		.heartbeat = r->heartbeat.number, .answers = r->acceptor.replies,
 		.node = SELF, .nonce = w->nonce,
 		.config = r->table.newest,
 		.endpoint = { .family = 4, .port = 99 },

@@ -5,7 +5,7 @@
  */
 #include "peer.h"
 
-#include "../../kmod/core/membership/crosscheck.h"
+#include "../../kmod/core/membership/membership.h"
 #include "../../kmod/core/format/ballot.h"
 #include "../../kmod/core/format/summary.h"
 

@@ -43,7 +43,7 @@ static void what_was_not_written_was_never_said(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, 0), 0);
 	lab_boot(lab, C);
 	KUNIT_EXPECT_EQ(test, lab->node[C].replayed, PAXOS_REPLAY_END);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->acceptor.promised.value, 0ull);
 	KUNIT_EXPECT_EQ(test, accepted_ballot(lab, C, 1), 0ull);
 }
 
@@ -219,7 +219,7 @@ static void a_ballot_of_somebody_else_is_ignored(struct kunit *test)
 	say_heartbeat(lab, A, C, ballot_of(3, B), 0);
 	lab_write(lab, C);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, 0), 0);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->acceptor.promised.value, 0ull);
 }
 
 static void a_promise_reports_each_slot_from_the_first_asked(struct kunit *test)
@@ -312,7 +312,7 @@ static void a_promise_says_what_is_chosen(struct kunit *test)
 static void a_failed_node_is_silent(struct kunit *test)
 {
 	struct lab *lab = acceptor(test);
-	u64 durable = lab->node[C].replica->durable_lsn;
+	u64 durable = lab->node[C].replica->journal.durable_lsn;
 
 	say_prepare(lab, A, C, ballot_of(1, A), 1);
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_FAILED });
@@ -323,7 +323,7 @@ static void a_failed_node_is_silent(struct kunit *test)
 	/* A shell that sleeps until the next tick must not wake at once for ever. */
 	KUNIT_EXPECT_GT(test, paxos_replica_next_us(lab->node[C].replica), lab->now_us);
 	/* What waits for the write that failed stays unsaid. */
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->durable_lsn, durable);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->journal.durable_lsn, durable);
 }
 
 /* A slot that is chosen has one value for ever. */
@@ -374,7 +374,7 @@ static void a_low_journal_takes_in_no_more(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_ACCEPTED), 1);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_PROMISE), 0);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_ACCEPTED), 0);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->promised, ballot_of(1, A));
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->acceptor.promised.value, ballot_of(1, A));
 	lab->node[C].fx->journal_low = false;
 	say_prepare(lab, B, C, ballot_of(2, B), 1);
 	lab_write(lab, C);

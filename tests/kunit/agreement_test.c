@@ -130,7 +130,7 @@ static void who_is_outvoted_does_not_vote(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, paxos_leads(a));
 	lose_configuration(lab, A);
 	lab_live(lab, 5000);
-	KUNIT_EXPECT_TRUE(test, a->outvoted);
+	KUNIT_EXPECT_TRUE(test, a->crosscheck.outvoted);
 	KUNIT_EXPECT_FALSE(test, paxos_leads(a));
 	KUNIT_EXPECT_EQ(test, state_of(lab, A), PAXOS_STATE_SUSPENDED);
 	KUNIT_EXPECT_EQ(test, lab->node[A].notice[PAXOS_NOTICE_OUTVOTED], 1);
@@ -157,7 +157,7 @@ static void who_is_outvoted_can_be_replaced(struct kunit *test)
 
 	lose_configuration(lab, A);
 	lab_live(lab, 5000);
-	KUNIT_ASSERT_TRUE(test, lab->node[A].replica->outvoted);
+	KUNIT_ASSERT_TRUE(test, lab->node[A].replica->crosscheck.outvoted);
 	lab_join(lab);
 	lab_member(lab, B, PAXOS_MEMBER_ADD, E, A, false, 8);
 	lab_live(lab, 3000);
@@ -170,7 +170,7 @@ static void who_is_outvoted_can_be_replaced(struct kunit *test)
 	lab_power_cut(lab, A);
 	lab_power_cut(lab, D);
 	KUNIT_EXPECT_TRUE(test, chooses(lab, E, "x"));
-	KUNIT_EXPECT_EQ(test, b->replica->differ, 0u);
+	KUNIT_EXPECT_EQ(test, b->replica->crosscheck.dissenters, 0u);
 }
 
 /* By its own table it needs nobody; one peer is enough to tell it. */
@@ -187,7 +187,7 @@ static void who_thinks_it_is_alone_does_not_vote(struct kunit *test)
 	lose_configuration(lab, A);
 	KUNIT_EXPECT_EQ(test, paxos_count(a->newest.voters), 1);
 	lab_live(lab, 1000);
-	KUNIT_EXPECT_TRUE(test, a->outvoted);
+	KUNIT_EXPECT_TRUE(test, a->crosscheck.outvoted);
 	KUNIT_EXPECT_FALSE(test, chooses(lab, A, "x"));
 }
 
@@ -200,15 +200,15 @@ static void in_doubt_nobody_votes(struct kunit *test)
 	lab_boot(lab, B);
 	lose_configuration(lab, A);
 	lab_live(lab, 5000);
-	KUNIT_EXPECT_TRUE(test, lab->node[A].replica->outvoted);
-	KUNIT_EXPECT_TRUE(test, lab->node[B].replica->outvoted);
+	KUNIT_EXPECT_TRUE(test, lab->node[A].replica->crosscheck.outvoted);
+	KUNIT_EXPECT_TRUE(test, lab->node[B].replica->crosscheck.outvoted);
 	lab_propose(lab, B, "x", 8);
 	lab_live(lab, 2000);
 	KUNIT_EXPECT_EQ(test, log_find(lab, B, "x"), 0);
 	lab_boot(lab, D);
 	lab_live(lab, 5000);
-	KUNIT_EXPECT_TRUE(test, lab->node[A].replica->outvoted);
-	KUNIT_EXPECT_FALSE(test, lab->node[B].replica->outvoted);
+	KUNIT_EXPECT_TRUE(test, lab->node[A].replica->crosscheck.outvoted);
+	KUNIT_EXPECT_FALSE(test, lab->node[B].replica->crosscheck.outvoted);
 	KUNIT_EXPECT_TRUE(test, chooses(lab, D, "y"));
 	KUNIT_EXPECT_EQ(test, log_find(lab, B, "x"), 1);
 }
@@ -224,7 +224,7 @@ static void who_says_nothing_does_not_differ(struct kunit *test)
 		lab_hello(lab, i, A, lab->node[i].disk, lab->node[i].session,
 			  lab->node[A].session, 7);
 	KUNIT_EXPECT_FALSE(test, r->peer[B].config_digest.known);
-	KUNIT_EXPECT_EQ(test, r->differ, 0u);
+	KUNIT_EXPECT_EQ(test, r->crosscheck.dissenters, 0u);
 	lab_elect(lab, A);
 	lab_live(lab, 1000);
 	KUNIT_EXPECT_TRUE(test, r->peer[B].config_digest.known);

@@ -55,12 +55,12 @@ static void a_round_never_wraps(struct kunit *test)
 
 	lab_say(lab, B, A, &nack, NULL, 0);
 	lab_tick(lab, A, 3000);
-	yes.ballot = lab->node[A].replica->wanted;
+	yes.ballot = lab->node[A].replica->election.prevote_ballot;
 	if (paxos_ballot_valid(yes.ballot))
 		lab_say(lab, B, A, &yes, NULL, 0);
 	lab_write(lab, A);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_PREPARE), 0);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, 0ull);
 }
 
 static struct kunit_case cases[] = {

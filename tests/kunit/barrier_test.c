@@ -161,7 +161,7 @@ static void a_late_promise_counts(struct kunit *test)
 	ask_barrier(lab, A, 7);
 	round = fresh_round(lab, B);
 	/* As if somebody's promise, that came only now, had said so. */
-	lab->node[A].replica->reported_slot = 2;
+	lab->node[A].replica->phase1.reported_slot = 2;
 	say_ack(lab, B, A, ballot, round);
 	expect_none(lab, A);
 	lab_propose(lab, A, "x", 1);
@@ -187,7 +187,7 @@ static void the_voters_of_the_next_slot_confirm(struct kunit *test)
 	/* As if a CONFIG had been chosen a window ago. */
 	r->newest.voters = paxos_bit(C) | paxos_bit(D) | paxos_bit(E);
 	r->newest.majority = 2;
-	r->promises = paxos_bit(A) | paxos_bit(B) | paxos_bit(C);
+	r->phase1.promises = paxos_bit(A) | paxos_bit(B) | paxos_bit(C);
 	lab_drop(lab, A, B, 0);
 	ask_barrier(lab, A, 7);
 	round = fresh_round(lab, B);
@@ -196,7 +196,7 @@ static void the_voters_of_the_next_slot_confirm(struct kunit *test)
 	say_ack(lab, D, A, ballot, round);
 	/* They confirm it; but D and E may have chosen more at a ballot below ours. */
 	expect_none(lab, A);
-	r->promises |= paxos_bit(D);
+	r->phase1.promises |= paxos_bit(D);
 	lab_tick(lab, A, 10);
 	expect_slot(lab, A, 7, 1);
 }
@@ -212,7 +212,7 @@ static void the_old_voters_do_not_confirm(struct kunit *test)
 	say_accepted(lab, C, A, ballot, 1, 1);
 	r->newest.voters = paxos_bit(C) | paxos_bit(D) | paxos_bit(E);
 	r->newest.majority = 2;
-	r->promises = 0x1f;
+	r->phase1.promises = 0x1f;
 	lab_drop(lab, A, B, 0);
 	ask_barrier(lab, A, 7);
 	round = fresh_round(lab, B);
@@ -253,7 +253,7 @@ static void row_37_the_old_voters_confirm_nothing(struct kunit *test)
 	u32 i;
 
 	/* Its promises are of A, B and C. */
-	r->promises = paxos_bit(A) | paxos_bit(B) | paxos_bit(C);
+	r->phase1.promises = paxos_bit(A) | paxos_bit(B) | paxos_bit(C);
 	lab_write(lab, A);
 	say_accepted(lab, B, A, ballot, 1, 1);
 	say_accepted(lab, C, A, ballot, 1, 1);
@@ -264,7 +264,7 @@ static void row_37_the_old_voters_confirm_nothing(struct kunit *test)
 		lab_propose(lab, A, "v", 100 + i);
 	for (i = 0; i < 4; i++)
 		lab_write(lab, A);
-	KUNIT_EXPECT_EQ(test, r->next_slot, 2ull + PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, 2ull + PAXOS_WINDOW);
 	lab_drop(lab, A, B, 0);
 	ask_barrier(lab, A, 7);
 	round = fresh_round(lab, B);
@@ -503,7 +503,7 @@ static void what_was_confirmed_before_we_lead_keeps_its_slot(struct kunit *test)
 	expect_none(lab, A);
 	say_promise(lab, B, A, ballot, &reported, 1);
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_LEADER);
-	KUNIT_EXPECT_LE(test, r->next_slot, said.slot);
+	KUNIT_EXPECT_LE(test, r->proposer.next_slot, said.slot);
 	KUNIT_EXPECT_EQ(test, lab->node[A].answers, 1);
 	expect_slot(lab, A, 7, said.slot);
 	KUNIT_EXPECT_EQ(test, lab->node[A].answer[0].ballot, said.ballot);
@@ -531,7 +531,7 @@ static void who_has_forgotten_confirms_nothing(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_BARRIER_ANSWER), 0);
 	KUNIT_EXPECT_EQ(test, lab->node[A].answers, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[A].answer[0].outcome, PAXOS_OUTCOME_WITHDRAWN);
-	KUNIT_EXPECT_EQ(test, r->barriers_open, 0);
+	KUNIT_EXPECT_EQ(test, r->barriers.count, 0);
 }
 
 /* Nobody keeps what nobody asks for any more. */
@@ -550,7 +550,7 @@ static void an_abandoned_question_goes(struct kunit *test)
 		lab->node[A].replica->peer[B].acked_us = lab->now_us;
 	}
 	for (i = 0; i < PAXOS_BARRIERS_MAX; i++)
-		busy += r->barrier[i].number != 0;
+		busy += r->barriers.pool[i].number != 0;
 	KUNIT_EXPECT_EQ(test, busy, 0);
 }
 
@@ -613,12 +613,12 @@ static void begin_round(struct lab *lab, u64 ballot)
 	struct paxos_replica *r = lab->node[A].replica;
 
 	r->role = PAXOS_ROLE_CANDIDATE;
-	r->round = true;
+	r->basic.in_round = true;
 	r->ballot = ballot;
-	r->promised = ballot;
-	r->reported_slot = 0;
-	r->reported_commit = 0;
-	r->promises = paxos_bit(A);
+	r->acceptor.promised.value = ballot;
+	r->phase1.reported_slot = 0;
+	r->phase1.reported_commit = 0;
+	r->phase1.promises = paxos_bit(A);
 	paxos_barrier_on_prepare(r);
 }
 
@@ -627,8 +627,8 @@ static void win_round(struct lab *lab)
 	struct paxos_replica *r = lab->node[A].replica;
 
 	r->role = PAXOS_ROLE_LEADER;
-	r->promises |= paxos_bit(B);
-	r->next_slot = 1;
+	r->phase1.promises |= paxos_bit(B);
+	r->proposer.next_slot = 1;
 }
 
 static void a_round_begun_after_the_call_confirms(struct kunit *test)
@@ -659,7 +659,7 @@ static void a_round_that_ends_too_early_does_not(struct kunit *test)
 	ask_barrier(lab, A, 7);
 	begin_round(lab, ballot_of(3, A));
 	win_round(lab);
-	r->reported_commit = 1;
+	r->phase1.reported_commit = 1;
 	paxos_barrier_flush(r, lab->node[A].fx);
 	KUNIT_EXPECT_EQ(test, lab->node[A].fx->answers, 0);
 	paxos_become_follower(r);

@@ -45,7 +45,7 @@ static void a_lone_proposer_decides_without_delay(struct kunit *test)
 		KUNIT_EXPECT_STREQ(test, log_text(lab, node, 2), "y");
 		KUNIT_EXPECT_EQ(test, lab->node[node].replica->role, PAXOS_ROLE_FOLLOWER);
 		KUNIT_EXPECT_EQ(test, lab->node[node].replica->leader_ballot, 0ull);
-		KUNIT_EXPECT_EQ(test, lab->node[node].replica->backoff_us, 0ull);
+		KUNIT_EXPECT_EQ(test, lab->node[node].replica->basic.backoff_us, 0ull);
 	}
 }
 
@@ -93,14 +93,14 @@ static void review_the_forgotten_are_no_company(struct kunit *test)
 	for (i = 0; i < 400; i++) {
 		/* C is not in contact any more. */
 		if (i == 20)
-			written = r->durable_lsn;
+			written = r->journal.durable_lsn;
 		lab_claims(lab, B, A, 2007, &forgot, 0, NULL);
 		lab_tick(lab, A, 100);
 		lab_write(lab, A);
 		lab_drop(lab, A, B, 0);
 		lab_drop(lab, A, C, 0);
 	}
-	KUNIT_EXPECT_EQ(test, r->durable_lsn, written);
+	KUNIT_EXPECT_EQ(test, r->journal.durable_lsn, written);
 }
 
 /* Its PREPARE would be refused (rule 6), and take others' rounds away (sim seed 801). */
@@ -113,7 +113,7 @@ static void who_needs_a_snapshot_leaves_rounds_to_others(struct kunit *test)
 	lab_say(lab, B, A, &trimmed, NULL, 0);
 	lab_say(lab, C, A, &trimmed, NULL, 0);
 	lab_tick(lab, A, 100);
-	KUNIT_EXPECT_EQ(test, r->snapshot_needed, 31ull);
+	KUNIT_EXPECT_EQ(test, r->snapshot.needed, 31ull);
 	lab_propose(lab, A, "x", 1);
 	lab_tick(lab, A, 100);
 	KUNIT_EXPECT_EQ(test, r->ballot, 0ull);
@@ -135,9 +135,9 @@ static void a_refusal_backs_off(struct kunit *test)
 		nack.ballot = r->ballot + 65536;
 		lab_say(lab, B, A, &nack, NULL, 0);
 		KUNIT_EXPECT_EQ(test, r->ballot, 0ull);
-		KUNIT_EXPECT_GT(test, r->backoff_us, backoff);
-		KUNIT_EXPECT_GE(test, r->round_us, lab->now_us + 100000);
-		backoff = r->backoff_us;
+		KUNIT_EXPECT_GT(test, r->basic.backoff_us, backoff);
+		KUNIT_EXPECT_GE(test, r->basic.next_round_us, lab->now_us + 100000);
+		backoff = r->basic.backoff_us;
 		lab_tick(lab, A, 99);
 		KUNIT_EXPECT_EQ(test, r->ballot, 0ull);
 		lab_tick(lab, A, backoff / 1000 + 2);
@@ -354,7 +354,7 @@ static void a_barrier_is_not_starved(struct kunit *test)
 	lab_propose(lab, A, "x", 1);
 	lab_write(lab, A);
 	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 9 });
-	for (i = 0; i < 50 && lab->node[A].replica->barrier[0].number; i++) {
+	for (i = 0; i < 50 && lab->node[A].replica->barriers.pool[0].number; i++) {
 		lab_propose(lab, A, "y", 10 + i);
 		live(lab, 2, 0);
 	}
@@ -379,7 +379,7 @@ static void barriers_leave_an_empty_log_a_slot(struct kunit *test)
 	for (i = 0; i < 3; i++)
 		ask_barrier(lab, A);
 	KUNIT_EXPECT_EQ(test, r->commit, 1ull);
-	KUNIT_EXPECT_EQ(test, r->durable, 1ull);
+	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 1ull);
 }
 
 /* All but full: what is chosen is written down if there is nothing else to trim to. */
@@ -391,12 +391,12 @@ static void a_trim_finds_a_slot_where_room_is_low(struct kunit *test)
 
 	lab_propose(lab, A, "x", 1);
 	lab_settle(lab);
-	KUNIT_EXPECT_EQ(test, r->durable, 0ull);
+	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 0ull);
 	lab->node[A].fx->journal_low = true;
 	for (i = 0; i < 10; i++)
 		lab_tick(lab, A, 100);
 	lab_settle(lab);
-	KUNIT_EXPECT_EQ(test, r->durable, 2ull);
+	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 2ull);
 }
 
 static struct kunit_case cases[] = {

@@ -90,10 +90,10 @@ static void another_disk_under_a_known_id_is_refused(struct kunit *test)
 	/* It is not listened to; the true B is. */
 	lab->node[B].session = 2999;
 	say_prepare(lab, B, A, ballot_of(1, B), 1);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, 0ull);
 	lab->node[B].session = 2000;
 	say_prepare(lab, B, A, ballot_of(1, B), 1);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, ballot_of(1, B));
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, ballot_of(1, B));
 }
 
 /* Row 4: P2 gets no majority until A answers. */
@@ -194,9 +194,9 @@ static void a_datagram_of_an_earlier_life_decides_nothing(struct kunit *test)
 	lab->node[A].session = 999;
 	say_accept(lab, B, A, ballot_of(1, B), 1, "x", 0);
 	lab->node[A].session = now;
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, 0ull);
 	say_accept(lab, B, A, ballot_of(1, B), 1, "x", 0);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, ballot_of(1, B));
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, ballot_of(1, B));
 }
 
 /* Only one that names this life's nonce proves that its sender is alive. */
@@ -382,7 +382,7 @@ static void an_unknown_id_is_refused(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, refused);
 	KUNIT_EXPECT_EQ(test, refused->message.number, PAXOS_REFUSED_UNKNOWN);
 	say_prepare(lab, D, A, ballot_of(1, D), 1);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, 0ull);
 	lab->nodes = 3;
 }
 
@@ -570,7 +570,7 @@ static void what_is_noted_of_a_life_is_not_held_against_it(struct kunit *test)
 	b->written = b->writing;
 	KUNIT_EXPECT_TRUE(test, lab_deliver(lab, B, A, PAXOS_ACCEPTED));
 	note_claims(lab);
-	KUNIT_EXPECT_LT(test, b->replica->vowed, ballot);
+	KUNIT_EXPECT_LT(test, b->replica->acceptor.promised.durable, ballot);
 	/* B, too, says hello to A's new life. */
 	lab_boot(lab, A);
 	KUNIT_EXPECT_EQ(test, peer->watermark.promised, ballot);
@@ -733,7 +733,7 @@ static void review_lives_of_a_peer_eat_the_reserve(struct kunit *test)
 
 	lab_write(lab, A);
 	lab->node[A].fx->journal_full = true;
-	written = r->durable_lsn;
+	written = r->journal.durable_lsn;
 	for (i = 6; i < 106; i++) {
 		own.number = i;
 		lab_claims(lab, B, A, 2000 + i, &own, 0, NULL);
@@ -741,7 +741,7 @@ static void review_lives_of_a_peer_eat_the_reserve(struct kunit *test)
 		lab_drop(lab, A, B, 0);
 	}
 	KUNIT_EXPECT_EQ(test, r->commit, 0ull);
-	KUNIT_EXPECT_EQ(test, r->durable_lsn, written);
+	KUNIT_EXPECT_EQ(test, r->journal.durable_lsn, written);
 }
 
 /* REVIEW: B acknowledged at 3.C, and promised 4.C, which is not durable yet. */

@@ -19,7 +19,7 @@ static void say_ack(struct lab *lab, u8 from, u64 echo)
 	struct paxos_message m = {
 		.type = PAXOS_HEARTBEAT_ACK,
 		.ballot = lab->node[A].replica->ballot,
-		.number = lab->node[A].replica->heartbeat,
+		.number = lab->node[A].replica->heartbeat.number,
 		.echo = echo,
 	};
 
@@ -78,7 +78,7 @@ static void a_prevote_changes_no_promise(struct kunit *test)
 	say_prevote(lab, ballot_of(7, B), 0);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_PREVOTE_YES), 1);
 	lab_tick(lab, A, 3000);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, 0ull);
 	KUNIT_EXPECT_FALSE(test, lab->node[A].batch->urgent);
 }
 
@@ -141,7 +141,7 @@ static void a_candidate_needs_a_majority_of_prevotes(struct kunit *test)
 	struct paxos_message yes = { .type = PAXOS_PREVOTE_YES };
 
 	lab_tick(lab, A, 3000);
-	yes.ballot = lab->node[A].replica->wanted;
+	yes.ballot = lab->node[A].replica->election.prevote_ballot;
 	lab_say(lab, B, A, &yes, NULL, 0);
 	lab_say(lab, B, A, &yes, NULL, 0);
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->ballot, 0ull);
@@ -336,9 +336,9 @@ static void an_acknowledgement_names_its_round(struct kunit *test)
 	lab_tick(lab, A, 200);
 	lab_say(lab, B, A, &ack, NULL, 0);
 	KUNIT_EXPECT_EQ(test, r->peer[B].acked, 0ull);
-	ack.number = r->heartbeat;
+	ack.number = r->heartbeat.number;
 	lab_say(lab, B, A, &ack, NULL, 0);
-	KUNIT_EXPECT_EQ(test, r->peer[B].acked, r->heartbeat);
+	KUNIT_EXPECT_EQ(test, r->peer[B].acked, r->heartbeat.number);
 }
 
 /*
@@ -373,7 +373,7 @@ static void a_late_prevote_yes_does_not_depose_who_was_promised(struct kunit *te
 	struct paxos_message yes = { .type = PAXOS_PREVOTE_YES };
 
 	lab_tick(lab, A, 3000);
-	yes.ballot = r->wanted;
+	yes.ballot = r->election.prevote_ballot;
 	KUNIT_EXPECT_NE(test, yes.ballot, 0ull);
 	say_prepare(lab, B, A, ballot_of(9, B), 1);
 	lab_write(lab, A);
@@ -424,7 +424,7 @@ static void a_new_leader_answers_for_what_it_chooses(struct kunit *test)
 	lab_settle(lab);
 	KUNIT_EXPECT_GE(test, r->commit, 2ull);
 	paxos_become_leader(r);
-	KUNIT_EXPECT_EQ(test, r->answered, r->commit);
+	KUNIT_EXPECT_EQ(test, r->heartbeat.origins_notified, r->commit);
 	paxos_become_follower(r);
 }
 

@@ -93,7 +93,7 @@ static void a_higher_ballot_replaces_it(struct kunit *test)
 	say_accept(lab, B, C, ballot_of(2, B), 1, "y", 1);
 	lab_write(lab, C);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 1), "y");
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->repairs, 0);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->repair.count, 0);
 }
 
 /* What B, C, D and E, of five, say of slot 1 in their promises; A accepted nothing. */
@@ -194,11 +194,11 @@ static void faults_are_bounded(struct kunit *test)
 	for (; m.index < 4; m.index++)
 		lab_say(lab, B, A, &m, items, 1000);
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
-	KUNIT_EXPECT_EQ(test, r->promises, paxos_bit(A));
-	KUNIT_EXPECT_LT(test, r->faults, PAXOS_FAULTS_MAX);
+	KUNIT_EXPECT_EQ(test, r->phase1.promises, paxos_bit(A));
+	KUNIT_EXPECT_LT(test, r->phase1.faults, PAXOS_FAULTS_MAX);
 	say_promise(lab, C, A, ballot, NULL, 0);
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_LEADER);
-	KUNIT_EXPECT_EQ(test, r->next_slot, PAXOS_WINDOW + 1ull);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, PAXOS_WINDOW + 1ull);
 	kvfree(items);
 }
 
@@ -238,15 +238,15 @@ static void a_delivered_value_is_repaired_from_a_peer(struct kunit *test)
 
 	rot(lab, C, 2);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 2), "?");
-	KUNIT_EXPECT_EQ(test, r->repairs, 1);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 1);
 	live(lab, 500);
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 2), "v1");
 	KUNIT_EXPECT_EQ(test, lab->node[C].log[2].repairs, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[C].notice[PAXOS_NOTICE_REPAIRED], 1);
 	/* ... and it is written down. */
 	lab_boot(lab, C);
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	KUNIT_EXPECT_FALSE(test, paxos_repair_is_queued(r, 2));
 }
 
@@ -260,12 +260,12 @@ static void nobody_learns_from_who_lost_it(struct kunit *test)
 	rot(lab, B, 2);
 	rot(lab, C, 2);
 	live(lab, 3000);
-	KUNIT_EXPECT_EQ(test, lab->node[B].replica->repairs, 1);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->repairs, 1);
+	KUNIT_EXPECT_EQ(test, lab->node[B].replica->repair.count, 1);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->repair.count, 1);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 3), "v2");
 	lab->cut[A] = 0;
 	live(lab, 3000);
-	KUNIT_EXPECT_EQ(test, lab->node[B].replica->repairs, 0);
+	KUNIT_EXPECT_EQ(test, lab->node[B].replica->repair.count, 0);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 2), "v1");
 }
 
@@ -286,7 +286,7 @@ static void a_value_that_is_trimmed_everywhere_needs_a_snapshot(struct kunit *te
 	rot(lab, C, 2);
 	lab->serving = true;
 	live(lab, 3000);
-	KUNIT_EXPECT_EQ(test, r->repairs, 1);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 1);
 	paxos_replica_view(r, &view);
 	KUNIT_EXPECT_EQ(test, view.state, PAXOS_STATE_SNAPSHOT_NEEDED);
 	KUNIT_EXPECT_EQ(test, lab->node[C].notice[PAXOS_NOTICE_SNAPSHOT_NEEDED], 1);
@@ -296,7 +296,7 @@ static void a_value_that_is_trimmed_everywhere_needs_a_snapshot(struct kunit *te
 	live(lab, 500);
 	lab_install(lab, C, 3, 77);
 	live(lab, 1000);
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	KUNIT_EXPECT_EQ(test, lab->node[C].trimmed, 3ull);
 	KUNIT_EXPECT_TRUE(test, paxos_leads(r));
 	paxos_replica_view(r, &view);
@@ -304,7 +304,7 @@ static void a_value_that_is_trimmed_everywhere_needs_a_snapshot(struct kunit *te
 	/* ... and a start finds nothing missing. */
 	lab_power_cut(lab, C);
 	lab_boot(lab, C);
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	KUNIT_EXPECT_EQ(test, r->trim, 3ull);
 }
 
@@ -322,12 +322,12 @@ static void an_accept_that_repairs_leaves_a_sound_journal(struct kunit *test)
 		.slot = 2, .entry = lab->node[A].replica->slot[2].entry,
 	};
 	lab_say(lab, A, C, &m, &item, 1);
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	lab_write(lab, C);
 	lab_power_cut(lab, C);
 	lab_boot(lab, C);
 	KUNIT_EXPECT_NE(test, lab->node[C].replayed, PAXOS_REPLAY_DAMAGED);
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 }
 
 static void what_the_shell_finds_rotten_is_written_again(struct kunit *test)
@@ -336,12 +336,12 @@ static void what_the_shell_finds_rotten_is_written_again(struct kunit *test)
 	struct paxos_replica *r = lab->node[C].replica;
 
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_REPAIR, .slot = 2 });
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	KUNIT_EXPECT_EQ(test, lab->node[C].log[2].repairs, 1);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 2), "v1");
 	/* Slots that are not delivered, or trimmed, are none of its business. */
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_REPAIR, .slot = 900 });
-	KUNIT_EXPECT_EQ(test, r->repairs, 0);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 	KUNIT_EXPECT_FALSE(test, r->forgotten);
 }
 
@@ -352,7 +352,7 @@ static void another_value_repairs_nothing(struct kunit *test)
 
 	rot(lab, C, 2);
 	say_learnt(lab, A, C, ballot_of(1, A), 2, "zz");
-	KUNIT_EXPECT_EQ(test, r->repairs, 1);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[C].notice[PAXOS_NOTICE_TWO_VALUES], 1);
 }
 
@@ -364,8 +364,8 @@ static void too_many_lost_values_are_forgetting(struct kunit *test)
 	u32 i;
 
 	for (i = 0; i < PAXOS_REPAIRS_MAX; i++)
-		r->repair[i] = 1000 + i;
-	r->repairs = PAXOS_REPAIRS_MAX;
+		r->repair.slot[i] = 1000 + i;
+	r->repair.count = PAXOS_REPAIRS_MAX;
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_REPAIR, .slot = 2 });
 	KUNIT_EXPECT_TRUE(test, r->forgotten);
 }
@@ -378,8 +378,8 @@ static void a_failed_disk_is_not_forgetting(struct kunit *test)
 	u32 i;
 
 	for (i = 0; i < PAXOS_REPAIRS_MAX; i++)
-		r->repair[i] = 1000 + i;
-	r->repairs = PAXOS_REPAIRS_MAX;
+		r->repair.slot[i] = 1000 + i;
+	r->repair.count = PAXOS_REPAIRS_MAX;
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_FAILED });
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_REPAIR, .slot = 2 });
 	KUNIT_EXPECT_FALSE(test, r->forgotten);

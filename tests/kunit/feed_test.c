@@ -30,14 +30,15 @@ static void choose(struct lab *lab, u32 count)
 	u32 i;
 
 	for (i = 1; i <= count; i++) {
-		propose(lab, "v", r->next_slot);
+		propose(lab, "v", r->proposer.next_slot);
 		if (i % 50 && i != count)
 			continue;
 		lab_write(lab, A);
-		say_accepted(lab, B, A, r->ballot, r->commit + 1, r->next_slot - 1 - r->commit);
+		say_accepted(lab, B, A, r->ballot, r->commit + 1,
+			     r->proposer.next_slot - 1 - r->commit);
 		lab_drop(lab, A, B, 0);
 	}
-	KUNIT_ASSERT_EQ(lab->test, r->delivered + 1, r->next_slot);
+	KUNIT_ASSERT_EQ(lab->test, r->delivered + 1, r->proposer.next_slot);
 }
 
 /* A leads, and slots 1 to @last are chosen without C.  B and C are puppets. */
@@ -82,7 +83,7 @@ static void expect_live(struct lab *lab)
 
 	KUNIT_EXPECT_EQ(lab->test, paxos_feed_live(r), r->other_members);
 	propose(lab, "live", 9999);
-	KUNIT_EXPECT_EQ(lab->test, read_stream(lab, r->next_slot - 1).accepts, 1);
+	KUNIT_EXPECT_EQ(lab->test, read_stream(lab, r->proposer.next_slot - 1).accepts, 1);
 }
 
 static void a_backlogged_follower_falls_behind_without_a_gap(struct kunit *test)
@@ -362,7 +363,7 @@ static void a_peer_without_acks_gets_a_bounded_number_of_bytes(struct kunit *tes
 	memset(text, 'v', PAXOS_VALUE_MAX - 1);
 	paxos_paths_connect(&r->paths, C, PAXOS_WIRE_V2, false);
 	while (r->commit < 24) {
-		lab_propose(lab, A, text, r->next_slot);
+		lab_propose(lab, A, text, r->proposer.next_slot);
 		lab_write(lab, A);
 		say_accepted(lab, B, A, r->ballot, r->commit + 1, 1);
 	}

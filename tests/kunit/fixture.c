@@ -946,14 +946,14 @@ u64 lab_campaign(struct lab *lab, u8 which)
 
 	/* With a disk that seems to hang it would not. */
 	lab_write(lab, which);
-	for (tries = 0; tries < 4 && !r->wanted; tries++)
+	for (tries = 0; tries < 4 && !r->election.prevote_ballot; tries++)
 		lab_tick(lab, which, 3 * ELECTION_MS);
-	KUNIT_ASSERT_NE(lab->test, r->wanted, 0ull);
+	KUNIT_ASSERT_NE(lab->test, r->election.prevote_ballot, 0ull);
 	for (i = 0; i < lab->nodes; i++) {
 		lab_drop(lab, which, i, PAXOS_PREVOTE);
 		lab_drop(lab, which, i, PAXOS_HELLO);
-		yes.ballot = r->wanted;
-		if (i != which && r->wanted)
+		yes.ballot = r->election.prevote_ballot;
+		if (i != which && r->election.prevote_ballot)
 			lab_say(lab, i, which, &yes, NULL, 0);
 	}
 	KUNIT_ASSERT_NE(lab->test, r->ballot, 0ull);
@@ -1103,13 +1103,13 @@ void lab_hello(struct lab *lab, u8 from, u8 to, const u8 *disk, u64 session, u64
 
 	/* A replica says no less of itself than it did. */
 	if (sender->real && sender->up) {
-		hello.ballot = sender->replica->vowed;
-		hello.slot = sender->replica->durable;
+		hello.ballot = sender->replica->acceptor.promised.durable;
+		hello.slot = sender->replica->journal.commit.durable;
 	}
 	paxos_writer_begin(&writer, lab->scratch, PAXOS_MESSAGE_MAX);
 	claim_of(&claim, disk);
 	if (sender->real && sender->up)
-		claim.written = sender->replica->durable_lsn;
+		claim.written = sender->replica->journal.durable_lsn;
 	paxos_writer_disk(&writer, from + 1, &claim);
 	for (i = 0; i < lab->nodes; i++)
 		if (i != from && confirms & paxos_bit(i)) {
@@ -1157,7 +1157,7 @@ void say_promise(struct lab *lab, u8 from, u8 to, u64 ballot, const struct paxos
 	struct paxos_message m = {
 		.type = PAXOS_PROMISE,
 		.ballot = ballot,
-		.slot = lab->node[to].replica->first,
+		.slot = lab->node[to].replica->phase1.first,
 		.number = 1,
 		.count = 1,
 	};

@@ -391,10 +391,11 @@ static void withdrawn_proposals_take_no_room(struct kunit *test)
 		if (cookie % 8)
 			give_up(lab, cookie);
 	}
-	KUNIT_EXPECT_EQ(test, r->waiting_tail - r->waiting_head, PAXOS_WAITING_MAX / 8);
+	KUNIT_EXPECT_EQ(test, r->pending.waiting_tail - r->pending.waiting_head,
+			PAXOS_WAITING_MAX / 8);
 	for (cookie = 0; cookie < PAXOS_WAITING_MAX; cookie += 8)
 		give_up(lab, cookie ?: 1);
-	KUNIT_EXPECT_EQ(test, r->waiting_tail, r->waiting_head);
+	KUNIT_EXPECT_EQ(test, r->pending.waiting_tail, r->pending.waiting_head);
 }
 
 /* Datagrams get lost: again, less and less often, until it is delivered, even if given up. */
@@ -432,12 +433,12 @@ static void a_forwarded_proposal_gets_one_slot(struct kunit *test)
 	lab_say(lab, C, A, &m, &item, 1);
 	m.flags = PAXOS_FLAG_RETRY;
 	lab_say(lab, C, A, &m, &item, 1);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->next_slot, 3ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->proposer.next_slot, 3ull);
 	lab_write(lab, A);
 	say_accepted(lab, B, A, ballot, 1, 2);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, A, 2), "v");
 	lab_say(lab, C, A, &m, &item, 1);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->next_slot, 3ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->proposer.next_slot, 3ull);
 }
 
 static struct kunit_case cases[] = {

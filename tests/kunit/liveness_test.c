@@ -87,8 +87,8 @@ static void learnt_slots_leave_the_window_open(struct kunit *test)
 	lab_elect(lab, A);
 	lab_write(lab, A);
 	/* Slot 1 and the leader's own no-op are open, nothing else. */
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->next_slot, 82ull);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->open_bytes, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->proposer.next_slot, 82ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->proposer.open_bytes, 0ull);
 }
 
 /* A commit index that nobody can have counts for no loop. */

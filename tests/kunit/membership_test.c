@@ -439,7 +439,7 @@ static void row_38_who_missed_it_does_not_propose(struct kunit *test)
 	lab->cut[A] = ~0u;
 	lab->cut[D] = ~0u;
 	lab_live(lab, 6000);
-	KUNIT_EXPECT_LE(test, b->next_slot, missed + PAXOS_WINDOW + 1);
+	KUNIT_EXPECT_LE(test, b->proposer.next_slot, missed + PAXOS_WINDOW + 1);
 	KUNIT_EXPECT_LE(test, b->commit, missed + PAXOS_WINDOW);
 	memset(lab->cut, 0, sizeof(lab->cut));
 	lab_live(lab, 5000);
@@ -510,7 +510,7 @@ static void row_37_no_barrier_of_the_old_members(struct kunit *test)
 	propose_config(lab, A, 7 << D);
 	for (i = 0; i < PAXOS_WINDOW + 10; i++)
 		lab_propose(lab, A, "v", i + 1);
-	KUNIT_EXPECT_EQ(test, a->next_slot, last + 1);
+	KUNIT_EXPECT_EQ(test, a->proposer.next_slot, last + 1);
 	teach(lab, C, D, a, last);
 	teach(lab, C, E, a, last);
 	for (i = D; i <= F; i++) {
@@ -609,7 +609,7 @@ static void a_first_voter_is_confirmed_by_a_snapshot(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, change(lab, B, PAXOS_MEMBER_REMOVE, A, A));
 	lab_power_cut(lab, A);
 	lab_live(lab, 1000);
-	slot = lab->node[E].replica->durable;
+	slot = lab->node[E].replica->journal.commit.durable;
 	for (i = B; i <= E; i++)
 		if (lab->node[i].up)
 			lab_trim(lab, i, slot, 5);
@@ -673,21 +673,21 @@ static void an_index_is_given_back_clean(struct kunit *test)
 	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_REACHABLE, .node = 4 });
 	KUNIT_EXPECT_EQ(test, paxos_replica_member(r, 4), 3);
 	paxos_slot_alloc(r, 1)->votes = bit | 1;
-	r->promises = bit | 1;
-	r->prevotes = bit | 1;
+	r->phase1.promises = bit | 1;
+	r->election.prevotes = bit | 1;
 	r->install.refused = bit | 1;
-	r->barrier[0] = (struct paxos_barrier) { .number = 1, .from = 3 };
-	r->barriers_open = 1;
+	r->barriers.pool[0] = (struct paxos_barrier) { .number = 1, .from = 3 };
+	r->barriers.count = 1;
 	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_UNREACHABLE, .node = 4 });
 	KUNIT_EXPECT_EQ(test, paxos_replica_member(r, 4), -1);
 	KUNIT_EXPECT_EQ(test, paxos_slot_at(r, 1)->votes, 1u);
-	KUNIT_EXPECT_EQ(test, r->promises, 1u);
-	KUNIT_EXPECT_EQ(test, r->prevotes, 1u);
+	KUNIT_EXPECT_EQ(test, r->phase1.promises, 1u);
+	KUNIT_EXPECT_EQ(test, r->election.prevotes, 1u);
 	KUNIT_EXPECT_EQ(test, r->install.refused, 1u);
-	KUNIT_EXPECT_EQ(test, r->barrier[0].number, 0ull);
-	KUNIT_EXPECT_EQ(test, r->barriers_open, 0u);
-	r->promises = 0;
-	r->prevotes = 0;
+	KUNIT_EXPECT_EQ(test, r->barriers.pool[0].number, 0ull);
+	KUNIT_EXPECT_EQ(test, r->barriers.count, 0u);
+	r->phase1.promises = 0;
+	r->election.prevotes = 0;
 	/* The next that comes gets another, as long as there are. */
 	KUNIT_EXPECT_EQ(test, paxos_peer_alloc(r, 5), 4);
 	/* Members never lack one, however many strangers there are. */
@@ -751,14 +751,14 @@ static void what_another_disk_said_does_not_count(struct kunit *test)
 	lab_campaign(lab, A);
 	lab_write(lab, A);
 	paxos_slot_alloc(r, 1)->votes = 7;
-	r->promises = 7;
-	r->prevotes = 7;
+	r->phase1.promises = 7;
+	r->election.prevotes = 7;
 	memcpy(r->table.newest.member[B].disk, r->member[B].disk, 16);
 	memset(r->table.newest.member[C].disk, 0xcc, 16);
 	paxos_members_refresh(r);
 	KUNIT_EXPECT_EQ(test, paxos_slot_at(r, 1)->votes, 3u);
-	KUNIT_EXPECT_EQ(test, r->promises, 3u);
-	KUNIT_EXPECT_EQ(test, r->prevotes, 3u);
+	KUNIT_EXPECT_EQ(test, r->phase1.promises, 3u);
+	KUNIT_EXPECT_EQ(test, r->election.prevotes, 3u);
 	KUNIT_EXPECT_EQ(test, r->peer[C].session, 0ull);
 	KUNIT_EXPECT_NE(test, r->peer[B].session, 0ull);
 }

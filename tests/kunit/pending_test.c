@@ -87,7 +87,7 @@ static void a_clients_proposal_bears_its_own_id(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, entry.id.nonce, 0ull);
 	KUNIT_EXPECT_EQ(test, entry.id.sequence, 5ull);
 	/* No sequence of this node's own is spent for it. */
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->sequence, 1ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->pending.sequence, 1ull);
 	client_chosen(lab, 1, 77, 5, 3);
 	expect_answer(lab, 0, 1, PAXOS_OUTCOME_CHOSEN, 0, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[C].answer[0].ballot, ballot_of(1, A));
@@ -222,7 +222,7 @@ static void who_is_no_member_proposes_nothing(struct kunit *test)
 	lab_propose(lab, C, "x", 1);
 	lab_drop(lab, C, A, 0);
 	say_heartbeat(lab, A, C, ballot_of(1, A), 0);
-	r->sequence = 1 + PAXOS_DEDUP_WINDOW;
+	r->pending.sequence = 1 + PAXOS_DEDUP_WINDOW;
 	lab_propose(lab, C, "y", 2);
 	KUNIT_EXPECT_EQ(test, lab->node[C].answers, 0);
 	/* As if a CONFIG had removed it. */

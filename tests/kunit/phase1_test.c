@@ -104,8 +104,8 @@ static void a_late_promise_is_honoured(struct kunit *test)
 
 	lab_propose(lab, A, "v", 1);
 	lab_say(lab, D, A, &m, items, 2);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->reported_slot, 4ull);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->promises & paxos_bit(D), paxos_bit(D));
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->phase1.reported_slot, 4ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->phase1.promises & paxos_bit(D), paxos_bit(D));
 	lab_write(lab, A);
 	say_accepted(lab, B, A, ballot, 1, 4);
 	say_accepted(lab, C, A, ballot, 1, 4);
@@ -250,7 +250,7 @@ static void after_a_change_the_old_slots_are_filled_at_once(struct kunit *test)
 	struct lab *lab = proposer(test, 5);
 
 	change(lab);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->next_slot, 2ull + PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->proposer.next_slot, 2ull + PAXOS_WINDOW);
 }
 
 /* Rule 13: in slot t only with promises from a majority of config(t). */
@@ -267,7 +267,7 @@ static void new_slots_need_promises_of_the_new_voters(struct kunit *test)
 	say_accepted(lab, E, A, ballot, 3, PAXOS_WINDOW);
 	KUNIT_EXPECT_EQ(test, r->commit, 1ull + PAXOS_WINDOW);
 	lab_propose(lab, A, "v", 1);
-	KUNIT_EXPECT_EQ(test, r->next_slot, 2ull + PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, 2ull + PAXOS_WINDOW);
 	drop_all(lab);
 	pass(lab, 150);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_PREPARE), 1);
@@ -275,10 +275,10 @@ static void new_slots_need_promises_of_the_new_voters(struct kunit *test)
 	/* Too late a first slot is no promise for those before it. */
 	m.slot = r->commit + 2;
 	lab_say(lab, B, A, &m, NULL, 0);
-	KUNIT_EXPECT_EQ(test, r->next_slot, 2ull + PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, 2ull + PAXOS_WINDOW);
 	m.slot = r->commit + 1;
 	lab_say(lab, B, A, &m, NULL, 0);
-	KUNIT_EXPECT_EQ(test, r->next_slot, 3ull + PAXOS_WINDOW);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, 3ull + PAXOS_WINDOW);
 	/* Nor do votes of old members count there. */
 	lab_write(lab, A);
 	say_accepted(lab, D, A, ballot, 2 + PAXOS_WINDOW, 1);
@@ -299,7 +299,7 @@ static void a_prepare_below_the_trim_point_is_refused(struct kunit *test)
 	say_learnt(lab, B, A, ballot_of(1, B), 1, "x");
 	say_learnt(lab, B, A, ballot_of(1, B), 2, "y");
 	r->trim = 2;
-	r->trim_told = 2;
+	r->snapshot.trim_reported = 2;
 	say_prepare(lab, B, A, ballot, 2);
 	lab_write(lab, A);
 	letter = lab_take(lab, A, B, PAXOS_TRIMMED);
@@ -307,7 +307,7 @@ static void a_prepare_below_the_trim_point_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, letter->message.ballot, ballot);
 	KUNIT_EXPECT_EQ(test, letter->message.slot, 2ull);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_PROMISE), 0);
-	KUNIT_EXPECT_LT(test, r->promised, ballot);
+	KUNIT_EXPECT_LT(test, r->acceptor.promised.value, ballot);
 	say_prepare(lab, B, A, ballot, 3);
 	lab_write(lab, A);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_PROMISE), 1);

@@ -32,7 +32,7 @@ static void prepare_leaves_when_the_own_promise_is_durable(struct kunit *test)
 	struct paxos_message yes = { .type = PAXOS_PREVOTE_YES };
 
 	lab_tick(lab, A, 3000);
-	yes.ballot = lab->node[A].replica->wanted;
+	yes.ballot = lab->node[A].replica->election.prevote_ballot;
 	lab_say(lab, B, A, &yes, NULL, 0);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_PREPARE), 0);
 	lab_write(lab, A);
@@ -68,7 +68,7 @@ static void a_ballot_that_was_written_is_never_used_again(struct kunit *test)
 
 	lab_power_cut(lab, A);
 	lab_boot(lab, A);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->ballot_used, first);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.ballot_used, first);
 	KUNIT_EXPECT_GT(test, lab_campaign(lab, A), first);
 }
 
@@ -236,7 +236,7 @@ static void a_promise_counts_when_all_its_fragments_came(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_CANDIDATE);
 	fragment(lab, 1, 1, 3, 2);
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->role, PAXOS_ROLE_LEADER);
-	KUNIT_EXPECT_EQ(test, lab->node[A].replica->reported_slot, 3ull);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->phase1.reported_slot, 3ull);
 	KUNIT_EXPECT_TRUE(test, proposes(lab, 3, ballot, "x"));
 }
 
@@ -522,11 +522,11 @@ static void no_more_than_a_window_is_open(struct kunit *test)
 
 	for (i = 0; i < PAXOS_WINDOW + 20; i++)
 		lab_propose(lab, A, "v", i + 1);
-	KUNIT_EXPECT_EQ(test, r->next_slot, PAXOS_WINDOW + 1ull);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, PAXOS_WINDOW + 1ull);
 	lab_write(lab, A);
 	say_accepted(lab, B, A, ballot, 1, 8);
 	KUNIT_EXPECT_EQ(test, r->commit, 8ull);
-	KUNIT_EXPECT_EQ(test, r->next_slot, PAXOS_WINDOW + 9ull);
+	KUNIT_EXPECT_EQ(test, r->proposer.next_slot, PAXOS_WINDOW + 9ull);
 }
 
 /* Why nothing is chosen: the oldest open slot, and who has accepted it. */
@@ -537,7 +537,7 @@ static void a_leader_tells_who_accepted_the_oldest_open_slot(struct kunit *test)
 	const struct paxos_replica *r = lab->node[A].replica;
 	u64 ballot = lab_elect(lab, A), slot;
 
-	say_accepted(lab, B, A, ballot, r->commit + 1, r->next_slot - r->commit - 1);
+	say_accepted(lab, B, A, ballot, r->commit + 1, r->proposer.next_slot - r->commit - 1);
 	lab_write(lab, A);
 	paxos_replica_view(r, view);
 	KUNIT_EXPECT_EQ(test, view->open, 0ull);

@@ -12,7 +12,7 @@ static struct lab *nothing_to_trim(struct kunit *test)
 	lab_elect(lab, B);
 	lab_propose(lab, B, "x", 1);
 	lab_live(lab, 3000);
-	KUNIT_ASSERT_EQ(test, lab->node[A].replica->durable, 2ull);
+	KUNIT_ASSERT_EQ(test, lab->node[A].replica->journal.commit.durable, 2ull);
 	lab_trim(lab, A, 2, 1);
 	lab_settle(lab);
 	KUNIT_ASSERT_EQ(test, lab->node[A].trimmed, 2ull);
@@ -29,7 +29,7 @@ static void the_journal_begins_with_all_that_was_said(struct kunit *test)
 {
 	struct lab *lab = nothing_to_trim(test);
 	struct node *node = &lab->node[A];
-	u64 promised = node->replica->promised, began = node->start.sequence;
+	u64 promised = node->replica->acceptor.promised.value, began = node->start.sequence;
 
 	lab_tick(lab, A, 100);
 	lab_settle(lab);
@@ -44,7 +44,7 @@ static void the_journal_begins_with_all_that_was_said(struct kunit *test)
 	lab_power_cut(lab, A);
 	lab_boot(lab, A);
 	KUNIT_EXPECT_EQ(test, node->replica->commit, 2ull);
-	KUNIT_EXPECT_GE(test, node->replica->promised, promised);
+	KUNIT_EXPECT_GE(test, node->replica->acceptor.promised.value, promised);
 	KUNIT_EXPECT_STREQ(test, accepted_text(lab, A, 3), "open");
 }
 
@@ -84,7 +84,7 @@ static void who_cannot_begin_anew_asks_for_a_round(struct kunit *test)
 	say_heartbeat(lab, B, A, ballot_of(10, B), 2);
 	lab_tick(lab, A, 1000);
 	lab_write(lab, A);
-	KUNIT_ASSERT_EQ(test, node->replica->durable, 2ull);
+	KUNIT_ASSERT_EQ(test, node->replica->journal.commit.durable, 2ull);
 	lab_trim(lab, A, 2, 1);
 	lab_write(lab, A);
 	say_accept(lab, B, A, ballot_of(10, B), 3, "open", 2);

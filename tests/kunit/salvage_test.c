@@ -40,7 +40,7 @@ static void cut_off(struct lab *lab, u8 node)
 /* As the tool and a start do it, when the others are gone. */
 static void salvage(struct lab *lab, u8 node)
 {
-	u64 last = lab->node[node].replica->next_slot;
+	u64 last = lab->node[node].replica->proposer.next_slot;
 	u8 i;
 
 	for (i = 0; i < lab->nodes; i++)

@@ -97,7 +97,7 @@ static void two_torn_writes_in_a_row_are_both_dropped(struct kunit *test)
 		lab_torn_write(lab, A, masks[i]);
 		lab_boot(lab, A);
 		KUNIT_EXPECT_EQ(test, lab->node[A].replayed, PAXOS_REPLAY_TORN);
-		KUNIT_EXPECT_EQ(test, lab->node[A].replica->promised, 0ull);
+		KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, 0ull);
 	}
 }
 

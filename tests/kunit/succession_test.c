@@ -28,7 +28,7 @@ static int leader(struct lab *lab)
 /* The number of elections so far. */
 static u64 rounds(struct lab *lab)
 {
-	return paxos_ballot_round(lab->node[B].replica->promised);
+	return paxos_ballot_round(lab->node[B].replica->acceptor.promised.value);
 }
 
 static void prepare_stop(struct lab *lab, u8 node)
@@ -321,10 +321,10 @@ static void losing_the_preferred_site_does_not_delay_failover(struct kunit *test
 static void followers_take_turns(struct kunit *test)
 {
 	struct lab *lab = led_by(test, 3, A);
-	u64 heard_us = lab->node[C].replica->leader_heard_us;
+	u64 heard_us = lab->node[C].replica->election.leader_heard_us;
 
 	lab_power_cut(lab, A);
-	while (!lab->node[C].replica->wanted && lab->now_us < heard_us + 2000000) {
+	while (!lab->node[C].replica->election.prevote_ballot && lab->now_us < heard_us + 2000000) {
 		lab_tick(lab, B, 10);
 		lab_drop(lab, B, C, PAXOS_PREVOTE);
 		lab_settle(lab);

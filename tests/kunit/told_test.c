@@ -196,7 +196,7 @@ static void who_lost_it_long_ago_is_asked(struct kunit *test)
 		lab_tick(lab, C, 100);
 	}
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_REPAIR, .slot = 1 });
-	KUNIT_EXPECT_EQ(test, r->repairs, 1);
+	KUNIT_EXPECT_EQ(test, r->repair.count, 1);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_LEARN), 1);
 	lab_tick(lab, C, 25);
 	KUNIT_EXPECT_EQ(test, alarms(test, C), 0);
@@ -210,7 +210,7 @@ static void who_contradicts_tells_a_leader_nothing(struct kunit *test)
 	u64 ballot = lab_elect(lab, A);
 
 	lab_write(lab, A);
-	r->differ = paxos_bit(E);
+	r->crosscheck.dissenters = paxos_bit(E);
 	say_chosen(lab, A, 1, ballot, &r->slot[1].entry);
 	KUNIT_EXPECT_EQ(test, r->commit, 0ull);
 }

@@ -57,16 +57,16 @@ static void nothing_new_is_proposed_meanwhile(struct kunit *test)
 {
 	struct lab *lab = led(test);
 	struct paxos_replica *a = lab->node[A].replica;
-	u64 next = a->next_slot;
+	u64 next = a->proposer.next_slot;
 
 	transfer(lab, A, C);
 	lab_propose(lab, A, "x", 9);
-	KUNIT_EXPECT_EQ(test, a->next_slot, next);
+	KUNIT_EXPECT_EQ(test, a->proposer.next_slot, next);
 	/* C does not hear of it: A goes on, and nothing is lost. */
 	lab_drop(lab, A, C, PAXOS_TRANSFER);
 	lab->cut[A] = paxos_bit(C);
 	lab_live(lab, 500);
-	KUNIT_EXPECT_EQ(test, a->next_slot, next);
+	KUNIT_EXPECT_EQ(test, a->proposer.next_slot, next);
 	lab_live(lab, 1000);
 	KUNIT_EXPECT_EQ(test, log_find(lab, A, "x"), 1);
 	lab_live(lab, 2500);

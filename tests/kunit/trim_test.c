@@ -73,7 +73,7 @@ static void what_is_durable_moves_on_under_load(struct kunit *test)
 		lab_write_begin(lab, C);
 	}
 	/* Batch k holds slot k, and that all below it are chosen; 9 are durable. */
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->durable, 8ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->journal.commit.durable, 8ull);
 	lab_trim(lab, C, 9, 1);
 	expect_answer(lab, C, 1, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_CHOSEN, 8);
 	lab_trim(lab, C, 8, 2);
@@ -145,7 +145,7 @@ static void a_trimmed_node_starts_again(struct kunit *test)
 	lab_boot(lab, C);
 	KUNIT_EXPECT_EQ(test, r->trim, 6ull);
 	KUNIT_EXPECT_EQ(test, r->commit, 7ull);
-	KUNIT_EXPECT_EQ(test, r->durable, 7ull);
+	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 7ull);
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 6), "-");
 	KUNIT_EXPECT_STREQ(test, log_text(lab, C, 7), "g");
 	KUNIT_EXPECT_STREQ(test, accepted_text(lab, C, 9), "z");
@@ -171,7 +171,7 @@ static void a_table_is_found_without_the_superblock(struct kunit *test)
 	node->trimmed = 0;
 	lab_boot(lab, C);
 	KUNIT_EXPECT_EQ(test, node->replica->trim, 3ull);
-	KUNIT_EXPECT_EQ(test, node->replica->base.slot, 3ull);
+	KUNIT_EXPECT_EQ(test, node->replica->snapshot.base.slot, 3ull);
 	KUNIT_EXPECT_EQ(test, node->replica->commit, 6ull);
 	/* And the superblock is to name it now. */
 	KUNIT_EXPECT_EQ(test, node->trimmed, 3ull);
@@ -207,7 +207,7 @@ static void a_prepare_below_the_trim_point_is_refused(struct kunit *test)
 	KUNIT_ASSERT_NOT_NULL(test, letter);
 	KUNIT_EXPECT_EQ(test, letter->message.ballot, ballot_of(7, B));
 	KUNIT_EXPECT_EQ(test, letter->message.slot, 3ull);
-	KUNIT_EXPECT_EQ(test, r->promised, 0ull);
+	KUNIT_EXPECT_EQ(test, r->acceptor.promised.value, 0ull);
 	lab_write(lab, C);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_PROMISE), 0);
 	say_prepare(lab, B, C, ballot_of(7, B), 4);
@@ -365,7 +365,7 @@ static void a_peer_that_trimmed_is_not_asked_again(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, letter->message.slot, 3ull);
 		KUNIT_EXPECT_NULL(test, lab_take(lab, C, B, PAXOS_LEARN));
 	}
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot_needed, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot.needed, 0ull);
 }
 
 static struct paxos_view *view_of(struct lab *lab, u8 node)
@@ -384,7 +384,7 @@ static void a_node_behind_every_trim_point_says_so(struct kunit *test)
 	trimmed(lab, A, 9, 20);
 	trimmed(lab, B, 12, 20);
 	lab_tick(lab, C, 100);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot_needed, 10ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot.needed, 10ull);
 	KUNIT_EXPECT_EQ(test, view_of(lab, C)->state, PAXOS_STATE_SNAPSHOT_NEEDED);
 	KUNIT_EXPECT_EQ(test, view_of(lab, C)->snapshot, 9ull);
 	KUNIT_EXPECT_NOT_NULL(test, strstr(view_of(lab, C)->reason, "through 9"));
@@ -395,7 +395,7 @@ static void a_node_behind_every_trim_point_says_so(struct kunit *test)
 	trimmed(lab, A, 15, 20);
 	trimmed(lab, B, 16, 20);
 	learn(lab, 9);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot_needed, 16ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot.needed, 16ull);
 	KUNIT_EXPECT_EQ(test, lab->node[C].notice[PAXOS_NOTICE_SNAPSHOT_NEEDED], 2);
 }
 
@@ -409,16 +409,16 @@ static void who_talks_but_does_not_answer_has_no_old_slots(struct kunit *test)
 	learn(lab, 2);
 	trimmed(lab, A, 0, 20);
 	trimmed(lab, B, 10, 20);
-	for (i = 0; i < 30 && !lab->node[C].replica->snapshot_needed; i++) {
+	for (i = 0; i < 30 && !lab->node[C].replica->snapshot.needed; i++) {
 		lab_say(lab, A, C, &talk, NULL, 0);
 		lab_say(lab, B, C, &talk, NULL, 0);
 		lab_tick(lab, C, 100);
 	}
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot_needed, 11ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot.needed, 11ull);
 	/* It was only slow. */
 	trimmed(lab, A, 0, 20);
 	lab_tick(lab, C, 100);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot_needed, 0ull);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replica->snapshot.needed, 0ull);
 }
 
 /* ---- beginning from a snapshot ---- */
@@ -481,11 +481,11 @@ static void a_snapshot_begins_with_the_table(struct kunit *test)
 	lab_write(lab, C);
 	expect_answer(lab, C, 9, PAXOS_OUTCOME_CHOSEN, 0, 35);
 	KUNIT_EXPECT_EQ(test, lab->node[C].trimmed, 35ull);
-	KUNIT_EXPECT_EQ(test, r->durable, 35ull);
+	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 35ull);
 	/* The very table that A has there. */
 	KUNIT_EXPECT_TRUE(test, lab_table(lab, A, 35));
 	KUNIT_EXPECT_EQ(test, paxos_table_encode(lab->node[A].table, lab->node[A].table_bytes),
-			paxos_table_encode(&r->base, lab->node[C].table_bytes));
+			paxos_table_encode(&r->snapshot.base, lab->node[C].table_bytes));
 	KUNIT_EXPECT_EQ(test, memcmp(lab->node[A].table_bytes, lab->node[C].table_bytes, 4096), 0);
 	/* And the log goes on behind it. */
 	meet_again(lab, 40);
@@ -542,7 +542,7 @@ static void a_jump_takes_no_vote_back(struct kunit *test)
 	pass(lab, A, C, PAXOS_TABLE);
 	lab_write(lab, C);
 	KUNIT_EXPECT_EQ(test, r->delivered, 35ull);
-	KUNIT_EXPECT_EQ(test, r->promised, ballot);
+	KUNIT_EXPECT_EQ(test, r->acceptor.promised.value, ballot);
 	KUNIT_EXPECT_STREQ(test, accepted_text(lab, C, 41), "w");
 	KUNIT_EXPECT_STREQ(test, accepted_text(lab, C, 20), "-");
 	lab_drop(lab, C, B, 0);
@@ -586,7 +586,7 @@ static void no_other_table_takes_effect(struct kunit *test)
 	bad.message.count = 0xffff;
 	lab_again(lab, &bad);
 	KUNIT_EXPECT_EQ(test, r->delivered, 0ull);
-	KUNIT_EXPECT_TRUE(test, r->install.wanted);
+	KUNIT_EXPECT_TRUE(test, r->install.active);
 	/* One for a neighbouring slot, under this one's name. */
 	KUNIT_EXPECT_TRUE(test, lab_table(lab, A, 34));
 	lab_send(lab, A, C, PAXOS_TABLE, lab->scratch,
@@ -596,7 +596,7 @@ static void no_other_table_takes_effect(struct kunit *test)
 				  35, 0, lab->scratch));
 	pass(lab, A, C, PAXOS_TABLE);
 	KUNIT_EXPECT_EQ(test, r->delivered, 0ull);
-	KUNIT_EXPECT_TRUE(test, r->install.wanted);
+	KUNIT_EXPECT_TRUE(test, r->install.active);
 }
 
 /* A large table comes in pieces, in any order, some of them twice. */
@@ -681,7 +681,7 @@ static void who_does_not_answer_is_not_waited_for(struct kunit *test)
 	expect_answer(lab, C, 10, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_BUSY, 25);
 	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = 9 });
 	expect_answer(lab, C, 9, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_PEER, 0);
-	KUNIT_EXPECT_FALSE(test, lab->node[C].replica->install.wanted);
+	KUNIT_EXPECT_FALSE(test, lab->node[C].replica->install.active);
 }
 
 /* What the node has itself needs no table; below its own trim point there is none. */
@@ -785,7 +785,7 @@ static void forget_members(struct paxos_replica *r)
 {
 	r->settings.join = true;
 	memset(&r->table, 0, sizeof(r->table));
-	memset(&r->base, 0, sizeof(r->base));
+	memset(&r->snapshot.base, 0, sizeof(r->snapshot.base));
 }
 
 /* C was formatted to join: it knows nobody's names, and learns them from slot 0 on. */
@@ -821,7 +821,7 @@ static void a_late_joiner_needs_a_snapshot(struct kunit *test)
 	pass(lab, C, A, PAXOS_TABLE_WANTED);
 	pass(lab, A, C, PAXOS_TABLE);
 	lab_tick(lab, C, 100);
-	KUNIT_EXPECT_EQ(test, r->snapshot_needed, 31ull);
+	KUNIT_EXPECT_EQ(test, r->snapshot.needed, 31ull);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_TABLE_WANTED), 0);
 	lab_install(lab, C, 30, 9);
 	pass(lab, C, A, PAXOS_TABLE_WANTED);
@@ -829,7 +829,7 @@ static void a_late_joiner_needs_a_snapshot(struct kunit *test)
 	lab_write(lab, C);
 	expect_answer(lab, C, 9, PAXOS_OUTCOME_CHOSEN, 0, 30);
 	lab_tick(lab, C, 100);
-	KUNIT_EXPECT_EQ(test, r->snapshot_needed, 0ull);
+	KUNIT_EXPECT_EQ(test, r->snapshot.needed, 0ull);
 }
 
 /* Who refused, and was restarted, is asked again: its trim point is not known any more. */

@@ -220,9 +220,10 @@ static const char *check_replica(const struct start *start, const struct version
 	u32 losts = 0;
 	u64 slot;
 
-	if (r->promised != version->promised || r->ballot_used != image->vow.ballot_used)
+	if (r->acceptor.promised.value != version->promised ||
+	    r->acceptor.ballot_used != image->vow.ballot_used)
 		return "the promise has changed";
-	if (r->trim != image->vow.trim || r->base.slot != r->trim)
+	if (r->trim != image->vow.trim || r->snapshot.base.slot != r->trim)
 		return "the trim point has changed";
 	if (r->delivered != image->delivered || r->commit != image->delivered ||
 	    start->delivered != image->delivered)
@@ -231,7 +232,7 @@ static const char *check_replica(const struct start *start, const struct version
 		wrong = check_slot(start, slot);
 		losts += slot <= r->delivered && expected.lost[slot];
 	}
-	if (!wrong && r->repairs != losts)
+	if (!wrong && r->repair.count != losts)
 		wrong = "there are other repairs than values lost";
 	if (!wrong)
 		wrong = check_delivered(start);

@@ -12,24 +12,24 @@ const char *inside_busy(const struct node *node)
 	const struct paxos_replica *r = node->replica;
 	u32 i;
 
-	if (r->queue_head != r->queue_tail && !paxos_leads(r))
+	if (r->proposer.queue_head != r->proposer.queue_tail && !paxos_leads(r))
 		return "queue of who does not lead";
-	if (r->waiting_head != r->waiting_tail)
+	if (r->pending.waiting_head != r->pending.waiting_tail)
 		return "waiting proposals";
 	for (i = 0; i < PAXOS_DEDUP_WINDOW; i++)
-		if (r->outstanding[i].entry.type)
+		if (r->pending.outstanding[i].entry.type)
 			return "outstanding proposals";
 	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
-		if (r->client[i].entry.type)
+		if (r->pending.client[i].entry.type)
 			return "clients' proposals";
 	for (i = 0; i < PAXOS_BARRIERS_MAX; i++)
-		if (r->barrier[i].number && r->barrier[i].from == r->self)
+		if (r->barriers.pool[i].number && r->barriers.pool[i].from == r->self)
 			return "barriers";
 	if (r->change.phase)
 		return "a change of the members";
-	if (r->install.wanted)
+	if (r->install.active)
 		return "a snapshot";
-	if (r->transfer_wanted)
+	if (r->transfer.request_node)
 		return "a transfer";
 	return NULL;
 }
@@ -55,7 +55,7 @@ void inside_check_governs(const struct node *node, u64 slot)
 	const struct paxos_replica *r = node->replica;
 	const struct paxos_config *config = paxos_table_config(&r->table, slot);
 
-	if (r->differ)
+	if (r->crosscheck.dissenters)
 		sim_fail(node->sim, "rule 13: n%u believes that others differ about who votes, and nobody does",
 			 node->id);
 	/* Elsewhere nobody counts votes: it is long decided, or who governs it is not known. */

@@ -3,7 +3,7 @@
  * Reasons for a leader to hand over by itself: priorities, slow disks and planned stops.  They
  * come and go with the other faults.  Afterwards, leadership must settle at the highest priority.
  */
-#include "../../kmod/core/leader/latency.h"
+#include "../../kmod/core/leader/leader.h"
 #include "sim.h"
 
 #define CHANGE_US	SECOND_US	/* from one change to the next, on average */

@@ -7,7 +7,7 @@
  * who was lost for good can be removed then, and a leader that nothing is wrong with
  * keeps its role.
  */
-#include "../../kmod/core/leader/latency.h"
+#include "../../kmod/core/leader/leader.h"
 #include "sim.h"
 
 /* After the faults, all must be answered and delivered within that many. */

@@ -16,15 +16,16 @@ bool paxos_accept_decides(struct paxos_replica *r, u64 slot)
 	struct paxos_slot *at = paxos_slot_at(r, slot);
 
 	return r->ballot && (!paxos_leads(r) || (at && paxos_at_own_ballot(r, at)) ||
-			     slot >= port_max(r->next_slot, r->reported_slot + 1));
+			     slot >= port_max(r->proposer.next_slot, r->phase1.reported_slot + 1));
 }
 
 static void chosen_by_votes(struct paxos_replica *r, struct paxos_slot *slot)
 {
 	slot->proposed = false;
 	slot->chosen = true;
-	r->open_bytes -= port_min(r->open_bytes, (u64)slot->entry.value.length);
-	r->open_most = port_min(r->open_most + slot->entry.value.length, (u64)PAXOS_OPEN_BYTES);
+	r->proposer.open_bytes -= port_min(r->proposer.open_bytes, (u64)slot->entry.value.length);
+	r->proposer.open_limit = port_min(r->proposer.open_limit + slot->entry.value.length,
+					  (u64)PAXOS_OPEN_BYTES);
 }
 
 /* One vote per member for our ballot in one slot; it is chosen with a majority. */
@@ -94,7 +95,7 @@ void paxos_accept_written(struct paxos_replica *r)
 		return;
 	for (slot = r->commit + 1; slot < paxos_open_end(r); slot++) {
 		at = open_slot(r, slot);
-		if (at && at->lsn <= r->durable_lsn)
+		if (at && paxos_is_durable(r, at->lsn))
 			count_vote(r, at, r->self);
 	}
 	paxos_learner_advance(r);
@@ -106,7 +107,7 @@ void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx, stru
 		.type = PAXOS_ACCEPT,
 		.ballot = r->ballot,
 		.commit = r->commit,
-		.number = r->durable_lsn,
+		.number = r->journal.durable_lsn,
 	};
 
 	if (!a->open)
@@ -161,7 +162,7 @@ u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 t
 		paxos_accepts_add(r, fx, &a, at, to);
 	}
 	paxos_accepts_close(r, fx, &a);
-	return from < paxos_open_end(r) ? from : r->next_slot;
+	return from < paxos_open_end(r) ? from : r->proposer.next_slot;
 }
 
 /* Send @to the commit index in order with its other bulk messages: in an empty ACCEPT. */
@@ -199,7 +200,7 @@ static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
 		if (!to)
 			continue;
 		if (!sent)
-			most = paxos_resend_bytes(r->commit, &r->resent_commit);
+			most = paxos_resend_bytes(r->commit, &r->proposer.resent_commit);
 		if (sent == PAXOS_RESENDS_MAX || bytes >= most ||
 		    !paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX))
 			break;

@@ -13,12 +13,12 @@ void paxos_nack(struct paxos_replica *r, u8 to, u64 refused, struct paxos_effect
 {
 	struct paxos_message nack = {
 		.type = PAXOS_NACK,
-		.ballot = r->promised,
+		.ballot = paxos_promised(r),
 		.number = refused,
 	};
 
 	/* Nothing in it needs to be kept, but it must not say what may be lost. */
-	paxos_send(fx, paxos_bit(to), r->promised_lsn, &nack);
+	paxos_send(fx, paxos_bit(to), r->acceptor.promised.lsn, &nack);
 }
 
 /*
@@ -43,30 +43,35 @@ void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos
  */
 void paxos_promise_ballot(struct paxos_replica *r, struct paxos_effects *fx, u64 ballot)
 {
-	if (ballot <= r->promised)
+	if (ballot <= paxos_promised(r))
 		return;
-	/* What was promised before may be said, and be held against us, before this is durable. */
-	if (r->promised_lsn < fx->batch->sequence) {
-		r->vow_flying = r->promised;
-		r->vow_flying_lsn = r->promised_lsn;
-	}
-	r->promised = ballot;
-	r->promised_lsn = fx->batch->sequence;
+	paxos_durable_set(&r->acceptor.promised, ballot, fx->batch->sequence);
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(ballot));
 	fx->batch->urgent = true;
 	if (r->ballot && r->ballot < ballot)
 		paxos_become_follower(r);
 }
 
+void paxos_acceptor_written(struct paxos_replica *r)
+{
+	paxos_durable_advance(&r->acceptor.promised, r->journal.durable_lsn);
+}
+
 void paxos_acceptor_release(struct paxos_replica *r)
 {
-	struct paxos_promise *promise = &r->promise;
+	struct paxos_promise *promise = &r->acceptor.promise;
 	u16 i;
 
 	for (i = 0; i < promise->items; i++)
 		paxos_entry_clear(&promise->item[i].entry);
 	promise->items = 0;
 	promise->ballot = 0;
+}
+
+void paxos_acceptor_forget_member(struct paxos_replica *r, unsigned int member)
+{
+	if (r->acceptor.promise.to == member)
+		paxos_acceptor_release(r);
 }
 
 static bool fits_part(u32 used, const struct paxos_entry *entry)
@@ -115,7 +120,7 @@ static void freeze_slot(struct paxos_promise *promise, const struct paxos_slot *
  */
 static void freeze_promise(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
-	struct paxos_promise *promise = &r->promise;
+	struct paxos_promise *promise = &r->acceptor.promise;
 	u64 slot = port_max(m->slot, r->commit + 1);
 	struct paxos_slot *at;
 
@@ -124,8 +129,8 @@ static void freeze_promise(struct paxos_replica *r, const struct paxos_message *
 	promise->to = from;
 	promise->first = m->slot;
 	promise->commit = r->commit;
-	promise->number = ++r->answers;
-	promise->lsn = r->promised_lsn;
+	promise->number = ++r->acceptor.replies;
+	promise->lsn = r->acceptor.promised.lsn;
 	for (; slot <= r->delivered + PAXOS_AHEAD; slot++) {
 		at = paxos_slot_at(r, slot);
 		if (at && (at->ballot || at->chosen) &&
@@ -140,7 +145,7 @@ static void freeze_promise(struct paxos_replica *r, const struct paxos_message *
 /* On a slow link the answer takes longer than the candidate waits before it asks again. */
 static bool promise_in_flight(const struct paxos_replica *r)
 {
-	const struct paxos_promise *promise = &r->promise;
+	const struct paxos_promise *promise = &r->acceptor.promise;
 
 	return paxos_reliable(&r->paths, promise->to) &&
 	       (promise->part < promise->parts ||
@@ -150,18 +155,19 @@ static bool promise_in_flight(const struct paxos_replica *r)
 /* Has the answer to the newest ballot that this node promised made progress after @since_us? */
 bool paxos_acceptor_answering(const struct paxos_replica *r, u64 since_us)
 {
-	return r->promise.ballot && r->promise.ballot == r->promised && promise_in_flight(r) &&
-	       paxos_reliable(&r->paths, r->promise.to)->bulk.acked_us > since_us;
+	return r->acceptor.promise.ballot && r->acceptor.promise.ballot == paxos_promised(r) &&
+	       promise_in_flight(r) &&
+	       paxos_reliable(&r->paths, r->acceptor.promise.to)->bulk.acked_us > since_us;
 }
 
 void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		      struct paxos_effects *fx)
 {
-	struct paxos_promise *promise = &r->promise;
+	struct paxos_promise *promise = &r->acceptor.promise;
 
 	if (!paxos_may_vote(r) || !m->slot)
 		return;
-	if (m->ballot < r->promised) {
+	if (m->ballot < paxos_promised(r)) {
 		paxos_nack(r, from, m->ballot, fx);
 		return;
 	}
@@ -170,15 +176,15 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 		paxos_send_trimmed(r, from, m->ballot, fx);
 		return;
 	}
-	if (m->ballot > r->promised && !paxos_may_promise(r))
+	if (m->ballot > paxos_promised(r) && !paxos_may_promise(r))
 		return;
 	/*
 	 * A candidate that only repeats itself is not waited for any longer.  But it is
 	 * given its time: no late pre-vote makes us campaign against it.
 	 */
-	if (m->ballot > r->promised && r->wanted)
+	if (m->ballot > paxos_promised(r) && r->election.prevote_ballot)
 		paxos_become_follower(r);
-	else if (m->ballot > r->promised)
+	else if (m->ballot > paxos_promised(r))
 		paxos_election_reset_timer(r);
 	paxos_promise_ballot(r, fx, m->ballot);
 	/* The same question again gets the same answer, so that fragments add up. */
@@ -193,7 +199,7 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 /* The next fragment of the frozen answer, if its promise is durable (rule 1). */
 static bool send_part(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	struct paxos_promise *promise = &r->promise;
+	struct paxos_promise *promise = &r->acceptor.promise;
 	struct paxos_message m = {
 		.type = PAXOS_PROMISE,
 		.ballot = promise->ballot,
@@ -208,7 +214,7 @@ static bool send_part(struct paxos_replica *r, struct paxos_effects *fx)
 	u16 end;
 
 	if (!promise->ballot || promise->part == promise->parts ||
-	    promise->lsn > r->durable_lsn || !paxos_effects_fit(fx, PAXOS_MESSAGE_MAX) ||
+	    !paxos_is_durable(r, promise->lsn) || !paxos_effects_fit(fx, PAXOS_MESSAGE_MAX) ||
 	    !paxos_paths_room(&r->paths, promise->to))
 		return false;
 	end = part_end(promise, promise->next);
@@ -226,9 +232,9 @@ static bool send_part(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	/* Rule 6: the log may have been trimmed while the answer waited for room on its path. */
-	if (!r->promise.part && r->promise.first <= r->trim) {
+	if (!r->acceptor.promise.part && r->acceptor.promise.first <= r->trim) {
 		paxos_acceptor_release(r);
-		r->promise.parts = 0;
+		r->acceptor.promise.parts = 0;
 	}
 	while (send_part(r, fx))
 		;
@@ -340,17 +346,17 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 	bool trimmed = false;
 	u64 lsn = 0;
 
-	if (m->ballot < r->promised) {
+	if (m->ballot < paxos_promised(r)) {
 		paxos_nack(r, from, m->ballot, fx);
 		return;
 	}
 	paxos_follow_leader(r, m->ballot);
-	if (paxos_may_promise(r) || (paxos_may_vote(r) && m->ballot == r->promised)) {
+	if (paxos_may_promise(r) || (paxos_may_vote(r) && m->ballot == paxos_promised(r))) {
 		/* Rule 2: accepting at a ballot promises it; one promise for all slots. */
 		paxos_promise_ballot(r, fx, m->ballot);
-		if (promise_is_done(&r->promise, m->ballot))
+		if (promise_is_done(&r->acceptor.promise, m->ballot))
 			paxos_acceptor_release(r);
-		lsn = r->promised_lsn;
+		lsn = r->acceptor.promised.lsn;
 		paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_SMALL_MESSAGE);
 		while (paxos_message_next(m, &cursor, &item))
 			if (accept_slot(r, m->ballot, &item, fx, &lsn))
@@ -372,6 +378,6 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 	}
 	paxos_learner_commit_index(r, m->ballot, m->commit);
 	/* The commit notice for these slots may have overtaken them. */
-	if (m->ballot == r->heard_ballot && r->heard_commit > r->commit)
-		paxos_learner_commit_index(r, m->ballot, r->heard_commit);
+	if (m->ballot == r->learner.heard_ballot && r->learner.heard_commit > r->commit)
+		paxos_learner_commit_index(r, m->ballot, r->learner.heard_commit);
 }

@@ -10,7 +10,7 @@
 /* Confirmed or not: what is chosen is what confirms a node, if its peers cannot any more. */
 static bool may_learn(const struct paxos_replica *r)
 {
-	return !r->failed && !r->outvoted && !paxos_joining(r);
+	return !r->failed && !r->crosscheck.outvoted && !paxos_joining(r);
 }
 
 /*
@@ -53,7 +53,7 @@ static void learn_slot(struct paxos_replica *r, const struct paxos_item *item, u
 	}
 	if (paxos_accept_decides(r, item->slot)) {
 		slot = paxos_slot_at(r, item->slot);
-		if (slot && !(r->differ & paxos_bit(from)) &&
+		if (slot && !(r->crosscheck.dissenters & paxos_bit(from)) &&
 		    (lost ? holds_chosen(slot, item) :
 			    paxos_entry_equal(&slot->entry, &item->entry)))
 			paxos_accept_on_chosen(r, item);
@@ -91,7 +91,7 @@ void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 
 	paxos_learner_advance(r);
 	/* What stands above a gap is known to be chosen once that is filled (rule 5). */
 	if (!r->ballot)
-		paxos_learner_commit_index(r, r->heard_ballot, r->heard_commit);
+		paxos_learner_commit_index(r, r->learner.heard_ballot, r->learner.heard_commit);
 	/* The answer ends here, short of what was asked for. */
 	if (m->slot && from == r->fetch.peer)
 		r->fetch.through = port_min(r->fetch.through, m->slot);
@@ -103,7 +103,8 @@ static bool is_held(const struct paxos_replica *r, u64 slot)
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
 
 	return at && !at->faulty &&
-	       (at->chosen || (at->ballot && at->ballot == r->heard_ballot && !at->learned));
+	       (at->chosen ||
+		(at->ballot && at->ballot == r->learner.heard_ballot && !at->learned));
 }
 
 /* How many slots are missing here, from the next one through @target, before one that is not? */
@@ -126,7 +127,7 @@ static bool can_stream(const struct paxos_replica *r, int member)
 /* Bulk messages arrive in order, so one that starts above a missing slot proves a gap. */
 static bool has_gap(const struct paxos_replica *r, unsigned int member)
 {
-	return r->peer[member].streamed > r->commit + 1 && !is_held(r, r->commit + 1);
+	return r->peer[member].stream_slot > r->commit + 1 && !is_held(r, r->commit + 1);
 }
 
 /* Has the last LEARN brought nothing so far? */
@@ -151,7 +152,7 @@ static void send_learn(struct paxos_replica *r, struct paxos_effects *fx, u8 pee
 	r->fetch = (struct paxos_fetch) {
 		.from = m.slot,
 		.through = r->commit + count,
-		.asked_us = r->now_us,
+		.sent_us = r->now_us,
 		.peer = peer,
 		.following = follow,
 	};
@@ -205,7 +206,7 @@ void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	}
 	timeout_us = paxos_retry_us(r, r->fetch.through ? r->fetch.peer : peer, 0);
-	if (r->now_us - port_max(r->moved_us, r->fetch.asked_us) >= timeout_us &&
+	if (r->now_us - port_max(r->moved_us, r->fetch.sent_us) >= timeout_us &&
 	    !is_arriving(r, r->fetch.peer) && !is_arriving(r, paxos_leader(r)))
 		send_learn(r, fx, peer, r->peer[peer].commit);
 }
@@ -234,12 +235,12 @@ static void fill_gap(struct paxos_replica *r, struct paxos_effects *fx)
 	int peer;
 
 	if (r->fetch.through ||
-	    r->now_us - port_max(r->moved_us, r->behind_us) < delay_us ||
-	    !count_missing(r, r->heard_commit))
+	    r->now_us - port_max(r->moved_us, r->learner.behind_us) < delay_us ||
+	    !count_missing(r, r->learner.heard_commit))
 		return;
 	peer = pick_source(r);
 	if (peer >= 0)
-		send_learn(r, fx, peer, r->heard_commit);
+		send_learn(r, fx, peer, r->learner.heard_commit);
 }
 
 /* A commit notice can overtake the leader's stream, so only a gap in the stream itself counts. */
@@ -267,11 +268,32 @@ void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		continue_fetch(r, fx);
 	if (fx->journal_full || !may_learn(r))
 		return;
-	if (paxos_leads(r) && r->reported_commit > r->commit)
+	if (paxos_leads(r) && r->phase1.reported_commit > r->commit)
 		fetch_reported(r, fx);
 	leader = paxos_leader(r);
-	if (can_stream(r, leader) && r->peer[leader].streamed)
+	if (can_stream(r, leader) && r->peer[leader].stream_slot)
 		repair_stream(r, fx, leader);
-	else if (r->heard_commit > r->commit)
+	else if (r->learner.heard_commit > r->commit)
 		fill_gap(r, fx);
+}
+
+/* Stop waiting for the reply to the last LEARN. */
+void paxos_fetch_cancel(struct paxos_replica *r)
+{
+	r->fetch.through = 0;
+}
+
+void paxos_fetch_forget_member(struct paxos_replica *r, unsigned int member)
+{
+	if (r->fetch.peer == member)
+		paxos_fetch_cancel(r);
+}
+
+/* @from has trimmed the requested slots.  Another peer may still have them, so ask at once. */
+void paxos_fetch_on_trimmed(struct paxos_replica *r, u8 from)
+{
+	if (r->fetch.through && r->fetch.peer == from) {
+		r->fetch.through = 0;
+		r->fetch.sent_us = 0;
+	}
 }

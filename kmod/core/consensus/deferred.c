@@ -11,17 +11,18 @@
 #include "../state/state.h"
 
 #define BATCH_US	500u	/* a proposal this long after a batch triggers the next one */
-#define HOLD_US		PAXOS_COMMIT_NOTICE_US	/* without such a proposal, the next batch leaves then */
+#define HOLD_US		PAXOS_COMMIT_NOTICE_US	/* the longest that a batch is held */
 #define VALUE_BYTES	512u	/* larger ones cost more to encrypt twice than a reply costs */
 #define SLOTS_MAX	16u
 
 /* Is exactly one small value waiting for a slot? */
 static bool one_small_value_waits(const struct paxos_replica *r)
 {
-	u32 queued = r->queue_tail - r->queue_head, waiting = r->waiting_tail - r->waiting_head;
+	u32 queued = r->proposer.queue_tail - r->proposer.queue_head;
+	u32 waiting = r->pending.waiting_tail - r->pending.waiting_head;
 	const struct paxos_value *value = queued ?
-		&r->queue[r->queue_head % PAXOS_QUEUE_MAX].entry.value :
-		&r->waiting[r->waiting_head % PAXOS_WAITING_MAX].value;
+		&r->proposer.queue[r->proposer.queue_head % PAXOS_QUEUE_MAX].entry.value :
+		&r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX].value;
 
 	return queued + waiting == 1 && value->length <= VALUE_BYTES;
 }
@@ -32,7 +33,7 @@ static u32 deferrable_members(const struct paxos_replica *r)
 	u32 live = paxos_feed_live(r), deferred = live & ~r->deferred.fastest;
 	unsigned int i;
 
-	if (paxos_is_basic(r) || paxos_broadcasts(r) || r->transfer_to)
+	if (paxos_is_basic(r) || paxos_broadcasts(r) || r->transfer.to)
 		return 0;
 	for (i = 0; i < r->members; i++)
 		if (!paxos_reliable(&r->paths, i) ||
@@ -46,7 +47,8 @@ static void send_deferred(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_deferred *deferred = &r->deferred;
 
-	while (deferred->from < r->next_slot && paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX))
+	while (deferred->from < r->proposer.next_slot &&
+	       paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX))
 		deferred->from = paxos_accept_replay(r, fx, deferred->members, deferred->from);
 	deferred->members = 0;
 	deferred->sent_us = r->now_us;
@@ -65,7 +67,7 @@ void paxos_deferred_begin(struct paxos_replica *r, struct paxos_effects *fx)
 		deferred->sent_us = r->now_us;
 	} else if (!deferred->members) {
 		deferred->members = members;
-		deferred->from = r->next_slot;
+		deferred->from = r->proposer.next_slot;
 	}
 }
 
@@ -76,7 +78,7 @@ void paxos_deferred_flush(struct paxos_replica *r, struct paxos_effects *fx, boo
 
 	if (!deferred->members ||
 	    (r->now_us - deferred->sent_us < (proposed ? BATCH_US : HOLD_US) &&
-	     r->next_slot - deferred->from < SLOTS_MAX &&
+	     r->proposer.next_slot - deferred->from < SLOTS_MAX &&
 	     !(deferred->members & ~deferrable_members(r))))
 		return;
 	send_deferred(r, fx);
@@ -89,4 +91,9 @@ void paxos_deferred_flush(struct paxos_replica *r, struct paxos_effects *fx, boo
 u64 paxos_deferred_due_us(const struct paxos_replica *r)
 {
 	return r->deferred.members ? r->deferred.sent_us + HOLD_US : PAXOS_NEVER;
+}
+
+void paxos_deferred_forget_member(struct paxos_replica *r, unsigned int member)
+{
+	r->deferred.members &= ~paxos_bit(member);
 }

@@ -51,7 +51,7 @@ void paxos_feed_backlogged(struct paxos_replica *r)
 
 	for (i = 0; members >> i && i < r->members; i++)
 		if (members & paxos_bit(i) && paxos_in_contact(r, i))
-			begin_feed(r, i, r->next_slot, PAXOS_LEARN_ALL);
+			begin_feed(r, i, r->proposer.next_slot, PAXOS_LEARN_ALL);
 }
 
 /* Is @slot in memory, and worth an answer?  What is lost here below the trim point stays lost. */
@@ -138,7 +138,7 @@ static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u
 	struct paxos_feed *feed = &r->feeds.feed[to];
 	u64 last = port_min(feed->last, r->delivered);
 
-	if (feed->next > last && leads && feed->next < r->next_slot) {
+	if (feed->next > last && leads && feed->next < r->proposer.next_slot) {
 		feed->next = paxos_accept_replay(r, fx, paxos_bit(to), feed->next);
 		feed->announced = false;
 	} else if (feed->next > last) {

@@ -16,8 +16,8 @@ bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal
 		if (at && at->entry.type != PAXOS_ENTRY_NOOP && paxos_id_equal(&at->entry.id, id))
 			return true;
 	}
-	for (i = r->queue_head; i != r->queue_tail; i++)
-		if (paxos_id_equal(&r->queue[i % PAXOS_QUEUE_MAX].entry.id, id))
+	for (i = r->proposer.queue_head; i != r->proposer.queue_tail; i++)
+		if (paxos_id_equal(&r->proposer.queue[i % PAXOS_QUEUE_MAX].entry.id, id))
 			return true;
 	return false;
 }
@@ -25,10 +25,11 @@ bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal
 /* Queue a proposal for a slot; false if the queue is full: its origin retries. */
 bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
 {
-	if (r->queue_tail - r->queue_head == PAXOS_QUEUE_MAX)
+	if (r->proposer.queue_tail - r->proposer.queue_head == PAXOS_QUEUE_MAX)
 		return false;
-	r->queue[r->queue_tail % PAXOS_QUEUE_MAX].epoch = epoch;
-	paxos_entry_assign(&r->queue[r->queue_tail++ % PAXOS_QUEUE_MAX].entry, entry);
+	r->proposer.queue[r->proposer.queue_tail % PAXOS_QUEUE_MAX].epoch = epoch;
+	paxos_entry_assign(&r->proposer.queue[r->proposer.queue_tail++ % PAXOS_QUEUE_MAX].entry,
+			   entry);
 	return true;
 }
 

@@ -23,7 +23,7 @@ void paxos_learner_advance(struct paxos_replica *r)
 {
 	struct paxos_slot *at;
 
-	while (!r->outvoted) {
+	while (!r->crosscheck.outvoted) {
 		at = paxos_slot_at(r, r->commit + 1);
 		if (!at || !at->chosen)
 			return;
@@ -41,11 +41,12 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 	struct paxos_slot *at;
 	u64 slot;
 
-	if (ballot > r->heard_ballot || (ballot == r->heard_ballot && commit > r->heard_commit)) {
-		if (r->heard_commit <= r->commit)
-			r->behind_us = r->now_us;
-		r->heard_ballot = ballot;
-		r->heard_commit = commit;
+	if (ballot > r->learner.heard_ballot ||
+	    (ballot == r->learner.heard_ballot && commit > r->learner.heard_commit)) {
+		if (r->learner.heard_commit <= r->commit)
+			r->learner.behind_us = r->now_us;
+		r->learner.heard_ballot = ballot;
+		r->learner.heard_commit = commit;
 	}
 	for (slot = r->commit + 1; slot <= commit; slot++) {
 		at = paxos_slot_at(r, slot);
@@ -56,7 +57,7 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 			at->chosen = true;
 		if (!at->chosen)
 			break;
-		if (!r->outvoted)
+		if (!r->crosscheck.outvoted)
 			advance_commit(r);
 	}
 	paxos_learner_advance(r);
@@ -72,11 +73,11 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 static void count_broadcast_vote(struct paxos_replica *r, struct paxos_slot *slot, u64 ballot,
 				 u8 member)
 {
-	if (slot->chosen || ballot < slot->voted)
+	if (slot->chosen || ballot < slot->vote_ballot)
 		return;
-	if (ballot > slot->voted)
+	if (ballot > slot->vote_ballot)
 		slot->votes = 0;
-	slot->voted = ballot;
+	slot->vote_ballot = ballot;
 	slot->votes |= paxos_bit(member);
 	/* Farther ahead it is not known yet whose votes count (rule 13). */
 	if (slot->slot <= r->delivered + PAXOS_WINDOW && slot->ballot == ballot &&
@@ -95,7 +96,7 @@ void paxos_learner_on_accepted(struct paxos_replica *r, const struct paxos_messa
 	struct paxos_slot *at;
 	u64 slot, last;
 
-	if (!paxos_broadcasts(r) || r->ballot || r->outvoted)
+	if (!paxos_broadcasts(r) || r->ballot || r->crosscheck.outvoted)
 		return;
 	while (paxos_message_next(m, &cursor, &item)) {
 		slot = port_max(item.slot, r->commit + 1);
@@ -115,11 +116,11 @@ void paxos_learner_written(struct paxos_replica *r)
 	struct paxos_slot *at;
 	u64 slot;
 
-	if (!paxos_broadcasts(r) || r->ballot || r->outvoted)
+	if (!paxos_broadcasts(r) || r->ballot || r->crosscheck.outvoted)
 		return;
 	for (slot = r->commit + 1; slot <= r->delivered + PAXOS_AHEAD; slot++) {
 		at = paxos_slot_at(r, slot);
-		if (at && at->ballot && at->lsn <= r->durable_lsn)
+		if (at && at->ballot && paxos_is_durable(r, at->lsn))
 			count_broadcast_vote(r, at, at->ballot, r->self);
 	}
 	paxos_learner_advance(r);
@@ -145,7 +146,7 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	chosen->type = paxos_table_apply(&r->table, &at->entry, &first);
 	chosen->repair = false;
 	chosen->entry = at->entry;
-	if (at->entry.type != PAXOS_ENTRY_NOOP && r->unanswered)
+	if (at->entry.type != PAXOS_ENTRY_NOOP && r->pending.unanswered)
 		paxos_pending_delivered(r, chosen, first, fx);
 	r->delivered++;
 	if (chosen->type == PAXOS_ENTRY_CONFIG || r->delivered + 1 ==
@@ -159,7 +160,8 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 /* Whose members are wrong would take values for no-ops, and no-ops for values (rule 8). */
 void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	while (r->delivered < r->commit && !r->failed && !r->outvoted && deliver_next(r, fx))
+	while (r->delivered < r->commit && !r->failed && !r->crosscheck.outvoted &&
+	       deliver_next(r, fx))
 		;
 }
 
@@ -170,8 +172,9 @@ void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
  */
 void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (r->recorded == r->commit || r->now_us - r->moved_us < PAXOS_COMMIT_LAZY_US ||
-	    r->failed || (r->low && r->recorded > r->trim))
+	if (r->journal.commit.value == r->commit ||
+	    r->now_us - r->moved_us < PAXOS_COMMIT_LAZY_US ||
+	    r->failed || (r->journal.low && r->journal.commit.value > r->trim))
 		return;
 	paxos_record_commit(r, fx);
 	fx->batch->urgent = true;

@@ -27,7 +27,7 @@ static u16 common_log_format(const struct paxos_replica *r)
 	u16 log_format = PAXOS_LOG_FORMAT;
 	unsigned int i;
 
-	if (r->next_slot == 1)
+	if (r->proposer.next_slot == 1)
 		return paxos_founders_log_format(r);
 	for (i = 0; i < r->members; i++) {
 		if (!(r->other_members & paxos_bit(i)))
@@ -53,8 +53,10 @@ static bool is_requested(const struct paxos_replica *r)
 /* Should our next no-op raise them?  Once is enough, as long as that slot is open. */
 bool paxos_noop_raises_format(const struct paxos_replica *r)
 {
-	return r->table.log_format < PAXOS_LOG_FORMAT && (r->next_slot == 1 || is_requested(r)) &&
-	       (r->raised <= r->delivered || r->raised == r->next_slot) &&
+	return r->table.log_format < PAXOS_LOG_FORMAT &&
+	       (r->proposer.next_slot == 1 || is_requested(r)) &&
+	       (r->proposer.format_slot <= r->delivered ||
+		r->proposer.format_slot == r->proposer.next_slot) &&
 	       common_log_format(r) > r->table.log_format;
 }
 
@@ -79,8 +81,8 @@ struct paxos_entry paxos_noop(struct paxos_replica *r)
 	if (paxos_noop_raises_format(r)) {
 		noop.type = PAXOS_ENTRY_FORMAT;
 		noop.id.sequence = common_log_format(r);
-		r->raised = r->next_slot;
-		if (r->next_slot == 1 && noop.id.sequence >= PAXOS_LOG_FORMAT_SEED)
+		r->proposer.format_slot = r->proposer.next_slot;
+		if (r->proposer.next_slot == 1 && noop.id.sequence >= PAXOS_LOG_FORMAT_SEED)
 			put_seed(r, &noop.id);
 	}
 	return noop;

@@ -17,8 +17,8 @@
 
 static struct paxos_outstanding *outstanding_at(struct paxos_replica *r, u32 i)
 {
-	return i < PAXOS_DEDUP_WINDOW ? &r->outstanding[i] :
-					  &r->client[i - PAXOS_DEDUP_WINDOW];
+	return i < PAXOS_DEDUP_WINDOW ? &r->pending.outstanding[i] :
+					  &r->pending.client[i - PAXOS_DEDUP_WINDOW];
 }
 
 static void answer_outcome(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome)
@@ -74,7 +74,7 @@ static bool delivered_already(struct paxos_replica *r, const struct paxos_waitin
 bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *waiting,
 		       struct paxos_effects *fx)
 {
-	struct paxos_waiting *w = &r->waiting[r->waiting_tail % PAXOS_WAITING_MAX];
+	struct paxos_waiting *w = &r->pending.waiting[r->pending.waiting_tail % PAXOS_WAITING_MAX];
 	u64 cookie = waiting->cookie, first;
 
 	if (!paxos_pending_allowed(r)) {
@@ -93,14 +93,14 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 		answer_outcome(fx, cookie, PAXOS_OUTCOME_FULL);
 		return true;
 	}
-	if (r->waiting_tail - r->waiting_head == PAXOS_WAITING_MAX)
+	if (r->pending.waiting_tail - r->pending.waiting_head == PAXOS_WAITING_MAX)
 		return false;
 	*w = *waiting;
 	if (w->client && !w->epoch)
 		w->epoch = paxos_clients_epoch(&r->table);
 	if (w->value.buf)
 		paxos_buf_get(w->value.buf);
-	r->waiting_tail++;
+	r->pending.waiting_tail++;
 	return true;
 }
 
@@ -114,15 +114,16 @@ static void drop_waiting(struct paxos_waiting *w)
 /* Place @hole is free: those behind it move up, so that it does not count as taken. */
 static void remove_waiting(struct paxos_replica *r, u32 hole)
 {
-	for (; hole + 1 != r->waiting_tail; hole++)
-		r->waiting[hole % PAXOS_WAITING_MAX] = r->waiting[(hole + 1) % PAXOS_WAITING_MAX];
-	r->waiting_tail--;
+	for (; hole + 1 != r->pending.waiting_tail; hole++)
+		r->pending.waiting[hole % PAXOS_WAITING_MAX] =
+			r->pending.waiting[(hole + 1) % PAXOS_WAITING_MAX];
+	r->pending.waiting_tail--;
 }
 
 static void release_outstanding(struct paxos_replica *r, struct paxos_outstanding *o)
 {
-	r->unanswered--;
-	r->unanswered_bytes -= o->entry.value.length;
+	r->pending.unanswered--;
+	r->pending.unanswered_bytes -= o->entry.value.length;
 	paxos_entry_clear(&o->entry);
 	o->cookie = 0;
 }
@@ -132,8 +133,8 @@ void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effe
 {
 	u32 i;
 
-	for (i = r->waiting_head; i != r->waiting_tail; i++) {
-		struct paxos_waiting *w = &r->waiting[i % PAXOS_WAITING_MAX];
+	for (i = r->pending.waiting_head; i != r->pending.waiting_tail; i++) {
+		struct paxos_waiting *w = &r->pending.waiting[i % PAXOS_WAITING_MAX];
 
 		if (w->cookie == cookie) {
 			answer_unsent(fx, w, PAXOS_OUTCOME_WITHDRAWN);
@@ -158,7 +159,7 @@ void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effe
 /* When it is to be offered again; 0: at once. */
 static u64 retry_at(const struct paxos_replica *r, const struct paxos_outstanding *o)
 {
-	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->next_hop, o->resent) : 0;
+	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->pending.next_hop, o->resent) : 0;
 }
 
 static struct paxos_outstanding *find_free_client(struct paxos_replica *r)
@@ -166,16 +167,16 @@ static struct paxos_outstanding *find_free_client(struct paxos_replica *r)
 	u32 i;
 
 	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
-		if (!r->client[i].entry.type)
-			return &r->client[i];
+		if (!r->pending.client[i].entry.type)
+			return &r->pending.client[i];
 	return NULL;
 }
 
 /* Of what type is the next proposal to leave?  0: none waits. */
 u8 paxos_pending_next(const struct paxos_replica *r)
 {
-	return r->waiting_head == r->waiting_tail ? 0 :
-	       r->waiting[r->waiting_head % PAXOS_WAITING_MAX].type;
+	return r->pending.waiting_head == r->pending.waiting_tail ? 0 :
+	       r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX].type;
 }
 
 /*
@@ -184,12 +185,13 @@ u8 paxos_pending_next(const struct paxos_replica *r)
  */
 struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 {
-	struct paxos_waiting *w = &r->waiting[r->waiting_head % PAXOS_WAITING_MAX];
+	struct paxos_waiting *w = &r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX];
 	struct paxos_outstanding *o;
 
-	if (r->waiting_head == r->waiting_tail)
+	if (r->pending.waiting_head == r->pending.waiting_tail)
 		return NULL;
-	o = w->client ? find_free_client(r) : &r->outstanding[r->sequence % PAXOS_DEDUP_WINDOW];
+	o = w->client ?
+	    find_free_client(r) : &r->pending.outstanding[r->pending.sequence % PAXOS_DEDUP_WINDOW];
 	if (!o || o->entry.type)
 		return NULL;
 	*o = (struct paxos_outstanding) {
@@ -201,24 +203,24 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 				.client = w->client != 0,
 				.incarnation = w->client ?: r->settings.incarnation,
 				.nonce = w->client ? 0 : r->settings.nonce,
-				.sequence = w->client ? w->sequence : r->sequence++,
+				.sequence = w->client ? w->sequence : r->pending.sequence++,
 			},
 		},
 		.cookie = w->cookie,
 		.epoch = w->epoch,
 		.sent_us = r->now_us,
 	};
-	r->retry_us = port_min(r->retry_us, retry_at(r, o));
-	r->waiting_head++;
-	r->unanswered++;
-	r->unanswered_bytes += o->entry.value.length;
+	r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
+	r->pending.waiting_head++;
+	r->pending.unanswered++;
+	r->pending.unanswered_bytes += o->entry.value.length;
 	return o;
 }
 
 /* Does any own proposal wait, or lack an answer? */
 bool paxos_pending_any(const struct paxos_replica *r)
 {
-	return r->waiting_head != r->waiting_tail || r->unanswered;
+	return r->pending.waiting_head != r->pending.waiting_tail || r->pending.unanswered;
 }
 
 static void client_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
@@ -228,7 +230,7 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 	u32 i;
 
 	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++) {
-		o = &r->client[i];
+		o = &r->pending.client[i];
 		if (!o->entry.type || !paxos_id_equal(&o->entry.id, &chosen->entry.id))
 			continue;
 		answer_delivered(fx, o->cookie, true, first);
@@ -248,10 +250,10 @@ void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen 
 			     u64 first, struct paxos_effects *fx)
 {
 	const struct paxos_proposal_id *id = &chosen->entry.id;
-	struct paxos_outstanding *o = &r->outstanding[id->sequence % PAXOS_DEDUP_WINDOW];
+	struct paxos_outstanding *o = &r->pending.outstanding[id->sequence % PAXOS_DEDUP_WINDOW];
 	struct paxos_answer a;
 
-	if (!r->unanswered)
+	if (!r->pending.unanswered)
 		return;
 	if (id->client) {
 		client_delivered(r, chosen, first, fx);
@@ -276,7 +278,7 @@ void paxos_pending_retry_all(struct paxos_replica *r)
 {
 	u32 i;
 
-	r->retry_us = 0;
+	r->pending.retry_us = 0;
 	for (i = 0; i < OUTSTANDING_MAX; i++) {
 		outstanding_at(r, i)->sent_us = 0;
 		outstanding_at(r, i)->resent = 0;
@@ -352,16 +354,16 @@ static struct paxos_outstanding *next_due(struct paxos_replica *r, u32 *i,
 	struct paxos_outstanding *o;
 
 	if (!*i) {
-		if (r->now_us < r->retry_us)
+		if (r->now_us < r->pending.retry_us)
 			return NULL;
-		r->retry_us = ~0ull;
+		r->pending.retry_us = ~0ull;
 	}
 	while (*i < OUTSTANDING_MAX) {
 		o = outstanding_at(r, (*i)++);
 		if (!o->entry.type)
 			continue;
 		if (r->now_us < retry_at(r, o))
-			r->retry_us = port_min(r->retry_us, retry_at(r, o));
+			r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
 		else if (!resolve_if_settled(r, o, fx))
 			return o;
 	}
@@ -372,7 +374,7 @@ static void note_attempt(struct paxos_replica *r, struct paxos_outstanding *o)
 {
 	o->resent += o->sent_us && o->resent < PAXOS_DOUBLINGS_MAX;
 	o->sent_us = r->now_us;
-	r->retry_us = port_min(r->retry_us, retry_at(r, o));
+	r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
 }
 
 /* As leader: what left for an earlier leader, or fell out of the queue, gets a slot here. */
@@ -385,7 +387,7 @@ static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 		if (sent++ == PAXOS_RESENDS_MAX ||
 		    !(paxos_forward_is_known(r, &o->entry.id) ||
 		      paxos_forward_enqueue(r, &o->entry, o->epoch))) {
-			r->retry_us = r->now_us;
+			r->pending.retry_us = r->now_us;
 			return;
 		}
 		note_attempt(r, o);
@@ -424,14 +426,14 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 		/* A path with a window limits the rate by itself. */
 		if (!sent)
 			most = paxos_reliable(&r->paths, leader) ? ~0u :
-			       paxos_resend_bytes(r->delivered, &r->retried_slot);
+			       paxos_resend_bytes(r->delivered, &r->pending.retried_slot);
 		if (sent++ == PAXOS_RESENDS_MAX || !paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX)) {
-			r->retry_us = r->now_us;
+			r->pending.retry_us = r->now_us;
 			break;
 		}
 		/* A leader that begins has enough to do. */
 		if (bytes >= most) {
-			r->retry_us = r->now_us + paxos_heartbeat_us(r) / 4;
+			r->pending.retry_us = r->now_us + paxos_heartbeat_us(r) / 4;
 			break;
 		}
 		note_attempt(r, o);
@@ -440,7 +442,7 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 	}
 	/* No more than the leader's socket has room for, beside those of others. */
 	while (paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) &&
-	       r->unanswered_bytes < PAXOS_FORWARD_BYTES) {
+	       r->pending.unanswered_bytes < PAXOS_FORWARD_BYTES) {
 		o = paxos_pending_issue(r);
 		if (!o)
 			break;
@@ -453,20 +455,20 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 static void refuse_waiting(struct paxos_replica *r, struct paxos_effects *fx,
 			   enum paxos_outcome outcome, bool values)
 {
-	u32 from, to = r->waiting_head;
+	u32 from, to = r->pending.waiting_head;
 	struct paxos_waiting *w;
 
-	for (from = r->waiting_head; from != r->waiting_tail; from++) {
-		w = &r->waiting[from % PAXOS_WAITING_MAX];
+	for (from = r->pending.waiting_head; from != r->pending.waiting_tail; from++) {
+		w = &r->pending.waiting[from % PAXOS_WAITING_MAX];
 		if (fx->answers == PAXOS_ANSWERS_MAX ||
 		    (values && w->type != PAXOS_ENTRY_VALUE)) {
-			r->waiting[to++ % PAXOS_WAITING_MAX] = *w;
+			r->pending.waiting[to++ % PAXOS_WAITING_MAX] = *w;
 			continue;
 		}
 		answer_unsent(fx, w, outcome);
 		drop_waiting(w);
 	}
-	r->waiting_tail = to;
+	r->pending.waiting_tail = to;
 }
 
 /* Is a change of the configuration among them? */
@@ -474,11 +476,11 @@ static bool has_config_proposal(struct paxos_replica *r)
 {
 	u32 i;
 
-	for (i = r->waiting_head; i != r->waiting_tail; i++)
-		if (r->waiting[i % PAXOS_WAITING_MAX].cookie == PAXOS_MEMBERSHIP_COOKIE)
+	for (i = r->pending.waiting_head; i != r->pending.waiting_tail; i++)
+		if (r->pending.waiting[i % PAXOS_WAITING_MAX].cookie == PAXOS_MEMBERSHIP_COOKIE)
 			return true;
 	for (i = 0; i < PAXOS_DEDUP_WINDOW; i++)
-		if (r->outstanding[i].cookie == PAXOS_MEMBERSHIP_COOKIE)
+		if (r->pending.outstanding[i].cookie == PAXOS_MEMBERSHIP_COOKIE)
 			return true;
 	return false;
 }
@@ -535,11 +537,11 @@ static void renew_epochs(struct paxos_replica *r)
 	struct paxos_waiting *w;
 	u32 i;
 
-	r->renewed = r->table.evictions;
-	for (o = r->client; o < r->client + PAXOS_CLIENTS_OUTSTANDING; o++)
+	r->pending.renewed_evictions = r->table.evictions;
+	for (o = r->pending.client; o < r->pending.client + PAXOS_CLIENTS_OUTSTANDING; o++)
 		renew_epoch(&r->table, o->entry.id.incarnation, o->entry.id.sequence, &o->epoch);
-	for (i = r->waiting_head; i != r->waiting_tail; i++) {
-		w = &r->waiting[i % PAXOS_WAITING_MAX];
+	for (i = r->pending.waiting_head; i != r->pending.waiting_tail; i++) {
+		w = &r->pending.waiting[i % PAXOS_WAITING_MAX];
 		renew_epoch(&r->table, w->client, w->sequence, &w->epoch);
 	}
 }
@@ -552,29 +554,29 @@ void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		abandon_proposals(r, fx);
 		return;
 	}
-	if (r->table.evictions - r->renewed >= PAXOS_EVICTED_MAX / 4)
+	if (r->table.evictions - r->pending.renewed_evictions >= PAXOS_EVICTED_MAX / 4)
 		renew_epochs(r);
 	if (paxos_refuses_values(r, fx))
 		refuse_waiting(r, fx, PAXOS_OUTCOME_FULL, true);
 	if (paxos_leads(r)) {
-		r->next_hop = -1;
+		r->pending.next_hop = -1;
 		requeue_due(r, fx);
 		return;
 	}
 	/* In mode basic every node proposes its own (basic.c). */
 	if (!r->confirmed || paxos_is_basic(r))
 		return;
-	r->next_hop = paxos_pending_next_hop(r);
-	if (r->next_hop >= 0)
-		forward_proposals(r, fx, r->next_hop);
+	r->pending.next_hop = paxos_pending_next_hop(r);
+	if (r->pending.next_hop >= 0)
+		forward_proposals(r, fx, r->pending.next_hop);
 }
 
 void paxos_pending_clear(struct paxos_replica *r)
 {
 	u32 i;
 
-	for (; r->waiting_head != r->waiting_tail; r->waiting_head++)
-		drop_waiting(&r->waiting[r->waiting_head % PAXOS_WAITING_MAX]);
+	for (; r->pending.waiting_head != r->pending.waiting_tail; r->pending.waiting_head++)
+		drop_waiting(&r->pending.waiting[r->pending.waiting_head % PAXOS_WAITING_MAX]);
 	for (i = 0; i < OUTSTANDING_MAX; i++)
 		paxos_entry_clear(&outstanding_at(r, i)->entry);
 }

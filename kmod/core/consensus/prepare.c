@@ -4,6 +4,23 @@
  */
 #include "../state/state.h"
 
+/* Begin phase 1 for @r->ballot, which this node has just promised. */
+void paxos_prepare_begin(struct paxos_replica *r)
+{
+	unsigned int i;
+
+	r->acceptor.ballot_used = r->ballot;
+	r->phase1.ballot_lsn = r->acceptor.promised.lsn;
+	r->phase1.promises = 0;
+	r->phase1.first = r->commit + 1;
+	r->phase1.reported_commit = r->commit;
+	r->phase1.reported_slot = 0;
+	paxos_slots_forget_reports(r);
+	r->phase1.faults = 0;
+	for (i = 0; i < r->members; i++)
+		r->peer[i].collected = (struct paxos_collected) {};
+}
+
 /*
  * What a promise says of one slot; false without room for it.  Phase 2a: the
  * value is the one with the highest ballot among all promises.
@@ -15,7 +32,7 @@ static bool merge_report(struct paxos_replica *r, struct paxos_slot *slot,
 
 	if (paxos_at_own_ballot(r, slot))
 		return true;
-	r->reported_slot = port_max(r->reported_slot, slot->slot);
+	r->phase1.reported_slot = port_max(r->phase1.reported_slot, slot->slot);
 	if (item->flags & PAXOS_ITEM_FAULTY)
 		return paxos_faulty_report(r, slot->slot, item->ballot, member);
 	if (ballot <= slot->report_ballot)
@@ -45,17 +62,16 @@ static bool merge_own_promise(struct paxos_replica *r)
 }
 
 /*
- * A promise for all slots from @first on, which tells that all up to @commit is
+ * A promise for all slots from the first on, which tells that all up to @commit is
  * chosen: we propose nothing there, but fetch it.
  */
-static void promise_complete(struct paxos_replica *r, u8 member, u64 first, u64 commit)
+static void promise_complete(struct paxos_replica *r, u8 member, u64 commit)
 {
-	r->promises |= paxos_bit(member);
-	r->peer[member].promise_first = first;
-	r->reported_commit = port_max(r->reported_commit, commit);
+	r->phase1.promises |= paxos_bit(member);
+	r->phase1.reported_commit = port_max(r->phase1.reported_commit, commit);
 	if (paxos_leads(r))
-		r->next_slot = port_max(r->next_slot, commit + 1);
-	else if (paxos_is_window_majority(r, r->promises))
+		r->proposer.next_slot = port_max(r->proposer.next_slot, commit + 1);
+	else if (paxos_is_window_majority(r, r->phase1.promises))
 		paxos_become_leader(r);
 }
 
@@ -70,7 +86,7 @@ static void send_prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 
 
 	/* Rule 3: it leaves when our own promise to this ballot is durable. */
 	if (paxos_effects_fit(fx, PAXOS_BODY_SIZE))
-		paxos_send(fx, to, r->ballot_lsn, &m);
+		paxos_send(fx, to, r->phase1.ballot_lsn, &m);
 }
 
 /*
@@ -79,7 +95,8 @@ static void send_prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 
  */
 static u32 missing_promises(const struct paxos_replica *r)
 {
-	return (r->faults ? r->other_members : r->voters & r->other_members) & ~r->promises;
+	return (r->phase1.faults ? r->other_members : r->voters & r->other_members) &
+	       ~r->phase1.promises;
 }
 
 /*
@@ -91,7 +108,7 @@ void paxos_prepare_send(struct paxos_replica *r, struct paxos_effects *fx)
 	u32 wanted = missing_promises(r), remaining = wanted;
 	unsigned int i;
 
-	r->prepared_us = r->now_us;
+	r->phase1.sent_us = r->now_us;
 	for (i = 0; i < r->members; i++) {
 		if (!(wanted & paxos_bit(i)) || !r->peer[i].collected.number)
 			continue;
@@ -122,8 +139,21 @@ static bool collect_part(struct paxos_replica *r, const struct paxos_message *m,
 	if (m->count != c->count || m->slot != c->first || c->part[m->index / 64] & bit)
 		return false;
 	c->part[m->index / 64] |= bit;
-	c->got++;
+	c->received++;
 	return true;
+}
+
+/* Discard the incomplete promise of @member, so that the next PREPARE asks for a new one. */
+void paxos_prepare_discard_parts(struct paxos_replica *r, unsigned int member)
+{
+	r->peer[member].collected = (struct paxos_collected) {};
+	paxos_faulty_forget_reports(r, member);
+}
+
+void paxos_prepare_forget_member(struct paxos_replica *r, unsigned int member)
+{
+	r->phase1.promises &= ~paxos_bit(member);
+	paxos_faulty_forget_reports(r, member);
 }
 
 /*
@@ -168,7 +198,7 @@ static bool merge_part(struct paxos_replica *r, const struct paxos_message *m, u
 static bool promise_fits(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	return r->role != PAXOS_ROLE_FOLLOWER && r->ballot && m->ballot == r->ballot &&
-	       m->slot && m->slot <= r->commit + 1 && !(r->promises & paxos_bit(from));
+	       m->slot && m->slot <= r->commit + 1 && !(r->phase1.promises & paxos_bit(from));
 }
 
 /* As candidate: has part of a promise that is still incomplete arrived after @since_us? */
@@ -199,9 +229,8 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 	if (!promise_fits(r, m, from) || !collect_part(r, m, from))
 		return;
 	if (!merge_part(r, m, from)) {
-		full = r->faults == PAXOS_FAULTS_MAX;
-		*c = (struct paxos_collected) {};
-		paxos_faulty_forget_reports(r, from);
+		full = r->phase1.faults == PAXOS_FAULTS_MAX;
+		paxos_prepare_discard_parts(r, from);
 		/*
 		 * Out of reach: we lag too far to lead, and a candidate learns
 		 * nothing (rule 5).  So catch up first; somebody else may lead
@@ -214,21 +243,22 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 	/* A candidate keeps its round while fragments still arrive. */
 	if (!paxos_leads(r))
 		r->deadline_us = port_max(r->deadline_us, r->now_us + paxos_election_us(r));
-	if (c->got == c->count)
-		promise_complete(r, from, c->first, m->commit);
+	if (c->received == c->count)
+		promise_complete(r, from, m->commit);
 }
 
 /* Rule 1: the candidate's own promise counts once it is durable. */
 void paxos_prepare_written(struct paxos_replica *r)
 {
-	if (r->role == PAXOS_ROLE_CANDIDATE && r->ballot && r->ballot_lsn <= r->durable_lsn &&
-	    !(r->promises & paxos_bit(r->self)) && merge_own_promise(r))
-		promise_complete(r, r->self, r->first, r->commit);
+	if (r->role == PAXOS_ROLE_CANDIDATE && r->ballot &&
+	    paxos_is_durable(r, r->phase1.ballot_lsn) &&
+	    !(r->phase1.promises & paxos_bit(r->self)) && merge_own_promise(r))
+		promise_complete(r, r->self, r->commit);
 }
 
 void paxos_prepare_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (r->ballot && r->ballot_lsn <= r->durable_lsn && missing_promises(r) &&
-	    r->now_us - r->prepared_us >= paxos_heartbeat_us(r))
+	if (r->ballot && paxos_is_durable(r, r->phase1.ballot_lsn) && missing_promises(r) &&
+	    r->now_us - r->phase1.sent_us >= paxos_heartbeat_us(r))
 		paxos_prepare_send(r, fx);
 }

@@ -9,6 +9,17 @@
  */
 #include "../state/state.h"
 
+/* Phase 1 has succeeded.  Begin after the slots that are known or reported to be chosen. */
+void paxos_propose_begin(struct paxos_replica *r)
+{
+	r->proposer.next_slot = port_max(r->commit, r->phase1.reported_commit) + 1;
+	/* A log without a slot cannot be trimmed; yet barriers take room, too. */
+	r->proposer.noop_due = !paxos_is_basic(r) ||
+			       (r->proposer.next_slot == 1 && !paxos_pending_any(r));
+	r->proposer.open_bytes = 0;
+	r->proposer.open_limit = PAXOS_OPEN_BYTES_INITIAL;
+}
+
 /*
  * Room for one more slot in the journal, and for what it may send.  Values leave some for a
  * step: no heartbeat is to wait for the disk.
@@ -32,15 +43,15 @@ static bool propose_in(struct paxos_replica *r, struct paxos_effects *fx, struct
 	paxos_entry_assign(&slot->entry, entry);
 	slot->faulty = false;
 	slot->ballot = r->ballot;
-	slot->voted = r->ballot;
+	slot->vote_ballot = r->ballot;
 	slot->votes = 0;
 	/* What is known to be chosen is said again, but waits for no votes. */
 	slot->proposed = !slot->chosen;
 	slot->sent_us = r->now_us;
 	slot->resent = 0;
 	if (slot->proposed)
-		r->open_bytes += entry->value.length;
-	r->next_slot++;
+		r->proposer.open_bytes += entry->value.length;
+	r->proposer.next_slot++;
 	paxos_record_accepted(r, fx, slot);
 	paxos_accepts_add(r, fx, a, slot, paxos_feed_live(r) & ~r->deferred.members);
 	return true;
@@ -51,7 +62,7 @@ static bool propose_entry(struct paxos_replica *r, struct paxos_effects *fx,
 			  struct paxos_accepts *a,
 			  const struct paxos_entry *entry)
 {
-	struct paxos_slot *slot = paxos_slot_alloc(r, r->next_slot);
+	struct paxos_slot *slot = paxos_slot_alloc(r, r->proposer.next_slot);
 
 	return slot && can_fit_slot(fx, entry) && propose_in(r, fx, a, slot, entry);
 }
@@ -82,9 +93,10 @@ static struct paxos_entry recovered_entry(struct paxos_replica *r, u64 slot)
  */
 static bool may_propose(struct paxos_replica *r)
 {
-	return r->next_slot <= r->delivered + PAXOS_WINDOW && r->open_bytes < r->open_most &&
-	       paxos_is_majority(r, r->next_slot, r->promises) &&
-	       paxos_faulty_decided(r, r->next_slot);
+	return r->proposer.next_slot <= r->delivered + PAXOS_WINDOW &&
+	       r->proposer.open_bytes < r->proposer.open_limit &&
+	       paxos_is_majority(r, r->proposer.next_slot, r->phase1.promises) &&
+	       paxos_faulty_decided(r, r->proposer.next_slot);
 }
 
 /* What earlier ballots left, and our first no-op. */
@@ -93,14 +105,14 @@ static bool propose_recovered(struct paxos_replica *r, struct paxos_effects *fx,
 {
 	struct paxos_entry entry;
 
-	while (r->next_slot <= r->reported_slot || r->noop_due) {
+	while (r->proposer.next_slot <= r->phase1.reported_slot || r->proposer.noop_due) {
 		if (!may_propose(r))
 			return false;
-		entry = recovered_entry(r, r->next_slot);
+		entry = recovered_entry(r, r->proposer.next_slot);
 		if (!propose_entry(r, fx, a, &entry))
 			return false;
-		if (r->next_slot > r->reported_slot + 1)
-			r->noop_due = false;
+		if (r->proposer.next_slot > r->phase1.reported_slot + 1)
+			r->proposer.noop_due = false;
 	}
 	return true;
 }
@@ -121,7 +133,7 @@ static bool may_admit_config(struct paxos_replica *r, const struct paxos_entry *
 		return true;
 	if (r->complete < r->table.newest.slot)
 		return false;
-	for (slot = r->delivered + 1; slot < r->next_slot; slot++) {
+	for (slot = r->delivered + 1; slot < r->proposer.next_slot; slot++) {
 		at = paxos_slot_at(r, slot);
 		if (at && at->entry.type == PAXOS_ENTRY_CONFIG)
 			return false;
@@ -140,17 +152,17 @@ static bool may_admit(struct paxos_replica *r, const struct paxos_entry *entry, 
 static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_accepts *a)
 {
-	struct paxos_queued *queued = &r->queue[r->queue_head % PAXOS_QUEUE_MAX];
+	struct paxos_queued *queued = &r->proposer.queue[r->proposer.queue_head % PAXOS_QUEUE_MAX];
 	struct paxos_entry *entry = &queued->entry;
 
-	if (r->queue_head == r->queue_tail)
+	if (r->proposer.queue_head == r->proposer.queue_tail)
 		return false;
 	/* Its origin tries again. */
 	if (!lacks_space(r, fx, entry->type) && may_admit(r, entry, queued->epoch) &&
 	    !propose_entry(r, fx, a, entry))
 		return false;
 	paxos_entry_clear(entry);
-	r->queue_head++;
+	r->proposer.queue_head++;
 	return true;
 }
 
@@ -164,7 +176,7 @@ static bool propose_own(struct paxos_replica *r, struct paxos_effects *fx, struc
 
 	if (!type || !can_fit_slot(fx, &largest) || lacks_space(r, fx, type))
 		return false;
-	slot = paxos_slot_alloc(r, r->next_slot);
+	slot = paxos_slot_alloc(r, r->proposer.next_slot);
 	own = slot ? paxos_pending_issue(r) : NULL;
 	if (!own || !may_admit(r, &own->entry, own->epoch))
 		return own;
@@ -176,7 +188,7 @@ static bool needs_filler(const struct paxos_replica *r)
 {
 	const struct paxos_config *newest = &r->table.newest;
 
-	return newest->slot && r->next_slot < newest->slot + PAXOS_WINDOW;
+	return newest->slot && r->proposer.next_slot < newest->slot + PAXOS_WINDOW;
 }
 
 /*
@@ -212,11 +224,11 @@ static bool propose_format(struct paxos_replica *r, struct paxos_effects *fx,
  */
 static bool propose_next(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a)
 {
-	struct paxos_slot *at = paxos_slot_at(r, r->next_slot);
+	struct paxos_slot *at = paxos_slot_at(r, r->proposer.next_slot);
 	struct paxos_entry entry;
 
 	if (at && at->chosen) {
-		entry = recovered_entry(r, r->next_slot);
+		entry = recovered_entry(r, r->proposer.next_slot);
 		return !lacks_space(r, fx, entry.type) && propose_entry(r, fx, a, &entry);
 	}
 	return propose_format(r, fx, a) || propose_queued(r, fx, a) ||
@@ -226,10 +238,12 @@ static bool propose_next(struct paxos_replica *r, struct paxos_effects *fx, stru
 /* Is there anything that the next slot could have? */
 bool paxos_propose_has_next(const struct paxos_replica *r)
 {
-	const struct paxos_slot *at = paxos_slot_at(r, r->next_slot);
+	const struct paxos_slot *at = paxos_slot_at(r, r->proposer.next_slot);
 
-	return r->queue_head != r->queue_tail || paxos_pending_next(r) || r->noop_due ||
-	       r->next_slot <= r->reported_slot || (at && at->chosen) || needs_filler(r) ||
+	return r->proposer.queue_head != r->proposer.queue_tail || paxos_pending_next(r) ||
+	       r->proposer.noop_due ||
+	       r->proposer.next_slot <= r->phase1.reported_slot || (at && at->chosen) ||
+	       needs_filler(r) ||
 	       paxos_noop_raises_format(r);
 }
 
@@ -243,11 +257,11 @@ static void broadcast_own_votes(struct paxos_replica *r, struct paxos_effects *f
 	};
 	struct paxos_writer writer;
 
-	if (first == r->next_slot || !r->other_members ||
+	if (first == r->proposer.next_slot || !r->other_members ||
 	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_SMALL_MESSAGE);
-	paxos_writer_range(&writer, first, r->next_slot - first);
+	paxos_writer_range(&writer, first, r->proposer.next_slot - first);
 	paxos_send_body(fx, r->other_members, fx->batch->sequence, m.type,
 			paxos_writer_end(&writer, &m));
 }
@@ -261,19 +275,19 @@ void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool
 	if (!paxos_leads(r) || r->failed)
 		return;
 	/* What we have learnt meanwhile, we need not propose. */
-	r->next_slot = port_max(r->next_slot, r->commit + 1);
-	if (r->low || !paxos_propose_has_next(r)) {
+	r->proposer.next_slot = port_max(r->proposer.next_slot, r->commit + 1);
+	if (r->journal.low || !paxos_propose_has_next(r)) {
 		paxos_deferred_flush(r, fx, false);
 		return;
 	}
 	paxos_deferred_begin(r, fx);
 	paxos_feed_backlogged(r);
-	first = r->next_slot;
+	first = r->proposer.next_slot;
 	if (propose_recovered(r, fx, &a) && !hold)
 		while (may_propose(r) && propose_next(r, fx, &a))
 			;
 	paxos_accepts_close(r, fx, &a);
-	paxos_deferred_flush(r, fx, first != r->next_slot);
+	paxos_deferred_flush(r, fx, first != r->proposer.next_slot);
 	if (paxos_broadcasts(r))
 		broadcast_own_votes(r, fx, first);
 }
@@ -281,11 +295,13 @@ void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool
 /* No longer leader or candidate: what was queued is tried again by its origins. */
 void paxos_propose_stop(struct paxos_replica *r)
 {
-	for (; r->queue_head != r->queue_tail; r->queue_head++)
-		paxos_entry_clear(&r->queue[r->queue_head % PAXOS_QUEUE_MAX].entry);
+	struct paxos_proposer *p = &r->proposer;
+
+	for (; p->queue_head != p->queue_tail; p->queue_head++)
+		paxos_entry_clear(&p->queue[p->queue_head % PAXOS_QUEUE_MAX].entry);
 	r->ballot = 0;
-	r->promises = 0;
-	r->open_bytes = 0;
+	r->phase1.promises = 0;
+	p->open_bytes = 0;
 	r->deferred = (struct paxos_deferred) {};
-	r->noop_due = false;
+	p->noop_due = false;
 }

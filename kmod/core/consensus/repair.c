@@ -7,11 +7,11 @@
 /* The first place in the list that is not below @slot. */
 static u32 repair_position(const struct paxos_replica *r, u64 slot)
 {
-	u32 low = 0, high = r->repairs, middle;
+	u32 low = 0, high = r->repair.count, middle;
 
 	while (low < high) {
 		middle = (low + high) / 2;
-		if (r->repair[middle] < slot)
+		if (r->repair.slot[middle] < slot)
 			low = middle + 1;
 		else
 			high = middle;
@@ -23,7 +23,7 @@ bool paxos_repair_is_queued(const struct paxos_replica *r, u64 slot)
 {
 	u32 at = repair_position(r, slot);
 
-	return at < r->repairs && r->repair[at] == slot;
+	return at < r->repair.count && r->repair.slot[at] == slot;
 }
 
 /* Is the value of @slot lost here, whether or not it is delivered? */
@@ -37,16 +37,16 @@ bool paxos_replica_lost(const struct paxos_replica *r, u64 slot)
 /* Is a value lost in any slot through @through? */
 bool paxos_repair_any(const struct paxos_replica *r, u64 through)
 {
-	return r->repairs && r->repair[0] <= through;
+	return r->repair.count && r->repair.slot[0] <= through;
 }
 
 /* What @member told of @slot, if that holds us up: our next one, or the first to be repaired. */
 static struct paxos_loss_report *loss_report_for(struct paxos_replica *r, u64 slot, u8 member)
 {
 	if (slot == r->commit + 1)
-		return &r->peer[member].lost[0];
-	if (r->repairs && slot == r->repair[0])
-		return &r->peer[member].lost[1];
+		return &r->peer[member].loss[0];
+	if (r->repair.count && slot == r->repair.slot[0])
+		return &r->peer[member].loss[1];
 	return NULL;
 }
 
@@ -82,11 +82,12 @@ bool paxos_repair_add(struct paxos_replica *r, u64 slot)
 
 	if (slot <= r->trim || slot > r->delivered || paxos_repair_is_queued(r, slot))
 		return true;
-	if (r->repairs == PAXOS_REPAIRS_MAX)
+	if (r->repair.count == PAXOS_REPAIRS_MAX)
 		return false;
-	memmove(&r->repair[at + 1], &r->repair[at], (r->repairs - at) * sizeof(r->repair[0]));
-	r->repair[at] = slot;
-	r->repairs++;
+	memmove(&r->repair.slot[at + 1], &r->repair.slot[at],
+		(r->repair.count - at) * sizeof(r->repair.slot[0]));
+	r->repair.slot[at] = slot;
+	r->repair.count++;
 	return true;
 }
 
@@ -94,8 +95,9 @@ static void remove_repair(struct paxos_replica *r, u64 slot)
 {
 	u32 at = repair_position(r, slot);
 
-	r->repairs--;
-	memmove(&r->repair[at], &r->repair[at + 1], (r->repairs - at) * sizeof(r->repair[0]));
+	r->repair.count--;
+	memmove(&r->repair.slot[at], &r->repair.slot[at + 1],
+		(r->repair.count - at) * sizeof(r->repair.slot[0]));
 }
 
 /* Replay: a later record of a delivered slot has its value. */
@@ -103,6 +105,17 @@ void paxos_repair_remove(struct paxos_replica *r, u64 slot)
 {
 	if (paxos_repair_is_queued(r, slot))
 		remove_repair(r, slot);
+}
+
+/* The trim point has advanced.  Trimmed slots need no repair. */
+void paxos_repair_trim(struct paxos_replica *r)
+{
+	u32 i, k = 0;
+
+	for (i = 0; i < r->repair.count; i++)
+		if (r->repair.slot[i] > r->trim)
+			r->repair.slot[k++] = r->repair.slot[i];
+	r->repair.count = k;
 }
 
 /*
@@ -146,7 +159,7 @@ bool paxos_repair_slot(struct paxos_replica *r, const struct paxos_item *item,
 	remove_repair(r, item->slot);
 	paxos_notice(r, PAXOS_NOTICE_REPAIRED, r->settings.node, item->slot, 0);
 	/* The next one may be asked for at once. */
-	r->repair_us = 0;
+	r->repair.sent_us = 0;
 	return true;
 }
 
@@ -169,7 +182,7 @@ static bool repair_from_memory(struct paxos_replica *r, u64 slot, struct paxos_e
  */
 u64 paxos_replica_damaged(const struct paxos_replica *r, u64 *first)
 {
-	u64 slot = r->delivered + PAXOS_AHEAD, count = r->repairs;
+	u64 slot = r->delivered + PAXOS_AHEAD, count = r->repair.count;
 	const struct paxos_slot *at;
 
 	*first = 0;
@@ -180,8 +193,8 @@ u64 paxos_replica_damaged(const struct paxos_replica *r, u64 *first)
 		count++;
 		*first = slot;
 	}
-	if (r->repairs)
-		*first = r->repair[0];
+	if (r->repair.count)
+		*first = r->repair.slot[0];
 	return count;
 }
 
@@ -191,7 +204,7 @@ static int next_holder(const struct paxos_replica *r, u64 slot)
 	unsigned int n, i;
 
 	for (n = 1; n <= r->members; n++) {
-		i = (r->repair_peer + n) % r->members;
+		i = (r->repair.peer + n) % r->members;
 		if (i != r->self && paxos_in_contact(r, i) && r->peer[i].commit >= slot &&
 		    r->peer[i].trim < slot)
 			return i;
@@ -205,12 +218,12 @@ static void send_repair_request(struct paxos_replica *r, u64 slot, struct paxos_
 	struct paxos_message m = { .type = PAXOS_LEARN, .slot = slot, .number = 1 };
 	int peer = next_holder(r, slot);
 
-	r->repair_us = r->now_us;
-	if (peer <= r->repair_peer)
-		r->repair_turn++;
+	r->repair.sent_us = r->now_us;
+	if (peer <= r->repair.peer)
+		r->repair.turn++;
 	if (peer < 0)
 		return;
-	r->repair_peer = peer;
+	r->repair.peer = peer;
 	paxos_send(fx, paxos_bit(peer), 0, &m);
 }
 
@@ -219,11 +232,11 @@ void paxos_repair_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 slot;
 
-	if (!r->repairs || r->fetch.through || fx->journal_full ||
-	    (r->repair_us && r->now_us - r->repair_us < paxos_heartbeat_us(r) / 2) ||
+	if (!r->repair.count || r->fetch.through || fx->journal_full ||
+	    (r->repair.sent_us && r->now_us - r->repair.sent_us < paxos_heartbeat_us(r) / 2) ||
 	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	slot = r->repair[r->repair_turn % r->repairs];
+	slot = r->repair.slot[r->repair.turn % r->repair.count];
 	if (!repair_from_memory(r, slot, fx))
 		send_repair_request(r, slot, fx);
 }

@@ -24,7 +24,7 @@ static bool is_own(const struct paxos_replica *r, const struct paxos_barrier *b)
 static void free_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
 	*b = (struct paxos_barrier) {};
-	r->barriers_open--;
+	r->barriers.count--;
 }
 
 static struct paxos_barrier *alloc_barrier(struct paxos_replica *r, u8 from)
@@ -32,13 +32,13 @@ static struct paxos_barrier *alloc_barrier(struct paxos_replica *r, u8 from)
 	u32 i;
 
 	for (i = 0; i < PAXOS_BARRIERS_MAX; i++) {
-		if (r->barrier[i].number)
+		if (r->barriers.pool[i].number)
 			continue;
-		r->barrier[i] = (struct paxos_barrier) {
-			.number = r->barriers++, .from = from,
+		r->barriers.pool[i] = (struct paxos_barrier) {
+			.number = r->barriers.next_number++, .from = from,
 		};
-		r->barriers_open++;
-		return &r->barrier[i];
+		r->barriers.count++;
+		return &r->barriers.pool[i];
 	}
 	return NULL;
 }
@@ -49,8 +49,8 @@ static void assign_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 	if (!paxos_leads(r) || b->assigned || b->confirmed || paxos_is_basic(r))
 		return;
 	b->assigned = true;
-	b->slot = port_max(r->next_slot - 1, r->commit);
-	b->round = r->heartbeat + 1;
+	b->slot = port_max(r->proposer.next_slot - 1, r->commit);
+	b->round = r->heartbeat.number + 1;
 }
 
 /* A caller of this node; false without room. */
@@ -74,10 +74,10 @@ bool paxos_barrier_add(struct paxos_replica *r, u64 cookie, struct paxos_effects
 bool paxos_barrier_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
-	u32 left = r->barriers_open;
+	u32 left = r->barriers.count;
 	struct paxos_barrier *b;
 
-	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; left && b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		left -= b->number != 0;
 		if (!b->number || b->cookie != cookie)
 			continue;
@@ -94,8 +94,8 @@ void paxos_barrier_forget_member(struct paxos_replica *r, u8 from)
 	u32 i;
 
 	for (i = 0; i < PAXOS_BARRIERS_MAX; i++)
-		if (r->barrier[i].number && r->barrier[i].from == from)
-			free_barrier(r, &r->barrier[i]);
+		if (r->barriers.pool[i].number && r->barriers.pool[i].from == from)
+			free_barrier(r, &r->barriers.pool[i]);
 }
 
 /* The one that @from, in its present life, asked for as @number; NULL: none. */
@@ -105,8 +105,8 @@ static struct paxos_barrier *find_peer_barrier(struct paxos_replica *r, u8 from,
 	u32 i;
 
 	for (i = 0; i < PAXOS_BARRIERS_MAX; i++) {
-		b = &r->barrier[i];
-		if (b->number && b->from == from && b->asked == number &&
+		b = &r->barriers.pool[i];
+		if (b->number && b->from == from && b->peer_number == number &&
 		    b->session == r->peer[from].session)
 			return b;
 	}
@@ -127,9 +127,9 @@ void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8
 	if (!b)
 		return;
 	b->relayed = relayed;
-	b->asked = m->number;
+	b->peer_number = m->number;
 	b->session = r->peer[from].session;
-	b->asked_us = r->now_us;
+	b->requested_us = r->now_us;
 	assign_barrier(r, b);
 }
 
@@ -140,10 +140,10 @@ void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8
 void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			     struct paxos_effects *fx)
 {
-	u32 left = m->number < r->barriers ? r->barriers_open : 0;
+	u32 left = m->number < r->barriers.next_number ? r->barriers.count : 0;
 	struct paxos_barrier *b;
 
-	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; left && b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		left -= b->number != 0;
 		if (!b->number || b->number > m->number || !b->sent_us || b->confirmed)
 			continue;
@@ -175,9 +175,9 @@ static void confirm_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
 	if (!b->assigned || b->confirmed || !paxos_leads(r))
 		return;
-	b->slot = port_max(b->slot, port_max(r->reported_slot, r->reported_commit));
+	b->slot = port_max(b->slot, port_max(r->phase1.reported_slot, r->phase1.reported_commit));
 	/* config(S + 1) is known when all up to S is delivered. */
-	if (r->delivered < b->slot || !paxos_is_majority(r, b->slot + 1, r->promises))
+	if (r->delivered < b->slot || !paxos_is_majority(r, b->slot + 1, r->phase1.promises))
 		return;
 	if (paxos_is_basic(r) ? b->round != r->ballot :
 			  !paxos_is_majority(r, b->slot + 1, acked_members(r, b->round)))
@@ -189,10 +189,10 @@ static void confirm_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 /* Mode basic: does any caller wait for a phase 1 to begin? */
 bool paxos_barrier_wanted(const struct paxos_replica *r)
 {
-	u32 left = r->barriers_open;
+	u32 left = r->barriers.count;
 	const struct paxos_barrier *b;
 
-	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; left && b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		if (b->number && !b->assigned)
 			return true;
 		left -= b->number != 0;
@@ -207,7 +207,7 @@ void paxos_barrier_on_prepare(struct paxos_replica *r)
 
 	if (!paxos_is_basic(r))
 		return;
-	for (b = r->barrier; b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number || b->confirmed)
 			continue;
 		b->assigned = true;
@@ -224,7 +224,7 @@ void paxos_barrier_stop(struct paxos_replica *r)
 {
 	struct paxos_barrier *b;
 
-	for (b = r->barrier; b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number)
 			continue;
 		confirm_barrier(r, b);
@@ -251,7 +251,7 @@ static bool answer_barrier(struct paxos_replica *r, struct paxos_barrier *b,
 		.ballot = b->round,
 		.slot = b->slot,
 		.commit = r->commit,
-		.number = b->asked,
+		.number = b->peer_number,
 	};
 
 	if (fx->answers == PAXOS_ANSWERS_MAX || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
@@ -269,7 +269,7 @@ static bool request_is_due(const struct paxos_replica *r, const struct paxos_bar
 			   int next_hop)
 {
 	return next_hop >= 0 && next_hop != b->from && !b->relayed &&
-	       (!b->sent_us || b->sent_to != r->leader_ballot ||
+	       (!b->sent_us || b->sent_ballot != r->leader_ballot ||
 		r->now_us - b->sent_us >= paxos_retry_us(r, next_hop, 0));
 }
 
@@ -286,17 +286,17 @@ static void send_barrier(struct paxos_effects *fx, int next_hop, u64 number, u16
 static void send_due_barriers(struct paxos_replica *r, int next_hop, struct paxos_effects *fx)
 {
 	u64 own = 0, relayed = 0, *newest;
-	u32 left = r->barriers_open;
+	u32 left = r->barriers.count;
 	struct paxos_barrier *b;
 
 	if (next_hop < 0 || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; left && b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		left -= b->number != 0;
 		if (!b->number || b->assigned || b->confirmed || !request_is_due(r, b, next_hop))
 			continue;
 		b->sent_us = r->now_us;
-		b->sent_to = r->leader_ballot;
+		b->sent_ballot = r->leader_ballot;
 		newest = is_own(r, b) ? &own : &relayed;
 		*newest = port_max(*newest, b->number);
 	}
@@ -307,7 +307,7 @@ static void send_due_barriers(struct paxos_replica *r, int next_hop, struct paxo
 /* A peer that asks no more has its answer, or gave up. */
 static bool has_expired(const struct paxos_replica *r, const struct paxos_barrier *b)
 {
-	return !is_own(r, b) && r->now_us - b->asked_us > 2 * paxos_election_us(r);
+	return !is_own(r, b) && r->now_us - b->requested_us > 2 * paxos_election_us(r);
 }
 
 /* Rule 7: who has forgotten tells peers nothing that it confirmed, and asks for nothing. */
@@ -316,7 +316,8 @@ static void abandon_barriers(struct paxos_replica *r, struct paxos_effects *fx)
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
 	struct paxos_barrier *b;
 
-	for (b = r->barrier; r->barriers_open && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; r->barriers.count &&
+	     b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number)
 			continue;
 		if (fx->answers == PAXOS_ANSWERS_MAX)
@@ -329,7 +330,7 @@ static void abandon_barriers(struct paxos_replica *r, struct paxos_effects *fx)
 
 void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u32 left = r->barriers_open;
+	u32 left = r->barriers.count;
 	struct paxos_barrier *b;
 	bool need_heartbeat = false;
 
@@ -337,7 +338,7 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		abandon_barriers(r, fx);
 		return;
 	}
-	for (b = r->barrier; left && b < r->barrier + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool; left && b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number)
 			continue;
 		left--;
@@ -349,10 +350,10 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		confirm_barrier(r, b);
 		if (b->confirmed && !answer_barrier(r, b, fx))
 			return;
-		need_heartbeat |= b->number && b->assigned && b->round > r->heartbeat;
+		need_heartbeat |= b->number && b->assigned && b->round > r->heartbeat.number;
 	}
 	/* In mode basic nobody asks anybody. */
-	if (r->barriers_open && !paxos_is_basic(r) && !paxos_leads(r))
+	if (r->barriers.count && !paxos_is_basic(r) && !paxos_leads(r))
 		send_due_barriers(r, paxos_pending_next_hop(r), fx);
 	if (need_heartbeat && paxos_leads(r) && !paxos_is_basic(r) &&
 	    paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))

@@ -18,29 +18,29 @@
 /* Something came of the round: others may be let through a little sooner. */
 static void shrink_backoff(struct paxos_replica *r)
 {
-	r->backoff_us /= 2;
-	if (r->backoff_us < paxos_heartbeat_us(r))
-		r->backoff_us = 0;
+	r->basic.backoff_us /= 2;
+	if (r->basic.backoff_us < paxos_heartbeat_us(r))
+		r->basic.backoff_us = 0;
 }
 
 static void grow_backoff(struct paxos_replica *r)
 {
-	r->backoff_us = port_min(port_max(2 * r->backoff_us, paxos_heartbeat_us(r)),
-				 BACKOFF_TIMEOUTS * paxos_election_us(r));
+	r->basic.backoff_us = port_min(port_max(2 * r->basic.backoff_us, paxos_heartbeat_us(r)),
+				       BACKOFF_TIMEOUTS * paxos_election_us(r));
 }
 
 /* Our round ends before all is chosen; the next one begins some time from now. */
 void paxos_basic_refused(struct paxos_replica *r)
 {
-	if (!r->round)
+	if (!r->basic.in_round)
 		return;
-	r->round = false;
-	if (r->commit >= r->first)
+	r->basic.in_round = false;
+	if (r->commit >= r->phase1.first)
 		shrink_backoff(r);
 	else
 		grow_backoff(r);
-	r->round_us = r->now_us + paxos_heartbeat_us(r) +
-		      ((port_max(r->backoff_us, paxos_heartbeat_us(r)) *
+	r->basic.next_round_us = r->now_us + paxos_heartbeat_us(r) +
+		      ((port_max(r->basic.backoff_us, paxos_heartbeat_us(r)) *
 			(paxos_random(r) & 0xffff)) >> 16);
 }
 
@@ -81,8 +81,8 @@ void paxos_basic_tick(struct paxos_replica *r)
 {
 	if (r->now_us < r->deadline_us)
 		return;
-	if (!r->round)
-		r->gap = !lags_behind_peer(r) && sees_gap(r);
+	if (!r->basic.in_round)
+		r->basic.gap = !lags_behind_peer(r) && sees_gap(r);
 	else if (!paxos_leads(r) || r->now_us - r->moved_us >= 2 * paxos_election_us(r))
 		paxos_become_follower(r);
 	paxos_election_reset_timer(r);
@@ -94,15 +94,15 @@ void paxos_basic_tick(struct paxos_replica *r)
  */
 bool paxos_basic_closing(const struct paxos_replica *r)
 {
-	return paxos_is_basic(r) && r->round_full && paxos_barrier_wanted(r);
+	return paxos_is_basic(r) && r->basic.round_full && paxos_barrier_wanted(r);
 }
 
 /* All that this round proposed is chosen, and told. */
 static bool round_is_done(const struct paxos_replica *r)
 {
-	return r->round && paxos_leads(r) && r->delivered + 1 == r->next_slot &&
-	       r->reported_slot < r->next_slot && r->commit_sent == r->commit &&
-	       r->queue_head == r->queue_tail &&
+	return r->basic.in_round && paxos_leads(r) && r->delivered + 1 == r->proposer.next_slot &&
+	       r->phase1.reported_slot < r->proposer.next_slot && r->commit_sent == r->commit &&
+	       r->proposer.queue_head == r->proposer.queue_tail &&
 	       (paxos_basic_closing(r) || !paxos_pending_any(r));
 }
 
@@ -112,17 +112,19 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!paxos_is_basic(r))
 		return;
 	/* All that waited has its slot: what was tried before, too. */
-	r->round_full |= paxos_leads(r) && r->queue_head == r->queue_tail &&
-			 r->now_us < r->retry_us;
+	r->basic.round_full |= paxos_leads(r) && r->proposer.queue_head == r->proposer.queue_tail &&
+			 r->now_us < r->pending.retry_us;
 	if (round_is_done(r)) {
 		shrink_backoff(r);
-		r->round = false;
+		r->basic.in_round = false;
 		paxos_become_follower(r);
 	}
-	if (r->round || r->now_us < r->round_us || !paxos_may_promise(r) || !r->voters ||
+	if (r->basic.in_round || r->now_us < r->basic.next_round_us || !paxos_may_promise(r) ||
+	    !r->voters ||
 	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	if (!r->gap && !paxos_barrier_wanted(r) && !paxos_pending_any(r) && !r->upgrade.announced)
+	if (!r->basic.gap && !paxos_barrier_wanted(r) && !paxos_pending_any(r) &&
+	    !r->upgrade.announced)
 		return;
 	/* Rule 10: peers can refuse a stale disk copy before it uses a ballot. */
 	if (!paxos_health_quorum(r) || paxos_lags_behind_trim(r))
@@ -131,7 +133,19 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (paxos_batch_has_room(fx->batch, 1, 0))
 		paxos_record_commit(r, fx);
 	paxos_become_candidate(r, fx);
-	r->round = r->ballot != 0;
-	r->round_full = false;
-	r->gap = false;
+	r->basic.in_round = r->ballot != 0;
+	r->basic.round_full = false;
+	r->basic.gap = false;
+}
+
+/* Begin no round before @until_us. */
+void paxos_basic_delay(struct paxos_replica *r, u64 until_us)
+{
+	r->basic.next_round_us = until_us;
+}
+
+/* Run a round even if this node has no proposal, to finish the undecided slots. */
+void paxos_basic_want_round(struct paxos_replica *r)
+{
+	r->basic.gap = true;
 }

@@ -20,11 +20,11 @@ static void send_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_message m = {
 		.type = PAXOS_PREVOTE,
-		.ballot = r->wanted,
+		.ballot = r->election.prevote_ballot,
 		.commit = r->commit,
 	};
 
-	paxos_send(fx, r->voters & r->other_members & ~r->prevotes, 0, &m);
+	paxos_send(fx, r->voters & r->other_members & ~r->election.prevotes, 0, &m);
 }
 
 /* Would a majority have us?  Nobody's state changes by the question. */
@@ -37,10 +37,10 @@ static void begin_prevote(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	r->role = PAXOS_ROLE_CANDIDATE;
 	r->leader_ballot = 0;
-	r->wanted = ballot;
-	r->prevote_until_us = r->now_us + turn_us(r);
-	r->prevotes = paxos_bit(r->self);
-	if (paxos_is_window_majority(r, r->prevotes))
+	r->election.prevote_ballot = ballot;
+	r->election.prevote_until_us = r->now_us + turn_us(r);
+	r->election.prevotes = paxos_bit(r->self);
+	if (paxos_is_window_majority(r, r->election.prevotes))
 		paxos_become_candidate(r, fx);
 	else
 		send_prevotes(r, fx);
@@ -49,7 +49,8 @@ static void begin_prevote(struct paxos_replica *r, struct paxos_effects *fx)
 static bool hears_leader(const struct paxos_replica *r)
 {
 	return paxos_leads(r) || (r->leader_ballot &&
-				  r->drained_us < r->leader_heard_us + paxos_election_us(r));
+				  r->drained_us < r->election.leader_heard_us +
+				  paxos_election_us(r));
 }
 
 /* On a thin link, large promises take longer than a timeout.  A new election would start over. */
@@ -69,7 +70,7 @@ void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8
 	if (!paxos_may_promise(r) || !(r->voters & paxos_bit(r->self)) || paxos_disk_hangs(r) ||
 	    hears_leader(r) || phase_1_is_moving(r))
 		return;
-	if (m->ballot <= r->promised) {
+	if (m->ballot <= paxos_promised(r)) {
 		paxos_nack(r, from, m->ballot, fx);
 		return;
 	}
@@ -86,10 +87,11 @@ void paxos_on_prevote_yes(struct paxos_replica *r, const struct paxos_message *m
 			  struct paxos_effects *fx)
 {
 	/* There may be no room for it any more. */
-	if (!r->wanted || m->ballot != r->wanted || r->low)
+	if (!r->election.prevote_ballot || m->ballot != r->election.prevote_ballot ||
+	    r->journal.low)
 		return;
-	r->prevotes |= paxos_bit(from);
-	if (paxos_is_window_majority(r, r->prevotes))
+	r->election.prevotes |= paxos_bit(from);
+	if (paxos_is_window_majority(r, r->election.prevotes))
 		paxos_become_candidate(r, fx);
 }
 
@@ -99,7 +101,7 @@ void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m)
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(m->ballot));
 	if (!m->number || m->ballot <= m->number)
 		return;
-	if (m->number == r->ballot || m->number == r->wanted)
+	if (m->number == r->ballot || m->number == r->election.prevote_ballot)
 		paxos_become_follower(r);
 }
 
@@ -127,7 +129,7 @@ static bool heard_by_majority(const struct paxos_replica *r)
  */
 static bool catch_up_stuck(struct paxos_replica *r, const struct paxos_effects *fx)
 {
-	return r->commit + 1 < r->next_slot && !paxos_accept_decides(r, r->commit + 1) &&
+	return r->commit + 1 < r->proposer.next_slot && !paxos_accept_decides(r, r->commit + 1) &&
 	       !fx->journal_full &&
 	       r->now_us - r->moved_us >= 2 * paxos_election_us(r);
 }
@@ -141,11 +143,11 @@ static bool removal_took_effect(const struct paxos_replica *r)
 static void leader_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!heard_by_majority(r) || catch_up_stuck(r, fx) || paxos_disk_hangs(r) ||
-	    r->low || removal_took_effect(r)) {
+	    r->journal.low || removal_took_effect(r)) {
 		paxos_become_follower(r);
 		return;
 	}
-	if (r->now_us - r->heartbeat_us < paxos_heartbeat_us(r))
+	if (r->now_us - r->heartbeat.sent_us < paxos_heartbeat_us(r))
 		return;
 	paxos_heartbeat_send(r, fx);
 }
@@ -160,10 +162,10 @@ static u64 disk_allowance_us(const struct paxos_replica *r)
 
 static bool election_is_due(const struct paxos_replica *r)
 {
-	u64 timeout_us = r->leader_heard_us + paxos_election_us(r);
+	u64 timeout_us = r->election.leader_heard_us + paxos_election_us(r);
 
 	/* No node has campaigned since the leader was last heard. */
-	if (r->leader_ballot && r->promised <= r->leader_ballot)
+	if (r->leader_ballot && paxos_promised(r) <= r->leader_ballot)
 		return r->drained_us > timeout_us &&
 		       r->drained_us >= timeout_us + paxos_succession_rank(r) * turn_us(r);
 	return r->drained_us >= r->deadline_us &&
@@ -183,13 +185,18 @@ void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	}
 	if (r->leader_ballot &&
-	    r->drained_us >= r->leader_heard_us + 2 * paxos_election_us(r))
+	    r->drained_us >= r->election.leader_heard_us + 2 * paxos_election_us(r))
 		r->leader_ballot = 0;
 	if (!paxos_may_lead(r) || paxos_disk_hangs(r))
 		return;
 	if (election_is_due(r) && !paxos_lags_behind_trim(r))
 		begin_prevote(r, fx);
 	/* A voter that heard the leader a little later withholds its pre-vote a little longer. */
-	else if (r->wanted && r->now_us < r->prevote_until_us)
+	else if (r->election.prevote_ballot && r->now_us < r->election.prevote_until_us)
 		send_prevotes(r, fx);
+}
+
+void paxos_election_forget_member(struct paxos_replica *r, unsigned int member)
+{
+	r->election.prevotes &= ~paxos_bit(member);
 }

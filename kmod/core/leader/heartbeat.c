@@ -4,30 +4,45 @@
  */
 #include "../state/state.h"
 
+/* This node has become leader.  Its first heartbeat is due at once. */
+void paxos_heartbeat_begin(struct paxos_replica *r)
+{
+	unsigned int i;
+
+	r->commit_sent = 0;
+	r->heartbeat.delayed_from = ~0ull;
+	r->heartbeat.origins_notified = r->commit;
+	r->heartbeat.sent_us = 0;
+	for (i = 0; i < r->members; i++) {
+		r->peer[i].acked_us = r->now_us;
+		r->peer[i].acked = 0;
+	}
+}
+
 void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			struct paxos_effects *fx)
 {
 	struct paxos_message ack = {
 		.type = PAXOS_HEARTBEAT_ACK,
 		.ballot = m->ballot,
-		.slot = r->durable,
+		.slot = r->journal.commit.durable,
 		.number = m->number,
 		.echo = m->echo,
 		.index = fx->journal_used,
 		.flags = paxos_full_flag(fx),
 	};
 
-	if (m->ballot < r->promised) {
+	if (m->ballot < paxos_promised(r)) {
 		paxos_nack(r, from, m->ballot, fx);
 		return;
 	}
 	paxos_follow_leader(r, m->ballot);
-	r->no_room = m->flags & PAXOS_FLAG_FULL;
+	r->space.group_full = m->flags & PAXOS_FLAG_FULL;
 	if (m->slot)
 		paxos_peer_on_trim_report(r, from, m->slot - 1);
 	paxos_learner_commit_index(r, m->ballot, m->commit);
 	ack.commit = r->commit;
-	if (fx->batch->urgent || r->awaited_lsn > r->durable_lsn)
+	if (fx->batch->urgent || !paxos_is_durable(r, r->journal.awaited_lsn))
 		ack.flags |= PAXOS_FLAG_WRITING;
 	if (paxos_may_vote(r) && !(m->flags & PAXOS_FLAG_QUIET))
 		paxos_send(fx, paxos_bit(from), 0, &ack);
@@ -42,7 +57,7 @@ void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message 
 		return;
 	paxos_peer_on_space_report(r, m, from);
 	peer->acked_us = port_max(peer->acked_us, m->echo);
-	if (m->number <= r->heartbeat)
+	if (m->number <= r->heartbeat.number)
 		peer->acked = port_max(peer->acked, m->number);
 	peer->rtt_us = port_min(r->now_us - m->echo, (u64)~0u);
 	if (!(m->flags & PAXOS_FLAG_WRITING))
@@ -57,9 +72,10 @@ static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u3
 		.ballot = r->ballot,
 		.slot = r->trim + 1,
 		.commit = r->commit,
-		.number = r->heartbeat,
-		.echo = quiet ? r->durable_lsn : r->now_us,
-		.flags = (quiet ? PAXOS_FLAG_QUIET : 0) | (r->no_room ? PAXOS_FLAG_FULL : 0),
+		.number = r->heartbeat.number,
+		.echo = quiet ? r->journal.durable_lsn : r->now_us,
+		.flags = (quiet ? PAXOS_FLAG_QUIET : 0) |
+			(r->space.group_full ? PAXOS_FLAG_FULL : 0),
 	};
 
 	if (!(paxos_feed_live(r) & ~to))
@@ -70,8 +86,8 @@ static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u3
 /* One that wants to be acknowledged. */
 void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	r->heartbeat_us = r->now_us;
-	r->heartbeat++;
+	r->heartbeat.sent_us = r->now_us;
+	r->heartbeat.number++;
 	send_heartbeat(r, fx, r->other_members, false);
 }
 
@@ -85,7 +101,7 @@ static bool commit_notice_due(const struct paxos_replica *r)
 /* Whose callers wait for what was chosen since any of them were told? */
 static u32 waiting_origins(const struct paxos_replica *r)
 {
-	u64 slot = port_max(r->commit_sent, r->answered) + 1;
+	u64 slot = port_max(r->commit_sent, r->heartbeat.origins_notified) + 1;
 	struct paxos_slot *at;
 	u32 origins = 0;
 	int origin;
@@ -106,15 +122,15 @@ static u32 waiting_origins(const struct paxos_replica *r)
  */
 static void send_commit_notice(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (r->untold != r->commit_sent) {
-		r->untold = r->commit_sent;
-		r->untold_us = r->now_us;
+	if (r->heartbeat.delayed_from != r->commit_sent) {
+		r->heartbeat.delayed_from = r->commit_sent;
+		r->heartbeat.delayed_us = r->now_us;
 	}
-	if (paxos_is_basic(r) || r->now_us - r->untold_us >= PAXOS_COMMIT_NOTICE_US)
+	if (paxos_is_basic(r) || r->now_us - r->heartbeat.delayed_us >= PAXOS_COMMIT_NOTICE_US)
 		send_heartbeat(r, fx, paxos_feed_live(r) | waiting_origins(r), true);
 	else
 		send_heartbeat(r, fx, waiting_origins(r), true);
-	r->answered = r->commit;
+	r->heartbeat.origins_notified = r->commit;
 }
 
 void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
@@ -128,5 +144,5 @@ void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
 /* When flush is to tell the followers what is chosen; ~0: they know. */
 u64 paxos_heartbeat_notice_us(const struct paxos_replica *r)
 {
-	return commit_notice_due(r) ? r->untold_us + PAXOS_COMMIT_NOTICE_US : ~0ull;
+	return commit_notice_due(r) ? r->heartbeat.delayed_us + PAXOS_COMMIT_NOTICE_US : ~0ull;
 }

@@ -91,7 +91,8 @@ static void evaluate_period(struct paxos_replica *r)
 /* An election cannot wait for the end of a period to notice that writes have become slow. */
 static void track_peak(struct paxos_replica *r)
 {
-	u64 wait_us = r->awaited_lsn > r->durable_lsn ? r->now_us - r->waiting_us : 0;
+	u64 wait_us = !paxos_is_durable(r, r->journal.awaited_lsn) ? r->now_us -
+		      r->journal.waiting_us : 0;
 	struct paxos_latency *l = &r->latency;
 
 	if (wait_us < l->peak_us && r->now_us < l->peak_until_us)

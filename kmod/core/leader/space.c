@@ -32,10 +32,11 @@ static bool majority_is_full(const struct paxos_replica *r, const struct paxos_e
 
 static void update_group_full(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	bool before = r->no_room;
+	bool before = r->space.group_full;
 
-	r->no_room = majority_is_full(r, fx);
-	if (before && !r->no_room && paxos_leads(r) && paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
+	r->space.group_full = majority_is_full(r, fx);
+	if (before && !r->space.group_full && paxos_leads(r) &&
+	    paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		paxos_heartbeat_send(r, fx);
 }
 
@@ -46,12 +47,12 @@ static void update_group_full(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_space_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	/* After a trim, values are proposed again at once: nobody waits for the next heartbeat. */
-	if (r->full && !fx->journal_filling)
+	if (r->space.full && !fx->journal_filling)
 		paxos_schedule_hellos(r);
-	r->used = fx->journal_used;
-	r->full = fx->journal_filling;
+	r->space.used = fx->journal_used;
+	r->space.full = fx->journal_filling;
 	if (paxos_leads(r) || paxos_is_basic(r))
 		update_group_full(r, fx);
 	else if (!r->leader_ballot)
-		r->no_room = false;
+		r->space.group_full = false;
 }

@@ -208,9 +208,9 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 		track_fitness(r, i);
 	if (!paxos_leads(r))
 		r->succession.tried = 0;
-	if (!paxos_leads(r) || r->transfer_to || !pause_elapsed(r, 2 * paxos_election_us(r)))
+	if (!paxos_leads(r) || r->transfer.to || !pause_elapsed(r, 2 * paxos_election_us(r)))
 		return;
-	if (fx->journal_full && !r->no_room)
+	if (fx->journal_full && !r->space.group_full)
 		attempt_in_turn(r, PAXOS_CAUSE_FULL);
 	else if (!r->latency.slow || !attempt_in_turn(r, PAXOS_CAUSE_SLOW))
 		follow_priority(r);
@@ -235,7 +235,7 @@ void paxos_replica_prepare_stop(struct paxos_replica *r, u64 now_us)
 	paxos_schedule_hellos(r);
 	for (i = 0; i < r->members; i++)
 		r->peer[i].hello_sent_us = 0;
-	if (r->wanted)
+	if (r->election.prevote_ballot)
 		paxos_become_follower(r);
 }
 
@@ -259,7 +259,7 @@ void paxos_succession_flush(struct paxos_replica *r)
 	if (!s->stopping || !s->led || !paxos_leads(r))
 		return;
 	s->stop_us = r->now_us;
-	if (!quorum_remains(r) || (!r->transfer_to && !attempt_handover(r, PAXOS_CAUSE_STOP)))
+	if (!quorum_remains(r) || (!r->transfer.to && !attempt_handover(r, PAXOS_CAUSE_STOP)))
 		s->led = false;
 }
 
@@ -281,7 +281,7 @@ static bool successor_caught_up(const struct paxos_replica *r)
 {
 	int leader = paxos_leader(r);
 
-	return !r->ballot && leader >= 0 && r->peer[leader].commit >= r->promise.commit;
+	return !r->ballot && leader >= 0 && r->peer[leader].commit >= r->acceptor.promise.commit;
 }
 
 static bool may_stop(const struct paxos_replica *r)

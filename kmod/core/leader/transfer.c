@@ -21,7 +21,7 @@ static u8 check_target(const struct paxos_replica *r, u16 node)
 	if (!(r->newest.voters & paxos_bit(at)))
 		return PAXOS_WHY_NOT_VOTER;
 	peer = &r->peer[at];
-	if (at != r->self && (peer->forgotten || r->differ & paxos_bit(at) ||
+	if (at != r->self && (peer->forgotten || r->crosscheck.dissenters & paxos_bit(at) ||
 			      peer->commit + PAXOS_WINDOW < r->commit))
 		return PAXOS_WHY_BEHIND;
 	return PAXOS_WHY_NONE;
@@ -36,9 +36,9 @@ static void finish_transfer(struct paxos_replica *r, enum paxos_outcome outcome,
 		.ballot = outcome == PAXOS_OUTCOME_CHOSEN ? r->leader_ballot : 0,
 	};
 
-	paxos_answer(fx, r->transfer_cookie, &answer);
-	r->transfer_wanted = 0;
-	r->transfer_cookie = 0;
+	paxos_answer(fx, r->transfer.cookie, &answer);
+	r->transfer.request_node = 0;
+	r->transfer.cookie = 0;
 }
 
 /* A caller wants @node to lead. */
@@ -47,22 +47,22 @@ void paxos_transfer_add(struct paxos_replica *r, u16 node, u64 cookie,
 {
 	struct paxos_answer refused = { .outcome = PAXOS_OUTCOME_REFUSED };
 
-	refused.why = r->transfer_wanted ? PAXOS_WHY_BUSY : check_target(r, node);
+	refused.why = r->transfer.request_node ? PAXOS_WHY_BUSY : check_target(r, node);
 	if (refused.why) {
 		paxos_answer(fx, cookie, &refused);
 		return;
 	}
-	r->transfer_wanted = node;
-	r->transfer_cookie = cookie;
-	r->transfer_asked_us = 0;
-	r->transfer_sent_us = 0;
+	r->transfer.request_node = node;
+	r->transfer.cookie = cookie;
+	r->transfer.request_first_us = 0;
+	r->transfer.request_sent_us = 0;
 }
 
 bool paxos_transfer_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
-	if (!r->transfer_wanted || r->transfer_cookie != cookie)
+	if (!r->transfer.request_node || r->transfer.cookie != cookie)
 		return false;
-	if (r->transfer_asked_us)
+	if (r->transfer.request_first_us)
 		finish_transfer(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
 	else
 		finish_transfer(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_LEADER, fx);
@@ -72,10 +72,10 @@ bool paxos_transfer_cancel(struct paxos_replica *r, u64 cookie, struct paxos_eff
 /* As leader: begin to hand over to @node, and give up after @limit_us. */
 void paxos_transfer_begin(struct paxos_replica *r, u16 node, enum paxos_cause cause, u64 limit_us)
 {
-	r->transfer_to = node;
-	r->transfer_cause = cause;
-	r->transfer_until_us = r->now_us + limit_us;
-	r->transfer_told_us = 0;
+	r->transfer.to = node;
+	r->transfer.cause = cause;
+	r->transfer.until_us = r->now_us + limit_us;
+	r->transfer.sent_us = 0;
 }
 
 /* As leader: an administrator wants @node to lead. */
@@ -83,7 +83,7 @@ static void on_transfer_request(struct paxos_replica *r, u16 node)
 {
 	if (node == r->settings.node)
 		r->succession.pinned = r->ballot;
-	else if (!r->transfer_to && !check_target(r, node))
+	else if (!r->transfer.to && !check_target(r, node))
 		paxos_transfer_begin(r, node, PAXOS_CAUSE_REQUEST, paxos_election_us(r));
 }
 
@@ -91,7 +91,7 @@ static void on_transfer_request(struct paxos_replica *r, u16 node)
 static void take_over(struct paxos_replica *r, const struct paxos_message *m,
 		      struct paxos_effects *fx)
 {
-	if (r->ballot || m->ballot < r->promised || m->commit > r->commit + PAXOS_WINDOW ||
+	if (r->ballot || m->ballot < paxos_promised(r) || m->commit > r->commit + PAXOS_WINDOW ||
 	    !paxos_may_lead(r) || paxos_disk_hangs(r))
 		return;
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(m->ballot));
@@ -124,7 +124,7 @@ static void send_transfer(struct paxos_replica *r, u8 to, u64 ballot, u16 node,
 		.ballot = ballot,
 		.slot = node,
 		.commit = r->commit,
-		.number = ballot ? r->transfer_cause : PAXOS_CAUSE_REQUEST,
+		.number = ballot ? r->transfer.cause : PAXOS_CAUSE_REQUEST,
 	};
 
 	paxos_send(fx, paxos_bit(to), 0, &m);
@@ -133,17 +133,17 @@ static void send_transfer(struct paxos_replica *r, u8 to, u64 ballot, u16 node,
 /* As leader, while handing over.  New values wait, so a lost TRANSFER is soon repeated. */
 static void hand_over(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	int to = paxos_replica_member(r, r->transfer_to);
+	int to = paxos_replica_member(r, r->transfer.to);
 
-	if (to < 0 || r->now_us >= r->transfer_until_us) {
-		r->transfer_to = 0;
+	if (to < 0 || r->now_us >= r->transfer.until_us) {
+		r->transfer.to = 0;
 		r->slow_path = true;
 		return;
 	}
-	if (r->transfer_told_us && r->now_us - r->transfer_told_us < paxos_heartbeat_us(r) / 8)
+	if (r->transfer.sent_us && r->now_us - r->transfer.sent_us < paxos_heartbeat_us(r) / 8)
 		return;
-	r->transfer_told_us = r->now_us;
-	send_transfer(r, to, r->ballot, r->transfer_to, fx);
+	r->transfer.sent_us = r->now_us;
+	send_transfer(r, to, r->ballot, r->transfer.to, fx);
 }
 
 /* To the leader, again and again for an election timeout: datagrams get lost. */
@@ -153,16 +153,16 @@ static void request_transfer(struct paxos_replica *r, struct paxos_effects *fx)
 
 	if (leader < 0 || (!paxos_leads(r) && !paxos_in_contact(r, leader)))
 		return;
-	if (!r->transfer_asked_us)
-		r->transfer_asked_us = r->now_us;
-	else if (r->now_us - r->transfer_asked_us >= paxos_election_us(r) ||
-		 r->now_us - r->transfer_sent_us < 2 * paxos_heartbeat_us(r))
+	if (!r->transfer.request_first_us)
+		r->transfer.request_first_us = r->now_us;
+	else if (r->now_us - r->transfer.request_first_us >= paxos_election_us(r) ||
+		 r->now_us - r->transfer.request_sent_us < 2 * paxos_heartbeat_us(r))
 		return;
-	r->transfer_sent_us = r->now_us;
+	r->transfer.request_sent_us = r->now_us;
 	if (paxos_leads(r))
-		on_transfer_request(r, r->transfer_wanted);
+		on_transfer_request(r, r->transfer.request_node);
 	else
-		send_transfer(r, leader, 0, r->transfer_wanted, fx);
+		send_transfer(r, leader, 0, r->transfer.request_node, fx);
 }
 
 /* How long a caller waits for the outcome.  An election needs several writes. */
@@ -176,14 +176,14 @@ void paxos_transfer_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!paxos_effects_fit(fx, 2 * PAXOS_SMALL_MESSAGE) || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
 	/* Even a node that already leads is asked, so that it stays despite the priorities. */
-	if (r->transfer_wanted)
+	if (r->transfer.request_node)
 		request_transfer(r, fx);
-	if (r->transfer_wanted && r->leader_ballot &&
-	    paxos_ballot_node(r->leader_ballot) == r->transfer_wanted)
+	if (r->transfer.request_node && r->leader_ballot &&
+	    paxos_ballot_node(r->leader_ballot) == r->transfer.request_node)
 		finish_transfer(r, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, fx);
-	else if (r->transfer_wanted && r->transfer_asked_us &&
-		 r->now_us - r->transfer_asked_us >= transfer_timeout_us(r))
+	else if (r->transfer.request_node && r->transfer.request_first_us &&
+		 r->now_us - r->transfer.request_first_us >= transfer_timeout_us(r))
 		finish_transfer(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
-	if (r->transfer_to)
+	if (r->transfer.to)
 		hand_over(r, fx);
 }

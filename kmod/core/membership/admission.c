@@ -72,17 +72,17 @@ void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message 
 	if (paxos_joining(r))
 		return;
 	send_refused(r, fx, why, node);
-	if (node != r->stranger || notice_is_due(r, r->stranger_us))
+	if (node != r->admission.nonmember || notice_is_due(r, r->admission.nonmember_us))
 		paxos_notice(r, PAXOS_NOTICE_REFUSED, node, 0, why);
-	r->stranger = node;
-	r->stranger_us = r->now_us;
+	r->admission.nonmember = node;
+	r->admission.nonmember_us = r->now_us;
 }
 
 /* Rule 7: this disk once said what it knows nothing of. */
 void paxos_mark_forgotten(struct paxos_replica *r, u16 by)
 {
 	if (!r->forgotten)
-		r->forgotten_by = by;
+		r->admission.forgotten_by = by;
 	r->forgotten = true;
 }
 
@@ -92,19 +92,19 @@ void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 {
 	if (hdr->to_session != r->settings.nonce)
 		return;
-	if (notice_is_due(r, r->refused_us) || r->refused_why != m->number)
+	if (notice_is_due(r, r->admission.refused_us) || r->admission.refused_why != m->number)
 		paxos_notice(r, PAXOS_NOTICE_REFUSED_US, hdr->from, 0, m->number);
-	r->refused_us = r->now_us;
-	r->refused_by = hdr->from;
-	r->refused_why = m->number;
-	r->refused_fresh = m->flags & PAXOS_FLAG_FRESH;
+	r->admission.refused_us = r->now_us;
+	r->admission.refused_by = hdr->from;
+	r->admission.refused_why = m->number;
+	r->admission.refused_fresh = m->flags & PAXOS_FLAG_FRESH;
 	switch (m->number) {
 	case PAXOS_REFUSED_STALE:
 		paxos_mark_forgotten(r, hdr->from);
 		break;
 	case PAXOS_REFUSED_REMOVED:
-		r->removed = true;
-		r->removal_complete |= (m->flags & PAXOS_FLAG_COMPLETE) != 0;
+		r->admission.removed = true;
+		r->admission.removal_complete |= (m->flags & PAXOS_FLAG_COMPLETE) != 0;
 		paxos_membership_on_report(r, m->slot);
 		break;
 	}
@@ -121,7 +121,7 @@ static bool confirms_ours(const struct paxos_replica *r, const struct paxos_mess
 	u32 same = 0;
 	int member;
 
-	if (r->differ & paxos_bit(from))
+	if (r->crosscheck.dissenters & paxos_bit(from))
 		return false;
 	while (paxos_message_next(m, &cursor, &item)) {
 		member = paxos_replica_member(r, item.slot);
@@ -139,7 +139,7 @@ static bool confirms_ours(const struct paxos_replica *r, const struct paxos_mess
 static bool vouches(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	return !(m->flags & PAXOS_FLAG_FRESH) && r->voters & paxos_bit(from) &&
-	       !r->table.newest.slot && r->peer[from].agrees;
+	       !r->table.newest.slot && r->peer[from].confirms_disks;
 }
 
 /* Check whether the HELLO @m confirms the disks that this node has recorded. */
@@ -147,9 +147,9 @@ void paxos_admission_on_hello(struct paxos_replica *r, const struct paxos_messag
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	peer->agrees = confirms_ours(r, m, from);
+	peer->confirms_disks = confirms_ours(r, m, from);
 	if (vouches(r, m, from)) {
-		r->vouched = true;
+		r->admission.vouched = true;
 		r->founder.log_format = r->founder.log_format ?: peer->summary.founder_format;
 	}
 }
@@ -162,9 +162,9 @@ static bool all_agree(const struct paxos_replica *r)
 	for (i = 0; i < r->members; i++) {
 		if (i == r->self || !(r->voters & paxos_bit(i)))
 			continue;
-		if (!r->vouched && !(r->peer[i].agrees && r->member[i].known))
+		if (!r->admission.vouched && !(r->peer[i].confirms_disks && r->member[i].known))
 			return false;
-		if (r->peer[i].disk_lsn > r->durable_lsn)
+		if (!paxos_is_durable(r, r->peer[i].disk_lsn))
 			return false;
 	}
 	return true;
@@ -177,8 +177,8 @@ void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
 
 	if (r->confirmed || r->failed || r->settings.join || r->founder.displaced_by)
 		return;
-	if (r->confirmed_lsn) {
-		if (r->confirmed_lsn <= r->durable_lsn) {
+	if (r->admission.confirmed_lsn) {
+		if (paxos_is_durable(r, r->admission.confirmed_lsn)) {
 			r->confirmed = true;
 			paxos_notice(r, PAXOS_NOTICE_CONFIRMED, 0, 0, 0);
 			/* A sole founder has already waited while it listened. */
@@ -193,5 +193,5 @@ void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
 	record.ballot = r->founder.log_format;
 	paxos_batch_append(fx->batch, &record);
 	fx->batch->urgent = true;
-	r->confirmed_lsn = fx->batch->sequence;
+	r->admission.confirmed_lsn = fx->batch->sequence;
 }

@@ -151,8 +151,10 @@ static u32 find_supporters(const struct paxos_replica *r)
 
 	for (i = 0; i < r->members; i++) {
 		peer = &r->peer[i];
-		if (peer->session && !peer->forgotten && !(r->differ & paxos_bit(i)) &&
-		    (!peer->config_digest.known || peer->config_digest.through >= r->differ_slot))
+		if (peer->session && !peer->forgotten &&
+		    !(r->crosscheck.dissenters & paxos_bit(i)) &&
+		    (!peer->config_digest.known ||
+		     peer->config_digest.through >= r->crosscheck.slot))
 			with |= paxos_bit(i);
 	}
 	return with & r->newest.voters;
@@ -165,7 +167,7 @@ static bool is_outvoted(const struct paxos_replica *r)
 
 	/* An unconfirmed node has never voted, so it is no evidence against a running group. */
 	for (i = 0; i < r->members; i++)
-		if (r->differ & paxos_bit(i) && r->peer[i].config_digest.voter &&
+		if (r->crosscheck.dissenters & paxos_bit(i) && r->peer[i].config_digest.voter &&
 		    !(r->confirmed && r->peer[i].fresh))
 			voters |= paxos_bit(i);
 	return voters && (!paxos_quorum_has(&r->newest, with) ||
@@ -179,17 +181,17 @@ void paxos_crosscheck_update(struct paxos_replica *r)
 	bool outvoted;
 
 	paxos_config_digest_of(&r->table, r->settings.node, &own);
-	r->differ = find_dissenters(r, &own, &r->differ_slot);
-	outvoted = r->differ && is_outvoted(r);
-	if (outvoted == r->outvoted)
+	r->crosscheck.dissenters = find_dissenters(r, &own, &r->crosscheck.slot);
+	outvoted = r->crosscheck.dissenters && is_outvoted(r);
+	if (outvoted == r->crosscheck.outvoted)
 		return;
-	r->outvoted = outvoted;
+	r->crosscheck.outvoted = outvoted;
 	if (!outvoted) {
 		paxos_learner_advance(r);
 		paxos_election_reset_timer(r);
 		return;
 	}
-	paxos_notice(r, PAXOS_NOTICE_OUTVOTED, 0, r->differ_slot, 0);
+	paxos_notice(r, PAXOS_NOTICE_OUTVOTED, 0, r->crosscheck.slot, 0);
 	if (r->role != PAXOS_ROLE_FOLLOWER)
 		paxos_become_follower(r);
 	paxos_acceptor_release(r);

@@ -48,7 +48,8 @@ static u64 leader_heard(const struct paxos_replica *r)
 	/* We could not relay to it. */
 	if (leader >= 0 && r->peer[leader].one_way)
 		return 0;
-	return r->now_us - r->leader_heard_us < paxos_election_us(r) ? r->leader_ballot : 0;
+	return r->now_us - r->election.leader_heard_us < paxos_election_us(r) ?
+	       r->leader_ballot : 0;
 }
 
 /* What may be held against us: nothing that could be lost. */
@@ -58,9 +59,9 @@ static void own_watermark(const struct paxos_replica *r, struct paxos_watermark 
 		.known = true,
 		.incarnation = r->settings.incarnation,
 		.session_tag = paxos_session_tag(r->settings.nonce),
-		.promised = r->vowed,
-		.durable = r->durable,
-		.written = r->durable_lsn,
+		.promised = r->acceptor.promised.durable,
+		.durable = r->journal.commit.durable,
+		.written = r->journal.durable_lsn,
 	};
 	memcpy(watermark->disk, r->settings.disk, sizeof(watermark->disk));
 }
@@ -69,7 +70,7 @@ static void own_watermark(const struct paxos_replica *r, struct paxos_watermark 
 static bool confirmed_durably(const struct paxos_replica *r, unsigned int i)
 {
 	return i != r->self && r->member[i].node && r->member[i].known &&
-	       r->peer[i].disk_lsn <= r->durable_lsn;
+	       paxos_is_durable(r, r->peer[i].disk_lsn);
 }
 
 /* Not while we join: then we know nothing of it. */
@@ -173,9 +174,9 @@ static void send_hello(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 	write_hello(r, fx, r->member[to].node, to);
 	r->peer[to].hello_sent_us = r->now_us;
 	r->peer[to].hello_due = false;
-	if (r->peer[to].asked)
-		r->peer[to].answered_us = r->now_us;
-	r->peer[to].asked = false;
+	if (r->peer[to].hello_is_reply)
+		r->peer[to].reply_sent_us = r->now_us;
+	r->peer[to].hello_is_reply = false;
 }
 
 /* What the sender of a HELLO knows of others, of the disks that we know, too. */
@@ -303,10 +304,9 @@ static void establish_session(struct paxos_replica *r, const struct paxos_hdr *h
 	peer->commit = 0;
 	peer->one_way_since_us = 0;
 	peer->trim = 0;
-	memset(peer->lost, 0, sizeof(peer->lost));
-	/* What it refused to serve in its last life, it is asked again. */
-	r->install.refused &= ~paxos_bit(from);
-	peer->streamed = 0;
+	memset(peer->loss, 0, sizeof(peer->loss));
+	paxos_install_forget_refusal(r, from);
+	peer->stream_slot = 0;
 	paxos_feed_end(r, from);
 	paxos_summary_read(&peer->summary, r->settings.node, m);
 	paxos_paths_connect(&r->paths, from, hdr->format,
@@ -349,8 +349,8 @@ bool paxos_replica_is_new_session(const struct paxos_replica *r, u32 member, u64
 static void schedule_reply(struct paxos_replica *r, struct paxos_peer *peer)
 {
 	peer->hello_due = true;
-	peer->asked = true;
-	if (!peer->answered_us || r->now_us - peer->answered_us >= paxos_heartbeat_us(r) / 8)
+	peer->hello_is_reply = true;
+	if (!peer->reply_sent_us || r->now_us - peer->reply_sent_us >= paxos_heartbeat_us(r) / 8)
 		peer->hello_sent_us = 0;
 }
 
@@ -452,7 +452,8 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	paxos_config_digest_decode(m, hdr->from, &peer->config_digest);
 	paxos_crosscheck_update(r);
 	/* One of two founders with different voter lists will be reformatted. */
-	if (!member->known && (r->confirmed || !peer->fresh || !(r->differ & paxos_bit(from))))
+	if (!member->known &&
+	    (r->confirmed || !peer->fresh || !(r->crosscheck.dissenters & paxos_bit(from))))
 		record_disk(r, fx, from, own.watermark.disk);
 	paxos_admission_on_hello(r, m, from);
 	if (!peer->forgotten)
@@ -481,7 +482,7 @@ void paxos_hello_tick(struct paxos_replica *r)
 
 	/* More of the log may be known by now. */
 	paxos_crosscheck_update(r);
-	if (r->removal_complete || r->founder.displaced_by)
+	if (r->admission.removal_complete || r->founder.displaced_by)
 		return;
 	if (paxos_health_changed(r))
 		paxos_schedule_hellos(r);

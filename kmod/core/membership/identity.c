@@ -161,7 +161,7 @@ void paxos_identity_start(struct paxos_replica *r)
 {
 	r->founder.listen_until_us = r->now_us + paxos_election_us(r);
 	if (!r->settings.join && (!r->confirmed || is_sole_voter(r)))
-		r->round_us = r->founder.listen_until_us;
+		paxos_basic_delay(r, r->founder.listen_until_us);
 }
 
 /* A sole founder needs nobody's confirmation, so it listens before it confirms itself. */

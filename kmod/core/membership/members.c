@@ -20,11 +20,10 @@ static void forget_votes(struct paxos_replica *r, unsigned int index)
 
 	for (i = 0; i < PAXOS_SLOTS; i++)
 		r->slot[i].votes &= others;
-	r->promises &= others;
-	r->prevotes &= others;
-	r->differ &= others;
-	r->deferred.members &= others;
-	paxos_faulty_forget_reports(r, index);
+	r->crosscheck.dissenters &= others;
+	paxos_prepare_forget_member(r, index);
+	paxos_election_forget_member(r, index);
+	paxos_deferred_forget_member(r, index);
 	paxos_feed_end(r, index);
 	paxos_paths_close(&r->paths, index);
 }
@@ -33,13 +32,9 @@ static void forget_votes(struct paxos_replica *r, unsigned int index)
 static void free_index(struct paxos_replica *r, unsigned int index)
 {
 	forget_votes(r, index);
-	r->install.refused &= ~paxos_bit(index);
-	if (r->install.peer == index)
-		r->install.asked_us = 0;
-	if (r->fetch.peer == index)
-		r->fetch.through = 0;
-	if (r->promise.to == index)
-		paxos_acceptor_release(r);
+	paxos_install_forget_member(r, index);
+	paxos_fetch_forget_member(r, index);
+	paxos_acceptor_forget_member(r, index);
 	if (index != r->self)
 		paxos_barrier_forget_member(r, index);
 	r->member[index] = (struct paxos_member) {};
@@ -171,7 +166,7 @@ void paxos_members_refresh(struct paxos_replica *r)
 	r->other_members = (r->newest.members | r->older.members) & ~paxos_bit(r->self);
 	if (lists_us(r, &t->newest) || lists_us(r, &t->older))
 		r->confirmed = true;
-	r->config_told = false;
+	r->config_reported = false;
 	r->slow_path = true;
 }
 
@@ -180,7 +175,7 @@ void paxos_members_init(struct paxos_replica *r)
 {
 	const struct paxos_settings *settings = &r->settings;
 	const struct paxos_member_settings *from;
-	struct paxos_config *first = &r->base.newest;
+	struct paxos_config *first = &r->snapshot.base.newest;
 	struct paxos_member *member;
 	unsigned int i;
 
@@ -195,7 +190,7 @@ void paxos_members_init(struct paxos_replica *r)
 	}
 	first->members = settings->join ? 0 : settings->members;
 	paxos_table_first(&r->table, first);
-	paxos_table_first(&r->base, &r->table.newest);
+	paxos_table_first(&r->snapshot.base, &r->table.newest);
 	r->self = paxos_peer_alloc(r, settings->node);
 	member = &r->member[r->self];
 	member->known = true;

@@ -35,13 +35,13 @@ static bool is_up(const struct paxos_replica *r, unsigned int member)
 	if (member == r->self)
 		return paxos_may_vote(r);
 	return paxos_in_contact(r, member) && !r->peer[member].forgotten &&
-	       !(r->differ & paxos_bit(member));
+	       !(r->crosscheck.dissenters & paxos_bit(member));
 }
 
 static bool knows_all_durably(const struct paxos_replica *r, unsigned int member, u64 slot)
 {
 	if (member == r->self)
-		return r->durable >= slot;
+		return r->journal.commit.durable >= slot;
 	return r->peer[member].watermark.durable >= slot && !r->peer[member].forgotten;
 }
 
@@ -66,9 +66,9 @@ static bool is_complete(const struct paxos_replica *r)
 static void mark_complete(struct paxos_replica *r)
 {
 	r->complete = r->table.newest.slot;
-	if (r->complete_told < r->complete)
+	if (r->complete_reported < r->complete)
 		paxos_notice(r, PAXOS_NOTICE_COMPLETE, 0, r->complete, 0);
-	r->complete_told = r->complete;
+	r->complete_reported = r->complete;
 	paxos_members_refresh(r);
 }
 
@@ -249,7 +249,7 @@ static void fill_in_disks(const struct paxos_replica *r, struct paxos_config *co
 
 	for (i = 0; i < config->members; i++) {
 		at = paxos_replica_member(r, config->member[i].node);
-		if (at >= 0 && r->member[at].known && r->peer[at].disk_lsn <= r->durable_lsn)
+		if (at >= 0 && r->member[at].known && paxos_is_durable(r, r->peer[at].disk_lsn))
 			memcpy(config->member[i].disk, r->member[at].disk, 16);
 	}
 }
@@ -362,7 +362,7 @@ static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	}
 	/* It is written where the addresses stand that it takes in: only once. */
-	if (r->waiting_tail - r->waiting_head == PAXOS_WAITING_MAX)
+	if (r->pending.waiting_tail - r->pending.waiting_head == PAXOS_WAITING_MAX)
 		return;
 	waiting.value.length = paxos_config_encode(build_config(r), r->table.newest.slot,
 						   c->change.data);
@@ -388,7 +388,7 @@ static void begin_contact(struct paxos_replica *r, struct paxos_effects *fx)
 		r->member[at].known = false;
 	}
 	r->member[at].endpoint = c->change.endpoint;
-	r->config_told = false;
+	r->config_reported = false;
 	enter_phase(r, PHASE_CONTACT);
 }
 
@@ -419,8 +419,8 @@ static bool config_is_unsent(const struct paxos_replica *r)
 {
 	u32 i;
 
-	for (i = r->waiting_head; i != r->waiting_tail; i++)
-		if (r->waiting[i % PAXOS_WAITING_MAX].cookie == PAXOS_MEMBERSHIP_COOKIE)
+	for (i = r->pending.waiting_head; i != r->pending.waiting_tail; i++)
+		if (r->pending.waiting[i % PAXOS_WAITING_MAX].cookie == PAXOS_MEMBERSHIP_COOKIE)
 			return true;
 	return false;
 }
@@ -463,7 +463,7 @@ static void step_contact(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int at = paxos_replica_member(r, r->change.applicant);
 
-	if (at >= 0 && r->member[at].known && r->peer[at].disk_lsn <= r->durable_lsn &&
+	if (at >= 0 && r->member[at].known && paxos_is_durable(r, r->peer[at].disk_lsn) &&
 	    paxos_in_contact(r, at)) {
 		enter_phase(r, PHASE_READY);
 	} else if (at >= 0 && r->peer[at].refused &&
@@ -509,7 +509,7 @@ static void write_commit(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 last = last_of_older(r);
 
-	if (r->commit < last || r->recorded >= last || fx->journal_full ||
+	if (r->commit < last || r->journal.commit.value >= last || fx->journal_full ||
 	    !paxos_batch_has_room(fx->batch, 1, 0))
 		return;
 	paxos_record_commit(r, fx);

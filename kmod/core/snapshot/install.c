@@ -23,12 +23,12 @@ static void begin_install(struct paxos_replica *r, u64 slot, u64 cookie)
 
 	install->slot = slot;
 	install->cookie = cookie;
-	install->wanted = true;
+	install->active = true;
 	install->peer = r->self;
-	install->asked_us = 0;
+	install->sent_us = 0;
 	install->refused = 0;
 	install->count = 0;
-	install->got = 0;
+	install->received = 0;
 }
 
 /* A snapshot of all through @slot is installed. */
@@ -42,7 +42,7 @@ void paxos_install(struct paxos_replica *r, u64 slot, u64 cookie, struct paxos_e
 		refuse_install(fx, cookie, PAXOS_WHY_TRIMMED, r->trim);
 	else if (slot <= r->commit && !paxos_joining(r) && !paxos_repair_any(r, slot))
 		paxos_answer(fx, cookie, &done);
-	else if (r->install.wanted && r->install.cookie)
+	else if (r->install.active && r->install.cookie)
 		refuse_install(fx, cookie, PAXOS_WHY_BUSY, r->install.slot);
 	else
 		begin_install(r, slot, cookie);
@@ -51,10 +51,10 @@ void paxos_install(struct paxos_replica *r, u64 slot, u64 cookie, struct paxos_e
 /* The caller waits no longer: nothing was changed, whoever may serve it later. */
 bool paxos_install_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
-	if (!cookie || !r->install.wanted || r->install.cookie != cookie)
+	if (!cookie || !r->install.active || r->install.cookie != cookie)
 		return false;
 	refuse_install(fx, cookie, PAXOS_WHY_NO_PEER, 0);
-	r->install.wanted = false;
+	r->install.active = false;
 	return true;
 }
 
@@ -75,7 +75,7 @@ void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *
 	};
 
 	/* Nobody inherits a table that peers contradict. */
-	if (paxos_joining(r) || r->outvoted || m->slot > r->delivered)
+	if (paxos_joining(r) || r->crosscheck.outvoted || m->slot > r->delivered)
 		return;
 	if (m->slot < r->trim)
 		paxos_send(fx, paxos_bit(from), 0, &refusal);
@@ -183,7 +183,7 @@ static void fail_if_trimmed(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!slot || !install->cookie || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
 	refuse_install(fx, install->cookie, PAXOS_WHY_TRIMMED, slot);
-	install->wanted = false;
+	install->active = false;
 }
 
 /* All through it was learnt slot by slot meanwhile. */
@@ -194,7 +194,7 @@ static bool finish_if_learned(struct paxos_replica *r, struct paxos_effects *fx)
 	if (install->slot > r->commit || paxos_joining(r) || fx->answers == PAXOS_ANSWERS_MAX ||
 	    paxos_repair_any(r, install->slot) || !paxos_trim_ready(r))
 		return false;
-	install->wanted = false;
+	install->active = false;
 	paxos_install(r, install->slot, install->cookie, fx);
 	return true;
 }
@@ -205,13 +205,13 @@ void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	struct paxos_install *install = &r->install;
 	int peer;
 
-	if (paxos_joining(r) && !install->wanted)
+	if (paxos_joining(r) && !install->active)
 		begin_install(r, 0, 0);
-	if (install->wanted && finish_if_learned(r, fx))
+	if (install->active && finish_if_learned(r, fx))
 		return;
 	/* The shell that is asked reads its journal: be patient. */
-	if (!install->wanted || (install->asked_us && !peer_refuses(r, install->peer) &&
-				 r->now_us - install->asked_us < paxos_election_us(r)))
+	if (!install->active || (install->sent_us && !peer_refuses(r, install->peer) &&
+				 r->now_us - install->sent_us < paxos_election_us(r)))
 		return;
 	peer = pick_table_source(r);
 	if (peer < 0) {
@@ -221,7 +221,7 @@ void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	if (!paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	install->peer = peer;
-	install->asked_us = r->now_us;
+	install->sent_us = r->now_us;
 	paxos_expect_reply(r, peer);
 	m.slot = install->slot;
 	paxos_send(fx, paxos_bit(peer), 0, &m);
@@ -238,10 +238,10 @@ static bool store_part(struct paxos_install *install, const struct paxos_message
 		return false;
 	if (install->count != m->count) {
 		install->count = m->count;
-		install->got = 0;
+		install->received = 0;
 		memset(install->length, 0, sizeof(install->length));
 	}
-	install->got += !install->length[m->index];
+	install->received += !install->length[m->index];
 	install->length[m->index] = part->length;
 	memcpy(install->data + m->index * PAXOS_TABLE_PART_SIZE, part->bytes, part->length);
 	return true;
@@ -266,7 +266,7 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 
 	r->peer[from].unanswered_us = 0;
 	/* Rule 8: exactly at that slot, from who knows all through it to be chosen. */
-	if (!install->wanted || m->slot != install->slot || m->commit < m->slot)
+	if (!install->active || m->slot != install->slot || m->commit < m->slot)
 		return;
 	if (!m->count) {
 		paxos_peer_on_trim_report(r, from, m->number);
@@ -274,7 +274,7 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 		return;
 	}
 	if (!paxos_message_next(m, &cursor, &part) || !store_part(install, m, &part) ||
-	    install->got < install->count)
+	    install->received < install->count)
 		return;
 	if (!read_table(install)) {
 		install->refused |= paxos_bit(from);
@@ -286,11 +286,24 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 	    (install->slot > r->delivered && install->slot <= r->commit &&
 	     !paxos_joining(r)))
 		return;
-	install->wanted = false;
+	install->active = false;
 	if (install->slot > r->delivered || paxos_joining(r))
 		paxos_trim_jump(r, &install->table, install->cookie, fx);
 	else if (install->slot > r->trim)
 		paxos_trim_to_snapshot(r, &install->table, install->cookie, fx);
 	else
 		paxos_install(r, install->slot, install->cookie, fx);
+}
+
+/* @member has restarted, so it may now serve the table that it refused. */
+void paxos_install_forget_refusal(struct paxos_replica *r, unsigned int member)
+{
+	r->install.refused &= ~paxos_bit(member);
+}
+
+void paxos_install_forget_member(struct paxos_replica *r, unsigned int member)
+{
+	paxos_install_forget_refusal(r, member);
+	if (r->install.peer == member)
+		r->install.sent_us = 0;
 }

@@ -45,11 +45,11 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	u64 slot;
 
 	if (!fx->journal_stale || !r->trim || r->commit != r->trim || r->forgotten ||
-	    r->trim_lsn > r->durable_lsn || r->trim_cookie)
+	    !paxos_is_durable(r, r->snapshot.base_lsn) || r->snapshot.cookie)
 		return;
 	if (!fits_one_batch(r, fx)) {
 		/* In mode basic others' rounds may pass it by, and keep us from one. */
-		r->gap = true;
+		paxos_basic_want_round(r);
 		return;
 	}
 	paxos_replica_rewrite_base(r, fx);
@@ -62,5 +62,5 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 	fx->batch->self_contained = true;
 	/* The shell is told once more, when it is durable. */
-	r->trim_told = r->trim - 1;
+	r->snapshot.trim_reported = r->trim - 1;
 }

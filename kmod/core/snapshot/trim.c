@@ -20,34 +20,29 @@ static void answer_trim(struct paxos_effects *fx, u64 cookie, enum paxos_outcome
 /* The table is the one at the trim point from now on; nobody repairs what is below. */
 static void set_base(struct paxos_replica *r, const struct paxos_table *table)
 {
-	u32 i, k = 0;
-
-	r->base = *table;
+	r->snapshot.base = *table;
 	r->trim = table->slot;
-	for (i = 0; i < r->repairs; i++)
-		if (r->repair[i] > r->trim)
-			r->repair[k++] = r->repair[i];
-	r->repairs = k;
-	r->repair_needs = 0;
+	paxos_repair_trim(r);
+	r->snapshot.needed_for_repair = 0;
 }
 
-/* Write @r->base down; @cookie is answered when that is durable. */
+/* Write @r->snapshot.base down; @cookie is answered when that is durable. */
 static void record_base(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_record record = {
 		.type = PAXOS_RECORD_TABLE,
 		.slot = r->trim,
 		.entry.value = {
-			.data = r->encoded,
-			.length = paxos_table_encode(&r->base, r->encoded),
+			.data = r->snapshot.encoded,
+			.length = paxos_table_encode(&r->snapshot.base, r->snapshot.encoded),
 		},
 	};
 
 	paxos_batch_append(fx->batch, &record);
 	paxos_watermark_record_all(r, fx);
 	fx->batch->urgent = true;
-	r->trim_lsn = fx->batch->sequence;
-	r->trim_cookie = cookie;
+	r->snapshot.base_lsn = fx->batch->sequence;
+	r->snapshot.cookie = cookie;
 }
 
 /**
@@ -76,9 +71,9 @@ void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64
 		answer_trim(fx, cookie, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, r->trim);
 		return;
 	}
-	if (table->slot > port_min(r->durable, r->delivered)) {
+	if (table->slot > port_min(r->journal.commit.durable, r->delivered)) {
 		answer_trim(fx, cookie, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_CHOSEN,
-			    port_min(r->durable, r->delivered));
+			    port_min(r->journal.commit.durable, r->delivered));
 		return;
 	}
 	paxos_trim_flush(r, fx);
@@ -89,10 +84,10 @@ void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64
 /* The caller waits no longer for what was written, but is not durable yet. */
 bool paxos_trim_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
-	if (!cookie || r->trim_cookie != cookie)
+	if (!cookie || r->snapshot.cookie != cookie)
 		return false;
 	answer_trim(fx, cookie, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, 0);
-	r->trim_cookie = 0;
+	r->snapshot.cookie = 0;
 	return true;
 }
 
@@ -122,12 +117,12 @@ static void jump_to_table(struct paxos_replica *r, const struct paxos_table *tab
 {
 	set_base(r, table);
 	r->table = *table;
-	r->skipped = table->slot;
+	r->snapshot.skipped = table->slot;
 	r->commit = table->slot;
 	r->delivered = table->slot;
 	r->moved_us = r->now_us;
-	r->fetch.through = 0;
-	r->snapshot_needed = 0;
+	paxos_fetch_cancel(r);
+	r->snapshot.needed = 0;
 	drop_slots(r);
 	paxos_members_refresh(r);
 	paxos_learner_advance(r);
@@ -143,7 +138,7 @@ void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u
 	paxos_trim_flush(r, fx);
 	jump_to_table(r, table);
 	record_base(r, cookie, fx);
-	paxos_note_commit_recorded(r, r->trim, r->trim_lsn);
+	paxos_note_commit_recorded(r, r->trim, r->snapshot.base_lsn);
 	paxos_pending_retry_all(r);
 }
 
@@ -171,8 +166,8 @@ void paxos_trim_to_snapshot(struct paxos_replica *r, const struct paxos_table *t
  */
 void paxos_replica_trim_all(struct paxos_replica *r, u64 slot, u64 now_us)
 {
-	r->trim_all = port_max(r->trim_all, slot);
-	r->trim_all_us = now_us;
+	r->snapshot.trim_all = port_max(r->snapshot.trim_all, slot);
+	r->snapshot.trim_all_us = now_us;
 }
 
 /* It is said by a refusal that nobody asked for: nodes of before take it for no more than that. */
@@ -182,16 +177,17 @@ static void broadcast_trim_request(struct paxos_replica *r, struct paxos_effects
 		.type = PAXOS_TRIMMED,
 		.slot = r->trim,
 		.commit = r->commit,
-		.number = r->trim_all,
+		.number = r->snapshot.trim_all,
 	};
 
-	if (!r->trim_all || r->now_us - r->trim_said_us < paxos_heartbeat_us(r) ||
+	if (!r->snapshot.trim_all ||
+	    r->now_us - r->snapshot.trim_all_sent_us < paxos_heartbeat_us(r) ||
 	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	r->trim_said_us = r->now_us;
+	r->snapshot.trim_all_sent_us = r->now_us;
 	paxos_send(fx, r->other_members, 0, &m);
-	if (r->now_us - r->trim_all_us >= 2 * paxos_election_us(r))
-		r->trim_all = 0;
+	if (r->now_us - r->snapshot.trim_all_us >= 2 * paxos_election_us(r))
+		r->snapshot.trim_all = 0;
 }
 
 /* ---- start ---- */
@@ -208,8 +204,7 @@ bool paxos_trim_restore(struct paxos_replica *r, const struct paxos_table *table
 		return false;
 	if (table->slot > r->delivered || first) {
 		jump_to_table(r, table);
-		r->recorded = table->slot;
-		r->durable = table->slot;
+		paxos_note_commit_restored(r, table->slot);
 	} else if (table->slot > r->trim) {
 		set_base(r, table);
 	}
@@ -238,25 +233,20 @@ void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8
 	paxos_peer_on_trim_report(r, from, m->slot);
 	if (m->number) {
 		if (m->number <= m->commit)
-			r->trim_asked = port_max(r->trim_asked, m->number);
+			r->snapshot.trim_requested = port_max(r->snapshot.trim_requested,
+							      m->number);
 		return;
 	}
 	r->peer[from].unanswered_us = 0;
 	/* What it began to promise it cannot go on with: it is asked anew. */
-	if (m->ballot && m->ballot == r->ballot && !(r->promises & paxos_bit(from))) {
-		r->peer[from].collected = (struct paxos_collected) {};
-		paxos_faulty_forget_reports(r, from);
-	}
+	if (m->ballot && m->ballot == r->ballot && !(r->phase1.promises & paxos_bit(from)))
+		paxos_prepare_discard_parts(r, from);
 	/* We lag too far to lead: catch up; that voter may lead meanwhile. */
 	if (m->ballot && m->ballot == r->ballot && m->slot > r->commit &&
 	    r->voters & paxos_bit(from) &&
 	    (paxos_lags_behind_trim(r) || leader_is_stalled(r)))
 		paxos_become_follower(r);
-	/* Somebody else may have it still. */
-	if (r->fetch.through && r->fetch.peer == from) {
-		r->fetch.through = 0;
-		r->fetch.asked_us = 0;
-	}
+	paxos_fetch_on_trimmed(r, from);
 }
 
 /*
@@ -298,22 +288,36 @@ static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 void paxos_trim_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 needed = first_available_slot(r, r->commit + 1);
-	u64 repair = r->repairs ? first_available_slot(r, r->repair[0]) : 0;
+	u64 repair = r->repair.count ? first_available_slot(r, r->repair.slot[0]) : 0;
 
-	if ((needed && (!r->snapshot_needed || r->commit + 1 >= r->snapshot_told)) ||
-	    (repair && (!r->repair_needs || r->repair[0] >= r->snapshot_told))) {
-		r->snapshot_told = needed ?: repair;
-		paxos_notice(r, PAXOS_NOTICE_SNAPSHOT_NEEDED, 0, r->snapshot_told, 0);
+	if ((needed && (!r->snapshot.needed || r->commit + 1 >= r->snapshot.needed_reported)) ||
+	    (repair && (!r->snapshot.needed_for_repair ||
+			r->repair.slot[0] >= r->snapshot.needed_reported))) {
+		r->snapshot.needed_reported = needed ?: repair;
+		paxos_notice(r, PAXOS_NOTICE_SNAPSHOT_NEEDED, 0, r->snapshot.needed_reported, 0);
 	}
-	r->snapshot_needed = needed;
-	r->repair_needs = repair;
+	r->snapshot.needed = needed;
+	r->snapshot.needed_for_repair = repair;
 	broadcast_trim_request(r, fx);
 }
 
 void paxos_trim_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	if (!r->trim_cookie || r->trim_lsn > r->durable_lsn || fx->answers == PAXOS_ANSWERS_MAX)
+	if (!r->snapshot.cookie || !paxos_is_durable(r, r->snapshot.base_lsn) ||
+	    fx->answers == PAXOS_ANSWERS_MAX)
 		return;
-	answer_trim(fx, r->trim_cookie, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, r->trim);
-	r->trim_cookie = 0;
+	answer_trim(fx, r->snapshot.cookie, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, r->trim);
+	r->snapshot.cookie = 0;
+}
+
+/* Pass a snapshot, and a trim point that has become durable, to the caller: each once. */
+void paxos_trim_report(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	fx->skipped = r->snapshot.skipped;
+	r->snapshot.skipped = 0;
+	if (!r->restoring && r->trim > r->snapshot.trim_reported &&
+	    paxos_is_durable(r, r->snapshot.base_lsn)) {
+		fx->trimmed = r->trim;
+		r->snapshot.trim_reported = r->trim;
+	}
 }

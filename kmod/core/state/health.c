@@ -14,21 +14,22 @@ u16 paxos_health_impairment(const struct paxos_replica *r)
 	if (r->failed)
 		return PAXOS_REASON_INTERNAL_ERROR;
 	if (r->forgotten)
-		return r->forgotten_by ? PAXOS_REASON_STALE_DISK : PAXOS_REASON_STATE_LOST;
+		return r->admission.forgotten_by ?
+		PAXOS_REASON_STALE_DISK : PAXOS_REASON_STATE_LOST;
 	if (r->founder.displaced_by)
 		return PAXOS_REASON_ID_IN_USE;
-	if (r->outvoted)
+	if (r->crosscheck.outvoted)
 		return PAXOS_REASON_MEMBERSHIP_CONFLICT;
-	if (r->snapshot_needed)
+	if (r->snapshot.needed)
 		return PAXOS_REASON_SNAPSHOT_NEEDED;
 	if (!r->confirmed)
 		return r->settings.join ? PAXOS_REASON_JOIN_FETCHING :
 					  PAXOS_REASON_BOOTSTRAP_WAITING;
 	if (paxos_disk_hangs(r))
 		return PAXOS_REASON_DISK_HUNG;
-	if (r->low)
+	if (r->journal.low)
 		return PAXOS_REASON_JOURNAL_EXHAUSTED;
-	return r->full ? PAXOS_REASON_JOURNAL_FULL : 0;
+	return r->space.full ? PAXOS_REASON_JOURNAL_FULL : 0;
 }
 
 /* Is @member unable to help even with a membership change, which needs little journal space? */
@@ -97,7 +98,8 @@ bool paxos_health_able(const struct paxos_replica *r, unsigned int i)
 	if (i == r->self)
 		return !paxos_health_impairment(r) && !paxos_removed(r) && !out_of_reach(r);
 	return paxos_linked(r, i) && !peer->summary.impairment && !peer->fresh && !peer->full &&
-	       !peer->forgotten && !(r->differ & paxos_bit(i)) && !paxos_health_lags(r, i);
+	       !peer->forgotten && !(r->crosscheck.dissenters & paxos_bit(i)) &&
+	       !paxos_health_lags(r, i);
 }
 
 static u32 able_voters(const struct paxos_replica *r)

@@ -123,5 +123,5 @@ void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_mess
  */
 bool paxos_refuses_values(const struct paxos_replica *r, const struct paxos_effects *fx)
 {
-	return r->no_room || fx->journal_full;
+	return r->space.group_full || fx->journal_full;
 }

@@ -25,7 +25,7 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 	if (slot <= r->trim || slot > r->delivered + PAXOS_AHEAD ||
 	    slot + PAXOS_BEHIND <= r->delivered)
 		return NULL;
-	if (at->slot > slot || at->lsn > r->durable_lsn)
+	if (at->slot > slot || !paxos_is_durable(r, at->lsn))
 		return NULL;
 	paxos_buf_put(at->entry.value.buf);
 	if (at->report_ballot)
@@ -40,11 +40,11 @@ bool paxos_slots_blocked(const struct paxos_replica *r, u64 last)
 {
 	const struct paxos_slot *at = &r->slot[last & (PAXOS_SLOTS - 1)];
 
-	if (r->failed || r->outvoted)
+	if (r->failed || r->crosscheck.outvoted)
 		return false;
 	if (last > r->delivered + PAXOS_AHEAD)
 		return r->delivered < r->commit;
-	return at->slot < last && at->lsn > r->durable_lsn;
+	return at->slot < last && !paxos_is_durable(r, at->lsn);
 }
 
 /* What a promise says of @slot, which is accepted or chosen; the entry is borrowed. */
@@ -86,20 +86,6 @@ void paxos_slots_clear(struct paxos_replica *r)
 }
 
 /*
- * Record @lsn tells that all through @slot is chosen.  With steady traffic each batch
- * tells more while the one before it is being written: so both are known.
- */
-void paxos_note_commit_recorded(struct paxos_replica *r, u64 slot, u64 lsn)
-{
-	if (r->recorded_lsn < lsn) {
-		r->flying = r->recorded;
-		r->flying_lsn = r->recorded_lsn;
-	}
-	r->recorded = slot;
-	r->recorded_lsn = lsn;
-}
-
-/*
  * The journal says how far the log is chosen before it says more of any slot,
  * so that replay moves on just as the node did.
  */
@@ -107,7 +93,7 @@ void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	static const struct paxos_entry none;
 
-	if (r->recorded == r->commit)
+	if (r->journal.commit.value == r->commit)
 		return;
 	paxos_batch_add(fx->batch, PAXOS_RECORD_CHOSEN, r->commit, 0, &none);
 	paxos_note_commit_recorded(r, r->commit, fx->batch->sequence);
@@ -117,7 +103,7 @@ void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *entry)
 {
 	if (entry->type == PAXOS_ENTRY_FORMAT)
-		r->recorded_rules = port_max((u64)r->recorded_rules, entry->id.sequence);
+		r->journal.log_format = port_max((u64)r->journal.log_format, entry->id.sequence);
 }
 
 /*
@@ -126,7 +112,7 @@ void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *en
  */
 u8 paxos_replica_log_format(const struct paxos_replica *r)
 {
-	return port_max(r->table.log_format, r->recorded_rules);
+	return port_max(r->table.log_format, r->journal.log_format);
 }
 
 static void record_slot(struct paxos_replica *r, struct paxos_effects *fx,

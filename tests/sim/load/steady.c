@@ -782,7 +782,7 @@ static void check_links(u64 rate)
 static bool nothing_resent(void)
 {
 	struct paxos_view *view = malloc(sizeof(*view));
-	bool none = node[0].accepts <= (NODES - 1) * node[0].r->next_slot;
+	bool none = node[0].accepts <= (NODES - 1) * node[0].r->proposer.next_slot;
 	u32 i;
 
 	paxos_replica_view(node[0].r, view);

@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Choosing and delivering values: the state and functions of the acceptor, the proposer and the
+ * learner.  Only this directory writes these structures.  Masks are of member indices.
+ */
+#ifndef _PAXOS_CORE_CONSENSUS_H
+#define _PAXOS_CORE_CONSENSUS_H
+
+#include "../state/durable.h"
+#include "../state/slots.h"
+
+/*
+ * A leader stops proposing while its undecided values have this many bytes.  A new leader starts
+ * with the lower limit, and raises it by the bytes that it commits.  Otherwise, if leaders changed
+ * faster than a window can be chosen, each of them would only write the whole window again.
+ */
+#define PAXOS_OPEN_BYTES	(1024u * 1024)
+#define PAXOS_OPEN_BYTES_INITIAL (64u * 1024)
+
+#define PAXOS_WAITING_MAX	512u	/* local proposals that have not been issued yet */
+#define PAXOS_FORWARD_BYTES	(1024u * 1024)	/* of forwarded local proposals in flight */
+#define PAXOS_QUEUE_MAX		1024u	/* forwarded proposals that wait for a slot */
+#define PAXOS_CLIENTS_OUTSTANDING 64u	/* proposals with a client id in flight */
+#define PAXOS_FAULTS_MAX	2048u	/* FAULTY reports in one phase 1 */
+#define PAXOS_REPAIRS_MAX	4096u	/* slots that wait for repair; with more, rule 7 applies */
+#define PAXOS_LEARN_SLOTS	256u	/* slots for one LEARN, on a path without a window */
+#define PAXOS_LEARN_BYTES	(512u << 10)	/* the same limit in bytes, approximately */
+#define PAXOS_LEARN_BODY	(16u << 10)	/* bytes in one LEARNT, approximately */
+#define PAXOS_PROMISE_PARTS_MAX	(PAXOS_AHEAD + 1)	/* PROMISE messages in one reply */
+#define PAXOS_COMMIT_LAZY_US	500000u	/* an idle node records its commit index after this */
+
+/*
+ * An ACCEPT or FORWARD is closed at this size; an ACCEPT also at this number of slots.  Large
+ * messages are cheap: lost fragments are retransmitted singly, and an acceptor writes once for the
+ * whole message.  But every value in one waits for its last fragment, and each host's copy waits
+ * for the previous host's.  An ACCEPT therefore holds at most half of what a large number of
+ * callers have in flight (measured with tests/sim/load).
+ */
+#define PAXOS_BODY_TARGET	24576u
+#define PAXOS_BODY_SLOTS	64u
+
+/*
+ * The acceptor's reply to a PREPARE.  It is a frozen copy of the accepted entries, so that its
+ * parts are consistent even if they are sent at different times (rule 4).
+ */
+struct paxos_promise {
+	u64 ballot;			/* of the PREPARE; 0: there is no reply */
+	u8 to;				/* the candidate's member index */
+	u64 first;			/* the PREPARE's first slot */
+	u64 commit;			/* this node's commit index when the reply was frozen */
+	u64 number;			/* identifies the reply within this incarnation */
+	u64 lsn;			/* must be durable before a part is sent (rule 1) */
+	u64 sent_us;			/* when the latest part was sent */
+	u16 items, next;		/* entries in @item, and the next one to send */
+	u16 part, parts;		/* the next part to send, and their number */
+	struct paxos_item item[PAXOS_AHEAD];	/* each holds a reference to its value */
+};
+
+struct paxos_acceptor {
+	/* The highest ballot promised, for all slots (rule 2). */
+	struct paxos_durable_value promised;
+	u64 ballot_used;		/* this node's highest own ballot; at most @promised */
+	u64 replies;			/* the number of the newest reply */
+	struct paxos_promise promise;
+};
+
+/* The parts of one member's promise that have arrived. */
+struct paxos_collected {
+	u64 number;			/* of the reply being collected; 0: none */
+	u64 first;			/* the first slot of the PREPARE that it answers */
+	u16 count, received;		/* parts in the reply, and how many have arrived */
+	u64 part[(PAXOS_PROMISE_PARTS_MAX + 63) / 64];	/* bitmap of the received parts */
+};
+
+/* @member's promise reported that it accepted @slot at @ballot but lost the value (rule 9). */
+struct paxos_fault {
+	u64 slot, ballot;
+	u8 member;
+};
+
+/*
+ * Phase 1 of this node's own ballot; valid while it has one.  A leader keeps collecting promises,
+ * because a later configuration may need them (rule 13).
+ */
+struct paxos_phase1 {
+	u64 ballot_lsn;			/* must be durable before a PREPARE is sent (rule 3) */
+	u64 sent_us;			/* when PREPAREs were last sent */
+	u64 first;			/* the first undecided slot when phase 1 began */
+	u32 promises;			/* members whose promise is complete; 0 without a ballot */
+	u64 reported_commit;		/* the highest commit index in a complete promise */
+	u64 reported_slot;		/* the highest slot that a promise has an entry for */
+	u32 faults;			/* entries in @fault */
+	struct paxos_fault fault[PAXOS_FAULTS_MAX];
+};
+
+/* A proposal that waits at the leader for a slot. */
+struct paxos_queued {
+	struct paxos_entry entry;
+	u64 epoch;			/* as in struct paxos_waiting */
+};
+
+/* Phase 2 of this node's own ballot; valid while it leads. */
+struct paxos_proposer {
+	/*
+	 * The next slot to propose in.  Each earlier slot is known or reported to be chosen, or has
+	 * a proposal at this ballot.
+	 */
+	u64 next_slot;
+	bool noop_due;			/* the no-op that begins this ballot is not proposed yet */
+	u64 format_slot;		/* where this node last proposed a newer log format */
+	u64 open_bytes;			/* of the values that are proposed and undecided */
+	u64 open_limit;			/* for @open_bytes; grows to PAXOS_OPEN_BYTES */
+	u64 resent_commit;		/* the commit index when ACCEPTs were last repeated */
+	u32 queue_head, queue_tail;	/* free-running indices; the queue is empty on a follower */
+	struct paxos_queued queue[PAXOS_QUEUE_MAX];
+};
+
+/* Collects slots into ACCEPT messages; lives on the stack. */
+struct paxos_accepts {
+	struct paxos_writer writer;
+	u32 to;				/* the members that the open message is for */
+	bool open;			/* @writer holds a message that has not been sent */
+};
+
+/* The leader's ACCEPTs that are held back for the members outside the fastest majority. */
+struct paxos_deferred {
+	u32 fastest;			/* the members whose votes chose the newest slot */
+	u32 members;			/* these lack the slots from @from on; 0: none is held */
+	u64 from;
+	u64 sent_us;			/* when every member had last been sent every slot */
+};
+
+/* The cookie of this node's CONFIG proposal.  membership.c answers the real caller. */
+#define PAXOS_MEMBERSHIP_COOKIE	(~0ull)
+
+/* A local proposal that has not been issued.  It has no id yet, and can be withdrawn. */
+struct paxos_waiting {
+	struct paxos_value value;
+	u64 cookie;			/* identifies the caller */
+	u64 client, sequence;		/* the client's own id for it; 0: it has none */
+	u64 epoch;			/* the last in which it was found undelivered (clients.c) */
+	u8 type;			/* PAXOS_ENTRY_VALUE, or CONFIG from membership.c */
+};
+
+/* A local proposal that has been issued: given an id, and forwarded or proposed. */
+struct paxos_outstanding {
+	struct paxos_entry entry;	/* type 0: this element is free */
+	u64 cookie;			/* 0: the caller has stopped waiting */
+	u64 epoch;			/* as in struct paxos_waiting */
+	u64 sent_us;			/* the latest attempt; 0: none since the leader changed */
+	u8 resent;			/* repetitions since then; at most PAXOS_DOUBLINGS_MAX */
+};
+
+/* This node's own proposals, from submission until they are answered. */
+struct paxos_pending {
+	u32 waiting_head, waiting_tail;	/* free-running indices */
+	struct paxos_waiting waiting[PAXOS_WAITING_MAX];
+	u64 sequence;			/* for the next proposal without a client id; from 1 */
+	/* Proposals without a client id, indexed by sequence number (rule 8). */
+	struct paxos_outstanding outstanding[PAXOS_DEDUP_WINDOW];
+	/* Proposals with a client id, in any order. */
+	struct paxos_outstanding client[PAXOS_CLIENTS_OUTSTANDING];
+	u32 unanswered;			/* elements in use in those two arrays */
+	u64 unanswered_bytes;		/* the total length of their values */
+	u64 renewed_evictions;		/* the table's eviction count when epochs were renewed */
+	int next_hop;			/* the member that proposals are forwarded to; -1: none */
+	u64 retried_slot;		/* the last delivered slot when FORWARDs were repeated */
+	u64 retry_us;			/* no outstanding proposal is due for a retry before this */
+};
+
+/* The newest commit index that the owner of a ballot has announced (rule 5). */
+struct paxos_learner_state {
+	u64 heard_ballot;		/* the highest such ballot */
+	u64 heard_commit;		/* the highest commit index at @heard_ballot */
+	u64 behind_us;			/* if that is above this node's: since when */
+};
+
+/* This node's newest LEARN for missing slots. */
+struct paxos_fetch {
+	u64 from;			/* the first slot requested */
+	u64 through;			/* it ends when this slot is chosen; 0: it has ended */
+	u64 sent_us;
+	u8 peer;			/* the member that it was sent to */
+	bool following;			/* its count was PAXOS_LEARN_ALL */
+};
+
+/* The slots that one peer is being sent. */
+struct paxos_feed {
+	u64 next, last;			/* the remaining slots; @last may be PAXOS_LEARN_ALL */
+	u32 bytes;			/* sent from memory on a path without a window */
+	bool reading;			/* the caller is reading its journal from @next on */
+	bool announced;			/* the commit index was sent after the last ACCEPT */
+};
+
+struct paxos_feeds {
+	u32 active;			/* the members that have a feed */
+	u32 following;			/* those of them whose feed has no last slot */
+	u8 turn;			/* the member that was served first in the last flush */
+	bool moved;			/* a feed advanced in the last flush, and may have more */
+	struct paxos_feed feed[PAXOS_MEMBERS_MAX];
+};
+
+/* A peer has replied that its copy of a slot is corrupt. */
+struct paxos_loss_report {
+	u64 slot;
+	u64 since_us, last_us;		/* its first and its latest such reply */
+};
+
+/* Delivered slots whose value is corrupt on this node (rule 9). */
+struct paxos_repair {
+	u32 count;
+	u64 slot[PAXOS_REPAIRS_MAX];	/* ascending; all are above the trim point */
+	u32 turn;			/* modulo @count, the index of the slot to request next */
+	u8 peer;			/* the member that was asked last */
+	u64 sent_us;			/* when it was asked; 0: the next request is due at once */
+};
+
+/* acceptor.c */
+void paxos_nack(struct paxos_replica *r, u8 to, u64 refused, struct paxos_effects *fx);
+void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx);
+void paxos_promise_ballot(struct paxos_replica *r, struct paxos_effects *fx, u64 ballot);
+void paxos_acceptor_written(struct paxos_replica *r);
+void paxos_acceptor_release(struct paxos_replica *r);
+void paxos_acceptor_forget_member(struct paxos_replica *r, unsigned int member);
+bool paxos_acceptor_answering(const struct paxos_replica *r, u64 since_us);
+void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+		      struct paxos_effects *fx);
+void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+		     struct paxos_effects *fx);
+
+/* prepare.c */
+void paxos_prepare_begin(struct paxos_replica *r);
+void paxos_prepare_send(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_prepare_discard_parts(struct paxos_replica *r, unsigned int member);
+void paxos_prepare_forget_member(struct paxos_replica *r, unsigned int member);
+void paxos_prepare_saw_chosen(struct paxos_replica *r, u64 ballot);
+bool paxos_prepare_collecting(const struct paxos_replica *r, u64 since_us);
+void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_prepare_written(struct paxos_replica *r);
+void paxos_prepare_tick(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* faulty.c */
+bool paxos_faulty_report(struct paxos_replica *r, u64 slot, u64 ballot, u8 member);
+void paxos_faulty_forget_reports(struct paxos_replica *r, u8 member);
+bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot);
+u64 paxos_faulty_blocked(const struct paxos_replica *r);
+
+/* propose.c */
+void paxos_propose_begin(struct paxos_replica *r);
+bool paxos_propose_has_next(const struct paxos_replica *r);
+void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool hold);
+void paxos_propose_stop(struct paxos_replica *r);
+
+/* noop.c */
+u8 paxos_founders_log_format(const struct paxos_replica *r);
+bool paxos_noop_raises_format(const struct paxos_replica *r);
+struct paxos_entry paxos_noop(struct paxos_replica *r);
+
+/* accept.c */
+bool paxos_accept_decides(struct paxos_replica *r, u64 slot);
+void paxos_accept_on_chosen(struct paxos_replica *r, const struct paxos_item *item);
+void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_accept_written(struct paxos_replica *r);
+void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx,
+			 struct paxos_accepts *a);
+void paxos_accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a,
+		       const struct paxos_slot *slot, u32 to);
+u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from);
+void paxos_accept_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to);
+void paxos_accept_tick(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* deferred.c */
+void paxos_deferred_begin(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_deferred_flush(struct paxos_replica *r, struct paxos_effects *fx, bool proposed);
+u64 paxos_deferred_due_us(const struct paxos_replica *r);
+void paxos_deferred_forget_member(struct paxos_replica *r, unsigned int member);
+
+/* forward.c */
+bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal_id *id);
+bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch);
+void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
+		      struct paxos_effects *fx);
+
+/* pending.c */
+bool paxos_pending_allowed(const struct paxos_replica *r);
+bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *waiting,
+		       struct paxos_effects *fx);
+void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+u8 paxos_pending_next(const struct paxos_replica *r);
+struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r);
+bool paxos_pending_any(const struct paxos_replica *r);
+void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
+			     u64 first, struct paxos_effects *fx);
+void paxos_pending_retry_all(struct paxos_replica *r);
+int paxos_pending_next_hop(const struct paxos_replica *r);
+void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_pending_clear(struct paxos_replica *r);
+
+/* learner.c */
+void paxos_learner_advance(struct paxos_replica *r);
+void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit);
+void paxos_learner_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_learner_written(struct paxos_replica *r);
+void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* catchup.c */
+void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+		     struct paxos_effects *fx);
+void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_fetch_cancel(struct paxos_replica *r);
+void paxos_fetch_forget_member(struct paxos_replica *r, unsigned int member);
+void paxos_fetch_on_trimmed(struct paxos_replica *r, u8 from);
+
+/* feed.c */
+void paxos_feed_end(struct paxos_replica *r, unsigned int member);
+void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_feed_backlogged(struct paxos_replica *r);
+void paxos_feed_flush(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* repair.c */
+bool paxos_repair_is_queued(const struct paxos_replica *r, u64 slot);
+bool paxos_repair_any(const struct paxos_replica *r, u64 through);
+void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from);
+bool paxos_faulty_at_peer(struct paxos_replica *r, u64 slot, u8 member);
+bool paxos_repair_add(struct paxos_replica *r, u64 slot);
+void paxos_repair_remove(struct paxos_replica *r, u64 slot);
+void paxos_repair_trim(struct paxos_replica *r);
+bool paxos_repair_slot(struct paxos_replica *r, const struct paxos_item *item,
+		       struct paxos_effects *fx);
+void paxos_repair_flush(struct paxos_replica *r, struct paxos_effects *fx);
+
+#endif /* _PAXOS_CORE_CONSENSUS_H */

@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * Deciding which node leads, and the services of a leader.  Only this directory writes these
+ * structures.  Masks are of member indices.
+ */
+#ifndef _PAXOS_CORE_LEADER_H
+#define _PAXOS_CORE_LEADER_H
+
+#include "../format/summary.h"
+#include "../replica.h"
+
+#define PAXOS_BARRIERS_MAX	256u	/* in flight, for local callers and for peers together */
+#define PAXOS_COMMIT_NOTICE_US	1000u	/* a leader announces a new commit index within this */
+
+/* A write may take this long, however short the election timeout is. */
+#define PAXOS_HUNG_MIN_US	1000000u
+
+/* Phase 1 waits for two disks in a row, and each may have to finish another write first. */
+#define PAXOS_PHASE_1_WRITES	4u
+
+struct paxos_election {
+	u64 leader_heard_us;		/* the last ACCEPT or HEARTBEAT from a leader */
+	/* The ballot of the pre-vote in progress; 0: none.  This node then has no ballot yet. */
+	u64 prevote_ballot;
+	u32 prevotes;			/* the members that granted it, including this node */
+	u64 prevote_until_us;		/* PREVOTE is repeated until then */
+};
+
+/* Valid while this node leads. */
+struct paxos_heartbeat {
+	u64 number;			/* of the newest heartbeat that wants a reply; only grows */
+	u64 sent_us;			/* when that was sent */
+	/*
+	 * A commit notice waits for an ACCEPT to carry it.  The wait began at @delayed_us, when the
+	 * replica's @commit_sent was @delayed_from.
+	 */
+	u64 delayed_from, delayed_us;
+	u64 origins_notified;		/* the commit index last sent to the proposals' origins */
+};
+
+struct paxos_transfer {
+	/* The hand-over that this node is carrying out as leader. */
+	u16 to;				/* the successor's node id; 0: there is none */
+	u8 cause;			/* enum paxos_cause */
+	u64 until_us;			/* the leader resumes at this time */
+	u64 sent_us;			/* the last TRANSFER to the successor; 0: none yet */
+
+	/* The request of a local caller, which this node passes to the leader. */
+	u16 request_node;		/* the node that is to lead; 0: there is no request */
+	u64 cookie;
+	u64 request_first_us;		/* when it was first passed on; 0: not yet */
+	u64 request_sent_us;		/* when it was last passed on */
+};
+
+/* Mode basic.  A round is one ballot of this node: phase 1, then phase 2 until it is done. */
+struct paxos_basic {
+	u64 backoff_us;			/* grows with each round that fails without progress */
+	u64 next_round_us;		/* no round begins before this time */
+	bool in_round;
+	bool round_full;		/* the round has given a slot to every waiting proposal */
+	bool gap;			/* a round is needed to finish undecided slots */
+};
+
+/* A barrier in flight, for a local caller or for a peer. */
+struct paxos_barrier {
+	u64 number;			/* assigned by this node; 0: this element is free */
+	u64 cookie;			/* of the local caller */
+	u8 from;			/* the requesting member; this node's index if local */
+	bool relayed;			/* a peer has relayed it, so it is not passed on again */
+	bool assigned;			/* this node leads, and has set @slot and @round */
+	bool confirmed;			/* @slot is final */
+	u64 slot;			/* S in the proof in barrier.c */
+	/*
+	 * Until it is confirmed: the number of the heartbeat that a majority must acknowledge, or
+	 * in mode basic the ballot whose phase 1 must succeed.  Afterwards: the confirming ballot.
+	 */
+	u64 round;
+	u64 sent_us;			/* the last BARRIER toward the leader; 0: none yet */
+	u64 sent_ballot;		/* the ballot of that leader */
+	u64 session, peer_number;	/* the requesting peer's session, and its own @number */
+	u64 requested_us;		/* the last BARRIER from that peer */
+};
+
+struct paxos_barriers {
+	struct paxos_barrier pool[PAXOS_BARRIERS_MAX];
+	u64 next_number;		/* from 1; a later barrier has a higher number */
+	u32 count;			/* elements of @pool in use */
+};
+
+/* Journal space, as of the last flush. */
+struct paxos_space {
+	u16 used;			/* of this node's journal, in thousandths */
+	bool full;			/* this node has little space for new values */
+	bool group_full;		/* no majority has space; followers copy their leader */
+};
+
+/* What a leader knows about one member as a successor. */
+struct paxos_successor {
+	u64 fit_since_us;		/* it has been fit to lead since then; 0: it is not */
+	u16 node;			/* the node that reported @priority; 0: none has yet */
+	u8 priority;
+};
+
+/* When a leader hands over by itself, and to which voter. */
+struct paxos_succession {
+	struct paxos_handover last;	/* the latest attempt */
+	u64 last_us;			/* when it began; 0: there was none */
+	u32 tried;			/* the members already tried for @last.cause */
+	u8 backoff;			/* the number of recent attempts because of priority */
+	u64 pinned;			/* this node's ballot, if an administrator made it leader */
+	bool stopping;			/* this node is about to stop */
+	bool led;			/* it had a ballot then, so it must wait for a successor */
+	u64 stop_us;			/* when the stop began, or the last flush as leader since */
+	struct paxos_successor member[PAXOS_MEMBERS_MAX];
+};
+
+/* The latency of this node's journal writes, and whether its disk counts as slow. */
+struct paxos_latency {
+	u64 writes, total_us;		/* in the current period */
+	u64 period_us;			/* when that period began */
+	u32 write_us;			/* the mean of the last period; 0: not measured yet */
+	u64 peak_us, peak_until_us;	/* the longest recent wait for a write, and its expiry */
+	u8 slow_periods;		/* consecutive slow periods, up to SLOW_PERIODS */
+	u64 slow_since_us;		/* the end of the first of them */
+	bool slow;			/* the disk has been slow for long enough to count */
+	u8 strikes;			/* how often it was slow while this node led */
+	u64 hold_until_us;		/* it is reported as slow until then, even if it recovers */
+};
+
+/* role.c */
+u64 paxos_next_ballot(const struct paxos_replica *r);
+void paxos_become_candidate(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* election.c */
+void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+		      struct paxos_effects *fx);
+void paxos_on_prevote_yes(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+			  struct paxos_effects *fx);
+void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m);
+void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_election_forget_member(struct paxos_replica *r, unsigned int member);
+
+/* heartbeat.c */
+void paxos_heartbeat_begin(struct paxos_replica *r);
+void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+			struct paxos_effects *fx);
+void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx);
+u64 paxos_heartbeat_notice_us(const struct paxos_replica *r);
+
+/* transfer.c */
+void paxos_transfer_add(struct paxos_replica *r, u16 node, u64 cookie,
+			struct paxos_effects *fx);
+bool paxos_transfer_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+void paxos_transfer_begin(struct paxos_replica *r, u16 node, enum paxos_cause cause, u64 limit_us);
+void paxos_on_transfer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+		       struct paxos_effects *fx);
+void paxos_transfer_flush(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* succession.c */
+unsigned int paxos_succession_rank(const struct paxos_replica *r);
+void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *fx);
+void paxos_succession_flush(struct paxos_replica *r);
+void paxos_succession_report(const struct paxos_replica *r, struct paxos_summary *summary);
+void paxos_succession_view(const struct paxos_replica *r, struct paxos_view *v);
+
+/* latency.c */
+u32 paxos_latency_of(const struct paxos_replica *r, unsigned int member);
+bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int member,
+			       unsigned int than);
+bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member);
+bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member);
+void paxos_latency_tick(struct paxos_replica *r);
+u64 paxos_latency_of_quorum(const struct paxos_replica *r);
+
+/* basic.c */
+void paxos_basic_refused(struct paxos_replica *r);
+void paxos_basic_tick(struct paxos_replica *r);
+bool paxos_basic_closing(const struct paxos_replica *r);
+void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_basic_delay(struct paxos_replica *r, u64 until_us);
+void paxos_basic_want_round(struct paxos_replica *r);
+
+/* barrier.c */
+bool paxos_barrier_add(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+bool paxos_barrier_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx);
+void paxos_barrier_forget_member(struct paxos_replica *r, u8 from);
+void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+			     struct paxos_effects *fx);
+bool paxos_barrier_wanted(const struct paxos_replica *r);
+void paxos_barrier_on_prepare(struct paxos_replica *r);
+void paxos_barrier_stop(struct paxos_replica *r);
+void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* space.c */
+void paxos_space_flush(struct paxos_replica *r, struct paxos_effects *fx);
+
+#endif /* _PAXOS_CORE_LEADER_H */
