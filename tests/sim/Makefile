@@ -89,17 +89,20 @@ build/sanitized/%.o: ../../%.c
 
 -include $(wildcard build/*/*/*/*.d build/*/*/*/*/*.d)
 
-test: sim unit-locks mutants-apply
+test: sim unit-locks layers mutants-apply
 	./sim --seeds 1..100
 	./unit-locks
 
-check: all locks digest
+check: all locks layers digest
 	./unit
 	./flips
 	./steady
 	./sim-san --seeds 1501..1700
 	./sim --seeds 101..600
 	./sim --seeds 1..360 --with pairs
+
+layers: $(call plain,$(REPLICA))
+	../static/layers build/plain/kmod/core
 
 seed_digest = "$$(build/sim-digest --seed $1 | grep '^digest ')"
 
@@ -130,5 +133,5 @@ mutants-apply:
 clean:
 	rm -rf build sim sim-san unit flips steady sim-locks unit-locks
 
-.PHONY: all test check digest locks soak mutants mutants-apply \
+.PHONY: all test check layers digest locks soak mutants mutants-apply \
 	mutant-sim-locks mutant-unit-locks clean
