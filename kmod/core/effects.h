@@ -1,14 +1,22 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Events and effects: all that goes into the core and all that comes out.
+ * Events and effects: the inputs and outputs of the protocol core.
  *
- *	step(event)	takes one input in; refuses it, unchanged, without room
- *	flush()		says what is to be done; called when the input is drained,
- *			again and again until it has nothing more to say
+ * The core does no I/O.  The code around it ("the caller": the kernel module, the simulator or a
+ * test) passes in events, and carries out the effects that come back:
  *
- * Both write into one struct paxos_effects that the caller owns, carries out,
- * and resets.  Memory that effects point to stays valid until the next step or
- * flush; the caller takes references to buffers that it keeps.
+ *	paxos_replica_step()	processes one event.  If the event's effects might not fit, it
+ *				changes nothing and returns false; pass the event again later.
+ *	paxos_replica_flush()	produces the effects that are batched across events.  Call it
+ *				once the input is drained, and repeat until it returns false.
+ *
+ * Both write into a struct paxos_effects, which the caller owns, carries out and resets.  Memory
+ * that an effect points to is valid until the next step or flush.  To keep a buffer for longer, the
+ * caller takes a reference to it.
+ *
+ * README.md defines the terms, and the safety rules that are cited as "rule N".  Other nodes are
+ * named by node id or by member index.  An index is below PAXOS_MEMBERS_MAX and is local to this
+ * replica; paxos_replica_member() and paxos_replica_peer() convert between the two.
  */
 #ifndef _PAXOS_CORE_EFFECTS_H
 #define _PAXOS_CORE_EFFECTS_H
@@ -16,181 +24,229 @@
 #include "format/message.h"
 #include "format/record.h"
 
-#define PAXOS_SENDS_MAX		64u	/* messages in one set of effects */
-#define PAXOS_ARENA_SIZE	(192u << 10)	/* bytes of bodies in one set */
-#define PAXOS_CHOSEN_MAX	128u	/* slots delivered in one set */
-#define PAXOS_ANSWERS_MAX	128u	/* proposals answered in one set */
-#define PAXOS_SERVES_MAX	4u	/* reads of old slots asked for in one set */
-#define PAXOS_NOTICES_MAX	16u	/* in one set; more are dropped */
+/* The capacity of one struct paxos_effects. */
+#define PAXOS_SENDS_MAX		64u		/* messages to send */
+#define PAXOS_ARENA_SIZE	(192u << 10)	/* bytes of encoded messages */
+#define PAXOS_CHOSEN_MAX	128u		/* delivered slots */
+#define PAXOS_ANSWERS_MAX	128u		/* answers to requests */
+#define PAXOS_SERVES_MAX	4u		/* journal reads for peers */
+#define PAXOS_NOTICES_MAX	16u		/* notices; any more are dropped */
 
 /*
- * Bytes of arena that one step may use besides the bodies that flush writes:
- * its own small answers.
+ * Bytes of the arena that the core reserves for one small message, such as a reply that a step
+ * sends directly.
  */
 #define PAXOS_SMALL_MESSAGE	2048u
 
-/* A message to be sent, once all records through @lsn are durable (rule 1). */
+/*
+ * Effect: send a message.  The caller must hold it back until the journal is durable through the
+ * batch with sequence number @lsn (rule 1).
+ */
 struct paxos_send {
-	u64 lsn;			/* 0: at once */
-	u32 to;				/* mask of member indices; 0: whom the event came from */
-	u8 type;
-	u8 *body;			/* in the arena */
-	u32 length;
+	u64 lsn;			/* 0: send at once */
+	u32 to;				/* mask of member indices; 0: the sender of the event */
+	u8 type;			/* enum paxos_message_type */
+	u8 *body;			/* the encoded message, in paxos_effects.arena */
+	u32 length;			/* bytes at @body */
 };
 
 /*
- * A slot to be delivered: chosen, in order, without gaps; but those through
- * effects.skipped are delivered no more, for a snapshot took their place.
+ * Effect: deliver a chosen slot to the application.  Slots are delivered in order.  The only gaps
+ * are the slots through paxos_effects.skipped, which a snapshot has replaced.
  *
- * If its value is lost here (rule 9) it is delivered all the same, with the length
- * of the value but without data; and again, out of order and with @repair, when the
- * value was written anew.  A @repair changes neither what the slot counts as (it may
- * have been a duplicate: @type is the entry's own then) nor how far is delivered.  In
- * a replay there is none: there the journal's newest record of the slot is whole.
+ * A slot whose value is corrupt on this node (rule 9) is still delivered, with the value's length
+ * but no data.  Once the value has been fetched from a peer and rewritten, the slot is delivered a
+ * second time, out of order and with @repair set.
+ *
+ * A repair only supplies the value.  It does not advance the delivery position.  Nor does it change
+ * the type that the slot was first delivered with: its @type is the entry's own, even for a
+ * duplicate.  Journal replay produces no repairs, because the newest record of a repaired slot is
+ * intact.
  */
 struct paxos_chosen {
 	u64 slot;
-	u64 ballot;
-	u8 type;			/* NOOP also for a duplicate (rule 8) */
-	bool repair;
-	struct paxos_entry entry;	/* borrowed; take a reference to keep it */
+	u64 ballot;			/* at which this node accepted or learned the entry */
+	u8 type;			/* PAXOS_ENTRY_*; a duplicate counts as a NOOP (rule 8) */
+	bool repair;			/* a second delivery, with the repaired value */
+	struct paxos_entry entry;	/* as chosen; take a reference to keep its value */
 };
 
+/* The result of a request, which is an event that carries a cookie. */
 enum paxos_outcome {
-	PAXOS_OUTCOME_CHOSEN,
-	PAXOS_OUTCOME_UNKNOWN,		/* it left this node: rule 11 */
-	PAXOS_OUTCOME_WITHDRAWN,	/* it never did, and never will */
-	PAXOS_OUTCOME_FULL,		/* never did: the journal is full */
-	PAXOS_OUTCOME_STALE,		/* outlived, evicted, or overtaken: see @why */
-	PAXOS_OUTCOME_REFUSED,		/* a command that makes no sense now: see @why */
-};
-
-/* Why a command was refused. */
-enum paxos_why {
-	PAXOS_WHY_NONE,
-	PAXOS_WHY_NOT_MEMBER,
-	PAXOS_WHY_IS_MEMBER,
-	PAXOS_WHY_NOT_VOTER,
-	PAXOS_WHY_IS_VOTER,
-	PAXOS_WHY_USED_ID,		/* the id was a member's before (rule 7) */
-	PAXOS_WHY_BEHIND,		/* the learner has not caught up */
-	PAXOS_WHY_NO_ANSWER,		/* the node to be added does not answer */
-	PAXOS_WHY_MAJORITY,		/* a working majority would be lost */
-	PAXOS_WHY_BUSY,			/* another change is under way */
-	PAXOS_WHY_OVERTAKEN,		/* another change came first */
-	PAXOS_WHY_TOO_MANY,		/* nodes, voters, or removed ids */
-	PAXOS_WHY_LAST_VOTER,
-	PAXOS_WHY_NOT_CHOSEN,		/* the slot is not chosen and durable here */
-	PAXOS_WHY_TRIMMED,		/* @slot is the oldest that anybody serves */
-	PAXOS_WHY_NO_PEER,		/* nobody in contact can serve it */
-	PAXOS_WHY_NO_LEADER,
-	PAXOS_WHY_MODE,			/* there is no leader in mode basic */
-	PAXOS_WHY_TOO_LITTLE,		/* trim: it frees less than it takes; @slot would do */
-	PAXOS_WHY_SUPERSEDED,		/* client: sequence below its window, or evicted */
-	PAXOS_WHY_DAMAGED,		/* trim: @slot is lost here, and no peer gave it yet */
-	PAXOS_WHY_OLDER,		/* the node to be added does not know the log's rules */
-	PAXOS_WHY_NOT_JOINING,		/* the node to be added was formatted without --join */
-};
-
-struct paxos_answer {
-	u64 cookie;
-	enum paxos_outcome outcome;
-	u8 why;				/* enum paxos_why */
-	u64 slot;
-	u64 ballot;
+	PAXOS_OUTCOME_CHOSEN,		/* success: the value was chosen, or the command is done */
+	PAXOS_OUTCOME_UNKNOWN,		/* it may have taken effect, or may yet (rule 11) */
+	PAXOS_OUTCOME_WITHDRAWN,	/* it has not taken effect, and never will */
+	PAXOS_OUTCOME_FULL,		/* withdrawn because the journal is full */
+	PAXOS_OUTCOME_STALE,		/* a client's proposal is too old: PAXOS_WHY_SUPERSEDED */
+	PAXOS_OUTCOME_REFUSED,		/* the command is not possible now; @why has the reason */
 };
 
 /*
- * Peer @to lacks chosen slots that are no longer in memory: read and send them as
- * LEARNT, then call paxos_replica_served().  Or, if @table, it wants the table at slot
- * @from: build it as below, and send it with paxos_table_body(), once for each piece.
+ * Why a request failed.  @slot is the field of struct paxos_answer.  TOO_LITTLE and DAMAGED depend
+ * on the journal, so the caller reports them itself.
+ */
+enum paxos_why {
+	PAXOS_WHY_NONE,
+	PAXOS_WHY_NOT_MEMBER,		/* the named node, or this node, is not a member */
+	PAXOS_WHY_IS_MEMBER,		/* the node to be added is already a member */
+	PAXOS_WHY_NOT_VOTER,		/* the named node is only a learner */
+	PAXOS_WHY_IS_VOTER,		/* the node to be promoted is already a voter */
+	PAXOS_WHY_USED_ID,		/* the id belonged to a removed member (rule 7) */
+	PAXOS_WHY_BEHIND,		/* the named node has not caught up, or cannot vote */
+	PAXOS_WHY_NO_ANSWER,		/* a node that the request needs does not respond */
+	PAXOS_WHY_MAJORITY,		/* the change would leave no working majority */
+	PAXOS_WHY_BUSY,			/* a similar request is in progress, or a queue is full */
+	PAXOS_WHY_OVERTAKEN,		/* another membership change was chosen first */
+	PAXOS_WHY_TOO_MANY,		/* the limit on members, voters or removed ids is reached */
+	PAXOS_WHY_LAST_VOTER,		/* the node to be removed is the only voter */
+	PAXOS_WHY_NOT_CHOSEN,		/* the named slot is not chosen and durable on this node */
+	PAXOS_WHY_TRIMMED,		/* the snapshot is too old; it must reach @slot at least */
+	PAXOS_WHY_NO_PEER,		/* no reachable peer has supplied the snapshot's table */
+	PAXOS_WHY_NO_LEADER,		/* no leader is known */
+	PAXOS_WHY_MODE,			/* mode basic has no leader */
+	PAXOS_WHY_TOO_LITTLE,		/* the trim frees less than it writes; trim through @slot */
+	PAXOS_WHY_SUPERSEDED,		/* the client was evicted, or its sequence is too old */
+	PAXOS_WHY_DAMAGED,		/* the trim needs @slot, which is corrupt and unrepaired */
+	PAXOS_WHY_OLDER,		/* a node's module is too old for the request */
+	PAXOS_WHY_NOT_JOINING,		/* the node to be added was formatted without --join */
+};
+
+/* Effect: a request has completed. */
+struct paxos_answer {
+	u64 cookie;			/* from the event that made the request */
+	enum paxos_outcome outcome;
+	u8 why;				/* enum paxos_why */
+	/*
+	 * On success, the slot of the value, barrier, configuration, trim point or snapshot.
+	 * On failure, see enum paxos_why.  0: none.
+	 */
+	u64 slot;
+	u64 ballot;			/* of the chosen value, barrier or new leader; 0: none */
+};
+
+/*
+ * Effect: read from the journal for peer @to.
  *
- * How the table at slot T is built, for this and for an event TRIM:
+ * If @table is false, the peer lacks chosen slots that are no longer in memory.  Read them, send
+ * them as LEARNT messages, and then call paxos_replica_served().
  *
- *	copy = *paxos_replica_base(replica), between steps
- *	if T < copy.slot: it cannot be; to a peer send paxos_table_refusal()
+ * If @table is true, the peer needs the membership and deduplication table as of slot @from.  Build
+ * that table, encode it, and send each part that paxos_table_body() produces.
+ *
+ * To build the table as of a delivered slot T, for a peer or for PAXOS_EVENT_TRIM:
+ *
+ *	copy = *paxos_replica_base(replica), taken between steps
+ *	if T < copy.slot:
+ *		T is trimmed; send a peer paxos_table_refusal() instead
  *	while copy.slot < T:
  *		read the entry that was chosen in slot copy.slot + 1
  *		if !paxos_restore_slot(&copy, &entry):
- *			it is lost here: PAXOS_EVENT_REPAIR, and go on when it is there
+ *			the entry is corrupt; step PAXOS_EVENT_REPAIR, and continue once repaired
  *
- * The entry is as it was chosen (its own type and id, as in the journal's record),
- * not as it was delivered; of values nothing but the length is looked at, so that
- * they need not be read; of a CONFIG all is.  T is at most what was delivered.
+ * Pass the entry as it was chosen, with the type and id of its journal record, not as it was
+ * delivered.  Only the length of a value is used, so its data need not be read.  A CONFIG entry
+ * must be complete.
  */
 struct paxos_serve {
 	u32 to;				/* member index */
-	bool table;
-	u64 from;
-	u64 count;			/* slots to be read; of a table perhaps none */
-	u32 bytes;			/* stop reading slots after about so many */
+	bool table;			/* send a table instead of slots */
+	u64 from;			/* the first slot to send, or the slot of the table */
+	u64 count;			/* slots to read; may be 0 for a table */
+	u32 bytes;			/* stop after about this many bytes; unused for a table */
 };
 
-/* Something that people want to know of: for the log, and for events. */
+/* The types of struct paxos_notice.  @node, @slot and @why are its fields. */
 enum paxos_notice_type {
-	PAXOS_NOTICE_REFUSED = 1,	/* somebody with @node's id was refused; @why */
-	PAXOS_NOTICE_REFUSED_US,	/* @node refused us; @why */
-	PAXOS_NOTICE_CONFIRMED,		/* first start: all voters agree */
-	PAXOS_NOTICE_CONFIG,		/* a new configuration is chosen, in @slot */
-	PAXOS_NOTICE_COMPLETE,		/* and complete: old nodes may go */
-	PAXOS_NOTICE_REMOVED,		/* this node is no member any more */
-	PAXOS_NOTICE_FORGOTTEN,		/* rule 7; @why */
-	PAXOS_NOTICE_SNAPSHOT_NEEDED,	/* @slot: the first that peers still have */
-	PAXOS_NOTICE_REPAIRED,		/* @slot was damaged, and is whole again */
-	PAXOS_NOTICE_TWO_VALUES,	/* @slot: one ballot, two values: a liar (rule 3) */
-	PAXOS_NOTICE_OUTVOTED,		/* peers say otherwise of who votes since @slot */
+	PAXOS_NOTICE_REFUSED = 1,	/* this node refused a sender with id @node, for @why */
+	PAXOS_NOTICE_REFUSED_US,	/* @node refused this node, for @why */
+	PAXOS_NOTICE_CONFIRMED,		/* the bootstrap is done: all initial voters agree */
+	PAXOS_NOTICE_CONFIG,		/* a new configuration was chosen in @slot */
+	PAXOS_NOTICE_COMPLETE,		/* the change in @slot is complete; old nodes may stop */
+	PAXOS_NOTICE_REMOVED,		/* the change in @slot removed this node */
+	/*
+	 * This node has lost durable state (rule 7).  If a peer detected that, @node is its id and
+	 * @why is PAXOS_REFUSED_STALE; otherwise both are 0.
+	 */
+	PAXOS_NOTICE_FORGOTTEN,
+	/* This node needs slots that no peer has; @slot is the first that a peer still has. */
+	PAXOS_NOTICE_SNAPSHOT_NEEDED,
+	PAXOS_NOTICE_REPAIRED,		/* the corrupt value of @slot was repaired */
+	PAXOS_NOTICE_TWO_VALUES,	/* a peer sent a conflicting value for @slot (rule 3) */
+	/*
+	 * The peers disagree with this node about the voters since @slot, so it has stopped voting
+	 * and delivering.
+	 */
+	PAXOS_NOTICE_OUTVOTED,
 };
 
+/* Effect: report something to the administrator, in the kernel log and as a netlink event. */
 struct paxos_notice {
 	u8 type;			/* enum paxos_notice_type */
-	u8 why;				/* PAXOS_REFUSED_... */
-	u16 node;
-	u64 slot;
+	u8 why;				/* PAXOS_REFUSED_*; 0: none */
+	u16 node;			/* node id; 0: none */
+	u64 slot;			/* 0: none */
 };
 
+/*
+ * The output of a step or a flush.  The fields from @arena on are inputs: the caller sets them, and
+ * paxos_effects_reset() leaves them alone.
+ */
 struct paxos_effects {
+	/* The number of elements in use in each of the arrays below. */
 	u32 sends, chosens, answers, serves, notices;
-	u32 arena_used;
+	u32 arena_used;			/* bytes of @arena in use */
 	struct paxos_send send[PAXOS_SENDS_MAX];
 	struct paxos_chosen chosen[PAXOS_CHOSEN_MAX];
 	struct paxos_answer answer[PAXOS_ANSWERS_MAX];
 	struct paxos_serve serve[PAXOS_SERVES_MAX];
 	struct paxos_notice notice[PAXOS_NOTICES_MAX];
-	/* Rule 7: to the superblock, before all else; what waits for a write never leaves. */
+	/*
+	 * This node has lost durable state (rule 7).  Record that in the superblock before any
+	 * other write or message, and drop the messages that are waiting for a journal write.
+	 */
 	bool forget;
 	/*
-	 * Members, their indices or their endpoints changed.  Look at all of them again
-	 * (paxos_replica_peer()), use the endpoints of those that have no other
-	 * address, and say REACHABLE again for each that has one: an index that is new
-	 * knows of none.
+	 * The members, their indices or their endpoints have changed.  Read them all again with
+	 * paxos_replica_peer(), and use the endpoint of each member that has no other address.
+	 * Then step PAXOS_EVENT_REACHABLE for every member that has an address, because a newly
+	 * assigned index starts as unreachable.
 	 */
 	bool config;
 	/*
-	 * The table at slot @trimmed is durable in the journal, where the superblock is
-	 * to name it; then all slots through it may go.  0: none.  It may be told right
-	 * after the start, of a table that was read back.
+	 * The table as of this slot is durable in the journal.  Make the superblock point to it;
+	 * the space of all slots through @trimmed may then be reused.  This may also be reported
+	 * just after startup, for a table that replay found.  0: none.
 	 */
 	u64 trimmed;
-	u64 skipped;			/* slots through it are a snapshot's; 0: none */
 	/*
-	 * The HELLO just stepped came from this node, which is not in contact and knows a
-	 * membership change that we missed.  Try the datagram's source address for it, and
-	 * report it as REACHABLE.  0: none.
+	 * A snapshot has replaced all slots through this one, so delivery continues after it.
+	 * Apply this before @chosen.  0: none.
+	 */
+	u64 skipped;
+	/*
+	 * The id of the node that sent the HELLO just stepped, if that node is not in contact and
+	 * knows of a membership change that this node missed.  Try the source address of the
+	 * datagram for it, and step PAXOS_EVENT_REACHABLE.  0: none.
 	 */
 	u16 introduced;
-	u8 *arena;			/* PAXOS_ARENA_SIZE bytes, the caller's */
-	struct paxos_batch *batch;	/* where records are appended, the caller's */
-	/* Told by the caller: it has read all that came before; 0: all there is. */
+
+	u8 *arena;			/* PAXOS_ARENA_SIZE bytes, for the messages in @send */
+	struct paxos_batch *batch;	/* the next journal write; the core appends records to it */
+	/*
+	 * The caller has passed in all datagrams that arrived before this time.  The core measures
+	 * a peer's silence only up to here, so that a receive backlog causes no election.  0: there
+	 * is no backlog.
+	 */
 	u64 read_us;
-	/* And of room in the journal: paxos_ring_filling() and the like. */
-	u16 journal_used;		/* of 1000 parts */
-	bool journal_filling;		/* soon none for new values: propose no more */
-	bool journal_full;		/* none for new values */
-	bool journal_low;		/* but for a table, that makes room */
-	bool journal_stale;		/* so much in use that it is worth beginning anew */
+	/* Free space in the journal: see paxos_ring_filling() and the functions beside it. */
+	u16 journal_used;		/* space in use, in thousandths */
+	bool journal_filling;		/* nearly full: propose no more values */
+	bool journal_full;		/* no space for new values */
+	bool journal_low;		/* no space for anything but the table of a trim */
+	bool journal_stale;		/* rewriting the table would free space (see renew.c) */
 };
 
-/* Is there anything to carry out? */
+/* Does @fx hold any effect to carry out?  Records in @fx->batch do not count. */
 static inline bool paxos_effects_pending(const struct paxos_effects *fx)
 {
 	return fx->sends || fx->chosens || fx->answers || fx->serves || fx->notices ||
@@ -212,61 +268,91 @@ static inline void paxos_effects_reset(struct paxos_effects *fx)
 	fx->arena_used = 0;
 }
 
+/*
+ * The inputs of paxos_replica_step().  Names with an @ are fields of struct paxos_event.
+ *
+ * PROPOSE, BARRIER, TRANSFER, MEMBER, TRIM, INSTALLED and FINALIZE are requests.  Each carries a
+ * @cookie, and completes with a struct paxos_answer that has the same cookie.
+ */
 enum paxos_event_type {
-	PAXOS_EVENT_TICK,		/* time has passed */
-	PAXOS_EVENT_MESSAGE,		/* a whole body came: head, message */
-	PAXOS_EVENT_PROPOSE,		/* entry value, cookie (not 0) */
-	PAXOS_EVENT_CANCEL,		/* the caller of cookie waits no longer */
-	PAXOS_EVENT_WRITTEN,		/* all records through lsn are durable */
-	PAXOS_EVENT_FAILED,		/* the journal failed: fail-stop */
-	PAXOS_EVENT_BARRIER,		/* cookie: answered with a slot */
-	PAXOS_EVENT_TRANSFER,		/* node is to lead; cookie */
-	PAXOS_EVENT_MEMBER,		/* change; cookie */
-	PAXOS_EVENT_TRIM,		/* table at the new trim point; cookie */
-	PAXOS_EVENT_INSTALLED,		/* slot: a snapshot of all through it; cookie */
-	PAXOS_EVENT_REPAIR,		/* slot: its value was found to be lost */
-	PAXOS_EVENT_REACHABLE,		/* node has an address now */
-	PAXOS_EVENT_UNREACHABLE,	/* node has none any more */
+	PAXOS_EVENT_TICK,		/* run the timers; due at paxos_replica_next_us() */
+	PAXOS_EVENT_MESSAGE,		/* a complete message has arrived: @hdr and @message */
+	PAXOS_EVENT_PROPOSE,		/* propose @value for the log */
+	PAXOS_EVENT_CANCEL,		/* stop waiting for the request with @cookie (rule 11) */
+	PAXOS_EVENT_WRITTEN,		/* the journal is durable through batch @lsn */
+	PAXOS_EVENT_FAILED,		/* the journal has failed; the replica stops for good */
 	/*
-	 * Raise the log format to PAXOS_LOG_FORMAT; cookie.  May be refused as BUSY, NOT_MEMBER,
-	 * OLDER or NO_ANSWER; with the last two, the answer's slot is the member's node id.
+	 * Get a slot for a linearizable read.  Every value that was acknowledged before the request
+	 * is at or below the answer's slot.
+	 */
+	PAXOS_EVENT_BARRIER,
+	PAXOS_EVENT_TRANSFER,		/* transfer leadership to @node */
+	PAXOS_EVENT_MEMBER,		/* make the membership change @change */
+	/*
+	 * Trim the log through @table->slot; struct paxos_serve explains how to build @table.  The
+	 * answer's slot is the resulting trim point.
+	 */
+	PAXOS_EVENT_TRIM,
+	/*
+	 * The application has installed a snapshot through @slot.  The core fetches the table for
+	 * that slot from a peer, unless it has the slots itself, and continues after it.
+	 */
+	PAXOS_EVENT_INSTALLED,
+	PAXOS_EVENT_REPAIR,		/* the value of @slot is corrupt; fetch it from a peer */
+	PAXOS_EVENT_REACHABLE,		/* the caller has an address for @node */
+	PAXOS_EVENT_UNREACHABLE,	/* the caller no longer has an address for @node */
+	/*
+	 * Raise the log format to PAXOS_LOG_FORMAT.  This may be refused with BUSY, NOT_MEMBER,
+	 * OLDER or NO_ANSWER.  With the last two, the answer's slot holds the id of the member that
+	 * is too old or unreachable.
 	 */
 	PAXOS_EVENT_FINALIZE,
 };
 
-/* A change of the configuration that somebody wants. */
+/* A requested membership change. */
 struct paxos_change {
 	u8 op;				/* enum paxos_member_op */
-	bool force;
-	u16 node;
-	u16 other;			/* REPLACE: the learner that takes its place */
-	struct paxos_endpoint endpoint;	/* ADD, MOVE */
+	bool force;			/* proceed even if no working majority would remain */
+	u16 node;			/* id of the node that @op applies to */
+	u16 other;			/* REPLACE: id of the learner that replaces @node */
+	struct paxos_endpoint endpoint;	/* ADD, MOVE: the address of @node */
 	/*
-	 * Room for the new configuration, a value like any other from then on: the core
-	 * writes it there, once, and takes references to @room as long as it needs them.
+	 * A buffer for the new configuration.  The core encodes the configuration into it once,
+	 * proposes it like any other value, and holds references for as long as it needs them.
 	 */
 	struct paxos_buf *room;
-	u8 *data;			/* in @room: PAXOS_CONFIG_SIZE_MAX bytes */
-	/* There stand until then, as struct paxos_config_node, addresses that users gave. */
+	u8 *data;			/* PAXOS_CONFIG_SIZE_MAX bytes inside @room */
+	/*
+	 * The number of struct paxos_config_node that the caller has put at @data.  They hold
+	 * addresses from the administrator, for members that have no endpoint in the configuration.
+	 * The core reads them before it overwrites @data.
+	 */
 	u8 addresses;
 };
 
+/* One input.  enum paxos_event_type lists the fields that each type uses. */
 struct paxos_event {
 	enum paxos_event_type type;
-	u64 now_us;			/* of a clock that never goes back */
+	u64 now_us;			/* the current time, from a monotonic clock */
 	union {
 		struct {
 			const struct paxos_hdr *hdr;
 			const struct paxos_message *message;
 		};
 		struct {
-			u64 cookie;
+			u64 cookie;	/* the caller's id for the request; not 0 */
 			union {
+				/*
+				 * PROPOSE.  A client that may retry through any node sets
+				 * @client and @sequence, so that the value is delivered only
+				 * once (rule 8).  If the caller had to queue the proposal,
+				 * @epoch is paxos_clients_stamp() from the start of that wait.
+				 */
 				struct {
 					struct paxos_value value;
-					u64 client;	/* 0: none */
-					u64 sequence;
-					u64 epoch;	/* paxos_clients_stamp(); 0: now */
+					u64 client;	/* client id; 0: none */
+					u64 sequence;	/* per client, from 1 */
+					u64 epoch;	/* 0: it has not waited */
 				};
 				struct paxos_change change;
 				const struct paxos_table *table;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * All that the core takes from the world it is built in.
+ * The portability layer: everything that the core needs from its environment.
  *
- * The core is compiled into paxos.ko, into KUnit suites and into userspace
- * programs.  It includes nothing but this header and its own: fixed-width
- * types, little-endian access, memcpy, crc32c and core_check().
+ * The core is compiled into paxos.ko, into KUnit suites and into userspace programs.  It includes
+ * system headers only through this file, which provides fixed-width types, byte order conversion,
+ * string functions, crc32c, reference-counted buffers and the report of a failed core_check().
  */
 #ifndef _PAXOS_CORE_PORT_H
 #define _PAXOS_CORE_PORT_H
@@ -32,13 +32,14 @@ static inline unsigned int port_popcount(u32 mask)
 /* Keeps a rare case out of the function that handles the common one. */
 #define port_rare	noinline
 
-/* Our own mistake: warn once; the caller stops the one group. */
+/* A core_check() has failed, which is a bug.  Warn once; only the affected group stops. */
 #define port_violated(text)	WARN_ONCE(1, "paxos: %s\n", text)
 
 #ifdef CONFIG_X86_64
-#define PORT_CRC_SHORT	512u	/* bytes; what is longer, crc32c() sums in several streams */
+/* From this many bytes on, use crc32c(), which computes several streams in parallel. */
+#define PORT_CRC_SHORT	512u
 
-/* Go on with @crc over one @type at @data, by the processor's instruction. */
+/* Update @crc with one @type at @data, using the SSE4.2 crc32 instruction. */
 #define port_crc_step(crc, suffix, type, data) \
 	asm("crc32" suffix " %1, %0" : "+r" (crc) : "m" (*(const type *)(data)))
 
@@ -80,7 +81,10 @@ static __always_inline u32 port_crc_short(u32 crc, const u8 *data, size_t length
 }
 #endif
 
-/* The way to crc32c(), through the crypto API, is longer than most of what is summed here. */
+/*
+ * Most inputs are so short that calling crc32c() through the crypto API costs more than the
+ * checksum itself.
+ */
 static __always_inline u32 port_crc32c(u32 crc, const void *data, size_t length)
 {
 #ifdef CONFIG_X86_64
@@ -132,7 +136,7 @@ static inline bool port_violated(const char *text)
 	return true;
 }
 
-/* Castagnoli, raw: no inversion before or after; given by the program. */
+/* Raw CRC-32C, with no inversion before or after.  The program must define this. */
 u32 port_crc32c(u32 crc, const void *data, size_t length);
 
 #endif
@@ -147,15 +151,15 @@ static inline u64 port_max(u64 a, u64 b)
 	return a > b ? a : b;
 }
 
-/* crc32c as the disk format has it. */
+/* The standard CRC-32C, inverted before and after, as the disk format uses it. */
 static inline u32 port_crc(const void *data, size_t length)
 {
 	return ~port_crc32c(~0u, data, length);
 }
 
 /*
- * A reference-counted buffer: memory that the shell owns and that values point
- * into.  NULL is allowed and means that somebody else keeps the memory alive.
+ * A reference-counted buffer that values point into.  The caller implements it.  A NULL buffer is
+ * allowed, and means that the memory is kept alive by other means.
  */
 struct paxos_buf;
 
@@ -166,7 +170,10 @@ void paxos_buf_get(struct paxos_buf *buf);
 void paxos_buf_put(struct paxos_buf *buf);
 #endif
 
-/* Only paths allocate (path.h).  Returns NULL without memory; the data is 8-byte aligned. */
+/*
+ * Allocate a buffer with 8-byte aligned data; NULL if out of memory.  In the core, only transport/
+ * allocates.
+ */
 struct paxos_buf *paxos_buf_new(u32 length);
 u8 *paxos_buf_data(struct paxos_buf *buf);
 

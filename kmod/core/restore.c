@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Restore: what is read from a journal goes to a replica, in this order: the
- * superblock, the table at the trim point, each batch's header and its records.
+ * Journal replay: passes the contents of a journal to a replica.  The order is the superblock, the
+ * table at the trim point, and then each batch's header followed by its records.
  *
- * record.c says what is a batch, and what is damage to the journal itself; here is
- * what does not follow from what came before, so that something is missing.  The
- * same for whoever starts a node and for whoever only wants to know what a start
- * would come to.  Who does it reads the bytes, and keeps what the replica delivers.
- * Pure.
+ * format/record.c validates each batch and detects corruption of the journal itself.  This file
+ * detects contents that are inconsistent with earlier ones, which means that something was lost.
+ * The module and paxosctl both use it, so inspecting a disk gives the same result as starting from
+ * it.  The caller reads the device, and stores the slots that the replica delivers.
+ *
+ * All state is in the caller's struct paxos_restore.  Replay runs before paxos_replica_start(), and
+ * a function that returns false ends it.  paxos_restore_slot() is separate from replay: it touches
+ * only the table that it is given, and may be called at any time.
  */
 #include "restore.h"
 
-/* Bytes of ring for each slot that it may hold: about the smallest record. */
+/* Bytes of the ring per retained slot: about the size of the smallest record. */
 #define BYTES_PER_SLOT	128u
 
 /*
- * Something is wrong: what, in words for people, is in restore->at.damage, and the
- * node has forgotten (rule 7), unless restore->newer.  Always false.
+ * Record why replay failed; @what is a message for the administrator.  The node has lost durable
+ * state (rule 7), unless @restore->newer or @restore->at.unreadable is set.  Always returns false.
  */
 bool paxos_restore_damaged(struct paxos_restore *restore, const char *what)
 {
@@ -24,7 +27,7 @@ bool paxos_restore_damaged(struct paxos_restore *restore, const char *what)
 	return false;
 }
 
-/* Slots above the trim point that can be retained in @ring; a power of two. */
+/* How many slots above the trim point @ring can retain; a power of two. */
 u64 paxos_ring_slots(const struct paxos_ring *ring)
 {
 	u64 slots = 1;
@@ -34,7 +37,7 @@ u64 paxos_ring_slots(const struct paxos_ring *ring)
 	return slots;
 }
 
-/* Who the replica is: all of its settings that the superblock knows. */
+/* Fill in the fields of @settings that come from the superblock. */
 void paxos_restore_settings(const struct paxos_super *super, struct paxos_settings *settings)
 {
 	const struct paxos_super_member *member = super->member;
@@ -60,7 +63,7 @@ void paxos_restore_settings(const struct paxos_super *super, struct paxos_settin
 	}
 }
 
-/* Begin, where the superblock says; @replica is initialised. */
+/* Begin replay at the position that @super records.  @replica must be initialized. */
 bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *replica,
 			 const struct paxos_ring *ring, const struct paxos_super *super)
 {
@@ -79,7 +82,7 @@ bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *re
 	       paxos_restore_damaged(restore, "the superblock's promise is invalid");
 }
 
-/* The record of the table at @slot in a batch that was read. */
+/* Find the record of the table at @slot in the batch @view. */
 static bool find_table(const struct paxos_batch_view *view, u64 slot, struct paxos_record *record)
 {
 	u32 i;
@@ -92,9 +95,9 @@ static bool find_table(const struct paxos_batch_view *view, u64 slot, struct pax
 }
 
 /*
- * The table at the trim point, from @view, the batch that the superblock names;
- * NULL: it could not be read.  Replay passes that batch later on, so that it is also
- * known to be the journal's.  @room is for the table.
+ * Restore the table at the trim point.  @view is the batch that the superblock points to, or NULL
+ * if that was unreadable.  The table is decoded into @room.  Replay reaches the same batch later,
+ * which proves that it belongs to this journal.
  */
 bool paxos_restore_table(struct paxos_restore *restore, const struct paxos_super *super,
 			 const struct paxos_batch_view *view, struct paxos_table *room)
@@ -122,17 +125,17 @@ static bool types_known(const struct paxos_batch_view *view)
 	return true;
 }
 
-/* A batch was read: what its header says of the node. */
+/* Restore the hard state from the header of the next batch. */
 bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch_view *view)
 {
 	struct paxos_hard_state *hard_state = &restore->hard_state;
 
-	/* The header's checksum holds, so it was written like that: nothing is lost. */
+	/* The header checksum is valid, so an unknown type means a newer writer, not a loss. */
 	restore->newer = !types_known(view);
 	if (restore->newer)
 		return paxos_restore_damaged(restore,
 					     "a newer module wrote the journal; use that version");
-	/* The superblock's promise may be the newer one. */
+	/* The superblock's promise may be newer than the batch's. */
 	hard_state->promised = port_max(hard_state->promised, view->hard_state.promised);
 	hard_state->ballot_used = port_max(hard_state->ballot_used, view->hard_state.ballot_used);
 	hard_state->trim = port_max(hard_state->trim, view->hard_state.trim);
@@ -142,11 +145,11 @@ bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch
 				     "a batch has a lower promise than an earlier batch");
 }
 
-/* Could it be that @record is in this ring? */
+/* Is the slot of @record within the journal's capacity?  Updates @base and @highest. */
 static bool reaches(struct paxos_restore *restore, const struct paxos_record *record)
 {
 	if (record->type == PAXOS_RECORD_TABLE) {
-		/* Of a snapshot above all that was before. */
+		/* A table above all earlier entries comes from a snapshot. */
 		if (record->slot > restore->highest)
 			restore->base = record->slot;
 		return true;
@@ -159,7 +162,7 @@ static bool reaches(struct paxos_restore *restore, const struct paxos_record *re
 	return true;
 }
 
-/* The records of that batch, in their order. */
+/* Restore one record of the current batch.  Call this for each record in order. */
 bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_record *record)
 {
 	if (!reaches(restore, record))
@@ -169,7 +172,7 @@ bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_reco
 	       paxos_restore_damaged(restore, "a record contradicts earlier records");
 }
 
-/* The journal was read to its end. */
+/* Finish replay, which must have passed the batch with the table at the trim point. */
 bool paxos_restore_end(struct paxos_restore *restore)
 {
 	return restore->at.sequence > restore->table_sequence ||
@@ -178,8 +181,9 @@ bool paxos_restore_end(struct paxos_restore *restore)
 }
 
 /*
- * Does a later entry of a batch that was read take the place of entry @index?  Who writes
- * it again leaves the earlier one out: if the later is lost, it must not seem the newest.
+ * Does a later record in the batch @view hold an entry for the same slot as record @index?  A
+ * rewrite of the batch omits the earlier entry, which would look like the newest one if the later
+ * entry were lost.
  */
 bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index)
 {
@@ -193,12 +197,13 @@ bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index)
 }
 
 /*
- * A start writes the last batch once more: does @record, its record @index, still say
- * something, when all through @delivered is delivered?  Replay will meet it twice, so
- * what the first time was overtaken, by a higher ballot or by delivery, must not come
- * again: it would not follow from what then stands before it.  Of a value that is lost
- * there is nothing to write; and a table stands where it is, durable by the flush that
- * comes first, and takes more room than idle starts may.
+ * Startup writes the last batch again.  Should that copy include @record, which is record @index of
+ * @view?  All slots through @delivered have been delivered.
+ *
+ * The next replay reads both copies.  An entry that was superseded by a higher ballot or was
+ * delivered is omitted, because its second copy would be inconsistent with the records before it.
+ * A corrupt value cannot be written.  A table is omitted too: the flush before the write makes the
+ * original durable, and copies of it would fill the journal of an idle node that restarts often.
  */
 bool paxos_restore_needs_rewrite(const struct paxos_batch_view *view, u32 index,
 				 const struct paxos_record *record, u64 delivered)
@@ -216,10 +221,11 @@ bool paxos_restore_needs_rewrite(const struct paxos_batch_view *view, u32 index,
 }
 
 /*
- * Bring @table on by a slot: @entry was chosen in the one after it, and was read back.
- * Of a value nothing is needed but that it was there, of a configuration all is.  False,
- * and @table is as it was, if that is lost: what a table lacks nobody finds out later, so
- * nothing is ever left out (rules 8, 13).
+ * Advance @table by one slot.  @entry is the entry that was chosen in slot @table->slot + 1, as
+ * read from the journal.  The data of a value is not needed, but that of a configuration is.
+ *
+ * Returns false, with @table unchanged, if a needed part of @entry is lost.  The slot must not be
+ * skipped, because nothing would detect the wrong table later (rules 8, 13).
  */
 bool paxos_restore_slot(struct paxos_table *table, const struct paxos_entry *entry)
 {

@@ -1,25 +1,32 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Restore: a journal that is being read back, given to a replica.  Pure. */
+/* Rebuilding a replica, or a table, from the contents of a journal. */
 #ifndef _PAXOS_CORE_RESTORE_H
 #define _PAXOS_CORE_RESTORE_H
 
 #include "format/superblock.h"
 #include "replica.h"
 
-/* Retained slots whose place on the device is remembered, at most. */
+/* The most slots that a journal retains.  The caller indexes their positions on the device. */
 #define PAXOS_LOG_SLOTS_MAX	(4u << 20)
 
-/* Damage that whoever moves the bytes finds: for paxos_restore_damaged(). */
+/* Arguments of paxos_restore_damaged(), for corruption that the caller detects itself. */
 #define PAXOS_DAMAGE_MALFORMED	"a record is malformed"
 #define PAXOS_DAMAGE_VALUES	"more values are lost than can be repaired"
 
+/* The state of one journal replay. */
 struct paxos_restore {
 	struct paxos_replica *replica;
-	struct paxos_replay at;		/* where replay stands; at.damage: what was found */
-	struct paxos_hard_state hard_state;	/* as all that was read has it */
-	bool newer;			/* a record's type is not known here: no damage */
-	u64 table_sequence;		/* of the batch that the superblock names; 0: none */
-	u64 base, highest;		/* slot: trimmed; with an entry, ever */
+	struct paxos_replay at;		/* replay position; @at.damage describes a failure */
+	/* Merged from the superblock and the batch headers that were read so far. */
+	struct paxos_hard_state hard_state;
+	bool newer;			/* the failure is an unknown record type, not corruption */
+	u64 table_sequence;		/* batch that holds the table at the trim point; 0: none */
+	/*
+	 * @base: the slot from which the journal's capacity is counted.  This is the trim point,
+	 * or the slot of a later snapshot.
+	 * @highest: the highest slot with an entry so far, and at least the trim point.
+	 */
+	u64 base, highest;
 };
 
 void paxos_restore_settings(const struct paxos_super *super, struct paxos_settings *settings);

@@ -1,9 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Channels: see channel.h.
+ * Queueing, segmentation and reassembly of channel messages.
  *
  * A message waits in its path's queue, and enters the bulk lane in segments.  The lane is first in,
- * first out, so priority comes from keeping segments short and from the moment at which they enter.
+ * first out, so protocol traffic gets priority in two ways: segments are short, and they enter only
+ * when the lane is idle or the protocol has had its share.
+ *
+ * This file owns each path's struct paxos_channel_path.  Messages are queued by
+ * paxos_channel_send(), move to the lane in paxos_paths_next(), and are reassembled by
+ * paxos_channel_receive().  The caller serializes these with all other calls for the replica.
  */
 #include "lane.h"
 
@@ -12,7 +17,7 @@
 #define SHARE		3u		/* protocol bytes for each channel byte on a busy path */
 #define DELAY_SHARE	32u		/* election timeout / tolerated queueing delay */
 
-/* Returns a message with room for @length bytes of data, or NULL without memory. */
+/* Allocate a message for @length bytes of data.  Returns NULL if out of memory. */
 struct paxos_channel_message *paxos_channel_message_new(const char *name, u16 node, u32 length)
 {
 	struct paxos_buf *buf = paxos_buf_new(sizeof(struct paxos_channel_message) + length);
@@ -52,7 +57,10 @@ static u32 queued_bytes(const struct paxos_paths *paths)
 	return bytes;
 }
 
-/* Queue @message for @member, and take it over.  Returns false without room or memory. */
+/*
+ * Queue @message for @member, and take ownership of it.  Returns false, and leaves @message with
+ * the caller, if a queue limit is reached or the path cannot be opened.
+ */
 bool paxos_channel_enqueue(struct paxos_paths *paths, u32 member,
 			   struct paxos_channel_message *message)
 {
@@ -85,7 +93,7 @@ static void drop_first(struct paxos_channel_path *channel)
 	paxos_channel_message_free(message);
 }
 
-/* The peer is silent or its session has ended. */
+/* Drop all queued messages, because the peer is silent or its session has ended. */
 void paxos_channel_discard(struct paxos_channel_path *channel)
 {
 	while (channel->first)
@@ -114,6 +122,7 @@ static bool is_due(const struct paxos_path *path, u32 bytes)
 static bool send_segment(struct paxos_paths *paths, u32 member,
 			 const struct paxos_channel_message *message, u32 bytes, u64 now_us)
 {
+	/* A CHANNEL message has the segment's offset in @slot, and the total length in @echo. */
 	struct paxos_message fields = {
 		.slot = message->done, .number = message->number, .echo = message->length,
 	};
@@ -161,7 +170,10 @@ void paxos_channel_feed(struct paxos_paths *paths, u32 member, u64 now_us)
 
 /* ---- receiving ---- */
 
-/* Start the message whose first segment is @m; NULL if that is malformed, or without memory. */
+/*
+ * Allocate the message whose first segment is @m.  Returns NULL if @m is malformed or the
+ * allocation fails.
+ */
 static struct paxos_channel_message *begin(const struct paxos_message *m,
 					   const struct paxos_item *name, u16 node)
 {

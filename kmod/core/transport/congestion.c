@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The arithmetic of a path: see congestion.h.  path.c decides what was acknowledged or lost.
+ * Round-trip time estimation (RFC 6298), and congestion control with pacing (NewReno, as in RFC
+ * 9002).
+ *
+ * This file only does the arithmetic, on the struct paxos_rtt of a lane and the struct
+ * paxos_congestion of a path.  lane.c and path.c decide which datagrams were acknowledged or lost,
+ * call these functions, and supply the time.
  */
 #include "congestion.h"
 
 #define RTT_MAX_US	60000000u
 #define SEGMENT		1500u		/* bytes that the window gains per round trip */
-#define BURST		(40u << 10)	/* the largest message is not slowed by pacing */
+#define BURST		(40u << 10)	/* bytes; pacing does not slow the largest message */
 
 void paxos_rtt_init(struct paxos_rtt *rtt, u32 guess_us)
 {
@@ -77,7 +82,10 @@ void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us)
 		c->limited_us = now_us;
 }
 
-/* A window that is not used does not grow (RFC 9002, 7.8). */
+/*
+ * @bytes that were sent at @sent_us are acknowledged.  The window grows only if the sender was
+ * using it (RFC 9002, 7.8).
+ */
 void paxos_congestion_acked(struct paxos_congestion *c, u32 bytes, u64 sent_us)
 {
 	c->in_flight -= bytes;
@@ -98,7 +106,10 @@ static void shrink(struct paxos_congestion *c, u32 window)
 	c->threshold = c->window;
 }
 
-/* What was sent at @sent_us met congestion.  Halves the window once per round trip: true then. */
+/*
+ * A datagram that was sent at @sent_us met congestion.  Halve the window, but only once per round
+ * trip.  Returns true if this call began a reduction.
+ */
 bool paxos_congestion_signal(struct paxos_congestion *c, u64 sent_us, u64 now_us)
 {
 	if (sent_us < c->recovery_us)
@@ -112,10 +123,10 @@ bool paxos_congestion_signal(struct paxos_congestion *c, u64 sent_us, u64 now_us
 	return true;
 }
 
-/* Returns true if this loss began a reduction. */
+/* @bytes that were sent at @sent_us are lost.  Returns true if that began a reduction. */
 bool paxos_congestion_lost(struct paxos_congestion *c, u32 bytes, u64 sent_us, u64 now_us)
 {
-	/* No window could restrain a flow that is below the minimum, so leave it for later use. */
+	/* A flow below the minimum window cannot be slowed, so keep the window as it is. */
 	bool light = sent_us > c->limited_us && c->in_flight <= PAXOS_CWND_MIN;
 	bool began;
 
@@ -129,7 +140,7 @@ bool paxos_congestion_lost(struct paxos_congestion *c, u32 bytes, u64 sent_us, u
 	return began;
 }
 
-/* The datagram that caused the last reduction was only late. */
+/* Undo the last reduction: the datagram that caused it was late, not lost. */
 void paxos_congestion_undo(struct paxos_congestion *c)
 {
 	c->window = port_max(c->window, c->window_before);

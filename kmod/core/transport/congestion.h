@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Round-trip time estimation (RFC 6298) and congestion control (NewReno, as in RFC 9002) for
- * one path.  Pure: the caller supplies the time.
- */
+/* Round-trip time estimation and congestion control for one path. */
 #ifndef _PAXOS_CORE_CONGESTION_H
 #define _PAXOS_CORE_CONGESTION_H
 
@@ -10,7 +7,7 @@
 
 #define PAXOS_GRANULARITY_US	1000u		/* the shortest timer */
 #define PAXOS_ACK_DELAY_US	2000u		/* the longest that a receiver delays an ACK */
-#define PAXOS_CWND_INITIAL	14720u		/* bytes */
+#define PAXOS_CWND_INITIAL	14720u		/* the initial congestion window, bytes */
 #define PAXOS_CWND_MIN		3000u		/* two Ethernet frames */
 #define PAXOS_CWND_MAX		(2u << 20)
 
@@ -23,20 +20,20 @@ struct paxos_rtt {
 };
 
 struct paxos_congestion {
-	u32 window;			/* bytes */
-	u32 threshold;			/* slow start ends here */
+	u32 window;			/* congestion window, bytes */
+	u32 threshold;			/* slow start ends when @window reaches this */
 	u32 in_flight;			/* bytes sent, and neither acknowledged nor lost */
 	u32 acked;			/* bytes that count towards the next additive increase */
-	u64 limited_us;			/* half of the window was last in use then */
+	u64 limited_us;			/* when at least half of the window was last in use */
 
 	/* The last reduction.  It covers everything that was sent before @recovery_us. */
 	u64 recovery_us;
-	u32 window_before, threshold_before;
-	u32 lost;			/* bytes */
+	u32 window_before, threshold_before;	/* the values before it, for an undo */
+	u32 lost;			/* bytes lost since it began */
 
 	/* Pacing: a token bucket. */
-	s64 credit;			/* bytes */
-	u64 credit_us;
+	s64 credit;			/* bytes that may be sent; negative after a large burst */
+	u64 credit_us;			/* when @credit was last refilled */
 };
 
 void paxos_rtt_init(struct paxos_rtt *rtt, u32 guess_us);

@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Pieces: their size, and the search for the largest datagram that reaches a peer.  Pure.
+ * Fragment sizes and path MTU discovery.
+ *
+ * The default datagram size fits every path, but is small.  A node that sends large messages to a
+ * peer therefore searches periodically for a larger size, as in RFC 8899: it sends a padded probe
+ * that must not be fragmented, and the peer acknowledges it.
+ *
+ * path.c calls paxos_frag_size().  The paxos_pmtu_*() functions are for the code that owns the
+ * socket (../../net/transmit.c), which keeps a struct paxos_pmtu for each peer, sends the probes
+ * and supplies the time.
  */
 #include "fragment.h"
 
 /*
- * The size of each piece but the last, for a body of @length bytes in datagrams of @datagram bytes
- * that name @nodes receivers.  The pieces are made equal, so the receiver allocates no more than
- * it needs.
+ * The size of each fragment but the last, for a message of @length bytes in datagrams of @datagram
+ * bytes that name @nodes receivers.  The fragments are made about equal, so the receiver allocates
+ * no more than it needs.
  */
 u16 paxos_frag_size(u32 length, u8 format, u32 datagram, u32 nodes)
 {
@@ -22,16 +30,16 @@ u16 paxos_frag_size(u32 length, u8 format, u32 datagram, u32 nodes)
 	return frags == 1 ? length : (paxos_frags_count(length, frags) + 3) & ~3u;
 }
 
-/* What is tried, the largest first: jumbo frames, and Ethernet's. */
+/* The datagram sizes to probe, largest first: for jumbo frames, and for standard Ethernet. */
 static const u16 sizes[] = { PAXOS_DATAGRAM_MAX, 1452 };
 
-/* How large a datagram may be that gets there, as far as is known; 0: no larger than everywhere. */
+/* The largest datagram size that is known to reach the peer; 0: use PAXOS_DATAGRAM_SIZE. */
 u16 paxos_pmtu_size(const struct paxos_pmtu *pmtu, u64 now_us)
 {
 	return now_us < pmtu->until_us ? pmtu->size : 0;
 }
 
-/* How large a probe has to be sent now, bytes; 0: none. */
+/* Returns the size in bytes of the probe to send now, or 0 if none is due. */
 u16 paxos_pmtu_probe(struct paxos_pmtu *pmtu, u64 now_us)
 {
 	if (now_us < pmtu->next_us)
@@ -47,7 +55,7 @@ u16 paxos_pmtu_probe(struct paxos_pmtu *pmtu, u64 now_us)
 	return pmtu->tried;
 }
 
-/* A probe of @size bytes was answered. */
+/* The peer has acknowledged a probe of @size bytes. */
 void paxos_pmtu_confirm(struct paxos_pmtu *pmtu, u64 size, u64 now_us)
 {
 	if (!size || size != pmtu->tried)
@@ -59,7 +67,7 @@ void paxos_pmtu_confirm(struct paxos_pmtu *pmtu, u64 size, u64 now_us)
 	};
 }
 
-/* The size that is tried does not get there: the next smaller one is due, if there is one. */
+/* The size being probed does not reach the peer.  Try the next smaller one, if there is one. */
 void paxos_pmtu_reject(struct paxos_pmtu *pmtu, u64 now_us)
 {
 	u16 tried = pmtu->tried;
@@ -75,7 +83,7 @@ void paxos_pmtu_reject(struct paxos_pmtu *pmtu, u64 now_us)
 	pmtu->next_us = pmtu->tried ? now_us : now_us + PAXOS_PROBE_INTERVAL_US;
 }
 
-/* What got there does not any more. */
+/* Forget the confirmed size, because such datagrams no longer reach the peer. */
 void paxos_pmtu_reset(struct paxos_pmtu *pmtu, u64 now_us)
 {
 	*pmtu = (struct paxos_pmtu) { .next_us = now_us + PAXOS_PROBE_INTERVAL_US };

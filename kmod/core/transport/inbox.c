@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The inbox of a path: see inbox.h.  Every index and length comes from the network, and is
- * checked before a byte is copied.
+ * The receiving half of a path.  An inbox reassembles and orders one peer's bulk messages, holds
+ * them until the replica can take them, and records which datagrams to acknowledge.  Every fragment
+ * index and length comes from the network, and is checked before a byte is copied.
  *
- * Order only avoids wasted work, because the protocol tolerates loss, duplication and
+ * Ordering only avoids wasted work, because the protocol tolerates loss, duplication and
  * reordering.  An inbox that waits too long for a message therefore continues without it.
+ *
+ * This file owns struct paxos_inbox.  It is called through path.c, in the same context.
  */
 #include "inbox.h"
 
@@ -47,7 +50,10 @@ void paxos_inbox_exit(struct paxos_inbox *inbox)
 		release(inbox, at(inbox, inbox->head));
 }
 
-/* Without @consumed to go by, finished messages stay for a while to absorb duplicates. */
+/*
+ * Remove released messages from the front.  An unordered inbox cannot detect duplicates by
+ * @consumed, so it keeps the newest PAXOS_MISSING_KEPT entries for that purpose.
+ */
 static void drop_finished(struct paxos_inbox *inbox)
 {
 	u32 kept = inbox->ordered ? 0 : PAXOS_MISSING_KEPT;
@@ -78,7 +84,7 @@ static bool was_consumed(const struct paxos_inbox *inbox, const struct paxos_hdr
 	       !paxos_serial_before(inbox->consumed, hdr->message);
 }
 
-/* Where message @number is, or would be inserted. */
+/* The index at which message @number is, or would be inserted. */
 static u32 position(struct paxos_inbox *inbox, u32 number)
 {
 	u32 index = inbox->tail;
@@ -88,7 +94,10 @@ static u32 position(struct paxos_inbox *inbox, u32 number)
 	return index;
 }
 
-/* Version 0.1.0 does not retransmit what is refused, so its oldest incomplete messages give way. */
+/*
+ * A peer of version 0.1.0 does not retransmit a refused datagram, so make room by dropping its
+ * oldest incomplete messages.
+ */
 static void make_room(struct paxos_inbox *inbox)
 {
 	struct paxos_incoming_message *m;
@@ -156,7 +165,7 @@ static bool fits(const struct paxos_incoming_message *m, const struct paxos_data
 	       m->size == (hdr->frags == 1 ? datagram->length : hdr->size);
 }
 
-/* Channel traffic must not make the replica believe that an answer is on its way. */
+/* Channel traffic must not look like progress of a reply that the replica is waiting for. */
 static void progress(struct paxos_inbox *inbox, const struct paxos_incoming_message *m, u64 now_us)
 {
 	inbox->progress_us = now_us;
@@ -188,7 +197,7 @@ static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
 	}
 }
 
-/* Store a bulk datagram.  A duplicate counts as taken. */
+/* Store a bulk datagram.  Returns PAXOS_INBOX_*; a duplicate counts as taken. */
 int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *datagram, u64 now_us)
 {
 	const struct paxos_hdr *hdr = &datagram->hdr;
@@ -217,7 +226,7 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 		insert(inbox, index, &new);
 		drop_finished(inbox);
 	} else if (m->buf && m->lacks && !fits(m, datagram)) {
-		/* The sender starts a message again after its key or the path MTU has changed. */
+		/* The sender restarts a message when its key or the path MTU changes. */
 		if (!paxos_serial_before(m->counter, hdr->counter))
 			return PAXOS_INBOX_REFUSED;
 		result = begin(inbox, datagram, &new);
@@ -236,7 +245,7 @@ static bool is_next(const struct paxos_inbox *inbox, const struct paxos_incoming
 	return !m->lacks && (!m->after || m->message - m->after == inbox->consumed);
 }
 
-/* The next message for the replica; false if there is none. */
+/* Get the next message for the replica, without removing it; false if there is none. */
 bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx)
 {
 	struct paxos_incoming_message *m = NULL;
@@ -262,7 +271,7 @@ static void want_ack(struct paxos_inbox *inbox, u64 at_us)
 	inbox->ack_us = port_min(inbox->ack_us, at_us);
 }
 
-/* The stream is done through @m.  The next ACK reports that, which lets the sender continue. */
+/* Mark the stream as consumed through @m.  The next ACK reports that, so the sender continues. */
 static void pass(struct paxos_inbox *inbox, const struct paxos_incoming_message *m, u64 now_us)
 {
 	inbox->consumed = m->message;
@@ -270,7 +279,7 @@ static void pass(struct paxos_inbox *inbox, const struct paxos_incoming_message 
 	want_ack(inbox, now_us + PAXOS_ACK_DELAY_US);
 }
 
-/* The replica has taken @rx. */
+/* Remove @rx, which the replica has taken. */
 void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_message *rx, u64 now_us)
 {
 	struct paxos_incoming_message *m = at(inbox, rx->index);
@@ -284,7 +293,7 @@ void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_messag
 	inbox->due_us = inbox->head == inbox->tail ? PAXOS_NEVER : now_us + inbox->timeout_us;
 }
 
-/* Stop waiting for whatever precedes the oldest complete message. */
+/* Stop waiting for the missing or incomplete messages before the oldest complete one. */
 static void skip_gap(struct paxos_inbox *inbox, u64 now_us)
 {
 	for (; inbox->head != inbox->tail && at(inbox, inbox->head)->lacks; inbox->head++) {
@@ -299,7 +308,11 @@ static void skip_gap(struct paxos_inbox *inbox, u64 now_us)
 	inbox->due_us = now_us + inbox->timeout_us;
 }
 
-/* Call when @inbox->due_us has passed.  Returns true, repeatedly, while a MISSING is due. */
+/*
+ * Call when @inbox->due_us has passed.  Returns true if a MISSING is due, and describes it in @ask;
+ * call again until it returns false.  An ordered inbox skips its gap instead, and does not use
+ * @ask.
+ */
 bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask *ask)
 {
 	struct paxos_incoming_message *m;

@@ -1,34 +1,32 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * The receiving half of a path: reassembles and orders one peer's bulk messages, holds them
- * until the replica can take them, and records which datagrams to acknowledge.
- */
+/* The inbox: the receiving half of a path. */
 #ifndef _PAXOS_CORE_INBOX_H
 #define _PAXOS_CORE_INBOX_H
 
 #include "congestion.h"
 #include "fragment.h"
 
-#define PAXOS_BULK_MAX		512u	/* bulk messages that a sender has queued for one peer */
+#define PAXOS_BULK_MAX		512u	/* most bulk messages in a lane or an inbox */
 #define PAXOS_INBOX_BYTES	(2 * PAXOS_CWND_MAX)
 
 /* Only for peers of version 0.1.0, which retransmit a fragment when they get a MISSING. */
-#define PAXOS_MISSING_TRIES	8u
+#define PAXOS_MISSING_TRIES	8u	/* requests before a message is abandoned */
 #define PAXOS_MISSING_SOON_US	2000u	/* from a message's last fragment to the first request */
 #define PAXOS_MISSING_WAIT_US	10000u	/* from any other fragment; doubles with each request */
-#define PAXOS_MISSING_KEPT	64u	/* messages that are remembered for this purpose */
+#define PAXOS_MISSING_KEPT	64u	/* recent messages that both ends remember */
 
+/* A bulk message in an inbox, complete or not. */
 struct paxos_incoming_message {
 	struct paxos_buf *buf;		/* NULL: consumed or abandoned */
-	u32 message;
-	u32 lacks;			/* mask of fragments */
-	u32 key;			/* all fragments must have the same one */
-	u32 counter;			/* of the first fragment that arrived */
-	u32 due_us;			/* of the next MISSING: the low bits of the time */
+	u32 message;			/* message number */
+	u32 lacks;			/* mask of the fragments that have not arrived */
+	u32 key;			/* id of the key; the same for all fragments */
+	u32 counter;			/* datagram counter of the first fragment that arrived */
+	u32 due_us;			/* when the next MISSING is due; low 32 bits */
 	u16 after;			/* as in struct paxos_hdr */
-	u16 size;
-	u16 length;
-	u8 type, frags, tries;
+	u16 size;			/* bytes in each fragment but the last */
+	u16 length;			/* total bytes; set when the last fragment arrives */
+	u8 type, frags, tries;		/* message type; fragment count; MISSINGs sent */
 };
 
 /* Datagrams that arrived: counter 32 * @index + n sets bit n. */
@@ -37,41 +35,42 @@ struct paxos_arrivals {
 };
 
 struct paxos_inbox {
-	bool ordered;			/* the peer numbers its stream and retransmits */
-	u64 timeout_us;
+	/* The peer orders and retransmits; false for version 0.1.0. */
+	bool ordered;
+	u64 timeout_us;			/* how long an ordered inbox waits for a missing message */
 
-	u32 head, tail;			/* ascending by message number; free running */
+	u32 head, tail;			/* free-running indices of @message, sorted by number */
 	u32 complete;			/* messages that have all their fragments */
-	u32 bytes;
+	u32 bytes;			/* allocated for the messages */
 	u32 protocol;			/* messages that are not channel segments */
 	u32 consumed;			/* number of the last message that the replica took */
-	u64 consumed_counter;		/* @counter at that time; 0: none was taken */
-	u64 counter;			/* of the latest bulk datagram */
-	u64 progress_us;		/* the oldest message last changed */
-	u64 protocol_us;		/* the same, if it was not a channel segment */
-	u64 due_us;			/* for paxos_inbox_expire(); ~0: never */
+	u64 consumed_counter;		/* @counter at that time; 0: no message was taken yet */
+	u64 counter;			/* datagram counter of the latest bulk datagram */
+	u64 progress_us;		/* when the oldest message last grew or was consumed */
+	u64 protocol_us;		/* like @progress_us, but ignoring channel segments */
+	u64 due_us;			/* when paxos_inbox_expire() is due; ~0: never */
 
 	struct paxos_arrivals arrivals[PAXOS_ACK_WORDS];	/* the most recent first */
-	u8 unreported;			/* how many of them changed since the last ACK */
-	u64 arrived_us;
-	u64 acked_us;			/* the last ACK was sent */
-	u64 ack_us;			/* the next one is due; ~0: none is */
+	u8 unreported;			/* elements of @arrivals changed since the last ACK */
+	u64 arrived_us;			/* when the latest datagram arrived */
+	u64 acked_us;			/* when the last ACK was sent */
+	u64 ack_us;			/* when the next ACK is due; ~0: never */
 
 	struct paxos_incoming_message message[PAXOS_BULK_MAX];
 };
 
-/* A complete message.  @buf stays the inbox's until paxos_inbox_consume(). */
+/* A complete message.  The inbox owns @buf, and releases it in paxos_inbox_consume(). */
 struct paxos_rx_message {
 	struct paxos_buf *buf;
 	u32 length;
-	u32 index;
+	u32 index;			/* position in the inbox */
 	u8 type;
 };
 
 /* A MISSING to be sent. */
 struct paxos_ask {
-	u32 message;
-	u32 wanted;
+	u32 message;			/* number of the incomplete message */
+	u32 wanted;			/* mask of its missing fragments */
 };
 
 void paxos_inbox_init(struct paxos_inbox *inbox, bool ordered, u64 timeout_us);

@@ -1,17 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A lane: the messages that are queued for one peer, the datagrams in flight, and the detection
- * of loss (RFC 9002, section 6).
+ * The sending half of a path.  A lane holds the messages that are queued for one peer, tracks the
+ * datagrams in flight, and detects their loss (RFC 9002, section 6).
  *
  * No datagram counter is used twice, so an acknowledgment is never ambiguous.  A datagram is lost
  * when a later one was acknowledged and it is old enough.  If nothing is acknowledged for a
  * retransmission timeout, one datagram is sent again as a probe; that alone is not a loss.
+ *
+ * This file maintains struct paxos_lane, and the path's byte counts and loss statistics.  path.c
+ * and channel.c call it, in the context that path.c describes.
  */
 #include "lane.h"
 
 #define LOSS_HISTORY	1024u	/* datagrams that the loss rate covers, at most */
-#define REORDERING_MAX	4u
-#define DOUBLINGS_MAX	16u
+#define REORDERING_MAX	4u	/* limit of paxos_rtt.reordering, in quarter RTTs */
+#define DOUBLINGS_MAX	16u	/* limit of the backoff exponent, paxos_lane.timeouts */
 
 static struct paxos_inflight *flight_at(const struct paxos_lane *lane, u32 index)
 {
@@ -112,7 +115,7 @@ static void drop_resolved(struct paxos_lane *lane)
 		lane->flight_head++;
 }
 
-/* The datagrams in mask @lost of @flight will not arrive. */
+/* Treat the datagrams in mask @lost of @flight as lost, and queue their fragments again. */
 static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 			 struct paxos_inflight *flight, u32 lost, u64 now_us)
 {
@@ -131,7 +134,7 @@ static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 	lane->suspected = true;
 }
 
-/* @burst, which is of message @lane->next, has left with counters from @counter on. */
+/* Record that @burst, a part of message @lane->next, was sent with counters from @counter on. */
 void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_burst *burst, u64 counter, u64 now_us)
 {
@@ -174,7 +177,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 		paxos_congestion_sent(&path->congestion, burst->count * flight->bytes, now_us);
 }
 
-/* Bit n: @ack reports the datagram with @counter + n. */
+/* Returns a mask in which bit n is set if @ack reports the datagram with counter @counter + n. */
 static u32 reported(const struct paxos_wire_ack *ack, u32 counter)
 {
 	u32 bits = 0, i;
@@ -190,7 +193,7 @@ static u32 reported(const struct paxos_wire_ack *ack, u32 counter)
 	return bits;
 }
 
-/* Does @ack report nothing from @counter on? */
+/* Do all words of @ack cover only counters below @counter? */
 static bool ends_before(const struct paxos_wire_ack *ack, u32 counter)
 {
 	u32 i;
@@ -253,7 +256,10 @@ static void check_suspect(struct paxos_path *path, struct paxos_lane *lane,
 		paxos_congestion_undo(&path->congestion);
 }
 
-/* Returns when the newest datagram was sent, if it gave an RTT sample; else 0. */
+/*
+ * Process @ack for @lane.  If it gives an RTT sample, returns the send time of the newest datagram
+ * that it acknowledges; otherwise returns 0.
+ */
 u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_wire_ack *ack, u64 now_us)
 {
@@ -321,6 +327,7 @@ static bool probe(struct paxos_lane *lane)
 	return false;
 }
 
+/* The time from paxos_lane_due_us() has passed: declare datagrams lost, or queue a probe. */
 void paxos_lane_expire(struct paxos_path *path, struct paxos_lane *lane, u64 now_us)
 {
 	if (lane->loss_us != PAXOS_NEVER) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The sending half of a path, for path.c. */
+/* Lanes: the sending half of a path.  Private to the transport; path.h has the structures. */
 #ifndef _PAXOS_CORE_LANE_H
 #define _PAXOS_CORE_LANE_H
 
@@ -15,7 +15,7 @@ static inline bool paxos_lane_empty(const struct paxos_lane *lane)
 	return lane->head == lane->tail;
 }
 
-/* The rest of a bulk lane is reserved for what one flush of the replica may add. */
+/* Is the bulk lane full, apart from the reserve for what one flush of the replica may add? */
 static inline bool paxos_lane_crowded(const struct paxos_lane *lane)
 {
 	return lane->tail - lane->head >= PAXOS_BULK_MAX - PAXOS_BULK_RESERVE;
@@ -32,7 +32,7 @@ static inline bool paxos_lane_can_track(const struct paxos_lane *lane)
 	return lane->flight_tail - lane->flight_head < lane->capacity;
 }
 
-/* What a datagram of @size body bytes takes on the wire, about. */
+/* The approximate wire size of a datagram with @size payload bytes, including IPv4 and UDP. */
 static inline u32 paxos_wire_bytes(u32 size)
 {
 	return size + PAXOS_DATAGRAM_OVERHEAD + 28;

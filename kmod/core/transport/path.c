@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Paths: see path.h.  This file decides what may be sent to whom, and connects the parts of a
- * path: lane.c sends and detects loss, inbox.c receives, and congestion.c keeps the window.
+ * The scheduler of the transport.  This file decides which datagrams may be sent to which peers,
+ * and connects the parts of a path: lane.c sends and detects loss, inbox.c receives, congestion.c
+ * keeps the window, and channel.c adds channel messages.
  *
  * A peer of version 0.1.0 sends no ACKs.  Its path has no window, and keeps the newest bulk
  * messages only to answer MISSING.
+ *
+ * This file owns struct paxos_paths, which is part of the replica, and allocates the paths.  The
+ * replica calls it during steps and flushes, and the caller drives it between them (see path.h).
+ * The caller serializes all of these calls; the module does so with the engine lock.
  */
 #include "lane.h"
 
-#define QUEUED_BYTES_MAX	(3 * PAXOS_CWND_MAX)	/* in a bulk lane */
-#define PIGGYBACK_US		900u	/* between ACKs that ride on other messages */
-#define AFTER_MAX		0x7fffu
+#define QUEUED_BYTES_MAX	(3 * PAXOS_CWND_MAX)	/* limit for one bulk lane */
+#define PIGGYBACK_US		900u	/* usual minimum between piggybacked ACKs */
+#define AFTER_MAX		0x7fffu	/* largest value of paxos_hdr.after */
 
 static_assert(PAXOS_MESSAGE_MAX <= 0xffff, "a length has 16 bits");
 static_assert(sizeof(struct paxos_path) <= 64u << 10, "a path takes 16 pages");
@@ -40,7 +45,7 @@ void paxos_paths_init(struct paxos_paths *paths, u64 heartbeat_us, u64 election_
 	paths->initial_rtt_us = heartbeat_us / 4;
 }
 
-/* The session with @member has ended. */
+/* Free the path to @member, whose session has ended. */
 void paxos_paths_close(struct paxos_paths *paths, u32 member)
 {
 	struct paxos_path *path = paths->path[member];
@@ -70,7 +75,7 @@ void paxos_paths_exit(struct paxos_paths *paths)
 		paxos_paths_close(paths, member);
 }
 
-/* There is a new session with @member. */
+/* Begin a new session with @member, and free the path of the previous one. */
 void paxos_paths_connect(struct paxos_paths *paths, u32 member, u8 format, bool acknowledges)
 {
 	paxos_paths_close(paths, member);
@@ -78,7 +83,10 @@ void paxos_paths_connect(struct paxos_paths *paths, u32 member, u8 format, bool 
 	paths->link[member].acknowledges = acknowledges && format == PAXOS_WIRE_V2;
 }
 
-/* Followers exchange only HELLOs, so a path is allocated on first use.  NULL if it cannot be. */
+/*
+ * Get the path to @member.  Followers exchange only HELLOs, so a path is allocated on first use.
+ * Returns NULL if there is no session or no memory.
+ */
 struct paxos_path *paxos_paths_open(struct paxos_paths *paths, u32 member)
 {
 	struct paxos_path *path = paths->path[member];
@@ -121,7 +129,7 @@ u32 paxos_paths_room(const struct paxos_paths *paths, u32 member)
 	return most - port_min(path->waiting_bytes, most);
 }
 
-/* Something has changed the lanes of @member. */
+/* Update the masks in @paths after the lanes of @member have changed. */
 static void changed(struct paxos_paths *paths, u32 member)
 {
 	paths->work |= 1u << member;
@@ -152,7 +160,7 @@ u32 paxos_paths_number(struct paxos_paths *paths)
 	return ++paths->message ?: ++paths->message;
 }
 
-/* Fragment @out for a datagram that names @nodes receivers; all fragments are then unsent. */
+/* Fragment @out for datagrams that name @nodes receivers, and mark all fragments as unsent. */
 static void cut(struct paxos_outgoing *out, const struct paxos_link *link, u32 nodes)
 {
 	out->size = paxos_frag_size(out->length, link->format,
@@ -175,12 +183,12 @@ static bool has_space(struct paxos_path *path, struct paxos_lane *lane, u32 leng
 
 /**
  * paxos_paths_send() - queue a message
- * @paths: the replica's
+ * @paths: the paths of the replica
  * @to: mask of the receivers
  * @type: enum paxos_message_type
- * @body: gets one reference for each path that queues it
- * @length: of the body
- * @now_us: the time
+ * @body: the encoded message; each path that queues it takes a reference
+ * @length: bytes in @body
+ * @now_us: the current time
  *
  * Return: the receivers for which it was not queued.  The caller may send a control message to
  * those directly; a bulk message is lost.
@@ -224,7 +232,7 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 	return refused;
 }
 
-/* How many of the next @count bulk datagrams, which are of @out, may be sent now? */
+/* How many of the next @count fragments of the bulk message @out may be sent now? */
 static u32 admit(struct paxos_path *path, const struct paxos_outgoing *out, u32 count, u64 now_us)
 {
 	struct paxos_congestion *c = &path->congestion;
@@ -235,7 +243,7 @@ static u32 admit(struct paxos_path *path, const struct paxos_outgoing *out, u32 
 		return count;
 	if (lane->probe)
 		return 1;
-	/* Flow control: the peer's inbox has room for this much. */
+	/* Flow control: start no message that might not fit in the peer's inbox. */
 	if (lane->next == lane->started && path->started_bytes + out->length > PAXOS_CWND_MAX)
 		return 0;
 	if (c->in_flight >= c->window || !paxos_lane_can_track(lane))
@@ -311,7 +319,7 @@ static void share(struct paxos_paths *paths, u64 now_us, struct paxos_burst *bur
 	}
 }
 
-/* An ACK or a MISSING, if one is due.  Neither is tracked. */
+/* Put an ACK or a MISSING in @burst, if one is due.  Neither is retransmitted. */
 static bool next_feedback(struct paxos_paths *paths, struct paxos_path *path, u64 now_us,
 			  struct paxos_burst *burst)
 {
@@ -385,7 +393,10 @@ bool paxos_paths_ack(struct paxos_paths *paths, u32 member, u16 node, u64 now_us
 	return true;
 }
 
-/* @burst was sent to the members @to, or could not be, with counters from @counter on. */
+/*
+ * Record that @burst was sent to the members in @to, with counters from @counter on.  Call this
+ * even if sending failed; the datagrams are then treated like lost ones.
+ */
 void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst, u32 to,
 		      u64 counter, u64 now_us)
 {
@@ -407,14 +418,17 @@ void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst
 	}
 }
 
-/* Fragments that differ in size or key cannot be combined: send unfinished messages anew. */
+/* Fragments that differ in size or key cannot be combined, so restart unfinished messages. */
 static void restart_bulk(struct paxos_paths *paths, u32 member)
 {
 	struct paxos_path *path = paths->path[member];
 	struct paxos_lane *lane = &path->bulk;
 	u32 i;
 
-	/* Version 0.1.0 would ignore them, and the replica repeats what is still needed. */
+	/*
+	 * Version 0.1.0 would ignore the new fragments, so drop its started messages.  The replica
+	 * repeats those that are still needed.
+	 */
 	while (!is_reliable(path) && lane->head != lane->started)
 		paxos_lane_retire(path, lane);
 	paxos_lane_drop_inflight(path, lane);
@@ -425,7 +439,7 @@ static void restart_bulk(struct paxos_paths *paths, u32 member)
 	changed(paths, member);
 }
 
-/* Datagrams of @datagram bytes now reach @member; 0: only those of PAXOS_DATAGRAM_SIZE do. */
+/* Set the largest datagram size for @member, in bytes; 0 means PAXOS_DATAGRAM_SIZE. */
 void paxos_paths_resize(struct paxos_paths *paths, u32 member, u16 datagram)
 {
 	u16 before = paths->link[member].datagram;
@@ -461,12 +475,16 @@ void paxos_paths_missing(struct paxos_paths *paths, u32 member, u32 message, u32
 	changed(paths, member);
 }
 
+/* When the peer counts as silent, unless an ACK arrives first; ~0 if nothing is queued. */
 static u64 silent_us(const struct paxos_paths *paths, const struct paxos_path *path)
 {
 	return is_busy(path) ? path->heard_us + paths->timeout_us : PAXOS_NEVER;
 }
 
-/* The peer is down or cut off.  Old messages would be of no use when it returns. */
+/*
+ * Drop everything that is queued on @path.  The peer is down or unreachable, and old messages would
+ * be useless when it returns.
+ */
 static void abandon(struct paxos_path *path)
 {
 	paxos_lane_clear(path, &path->control);
@@ -479,6 +497,7 @@ static void abandon(struct paxos_path *path)
 
 /* ---- receiving ---- */
 
+/* Remove the bulk messages through number @consumed, which the peer has reported as taken. */
 static void retire_consumed(struct paxos_path *path, u32 consumed)
 {
 	struct paxos_lane *lane = &path->bulk;
@@ -509,7 +528,10 @@ static void check_delay(struct paxos_path *path, u64 most_us, u64 sent_us, u64 n
 		paxos_congestion_signal(&path->congestion, sent_us, now_us);
 }
 
-/* Has the peer discarded its inbox within the session?  It would never report those messages. */
+/*
+ * Has the peer discarded its inbox within the session?  It would then never report the queued
+ * messages as consumed.
+ */
 static bool was_reopened(const struct paxos_paths *paths, const struct paxos_path *path,
 			 const struct paxos_wire_ack *ack, u64 now_us)
 {
@@ -525,7 +547,10 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	struct paxos_lane *control = &path->control;
 	u64 sent_us;
 
-	/* The timers did not run, so this node was paused.  That time is not a round trip. */
+	/*
+	 * If the silence timer is overdue, this node was paused, and the elapsed time must not
+	 * become an RTT sample.
+	 */
 	if (silent_us(paths, path) <= now_us || was_reopened(paths, path, ack, now_us))
 		abandon(path);
 	path->heard_us = now_us;
@@ -558,7 +583,7 @@ static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_
 	}
 }
 
-/* @datagram is authentic, and belongs to the present session with @member. */
+/* Process @datagram, which must be authentic and from the current session with @member. */
 enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 					const struct paxos_datagram *datagram, u64 now_us)
 {
@@ -592,7 +617,10 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 	return bulk || hdr->type == PAXOS_ACK ? PAXOS_RECEIVED_DONE : PAXOS_RECEIVED_CONTROL;
 }
 
-/* Get the next bulk message of the members @among, round-robin.  Returns its sender, or -1. */
+/*
+ * Get the next bulk message from the members in mask @among, round-robin.  Returns the index of its
+ * sender, or -1 if there is none.
+ */
 int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_rx_message *rx)
 {
 	u32 left = paths->arrived & among, later, member;
@@ -607,7 +635,10 @@ int paxos_paths_peek(struct paxos_paths *paths, u32 among, struct paxos_rx_messa
 	return -1;
 }
 
-/* The replica has taken @rx.  That step may have closed the path, so it is checked again. */
+/*
+ * Remove @rx, which the replica has taken.  That step may have closed or replaced the path, so
+ * check that @rx is still there.
+ */
 void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct paxos_rx_message *rx,
 			 u64 now_us)
 {
@@ -623,7 +654,10 @@ void paxos_paths_consume(struct paxos_paths *paths, u32 member, const struct pax
 
 /* ---- timers ---- */
 
-/* The peer has everything that was sent, but has not consumed it.  Its ACK for that may be lost. */
+/*
+ * When to request an ACK from a peer that has received all bulk messages, but has not reported them
+ * as consumed.  The ACK with that report may have been lost.
+ */
 static u64 ping_us(const struct paxos_paths *paths, const struct paxos_path *path)
 {
 	const struct paxos_lane *lane = &path->bulk;
@@ -654,7 +688,9 @@ u64 paxos_paths_next_us(const struct paxos_paths *paths)
 	return us;
 }
 
-/* Rule 7: nothing that this node said before it lost state is retransmitted. */
+/*
+ * Drop all queued messages.  A node that has lost durable state must not retransmit them (rule 7).
+ */
 void paxos_paths_abandon(struct paxos_paths *paths)
 {
 	u32 member;

@@ -5,16 +5,17 @@
  * There is one path for each peer's session.  It fragments messages, retransmits the datagrams
  * that the peer does not acknowledge, and limits bulk data to a congestion window.  A datagram is
  * acknowledged when it arrives, not when its contents are durable, so a slow disk never looks
- * like loss.  README.md, "Transport", has the design.
+ * like loss.  ../README.md, "Transport", has the design.
  *
  * A path can still lose a message: when a queue is full, or when the peer stays silent.  Safety
- * never depends on it, and the replica repeats a request that has no effect (paxos_retry_us()).
+ * never depends on delivery, and the replica repeats a request that has no effect
+ * (paxos_retry_us()).
  *
- * The caller drives it, with one thread:
+ * The caller drives the paths, one call at a time:
  *
- *	paxos_paths_send()	for each message of the replica that may leave (rule 1)
- *	paxos_paths_receive()	for each authentic datagram of a peer's present session
- *	paxos_paths_peek()	for bulk messages, then paxos_paths_consume() once stepped
+ *	paxos_paths_send()	for each message of the replica, once it may be sent (rule 1)
+ *	paxos_paths_receive()	for each authentic datagram of a peer's current session
+ *	paxos_paths_peek()	to get a bulk message; step it, then call paxos_paths_consume()
  *	paxos_paths_expire()	when paxos_paths_next_us() has passed
  *	paxos_paths_next()	after any of these, until it returns false; send each burst with
  *				paxos_paths_ack() appended, and call paxos_paths_sent()
@@ -25,30 +26,32 @@
 #include "channel.h"
 #include "inbox.h"
 
-#define PAXOS_CONTROL_MAX	256u		/* control messages queued for one peer */
+#define PAXOS_CONTROL_MAX	256u		/* most control messages queued for one peer */
 #define PAXOS_BULK_RESERVE	128u		/* bulk messages that one flush may add */
-#define PAXOS_BACKLOG_BYTES	(64u << 10)	/* may wait for the window, or one window if more */
+/* Bulk bytes that may wait for the window.  If the window is larger, it is the limit instead. */
+#define PAXOS_BACKLOG_BYTES	(64u << 10)
 
 /* A message in a lane.  Its body is shared by the paths that it was sent on. */
 struct paxos_outgoing {
 	struct paxos_buf *buf;
-	u32 message;
-	u32 unsent, unacked;		/* masks of fragments */
-	u32 queued_us;			/* the low bits of the time */
-	u16 length;
-	u16 size;			/* of each fragment but the last */
+	u32 message;			/* message number */
+	/* Masks of the fragments to send, and not yet acknowledged. */
+	u32 unsent, unacked;
+	u32 queued_us;			/* when it was queued; low 32 bits */
+	u16 length;			/* total bytes */
+	u16 size;			/* bytes in each fragment but the last */
 	u16 after;			/* as in struct paxos_hdr */
-	u8 type, frags;
+	u8 type, frags;			/* message type; fragment count */
 };
 
 /* Consecutive fragments of one message, sent together under consecutive counters. */
 struct paxos_inflight {
 	u64 sent_us;
-	u32 counter;			/* of the first datagram: the low bits */
+	u32 counter;			/* counter of the first datagram; low 32 bits */
 	u32 pending;			/* bit n: datagram n is neither acknowledged nor lost */
-	u32 index;			/* of the message in its lane */
-	u16 bytes;			/* of each datagram */
-	u8 first;			/* fragment */
+	u32 index;			/* index of the message in its lane */
+	u16 bytes;			/* wire size of each datagram */
+	u8 first;			/* number of the first fragment */
 };
 
 /*
@@ -56,40 +59,43 @@ struct paxos_inflight {
  * host's queues, so each lane needs its own RTT and its own loss detection.
  */
 struct paxos_lane {
-	struct paxos_outgoing *outgoing;
-	struct paxos_inflight *flight;
-	u32 capacity;			/* of both rings; their indices are free running */
-	u32 head, tail;
+	struct paxos_outgoing *outgoing;	/* ring of queued messages */
+	struct paxos_inflight *flight;	/* ring of bursts in flight */
+	u32 capacity;			/* size of each ring, a power of two */
+	u32 head, tail;			/* free-running indices of @outgoing */
 	u32 next;			/* no earlier message has unsent fragments */
-	u32 started;			/* from this one on, no message was sent at all */
-	u8 fresh;			/* the same for the fragments of the one before it */
-	u32 flight_head, flight_tail;
+	u32 started;			/* index of the first message that was never sent */
+	u8 fresh;			/* first never-sent fragment of message @started - 1 */
+	u32 flight_head, flight_tail;	/* free-running indices of @flight */
 
 	struct paxos_rtt rtt;
 	u32 largest;			/* counter of the newest datagram that was acknowledged */
 	u32 suspect;			/* counter of a datagram that was declared lost */
-	bool suspected;			/* @suspect is set */
+	bool suspected;			/* @suspect is valid */
 	bool probe;			/* the next datagram ignores the window */
-	u8 timeouts;			/* since the last acknowledgment */
-	u64 acked_us;			/* a datagram was last acknowledged */
-	u64 active_us;			/* something was last sent or acknowledged */
-	u64 loss_us;			/* a datagram is then old enough to be lost; ~0: none is */
+	u8 timeouts;			/* retransmission timeouts since the last acknowledgment */
+	u64 acked_us;			/* when a datagram was last acknowledged */
+	u64 active_us;			/* when the retransmission timer was last restarted */
+	u64 loss_us;			/* when an overtaken datagram counts as lost; ~0: none */
 };
 
+/* The transport state for one peer's session. */
 struct paxos_path {
-	struct paxos_buf *self;		/* the memory that this is in */
+	struct paxos_buf *self;		/* the buffer that contains this structure */
 	struct paxos_lane control, bulk;
 	struct paxos_congestion congestion;
-	u32 waiting_bytes;		/* of bulk messages that were not started */
-	u32 started_bytes;		/* of those that were, until the peer consumes them */
-	u32 last_bulk;			/* number of the newest; 0: the stream starts anew */
-	u64 heard_us;			/* an ACK arrived, or the path became busy */
-	u64 paced_us;			/* bulk data waits until then; ~0: it does not */
+	u32 waiting_bytes;		/* in bulk messages of which nothing was sent yet */
+	/* In the other bulk messages, until the peer consumes them. */
+	u32 started_bytes;
+	/* Number of the newest bulk message; 0: restart the stream. */
+	u32 last_bulk;
+	u64 heard_us;			/* when an ACK last arrived, or the path became busy */
+	u64 paced_us;			/* pacing delays bulk data until then; ~0: no delay */
 	bool consumes;			/* the peer has reported a message as consumed */
-	bool ping;			/* ask for an ACK */
+	bool ping;			/* send an ACK that requests an ACK in return */
 
-	u32 resolved, lost;		/* recent datagrams, for the loss rate */
-	u64 retransmitted;
+	u32 resolved, lost;		/* recent datagrams: acknowledged or lost; lost */
+	u64 retransmitted;		/* datagrams sent again in this session */
 	struct paxos_channel_path channel;
 
 	struct paxos_inbox inbox;
@@ -99,43 +105,45 @@ struct paxos_path {
 
 /* What is known about a peer before its path is allocated. */
 struct paxos_link {
-	u8 format;			/* of its datagrams; 0: there is no session */
-	bool acknowledges;		/* false for version 0.1.0 */
-	u16 datagram;			/* bytes that reach it; 0: PAXOS_DATAGRAM_SIZE */
+	u8 format;			/* wire format of its datagrams; 0: there is no session */
+	bool acknowledges;		/* it sends ACKs; false for version 0.1.0 */
+	/* Largest datagram that reaches it; 0: PAXOS_DATAGRAM_SIZE. */
+	u16 datagram;
 };
 
-/* Masks are of member indices. */
+/* All paths of one replica.  Arrays and masks are by member index. */
 struct paxos_paths {
-	u64 timeout_us;			/* a silent peer's messages are discarded after this */
-	u32 initial_rtt_us;
-	u32 message;			/* number of the newest */
-	u32 open;			/* these have a path */
-	u32 work;			/* these may have something to send */
-	u32 backlogged;			/* these have no room for more bulk messages */
-	u32 arrived;			/* these have complete bulk messages in their inbox */
+	/* Messages for a peer that is silent this long are dropped. */
+	u64 timeout_us;
+	u32 initial_rtt_us;		/* RTT to assume until the first sample */
+	u32 message;			/* the last message number that was assigned */
+	u32 open;			/* mask: members that have a path */
+	u32 work;			/* mask: paths that may have something to send */
+	u32 backlogged;			/* mask: paths with no room for more bulk messages */
+	u32 arrived;			/* mask: paths with complete bulk messages in their inbox */
 	bool overdue;			/* an ACK must be sent before more is received */
-	u32 turn;			/* the inbox that was served last */
+	u32 turn;			/* member whose inbox was served last */
 	struct paxos_link link[PAXOS_MEMBERS_MAX];
 	struct paxos_path *path[PAXOS_MEMBERS_MAX];
-	u8 missing[PAXOS_BODY_SIZE];	/* the body of a MISSING */
+	u8 missing[PAXOS_BODY_SIZE];	/* buffer for the MISSING that is being sent */
 };
 
 /* Datagrams to be sent: @count fragments of one message, from number @first on. */
 struct paxos_burst {
-	u32 to;
-	u32 message;
-	const u8 *body;
-	u16 length, size, after;
+	u32 to;				/* mask of the receivers */
+	u32 message;			/* message number */
+	const u8 *body;			/* the whole message */
+	u16 length, size, after;	/* as in struct paxos_outgoing */
 	u8 type, frags, first, count;
-	bool ack_now;
-	bool bulk;
+	bool ack_now;			/* the receivers should not delay their ACKs */
+	bool bulk;			/* from the bulk lane */
 };
 
-/* What paxos_paths_receive() made of a datagram. */
+/* The result of paxos_paths_receive(). */
 enum paxos_received {
 	PAXOS_RECEIVED_DONE,		/* stored, acted on or dropped */
-	PAXOS_RECEIVED_CONTROL,		/* it is a whole message: step it now */
-	PAXOS_RECEIVED_NO_MEMORY,
+	PAXOS_RECEIVED_CONTROL,		/* a complete control message: step it now */
+	PAXOS_RECEIVED_NO_MEMORY,	/* dropped because an allocation failed */
 };
 
 /* Must a message of @type and @length bytes take the bulk lane? */
@@ -155,13 +163,13 @@ u32 paxos_paths_room(const struct paxos_paths *paths, u32 member);
 bool paxos_paths_pending(const struct paxos_paths *paths, u32 member, u64 queued_us);
 bool paxos_paths_receiving(const struct paxos_paths *paths, u32 member);
 
-/* The path to @member, if that retransmits and delivers bulk messages in order; else NULL. */
+/* The path to @member, if it retransmits and delivers bulk messages in order; else NULL. */
 static inline const struct paxos_path *paxos_reliable(const struct paxos_paths *paths, u32 member)
 {
 	return paths->link[member].acknowledges ? paths->path[member] : NULL;
 }
 
-/* For the caller that drives them. */
+/* For the caller. */
 u32 paxos_paths_number(struct paxos_paths *paths);
 u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_buf *body, u32 length,
 		     u64 now_us);
