@@ -18,12 +18,12 @@
 #define BYTES_PER_SLOT	128u
 
 /*
- * Record why replay failed; @what is a message for the administrator.  The node has lost durable
+ * Record why replay failed; @reason is a message for the administrator.  The node has lost durable
  * state (rule 7), unless @restore->newer or @restore->at.unreadable is set.  Always returns false.
  */
-bool paxos_restore_damaged(struct paxos_restore *restore, const char *what)
+bool paxos_restore_damaged(struct paxos_restore *restore, const char *reason)
 {
-	restore->at.damage = what;
+	restore->at.damage = reason;
 	return false;
 }
 
@@ -96,19 +96,19 @@ static bool find_table(const struct paxos_batch_view *view, u64 slot, struct pax
 
 /*
  * Restore the table at the trim point.  @view is the batch that the superblock points to, or NULL
- * if that was unreadable.  The table is decoded into @room.  Replay reaches the same batch later,
+ * if that was unreadable.  The record is decoded into @table.  Replay reaches the same batch later,
  * which proves that it belongs to this journal.
  */
 bool paxos_restore_table(struct paxos_restore *restore, const struct paxos_super *super,
-			 const struct paxos_batch_view *view, struct paxos_table *room)
+			 const struct paxos_batch_view *view, struct paxos_table *table)
 {
 	u64 trim = le64_to_cpu(super->trim);
 	struct paxos_record record;
 
 	if (!view || view->sequence < le64_to_cpu(super->start_sequence) ||
 	    !find_table(view, trim, &record) ||
-	    !paxos_table_decode(room, record.entry.value.data, record.entry.value.length) ||
-	    room->slot != trim || !paxos_replica_restore_table(restore->replica, room))
+	    !paxos_table_decode(table, record.entry.value.data, record.entry.value.length) ||
+	    table->slot != trim || !paxos_replica_restore_table(restore->replica, table))
 		return paxos_restore_damaged(restore, "the table at the trim point is lost");
 	restore->table_sequence = view->sequence;
 	restore->at.trim = trim;
@@ -146,7 +146,7 @@ bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch
 }
 
 /* Is the slot of @record within the journal's capacity?  Updates @base and @highest. */
-static bool reaches(struct paxos_restore *restore, const struct paxos_record *record)
+static bool slot_in_range(struct paxos_restore *restore, const struct paxos_record *record)
 {
 	if (record->type == PAXOS_RECORD_TABLE) {
 		/* A table above all earlier entries comes from a snapshot. */
@@ -165,7 +165,7 @@ static bool reaches(struct paxos_restore *restore, const struct paxos_record *re
 /* Restore one record of the current batch.  Call this for each record in order. */
 bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_record *record)
 {
-	if (!reaches(restore, record))
+	if (!slot_in_range(restore, record))
 		return paxos_restore_damaged(restore,
 					     "a record's slot is beyond the journal's capacity");
 	return paxos_replica_restore_record(restore->replica, record) ||

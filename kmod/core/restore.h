@@ -33,7 +33,7 @@ void paxos_restore_settings(const struct paxos_super *super, struct paxos_settin
 bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *replica,
 			 const struct paxos_ring *ring, const struct paxos_super *super);
 bool paxos_restore_table(struct paxos_restore *restore, const struct paxos_super *super,
-			 const struct paxos_batch_view *view, struct paxos_table *room);
+			 const struct paxos_batch_view *view, struct paxos_table *table);
 bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch_view *view);
 bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_record *record);
 bool paxos_restore_end(struct paxos_restore *restore);
@@ -41,7 +41,7 @@ bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index);
 bool paxos_restore_needs_rewrite(const struct paxos_batch_view *view, u32 index,
 				 const struct paxos_record *record, u64 delivered);
 bool paxos_restore_slot(struct paxos_table *table, const struct paxos_entry *entry);
-bool paxos_restore_damaged(struct paxos_restore *restore, const char *what);
+bool paxos_restore_damaged(struct paxos_restore *restore, const char *reason);
 
 u64 paxos_ring_slots(const struct paxos_ring *ring);
 

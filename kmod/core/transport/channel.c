@@ -101,7 +101,7 @@ void paxos_channel_discard(struct paxos_channel_path *channel)
 }
 
 /* Would a segment use only capacity that protocol traffic does not need now? */
-static bool is_spare(const struct paxos_paths *paths, struct paxos_path *path)
+static bool has_spare_capacity(const struct paxos_paths *paths, struct paxos_path *path)
 {
 	struct paxos_lane *lane = &path->bulk;
 
@@ -113,7 +113,7 @@ static bool is_spare(const struct paxos_paths *paths, struct paxos_path *path)
 }
 
 /* Has protocol traffic had its share, so that @bytes are due even on a busy path? */
-static bool is_due(const struct paxos_path *path, u32 bytes)
+static bool segment_is_due(const struct paxos_path *path, u32 bytes)
 {
 	return path->channel.credit >= SHARE * bytes && !paxos_lane_crowded(&path->bulk);
 }
@@ -154,7 +154,8 @@ void paxos_channel_feed(struct paxos_paths *paths, u32 member, u64 now_us)
 		/* Protocol messages wait behind a segment, for about a quarter of a round trip. */
 		bytes = port_min(port_max(path->congestion.window / 4, SEGMENT_MIN), SEGMENT_MAX);
 		bytes = port_min(bytes, message->length - message->done);
-		if (!is_spare(paths, path) && !is_due(path, port_max(bytes, SEGMENT_MIN)))
+		if (!has_spare_capacity(paths, path) &&
+		    !segment_is_due(path, port_max(bytes, SEGMENT_MIN)))
 			return;
 		credit = port_min(channel->credit, SHARE * PAXOS_VALUE_MAX);
 		if (!send_segment(paths, member, message, bytes, now_us)) {
@@ -174,8 +175,8 @@ void paxos_channel_feed(struct paxos_paths *paths, u32 member, u64 now_us)
  * Allocate the message whose first segment is @m.  Returns NULL if @m is malformed or the
  * allocation fails.
  */
-static struct paxos_channel_message *begin(const struct paxos_message *m,
-					   const struct paxos_item *name, u16 node)
+static struct paxos_channel_message *begin_message(const struct paxos_message *m,
+						   const struct paxos_item *name, u16 node)
 {
 	struct paxos_channel_message *message;
 	char text[PAXOS_NAME_MAX + 1] = {};
@@ -204,7 +205,7 @@ struct paxos_channel_message *paxos_channel_reassemble(struct paxos_path *path, 
 		return NULL;
 	if (!m->slot) {
 		paxos_channel_message_free(path->channel.arriving);
-		path->channel.arriving = begin(m, &name, node);
+		path->channel.arriving = begin_message(m, &name, node);
 	}
 	message = path->channel.arriving;
 	if (!message || m->number != message->number || m->slot != message->done ||

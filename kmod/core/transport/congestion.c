@@ -58,18 +58,18 @@ void paxos_congestion_init(struct paxos_congestion *c)
 u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rtt, u64 now_us)
 {
 	u64 rate = 2ull * c->window, rtt_us = rtt->smoothed_us, elapsed_us;
-	s64 most, credit;
+	s64 limit, credit;
 
 	if (!rtt->latest_us || rtt_us <= 2 * PAXOS_GRANULARITY_US) {
 		c->credit = BURST;
 		return 0;
 	}
 	elapsed_us = port_min(now_us - c->credit_us, RTT_MAX_US);
-	most = BURST + rate * PAXOS_GRANULARITY_US / rtt_us;
+	limit = BURST + rate * PAXOS_GRANULARITY_US / rtt_us;
 	credit = c->credit + (s64)(rate * elapsed_us / rtt_us);
 	if (credit <= 0)
 		return now_us + port_max((1 - credit) * rtt_us / rate, PAXOS_GRANULARITY_US / 2);
-	c->credit = credit < most ? credit : most;
+	c->credit = credit < limit ? credit : limit;
 	c->credit_us = now_us;
 	return 0;
 }
@@ -100,7 +100,7 @@ void paxos_congestion_acked(struct paxos_congestion *c, u32 bytes, u64 sent_us)
 	c->window = port_min(c->window, PAXOS_CWND_MAX);
 }
 
-static void shrink(struct paxos_congestion *c, u32 window)
+static void shrink_window(struct paxos_congestion *c, u32 window)
 {
 	c->window = port_max(port_min(c->window, window), PAXOS_CWND_MIN);
 	c->threshold = c->window;
@@ -119,7 +119,7 @@ bool paxos_congestion_signal(struct paxos_congestion *c, u64 sent_us, u64 now_us
 	c->threshold_before = c->threshold;
 	c->lost = 0;
 	c->acked = 0;
-	shrink(c, c->window / 2);
+	shrink_window(c, c->window / 2);
 	return true;
 }
 
@@ -136,7 +136,7 @@ bool paxos_congestion_lost(struct paxos_congestion *c, u32 bytes, u64 sent_us, u
 	began = paxos_congestion_signal(c, sent_us, now_us);
 	/* If the path has suddenly become much slower, halving would take many lossy rounds. */
 	c->lost = port_min(c->lost + bytes, c->window_before);
-	shrink(c, c->window_before - c->lost);
+	shrink_window(c, c->window_before - c->lost);
 	return began;
 }
 

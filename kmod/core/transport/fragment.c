@@ -31,7 +31,7 @@ u16 paxos_frag_size(u32 length, u8 format, u32 datagram, u32 nodes)
 }
 
 /* The datagram sizes to probe, largest first: for jumbo frames, and for standard Ethernet. */
-static const u16 sizes[] = { PAXOS_DATAGRAM_MAX, 1452 };
+static const u16 probe_sizes[] = { PAXOS_DATAGRAM_MAX, 1452 };
 
 /* The largest datagram size that is known to reach the peer; 0: use PAXOS_DATAGRAM_SIZE. */
 u16 paxos_pmtu_size(const struct paxos_pmtu *pmtu, u64 now_us)
@@ -49,7 +49,7 @@ u16 paxos_pmtu_probe(struct paxos_pmtu *pmtu, u64 now_us)
 		return paxos_pmtu_probe(pmtu, now_us);
 	}
 	if (!pmtu->tried)
-		pmtu->tried = sizes[0];
+		pmtu->tried = probe_sizes[0];
 	pmtu->tries++;
 	pmtu->next_us = now_us + PAXOS_PROBE_WAIT_US;
 	return pmtu->tried;
@@ -77,9 +77,9 @@ void paxos_pmtu_reject(struct paxos_pmtu *pmtu, u64 now_us)
 		pmtu->size = 0;
 	pmtu->tried = 0;
 	pmtu->tries = 0;
-	for (i = 0; i < ARRAY_SIZE(sizes) && !pmtu->tried; i++)
-		if (sizes[i] < tried)
-			pmtu->tried = sizes[i];
+	for (i = 0; i < ARRAY_SIZE(probe_sizes) && !pmtu->tried; i++)
+		if (probe_sizes[i] < tried)
+			pmtu->tried = probe_sizes[i];
 	pmtu->next_us = pmtu->tried ? now_us : now_us + PAXOS_PROBE_INTERVAL_US;
 }
 

@@ -14,12 +14,12 @@
 /* Message numbers have 32 bits, so they are compared only within this many datagrams. */
 #define COMPARABLE	0x40000000ull
 
-static struct paxos_incoming_message *at(struct paxos_inbox *inbox, u32 index)
+static struct paxos_incoming_message *message_at(struct paxos_inbox *inbox, u32 index)
 {
 	return &inbox->message[index % PAXOS_BULK_MAX];
 }
 
-static u32 room_of(u32 frags, u32 size)
+static u32 buffer_size(u32 frags, u32 size)
 {
 	return port_min(frags * size, PAXOS_MESSAGE_MAX);
 }
@@ -33,13 +33,13 @@ void paxos_inbox_init(struct paxos_inbox *inbox, bool ordered, u64 timeout_us)
 	inbox->ack_us = PAXOS_NEVER;
 }
 
-static void release(struct paxos_inbox *inbox, struct paxos_incoming_message *m)
+static void release_message(struct paxos_inbox *inbox, struct paxos_incoming_message *m)
 {
 	if (!m->buf)
 		return;
 	inbox->complete -= !m->lacks;
 	inbox->protocol -= m->type != PAXOS_CHANNEL;
-	inbox->bytes -= room_of(m->frags, m->size);
+	inbox->bytes -= buffer_size(m->frags, m->size);
 	paxos_buf_put(m->buf);
 	m->buf = NULL;
 }
@@ -47,7 +47,7 @@ static void release(struct paxos_inbox *inbox, struct paxos_incoming_message *m)
 void paxos_inbox_exit(struct paxos_inbox *inbox)
 {
 	for (; inbox->head != inbox->tail; inbox->head++)
-		release(inbox, at(inbox, inbox->head));
+		release_message(inbox, message_at(inbox, inbox->head));
 }
 
 /*
@@ -58,11 +58,11 @@ static void drop_finished(struct paxos_inbox *inbox)
 {
 	u32 kept = inbox->ordered ? 0 : PAXOS_MISSING_KEPT;
 
-	while (inbox->tail - inbox->head > kept && !at(inbox, inbox->head)->buf)
+	while (inbox->tail - inbox->head > kept && !message_at(inbox, inbox->head)->buf)
 		inbox->head++;
 }
 
-static bool is_valid(const struct paxos_hdr *hdr, u32 length)
+static bool frag_is_valid(const struct paxos_hdr *hdr, u32 length)
 {
 	bool last = hdr->frag == hdr->frags - 1;
 	u32 size = hdr->size;
@@ -85,11 +85,12 @@ static bool was_consumed(const struct paxos_inbox *inbox, const struct paxos_hdr
 }
 
 /* The index at which message @number is, or would be inserted. */
-static u32 position(struct paxos_inbox *inbox, u32 number)
+static u32 find_position(struct paxos_inbox *inbox, u32 number)
 {
 	u32 index = inbox->tail;
 
-	while (index != inbox->head && !paxos_serial_before(at(inbox, index - 1)->message, number))
+	while (index != inbox->head &&
+	       !paxos_serial_before(message_at(inbox, index - 1)->message, number))
 		index--;
 	return index;
 }
@@ -104,26 +105,26 @@ static void make_room(struct paxos_inbox *inbox)
 
 	while (inbox->tail - inbox->head == PAXOS_BULK_MAX ||
 	       inbox->bytes + PAXOS_MESSAGE_MAX > PAXOS_INBOX_BYTES) {
-		m = at(inbox, inbox->head);
+		m = message_at(inbox, inbox->head);
 		if (m->buf && !m->lacks)
 			return;
-		release(inbox, m);
+		release_message(inbox, m);
 		inbox->head++;
 	}
 }
 
 /* Allocate the message that @datagram belongs to. */
-static int begin(struct paxos_inbox *inbox, const struct paxos_datagram *datagram,
-		 struct paxos_incoming_message *m)
+static int alloc_message(struct paxos_inbox *inbox, const struct paxos_datagram *datagram,
+			 struct paxos_incoming_message *m)
 {
 	const struct paxos_hdr *hdr = &datagram->hdr;
 	u32 size = hdr->frags == 1 ? datagram->length : hdr->size;
-	u32 room = room_of(hdr->frags, size);
+	u32 bytes = buffer_size(hdr->frags, size);
 
-	if (inbox->bytes + room > PAXOS_INBOX_BYTES)
+	if (inbox->bytes + bytes > PAXOS_INBOX_BYTES)
 		return PAXOS_INBOX_REFUSED;
 	*m = (struct paxos_incoming_message) {
-		.buf = paxos_buf_new(room),
+		.buf = paxos_buf_new(bytes),
 		.message = hdr->message,
 		.lacks = paxos_frags_mask(hdr->frags),
 		.key = hdr->key,
@@ -135,29 +136,31 @@ static int begin(struct paxos_inbox *inbox, const struct paxos_datagram *datagra
 	};
 	if (!m->buf)
 		return PAXOS_INBOX_NO_MEMORY;
-	inbox->bytes += room;
+	inbox->bytes += bytes;
 	inbox->protocol += m->type != PAXOS_CHANNEL;
 	return PAXOS_INBOX_TAKEN;
 }
 
-static void insert(struct paxos_inbox *inbox, u32 index, const struct paxos_incoming_message *m)
+static void insert_message(struct paxos_inbox *inbox, u32 index,
+			   const struct paxos_incoming_message *m)
 {
 	u32 i;
 
 	for (i = inbox->tail++; i != index; i--)
-		*at(inbox, i) = *at(inbox, i - 1);
-	*at(inbox, index) = *m;
+		*message_at(inbox, i) = *message_at(inbox, i - 1);
+	*message_at(inbox, index) = *m;
 	if (!inbox->ordered || m->after)
 		return;
 	/* The sender has restarted its stream, and will not retransmit anything older. */
 	for (i = inbox->head; i != index; i++) {
-		at(inbox, i)->after = 0;
-		if (at(inbox, i)->lacks)
-			release(inbox, at(inbox, i));
+		message_at(inbox, i)->after = 0;
+		if (message_at(inbox, i)->lacks)
+			release_message(inbox, message_at(inbox, i));
 	}
 }
 
-static bool fits(const struct paxos_incoming_message *m, const struct paxos_datagram *datagram)
+static bool frag_matches(const struct paxos_incoming_message *m,
+			 const struct paxos_datagram *datagram)
 {
 	const struct paxos_hdr *hdr = &datagram->hdr;
 
@@ -166,15 +169,16 @@ static bool fits(const struct paxos_incoming_message *m, const struct paxos_data
 }
 
 /* Channel traffic must not look like progress of a reply that the replica is waiting for. */
-static void progress(struct paxos_inbox *inbox, const struct paxos_incoming_message *m, u64 now_us)
+static void note_progress(struct paxos_inbox *inbox, const struct paxos_incoming_message *m,
+			  u64 now_us)
 {
 	inbox->progress_us = now_us;
 	if (m->type != PAXOS_CHANNEL)
 		inbox->protocol_us = now_us;
 }
 
-static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
-		    const struct paxos_datagram *datagram, u64 now_us)
+static void store_frag(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
+		       const struct paxos_datagram *datagram, u64 now_us)
 {
 	u32 frag = datagram->hdr.frag, offset = frag * m->size;
 	bool last = frag + 1 == m->frags;
@@ -186,8 +190,8 @@ static void copy_in(struct paxos_inbox *inbox, struct paxos_incoming_message *m,
 	if (last)
 		m->length = offset + datagram->length;
 	if (inbox->ordered) {
-		if (m == at(inbox, inbox->head))
-			progress(inbox, m, now_us);
+		if (m == message_at(inbox, inbox->head))
+			note_progress(inbox, m, now_us);
 		inbox->due_us = inbox->progress_us + inbox->timeout_us;
 	} else if (m->lacks) {
 		if (last && !m->tries)
@@ -205,42 +209,43 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 	int result;
 	u32 index;
 
-	if (!is_valid(hdr, datagram->length))
+	if (!frag_is_valid(hdr, datagram->length))
 		return PAXOS_INBOX_REFUSED;
 	if (was_consumed(inbox, hdr))
 		return PAXOS_INBOX_TAKEN;
 	inbox->counter = hdr->counter;
-	index = position(inbox, hdr->message);
-	m = at(inbox, index);
+	index = find_position(inbox, hdr->message);
+	m = message_at(inbox, index);
 	if (index == inbox->tail || m->message != hdr->message) {
 		if (!inbox->ordered) {
 			make_room(inbox);
-			index = position(inbox, hdr->message);
-			m = at(inbox, index);
+			index = find_position(inbox, hdr->message);
+			m = message_at(inbox, index);
 		}
 		if (inbox->tail - inbox->head == PAXOS_BULK_MAX)
 			return PAXOS_INBOX_REFUSED;
-		result = begin(inbox, datagram, &new);
+		result = alloc_message(inbox, datagram, &new);
 		if (result)
 			return result;
-		insert(inbox, index, &new);
+		insert_message(inbox, index, &new);
 		drop_finished(inbox);
-	} else if (m->buf && m->lacks && !fits(m, datagram)) {
+	} else if (m->buf && m->lacks && !frag_matches(m, datagram)) {
 		/* The sender restarts a message when its key or the path MTU changes. */
 		if (!paxos_serial_before(m->counter, hdr->counter))
 			return PAXOS_INBOX_REFUSED;
-		result = begin(inbox, datagram, &new);
+		result = alloc_message(inbox, datagram, &new);
 		if (result)
 			return result;
-		release(inbox, m);
+		release_message(inbox, m);
 		*m = new;
 	}
 	if (m->buf && m->lacks & 1u << hdr->frag)
-		copy_in(inbox, m, datagram, now_us);
+		store_frag(inbox, m, datagram, now_us);
 	return PAXOS_INBOX_TAKEN;
 }
 
-static bool is_next(const struct paxos_inbox *inbox, const struct paxos_incoming_message *m)
+static bool is_next_in_order(const struct paxos_inbox *inbox,
+			     const struct paxos_incoming_message *m)
 {
 	return !m->lacks && (!m->after || m->message - m->after == inbox->consumed);
 }
@@ -254,8 +259,8 @@ bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx)
 	if (!inbox->complete)
 		return false;
 	for (;; index++) {
-		m = at(inbox, index);
-		if (inbox->ordered && !is_next(inbox, m))
+		m = message_at(inbox, index);
+		if (inbox->ordered && !is_next_in_order(inbox, m))
 			return false;
 		if (m->buf && !m->lacks)
 			break;
@@ -266,45 +271,46 @@ bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx)
 	return true;
 }
 
-static void want_ack(struct paxos_inbox *inbox, u64 at_us)
+static void schedule_ack(struct paxos_inbox *inbox, u64 at_us)
 {
 	inbox->ack_us = port_min(inbox->ack_us, at_us);
 }
 
 /* Mark the stream as consumed through @m.  The next ACK reports that, so the sender continues. */
-static void pass(struct paxos_inbox *inbox, const struct paxos_incoming_message *m, u64 now_us)
+static void mark_consumed(struct paxos_inbox *inbox, const struct paxos_incoming_message *m,
+			  u64 now_us)
 {
 	inbox->consumed = m->message;
 	inbox->consumed_counter = inbox->counter;
-	want_ack(inbox, now_us + PAXOS_ACK_DELAY_US);
+	schedule_ack(inbox, now_us + PAXOS_ACK_DELAY_US);
 }
 
 /* Remove @rx, which the replica has taken. */
 void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_message *rx, u64 now_us)
 {
-	struct paxos_incoming_message *m = at(inbox, rx->index);
+	struct paxos_incoming_message *m = message_at(inbox, rx->index);
 
-	release(inbox, m);
+	release_message(inbox, m);
 	drop_finished(inbox);
 	if (!inbox->ordered)
 		return;
-	pass(inbox, m, now_us);
-	progress(inbox, m, now_us);
+	mark_consumed(inbox, m, now_us);
+	note_progress(inbox, m, now_us);
 	inbox->due_us = inbox->head == inbox->tail ? PAXOS_NEVER : now_us + inbox->timeout_us;
 }
 
 /* Stop waiting for the missing or incomplete messages before the oldest complete one. */
 static void skip_gap(struct paxos_inbox *inbox, u64 now_us)
 {
-	for (; inbox->head != inbox->tail && at(inbox, inbox->head)->lacks; inbox->head++) {
-		release(inbox, at(inbox, inbox->head));
-		pass(inbox, at(inbox, inbox->head), now_us);
+	for (; inbox->head != inbox->tail && message_at(inbox, inbox->head)->lacks; inbox->head++) {
+		release_message(inbox, message_at(inbox, inbox->head));
+		mark_consumed(inbox, message_at(inbox, inbox->head), now_us);
 	}
 	inbox->progress_us = now_us;
 	inbox->due_us = PAXOS_NEVER;
 	if (inbox->head == inbox->tail)
 		return;
-	at(inbox, inbox->head)->after = 0;
+	message_at(inbox, inbox->head)->after = 0;
 	inbox->due_us = now_us + inbox->timeout_us;
 }
 
@@ -324,14 +330,14 @@ bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask 
 		return false;
 	}
 	for (index = inbox->head; index != inbox->tail; index++) {
-		m = at(inbox, index);
+		m = message_at(inbox, index);
 		if (!m->buf || !m->lacks)
 			continue;
 		if (paxos_serial_before(now_us, m->due_us)) {
 			due_us = port_min(due_us, now_us + (u32)(m->due_us - now_us));
 		} else if (m->tries++ == PAXOS_MISSING_TRIES ||
 			   inbox->tail - index > PAXOS_BULK_MAX / 2) {
-			release(inbox, m);
+			release_message(inbox, m);
 		} else {
 			m->due_us = now_us + ((u64)PAXOS_MISSING_WAIT_US << m->tries);
 			*ask = (struct paxos_ask) { .message = m->message, .wanted = m->lacks };
@@ -361,8 +367,8 @@ void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, u64 now_us)
 	word[0] = new;
 	inbox->arrived_us = now_us;
 	/* Report each word about twice before it is replaced, because an ACK can be lost. */
-	want_ack(inbox, inbox->unreported > PAXOS_ACK_WORDS / 2 ? now_us :
-								  now_us + PAXOS_ACK_DELAY_US);
+	schedule_ack(inbox, inbox->unreported > PAXOS_ACK_WORDS / 2 ?
+			    now_us : now_us + PAXOS_ACK_DELAY_US);
 }
 
 /* Write an acknowledgment for the peer, whose id is @node. */

@@ -178,7 +178,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 }
 
 /* Returns a mask in which bit n is set if @ack reports the datagram with counter @counter + n. */
-static u32 reported(const struct paxos_wire_ack *ack, u32 counter)
+static u32 acked_mask(const struct paxos_wire_ack *ack, u32 counter)
 {
 	u32 bits = 0, i;
 	int offset;
@@ -194,7 +194,7 @@ static u32 reported(const struct paxos_wire_ack *ack, u32 counter)
 }
 
 /* Do all words of @ack cover only counters below @counter? */
-static bool ends_before(const struct paxos_wire_ack *ack, u32 counter)
+static bool ack_ends_before(const struct paxos_wire_ack *ack, u32 counter)
 {
 	u32 i;
 
@@ -228,8 +228,8 @@ static void detect_loss(struct paxos_path *path, struct paxos_lane *lane, u64 no
 	drop_resolved(lane);
 }
 
-static void acknowledge(struct paxos_path *path, struct paxos_lane *lane,
-			struct paxos_inflight *flight, u32 acked)
+static void mark_acked(struct paxos_path *path, struct paxos_lane *lane,
+		       struct paxos_inflight *flight, u32 acked)
 {
 	struct paxos_outgoing *out = message_of(lane, flight);
 	u32 count = port_popcount(acked);
@@ -248,7 +248,7 @@ static void acknowledge(struct paxos_path *path, struct paxos_lane *lane,
 static void check_suspect(struct paxos_path *path, struct paxos_lane *lane,
 			  const struct paxos_wire_ack *ack)
 {
-	if (!lane->suspected || !(reported(ack, lane->suspect) & 1))
+	if (!lane->suspected || !(acked_mask(ack, lane->suspect) & 1))
 		return;
 	lane->suspected = false;
 	lane->rtt.reordering += lane->rtt.reordering < REORDERING_MAX;
@@ -270,12 +270,12 @@ u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 	check_suspect(path, lane, ack);
 	for (i = lane->flight_head; i != lane->flight_tail; i++) {
 		flight = flight_at(lane, i);
-		acked = flight->pending & reported(ack, flight->counter);
-		if (!acked && ends_before(ack, flight->counter))
+		acked = flight->pending & acked_mask(ack, flight->counter);
+		if (!acked && ack_ends_before(ack, flight->counter))
 			break;
 		if (!acked)
 			continue;
-		acknowledge(path, lane, flight, acked);
+		mark_acked(path, lane, flight, acked);
 		lane->timeouts = 0;
 		lane->acked_us = now_us;
 		lane->active_us = now_us;
@@ -295,8 +295,8 @@ u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 	return sent_us;
 }
 
-/* When to call paxos_lane_expire().  The timeout doubles, but not beyond @most_us. */
-u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 most_us)
+/* When to call paxos_lane_expire().  The timeout doubles, but not beyond @max_us. */
+u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 max_us)
 {
 	u64 timeout_us = paxos_rtt_timeout_us(&lane->rtt);
 
@@ -305,11 +305,11 @@ u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 most_us)
 	if (lane->loss_us != PAXOS_NEVER)
 		return lane->loss_us;
 	return lane->active_us +
-	       port_max(timeout_us, port_min(timeout_us << lane->timeouts, most_us));
+	       port_max(timeout_us, port_min(timeout_us << lane->timeouts, max_us));
 }
 
 /* Probe with the oldest fragment that is still needed.  False if there is none. */
-static bool probe(struct paxos_lane *lane)
+static bool queue_probe(struct paxos_lane *lane)
 {
 	struct paxos_outgoing *out;
 	struct paxos_inflight *flight;
@@ -332,7 +332,7 @@ void paxos_lane_expire(struct paxos_path *path, struct paxos_lane *lane, u64 now
 {
 	if (lane->loss_us != PAXOS_NEVER) {
 		detect_loss(path, lane, now_us);
-	} else if (probe(lane)) {
+	} else if (queue_probe(lane)) {
 		lane->probe = true;
 		lane->timeouts += lane->timeouts < DOUBLINGS_MAX;
 		lane->active_us = now_us;

@@ -49,7 +49,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_burst *burst, u64 counter, u64 now_us);
 u64 paxos_lane_acked(struct paxos_path *path, struct paxos_lane *lane,
 		     const struct paxos_wire_ack *ack, u64 now_us);
-u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 most_us);
+u64 paxos_lane_due_us(const struct paxos_lane *lane, u64 max_us);
 void paxos_lane_expire(struct paxos_path *path, struct paxos_lane *lane, u64 now_us);
 
 #endif /* _PAXOS_CORE_LANE_H */

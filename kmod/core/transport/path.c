@@ -119,18 +119,18 @@ struct paxos_path *paxos_paths_open(struct paxos_paths *paths, u32 member)
 u32 paxos_paths_room(const struct paxos_paths *paths, u32 member)
 {
 	const struct paxos_path *path = paxos_reliable(paths, member);
-	u32 most;
+	u32 limit;
 
 	if (!path)
 		return ~0u;
-	most = port_max(path->congestion.window, PAXOS_BACKLOG_BYTES);
+	limit = port_max(path->congestion.window, PAXOS_BACKLOG_BYTES);
 	if (paxos_lane_crowded(&path->bulk))
 		return 0;
-	return most - port_min(path->waiting_bytes, most);
+	return limit - port_min(path->waiting_bytes, limit);
 }
 
 /* Update the masks in @paths after the lanes of @member have changed. */
-static void changed(struct paxos_paths *paths, u32 member)
+static void update_masks(struct paxos_paths *paths, u32 member)
 {
 	paths->work |= 1u << member;
 	set_member(&paths->backlogged, member, !paxos_paths_room(paths, member));
@@ -161,7 +161,7 @@ u32 paxos_paths_number(struct paxos_paths *paths)
 }
 
 /* Fragment @out for datagrams that name @nodes receivers, and mark all fragments as unsent. */
-static void cut(struct paxos_outgoing *out, const struct paxos_link *link, u32 nodes)
+static void cut_frags(struct paxos_outgoing *out, const struct paxos_link *link, u32 nodes)
 {
 	out->size = paxos_frag_size(out->length, link->format,
 				    link->datagram ?: PAXOS_DATAGRAM_SIZE, nodes);
@@ -218,7 +218,7 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 			.type = type,
 		};
 		paxos_buf_get(body);
-		cut(out, &paths->link[member], nodes);
+		cut_frags(out, &paths->link[member], nodes);
 		if (bulk) {
 			if (is_reliable(path) && path->last_bulk &&
 			    number - path->last_bulk <= AFTER_MAX)
@@ -227,13 +227,14 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 			path->waiting_bytes += length;
 			path->channel.credit += length;
 		}
-		changed(paths, member);
+		update_masks(paths, member);
 	}
 	return refused;
 }
 
 /* How many of the next @count fragments of the bulk message @out may be sent now? */
-static u32 admit(struct paxos_path *path, const struct paxos_outgoing *out, u32 count, u64 now_us)
+static u32 frags_allowed(struct paxos_path *path, const struct paxos_outgoing *out, u32 count,
+			 u64 now_us)
 {
 	struct paxos_congestion *c = &path->congestion;
 	u32 bytes = paxos_wire_bytes(out->size), free;
@@ -257,8 +258,8 @@ static u32 admit(struct paxos_path *path, const struct paxos_outgoing *out, u32 
 }
 
 /* Should the peer acknowledge @burst at once, because the sender is about to wait for that? */
-static bool is_urgent(const struct paxos_path *path, const struct paxos_lane *lane,
-		      const struct paxos_burst *burst)
+static bool needs_ack_now(const struct paxos_path *path, const struct paxos_lane *lane,
+			  const struct paxos_burst *burst)
 {
 	const struct paxos_congestion *c = &path->congestion;
 
@@ -282,7 +283,8 @@ static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *
 		if (!out)
 			return false;
 		first = __builtin_ctz(out->unsent);
-		count = admit(path, out, __builtin_ctzll(~(u64)(out->unsent >> first)), now_us);
+		count = frags_allowed(path, out, __builtin_ctzll(~(u64)(out->unsent >> first)),
+				      now_us);
 		if (!count)
 			return false;
 	}
@@ -298,12 +300,12 @@ static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *
 		.count = count,
 		.bulk = lane == &path->bulk,
 	};
-	burst->ack_now = is_urgent(path, lane, burst);
+	burst->ack_now = needs_ack_now(path, lane, burst);
 	return true;
 }
 
 /* Add the members that need the same datagrams now, so that these are encrypted only once. */
-static void share(struct paxos_paths *paths, u64 now_us, struct paxos_burst *burst)
+static void share_burst(struct paxos_paths *paths, u64 now_us, struct paxos_burst *burst)
 {
 	struct paxos_burst other;
 	u32 member;
@@ -363,7 +365,7 @@ bool paxos_paths_next(struct paxos_paths *paths, u64 now_us, struct paxos_burst 
 			paxos_channel_feed(paths, member, now_us);
 		if (next_burst(path, now_us, burst)) {
 			burst->to = 1u << member;
-			share(paths, now_us, burst);
+			share_burst(paths, now_us, burst);
 			return true;
 		}
 		if (next_feedback(paths, path, now_us, burst)) {
@@ -414,7 +416,7 @@ void paxos_paths_sent(struct paxos_paths *paths, const struct paxos_burst *burst
 		paxos_lane_sent(path, lane, burst, counter, now_us);
 		if (!is_reliable(path) && burst->frags == 1 && lane->head + 1 == lane->tail)
 			paxos_lane_retire(path, lane);
-		changed(paths, member);
+		update_masks(paths, member);
 	}
 }
 
@@ -434,9 +436,9 @@ static void restart_bulk(struct paxos_paths *paths, u32 member)
 	paxos_lane_drop_inflight(path, lane);
 	for (i = lane->head; i != lane->tail; i++)
 		if (paxos_lane_at(lane, i)->unacked)
-			cut(paxos_lane_at(lane, i), &paths->link[member], PAXOS_VOTERS_MAX);
+			cut_frags(paxos_lane_at(lane, i), &paths->link[member], PAXOS_VOTERS_MAX);
 	lane->next = lane->head;
-	changed(paths, member);
+	update_masks(paths, member);
 }
 
 /* Set the largest datagram size for @member, in bytes; 0 means PAXOS_DATAGRAM_SIZE. */
@@ -472,7 +474,7 @@ void paxos_paths_missing(struct paxos_paths *paths, u32 member, u32 message, u32
 		if (out->message == message)
 			paxos_lane_resend(&path->bulk, i, wanted & out->unacked);
 	}
-	changed(paths, member);
+	update_masks(paths, member);
 }
 
 /* When the peer counts as silent, unless an ACK arrives first; ~0 if nothing is queued. */
@@ -485,7 +487,7 @@ static u64 silent_us(const struct paxos_paths *paths, const struct paxos_path *p
  * Drop everything that is queued on @path.  The peer is down or unreachable, and old messages would
  * be useless when it returns.
  */
-static void abandon(struct paxos_path *path)
+static void abandon_path(struct paxos_path *path)
 {
 	paxos_lane_clear(path, &path->control);
 	paxos_lane_clear(path, &path->bulk);
@@ -515,11 +517,11 @@ static void retire_consumed(struct paxos_path *path, u32 consumed)
  * A long queue on the path would delay heartbeats until the leader is replaced, so it counts as
  * congestion.  If the smallest window does not shorten it, the route has become longer instead.
  */
-static void check_delay(struct paxos_path *path, u64 most_us, u64 sent_us, u64 now_us)
+static void check_delay(struct paxos_path *path, u64 max_us, u64 sent_us, u64 now_us)
 {
 	struct paxos_rtt *rtt = &path->bulk.rtt;
 
-	if (rtt->latest_us - rtt->min_us <= most_us)
+	if (rtt->latest_us - rtt->min_us <= max_us)
 		return;
 	if (path->congestion.window == PAXOS_CWND_MIN &&
 	    sent_us >= path->congestion.recovery_us)
@@ -552,7 +554,7 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	 * become an RTT sample.
 	 */
 	if (silent_us(paths, path) <= now_us || was_reopened(paths, path, ack, now_us))
-		abandon(path);
+		abandon_path(path);
 	path->heard_us = now_us;
 	path->consumes |= ack->consumed != 0;
 	paxos_lane_acked(path, control, ack, now_us);
@@ -578,7 +580,7 @@ static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_
 		if (le16_to_cpu(ack.node) != datagram->hdr.to)
 			continue;
 		on_ack(paths, paths->path[member], &ack, now_us);
-		changed(paths, member);
+		update_masks(paths, member);
 		return;
 	}
 }
@@ -667,7 +669,7 @@ static u64 ping_us(const struct paxos_paths *paths, const struct paxos_path *pat
 	return port_max(lane->active_us, path->heard_us) + paths->timeout_us / 8;
 }
 
-static u64 due_us(const struct paxos_paths *paths, const struct paxos_path *path)
+static u64 path_due_us(const struct paxos_paths *paths, const struct paxos_path *path)
 {
 	u64 us = port_min(path->inbox.ack_us, path->inbox.due_us);
 
@@ -684,7 +686,7 @@ u64 paxos_paths_next_us(const struct paxos_paths *paths)
 	u32 member;
 
 	for_each_member(member, paths->open)
-		us = port_min(us, due_us(paths, paths->path[member]));
+		us = port_min(us, path_due_us(paths, paths->path[member]));
 	return us;
 }
 
@@ -696,15 +698,15 @@ void paxos_paths_abandon(struct paxos_paths *paths)
 	u32 member;
 
 	for_each_member(member, paths->open) {
-		abandon(paths->path[member]);
-		changed(paths, member);
+		abandon_path(paths->path[member]);
+		update_masks(paths, member);
 	}
 }
 
-static void expire(struct paxos_paths *paths, struct paxos_path *path, u64 now_us)
+static void expire_path(struct paxos_paths *paths, struct paxos_path *path, u64 now_us)
 {
 	if (silent_us(paths, path) <= now_us)
-		abandon(path);
+		abandon_path(path);
 	if (paxos_lane_due_us(&path->control, paths->timeout_us / 8) <= now_us)
 		paxos_lane_expire(path, &path->control, now_us);
 	if (paxos_lane_due_us(&path->bulk, paths->timeout_us / 8) <= now_us)
@@ -723,7 +725,7 @@ void paxos_paths_expire(struct paxos_paths *paths, u64 now_us)
 	u32 member;
 
 	for_each_member(member, paths->open) {
-		expire(paths, paths->path[member], now_us);
-		changed(paths, member);
+		expire_path(paths, paths->path[member], now_us);
+		update_masks(paths, member);
 	}
 }
