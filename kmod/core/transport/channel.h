@@ -19,8 +19,7 @@ struct paxos_channel_message {
 	struct paxos_buf *self;		/* the buffer that contains this structure */
 	struct paxos_channel_message *next;
 	char name[PAXOS_NAME_MAX + 1];	/* name of the channel */
-	/* Id of the receiver, or of the sender once it has arrived. */
-	u16 node;
+	u16 node;			/* the receiver's id; after arrival, the sender's */
 	u32 length;			/* bytes of @data */
 	u32 done;			/* bytes that were sent or received so far */
 	u64 number;			/* identifies the message within the session */

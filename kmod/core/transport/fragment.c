@@ -83,7 +83,7 @@ void paxos_pmtu_reject(struct paxos_pmtu *pmtu, u64 now_us)
 	pmtu->next_us = pmtu->tried ? now_us : now_us + PAXOS_PROBE_INTERVAL_US;
 }
 
-/* Forget the confirmed size, because such datagrams no longer reach the peer. */
+/* Forget the confirmed size, because the path no longer carries such datagrams. */
 void paxos_pmtu_reset(struct paxos_pmtu *pmtu, u64 now_us)
 {
 	*pmtu = (struct paxos_pmtu) { .next_us = now_us + PAXOS_PROBE_INTERVAL_US };

@@ -35,8 +35,7 @@ struct paxos_arrivals {
 };
 
 struct paxos_inbox {
-	/* The peer orders and retransmits; false for version 0.1.0. */
-	bool ordered;
+	bool ordered;			/* the peer orders and retransmits (0.1.0 does not) */
 	u64 timeout_us;			/* how long an ordered inbox waits for a missing message */
 
 	u32 head, tail;			/* free-running indices of @message, sorted by number */

@@ -35,8 +35,7 @@
 struct paxos_outgoing {
 	struct paxos_buf *buf;
 	u32 message;			/* message number */
-	/* Masks of the fragments to send, and not yet acknowledged. */
-	u32 unsent, unacked;
+	u32 unsent, unacked;		/* fragment masks: to be sent; not yet acknowledged */
 	u32 queued_us;			/* when it was queued; low 32 bits */
 	u16 length;			/* total bytes */
 	u16 size;			/* bytes in each fragment but the last */
@@ -84,17 +83,16 @@ struct paxos_path {
 	struct paxos_buf *self;		/* the buffer that contains this structure */
 	struct paxos_lane control, bulk;
 	struct paxos_congestion congestion;
-	u32 waiting_bytes;		/* in bulk messages of which nothing was sent yet */
-	/* In the other bulk messages, until the peer consumes them. */
-	u32 started_bytes;
-	/* Number of the newest bulk message; 0: restart the stream. */
-	u32 last_bulk;
+	u32 waiting_bytes;		/* bytes of bulk messages that were never sent */
+	u32 started_bytes;		/* bytes of the other bulk messages, until consumed */
+	u32 last_bulk;			/* number of the newest bulk message; 0: a new stream */
 	u64 heard_us;			/* when an ACK last arrived, or the path became busy */
 	u64 paced_us;			/* pacing delays bulk data until then; ~0: no delay */
 	bool consumes;			/* the peer has reported a message as consumed */
 	bool ping;			/* send an ACK that requests an ACK in return */
 
-	u32 resolved, lost;		/* recent datagrams: acknowledged or lost; lost */
+	/* For the loss rate: recent datagrams with a known fate, and how many were lost. */
+	u32 resolved, lost;
 	u64 retransmitted;		/* datagrams sent again in this session */
 	struct paxos_channel_path channel;
 
@@ -107,14 +105,12 @@ struct paxos_path {
 struct paxos_link {
 	u8 format;			/* wire format of its datagrams; 0: there is no session */
 	bool acknowledges;		/* it sends ACKs; false for version 0.1.0 */
-	/* Largest datagram that reaches it; 0: PAXOS_DATAGRAM_SIZE. */
-	u16 datagram;
+	u16 datagram;			/* largest datagram, in bytes; 0: PAXOS_DATAGRAM_SIZE */
 };
 
 /* All paths of one replica.  Arrays and masks are by member index. */
 struct paxos_paths {
-	/* Messages for a peer that is silent this long are dropped. */
-	u64 timeout_us;
+	u64 timeout_us;			/* drop a peer's messages after this much silence */
 	u32 initial_rtt_us;		/* RTT to assume until the first sample */
 	u32 message;			/* the last message number that was assigned */
 	u32 open;			/* mask: members that have a path */
