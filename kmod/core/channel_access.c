@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Access to channels: which peers may exchange channel messages with this node.
+ *
+ * transport/channel.c moves the messages, but has no access to the membership.  These entry points
+ * add that check.  The caller uses them between steps, and they change only the paths.
  */
 #include "state/state.h"
 
 /*
- * A node that is joining or has missed a membership change cannot go by its own configuration.
- * It needs a snapshot from a confirmed peer before it can learn the present one.
+ * Is @member another member of the group?  A node that is joining or has missed a membership change
+ * cannot rely on its own configuration, and may need a snapshot before it can learn the current
+ * one.  It therefore also accepts a confirmed peer: any if it is joining, or else one with a newer
+ * configuration.
  */
 static bool is_member(const struct paxos_replica *r, u32 member)
 {
@@ -20,7 +25,7 @@ static bool is_member(const struct paxos_replica *r, u32 member)
 	       (paxos_joining(r) || peer->config_digest.newest > r->table.newest.slot);
 }
 
-/* The replica would also take protocol messages from the present session of @member. */
+/* Would the replica accept protocol messages from the current session of @member? */
 static bool is_trusted(const struct paxos_replica *r, u32 member)
 {
 	return !r->failed && !r->founder.displaced_by && r->peer[member].session &&
@@ -30,7 +35,7 @@ static bool is_trusted(const struct paxos_replica *r, u32 member)
 /**
  * paxos_channel_send() - queue a message for the member that it names
  * @r: a started replica
- * @message: taken over, unless it is refused
+ * @message: the core takes ownership of it, unless it is refused
  *
  * Return: PAXOS_WHY_NONE, or why it is refused: NOT_MEMBER, NO_ANSWER (not in contact), OLDER (the
  * peer's module has no channels) or BUSY (the queue is full, or there is no memory).
@@ -50,9 +55,9 @@ enum paxos_why paxos_channel_send(struct paxos_replica *r, struct paxos_channel_
 }
 
 /**
- * paxos_channel_receive() - take a segment
+ * paxos_channel_receive() - process one segment of a channel message
  * @r: the replica
- * @member: its sender, whose present session it belongs to
+ * @member: the sender's index; the segment must belong to its current session
  * @m: a decoded message of type PAXOS_CHANNEL
  *
  * A path delivers segments in order, so a message with a gap is never completed.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Reasons: why this node does not take part, or why nothing is chosen.  Each has a stable code
- * for programs and a text for people.
+ * for programs and a text for people.  paxos_replica_view() calls this file last, and it only
+ * reads the replica.
  *
  * paxosctl 0.1.0 matches three phrases, which must not change: "no quorum: ",
  * " know other members since " and "another disk has its id".
@@ -90,7 +91,7 @@ static u16 explain_refused(const struct paxos_replica *r, struct paxos_view *v)
 	if (!r->admission.refused_us ||
 	    r->now_us - r->admission.refused_us >= 4 * paxos_election_us(r))
 		return 0;
-	/* A refusal by a non-member or a blank disk says nothing about a confirmed node. */
+	/* A confirmed node ignores a refusal by a non-member or by a blank disk. */
 	if (r->confirmed &&
 	    (r->admission.refused_fresh || paxos_config_find(&r->table.newest, by) < 0))
 		return 0;
@@ -106,8 +107,8 @@ static u16 explain_refused(const struct paxos_replica *r, struct paxos_view *v)
 	append(v, "node %u refused this node: its configuration has no node %u", by, own);
 	if (r->confirmed)
 		return PAXOS_REASON_NOT_MEMBER;
-	return r->admission.refused_fresh ?
-	       PAXOS_REASON_BOOTSTRAP_MISMATCH : PAXOS_REASON_JOIN_REQUIRED;
+	return r->admission.refused_fresh ? PAXOS_REASON_BOOTSTRAP_MISMATCH :
+					    PAXOS_REASON_JOIN_REQUIRED;
 }
 
 static u16 explain_joining(const struct paxos_replica *r, struct paxos_view *v)
@@ -249,7 +250,8 @@ static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v
 		append(v, "the leader, node %u, receives nothing from this node", v->leader);
 	} else if (v->leader) {
 		return 0;
-	} else if (other && other != r->member[relay].node && r->peer[relay].heard_us >
+	} else if (other && other != r->member[relay].node &&
+		   r->peer[relay].heard_us >
 		   r->election.leader_heard_us + paxos_election_us(r) + paxos_heartbeat_us(r)) {
 		/* The relay heard the leader after this node last did. */
 		append(v, "this node receives nothing from the leader, node %u", other);
@@ -271,7 +273,7 @@ void paxos_reason_view(const struct paxos_replica *r, struct paxos_view *v)
 		v->reason_code = explain_corrupt(r, v) ?: explain_snapshot(r, v);
 	else
 		v->reason_code = explain_stopped(r, v) ?: explain_refused(r, v) ?:
-		explain_unconfirmed(r, v) ?:
-				 explain_corrupt(r, v) ?: explain_no_quorum(r, v) ?:
-				 explain_group_full(r, v) ?: explain_no_leader(r, v);
+				 explain_unconfirmed(r, v) ?: explain_corrupt(r, v) ?:
+				 explain_no_quorum(r, v) ?: explain_group_full(r, v) ?:
+				 explain_no_leader(r, v);
 }

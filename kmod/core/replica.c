@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Replica: puts the rooms together.  step() takes one event in, flush() says
- * what is to be done; no I/O, no clock, no lock, no sleeping, no allocation.
+ * The entry points of the core: initialization, replay, step and flush.
+ *
+ * paxos_replica_step() passes one event to the part of the core that handles it, and
+ * paxos_replica_flush() collects the resulting work for the caller.  The caller serializes all
+ * calls.  The core does no I/O, reads no clock, takes no lock and never sleeps.  Only transport/
+ * allocates memory.
+ *
+ * This file keeps the replica's time, and checks the sender of each message before dispatching it.
  */
 #include "format/datagram.h"
 #include "state/state.h"
 
-/* What one step may send by itself, besides what flush writes. */
+/* The space in the effects that is reserved for one step. */
 #define STEP_SENDS	8u
 #define STEP_ANSWERS	2u
 #define STEP_ARENA	(STEP_SENDS * PAXOS_SMALL_MESSAGE)
 
-/* What the shell is told besides messages and slots, each once. */
+/* Report state changes and notices to the caller, each once. */
 static void flush_notices(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	fx->forget = r->forgotten && !r->forget_reported;
@@ -21,7 +27,7 @@ static void flush_notices(struct paxos_replica *r, struct paxos_effects *fx)
 		paxos_notice(r, PAXOS_NOTICE_FORGOTTEN, r->admission.forgotten_by, 0,
 			     r->admission.forgotten_by ? PAXOS_REFUSED_STALE : 0);
 	}
-	/* Who replays has no use for addresses yet: it is told after the start. */
+	/* The caller needs no addresses during replay, so report the members afterwards. */
 	fx->config = !r->restoring && !r->config_reported;
 	r->config_reported |= fx->config;
 	paxos_trim_report(r, fx);
@@ -35,7 +41,7 @@ size_t paxos_replica_size(void)
 	return sizeof(struct paxos_replica);
 }
 
-/* @replica is paxos_replica_size() bytes, zeroed; @settings is copied. */
+/* @r points to paxos_replica_size() zeroed bytes.  @settings is copied. */
 void paxos_replica_init(struct paxos_replica *r, const struct paxos_settings *settings)
 {
 	r->settings = *settings;
@@ -50,7 +56,7 @@ void paxos_replica_init(struct paxos_replica *r, const struct paxos_settings *se
 	paxos_admission_init(r);
 }
 
-/* Put every reference that is held; the memory stays the caller's. */
+/* Drop all references that the replica holds.  The caller frees @r itself. */
 void paxos_replica_exit(struct paxos_replica *r)
 {
 	paxos_propose_stop(r);
@@ -67,9 +73,9 @@ struct paxos_paths *paxos_replica_paths(struct paxos_replica *r)
 }
 
 /*
- * Who has @index, and where the configuration says that it is reached; 0: nobody
- * has.  Indices are below PAXOS_MEMBERS_MAX; one that was given back may be
- * another's later: fx->config says so.
+ * Return the node id at member index @index, or 0 if the index is free, and store its configured
+ * address in @endpoint.  @index must be below PAXOS_MEMBERS_MAX.  A freed index can be reused for
+ * another node, which fx->config signals.
  */
 u16 paxos_replica_peer(const struct paxos_replica *r, u32 index, struct paxos_endpoint *endpoint)
 {
@@ -77,7 +83,10 @@ u16 paxos_replica_peer(const struct paxos_replica *r, u32 index, struct paxos_en
 	return r->member[index].node;
 }
 
-/* A batch's header was read back; false if it takes something back. */
+/*
+ * Replay a batch header.  Returns false if it is inconsistent, or if one of its ballots or its trim
+ * point is lower than in an earlier header.
+ */
 bool paxos_replica_restore(struct paxos_replica *r, const struct paxos_hard_state *hard_state)
 {
 	if (hard_state->promised < paxos_promised(r) ||
@@ -92,6 +101,7 @@ bool paxos_replica_restore(struct paxos_replica *r, const struct paxos_hard_stat
 	return true;
 }
 
+/* Replay a commit index.  Returns false if a slot through @through has no entry. */
 static bool restore_chosen(struct paxos_replica *r, u64 through)
 {
 	struct paxos_slot *slot;
@@ -107,7 +117,7 @@ static bool restore_chosen(struct paxos_replica *r, u64 through)
 	return true;
 }
 
-/* Rule 9: a value that is lost takes nothing from one that is there. */
+/* Rule 9: a corrupt record does not replace an intact copy of the same entry. */
 static void restore_entry(struct paxos_slot *slot, const struct paxos_record *record)
 {
 	if (record->faulty && slot->entry.type && !slot->faulty &&
@@ -126,7 +136,7 @@ static bool restore_slot(struct paxos_replica *r, const struct paxos_record *rec
 		return true;
 	if (!record->slot || !paxos_ballot_valid(record->ballot))
 		return false;
-	/* What is delivered and lost was written anew when its value came. */
+	/* An intact LEARNED record for a delivered slot is the result of a repair. */
 	if (record->slot <= r->delivered && record->type == PAXOS_RECORD_LEARNED &&
 	    !record->faulty)
 		paxos_repair_remove(r, record->slot);
@@ -138,14 +148,14 @@ static bool restore_slot(struct paxos_replica *r, const struct paxos_record *rec
 		slot->chosen = true;
 		restore_entry(slot, record);
 	} else {
-		/* Rule 2: the header's promise covers it. */
+		/* Rule 2: the promise in the batch header covers every accepted ballot. */
 		if (record->ballot > paxos_promised(r))
 			return false;
-		/* Each start writes the last batch again, what it has outlived included. */
+		/* Each startup rewrites the last batch, including its superseded records. */
 		if (record->ballot < slot->ballot)
 			return true;
 		slot->ballot = record->ballot;
-		/* A copy of it, the batch's second one perhaps, may still be whole. */
+		/* Another copy, such as the rewritten batch, may hold the value intact. */
 		if (!slot->chosen ||
 		    (slot->faulty && paxos_entry_equal(&slot->entry, &record->entry)))
 			restore_entry(slot, record);
@@ -157,8 +167,8 @@ static bool restore_slot(struct paxos_replica *r, const struct paxos_record *rec
 }
 
 /*
- * A record was read back, in the journal's order.  False if it does not follow
- * from what came before: the journal is damaged (rule 7).
+ * Replay one record, in journal order.  Returns false if it is inconsistent with the earlier ones,
+ * which means that the journal is damaged (rule 7).
  */
 bool paxos_replica_restore_record(struct paxos_replica *r, const struct paxos_record *record)
 {
@@ -174,7 +184,7 @@ bool paxos_replica_restore_record(struct paxos_replica *r, const struct paxos_re
 		if (!record->slot || record->slot > PAXOS_NODE_ID_MAX)
 			return false;
 		member = paxos_replica_member(r, record->slot);
-		/* Of who has been removed since, perhaps. */
+		/* The node may have been removed since the record was written. */
 		if (member < 0) {
 			paxos_identity_restore(r, record->slot);
 			return true;
@@ -195,8 +205,8 @@ bool paxos_replica_restore_record(struct paxos_replica *r, const struct paxos_re
 }
 
 /*
- * The table was read from where the superblock says, before anything else of the
- * journal: all through its slot is delivered.
+ * Restore the table that the superblock points to, before any other part of the journal.  All slots
+ * through it count as delivered.  Returns false if the table is unusable.
  */
 bool paxos_replica_restore_table(struct paxos_replica *r, const struct paxos_table *table)
 {
@@ -204,7 +214,7 @@ bool paxos_replica_restore_table(struct paxos_replica *r, const struct paxos_tab
 	return paxos_trim_restore(r, table);
 }
 
-/* The table at the trim point: what serves of the kind table begin with. */
+/* The table at the trim point, from which the caller builds the table at a later slot. */
 const struct paxos_table *paxos_replica_base(const struct paxos_replica *r)
 {
 	return &r->snapshot.base;
@@ -222,7 +232,10 @@ const struct paxos_config *paxos_replica_config(const struct paxos_replica *r)
 	return &r->table.newest;
 }
 
-/* The journal was read, and is durable; from here on step and flush. */
+/*
+ * End the replay, after which the caller may use step and flush.  The replayed journal must be
+ * durable.  Returns false if the restored state is incomplete or inconsistent.
+ */
 bool paxos_replica_start(struct paxos_replica *r, u64 now_us)
 {
 	r->restoring = false;
@@ -232,7 +245,7 @@ bool paxos_replica_start(struct paxos_replica *r, u64 now_us)
 	r->acceptor.promised.durable = paxos_promised(r);
 	paxos_election_reset_timer(r);
 	paxos_identity_start(r);
-	/* A header said so of a table that is not there: it was lost. */
+	/* If a batch header names a higher trim point, that trim's table was lost. */
 	return !r->failed && r->delivered == r->commit && r->snapshot.trim_in_header <= r->trim;
 }
 
@@ -258,7 +271,7 @@ static void on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 {
 	if (paxos_identity_on_rival(r, m, hdr->from, fx))
 		return;
-	/* It may have been added, or have moved, while this node was down. */
+	/* The sender may have been added, or have moved, while this node was down. */
 	if ((member < 0 || !paxos_linked(r, member)) && paxos_identity_ahead(r, m, hdr->from)) {
 		member = paxos_peer_alloc(r, hdr->from);
 		if (member >= 0)
@@ -308,11 +321,11 @@ static void on_message(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	case PAXOS_PREPARE:
 	case PAXOS_ACCEPT:
 	case PAXOS_HEARTBEAT:
-		/* Only its owner proposes at a ballot. */
+		/* Only the owner of a ballot may send these messages with it. */
 		if (paxos_ballot_node(m->ballot) != hdr->from)
 			return;
 	}
-	/* Rule 13: who was removed does not lead any more. */
+	/* Rule 13: a removed node may not campaign. */
 	if (wants_to_lead(m) && paxos_table_removed(&r->table, hdr->from)) {
 		paxos_refuse_removed(r, hdr->from, fx);
 		return;
@@ -406,7 +419,7 @@ static void on_written(struct paxos_replica *r, u64 lsn, struct paxos_effects *f
 	paxos_admission_written(r, fx);
 }
 
-/* Rule 7: from now on, no promise, no vote, no ballot of ours. */
+/* Rule 7: abandon this node's ballot, and any promise that it is still sending. */
 static void stop_voting(struct paxos_replica *r)
 {
 	if (r->role != PAXOS_ROLE_FOLLOWER)
@@ -414,7 +427,7 @@ static void stop_voting(struct paxos_replica *r)
 	paxos_acceptor_release(r);
 }
 
-/* Fail-stop: this node says nothing more; the group goes on without it. */
+/* Fail-stop: this node sends nothing more, and the group continues without it. */
 static void on_failed(struct paxos_replica *r)
 {
 	paxos_become_follower(r);
@@ -425,7 +438,7 @@ static void on_reachable(struct paxos_replica *r, u16 node, bool reachable)
 {
 	int member = paxos_replica_member(r, node);
 
-	/* No member that we know of, but it may know more. */
+	/* The node is not a known member, but it may know a newer configuration. */
 	if (member < 0 && reachable && node && !paxos_table_removed(&r->table, node))
 		member = paxos_peer_alloc(r, node);
 	if (member < 0 || member == r->self)
@@ -433,7 +446,7 @@ static void on_reachable(struct paxos_replica *r, u16 node, bool reachable)
 	r->peer[member].reachable = reachable;
 	r->peer[member].hello_due = reachable;
 	r->peer[member].hello_sent_us = 0;
-	/* If it is no member, nothing keeps its index. */
+	/* A non-member without an address loses its index. */
 	if (!reachable)
 		paxos_members_refresh(r);
 }
@@ -462,8 +475,9 @@ static void on_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects 
 }
 
 /*
- * A node that is slow to read what came to it hears nobody: it must not think that nobody
- * spoke.  But nor may it think so for ever.
+ * Advance the clock.  Silence is measured only up to the last time that the caller drained its
+ * socket, so a receive backlog causes no election.  That time may lag by at most two election
+ * timeouts, so that a real failure is still detected.
  */
 static void note_time(struct paxos_replica *r, u64 now_us, const struct paxos_effects *fx)
 {
@@ -475,7 +489,7 @@ static void note_time(struct paxos_replica *r, u64 now_us, const struct paxos_ef
 		r->drained_us = port_max(fx->read_us, r->now_us - port_min(r->now_us, most_us));
 }
 
-/* Does it move values along, and nothing else? */
+/* Is @event part of ordinary replication, which does not need the slow path of flush? */
 static bool is_routine(const struct paxos_event *event)
 {
 	if (event->type != PAXOS_EVENT_MESSAGE)
@@ -492,6 +506,7 @@ static bool is_routine(const struct paxos_event *event)
 	}
 }
 
+/* Can @event be processed now?  The effects and the batch must have space for its worst case. */
 static bool step_fits(const struct paxos_replica *r, const struct paxos_event *event,
 		      const struct paxos_effects *fx)
 {
@@ -500,10 +515,10 @@ static bool step_fits(const struct paxos_replica *r, const struct paxos_event *e
 	/* A timeout writes and sends nothing, so it does not wait for a hung disk. */
 	if (event->type == PAXOS_EVENT_CANCEL)
 		return fx->answers + STEP_ANSWERS <= PAXOS_ANSWERS_MAX;
-	/* Rule 7: to the superblock before all else; flush says so. */
+	/* Rule 7: flush must first ask the caller to mark the superblocks as forgotten. */
 	if (r->forgotten && !r->forget_reported)
 		return false;
-	/* These append their items; an empty batch has room for any of them. */
+	/* Each item becomes a record.  An empty batch has space for any such message. */
 	if (event->type == PAXOS_EVENT_MESSAGE &&
 	    (event->message->type == PAXOS_ACCEPT || event->message->type == PAXOS_LEARNT)) {
 		records += event->message->items;
@@ -513,7 +528,7 @@ static bool step_fits(const struct paxos_replica *r, const struct paxos_event *e
 		    paxos_slots_blocked(r, first_slot(event->message) + event->message->items - 1))
 			return false;
 	}
-	/* It may be passed on. */
+	/* A FORWARD may have to be relayed. */
 	if (event->type == PAXOS_EVENT_MESSAGE && event->message->type == PAXOS_FORWARD)
 		arena += PAXOS_MESSAGE_MAX;
 	if (event->type == PAXOS_EVENT_TRIM ||
@@ -523,7 +538,7 @@ static bool step_fits(const struct paxos_replica *r, const struct paxos_event *e
 		records += PAXOS_MEMBERS_MAX;
 		bytes += PAXOS_TABLE_SIZE_MAX + PAXOS_MEMBERS_MAX * sizeof(r->settings.disk);
 	}
-	/* It is answered when the last table is durable: that may be all it waits for. */
+	/* The request may be answered at once, which requires the last table to be durable. */
 	if (event->type == PAXOS_EVENT_INSTALLED && !paxos_trim_ready(r))
 		return false;
 	return fx->sends + STEP_SENDS <= PAXOS_SENDS_MAX &&
@@ -533,18 +548,18 @@ static bool step_fits(const struct paxos_replica *r, const struct paxos_event *e
 }
 
 /**
- * paxos_replica_step() - take one event in
+ * paxos_replica_step() - process one event
  * @r: a started replica
- * @event: what happened
- * @fx: effects are added here, records to its batch
+ * @event: the event
+ * @fx: receives the effects, and its batch receives the journal records
  *
- * Return: false if there is no room for what the event may cause: nothing was
- * changed; carry out the effects, or wait for a write, and offer it again.
+ * Return: false if there is no space for the event or its effects.  The event was then not
+ * processed.  The caller must carry out the effects or wait for a write, and offer it again.
  */
 bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event,
 			struct paxos_effects *fx)
 {
-	/* These free room, and write nothing. */
+	/* These two events free space and write nothing, so they are never refused. */
 	bool always = event->type == PAXOS_EVENT_FAILED || event->type == PAXOS_EVENT_WRITTEN;
 
 	if (!always && !step_fits(r, event, fx))
@@ -580,7 +595,10 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
 		paxos_upgrade_add(r, event->cookie, fx);
 		break;
 	case PAXOS_EVENT_REPAIR:
-		/* What a failed disk no longer gives may be there: the next start sees. */
+		/*
+		 * A read error on a failed disk proves no loss; the next startup checks the slot.
+		 * Otherwise, too many corrupt slots count as lost durable state (rule 7).
+		 */
 		if (!r->failed && !paxos_repair_add(r, event->slot))
 			r->forgotten = true;
 		break;
@@ -603,16 +621,15 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
 }
 
 /*
- * Is there more to do than to move values along?  Some event that is no routine has said so,
- * or it is under way, and may go on as soon as something is chosen or durable.
+ * Is there work besides ordinary replication?  Either an event has requested the slow path, or an
+ * operation is in progress that may continue once a slot is chosen or a write is durable.
  */
 static bool needs_slow_path(const struct paxos_replica *r)
 {
 	return r->slow_path || !r->confirmed || r->barriers.count || r->repair.count ||
-	       r->snapshot.cookie ||
-	       r->change.phase || r->complete != r->table.newest.slot || r->transfer.to ||
-	       r->transfer.request_node || r->install.active || r->upgrade.cookie ||
-	       paxos_is_basic(r);
+	       r->snapshot.cookie || r->change.phase || r->complete != r->table.newest.slot ||
+	       r->transfer.to || r->transfer.request_node || r->install.active ||
+	       r->upgrade.cookie || paxos_is_basic(r);
 }
 
 static void flush_slow_path(struct paxos_replica *r, struct paxos_effects *fx)
@@ -628,18 +645,18 @@ static void flush_slow_path(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_install_flush(r, fx);
 	paxos_trim_flush(r, fx);
 	paxos_hello_flush(r, fx);
-	/* They may have been cut short. */
+	/* These functions may have stopped early because @fx was full, so run them again. */
 	r->slow_path |= paxos_effects_pending(fx);
 }
 
 /**
- * paxos_replica_flush() - say what is to be done
+ * paxos_replica_flush() - collect the work that the caller must carry out
  * @r: the replica
- * @now_us: the time
- * @fx: empty effects; filled as far as there is room
+ * @now_us: the current time
+ * @fx: empty effects, which are filled as far as their space allows
  *
- * Return: true if it said something: carry it out, reset @fx, and call again, unless
- * paxos_replica_idle().
+ * Return: true if @fx holds effects.  The caller must then carry them out, reset @fx, and call
+ * again unless paxos_replica_idle() is true.
  */
 bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effects *fx)
 {
@@ -667,20 +684,19 @@ bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effec
 }
 
 /*
- * Flush has said something: was that all?  If not, or if it is hard to tell, it is to be called
- * again.
+ * After a flush that returned effects: true if another flush is unnecessary.  In case of doubt the
+ * result is false.
  */
 bool paxos_replica_idle(const struct paxos_replica *r)
 {
 	return r->delivered == r->commit && r->config_reported &&
-	       r->forget_reported == r->forgotten &&
-	       !r->notices && !needs_slow_path(r) &&
+	       r->forget_reported == r->forgotten && !r->notices && !needs_slow_path(r) &&
 	       r->acceptor.promise.part >= r->acceptor.promise.parts &&
 	       (!r->pending.unanswered || r->now_us < r->pending.retry_us) && !r->feeds.moved &&
 	       !(paxos_leads(r) ? paxos_propose_has_next(r) : paxos_pending_next(r));
 }
 
-/* What the next batch's header says. */
+/* Fill in the state for the header of the next batch. */
 void paxos_replica_hard_state(const struct paxos_replica *r, struct paxos_hard_state *hard_state)
 {
 	*hard_state = (struct paxos_hard_state) {
@@ -692,9 +708,9 @@ void paxos_replica_hard_state(const struct paxos_replica *r, struct paxos_hard_s
 }
 
 /*
- * The head of a datagram of @type to member @to; message and pieces are the
- * caller's.  A HELLO answers the newest life that said so, of which nobody knows what it
- * speaks; all else goes to the one that has proven that it is alive.
+ * Build the header of a datagram of @type for member @to.  The caller adds the message and fragment
+ * fields.  A HELLO is addressed to the newest session seen in a HELLO, and uses wire format 1
+ * because that session's formats are unknown.  All other types go to the established session.
  */
 void paxos_replica_hdr(const struct paxos_replica *r, u32 to, u8 type, struct paxos_hdr *hdr)
 {
@@ -709,7 +725,7 @@ void paxos_replica_hdr(const struct paxos_replica *r, u32 to, u8 type, struct pa
 	memcpy(hdr->cluster, r->settings.cluster, sizeof(hdr->cluster));
 }
 
-/* The head of a message of @type that came from the present session of member @from. */
+/* Build the header for a message of @type that came from the current session of member @from. */
 void paxos_replica_hdr_from(const struct paxos_replica *r, u32 from, u8 type,
 			    struct paxos_hdr *hdr)
 {
@@ -722,7 +738,7 @@ void paxos_replica_hdr_from(const struct paxos_replica *r, u32 from, u8 type,
 	};
 }
 
-/* The session that @member has proven, not one that an old HELLO claims; 0: none. */
+/* The established session of @member, which a replayed HELLO cannot change; 0: none. */
 u64 paxos_replica_session(const struct paxos_replica *r, u32 member)
 {
 	return r->peer[member].session;
@@ -734,7 +750,7 @@ u64 paxos_replica_next_us(const struct paxos_replica *r)
 	return r->tick_us;
 }
 
-/* When flush has something to say though nothing has happened; ~0: never. */
+/* When flush must be called even if no event arrives; ~0: never. */
 u64 paxos_replica_flush_us(const struct paxos_replica *r)
 {
 	return r->failed ? ~0ull : port_min(paxos_heartbeat_notice_us(r), paxos_deferred_due_us(r));

@@ -1,33 +1,37 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * View: what the world may know of a replica.
+ * The view: a copy of the replica's status, for reporting.
+ *
+ * The caller builds it between steps.  This file only reads the replica.  state/health.c,
+ * leader/succession.c, membership/identity.c and reason.c each fill in their own fields.
  */
 #include "../../include/paxos/version.h"
 #include "state/state.h"
 
+/* Like paxos_in_contact(), with one more heartbeat interval of tolerance.  This node is up. */
 static bool peer_up(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
 
 	if (i == r->self)
 		return true;
-	return peer->session && peer->heard_us && r->drained_us <=
-	       peer->heard_us + paxos_election_us(r) + paxos_heartbeat_us(r);
+	return peer->session && peer->heard_us &&
+	       r->drained_us <= peer->heard_us + paxos_election_us(r) + paxos_heartbeat_us(r);
 }
 
-/* Does it know less than it should, by its own word or by what it says of who votes? */
+/* Does member @i report that it lost durable state, or a membership known to be wrong? */
 static bool peer_forgot(const struct paxos_replica *r, unsigned int i)
 {
 	return r->peer[i].forgotten ||
 	       (r->crosscheck.dissenters & paxos_bit(i) && !r->crosscheck.outvoted);
 }
 
-/* Does it vote, as far as we know? */
+/* Is member @i able to vote, by this node's information? */
 static bool votes(const struct paxos_replica *r, unsigned int i)
 {
 	if (i == r->self)
 		return !r->failed && !r->forgotten && !r->crosscheck.outvoted &&
-		!r->founder.displaced_by;
+		       !r->founder.displaced_by;
 	return peer_up(r, i) && !peer_forgot(r, i) && !r->peer[i].one_way &&
 	       (r->peer[i].summary.impairment != PAXOS_REASON_SNAPSHOT_NEEDED ||
 		r->peer[i].commit + PAXOS_AHEAD > r->commit);
@@ -39,20 +43,20 @@ static u8 peer_health(const struct paxos_replica *r, unsigned int i)
 
 	if (i == r->self)
 		return r->forgotten ? PAXOS_HEALTH_FORGOTTEN : PAXOS_HEALTH_OK;
-	/* Who claimed to be it may have given up. */
+	/* A refusal expires, because the host that used this id may have stopped. */
 	if (peer->refused && r->now_us - peer->refused_us <= 4 * paxos_election_us(r))
 		return PAXOS_HEALTH_REFUSED;
 	if (!peer_up(r, i))
 		return PAXOS_HEALTH_UNREACHABLE;
 	if (peer_forgot(r, i))
 		return PAXOS_HEALTH_FORGOTTEN;
-	/* Followers hear of each other now and then: meanwhile the log may grow a lot. */
+	/* Followers rarely exchange commit indices, so @peer->commit alone cannot show a lag. */
 	if (paxos_health_lags(r, i))
 		return PAXOS_HEALTH_CATCH_UP;
 	return PAXOS_HEALTH_OK;
 }
 
-/* The oldest slot that this leader has proposed in, and no majority accepted yet. */
+/* The oldest slot that this leader has proposed in and that is not chosen yet, or NULL. */
 static const struct paxos_slot *oldest_open(const struct paxos_replica *r)
 {
 	struct paxos_slot *slot;
@@ -63,6 +67,7 @@ static const struct paxos_slot *oldest_open(const struct paxos_replica *r)
 	return slot && slot->proposed ? slot : NULL;
 }
 
+/* Add the statistics of the path to @member, if that peer sends acknowledgments. */
 void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_peer_view *view)
 {
 	const struct paxos_path *path = paxos_reliable(paths, member);
@@ -101,8 +106,8 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.endpoint = r->member[i].endpoint,
 	};
 	if (v->version)
-		v->log_format = i == r->self ?
-		PAXOS_LOG_FORMAT : port_min(paxos_peer_log_format(r, i), 255);
+		v->log_format = i == r->self ? PAXOS_LOG_FORMAT :
+					       port_min(paxos_peer_log_format(r, i), 255);
 	if (v->up)
 		v->reason_code = i == r->self ? paxos_health_impairment(r) :
 						peer->summary.impairment;
@@ -133,7 +138,7 @@ static u8 state_of(const struct paxos_replica *r, const struct paxos_view *v)
 	return PAXOS_STATE_OK;
 }
 
-/* How far a snapshot has to reach, if one is needed; 0: none is. */
+/* The slot that a snapshot must reach; 0: no snapshot is needed. */
 static u64 snapshot_of(const struct paxos_replica *r)
 {
 	u64 first_kept = r->snapshot.needed ? r->snapshot.needed : r->snapshot.needed_for_repair;
@@ -141,7 +146,7 @@ static u64 snapshot_of(const struct paxos_replica *r)
 	return first_kept ? first_kept - 1 : 0;
 }
 
-/* Fill @v; the strings and numbers are copies. */
+/* Fill in all of @v.  It holds no pointers into the replica. */
 void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 {
 	const struct paxos_slot *open = oldest_open(r);
@@ -178,8 +183,9 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 }
 
 /*
- * Bring @v up to date as to how far the log is, which is quick.  False if there is more to
- * say that cannot wait: what callers were just told of, or what may soon be otherwise.
+ * Update only the log positions in @v, which is cheap.  Returns false, with @v unchanged, if the
+ * caller must use paxos_replica_view() instead.  That is so after a change that must be visible at
+ * once, such as a new leader or trim point, and while the node is not in a steady state.
  */
 bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view *v)
 {

@@ -1,18 +1,35 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Barrier: a slot S such that every value answered before the call is at or below
- * it, so that who has applied all through S reads nothing stale.
+ * Barriers, for linearizable reads.  A barrier returns a slot S such that every value acknowledged
+ * before the call is at or below S.  A reader that has applied the log through S therefore reads
+ * nothing stale.
  *
- * The leader takes the highest slot that it proposed in, or that its promises tell
- * of, waits until all up to it is chosen, and then needs, of the voters of
- * config(S + 1), a majority that promised its ballot and one that acknowledged a
- * heartbeat begun after the call.  Why: had slot S + 1 been chosen before the call,
- * then either at a lower ballot, and the promises would tell of it; or at ours, and
- * we would have proposed it; or at a higher one, and of any majority somebody would
- * have refused the heartbeat.  In mode basic there is no leader: a phase 1 begun
- * after the call takes the heartbeat's place.  No clock is trusted.
+ * A leader with ballot b confirms a barrier in four steps:
  *
- * Followers ask the leader; who does not reach it asks a peer that does (row 19).
+ * 1. Let S be the highest slot that it has proposed in, that it knows to be chosen, or that a
+ *    promise for b reports as accepted or chosen.
+ * 2. Wait until all slots through S are delivered.  This also determines config(S + 1).
+ * 3. Wait until a majority of the voters of config(S + 1) has promised b.
+ * 4. Wait until a majority of those voters has acknowledged a heartbeat sent after the call.
+ *
+ * Proof.  A value is acknowledged only when all earlier slots are chosen, so it is enough to show
+ * that slot S + 1 was not chosen before the call.  Suppose that it was, at ballot c, by a majority
+ * Q of config(S + 1).  Any two majorities share a voter, and each case is a contradiction:
+ *
+ * - c < b: a voter of Q is in the majority of step 3.  It accepted the slot before it promised b,
+ *   so its promise reports the slot or a commit index that covers it.  Then S >= S + 1.
+ * - c = b: this leader proposed in the slot before the call.  Again S >= S + 1.
+ * - c > b: a voter of Q is in the majority of step 4.  It had promised c before the call, so it
+ *   would have refused the heartbeat.
+ *
+ * The proof uses no clock.  Mode basic has no leader, and a phase 1 that began after the call
+ * replaces the heartbeat: c = b is then impossible, and for c > b a voter of Q would have refused
+ * the PREPARE.
+ *
+ * A follower sends a BARRIER to the leader.  If it cannot reach the leader, a peer relays the
+ * request (row 19).
+ *
+ * This file owns r->barriers.  Steps add barriers, and the slow path of flush advances them.
  */
 #include "../state/state.h"
 
@@ -43,7 +60,7 @@ static struct paxos_barrier *alloc_barrier(struct paxos_replica *r, u8 from)
 	return NULL;
 }
 
-/* From this moment on the leader knows how far the log must be chosen for it. */
+/* As leader: set the first value of S (step 1), and the heartbeat that step 4 needs. */
 static void assign_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
 	if (!paxos_leads(r) || b->assigned || b->confirmed || paxos_is_basic(r))
@@ -53,7 +70,10 @@ static void assign_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 	b->round = r->heartbeat.number + 1;
 }
 
-/* A caller of this node; false without room. */
+/*
+ * Add a barrier for a local request.  It is answered as WITHDRAWN at once if this node may not
+ * propose.  Returns false if the pool is full.
+ */
 bool paxos_barrier_add(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
@@ -71,6 +91,7 @@ bool paxos_barrier_add(struct paxos_replica *r, u64 cookie, struct paxos_effects
 	return true;
 }
 
+/* Answer the barrier with @cookie as WITHDRAWN.  Returns false if there is none. */
 bool paxos_barrier_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
@@ -88,7 +109,7 @@ bool paxos_barrier_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effe
 	return false;
 }
 
-/* Nobody answers to index @from any more. */
+/* Member index @from is being released, so drop the barriers that it requested. */
 void paxos_barrier_forget_member(struct paxos_replica *r, u8 from)
 {
 	u32 i;
@@ -98,7 +119,7 @@ void paxos_barrier_forget_member(struct paxos_replica *r, u8 from)
 			free_barrier(r, &r->barriers.pool[i]);
 }
 
-/* The one that @from, in its present life, asked for as @number; NULL: none. */
+/* The barrier that the current session of @from requested as @number, or NULL. */
 static struct paxos_barrier *find_peer_barrier(struct paxos_replica *r, u8 from, u64 number)
 {
 	struct paxos_barrier *b;
@@ -113,7 +134,10 @@ static struct paxos_barrier *find_peer_barrier(struct paxos_replica *r, u8 from,
 	return NULL;
 }
 
-/* A peer asks, perhaps not for the first time. */
+/*
+ * Handle a BARRIER, which may be a repetition.  A request is relayed at most once.  If the pool is
+ * full, the request is dropped, and the peer repeats it.
+ */
 void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	bool relayed = m->flags & PAXOS_FLAG_RELAYED;
@@ -153,9 +177,9 @@ void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message
 	}
 }
 
-/* ---- the leader, or, in mode basic, whose round it is ---- */
+/* ---- confirmation, by the leader or, in mode basic, by the node that runs a round ---- */
 
-/* Those that acknowledged heartbeat @round; a leader always agrees with itself. */
+/* The members that acknowledged heartbeat @round or a later one, and the leader itself. */
 static u32 acked_members(const struct paxos_replica *r, u64 round)
 {
 	u32 mask = paxos_bit(r->self);
@@ -168,25 +192,25 @@ static u32 acked_members(const struct paxos_replica *r, u64 round)
 }
 
 /*
- * Late promises may tell of slots that were chosen before the call, so they count as
- * long as it is not confirmed (rows 35, 37).
+ * Check steps 2 to 4.  A late promise may report slots that were chosen before the call, so S can
+ * still grow until the barrier is confirmed (rows 35, 37).
  */
 static void confirm_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 {
 	if (!b->assigned || b->confirmed || !paxos_leads(r))
 		return;
 	b->slot = port_max(b->slot, port_max(r->phase1.reported_slot, r->phase1.reported_commit));
-	/* config(S + 1) is known when all up to S is delivered. */
+	/* config(S + 1) is known once all slots through S are delivered. */
 	if (r->delivered < b->slot || !paxos_is_majority(r, b->slot + 1, r->phase1.promises))
 		return;
 	if (paxos_is_basic(r) ? b->round != r->ballot :
-			  !paxos_is_majority(r, b->slot + 1, acked_members(r, b->round)))
+	    !paxos_is_majority(r, b->slot + 1, acked_members(r, b->round)))
 		return;
 	b->confirmed = true;
 	b->round = r->ballot;
 }
 
-/* Mode basic: does any caller wait for a phase 1 to begin? */
+/* Mode basic: is a barrier waiting for a new phase 1? */
 bool paxos_barrier_wanted(const struct paxos_replica *r)
 {
 	u32 left = r->barriers.count;
@@ -200,7 +224,7 @@ bool paxos_barrier_wanted(const struct paxos_replica *r)
 	return false;
 }
 
-/* Mode basic: a phase 1 begins, after all the calls that were made so far. */
+/* Mode basic: a phase 1 is beginning, which can confirm all barriers requested so far. */
 void paxos_barrier_on_prepare(struct paxos_replica *r)
 {
 	struct paxos_barrier *b;
@@ -217,8 +241,8 @@ void paxos_barrier_on_prepare(struct paxos_replica *r)
 }
 
 /*
- * Our ballot ends: what it has confirmed stands, peers ask again whoever leads then,
- * and so do we.
+ * This node's ballot is ending.  Confirmed barriers remain valid.  The other local ones start over
+ * with the next leader.  Those of peers are dropped, because the peers repeat their requests.
  */
 void paxos_barrier_stop(struct paxos_replica *r)
 {
@@ -239,7 +263,7 @@ void paxos_barrier_stop(struct paxos_replica *r)
 
 /* ---- flush ---- */
 
-/* False: no room. */
+/* Answer the confirmed barrier @b and free it.  Returns false if @fx is full. */
 static bool answer_barrier(struct paxos_replica *r, struct paxos_barrier *b,
 			   struct paxos_effects *fx)
 {
@@ -282,7 +306,7 @@ static void send_barrier(struct paxos_effects *fx, int next_hop, u64 number, u16
 		paxos_send(fx, paxos_bit(next_hop), 0, &m);
 }
 
-/* Ask for this node's barriers, and separately for those that it relays. */
+/* Send one BARRIER for this node's barriers, and another for those that it relays. */
 static void send_due_barriers(struct paxos_replica *r, int next_hop, struct paxos_effects *fx)
 {
 	u64 own = 0, relayed = 0, *newest;
@@ -304,20 +328,23 @@ static void send_due_barriers(struct paxos_replica *r, int next_hop, struct paxo
 	send_barrier(fx, next_hop, relayed, PAXOS_FLAG_RELAYED);
 }
 
-/* A peer that asks no more has its answer, or gave up. */
+/* A peer that has stopped repeating its request has its answer, or has given up. */
 static bool has_expired(const struct paxos_replica *r, const struct paxos_barrier *b)
 {
 	return !is_own(r, b) && r->now_us - b->requested_us > 2 * paxos_election_us(r);
 }
 
-/* Rule 7: who has forgotten tells peers nothing that it confirmed, and asks for nothing. */
+/*
+ * A node that has lost durable state (rule 7) or is displaced must not answer even the barriers
+ * that it confirmed, and requests no more.  Withdraw the local ones, and drop those of peers.
+ */
 static void abandon_barriers(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_answer withdrawn = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
 	struct paxos_barrier *b;
 
-	for (b = r->barriers.pool; r->barriers.count &&
-	     b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
+	for (b = r->barriers.pool;
+	     r->barriers.count && b < r->barriers.pool + PAXOS_BARRIERS_MAX; b++) {
 		if (!b->number)
 			continue;
 		if (fx->answers == PAXOS_ANSWERS_MAX)
@@ -328,6 +355,9 @@ static void abandon_barriers(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 }
 
+/*
+ * Answer the barriers that can be confirmed, and send the BARRIER or heartbeat that the rest need.
+ */
 void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u32 left = r->barriers.count;
@@ -352,7 +382,7 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 			return;
 		need_heartbeat |= b->number && b->assigned && b->round > r->heartbeat.number;
 	}
-	/* In mode basic nobody asks anybody. */
+	/* In mode basic each node confirms its own barriers, and sends no BARRIER. */
 	if (r->barriers.count && !paxos_is_basic(r) && !paxos_leads(r))
 		send_due_barriers(r, paxos_pending_next_hop(r), fx);
 	if (need_heartbeat && paxos_leads(r) && !paxos_is_basic(r) &&

@@ -1,21 +1,25 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Basic: every node runs both phases for each value of its own.
+ * Mode basic: there is no leader, and each node runs both phases for its own values, as in section
+ * 2 of Paxos Made Simple.
  *
- * Paxos as in section 2 of Paxos Made Simple, with no leader.  A node that has
- * something to propose begins a round of its own: phase 1, then as "leader" phase
- * 2 of what the promises report and of all that it has to say, until all is
- * chosen; then it tells how far the log is chosen, and the round is over.  Who is
- * refused, for somebody else's round has a higher ballot, waits: at least as long as
- * a round trip and a flush take, and then for a random time, twice as long each
- * time, so that in the end one of any number of duelling proposers gets through.
+ * A node with something to propose begins a round.  After phase 1 it has the leader role, and runs
+ * phase 2 for the entries that the promises report and for its own proposals.  When all of them are
+ * chosen, it announces the commit index and the round ends.
+ *
+ * A node whose round is preempted by a higher ballot waits for a heartbeat interval, which allows
+ * for a round trip and a disk flush, and then for a random time.  The limit of that time doubles
+ * with each failure, so one of any number of duelling proposers eventually succeeds.
+ *
+ * This file owns r->basic.  Rounds begin and finish in the slow path of flush, and time out on a
+ * tick.
  */
 #include "../state/state.h"
 
-/* Waits grow to this many election timeouts. */
+/* The maximum backoff, in election timeouts. */
 #define BACKOFF_TIMEOUTS	4u
 
-/* Something came of the round: others may be let through a little sooner. */
+/* The round made progress, so the next wait can be shorter. */
 static void shrink_backoff(struct paxos_replica *r)
 {
 	r->basic.backoff_us /= 2;
@@ -29,7 +33,7 @@ static void grow_backoff(struct paxos_replica *r)
 				       BACKOFF_TIMEOUTS * paxos_election_us(r));
 }
 
-/* Our round ends before all is chosen; the next one begins some time from now. */
+/* This node is becoming a follower.  If that cuts a round short, delay the next round. */
 void paxos_basic_refused(struct paxos_replica *r)
 {
 	if (!r->basic.in_round)
@@ -40,11 +44,11 @@ void paxos_basic_refused(struct paxos_replica *r)
 	else
 		grow_backoff(r);
 	r->basic.next_round_us = r->now_us + paxos_heartbeat_us(r) +
-		      ((port_max(r->basic.backoff_us, paxos_heartbeat_us(r)) *
-			(paxos_random(r) & 0xffff)) >> 16);
+				 ((port_max(r->basic.backoff_us, paxos_heartbeat_us(r)) *
+				   (paxos_random(r) & 0xffff)) >> 16);
 }
 
-/* Does any peer know more than we do?  Then we fetch it. */
+/* Does a peer have a higher commit index?  Its slots can then be fetched without a round. */
 static bool lags_behind_peer(const struct paxos_replica *r)
 {
 	unsigned int i;
@@ -55,7 +59,7 @@ static bool lags_behind_peer(const struct paxos_replica *r)
 	return false;
 }
 
-/* Slots that are accepted here, or must be filled (rule 13), and that nobody finishes? */
+/* Is there an undecided slot that this node accepted, or that a change must fill (rule 13)? */
 static bool sees_gap(const struct paxos_replica *r)
 {
 	const struct paxos_config *newest = &r->table.newest;
@@ -73,9 +77,9 @@ static bool sees_gap(const struct paxos_replica *r)
 }
 
 /*
- * Row 20: whoever sees a gap fills it, if nobody was heard of for a random one to
- * two election timeouts.  And a round that gets nowhere begins anew: who could
- * promise, or serve what we lack, may have changed.
+ * The election timer expires when no proposer has been heard for a random one to two election
+ * timeouts.  Any node that sees a gap then fills it (row 20).  A stalled round is abandoned,
+ * because the nodes that can promise or supply missing slots may have changed.
  */
 void paxos_basic_tick(struct paxos_replica *r)
 {
@@ -89,15 +93,15 @@ void paxos_basic_tick(struct paxos_replica *r)
 }
 
 /*
- * A barrier waits for the next round: this one takes in nothing more, but what was
- * there when its phase 2 began.
+ * True if the round must take no new proposals, so that it ends and a waiting barrier gets its
+ * phase 1.  The proposals that were waiting when phase 2 began are still served.
  */
 bool paxos_basic_closing(const struct paxos_replica *r)
 {
 	return paxos_is_basic(r) && r->basic.round_full && paxos_barrier_wanted(r);
 }
 
-/* All that this round proposed is chosen, and told. */
+/* Is everything that this round proposed delivered and announced, with nothing left to propose? */
 static bool round_is_done(const struct paxos_replica *r)
 {
 	return r->basic.in_round && paxos_leads(r) && r->delivered + 1 == r->proposer.next_slot &&
@@ -106,22 +110,21 @@ static bool round_is_done(const struct paxos_replica *r)
 	       (paxos_basic_closing(r) || !paxos_pending_any(r));
 }
 
-/* The next round, if anything asks for one; or the end of this one. */
+/* End the current round if it is done, and begin a new one if there is work for it. */
 void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!paxos_is_basic(r))
 		return;
-	/* All that waited has its slot: what was tried before, too. */
+	/* Every waiting proposal has a slot, including those from earlier rounds. */
 	r->basic.round_full |= paxos_leads(r) && r->proposer.queue_head == r->proposer.queue_tail &&
-			 r->now_us < r->pending.retry_us;
+			       r->now_us < r->pending.retry_us;
 	if (round_is_done(r)) {
 		shrink_backoff(r);
 		r->basic.in_round = false;
 		paxos_become_follower(r);
 	}
 	if (r->basic.in_round || r->now_us < r->basic.next_round_us || !paxos_may_promise(r) ||
-	    !r->voters ||
-	    !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
+	    !r->voters || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
 	if (!r->basic.gap && !paxos_barrier_wanted(r) && !paxos_pending_any(r) &&
 	    !r->upgrade.announced)
@@ -129,7 +132,7 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	/* Rule 10: peers can refuse a stale disk copy before it uses a ballot. */
 	if (!paxos_health_quorum(r) || paxos_lags_behind_trim(r))
 		return;
-	/* Rounds that follow each other keep learner.c's tick from it. */
+	/* Back-to-back rounds keep paxos_learner_tick() from recording the commit index. */
 	if (paxos_batch_has_room(fx->batch, 1, 0))
 		paxos_record_commit(r, fx);
 	paxos_become_candidate(r, fx);

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Election: who leads.
+ * Elections: when a follower campaigns, and when a leader steps down.
  *
- * When the leader has been silent for an election timeout, the followers take turns in the
- * order of succession.c; later attempts come after a random one to two timeouts.  A candidate
- * asks for pre-votes, which change nothing anywhere (Ongaro, 9.6), and only
- * with a majority of them runs phase 1 with a new round.  A leader that hears
- * no majority, or whose disk hangs, steps down.  Safety rests on none of this (rule 12).
+ * When the leader has been silent for an election timeout, the followers take turns in the order of
+ * succession.c.  Later attempts come after a random one to two timeouts.  A candidate first
+ * requests pre-votes, which change no state on the voters (Ongaro's dissertation, 9.6).  It runs
+ * phase 1 with a new round only if a majority grants them.  A leader steps down if it hears no
+ * majority or if its disk hangs.  Safety depends on none of this (rule 12).
+ *
+ * This file and role.c write r->election.  It runs in the steps for ticks and for PREVOTE,
+ * PREVOTE_YES and NACK.
  */
 #include "../state/state.h"
 
@@ -27,7 +30,7 @@ static void send_prevotes(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_send(fx, r->voters & r->other_members & ~r->election.prevotes, 0, &m);
 }
 
-/* Would a majority have us?  Nobody's state changes by the question. */
+/* Ask whether a majority would promise a new ballot.  The ballot is not used yet. */
 static void begin_prevote(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 ballot = paxos_next_ballot(r);
@@ -48,9 +51,9 @@ static void begin_prevote(struct paxos_replica *r, struct paxos_effects *fx)
 
 static bool hears_leader(const struct paxos_replica *r)
 {
-	return paxos_leads(r) || (r->leader_ballot &&
-				  r->drained_us < r->election.leader_heard_us +
-				  paxos_election_us(r));
+	return paxos_leads(r) ||
+	       (r->leader_ballot &&
+		r->drained_us < r->election.leader_heard_us + paxos_election_us(r));
 }
 
 /* On a thin link, large promises take longer than a timeout.  A new election would start over. */
@@ -61,12 +64,13 @@ static bool phase_1_is_moving(const struct paxos_replica *r)
 	return paxos_acceptor_answering(r, since_us) || paxos_prepare_collecting(r, since_us);
 }
 
+/* Grant a pre-vote, refuse its outdated ballot with a NACK, or withhold it without a reply. */
 void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		      struct paxos_effects *fx)
 {
 	struct paxos_message yes = { .type = PAXOS_PREVOTE_YES, .ballot = m->ballot };
 
-	/* Rule 13: who is to go still finishes the old slots with the others. */
+	/* Rule 13: a voter that is being removed still votes until the old slots are finished. */
 	if (!paxos_may_promise(r) || !(r->voters & paxos_bit(r->self)) || paxos_disk_hangs(r) ||
 	    hears_leader(r) || phase_1_is_moving(r))
 		return;
@@ -75,8 +79,8 @@ void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8
 		return;
 	}
 	/*
-	 * Who lags far would keep all waiting, and whom rule 6 is to refuse gets no
-	 * promise; some other voter can lead at once.
+	 * A candidate that lags far would stall the group while it catches up, and one below the
+	 * trim point would get no promise (rule 6).  Another voter can lead at once.
 	 */
 	if (m->commit + PAXOS_WINDOW < r->commit || m->commit < r->trim)
 		return;
@@ -86,7 +90,7 @@ void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8
 void paxos_on_prevote_yes(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			  struct paxos_effects *fx)
 {
-	/* There may be no room for it any more. */
+	/* Phase 1 needs journal space, which may have run out since the PREVOTE. */
 	if (!r->election.prevote_ballot || m->ballot != r->election.prevote_ballot ||
 	    r->journal.low)
 		return;
@@ -95,7 +99,10 @@ void paxos_on_prevote_yes(struct paxos_replica *r, const struct paxos_message *m
 		paxos_become_candidate(r, fx);
 }
 
-/* Our ballot came too late somewhere: give it up; the next is above what we learnt. */
+/*
+ * The sender refused ballot m->number because it has promised m->ballot.  Abandon the refused
+ * ballot if it is still in use.  This node's next ballot will exceed m->ballot.
+ */
 void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m)
 {
 	r->highest_round = port_max(r->highest_round, paxos_ballot_round(m->ballot));
@@ -105,7 +112,10 @@ void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m)
 		paxos_become_follower(r);
 }
 
-/* A follower whose next batch is full reads nothing until its write has completed. */
+/*
+ * How long @member may be silent and still count toward the majority.  A follower whose next batch
+ * is full reads no messages until its write has completed.
+ */
 static u64 silence_us(const struct paxos_replica *r, unsigned int member)
 {
 	return port_min(paxos_election_us(r) + 2ull * paxos_latency_of(r, member),
@@ -124,17 +134,17 @@ static bool heard_by_majority(const struct paxos_replica *r)
 }
 
 /*
- * We lead above what a promise says is chosen, and fetch the rest; who could
- * serve it may be gone since.  A new phase 1 asks those that are left.
+ * A leader proposes only above the commit indices in its promises, and fetches the slots below.
+ * The node that has those slots may have failed since.  A new phase 1 then recovers them from the
+ * remaining voters.
  */
 static bool catch_up_stuck(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	return r->commit + 1 < r->proposer.next_slot && !paxos_accept_decides(r, r->commit + 1) &&
-	       !fx->journal_full &&
-	       r->now_us - r->moved_us >= 2 * paxos_election_us(r);
+	       !fx->journal_full && r->now_us - r->moved_us >= 2 * paxos_election_us(r);
 }
 
-/* Removed, and the change is complete: the others go on without us. */
+/* Has a completed membership change removed this node from the voters? */
 static bool removal_took_effect(const struct paxos_replica *r)
 {
 	return !(r->newest.voters & paxos_bit(r->self)) && r->complete == r->table.newest.slot;
@@ -172,6 +182,7 @@ static bool election_is_due(const struct paxos_replica *r)
 	       r->drained_us >= r->deadline_us + disk_allowance_us(r);
 }
 
+/* Send the leader's periodic heartbeat, or step down.  On other nodes, campaign when it is time. */
 void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (phase_1_is_moving(r))
@@ -196,6 +207,7 @@ void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		send_prevotes(r, fx);
 }
 
+/* Index @member no longer stands for the same node, so discard its pre-vote. */
 void paxos_election_forget_member(struct paxos_replica *r, unsigned int member)
 {
 	r->election.prevotes &= ~paxos_bit(member);

@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Heartbeats, their acknowledgments, and commit notices.
+ *
+ * A heartbeat keeps the followers from campaigning and carries the commit index.  The
+ * acknowledgments show that a majority still follows the leader, which election.c and barrier.c
+ * rely on.  A commit notice is a HEARTBEAT with PAXOS_FLAG_QUIET, and is not acknowledged.
+ *
+ * This file owns r->heartbeat, and records the acknowledgments in r->peer.  Periodic heartbeats are
+ * sent on a tick, and commit notices from flush.
  */
 #include "../state/state.h"
 
@@ -19,6 +26,7 @@ void paxos_heartbeat_begin(struct paxos_replica *r)
 	}
 }
 
+/* Follow the sender and learn from its commit index, or send a NACK if its ballot is too low. */
 void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			struct paxos_effects *fx)
 {
@@ -52,7 +60,7 @@ void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message 
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	/* The echo is a time of ours; who makes one up gains nothing by the future. */
+	/* The echo is this node's send time, so a time in the future is invalid. */
 	if (!paxos_leads(r) || m->ballot != r->ballot || m->echo > r->now_us)
 		return;
 	paxos_peer_on_space_report(r, m, from);
@@ -64,7 +72,10 @@ void paxos_on_heartbeat_ack(struct paxos_replica *r, const struct paxos_message 
 		peer->idle_us = port_max(peer->idle_us, m->echo);
 }
 
-/* A heartbeat to the members @to; quiet: it only carries the commit index, now. */
+/*
+ * Send a HEARTBEAT to the members @to.  If @quiet, it is a commit notice.  That gets no reply, so
+ * its echo field carries the durable LSN instead of the time.
+ */
 static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u32 to, bool quiet)
 {
 	struct paxos_message m = {
@@ -75,7 +86,7 @@ static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u3
 		.number = r->heartbeat.number,
 		.echo = quiet ? r->journal.durable_lsn : r->now_us,
 		.flags = (quiet ? PAXOS_FLAG_QUIET : 0) |
-			(r->space.group_full ? PAXOS_FLAG_FULL : 0),
+			 (r->space.group_full ? PAXOS_FLAG_FULL : 0),
 	};
 
 	if (!(paxos_feed_live(r) & ~to))
@@ -83,7 +94,7 @@ static void send_heartbeat(struct paxos_replica *r, struct paxos_effects *fx, u3
 	paxos_send(fx, to, 0, &m);
 }
 
-/* One that wants to be acknowledged. */
+/* Send all other members a heartbeat with a new number, which they acknowledge. */
 void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	r->heartbeat.sent_us = r->now_us;
@@ -91,14 +102,14 @@ void paxos_heartbeat_send(struct paxos_replica *r, struct paxos_effects *fx)
 	send_heartbeat(r, fx, r->other_members, false);
 }
 
-/* Do followers learn from the leader what is chosen, and lack some of it? */
+/* Is there a new commit index that the followers can learn only from the leader? */
 static bool commit_notice_due(const struct paxos_replica *r)
 {
 	return paxos_leads(r) && r->commit_sent < r->commit &&
 	       (paxos_is_basic(r) || !paxos_broadcasts(r));
 }
 
-/* Whose callers wait for what was chosen since any of them were told? */
+/* The peers whose proposals were chosen since the last commit notice. */
 static u32 waiting_origins(const struct paxos_replica *r)
 {
 	u64 slot = port_max(r->commit_sent, r->heartbeat.origins_notified) + 1;
@@ -116,9 +127,10 @@ static u32 waiting_origins(const struct paxos_replica *r)
 }
 
 /*
- * A new commit index rides on the next ACCEPT, and if there is none for a while, on a
- * heartbeat.  Who proposed what is chosen hears of it at once; and in mode basic everybody,
- * since the round ends with that.
+ * A new commit index normally travels in the next ACCEPT.  If there is none within
+ * PAXOS_COMMIT_NOTICE_US, a commit notice carries it.  The origins of the chosen proposals are
+ * notified at once, because their requests are waiting.  In mode basic all members are notified at
+ * once, because the round ends with the notice.
  */
 static void send_commit_notice(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -141,7 +153,7 @@ void paxos_heartbeat_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		send_commit_notice(r, fx);
 }
 
-/* When flush is to tell the followers what is chosen; ~0: they know. */
+/* When flush must send a delayed commit notice; ~0: none is pending. */
 u64 paxos_heartbeat_notice_us(const struct paxos_replica *r)
 {
 	return commit_notice_due(r) ? r->heartbeat.delayed_us + PAXOS_COMMIT_NOTICE_US : ~0ull;

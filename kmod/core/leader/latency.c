@@ -6,10 +6,12 @@
  * to notice a completion.  Each node sends the mean of its last period in its HELLOs.  A disk is
  * slow only in comparison: a majority of the voters must be much faster, for several periods.
  * Safety depends on none of this.
+ *
+ * This file owns r->latency.  The caller adds samples between steps, and a tick evaluates them.
  */
 #include "../state/state.h"
 
-#define PERIOD_US	250000u		/* or until the first write after that */
+#define PERIOD_US	250000u		/* the minimum; a period needs at least one write */
 #define SLOW_FACTOR	4u		/* a slow write takes this many times as long, */
 #define SLOW_MARGIN_US	5000u		/* and this much longer than that */
 #define SLOW_PERIODS	3u
@@ -29,6 +31,7 @@ u32 paxos_latency_of(const struct paxos_replica *r, unsigned int member)
 	return member == r->self ? r->latency.write_us : r->peer[member].summary.write_us;
 }
 
+/* Is the disk of @member much faster than that of @than?  False if either latency is unknown. */
 bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int member,
 			       unsigned int than)
 {
@@ -91,8 +94,8 @@ static void evaluate_period(struct paxos_replica *r)
 /* An election cannot wait for the end of a period to notice that writes have become slow. */
 static void track_peak(struct paxos_replica *r)
 {
-	u64 wait_us = !paxos_is_durable(r, r->journal.awaited_lsn) ? r->now_us -
-		      r->journal.waiting_us : 0;
+	u64 wait_us = !paxos_is_durable(r, r->journal.awaited_lsn) ?
+		      r->now_us - r->journal.waiting_us : 0;
 	struct paxos_latency *l = &r->latency;
 
 	if (wait_us < l->peak_us && r->now_us < l->peak_until_us)
@@ -101,7 +104,7 @@ static void track_peak(struct paxos_replica *r)
 	l->peak_until_us = r->now_us + PAXOS_PHASE_1_WRITES * l->peak_us;
 }
 
-/* An idle node learns nothing new about its disk, so its last verdict stands. */
+/* End the period if it is over.  An idle node has no new samples, so its last result remains. */
 void paxos_latency_tick(struct paxos_replica *r)
 {
 	struct paxos_latency *l = &r->latency;
@@ -117,6 +120,7 @@ void paxos_latency_tick(struct paxos_replica *r)
 	evaluate_period(r);
 }
 
+/* This node, and the peers in contact whose reported latency is at most @write_us. */
 static u32 voters_within(const struct paxos_replica *r, u64 write_us)
 {
 	u32 voters = paxos_bit(r->self);

@@ -9,7 +9,7 @@
 #include "../format/summary.h"
 #include "../replica.h"
 
-#define PAXOS_BARRIERS_MAX	256u	/* in flight, for local callers and for peers together */
+#define PAXOS_BARRIERS_MAX	256u	/* in flight, for this node and for peers together */
 #define PAXOS_COMMIT_NOTICE_US	1000u	/* a leader announces a new commit index within this */
 
 /* A write may take this long, however short the election timeout is. */
@@ -45,7 +45,7 @@ struct paxos_transfer {
 	u64 until_us;			/* the leader resumes at this time */
 	u64 sent_us;			/* the last TRANSFER to the successor; 0: none yet */
 
-	/* The request of a local caller, which this node passes to the leader. */
+	/* A local request, which this node passes to the leader. */
 	u16 request_node;		/* the node that is to lead; 0: there is no request */
 	u64 cookie;
 	u64 request_first_us;		/* when it was first passed on; 0: not yet */
@@ -61,13 +61,13 @@ struct paxos_basic {
 	bool gap;			/* a round is needed to finish undecided slots */
 };
 
-/* A barrier in flight, for a local caller or for a peer. */
+/* A barrier in flight, for a local request or for a peer. */
 struct paxos_barrier {
 	u64 number;			/* assigned by this node; 0: this element is free */
-	u64 cookie;			/* of the local caller */
+	u64 cookie;			/* of the local request; 0 for a peer's */
 	u8 from;			/* the requesting member; this node's index if local */
 	bool relayed;			/* a peer has relayed it, so it is not passed on again */
-	bool assigned;			/* this node leads, and has set @slot and @round */
+	bool assigned;			/* this node has set @slot and @round for its ballot */
 	bool confirmed;			/* @slot is final */
 	u64 slot;			/* S in the proof in barrier.c */
 	/*
@@ -96,7 +96,7 @@ struct paxos_space {
 
 /* What a leader knows about one member as a successor. */
 struct paxos_successor {
-	u64 fit_since_us;		/* it has been fit to lead since then; 0: it is not */
+	u64 fit_since_us;		/* fit to lead since then; 0: unfit, or no priority */
 	u16 node;			/* the node that reported @priority; 0: none has yet */
 	u8 priority;
 };
@@ -109,7 +109,7 @@ struct paxos_succession {
 	u8 backoff;			/* the number of recent attempts because of priority */
 	u64 pinned;			/* this node's ballot, if an administrator made it leader */
 	bool stopping;			/* this node is about to stop */
-	bool led;			/* it had a ballot then, so it must wait for a successor */
+	bool led;			/* it had a ballot then, and still expects a successor */
 	u64 stop_us;			/* when the stop began, or the last flush as leader since */
 	struct paxos_successor member[PAXOS_MEMBERS_MAX];
 };

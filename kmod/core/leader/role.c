@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Role changes: follower, candidate and leader.
+ *
+ * These functions set r->role, r->ballot and r->leader_ballot, and start or stop the parts of the
+ * replica that depend on the role.  They run in both step and flush, and consensus/ calls three of
+ * them through state/transitions.h.  The pre-vote in election.c also uses the candidate role, but
+ * has no ballot yet.
  */
 #include "../state/state.h"
 
-/* Neither candidate nor leader any more. */
+/* Abandon this node's pre-vote, ballot and hand-over, if any, and restart the election timer. */
 void paxos_become_follower(struct paxos_replica *r)
 {
 	paxos_barrier_stop(r);
@@ -19,8 +24,9 @@ void paxos_become_follower(struct paxos_replica *r)
 }
 
 /*
- * A message of the owner of @ballot, which is not below our promise: it leads.  In
- * mode basic it only has its round, and nobody waits for more.
+ * The owner of @ballot has sent a message as leader, and @ballot is not below this node's promise.
+ * Follow it, and restart the election timer.  In mode basic the sender only runs one round, so it
+ * is not recorded as the leader.
  */
 void paxos_follow_leader(struct paxos_replica *r, u64 ballot)
 {
@@ -37,7 +43,7 @@ void paxos_follow_leader(struct paxos_replica *r, u64 ballot)
 	paxos_election_reset_timer(r);
 }
 
-/* With a round of our own that was never used (rule 3); 0: they are used up. */
+/* A ballot of this node that was never used (rule 3); 0 if the rounds are exhausted. */
 u64 paxos_next_ballot(const struct paxos_replica *r)
 {
 	u64 round = port_max(r->highest_round, paxos_ballot_round(paxos_promised(r))) + 1;
@@ -45,7 +51,9 @@ u64 paxos_next_ballot(const struct paxos_replica *r)
 	return round <= PAXOS_ROUND_LIMIT ? paxos_ballot(round, r->settings.node) : 0;
 }
 
-/* Phase 1. */
+/*
+ * Promise a new ballot and begin phase 1 with it.  There is no ballot if the rounds are exhausted.
+ */
 void paxos_become_candidate(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 ballot = paxos_next_ballot(r);
@@ -63,7 +71,7 @@ void paxos_become_candidate(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_prepare_send(r, fx);
 }
 
-/* A majority promised: lead.  What to propose first is the proposer's matter. */
+/* A majority has promised this node's ballot.  The proposer decides what to propose first. */
 void paxos_become_leader(struct paxos_replica *r)
 {
 	r->role = PAXOS_ROLE_LEADER;

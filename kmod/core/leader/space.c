@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fullness: who can take new values (disk/README.md, "A full disk").
+ * Journal space: whether the group can take new values (kmod/disk/README.md, "A full disk").
  *
- * A node whose journal fills up says so in what it sends anyway, some time before it
- * takes nothing new: what is open by then still fits everywhere.  While no majority has
- * room, new values are refused where they come up, and what has left waits.  A leader
- * that has none itself hands over to a voter that has (succession.c).
+ * A node whose journal is filling up sets PAXOS_FLAG_FULL in its regular messages.  It does so some
+ * time before it stops accepting values, so the undecided slots still fit on every node.  While no
+ * majority has space, each node refuses new local proposals, and those already sent wait.  A leader
+ * that has no space itself hands over to another voter (succession.c).
+ *
+ * This file updates r->space on each flush.  A follower copies @group_full in heartbeat.c.
  */
 #include "../state/state.h"
 
-/* Voters that are there, with room or without. */
+/* The voters in contact, including this node, whose full flag equals @full. */
 static u32 reachable_voters(const struct paxos_replica *r, const struct paxos_effects *fx,
 			    bool full)
 {
@@ -23,7 +25,7 @@ static u32 reachable_voters(const struct paxos_replica *r, const struct paxos_ef
 	return found & r->voters;
 }
 
-/* Somebody is full, and so there is no majority with room. */
+/* True if some voter is full, and the voters with space are not a majority. */
 static bool majority_is_full(const struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	return reachable_voters(r, fx, true) &&
@@ -41,12 +43,12 @@ static void update_group_full(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * Who proposes judges by what it hears of the voters; all others believe the leader's
- * heartbeats, as long as there is one.
+ * A leader, and every node in mode basic, computes @group_full from the voters' reports.  A
+ * follower keeps the value from the last heartbeat for as long as it has a leader.
  */
 void paxos_space_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	/* After a trim, values are proposed again at once: nobody waits for the next heartbeat. */
+	/* Announce freed space at once, so that proposals resume before the next heartbeat. */
 	if (r->space.full && !fx->journal_filling)
 		paxos_schedule_hellos(r);
 	r->space.used = fx->journal_used;

@@ -7,6 +7,9 @@
  * or its disk is slow, or when that voter has a higher priority.  After a leader has failed, the
  * followers campaign in the same order.  transfer.c moves the leadership, and safety depends on
  * none of this.
+ *
+ * This file owns r->succession.  A hand-over begins on a tick, or for a stop in the slow path of
+ * flush.  The caller sets the priority and announces a stop between steps.
  */
 #include "../../../include/paxos/version.h"
 #include "../state/state.h"
@@ -18,6 +21,7 @@ static u8 priority_of(const struct paxos_replica *r, unsigned int i)
 	return i == r->self ? r->settings.priority : r->peer[i].summary.priority;
 }
 
+/* Does member @a come before @b in the order that all nodes share? */
 static bool precedes(const struct paxos_replica *r, unsigned int a, unsigned int b)
 {
 	if (paxos_latency_slow(r, a) != paxos_latency_slow(r, b))
@@ -34,8 +38,8 @@ static bool is_able_peer(const struct paxos_replica *r, unsigned int i)
 }
 
 /*
- * How many followers campaign before this one when the leader has failed?  Version 0.1.0 picks a
- * random time, so nobody waits for it.
+ * The number of followers that campaign before this one when the leader has failed.  Nodes of
+ * version 0.1.0 campaign at a random time, so they are not counted.
  */
 unsigned int paxos_succession_rank(const struct paxos_replica *r)
 {
@@ -50,6 +54,7 @@ unsigned int paxos_succession_rank(const struct paxos_replica *r)
 
 /* ---- choosing a successor ---- */
 
+/* The minimum for any successor: it can vote, reaches a quorum and does not lag too far. */
 static bool is_eligible(const struct paxos_replica *r, unsigned int i)
 {
 	return is_able_peer(r, i) && r->peer[i].summary.quorum &&
@@ -78,7 +83,10 @@ static bool suits_cause(const struct paxos_replica *r, unsigned int i, enum paxo
 	}
 }
 
-/* Has @i answered lately, and does it reach a majority that does not need this node? */
+/*
+ * A score for @i as successor: 2 if it has acknowledged recently, plus 1 if it reaches a majority
+ * that does not need this node.
+ */
 static unsigned int readiness(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
@@ -114,7 +122,7 @@ static u64 attempt_us(const struct paxos_replica *r, unsigned int to)
 	return port_min(2 * (paxos_heartbeat_us(r) + expected_us), paxos_hung_us(r));
 }
 
-/* Ask the best voter that has not been tried yet; false if none is left. */
+/* Begin a hand-over to the best voter that has not been tried yet; false if none is left. */
 static bool attempt_handover(struct paxos_replica *r, enum paxos_cause cause)
 {
 	struct paxos_succession *s = &r->succession;
@@ -133,13 +141,14 @@ static bool attempt_handover(struct paxos_replica *r, enum paxos_cause cause)
 
 /* ---- a full journal, a slow disk and priority ---- */
 
-/* A new priority anywhere is a newer instruction than any earlier transfer. */
+/* A priority change on any node overrides an earlier manual transfer, and resets the backoff. */
 static void priorities_changed(struct paxos_succession *s)
 {
 	s->pinned = 0;
 	s->backoff = 0;
 }
 
+/* Set this node's priority as a leader, and announce it to the peers. */
 void paxos_replica_set_priority(struct paxos_replica *r, u8 priority)
 {
 	if (priority == r->settings.priority)
@@ -149,6 +158,7 @@ void paxos_replica_set_priority(struct paxos_replica *r, u8 priority)
 	paxos_schedule_hellos(r);
 }
 
+/* Record since when member @i has been fit to lead, and detect a change of its priority. */
 static void track_fitness(struct paxos_replica *r, unsigned int i)
 {
 	struct paxos_successor *member = &r->succession.member[i];
@@ -176,7 +186,7 @@ static bool pause_elapsed(const struct paxos_replica *r, u64 pause_us)
 	return !r->succession.last_us || r->now_us - r->succession.last_us >= pause_us;
 }
 
-/* Try the voters in turn, and begin again with the best. */
+/* Try the next suitable voter, or the best again if all were tried; false if none is suitable. */
 static bool attempt_in_turn(struct paxos_replica *r, enum paxos_cause cause)
 {
 	if (choose_successor(r, cause, 0) < 0)
@@ -186,7 +196,10 @@ static bool attempt_in_turn(struct paxos_replica *r, enum paxos_cause cause)
 	return attempt_handover(r, cause);
 }
 
-/* The backoff limits the damage from a preferred node that keeps failing. */
+/*
+ * Hand over to a voter with a higher priority.  The backoff limits the damage from a preferred node
+ * that keeps failing.
+ */
 static void follow_priority(struct paxos_replica *r)
 {
 	struct paxos_succession *s = &r->succession;
@@ -198,6 +211,7 @@ static void follow_priority(struct paxos_replica *r)
 		s->backoff += s->backoff < BACKOFF_MAX;
 }
 
+/* As leader: hand over because of a full journal, a slow disk or priority, in that order. */
 void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	unsigned int i;
@@ -219,8 +233,8 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 /* ---- a planned stop ---- */
 
 /*
- * This node is about to stop: it tells its peers, hands over if it leads, and never campaigns
- * again.  It keeps voting.  The view reports when there is nothing left to wait for.
+ * This node is about to stop: it notifies its peers, hands over if it leads, and never campaigns
+ * again.  It keeps voting.  The view sets @may_stop when there is nothing left to wait for.
  */
 void paxos_replica_prepare_stop(struct paxos_replica *r, u64 now_us)
 {
@@ -252,6 +266,10 @@ static bool quorum_remains(const struct paxos_replica *r)
 	return paxos_is_window_majority(r, others);
 }
 
+/*
+ * As a stopping leader: try each successor once.  Give up if all have been tried, or if no majority
+ * would remain.
+ */
 void paxos_succession_flush(struct paxos_replica *r)
 {
 	struct paxos_succession *s = &r->succession;
@@ -263,6 +281,7 @@ void paxos_succession_flush(struct paxos_replica *r)
 		s->led = false;
 }
 
+/* Has every reachable peer been sent a HELLO since the stop began? */
 static bool stop_announced(const struct paxos_replica *r)
 {
 	unsigned int i;
@@ -274,8 +293,8 @@ static bool stop_announced(const struct paxos_replica *r)
 }
 
 /*
- * The new leader has to fetch the slots that our promise reported as chosen, and perhaps no other
- * node knows that they are.
+ * The new leader must fetch the slots that this node's promise reported as chosen.  This node waits
+ * for that, because it may be the only one that knows them to be chosen.
  */
 static bool successor_caught_up(const struct paxos_replica *r)
 {
@@ -293,6 +312,7 @@ static bool may_stop(const struct paxos_replica *r)
 	return stop_announced(r) && (!s->led || successor_caught_up(r));
 }
 
+/* Fill in the fields of this node's HELLO summary that peers use to order the voters. */
 void paxos_succession_report(const struct paxos_replica *r, struct paxos_summary *summary)
 {
 	summary->write_us = r->latency.write_us;
@@ -301,6 +321,7 @@ void paxos_succession_report(const struct paxos_replica *r, struct paxos_summary
 	summary->stopping = r->succession.stopping;
 }
 
+/* Add the priorities, slow disks and hand-over state to @v, whose peers are already filled in. */
 void paxos_succession_view(const struct paxos_replica *r, struct paxos_view *v)
 {
 	unsigned int i;

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Transfer: handing leadership over to a caught-up voter.
+ * Leadership transfer to a voter that has caught up.
  *
- * No ballot is handed over: the leader proposes nothing new for a while and tells
- * the other to try, which it does at once, without pre-votes, with a whole phase 1
- * and a round of its own.  If nothing comes of it, the leader goes on.
+ * No ballot changes hands.  The leader holds new values back and sends the successor a TRANSFER.
+ * The successor skips the pre-vote, and at once runs a full phase 1 with its own ballot.  If that
+ * does not happen in time, the leader resumes.  An administrator can request a transfer on any
+ * node, which passes the request to the leader.
+ *
+ * This file owns r->transfer.  Steps record requests and handle TRANSFER, and the slow path of
+ * flush sends the messages and detects the outcome.
  */
 #include "../state/state.h"
 
-/* Why @node cannot be the leader now, as far as we know. */
+/* Why @node cannot lead, by this node's information; PAXOS_WHY_NONE if it can. */
 static u8 check_target(const struct paxos_replica *r, u16 node)
 {
 	int at = paxos_replica_member(r, node);
@@ -41,7 +45,10 @@ static void finish_transfer(struct paxos_replica *r, enum paxos_outcome outcome,
 	r->transfer.cookie = 0;
 }
 
-/* A caller wants @node to lead. */
+/*
+ * Add a local request that @node should lead.  It is refused if another one is in progress or @node
+ * is unsuitable.  Otherwise paxos_transfer_flush() answers it.
+ */
 void paxos_transfer_add(struct paxos_replica *r, u16 node, u64 cookie,
 			struct paxos_effects *fx)
 {
@@ -58,6 +65,10 @@ void paxos_transfer_add(struct paxos_replica *r, u16 node, u64 cookie,
 	r->transfer.request_sent_us = 0;
 }
 
+/*
+ * Cancel the request with @cookie; false if there is none.  Its outcome is UNKNOWN if it has
+ * already been passed to a leader.
+ */
 bool paxos_transfer_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	if (!r->transfer.request_node || r->transfer.cookie != cookie)
@@ -87,7 +98,7 @@ static void on_transfer_request(struct paxos_replica *r, u16 node)
 		paxos_transfer_begin(r, node, PAXOS_CAUSE_REQUEST, paxos_election_us(r));
 }
 
-/* The leader tells us to lead; we need no pre-votes: it gives way. */
+/* The leader has named this node as its successor.  It is yielding, so no pre-vote is needed. */
 static void take_over(struct paxos_replica *r, const struct paxos_message *m,
 		      struct paxos_effects *fx)
 {
@@ -101,7 +112,11 @@ static void take_over(struct paxos_replica *r, const struct paxos_message *m,
 		r->succession.pinned = r->ballot;
 }
 
-/* With a ballot, the word of its owner to us; without, somebody's wish to the leader. */
+/*
+ * Handle a TRANSFER, whose slot field holds the id of the node that is to lead.  With a ballot, it
+ * is that ballot's owner asking this node to take over.  Without one, it is a request to the
+ * leader.
+ */
 void paxos_on_transfer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		       struct paxos_effects *fx)
 {
@@ -146,7 +161,7 @@ static void hand_over(struct paxos_replica *r, struct paxos_effects *fx)
 	send_transfer(r, to, r->ballot, r->transfer.to, fx);
 }
 
-/* To the leader, again and again for an election timeout: datagrams get lost. */
+/* Pass the local request to the leader.  It may be lost, so repeat it for an election timeout. */
 static void request_transfer(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int leader = paxos_leader(r);
@@ -165,17 +180,18 @@ static void request_transfer(struct paxos_replica *r, struct paxos_effects *fx)
 		send_transfer(r, leader, 0, r->transfer.request_node, fx);
 }
 
-/* How long a caller waits for the outcome.  An election needs several writes. */
+/* How long a local request waits for the outcome.  An election needs several writes. */
 static u64 transfer_timeout_us(const struct paxos_replica *r)
 {
 	return 3 * paxos_election_us(r) + 8 * paxos_latency_of_quorum(r);
 }
 
+/* Advance the local request and, as leader, the hand-over in progress. */
 void paxos_transfer_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!paxos_effects_fit(fx, 2 * PAXOS_SMALL_MESSAGE) || fx->answers == PAXOS_ANSWERS_MAX)
 		return;
-	/* Even a node that already leads is asked, so that it stays despite the priorities. */
+	/* The request is sent even if its target leads already, to pin it against priorities. */
 	if (r->transfer.request_node)
 		request_transfer(r, fx);
 	if (r->transfer.request_node && r->leader_ballot &&

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Install: beginning from a snapshot (rule 8).
+ * Installing a snapshot: fetching the table that belongs to it (rule 8).
  *
- * The application has installed a snapshot of all through slot T.  It takes effect
- * only with the table exactly at T, from a peer whose commit index is at least T:
- * it is asked for here, from one peer after the other, and comes in pieces, the
- * same from whoever they come.  A node that was formatted to join knows no members:
- * it begins with the table at slot 0 by itself.
+ * When the application has installed a snapshot through slot T, the replica needs the table at
+ * exactly T, from a peer whose commit index is at least T.  It sends TABLE_WANTED to one peer after
+ * another.  The table arrives in parts, which are identical on all peers and can therefore be
+ * combined.  A node that was formatted to join has no member list, so it fetches the table at slot
+ * 0 without a request.
+ *
+ * This file owns r->install.  It runs in the steps for PAXOS_EVENT_INSTALLED, TABLE_WANTED and
+ * TABLE, and sends its requests from the slow path of flush.
  */
 #include "../state/state.h"
 
@@ -31,7 +34,10 @@ static void begin_install(struct paxos_replica *r, u64 slot, u64 cookie)
 	install->received = 0;
 }
 
-/* A snapshot of all through @slot is installed. */
+/*
+ * The application has installed a snapshot through @slot.  @cookie is answered at once if the
+ * request is refused or this node already has those slots, and otherwise when the table is durable.
+ */
 void paxos_install(struct paxos_replica *r, u64 slot, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_answer done = { .outcome = PAXOS_OUTCOME_CHOSEN, .slot = slot };
@@ -48,7 +54,10 @@ void paxos_install(struct paxos_replica *r, u64 slot, u64 cookie, struct paxos_e
 		begin_install(r, slot, cookie);
 }
 
-/* The caller waits no longer: nothing was changed, whoever may serve it later. */
+/*
+ * Cancel the request with @cookie; false if there is none.  Nothing has changed yet, and a table
+ * that arrives later is ignored, so the request is reported as refused.
+ */
 bool paxos_install_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	if (!cookie || !r->install.active || r->install.cookie != cookie)
@@ -58,11 +67,11 @@ bool paxos_install_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effe
 	return true;
 }
 
-/* ---- who serves it ---- */
+/* ---- serving a table ---- */
 
 /*
- * A peer wants the table at a slot.  The shell builds it, from the base and what
- * follows in the journal.
+ * A peer requests the table at a slot.  The caller builds it from the base table and the later
+ * entries in the journal (struct paxos_serve).
  */
 void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			   struct paxos_effects *fx)
@@ -74,7 +83,7 @@ void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *
 		.number = r->trim,
 	};
 
-	/* Nobody inherits a table that peers contradict. */
+	/* An outvoted node's table may be wrong, and must not spread. */
 	if (paxos_joining(r) || r->crosscheck.outvoted || m->slot > r->delivered)
 		return;
 	if (m->slot < r->trim)
@@ -88,15 +97,15 @@ void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *
 		};
 }
 
-/* For the shell: how many bodies an encoded table of @length bytes makes. */
+/* The number of TABLE messages that an encoded table of @length bytes needs. */
 u32 paxos_table_bodies(u32 length)
 {
 	return length ? (length - 1) / PAXOS_TABLE_PART_SIZE + 1 : 0;
 }
 
 /*
- * For the shell: TABLE body @index of the encoded table at @slot; @out has room for
- * PAXOS_MESSAGE_MAX bytes.  Returns its length.
+ * Write TABLE message @index for the encoded table at @slot to @out, which holds PAXOS_MESSAGE_MAX
+ * bytes.  Returns the length of the message.
  */
 u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
 {
@@ -116,7 +125,7 @@ u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
 	return paxos_writer_end(&writer, &m);
 }
 
-/* For the shell: the TABLE body that says that @slot is below our trim point @trim. */
+/* Like paxos_table_body(), for the refusal of a @slot below this node's trim point @trim. */
 u32 paxos_table_refusal(u64 slot, u64 trim, u8 *out)
 {
 	struct paxos_message m = {
@@ -131,18 +140,18 @@ u32 paxos_table_refusal(u64 slot, u64 trim, u8 *out)
 	return paxos_writer_end(&writer, &m);
 }
 
-/* ---- who wants it ---- */
+/* ---- fetching a table ---- */
 
-/* Has it refused, or would it? */
+/* Has member @i refused the request, or trimmed beyond its slot? */
 static bool peer_refuses(const struct paxos_replica *r, unsigned int i)
 {
 	return r->install.refused & paxos_bit(i) || r->peer[i].trim > r->install.slot;
 }
 
 /*
- * The next peer after the one last asked that may serve the table; -1: none.  Those that
- * know no more than we want to, and those that do not answer, come last: who is joining
- * may be among many others that are.
+ * The next peer after the last one asked that may have the table; -1: none.  Unresponsive peers
+ * come last.  So do peers whose commit index is exactly the requested slot, because for slot 0 they
+ * may be joining too.
  */
 static int pick_table_source(const struct paxos_replica *r)
 {
@@ -162,7 +171,7 @@ static int pick_table_source(const struct paxos_replica *r)
 	return other;
 }
 
-/* The lowest trim point of those that refuse; 0: nobody does. */
+/* The lowest trim point of the refusing peers in contact; 0: there is none. */
 static u64 lowest_refusing_trim(const struct paxos_replica *r)
 {
 	u64 lowest = ~0ull;
@@ -174,7 +183,7 @@ static u64 lowest_refusing_trim(const struct paxos_replica *r)
 	return lowest == ~0ull ? 0 : lowest;
 }
 
-/* Nobody in contact serves it: if that is for good, say so. */
+/* No peer in contact can supply the table.  Fail the request if the reason is a trim. */
 static void fail_if_trimmed(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_install *install = &r->install;
@@ -186,7 +195,7 @@ static void fail_if_trimmed(struct paxos_replica *r, struct paxos_effects *fx)
 	install->active = false;
 }
 
-/* All through it was learnt slot by slot meanwhile. */
+/* Finish the request if this node has learned all of the snapshot's slots in the meantime. */
 static bool finish_if_learned(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_install *install = &r->install;
@@ -199,6 +208,7 @@ static bool finish_if_learned(struct paxos_replica *r, struct paxos_effects *fx)
 	return true;
 }
 
+/* Send TABLE_WANTED to the next peer if none was asked yet, or the last refused or timed out. */
 void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_message m = { .type = PAXOS_TABLE_WANTED };
@@ -209,9 +219,10 @@ void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		begin_install(r, 0, 0);
 	if (install->active && finish_if_learned(r, fx))
 		return;
-	/* The shell that is asked reads its journal: be patient. */
-	if (!install->active || (install->sent_us && !peer_refuses(r, install->peer) &&
-				 r->now_us - install->sent_us < paxos_election_us(r)))
+	/* The peer has to read its journal, so allow it an election timeout. */
+	if (!install->active ||
+	    (install->sent_us && !peer_refuses(r, install->peer) &&
+	     r->now_us - install->sent_us < paxos_election_us(r)))
 		return;
 	peer = pick_table_source(r);
 	if (peer < 0) {
@@ -227,7 +238,7 @@ void paxos_install_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_send(fx, paxos_bit(peer), 0, &m);
 }
 
-/* One more piece is here; false if it does not fit what came before. */
+/* Store one part; false if its index or length is invalid.  A new part count starts over. */
 static bool store_part(struct paxos_install *install, const struct paxos_message *m,
 		       const struct paxos_item *part)
 {
@@ -247,7 +258,7 @@ static bool store_part(struct paxos_install *install, const struct paxos_message
 	return true;
 }
 
-/* All pieces are here: is it the table that we want? */
+/* Decode the complete table.  Returns false if it is invalid or belongs to another slot. */
 static bool read_table(struct paxos_install *install)
 {
 	u32 length = (install->count - 1) * PAXOS_TABLE_PART_SIZE +
@@ -257,6 +268,7 @@ static bool read_table(struct paxos_install *install)
 	       install->table.slot == install->slot;
 }
 
+/* Handle one part of a table, or a refusal, which has no parts.  Adopt the table when complete. */
 void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		    struct paxos_effects *fx)
 {
@@ -265,7 +277,7 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 	struct paxos_item part;
 
 	r->peer[from].unanswered_us = 0;
-	/* Rule 8: exactly at that slot, from who knows all through it to be chosen. */
+	/* Rule 8: the table must be at exactly this slot, which its sender knows to be chosen. */
 	if (!install->active || m->slot != install->slot || m->commit < m->slot)
 		return;
 	if (!m->count) {
@@ -281,10 +293,9 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 		install->count = 0;
 		return;
 	}
-	/* Chosen, and about to be delivered: it is told again. */
+	/* If the slot is chosen but not delivered yet, leave the request to a later flush. */
 	if (finish_if_learned(r, fx) ||
-	    (install->slot > r->delivered && install->slot <= r->commit &&
-	     !paxos_joining(r)))
+	    (install->slot > r->delivered && install->slot <= r->commit && !paxos_joining(r)))
 		return;
 	install->active = false;
 	if (install->slot > r->delivered || paxos_joining(r))
@@ -301,6 +312,7 @@ void paxos_install_forget_refusal(struct paxos_replica *r, unsigned int member)
 	r->install.refused &= ~paxos_bit(member);
 }
 
+/* Index @member is being released.  If it was asked for the table, ask another peer at once. */
 void paxos_install_forget_member(struct paxos_replica *r, unsigned int member)
 {
 	paxos_install_forget_refusal(r, member);

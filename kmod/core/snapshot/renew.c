@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Renew: a journal that no trim helps.
+ * Journal renewal: reclaiming space when there is nothing to trim.
  *
- * Elections take room in it, and in mode basic each barrier does; a trim gives back what stands
- * before the slots that it keeps.  Where none was chosen since the last trim there is nothing to
- * trim to.  Then the table is written once more, and behind it what is open: all that was promised
- * and accepted stands there, so replay can begin with that batch.  What does not fit into one has
- * to be chosen before.
+ * Elections use journal space, and in mode basic so does each barrier.  A trim frees only the space
+ * before the slots that it keeps, and there is nothing to trim if no slot was chosen since the last
+ * trim.  The node then writes one batch with the base table and all entries above the trim point.
+ * That batch holds everything that was promised and accepted, so replay can begin there.  If the
+ * entries do not fit in one batch, they must be chosen first.
+ *
+ * Renewal runs on a tick, and has no state of its own.
  */
 #include "../state/state.h"
 
-/* Slots behind the trim point of which the journal has something. */
+/* Returns slot number @slot if the journal holds an entry for it, or else NULL. */
 static struct paxos_slot *recorded_slot(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
@@ -18,7 +20,7 @@ static struct paxos_slot *recorded_slot(struct paxos_replica *r, u64 slot)
 	return at && (at->ballot || at->learned) ? at : NULL;
 }
 
-/* Does one batch take all of it?  What rotted is repaired first. */
+/* Do the table and all entries fit in the batch?  False while a corrupt value awaits repair. */
 static bool fits_one_batch(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	u32 records = PAXOS_STEP_RECORDS + PAXOS_MEMBERS_MAX;
@@ -39,6 +41,7 @@ static bool fits_one_batch(struct paxos_replica *r, const struct paxos_effects *
 	return paxos_batch_has_room(fx->batch, records, bytes);
 }
 
+/* Renew the journal if the caller reports it as stale and all chosen slots are trimmed. */
 void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_slot *at;
@@ -48,7 +51,10 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	    !paxos_is_durable(r, r->snapshot.base_lsn) || r->snapshot.cookie)
 		return;
 	if (!fits_one_batch(r, fx)) {
-		/* In mode basic others' rounds may pass it by, and keep us from one. */
+		/*
+		 * Mode basic: other nodes' rounds may skip these slots and keep resetting the gap
+		 * timer, so request a round.
+		 */
 		paxos_basic_want_round(r);
 		return;
 	}
@@ -61,6 +67,6 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 			paxos_record_accepted(r, fx, at);
 	}
 	fx->batch->self_contained = true;
-	/* The shell is told once more, when it is durable. */
+	/* Report the same trim point to the caller again once this batch is durable. */
 	r->snapshot.trim_reported = r->trim - 1;
 }

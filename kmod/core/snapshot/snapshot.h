@@ -33,9 +33,9 @@ struct paxos_snapshot {
 /* Fetching the table for a snapshot through @slot. */
 struct paxos_install {
 	u64 slot;
-	u64 cookie;			/* 0: no caller waits, as when a node is joining */
+	u64 cookie;			/* 0: no request waits, as when a node is joining */
 	bool active;			/* the other fields are valid */
-	u8 peer;			/* the member that was asked last */
+	u8 peer;			/* the member asked last; at first, this node */
 	u64 sent_us;			/* when it was asked; 0: the next request is due at once */
 	u32 refused;			/* mask of the members that refused or sent a bad table */
 	u16 count, received;		/* parts in the table, and how many have arrived */

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Trim: slots through the trim point are gone; the table at it is all that is
- * left of them (rules 6, 8).
+ * Trimming: the slots through the trim point are replaced by the table at that slot (rules 6, 8).
  *
- * A table goes to the journal as a record.  Either all through its slot was
- * delivered here, or a snapshot took the place of what was not: then the node
- * jumps to it, and the log goes on behind it.
+ * The table is written to the journal as a record.  In an ordinary trim, this node has delivered
+ * all of those slots.  If a snapshot replaces slots that were not delivered, the node jumps to the
+ * table's slot and continues from there.
+ *
+ * This file owns r->trim and r->snapshot.  Tables are adopted in a step or during replay, a tick
+ * detects the need for a snapshot, and flush reports a trim once it is durable.
  */
 #include "../state/state.h"
 
@@ -17,7 +19,7 @@ static void answer_trim(struct paxos_effects *fx, u64 cookie, enum paxos_outcome
 	paxos_answer(fx, cookie, &a);
 }
 
-/* The table is the one at the trim point from now on; nobody repairs what is below. */
+/* Make @table the base and its slot the trim point, and drop the repairs through that slot. */
 static void set_base(struct paxos_replica *r, const struct paxos_table *table)
 {
 	r->snapshot.base = *table;
@@ -26,7 +28,7 @@ static void set_base(struct paxos_replica *r, const struct paxos_table *table)
 	r->snapshot.needed_for_repair = 0;
 }
 
-/* Write @r->snapshot.base down; @cookie is answered when that is durable. */
+/* Append the base table to the batch.  @cookie, unless 0, is answered when it is durable. */
 static void record_base(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_record record = {
@@ -46,9 +48,9 @@ static void record_base(struct paxos_replica *r, u64 cookie, struct paxos_effect
 }
 
 /**
- * paxos_replica_rewrite_base() - write the table at the trim point once more
- * @r: restored
- * @fx: of whose batch it and what must stand behind it become a part
+ * paxos_replica_rewrite_base() - write the table at the trim point again
+ * @r: a replica whose journal has been replayed
+ * @fx: its batch receives the table, followed by the PEER records
  */
 void paxos_replica_rewrite_base(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -56,9 +58,10 @@ void paxos_replica_rewrite_base(struct paxos_replica *r, struct paxos_effects *f
 }
 
 /*
- * Trim to @table's slot; step() has seen to it that the journal has taken the last
- * table in.  Rule 6: at most to what is durably known to be chosen here, and with
- * the table that replays to any later slot (rule 8).
+ * Trim through @table's slot, and answer @cookie when that is durable.  step_fits() has checked
+ * that the previous table is durable.  The slot must be delivered and within the durable commit
+ * index (rule 6).  The table is kept because the table at any later slot is rebuilt from it (rule
+ * 8).
  */
 void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
 		   struct paxos_effects *fx)
@@ -81,7 +84,10 @@ void paxos_trim_to(struct paxos_replica *r, const struct paxos_table *table, u64
 	record_base(r, cookie, fx);
 }
 
-/* The caller waits no longer for what was written, but is not durable yet. */
+/*
+ * Cancel the request with @cookie; false if there is none.  Its table is already in a batch, so the
+ * trim continues and the outcome is UNKNOWN.
+ */
 bool paxos_trim_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	if (!cookie || r->snapshot.cookie != cookie)
@@ -91,8 +97,9 @@ bool paxos_trim_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects
 	return true;
 }
 
-/* ---- a snapshot takes the place of all through its slot ---- */
+/* ---- snapshots ---- */
 
+/* Free the slots in memory that are at or below the trim point. */
 static void drop_slots(struct paxos_replica *r)
 {
 	struct paxos_slot *at;
@@ -109,9 +116,9 @@ static void drop_slots(struct paxos_replica *r)
 }
 
 /*
- * All through @table's slot is chosen, and is here only as the table.  What was
- * promised stays promised, what was accepted above it stays accepted; below it
- * nobody gets a promise any more (rule 6).
+ * Skip to @table's slot, through which the log is chosen.  The promised ballot and the entries
+ * accepted above that slot are kept.  This node makes no more promises for the skipped slots (rule
+ * 6).
  */
 static void jump_to_table(struct paxos_replica *r, const struct paxos_table *table)
 {
@@ -128,11 +135,14 @@ static void jump_to_table(struct paxos_replica *r, const struct paxos_table *tab
 	paxos_learner_advance(r);
 }
 
-/* Rule 8: @table is a peer's, which knew all through its slot to be chosen. */
+/*
+ * Adopt @table for a snapshot that replaces undelivered slots.  It comes from a peer that knows the
+ * log to be chosen through its slot (rule 8).  @cookie is answered when the table is durable.
+ */
 void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
 		     struct paxos_effects *fx)
 {
-	/* What it proposed, or was promised, may lie below. */
+	/* This node's proposals, and the promises that it collected, may be for skipped slots. */
 	if (r->role != PAXOS_ROLE_FOLLOWER)
 		paxos_become_follower(r);
 	paxos_trim_flush(r, fx);
@@ -143,8 +153,8 @@ void paxos_trim_jump(struct paxos_replica *r, const struct paxos_table *table, u
 }
 
 /*
- * The same where all through @table's slot was delivered: values that are lost here, and
- * that no peer has, are in the snapshot (rule 9).
+ * Adopt @table for a snapshot whose slots were all delivered.  The snapshot replaces values that
+ * are corrupt here and that no peer has (rule 9).
  */
 void paxos_trim_to_snapshot(struct paxos_replica *r, const struct paxos_table *table, u64 cookie,
 			    struct paxos_effects *fx)
@@ -154,15 +164,16 @@ void paxos_trim_to_snapshot(struct paxos_replica *r, const struct paxos_table *t
 	record_base(r, cookie, fx);
 }
 
-/* ---- a user speaks for all nodes ---- */
+/* ---- trimming on all nodes ---- */
 
 /**
- * paxos_replica_trim_all() - have the other nodes trim, too
- * @r: whose own trim is under way
- * @slot: through which one; delivered here
- * @now_us: the time
+ * paxos_replica_trim_all() - ask the other nodes to trim too
+ * @r: a replica whose own trim is in progress
+ * @slot: the last slot to trim, which this node has delivered
+ * @now_us: the current time
  *
- * Who is up is told with each heartbeat for a while, since datagrams get lost.
+ * The request is not acknowledged, so it is repeated once per heartbeat interval for two election
+ * timeouts.  A node that is down for that long misses it.
  */
 void paxos_replica_trim_all(struct paxos_replica *r, u64 slot, u64 now_us)
 {
@@ -170,7 +181,9 @@ void paxos_replica_trim_all(struct paxos_replica *r, u64 slot, u64 now_us)
 	r->snapshot.trim_all_us = now_us;
 }
 
-/* It is said by a refusal that nobody asked for: nodes of before take it for no more than that. */
+/*
+ * The request travels in an unsolicited TRIMMED.  Older modules read only the trim point from it.
+ */
 static void broadcast_trim_request(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_message m = {
@@ -190,11 +203,12 @@ static void broadcast_trim_request(struct paxos_replica *r, struct paxos_effects
 		r->snapshot.trim_all = 0;
 }
 
-/* ---- start ---- */
+/* ---- replay ---- */
 
 /*
- * The superblock, or the journal, has a table.  One that is not above what is
- * known here is of a trim, or is read a second time.
+ * Restore a table from a journal record or from the location that the superblock names.  A table at
+ * or below the delivered slot comes from an ordinary trim, or is being read a second time.  Returns
+ * false if the table has no members, or the replica cannot take a table at this point.
  */
 bool paxos_trim_restore(struct paxos_replica *r, const struct paxos_table *table)
 {
@@ -211,6 +225,7 @@ bool paxos_trim_restore(struct paxos_replica *r, const struct paxos_table *table
 	return true;
 }
 
+/* Decode and restore a TABLE record.  Returns false if it is invalid or cannot be restored. */
 bool paxos_trim_restore_record(struct paxos_replica *r, const struct paxos_record *record)
 {
 	const struct paxos_value *value = &record->entry.value;
@@ -220,40 +235,45 @@ bool paxos_trim_restore_record(struct paxos_replica *r, const struct paxos_recor
 	       paxos_trim_restore(r, &r->install.table);
 }
 
-/* ---- what peers want of it, and what we want of them ---- */
+/* ---- peers' trim points, and the need for a snapshot ---- */
 
-/* Those that promised do not accept: they are here, but no more than that. */
+/* True if this leader has committed nothing for two election timeouts, despite its promises. */
 static bool leader_is_stalled(const struct paxos_replica *r)
 {
 	return paxos_leads(r) && r->now_us - r->moved_us >= 2 * paxos_election_us(r);
 }
 
+/*
+ * Handle a TRIMMED, which reports the sender's trim point.  If m->number is not 0, it is a request
+ * to trim through that slot.  Otherwise it refuses a PREPARE, an ACCEPT or a LEARN.
+ */
 void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	paxos_peer_on_trim_report(r, from, m->slot);
 	if (m->number) {
 		if (m->number <= m->commit)
-			r->snapshot.trim_requested = port_max(r->snapshot.trim_requested,
-							      m->number);
+			r->snapshot.trim_requested =
+				port_max(r->snapshot.trim_requested, m->number);
 		return;
 	}
 	r->peer[from].unanswered_us = 0;
-	/* What it began to promise it cannot go on with: it is asked anew. */
+	/* The sender cannot complete a partly received promise, so it must be asked again. */
 	if (m->ballot && m->ballot == r->ballot && !(r->phase1.promises & paxos_bit(from)))
 		paxos_prepare_discard_parts(r, from);
-	/* We lag too far to lead: catch up; that voter may lead meanwhile. */
+	/* This node lags too far to lead.  That voter can lead while this node catches up. */
 	if (m->ballot && m->ballot == r->ballot && m->slot > r->commit &&
-	    r->voters & paxos_bit(from) &&
-	    (paxos_lags_behind_trim(r) || leader_is_stalled(r)))
+	    r->voters & paxos_bit(from) && (paxos_lags_behind_trim(r) || leader_is_stalled(r)))
 		paxos_become_follower(r);
 	paxos_fetch_on_trimmed(r, from);
 }
 
 /*
- * The first slot that any peer in contact that knows @slot to be chosen still has, if
- * none of them has @slot; else 0.  One that talks, but does not answer, has nothing for us:
- * its disk may hang for good.  What peers have lost, those that are away may have: a voter
- * waits for them as long as they are a majority.  (Who joins knows too little to tell.)
+ * If no peer can supply @slot, return the first slot that one can supply.  Return 0 if a peer can
+ * supply @slot, or if it is too early to tell.  Only peers that are in contact and know @slot to be
+ * chosen count.  An unresponsive peer is no source, because its disk may hang indefinitely.
+ *
+ * If @slot is corrupt on a peer, an absent node may still have it.  A voter therefore waits until a
+ * majority is in contact.  A joining node knows too little about the members for that test.
  */
 static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 {
@@ -277,13 +297,17 @@ static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 	}
 	if (lost && r->voters & paxos_bit(r->self) && !paxos_is_window_majority(r, here))
 		return 0;
+	/* If no peer has trimmed or lost the slot, ~0 wraps to 0. */
 	return (lost ? slot : lowest) + 1;
 }
 
 /*
- * Nobody has our next slot, or a value that is lost here.  The one keeps us behind; with
- * the other we vote and lead like anybody else.  It is told once, and again if a snapshot
- * through what was told would not be enough any more.
+ * Check whether a snapshot is needed, because no peer has the next slot or the first slot that
+ * awaits repair.  In the first case this node cannot catch up; in the second it still votes and
+ * leads normally.  The caller is notified once, and again if the snapshot named in that notice
+ * would be too old.
+ *
+ * Also repeat a request to trim on all nodes.
  */
 void paxos_trim_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -301,6 +325,7 @@ void paxos_trim_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	broadcast_trim_request(r, fx);
 }
 
+/* Answer the waiting trim or install request once its table is durable. */
 void paxos_trim_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!r->snapshot.cookie || !paxos_is_durable(r, r->snapshot.base_lsn) ||
