@@ -481,12 +481,12 @@ static void on_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects 
  */
 static void note_time(struct paxos_replica *r, u64 now_us, const struct paxos_effects *fx)
 {
-	u64 most_us = 2 * paxos_election_us(r);
+	u64 lag_max_us = 2 * paxos_election_us(r);
 
 	r->now_us = port_max(r->now_us, now_us);
 	r->drained_us = r->now_us;
 	if (fx->read_us && fx->read_us < r->now_us)
-		r->drained_us = port_max(fx->read_us, r->now_us - port_min(r->now_us, most_us));
+		r->drained_us = port_max(fx->read_us, r->now_us - port_min(r->now_us, lag_max_us));
 }
 
 /* Is @event part of ordinary replication, which does not need the slow path of flush? */

@@ -20,19 +20,19 @@ static bool peer_up(const struct paxos_replica *r, unsigned int i)
 }
 
 /* Does member @i report that it lost durable state, or a membership known to be wrong? */
-static bool peer_forgot(const struct paxos_replica *r, unsigned int i)
+static bool peer_lost_state(const struct paxos_replica *r, unsigned int i)
 {
 	return r->peer[i].forgotten ||
 	       (r->crosscheck.dissenters & paxos_bit(i) && !r->crosscheck.outvoted);
 }
 
 /* Is member @i able to vote, by this node's information? */
-static bool votes(const struct paxos_replica *r, unsigned int i)
+static bool is_voting(const struct paxos_replica *r, unsigned int i)
 {
 	if (i == r->self)
 		return !r->failed && !r->forgotten && !r->crosscheck.outvoted &&
 		       !r->founder.displaced_by;
-	return peer_up(r, i) && !peer_forgot(r, i) && !r->peer[i].one_way &&
+	return peer_up(r, i) && !peer_lost_state(r, i) && !r->peer[i].one_way &&
 	       (r->peer[i].summary.impairment != PAXOS_REASON_SNAPSHOT_NEEDED ||
 		r->peer[i].commit + PAXOS_AHEAD > r->commit);
 }
@@ -48,7 +48,7 @@ static u8 peer_health(const struct paxos_replica *r, unsigned int i)
 		return PAXOS_HEALTH_REFUSED;
 	if (!peer_up(r, i))
 		return PAXOS_HEALTH_UNREACHABLE;
-	if (peer_forgot(r, i))
+	if (peer_lost_state(r, i))
 		return PAXOS_HEALTH_FORGOTTEN;
 	/* Followers rarely exchange commit indices, so @peer->commit alone cannot show a lag. */
 	if (paxos_health_lags(r, i))
@@ -57,7 +57,7 @@ static u8 peer_health(const struct paxos_replica *r, unsigned int i)
 }
 
 /* The oldest slot that this leader has proposed in and that is not chosen yet, or NULL. */
-static const struct paxos_slot *oldest_open(const struct paxos_replica *r)
+static const struct paxos_slot *oldest_undecided(const struct paxos_replica *r)
 {
 	struct paxos_slot *slot;
 
@@ -83,7 +83,7 @@ void paxos_paths_view(const struct paxos_paths *paths, u32 member, struct paxos_
 
 static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxos_peer_view *v)
 {
-	const struct paxos_slot *open = oldest_open(r);
+	const struct paxos_slot *open = oldest_undecided(r);
 	const struct paxos_peer *peer = &r->peer[i];
 
 	*v = (struct paxos_peer_view) {
@@ -115,7 +115,7 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 	memcpy(v->disk, r->member[i].disk, sizeof(v->disk));
 }
 
-static u8 state_of(const struct paxos_replica *r, const struct paxos_view *v)
+static u8 replica_state(const struct paxos_replica *r, const struct paxos_view *v)
 {
 	if (r->restoring)
 		return PAXOS_STATE_STARTING;
@@ -139,7 +139,7 @@ static u8 state_of(const struct paxos_replica *r, const struct paxos_view *v)
 }
 
 /* The slot that a snapshot must reach; 0: no snapshot is needed. */
-static u64 snapshot_of(const struct paxos_replica *r)
+static u64 snapshot_slot_needed(const struct paxos_replica *r)
 {
 	u64 first_kept = r->snapshot.needed ? r->snapshot.needed : r->snapshot.needed_for_repair;
 
@@ -149,7 +149,7 @@ static u64 snapshot_of(const struct paxos_replica *r)
 /* Fill in all of @v.  It holds no pointers into the replica. */
 void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 {
-	const struct paxos_slot *open = oldest_open(r);
+	const struct paxos_slot *open = oldest_undecided(r);
 	unsigned int i;
 
 	*v = (struct paxos_view) {
@@ -163,7 +163,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 		.trim = r->trim,
 		.trim_asked = r->snapshot.trim_requested,
 		.open = open ? open->slot : 0,
-		.snapshot = snapshot_of(r),
+		.snapshot = snapshot_slot_needed(r),
 		.voters = paxos_count(r->newest.voters),
 		.need = r->newest.majority,
 		.voter = !!(r->newest.voters & paxos_bit(r->self)),
@@ -173,9 +173,9 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 	};
 	for (i = 0; i < r->members; i++) {
 		view_peer(r, i, &v->peer[i]);
-		v->voters_up += v->peer[i].voter && votes(r, i);
+		v->voters_up += v->peer[i].voter && is_voting(r, i);
 	}
-	v->state = state_of(r, v);
+	v->state = replica_state(r, v);
 	paxos_health_view(r, v);
 	paxos_succession_view(r, v);
 	paxos_identity_view(r, &v->lineage);

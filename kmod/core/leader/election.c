@@ -116,7 +116,7 @@ void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m)
  * How long @member may be silent and still count toward the majority.  A follower whose next batch
  * is full reads no messages until its write has completed.
  */
-static u64 silence_us(const struct paxos_replica *r, unsigned int member)
+static u64 silence_limit_us(const struct paxos_replica *r, unsigned int member)
 {
 	return port_min(paxos_election_us(r) + 2ull * paxos_latency_of(r, member),
 			paxos_hung_us(r));
@@ -128,7 +128,7 @@ static bool heard_by_majority(const struct paxos_replica *r)
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (r->drained_us < r->peer[i].acked_us + silence_us(r, i))
+		if (r->drained_us < r->peer[i].acked_us + silence_limit_us(r, i))
 			heard |= paxos_bit(i);
 	return paxos_is_window_majority(r, heard);
 }

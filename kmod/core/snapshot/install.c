@@ -259,7 +259,7 @@ static bool store_part(struct paxos_install *install, const struct paxos_message
 }
 
 /* Decode the complete table.  Returns false if it is invalid or belongs to another slot. */
-static bool read_table(struct paxos_install *install)
+static bool decode_table(struct paxos_install *install)
 {
 	u32 length = (install->count - 1) * PAXOS_TABLE_PART_SIZE +
 		     install->length[install->count - 1];
@@ -288,7 +288,7 @@ void paxos_on_table(struct paxos_replica *r, const struct paxos_message *m, u8 f
 	if (!paxos_message_next(m, &cursor, &part) || !store_part(install, m, &part) ||
 	    install->received < install->count)
 		return;
-	if (!read_table(install)) {
+	if (!decode_table(install)) {
 		install->refused |= paxos_bit(from);
 		install->count = 0;
 		return;

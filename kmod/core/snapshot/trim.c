@@ -277,7 +277,7 @@ void paxos_on_trimmed(struct paxos_replica *r, const struct paxos_message *m, u8
  */
 static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 {
-	u32 here = paxos_bit(r->self);
+	u32 present = paxos_bit(r->self);
 	u64 lowest = ~0ull;
 	bool lost = false;
 	unsigned int i;
@@ -285,7 +285,7 @@ static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 	for (i = 0; i < r->members; i++) {
 		if (i == r->self || !paxos_in_contact(r, i))
 			continue;
-		here |= paxos_bit(i);
+		present |= paxos_bit(i);
 		if (r->peer[i].commit < slot)
 			continue;
 		if (r->peer[i].trim >= slot)
@@ -295,7 +295,7 @@ static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 		else if (!paxos_is_unresponsive(r, i))
 			return 0;
 	}
-	if (lost && r->voters & paxos_bit(r->self) && !paxos_is_window_majority(r, here))
+	if (lost && r->voters & paxos_bit(r->self) && !paxos_is_window_majority(r, present))
 		return 0;
 	/* If no peer has trimmed or lost the slot, ~0 wraps to 0. */
 	return (lost ? slot : lowest) + 1;
