@@ -1,18 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Admission: the bootstrap, and refusing nodes that must not take part (rule 10).
+ *
+ * An initial voter starts unconfirmed, and neither votes nor proposes.  Once the HELLOs of all
+ * voters list the same disks, it writes a CONFIRMED record, and takes part when that is durable.
+ * Two hosts with one id therefore cannot both be counted in majorities.  A node that joins is
+ * confirmed by a configuration instead (members.c).
+ *
+ * This file also sends and handles REFUSED, and owns struct paxos_admission.  It runs in the steps
+ * for a message and a completed write, and from paxos_hello_flush().
  */
 #include "../state/state.h"
 
-/* This node's own disk is known from the start; so is what the superblock lists. */
+/*
+ * Set the initial state.  Replay confirms the node later if it finds a CONFIRMED record, or a
+ * configuration that lists this disk.
+ */
 void paxos_admission_init(struct paxos_replica *r)
 {
 	r->confirmed = !r->settings.fresh && !r->settings.join;
 }
 
 /*
- * Was @node removed by a change that is complete?  Before it is, the others may lack what
- * it knows of the slots that it governs (row 36).
+ * Was @node removed by a change that is complete?  Until then, the other nodes may need it for the
+ * slots that the old configuration governs (row 36).
  */
 bool paxos_removal_complete(const struct paxos_replica *r, u16 node)
 {
@@ -21,7 +32,10 @@ bool paxos_removal_complete(const struct paxos_replica *r, u16 node)
 		paxos_config_find(&r->table.older, node) < 0);
 }
 
-/* It goes back to the very session that spoke: to nobody else does it mean anything. */
+/*
+ * Reply with REFUSED to the current message, which came from @node.  The reply names the session of
+ * that message, so another host or incarnation with the same id ignores it.
+ */
 static void send_refused(struct paxos_replica *r, struct paxos_effects *fx, u64 why, u16 node)
 {
 	struct paxos_message m = {
@@ -35,13 +49,16 @@ static void send_refused(struct paxos_replica *r, struct paxos_effects *fx, u64 
 	paxos_reply(fx, &m);
 }
 
-/* Said once for as long as it goes on. */
+/* Report a series of refusals only once.  @last_us is the previous refusal, or 0. */
 static bool notice_is_due(const struct paxos_replica *r, u64 last_us)
 {
 	return !last_us || r->now_us - last_us > 4 * paxos_election_us(r);
 }
 
-/* Somebody that claims to be @from, and is not it. */
+/*
+ * Refuse a HELLO that carries the id of member @from; @why is a PAXOS_REFUSED_* value.  The sender
+ * may be a second host, so the member's current session is not affected.
+ */
 void paxos_refuse_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 from, u8 why)
 {
 	struct paxos_peer *peer = &r->peer[from];
@@ -54,13 +71,13 @@ void paxos_refuse_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 fro
 	peer->refused_why = why;
 }
 
-/* Our own log shows that the sender's id was removed (rule 13). */
+/* Refuse a PREVOTE or PREPARE from @node, which this node's log shows as removed (rule 13). */
 void paxos_refuse_removed(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
 {
 	send_refused(r, fx, PAXOS_REFUSED_REMOVED, node);
 }
 
-/* Somebody whose id is not in the configuration. */
+/* Refuse a HELLO from @node, which is not a member. */
 void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message *hello, u16 node,
 			    struct paxos_effects *fx)
 {
@@ -68,7 +85,7 @@ void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message 
 	u8 why = paxos_table_removed(&r->table, node) && !paxos_identity_foreign(r, hello, node) ?
 		 PAXOS_REFUSED_REMOVED : PAXOS_REFUSED_UNKNOWN;
 
-	/* Who joins knows no configuration to refuse by. */
+	/* A joining node has no configuration yet, so it cannot identify non-members. */
 	if (paxos_joining(r))
 		return;
 	send_refused(r, fx, why, node);
@@ -78,7 +95,10 @@ void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message 
 	r->admission.nonmember_us = r->now_us;
 }
 
-/* Rule 7: this disk once said what it knows nothing of. */
+/*
+ * Rule 7: node @by has shown that this disk lacks state that it reported earlier, so stop voting.
+ * The next flush has the caller record that in the superblocks.
+ */
 void paxos_mark_forgotten(struct paxos_replica *r, u16 by)
 {
 	if (!r->forgotten)
@@ -86,10 +106,14 @@ void paxos_mark_forgotten(struct paxos_replica *r, u16 by)
 	r->forgotten = true;
 }
 
-/* A peer does not take us for who we say we are. */
+/*
+ * Handle a peer's refusal of this node.  Only a stale disk or a removal changes this node's
+ * behavior; the other reasons are just reported.
+ */
 void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		      const struct paxos_message *m)
 {
+	/* The refusal may be a replay, or be meant for another host with this id. */
 	if (hdr->to_session != r->settings.nonce)
 		return;
 	if (notice_is_due(r, r->admission.refused_us) || r->admission.refused_why != m->number)
@@ -111,8 +135,9 @@ void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 }
 
 /*
- * Rule 10: does this HELLO confirm, for every voter, the disk that we know?  Who was
- * formatted with other voters may know all of ours, and yet counts votes by its own.
+ * Rule 10: does this HELLO list, for every voter, the disk that this node has recorded?  A sender
+ * that was formatted with a different voter list confirms nothing.  It may list all of these disks,
+ * but it counts votes by its own list, so the majorities might not intersect.
  */
 static bool confirms_ours(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -133,8 +158,9 @@ static bool confirms_ours(const struct paxos_replica *r, const struct paxos_mess
 }
 
 /*
- * A voter of the first configuration that is confirmed has seen every voter confirm the same
- * disks, us too: some of them may be gone for good before we see so ourselves.
+ * Does the sender's confirmation stand for that of all voters?  A confirmed initial voter has
+ * already seen every voter confirm the same disks.  This node relies on that, because some of those
+ * voters may fail permanently before their own HELLOs arrive here.
  */
 static bool vouches(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -154,7 +180,10 @@ void paxos_admission_on_hello(struct paxos_replica *r, const struct paxos_messag
 	}
 }
 
-/* Rule 10: all voters have durably confirmed the same disks, and so have we. */
+/*
+ * Rule 10: has every other voter confirmed the same disks, directly or through a voter that vouches
+ * for it, and are this node's records of those disks durable?
+ */
 static bool all_agree(const struct paxos_replica *r)
 {
 	unsigned int i;
@@ -170,7 +199,10 @@ static bool all_agree(const struct paxos_replica *r)
 	return true;
 }
 
-/* A fresh node whose peers all agree writes so; it takes part when that is durable. */
+/*
+ * Advance the bootstrap: append the CONFIRMED record once all voters agree, and confirm this node
+ * once that record is durable.  Called after each completed write, and from the flush.
+ */
 void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_record record = { .type = PAXOS_RECORD_CONFIRMED };

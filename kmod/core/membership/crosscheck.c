@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Agreement on who votes: a second line of defence for rule 13.
+ * Cross-checking configurations between nodes: a second line of defense for rule 13.
  *
- * A node whose table lacks a configuration, or has another one, counts the wrong votes.
- * Its own disk cannot tell, but its peers can: each HELLO says which configurations its
- * sender knows, by slot and checksum, and through which slot.  Two nodes that know
- * different lengths of the log do not differ for that: what is compared is who governed
- * by the last slot that both know.
+ * A node whose table lacks a configuration, or has a wrong one, counts the wrong votes.  It cannot
+ * detect that from its own disk, but its peers can.  Each HELLO carries a digest: the slots and
+ * checksums of the sender's last two configurations, and its last delivered slot.  Two digests are
+ * compared as of the last slot that both nodes have delivered, so a node that only lags causes no
+ * conflict.
  *
- * Who is contradicted votes on only with a majority that is not, and that is more than
- * those who contradict.  So one wrong node stops, and the others go on; in doubt all
- * stop: not to vote is always safe.  What was said of a log stays true, whether its
- * sender is still there or not.
+ * A node that is contradicted keeps voting only if its supporters are a majority and outnumber the
+ * dissenting voters.  Otherwise it is outvoted.  A single wrong node therefore stops while the
+ * others continue.  If the evidence is unclear, all of them stop, because not voting is always
+ * safe.  A digest remains valid after its sender goes down.
  *
- * Which proposals are delivered depends on who the members are, too.  So who is outvoted
- * delivers nothing more; nor does it take a peer's table in place of its own, since what
- * it delivered before may be wrong.
+ * Deduplication also depends on the member list, so an outvoted node delivers nothing more.  It
+ * does not replace its table with a peer's either, because its earlier deliveries may be wrong.
+ *
+ * This file owns struct paxos_crosscheck, which is updated for each HELLO and each tick.
  */
 #include "../state/state.h"
 
-/* Of who votes, and with which disks, in any order; where they are reached is no matter. */
+/* Checksum of the ids, voter flags and disks.  The order and the addresses do not affect it. */
 static u32 config_csum(const struct paxos_config *config)
 {
 	const struct paxos_config_member *member;
@@ -38,7 +39,7 @@ static u32 config_csum(const struct paxos_config *config)
 	return csum;
 }
 
-/* What @node, whose table this is, has to say; nothing while it joins. */
+/* Compute the digest of @node's @table.  @out->known is false while the node is joining. */
 void paxos_config_digest_of(const struct paxos_table *table, u16 node,
 			    struct paxos_config_digest *out)
 {
@@ -55,7 +56,10 @@ void paxos_config_digest_of(const struct paxos_table *table, u16 node,
 	};
 }
 
-/* The newest that @of knew when it knew all through @slot; false: it knows no more. */
+/*
+ * Get the slot and checksum of the newest configuration chosen at or before @slot.  Returns false
+ * if both configurations in the digest are later.
+ */
 static bool config_as_of(const struct paxos_config_digest *of, u64 slot, u64 *config, u32 *csum)
 {
 	bool newest = of->newest <= slot;
@@ -65,10 +69,9 @@ static bool config_as_of(const struct paxos_config_digest *of, u64 slot, u64 *co
 	return *config <= slot;
 }
 
-/* Can they not both be right?  @slot: of the configuration that they differ about. */
+/* Do @a and @b contradict each other?  If so, *@slot is the slot of the disputed configuration. */
 bool paxos_config_digest_conflicts(const struct paxos_config_digest *a,
-				   const struct paxos_config_digest *b,
-				   u64 *slot)
+				   const struct paxos_config_digest *b, u64 *slot)
 {
 	u64 both = port_min(a->through, b->through), of_a, of_b;
 	u32 csum_a, csum_b;
@@ -81,8 +84,8 @@ bool paxos_config_digest_conflicts(const struct paxos_config_digest *a,
 }
 
 /*
- * On the wire it is one more disk of the sender's, which is not confirmed: that means
- * nothing to a node that does not look for it.
+ * A digest is sent as an additional disk item with the sender's id and @known clear.  A module that
+ * does not support digests ignores such an item.
  */
 void paxos_config_digest_encode(const struct paxos_config_digest *own,
 				struct paxos_watermark *watermark)
@@ -96,6 +99,7 @@ void paxos_config_digest_encode(const struct paxos_config_digest *own,
 	};
 }
 
+/* Extract the digest of node @from from its @hello.  @out->known is false if there is none. */
 void paxos_config_digest_decode(const struct paxos_message *hello, u16 from,
 				struct paxos_config_digest *out)
 {
@@ -117,8 +121,8 @@ void paxos_config_digest_decode(const struct paxos_message *hello, u16 from,
 }
 
 /*
- * Those that contradict @own; @slot: the newest configuration that this is about.  Who has
- * forgotten is known to be wrong, and has no say.
+ * Returns the mask of the peers that contradict @own, and sets *@slot to the newest disputed
+ * configuration.  A peer that has lost durable state is known to be unreliable, and is ignored.
  */
 static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_config_digest *own,
 			   u64 *slot)
@@ -142,7 +146,10 @@ static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_con
 	return differ;
 }
 
-/* Those that were met, and know enough of the log to contradict; or never say anything. */
+/*
+ * The voters that support this node, including itself.  A supporter has a session, and has
+ * delivered the disputed slot without dissenting.  A peer that sends no digest counts too.
+ */
 static u32 find_supporters(const struct paxos_replica *r)
 {
 	u32 with = paxos_bit(r->self);
@@ -174,7 +181,10 @@ static bool is_outvoted(const struct paxos_replica *r)
 			  paxos_count(with) <= paxos_count(voters));
 }
 
-/* Something was heard, or delivered: may our votes still be counted, and may we count? */
+/*
+ * Compare this node's digest with those of its peers, and stop or resume voting and delivery
+ * accordingly.
+ */
 void paxos_crosscheck_update(struct paxos_replica *r)
 {
 	struct paxos_config_digest own;

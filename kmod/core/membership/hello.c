@@ -1,31 +1,34 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Contact: who is there, and with which disk (rule 10).
+ * The HELLO handshake: sessions, disk identities and the detection of stale disks (rule 10).
  *
- * Each start of a node draws a nonce, its session.  A HELLO that names the
- * receiver's session proves that its sender is alive now; from then on each
- * datagram names both sessions, so that one delayed from an earlier life
- * decides nothing.
+ * Each incarnation of a node has a random nonce, its session.  A HELLO that names the receiver's
+ * session was sent after the receiver started, and establishes the sender's session.  All later
+ * datagrams name both sessions, so a delayed datagram from an earlier incarnation has no effect.
+ * Any other HELLO may be a replay.  It gets a reply, but establishes nothing.
  *
- * A HELLO also says which disk each id was confirmed to have.  The first disk
- * that shows up for an id is written to the journal and is the only one ever
- * taken for it.  A fresh voter takes part only when every voter has confirmed
- * the very same disks.
+ * A HELLO also lists the disk that its sender has recorded for each id.  The first disk seen for an
+ * id is written to the journal, and no other disk is accepted for that id.  admission.c compares
+ * these lists during the bootstrap.
  *
- * What a peer once said of itself, durably, it never says less of: its starts, its
- * promise, its commit index, the length of its journal, so that no vote that it gave
- * can be missing.  HELLOs spread what is known of each.  Who does say
- * less is an older image of that disk: it is told so, and votes no more (rule 7).
- * An image that was started often enough says no less; but a disk keeps the sessions
- * of its newest starts, and a HELLO tells its receiver which one of them is known.
+ * A disk that was restored from an older copy may lack promises and votes, so it must never vote
+ * again (rule 7).  Two checks detect such a disk.  First, a node's incarnation, durable promise,
+ * durable commit index and durable LSN only grow.  Its peers keep the highest values in a watermark
+ * (state/watermark.c), exchange them in HELLOs, and refuse a disk that reports less: see
+ * is_stale().  Second, a copy that is restarted often enough can pass the watermark, but its
+ * incarnations have other sessions than those of the original.  A disk stores the tags of its
+ * recent sessions, and each HELLO names one that the sender knows: see proves_rollback().
+ *
+ * This file owns the session and HELLO fields of struct paxos_peer.  It runs in the steps for a
+ * message and a tick, and sends from the slow path of the flush.
  */
 #include "../../../include/paxos/version.h"
 #include "../format/datagram.h"
 #include "../state/state.h"
 
 /*
- * May a datagram of @from be listened to?  Both sessions must be of now.  If
- * they are not, one of us was restarted: say hello.
+ * Returns true if @hdr names the current sessions of both nodes.  Otherwise one of them may have
+ * restarted: a HELLO is scheduled, and the message must be dropped.
  */
 bool paxos_hello_check_sessions(struct paxos_replica *r, const struct paxos_hdr *hdr, u8 from)
 {
@@ -38,21 +41,24 @@ bool paxos_hello_check_sessions(struct paxos_replica *r, const struct paxos_hdr 
 	return false;
 }
 
-/* The leader that we hear, for those that do not; ourselves if we lead. */
+/*
+ * The ballot of the leader that peers can reach through this node, which may be that leader itself;
+ * 0 if there is none.
+ */
 static u64 leader_heard(const struct paxos_replica *r)
 {
 	int leader = paxos_leader(r);
 
 	if (paxos_leads(r))
 		return r->ballot;
-	/* We could not relay to it. */
+	/* This node cannot relay to a leader that does not receive its messages. */
 	if (leader >= 0 && r->peer[leader].one_way)
 		return 0;
 	return r->now_us - r->election.leader_heard_us < paxos_election_us(r) ?
-	       r->leader_ballot : 0;
+		r->leader_ballot : 0;
 }
 
-/* What may be held against us: nothing that could be lost. */
+/* Report only durable state, because peers refuse a disk that later reports less (rule 10). */
 static void own_watermark(const struct paxos_replica *r, struct paxos_watermark *watermark)
 {
 	*watermark = (struct paxos_watermark) {
@@ -66,14 +72,16 @@ static void own_watermark(const struct paxos_replica *r, struct paxos_watermark 
 	memcpy(watermark->disk, r->settings.disk, sizeof(watermark->disk));
 }
 
-/* A confirmation counts when it is durable. */
+/*
+ * Is the record of peer @i's disk durable?  Until then a crash could lose it, so no HELLO lists it.
+ */
 static bool confirmed_durably(const struct paxos_replica *r, unsigned int i)
 {
 	return i != r->self && r->member[i].node && r->member[i].known &&
 	       paxos_is_durable(r, r->peer[i].disk_lsn);
 }
 
-/* Not while we join: then we know nothing of it. */
+/* A joining node has no configuration yet, and omits the digest. */
 static void put_config_digest(const struct paxos_replica *r, struct paxos_writer *writer)
 {
 	struct paxos_config_digest own;
@@ -85,7 +93,10 @@ static void put_config_digest(const struct paxos_replica *r, struct paxos_writer
 		paxos_writer_disk(writer, r->settings.node, &watermark);
 }
 
-/* Which disk each of the members @members was confirmed to have, as far as there is room. */
+/*
+ * Append the recorded disk and the watermark of each peer in the mask @members, as far as they fit.
+ * @to is the index of the receiver.
+ */
 static void put_disks(const struct paxos_replica *r, struct paxos_writer *writer, u8 to,
 		      u32 members)
 {
@@ -96,7 +107,11 @@ static void put_disks(const struct paxos_replica *r, struct paxos_writer *writer
 		if (!(members & paxos_bit(i)) || !confirmed_durably(r, i))
 			continue;
 		watermark = r->peer[i].watermark;
-		/* It is told of the life that we met ourselves: hearsay may be of an image. */
+		/*
+		 * The receiver checks this item in proves_rollback(), so name the session that this
+		 * node established.  The watermark may have been raised by gossip about a stale
+		 * copy's own session, which that copy would recognize.
+		 */
 		if (i == to && r->peer[i].session && !r->peer[i].forgotten) {
 			watermark.incarnation = r->peer[i].incarnation;
 			watermark.session_tag = paxos_session_tag(r->peer[i].session);
@@ -127,14 +142,14 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 	paxos_summary_write(&summary, node, writer);
 }
 
-/* Itself, who votes, the summary, the voters of two configurations, the receiver. */
+/* The sender's disk, its digest, its summary, the voters of two configurations, the receiver. */
 static_assert(PAXOS_BODY_SIZE + (4 + 2 * PAXOS_VOTERS_MAX) * sizeof(struct paxos_wire_disk) <=
 	      PAXOS_HELLO_MAX, "what a HELLO must say fits a datagram");
 
 /*
- * One datagram: pieces are taken from those alone who are in contact.  Of a large group only
- * voters and the receiver itself are sure to find room.  @to is the index of @node, or -1 for a
- * reply to the datagram at hand.
+ * A HELLO must fit one datagram, because fragments are accepted only within a session.  In a large
+ * group, only the disks of the voters and the receiver are sure to fit.  @to is the index of @node,
+ * or -1 to reply to the datagram that is being processed.
  */
 static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 node, int to)
 {
@@ -179,7 +194,10 @@ static void send_hello(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 	r->peer[to].hello_is_reply = false;
 }
 
-/* What the sender of a HELLO knows of others, of the disks that we know, too. */
+/*
+ * Merge the watermarks that @from reports for third nodes.  A watermark describes one disk, so it
+ * applies only if this node has recorded the same disk for that id.
+ */
 static void merge_gossip(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_cursor cursor = {};
@@ -198,9 +216,8 @@ static void merge_gossip(struct paxos_replica *r, const struct paxos_message *m,
 }
 
 /*
- * Rule 10: does this HELLO, which names our session, fall short of what its
- * sender's disk once said?  One that was delayed says no more than it did, but
- * never less than what the lives before it said.
+ * Rule 10: does this HELLO show that its sender runs from a stale disk copy?  The HELLO names this
+ * node's session, and @written is the durable LSN that it reports.
  */
 static bool is_stale(const struct paxos_replica *r, const struct paxos_hdr *hdr,
 		     const struct paxos_message *m, u64 written, u8 from)
@@ -209,15 +226,26 @@ static bool is_stale(const struct paxos_replica *r, const struct paxos_hdr *hdr,
 	const struct paxos_watermark *watermark = &peer->watermark;
 	bool other = peer->session && hdr->from_session != peer->session;
 
-	/* It knows that it votes no more; but if the true one is here, it is not it. */
+	/*
+	 * A sender that has lost durable state does not vote, so it may report less.  Refuse it
+	 * only if it would displace a live session of the intact disk.
+	 */
 	if (m->flags & PAXOS_FLAG_FORGOTTEN)
 		return other && !peer->forgotten && paxos_in_contact(r, from);
-	/* A disk never has two lives of one number; a stale copy that was refused is not one. */
+	/*
+	 * The incarnation must not decrease, and a disk has only one session per incarnation.
+	 * Compare with both the established session and the watermark.  If the established session
+	 * is that of a known stale copy, it is no evidence against the intact disk.
+	 */
 	if (m->number < watermark->incarnation ||
 	    (other && !peer->forgotten && m->number == peer->incarnation) ||
 	    (m->number == watermark->incarnation && watermark->session_tag &&
 	     watermark->session_tag != paxos_session_tag(hdr->from_session)))
 		return true;
+	/*
+	 * Later messages of the same incarnation may have overtaken this HELLO and raised the
+	 * watermark, so only the bounds from earlier incarnations apply.
+	 */
 	if (m->number == watermark->incarnation)
 		return m->ballot < peer->settled_promised || m->slot < peer->settled_durable ||
 		       written < peer->settled_written;
@@ -225,7 +253,10 @@ static bool is_stale(const struct paxos_replica *r, const struct paxos_hdr *hdr,
 	       written < watermark->written;
 }
 
-/* Was our start number @incarnation the one of @session_tag, as far as this disk knows? */
+/*
+ * Could @session_tag belong to this disk's incarnation @incarnation?  Also true if the disk does
+ * not have that incarnation's tag, because nothing is proved then.
+ */
 static bool is_own_session(const struct paxos_replica *r, u64 incarnation, u32 session_tag)
 {
 	u64 ours = r->settings.incarnation;
@@ -238,9 +269,9 @@ static bool is_own_session(const struct paxos_replica *r, u64 incarnation, u32 s
 }
 
 /*
- * Rule 10: does the sender know a start of this very disk that this disk does not? Then
- * it is an image of before that start.  Nobody takes anything of ours before it has told
- * us so: its HELLO is what tells us its session.
+ * Rule 10: does the sender know an incarnation of this node's disk that the disk itself does not?
+ * If so, the disk was rolled back to before that incarnation.  The check precedes any vote for the
+ * sender, because a vote must name the sender's session, which only a HELLO provides.
  */
 static bool proves_rollback(const struct paxos_replica *r, const struct paxos_message *m)
 {
@@ -257,8 +288,8 @@ static bool proves_rollback(const struct paxos_replica *r, const struct paxos_me
 }
 
 /*
- * The first disk seen under an id becomes the id's disk.  Of one that no
- * configuration lists, that is nothing to be kept.
+ * Bind @disk to @member's id.  The binding is written to the journal only if a configuration lists
+ * that id.
  */
 static void record_disk(struct paxos_replica *r, struct paxos_effects *fx, u8 member,
 			const u8 *disk)
@@ -269,7 +300,7 @@ static void record_disk(struct paxos_replica *r, struct paxos_effects *fx, u8 me
 	memcpy(of->disk, disk, sizeof(of->disk));
 	if (!((r->newest.members | r->older.members) & paxos_bit(member)))
 		return;
-	/* Replay finds the id in the configuration by then. */
+	/* Record the commit index first, so that replay knows the member at its PEER record. */
 	paxos_record_commit(r, fx);
 	paxos_watermark_record(r, fx, member);
 	fx->batch->urgent = true;
@@ -277,8 +308,9 @@ static void record_disk(struct paxos_replica *r, struct paxos_effects *fx, u8 me
 }
 
 /*
- * Rule 10: no first voter takes part before all of them know each other's disks.  So one that
- * does, and that we do not know, is of a group that began without us.
+ * Rule 10: did the group bootstrap without this node?  No initial voter is confirmed before all of
+ * them have recorded each other's disks.  A confirmed voter whose disk this unconfirmed founder has
+ * never recorded therefore bootstrapped with other nodes.
  */
 static bool began_without_us(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -286,7 +318,10 @@ static bool began_without_us(const struct paxos_replica *r, const struct paxos_m
 	       !r->settings.join && r->voters & paxos_bit(from);
 }
 
-/* The sender is alive: its session is the one that counts from now on. */
+/*
+ * Make the sender's session the current one.  If it is new, discard the state of the previous one.
+ * This also corrects @hello_session, which an unverified HELLO may have set.
+ */
 static void establish_session(struct paxos_replica *r, const struct paxos_hdr *hdr,
 			      const struct paxos_message *m, u8 from)
 {
@@ -316,9 +351,12 @@ static void establish_session(struct paxos_replica *r, const struct paxos_hdr *h
 }
 
 /*
- * Our next HELLO is for the sender of this one, unless that is an earlier life: anybody may send
- * again what it once said, and must not come between us and the newest.  As long as its disk is
- * not known, lives of several may be counted: then all that the newest has is the next word.
+ * Address the next HELLO to the session that sent this one, unless a higher incarnation was seen.
+ * Otherwise replayed HELLOs could divert every reply from the live incarnation, and prevent the
+ * handshake.
+ *
+ * Until the peer's disk is recorded, incarnations may come from different disks and cannot be
+ * compared.  The higher one then keeps its precedence only until the pending HELLO is sent.
  */
 static void note_hello_session(struct paxos_replica *r, const struct paxos_hdr *hdr,
 			       const struct paxos_message *m, u8 from)
@@ -334,8 +372,9 @@ static void note_hello_session(struct paxos_replica *r, const struct paxos_hdr *
 }
 
 /*
- * Does @session, which said HELLO, belong to a life of @member that nobody had met by then?  Of
- * any other, that may be said by whoever recorded it.
+ * Is @session, from a HELLO of @member, of a newer incarnation than this node knew of when that
+ * HELLO arrived?  A HELLO of any other session may be a replay, so its source address does not show
+ * where the member is.
  */
 bool paxos_replica_is_new_session(const struct paxos_replica *r, u32 member, u64 session)
 {
@@ -343,8 +382,8 @@ bool paxos_replica_is_new_session(const struct paxos_replica *r, u32 member, u64
 }
 
 /*
- * It does not know us yet, and waits; but anybody may send again what it once said.  So an
- * answer is due at once as seldom as all that is said of our own accord.
+ * The peer is waiting for a HELLO, so let the reply bypass the rate limit of paxos_hello_flush().
+ * The peer's HELLO may be a replay, so do that at most 8 times per heartbeat.
  */
 static void schedule_reply(struct paxos_replica *r, struct paxos_peer *peer)
 {
@@ -355,8 +394,9 @@ static void schedule_reply(struct paxos_replica *r, struct paxos_peer *peer)
 }
 
 /*
- * This node may have met a non-member that was then reformatted, and added by a change that
- * this node missed.  Only a confirmed node is ahead, so its disk is the one that the log names.
+ * Discard the disk recorded for a non-member if this HELLO supersedes it.  The non-member may have
+ * been reformatted, and then added by a change that this node missed.  paxos_identity_ahead() holds
+ * only for a confirmed sender, so the sender's disk is the one that the log names.
  */
 static void drop_earlier_disk(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -373,20 +413,31 @@ static void drop_earlier_disk(struct paxos_replica *r, const struct paxos_messag
 	member->known = false;
 }
 
-/* Is this HELLO of a life that we met before the present one: delayed, or sent again? */
+/*
+ * Is this a delayed or replayed HELLO of a session that was established before the current one?
+ * Such a HELLO is ignored, because is_stale() would mistake it for a stale disk.
+ */
 static bool is_past_session(const struct paxos_replica *r, const struct paxos_hdr *hdr,
 			    const struct paxos_message *m, u8 from)
 {
 	const struct paxos_peer *peer = &r->peer[from];
 
-	/* An image counts from a lower number: the life that is silent may be the earlier one. */
+	/*
+	 * A rolled-back disk restarts from a lower incarnation, so its session may be the newer one
+	 * despite its number.  Let it replace an intact disk's session that is silent.
+	 */
 	if (m->flags & PAXOS_FLAG_FORGOTTEN && !peer->forgotten && !paxos_in_contact(r, from))
 		return false;
 	return hdr->from_session != peer->session && m->number <= peer->incarnation &&
 	       peer->seen_tag[m->number % PAXOS_SESSION_TAGS] ==
-	       paxos_session_tag(hdr->from_session);
+			paxos_session_tag(hdr->from_session);
 }
 
+/*
+ * Handle a HELLO from the node with index @from.  If it passes the checks of rule 10, establish the
+ * sender's session and store the state that it reports.  The order of the checks matters: only a
+ * HELLO that names this node's session may be refused as stale.
+ */
 void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		    const struct paxos_message *m, u8 from, struct paxos_effects *fx)
 {
@@ -398,20 +449,21 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	drop_earlier_disk(r, m, from);
 	if (!paxos_message_next(m, &cursor, &own) || own.slot != hdr->from)
 		return;
-	/* A second host with this id, or a blank disk under an old one. */
+	/* This is a second host with the same id, or the member on a reformatted disk. */
 	if (member->known && memcmp(member->disk, own.watermark.disk, sizeof(member->disk))) {
 		paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_DISK);
 		return;
 	}
 	/*
-	 * Of a start of ours it is true whenever it was said; and this HELLO may be the one
-	 * that tells us the session by which we are taken.  What we still know we tell.
+	 * Evidence of a rollback is valid even in a replayed HELLO, and must take effect before
+	 * this node learns the sender's session.  Then continue, because a node that has lost
+	 * durable state still serves chosen slots.
 	 */
 	if (proves_rollback(r, m))
 		paxos_mark_forgotten(r, hdr->from);
 	note_hello_session(r, hdr, m, from);
 	if (hdr->to_session != r->settings.nonce) {
-		/* This may be old: answer, decide nothing. */
+		/* This may be a replay, so reply but establish no session. */
 		schedule_reply(r, peer);
 		return;
 	}
@@ -437,7 +489,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		return;
 	}
 	establish_session(r, hdr, m, from);
-	/* Unless there is another that claims to be it. */
+	/* Keep reporting the refusal while a second host with this id is still being refused. */
 	if (r->now_us - peer->refused_us > paxos_election_us(r))
 		peer->refused = false;
 	paxos_summary_read(&peer->summary, r->settings.node, m);
@@ -451,7 +503,10 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	peer->leader_ballot = paxos_ballot_valid(m->echo) ? m->echo : 0;
 	paxos_config_digest_decode(m, hdr->from, &peer->config_digest);
 	paxos_crosscheck_update(r);
-	/* One of two founders with different voter lists will be reformatted. */
+	/*
+	 * If two unconfirmed founders have different voter lists, one of them must be reformatted.
+	 * Do not record the disk in that case, or the reformatted node would be refused.
+	 */
 	if (!member->known &&
 	    (r->confirmed || !peer->fresh || !(r->crosscheck.dissenters & paxos_bit(from))))
 		record_disk(r, fx, from, own.watermark.disk);
@@ -466,21 +521,23 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		});
 	paxos_watermark_record_new(r, fx, from);
 	merge_gossip(r, m, from);
+	/* The sender may need only this node's HELLO to finish its bootstrap. */
 	if (m->flags & PAXOS_FLAG_FRESH && r->confirmed)
 		schedule_reply(r, peer);
 }
 
 /*
- * Say hello often to who is not in contact, and, being fresh, to all; else now
- * and then, so that followers, who have nothing to say to each other, know who
- * is up.  Who has gone has nothing more to say.
+ * Schedule the periodic HELLOs.  They are frequent while this node is unconfirmed or the peer is
+ * out of contact.  Otherwise four are sent per election timeout, so that followers, which exchange
+ * no other messages, can detect each other's failure.  A displaced node sends none, and neither
+ * does a node whose removal is complete.
  */
 void paxos_hello_tick(struct paxos_replica *r)
 {
 	u64 idle_interval_us = paxos_election_us(r) / 4;
 	unsigned int i;
 
-	/* More of the log may be known by now. */
+	/* Slots delivered since the last comparison may have changed this node's digest. */
 	paxos_crosscheck_update(r);
 	if (r->admission.removal_complete || r->founder.displaced_by)
 		return;
@@ -496,7 +553,10 @@ void paxos_hello_tick(struct paxos_replica *r)
 	}
 }
 
-/* No more than one HELLO per peer in an eighth of a heartbeat, but for schedule_reply(). */
+/*
+ * Send the HELLOs that are due: at most 8 per peer and heartbeat, plus the replies that
+ * schedule_reply() exempts.
+ */
 void paxos_hello_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	unsigned int i;

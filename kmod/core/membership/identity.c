@@ -12,6 +12,9 @@
  * displaced: it stops rather than run a second log (rule 10).  An unconfirmed disk stays
  * displaced until it is reformatted.  A disk that holds a log does so only until a restart,
  * because its log may be the one that the administrator wants to keep.
+ *
+ * This file owns struct paxos_founder, except for its log format.  It runs at startup, in the step
+ * for a message, when the members change, and for the status snapshot.
  */
 #include "../state/state.h"
 
@@ -48,7 +51,7 @@ static void make_id(u8 id[16], const u8 cluster[16], const u8 seed[16])
 		id[i] = cluster[i] ^ seed[i];
 }
 
-/* Fill in @lineage, which is zeroed. */
+/* Fill in the identities of this log and its ancestors, if known.  @lineage must be zeroed. */
 void paxos_identity_view(const struct paxos_replica *r, struct paxos_lineage *lineage)
 {
 	const struct paxos_super_ancestor *from = r->settings.ancestor;
@@ -128,9 +131,8 @@ static enum named named_in(const struct paxos_replica *r, const struct paxos_mes
 		return NAMED_NO_DISK;
 	while (paxos_message_next(hello, &cursor, &item))
 		if (item.slot == r->settings.node && item.watermark.known)
-			return memcmp(item.watermark.disk, r->settings.disk,
-				      16) ? NAMED_OTHER_DISK :
-									       NAMED_OUR_DISK;
+			return memcmp(item.watermark.disk, r->settings.disk, 16) ?
+				NAMED_OTHER_DISK : NAMED_OUR_DISK;
 	return NAMED_NO_DISK;
 }
 
@@ -156,7 +158,10 @@ static bool is_sole_voter(const struct paxos_replica *r)
 	return r->voters == paxos_bit(r->self);
 }
 
-/* Give an existing group time to make itself known.  In mode multi the election does so too. */
+/*
+ * At startup, wait one election timeout for HELLOs from an existing group.  Mode basic needs an
+ * explicit delay of its first round; in mode multi the election timer provides one.
+ */
 void paxos_identity_start(struct paxos_replica *r)
 {
 	r->founder.listen_until_us = r->now_us + paxos_election_us(r);
@@ -164,7 +169,10 @@ void paxos_identity_start(struct paxos_replica *r)
 		paxos_basic_delay(r, r->founder.listen_until_us);
 }
 
-/* A sole founder needs nobody's confirmation, so it listens before it confirms itself. */
+/*
+ * Is a sole founder still waiting for HELLOs from an existing group?  It needs no peer's
+ * confirmation, so nothing else would delay a second bootstrap.
+ */
 bool paxos_identity_listens(const struct paxos_replica *r)
 {
 	return is_sole_voter(r) && r->drained_us < r->founder.listen_until_us;
@@ -176,7 +184,10 @@ static void mark_displaced(struct paxos_replica *r, u16 by)
 	paxos_notice(r, PAXOS_NOTICE_REFUSED_US, by, 0, PAXOS_REFUSED_DISK);
 }
 
-/* No other PEER record can name a non-member before the bootstrap; version 0.1.0 ignores it. */
+/*
+ * Record the displacement as a PEER record for the non-member @node.  Before the bootstrap, no
+ * other PEER record can name a non-member.  Version 0.1.0 ignores the record.
+ */
 static void record_rival(struct paxos_effects *fx, u16 node)
 {
 	struct paxos_record record = { .type = PAXOS_RECORD_PEER, .slot = node };
@@ -185,7 +196,10 @@ static void record_rival(struct paxos_effects *fx, u16 node)
 	fx->batch->urgent = true;
 }
 
-/* Recovery found a PEER record for @node, which is not a member. */
+/*
+ * Replay found a PEER record for the non-member @node.  Before the bootstrap, only record_rival()
+ * writes one.
+ */
 void paxos_identity_restore(struct paxos_replica *r, u16 node)
 {
 	if (!r->confirmed && !r->settings.join && !r->commit)
@@ -220,7 +234,10 @@ bool paxos_identity_on_rival(struct paxos_replica *r, const struct paxos_message
 	return true;
 }
 
-/* A refusal that names this node's session cannot be a replay. */
+/*
+ * Stop this founder if a rival refuses the reply from paxos_identity_on_rival().  A refusal that
+ * names this node's session cannot be a replay.
+ */
 void paxos_identity_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 			       const struct paxos_message *m)
 {

@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Members: who is known by index, and which of them make a majority of what.
+ * Member indices and quorums.
  *
- * The table says by id who governs which slots (rule 13); here the ids get
- * indices, so that votes and promises are masks.  An id has one while a
- * configuration in force names it, or it may still have to hear of the last
- * change; while it is about to be added; and, as far as there is room, while there
- * is an address for it: who joins, or was away for long, knows no other way to
- * those that can tell who the members are.  Votes are members' alone.  When an
- * index is given back, every mask forgets it.
+ * The table lists the members of each configuration by node id (rule 13).  This file maps the ids
+ * to indices, so that sets of votes and promises are bit masks, and derives the replica's quorums.
+ *
+ * A node has an index while the newest configuration lists it, while the previous one lists it and
+ * the change is incomplete, or while it is being added.  If indices are left, any other node for
+ * which the caller has an address gets one too, unless it was removed.  A node that joins or was
+ * down for long may have no other way to learn the current members.  Only the votes of a
+ * configuration's voters count.  A freed index is cleared from every mask.
+ *
+ * paxos_members_refresh() runs in any step or flush that changes these conditions, and in replay.
  */
 #include "../state/state.h"
 
-/* What this index has said is not of whom it stands for from now on. */
+/*
+ * Discard the votes and promises of @index, and close its feed and its path.  They must not be
+ * attributed to the next node or disk that has this index.
+ */
 static void forget_votes(struct paxos_replica *r, unsigned int index)
 {
 	u32 others = ~paxos_bit(index);
@@ -28,7 +34,7 @@ static void forget_votes(struct paxos_replica *r, unsigned int index)
 	paxos_paths_close(&r->paths, index);
 }
 
-/* Whoever has this index next must not be taken for who had it. */
+/* Free @index, and remove all references to it, because another node may get it next. */
 static void free_index(struct paxos_replica *r, unsigned int index)
 {
 	forget_votes(r, index);
@@ -41,19 +47,19 @@ static void free_index(struct paxos_replica *r, unsigned int index)
 	r->peer[index] = (struct paxos_peer) {};
 }
 
-/* Does @config name it? */
 static bool named_by(const struct paxos_config *config, u16 node)
 {
 	return paxos_config_find(config, node) >= 0;
 }
 
+/* Is @index this node, or a member of a configuration that is still needed? */
 static bool is_named(const struct paxos_replica *r, unsigned int index)
 {
 	u16 node = r->member[index].node;
 
 	if (index == r->self || named_by(&r->table.newest, node))
 		return true;
-	/* The old node may go when the change is complete, not before. */
+	/* A removed node is needed until the change is complete. */
 	return r->complete < r->table.newest.slot && named_by(&r->table.older, node);
 }
 
@@ -65,7 +71,10 @@ static bool keeps_index(const struct paxos_replica *r, unsigned int index)
 				      (r->peer[index].reachable || r->change.applicant == node));
 }
 
-/* Of who is named: there is room for all of them, if no others have it. */
+/*
+ * Allocate an index for a member of a configuration.  There are enough indices for all members, so
+ * evict a non-member if none is free.
+ */
 static int alloc_named(struct paxos_replica *r, u16 node)
 {
 	int at = paxos_peer_alloc(r, node);
@@ -89,7 +98,7 @@ void paxos_members_reset(struct paxos_replica *r, unsigned int index)
 	};
 }
 
-/* Its disk is the one that the configuration says: whoever spoke from another was not it. */
+/* The disk in a configuration is authoritative.  Discard any session with a different disk. */
 static void set_disk(struct paxos_replica *r, unsigned int index, const u8 *disk)
 {
 	struct paxos_member *member = &r->member[index];
@@ -100,6 +109,9 @@ static void set_disk(struct paxos_replica *r, unsigned int index, const u8 *disk
 	memcpy(member->disk, disk, sizeof(member->disk));
 }
 
+/*
+ * Convert @config to masks.  This allocates the indices, and adopts the disks and addresses in it.
+ */
 static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos_config *config)
 {
 	static const u8 none[16];
@@ -130,9 +142,9 @@ static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos
 }
 
 /*
- * Rule 10: a configuration that lists our id with our disk was chosen by voters that are
- * confirmed.  A joiner votes from then on; so does a first voter that was away while the
- * others confirmed each other: some of them may be gone for good.
+ * Rule 10: a configuration that lists this node's id and disk confirms the node, because confirmed
+ * voters chose it.  That is how a joiner is confirmed.  It also covers an initial voter that was
+ * down while the others finished the bootstrap, some of which may never return.
  */
 static bool lists_us(const struct paxos_replica *r, const struct paxos_config *config)
 {
@@ -142,8 +154,8 @@ static bool lists_us(const struct paxos_replica *r, const struct paxos_config *c
 }
 
 /*
- * The table's configurations changed, or one of them went out of force, or the
- * last change is known to be complete.
+ * Recompute the indices and quorums from the table.  Call this when a configuration takes effect or
+ * stops governing, when a change becomes complete, or when a non-member no longer needs its index.
  */
 void paxos_members_refresh(struct paxos_replica *r)
 {
@@ -162,7 +174,7 @@ void paxos_members_refresh(struct paxos_replica *r)
 	r->voters = r->newest.voters;
 	if (t->newest.slot && r->delivered + 1 < t->newest.slot + PAXOS_WINDOW)
 		r->voters |= r->older.voters;
-	/* Who was removed hears of it, until the change is complete. */
+	/* A removed node keeps receiving messages until the change is complete. */
 	r->other_members = (r->newest.members | r->older.members) & ~paxos_bit(r->self);
 	if (lists_us(r, &t->newest) || lists_us(r, &t->older))
 		r->confirmed = true;
@@ -170,7 +182,7 @@ void paxos_members_refresh(struct paxos_replica *r)
 	r->slow_path = true;
 }
 
-/* The configuration that the superblock names is the first. */
+/* Build the initial configuration from the superblock's members.  A joiner starts with none. */
 void paxos_members_init(struct paxos_replica *r)
 {
 	const struct paxos_settings *settings = &r->settings;

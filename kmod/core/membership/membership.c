@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Membership: changes of the configuration (rule 13).
+ * Membership changes (rule 13).
  *
- * Any node may be asked for one.  It makes the whole new configuration and
- * proposes it as a value; the slot that it is chosen in, and the one it names as
- * its base, decide whether it takes effect (table.c).  It governs from a window
- * later on, and the slots until then are still the old members' to decide: so it
- * is complete, and answered, only when a majority of the new ones durably knows
- * them all.  Until then there is no next one.
+ * Any member can be asked for a change.  It builds the whole new configuration and proposes it as a
+ * CONFIG entry.  The slot in which the entry is chosen, and the base configuration that it names,
+ * determine whether it takes effect (format/table.c).  The new configuration governs from one
+ * window later, and the old voters still decide the slots before that.  The change is therefore
+ * complete only when a majority of the new voters durably knows all those slots as chosen.  Only
+ * then is the request answered, and only then can the next change begin.
+ *
+ * This file owns struct paxos_membership and the replica's @complete.  A request begins in the step
+ * for PAXOS_EVENT_MEMBER, and advances in the slow path of the flush.
  */
 #include "../state/state.h"
 
 enum phase {
 	PHASE_NONE,
-	PHASE_CONTACT,			/* ADD: who is it? */
-	PHASE_READY,			/* waits until the last change is complete */
-	PHASE_PROPOSED,
-	PHASE_SETTLE,			/* it took effect: waits until it is complete */
+	PHASE_CONTACT,			/* ADD only: waiting to learn the new node's disk */
+	PHASE_READY,			/* waiting for the previous change to complete */
+	PHASE_PROPOSED,			/* waiting for the CONFIG entry to be delivered */
+	PHASE_SETTLE,			/* it took effect; waiting for the change to complete */
 };
 
 /* The last slot that the configuration before the newest governs. */
@@ -27,7 +30,7 @@ static u64 last_of_older(const struct paxos_replica *r)
 	return newest->slot ? newest->slot + PAXOS_WINDOW - 1 : 0;
 }
 
-/* Nobody who knows more of us than we do may be counted on, nor who is not there. */
+/* Can @member be counted on for a majority after the change? */
 static bool is_up(const struct paxos_replica *r, unsigned int member)
 {
 	if (paxos_health_stuck(r, member))
@@ -46,8 +49,9 @@ static bool knows_all_durably(const struct paxos_replica *r, unsigned int member
 }
 
 /*
- * Rule 13: a majority of config(s + alpha) durably knows all up to s + alpha - 1 as
- * chosen: from here on the old members may go.
+ * Rule 13: the change in slot s is complete when a majority of config(s + alpha) durably knows all
+ * slots through s + alpha - 1 as chosen, where alpha is PAXOS_WINDOW.  The removed members are not
+ * needed after that.
  */
 static bool is_complete(const struct paxos_replica *r)
 {
@@ -72,7 +76,10 @@ static void mark_complete(struct paxos_replica *r)
 	paxos_members_refresh(r);
 }
 
-/* A peer refuses us as removed, and says which configuration is complete. */
+/*
+ * A peer has refused this node as removed, and reports that the change in @slot is complete.  A
+ * removed node may have no other way to learn that.
+ */
 void paxos_membership_on_report(struct paxos_replica *r, u64 slot)
 {
 	if (r->complete < r->table.newest.slot && slot >= r->table.newest.slot &&
@@ -80,7 +87,10 @@ void paxos_membership_on_report(struct paxos_replica *r, u64 slot)
 		mark_complete(r);
 }
 
-/* A CONFIG was delivered, @new, or the one before the newest went out of force. */
+/*
+ * Called after a delivery that changes the quorums.  @new is true if a CONFIG entry took effect,
+ * and false if the last slot of the previous configuration was delivered.
+ */
 void paxos_membership_changed(struct paxos_replica *r, bool new)
 {
 	const struct paxos_table *t = &r->table;
@@ -94,13 +104,13 @@ void paxos_membership_changed(struct paxos_replica *r, bool new)
 	paxos_members_refresh(r);
 }
 
-/* Was @node a member, and is it none any more?  Then its id never is again. */
+/* Was @node removed from the group?  A removed id can never be used again. */
 bool paxos_replica_removed(const struct paxos_replica *r, u16 node)
 {
 	return paxos_table_removed(&r->table, node);
 }
 
-/* ---- what a caller of this node wants ---- */
+/* ---- changes requested on this node ---- */
 
 static void finish_change(struct paxos_replica *r, const struct paxos_answer *answer,
 			  struct paxos_effects *fx)
@@ -142,7 +152,7 @@ static bool is_member(const struct paxos_replica *r, u16 node)
 	return paxos_config_find(&r->table.newest, node) >= 0;
 }
 
-/* As a mask; 0: nobody. */
+/* The mask bit of @node; 0 if @node is 0 or has no index. */
 static u32 bit_of(const struct paxos_replica *r, u16 node)
 {
 	int at = paxos_replica_member(r, node);
@@ -150,7 +160,10 @@ static u32 bit_of(const struct paxos_replica *r, u16 node)
 	return at < 0 ? 0 : paxos_bit(at);
 }
 
-/* Would voters that are here be a majority, with @more and without @less?  0: nobody. */
+/*
+ * Would a majority of the voters be up after promoting node @more and removing node @less?  Either
+ * may be 0 for none.
+ */
 static bool keeps_quorum(const struct paxos_replica *r, u16 more, u16 less)
 {
 	u32 voters = (r->newest.voters & ~bit_of(r, less)) | bit_of(r, more), up = 0;
@@ -194,7 +207,7 @@ static u8 check_remove(const struct paxos_replica *r, u16 node)
 	return r->table.removeds == PAXOS_REMOVED_MAX ? PAXOS_WHY_TOO_MANY : PAXOS_WHY_NONE;
 }
 
-/* Why it makes no sense as things are now; NONE: it does. */
+/* Returns the reason to refuse @change in the current state, or PAXOS_WHY_NONE. */
 static u8 check_change(const struct paxos_replica *r, const struct paxos_change *change)
 {
 	u8 voters = paxos_count(r->newest.voters), why;
@@ -203,8 +216,8 @@ static u8 check_change(const struct paxos_replica *r, const struct paxos_change 
 	if (paxos_joining(r) || !is_member(r, r->settings.node))
 		return PAXOS_WHY_NOT_MEMBER;
 	/*
-	 * The first change writes down the disks of the first voters (rule 10): they know
-	 * them for sure, while a learner may have met a blank one under an old id.
+	 * The first change records the disks of the initial voters (rule 10).  Only those voters
+	 * are sure of them: a learner may have recorded a reformatted disk under a voter's id.
 	 */
 	if (!r->table.newest.slot && !is_voter(r, r->settings.node))
 		return PAXOS_WHY_NOT_VOTER;
@@ -241,7 +254,7 @@ static u8 check_change(const struct paxos_replica *r, const struct paxos_change 
 	return change->force || keeps_quorum(r, more, less) ? PAXOS_WHY_NONE : PAXOS_WHY_MAJORITY;
 }
 
-/* The disks that we know, and that are ours to tell, durably. */
+/* Add to @config the disks that this node has durably recorded. */
 static void fill_in_disks(const struct paxos_replica *r, struct paxos_config *config)
 {
 	unsigned int i;
@@ -255,8 +268,8 @@ static void fill_in_disks(const struct paxos_replica *r, struct paxos_config *co
 }
 
 /*
- * Of the first voters no configuration says where they are.  Who joins later and was told
- * of one peer alone is to find the others.
+ * Fill in missing addresses from those that the caller supplied.  The initial configuration has
+ * none, and a joiner that was given only one peer needs them to find the others.
  */
 static void fill_in_addresses(const struct paxos_change *change, struct paxos_config *config)
 {
@@ -265,8 +278,8 @@ static void fill_in_addresses(const struct paxos_change *change, struct paxos_co
 	int at;
 
 	for (i = 0; i < change->addresses; i++) {
-		if (!paxos_config_node_decode(&member, change->data +
-					      i * sizeof(struct paxos_config_node)))
+		if (!paxos_config_node_decode(&member,
+					      change->data + i * sizeof(struct paxos_config_node)))
 			continue;
 		at = paxos_config_find(config, member.node);
 		if (at >= 0 && !config->member[at].endpoint.family)
@@ -300,8 +313,8 @@ static void promote(struct paxos_config *config, u16 node)
 }
 
 /*
- * The first change of a node that went on alone takes out all whom it left behind, so that
- * the log says to others, too, who votes.
+ * The first change after a salvage removes all other members of the old cluster.  Nodes that join
+ * later then derive the same voters from the log as this node.
  */
 static void drop_salvaged_members(const struct paxos_replica *r, struct paxos_config *config)
 {
@@ -317,7 +330,7 @@ static void drop_salvaged_members(const struct paxos_replica *r, struct paxos_co
 	promote(config, r->settings.node);
 }
 
-/* The configuration that comes of it, where there is room for one. */
+/* Build the configuration that results from the change, in the table's scratch space. */
 static const struct paxos_config *build_config(struct paxos_replica *r)
 {
 	const struct paxos_change *change = &r->change.change;
@@ -361,7 +374,10 @@ static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 		finish_with(r, PAXOS_OUTCOME_REFUSED, why, fx);
 		return;
 	}
-	/* It is written where the addresses stand that it takes in: only once. */
+	/*
+	 * Encoding overwrites the caller's addresses in change.data, so it cannot be repeated.
+	 * Make sure first that the proposal can be queued.
+	 */
 	if (r->pending.waiting_tail - r->pending.waiting_head == PAXOS_WAITING_MAX)
 		return;
 	waiting.value.length = paxos_config_encode(build_config(r), r->table.newest.slot,
@@ -370,7 +386,7 @@ static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 		enter_phase(r, PHASE_PROPOSED);
 }
 
-/* ADD: the node gets an index and an address, to be asked who it is. */
+/* Begin an ADD: give the new node an index and an address, so that HELLOs reveal its disk. */
 static void begin_contact(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_membership *c = &r->change;
@@ -392,7 +408,10 @@ static void begin_contact(struct paxos_replica *r, struct paxos_effects *fx)
 	enter_phase(r, PHASE_CONTACT);
 }
 
-/* Somebody wants @change; answered when it is complete, or known to be in vain. */
+/*
+ * Begin @change.  @cookie is answered when the change is complete, is refused, or has an unknown
+ * outcome.  Only one change can be pending on a node.  Takes a reference to @change->room.
+ */
 void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *change,
 			  u64 cookie, struct paxos_effects *fx)
 {
@@ -414,7 +433,7 @@ void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *ch
 		enter_phase(r, PHASE_READY);
 }
 
-/* Does our CONFIG still wait to leave? */
+/* Is this node's CONFIG proposal still in the queue of unsent proposals? */
 static bool config_is_unsent(const struct paxos_replica *r)
 {
 	u32 i;
@@ -425,6 +444,10 @@ static bool config_is_unsent(const struct paxos_replica *r)
 	return false;
 }
 
+/*
+ * Stop waiting for the change with @cookie; returns false if there is none.  The outcome is
+ * WITHDRAWN if its entry was never sent, and UNKNOWN otherwise (rule 11).
+ */
 bool paxos_membership_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	bool withdrawn = r->change.phase < PHASE_PROPOSED;
@@ -440,7 +463,7 @@ bool paxos_membership_cancel(struct paxos_replica *r, u64 cookie, struct paxos_e
 	return true;
 }
 
-/* Our CONFIG was chosen; as a no-op: another one came first. */
+/* This node's CONFIG entry was delivered.  It is a no-op if another change overtook it. */
 void paxos_membership_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 				struct paxos_effects *fx)
 {
@@ -481,7 +504,10 @@ static void step_ready(struct paxos_replica *r, struct paxos_effects *fx)
 	/* Rule 10: the first change lists every founder's disk, so it waits for the bootstrap. */
 	if (!r->confirmed)
 		return;
-	/* It could not read the log, whose format may be about to change (rules.c). */
+	/*
+	 * The new node must support the log's format, including one that is accepted but not yet
+	 * chosen (upgrade.c).
+	 */
 	if (at >= 0 && paxos_peer_log_format(r, at) < paxos_replica_log_format(r))
 		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OLDER, fx);
 	else if (r->complete == r->table.newest.slot)
@@ -496,7 +522,7 @@ static void step_change(struct paxos_replica *r, struct paxos_effects *fx)
 		step_contact(r, fx);
 	if (r->change.phase == PHASE_READY)
 		step_ready(r, fx);
-	/* Nobody would tell us any more what became of it. */
+	/* A node that lost durable state or was removed may never learn the outcome. */
 	if (r->change.phase == PHASE_PROPOSED && (r->forgotten || !is_member(r, r->settings.node)))
 		finish_with(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
 	if (r->change.phase == PHASE_SETTLE &&
@@ -504,7 +530,10 @@ static void step_change(struct paxos_replica *r, struct paxos_effects *fx)
 		finish_with(r, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, fx);
 }
 
-/* The others wait to hear that we know the old slots: not as lazily as else. */
+/*
+ * The commit index is normally recorded lazily.  Write it at once when it covers the last slot of
+ * the old configuration, because is_complete() on every node is waiting for that.
+ */
 static void write_commit(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 last = last_of_older(r);
@@ -516,6 +545,7 @@ static void write_commit(struct paxos_replica *r, struct paxos_effects *fx)
 	fx->batch->urgent = true;
 }
 
+/* Check whether the newest change has become complete, and advance this node's own request. */
 void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (r->complete < r->table.newest.slot) {
@@ -527,6 +557,7 @@ void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		step_change(r, fx);
 }
 
+/* Drop the pending request without answering it, and release its buffer. */
 void paxos_membership_clear(struct paxos_replica *r)
 {
 	if (r->change.change.room)

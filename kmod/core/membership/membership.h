@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Deciding which nodes may take part.  Only this directory writes these structures.  Masks are of
- * member indices.
+ * Deciding which nodes may take part.  Apart from initialization and replay, only this directory
+ * writes these structures.  Masks are of member indices.
  */
 #ifndef _PAXOS_CORE_MEMBERSHIP_H
 #define _PAXOS_CORE_MEMBERSHIP_H
@@ -123,8 +123,7 @@ void paxos_identity_on_refused(struct paxos_replica *r, const struct paxos_hdr *
 void paxos_config_digest_of(const struct paxos_table *table, u16 node,
 			    struct paxos_config_digest *out);
 bool paxos_config_digest_conflicts(const struct paxos_config_digest *a,
-				   const struct paxos_config_digest *b,
-				   u64 *slot);
+				   const struct paxos_config_digest *b, u64 *slot);
 void paxos_config_digest_encode(const struct paxos_config_digest *own,
 				struct paxos_watermark *watermark);
 void paxos_config_digest_decode(const struct paxos_message *hello, u16 from,

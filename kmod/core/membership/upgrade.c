@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Rules: what the same log comes to may change from one version of the module to the
- * next, while hosts are upgraded one at a time; yet every node must deliver the same.
+ * Finalizing an upgrade: raising the log format.
  *
- * So the log itself names the version of its rules (table.c has what each of them says).
- * It begins with 1, and a no-op raises it for the slots that follow.  Each HELLO reports the
- * newest version that its sender supports.  A new log adopts the newest common version in
- * slot 1.  An existing log changes only when an administrator finalizes an upgrade, so until
- * then every host can return to its previous module.
+ * The result of applying a log may differ between module versions.  Hosts are upgraded one at a
+ * time, yet all nodes must deliver the same values, so the log names its own format (format/table.c
+ * defines each one).  A log begins in format 1, and a special no-op raises the format for the slots
+ * after it.  Each HELLO reports the newest format that its sender supports.  A new log adopts the
+ * newest common format in slot 1.  An existing log changes only when an administrator finalizes an
+ * upgrade, so until then every host can return to its previous module.
  *
- * Who does not know a version cannot read the no-op that raises it, nor a table of it: a
- * node whose module was changed back, or that is added late, stops before that slot.
+ * A module that does not support a format can decode neither that no-op nor a table in that format.
+ * A node that was downgraded, or was added with an older module, stops before that slot.
+ *
+ * This file owns struct paxos_upgrade, the administrator's request.  It begins in the step for
+ * PAXOS_EVENT_FINALIZE, and advances in the slow path of the flush. consensus/noop.c proposes the
+ * no-op.
  */
 #include "../state/state.h"
 
+/* @node is the member that caused a refusal, or 0.  The answer carries it in its slot field. */
 static void finish_upgrade(struct paxos_replica *r, enum paxos_outcome outcome, u8 why, u16 node,
 			   struct paxos_effects *fx)
 {
@@ -25,6 +30,10 @@ static void finish_upgrade(struct paxos_replica *r, enum paxos_outcome outcome, 
 	r->upgrade = (struct paxos_upgrade) {};
 }
 
+/*
+ * Begin raising the log to PAXOS_LOG_FORMAT.  @cookie is answered when that format takes effect, or
+ * when the request is refused.
+ */
 void paxos_upgrade_add(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_answer refused = { .outcome = PAXOS_OUTCOME_REFUSED };
@@ -37,6 +46,10 @@ void paxos_upgrade_add(struct paxos_replica *r, u64 cookie, struct paxos_effects
 	r->upgrade = (struct paxos_upgrade) { .cookie = cookie, .since_us = r->now_us };
 }
 
+/*
+ * Stop waiting for the request with @cookie; returns false if there is none.  A request that was
+ * announced may still take effect, so its outcome is UNKNOWN (rule 11).
+ */
 bool paxos_upgrade_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	if (!cookie || r->upgrade.cookie != cookie)
@@ -62,8 +75,7 @@ static void check_members(struct paxos_replica *r, struct paxos_effects *fx)
 		if (heard ? paxos_peer_log_format(r, i) < PAXOS_LOG_FORMAT : late) {
 			finish_upgrade(r, PAXOS_OUTCOME_REFUSED,
 				       heard ? PAXOS_WHY_OLDER : PAXOS_WHY_NO_ANSWER,
-				       r->member[i].node,
-				       fx);
+				       r->member[i].node, fx);
 			return;
 		}
 		all &= heard;

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Tracking which journal batches are durable, and how long the replica has waited for the disk.
+ *
+ * This file maintains struct paxos_journal_state.  It runs at the start of each step and flush, at
+ * the end of each flush, for PAXOS_EVENT_WRITTEN, and whenever the commit index is recorded.
  */
 #include "state.h"
 
-/* Take the caller's facts about the journal, at the start of each step and flush. */
+/* Copy the journal state that the caller passes in @fx, at the start of each step and flush. */
 void paxos_durable_begin(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	r->journal.low = fx->journal_low;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Effects: how the core says what is to be sent and told, and draws at random.  Pure.
+ * Helpers that add messages and answers to the caller's struct paxos_effects, queue notices, and
+ * generate random numbers.  Any step or flush may use them.  They perform no I/O.
  */
 #include "state.h"
 
-/* xorshift64*: good enough to keep candidates apart. */
+/* Returns 48 bits from xorshift64*, which is good enough for randomizing timeouts. */
 u64 paxos_random(struct paxos_replica *r)
 {
 	r->random ^= r->random >> 12;
@@ -13,7 +14,7 @@ u64 paxos_random(struct paxos_replica *r)
 	return r->random * 0x2545f4914f6cdd1dull >> 16;
 }
 
-/* Remember something that people want to know; flush says it. */
+/* Queue a notice for the next flush to pass to the caller.  It is dropped if the queue is full. */
 void paxos_notice(struct paxos_replica *r, u8 type, u16 node, u64 slot, u8 why)
 {
 	if (r->notices < PAXOS_NOTICES_MAX)
@@ -22,19 +23,25 @@ void paxos_notice(struct paxos_replica *r, u8 type, u16 node, u64 slot, u8 why)
 		};
 }
 
-/* Is there room for one more message of @bytes? */
+/* Does @fx have space for another message of @bytes, with one send to spare? */
 bool paxos_effects_fit(const struct paxos_effects *fx, u32 bytes)
 {
 	return fx->sends + 2 <= PAXOS_SENDS_MAX && fx->arena_used + bytes <= PAXOS_ARENA_SIZE;
 }
 
-/* Where the next body is written; who does has asked for room. */
+/*
+ * The buffer for the next message.  Space must have been checked, by paxos_effects_fit() or at the
+ * start of the step.
+ */
 u8 *paxos_effects_buffer(struct paxos_effects *fx)
 {
 	return fx->arena + fx->arena_used;
 }
 
-/* The body that was written there is to be sent to the members @to; there is one at least. */
+/*
+ * Send the @length bytes at paxos_effects_buffer() to the members in the mask @to, once batch @lsn
+ * is durable (0: at once).  If @to is 0, the message is a reply to the sender of the current event.
+ */
 void paxos_send_body(struct paxos_effects *fx, u32 to, u64 lsn, u8 type, u32 length)
 {
 	fx->send[fx->sends++] = (struct paxos_send) {
@@ -56,20 +63,23 @@ static void send_fields(struct paxos_effects *fx, u32 to, u64 lsn,
 	paxos_send_body(fx, to, lsn, message->type, paxos_writer_end(&writer, message));
 }
 
-/* A message without items; to nobody if @to is empty. */
+/* Like paxos_send_body(), but encodes a message without items.  Sends nothing if @to is 0. */
 void paxos_send(struct paxos_effects *fx, u32 to, u64 lsn, const struct paxos_message *message)
 {
 	if (to)
 		send_fields(fx, to, lsn, message);
 }
 
-/* The same to whom the event came from. */
+/* Send a message without items to the sender of the current event, which need not be a member. */
 void paxos_reply(struct paxos_effects *fx, const struct paxos_message *message)
 {
 	send_fields(fx, 0, 0, message);
 }
 
-/* Answer @cookie, if anybody waits for it, with all that @answer says. */
+/*
+ * Complete the caller's request @cookie with @answer.  Cookie 0 has no requester, and membership.c
+ * answers for PAXOS_MEMBERSHIP_COOKIE under the request's own cookie.  @fx must have space.
+ */
 void paxos_answer(struct paxos_effects *fx, u64 cookie, const struct paxos_answer *answer)
 {
 	if (!cookie || cookie == PAXOS_MEMBERSHIP_COOKIE)

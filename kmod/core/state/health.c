@@ -5,6 +5,9 @@
  * Being reachable is not enough.  A voter may need a snapshot, have a full or hung disk, or not
  * hear this node.  Each node reports these conditions in its HELLOs.  Safety depends on none of
  * this.
+ *
+ * This file owns the replica's @health, which each tick updates, and the peers' one_way fields,
+ * which each HELLO updates.  The other functions are queries.
  */
 #include "state.h"
 
@@ -14,8 +17,8 @@ u16 paxos_health_impairment(const struct paxos_replica *r)
 	if (r->failed)
 		return PAXOS_REASON_INTERNAL_ERROR;
 	if (r->forgotten)
-		return r->admission.forgotten_by ?
-		PAXOS_REASON_STALE_DISK : PAXOS_REASON_STATE_LOST;
+		return r->admission.forgotten_by ? PAXOS_REASON_STALE_DISK :
+						   PAXOS_REASON_STATE_LOST;
 	if (r->founder.displaced_by)
 		return PAXOS_REASON_ID_IN_USE;
 	if (r->crosscheck.outvoted)
@@ -43,8 +46,9 @@ bool paxos_health_stuck(const struct paxos_replica *r, unsigned int member)
 }
 
 /*
- * A summary arrived from @from, whose heard_us is not updated yet.  The first HELLO after a
- * silence normally reports that the peer does not hear us, so only a lasting report counts.
+ * Process the summary in a HELLO from @from, before its heard_us is updated.  The first HELLO after
+ * a silence normally reports a one-way link, so that report counts only if it lasts for a
+ * heartbeat.
  */
 void paxos_health_on_report(struct paxos_replica *r, u8 from)
 {
@@ -55,7 +59,7 @@ void paxos_health_on_report(struct paxos_replica *r, u8 from)
 	else if (!peer->one_way_since_us || !paxos_in_contact(r, from))
 		peer->one_way_since_us = r->now_us;
 	peer->one_way = peer->one_way_since_us &&
-		     r->now_us - peer->one_way_since_us >= paxos_heartbeat_us(r);
+			r->now_us - peer->one_way_since_us >= paxos_heartbeat_us(r);
 }
 
 /* Is this node in contact with a majority of the voters? */
@@ -79,7 +83,7 @@ bool paxos_health_lags(const struct paxos_replica *r, unsigned int member)
 	       (!peer->caught_up_us || r->now_us - peer->caught_up_us > paxos_election_us(r));
 }
 
-/* An acceptor has no memory for slots that are too far ahead of its log. */
+/* Is this node too far behind to vote?  The slot ring holds only PAXOS_AHEAD undelivered slots. */
 static bool out_of_reach(const struct paxos_replica *r)
 {
 	unsigned int i;
@@ -146,7 +150,10 @@ static int margin(const struct paxos_quorum *quorum, u32 able)
 	return (int)paxos_count(able & quorum->voters) - quorum->majority;
 }
 
-/* During a membership change both configurations need a majority. */
+/*
+ * Fill in @v's voting and failure tolerance fields.  During a membership change, both
+ * configurations need a majority.
+ */
 void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
 {
 	const struct paxos_quorum *next = paxos_quorum_at(r, r->delivered + 1);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Peers: member indices, and queries on what the peers have reported.
+ * Looking up and allocating member indices, and tracking the commit index, trim point and journal
+ * space that each peer reports in its messages.  Any step or flush may call these functions.
+ * membership/members.c frees the indices.
  */
 #include "state.h"
 
-/* Index of the member with id @node; -1 if it is not in the configuration. */
+/* Returns the index of @node, or -1 if it has none.  A non-member can have an index too. */
 int paxos_replica_member(const struct paxos_replica *r, u16 node)
 {
 	unsigned int i;
@@ -16,8 +18,8 @@ int paxos_replica_member(const struct paxos_replica *r, u16 node)
 }
 
 /*
- * The index of @node, a new one if need be; -1 without a free one.  Those given
- * back are taken again as late as can be: what still waits to be sent names them.
+ * Returns the index of @node, allocating one if necessary; -1 if none is free.  Freed indices are
+ * reused as late as possible, because messages that are still queued may refer to them.
  */
 int paxos_peer_alloc(struct paxos_replica *r, u16 node)
 {
@@ -40,8 +42,8 @@ int paxos_peer_alloc(struct paxos_replica *r, u16 node)
 }
 
 /*
- * Is @config of a cluster that this node left with its log, to go on alone?  Its other
- * members are of no account: they do not know this cluster.
+ * Was @config chosen before this disk was salvaged?  Its other members are then ignored, because
+ * they belong to the old cluster.
  */
 bool paxos_predates_salvage(const struct paxos_replica *r, const struct paxos_config *config)
 {
@@ -68,22 +70,24 @@ void paxos_peer_on_commit_report(struct paxos_replica *r, u8 from, u64 commit)
 		peer->caught_up_us = r->now_us;
 }
 
-/* The newest version that @member knows: a module of version 1 does not say so. */
+/* The newest log format that @member supports.  A module with only format 1 reports 0. */
 u16 paxos_peer_log_format(const struct paxos_replica *r, unsigned int member)
 {
 	return r->peer[member].log_format ?: 1;
 }
 
-/* A peer says that it has trimmed slots through @point. */
+/* @from reports that it has trimmed the slots through @point. */
 void paxos_peer_on_trim_report(struct paxos_replica *r, u8 from, u64 point)
 {
 	r->peer[from].trim = port_max(r->peer[from].trim, point);
 }
 
 /*
- * Rule 6 refuses our PREPARE at voters that have trimmed our next slot.  Who needs them for
- * a majority leaves it to them to lead.  But if the others that are here are one, they hold
- * all that was chosen, and wait for nobody: who is ahead may be half dead, and never lead.
+ * Should this node leave leadership to others because it lags behind their trim points?  A voter
+ * that has trimmed this node's next slot refuses its PREPARE (rule 6).
+ *
+ * Returns false if the remaining voters in contact form a majority.  They hold every chosen value,
+ * and must not wait for the voter that is ahead, which may be unable to lead.
  */
 bool paxos_lags_behind_trim(const struct paxos_replica *r)
 {
@@ -103,13 +107,13 @@ bool paxos_lags_behind_trim(const struct paxos_replica *r)
 	return refused && !paxos_is_window_majority(r, may_promise);
 }
 
-/* What @fx's owner says of itself in HELLO, ACCEPTED and HEARTBEAT_ACK. */
+/* The flag that reports a nearly full journal in HELLO, ACCEPTED and HEARTBEAT_ACK. */
 u16 paxos_full_flag(const struct paxos_effects *fx)
 {
 	return fx->journal_filling ? PAXOS_FLAG_FULL : 0;
 }
 
-/* One of these came from member @from. */
+/* Store the journal usage from a HELLO, ACCEPTED or HEARTBEAT_ACK.  ACCEPTED has only the flag. */
 void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	r->peer[from].full = m->flags & PAXOS_FLAG_FULL;
@@ -118,8 +122,8 @@ void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_mess
 }
 
 /*
- * No new values of this node's callers?  Where there is no room at all they could not be
- * answered either: what is chosen is not learnt there.
+ * Must new values be refused for lack of space, in the group or on this node?  With a full journal
+ * this node cannot learn chosen values, so it could not answer a proposal.
  */
 bool paxos_refuses_values(const struct paxos_replica *r, const struct paxos_effects *fx)
 {

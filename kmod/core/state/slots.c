@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Slots: a ring in memory around what is delivered, PAXOS_AHEAD slots above it
- * and PAXOS_BEHIND below, and the journal's records of what happens to them.
+ * The ring of slots in memory, and the journal records for changes to them.
  *
- * A place in the ring is taken over only when its old slot is delivered and its
- * record is durable: from then on the journal alone answers for it.
+ * The ring covers PAXOS_AHEAD slots above the last delivered slot and PAXOS_BEHIND slots up to it.
+ * An element is reused only when its old slot is delivered and that slot's record is durable.
+ * After that, the old slot can be read only from the journal.
+ *
+ * These functions run in steps, flushes and replay.  Those that append a record require that the
+ * batch has space for it.
  */
 #include "state.h"
 
@@ -14,14 +17,17 @@ static void forget_report(struct paxos_slot *slot)
 	slot->report_ballot = 0;
 }
 
-/* Slot @slot, brought to memory if need be; NULL if there is no room for it. */
+/*
+ * Returns slot number @slot, and initializes it if it is not in memory.  Returns NULL if it is
+ * trimmed or outside the ring, or if its element cannot be reused yet.
+ */
 struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = &r->slot[slot & (PAXOS_SLOTS - 1)];
 
 	if (!slot || at->slot == slot)
 		return slot ? at : NULL;
-	/* Rule 6: of what is trimmed nothing is known here, and nothing begun anew. */
+	/* Rule 6: a trimmed slot must not be created again, because it would appear free. */
 	if (slot <= r->trim || slot > r->delivered + PAXOS_AHEAD ||
 	    slot + PAXOS_BEHIND <= r->delivered)
 		return NULL;
@@ -35,7 +41,10 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 	return at;
 }
 
-/* Is @last out of reach only until this node has delivered, or its disk has caught up? */
+/*
+ * Is slot @last unavailable only until this node delivers its chosen slots or completes a write?
+ * If so, a message for that slot should wait rather than be dropped.
+ */
 bool paxos_slots_blocked(const struct paxos_replica *r, u64 last)
 {
 	const struct paxos_slot *at = &r->slot[last & (PAXOS_SLOTS - 1)];
@@ -47,14 +56,18 @@ bool paxos_slots_blocked(const struct paxos_replica *r, u64 last)
 	return at->slot < last && !paxos_is_durable(r, at->lsn);
 }
 
-/* What a promise says of @slot, which is accepted or chosen; the entry is borrowed. */
+/*
+ * Describe the accepted or chosen @slot as a PROMISE item.  @item takes no reference to the value.
+ */
 void paxos_slot_report(const struct paxos_slot *slot, struct paxos_item *item)
 {
 	*item = (struct paxos_item) {
 		.slot = slot->slot,
 		.ballot = port_max(slot->ballot, slot->learned),
 	};
-	/* Rule 9: a lost value counts as accepted; that it was chosen helps nobody. */
+	/*
+	 * Rule 9: report a corrupt value as accepted.  CHOSEN would be useless without the value.
+	 */
 	if (slot->faulty) {
 		item->flags = PAXOS_ITEM_FAULTY;
 		return;
@@ -63,7 +76,7 @@ void paxos_slot_report(const struct paxos_slot *slot, struct paxos_item *item)
 	item->entry = slot->entry;
 }
 
-/* A new ballot begins: what promises for earlier ones said counts no more (rule 4). */
+/* Discard the reports and votes of earlier ballots when a new one begins (rule 4). */
 void paxos_slots_forget_reports(struct paxos_replica *r)
 {
 	u32 i;
@@ -75,6 +88,7 @@ void paxos_slots_forget_reports(struct paxos_replica *r)
 	}
 }
 
+/* Release the values of all slots when the replica is destroyed. */
 void paxos_slots_clear(struct paxos_replica *r)
 {
 	u32 i;
@@ -86,8 +100,8 @@ void paxos_slots_clear(struct paxos_replica *r)
 }
 
 /*
- * The journal says how far the log is chosen before it says more of any slot,
- * so that replay moves on just as the node did.
+ * Append a CHOSEN record if the commit index has advanced.  This precedes each record of a slot, so
+ * that replay advances the ring and the table in the same order as the running node.
  */
 void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -99,7 +113,7 @@ void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_note_commit_recorded(r, r->commit, fx->batch->sequence);
 }
 
-/* The journal has @entry from now on, whatever becomes of it. */
+/* Note the log format that a recorded @entry switches to, whether or not it is ever chosen. */
 void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *entry)
 {
 	if (entry->type == PAXOS_ENTRY_FORMAT)
@@ -107,8 +121,9 @@ void paxos_note_log_format(struct paxos_replica *r, const struct paxos_entry *en
 }
 
 /*
- * The newest version that the journal names with its next batch, for the shell: it marks the
- * disk with it before.  A module that does not know it would take the journal for damaged.
+ * The newest log format in the journal, including the batch being filled.  The caller must mark the
+ * disk with this format before it writes that batch.  Otherwise an older module would mistake the
+ * journal for corrupt.
  */
 u8 paxos_replica_log_format(const struct paxos_replica *r)
 {
@@ -124,7 +139,7 @@ static void record_slot(struct paxos_replica *r, struct paxos_effects *fx,
 	slot->lsn = fx->batch->sequence;
 }
 
-/* Append that this node accepted @slot's entry at its ballot; it wants to be durable. */
+/* Append an ACCEPTED record for @slot, and make the batch urgent, because the vote waits for it. */
 void paxos_record_accepted(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_slot *slot)
 {
@@ -132,7 +147,7 @@ void paxos_record_accepted(struct paxos_replica *r, struct paxos_effects *fx,
 	fx->batch->urgent = true;
 }
 
-/* Append that @slot's entry is known to be chosen. */
+/* Append a LEARNED record for @slot's chosen entry, and make the batch urgent. */
 void paxos_record_learned(struct paxos_replica *r, struct paxos_effects *fx,
 			  struct paxos_slot *slot)
 {

@@ -52,7 +52,7 @@ struct paxos_quorum {
 
 /* What this node knows about another one.  The fields are sorted by their main writer. */
 struct paxos_peer {
-	/* replica.c, for every message of the current session. */
+	/* Mostly replica.c, as events and the messages of the current session arrive. */
 	bool reachable;			/* the caller has an address for it */
 	u64 heard_us;			/* its last message; 0: none has arrived */
 	u64 requested_us;		/* its last FORWARD or BARRIER */
@@ -92,14 +92,14 @@ struct paxos_peer {
 	u64 session;			/* the nonce of its incarnation; 0: there is no session */
 	u64 incarnation;
 	u8 format;			/* the newest wire format that it supports */
-	u64 disk_lsn;			/* the batch that first recorded its disk */
+	u64 disk_lsn;			/* the batch that records its disk; 0: none to wait for */
 	/* The tags of its established sessions, indexed by incarnation. */
 	u32 seen_tag[PAXOS_SESSION_TAGS];
 
 	/* membership/hello.c: the newest session in any HELLO, which may be a replay. */
 	u64 hello_session;
 	u64 hello_incarnation;
-	bool new_session;		/* no node knew that incarnation when its HELLO arrived */
+	bool new_session;		/* its incarnation was above @watermark's on arrival */
 
 	/* membership/hello.c: the contents of its last valid HELLO. */
 	bool forgotten;			/* it has lost durable state (rule 7) */
@@ -130,7 +130,7 @@ struct paxos_replica {
 	u64 delivered;			/* all slots through this one are delivered */
 	u64 commit;			/* all slots through this one are known to be chosen */
 	u64 commit_sent;		/* as leader: the commit index that followers were sent */
-	u64 moved_us;			/* when @commit last advanced, or this node began to lead */
+	u64 moved_us;			/* the last advance of @commit, startup or election win */
 	struct paxos_table table;	/* the result of applying the log through @delivered */
 	struct paxos_slot slot[PAXOS_SLOTS];
 
@@ -149,7 +149,7 @@ struct paxos_replica {
 	struct paxos_peer peer[PAXOS_MEMBERS_MAX];
 	struct paxos_quorum older, newest;	/* equal once the newest change is complete */
 	u32 voters;			/* of the configurations of the undelivered slots */
-	u32 other_members;		/* the members of both, without this node */
+	u32 other_members;		/* the members of @older or @newest, except this node */
 	u64 complete;			/* the slot of the newest complete change (rule 13) */
 	u64 complete_reported;		/* the slot in the last COMPLETE notice */
 
@@ -214,7 +214,7 @@ struct paxos_replica {
 
 /*
  * Check an invariant, and evaluate to true if it holds.  A violation is a bug in the core: it
- * stops this node but not the kernel, and the caller must return at once.
+ * stops this node but not the kernel, and the calling function must return at once.
  */
 #define core_check(replica, condition)					\
 	((condition) ? true :						\

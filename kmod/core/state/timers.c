@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Retries: when the replica repeats a request that had no effect.
+ * Retry intervals and the election timer.
  *
- * A path repairs lost datagrams by itself.  This one rule covers the rest for ACCEPT, FORWARD,
- * BARRIER and LEARN: a peer that restarted, had no room or was cut off, and a peer of version
- * 0.1.0, whose path repairs nothing.
+ * The transport retransmits lost datagrams.  One retry rule covers the remaining failures of
+ * ACCEPT, FORWARD, BARRIER and LEARN: a peer that restarted, had no space or was cut off, and a
+ * peer of version 0.1.0, whose path has no retransmission.
+ *
+ * Any step or flush may call these functions.  Only paxos_election_reset_timer() changes state.
  */
 #include "state.h"
 
@@ -34,15 +36,18 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 	if (!(paxos_feed_live(r) & paxos_bit(member)) ||
 	    paxos_paths_pending(&r->paths, member, at->sent_us))
 		return false;
-	/* Not while the peer writes it to a slow disk.  Mode basic has no heartbeats to tell. */
+	/*
+	 * The peer may still be writing the entry to a slow disk, so wait for a HEARTBEAT_ACK that
+	 * reports an idle disk.  Mode basic has no heartbeats.
+	 */
 	return r->peer[member].idle_us > at->sent_us || paxos_is_basic(r);
 }
 
-/* Begin to be patient anew: one to two election timeouts. */
+/* Restart the election timer with a random duration of one to two election timeouts. */
 void paxos_election_reset_timer(struct paxos_replica *r)
 {
 	u64 timeout = paxos_election_us(r);
 
-	/* No 64-bit division in the core: the top bits of a 32-bit product do. */
+	/* Scale by a 16-bit random fraction, because the core avoids 64-bit division. */
 	r->deadline_us = r->now_us + timeout + ((timeout * (paxos_random(r) & 0xffff)) >> 16);
 }

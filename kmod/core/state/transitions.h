@@ -2,9 +2,9 @@
 /*
  * The only functions that a lower directory of the core may call in a higher one.
  *
- * Each of them must take effect before its caller continues.  A flag, a queue or a function
- * pointer would change the order of events, or hide it.  tests/static/layers reads this list,
- * and rejects any other upward call.
+ * Each of them must take effect before the calling function continues.  A flag, a queue or a
+ * function pointer would change the order of events, or hide it.  tests/static/layers reads this
+ * list, and rejects any other upward call.
  */
 #ifndef _PAXOS_CORE_TRANSITIONS_H
 #define _PAXOS_CORE_TRANSITIONS_H
@@ -30,7 +30,7 @@ void paxos_members_refresh(struct paxos_replica *r);
 
 /*
  * membership/membership.c, called by pending.c.  These complete this node's own CONFIG proposal,
- * whose entry the caller releases next.
+ * whose entry pending.c releases next.
  */
 void paxos_membership_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 				struct paxos_effects *fx);

@@ -1,19 +1,28 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Claims: what is known of a peer's lives outlives our own (rule 10).
+ * Watermarks: lower bounds on the durable state of each peer (rule 10).
  *
- * Were it kept in memory alone, all would have to do no more than start again at
- * once for an image of one of their disks to be taken for it.  So the journal says of
- * each peer which life of it was the last that is known, and what it had promised and
- * known by then.  A record is written when a new life is met, and with each table,
- * behind which replay may begin.  Nobody waits for it: a claim that is lost refuses
- * nobody.
+ * A peer's watermark holds the highest incarnation, promise, commit index and LSN that were
+ * reported as durable on its disk. membership/hello.c refuses a disk that reports less, because it
+ * must be a stale copy.
+ *
+ * If watermarks were kept only in memory, a stale copy would go undetected after a restart of all
+ * nodes.  PEER records therefore store them in the journal, except for the LSN.  A record is
+ * written for each new incarnation of a peer, and with each table, because replay may begin there.
+ * No message waits for these records: a lost one weakens the check, but cannot cause an intact disk
+ * to be refused.
+ *
+ * This file owns the watermark fields of struct paxos_peer.  It runs in the step for a message,
+ * when a table is recorded, and during replay.
  */
 #include "state.h"
 
 /*
- * A life of @peer, its @incarnation'th, has said so much.  What earlier lives said
- * is kept apart: of it, no HELLO of this life may fall short.
+ * Raise @peer's watermark to the values that its incarnation @reported->incarnation reported.
+ *
+ * The settled_* fields keep the bounds from the incarnations before the newest one.  Every HELLO of
+ * the newest incarnation must meet those, whereas a delayed HELLO may be below the values that its
+ * own incarnation reported later.
  */
 void paxos_watermark_raise(struct paxos_peer *peer, const struct paxos_watermark *reported)
 {
@@ -37,7 +46,10 @@ void paxos_watermark_raise(struct paxos_peer *peer, const struct paxos_watermark
 	watermark->written = port_max(watermark->written, reported->written);
 }
 
-/* What a message tells of what is durable at its sender, by the time that it left. */
+/*
+ * Raise the watermark of @from to the state that was durable there when it sent @m (rules 1 and 3).
+ * @m belongs to the peer's current session.
+ */
 void paxos_watermark_on_message(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_peer *peer = &r->peer[from];
@@ -57,7 +69,10 @@ void paxos_watermark_on_message(struct paxos_replica *r, const struct paxos_mess
 	case PAXOS_PREPARE:
 		reported.promised = m->ballot;
 		break;
-	/* A leader's own votes are in its journal, too; older modules do not say how far it is. */
+	/*
+	 * No ACCEPTED reports the LSN of a leader's own votes, so ACCEPT and a quiet HEARTBEAT
+	 * carry it.  Older modules report no LSN there.
+	 */
 	case PAXOS_ACCEPT:
 		reported.promised = m->ballot;
 		reported.written = m->number;
@@ -75,7 +90,7 @@ void paxos_watermark_on_message(struct paxos_replica *r, const struct paxos_mess
 	paxos_watermark_raise(peer, &reported);
 }
 
-/* The record that confirms @member's disk, with what is known of it. */
+/* Append a PEER record with @member's disk and watermark. */
 void paxos_watermark_record(struct paxos_replica *r, struct paxos_effects *fx, u8 member)
 {
 	struct paxos_peer *peer = &r->peer[member];
@@ -97,13 +112,17 @@ void paxos_watermark_record(struct paxos_replica *r, struct paxos_effects *fx, u
 	peer->recorded_tag = watermark->session_tag;
 }
 
+/* The journal has PEER records only for other members whose disks are known. */
 static bool is_kept(const struct paxos_replica *r, u8 member)
 {
 	return member != r->self && r->member[member].known &&
 	       (r->newest.members | r->older.members) & paxos_bit(member);
 }
 
-/* @member was met, in a life that the journal does not know yet. */
+/*
+ * Append a PEER record if @member's newest incarnation is not in the journal yet.  This is skipped
+ * when the journal is full, so that a peer that keeps restarting cannot use up the reserved space.
+ */
 void paxos_watermark_record_new(struct paxos_replica *r, struct paxos_effects *fx, u8 member)
 {
 	const struct paxos_peer *peer = &r->peer[member];
@@ -112,13 +131,13 @@ void paxos_watermark_record_new(struct paxos_replica *r, struct paxos_effects *f
 	    (peer->recorded_incarnation == peer->watermark.incarnation &&
 	     peer->recorded_tag == peer->watermark.session_tag))
 		return;
-	/* Replay finds the id in the configuration by then. */
+	/* Record the commit index first, so that replay knows the member at its PEER record. */
 	paxos_record_commit(r, fx);
 	paxos_watermark_record(r, fx, member);
 	fx->batch->urgent = true;
 }
 
-/* A table is written: what stands before it may go. */
+/* Repeat all PEER records with a new table, because the journal before it may be discarded. */
 void paxos_watermark_record_all(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	unsigned int i;
@@ -128,7 +147,7 @@ void paxos_watermark_record_all(struct paxos_replica *r, struct paxos_effects *f
 			paxos_watermark_record(r, fx, i);
 }
 
-/* What the journal says of @member is as good as if it were said now. */
+/* Restore @member's watermark from a replayed PEER record. */
 void paxos_watermark_restore(struct paxos_replica *r, const struct paxos_record *record, u8 member)
 {
 	const struct paxos_proposal_id *session_tag = &record->entry.id;
