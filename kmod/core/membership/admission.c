@@ -139,7 +139,8 @@ void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
  * that was formatted with a different voter list confirms nothing.  It may list all of these disks,
  * but it counts votes by its own list, so the majorities might not intersect.
  */
-static bool confirms_ours(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
+static bool confirms_our_disks(const struct paxos_replica *r, const struct paxos_message *m,
+			       u8 from)
 {
 	struct paxos_cursor cursor = {};
 	struct paxos_item item;
@@ -162,7 +163,8 @@ static bool confirms_ours(const struct paxos_replica *r, const struct paxos_mess
  * already seen every voter confirm the same disks.  This node relies on that, because some of those
  * voters may fail permanently before their own HELLOs arrive here.
  */
-static bool vouches(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
+static bool vouches_for_voters(const struct paxos_replica *r, const struct paxos_message *m,
+			       u8 from)
 {
 	return !(m->flags & PAXOS_FLAG_FRESH) && r->voters & paxos_bit(from) &&
 	       !r->table.newest.slot && r->peer[from].confirms_disks;
@@ -173,8 +175,8 @@ void paxos_admission_on_hello(struct paxos_replica *r, const struct paxos_messag
 {
 	struct paxos_peer *peer = &r->peer[from];
 
-	peer->confirms_disks = confirms_ours(r, m, from);
-	if (vouches(r, m, from)) {
+	peer->confirms_disks = confirms_our_disks(r, m, from);
+	if (vouches_for_voters(r, m, from)) {
 		r->admission.vouched = true;
 		r->founder.log_format = r->founder.log_format ?: peer->summary.founder_format;
 	}
@@ -184,7 +186,7 @@ void paxos_admission_on_hello(struct paxos_replica *r, const struct paxos_messag
  * Rule 10: has every other voter confirmed the same disks, directly or through a voter that vouches
  * for it, and are this node's records of those disks durable?
  */
-static bool all_agree(const struct paxos_replica *r)
+static bool all_voters_confirm(const struct paxos_replica *r)
 {
 	unsigned int i;
 
@@ -219,7 +221,8 @@ void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
 		}
 		return;
 	}
-	if (paxos_identity_listens(r) || !all_agree(r) || !paxos_batch_has_room(fx->batch, 1, 0))
+	if (paxos_identity_listens(r) || !all_voters_confirm(r) ||
+	    !paxos_batch_has_room(fx->batch, 1, 0))
 		return;
 	r->founder.log_format = paxos_founders_log_format(r);
 	record.ballot = r->founder.log_format;

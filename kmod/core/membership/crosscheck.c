@@ -60,12 +60,12 @@ void paxos_config_digest_of(const struct paxos_table *table, u16 node,
  * Get the slot and checksum of the newest configuration chosen at or before @slot.  Returns false
  * if both configurations in the digest are later.
  */
-static bool config_as_of(const struct paxos_config_digest *of, u64 slot, u64 *config, u32 *csum)
+static bool config_as_of(const struct paxos_config_digest *digest, u64 slot, u64 *config, u32 *csum)
 {
-	bool newest = of->newest <= slot;
+	bool newest = digest->newest <= slot;
 
-	*config = newest ? of->newest : of->older;
-	*csum = newest ? of->newest_csum : of->older_csum;
+	*config = newest ? digest->newest : digest->older;
+	*csum = newest ? digest->newest_csum : digest->older_csum;
 	return *config <= slot;
 }
 
@@ -73,14 +73,14 @@ static bool config_as_of(const struct paxos_config_digest *of, u64 slot, u64 *co
 bool paxos_config_digest_conflicts(const struct paxos_config_digest *a,
 				   const struct paxos_config_digest *b, u64 *slot)
 {
-	u64 both = port_min(a->through, b->through), of_a, of_b;
+	u64 common = port_min(a->through, b->through), slot_a, slot_b;
 	u32 csum_a, csum_b;
 
-	if (!a->known || !b->known || !config_as_of(a, both, &of_a, &csum_a) ||
-	    !config_as_of(b, both, &of_b, &csum_b))
+	if (!a->known || !b->known || !config_as_of(a, common, &slot_a, &csum_a) ||
+	    !config_as_of(b, common, &slot_b, &csum_b))
 		return false;
-	*slot = port_max(of_a, of_b);
-	return of_a != of_b || csum_a != csum_b;
+	*slot = port_max(slot_a, slot_b);
+	return slot_a != slot_b || csum_a != csum_b;
 }
 
 /*
@@ -127,23 +127,23 @@ void paxos_config_digest_decode(const struct paxos_message *hello, u16 from,
 static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_config_digest *own,
 			   u64 *slot)
 {
-	u32 differ = 0;
+	u32 dissenters = 0;
 	unsigned int i;
-	u64 about;
+	u64 disputed;
 
 	*slot = 0;
 	for (i = 0; i < r->members; i++) {
 		if (i == r->self || r->peer[i].forgotten ||
-		    !paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &about))
+		    !paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &disputed))
 			continue;
 		/* A joiner may have met a second bootstrap, or another log. */
 		if (r->settings.join && !r->confirmed &&
 		    (r->peer[i].fresh || !paxos_identity_trusts(r, i)))
 			continue;
-		differ |= paxos_bit(i);
-		*slot = port_max(*slot, about);
+		dissenters |= paxos_bit(i);
+		*slot = port_max(*slot, disputed);
 	}
-	return differ;
+	return dissenters;
 }
 
 /*
@@ -152,7 +152,7 @@ static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_con
  */
 static u32 find_supporters(const struct paxos_replica *r)
 {
-	u32 with = paxos_bit(r->self);
+	u32 supporters = paxos_bit(r->self);
 	const struct paxos_peer *peer;
 	unsigned int i;
 
@@ -162,14 +162,14 @@ static u32 find_supporters(const struct paxos_replica *r)
 		    !(r->crosscheck.dissenters & paxos_bit(i)) &&
 		    (!peer->config_digest.known ||
 		     peer->config_digest.through >= r->crosscheck.slot))
-			with |= paxos_bit(i);
+			supporters |= paxos_bit(i);
 	}
-	return with & r->newest.voters;
+	return supporters & r->newest.voters;
 }
 
 static bool is_outvoted(const struct paxos_replica *r)
 {
-	u32 with = find_supporters(r), voters = 0;
+	u32 supporters = find_supporters(r), voters = 0;
 	unsigned int i;
 
 	/* An unconfirmed node has never voted, so it is no evidence against a running group. */
@@ -177,8 +177,8 @@ static bool is_outvoted(const struct paxos_replica *r)
 		if (r->crosscheck.dissenters & paxos_bit(i) && r->peer[i].config_digest.voter &&
 		    !(r->confirmed && r->peer[i].fresh))
 			voters |= paxos_bit(i);
-	return voters && (!paxos_quorum_has(&r->newest, with) ||
-			  paxos_count(with) <= paxos_count(voters));
+	return voters && (!paxos_quorum_has(&r->newest, supporters) ||
+			  paxos_count(supporters) <= paxos_count(voters));
 }
 
 /*

@@ -45,7 +45,7 @@ bool paxos_hello_check_sessions(struct paxos_replica *r, const struct paxos_hdr 
  * The ballot of the leader that peers can reach through this node, which may be that leader itself;
  * 0 if there is none.
  */
-static u64 leader_heard(const struct paxos_replica *r)
+static u64 reachable_leader_ballot(const struct paxos_replica *r)
 {
 	int leader = paxos_leader(r);
 
@@ -75,7 +75,7 @@ static void own_watermark(const struct paxos_replica *r, struct paxos_watermark 
 /*
  * Is the record of peer @i's disk durable?  Until then a crash could lose it, so no HELLO lists it.
  */
-static bool confirmed_durably(const struct paxos_replica *r, unsigned int i)
+static bool disk_is_recorded(const struct paxos_replica *r, unsigned int i)
 {
 	return i != r->self && r->member[i].node && r->member[i].known &&
 	       paxos_is_durable(r, r->peer[i].disk_lsn);
@@ -104,7 +104,7 @@ static void put_disks(const struct paxos_replica *r, struct paxos_writer *writer
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++) {
-		if (!(members & paxos_bit(i)) || !confirmed_durably(r, i))
+		if (!(members & paxos_bit(i)) || !disk_is_recorded(r, i))
 			continue;
 		watermark = r->peer[i].watermark;
 		/*
@@ -162,7 +162,7 @@ static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 n
 	m.number = watermark.incarnation;
 	m.ballot = watermark.promised;
 	m.slot = watermark.durable;
-	m.echo = leader_heard(r);
+	m.echo = reachable_leader_ballot(r);
 	m.index = fx->journal_used;
 	m.count = PAXOS_LOG_FORMAT;
 	m.flags = (r->confirmed ? 0 : PAXOS_FLAG_FRESH) |
@@ -202,16 +202,16 @@ static void merge_gossip(struct paxos_replica *r, const struct paxos_message *m,
 {
 	struct paxos_cursor cursor = {};
 	struct paxos_item item;
-	int of;
+	int member;
 
 	while (paxos_message_next(m, &cursor, &item)) {
-		of = paxos_replica_member(r, item.slot);
-		if (of < 0 || of == r->self || of == from || r->peer[of].forgotten)
+		member = paxos_replica_member(r, item.slot);
+		if (member < 0 || member == r->self || member == from || r->peer[member].forgotten)
 			continue;
-		if (!item.watermark.known || !r->member[of].known ||
-		    memcmp(item.watermark.disk, r->member[of].disk, 16))
+		if (!item.watermark.known || !r->member[member].known ||
+		    memcmp(item.watermark.disk, r->member[member].disk, 16))
 			continue;
-		paxos_watermark_raise(&r->peer[of], &item.watermark);
+		paxos_watermark_raise(&r->peer[member], &item.watermark);
 	}
 }
 
@@ -224,21 +224,21 @@ static bool is_stale(const struct paxos_replica *r, const struct paxos_hdr *hdr,
 {
 	const struct paxos_peer *peer = &r->peer[from];
 	const struct paxos_watermark *watermark = &peer->watermark;
-	bool other = peer->session && hdr->from_session != peer->session;
+	bool other_session = peer->session && hdr->from_session != peer->session;
 
 	/*
 	 * A sender that has lost durable state does not vote, so it may report less.  Refuse it
 	 * only if it would displace a live session of the intact disk.
 	 */
 	if (m->flags & PAXOS_FLAG_FORGOTTEN)
-		return other && !peer->forgotten && paxos_in_contact(r, from);
+		return other_session && !peer->forgotten && paxos_in_contact(r, from);
 	/*
 	 * The incarnation must not decrease, and a disk has only one session per incarnation.
 	 * Compare with both the established session and the watermark.  If the established session
 	 * is that of a known stale copy, it is no evidence against the intact disk.
 	 */
 	if (m->number < watermark->incarnation ||
-	    (other && !peer->forgotten && m->number == peer->incarnation) ||
+	    (other_session && !peer->forgotten && m->number == peer->incarnation) ||
 	    (m->number == watermark->incarnation && watermark->session_tag &&
 	     watermark->session_tag != paxos_session_tag(hdr->from_session)))
 		return true;
@@ -294,10 +294,10 @@ static bool proves_rollback(const struct paxos_replica *r, const struct paxos_me
 static void record_disk(struct paxos_replica *r, struct paxos_effects *fx, u8 member,
 			const u8 *disk)
 {
-	struct paxos_member *of = &r->member[member];
+	struct paxos_member *entry = &r->member[member];
 
-	of->known = true;
-	memcpy(of->disk, disk, sizeof(of->disk));
+	entry->known = true;
+	memcpy(entry->disk, disk, sizeof(entry->disk));
 	if (!((r->newest.members | r->older.members) & paxos_bit(member)))
 		return;
 	/* Record the commit index first, so that replay knows the member at its PEER record. */

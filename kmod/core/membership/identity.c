@@ -122,7 +122,7 @@ void paxos_identity_drop_foreign(struct paxos_replica *r)
 enum named { NAMED_NO_DISK, NAMED_OUR_DISK, NAMED_OTHER_DISK };
 
 /* Which disk does a confirmed sender know under this node's id? */
-static enum named named_in(const struct paxos_replica *r, const struct paxos_message *hello)
+static enum named disk_named_in(const struct paxos_replica *r, const struct paxos_message *hello)
 {
 	struct paxos_cursor cursor = {};
 	struct paxos_item item;
@@ -147,7 +147,8 @@ bool paxos_identity_ahead(const struct paxos_replica *r, const struct paxos_mess
 	if (config_digest.newest <= r->table.slot || paxos_table_removed(&r->table, from))
 		return false;
 	paxos_config_digest_of(&r->table, r->settings.node, &own);
-	return named_in(r, hello) == NAMED_OUR_DISK && !paxos_identity_foreign(r, hello, from) &&
+	return disk_named_in(r, hello) == NAMED_OUR_DISK &&
+	       !paxos_identity_foreign(r, hello, from) &&
 	       !paxos_config_digest_conflicts(&own, &config_digest, &slot);
 }
 
@@ -219,7 +220,7 @@ bool paxos_identity_on_rival(struct paxos_replica *r, const struct paxos_message
 {
 	struct paxos_summary summary;
 
-	if (r->settings.join || was_member(r, from) || named_in(r, hello) != NAMED_OTHER_DISK)
+	if (r->settings.join || was_member(r, from) || disk_named_in(r, hello) != NAMED_OTHER_DISK)
 		return false;
 	paxos_summary_read(&summary, r->settings.node, hello);
 	if (!r->confirmed) {

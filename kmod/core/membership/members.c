@@ -47,41 +47,42 @@ static void free_index(struct paxos_replica *r, unsigned int index)
 	r->peer[index] = (struct paxos_peer) {};
 }
 
-static bool named_by(const struct paxos_config *config, u16 node)
+static bool config_lists(const struct paxos_config *config, u16 node)
 {
 	return paxos_config_find(config, node) >= 0;
 }
 
 /* Is @index this node, or a member of a configuration that is still needed? */
-static bool is_named(const struct paxos_replica *r, unsigned int index)
+static bool is_needed(const struct paxos_replica *r, unsigned int index)
 {
 	u16 node = r->member[index].node;
 
-	if (index == r->self || named_by(&r->table.newest, node))
+	if (index == r->self || config_lists(&r->table.newest, node))
 		return true;
 	/* A removed node is needed until the change is complete. */
-	return r->complete < r->table.newest.slot && named_by(&r->table.older, node);
+	return r->complete < r->table.newest.slot && config_lists(&r->table.older, node);
 }
 
 static bool keeps_index(const struct paxos_replica *r, unsigned int index)
 {
 	u16 node = r->member[index].node;
 
-	return is_named(r, index) || (!paxos_table_removed(&r->table, node) &&
-				      (r->peer[index].reachable || r->change.applicant == node));
+	return is_needed(r, index) ||
+	       (!paxos_table_removed(&r->table, node) &&
+		(r->peer[index].reachable || r->change.applicant == node));
 }
 
 /*
  * Allocate an index for a member of a configuration.  There are enough indices for all members, so
  * evict a non-member if none is free.
  */
-static int alloc_named(struct paxos_replica *r, u16 node)
+static int alloc_member_index(struct paxos_replica *r, u16 node)
 {
 	int at = paxos_peer_alloc(r, node);
 	unsigned int i;
 
 	for (i = 0; at < 0 && i < r->members; i++) {
-		if (is_named(r, i))
+		if (is_needed(r, i))
 			continue;
 		free_index(r, i);
 		at = paxos_peer_alloc(r, node);
@@ -122,7 +123,7 @@ static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos
 
 	for (i = 0; i < config->members; i++) {
 		from = &config->member[i];
-		at = alloc_named(r, from->node);
+		at = alloc_member_index(r, from->node);
 		if (!core_check(r, at >= 0))
 			return quorum;
 		if (at != r->self && memcmp(from->disk, none, sizeof(none)))
@@ -146,7 +147,7 @@ static struct paxos_quorum quorum_of(struct paxos_replica *r, const struct paxos
  * voters chose it.  That is how a joiner is confirmed.  It also covers an initial voter that was
  * down while the others finished the bootstrap, some of which may never return.
  */
-static bool lists_us(const struct paxos_replica *r, const struct paxos_config *config)
+static bool lists_our_disk(const struct paxos_replica *r, const struct paxos_config *config)
 {
 	int at = paxos_config_find(config, r->settings.node);
 
@@ -176,7 +177,7 @@ void paxos_members_refresh(struct paxos_replica *r)
 		r->voters |= r->older.voters;
 	/* A removed node keeps receiving messages until the change is complete. */
 	r->other_members = (r->newest.members | r->older.members) & ~paxos_bit(r->self);
-	if (lists_us(r, &t->newest) || lists_us(r, &t->older))
+	if (lists_our_disk(r, &t->newest) || lists_our_disk(r, &t->older))
 		r->confirmed = true;
 	r->config_reported = false;
 	r->slow_path = true;

@@ -23,7 +23,7 @@ enum phase {
 };
 
 /* The last slot that the configuration before the newest governs. */
-static u64 last_of_older(const struct paxos_replica *r)
+static u64 last_slot_of_older(const struct paxos_replica *r)
 {
 	const struct paxos_config *newest = &r->table.newest;
 
@@ -31,7 +31,7 @@ static u64 last_of_older(const struct paxos_replica *r)
 }
 
 /* Can @member be counted on for a majority after the change? */
-static bool is_up(const struct paxos_replica *r, unsigned int member)
+static bool member_is_up(const struct paxos_replica *r, unsigned int member)
 {
 	if (paxos_health_stuck(r, member))
 		return false;
@@ -41,7 +41,7 @@ static bool is_up(const struct paxos_replica *r, unsigned int member)
 	       !(r->crosscheck.dissenters & paxos_bit(member));
 }
 
-static bool knows_all_durably(const struct paxos_replica *r, unsigned int member, u64 slot)
+static bool has_durable_commit(const struct paxos_replica *r, unsigned int member, u64 slot)
 {
 	if (member == r->self)
 		return r->journal.commit.durable >= slot;
@@ -53,16 +53,16 @@ static bool knows_all_durably(const struct paxos_replica *r, unsigned int member
  * slots through s + alpha - 1 as chosen, where alpha is PAXOS_WINDOW.  The removed members are not
  * needed after that.
  */
-static bool is_complete(const struct paxos_replica *r)
+static bool change_is_complete(const struct paxos_replica *r)
 {
-	u64 last = last_of_older(r);
+	u64 last = last_slot_of_older(r);
 	u32 know = 0;
 	unsigned int i;
 
 	if (r->commit < last)
 		return false;
 	for (i = 0; i < r->members; i++)
-		if (knows_all_durably(r, i, last))
+		if (has_durable_commit(r, i, last))
 			know |= paxos_bit(i);
 	return paxos_quorum_has(&r->newest, know);
 }
@@ -124,8 +124,8 @@ static void finish_change(struct paxos_replica *r, const struct paxos_answer *an
 		paxos_members_refresh(r);
 }
 
-static void finish_with(struct paxos_replica *r, enum paxos_outcome outcome, u8 why,
-			struct paxos_effects *fx)
+static void finish_change_with(struct paxos_replica *r, enum paxos_outcome outcome, u8 why,
+			       struct paxos_effects *fx)
 {
 	struct paxos_answer answer = { .outcome = outcome, .why = why, .slot = r->change.slot };
 
@@ -161,16 +161,16 @@ static u32 bit_of(const struct paxos_replica *r, u16 node)
 }
 
 /*
- * Would a majority of the voters be up after promoting node @more and removing node @less?  Either
- * may be 0 for none.
+ * Would a majority of the voters be up after the change?  @promoted and @removed are node ids, or 0
+ * for none.
  */
-static bool keeps_quorum(const struct paxos_replica *r, u16 more, u16 less)
+static bool keeps_quorum(const struct paxos_replica *r, u16 promoted, u16 removed)
 {
-	u32 voters = (r->newest.voters & ~bit_of(r, less)) | bit_of(r, more), up = 0;
+	u32 voters = (r->newest.voters & ~bit_of(r, removed)) | bit_of(r, promoted), up = 0;
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (is_up(r, i))
+		if (member_is_up(r, i))
 			up |= paxos_bit(i);
 	return paxos_count(up & voters) > paxos_count(voters) / 2;
 }
@@ -193,7 +193,7 @@ static u8 check_promote(const struct paxos_replica *r, u16 node)
 		return PAXOS_WHY_NOT_MEMBER;
 	if (is_voter(r, node))
 		return PAXOS_WHY_IS_VOTER;
-	if (!is_up(r, at) || !r->member[at].known || r->peer[at].refused)
+	if (!member_is_up(r, at) || !r->member[at].known || r->peer[at].refused)
 		return PAXOS_WHY_BEHIND;
 	if (at != r->self && r->peer[at].commit + PAXOS_WINDOW < r->commit)
 		return PAXOS_WHY_BEHIND;
@@ -211,7 +211,7 @@ static u8 check_remove(const struct paxos_replica *r, u16 node)
 static u8 check_change(const struct paxos_replica *r, const struct paxos_change *change)
 {
 	u8 voters = paxos_count(r->newest.voters), why;
-	u16 more = 0, less = 0;
+	u16 promoted = 0, removed = 0;
 
 	if (paxos_joining(r) || !is_member(r, r->settings.node))
 		return PAXOS_WHY_NOT_MEMBER;
@@ -227,31 +227,32 @@ static u8 check_change(const struct paxos_replica *r, const struct paxos_change 
 	case PAXOS_MEMBER_MOVE:
 		return is_member(r, change->node) ? PAXOS_WHY_NONE : PAXOS_WHY_NOT_MEMBER;
 	case PAXOS_MEMBER_PROMOTE:
-		more = change->node;
-		why = check_promote(r, more);
+		promoted = change->node;
+		why = check_promote(r, promoted);
 		if (!why && voters == PAXOS_VOTERS_MAX)
 			why = PAXOS_WHY_TOO_MANY;
 		break;
 	case PAXOS_MEMBER_REMOVE:
-		less = change->node;
-		why = check_remove(r, less);
-		if (why || !is_voter(r, less))
+		removed = change->node;
+		why = check_remove(r, removed);
+		if (why || !is_voter(r, removed))
 			return why;
 		if (voters == 1)
 			return PAXOS_WHY_LAST_VOTER;
 		break;
 	default:
-		less = change->node;
-		more = change->other;
-		why = check_remove(r, less);
-		if (!why && !is_voter(r, less))
+		removed = change->node;
+		promoted = change->other;
+		why = check_remove(r, removed);
+		if (!why && !is_voter(r, removed))
 			why = PAXOS_WHY_NOT_VOTER;
 		if (!why)
-			why = check_promote(r, more);
+			why = check_promote(r, promoted);
 	}
 	if (why)
 		return why;
-	return change->force || keeps_quorum(r, more, less) ? PAXOS_WHY_NONE : PAXOS_WHY_MAJORITY;
+	return change->force || keeps_quorum(r, promoted, removed) ?
+		PAXOS_WHY_NONE : PAXOS_WHY_MAJORITY;
 }
 
 /* Add to @config the disks that this node has durably recorded. */
@@ -307,7 +308,7 @@ static void remove_member(struct paxos_config *config, u16 node)
 		config->member[at] = config->member[at + 1];
 }
 
-static void promote(struct paxos_config *config, u16 node)
+static void promote_member(struct paxos_config *config, u16 node)
 {
 	config->member[paxos_config_find(config, node)].voter = true;
 }
@@ -327,7 +328,7 @@ static void drop_salvaged_members(const struct paxos_replica *r, struct paxos_co
 		if (newest->member[i].node != r->settings.node &&
 		    paxos_config_find(config, newest->member[i].node) >= 0)
 			remove_member(config, newest->member[i].node);
-	promote(config, r->settings.node);
+	promote_member(config, r->settings.node);
 }
 
 /* Build the configuration that results from the change, in the table's scratch space. */
@@ -342,7 +343,7 @@ static const struct paxos_config *build_config(struct paxos_replica *r)
 		insert_member(config, change);
 		break;
 	case PAXOS_MEMBER_PROMOTE:
-		promote(config, change->node);
+		promote_member(config, change->node);
 		break;
 	case PAXOS_MEMBER_REMOVE:
 		remove_member(config, change->node);
@@ -351,7 +352,7 @@ static const struct paxos_config *build_config(struct paxos_replica *r)
 		config->member[paxos_config_find(config, change->node)].endpoint = change->endpoint;
 		break;
 	default:
-		promote(config, change->other);
+		promote_member(config, change->other);
 		remove_member(config, change->node);
 	}
 	drop_salvaged_members(r, config);
@@ -371,7 +372,7 @@ static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 	u8 why = check_change(r, &c->change);
 
 	if (why) {
-		finish_with(r, PAXOS_OUTCOME_REFUSED, why, fx);
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, why, fx);
 		return;
 	}
 	/*
@@ -395,7 +396,7 @@ static void begin_contact(struct paxos_replica *r, struct paxos_effects *fx)
 	c->applicant = c->change.node;
 	at = paxos_peer_alloc(r, c->applicant);
 	if (at < 0) {
-		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_TOO_MANY, fx);
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_TOO_MANY, fx);
 		return;
 	}
 	/* It may have been reformatted since an earlier attempt failed. */
@@ -458,8 +459,8 @@ bool paxos_membership_cancel(struct paxos_replica *r, u64 cookie, struct paxos_e
 		withdrawn = config_is_unsent(r);
 		paxos_pending_cancel(r, PAXOS_MEMBERSHIP_COOKIE, fx);
 	}
-	finish_with(r, withdrawn ? PAXOS_OUTCOME_WITHDRAWN : PAXOS_OUTCOME_UNKNOWN,
-		    PAXOS_WHY_NONE, fx);
+	finish_change_with(r, withdrawn ? PAXOS_OUTCOME_WITHDRAWN : PAXOS_OUTCOME_UNKNOWN,
+			   PAXOS_WHY_NONE, fx);
 	return true;
 }
 
@@ -470,14 +471,14 @@ void paxos_membership_delivered(struct paxos_replica *r, const struct paxos_chos
 	if (r->change.phase != PHASE_PROPOSED)
 		return;
 	if (chosen->type != PAXOS_ENTRY_CONFIG) {
-		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OVERTAKEN, fx);
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OVERTAKEN, fx);
 		return;
 	}
 	r->change.slot = chosen->slot;
 	enter_phase(r, PHASE_SETTLE);
 }
 
-static bool waited(const struct paxos_replica *r, u32 timeouts)
+static bool phase_timed_out(const struct paxos_replica *r, u32 timeouts)
 {
 	return r->now_us - r->change.since_us >= timeouts * paxos_election_us(r);
 }
@@ -491,9 +492,9 @@ static void step_contact(struct paxos_replica *r, struct paxos_effects *fx)
 		enter_phase(r, PHASE_READY);
 	} else if (at >= 0 && r->peer[at].refused &&
 		   r->peer[at].refused_why == PAXOS_REFUSED_UNKNOWN) {
-		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_JOINING, fx);
-	} else if (waited(r, 3)) {
-		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_ANSWER, fx);
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NOT_JOINING, fx);
+	} else if (phase_timed_out(r, 3)) {
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_NO_ANSWER, fx);
 	}
 }
 
@@ -509,11 +510,11 @@ static void step_ready(struct paxos_replica *r, struct paxos_effects *fx)
 	 * chosen (upgrade.c).
 	 */
 	if (at >= 0 && paxos_peer_log_format(r, at) < paxos_replica_log_format(r))
-		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OLDER, fx);
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_OLDER, fx);
 	else if (r->complete == r->table.newest.slot)
 		propose_config(r, fx);
-	else if (waited(r, 2))
-		finish_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_BUSY, fx);
+	else if (phase_timed_out(r, 2))
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_BUSY, fx);
 }
 
 static void step_change(struct paxos_replica *r, struct paxos_effects *fx)
@@ -524,19 +525,19 @@ static void step_change(struct paxos_replica *r, struct paxos_effects *fx)
 		step_ready(r, fx);
 	/* A node that lost durable state or was removed may never learn the outcome. */
 	if (r->change.phase == PHASE_PROPOSED && (r->forgotten || !is_member(r, r->settings.node)))
-		finish_with(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
+		finish_change_with(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
 	if (r->change.phase == PHASE_SETTLE &&
 	    (r->complete >= r->change.slot || r->table.newest.slot > r->change.slot))
-		finish_with(r, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, fx);
+		finish_change_with(r, PAXOS_OUTCOME_CHOSEN, PAXOS_WHY_NONE, fx);
 }
 
 /*
  * The commit index is normally recorded lazily.  Write it at once when it covers the last slot of
- * the old configuration, because is_complete() on every node is waiting for that.
+ * the old configuration, because change_is_complete() on every node is waiting for that.
  */
-static void write_commit(struct paxos_replica *r, struct paxos_effects *fx)
+static void record_commit_early(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u64 last = last_of_older(r);
+	u64 last = last_slot_of_older(r);
 
 	if (r->commit < last || r->journal.commit.value >= last || fx->journal_full ||
 	    !paxos_batch_has_room(fx->batch, 1, 0))
@@ -549,8 +550,8 @@ static void write_commit(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (r->complete < r->table.newest.slot) {
-		write_commit(r, fx);
-		if (is_complete(r))
+		record_commit_early(r, fx);
+		if (change_is_complete(r))
 			mark_complete(r);
 	}
 	if (r->change.phase && fx->answers < PAXOS_ANSWERS_MAX)

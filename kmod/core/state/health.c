@@ -65,13 +65,13 @@ void paxos_health_on_report(struct paxos_replica *r, u8 from)
 /* Is this node in contact with a majority of the voters? */
 bool paxos_health_quorum(const struct paxos_replica *r)
 {
-	u32 here = paxos_bit(r->self);
+	u32 in_contact = paxos_bit(r->self);
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
 		if (i != r->self && paxos_in_contact(r, i) && !r->peer[i].forgotten)
-			here |= paxos_bit(i);
-	return paxos_is_window_majority(r, here);
+			in_contact |= paxos_bit(i);
+	return paxos_is_window_majority(r, in_contact);
 }
 
 /* Has @member been more than a window behind for an election timeout? */
@@ -84,7 +84,7 @@ bool paxos_health_lags(const struct paxos_replica *r, unsigned int member)
 }
 
 /* Is this node too far behind to vote?  The slot ring holds only PAXOS_AHEAD undelivered slots. */
-static bool out_of_reach(const struct paxos_replica *r)
+static bool is_too_far_behind(const struct paxos_replica *r)
 {
 	unsigned int i;
 
@@ -100,7 +100,7 @@ bool paxos_health_able(const struct paxos_replica *r, unsigned int i)
 	const struct paxos_peer *peer = &r->peer[i];
 
 	if (i == r->self)
-		return !paxos_health_impairment(r) && !paxos_removed(r) && !out_of_reach(r);
+		return !paxos_health_impairment(r) && !paxos_removed(r) && !is_too_far_behind(r);
 	return paxos_linked(r, i) && !peer->summary.impairment && !peer->fresh && !peer->full &&
 	       !peer->forgotten && !(r->crosscheck.dissenters & paxos_bit(i)) &&
 	       !paxos_health_lags(r, i);
@@ -145,7 +145,7 @@ static bool has_successor(const struct paxos_replica *r, u32 able)
 	return false;
 }
 
-static int margin(const struct paxos_quorum *quorum, u32 able)
+static int quorum_margin(const struct paxos_quorum *quorum, u32 able)
 {
 	return (int)paxos_count(able & quorum->voters) - quorum->majority;
 }
@@ -163,6 +163,6 @@ void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
 	for (i = 0; i < r->members; i++)
 		v->peer[i].can_vote = able & r->newest.voters & paxos_bit(i);
 	v->can_vote = v->peer[r->self].can_vote;
-	v->tolerance = port_min(margin(next, able), margin(&r->newest, able));
+	v->tolerance = port_min(quorum_margin(next, able), quorum_margin(&r->newest, able));
 	v->safe_to_stop = paxos_is_window_majority(r, able & ~self) && has_successor(r, able);
 }

@@ -113,7 +113,7 @@ void paxos_watermark_record(struct paxos_replica *r, struct paxos_effects *fx, u
 }
 
 /* The journal has PEER records only for other members whose disks are known. */
-static bool is_kept(const struct paxos_replica *r, u8 member)
+static bool needs_peer_record(const struct paxos_replica *r, u8 member)
 {
 	return member != r->self && r->member[member].known &&
 	       (r->newest.members | r->older.members) & paxos_bit(member);
@@ -127,7 +127,7 @@ void paxos_watermark_record_new(struct paxos_replica *r, struct paxos_effects *f
 {
 	const struct paxos_peer *peer = &r->peer[member];
 
-	if (!is_kept(r, member) || peer->forgotten || fx->journal_full ||
+	if (!needs_peer_record(r, member) || peer->forgotten || fx->journal_full ||
 	    (peer->recorded_incarnation == peer->watermark.incarnation &&
 	     peer->recorded_tag == peer->watermark.session_tag))
 		return;
@@ -143,20 +143,20 @@ void paxos_watermark_record_all(struct paxos_replica *r, struct paxos_effects *f
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (is_kept(r, i))
+		if (needs_peer_record(r, i))
 			paxos_watermark_record(r, fx, i);
 }
 
 /* Restore @member's watermark from a replayed PEER record. */
 void paxos_watermark_restore(struct paxos_replica *r, const struct paxos_record *record, u8 member)
 {
-	const struct paxos_proposal_id *session_tag = &record->entry.id;
+	const struct paxos_proposal_id *id = &record->entry.id;
 	struct paxos_peer *peer = &r->peer[member];
 	struct paxos_watermark reported = {
-		.incarnation = session_tag->incarnation,
-		.session_tag = session_tag->nonce,
+		.incarnation = id->incarnation,
+		.session_tag = id->nonce,
 		.promised = record->ballot,
-		.durable = session_tag->sequence,
+		.durable = id->sequence,
 	};
 
 	paxos_watermark_raise(peer, &reported);
