@@ -1,15 +1,26 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Phase 2 of the proposer: building ACCEPTs, counting the votes, and resending.
+ * Phase 2 of the proposer: sending ACCEPTs (phase 2a) and counting the votes (phase 2b).
+ *
+ * The leader is the distinguished learner of Paxos Made Simple, section 2.3: a slot is chosen when
+ * a majority of its voters has accepted it at the leader's ballot.  One ACCEPT carries many slots,
+ * and also the commit index, from which the followers learn (learner.c).
+ *
+ * This file maintains the votes in the slots that propose.c has filled.  They are counted in the
+ * steps for an ACCEPTED and for a completed write.  The flush builds ACCEPTs, and the tick repeats
+ * those that lack votes.
  */
 #include "../state/state.h"
 
 /*
- * Rule 5: may @slot not be learnt from others?  Our commit index vouches for what
- * was accepted at our ballot.  So what we have proposed, or may propose anew, is
- * ours to decide; and a candidate does not know yet what it will be.  Slots that
- * promises said are chosen we shall not propose in; and what we learn before we
- * get to what they reported is what we shall propose.
+ * Rule 5: is @slot decided by this node's own ballot, so that its entry must not be learned from a
+ * peer?
+ *
+ * A leader's commit index marks the copies accepted at its ballot as chosen.  It must therefore not
+ * learn a different entry in a slot in which it has proposed, or may propose a new value.  A
+ * candidate does not know yet which slots those are, so it learns none.  A leader may learn the
+ * slots that promises report as chosen, because it never proposes in them.  It may also learn a
+ * reported slot that it has not reached yet, because it then proposes the learned entry.
  */
 bool paxos_accept_decides(struct paxos_replica *r, u64 slot)
 {
@@ -28,7 +39,7 @@ static void chosen_by_votes(struct paxos_replica *r, struct paxos_slot *slot)
 					  (u64)PAXOS_OPEN_BYTES);
 }
 
-/* One vote per member for our ballot in one slot; it is chosen with a majority. */
+/* Count @member's vote for this node's ballot.  A majority chooses the slot. */
 static void count_vote(struct paxos_replica *r, struct paxos_slot *slot, u8 member)
 {
 	slot->votes |= paxos_bit(member);
@@ -38,6 +49,7 @@ static void count_vote(struct paxos_replica *r, struct paxos_slot *slot, u8 memb
 	chosen_by_votes(r, slot);
 }
 
+/* Returns @slot if it is proposed at this node's ballot and still undecided, otherwise NULL. */
 static struct paxos_slot *open_slot(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
@@ -46,9 +58,9 @@ static struct paxos_slot *open_slot(struct paxos_replica *r, u64 slot)
 }
 
 /*
- * A peer knows @item to be chosen, and it is what we hold in that slot: if we proposed it
- * there, we need not wait for votes that got lost on their way here.  What a higher ballot
- * chose is not for ours to vouch for (paxos_prepare_saw_chosen()).
+ * A peer reports that @item is chosen, and this node holds the same entry.  If this leader proposed
+ * it, the slot needs no more votes, which may have been lost.  An entry chosen at a higher ballot
+ * is ignored, because this ballot's commit index must not cover it (paxos_prepare_saw_chosen()).
  */
 void paxos_accept_on_chosen(struct paxos_replica *r, const struct paxos_item *item)
 {
@@ -58,6 +70,10 @@ void paxos_accept_on_chosen(struct paxos_replica *r, const struct paxos_item *it
 		chosen_by_votes(r, at);
 }
 
+/*
+ * Count the votes in an ACCEPTED (phase 2b).  Each slot's configuration determines whose votes
+ * count (rule 13).  In a range item, @slot is the first slot and @ballot is the number of slots.
+ */
 void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_cursor cursor = {};
@@ -65,13 +81,13 @@ void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u
 	struct paxos_slot *at;
 	u64 slot, last;
 
-	/* Whose vote counts in which slot, its configuration says (rule 13). */
+	/* Votes for any other ballot are of use only with learn broadcast. */
 	if (!paxos_leads(r) || m->ballot != r->ballot) {
 		paxos_learner_on_accepted(r, m, from);
 		return;
 	}
 	paxos_peer_on_space_report(r, m, from);
-	/* It follows: under load the answers to heartbeats may wait behind many of these. */
+	/* Count this as a HEARTBEAT_ACK, which under load may wait behind many ACCEPTEDs. */
 	r->peer[from].acked_us = r->now_us;
 	while (paxos_message_next(m, &cursor, &item)) {
 		slot = port_max(item.slot, r->commit + 1);
@@ -101,6 +117,7 @@ void paxos_accept_written(struct paxos_replica *r)
 	paxos_learner_advance(r);
 }
 
+/* Send the ACCEPT that is open in @a, if any.  Until then, @a uses the effects' send buffer. */
 void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a)
 {
 	struct paxos_message m = {
@@ -113,10 +130,10 @@ void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx, stru
 	if (!a->open)
 		return;
 	a->open = false;
-	/* The commit index rides along (rule 5: see paxos_on_learnt()). */
+	/* Does every live member get the commit index?  (Rule 5: see paxos_accept_decides().) */
 	if (!(paxos_feed_live(r) & ~a->to))
 		r->commit_sent = r->commit;
-	/* A node alone accepts by itself. */
+	/* There may be no receiver, as in a group of one node. */
 	if (a->to)
 		paxos_send_body(fx, a->to, 0, m.type, paxos_writer_end(&a->writer, &m));
 }
@@ -128,6 +145,10 @@ static bool accepts_full(const struct paxos_accepts *a, const struct paxos_slot 
 	return a->writer.items == PAXOS_BODY_SLOTS || a->writer.used + size > PAXOS_BODY_TARGET;
 }
 
+/*
+ * Add @slot to an ACCEPT for the members @to.  An open ACCEPT is sent first if it is full or has
+ * other receivers.  @fx must have room for two messages of the maximum size.
+ */
 void paxos_accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a,
 		       const struct paxos_slot *slot, u32 to)
 {
@@ -147,7 +168,10 @@ void paxos_accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct
 	core_check(r, paxos_writer_entry(&a->writer, &item));
 }
 
-/* Send the members @to one ACCEPT with our proposals from @from on.  Returns the next slot. */
+/*
+ * Send the members @to one ACCEPT with this ballot's proposals from slot @from on, skipping those
+ * that all of them have accepted.  Returns the slot at which to continue.
+ */
 u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from)
 {
 	struct paxos_accepts a = {};
@@ -165,7 +189,7 @@ u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 t
 	return from < paxos_open_end(r) ? from : r->proposer.next_slot;
 }
 
-/* Send @to the commit index in order with its other bulk messages: in an empty ACCEPT. */
+/* Send @to the commit index in an empty ACCEPT, which stays in order with other bulk messages. */
 void paxos_accept_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 {
 	struct paxos_accepts a = { .to = paxos_bit(to), .open = true };
@@ -186,7 +210,7 @@ static u32 overdue_voters(const struct paxos_replica *r, const struct paxos_slot
 	return members;
 }
 
-/* Phase 2a again for slots that lack votes (retry.c).  Oldest slots first. */
+/* Repeat phase 2a for the slots that lack votes, oldest first (state/timers.c). */
 static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_accepts a = {};

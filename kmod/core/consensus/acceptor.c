@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Acceptor: promises and acceptances.
+ * The acceptor: phases 1b and 2b of Paxos Made Simple (sections 2.2 and 2.5).
  *
- * Phase 1b and 2b of Paxos Made Simple (2.2, 2.5), one promise for all slots.
- * What is said here cannot be taken back, so every answer carries the LSN that
- * must be durable before it leaves.
+ * As in section 3 of the paper, one promise covers all slots (rule 2).  The acceptor changes its
+ * state in memory at once, and never waits for the disk.  Instead, each reply is held until the
+ * batch that records the change is durable (rule 1).
+ *
+ * There are three departures from the paper.  A PROMISE omits the slots through this node's commit
+ * index, so that its size is bounded however far the candidate lags.  A request for a trimmed slot
+ * is refused (rule 6).  A PREPARE for the ballot that is already promised is answered again,
+ * because the reply may have been lost.
+ *
+ * This file owns @r->acceptor.  Its handlers run in the step for a PREPARE or ACCEPT, and the flush
+ * sends the parts of a PROMISE.  The votes for this node's own ballot are cast in prepare.c and
+ * propose.c.
  */
 #include "../state/state.h"
 
-/* Tell @to that its ballot @refused came too late: a proposer learns at once. */
+/* Reject @to's ballot @refused, so that the proposer need not wait for a timeout. */
 void paxos_nack(struct paxos_replica *r, u8 to, u64 refused, struct paxos_effects *fx)
 {
 	struct paxos_message nack = {
@@ -17,13 +26,13 @@ void paxos_nack(struct paxos_replica *r, u8 to, u64 refused, struct paxos_effect
 		.number = refused,
 	};
 
-	/* Nothing in it needs to be kept, but it must not say what may be lost. */
+	/* The NACK reveals the promised ballot, so hold it until that promise is durable. */
 	paxos_send(fx, paxos_bit(to), r->acceptor.promised.lsn, &nack);
 }
 
 /*
- * Rule 6: a refusal, of the PREPARE or ACCEPT at @ballot, or of a LEARN (0).  It is
- * no promise: nothing is known here of slots that are trimmed, they only look free.
+ * Rule 6: refuse a PREPARE or ACCEPT at @ballot, or a LEARN if @ballot is 0.  A PROMISE would be
+ * unsafe: this node has no entries for trimmed slots, so they would appear to be free.
  */
 void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx)
 {
@@ -38,8 +47,9 @@ void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos
 }
 
 /*
- * Promise @ballot: nothing below it is accepted any more.  In memory at once,
- * durable at the LSN.
+ * Promise to accept nothing below @ballot, and give up any lower ballot of this node's own.  The
+ * promise applies at once.  It is stored in the header of the current batch, and is durable at
+ * @r->acceptor.promised.lsn.
  */
 void paxos_promise_ballot(struct paxos_replica *r, struct paxos_effects *fx, u64 ballot)
 {
@@ -57,6 +67,7 @@ void paxos_acceptor_written(struct paxos_replica *r)
 	paxos_durable_advance(&r->acceptor.promised, r->journal.durable_lsn);
 }
 
+/* Discard the frozen reply and its references to values.  The promised ballot is unchanged. */
 void paxos_acceptor_release(struct paxos_replica *r)
 {
 	struct paxos_promise *promise = &r->acceptor.promise;
@@ -80,7 +91,7 @@ static bool fits_part(u32 used, const struct paxos_entry *entry)
 	       PAXOS_MESSAGE_MAX;
 }
 
-/* One past the last item of the fragment that begins with item @from. */
+/* One past the last item of the PROMISE part that begins with item @from. */
 static u16 part_end(const struct paxos_promise *promise, u16 from)
 {
 	u32 used = PAXOS_BODY_SIZE;
@@ -113,10 +124,9 @@ static void freeze_slot(struct paxos_promise *promise, const struct paxos_slot *
 }
 
 /*
- * Freeze the answer: all that is accepted in memory above what this node knows
- * to be chosen (it says how far that goes; the candidate fetches it).  It waits
- * for the promise's own record (rule 1); records of what it reports come
- * earlier in the journal, or in the same batch.
+ * Build the reply to the PREPARE @m: a copy of every accepted or chosen entry from the requested
+ * slot on, above the commit index.  The candidate fetches the slots through that index separately.
+ * The reply waits until the promise and all reported entries are durable (rule 1).
  */
 static void freeze_promise(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -142,7 +152,7 @@ static void freeze_promise(struct paxos_replica *r, const struct paxos_message *
 	promise->parts = count_parts(promise);
 }
 
-/* On a slow link the answer takes longer than the candidate waits before it asks again. */
+/* Is the reply still being sent?  On a slow link, the candidate repeats its PREPARE meanwhile. */
 static bool promise_in_flight(const struct paxos_replica *r)
 {
 	const struct paxos_promise *promise = &r->acceptor.promise;
@@ -152,7 +162,7 @@ static bool promise_in_flight(const struct paxos_replica *r)
 		paxos_paths_pending(&r->paths, promise->to, promise->sent_us));
 }
 
-/* Has the answer to the newest ballot that this node promised made progress after @since_us? */
+/* Is the reply to the promised ballot in flight, and has it made progress after @since_us? */
 bool paxos_acceptor_answering(const struct paxos_replica *r, u64 since_us)
 {
 	return r->acceptor.promise.ballot && r->acceptor.promise.ballot == paxos_promised(r) &&
@@ -160,6 +170,7 @@ bool paxos_acceptor_answering(const struct paxos_replica *r, u64 since_us)
 	       paxos_reliable(&r->paths, r->acceptor.promise.to)->bulk.acked_us > since_us;
 }
 
+/* Phase 1b: promise the PREPARE's ballot, and freeze the reply for paxos_acceptor_flush(). */
 void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		      struct paxos_effects *fx)
 {
@@ -171,7 +182,7 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 		paxos_nack(r, from, m->ballot, fx);
 		return;
 	}
-	/* Rule 6. */
+	/* Rule 6: a promise cannot report the entries of trimmed slots. */
 	if (m->slot <= r->trim) {
 		paxos_send_trimmed(r, from, m->ballot, fx);
 		return;
@@ -179,15 +190,16 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 	if (m->ballot > paxos_promised(r) && !paxos_may_promise(r))
 		return;
 	/*
-	 * A candidate that only repeats itself is not waited for any longer.  But it is
-	 * given its time: no late pre-vote makes us campaign against it.
+	 * Only a new ballot restarts the election timer, so repeated PREPAREs cannot postpone an
+	 * election.  A new ballot also ends this node's pre-vote, so that a late PREVOTE_YES does
+	 * not start a campaign against the candidate.
 	 */
 	if (m->ballot > paxos_promised(r) && r->election.prevote_ballot)
 		paxos_become_follower(r);
 	else if (m->ballot > paxos_promised(r))
 		paxos_election_reset_timer(r);
 	paxos_promise_ballot(r, fx, m->ballot);
-	/* The same question again gets the same answer, so that fragments add up. */
+	/* A repeated PREPARE gets the same reply, so that its parts can be combined. */
 	if (promise->ballot != m->ballot || promise->to != from || promise->first != m->slot)
 		freeze_promise(r, m, from);
 	else if (promise_in_flight(r))
@@ -196,7 +208,7 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 	promise->part = 0;
 }
 
-/* The next fragment of the frozen answer, if its promise is durable (rule 1). */
+/* Send the next part of the frozen reply if it is durable (rule 1).  Returns true if it did. */
 static bool send_part(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_promise *promise = &r->acceptor.promise;
@@ -231,7 +243,7 @@ static bool send_part(struct paxos_replica *r, struct paxos_effects *fx)
 
 void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	/* Rule 6: the log may have been trimmed while the answer waited for room on its path. */
+	/* Rule 6: the log may have been trimmed while the reply was waiting to be sent. */
 	if (!r->acceptor.promise.part && r->acceptor.promise.first <= r->trim) {
 		paxos_acceptor_release(r);
 		r->acceptor.promise.parts = 0;
@@ -241,8 +253,8 @@ void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * May @slot hold @item?  A chosen slot has one value for ever; and, rule 3, a ballot
- * has one for each slot.
+ * May @slot accept @item at @ballot?  A chosen slot never changes its entry, and a ballot has only
+ * one entry for each slot (rule 3).  Correct peers cannot violate this, so a violation is reported.
  */
 static bool may_hold(struct paxos_replica *r, const struct paxos_slot *slot,
 		     const struct paxos_item *item, u64 ballot)
@@ -251,14 +263,14 @@ static bool may_hold(struct paxos_replica *r, const struct paxos_slot *slot,
 
 	if ((!slot->chosen && !again) || paxos_entry_equal(&slot->entry, &item->entry))
 		return true;
-	/* What was accepted at this ballot gave way to what was learnt. */
+	/* An entry learned from a peer has replaced the one accepted at this ballot. */
 	if (again && slot->learned)
 		return true;
 	paxos_notice(r, PAXOS_NOTICE_TWO_VALUES, paxos_ballot_node(ballot), slot->slot, 0);
 	return false;
 }
 
-/* Rule 9: what is delivered already is also told again. */
+/* Rule 9: an ACCEPT carries the value of a delivered slot that is corrupt here.  Repair it. */
 static void repair_delivered(struct paxos_replica *r, u64 ballot, const struct paxos_item *item,
 			     struct paxos_effects *fx)
 {
@@ -269,8 +281,8 @@ static void repair_delivered(struct paxos_replica *r, u64 ballot, const struct p
 }
 
 /*
- * Accept one slot at @ballot, which is at least what was promised.  True if it
- * stands accepted: it may be acknowledged when slot->lsn is durable.
+ * Phase 2b for one slot.  @ballot is the promised ballot.  Returns true if the slot is accepted at
+ * @ballot, and then raises *@lsn to the batch that must be durable before the vote is sent.
  */
 static bool accept_slot(struct paxos_replica *r, u64 ballot, const struct paxos_item *item,
 			struct paxos_effects *fx, u64 *lsn)
@@ -280,13 +292,13 @@ static bool accept_slot(struct paxos_replica *r, u64 ballot, const struct paxos_
 	if (!slot || !may_hold(r, slot, item, ballot))
 		return false;
 	/*
-	 * Outlived: a higher ballot chose it.  What is said of a chosen slot bears a ballot
-	 * that is not below the one that chose it (catchup.c), so the journal's newest
-	 * record of it must not be.
+	 * The entry was learned at a higher ballot, so this ACCEPT is superseded.  A chosen slot
+	 * must be reported with a ballot that is not below the one that chose it (catchup.c), so
+	 * the slot's newest journal record must not have a lower one.
 	 */
 	if (slot->learned > ballot)
 		return false;
-	/* Again: acknowledge again.  But a value that was lost is written again. */
+	/* A repeated ACCEPT is only acknowledged again, unless the stored value is corrupt. */
 	if (slot->ballot != ballot || slot->faulty) {
 		if (!paxos_may_promise(r))
 			return false;
@@ -305,7 +317,7 @@ static bool accept_slot(struct paxos_replica *r, u64 ballot, const struct paxos_
 	return true;
 }
 
-/* Runs of slots for an ACCEPTED. */
+/* Consecutive accepted slots, which become one range item of an ACCEPTED. */
 struct run {
 	u64 first, count;
 };
@@ -322,15 +334,19 @@ static void run_add(struct run *run, struct paxos_writer *writer, u64 slot)
 }
 
 /*
- * Is the answer to a PREPARE of no more use?  Its owner may propose, and still
- * gather fragments of ours (rule 13).
+ * Can the frozen reply be discarded after an ACCEPT at @ballot?  A leader may propose while it
+ * still collects this node's promise (rule 13), so a reply to that ballot is kept until all of its
+ * parts have been sent.
  */
 static bool promise_is_done(const struct paxos_promise *promise, u64 ballot)
 {
-	return promise->ballot && (promise->ballot < ballot ||
-				   promise->part == promise->parts);
+	return promise->ballot && (promise->ballot < ballot || promise->part == promise->parts);
 }
 
+/*
+ * Phase 2b: accept the entries unless a higher ballot is promised, and reply with ACCEPTED.  A node
+ * that may not vote still follows the sender and learns from its commit index.
+ */
 void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		     struct paxos_effects *fx)
 {
@@ -352,7 +368,7 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 	}
 	paxos_follow_leader(r, m->ballot);
 	if (paxos_may_promise(r) || (paxos_may_vote(r) && m->ballot == paxos_promised(r))) {
-		/* Rule 2: accepting at a ballot promises it; one promise for all slots. */
+		/* Rule 2: accepting at a ballot also promises that ballot, for all slots. */
 		paxos_promise_ballot(r, fx, m->ballot);
 		if (promise_is_done(&r->acceptor.promise, m->ballot))
 			paxos_acceptor_release(r);
@@ -367,17 +383,17 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 			paxos_writer_range(&writer, run.first, run.count);
 			accepted.commit = r->commit;
 			accepted.number = lsn;
-			/* Rule 1: leaves when promise and records are durable. */
+			/* Rule 1: hold the reply until the promise and the entries are durable. */
 			paxos_send_body(fx,
 					paxos_broadcasts(r) ? r->other_members | paxos_bit(from) :
-					paxos_bit(from), lsn, PAXOS_ACCEPTED,
-					paxos_writer_end(&writer, &accepted));
+							      paxos_bit(from),
+					lsn, PAXOS_ACCEPTED, paxos_writer_end(&writer, &accepted));
 		}
 		if (trimmed)
 			paxos_send_trimmed(r, from, m->ballot, fx);
 	}
 	paxos_learner_commit_index(r, m->ballot, m->commit);
-	/* The commit notice for these slots may have overtaken them. */
+	/* The commit index that covers these slots may have arrived before them. */
 	if (m->ballot == r->learner.heard_ballot && r->learner.heard_commit > r->commit)
 		paxos_learner_commit_index(r, m->ballot, r->learner.heard_commit);
 }

@@ -1,22 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Catch-up: a lagging node fetches chosen slots from a peer, which sends them by a feed (feed.c).
+ * Catching up: a lagging node fetches chosen slots with LEARN, and a peer sends them (feed.c).
  *
- * It asks the leader first, and for everything: the leader's stream then has no gap.  If that
- * brings no progress, it asks one peer after the other for a bounded range.
+ * In Paxos Made Simple, section 2.3, a learner that missed a value has a proposer run the algorithm
+ * again.  Here it copies the entry from any peer that has delivered the slot, which needs no
+ * quorum.  The entry comes with a ballot that is not below the one that chose it.
+ *
+ * A node asks the leader first, and for all later slots too, so that the leader's stream has no
+ * further gap.  If that brings no progress, it asks each peer in turn for a bounded range.
+ *
+ * This file owns @r->fetch.  Entries are stored in the step for a LEARNT.  The flush sends a LEARN
+ * when it finds a gap, and the tick sends one when the commit index has stalled.
  */
 #include "../state/state.h"
 
-/* Confirmed or not: what is chosen is what confirms a node, if its peers cannot any more. */
+/* An unconfirmed node may learn too: a chosen CONFIG can confirm it when its peers cannot. */
 static bool may_learn(const struct paxos_replica *r)
 {
 	return !r->failed && !r->crosscheck.outvoted && !paxos_joining(r);
 }
 
 /*
- * Is this node's own copy what a peer, which lost it, knows to be chosen?  It is if it was
- * accepted at that very ballot (rule 3); or if it is the same proposal, at whatever ballot.
- * Only a client may have proposed two values as one: then the ballot must be above, too.
+ * A peer knows that @item is chosen, but has lost the value.  Is this node's copy in @slot the
+ * chosen entry?  It is if it was accepted at the same ballot (rule 3), or if it is the same
+ * proposal at any ballot.  Only a client can have submitted two values with one id, so the copy of
+ * a client's proposal must also have a higher ballot than @item.
  */
 static bool holds_chosen(const struct paxos_slot *slot, const struct paxos_item *item)
 {
@@ -29,7 +37,7 @@ static bool holds_chosen(const struct paxos_slot *slot, const struct paxos_item 
 		(!entry->id.client || slot->ballot > item->ballot));
 }
 
-/* Chosen, but the value rotted at the peer (rule 9): our copy may be the last one. */
+/* @item is chosen, but corrupt at the peer (rule 9).  This node may hold the last intact copy. */
 static void learn_lost(struct paxos_replica *r, const struct paxos_item *item)
 {
 	struct paxos_slot *slot = paxos_slot_at(r, item->slot);
@@ -38,6 +46,7 @@ static void learn_lost(struct paxos_replica *r, const struct paxos_item *item)
 		slot->chosen = true;
 }
 
+/* Process one chosen entry of a LEARNT from member @from. */
 static void learn_slot(struct paxos_replica *r, const struct paxos_item *item, u8 from,
 		       struct paxos_effects *fx)
 {
@@ -68,7 +77,7 @@ static void learn_slot(struct paxos_replica *r, const struct paxos_item *item, u
 	if (!slot || (slot->chosen && !slot->faulty))
 		return;
 	slot->chosen = true;
-	/* The same ballot means the same value (rule 3): it is on this disk already. */
+	/* The same ballot means the same entry (rule 3), which is already in the journal. */
 	if (slot->ballot && slot->ballot == item->ballot && !slot->faulty)
 		return;
 	paxos_entry_assign(&slot->entry, &item->entry);
@@ -89,15 +98,15 @@ void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 
 		if (paxos_ballot_valid(item.ballot))
 			learn_slot(r, &item, from, fx);
 	paxos_learner_advance(r);
-	/* What stands above a gap is known to be chosen once that is filled (rule 5). */
+	/* With the gap filled, the announced commit index may cover the slots after it (rule 5). */
 	if (!r->ballot)
 		paxos_learner_commit_index(r, r->learner.heard_ballot, r->learner.heard_commit);
-	/* The answer ends here, short of what was asked for. */
+	/* The reply ends at @m->slot, which may be before the last requested slot. */
 	if (m->slot && from == r->fetch.peer)
 		r->fetch.through = port_min(r->fetch.through, m->slot);
 }
 
-/* Will the leader's word that it is chosen do for @slot? */
+/* Is @slot intact here, and either chosen or only waiting for the leader's commit index? */
 static bool is_held(const struct paxos_replica *r, u64 slot)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
@@ -107,7 +116,7 @@ static bool is_held(const struct paxos_replica *r, u64 slot)
 		(at->ballot && at->ballot == r->learner.heard_ballot && !at->learned));
 }
 
-/* How many slots are missing here, from the next one through @target, before one that is not? */
+/* The number of consecutive missing slots after the commit index, up to slot @target. */
 static u64 count_missing(const struct paxos_replica *r, u64 target)
 {
 	u64 most = port_min(target - r->commit, (u64)PAXOS_LEARN_SLOTS), count = 0;
@@ -130,13 +139,16 @@ static bool has_gap(const struct paxos_replica *r, unsigned int member)
 	return r->peer[member].stream_slot > r->commit + 1 && !is_held(r, r->commit + 1);
 }
 
-/* Has the last LEARN brought nothing so far? */
+/* Has the commit index stayed where it was when the last LEARN was sent? */
 static bool is_stuck(const struct paxos_replica *r)
 {
 	return r->fetch.from == r->commit + 1;
 }
 
-/* Ask @peer for the slots through @target. */
+/*
+ * Ask @peer for the missing slots after the commit index, at most through @target.  If @peer can
+ * stream, ask for all later slots instead, unless the last LEARN brought no progress.
+ */
 static void send_learn(struct paxos_replica *r, struct paxos_effects *fx, u8 peer, u64 target)
 {
 	struct paxos_message m = { .type = PAXOS_LEARN, .slot = r->commit + 1 };
@@ -161,13 +173,14 @@ static void send_learn(struct paxos_replica *r, struct paxos_effects *fx, u8 pee
 	paxos_send(fx, paxos_bit(peer), 0, &m);
 }
 
+/* Is member @i in contact, and able to send the slot after this node's commit index? */
 static bool has_next_slot(const struct paxos_replica *r, unsigned int i)
 {
 	return i != r->self && paxos_in_contact(r, i) && r->peer[i].commit > r->commit &&
 	       r->peer[i].trim <= r->commit;
 }
 
-/* Whom to ask: the leader, or the next peer after the last that has our next slot; -1: none. */
+/* The member to ask for the next slot: the leader, or else each peer in turn; -1 if none has it. */
 static int pick_source(const struct paxos_replica *r)
 {
 	int leader = paxos_leader(r);
@@ -177,7 +190,7 @@ static int pick_source(const struct paxos_replica *r)
 		return leader;
 	for (n = 1; n <= r->members; n++) {
 		i = (r->fetch.peer + n) % r->members;
-		/* A peer that does not hear this node is tried only after the others. */
+		/* A peer that cannot receive from this node is tried only after the others. */
 		if (has_next_slot(r, i) && (is_stuck(r) || !r->peer[i].one_way))
 			return i;
 	}
@@ -187,20 +200,20 @@ static int pick_source(const struct paxos_replica *r)
 	return -1;
 }
 
-/* Is the next slot on its way from @member, over a slow link or to a slow disk? */
+/* Is the next slot still in flight from @member, because the link or this node's disk is slow? */
 static bool is_arriving(const struct paxos_replica *r, int member)
 {
 	return member >= 0 && paxos_reliable(&r->paths, member) && paxos_linked(r, member) &&
 	       paxos_paths_receiving(&r->paths, member) && !has_gap(r, member);
 }
 
-/* Behind, and not moving: ask, or ask somebody else. */
+/* If a peer is ahead and the commit index has stalled for a retry interval, send a LEARN. */
 void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int peer = pick_source(r);
 	u64 timeout_us;
 
-	/* A full journal takes nothing in. */
+	/* A full journal could not store the fetched entries. */
 	if (peer < 0 || fx->journal_full || !may_learn(r)) {
 		r->fetch.through = 0;
 		return;
@@ -212,8 +225,9 @@ void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * What was asked for has come: go on with the same peer, but not for what the leader's
- * ACCEPTs bring anyway, lest everything came, and were written, twice.
+ * The requested slots have arrived.  Ask the same peer for more only if it is more than a window
+ * ahead.  The leader's ACCEPTs bring the newer slots, which would otherwise be received and written
+ * twice.
  */
 static void continue_fetch(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -226,8 +240,8 @@ static void continue_fetch(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * The leader says that more is chosen, and it did not come: it was lost, or came when
- * there was no room for it.  The log grows meanwhile, so there is little time to wait.
+ * The leader has announced chosen slots that this node lacks: their ACCEPT was lost, or arrived
+ * when there was no room for it.  The log keeps growing, so wait only briefly before fetching them.
  */
 static void fill_gap(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -260,6 +274,7 @@ static void fetch_reported(struct paxos_replica *r, struct paxos_effects *fx)
 		send_learn(r, fx, peer, r->peer[peer].commit);
 }
 
+/* Send a LEARN if slots are known to be missing, without waiting for the tick's timeout. */
 void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	int leader;

@@ -1,7 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
  * Choosing and delivering values: the state and functions of the acceptor, the proposer and the
- * learner.  Only this directory writes these structures.  Masks are of member indices.
+ * learner.  After initialization and replay, only this directory writes these structures.  Masks
+ * are of member indices.
+ *
+ * The phases of Paxos Made Simple, section 2.2, are in these functions:
+ *
+ *	1a	paxos_prepare_send()	prepare.c
+ *	1b	paxos_on_prepare()	acceptor.c; paxos_on_promise() collects the replies
+ *	2a	paxos_propose_flush()	propose.c
+ *	2b	paxos_on_accept()	acceptor.c; paxos_on_accepted() counts the votes
  */
 #ifndef _PAXOS_CORE_CONSENSUS_H
 #define _PAXOS_CORE_CONSENSUS_H
@@ -33,8 +41,8 @@
  * An ACCEPT or FORWARD is closed at this size; an ACCEPT also at this number of slots.  Large
  * messages are cheap: lost fragments are retransmitted singly, and an acceptor writes once for the
  * whole message.  But every value in one waits for its last fragment, and each host's copy waits
- * for the previous host's.  An ACCEPT therefore holds at most half of what a large number of
- * callers have in flight (measured with tests/sim/load).
+ * for the previous host's.  An ACCEPT therefore holds at most half of the values that many
+ * concurrent writers have in flight (measured with tests/sim/load).
  */
 #define PAXOS_BODY_TARGET	24576u
 #define PAXOS_BODY_SLOTS	64u
@@ -87,7 +95,8 @@ struct paxos_phase1 {
 	u64 sent_us;			/* when PREPAREs were last sent */
 	u64 first;			/* the first undecided slot when phase 1 began */
 	u32 promises;			/* members whose promise is complete; 0 without a ballot */
-	u64 reported_commit;		/* the highest commit index in a complete promise */
+	/* The highest commit index in a complete promise; at least @first - 1. */
+	u64 reported_commit;
 	u64 reported_slot;		/* the highest slot that a promise has an entry for */
 	u32 faults;			/* entries in @fault */
 	struct paxos_fault fault[PAXOS_FAULTS_MAX];
@@ -124,19 +133,19 @@ struct paxos_accepts {
 
 /* The leader's ACCEPTs that are held back for the members outside the fastest majority. */
 struct paxos_deferred {
-	u32 fastest;			/* the members whose votes chose the newest slot */
+	u32 fastest;			/* the members whose votes last chose a slot */
 	u32 members;			/* these lack the slots from @from on; 0: none is held */
 	u64 from;
 	u64 sent_us;			/* when every member had last been sent every slot */
 };
 
-/* The cookie of this node's CONFIG proposal.  membership.c answers the real caller. */
+/* The cookie of this node's CONFIG proposal.  membership.c answers the actual request. */
 #define PAXOS_MEMBERSHIP_COOKIE	(~0ull)
 
 /* A local proposal that has not been issued.  It has no id yet, and can be withdrawn. */
 struct paxos_waiting {
 	struct paxos_value value;
-	u64 cookie;			/* identifies the caller */
+	u64 cookie;			/* identifies the request */
 	u64 client, sequence;		/* the client's own id for it; 0: it has none */
 	u64 epoch;			/* the last in which it was found undelivered (clients.c) */
 	u8 type;			/* PAXOS_ENTRY_VALUE, or CONFIG from membership.c */
@@ -145,7 +154,7 @@ struct paxos_waiting {
 /* A local proposal that has been issued: given an id, and forwarded or proposed. */
 struct paxos_outstanding {
 	struct paxos_entry entry;	/* type 0: this element is free */
-	u64 cookie;			/* 0: the caller has stopped waiting */
+	u64 cookie;			/* 0: the request was cancelled */
 	u64 epoch;			/* as in struct paxos_waiting */
 	u64 sent_us;			/* the latest attempt; 0: none since the leader changed */
 	u8 resent;			/* repetitions since then; at most PAXOS_DOUBLINGS_MAX */

@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Spare followers: batching the ACCEPTs that no commit waits for.
+ * Deferred ACCEPTs: batching the messages that no commit waits for.
  *
  * When small values arrive one at a time and in quick succession, only the fastest majority gets
  * each ACCEPT at once.  The other members get them together, twice a millisecond, which saves a
  * datagram, a reply and a disk write for each value.  Every batch also lets them compete for the
- * newest slot, so a follower that has become the faster one takes over.  If the majority stalls,
- * a commit is delayed by at most HOLD_US.
+ * newest slot, so a follower that has become faster joins the majority.  If the majority stalls, a
+ * commit is delayed by at most HOLD_US.  Safety is unaffected, because Paxos allows any delay.
+ *
+ * This file owns @r->deferred, and runs in the leader's paxos_propose_flush().
  */
 #include "../state/state.h"
 
 #define BATCH_US	500u	/* a proposal this long after a batch triggers the next one */
 #define HOLD_US		PAXOS_COMMIT_NOTICE_US	/* the longest that a batch is held */
-#define VALUE_BYTES	512u	/* larger ones cost more to encrypt twice than a reply costs */
-#define SLOTS_MAX	16u
+#define VALUE_BYTES	512u	/* encrypting a larger value twice costs more than a reply */
+#define SLOTS_MAX	16u	/* a batch is sent when it has this many slots */
 
 /* Is exactly one small value waiting for a slot? */
 static bool one_small_value_waits(const struct paxos_replica *r)
@@ -27,7 +29,10 @@ static bool one_small_value_waits(const struct paxos_replica *r)
 	return queued + waiting == 1 && value->length <= VALUE_BYTES;
 }
 
-/* The members whose ACCEPTs can wait.  One whose callers wait for slots is not among them. */
+/*
+ * The members whose ACCEPTs can wait, or 0 if the others are not a majority.  A member that
+ * recently sent a FORWARD or BARRIER is excluded, because its requests are waiting for slots.
+ */
 static u32 deferrable_members(const struct paxos_replica *r)
 {
 	u32 live = paxos_feed_live(r), deferred = live & ~r->deferred.fastest;
@@ -42,7 +47,7 @@ static u32 deferrable_members(const struct paxos_replica *r)
 	return paxos_is_window_majority(r, (live & ~deferred) | paxos_bit(r->self)) ? deferred : 0;
 }
 
-/* Send the slots that were held back.  Whatever finds no room is lost, and fetched later. */
+/* Send the slots that were held back.  Any that do not fit in @fx are fetched later. */
 static void send_deferred(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_deferred *deferred = &r->deferred;
@@ -54,7 +59,7 @@ static void send_deferred(struct paxos_replica *r, struct paxos_effects *fx)
 	deferred->sent_us = r->now_us;
 }
 
-/* The leader is about to propose.  Decide who gets that later: @r->spare.members. */
+/* Before the leader proposes: set @r->deferred.members, whose ACCEPTs are then held back. */
 void paxos_deferred_begin(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_deferred *deferred = &r->deferred;
@@ -71,7 +76,7 @@ void paxos_deferred_begin(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 }
 
-/* The leader has @proposed, or had nothing to propose. */
+/* Send the held slots if they are due.  @proposed is true if this flush has proposed anything. */
 void paxos_deferred_flush(struct paxos_replica *r, struct paxos_effects *fx, bool proposed)
 {
 	struct paxos_deferred *deferred = &r->deferred;
@@ -82,12 +87,12 @@ void paxos_deferred_flush(struct paxos_replica *r, struct paxos_effects *fx, boo
 	     !(deferred->members & ~deferrable_members(r))))
 		return;
 	send_deferred(r, fx);
-	/* Between them, the two ACCEPTs have told everyone. */
+	/* This ACCEPT and the one to the fastest majority both carried the commit index. */
 	if (proposed)
 		r->commit_sent = r->commit;
 }
 
-/* When the held slots are due; ~0: there are none. */
+/* When the held slots are due; PAXOS_NEVER if there are none. */
 u64 paxos_deferred_due_us(const struct paxos_replica *r)
 {
 	return r->deferred.members ? r->deferred.sent_us + HOLD_US : PAXOS_NEVER;

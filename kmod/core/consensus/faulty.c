@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Faulty: values that rotted on the disk, here or at a peer (rule 9).
+ * Phase 1 with corrupt values (rule 9).
  *
- * A record whose value is lost still says which slot was accepted at which ballot.
- * That is a vote like any other; only the value has to come from somebody else.
+ * Paxos Made Simple assumes that an acceptor never loses an accepted value.  Here a value may be
+ * corrupt while its record still identifies the slot and the ballot.  The acceptor's promise then
+ * reports the slot as FAULTY.  The vote remains valid, so the slot must not be treated as free, but
+ * the value has to come from another member.
+ *
+ * This file owns @r->phase1.fault.  prepare.c adds the reports as promises arrive, and propose.c
+ * checks them before each proposal.  repair.c restores this node's own values.
  */
 #include "../state/state.h"
 
-/* A promise of @member says FAULTY(@slot, @ballot); false without room for it. */
+/* Record that @member's promise reports FAULTY(@slot, @ballot); false if the list is full. */
 bool paxos_faulty_report(struct paxos_replica *r, u64 slot, u64 ballot, u8 member)
 {
 	if (r->phase1.faults == PAXOS_FAULTS_MAX)
@@ -18,7 +23,7 @@ bool paxos_faulty_report(struct paxos_replica *r, u64 slot, u64 ballot, u8 membe
 	return true;
 }
 
-/* @member answers anew: what its last answer said counts no more. */
+/* Discard @member's FAULTY reports, because the reply that held them is replaced or dropped. */
 void paxos_faulty_forget_reports(struct paxos_replica *r, u8 member)
 {
 	u32 from, to = 0;
@@ -30,10 +35,9 @@ void paxos_faulty_forget_reports(struct paxos_replica *r, u8 member)
 }
 
 /*
- * Rule 9: is it known what may be proposed in @slot?  A majority of its
- * configuration decides, without those that lost a value accepted at a higher
- * ballot than any value that is left.  Those that are left out may have been part
- * of a majority that chose what they lost.
+ * Rule 9: do the promises determine which entry may be proposed in @slot?  That needs a majority of
+ * the slot's configuration, without the members that report FAULTY at a higher ballot than any
+ * intact entry.  Such a member may have been part of a majority that chose the value it lost.
  */
 bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot)
 {
@@ -41,7 +45,7 @@ bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot)
 	u64 intact = at ? at->report_ballot : 0;
 	u32 members = r->phase1.promises, i;
 
-	/* It has a value, which is lost here: it is not free, whatever promises say. */
+	/* The slot is chosen, so it is not free even though no intact copy has been reported. */
 	if (at && at->chosen && at->faulty && !at->report_ballot)
 		return false;
 	if (!r->phase1.faults || (at && at->chosen && !at->faulty))
@@ -52,7 +56,7 @@ bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot)
 	return paxos_is_majority(r, slot, members);
 }
 
-/* The slot that keeps a leader from proposing, for want of its value; 0: none. */
+/* The slot in which this leader cannot propose because its value is lost; 0 if there is none. */
 u64 paxos_faulty_blocked(const struct paxos_replica *r)
 {
 	if (!paxos_leads(r) || r->proposer.next_slot > r->delivered + PAXOS_WINDOW ||

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Feeds: sending a lagging peer the slots that it lacks, as fast as its path takes them.
+ * Feeds: sending a lagging peer the slots that it lacks, as fast as its path allows.
  *
- * A feed is a cursor.  It sends delivered slots as LEARNT, from memory or through the caller's
- * journal.  A feed that *follows* the log has no end: the leader continues it with ACCEPTs, and
- * when it reaches the newest slot the peer gets the same ACCEPTs as everyone else again.
+ * A feed is a cursor in the log.  It sends delivered slots as LEARNT, from memory or by having the
+ * caller read the journal.  A feed that *follows* the log has no last slot: the leader continues it
+ * with ACCEPTs (phase 2a).  Once it reaches the newest slot, the feed ends, and the peer gets the
+ * same ACCEPTs as the other members again.
  *
- * The leader also starts such a feed by itself when a peer's path is backlogged.  A slow follower
- * therefore falls behind without a gap in its stream, and never slows the others.
+ * A peer starts a feed with LEARN (catchup.c).  The leader also starts one by itself when a peer's
+ * path is backlogged.  A slow follower therefore falls behind without a gap in its stream, and
+ * never slows the others.
+ *
+ * This file owns @r->feeds.  All messages are sent from the flush.
  */
 #include "../state/state.h"
 
@@ -22,14 +26,14 @@ static void begin_feed(struct paxos_replica *r, u8 to, u64 from, u64 last)
 
 void paxos_feed_end(struct paxos_replica *r, unsigned int member)
 {
-	/* It was left out of the commit notices. */
+	/* The member got no commit notices while its feed followed the log, so cause another. */
 	if (r->feeds.following & paxos_bit(member) && r->commit_sent == r->commit && r->commit_sent)
 		r->commit_sent--;
 	r->feeds.active &= ~paxos_bit(member);
 	r->feeds.following &= ~paxos_bit(member);
 }
 
-/* A peer wants slots from m->slot on.  This replaces whatever it was being sent. */
+/* A peer requests the slots from @m->slot on.  The request replaces its current feed. */
 void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	bool reliable = paxos_reliable(&r->paths, from);
@@ -43,7 +47,7 @@ void paxos_on_learn(struct paxos_replica *r, const struct paxos_message *m, u8 f
 		begin_feed(r, from, m->slot, m->slot + count - 1);
 }
 
-/* The leader is about to propose in its next slot.  Backlogged peers get that by a feed. */
+/* Before the leader proposes: start a feed at the next slot for each backlogged peer. */
 void paxos_feed_backlogged(struct paxos_replica *r)
 {
 	u32 members = r->other_members & r->paths.backlogged & ~r->feeds.active;
@@ -54,7 +58,7 @@ void paxos_feed_backlogged(struct paxos_replica *r)
 			begin_feed(r, i, r->proposer.next_slot, PAXOS_LEARN_ALL);
 }
 
-/* Is @slot in memory, and worth an answer?  What is lost here below the trim point stays lost. */
+/* Can @slot be sent from memory?  Not if it is corrupt and trimmed: it will never be repaired. */
 static bool is_served(const struct paxos_replica *r, u64 slot)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
@@ -62,7 +66,7 @@ static bool is_served(const struct paxos_replica *r, u64 slot)
 	return at && !(at->faulty && slot <= r->trim);
 }
 
-/* One LEARNT from memory: only slots known to be chosen (rule 5). */
+/* Send one LEARNT from memory, at most through slot @last.  It holds only chosen slots (rule 5). */
 static void send_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u64 last)
 {
 	struct paxos_message m = { .type = PAXOS_LEARNT, .commit = r->commit };
@@ -76,7 +80,7 @@ static void send_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to
 		at = paxos_slot_at(r, feed->next);
 		if (!at || !core_check(r, at->chosen))
 			break;
-		/* Rule 9: of a value that is lost here, the peer may have a copy. */
+		/* Rule 9: report a corrupt value as FAULTY, because the peer may hold a copy. */
 		item = (struct paxos_item) {
 			.slot = at->slot,
 			.ballot = at->learned ? at->learned : at->ballot,
@@ -112,11 +116,11 @@ static void read_chosen(struct paxos_replica *r, struct paxos_effects *fx, u8 to
 }
 
 /**
- * paxos_replica_served() - a read of old slots has ended, and all of it was sent
+ * paxos_replica_served() - report that a journal read for a feed has ended and was sent
  * @r: the replica
- * @member: for whom it was
- * @from: its first slot
- * @count: how many slots it covered; 0 if it failed
+ * @member: the index of the member that the slots were read for
+ * @from: the first slot of the read
+ * @count: the number of slots that were sent; 0 if the read failed, which ends the feed
  */
 void paxos_replica_served(struct paxos_replica *r, u32 member, u64 from, u64 count)
 {
@@ -131,7 +135,7 @@ void paxos_replica_served(struct paxos_replica *r, u32 member, u64 from, u64 cou
 		paxos_feed_end(r, member);
 }
 
-/* Send one message, of at most about @room bytes if it is read from the journal. */
+/* Advance @to's feed by one message or one journal read of about @room bytes, or end the feed. */
 static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u32 room)
 {
 	bool leads = paxos_leads(r) && r->feeds.following & r->other_members & paxos_bit(to);
@@ -144,7 +148,7 @@ static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u
 	} else if (feed->next > last) {
 		paxos_feed_end(r, to);
 	} else if (leads && !feed->announced) {
-		/* The peer cannot deliver the next slots until it knows its own are chosen. */
+		/* The peer needs the commit index to deliver the slots that it has accepted. */
 		paxos_accept_announce(r, fx, to);
 		feed->announced = true;
 	} else if (is_served(r, feed->next)) {
@@ -157,6 +161,7 @@ static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u
 	}
 }
 
+/* Advance @to's feed until its path or @fx is full, or the feed waits for a journal read. */
 static void feed_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 {
 	u32 room = paxos_paths_room(&r->paths, to), start = fx->arena_used;
@@ -170,7 +175,7 @@ static void feed_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 	}
 	while (r->feeds.active & paxos_bit(to) && !feed->reading && !r->failed &&
 	       fx->arena_used - start < room) {
-		/* The next flush continues. */
+		/* Request another flush, in case this one cannot send everything. */
 		r->feeds.moved = true;
 		if (!paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) || fx->serves == PAXOS_SERVES_MAX)
 			return;

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Forwarded proposals: the leader's queue, and relaying for a node that cannot reach the leader.
+ *
+ * Only the leader proposes (the distinguished proposer of Paxos Made Simple, section 2.4), so the
+ * other nodes send it their proposals in FORWARD messages.  These get no reply and may be dropped
+ * at any point, because the origin retries each proposal until it is delivered (pending.c).
+ *
+ * This file fills @r->proposer.queue in the step for a FORWARD, and propose.c drains it.
  */
 #include "../state/state.h"
 
-/* Is this proposal on its way already: queued, or open in a slot? */
+/* Is the proposal @id already in this leader's queue, or in an undelivered slot? */
 bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal_id *id)
 {
 	struct paxos_slot *at;
@@ -22,7 +28,7 @@ bool paxos_forward_is_known(struct paxos_replica *r, const struct paxos_proposal
 	return false;
 }
 
-/* Queue a proposal for a slot; false if the queue is full: its origin retries. */
+/* Queue @entry and take a reference to its value.  Returns false if the queue is full. */
 bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
 {
 	if (r->proposer.queue_tail - r->proposer.queue_head == PAXOS_QUEUE_MAX)
@@ -34,8 +40,8 @@ bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *en
 }
 
 /*
- * The epoch of a forwarded proposal.  Version 0.1.0 sends none, so assume that each slot
- * which its origin lacks has evicted a client.
+ * The epoch of a forwarded proposal (format/clients.c), which travels in the item's slot field.
+ * Version 0.1.0 sends none, so assume that each slot that the origin lacks has evicted a client.
  */
 static u64 epoch_of(const struct paxos_replica *r, const struct paxos_item *item)
 {
@@ -50,7 +56,10 @@ static u64 epoch_of(const struct paxos_replica *r, const struct paxos_item *item
 	return epoch - port_min(lag, r->table.evictions);
 }
 
-/* Row 19: its sender does not reach the leader, but we do.  Once, not in circles. */
+/*
+ * Row 19: pass a FORWARD on to the leader, which its sender cannot reach.  PAXOS_FLAG_RELAYED
+ * limits this to one hop, so that the message cannot loop.
+ */
 static void relay_forward(struct paxos_replica *r, const struct paxos_message *m,
 			  struct paxos_effects *fx)
 {
@@ -74,7 +83,7 @@ static void relay_forward(struct paxos_replica *r, const struct paxos_message *m
 	paxos_send_body(fx, paxos_bit(leader), 0, to.type, paxos_writer_end(&writer, &to));
 }
 
-/* Proposals of others, forwarded to us as the leader. */
+/* A leader queues the proposals that are not known duplicates.  Any other node relays them. */
 void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
 		      struct paxos_effects *fx)
 {

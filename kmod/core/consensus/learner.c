@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Learner: what is chosen, delivered in slot order without gaps.
+ * The learner: finding out which slots are chosen, and delivering them in order without gaps.
  *
- * A leader learns from the votes it counts; a follower from the commit index
- * that rides on the leader's messages, or, in mode broadcast, from the votes, too;
- * who missed something fetches it (catchup.c).
+ * Both variants of Paxos Made Simple, section 2.3, are supported.  With learn leader, only the
+ * leader counts votes (accept.c).  It does not send the chosen values again: a follower already
+ * holds them, and needs only the commit index in the leader's messages (rule 5).  With learn
+ * broadcast, every node also counts the votes.  A node that missed a slot fetches it (catchup.c).
+ *
+ * This file owns @r->learner, and advances @r->commit and @r->delivered.  The commit index advances
+ * in the steps for messages and completed writes, and the flush delivers the slots.
  */
 #include "../state/state.h"
 
@@ -16,8 +20,9 @@ static void advance_commit(struct paxos_replica *r)
 }
 
 /*
- * Move the commit index over what is known to be chosen.  Not farther than who is outvoted
- * delivers: when it starts again, it delivers through there before any peer has its say.
+ * Advance the commit index over the slots that are known to be chosen.  An outvoted node does not
+ * advance it: after a restart, it would deliver through that index before any peer could contradict
+ * its membership.
  */
 void paxos_learner_advance(struct paxos_replica *r)
 {
@@ -32,9 +37,9 @@ void paxos_learner_advance(struct paxos_replica *r)
 }
 
 /*
- * The owner of @ballot says that all up to @commit is chosen.  Rule 5: it vouches
- * for a slot only towards copies accepted at exactly its ballot; any other copy
- * may differ from what was chosen, and is fetched.
+ * The owner of @ballot announces that all slots through @commit are chosen.  Rule 5: this applies
+ * only to copies accepted at exactly @ballot.  Any other copy may differ from the chosen entry, so
+ * that slot is fetched.
  */
 void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 {
@@ -52,7 +57,7 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 		at = paxos_slot_at(r, slot);
 		if (!at)
 			break;
-		/* A value that is lost here is fetched first (rule 9). */
+		/* A value that is corrupt on this node must be fetched first (rule 9). */
 		if (at->ballot == ballot && !at->learned && !at->faulty)
 			at->chosen = true;
 		if (!at->chosen)
@@ -63,12 +68,12 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 	paxos_learner_advance(r);
 }
 
-/* ---- learn broadcast: acceptors tell everybody, and everybody counts ---- */
+/* ---- learn broadcast: acceptors send ACCEPTED to all members, and each one counts ---- */
 
 /*
- * One vote per member, slot and ballot; of lower ballots none is needed (rule 4).
- * Rule 5: our own copy is what was chosen only if it was accepted at exactly that
- * ballot.  If it was not, or came not at all, a peer tells when it has delivered it.
+ * Count @member's vote.  Only the highest ballot seen in the slot is counted, and each member once
+ * (rule 4).  Rule 5: this node's copy is the chosen entry only if it was accepted at exactly that
+ * ballot.  Otherwise, or without a copy, the slot is fetched from a peer that has delivered it.
  */
 static void count_broadcast_vote(struct paxos_replica *r, struct paxos_slot *slot, u64 ballot,
 				 u8 member)
@@ -79,15 +84,15 @@ static void count_broadcast_vote(struct paxos_replica *r, struct paxos_slot *slo
 		slot->votes = 0;
 	slot->vote_ballot = ballot;
 	slot->votes |= paxos_bit(member);
-	/* Farther ahead it is not known yet whose votes count (rule 13). */
+	/* Beyond the window, the slot's voters are not known yet (rule 13). */
 	if (slot->slot <= r->delivered + PAXOS_WINDOW && slot->ballot == ballot &&
 	    !slot->learned && !slot->faulty && paxos_is_majority(r, slot->slot, slot->votes))
 		slot->chosen = true;
 }
 
 /*
- * Votes for somebody else's ballot.  Who proposes at a ballot of its own learns
- * nothing besides (rule 5).
+ * Count the broadcast votes (phase 2b) for another node's ballot.  A candidate or leader ignores
+ * them, because its own ballot decides its slots (rule 5).
  */
 void paxos_learner_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -110,7 +115,7 @@ void paxos_learner_on_accepted(struct paxos_replica *r, const struct paxos_messa
 	paxos_learner_advance(r);
 }
 
-/* Rule 1: our own votes count when they are durable. */
+/* Rule 1: with learn broadcast, this node's own votes count once they are durable. */
 void paxos_learner_written(struct paxos_replica *r)
 {
 	struct paxos_slot *at;
@@ -126,7 +131,7 @@ void paxos_learner_written(struct paxos_replica *r)
 	paxos_learner_advance(r);
 }
 
-/* The next chosen slot, once, to the outside; false if its effects find no room. */
+/* Apply the next chosen slot to the table and pass it to the caller; false if @fx is full. */
 static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_slot *at = paxos_slot_at(r, r->delivered + 1);
@@ -134,30 +139,33 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	u64 first;
 
 	if (fx->chosens == PAXOS_CHOSEN_MAX || !core_check(r, at) ||
-	    /* Rule 13: of a configuration nothing can be lost, or the node has forgotten. */
+	    /* Rule 13: a CONFIG is never faulty, because losing one invokes rule 7. */
 	    !core_check(r, at->entry.type != PAXOS_ENTRY_CONFIG || at->entry.value.data) ||
-	    /* Several callers may wait for one client's proposal. */
+	    /* Several requests may be waiting for the same client proposal. */
 	    fx->answers + PAXOS_CLIENTS_OUTSTANDING > PAXOS_ANSWERS_MAX)
 		return false;
 	chosen = &fx->chosen[fx->chosens++];
 	chosen->slot = at->slot;
 	chosen->ballot = at->learned ? at->learned : at->ballot;
-	/* Rule 8: the second time it is a no-op. */
+	/* Rule 8: a proposal that is chosen a second time is delivered as a no-op. */
 	chosen->type = paxos_table_apply(&r->table, &at->entry, &first);
 	chosen->repair = false;
 	chosen->entry = at->entry;
 	if (at->entry.type != PAXOS_ENTRY_NOOP && r->pending.unanswered)
 		paxos_pending_delivered(r, chosen, first, fx);
 	r->delivered++;
-	if (chosen->type == PAXOS_ENTRY_CONFIG || r->delivered + 1 ==
-	    r->table.newest.slot + PAXOS_WINDOW)
+	if (chosen->type == PAXOS_ENTRY_CONFIG ||
+	    r->delivered + 1 == r->table.newest.slot + PAXOS_WINDOW)
 		paxos_membership_changed(r, chosen->type == PAXOS_ENTRY_CONFIG);
 	if (at->faulty && !paxos_repair_add(r, at->slot))
 		r->forgotten = true;
 	return true;
 }
 
-/* Whose members are wrong would take values for no-ops, and no-ops for values (rule 8). */
+/*
+ * Deliver as many chosen slots as fit in @fx.  An outvoted node delivers nothing: deduplication
+ * depends on its member list, which may be wrong (rule 8).
+ */
 void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	while (r->delivered < r->commit && !r->failed && !r->crosscheck.outvoted &&
@@ -166,15 +174,15 @@ void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * An idle node writes down how far the log is chosen, so that a restart begins
- * there.  Not at once: with traffic it rides on the next batch for nothing.  A journal that
- * is all but full takes it only if there is nothing else to trim to (rule 6).
+ * Record the commit index of an idle node, so that a restart can deliver through it.  This is
+ * delayed because, under load, the next batch carries the index without an extra write.  A nearly
+ * full journal gets the record only if no trim is possible without it (rule 6).
  */
 void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (r->journal.commit.value == r->commit ||
-	    r->now_us - r->moved_us < PAXOS_COMMIT_LAZY_US ||
-	    r->failed || (r->journal.low && r->journal.commit.value > r->trim))
+	    r->now_us - r->moved_us < PAXOS_COMMIT_LAZY_US || r->failed ||
+	    (r->journal.low && r->journal.commit.value > r->trim))
 		return;
 	paxos_record_commit(r, fx);
 	fx->batch->urgent = true;

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * No-ops: filling a slot, raising the log format, and seeding a new log.
+ *
+ * As in Paxos Made Simple, section 3, a no-op fills a slot that has no value.  Here it can also
+ * raise the log format for the slots after it, and in slot 1 it carries the seed of the log's
+ * identity (../README.md, "Log formats" and "Log identity").
+ *
+ * This file sets @r->proposer.format_slot.  propose.c builds no-ops in the leader's flush.
  */
 #include "../state/state.h"
 
 /*
- * The newest version that all founders support.  For a founder that this incarnation has not
- * heard from, use what was recorded at the bootstrap: slot 1 is the only chance to get a seed.
+ * The newest log format that all founders support.  For a founder without a session, use the format
+ * recorded at the bootstrap instead of waiting: only slot 1 can give the log a seed.
  */
 u8 paxos_founders_log_format(const struct paxos_replica *r)
 {
@@ -21,7 +27,10 @@ u8 paxos_founders_log_format(const struct paxos_replica *r)
 	return log_format;
 }
 
-/* The newest version that every member knows, as it says in its present life. */
+/*
+ * The newest log format that every member's current incarnation supports.  After slot 1, a member
+ * that is out of contact keeps the log at its current format.
+ */
 static u16 common_log_format(const struct paxos_replica *r)
 {
 	u16 log_format = PAXOS_LOG_FORMAT;
@@ -39,7 +48,7 @@ static u16 common_log_format(const struct paxos_replica *r)
 	return log_format;
 }
 
-/* Is a caller on any member waiting for finalization? */
+/* Is an administrator on any member waiting for the upgrade to be finalized? */
 static bool is_requested(const struct paxos_replica *r)
 {
 	unsigned int i;
@@ -50,7 +59,7 @@ static bool is_requested(const struct paxos_replica *r)
 	return r->upgrade.announced;
 }
 
-/* Should our next no-op raise them?  Once is enough, as long as that slot is open. */
+/* Should the next no-op raise the log format?  Only one such no-op is undelivered at a time. */
 bool paxos_noop_raises_format(const struct paxos_replica *r)
 {
 	return r->table.log_format < PAXOS_LOG_FORMAT &&
@@ -70,7 +79,7 @@ static void put_seed(const struct paxos_replica *r, struct paxos_proposal_id *id
 	id->nonce = r->settings.nonce;
 }
 
-/* What fills the next slot, where there is nothing else to propose. */
+/* Build the no-op for the next slot.  Its type is PAXOS_ENTRY_FORMAT if it raises the format. */
 struct paxos_entry paxos_noop(struct paxos_replica *r)
 {
 	struct paxos_entry noop = {

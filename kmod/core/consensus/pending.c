@@ -1,24 +1,28 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Pending: this node's own proposals, from the caller to the answer.
+ * Pending proposals: this node's own proposals, from submission until they are answered.
  *
- * They wait until there is a leader to take them: so long they can be withdrawn
- * without a trace.  From the moment one leaves it bears an id, and is tried
- * again and again until it is delivered, even if its caller gave up (rules 8
- * and 11); it is answered when its slot is delivered here.
+ * A proposal first *waits* until it can be given a slot or be forwarded to the leader.  Until then
+ * it can be withdrawn, so that it is never chosen.  Next it is *issued*: it gets an id and becomes
+ * outstanding.  An outstanding proposal is retried until it is delivered, even if its request was
+ * cancelled (rules 8 and 11).  It is answered when this node delivers its slot.  Paxos Made Simple
+ * does not cover retries or duplicates of a command.
  *
- * A client's proposal differs, because the client may also submit it through other nodes.  It
- * is retried only while its caller waits, and is never reported as withdrawn.
+ * A proposal with a client id differs, because the client may also submit it through other nodes.
+ * It is retried only while its request waits, and is never reported as withdrawn.
+ *
+ * This file owns @r->pending.  Steps add and cancel proposals, and the flush forwards, retries and
+ * answers them.  A leader's proposals are issued from propose.c.
  */
 #include "../state/state.h"
 
-/* All that left: own ones by sequence, then clients'. */
+/* outstanding_at() indexes the proposals without a client id first, then those with one. */
 #define OUTSTANDING_MAX	(PAXOS_DEDUP_WINDOW + PAXOS_CLIENTS_OUTSTANDING)
 
 static struct paxos_outstanding *outstanding_at(struct paxos_replica *r, u32 i)
 {
 	return i < PAXOS_DEDUP_WINDOW ? &r->pending.outstanding[i] :
-					  &r->pending.client[i - PAXOS_DEDUP_WINDOW];
+					&r->pending.client[i - PAXOS_DEDUP_WINDOW];
 }
 
 static void answer_outcome(struct paxos_effects *fx, u64 cookie, enum paxos_outcome outcome)
@@ -38,8 +42,9 @@ static void answer_unsent(struct paxos_effects *fx, const struct paxos_waiting *
 }
 
 /*
- * It was delivered in slot @first, or, if that is 0, was or will never be.  Of a
- * client's it is known which; of an own one it is not (rule 11).
+ * Answer a proposal that needs no further attempt.  A client's proposal was delivered in slot
+ * @first, or is stale if @first is 0.  For any other proposal, the table does not show whether it
+ * was delivered or superseded, so the outcome is unknown (rule 11).
  */
 static void answer_delivered(struct paxos_effects *fx, u64 cookie, bool client, u64 first)
 {
@@ -54,7 +59,10 @@ static void answer_delivered(struct paxos_effects *fx, u64 cookie, bool client, 
 	paxos_answer(fx, cookie, &a);
 }
 
-/* Only members propose: of nobody else is anything delivered (rules 7, 13). */
+/*
+ * May this node propose?  It must be a member and have its durable state (rules 7, 13).  Proposals
+ * from non-members are never delivered.
+ */
 bool paxos_pending_allowed(const struct paxos_replica *r)
 {
 	return !r->failed && !r->forgotten && !r->founder.displaced_by &&
@@ -70,7 +78,10 @@ static bool delivered_already(struct paxos_replica *r, const struct paxos_waitin
 	return w->client && paxos_table_delivered(&r->table, &id, first);
 }
 
-/* Take a proposal in; false without room.  The value's buffer is referenced. */
+/*
+ * Queue a proposal and take a reference to its value, or answer it at once if it is refused or
+ * already delivered.  Returns false, without any change, if the queue is full.
+ */
 bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *waiting,
 		       struct paxos_effects *fx)
 {
@@ -111,7 +122,7 @@ static void drop_waiting(struct paxos_waiting *w)
 	*w = (struct paxos_waiting) {};
 }
 
-/* Place @hole is free: those behind it move up, so that it does not count as taken. */
+/* Close the gap at index @hole, so that a withdrawn proposal does not occupy the queue. */
 static void remove_waiting(struct paxos_replica *r, u32 hole)
 {
 	for (; hole + 1 != r->pending.waiting_tail; hole++)
@@ -128,7 +139,10 @@ static void release_outstanding(struct paxos_replica *r, struct paxos_outstandin
 	o->cookie = 0;
 }
 
-/* The caller waits no longer: what never left is withdrawn, the rest is unknown (rule 11). */
+/*
+ * Cancel the request @cookie.  A waiting proposal is withdrawn; the outcome of an issued one is
+ * unknown (rule 11).
+ */
 void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effects *fx)
 {
 	u32 i;
@@ -156,7 +170,7 @@ void paxos_pending_cancel(struct paxos_replica *r, u64 cookie, struct paxos_effe
 	}
 }
 
-/* When it is to be offered again; 0: at once. */
+/* When @o is due for a retry; 0 means at once. */
 static u64 retry_at(const struct paxos_replica *r, const struct paxos_outstanding *o)
 {
 	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->pending.next_hop, o->resent) : 0;
@@ -172,7 +186,7 @@ static struct paxos_outstanding *find_free_client(struct paxos_replica *r)
 	return NULL;
 }
 
-/* Of what type is the next proposal to leave?  0: none waits. */
+/* The entry type of the oldest waiting proposal; 0 if none is waiting. */
 u8 paxos_pending_next(const struct paxos_replica *r)
 {
 	return r->pending.waiting_head == r->pending.waiting_tail ? 0 :
@@ -180,8 +194,9 @@ u8 paxos_pending_next(const struct paxos_replica *r)
 }
 
 /*
- * The next proposal leaves: it gets its id and joins the outstanding ones.
- * NULL if none waits, or if sequence s - W is not delivered yet (rule 8).
+ * Issue the oldest waiting proposal: give it its id and make it outstanding.  Returns NULL if none
+ * is waiting, or if no element is free for it.  A sequence number can therefore be used only after
+ * the one that is PAXOS_DEDUP_WINDOW lower has been delivered (rule 8).
  */
 struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 {
@@ -190,8 +205,8 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 
 	if (r->pending.waiting_head == r->pending.waiting_tail)
 		return NULL;
-	o = w->client ?
-	    find_free_client(r) : &r->pending.outstanding[r->pending.sequence % PAXOS_DEDUP_WINDOW];
+	o = w->client ? find_free_client(r) :
+			&r->pending.outstanding[r->pending.sequence % PAXOS_DEDUP_WINDOW];
 	if (!o || o->entry.type)
 		return NULL;
 	*o = (struct paxos_outstanding) {
@@ -217,7 +232,7 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 	return o;
 }
 
-/* Does any own proposal wait, or lack an answer? */
+/* Is any local proposal waiting or outstanding? */
 bool paxos_pending_any(const struct paxos_replica *r)
 {
 	return r->pending.waiting_head != r->pending.waiting_tail || r->pending.unanswered;
@@ -241,10 +256,11 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 }
 
 /*
- * A proposal was chosen: if it is this node's, or came through it, answer it.
- * A client's is answered with the slot that it got @first.  An own one delivered
- * as a no-op before it was answered is another start's, a restored image's: what
- * became of it cannot be told.
+ * @chosen is being delivered.  Answer the outstanding proposals with its id, if there are any.  A
+ * client's proposal is answered with @first, the slot in which it was first delivered.
+ *
+ * If any other proposal is delivered as a no-op while it is still outstanding, it collided with
+ * another run of this node, such as one from a stale disk copy.  Its outcome is then unknown.
  */
 void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 			     u64 first, struct paxos_effects *fx)
@@ -273,7 +289,7 @@ void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen 
 	release_outstanding(r, o);
 }
 
-/* There is a new leader: all that is outstanding is offered to it at once. */
+/* The leader has changed: make all outstanding proposals due for a retry at once. */
 void paxos_pending_retry_all(struct paxos_replica *r)
 {
 	u32 i;
@@ -285,12 +301,13 @@ void paxos_pending_retry_all(struct paxos_replica *r)
 	}
 }
 
+/* Is @o a client's proposal that is too old for a duplicate to be detected (format/clients.c)? */
 static bool has_expired(const struct paxos_replica *r, const struct paxos_outstanding *o)
 {
 	return o->entry.id.client && paxos_clients_expired(&r->table, o->epoch);
 }
 
-/* Gathers proposals into FORWARDs. */
+/* Collects proposals into FORWARD messages. */
 struct forwards {
 	struct paxos_writer writer;
 	u16 flags;
@@ -314,7 +331,7 @@ static void forwards_add(struct paxos_replica *r, struct paxos_effects *fx, stru
 	struct paxos_item item = { .slot = o->epoch, .entry = o->entry };
 	u32 size = sizeof(struct paxos_wire_entry) + paxos_entry_size(&o->entry);
 
-	/* A leader of version 0.1.0 would not drop it. */
+	/* Drop an expired proposal here, because a leader of version 0.1.0 would not. */
 	if (has_expired(r, o))
 		return;
 	if (f->open && (f->flags != flags || f->writer.used + size > PAXOS_BODY_TARGET))
@@ -327,7 +344,10 @@ static void forwards_add(struct paxos_replica *r, struct paxos_effects *fx, stru
 	core_check(r, paxos_writer_entry(&f->writer, &item));
 }
 
-/* Expired, or delivered unnoticed: in a slot that a snapshot covers, or before it was sent. */
+/*
+ * Answer and release @o if it has expired or is already delivered, and return true if so.  A
+ * delivery goes unnoticed if a snapshot covers its slot, or if it happened before @o was issued.
+ */
 static bool resolve_if_settled(struct paxos_replica *r, struct paxos_outstanding *o,
 			       struct paxos_effects *fx)
 {
@@ -345,8 +365,9 @@ static bool resolve_if_settled(struct paxos_replica *r, struct paxos_outstanding
 }
 
 /*
- * The next outstanding proposal that is due, from number *@i on; NULL at the
- * end.  Nobody looks through all of them before one can be due again.
+ * Returns the next outstanding proposal that is due for a retry, from index *@i on, or NULL at the
+ * end.  The scan is skipped before @r->pending.retry_us, and recomputes that time.  A loop that
+ * stops early must therefore set it.
  */
 static struct paxos_outstanding *next_due(struct paxos_replica *r, u32 *i,
 					  struct paxos_effects *fx)
@@ -377,7 +398,7 @@ static void note_attempt(struct paxos_replica *r, struct paxos_outstanding *o)
 	r->pending.retry_us = port_min(r->pending.retry_us, retry_at(r, o));
 }
 
-/* As leader: what left for an earlier leader, or fell out of the queue, gets a slot here. */
+/* As leader: queue the due proposals that went to an earlier leader or were dropped here. */
 static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
@@ -394,7 +415,7 @@ static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 }
 
-/* Is @o still on its way to @next_hop, or has the present leader proposed it already? */
+/* Is @o still in flight to @next_hop, or has the current leader already proposed it? */
 static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstanding *o, u8 next_hop)
 {
 	const struct paxos_slot *at;
@@ -410,6 +431,7 @@ static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstandi
 	return false;
 }
 
+/* Forward the retries that are due, then the waiting proposals.  @leader may also be a relay. */
 static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
 {
 	struct paxos_outstanding *o;
@@ -431,7 +453,7 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 			r->pending.retry_us = r->now_us;
 			break;
 		}
-		/* A leader that begins has enough to do. */
+		/* Spread the retries out, so that they do not overload a new leader. */
 		if (bytes >= most) {
 			r->pending.retry_us = r->now_us + paxos_heartbeat_us(r) / 4;
 			break;
@@ -440,7 +462,7 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 		bytes += o->entry.value.length;
 		forwards_add(r, fx, &f, leader, o, PAXOS_FLAG_RETRY);
 	}
-	/* No more than the leader's socket has room for, beside those of others. */
+	/* Limit the bytes in flight, because all followers share the leader's socket buffer. */
 	while (paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) &&
 	       r->pending.unanswered_bytes < PAXOS_FORWARD_BYTES) {
 		o = paxos_pending_issue(r);
@@ -451,7 +473,10 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 	forwards_close(fx, &f, leader);
 }
 
-/* What waits, but CONFIGs if @values, never left, and never will: say so at once. */
+/*
+ * Answer the waiting proposals with @outcome and drop them.  With @values, keep a CONFIG.
+ * Proposals whose answer does not fit in @fx are kept for a later flush.
+ */
 static void refuse_waiting(struct paxos_replica *r, struct paxos_effects *fx,
 			   enum paxos_outcome outcome, bool values)
 {
@@ -460,8 +485,7 @@ static void refuse_waiting(struct paxos_replica *r, struct paxos_effects *fx,
 
 	for (from = r->pending.waiting_head; from != r->pending.waiting_tail; from++) {
 		w = &r->pending.waiting[from % PAXOS_WAITING_MAX];
-		if (fx->answers == PAXOS_ANSWERS_MAX ||
-		    (values && w->type != PAXOS_ENTRY_VALUE)) {
+		if (fx->answers == PAXOS_ANSWERS_MAX || (values && w->type != PAXOS_ENTRY_VALUE)) {
 			r->pending.waiting[to++ % PAXOS_WAITING_MAX] = *w;
 			continue;
 		}
@@ -471,7 +495,7 @@ static void refuse_waiting(struct paxos_replica *r, struct paxos_effects *fx,
 	r->pending.waiting_tail = to;
 }
 
-/* Is a change of the configuration among them? */
+/* Is this node's CONFIG proposal waiting or outstanding? */
 static bool has_config_proposal(struct paxos_replica *r)
 {
 	u32 i;
@@ -485,7 +509,10 @@ static bool has_config_proposal(struct paxos_replica *r)
 	return false;
 }
 
-/* No member any more: nobody takes what left, or says what became of it. */
+/*
+ * This node may not propose any more.  Withdraw the waiting proposals, and answer the outstanding
+ * ones as unknown, because it can neither retry them nor rely on learning their outcome.
+ */
 static void abandon_proposals(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
@@ -504,8 +531,9 @@ static void abandon_proposals(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * Row 19: the leader if we reach it, else a peer that hears one and passes things on.  What
- * does not leave for a leader that may be gone can be withdrawn.
+ * Row 19: the member to send proposals and barriers to.  This is the leader if the link to it
+ * works, or else a peer that has a leader and can relay.  Returns -1 if there is neither.
+ * Proposals then keep waiting, so they can still be withdrawn.
  */
 int paxos_pending_next_hop(const struct paxos_replica *r)
 {
@@ -530,7 +558,10 @@ static void renew_epoch(const struct paxos_table *t, u64 client, u64 sequence, u
 		*epoch = paxos_clients_stamp(t, client, sequence);
 }
 
-/* While this node sees every slot, proposals that are still undelivered need not expire. */
+/*
+ * Renew the epochs of the clients' proposals that are still undelivered.  They need not expire
+ * while this node applies every slot, because it would notice their delivery.
+ */
 static void renew_epochs(struct paxos_replica *r)
 {
 	struct paxos_outstanding *o;
@@ -546,6 +577,7 @@ static void renew_epochs(struct paxos_replica *r)
 	}
 }
 
+/* Refuse the proposals that cannot succeed, and forward or retry the others. */
 void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (!paxos_pending_any(r))
@@ -563,7 +595,7 @@ void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		requeue_due(r, fx);
 		return;
 	}
-	/* In mode basic every node proposes its own (basic.c). */
+	/* In mode basic, each node runs its own ballot instead of forwarding (leader/basic.c). */
 	if (!r->confirmed || paxos_is_basic(r))
 		return;
 	r->pending.next_hop = paxos_pending_next_hop(r);
@@ -571,6 +603,7 @@ void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		forward_proposals(r, fx, r->pending.next_hop);
 }
 
+/* Release the values of all proposals without answering them, when the replica is destroyed. */
 void paxos_pending_clear(struct paxos_replica *r)
 {
 	u32 i;

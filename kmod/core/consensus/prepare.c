@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Phase 1 of the proposer: sending PREPARE and collecting the promises.
+ * Phase 1 of the proposer: sending PREPARE (phase 1a) and collecting the promises.
+ *
+ * As in section 3 of Paxos Made Simple, one PREPARE covers all slots after the commit index.  For
+ * each slot, this file keeps the reported entry with the highest ballot, which propose.c then
+ * proposes (phase 2a).
+ *
+ * There are three departures from the paper.  A promise may arrive in several parts, and counts
+ * only when it is complete (rule 4).  It omits the slots through its sender's commit index, which
+ * the new leader fetches instead of proposing in them.  It may also report that an accepted value
+ * is corrupt (faulty.c).
+ *
+ * This file owns @r->phase1, each peer's @collected and each slot's @report.  It runs when this
+ * node becomes a candidate, and in the steps for a PROMISE, a completed write and a tick.
  */
 #include "../state/state.h"
 
@@ -22,8 +34,8 @@ void paxos_prepare_begin(struct paxos_replica *r)
 }
 
 /*
- * What a promise says of one slot; false without room for it.  Phase 2a: the
- * value is the one with the highest ballot among all promises.
+ * Merge the entry that @member's promise reports for @slot, keeping the one with the highest ballot
+ * for phase 2a.  Returns false if the list of FAULTY reports is full.
  */
 static bool merge_report(struct paxos_replica *r, struct paxos_slot *slot,
 			 const struct paxos_item *item, u8 member)
@@ -42,7 +54,7 @@ static bool merge_report(struct paxos_replica *r, struct paxos_slot *slot,
 	return true;
 }
 
-/* The candidate's own promise, once durable, says what its acceptor holds. */
+/* Phase 1b of this node's own acceptor, without a message.  Fails like merge_report(). */
 static bool merge_own_promise(struct paxos_replica *r)
 {
 	struct paxos_item item;
@@ -62,8 +74,9 @@ static bool merge_own_promise(struct paxos_replica *r)
 }
 
 /*
- * A promise for all slots from the first on, which tells that all up to @commit is
- * chosen: we propose nothing there, but fetch it.
+ * Count @member's complete promise; a majority makes the candidate the leader.  The slots through
+ * @commit are chosen and were not reported, so this node must fetch them and must not propose in
+ * them.
  */
 static void promise_complete(struct paxos_replica *r, u8 member, u64 commit)
 {
@@ -84,14 +97,15 @@ static void send_prepare(struct paxos_replica *r, struct paxos_effects *fx, u32 
 		.commit = r->commit,
 	};
 
-	/* Rule 3: it leaves when our own promise to this ballot is durable. */
+	/* Rule 3: hold the PREPARE until this node's own promise to the ballot is durable. */
 	if (paxos_effects_fit(fx, PAXOS_BODY_SIZE))
 		paxos_send(fx, to, r->phase1.ballot_lsn, &m);
 }
 
 /*
- * Whose promise is of use: voters, of either configuration.  If a value is lost
- * (rule 9) anybody may hold a copy, and acceptors are all.
+ * The members whose promise is still wanted: the voters of either configuration.  After a FAULTY
+ * report (rule 9), non-voters are included, because every member is an acceptor and may hold an
+ * intact copy.
  */
 static u32 missing_promises(const struct paxos_replica *r)
 {
@@ -100,8 +114,9 @@ static u32 missing_promises(const struct paxos_replica *r)
 }
 
 /*
- * Ask for promises for all slots that we do not know to be chosen.  Who has begun
- * to answer is asked the same again, so that its fragments add up.
+ * Phase 1a: request the missing promises, for all slots after the commit index.  A member whose
+ * reply has begun to arrive gets the same first slot as before, so that it repeats the same reply
+ * and the parts can be combined.
  */
 void paxos_prepare_send(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -119,8 +134,8 @@ void paxos_prepare_send(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
- * Begin or go on with the fragments of one answer; false if this is of another,
- * or came already (rule 4).
+ * Record the arrival of one PROMISE part.  A part of a newer reply restarts the collection.
+ * Returns false if the part is invalid, is a duplicate or belongs to an older reply (rule 4).
  */
 static bool collect_part(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -157,9 +172,10 @@ void paxos_prepare_forget_member(struct paxos_replica *r, unsigned int member)
 }
 
 /*
- * Something is known to have been chosen at @ballot.  If we proposed it again at a lower
- * one, that would be taken for the one that chose it, and copies of ballots in between for
- * what was chosen (holds_chosen() in catchup.c).  So ballots of ours are above it.
+ * An entry is known to be chosen, and is held at @ballot.  Give up any lower ballot of this node's
+ * own, and use only higher ones later.  If this node proposed the entry again at a lower ballot,
+ * peers would take that for the ballot that chose it.  They could then mistake a copy accepted at a
+ * ballot in between for the chosen entry (holds_chosen() in catchup.c).
  */
 void paxos_prepare_saw_chosen(struct paxos_replica *r, u64 ballot)
 {
@@ -168,7 +184,10 @@ void paxos_prepare_saw_chosen(struct paxos_replica *r, u64 ballot)
 		paxos_become_follower(r);
 }
 
-/* Merge what a fragment reports; false if some of it is out of our reach as yet. */
+/*
+ * Merge the entries of one PROMISE part.  Returns false if a slot does not fit in memory yet, if
+ * the list of FAULTY reports is full, or if an entry has ended this node's ballot.
+ */
 static bool merge_part(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	struct paxos_cursor cursor = {};
@@ -192,8 +211,8 @@ static bool merge_part(struct paxos_replica *r, const struct paxos_message *m, u
 }
 
 /*
- * Rule 4: a promise for another ballot, or another question, is ignored.  It has
- * to cover all slots that we may still propose in.
+ * Rule 4: a PROMISE counts only for this node's current ballot, and once for each member.  It must
+ * also cover every slot in which this node may still propose.
  */
 static bool promise_fits(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -218,8 +237,9 @@ bool paxos_prepare_collecting(const struct paxos_replica *r, u64 since_us)
 }
 
 /*
- * Rule 13: promises may come, and count, long after we began to lead: of new
- * voters, or of those that were away.
+ * Collect one part of a promise (phase 1b).  Unlike in the paper, promises still count after this
+ * node has become the leader: a later configuration may need those of new voters, or of voters that
+ * were down (rule 13).
  */
 void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
@@ -232,15 +252,15 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 		full = r->phase1.faults == PAXOS_FAULTS_MAX;
 		paxos_prepare_discard_parts(r, from);
 		/*
-		 * Out of reach: we lag too far to lead, and a candidate learns
-		 * nothing (rule 5).  So catch up first; somebody else may lead
-		 * meanwhile.  A leader asks again later.
+		 * If a slot did not fit in memory, this node lags too far to lead.  A candidate
+		 * cannot learn slots (rule 5), so it steps down to catch up, and another node may
+		 * lead meanwhile.  A leader repeats its PREPARE later.
 		 */
 		if (!paxos_leads(r) && !full)
 			paxos_become_follower(r);
 		return;
 	}
-	/* A candidate keeps its round while fragments still arrive. */
+	/* A candidate does not time out while parts are still arriving. */
 	if (!paxos_leads(r))
 		r->deadline_us = port_max(r->deadline_us, r->now_us + paxos_election_us(r));
 	if (c->received == c->count)
@@ -256,6 +276,7 @@ void paxos_prepare_written(struct paxos_replica *r)
 		promise_complete(r, r->self, r->commit);
 }
 
+/* Once per heartbeat interval, repeat the PREPARE to the members whose promise is missing. */
 void paxos_prepare_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (r->ballot && paxos_is_durable(r, r->phase1.ballot_lsn) && missing_promises(r) &&

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Proposer: phase 1 once per leadership, phase 2 per batch of values.
+ * Phase 2a of the proposer: deciding which entry to propose in each slot.
  *
- * Paxos Made Simple, 2.2 and 3.  A candidate gathers promises of a majority;
- * then, as leader, it first proposes again what they report, fills holes with
- * no-ops, adds a no-op of its own, and goes on with new values.  Votes count
- * per slot and per ballot (rule 4).
+ * This follows sections 2.2 and 3 of Paxos Made Simple.  A new leader first proposes the entries
+ * that the promises reported (prepare.c), and fills the gaps between them with no-ops.  It then
+ * proposes new values, at most PAXOS_WINDOW slots (the paper's alpha) beyond the last delivered
+ * one.  accept.c builds the ACCEPTs, and counts the votes for each slot and ballot (rule 4).
+ *
+ * Unlike in the paper, a leader in mode multi proposes one more no-op before any new value, so that
+ * its ballot decides a slot even if the group is idle.  It also limits the bytes of its undecided
+ * values (PAXOS_OPEN_BYTES).
+ *
+ * This file owns @r->proposer.  Proposals are made only in the flush, so that the values of many
+ * steps share one ACCEPT and one journal write.
  */
 #include "../state/state.h"
 
@@ -13,7 +20,10 @@
 void paxos_propose_begin(struct paxos_replica *r)
 {
 	r->proposer.next_slot = port_max(r->commit, r->phase1.reported_commit) + 1;
-	/* A log without a slot cannot be trimmed; yet barriers take room, too. */
+	/*
+	 * Mode basic needs the no-op only in an empty log: barriers also use journal space, and a
+	 * log without a slot cannot be trimmed.
+	 */
 	r->proposer.noop_due = !paxos_is_basic(r) ||
 			       (r->proposer.next_slot == 1 && !paxos_pending_any(r));
 	r->proposer.open_bytes = 0;
@@ -21,8 +31,8 @@ void paxos_propose_begin(struct paxos_replica *r)
 }
 
 /*
- * Room for one more slot in the journal, and for what it may send.  Values leave some for a
- * step: no heartbeat is to wait for the disk.
+ * Do the batch and the effects have room to propose @entry?  Room for one more step is left in the
+ * batch, so that a heartbeat does not have to wait for the disk.
  */
 static bool can_fit_slot(const struct paxos_effects *fx, const struct paxos_entry *entry)
 {
@@ -32,8 +42,8 @@ static bool can_fit_slot(const struct paxos_effects *fx, const struct paxos_entr
 }
 
 /*
- * Phase 2a for @slot, the next one, and our own acceptor's 2b: it votes when durable.  There
- * is room.
+ * Phase 2a: propose @entry in @slot, which must be the next slot.  This node's own acceptor accepts
+ * it at once (phase 2b), and that vote counts when it is durable.  Requires can_fit_slot().
  */
 static bool propose_in(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a,
 		       struct paxos_slot *slot, const struct paxos_entry *entry)
@@ -45,7 +55,7 @@ static bool propose_in(struct paxos_replica *r, struct paxos_effects *fx, struct
 	slot->ballot = r->ballot;
 	slot->vote_ballot = r->ballot;
 	slot->votes = 0;
-	/* What is known to be chosen is said again, but waits for no votes. */
+	/* A slot that is known to be chosen is sent again, but needs no votes. */
 	slot->proposed = !slot->chosen;
 	slot->sent_us = r->now_us;
 	slot->resent = 0;
@@ -57,10 +67,9 @@ static bool propose_in(struct paxos_replica *r, struct paxos_effects *fx, struct
 	return true;
 }
 
-/* False without room for it. */
+/* Propose @entry in the next slot.  Returns false if there is no room for it. */
 static bool propose_entry(struct paxos_replica *r, struct paxos_effects *fx,
-			  struct paxos_accepts *a,
-			  const struct paxos_entry *entry)
+			  struct paxos_accepts *a, const struct paxos_entry *entry)
 {
 	struct paxos_slot *slot = paxos_slot_alloc(r, r->proposer.next_slot);
 
@@ -68,15 +77,18 @@ static bool propose_entry(struct paxos_replica *r, struct paxos_effects *fx,
 }
 
 /*
- * A change of members that was under way when this node went on alone.  Nobody is left to
- * ask for it, and it may take out this very node.
+ * Is the reported entry a membership change that was undecided when this node was salvaged?  Its
+ * requester no longer exists, and the change might remove the only survivor.
  */
 static bool is_abandoned_config(const struct paxos_replica *r, const struct paxos_slot *at)
 {
 	return at->report.type == PAXOS_ENTRY_CONFIG && at->slot < r->settings.alone;
 }
 
-/* What promises reported for the slot; a no-op if it is free, so that no hole stays. */
+/*
+ * The entry that phase 2a requires for @slot: the chosen one if it is known, or else the reported
+ * one with the highest ballot.  A free slot gets a no-op, so that the log has no gap.
+ */
 static struct paxos_entry recovered_entry(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
@@ -87,9 +99,9 @@ static struct paxos_entry recovered_entry(struct paxos_replica *r, u64 slot)
 }
 
 /*
- * May we propose in the next slot?  A window is open, no more: it is also the alpha
- * of rule 13, and so we know who governs the slot, and need promises from a
- * majority of those.  All that we hold begin early enough: see promise_fits().
+ * May the leader propose in its next slot?  The slot must be in the window, which is also the alpha
+ * of rule 13, so its configuration is known.  A majority of that configuration must have promised.
+ * promise_fits() has checked that each of those promises covers the slot.
  */
 static bool may_propose(struct paxos_replica *r)
 {
@@ -99,7 +111,10 @@ static bool may_propose(struct paxos_replica *r)
 	       paxos_faulty_decided(r, r->proposer.next_slot);
 }
 
-/* What earlier ballots left, and our first no-op. */
+/*
+ * Propose in the slots that earlier ballots left undecided, and then the no-op that begins this
+ * ballot.  Returns true when all of that is done, so that new values may follow.
+ */
 static bool propose_recovered(struct paxos_replica *r, struct paxos_effects *fx,
 			      struct paxos_accepts *a)
 {
@@ -117,13 +132,16 @@ static bool propose_recovered(struct paxos_replica *r, struct paxos_effects *fx,
 	return true;
 }
 
-/* Without room for new values; all else has the reserve (disk/README.md, "A full disk"). */
+/*
+ * Is journal space too short for an entry of @type?  Only values are refused; other entries may use
+ * the reserve (disk/README.md, "A full disk").
+ */
 static bool lacks_space(const struct paxos_replica *r, const struct paxos_effects *fx, u8 type)
 {
 	return type == PAXOS_ENTRY_VALUE && paxos_refuses_values(r, fx);
 }
 
-/* May the leader give @entry a slot?  A CONFIG only when the last change is complete. */
+/* A CONFIG gets a slot only if the last change is complete and no other CONFIG has one. */
 static bool may_admit_config(struct paxos_replica *r, const struct paxos_entry *entry)
 {
 	struct paxos_slot *at;
@@ -141,7 +159,7 @@ static bool may_admit_config(struct paxos_replica *r, const struct paxos_entry *
 	return true;
 }
 
-/* May a proposal be given the next slot?  (rules 8, 13) */
+/* May a proposal be given the next slot (rules 8, 13)? */
 static bool may_admit(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
 {
 	if (entry->id.client)
@@ -149,6 +167,7 @@ static bool may_admit(struct paxos_replica *r, const struct paxos_entry *entry, 
 	return may_admit_config(r, entry);
 }
 
+/* Propose or drop the oldest queued proposal.  Returns false if there is none, or no room. */
 static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_accepts *a)
 {
@@ -157,7 +176,7 @@ static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx,
 
 	if (r->proposer.queue_head == r->proposer.queue_tail)
 		return false;
-	/* Its origin tries again. */
+	/* A proposal that may not have a slot is dropped, and its origin retries it. */
 	if (!lacks_space(r, fx, entry->type) && may_admit(r, entry, queued->epoch) &&
 	    !propose_entry(r, fx, a, entry))
 		return false;
@@ -166,7 +185,10 @@ static bool propose_queued(struct paxos_replica *r, struct paxos_effects *fx,
 	return true;
 }
 
-/* An own proposal leaves this node at the moment it gets a slot, not before. */
+/*
+ * Propose the oldest waiting local proposal.  It is issued only when a slot is available, so that
+ * it can be withdrawn until then.  Returns true if one was issued, even if it was not admitted.
+ */
 static bool propose_own(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a)
 {
 	static const struct paxos_entry largest = { .value.length = PAXOS_VALUE_MAX };
@@ -192,8 +214,8 @@ static bool needs_filler(const struct paxos_replica *r)
 }
 
 /*
- * Rule 13: after a CONFIG the slots that the old configuration still governs are
- * filled at once: the old members can go when all of them are chosen.
+ * Rule 13: after a CONFIG, fill the old configuration's remaining slots with no-ops instead of
+ * waiting for values.  The old members are needed until all of those slots are chosen.
  */
 static bool propose_filler(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_accepts *a)
@@ -206,7 +228,7 @@ static bool propose_filler(struct paxos_replica *r, struct paxos_effects *fx,
 	return propose_entry(r, fx, a, &filler);
 }
 
-/* The log's rules are to change at once. */
+/* If the log format is due to be raised, propose the no-op that raises it (noop.c). */
 static bool propose_format(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_accepts *a)
 {
@@ -219,8 +241,8 @@ static bool propose_format(struct paxos_replica *r, struct paxos_effects *fx,
 }
 
 /*
- * What comes next, at our own ballot.  A slot that is known to be chosen, however that
- * came to be known before those below it were, has its value.
+ * Fill one slot after the recovered ones.  Returns false if no progress is possible.  A slot can be
+ * known to be chosen before the earlier ones are, and must then keep its entry.
  */
 static bool propose_next(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a)
 {
@@ -235,19 +257,20 @@ static bool propose_next(struct paxos_replica *r, struct paxos_effects *fx, stru
 	       propose_own(r, fx, a) || propose_filler(r, fx, a);
 }
 
-/* Is there anything that the next slot could have? */
+/* Is there anything to propose in the next slot, whether or not the window allows it? */
 bool paxos_propose_has_next(const struct paxos_replica *r)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, r->proposer.next_slot);
 
 	return r->proposer.queue_head != r->proposer.queue_tail || paxos_pending_next(r) ||
-	       r->proposer.noop_due ||
-	       r->proposer.next_slot <= r->phase1.reported_slot || (at && at->chosen) ||
-	       needs_filler(r) ||
-	       paxos_noop_raises_format(r);
+	       r->proposer.noop_due || r->proposer.next_slot <= r->phase1.reported_slot ||
+	       (at && at->chosen) || needs_filler(r) || paxos_noop_raises_format(r);
 }
 
-/* Learn broadcast: our own acceptor's 2b, when it is durable; a datagram may get lost. */
+/*
+ * With learn broadcast, send this node's own votes (phase 2b) for the slots from @first on, once
+ * they are durable.  The ACCEPTED is dropped if there is no room, like any lost datagram.
+ */
 static void broadcast_own_votes(struct paxos_replica *r, struct paxos_effects *fx, u64 first)
 {
 	struct paxos_message m = {
@@ -266,7 +289,7 @@ static void broadcast_own_votes(struct paxos_replica *r, struct paxos_effects *f
 			paxos_writer_end(&writer, &m));
 }
 
-/* Propose as far as the window allows.  With @hold, only finish what earlier ballots left. */
+/* Propose as far as the window allows.  With @hold, stop after propose_recovered(). */
 void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool hold)
 {
 	struct paxos_accepts a = {};
@@ -274,7 +297,7 @@ void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool
 
 	if (!paxos_leads(r) || r->failed)
 		return;
-	/* What we have learnt meanwhile, we need not propose. */
+	/* Skip the slots that have been learned in the meantime. */
 	r->proposer.next_slot = port_max(r->proposer.next_slot, r->commit + 1);
 	if (r->journal.low || !paxos_propose_has_next(r)) {
 		paxos_deferred_flush(r, fx, false);
@@ -292,7 +315,7 @@ void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool
 		broadcast_own_votes(r, fx, first);
 }
 
-/* No longer leader or candidate: what was queued is tried again by its origins. */
+/* Give up this node's ballot.  Queued proposals are dropped, and their origins retry them. */
 void paxos_propose_stop(struct paxos_replica *r)
 {
 	struct paxos_proposer *p = &r->proposer;

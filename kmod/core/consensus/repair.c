@@ -1,10 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Repair: fetching and rewriting the values of delivered slots that are corrupt here (rule 9).
+ *
+ * Paxos Made Simple assumes reliable storage, so it has no such step.  A delivered slot is chosen,
+ * so any peer's intact copy can replace the corrupt one without a new ballot.
+ *
+ * This file owns @r->repair and each peer's @loss.  A slot is queued when it is delivered without
+ * its value, or when the caller fails to read it.  The flush's slow path requests one slot at a
+ * time, and the step for a LEARNT or an ACCEPT rewrites it.
  */
 #include "../state/state.h"
 
-/* The first place in the list that is not below @slot. */
+/* The index of the first queued slot that is not below @slot. */
 static u32 repair_position(const struct paxos_replica *r, u64 slot)
 {
 	u32 low = 0, high = r->repair.count, middle;
@@ -26,7 +33,7 @@ bool paxos_repair_is_queued(const struct paxos_replica *r, u64 slot)
 	return at < r->repair.count && r->repair.slot[at] == slot;
 }
 
-/* Is the value of @slot lost here, whether or not it is delivered? */
+/* Is the value of @slot corrupt on this node, whether or not the slot is delivered? */
 bool paxos_replica_lost(const struct paxos_replica *r, u64 slot)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
@@ -34,13 +41,16 @@ bool paxos_replica_lost(const struct paxos_replica *r, u64 slot)
 	return paxos_repair_is_queued(r, slot) || (at && at->entry.type && at->faulty);
 }
 
-/* Is a value lost in any slot through @through? */
+/* Is any slot up to and including @through waiting for repair? */
 bool paxos_repair_any(const struct paxos_replica *r, u64 through)
 {
 	return r->repair.count && r->repair.slot[0] <= through;
 }
 
-/* What @member told of @slot, if that holds us up: our next one, or the first to be repaired. */
+/*
+ * Where to record that @member has lost @slot, or NULL.  Only the two slots that block this node
+ * are tracked: the one after the commit index, and the first one to be repaired.
+ */
 static struct paxos_loss_report *loss_report_for(struct paxos_replica *r, u64 slot, u8 member)
 {
 	if (slot == r->commit + 1)
@@ -50,7 +60,7 @@ static struct paxos_loss_report *loss_report_for(struct paxos_replica *r, u64 sl
 	return NULL;
 }
 
-/* A peer that was asked for @slot has lost its value, too. */
+/* Member @from has replied to a LEARN that its copy of @slot is corrupt. */
 void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from)
 {
 	struct paxos_loss_report *lost = loss_report_for(r, slot, from);
@@ -63,7 +73,7 @@ void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from)
 	lost->last_us = r->now_us;
 }
 
-/* Has @member lost the value of @slot, and fetched it from nobody for a while? */
+/* Has @member kept reporting its copy of @slot as corrupt for an election timeout? */
 bool paxos_faulty_at_peer(struct paxos_replica *r, u64 slot, u8 member)
 {
 	const struct paxos_loss_report *lost = loss_report_for(r, slot, member);
@@ -73,8 +83,8 @@ bool paxos_faulty_at_peer(struct paxos_replica *r, u64 slot, u8 member)
 }
 
 /*
- * The value of a delivered slot is lost here, and is to be fetched.  False if there
- * are more of them than that can be called repair: rule 7.
+ * Queue @slot for repair, unless it is trimmed or undelivered.  Returns false if the queue is full;
+ * the node must then be treated as having lost durable state (rule 7).
  */
 bool paxos_repair_add(struct paxos_replica *r, u64 slot)
 {
@@ -100,7 +110,7 @@ static void remove_repair(struct paxos_replica *r, u64 slot)
 		(r->repair.count - at) * sizeof(r->repair.slot[0]));
 }
 
-/* Replay: a later record of a delivered slot has its value. */
+/* During replay: a later record holds the intact value of the delivered @slot. */
 void paxos_repair_remove(struct paxos_replica *r, u64 slot)
 {
 	if (paxos_repair_is_queued(r, slot))
@@ -119,8 +129,9 @@ void paxos_repair_trim(struct paxos_replica *r)
 }
 
 /*
- * The value that was chosen in a delivered slot, at @ballot.  If it is lost here it
- * is written again, and the shell is told again; false if there is no room for that.
+ * @item is the chosen entry of a delivered slot.  If that slot is queued for repair, write the
+ * entry to the journal and pass it to the caller again, marked as a repair.  Returns false if the
+ * batch or @fx has no room for that.
  */
 bool paxos_repair_slot(struct paxos_replica *r, const struct paxos_item *item,
 		       struct paxos_effects *fx)
@@ -158,12 +169,12 @@ bool paxos_repair_slot(struct paxos_replica *r, const struct paxos_item *item,
 	};
 	remove_repair(r, item->slot);
 	paxos_notice(r, PAXOS_NOTICE_REPAIRED, r->settings.node, item->slot, 0);
-	/* The next one may be asked for at once. */
+	/* The next slot may be requested at once. */
 	r->repair.sent_us = 0;
 	return true;
 }
 
-/* The shell could not read a value that is still in memory. */
+/* Repair @slot without a peer, if the caller failed to read a value that is still in memory. */
 static bool repair_from_memory(struct paxos_replica *r, u64 slot, struct paxos_effects *fx)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
@@ -177,8 +188,8 @@ static bool repair_from_memory(struct paxos_replica *r, u64 slot, struct paxos_e
 }
 
 /*
- * How many slots lack a value that this node once had, delivered or not; *@first is
- * the first of them, 0 if there is none.
+ * Returns the number of slots, delivered or not, whose value is corrupt on this node.  Sets *@first
+ * to the lowest of them, or to 0 if there is none.
  */
 u64 paxos_replica_damaged(const struct paxos_replica *r, u64 *first)
 {
@@ -198,7 +209,7 @@ u64 paxos_replica_damaged(const struct paxos_replica *r, u64 *first)
 	return count;
 }
 
-/* The next peer in contact that has @slot; -1: none. */
+/* The next peer in turn that is in contact and has @slot; -1 if there is none. */
 static int next_holder(const struct paxos_replica *r, u64 slot)
 {
 	unsigned int n, i;
@@ -212,7 +223,7 @@ static int next_holder(const struct paxos_replica *r, u64 slot)
 	return -1;
 }
 
-/* Ask one peer for one slot; when all were asked, it is the next slot's turn. */
+/* Request @slot from the next peer.  After the last peer, move on to the next queued slot. */
 static void send_repair_request(struct paxos_replica *r, u64 slot, struct paxos_effects *fx)
 {
 	struct paxos_message m = { .type = PAXOS_LEARN, .slot = slot, .number = 1 };
@@ -227,7 +238,7 @@ static void send_repair_request(struct paxos_replica *r, u64 slot, struct paxos_
 	paxos_send(fx, paxos_bit(peer), 0, &m);
 }
 
-/* One at a time, and what is missing at the end of the log comes first. */
+/* Repair one slot at a time.  Catching up has priority, so wait while a fetch is in flight. */
 void paxos_repair_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	u64 slot;
