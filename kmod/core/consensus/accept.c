@@ -50,7 +50,7 @@ static void count_vote(struct paxos_replica *r, struct paxos_slot *slot, u8 memb
 }
 
 /* Returns @slot if it is proposed at this node's ballot and still undecided, otherwise NULL. */
-static struct paxos_slot *open_slot(struct paxos_replica *r, u64 slot)
+static struct paxos_slot *undecided_slot(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = paxos_slot_at(r, slot);
 
@@ -64,7 +64,7 @@ static struct paxos_slot *open_slot(struct paxos_replica *r, u64 slot)
  */
 void paxos_accept_on_chosen(struct paxos_replica *r, const struct paxos_item *item)
 {
-	struct paxos_slot *at = paxos_leads(r) ? open_slot(r, item->slot) : NULL;
+	struct paxos_slot *at = paxos_leads(r) ? undecided_slot(r, item->slot) : NULL;
 
 	if (at && item->ballot <= r->ballot)
 		chosen_by_votes(r, at);
@@ -93,7 +93,7 @@ void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u
 		slot = port_max(item.slot, r->commit + 1);
 		last = port_min(item.slot + item.ballot, paxos_open_end(r));
 		for (; slot < last; slot++) {
-			at = open_slot(r, slot);
+			at = undecided_slot(r, slot);
 			if (at)
 				count_vote(r, at, from);
 		}
@@ -110,7 +110,7 @@ void paxos_accept_written(struct paxos_replica *r)
 	if (!paxos_leads(r))
 		return;
 	for (slot = r->commit + 1; slot < paxos_open_end(r); slot++) {
-		at = open_slot(r, slot);
+		at = undecided_slot(r, slot);
 		if (at && paxos_is_durable(r, at->lsn))
 			count_vote(r, at, r->self);
 	}
@@ -211,21 +211,21 @@ static u32 overdue_voters(const struct paxos_replica *r, const struct paxos_slot
 }
 
 /* Repeat phase 2a for the slots that lack votes, oldest first (state/timers.c). */
-static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
+static void resend_undecided(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_accepts a = {};
 	struct paxos_slot *at;
-	u32 sent = 0, bytes = 0, most = 0, to;
+	u32 sent = 0, bytes = 0, max_bytes = 0, to;
 	u64 slot;
 
 	for (slot = r->commit + 1; slot < paxos_open_end(r); slot++) {
-		at = open_slot(r, slot);
+		at = undecided_slot(r, slot);
 		to = at ? overdue_voters(r, at) : 0;
 		if (!to)
 			continue;
 		if (!sent)
-			most = paxos_resend_bytes(r->commit, &r->proposer.resent_commit);
-		if (sent == PAXOS_RESENDS_MAX || bytes >= most ||
+			max_bytes = paxos_resend_bytes(r->commit, &r->proposer.resent_commit);
+		if (sent == PAXOS_RESENDS_MAX || bytes >= max_bytes ||
 		    !paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX))
 			break;
 		at->sent_us = r->now_us;
@@ -240,5 +240,5 @@ static void resend_open(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_accept_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	if (paxos_leads(r))
-		resend_open(r, fx);
+		resend_undecided(r, fx);
 }

@@ -256,15 +256,15 @@ void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
  * May @slot accept @item at @ballot?  A chosen slot never changes its entry, and a ballot has only
  * one entry for each slot (rule 3).  Correct peers cannot violate this, so a violation is reported.
  */
-static bool may_hold(struct paxos_replica *r, const struct paxos_slot *slot,
-		     const struct paxos_item *item, u64 ballot)
+static bool may_accept_entry(struct paxos_replica *r, const struct paxos_slot *slot,
+			     const struct paxos_item *item, u64 ballot)
 {
-	bool again = slot->ballot == ballot;
+	bool repeated = slot->ballot == ballot;
 
-	if ((!slot->chosen && !again) || paxos_entry_equal(&slot->entry, &item->entry))
+	if ((!slot->chosen && !repeated) || paxos_entry_equal(&slot->entry, &item->entry))
 		return true;
 	/* An entry learned from a peer has replaced the one accepted at this ballot. */
-	if (again && slot->learned)
+	if (repeated && slot->learned)
 		return true;
 	paxos_notice(r, PAXOS_NOTICE_TWO_VALUES, paxos_ballot_node(ballot), slot->slot, 0);
 	return false;
@@ -274,10 +274,10 @@ static bool may_hold(struct paxos_replica *r, const struct paxos_slot *slot,
 static void repair_delivered(struct paxos_replica *r, u64 ballot, const struct paxos_item *item,
 			     struct paxos_effects *fx)
 {
-	struct paxos_item again = *item;
+	struct paxos_item copy = *item;
 
-	again.ballot = ballot;
-	paxos_repair_slot(r, &again, fx);
+	copy.ballot = ballot;
+	paxos_repair_slot(r, &copy, fx);
 }
 
 /*
@@ -289,7 +289,7 @@ static bool accept_slot(struct paxos_replica *r, u64 ballot, const struct paxos_
 {
 	struct paxos_slot *slot = paxos_slot_alloc(r, item->slot);
 
-	if (!slot || !may_hold(r, slot, item, ballot))
+	if (!slot || !may_accept_entry(r, slot, item, ballot))
 		return false;
 	/*
 	 * The entry was learned at a higher ballot, so this ACCEPT is superseded.  A chosen slot

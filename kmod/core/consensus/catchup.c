@@ -38,7 +38,7 @@ static bool holds_chosen(const struct paxos_slot *slot, const struct paxos_item 
 }
 
 /* @item is chosen, but corrupt at the peer (rule 9).  This node may hold the last intact copy. */
-static void learn_lost(struct paxos_replica *r, const struct paxos_item *item)
+static void learn_faulty(struct paxos_replica *r, const struct paxos_item *item)
 {
 	struct paxos_slot *slot = paxos_slot_at(r, item->slot);
 
@@ -70,7 +70,7 @@ static void learn_slot(struct paxos_replica *r, const struct paxos_item *item, u
 	}
 	paxos_prepare_saw_chosen(r, item->ballot);
 	if (lost) {
-		learn_lost(r, item);
+		learn_faulty(r, item);
 		return;
 	}
 	slot = paxos_slot_alloc(r, item->slot);
@@ -107,7 +107,7 @@ void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 
 }
 
 /* Is @slot intact here, and either chosen or only waiting for the leader's commit index? */
-static bool is_held(const struct paxos_replica *r, u64 slot)
+static bool holds_slot(const struct paxos_replica *r, u64 slot)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
 
@@ -119,9 +119,9 @@ static bool is_held(const struct paxos_replica *r, u64 slot)
 /* The number of consecutive missing slots after the commit index, up to slot @target. */
 static u64 count_missing(const struct paxos_replica *r, u64 target)
 {
-	u64 most = port_min(target - r->commit, (u64)PAXOS_LEARN_SLOTS), count = 0;
+	u64 limit = port_min(target - r->commit, (u64)PAXOS_LEARN_SLOTS), count = 0;
 
-	while (count < most && !is_held(r, r->commit + 1 + count))
+	while (count < limit && !holds_slot(r, r->commit + 1 + count))
 		count++;
 	return count;
 }
@@ -136,11 +136,11 @@ static bool can_stream(const struct paxos_replica *r, int member)
 /* Bulk messages arrive in order, so one that starts above a missing slot proves a gap. */
 static bool has_gap(const struct paxos_replica *r, unsigned int member)
 {
-	return r->peer[member].stream_slot > r->commit + 1 && !is_held(r, r->commit + 1);
+	return r->peer[member].stream_slot > r->commit + 1 && !holds_slot(r, r->commit + 1);
 }
 
 /* Has the commit index stayed where it was when the last LEARN was sent? */
-static bool is_stuck(const struct paxos_replica *r)
+static bool fetch_stuck(const struct paxos_replica *r)
 {
 	return r->fetch.from == r->commit + 1;
 }
@@ -152,13 +152,13 @@ static bool is_stuck(const struct paxos_replica *r)
 static void send_learn(struct paxos_replica *r, struct paxos_effects *fx, u8 peer, u64 target)
 {
 	struct paxos_message m = { .type = PAXOS_LEARN, .slot = r->commit + 1 };
-	bool follow = can_stream(r, peer) && !is_stuck(r);
+	bool follow = can_stream(r, peer) && !fetch_stuck(r);
 	u64 all = port_max(target, m.slot) - r->commit;
 	u64 count = count_missing(r, r->commit + all) ?: port_min(all, PAXOS_LEARN_SLOTS);
 
 	if (!paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
 		return;
-	if (count == PAXOS_LEARN_SLOTS && paxos_reliable(&r->paths, peer) && !is_stuck(r))
+	if (count == PAXOS_LEARN_SLOTS && paxos_reliable(&r->paths, peer) && !fetch_stuck(r))
 		count = all;
 	m.number = follow ? PAXOS_LEARN_ALL : count;
 	r->fetch = (struct paxos_fetch) {
@@ -186,12 +186,12 @@ static int pick_source(const struct paxos_replica *r)
 	int leader = paxos_leader(r);
 	unsigned int n, i;
 
-	if (can_stream(r, leader) && !is_stuck(r) && has_next_slot(r, leader))
+	if (can_stream(r, leader) && !fetch_stuck(r) && has_next_slot(r, leader))
 		return leader;
 	for (n = 1; n <= r->members; n++) {
 		i = (r->fetch.peer + n) % r->members;
 		/* A peer that cannot receive from this node is tried only after the others. */
-		if (has_next_slot(r, i) && (is_stuck(r) || !r->peer[i].one_way))
+		if (has_next_slot(r, i) && (fetch_stuck(r) || !r->peer[i].one_way))
 			return i;
 	}
 	for (i = 0; i < r->members; i++)
@@ -201,7 +201,7 @@ static int pick_source(const struct paxos_replica *r)
 }
 
 /* Is the next slot still in flight from @member, because the link or this node's disk is slow? */
-static bool is_arriving(const struct paxos_replica *r, int member)
+static bool slot_arriving(const struct paxos_replica *r, int member)
 {
 	return member >= 0 && paxos_reliable(&r->paths, member) && paxos_linked(r, member) &&
 	       paxos_paths_receiving(&r->paths, member) && !has_gap(r, member);
@@ -220,7 +220,7 @@ void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 	timeout_us = paxos_retry_us(r, r->fetch.through ? r->fetch.peer : peer, 0);
 	if (r->now_us - port_max(r->moved_us, r->fetch.sent_us) >= timeout_us &&
-	    !is_arriving(r, r->fetch.peer) && !is_arriving(r, paxos_leader(r)))
+	    !slot_arriving(r, r->fetch.peer) && !slot_arriving(r, paxos_leader(r)))
 		send_learn(r, fx, peer, r->peer[peer].commit);
 }
 
@@ -231,12 +231,12 @@ void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
  */
 static void continue_fetch(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	const struct paxos_peer *asked = &r->peer[r->fetch.peer];
+	const struct paxos_peer *peer = &r->peer[r->fetch.peer];
 
 	r->fetch.through = 0;
-	if (!r->fetch.following && asked->session && asked->commit > r->commit + PAXOS_WINDOW &&
-	    asked->trim <= r->commit)
-		send_learn(r, fx, r->fetch.peer, asked->commit);
+	if (!r->fetch.following && peer->session && peer->commit > r->commit + PAXOS_WINDOW &&
+	    peer->trim <= r->commit)
+		send_learn(r, fx, r->fetch.peer, peer->commit);
 }
 
 /*
@@ -260,7 +260,7 @@ static void fill_gap(struct paxos_replica *r, struct paxos_effects *fx)
 /* A commit notice can overtake the leader's stream, so only a gap in the stream itself counts. */
 static void repair_stream(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
 {
-	if (has_gap(r, leader) && !is_stuck(r) && r->peer[leader].trim <= r->commit &&
+	if (has_gap(r, leader) && !fetch_stuck(r) && r->peer[leader].trim <= r->commit &&
 	    (!r->fetch.through || r->fetch.peer == leader))
 		send_learn(r, fx, leader, r->peer[leader].commit);
 }

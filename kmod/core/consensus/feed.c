@@ -59,7 +59,7 @@ void paxos_feed_backlogged(struct paxos_replica *r)
 }
 
 /* Can @slot be sent from memory?  Not if it is corrupt and trimmed: it will never be repaired. */
-static bool is_served(const struct paxos_replica *r, u64 slot)
+static bool can_send_from_memory(const struct paxos_replica *r, u64 slot)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
 
@@ -136,7 +136,7 @@ void paxos_replica_served(struct paxos_replica *r, u32 member, u64 from, u64 cou
 }
 
 /* Advance @to's feed by one message or one journal read of about @room bytes, or end the feed. */
-static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u32 room)
+static void advance_feed(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u32 room)
 {
 	bool leads = paxos_leads(r) && r->feeds.following & r->other_members & paxos_bit(to);
 	struct paxos_feed *feed = &r->feeds.feed[to];
@@ -151,7 +151,7 @@ static void feed_one(struct paxos_replica *r, struct paxos_effects *fx, u8 to, u
 		/* The peer needs the commit index to deliver the slots that it has accepted. */
 		paxos_accept_announce(r, fx, to);
 		feed->announced = true;
-	} else if (is_served(r, feed->next)) {
+	} else if (can_send_from_memory(r, feed->next)) {
 		send_chosen(r, fx, to, last);
 	} else if (feed->next <= r->trim) {
 		paxos_send_trimmed(r, to, 0, fx);
@@ -179,7 +179,7 @@ static void feed_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 		r->feeds.moved = true;
 		if (!paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) || fx->serves == PAXOS_SERVES_MAX)
 			return;
-		feed_one(r, fx, to, room - (fx->arena_used - start));
+		advance_feed(r, fx, to, room - (fx->arena_used - start));
 	}
 }
 

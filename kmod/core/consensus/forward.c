@@ -43,7 +43,7 @@ bool paxos_forward_enqueue(struct paxos_replica *r, const struct paxos_entry *en
  * The epoch of a forwarded proposal (format/clients.c), which travels in the item's slot field.
  * Version 0.1.0 sends none, so assume that each slot that the origin lacks has evicted a client.
  */
-static u64 epoch_of(const struct paxos_replica *r, const struct paxos_item *item)
+static u64 forwarded_epoch(const struct paxos_replica *r, const struct paxos_item *item)
 {
 	u64 epoch, lag;
 	int origin;
@@ -76,7 +76,7 @@ static void relay_forward(struct paxos_replica *r, const struct paxos_message *m
 		return;
 	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 	while (paxos_message_next(m, &cursor, &item)) {
-		item.slot = epoch_of(r, &item);
+		item.slot = forwarded_epoch(r, &item);
 		if (!paxos_writer_entry(&writer, &item))
 			break;
 	}
@@ -102,7 +102,7 @@ void paxos_on_forward(struct paxos_replica *r, const struct paxos_message *m,
 			continue;
 		if (m->flags & PAXOS_FLAG_RETRY && paxos_forward_is_known(r, &item.entry.id))
 			continue;
-		if (!paxos_forward_enqueue(r, &item.entry, epoch_of(r, &item)))
+		if (!paxos_forward_enqueue(r, &item.entry, forwarded_epoch(r, &item)))
 			return;
 	}
 }

@@ -49,7 +49,7 @@ static u16 common_log_format(const struct paxos_replica *r)
 }
 
 /* Is an administrator on any member waiting for the upgrade to be finalized? */
-static bool is_requested(const struct paxos_replica *r)
+static bool finalize_requested(const struct paxos_replica *r)
 {
 	unsigned int i;
 
@@ -63,7 +63,7 @@ static bool is_requested(const struct paxos_replica *r)
 bool paxos_noop_raises_format(const struct paxos_replica *r)
 {
 	return r->table.log_format < PAXOS_LOG_FORMAT &&
-	       (r->proposer.next_slot == 1 || is_requested(r)) &&
+	       (r->proposer.next_slot == 1 || finalize_requested(r)) &&
 	       (r->proposer.format_slot <= r->delivered ||
 		r->proposer.format_slot == r->proposer.next_slot) &&
 	       common_log_format(r) > r->table.log_format;

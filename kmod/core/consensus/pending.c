@@ -302,7 +302,7 @@ void paxos_pending_retry_all(struct paxos_replica *r)
 }
 
 /* Is @o a client's proposal that is too old for a duplicate to be detected (format/clients.c)? */
-static bool has_expired(const struct paxos_replica *r, const struct paxos_outstanding *o)
+static bool proposal_expired(const struct paxos_replica *r, const struct paxos_outstanding *o)
 {
 	return o->entry.id.client && paxos_clients_expired(&r->table, o->epoch);
 }
@@ -332,7 +332,7 @@ static void forwards_add(struct paxos_replica *r, struct paxos_effects *fx, stru
 	u32 size = sizeof(struct paxos_wire_entry) + paxos_entry_size(&o->entry);
 
 	/* Drop an expired proposal here, because a leader of version 0.1.0 would not. */
-	if (has_expired(r, o))
+	if (proposal_expired(r, o))
 		return;
 	if (f->open && (f->flags != flags || f->writer.used + size > PAXOS_BODY_TARGET))
 		forwards_close(fx, f, leader);
@@ -355,7 +355,7 @@ static bool resolve_if_settled(struct paxos_replica *r, struct paxos_outstanding
 	u64 first;
 
 	if (fx->answers == PAXOS_ANSWERS_MAX ||
-	    !(paxos_table_delivered(&r->table, id, &first) || has_expired(r, o)))
+	    !(paxos_table_delivered(&r->table, id, &first) || proposal_expired(r, o)))
 		return false;
 	if (o->cookie == PAXOS_MEMBERSHIP_COOKIE)
 		paxos_membership_cancel(r, r->change.cookie, fx);
@@ -369,8 +369,8 @@ static bool resolve_if_settled(struct paxos_replica *r, struct paxos_outstanding
  * end.  The scan is skipped before @r->pending.retry_us, and recomputes that time.  A loop that
  * stops early must therefore set it.
  */
-static struct paxos_outstanding *next_due(struct paxos_replica *r, u32 *i,
-					  struct paxos_effects *fx)
+static struct paxos_outstanding *next_due_retry(struct paxos_replica *r, u32 *i,
+						struct paxos_effects *fx)
 {
 	struct paxos_outstanding *o;
 
@@ -404,7 +404,7 @@ static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 	struct paxos_outstanding *o;
 	u32 i = 0, sent = 0;
 
-	while ((o = next_due(r, &i, fx))) {
+	while ((o = next_due_retry(r, &i, fx))) {
 		if (sent++ == PAXOS_RESENDS_MAX ||
 		    !(paxos_forward_is_known(r, &o->entry.id) ||
 		      paxos_forward_enqueue(r, &o->entry, o->epoch))) {
@@ -416,7 +416,8 @@ static void requeue_due(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /* Is @o still in flight to @next_hop, or has the current leader already proposed it? */
-static bool is_in_progress(struct paxos_replica *r, const struct paxos_outstanding *o, u8 next_hop)
+static bool proposal_in_flight(struct paxos_replica *r, const struct paxos_outstanding *o,
+			       u8 next_hop)
 {
 	const struct paxos_slot *at;
 	u64 slot;
@@ -436,25 +437,25 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 {
 	struct paxos_outstanding *o;
 	struct forwards f = {};
-	u32 i = 0, sent = 0, bytes = 0, most = 0;
+	u32 i = 0, sent = 0, bytes = 0, max_bytes = 0;
 
 	if (!paxos_paths_room(&r->paths, leader))
 		return;
-	while ((o = next_due(r, &i, fx))) {
-		if (o->sent_us && is_in_progress(r, o, leader)) {
+	while ((o = next_due_retry(r, &i, fx))) {
+		if (o->sent_us && proposal_in_flight(r, o, leader)) {
 			note_attempt(r, o);
 			continue;
 		}
 		/* A path with a window limits the rate by itself. */
 		if (!sent)
-			most = paxos_reliable(&r->paths, leader) ? ~0u :
-			       paxos_resend_bytes(r->delivered, &r->pending.retried_slot);
+			max_bytes = paxos_reliable(&r->paths, leader) ? ~0u :
+				    paxos_resend_bytes(r->delivered, &r->pending.retried_slot);
 		if (sent++ == PAXOS_RESENDS_MAX || !paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX)) {
 			r->pending.retry_us = r->now_us;
 			break;
 		}
 		/* Spread the retries out, so that they do not overload a new leader. */
-		if (bytes >= most) {
+		if (bytes >= max_bytes) {
 			r->pending.retry_us = r->now_us + paxos_heartbeat_us(r) / 4;
 			break;
 		}
@@ -474,18 +475,19 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 }
 
 /*
- * Answer the waiting proposals with @outcome and drop them.  With @values, keep a CONFIG.
+ * Answer the waiting proposals with @outcome and drop them.  With @only_values, keep a CONFIG.
  * Proposals whose answer does not fit in @fx are kept for a later flush.
  */
 static void refuse_waiting(struct paxos_replica *r, struct paxos_effects *fx,
-			   enum paxos_outcome outcome, bool values)
+			   enum paxos_outcome outcome, bool only_values)
 {
 	u32 from, to = r->pending.waiting_head;
 	struct paxos_waiting *w;
 
 	for (from = r->pending.waiting_head; from != r->pending.waiting_tail; from++) {
 		w = &r->pending.waiting[from % PAXOS_WAITING_MAX];
-		if (fx->answers == PAXOS_ANSWERS_MAX || (values && w->type != PAXOS_ENTRY_VALUE)) {
+		if (fx->answers == PAXOS_ANSWERS_MAX ||
+		    (only_values && w->type != PAXOS_ENTRY_VALUE)) {
 			r->pending.waiting[to++ % PAXOS_WAITING_MAX] = *w;
 			continue;
 		}
