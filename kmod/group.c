@@ -41,7 +41,7 @@
 #include "netlink/family.h"
 #include "netlink/requester.h"
 
-static void wake(void *data)
+static void wake_engine(void *data)
 {
 	paxos_engine_wake(data);
 }
@@ -171,8 +171,8 @@ static int check_owner(const struct paxos_group *group,
 }
 
 /* Take over who this node is from the superblock, unless that is somebody here already. */
-static int identify(struct paxos_net *pn, struct paxos_group *group,
-		    const struct paxos_group_request *request, struct netlink_ext_ack *extack)
+static int identify_node(struct paxos_net *pn, struct paxos_group *group,
+			 const struct paxos_group_request *request, struct netlink_ext_ack *extack)
 {
 	const struct paxos_super *super = paxos_journal_super(group->journal);
 	struct paxos_group *other;
@@ -211,7 +211,7 @@ static int identify(struct paxos_net *pn, struct paxos_group *group,
 }
 
 /* The keys that it begins with, which are this cluster's; the first one seals. */
-static void take_keys(struct paxos_group *group)
+static void add_initial_keys(struct paxos_group *group)
 {
 	const struct paxos_group_request *request = group->request;
 	u32 id;
@@ -233,10 +233,10 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 	int err;
 
 	err = paxos_journal_open(group->journal, extack) ?:
-	      identify(pn, group, group->request, extack);
+	      identify_node(pn, group, group->request, extack);
 	if (err)
 		return err;
-	take_keys(group);
+	add_initial_keys(group);
 	paxos_claims_load(group);
 	group->log = paxos_log_new(group->journal);
 	if (!group->log)
@@ -262,8 +262,8 @@ static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 
 static void begin_group(struct paxos_net *pn, struct paxos_group *group)
 {
-	paxos_socket_attach(&group->transmit.socket, wake, group);
-	paxos_journal_on_end(group->journal, wake, group);
+	paxos_socket_attach(&group->transmit.socket, wake_engine, group);
+	paxos_journal_on_end(group->journal, wake_engine, group);
 	paxos_journal_count(group->journal, &group->stats);
 	paxos_diskwork_attach(group);
 	wake_up_process(group->thread);
@@ -276,7 +276,7 @@ static void begin_group(struct paxos_net *pn, struct paxos_group *group)
 }
 
 /* Complete the group and answer group add; false: it came to nothing, and is gone. */
-static bool answer_add(struct paxos_group *group)
+static bool finish_add(struct paxos_group *group)
 {
 	struct paxos_group_request *request = group->request;
 	struct net *net = group->net;
@@ -302,7 +302,7 @@ static void start_work(struct work_struct *work)
 {
 	struct paxos_group *group = container_of(work, struct paxos_group, start_work);
 
-	if (answer_add(group))
+	if (finish_add(group))
 		paxos_engine_start(group);
 }
 

@@ -30,7 +30,7 @@ void paxos_claims_load(struct paxos_group *group)
 	memcpy(claims->durable, claims->next, sizeof(claims->durable));
 }
 
-static struct paxos_super_claim *find(struct paxos_claims *claims, const char *name)
+static struct paxos_super_claim *find_claim(struct paxos_claims *claims, const char *name)
 {
 	u32 i;
 
@@ -40,9 +40,9 @@ static struct paxos_super_claim *find(struct paxos_claims *claims, const char *n
 	return NULL;
 }
 
-static int apply(struct paxos_claims *claims, const struct paxos_request *request)
+static int apply_change(struct paxos_claims *claims, const struct paxos_request *request)
 {
-	struct paxos_super_claim *claim = find(claims, request->claim);
+	struct paxos_super_claim *claim = find_claim(claims, request->claim);
 
 	if (request->kind == PAXOS_KIND_CLAIM_DEL) {
 		if (!claim)
@@ -50,7 +50,7 @@ static int apply(struct paxos_claims *claims, const struct paxos_request *reques
 		memset(claim, 0, sizeof(*claim));
 		return 0;
 	}
-	claim = claim ?: find(claims, "");
+	claim = claim ?: find_claim(claims, "");
 	if (!claim)
 		return -ENOSPC;
 	strscpy_pad(claim->name, request->claim, sizeof(claim->name));
@@ -58,7 +58,7 @@ static int apply(struct paxos_claims *claims, const struct paxos_request *reques
 	return 0;
 }
 
-static void reply(struct paxos_group *group, struct paxos_request *request, int error)
+static void finish_change(struct paxos_group *group, struct paxos_request *request, int error)
 {
 	/* Unlike the journal's trim point, this one includes a trim that is being written. */
 	request->slot = paxos_replica_base(group->replica)->slot;
@@ -75,9 +75,9 @@ bool paxos_claims_change(struct paxos_group *group, struct paxos_request *reques
 	if (READ_ONCE(claims->writing) != PAXOS_WORK_IDLE ||
 	    (request->kind == PAXOS_KIND_CLAIM_SET && paxos_retain_cancel(group, request->through)))
 		return false;
-	err = apply(claims, request);
+	err = apply_change(claims, request);
 	if (err || !memcmp(claims->next, claims->durable, sizeof(claims->next))) {
-		reply(group, request, err);
+		finish_change(group, request, err);
 		return true;
 	}
 	paxos_queue_given(&group->queue, request);
@@ -121,5 +121,5 @@ void paxos_claims_complete(struct paxos_group *group)
 	WRITE_ONCE(claims->writing, PAXOS_WORK_IDLE);
 	request = paxos_queue_find(&group->queue, claims->cookie);
 	if (request)
-		reply(group, request, claims->error ? -EIO : 0);
+		finish_change(group, request, claims->error ? -EIO : 0);
 }

@@ -32,10 +32,10 @@ static void table_work(struct work_struct *work)
 
 	diskwork->table_error = paxos_log_table(group->log, diskwork->table, diskwork->table_slot,
 						&group->stop);
-	WRITE_ONCE(diskwork->table_lacks,
+	WRITE_ONCE(diskwork->missing_slot,
 		   diskwork->table_error == -EUCLEAN ? diskwork->table->slot + 1 : 0);
 	/* Pairs with paxos_diskwork_table(). */
-	smp_store_release(&diskwork->tabling, PAXOS_WORK_DONE);
+	smp_store_release(&diskwork->table_state, PAXOS_WORK_DONE);
 	paxos_engine_wake(group);
 	paxos_memory_end(memory);
 }
@@ -50,7 +50,7 @@ static void write_forgotten(struct paxos_diskwork *diskwork)
 		pr_err("group %s: cannot record the loss of durable state: error %d; this node will send nothing\n",
 		       group->name, -diskwork->forget_error);
 	/* Pairs with paxos_diskwork_hold(). */
-	smp_store_release(&diskwork->forgetting, PAXOS_WORK_DONE);
+	smp_store_release(&diskwork->forget_state, PAXOS_WORK_DONE);
 	paxos_engine_wake(group);
 }
 
@@ -63,7 +63,7 @@ static void super_work(struct work_struct *work)
 	int err;
 
 	/* Pairs with paxos_diskwork_forget(). */
-	if (smp_load_acquire(&diskwork->forgetting) == PAXOS_WORK_QUEUED)
+	if (smp_load_acquire(&diskwork->forget_state) == PAXOS_WORK_QUEUED)
 		write_forgotten(diskwork);
 	trimmed = xchg(&diskwork->trimmed, 0);
 	if (trimmed) {
@@ -88,10 +88,10 @@ void paxos_diskwork_add_lost(struct paxos_diskwork *diskwork, u64 slot)
 	u32 i;
 
 	spin_lock(&diskwork->lock);
-	for (i = 0; i < diskwork->losses && diskwork->lost[i] != slot; i++)
+	for (i = 0; i < diskwork->lost_count && diskwork->lost[i] != slot; i++)
 		;
-	if (i == diskwork->losses && i < PAXOS_LOST_MAX)
-		diskwork->lost[diskwork->losses++] = slot;
+	if (i == diskwork->lost_count && i < PAXOS_LOST_MAX)
+		diskwork->lost[diskwork->lost_count++] = slot;
 	spin_unlock(&diskwork->lock);
 }
 
@@ -113,10 +113,10 @@ void paxos_diskwork_attach(struct paxos_group *group)
 /* Remove a lost slot from the list; false if it is empty.  Only the engine removes slots. */
 bool paxos_diskwork_take_lost(struct paxos_diskwork *diskwork, u64 *slot)
 {
-	if (!READ_ONCE(diskwork->losses))
+	if (!READ_ONCE(diskwork->lost_count))
 		return false;
 	spin_lock(&diskwork->lock);
-	*slot = diskwork->lost[--diskwork->losses];
+	*slot = diskwork->lost[--diskwork->lost_count];
 	spin_unlock(&diskwork->lock);
 	return true;
 }
@@ -155,12 +155,13 @@ static void expire_tables(struct paxos_group *group)
 	struct paxos_diskwork *diskwork = &group->diskwork;
 
 	/* Pairs with table_work(). */
-	if (!diskwork->tables.memory || smp_load_acquire(&diskwork->tabling) == PAXOS_WORK_QUEUED ||
-	    diskwork->table_lacks ||
+	if (!diskwork->tables.memory ||
+	    smp_load_acquire(&diskwork->table_state) == PAXOS_WORK_QUEUED ||
+	    diskwork->missing_slot ||
 	    diskwork->checkpoint->slot > paxos_journal_trimmed(group->journal))
 		return;
 	if (paxos_lazy_expire(&diskwork->tables))
-		diskwork->tabling = PAXOS_WORK_IDLE;
+		diskwork->table_state = PAXOS_WORK_IDLE;
 }
 
 /*
@@ -175,10 +176,11 @@ void paxos_diskwork_free_idle(struct paxos_group *group)
 	unsigned long flags = current->flags;
 
 	/* Replay owns the journal until the group runs. */
-	if ((group->published.published_us < diskwork->tidy_us && reserve == diskwork->reserved) ||
+	if ((group->published.published_us < diskwork->free_idle_us &&
+	     reserve == diskwork->reserved) ||
 	    group->published.phase != PAXOS_PHASE_RUNNING)
 		return;
-	diskwork->tidy_us = group->published.published_us + USEC_PER_SEC;
+	diskwork->free_idle_us = group->published.published_us + USEC_PER_SEC;
 	diskwork->reserved = reserve;
 	/* The kernel's reserves are only for memory that is needed right now. */
 	current_restore_flags(0, PF_MEMALLOC);
@@ -205,26 +207,26 @@ void paxos_diskwork_stop(struct paxos_diskwork *diskwork)
 }
 
 /* The better starting point for the table at @slot. */
-static const struct paxos_table *closer(const struct paxos_table *from,
-					const struct paxos_table *other, u64 slot)
+static const struct paxos_table *closer_table(const struct paxos_table *from,
+					      const struct paxos_table *other, u64 slot)
 {
 	return other->slot > from->slot && other->slot <= slot ? other : from;
 }
 
 /* Begin to make the table at @slot, from the newest one in memory that is not past it. */
-static void make_table(struct paxos_group *group, u64 slot)
+static void queue_table_build(struct paxos_group *group, u64 slot)
 {
 	const struct paxos_table *from = paxos_replica_base(group->replica);
 	struct paxos_diskwork *diskwork = &group->diskwork;
 
-	from = closer(from, diskwork->table, slot);
-	from = closer(from, diskwork->checkpoint, slot);
-	from = closer(from, paxos_replica_table(group->replica), slot);
+	from = closer_table(from, diskwork->table, slot);
+	from = closer_table(from, diskwork->checkpoint, slot);
+	from = closer_table(from, paxos_replica_table(group->replica), slot);
 	if (from != diskwork->table)
 		memcpy(diskwork->table, from, sizeof(*diskwork->table));
-	diskwork->table_again_us = group->now_us + (u64)group->heartbeat_ms * USEC_PER_MSEC;
+	diskwork->table_retry_us = group->now_us + (u64)group->heartbeat_ms * USEC_PER_MSEC;
 	diskwork->table_slot = slot;
-	diskwork->tabling = PAXOS_WORK_QUEUED;
+	diskwork->table_state = PAXOS_WORK_QUEUED;
 	queue_work(paxos_diskwork_workqueue, &diskwork->table_work);
 }
 
@@ -243,35 +245,35 @@ const struct paxos_table *paxos_diskwork_table(struct paxos_group *group, u64 sl
 	if (!get_tables(diskwork))
 		return ERR_PTR(-ENOMEM);
 	/* Pairs with table_work(). */
-	switch (smp_load_acquire(&diskwork->tabling)) {
+	switch (smp_load_acquire(&diskwork->table_state)) {
 	case PAXOS_WORK_QUEUED:
 		return NULL;
 	case PAXOS_WORK_DONE:
 		err = diskwork->table_error;
-		if (diskwork->table_lacks > diskwork->checkpoint->slot)
+		if (diskwork->missing_slot > diskwork->checkpoint->slot)
 			*diskwork->checkpoint = *paxos_replica_table(group->replica);
 		if (diskwork->table_slot != slot)
 			break;
 		if (err == -EUCLEAN && await_repair) {
-			if (group->now_us < diskwork->table_again_us)
+			if (group->now_us < diskwork->table_retry_us)
 				return NULL;
 			break;
 		}
 		if (!err)
 			return diskwork->table;
-		diskwork->tabling = PAXOS_WORK_IDLE;
+		diskwork->table_state = PAXOS_WORK_IDLE;
 		return ERR_PTR(err);
 	default:
 		break;
 	}
-	make_table(group, slot);
+	queue_table_build(group, slot);
 	return NULL;
 }
 
 /* The core has taken the table. */
 void paxos_diskwork_table_done(struct paxos_group *group)
 {
-	group->diskwork.tabling = PAXOS_WORK_IDLE;
+	group->diskwork.table_state = PAXOS_WORK_IDLE;
 }
 
 /* The core says that this node has forgotten. */
@@ -280,10 +282,10 @@ void paxos_diskwork_forget(struct paxos_group *group)
 	struct paxos_diskwork *diskwork = &group->diskwork;
 
 	lockdep_assert_held(&group->lock);
-	if (diskwork->forgetting != PAXOS_WORK_IDLE)
+	if (diskwork->forget_state != PAXOS_WORK_IDLE)
 		return;
 	/* Pairs with super_work(). */
-	smp_store_release(&diskwork->forgetting, PAXOS_WORK_QUEUED);
+	smp_store_release(&diskwork->forget_state, PAXOS_WORK_QUEUED);
 	queue_work(paxos_diskwork_workqueue, &diskwork->super_work);
 }
 

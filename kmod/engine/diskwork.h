@@ -28,15 +28,15 @@ struct paxos_diskwork {
 
 	/* The engine's. */
 	struct paxos_lazy tables;	/* holds @table and @checkpoint */
-	u64 tidy_us;			/* when paxos_diskwork_free_idle() is due */
+	u64 free_idle_us;			/* when paxos_diskwork_free_idle() is due */
 	bool reserved;			/* it has seen that the group backs storage */
 
 	/* The engine's, but the table and its error while asked. */
-	enum paxos_work_state tabling;
+	enum paxos_work_state table_state;
 	u64 table_slot;
 	struct paxos_table *table;
 	int table_error;
-	u64 table_again_us;		/* if it lacks a slot: when to look whether that has come */
+	u64 table_retry_us;		/* if it lacks a slot: when to look whether that has come */
 
 	/*
 	 * The engine's.  No table can be rebuilt across a corrupt record, so when one is found,
@@ -44,16 +44,16 @@ struct paxos_diskwork {
 	 */
 	struct paxos_table *checkpoint;
 
-	u64 table_lacks;		/* slot that is lost here, for anybody; 0: none */
+	u64 missing_slot;		/* slot that is lost here, for anybody; 0: none */
 
 	/* From the engine to the work item and back. */
-	enum paxos_work_state forgetting;	/* rule 7; final */
+	enum paxos_work_state forget_state;	/* rule 7; final */
 	int forget_error;		/* valid when done */
 	u64 trimmed;			/* to be written; 0: nothing */
 	u8 log_format;			/* version that the superblock is to bear */
 
 	spinlock_t lock;		/* of what follows; process context */
-	u32 losses;
+	u32 lost_count;
 	u64 lost[PAXOS_LOST_MAX];	/* slots whose value a reader found lost */
 };
 
@@ -68,7 +68,7 @@ void paxos_diskwork_add_lost(struct paxos_diskwork *diskwork, u64 slot);
 /* The slot that a trim waits for, since it is lost here; 0: none. */
 static inline u64 paxos_diskwork_missing_slot(const struct paxos_diskwork *diskwork)
 {
-	return READ_ONCE(diskwork->table_lacks);
+	return READ_ONCE(diskwork->missing_slot);
 }
 
 /* The engine. */
@@ -94,7 +94,7 @@ static inline u64 paxos_diskwork_checkpoint(const struct paxos_diskwork *diskwor
 static inline bool paxos_diskwork_hold(const struct paxos_diskwork *diskwork)
 {
 	/* Pairs with super_work(). */
-	switch (smp_load_acquire(&diskwork->forgetting)) {
+	switch (smp_load_acquire(&diskwork->forget_state)) {
 	case PAXOS_WORK_IDLE:
 		return false;
 	case PAXOS_WORK_QUEUED:

@@ -25,14 +25,14 @@ static void finish_early(struct paxos_group *group, struct paxos_request *reques
 }
 
 /* Its time is over, and the core never had it. */
-static void finish_waiting(struct paxos_group *group, struct paxos_request *request)
+static void expire_waiting(struct paxos_group *group, struct paxos_request *request)
 {
 	struct paxos_answer answer = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
-	u64 lacks = paxos_diskwork_missing_slot(&group->diskwork);
+	u64 missing = paxos_diskwork_missing_slot(&group->diskwork);
 
-	if (request->kind == PAXOS_KIND_TRIM && lacks && lacks <= request->through) {
+	if (request->kind == PAXOS_KIND_TRIM && missing && missing <= request->through) {
 		answer.why = PAXOS_WHY_DAMAGED;
-		answer.slot = lacks;
+		answer.slot = missing;
 		request->checkpoint = paxos_diskwork_checkpoint(&group->diskwork);
 	}
 	paxos_outcome_finish(group, request, &answer);
@@ -50,7 +50,7 @@ void paxos_dispatch_due(struct paxos_group *group)
 
 	while ((request = paxos_queue_due(&group->queue, until_us))) {
 		if (!paxos_request_given(request)) {
-			finish_waiting(group, request);
+			expire_waiting(group, request);
 			continue;
 		}
 		event = (struct paxos_event) {
@@ -82,8 +82,8 @@ void paxos_dispatch_refuse(struct paxos_group *group)
 }
 
 /* What the core is told of @request; @table: of a trim. */
-static __always_inline struct paxos_event event_of(const struct paxos_request *request,
-						   const struct paxos_table *table)
+static __always_inline struct paxos_event request_event(const struct paxos_request *request,
+							const struct paxos_table *table)
 {
 	struct paxos_event event = { .cookie = request->cookie };
 
@@ -133,10 +133,10 @@ static __always_inline struct paxos_event event_of(const struct paxos_request *r
 }
 
 /* Bring @request to the core; false: no room, it waits on. */
-static bool give(struct paxos_group *group, struct paxos_request *request,
-		 const struct paxos_table *table)
+static bool step_request(struct paxos_group *group, struct paxos_request *request,
+			 const struct paxos_table *table)
 {
-	struct paxos_event event = event_of(request, table);
+	struct paxos_event event = request_event(request, table);
 
 	paxos_queue_given(&group->queue, request);
 	if (paxos_step_event(group, &event))
@@ -161,7 +161,7 @@ static void refuse_trim(struct paxos_group *group, struct paxos_request *request
  * and each trim must make room for the next.  Why @request cannot be; 0: it can, later
  * if *@wait.
  */
-static u8 objection(struct paxos_group *group, const struct paxos_request *request, bool *wait)
+static u8 check_trim(struct paxos_group *group, const struct paxos_request *request, bool *wait)
 {
 	*wait = request->through > group->published.view.durable ||
 		/* The last one is durable, but has not made its room yet. */
@@ -177,14 +177,14 @@ static u8 objection(struct paxos_group *group, const struct paxos_request *reque
 }
 
 /* It is done here, or is about to be: now the others. */
-static void trim_others(struct paxos_group *group, const struct paxos_request *request)
+static void trim_peers(struct paxos_group *group, const struct paxos_request *request)
 {
 	if (request->all)
 		paxos_replica_trim_all(group->replica, request->through, group->now_us);
 }
 
 /* Bring a trim as far as it goes now; false: it waits on. */
-static bool give_trim(struct paxos_group *group, struct paxos_request *request)
+static bool dispatch_trim(struct paxos_group *group, struct paxos_request *request)
 {
 	struct paxos_answer answer = {
 		.outcome = PAXOS_OUTCOME_CHOSEN,
@@ -195,12 +195,12 @@ static bool give_trim(struct paxos_group *group, struct paxos_request *request)
 	u8 why;
 
 	if (request->through <= answer.slot) {
-		trim_others(group, request);
+		trim_peers(group, request);
 		paxos_outcome_finish(group, request, &answer);
 		return true;
 	}
 	why = request->through > paxos_log_delivered(group->log) ?
-	      PAXOS_WHY_NOT_CHOSEN : objection(group, request, &wait);
+	      PAXOS_WHY_NOT_CHOSEN : check_trim(group, request, &wait);
 	if (why) {
 		refuse_trim(group, request, why);
 		return true;
@@ -213,9 +213,9 @@ static bool give_trim(struct paxos_group *group, struct paxos_request *request)
 		paxos_queue_finish(&group->queue, request, PTR_ERR(table));
 		return true;
 	}
-	if (!table || !give(group, request, table))
+	if (!table || !step_request(group, request, table))
 		return false;
-	trim_others(group, request);
+	trim_peers(group, request);
 	paxos_diskwork_table_done(group);
 	return true;
 }
@@ -234,8 +234,8 @@ static bool replaces_corrupt_slot(struct paxos_group *group, const struct paxos_
  * only replaces corrupt slots is handled as a trim if the table can be built here.
  * *@builder_free: no earlier request waits for chores.c, which builds one table at a time.
  */
-static void give_installed(struct paxos_group *group, struct paxos_request *request,
-			   bool *builder_free)
+static void dispatch_installed(struct paxos_group *group, struct paxos_request *request,
+			       bool *builder_free)
 {
 	const struct paxos_table *table;
 	bool wait;
@@ -244,20 +244,20 @@ static void give_installed(struct paxos_group *group, struct paxos_request *requ
 	if (request != &group->retain.request && paxos_retain_cancel(group, 0))
 		return;
 	if (!*builder_free || !replaces_corrupt_slot(group, request) ||
-	    objection(group, request, &wait)) {
-		give(group, request, NULL);
+	    check_trim(group, request, &wait)) {
+		step_request(group, request, NULL);
 		return;
 	}
 	table = wait ? NULL : paxos_diskwork_table(group, request->through, false);
 	if (IS_ERR(table))
-		give(group, request, NULL);
-	else if (table && give(group, request, table))
+		step_request(group, request, NULL);
+	else if (table && step_request(group, request, table))
 		paxos_diskwork_table_done(group);
 	else
 		*builder_free = false;
 }
 
-static void take_commands(struct paxos_group *group)
+static void dispatch_commands(struct paxos_group *group)
 {
 	bool barriers = true, trims = true, claims = true, others = true;
 	struct paxos_request *request, *next;
@@ -266,20 +266,20 @@ static void take_commands(struct paxos_group *group)
 	list_for_each_entry_safe(request, next, &group->queue.commands, list) {
 		switch (request->kind) {
 		case PAXOS_KIND_TRIM:
-			trims = trims && give_trim(group, request);
+			trims = trims && dispatch_trim(group, request);
 			break;
 		case PAXOS_KIND_INSTALLED:
-			give_installed(group, request, &trims);
+			dispatch_installed(group, request, &trims);
 			break;
 		case PAXOS_KIND_CLAIM_SET:
 		case PAXOS_KIND_CLAIM_DEL:
 			claims = claims && paxos_claims_change(group, request);
 			break;
 		case PAXOS_KIND_BARRIER:
-			barriers = barriers && give(group, request, NULL);
+			barriers = barriers && step_request(group, request, NULL);
 			break;
 		default:
-			others = others && give(group, request, NULL);
+			others = others && step_request(group, request, NULL);
 			break;
 		}
 	}
@@ -298,15 +298,15 @@ static void stamp_waiting(struct paxos_group *group)
 	}
 }
 
-static noinline void take_requests(struct paxos_group *group)
+static noinline void dispatch_requests(struct paxos_group *group)
 {
 	struct paxos_request *request;
 
 	if (group->failed)
 		paxos_dispatch_refuse(group);
-	take_commands(group);
+	dispatch_commands(group);
 	while ((request = paxos_queue_waiting(&group->queue)))
-		if (!give(group, request, NULL))
+		if (!step_request(group, request, NULL))
 			break;
 	if (request)
 		stamp_waiting(group);
@@ -316,5 +316,5 @@ static noinline void take_requests(struct paxos_group *group)
 void paxos_dispatch_take(struct paxos_group *group)
 {
 	if (!list_empty(&group->queue.waiting) || !list_empty(&group->queue.commands))
-		take_requests(group);
+		dispatch_requests(group);
 }

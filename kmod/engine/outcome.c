@@ -140,7 +140,7 @@ void paxos_outcome_answer(struct paxos_group *group, const struct paxos_answer *
 }
 
 /* The node that a refusal is about. */
-static u16 node_of(const struct paxos_request *request)
+static u16 refused_node(const struct paxos_request *request)
 {
 	const struct paxos_change *change = &request->change;
 
@@ -151,7 +151,7 @@ static u16 node_of(const struct paxos_request *request)
 }
 
 __printf(2, 3)
-static void say(char *text, const char *format, ...)
+static void set_text(char *text, const char *format, ...)
 {
 	va_list args;
 
@@ -165,81 +165,86 @@ static void why_text(const struct paxos_request *request, char *text)
 {
 	switch (request->why) {
 	case PAXOS_WHY_NOT_MEMBER:
-		say(text, "no such member: see paxosctl member list");
+		set_text(text, "no such member: see paxosctl member list");
 		break;
 	case PAXOS_WHY_IS_MEMBER:
-		say(text, "node %u is already a member; to change its address, use member move",
-		    node_of(request));
+		set_text(text,
+			 "node %u is already a member; to change its address, use member move",
+			 refused_node(request));
 		break;
 	case PAXOS_WHY_NOT_VOTER:
-		say(text, "node %u is not a voter", node_of(request));
+		set_text(text, "node %u is not a voter", refused_node(request));
 		break;
 	case PAXOS_WHY_IS_VOTER:
-		say(text, "node %u is already a voter", node_of(request));
+		set_text(text, "node %u is already a voter", refused_node(request));
 		break;
 	case PAXOS_WHY_USED_ID:
-		say(text, "node id %u was used before; format the disk with a new id",
-		    node_of(request));
+		set_text(text, "node id %u was used before; format the disk with a new id",
+			 refused_node(request));
 		break;
 	case PAXOS_WHY_BEHIND:
-		say(text, "node %u has not caught up or cannot vote; try again later",
-		    node_of(request));
+		set_text(text, "node %u has not caught up or cannot vote; try again later",
+			 refused_node(request));
 		break;
 	case PAXOS_WHY_NO_ANSWER:
-		say(text, "node %u does not respond; check that it is at that address with --join",
-		    node_of(request));
+		set_text(text,
+			 "node %u does not respond; check that it is at that address with --join",
+			 refused_node(request));
 		break;
 	case PAXOS_WHY_OLDER:
-		say(text, "node %u runs a module that is too old for this group; upgrade it first",
-		    node_of(request));
+		set_text(text,
+			 "node %u runs a module that is too old for this group; upgrade it first",
+			 refused_node(request));
 		break;
 	case PAXOS_WHY_NOT_JOINING:
-		say(text, "node %u was formatted without --join; reformat that node with --join",
-		    node_of(request));
+		set_text(text,
+			 "node %u was formatted without --join; reformat that node with --join",
+			 refused_node(request));
 		break;
 	case PAXOS_WHY_MAJORITY:
-		say(text, "the group would lose its working majority; use --force to proceed");
+		set_text(text, "the group would lose its working majority; use --force to proceed");
 		break;
 	case PAXOS_WHY_BUSY:
-		say(text, "another change is in progress; try again when it is complete");
+		set_text(text, "another change is in progress; try again when it is complete");
 		break;
 	case PAXOS_WHY_OVERTAKEN:
-		say(text, "another change came first; check paxosctl member list and retry");
+		set_text(text, "another change came first; check paxosctl member list and retry");
 		break;
 	case PAXOS_WHY_TOO_MANY:
-		say(text, "limit reached: at most %u nodes, %u voters and %u removed nodes",
-		    PAXOS_NODES_MAX, PAXOS_VOTERS_MAX, PAXOS_REMOVED_MAX);
+		set_text(text, "limit reached: at most %u nodes, %u voters and %u removed nodes",
+			 PAXOS_NODES_MAX, PAXOS_VOTERS_MAX, PAXOS_REMOVED_MAX);
 		break;
 	case PAXOS_WHY_LAST_VOTER:
-		say(text, "node %u is the last voter", node_of(request));
+		set_text(text, "node %u is the last voter", refused_node(request));
 		break;
 	case PAXOS_WHY_NOT_CHOSEN:
-		say(text, "slot %llu is not chosen and durable %s", request->through,
-		    request->kind == PAXOS_KIND_TRIM ? "here yet" : "on any reachable peer");
+		set_text(text, "slot %llu is not chosen and durable %s", request->through,
+			 request->kind == PAXOS_KIND_TRIM ? "here yet" : "on any reachable peer");
 		break;
 	case PAXOS_WHY_TRIMMED:
-		say(text, "trimmed at every peer: install a snapshot of slot %llu or later",
-		    request->slot);
+		set_text(text, "trimmed at every peer: install a snapshot of slot %llu or later",
+			 request->slot);
 		break;
 	case PAXOS_WHY_TOO_LITTLE:
-		say(text, "the journal is full: trim more slots, at most through slot %llu",
-		    request->slot);
+		set_text(text, "the journal is full: trim more slots, at most through slot %llu",
+			 request->slot);
 		break;
 	case PAXOS_WHY_DAMAGED:
-		say(text, "slot %llu is corrupt; await repair, or trim through %llu or later",
-		    request->slot, request->checkpoint);
+		set_text(text, "slot %llu is corrupt; await repair, or trim through %llu or later",
+			 request->slot, request->checkpoint);
 		break;
 	case PAXOS_WHY_NO_PEER:
-		say(text, "no reachable peer can serve slot %llu", request->through);
+		set_text(text, "no reachable peer can serve slot %llu", request->through);
 		break;
 	case PAXOS_WHY_NO_LEADER:
-		say(text, "no leader is known: see the reason in paxosctl status");
+		set_text(text, "no leader is known: see the reason in paxosctl status");
 		break;
 	case PAXOS_WHY_MODE:
-		say(text, "there is no leader in mode basic");
+		set_text(text, "there is no leader in mode basic");
 		break;
 	case PAXOS_WHY_SUPERSEDED:
-		say(text, "the sequence is too old or the client was evicted: outcome unknown");
+		set_text(text,
+			 "the sequence is too old or the client was evicted: outcome unknown");
 		break;
 	}
 }
@@ -247,11 +252,12 @@ static void why_text(const struct paxos_request *request, char *text)
 static void finalize_text(const struct paxos_request *request, char *text)
 {
 	if (request->why == PAXOS_WHY_OLDER)
-		say(text, "node %llu runs an older module; upgrade it first", request->slot);
+		set_text(text, "node %llu runs an older module; upgrade it first", request->slot);
 	else if (request->why == PAXOS_WHY_NO_ANSWER)
-		say(text, "node %llu is unreachable; start it or remove it first", request->slot);
+		set_text(text,
+			 "node %llu is unreachable; start it or remove it first", request->slot);
 	else if (request->why == PAXOS_WHY_NOT_MEMBER)
-		say(text, "this node is not an active member; finalize on another node");
+		set_text(text, "this node is not an active member; finalize on another node");
 	else
 		why_text(request, text);
 }
@@ -262,36 +268,39 @@ static void error_text(const struct paxos_request *request, char *text)
 	switch (-request->error) {
 	case EHOSTUNREACH:
 		if (request->kind == PAXOS_KIND_BARRIER)
-			say(text, "no majority confirmed the barrier in time: see paxosctl status");
+			set_text(text,
+				 "no majority confirmed the barrier in time: see paxosctl status");
 		else
-			say(text, "no quorum, or this node is not running; nothing was changed");
+			set_text(text,
+				 "no quorum, or this node is not running; nothing was changed");
 		break;
 	case ETIMEDOUT:
 		if (request->kind == PAXOS_KIND_TRANSFER)
-			say(text, "leadership was not transferred in time: see paxosctl leader");
+			set_text(text,
+				 "leadership was not transferred in time: see paxosctl leader");
 		else if (request->kind == PAXOS_KIND_MEMBER)
-			say(text, "outcome unknown: see paxosctl member list");
+			set_text(text, "outcome unknown: see paxosctl member list");
 		else
-			say(text, "timed out; the operation may still complete");
+			set_text(text, "timed out; the operation may still complete");
 		break;
 	case EIO:
-		say(text, "this node has stopped: see paxosctl status and the kernel log");
+		set_text(text, "this node has stopped: see paxosctl status and the kernel log");
 		break;
 	case ENOSPC:
 		if (request->kind == PAXOS_KIND_CLAIM_SET)
-			say(text, "this node already has %u claims; delete one first",
-			    PAXOS_CLAIMS_MAX);
+			set_text(text, "this node already has %u claims; delete one first",
+				 PAXOS_CLAIMS_MAX);
 		else
-			say(text, "the journal is full: trim the log");
+			set_text(text, "the journal is full: trim the log");
 		break;
 	case ENOMEM:
-		say(text, "out of memory; nothing was changed, try again");
+		set_text(text, "out of memory; nothing was changed, try again");
 		break;
 	case ESHUTDOWN:
-		say(text, "the group was stopped on this node");
+		set_text(text, "the group was stopped on this node");
 		break;
 	default:
-		say(text, "operation failed: error %d; see the kernel log", -request->error);
+		set_text(text, "operation failed: error %d; see the kernel log", -request->error);
 		break;
 	}
 }
@@ -302,7 +311,7 @@ void paxos_outcome_text(const struct paxos_request *request, char *text)
 	if (!request->error)
 		return;
 	if (request->kind == PAXOS_KIND_CLAIM_DEL && request->error == -ENOENT)
-		say(text, "no such claim: %s", request->claim);
+		set_text(text, "no such claim: %s", request->claim);
 	else if (request->kind == PAXOS_KIND_FINALIZE && request->why)
 		finalize_text(request, text);
 	else if (request->why)

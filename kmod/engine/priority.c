@@ -31,7 +31,7 @@ struct budget {
 static DEFINE_PER_CPU(struct budget, budgets);
 
 /* Charge @ns to this CPU's budget.  Return true if some of the budget is left. */
-static bool charge(u64 ns)
+static bool charge_budget(u64 ns)
 {
 	struct budget *budget = get_cpu_ptr(&budgets);
 	unsigned long now = jiffies, age = now - budget->start;
@@ -58,7 +58,7 @@ void paxos_priority_init(struct paxos_priority *priority)
 void paxos_priority_update(struct paxos_priority *priority)
 {
 	u64 runtime_ns = READ_ONCE(current->se.sum_exec_runtime);
-	bool left = charge(runtime_ns - priority->charged_ns);
+	bool left = charge_budget(runtime_ns - priority->charged_ns);
 
 	priority->charged_ns = runtime_ns;
 	if (task_nice(current) == (left ? NICE_THROTTLED : NICE_RAISED) &&

@@ -15,7 +15,7 @@
 
 #define DRAIN_MAX	64u	/* datagrams of one run */
 
-static void count(struct paxos_group *group, enum paxos_stats_attr which)
+static void count_stat(struct paxos_group *group, enum paxos_stats_attr which)
 {
 	paxos_stats_add(&group->stats, which, 1);
 }
@@ -31,26 +31,26 @@ static bool same_session(struct paxos_group *group, u32 member, const struct pax
  * Decode a message of one datagram.  It is copied to where nobody else writes, and is over with
  * its step, before the next datagram is taken.
  */
-static bool take_control(struct paxos_group *group, const struct paxos_datagram *datagram)
+static bool decode_control(struct paxos_group *group, const struct paxos_datagram *datagram)
 {
 	struct paxos_incoming *in = group->incoming;
 
 	memmove(in->datagram, datagram->frag, datagram->length);
 	if (paxos_message_decode(&in->message, in->hdr.type, in->datagram, datagram->length, NULL))
 		return true;
-	count(group, PAXOS_STATS_A_MALFORMED);
+	count_stat(group, PAXOS_STATS_A_MALFORMED);
 	return false;
 }
 
 /* Give a datagram of the present session to its path; true if it is a control message. */
-static bool take_on_path(struct paxos_group *group, u32 member,
-			 const struct paxos_datagram *datagram)
+static bool receive_on_path(struct paxos_group *group, u32 member,
+			    const struct paxos_datagram *datagram)
 {
 	enum paxos_received received = paxos_paths_receive(group->transmit.paths, member, datagram,
 							   group->now_us);
 
 	if (received == PAXOS_RECEIVED_NO_MEMORY)
-		count(group, PAXOS_STATS_A_NO_MEMORY);
+		count_stat(group, PAXOS_STATS_A_NO_MEMORY);
 	return received == PAXOS_RECEIVED_CONTROL;
 }
 
@@ -62,20 +62,20 @@ static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
 
 	switch (paxos_unseal(group->keys, datagram, data, length, group->cluster, in->datagram)) {
 	case PAXOS_DROPPED_MALFORMED:
-		count(group, PAXOS_STATS_A_MALFORMED);
+		count_stat(group, PAXOS_STATS_A_MALFORMED);
 		paxos_stray(group, PAXOS_STRAY_MALFORMED, 0, 0);
 		return false;
 	case PAXOS_DROPPED_FOREIGN:
-		count(group, PAXOS_STATS_A_FOREIGN);
+		count_stat(group, PAXOS_STATS_A_FOREIGN);
 		paxos_stray(group, PAXOS_STRAY_CLUSTER, 0, 0);
 		return false;
 	case PAXOS_DROPPED_CORRUPT:
-		count(group, PAXOS_STATS_A_BROKEN);
+		count_stat(group, PAXOS_STATS_A_BROKEN);
 		paxos_stray(group, PAXOS_STRAY_BROKEN, 0, 0);
 		return false;
 	case PAXOS_DROPPED_NO_KEY:
 	case PAXOS_DROPPED_SEALED:
-		count(group, PAXOS_STATS_A_NO_KEY);
+		count_stat(group, PAXOS_STATS_A_NO_KEY);
 		paxos_stray_no_key(group, &datagram->hdr);
 		return false;
 	case PAXOS_DROPPED_NONE:
@@ -84,7 +84,7 @@ static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
 	in->hdr = datagram->hdr;
 	if (in->hdr.to == group->node)
 		return true;
-	count(group, PAXOS_STATS_A_FOREIGN);
+	count_stat(group, PAXOS_STATS_A_FOREIGN);
 	paxos_stray(group, PAXOS_STRAY_NODE, in->hdr.to, 0);
 	return false;
 }
@@ -99,7 +99,7 @@ static bool is_replayed(struct paxos_group *group, int member, bool same)
 
 	if (same ? paxos_keys_replayed(group->keys, member, hdr) :
 		   paxos_keys_superseded(group->keys, member, hdr)) {
-		count(group, PAXOS_STATS_A_REPLAYED);
+		count_stat(group, PAXOS_STATS_A_REPLAYED);
 		return true;
 	}
 	if (same)
@@ -108,14 +108,14 @@ static bool is_replayed(struct paxos_group *group, int member, bool same)
 }
 
 /* The @length bytes of a datagram came; true if it is a control message for the core. */
-static bool take_datagram(struct paxos_group *group, const u8 *data, u32 length)
+static bool process_datagram(struct paxos_group *group, const u8 *data, u32 length)
 {
 	struct paxos_incoming *in = group->incoming;
 	struct paxos_datagram datagram;
 	int member;
 	bool same;
 
-	count(group, PAXOS_STATS_A_RECEIVED);
+	count_stat(group, PAXOS_STATS_A_RECEIVED);
 	if (!open_datagram(group, data, length, &datagram))
 		return false;
 	member = paxos_replica_member(group->replica, in->hdr.from);
@@ -123,13 +123,13 @@ static bool take_datagram(struct paxos_group *group, const u8 *data, u32 length)
 	if (member >= 0 && is_replayed(group, member, same))
 		return false;
 	if (in->hdr.type == PAXOS_HELLO)
-		paxos_peers_heard(group);
+		paxos_peers_on_hello(group);
 	/* A control message of another session prompts a HELLO. */
-	if (same ? !take_on_path(group, member, &datagram) :
+	if (same ? !receive_on_path(group, member, &datagram) :
 		   in->hdr.frags > 1 || in->hdr.type == PAXOS_ACK ||
 	    paxos_message_is_bulk(in->hdr.type))
 		return false;
-	if (!take_control(group, &datagram))
+	if (!decode_control(group, &datagram))
 		return false;
 	if (in->hdr.type != PAXOS_MISSING)
 		return true;
@@ -139,7 +139,7 @@ static bool take_datagram(struct paxos_group *group, const u8 *data, u32 length)
 }
 
 /* The core has seen the HELLO at hand: of its sender's newest life, the head tells the keys. */
-static void hear_keys(struct paxos_group *group)
+static void note_hello_keys(struct paxos_group *group)
 {
 	const struct paxos_hdr *hdr = &group->incoming->hdr;
 	int member = paxos_replica_member(group->replica, hdr->from);
@@ -178,7 +178,7 @@ static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_
 	}
 	if (!paxos_message_decode(&message, rx->type, rx->buf->data, rx->length,
 				  rx->buf)) {
-		count(group, PAXOS_STATS_A_MALFORMED);
+		count_stat(group, PAXOS_STATS_A_MALFORMED);
 		return true;
 	}
 	if (rx->type == PAXOS_CHANNEL) {
@@ -193,19 +193,19 @@ static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_
  * Step the bulk messages of the members *@willing.  A member whose message finds no room is taken
  * out of that mask.  Returns true if time ran out.
  */
-static bool take_bulk(struct paxos_group *group, u32 *willing)
+static bool drain_inboxes(struct paxos_group *group, u32 *eligible)
 {
 	struct paxos_paths *paths = group->transmit.paths;
 	struct paxos_rx_message rx;
 	int member;
 
-	while ((member = paxos_paths_peek(paths, *willing, &rx)) >= 0) {
+	while ((member = paxos_paths_peek(paths, *eligible, &rx)) >= 0) {
 		/* The step may close the path. */
 		paxos_buf_get(rx.buf);
 		if (step_bulk(group, member, &rx))
 			paxos_paths_consume(paths, member, &rx, group->now_us);
 		else
-			*willing &= ~BIT(member);
+			*eligible &= ~BIT(member);
 		paxos_buf_put(rx.buf);
 		if (rx.length > PAXOS_FRAG_SIZE && paxos_step_out_of_time(group))
 			return true;
@@ -223,8 +223,8 @@ static bool read_datagram(struct paxos_group *group)
 	length = paxos_socket_receive(&group->transmit.socket, &data, in->datagram,
 				      sizeof(in->datagram), &in->source);
 	if (length == -EBADMSG)
-		count(group, PAXOS_STATS_A_BROKEN);
-	in->kept = length >= 0 && take_datagram(group, data, length);
+		count_stat(group, PAXOS_STATS_A_BROKEN);
+	in->kept = length >= 0 && process_datagram(group, data, length);
 	return length != -EAGAIN;
 }
 
@@ -232,10 +232,10 @@ static bool read_datagram(struct paxos_group *group)
 bool paxos_receive(struct paxos_group *group)
 {
 	struct paxos_incoming *in = group->incoming;
-	u32 willing = ~0u, i;
+	u32 eligible = ~0u, i;
 
 	for (i = 0; i < DRAIN_MAX; i++) {
-		if (take_bulk(group, &willing))
+		if (drain_inboxes(group, &eligible))
 			return true;
 		if (!in->kept && !read_datagram(group)) {
 			/* All that had come when this run began. */
@@ -249,7 +249,7 @@ bool paxos_receive(struct paxos_group *group)
 		if (!step_message(group, &in->hdr, &in->message))
 			return false;
 		if (in->hdr.type == PAXOS_HELLO)
-			hear_keys(group);
+			note_hello_keys(group);
 		in->kept = false;
 	}
 	return true;

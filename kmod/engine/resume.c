@@ -15,7 +15,7 @@
 #include "../group.h"
 
 /* It prints nothing: a console is slow, and the other groups run until it is their turn. */
-static int resumed(struct notifier_block *notifier, unsigned long action, void *data)
+static int on_vm_fork(struct notifier_block *notifier, unsigned long action, void *data)
 {
 	struct paxos_group *group = container_of(notifier, struct paxos_group, resume.notifier);
 
@@ -28,7 +28,7 @@ static int resumed(struct notifier_block *notifier, unsigned long action, void *
 /* Before anything of the group's journal is read.  Process context. */
 void paxos_resume_watch(struct paxos_group *group)
 {
-	group->resume.notifier.notifier_call = resumed;
+	group->resume.notifier.notifier_call = on_vm_fork;
 	/* It fails for one that is registered already, and for nothing else. */
 	WARN_ON_ONCE(register_random_vmfork_notifier(&group->resume.notifier));
 }

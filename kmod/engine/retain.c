@@ -19,9 +19,9 @@
 #include "../group.h"
 
 /* A trim costs a table and a superblock: not for less than this part of what is kept. */
-#define PART		8u
-#define LEAST		1024u		/* slots */
-#define AGAIN_US	USEC_PER_SEC	/* after one that was refused */
+#define TRIM_FRACTION		8u
+#define TRIM_SLOTS_MIN		1024u		/* slots */
+#define RETRY_US	USEC_PER_SEC	/* after one that was refused */
 #define SKIP_ELECTIONS	4u		/* timeout of a skip, in election timeouts */
 #define SKIPS_MAX	16u
 
@@ -33,10 +33,10 @@ static void retain_done(struct paxos_request *request)
 
 	/* -ESTALE: the peers have trimmed again, and waiting only widens the gap. */
 	if (request->error)
-		retain->again_us = ktime_to_us(ktime_get()) +
-				   (request->error == -ESTALE ? heartbeat_us : AGAIN_US);
+		retain->retry_us = ktime_to_us(ktime_get()) +
+				   (request->error == -ESTALE ? heartbeat_us : RETRY_US);
 	/* Pairs with in_flight(): the next request is written after this. */
-	smp_store_release(&retain->asked, false);
+	smp_store_release(&retain->in_flight, false);
 	/* A caller of paxos_retain_cancel() may be waiting. */
 	paxos_engine_wake(group);
 }
@@ -44,7 +44,7 @@ static void retain_done(struct paxos_request *request)
 static bool in_flight(const struct paxos_retain *retain)
 {
 	/* Pairs with retain_done(). */
-	return smp_load_acquire(&retain->asked);
+	return smp_load_acquire(&retain->in_flight);
 }
 
 /* The trim point that a nearly full journal needs, at most @bound; 0: none would help. */
@@ -54,7 +54,7 @@ static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 	u64 held = view->delivered - view->trim, through;
 
 	/* Following a slow claim slot by slot would write more tables than it frees space. */
-	if (bound - view->trim < held / PART)
+	if (bound - view->trim < held / TRIM_FRACTION)
 		return 0;
 	/* Of a journal that is low half may not be worth a trim. */
 	if (paxos_journal_low(group->journal))
@@ -78,7 +78,7 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 	if (!slots)
 		return through;
 	surplus = min(view->delivered > slots ? view->delivered - slots : 0, bound);
-	if (surplus >= view->trim + max_t(u64, slots / PART, LEAST))
+	if (surplus >= view->trim + max_t(u64, slots / TRIM_FRACTION, TRIM_SLOTS_MIN))
 		through = max(through, surplus);
 	if ((!through || through < paxos_diskwork_checkpoint(&group->diskwork)) &&
 	    paxos_journal_trim_due(group->journal))
@@ -95,7 +95,8 @@ static bool skip_due(const struct paxos_group *group, u64 bound)
 	       view->snapshot > view->commit && view->snapshot <= bound;
 }
 
-static void submit(struct paxos_group *group, enum paxos_kind kind, u64 through, u32 timeout_ms)
+static void submit_request(struct paxos_group *group, enum paxos_kind kind, u64 through,
+			   u32 timeout_ms)
 {
 	struct paxos_retain *retain = &group->retain;
 	LIST_HEAD(requests);
@@ -106,10 +107,10 @@ static void submit(struct paxos_group *group, enum paxos_kind kind, u64 through,
 		.timeout_ms = timeout_ms,
 		.done = retain_done,
 	};
-	retain->asked = true;
+	retain->in_flight = true;
 	list_add(&retain->request.list, &requests);
 	if (paxos_queue_add(&group->queue, &requests))
-		retain->asked = false;
+		retain->in_flight = false;
 	else
 		paxos_engine_wake(group);
 }
@@ -118,7 +119,7 @@ static void submit(struct paxos_group *group, enum paxos_kind kind, u64 through,
  * The first attempt skips only the slots that no peer has.  Under load the peers may trim
  * again before this node has caught up, so each further attempt halves what is left to fetch.
  */
-static void skip(struct paxos_group *group, u64 bound)
+static void skip_ahead(struct paxos_group *group, u64 bound)
 {
 	const struct paxos_view *view = &group->published.view;
 	u64 end = max(paxos_others_commit(view), view->snapshot), through;
@@ -130,7 +131,7 @@ static void skip(struct paxos_group *group, u64 bound)
 	through = end - ((end - view->snapshot) >> retain->skips);
 	retain->skips = min(retain->skips + 1, SKIPS_MAX);
 	retain->skip_us = group->now_us;
-	submit(group, PAXOS_KIND_INSTALLED, min(through, bound), timeout_ms);
+	submit_request(group, PAXOS_KIND_INSTALLED, min(through, bound), timeout_ms);
 }
 
 static u64 bound_of(const struct paxos_super_claim *claim)
@@ -148,16 +149,16 @@ void paxos_retain_poll(struct paxos_group *group)
 	if (group->exclusive)
 		return;
 	if (!group->viewed || group->phase != PAXOS_PHASE_RUNNING || group->failed ||
-	    in_flight(&group->retain) || group->now_us < group->retain.again_us)
+	    in_flight(&group->retain) || group->now_us < group->retain.retry_us)
 		return;
 	if (view->state == PAXOS_STATE_OK && view->commit >= paxos_others_commit(view))
 		group->retain.skips = 0;
 	bound = bound_of(paxos_claims_lowest(&group->claims));
 	through = trim_through(group, bound);
 	if (skip_due(group, bound))
-		skip(group, bound);
+		skip_ahead(group, bound);
 	else if (through)
-		submit(group, PAXOS_KIND_TRIM, through, PAXOS_TIMEOUT_MAX_MS);
+		submit_request(group, PAXOS_KIND_TRIM, through, PAXOS_TIMEOUT_MAX_MS);
 }
 
 /* The claim that prevents a trim or a skip which is due, or NULL. */

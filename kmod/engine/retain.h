@@ -7,8 +7,8 @@
 
 struct paxos_retain {
 	u64 slots;			/* to keep; 0: users trim.  Also read without the lock */
-	bool asked;			/* @request is under way */
-	u64 again_us;			/* not before: the last one was in vain */
+	bool in_flight;			/* @request is under way */
+	u64 retry_us;			/* not before: the last one was in vain */
 	u32 skips;			/* attempts to skip ahead in quick succession */
 	u64 skip_us;			/* when the last of them began */
 	struct paxos_request request;

@@ -45,26 +45,26 @@ void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serv
 	struct paxos_server *server = &group->server;
 	struct paxos_serve_job *job = &server->job[serve->to];
 	struct paxos_table *table = serve->table ? copy_base(group) : NULL;
-	bool begun = false;
+	bool queued = false;
 
 	spin_lock(&server->lock);
 	if (server->stopping) {
-		begun = false;
+		queued = false;
 	} else if (serve->table && !job->table) {
 		job->table = table;
 		job->slot = serve->from;
-		begun = table;
+		queued = table;
 		table = NULL;
 	} else if (!serve->table && !job->count && !(server->finished & BIT(serve->to))) {
 		job->first = serve->from;
 		job->from = serve->from;
 		job->count = serve->count;
 		job->bytes = serve->bytes;
-		begun = true;
+		queued = true;
 	}
 	spin_unlock(&server->lock);
 	kvfree(table);
-	if (begun)
+	if (queued)
 		queue_work(paxos_diskwork_workqueue, &server->work);
 }
 
@@ -115,12 +115,12 @@ static void report_finished(struct paxos_group *group)
  * the @fresh bytes that were delivered in this run.  A peer whose path can take that much
  * therefore catches up even when this node's CPU is saturated, and live traffic keeps a third.
  */
-bool paxos_serve_send(struct paxos_group *group, u64 fresh)
+bool paxos_serve_send(struct paxos_group *group, u64 live_bytes)
 {
 	struct paxos_served *served;
 	u64 sent = 0;
 
-	while (sent <= 2 * fresh && (served = next_served(&group->server))) {
+	while (sent <= 2 * live_bytes && (served = next_served(&group->server))) {
 		paxos_transmit_body(group, BIT(served->to), served->type, served->body,
 				    served->length);
 		sent += served->length;
@@ -189,7 +189,7 @@ static struct paxos_served *served_new(u32 member, u8 type)
  * Of a value that is lost here, the peer may have the last copy, and not know that it
  * was chosen (rule 9).  Returns how many slots that is.
  */
-static u64 build(struct paxos_group *group, struct paxos_served *served, u64 from, u64 count)
+static u64 build_learnt(struct paxos_group *group, struct paxos_served *served, u64 from, u64 count)
 {
 	u64 delivered = paxos_log_delivered(group->log);
 	struct paxos_message fields = { .type = PAXOS_LEARNT, .commit = delivered };
@@ -226,7 +226,7 @@ static u64 build(struct paxos_group *group, struct paxos_served *served, u64 fro
 }
 
 /* Into the outbox with it, if there is anything in it. */
-static void post(struct paxos_group *group, struct paxos_served *served)
+static void post_served(struct paxos_group *group, struct paxos_served *served)
 {
 	struct paxos_server *server = &group->server;
 
@@ -241,7 +241,7 @@ static void post(struct paxos_group *group, struct paxos_served *served)
 	paxos_engine_wake(group);
 }
 
-static void await_room(struct paxos_server *server)
+static void wait_for_outbox(struct paxos_server *server)
 {
 	wait_event_idle(server->room, READ_ONCE(server->ready) < PAXOS_OUTBOX_MAX ||
 			READ_ONCE(server->stopping));
@@ -252,10 +252,10 @@ static void serve_slots(struct paxos_group *group, u32 member, const struct paxo
 {
 	struct paxos_server *server = &group->server;
 	struct paxos_served *served = served_new(member, PAXOS_LEARNT);
-	u64 done = served ? build(group, served, job->from, job->count) : 0;
+	u64 done = served ? build_learnt(group, served, job->from, job->count) : 0;
 	u32 length = served ? served->length : 0;
 
-	post(group, served);
+	post_served(group, served);
 	spin_lock(&server->lock);
 	server->job[member].from = job->from + done;
 	server->job[member].count = done && length < job->bytes ? job->count - done : 0;
@@ -274,7 +274,7 @@ static void refuse_table(struct paxos_group *group, u32 member, u64 slot)
 	if (served)
 		served->length = paxos_table_refusal(slot, paxos_log_first(group->log) - 1,
 						     served->body->data);
-	post(group, served);
+	post_served(group, served);
 }
 
 static void send_table(struct paxos_group *group, u32 member, const u8 *encoded, u32 length,
@@ -284,12 +284,12 @@ static void send_table(struct paxos_group *group, u32 member, const u8 *encoded,
 	u32 i;
 
 	for (i = 0; i < DIV_ROUND_UP(length, PAXOS_TABLE_PART_SIZE); i++) {
-		await_room(&group->server);
+		wait_for_outbox(&group->server);
 		served = served_new(member, PAXOS_TABLE);
 		if (served)
 			served->length = paxos_table_body(encoded, length, slot, i,
 							  served->body->data);
-		post(group, served);
+		post_served(group, served);
 	}
 }
 
@@ -323,7 +323,7 @@ static void serve_work(struct work_struct *work)
 	u32 member;
 
 	while (next_job(server, &member, &job)) {
-		await_room(server);
+		wait_for_outbox(server);
 		if (job.table)
 			serve_table(group, member, &job);
 		else

@@ -50,6 +50,6 @@ struct paxos_server {
 void paxos_server_init(struct paxos_server *server);
 void paxos_server_stop(struct paxos_server *server);
 void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serve);
-bool paxos_serve_send(struct paxos_group *group, u64 fresh);
+bool paxos_serve_send(struct paxos_group *group, u64 live_bytes);
 
 #endif /* _PAXOS_SERVE_H */

@@ -20,7 +20,7 @@
 #include "engine.h"
 
 /* The replica will never run: say why. */
-static void stopped(struct paxos_group *group, enum paxos_reason code, const char *why, int err)
+static void fail_start(struct paxos_group *group, enum paxos_reason code, const char *why, int err)
 {
 	u8 state = code == PAXOS_REASON_STATE_LOST ? PAXOS_STATE_FORGOTTEN : PAXOS_STATE_SUSPENDED;
 	struct paxos_published *published = &group->published;
@@ -29,7 +29,8 @@ static void stopped(struct paxos_group *group, enum paxos_reason code, const cha
 	published->stopped_state = state;
 	published->reason_code = code;
 	if (state == PAXOS_STATE_FORGOTTEN)
-		scnprintf(published->reason, sizeof(published->reason), "%s: replace the node", why);
+		scnprintf(published->reason, sizeof(published->reason), "%s: replace the node",
+			  why);
 	else if (err)
 		scnprintf(published->reason, sizeof(published->reason), "%s: error %d", why, -err);
 	else
@@ -42,7 +43,7 @@ static void stopped(struct paxos_group *group, enum paxos_reason code, const cha
 	paxos_engine_wake(group);
 }
 
-static void settle(struct paxos_group *group, struct paxos_settings *settings)
+static void init_settings(struct paxos_group *group, struct paxos_settings *settings)
 {
 	do
 		group->nonce = get_random_u64();
@@ -68,7 +69,7 @@ static bool init_replica(struct paxos_group *group)
 
 	if (!settings)
 		return false;
-	settle(group, settings);
+	init_settings(group, settings);
 	paxos_replica_init(group->replica, settings);
 	kfree(settings);
 	return true;
@@ -97,8 +98,8 @@ void paxos_engine_start(struct paxos_group *group)
 	int err;
 
 	if (!init_replica(group)) {
-		stopped(group, PAXOS_REASON_START_FAILED,
-			"out of memory; restart the group", -ENOMEM);
+		fail_start(group, PAXOS_REASON_START_FAILED,
+			   "out of memory; restart the group", -ENOMEM);
 		goto out;
 	}
 	/* Rule 7: what a node that has forgotten still knows can be learned from it, here. */
@@ -113,15 +114,15 @@ void paxos_engine_start(struct paxos_group *group)
 		why = "cannot write the superblocks";
 	}
 	if (paxos_resumed(&group->resume))
-		stopped(group, PAXOS_REASON_VM_RESTORED, PAXOS_RESUMED_REASON, 0);
+		fail_start(group, PAXOS_REASON_VM_RESTORED, PAXOS_RESUMED_REASON, 0);
 	else if (err == -EUCLEAN)
-		stopped(group, PAXOS_REASON_STATE_LOST, why ?: "the journal is corrupt", 0);
+		fail_start(group, PAXOS_REASON_STATE_LOST, why ?: "the journal is corrupt", 0);
 	else if (err == -EPROTONOSUPPORT)
-		stopped(group, PAXOS_REASON_START_FAILED, why, 0);
+		fail_start(group, PAXOS_REASON_START_FAILED, why, 0);
 	else if (err)
-		stopped(group, PAXOS_REASON_START_FAILED, why ?: "cannot read the journal", err);
+		fail_start(group, PAXOS_REASON_START_FAILED, why ?: "cannot read the journal", err);
 	else if (!begin_running(group))
-		stopped(group, PAXOS_REASON_START_FAILED, "the journal is inconsistent", 0);
+		fail_start(group, PAXOS_REASON_START_FAILED, "the journal is inconsistent", 0);
 	paxos_engine_wake(group);
 out:
 	memalloc_noio_restore(noio);

@@ -31,7 +31,7 @@ bool paxos_step_out_of_time(const struct paxos_group *group)
 	       (u64)group->heartbeat_ms * USEC_PER_MSEC / RUN_SHARE;
 }
 
-static void count(struct paxos_group *group, enum paxos_stats_attr which)
+static void count_stat(struct paxos_group *group, enum paxos_stats_attr which)
 {
 	paxos_stats_add(&group->stats, which, 1);
 }
@@ -50,8 +50,8 @@ static void count_delivered(struct paxos_group *group, const struct paxos_chosen
 			values++;
 			bytes += chosen->entry.value.length;
 		} else {
-			count(group, chosen->type == PAXOS_ENTRY_CONFIG ? PAXOS_STATS_A_CONFIGS :
-									  PAXOS_STATS_A_NOOPS);
+			count_stat(group, chosen->type == PAXOS_ENTRY_CONFIG ?
+				   PAXOS_STATS_A_CONFIGS : PAXOS_STATS_A_NOOPS);
 		}
 	}
 	paxos_stats_add(&group->stats, PAXOS_STATS_A_VALUES, values);
@@ -59,7 +59,7 @@ static void count_delivered(struct paxos_group *group, const struct paxos_chosen
 	group->engine.delivered_bytes += bytes;
 }
 
-static void carry_out(struct paxos_group *group)
+static void carry_out_effects(struct paxos_group *group)
 {
 	struct paxos_effects *fx = group->fx;
 	u32 i;
@@ -112,7 +112,7 @@ bool paxos_step_event(struct paxos_group *group, struct paxos_event *event)
 	if (!taken)
 		group->blocked = true;
 	else if (paxos_effects_pending(group->fx))
-		carry_out(group);
+		carry_out_effects(group);
 	return taken;
 }
 
@@ -128,7 +128,7 @@ bool paxos_step_flush(struct paxos_group *group)
 		}
 		if (!paxos_replica_flush(group->replica, group->now_us, group->fx))
 			return false;
-		carry_out(group);
+		carry_out_effects(group);
 		if (paxos_replica_idle(group->replica))
 			return false;
 	}

@@ -39,13 +39,13 @@
 #include "step.h"
 
 #define BLOCKED_US	1000u	/* when to try again without being woken */
-#define REST_MAX	HZ	/* how long a host that is to sleep waits for a disk */
+#define FREEZE_WAIT	HZ	/* how long a host that is to sleep waits for a disk */
 
 /*
  * One write at most ends in a run, and what is told to be left allows for that.  It changes
  * with what is used, and with a trim, which makes room for slots, too.
  */
-static void ask_room(struct paxos_group *group)
+static void update_journal_space(struct paxos_group *group)
 {
 	u64 trimmed = paxos_journal_trimmed(group->journal);
 	u64 used = paxos_journal_used(group->journal);
@@ -62,7 +62,7 @@ static void ask_room(struct paxos_group *group)
 }
 
 /* A journal write has ended: tell the core, and let go what waited for it. */
-static void take_written(struct paxos_group *group)
+static void report_written(struct paxos_group *group)
 {
 	struct paxos_event event;
 	u64 durable;
@@ -130,7 +130,7 @@ static noinline void report_lost_slots(struct paxos_group *group)
 }
 
 /* Prepare the next write; true if it makes room. */
-static bool write_batch(struct paxos_group *group)
+static bool prepare_write(struct paxos_group *group)
 {
 	struct paxos_batch *batch = group->batch;
 	bool forced = group->blocked && batch->records;
@@ -149,7 +149,7 @@ static bool write_batch(struct paxos_group *group)
 	return group->engine.write && group->blocked;
 }
 
-static void tick(struct paxos_group *group)
+static void step_tick(struct paxos_group *group)
 {
 	struct paxos_event event = { .type = PAXOS_EVENT_TICK };
 
@@ -162,12 +162,12 @@ static bool run_replica(struct paxos_group *group)
 	struct paxos_paths *paths = group->transmit.paths;
 	bool more;
 
-	ask_room(group);
-	take_written(group);
+	update_journal_space(group);
+	report_written(group);
 	paxos_claims_complete(group);
 	if (READ_ONCE(group->peers.changed))
 		report_peers(group);
-	if (READ_ONCE(group->diskwork.losses))
+	if (READ_ONCE(group->diskwork.lost_count))
 		report_lost_slots(group);
 	if (group->failed || paxos_queue_next_us(&group->queue) <= group->now_us)
 		paxos_dispatch_due(group);
@@ -179,18 +179,18 @@ static bool run_replica(struct paxos_group *group)
 	if (paths->work)
 		paxos_transmit_due(group);
 	if (group->now_us >= paxos_replica_next_us(group->replica))
-		tick(group);
+		step_tick(group);
 	more |= paxos_step_flush(group);
 	more |= paxos_serve_send(group, group->engine.delivered_bytes);
 	group->engine.delivered_bytes = 0;
 	/* Delivering slots makes room for the bulk messages that wait. */
 	more |= paths->arrived && group->engine.announce;
-	more |= write_batch(group);
+	more |= prepare_write(group);
 	return more;
 }
 
 /* When to run again if nobody wakes the engine. */
-static u64 next_us(struct paxos_group *group)
+static u64 next_run_us(struct paxos_group *group)
 {
 	u64 next = paxos_queue_next_us(&group->queue);
 
@@ -206,7 +206,7 @@ static u64 next_us(struct paxos_group *group)
 }
 
 /* One round of everything; true if there is more to do at once. */
-static bool run(struct paxos_group *group)
+static bool run_once(struct paxos_group *group)
 {
 	bool write, more = false;
 
@@ -226,7 +226,7 @@ static bool run(struct paxos_group *group)
 	paxos_publish(group);
 	paxos_peers_poll(group);
 	paxos_retain_poll(group);
-	group->engine.wake_us = next_us(group);
+	group->engine.wake_us = next_run_us(group);
 	write = group->engine.write;
 	mutex_unlock(&group->lock);
 
@@ -247,9 +247,9 @@ static bool run(struct paxos_group *group)
  * would go on later, over what somebody else has written who started from the disk meanwhile.
  * A device that sleeps already, as a loop device may, keeps nobody from it.
  */
-static void rest(struct paxos_group *group)
+static void wait_for_writes(struct paxos_group *group)
 {
-	unsigned long end = jiffies + REST_MAX;
+	unsigned long end = jiffies + FREEZE_WAIT;
 
 	while ((paxos_journal_busy(group->journal) || paxos_diskwork_writing(&group->diskwork)) &&
 	       time_before(jiffies, end))
@@ -274,7 +274,7 @@ static void check_disk(struct paxos_group *group)
 	paxos_watchdog_disarm(&group->watchdog);
 }
 
-static enum hrtimer_restart ring(struct hrtimer *timer)
+static enum hrtimer_restart alarm_expired(struct hrtimer *timer)
 {
 	struct paxos_group *group = container_of(timer, struct paxos_group, engine.alarm);
 
@@ -303,14 +303,14 @@ int paxos_engine_thread(void *data)
 	struct paxos_priority priority;
 	bool slept;
 
-	hrtimer_setup(&group->engine.alarm, ring, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
+	hrtimer_setup(&group->engine.alarm, alarm_expired, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
 	group->engine.alarm_us = U64_MAX;
 	paxos_watchdog_init(&group->watchdog);
 	paxos_priority_init(&priority);
 	slept = paxos_set_freezable();
 	while (!kthread_should_stop()) {
 		if (freezing(current)) {
-			rest(group);
+			wait_for_writes(group);
 			slept |= try_to_freeze();
 		}
 		paxos_priority_update(&priority);
@@ -323,7 +323,7 @@ int paxos_engine_thread(void *data)
 		/* What is marked from here on is seen, or wakes the engine. */
 		smp_mb__after_atomic();
 		/* What a disk that is quick has written meanwhile, for one. */
-		if (run(group) || test_bit(0, &group->work)) {
+		if (run_once(group) || test_bit(0, &group->work)) {
 			cond_resched();
 			continue;
 		}

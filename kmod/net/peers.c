@@ -17,9 +17,9 @@
 #include "../group.h"
 #include "peers.h"
 
-static const struct paxos_address none;
+static const struct paxos_address no_address;
 
-static struct paxos_peer_address *find(struct paxos_peers *peers, u16 node)
+static struct paxos_peer_address *find_peer(struct paxos_peers *peers, u16 node)
 {
 	u32 i;
 
@@ -30,16 +30,16 @@ static struct paxos_peer_address *find(struct paxos_peers *peers, u16 node)
 }
 
 /* The entry of @node, a new one if need be; NULL if the table is full. */
-static struct paxos_peer_address *claim(struct paxos_peers *peers, u16 node)
+static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u16 node)
 {
-	struct paxos_peer_address *peer = find(peers, node);
+	struct paxos_peer_address *peer = find_peer(peers, node);
 
 	if (peer)
 		return peer;
-	peer = find(peers, 0);
+	peer = find_peer(peers, 0);
 	if (peer)
 		*peer = (struct paxos_peer_address) {
-			.node = node, .told = PAXOS_REPORTED_NOTHING,
+			.node = node, .reported = PAXOS_REPORTED_NOTHING,
 		};
 	return peer;
 }
@@ -51,7 +51,7 @@ int paxos_peers_give(struct paxos_group *group, u16 node, const struct paxos_add
 	struct paxos_peer_address *peer;
 
 	spin_lock(&peers->lock);
-	peer = claim(peers, node);
+	peer = find_or_add_peer(peers, node);
 	if (peer) {
 		peer->from[PAXOS_ADDRESS_GIVEN] = *address;
 		peer->turn = PAXOS_ADDRESS_GIVEN;
@@ -70,10 +70,10 @@ int paxos_peers_take_back(struct paxos_group *group, u16 node)
 	bool given;
 
 	spin_lock(&peers->lock);
-	peer = find(peers, node);
+	peer = find_peer(peers, node);
 	given = peer && peer->from[PAXOS_ADDRESS_GIVEN].sa.sa_family;
 	if (given)
-		peer->from[PAXOS_ADDRESS_GIVEN] = none;
+		peer->from[PAXOS_ADDRESS_GIVEN] = no_address;
 	peers->changed = true;
 	spin_unlock(&peers->lock);
 	paxos_engine_wake(group);
@@ -89,7 +89,7 @@ static bool same_address(const struct paxos_address *a, const struct paxos_addre
 }
 
 /* What the configuration says of the node with index @member. */
-static void take_configured(struct paxos_group *group, u32 member)
+static void update_configured(struct paxos_group *group, u32 member)
 {
 	struct paxos_peer_address *peer;
 	struct paxos_endpoint endpoint;
@@ -100,7 +100,8 @@ static void take_configured(struct paxos_group *group, u32 member)
 	if (!node || node == group->node)
 		return;
 	paxos_address_of_endpoint(&address, &endpoint, group->listen.sa.sa_family);
-	peer = address.sa.sa_family ? claim(&group->peers, node) : find(&group->peers, node);
+	peer = address.sa.sa_family ? find_or_add_peer(&group->peers, node) :
+				      find_peer(&group->peers, node);
 	if (!peer) {
 		if (address.sa.sa_family)
 			pr_warn("group %s: too many peer addresses: none for node %u\n",
@@ -111,13 +112,13 @@ static void take_configured(struct paxos_group *group, u32 member)
 	peer->from[PAXOS_ADDRESS_CONFIGURED] = address;
 	/* The configuration has caught up with what was observed. */
 	if (address.sa.sa_family && same_address(&address, &peer->from[PAXOS_ADDRESS_OBSERVED])) {
-		peer->from[PAXOS_ADDRESS_OBSERVED] = none;
+		peer->from[PAXOS_ADDRESS_OBSERVED] = no_address;
 		peer->turn = min_t(u8, peer->turn, PAXOS_ADDRESS_CONFIGURED);
 	}
 }
 
 /* Who stands at which index now, and is reached where. */
-static void map(struct paxos_group *group)
+static void map_addresses(struct paxos_group *group)
 {
 	struct paxos_peer_address *peer;
 	int member;
@@ -145,16 +146,16 @@ void paxos_peers_configured(struct paxos_group *group)
 	lockdep_assert_held(&group->lock);
 	spin_lock(&peers->lock);
 	for (i = 0; i < PAXOS_MEMBERS_MAX; i++)
-		take_configured(group, i);
+		update_configured(group, i);
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
 		peer = &peers->at[i];
 		/* An id that was a member's never is again. */
 		if (peer->member && paxos_replica_member(group->replica, peer->node) < 0)
 			*peer = (struct paxos_peer_address) {};
 		/* An index that is new knows of no address. */
-		peer->told = PAXOS_REPORTED_NOTHING;
+		peer->reported = PAXOS_REPORTED_NOTHING;
 	}
-	map(group);
+	map_addresses(group);
 	peers->changed = true;
 	spin_unlock(&peers->lock);
 }
@@ -171,7 +172,7 @@ static bool is_up(const struct paxos_view *view, u16 node)
 }
 
 /* Switch to the next different address; false if there is none. */
-static bool try_next(struct paxos_peer_address *peer)
+static bool try_next_address(struct paxos_peer_address *peer)
 {
 	const struct paxos_address *tried = paxos_peer_address(peer);
 	unsigned int i, next;
@@ -199,7 +200,7 @@ void paxos_peers_introduced(struct paxos_group *group)
 
 	lockdep_assert_held(&group->lock);
 	spin_lock(&group->peers.lock);
-	peer = claim(&group->peers, in->hdr.from);
+	peer = find_or_add_peer(&group->peers, in->hdr.from);
 	if (peer && (in->hdr.key == PAXOS_KEY_NONE || incarnation > peer->incarnation ||
 		     (incarnation == peer->incarnation && counter > peer->counter))) {
 		peer->incarnation = incarnation;
@@ -223,13 +224,14 @@ void paxos_peers_poll(struct paxos_group *group)
 
 	lockdep_assert_held(&group->lock);
 	if (group->phase != PAXOS_PHASE_RUNNING ||
-	    group->now_us - peers->looked_us < 2 * (u64)group->election_ms * USEC_PER_MSEC)
+	    group->now_us - peers->polled_us < 2 * (u64)group->election_ms * USEC_PER_MSEC)
 		return;
-	peers->looked_us = group->now_us;
+	peers->polled_us = group->now_us;
 	spin_lock(&peers->lock);
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
 		peer = &peers->at[i];
-		if (peer->node && !is_up(&group->published.view, peer->node) && try_next(peer))
+		if (peer->node && !is_up(&group->published.view, peer->node) &&
+		    try_next_address(peer))
 			peers->changed = true;
 	}
 	spin_unlock(&peers->lock);
@@ -239,7 +241,7 @@ void paxos_peers_poll(struct paxos_group *group)
  * The HELLO at hand says that it is of a member: does it come from where we look for that?  One
  * that somebody recorded says nothing of where its sender is.
  */
-void paxos_peers_heard(struct paxos_group *group)
+void paxos_peers_on_hello(struct paxos_group *group)
 {
 	const struct paxos_address *source = &group->incoming->source;
 	u16 node = group->incoming->hdr.from;
@@ -255,11 +257,11 @@ void paxos_peers_heard(struct paxos_group *group)
 }
 
 /* What the core does not know yet; entries that nobody needs any more are freed. */
-static void compare(struct paxos_group *group, struct paxos_peer_changes *changes)
+static void find_changes(struct paxos_group *group, struct paxos_peer_changes *changes)
 {
 	struct paxos_peer_address *peer;
 	bool reachable;
-	int tell;
+	int report;
 	u32 i;
 
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
@@ -267,9 +269,9 @@ static void compare(struct paxos_group *group, struct paxos_peer_changes *change
 		if (!peer->node)
 			continue;
 		reachable = paxos_peer_address(peer)->sa.sa_family;
-		tell = reachable ? paxos_replica_member(group->replica, peer->node) :
+		report = reachable ? paxos_replica_member(group->replica, peer->node) :
 				   PAXOS_REPORTED_NOTHING;
-		if (peer->told != tell) {
+		if (peer->reported != report) {
 			changes->peer[changes->count].node = peer->node;
 			changes->peer[changes->count++].reachable = reachable;
 		} else if (!reachable && !peer->member) {
@@ -284,11 +286,11 @@ void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable)
 	struct paxos_peer_address *peer;
 
 	spin_lock(&group->peers.lock);
-	peer = find(&group->peers, node);
+	peer = find_peer(&group->peers, node);
 	if (peer)
-		peer->told = reachable ? paxos_replica_member(group->replica, node) :
+		peer->reported = reachable ? paxos_replica_member(group->replica, node) :
 					 PAXOS_REPORTED_NOTHING;
-	map(group);
+	map_addresses(group);
 	spin_unlock(&group->peers.lock);
 }
 
@@ -300,7 +302,7 @@ void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *c
 	lockdep_assert_held(&group->lock);
 	spin_lock(&peers->lock);
 	peers->changed = false;
-	map(group);
-	compare(group, changes);
+	map_addresses(group);
+	find_changes(group, changes);
 	spin_unlock(&peers->lock);
 }

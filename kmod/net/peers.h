@@ -30,7 +30,7 @@ enum paxos_address_source {
 struct paxos_peer_address {
 	u16 node;			/* 0: free */
 	bool member;			/* the core knows it by index */
-	s8 told;			/* engine: see PAXOS_REPORTED_NOTHING */
+	s8 reported;			/* engine: see PAXOS_REPORTED_NOTHING */
 	u8 turn;			/* the source that is tried first */
 	struct paxos_address from[PAXOS_ADDRESS_SOURCES];	/* family 0: none */
 	u64 incarnation, counter;	/* of the HELLO whose address was observed */
@@ -39,7 +39,7 @@ struct paxos_peer_address {
 struct paxos_peers {
 	spinlock_t lock;		/* of the rest; process context */
 	bool changed;			/* the engine has not seen all of it */
-	u64 looked_us;			/* engine: for who does not answer */
+	u64 polled_us;			/* engine: for who does not answer */
 	struct paxos_peer_address at[PAXOS_PEERS_MAX];
 };
 
@@ -76,6 +76,6 @@ void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *c
 void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable);
 void paxos_peers_poll(struct paxos_group *group);
 void paxos_peers_introduced(struct paxos_group *group);
-void paxos_peers_heard(struct paxos_group *group);
+void paxos_peers_on_hello(struct paxos_group *group);
 
 #endif /* _PAXOS_PEERS_H */

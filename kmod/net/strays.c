@@ -18,7 +18,7 @@
 
 #define FOREIGN_US	(60u * USEC_PER_SEC)	/* between two lines on foreign datagrams */
 
-static void tell(struct paxos_group *group)
+static void log_foreign(struct paxos_group *group)
 {
 	if (group->now_us < group->strays.foreign_us)
 		return;
@@ -42,7 +42,7 @@ void paxos_stray(struct paxos_group *group, enum paxos_stray_kind kind, u16 node
 	stray->node = node;
 	stray->why = why;
 	if (kind == PAXOS_STRAY_CLUSTER)
-		tell(group);
+		log_foreign(group);
 }
 
 /* Nobody here can open the datagram at hand.  What @hdr says of its sender nobody vouches for. */
@@ -60,10 +60,10 @@ static_assert(PAXOS_REFUSAL_DISK == PAXOS_REFUSED_DISK &&
 /* The core answers the datagram at hand by @send: its sender is not who it says it is. */
 void paxos_stray_refused(struct paxos_group *group, const struct paxos_send *send)
 {
-	struct paxos_message said;
+	struct paxos_message message;
 
-	if (paxos_message_decode(&said, send->type, send->body, send->length, NULL))
-		paxos_stray(group, PAXOS_STRAY_REFUSED, group->incoming->hdr.from, said.number);
+	if (paxos_message_decode(&message, send->type, send->body, send->length, NULL))
+		paxos_stray(group, PAXOS_STRAY_REFUSED, group->incoming->hdr.from, message.number);
 }
 
 /*

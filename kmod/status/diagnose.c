@@ -24,7 +24,7 @@ u8 paxos_diagnose_room(const struct paxos_group *group)
 
 /* Replace the reason; returns its length. */
 __printf(3, 4)
-static size_t say(struct paxos_view *view, enum paxos_reason code, const char *format, ...)
+static size_t set_reason(struct paxos_view *view, enum paxos_reason code, const char *format, ...)
 {
 	va_list args;
 	size_t length;
@@ -40,13 +40,13 @@ static size_t say(struct paxos_view *view, enum paxos_reason code, const char *f
  * This node cannot vote, for a reason that the replica does not know.  @one_way: it does not read
  * its socket either, so it cannot vouch for the other voters.
  */
-void paxos_diagnose_cannot_vote(struct paxos_view *view, bool one_way)
+void paxos_diagnose_cannot_vote(struct paxos_view *view, bool not_receiving)
 {
 	u32 i;
 
 	view->tolerance -= view->can_vote;
 	view->can_vote = false;
-	view->safe_to_stop &= !one_way;
+	view->safe_to_stop &= !not_receiving;
 	for (i = 0; i < view->peers; i++) {
 		if (!view->peer[i].self)
 			continue;
@@ -56,7 +56,7 @@ void paxos_diagnose_cannot_vote(struct paxos_view *view, bool one_way)
 }
 
 /* The disk stands before all that the replica knows. */
-static void say_disk(const struct paxos_group *group, struct paxos_view *view)
+static void explain_disk(const struct paxos_group *group, struct paxos_view *view)
 {
 	const char *device = paxos_journal_device(group->journal);
 	int err = paxos_journal_error(group->journal);
@@ -64,35 +64,35 @@ static void say_disk(const struct paxos_group *group, struct paxos_view *view)
 	if (view->state != PAXOS_STATE_SUSPENDED)
 		return;
 	if (paxos_resumed(&group->resume))
-		say(view, PAXOS_REASON_VM_RESTORED, PAXOS_RESUMED_REASON);
+		set_reason(view, PAXOS_REASON_VM_RESTORED, PAXOS_RESUMED_REASON);
 	else if (err == -ESTALE)
-		say(view, PAXOS_REASON_DISK_REUSED,
-		    "suspended: the node was started from this disk while this host slept; check which host uses %s",
-		    device);
+		set_reason(view, PAXOS_REASON_DISK_REUSED,
+			   "suspended: the node was started from this disk while this host slept; check which host uses %s",
+			   device);
 	else if (err)
-		say(view, PAXOS_REASON_DISK_FAILED,
-		    "suspended: a write failed, error %d; restart the group after repairing %s",
-		    -err, device);
+		set_reason(view, PAXOS_REASON_DISK_FAILED,
+			   "suspended: a write failed, error %d; restart the group after repairing %s",
+			   -err, device);
 }
 
-static void say_room(const struct paxos_group *group, struct paxos_view *view, u8 room)
+static void explain_room(const struct paxos_group *group, struct paxos_view *view, u8 room)
 {
 	if ((view->state == PAXOS_STATE_OK || view->state == PAXOS_STATE_NO_QUORUM) &&
 	    room == PAXOS_ROOM_LOW)
-		say(view, PAXOS_REASON_JOURNAL_EXHAUSTED,
-		    "the journal is full, including its reserve: this node does not vote until the log is trimmed");
+		set_reason(view, PAXOS_REASON_JOURNAL_EXHAUSTED,
+			   "the journal is full, including its reserve: this node does not vote until the log is trimmed");
 	if (view->reason[0] || room == PAXOS_ROOM_OK)
 		return;
 	if (paxos_journal_full(group->journal))
-		say(view, PAXOS_REASON_JOURNAL_FULL,
-		    "the journal is full: it accepts no new values until the log is trimmed");
+		set_reason(view, PAXOS_REASON_JOURNAL_FULL,
+			   "the journal is full: it accepts no new values until the log is trimmed");
 	else
-		say(view, PAXOS_REASON_JOURNAL_FILLING,
-		    "the journal is almost full: it will stop accepting new values unless the log is trimmed");
+		set_reason(view, PAXOS_REASON_JOURNAL_FILLING,
+			   "the journal is almost full: it will stop accepting new values unless the log is trimmed");
 }
 
 /* Name the claim that keeps retain.c from resolving the present reason. */
-static void say_claim(const struct paxos_group *group, struct paxos_view *view, u8 room)
+static void explain_claim(const struct paxos_group *group, struct paxos_view *view, u8 room)
 {
 	bool almost = view->reason_code == PAXOS_REASON_JOURNAL_FILLING;
 	const struct paxos_super_claim *claim;
@@ -102,19 +102,19 @@ static void say_claim(const struct paxos_group *group, struct paxos_view *view, 
 		return;
 	switch (view->reason_code) {
 	case PAXOS_REASON_SNAPSHOT_NEEDED:
-		say(view, PAXOS_REASON_SNAPSHOT_NEEDED,
-		    "snapshot needed: claim %s needs slots that no reachable peer has; install a snapshot through %llu or later",
-		    claim->name, view->snapshot);
+		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
+			   "snapshot needed: claim %s needs slots that no reachable peer has; install a snapshot through %llu or later",
+			   claim->name, view->snapshot);
 		break;
 	case PAXOS_REASON_GROUP_FULL:
 	case PAXOS_REASON_JOURNAL_FILLING:
 	case PAXOS_REASON_JOURNAL_FULL:
 	case PAXOS_REASON_JOURNAL_EXHAUSTED:
 		if (room != PAXOS_ROOM_OK)
-			say(view, PAXOS_REASON_JOURNAL_CLAIMED,
-			    "the journal is %s: claim %s prevents trimming past slot %llu",
-			    almost ? "almost full" : "full", claim->name,
-			    le64_to_cpu(claim->slot));
+			set_reason(view, PAXOS_REASON_JOURNAL_CLAIMED,
+				   "the journal is %s: claim %s prevents trimming past slot %llu",
+				   almost ? "almost full" : "full", claim->name,
+				   le64_to_cpu(claim->slot));
 		break;
 	}
 }
@@ -126,7 +126,7 @@ static bool too_long(const struct paxos_group *group, u64 took_us)
 }
 
 /* In these a node would vote, or come to, but for its disk. */
-static bool wants_disk(const struct paxos_view *view)
+static bool needs_disk(const struct paxos_view *view)
 {
 	return view->state == PAXOS_STATE_OK || view->state == PAXOS_STATE_NO_QUORUM ||
 	       view->state == PAXOS_STATE_UNCONFIRMED || view->state == PAXOS_STATE_JOINING;
@@ -137,20 +137,20 @@ static bool wants_disk(const struct paxos_view *view)
  * what the replica says: who waits for its disk neither leads nor votes, so that "no
  * leader" is but what comes of it.
  */
-static void say_hang(const struct paxos_group *group, struct paxos_view *view)
+static void explain_hang(const struct paxos_group *group, struct paxos_view *view)
 {
 	u64 waits_us = paxos_journal_waits_us(group->journal, group->now_us);
 
-	if (!wants_disk(view) || !too_long(group, waits_us))
+	if (!needs_disk(view) || !too_long(group, waits_us))
 		return;
-	say(view, PAXOS_REASON_DISK_HUNG,
-	    "the disk has not responded for %llu s; this node cannot vote until a write completes on %s",
-	    div_u64(waits_us, USEC_PER_SEC), paxos_journal_device(group->journal));
+	set_reason(view, PAXOS_REASON_DISK_HUNG,
+		   "the disk has not responded for %llu s; this node cannot vote until a write completes on %s",
+		   div_u64(waits_us, USEC_PER_SEC), paxos_journal_device(group->journal));
 	paxos_diagnose_cannot_vote(view, group->blocked);
 }
 
 /* Is the oldest slot that this leader proposed in the same for so long that all is not well? */
-static bool stalls(struct paxos_group *group, const struct paxos_view *view)
+static bool slot_is_stalled(struct paxos_group *group, const struct paxos_view *view)
 {
 	struct paxos_stall *stall = &group->stall;
 
@@ -162,7 +162,7 @@ static bool stalls(struct paxos_group *group, const struct paxos_view *view)
 }
 
 /* "slot 7: proposed 12 s ago, accepted by 1 of 3 voters; not by 2, 3: see their status" */
-static void say_stall(const struct paxos_group *group, struct paxos_view *view)
+static void explain_stall(const struct paxos_group *group, struct paxos_view *view)
 {
 	u64 since_s = div_u64(group->now_us - group->stall.since_us, USEC_PER_SEC);
 	size_t size = sizeof(view->reason), used;
@@ -171,9 +171,9 @@ static void say_stall(const struct paxos_group *group, struct paxos_view *view)
 
 	for (i = 0; i < view->peers; i++)
 		accepted += view->peer[i].voter && view->peer[i].accepted;
-	used = say(view, PAXOS_REASON_SLOT_STALLED,
-		   "slot %llu: proposed %llu s ago, accepted by %u of %u voters", view->open,
-		   since_s, accepted, view->voters);
+	used = set_reason(view, PAXOS_REASON_SLOT_STALLED,
+			  "slot %llu: proposed %llu s ago, accepted by %u of %u voters", view->open,
+			  since_s, accepted, view->voters);
 	for (i = 0; i < view->peers; i++) {
 		if (!view->peer[i].voter || view->peer[i].accepted)
 			continue;
@@ -199,12 +199,12 @@ static bool is_stuck(struct paxos_group *group, const struct paxos_view *view)
 	return view->state == PAXOS_STATE_OK && too_long(group, group->now_us - stall->behind_us);
 }
 
-static void say_stuck(const struct paxos_group *group, struct paxos_view *view)
+static void explain_stuck(const struct paxos_group *group, struct paxos_view *view)
 {
-	say(view, PAXOS_REASON_NOT_CATCHING_UP,
-	    "behind, and not catching up for %llu s: this node is at slot %llu, its peers at %llu; check that large datagrams get through",
-	    div_u64(group->now_us - group->stall.behind_us, USEC_PER_SEC), view->commit,
-	    paxos_others_commit(view));
+	set_reason(view, PAXOS_REASON_NOT_CATCHING_UP,
+		   "behind, and not catching up for %llu s: this node is at slot %llu, its peers at %llu; check that large datagrams get through",
+		   div_u64(group->now_us - group->stall.behind_us, USEC_PER_SEC), view->commit,
+		   paxos_others_commit(view));
 }
 
 /* For so long it counts that the engine was late; and so often it is no accident. */
@@ -228,14 +228,14 @@ void paxos_diagnose_late(struct paxos_group *group, u64 late_us)
 	stall->late_by_us = late_us;
 }
 
-static void say_late(const struct paxos_group *group, struct paxos_view *view)
+static void explain_late(const struct paxos_group *group, struct paxos_view *view)
 {
 	const struct paxos_stall *stall = &group->stall;
 
 	if (stall->late >= LATE_TIMES && group->now_us - stall->late_us <= LATE_US)
-		say(view, PAXOS_REASON_HOST_BUSY,
-		    "this host is too busy for its timeouts (%llu ms late); increase --heartbeat and --election on all nodes",
-		    div_u64(stall->late_by_us, USEC_PER_MSEC));
+		set_reason(view, PAXOS_REASON_HOST_BUSY,
+			   "this host is too busy for its timeouts (%llu ms late); increase --heartbeat and --election on all nodes",
+			   div_u64(stall->late_by_us, USEC_PER_MSEC));
 }
 
 /*
@@ -257,15 +257,15 @@ void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 {
 	lockdep_assert_held(&group->lock);
 	paxos_replica_view(group->replica, view);
-	say_disk(group, view);
-	say_room(group, view, paxos_diagnose_room(group));
-	say_claim(group, view, paxos_diagnose_room(group));
-	say_hang(group, view);
-	if (stalls(group, view) && !view->reason[0])
-		say_stall(group, view);
+	explain_disk(group, view);
+	explain_room(group, view, paxos_diagnose_room(group));
+	explain_claim(group, view, paxos_diagnose_room(group));
+	explain_hang(group, view);
+	if (slot_is_stalled(group, view) && !view->reason[0])
+		explain_stall(group, view);
 	if (is_stuck(group, view) && !view->reason[0])
-		say_stuck(group, view);
+		explain_stuck(group, view);
 	/* And if there is no leader, that may be all there is to it. */
 	if (!view->reason[0] || view->reason_code == PAXOS_REASON_NO_LEADER)
-		say_late(group, view);
+		explain_late(group, view);
 }

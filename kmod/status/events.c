@@ -14,7 +14,7 @@
 #include "events.h"
 #include "notices.h"
 
-static void tell(struct paxos_group *group, const struct paxos_news *news)
+static void send_event(struct paxos_group *group, const struct paxos_news *news)
 {
 	u64 sequence = ++group->events.sequence;
 
@@ -23,7 +23,7 @@ static void tell(struct paxos_group *group, const struct paxos_news *news)
 }
 
 /* The first event says that the group is there: not before others can find it. */
-static bool begun(struct paxos_group *group)
+static bool begin_events(struct paxos_group *group)
 {
 	struct paxos_news news = { .type = PAXOS_HAPPENED_GROUP_ADDED, .node = group->node };
 
@@ -33,7 +33,7 @@ static bool begun(struct paxos_group *group)
 		return false;
 	group->events.state = PAXOS_STATE_STARTING;
 	group->events.room = PAXOS_ROOM_OK;
-	tell(group, &news);
+	send_event(group, &news);
 	return true;
 }
 
@@ -51,7 +51,7 @@ static bool too_many_refusals(struct paxos_group *group)
 	return ++events->refusals > REFUSALS_MAX;
 }
 
-static void tell_state(struct paxos_group *group, u8 state, u16 code, const char *reason)
+static void report_state(struct paxos_group *group, u8 state, u16 code, const char *reason)
 {
 	struct paxos_news news = {
 		.type = PAXOS_HAPPENED_STATE,
@@ -65,10 +65,10 @@ static void tell_state(struct paxos_group *group, u8 state, u16 code, const char
 		return;
 	group->events.state = state;
 	trace_paxos_state(group->name, group->node, news.now, news.was, reason);
-	tell(group, &news);
+	send_event(group, &news);
 }
 
-static void tell_role(struct paxos_group *group, u8 role)
+static void report_role(struct paxos_group *group, u8 role)
 {
 	struct paxos_news news = {
 		.type = PAXOS_HAPPENED_ROLE,
@@ -79,10 +79,10 @@ static void tell_role(struct paxos_group *group, u8 role)
 	if (news.now == news.was)
 		return;
 	group->events.role = role;
-	tell(group, &news);
+	send_event(group, &news);
 }
 
-static void tell_leader(struct paxos_group *group, const struct paxos_view *view)
+static void report_leader(struct paxos_group *group, const struct paxos_view *view)
 {
 	struct paxos_news news = {
 		.type = PAXOS_HAPPENED_LEADER,
@@ -97,7 +97,7 @@ static void tell_leader(struct paxos_group *group, const struct paxos_view *view
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_LEADERS, 1);
 	paxos_notice_leader(group->name, news.node);
 	trace_paxos_leader(group->name, group->node, news.node, news.number);
-	tell(group, &news);
+	send_event(group, &news);
 }
 
 /* The name of the claim that prevents automatic trimming, or NULL. */
@@ -108,7 +108,7 @@ static const char *blocking_claim(const struct paxos_group *group)
 	return claim ? claim->name : NULL;
 }
 
-static void tell_room(struct paxos_group *group)
+static void report_room(struct paxos_group *group)
 {
 	struct paxos_news news = { .type = PAXOS_HAPPENED_ROOM, .now = group->published.room };
 
@@ -117,14 +117,14 @@ static void tell_room(struct paxos_group *group)
 	group->events.room = news.now;
 	if (news.now != PAXOS_ROOM_OK)
 		news.text = blocking_claim(group);
-	tell(group, &news);
+	send_event(group, &news);
 }
 
 /*
  * Worth a word before there is no room, unless the log can trim itself; and again only if half
  * of it was free in between.
  */
-static void tell_filling(struct paxos_group *group)
+static void report_filling(struct paxos_group *group)
 {
 	struct paxos_news news = { .type = PAXOS_HAPPENED_FILLING };
 
@@ -138,25 +138,25 @@ static void tell_filling(struct paxos_group *group)
 	else if (group->retain.slots)
 		return;
 	group->events.filling = true;
-	tell(group, &news);
+	send_event(group, &news);
 }
 
-static void tell_slots(struct paxos_group *group, const struct paxos_view *view)
+static void report_slots(struct paxos_group *group, const struct paxos_view *view)
 {
 	struct paxos_news trimmed = { .type = PAXOS_HAPPENED_TRIMMED, .number = view->trim };
 	struct paxos_news damaged = { .type = PAXOS_HAPPENED_DAMAGED, .number = view->damaged };
 	struct paxos_events *events = &group->events;
 
-	if (view->trim != events->trim && events->viewed)
-		tell(group, &trimmed);
+	if (view->trim != events->trim && events->has_baseline)
+		send_event(group, &trimmed);
 	events->trim = view->trim;
 	if (view->damaged == events->damaged)
 		return;
 	events->damaged = view->damaged;
-	tell(group, &damaged);
+	send_event(group, &damaged);
 }
 
-static bool is_viewed(const struct paxos_view *view, u16 node, u32 hint)
+static bool is_in_view(const struct paxos_view *view, u16 node, u32 hint)
 {
 	u32 i;
 
@@ -168,42 +168,42 @@ static bool is_viewed(const struct paxos_view *view, u16 node, u32 hint)
 	return false;
 }
 
-static void tell_member(struct paxos_group *group, struct paxos_reported_peer *told, bool member,
-			bool voter)
+static void report_member(struct paxos_group *group, struct paxos_reported_peer *reported,
+			  bool member, bool voter)
 {
 	struct paxos_news news = {
 		.type = PAXOS_HAPPENED_MEMBER,
-		.node = told->node,
+		.node = reported->node,
 		.number = group->published.view.config,
 		.member = member,
 		.voter = voter,
 	};
-	bool is_news = member != told->member || voter != told->voter;
+	bool changed = member != reported->member || voter != reported->voter;
 
-	told->member = member;
-	told->voter = voter;
+	reported->member = member;
+	reported->voter = voter;
 	/* Who the members are when the replica begins to run is no event. */
-	if (is_news && group->events.viewed)
-		tell(group, &news);
+	if (changed && group->events.has_baseline)
+		send_event(group, &news);
 }
 
 /* Those of whom nothing is known any more. */
-static void tell_lost_peers(struct paxos_group *group, const struct paxos_view *view)
+static void report_lost_peers(struct paxos_group *group, const struct paxos_view *view)
 {
-	struct paxos_reported_peer *told;
+	struct paxos_reported_peer *reported;
 	u32 i;
 
 	for (i = 0; i < PAXOS_MEMBERS_MAX; i++) {
-		told = &group->events.peer[i];
-		if (!told->node || is_viewed(view, told->node, i))
+		reported = &group->events.peer[i];
+		if (!reported->node || is_in_view(view, reported->node, i))
 			continue;
-		tell_member(group, told, false, false);
-		told->node = 0;
+		report_member(group, reported, false, false);
+		reported->node = 0;
 	}
 }
 
 /* What was told of @node; @hint: where it is likely to stand. */
-static struct paxos_reported_peer *told_peer(struct paxos_events *events, u16 node, u32 hint)
+static struct paxos_reported_peer *reported_peer(struct paxos_events *events, u16 node, u32 hint)
 {
 	struct paxos_reported_peer *free = NULL;
 	u32 i;
@@ -222,47 +222,48 @@ static struct paxos_reported_peer *told_peer(struct paxos_events *events, u16 no
 }
 
 /* Under load a peer may lag and catch up all the time. */
-static bool too_soon(const struct paxos_group *group, const struct paxos_reported_peer *told,
+static bool too_soon(const struct paxos_group *group, const struct paxos_reported_peer *reported,
 		     u8 health)
 {
-	bool lags = told->health == PAXOS_HEALTH_OK && health == PAXOS_HEALTH_CATCH_UP;
-	bool has_caught_up = told->health == PAXOS_HEALTH_CATCH_UP && health == PAXOS_HEALTH_OK;
+	bool lags = reported->health == PAXOS_HEALTH_OK && health == PAXOS_HEALTH_CATCH_UP;
+	bool has_caught_up = reported->health == PAXOS_HEALTH_CATCH_UP && health == PAXOS_HEALTH_OK;
 
-	return (lags || has_caught_up) && told->health_us &&
-	       group->now_us - told->health_us < (u64)group->election_ms * USEC_PER_MSEC;
+	return (lags || has_caught_up) && reported->health_us &&
+	       group->now_us - reported->health_us < (u64)group->election_ms * USEC_PER_MSEC;
 }
 
-static void tell_health(struct paxos_group *group, struct paxos_reported_peer *told, u8 health)
+static void report_health(struct paxos_group *group, struct paxos_reported_peer *reported,
+			  u8 health)
 {
 	struct paxos_news news = {
 		.type = PAXOS_HAPPENED_PEER,
-		.node = told->node,
+		.node = reported->node,
 		.now = health,
-		.was = told->health,
+		.was = reported->health,
 	};
 
-	if (news.now == news.was || too_soon(group, told, health))
+	if (news.now == news.was || too_soon(group, reported, health))
 		return;
-	told->health = health;
-	told->health_us = group->now_us;
-	tell(group, &news);
+	reported->health = health;
+	reported->health_us = group->now_us;
+	send_event(group, &news);
 }
 
-static void tell_peers(struct paxos_group *group, const struct paxos_view *view)
+static void report_peers(struct paxos_group *group, const struct paxos_view *view)
 {
 	const struct paxos_peer_view *peer;
-	struct paxos_reported_peer *told;
+	struct paxos_reported_peer *reported;
 	u32 i;
 
-	tell_lost_peers(group, view);
+	report_lost_peers(group, view);
 	for (i = 0; i < view->peers; i++) {
 		peer = &view->peer[i];
 		if (!peer->node)
 			continue;
-		told = told_peer(&group->events, peer->node, i);
-		tell_member(group, told, peer->member, peer->voter);
+		reported = reported_peer(&group->events, peer->node, i);
+		report_member(group, reported, peer->member, peer->voter);
 		if (!peer->self)
-			tell_health(group, told, peer->health);
+			report_health(group, reported, peer->health);
 	}
 }
 
@@ -273,24 +274,24 @@ void paxos_events_poll(struct paxos_group *group)
 
 	/* The page is written under this lock alone; but for the reason of a start that failed. */
 	lockdep_assert_held(&group->lock);
-	if (!begun(group))
+	if (!begin_events(group))
 		return;
 	switch (group->phase) {
 	case PAXOS_PHASE_STARTING:
 		break;
 	case PAXOS_PHASE_STOPPED:
-		tell_state(group, published->stopped_state, published->reason_code,
-			   published->reason);
+		report_state(group, published->stopped_state, published->reason_code,
+			     published->reason);
 		break;
 	case PAXOS_PHASE_RUNNING:
-		tell_state(group, view->state, view->reason_code, view->reason);
-		tell_role(group, view->role);
-		tell_leader(group, view);
-		tell_peers(group, view);
-		tell_slots(group, view);
-		tell_filling(group);
-		tell_room(group);
-		group->events.viewed = true;
+		report_state(group, view->state, view->reason_code, view->reason);
+		report_role(group, view->role);
+		report_leader(group, view);
+		report_peers(group, view);
+		report_slots(group, view);
+		report_filling(group);
+		report_room(group);
+		group->events.has_baseline = true;
 		break;
 	}
 }
@@ -327,8 +328,8 @@ void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *n
 	}
 	if (news.text && too_many_refusals(group))
 		return;
-	if (begun(group))
-		tell(group, &news);
+	if (begin_events(group))
+		send_event(group, &news);
 }
 
 void paxos_events_gone(struct paxos_group *group, struct net *net)

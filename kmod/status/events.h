@@ -21,7 +21,7 @@ struct paxos_reported_peer {
 /* The engine's, under its lock. */
 struct paxos_events {
 	u64 sequence;			/* of the newest event; 0: not begun */
-	bool viewed;			/* what follows was compared with a view before */
+	bool has_baseline;			/* what follows was compared with a view before */
 	bool filling;			/* told, and there is not much more room since */
 	u8 state, role, room;		/* 0: not told */
 	u16 leader;

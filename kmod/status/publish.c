@@ -32,7 +32,7 @@ static void publish_state(struct paxos_group *group, struct paxos_published *pub
 }
 
 /* Does the page need no more than to say how far the log is? */
-static bool moves_on(struct paxos_group *group, struct paxos_published *published)
+static bool advance_view(struct paxos_group *group, struct paxos_published *published)
 {
 	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
 	       group->now_us - published->viewed_us < VIEW_US &&
@@ -56,12 +56,12 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 void paxos_publish(struct paxos_group *group)
 {
 	struct paxos_published *published = &group->published;
-	bool news = group->engine.announce;
+	bool wake_learners = group->engine.announce;
 
 	spin_lock(&published->lock);
 	/* What was replayed can be learned now. */
-	news |= published->phase != group->phase;
-	group->viewed = !moves_on(group, published);
+	wake_learners |= published->phase != group->phase;
+	group->viewed = !advance_view(group, published);
 	if (group->viewed)
 		publish_all(group, published);
 	published->published_us = group->now_us;
@@ -71,7 +71,7 @@ void paxos_publish(struct paxos_group *group)
 		if (group->phase == PAXOS_PHASE_RUNNING)
 			paxos_handover_poll(group);
 	}
-	if (news)
+	if (wake_learners)
 		paxos_learners_wake(group);
 	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
 	if (group->engine.announce && group->net && !group->exclusive)

@@ -122,7 +122,7 @@ static u64 next_request(struct paxos_group *group)
 {
 	retain_done(&group->retain.request);
 	paxos_retain_poll(group);
-	return group->retain.asked ? group->retain.request.through : 0;
+	return group->retain.in_flight ? group->retain.request.through : 0;
 }
 
 static void fall_behind(struct paxos_view *view)
