@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Life of a group.
+ * The lifecycle of a group: allocates struct paxos_group, starts it and tears it down.
  *
- * group add does what needs its caller, and waits for no disk: it reserves the
- * name, takes the device, binds the socket.  start_work then reads who the node is,
- * makes the group visible by name, answers the caller, and goes on with replay.
- * Until the answer the namespace is held: it stays as long as the disk hangs.
+ * The "group add" handler does only what needs the caller's context, and waits for no disk: it
+ * reserves the name, takes the device and binds the socket.  start_work then reads the node's
+ * identity from the superblock, makes the group visible by name, replies to the caller and replays
+ * the journal.  It holds the namespace until the reply, so a hung disk keeps the namespace alive.
  *
- * Whoever takes a group off that list (group del, the namespace's exit) ends
- * it, by queueing end_work once: it hands leadership over, stops replay, thread and
- * serving, answers all callers, closes socket and journal, tells who asked, and drops the list's
- * reference.  When it runs nobody else can reach the group but holders of
- * references, and these find the queue closed and the log gone; the memory goes
- * with the last reference, from any context.
+ * The code that removes a group from its namespace's list ("group del" or the namespace's exit)
+ * ends the group by queueing end_work once.  That work item hands leadership over; stops the
+ * replay, the thread and the background work; finishes all requests; closes the socket and the
+ * journal; replies to "group del"; and drops the list's reference.  By then the group is reachable
+ * only through existing references, whose holders find the queue closed and the log gone.  The
+ * memory is freed with the last reference, which may be dropped in any context.
  *
- * The namespace's exit waits for nothing: it closes the socket itself, since a
- * kernel socket does not keep its namespace, and leaves the rest to end_work.
+ * The namespace's exit does not wait.  It closes the socket itself, because a kernel socket holds
+ * no reference to its namespace, and leaves the rest to end_work.
  *
- * Each group holds a reference to the module until its end_work is done with
- * everything, and module exit flushes the workqueue.
+ * Each group holds a reference to the module until the end of its end_work, and module exit flushes
+ * the workqueue.
  *
- * Locks: paxos_net.lock, then paxos_group.lock, then the irq-safe ones.
+ * Lock order: paxos_net.lock, paxos_group.lock, and then the IRQ-safe locks.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -47,8 +47,8 @@ static void wake_engine(void *data)
 }
 
 /*
- * Memory that the group's parts need; all of it is free_parts()'s.  vzalloc() rounds up to pages,
- * whereas kvzalloc() would round up to a power of two.
+ * Allocate the group's large parts.  free_parts() frees them, also after a failure.  vzalloc()
+ * rounds up to pages, whereas kvzalloc() would round up to a power of two.
  */
 static int alloc_parts(struct paxos_group *group)
 {
@@ -67,7 +67,7 @@ static int alloc_parts(struct paxos_group *group)
 	return paxos_transmit_init(&group->transmit, group->replica);
 }
 
-/* Nobody uses them any more: not the thread, not the start, not the server. */
+/* The engine thread, start_work and the server must have stopped, or never have started. */
 static void free_parts(struct paxos_group *group)
 {
 	paxos_diskwork_exit(&group->diskwork);
@@ -77,7 +77,7 @@ static void free_parts(struct paxos_group *group)
 	if (group->fx)
 		vfree(group->fx->arena);
 	kvfree(group->fx);
-	/* What was gathered for a write that never came holds values. */
+	/* An unwritten batch holds references to values. */
 	if (group->batch)
 		paxos_batch_drop(group->batch);
 	vfree(group->batch);
@@ -131,8 +131,9 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 }
 
 /*
- * Does what the caller takes this node for contradict its disk?  A node that was
- * formatted to vote does; one that was not may have been promoted since.
+ * Check the role that the caller expects against the disk.  A node that was formatted as a voter
+ * cannot be a learner.  A node that was not may have been promoted since, unless this is its first
+ * start.
  */
 static int check_role(const struct paxos_group *group, const struct paxos_group_request *request,
 		      struct netlink_ext_ack *extack)
@@ -158,7 +159,7 @@ static int check_role(const struct paxos_group *group, const struct paxos_group_
 	return 0;
 }
 
-/* Has this host been given another node's device? */
+/* Check that the device belongs to the node that the caller expects. */
 static int check_owner(const struct paxos_group *group,
 		       const struct paxos_group_request *request, struct netlink_ext_ack *extack)
 {
@@ -170,7 +171,10 @@ static int check_owner(const struct paxos_group *group,
 	return -EMEDIUMTYPE;
 }
 
-/* Take over who this node is from the superblock, unless that is somebody here already. */
+/*
+ * Copy the node's identity from the superblock and check it.  Fails with -EEXIST if another group
+ * in this namespace already runs the same node of the same cluster.
+ */
 static int identify_node(struct paxos_net *pn, struct paxos_group *group,
 			 const struct paxos_group_request *request, struct netlink_ext_ack *extack)
 {
@@ -210,7 +214,7 @@ static int identify_node(struct paxos_net *pn, struct paxos_group *group,
 	return err;
 }
 
-/* The keys that it begins with, which are this cluster's; the first one seals. */
+/* Add the keys from "group add", for this cluster.  The first one is used for sending. */
 static void add_initial_keys(struct paxos_group *group)
 {
 	const struct paxos_group_request *request = group->request;
@@ -226,7 +230,7 @@ static void add_initial_keys(struct paxos_group *group)
 	group->published.keys = group->keys->view;
 }
 
-/* The parts of group add that wait for the disk, and those that need to know what it says. */
+/* The steps of "group add" that wait for the disk, or that depend on the superblock. */
 static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 			  struct netlink_ext_ack *extack)
 {
@@ -267,15 +271,15 @@ static void begin_group(struct paxos_net *pn, struct paxos_group *group)
 	paxos_journal_count(group->journal, &group->stats);
 	paxos_diskwork_attach(group);
 	wake_up_process(group->thread);
-	/* From here on others may end it; that waits for start_work. */
+	/* From here on the group can be deleted; end_work waits for start_work. */
 	mutex_lock(&pn->lock);
 	WRITE_ONCE(group->ready, true);
 	mutex_unlock(&pn->lock);
-	/* To tell who listens. */
+	/* Let the engine send the GROUP_ADDED event. */
 	paxos_engine_wake(group);
 }
 
-/* Complete the group and answer group add; false: it came to nothing, and is gone. */
+/* Complete the group and reply to "group add".  Returns false if that failed and freed it. */
 static bool finish_add(struct paxos_group *group)
 {
 	struct paxos_group_request *request = group->request;
@@ -307,14 +311,14 @@ static void start_work(struct work_struct *work)
 }
 
 /**
- * paxos_group_create - make a group and start it
+ * paxos_group_create - create a group and queue its start
  * @net: its network namespace
- * @request: what was asked for, checked; if this returns 0, kept until its @done is called
- * @extack: says why not
+ * @request: the validated parameters; on success, in use until its @done is called
+ * @extack: receives the error message
  *
- * Context: the doit of the caller: the device's descriptor is its, and the address
- * is bound with its rights.  Waits for no disk.
- * Return: 0: @request will be answered; or an error.
+ * Context: the caller's netlink handler, because the device's file descriptor belongs to the
+ * caller and the address is bound with the caller's permissions.  Waits for no disk.
+ * Return: 0 if @request->done will be called with the result; otherwise a negative errno.
  */
 int paxos_group_create(struct net *net, struct paxos_group_request *request,
 		       struct netlink_ext_ack *extack)
@@ -363,7 +367,7 @@ put_module:
 	return err;
 }
 
-/* Nobody finds the group by name any more; see the head of this file. */
+/* Tear down a group that is no longer on its namespace's list; see the top of this file. */
 static void end_work(struct work_struct *work)
 {
 	struct paxos_group *group = container_of(work, struct paxos_group, end_work);
@@ -371,11 +375,11 @@ static void end_work(struct work_struct *work)
 	LIST_HEAD(done);
 
 	paxos_handover_before_stop(group);
-	/* The start has the replica until it is done, the thread from then on. */
+	/* start_work owns the replica until it returns, and the thread owns it afterwards. */
 	WRITE_ONCE(group->stop, true);
 	cancel_work_sync(&group->start_work);
 	kthread_stop(group->thread);
-	/* Without the thread no job begins. */
+	/* With the thread stopped, no new background work is queued. */
 	paxos_server_stop(&group->server);
 	paxos_diskwork_stop(&group->diskwork);
 
@@ -412,8 +416,9 @@ static void end_work(struct work_struct *work)
 }
 
 /*
- * Take group @name, which @attr names, off the list, so that paxos_group_end() may end it.
- * NULL if there is none; -EBUSY if a kernel user holds it.
+ * Remove the group @name from the list, so that the caller can pass it to paxos_group_end().
+ * Returns NULL if there is no such group, or ERR_PTR(-EBUSY) if a kernel user has pinned it;
+ * @extack then points to @attr, the attribute with the name.
  */
 struct paxos_group *paxos_group_detach(struct net *net, const char *name, const struct nlattr *attr,
 				       struct netlink_ext_ack *extack)
@@ -437,23 +442,23 @@ struct paxos_group *paxos_group_detach(struct net *net, const char *name, const 
 }
 
 /**
- * paxos_group_end - end a group that was taken off the list, and say so later
- * @group: the group; the caller loses it
+ * paxos_group_end - queue the teardown of a detached group, and reply when it is done
+ * @group: the result of paxos_group_detach(); the caller must not use it afterwards
  * @net: its network namespace
- * @requester: who gets @answer when the device is free; with a reference, taken over
- * @answer: what it gets; taken over
+ * @requester: receives @answer once the device is free; the caller's reference is consumed
+ * @answer: the reply; consumed
  */
 void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_requester *requester,
 		     struct sk_buff *answer)
 {
-	/* The namespace stays until the answer was sent. */
+	/* Keep the namespace until the reply has been sent. */
 	group->end.net = get_net(net);
 	group->end.requester = requester;
 	group->end.answer = answer;
 	queue_work(paxos_groups_workqueue, &group->end_work);
 }
 
-/* The namespace exits: end its groups, waiting for no disk. */
+/* End all groups of the exiting namespace @net, without waiting for a disk. */
 void paxos_group_end_all(struct net *net)
 {
 	struct paxos_net *pn = paxos_net(net);
@@ -473,8 +478,9 @@ void paxos_group_end_all(struct net *net)
 }
 
 /*
- * May @node be a peer?  Who may be in a configuration that is not known here, or
- * not read yet, may.  After bootstrap, a node without a quorum may have missed a change.
+ * Can @node be a peer?  True if it is a known node, or if it may belong to a configuration that
+ * this node has not learned or replayed yet.  After bootstrap, a node without a quorum may have
+ * missed a change.
  */
 bool paxos_group_knows(struct paxos_group *group, u16 node)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Group: one node of one group of hosts, in one network namespace.
+ * struct paxos_group, which is this host's node of one Paxos group in one network namespace, and
+ * the functions that create, find and end groups.
  */
 #ifndef _PAXOS_GROUP_H
 #define _PAXOS_GROUP_H
@@ -49,13 +50,13 @@ struct paxos_journal;
 struct paxos_log;
 struct task_struct;
 
-/* The datagram at hand: kept if the core has no room for its message yet. */
+/* The datagram being processed.  It is kept across runs if the core has no room for its message. */
 struct paxos_incoming {
 	bool kept;			/* @message waits to be stepped */
 	struct paxos_address source;
 	struct paxos_hdr hdr;
 	struct paxos_message message;
-	u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* one that is longer than any shows it */
+	u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* the extra byte detects an oversized one */
 };
 
 /*
@@ -65,39 +66,39 @@ struct paxos_incoming {
  */
 #ifndef __GENKSYMS__
 struct paxos_group {
-	/* Set by group add, constant then. */
+	/* Set by "group add", and constant afterwards. */
 	char name[PAXOS_NAME_MAX + 1];
-	u64 generation;
+	u64 generation;			/* random, not 0; differs when a name is reused */
 	u32 heartbeat_ms;
 	u32 election_ms;
 	u8 mode;			/* enum paxos_mode */
 	u8 learn;			/* enum paxos_learn */
-	kgid_t gid;			/* its members may use the group; or INVALID_GID */
-	bool gid_snapshots;		/* and say what snapshots there are */
+	kgid_t gid;			/* Unix group that may use this group, or INVALID_GID */
+	bool gid_snapshots;		/* that Unix group may also trim and install snapshots */
 	bool exclusive;			/* only the holder of the exclusive pin changes the log */
 	u8 cluster[16];
 	u16 node;
 	struct paxos_address listen;
 	bool join;			/* formatted to join: the members are not on the disk */
-	bool first_start;
-	u8 members;			/* as formatted */
+	bool first_start;		/* the disk has never been started before */
+	u8 members;			/* entries in @member, from the superblock */
 	struct paxos_member_settings member[PAXOS_NODES_MAX];
-	struct paxos_journal *journal;	/* these two: while @readers is held and not @gone */
-	struct paxos_log *log;
+	struct paxos_journal *journal;	/* freed by @end_work; see @readers */
+	struct paxos_log *log;		/* freed by @end_work; see @readers */
 	struct task_struct *thread;
 
-	/* Guarded by the namespace's lock. */
+	/* Protected by paxos_net.lock. */
 	struct list_head list;
-	long number;			/* those later on the list have higher ones */
-	bool ready;			/* visible by name */
-	bool known;			/* cluster and node are filled in */
+	long number;			/* increases along the list; the cursor of dumps */
+	bool ready;			/* the group can be found by name; never cleared */
+	bool known;			/* @cluster and @node are valid and were checked */
 
 	struct rcu_head rcu;
 	struct kref refs;
-	struct rw_semaphore readers;	/* of the log and the journal */
-	bool gone;
-	bool stop;			/* replay shall end early */
-	u8 progress;			/* of the replay, percent */
+	struct rw_semaphore readers;	/* held for reading while using @log or @journal */
+	bool gone;			/* set under @readers before those two are freed */
+	bool stop;			/* the group is ending: abort replay and table builds */
+	u8 progress;			/* progress of the replay, in percent */
 
 	struct paxos_queue queue;
 	struct paxos_published published;
@@ -113,18 +114,18 @@ struct paxos_group {
 	struct paxos_stats stats;
 	struct paxos_watchdog watchdog;
 
-	/* How the engine is woken: any context. */
+	/* Used by paxos_engine_wake(), from any context. */
 	struct rcuwait wait;
-	unsigned long work;		/* bit 0: there is some */
+	unsigned long work;		/* bit 0 is set if the engine has new work */
 
 	/*
-	 * The engine's lock, and what it guards.  Never held while a disk is
-	 * waited for.
+	 * The engine lock, and the fields that it protects.  It is never held while waiting for a
+	 * disk.
 	 */
 	struct mutex lock;
-	struct net *net;		/* NULL: the namespace is gone */
+	struct net *net;		/* NULL once the namespace has exited */
 	enum paxos_phase phase;
-	struct paxos_replica *replica;	/* the start's until running */
+	struct paxos_replica *replica;	/* owned by @start_work until the phase is RUNNING */
 	struct paxos_batch *batch;
 	struct paxos_effects *fx;
 	struct paxos_engine engine;
@@ -133,76 +134,77 @@ struct paxos_group {
 	struct paxos_incoming *incoming;
 	struct paxos_events events;
 	struct paxos_leadership leadership;
-	u64 nonce;
-	u64 now_us;			/* of this run */
-	u64 durable;			/* LSN: sends that wait for no more than it may leave */
-	bool failed;			/* the journal did: nothing is written again */
-	bool blocked;			/* this run met a refusal for want of room */
+	u64 nonce;			/* this node's session; 0 until the replica is set up */
+	u64 now_us;			/* the time at which the current run began */
+	u64 durable;			/* messages that wait for an LSN up to this may be sent */
+	bool failed;			/* the journal has failed; nothing is written again */
+	bool blocked;			/* in this run, a step or flush had no room */
 	bool viewed;			/* this run has published the whole view */
 	struct paxos_strays strays;
 	struct paxos_stall stall;
 
-	struct paxos_group_request *request;	/* start_work's; NULL once it was answered */
+	struct paxos_group_request *request;	/* for @start_work; NULL once answered */
 	struct work_struct start_work;
 	struct work_struct end_work;
-	/* Whom to tell that the group is gone; set before end_work is queued. */
+	/* The reply to "group del", which @end_work sends.  Set before @end_work is queued. */
 	struct {
-		struct net *net;	/* with a reference; NULL: nobody */
+		struct net *net;	/* holds a reference; NULL: no reply is due */
 		struct paxos_requester *requester;
 		struct sk_buff *answer;
 	} end;
 };
 #endif /* !__GENKSYMS__ */
 
-/* What group add was asked for, until it is answered. */
+/* The parameters of "group add".  They must stay valid until @done is called. */
 struct paxos_group_request {
 	/*
-	 * The answer, once and in process context: the group, or an error, with what @extack
-	 * says of it.  The request is its owner's again.
+	 * Called once, in process context, with the result.  If @err is not 0, @extack describes
+	 * it.  The caller of paxos_group_create() then owns the request again.
 	 */
 	void (*done)(struct paxos_group_request *request, const struct paxos_group *group,
 		     int err, struct netlink_ext_ack *extack);
 	const char *name;
-	const char *device;		/* what users call it */
+	const char *device;		/* the device's path, for messages */
 	int device_fd;
 	struct paxos_address listen;
 	u32 heartbeat_ms;
 	u32 election_ms;
 	u8 mode, learn;
-	u8 role;			/* 0: not said */
-	u16 node;			/* whose the device has to be; 0: not said */
+	u8 role;			/* enum paxos_role that the caller expects; 0: any */
+	u16 node;			/* node that the device must belong to; 0: any */
 	kgid_t gid;			/* or INVALID_GID */
-	bool gid_snapshots;		/* its members may trim, too */
+	bool gid_snapshots;		/* @gid may also trim and install snapshots */
 	bool exclusive;			/* the log is reserved for a kernel module */
-	u64 retain;			/* slots to keep; 0: users trim */
+	u64 retain;			/* slots to keep; 0: retain is disabled */
 	u8 priority;
-	bool insecure;			/* datagrams are not sealed */
+	bool insecure;			/* datagrams are neither encrypted nor authenticated */
 	const u8 *key, *next_key;	/* PAXOS_KEY_SIZE bytes each; NULL: none */
 	const struct nlattr *name_attr, *device_attr, *listen_attr, *role_attr, *node_attr;
 };
 
+/* The module's state in one network namespace. */
 struct paxos_net {
-	struct mutex lock;		/* of the list and who is on it */
+	struct mutex lock;		/* protects @groups, @count and @numbered */
 	struct list_head groups;	/* read under RCU too */
 	unsigned int count;
-	long numbered;			/* so many ever were on the list */
-	struct mutex sockets_lock;	/* netlink sockets that ask: netlink/requester.c */
+	long numbered;			/* the last paxos_group.number that was assigned */
+	struct mutex sockets_lock;	/* protects @sockets; see netlink/requester.c */
 	struct list_head sockets;
 };
 
-/* Starts and ends of groups: the host does not sleep until they are done. */
+/* Starts and ends groups.  It is freezable, so the host does not sleep during either. */
 extern struct workqueue_struct *paxos_groups_workqueue;
-/* Learners, which may wait for whatever they like. */
+/* Runs kernel learners, which may block for any reason. */
 extern struct workqueue_struct *paxos_workqueue;
-/* Those of a group that storage stands on, which wait for no memory. */
+/* Runs the learners of groups that back storage, which must not wait for memory. */
 extern struct workqueue_struct *paxos_storage_workqueue;
 /*
- * For what makes room on a full disk, and has peers catch up: storage may wait for that, so
- * it waits for no memory.
+ * Runs the work that frees journal space or lets peers catch up, and the watchdog.  Storage may
+ * depend on that work, so it must not wait for memory.  The workqueue is named "paxos_chores".
  */
 extern struct workqueue_struct *paxos_diskwork_workqueue;
 
-/* Why a group that is being added is not there yet. */
+/* The error message for a group whose "group add" has not completed. */
 #define PAXOS_GROUP_COMING	"group %s is being added: waiting for its disk"
 
 /* groups.c */
@@ -226,7 +228,7 @@ void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_re
 bool paxos_group_knows(struct paxos_group *group, u16 node);
 void paxos_group_end_all(struct net *net);
 
-/* There is work for the group's thread.  Any context. */
+/* Mark that there is work, and wake the engine thread.  Any context. */
 static inline void paxos_engine_wake(struct paxos_group *group)
 {
 	/* Publish the work before the bit.  Pairs with paxos_engine_thread(). */
@@ -236,8 +238,8 @@ static inline void paxos_engine_wake(struct paxos_group *group)
 }
 
 /*
- * Hold the journal and the log for reading.  Who must not wait for a disk
- * (a doit) tries; false: they are being closed, or gone.
+ * Try to hold the journal and the log for reading.  This does not sleep, so it suits netlink
+ * handlers, which must not wait for a disk.  Returns false if they are being closed or are gone.
  */
 static inline bool paxos_group_read_trylock(struct paxos_group *group)
 {

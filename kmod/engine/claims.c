@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Log claims: an application's statement that it still needs every slot after a given one
- * on this node.  (core/state/watermark.c is unrelated: it tracks what peers report about their disks.)
+ * Log claims: an application's statement that it still needs every slot after a given one on this
+ * node.  This file owns struct paxos_claims.  Apart from loading and writing the claims, it runs in
+ * the engine thread under the engine lock.
  *
- * Claims are stored in the superblock, so they can be changed while the journal is full.
- * One change is written at a time, by the work item that writes all superblocks.
+ * Claims are stored in the superblock, so they can be changed while the journal is full.  One
+ * change is written at a time, by the work item that writes all superblocks.
  *
- * A change starts only when no automatic trim that would pass it is in flight, and until it
- * is durable, retain.c respects both the old and the new claims.  Automatic trimming
- * therefore keeps every slot that is after both the claim and the trim point in the reply.
+ * A change starts only when no automatic trim that would pass it is in flight, and until it is
+ * durable, retain.c respects both the old and the new claims.  Automatic trimming therefore keeps
+ * every slot that is after both the claim and the trim point in the reply.
  */
 #include <linux/string.h>
 

@@ -9,13 +9,13 @@ struct paxos_request;
 
 /* Guarded by the engine lock, except as noted. */
 struct paxos_claims {
-	/* Changed under the page lock as well, so either lock is enough for reading. */
+	/* Changed under published.lock as well, so either lock is enough for reading. */
 	struct paxos_super_claim durable[PAXOS_CLAIMS_MAX];
 	/* Equal to @durable unless a change is being written; constant during the write. */
 	struct paxos_super_claim next[PAXOS_CLAIMS_MAX];
 	enum paxos_work_state writing;
 	int error;			/* set by the work item before it is done */
-	u64 cookie;			/* of the request that is being written */
+	u64 cookie;			/* identifies the request that is being written */
 };
 
 void paxos_claims_load(struct paxos_group *group);

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Chores: see chores.h.  Two work items of a group: one makes tables, which may
- * take as long as reading the log does, the other writes superblocks, at once.
+ * Background disk work: the tasks of a group that wait for the disk, and so cannot run in the
+ * engine thread.  This file owns struct paxos_diskwork.
  *
- * What goes to a work item and comes back is the engine's while idle and when
- * done, the work item's while asked.
+ * There are two work items on paxos_diskwork_workqueue.  table_work builds the table at a new trim
+ * point, which can take as long as reading the log.  super_work writes the superblocks, and is
+ * separate so that it never waits for a table.  An enum paxos_work_state tracks whether the engine
+ * or a work item owns the data that they share.
  *
- * Besides, what readers of the log find out is kept here until the engine has time.
+ * This file also collects the slots that readers of the log find corrupt, until the engine reports
+ * them to the core.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -40,7 +43,7 @@ static void table_work(struct work_struct *work)
 	paxos_memory_end(memory);
 }
 
-/* The node has forgotten: that goes to the superblock before all else (rule 7). */
+/* Record the loss of durable state in the superblock, before any other write (rule 7). */
 static void write_forgotten(struct paxos_diskwork *diskwork)
 {
 	struct paxos_group *group = group_of(diskwork);
@@ -71,7 +74,7 @@ static void super_work(struct work_struct *work)
 		if (err)
 			pr_err("group %s: cannot write the trim point %llu: error %d\n",
 			       group->name, trimmed, -err);
-		/* There may be room now. */
+		/* The trim may have freed space. */
 		paxos_engine_wake(group);
 	}
 	paxos_claims_write(group);
@@ -82,7 +85,7 @@ static void super_work(struct work_struct *work)
 	paxos_memory_end(memory);
 }
 
-/* What finds no room here will be found again. */
+/* Add @slot to the lost slots.  If the list is full, drop it: a later read finds it again. */
 void paxos_diskwork_add_lost(struct paxos_diskwork *diskwork, u64 slot)
 {
 	u32 i;
@@ -95,7 +98,7 @@ void paxos_diskwork_add_lost(struct paxos_diskwork *diskwork, u64 slot)
 	spin_unlock(&diskwork->lock);
 }
 
-/* A reader found that the value of @slot is lost (rule 9).  Process context. */
+/* Called by a reader that found the value of @slot corrupt (rule 9).  Process context. */
 static void note_lost(void *data, u64 slot)
 {
 	struct paxos_group *group = data;
@@ -104,7 +107,7 @@ static void note_lost(void *data, u64 slot)
 	paxos_engine_wake(group);
 }
 
-/* From now on hear of lost values. */
+/* Have the journal report corrupt values to this file. */
 void paxos_diskwork_attach(struct paxos_group *group)
 {
 	paxos_journal_on_lost(group->journal, note_lost, group);
@@ -154,8 +157,8 @@ static void expire_tables(struct paxos_group *group)
 {
 	struct paxos_diskwork *diskwork = &group->diskwork;
 
-	/* Pairs with table_work(). */
 	if (!diskwork->tables.memory ||
+	    /* Pairs with table_work(). */
 	    smp_load_acquire(&diskwork->table_state) == PAXOS_WORK_QUEUED ||
 	    diskwork->missing_slot ||
 	    diskwork->checkpoint->slot > paxos_journal_trimmed(group->journal))
@@ -192,17 +195,17 @@ void paxos_diskwork_free_idle(struct paxos_group *group)
 	current->flags |= flags & PF_MEMALLOC;
 }
 
-/* The engine, which asks for none meanwhile: is a superblock being written, or about to be? */
+/* Is a superblock write queued or in flight?  Only for the engine, which queues those writes. */
 bool paxos_diskwork_writing(struct paxos_diskwork *diskwork)
 {
 	return work_busy(&diskwork->super_work);
 }
 
-/* The engine's thread has ended, and group->stop is set: so do these. */
+/* Stop both work items.  The engine thread must have ended, and group->stop must be set. */
 void paxos_diskwork_stop(struct paxos_diskwork *diskwork)
 {
 	cancel_work_sync(&diskwork->table_work);
-	/* What has been forgotten must be written (rule 7). */
+	/* Flush, not cancel: a loss of durable state must reach the disk (rule 7). */
 	flush_work(&diskwork->super_work);
 }
 
@@ -213,7 +216,7 @@ static const struct paxos_table *closer_table(const struct paxos_table *from,
 	return other->slot > from->slot && other->slot <= slot ? other : from;
 }
 
-/* Begin to make the table at @slot, from the newest one in memory that is not past it. */
+/* Start building the table at @slot, from the newest one in memory that is not past @slot. */
 static void queue_table_build(struct paxos_group *group, u64 slot)
 {
 	const struct paxos_table *from = paxos_replica_base(group->replica);
@@ -231,9 +234,12 @@ static void queue_table_build(struct paxos_group *group, u64 slot)
 }
 
 /*
- * The table at @slot, which is durable here: NULL while it is being made, which
- * begins with the first call; or, with @await_repair, waits for a slot that is lost here,
- * and that the core fetches from peers (paxos_diskwork_missing_slot()).  Or an error pointer.
+ * Return the table at @slot, which must be durable on this node, or an error pointer.  The first
+ * call starts the build, and the result is NULL until the build is done.
+ *
+ * With @await_repair, a corrupt slot is not an error: the result stays NULL, and the build is
+ * retried every heartbeat while the core fetches that slot from a peer (see
+ * paxos_diskwork_missing_slot()).
  */
 const struct paxos_table *paxos_diskwork_table(struct paxos_group *group, u64 slot,
 					       bool await_repair)
@@ -270,13 +276,13 @@ const struct paxos_table *paxos_diskwork_table(struct paxos_group *group, u64 sl
 	return NULL;
 }
 
-/* The core has taken the table. */
+/* Release the table, after the core has accepted the TRIM event. */
 void paxos_diskwork_table_done(struct paxos_group *group)
 {
 	group->diskwork.table_state = PAXOS_WORK_IDLE;
 }
 
-/* The core says that this node has forgotten. */
+/* Queue the superblock write which records that this node has lost durable state (rule 7). */
 void paxos_diskwork_forget(struct paxos_group *group)
 {
 	struct paxos_diskwork *diskwork = &group->diskwork;
@@ -289,7 +295,7 @@ void paxos_diskwork_forget(struct paxos_group *group)
 	queue_work(paxos_diskwork_workqueue, &diskwork->super_work);
 }
 
-/* The core says that the table at @slot is durable: older slots may go. */
+/* The table at @slot is durable: queue the superblock write that frees the slots through it. */
 void paxos_diskwork_trimmed(struct paxos_group *group, u64 slot)
 {
 	lockdep_assert_held(&group->lock);
@@ -297,7 +303,10 @@ void paxos_diskwork_trimmed(struct paxos_group *group, u64 slot)
 	queue_work(paxos_diskwork_workqueue, &group->diskwork.super_work);
 }
 
-/* The log is of that version by now: modules that do not know it must refuse the disk. */
+/*
+ * Queue a superblock write if the log format has changed to @log_format, so that modules that do
+ * not support that version refuse the disk.
+ */
 void paxos_diskwork_set_format(struct paxos_group *group, u8 log_format)
 {
 	struct paxos_diskwork *diskwork = &group->diskwork;

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * From requests to events of the core, and from its answers to those of callers.
+ * Dispatch: turns the requests in group->queue into events for the core, and times them out.
+ * outcome.c handles the core's answers.
  *
- * The core hears of a trim when its slot is durable here and chores.c has made
- * the table at it: one trim after the other.
+ * A trim is passed to the core only when its slot is durable on this node and diskwork.c has built
+ * the table at that slot.  Trims are handled one at a time.
+ *
+ * Everything here runs under the engine lock, in the engine thread.  The watchdog's work item also
+ * calls paxos_dispatch_due().
  */
 #include <linux/kernel.h>
 
@@ -15,7 +19,7 @@
 #include "outcome.h"
 #include "step.h"
 
-/* The core never had it, or has nothing more to say about it. */
+/* Finish @request without an answer from the core, which never had it or has dropped it. */
 static void finish_early(struct paxos_group *group, struct paxos_request *request,
 			 enum paxos_outcome outcome, u8 why)
 {
@@ -24,7 +28,7 @@ static void finish_early(struct paxos_group *group, struct paxos_request *reques
 	paxos_outcome_finish(group, request, &answer);
 }
 
-/* Its time is over, and the core never had it. */
+/* Finish @request, which timed out before it was passed to the core. */
 static void expire_waiting(struct paxos_group *group, struct paxos_request *request)
 {
 	struct paxos_answer answer = { .outcome = PAXOS_OUTCOME_WITHDRAWN };
@@ -39,8 +43,8 @@ static void expire_waiting(struct paxos_group *group, struct paxos_request *requ
 }
 
 /*
- * Callers whose time is over: the core says what became of their requests.
- * With a failed journal nobody's wait makes sense any more.
+ * Cancel the requests that have timed out; the core decides the outcome of those that it has.
+ * After a journal failure no request can succeed, so all of them are due.
  */
 void paxos_dispatch_due(struct paxos_group *group)
 {
@@ -57,7 +61,7 @@ void paxos_dispatch_due(struct paxos_group *group)
 			.type = PAXOS_EVENT_CANCEL,
 			.cookie = request->cookie,
 		};
-		/* The core may answer at once, or when it knows (rule 11). */
+		/* The core answers at once, or later when it knows the outcome (rule 11). */
 		if (!paxos_step_event(group, &event))
 			return;
 		request = paxos_queue_find(&group->queue, event.cookie);
@@ -70,7 +74,7 @@ void paxos_dispatch_due(struct paxos_group *group)
 	}
 }
 
-/* Nothing that waits was ever seen by the core, and nothing will be. */
+/* Withdraw all requests that the core has not seen, because this node has stopped. */
 void paxos_dispatch_refuse(struct paxos_group *group)
 {
 	struct paxos_request *request, *next;
@@ -81,7 +85,7 @@ void paxos_dispatch_refuse(struct paxos_group *group)
 		finish_early(group, request, PAXOS_OUTCOME_WITHDRAWN, PAXOS_WHY_NONE);
 }
 
-/* What the core is told of @request; @table: of a trim. */
+/* The event for @request.  If @table is not NULL, it is a TRIM event with that table. */
 static __always_inline struct paxos_event request_event(const struct paxos_request *request,
 							const struct paxos_table *table)
 {
@@ -125,14 +129,14 @@ static __always_inline struct paxos_event request_event(const struct paxos_reque
 		break;
 	case PAXOS_KIND_CLAIM_SET:
 	case PAXOS_KIND_CLAIM_DEL:
-		/* Handled by log_claims.c. */
+		/* Handled by claims.c. */
 		WARN_ON_ONCE(1);
 		break;
 	}
 	return event;
 }
 
-/* Bring @request to the core; false: no room, it waits on. */
+/* Pass @request to the core.  Returns false if there was no room; the request then stays queued. */
 static bool step_request(struct paxos_group *group, struct paxos_request *request,
 			 const struct paxos_table *table)
 {
@@ -157,14 +161,16 @@ static void refuse_trim(struct paxos_group *group, struct paxos_request *request
 }
 
 /*
- * What is chosen is durable before long; but in a journal that is low nothing more is,
- * and each trim must make room for the next.  Why @request cannot be; 0: it can, later
- * if *@wait.
+ * Check a trim through @request->through.  Returns the PAXOS_WHY_* code to refuse it with, or 0;
+ * with 0, *@wait is true if the trim cannot start yet.
+ *
+ * A chosen slot normally becomes durable soon, so the trim waits for that.  A low journal writes no
+ * more slots, however, and there each trim must also free enough space for the next one.
  */
 static u8 check_trim(struct paxos_group *group, const struct paxos_request *request, bool *wait)
 {
 	*wait = request->through > group->published.view.durable ||
-		/* The last one is durable, but has not made its room yet. */
+		/* The previous trim is durable, but has not freed its space yet. */
 		paxos_replica_base(group->replica)->slot > paxos_journal_trimmed(group->journal);
 	if (!paxos_journal_low(group->journal))
 		return 0;
@@ -176,14 +182,14 @@ static u8 check_trim(struct paxos_group *group, const struct paxos_request *requ
 	return 0;
 }
 
-/* It is done here, or is about to be: now the others. */
+/* For "trim --all", ask the peers to trim too, once the local trim is done or in flight. */
 static void trim_peers(struct paxos_group *group, const struct paxos_request *request)
 {
 	if (request->all)
 		paxos_replica_trim_all(group->replica, request->through, group->now_us);
 }
 
-/* Bring a trim as far as it goes now; false: it waits on. */
+/* Advance a trim as far as possible.  Returns false if it has to keep waiting. */
 static bool dispatch_trim(struct paxos_group *group, struct paxos_request *request)
 {
 	struct paxos_answer answer = {
@@ -230,9 +236,9 @@ static bool replaces_corrupt_slot(struct paxos_group *group, const struct paxos_
 }
 
 /*
- * The core fetches a snapshot's table from a peer.  There may be no peer, so a snapshot that
- * only replaces corrupt slots is handled as a trim if the table can be built here.
- * *@builder_free: no earlier request waits for chores.c, which builds one table at a time.
+ * The core fetches a snapshot's table from a peer.  There may be no peer, so a snapshot that only
+ * replaces corrupt slots is handled as a trim if the table can be built here.  *@builder_free is
+ * true if no earlier request waits for diskwork.c, which builds one table at a time.
  */
 static void dispatch_installed(struct paxos_group *group, struct paxos_request *request,
 			       bool *builder_free)
@@ -262,7 +268,7 @@ static void dispatch_commands(struct paxos_group *group)
 	bool barriers = true, trims = true, claims = true, others = true;
 	struct paxos_request *request, *next;
 
-	/* Those that wait long, for a disk or a quorum, hold up their own kind only. */
+	/* A command that waits for the disk or a quorum delays only commands of its own kind. */
 	list_for_each_entry_safe(request, next, &group->queue.commands, list) {
 		switch (request->kind) {
 		case PAXOS_KIND_TRIM:
@@ -285,7 +291,10 @@ static void dispatch_commands(struct paxos_group *group)
 	}
 }
 
-/* Rule 8: the wait here counts against the life of a proposal (core/format/clients.c). */
+/*
+ * Rule 8: time spent in this queue counts toward the limited lifetime of a proposal, so stamp the
+ * new proposals with the current epoch (core/format/clients.c).
+ */
 static void stamp_waiting(struct paxos_group *group)
 {
 	const struct paxos_table *table = paxos_replica_table(group->replica);
@@ -312,7 +321,7 @@ static noinline void dispatch_requests(struct paxos_group *group)
 		stamp_waiting(group);
 }
 
-/* Bring what waits to the core, as far as it has room. */
+/* Pass the queued requests to the core, as far as it has room. */
 void paxos_dispatch_take(struct paxos_group *group)
 {
 	if (!list_empty(&group->queue.waiting) || !list_empty(&group->queue.commands))

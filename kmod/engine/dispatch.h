@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Callers: how the engine brings requests of this host to the core, and answers
- * back.  All of it under the engine's lock.
- */
+/* Passing queued requests to the core, and timing them out.  The caller holds the engine lock. */
 #ifndef _PAXOS_DISPATCH_H
 #define _PAXOS_DISPATCH_H
 

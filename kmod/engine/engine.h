@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Engine: what starts and runs a group. */
+/* The engine, which starts and runs a group: its state and its two entry points. */
 #ifndef _PAXOS_ENGINE_H
 #define _PAXOS_ENGINE_H
 
@@ -12,8 +12,8 @@ struct paxos_group;
 
 enum paxos_phase {
 	PAXOS_PHASE_STARTING,		/* the journal is being replayed */
-	PAXOS_PHASE_RUNNING,		/* the replica is the engine's */
-	PAXOS_PHASE_STOPPED,		/* the replica never runs; see @stopped_state */
+	PAXOS_PHASE_RUNNING,		/* the engine runs the replica */
+	PAXOS_PHASE_STOPPED,		/* the start failed, or the group is ending */
 };
 
 /*
@@ -39,7 +39,7 @@ struct paxos_engine {
 	u64 room_used;
 	u64 room_trimmed;
 
-	/* Bytes of the values delivered since the last paxos_serve_send(), whose budget they set. */
+	/* Bytes of values delivered since the last paxos_serve_send(); they set its budget. */
 	u64 delivered_bytes;
 	/* The highest delivered slot, if it has changed since the last paxos_publish(); else 0. */
 	u64 announce;
@@ -52,10 +52,10 @@ struct paxos_engine {
 	u64 alarm_us;			/* when @alarm expires; U64_MAX: it is not pending */
 };
 
-/* The group's thread; @data is the group. */
+/* The main function of the group's thread; @data is the group.  In thread.c. */
 int paxos_engine_thread(void *data);
 
-/* Replay the journal and let the replica run: group->start_work.  start.c */
+/* Replay the journal and start the replica.  Called from group->start_work.  In start.c. */
 void paxos_engine_start(struct paxos_group *group);
 
 #endif /* _PAXOS_ENGINE_H */

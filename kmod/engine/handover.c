@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Handover: gives core/leader/succession.c this node's priority and write latency, and lets a leader
- * hand over before its group is deleted or its host shuts down.
+ * Handover: gives core/leader/succession.c this node's priority and write latency, and lets a
+ * leader hand over before its group is deleted or its host shuts down.  This file owns struct
+ * paxos_leadership.
  *
- * The engine does the handover.  Only the work item that ends a group and the reboot notifier
- * wait for it, for at most STOP_WAIT.
+ * The engine thread does the handover.  Only the work item that ends a group and the reboot
+ * notifier wait for it, for at most STOP_WAIT.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -59,7 +60,7 @@ static void log_handover(struct paxos_group *group, const struct paxos_handover 
 			    handover->to, because[handover->cause]);
 }
 
-/* The engine of a running group has published a new view. */
+/* Called by the engine of a running group, each time that it has published a whole view. */
 void paxos_handover_poll(struct paxos_group *group)
 {
 	const struct paxos_view *view = &group->published.view;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
+/* Handing leadership to another node: the inputs for the core, and waiting before a stop. */
 #ifndef _PAXOS_HANDOVER_H
 #define _PAXOS_HANDOVER_H
 
@@ -11,9 +12,9 @@ struct paxos_group;
 /* The kernel's side of core/leader/succession.c.  The engine lock protects it. */
 struct paxos_leadership {
 	u8 priority;			/* also read without the lock */
-	u64 writes, write_us;		/* of the statistics, as far as the core knows them */
+	u64 writes, write_us;		/* write statistics already reported to the core */
 	u32 logged;			/* number of the last handover in the kernel log */
-	struct completion may_stop;
+	struct completion may_stop;	/* the core has finished its handover for a stop */
 	struct list_head shutdown;	/* on the reboot notifier's list */
 };
 

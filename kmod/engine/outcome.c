@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Outcomes of requests, as errors and as words: include/uapi/linux/paxos.h lists
- * the errors of each command, and paxos_outcome_text() says what to do about them.
+ * Outcome: finishes requests, and translates the core's answers into error codes and messages.
+ * include/uapi/linux/paxos.h lists the errors of each command.
+ *
+ * Requests are finished under the engine lock.  paxos_outcome_text() reads only the request, and
+ * needs no lock.
  */
 #include <linux/errno.h>
 #include <linux/kernel.h>
@@ -12,7 +15,7 @@
 #include "../trace.h"
 #include "outcome.h"
 
-/* Why a command was refused, as an error. */
+/* The error code for a command that was refused for the reason @why (enum paxos_why). */
 static int why_error(enum paxos_kind kind, u8 why)
 {
 	switch (why) {
@@ -51,14 +54,14 @@ static int why_error(enum paxos_kind kind, u8 why)
 
 static int withdrawn_error(enum paxos_kind kind, bool failed)
 {
-	/* These need no quorum: nothing but this node is in their way. */
+	/* These need no quorum, so the cause must be on this node. */
 	if (kind == PAXOS_KIND_TRIM || kind == PAXOS_KIND_CLAIM_SET ||
 	    kind == PAXOS_KIND_CLAIM_DEL || (kind == PAXOS_KIND_INSTALLED && failed))
 		return failed ? -EIO : -ETIMEDOUT;
 	return -EHOSTUNREACH;
 }
 
-/* -errno, or 0; @failed: this node's journal did, or its start. */
+/* Returns 0 or -errno.  @failed is true if this node's journal or its start has failed. */
 static int outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 why, bool failed)
 {
 	switch (outcome) {
@@ -75,7 +78,7 @@ static int outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 wh
 	case PAXOS_OUTCOME_UNKNOWN:
 		break;
 	}
-	/* Nothing is left unknown of a read. */
+	/* A barrier changes nothing, so its outcome is never unknown. */
 	if (kind == PAXOS_KIND_BARRIER)
 		return -EHOSTUNREACH;
 	return failed ? -EIO : -ETIMEDOUT;
@@ -91,11 +94,11 @@ static void count_proposal(struct paxos_group *group, const struct paxos_request
 		[PAXOS_OUTCOME_FULL] = PAXOS_STATS_A_FULL,
 		[PAXOS_OUTCOME_STALE] = PAXOS_STATS_A_STALE,
 	};
-	/* The run may have begun long before this. */
+	/* Not group->now_us, because the run may have begun long ago. */
 	u64 took_us = ktime_to_us(ktime_get()) - request->queued_us;
 
 	trace_paxos_answered(group->name, group->node, answer->slot, took_us, error);
-	/* Commands alone are refused. */
+	/* Only commands can have PAXOS_OUTCOME_REFUSED. */
 	if (WARN_ON_ONCE(answer->outcome >= ARRAY_SIZE(which)))
 		return;
 	paxos_stats_add(&group->stats, which[answer->outcome], 1);
@@ -103,6 +106,7 @@ static void count_proposal(struct paxos_group *group, const struct paxos_request
 		paxos_histogram_add(&group->stats.now.commit, took_us);
 }
 
+/* Store the result of @request, count it, and move it to the queue's list of finished requests. */
 void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *request,
 			  const struct paxos_answer *answer)
 {
@@ -110,7 +114,7 @@ void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *reque
 	bool fails = group->failed || group->phase == PAXOS_PHASE_STOPPED;
 	int error;
 
-	/* Rule 11: it may have left the host that ran on after the image was made. */
+	/* Rule 11: the VM that kept running after the snapshot may have sent the request. */
 	if (answer->outcome != PAXOS_OUTCOME_CHOSEN && paxos_resumed(&group->resume)) {
 		answer = &unknown;
 		fails = true;
@@ -130,7 +134,7 @@ void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *reque
 	paxos_queue_finish(&group->queue, request, error);
 }
 
-/* The core's answer; nobody may wait for it any more. */
+/* Finish the request that @answer is for, unless it has timed out and was finished already. */
 void paxos_outcome_answer(struct paxos_group *group, const struct paxos_answer *answer)
 {
 	struct paxos_request *request = paxos_queue_find(&group->queue, answer->cookie);
@@ -160,7 +164,7 @@ static void set_text(char *text, const char *format, ...)
 	va_end(args);
 }
 
-/* Of a command that was refused for a reason. */
+/* The message for a command that has a reason in @request->why. */
 static void why_text(const struct paxos_request *request, char *text)
 {
 	switch (request->why) {
@@ -262,7 +266,7 @@ static void finalize_text(const struct paxos_request *request, char *text)
 		why_text(request, text);
 }
 
-/* Of a command that took too long, or could not be. */
+/* The message for a command that failed with only an error code. */
 static void error_text(const struct paxos_request *request, char *text)
 {
 	switch (-request->error) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Outcome: what the core's answers mean to a caller. */
+/* Finishing requests, and describing their errors. */
 #ifndef _PAXOS_OUTCOME_H
 #define _PAXOS_OUTCOME_H
 
@@ -13,8 +13,9 @@ void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *reque
 void paxos_outcome_answer(struct paxos_group *group, const struct paxos_answer *answer);
 
 /*
- * What is wrong with an answered @request, and what to do; empty if nothing is, or
- * if the error says it all.  At most PAXOS_MESSAGE_TEXT_MAX bytes and a zero.
+ * Describe the error of the finished @request, with advice, in @text: at most
+ * PAXOS_MESSAGE_TEXT_MAX bytes and a NUL.  The text is empty if there is no error, or if the error
+ * code needs no explanation.
  */
 void paxos_outcome_text(const struct paxos_request *request, char *text);
 

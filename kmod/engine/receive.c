@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * From datagrams to messages for the core.
+ * Receive: reads datagrams from the socket, authenticates them, and passes their messages to the
+ * core.  This file owns group->incoming.
  *
  * A control message is stepped at once.  A bulk message waits in the inbox of its sender's path
  * until the core has room for it, so a slow disk delays neither heartbeats nor acknowledgments.
  *
- * All of it is called by the engine, with the engine's lock held.
+ * Called by the engine thread, under the engine lock.
  */
 #include "../buf.h"
 #include "../group.h"
@@ -13,14 +14,14 @@
 #include "receive.h"
 #include "step.h"
 
-#define DRAIN_MAX	64u	/* datagrams of one run */
+#define DRAIN_MAX	64u	/* most datagrams read in one run */
 
 static void count_stat(struct paxos_group *group, enum paxos_stats_attr which)
 {
 	paxos_stats_add(&group->stats, which, 1);
 }
 
-/* Is it of this life of ours, and of the one that the member has proven? */
+/* Does @hdr carry both this node's current session and the established session of @member? */
 static bool same_session(struct paxos_group *group, u32 member, const struct paxos_hdr *hdr)
 {
 	return hdr->to_session == group->nonce &&
@@ -28,8 +29,9 @@ static bool same_session(struct paxos_group *group, u32 member, const struct pax
 }
 
 /*
- * Decode a message of one datagram.  It is copied to where nobody else writes, and is over with
- * its step, before the next datagram is taken.
+ * Decode a message that consists of one datagram.  Its bytes are first copied to in->datagram,
+ * where nothing else can modify them.  They stay there until the message has been stepped, because
+ * no further datagram is read before that.
  */
 static bool decode_control(struct paxos_group *group, const struct paxos_datagram *datagram)
 {
@@ -42,7 +44,7 @@ static bool decode_control(struct paxos_group *group, const struct paxos_datagra
 	return false;
 }
 
-/* Give a datagram of the present session to its path; true if it is a control message. */
+/* Pass a datagram of the current session to its path.  Returns true for a control message. */
 static bool receive_on_path(struct paxos_group *group, u32 member,
 			    const struct paxos_datagram *datagram)
 {
@@ -54,7 +56,10 @@ static bool receive_on_path(struct paxos_group *group, u32 member,
 	return received == PAXOS_RECEIVED_CONTROL;
 }
 
-/* Is the datagram of @length bytes for us, and whole?  If not, that is counted. */
+/*
+ * Verify and decrypt a datagram of @length bytes.  Returns true if it is intact and addressed to
+ * this node; otherwise it is counted and recorded as a stray.
+ */
 static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
 			  struct paxos_datagram *datagram)
 {
@@ -90,8 +95,8 @@ static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
 }
 
 /*
- * Did a datagram of member number @member, which was opened, come before?  That is counted.
- * @same: it is of the session at hand.
+ * Is the current datagram from @member, which open_datagram() has accepted, a replay?  Replays are
+ * counted.  @same is the result of same_session().
  */
 static bool is_replayed(struct paxos_group *group, int member, bool same)
 {
@@ -107,7 +112,7 @@ static bool is_replayed(struct paxos_group *group, int member, bool same)
 	return false;
 }
 
-/* The @length bytes of a datagram came; true if it is a control message for the core. */
+/* Process a received datagram.  Returns true if it is a control message for the core. */
 static bool process_datagram(struct paxos_group *group, const u8 *data, u32 length)
 {
 	struct paxos_incoming *in = group->incoming;
@@ -138,7 +143,10 @@ static bool process_datagram(struct paxos_group *group, const u8 *data, u32 leng
 	return false;
 }
 
-/* The core has seen the HELLO at hand: of its sender's newest life, the head tells the keys. */
+/*
+ * After the core has processed a HELLO, record the keys that its header reports, but only if it
+ * belongs to the sender's newest session.
+ */
 static void note_hello_keys(struct paxos_group *group)
 {
 	const struct paxos_hdr *hdr = &group->incoming->hdr;
@@ -166,7 +174,7 @@ static bool step_message(struct paxos_group *group, const struct paxos_hdr *hdr,
 	return true;
 }
 
-/* Step @rx, which is from the present session of @member; false if there is no room. */
+/* Step @rx, which is from the current session of @member.  Returns false if there is no room. */
 static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_rx_message *rx)
 {
 	struct paxos_message message;
@@ -190,8 +198,8 @@ static bool step_bulk(struct paxos_group *group, u32 member, const struct paxos_
 }
 
 /*
- * Step the bulk messages of the members *@willing.  A member whose message finds no room is taken
- * out of that mask.  Returns true if time ran out.
+ * Step the waiting bulk messages of the members in the mask *@eligible.  A member is removed from
+ * the mask when there is no room for its message.  Returns true if the run is out of time.
  */
 static bool drain_inboxes(struct paxos_group *group, u32 *eligible)
 {
@@ -228,7 +236,7 @@ static bool read_datagram(struct paxos_group *group)
 	return length != -EAGAIN;
 }
 
-/* Take what has come from the network; true if there may be more. */
+/* Process the waiting messages and datagrams.  Returns true if there may be more. */
 bool paxos_receive(struct paxos_group *group)
 {
 	struct paxos_incoming *in = group->incoming;
@@ -238,7 +246,7 @@ bool paxos_receive(struct paxos_group *group)
 		if (drain_inboxes(group, &eligible))
 			return true;
 		if (!in->kept && !read_datagram(group)) {
-			/* All that had come when this run began. */
+			/* Every datagram that arrived before this run began has been read. */
 			group->fx->read_us = group->now_us;
 			return false;
 		}
@@ -255,7 +263,7 @@ bool paxos_receive(struct paxos_group *group)
 	return true;
 }
 
-/* Nobody listens yet, or any more. */
+/* Discard datagrams while the replica is not running.  Returns true if there may be more. */
 bool paxos_receive_drop(struct paxos_group *group)
 {
 	struct paxos_incoming *in = group->incoming;

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
+/* Reading datagrams from a group's socket.  For the engine thread, under the engine lock. */
 #ifndef _PAXOS_RECEIVE_H
 #define _PAXOS_RECEIVE_H
 

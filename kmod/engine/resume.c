@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Resume: a virtual machine that is set back to an image of its memory, or cloned from one.
+ * Resume: stops a node whose virtual machine was restored or cloned from a memory snapshot.  This
+ * file owns struct paxos_resume, and is driven by the kernel's vmfork notifier.
  *
- * Its node has the session of one that ran on after the image was made.  It would seal with nonces
- * that were used, vote without knowing what it has promised since (rule 7), and write over that in
- * the journal.  So it stops as soon as the kernel hears of another VM generation ID.  Started anew
- * it has another session, and peers see whether its disk was set back, too (rule 10).
+ * The restored node has the same session as the node that kept running after the snapshot.  It
+ * would reuse encryption nonces, vote without knowing the promises made since (rule 7), and
+ * overwrite those promises in the journal.  It therefore stops as soon as the kernel detects a new
+ * VM generation ID.  After a restart it has a new session, and its peers detect whether its disk
+ * was rolled back too (rule 10).
  *
- * A kernel without CONFIG_VMGENID never hears of it.
+ * A kernel without CONFIG_VMGENID cannot detect a restore.
  */
 #include <linux/random.h>
 
 #include "../disk/journal.h"
 #include "../group.h"
 
-/* It prints nothing: a console is slow, and the other groups run until it is their turn. */
+/* This prints nothing: a console is slow, and other groups keep running until they are notified. */
 static int on_vm_fork(struct notifier_block *notifier, unsigned long action, void *data)
 {
 	struct paxos_group *group = container_of(notifier, struct paxos_group, resume.notifier);
@@ -25,15 +27,15 @@ static int on_vm_fork(struct notifier_block *notifier, unsigned long action, voi
 	return NOTIFY_OK;
 }
 
-/* Before anything of the group's journal is read.  Process context. */
+/* Call this before the group's journal is first read.  Process context. */
 void paxos_resume_watch(struct paxos_group *group)
 {
 	group->resume.notifier.notifier_call = on_vm_fork;
-	/* It fails for one that is registered already, and for nothing else. */
+	/* This fails only if the notifier is registered already. */
 	WARN_ON_ONCE(register_random_vmfork_notifier(&group->resume.notifier));
 }
 
-/* Before the journal is closed.  Process context. */
+/* Call this before the journal is closed.  Process context. */
 void paxos_resume_unwatch(struct paxos_group *group)
 {
 	unregister_random_vmfork_notifier(&group->resume.notifier);

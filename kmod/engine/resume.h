@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Resume: the host is a virtual machine, and goes on from an image that its hypervisor made. */
+/* Detecting that this host is a virtual machine that was restored from a snapshot. */
 #ifndef _PAXOS_RESUME_H
 #define _PAXOS_RESUME_H
 
@@ -12,13 +12,13 @@ struct paxos_group;
 
 struct paxos_resume {
 	struct notifier_block notifier;
-	bool resumed;			/* final */
+	bool resumed;			/* a restore was detected; never cleared */
 };
 
 void paxos_resume_watch(struct paxos_group *group);
 void paxos_resume_unwatch(struct paxos_group *group);
 
-/* Then the node neither sends nor writes.  Any context. */
+/* Was this host restored from a VM snapshot?  If so, it must not send or write.  Any context. */
 static inline bool paxos_resumed(const struct paxos_resume *resume)
 {
 	return READ_ONCE(resume->resumed);

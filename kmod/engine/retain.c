@@ -1,27 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Retain: a log of which only the newest slots are needed trims itself; and so does one
- * that a user of another node has trimmed for all.
+ * Retain: trims the log automatically, to keep only the newest slots (the retain setting), or
+ * because a user ran "trim --all" on another node.  This file owns struct paxos_retain.
  *
- * Each node does so for itself, by the same request as a user's trim, with all that this
- * waits for.  Where values are so large that the journal would fill up first, half of what
- * is there goes.
+ * Each node trims its own log, by queueing the same request as a user's trim, which is subject to
+ * the same checks and waits.  If the values are so large that the journal would fill up before it
+ * holds the configured number of slots, half of its slots are trimmed.
  *
- * With retain, a node that is behind its peers' trim points skips the missing slots, by the
- * same request as an installed snapshot.  Readers see that as a trim.  Neither a trim nor a
- * skip ever passes a claim (log_claims.c).
+ * With retain, a node that is behind its peers' trim points skips the missing slots, by the same
+ * request as an installed snapshot.  Readers see that as a trim.  Neither a trim nor a skip ever
+ * passes a claim (claims.c).
  *
- * The engine's, under its lock.
+ * Runs under the engine lock, except for the completion callback retain_done().
  */
 #include <linux/ktime.h>
 
 #include "../disk/journal.h"
 #include "../group.h"
 
-/* A trim costs a table and a superblock: not for less than this part of what is kept. */
-#define TRIM_FRACTION		8u
-#define TRIM_SLOTS_MIN		1024u		/* slots */
-#define RETRY_US	USEC_PER_SEC	/* after one that was refused */
+/*
+ * A trim writes a table and the superblocks, so it is only started for at least 1/TRIM_FRACTION of
+ * the retained slots, and at least TRIM_SLOTS_MIN slots.
+ */
+#define TRIM_FRACTION	8u
+#define TRIM_SLOTS_MIN	1024u
+#define RETRY_US	USEC_PER_SEC	/* delay after a failed request */
 #define SKIP_ELECTIONS	4u		/* timeout of a skip, in election timeouts */
 #define SKIPS_MAX	16u
 
@@ -56,7 +59,7 @@ static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 	/* Following a slow claim slot by slot would write more tables than it frees space. */
 	if (bound - view->trim < held / TRIM_FRACTION)
 		return 0;
-	/* Of a journal that is low half may not be worth a trim. */
+	/* In a low journal, trimming half of the slots may free too little to be accepted. */
 	if (paxos_journal_low(group->journal))
 		through = min(view->durable, view->delivered);
 	else
@@ -139,6 +142,7 @@ static u64 bound_of(const struct paxos_super_claim *claim)
 	return claim ? le64_to_cpu(claim->slot) : U64_MAX;
 }
 
+/* Queue a trim or a skip if one is due.  Called at the end of each run. */
 void paxos_retain_poll(struct paxos_group *group)
 {
 	const struct paxos_view *view = &group->published.view;

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Retain: a log that trims itself. */
+/* Automatic trimming. */
 #ifndef _PAXOS_RETAIN_H
 #define _PAXOS_RETAIN_H
 
 #include "../request.h"
 
+/* Protected by the engine lock, except that retain_done() ends a request without it. */
 struct paxos_retain {
-	u64 slots;			/* to keep; 0: users trim.  Also read without the lock */
-	bool in_flight;			/* @request is under way */
-	u64 retry_us;			/* not before: the last one was in vain */
-	u32 skips;			/* attempts to skip ahead in quick succession */
-	u64 skip_us;			/* when the last of them began */
+	/* The number of slots to keep; 0: retain is disabled.  Also read without the lock. */
+	u64 slots;
+	bool in_flight;			/* @request is queued and has not completed */
+	u64 retry_us;			/* after a failure, earliest time for the next request */
+	u32 skips;			/* recent consecutive attempts to skip ahead */
+	u64 skip_us;			/* when the last of those attempts began */
 	struct paxos_request request;
 };
 

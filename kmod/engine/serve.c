@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Old slots for peers that lag, and tables for those that begin from a snapshot.
+ * Serve: sends old slots to peers that lag, and tables to peers that install a snapshot.  This file
+ * owns struct paxos_server.
  *
- * The core says which peer lacks what.  Reading it may wait for the disk, so a
- * work item does it: it makes LEARNT and TABLE bodies and puts them into a bounded
- * outbox, from which the engine sends a few in each run, so that live traffic
- * does not suffer.  One job of each kind for each peer at a time; a second one is
- * dropped, since it is asked for again.  Peers take turns, a body each, or a whole
- * table.  The core sizes each read of slots to the peer's path, and is told of its end.
+ * The core decides what to send to which peer.  Reading the log may wait for the disk, so a work
+ * item on paxos_diskwork_workqueue encodes the LEARNT and TABLE messages and puts them into a
+ * bounded outbox.  The engine thread sends a few of them in each run, so that live traffic does not
+ * suffer.
+ *
+ * Each peer has at most one job of each kind.  A second one is dropped, because it will be
+ * requested again.  Peers are served in turn, with one LEARNT message or one whole table each.  The
+ * core sizes each read of slots to the peer's path, and is notified when the read ends.
  */
 #include <linux/mm.h>
 #include <linux/slab.h>
@@ -28,7 +31,7 @@ void paxos_server_init(struct paxos_server *server)
 	INIT_LIST_HEAD(&server->outbox);
 }
 
-/* The table at the trim point as it is now: between steps, hence under the engine's lock. */
+/* Copy the table at the trim point.  The engine lock keeps a step from changing it meanwhile. */
 static struct paxos_table *copy_base(struct paxos_group *group)
 {
 	struct paxos_table *table = kvmalloc(sizeof(*table), GFP_NOIO | __GFP_NOWARN);
@@ -39,7 +42,7 @@ static struct paxos_table *copy_base(struct paxos_group *group)
 	return table;
 }
 
-/* The engine: begin what the core asked for.  Process context. */
+/* Queue the job that the core has requested in @serve.  Called under the engine lock. */
 void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serve)
 {
 	struct paxos_server *server = &group->server;
@@ -68,12 +71,12 @@ void paxos_serve_begin(struct paxos_group *group, const struct paxos_serve *serv
 		queue_work(paxos_diskwork_workqueue, &server->work);
 }
 
-/* A body to be sent, or NULL. */
+/* Remove the next message from the outbox; NULL if the outbox is empty. */
 static struct paxos_served *next_served(struct paxos_server *server)
 {
 	struct paxos_served *served;
 
-	/* Who puts one there this very moment wakes the engine. */
+	/* No lock is needed: post_served() wakes the engine after it has added a message. */
 	if (list_empty(&server->outbox))
 		return NULL;
 	spin_lock(&server->lock);
@@ -95,7 +98,7 @@ static void free_served(struct paxos_served *served)
 	kfree(served);
 }
 
-/* Tell the core about the reads that have ended, once their last body has left the outbox. */
+/* Report the reads that have ended to the core, once their last message has left the outbox. */
 static void report_finished(struct paxos_group *group)
 {
 	struct paxos_server *server = &group->server;
@@ -111,9 +114,10 @@ static void report_finished(struct paxos_group *group)
 }
 
 /*
- * The engine: send some of what was read; true if there may be more.  Old slots may take twice
- * the @fresh bytes that were delivered in this run.  A peer whose path can take that much
+ * Send some messages from the outbox, and return true if there may be more.  Old slots may take
+ * twice the @live_bytes that were delivered in this run.  A peer whose path can take that much
  * therefore catches up even when this node's CPU is saturated, and live traffic keeps a third.
+ * Called by the engine thread, under the engine lock.
  */
 bool paxos_serve_send(struct paxos_group *group, u64 live_bytes)
 {
@@ -133,7 +137,7 @@ bool paxos_serve_send(struct paxos_group *group, u64 live_bytes)
 	return true;
 }
 
-/* No more jobs, and none is at work on return.  Before the journal is closed. */
+/* Refuse new jobs, wait for the work item and free the rest.  Call before closing the journal. */
 void paxos_server_stop(struct paxos_server *server)
 {
 	struct paxos_served *served;
@@ -150,7 +154,7 @@ void paxos_server_stop(struct paxos_server *server)
 		kvfree(server->job[i].table);
 }
 
-/* The next member in turn that has a job; false: none, or stopping. */
+/* Copy the job of the next member in turn.  Returns false if there is none, or when stopping. */
 static bool next_job(struct paxos_server *server, u32 *member, struct paxos_serve_job *job)
 {
 	bool found = false;
@@ -167,7 +171,7 @@ static bool next_job(struct paxos_server *server, u32 *member, struct paxos_serv
 	return found;
 }
 
-/* A body to be filled; NULL without memory. */
+/* Allocate an empty message; NULL if there is no memory. */
 static struct paxos_served *served_new(u32 member, u8 type)
 {
 	struct paxos_served *served = kmalloc(sizeof(*served), GFP_NOIO);
@@ -184,10 +188,12 @@ static struct paxos_served *served_new(u32 member, u8 type)
 }
 
 /*
- * Fill @served from slot @from on, with entries as they were proposed: a duplicate
- * too goes out as the value it is, since each learner decides for itself (rule 8).
- * Of a value that is lost here, the peer may have the last copy, and not know that it
- * was chosen (rule 9).  Returns how many slots that is.
+ * Fill @served with up to @count slots, starting at @from.  Returns the number of slots consumed.
+ *
+ * Entries are sent as they were proposed.  Even a duplicate is sent with its value, because each
+ * learner deduplicates for itself (rule 8).  A slot whose value is corrupt here is sent with
+ * PAXOS_ITEM_FAULTY, because the peer may hold the last copy without knowing that it was chosen
+ * (rule 9).
  */
 static u64 build_learnt(struct paxos_group *group, struct paxos_served *served, u64 from, u64 count)
 {
@@ -213,7 +219,7 @@ static u64 build_learnt(struct paxos_group *group, struct paxos_served *served, 
 			.flags = err ? PAXOS_ITEM_FAULTY : 0,
 			.entry = chosen.entry,
 		};
-		/* One value of any size fits; more only up to the packing size. */
+		/* The first value always fits; further ones only up to PAXOS_SERVE_BODY. */
 		fits = (!writer.items || writer.used + PAXOS_ITEM_SIZE +
 					 item.entry.value.length <= PAXOS_SERVE_BODY) &&
 		       paxos_writer_entry(&writer, &item);
@@ -225,7 +231,7 @@ static u64 build_learnt(struct paxos_group *group, struct paxos_served *served, 
 	return done;
 }
 
-/* Into the outbox with it, if there is anything in it. */
+/* Add @served to the outbox and wake the engine, or free @served if it is empty. */
 static void post_served(struct paxos_group *group, struct paxos_served *served)
 {
 	struct paxos_server *server = &group->server;
@@ -247,7 +253,7 @@ static void wait_for_outbox(struct paxos_server *server)
 			READ_ONCE(server->stopping));
 }
 
-/* One body of a job: into the outbox, and the job moved on or ended. */
+/* Post the next LEARNT message of @job, and then advance or end the job. */
 static void serve_slots(struct paxos_group *group, u32 member, const struct paxos_serve_job *job)
 {
 	struct paxos_server *server = &group->server;
@@ -266,7 +272,7 @@ static void serve_slots(struct paxos_group *group, u32 member, const struct paxo
 	paxos_engine_wake(group);
 }
 
-/* It cannot be made any more: the slots between were trimmed. */
+/* Refuse the table at @slot, which cannot be built because the slots it needs were trimmed. */
 static void refuse_table(struct paxos_group *group, u32 member, u64 slot)
 {
 	struct paxos_served *served = served_new(member, PAXOS_TABLE);
@@ -293,7 +299,7 @@ static void send_table(struct paxos_group *group, u32 member, const u8 *encoded,
 	}
 }
 
-/* The table that @member wants, in all its pieces; what is missing it asks for again. */
+/* Build and post all parts of the table for @member, which asks again if a part is missing. */
 static void serve_table(struct paxos_group *group, u32 member, const struct paxos_serve_job *job)
 {
 	struct paxos_server *server = &group->server;

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Serve: old slots for peers that lag, and tables for those that begin from a
- * snapshot, read from the journal by a work item and sent by the engine.
- */
+/* Serving old slots and tables to peers. */
 #ifndef _PAXOS_SERVE_H
 #define _PAXOS_SERVE_H
 
@@ -15,18 +12,19 @@
 
 struct paxos_group;
 
-#define PAXOS_OUTBOX_MAX	64u		/* bodies ready to be sent */
-#define PAXOS_SERVE_BODY	(16u << 10)	/* bytes that small values are packed to */
+#define PAXOS_OUTBOX_MAX	64u		/* most messages in the outbox */
+#define PAXOS_SERVE_BODY	(16u << 10)	/* small values are packed up to this size */
 
+/* The pending work for one peer: a read of slots, a table, or both. */
 struct paxos_serve_job {
 	u64 first, from;		/* the job's first slot, and the next one to be read */
 	u64 count;			/* slots still to be read; 0: none */
-	u32 bytes;			/* the job also ends after about so many more */
-	struct paxos_table *table;	/* to be brought to @slot, and sent; NULL: none */
+	u32 bytes;			/* remaining budget; the read ends once it is used */
+	struct paxos_table *table;	/* table to advance to @slot and send; NULL: none */
 	u64 slot;
 };
 
-/* A body that is ready. */
+/* An encoded message in the outbox. */
 struct paxos_served {
 	struct list_head node;
 	u32 to;				/* member index */
@@ -37,13 +35,13 @@ struct paxos_served {
 
 struct paxos_server {
 	struct work_struct work;
-	wait_queue_head_t room;
-	spinlock_t lock;		/* guards the rest; process context */
+	wait_queue_head_t room;		/* @work waits here while the outbox is full */
+	spinlock_t lock;		/* protects the fields below; process context */
 	struct paxos_serve_job job[PAXOS_MEMBERS_MAX];
-	u32 finished;			/* members whose reads are to be reported to the core */
+	u32 finished;			/* mask of members with an ended, unreported read */
 	u32 turn;			/* member that was served last */
 	struct list_head outbox;
-	u32 ready;			/* bodies in @outbox */
+	u32 ready;			/* number of messages in @outbox */
 	bool stopping;
 };
 

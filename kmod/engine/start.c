@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Start of a group: from an open device to a replica that the engine may run.
+ * Starting a group: replays the journal into the replica, begins a new incarnation, and hands the
+ * replica to the engine thread.
  *
- * A work item, so that group add does not wait for it, and callers' timeouts,
- * which are the engine's, go on meanwhile.  Until begin_running() the replica,
- * the batch and the effects are this item's alone.  A start that fails leaves
- * the group as it is, with the reason in its status, until it is deleted.
+ * This runs in group->start_work, so that "group add" does not wait for it and the engine thread
+ * can time out requests meanwhile.  Until begin_running(), only that work item uses the replica,
+ * the batch and the effects.  If the start fails, the group remains until it is deleted, and its
+ * status shows the reason.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -19,7 +20,7 @@
 #include "../group.h"
 #include "engine.h"
 
-/* The replica will never run: say why. */
+/* Stop the group without running its replica, and publish and log the reason. */
 static void fail_start(struct paxos_group *group, enum paxos_reason code, const char *why, int err)
 {
 	u8 state = code == PAXOS_REASON_STATE_LOST ? PAXOS_STATE_FORGOTTEN : PAXOS_STATE_SUSPENDED;
@@ -57,12 +58,12 @@ static void init_settings(struct paxos_group *group, struct paxos_settings *sett
 		.election_ms = group->election_ms,
 		.priority = READ_ONCE(group->leadership.priority),
 	};
-	/* The incarnation is durable before the replica starts: paxos_journal_begin(). */
+	/* paxos_journal_begin() makes the incarnation durable before the replica starts. */
 	paxos_restore_settings(paxos_journal_super(group->journal), settings);
 	paxos_keys_begin(group->keys, settings->node, group->nonce);
 }
 
-/* False without memory. */
+/* Returns false if there is no memory. */
 static bool init_replica(struct paxos_group *group)
 {
 	struct paxos_settings *settings = kmalloc(sizeof(*settings), GFP_KERNEL);
@@ -75,7 +76,7 @@ static bool init_replica(struct paxos_group *group)
 	return true;
 }
 
-/* Replay is done: from here on the replica is the engine's. */
+/* Hand the replica to the engine thread.  Returns false if the replayed state is inconsistent. */
 static bool begin_running(struct paxos_group *group)
 {
 	bool started;
@@ -102,13 +103,13 @@ void paxos_engine_start(struct paxos_group *group)
 			   "out of memory; restart the group", -ENOMEM);
 		goto out;
 	}
-	/* Rule 7: what a node that has forgotten still knows can be learned from it, here. */
+	/* Rule 7: if replay finds that state was lost, the intact slots stay readable here. */
 	err = paxos_journal_replay(group->journal, group->replica, group->fx, group->log,
 				   &group->progress, &group->stop, &why);
 	paxos_effects_reset(group->fx);
 	if (err == -EINTR)
 		goto out;
-	/* Rule 7: until replay has found no damage, nothing else was written. */
+	/* Rule 7: begin the new incarnation only if replay found no damage. */
 	if (!err) {
 		err = paxos_journal_begin(group->journal, group->nonce);
 		why = "cannot write the superblocks";

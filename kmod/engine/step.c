@@ -18,12 +18,12 @@
 #include "outcome.h"
 #include "step.h"
 
-#define FLUSH_MAX	64u	/* flushes of one run */
-#define RUN_SHARE	8u	/* a run ends after this part of a heartbeat's time */
+#define FLUSH_MAX	64u	/* most flushes in one run */
+#define RUN_SHARE	8u	/* a run may take this fraction (1/n) of a heartbeat */
 
 /*
- * Has this run taken as long as it may?  However large the values: what is left waits for
- * the next, which looks at the clock first, and beats in time.
+ * Has this run used up its time?  The remaining work then waits for the next run, which reads the
+ * clock again, so heartbeats are sent on time however large the values are.
  */
 bool paxos_step_out_of_time(const struct paxos_group *group)
 {
@@ -99,12 +99,15 @@ static void carry_out_effects(struct paxos_group *group)
 	paxos_effects_reset(fx);
 }
 
-/* Bring one event to the core; false: no room, offer it again. */
+/*
+ * Pass @event to the core and carry out its effects.  Returns false if there was no room; the
+ * caller must then offer the event again in a later run.
+ */
 bool paxos_step_event(struct paxos_group *group, struct paxos_event *event)
 {
 	bool taken = false;
 
-	/* GIVE_UP sends nothing, and must work while a hung disk holds every message back. */
+	/* CANCEL sends nothing, and must work while a hung disk holds every message back. */
 	if (event->type == PAXOS_EVENT_CANCEL || paxos_transmit_room(&group->transmit, false)) {
 		event->now_us = group->now_us;
 		taken = paxos_replica_step(group->replica, event, group->fx);
@@ -116,7 +119,10 @@ bool paxos_step_event(struct paxos_group *group, struct paxos_event *event)
 	return taken;
 }
 
-/* Let the core say what is to be done; true if it was cut short. */
+/*
+ * Flush the core until it is idle or there is no room.  Returns true if FLUSH_MAX or the run's time
+ * limit cut that short.
+ */
 bool paxos_step_flush(struct paxos_group *group)
 {
 	unsigned int i;

@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Engine: what runs a group.
+ * The engine thread: the loop that runs a group.  It owns struct paxos_engine.
  *
- * One thread per group calls run() while there is work.  run() takes the engine
- * lock, brings everything that waits (an ended journal write, requests, peers'
- * addresses, datagrams, time) to the core, carries out what the core says, and
- * prepares the next journal write, which leaves when the lock was given back.
- * Everybody else only marks work and wakes the thread: callers, the socket, the
- * end of a write, a timer.  The thread waits neither for a write to complete nor for
- * memory that only a disk could free; if submitting a write blocks, see watchdog.c.
+ * One thread per group calls run_once() while there is work.  A run takes the engine lock and
+ * passes all pending input to the core: a completed journal write, requests, peer addresses,
+ * datagrams and the time.  It then flushes the core, prepares the next journal write and publishes
+ * the status.  After unlocking, it submits the write and completes requests.
  *
- * An event that the core has no room for is kept and offered again; to make
- * room, the batch is then written even if nobody else waits for it.
+ * Callers, the socket, write completions and the timer only mark work and wake the thread.  The
+ * thread waits neither for a write to complete nor for memory that only a disk write could free.
+ * If submitting a write blocks, watchdog.c enforces the request timeouts.
  *
- * Callers are answered after the lock was given back.
+ * An event that the core has no room for is kept and offered again.  To make room, the batch is
+ * then written even if it is not urgent.
  *
- * While the host sleeps, or becomes an image on a disk, the thread is frozen: nothing is
- * promised that the image does not know.  Afterwards it first sees whether the disk is
- * still this node's.
+ * The thread is frozen while the host sleeps or hibernates, so the node makes no promise that is
+ * missing from the hibernation image.  On resume, it first checks that the node was not started
+ * from the same disk in the meantime.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -38,12 +37,13 @@
 #include "receive.h"
 #include "step.h"
 
-#define BLOCKED_US	1000u	/* when to try again without being woken */
-#define FREEZE_WAIT	HZ	/* how long a host that is to sleep waits for a disk */
+#define BLOCKED_US	1000u	/* retry interval while the core has no room */
+#define FREEZE_WAIT	HZ	/* longest wait for the disk before freezing, in jiffies */
 
 /*
- * One write at most ends in a run, and what is told to be left allows for that.  It changes
- * with what is used, and with a trim, which makes room for slots, too.
+ * Update the free space that the core sees in fx->journal_*.  Once per run is enough: at most one
+ * write completes in a run, and the thresholds allow for that.  The values change only with the
+ * used bytes and with the trim point, because a trim also frees entries of the slot index.
  */
 static void update_journal_space(struct paxos_group *group)
 {
@@ -61,7 +61,10 @@ static void update_journal_space(struct paxos_group *group)
 	group->fx->journal_stale = paxos_journal_stale(group->journal);
 }
 
-/* A journal write has ended: tell the core, and let go what waited for it. */
+/*
+ * Report a completed or failed journal write to the core, and send the messages that were held
+ * until the write was durable.
+ */
 static void report_written(struct paxos_group *group)
 {
 	struct paxos_event event;
@@ -72,7 +75,7 @@ static void report_written(struct paxos_group *group)
 		       PAXOS_RESUMED_REASON : "suspended because its journal failed");
 		group->failed = true;
 		paxos_transmit_drop_held(&group->transmit);
-		/* Nothing is written again: a full batch must not keep callers from an answer. */
+		/* The batch will never be written, and a full one would block all answers. */
 		paxos_batch_drop(group->batch);
 	}
 	if (group->failed) {
@@ -129,7 +132,10 @@ static noinline void report_lost_slots(struct paxos_group *group)
 	}
 }
 
-/* Prepare the next write; true if it makes room. */
+/*
+ * Prepare the next journal write, if one is due.  Returns true if the core was blocked and has an
+ * empty batch again, so that another run should follow at once.
+ */
 static bool prepare_write(struct paxos_group *group)
 {
 	struct paxos_batch *batch = group->batch;
@@ -145,7 +151,7 @@ static bool prepare_write(struct paxos_group *group)
 		return false;
 	paxos_replica_hard_state(group->replica, &hard_state);
 	group->engine.write = paxos_journal_prepare(group->journal, batch, &hard_state);
-	/* Without memory for the write, a later run tries again. */
+	/* If there was no memory for the write, a later run tries again. */
 	return group->engine.write && group->blocked;
 }
 
@@ -157,6 +163,7 @@ static void step_tick(struct paxos_group *group)
 	paxos_step_event(group, &event);
 }
 
+/* The part of a run that needs a running replica.  Returns true if work is left. */
 static bool run_replica(struct paxos_group *group)
 {
 	struct paxos_paths *paths = group->transmit.paths;
@@ -189,7 +196,7 @@ static bool run_replica(struct paxos_group *group)
 	return more;
 }
 
-/* When to run again if nobody wakes the engine. */
+/* The time of the next run, unless the engine is woken earlier. */
 static u64 next_run_us(struct paxos_group *group)
 {
 	u64 next = paxos_queue_next_us(&group->queue);
@@ -205,7 +212,7 @@ static u64 next_run_us(struct paxos_group *group)
 	return group->blocked ? max(next, group->now_us + BLOCKED_US) : next;
 }
 
-/* One round of everything; true if there is more to do at once. */
+/* Do one run.  Returns true if another should follow at once. */
 static bool run_once(struct paxos_group *group)
 {
 	bool write, more = false;
@@ -243,9 +250,9 @@ static bool run_once(struct paxos_group *group)
 }
 
 /*
- * The host is about to sleep: what is on its way to the disk arrives before.  In an image it
- * would go on later, over what somebody else has written who started from the disk meanwhile.
- * A device that sleeps already, as a loop device may, keeps nobody from it.
+ * Wait for the writes in flight before the host sleeps.  A write saved in a hibernation image would
+ * be issued on resume, and could overwrite newer data if the node was started from the disk in the
+ * meantime.  The wait is bounded because the device may be frozen already, as a loop device can be.
  */
 static void wait_for_writes(struct paxos_group *group)
 {
@@ -257,8 +264,9 @@ static void wait_for_writes(struct paxos_group *group)
 }
 
 /*
- * The host slept, or was about to: is the disk still this node's?  The host sleeps during no
- * start, and one that is under way is changing what would be looked at.
+ * After a freeze, check that the node was not started from this disk in the meantime.  A group that
+ * is still starting is skipped: the host cannot sleep during a start, and the start is changing the
+ * superblocks that the check would read.
  */
 static void check_disk(struct paxos_group *group)
 {
@@ -284,8 +292,9 @@ static enum hrtimer_restart alarm_expired(struct hrtimer *timer)
 }
 
 /*
- * There is a run when it is time for one.  An alarm that is set to an earlier time stays, since
- * under load the time moves on with each run: one run too many costs less than that.
+ * Make sure that the engine runs by @engine->wake_us.  An earlier alarm is left pending: under load
+ * the wake time advances with every run, and one spare run is cheaper than restarting the timer
+ * each time.
  */
 static void set_alarm(struct paxos_engine *engine)
 {
@@ -320,9 +329,9 @@ int paxos_engine_thread(void *data)
 			check_disk(group);
 		slept = false;
 		clear_bit(0, &group->work);
-		/* What is marked from here on is seen, or wakes the engine. */
+		/* Work marked from here on is either seen by this run, or sets the bit again. */
 		smp_mb__after_atomic();
-		/* What a disk that is quick has written meanwhile, for one. */
+		/* The bit may be set again already, for example by a fast write's completion. */
 		if (run_once(group) || test_bit(0, &group->work)) {
 			cond_resched();
 			continue;

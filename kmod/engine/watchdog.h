@@ -8,8 +8,8 @@
 
 struct paxos_watchdog {
 	struct delayed_work work;
-	atomic_t state;			/* see watchdog.c */
-	unsigned long armed;		/* jiffies */
+	atomic_t state;			/* DISARMED, ARMED or TAKEN_OVER; see watchdog.c */
+	unsigned long armed;		/* when it was last armed, in jiffies */
 };
 
 /* Only the engine thread calls these, and without the engine lock. */

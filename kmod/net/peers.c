@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Where other nodes are reached.
+ * Peers: the addresses of other nodes.  This file owns struct paxos_peers.
  *
- * The core speaks of members by index, and indices are given out anew as
- * configurations come and go; users and configurations speak of node ids.  This
- * table is by id; paxos_peers_collect() maps it to indices for transmit.c, and tells
- * the core who has an address.
+ * A node can have an address from a user and one from the configuration.  The user's is preferred
+ * for as long as the node responds there.  A node that was added or moved while this node was down
+ * is also tried at the source address of its HELLOs.
  *
- * Locks: the engine's, then the table's.
+ * Users and configurations identify nodes by id, and so does this table.  The core uses member
+ * indices, which are reassigned as the configuration changes.  paxos_peers_collect() maps the table
+ * to indices for transmit.c, and finds the nodes whose reachability has to be reported to the core.
+ *
+ * Called by netlink handlers, and by the engine under its lock.  The engine lock is taken before
+ * paxos_peers.lock.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -29,7 +33,7 @@ static struct paxos_peer_address *find_peer(struct paxos_peers *peers, u16 node)
 	return NULL;
 }
 
-/* The entry of @node, a new one if need be; NULL if the table is full. */
+/* Find or create the entry of @node.  Returns NULL if the table is full. */
 static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u16 node)
 {
 	struct paxos_peer_address *peer = find_peer(peers, node);
@@ -44,7 +48,7 @@ static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u1
 	return peer;
 }
 
-/* Node @node has this @address from now on.  -ENOSPC: the table is full. */
+/* Set the user-supplied address of @node.  Returns -ENOSPC if the table is full. */
 int paxos_peers_give(struct paxos_group *group, u16 node, const struct paxos_address *address)
 {
 	struct paxos_peers *peers = &group->peers;
@@ -62,7 +66,7 @@ int paxos_peers_give(struct paxos_group *group, u16 node, const struct paxos_add
 	return peer ? 0 : -ENOSPC;
 }
 
-/* The address that a user gave of @node counts no more.  -ENOENT: none was given. */
+/* Remove the user-supplied address of @node.  Returns -ENOENT if there is none. */
 int paxos_peers_take_back(struct paxos_group *group, u16 node)
 {
 	struct paxos_peers *peers = &group->peers;
@@ -88,7 +92,7 @@ static bool same_address(const struct paxos_address *a, const struct paxos_addre
 		a->in.sin_addr.s_addr == b->in.sin_addr.s_addr);
 }
 
-/* What the configuration says of the node with index @member. */
+/* Copy the configured address of the node with index @member into the table. */
 static void update_configured(struct paxos_group *group, u32 member)
 {
 	struct paxos_peer_address *peer;
@@ -110,14 +114,14 @@ static void update_configured(struct paxos_group *group, u32 member)
 	}
 	peer->member = true;
 	peer->from[PAXOS_ADDRESS_CONFIGURED] = address;
-	/* The configuration has caught up with what was observed. */
+	/* The observed address is redundant once the configuration has the same one. */
 	if (address.sa.sa_family && same_address(&address, &peer->from[PAXOS_ADDRESS_OBSERVED])) {
 		peer->from[PAXOS_ADDRESS_OBSERVED] = no_address;
 		peer->turn = min_t(u8, peer->turn, PAXOS_ADDRESS_CONFIGURED);
 	}
 }
 
-/* Who stands at which index now, and is reached where. */
+/* Rebuild the transmitter's addresses by member index, and reset its path MTUs. */
 static void map_addresses(struct paxos_group *group)
 {
 	struct paxos_peer_address *peer;
@@ -136,7 +140,7 @@ static void map_addresses(struct paxos_group *group)
 	}
 }
 
-/* The core's members, or their endpoints, changed: under the engine's lock. */
+/* Update the table after the core's members or their endpoints have changed. */
 void paxos_peers_configured(struct paxos_group *group)
 {
 	struct paxos_peers *peers = &group->peers;
@@ -149,10 +153,10 @@ void paxos_peers_configured(struct paxos_group *group)
 		update_configured(group, i);
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
 		peer = &peers->at[i];
-		/* An id that was a member's never is again. */
+		/* The id of a removed member is never reused. */
 		if (peer->member && paxos_replica_member(group->replica, peer->node) < 0)
 			*peer = (struct paxos_peer_address) {};
-		/* An index that is new knows of no address. */
+		/* The core has no address on record for a new index, so report all again. */
 		peer->reported = PAXOS_REPORTED_NOTHING;
 	}
 	map_addresses(group);
@@ -160,7 +164,7 @@ void paxos_peers_configured(struct paxos_group *group)
 	spin_unlock(&peers->lock);
 }
 
-/* Hearing a node does not prove that its address is right: it must also hear this node. */
+/* Receiving from a node does not prove its address right: it must also receive from this node. */
 static bool is_up(const struct paxos_view *view, u16 node)
 {
 	u32 i;
@@ -188,9 +192,9 @@ static bool try_next_address(struct paxos_peer_address *peer)
 }
 
 /*
- * The core wants the sender of the HELLO at hand to be tried at its source address.  That
- * address is not authenticated, so it only takes turns with the others, and a replayed HELLO
- * cannot override a later one.
+ * Record the source address of the current HELLO, at the core's request (fx->introduced).  That
+ * address is not authenticated, so it only takes turns with the others, and a replayed HELLO cannot
+ * override a later one.
  */
 void paxos_peers_introduced(struct paxos_group *group)
 {
@@ -213,8 +217,9 @@ void paxos_peers_introduced(struct paxos_group *group)
 }
 
 /*
- * What users give may be older than the configuration, as a file is after member move, or
- * newer.  So a node that does not answer at one address is looked for at the next.
+ * Every two election timeouts, switch each unresponsive node to its next address.  No source is
+ * always right: a user's address may be newer than the configuration, or older, as a configuration
+ * file is after "member move".
  */
 void paxos_peers_poll(struct paxos_group *group)
 {
@@ -238,8 +243,9 @@ void paxos_peers_poll(struct paxos_group *group)
 }
 
 /*
- * The HELLO at hand says that it is of a member: does it come from where we look for that?  One
- * that somebody recorded says nothing of where its sender is.
+ * Record a stray if the current HELLO comes from a member that is not up, and from another address
+ * than the one in use for that member.  Only a HELLO of a new session counts, because a replayed
+ * one does not show where its sender is.
  */
 void paxos_peers_on_hello(struct paxos_group *group)
 {
@@ -256,7 +262,7 @@ void paxos_peers_on_hello(struct paxos_group *group)
 	paxos_stray(group, PAXOS_STRAY_MOVED, node, 0);
 }
 
-/* What the core does not know yet; entries that nobody needs any more are freed. */
+/* Add the unreported changes to @changes, and free the entries that are no longer needed. */
 static void find_changes(struct paxos_group *group, struct paxos_peer_changes *changes)
 {
 	struct paxos_peer_address *peer;
@@ -280,7 +286,10 @@ static void find_changes(struct paxos_group *group, struct paxos_peer_changes *c
 	}
 }
 
-/* The core knows; a node that joins may have given @node an index right now. */
+/*
+ * Note that the core has accepted the report about @node.  The addresses are mapped again because
+ * the core of a joining node may have assigned @node an index in that step.
+ */
 void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable)
 {
 	struct paxos_peer_address *peer;
@@ -294,7 +303,7 @@ void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable)
 	spin_unlock(&group->peers.lock);
 }
 
-/* Map the addresses to member indices, and add what the core has to be told to @changes. */
+/* Map the addresses to member indices, and add the unreported changes to @changes. */
 void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *changes)
 {
 	struct paxos_peers *peers = &group->peers;

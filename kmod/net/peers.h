@@ -1,10 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Peers: where other nodes are reached, by node id.  Addresses that users gave, and
- * those that the configuration brought; the users' win, as long as the node answers there.
- * A node that was added or moved while this node was down is also tried at the source address
- * of its HELLOs.
- */
+/* The addresses of other nodes, by node id. */
 #ifndef _PAXOS_PEERS_H
 #define _PAXOS_PEERS_H
 
@@ -14,32 +9,37 @@
 
 struct paxos_group;
 
-#define PAXOS_PEERS_MAX		64u	/* ids with an address; more than there are nodes */
+#define PAXOS_PEERS_MAX		64u	/* size of the table; more than PAXOS_NODES_MAX */
 
-/* The core was told that a node is reachable while it had an index (-1: none), or not. */
+/* The value of paxos_peer_address.reported while the core has no address on record. */
 #define PAXOS_REPORTED_NOTHING	(-2)
 
 /* Where an address came from, in order of preference. */
 enum paxos_address_source {
-	PAXOS_ADDRESS_GIVEN,		/* a user */
-	PAXOS_ADDRESS_CONFIGURED,	/* the configuration */
-	PAXOS_ADDRESS_OBSERVED,		/* a HELLO */
+	PAXOS_ADDRESS_GIVEN,		/* set by a user */
+	PAXOS_ADDRESS_CONFIGURED,	/* from the configuration */
+	PAXOS_ADDRESS_OBSERVED,		/* the source address of a HELLO */
 	PAXOS_ADDRESS_SOURCES
 };
 
 struct paxos_peer_address {
-	u16 node;			/* 0: free */
-	bool member;			/* the core knows it by index */
-	s8 reported;			/* engine: see PAXOS_REPORTED_NOTHING */
-	u8 turn;			/* the source that is tried first */
+	u16 node;			/* 0: the entry is free */
+	bool member;			/* the node has had a member index in the core */
+	/*
+	 * The node's member index when the engine last reported it as reachable (-1 if it had
+	 * none), or PAXOS_REPORTED_NOTHING.
+	 */
+	s8 reported;
+	u8 turn;			/* index in @from of the address to try first */
 	struct paxos_address from[PAXOS_ADDRESS_SOURCES];	/* family 0: none */
-	u64 incarnation, counter;	/* of the HELLO whose address was observed */
+	u64 incarnation, counter;	/* of the HELLO that supplied the observed address */
 };
 
 struct paxos_peers {
-	spinlock_t lock;		/* of the rest; process context */
-	bool changed;			/* the engine has not seen all of it */
-	u64 polled_us;			/* engine: for who does not answer */
+	spinlock_t lock;		/* protects the fields below; process context */
+	bool changed;			/* the engine has to call paxos_peers_collect() */
+	/* When paxos_peers_poll() last checked for unresponsive nodes.  Under the engine lock. */
+	u64 polled_us;
 	struct paxos_peer_address at[PAXOS_PEERS_MAX];
 };
 
@@ -52,7 +52,7 @@ struct paxos_peer_changes {
 	} peer[PAXOS_PEERS_MAX];
 };
 
-/* The address that counts; family 0: none. */
+/* The address in use for @peer.  Its family is 0 if there is none. */
 static inline const struct paxos_address *paxos_peer_address(const struct paxos_peer_address *peer)
 {
 	const struct paxos_address *address;
@@ -66,11 +66,11 @@ static inline const struct paxos_address *paxos_peer_address(const struct paxos_
 	return address;
 }
 
-/* Anybody. */
+/* Process context; the engine lock is not needed. */
 int paxos_peers_give(struct paxos_group *group, u16 node, const struct paxos_address *address);
 int paxos_peers_take_back(struct paxos_group *group, u16 node);
 
-/* The engine. */
+/* Under the engine lock. */
 void paxos_peers_configured(struct paxos_group *group);
 void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *changes);
 void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable);

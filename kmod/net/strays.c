@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Strays: datagrams that come to a group's port and are not for it.  They are
- * dropped; but a wrong address, a wrong cluster or a second host under a node's id
- * is often why nothing is chosen, so the last of each kind is kept for the status:
- * where it came from, when, and how many there were.
+ * Strays: datagrams that arrive at a group's port but are not valid for it.  They are dropped.
+ * However, a wrong address, a wrong cluster or a second host with a node's id is often the reason
+ * why nothing is chosen.  For each kind, group->strays therefore keeps a count, and the source and
+ * time of the last one, which the status shows.
  *
- * Whoever reaches the port can send them: keeping one costs a few stores, and the
- * log is told of another cluster once a minute at most.  (Refused hosts are notices
- * of the core's.)
+ * Anyone who can reach the port can send strays.  Recording one costs only a few stores, and
+ * datagrams of another cluster are logged at most once a minute.  (Refused hosts are logged through
+ * the core's notices.)
+ *
+ * Strays are recorded under the engine lock.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -16,7 +18,7 @@
 #include "../group.h"
 #include "strays.h"
 
-#define FOREIGN_US	(60u * USEC_PER_SEC)	/* between two lines on foreign datagrams */
+#define FOREIGN_US	(60u * USEC_PER_SEC)	/* interval for logging foreign datagrams */
 
 static void log_foreign(struct paxos_group *group)
 {
@@ -27,13 +29,13 @@ static void log_foreign(struct paxos_group *group)
 		  group->name, &group->incoming->source.sa);
 }
 
-/* The datagram at hand is one. */
+/* Record the current datagram (group->incoming) as a stray of @kind. */
 void paxos_stray(struct paxos_group *group, enum paxos_stray_kind kind, u16 node, u8 why)
 {
 	struct paxos_stray *stray = &group->strays.of[kind - 1];
 
 	lockdep_assert_held(&group->lock);
-	/* Our own, sent back to us: nobody has a wrong address. */
+	/* This node's own datagram, reflected back, does not indicate a wrong address. */
 	if (kind == PAXOS_STRAY_NODE && group->incoming->hdr.from == group->node)
 		return;
 	stray->count++;
@@ -45,7 +47,7 @@ void paxos_stray(struct paxos_group *group, enum paxos_stray_kind kind, u16 node
 		log_foreign(group);
 }
 
-/* Nobody here can open the datagram at hand.  What @hdr says of its sender nobody vouches for. */
+/* This node has no key for the current datagram.  The sender id in @hdr is not authenticated. */
 void paxos_stray_no_key(struct paxos_group *group, const struct paxos_hdr *hdr)
 {
 	paxos_stray(group, PAXOS_STRAY_NO_KEY, hdr->from, 0);
@@ -57,7 +59,7 @@ static_assert(PAXOS_REFUSAL_DISK == PAXOS_REFUSED_DISK &&
 	      PAXOS_REFUSAL_STALE == PAXOS_REFUSED_STALE &&
 	      PAXOS_REFUSAL_REMOVED == PAXOS_REFUSED_REMOVED, "what is refused, users are told");
 
-/* The core answers the datagram at hand by @send: its sender is not who it says it is. */
+/* Record that the core has refused the sender of the current datagram, with the REFUSED @send. */
 void paxos_stray_refused(struct paxos_group *group, const struct paxos_send *send)
 {
 	struct paxos_message message;
@@ -67,8 +69,9 @@ void paxos_stray_refused(struct paxos_group *group, const struct paxos_send *sen
 }
 
 /*
- * This host refuses to send: there is no route, the address to send from is gone, or cannot
- * be used for that.  A queue that is full is no such thing.
+ * Record that sending to @to failed on this host, because there is no route, or the source address
+ * is gone or cannot be used for that destination.  A full queue or a lack of memory is not
+ * recorded.
  */
 void paxos_stray_unsent(struct paxos_group *group, const struct paxos_address *to, u16 node,
 			int err)
@@ -85,7 +88,7 @@ void paxos_stray_unsent(struct paxos_group *group, const struct paxos_address *t
 	stray->why = -err;
 }
 
-/* What is known of a kind; NULL: there was none. */
+/* The record for @kind, or NULL if there has been no stray of that kind. */
 const struct paxos_stray *paxos_stray_of(const struct paxos_strays *strays,
 					 enum paxos_stray_kind kind)
 {

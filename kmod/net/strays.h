@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Strays: datagrams of, for or from somebody else than was expected. */
+/* Strays: records of unexpected or unsendable datagrams, for the status. */
 #ifndef _PAXOS_STRAYS_H
 #define _PAXOS_STRAYS_H
 
@@ -8,22 +8,22 @@
 
 struct paxos_group;
 
-/* Of enum paxos_stray_kind, from 1. */
+/* The number of values in enum paxos_stray_kind, which starts at 1. */
 #define PAXOS_STRAY_KINDS	((u32)PAXOS_STRAY_NO_KEY)
 
-/* Of one kind: how many, and the last of them. */
+/* The number of strays of one kind, and the details of the last one. */
 struct paxos_stray {
 	u64 count;
 	u64 last_us;
 	struct paxos_address source;
-	u16 node;			/* enum paxos_stray_kind says which; 0: none */
-	u8 why;				/* PAXOS_REFUSED_..., of UNSENT an errno; 0: none */
-	u32 key;			/* of NO_KEY */
+	u16 node;			/* see enum paxos_stray_kind for its meaning; 0: none */
+	u8 why;				/* PAXOS_REFUSED_*, or an errno for UNSENT; 0: none */
+	u32 key;			/* for NO_KEY, the key id in the datagram */
 };
 
-/* The engine's, under its lock; what is published of it, under that of the page. */
+/* Protected by the engine lock.  The copy in struct paxos_published is under that struct's lock. */
 struct paxos_strays {
-	struct paxos_stray of[PAXOS_STRAY_KINDS];	/* kind 1 is the first */
+	struct paxos_stray of[PAXOS_STRAY_KINDS];	/* indexed by kind - 1 */
 	u64 foreign_us;			/* earliest time to log another cluster's datagram */
 };
 

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Why nothing is chosen: the replica says what it knows of its peers and of its own
- * promises; what is with the disk is the journal's to say; and what takes too long, a
- * write or a slot that no majority accepts, is seen here: the replica only waits.
+ * Diagnose: completes the reason in a group's status.  The core reports the conditions of the
+ * protocol and of its peers.  This file adds those that the core cannot see: the state of the disk
+ * and the journal, and operations that take too long, such as a write or a slot that no majority
+ * accepts.  It owns struct paxos_stall.
  *
- * The engine's, under its lock, whenever it publishes; that it does not, a reader sees.
+ * The engine thread calls it under the engine lock, mostly to publish a view.  A blocked engine
+ * cannot report on itself, so readers of the status call paxos_diagnose_silent() and
+ * paxos_diagnose_cannot_vote() on their own copy.
  */
 #include <linux/kernel.h>
 #include <linux/math64.h>
@@ -14,7 +17,7 @@
 #include "../group.h"
 #include "diagnose.h"
 
-/* How much room the journal has, as the core was told: enum paxos_room. */
+/* The journal's free space as it was last reported to the core, as an enum paxos_room. */
 u8 paxos_diagnose_room(const struct paxos_group *group)
 {
 	if (group->fx->journal_low)
@@ -37,8 +40,9 @@ static size_t set_reason(struct paxos_view *view, enum paxos_reason code, const 
 }
 
 /*
- * This node cannot vote, for a reason that the replica does not know.  @one_way: it does not read
- * its socket either, so it cannot vouch for the other voters.
+ * Mark this node in @view as unable to vote, for a reason that the core does not know.  With
+ * @not_receiving, the node does not read its socket either, so its view of the other voters is
+ * stale and cannot show that stopping is safe.
  */
 void paxos_diagnose_cannot_vote(struct paxos_view *view, bool not_receiving)
 {
@@ -55,7 +59,7 @@ void paxos_diagnose_cannot_vote(struct paxos_view *view, bool not_receiving)
 	}
 }
 
-/* The disk stands before all that the replica knows. */
+/* The cause of a suspension overrides the core's reason. */
 static void explain_disk(const struct paxos_group *group, struct paxos_view *view)
 {
 	const char *device = paxos_journal_device(group->journal);
@@ -91,7 +95,7 @@ static void explain_room(const struct paxos_group *group, struct paxos_view *vie
 			   "the journal is almost full: it will stop accepting new values unless the log is trimmed");
 }
 
-/* Name the claim that keeps retain.c from resolving the present reason. */
+/* Name the claim that keeps retain.c from resolving the current reason. */
 static void explain_claim(const struct paxos_group *group, struct paxos_view *view, u8 room)
 {
 	bool almost = view->reason_code == PAXOS_REASON_JOURNAL_FILLING;
@@ -119,13 +123,16 @@ static void explain_claim(const struct paxos_group *group, struct paxos_view *vi
 	}
 }
 
-/* So long is no accident: twice the limit for a hung disk. */
+/*
+ * Is @took_us too long to be a transient delay?  The threshold is twice the core's limit for a hung
+ * disk.
+ */
 static bool too_long(const struct paxos_group *group, u64 took_us)
 {
 	return took_us >= 2 * max_t(u64, group->election_ms * USEC_PER_MSEC, PAXOS_HUNG_MIN_US);
 }
 
-/* In these a node would vote, or come to, but for its disk. */
+/* Is the node in a state in which it votes, or would come to vote, if its disk worked? */
 static bool needs_disk(const struct paxos_view *view)
 {
 	return view->state == PAXOS_STATE_OK || view->state == PAXOS_STATE_NO_QUORUM ||
@@ -133,9 +140,9 @@ static bool needs_disk(const struct paxos_view *view)
 }
 
 /*
- * A disk that neither writes nor fails: fail-stop sees nothing of that.  It stands before
- * what the replica says: who waits for its disk neither leads nor votes, so that "no
- * leader" is but what comes of it.
+ * Report a disk that neither completes nor fails a write, which fail-stop cannot detect.  This
+ * overrides the core's reason: a node that waits for its disk neither leads nor votes, so "no
+ * leader" would only be a symptom.
  */
 static void explain_hang(const struct paxos_group *group, struct paxos_view *view)
 {
@@ -149,7 +156,7 @@ static void explain_hang(const struct paxos_group *group, struct paxos_view *vie
 	paxos_diagnose_cannot_vote(view, group->blocked);
 }
 
-/* Is the oldest slot that this leader proposed in the same for so long that all is not well? */
+/* Has this leader's oldest undecided slot been the same for too long?  Updates group->stall. */
 static bool slot_is_stalled(struct paxos_group *group, const struct paxos_view *view)
 {
 	struct paxos_stall *stall = &group->stall;
@@ -185,8 +192,9 @@ static void explain_stall(const struct paxos_group *group, struct paxos_view *vi
 }
 
 /*
- * Under load others are ahead all the time, and slots come all the time.  Here none does,
- * though they are heard: what brings it gets lost.
+ * Is this node behind its peers without making progress?  Being behind is normal under load, but
+ * the commit point then advances.  If it does not although the peers are up, the messages that
+ * carry the slots are being lost.  Updates group->stall.
  */
 static bool is_stuck(struct paxos_group *group, const struct paxos_view *view)
 {
@@ -207,13 +215,16 @@ static void explain_stuck(const struct paxos_group *group, struct paxos_view *vi
 		   paxos_others_commit(view));
 }
 
-/* For so long it counts that the engine was late; and so often it is no accident. */
+/*
+ * The host is reported as too busy once the engine was late LATE_TIMES times, each within LATE_US
+ * of the previous one, and until LATE_US after the last.
+ */
 #define LATE_US		(60 * (u64)USEC_PER_SEC)
 #define LATE_TIMES	3u
 
 /*
- * The engine should have looked at the time @late_us ago.  With half an election timeout the
- * others all but take this node for dead.
+ * Note that a tick is @late_us overdue.  That counts as late from half an election timeout, at
+ * which point the peers are close to considering this node dead.
  */
 void paxos_diagnose_late(struct paxos_group *group, u64 late_us)
 {
@@ -239,8 +250,9 @@ static void explain_late(const struct paxos_group *group, struct paxos_view *vie
 }
 
 /*
- * The engine, which publishes once a heartbeat, has not done so for @silent_us: @reason says
- * it if that is too long.  To submit a write waits where a device takes no requests.
+ * The engine publishes at least once per heartbeat, and last did so @silent_us ago.  If that is too
+ * long, fill in @reason and return true.  A typical cause is a device that accepts no requests,
+ * which blocks the submission of a write.
  */
 bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 			   char reason[PAXOS_REASON_MAX + 1])
@@ -253,6 +265,7 @@ bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 	return true;
 }
 
+/* Fill @view from the replica, and then replace or add the reason where this file knows more. */
 void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 {
 	lockdep_assert_held(&group->lock);
@@ -265,7 +278,7 @@ void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 		explain_stall(group, view);
 	if (is_stuck(group, view) && !view->reason[0])
 		explain_stuck(group, view);
-	/* And if there is no leader, that may be all there is to it. */
+	/* A busy host may also be the only cause of a missing leader. */
 	if (!view->reason[0] || view->reason_code == PAXOS_REASON_NO_LEADER)
 		explain_late(group, view);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Why nothing is chosen here: the replica's reason, and what the shell knows besides. */
+/* The reason in a group's status: why this node makes no progress, or may soon stop. */
 #ifndef _PAXOS_DIAGNOSE_H
 #define _PAXOS_DIAGNOSE_H
 
@@ -10,13 +10,13 @@
 
 struct paxos_group;
 
-/* A slot that is proposed and not chosen: since when.  The engine's, under its lock. */
+/* State for detecting a lack of progress.  Protected by the engine lock. */
 struct paxos_stall {
-	u64 slot;			/* 0: there is none */
-	u64 since_us;
-	u64 commit;			/* this node's, and since when others have more */
-	u64 behind_us;
-	/* How often lately the engine came to its turn much too late, when last, by how much. */
+	u64 slot;			/* oldest undecided slot of this leader; 0: none */
+	u64 since_us;			/* when @slot last changed */
+	u64 commit;			/* this node's commit point in the last view */
+	u64 behind_us;			/* since when peers are ahead and @commit is unchanged */
+	/* How often the engine was recently late for a tick, when it last was, and by how much. */
 	u32 late;
 	u64 late_us, late_by_us;
 };
@@ -28,7 +28,7 @@ bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 void paxos_diagnose_late(struct paxos_group *group, u64 late_us);
 u8 paxos_diagnose_room(const struct paxos_group *group);
 
-/* Through which slot others know the log. */
+/* The highest commit point among the peers that are up. */
 static inline u64 paxos_others_commit(const struct paxos_view *view)
 {
 	u64 commit = 0;

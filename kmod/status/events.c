@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Events of a group: most of them are differences between what was told last and
- * what the engine has just published; so nothing has to be told where it happens,
- * and a thing that comes and goes within one run is not told at all.  What leaves no
- * trace in the status comes as a notice of the core's.
+ * Events: reports changes in a group to netlink listeners.  This file owns struct paxos_events.
  *
- * All of it is the engine's, under its lock, but for the last event.
+ * Most events are derived by comparing the view that the engine has just published with the state
+ * that was last reported.  The code that makes a change therefore does not have to report it, and a
+ * change that is undone before the next view is not reported at all.  Occurrences that leave no
+ * trace in the view arrive as notices from the core.
+ *
+ * Everything here runs under the engine lock, except paxos_events_gone().
  */
 #include "../disk/journal.h"
 #include "../group.h"
@@ -22,7 +24,10 @@ static void send_event(struct paxos_group *group, const struct paxos_news *news)
 		paxos_nl_event(group->net, group->name, sequence, news);
 }
 
-/* The first event says that the group is there: not before others can find it. */
+/*
+ * Send GROUP_ADDED, which is always the first event, as soon as the group can be found by name.
+ * Returns true if it has been sent, so that other events may follow.
+ */
 static bool begin_events(struct paxos_group *group)
 {
 	struct paxos_news news = { .type = PAXOS_HAPPENED_GROUP_ADDED, .node = group->node };
@@ -37,9 +42,9 @@ static bool begin_events(struct paxos_group *group)
 	return true;
 }
 
-#define REFUSALS_MAX	8u	/* told in an election timeout */
+#define REFUSALS_MAX	8u	/* most refusal events per election timeout */
 
-/* Whoever reaches the port is refused as often as it likes: that is not to drown the rest. */
+/* Anyone who can reach the port can cause refusals, which must not drown out other events. */
 static bool too_many_refusals(struct paxos_group *group)
 {
 	struct paxos_events *events = &group->events;
@@ -121,8 +126,8 @@ static void report_room(struct paxos_group *group)
 }
 
 /*
- * Worth a word before there is no room, unless the log can trim itself; and again only if half
- * of it was free in between.
+ * Warn at three quarters of the usable space, unless retain can trim the log.  Warn again only
+ * after the usage has dropped to one half.
  */
 static void report_filling(struct paxos_group *group)
 {
@@ -182,12 +187,12 @@ static void report_member(struct paxos_group *group, struct paxos_reported_peer 
 
 	reported->member = member;
 	reported->voter = voter;
-	/* Who the members are when the replica begins to run is no event. */
+	/* The members in the first view are not a change. */
 	if (changed && group->events.has_baseline)
 		send_event(group, &news);
 }
 
-/* Those of whom nothing is known any more. */
+/* Report the nodes that have disappeared from the view as removed, and free their entries. */
 static void report_lost_peers(struct paxos_group *group, const struct paxos_view *view)
 {
 	struct paxos_reported_peer *reported;
@@ -202,7 +207,7 @@ static void report_lost_peers(struct paxos_group *group, const struct paxos_view
 	}
 }
 
-/* What was told of @node; @hint: where it is likely to stand. */
+/* Find or create the entry of @node.  @hint is the index at which it is most likely to be. */
 static struct paxos_reported_peer *reported_peer(struct paxos_events *events, u16 node, u32 hint)
 {
 	struct paxos_reported_peer *free = NULL;
@@ -216,12 +221,12 @@ static struct paxos_reported_peer *reported_peer(struct paxos_events *events, u1
 		if (!events->peer[i].node && (!free || i == hint))
 			free = &events->peer[i];
 	}
-	/* There are no more nodes than entries, and those that are gone have none. */
+	/* @free is not NULL: a view has no more nodes than entries, and old nodes were freed. */
 	*free = (struct paxos_reported_peer) { .node = node, .health = PAXOS_HEALTH_UNREACHABLE };
 	return free;
 }
 
-/* Under load a peer may lag and catch up all the time. */
+/* Under load a peer may lag and catch up constantly: report that once per election timeout. */
 static bool too_soon(const struct paxos_group *group, const struct paxos_reported_peer *reported,
 		     u8 health)
 {
@@ -272,7 +277,7 @@ void paxos_events_poll(struct paxos_group *group)
 	const struct paxos_published *published = &group->published;
 	const struct paxos_view *view = &published->view;
 
-	/* The page is written under this lock alone; but for the reason of a start that failed. */
+	/* The engine lock is enough for reading the snapshot: see struct paxos_published. */
 	lockdep_assert_held(&group->lock);
 	if (!begin_events(group))
 		return;
@@ -323,7 +328,7 @@ void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *n
 		news.type = PAXOS_HAPPENED_TWO_VALUES;
 		break;
 	default:
-		/* The status shows it: paxos_events_poll() will see. */
+		/* The view shows this change, so paxos_events_poll() reports it. */
 		return;
 	}
 	if (news.text && too_many_refusals(group))

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Events: what happened to a group, for whoever listens; enum paxos_happened lists it.
- */
+/* The events of a group, which are multicast to listeners; see enum paxos_happened. */
 #ifndef _PAXOS_EVENTS_H
 #define _PAXOS_EVENTS_H
 
@@ -10,29 +8,29 @@
 struct net;
 struct paxos_group;
 
-/* What listeners were last told of a node. */
+/* The state of a node as it was last reported to listeners. */
 struct paxos_reported_peer {
 	u16 node;			/* 0: the entry is free */
 	u8 health;			/* enum paxos_health */
 	bool member, voter;
-	u64 health_us;			/* when its health was told */
+	u64 health_us;			/* when @health was reported; 0: never */
 };
 
-/* The engine's, under its lock. */
+/* The state that was last reported to listeners.  Protected by the engine lock. */
 struct paxos_events {
-	u64 sequence;			/* of the newest event; 0: not begun */
-	bool has_baseline;			/* what follows was compared with a view before */
-	bool filling;			/* told, and there is not much more room since */
-	u8 state, role, room;		/* 0: not told */
+	u64 sequence;			/* number of the newest event; 0: none was sent */
+	bool has_baseline;		/* the fields below were set from an earlier view */
+	bool filling;			/* FILLING was sent, and usage has not dropped to half */
+	u8 state, role, room;		/* 0: not reported yet */
 	u16 leader;
 	u32 damaged;
 	u64 trim;
-	u64 refusals_us;		/* since when refusals are counted */
+	u64 refusals_us;		/* start of the period in which @refusals counts */
 	u32 refusals;
 	struct paxos_reported_peer peer[PAXOS_MEMBERS_MAX];
 };
 
-/* One event; enum paxos_happened says which of these it has. */
+/* One event.  The documentation of enum paxos_happened shows which fields each type uses. */
 struct paxos_news {
 	u8 type;			/* enum paxos_happened */
 	u8 now, was;			/* state, role, health or room; @was 0: none */
@@ -40,14 +38,14 @@ struct paxos_news {
 	u16 node;			/* 0: none */
 	u64 number;			/* slot, ballot or count */
 	u16 reason_code;		/* enum paxos_reason, if @text is a reason */
-	const char *text;		/* reason, why or claim; NULL or empty: none */
+	const char *text;		/* reason, refusal or claim name; NULL or empty: none */
 };
 
-/* Tell of what has changed since the last look.  The engine, at the end of a run. */
+/* Report the changes since the last call.  For the engine, after it has published a whole view. */
 void paxos_events_poll(struct paxos_group *group);
-/* Tell of what the core wants people to know.  The engine. */
+/* Report a notice from the core.  Under the engine lock. */
 void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *notice);
-/* Tell @net that the group is gone.  Who ends it: nobody else is there any more. */
+/* Send the last event to @net.  For the group's teardown, when nothing else uses the group. */
 void paxos_events_gone(struct paxos_group *group, struct net *net);
 
 #endif /* _PAXOS_EVENTS_H */

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Notices of the core as lines of the kernel log, one each.  The core says each
- * thing once; what a stranger's datagrams can cause is limited here besides.
+ * Notices: writes one line to the kernel log for each notice from the core.  The core reports each
+ * condition once.  Notices that remote datagrams can trigger repeatedly are also rate-limited here,
+ * refusals by means of struct paxos_quiet.
+ *
+ * Called under the engine lock, except paxos_refused_why(), which has no state.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -10,9 +13,9 @@
 
 #include "notices.h"
 
-#define QUIET_US	(60u * USEC_PER_SEC)	/* between two lines on one kind of refusal */
+#define QUIET_US	(60u * USEC_PER_SEC)	/* interval for logging one kind of refusal */
 
-/* What PAXOS_REFUSED_... stands for, for people. */
+/* The description of a PAXOS_REFUSED_* code. */
 const char *paxos_refused_why(u8 why)
 {
 	switch (why) {
@@ -29,7 +32,7 @@ const char *paxos_refused_why(u8 why)
 	}
 }
 
-/* @node leads now; 0: nobody that this node knows of. */
+/* Log that @node is the new leader or, if @node is 0, that no leader is known. */
 void paxos_notice_leader(const char *group, u16 node)
 {
 	if (node)
@@ -44,7 +47,10 @@ void paxos_notice_claim(const char *group, const char *claim)
 		group, claim);
 }
 
-/* Is it to be printed?  Who sends again what was once refused can have refusals without end. */
+/*
+ * Should @notice be logged?  Refusals are limited, because replaying a refused datagram causes any
+ * number of them.
+ */
 bool paxos_notice_due(struct paxos_quiet *quiet, const struct paxos_notice *notice, u64 now_us)
 {
 	bool by_peer = notice->type == PAXOS_NOTICE_REFUSED_US;
@@ -58,7 +64,7 @@ bool paxos_notice_due(struct paxos_quiet *quiet, const struct paxos_notice *noti
 	return true;
 }
 
-/* @self: this node's id. */
+/* Log @notice.  @self is this node's id. */
 void paxos_notice_print(const char *group, u16 self, const struct paxos_notice *notice)
 {
 	u64 slot = notice->slot;

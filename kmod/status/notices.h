@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Notices: what the core wants people to know, as lines of the kernel log. */
+/* Kernel log messages for the core's notices and for some events. */
 #ifndef _PAXOS_NOTICES_H
 #define _PAXOS_NOTICES_H
 
 #include "../core/effects.h"
 
-/* When the log may be told again of a refusal: [by a peer][PAXOS_REFUSED_...; 0: another]. */
+/*
+ * The earliest time at which each kind of refusal may be logged again.  The first index is 1 if a
+ * peer refused this node, and 0 if this node refused a host.  The second is PAXOS_REFUSED_*, or 0
+ * for an unknown reason.
+ */
 struct paxos_quiet {
 	u64 until_us[2][PAXOS_REFUSED_REMOVED + 1];
 };

@@ -16,7 +16,7 @@
 
 #define VIEW_US		5000u	/* a run rebuilds a view that is at least this old */
 
-/* How this node is, and since when. */
+/* Update the node's state, and the time at which it last changed. */
 static void publish_state(struct paxos_group *group, struct paxos_published *published)
 {
 	u8 state = published->stopped_state;
@@ -31,7 +31,7 @@ static void publish_state(struct paxos_group *group, struct paxos_published *pub
 	published->since_us = group->now_us;
 }
 
-/* Does the page need no more than to say how far the log is? */
+/* Try to update only the log positions.  Returns false if the whole view has to be rebuilt. */
 static bool advance_view(struct paxos_group *group, struct paxos_published *published)
 {
 	return group->phase == PAXOS_PHASE_RUNNING && published->phase == group->phase &&
@@ -59,7 +59,7 @@ void paxos_publish(struct paxos_group *group)
 	bool wake_learners = group->engine.announce;
 
 	spin_lock(&published->lock);
-	/* What was replayed can be learned now. */
+	/* When the phase changes, the replayed slots become readable. */
 	wake_learners |= published->phase != group->phase;
 	group->viewed = !advance_view(group, published);
 	if (group->viewed)
@@ -73,7 +73,7 @@ void paxos_publish(struct paxos_group *group)
 	}
 	if (wake_learners)
 		paxos_learners_wake(group);
-	/* Anybody may subscribe, and could slow down the owner of an exclusive group that way. */
+	/* Anyone may subscribe, and could thereby slow down the owner of an exclusive group. */
 	if (group->engine.announce && group->net && !group->exclusive)
 		paxos_nl_announce(group->net, group->name, group->engine.announce);
 	group->engine.announce = 0;

@@ -15,21 +15,25 @@ struct paxos_group;
 /* After a partial update, the engine runs again by the time that the view is this old. */
 #define PAXOS_PUBLISH_MAX_US	25000u
 
-/* What readers of the status see: published by the engine. */
+/*
+ * The status snapshot.  paxos_publish() writes it under both @lock and the engine lock, so either
+ * is enough for reading.  The exception is a failed start, which sets @stopped_state, @reason and
+ * @reason_code under @lock alone, before it changes the group's phase.
+ */
 struct paxos_published {
-	spinlock_t lock;		/* of the rest; process context */
-	struct paxos_view view;		/* valid once running */
+	spinlock_t lock;		/* protects the fields below; process context */
+	struct paxos_view view;		/* valid in PAXOS_PHASE_RUNNING */
 	enum paxos_phase phase;
-	u8 stopped_state;		/* enum paxos_state */
-	u8 state;			/* the same, whatever the phase; 0: not yet */
-	u8 room;			/* enum paxos_room; valid once running */
-	u64 since_us;			/* when @state became so */
-	u64 published_us;		/* when the engine last wrote this, */
-	u64 viewed_us;			/* and when more than how far the log is */
+	u8 stopped_state;		/* enum paxos_state after a failed start */
+	u8 state;			/* enum paxos_state in any phase; 0: not published yet */
+	u8 room;			/* enum paxos_room; valid in PAXOS_PHASE_RUNNING */
+	u64 since_us;			/* when @state last changed */
+	u64 published_us;		/* time of the last update, partial or whole */
+	u64 viewed_us;			/* time of the last whole update */
 	struct paxos_strays strays;
 	struct paxos_keys_view keys;
-	char reason[PAXOS_REASON_MAX + 1];	/* of having stopped */
-	u16 reason_code;		/* enum paxos_reason, of @reason */
+	char reason[PAXOS_REASON_MAX + 1];	/* why the start failed */
+	u16 reason_code;		/* enum paxos_reason that goes with @reason */
 };
 
 void paxos_publish(struct paxos_group *group);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Statistics: counting costs the one who counts a store, and no lock.
+ * Statistics: owns struct paxos_stats.  Counting takes one store and no lock.
  *
- * Each figure has one writer: whoever holds the engine's lock, or, for the journal's,
- * the end of a write, of which there is one at a time.  They only grow.  A reset
- * does not touch them: it notes what they were, and readers get the difference.
+ * Each counter has one writer at a time: the holder of the engine lock or, for the journal's
+ * counters, the completion of a write, of which only one is in flight.  Counters only grow.  A
+ * reset records their values as a baseline, and readers get the difference.
  */
 #include <linux/bitops.h>
 #include <linux/build_bug.h>
@@ -26,7 +26,7 @@ void paxos_stats_init(struct paxos_stats *stats)
 	stats->since_us = clock_us();
 }
 
-/* Something took @took_us; by the one who counts it.  Any context. */
+/* Add a duration to @histogram.  Only its writer may call this, from any context. */
 void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us)
 {
 	u32 at = took_us > 1 ? fls64(took_us - 1) : 0;
@@ -36,7 +36,7 @@ void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us)
 	WRITE_ONCE(histogram->sum_us, histogram->sum_us + took_us);
 }
 
-/* What was counted since the last reset; with @reset, this is one.  Process context. */
+/* Read the counts since the last reset and, with @reset, reset them.  Process context. */
 void paxos_stats_read(struct paxos_stats *stats, struct paxos_figures *figures, bool reset)
 {
 	const u64 *now = (const u64 *)&stats->now;
@@ -60,7 +60,7 @@ void paxos_stats_read(struct paxos_stats *stats, struct paxos_figures *figures, 
 	figures->count[PAXOS_STATS_A_SINCE_MS] = div_u64(clock_us() - since_us, USEC_PER_MSEC);
 }
 
-/* @figures, just read with a reset, reached nobody: they are counted on.  Process context. */
+/* Undo the reset that returned @figures, because they could not be delivered.  Process context. */
 void paxos_stats_give_back(struct paxos_stats *stats, const struct paxos_figures *figures)
 {
 	u64 since_us = clock_us() - figures->count[PAXOS_STATS_A_SINCE_MS] * USEC_PER_MSEC;

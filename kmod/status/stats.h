@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/*
- * Statistics of a group: counters and histograms, as include/uapi/linux/paxos.h
- * names them.
- */
+/* The counters and histograms of a group, which include/uapi/linux/paxos.h defines. */
 #ifndef _PAXOS_STATS_H
 #define _PAXOS_STATS_H
 
@@ -18,19 +15,19 @@ struct paxos_histogram {
 };
 
 struct paxos_figures {
-	u64 count[PAXOS_STATS_A_MAX + 1];	/* by enum paxos_stats_attr, of those that count */
+	u64 count[PAXOS_STATS_A_MAX + 1];	/* indexed by the counters' attribute types */
 	struct paxos_histogram commit;
 	struct paxos_histogram write;
 };
 
 struct paxos_stats {
-	struct paxos_figures now;	/* only grow; each has one writer, and any reader */
-	spinlock_t lock;		/* of what follows; process context */
-	struct paxos_figures base;	/* as they were at the last reset */
-	u64 since_us;			/* when that was */
+	struct paxos_figures now;	/* the totals; each has one writer and only grows */
+	spinlock_t lock;		/* protects the fields below; process context */
+	struct paxos_figures base;	/* @now at the last reset */
+	u64 since_us;			/* time of the last reset */
 };
 
-/* Figure @which grew; by the one who counts it. */
+/* Add @by to the counter @which.  Only that counter's writer may call this. */
 static inline void paxos_stats_add(struct paxos_stats *stats, enum paxos_stats_attr which, u64 by)
 {
 	WRITE_ONCE(stats->now.count[which], stats->now.count[which] + by);
