@@ -34,7 +34,7 @@
 #define NETWORK_NS	30000u		/* one way */
 #define WRITE_NS	50000u
 
-#define DRAIN_MAX	64u		/* as kmod/engine/thread.c */
+#define DRAIN_MAX	64u		/* as kmod/engine/receive.c */
 #define RUN_NS_MAX	(HEARTBEAT_MS * 1000000u / 8)
 #define SERVE_BODY	(16u << 10)
 #define RECEIVE_BUFFER	(8u << 20)
