@@ -267,8 +267,8 @@ static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 static void begin_group(struct paxos_net *pn, struct paxos_group *group)
 {
 	paxos_socket_attach(&group->transmit.socket, wake_engine, group);
-	paxos_journal_on_end(group->journal, wake_engine, group);
-	paxos_journal_count(group->journal, &group->stats);
+	paxos_journal_on_complete(group->journal, wake_engine, group);
+	paxos_journal_set_stats(group->journal, &group->stats);
 	paxos_diskwork_attach(group);
 	wake_up_process(group->thread);
 	/* From here on the group can be deleted; end_work waits for start_work. */
@@ -407,7 +407,7 @@ static void end_work(struct work_struct *work)
 
 	if (group->end.net) {
 		paxos_events_gone(group, group->end.net);
-		paxos_requester_send(group->end.requester, group->end.answer);
+		paxos_requester_send(group->end.requester, group->end.reply);
 		paxos_requester_put(group->end.requester);
 		put_net(group->end.net);
 	}
@@ -454,7 +454,7 @@ void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_re
 	/* Keep the namespace until the reply has been sent. */
 	group->end.net = get_net(net);
 	group->end.requester = requester;
-	group->end.answer = answer;
+	group->end.reply = answer;
 	queue_work(paxos_groups_workqueue, &group->end_work);
 }
 
@@ -467,7 +467,7 @@ void paxos_group_end_all(struct net *net)
 	mutex_lock(&pn->lock);
 	list_for_each_entry_safe(group, next, &pn->groups, list) {
 		paxos_group_unlist(pn, group);
-		paxos_pins_end(&group->pins);
+		paxos_pins_force_close(&group->pins);
 		mutex_lock(&group->lock);
 		paxos_socket_close(&group->transmit.socket);
 		group->net = NULL;
@@ -482,7 +482,7 @@ void paxos_group_end_all(struct net *net)
  * this node has not learned or replayed yet.  After bootstrap, a node without a quorum may have
  * missed a change.
  */
-bool paxos_group_knows(struct paxos_group *group, u16 node)
+bool paxos_group_may_be_peer(struct paxos_group *group, u16 node)
 {
 	struct paxos_published *published = &group->published;
 	bool running, known;

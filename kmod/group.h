@@ -150,7 +150,7 @@ struct paxos_group {
 	struct {
 		struct net *net;	/* holds a reference; NULL: no reply is due */
 		struct paxos_requester *requester;
-		struct sk_buff *answer;
+		struct sk_buff *reply;
 	} end;
 };
 #endif /* !__GENKSYMS__ */
@@ -184,10 +184,10 @@ struct paxos_group_request {
 
 /* The module's state in one network namespace. */
 struct paxos_net {
-	struct mutex lock;		/* protects @groups, @count and @numbered */
+	struct mutex lock;		/* protects @groups, @count and @last_number */
 	struct list_head groups;	/* read under RCU too */
 	unsigned int count;
-	long numbered;			/* the last paxos_group.number that was assigned */
+	long last_number;		/* the last paxos_group.number that was assigned */
 	struct mutex sockets_lock;	/* protects @sockets; see netlink/requester.c */
 	struct list_head sockets;
 };
@@ -205,14 +205,14 @@ extern struct workqueue_struct *paxos_storage_workqueue;
 extern struct workqueue_struct *paxos_diskwork_workqueue;
 
 /* The error message for a group whose "group add" has not completed. */
-#define PAXOS_GROUP_COMING	"group %s is being added: waiting for its disk"
+#define PAXOS_GROUP_BEING_ADDED	"group %s is being added: waiting for its disk"
 
 /* groups.c */
 extern unsigned int paxos_net_id;
 struct paxos_net *paxos_net(struct net *net);
 bool paxos_name_valid(const char *name);
 struct paxos_group *paxos_group_find(struct net *net, const char *name);
-bool paxos_group_coming(struct net *net, const char *name);
+bool paxos_group_is_being_added(struct net *net, const char *name);
 void paxos_group_drop(struct paxos_group *group);
 int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 		       const struct paxos_group_request *request, struct netlink_ext_ack *extack);
@@ -225,7 +225,7 @@ struct paxos_group *paxos_group_detach(struct net *net, const char *name, const 
 				       struct netlink_ext_ack *extack);
 void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_requester *requester,
 		     struct sk_buff *answer);
-bool paxos_group_knows(struct paxos_group *group, u16 node);
+bool paxos_group_may_be_peer(struct paxos_group *group, u16 node);
 void paxos_group_end_all(struct net *net);
 
 /* Mark that there is work, and wake the engine thread.  Any context. */

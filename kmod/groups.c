@@ -57,7 +57,7 @@ found:
 }
 
 /* Is group @name of @net being added, and still waiting for its superblocks to be read? */
-bool paxos_group_coming(struct net *net, const char *name)
+bool paxos_group_is_being_added(struct net *net, const char *name)
 {
 	struct paxos_net *pn = paxos_net(net);
 	struct paxos_group *group;
@@ -90,7 +90,7 @@ int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 			continue;
 		paxos_extack(extack, request->name_attr,
 			     other->ready ? "group %s exists; delete it or use another name" :
-			     PAXOS_GROUP_COMING, group->name);
+			     PAXOS_GROUP_BEING_ADDED, group->name);
 		err = -EEXIST;
 		goto unlock;
 	}
@@ -100,7 +100,7 @@ int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 		err = -ENOSPC;
 		goto unlock;
 	}
-	group->number = ++pn->numbered;
+	group->number = ++pn->last_number;
 	list_add_tail_rcu(&group->list, &pn->groups);
 	pn->count++;
 unlock:

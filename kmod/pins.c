@@ -42,7 +42,7 @@ int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 }
 
 /* Refuse all later pins.  The group stops with its namespace, even if it is pinned. */
-void paxos_pins_end(struct paxos_pins *pins)
+void paxos_pins_force_close(struct paxos_pins *pins)
 {
 	spin_lock(&pins->lock);
 	pins->closed = true;

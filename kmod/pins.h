@@ -41,7 +41,7 @@ static inline void paxos_memory_end(unsigned long before)
 void paxos_pins_init(struct paxos_pins *pins);
 int paxos_pins_close(struct paxos_pins *pins, const struct nlattr *attr,
 		     struct netlink_ext_ack *extack);
-void paxos_pins_end(struct paxos_pins *pins);
+void paxos_pins_force_close(struct paxos_pins *pins);
 bool paxos_pins_owner(struct paxos_pins *pins, char *name, size_t size);
 
 #endif /* _PAXOS_PINS_H */

@@ -76,7 +76,7 @@ static bool deadline_before(struct rb_node *a, const struct rb_node *b)
 }
 
 /*
- * Insert @request into the deadline tree, unless paxos_queue_given_up() has cleared its deadline.
+ * Insert @request into the deadline tree, unless paxos_queue_clear_deadline() has cleared its deadline.
  * An abandoned request becomes due immediately.
  */
 static void sort_deadline(struct paxos_queue *queue, struct paxos_request *request)
@@ -192,7 +192,7 @@ struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us)
 }
 
 /* Clear the deadline of @request.  After a cancellation, the core may report the outcome later. */
-void paxos_queue_given_up(struct paxos_queue *queue, struct paxos_request *request)
+void paxos_queue_clear_deadline(struct paxos_queue *queue, struct paxos_request *request)
 {
 	request->unsorted = false;
 	if (RB_EMPTY_NODE(&request->by_deadline))
@@ -216,7 +216,7 @@ u64 paxos_queue_next_us(struct paxos_queue *queue)
 void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request, int error)
 {
 	request->error = error;
-	paxos_queue_given_up(queue, request);
+	paxos_queue_clear_deadline(queue, request);
 	if (paxos_request_given(request))
 		hash_del(&request->hash);
 	else

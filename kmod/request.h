@@ -116,7 +116,7 @@ void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
 void paxos_queue_refused(struct paxos_queue *queue, struct paxos_request *request);
 struct paxos_request *paxos_queue_find(struct paxos_queue *queue, u64 cookie);
 struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us);
-void paxos_queue_given_up(struct paxos_queue *queue, struct paxos_request *request);
+void paxos_queue_clear_deadline(struct paxos_queue *queue, struct paxos_request *request);
 u64 paxos_queue_next_us(struct paxos_queue *queue);
 void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request, int error);
 void paxos_queue_close(struct paxos_queue *queue);

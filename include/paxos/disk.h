@@ -122,7 +122,7 @@ struct paxos_super {
 	__le64 start_offset;		/* device offset of the first batch to replay */
 	__le64 start_sequence;		/* sequence number of that batch, starting at 1 */
 	/* Device offset of the batch that holds the table at the trim point; 0: no table. */
-	__le64 session_offset;
+	__le64 table_offset;
 	struct paxos_super_member member[PAXOS_DISK_MEMBERS_MAX];
 	/* Session tags of the newest incarnations, indexed by incarnation modulo the array size. */
 	__le32 session_tag[PAXOS_SESSION_TAGS];
@@ -272,10 +272,10 @@ static_assert(sizeof(struct paxos_super_member) == 32, "member is 32 bytes");
 static_assert(sizeof(struct paxos_super) == PAXOS_BLOCK_SIZE, "superblock is a block");
 static_assert(sizeof(struct paxos_sector) == PAXOS_SECTOR_SIZE, "sector is a sector");
 static_assert(sizeof(struct paxos_record_tag) == 64, "tag is 64 bytes");
-static_assert(sizeof(struct paxos_config_hdr) == 16, "config head is 16 bytes");
+static_assert(sizeof(struct paxos_config_hdr) == 16, "config header is 16 bytes");
 static_assert(sizeof(struct paxos_config_node) == 40, "config node is 40 bytes");
 static_assert(sizeof(struct paxos_batch_header) == 96, "batch header is 96 bytes");
-static_assert(sizeof(struct paxos_entry_hdr) == 32, "entry head is 32 bytes");
+static_assert(sizeof(struct paxos_entry_hdr) == 32, "entry header is 32 bytes");
 
 /* Offset of superblock copy @copy on a device of @device_size bytes. */
 static inline __u64 paxos_super_offset(unsigned int copy, __u64 device_size)

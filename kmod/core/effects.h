@@ -131,7 +131,7 @@ struct paxos_answer {
  * them as LEARNT messages, and then call paxos_replica_served().
  *
  * If @table is true, the peer needs the membership and deduplication table as of slot @from.  Build
- * that table, encode it, and send each part that paxos_table_body() produces.
+ * that table, encode it, and send each part that paxos_table_part() produces.
  *
  * To build the table as of a delivered slot T, for a peer or for PAXOS_EVENT_TRIM:
  *
@@ -237,13 +237,13 @@ struct paxos_effects {
 	 * a peer's silence only up to here, so that a receive backlog causes no election.  0: there
 	 * is no backlog.
 	 */
-	u64 read_us;
+	u64 drained_us;
 	/* Free space in the journal: see paxos_ring_filling() and the functions beside it. */
 	u16 journal_used;		/* space in use, in thousandths */
 	bool journal_filling;		/* nearly full: propose no more values */
 	bool journal_full;		/* no space for new values */
 	bool journal_low;		/* no space for anything but the table of a trim */
-	bool journal_stale;		/* rewriting the table would free space (see renew.c) */
+	bool journal_renew_due;		/* rewriting the table would free space (see renew.c) */
 };
 
 /* Does @fx hold any effect to carry out?  Records in @fx->batch do not count. */

@@ -160,7 +160,7 @@ static u16 explain_bootstrap(const struct paxos_replica *r, struct paxos_view *v
 	else if (waiting)
 		append_nodes(v, "bootstrap: these voters have not confirmed all disks yet: ",
 			     waiting);
-	else if (paxos_identity_listens(r))
+	else if (paxos_identity_is_listening(r))
 		append(v, "bootstrap: listening for an existing group with this cluster UUID");
 	else
 		append(v, "bootstrap: recording that all voters are confirmed");

@@ -60,7 +60,7 @@ void paxos_replica_init(struct paxos_replica *r, const struct paxos_settings *se
 void paxos_replica_exit(struct paxos_replica *r)
 {
 	paxos_propose_stop(r);
-	paxos_acceptor_release(r);
+	paxos_acceptor_discard_reply(r);
 	paxos_pending_clear(r);
 	paxos_membership_clear(r);
 	paxos_slots_clear(r);
@@ -249,7 +249,7 @@ bool paxos_replica_start(struct paxos_replica *r, u64 now_us)
 	return !r->failed && r->delivered == r->commit && r->snapshot.trim_in_header <= r->trim;
 }
 
-static bool wants_to_lead(const struct paxos_message *m)
+static bool is_campaign_message(const struct paxos_message *m)
 {
 	return m->type == PAXOS_PREVOTE || m->type == PAXOS_PREPARE;
 }
@@ -300,7 +300,7 @@ static void on_message(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		paxos_identity_on_refused(r, hdr, m);
 	if (member < 0) {
 		/* Rule 10: not in the configuration. */
-		if (paxos_table_removed(&r->table, hdr->from) && wants_to_lead(m))
+		if (paxos_table_removed(&r->table, hdr->from) && is_campaign_message(m))
 			paxos_refuse_removed(r, hdr->from, fx);
 		return;
 	}
@@ -326,7 +326,7 @@ static void on_message(struct paxos_replica *r, const struct paxos_hdr *hdr,
 			return;
 	}
 	/* Rule 13: a removed node may not campaign. */
-	if (wants_to_lead(m) && paxos_table_removed(&r->table, hdr->from)) {
+	if (is_campaign_message(m) && paxos_table_removed(&r->table, hdr->from)) {
 		paxos_refuse_removed(r, hdr->from, fx);
 		return;
 	}
@@ -416,7 +416,7 @@ static void on_written(struct paxos_replica *r, u64 lsn, struct paxos_effects *f
 	paxos_prepare_written(r);
 	paxos_accept_written(r);
 	paxos_learner_written(r);
-	paxos_admission_written(r, fx);
+	paxos_admission_advance(r, fx);
 }
 
 /* Rule 7: abandon this node's ballot, and any promise that it is still sending. */
@@ -424,7 +424,7 @@ static void stop_voting(struct paxos_replica *r)
 {
 	if (r->role != PAXOS_ROLE_FOLLOWER)
 		paxos_become_follower(r);
-	paxos_acceptor_release(r);
+	paxos_acceptor_discard_reply(r);
 }
 
 /* Fail-stop: this node sends nothing more, and the group continues without it. */
@@ -485,8 +485,9 @@ static void note_time(struct paxos_replica *r, u64 now_us, const struct paxos_ef
 
 	r->now_us = port_max(r->now_us, now_us);
 	r->drained_us = r->now_us;
-	if (fx->read_us && fx->read_us < r->now_us)
-		r->drained_us = port_max(fx->read_us, r->now_us - port_min(r->now_us, lag_max_us));
+	if (fx->drained_us && fx->drained_us < r->now_us)
+		r->drained_us = port_max(fx->drained_us,
+					 r->now_us - port_min(r->now_us, lag_max_us));
 }
 
 /* Is @event part of ordinary replication, which does not need the slow path of flush? */

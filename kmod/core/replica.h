@@ -79,7 +79,7 @@ struct paxos_settings {
 	 * After a salvage, configurations in slots below this one are treated as listing only this
 	 * node.  0: the disk was never salvaged.
 	 */
-	u64 alone;
+	u64 salvage_slot;
 	/* The logs that this one was salvaged from. */
 	struct paxos_super_ancestor ancestor[PAXOS_DISK_ANCESTORS];
 };
@@ -103,7 +103,7 @@ struct paxos_peer_view {
 	bool accepted;			/* it is known to have accepted slot paxos_view.open */
 	bool one_way;			/* it reports that it receives nothing from this node */
 	bool heard;			/* it was heard from, so @heard_us is valid */
-	u64 heard_us;			/* time since it was last heard from */
+	u64 silent_us;			/* time since it was last heard from */
 	u32 rtt_us;			/* round-trip time; 0: not measured */
 	u32 window;			/* congestion window in bytes; 0: no window to this peer */
 	u32 loss_ppm;			/* recent loss rate of datagrams to it; valid if @window */
@@ -153,7 +153,7 @@ struct paxos_view {
 	bool voter;			/* this node is a voter in the newest configuration */
 	u64 config;			/* slot of the newest configuration */
 	u64 trim;			/* the log is trimmed through this slot */
-	u64 trim_asked;			/* trim point requested by a peer's "trim --all"; 0: none */
+	u64 trim_requested;		/* trim point requested by a peer's "trim --all"; 0: none */
 	u64 open;			/* on the leader, the oldest undecided slot; 0: none */
 	u64 snapshot;			/* this node needs a snapshot through this slot; 0: none */
 	u32 damaged;			/* number of corrupt slots that await repair */
@@ -173,8 +173,8 @@ struct paxos_view {
 };
 
 /* Encoding the TABLE messages for a struct paxos_serve, in snapshot/install.c. */
-u32 paxos_table_bodies(u32 length);
-u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out);
+u32 paxos_table_parts(u32 length);
+u32 paxos_table_part(const u8 *table, u32 length, u64 slot, u32 index, u8 *out);
 u32 paxos_table_refusal(u64 slot, u64 trim, u8 *out);
 
 /* The caller allocates paxos_replica_size() zeroed bytes for a replica, and frees them. */

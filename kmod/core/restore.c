@@ -50,7 +50,7 @@ void paxos_restore_settings(const struct paxos_super *super, struct paxos_settin
 	settings->fresh = super->state == PAXOS_SUPER_FRESH;
 	settings->join = paxos_super_joins(super);
 	settings->members = settings->join ? 0 : super->members;
-	settings->alone = le64_to_cpu(super->alone);
+	settings->salvage_slot = le64_to_cpu(super->alone);
 	memcpy(settings->ancestor, super->ancestor, sizeof(settings->ancestor));
 	settings->incarnation = le64_to_cpu(super->incarnation) + 1;
 	for (i = 0; i < PAXOS_SESSION_TAGS; i++)

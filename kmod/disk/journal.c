@@ -192,23 +192,23 @@ const struct paxos_super *paxos_journal_super(const struct paxos_journal *journa
 }
 
 /**
- * paxos_journal_on_end() - set the callback for completed writes
+ * paxos_journal_on_complete() - set the callback for completed writes
  * @journal: open journal with no write in flight
  * @wake: called from any context; must only wake a thread
  * @data: argument of @wake; must stay valid until paxos_journal_close() returns
  */
-void paxos_journal_on_end(struct paxos_journal *journal, void (*wake)(void *), void *data)
+void paxos_journal_on_complete(struct paxos_journal *journal, void (*wake)(void *), void *data)
 {
 	journal->wake = wake;
 	journal->wake_data = data;
 }
 
 /**
- * paxos_journal_count() - set the statistics in which writes are counted
+ * paxos_journal_set_stats() - set the statistics in which writes are counted
  * @journal: open journal with no write in flight
  * @stats: must stay valid until paxos_journal_close() returns
  */
-void paxos_journal_count(struct paxos_journal *journal, struct paxos_stats *stats)
+void paxos_journal_set_stats(struct paxos_journal *journal, struct paxos_stats *stats)
 {
 	journal->stats = stats;
 }
@@ -252,7 +252,7 @@ static void record_failure(struct paxos_journal *journal, int err)
 }
 
 /**
- * paxos_journal_wake() - check after a host resume that the device is unchanged
+ * paxos_journal_check_resume() - check after a host resume that the device is unchanged
  * @journal: journal on which paxos_journal_begin() has succeeded
  *
  * The node may have been started elsewhere from this device while the host slept.  In that case
@@ -260,7 +260,7 @@ static void record_failure(struct paxos_journal *journal, int err)
  * write a superblock.  The check also runs if the journal has already failed, to prevent those
  * superblock writes.  Process context; waits for the disk.
  */
-void paxos_journal_wake(struct paxos_journal *journal)
+void paxos_journal_check_resume(struct paxos_journal *journal)
 {
 	int err;
 

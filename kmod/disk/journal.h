@@ -69,7 +69,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
  * Call after the host resumes.  Fails the journal with -ESTALE if the node was started elsewhere
  * from this device since paxos_journal_begin().  Process context; waits for the disk.
  */
-void paxos_journal_wake(struct paxos_journal *journal);
+void paxos_journal_check_resume(struct paxos_journal *journal);
 
 /* Fail the journal with -ESTALE, regardless of the device's contents.  Any context. */
 void paxos_journal_disown(struct paxos_journal *journal);
@@ -78,10 +78,10 @@ void paxos_journal_disown(struct paxos_journal *journal);
 const struct paxos_recovery *paxos_journal_recovery(const struct paxos_journal *journal);
 
 /* Count writes in @stats.  Call this once, before the first write. */
-void paxos_journal_count(struct paxos_journal *journal, struct paxos_stats *stats);
+void paxos_journal_set_stats(struct paxos_journal *journal, struct paxos_stats *stats);
 
 /* Set the callback for completed writes.  It runs in any context, and must only wake a thread. */
-void paxos_journal_on_end(struct paxos_journal *journal, void (*wake)(void *), void *data);
+void paxos_journal_on_complete(struct paxos_journal *journal, void (*wake)(void *), void *data);
 
 /*
  * Write @batch as one FUA bio; the journal must not be busy.  paxos_journal_prepare() runs under
@@ -102,7 +102,7 @@ bool paxos_journal_filling(const struct paxos_journal *journal);	/* stop proposi
 bool paxos_journal_uses(const struct paxos_journal *journal, u32 quarters);
 bool paxos_journal_full(const struct paxos_journal *journal);	/* no new values */
 bool paxos_journal_low(const struct paxos_journal *journal);	/* only a trim fits */
-bool paxos_journal_stale(struct paxos_journal *journal);
+bool paxos_journal_renew_due(struct paxos_journal *journal);
 u64 paxos_journal_size(const struct paxos_journal *journal);	/* ring size, bytes */
 u64 paxos_journal_used(const struct paxos_journal *journal);
 u64 paxos_journal_trimmed(const struct paxos_journal *journal);	/* last trimmed slot */
@@ -137,7 +137,7 @@ int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format);
 int paxos_journal_trim(struct paxos_journal *journal, u64 slot);
 
 /* Replace the PAXOS_DISK_CLAIMS claims in the superblock.  Same context as the updates above. */
-int paxos_journal_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims);
+int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims);
 
 /*
  * True once the superblock version is at least @log_format.  The engine writes no batch until
@@ -150,6 +150,6 @@ bool paxos_journal_has_format(const struct paxos_journal *journal, u32 log_forma
  * low, trims that free too little would use up the space that any further trim needs.  @all means
  * that @slot is the durable commit index.  Called by the engine while no trim is in progress.
  */
-bool paxos_journal_worth(struct paxos_journal *journal, u64 slot, bool all);
+bool paxos_journal_trim_worthwhile(struct paxos_journal *journal, u64 slot, bool all);
 
 #endif /* _PAXOS_JOURNAL_H */

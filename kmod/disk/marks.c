@@ -38,12 +38,12 @@ int paxos_marks_open(struct paxos_journal *journal)
 
 	spin_lock_init(&marks->lock);
 	/* The ring is smaller than 16 TiB, so the interval fits in 32 bits. */
-	marks->stretch = max_t(u64, INTERVAL_MIN, div_u64(size, INTERVALS_MAX) + 1);
-	marks->count = div_u64(size - 1, marks->stretch) + 1;
+	marks->interval = max_t(u64, INTERVAL_MIN, div_u64(size, INTERVALS_MAX) + 1);
+	marks->count = div_u64(size - 1, marks->interval) + 1;
 	marks->last = marks->count;
 	marks->mark = kvcalloc(marks->count, sizeof(*marks->mark), GFP_KERNEL);
 	marks->confirmed = journal->supers.now;
-	marks->super_table = le64_to_cpu(journal->supers.now.session_offset);
+	marks->super_table = le64_to_cpu(journal->supers.now.table_offset);
 	return marks->mark ? 0 : -ENOMEM;
 }
 
@@ -59,7 +59,7 @@ void paxos_marks_close(struct paxos_journal *journal)
 void paxos_marks_batch(struct paxos_journal *journal, u64 sequence, u64 address, u64 before)
 {
 	struct paxos_marks *marks = &journal->marks;
-	u32 at = div_u64(address - journal->ring.offset, marks->stretch);
+	u32 at = div_u64(address - journal->ring.offset, marks->interval);
 	unsigned long flags;
 
 	/* One mark per interval is enough, unless replay needs no batch before this one. */
@@ -122,7 +122,7 @@ static bool find_start(struct paxos_journal *journal, const struct paxos_mark *t
 	return start->address;
 }
 
-bool paxos_journal_worth(struct paxos_journal *journal, u64 slot, bool all)
+bool paxos_journal_trim_worthwhile(struct paxos_journal *journal, u64 slot, bool all)
 {
 	struct paxos_mark table = { .sequence = U64_MAX, .before = slot }, start;
 	u64 used = paxos_journal_used(journal);
@@ -151,7 +151,7 @@ static struct paxos_mark newest_table(struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_stale() - check whether renewing the journal would be worthwhile
+ * paxos_journal_renew_due() - check whether renewing the journal would be worthwhile
  * @journal: replayed journal
  *
  * The core renews the journal only if it also has no slots that could be trimmed.
@@ -159,7 +159,7 @@ static struct paxos_mark newest_table(struct paxos_journal *journal)
  * Return: true if at least PAXOS_RING_RENEW bytes are used, the superblock already refers to the
  * newest table, and another table would fit.
  */
-bool paxos_journal_stale(struct paxos_journal *journal)
+bool paxos_journal_renew_due(struct paxos_journal *journal)
 {
 	/* Pairs with commit_start(). */
 	u64 super_table = smp_load_acquire(&journal->marks.super_table);
@@ -186,7 +186,7 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 		start.sequence = le64_to_cpu(draft->start_sequence);
 	}
 	spin_lock_irq(&journal->marks.lock);
-	paxos_super_take(draft, &journal->marks.confirmed);
+	paxos_super_merge_noted(draft, &journal->marks.confirmed);
 	spin_unlock_irq(&journal->marks.lock);
 	paxos_super_trim(draft, table->before, table->address, start.address, start.sequence);
 	err = paxos_supers_commit(&journal->supers);
@@ -199,7 +199,7 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 	smp_store_release(&journal->freed,
 			  journal->freed + paxos_ring_distance(&journal->ring, from,
 							       start.address));
-	/* Pairs with paxos_journal_stale(): the space is freed before the table is published. */
+	/* Pairs with paxos_journal_renew_due(): the space is freed before the table is published. */
 	smp_store_release(&journal->marks.super_table, table->address);
 	return 0;
 }
@@ -225,7 +225,7 @@ int paxos_journal_begin(struct paxos_journal *journal, u64 nonce)
 	if (journal->supers.stale)
 		pr_notice("%s: repairing superblock copies (mask 0x%x)\n", journal->path,
 			  journal->supers.stale);
-	paxos_super_begin(draft, nonce);
+	paxos_super_new_incarnation(draft, nonce);
 	/*
 	 * Use a table with sequence 0, which leaves the start unchanged, in two cases.  Without a
 	 * trim point the whole journal is needed, because the peers' last reported state is
@@ -235,7 +235,7 @@ int paxos_journal_begin(struct paxos_journal *journal, u64 nonce)
 	if (!draft->trim || table.before != le64_to_cpu(draft->trim))
 		table = (struct paxos_mark) {
 			.before = le64_to_cpu(draft->trim),
-			.address = le64_to_cpu(draft->session_offset),
+			.address = le64_to_cpu(draft->table_offset),
 		};
 	err = commit_start(journal, &table);
 	if (err)
@@ -262,7 +262,7 @@ int paxos_journal_trim(struct paxos_journal *journal, u64 slot)
 	if (WARN_ON_ONCE(!table.sequence || table.before < slot))
 		return -EINVAL;
 	if (table.before < le64_to_cpu(journal->supers.now.trim) ||
-	    table.address == le64_to_cpu(journal->supers.now.session_offset))
+	    table.address == le64_to_cpu(journal->supers.now.table_offset))
 		return 0;
 	paxos_supers_draft(&journal->supers);
 	err = commit_start(journal, &table);
@@ -323,7 +323,7 @@ int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format)
 }
 
 /**
- * paxos_journal_claims() - replace the applications' claims on the log
+ * paxos_journal_set_claims() - replace the applications' claims on the log
  * @journal: replayed journal
  * @claims: array of PAXOS_DISK_CLAIMS claims
  *
@@ -332,7 +332,7 @@ int paxos_journal_set_format(struct paxos_journal *journal, u32 log_format)
  * Return: 0 when all superblock copies hold the claims, or a negative error, in which case the
  * journal has failed.
  */
-int paxos_journal_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims)
+int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims)
 {
 	struct paxos_super *draft = paxos_supers_draft(&journal->supers);
 	int err;

@@ -76,7 +76,7 @@ struct paxos_mark {
 };
 
 struct paxos_marks {
-	u32 stretch;			/* size of a mark interval, bytes */
+	u32 interval;			/* size of a mark interval, bytes */
 	u32 count;			/* number of intervals in the ring */
 	u32 last;			/* interval of the newest batch; @count: none yet */
 	spinlock_t lock;		/* IRQ-safe; protects @mark, @table and @confirmed */

@@ -220,7 +220,7 @@ static bool restore_table(struct replay *replay, int *err)
 {
 	struct paxos_journal *journal = replay->journal;
 	const struct paxos_super *super = &journal->supers.now;
-	u64 address = le64_to_cpu(super->session_offset);
+	u64 address = le64_to_cpu(super->table_offset);
 	u8 *buffer = journal->large.memory;
 	struct paxos_batch_view view;
 	bool parsed;

@@ -55,7 +55,7 @@ static int explain_choice(enum paxos_super_result result, u32 invalid,
 	case PAXOS_SUPER_GROWN:
 		NL_SET_ERR_MSG(extack, "device is larger than when formatted; restore its size");
 		return -EMEDIUMTYPE;
-	case PAXOS_SUPER_SENSELESS:
+	case PAXOS_SUPER_INCONSISTENT:
 		break;
 	}
 	NL_SET_ERR_MSG(extack, "superblock is inconsistent: see paxosctl inspect");

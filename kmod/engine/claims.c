@@ -97,7 +97,7 @@ void paxos_claims_write(struct paxos_group *group)
 	/* Pairs with paxos_claims_change(). */
 	if (smp_load_acquire(&claims->writing) != PAXOS_WORK_QUEUED)
 		return;
-	claims->error = paxos_journal_claims(group->journal, claims->next);
+	claims->error = paxos_journal_set_claims(group->journal, claims->next);
 	/* Pairs with paxos_claims_complete(). */
 	smp_store_release(&claims->writing, PAXOS_WORK_DONE);
 	paxos_engine_wake(group);

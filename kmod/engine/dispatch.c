@@ -68,7 +68,7 @@ void paxos_dispatch_due(struct paxos_group *group)
 		if (!request)
 			continue;
 		if (request->kind == PAXOS_KIND_PROPOSE)
-			paxos_queue_given_up(&group->queue, request);
+			paxos_queue_clear_deadline(&group->queue, request);
 		else
 			finish_early(group, request, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE);
 	}
@@ -176,8 +176,9 @@ static u8 check_trim(struct paxos_group *group, const struct paxos_request *requ
 		return 0;
 	if (request->through > group->published.view.durable)
 		return PAXOS_WHY_NOT_CHOSEN;
-	if (!*wait && !paxos_journal_worth(group->journal, request->through,
-					   request->through == group->published.view.durable))
+	if (!*wait && !paxos_journal_trim_worthwhile(group->journal, request->through,
+						     request->through ==
+						     group->published.view.durable))
 		return PAXOS_WHY_TOO_LITTLE;
 	return 0;
 }

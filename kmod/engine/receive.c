@@ -247,7 +247,7 @@ bool paxos_receive(struct paxos_group *group)
 			return true;
 		if (!in->kept && !read_datagram(group)) {
 			/* Every datagram that arrived before this run began has been read. */
-			group->fx->read_us = group->now_us;
+			group->fx->drained_us = group->now_us;
 			return false;
 		}
 		if (group->transmit.paths->overdue)

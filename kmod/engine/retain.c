@@ -76,8 +76,8 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 
 	if (bound <= view->trim || view->delivered <= view->trim)
 		return 0;
-	if (view->trim_asked > view->trim && view->trim_asked <= view->delivered)
-		through = min(view->trim_asked, bound);
+	if (view->trim_requested > view->trim && view->trim_requested <= view->delivered)
+		through = min(view->trim_requested, bound);
 	if (!slots)
 		return through;
 	surplus = min(view->delivered > slots ? view->delivered - slots : 0, bound);

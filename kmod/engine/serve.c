@@ -293,7 +293,7 @@ static void send_table(struct paxos_group *group, u32 member, const u8 *encoded,
 		wait_for_outbox(&group->server);
 		served = served_new(member, PAXOS_TABLE);
 		if (served)
-			served->length = paxos_table_body(encoded, length, slot, i,
+			served->length = paxos_table_part(encoded, length, slot, i,
 							  served->body->data);
 		post_served(group, served);
 	}

@@ -60,7 +60,7 @@ static void init_settings(struct paxos_group *group, struct paxos_settings *sett
 	};
 	/* paxos_journal_begin() makes the incarnation durable before the replica starts. */
 	paxos_restore_settings(paxos_journal_super(group->journal), settings);
-	paxos_keys_begin(group->keys, settings->node, group->nonce);
+	paxos_keys_set_session(group->keys, settings->node, group->nonce);
 }
 
 /* Returns false if there is no memory. */

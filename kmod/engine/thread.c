@@ -58,7 +58,7 @@ static void update_journal_space(struct paxos_group *group)
 	group->fx->journal_filling = paxos_journal_filling(group->journal);
 	group->fx->journal_full = paxos_journal_full(group->journal);
 	group->fx->journal_low = paxos_journal_low(group->journal);
-	group->fx->journal_stale = paxos_journal_stale(group->journal);
+	group->fx->journal_renew_due = paxos_journal_renew_due(group->journal);
 }
 
 /*
@@ -278,7 +278,7 @@ static void check_disk(struct paxos_group *group)
 	if (!running)
 		return;
 	paxos_watchdog_arm(&group->watchdog);
-	paxos_journal_wake(group->journal);
+	paxos_journal_check_resume(group->journal);
 	paxos_watchdog_disarm(&group->watchdog);
 }
 

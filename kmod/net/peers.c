@@ -49,7 +49,7 @@ static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u1
 }
 
 /* Set the user-supplied address of @node.  Returns -ENOSPC if the table is full. */
-int paxos_peers_give(struct paxos_group *group, u16 node, const struct paxos_address *address)
+int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_address *address)
 {
 	struct paxos_peers *peers = &group->peers;
 	struct paxos_peer_address *peer;
@@ -67,7 +67,7 @@ int paxos_peers_give(struct paxos_group *group, u16 node, const struct paxos_add
 }
 
 /* Remove the user-supplied address of @node.  Returns -ENOENT if there is none. */
-int paxos_peers_take_back(struct paxos_group *group, u16 node)
+int paxos_peers_unset(struct paxos_group *group, u16 node)
 {
 	struct paxos_peers *peers = &group->peers;
 	struct paxos_peer_address *peer;

@@ -67,8 +67,8 @@ static inline const struct paxos_address *paxos_peer_address(const struct paxos_
 }
 
 /* Process context; the engine lock is not needed. */
-int paxos_peers_give(struct paxos_group *group, u16 node, const struct paxos_address *address);
-int paxos_peers_take_back(struct paxos_group *group, u16 node);
+int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_address *address);
+int paxos_peers_unset(struct paxos_group *group, u16 node);
 
 /* Under the engine lock. */
 void paxos_peers_configured(struct paxos_group *group);

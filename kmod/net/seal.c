@@ -137,7 +137,7 @@ bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, 
 }
 
 /* Record this incarnation's @session, which identifies @node in datagrams for several receivers. */
-void paxos_keys_begin(struct paxos_keys *keys, u16 node, u64 session)
+void paxos_keys_set_session(struct paxos_keys *keys, u16 node, u64 session)
 {
 	keys->node = node;
 	keys->session = session;

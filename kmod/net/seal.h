@@ -105,7 +105,7 @@ static inline bool paxos_keys_peer_seals(const struct paxos_keys *keys, u32 memb
 const struct paxos_node_keys *paxos_keys_of(const struct paxos_keys_view *view, u16 node);
 
 bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, u32 *id);
-void paxos_keys_begin(struct paxos_keys *keys, u16 node, u64 session);
+void paxos_keys_set_session(struct paxos_keys *keys, u16 node, u64 session);
 bool paxos_keys_have(const struct paxos_keys *keys, u32 id);
 void paxos_keys_use(struct paxos_keys *keys, u32 id);
 void paxos_keys_drop(struct paxos_keys *keys, u32 id);

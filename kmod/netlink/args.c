@@ -102,7 +102,7 @@ int paxos_nl_name(char *name, const char *what, const struct nlattr *attr,
 int paxos_nl_no_group(struct net *net, const char *name, const struct nlattr *attr,
 		      struct netlink_ext_ack *extack)
 {
-	paxos_extack(extack, attr, paxos_group_coming(net, name) ? PAXOS_GROUP_COMING :
+	paxos_extack(extack, attr, paxos_group_is_being_added(net, name) ? PAXOS_GROUP_BEING_ADDED :
 		     "no group %s here: see paxosctl group list", name);
 	return -ENOENT;
 }

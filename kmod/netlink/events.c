@@ -20,23 +20,23 @@ static bool put_u64(struct sk_buff *skb, int type, u64 value)
 	return nla_put_u64_64bit(skb, type, value, PAXOS_EVENT_A_PAD);
 }
 
-static bool put_node(struct sk_buff *skb, const struct paxos_news *news)
+static bool put_node(struct sk_buff *skb, const struct paxos_group_event *news)
 {
 	return news->node && nla_put_u16(skb, PAXOS_EVENT_A_NODE, news->node);
 }
 
-static bool put_text(struct sk_buff *skb, int type, const struct paxos_news *news)
+static bool put_text(struct sk_buff *skb, int type, const struct paxos_group_event *news)
 {
 	return news->text && *news->text && nla_put_string(skb, type, news->text);
 }
 
-static bool put_change(struct sk_buff *skb, int now, int was, const struct paxos_news *news)
+static bool put_change(struct sk_buff *skb, int now, int was, const struct paxos_group_event *news)
 {
 	return nla_put_u8(skb, now, news->now) || (news->was && nla_put_u8(skb, was, news->was));
 }
 
 /* Append the attributes that are specific to the event's type. */
-static bool put_details(struct sk_buff *skb, const struct paxos_news *news)
+static bool put_details(struct sk_buff *skb, const struct paxos_group_event *news)
 {
 	switch (news->type) {
 	case PAXOS_HAPPENED_STATE:
@@ -79,7 +79,7 @@ static bool put_details(struct sk_buff *skb, const struct paxos_news *news)
 }
 
 static bool put_event(struct sk_buff *skb, const char *name, u64 sequence,
-		      const struct paxos_news *news)
+		      const struct paxos_group_event *news)
 {
 	struct nlattr *nest;
 
@@ -95,7 +95,8 @@ static bool put_event(struct sk_buff *skb, const char *name, u64 sequence,
 }
 
 /* Multicast an event of group @name.  Process context; the event may be lost. */
-void paxos_nl_event(struct net *net, const char *name, u64 sequence, const struct paxos_news *news)
+void paxos_nl_event(struct net *net, const char *name, u64 sequence,
+		    const struct paxos_group_event *news)
 {
 	struct sk_buff *skb;
 	void *hdr;

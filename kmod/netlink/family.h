@@ -10,7 +10,7 @@ struct net;
 struct netlink_callback;
 struct paxos_address;
 struct paxos_group;
-struct paxos_news;
+struct paxos_group_event;
 struct paxos_view;
 
 /* Indices into paxos_family.mcgrps. */
@@ -102,7 +102,7 @@ int paxos_nl_stats_dump(struct sk_buff *skb, struct netlink_callback *cb);
 /* events.c */
 void paxos_nl_announce(struct net *net, const char *name, u64 slot);
 void paxos_nl_event(struct net *net, const char *name, u64 sequence,
-		    const struct paxos_news *news);
+		    const struct paxos_group_event *news);
 
 /* learn.c */
 int paxos_nl_learn_start(struct netlink_callback *cb, struct netlink_ext_ack *extack);

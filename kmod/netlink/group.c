@@ -367,7 +367,7 @@ static int parse_peer(struct paxos_group *group, struct genl_info *info, u16 *no
 			     group->name);
 		return -EKEYREJECTED;
 	}
-	if (!paxos_group_knows(group, *node)) {
+	if (!paxos_group_may_be_peer(group, *node)) {
 		paxos_extack(info->extack, attr, "node %u is not in the configuration of %s",
 			     *node, group->name);
 		return -EINVAL;
@@ -416,7 +416,7 @@ int paxos_nl_peer_add(struct sk_buff *skb, struct genl_info *info)
 	reply = peer_reply_new(info, PAXOS_CMD_PEER_ADD, group, node, &address);
 	if (!reply)
 		goto drop;
-	err = paxos_peers_give(group, node, &address);
+	err = paxos_peers_set(group, node, &address);
 	if (err) {
 		paxos_extack(info->extack, info->attrs[PAXOS_A_NODE],
 			     "limit of %u peer addresses reached; delete one", PAXOS_PEERS_MAX);
@@ -447,7 +447,7 @@ int paxos_nl_peer_del(struct sk_buff *skb, struct genl_info *info)
 	reply = peer_reply_new(info, PAXOS_CMD_PEER_DEL, group, node, NULL);
 	if (!reply)
 		goto drop;
-	err = paxos_peers_take_back(group, node);
+	err = paxos_peers_unset(group, node);
 	if (err) {
 		paxos_extack(info->extack, info->attrs[PAXOS_A_NODE],
 			     "no address was added for node %u; nothing to delete", node);

@@ -29,7 +29,7 @@ static bool put_histogram(struct sk_buff *skb, int type, const struct paxos_hist
 }
 
 static int put_figures(struct sk_buff *skb, const struct paxos_group *group,
-		       const struct paxos_figures *figures)
+		       const struct paxos_metrics *figures)
 {
 	/* Counters that are numbered after PAXOS_STATS_A_PAD. */
 	static const int after_pad[] = {
@@ -82,7 +82,7 @@ static int put_stats_reset(struct sk_buff *skb, struct paxos_group *group, void 
 
 static void undo_reset(struct paxos_group *group, const void *figures)
 {
-	paxos_stats_give_back(&group->stats, figures);
+	paxos_stats_undo_reset(&group->stats, figures);
 }
 
 int paxos_nl_stats(struct sk_buff *skb, struct genl_info *info)
@@ -93,11 +93,11 @@ int paxos_nl_stats(struct sk_buff *skb, struct genl_info *info)
 
 	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATS, NLMSG_DEFAULT_SIZE,
 				    reset ? put_stats_reset : put_stats_message,
-				    sizeof(struct paxos_figures), reset ? undo_reset : NULL);
+				    sizeof(struct paxos_metrics), reset ? undo_reset : NULL);
 }
 
 int paxos_nl_stats_dump(struct sk_buff *skb, struct netlink_callback *cb)
 {
 	return paxos_nl_dump_groups(skb, cb, PAXOS_CMD_STATS, put_stats_message,
-				    sizeof(struct paxos_figures));
+				    sizeof(struct paxos_metrics));
 }

@@ -147,7 +147,7 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 		    const struct paxos_peer_view *peer, const struct snapshot *snap)
 {
 	const struct paxos_address *address = address_of(group, snap, peer->node);
-	u64 heard_ms = div_u64(peer->heard_us + snap->view_age_us, USEC_PER_MSEC);
+	u64 heard_ms = div_u64(peer->silent_us + snap->view_age_us, USEC_PER_MSEC);
 	struct nlattr *nest = nla_nest_start(skb, type);
 
 	if (!nest || nla_put_u16(skb, PAXOS_PEER_A_NODE, peer->node) ||

@@ -16,7 +16,7 @@
 #include "events.h"
 #include "notices.h"
 
-static void send_event(struct paxos_group *group, const struct paxos_news *news)
+static void send_event(struct paxos_group *group, const struct paxos_group_event *news)
 {
 	u64 sequence = ++group->events.sequence;
 
@@ -30,7 +30,7 @@ static void send_event(struct paxos_group *group, const struct paxos_news *news)
  */
 static bool begin_events(struct paxos_group *group)
 {
-	struct paxos_news news = { .type = PAXOS_HAPPENED_GROUP_ADDED, .node = group->node };
+	struct paxos_group_event news = { .type = PAXOS_HAPPENED_GROUP_ADDED, .node = group->node };
 
 	if (group->events.sequence)
 		return true;
@@ -58,7 +58,7 @@ static bool too_many_refusals(struct paxos_group *group)
 
 static void report_state(struct paxos_group *group, u8 state, u16 code, const char *reason)
 {
-	struct paxos_news news = {
+	struct paxos_group_event news = {
 		.type = PAXOS_HAPPENED_STATE,
 		.now = state,
 		.was = group->events.state,
@@ -75,7 +75,7 @@ static void report_state(struct paxos_group *group, u8 state, u16 code, const ch
 
 static void report_role(struct paxos_group *group, u8 role)
 {
-	struct paxos_news news = {
+	struct paxos_group_event news = {
 		.type = PAXOS_HAPPENED_ROLE,
 		.now = role,
 		.was = group->events.role,
@@ -89,7 +89,7 @@ static void report_role(struct paxos_group *group, u8 role)
 
 static void report_leader(struct paxos_group *group, const struct paxos_view *view)
 {
-	struct paxos_news news = {
+	struct paxos_group_event news = {
 		.type = PAXOS_HAPPENED_LEADER,
 		.node = view->leader,
 		.number = view->ballot,
@@ -115,7 +115,8 @@ static const char *blocking_claim(const struct paxos_group *group)
 
 static void report_room(struct paxos_group *group)
 {
-	struct paxos_news news = { .type = PAXOS_HAPPENED_ROOM, .now = group->published.room };
+	struct paxos_group_event news = { .type = PAXOS_HAPPENED_ROOM,
+	.now = group->published.room };
 
 	if (news.now == group->events.room)
 		return;
@@ -131,7 +132,7 @@ static void report_room(struct paxos_group *group)
  */
 static void report_filling(struct paxos_group *group)
 {
-	struct paxos_news news = { .type = PAXOS_HAPPENED_FILLING };
+	struct paxos_group_event news = { .type = PAXOS_HAPPENED_FILLING };
 
 	if (!paxos_journal_uses(group->journal, 2))
 		group->events.filling = false;
@@ -148,8 +149,9 @@ static void report_filling(struct paxos_group *group)
 
 static void report_slots(struct paxos_group *group, const struct paxos_view *view)
 {
-	struct paxos_news trimmed = { .type = PAXOS_HAPPENED_TRIMMED, .number = view->trim };
-	struct paxos_news damaged = { .type = PAXOS_HAPPENED_DAMAGED, .number = view->damaged };
+	struct paxos_group_event trimmed = { .type = PAXOS_HAPPENED_TRIMMED, .number = view->trim };
+	struct paxos_group_event damaged = { .type = PAXOS_HAPPENED_DAMAGED,
+	.number = view->damaged };
 	struct paxos_events *events = &group->events;
 
 	if (view->trim != events->trim && events->has_baseline)
@@ -176,7 +178,7 @@ static bool is_in_view(const struct paxos_view *view, u16 node, u32 hint)
 static void report_member(struct paxos_group *group, struct paxos_reported_peer *reported,
 			  bool member, bool voter)
 {
-	struct paxos_news news = {
+	struct paxos_group_event news = {
 		.type = PAXOS_HAPPENED_MEMBER,
 		.node = reported->node,
 		.number = group->published.view.config,
@@ -240,7 +242,7 @@ static bool too_soon(const struct paxos_group *group, const struct paxos_reporte
 static void report_health(struct paxos_group *group, struct paxos_reported_peer *reported,
 			  u8 health)
 {
-	struct paxos_news news = {
+	struct paxos_group_event news = {
 		.type = PAXOS_HAPPENED_PEER,
 		.node = reported->node,
 		.now = health,
@@ -303,7 +305,7 @@ void paxos_events_poll(struct paxos_group *group)
 
 void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *notice)
 {
-	struct paxos_news news = { .node = notice->node, .number = notice->slot };
+	struct paxos_group_event news = { .node = notice->node, .number = notice->slot };
 
 	lockdep_assert_held(&group->lock);
 	switch (notice->type) {
@@ -339,7 +341,7 @@ void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *n
 
 void paxos_events_gone(struct paxos_group *group, struct net *net)
 {
-	struct paxos_news news = { .type = PAXOS_HAPPENED_GROUP_GONE, .node = group->node };
+	struct paxos_group_event news = { .type = PAXOS_HAPPENED_GROUP_GONE, .node = group->node };
 
 	paxos_nl_event(net, group->name, ++group->events.sequence, &news);
 }

@@ -31,7 +31,7 @@ struct paxos_events {
 };
 
 /* One event.  The documentation of enum paxos_happened shows which fields each type uses. */
-struct paxos_news {
+struct paxos_group_event {
 	u8 type;			/* enum paxos_happened */
 	u8 now, was;			/* state, role, health or room; @was 0: none */
 	bool member, voter;

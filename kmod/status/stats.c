@@ -13,7 +13,7 @@
 
 #include "stats.h"
 
-#define FIGURES		(sizeof(struct paxos_figures) / sizeof(u64))
+#define METRICS		(sizeof(struct paxos_metrics) / sizeof(u64))
 
 static u64 clock_us(void)
 {
@@ -37,7 +37,7 @@ void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us)
 }
 
 /* Read the counts since the last reset and, with @reset, reset them.  Process context. */
-void paxos_stats_read(struct paxos_stats *stats, struct paxos_figures *figures, bool reset)
+void paxos_stats_read(struct paxos_stats *stats, struct paxos_metrics *figures, bool reset)
 {
 	const u64 *now = (const u64 *)&stats->now;
 	u64 *base = (u64 *)&stats->base;
@@ -47,7 +47,7 @@ void paxos_stats_read(struct paxos_stats *stats, struct paxos_figures *figures, 
 
 	BUILD_BUG_ON(sizeof(*figures) % sizeof(u64));
 	spin_lock(&stats->lock);
-	for (i = 0; i < FIGURES; i++) {
+	for (i = 0; i < METRICS; i++) {
 		value = READ_ONCE(now[i]);
 		out[i] = value - base[i];
 		if (reset)
@@ -61,7 +61,7 @@ void paxos_stats_read(struct paxos_stats *stats, struct paxos_figures *figures, 
 }
 
 /* Undo the reset that returned @figures, because they could not be delivered.  Process context. */
-void paxos_stats_give_back(struct paxos_stats *stats, const struct paxos_figures *figures)
+void paxos_stats_undo_reset(struct paxos_stats *stats, const struct paxos_metrics *figures)
 {
 	u64 since_us = clock_us() - figures->count[PAXOS_STATS_A_SINCE_MS] * USEC_PER_MSEC;
 	const u64 *given = (const u64 *)figures;
@@ -69,7 +69,7 @@ void paxos_stats_give_back(struct paxos_stats *stats, const struct paxos_figures
 	size_t i;
 
 	spin_lock(&stats->lock);
-	for (i = 0; i < FIGURES; i++)
+	for (i = 0; i < METRICS; i++)
 		if (i != PAXOS_STATS_A_SINCE_MS)
 			base[i] -= given[i];
 	stats->since_us = min(stats->since_us, since_us);

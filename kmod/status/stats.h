@@ -14,16 +14,16 @@ struct paxos_histogram {
 	u64 bucket[PAXOS_HISTOGRAM_BUCKETS];
 };
 
-struct paxos_figures {
+struct paxos_metrics {
 	u64 count[PAXOS_STATS_A_MAX + 1];	/* indexed by the counters' attribute types */
 	struct paxos_histogram commit;
 	struct paxos_histogram write;
 };
 
 struct paxos_stats {
-	struct paxos_figures now;	/* the totals; each has one writer and only grows */
+	struct paxos_metrics now;	/* the totals; each has one writer and only grows */
 	spinlock_t lock;		/* protects the fields below; process context */
-	struct paxos_figures base;	/* @now at the last reset */
+	struct paxos_metrics base;	/* @now at the last reset */
 	u64 since_us;			/* time of the last reset */
 };
 
@@ -35,7 +35,7 @@ static inline void paxos_stats_add(struct paxos_stats *stats, enum paxos_stats_a
 
 void paxos_stats_init(struct paxos_stats *stats);
 void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us);
-void paxos_stats_give_back(struct paxos_stats *stats, const struct paxos_figures *figures);
-void paxos_stats_read(struct paxos_stats *stats, struct paxos_figures *figures, bool reset);
+void paxos_stats_undo_reset(struct paxos_stats *stats, const struct paxos_metrics *figures);
+void paxos_stats_read(struct paxos_stats *stats, struct paxos_metrics *figures, bool reset);
 
 #endif /* _PAXOS_STATS_H */

@@ -153,7 +153,7 @@ static void trim_to(struct story *story, u64 slot)
 	struct paxos_journal *journal = disks[A].journal;
 
 	if (story->r->trim > paxos_journal_trimmed(journal) ||
-	    !paxos_journal_worth(journal, slot, slot == story->r->journal.commit.durable))
+	    !paxos_journal_trim_worthwhile(journal, slot, slot == story->r->journal.commit.durable))
 		return;
 	disk_trim(story->lab, A, slot);
 	voter_write(story->lab);

@@ -23,7 +23,7 @@ static struct lab *start(struct kunit *test)
 
 static void trim(struct lab *lab)
 {
-	KUNIT_EXPECT_TRUE(lab->test, paxos_journal_worth(disks[A].journal, 2, true));
+	KUNIT_EXPECT_TRUE(lab->test, paxos_journal_trim_worthwhile(disks[A].journal, 2, true));
 	disk_trim(lab, A, 2);
 	voter_write(lab);
 	KUNIT_ASSERT_EQ(lab->test, paxos_journal_trimmed(disks[A].journal), 2ull);
@@ -83,7 +83,7 @@ static void in_a_large_ring_barriers_do_not_fill_it_either(struct kunit *test)
 {
 	struct lab *lab = start(test);
 
-	disks[A].journal->marks.stretch = PAXOS_RING_MIN;
+	disks[A].journal->marks.interval = PAXOS_RING_MIN;
 	trim(lab);
 	promises_for_ever(lab);
 }

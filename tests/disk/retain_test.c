@@ -96,8 +96,8 @@ static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *te
 	paxos_retain_poll(&group);
 	through = group.retain.request.through;
 	KUNIT_ASSERT_TRUE(test, through);
-	KUNIT_ASSERT_TRUE(test, paxos_journal_worth(group.journal, through,
-						    through == view->durable));
+	KUNIT_ASSERT_TRUE(test, paxos_journal_trim_worthwhile(group.journal, through,
+							      through == view->durable));
 	disk_trim(lab, A, through);
 	voter_write(lab);
 	KUNIT_EXPECT_TRUE(test, voter_barrier(lab));
@@ -159,7 +159,7 @@ static void an_exclusive_group_ignores_a_trim_that_a_peer_requests(struct kunit 
 	struct paxos_group *group = new_group(test);
 
 	group->retain.slots = 0;
-	group->published.view.trim_asked = 4000;
+	group->published.view.trim_requested = 4000;
 	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
 	group->exclusive = true;
 	KUNIT_EXPECT_EQ(test, next_request(group), 0);
@@ -218,7 +218,7 @@ static void claims_can_be_written_when_the_reserve_is_exhausted(struct kunit *te
 
 	fill(test);
 	left = disk_left(A);
-	KUNIT_ASSERT_EQ(test, paxos_journal_claims(disks[A].journal, claims), 0);
+	KUNIT_ASSERT_EQ(test, paxos_journal_set_claims(disks[A].journal, claims), 0);
 	KUNIT_EXPECT_EQ(test, disk_left(A), left);
 	for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
 		copy = (void *)(disks[A].memory + paxos_super_offset(i, DISK_SIZE));
@@ -237,7 +237,7 @@ static void after_trimming_everything_replay_begins_at_the_table(struct kunit *t
 	voter_chosen(lab, ballot, 1);
 	disk_trim(lab, A, 1);
 	voter_write(lab);
-	KUNIT_EXPECT_EQ(test, le64_to_cpu(super->start_offset), le64_to_cpu(super->session_offset));
+	KUNIT_EXPECT_EQ(test, le64_to_cpu(super->start_offset), le64_to_cpu(super->table_offset));
 }
 
 static struct kunit_case cases[] = {

@@ -79,7 +79,7 @@ static void journal_open(struct lab *lab, u8 which)
 	disk->trimmed = 0;
 	disk->journal = paxos_journal_take(which, "disk", NULL);
 	KUNIT_ASSERT_EQ(lab->test, paxos_journal_open(disk->journal, NULL), 0);
-	paxos_journal_count(disk->journal, &disk->stats);
+	paxos_journal_set_stats(disk->journal, &disk->stats);
 	disk->log = paxos_log_new(disk->journal);
 	KUNIT_ASSERT_EQ(lab->test, paxos_journal_replay(disk->journal, node->replica, node->fx,
 							disk->log, &progress, &stop, &why), 0);
@@ -108,7 +108,7 @@ static void ask_room(struct lab *lab, u8 which)
 	fx->journal_filling = paxos_journal_filling(journal);
 	fx->journal_full = paxos_journal_full(journal);
 	fx->journal_low = paxos_journal_low(journal);
-	fx->journal_stale = paxos_journal_stale(journal);
+	fx->journal_renew_due = paxos_journal_renew_due(journal);
 }
 
 /* The superblocks of a trim, if one waits for them. */

@@ -140,7 +140,7 @@ static void try_pieces(const u8 *data, size_t size)
 	struct paxos_datagram datagram = { .frag = first };
 	struct paxos_hdr *head = &datagram.hdr;
 	struct paxos_rx_message whole;
-	struct paxos_ask ask;
+	struct paxos_missing_request ask;
 	u64 now_us = 1, counter = 0;
 
 	paxos_inbox_init(&inbox, script_u8(&script) % 2, 1000000);

@@ -94,7 +94,7 @@ static void check_inbox(const struct paxos_inbox *inbox)
 	for (i = inbox->head; i != inbox->tail; i++) {
 		m = &inbox->message[i % PAXOS_BULK_MAX];
 		bytes += m->buf ? m->buf->length : 0;
-		complete += m->buf && !m->lacks;
+		complete += m->buf && !m->missing;
 	}
 	must(inbox->bytes == bytes && bytes <= PAXOS_INBOX_BYTES && inbox->complete == complete);
 }

@@ -144,9 +144,9 @@ static void serve_table(struct lab *lab, u8 which, const struct paxos_serve *ser
 		return;
 	}
 	length = paxos_table_encode(node->table, node->table_bytes);
-	for (i = 0; i < paxos_table_bodies(length); i++)
+	for (i = 0; i < paxos_table_parts(length); i++)
 		lab_send(lab, which, serve->to, PAXOS_TABLE, lab->scratch,
-			 paxos_table_body(node->table_bytes, length, serve->from, i,
+			 paxos_table_part(node->table_bytes, length, serve->from, i,
 					  lab->scratch));
 }
 

@@ -51,7 +51,7 @@ static void a_confirmation_is_durable_before_it_is_said(struct kunit *test)
 	lab_drop(lab, A, B, PAXOS_HELLO);
 	hello(lab, C, lab->node[C].disk, ~0u);
 	lab_tick(lab, A, 300);
-	/* Its own disk, who votes (agreement.c), and the summary. */
+	/* Its own disk, who votes (crosscheck.c), and the summary. */
 	KUNIT_EXPECT_EQ(test, letter_items(lab_take(lab, A, B, PAXOS_HELLO)), 3);
 	lab_write(lab, A);
 	lab_tick(lab, A, 300);

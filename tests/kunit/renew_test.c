@@ -34,12 +34,12 @@ static void the_journal_begins_with_all_that_was_said(struct kunit *test)
 	lab_tick(lab, A, 100);
 	lab_settle(lab);
 	KUNIT_EXPECT_EQ(test, node->trimmed, 0ull);
-	node->fx->journal_stale = true;
+	node->fx->journal_renew_due = true;
 	lab_tick(lab, A, 100);
 	lab_settle(lab);
 	KUNIT_EXPECT_EQ(test, node->trimmed, 2ull);
 	KUNIT_EXPECT_GT(test, node->start.sequence, began + 1);
-	node->fx->journal_stale = false;
+	node->fx->journal_renew_due = false;
 
 	lab_power_cut(lab, A);
 	lab_boot(lab, A);
@@ -60,7 +60,7 @@ static void what_can_be_trimmed_is_not_written_again(struct kunit *test)
 	lab_live(lab, 3000);
 	lab_trim(lab, A, 1, 1);
 	lab_live(lab, 3000);
-	node->fx->journal_stale = true;
+	node->fx->journal_renew_due = true;
 	written = node->written;
 	lab_live(lab, 3000);
 	KUNIT_EXPECT_EQ(test, node->written, written);
@@ -94,7 +94,7 @@ static void who_cannot_begin_anew_asks_for_a_round(struct kunit *test)
 	lab_boot(lab, A);
 	lab_drop(lab, A, B, 0);
 
-	node->fx->journal_stale = true;
+	node->fx->journal_renew_due = true;
 	node->fx->journal_filling = true;
 	for (i = 0; i < 200 && !lab_count(lab, A, B, PAXOS_PREPARE); i++) {
 		say_prepare(lab, B, A, ballot_of(100 + i, B), 3);

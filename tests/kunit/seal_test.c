@@ -162,7 +162,7 @@ static void what_is_for_several_nodes_each_takes_for_itself(struct kunit *test)
 		add(&line->to, sealed ? file : NULL);
 		paxos_keys_use(&line->from, add(&line->from, sealed ? file : NULL));
 		for (i = 0; i < ARRAY_SIZE(nodes); i++) {
-			paxos_keys_begin(&line->to, nodes[i].node, nodes[i].session);
+			paxos_keys_set_session(&line->to, nodes[i].node, nodes[i].session);
 			send(line, head, PIECE);
 			KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 			KUNIT_EXPECT_EQ(test, came->to, nodes[i].node);
@@ -171,11 +171,11 @@ static void what_is_for_several_nodes_each_takes_for_itself(struct kunit *test)
 		}
 	}
 	/* Who sent it is not meant, should it come back. */
-	paxos_keys_begin(&line->to, sample.from, sample.from_session);
+	paxos_keys_set_session(&line->to, sample.from, sample.from_session);
 	KUNIT_ASSERT_EQ(test, arrives(line), PAXOS_DROPPED_NONE);
 	KUNIT_EXPECT_EQ(test, came->to, 2);
 	/* Nobody else is named: it came to the wrong node, which is to say so. */
-	paxos_keys_begin(&line->to, 4, 41);
+	paxos_keys_set_session(&line->to, 4, 41);
 	head.others = 1;
 	others[0] = 0;
 	send(line, head, PIECE);

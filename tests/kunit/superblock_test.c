@@ -248,7 +248,7 @@ static const struct nonsense {
 	  PAXOS_RING_OFFSET + PAXOS_RING_MIN - PAXOS_BATCH_MAX + 4096 },
 	{ "no first sequence",		AT(start_sequence), 8, 0 },
 	{ "a late start, untrimmed",	AT(start_sequence), 8, 2 },
-	{ "a table, untrimmed",		AT(session_offset), 8, PAXOS_RING_OFFSET },
+	{ "a table, untrimmed",		AT(table_offset), 8, PAXOS_RING_OFFSET },
 	{ "trimmed, without a table",	AT(trim), 8, 100 },
 	{ "half a voter",		AT(member[1].voter), 1, 2 },
 	{ "a disk half known",		AT(member[1].known), 1, 128 },
@@ -256,9 +256,9 @@ static const struct nonsense {
 
 /* Of one that was trimmed. */
 static const struct nonsense trimmed[] = {
-	{ "a table before the ring",	AT(session_offset), 8, 4096 },
-	{ "a table after the ring",	AT(session_offset), 8, ~0ull << 12 },
-	{ "a table between blocks",	AT(session_offset), 8, PAXOS_RING_OFFSET + 512 },
+	{ "a table before the ring",	AT(table_offset), 8, 4096 },
+	{ "a table after the ring",	AT(table_offset), 8, ~0ull << 12 },
+	{ "a table between blocks",	AT(table_offset), 8, PAXOS_RING_OFFSET + 512 },
 	{ "a start that wraps",		AT(start_offset), 8, ~0ull << 12 },
 	{ "no first sequence",		AT(start_sequence), 8, 0 },
 	{ "no such slot",		AT(trim), 8, ~0ull },
@@ -291,14 +291,14 @@ static void a_superblock_that_makes_no_sense_is_refused(struct kunit *test)
 		good_super(super);
 		value = cpu_to_le64(n->value);
 		memcpy((u8 *)super + n->offset, &value, n->size);
-		KUNIT_EXPECT_EQ_MSG(test, judged(test, super), PAXOS_SUPER_SENSELESS, "%s",
+		KUNIT_EXPECT_EQ_MSG(test, judged(test, super), PAXOS_SUPER_INCONSISTENT, "%s",
 				    n->story);
 	}
 	good_super(super);
 	KUNIT_EXPECT_EQ(test, judged(test, super), PAXOS_SUPER_GOOD);
 	for (i = 0; i < 3; i++)
 		super->member[i].voter = 0;
-	KUNIT_EXPECT_EQ(test, judged(test, super), PAXOS_SUPER_SENSELESS);
+	KUNIT_EXPECT_EQ(test, judged(test, super), PAXOS_SUPER_INCONSISTENT);
 }
 
 static void a_trim_that_makes_no_sense_is_refused(struct kunit *test)
@@ -319,7 +319,7 @@ static void a_trim_that_makes_no_sense_is_refused(struct kunit *test)
 			memcpy((u8 *)super + n->offset, &value, n->size);
 		}
 		KUNIT_EXPECT_EQ_MSG(test, judged(test, super),
-				    sound ? PAXOS_SUPER_GOOD : PAXOS_SUPER_SENSELESS, "%s",
+				    sound ? PAXOS_SUPER_GOOD : PAXOS_SUPER_INCONSISTENT, "%s",
 				    sound ? "sound" : n->story);
 	}
 }
@@ -362,12 +362,12 @@ static void confirmed_disks_are_kept(struct kunit *test)
 	paxos_super_note(noted, &record);
 	KUNIT_EXPECT_EQ(test, noted->state, PAXOS_SUPER_OK);
 	KUNIT_EXPECT_EQ(test, super->state, PAXOS_SUPER_FRESH);
-	paxos_super_take(super, noted);
+	paxos_super_merge_noted(super, noted);
 	KUNIT_EXPECT_EQ(test, super->state, PAXOS_SUPER_OK);
 	KUNIT_EXPECT_EQ(test, super->member[2].known, 1);
 	/* Rule 7: for good. */
 	super->state = PAXOS_SUPER_FORGOTTEN;
-	paxos_super_take(super, noted);
+	paxos_super_merge_noted(super, noted);
 	KUNIT_EXPECT_EQ(test, super->state, PAXOS_SUPER_FORGOTTEN);
 	paxos_super_note(super, &record);
 	KUNIT_EXPECT_EQ(test, super->state, PAXOS_SUPER_FORGOTTEN);

@@ -142,7 +142,7 @@ static void a_configuration_replaces_the_one_it_names(struct kunit *test)
 	noops_through(w, 2 * PAXOS_WINDOW);
 	KUNIT_EXPECT_EQ(test, change(w, 0, &second, 3), PAXOS_ENTRY_NOOP);
 	KUNIT_EXPECT_EQ(test, w->table.newest.slot, 2ull);
-	KUNIT_EXPECT_EQ(test, w->table.removeds, 0);
+	KUNIT_EXPECT_EQ(test, w->table.removed_count, 0);
 }
 
 /* The next change only when the last is in force. */
@@ -202,11 +202,11 @@ static void more_ids_than_can_be_kept_are_not_removed(struct kunit *test)
 	struct paxos_config config = without(w, 3);
 	unsigned int i;
 
-	w->table.removeds = PAXOS_REMOVED_MAX;
+	w->table.removed_count = PAXOS_REMOVED_MAX;
 	for (i = 0; i < PAXOS_REMOVED_MAX; i++)
 		w->table.removed[i] = 100 + i;
 	KUNIT_EXPECT_EQ(test, change(w, 0, &config, 1), PAXOS_ENTRY_NOOP);
-	w->table.removeds--;
+	w->table.removed_count--;
 	KUNIT_EXPECT_EQ(test, change(w, 0, &config, 2), PAXOS_ENTRY_CONFIG);
 }
 
@@ -429,7 +429,7 @@ static const char *spoil(struct paxos_table *t, unsigned int which)
 		t->newest.member[0].node = 9;
 		return "members out of order";
 	case 6:
-		t->removeds = 0;
+		t->removed_count = 0;
 		return "a member that is gone and not removed";
 	case 7:
 		t->newest.member[2].disk[0] ^= 1;
@@ -438,13 +438,13 @@ static const char *spoil(struct paxos_table *t, unsigned int which)
 		memcpy(t->newest.member[0].disk, t->newest.member[1].disk, 16);
 		return "one disk for two ids";
 	case 9:
-		t->removed[t->removeds++] = 0;
+		t->removed[t->removed_count++] = 0;
 		return "node 0 removed";
 	case 10:
-		t->removed[t->removeds++] = 2;
+		t->removed[t->removed_count++] = 2;
 		return "a node removed twice";
 	case 11:
-		t->removed[t->removeds++] = 1;
+		t->removed[t->removed_count++] = 1;
 		return "a member that is removed";
 	case 12:
 		t->dedups--;

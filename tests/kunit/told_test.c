@@ -202,7 +202,7 @@ static void who_lost_it_long_ago_is_asked(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, alarms(test, C), 0);
 }
 
-/* Hardening: B contradicts A as to who votes (agreement.c), and so may have counted wrongly. */
+/* Hardening: B contradicts A as to who votes (crosscheck.c), and so may have counted wrongly. */
 static void who_contradicts_tells_a_leader_nothing(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 5, paxos_bit(A));

@@ -337,7 +337,7 @@ static void a_trim_for_all_is_heard(struct kunit *test)
 	m.number = 501;
 	lab_say(lab, A, C, &m, NULL, 0);
 	paxos_replica_view(lab->node[C].replica, &view);
-	KUNIT_EXPECT_EQ(test, view.trim_asked, 300ull);
+	KUNIT_EXPECT_EQ(test, view.trim_requested, 300ull);
 	KUNIT_EXPECT_EQ(test, view.trim, 0ull);
 }
 
@@ -590,7 +590,7 @@ static void no_other_table_takes_effect(struct kunit *test)
 	/* One for a neighbouring slot, under this one's name. */
 	KUNIT_EXPECT_TRUE(test, lab_table(lab, A, 34));
 	lab_send(lab, A, C, PAXOS_TABLE, lab->scratch,
-		 paxos_table_body(lab->node[A].table_bytes,
+		 paxos_table_part(lab->node[A].table_bytes,
 				  paxos_table_encode(lab->node[A].table,
 						     lab->node[A].table_bytes),
 				  35, 0, lab->scratch));
@@ -616,13 +616,13 @@ static void a_table_comes_in_pieces(struct kunit *test)
 	/* So many clients take so many slots. */
 	node->table->slot = PAXOS_CLIENTS_MAX;
 	length = paxos_table_encode(node->table, node->table_bytes);
-	count = paxos_table_bodies(length);
+	count = paxos_table_parts(length);
 	KUNIT_EXPECT_EQ(test, count, 3);
 	trimmed(lab, B, 0, 1000);
 	lab_install(lab, C, PAXOS_CLIENTS_MAX, 9);
 	for (i = 2 * count; i > 2; i--) {
 		lab_send(lab, A, C, PAXOS_TABLE, lab->scratch,
-			 paxos_table_body(node->table_bytes, length, PAXOS_CLIENTS_MAX,
+			 paxos_table_part(node->table_bytes, length, PAXOS_CLIENTS_MAX,
 					  i / 2 % count, lab->scratch));
 		KUNIT_EXPECT_EQ(test, r->delivered, 0ull);
 		pass(lab, A, C, PAXOS_TABLE);
@@ -767,7 +767,7 @@ static void proposals_below_a_snapshot_are_unknown(struct kunit *test)
 		.newest = 1, .delivered = { 2 },
 	};
 	lab_send(lab, A, C, PAXOS_TABLE, lab->scratch,
-		 paxos_table_body(lab->node[A].table_bytes,
+		 paxos_table_part(lab->node[A].table_bytes,
 				  paxos_table_encode(lab->node[A].table,
 						     lab->node[A].table_bytes),
 				  35, 0, lab->scratch));

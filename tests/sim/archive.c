@@ -172,12 +172,12 @@ static void serve_table(struct node *node, u32 member, u64 slot)
 	do {
 		body = buf_new(PAXOS_MESSAGE_MAX);
 		if (table)
-			short_body(body, paxos_table_body(bytes, length, slot, i, body->data));
+			short_body(body, paxos_table_part(bytes, length, slot, i, body->data));
 		else
 			short_body(body, paxos_table_refusal(slot, node->trimmed, body->data));
 		serve_body(node, member, PAXOS_TABLE, body);
 		paxos_buf_put(body);
-	} while (++i < paxos_table_bodies(length));
+	} while (++i < paxos_table_parts(length));
 }
 
 void node_serve(struct node *node, u32 to)

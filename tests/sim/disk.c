@@ -353,7 +353,7 @@ static bool commit_start(struct node *node, u32 keep)
 	struct disk *disk = &node->disk;
 
 	check_claims(node, keep);
-	paxos_super_take(&disk->draft, &disk->noted);
+	paxos_super_merge_noted(&disk->draft, &disk->noted);
 	if (!disk_commit(node))
 		return false;
 	if (keep) {
@@ -387,7 +387,7 @@ bool disk_new_life(struct node *node)
 	u32 table = newest_table(disk), keep = 0;
 
 	disk->draft = disk->super;
-	paxos_super_begin(&disk->draft, node->nonce);
+	paxos_super_new_incarnation(&disk->draft, node->nonce);
 	if (node->trimmed && table && disk->laid[table - 1].table == node->trimmed)
 		keep = draft_start(disk, node->trimmed, table - 1);
 	return commit_start(node, keep);
@@ -448,7 +448,7 @@ bool disk_forget(struct node *node)
 	struct disk *disk = &node->disk;
 
 	disk->draft = disk->super;
-	paxos_super_take(&disk->draft, &disk->noted);
+	paxos_super_merge_noted(&disk->draft, &disk->noted);
 	disk->draft.state = PAXOS_SUPER_FORGOTTEN;
 	return disk_commit(node);
 }

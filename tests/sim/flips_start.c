@@ -108,7 +108,7 @@ static bool restore_batch(struct replaying *replaying, const struct paxos_batch_
 static bool restore_table(struct replaying *replaying)
 {
 	static struct paxos_table table;
-	u64 address = le64_to_cpu(replaying->super.session_offset);
+	u64 address = le64_to_cpu(replaying->super.table_offset);
 	struct paxos_batch_view view;
 	bool whole = paxos_batch_parse(&replaying->ring, replaying->image->bytes + address,
 				       PAXOS_BATCH_MAX, address, scratch, &view);
@@ -174,7 +174,7 @@ static const char *explain(enum paxos_super_result result, u32 stale)
 		return "the device shrank";
 	case PAXOS_SUPER_GROWN:
 		return "the device grew";
-	case PAXOS_SUPER_SENSELESS:
+	case PAXOS_SUPER_INCONSISTENT:
 		return "the superblock makes no sense";
 	default:
 		snprintf(text, sizeof(text), "superblock copies %#x are damaged", stale);

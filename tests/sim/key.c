@@ -19,7 +19,7 @@ void key_start(struct node *node)
 	node->keys = calloc(1, sizeof(*node->keys));
 	if (!node->keys || !paxos_keys_add(node->keys, file, node->sim->uuid, &id))
 		abort();
-	paxos_keys_begin(node->keys, node->id, node->nonce);
+	paxos_keys_set_session(node->keys, node->id, node->nonce);
 }
 
 static u8 *append(u8 *to, const void *data, u32 length)

@@ -293,7 +293,7 @@ static void ask_room(struct node *node)
 	node->sim->fx.journal_filling = paxos_ring_filling(&disk->ring, disk->used);
 	node->sim->fx.journal_full = paxos_ring_full(&disk->ring, disk->used);
 	node->sim->fx.journal_low = paxos_ring_low(&disk->ring, disk->used);
-	node->sim->fx.journal_stale = disk_is_stale(disk);
+	node->sim->fx.journal_renew_due = disk_is_stale(disk);
 	if (node->sim->fx.journal_low && !node->low)
 		fault_did(FAULT_FULL);
 	node->low = node->sim->fx.journal_low;

@@ -116,7 +116,7 @@ static bool read_table(struct replaying *replaying)
 	static struct paxos_table table;
 	struct node *node = replaying->node;
 	const struct paxos_super *super = &node->disk.super;
-	u64 at = le64_to_cpu(super->session_offset);
+	u64 at = le64_to_cpu(super->table_offset);
 	struct paxos_batch_view view;
 	bool whole;
 

@@ -68,7 +68,7 @@ void paxos_acceptor_written(struct paxos_replica *r)
 }
 
 /* Discard the frozen reply and its references to values.  The promised ballot is unchanged. */
-void paxos_acceptor_release(struct paxos_replica *r)
+void paxos_acceptor_discard_reply(struct paxos_replica *r)
 {
 	struct paxos_promise *promise = &r->acceptor.promise;
 	u16 i;
@@ -82,7 +82,7 @@ void paxos_acceptor_release(struct paxos_replica *r)
 void paxos_acceptor_forget_member(struct paxos_replica *r, unsigned int member)
 {
 	if (r->acceptor.promise.to == member)
-		paxos_acceptor_release(r);
+		paxos_acceptor_discard_reply(r);
 }
 
 static bool fits_part(u32 used, const struct paxos_entry *entry)
@@ -118,7 +118,7 @@ static void freeze_slot(struct paxos_promise *promise, const struct paxos_slot *
 {
 	struct paxos_item *item = &promise->item[promise->items++];
 
-	paxos_slot_report(slot, item);
+	paxos_slot_to_item(slot, item);
 	if (item->entry.value.buf)
 		paxos_buf_get(item->entry.value.buf);
 }
@@ -134,7 +134,7 @@ static void freeze_promise(struct paxos_replica *r, const struct paxos_message *
 	u64 slot = port_max(m->slot, r->commit + 1);
 	struct paxos_slot *at;
 
-	paxos_acceptor_release(r);
+	paxos_acceptor_discard_reply(r);
 	promise->ballot = m->ballot;
 	promise->to = from;
 	promise->first = m->slot;
@@ -163,7 +163,7 @@ static bool promise_in_flight(const struct paxos_replica *r)
 }
 
 /* Is the reply to the promised ballot in flight, and has it made progress after @since_us? */
-bool paxos_acceptor_answering(const struct paxos_replica *r, u64 since_us)
+bool paxos_acceptor_replying(const struct paxos_replica *r, u64 since_us)
 {
 	return r->acceptor.promise.ballot && r->acceptor.promise.ballot == paxos_promised(r) &&
 	       promise_in_flight(r) &&
@@ -245,7 +245,7 @@ void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	/* Rule 6: the log may have been trimmed while the reply was waiting to be sent. */
 	if (!r->acceptor.promise.part && r->acceptor.promise.first <= r->trim) {
-		paxos_acceptor_release(r);
+		paxos_acceptor_discard_reply(r);
 		r->acceptor.promise.parts = 0;
 	}
 	while (send_part(r, fx))
@@ -371,7 +371,7 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 		/* Rule 2: accepting at a ballot also promises that ballot, for all slots. */
 		paxos_promise_ballot(r, fx, m->ballot);
 		if (promise_is_done(&r->acceptor.promise, m->ballot))
-			paxos_acceptor_release(r);
+			paxos_acceptor_discard_reply(r);
 		lsn = r->acceptor.promised.lsn;
 		paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_SMALL_MESSAGE);
 		while (paxos_message_next(m, &cursor, &item))

@@ -54,7 +54,7 @@ static void learn_slot(struct paxos_replica *r, const struct paxos_item *item, u
 	struct paxos_slot *slot;
 
 	if (lost)
-		paxos_faulty_on_report(r, item->slot, from);
+		paxos_repair_on_loss_report(r, item->slot, from);
 	if (item->slot <= r->delivered) {
 		if (!lost)
 			paxos_repair_slot(r, item, fx);

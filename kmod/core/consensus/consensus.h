@@ -229,9 +229,9 @@ void paxos_nack(struct paxos_replica *r, u8 to, u64 refused, struct paxos_effect
 void paxos_send_trimmed(struct paxos_replica *r, u8 to, u64 ballot, struct paxos_effects *fx);
 void paxos_promise_ballot(struct paxos_replica *r, struct paxos_effects *fx, u64 ballot);
 void paxos_acceptor_written(struct paxos_replica *r);
-void paxos_acceptor_release(struct paxos_replica *r);
+void paxos_acceptor_discard_reply(struct paxos_replica *r);
 void paxos_acceptor_forget_member(struct paxos_replica *r, unsigned int member);
-bool paxos_acceptor_answering(const struct paxos_replica *r, u64 since_us);
+bool paxos_acceptor_replying(const struct paxos_replica *r, u64 since_us);
 void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		      struct paxos_effects *fx);
 void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx);
@@ -332,8 +332,8 @@ void paxos_feed_flush(struct paxos_replica *r, struct paxos_effects *fx);
 /* repair.c */
 bool paxos_repair_is_queued(const struct paxos_replica *r, u64 slot);
 bool paxos_repair_any(const struct paxos_replica *r, u64 through);
-void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from);
-bool paxos_faulty_at_peer(struct paxos_replica *r, u64 slot, u8 member);
+void paxos_repair_on_loss_report(struct paxos_replica *r, u64 slot, u8 from);
+bool paxos_repair_lost_at_peer(struct paxos_replica *r, u64 slot, u8 member);
 bool paxos_repair_add(struct paxos_replica *r, u64 slot);
 void paxos_repair_remove(struct paxos_replica *r, u64 slot);
 void paxos_repair_trim(struct paxos_replica *r);

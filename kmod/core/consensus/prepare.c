@@ -67,7 +67,7 @@ static bool merge_own_promise(struct paxos_replica *r)
 		at = paxos_slot_at(r, slot);
 		if (!at || !(at->ballot || at->chosen))
 			continue;
-		paxos_slot_report(at, &item);
+		paxos_slot_to_item(at, &item);
 		complete &= merge_report(r, at, &item, r->self);
 	}
 	return complete;

@@ -82,7 +82,7 @@ static bool propose_entry(struct paxos_replica *r, struct paxos_effects *fx,
  */
 static bool is_abandoned_config(const struct paxos_replica *r, const struct paxos_slot *at)
 {
-	return at->report.type == PAXOS_ENTRY_CONFIG && at->slot < r->settings.alone;
+	return at->report.type == PAXOS_ENTRY_CONFIG && at->slot < r->settings.salvage_slot;
 }
 
 /*

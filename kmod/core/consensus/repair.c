@@ -61,7 +61,7 @@ static struct paxos_loss_report *loss_report_for(struct paxos_replica *r, u64 sl
 }
 
 /* Member @from has replied to a LEARN that its copy of @slot is corrupt. */
-void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from)
+void paxos_repair_on_loss_report(struct paxos_replica *r, u64 slot, u8 from)
 {
 	struct paxos_loss_report *lost = loss_report_for(r, slot, from);
 
@@ -74,7 +74,7 @@ void paxos_faulty_on_report(struct paxos_replica *r, u64 slot, u8 from)
 }
 
 /* Has @member kept reporting its copy of @slot as corrupt for an election timeout? */
-bool paxos_faulty_at_peer(struct paxos_replica *r, u64 slot, u8 member)
+bool paxos_repair_lost_at_peer(struct paxos_replica *r, u64 slot, u8 member)
 {
 	const struct paxos_loss_report *lost = loss_report_for(r, slot, member);
 

@@ -90,7 +90,7 @@ static bool is_marked(const struct paxos_table *t, u64 client)
  * it is cleared.  Clients that were evicted earlier are forgotten, and the filter's false positives
  * end at once.
  */
-void paxos_clients_raise(struct paxos_table *t)
+void paxos_clients_clear_filter(struct paxos_table *t)
 {
 	memset(t->filter, 0, sizeof(t->filter));
 }

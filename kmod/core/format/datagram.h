@@ -110,13 +110,13 @@ struct paxos_wire_hdr_v1 {
 #define PAXOS_OTHER_SIZE	sizeof(__le64)	/* one other receiver's session */
 #define PAXOS_HELLO_MAX		(PAXOS_DATAGRAM_SIZE - sizeof(struct paxos_wire_hdr_v1))
 
-static_assert(sizeof(struct paxos_wire_hdr) == 56, "head is 56 bytes");
+static_assert(sizeof(struct paxos_wire_hdr) == 56, "header is 56 bytes");
 static_assert(offsetof(struct paxos_wire_hdr, counter) ==
-	      offsetof(struct paxos_wire_hdr, from_session) + 16, "the nonce is in one piece");
+	      offsetof(struct paxos_wire_hdr, from_session) + 16, "the nonce is contiguous");
 static_assert(sizeof(struct paxos_wire_tag) == 16, "tag is 16 bytes");
-static_assert(sizeof(struct paxos_wire_hdr_v1) == 80, "head of format 1 is 80 bytes");
+static_assert(sizeof(struct paxos_wire_hdr_v1) == 80, "header of format 1 is 80 bytes");
 static_assert(PAXOS_FRAGS_MAX * (PAXOS_FRAG_SIZE - (PAXOS_OTHERS_MAX - 1) * PAXOS_OTHER_SIZE) >=
-	      PAXOS_MESSAGE_MAX, "a body fits its pieces");
+	      PAXOS_MESSAGE_MAX, "a message fits its fragments");
 
 /* The encoded header and tag that are sent before and after a fragment. */
 struct paxos_frame {

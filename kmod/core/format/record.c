@@ -470,7 +470,7 @@ static bool may_be_faulty(const struct paxos_batch_view *view, const struct paxo
 }
 
 /* Describe the loss of a payload that the node cannot continue without (rule 7). */
-static const char *what_was_lost(const struct paxos_record_tag *tag)
+static const char *describe_loss(const struct paxos_record_tag *tag)
 {
 	switch (le16_to_cpu(tag->type)) {
 	case PAXOS_RECORD_ACCEPTED:
@@ -504,7 +504,7 @@ static void classify_losses(struct paxos_batch_view *view)
 		if (may_be_faulty(view, tag))
 			view->faulty++;
 		else if (!view->damage)
-			view->damage = what_was_lost(tag);
+			view->damage = describe_loss(tag);
 	}
 }
 

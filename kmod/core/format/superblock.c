@@ -77,7 +77,7 @@ static bool batch_offset_valid(const struct paxos_super *super, u64 offset)
 static bool replay_start_valid(const struct paxos_super *super)
 {
 	u64 trim = le64_to_cpu(super->trim);
-	u64 table = le64_to_cpu(super->session_offset);
+	u64 table = le64_to_cpu(super->table_offset);
 
 	if (!batch_offset_valid(super, le64_to_cpu(super->start_offset)) ||
 	    trim >= PAXOS_SLOT_LIMIT)
@@ -178,7 +178,7 @@ enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_S
 	    PAXOS_DISK_VERSION)
 		return PAXOS_SUPER_VERSION;
 	if (!super_fields_valid(&copy[best]))
-		return PAXOS_SUPER_SENSELESS;
+		return PAXOS_SUPER_INCONSISTENT;
 	for (i = 0; i < PAXOS_SUPER_COPIES; i++)
 		if (copy[i].sequence != copy[best].sequence)
 			*invalid_mask |= 1u << i;
@@ -231,7 +231,7 @@ void paxos_super_note(struct paxos_super *super, const struct paxos_record *reco
  * Copy the members' disks and the state from @noted, which paxos_super_note() has updated.  Only a
  * FRESH state is replaced, because FORGOTTEN is permanent (rule 7).
  */
-void paxos_super_take(struct paxos_super *super, const struct paxos_super *noted)
+void paxos_super_merge_noted(struct paxos_super *super, const struct paxos_super *noted)
 {
 	memcpy(super->member, noted->member, sizeof(super->member));
 	if (super->state == PAXOS_SUPER_FRESH)
@@ -271,7 +271,7 @@ void paxos_super_salvage(struct paxos_super *super, const u8 cluster[16], u64 ch
 }
 
 /* Begin a new incarnation with the session @nonce.  Incarnation numbers are never reused. */
-void paxos_super_begin(struct paxos_super *super, u64 nonce)
+void paxos_super_new_incarnation(struct paxos_super *super, u64 nonce)
 {
 	u64 incarnation = le64_to_cpu(super->incarnation) + 1;
 
@@ -288,7 +288,7 @@ void paxos_super_trim(struct paxos_super *super, u64 trim, u64 table, u64 start_
 		      u64 start_sequence)
 {
 	super->trim = cpu_to_le64(trim);
-	super->session_offset = cpu_to_le64(table);
+	super->table_offset = cpu_to_le64(table);
 	super->start_offset = cpu_to_le64(start_offset);
 	super->start_sequence = cpu_to_le64(start_sequence);
 }

@@ -12,7 +12,7 @@ enum paxos_super_result {
 	PAXOS_SUPER_DAMAGED,		/* two or more copies are invalid */
 	PAXOS_SUPER_SHRUNK,		/* the device is smaller than at format */
 	PAXOS_SUPER_GROWN,		/* the device is larger than at format */
-	PAXOS_SUPER_SENSELESS,		/* the CRC is valid, but the fields are inconsistent */
+	PAXOS_SUPER_INCONSISTENT,	/* the CRC is valid, but the fields are inconsistent */
 };
 
 enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_SUPER_COPIES],
@@ -29,8 +29,8 @@ void paxos_super_ring(const struct paxos_super *super, struct paxos_ring *ring);
 
 bool paxos_super_joins(const struct paxos_super *super);
 void paxos_super_note(struct paxos_super *super, const struct paxos_record *record);
-void paxos_super_take(struct paxos_super *super, const struct paxos_super *noted);
-void paxos_super_begin(struct paxos_super *super, u64 nonce);
+void paxos_super_merge_noted(struct paxos_super *super, const struct paxos_super *noted);
+void paxos_super_new_incarnation(struct paxos_super *super, u64 nonce);
 void paxos_super_trim(struct paxos_super *super, u64 trim, u64 table, u64 start_offset,
 		      u64 start_sequence);
 

@@ -31,7 +31,7 @@ bool paxos_table_removed(const struct paxos_table *t, u16 node)
 {
 	unsigned int i;
 
-	for (i = 0; i < t->removeds; i++)
+	for (i = 0; i < t->removed_count; i++)
 		if (t->removed[i] == node)
 			return true;
 	return false;
@@ -121,7 +121,7 @@ static bool config_may_follow(const struct paxos_table *t, const struct paxos_co
 		return false;
 	for (i = 0; i < t->newest.members; i++)
 		removed += paxos_config_find(config, t->newest.member[i].node) < 0;
-	return t->removeds + removed <= PAXOS_REMOVED_MAX;
+	return t->removed_count + removed <= PAXOS_REMOVED_MAX;
 }
 
 /* Move the last element of @t->dedup to its place in the order of node ids. */
@@ -170,7 +170,7 @@ static port_rare bool apply_config(struct paxos_table *t, const struct paxos_ent
 		return false;
 	for (i = 0; i < t->newest.members; i++)
 		if (paxos_config_find(config, t->newest.member[i].node) < 0)
-			t->removed[t->removeds++] = t->newest.member[i].node;
+			t->removed[t->removed_count++] = t->newest.member[i].node;
 	t->older = t->newest;
 	t->newest = *config;
 	t->newest.slot = t->slot;
@@ -182,7 +182,7 @@ static port_rare bool apply_config(struct paxos_table *t, const struct paxos_ent
 static void raise_format(struct paxos_table *t, u64 log_format)
 {
 	if (t->log_format < 2 && log_format >= 2)
-		paxos_clients_raise(t);
+		paxos_clients_clear_filter(t);
 	t->log_format = port_max((u64)t->log_format, log_format);
 }
 
@@ -307,8 +307,8 @@ u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 		at = put_bytes(at, t->seed, sizeof(t->seed));
 	at = put_config(at, &t->older);
 	at = put_config(at, &t->newest);
-	at = put16(at, t->removeds);
-	for (i = 0; i < t->removeds; i++)
+	at = put16(at, t->removed_count);
+	for (i = 0; i < t->removed_count; i++)
 		at = put16(at, t->removed[i]);
 	at = put16(at, t->dedups);
 	for (i = 0; i < t->dedups; i++) {
@@ -410,7 +410,7 @@ static bool removed_valid(const struct paxos_table *t)
 {
 	unsigned int i, k;
 
-	for (i = 0; i < t->removeds; i++) {
+	for (i = 0; i < t->removed_count; i++) {
 		if (!t->removed[i] || paxos_config_find(&t->newest, t->removed[i]) >= 0)
 			return false;
 		for (k = 0; k < i; k++)
@@ -485,10 +485,10 @@ bool paxos_table_decode(struct paxos_table *t, const u8 *data, u32 length)
 	get_hdr(&r, t);
 	if (!t->log_format || !get_config(&r, &t->older) || !get_config(&r, &t->newest))
 		return false;
-	t->removeds = get16(&r);
-	if (t->removeds > PAXOS_REMOVED_MAX)
+	t->removed_count = get16(&r);
+	if (t->removed_count > PAXOS_REMOVED_MAX)
 		return false;
-	for (i = 0; i < t->removeds; i++)
+	for (i = 0; i < t->removed_count; i++)
 		t->removed[i] = get16(&r);
 	k = get16(&r);
 	if (k > PAXOS_NODES_MAX)

@@ -73,7 +73,7 @@ struct paxos_table {
 	struct paxos_config older;	/* governs until @newest takes effect */
 	struct paxos_config newest;	/* .members is 0 while this node is joining */
 	struct paxos_config draft;	/* scratch space for decoding; not part of the state */
-	u16 removeds;			/* number of ids in @removed */
+	u16 removed_count;		/* number of ids in @removed */
 	u16 removed[PAXOS_REMOVED_MAX];	/* node ids, in the order of their removal */
 	u8 dedups;			/* number of elements in @dedup */
 	struct paxos_dedup dedup[PAXOS_NODES_MAX];	/* one per member of @newest, in order */
@@ -130,7 +130,7 @@ bool paxos_config_decode(struct paxos_config *config, u64 *base, const u8 *data,
 int paxos_config_find(const struct paxos_config *config, u16 node);
 
 /* clients.c */
-void paxos_clients_raise(struct paxos_table *table);
+void paxos_clients_clear_filter(struct paxos_table *table);
 void paxos_client_deliver(struct paxos_table *table, const struct paxos_proposal_id *id);
 bool paxos_client_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			    u64 *first);

@@ -34,7 +34,7 @@ static void grow_backoff(struct paxos_replica *r)
 }
 
 /* This node is becoming a follower.  If that cuts a round short, delay the next round. */
-void paxos_basic_refused(struct paxos_replica *r)
+void paxos_basic_abort_round(struct paxos_replica *r)
 {
 	if (!r->basic.in_round)
 		return;

@@ -61,7 +61,7 @@ static bool phase_1_is_moving(const struct paxos_replica *r)
 {
 	u64 since_us = r->now_us - port_min(r->now_us, paxos_election_us(r) / 2);
 
-	return paxos_acceptor_answering(r, since_us) || paxos_prepare_collecting(r, since_us);
+	return paxos_acceptor_replying(r, since_us) || paxos_prepare_collecting(r, since_us);
 }
 
 /* Grant a pre-vote, refuse its outdated ballot with a NACK, or withhold it without a reply. */

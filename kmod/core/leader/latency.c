@@ -47,7 +47,7 @@ bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member)
 	u32 faster = 0;
 
 	for (i = 0; i < r->members; i++)
-		if (paxos_latency_much_faster(r, i, member) && paxos_health_able(r, i))
+		if (paxos_latency_much_faster(r, i, member) && paxos_health_can_vote(r, i))
 			faster |= paxos_bit(i);
 	return paxos_is_window_majority(r, faster);
 }

@@ -175,7 +175,7 @@ void paxos_latency_tick(struct paxos_replica *r);
 u64 paxos_latency_of_quorum(const struct paxos_replica *r);
 
 /* basic.c */
-void paxos_basic_refused(struct paxos_replica *r);
+void paxos_basic_abort_round(struct paxos_replica *r);
 void paxos_basic_tick(struct paxos_replica *r);
 bool paxos_basic_closing(const struct paxos_replica *r);
 void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx);

@@ -13,7 +13,7 @@
 void paxos_become_follower(struct paxos_replica *r)
 {
 	paxos_barrier_stop(r);
-	paxos_basic_refused(r);
+	paxos_basic_abort_round(r);
 	r->role = PAXOS_ROLE_FOLLOWER;
 	r->election.prevote_ballot = 0;
 	r->transfer.to = 0;

@@ -33,7 +33,7 @@ static bool precedes(const struct paxos_replica *r, unsigned int a, unsigned int
 
 static bool is_able_peer(const struct paxos_replica *r, unsigned int i)
 {
-	return i != r->self && r->newest.voters & paxos_bit(i) && paxos_health_able(r, i) &&
+	return i != r->self && r->newest.voters & paxos_bit(i) && paxos_health_can_vote(r, i) &&
 	       !r->peer[i].summary.stopping;
 }
 

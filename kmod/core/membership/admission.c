@@ -205,7 +205,7 @@ static bool all_voters_confirm(const struct paxos_replica *r)
  * Advance the bootstrap: append the CONFIRMED record once all voters agree, and confirm this node
  * once that record is durable.  Called after each completed write, and from the flush.
  */
-void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
+void paxos_admission_advance(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_record record = { .type = PAXOS_RECORD_CONFIRMED };
 
@@ -221,7 +221,7 @@ void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx)
 		}
 		return;
 	}
-	if (paxos_identity_listens(r) || !all_voters_confirm(r) ||
+	if (paxos_identity_is_listening(r) || !all_voters_confirm(r) ||
 	    !paxos_batch_has_room(fx->batch, 1, 0))
 		return;
 	r->founder.log_format = paxos_founders_log_format(r);

@@ -204,5 +204,5 @@ void paxos_crosscheck_update(struct paxos_replica *r)
 	paxos_notice(r, PAXOS_NOTICE_OUTVOTED, 0, r->crosscheck.slot, 0);
 	if (r->role != PAXOS_ROLE_FOLLOWER)
 		paxos_become_follower(r);
-	paxos_acceptor_release(r);
+	paxos_acceptor_discard_reply(r);
 }

@@ -561,7 +561,7 @@ void paxos_hello_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	unsigned int i;
 
-	paxos_admission_written(r, fx);
+	paxos_admission_advance(r, fx);
 	for (i = 0; i < r->members; i++) {
 		struct paxos_peer *peer = &r->peer[i];
 

@@ -174,7 +174,7 @@ void paxos_identity_start(struct paxos_replica *r)
  * Is a sole founder still waiting for HELLOs from an existing group?  It needs no peer's
  * confirmation, so nothing else would delay a second bootstrap.
  */
-bool paxos_identity_listens(const struct paxos_replica *r)
+bool paxos_identity_is_listening(const struct paxos_replica *r)
 {
 	return is_sole_voter(r) && r->drained_us < r->founder.listen_until_us;
 }

@@ -204,7 +204,7 @@ static u8 check_remove(const struct paxos_replica *r, u16 node)
 {
 	if (!is_member(r, node))
 		return PAXOS_WHY_NOT_MEMBER;
-	return r->table.removeds == PAXOS_REMOVED_MAX ? PAXOS_WHY_TOO_MANY : PAXOS_WHY_NONE;
+	return r->table.removed_count == PAXOS_REMOVED_MAX ? PAXOS_WHY_TOO_MANY : PAXOS_WHY_NONE;
 }
 
 /* Returns the reason to refuse @change in the current state, or PAXOS_WHY_NONE. */

@@ -101,7 +101,7 @@ void paxos_mark_forgotten(struct paxos_replica *r, u16 by);
 void paxos_on_refused(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		      const struct paxos_message *m);
 void paxos_admission_on_hello(struct paxos_replica *r, const struct paxos_message *m, u8 from);
-void paxos_admission_written(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_admission_advance(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* identity.c */
 void paxos_identity_view(const struct paxos_replica *r, struct paxos_lineage *lineage);
@@ -112,7 +112,7 @@ void paxos_identity_drop_foreign(struct paxos_replica *r);
 bool paxos_identity_ahead(const struct paxos_replica *r, const struct paxos_message *hello,
 			  u16 from);
 void paxos_identity_start(struct paxos_replica *r);
-bool paxos_identity_listens(const struct paxos_replica *r);
+bool paxos_identity_is_listening(const struct paxos_replica *r);
 void paxos_identity_restore(struct paxos_replica *r, u16 node);
 bool paxos_identity_on_rival(struct paxos_replica *r, const struct paxos_message *hello, u16 from,
 			     struct paxos_effects *fx);

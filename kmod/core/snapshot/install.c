@@ -98,7 +98,7 @@ void paxos_on_table_wanted(struct paxos_replica *r, const struct paxos_message *
 }
 
 /* The number of TABLE messages that an encoded table of @length bytes needs. */
-u32 paxos_table_bodies(u32 length)
+u32 paxos_table_parts(u32 length)
 {
 	return length ? (length - 1) / PAXOS_TABLE_PART_SIZE + 1 : 0;
 }
@@ -107,7 +107,7 @@ u32 paxos_table_bodies(u32 length)
  * Write TABLE message @index for the encoded table at @slot to @out, which holds PAXOS_MESSAGE_MAX
  * bytes.  Returns the length of the message.
  */
-u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
+u32 paxos_table_part(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
 {
 	u32 offset = index * PAXOS_TABLE_PART_SIZE;
 	struct paxos_message m = {
@@ -115,7 +115,7 @@ u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
 		.slot = slot,
 		.commit = slot,
 		.index = index,
-		.count = paxos_table_bodies(length),
+		.count = paxos_table_parts(length),
 	};
 	struct paxos_writer writer;
 
@@ -125,7 +125,7 @@ u32 paxos_table_body(const u8 *table, u32 length, u64 slot, u32 index, u8 *out)
 	return paxos_writer_end(&writer, &m);
 }
 
-/* Like paxos_table_body(), for the refusal of a @slot below this node's trim point @trim. */
+/* Like paxos_table_part(), for the refusal of a @slot below this node's trim point @trim. */
 u32 paxos_table_refusal(u64 slot, u64 trim, u8 *out)
 {
 	struct paxos_message m = {

@@ -47,7 +47,7 @@ void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	struct paxos_slot *at;
 	u64 slot;
 
-	if (!fx->journal_stale || !r->trim || r->commit != r->trim || r->forgotten ||
+	if (!fx->journal_renew_due || !r->trim || r->commit != r->trim || r->forgotten ||
 	    !paxos_is_durable(r, r->snapshot.base_lsn) || r->snapshot.cookie)
 		return;
 	if (!fits_one_batch(r, fx)) {

@@ -290,7 +290,7 @@ static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 			continue;
 		if (r->peer[i].trim >= slot)
 			lowest = port_min(lowest, r->peer[i].trim);
-		else if (paxos_faulty_at_peer(r, slot, i))
+		else if (paxos_repair_lost_at_peer(r, slot, i))
 			lost = true;
 		else if (!paxos_is_unresponsive(r, i))
 			return 0;

@@ -95,7 +95,7 @@ static bool is_too_far_behind(const struct paxos_replica *r)
 }
 
 /* Could member @i vote on a new value now? */
-bool paxos_health_able(const struct paxos_replica *r, unsigned int i)
+bool paxos_health_can_vote(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
 
@@ -112,7 +112,7 @@ static u32 able_voters(const struct paxos_replica *r)
 	u32 able = 0;
 
 	for (i = 0; i < r->members; i++)
-		if (r->voters & paxos_bit(i) && paxos_health_able(r, i))
+		if (r->voters & paxos_bit(i) && paxos_health_can_vote(r, i))
 			able |= paxos_bit(i);
 	return able;
 }

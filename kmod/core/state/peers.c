@@ -47,7 +47,7 @@ int paxos_peer_alloc(struct paxos_replica *r, u16 node)
  */
 bool paxos_predates_salvage(const struct paxos_replica *r, const struct paxos_config *config)
 {
-	return r->settings.alone && config->slot < r->settings.alone;
+	return r->settings.salvage_slot && config->slot < r->settings.salvage_slot;
 }
 
 /* Send every peer a HELLO now. */

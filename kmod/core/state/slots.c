@@ -59,7 +59,7 @@ bool paxos_slots_blocked(const struct paxos_replica *r, u64 last)
 /*
  * Describe the accepted or chosen @slot as a PROMISE item.  @item takes no reference to the value.
  */
-void paxos_slot_report(const struct paxos_slot *slot, struct paxos_item *item)
+void paxos_slot_to_item(const struct paxos_slot *slot, struct paxos_item *item)
 {
 	*item = (struct paxos_item) {
 		.slot = slot->slot,

@@ -49,7 +49,7 @@ struct paxos_slot {
 /* slots.c */
 struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot);
 bool paxos_slots_blocked(const struct paxos_replica *r, u64 last);
-void paxos_slot_report(const struct paxos_slot *slot, struct paxos_item *item);
+void paxos_slot_to_item(const struct paxos_slot *slot, struct paxos_item *item);
 void paxos_slots_forget_reports(struct paxos_replica *r);
 void paxos_slots_clear(struct paxos_replica *r);
 void paxos_record_commit(struct paxos_replica *r, struct paxos_effects *fx);

@@ -465,7 +465,7 @@ bool paxos_health_stuck(const struct paxos_replica *r, unsigned int member);
 void paxos_health_on_report(struct paxos_replica *r, u8 from);
 bool paxos_health_quorum(const struct paxos_replica *r);
 bool paxos_health_lags(const struct paxos_replica *r, unsigned int member);
-bool paxos_health_able(const struct paxos_replica *r, unsigned int i);
+bool paxos_health_can_vote(const struct paxos_replica *r, unsigned int i);
 u8 paxos_health_links(const struct paxos_replica *r);
 bool paxos_health_changed(struct paxos_replica *r);
 void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v);

@@ -12,8 +12,8 @@
 #include "../replica.h"
 
 /*
- * leader/role.c, called by the acceptor and by phase 1.  A higher ballot must end this node's
- * ballot before the next item of the same message is processed.
+ * leader/role.c, called by the acceptor; the first also by phase 1.  A higher ballot must end this
+ * node's ballot before the next item of the same message is processed.
  */
 void paxos_become_follower(struct paxos_replica *r);
 void paxos_follow_leader(struct paxos_replica *r, u64 ballot);

@@ -37,7 +37,7 @@ static void release_message(struct paxos_inbox *inbox, struct paxos_incoming_mes
 {
 	if (!m->buf)
 		return;
-	inbox->complete -= !m->lacks;
+	inbox->complete -= !m->missing;
 	inbox->protocol -= m->type != PAXOS_CHANNEL;
 	inbox->bytes -= buffer_size(m->frags, m->size);
 	paxos_buf_put(m->buf);
@@ -106,7 +106,7 @@ static void make_room(struct paxos_inbox *inbox)
 	while (inbox->tail - inbox->head == PAXOS_BULK_MAX ||
 	       inbox->bytes + PAXOS_MESSAGE_MAX > PAXOS_INBOX_BYTES) {
 		m = message_at(inbox, inbox->head);
-		if (m->buf && !m->lacks)
+		if (m->buf && !m->missing)
 			return;
 		release_message(inbox, m);
 		inbox->head++;
@@ -126,7 +126,7 @@ static int alloc_message(struct paxos_inbox *inbox, const struct paxos_datagram 
 	*m = (struct paxos_incoming_message) {
 		.buf = paxos_buf_new(bytes),
 		.message = hdr->message,
-		.lacks = paxos_frags_mask(hdr->frags),
+		.missing = paxos_frags_mask(hdr->frags),
 		.key = hdr->key,
 		.counter = hdr->counter,
 		.after = hdr->after,
@@ -154,7 +154,7 @@ static void insert_message(struct paxos_inbox *inbox, u32 index,
 	/* The sender has restarted its stream, and will not retransmit anything older. */
 	for (i = inbox->head; i != index; i++) {
 		message_at(inbox, i)->after = 0;
-		if (message_at(inbox, i)->lacks)
+		if (message_at(inbox, i)->missing)
 			release_message(inbox, message_at(inbox, i));
 	}
 }
@@ -185,15 +185,15 @@ static void store_frag(struct paxos_inbox *inbox, struct paxos_incoming_message 
 	u64 due_us = now_us + ((u64)PAXOS_MISSING_WAIT_US << m->tries);
 
 	memcpy(paxos_buf_data(m->buf) + offset, datagram->frag, datagram->length);
-	m->lacks &= ~(1u << frag);
-	inbox->complete += !m->lacks;
+	m->missing &= ~(1u << frag);
+	inbox->complete += !m->missing;
 	if (last)
 		m->length = offset + datagram->length;
 	if (inbox->ordered) {
 		if (m == message_at(inbox, inbox->head))
 			note_progress(inbox, m, now_us);
 		inbox->due_us = inbox->progress_us + inbox->timeout_us;
-	} else if (m->lacks) {
+	} else if (m->missing) {
 		if (last && !m->tries)
 			due_us = now_us + PAXOS_MISSING_SOON_US;
 		m->due_us = due_us;
@@ -229,7 +229,7 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 			return result;
 		insert_message(inbox, index, &new);
 		drop_finished(inbox);
-	} else if (m->buf && m->lacks && !frag_matches(m, datagram)) {
+	} else if (m->buf && m->missing && !frag_matches(m, datagram)) {
 		/* The sender restarts a message when its key or the path MTU changes. */
 		if (!paxos_serial_before(m->counter, hdr->counter))
 			return PAXOS_INBOX_REFUSED;
@@ -239,7 +239,7 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 		release_message(inbox, m);
 		*m = new;
 	}
-	if (m->buf && m->lacks & 1u << hdr->frag)
+	if (m->buf && m->missing & 1u << hdr->frag)
 		store_frag(inbox, m, datagram, now_us);
 	return PAXOS_INBOX_TAKEN;
 }
@@ -247,7 +247,7 @@ int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *dat
 static bool is_next_in_order(const struct paxos_inbox *inbox,
 			     const struct paxos_incoming_message *m)
 {
-	return !m->lacks && (!m->after || m->message - m->after == inbox->consumed);
+	return !m->missing && (!m->after || m->message - m->after == inbox->consumed);
 }
 
 /* Get the next message for the replica, without removing it; false if there is none. */
@@ -262,7 +262,7 @@ bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx)
 		m = message_at(inbox, index);
 		if (inbox->ordered && !is_next_in_order(inbox, m))
 			return false;
-		if (m->buf && !m->lacks)
+		if (m->buf && !m->missing)
 			break;
 	}
 	*rx = (struct paxos_rx_message) {
@@ -302,7 +302,8 @@ void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_messag
 /* Stop waiting for the missing or incomplete messages before the oldest complete one. */
 static void skip_gap(struct paxos_inbox *inbox, u64 now_us)
 {
-	for (; inbox->head != inbox->tail && message_at(inbox, inbox->head)->lacks; inbox->head++) {
+	for (; inbox->head != inbox->tail &&
+	     message_at(inbox, inbox->head)->missing; inbox->head++) {
 		release_message(inbox, message_at(inbox, inbox->head));
 		mark_consumed(inbox, message_at(inbox, inbox->head), now_us);
 	}
@@ -319,7 +320,7 @@ static void skip_gap(struct paxos_inbox *inbox, u64 now_us)
  * call again until it returns false.  An ordered inbox skips its gap instead, and does not use
  * @ask.
  */
-bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask *ask)
+bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_missing_request *ask)
 {
 	struct paxos_incoming_message *m;
 	u64 due_us = PAXOS_NEVER;
@@ -331,7 +332,7 @@ bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask 
 	}
 	for (index = inbox->head; index != inbox->tail; index++) {
 		m = message_at(inbox, index);
-		if (!m->buf || !m->lacks)
+		if (!m->buf || !m->missing)
 			continue;
 		if (paxos_serial_before(now_us, m->due_us)) {
 			due_us = port_min(due_us, now_us + (u32)(m->due_us - now_us));
@@ -340,7 +341,8 @@ bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask 
 			release_message(inbox, m);
 		} else {
 			m->due_us = now_us + ((u64)PAXOS_MISSING_WAIT_US << m->tries);
-			*ask = (struct paxos_ask) { .message = m->message, .wanted = m->lacks };
+			*ask = (struct paxos_missing_request) { .message = m->message,
+			.wanted = m->missing };
 			return true;
 		}
 	}

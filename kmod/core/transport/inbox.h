@@ -19,7 +19,7 @@
 struct paxos_incoming_message {
 	struct paxos_buf *buf;		/* NULL: consumed or abandoned */
 	u32 message;			/* message number */
-	u32 lacks;			/* mask of the fragments that have not arrived */
+	u32 missing;			/* mask of the fragments that have not arrived */
 	u32 key;			/* id of the key; the same for all fragments */
 	u32 counter;			/* datagram counter of the first fragment that arrived */
 	u32 due_us;			/* when the next MISSING is due; low 32 bits */
@@ -67,7 +67,7 @@ struct paxos_rx_message {
 };
 
 /* A MISSING to be sent. */
-struct paxos_ask {
+struct paxos_missing_request {
 	u32 message;			/* number of the incomplete message */
 	u32 wanted;			/* mask of its missing fragments */
 };
@@ -78,7 +78,7 @@ void paxos_inbox_exit(struct paxos_inbox *inbox);
 int paxos_inbox_take(struct paxos_inbox *inbox, const struct paxos_datagram *datagram, u64 now_us);
 bool paxos_inbox_peek(struct paxos_inbox *inbox, struct paxos_rx_message *rx);
 void paxos_inbox_consume(struct paxos_inbox *inbox, const struct paxos_rx_message *rx, u64 now_us);
-bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_ask *ask);
+bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_missing_request *ask);
 
 void paxos_inbox_arrived(struct paxos_inbox *inbox, u64 counter, u64 now_us);
 void paxos_inbox_ack(struct paxos_inbox *inbox, u16 node, u64 now_us, struct paxos_wire_ack *ack);

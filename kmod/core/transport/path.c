@@ -327,7 +327,7 @@ static bool next_feedback(struct paxos_paths *paths, struct paxos_path *path, u6
 {
 	struct paxos_message m = { .type = PAXOS_MISSING };
 	struct paxos_writer writer;
-	struct paxos_ask ask;
+	struct paxos_missing_request ask;
 
 	if (path->ping || path->inbox.ack_us <= now_us) {
 		*burst = (struct paxos_burst) { .type = PAXOS_ACK, .ack_now = path->ping };

@@ -286,7 +286,7 @@ static void be_member(const char *path)
 		fclose(key);
 	}
 	paxos_keys_add(&keys, none ? NULL : file, cluster, &id);
-	paxos_keys_begin(&keys, SELF, own_session);
+	paxos_keys_set_session(&keys, SELF, own_session);
 	for (i = 0; i < SELF; i++)
 		config.member[i] = (struct paxos_config_member) { .node = i + 1, .voter = true };
 	paxos_table_first(&table, &config);

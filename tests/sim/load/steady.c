@@ -425,7 +425,7 @@ static bool take_letters(struct node *n)
 	for (taken = 0; taken < DRAIN_MAX && !(taken && spent_ns >= RUN_NS_MAX); taken++) {
 		take_bulk(n, &willing);
 		if (!n->kept && !n->inbox.first) {
-			n->fx.read_us = now_ns / 1000;
+			n->fx.drained_us = now_ns / 1000;
 			return false;
 		}
 		letter = n->kept ?: pop(&n->inbox);

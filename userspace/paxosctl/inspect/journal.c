@@ -281,7 +281,7 @@ static void unreadable(struct reading *reading, uint64_t offset, int error)
 static bool restore_table(struct reading *reading)
 {
 	const struct paxos_super *super = reading->seen->super;
-	uint64_t address = le64_to_cpu(super->session_offset);
+	uint64_t address = le64_to_cpu(super->table_offset);
 	struct paxos_batch_view view;
 	bool whole;
 	int error;

@@ -70,7 +70,7 @@ static json_t *ring_json(const struct paxos_super *super)
 	put(json, "bytes", le64_to_cpu(super->ring_size));
 	put(json, "start_offset", le64_to_cpu(super->start_offset));
 	put(json, "start_batch", le64_to_cpu(super->start_sequence));
-	put(json, "table_offset", le64_to_cpu(super->session_offset));
+	put(json, "table_offset", le64_to_cpu(super->table_offset));
 	return json;
 }
 

@@ -133,7 +133,7 @@ static int judge(struct inspection *seen, enum paxos_super_result result, uint32
 		inspect_outcome(seen, OUTCOME_REFUSED,
 				"device is larger than when it was formatted; restore its original size");
 		break;
-	case PAXOS_SUPER_SENSELESS:
+	case PAXOS_SUPER_INCONSISTENT:
 		inspect_outcome(seen, OUTCOME_REFUSED, "superblock is inconsistent");
 		break;
 	}
