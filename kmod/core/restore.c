@@ -200,8 +200,8 @@ bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index)
  * Startup writes the last batch again.  Should that copy include @record, which is record @index of
  * @view?  All slots through @delivered have been delivered.
  *
- * The next replay reads both copies.  An entry that was superseded by a higher ballot or was
- * delivered is omitted, because its second copy would be inconsistent with the records before it.
+ * The next replay reads both copies.  An entry that was delivered or superseded within the batch
+ * is omitted, because its second copy would be inconsistent with the records before it.
  * A corrupt value cannot be written.  A table is omitted too: the flush before the write makes the
  * original durable, and copies of it would fill the journal of an idle node that restarts often.
  */

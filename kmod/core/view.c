@@ -8,7 +8,7 @@
 #include "../../include/paxos/version.h"
 #include "state/state.h"
 
-/* Like paxos_in_contact(), with one more heartbeat interval of tolerance.  This node is up. */
+/* Like paxos_in_contact(), but allows one more heartbeat interval, and is true for this node. */
 static bool peer_up(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
@@ -198,7 +198,7 @@ bool paxos_replica_view_advance(const struct paxos_replica *r, struct paxos_view
 	    v->log_format != r->table.log_format || !v->lineage.known || r->founder.displaced_by ||
 	    r->succession.stopping)
 		return false;
-	/* The tolerance changes when a new configuration takes effect. */
+	/* The number of tolerated failures changes when a new configuration takes effect. */
 	if (v->config && v->delivered + 1 < v->config + PAXOS_WINDOW)
 		return false;
 	v->commit = r->commit;

@@ -162,7 +162,7 @@ void paxos_client_deliver(struct paxos_table *t, const struct paxos_proposal_id 
  * origin found it undelivered, and gets no slot once a later delivery could have been forgotten.
  */
 #define EPOCH_FILTER	1u	/* log format 1, which does not count evictions */
-#define EPOCH_MARKS	2u	/* later formats: plus the number of evictions */
+#define EPOCH_MARKS	2u	/* later formats: this plus the number of evictions */
 
 /* The table's current epoch.  It is never 0, because version 0.1.0 sends 0 for no epoch. */
 u64 paxos_clients_epoch(const struct paxos_table *t)
@@ -172,7 +172,7 @@ u64 paxos_clients_epoch(const struct paxos_table *t)
 
 /*
  * The epoch to store with a proposal that has to wait.  A proposal that is already delivered gets
- * the oldest epoch.
+ * the oldest epoch, so that it expires before the table can forget that delivery.
  */
 u64 paxos_clients_stamp(const struct paxos_table *t, u64 client, u64 sequence)
 {

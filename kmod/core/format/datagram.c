@@ -134,8 +134,8 @@ static enum paxos_dropped open_v1(struct paxos_datagram *datagram, struct paxos_
 	received = wire.tag;
 	memset(&wire.tag, 0, sizeof(wire.tag));
 	/*
-	 * A format 1 sender leaves the tag zero.  A nonzero tag then means that the format field
-	 * was corrupted.
+	 * A sender that supports only format 1 leaves the tag zero.  A nonzero tag then means that
+	 * the format field was corrupted.
 	 */
 	if (hdr->format == PAXOS_WIRE_V2)
 		tag = csum_tag(cluster, &wire, sizeof(wire), datagram->frag, datagram->length);
@@ -191,7 +191,8 @@ static enum paxos_dropped open_v2(struct paxos_datagram *datagram, struct paxos_
 
 /*
  * Parse the @length bytes at @data, which a node of @cluster has received.  @datagram is valid only
- * if the result is PAXOS_DROPPED_NONE or PAXOS_DROPPED_SEALED.
+ * if the result is PAXOS_DROPPED_NONE or PAXOS_DROPPED_SEALED.  @datagram->trailer is not set:
+ * @datagram->length still includes those bytes, and net/seal.c separates them.
  */
 enum paxos_dropped paxos_datagram_open(struct paxos_datagram *datagram, const u8 *data,
 				       size_t length, const u8 *cluster)

@@ -47,7 +47,7 @@ struct paxos_wire_hdr {
 	__le16 to;
 	__le16 size;			/* body bytes per fragment; only the last may have fewer */
 	__le16 stream;			/* paxos_hdr.after, ORed with PAXOS_WIRE_ACK_NOW */
-	__le32 key;			/* id of the sealing key; 0: checksum only */
+	__le32 key;			/* encryption key id; 0: checksum only */
 	__le32 other_key;		/* second key that the sender accepts; @key if none */
 	__le64 from_session;		/* random number that the sender chose at startup */
 	__le64 to_session;		/* the receiver's session; 0: unknown */
@@ -61,7 +61,7 @@ struct paxos_wire_hdr {
 
 /*
  * Bytes after an unfragmented body are padding, or acknowledgments: at most one for each receiver.
- * Version 0.1.0 ignores them, and @stream too.
+ * Version 0.1.0 ignores these bytes, and also paxos_wire_hdr.stream.
  */
 struct paxos_wire_ack {
 	__le16 node;			/* node that sent the acknowledged datagrams */
@@ -147,7 +147,7 @@ enum paxos_dropped {
 	PAXOS_DROPPED_MALFORMED,	/* invalid header, or an unknown wire format */
 	PAXOS_DROPPED_FOREIGN,		/* from another cluster */
 	PAXOS_DROPPED_CORRUPT,		/* the tag does not match */
-	PAXOS_DROPPED_SEALED,		/* encrypted; the header is not authenticated yet */
+	PAXOS_DROPPED_SEALED,		/* not dropped yet: must be authenticated and decrypted */
 	PAXOS_DROPPED_NO_KEY,		/* this node does not accept its key, or requires one */
 };
 

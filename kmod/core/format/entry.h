@@ -110,6 +110,7 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 	if (!entry->type || entry->type > PAXOS_ENTRY_FORMAT || !id->origin ||
 	    entry->value.length > PAXOS_VALUE_MAX || noop != !entry->value.length)
 		return false;
+	/* A FORMAT entry is a no-op whose sequence field holds the new log format. */
 	if (raises_format && (id->sequence < 2 || id->sequence > PAXOS_LOG_FORMAT))
 		return false;
 	/* A client proposes only values, and has a nonzero id and no nonce. */

@@ -17,7 +17,7 @@
  *	slot	the sender's durable commit index (*)
  *	commit
  *	number	the sender's incarnation (*)
- *	echo	ballot of the leader that the sender is or can relay to; 0: none
+ *	echo	the leader's ballot, if the sender leads or can relay to the leader; else 0
  *	index	used part of the sender's journal, in thousandths
  *	count	newest log format that the sender supports; 0 means format 1
  *	flags	FRESH, FORGOTTEN, FULL
@@ -54,8 +54,8 @@
  *	echo	LSN that makes the promise and the reported entries durable (*)
  *	index	number of this part, from 0
  *	count	number of parts
- *	items	entries from slot on and above commit, each with the ballot at which it was
- *		accepted or learned; flags CHOSEN or FAULTY
+ *	items	the entries at or above @slot and above @commit, each with the ballot at which
+ *		it was accepted or learned; flags CHOSEN or FAULTY
  *
  * NACK: rejects a PREVOTE, PREPARE, ACCEPT or HEARTBEAT whose ballot is too low.
  *	ballot	the sender's promise
@@ -234,7 +234,7 @@ enum paxos_message_type {
  * is running on a stale disk copy (rule 10).
  */
 struct paxos_watermark {
-	bool known;			/* @disk is confirmed */
+	bool known;			/* @disk is valid */
 	u8 disk[16];
 	u64 incarnation;
 	u32 session_tag;		/* paxos_session_tag() of its session; 0: unknown */
@@ -285,7 +285,7 @@ struct paxos_wire_range {
  */
 struct paxos_wire_disk {
 	__le16 node;
-	__u8 known;			/* 1: @disk is confirmed */
+	__u8 known;			/* 1: a disk; 0: a digest or a summary */
 	__u8 reserved;
 	__le32 session_tag;		/* session tag of @incarnation; 0: unknown */
 	__u8 disk[16];
@@ -325,9 +325,10 @@ struct paxos_hdr {
 	u16 frag;
 	u16 frags;
 	u16 size;			/* body bytes per fragment; only the last may have fewer */
-	u16 after;			/* preceding bulk message: @message - @after; 0: none */
+	/* The preceding bulk message has number @message - @after.  0: none, or too far back. */
+	u16 after;
 	bool ack_now;			/* the receiver should not delay its ACK */
-	u32 key;			/* id of the sealing key; PAXOS_KEY_NONE: checksum only */
+	u32 key;			/* encryption key id; PAXOS_KEY_NONE: checksum only */
 	u32 other_key;			/* second key that the sender accepts; @key if none */
 	u64 counter;			/* datagram number, counted per sender */
 	u8 others;			/* number of receivers other than @to */

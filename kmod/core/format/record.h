@@ -44,8 +44,8 @@
 struct paxos_record {
 	u16 type;			/* enum paxos_record_type */
 	u64 slot;			/* PEER: node id */
-	u64 ballot;
-	/* ACCEPTED, LEARNED; TABLE uses only .value, PEER only .id */
+	u64 ballot;			/* PEER: its promise; CONFIRMED: the founders' log format */
+	/* For ACCEPTED and LEARNED.  TABLE uses only .value; PEER keeps a watermark in .id. */
 	struct paxos_entry entry;
 	bool faulty;			/* set when reading: the entry's value is lost (rule 9) */
 	u8 disk[16];			/* PEER: disk UUID */
@@ -80,8 +80,8 @@ struct paxos_ring {
 };
 
 /*
- * How much of a record survived on disk.  Only a value can be missing by itself: a damaged
- * configuration, table or PEER record is LOST entirely.
+ * How much of a record survived on disk.  Only a value can be missing by itself: a damaged table,
+ * PEER record or configuration is LOST entirely, unless a table already covers that configuration.
  */
 enum paxos_read {
 	PAXOS_READ_LOST,		/* inconsistent, or lacks more than a value (rule 7) */

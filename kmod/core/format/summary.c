@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The wire encoding of struct paxos_summary.  A summary is sent as an unconfirmed disk item with
- * the receiver's id, because version 0.1.0 ignores such an item.
+ * The wire encoding of struct paxos_summary.  A summary is sent as a disk item with the
+ * receiver's id and @known 0, because version 0.1.0 ignores such an item.
  *
  * This file has no state and may be called from any context.
  */

@@ -124,7 +124,8 @@ u64 paxos_super_size(const struct paxos_super first[2], u64 device_size)
 /*
  * Check whether the device has changed size since it was formatted.  In that case the last two
  * copies were read from the wrong place, which holds either no superblocks or those of an earlier
- * format.  Only the first two copies are therefore examined.
+ * format.  Only the first two copies are therefore examined.  A device that has grown passes this
+ * check if @device_size comes from paxos_super_size().
  */
 static enum paxos_super_result check_size(const struct paxos_super copy[PAXOS_SUPER_COPIES],
 					  u64 device_size, u32 invalid_mask)
@@ -207,7 +208,7 @@ bool paxos_super_joins(const struct paxos_super *super)
 
 /*
  * Copy the contents of a PEER or CONFIRMED record into @super, so that they survive when the record
- * leaves the ring: a member's confirmed disk, or that all disks are confirmed (rule 10).
+ * leaves the ring: a member's recorded disk, or that all disks are confirmed (rule 10).
  */
 void paxos_super_note(struct paxos_super *super, const struct paxos_record *record)
 {

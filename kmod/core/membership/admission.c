@@ -97,7 +97,7 @@ void paxos_refuse_nonmember(struct paxos_replica *r, const struct paxos_message 
 
 /*
  * Rule 7: node @by has shown that this disk lacks state that it reported earlier, so stop voting.
- * The next flush has the caller record that in the superblocks.
+ * The next flush asks the caller to mark the superblocks as forgotten.
  */
 void paxos_mark_forgotten(struct paxos_replica *r, u16 by)
 {

@@ -136,7 +136,7 @@ static u32 find_dissenters(const struct paxos_replica *r, const struct paxos_con
 		if (i == r->self || r->peer[i].forgotten ||
 		    !paxos_config_digest_conflicts(own, &r->peer[i].config_digest, &disputed))
 			continue;
-		/* A joiner may have met a second bootstrap, or another log. */
+		/* A joiner ignores a peer that may belong to a second bootstrap or another log. */
 		if (r->settings.join && !r->confirmed &&
 		    (r->peer[i].fresh || !paxos_identity_trusts(r, i)))
 			continue;

@@ -142,7 +142,10 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 	paxos_summary_write(&summary, node, writer);
 }
 
-/* The sender's disk, its digest, its summary, the voters of two configurations, the receiver. */
+/*
+ * These items must always fit: the sender's disk, digest and summary, the receiver's disk, and the
+ * disks of the voters of two configurations.
+ */
 static_assert(PAXOS_BODY_SIZE + (4 + 2 * PAXOS_VOTERS_MAX) * sizeof(struct paxos_wire_disk) <=
 	      PAXOS_HELLO_MAX, "what a HELLO must say fits a datagram");
 
@@ -178,7 +181,10 @@ static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 n
 	paxos_send_body(fx, receiver, 0, m.type, paxos_writer_end(&writer, &m));
 }
 
-/* Reply to a non-member's HELLO.  The reply names no other disks, so it provokes no such reply. */
+/*
+ * Reply to a non-member's HELLO.  The reply names no disk for the receiver, so the receiver does
+ * not take this node for a rival (identity.c), and the two cannot keep replying to each other.
+ */
 void paxos_hello_reply(struct paxos_replica *r, u16 node, struct paxos_effects *fx)
 {
 	write_hello(r, fx, node, -1);
@@ -372,8 +378,8 @@ static void note_hello_session(struct paxos_replica *r, const struct paxos_hdr *
 }
 
 /*
- * Is @session, from a HELLO of @member, of a newer incarnation than this node knew of when that
- * HELLO arrived?  A HELLO of any other session may be a replay, so its source address does not show
+ * Did the HELLO that introduced @session report a newer incarnation of @member than this node knew
+ * at the time?  A HELLO of any other session may be a replay, so its source address does not show
  * where the member is.
  */
 bool paxos_replica_is_new_session(const struct paxos_replica *r, u32 member, u64 session)

@@ -7,11 +7,12 @@
  * its cluster UUID XOR that seed.  A log that began in format 1 or 2 has a zero seed.  Salvage
  * changes the cluster UUID, and with it the identity.
  *
- * A founder that is bootstrapped again on a blank disk does not know the members that were added
- * later, but they keep sending it HELLOs that name its previous disk.  Such a founder is
- * displaced: it stops rather than run a second log (rule 10).  An unconfirmed disk stays
- * displaced until it is reformatted.  A disk that holds a log does so only until a restart,
- * because its log may be the one that the administrator wants to keep.
+ * A founder (an initial voter) that is bootstrapped again on a blank disk does not know the members
+ * that were added later, but they keep sending it HELLOs that name its previous disk.  Such a
+ * sender is called a rival, and it displaces the founder: the founder stops rather than run a
+ * second log (rule 10).  An unconfirmed disk stays displaced until it is reformatted.  A disk that
+ * holds a log stays displaced only until a restart, because its log may be the one that the
+ * administrator wants to keep.
  *
  * This file owns struct paxos_founder, except for its log format.  It runs at startup, in the step
  * for a message, when the members change, and for the status snapshot.
@@ -95,8 +96,8 @@ bool paxos_identity_foreign(const struct paxos_replica *r, const struct paxos_me
 
 /*
  * May an unconfirmed node learn from @member?  It can be in contact with two logs before it
- * holds a slot of either, and must not combine them.  An unconfirmed founder has no log, and its
- * voter list may be that of a mistaken second bootstrap.
+ * holds a slot of either, and must not combine them.  A joiner also distrusts an unconfirmed
+ * founder, which has no log yet and whose voter list may be that of a mistaken second bootstrap.
  */
 bool paxos_identity_trusts(const struct paxos_replica *r, unsigned int member)
 {

@@ -166,7 +166,7 @@ void paxos_members_refresh(struct paxos_replica *r)
 	for (i = 0; i < r->members; i++)
 		if (r->member[i].node && !keeps_index(r, i))
 			free_index(r, i);
-	/* This node may be confirmed below, and then trusts all of its sessions. */
+	/* A confirmed node trusts all of its sessions, so do this before confirming it below. */
 	paxos_identity_drop_foreign(r);
 	r->newest = quorum_of(r, &t->newest);
 	r->older = r->newest;

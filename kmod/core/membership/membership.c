@@ -4,7 +4,7 @@
  *
  * Any member can be asked for a change.  It builds the whole new configuration and proposes it as a
  * CONFIG entry.  The slot in which the entry is chosen, and the base configuration that it names,
- * determine whether it takes effect (format/table.c).  The new configuration governs from one
+ * determine whether it is applied (format/table.c).  The new configuration governs from one
  * window later, and the old voters still decide the slots before that.  The change is therefore
  * complete only when a majority of the new voters durably knows all those slots as chosen.  Only
  * then is the request answered, and only then can the next change begin.
@@ -19,7 +19,7 @@ enum phase {
 	PHASE_CONTACT,			/* ADD only: waiting to learn the new node's disk */
 	PHASE_READY,			/* waiting for the previous change to complete */
 	PHASE_PROPOSED,			/* waiting for the CONFIG entry to be delivered */
-	PHASE_SETTLE,			/* it took effect; waiting for the change to complete */
+	PHASE_SETTLE,			/* it was applied; waiting for the change to complete */
 };
 
 /* The last slot that the configuration before the newest governs. */
@@ -88,7 +88,7 @@ void paxos_membership_on_report(struct paxos_replica *r, u64 slot)
 }
 
 /*
- * Called after a delivery that changes the quorums.  @new is true if a CONFIG entry took effect,
+ * Called after a delivery that changes the quorums.  @new is true if a CONFIG entry was applied,
  * and false if the last slot of the previous configuration was delivered.
  */
 void paxos_membership_changed(struct paxos_replica *r, bool new)
@@ -240,7 +240,7 @@ static u8 check_change(const struct paxos_replica *r, const struct paxos_change 
 		if (voters == 1)
 			return PAXOS_WHY_LAST_VOTER;
 		break;
-	default:
+	default:	/* PAXOS_MEMBER_REPLACE */
 		removed = change->node;
 		promoted = change->other;
 		why = check_remove(r, removed);
@@ -351,7 +351,7 @@ static const struct paxos_config *build_config(struct paxos_replica *r)
 	case PAXOS_MEMBER_MOVE:
 		config->member[paxos_config_find(config, change->node)].endpoint = change->endpoint;
 		break;
-	default:
+	default:	/* PAXOS_MEMBER_REPLACE */
 		promote_member(config, change->other);
 		remove_member(config, change->node);
 	}

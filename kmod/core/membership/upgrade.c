@@ -3,8 +3,8 @@
  * Finalizing an upgrade: raising the log format.
  *
  * The result of applying a log may differ between module versions.  Hosts are upgraded one at a
- * time, yet all nodes must deliver the same values, so the log names its own format (format/table.c
- * defines each one).  A log begins in format 1, and a special no-op raises the format for the slots
+ * time, yet all nodes must deliver the same values, so the log names its own format (../README.md,
+ * "Log formats").  An empty log has format 1, and a special no-op raises the format for the slots
  * after it.  Each HELLO reports the newest format that its sender supports.  A new log adopts the
  * newest common format in slot 1.  An existing log changes only when an administrator finalizes an
  * upgrade, so until then every host can return to its previous module.

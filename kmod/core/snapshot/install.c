@@ -6,7 +6,7 @@
  * exactly T, from a peer whose commit index is at least T.  It sends TABLE_WANTED to one peer after
  * another.  The table arrives in parts, which are identical on all peers and can therefore be
  * combined.  A node that was formatted to join has no member list, so it fetches the table at slot
- * 0 without a request.
+ * 0 on its own, without a call from the application.
  *
  * This file owns r->install.  It runs in the steps for PAXOS_EVENT_INSTALLED, TABLE_WANTED and
  * TABLE, and sends its requests from the slow path of flush.

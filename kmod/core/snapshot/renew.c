@@ -41,7 +41,7 @@ static bool fits_one_batch(struct paxos_replica *r, const struct paxos_effects *
 	return paxos_batch_has_room(fx->batch, records, bytes);
 }
 
-/* Renew the journal if the caller reports it as stale and all chosen slots are trimmed. */
+/* Renew the journal if the caller reports that as worthwhile and all chosen slots are trimmed. */
 void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_slot *at;

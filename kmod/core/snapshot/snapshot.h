@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Trimming the log and installing snapshots.  Only this directory writes these structures. */
+/*
+ * Trimming the log and installing snapshots.  Apart from initialization and replay, only this
+ * directory writes these structures.
+ */
 #ifndef _PAXOS_CORE_SNAPSHOT_H
 #define _PAXOS_CORE_SNAPSHOT_H
 
@@ -12,7 +15,7 @@ struct paxos_snapshot {
 	u8 encoded[PAXOS_TABLE_SIZE_MAX];
 	u64 cookie;			/* the request that waits for @base_lsn; 0: none */
 	u64 trim_reported;		/* the trim point last passed to the caller as an effect */
-	u64 skipped;			/* for the next effects: a snapshot's last slot; 0: none */
+	u64 skipped;			/* last slot of a snapshot not yet reported; 0: none */
 	u64 trim_in_header;		/* the highest trim point in a replayed batch header */
 
 	/* Requests to trim on all nodes. */

@@ -237,7 +237,7 @@ bool paxos_trim_restore_record(struct paxos_replica *r, const struct paxos_recor
 
 /* ---- peers' trim points, and the need for a snapshot ---- */
 
-/* True if this leader has committed nothing for two election timeouts, despite its promises. */
+/* True if this node leads, but has committed nothing for two election timeouts. */
 static bool leader_is_stalled(const struct paxos_replica *r)
 {
 	return paxos_leads(r) && r->now_us - r->moved_us >= 2 * paxos_election_us(r);
@@ -335,7 +335,7 @@ void paxos_trim_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	r->snapshot.cookie = 0;
 }
 
-/* Pass a snapshot, and a trim point that has become durable, to the caller: each once. */
+/* Report a jump to a snapshot, and a trim point that is now durable.  Report each only once. */
 void paxos_trim_report(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	fx->skipped = r->snapshot.skipped;

@@ -11,7 +11,7 @@
 
 #define RTT_MAX_US	60000000u
 #define SEGMENT		1500u		/* bytes that the window gains per round trip */
-#define BURST		(40u << 10)	/* bytes; pacing does not slow the largest message */
+#define BURST		(40u << 10)	/* bytes exempt from pacing; holds the largest message */
 
 void paxos_rtt_init(struct paxos_rtt *rtt, u32 guess_us)
 {

@@ -19,6 +19,7 @@
  */
 u16 paxos_frag_size(u32 length, u8 format, u32 datagram, u32 nodes)
 {
+	/* Round up to an odd count, so that one and two receivers give the same fragments. */
 	u32 others = port_min(nodes - 1, PAXOS_OTHERS_MAX) | 1, frags;
 
 	if (length <= PAXOS_FRAG_SIZE)

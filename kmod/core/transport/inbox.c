@@ -11,7 +11,7 @@
  */
 #include "inbox.h"
 
-/* Message numbers have 32 bits, so they are compared only within this many datagrams. */
+/* Message numbers wrap at 32 bits, so compare them only across fewer than this many datagrams. */
 #define COMPARABLE	0x40000000ull
 
 static struct paxos_incoming_message *message_at(struct paxos_inbox *inbox, u32 index)
@@ -341,8 +341,9 @@ bool paxos_inbox_expire(struct paxos_inbox *inbox, u64 now_us, struct paxos_miss
 			release_message(inbox, m);
 		} else {
 			m->due_us = now_us + ((u64)PAXOS_MISSING_WAIT_US << m->tries);
-			*ask = (struct paxos_missing_request) { .message = m->message,
-			.wanted = m->missing };
+			*ask = (struct paxos_missing_request) {
+				.message = m->message, .wanted = m->missing
+			};
 			return true;
 		}
 	}

@@ -42,7 +42,7 @@ struct paxos_inbox {
 	u32 complete;			/* messages that have all their fragments */
 	u32 bytes;			/* allocated for the messages */
 	u32 protocol;			/* messages that are not channel segments */
-	u32 consumed;			/* number of the last message that the replica took */
+	u32 consumed;			/* number of the last message taken or skipped */
 	u64 consumed_counter;		/* @counter at that time; 0: no message was taken yet */
 	u64 counter;			/* datagram counter of the latest bulk datagram */
 	u64 progress_us;		/* when the oldest message last grew or was consumed */
