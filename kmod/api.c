@@ -584,7 +584,7 @@ EXPORT_SYMBOL_GPL(paxos_trim);
  * from a peer and is durable.  A fatal signal ends the wait.  Not from a paxos_done_fn.
  * Return: 0; -ENOMEM, -ENOBUFS, -ESHUTDOWN as for paxos_propose_async(); -EINTR; -EINVAL: @slot is
  * 0 or too large; -ERANGE: no reachable peer knows @slot to be chosen; -ESTALE: @slot is below
- * every peer's trim point; -EHOSTUNREACH: no peer replies.
+ * every peer's trim point; -EHOSTUNREACH: no peer replies; -ETIMEDOUT; -EIO: the disk failed.
  */
 int paxos_snapshot_installed(struct paxos_group *group, u64 slot)
 {

@@ -3,7 +3,8 @@
  * Allocation of the buffers of buf.h, and a per-CPU cache of large ones.
  *
  * A reference may be taken in any context.  It must be dropped in process context, because a large
- * buffer may come from vmalloc().
+ * buffer may come from vmalloc() or return to the cache.  The exception is a buffer that was
+ * allocated with flags that forbid blocking, which does neither.
  *
  * Some kernels, such as Debian's, zero every allocation (init_on_alloc).  For a large value that
  * takes as long as two copies, so some freed large buffers are cached as spares.  Buffers that are

@@ -43,7 +43,7 @@ static __always_inline void paxos_buf_get(struct paxos_buf *buf)
 		refcount_inc(&buf->refs);
 }
 
-/* Process context. */
+/* Process context, unless @buf was allocated with flags that forbid blocking. */
 static __always_inline void paxos_buf_put(struct paxos_buf *buf)
 {
 	if (buf && refcount_dec_and_test(&buf->refs))

@@ -132,8 +132,8 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 
 /*
  * Check the role that the caller expects against the disk.  A node that was formatted as a voter
- * cannot be a learner.  A node that was not may have been promoted since, unless this is its first
- * start.
+ * cannot be a learner.  A node that was formatted to join cannot be a voter at its first start, but
+ * may have been promoted before a later one.
  */
 static int check_role(const struct paxos_group *group, const struct paxos_group_request *request,
 		      struct netlink_ext_ack *extack)
@@ -479,8 +479,9 @@ void paxos_group_end_all(struct net *net)
 
 /*
  * Can @node be a peer?  True if it is a known node, or if it may belong to a configuration that
- * this node has not learned or replayed yet.  After bootstrap, a node without a quorum may have
- * missed a change.
+ * this node has not learned or replayed yet.  Any id may do so if this node was formatted to join,
+ * has restarted and is not running yet, or has no quorum after bootstrap and so may have missed a
+ * change.
  */
 bool paxos_group_may_be_peer(struct paxos_group *group, u16 node)
 {

@@ -87,7 +87,7 @@ struct paxos_group {
 	struct paxos_log *log;		/* freed by @end_work; see @readers */
 	struct task_struct *thread;
 
-	/* Protected by paxos_net.lock. */
+	/* Protected by paxos_net.lock.  @list and @ready are also read without it. */
 	struct list_head list;
 	long number;			/* increases along the list; the cursor of dumps */
 	bool ready;			/* the group can be found by name; never cleared */
@@ -95,7 +95,11 @@ struct paxos_group {
 
 	struct rcu_head rcu;
 	struct kref refs;
-	struct rw_semaphore readers;	/* held for reading while using @log or @journal */
+	/*
+	 * Held for reading while using @log or @journal.  The engine and its work items do not need
+	 * it, because @end_work stops them first.
+	 */
+	struct rw_semaphore readers;
 	bool gone;			/* set under @readers before those two are freed */
 	bool stop;			/* the group is ending: abort replay and table builds */
 	u8 progress;			/* progress of the replay, in percent */
@@ -138,7 +142,7 @@ struct paxos_group {
 	u64 now_us;			/* the time at which the current run began */
 	u64 durable;			/* messages that wait for an LSN up to this may be sent */
 	bool failed;			/* the journal has failed; nothing is written again */
-	bool blocked;			/* in this run, a step or flush had no room */
+	bool blocked;			/* in this run, a step or flush had no room (step.c) */
 	bool viewed;			/* this run has published the whole view */
 	struct paxos_strays strays;
 	struct paxos_stall stall;

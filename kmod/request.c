@@ -3,9 +3,10 @@
  * The queue of requests from this host's callers (struct paxos_queue).
  *
  * A request is queued from any context, under an IRQ-safe spinlock.  From then on the engine lock
- * protects it.  It is "waiting" until the core accepts it, "given" until the core reports its
- * outcome, and then "done".  Commands have their own list, so that they do not wait behind
- * proposals that the core has no space for.
+ * protects it.  It is "waiting" until it is passed to the core, "given" until the core reports its
+ * outcome, and then "done".  All requests other than proposals, including barriers, are "commands".
+ * They have their own list, so that they do not wait behind proposals that the core has no space
+ * for.
  *
  * The caller owns the request's memory again when its done() callback is called.  That happens
  * exactly once and with no lock held, from the engine thread, the watchdog or the group's teardown.
@@ -76,8 +77,8 @@ static bool deadline_before(struct rb_node *a, const struct rb_node *b)
 }
 
 /*
- * Insert @request into the deadline tree, unless paxos_queue_clear_deadline() has cleared its deadline.
- * An abandoned request becomes due immediately.
+ * Insert @request into the deadline tree, unless it is there already or its deadline was cleared.
+ * An abandoned request is inserted, or moved, with a deadline of 0, and so becomes due immediately.
  */
 static void sort_deadline(struct paxos_queue *queue, struct paxos_request *request)
 {

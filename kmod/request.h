@@ -122,7 +122,7 @@ void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request
 void paxos_queue_close(struct paxos_queue *queue);
 void paxos_requests_complete(struct list_head *done);
 
-/* Has the core been given this request? */
+/* Does the core, or engine/claims.c, have this request? */
 static inline bool paxos_request_given(const struct paxos_request *request)
 {
 	return !hlist_unhashed(&request->hash);

@@ -123,7 +123,7 @@ struct paxos_log_identity {
  * @storage: this user writes back memory through the group
  * @exclusive: only this user proposes and trims.  The group must have been added with
  *	PAXOS_A_EXCLUSIVE, so that neither was ever possible over netlink.  A group accepts one
- *	exclusive pin at a time
+ *	exclusive pin at a time.  Other kernel callers must respect it; they are not checked
  *
  * A reference keeps only the group's memory.  A pin also keeps the group from being deleted.
  *
@@ -196,8 +196,9 @@ struct paxos_learned {
  *	of another callback, or the error from reading a slot.  This is the last call, and is not
  *	made if paxos_learn_stop() came first
  *
- * The callbacks run one at a time, in process context, with no lock held.  They may sleep and may
- * propose, but must not call paxos_learn_stop().
+ * All three callbacks are required, and their errors are negative errnos.  They run one at a time,
+ * in process context, with no lock held.  They may sleep and may propose, but must not call
+ * paxos_learn_stop().
  */
 struct paxos_learner_ops {
 	int (*value)(void *ctx, const struct paxos_learned *learned);

@@ -164,8 +164,9 @@ static void refuse_trim(struct paxos_group *group, struct paxos_request *request
  * Check a trim through @request->through.  Returns the PAXOS_WHY_* code to refuse it with, or 0;
  * with 0, *@wait is true if the trim cannot start yet.
  *
- * A chosen slot normally becomes durable soon, so the trim waits for that.  A low journal writes no
- * more slots, however, and there each trim must also free enough space for the next one.
+ * A chosen slot normally becomes durable soon, so the trim waits for that.  A journal that has
+ * nearly used up its reserve (paxos_journal_low()) writes no more slots, so the trim is refused
+ * instead.  In such a journal, each trim must also free enough space for the next one.
  */
 static u8 check_trim(struct paxos_group *group, const struct paxos_request *request, bool *wait)
 {
@@ -269,7 +270,7 @@ static void dispatch_commands(struct paxos_group *group)
 	bool barriers = true, trims = true, claims = true, others = true;
 	struct paxos_request *request, *next;
 
-	/* A command that waits for the disk or a quorum delays only commands of its own kind. */
+	/* A command that has to wait delays only the later commands that share its flag. */
 	list_for_each_entry_safe(request, next, &group->queue.commands, list) {
 		switch (request->kind) {
 		case PAXOS_KIND_TRIM:

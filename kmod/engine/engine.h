@@ -17,8 +17,8 @@ enum paxos_phase {
 };
 
 /*
- * The state of the engine's loop.  Only thread.c, step.c and status/publish.c use it, after
- * start.c has set @durable_reported.  The engine lock protects it, except as noted.
+ * The state of the engine's loop.  Only thread.c, step.c and status/publish.c use it, except that
+ * start.c initializes @durable_reported.  The engine lock protects it, except as noted.
  */
 struct paxos_engine {
 	/* The latest time for the next run.  Only the thread uses it, also without the lock. */

@@ -74,8 +74,9 @@ void paxos_handover_poll(struct paxos_group *group)
 }
 
 /*
- * Returns true if there is something to wait for.  An engine that is frozen for hibernation, or
- * blocked by its disk, has been silent for too long to be the leader.
+ * Tell the core that this node is about to stop.  Returns true if the caller should wait for
+ * may_stop.  It should not if the engine has not run for an election timeout, for example because
+ * it is frozen or blocked by its disk: the peers no longer follow such a node.
  */
 static bool prepare_stop(struct paxos_group *group)
 {

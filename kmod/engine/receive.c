@@ -96,7 +96,8 @@ static bool open_datagram(struct paxos_group *group, const u8 *data, u32 length,
 
 /*
  * Is the current datagram from @member, which open_datagram() has accepted, a replay?  Replays are
- * counted.  @same is the result of same_session().
+ * counted.  @same is the result of same_session().  A new datagram of the current session also
+ * updates the record of its sender's keys.
  */
 static bool is_replayed(struct paxos_group *group, int member, bool same)
 {
@@ -129,7 +130,11 @@ static bool process_datagram(struct paxos_group *group, const u8 *data, u32 leng
 		return false;
 	if (in->hdr.type == PAXOS_HELLO)
 		paxos_peers_on_hello(group);
-	/* A control message of another session prompts a HELLO. */
+	/*
+	 * A datagram of the current session goes to its path, which keeps all but control messages.
+	 * Of any other session, only an unfragmented control message is passed on, so that the core
+	 * can respond with a HELLO.
+	 */
 	if (same ? !receive_on_path(group, member, &datagram) :
 		   in->hdr.frags > 1 || in->hdr.type == PAXOS_ACK ||
 	    paxos_message_is_bulk(in->hdr.type))
@@ -236,7 +241,10 @@ static bool read_datagram(struct paxos_group *group)
 	return length != -EAGAIN;
 }
 
-/* Process the waiting messages and datagrams.  Returns true if there may be more. */
+/*
+ * Process the waiting messages and datagrams.  Returns true if DRAIN_MAX or the run's time limit
+ * cut that short, and false if the socket is empty or there is no room for a control message.
+ */
 bool paxos_receive(struct paxos_group *group)
 {
 	struct paxos_incoming *in = group->incoming;

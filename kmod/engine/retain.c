@@ -26,7 +26,7 @@
 #define TRIM_SLOTS_MIN	1024u
 #define RETRY_US	USEC_PER_SEC	/* delay after a failed request */
 #define SKIP_ELECTIONS	4u		/* timeout of a skip, in election timeouts */
-#define SKIPS_MAX	16u
+#define SKIPS_MAX	16u		/* most halvings in skip_ahead() */
 
 static void retain_done(struct paxos_request *request)
 {
@@ -38,7 +38,7 @@ static void retain_done(struct paxos_request *request)
 	if (request->error)
 		retain->retry_us = ktime_to_us(ktime_get()) +
 				   (request->error == -ESTALE ? heartbeat_us : RETRY_US);
-	/* Pairs with in_flight(): the next request is written after this. */
+	/* Pairs with in_flight().  After this store, the engine may reuse @request. */
 	smp_store_release(&retain->in_flight, false);
 	/* A caller of paxos_retain_cancel() may be waiting. */
 	paxos_engine_wake(group);
@@ -149,7 +149,10 @@ void paxos_retain_poll(struct paxos_group *group)
 	u64 bound, through;
 
 	lockdep_assert_held(&group->lock);
-	/* A peer that was added without the flag could ask for a trim. */
+	/*
+	 * Only its owner trims an exclusive group.  A peer on which the group is not exclusive
+	 * could otherwise request a trim.
+	 */
 	if (group->exclusive)
 		return;
 	if (!group->viewed || group->phase != PAXOS_PHASE_RUNNING || group->failed ||
@@ -178,8 +181,9 @@ const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *g
 }
 
 /*
- * If a trim or skip past @slot is in flight, cancel it and return true.  It may still take
- * effect; the engine runs again once it has ended, and takes commands before it starts another.
+ * If a trim or skip past @slot is in flight, cancel it and return true.  The request may still take
+ * effect, so a command that must not overlap it has to wait.  When the request has ended, the
+ * engine runs again, and dispatches waiting commands before paxos_retain_poll() starts another.
  */
 bool paxos_retain_cancel(struct paxos_group *group, u64 slot)
 {

@@ -98,7 +98,7 @@ static void free_served(struct paxos_served *served)
 	kfree(served);
 }
 
-/* Report the reads that have ended to the core, once their last message has left the outbox. */
+/* Report the reads that have ended to the core, but only once the outbox is empty. */
 static void report_finished(struct paxos_group *group)
 {
 	struct paxos_server *server = &group->server;
@@ -132,7 +132,7 @@ bool paxos_serve_send(struct paxos_group *group, u64 live_bytes)
 	}
 	if (!READ_ONCE(group->server.finished))
 		return !list_empty(&group->server.outbox);
-	/* The core continues that feed in its next flush. */
+	/* A read has ended.  Run again, so that the core's next flush continues the peer's feed. */
 	report_finished(group);
 	return true;
 }

@@ -6,6 +6,9 @@
  * outputs: the transmitter, the log, outcome.c, serve.c, diskwork.c and the notices.  No output
  * steps the core, so a step never nests in another.
  *
+ * There is "no room" for an event if the core refuses it for lack of space, or if the transmitter
+ * could not hold the messages that it may produce.  group->blocked records that.
+ *
  * Everything here runs under the engine lock: in the engine thread, or in the watchdog's work
  * item while that thread is blocked.
  */

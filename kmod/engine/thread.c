@@ -180,7 +180,10 @@ static bool run_replica(struct paxos_group *group)
 		paxos_dispatch_due(group);
 	paxos_dispatch_take(group);
 	more = paxos_receive(group);
-	/* Unread ACKs would look like loss, but a flood must not stop the timers either. */
+	/*
+	 * While datagrams remain unread, delay the paths' timers, because an unread ACK would look
+	 * like loss.  The delay is bounded, so that a flood cannot stop the timers.
+	 */
 	if (group->now_us - (more ? BLOCKED_US : 0) >= paxos_paths_next_us(paths))
 		paxos_paths_expire(paths, group->now_us);
 	if (paths->work)

@@ -37,7 +37,8 @@ struct paxos_peer_address {
 
 struct paxos_peers {
 	spinlock_t lock;		/* protects the fields below; process context */
-	bool changed;			/* the engine has to call paxos_peers_collect() */
+	/* The engine has to call paxos_peers_collect().  It reads and sets this without @lock. */
+	bool changed;
 	/* When paxos_peers_poll() last checked for unresponsive nodes.  Under the engine lock. */
 	u64 polled_us;
 	struct paxos_peer_address at[PAXOS_PEERS_MAX];

@@ -128,7 +128,10 @@ bool paxos_keys_add(struct paxos_keys *keys, const u8 *file, const u8 *cluster, 
 		return false;
 	key->loaded = true;
 	key->id = *id;
-	/* A member that would accept any process's proposals cannot join an exclusive group. */
+	/*
+	 * An exclusive group derives a different secret.  A node on which the group is not
+	 * exclusive would accept any process's proposals, and is thereby kept out.
+	 */
 	if (file)
 		derive_secret(key->secret, file, keys->exclusive ? "sealexcl" : "seal....",
 			      cluster);

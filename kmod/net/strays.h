@@ -15,7 +15,7 @@ struct paxos_group;
 struct paxos_stray {
 	u64 count;
 	u64 last_us;
-	struct paxos_address source;
+	struct paxos_address source;	/* for UNSENT, the destination */
 	u16 node;			/* see enum paxos_stray_kind for its meaning; 0: none */
 	u8 why;				/* PAXOS_REFUSED_*, or an errno for UNSENT; 0: none */
 	u32 key;			/* for NO_KEY, the key id in the datagram */

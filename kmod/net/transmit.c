@@ -56,9 +56,9 @@ bool paxos_transmit_room(const struct paxos_transmit *transmit, bool bulk)
 }
 
 /*
- * Rule 7: send nothing until the superblocks record the loss of durable state.  A node that has
- * stopped sends nothing either, because one that was restored from a VM snapshot would reuse
- * nonces.
+ * Rule 7: send nothing until the superblocks record the loss of durable state.  A node also sends
+ * nothing after its journal has failed, or after it was restored from a VM snapshot, when it would
+ * reuse nonces.
  */
 static bool is_silent(const struct paxos_group *group)
 {
@@ -511,7 +511,7 @@ void paxos_transmit_durable(struct paxos_group *group)
 	}
 }
 
-/* Discard all held messages, because the journal has failed or the group is being freed. */
+/* Discard all held messages: after a journal failure or a loss of durable state, or at exit. */
 void paxos_transmit_drop_held(struct paxos_transmit *transmit)
 {
 	for (; transmit->held_head != transmit->held_tail; transmit->held_head++)

@@ -41,7 +41,7 @@ struct paxos_transmit {
 	struct paxos_held *held;	/* ring of PAXOS_HELD_MAX */
 	u32 held_head, held_tail;	/* oldest and next free entry; free running */
 	struct paxos_paths *paths;	/* owned by the replica */
-	u32 key;			/* id of the key that sealed the last burst */
+	u32 key;			/* sending key's id at the last paxos_transmit_due() */
 	bool spares;			/* paxos_spares_begin() was called */
 	u32 no_gso;			/* mask of members for which GSO has failed */
 	u64 no_gso_us;			/* time of the first of those failures */

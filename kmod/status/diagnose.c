@@ -193,7 +193,7 @@ static void explain_stall(const struct paxos_group *group, struct paxos_view *vi
 
 /*
  * Is this node behind its peers without making progress?  Being behind is normal under load, but
- * the commit point then advances.  If it does not although the peers are up, the messages that
+ * the commit index then advances.  If it does not although the peers are up, the messages that
  * carry the slots are being lost.  Updates group->stall.
  */
 static bool is_stuck(struct paxos_group *group, const struct paxos_view *view)

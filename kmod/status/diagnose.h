@@ -14,7 +14,7 @@ struct paxos_group;
 struct paxos_stall {
 	u64 slot;			/* oldest undecided slot of this leader; 0: none */
 	u64 since_us;			/* when @slot last changed */
-	u64 commit;			/* this node's commit point in the last view */
+	u64 commit;			/* this node's commit index in the last view */
 	u64 behind_us;			/* since when peers are ahead and @commit is unchanged */
 	/* How often the engine was recently late for a tick, when it last was, and by how much. */
 	u32 late;
@@ -28,7 +28,7 @@ bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 void paxos_diagnose_late(struct paxos_group *group, u64 late_us);
 u8 paxos_diagnose_room(const struct paxos_group *group);
 
-/* The highest commit point among the peers that are up. */
+/* The highest commit index among the peers that are up. */
 static inline u64 paxos_others_commit(const struct paxos_view *view)
 {
 	u64 commit = 0;

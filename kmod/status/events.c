@@ -115,8 +115,10 @@ static const char *blocking_claim(const struct paxos_group *group)
 
 static void report_room(struct paxos_group *group)
 {
-	struct paxos_group_event news = { .type = PAXOS_HAPPENED_ROOM,
-	.now = group->published.room };
+	struct paxos_group_event news = {
+		.type = PAXOS_HAPPENED_ROOM,
+		.now = group->published.room
+	};
 
 	if (news.now == group->events.room)
 		return;
@@ -150,8 +152,10 @@ static void report_filling(struct paxos_group *group)
 static void report_slots(struct paxos_group *group, const struct paxos_view *view)
 {
 	struct paxos_group_event trimmed = { .type = PAXOS_HAPPENED_TRIMMED, .number = view->trim };
-	struct paxos_group_event damaged = { .type = PAXOS_HAPPENED_DAMAGED,
-	.number = view->damaged };
+	struct paxos_group_event damaged = {
+		.type = PAXOS_HAPPENED_DAMAGED,
+		.number = view->damaged
+	};
 	struct paxos_events *events = &group->events;
 
 	if (view->trim != events->trim && events->has_baseline)
