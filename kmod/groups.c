@@ -61,13 +61,13 @@ bool paxos_group_is_being_added(struct net *net, const char *name)
 {
 	struct paxos_net *pn = paxos_net(net);
 	struct paxos_group *group;
-	bool coming = false;
+	bool adding = false;
 
 	rcu_read_lock();
 	list_for_each_entry_rcu(group, &pn->groups, list)
-		coming |= !READ_ONCE(group->ready) && !strcmp(group->name, name);
+		adding |= !READ_ONCE(group->ready) && !strcmp(group->name, name);
 	rcu_read_unlock();
-	return coming;
+	return adding;
 }
 
 void paxos_group_unlist(struct paxos_net *pn, struct paxos_group *group)

@@ -36,8 +36,8 @@ struct paxos_engine {
 	bool write;
 
 	/* The journal's used bytes and trim point from which fx->journal_* were last computed. */
-	u64 room_used;
-	u64 room_trimmed;
+	u64 space_used;
+	u64 space_trimmed;
 
 	/* Bytes of values delivered since the last paxos_serve_send(); they set its budget. */
 	u64 delivered_bytes;

@@ -50,10 +50,10 @@ static void update_journal_space(struct paxos_group *group)
 	u64 trimmed = paxos_journal_trimmed(group->journal);
 	u64 used = paxos_journal_used(group->journal);
 
-	if (used == group->engine.room_used && trimmed == group->engine.room_trimmed)
+	if (used == group->engine.space_used && trimmed == group->engine.space_trimmed)
 		return;
-	group->engine.room_used = used;
-	group->engine.room_trimmed = trimmed;
+	group->engine.space_used = used;
+	group->engine.space_trimmed = trimmed;
 	group->fx->journal_used = div64_u64(used * 1000, paxos_journal_size(group->journal));
 	group->fx->journal_filling = paxos_journal_filling(group->journal);
 	group->fx->journal_full = paxos_journal_full(group->journal);

@@ -275,7 +275,7 @@ static enum paxos_traffic traffic_of(struct paxos_group *group, u32 member, u8 t
 	if (!paxos_message_is_bulk(type))
 		return PAXOS_TRAFFIC_CONTROL;
 	return paxos_reliable(group->transmit.paths, member) ? PAXOS_TRAFFIC_WINDOWED :
-							       PAXOS_TRAFFIC_UNLIMITED;
+							       PAXOS_TRAFFIC_NO_WINDOW;
 }
 
 /* Send @burst.  If it is @queued on its receivers' paths, report its counters to them. */
