@@ -76,7 +76,7 @@ enum paxos_outcome {
 	PAXOS_OUTCOME_CHOSEN,		/* success: the value was chosen, or the command is done */
 	PAXOS_OUTCOME_UNKNOWN,		/* it may have taken effect, or may yet (rule 11) */
 	PAXOS_OUTCOME_WITHDRAWN,	/* it has not taken effect, and never will */
-	PAXOS_OUTCOME_FULL,		/* withdrawn because the journal is full */
+	PAXOS_OUTCOME_FULL,		/* this attempt was not sent, for lack of journal space */
 	PAXOS_OUTCOME_STALE,		/* a client's proposal is too old: PAXOS_WHY_SUPERSEDED */
 	PAXOS_OUTCOME_REFUSED,		/* the command is not possible now; @why has the reason */
 };

@@ -513,7 +513,7 @@ static bool step_fits(const struct paxos_replica *r, const struct paxos_event *e
 {
 	u32 records = PAXOS_STEP_RECORDS, bytes = PAXOS_STEP_BYTES, arena = STEP_ARENA;
 
-	/* A timeout writes and sends nothing, so it does not wait for a hung disk. */
+	/* CANCEL writes and sends nothing, so a request can time out even if the disk hangs. */
 	if (event->type == PAXOS_EVENT_CANCEL)
 		return fx->answers + STEP_ANSWERS <= PAXOS_ANSWERS_MAX;
 	/* Rule 7: flush must first ask the caller to mark the superblocks as forgotten. */
@@ -524,7 +524,7 @@ static bool step_fits(const struct paxos_replica *r, const struct paxos_event *e
 	    (event->message->type == PAXOS_ACCEPT || event->message->type == PAXOS_LEARNT)) {
 		records += event->message->items;
 		bytes += event->message->length;
-		/* Dropping it would leave a gap in the sender's stream. */
+		/* Wait for room in the ring: a dropped slot would leave a gap in the stream. */
 		if (event->message->items &&
 		    paxos_slots_blocked(r, first_slot(event->message) + event->message->items - 1))
 			return false;
@@ -711,7 +711,8 @@ void paxos_replica_hard_state(const struct paxos_replica *r, struct paxos_hard_s
 /*
  * Build the header of a datagram of @type for member @to.  The caller adds the message and fragment
  * fields.  A HELLO is addressed to the newest session seen in a HELLO, and uses wire format 1
- * because that session's formats are unknown.  All other types go to the established session.
+ * because that session's formats are unknown; a caller that encrypts changes that to format 2.  All
+ * other types go to the established session.
  */
 void paxos_replica_hdr(const struct paxos_replica *r, u32 to, u8 type, struct paxos_hdr *hdr)
 {

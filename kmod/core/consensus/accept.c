@@ -87,7 +87,10 @@ void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u
 		return;
 	}
 	paxos_peer_on_space_report(r, m, from);
-	/* Count this as a HEARTBEAT_ACK, which under load may wait behind many ACCEPTEDs. */
+	/*
+	 * The peer still follows this leader, and under load its HEARTBEAT_ACK may wait behind many
+	 * ACCEPTEDs.  This keeps the leader from stepping down, but confirms no barrier.
+	 */
 	r->peer[from].acked_us = r->now_us;
 	while (paxos_message_next(m, &cursor, &item)) {
 		slot = port_max(item.slot, r->commit + 1);
@@ -130,7 +133,10 @@ void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx, stru
 	if (!a->open)
 		return;
 	a->open = false;
-	/* Does every live member get the commit index?  (Rule 5: see paxos_accept_decides().) */
+	/*
+	 * No commit notice is needed if every member in paxos_feed_live() gets this commit index.
+	 * paxos_accept_decides() explains why the index is safe to announce (rule 5).
+	 */
 	if (!(paxos_feed_live(r) & ~a->to))
 		r->commit_sent = r->commit;
 	/* There may be no receiver, as in a group of one node. */

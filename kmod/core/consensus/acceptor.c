@@ -11,9 +11,9 @@
  * is refused (rule 6).  A PREPARE for the ballot that is already promised is answered again,
  * because the reply may have been lost.
  *
- * This file owns @r->acceptor.  Its handlers run in the step for a PREPARE or ACCEPT, and the flush
- * sends the parts of a PROMISE.  The votes for this node's own ballot are cast in prepare.c and
- * propose.c.
+ * This file owns @r->acceptor, except for @ballot_used (prepare.c).  Its handlers run in the step
+ * for a PREPARE or ACCEPT, and the flush sends the parts of a PROMISE.  The votes for this node's
+ * own ballot are cast in prepare.c and propose.c.
  */
 #include "../state/state.h"
 
@@ -67,7 +67,10 @@ void paxos_acceptor_written(struct paxos_replica *r)
 	paxos_durable_advance(&r->acceptor.promised, r->journal.durable_lsn);
 }
 
-/* Discard the frozen reply and its references to values.  The promised ballot is unchanged. */
+/*
+ * Discard the reply to the last PREPARE (see freeze_promise()) and its references to values.  The
+ * promised ballot is unchanged.
+ */
 void paxos_acceptor_discard_reply(struct paxos_replica *r)
 {
 	struct paxos_promise *promise = &r->acceptor.promise;

@@ -40,9 +40,9 @@
 /*
  * An ACCEPT or FORWARD is closed at this size; an ACCEPT also at this number of slots.  Large
  * messages are cheap: lost fragments are retransmitted singly, and an acceptor writes once for the
- * whole message.  But every value in one waits for its last fragment, and each host's copy waits
- * for the previous host's.  An ACCEPT therefore holds at most half of the values that many
- * concurrent writers have in flight (measured with tests/sim/load).
+ * whole message.  But every value waits for the message's last fragment, and the copies for the
+ * peers are sent one after another.  The limits therefore split the values that many concurrent
+ * writers have in flight into at least two ACCEPTs (measured with tests/sim/load).
  */
 #define PAXOS_BODY_TARGET	24576u
 #define PAXOS_BODY_SLOTS	64u
@@ -147,7 +147,7 @@ struct paxos_waiting {
 	struct paxos_value value;
 	u64 cookie;			/* identifies the request */
 	u64 client, sequence;		/* the client's own id for it; 0: it has none */
-	u64 epoch;			/* the last in which it was found undelivered (clients.c) */
+	u64 epoch;			/* when it was last found undelivered (format/clients.c) */
 	u8 type;			/* PAXOS_ENTRY_VALUE, or CONFIG from membership.c */
 };
 
@@ -181,7 +181,7 @@ struct paxos_pending {
 struct paxos_learner_state {
 	u64 heard_ballot;		/* the highest such ballot */
 	u64 heard_commit;		/* the highest commit index at @heard_ballot */
-	u64 behind_us;			/* if that is above this node's: since when */
+	u64 behind_us;			/* since when @heard_commit has exceeded @r->commit */
 };
 
 /* This node's newest LEARN for missing slots. */

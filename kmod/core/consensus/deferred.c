@@ -12,6 +12,7 @@
  */
 #include "../state/state.h"
 
+/* A batch here is the set of held slots that are sent together, not a journal batch. */
 #define BATCH_US	500u	/* a proposal this long after a batch triggers the next one */
 #define HOLD_US		PAXOS_COMMIT_NOTICE_US	/* the longest that a batch is held */
 #define VALUE_BYTES	512u	/* encrypting a larger value twice costs more than a reply */

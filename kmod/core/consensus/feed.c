@@ -26,7 +26,10 @@ static void begin_feed(struct paxos_replica *r, u8 to, u64 from, u64 last)
 
 void paxos_feed_end(struct paxos_replica *r, unsigned int member)
 {
-	/* The member got no commit notices while its feed followed the log, so cause another. */
+	/*
+	 * The member got no commit notices while its feed followed the log.  Lowering @commit_sent
+	 * makes another notice due.
+	 */
 	if (r->feeds.following & paxos_bit(member) && r->commit_sent == r->commit && r->commit_sent)
 		r->commit_sent--;
 	r->feeds.active &= ~paxos_bit(member);

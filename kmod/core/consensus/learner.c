@@ -175,8 +175,8 @@ void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 
 /*
  * Record the commit index of an idle node, so that a restart can deliver through it.  This is
- * delayed because, under load, the next batch carries the index without an extra write.  A nearly
- * full journal gets the record only if no trim is possible without it (rule 6).
+ * delayed because, under load, the next batch carries the index without an extra write.  An
+ * exhausted journal gets the record only if no trim is possible without it (rule 6).
  */
 void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {

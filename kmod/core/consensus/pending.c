@@ -92,6 +92,7 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 		answer_unsent(fx, waiting, PAXOS_OUTCOME_WITHDRAWN);
 		return true;
 	}
+	/* A client's sequence number must be from 1 to PAXOS_SLOT_LIMIT. */
 	if (waiting->client && waiting->sequence - 1 >= PAXOS_SLOT_LIMIT) {
 		answer_delivered(fx, cookie, true, 0);
 		return true;

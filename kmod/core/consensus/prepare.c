@@ -172,10 +172,12 @@ void paxos_prepare_forget_member(struct paxos_replica *r, unsigned int member)
 }
 
 /*
- * An entry is known to be chosen, and is held at @ballot.  Give up any lower ballot of this node's
- * own, and use only higher ones later.  If this node proposed the entry again at a lower ballot,
- * peers would take that for the ballot that chose it.  They could then mistake a copy accepted at a
- * ballot in between for the chosen entry (holds_chosen() in catchup.c).
+ * A peer or the journal holds a chosen entry at @ballot.  Give up any lower ballot of this node's
+ * own, and use only higher ones later.
+ *
+ * Otherwise this node could propose the entry again at a lower ballot b, and then report it as
+ * chosen at b.  A peer could then mistake its own copy, accepted between b and @ballot, for the
+ * chosen entry (holds_chosen() in catchup.c).
  */
 void paxos_prepare_saw_chosen(struct paxos_replica *r, u64 ballot)
 {

@@ -126,6 +126,7 @@ static bool propose_recovered(struct paxos_replica *r, struct paxos_effects *fx,
 		entry = recovered_entry(r, r->proposer.next_slot);
 		if (!propose_entry(r, fx, a, &entry))
 			return false;
+		/* The first slot after the reported ones holds this ballot's no-op. */
 		if (r->proposer.next_slot > r->phase1.reported_slot + 1)
 			r->proposer.noop_due = false;
 	}

@@ -56,7 +56,10 @@ static bool hears_leader(const struct paxos_replica *r)
 		r->drained_us < r->election.leader_heard_us + paxos_election_us(r));
 }
 
-/* On a thin link, large promises take longer than a timeout.  A new election would start over. */
+/*
+ * Is a promise to or from this node still making progress?  On a thin link, a large one takes
+ * longer than an election timeout, and a new election would restart its transfer.
+ */
 static bool phase_1_is_moving(const struct paxos_replica *r)
 {
 	u64 since_us = r->now_us - port_min(r->now_us, paxos_election_us(r) / 2);
@@ -162,7 +165,7 @@ static void leader_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_heartbeat_send(r, fx);
 }
 
-/* The time that phase 1 may spend writing, beyond the half timeout that is always there. */
+/* Extra time for phase 1 on slow disks.  The election timer covers half a timeout of writing. */
 static u64 disk_allowance_us(const struct paxos_replica *r)
 {
 	u64 writing_us = PAXOS_PHASE_1_WRITES * paxos_latency_of_quorum(r);

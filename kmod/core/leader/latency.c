@@ -11,11 +11,11 @@
  */
 #include "../state/state.h"
 
-#define PERIOD_US	250000u		/* the minimum; a period needs at least one write */
-#define SLOW_FACTOR	4u		/* a slow write takes this many times as long, */
-#define SLOW_MARGIN_US	5000u		/* and this much longer than that */
+#define PERIOD_US	250000u		/* a period lasts at least this long, and has a write */
+#define SLOW_FACTOR	4u		/* a slow write takes this many times a fast one's time, */
+#define SLOW_MARGIN_US	5000u		/* plus this margin */
 #define SLOW_PERIODS	3u
-#define HOLD_US		30000000ull	/* doubles with each strike */
+#define HOLD_US		30000000ull	/* see extend_slow_hold(); doubles with each strike */
 #define STRIKES_MAX	5u
 
 /* @writes more journal writes have completed, which took the device @total_us together. */

@@ -132,7 +132,10 @@ bool paxos_health_changed(struct paxos_replica *r)
 	return r->health != before;
 }
 
-/* Would another of the @able voters still reach a majority if this node stopped? */
+/*
+ * Would another of the @able voters still reach a majority if this node stopped?  A peer's link
+ * count omits the peer itself, and is assumed to include this node if this node is in @able.
+ */
 static bool has_successor(const struct paxos_replica *r, u32 able)
 {
 	u32 self = paxos_bit(r->self);

@@ -143,12 +143,12 @@ struct paxos_replica {
 
 	/* Members.  members.c derives the masks from the two configurations in @table. */
 	u8 self;			/* this node's index */
-	u8 members;			/* one past the highest index that was ever used */
+	u8 members;			/* not a mask: one past the highest index ever used */
 	u8 next_index;			/* where the search for a free index begins */
 	struct paxos_member member[PAXOS_MEMBERS_MAX];
 	struct paxos_peer peer[PAXOS_MEMBERS_MAX];
 	struct paxos_quorum older, newest;	/* equal once the newest change is complete */
-	u32 voters;			/* of the configurations of the undelivered slots */
+	u32 voters;			/* mask of the voters that govern any undelivered slot */
 	u32 other_members;		/* the members of @older or @newest, except this node */
 	u64 complete;			/* the slot of the newest complete change (rule 13) */
 	u64 complete_reported;		/* the slot in the last COMPLETE notice */

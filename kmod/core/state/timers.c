@@ -30,7 +30,10 @@ bool paxos_retry_accept(const struct paxos_replica *r, unsigned int member,
 {
 	if (r->now_us - at->sent_us < paxos_retry_us(r, member, at->resent))
 		return false;
-	/* A repetition restarts the wait for all members, so one that is down must cause none. */
+	/*
+	 * All members share @at->sent_us.  Repeating to a member that is down would therefore delay
+	 * the retries to the others.
+	 */
 	if (!paxos_reliable(&r->paths, member))
 		return paxos_in_contact(r, member);
 	if (!(paxos_feed_live(r) & paxos_bit(member)) ||
