@@ -178,7 +178,7 @@ void paxos_accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct
  * Send the members @to one ACCEPT with this ballot's proposals from slot @from on, skipping those
  * that all of them have accepted.  Returns the slot at which to continue.
  */
-u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from)
+u64 paxos_accept_stream(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from)
 {
 	struct paxos_accepts a = {};
 	struct paxos_slot *at;

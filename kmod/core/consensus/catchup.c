@@ -258,7 +258,7 @@ static void fill_gap(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /* A commit notice can overtake the leader's stream, so only a gap in the stream itself counts. */
-static void repair_stream(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
+static void fill_stream_gap(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
 {
 	if (has_gap(r, leader) && !fetch_stuck(r) && r->peer[leader].trim <= r->commit &&
 	    (!r->fetch.through || r->fetch.peer == leader))
@@ -287,7 +287,7 @@ void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		fetch_reported(r, fx);
 	leader = paxos_leader(r);
 	if (can_stream(r, leader) && r->peer[leader].stream_slot)
-		repair_stream(r, fx, leader);
+		fill_stream_gap(r, fx, leader);
 	else if (r->learner.heard_commit > r->commit)
 		fill_gap(r, fx);
 }

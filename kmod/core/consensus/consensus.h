@@ -252,7 +252,7 @@ void paxos_prepare_tick(struct paxos_replica *r, struct paxos_effects *fx);
 /* faulty.c */
 bool paxos_faulty_report(struct paxos_replica *r, u64 slot, u64 ballot, u8 member);
 void paxos_faulty_forget_reports(struct paxos_replica *r, u8 member);
-bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot);
+bool paxos_faulty_allows(const struct paxos_replica *r, u64 slot);
 u64 paxos_faulty_blocked(const struct paxos_replica *r);
 
 /* propose.c */
@@ -275,7 +275,7 @@ void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx,
 			 struct paxos_accepts *a);
 void paxos_accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct paxos_accepts *a,
 		       const struct paxos_slot *slot, u32 to);
-u64 paxos_accept_replay(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from);
+u64 paxos_accept_stream(struct paxos_replica *r, struct paxos_effects *fx, u32 to, u64 from);
 void paxos_accept_announce(struct paxos_replica *r, struct paxos_effects *fx, u8 to);
 void paxos_accept_tick(struct paxos_replica *r, struct paxos_effects *fx);
 

@@ -55,7 +55,7 @@ static void send_deferred(struct paxos_replica *r, struct paxos_effects *fx)
 
 	while (deferred->from < r->proposer.next_slot &&
 	       paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX))
-		deferred->from = paxos_accept_replay(r, fx, deferred->members, deferred->from);
+		deferred->from = paxos_accept_stream(r, fx, deferred->members, deferred->from);
 	deferred->members = 0;
 	deferred->sent_us = r->now_us;
 }

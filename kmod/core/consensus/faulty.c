@@ -39,7 +39,7 @@ void paxos_faulty_forget_reports(struct paxos_replica *r, u8 member)
  * the slot's configuration, without the members that report FAULTY at a higher ballot than any
  * intact entry.  Such a member may have been part of a majority that chose the value it lost.
  */
-bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot)
+bool paxos_faulty_allows(const struct paxos_replica *r, u64 slot)
 {
 	const struct paxos_slot *at = paxos_slot_at(r, slot);
 	u64 intact = at ? at->report_ballot : 0;
@@ -60,7 +60,7 @@ bool paxos_faulty_decided(const struct paxos_replica *r, u64 slot)
 u64 paxos_faulty_blocked(const struct paxos_replica *r)
 {
 	if (!paxos_leads(r) || r->proposer.next_slot > r->delivered + PAXOS_WINDOW ||
-	    paxos_faulty_decided(r, r->proposer.next_slot))
+	    paxos_faulty_allows(r, r->proposer.next_slot))
 		return 0;
 	return r->proposer.next_slot;
 }

@@ -146,7 +146,7 @@ static void advance_feed(struct paxos_replica *r, struct paxos_effects *fx, u8 t
 	u64 last = port_min(feed->last, r->delivered);
 
 	if (feed->next > last && leads && feed->next < r->proposer.next_slot) {
-		feed->next = paxos_accept_replay(r, fx, paxos_bit(to), feed->next);
+		feed->next = paxos_accept_stream(r, fx, paxos_bit(to), feed->next);
 		feed->announced = false;
 	} else if (feed->next > last) {
 		paxos_feed_end(r, to);

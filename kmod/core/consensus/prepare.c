@@ -216,7 +216,7 @@ static bool merge_part(struct paxos_replica *r, const struct paxos_message *m, u
  * Rule 4: a PROMISE counts only for this node's current ballot, and once for each member.  It must
  * also cover every slot in which this node may still propose.
  */
-static bool promise_fits(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
+static bool promise_counts(const struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	return r->role != PAXOS_ROLE_FOLLOWER && r->ballot && m->ballot == r->ballot &&
 	       m->slot && m->slot <= r->commit + 1 && !(r->phase1.promises & paxos_bit(from));
@@ -248,7 +248,7 @@ void paxos_on_promise(struct paxos_replica *r, const struct paxos_message *m, u8
 	struct paxos_collected *c = &r->peer[from].collected;
 	bool full;
 
-	if (!promise_fits(r, m, from) || !collect_part(r, m, from))
+	if (!promise_counts(r, m, from) || !collect_part(r, m, from))
 		return;
 	if (!merge_part(r, m, from)) {
 		full = r->phase1.faults == PAXOS_FAULTS_MAX;

@@ -101,14 +101,14 @@ static struct paxos_entry recovered_entry(struct paxos_replica *r, u64 slot)
 /*
  * May the leader propose in its next slot?  The slot must be in the window, which is also the alpha
  * of rule 13, so its configuration is known.  A majority of that configuration must have promised.
- * promise_fits() has checked that each of those promises covers the slot.
+ * promise_counts() has checked that each of those promises covers the slot.
  */
 static bool may_propose(struct paxos_replica *r)
 {
 	return r->proposer.next_slot <= r->delivered + PAXOS_WINDOW &&
 	       r->proposer.open_bytes < r->proposer.open_limit &&
 	       paxos_is_majority(r, r->proposer.next_slot, r->phase1.promises) &&
-	       paxos_faulty_decided(r, r->proposer.next_slot);
+	       paxos_faulty_allows(r, r->proposer.next_slot);
 }
 
 /*
