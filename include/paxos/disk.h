@@ -13,7 +13,7 @@
  *	ring end ..		unused (format --size)
  *	last 8192 bytes		superblock copies 2 and 3
  *
- * The end of the device is rounded down to a multiple of 4 KiB.
+ * The end is that of the device when it was formatted, rounded down to a multiple of 4 KiB.
  *
  * The including file provides the byte order conversions; linux/types.h provides the __le types.
  * crc32c means the Castagnoli polynomial with seed ~0 and a final inversion, as in RFC 3720: the

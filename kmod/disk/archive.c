@@ -6,8 +6,8 @@
  * index element changes only when that batch is durable, so a reader always finds a complete
  * batch.  Until then, log.c keeps the value in memory.
  *
- * Replay and the write completion handler, which runs in any context, update the index.  It is
- * read locklessly.  Reading a slot sleeps, and the archive's mutex serializes the readers.  The
+ * Replay and the write completion handler, which runs in any context, update the index.  They take
+ * no lock to do so.  Reading a slot sleeps, and the archive's mutex serializes the readers.  The
  * last batch read and the data after it stay cached, so reading slots in order costs one transfer
  * per 256 KiB.  Freeing ring space invalidates the cache, because a new batch may then be written
  * to a cached address.

@@ -238,7 +238,7 @@ static bool is_media_error(int err)
  * @bytes: a multiple of PAXOS_BLOCK_SIZE
  *
  * After a media error, the range is read again block by block.  Each sector of an unreadable
- * block is marked in @data with paxos_sector_unreadable().
+ * block is marked in @data with paxos_sector_unreadable().  This is unrelated to paxosctl salvage.
  *
  * Return: 0, or a negative error if the device as a whole is failing.
  */

@@ -182,7 +182,7 @@ void paxos_journal_close(struct paxos_journal *journal)
  * @journal: open journal
  *
  * The cluster, node and disk ids never change.  The other fields change only in
- * paxos_journal_begin(), _replay(), _trim(), _set_format(), _claims() and _forget().
+ * paxos_journal_begin(), _replay(), _trim(), _set_format(), _set_claims() and _forget().
  *
  * Return: the in-memory copy of the superblock.
  */

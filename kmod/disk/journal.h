@@ -41,7 +41,7 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
  */
 void paxos_journal_close(struct paxos_journal *journal);
 
-/* Free the memory that was idle since the last call; with @reserve, allocate all of it. */
+/* Free the memory that was idle since the last call, or with @reserve, preallocate all memory. */
 void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve);
 
 /* Return the authoritative superblock. */
@@ -55,11 +55,12 @@ int paxos_journal_begin(struct paxos_journal *journal, u64 nonce);
 
 /*
  * Replay the ring into @replica and @log, then rewrite the records of the last batch with
- * PREFLUSH|FUA.  On success, everything that was read is durable, and the batch of @fx is started
- * with the next sequence number.  -EUCLEAN means that the node has lost durable state and that
- * the superblock already records this; *@why describes the damage.  *@progress runs from 0 to
- * 100.  Setting *@stop aborts the replay with -EINTR.  After any error the journal must not be
- * written, but the slots delivered so far can be read.
+ * PREFLUSH|FUA (or only flush and save the promise, if the journal is low).  On success, everything
+ * that was read is durable, and the batch of @fx is started with the next sequence number.
+ * -EUCLEAN means that the node has lost durable state and that the superblock already records this;
+ * *@why describes the damage.  *@progress runs from 0 to 100.  Setting *@stop aborts the replay
+ * with -EINTR.  After any error the journal must not be written, but the slots delivered so far can
+ * be read.
  */
 int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *replica,
 			 struct paxos_effects *fx, struct paxos_log *log, u8 *progress,
@@ -94,7 +95,7 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
 void paxos_journal_submit(struct paxos_journal *journal);
 
 bool paxos_journal_busy(const struct paxos_journal *journal);	/* a write is in flight */
-u64 paxos_journal_waits_us(const struct paxos_journal *journal, u64 now_us);
+u64 paxos_journal_waits_us(const struct paxos_journal *journal, u64 now_us);	/* its age */
 int paxos_journal_error(const struct paxos_journal *journal);	/* 0, or a permanent error */
 u64 paxos_journal_durable(const struct paxos_journal *journal);	/* LSN */
 bool paxos_journal_trim_due(const struct paxos_journal *journal);
@@ -109,9 +110,10 @@ u64 paxos_journal_trimmed(const struct paxos_journal *journal);	/* last trimmed 
 const char *paxos_journal_device(const struct paxos_journal *journal);
 
 /*
- * Set the callback for a read that finds a slot's value lost (rule 9); the engine then passes
- * PAXOS_EVENT_REPAIR to the core.  The callback runs in process context, possibly concurrently
- * and repeatedly for one slot.  It must only record the slot and wake a thread.
+ * Set the callback for a read that finds a slot's value (rule 9) or its whole record lost; the
+ * engine then passes PAXOS_EVENT_REPAIR to the core.  The callback runs in process context,
+ * possibly concurrently and repeatedly for one slot.  It must only record the slot and wake a
+ * thread.
  */
 void paxos_journal_on_lost(struct paxos_journal *journal, void (*lost)(void *, u64), void *data);
 

@@ -8,9 +8,8 @@
  *
  * A slot may be delivered before its record is durable on this node.  Until then, the journal has
  * either no record of the slot or an older accepted value.  A slot is therefore evicted from
- * memory only when the batch that was being filled at its delivery is durable.  The extra space
- * for this is bounded by the capacity of two batches, plus the slots that may wait for one of
- * them.
+ * memory only when the batch that was being filled at its delivery is durable.  The cache thus
+ * grows while the journal lags; RING_SLOTS is its bound.
  *
  * Readers copy a slot under a briefly held spinlock, and the engine advances @oldest under the
  * same lock.  The evicted ring elements then belong to the engine, which puts their buffers and

@@ -3,12 +3,12 @@
  * Marks are the positions in the ring where replay could begin.  This file maintains them,
  * advances the start of the journal, and makes the other superblock updates of a running node.
  *
- * After a trim through slot T, a batch is needed only if it or an earlier batch holds a record of
- * a slot above T that has not been rewritten since (core/snapshot/renew.c).  Marks locate the
- * first needed batch without reading the ring.  The ring is divided into intervals, and the first
- * batch of each interval is marked with the highest slot recorded before it.  Only a prefix of
- * the journal is ever dropped, so replay from a marked batch sees either all records of a slot or
- * none that matters.
+ * After a trim through slot T, replay needs the journal from the first batch that holds a record of
+ * a slot above T.  Records that a renewal has rewritten (core/snapshot/renew.c) do not count.
+ * Marks locate the first needed batch without reading the ring.  The ring is divided into
+ * intervals, and the first batch of each interval is marked with the highest slot recorded before
+ * it.  Only a prefix of the journal is ever dropped, so replay from a marked batch sees either all
+ * records of a slot or none that matters.
  *
  * The other state that a startup needs survives the trim.  Every batch holds the promise and the
  * highest ballot used.  The TABLE batch, which is kept, holds the membership and deduplication
@@ -199,7 +199,7 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 	smp_store_release(&journal->freed,
 			  journal->freed + paxos_ring_distance(&journal->ring, from,
 							       start.address));
-	/* Pairs with paxos_journal_renew_due(): the space is freed before the table is published. */
+	/* Pairs with paxos_journal_renew_due(): free the space before publishing the table. */
 	smp_store_release(&journal->marks.super_table, table->address);
 	return 0;
 }
@@ -227,10 +227,11 @@ int paxos_journal_begin(struct paxos_journal *journal, u64 nonce)
 			  journal->supers.stale);
 	paxos_super_new_incarnation(draft, nonce);
 	/*
-	 * Use a table with sequence 0, which leaves the start unchanged, in two cases.  Without a
-	 * trim point the whole journal is needed, because the peers' last reported state is
-	 * rewritten only after a table.  If the newest table is above the trim point, the core
-	 * reports it once it runs, and paxos_journal_trim() then advances the start.
+	 * In two cases the start must not advance, so pass the superblock's table with sequence 0,
+	 * for which find_start() finds no mark.  Without a trim point the whole journal is needed,
+	 * because the peers' last reported state is rewritten only after a table.  If the newest
+	 * table is above the trim point, the core reports it once it runs, and paxos_journal_trim()
+	 * then advances the start.
 	 */
 	if (!draft->trim || table.before != le64_to_cpu(draft->trim))
 		table = (struct paxos_mark) {
@@ -301,8 +302,8 @@ int paxos_journal_forget(struct paxos_journal *journal)
  * @journal: open journal
  * @log_format: the log format version that the journal is about to use
  *
- * Modules without @log_format then refuse the disk.  Otherwise they would mistake the new records
- * for corruption.  Process context, one caller at a time; sleeps.
+ * Modules without @log_format then refuse the disk.  Otherwise they could misread the new records.
+ * Process context, one caller at a time; sleeps.
  *
  * Return: 0 when all superblock copies have at least this version, or a negative error, in which
  * case the journal has failed.

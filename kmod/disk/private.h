@@ -50,7 +50,7 @@ struct paxos_archive {
 	 * none.  It is set when that batch is durable.
 	 *
 	 * The journal's writer allocates a chunk before it writes any slot of that chunk.  It
-	 * frees unused chunks with both locks held and no write in flight.
+	 * frees unused chunks with @lock and @trim_lock held, and no write in flight.
 	 */
 	u32 **index;
 	u64 slots;			/* capacity of @index in slots, a power of two */
@@ -80,7 +80,11 @@ struct paxos_marks {
 	u32 count;			/* number of intervals in the ring */
 	u32 last;			/* interval of the newest batch; @count: none yet */
 	spinlock_t lock;		/* IRQ-safe; protects @mark, @table and @confirmed */
-	struct paxos_mark *mark;	/* per interval: its first batch in this pass of the ring */
+	/*
+	 * One mark per interval: its first batch in this pass of the ring, or a later TABLE batch
+	 * that needs no earlier batch.
+	 */
+	struct paxos_mark *mark;
 	struct paxos_mark table;	/* newest durable TABLE batch; .before is its slot */
 	struct paxos_super confirmed;	/* PEER and CONFIRMED records, for the superblock */
 	u64 super_table;		/* address of the superblock's TABLE batch */

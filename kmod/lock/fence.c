@@ -5,7 +5,8 @@
  * which catches a child that was being forked during the sweep.
  *
  * A sweep visits every thread on the host.  All fences share one timer, and a sweep covers all that
- * have fired, so that many holders need only one sweep.  It delays the timer by its duration.
+ * have fired, so that many holders need only one sweep.  A deadline that passes during a sweep is
+ * handled after it.
  *
  * The timer runs in hard interrupt context, so a raw spinlock protects the lists of fences.  On
  * PREEMPT_RT signals cannot be sent from a hard interrupt.  The timer wakes a thread with the
@@ -74,7 +75,10 @@ static bool is_populated(const struct lock_fence *fence)
 	return cgroup_is_populated(fence->cgroup);
 }
 
-/* Most threads are in the same cgroup as the one before, so @spared saves searching the fences. */
+/*
+ * Kill @thread if a fired fence covers it.  *@spared caches the last cgroup that no fence covered,
+ * because consecutive threads are usually in the same cgroup.
+ */
 static void sweep_thread(struct task_struct *thread, struct cgroup **spared)
 {
 	struct cgroup *cgroup = domain_of(thread);
@@ -160,8 +164,8 @@ static bool is_over(struct lock_fence *fence)
 }
 
 /*
- * Returns true if the fence needs a sweep now.  One that has fired is examined even if it is not
- * due, because the sweeps of other fences keep postponing it.
+ * Returns true if the fence needs a sweep now.  A fence that has fired is examined even if it is
+ * not due, because each sweep for another fence postpones its @due_ms.
  */
 static bool check_fence(struct lock_fence *fence, u64 now)
 {
@@ -269,7 +273,10 @@ void lock_fence_fd_closed(struct lock_fence *fence)
 	set_bit(FENCE_FD_CLOSED, &fence->flags);
 }
 
-/* Is there nothing left to kill?  A task leaves its cgroup after it has closed its files. */
+/*
+ * True if the descriptor is closed and nothing is left to kill.  A task leaves its cgroup after it
+ * has closed its files.
+ */
 bool lock_fence_is_over(struct lock_fence *fence)
 {
 	unsigned long flags;

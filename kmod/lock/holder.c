@@ -104,7 +104,7 @@ static int enqueue_claim(struct lock_holder *holder)
 	return err;
 }
 
-/* Nothing can fail once the claim is queued, because it may be granted at any time. */
+/* Queue the claim last: it may be granted at once, so no later step may fail. */
 static int install_hold_fd(struct lock_holder *holder)
 {
 	int err, fd = get_unused_fd_flags(O_CLOEXEC);

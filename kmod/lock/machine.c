@@ -54,7 +54,7 @@ static void set_state(struct lock_machine *m, struct lock_claim *claim, enum pax
 	claim->state = state;
 }
 
-/* @owner must be random: ids are never reused.  Apply the log from slot 1. */
+/* @owner must be random: ids are never reused.  The caller then applies the log from slot 1. */
 void lock_init(struct lock_machine *m, u16 node, u64 owner)
 {
 	memset(m, 0, sizeof(*m));
@@ -264,7 +264,7 @@ void lock_trimmed(struct lock_machine *m, u64 first)
 	m->changes++;
 }
 
-/* Eviction timers start again, which only delays an eviction. */
+/* Load the table from a checkpoint.  Eviction timers restart, which only delays an eviction. */
 static void restore(struct lock_machine *m, const struct lock_entry *entry, const u8 *value,
 		    u64 now)
 {
@@ -381,7 +381,7 @@ static enum lock_op command_for(const struct lock_machine *m, const struct lock_
 	u64 age = now - row->changed;
 
 	if (request->owner == m->owner) {
-		/* A claim that was refused will never start its processes. */
+		/* Release the row if its claim is gone, or has ended without a grant. */
 		if (!row->claim || !(row->claim->deadline || lock_claim_waits(row->claim)))
 			return LOCK_RELEASE;
 		return request->challenge ? LOCK_REFUTE : LOCK_NONE;
@@ -438,7 +438,10 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	for (claim = m->claims; claim && !view->congested; claim = claim->next)
 		if (claim->state == PAXOS_LOCK_PENDING && !find_row(m, &claim->request))
 			add_command(out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
-	/* The leader's module may be detached, and a full journal could not be trimmed. */
+	/*
+	 * Other nodes write checkpoints too, later than the leader.  The leader's module may be
+	 * detached, and without checkpoints the journal could never be trimmed.
+	 */
 	if (m->slot >= m->newest.slot + (view->leads ? 1 : 2) * LOCK_CHECKPOINT_SLOTS)
 		write_checkpoint(m, now, out);
 }

@@ -18,7 +18,7 @@
 #define LOCK_CHECKPOINT_SLOTS	256
 #endif
 
-/* A request of this node, for as long as its processes exist. */
+/* A request of this node, for as long as its processes exist.  Unrelated to claims on the log. */
 struct lock_claim {
 	struct lock_claim *next;
 	struct lock_request request;	/* the caller sets @name and @term_ms */
@@ -34,7 +34,7 @@ struct lock_row {
 	struct lock_request request;
 	struct lock_claim *claim;
 	bool first;			/* no earlier row has its name */
-	u64 changed;			/* when this node applied its last change */
+	u64 changed;			/* when this node applied the row's last change */
 	u64 retry;			/* earliest time of its next command */
 };
 
@@ -61,7 +61,7 @@ struct lock_machine {
 	struct lock_checkpoint newest, previous;
 	u64 checkpoint_retry;
 
-	u64 barrier_began, barrier_slot;	/* last completed barrier; may not be applied yet */
+	u64 barrier_began, barrier_slot;	/* last completed barrier; @slot may be behind it */
 	u64 confirmed;			/* the table reflects all slots chosen before this time */
 
 	u64 changes;			/* grows with each change that users can see */

@@ -500,7 +500,10 @@ static bool has_released_all(struct lock_space *space)
 	       lock_now_ms() >= space->doubt_until && !lock_has_rows(&space->machine);
 }
 
-/* Can detaching stop waiting?  It can if a request is still in use, or all releases were chosen. */
+/*
+ * True if detaching need not wait any longer: either all releases were chosen, or a request is
+ * still in use and the detach will fail.
+ */
 static bool is_settled(struct lock_space *space)
 {
 	struct lock_machine *m = &space->machine;

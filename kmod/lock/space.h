@@ -20,17 +20,20 @@ struct lock_space {
 	struct paxos_learner learner;
 	bool learning;			/* @learner is started */
 	struct delayed_work step;
-	struct work_struct announce;
-	struct work_struct rewinder;
+	struct work_struct announce;	/* wakes the pollers on @wait */
+	struct work_struct rewinder;	/* restarts @learner after a checkpoint was restored */
 	struct work_struct trim;
-	struct work_struct end;
+	struct work_struct end;		/* detaches after the group has ended */
 	struct lock_output output;	/* used only by @step */
 	bool ended;			/* used only by @step: the group no longer exists */
 	atomic_t proposals;		/* proposals in flight */
 	struct lock_fence_counters fences;
 	wait_queue_head_t wait;
 
-	/* Not a mutex: a throttled or idle-class process that held it would delay renewals. */
+	/*
+	 * Protects the fields below.  It is not a mutex, because a throttled or idle-class process
+	 * that held it would delay renewals.
+	 */
 	spinlock_t lock;
 	struct lock_machine machine;
 	enum paxos_lock_health health;	/* reported unless the machine has halted */

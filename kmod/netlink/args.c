@@ -35,8 +35,8 @@ struct genl_family paxos_family = {
 };
 
 /*
- * Send the acknowledgment or error for @request.  The doit must return -EINTR, so that netlink does
- * not send another one.
+ * Send the error for @request, or its acknowledgment if it asks for one.  The doit must return
+ * -EINTR, so that netlink does not send another one.
  */
 void paxos_nl_end(struct sk_buff *skb, const struct nlmsghdr *request, int err,
 		  struct netlink_ext_ack *extack)

@@ -179,7 +179,10 @@ static int send_message(struct paxos_group *group, struct sk_buff *skb, struct g
 	return 0;
 }
 
-/* A message can supply a snapshot, so channels need the same permission as TRIM. */
+/*
+ * Call @handler on the request's group.  Applications can transfer snapshots over channels, so
+ * channels need the same permission as TRIM.
+ */
 static int with_group(struct sk_buff *skb, struct genl_info *info,
 		      int (*handler)(struct paxos_group *group, struct sk_buff *skb,
 				     struct genl_info *info))

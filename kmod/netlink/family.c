@@ -4,10 +4,11 @@
  * in the other files of this directory, and their shared helpers are in args.c.
  *
  * Handlers run concurrently (parallel_ops) in the sender's process context.  However, generic
- * netlink holds a global lock across each doit and across the first part of each dump.  A handler
- * must therefore not wait for a disk, a peer or a thread, nor for a lock that is held during such a
- * wait: one slow disk would stall every family on the host.  Commands that have to wait send their
- * reply later, and GROUP_ADD defers its acknowledgment too.
+ * netlink holds a global rwsem (cb_lock) for reading across each doit and across the first part of
+ * each dump.  A handler must therefore not wait for a disk, a peer or a thread, nor for a lock that
+ * is held during such a wait: once a writer queued for cb_lock, one slow disk would stall every
+ * family on the host.  Commands that have to wait send their reply later, and GROUP_ADD defers its
+ * acknowledgment too.
  *
  * The policies list the attributes of each command.  The handlers check the limits that a user can
  * exceed, because a policy failure cannot explain itself.
@@ -168,9 +169,9 @@ static const struct nla_policy channel_send_policy[PAXOS_A_DATA + 1] = {
 #define TAKES_FROM_USERS(policy_of, highest)				\
 	.policy = (policy_of), .maxattr = (highest)
 /*
- * An operation that needs CAP_NET_ADMIN and ignores all attributes.  An empty policy cannot be
- * expressed: a .maxattr of 0 selects the family's maxattr, and netlink would index the policy up to
- * that value.
+ * An operation that needs CAP_NET_ADMIN and takes no attributes.  It has no policy, so netlink
+ * rejects all attributes (see .resv_start_op).  Do not give it an empty policy: a .maxattr of 0
+ * selects the family's maxattr, and netlink would index the policy up to that value.
  */
 #define TAKES_ANYTHING	.flags = GENL_UNS_ADMIN_PERM
 

@@ -262,6 +262,7 @@ int paxos_nl_group_add(struct sk_buff *skb, struct genl_info *info)
 	if (!add->requester || !add->skb || !add->reply)
 		goto free;
 	err = paxos_group_create(genl_info_net(info), &add->request, info->extack);
+	/* -EINTR suppresses the acknowledgment, which group_add_done() sends. */
 	if (!err)
 		return -EINTR;
 free:

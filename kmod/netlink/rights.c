@@ -7,7 +7,7 @@
  * table.  A group may also be created with a gid.  Members of that Unix group may propose, request
  * barriers, read the log, set claims and read the status, which explains why nothing is being
  * chosen.  Trimming and installing snapshots discard slots that other users may want to read, so
- * they need a separate permission (gid_snapshots).
+ * they need a separate permission (gid_snapshots).  So do channels, which can supply a snapshot.
  *
  * In an exclusive group nobody may propose or trim, and members of the gid may only read: a flood
  * of their barriers could otherwise delay those of the kernel module that owns the log.

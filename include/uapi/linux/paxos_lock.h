@@ -108,8 +108,8 @@ struct paxos_lock_entry {
 };
 
 /**
- * enum paxos_lock_health - the state of this node's table; from FOREIGN on, it has halted
- * @PAXOS_LOCK_CURRENT: the node has a quorum, and has applied the slots known to be chosen
+ * enum paxos_lock_health - the state of this node's table, which has halted in the last three
+ * @PAXOS_LOCK_CURRENT: the node has a quorum, and is at most 256 slots behind its commit index
  * @PAXOS_LOCK_STALE: it has no quorum, or is catching up
  * @PAXOS_LOCK_RESTORING: it is searching the log for a checkpoint, and lists no entries
  * @PAXOS_LOCK_FOREIGN: the log holds the data of another application
@@ -172,7 +172,7 @@ struct paxos_lock_table {
 /*
  * Serve locks from a group, which cannot be deleted until it is detached.  Needs CAP_NET_ADMIN.
  * Repeating it has no effect.  ENOENT: no such group; EOPNOTSUPP: it was not added with
- * PAXOS_A_EXCLUSIVE; EBUSY: another module uses it.
+ * PAXOS_A_EXCLUSIVE; EBUSY: another module uses it, or it is being detached.
  */
 #define PAXOS_LOCK_ATTACH	_IOW(PAXOS_LOCK_IOCTL, 0x80, struct paxos_lock_group)
 
