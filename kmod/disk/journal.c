@@ -547,12 +547,12 @@ u64 paxos_journal_durable(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_gathering() - get the LSN of the batch that is being filled
+ * paxos_journal_next_lsn() - get the LSN of the batch that is being filled
  * @journal: open journal
  *
  * Return: the LSN, or 0 until replay has found the end of the journal.
  */
-u64 paxos_journal_gathering(const struct paxos_journal *journal)
+u64 paxos_journal_next_lsn(const struct paxos_journal *journal)
 {
 	return READ_ONCE(journal->next_sequence);
 }

@@ -146,7 +146,7 @@ static void repair_slot(struct paxos_log *log, const struct paxos_chosen *chosen
 	spin_lock(&log->lock);
 	old = cached->entry;
 	cached->entry = chosen->entry;
-	cached->lsn = paxos_journal_gathering(log->journal);
+	cached->lsn = paxos_journal_next_lsn(log->journal);
 	spin_unlock(&log->lock);
 	paxos_entry_clear(&old);
 }
@@ -177,7 +177,7 @@ static void append_slot(struct paxos_log *log, const struct paxos_chosen *chosen
  */
 void paxos_log_deliver(struct paxos_log *log, const struct paxos_chosen *chosen, u32 count)
 {
-	u64 lsn = paxos_journal_gathering(log->journal), end;
+	u64 lsn = paxos_journal_next_lsn(log->journal), end;
 
 	evict_slots(log, count);
 	end = min(log->oldest + RING_SLOTS, paxos_log_first(log) + log->slots);

@@ -173,7 +173,7 @@ static const struct nla_policy channel_send_policy[PAXOS_A_DATA + 1] = {
  * rejects all attributes (see .resv_start_op).  Do not give it an empty policy: a .maxattr of 0
  * selects the family's maxattr, and netlink would index the policy up to that value.
  */
-#define TAKES_ANYTHING	.flags = GENL_UNS_ADMIN_PERM
+#define TAKES_NOTHING	.flags = GENL_UNS_ADMIN_PERM
 
 /* Send the error with the message in @buf.  -EINTR stops netlink from sending a second one. */
 static int send_error(struct sk_buff *skb, const struct nlmsghdr *request, int err,
@@ -261,7 +261,7 @@ static const struct genl_ops operations[] = {
 	}, {
 		.cmd = PAXOS_CMD_GROUP_GET,
 		.dumpit = paxos_nl_group_get_dump,
-		TAKES_ANYTHING,
+		TAKES_NOTHING,
 	}, {
 		.cmd = PAXOS_CMD_PEER_ADD,
 		.doit = peer_add_doit,

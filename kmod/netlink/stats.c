@@ -28,7 +28,7 @@ static bool put_histogram(struct sk_buff *skb, int type, const struct paxos_hist
 	return false;
 }
 
-static int put_figures(struct sk_buff *skb, const struct paxos_group *group,
+static int put_metrics(struct sk_buff *skb, const struct paxos_group *group,
 		       const struct paxos_metrics *figures)
 {
 	/* Counters that are numbered after PAXOS_STATS_A_PAD. */
@@ -71,13 +71,13 @@ int paxos_nl_stats_start(struct netlink_callback *cb, struct netlink_ext_ack *ex
 static int put_stats_message(struct sk_buff *skb, struct paxos_group *group, void *figures)
 {
 	paxos_stats_read(&group->stats, figures, false);
-	return put_figures(skb, group, figures);
+	return put_metrics(skb, group, figures);
 }
 
 static int put_stats_reset(struct sk_buff *skb, struct paxos_group *group, void *figures)
 {
 	paxos_stats_read(&group->stats, figures, true);
-	return put_figures(skb, group, figures);
+	return put_metrics(skb, group, figures);
 }
 
 static void undo_reset(struct paxos_group *group, const void *figures)
