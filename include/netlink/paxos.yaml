@@ -1357,7 +1357,7 @@ attribute-sets:
       -
         name: time-us
         type: u64
-        doc: Duration of the startup
+        doc: Duration of the replay
       -
         name: torn
         type: u64

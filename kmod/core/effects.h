@@ -320,8 +320,8 @@ struct paxos_change {
 	 * A buffer for the new configuration.  The core encodes the configuration into it once,
 	 * proposes it like any other value, and holds references for as long as it needs them.
 	 */
-	struct paxos_buf *room;
-	u8 *data;			/* PAXOS_CONFIG_SIZE_MAX bytes inside @room */
+	struct paxos_buf *buf;
+	u8 *data;			/* PAXOS_CONFIG_SIZE_MAX bytes inside @buf */
 	/*
 	 * The number of struct paxos_config_node that the caller has put at @data.  They hold
 	 * addresses from the administrator, for members that have no endpoint in the configuration.

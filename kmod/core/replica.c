@@ -584,7 +584,7 @@ bool paxos_replica_step(struct paxos_replica *r, const struct paxos_event *event
 		paxos_transfer_add(r, event->node, event->cookie, fx);
 		break;
 	case PAXOS_EVENT_MEMBER:
-		paxos_membership_add(r, &event->change, event->cookie, fx);
+		paxos_membership_begin(r, &event->change, event->cookie, fx);
 		break;
 	case PAXOS_EVENT_TRIM:
 		paxos_trim_to(r, event->table, event->cookie, fx);

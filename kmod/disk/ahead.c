@@ -122,9 +122,10 @@ static void finish_read(struct paxos_ahead *ahead, bool wanted)
 	wait_for_completion_io(&read->ended);
 	if (read->bio.bi_status && wanted && !ahead->err)
 		ahead->err =
-			paxos_device_salvage(ahead->device, read->offset,
-					     ahead->mirror + ahead->finished % PAXOS_AHEAD_BYTES,
-					     read->bytes);
+			paxos_device_read_tolerant(ahead->device, read->offset,
+						   ahead->mirror +
+						   ahead->finished % PAXOS_AHEAD_BYTES,
+						   read->bytes);
 	ahead->finished += read->bytes;
 	ahead->oldest = (ahead->oldest + 1) % PAXOS_AHEAD_READS;
 	ahead->in_flight--;
@@ -152,7 +153,7 @@ void paxos_ahead_close(struct paxos_ahead *ahead)
  * @offset: device offset of the window; must not precede the previous window in ring order
  * @at: set to the window's data, which is valid until the next call
  *
- * Single unreadable blocks are not an error; paxos_device_salvage() marks them in the data.
+ * Single unreadable blocks are not an error; paxos_device_read_tolerant() marks them in the data.
  *
  * Return: 0, or a negative error if the device failed to read the window.
  */

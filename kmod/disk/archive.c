@@ -224,8 +224,8 @@ int paxos_archive_load(struct paxos_journal *journal, u64 address, bool reread)
 	archive->view.sectors = 0;
 	archive->raw_address = address;
 	archive->raw_bytes = 0;
-	err = paxos_device_salvage(&journal->device, address, archive->raw,
-				   min_t(u64, end - address, PAXOS_BATCH_MAX));
+	err = paxos_device_read_tolerant(&journal->device, address, archive->raw,
+					 min_t(u64, end - address, PAXOS_BATCH_MAX));
 	if (err)
 		return err;
 	archive->raw_bytes = min_t(u64, end - address, PAXOS_BATCH_MAX);

@@ -29,20 +29,20 @@
 #include "device.h"
 
 static LIST_HEAD(devices_in_use);	/* devices in use by a group */
-static DEFINE_MUTEX(claims);		/* protects the list; never held across I/O */
+static DEFINE_MUTEX(devices_lock);		/* protects the list; never held across I/O */
 
 static int register_device(struct paxos_device *device)
 {
 	struct paxos_device *other;
 	int err = 0;
 
-	mutex_lock(&claims);
+	mutex_lock(&devices_lock);
 	list_for_each_entry(other, &devices_in_use, node)
 		if (other->bdev == device->bdev)
 			err = -EBUSY;
 	if (!err)
 		list_add(&device->node, &devices_in_use);
-	mutex_unlock(&claims);
+	mutex_unlock(&devices_lock);
 	return err;
 }
 
@@ -137,9 +137,9 @@ put:
  */
 void paxos_device_close(struct paxos_device *device)
 {
-	mutex_lock(&claims);
+	mutex_lock(&devices_lock);
 	list_del(&device->node);
-	mutex_unlock(&claims);
+	mutex_unlock(&devices_lock);
 	/* In a kernel thread fput() is deferred.  Only kernel threads may use __fput_sync(). */
 	if (current->flags & PF_KTHREAD)
 		__fput_sync(device->file);
@@ -231,7 +231,7 @@ static bool is_media_error(int err)
 }
 
 /**
- * paxos_device_salvage() - read whole blocks of the ring synchronously, tolerating bad blocks
+ * paxos_device_read_tolerant() - read whole blocks of the ring synchronously, tolerating bad blocks
  * @device: open device
  * @offset: device offset in bytes, a multiple of PAXOS_BLOCK_SIZE
  * @data: page-aligned memory
@@ -242,7 +242,7 @@ static bool is_media_error(int err)
  *
  * Return: 0, or a negative error if the device as a whole is failing.
  */
-int paxos_device_salvage(struct paxos_device *device, u64 offset, void *data, size_t bytes)
+int paxos_device_read_tolerant(struct paxos_device *device, u64 offset, void *data, size_t bytes)
 {
 	int err = paxos_device_read(device, offset, data, bytes);
 	u32 bad = 0, i;

@@ -36,7 +36,7 @@ void paxos_device_close(struct paxos_device *device);
 
 size_t paxos_device_map(struct bio *bio, void *data, size_t bytes);
 int paxos_device_read(struct paxos_device *device, u64 offset, void *data, size_t bytes);
-int paxos_device_salvage(struct paxos_device *device, u64 offset, void *data, size_t bytes);
+int paxos_device_read_tolerant(struct paxos_device *device, u64 offset, void *data, size_t bytes);
 int paxos_device_write(struct paxos_device *device, u64 offset, void *data, size_t bytes,
 		       blk_opf_t flags);
 int paxos_device_flush(struct paxos_device *device);

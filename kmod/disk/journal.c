@@ -507,13 +507,13 @@ bool paxos_journal_busy(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_waits_us() - get the age of the write in flight
+ * paxos_journal_write_age_us() - get the age of the write in flight
  * @journal: open journal
  * @now_us: the current ktime_get(), in microseconds
  *
  * Return: the age in microseconds, or 0 if no write is in flight.
  */
-u64 paxos_journal_waits_us(const struct paxos_journal *journal, u64 now_us)
+u64 paxos_journal_write_age_us(const struct paxos_journal *journal, u64 now_us)
 {
 	u64 since_us;
 

@@ -228,7 +228,7 @@ static bool restore_table(struct replay *replay, int *err)
 	*err = 0;
 	if (!super->trim)
 		return true;
-	*err = paxos_device_salvage(&journal->device, address, buffer, PAXOS_BATCH_MAX);
+	*err = paxos_device_read_tolerant(&journal->device, address, buffer, PAXOS_BATCH_MAX);
 	if (*err)
 		return false;
 	parsed = paxos_batch_parse(&journal->ring, buffer, PAXOS_BATCH_MAX, address,

@@ -113,7 +113,7 @@ static __always_inline struct paxos_event request_event(const struct paxos_reque
 	case PAXOS_KIND_MEMBER:
 		event.type = PAXOS_EVENT_MEMBER;
 		event.change = request->change;
-		event.change.room = request->value;
+		event.change.buf = request->value;
 		event.change.data = request->value->data;
 		break;
 	case PAXOS_KIND_TRIM:

@@ -26,7 +26,7 @@
 
 static_assert(sizeof(struct paxos_wire_hdr) - offsetof(struct paxos_wire_hdr, from_session) >=
 	      XCHACHA20POLY1305_NONCE_SIZE && PAXOS_KEY_SIZE == CHACHA20POLY1305_KEY_SIZE &&
-	      PAXOS_TAG_SIZE == CHACHA20POLY1305_AUTHTAG_SIZE, "the head has a nonce");
+	      PAXOS_TAG_SIZE == CHACHA20POLY1305_AUTHTAG_SIZE, "the header holds the nonce");
 
 static const u8 *nonce_of(const void *hdr)
 {

@@ -20,75 +20,75 @@ static bool put_u64(struct sk_buff *skb, int type, u64 value)
 	return nla_put_u64_64bit(skb, type, value, PAXOS_EVENT_A_PAD);
 }
 
-static bool put_node(struct sk_buff *skb, const struct paxos_group_event *news)
+static bool put_node(struct sk_buff *skb, const struct paxos_group_event *event)
 {
-	return news->node && nla_put_u16(skb, PAXOS_EVENT_A_NODE, news->node);
+	return event->node && nla_put_u16(skb, PAXOS_EVENT_A_NODE, event->node);
 }
 
-static bool put_text(struct sk_buff *skb, int type, const struct paxos_group_event *news)
+static bool put_text(struct sk_buff *skb, int type, const struct paxos_group_event *event)
 {
-	return news->text && *news->text && nla_put_string(skb, type, news->text);
+	return event->text && *event->text && nla_put_string(skb, type, event->text);
 }
 
-static bool put_change(struct sk_buff *skb, int now, int was, const struct paxos_group_event *news)
+static bool put_change(struct sk_buff *skb, int now, int was, const struct paxos_group_event *event)
 {
-	return nla_put_u8(skb, now, news->now) || (news->was && nla_put_u8(skb, was, news->was));
+	return nla_put_u8(skb, now, event->now) || (event->was && nla_put_u8(skb, was, event->was));
 }
 
 /* Append the attributes that are specific to the event's type. */
-static bool put_details(struct sk_buff *skb, const struct paxos_group_event *news)
+static bool put_details(struct sk_buff *skb, const struct paxos_group_event *event)
 {
-	switch (news->type) {
+	switch (event->type) {
 	case PAXOS_HAPPENED_STATE:
-		return put_change(skb, PAXOS_EVENT_A_STATE, PAXOS_EVENT_A_STATE_WAS, news) ||
-		       put_text(skb, PAXOS_EVENT_A_REASON, news) ||
-		       (news->reason_code &&
-			nla_put_u16(skb, PAXOS_EVENT_A_REASON_CODE, news->reason_code));
+		return put_change(skb, PAXOS_EVENT_A_STATE, PAXOS_EVENT_A_STATE_WAS, event) ||
+		       put_text(skb, PAXOS_EVENT_A_REASON, event) ||
+		       (event->reason_code &&
+			nla_put_u16(skb, PAXOS_EVENT_A_REASON_CODE, event->reason_code));
 	case PAXOS_HAPPENED_ROLE:
-		return put_change(skb, PAXOS_EVENT_A_ROLE, PAXOS_EVENT_A_ROLE_WAS, news);
+		return put_change(skb, PAXOS_EVENT_A_ROLE, PAXOS_EVENT_A_ROLE_WAS, event);
 	case PAXOS_HAPPENED_LEADER:
-		return put_node(skb, news) ||
-		       (news->node && put_u64(skb, PAXOS_EVENT_A_BALLOT, news->number));
+		return put_node(skb, event) ||
+		       (event->node && put_u64(skb, PAXOS_EVENT_A_BALLOT, event->number));
 	case PAXOS_HAPPENED_PEER:
-		return put_node(skb, news) ||
-		       put_change(skb, PAXOS_EVENT_A_HEALTH, PAXOS_EVENT_A_HEALTH_WAS, news);
+		return put_node(skb, event) ||
+		       put_change(skb, PAXOS_EVENT_A_HEALTH, PAXOS_EVENT_A_HEALTH_WAS, event);
 	case PAXOS_HAPPENED_MEMBER:
-		return put_node(skb, news) ||
-		       nla_put_u8(skb, PAXOS_EVENT_A_MEMBER, news->member) ||
-		       nla_put_u8(skb, PAXOS_EVENT_A_VOTER, news->voter) ||
-		       put_u64(skb, PAXOS_EVENT_A_SLOT, news->number);
+		return put_node(skb, event) ||
+		       nla_put_u8(skb, PAXOS_EVENT_A_MEMBER, event->member) ||
+		       nla_put_u8(skb, PAXOS_EVENT_A_VOTER, event->voter) ||
+		       put_u64(skb, PAXOS_EVENT_A_SLOT, event->number);
 	case PAXOS_HAPPENED_COMPLETE:
 	case PAXOS_HAPPENED_TRIMMED:
 	case PAXOS_HAPPENED_REPAIRED:
-		return put_u64(skb, PAXOS_EVENT_A_SLOT, news->number);
+		return put_u64(skb, PAXOS_EVENT_A_SLOT, event->number);
 	case PAXOS_HAPPENED_TWO_VALUES:
-		return put_node(skb, news) || put_u64(skb, PAXOS_EVENT_A_SLOT, news->number);
+		return put_node(skb, event) || put_u64(skb, PAXOS_EVENT_A_SLOT, event->number);
 	case PAXOS_HAPPENED_REFUSED:
 	case PAXOS_HAPPENED_REFUSED_US:
-		return put_node(skb, news) || put_text(skb, PAXOS_EVENT_A_WHY, news);
+		return put_node(skb, event) || put_text(skb, PAXOS_EVENT_A_WHY, event);
 	case PAXOS_HAPPENED_ROOM:
-		return nla_put_u8(skb, PAXOS_EVENT_A_ROOM, news->now) ||
-		       put_text(skb, PAXOS_EVENT_A_CLAIM, news);
+		return nla_put_u8(skb, PAXOS_EVENT_A_ROOM, event->now) ||
+		       put_text(skb, PAXOS_EVENT_A_CLAIM, event);
 	case PAXOS_HAPPENED_FILLING:
-		return put_text(skb, PAXOS_EVENT_A_CLAIM, news);
+		return put_text(skb, PAXOS_EVENT_A_CLAIM, event);
 	case PAXOS_HAPPENED_DAMAGED:
-		return put_u64(skb, PAXOS_EVENT_A_COUNT, news->number);
+		return put_u64(skb, PAXOS_EVENT_A_COUNT, event->number);
 	default:
-		return put_node(skb, news);
+		return put_node(skb, event);
 	}
 }
 
 static bool put_event(struct sk_buff *skb, const char *name, u64 sequence,
-		      const struct paxos_group_event *news)
+		      const struct paxos_group_event *event)
 {
 	struct nlattr *nest;
 
 	if (nla_put_string(skb, PAXOS_A_GROUP, name))
 		return true;
 	nest = nla_nest_start(skb, PAXOS_A_EVENT);
-	if (!nest || nla_put_u8(skb, PAXOS_EVENT_A_TYPE, news->type) ||
+	if (!nest || nla_put_u8(skb, PAXOS_EVENT_A_TYPE, event->type) ||
 	    put_u64(skb, PAXOS_EVENT_A_SEQUENCE, sequence) ||
-	    put_u64(skb, PAXOS_EVENT_A_TIME_NS, ktime_get_real_ns()) || put_details(skb, news))
+	    put_u64(skb, PAXOS_EVENT_A_TIME_NS, ktime_get_real_ns()) || put_details(skb, event))
 		return true;
 	nla_nest_end(skb, nest);
 	return false;
@@ -96,7 +96,7 @@ static bool put_event(struct sk_buff *skb, const char *name, u64 sequence,
 
 /* Multicast an event of group @name.  Process context; the event may be lost. */
 void paxos_nl_event(struct net *net, const char *name, u64 sequence,
-		    const struct paxos_group_event *news)
+		    const struct paxos_group_event *event)
 {
 	struct sk_buff *skb;
 	void *hdr;
@@ -110,7 +110,7 @@ void paxos_nl_event(struct net *net, const char *name, u64 sequence,
 		return;
 	}
 	hdr = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_EVENT);
-	if (!hdr || put_event(skb, name, sequence, news)) {
+	if (!hdr || put_event(skb, name, sequence, event)) {
 		nlmsg_free(skb);
 		return;
 	}

@@ -102,7 +102,7 @@ int paxos_nl_stats_dump(struct sk_buff *skb, struct netlink_callback *cb);
 /* events.c */
 void paxos_nl_announce(struct net *net, const char *name, u64 slot);
 void paxos_nl_event(struct net *net, const char *name, u64 sequence,
-		    const struct paxos_group_event *news);
+		    const struct paxos_group_event *event);
 
 /* learn.c */
 int paxos_nl_learn_start(struct netlink_callback *cb, struct netlink_ext_ack *extack);

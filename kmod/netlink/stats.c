@@ -29,7 +29,7 @@ static bool put_histogram(struct sk_buff *skb, int type, const struct paxos_hist
 }
 
 static int put_metrics(struct sk_buff *skb, const struct paxos_group *group,
-		       const struct paxos_metrics *figures)
+		       const struct paxos_metrics *metrics)
 {
 	/* Counters that are numbered after PAXOS_STATS_A_PAD. */
 	static const int after_pad[] = {
@@ -45,14 +45,14 @@ static int put_metrics(struct sk_buff *skb, const struct paxos_group *group,
 	if (!nest)
 		return -EMSGSIZE;
 	for (i = PAXOS_STATS_A_UNSPEC + 1; i < PAXOS_STATS_A_PAD; i++)
-		if (nla_put_u64_64bit(skb, i, figures->count[i], PAXOS_STATS_A_PAD))
+		if (nla_put_u64_64bit(skb, i, metrics->count[i], PAXOS_STATS_A_PAD))
 			return -EMSGSIZE;
 	for (i = 0; i < ARRAY_SIZE(after_pad); i++)
-		if (nla_put_u64_64bit(skb, after_pad[i], figures->count[after_pad[i]],
+		if (nla_put_u64_64bit(skb, after_pad[i], metrics->count[after_pad[i]],
 				      PAXOS_STATS_A_PAD))
 			return -EMSGSIZE;
-	if (put_histogram(skb, PAXOS_STATS_A_COMMIT, &figures->commit) ||
-	    put_histogram(skb, PAXOS_STATS_A_WRITE, &figures->write))
+	if (put_histogram(skb, PAXOS_STATS_A_COMMIT, &metrics->commit) ||
+	    put_histogram(skb, PAXOS_STATS_A_WRITE, &metrics->write))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -68,21 +68,21 @@ int paxos_nl_stats_start(struct netlink_callback *cb, struct netlink_ext_ack *ex
 	return -EINVAL;
 }
 
-static int put_stats_message(struct sk_buff *skb, struct paxos_group *group, void *figures)
+static int put_stats_message(struct sk_buff *skb, struct paxos_group *group, void *metrics)
 {
-	paxos_stats_read(&group->stats, figures, false);
-	return put_metrics(skb, group, figures);
+	paxos_stats_read(&group->stats, metrics, false);
+	return put_metrics(skb, group, metrics);
 }
 
-static int put_stats_reset(struct sk_buff *skb, struct paxos_group *group, void *figures)
+static int put_stats_reset(struct sk_buff *skb, struct paxos_group *group, void *metrics)
 {
-	paxos_stats_read(&group->stats, figures, true);
-	return put_metrics(skb, group, figures);
+	paxos_stats_read(&group->stats, metrics, true);
+	return put_metrics(skb, group, metrics);
 }
 
-static void undo_reset(struct paxos_group *group, const void *figures)
+static void undo_reset(struct paxos_group *group, const void *metrics)
 {
-	paxos_stats_undo_reset(&group->stats, figures);
+	paxos_stats_undo_reset(&group->stats, metrics);
 }
 
 int paxos_nl_stats(struct sk_buff *skb, struct genl_info *info)

@@ -146,7 +146,7 @@ static bool needs_disk(const struct paxos_view *view)
  */
 static void explain_hang(const struct paxos_group *group, struct paxos_view *view)
 {
-	u64 waits_us = paxos_journal_waits_us(group->journal, group->now_us);
+	u64 waits_us = paxos_journal_write_age_us(group->journal, group->now_us);
 
 	if (!needs_disk(view) || !too_long(group, waits_us))
 		return;

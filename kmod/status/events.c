@@ -16,12 +16,12 @@
 #include "events.h"
 #include "notices.h"
 
-static void send_event(struct paxos_group *group, const struct paxos_group_event *news)
+static void send_event(struct paxos_group *group, const struct paxos_group_event *event)
 {
 	u64 sequence = ++group->events.sequence;
 
 	if (group->net)
-		paxos_nl_event(group->net, group->name, sequence, news);
+		paxos_nl_event(group->net, group->name, sequence, event);
 }
 
 /*
@@ -30,7 +30,8 @@ static void send_event(struct paxos_group *group, const struct paxos_group_event
  */
 static bool begin_events(struct paxos_group *group)
 {
-	struct paxos_group_event news = { .type = PAXOS_HAPPENED_GROUP_ADDED, .node = group->node };
+	struct paxos_group_event event = { .type = PAXOS_HAPPENED_GROUP_ADDED,
+	.node = group->node };
 
 	if (group->events.sequence)
 		return true;
@@ -38,7 +39,7 @@ static bool begin_events(struct paxos_group *group)
 		return false;
 	group->events.state = PAXOS_STATE_STARTING;
 	group->events.room = PAXOS_ROOM_OK;
-	send_event(group, &news);
+	send_event(group, &event);
 	return true;
 }
 
@@ -58,7 +59,7 @@ static bool too_many_refusals(struct paxos_group *group)
 
 static void report_state(struct paxos_group *group, u8 state, u16 code, const char *reason)
 {
-	struct paxos_group_event news = {
+	struct paxos_group_event event = {
 		.type = PAXOS_HAPPENED_STATE,
 		.now = state,
 		.was = group->events.state,
@@ -66,43 +67,43 @@ static void report_state(struct paxos_group *group, u8 state, u16 code, const ch
 		.text = reason,
 	};
 
-	if (news.now == news.was)
+	if (event.now == event.was)
 		return;
 	group->events.state = state;
-	trace_paxos_state(group->name, group->node, news.now, news.was, reason);
-	send_event(group, &news);
+	trace_paxos_state(group->name, group->node, event.now, event.was, reason);
+	send_event(group, &event);
 }
 
 static void report_role(struct paxos_group *group, u8 role)
 {
-	struct paxos_group_event news = {
+	struct paxos_group_event event = {
 		.type = PAXOS_HAPPENED_ROLE,
 		.now = role,
 		.was = group->events.role,
 	};
 
-	if (news.now == news.was)
+	if (event.now == event.was)
 		return;
 	group->events.role = role;
-	send_event(group, &news);
+	send_event(group, &event);
 }
 
 static void report_leader(struct paxos_group *group, const struct paxos_view *view)
 {
-	struct paxos_group_event news = {
+	struct paxos_group_event event = {
 		.type = PAXOS_HAPPENED_LEADER,
 		.node = view->leader,
 		.number = view->ballot,
 	};
 
-	if (news.node == group->events.leader)
+	if (event.node == group->events.leader)
 		return;
-	group->events.leader = news.node;
-	if (news.node)
+	group->events.leader = event.node;
+	if (event.node)
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_LEADERS, 1);
-	paxos_notice_leader(group->name, news.node);
-	trace_paxos_leader(group->name, group->node, news.node, news.number);
-	send_event(group, &news);
+	paxos_notice_leader(group->name, event.node);
+	trace_paxos_leader(group->name, group->node, event.node, event.number);
+	send_event(group, &event);
 }
 
 /* The name of the claim that prevents automatic trimming, or NULL. */
@@ -115,17 +116,17 @@ static const char *blocking_claim(const struct paxos_group *group)
 
 static void report_room(struct paxos_group *group)
 {
-	struct paxos_group_event news = {
+	struct paxos_group_event event = {
 		.type = PAXOS_HAPPENED_ROOM,
 		.now = group->published.room
 	};
 
-	if (news.now == group->events.room)
+	if (event.now == group->events.room)
 		return;
-	group->events.room = news.now;
-	if (news.now != PAXOS_ROOM_OK)
-		news.text = blocking_claim(group);
-	send_event(group, &news);
+	group->events.room = event.now;
+	if (event.now != PAXOS_ROOM_OK)
+		event.text = blocking_claim(group);
+	send_event(group, &event);
 }
 
 /*
@@ -134,19 +135,19 @@ static void report_room(struct paxos_group *group)
  */
 static void report_filling(struct paxos_group *group)
 {
-	struct paxos_group_event news = { .type = PAXOS_HAPPENED_FILLING };
+	struct paxos_group_event event = { .type = PAXOS_HAPPENED_FILLING };
 
 	if (!paxos_journal_uses(group->journal, 2))
 		group->events.filling = false;
 	if (group->events.filling || !paxos_journal_uses(group->journal, 3))
 		return;
-	news.text = blocking_claim(group);
-	if (news.text)
-		paxos_notice_claim(group->name, news.text);
+	event.text = blocking_claim(group);
+	if (event.text)
+		paxos_notice_claim(group->name, event.text);
 	else if (group->retain.slots)
 		return;
 	group->events.filling = true;
-	send_event(group, &news);
+	send_event(group, &event);
 }
 
 static void report_slots(struct paxos_group *group, const struct paxos_view *view)
@@ -182,7 +183,7 @@ static bool is_in_view(const struct paxos_view *view, u16 node, u32 hint)
 static void report_member(struct paxos_group *group, struct paxos_reported_peer *reported,
 			  bool member, bool voter)
 {
-	struct paxos_group_event news = {
+	struct paxos_group_event event = {
 		.type = PAXOS_HAPPENED_MEMBER,
 		.node = reported->node,
 		.number = group->published.view.config,
@@ -195,7 +196,7 @@ static void report_member(struct paxos_group *group, struct paxos_reported_peer 
 	reported->voter = voter;
 	/* The members in the first view are not a change. */
 	if (changed && group->events.has_baseline)
-		send_event(group, &news);
+		send_event(group, &event);
 }
 
 /* Report the nodes that have disappeared from the view as removed, and free their entries. */
@@ -246,18 +247,18 @@ static bool too_soon(const struct paxos_group *group, const struct paxos_reporte
 static void report_health(struct paxos_group *group, struct paxos_reported_peer *reported,
 			  u8 health)
 {
-	struct paxos_group_event news = {
+	struct paxos_group_event event = {
 		.type = PAXOS_HAPPENED_PEER,
 		.node = reported->node,
 		.now = health,
 		.was = reported->health,
 	};
 
-	if (news.now == news.was || too_soon(group, reported, health))
+	if (event.now == event.was || too_soon(group, reported, health))
 		return;
 	reported->health = health;
 	reported->health_us = group->now_us;
-	send_event(group, &news);
+	send_event(group, &event);
 }
 
 static void report_peers(struct paxos_group *group, const struct paxos_view *view)
@@ -309,43 +310,43 @@ void paxos_events_poll(struct paxos_group *group)
 
 void paxos_events_notice(struct paxos_group *group, const struct paxos_notice *notice)
 {
-	struct paxos_group_event news = { .node = notice->node, .number = notice->slot };
+	struct paxos_group_event event = { .node = notice->node, .number = notice->slot };
 
 	lockdep_assert_held(&group->lock);
 	switch (notice->type) {
 	case PAXOS_NOTICE_REFUSED:
-		news.type = PAXOS_HAPPENED_REFUSED;
-		news.text = paxos_refused_why(notice->why);
+		event.type = PAXOS_HAPPENED_REFUSED;
+		event.text = paxos_refused_why(notice->why);
 		break;
 	case PAXOS_NOTICE_REFUSED_US:
-		news.type = PAXOS_HAPPENED_REFUSED_US;
-		news.text = paxos_refused_why(notice->why);
+		event.type = PAXOS_HAPPENED_REFUSED_US;
+		event.text = paxos_refused_why(notice->why);
 		break;
 	case PAXOS_NOTICE_CONFIRMED:
-		news.type = PAXOS_HAPPENED_CONFIRMED;
+		event.type = PAXOS_HAPPENED_CONFIRMED;
 		break;
 	case PAXOS_NOTICE_COMPLETE:
-		news.type = PAXOS_HAPPENED_COMPLETE;
+		event.type = PAXOS_HAPPENED_COMPLETE;
 		break;
 	case PAXOS_NOTICE_REPAIRED:
-		news.type = PAXOS_HAPPENED_REPAIRED;
+		event.type = PAXOS_HAPPENED_REPAIRED;
 		break;
 	case PAXOS_NOTICE_TWO_VALUES:
-		news.type = PAXOS_HAPPENED_TWO_VALUES;
+		event.type = PAXOS_HAPPENED_TWO_VALUES;
 		break;
 	default:
 		/* The view shows this change, so paxos_events_poll() reports it. */
 		return;
 	}
-	if (news.text && too_many_refusals(group))
+	if (event.text && too_many_refusals(group))
 		return;
 	if (begin_events(group))
-		send_event(group, &news);
+		send_event(group, &event);
 }
 
 void paxos_events_gone(struct paxos_group *group, struct net *net)
 {
-	struct paxos_group_event news = { .type = PAXOS_HAPPENED_GROUP_GONE, .node = group->node };
+	struct paxos_group_event event = { .type = PAXOS_HAPPENED_GROUP_GONE, .node = group->node };
 
-	paxos_nl_event(net, group->name, ++group->events.sequence, &news);
+	paxos_nl_event(net, group->name, ++group->events.sequence, &event);
 }

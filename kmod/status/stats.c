@@ -37,15 +37,15 @@ void paxos_histogram_add(struct paxos_histogram *histogram, u64 took_us)
 }
 
 /* Read the counts since the last reset and, with @reset, reset them.  Process context. */
-void paxos_stats_read(struct paxos_stats *stats, struct paxos_metrics *figures, bool reset)
+void paxos_stats_read(struct paxos_stats *stats, struct paxos_metrics *metrics, bool reset)
 {
 	const u64 *now = (const u64 *)&stats->now;
 	u64 *base = (u64 *)&stats->base;
-	u64 *out = (u64 *)figures;
+	u64 *out = (u64 *)metrics;
 	u64 value, since_us;
 	size_t i;
 
-	BUILD_BUG_ON(sizeof(*figures) % sizeof(u64));
+	BUILD_BUG_ON(sizeof(*metrics) % sizeof(u64));
 	spin_lock(&stats->lock);
 	for (i = 0; i < METRICS; i++) {
 		value = READ_ONCE(now[i]);
@@ -57,14 +57,14 @@ void paxos_stats_read(struct paxos_stats *stats, struct paxos_metrics *figures, 
 	if (reset)
 		stats->since_us = clock_us();
 	spin_unlock(&stats->lock);
-	figures->count[PAXOS_STATS_A_SINCE_MS] = div_u64(clock_us() - since_us, USEC_PER_MSEC);
+	metrics->count[PAXOS_STATS_A_SINCE_MS] = div_u64(clock_us() - since_us, USEC_PER_MSEC);
 }
 
-/* Undo the reset that returned @figures, because they could not be delivered.  Process context. */
-void paxos_stats_undo_reset(struct paxos_stats *stats, const struct paxos_metrics *figures)
+/* Undo the reset that returned @metrics, because they could not be delivered.  Process context. */
+void paxos_stats_undo_reset(struct paxos_stats *stats, const struct paxos_metrics *metrics)
 {
-	u64 since_us = clock_us() - figures->count[PAXOS_STATS_A_SINCE_MS] * USEC_PER_MSEC;
-	const u64 *given = (const u64 *)figures;
+	u64 since_us = clock_us() - metrics->count[PAXOS_STATS_A_SINCE_MS] * USEC_PER_MSEC;
+	const u64 *given = (const u64 *)metrics;
 	u64 *base = (u64 *)&stats->base;
 	size_t i;
 

@@ -52,7 +52,7 @@ int paxos_device_read(struct paxos_device *device, u64 offset, void *data, size_
 	return 0;
 }
 
-int paxos_device_salvage(struct paxos_device *device, u64 offset, void *data, size_t bytes)
+int paxos_device_read_tolerant(struct paxos_device *device, u64 offset, void *data, size_t bytes)
 {
 	struct disk *disk = (struct disk *)device->bdev;
 	void (*meanwhile)(struct lab *lab) = disk->meanwhile;

@@ -193,7 +193,7 @@ static void change(void)
 		.node = 1 + script_below(&w->script, NODES),
 		.other = 1 + script_below(&w->script, NODES),
 		.endpoint = { .family = 4, .port = 1 },
-		.room = room,
+		.buf = room,
 		.data = room->data,
 	};
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Target: the two ends of a path (kmod/core/transport/path.h), and a network that the script controls.
+ * Target: the two ends of a path (transport/path.h), and a network that the script controls.
  *
  * The script queues messages, and loses, repeats and reorders datagrams.  It also moves the clock,
  * changes the key and the MTU, and fails allocations.  If its first byte says so, it forges

@@ -406,7 +406,7 @@ void lab_member(struct lab *lab, u8 asked, u8 op, u8 which, u8 other, bool force
 		.change = {
 			.op = op, .force = force, .node = which + 1, .other = other + 1,
 			.endpoint = { .family = 4, .port = which + 1 },
-			.room = buf, .data = buf->data,
+			.buf = buf, .data = buf->data,
 		},
 	});
 	paxos_buf_put(buf);

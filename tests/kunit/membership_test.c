@@ -105,7 +105,7 @@ static void all_learn_where_members_are(struct kunit *test)
 		.cookie = 8,
 		.change = {
 			.op = PAXOS_MEMBER_MOVE, .node = B + 1, .addresses = 1,
-			.endpoint = { 4, 99, { 10, 0, 0, 22 } }, .room = buf, .data = data,
+			.endpoint = { 4, 99, { 10, 0, 0, 22 } }, .buf = buf, .data = data,
 		},
 	});
 	paxos_buf_put(buf);
@@ -782,7 +782,7 @@ static void addresses_outlast_a_full_queue(struct kunit *test)
 		.change = {
 			.op = PAXOS_MEMBER_MOVE, .node = A + 1,
 			.endpoint = { .family = 4, .port = 76 },
-			.room = buf, .data = data, .addresses = 1,
+			.buf = buf, .data = data, .addresses = 1,
 		},
 	});
 	paxos_buf_put(buf);

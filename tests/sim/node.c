@@ -405,7 +405,7 @@ static bool offer_command(struct node *node, u64 number)
 		event.type = PAXOS_EVENT_MEMBER;
 		event.change = call->change;
 		room = buf_new(PAXOS_CONFIG_SIZE_MAX);
-		event.change.room = room;
+		event.change.buf = room;
 		event.change.data = room->data;
 		addresses_attach(node, &event.change);
 		break;

@@ -365,7 +365,7 @@ static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_membership *c = &r->change;
 	struct paxos_waiting waiting = {
-		.value = { .buf = c->change.room, .data = c->change.data },
+		.value = { .buf = c->change.buf, .data = c->change.data },
 		.cookie = PAXOS_MEMBERSHIP_COOKIE,
 		.type = PAXOS_ENTRY_CONFIG,
 	};
@@ -411,10 +411,10 @@ static void begin_contact(struct paxos_replica *r, struct paxos_effects *fx)
 
 /*
  * Begin @change.  @cookie is answered when the change is complete, is refused, or has an unknown
- * outcome.  Only one change can be pending on a node.  Takes a reference to @change->room.
+ * outcome.  Only one change can be pending on a node.  Takes a reference to @change->buf.
  */
-void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *change,
-			  u64 cookie, struct paxos_effects *fx)
+void paxos_membership_begin(struct paxos_replica *r, const struct paxos_change *change,
+			    u64 cookie, struct paxos_effects *fx)
 {
 	struct paxos_membership *c = &r->change;
 	struct paxos_answer refused = { .outcome = PAXOS_OUTCOME_REFUSED };
@@ -426,8 +426,8 @@ void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *ch
 	}
 	c->cookie = cookie;
 	c->change = *change;
-	if (change->room)
-		paxos_buf_get(change->room);
+	if (change->buf)
+		paxos_buf_get(change->buf);
 	if (change->op == PAXOS_MEMBER_ADD)
 		begin_contact(r, fx);
 	else
@@ -561,7 +561,7 @@ void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx)
 /* Drop the pending request without answering it, and release its buffer. */
 void paxos_membership_clear(struct paxos_replica *r)
 {
-	if (r->change.change.room)
-		paxos_buf_put(r->change.change.room);
+	if (r->change.change.buf)
+		paxos_buf_put(r->change.change.buf);
 	r->change = (struct paxos_membership) {};
 }

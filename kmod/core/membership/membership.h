@@ -77,8 +77,8 @@ void paxos_members_init(struct paxos_replica *r);
 
 /* membership.c */
 void paxos_membership_on_report(struct paxos_replica *r, u64 slot);
-void paxos_membership_add(struct paxos_replica *r, const struct paxos_change *change,
-			  u64 cookie, struct paxos_effects *fx);
+void paxos_membership_begin(struct paxos_replica *r, const struct paxos_change *change,
+			    u64 cookie, struct paxos_effects *fx);
 void paxos_membership_flush(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_membership_clear(struct paxos_replica *r);
 
