@@ -41,8 +41,10 @@ static bool read(const uint8_t *data, uint32_t length)
 	return true;
 }
 
-/* The first release has only one log format. */
-#ifndef PAXOS_LOG_FORMAT
+/* Two releases call the log format PAXOS_RULES.  The first release has only one log format. */
+#if defined(PAXOS_RULES)
+#define PAXOS_LOG_FORMAT PAXOS_RULES
+#elif !defined(PAXOS_LOG_FORMAT)
 #define PAXOS_LOG_FORMAT 1
 #endif
 
