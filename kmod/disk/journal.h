@@ -95,7 +95,7 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
 void paxos_journal_submit(struct paxos_journal *journal);
 
 bool paxos_journal_busy(const struct paxos_journal *journal);	/* a write is in flight */
-u64 paxos_journal_write_age_us(const struct paxos_journal *journal, u64 now_us);	/* its age */
+u64 paxos_journal_write_age_us(const struct paxos_journal *journal, u64 now_us); /* its age */
 int paxos_journal_error(const struct paxos_journal *journal);	/* 0, or a permanent error */
 u64 paxos_journal_durable(const struct paxos_journal *journal);	/* LSN */
 bool paxos_journal_trim_due(const struct paxos_journal *journal);
