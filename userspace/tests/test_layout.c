@@ -94,7 +94,7 @@ static void test_super(void)
 	tap_ok(crc_is_over_the_block(), "the crc is over the block with itself zero");
 	tap_ok(!memcmp(super, "PPXSUPER", 8) && le32toh(super->version) == 1, "magic and version");
 	tap_ok(le64toh(super->sequence) == 1 && super->state == PAXOS_SUPER_FRESH &&
-	       !super->incarnation && !super->promised && !super->trim && !super->session_offset,
+	       !super->incarnation && !super->promised && !super->trim && !super->table_offset,
 	       "it is a fresh one");
 	tap_ok(!memcmp(super->cluster, layout.cluster, 16) &&
 	       !memcmp(super->disk, layout.disk, 16) &&
