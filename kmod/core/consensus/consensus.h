@@ -25,12 +25,22 @@
 #define PAXOS_OPEN_BYTES	(1024u * 1024)
 #define PAXOS_OPEN_BYTES_INITIAL (64u * 1024)
 
+#ifndef PAXOS_WAITING_MAX
 #define PAXOS_WAITING_MAX	512u	/* local proposals that have not been issued yet */
+#endif
 #define PAXOS_FORWARD_BYTES	(1024u * 1024)	/* of forwarded local proposals in flight */
+#ifndef PAXOS_QUEUE_MAX
 #define PAXOS_QUEUE_MAX		1024u	/* forwarded proposals that wait for a slot */
+#endif
+#ifndef PAXOS_CLIENTS_OUTSTANDING
 #define PAXOS_CLIENTS_OUTSTANDING 64u	/* proposals with a client id in flight */
+#endif
+#ifndef PAXOS_FAULTS_MAX
 #define PAXOS_FAULTS_MAX	2048u	/* FAULTY reports in one phase 1 */
+#endif
+#ifndef PAXOS_REPAIRS_MAX
 #define PAXOS_REPAIRS_MAX	4096u	/* slots that wait for repair; with more, rule 7 applies */
+#endif
 #define PAXOS_LEARN_SLOTS	256u	/* slots for one LEARN, on a path without a window */
 #define PAXOS_LEARN_BYTES	(512u << 10)	/* the same limit in bytes, approximately */
 #define PAXOS_LEARN_BODY	(16u << 10)	/* bytes in one LEARNT, approximately */

@@ -12,16 +12,24 @@
 
 #include "entry.h"
 
+#ifndef PAXOS_WINDOW
 #define PAXOS_WINDOW		256u	/* maximum undecided slots; the alpha of rule 13 */
+#endif
+#ifndef PAXOS_DEDUP_WINDOW
 #define PAXOS_DEDUP_WINDOW	512u	/* maximum proposals in flight per origin (rule 8) */
+#endif
 
 /*
  * The number of evicted clients that the table remembers.  An evicted client's retry is a no-op
  * until this many more clients have been evicted.  After that it is treated as a new client's.
  */
+#ifndef PAXOS_EVICTED_MAX
 #define PAXOS_EVICTED_MAX	5120u
+#endif
 #define PAXOS_EVICTED_BYTES	5u	/* encoded size of an evicted client's mark */
+#ifndef PAXOS_FILTER_BITS
 #define PAXOS_FILTER_BITS	65536u	/* size of the Bloom filter of log format 1 */
+#endif
 
 #define PAXOS_LOG_FORMAT_SEED	3u	/* the first log format in which a log has a seed */
 
@@ -86,7 +94,9 @@ struct paxos_table {
 };
 
 /* Maximum size of an encoded table, in bytes. */
+#ifndef PAXOS_TABLE_SIZE_MAX
 #define PAXOS_TABLE_SIZE_MAX	(80u << 10)
+#endif
 
 /* A table is sent in parts, one per TABLE message.  Only the last part may be shorter. */
 #define PAXOS_TABLE_PARTS	4u

@@ -9,7 +9,9 @@
 #include "../format/summary.h"
 #include "../replica.h"
 
+#ifndef PAXOS_BARRIERS_MAX
 #define PAXOS_BARRIERS_MAX	256u	/* in flight, for this node and for peers together */
+#endif
 #define PAXOS_COMMIT_NOTICE_US	1000u	/* a leader announces a new commit index within this */
 
 /* A write may take this long, however short the election timeout is. */

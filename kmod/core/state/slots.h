@@ -6,8 +6,12 @@
 #include "../replica.h"
 
 /* Numbers of slots; each is a power of two. */
+#ifndef PAXOS_SLOTS
 #define PAXOS_SLOTS		1024u	/* in the ring */
+#endif
+#ifndef PAXOS_AHEAD
 #define PAXOS_AHEAD		512u	/* of those, above the last delivered slot */
+#endif
 #define PAXOS_BEHIND		(PAXOS_SLOTS - PAXOS_AHEAD)
 
 static_assert(PAXOS_WINDOW + PAXOS_WINDOW <= PAXOS_AHEAD, "followers may lag by a window");
