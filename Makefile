@@ -147,6 +147,7 @@ clean:
 	$(if $(KERNELDIR),$(MAKE) -C $(KERNELDIR) M=$(CURDIR) clean)
 	$(MAKE) -C userspace clean
 	$(MAKE) -C tests/sim clean
+	$(MAKE) -C tests/explore clean
 	$(MAKE) -C tests/kunit clean
 	$(MAKE) -C tests/disk clean
 	$(MAKE) -C tests/fuzz clean
