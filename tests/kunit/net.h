@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0 */
 /*
- * Net: three hosts that run only their paths (kmod/core/transport/path.h), joined by links in virtual time.
+ * Net: three hosts that run only their paths (kmod/core/transport/path.h), joined by links in
+ * virtual time.
  *
  * Each message carries a serial number and a pattern.  A receiver checks the pattern of every
  * message and, on a reliable path, that bulk messages arrive in order and only once.

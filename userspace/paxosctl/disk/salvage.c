@@ -3,8 +3,8 @@
  * paxosctl salvage: a majority of a group is gone for good, and one disk goes on alone, as
  * a new cluster with the log that it has.
  *
- * Only the superblock changes: the rest is a start's (core/membership/members.c).  The new cluster's
- * UUID is drawn, never given: two survivors that are salvaged are two clusters.  Nothing
+ * Only the superblock changes: the rest is a start's (core/membership/members.c).  The new
+ * cluster's UUID is drawn, never given: two survivors that are salvaged are two clusters.  Nothing
  * happens without --force, which is for whoever has read what may be lost.
  */
 #include <errno.h>
