@@ -156,6 +156,12 @@ static void a_follower_feeds_only_what_is_chosen(struct kunit *test)
 	stream = read_stream(lab, 1);
 	KUNIT_EXPECT_EQ(test, stream.learnt, 1);
 	KUNIT_EXPECT_EQ(test, stream.accepts, 0);
+
+	/* C reports no leader, so the feed stays open. */
+	say_heartbeat(lab, B, A, ballot_of(1, B), 2);
+	KUNIT_EXPECT_EQ(test, read_stream(lab, 2).learnt, 1);
+	lab->node[A].replica->peer[C].leader_ballot = ballot_of(1, B);
+	lab_tick(lab, A, 1);
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->feeds.active, 0);
 }
 

@@ -7,7 +7,8 @@
  * quorum.  The entry comes with a ballot that is not below the one that chose it.
  *
  * A node asks the leader first, and for all later slots too, so that the leader's stream has no
- * further gap.  If that brings no progress, it asks each peer in turn for a bounded range.
+ * further gap.  Without a link to the leader, it asks the peer that relays its proposals instead.
+ * If that brings no progress, it asks each peer in turn for a bounded range.
  *
  * This file owns @r->fetch.  Entries are stored in the step for a LEARNT.  The flush sends a LEARN
  * when it finds a gap, and the tick sends one when the commit index has stalled.
@@ -126,11 +127,17 @@ static u64 count_missing(const struct paxos_replica *r, u64 target)
 	return count;
 }
 
-/* Can @member send this node an unbroken stream of LEARNTs and ACCEPTs? */
+/* The member that new slots come from: the leader, or else a relay (row 19); -1: none. */
+static int upstream(const struct paxos_replica *r)
+{
+	return paxos_leads(r) || paxos_is_basic(r) ? -1 : paxos_pending_next_hop(r);
+}
+
+/* Can @member send this node an unbroken stream of all later slots? */
 static bool can_stream(const struct paxos_replica *r, int member)
 {
-	return member >= 0 && member != r->self && member == paxos_leader(r) &&
-	       paxos_reliable(&r->paths, member) && paxos_linked(r, member) && paxos_may_promise(r);
+	return member >= 0 && member == upstream(r) && paxos_reliable(&r->paths, member) &&
+	       paxos_may_promise(r);
 }
 
 /* Bulk messages arrive in order, so one that starts above a missing slot proves a gap. */
@@ -180,14 +187,16 @@ static bool has_next_slot(const struct paxos_replica *r, unsigned int i)
 	       r->peer[i].trim <= r->commit;
 }
 
-/* The member to ask for the next slot: the leader, or else each peer in turn; -1 if none has it. */
+/* The member to ask for the next slot: upstream(), or else each peer in turn; -1: none has it. */
 static int pick_source(const struct paxos_replica *r)
 {
-	int leader = paxos_leader(r);
+	int first = upstream(r);
 	unsigned int n, i;
 
-	if (can_stream(r, leader) && !fetch_stuck(r) && has_next_slot(r, leader))
-		return leader;
+	/* A relay seldom reports its commit index, but soon has what the leader has announced. */
+	if (can_stream(r, first) && !fetch_stuck(r) && r->peer[first].trim <= r->commit &&
+	    port_max(r->peer[first].commit, r->learner.heard_commit) > r->commit)
+		return first;
 	for (n = 1; n <= r->members; n++) {
 		i = (r->fetch.peer + n) % r->members;
 		/* A peer that cannot receive from this node is tried only after the others. */

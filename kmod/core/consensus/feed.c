@@ -11,6 +11,9 @@
  * path is backlogged.  A slow follower therefore falls behind without a gap in its stream, and
  * never slows the others.
  *
+ * A follower also keeps a following feed open while its peer has no link to the leader (row 19),
+ * and passes each slot on as it delivers it.
+ *
  * This file owns @r->feeds.  All messages are sent from the flush.
  */
 #include "../state/state.h"
@@ -164,7 +167,19 @@ static void advance_feed(struct paxos_replica *r, struct paxos_effects *fx, u8 t
 	}
 }
 
-/* Advance @to's feed until its path or @fx is full, or the feed waits for a journal read. */
+/*
+ * Does @to's feed wait for a journal read, or for the next slot to relay?  Relaying ends when the
+ * peer's HELLO reports a leader again.
+ */
+static bool feed_waits(const struct paxos_replica *r, u8 to)
+{
+	const struct paxos_feed *feed = &r->feeds.feed[to];
+
+	return feed->reading || (feed->next > r->delivered && r->feeds.following & paxos_bit(to) &&
+				 !paxos_leads(r) && !r->peer[to].leader_ballot);
+}
+
+/* Advance @to's feed until its path or @fx is full, or the feed has to wait. */
 static void feed_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 {
 	u32 room = paxos_paths_room(&r->paths, to), start = fx->arena_used;
@@ -176,7 +191,7 @@ static void feed_peer(struct paxos_replica *r, struct paxos_effects *fx, u8 to)
 		if (feed->next <= r->peer[to].commit && !feed->reading)
 			feed->next = r->peer[to].commit + 1;
 	}
-	while (r->feeds.active & paxos_bit(to) && !feed->reading && !r->failed &&
+	while (r->feeds.active & paxos_bit(to) && !feed_waits(r, to) && !r->failed &&
 	       fx->arena_used - start < room) {
 		/* Request another flush, in case this one cannot send everything. */
 		r->feeds.moved = true;

@@ -61,6 +61,8 @@ struct load {
 	bool all_slow;			/* and of the others */
 	u32 clients;			/* 0: CLIENTS */
 	bool remote;			/* they propose on node 2 */
+	bool unheard;			/* node 2 receives nothing from the leader */
+	bool unheeded;			/* the leader receives nothing from node 2 */
 	bool lags;			/* node 3 cannot keep up */
 	bool trails;			/* both followers' paths are saturated, so one may lag */
 	u32 percent;			/* of a healthy group's throughput must remain; 0: any */
@@ -156,13 +158,20 @@ static struct letter *pop(struct fifo *fifo)
 	return letter;
 }
 
+static bool is_cut(u32 from, u32 to)
+{
+	return loaded && ((load->unheard && from == 0 && to == 1) ||
+			  (load->unheeded && from == 1 && to == 0));
+}
+
 /* When a datagram of @bytes that leaves @from now reaches node @to; NEVER if it is lost. */
 static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 {
 	u64 at_ns = now_ns + spent_ns, frame_ns;
 	struct node *n = &node[to];
 
-	if (from->away || n->away || (load->lose && !draw(load->lose)))
+	if (from->away || n->away || is_cut(from - node, to) ||
+	    (load->lose && !draw(load->lose)))
 		return NEVER;
 	if (load->mbits && (load->all_thin || to == 2)) {
 		frame_ns = 8000ull * (DATAGRAM_BYTES + FRAME_BYTES) / load->mbits;
@@ -809,6 +818,9 @@ static void bear(const struct load *l)
 		catch_up(full);
 	if (load->mbits || load->far_ms)
 		live_for(1000);
+	/* It takes an election timeout to notice a broken link. */
+	if (load->unheard || load->unheeded)
+		live_for(2 * ELECTION_MS);
 	rate = measure();
 	say(now_ns / 1000000);
 	ok(!leaders_lost, "no leader is lost");
@@ -861,6 +873,13 @@ static const struct load loads[] = {
 	  .remote = true, .percent = 90 },
 	{ "one client on a follower, 5% loss", 64, .lose = 20, .rtt_ms = 1, .clients = 1,
 	  .remote = true, .percent = 60 },
+	/* Through a relay, a request crosses six links instead of four. */
+	{ "clients on a follower that does not hear the leader", 64, .rtt_ms = 2, .clients = 8,
+	  .remote = true, .unheard = true, .percent = 50 },
+	{ "clients on a follower that the leader does not hear", 64, .rtt_ms = 2, .clients = 8,
+	  .remote = true, .unheeded = true, .percent = 50 },
+	{ "clients on a follower without a link to the leader", 64, .rtt_ms = 2, .clients = 8,
+	  .remote = true, .unheard = true, .unheeded = true, .percent = 50 },
 	{ "one follower has a thin link", 1024, .rtt_ms = 1, .clients = 64, .mbits = 10,
 	  .lags = true, .percent = 90 },
 	{ "one follower has a slow disk", 1024, .rtt_ms = 1, .clients = 64, .write_ms = 100,
