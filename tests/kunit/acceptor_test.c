@@ -381,6 +381,20 @@ static void a_low_journal_takes_in_no_more(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_PROMISE), 1);
 }
 
+/* The reply is still waiting for its write when a newer leader makes it useless. */
+static void a_discarded_promise_leaves_no_work(struct kunit *test)
+{
+	struct lab *lab = acceptor(test);
+
+	say_prepare(lab, A, C, ballot_of(1, A), 1);
+	KUNIT_EXPECT_FALSE(test, paxos_replica_idle(lab->node[C].replica));
+	say_accept(lab, B, C, ballot_of(2, B), 1, "x", 0);
+	lab_write(lab, C);
+	lab_tick(lab, C, 50);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, A, PAXOS_PROMISE), 0);
+	KUNIT_EXPECT_TRUE(test, paxos_replica_idle(lab->node[C].replica));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(promise_is_durable_before_reply),
 	KUNIT_CASE(acceptance_is_durable_before_reply),
@@ -405,6 +419,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_chosen_slot_is_never_accepted_otherwise),
 	KUNIT_CASE(a_slot_out_of_reach_is_not_acknowledged),
 	KUNIT_CASE(a_low_journal_takes_in_no_more),
+	KUNIT_CASE(a_discarded_promise_leaves_no_work),
 	{}
 };
 

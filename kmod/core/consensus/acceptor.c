@@ -80,6 +80,8 @@ void paxos_acceptor_discard_reply(struct paxos_replica *r)
 		paxos_entry_clear(&promise->item[i].entry);
 	promise->items = 0;
 	promise->ballot = 0;
+	promise->part = 0;
+	promise->parts = 0;
 }
 
 void paxos_acceptor_forget_member(struct paxos_replica *r, unsigned int member)
@@ -247,10 +249,8 @@ static bool send_part(struct paxos_replica *r, struct paxos_effects *fx)
 void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	/* Rule 6: the log may have been trimmed while the reply was waiting to be sent. */
-	if (!r->acceptor.promise.part && r->acceptor.promise.first <= r->trim) {
+	if (!r->acceptor.promise.part && r->acceptor.promise.first <= r->trim)
 		paxos_acceptor_discard_reply(r);
-		r->acceptor.promise.parts = 0;
-	}
 	while (send_part(r, fx))
 		;
 }
