@@ -304,6 +304,84 @@ static void a_longer_route_does_not_keep_the_window_small(struct kunit *test)
 	KUNIT_EXPECT_GE(test, window_of(net)->window, PAXOS_CWND_INITIAL);
 }
 
+/* An earlier loss has ended slow start.  Additive increase would take minutes to fill the route. */
+static void a_much_longer_route_restarts_slow_start(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+
+	window_of(net)->threshold = PAXOS_CWND_INITIAL;
+	net_delay(net, NET_TIMEOUT_US / 3);
+	net_stream(net, 8 * LENGTH, 3 * NET_TIMEOUT_US);
+	KUNIT_EXPECT_GE(test, window_of(net)->window, 16 * PAXOS_CWND_INITIAL);
+}
+
+/* Otherwise channels would take the longer route for a queue, and yield to it forever. */
+static void the_minimum_rtt_expires(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	u32 i;
+
+	net_delay(net, 5 * RTT_US);
+	for (i = 0; i < 11; i++) {
+		send_round(net, 1);
+		net_run(net, 1000000);
+	}
+	send_round(net, 1);
+	net_run(net, 1000000);
+	KUNIT_EXPECT_GE(test, path_to(net, B)->bulk.rtt.min_us, 5 * RTT_US);
+}
+
+/* If the minimum included the path's own queue, each renewal would allow a longer queue. */
+static void a_standing_queue_does_not_raise_the_minimum_rtt(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	u32 i;
+
+	link_to(net, B)->datagram_us = 5000;
+	for (i = 0; i < 25; i++) {
+		window_of(net)->window = 30 * WIRE;
+		window_of(net)->threshold = window_of(net)->window;
+		net_stream(net, LENGTH, 1000000);
+		KUNIT_EXPECT_LE(test, path_to(net, B)->bulk.rtt.min_us, 2 * RTT_US);
+	}
+	KUNIT_EXPECT_GE(test, link_to(net, B)->consumed, 25 * 1000000 / 5000 * 95 / 100);
+}
+
+static void an_unused_window_decays(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct paxos_congestion *c = window_of(net);
+	u32 i;
+
+	c->window = 16 * PAXOS_CWND_INITIAL;
+	c->threshold = c->window;
+	/* A trickle proves as little about the window as silence does. */
+	for (i = 0; i < 6; i++) {
+		send_round(net, 1);
+		net_run(net, NET_TIMEOUT_US / 2);
+	}
+	KUNIT_EXPECT_EQ(test, c->window, 4 * PAXOS_CWND_INITIAL);
+	net_run(net, 100ull * NET_TIMEOUT_US);
+	send_round(net, 100);
+	KUNIT_EXPECT_LT(test, c->in_flight, PAXOS_CWND_INITIAL + WIRE);
+	KUNIT_EXPECT_EQ(test, c->window, PAXOS_CWND_INITIAL);
+	KUNIT_EXPECT_EQ(test, c->threshold, 16 * PAXOS_CWND_INITIAL);
+}
+
+/* The silence may be the result of congestion (RFC 9002, 7.6). */
+static void silence_leaves_the_smallest_window(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+
+	link_to(net, B)->down = true;
+	send_round(net, 1);
+	net_run(net, NET_TIMEOUT_US);
+	KUNIT_EXPECT_EQ(test, window_of(net)->window, PAXOS_CWND_MIN);
+	link_to(net, B)->down = false;
+	net_stream(net, LENGTH, 6 * RTT_US);
+	KUNIT_EXPECT_GE(test, window_of(net)->window, 16 * PAXOS_CWND_MIN);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_estimate_follows_the_rfc),
 	KUNIT_CASE(the_estimate_is_the_rtt_of_the_link),
@@ -322,6 +400,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_short_path_is_not_paced),
 	KUNIT_CASE(a_long_queue_counts_as_congestion),
 	KUNIT_CASE(a_longer_route_does_not_keep_the_window_small),
+	KUNIT_CASE(a_much_longer_route_restarts_slow_start),
+	KUNIT_CASE(the_minimum_rtt_expires),
+	KUNIT_CASE(a_standing_queue_does_not_raise_the_minimum_rtt),
+	KUNIT_CASE(an_unused_window_decays),
+	KUNIT_CASE(silence_leaves_the_smallest_window),
 	{}
 };
 

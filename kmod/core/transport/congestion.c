@@ -10,6 +10,7 @@
 #include "congestion.h"
 
 #define RTT_MAX_US	60000000u
+#define RTT_MIN_AGE_US	10000000u	/* an unconfirmed minimum RTT expires after this */
 #define SEGMENT		1500u		/* bytes that the window gains per round trip */
 #define BURST		(40u << 10)	/* bytes exempt from pacing; holds the largest message */
 
@@ -51,6 +52,29 @@ void paxos_congestion_init(struct paxos_congestion *c)
 	};
 }
 
+/* The peer has acknowledged nothing for a long time.  Slow start begins from the minimum. */
+void paxos_congestion_silence(struct paxos_congestion *c)
+{
+	paxos_congestion_init(c);
+	c->window = PAXOS_CWND_MIN;
+}
+
+/*
+ * Halve the window for each @period_us in which less than half of it was in use, but not below its
+ * initial size (RFC 2861).  The path may no longer carry a burst of the old size.
+ */
+void paxos_congestion_decay(struct paxos_congestion *c, u64 period_us, u64 now_us)
+{
+	c->decayed_us = port_max(c->decayed_us, c->limited_us);
+	for (; c->window > PAXOS_CWND_INITIAL; c->decayed_us += period_us) {
+		if (now_us < c->decayed_us + period_us)
+			return;
+		c->threshold = port_max(c->threshold, c->window - c->window / 4);
+		c->window = port_max(c->window / 2, PAXOS_CWND_INITIAL);
+	}
+	c->decayed_us = now_us;
+}
+
 /*
  * Spread a window over half a round trip, so that a burst does not overflow a short queue.
  * Returns 0 if the path may send now, or else the time at which it may.
@@ -76,6 +100,8 @@ u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rt
 
 void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us)
 {
+	if (c->draining && !c->drained_us && c->in_flight < PAXOS_CWND_MIN)
+		c->drained_us = now_us;
 	c->in_flight += bytes;
 	c->credit -= bytes;
 	if (c->in_flight >= c->window / 2)
@@ -145,4 +171,35 @@ void paxos_congestion_undo(struct paxos_congestion *c)
 {
 	c->window = port_max(c->window, c->window_before);
 	c->threshold = port_max(c->threshold, c->threshold_before);
+}
+
+/*
+ * Judge the latest sample of @rtt, which is for a datagram that was sent at @sent_us.  A queueing
+ * delay above @max_us counts as congestion.
+ *
+ * A longer route looks like a queue, and a minimum of the recent samples would grow with the path's
+ * own queue.  So when the delay is too long or the minimum has expired, the path drains its queue
+ * and takes the next sample as the minimum, like the ProbeRTT state of BBR.
+ */
+void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u64 max_us,
+			    u64 sent_us, u64 now_us)
+{
+	u32 delay_us = rtt->latest_us - rtt->min_us;
+	bool drained = c->drained_us && sent_us >= c->drained_us;
+
+	if (drained) {
+		rtt->min_us = rtt->latest_us;
+		/* This is another route, and its capacity is unknown. */
+		if (delay_us > max_us)
+			c->threshold = PAXOS_CWND_MAX;
+	}
+	if (drained || delay_us <= max_us / 8) {
+		c->confirmed_us = now_us;
+		c->draining = false;
+		c->drained_us = 0;
+	} else if (delay_us > max_us) {
+		c->draining |= paxos_congestion_signal(c, sent_us, now_us);
+	} else {
+		c->draining |= now_us - c->confirmed_us >= RTT_MIN_AGE_US;
+	}
 }

@@ -15,7 +15,7 @@ struct paxos_rtt {
 	u32 latest_us;			/* 0: there is no sample yet */
 	u32 smoothed_us;
 	u32 variance_us;
-	u32 min_us;
+	u32 min_us;			/* without a queue; see paxos_congestion_delay() */
 	u8 reordering;			/* extra wait before a loss is declared, in quarter RTTs */
 };
 
@@ -25,6 +25,12 @@ struct paxos_congestion {
 	u32 in_flight;			/* bytes sent, and neither acknowledged nor lost */
 	u32 acked;			/* bytes that count towards the next additive increase */
 	u64 limited_us;			/* when at least half of the window was last in use */
+	u64 decayed_us;			/* when the window last decayed, or could not decay */
+
+	/* Renewing the minimum RTT. */
+	u64 confirmed_us;		/* when a sample was last close to it */
+	bool draining;			/* the smallest window applies, until a sample renews it */
+	u64 drained_us;			/* since then no own queue delays datagrams; 0: not yet */
 
 	/* The last reduction.  It covers everything that was sent before @recovery_us. */
 	u64 recovery_us;
@@ -47,12 +53,22 @@ static inline u64 paxos_rtt_timeout_us(const struct paxos_rtt *rtt)
 	       PAXOS_ACK_DELAY_US;
 }
 
+/* The bytes that may be in flight now. */
+static inline u32 paxos_congestion_limit(const struct paxos_congestion *c)
+{
+	return c->draining ? PAXOS_CWND_MIN : c->window;
+}
+
 void paxos_congestion_init(struct paxos_congestion *c);
+void paxos_congestion_silence(struct paxos_congestion *c);
+void paxos_congestion_decay(struct paxos_congestion *c, u64 period_us, u64 now_us);
 u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rtt, u64 now_us);
 void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us);
 void paxos_congestion_acked(struct paxos_congestion *c, u32 bytes, u64 sent_us);
 bool paxos_congestion_signal(struct paxos_congestion *c, u64 sent_us, u64 now_us);
 bool paxos_congestion_lost(struct paxos_congestion *c, u32 bytes, u64 sent_us, u64 now_us);
 void paxos_congestion_undo(struct paxos_congestion *c);
+void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u64 max_us,
+			    u64 sent_us, u64 now_us);
 
 #endif /* _PAXOS_CORE_CONGESTION_H */

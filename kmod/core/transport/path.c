@@ -220,6 +220,7 @@ u32 paxos_paths_send(struct paxos_paths *paths, u32 to, u8 type, struct paxos_bu
 		paxos_buf_get(body);
 		cut_frags(out, &paths->link[member], nodes);
 		if (bulk) {
+			paxos_congestion_decay(&path->congestion, paths->timeout_us, now_us);
 			if (is_reliable(path) && path->last_bulk &&
 			    number - path->last_bulk <= AFTER_MAX)
 				out->after = number - path->last_bulk;
@@ -237,7 +238,7 @@ static u32 frags_allowed(struct paxos_path *path, const struct paxos_outgoing *o
 			 u64 now_us)
 {
 	struct paxos_congestion *c = &path->congestion;
-	u32 bytes = paxos_wire_bytes(out->size), free;
+	u32 bytes = paxos_wire_bytes(out->size), limit = paxos_congestion_limit(c), free;
 	struct paxos_lane *lane = &path->bulk;
 
 	if (!is_reliable(path))
@@ -247,11 +248,11 @@ static u32 frags_allowed(struct paxos_path *path, const struct paxos_outgoing *o
 	/* Flow control: start no message that might not fit in the peer's inbox. */
 	if (lane->next == lane->started && path->started_bytes + out->length > PAXOS_CWND_MAX)
 		return 0;
-	if (c->in_flight >= c->window || !paxos_lane_can_track(lane))
+	if (c->in_flight >= limit || !paxos_lane_can_track(lane))
 		return 0;
 	/* Many small bursts would cost more CPU time than a few large ones. */
-	free = c->window - c->in_flight;
-	if (count * bytes > free && free < c->window / 8)
+	free = limit - c->in_flight;
+	if (count * bytes > free && free < limit / 8)
 		return 0;
 	path->paced_us = paxos_congestion_pace(c, &lane->rtt, now_us) ?: PAXOS_NEVER;
 	return path->paced_us == PAXOS_NEVER ? port_min(count, (free + bytes - 1) / bytes) : 0;
@@ -262,12 +263,12 @@ static bool needs_ack_now(const struct paxos_path *path, const struct paxos_lane
 			  const struct paxos_burst *burst)
 {
 	const struct paxos_congestion *c = &path->congestion;
+	u32 in_flight = c->in_flight + burst->count * paxos_wire_bytes(burst->size);
 
 	if (!is_reliable(path))
 		return false;
 	return lane->probe || paxos_serial_before(lane->next + 1, lane->started) ||
-	       (burst->bulk &&
-		c->in_flight + burst->count * paxos_wire_bytes(burst->size) >= c->window / 2);
+	       (burst->bulk && in_flight >= paxos_congestion_limit(c) / 2);
 }
 
 /* The next datagrams for @path, control messages first; false if it has none to send now. */
@@ -492,7 +493,7 @@ static void abandon_path(struct paxos_path *path)
 	paxos_lane_clear(path, &path->control);
 	paxos_lane_clear(path, &path->bulk);
 	paxos_channel_discard(&path->channel);
-	paxos_congestion_init(&path->congestion);
+	paxos_congestion_silence(&path->congestion);
 	path->last_bulk = 0;
 	path->consumes = false;
 }
@@ -511,23 +512,6 @@ static void retire_consumed(struct paxos_path *path, u32 consumed)
 	while (lane->head != lane->started &&
 	       !paxos_serial_before(consumed, paxos_lane_at(lane, lane->head)->message))
 		paxos_lane_retire(path, lane);
-}
-
-/*
- * A long queue on the path would delay heartbeats until the leader is replaced, so it counts as
- * congestion.  If the smallest window does not shorten it, the route has become longer instead.
- */
-static void check_delay(struct paxos_path *path, u64 max_us, u64 sent_us, u64 now_us)
-{
-	struct paxos_rtt *rtt = &path->bulk.rtt;
-
-	if (rtt->latest_us - rtt->min_us <= max_us)
-		return;
-	if (path->congestion.window == PAXOS_CWND_MIN &&
-	    sent_us >= path->congestion.recovery_us)
-		rtt->min_us = rtt->latest_us;
-	else
-		paxos_congestion_signal(&path->congestion, sent_us, now_us);
 }
 
 /*
@@ -561,8 +545,10 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	while (control->head != control->started && !paxos_lane_at(control, control->head)->unacked)
 		paxos_lane_retire(path, control);
 	sent_us = paxos_lane_acked(path, &path->bulk, ack, now_us);
+	/* A long queue on the path would delay heartbeats until the leader is replaced. */
 	if (sent_us)
-		check_delay(path, paths->timeout_us / 4, sent_us, now_us);
+		paxos_congestion_delay(&path->congestion, &path->bulk.rtt, paths->timeout_us / 4,
+				       sent_us, now_us);
 	retire_consumed(path, le32_to_cpu(ack->consumed));
 	if (!path->bulk.rtt.latest_us && control->rtt.latest_us)
 		paxos_rtt_init(&path->bulk.rtt, control->rtt.smoothed_us);
