@@ -129,10 +129,27 @@ static void a_table_of_version_2_survives_being_written_and_read(struct kunit *t
 	KUNIT_EXPECT_FALSE(test, paxos_table_decode(&w->other, w->bytes, length));
 }
 
+/* An undecided slot may clear the filter, and the copy in a later slot would be delivered again. */
+static void format_1_admits_no_copy_of_a_delivered_proposal(struct kunit *test)
+{
+	struct paxos_proposal_id id = { .client = true, .incarnation = 1, .sequence = 1 };
+	struct world *w = test->priv;
+	u64 epoch = paxos_clients_epoch(&w->table);
+
+	KUNIT_EXPECT_TRUE(test, paxos_clients_admit(&w->table, &id, epoch));
+	clients_come_and_go(test, w, 1, PAXOS_CLIENTS_MAX);
+	KUNIT_EXPECT_FALSE(test, paxos_clients_admit(&w->table, &id, epoch));
+	clients_come_and_go(test, w, 1000, 1);
+	KUNIT_EXPECT_FALSE(test, paxos_clients_admit(&w->table, &id, epoch));
+	raise_rules(w, 2);
+	KUNIT_EXPECT_TRUE(test, delivers(w, 1, 1));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(new_clients_are_well_though_the_filter_is_full),
 	KUNIT_CASE(who_has_gone_is_known_until_so_many_more_have),
 	KUNIT_CASE(a_table_of_version_2_survives_being_written_and_read),
+	KUNIT_CASE(format_1_admits_no_copy_of_a_delivered_proposal),
 	{}
 };
 

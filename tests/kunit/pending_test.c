@@ -389,6 +389,99 @@ static void a_proposal_survives_while_its_node_catches_up(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
 }
 
+/* ---- proposals that are in flight while the log leaves format 1 ---- */
+
+/* Apply a proposal of each of @count clients directly to every node's table. */
+static void deliver_clients(struct lab *lab, u64 client, u32 count)
+{
+	struct paxos_proposal_id id = { .client = true, .sequence = 1 };
+	u8 node;
+
+	for (id.incarnation = client; count--; id.incarnation++)
+		for (node = A; node <= C; node++)
+			paxos_client_deliver(&lab->node[node].replica->table, &id);
+}
+
+/* A leads a log in format 1 whose client table is full.  C's FORWARD for client 7 is delayed. */
+static struct lab *forward_in_format_1(struct kunit *test, struct letter *forward)
+{
+	struct lab *lab = lab_start(test, 3, 7);
+
+	lab_elect(lab, A);
+	lab_live(lab, 500);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->log_format, 1);
+	deliver_clients(lab, 1000, PAXOS_CLIENTS_MAX);
+	propose_client(lab, C, 7, 1, 1);
+	*forward = *lab_take(lab, C, A, PAXOS_FORWARD);
+	paxos_buf_get(forward->buf);
+	return lab;
+}
+
+/* C retries its proposal only afterwards. */
+static void finalize(struct lab *lab)
+{
+	lab->node[C].replica->pending.retry_us = lab->now_us + 500000;
+	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_FINALIZE, .cookie = 9 });
+	lab_live(lab, 100);
+	KUNIT_EXPECT_EQ(lab->test, lab_view(lab, C)->log_format, PAXOS_LOG_FORMAT);
+}
+
+static void finalizing_keeps_a_forwarded_proposal(struct kunit *test)
+{
+	struct letter forward;
+	struct lab *lab = forward_in_format_1(test, &forward);
+
+	finalize(lab);
+	lab_again(lab, &forward);
+	paxos_buf_put(forward.buf);
+	lab_settle(lab);
+	KUNIT_EXPECT_EQ(test, log_find(lab, C, "v"), 1);
+}
+
+/* The retry must have a new epoch, because the leader may be an older module. */
+static void finalizing_keeps_a_lost_proposal(struct kunit *test)
+{
+	struct letter forward;
+	struct lab *lab = forward_in_format_1(test, &forward);
+
+	paxos_buf_put(forward.buf);
+	finalize(lab);
+	lab->node[A].replica->pending.old_filter.known = false;
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
+/* Rule 8.  Meanwhile another copy is delivered, and its client is evicted into the filter. */
+static void finalizing_expires_a_proposal_of_an_evicted_client(struct kunit *test)
+{
+	struct letter forward;
+	struct lab *lab = forward_in_format_1(test, &forward);
+
+	deliver_clients(lab, 7, 1);
+	deliver_clients(lab, 2000, 1);
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->table.client[0].client, 2000);
+	finalize(lab);
+	lab_again(lab, &forward);
+	paxos_buf_put(forward.buf);
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, log_find(lab, A, "v"), 0);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 1)->outcome, PAXOS_OUTCOME_STALE);
+}
+
+/* Rule 8.  A node that began from a later table cannot tell which clients were evicted. */
+static void without_the_filter_a_proposal_from_format_1_expires(struct kunit *test)
+{
+	struct letter forward;
+	struct lab *lab = forward_in_format_1(test, &forward);
+
+	finalize(lab);
+	lab->node[A].replica->pending.old_filter.known = false;
+	lab_again(lab, &forward);
+	paxos_buf_put(forward.buf);
+	lab_settle(lab);
+	KUNIT_EXPECT_EQ(test, log_find(lab, A, "v"), 0);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_clients_proposal_bears_its_own_id),
 	KUNIT_CASE(a_retry_gets_the_first_slot),
@@ -407,6 +500,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_timeout_needs_no_journal_space),
 	KUNIT_CASE(a_proposal_that_waited_outside_the_core_expires),
 	KUNIT_CASE(a_proposal_survives_while_its_node_catches_up),
+	KUNIT_CASE(finalizing_keeps_a_forwarded_proposal),
+	KUNIT_CASE(finalizing_keeps_a_lost_proposal),
+	KUNIT_CASE(finalizing_expires_a_proposal_of_an_evicted_client),
+	KUNIT_CASE(without_the_filter_a_proposal_from_format_1_expires),
 	{}
 };
 

@@ -14,6 +14,7 @@
 #ifndef _PAXOS_CORE_CONSENSUS_H
 #define _PAXOS_CORE_CONSENSUS_H
 
+#include "../format/table.h"
 #include "../state/durable.h"
 #include "../state/slots.h"
 
@@ -182,6 +183,7 @@ struct paxos_pending {
 	u32 unanswered;			/* elements in use in those two arrays */
 	u64 unanswered_bytes;		/* the total length of their values */
 	u64 renewed_evictions;		/* the table's eviction count when epochs were renewed */
+	struct paxos_old_filter old_filter;	/* converts the epochs of log format 1 */
 	int next_hop;			/* the member that proposals are forwarded to; -1: none */
 	u64 retried_slot;		/* the last delivered slot when FORWARDs were repeated */
 	u64 retry_us;			/* no outstanding proposal is due for a retry before this */

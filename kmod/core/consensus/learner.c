@@ -147,6 +147,7 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	chosen = &fx->chosen[fx->chosens++];
 	chosen->slot = at->slot;
 	chosen->ballot = at->learned ? at->learned : at->ballot;
+	paxos_clients_keep_filter(&r->table, &at->entry, &r->pending.old_filter);
 	/* Rule 8: a proposal that is chosen a second time is delivered as a no-op. */
 	chosen->type = paxos_table_apply(&r->table, &at->entry, &first);
 	chosen->repair = false;

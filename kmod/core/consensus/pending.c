@@ -302,10 +302,15 @@ void paxos_pending_retry_all(struct paxos_replica *r)
 	}
 }
 
+static u64 epoch_of(const struct paxos_replica *r, const struct paxos_outstanding *o)
+{
+	return paxos_clients_convert(&r->pending.old_filter, o->entry.id.incarnation, o->epoch);
+}
+
 /* Is @o a client's proposal that is too old for a duplicate to be detected (format/clients.c)? */
 static bool proposal_expired(const struct paxos_replica *r, const struct paxos_outstanding *o)
 {
-	return o->entry.id.client && paxos_clients_expired(&r->table, o->epoch);
+	return o->entry.id.client && paxos_clients_expired(&r->table, epoch_of(r, o));
 }
 
 /* Collects proposals into FORWARD messages. */
@@ -329,7 +334,7 @@ static void forwards_close(struct paxos_effects *fx, struct forwards *f, u8 lead
 static void forwards_add(struct paxos_replica *r, struct paxos_effects *fx, struct forwards *f,
 			 u8 leader, const struct paxos_outstanding *o, u16 flags)
 {
-	struct paxos_item item = { .slot = o->epoch, .entry = o->entry };
+	struct paxos_item item = { .slot = epoch_of(r, o), .entry = o->entry };
 	u32 size = sizeof(struct paxos_wire_entry) + paxos_entry_size(&o->entry);
 
 	/* Drop an expired proposal here, because a leader of version 0.1.0 would not. */
@@ -555,10 +560,11 @@ int paxos_pending_next_hop(const struct paxos_replica *r)
 	return -1;
 }
 
-static void renew_epoch(const struct paxos_table *t, u64 client, u64 sequence, u64 *epoch)
+static void renew_epoch(const struct paxos_replica *r, u64 client, u64 sequence, u64 *epoch)
 {
-	if (client && !paxos_clients_expired(t, *epoch))
-		*epoch = paxos_clients_stamp(t, client, sequence);
+	*epoch = paxos_clients_convert(&r->pending.old_filter, client, *epoch);
+	if (client && !paxos_clients_expired(&r->table, *epoch))
+		*epoch = paxos_clients_stamp(&r->table, client, sequence);
 }
 
 /*
@@ -573,10 +579,10 @@ static void renew_epochs(struct paxos_replica *r)
 
 	r->pending.renewed_evictions = r->table.evictions;
 	for (o = r->pending.client; o < r->pending.client + PAXOS_CLIENTS_OUTSTANDING; o++)
-		renew_epoch(&r->table, o->entry.id.incarnation, o->entry.id.sequence, &o->epoch);
+		renew_epoch(r, o->entry.id.incarnation, o->entry.id.sequence, &o->epoch);
 	for (i = r->pending.waiting_head; i != r->pending.waiting_tail; i++) {
 		w = &r->pending.waiting[i % PAXOS_WAITING_MAX];
-		renew_epoch(&r->table, w->client, w->sequence, &w->epoch);
+		renew_epoch(r, w->client, w->sequence, &w->epoch);
 	}
 }
 

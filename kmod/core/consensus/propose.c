@@ -163,9 +163,10 @@ static bool may_admit_config(struct paxos_replica *r, const struct paxos_entry *
 /* May a proposal be given the next slot (rules 8, 13)? */
 static bool may_admit(struct paxos_replica *r, const struct paxos_entry *entry, u64 epoch)
 {
-	if (entry->id.client)
-		return paxos_clients_admit(&r->table, &entry->id, epoch);
-	return may_admit_config(r, entry);
+	if (!entry->id.client)
+		return may_admit_config(r, entry);
+	epoch = paxos_clients_convert(&r->pending.old_filter, entry->id.incarnation, epoch);
+	return paxos_clients_admit(&r->table, &entry->id, epoch);
 }
 
 /* Propose or drop the oldest queued proposal.  Returns false if there is none, or no room. */

@@ -10,7 +10,7 @@
  * Log format 1 instead keeps evicted clients in a Bloom filter forever.  As the filter fills, it
  * mistakes more and more new clients for evicted ones.
  *
- * All state is in the caller's struct paxos_table.  It changes only in paxos_table_apply().
+ * The caller owns all state.  Its struct paxos_table changes only in paxos_table_apply().
  */
 #include "table.h"
 
@@ -43,14 +43,14 @@ static u32 filter_bit(u64 client, unsigned int which)
 	return hash_client(client) >> (16 * which) & (PAXOS_FILTER_BITS - 1);
 }
 
-static bool in_filter(const struct paxos_table *t, u64 client)
+static bool in_filter(const u64 *filter, u64 client)
 {
 	unsigned int i;
 	u32 bit;
 
 	for (i = 0; i < 3; i++) {
 		bit = filter_bit(client, i);
-		if (!(t->filter[bit / 64] >> (bit % 64) & 1))
+		if (!(filter[bit / 64] >> (bit % 64) & 1))
 			return false;
 	}
 	return true;
@@ -97,7 +97,7 @@ void paxos_clients_clear_filter(struct paxos_table *t)
 
 static bool was_evicted(const struct paxos_table *t, u64 client)
 {
-	return t->log_format < 2 ? in_filter(t, client) : is_marked(t, client);
+	return t->log_format < 2 ? in_filter(t->filter, client) : is_marked(t, client);
 }
 
 /* Evict the least recently active client, and return its element for reuse. */
@@ -182,6 +182,28 @@ u64 paxos_clients_stamp(const struct paxos_table *t, u64 client, u64 sequence)
 	if (client && paxos_client_delivered(t, &id, &first))
 		return EPOCH_FILTER;
 	return paxos_clients_epoch(t);
+}
+
+/* If @next, the entry that @t applies next, will clear the filter, copy the filter to @filter. */
+void paxos_clients_keep_filter(const struct paxos_table *t, const struct paxos_entry *next,
+			       struct paxos_old_filter *filter)
+{
+	if (t->log_format >= 2 || next->type != PAXOS_ENTRY_FORMAT || next->id.sequence < 2)
+		return;
+	memcpy(filter->bits, t->filter, sizeof(filter->bits));
+	filter->known = true;
+}
+
+/*
+ * The epoch that applies to a proposal of @client from @epoch.  EPOCH_FILTER expires when the
+ * filter is cleared.  But if the client was not in the filter, nothing about it was forgotten then,
+ * and its proposal is as good as one from the first epoch of format 2.
+ */
+u64 paxos_clients_convert(const struct paxos_old_filter *filter, u64 client, u64 epoch)
+{
+	if (epoch == EPOCH_FILTER && filter->known && !in_filter(filter->bits, client))
+		return EPOCH_MARKS;
+	return epoch;
 }
 
 /* True if a delivery since @epoch could be forgotten within PAXOS_WINDOW slots after @t. */

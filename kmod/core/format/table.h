@@ -139,7 +139,16 @@ bool paxos_config_node_decode(struct paxos_config_member *member, const u8 *data
 bool paxos_config_decode(struct paxos_config *config, u64 *base, const u8 *data, u32 length);
 int paxos_config_find(const struct paxos_config *config, u16 node);
 
+/* The Bloom filter as it was when the log left format 1.  It is not part of the table. */
+struct paxos_old_filter {
+	bool known;			/* this node applied that change itself */
+	u64 bits[PAXOS_FILTER_BITS / 64];
+};
+
 /* clients.c */
+void paxos_clients_keep_filter(const struct paxos_table *table, const struct paxos_entry *next,
+			       struct paxos_old_filter *filter);
+u64 paxos_clients_convert(const struct paxos_old_filter *filter, u64 client, u64 epoch);
 void paxos_clients_clear_filter(struct paxos_table *table);
 void paxos_client_deliver(struct paxos_table *table, const struct paxos_proposal_id *id);
 bool paxos_client_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
