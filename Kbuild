@@ -16,7 +16,7 @@ paxos-y += $(addprefix kmod/engine/, \
 paxos-y += $(addprefix kmod/status/, \
 	diagnose.o events.o notices.o publish.o stats.o)
 paxos-y += $(addprefix kmod/net/, \
-	cipher.o direct.o peers.o seal.o socket.o strays.o transmit.o)
+	cipher.o direct.o failover.o peers.o seal.o socket.o strays.o transmit.o)
 paxos-y += $(addprefix kmod/disk/, \
 	ahead.o archive.o device.o journal.o log.o marks.o recovery.o replay.o super.o)
 paxos-y += $(addprefix kmod/netlink/, \

@@ -852,6 +852,12 @@ attribute-sets:
           members of GID may use only status and learn. learned is not sent. The
           group needs KEY or INSECURE even on loopback, and with a key it cannot
           exchange datagrams with a member that lacks the flag
+      -
+        name: second-address
+        type: binary
+        doc: >-
+          As ADDRESS, on another network. Both addresses are monitored, and
+          traffic uses this one while the first does not work
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1511,6 +1517,28 @@ attribute-sets:
         type: u8
         doc: >-
           As in STATUS
+      -
+        name: first-address
+        type: binary
+        doc: >-
+          Its main address. Present if it has a second one, or if the address
+          in use has a port that NAT has assigned
+      -
+        name: second-address
+        type: binary
+        doc: >-
+          The SECOND_ADDRESS of PEER_ADD; absent if there is none
+      -
+        name: first-up
+        type: u8
+        doc: >-
+          1 if a probe of the first address was answered within the election
+          timeout; only with SECOND_ADDRESS
+      -
+        name: second-up
+        type: u8
+        doc: >-
+          The same for the second address
   -
     name: event
     name-prefix: paxos-event-a-
@@ -1839,13 +1867,14 @@ operations:
     -
       name: peer-add
       doc: >-
-        Set or replace the ADDRESS of peer NODE of GROUP. Reply: GROUP, NODE,
-        ADDRESS. EINVAL: NODE is this node, ADDRESS has no port or is not a
-        unicast address, or NODE is not in the configuration. The last case is
-        allowed while there is no quorum, because this node may have missed a
-        membership change. EKEYREJECTED: NODE was removed from the group.
-        EAFNOSUPPORT: the group listens on the other address family. ENOSPC:
-        too many nodes have addresses.
+        Set or replace the ADDRESS of peer NODE of GROUP, and its optional
+        SECOND_ADDRESS. Reply: GROUP, NODE, ADDRESS. EINVAL: NODE is this node,
+        an address has no port or is not a unicast address, the two are equal,
+        or NODE is not in the configuration. The last case is allowed while
+        there is no quorum, because this node may have missed a membership
+        change. EKEYREJECTED: NODE was removed from the group. EAFNOSUPPORT:
+        the group listens on the other address family. ENOSPC: too many nodes
+        have addresses.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -1854,6 +1883,7 @@ operations:
             - group
             - node
             - address
+            - second-address
         reply:
           attributes:
             - group

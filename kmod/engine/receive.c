@@ -128,8 +128,6 @@ static bool process_datagram(struct paxos_group *group, const u8 *data, u32 leng
 	same = member >= 0 && same_session(group, member, &in->hdr);
 	if (member >= 0 && is_replayed(group, member, same))
 		return false;
-	if (in->hdr.type == PAXOS_HELLO)
-		paxos_peers_on_hello(group);
 	/*
 	 * A datagram of the current session goes to its path, which keeps all but control messages.
 	 * Of any other session, only an unfragmented control message is passed on, so that the core
@@ -141,9 +139,13 @@ static bool process_datagram(struct paxos_group *group, const u8 *data, u32 leng
 		return false;
 	if (!decode_control(group, &datagram))
 		return false;
+	if (in->hdr.type == PAXOS_HELLO)
+		paxos_peers_on_hello(group, member);
 	if (in->hdr.type != PAXOS_MISSING)
 		return true;
-	if (same)
+	if (same && in->message.number == PAXOS_ADDRESS_PROBE_ACK)
+		paxos_failover_on_reply(group, in->hdr.from, in->message.slot);
+	else if (same)
 		paxos_transmit_missing(group, member, in->message.number, in->message.slot);
 	return false;
 }

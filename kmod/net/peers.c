@@ -4,7 +4,8 @@
  *
  * A node can have an address from a user and one from the configuration.  The user's is preferred
  * for as long as the node responds there.  A node that was added or moved while this node was down
- * is also tried at the source address of its HELLOs.
+ * is also tried at the source address of its HELLOs, and so is a node whose port NAT has changed.
+ * A user may also give a second address, on another network (failover.c).
  *
  * Users and configurations identify nodes by id, and so does this table.  The core uses member
  * indices, which are reassigned as the configuration changes.  paxos_peers_collect() maps the table
@@ -23,7 +24,58 @@
 
 static const struct paxos_address no_address;
 
-static struct paxos_peer_address *find_peer(struct paxos_peers *peers, u16 node)
+static bool same_host(const struct paxos_address *a, const struct paxos_address *b)
+{
+	return a->sa.sa_family == b->sa.sa_family &&
+	       (a->sa.sa_family == AF_INET6 ?
+		ipv6_addr_equal(&a->in6.sin6_addr, &b->in6.sin6_addr) :
+		a->in.sin_addr.s_addr == b->in.sin_addr.s_addr);
+}
+
+static bool same_address(const struct paxos_address *a, const struct paxos_address *b)
+{
+	return same_host(a, b) && a->in.sin_port == b->in.sin_port;
+}
+
+/* Is @address on a host that a user or the configuration gives for @peer? */
+static bool is_known_host(const struct paxos_peer_address *peer,
+			  const struct paxos_address *address)
+{
+	u32 i;
+
+	for (i = 0; address->sa.sa_family && i < PAXOS_ADDRESS_OBSERVED; i++)
+		if (same_host(&peer->from[i], address))
+			return true;
+	return false;
+}
+
+/*
+ * The address of @peer that may be recorded in a configuration.  That is the address in use, unless
+ * it is the second one, or a port that NAT has assigned for the time being.
+ */
+const struct paxos_address *paxos_peer_lasting_address(const struct paxos_peer_address *peer)
+{
+	const struct paxos_address *used = paxos_peer_address(peer);
+	const struct paxos_address *given = &peer->from[PAXOS_ADDRESS_GIVEN];
+	u32 source = used - peer->from;
+
+	if (source != PAXOS_ADDRESS_SECOND &&
+	    (source != PAXOS_ADDRESS_OBSERVED || !is_known_host(peer, used)))
+		return used;
+	return given->sa.sa_family ? given : &peer->from[PAXOS_ADDRESS_CONFIGURED];
+}
+
+/* Send to @peer at its address from @source, beginning with the engine's next run. */
+void paxos_peers_use(struct paxos_group *group, struct paxos_peer_address *peer, u8 source)
+{
+	lockdep_assert_held(&group->peers.lock);
+	peer->turn = source;
+	group->peers.changed = true;
+	paxos_engine_wake(group);
+}
+
+/* Returns the entry of @node, or NULL. */
+struct paxos_peer_address *paxos_peers_find(struct paxos_peers *peers, u16 node)
 {
 	u32 i;
 
@@ -36,11 +88,11 @@ static struct paxos_peer_address *find_peer(struct paxos_peers *peers, u16 node)
 /* Find or create the entry of @node.  Returns NULL if the table is full. */
 static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u16 node)
 {
-	struct paxos_peer_address *peer = find_peer(peers, node);
+	struct paxos_peer_address *peer = paxos_peers_find(peers, node);
 
 	if (peer)
 		return peer;
-	peer = find_peer(peers, 0);
+	peer = paxos_peers_find(peers, 0);
 	if (peer)
 		*peer = (struct paxos_peer_address) {
 			.node = node, .reported = PAXOS_REPORTED_NOTHING,
@@ -48,17 +100,26 @@ static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u1
 	return peer;
 }
 
-/* Set the user-supplied address of @node.  Returns -ENOSPC if the table is full. */
-int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_address *address)
+/*
+ * Set the user-supplied addresses of @node.  @second has family 0 if there is only one.  Returns
+ * -ENOSPC if the table is full.
+ */
+int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_address *address,
+		    const struct paxos_address *second)
 {
 	struct paxos_peers *peers = &group->peers;
 	struct paxos_peer_address *peer;
+	u64 round;
 
 	spin_lock(&peers->lock);
 	peer = find_or_add_peer(peers, node);
 	if (peer) {
 		peer->from[PAXOS_ADDRESS_GIVEN] = *address;
+		peer->from[PAXOS_ADDRESS_SECOND] = *second;
 		peer->turn = PAXOS_ADDRESS_GIVEN;
+		/* Ignore the replies to probes of the previous addresses. */
+		round = READ_ONCE(peers->round);
+		peer->failover = (struct paxos_failover) { .answered = { round, round } };
 	}
 	peers->changed = true;
 	spin_unlock(&peers->lock);
@@ -66,7 +127,7 @@ int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_addr
 	return peer ? 0 : -ENOSPC;
 }
 
-/* Remove the user-supplied address of @node.  Returns -ENOENT if there is none. */
+/* Remove the user-supplied addresses of @node.  Returns -ENOENT if there are none. */
 int paxos_peers_unset(struct paxos_group *group, u16 node)
 {
 	struct paxos_peers *peers = &group->peers;
@@ -74,22 +135,19 @@ int paxos_peers_unset(struct paxos_group *group, u16 node)
 	bool given;
 
 	spin_lock(&peers->lock);
-	peer = find_peer(peers, node);
+	peer = paxos_peers_find(peers, node);
 	given = peer && peer->from[PAXOS_ADDRESS_GIVEN].sa.sa_family;
-	if (given)
+	if (given) {
+		/* Another port of that host must not outlast the address itself. */
+		if (is_known_host(peer, &peer->from[PAXOS_ADDRESS_OBSERVED]))
+			peer->from[PAXOS_ADDRESS_OBSERVED] = no_address;
 		peer->from[PAXOS_ADDRESS_GIVEN] = no_address;
+		peer->from[PAXOS_ADDRESS_SECOND] = no_address;
+	}
 	peers->changed = true;
 	spin_unlock(&peers->lock);
 	paxos_engine_wake(group);
 	return given ? 0 : -ENOENT;
-}
-
-static bool same_address(const struct paxos_address *a, const struct paxos_address *b)
-{
-	return a->sa.sa_family == b->sa.sa_family && a->in.sin_port == b->in.sin_port &&
-	       (a->sa.sa_family == AF_INET6 ?
-		ipv6_addr_equal(&a->in6.sin6_addr, &b->in6.sin6_addr) :
-		a->in.sin_addr.s_addr == b->in.sin_addr.s_addr);
 }
 
 /* Copy the configured address of the node with index @member into the table. */
@@ -105,7 +163,7 @@ static void update_configured(struct paxos_group *group, u32 member)
 		return;
 	paxos_address_of_endpoint(&address, &endpoint, group->listen.sa.sa_family);
 	peer = address.sa.sa_family ? find_or_add_peer(&group->peers, node) :
-				      find_peer(&group->peers, node);
+				      paxos_peers_find(&group->peers, node);
 	if (!peer) {
 		if (address.sa.sa_family)
 			pr_warn("group %s: too many peer addresses: none for node %u\n",
@@ -192,6 +250,22 @@ static bool try_next_address(struct paxos_peer_address *peer)
 }
 
 /*
+ * Advance @newest to the HELLO in @in.  Returns false if that HELLO is not newer, and so may be a
+ * replay.  Without a key the order proves nothing, and a forged HELLO must not block later ones.
+ */
+static bool advance_order(struct paxos_hello_order *newest, const struct paxos_incoming *in)
+{
+	struct paxos_hello_order order = { in->message.number, in->hdr.counter };
+
+	if (in->hdr.key != PAXOS_KEY_NONE &&
+	    (order.incarnation < newest->incarnation ||
+	     (order.incarnation == newest->incarnation && order.counter <= newest->counter)))
+		return false;
+	*newest = order;
+	return true;
+}
+
+/*
  * Record the source address of the current HELLO, at the core's request (fx->introduced).  That
  * address is not authenticated, so it only takes turns with the others, and a replayed HELLO cannot
  * override a later one.
@@ -199,16 +273,12 @@ static bool try_next_address(struct paxos_peer_address *peer)
 void paxos_peers_introduced(struct paxos_group *group)
 {
 	const struct paxos_incoming *in = group->incoming;
-	u64 incarnation = in->message.number, counter = in->hdr.counter;
 	struct paxos_peer_address *peer;
 
 	lockdep_assert_held(&group->lock);
 	spin_lock(&group->peers.lock);
 	peer = find_or_add_peer(&group->peers, in->hdr.from);
-	if (peer && (in->hdr.key == PAXOS_KEY_NONE || incarnation > peer->incarnation ||
-		     (incarnation == peer->incarnation && counter > peer->counter))) {
-		peer->incarnation = incarnation;
-		peer->counter = counter;
+	if (peer && advance_order(&peer->introduced, in)) {
 		peer->from[PAXOS_ADDRESS_OBSERVED] = in->source;
 		group->peers.changed = true;
 	}
@@ -243,23 +313,54 @@ void paxos_peers_poll(struct paxos_group *group)
 }
 
 /*
- * Record a stray if the current HELLO comes from a member that is not up, and from another address
- * than the one in use for that member.  Only a HELLO of a new session counts, because a replayed
- * one does not show where its sender is.
+ * @peer is down, and the current HELLO comes from one of its known hosts.  Reply to that source: it
+ * may be the peer's other network, or a port that NAT has assigned.  A replay cannot do this, and a
+ * forged source cannot send traffic to any other host.
+ *
+ * Each source is tried once for each incarnation.  If it does not work, paxos_peers_poll() must be
+ * free to go on to the other addresses.
  */
-void paxos_peers_on_hello(struct paxos_group *group)
+static void follow_source(struct paxos_group *group, struct paxos_peer_address *peer)
 {
-	const struct paxos_address *source = &group->incoming->source;
-	u16 node = group->incoming->hdr.from;
-	int member = paxos_replica_member(group->replica, node);
+	const struct paxos_incoming *in = group->incoming;
+	bool restarted = in->message.number != peer->followed.incarnation;
+	u8 i;
+
+	if (!advance_order(&peer->followed, in) ||
+	    (!restarted && same_address(&in->source, &peer->followed_source)))
+		return;
+	peer->followed_source = in->source;
+	for (i = 0; i < PAXOS_ADDRESS_OBSERVED; i++)
+		if (same_address(&in->source, &peer->from[i]))
+			break;
+	if (i == PAXOS_ADDRESS_OBSERVED)
+		peer->from[i] = in->source;
+	paxos_peers_use(group, peer, i);
+}
+
+/*
+ * Look at the source of the current HELLO, which has been decoded, if its sender is a member that
+ * is not up.  An unknown host is only reported, as a stray, and only for a new session: a replayed
+ * HELLO does not show where its sender is.
+ */
+void paxos_peers_on_hello(struct paxos_group *group, int member)
+{
+	const struct paxos_incoming *in = group->incoming;
+	struct paxos_peer_address *peer;
+	bool known;
 
 	lockdep_assert_held(&group->lock);
-	if (member < 0 || same_address(source, &group->transmit.address[member]) ||
-	    is_up(&group->published.view, node) ||
-	    !paxos_replica_is_new_session(group->replica, member,
-					  group->incoming->hdr.from_session))
+	if (member < 0 || is_up(&group->published.view, in->hdr.from))
 		return;
-	paxos_stray(group, PAXOS_STRAY_MOVED, node, 0);
+	spin_lock(&group->peers.lock);
+	peer = paxos_peers_find(&group->peers, in->hdr.from);
+	known = peer && is_known_host(peer, &in->source);
+	if (known)
+		follow_source(group, peer);
+	spin_unlock(&group->peers.lock);
+	if (!known && !same_address(&in->source, &group->transmit.address[member]) &&
+	    paxos_replica_is_new_session(group->replica, member, in->hdr.from_session))
+		paxos_stray(group, PAXOS_STRAY_MOVED, in->hdr.from, 0);
 }
 
 /* Add the unreported changes to @changes, and free the entries that are no longer needed. */
@@ -295,7 +396,7 @@ void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable)
 	struct paxos_peer_address *peer;
 
 	spin_lock(&group->peers.lock);
-	peer = find_peer(&group->peers, node);
+	peer = paxos_peers_find(&group->peers, node);
 	if (peer)
 		peer->reported = reachable ? paxos_replica_member(group->replica, node) :
 					 PAXOS_REPORTED_NOTHING;

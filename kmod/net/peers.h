@@ -5,6 +5,7 @@
 
 #include <linux/spinlock.h>
 
+#include "failover.h"
 #include "socket.h"
 
 struct paxos_group;
@@ -17,9 +18,15 @@ struct paxos_group;
 /* Where an address came from, in order of preference. */
 enum paxos_address_source {
 	PAXOS_ADDRESS_GIVEN,		/* set by a user */
+	PAXOS_ADDRESS_SECOND,		/* set by a user together with that; see failover.c */
 	PAXOS_ADDRESS_CONFIGURED,	/* from the configuration */
 	PAXOS_ADDRESS_OBSERVED,		/* the source address of a HELLO */
 	PAXOS_ADDRESS_SOURCES
+};
+
+/* The position of a HELLO among all HELLOs of its sender. */
+struct paxos_hello_order {
+	u64 incarnation, counter;
 };
 
 struct paxos_peer_address {
@@ -32,7 +39,11 @@ struct paxos_peer_address {
 	s8 reported;
 	u8 turn;			/* index in @from of the address to try first */
 	struct paxos_address from[PAXOS_ADDRESS_SOURCES];	/* family 0: none */
-	u64 incarnation, counter;	/* of the HELLO that supplied the observed address */
+	struct paxos_hello_order introduced;	/* see paxos_peers_introduced() */
+	/* The newest HELLO that arrived while the node was down, and its source. */
+	struct paxos_hello_order followed;
+	struct paxos_address followed_source;
+	struct paxos_failover failover;
 };
 
 struct paxos_peers {
@@ -41,6 +52,8 @@ struct paxos_peers {
 	bool changed;
 	/* When paxos_peers_poll() last checked for unresponsive nodes.  Under the engine lock. */
 	u64 polled_us;
+	/* The last round of probes, and when the next is due.  Written under the engine lock. */
+	u64 round, next_round_us;
 	struct paxos_peer_address at[PAXOS_PEERS_MAX];
 };
 
@@ -67,8 +80,19 @@ static inline const struct paxos_address *paxos_peer_address(const struct paxos_
 	return address;
 }
 
+static inline bool paxos_peer_has_second(const struct paxos_peer_address *peer)
+{
+	return peer->from[PAXOS_ADDRESS_SECOND].sa.sa_family;
+}
+
+/* Under paxos_peers.lock. */
+struct paxos_peer_address *paxos_peers_find(struct paxos_peers *peers, u16 node);
+const struct paxos_address *paxos_peer_lasting_address(const struct paxos_peer_address *peer);
+void paxos_peers_use(struct paxos_group *group, struct paxos_peer_address *peer, u8 source);
+
 /* Process context; the engine lock is not needed. */
-int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_address *address);
+int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_address *address,
+		    const struct paxos_address *second);
 int paxos_peers_unset(struct paxos_group *group, u16 node);
 
 /* Under the engine lock. */
@@ -77,6 +101,6 @@ void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *c
 void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable);
 void paxos_peers_poll(struct paxos_group *group);
 void paxos_peers_introduced(struct paxos_group *group);
-void paxos_peers_on_hello(struct paxos_group *group);
+void paxos_peers_on_hello(struct paxos_group *group, int member);
 
 #endif /* _PAXOS_PEERS_H */

@@ -530,10 +530,37 @@ static void confirm_probe(struct paxos_group *group, u32 member, u64 size)
 	send_once(group, 1u << member, PAXOS_MISSING, body, paxos_writer_end(&writer, &fields));
 }
 
+/* Send a MISSING with @number and @token to @member at the address @to. */
+static void send_token(struct paxos_group *group, u32 member, const struct paxos_address *to,
+		       u64 number, u64 token)
+{
+	struct paxos_message fields = { .type = PAXOS_MISSING, .number = number, .slot = token };
+	struct paxos_writer writer;
+	struct paxos_burst burst;
+	u8 body[PAXOS_BODY_SIZE];
+	struct paxos_hdr hdr;
+
+	paxos_writer_begin(&writer, body, sizeof(body));
+	burst = single_burst(group, 0, PAXOS_MISSING, body, paxos_writer_end(&writer, &fields));
+	fill_hdr(group, member, &burst, &hdr);
+	if (!hdr.to_session)
+		return;
+	build_burst(group, &hdr, &burst, 0);
+	send_singly(group, to, PAXOS_TRAFFIC_CONTROL);
+}
+
+/* Ask @member, at the address @to, to return @token.  Nothing is sent without a session. */
+void paxos_transmit_address_probe(struct paxos_group *group, u32 member,
+				  const struct paxos_address *to, u64 token)
+{
+	send_token(group, member, to, PAXOS_ADDRESS_PROBE, token);
+}
+
 /*
  * Handle a MISSING from @member.  Normally, @member lacks the fragments in the mask @wanted of this
  * node's message number @message.  PAXOS_PROBE instead marks a path MTU probe of @wanted bytes from
  * @member, and PAXOS_PROBE_ACK confirms that this node's probe of that size arrived.
+ * PAXOS_ADDRESS_PROBE asks for @wanted to be returned to the datagram's source.
  */
 void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, u64 wanted)
 {
@@ -544,6 +571,9 @@ void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, 
 		confirm_probe(group, member, wanted);
 	else if (message == PAXOS_PROBE_ACK)
 		paxos_pmtu_confirm(&transmit->pmtu[member], wanted, group->now_us);
+	else if (message == PAXOS_ADDRESS_PROBE)
+		send_token(group, member, &group->incoming->source, PAXOS_ADDRESS_PROBE_ACK,
+			   wanted);
 	else if (message <= U32_MAX)
 		paxos_paths_missing(transmit->paths, member, message, wanted);
 }

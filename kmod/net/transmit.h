@@ -69,6 +69,8 @@ void paxos_transmit_body(struct paxos_group *group, u32 to, u8 type, struct paxo
 void paxos_transmit_due(struct paxos_group *group);
 void paxos_transmit_durable(struct paxos_group *group);
 void paxos_transmit_drop_held(struct paxos_transmit *transmit);
+void paxos_transmit_address_probe(struct paxos_group *group, u32 member,
+				  const struct paxos_address *to, u64 token);
 void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, u64 wanted);
 
 #endif /* _PAXOS_TRANSMIT_H */

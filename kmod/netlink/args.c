@@ -150,10 +150,10 @@ int paxos_nl_node(struct genl_info *info, int type, u16 *node)
 }
 
 /* Parse PAXOS_A_ADDRESS, which must have the same family as the group's listen address. */
-int paxos_nl_peer_address(const struct paxos_group *group, struct genl_info *info,
+int paxos_nl_peer_address(const struct paxos_group *group, struct genl_info *info, int type,
 			  struct paxos_address *address)
 {
-	const struct nlattr *attr = info->attrs[PAXOS_A_ADDRESS];
+	const struct nlattr *attr = info->attrs[type];
 	int err;
 
 	if (!attr) {

@@ -90,7 +90,7 @@ static int parse_endpoint(struct paxos_change *change, const struct paxos_group 
 			     "node %u is this node itself", change->node);
 		return -EINVAL;
 	}
-	err = paxos_nl_peer_address(group, info, &address);
+	err = paxos_nl_peer_address(group, info, PAXOS_A_ADDRESS, &address);
 	if (err)
 		return err;
 	if (paxos_address_endpoint(&address, &change->endpoint))
@@ -139,7 +139,7 @@ static void attach_addresses(struct paxos_request *request, struct paxos_group *
 	spin_lock(&group->peers.lock);
 	for (i = 0; i < PAXOS_PEERS_MAX; i++)
 		attach_address(&request->change, data, group->peers.at[i].node,
-			       paxos_peer_address(&group->peers.at[i]));
+			       paxos_peer_lasting_address(&group->peers.at[i]));
 	spin_unlock(&group->peers.lock);
 }
 

@@ -48,10 +48,11 @@ static const struct nla_policy group_policy[PAXOS_A_GROUP + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 };
 
-static const struct nla_policy peer_add_policy[PAXOS_A_ADDRESS + 1] = {
+static const struct nla_policy peer_add_policy[PAXOS_A_SECOND_ADDRESS + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_NODE]		= { .type = NLA_U16 },
 	[PAXOS_A_ADDRESS]	= { .type = NLA_BINARY },
+	[PAXOS_A_SECOND_ADDRESS] = { .type = NLA_BINARY },
 };
 
 static const struct nla_policy peer_del_policy[PAXOS_A_NODE + 1] = {
@@ -265,7 +266,7 @@ static const struct genl_ops operations[] = {
 	}, {
 		.cmd = PAXOS_CMD_PEER_ADD,
 		.doit = peer_add_doit,
-		TAKES(peer_add_policy, PAXOS_A_ADDRESS),
+		TAKES(peer_add_policy, PAXOS_A_SECOND_ADDRESS),
 	}, {
 		.cmd = PAXOS_CMD_PEER_DEL,
 		.doit = peer_del_doit,

@@ -36,7 +36,7 @@ struct paxos_group *paxos_nl_group(struct net *net, const struct nlattr *attr,
 				   struct netlink_ext_ack *extack);
 int paxos_nl_generation(const struct paxos_group *group, struct genl_info *info);
 int paxos_nl_node(struct genl_info *info, int type, u16 *node);
-int paxos_nl_peer_address(const struct paxos_group *group, struct genl_info *info,
+int paxos_nl_peer_address(const struct paxos_group *group, struct genl_info *info, int type,
 			  struct paxos_address *address);
 int paxos_nl_timeout(const struct nlattr *attr, u32 *timeout_ms, struct netlink_ext_ack *extack);
 int paxos_nl_put_address(struct sk_buff *skb, int type, const struct paxos_address *address);

@@ -376,6 +376,22 @@ static int parse_peer(struct paxos_group *group, struct genl_info *info, u16 *no
 	return 0;
 }
 
+/* @second is left unchanged if the request has no SECOND_ADDRESS. */
+static int parse_addresses(const struct paxos_group *group, struct genl_info *info,
+			   struct paxos_address *first, struct paxos_address *second)
+{
+	const struct nlattr *attr = info->attrs[PAXOS_A_SECOND_ADDRESS];
+	int err = paxos_nl_peer_address(group, info, PAXOS_A_ADDRESS, first);
+
+	if (err || !attr)
+		return err;
+	err = paxos_nl_peer_address(group, info, PAXOS_A_SECOND_ADDRESS, second);
+	if (err || memcmp(first, second, sizeof(*first)))
+		return err;
+	paxos_extack(info->extack, attr, "the second address equals the first");
+	return -EINVAL;
+}
+
 /* Build the reply before changing any state, so that -ENOMEM leaves the group unchanged. */
 static struct sk_buff *peer_reply_new(struct genl_info *info, u8 cmd,
 				      const struct paxos_group *group, u16 node,
@@ -398,8 +414,8 @@ static struct sk_buff *peer_reply_new(struct genl_info *info, u8 cmd,
 
 int paxos_nl_peer_add(struct sk_buff *skb, struct genl_info *info)
 {
+	struct paxos_address address, second = {};
 	struct sk_buff *reply = NULL;
-	struct paxos_address address;
 	struct paxos_group *group;
 	u16 node;
 	int err;
@@ -410,14 +426,14 @@ int paxos_nl_peer_add(struct sk_buff *skb, struct genl_info *info)
 	err = parse_peer(group, info, &node);
 	if (err)
 		goto drop;
-	err = paxos_nl_peer_address(group, info, &address);
+	err = parse_addresses(group, info, &address, &second);
 	if (err)
 		goto drop;
 	err = -ENOMEM;
 	reply = peer_reply_new(info, PAXOS_CMD_PEER_ADD, group, node, &address);
 	if (!reply)
 		goto drop;
-	err = paxos_peers_set(group, node, &address);
+	err = paxos_peers_set(group, node, &address, &second);
 	if (err) {
 		paxos_extack(info->extack, info->attrs[PAXOS_A_NODE],
 			     "limit of %u peer addresses reached; delete one", PAXOS_PEERS_MAX);

@@ -105,21 +105,43 @@ static void take_snapshot(struct paxos_group *group, struct snapshot *snap)
 	formatted_view(group, &snap->view);
 }
 
-/* The address of @node, from PEER_ADD or the configuration, or NULL if none is known. */
-static const struct paxos_address *address_of(const struct paxos_group *group,
-					      const struct snapshot *snap, u16 node)
+/* The addresses of @node, or NULL if none is known. */
+static const struct paxos_peer_address *addresses_of(const struct snapshot *snap, u16 node)
 {
-	const struct paxos_address *address;
-	u32 i;
+	const struct paxos_peer_address *peer;
+
+	for (peer = snap->address; peer < snap->address + PAXOS_PEERS_MAX; peer++)
+		if (peer->node == node && paxos_peer_address(peer)->sa.sa_family)
+			return peer;
+	return NULL;
+}
+
+/* Append the address in use for @node and, if there is more to them, its other addresses. */
+static bool put_peer_addresses(struct sk_buff *skb, const struct paxos_group *group,
+			       const struct snapshot *snap, u16 node)
+{
+	const struct paxos_peer_address *peer = addresses_of(snap, node);
+	const struct paxos_address *first;
+	const u64 *up_until_us;
 
 	if (node == group->node)
-		return &group->listen;
-	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
-		address = paxos_peer_address(&snap->address[i]);
-		if (snap->address[i].node == node && address->sa.sa_family)
-			return address;
+		return paxos_nl_put_address(skb, PAXOS_PEER_A_ADDRESS, &group->listen);
+	if (!peer)
+		return false;
+	if (paxos_nl_put_address(skb, PAXOS_PEER_A_ADDRESS, paxos_peer_address(peer)))
+		return true;
+	if (!paxos_peer_has_second(peer)) {
+		first = paxos_peer_lasting_address(peer);
+		return first != paxos_peer_address(peer) &&
+		       paxos_nl_put_address(skb, PAXOS_PEER_A_FIRST_ADDRESS, first);
 	}
-	return NULL;
+	first = &peer->from[PAXOS_ADDRESS_GIVEN];
+	up_until_us = peer->failover.up_until_us;
+	return paxos_nl_put_address(skb, PAXOS_PEER_A_FIRST_ADDRESS, first) ||
+	       paxos_nl_put_address(skb, PAXOS_PEER_A_SECOND_ADDRESS,
+				    &peer->from[PAXOS_ADDRESS_SECOND]) ||
+	       nla_put_u8(skb, PAXOS_PEER_A_FIRST_UP, snap->now_us < up_until_us[0]) ||
+	       nla_put_u8(skb, PAXOS_PEER_A_SECOND_UP, snap->now_us < up_until_us[1]);
 }
 
 /* Append the wire format and key ids that @node last reported, if any. */
@@ -146,7 +168,6 @@ static bool put_peer_path(struct sk_buff *skb, const struct paxos_peer_view *pee
 static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *group,
 		    const struct paxos_peer_view *peer, const struct snapshot *snap)
 {
-	const struct paxos_address *address = address_of(group, snap, peer->node);
 	u64 heard_ms = div_u64(peer->silent_us + snap->view_age_us, USEC_PER_MSEC);
 	struct nlattr *nest = nla_nest_start(skb, type);
 
@@ -165,7 +186,7 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 	    (peer->heard && nla_put_u16(skb, PAXOS_PEER_A_USED, peer->used)) ||
 	    nla_put_u64_64bit(skb, PAXOS_PEER_A_CHOSEN, peer->commit, PAXOS_PEER_A_PAD))
 		return -EMSGSIZE;
-	if (address && paxos_nl_put_address(skb, PAXOS_PEER_A_ADDRESS, address))
+	if (put_peer_addresses(skb, group, snap, peer->node))
 		return -EMSGSIZE;
 	if (peer->heard &&
 	    nla_put_u64_64bit(skb, PAXOS_PEER_A_HEARD_MS, heard_ms, PAXOS_PEER_A_PAD))
@@ -652,7 +673,7 @@ int paxos_nl_peer_get_start(struct netlink_callback *cb, struct netlink_ext_ack 
 static bool has_address(const struct paxos_group *group, const struct paxos_peer_view *peer,
 			const struct snapshot *snap)
 {
-	return peer->node != group->node && address_of(group, snap, peer->node);
+	return peer->node != group->node && addresses_of(snap, peer->node);
 }
 
 /* One message for each peer that has an address. */

@@ -47,7 +47,8 @@ PEER = {"id": int, "address": (ADDRESS, None), "voter": bool, "health": re.compi
         "rtt_us": (int, None), "heard_ms": (int, None), "used_permille": (int, None),
         "full": bool, "chosen": int, "member": bool,
         "disk": (UUID, None), "key": (KEY, None), "other_key": (KEY, None), "format": (2, None),
-        "window": (int, None), "loss_ppm": (int, None), "retransmitted": (int, None)}
+        "window": (int, None), "loss_ppm": (int, None), "retransmitted": (int, None),
+        "addresses?": [{"address": ADDRESS, "up": bool}]}
 GROUP = {"group": "kv", "node": int, "cluster": CLUSTER, "device": str, "listen": ADDRESS}
 REPLAY = {"batches": int, "records": int, "slots": int, "bytes": int, "time_us": int,
           "torn": (int, None), "damaged": int, "first_damaged": (int, None),

@@ -294,10 +294,12 @@ used_and_dropped() {
 moves() {
 	./wire keep v2 /tmp/hellos 12 1 && stop_node 3 && comes_true 20 says unreachable health 2 3 &&
 		./wire flood v2 /tmp/hellos 1 && lacks "if it has moved" px 2 status kv || return
-	px 3 group add kv --device "$(disk_of 3)" --key-file /tmp/b.key --listen 10.1.0.3:7500 >/dev/null &&
+	at 3 ip addr add 10.1.0.33/24 dev eth0 &&
+		px 3 group add kv --device "$(disk_of 3)" --key-file /tmp/b.key \
+			--listen 10.1.0.33:7500 >/dev/null &&
 		px 3 peer add kv 2 "$(address 2)" >/dev/null &&
-		comes_true 20 named 2 "if it has moved: paxosctl member move kv 3 10.1.0.3:7500" &&
-		stop_node 3 && start_node 3 3 && is_well 3
+		comes_true 20 named 2 "if it has moved: paxosctl member move kv 3 10.1.0.33:7500" &&
+		stop_node 3 && at 3 ip addr del 10.1.0.33/24 dev eth0 && start_node 3 3 && is_well 3
 }
 
 security=--insecure

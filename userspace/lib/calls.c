@@ -113,14 +113,16 @@ int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t p
 	return ipc_call(ipc, message, 1, NULL, NULL, IPC_FAMILY_TIMEOUT_MS);
 }
 
-int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address)
+int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
+		 const union address *second)
 {
-	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_PEER_ADD, group, 64);
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_PEER_ADD, group, 96);
 
 	if (!message)
 		return -ENOMEM;
 	NLA_PUT_U16(message, PAXOS_A_NODE, node);
-	if (ipc_put_address(message, PAXOS_A_ADDRESS, address))
+	if (ipc_put_address(message, PAXOS_A_ADDRESS, address) ||
+	    (second && second->family && ipc_put_address(message, PAXOS_A_SECOND_ADDRESS, second)))
 		goto nla_put_failure;
 	return ipc_call(ipc, message, 1, NULL, NULL, IPC_FAMILY_TIMEOUT_MS);
 

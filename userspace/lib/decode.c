@@ -105,6 +105,10 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 		return;
 	peer->node = ipc_u16(attr[PAXOS_PEER_A_NODE]);
 	ipc_address(attr[PAXOS_PEER_A_ADDRESS], &peer->address);
+	ipc_address(attr[PAXOS_PEER_A_FIRST_ADDRESS] ?: attr[PAXOS_PEER_A_ADDRESS], &peer->first);
+	ipc_address(attr[PAXOS_PEER_A_SECOND_ADDRESS], &peer->second);
+	peer->first_up = ipc_u8(attr[PAXOS_PEER_A_FIRST_UP]);
+	peer->second_up = ipc_u8(attr[PAXOS_PEER_A_SECOND_UP]);
 	peer->voter = ipc_u8(attr[PAXOS_PEER_A_VOTER]);
 	peer->health = ipc_u8(attr[PAXOS_PEER_A_HEALTH]);
 	peer->rtt_us = ipc_u32(attr[PAXOS_PEER_A_RTT_US]);

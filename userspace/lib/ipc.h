@@ -72,7 +72,10 @@ struct ipc_keys {
 
 struct ipc_peer {
 	uint16_t node;
-	union address address;
+	union address address;	/* in use */
+	union address first;	/* its main address, which is usually the one in use */
+	union address second;	/* family 0: it has none, and the next two are unknown */
+	bool first_up, second_up;
 	bool voter;
 	uint8_t health;
 	uint32_t rtt_us;
@@ -214,7 +217,9 @@ int ipc_probe_locks(struct ipc *ipc);
 int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms);
 /* Changes both settings or neither.  @retain 0 disables automatic trimming. */
 int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority);
-int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address);
+/* @second may be NULL, or have family 0. */
+int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
+		 const union address *second);
 int ipc_peer_del(struct ipc *ipc, const char *group, uint16_t node);
 /* Take what is sealed with @key, too; NULL: what is not sealed.  *@id is its id then. */
 int ipc_key_add(struct ipc *ipc, const char *group, const uint8_t key[PAXOS_KEY_SIZE],

@@ -237,6 +237,16 @@ static void test_wrong_values(void)
 	is_wrong("a peer with two priorities", GROUP "[peer 2]\npriority = 1\npriority = 2\n", 7,
 		 "already set on line 6");
 	is_wrong("a peer with only a priority", GROUP "[peer 2]\npriority = 1\n", 6, "no address");
+	is_wrong("a peer with only a second address",
+		 GROUP "[peer 2]\nsecond_address = 10.1.0.2:1\n", 6, "no address");
+	is_wrong("a host name as the second address",
+		 GROUP "[peer 2]\nsecond_address = db2:1\n", 6, "a numeric unicast address");
+	is_wrong("a second address that equals the first",
+		 GROUP "[peer 2]\naddress = 10.0.0.2:1\nsecond_address = 10.0.0.2:1\n", 7,
+		 "node 2 already uses this address");
+	is_wrong("a second address of the other family",
+		 GROUP "[peer 2]\naddress = 10.0.0.2:1\nsecond_address = [fd00::2]:1\n", 7,
+		 "must be IPv4");
 	is_wrong("a cluster that is none", GROUP "cluster = kv\n", 5, "expects a UUID");
 	is_wrong("a node that is none", GROUP "node = 0\n", 5, "1 to 65535");
 	is_wrong("a peer's address for many", GROUP "[peer 2]\naddress = 224.0.0.1:1\n", 6,

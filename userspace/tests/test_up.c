@@ -189,7 +189,8 @@ static struct ipc_peer *find(uint16_t node)
 	return NULL;
 }
 
-int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address)
+int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
+		 const union address *second)
 {
 	struct ipc_peer *peer = find(node);
 
@@ -204,6 +205,8 @@ int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union 
 		peer = &kernel.peer[kernel.peers++];
 	peer->node = node;
 	peer->address = *address;
+	peer->first = *address;
+	peer->second = second ? *second : (union address) { .v6 = { 0 } };
 	return 0;
 }
 
@@ -594,6 +597,21 @@ static void test_priority(void)
 	holds(!code && !kernel.priority && kernel.retain == 5, code, "a reload removes a priority");
 }
 
+static void test_second_address(void)
+{
+	int code;
+
+	memset(&kernel, 0, sizeof(kernel));
+	code = run(GROUP PEER(2, "10.0.0.2:1") "second_address = 10.1.0.2:1\n", false);
+	holds(!code && find(2)->second.family, code, "up sets a peer's second address");
+	find(2)->address = find(2)->second;
+	code = run(GROUP PEER(2, "10.0.0.2:1") "second_address = 10.1.0.2:1\n", true);
+	holds(!code && address_equal(&find(2)->address, &find(2)->second), code,
+	      "a reload does not undo a failover");
+	code = run(GROUP PEER(2, "10.0.0.2:1"), true);
+	holds(!code && !find(2)->second.family, code, "a reload removes a second address");
+}
+
 static void test_old_module(void)
 {
 	char text[256];
@@ -761,6 +779,7 @@ int main(void)
 	test_every_key_change();
 	test_rollback();
 	test_priority();
+	test_second_address();
 	test_old_module();
 	test_stay();
 	test_locks_up();

@@ -142,11 +142,11 @@
  *	items	one byte string of PAXOS_TABLE_PART_SIZE bytes, or fewer in the last part; none
  *		in a refusal
  *
- * MISSING: requests lost fragments on a path without ACKs, or probes the path MTU.
+ * MISSING: requests lost fragments on a path without ACKs, or probes the path.
  *	slot	bitmask of the missing fragments; in a probe or its reply, the size of the probe
- *		datagram in bytes
+ *		datagram in bytes; in an address probe or its reply, a token of the prober
  *	number	message number (struct paxos_hdr) of the incomplete message, or PAXOS_PROBE or
- *		PAXOS_PROBE_ACK (transport/fragment.h)
+ *		PAXOS_PROBE_ACK (transport/fragment.h), or PAXOS_ADDRESS_PROBE or its _ACK
  *
  * ACK: has no body.  Its datagram carries only a struct paxos_wire_ack (datagram.h).
  *
@@ -218,6 +218,10 @@ enum paxos_message_type {
  * (consensus/feed.c).
  */
 #define PAXOS_LEARN_ALL		(~0ull)
+
+/* As the @number of a MISSING (net/failover.c).  A module that lacks them ignores the message. */
+#define PAXOS_ADDRESS_PROBE	0x300000000ull	/* return @slot to this datagram's source */
+#define PAXOS_ADDRESS_PROBE_ACK	0x400000000ull
 
 /* Bits of paxos_item.flags */
 #define PAXOS_ITEM_CHOSEN	0x1	/* PROMISE: the entry is known to be chosen */

@@ -153,8 +153,19 @@ unsigned int voters_able(const struct ipc_status *status)
 	return able;
 }
 
+/* The address of a member that does not answer although its other one does, or NULL. */
+static const union address *failed_address(const struct ipc_peer *peer)
+{
+	if (!peer->member || peer->first_up == peer->second_up)
+		return NULL;
+	return peer->first_up ? &peer->second : &peer->first;
+}
+
 bool group_degraded(const struct ipc_status *status)
 {
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (failed_address(&status->peer[i]))
+			return true;
 	return voters_able(status) < status->voters;
 }
 
@@ -196,6 +207,15 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 				 obstacle);
 		if (peer->health == PAXOS_HEALTH_CATCH_UP)
 			used += append_lag(text, used, peer_lag(peer, status->chosen));
+	}
+	for (unsigned int i = 0; i < status->peers && used < GROUP_HEALTH_MAX; i++) {
+		const union address *failed = failed_address(&status->peer[i]);
+		char address[ADDRESS_TEXT_MAX];
+
+		if (failed)
+			used += snprintf(text + used, GROUP_HEALTH_MAX - used,
+					 "; node %u: no reply at %s", status->peer[i].node,
+					 address_print(failed, address));
 	}
 	return text;
 }

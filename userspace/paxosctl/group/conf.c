@@ -200,6 +200,19 @@ static int take_address(struct reading *reading, struct conf_peer *peer, const c
 	return EXIT_DONE;
 }
 
+/* Numeric only: the second network must not depend on a name server on the first. */
+static int take_second_address(struct reading *reading, struct conf_peer *peer, const char *value)
+{
+	if (peer->second_line)
+		return wrong(reading, "the second address of node %u is already set on line %u",
+			     peer->node, peer->second_line);
+	if (!address_parse(value, &peer->second) || !address_is_host(&peer->second))
+		return wrong(reading, "second_address expects a numeric unicast address and a port, as in 10.1.0.2:7400, not '%s'%s",
+			     value, address_hint(value));
+	peer->second_line = reading->line;
+	return EXIT_DONE;
+}
+
 static int take_priority(struct reading *reading, struct conf_peer *peer, const char *value)
 {
 	char wants[SETTING_WANTS_MAX];
@@ -215,17 +228,23 @@ static int take_priority(struct reading *reading, struct conf_peer *peer, const 
 
 static int take_peer_key(struct reading *reading, const char *key, const char *value)
 {
-	static const char *const keys[] = { "address", "priority", NULL };
+	static const char *const keys[] = { "address", "second_address", "priority", NULL };
+	static typeof(take_address) *const take[] = {
+		take_address, take_second_address, take_priority,
+	};
 	struct conf *conf = reading->conf;
 	struct conf_peer *peer = conf->peer;
 	const char *id = reading->section + strcspn(reading->section, SPACE);
+	unsigned int which = 0;
 	uint16_t node;
 
 	id += strspn(id, SPACE);
 	if (!parse_node(id, &node))
 		return wrong(reading, "[%s] needs a node id, 1 to %u, as in [peer 2]",
 			     reading->section, PAXOS_NODE_ID_MAX);
-	if (strcasecmp(key, keys[0]) && strcasecmp(key, keys[1]))
+	while (keys[which] && strcasecmp(key, keys[which]))
+		which++;
+	if (!keys[which])
 		return unknown_key(reading, key, keys);
 	while (peer < conf->peer + conf->peers && peer->node != node)
 		peer++;
@@ -234,8 +253,7 @@ static int take_peer_key(struct reading *reading, const char *key, const char *v
 	if (peer == conf->peer + conf->peers)
 		conf->peers++;
 	peer->node = node;
-	return strcasecmp(key, keys[0]) ? take_priority(reading, peer, value) :
-					  take_address(reading, peer, value);
+	return take[which](reading, peer, value);
 }
 
 static bool is_peer(const char *section)
@@ -469,8 +487,8 @@ static int check_missing(const struct conf *conf)
 	if (!conf->line[SETTING_DEVICE])
 		return conf_fail(conf, EXIT_USAGE, 0, "[group] has no device: add device = /dev/...");
 	for (const struct conf_peer *peer = conf->peer; peer < conf->peer + conf->peers; peer++)
-		if (!peer->line && peer->priority_line)
-			return conf_fail(conf, EXIT_USAGE, peer->priority_line,
+		if (!peer->line && (peer->priority_line || peer->second_line))
+			return conf_fail(conf, EXIT_USAGE, peer->priority_line ?: peer->second_line,
 					 "[peer %u] has no address: add address = " ADDRESS_FORMS,
 					 peer->node);
 	if (!conf->line[SETTING_LISTEN] && !conf->peers)
@@ -574,6 +592,28 @@ static int check_peer(const struct conf *conf, const struct conf_peer *peer)
 	return EXIT_DONE;
 }
 
+static int check_second(const struct conf *conf, const struct conf_peer *peer)
+{
+	const union address *second = &peer->second, *listen = &conf->add.listen;
+	sa_family_t family = listen->family ?: peer->address.family;
+
+	if (!second->family)
+		return EXIT_DONE;
+	if (family && second->family != family)
+		return conf_fail(conf, EXIT_USAGE, peer->second_line,
+				 "second_address must be %s: all addresses must be of one family",
+				 family == AF_INET6 ? "IPv6" : "IPv4");
+	if (address_lacks_interface(second))
+		return conf_fail(conf, EXIT_USAGE, peer->second_line,
+				 "a link-local address needs its interface, as in [fe80::2%%eth1]:7400");
+	for (const struct conf_peer *other = conf->peer; other < conf->peer + conf->peers; other++)
+		if (address_equal(second, &other->address) ||
+		    (other < peer && address_equal(second, &other->second)))
+			return conf_fail(conf, EXIT_USAGE, peer->second_line,
+					 "node %u already uses this address", other->node);
+	return EXIT_DONE;
+}
+
 static int check_locks(const struct conf *conf)
 {
 	enum setting other = setting_against_locks(&conf->add);
@@ -594,6 +634,6 @@ int conf_check(const struct conf *conf)
 	if (!code)
 		code = check_times(conf);
 	for (unsigned int i = 0; !code && i < conf->peers; i++)
-		code = check_peer(conf, &conf->peer[i]);
+		code = check_peer(conf, &conf->peer[i]) ?: check_second(conf, &conf->peer[i]);
 	return code;
 }

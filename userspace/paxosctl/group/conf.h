@@ -18,6 +18,8 @@ struct conf_peer {
 	char host[CONF_HOST_MAX + 1];	/* its name, if the file has that; or empty */
 	in_port_t port;		/* of @host */
 	unsigned int line;	/* of the address */
+	union address second;	/* on another network; family 0: none */
+	unsigned int second_line;
 	uint8_t priority;
 	unsigned int priority_line;	/* 0: its section sets none */
 	int error;		/* an exit status if @host did not resolve, because of @problem */

@@ -138,7 +138,7 @@ static void find_by_address(struct conf *conf)
 		if (conf->node && listen->family && address->v4.sin_port != listen->v4.sin_port)
 			continue;
 		if (listen->family && !is_any(listen) ? address_equal(address, listen) :
-							is_local(address)) {
+		    is_local(address) || is_local(&conf->peer[i].second)) {
 			node = conf->peer[i].node;
 			found++;
 		}
@@ -197,11 +197,36 @@ static bool is_behind_nat(const struct conf *conf, const union address *public)
 	return conf->add.node == conf->node && !is_local(public);
 }
 
+/* A node with two addresses has one socket for both, so it listens on the wildcard address. */
+static int listen_on_both(struct conf *conf, bool explicit)
+{
+	const struct conf_peer *own = &conf->own;
+	union address *listen = &conf->add.listen;
+	in_port_t port = listen->v4.sin_port;
+	sa_family_t family = listen->family;
+
+	if (explicit && !is_any(listen) && is_local(&own->second))
+		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING_LISTEN],
+				 "this node has a second address (line %u), so it must listen on all addresses: remove listen",
+				 own->second_line);
+	if (explicit)
+		return EXIT_DONE;
+	if (own->second.v4.sin_port != port)
+		return conf_fail(conf, EXIT_USAGE, own->second_line,
+				 "both addresses of node %u must have the same port, %u", own->node,
+				 ntohs(port));
+	memset(listen, 0, sizeof(*listen));
+	listen->family = family;
+	listen->v4.sin_port = port;
+	return EXIT_DONE;
+}
+
 /* This node's own section says where the others reach it, and so where it listens. */
 static int take_own(struct conf *conf, unsigned int at)
 {
 	const struct conf_peer own = conf->peer[at];
 	union address *listen = &conf->add.listen;
+	bool explicit = listen->family;
 	char text[ADDRESS_TEXT_MAX];
 
 	if (!listen->family && own.error)
@@ -226,7 +251,7 @@ static int take_own(struct conf *conf, unsigned int at)
 	}
 	memmove(&conf->peer[at], &conf->peer[at + 1],
 		(--conf->peers - at) * sizeof(conf->peer[0]));
-	return EXIT_DONE;
+	return own.second.family ? listen_on_both(conf, explicit) : EXIT_DONE;
 }
 
 /* The file no longer mentions the disk's node, so it may list this host under another id. */

@@ -34,6 +34,9 @@ static json_t *peers_json(const struct conf *conf)
 
 		if (peer->host[0])
 			json_object_set_new(json, "host", json_string(peer->host));
+		if (peer->second.family)
+			json_object_set_new(json, "second_address",
+					    json_string(address_print(&peer->second, text)));
 		if (peer->priority_line)
 			json_object_set_new(json, "priority", json_integer(peer->priority));
 		json_array_append_new(array, json);
@@ -118,6 +121,8 @@ static void print_conf(const struct conf *conf)
 
 		printf("  peer %-5u %s%s%s", peer->node, address_print(&peer->address, text),
 		       peer->host[0] ? ", resolved from " : "", peer->host);
+		if (peer->second.family)
+			printf(", second address %s", address_print(&peer->second, text));
 		if (peer->priority_line)
 			printf(", priority %u", peer->priority);
 		putchar('\n');
@@ -200,8 +205,14 @@ static char *write_conf(const struct args *args)
 	else
 		fputs("insecure = yes\t; datagrams are neither encrypted nor authenticated\n",
 		      file);
-	for (int i = 1; i < args->count; i++)
-		fprintf(file, "\n[peer %d]\naddress = %s\n", i, args->word[i]);
+	for (int i = 1; i < args->count; i++) {
+		const char *word = args->word[i];
+		int length = strcspn(word, ",");
+
+		fprintf(file, "\n[peer %d]\naddress = %.*s\n", i, length, word);
+		if (word[length])
+			fprintf(file, "second_address = %s\n", word + length + 1);
+	}
 	fclose(file);
 	return text;
 }

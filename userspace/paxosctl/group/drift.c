@@ -14,6 +14,7 @@
 #include "../cli/text.h"
 #include "drift.h"
 #include "keys.h"
+#include "peers.h"
 
 #define UNSET "unset"
 #define NEEDS_RESTART "changing it requires a restart (paxosctl down, then up)"
@@ -98,24 +99,28 @@ static void compare_fixed(struct drift *drift)
 static void compare_peer(struct drift *drift, uint16_t node, const struct ipc_peer *running,
 			 const struct conf_peer *wanted)
 {
-	char name[16], a[ADDRESS_TEXT_MAX], b[ADDRESS_TEXT_MAX];
-	union address before = { .v6 = { 0 } }, after = before;
+	static const struct ipc_peer not_running;
+	static const struct conf_peer not_wanted;
+	const struct ipc_peer *before = running ?: &not_running;
+	const struct conf_peer *after = wanted ?: &not_wanted;
+	char name[16], a[ADDRESSES_TEXT_MAX] = UNSET, b[ADDRESSES_TEXT_MAX] = UNSET;
 	struct difference *new;
 
-	if (running)
-		before = running->address;
-	if (wanted)
-		after = wanted->address;
-	if ((wanted && wanted->error) || address_equal(&before, &after))
+	if (after->error || (address_equal(&before->first, &after->address) &&
+			     address_equal(&before->second, &after->second)))
 		return;
 	snprintf(name, sizeof(name), "peer %u", node);
-	new = append(drift, DIFFERENCE_PEER, name, wanted ? wanted->line : 0,
-		     after.family ? address_print(&after, a) : UNSET,
-		     before.family ? address_print(&before, b) : UNSET);
+	if (after->address.family)
+		addresses_print(&after->address, &after->second, a);
+	if (before->first.family)
+		addresses_print(&before->first, &before->second, b);
+	new = append(drift, DIFFERENCE_PEER, name, after->line, a, b);
 	new->node = node;
-	new->member = running && running->member;
-	new->before = before;
-	new->after = after;
+	new->member = before->member;
+	new->before = before->first;
+	new->second_before = before->second;
+	new->after = after->address;
+	new->second_after = after->second;
 }
 
 static int compare_peers(struct drift *drift)

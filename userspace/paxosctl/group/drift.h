@@ -25,6 +25,7 @@ struct difference {
 	char obstacle[REKEY_OBSTACLE_MAX];	/* why a reload cannot apply it; or empty */
 	uint16_t node;				/* of a DIFFERENCE_PEER, as is the rest */
 	union address before, after;		/* family 0: none */
+	union address second_before, second_after;
 	bool member;				/* of the running group */
 	bool skipped;				/* by a reload: the membership overrides it */
 };

@@ -17,24 +17,36 @@
 
 #define LOSS_WARN_PPM 10000
 
+const char *addresses_print(const union address *first, const union address *second,
+			    char text[ADDRESSES_TEXT_MAX])
+{
+	char a[ADDRESS_TEXT_MAX], b[ADDRESS_TEXT_MAX];
+
+	snprintf(text, ADDRESSES_TEXT_MAX, second->family ? "%s and %s" : "%s",
+		 address_print(first, a), address_print(second, b));
+	return text;
+}
+
 int peer_add_run(const struct args *args)
 {
-	char text[ADDRESS_TEXT_MAX];
-	union address address;
+	char text[ADDRESS_TEXT_MAX], both[ADDRESSES_TEXT_MAX];
+	union address address, second = { .v6 = { 0 } };
 	uint16_t node;
 	struct ipc *ipc;
-	int error, code = args_words(args, 3, 3);
+	int error, code = args_words(args, 3, 4);
 
 	if (!code)
 		code = args_node(args, 1, &node);
 	if (!code)
 		code = resolve_argument(args, 2, &address);
+	if (!code && args->count > 3)
+		code = resolve_argument(args, 3, &second);
 	if (code)
 		return code;
 	ipc = ipc_get(&code);
 	if (!ipc)
 		return code;
-	error = ipc_peer_add(ipc, args->word[0], node, &address);
+	error = ipc_peer_add(ipc, args->word[0], node, &address, &second);
 	if (error)
 		return ipc_fail(ipc, error);
 	address_print(&address, text);
@@ -42,7 +54,8 @@ int peer_add_run(const struct args *args)
 		print_json(json_pack("{s:s,s:i,s:s}", "group", args->word[0], "id", node,
 				     "address", text));
 	else if (!settings.brief)
-		printf("group %s: node %u is at %s\n", args->word[0], node, text);
+		printf("group %s: node %u is at %s\n", args->word[0], node,
+		       addresses_print(&address, &second, both));
 	return EXIT_DONE;
 }
 
@@ -78,6 +91,13 @@ static json_t *path_figure(const struct ipc_peer *peer, uint64_t value)
 	return peer->window ? json_integer(value) : json_null();
 }
 
+static json_t *monitored_json(const union address *address, bool up)
+{
+	char text[ADDRESS_TEXT_MAX];
+
+	return json_pack("{s:s,s:b}", "address", address_print(address, text), "up", up);
+}
+
 json_t *peer_json(const struct ipc_peer *peer)
 {
 	char text[ADDRESS_TEXT_MAX], disk[UUID_TEXT_MAX];
@@ -104,6 +124,10 @@ json_t *peer_json(const struct ipc_peer *peer)
 	json_object_set_new(json, "window", path_figure(peer, peer->window));
 	json_object_set_new(json, "loss_ppm", path_figure(peer, peer->loss_ppm));
 	json_object_set_new(json, "retransmitted", path_figure(peer, peer->retransmitted));
+	if (peer->second.family)
+		json_object_set_new(json, "addresses",
+				    json_pack("[o,o]", monitored_json(&peer->first, peer->first_up),
+					      monitored_json(&peer->second, peer->second_up)));
 	return json;
 }
 
@@ -139,6 +163,39 @@ void peer_path_cells(struct table *table, const struct ipc_peer *peer)
 	table_cell(table, COLOR_NONE, "%.0f KiB", peer->window / 1024.0);
 }
 
+static void monitored_cells(struct table *table, const union address *address, bool up)
+{
+	char text[ADDRESS_TEXT_MAX];
+
+	table_cell(table, COLOR_NONE, "%s", address_print(address, text));
+	table_cell(table, up ? COLOR_NONE : COLOR_BAD, up ? "up" : "down");
+}
+
+void peer_print_networks(const struct ipc_peer *list, unsigned int count)
+{
+	static const char * const head[] = {
+		"ID", "FIRST ADDRESS", "STATE", "SECOND ADDRESS", "STATE",
+	};
+	unsigned int columns = sizeof(head) / sizeof(head[0]);
+	struct table *table = NULL;
+
+	for (const struct ipc_peer *peer = list; peer < list + count; peer++) {
+		if (!peer->second.family)
+			continue;
+		if (!table) {
+			putchar('\n');
+			table = table_new(columns);
+			for (unsigned int i = 0; i < columns; i++)
+				table_cell(table, COLOR_HEAD, "%s", head[i]);
+		}
+		table_cell(table, COLOR_NONE, "%u", peer->node);
+		monitored_cells(table, &peer->first, peer->first_up);
+		monitored_cells(table, &peer->second, peer->second_up);
+	}
+	if (table)
+		table_print(table);
+}
+
 static void print_peers(const struct ipc_peer *list, unsigned int count)
 {
 	static const char * const head[] = {
@@ -162,6 +219,7 @@ static void print_peers(const struct ipc_peer *list, unsigned int count)
 		peer_path_cells(table, &list[i]);
 	}
 	table_print(table);
+	peer_print_networks(list, count);
 }
 
 int peer_list_run(const struct args *args)

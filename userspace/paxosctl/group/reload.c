@@ -15,17 +15,18 @@
 #include "keys.h"
 #include "reload.h"
 
-static int set_address(const struct drift *drift, uint16_t node, const union address *address)
+static int set_address(const struct drift *drift, uint16_t node, const union address *address,
+		       const union address *second)
 {
 	const char *group = drift->conf->group;
 
-	return address->family ? ipc_peer_add(drift->ipc, group, node, address) :
+	return address->family ? ipc_peer_add(drift->ipc, group, node, address, second) :
 				 ipc_peer_del(drift->ipc, group, node);
 }
 
 static int apply_peer(const struct drift *drift, struct difference *peer)
 {
-	int error = set_address(drift, peer->node, &peer->after);
+	int error = set_address(drift, peer->node, &peer->after, &peer->second_after);
 	struct ipc_status status;
 
 	/* An address that comes from the group's membership cannot be deleted. */
@@ -74,7 +75,8 @@ static int roll_back(const struct drift *drift, unsigned int failed, int error)
 		if (difference->kind == DIFFERENCE_KEYS)
 			undone &= rekey_undo(drift->ipc, &drift->status);
 		else if (i < failed && !difference->skipped)
-			undone &= !set_address(drift, difference->node, &difference->before);
+			undone &= !set_address(drift, difference->node, &difference->before,
+					       &difference->second_before);
 	}
 	return conf_fail(drift->conf, ipc_exit_status(error), drift->difference[failed].line,
 			 "%s; %s", problem, undone ? "nothing was changed" :

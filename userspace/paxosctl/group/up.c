@@ -96,8 +96,16 @@ static int check_disk(const struct conf *conf)
 static int add_peer(struct up *up, unsigned int at)
 {
 	const struct conf_peer *peer = &up->conf.peer[at];
-	int error = ipc_peer_add(up->ipc, up->conf.group, peer->node, &peer->address);
+	int error = ipc_peer_add(up->ipc, up->conf.group, peer->node, &peer->address,
+				 &peer->second);
 
+	/* An older module refuses the attribute.  After a rollback the node must still start. */
+	if (error == -EINVAL && peer->second.family) {
+		error = ipc_peer_add(up->ipc, up->conf.group, peer->node, &peer->address, NULL);
+		if (!error)
+			conf_warn(&up->conf, peer->second_line,
+				  "the loaded module ignores second_address: upgrade it");
+	}
 	if (!error)
 		return EXIT_DONE;
 	if (error != -EINVAL && error != -EKEYREJECTED)

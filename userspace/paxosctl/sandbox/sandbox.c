@@ -97,7 +97,7 @@ static int add_missing_peers(struct ipc *ipc, const struct plan *plan, const cha
 			continue;
 		address.v4.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
 		address.v4.sin_port = htons(plan->port[peer->node - 1]);
-		error = ipc_peer_add(ipc, group, peer->node, &address);
+		error = ipc_peer_add(ipc, group, peer->node, &address, NULL);
 	}
 	return error ? ipc_fail(ipc, error) : EXIT_DONE;
 }

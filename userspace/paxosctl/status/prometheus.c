@@ -270,6 +270,20 @@ static void print_peer_path(const struct metric *metric, const struct observed *
 	}
 }
 
+static void print_address_up(const struct metric *metric, const struct observed *group)
+{
+	for (unsigned int i = 0; i < group->status.peers; i++) {
+		const struct ipc_peer *peer = &group->status.peer[i];
+
+		for (int second = 0; peer->second.family && second <= 1; second++) {
+			begin_sample(metric->name, "", group);
+			printf(",peer=\"%u\",address=\"%s\"} %d\n", peer->node,
+			       second ? "second" : "first",
+			       second ? peer->second_up : peer->first_up);
+		}
+	}
+}
+
 static void print_priority(const struct metric *metric, const struct observed *group)
 {
 	sample(metric, group, group->status.priority);
@@ -477,6 +491,9 @@ static const struct metric metrics[] = {
 	{ "paxos_peer_retransmitted_datagrams_total", "counter",
 	  "Datagrams retransmitted to a peer.",
 	  print_peer_path, PATH_RETRANSMITTED },
+	{ "paxos_peer_address_up", "gauge",
+	  "1 if a peer with two addresses answers probes at this one.",
+	  print_address_up, 0 },
 	{ "paxos_peer_lag_slots", "gauge",
 	  "Slots that a peer is behind this node.",
 	  print_peer_lag, 0 },
@@ -486,7 +503,9 @@ static const struct metric metrics[] = {
 	{ "paxos_failure_tolerance", "gauge",
 	  "Further voter failures that the group survives; negative without a quorum.",
 	  print_tolerance, 0 },
-	{ "paxos_degraded", "gauge", "1 if any voter is unable to vote.", print_degraded, 0 },
+	{ "paxos_degraded", "gauge",
+	  "1 if any voter is unable to vote, or one of a member's two addresses is down.",
+	  print_degraded, 0 },
 	{ "paxos_can_vote", "gauge", "1 if this node is a voter and is able to vote.",
 	  print_can_vote, 0 },
 	{ "paxos_peer_can_vote", "gauge", "1 if another voter is able to vote.",

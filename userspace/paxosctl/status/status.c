@@ -407,6 +407,7 @@ static void print_status(const struct ipc_status *status)
 	for (unsigned int i = 0; i < status->peers; i++)
 		peer_row(table, status, &status->peer[i]);
 	table_print(table);
+	peer_print_networks(status->peer, status->peers);
 }
 
 static void print_check(const struct ipc_status *status)

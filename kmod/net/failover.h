@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Monitoring the two addresses of a peer, and choosing between them. */
+#ifndef _PAXOS_FAILOVER_H
+#define _PAXOS_FAILOVER_H
+
+#include <linux/types.h>
+
+struct paxos_group;
+
+/* The probes of one peer.  The arrays are indexed by PAXOS_ADDRESS_GIVEN and _SECOND. */
+struct paxos_failover {
+	u64 answered[2];		/* the newest round that was answered */
+	u64 up_until_us[2];		/* the address counts as working until this time */
+	u64 first_stable;		/* the first address has kept up since this round */
+};
+
+/* Under the engine lock. */
+void paxos_failover_poll(struct paxos_group *group);
+void paxos_failover_on_reply(struct paxos_group *group, u16 node, u64 token);
+
+#endif /* _PAXOS_FAILOVER_H */
