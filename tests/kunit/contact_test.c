@@ -916,13 +916,13 @@ static void a_hello_tells_of_the_leader(struct kunit *test)
 /* Without a key no window stands before the core. */
 static void hellos_of_a_first_start_are_answered_seldom(struct kunit *test)
 {
-	struct paxos_message own = { .number = 5, .flags = PAXOS_FLAG_FRESH };
+	struct paxos_message own = { .number = 6, .flags = PAXOS_FLAG_FRESH };
 	struct lab *lab = b_said(test, 0, 0);
 	u32 i;
 
 	lab_drop(lab, A, B, PAXOS_HELLO);
 	for (i = 0; i < 20; i++)
-		lab_claims(lab, B, A, 2005, &own, 0, NULL);
+		lab_claims(lab, B, A, 2006, &own, 0, NULL);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_HELLO), 1);
 }
 

@@ -116,12 +116,109 @@ static void the_true_disk_votes_after_a_stale_copy(struct kunit *test)
 	}
 }
 
+/* ---- the order of a session's HELLOs ---- */
+
+/* What a HELLO from the puppet B to A reports. */
+struct report {
+	u64 incarnation;
+	u32 number;			/* of the message; 0: none */
+	u16 flags;
+	struct paxos_summary summary;
+};
+
+static void say_hello(struct lab *lab, struct report report)
+{
+	struct paxos_hdr hdr = {
+		.type = PAXOS_HELLO, .format = PAXOS_WIRE_V2, .from = B + 1, .to = A + 1,
+		.from_session = 2000 + report.incarnation, .to_session = lab->node[A].session,
+		.message = report.number, .frags = 1,
+	};
+	struct paxos_message m = { .number = report.incarnation, .flags = report.flags };
+	struct paxos_watermark own;
+	struct paxos_writer writer;
+	u8 body[256];
+
+	claim_of(&own, lab->node[B].disk);
+	paxos_writer_begin(&writer, body, sizeof(body));
+	paxos_writer_disk(&writer, hdr.from, &own);
+	paxos_summary_write(&report.summary, hdr.to, &writer);
+	paxos_writer_end(&writer, &m);
+	KUNIT_ASSERT_TRUE(lab->test, paxos_message_decode(&m, hdr.type, body, writer.used, NULL));
+	lab_event(lab, A, (struct paxos_event) {
+		.type = PAXOS_EVENT_MESSAGE, .hdr = &hdr, .message = &m,
+	});
+}
+
+/* Does A store a HELLO with the message number @number? */
+static bool takes_hello(struct lab *lab, u32 number)
+{
+	const struct paxos_summary *summary = &lab->node[A].replica->peer[B].summary;
+	u8 priority = summary->priority + 1;
+
+	say_hello(lab, (struct report) { 1, number, .summary.priority = priority });
+	return summary->priority == priority;
+}
+
+static void an_overtaken_hello_is_ignored(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+
+	KUNIT_EXPECT_TRUE(test, takes_hello(lab, ~0u - 5));
+	KUNIT_EXPECT_FALSE(test, takes_hello(lab, ~0u - 6));
+	KUNIT_EXPECT_TRUE(test, takes_hello(lab, 3));
+	KUNIT_EXPECT_FALSE(test, takes_hello(lab, ~0u));
+	/* During a long partition, the sender may use more than half of all numbers. */
+	lab_tick(lab, A, 3600000);
+	KUNIT_EXPECT_TRUE(test, takes_hello(lab, ~0u));
+}
+
+/* After a long silence the numbers prove nothing, but the contents still do. */
+static void no_hello_revokes_a_permanent_state(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	const struct paxos_peer *b = &lab->node[A].replica->peer[B];
+	struct report last = {
+		1, 9, PAXOS_FLAG_FORGOTTEN, .summary = { .seeded = true, .stopping = true },
+	};
+	struct report older[] = { last, last, last, last };
+	u32 i;
+
+	older[0].flags = 0;
+	older[1].flags |= PAXOS_FLAG_FRESH;
+	older[2].summary.seeded = false;
+	older[3].summary.stopping = false;
+	lab_tick(lab, A, 2000);
+	say_hello(lab, last);
+	lab_tick(lab, A, 3600000);
+	for (i = 0; i < ARRAY_SIZE(older); i++) {
+		older[i].number--;
+		say_hello(lab, older[i]);
+		KUNIT_EXPECT_TRUE(test, b->forgotten && !b->fresh && b->summary.seeded &&
+				  b->summary.stopping);
+	}
+}
+
+/* B turns out to hold another log.  Its HELLO from before slot 1 must not restore the session. */
+static void a_delayed_hello_does_not_readmit_another_log(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+
+	say_learnt(lab, C, A, ballot_of(1, C), 1, "x");
+	say_hello(lab, (struct report) { 1, 7 });
+	say_hello(lab, (struct report) { 1, 9, .summary = { .seeded = true, .seed = "other" } });
+	say_hello(lab, (struct report) { 1, 8 });
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].session, 0);
+}
+
 static struct kunit_case copy_cases[] = {
 	KUNIT_CASE(one_hello_of_a_copy_is_forgotten),
 	KUNIT_CASE(nor_does_it_come_between_two),
 	KUNIT_CASE(a_new_life_with_an_old_mark_is_met),
 	KUNIT_CASE(who_was_away_takes_the_place_of_an_image),
 	KUNIT_CASE(the_true_disk_votes_after_a_stale_copy),
+	KUNIT_CASE(an_overtaken_hello_is_ignored),
+	KUNIT_CASE(no_hello_revokes_a_permanent_state),
+	KUNIT_CASE(a_delayed_hello_does_not_readmit_another_log),
 	{}
 };
 

@@ -320,6 +320,87 @@ static void a_second_log_with_a_learner_listens_after_a_restart(struct kunit *te
 	KUNIT_EXPECT_FALSE(test, commits(lab, A, "again"));
 }
 
+/* A commits @count values, each from another client. */
+static void fill(struct lab *lab, const char *text, u32 count)
+{
+	struct paxos_event event = {
+		.type = PAXOS_EVENT_PROPOSE, .sequence = 1,
+		.value = { .data = (const u8 *)text, .length = strlen(text) },
+	};
+
+	while (count--) {
+		event.client = 1000 * text[0] + count;
+		lab_event(lab, A, event);
+	}
+	lab_live(lab, 5000);
+}
+
+/* Like lab_settle().  A and C lose each other's HELLOs, and B serves C first. */
+static void settle_without_hellos(struct lab *lab)
+{
+	for (int round = 0; round < 8; round++) {
+		lab_write(lab, C);
+		lab_drop(lab, C, A, PAXOS_HELLO);
+		for (u8 peer = A; peer <= B; peer++) {
+			while (lab_deliver(lab, C, peer, 0))
+				;
+			lab_drop(lab, A, C, lab->node[C].replica->delivered ? PAXOS_HELLO : 0);
+			while (lab_deliver(lab, peer, C, 0))
+				;
+		}
+	}
+}
+
+static void a_delayed_hello_does_not_combine_two_logs(struct kunit *test)
+{
+	struct lab *lab = lab_start_fresh(test, 1, 1);
+	struct letter hello;
+
+	fill(lab, "old", 255);
+	lab_member(lab, A, PAXOS_MEMBER_ADD, lab_join(lab), A, false, 1);
+	lab_live(lab, 4000);
+	KUNIT_ASSERT_EQ(test, log_find(lab, B, "old"), 255);
+
+	/* A is bootstrapped again, alone.  Its last HELLO to C before slot 1 is delayed. */
+	lab->cut[A] = paxos_bit(B);
+	lab->cut[B] = paxos_bit(A) | paxos_bit(C);
+	lab->node[A].no_address = paxos_bit(B);
+	lab_format(lab, A, 1);
+	lab_join(lab);
+	lab_live(lab, 500);
+	lab->cut[A] = ~0u;
+	while (!lab->node[A].replica->confirmed)
+		lab_live(lab, 10);
+	paxos_schedule_hellos(lab->node[A].replica);
+	lab_tick(lab, A, 20);
+	hello = *lab_take(lab, A, C, PAXOS_HELLO);
+	paxos_buf_get(hello.buf);
+	fill(lab, "foreign", 300);
+
+	/* The joiner C meets both logs, and rightly follows neither. */
+	lab->cut[A] = paxos_bit(B);
+	lab->cut[B] = paxos_bit(A);
+	lab_tick(lab, A, 250);
+	lab_tick(lab, B, 0);
+	lab_live(lab, 1500);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, C)->delivered, 0ull);
+
+	/* The old HELLO arrives shortly before C asks B again, and the next ones are lost. */
+	while (lab->now_us - lab->node[C].replica->install.sent_us < 900000 ||
+	       lab_node_at(lab, C, lab->node[C].replica->install.peer) != A)
+		lab_live(lab, 10);
+	lab_again(lab, &hello);
+	paxos_buf_put(hello.buf);
+	for (int i = 0; i < 18; i++) {
+		lab_tick(lab, C, 50);
+		lab_tick(lab, B, 0);
+		settle_without_hellos(lab);
+	}
+	KUNIT_EXPECT_FALSE_MSG(test, log_find(lab, C, "old") && log_find(lab, C, "foreign"),
+			       "C delivered %u values of one log and %u of the other",
+			       log_find(lab, C, "old"), log_find(lab, C, "foreign"));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(each_bootstrap_has_its_own_identity),
 	KUNIT_CASE(the_identity_survives_a_trim_and_reaches_a_joiner),
@@ -336,6 +417,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(another_log_does_not_outvote_a_joiner),
 	KUNIT_CASE(a_joiner_accepts_nothing_from_another_log),
 	KUNIT_CASE(a_second_log_with_a_learner_listens_after_a_restart),
+	KUNIT_CASE(a_delayed_hello_does_not_combine_two_logs),
 	{}
 };
 

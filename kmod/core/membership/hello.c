@@ -440,6 +440,61 @@ static bool is_past_session(const struct paxos_replica *r, const struct paxos_hd
 }
 
 /*
+ * ---- the order of a peer's HELLOs ----
+ *
+ * A HELLO replaces all that is known about its sender, so one that the network has delayed or
+ * duplicated must not be applied after a newer one.
+ *
+ * Every release numbers its messages in the datagram header, with or without a key.  The numbers
+ * wrap, so they order two HELLOs only if those arrive within ORDER_US.  Otherwise the contents
+ * decide: some states are permanent within a session, and a HELLO that lacks one is the older.
+ */
+#define ORDER_US	60000000u	/* far too short for a node to send 2^31 messages */
+
+/* The states that a session never leaves. */
+#define CONFIRMED	0x1
+#define SEEDED		0x2
+#define FORGOTTEN	0x4
+#define STOPPING	0x8
+
+static u8 permanent_states(const struct paxos_replica *r, const struct paxos_message *hello)
+{
+	struct paxos_summary summary;
+
+	paxos_summary_read(&summary, r->settings.node, hello);
+	return (hello->flags & PAXOS_FLAG_FRESH ? 0 : CONFIRMED) | (summary.seeded ? SEEDED : 0) |
+	       (hello->flags & PAXOS_FLAG_FORGOTTEN ? FORGOTTEN : 0) |
+	       (summary.stopping ? STOPPING : 0);
+}
+
+/* Was @hello already applied, or sent before one that was? */
+static bool is_outdated(const struct paxos_replica *r, const struct paxos_hdr *hdr,
+			const struct paxos_message *hello, u8 from)
+{
+	const struct paxos_hello_order *order = &r->peer[from].order;
+
+	if (hdr->from_session != order->session)
+		return false;
+	if (hdr->message && order->message && r->now_us - order->arrived_us < ORDER_US)
+		return !paxos_serial_before(order->message, hdr->message);
+	return order->states & ~permanent_states(r, hello);
+}
+
+/* @hello is being applied, and is now the newest of member @from. */
+static void note_newest(struct paxos_replica *r, const struct paxos_hdr *hdr,
+			const struct paxos_message *hello, u8 from)
+{
+	struct paxos_hello_order *order = &r->peer[from].order;
+
+	order->session = hdr->from_session;
+	order->arrived_us = r->now_us;
+	order->message = hdr->message;
+	order->states = permanent_states(r, hello);
+}
+
+/* ---- handling a HELLO ---- */
+
+/*
  * Handle a HELLO from the node with index @from.  If it passes the checks of rule 10, establish the
  * sender's session and store the state that it reports.  The order of the checks matters: only a
  * HELLO that names this node's session may be refused as stale.
@@ -476,7 +531,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	/* Its disk was not recorded, so earlier sessions may have been another disk's. */
 	if (!member->known && peer->session && peer->session != hdr->from_session)
 		paxos_members_reset(r, from);
-	if (is_past_session(r, hdr, m, from))
+	if (is_past_session(r, hdr, m, from) || is_outdated(r, hdr, m, from))
 		return;
 	if (is_stale(r, hdr, m, own.watermark.written, from)) {
 		paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_STALE);
@@ -491,9 +546,12 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	if (paxos_identity_foreign(r, m, hdr->from)) {
 		if (peer->session == hdr->from_session)
 			paxos_members_reset(r, from);
+		if (!peer->session)
+			note_newest(r, hdr, m, from);
 		paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_UNKNOWN);
 		return;
 	}
+	note_newest(r, hdr, m, from);
 	establish_session(r, hdr, m, from);
 	/* Keep reporting the refusal while a second host with this id is still being refused. */
 	if (r->now_us - peer->refused_us > paxos_election_us(r))

@@ -90,12 +90,16 @@ static int alloc_member_index(struct paxos_replica *r, u16 node)
 	return at;
 }
 
-/* Discard the session with @index and everything that it reported, but keep its address. */
+/*
+ * Discard the session with @index and everything that it reported.  Keep its address, and the order
+ * of its HELLOs, so that a delayed one cannot restore the session.
+ */
 void paxos_members_reset(struct paxos_replica *r, unsigned int index)
 {
 	forget_votes(r, index);
 	r->peer[index] = (struct paxos_peer) {
 		.reachable = r->peer[index].reachable, .hello_due = true,
+		.order = r->peer[index].order,
 	};
 }
 

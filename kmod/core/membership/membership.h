@@ -8,6 +8,14 @@
 
 #include "../replica.h"
 
+/* The newest HELLO that was applied for a peer.  It outlasts the session that it belongs to. */
+struct paxos_hello_order {
+	u64 session;			/* its sender's; 0: there is none */
+	u64 arrived_us;
+	u32 message;			/* its message number; 0: unknown */
+	u8 states;			/* the permanent states that it reported */
+};
+
 /* Whether the peers accept this node, and which non-member it last refused (rule 10). */
 struct paxos_admission {
 	/* Bootstrap. */

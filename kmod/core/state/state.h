@@ -109,6 +109,9 @@ struct paxos_peer {
 	struct paxos_config_digest config_digest;
 	struct paxos_summary summary;
 
+	/* membership/hello.c: which HELLOs are new. */
+	struct paxos_hello_order order;
+
 	/* membership/hello.c: HELLOs to the peer. */
 	bool hello_due;
 	bool hello_is_reply;		/* the one that is due replies to the peer's */
