@@ -210,6 +210,61 @@ static void a_delayed_hello_does_not_readmit_another_log(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].session, 0);
 }
 
+/* ---- two hosts that run from copies of one disk ---- */
+
+/* The copy has the next incarnation and lacks nothing, so it looks like a restart. */
+static void a_copy_does_not_displace_its_running_original(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	const struct paxos_peer *b = &lab->node[A].replica->peer[B];
+	struct letter *letter;
+	u32 number;
+
+	for (number = 1; number <= 20; number++) {
+		/* Every other HELLO of the original is lost. */
+		if (number % 2)
+			say_hello(lab, (struct report) { 1, number });
+		say_hello(lab, (struct report) { 2, number });
+		lab_tick(lab, A, 250);
+	}
+	KUNIT_EXPECT_EQ(test, b->session, 2001);
+	KUNIT_EXPECT_EQ(test, b->watermark.incarnation, 1);
+	KUNIT_EXPECT_GT(test, lab_count(lab, A, B, PAXOS_REFUSED), 0);
+	while ((letter = lab_take(lab, A, B, PAXOS_REFUSED))) {
+		KUNIT_EXPECT_EQ(test, letter->head.to_session, 2002);
+		KUNIT_EXPECT_EQ(test, letter->message.number, PAXOS_REFUSED_DISK);
+	}
+	while ((letter = lab_take(lab, A, B, PAXOS_HELLO)))
+		KUNIT_EXPECT_EQ(test, letter->head.to_session, 2001);
+}
+
+static void a_restart_after_a_stop_does_not_wait(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+
+	say_hello(lab, (struct report) { 1, 1, .summary.stopping = true });
+	say_hello(lab, (struct report) { 2, 1 });
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].session, 2002);
+}
+
+/* A replayed HELLO of the dead incarnation does not prolong the wait, and nothing is refused. */
+static void a_restart_after_a_crash_waits_for_silence(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	u32 number;
+
+	for (number = 1; number <= 4; number++) {
+		say_hello(lab, (struct report) { 1, 9 });
+		say_hello(lab, (struct report) { 2, number });
+		lab_tick(lab, A, 250);
+	}
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].session, 2002);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_REFUSED), 0);
+	/* Rule 10: if the original was only cut off, it is now the one that must not vote. */
+	say_hello(lab, (struct report) { 1, 10 });
+	KUNIT_EXPECT_EQ(test, lab->node[A].replica->peer[B].session, 2002);
+}
+
 static struct kunit_case copy_cases[] = {
 	KUNIT_CASE(one_hello_of_a_copy_is_forgotten),
 	KUNIT_CASE(nor_does_it_come_between_two),
@@ -219,6 +274,9 @@ static struct kunit_case copy_cases[] = {
 	KUNIT_CASE(an_overtaken_hello_is_ignored),
 	KUNIT_CASE(no_hello_revokes_a_permanent_state),
 	KUNIT_CASE(a_delayed_hello_does_not_readmit_another_log),
+	KUNIT_CASE(a_copy_does_not_displace_its_running_original),
+	KUNIT_CASE(a_restart_after_a_stop_does_not_wait),
+	KUNIT_CASE(a_restart_after_a_crash_waits_for_silence),
 	{}
 };
 

@@ -209,13 +209,20 @@ static bool is_control(struct node *node, struct packet *packet)
 /* False if the core has no room for it. */
 static bool take_control(struct node *node, const struct packet *packet)
 {
+	u64 session = packet->head.from_session, incarnation = packet->incarnation;
+	u32 from = packet->from, id = packet->head.from;
 	struct paxos_message message;
+	bool taken;
+	int member;
 
 	decode(node, packet->head.type, packet->payload, packet->length, &message);
 	upgrade_hello(node->sim, packet, &message);
-	if (packet->head.type == PAXOS_HELLO && packet->head.to_session == node->nonce)
-		node->met[packet->from] = port_max(node->met[packet->from], packet->incarnation);
-	return node_take_message(node, packet->from, &packet->head, &message);
+	/* The step may crash the node, which frees @packet. */
+	taken = node_take_message(node, from, &packet->head, &message);
+	member = node->state == NODE_UP ? paxos_replica_member(node->replica, id) : -1;
+	if (member >= 0 && paxos_replica_session(node->replica, member) == session)
+		node->met[from] = port_max(node->met[from], incarnation);
+	return taken;
 }
 
 /* Take the datagrams that have arrived, and act on the paths' timers. */

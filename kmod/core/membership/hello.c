@@ -448,6 +448,9 @@ static bool is_past_session(const struct paxos_replica *r, const struct paxos_hd
  * Every release numbers its messages in the datagram header, with or without a key.  The numbers
  * wrap, so they order two HELLOs only if those arrive within ORDER_US.  Otherwise the contents
  * decide: some states are permanent within a session, and a HELLO that lacks one is the older.
+ *
+ * Only a running node sends newer HELLOs, so the order also shows whether a session is still alive.
+ * That distinguishes a restart from a second host with a copy of the disk, such as a cloned VM.
  */
 #define ORDER_US	60000000u	/* far too short for a node to send 2^31 messages */
 
@@ -486,10 +489,44 @@ static void note_newest(struct paxos_replica *r, const struct paxos_hdr *hdr,
 {
 	struct paxos_hello_order *order = &r->peer[from].order;
 
+	if (order->session != hdr->from_session)
+		order->rival_us = 0;
 	order->session = hdr->from_session;
 	order->arrived_us = r->now_us;
 	order->message = hdr->message;
 	order->states = permanent_states(r, hello);
+}
+
+/*
+ * Must the sender of a HELLO wait, because another session of member @from may still be running?
+ * An idle node sends four HELLOs per election timeout, and one of them may be lost.  A session that
+ * has announced its stop or lost durable state has no claim to the id.
+ *
+ * Safety does not depend on this timeout.  Whichever session is established, the other one cannot
+ * vote here, and is later refused as stale.
+ */
+static bool must_wait(const struct paxos_replica *r, const struct paxos_hdr *hdr, u8 from)
+{
+	const struct paxos_peer *peer = &r->peer[from];
+	const struct paxos_hello_order *order = &peer->order;
+
+	return r->member[from].known && peer->session && hdr->from_session != peer->session &&
+	       order->message && !(order->states & (STOPPING | FORGOTTEN)) &&
+	       r->drained_us < order->arrived_us + 3 * paxos_election_us(r) / 4;
+}
+
+/*
+ * Another session must wait for that of member @from.  Returns true if the member's session has
+ * been heard since the other's previous HELLO, so that both are running.
+ */
+static bool note_rival(struct paxos_replica *r, u8 from)
+{
+	struct paxos_hello_order *order = &r->peer[from].order;
+	bool both = order->rival_us && order->rival_us < order->arrived_us &&
+		    r->now_us - order->rival_us < paxos_election_us(r);
+
+	order->rival_us = r->now_us;
+	return both;
 }
 
 /* ---- handling a HELLO ---- */
@@ -522,7 +559,8 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	 */
 	if (proves_rollback(r, m))
 		paxos_mark_forgotten(r, hdr->from);
-	note_hello_session(r, hdr, m, from);
+	if (!must_wait(r, hdr, from))
+		note_hello_session(r, hdr, m, from);
 	if (hdr->to_session != r->settings.nonce) {
 		/* This may be a replay, so reply but establish no session. */
 		schedule_reply(r, peer);
@@ -549,6 +587,12 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 		if (!peer->session)
 			note_newest(r, hdr, m, from);
 		paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_UNKNOWN);
+		return;
+	}
+	/* A copy of the disk that lacks nothing yet must not displace its running original. */
+	if (must_wait(r, hdr, from)) {
+		if (note_rival(r, from))
+			paxos_refuse_peer(r, fx, from, PAXOS_REFUSED_DISK);
 		return;
 	}
 	note_newest(r, hdr, m, from);

@@ -12,6 +12,7 @@
 struct paxos_hello_order {
 	u64 session;			/* its sender's; 0: there is none */
 	u64 arrived_us;
+	u64 rival_us;			/* when another session last had to wait; 0: none has */
 	u32 message;			/* its message number; 0: unknown */
 	u8 states;			/* the permanent states that it reported */
 };
