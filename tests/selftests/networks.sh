@@ -85,7 +85,8 @@ survives_cable() { # node
 }
 
 restarts_on_second() {
-	stop_node 3 && px 3 up "$(conf 3)" && px 3 -t 10 propose kv "on the second network"
+	stop_node 3 && px 3 up "$(conf 3)" && px 3 -t 10 propose kv "on the second network" &&
+		sleep 1 && all_use 2
 }
 
 reload_removes_second() {
