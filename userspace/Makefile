@@ -98,7 +98,7 @@ tests/test_%: tests/test_%.o build/tool.a $(library)
 SANITIZE := -O1 -g -U_FORTIFY_SOURCE -fsanitize=address,undefined -fno-sanitize-recover=all \
 	-fno-omit-frame-pointer
 parsers := $(wildcard $(patsubst %,paxosctl/%.c,cli/* disk/super group/conf* group/setting \
-	inspect/*))
+	inspect/* disk/salvage disk/survey disk/merge disk/rebuild))
 
 build/tool.a: $(filter-out $(library),$(objects))
 build/sanitized.a: $(parsers:paxosctl/%.c=build/san_%.o) $(core:build/%=build/san_%) \
@@ -127,6 +127,16 @@ build/san_%.o: tests/%.c | build
 
 tests/test_inspect tests/test_config: tests/%: build/san_%.o build/sanitized.a build/tool.a $(library)
 	$(link_test) $(SANITIZE)
+
+salvage_test := build/san_test_salvage.o build/san_cluster.o build/sanitized.a build/tool.a \
+	$(library)
+
+tests/test_salvage: $(salvage_test)
+	$(link_test) $(SANITIZE)
+
+# tests/salvage-mutants writes build/mutant.c, whose functions replace the originals.
+build/salvage-mutant: build/mutant.c $(salvage_test)
+	$(link_test) $(SANITIZE) $(CPPFLAGS) -Ipaxosctl/disk -w
 
 check: $(tool) lib $(tests)
 	@tests/run $(tests) tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)

@@ -64,7 +64,8 @@ static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 			       r->admission.forgotten_by);
 		else
 			append(v, "forgotten: this disk has lost durable state");
-		append(v, "; this node must be replaced (`member replace %u`)", r->settings.node);
+		append(v, "; replace it (`member replace %u`), or salvage if no quorum remains",
+		       r->settings.node);
 	} else if (paxos_removed(r)) {
 		append(v,
 		       "removed: node %u was removed, and its id cannot be reused; delete the group on this host",

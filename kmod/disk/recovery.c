@@ -25,7 +25,7 @@ static void print_damage(const struct paxos_journal *journal)
 		pr_notice("%s: torn batch %llu was dropped; it was never acknowledged\n",
 			  journal->path, found->torn);
 	if (found->lost)
-		pr_err("%s: this node has lost durable state and will never vote again; replace it: %s\n",
+		pr_err("%s: this node has lost durable state and will never vote again; replace it, or salvage if no quorum remains: %s\n",
 		       journal->path, found->lost);
 }
 

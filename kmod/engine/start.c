@@ -30,8 +30,8 @@ static void fail_start(struct paxos_group *group, enum paxos_reason code, const 
 	published->stopped_state = state;
 	published->reason_code = code;
 	if (state == PAXOS_STATE_FORGOTTEN)
-		scnprintf(published->reason, sizeof(published->reason), "%s: replace the node",
-			  why);
+		scnprintf(published->reason, sizeof(published->reason),
+			  "%s: replace the node, or salvage if no quorum remains", why);
 	else if (err)
 		scnprintf(published->reason, sizeof(published->reason), "%s: error %d", why, -err);
 	else

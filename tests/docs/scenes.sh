@@ -20,6 +20,21 @@ trim_without_host3() {
 		propose_hello && on_each "1 2" 'paxosctl trim kv 1400' && on 3 'paxosctl up kv'
 }
 
+# Each host loses the batch of a different slot.
+damage_disks() {
+	local host slot batch
+	for slot in a b c d e f; do
+		on 1 "paxosctl propose kv $slot" || return
+	done
+	sleep 0.5 && on_each "1 2 3" 'paxosctl down kv' || return
+	for host in 1 2 3; do
+		slot=$((hello + 2 * host - 1))
+		batch=$(on "$host" 'paxosctl inspect /dev/vdb --records' |
+			sed -n "s/^batch .* at \([0-9]*\): [a-z]* slot $slot,.*/\1/p" | head -n 1)
+		on "$host" "dd if=/dev/zero of=/dev/vdb bs=4k count=1 seek=$((batch / 4096))" || return
+	done
+}
+
 before() { # scene
 	case $1 in
 	tutorial | locks | quick-start | three-hosts | create-a-group | use-a-file-as-the-disk)
@@ -31,6 +46,7 @@ before() { # scene
 	case $1 in
 	replace-a-dead-host) lose_disk 2 && sleep 4 ;;
 	recover-from-a-lost-majority) lose_disk 2 && lose_disk 3 ;;
+	recover-from-damaged-disks) damage_disks ;;
 	read-the-status) on_each "2 3" 'paxosctl down kv' && sleep 4 ;;
 	free-journal-space) fill_journals ;;
 	bring-back-a-node-that-needs-a-snapshot) trim_without_host3 && sleep 4 ;;
@@ -81,6 +97,8 @@ after() { # scene
 	replace-a-dead-host) works "1 3 4" ;;
 	replace-a-disk) works "1 2 3" && on 2 'paxosctl -j status kv | grep \"node\":4' ;;
 	recover-from-a-lost-majority) works "1 4 5" ;;
+	recover-from-damaged-disks)
+		works 1 && on 1 'paxosctl down kv && rm /srv/kv.img /hosts/?/node?.img' ;;
 	rotate-the-key) works "1 2 3" && key_id && [ "$(key_id)" != "$old_key" ] ;;
 	enable-encryption) works "1 2 3" && key_id ;;
 	free-journal-space) propose_hello && works "1 2 3" && reusable=true ;;

@@ -80,7 +80,7 @@ more_than_a_value_rots() {
 	inspects 3 4 forgotten '"places":[{"offset":8192,"bytes":512,"batch":1,' || return
 	reason=$(sed 's/.*"reason":"\([^"]*\)".*/\1/' <<<"$found")
 	start_node 3 3 && comes_true 60 says forgotten field 3 state || return
-	is "$reason: replace the node" field 3 reason && stop_node 3 &&
+	is "$reason: replace the node, or salvage if no quorum remains" reason 3 && stop_node 3 &&
 		inspects 3 4 forgotten '"state":"forgotten"' "\"reason\":\"$reason\""
 }
 

@@ -7,6 +7,7 @@
 
 /* What the table in main.c points to, one file per noun. */
 extern const struct option format_options[];
+extern const struct option salvage_options[];
 extern const struct option inspect_options[];
 extern const struct option init_options[];
 extern const struct option config_new_options[];

@@ -21,8 +21,9 @@ static const struct command commands[] = {
 	  "format a block device or file for one node and print the cluster UUID", true },
 	{ "inspect", inspect_run, inspect_options, "DEVICE|IMAGE [--records]",
 	  "check a device without modifying it; exit 4 if it is corrupt", false },
-	{ "salvage", salvage_run, NULL, "DEVICE [--force]",
-	  "start a new cluster from one disk after a majority is permanently lost", true },
+	{ "salvage", salvage_run, salvage_options,
+	  "DEVICE [--to BLANK [--from DISK]... [--skip-missing]] [--force]",
+	  "start a new cluster from the remaining disks after a majority is lost", true },
 	{ "group add", group_add_run, group_add_options,
 	  "GROUP --device DEV --listen ADDR:PORT --key-file FILE|--insecure "
 	  "[--next-key-file FILE] [--mode multi|basic] "

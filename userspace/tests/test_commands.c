@@ -679,6 +679,10 @@ static void test_why(void)
 	advises("to see what was lost: paxosctl inspect /dev/vdb");
 	advises("--node NEW --join --force");
 	advises("paxosctl member replace kv 1 NEW");
+	never_advises("salvage", "a node that can be replaced is not told to salvage");
+	kernel.status.quorum.safe_to_stop = false;
+	advises("paxosctl salvage /dev/vdb --to BLANK");
+	kernel.status.quorum.safe_to_stop = true;
 
 	kernel.status.state = PAXOS_STATE_SNAPSHOT_NEEDED;
 	kernel.status.snapshot = 80000;

@@ -203,7 +203,7 @@ int device_check_unzoned(const char *path, int fd)
 		    path);
 }
 
-static int check_paxos(const char *path, int fd, uint64_t size)
+static int check_paxos(const char *path, int fd, uint64_t size, const char *remedy)
 {
 	char cluster[UUID_TEXT_MAX];
 	struct paxos_super super;
@@ -216,11 +216,11 @@ static int check_paxos(const char *path, int fd, uint64_t size)
 			continue;
 		if (!paxos_super_valid(&super, offset))
 			return fail(EXIT_REFUSED,
-				    "%s holds a corrupt paxos superblock; --force overwrites it",
-				    path);
+				    "%s holds a corrupt paxos superblock; %s", path,
+				    remedy);
 		return fail(EXIT_REFUSED,
-			    "%s holds node %u of paxos cluster %s; --force destroys it", path,
-			    le16toh(super.node), text_uuid(super.cluster, cluster));
+			    "%s holds node %u of paxos cluster %s; %s", path,
+			    le16toh(super.node), text_uuid(super.cluster, cluster), remedy);
 	}
 	return EXIT_DONE;
 }
@@ -250,7 +250,7 @@ static int probe_failed(const char *path)
 		    errno ? strerror(errno) : "libblkid failed");
 }
 
-static int check_signatures(const char *path, int fd)
+static int check_signatures(const char *path, int fd, const char *remedy)
 {
 	blkid_probe probe = open_probe(fd);
 	const char *type = NULL;
@@ -263,22 +263,28 @@ static int check_signatures(const char *path, int fd)
 	if (found < 0)
 		code = probe_failed(path);
 	else if (!found && !blkid_probe_lookup_value(probe, "TYPE", &type, NULL))
-		code = fail(EXIT_REFUSED, "%s holds %s; --force destroys it", path, type);
+		code = fail(EXIT_REFUSED, "%s holds %s; %s", path, type, remedy);
 	else if (!found && !blkid_probe_lookup_value(probe, "PTTYPE", &type, NULL))
-		code = fail(EXIT_REFUSED, "%s holds a partition table (%s); --force destroys it",
-			    path, type);
+		code = fail(EXIT_REFUSED, "%s holds a partition table (%s); %s", path, type,
+			    remedy);
 	else if (!found)
-		code = fail(EXIT_REFUSED, "%s holds an unknown signature; --force destroys it",
-			    path);
+		code = fail(EXIT_REFUSED, "%s holds an unknown signature; %s", path, remedy);
 	blkid_free_probe(probe);
 	return code;
 }
 
 int device_check_empty(const char *path, int fd, uint64_t size)
 {
-	int code = check_paxos(path, fd, size);
+	const char *remedy = "--force destroys it";
 
-	return code ? code : check_signatures(path, fd);
+	return check_paxos(path, fd, size, remedy) ?: check_signatures(path, fd, remedy);
+}
+
+int device_check_blank(const char *path, int fd, uint64_t size)
+{
+	const char *remedy = "use a blank device";
+
+	return check_paxos(path, fd, size, remedy) ?: check_signatures(path, fd, remedy);
 }
 
 int device_wipe_signatures(const char *path, int fd)

@@ -36,6 +36,8 @@ int device_check_aligned(const char *path, int fd);
 int device_check_unzoned(const char *path, int fd);
 /* Refuses a device that holds anything known, a paxos node included. */
 int device_check_empty(const char *path, int fd, uint64_t size);
+/* The same, for a command whose --force does not override the check. */
+int device_check_blank(const char *path, int fd, uint64_t size);
 /* Takes the signatures of what else was there away. */
 int device_wipe_signatures(const char *path, int fd);
 

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * paxosctl salvage: a majority of a group is gone for good, and one disk goes on alone, as
- * a new cluster with the log that it has.
+ * paxosctl salvage: one node continues alone, as a new cluster, after its group is lost.
  *
- * Only the superblock changes: the rest is a start's (core/membership/members.c).  The new
- * cluster's UUID is drawn, never given: two survivors that are salvaged are two clusters.  Nothing
- * happens without --force, which is for whoever has read what may be lost.
+ * An intact disk is salvaged in place.  Only its superblock changes, and startup does the rest
+ * (core/membership/members.c).  With --to, the disks may be damaged: survey.c reads them, merge.c
+ * combines them, and rebuild.c writes a new disk.
+ *
+ * The new cluster UUID is always random, so two salvaged survivors are two clusters.  Nothing is
+ * written without --force.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -19,7 +21,28 @@
 #include "device.h"
 #include "../inspect/inspect.h"
 #include "layout.h"
+#include "rebuild.h"
 #include "../cli/text.h"
+
+enum {
+	OPTION_FROM = OPTION_FIRST,
+	OPTION_TO,
+	OPTION_SKIP_MISSING,
+};
+
+const struct option salvage_options[] = {
+	{ "from", required_argument, NULL, OPTION_FROM },
+	{ "to", required_argument, NULL, OPTION_TO },
+	{ "skip-missing", no_argument, NULL, OPTION_SKIP_MISSING },
+	{ 0 },
+};
+
+struct request {
+	const char *source[1 + ARGS_OPTIONS_MAX];	/* DEVICE, then each --from */
+	unsigned int sources;
+	const char *target;				/* NULL: salvage in place */
+	bool skip_missing;
+};
 
 /* What of the log is on the disk, be it chosen or not. */
 static uint64_t last_slot(const struct inspection *seen)
@@ -38,12 +61,12 @@ static int check(const struct inspection *seen)
 	const char *path = seen->image.path;
 	char cluster[UUID_TEXT_MAX];
 
-	if (!seen->good || (seen->outcome != OUTCOME_OK && seen->outcome != OUTCOME_REPAIR))
+	if (!seen->good)
 		return fail(EXIT_UNHEALTHY, "%s cannot be salvaged: %s", path, seen->reason);
-	if (seen->lost)
+	if (seen->outcome != OUTCOME_OK)
 		return fail(EXIT_UNHEALTHY,
-			    "%" PRIu64 " values on %s are corrupt (see paxosctl inspect): use another disk, or create a new cluster from an application snapshot",
-			    seen->lost, path);
+			    "%s cannot be salvaged in place: %s; to rebuild its log on a blank device or a new file, add --to BLANK, and --from DISK for each other member's disk",
+			    path, seen->lost ? "it has corrupt values" : seen->reason);
 	if (seen->state == PAXOS_STATE_UNCONFIRMED)
 		return fail(EXIT_REFUSED, "%s never completed bootstrap and has no log: reformat it",
 			    path);
@@ -78,8 +101,48 @@ static unsigned int stale(const struct inspection *seen)
 	return mask;
 }
 
-/* @seen is the salvaged disk.  Version 0.1.0 recorded no ancestors. */
-static void print(const struct inspection *seen)
+static void missing_json(json_t *json, const struct merge *merge)
+{
+	json_t *ranges = json_array();
+
+	for (size_t i = 0; i < merge->ranges; i++)
+		json_array_append_new(ranges,
+				      json_pack("{s:I,s:I}",
+						"first", (json_int_t)merge->missing[i].first,
+						"last", (json_int_t)merge->missing[i].last));
+	json_object_set_new(json, "identical", json_integer(merge->identical));
+	json_object_set_new(json, "missing", ranges);
+	json_object_set_new(json, "end_missing", json_boolean(merge->end_missing));
+	json_object_set_new(json, "table_missing", json_boolean(merge->table_missing));
+}
+
+static void missing_print(const struct merge *merge)
+{
+	if (merge->table_missing)
+		printf("missing: the table at slot %" PRIu64 ", so earlier proposals may be delivered again\n",
+		       merge->trim);
+	for (size_t i = 0; i < merge->ranges; i++) {
+		const struct slot_range *range = &merge->missing[i];
+
+		if (range->first == range->last)
+			printf("missing: slot %" PRIu64 "\n", range->first);
+		else
+			printf("missing: slots %" PRIu64 " to %" PRIu64 "\n", range->first,
+			       range->last);
+	}
+	if (merge->end_missing)
+		printf("missing: any slots after %" PRIu64 "\n", merge->last);
+	for (unsigned int i = 1; merge->ranges && i < merge->disks; i++)
+		if (merge->disk[i].trim >= port_max(merge->missing[0].first, merge->trim + 1))
+			printf("note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot\n",
+			       merge->disk[i].seen->image.path, merge->disk[i].trim);
+}
+
+/*
+ * @seen is the salvaged disk, and @merge is NULL if it was salvaged in place.  Version 0.1.0
+ * recorded no ancestors.
+ */
+static void print(const struct inspection *seen, const struct merge *merge)
 {
 	const struct paxos_super *super = seen->super;
 	const uint8_t *previous = uuid_is_null(super->ancestor[0].cluster) ? super->ring_cluster :
@@ -97,6 +160,8 @@ static void print(const struct inspection *seen)
 					 "last", (json_int_t)last);
 
 		inspect_log_json(json, seen);
+		if (merge)
+			missing_json(json, merge);
 		print_json(json);
 		return;
 	}
@@ -107,6 +172,10 @@ static void print(const struct inspection *seen)
 	printf("%s: node %u is now the only member of the new cluster %s, with slots through %"
 	       PRIu64 "\n", seen->image.path, le16toh(super->node), cluster, last);
 	inspect_log_print(seen);
+	if (merge) {
+		missing_print(merge);
+		printf("do: in the configuration file, set device = %s\n", seen->image.path);
+	}
 	printf("do: in the configuration file, set cluster = %s, remove the other peers, and start the group\n"
 	       "do: add other hosts under unused node ids: run paxosctl init --join on each, then member add and member promote\n",
 	       cluster);
@@ -145,18 +214,13 @@ static int salvage(struct inspection *seen)
 	return read_back(seen);
 }
 
-int salvage_run(const struct args *args)
+static int salvage_in_place(struct inspection *seen, const char *path)
 {
-	struct inspection *seen;
-	int code = args_words(args, 1, 1);
+	int code = image_open(path, &seen->image);
 
-	if (code)
-		return code;
-	seen = must(calloc(1, sizeof(*seen)));
-	code = image_open(args->word[0], &seen->image);
 	if (!code) {
 		code = seen->image.in_use ?
-			fail(EXIT_REFUSED, "%s is in use: stop its group first", args->word[0]) :
+			fail(EXIT_REFUSED, "%s is in use: stop its group first", path) :
 			inspect_replay(seen, NULL);
 		image_close(&seen->image);
 	}
@@ -165,7 +229,105 @@ int salvage_run(const struct args *args)
 	if (!code && !is_sole_voter(seen))
 		code = settings.force ? salvage(seen) : warn(seen);
 	if (!code)
-		print(seen);
+		print(seen, NULL);
+	return code;
+}
+
+static void print_plan(const struct merge *merge)
+{
+	json_t *json;
+
+	if (settings.json) {
+		json = json_pack("{s:I}", "last", (json_int_t)merge->last);
+		missing_json(json, merge);
+		print_json(json);
+	} else if (!settings.brief) {
+		printf("the merged log has slots through %" PRIu64 ", and is identical to the old log through %"
+		       PRIu64 "\n", merge->last, merge->identical);
+		missing_print(merge);
+	}
+	fflush(stdout);
+}
+
+/* Refuses, after showing what the merge would produce, unless the options accept all of that. */
+static int check_plan(const struct merge *merge, const struct request *request)
+{
+	bool incomplete = merge->ranges || merge->end_missing || merge->table_missing;
+
+	if (!merge->last)
+		return fail(EXIT_REFUSED, "no slot is readable, so there is no log to salvage");
+	if (settings.force && (request->skip_missing || !incomplete))
+		return EXIT_DONE;
+	print_plan(merge);
+	if (incomplete && !request->skip_missing)
+		return fail(EXIT_UNHEALTHY,
+			    "part of the log is missing: add --from DISK for every other member's disk; only if there is none, add --skip-missing --force to continue without that part");
+	return fail(EXIT_REFUSED,
+		    "salvage only if the group cannot recover: values that only other disks hold will be lost, and the old disks must never be started again. To write %s, add --force",
+		    request->target);
+}
+
+static int salvage_to_target(struct inspection *seen, const struct request *request)
+{
+	struct merge merge = { .disk = must(calloc(request->sources, sizeof(*merge.disk))) };
+	int code = EXIT_DONE;
+
+	while (!code && merge.disks < request->sources) {
+		code = survey_open(&merge.disk[merge.disks], request->source[merge.disks]);
+		merge.disks++;
+	}
+	seen->image.path = request->target;
+	code = code ?: merge_check_disks(&merge) ?: merge_run(&merge, NULL) ?:
+	       check_plan(&merge, request) ?: rebuild_disk(&merge, request->target) ?:
+	       read_back(seen);
+	if (!code && (seen->outcome != OUTCOME_OK || seen->delivered != merge.last))
+		code = fail(EXIT_UNHEALTHY, "%s does not hold the log that was written: do not use it",
+			    request->target);
+	if (!code)
+		print(seen, &merge);
+	while (merge.disks)
+		survey_close(&merge.disk[--merge.disks]);
+	free(merge.missing);
+	free(merge.disk);
+	return code;
+}
+
+static int parse_request(const struct args *args, struct request *request)
+{
+	request->source[request->sources++] = args->word[0];
+	for (unsigned int i = 0; i < args->options; i++) {
+		if (args->option[i].id == OPTION_FROM)
+			request->source[request->sources++] = args->option[i].value;
+		else if (args->option[i].id == OPTION_TO)
+			request->target = args->option[i].value;
+		else
+			request->skip_missing = true;
+	}
+	if (!request->target)
+		return args->options ? args_fail(args, "--from and --skip-missing require --to") :
+				       EXIT_DONE;
+	for (unsigned int i = 0; i < request->sources; i++) {
+		if (device_same(request->source[i], request->target))
+			return args_fail(args, "--to names %s, which is being read: use a blank device or a new file",
+					 request->source[i]);
+		for (unsigned int k = 0; k < i; k++)
+			if (device_same(request->source[i], request->source[k]))
+				return args_fail(args, "%s is given twice", request->source[i]);
+	}
+	return EXIT_DONE;
+}
+
+int salvage_run(const struct args *args)
+{
+	struct request request = { 0 };
+	struct inspection *seen;
+	int code = args_words(args, 1, 1) ?: parse_request(args, &request);
+
+	if (code)
+		return code;
+	seen = must(calloc(1, sizeof(*seen)));
+	code = request.target ? salvage_to_target(seen, &request) :
+				salvage_in_place(seen, args->word[0]);
 	free(seen->live);
 	free(seen);
 	return code;

@@ -300,7 +300,7 @@ static void print_start(const struct inspection *seen)
 {
 	static const char * const then[] = {
 		[OUTCOME_REPAIR] = "; the node keeps voting",
-		[OUTCOME_FORGOTTEN] = ": replace the node",
+		[OUTCOME_FORGOTTEN] = ": replace the node if the other voters have a quorum; otherwise keep this disk, and see paxosctl salvage --to",
 	};
 	enum color color = seen->outcome == OUTCOME_OK ? COLOR_GOOD :
 			   seen->outcome == OUTCOME_REPAIR ? COLOR_WARN : COLOR_BAD;

@@ -130,18 +130,28 @@ static bool is_blank(const struct ipc_status *status)
 		status->reason_code == PAXOS_REASON_BOOTSTRAP_MISMATCH);
 }
 
+static void say_rebuild(json_t *list, const struct ipc_status *status, const char *when)
+{
+	say(list, "%s, stop all nodes and rebuild the log on a BLANK device; to see what can be recovered, with --from DISK for each other member's disk: paxosctl down %s; paxosctl salvage %s --to BLANK",
+	    when, status->group, status->device);
+}
+
 static void say_state_lost(json_t *list, const struct ipc_status *status)
 {
 	if (status->replay.lost[0])
 		say(list, "to see what was lost: paxosctl inspect %s", status->device);
-	if (status->voter && status->voters == 1)
-		say(list, "keep %s: no other voter has a copy of the log; before you create a new group on another disk, save what is readable: paxosctl learn %s --json",
-		    status->device, status->group);
-	else if (status->voter && status->voters == 2)
-		say(list, "keep %s: the group has no majority without this node; stop all nodes and salvage the disk with the highest chosen slot; to see the effect on this one: paxosctl down %s; paxosctl salvage %s",
-		    status->device, status->group, status->device);
-	else
+	if (status->voter && status->voters == 1) {
+		say(list, "keep %s: no other voter has a copy of the log", status->device);
+		say_rebuild(list, status, "to continue");
+	} else if (status->voter && status->voters == 2) {
+		say(list, "keep %s: the group has no majority without this node", status->device);
+		say_rebuild(list, status, "to continue");
+	} else {
+		/* After a failed recovery, the node does not know whether it has peers. */
+		if (!status->quorum.safe_to_stop)
+			say_rebuild(list, status, "only if this node is the only voter, or no majority of the voters can ever vote again");
 		say_replace(list, status, status->quorum.safe_to_stop);
+	}
 }
 
 static void say_restart(json_t *list, const struct ipc_status *status, const char *when)
@@ -419,6 +429,7 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 		break;
 	case PAXOS_REASON_VALUE_CORRUPT:
 		say(list, "start every voter that is down: one of them may hold an intact copy of the value");
+		say_rebuild(list, status, "only if no voter has one");
 		break;
 	case PAXOS_REASON_LEADER_UNREACHABLE:
 		say(list, "check routes and packet filters between this node and the leader, in both directions");

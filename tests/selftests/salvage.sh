@@ -1,0 +1,86 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# A zeroed block stops a lone voter, and one on each disk stops a group.  Salvage recovers the log.
+
+. ./hosts.sh
+
+fill() { # nodes
+	local i
+	devices_up 4 && format_disks "$1" && start_cluster "$1" || return
+	for i in 1 2 3 4 5 6 7 8 9; do
+		px 1 propose kv "acknowledged value $i" || return
+	done
+	field 1 log_id >/tmp/old_log && sleep 1 && stop_cluster "$1"
+}
+
+# Two blocks in a row, which no log format repairs by itself.
+lose() { # node value
+	dd if=/dev/zero of="$(disk_of "$1")" bs=4096 count=2 conv=notrunc,fsync 2>/dev/null \
+		seek=$(($(offset_of "$1" "acknowledged value $2") / 4096))
+}
+
+is_led_to_salvage() { # node nodes
+	start_node "$1" "$2" && is_state "$1" forgotten salvage &&
+		refuses 0 "paxosctl salvage $(disk_of "$1") --to BLANK" px "$1" status kv &&
+		stop_node "$1" && refuses 4 "salvage --to" paxosctl inspect "$(disk_of "$1")" &&
+		refuses 4 "add --to BLANK" paxosctl salvage "$(disk_of "$1")" --force
+}
+
+has_values() { # host numbers
+	[ "$(px "$1" learn kv --raw | sed -n 's/^acknowledged value //p' | tr -d '\n')" = "$2" ]
+}
+
+# Host 4 runs the salvaged node.
+starts() { start_joined 4 && is_well 4 && px 4 -t 30 propose kv after; }
+
+gains_member() { # numbers
+	join_node 2 7 4 && px 2 peer add kv 1 "$(address 4)" &&
+		px 4 -t 60 member add kv 7 "$(address 2)" && px 4 -t 60 member promote kv 7 &&
+		px 2 -t 60 propose kv "two voters" && has_values 2 "$1"
+}
+
+marks_two_slots() { # host
+	[ "$(px "$1" -j learn kv | grep -c '"ballot":"1.1","origin":65535,"type":"noop"')" = 2 ]
+}
+
+lone_voter_continues() {
+	local salvage=(paxosctl salvage "$(disk_of 1)" --to "$(disk_of 4)" --force)
+	refuses 4 "missing: slots 3 to 4" "${salvage[@]}" && "${salvage[@]}" --skip-missing &&
+		refuses 2 "use a blank device" "${salvage[@]}" --skip-missing && starts &&
+		has_values 4 1456789 && marks_two_slots 4 &&
+		refuses 0 "from log $(</tmp/old_log), identical through slot 2" px 4 status kv
+}
+
+disks_are_merged() {
+	local before
+	before=$(cat "$(disk_of 1)" "$(disk_of 2)" "$(disk_of 3)" | md5sum)
+	paxosctl salvage "$(disk_of 1)" --from "$(disk_of 2)" --from "$(disk_of 3)" \
+		--to "$(disk_of 4)" --force && starts && has_values 4 123456789 &&
+		refuses 0 "from log $(</tmp/old_log), identical through slot 10" px 4 status kv &&
+		[ "$(cat "$(disk_of 1)" "$(disk_of 2)" "$(disk_of 3)" | md5sum)" = "$before" ]
+}
+
+trims_and_restarts() {
+	px 4 trim kv 5 && stop_node 4 && start_joined 4 && is_well 4 &&
+		px 4 -t 60 propose kv "after a restart"
+}
+
+begin "a lone voter"
+ok "nine values" fill 1
+lose 1 2
+ok "the advice leads to salvage" is_led_to_salvage 1 1
+ok "it continues without the lost slots, only on request" lone_voter_continues
+ok "a new member gets the values" gains_member 1456789
+ok "and sees which slots were lost" marks_two_slots 2
+
+begin "three voters that each lose other values"
+for i in 1 2 3 4; do blank $i; done
+ok "nine values" fill 3
+for i in 1 2 3; do
+	lose $i $((2 * i))
+	ok "node $i is led to salvage" is_led_to_salvage $i 3
+done
+ok "the merged log has every value, and the old disks are unchanged" disks_are_merged
+ok "a new member gets the values" gains_member 123456789
+ok "the salvaged node trims and restarts" trims_and_restarts

@@ -1,0 +1,491 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Merges the surveys of several disks into one log.  An entry is the chosen one of its slot if:
+ *
+ * - one disk proves that (survey.c);
+ * - a majority of the slot's voters accepted it at one ballot; or
+ * - the slot is known to be chosen, the entry has the highest readable ballot, and every majority
+ *   includes a voter that cannot have lost a vote at a higher ballot.
+ *
+ * Above the highest commit index, a slot may be undecided although its value was acknowledged.  It
+ * gets the entry that phase 1 would propose, unless a lost vote could change that outcome.  Every
+ * other slot is missing, and so is one whose entry has no intact copy.
+ *
+ * The slots are decided in order and applied to a table, because the voters of a slot depend on
+ * the slots before it (rule 13).  The result depends only on the surveys, so a run without a sink
+ * predicts what a later run writes.  This file does not write.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "merge.h"
+
+#define STRANGERS_MAX (PAXOS_NODES_MAX + PAXOS_REMOVED_MAX)
+
+/* The state of one merge_run(). */
+struct run {
+	struct merge *merge;
+	struct paxos_table table;	/* through the last decided slot */
+	uint64_t commit;		/* the highest commit index on any disk */
+	uint64_t doubtful;		/* first slot where a configuration may be lost; 0: none */
+	bool diverged;			/* a slot so far may differ from the old log */
+	/* Origins whose admission is lost, and the client id under which their values are kept. */
+	struct paxos_dedup stranger[STRANGERS_MAX];
+	unsigned int strangers;
+	uint64_t client;
+};
+
+/* The voters of one slot; @count is 0 if they are unknown. */
+struct voters {
+	unsigned int count;
+	uint16_t node[PAXOS_NODES_MAX];
+};
+
+enum verdict {
+	VERDICT_CHOSEN,			/* the entry is the chosen one */
+	VERDICT_OPEN,			/* undecided: phase 1 would propose the entry, or a no-op */
+	VERDICT_MISSING,
+	VERDICT_CONFLICT,		/* the disks cannot hold the same log */
+};
+
+#define for_each_disk(each, merge) \
+	for (struct survey *each = (merge)->disk; each < (merge)->disk + (merge)->disks; each++)
+
+static const char *path_of(const struct survey *disk)
+{
+	return disk->seen->image.path;
+}
+
+/* Returns the number of nodes for which both recorded the same disk, or -1 if one differs. */
+static int shared_members(const struct survey *a, const struct survey *b)
+{
+	int shared = 0;
+
+	for (uint32_t i = 0; i < a->members; i++) {
+		for (uint32_t k = 0; k < b->members; k++) {
+			if (a->member[i].node != b->member[k].node)
+				continue;
+			if (memcmp(a->member[i].disk, b->member[k].disk, sizeof(a->member[i].disk)))
+				return -1;
+			shared++;
+		}
+	}
+	return shared;
+}
+
+/*
+ * Each salvage has its own cluster UUID.  A bootstrap may reuse one, and its seed may be lost or
+ * zero, but its disks have new UUIDs (rule 10).  Each disk must therefore be connected to the first
+ * one by recorded disk UUIDs.
+ */
+int merge_check_disks(const struct merge *merge)
+{
+	const struct survey *own = merge->disk;
+	uint64_t linked = 1;
+
+	for_each_disk(disk, merge) {
+		if (memcmp(disk->seen->super->cluster, own->seen->super->cluster, 16))
+			return fail(EXIT_REFUSED,
+				    "%s belongs to another cluster than %s, or only one of them was salvaged: omit it",
+				    path_of(disk), path_of(own));
+		for (const struct survey *other = own; other < disk; other++)
+			if (shared_members(disk, other) < 0)
+				return fail(EXIT_REFUSED,
+					    "%s and %s belong to different bootstraps of the cluster: omit one",
+					    path_of(other), path_of(disk));
+	}
+	for (unsigned int round = 1; round < merge->disks; round++)
+		for (unsigned int i = 0; i < merge->disks; i++)
+			for (unsigned int k = 0; k < merge->disks; k++)
+				if (linked >> k & 1 && shared_members(own + i, own + k))
+					linked |= 1ull << i;
+	for_each_disk(disk, merge)
+		if (!(linked >> (disk - own) & 1))
+			return fail(EXIT_REFUSED,
+				    "nothing shows that %s holds the same log as %s: omit it",
+				    path_of(disk), path_of(own));
+	return EXIT_DONE;
+}
+
+static void find_voters(const struct run *run, uint64_t slot, struct voters *voters)
+{
+	const struct paxos_config *config = paxos_table_config(&run->table, slot);
+	bool unknown = run->doubtful && slot >= run->doubtful + PAXOS_WINDOW;
+
+	voters->count = 0;
+	for_each_disk(disk, run->merge) {
+		uint64_t alone = le64_to_cpu(disk->seen->super->alone);
+
+		/* Votes from before an earlier salvage belong to another log. */
+		if (slot < alone || (disk->has_company && (unknown || run->merge->table_missing)))
+			return;
+	}
+	for_each_disk(disk, run->merge) {
+		if (config->slot < le64_to_cpu(disk->seen->super->alone)) {
+			voters->node[voters->count++] = disk->node;
+			return;
+		}
+	}
+	for (unsigned int i = 0; i < config->members; i++)
+		if (config->member[i].voter)
+			voters->node[voters->count++] = config->member[i].node;
+}
+
+/* The mask bit of @disk's node among @voters; 0 if it is not one of them. */
+static uint32_t voter_bit(const struct voters *voters, const struct survey *disk)
+{
+	for (unsigned int i = 0; i < voters->count; i++)
+		if (voters->node[i] == disk->node)
+			return 1u << i;
+	return 0;
+}
+
+static bool is_majority(const struct voters *voters, uint32_t mask)
+{
+	return 2u * __builtin_popcount(mask) > voters->count;
+}
+
+/* Does every majority include a voter in @mask? */
+static bool meets_every_majority(const struct voters *voters, uint32_t mask)
+{
+	return mask && 2u * __builtin_popcount(mask) >= voters->count;
+}
+
+/*
+ * The highest ballot that can have chosen anything.  Some voter was in both of its majorities, and
+ * wrote its promise in an earlier batch than its vote.  That promise is readable if every voter's
+ * disk is here and lacks at most one batch at its end.
+ */
+static uint64_t ballot_limit(const struct run *run, const struct voters *voters)
+{
+	uint32_t complete = 0;
+
+	for_each_disk(disk, run->merge)
+		if (!disk->long_tail)
+			complete |= voter_bit(voters, disk);
+	return complete && complete == (1u << voters->count) - 1 ? run->merge->promised :
+								   BALLOT_UNKNOWN;
+}
+
+/* No disk proves an entry chosen by itself.  @best has the highest ballot, or is NULL. */
+static enum verdict weigh_votes(const struct run *run, uint64_t slot,
+				const struct survey_entry *best)
+{
+	uint32_t present = 0, votes = 0, doubts = 0, informed = 0;
+	uint64_t ballot = best ? best->ballot : 0, limit;
+	struct voters voters;
+	bool doubted = false;
+
+	find_voters(run, slot, &voters);
+	limit = ballot_limit(run, &voters);
+	for_each_disk(disk, run->merge) {
+		const struct survey_entry *at = survey_entry(disk, slot);
+		uint32_t bit = voter_bit(&voters, disk);
+
+		present |= bit;
+		if (at && at->ballot == ballot)
+			votes |= bit;
+		if (port_min(survey_hidden_ballot(disk, slot), limit) > ballot) {
+			doubts |= bit;
+			doubted = true;
+		} else if (disk->commit >= slot) {
+			informed |= bit;
+		}
+	}
+	if (is_majority(&voters, votes))
+		return VERDICT_CHOSEN;
+	if (!meets_every_majority(&voters, present & ~doubts))
+		return slot <= run->commit || doubted ? VERDICT_MISSING : VERDICT_OPEN;
+	if (slot > run->commit)
+		return VERDICT_OPEN;
+	/* Disks that never saw the slot chosen might all be images from before that. */
+	return best && informed & ~doubts ? VERDICT_CHOSEN : VERDICT_MISSING;
+}
+
+static enum verdict decide(const struct run *run, uint64_t slot, const struct survey_entry **best)
+{
+	*best = NULL;
+	for_each_disk(disk, run->merge) {
+		const struct survey_entry *at = survey_entry(disk, slot), *old = *best;
+
+		if (at && (!old || (at->chosen == old->chosen ? at->ballot > old->ballot :
+								at->chosen)))
+			*best = at;
+	}
+	for_each_disk(disk, run->merge) {
+		const struct survey_entry *at = survey_entry(disk, slot);
+
+		if (at && at->fingerprint != (*best)->fingerprint &&
+		    (at->chosen || at->ballot == (*best)->ballot))
+			return VERDICT_CONFLICT;
+	}
+	return *best && (*best)->chosen ? VERDICT_CHOSEN : weigh_votes(run, slot, *best);
+}
+
+/*
+ * Could a lost batch have held chosen slots after the last readable one?  Slots are proposed in
+ * order, so this considers only the gaps that no entry follows.
+ */
+static bool is_end_missing(const struct run *run)
+{
+	uint32_t present = 0, doubts = 0;
+	struct voters voters;
+	bool doubted = false;
+
+	find_voters(run, run->merge->last + 1, &voters);
+	for_each_disk(disk, run->merge) {
+		present |= voter_bit(&voters, disk);
+		doubts |= disk->ends_in_gap ? voter_bit(&voters, disk) : 0;
+		doubted |= disk->ends_in_gap;
+	}
+	return doubted && !meets_every_majority(&voters, present & ~doubts);
+}
+
+/* Any copy of the entry serves, whatever its ballot.  Returns 1, 0 without a copy, or -1. */
+static int fetch(const struct run *run, const struct survey_entry *best, struct paxos_entry *entry)
+{
+	int result = 0;
+
+	for_each_disk(disk, run->merge) {
+		const struct survey_entry *at = survey_entry(disk, best->slot);
+
+		if (!at || !at->block || at->fingerprint != best->fingerprint)
+			continue;
+		if (survey_read_entry(disk, at, entry))
+			return 1;
+		result = -1;
+	}
+	return result;
+}
+
+static void note_missing(struct merge *merge, uint64_t first, uint64_t last)
+{
+	size_t count = merge->ranges;
+
+	if (count && merge->missing[count - 1].last + 1 == first) {
+		merge->missing[count - 1].last = last;
+		return;
+	}
+	if (!(count & (count - 1)))
+		merge->missing = must(reallocarray(merge->missing, count ? 2 * count : 1,
+						   sizeof(*merge->missing)));
+	merge->missing[merge->ranges++] = (struct slot_range) { first, last };
+}
+
+/*
+ * The no-op for a missing slot.  The slot may have raised the log format, and an older format would
+ * discard more of the later values as duplicates, so the no-op raises it to that of the disks.
+ */
+static struct paxos_entry placeholder(const struct run *run)
+{
+	struct paxos_entry entry = { .type = PAXOS_ENTRY_NOOP, .id.origin = MISSING_ORIGIN };
+	uint32_t version = run->merge->version;
+
+	/* A salvage also raises the version to 2. */
+	if (version > run->table.log_format &&
+	    (version > 2 || !run->merge->disk->seen->super->alone)) {
+		entry.type = PAXOS_ENTRY_FORMAT;
+		entry.id.sequence = version;
+	}
+	return entry;
+}
+
+/*
+ * The table discards values from non-members (rule 8), but this value's origin may have been added
+ * by a lost configuration.  Unless it is a duplicate, make it a client's proposal, which is
+ * delivered.  Returns false if there are too many such origins.
+ */
+static bool adopt_value(struct run *run, struct paxos_entry *entry)
+{
+	struct paxos_proposal_id *id = &entry->id;
+	unsigned int i = 0;
+	u64 first;
+
+	if (!run->doubtful || entry->type != PAXOS_ENTRY_VALUE || id->client ||
+	    paxos_config_find(&run->table.newest, id->origin) >= 0 ||
+	    paxos_table_removed(&run->table, id->origin))
+		return true;
+	while (i < run->strangers && run->stranger[i].node != id->origin)
+		i++;
+	if (i == STRANGERS_MAX)
+		return false;
+	if (i == run->strangers)
+		run->stranger[run->strangers++].node = id->origin;
+	if (!paxos_dedup_deliver(&run->stranger[i], id))
+		return true;
+	id->client = true;
+	id->nonce = 0;
+	id->sequence = run->table.slot + 1;
+	id->incarnation = run->client;
+	while (paxos_table_delivered(&run->table, id, &first))
+		id->incarnation = ++run->client;
+	return true;
+}
+
+static int merge_slot(struct run *run, struct merge_sink *sink)
+{
+	struct merge *merge = run->merge;
+	struct paxos_entry entry = { .type = PAXOS_ENTRY_NOOP, .id.origin = merge->disk->node };
+	uint64_t slot = run->table.slot + 1, ballot;
+	const struct survey_entry *best;
+	enum verdict verdict = decide(run, slot, &best);
+	bool config = best && best->type == PAXOS_ENTRY_CONFIG;
+	bool may_be_config = config || verdict == VERDICT_MISSING;
+	u64 first;
+	int found;
+
+	if (verdict == VERDICT_CONFLICT)
+		return fail(EXIT_REFUSED,
+			    "the disks contradict each other in slot %" PRIu64 ", so they hold different logs: omit one",
+			    slot);
+	/* As in a salvage in place, an undecided membership change is abandoned. */
+	if (best && (verdict == VERDICT_CHOSEN || (verdict == VERDICT_OPEN && !config))) {
+		found = fetch(run, best, &entry);
+		if (found < 0)
+			return fail(EXIT_UNHEALTHY,
+				    "slot %" PRIu64 " could not be read a second time: copy the disks to images, and salvage those",
+				    slot);
+		if (found && adopt_value(run, &entry))
+			may_be_config = false;
+		else
+			verdict = VERDICT_MISSING;
+	}
+	if (verdict == VERDICT_MISSING) {
+		entry = placeholder(run);
+		note_missing(merge, slot, slot);
+	}
+	if (may_be_config && !run->doubtful)
+		run->doubtful = slot;
+	run->diverged |= verdict != VERDICT_CHOSEN;
+	if (!run->diverged)
+		merge->identical = slot;
+	paxos_table_apply(&run->table, &entry, &first);
+	if (verdict == VERDICT_MISSING)
+		ballot = MISSING_BALLOT;
+	else
+		ballot = best ? best->ballot : merge->promised;
+	return sink ? sink->entry(sink, slot, ballot, &entry) : EXIT_DONE;
+}
+
+/* The table of an empty log with the initial voters in @super, or with its node @alone. */
+static void first_table(struct paxos_table *table, const struct paxos_super *super, bool alone)
+{
+	struct paxos_config config = { 0 };
+
+	for (unsigned int i = 0; i < super->members; i++)
+		if (!alone || super->member[i].node == super->node)
+			config.member[config.members++] = (struct paxos_config_member) {
+				.node = le16_to_cpu(super->member[i].node),
+				.voter = alone || super->member[i].voter,
+			};
+	paxos_table_first(table, &config);
+}
+
+/* Is a table at @slot a better start than one at @other, for a log trimmed through @trim? */
+static bool is_closer(uint64_t slot, uint64_t other, uint64_t trim)
+{
+	return other > trim ? slot < other : slot > other && slot <= trim;
+}
+
+/*
+ * Begin with the table at the node's own trim point.  If that is lost, use an earlier one from a
+ * disk whose slots reach the trim point, or else a later one, or else a table of the node alone.
+ */
+static int load_table(struct run *run)
+{
+	struct merge *merge = run->merge;
+	const struct survey_table *table = NULL;
+	uint64_t trim = merge->disk->trim, slot = UINT64_MAX;
+	struct survey *from = NULL;
+
+	for_each_disk(disk, merge) {
+		if (port_max(disk->last, disk->commit) < trim)
+			continue;
+		if (!disk->trim && !paxos_super_joins(disk->seen->super) &&
+		    is_closer(0, slot, trim)) {
+			from = disk;
+			table = NULL;
+			slot = 0;
+		}
+		for (uint32_t i = 0; i < disk->tables; i++) {
+			if (!is_closer(disk->table[i].slot, slot, trim))
+				continue;
+			from = disk;
+			table = &disk->table[i];
+			slot = table->slot;
+		}
+	}
+	merge->table_missing = !from;
+	if (!table)
+		first_table(&run->table, (from ?: merge->disk)->seen->super, !from);
+	else if (!survey_read_table(from, table, &run->table))
+		return fail(EXIT_UNHEALTHY, "the table on %s could not be read a second time",
+			    path_of(from));
+	if (!from) {
+		run->table.slot = trim;
+		run->table.log_format = merge->version;
+		run->doubtful = trim + 1;
+		run->diverged = true;
+	}
+	merge->trim = port_max(trim, run->table.slot);
+	merge->identical = from ? slot : 0;
+	if (merge->trim > trim)
+		note_missing(merge, trim + 1, merge->trim);
+	return EXIT_DONE;
+}
+
+static int merge_log(struct run *run, struct merge_sink *sink)
+{
+	struct merge *merge = run->merge;
+	uint64_t capacity = 0;
+	int own, code = load_table(run);
+
+	for_each_disk(disk, merge)
+		capacity = port_max(capacity, disk->capacity);
+	if (!code && merge->last - merge->trim > capacity)
+		code = fail(EXIT_REFUSED,
+			    "%s is too far behind slot %" PRIu64 ": salvage the disk that has this slot instead",
+			    path_of(merge->disk), merge->last);
+	while (!code && run->table.slot < merge->trim)
+		code = merge_slot(run, NULL);
+	if (!code && sink)
+		code = sink->table(sink, &run->table);
+	while (!code && run->table.slot < merge->last)
+		code = merge_slot(run, sink);
+	if (code)
+		return code;
+	own = paxos_config_find(&run->table.newest, merge->disk->node);
+	if (own < 0)
+		return fail(EXIT_REFUSED,
+			    "node %u is not a member in the merged log: salvage another member's disk, with --from %s",
+			    merge->disk->node, path_of(merge->disk));
+	merge->incarnation = run->table.dedup[own].incarnation;
+	merge->end_missing = is_end_missing(run);
+	return EXIT_DONE;
+}
+
+int merge_run(struct merge *merge, struct merge_sink *sink)
+{
+	struct run *run = must(calloc(1, sizeof(*run)));
+	int code;
+
+	free(merge->missing);
+	*merge = (struct merge) {
+		.disk = merge->disk,
+		.disks = merge->disks,
+		.promised = paxos_ballot(1, merge->disk->node),
+	};
+	run->merge = merge;
+	memcpy(&run->client, merge->disk->seen->super->disk, sizeof(run->client));
+	run->client = run->client / 2 + 1;
+	for_each_disk(disk, merge) {
+		run->commit = port_max(run->commit, disk->commit);
+		merge->last = port_max(merge->last, port_max(disk->last, disk->commit));
+		merge->promised = port_max(merge->promised, disk->promised);
+		merge->version = port_max(merge->version, le32_to_cpu(disk->seen->super->version));
+	}
+	code = merge_log(run, sink);
+	free(run);
+	return code;
+}

@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Writes a merged log to a new disk: a table, then a LEARNED record for each slot.
+ *
+ * The superblocks are written last, after a flush.  An interruption therefore leaves either the
+ * whole log or a device that no module accepts.  The merged disks are never written.
+ */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <uuid/uuid.h>
+
+#include "backing.h"
+#include "durability.h"
+#include "layout.h"
+#include "rebuild.h"
+
+struct writer {
+	struct merge_sink sink;		/* must be first */
+	struct merge *merge;
+	const char *path;
+	int fd;
+	struct paxos_super super;
+	struct paxos_ring ring;
+	struct paxos_hard_state hard_state;
+	uint64_t offset;		/* of the next batch */
+	u32 crc;			/* of the previous batch */
+	struct paxos_batch batch;
+	u8 values[PAXOS_BATCH_MAX];	/* the payloads of @batch */
+	u8 table[PAXOS_TABLE_SIZE_MAX];
+	u8 *encoded;			/* PAXOS_BATCH_MAX */
+};
+
+static int write_failed(const struct writer *writer, int error)
+{
+	return fail(EXIT_REFUSED, "cannot write %s: %s; the other disks are unchanged",
+		    writer->path, strerror(-error));
+}
+
+static int too_small(const struct writer *writer)
+{
+	return fail(EXIT_REFUSED, "%s is too small for the merged log: use a larger device",
+		    writer->path);
+}
+
+static int write_batch(struct writer *writer)
+{
+	u32 length = paxos_batch_encode(&writer->batch, &writer->ring, &writer->hard_state,
+					writer->offset, writer->crc, writer->encoded, &writer->crc);
+	int error = write_at(writer->fd, writer->encoded, length, writer->offset);
+
+	writer->offset += length;
+	paxos_batch_start(&writer->batch, writer->batch.sequence + 1);
+	if (error)
+		return write_failed(writer, error);
+	/* The node must be able to elect itself. */
+	if (paxos_ring_low(&writer->ring, writer->offset - writer->ring.offset + PAXOS_BATCH_MAX))
+		return too_small(writer);
+	return EXIT_DONE;
+}
+
+static int append(struct writer *writer, u16 type, u64 slot, u64 ballot, struct paxos_entry entry)
+{
+	struct paxos_batch *batch = &writer->batch;
+	int code = paxos_batch_has_room(batch, 1, entry.value.length) ? 0 : write_batch(writer);
+
+	if (entry.value.length)
+		entry.value.data = memcpy(writer->values + batch->bytes, entry.value.data,
+					  entry.value.length);
+	paxos_batch_add(batch, type, slot, ballot, &entry);
+	return code;
+}
+
+static int put_table(struct merge_sink *sink, const struct paxos_table *table)
+{
+	struct writer *writer = (struct writer *)sink;
+	struct paxos_entry entry = { .value.data = writer->table };
+
+	/* The superblock of an initial voter already describes the empty log. */
+	if (!table->slot && !paxos_super_joins(&writer->super) && !writer->merge->table_missing)
+		return EXIT_DONE;
+	entry.value.length = paxos_table_encode(table, writer->table);
+	return append(writer, PAXOS_RECORD_TABLE, table->slot, 0, entry);
+}
+
+static int put_entry(struct merge_sink *sink, uint64_t slot, uint64_t ballot,
+		     const struct paxos_entry *entry)
+{
+	return append((struct writer *)sink, PAXOS_RECORD_LEARNED, slot, ballot, *entry);
+}
+
+/* The node keeps its id, its claims and its disk UUID, which the log's configurations name. */
+static void build_super(struct paxos_super *super, const struct merge *merge,
+			const struct layout *layout)
+{
+	uint8_t cluster[16];
+
+	*super = merge->disk->seen->now;
+	super->state = PAXOS_SUPER_OK;
+	super->version = cpu_to_le32(merge->version);
+	super->promised = cpu_to_le64(merge->promised);
+	super->incarnation = cpu_to_le64(port_max(le64_to_cpu(super->incarnation),
+						  merge->incarnation));
+	super->device_size = cpu_to_le64(layout->device_size);
+	super->ring_size = cpu_to_le64(layout->ring_size);
+	paxos_super_trim(super, merge->trim, merge->trim ? PAXOS_RING_OFFSET : 0,
+			 PAXOS_RING_OFFSET, 1);
+	uuid_generate_random(cluster);
+	paxos_super_salvage(super, cluster, merge->identical, merge->last);
+	/* A missing slot also ends the agreement with every earlier ancestor. */
+	for (unsigned int i = 0; i < PAXOS_DISK_ANCESTORS; i++)
+		if (le64_to_cpu(super->ancestor[i].through) > merge->identical)
+			super->ancestor[i].through = cpu_to_le64(merge->identical);
+}
+
+static int write_disk(struct writer *writer, uint64_t size)
+{
+	struct layout layout = { .device_size = size, .ring_size = layout_ring_size(size) };
+	struct merge *merge = writer->merge;
+	struct progress progress;
+	int code, error;
+
+	build_super(&writer->super, merge, &layout);
+	paxos_super_ring(&writer->super, &writer->ring);
+	if (!layout.ring_size || merge->last - merge->trim > paxos_ring_slots(&writer->ring))
+		return too_small(writer);
+	memcpy(layout.disk, writer->super.disk, sizeof(layout.disk));
+	device_try_direct_io(writer->fd);
+	progress_start(&progress, "formatting", layout.ring_size);
+	error = stamp_ring(writer->fd, &layout, &progress);
+	progress_end(&progress);
+	if (error)
+		return write_failed(writer, error);
+
+	writer->hard_state = (struct paxos_hard_state) {
+		.promised = merge->promised,
+		.trim = merge->trim,
+		.incarnation = le64_to_cpu(writer->super.incarnation),
+	};
+	writer->offset = PAXOS_RING_OFFSET;
+	paxos_batch_start(&writer->batch, 1);
+	code = merge_run(merge, &writer->sink) ?:
+	       append(writer, PAXOS_RECORD_CHOSEN, merge->last, 0, (struct paxos_entry) { 0 }) ?:
+	       write_batch(writer);
+	if (code)
+		return code;
+	error = fsync(writer->fd) ? -errno :
+		super_replace(writer->fd, &writer->super, 0, &writer->super, size);
+	return error ? write_failed(writer, error) : EXIT_DONE;
+}
+
+static int write_file(struct writer *writer)
+{
+	const struct merge *merge = writer->merge;
+	uint64_t ring_size = 0;
+	struct backing file;
+	int code = backing_begin(&file, writer->path);
+
+	if (code)
+		return code;
+	for (unsigned int i = 0; i < merge->disks; i++)
+		ring_size = port_max(ring_size, merge->disk[i].seen->ring.size);
+	writer->fd = file.fd;
+	if (file.size)
+		code = fail(EXIT_REFUSED, "%s already exists: give the name of a new file",
+			    file.path);
+	code = code ?: backing_allocate(&file, ring_size) ?: write_disk(writer, file.size);
+	if (!code)
+		durability_warn(file.path, file.fd);
+	return backing_finish(&file, code);
+}
+
+static int write_block_device(struct writer *writer)
+{
+	const char *path = writer->path;
+	uint64_t size;
+	int code = device_open(path, &writer->fd, &size);
+
+	if (code)
+		return code;
+	code = device_check_unzoned(path, writer->fd) ?:
+	       device_check_blank(path, writer->fd, size) ?:
+	       write_disk(writer, size);
+	if (close(writer->fd) && !code)
+		code = write_failed(writer, -errno);
+	return code;
+}
+
+int rebuild_disk(struct merge *merge, const char *path)
+{
+	struct writer *writer = must(calloc(1, sizeof(*writer)));
+	int code;
+
+	writer->sink = (struct merge_sink) { put_table, put_entry };
+	writer->merge = merge;
+	writer->path = path;
+	writer->encoded = image_buffer(PAXOS_BATCH_MAX);
+	if (backing_is_file(path) || (access(path, F_OK) && errno == ENOENT))
+		code = write_file(writer);
+	else
+		code = write_block_device(writer);
+	free(writer->encoded);
+	free(writer);
+	return code;
+}

@@ -1,0 +1,409 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Surveys one journal for salvage.  Unlike replay, a survey continues after lost batches (gaps).
+ * It records where each slot's newest entry is, and whether this disk proves that entry chosen.
+ *
+ * A LEARNED record is such a proof.  So is an ACCEPTED record that a commit index covers, but only
+ * if no gap lies between the two: a lost batch may have replaced the entry.
+ *
+ * The device is only read, and only the core decodes it.  Values stay on the disk, so the memory
+ * use depends on the number of slots, which paxos_ring_slots() limits.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "survey.h"
+#include "../../../kmod/core/format/ballot.h"
+
+#define WINDOW_BYTES (2u << 20)
+
+struct survey_reader {
+	u8 *window;			/* WINDOW_BYTES of the ring */
+	uint64_t base;			/* device offset of @window; 0: it is empty */
+	u8 *scratch;			/* PAXOS_BATCH_MAX */
+	struct paxos_batch_view view;	/* the batch in @scratch, if .address is not 0 */
+	struct paxos_table table;
+};
+
+/* Returns @array, which has @count elements, with space for one more. */
+static void *grow(void *array, uint32_t count, size_t size)
+{
+	return count & (count - 1) ? array : must(reallocarray(array, count ? 2 * count : 1, size));
+}
+
+static void read_tolerant(const struct image *image, uint64_t offset, u8 *to, size_t bytes)
+{
+	if (!image_read(image, offset, to, bytes))
+		return;
+	for (size_t at = 0; at < bytes; at += PAXOS_BLOCK_SIZE) {
+		if (!image_read(image, offset + at, to + at, PAXOS_BLOCK_SIZE))
+			continue;
+		for (u32 i = 0; i < PAXOS_BLOCK_SIZE; i += PAXOS_SECTOR_SIZE)
+			paxos_sector_unreadable((struct paxos_sector *)(to + at + i));
+	}
+}
+
+/* Returns PAXOS_REPLAY_WINDOW bytes of the ring from device offset @offset on. */
+static const u8 *window_at(struct survey *disk, uint64_t offset)
+{
+	const struct paxos_ring *ring = &disk->seen->ring;
+	struct survey_reader *reader = disk->reader;
+	size_t part = port_min((u64)WINDOW_BYTES, ring->offset + ring->size - offset);
+	uint64_t skip = ring_distance(ring, reader->base, offset);
+
+	if (reader->base && skip + PAXOS_REPLAY_WINDOW <= WINDOW_BYTES)
+		return reader->window + skip;
+	read_tolerant(&disk->seen->image, offset, reader->window, part);
+	read_tolerant(&disk->seen->image, ring->offset, reader->window + part, WINDOW_BYTES - part);
+	reader->base = offset;
+	return reader->window;
+}
+
+static bool parse_at(struct survey *disk, uint64_t offset)
+{
+	struct survey_reader *reader = disk->reader;
+
+	if (paxos_batch_parse(&disk->seen->ring, window_at(disk, offset), PAXOS_BATCH_MAX, offset,
+			      reader->scratch, &reader->view))
+		return true;
+	reader->view.address = 0;
+	return false;
+}
+
+static uint64_t fingerprint(const struct paxos_batch_view *view, u32 index,
+			    const struct paxos_entry *entry)
+{
+	return (uint64_t)paxos_entry_mark(entry) << 32 | le32_to_cpu(view->tags[index].crc);
+}
+
+static struct survey_entry *place_of(const struct survey *disk, uint64_t slot)
+{
+	return &disk->entry[slot & (disk->capacity - 1)];
+}
+
+const struct survey_entry *survey_entry(const struct survey *disk, uint64_t slot)
+{
+	return place_of(disk, slot)->slot == slot ? place_of(disk, slot) : NULL;
+}
+
+static void note_gap(struct survey *disk, uint64_t promised)
+{
+	disk->gap = grow(disk->gap, disk->gaps, sizeof(*disk->gap));
+	disk->gap[disk->gaps++] = (struct survey_mark) { disk->commit, promised };
+	disk->ends_in_gap = true;
+}
+
+static void note_member(struct survey *disk, uint16_t node, const uint8_t uuid[16])
+{
+	static const uint8_t none[16];
+	uint32_t i = 0;
+
+	disk->has_company |= node != disk->node;
+	if (!memcmp(uuid, none, sizeof(none)))
+		return;
+	while (i < disk->members && disk->member[i].node != node)
+		i++;
+	if (i == disk->members)
+		disk->member = grow(disk->member, disk->members++, sizeof(*disk->member));
+	disk->member[i].node = node;
+	memcpy(disk->member[i].disk, uuid, sizeof(none));
+}
+
+static void note_entry(struct survey *disk, u32 index, const struct paxos_record *record)
+{
+	const struct paxos_batch_view *view = &disk->reader->view;
+	uint64_t print = fingerprint(view, index, &record->entry);
+	struct survey_entry *at = place_of(disk, record->slot);
+	bool learned = record->type == PAXOS_RECORD_LEARNED;
+	bool same = at->slot == record->slot && at->fingerprint == print;
+
+	disk->last = port_max(disk->last, record->slot);
+	disk->promised = port_max(disk->promised, record->ballot);
+	disk->ends_in_gap = false;
+	disk->has_company |= learned || paxos_ballot_node(record->ballot) != disk->node;
+	if (at->slot > record->slot)
+		return;
+	if (!same) {
+		if (at->slot == record->slot && !learned &&
+		    (at->chosen || record->ballot < at->ballot))
+			return;
+		*at = (struct survey_entry) {
+			.slot = record->slot, .fingerprint = print, .type = record->entry.type,
+		};
+	}
+	if (record->ballot >= at->ballot) {
+		at->ballot = record->ballot;
+		at->gaps = disk->gaps;
+	}
+	at->chosen |= learned;
+	if (!record->faulty) {
+		at->block = view->address / PAXOS_BLOCK_SIZE;
+		at->index = index;
+	}
+}
+
+static void note_commit(struct survey *disk, uint64_t commit)
+{
+	uint64_t slot = port_min(commit, disk->last);
+
+	for (uint64_t left = disk->capacity; left && slot > disk->commit; left--, slot--) {
+		struct survey_entry *at = place_of(disk, slot);
+
+		if (at->slot == slot && at->gaps == disk->gaps)
+			at->chosen = true;
+	}
+	disk->commit = port_max(disk->commit, commit);
+}
+
+/* A snapshot may cover entries that were never chosen, so a trim point proves none of them. */
+static void note_trim(struct survey *disk, uint64_t trim)
+{
+	disk->trim = port_max(disk->trim, trim);
+	disk->commit = port_max(disk->commit, trim);
+}
+
+static void note_table(struct survey *disk, u32 index, const struct paxos_record *record)
+{
+	struct paxos_table *table = &disk->reader->table;
+
+	if (!paxos_table_decode(table, record->entry.value.data, record->entry.value.length) ||
+	    table->slot != record->slot)
+		return;
+	disk->table = grow(disk->table, disk->tables, sizeof(*disk->table));
+	disk->table[disk->tables++] = (struct survey_table) {
+		record->slot, disk->reader->view.address / PAXOS_BLOCK_SIZE, index,
+	};
+	for (unsigned int i = 0; i < table->newest.members; i++)
+		note_member(disk, table->newest.member[i].node, table->newest.member[i].disk);
+}
+
+static void note_term(struct survey *disk, uint64_t promised, uint64_t commit)
+{
+	struct survey_mark *last = disk->terms ? &disk->term[disk->terms - 1] : NULL;
+
+	if (last && commit <= last->commit)
+		return;
+	if (!last || last->promised != promised)
+		disk->term = grow(disk->term, disk->terms++, sizeof(*disk->term));
+	disk->term[disk->terms - 1] = (struct survey_mark) { commit, promised };
+}
+
+static void note_batch(struct survey *disk)
+{
+	struct paxos_batch_view *view = &disk->reader->view;
+	struct paxos_record record;
+
+	/* Treat a corrupt configuration like a corrupt value: another disk may have it. */
+	view->trim = PAXOS_SLOT_LIMIT;
+	disk->promised = port_max(disk->promised, view->hard_state.promised);
+	for (u32 i = 0; i < view->records; i++) {
+		uint16_t type = le16_to_cpu(view->tags[i].type);
+
+		if (type == PAXOS_RECORD_TABLE || type == PAXOS_RECORD_CHOSEN)
+			note_term(disk, view->hard_state.promised, le64_to_cpu(view->tags[i].slot));
+		if (type == PAXOS_RECORD_TABLE)
+			note_trim(disk, le64_to_cpu(view->tags[i].slot));
+		if (!paxos_batch_record(view, i, NULL, &record)) {
+			if (type != PAXOS_RECORD_PEER && type != PAXOS_RECORD_TABLE)
+				note_gap(disk, view->hard_state.promised);
+			continue;
+		}
+		paxos_super_note(&disk->seen->now, &record);
+		if (type == PAXOS_RECORD_ACCEPTED || type == PAXOS_RECORD_LEARNED)
+			note_entry(disk, i, &record);
+		else if (type == PAXOS_RECORD_CHOSEN)
+			note_commit(disk, record.slot);
+		else if (type == PAXOS_RECORD_TABLE)
+			note_table(disk, i, &record);
+		else if (type == PAXOS_RECORD_PEER)
+			note_member(disk, record.slot, record.disk);
+	}
+	note_trim(disk, view->hard_state.trim);
+}
+
+/* The highest batch number in the valid stamps of the block at @offset; false if it has none. */
+static bool block_sequence(struct survey *disk, uint64_t offset, uint64_t *sequence)
+{
+	const struct paxos_sector *sector = (const void *)window_at(disk, offset);
+	bool stamped = false;
+
+	*sequence = 0;
+	for (u32 i = 0; i < PAXOS_BLOCK_SECTORS; i++) {
+		if (paxos_sector_check(&sector[i], &disk->seen->ring, 0,
+				       offset + i * PAXOS_SECTOR_SIZE) > PAXOS_STAMP_LATER)
+			continue;
+		stamped = true;
+		*sequence = port_max(*sequence, le64_to_cpu(sector[i].sequence));
+	}
+	return stamped;
+}
+
+/*
+ * Replay has stopped at damage.  Search for the next batch that can be parsed, until a whole
+ * replay window holds only older data.  Returns false if there is none.
+ */
+static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
+{
+	const struct paxos_ring *ring = replay->ring;
+	const struct paxos_batch_view *view = &disk->reader->view;
+	uint64_t offset = replay->offset, passed = replay->sequence - 1, sequence, older = 0;
+	bool lost = replay->misdirected >= replay->sequence, several = lost;
+
+	for (uint64_t done = 0; done < ring->size && older < PAXOS_REPLAY_WINDOW;
+	     done += PAXOS_BLOCK_SIZE) {
+		bool stamped = block_sequence(disk, offset, &sequence);
+
+		if (stamped && sequence < replay->sequence) {
+			older += PAXOS_BLOCK_SIZE;
+		} else if (parse_at(disk, offset) && view->sequence > passed) {
+			/* @passed excludes a value that imitates a header within a lost batch. */
+			if (done || view->sequence != replay->sequence || !view->damage)
+				note_gap(disk, view->hard_state.promised);
+			return true;
+		} else if (stamped || !older) {
+			lost = true;
+			several |= done != 0;
+			older = 0;
+			passed = port_max(passed, sequence);
+		}
+		offset = paxos_ring_place(ring, offset + PAXOS_BLOCK_SIZE);
+	}
+	if (lost)
+		note_gap(disk, BALLOT_UNKNOWN);
+	disk->long_tail = several;
+	return false;
+}
+
+static int scan(struct survey *disk)
+{
+	const struct paxos_super *super = disk->seen->super;
+	struct paxos_batch_view *view = &disk->reader->view;
+	const struct paxos_ring *ring = &disk->seen->ring;
+	enum paxos_replay_result result;
+	struct paxos_replay replay;
+
+	paxos_replay_start(&replay, ring, le64_to_cpu(super->start_offset),
+			   le64_to_cpu(super->start_sequence));
+	for (;;) {
+		result = paxos_replay_next(&replay, window_at(disk, replay.offset),
+					   disk->reader->scratch, view);
+		if (result == PAXOS_REPLAY_DAMAGED && skip_damage(disk, &replay))
+			paxos_replay_start(&replay, ring,
+					   view->address + view->sectors * PAXOS_SECTOR_SIZE,
+					   view->sequence + 1);
+		else if (result != PAXOS_REPLAY_BATCH)
+			break;
+		for (u32 i = 0; i < view->records; i++)
+			if (le16_to_cpu(view->tags[i].type) >= PAXOS_RECORD_TYPES)
+				return fail(EXIT_REFUSED,
+					    "a newer module wrote %s: upgrade paxosctl",
+					    disk->seen->image.path);
+		note_batch(disk);
+	}
+	view->address = 0;
+	return EXIT_DONE;
+}
+
+int survey_open(struct survey *disk, const char *path)
+{
+	struct inspection *seen = must(calloc(1, sizeof(*seen)));
+	const struct paxos_super *super;
+	int code;
+
+	*disk = (struct survey) { .seen = seen, .reader = must(calloc(1, sizeof(*disk->reader))) };
+	code = image_open(path, &seen->image);
+	if (!code && seen->image.in_use)
+		code = fail(EXIT_REFUSED, "%s is in use: stop its group first", path);
+	code = code ?: inspect_super(seen);
+	if (code)
+		return code;
+	if (!seen->good)
+		return fail(EXIT_UNHEALTHY, "%s cannot be salvaged: %s", path, seen->reason);
+	super = seen->super;
+	disk->reader->window = image_buffer(WINDOW_BYTES);
+	disk->reader->scratch = must(malloc(PAXOS_BATCH_MAX));
+	disk->node = le16_to_cpu(super->node);
+	disk->promised = le64_to_cpu(super->promised);
+	disk->capacity = paxos_ring_slots(&seen->ring);
+	disk->entry = must(calloc(disk->capacity, sizeof(*disk->entry)));
+	note_trim(disk, le64_to_cpu(super->trim));
+	for (unsigned int i = 0; i < super->members; i++)
+		if (super->member[i].known)
+			note_member(disk, le16_to_cpu(super->member[i].node),
+				    super->member[i].disk);
+	code = scan(disk);
+	note_member(disk, disk->node, super->disk);
+	return code;
+}
+
+void survey_close(struct survey *disk)
+{
+	image_close(&disk->seen->image);
+	free(disk->reader->window);
+	free(disk->reader->scratch);
+	free(disk->reader);
+	free(disk->seen);
+	free(disk->entry);
+	free(disk->term);
+	free(disk->gap);
+	free(disk->table);
+	free(disk->member);
+}
+
+/* How many of the @count marks have a commit index below @slot? */
+static uint32_t marks_below(const struct survey_mark *mark, uint32_t count, uint64_t slot)
+{
+	uint32_t low = 0;
+
+	while (low < count) {
+		uint32_t middle = low + (count - low) / 2;
+
+		if (mark[middle].commit < slot)
+			low = middle + 1;
+		else
+			count = middle;
+	}
+	return low;
+}
+
+/* Only the votes from before the node knew the slot to be chosen matter. */
+uint64_t survey_hidden_ballot(const struct survey *disk, uint64_t slot)
+{
+	const struct survey_entry *at = survey_entry(disk, slot);
+	uint32_t gaps = marks_below(disk->gap, disk->gaps, slot);
+	uint32_t term = marks_below(disk->term, disk->terms, slot);
+
+	if (slot <= disk->trim)
+		return term < disk->terms ? disk->term[term].promised : BALLOT_UNKNOWN;
+	return gaps > (at ? at->gaps : 0) ? disk->gap[gaps - 1].promised : 0;
+}
+
+static bool read_record(struct survey *disk, uint32_t block, u32 index, struct paxos_record *record)
+{
+	const struct paxos_batch_view *view = &disk->reader->view;
+	uint64_t offset = (uint64_t)block * PAXOS_BLOCK_SIZE;
+
+	return (view->address == offset || parse_at(disk, offset)) && index < view->records &&
+	       paxos_batch_record(view, index, NULL, record) == PAXOS_READ_INTACT;
+}
+
+bool survey_read_entry(struct survey *disk, const struct survey_entry *at,
+		       struct paxos_entry *entry)
+{
+	struct paxos_record record;
+
+	if (!read_record(disk, at->block, at->index, &record))
+		return false;
+	*entry = record.entry;
+	return fingerprint(&disk->reader->view, at->index, entry) == at->fingerprint;
+}
+
+bool survey_read_table(struct survey *disk, const struct survey_table *at,
+		       struct paxos_table *table)
+{
+	struct paxos_record record;
+
+	return read_record(disk, at->block, at->index, &record) &&
+	       paxos_table_decode(table, record.entry.value.data, record.entry.value.length) &&
+	       table->slot == at->slot;
+}

@@ -1,0 +1,610 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * salvage --to, on journals that real replicas wrote (cluster.c) and that then lose blocks.  Each
+ * result is replayed, and compared with what the cluster delivered.
+ *
+ *	test_salvage [COMBINATIONS]	of one zeroed block on each of three disks
+ */
+#include <assert.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/sendfile.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "captured.h"
+#include "cluster.h"
+#include "commands.h"
+#include "disk/layout.h"
+#include "disk/merge.h"
+#include "tap.h"
+
+#define COMBINATIONS	12
+#define SKIP		"--force --skip-missing"
+
+static struct cluster *cluster;
+static char target[] = "/tmp/test_salvage.XXXXXX";
+static int target_fd;
+
+/* The log on the target. */
+static struct {
+	struct inspection seen;
+	struct paxos_table table;
+	struct paxos_entry entry[CLUSTER_SLOTS];
+	uint8_t delivered_as[CLUSTER_SLOTS];
+	bool missing[CLUSTER_SLOTS];
+	unsigned int missings;
+} result;
+
+static struct {
+	int fd;
+	uint64_t offset;
+	uint8_t data[PAXOS_BLOCK_SIZE];
+} zeroed[8];
+static unsigned int zeroes;
+
+/* Replaces the C library's: after this many flushes, the process dies.  Negative: never. */
+static int flushes_left = -1;
+
+int fsync(int fd)
+{
+	(void)fd;
+	if (!flushes_left--)
+		_exit(0);
+	return 0;
+}
+
+static void zero_bytes(const struct node *node, uint64_t offset, size_t length)
+{
+	static const uint8_t none[PAXOS_BLOCK_SIZE];
+
+	assert(offset);
+	zeroed[zeroes].fd = node->fd;
+	zeroed[zeroes].offset = offset;
+	assert(pread(node->fd, zeroed[zeroes++].data, sizeof(none), offset) == sizeof(none));
+	assert(!write_at(node->fd, none, length, offset));
+}
+
+static void zero(const struct node *node, uint64_t offset)
+{
+	zero_bytes(node, offset, PAXOS_BLOCK_SIZE);
+}
+
+static void restore(void)
+{
+	while (zeroes) {
+		zeroes--;
+		assert(!write_at(zeroed[zeroes].fd, zeroed[zeroes].data, PAXOS_BLOCK_SIZE,
+				 zeroed[zeroes].offset));
+	}
+}
+
+static void begin(unsigned int nodes)
+{
+	zeroes = 0;
+	if (cluster)
+		cluster_free(cluster);
+	cluster = cluster_start(nodes);
+}
+
+static void take_record(const struct paxos_batch_view *view, const struct paxos_record *record)
+{
+	struct paxos_entry entry = record->entry;
+	u64 first;
+
+	(void)view;
+	if (record->type == PAXOS_RECORD_TABLE)
+		assert(paxos_table_decode(&result.table, entry.value.data, entry.value.length));
+	if (record->type != PAXOS_RECORD_LEARNED)
+		return;
+	buf_own_value(&entry.value);
+	result.entry[record->slot] = entry;
+	result.delivered_as[record->slot] = paxos_table_apply(&result.table, &entry, &first);
+	result.missing[record->slot] = entry.id.origin == 65535 &&
+				       record->ballot == paxos_ballot(1, 1);
+	result.missings += result.missing[record->slot];
+}
+
+static void forget_result(void)
+{
+	for (unsigned int slot = 0; slot < CLUSTER_SLOTS; slot++)
+		paxos_entry_clear(&result.entry[slot]);
+	free(result.seen.live);
+	memset(&result, 0, sizeof(result));
+}
+
+static bool read_target(void)
+{
+	struct paxos_config config = { .members = cluster->nodes };
+	int code;
+
+	for (unsigned int i = 0; i < cluster->nodes; i++)
+		config.member[i] = (struct paxos_config_member) { .node = i + 1, .voter = true };
+	forget_result();
+	paxos_table_first(&result.table, &config);
+	code = image_open(target, &result.seen.image) ?: inspect_replay(&result.seen, take_record);
+	image_close(&result.seen.image);
+	return !code && result.seen.outcome == OUTCOME_OK;
+}
+
+static int run(const char *line)
+{
+	static const struct command command = {
+		.name = "salvage", .options = salvage_options, .usage = "",
+	};
+	char *copy = must(strdup(line)), *argv[24] = { "salvage" };
+	struct args args = { .command = &command };
+	int argc = 1, next, code;
+
+	for (char *word = strtok(copy, " "); word; word = strtok(NULL, " "))
+		argv[argc++] = word;
+	settings.force = false;
+	settings.json = false;
+	capture();
+	assert(!args_parse(&args, argc, argv, false, &next));
+	args.word = argv + next;
+	args.count = argc - next;
+	code = salvage_run(&args);
+	release();
+	free(copy);
+	return code;
+}
+
+/* Salvages @own's disk, with those of up to two other nodes, to an empty target. */
+static int salvage(const struct node *own, const struct node *a, const struct node *b,
+		   const char *options)
+{
+	char line[256];
+	int code;
+
+	assert(!ftruncate(target_fd, 0));
+	forget_result();
+	snprintf(line, sizeof(line), "%s --to %s %s %s %s %s %s", own->path, target, options,
+		 a ? "--from" : "", a ? a->path : "", b ? "--from" : "", b ? b->path : "");
+	code = run(line);
+	assert(code ? !lseek(target_fd, 0, SEEK_END) : read_target());
+	return code;
+}
+
+static bool kept(uint64_t slot)
+{
+	return paxos_entry_equal(&result.entry[slot], &cluster->chosen[slot]) &&
+	       result.delivered_as[slot] == cluster->delivered_as[slot];
+}
+
+static uint64_t shared_through(void)
+{
+	return result.seen.lineage.ancestors ? result.seen.lineage.ancestor[0].through : 0;
+}
+
+/* Is every slot kept, except for @lost, which is marked and ends the agreement with the old log? */
+static bool all_kept_but(uint64_t lost)
+{
+	for (uint64_t slot = result.seen.trim + 1; slot <= cluster->last; slot++)
+		if (slot == lost ? !result.missing[slot] : !kept(slot))
+			return false;
+	return !lost || shared_through() == lost - 1;
+}
+
+static bool says(const char *format, uint64_t number)
+{
+	char text[80];
+
+	snprintf(text, sizeof(text), format, number);
+	return strstr(printed, text);
+}
+
+/* Returns the slot of the last value. */
+static uint64_t propose(struct node *node, unsigned int count, size_t length)
+{
+	static unsigned int number;
+	char text[PAXOS_VALUE_MAX];
+	uint64_t slot = 0;
+
+	while (count--) {
+		snprintf(text, sizeof(text), "%0*u", (int)length, ++number);
+		slot = cluster_propose(cluster, node, text);
+		assert(slot);
+	}
+	return slot;
+}
+
+static struct node *after(const struct node *node)
+{
+	return &cluster->node[node->id % 3 + 1];
+}
+
+/* A disk that is in no cluster, with the contents of @fd.  Two exist at a time. */
+static struct node *copy_of(int fd)
+{
+	static struct node copies[2];
+	static unsigned int turn;
+	struct node *copy = &copies[turn++ % 2];
+	off_t from = 0;
+
+	if (!copy->fd)
+		copy->fd = memfd_create("copy", 0);
+	snprintf(copy->path, sizeof(copy->path), "/proc/self/fd/%d", copy->fd);
+	assert(!lseek(copy->fd, 0, SEEK_SET) &&
+	       sendfile(copy->fd, fd, &from, PAXOS_DEVICE_MIN) == PAXOS_DEVICE_MIN);
+	return copy;
+}
+
+static void interrupt(const struct node *node)
+{
+	bool safe = true, refused = false, accepted = false;
+	char line[128];
+
+	snprintf(line, sizeof(line), "%s --to %s --force", node->path, target);
+	for (int flushes = 0; flushes < 2 + (int)PAXOS_SUPER_COPIES; flushes++) {
+		assert(!ftruncate(target_fd, 0) && !fflush(stdout));
+		if (!fork()) {
+			flushes_left = flushes;
+			_exit(run(line));
+		}
+		wait(NULL);
+		capture();
+		if (read_target()) {
+			accepted = true;
+			safe &= all_kept_but(0);
+		} else {
+			refused = true;
+			safe &= !result.seen.good;
+		}
+		release();
+	}
+	tap_ok(safe && refused && accepted, "an interrupted salvage leaves the whole log or no disk");
+}
+
+static void lone_voter(void)
+{
+	struct node *node;
+	uint64_t slot, big;
+	char line[128];
+
+	begin(1);
+	node = &cluster->node[1];
+	slot = propose(node, 3, 10);
+	big = propose(node, 1, 9000);
+	propose(node, 3, 10);
+	interrupt(node);
+
+	zero(node, node->last_at[slot]);
+	snprintf(line, sizeof(line), "%s --force", node->path);
+	tap_ok(run(line) == EXIT_UNHEALTHY && strstr(printed, "--to BLANK"),
+	       "a damaged disk is not salvaged in place, and the error names --to");
+	tap_ok(salvage(node, NULL, NULL, "--force") == EXIT_UNHEALTHY &&
+	       says("missing: slot %lu\n", slot), "a missing slot is listed, and --force is not enough");
+	tap_ok(salvage(node, NULL, NULL, "--skip-missing") == EXIT_REFUSED,
+	       "nothing is written without --force");
+	tap_ok(!salvage(node, NULL, NULL, SKIP " --json") && all_kept_but(slot) &&
+	       says("\"missing\":[{\"first\":%lu,", slot) && result.seen.voters == 1,
+	       "a lone voter loses only the slot in its lost batch");
+	snprintf(line, sizeof(line), "%s --to %s " SKIP, node->path, target);
+	tap_ok(run(line) == EXIT_REFUSED && read_target() && all_kept_but(slot),
+	       "a target that holds data is refused, even with --force");
+	snprintf(line, sizeof(line), "%s --to %s " SKIP, node->path, node->path);
+	tap_ok(run(line) == EXIT_USAGE && strstr(printed, "is being read"),
+	       "a source cannot be the target");
+	restore();
+
+	zero(node, node->last_at[big] + PAXOS_BLOCK_SIZE);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && all_kept_but(big), "a corrupt value is missing");
+	restore();
+
+	zero(node, node->last_at[1]);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && all_kept_but(1) &&
+	       result.seen.log_format == le32_to_cpu(node->super.version),
+	       "without slot 1, the log keeps its format and has no ancestor");
+	restore();
+
+	zero(node, node->last_at[cluster->last]);
+	tap_ok(salvage(node, NULL, NULL, "--force") == EXIT_UNHEALTHY &&
+	       says("any slots after %lu\n", cluster->last - 1), "a lost last batch is reported");
+	restore();
+
+	zero(node, node->end + 2 * PAXOS_BLOCK_SIZE);
+	node->super.state = PAXOS_SUPER_FORGOTTEN;
+	assert(!super_replace(node->fd, &node->super, 0, &node->super, PAXOS_DEVICE_MIN));
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0) &&
+	       shared_through() == cluster->last,
+	       "a forgotten disk whose damage is in free space loses nothing");
+	restore();
+
+	assert(!salvage(node, NULL, NULL, "--force"));
+	node = copy_of(target_fd);
+	zero_bytes(node, PAXOS_RING_OFFSET + PAXOS_BLOCK_SIZE, PAXOS_SECTOR_SIZE);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && all_kept_but(big) &&
+	       result.seen.lineage.ancestor[1].through == big - 1,
+	       "a missing slot also limits the earlier ancestors");
+	zeroes = 0;
+
+	node = &cluster->node[1];
+	cluster_run(cluster, 2000);
+	assert(cluster_trim(cluster, node, slot));
+	propose(node, 2, 10);
+	zero(node, node->table_at);
+	tap_ok(salvage(node, NULL, NULL, "--force") == EXIT_UNHEALTHY &&
+	       says("the table at slot %lu", slot) && !salvage(node, NULL, NULL, SKIP) &&
+	       all_kept_but(0) && !shared_through(),
+	       "without any table, the values are kept and the log has no ancestor");
+}
+
+static void wrapped_ring(void)
+{
+	struct node *node;
+	uint64_t slot;
+
+	begin(1);
+	node = &cluster->node[1];
+	slot = propose(node, 490, 30000);
+	cluster_run(cluster, 2000);
+	assert(cluster_trim(cluster, node, slot - 5));
+	while (node->end != PAXOS_RING_OFFSET)
+		slot = propose(node, 1, 10);
+	propose(node, 3, 10);
+	zero(node, node->last_at[slot]);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && all_kept_but(slot) &&
+	       !strstr(printed, "any slots"), "the search for the next batch wraps with the ring");
+}
+
+static void stale_entries(void)
+{
+	struct node *old, *leader, *third, *image, *bystander, *informed;
+	uint64_t slot;
+
+	begin(3);
+	old = cluster_leader(cluster);
+	slot = propose(old, 3, 10) + 1;
+	old->isolated = true;
+	cluster_propose(cluster, old, "never chosen here");
+	image = copy_of(old->fd);
+	bystander = copy_of(after(old)->fd);
+	leader = cluster_leader(cluster);
+	third = after(leader) == old ? after(old) : after(leader);
+	informed = after(after(old));
+	propose(leader, 3, 10);
+	tap_ok(!salvage(old, leader, NULL, "--force") && all_kept_but(0),
+	       "an accepted entry yields to the chosen one on another disk");
+
+	old->isolated = false;
+	cluster_run(cluster, 3000);
+	propose(leader, 3, 10);
+	assert(old->first_at[slot] != old->last_at[slot]);
+	zero(old, old->last_at[slot]);
+	tap_ok(!salvage(old, NULL, NULL, SKIP) && result.missing[slot] && shared_through() < slot,
+	       "an entry that a lost batch may have replaced is not used");
+	zero(leader, leader->last_at[slot]);
+	zero(third, third->last_at[slot]);
+	tap_ok(!salvage(old, leader, third, SKIP) && result.missing[slot],
+	       "nor is it used when it is the only entry left on three disks");
+	tap_ok(!salvage(informed, image, bystander, SKIP) && result.missing[slot],
+	       "nor is it taken from earlier images of a majority");
+	restore();
+	zero(old, old->last_at[slot]);
+	tap_ok(!salvage(old, third, NULL, "--force") && all_kept_but(0),
+	       "another disk supplies the chosen entry");
+}
+
+static void single_copies(void)
+{
+	struct node *leader, *follower, *absent;
+	uint64_t slot, last;
+
+	begin(3);
+	leader = cluster_leader(cluster);
+	follower = after(leader);
+	absent = after(follower);
+	propose(leader, 2, 10);
+	absent->isolated = true;
+	slot = propose(leader, 2, 10);
+	last = propose(leader, 4, 10);
+
+	zero(leader, leader->last_at[slot]);
+	zero(follower, follower->last_at[slot + 1]);
+	tap_ok(!salvage(absent, leader, follower, "--force") && all_kept_but(0),
+	       "one copy suffices if the promises exclude a higher ballot");
+	restore();
+	zero(leader, leader->last_at[last]);
+	tap_ok(!salvage(leader, follower, absent, "--force") && all_kept_but(0) &&
+	       shared_through() < last, "an acknowledged value above every commit index is kept");
+	restore();
+	tap_ok(!salvage(absent, leader, follower, "--force") && shared_through() == last,
+	       "the votes of a majority prove such a value chosen");
+}
+
+static void foreign_disks(void)
+{
+	struct node *one, *other;
+
+	begin(3);
+	propose(cluster_leader(cluster), 3, 10);
+	other = copy_of(cluster->node[2].fd);
+	begin(3);
+	propose(cluster_leader(cluster), 3, 10);
+	one = &cluster->node[1];
+	tap_ok(salvage(one, other, NULL, SKIP) == EXIT_REFUSED && strstr(printed, "bootstraps"),
+	       "a disk of an earlier bootstrap with the same UUID is refused");
+	assert(!salvage(&cluster->node[2], NULL, NULL, "--force"));
+	other = copy_of(target_fd);
+	tap_ok(salvage(one, other, NULL, SKIP) == EXIT_REFUSED &&
+	       strstr(printed, "another cluster"),
+	       "a disk of another salvage or cluster is refused");
+}
+
+/* Several leaders, entries that were never chosen, a membership change, and different trims. */
+static uint64_t write_history(void)
+{
+	uint64_t config;
+
+	begin(4);
+	propose(cluster_leader(cluster), 4, 10);
+	cluster_run(cluster, 2000);
+	assert(cluster_trim(cluster, &cluster->node[2], 3));
+	config = cluster_remove(cluster, &cluster->node[1], 4);
+	assert(config);
+	cluster_run(cluster, 2000);
+	cluster->node[4].isolated = true;
+	for (unsigned int round = 0; round < 3; round++) {
+		struct node *old = cluster_leader(cluster);
+
+		propose(after(old), 2, 10);
+		propose(old, 1, 6000);
+		old->isolated = true;
+		cluster_propose(cluster, old, "proposed in isolation");
+		cluster_propose(cluster, old, "this one too");
+		propose(cluster_leader(cluster), 3, 10);
+		old->isolated = false;
+		cluster_run(cluster, 3000);
+		if (!round)
+			assert(cluster_trim(cluster, &cluster->node[3], config + 100));
+	}
+	after(cluster_leader(cluster))->isolated = true;
+	propose(cluster_leader(cluster), 4, 10);
+	return config;
+}
+
+static void tables(uint64_t config)
+{
+	struct node *node = cluster->node;
+
+	zero(&node[3], node[3].table_at);
+	tap_ok(!salvage(&node[3], &node[2], &node[1], "--force") && all_kept_but(0) &&
+	       result.seen.trim == config + 100, "a lost table is computed from an earlier one");
+	restore();
+	zero(&node[1], node[1].last_at[2]);
+	tap_ok(!salvage(&node[1], &node[2], &node[3], SKIP) && result.missing[2] &&
+	       kept(3) && kept(cluster->last) && says("is trimmed through slot %lu", 3),
+	       "a slot that the other disks have trimmed is missing");
+	restore();
+	zero(&node[1], node[1].last_at[4]);
+	tap_ok(!salvage(&node[1], &node[2], &node[3], "--force") && all_kept_but(0),
+	       "their promises still confirm an entry whose commit index is lost");
+	restore();
+	zero_bytes(&node[1], node[1].last_at[config] + PAXOS_SECTOR_SIZE, PAXOS_SECTOR_SIZE);
+	tap_ok(!salvage(&node[1], &node[2], &node[3], "--force") && all_kept_but(0),
+	       "a corrupt configuration is taken from another disk");
+	restore();
+	tap_ok(salvage(&node[4], &node[1], NULL, SKIP) == EXIT_REFUSED &&
+	       strstr(printed, "not a member"), "a removed node cannot continue");
+}
+
+/* Without a table, the other origins are non-members, as they are after a lost configuration. */
+static void lost_membership(void)
+{
+	struct node *node = &cluster->node[3];
+	unsigned int adopted = 0;
+	bool same = true;
+
+	zero(node, node->table_at);
+	assert(!salvage(node, NULL, NULL, SKIP));
+	for (uint64_t slot = result.seen.trim + 1; slot <= result.seen.delivered; slot++) {
+		const struct paxos_value *value = &cluster->chosen[slot].value;
+
+		if (cluster->delivered_as[slot] != PAXOS_ENTRY_VALUE || result.missing[slot])
+			continue;
+		adopted += cluster->chosen[slot].id.origin != node->id;
+		same &= result.delivered_as[slot] == PAXOS_ENTRY_VALUE &&
+			!memcmp(result.entry[slot].value.data, value->data, value->length);
+	}
+	tap_ok(same && adopted, "values from members whose admission is lost are still delivered");
+	restore();
+}
+
+/* Independently of salvage: does some batch that replay would need hold the entry of @slot? */
+static void find_intact(const struct node *node, bool *intact)
+{
+	static _Alignas(8) u8 scratch[PAXOS_BATCH_MAX];
+	const u8 *disk = mmap(NULL, PAXOS_DEVICE_MIN, PROT_READ, MAP_SHARED, node->fd, 0);
+	struct paxos_batch_view view;
+	struct paxos_record record;
+	struct paxos_ring ring;
+
+	paxos_super_ring(&node->super, &ring);
+	for (uint64_t at = le64_to_cpu(node->super.start_offset); at < node->end;
+	     at += PAXOS_BLOCK_SIZE) {
+		if (!paxos_batch_parse(&ring, disk + at, PAXOS_BATCH_MAX, at, scratch, &view))
+			continue;
+		for (u32 i = 0; i < view.records; i++)
+			if (paxos_batch_record(&view, i, NULL, &record) == PAXOS_READ_INTACT &&
+			    record.entry.type && record.slot > le64_to_cpu(node->super.trim) &&
+			    paxos_entry_equal(&record.entry, &cluster->chosen[record.slot]))
+				intact[record.slot] = true;
+	}
+	munmap((void *)disk, PAXOS_DEVICE_MIN);
+}
+
+/* Half of the seeds aim at the records of neighboring slots, where the losses interact. */
+static void zero_three_blocks(unsigned int seed)
+{
+	uint64_t slot;
+
+	srandom(seed);
+	slot = cluster->last - random() % 30;
+	for (struct node *node = cluster->node + 1; node <= cluster->node + 3; node++) {
+		uint64_t start = le64_to_cpu(node->super.start_offset);
+		uint64_t aimed = node->last_at[slot + random() % 2];
+		uint64_t any = start + random() % (node->end - start);
+
+		zero(node, seed % 2 && aimed ? aimed : any - any % PAXOS_BLOCK_SIZE);
+	}
+}
+
+static void combinations(unsigned int count)
+{
+	unsigned int lost = 0, replaced = 0, incomplete = 0;
+
+	for (unsigned int seed = 1; seed <= count; seed++) {
+		struct node *own = &cluster->node[seed % 3 + 1];
+		bool intact[CLUSTER_SLOTS] = { 0 };
+		unsigned int before = lost + replaced;
+
+		zero_three_blocks(seed);
+		for (unsigned int id = 1; id <= 3; id++)
+			find_intact(&cluster->node[id], intact);
+		assert(!salvage(own, after(own), after(after(own)), SKIP));
+		for (u64 slot = le64_to_cpu(own->super.trim) + 1; slot <= cluster->last; slot++) {
+			if (kept(slot))
+				continue;
+			lost += intact[slot] && cluster->delivered_as[slot] == PAXOS_ENTRY_VALUE;
+			replaced += slot <= shared_through() ||
+				    (slot > result.seen.delivered ? !strstr(printed, "any slots") :
+								    !result.missing[slot]);
+		}
+		incomplete += !!strstr(printed, "missing:");
+		if (lost + replaced != before)
+			printf("# seed %u failed: %s", seed, printed);
+		restore();
+	}
+	printf("# %u seeds, %u with missing slots\n", count, incomplete);
+	tap_ok(!lost, "with a zeroed block on each disk, no value with an intact copy is lost");
+	tap_ok(!replaced, "and every other slot has its chosen entry or is reported as missing");
+}
+
+static void stop(int number)
+{
+	unlink(target);
+	_exit(number);
+}
+
+int main(int argc, char **argv)
+{
+	setvbuf(stdout, NULL, _IOLBF, 0);
+	signal(SIGPIPE, stop);
+	signal(SIGABRT, stop);
+	target_fd = mkstemp(target);
+	lone_voter();
+	wrapped_ring();
+	stale_entries();
+	single_copies();
+	foreign_disks();
+	tables(write_history());
+	lost_membership();
+	combinations(argc > 1 ? atoi(argv[1]) : COMBINATIONS);
+	forget_result();
+	cluster_free(cluster);
+	unlink(target);
+	return tap_done();
+}
