@@ -2,10 +2,11 @@
 /*
  * The on-disk format of a node's block device.
  *
- * This header is shared by the module (sector.c, record.c and superblock.c in kmod/core/format)
- * and the tools (paxosctl format and inspect).  All fields are little-endian.  Superblocks,
- * sectors and batches each carry their own device offset and a crc32c.  kmod/disk/README.md
- * describes how they are used.
+ * This header is shared by the module (sector.c, record.c, parity.c and superblock.c in
+ * kmod/core/format) and the tools (paxosctl format and inspect).
+ *
+ * All fields are little-endian.  Superblocks, sectors and batches each carry their own device
+ * offset and a crc32c.  kmod/disk/README.md describes how they are used.
  *
  *	offset 0		superblock copy 0
  *	4096			superblock copy 1
@@ -46,7 +47,7 @@
  * which records a journal may hold.  Before a journal refers to format N, the superblock version
  * is raised to N, so that a module without that format refuses the disk.
  */
-#define PAXOS_LOG_FORMAT	3u
+#define PAXOS_LOG_FORMAT	4u
 
 #define PAXOS_SUPER_COPIES	4u
 #define PAXOS_RING_OFFSET	8192u		/* bytes from the start of the device */
@@ -112,7 +113,11 @@ struct paxos_super {
 	__le16 node;			/* this node's id */
 	__u8 state;			/* enum paxos_super_state */
 	__u8 members;			/* number of entries in @member */
-	__le32 reserved0;
+	/*
+	 * The largest batch that the ring may hold, bytes; 0: 256 KiB.  A module refuses the disk
+	 * if this exceeds its PAXOS_BATCH_MAX.  It must be 0 while @version is below 4.
+	 */
+	__le32 batch_max;
 	__le64 incarnation;		/* number of times started; 0 after format */
 	__le64 promised;		/* highest ballot promised */
 	__le64 trim;			/* trim point: the last trimmed slot; 0: none */
@@ -145,6 +150,7 @@ struct paxos_super {
  * covers the preceding 508 bytes.
  */
 #define PAXOS_SECTOR_DATA	488u
+#define PAXOS_PARITY_MAX	(PAXOS_BLOCK_SECTORS * PAXOS_SECTOR_DATA)	/* bytes */
 
 struct paxos_sector {
 	__u8 data[PAXOS_SECTOR_DATA];
@@ -208,6 +214,12 @@ struct paxos_record_tag {
  * part begins a new sector, and the total size is a multiple of PAXOS_BLOCK_SIZE.  The header
  * consists of this structure and the tags; @crc covers both, with @crc itself taken as zero.
  *
+ * The contents of a batch are the data of its sectors, from the first through the end of its last
+ * record's payload.  Byte i of its parity is the XOR of the bytes of the contents whose position is
+ * i modulo PAXOS_PARITY_MAX, so the parity is no longer than the contents.  It follows the records'
+ * payloads in the next batch, and counts in that batch's @payload_bytes.  No tag refers to it, so
+ * modules that do not know parity ignore it.
+ *
  * Batches never wrap.  If less than PAXOS_BATCH_MAX remains before the end of the ring, the next
  * batch goes to the start of the ring.
  */
@@ -219,7 +231,7 @@ struct paxos_batch_header {
 	__le32 sectors;			/* size of the whole batch */
 	__le32 header_sectors;		/* size of one header copy */
 	__le32 payload_bytes;
-	__le32 reserved;
+	__le32 parity_covers;		/* size of the previous batch's contents; 0: no parity */
 	__le32 previous_crc;		/* @crc of the previous batch; 0 in the first batch */
 	__le16 records;
 	__le16 node;

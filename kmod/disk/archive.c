@@ -11,6 +11,9 @@
  * last batch read and the data after it stay cached, so reading slots in order costs one transfer
  * per 256 KiB.  Freeing ring space invalidates the cache, because a new batch may then be written
  * to a cached address.
+ *
+ * A damaged batch is rebuilt in the cache (core/format/parity.c).  Only replay writes it back,
+ * because here its space could be freed and reused during the write.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
@@ -70,10 +73,13 @@ int paxos_archive_add_chunk(u32 **chunkp)
 
 static bool get_buffers(struct paxos_archive *archive)
 {
-	archive->raw = paxos_lazy_get(&archive->buffers, 2 * PAXOS_BATCH_MAX);
-	if (archive->raw)
-		archive->scratch = archive->raw + PAXOS_BATCH_MAX;
-	return archive->raw;
+	archive->raw = paxos_lazy_get(&archive->buffers,
+				      2 * PAXOS_BATCH_MAX + sizeof(*archive->rebuild));
+	if (!archive->raw)
+		return false;
+	archive->scratch = archive->raw + PAXOS_BATCH_MAX;
+	archive->rebuild = (struct paxos_rebuild *)(archive->scratch + PAXOS_BATCH_MAX);
+	return true;
 }
 
 static void drop_cache(struct paxos_archive *archive)
@@ -171,6 +177,16 @@ void paxos_archive_trim(struct paxos_journal *journal, u64 through)
 	mutex_unlock(&archive->trim_lock);
 }
 
+/*
+ * True unless the cached batch is from an earlier pass of the ring.  Where a block is lost, the
+ * remains of such a batch can take the place of the one that was written last.
+ */
+static bool view_is_current(const struct paxos_journal *journal)
+{
+	return journal->archive.view.sequence >=
+	       le64_to_cpu(READ_ONCE(journal->supers.now.start_sequence));
+}
+
 /* Parse the batch at @address from the read cache.  Return false if it is absent or invalid. */
 static bool parse_cached(struct paxos_journal *journal, u64 address)
 {
@@ -182,7 +198,8 @@ static bool parse_cached(struct paxos_journal *journal, u64 address)
 		return false;
 	skip = address - archive->raw_address;
 	return paxos_batch_parse(&journal->ring, archive->raw + skip, archive->raw_bytes - skip,
-				 address, archive->scratch, &archive->view);
+				 address, archive->scratch, &archive->view) &&
+	       (!archive->view.bad_sectors || view_is_current(journal));
 }
 
 /* Drop the cache if ring space was freed, because cached batches may have been overwritten. */
@@ -236,18 +253,11 @@ int paxos_archive_load(struct paxos_journal *journal, u64 address, bool reread)
 }
 
 /*
- * Read the entry of @slot from the batch at @address.  -EBADMSG means that its value is lost, and
+ * Get the entry of @slot from the cached batch.  -EBADMSG means that its value is lost, and
  * -EUCLEAN that the whole record is lost.
  */
-static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool reread,
-		   struct paxos_record *record)
+static int find_cached(struct paxos_journal *journal, u64 slot, struct paxos_record *record)
 {
-	int err;
-
-	*record = (struct paxos_record) { };
-	err = paxos_archive_load(journal, address, reread);
-	if (err)
-		return err;
 	switch (paxos_batch_entry(&journal->archive.view, slot, record)) {
 	case PAXOS_READ_INTACT:
 		return 0;
@@ -258,9 +268,50 @@ static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool re
 	}
 }
 
+/* Like find_cached(), for the batch at @address. */
+static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool reread,
+		   struct paxos_record *record)
+{
+	*record = (struct paxos_record) { };
+	return paxos_archive_load(journal, address, reread) ?: find_cached(journal, slot, record);
+}
+
 static bool is_corruption(int err)
 {
 	return err == -EBADMSG || err == -EUCLEAN;
+}
+
+static bool read_for_rebuild(void *device, u64 address, u8 *to)
+{
+	return !paxos_device_read_tolerant(device, address, to, PAXOS_BATCH_MAX);
+}
+
+/* Prepare @rebuild to read the device into @sectors, a page-aligned buffer of PAXOS_BATCH_MAX. */
+void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuild *rebuild,
+				u8 *sectors)
+{
+	rebuild->ring = &journal->ring;
+	rebuild->read = read_for_rebuild;
+	rebuild->source = &journal->device;
+	rebuild->sectors = sectors;
+}
+
+/* Rebuild the batch at @address in the read cache.  On failure the cache is empty. */
+static bool rebuild_cached(struct paxos_journal *journal, u64 address)
+{
+	struct paxos_archive *archive = &journal->archive;
+
+	paxos_archive_init_rebuild(journal, archive->rebuild, archive->raw);
+	if (!paxos_rebuild_batch(archive->rebuild, address, 0, 0, archive->scratch,
+				 &archive->view) || !view_is_current(journal)) {
+		drop_cache(archive);
+		return false;
+	}
+	archive->raw_address = address;
+	archive->raw_bytes = PAXOS_BATCH_MAX;
+	pr_warn_ratelimited("%s: batch %llu at byte %llu is corrupt, and was rebuilt from parity; restart the group to rewrite it\n",
+			    journal->path, archive->view.sequence, address);
+	return true;
 }
 
 /*
@@ -285,6 +336,9 @@ static int find_newest(struct paxos_journal *journal, u64 slot, struct paxos_rec
 		err = find_at(journal, address, slot, false, record);
 		if (is_corruption(err))
 			err = find_at(journal, address, slot, true, record);
+		if (is_corruption(err) && READ_ONCE(*index) == block &&
+		    rebuild_cached(journal, address))
+			err = find_cached(journal, slot, record);
 	} while (is_corruption(err) && READ_ONCE(*index) != block);
 	return err;
 }

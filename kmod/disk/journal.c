@@ -348,19 +348,21 @@ static int note_records(struct paxos_journal *journal, const struct paxos_batch 
 
 /*
  * Encode @batch into a write buffer for the next position in the ring, then restart @batch with
- * the next sequence number.  On error @batch is unchanged.
+ * the next sequence number.  On error @batch keeps its records.
  */
 int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batch,
 			 const struct paxos_hard_state *hard_state)
 {
-	bool small = paxos_batch_size(batch) <= PAXOS_SMALL_BATCH;
 	struct paxos_flight *flight = &journal->flight;
+	bool small;
 	int err;
 
 	if (WARN_ON_ONCE(!journal->next_sequence || batch->sequence != journal->next_sequence))
 		return -EINVAL;
 	if (journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX)
 		return -ENOSPC;
+	batch->parity = &journal->parity;
+	small = paxos_batch_size(batch) <= PAXOS_SMALL_BATCH;
 	flight->data = small ? journal->small : large_buffer(journal);
 	flight->vecs = small ? journal->small_vecs : journal->large_vecs;
 	err = flight->data ? note_records(journal, batch) : -ENOMEM;

@@ -59,11 +59,12 @@ struct paxos_archive {
 	u64 highest;			/* highest slot indexed so far, initially @base */
 
 	struct mutex lock;		/* protects the fields below, and serializes readers */
-	struct paxos_lazy buffers;	/* holds @raw and @scratch */
+	struct paxos_lazy buffers;	/* holds @raw, @scratch and @rebuild */
 	u8 *raw;			/* read cache of PAXOS_BATCH_MAX bytes */
 	u64 raw_address;
 	u32 raw_bytes;
 	u8 *scratch;			/* PAXOS_BATCH_MAX bytes that @view points into */
+	struct paxos_rebuild *rebuild;	/* rebuilds a batch in @raw */
 	struct paxos_batch_view view;	/* the last batch parsed; none if .sectors is 0 */
 	u64 freed;			/* the journal's @freed when @raw and @view were read */
 };
@@ -109,6 +110,7 @@ struct paxos_journal {
 	/* The position and buffers of the next write.  While @busy, they belong to that write. */
 	u64 address;
 	u32 previous_crc;
+	struct paxos_parity parity;	/* of the batch that was encoded last */
 	struct paxos_flight flight;
 	u8 *small;			/* PAXOS_SMALL_BATCH, page-aligned */
 	struct paxos_lazy large;	/* PAXOS_BATCH_MAX; allocated throughout replay */
@@ -166,6 +168,8 @@ int paxos_archive_add_chunk(u32 **chunkp);
 void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address);
 void paxos_archive_trim(struct paxos_journal *journal, u64 through);
 int paxos_archive_load(struct paxos_journal *journal, u64 address, bool reread);
+void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuild *rebuild,
+				u8 *sectors);
 
 static inline u32 **paxos_archive_chunk(const struct paxos_archive *archive, u64 slot)
 {

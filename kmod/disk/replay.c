@@ -7,7 +7,7 @@
  * that are inconsistent with earlier ones.  Each record is passed to the replica, and each slot
  * that the replica then delivers is added to the log.  Trimmed slots are represented by a table,
  * in the batch that the superblock refers to.  That table is restored first, and the slots that
- * it covers are skipped.
+ * it covers are skipped.  A batch that had to be rebuilt from parity is repaired in place.
  *
  * The data that was read may have come from a volatile cache.  Before the node sends anything,
  * replay therefore flushes the device and rewrites the last batch.  Corruption is recorded in the
@@ -51,13 +51,13 @@ struct replay {
 	struct paxos_restore restore;
 	struct paxos_ahead ahead;
 	u8 *scratch;			/* PAXOS_BATCH_MAX */
+	struct paxos_rebuild rebuild;
 
 	struct paxos_table *table;	/* buffer for the table at the trim point */
 	const u8 *tail;			/* PAXOS_REPLAY_WINDOW bytes after the journal's end */
 
 	struct paxos_recovery *found;
 	u64 total;			/* estimated bytes to replay; 0: not estimated yet */
-	u64 last_address;		/* device offset of the last batch, if there is one */
 	unsigned long last_report;	/* time of the last progress message, jiffies */
 };
 
@@ -177,7 +177,6 @@ static bool restore_batch(struct replay *replay, struct paxos_batch_view *view, 
 	good = restore_records(replay, view, values, err);
 	paxos_buf_put(values);
 	replay->found->batches++;
-	replay->last_address = view->address;
 	return good;
 }
 
@@ -231,15 +230,38 @@ static bool restore_table(struct replay *replay, int *err)
 	*err = paxos_device_read_tolerant(&journal->device, address, buffer, PAXOS_BATCH_MAX);
 	if (*err)
 		return false;
-	parsed = paxos_batch_parse(&journal->ring, buffer, PAXOS_BATCH_MAX, address,
-				   replay->scratch, &view);
+	parsed = paxos_rebuild_parse(&replay->rebuild, buffer, address, 0, 0, replay->scratch,
+				     &view);
 	if (!paxos_restore_table(&replay->restore, super, parsed ? &view : NULL, replay->table)) {
-		replay->restore.at.unreadable = paxos_sectors_unreadable(buffer, PAXOS_BATCH_MAX);
+		replay->restore.at.unreadable = replay->rebuild.unreadable ||
+						paxos_sectors_unreadable(buffer, PAXOS_BATCH_MAX);
 		return false;
 	}
 	paxos_marks_table(journal, view.sequence, address, le64_to_cpu(super->trim));
 	deliver_slots(replay);
 	return true;
+}
+
+/*
+ * Rewrite the blocks in which the rebuilt batch @view differs from @found, the data on the device.
+ * If a write fails or is torn, its block is still lost and the next replay rebuilds it again.
+ */
+static void repair_batch(struct replay *replay, const struct paxos_batch_view *view,
+			 const u8 *found)
+{
+	struct paxos_journal *journal = replay->journal;
+	u8 *rebuilt = replay->rebuild.sectors;
+	bool write = paxos_rebuild_needs_write(view) &&
+		     journal->supers.now.state != PAXOS_SUPER_FORGOTTEN;
+	u32 at;
+
+	for (at = 0; write && at < view->sectors * PAXOS_SECTOR_SIZE; at += PAXOS_BLOCK_SIZE)
+		if (memcmp(rebuilt + at, found + at, PAXOS_BLOCK_SIZE))
+			write = !paxos_device_write(&journal->device, view->address + at,
+						    rebuilt + at, PAXOS_BLOCK_SIZE, REQ_FUA);
+	pr_warn_ratelimited("%s: batch %llu at byte %llu is corrupt, and was rebuilt from parity: %s\n",
+			    journal->path, view->sequence, view->address,
+			    write ? "rewritten" : "cannot rewrite it");
 }
 
 /* Restore all batches.  Return 0, 1 if the journal ends in a torn batch, or a negative error. */
@@ -274,6 +296,8 @@ static int scan_journal(struct replay *replay, const bool *stop, const char **wh
 				return handle_damage(replay, why);
 			return err;
 		}
+		if (view.rebuilt)
+			repair_batch(replay, &view, at);
 		replay->found->bytes += paxos_ring_distance(&journal->ring, offset,
 							    replay->restore.at.offset);
 		report_progress(replay);
@@ -354,6 +378,21 @@ static bool table_needs_rewrite(struct replay *replay)
 	       journal->ring.size - paxos_journal_used(journal) >= 2 * PAXOS_BATCH_MAX;
 }
 
+/* Compute the parity of the last batch, for the first batch that this incarnation writes. */
+static int load_parity(struct replay *replay)
+{
+	struct paxos_journal *journal = replay->journal;
+	struct paxos_archive *archive = &journal->archive;
+	int err;
+
+	mutex_lock(&archive->lock);
+	err = paxos_archive_load(journal, replay->restore.at.previous, true);
+	if (!err)
+		paxos_parity_compute(&journal->parity, archive->raw, archive->view.contents);
+	mutex_unlock(&archive->lock);
+	return err;
+}
+
 /* Flush the device, and write the last batch's records again with the current promise. */
 static int rewrite_last(struct replay *replay, bool with_table)
 {
@@ -365,7 +404,7 @@ static int rewrite_last(struct replay *replay, bool with_table)
 	int err;
 
 	mutex_lock(&archive->lock);
-	err = paxos_archive_load(journal, replay->last_address, false);
+	err = paxos_archive_load(journal, replay->restore.at.previous, false);
 	for (i = 0; !err && i < archive->view.records; i++) {
 		/* The value stays in the archive's cache until the batch is encoded. */
 		if (!paxos_batch_record(&archive->view, i, NULL, &record))
@@ -428,6 +467,9 @@ static int make_durable(struct replay *replay, bool torn)
 	paxos_replica_hard_state(replay->replica, &replay->restore.hard_state);
 	if (!replay->found->batches)
 		return 0;
+	err = load_parity(replay);
+	if (err)
+		return err;
 	with_table = table_needs_rewrite(replay);
 	if (paxos_journal_low(journal) && !with_table)
 		err = save_promise(replay);
@@ -448,6 +490,7 @@ static int run_replay(struct replay *replay, const bool *stop, const char **why)
 
 	begun = paxos_restore_begin(&replay->restore, replay->replica, &journal->ring,
 				    &journal->supers.now);
+	replay->restore.at.rebuild = &replay->rebuild;
 	replay->last_report = jiffies;
 	WRITE_ONCE(*replay->progress, 0);
 	if (!begun)
@@ -519,7 +562,8 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 	replay->found = &journal->recovery;
 	replay->scratch = vmalloc(PAXOS_BATCH_MAX);
 	replay->table = vmalloc(sizeof(*replay->table));
-	if (replay->scratch && replay->table)
+	paxos_archive_init_rebuild(journal, &replay->rebuild, vmalloc(PAXOS_BATCH_MAX));
+	if (replay->scratch && replay->table && replay->rebuild.sectors)
 		err = run_replay(replay, stop, why);
 	else
 		err = -ENOMEM;
@@ -529,6 +573,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 		*why = no_memory;
 	if (err != -EINTR)
 		report_recovery(replay, began_us, err, *why);
+	vfree(replay->rebuild.sectors);
 	vfree(replay->table);
 	vfree(replay->scratch);
 	kvfree(replay);

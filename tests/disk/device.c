@@ -18,6 +18,22 @@ static void put(struct disk *disk, u32 *left, u64 offset, const void *data, size
 			memcpy(disk->memory + offset + i * PAXOS_SECTOR_SIZE,
 			       (const u8 *)data + i * PAXOS_SECTOR_SIZE, PAXOS_SECTOR_SIZE);
 	disk->off |= last;
+	if (!disk->off && disk->unreadable - offset < bytes)
+		disk->unreadable = 0;
+}
+
+/* Read like paxos_device_read_tolerant(). */
+static void get(const struct disk *disk, u64 offset, u8 *data, size_t bytes)
+{
+	u64 bad = disk->unreadable - offset;
+	u32 at;
+
+	assert(offset + bytes <= DISK_SIZE);
+	memcpy(data, disk->memory + offset, bytes);
+	if (!disk->unreadable || bad >= bytes)
+		return;
+	for (at = 0; at < PAXOS_BLOCK_SIZE; at += PAXOS_SECTOR_SIZE)
+		paxos_sector_unreadable((struct paxos_sector *)(data + bad + at));
 }
 
 void submit_bio(struct bio *bio)
@@ -60,7 +76,8 @@ int paxos_device_read_tolerant(struct paxos_device *device, u64 offset, void *da
 	disk->meanwhile = NULL;
 	if (meanwhile)
 		meanwhile(disk->lab);
-	return paxos_device_read(device, offset, data, bytes);
+	get(disk, offset, data, bytes);
+	return 0;
 }
 
 int paxos_device_write(struct paxos_device *device, u64 offset, void *data, size_t bytes,
@@ -95,16 +112,16 @@ void paxos_ahead_close(struct paxos_ahead *ahead)
 
 int paxos_ahead_window(struct paxos_ahead *ahead, u64 offset, const u8 **at)
 {
-	const u8 *memory = ((struct disk *)ahead->device->bdev)->memory;
+	const struct disk *disk = (struct disk *)ahead->device->bdev;
 	const struct paxos_ring *ring = ahead->ring;
-	u64 left = ring->offset + ring->size - offset;
+	u64 left = min_t(u64, ring->offset + ring->size - offset, PAXOS_REPLAY_WINDOW);
 
-	*at = memory + offset;
-	if (left >= PAXOS_REPLAY_WINDOW)
+	*at = disk->memory + offset;
+	if (left == PAXOS_REPLAY_WINDOW && (!disk->unreadable || disk->unreadable - offset >= left))
 		return 0;
 	*at = ahead->memory;
-	memcpy(ahead->memory, memory + offset, left);
-	memcpy((u8 *)ahead->memory + left, memory + ring->offset, PAXOS_REPLAY_WINDOW - left);
+	get(disk, offset, ahead->memory, left);
+	get(disk, ring->offset, (u8 *)ahead->memory + left, PAXOS_REPLAY_WINDOW - left);
 	return 0;
 }
 

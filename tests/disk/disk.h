@@ -28,6 +28,7 @@ struct disk {
 	u32 batches, supers;		/* writes until the power goes; 0: it stays */
 	u32 torn;			/* which sectors of that write came: bits, over and over */
 	bool off;
+	u64 unreadable;			/* a block that fails until it is written; 0: none */
 	u32 postponed;			/* writes that had to wait for memory */
 
 	struct lab *lab;

@@ -128,6 +128,7 @@ struct netlink_ext_ack {
 #define pr_err(format, ...)		printf("# " format, ##__VA_ARGS__)
 #define pr_err_ratelimited(...)		pr_err(__VA_ARGS__)
 #define pr_warn(...)			((void)(0 && printf(__VA_ARGS__)))
+#define pr_warn_ratelimited(...)	pr_warn(__VA_ARGS__)
 #define pr_notice(...)			pr_warn(__VA_ARGS__)
 #define pr_info(...)			pr_warn(__VA_ARGS__)
 #define NL_SET_ERR_MSG(extack, text)	((void)(extack), pr_err("%s\n", text))

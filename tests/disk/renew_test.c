@@ -99,6 +99,8 @@ static void a_late_superblock_is_waited_for(struct kunit *test)
 	disks[A].late = true;
 	while (!disks[A].trimmed)
 		KUNIT_ASSERT_TRUE(test, voter_barrier(lab));
+	/* This batch is larger than the others, because it carries the parity of the table. */
+	voter_barrier(lab);
 	left = disk_left(A);
 	for (i = 0; i < 100; i++)
 		voter_barrier(lab);

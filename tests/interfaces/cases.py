@@ -385,7 +385,7 @@ STORY = [
     (1, "claim del kv backup", 0, {"group": "kv", "name": "backup", "changed": True}),
     (1, "claim del kv backup", 5, "claim"),
     (1, "claim del kv backup --idempotent", 0, {"group": "kv", "name": "backup", "changed": False}),
-    (1, "upgrade finalize kv", 0, {"group": "kv", "log_format": 3, "changed": False}),
+    (1, "upgrade finalize kv", 0, {"group": "kv", "log_format": 4, "changed": False}),
 
     # Keys.
     (1, "key add kv none", 0, {"group": "kv", "key": "none"}),

@@ -1100,6 +1100,211 @@ static void a_table_is_not_made_past_a_lost_configuration(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, table->slot, 1ull);
 }
 
+/* A journal whose batches carry parity, and what is needed to rebuild them. */
+struct guarded {
+	struct lab *lab;
+	struct node *node;
+	struct paxos_parity parity;
+	struct paxos_rebuild rebuild;
+	struct paxos_replay replay;
+	struct paxos_batch_view view;
+	u32 written_back;		/* batches that the last replay would repair in place */
+	bool reads_fail;
+};
+
+static bool read_guarded(void *source, u64 address, u8 *to)
+{
+	struct guarded *g = source;
+
+	memcpy(to, at_offset(g->node, address), PAXOS_BATCH_MAX);
+	return !g->reads_fail;
+}
+
+static struct guarded *guarded_journal(struct kunit *test)
+{
+	static u64 sectors[PAXOS_BATCH_MAX / sizeof(u64)];
+	static struct guarded guarded;
+	struct guarded *g = &guarded;
+
+	memset(g, 0, sizeof(*g));
+	g->node = journal(test);
+	g->lab = test->priv;
+	g->rebuild.ring = &g->node->ring;
+	g->rebuild.read = read_guarded;
+	g->rebuild.source = g;
+	g->rebuild.sectors = (u8 *)sectors;
+	return g;
+}
+
+/* Write a batch with parity and @records values of @bytes each.  Returns its device offset. */
+static u64 put_guarded(struct guarded *g, u32 records, u32 bytes)
+{
+	u64 address = paxos_ring_place(&g->node->ring, g->node->offset);
+	u32 i;
+
+	for (i = 0; i < bytes; i++)
+		g->node->arena[i] = (i + g->node->batch->sequence) % 251;
+	for (i = 0; i < records; i++)
+		add_value(g->node, i + 1, bytes);
+	g->node->batch->parity = &g->parity;
+	put(g->lab, g->node);
+	return address;
+}
+
+static enum paxos_replay_result replay_guarded(struct guarded *g, u64 offset, u64 sequence)
+{
+	enum paxos_replay_result result;
+
+	g->written_back = 0;
+	paxos_replay_start(&g->replay, &g->node->ring, offset, sequence);
+	g->replay.rebuild = &g->rebuild;
+	for (;;) {
+		lab_fill_window(g->lab, g->node, &g->replay);
+		result = paxos_replay_next(&g->replay, g->lab->window, g->lab->scratch, &g->view);
+		if (result != PAXOS_REPLAY_BATCH)
+			return result;
+		g->written_back += paxos_rebuild_needs_write(&g->view);
+	}
+}
+
+static bool rebuild_guarded(struct guarded *g, u64 address, u64 previous)
+{
+	return paxos_rebuild_batch(&g->rebuild, address, 0, previous, g->lab->scratch, &g->view);
+}
+
+static void any_block_is_rebuilt_exactly(struct kunit *test)
+{
+	/* Records and bytes.  With 61 small records, one block holds parts of both headers. */
+	static const u32 shapes[][2] = {
+		{ 0, 0 }, { 1, 3 }, { 1, 488 }, { 1, 3416 }, { 1, 3417 }, { 61, 2 }, { 200, 7 },
+		{ 2, 9001 },
+	};
+	struct guarded *g = guarded_journal(test);
+	static u8 saved[10 * PAXOS_BLOCK_SIZE];
+	u64 previous, address;
+	u32 i, at, bytes;
+
+	for (i = 0; i < ARRAY_SIZE(shapes); i++) {
+		previous = put_guarded(g, 1, 100);
+		address = put_guarded(g, shapes[i][0], shapes[i][1]);
+		bytes = put_guarded(g, 1, 5) - address;
+		KUNIT_ASSERT_TRUE(test, bytes <= sizeof(saved));
+		memcpy(saved, at_offset(g->node, address), bytes);
+		for (at = 0; at < bytes; at += PAXOS_BLOCK_SIZE) {
+			memset(at_offset(g->node, address + at), 0xa5, PAXOS_BLOCK_SIZE);
+			KUNIT_EXPECT_TRUE(test, rebuild_guarded(g, address, previous));
+			KUNIT_EXPECT_EQ(test, memcmp(g->rebuild.sectors, saved, bytes), 0);
+			memcpy(at_offset(g->node, address), saved, bytes);
+		}
+	}
+}
+
+static void parity_is_found_across_the_end_of_the_ring(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 last = g->node->ring.offset + RING_SIZE - PAXOS_BATCH_MAX;
+
+	g->node->offset = last;
+	put_guarded(g, 1, 100);
+	KUNIT_ASSERT_EQ(test, put_guarded(g, 7, PAXOS_VALUE_MAX), g->node->ring.offset);
+	memset(at_offset(g->node, last), 0xa5, PAXOS_BLOCK_SIZE);
+	KUNIT_EXPECT_EQ(test, replay_guarded(g, last, 1), PAXOS_REPLAY_END);
+	KUNIT_EXPECT_EQ(test, g->replay.sequence, 3ull);
+	KUNIT_EXPECT_EQ(test, g->written_back, 1u);
+}
+
+static void wrong_parity_is_not_trusted(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 address = put_guarded(g, 1, 100);
+
+	/* The value is in the second sector. */
+	g->parity.row[1][0] ^= 1;
+	put_guarded(g, 1, 100);
+	memset(at_offset(g->node, address), 0xa5, PAXOS_BLOCK_SIZE);
+	KUNIT_EXPECT_FALSE(test, rebuild_guarded(g, address, 0));
+
+	/* A valid batch, but not the one that the next batch follows. */
+	address = put_guarded(g, 1, 100);
+	g->node->previous_crc ^= 1;
+	put_guarded(g, 1, 100);
+	memset(at_offset(g->node, address), 0xa5, PAXOS_BLOCK_SIZE);
+	KUNIT_EXPECT_FALSE(test, rebuild_guarded(g, address, 0));
+}
+
+static void an_earlier_pass_does_not_replace_the_last_batch(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 address = put_guarded(g, 1, 100);
+
+	put_guarded(g, 1, 100);
+	g->node->offset = address;
+	put_guarded(g, 1, 100);
+	memset(at_offset(g->node, address), 0xa5, PAXOS_BLOCK_SIZE);
+	KUNIT_EXPECT_EQ(test, replay_guarded(g, address, 3), PAXOS_REPLAY_DAMAGED);
+	KUNIT_EXPECT_EQ(test, g->replay.sequence, 3ull);
+}
+
+/* The last batch lands on the first.  Rebuilding the first must not hide the loss of the last. */
+static void a_rebuild_does_not_hide_a_misdirected_write(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 first = put_guarded(g, 1, 100), last;
+	u32 i;
+
+	put_guarded(g, 1, 100);
+	last = put_guarded(g, 1, 100);
+	memcpy(at_offset(g->node, first), at_offset(g->node, last), PAXOS_BLOCK_SIZE);
+	KUNIT_EXPECT_EQ(test, replay_guarded(g, first, 1), PAXOS_REPLAY_END);
+	KUNIT_EXPECT_EQ(test, g->replay.sequence, 4ull);
+	for (i = 0; i < PAXOS_BLOCK_SIZE; i += SECTOR)
+		stamp_sector((struct paxos_sector *)at_offset(g->node, last + i), &g->node->ring, 0,
+			     last + i);
+	KUNIT_EXPECT_EQ(test, replay_guarded(g, first, 1), PAXOS_REPLAY_DAMAGED);
+	KUNIT_EXPECT_EQ(test, g->written_back, 0u);
+}
+
+/* The parity may become readable again, so the node must not be marked as forgotten. */
+static void unreadable_parity_is_no_permanent_loss(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 first = put_guarded(g, 1, 100);
+
+	put_guarded(g, 1, 100);
+	memset(at_offset(g->node, first), 0xa5, PAXOS_BLOCK_SIZE);
+	g->reads_fail = true;
+	KUNIT_EXPECT_EQ(test, replay_guarded(g, first, 1), PAXOS_REPLAY_DAMAGED);
+	KUNIT_EXPECT_TRUE(test, g->replay.unreadable);
+}
+
+static void a_full_batch_has_room_for_parity(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 first = put_guarded(g, 1, 5000), full;
+
+	while (paxos_batch_has_room(g->node->batch, 1, 500))
+		add_value(g->node, 1, 500);
+	put_guarded(g, 0, 0);
+	KUNIT_EXPECT_TRUE(test, rebuild_guarded(g, first, 0));
+
+	/* Older modules leave no room, and startup writes the records of their last batch again. */
+	add_value(g->node, 1, 17000);
+	full = put_guarded(g, 7, PAXOS_VALUE_MAX);
+	KUNIT_EXPECT_EQ(test, g->node->offset - full, (u64)PAXOS_BATCH_MAX);
+	KUNIT_EXPECT_EQ(test, replay_guarded(g, first, 1), PAXOS_REPLAY_END);
+}
+
+static void the_margin_holds_a_window_of_single_writes(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u32 bytes = PAXOS_OPEN_BYTES / PAXOS_WINDOW;
+	u64 address;
+
+	put_guarded(g, 1, bytes);
+	address = put_guarded(g, 1, bytes);
+	KUNIT_EXPECT_LE(test, (g->node->offset - address) * PAXOS_WINDOW, (u64)PAXOS_RING_MARGIN);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(records_of_every_type_come_back_as_written),
 	KUNIT_CASE(a_batch_without_records_says_the_promise),
@@ -1130,6 +1335,14 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_start_writes_again_what_still_counts),
 	KUNIT_CASE(a_journal_that_takes_something_back_is_refused),
 	KUNIT_CASE(a_ring_is_full_before_it_is_low),
+	KUNIT_CASE(any_block_is_rebuilt_exactly),
+	KUNIT_CASE(parity_is_found_across_the_end_of_the_ring),
+	KUNIT_CASE(wrong_parity_is_not_trusted),
+	KUNIT_CASE(an_earlier_pass_does_not_replace_the_last_batch),
+	KUNIT_CASE(a_rebuild_does_not_hide_a_misdirected_write),
+	KUNIT_CASE(unreadable_parity_is_no_permanent_loss),
+	KUNIT_CASE(a_full_batch_has_room_for_parity),
+	KUNIT_CASE(the_margin_holds_a_window_of_single_writes),
 	{}
 };
 

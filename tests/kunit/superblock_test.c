@@ -222,6 +222,23 @@ static void another_version_is_refused(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, choose_of_version(test, PAXOS_LOG_FORMAT + 1), PAXOS_SUPER_VERSION);
 }
 
+static void larger_batches_are_refused(struct kunit *test)
+{
+	struct paxos_super *copy = copies(test);
+	unsigned int good, more, i;
+	u32 mask;
+
+	for (more = 0; more < 2; more++) {
+		for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
+			copy[i].version = cpu_to_le32(PAXOS_LOG_FORMAT);
+			copy[i].batch_max = cpu_to_le32(PAXOS_BATCH_MAX + more * PAXOS_BLOCK_SIZE);
+			paxos_super_seal(&copy[i], i, DEVICE_SIZE);
+		}
+		KUNIT_EXPECT_EQ(test, paxos_super_choose(copy, DEVICE_SIZE, &good, &mask),
+				more ? PAXOS_SUPER_VERSION : PAXOS_SUPER_GOOD);
+	}
+}
+
 #define AT(field)	offsetof(struct paxos_super, field)
 
 static const struct nonsense {
@@ -452,6 +469,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_device_that_shrank_is_named_as_such),
 	KUNIT_CASE(a_device_that_grew_is_named_as_such),
 	KUNIT_CASE(another_version_is_refused),
+	KUNIT_CASE(larger_batches_are_refused),
 	KUNIT_CASE(a_superblock_that_makes_no_sense_is_refused),
 	KUNIT_CASE(a_trim_that_makes_no_sense_is_refused),
 	KUNIT_CASE(a_node_that_joins_knows_nobody),

@@ -119,7 +119,7 @@ corrupts_writes() { # byte
 values_are_written_wrong() {
 	kernel_listens
 	corrupts_writes 600 && back_from_the_disk && px 3 -t 60 wait kv ready &&
-		kernel_said "slots have corrupt values" && is_well 3 &&
+		kernel_said "rebuilt from parity: rewritten" && is_well 3 &&
 		same_logs 3
 }
 
@@ -200,7 +200,7 @@ a_place_goes_bad() {
 		bad=$(batch_of 3 "$slot") && echo "slot $slot stands at $bad" &&
 		bad_block 3 "$bad" | remap 3 || return
 	echo "$slot $bad" >/tmp/bad
-	sum=$(sum_at 3 "$slot") && kernel_said "cannot read slot" && [ -n "$sum" ] &&
+	sum=$(sum_at 3 "$slot") && kernel_said "rebuilt from parity" && [ -n "$sum" ] &&
 		is "$sum" sum_at 1 "$slot" || return
 	comes_true 60 reads_like_node_1 "$slot" && is_well 3
 }
@@ -266,7 +266,7 @@ ok "the leader's writes fail: another leads" leaders_writes_fail
 ok "all I/O fails at the start: refused, not forgotten" all_fails_at_start
 ok "reads of the ring fail at the start: suspended, not forgotten" reads_fail_at_start
 ok "writes fail at the start: suspended, not forgotten" writes_fail_at_start
-ok "values are written wrong: repaired from peers" values_are_written_wrong
+ok "values are written wrong: rebuilt from parity" values_are_written_wrong
 ok "one header of two is written wrong: nothing is lost" headers_are_written_wrong
 ok "large batches are written wrong: repaired" many_are_written_wrong
 ok "values are read wrong: never delivered so" values_are_read_wrong
@@ -274,7 +274,7 @@ ok "superblocks are read wrong: refused, nothing is written" superblocks_are_rea
 ok "superblocks are written wrong: refused, with their names" superblocks_are_written_wrong
 px 1 group del kv && px 2 group del kv
 ok "three on disks that are to go bad" anew 3
-ok "a place cannot be read: what it held comes from peers" a_place_goes_bad
+ok "a place cannot be read: what it held is rebuilt" a_place_goes_bad
 ok "inspect names it alone" it_is_named_alone
 ok "a trim goes on, and the next start" a_trim_goes_on
 ok "bad places behind the journal's end" bad_places_behind_the_end

@@ -132,7 +132,7 @@ judge() {
 	case $state in
 	ok | no-quorum)
 		outcome=harmless
-		if dmesg | grep -q "slots have corrupt values\|repairing superblock"; then
+		if dmesg | grep -q "have corrupt values\|from parity\|repairing superblock"; then
 			outcome=repaired
 		fi
 		;;
@@ -203,9 +203,10 @@ end=$(tail -n 1 /tmp/headers)
 ok "start them" start_cluster 3
 ok "what node 3 is asked" write_visit
 ok "bits of superblocks: repaired from the other copies" flips_of superblock repaired
-ok "bits of a batch's header: the other copy is enough" flips_of header harmless
-ok "bits of values: repaired from peers" flips_of value repaired harmless
-ok "bits of stamps: what was written is written" flips_of stamp harmless
+ok "bits of a batch's header: rebuilt, or the other copy is enough" \
+	flips_of header repaired harmless
+ok "bits of values: rebuilt, or repaired from peers" flips_of value repaired harmless
+ok "bits of stamps: what was written is written" flips_of stamp repaired harmless
 ok "bits of unused sectors: forgotten near the journal's end, else harmless" \
 	flips_of unused "forgotten harmless"
 cat /tmp/tally

@@ -50,7 +50,7 @@ a_value_rots() {
 	local at
 	at=$(offset_of 2 "to be looked at 7")
 	echo "at $at"
-	[ -n "$at" ] && spoil 2 "$at" 8 || return
+	[ -n "$at" ] && destroy 2 "$at" 8 || return
 	inspects 2 4 repair '"lost":1' '"what":"values: no valid stamp"' \
 		'"reason":"1 corrupt values will be repaired from peers"' || return
 	start_node 2 3 && comes_true 60 has_line 2 "to be looked at 7" && is ok field 2 state &&
@@ -76,7 +76,7 @@ two_superblocks_rot() {
 # The first batch stands at 8192, eight sectors long, a header at each end.
 more_than_a_value_rots() {
 	local reason
-	stop_node 3 && spoil 3 8192 512 && spoil 3 $((8192 + 7 * 512)) 512 || return
+	stop_node 3 && destroy 3 8192 512 && spoil 3 $((8192 + 7 * 512)) 512 || return
 	inspects 3 4 forgotten '"places":[{"offset":8192,"bytes":512,"batch":1,' || return
 	reason=$(sed 's/.*"reason":"\([^"]*\)".*/\1/' <<<"$found")
 	start_node 3 3 && comes_true 60 says forgotten field 3 state || return

@@ -92,6 +92,32 @@ spoil() { # node offset bytes
 	dd if=/dev/urandom of="$(disk_of "$1")" bs=1 seek="$2" count="$3" conv=notrunc,fsync 2>/dev/null
 }
 
+u32_at() { od -A n -t u4 -j "$2" -N 4 "$1" | tr -d ' '; } # device offset
+
+is_batch() { # device offset
+	[ "$(u32_at "$1" "$2")" = $((0x48435442)) ] && [ "$(u32_at "$1" $(($2 + 16)))" = "$2" ]
+}
+
+# Corrupt the parity of the journal's bytes at an offset, so that they cannot be rebuilt.
+# include/paxos/disk.h describes the layout.
+spoil_parity() { # device offset
+	local batch=$(($2 / 4096 * 4096)) next size at
+	until is_batch "$1" $batch; do
+		((batch -= 4096)) || return
+	done
+	next=$((batch + 512 * $(u32_at "$1" $((batch + 24)))))
+	is_batch "$1" $next || return 0
+	size=$(u32_at "$1" $((next + 36)))
+	at=$(($2 % 512 < 488 ? $2 % 512 : 488))
+	at=$(((($2 - batch) / 512 % 8 * 488 + at) % 3904))
+	at=$((at + $(u32_at "$1" $((next + 32))) - (size < 3904 ? size : 3904)))
+	at=$((next + 512 * ($(u32_at "$1" $((next + 28))) + at / 488) + at % 488))
+	dd if=/dev/urandom of="$1" bs=1 seek=$at count=8 conv=notrunc,fsync 2>/dev/null
+}
+
+# Like spoil, but the node cannot rebuild these bytes by itself.
+destroy() { spoil_parity "$(disk_of "$1")" "$2" && spoil "$@"; } # node offset bytes
+
 at() { # node command...; `ip netns exec` takes a second more on the debug kernel: it mounts /sys
 	local node=$1
 	shift

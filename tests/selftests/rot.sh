@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# What becomes of a node whose disk rots (rule 9, rule 7).
+# What becomes of a node whose disk rots beyond what parity can rebuild (rule 9, rule 7).
 
 some() { # text count
 	lines_of "$1" "$2" | px 1 -t 120 propose kv --lines >/dev/null
@@ -52,7 +52,7 @@ a_value_rots() { # between two starts
 		px 2 -t 30 wait kv chosen "$slot" >/dev/null && stop_node 2 || return
 	at=$(offset_of 2 "a value that will rot")
 	echo "slot $slot at $at"
-	[ -n "$at" ] && spoil 2 "$at" 8 && start_node 2 3 || return
+	[ -n "$at" ] && destroy 2 "$at" 8 && start_node 2 3 || return
 	comes_true 60 holds 2 "a value that will rot" && px 2 -t 60 wait kv ready &&
 		is ok field 2 state && is 1 found 2 damaged && is "$slot" found 2 first_damaged &&
 		same_logs 3
@@ -70,13 +70,13 @@ a_value_rots_meanwhile() {
 	px 3 -t 60 wait kv chosen "$(highest 3)" >/dev/null || return
 	at=$(offset_of 3 "another that will rot 5")
 	echo "at $at"
-	[ -n "$at" ] && spoil 3 "$at" 8 || return
+	[ -n "$at" ] && destroy 3 "$at" 8 || return
 	comes_true 60 holds 3 "another that will rot 5" && is ok field 3 state && same_logs 3
 }
 
 # The first batch stands at 8192, eight sectors long, a header at each end.
 more_than_a_value_rots() {
-	stop_node 3 && spoil 3 8192 512 && spoil 3 $((8192 + 7 * 512)) 512 || return
+	stop_node 3 && destroy 3 8192 512 && spoil 3 $((8192 + 7 * 512)) 512 || return
 	start_node 3 3 && comes_true 60 says forgotten field 3 state
 	local status=$?
 	px 3 status kv
@@ -89,7 +89,7 @@ forgotten_for_good() {
 }
 
 a_header_rots() { # the other copy is enough
-	stop_node 2 && spoil 2 8192 512 && start_node 2 3 && px 2 -t 60 wait kv ready &&
+	stop_node 2 && destroy 2 8192 512 && start_node 2 3 && px 2 -t 60 wait kv ready &&
 		is ok field 2 state
 }
 
@@ -116,7 +116,7 @@ one_copy_is_left() {
 	echo "$last_copy" >/tmp/last_copy
 	for node in 1 2; do
 		at=$(offset_of $node "$last_copy")
-		[ -n "$at" ] && spoil $node "$at" 8 && start_node $node 3 || return
+		[ -n "$at" ] && destroy $node "$at" 8 && start_node $node 3 || return
 	done
 }
 
@@ -178,7 +178,7 @@ configurations_of() { # node
 configurations_rot() { # node
 	local at found=0
 	for at in $(configurations_of "$1"); do
-		spoil "$1" "$at" 480 && found=$((found + 1))
+		destroy "$1" "$at" 480 && found=$((found + 1))
 	done
 	echo "$found are hit"
 	[ $found -ge 2 ]

@@ -43,14 +43,13 @@ static u8 scratch[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
 static void read_batch(struct node *node, u64 address, struct reading *reading)
 {
 	struct disk *disk = &node->disk;
-	u64 end = disk->ring.offset + disk->ring.size;
 
 	if (reading->address == address)
 		return;
 	reading->address = address;
-	reading->whole = paxos_batch_parse(&disk->ring, disk->image + address,
-					   port_min(end - address, (u64)PAXOS_BATCH_MAX), address,
-					   scratch, &reading->view);
+	reading->whole = paxos_rebuild_parse(disk_rebuild(disk), disk->image + address, address,
+					     0, 0, scratch, &reading->view) &&
+			 reading->view.sequence >= le64_to_cpu(disk->super.start_sequence);
 }
 
 /*

@@ -99,6 +99,27 @@ const u8 *disk_window(struct disk *disk, u64 offset, u8 *wrapped)
 	return wrapped;
 }
 
+static bool read_for_rebuild(void *source, u64 address, u8 *to)
+{
+	struct disk *disk = source;
+
+	disk_touch(disk, address, PAXOS_BATCH_MAX);
+	memcpy(to, disk->image + address, PAXOS_BATCH_MAX);
+	return true;
+}
+
+/* What rebuilds the batches of @disk.  It is valid until the next call. */
+struct paxos_rebuild *disk_rebuild(struct disk *disk)
+{
+	static struct paxos_rebuild rebuild = { .read = read_for_rebuild };
+	static u64 sectors[PAXOS_BATCH_MAX / sizeof(u64)];
+
+	rebuild.sectors = (u8 *)sectors;
+	rebuild.ring = &disk->ring;
+	rebuild.source = disk;
+	return &rebuild;
+}
+
 /* Bytes from one place in the ring to another one, all of it if they are the same. */
 static u64 ring_distance(const struct disk *disk, u64 from, u64 to)
 {
@@ -497,6 +518,8 @@ void disk_begin(struct node *node, const struct paxos_hard_state *vow)
 	model_gathered(node);
 	flight->laid.records = node->batch->records;
 	flight->laid.payload = node->batch->bytes;
+	if (node->format >= FORMAT_PARITY)
+		node->batch->parity = &disk->parity;
 	flight->bytes = paxos_batch_encode(node->batch, &disk->ring, vow, disk->address,
 					   disk->previous_crc, flight->data, &flight->crc);
 	flight->laid.sequence = flight->sequence;

@@ -10,6 +10,8 @@
  * refuses to start, and says why.  What it delivers and holds is what was written,
  * and no promise or vote of a node that would vote on is lower.  Also: torn and
  * rotten last batches, and superblock copies of two updates of which one is lost.
+ * That is done on a device without parity, as older modules wrote it.  With parity, no flip and no
+ * lost block before the last batch may cost anything.
  * TAP, with what came of the flips of each structure.
  */
 #include "flips.h"
@@ -155,6 +157,10 @@ static void expect_journal(const struct version *version, u64 from, u64 to)
 			expected.outcome = OUTCOME_FORGOTTEN;
 		return;
 	}
+	if (image->with_parity && batch != &image->batch[image->batches - 1]) {
+		expected.copied = true;
+		return;
+	}
 	first = header_hit(batch, 0, from, to);
 	second = header_hit(batch, batch->sectors - batch->header_sectors, from, to);
 	expected.copied = first || second;
@@ -297,10 +303,10 @@ static bool try(const struct version *version, const char *what, u64 address)
 static void tell(bool good, const char *name)
 {
 	failures += !good;
-	printf("%s %u - %s, %u starts: %u harmless, %u whole by a copy, %u to be repaired "
-	       "by peers, %u forgotten, %u refused\n", good ? "ok" : "not ok", ++number, name,
-	       tally.starts, tally.harmless, tally.copied, tally.repaired, tally.forgotten,
-	       tally.refused);
+	printf("%s %u - %s%s, %u starts: %u harmless, %u whole by a copy, %u to be repaired "
+	       "by peers, %u forgotten, %u refused\n", good ? "ok" : "not ok", ++number,
+	       image->with_parity ? "with parity: " : "", name, tally.starts, tally.harmless,
+	       tally.copied, tally.repaired, tally.forgotten, tally.refused);
 	fflush(stdout);
 	memset(&tally, 0, sizeof(tally));
 }
@@ -432,6 +438,29 @@ static void flip_journal(const char *name, u64 (*choose)(const struct version *)
 		image->bytes[at] ^= bit;
 	}
 	tell(good, name);
+}
+
+/* Each block of the journal in turn.  The last batch has no parity, and is judged without it. */
+static void zero_each_block(u32 which)
+{
+	const struct version *version = &image->version[which];
+	const struct written *batch = &image->batch[version->first];
+	static u8 saved[PAXOS_BLOCK_SIZE];
+	bool good = true;
+	u64 at, end;
+
+	put_supers(which);
+	for (; batch < image->batch + image->batches; batch++) {
+		end = batch->address + batch->sectors * PAXOS_SECTOR_SIZE;
+		for (at = batch->address; at < end; at += PAXOS_BLOCK_SIZE) {
+			memcpy(saved, image->bytes + at, PAXOS_BLOCK_SIZE);
+			memset(image->bytes + at, 0, PAXOS_BLOCK_SIZE);
+			expect_journal(version, at, at + PAXOS_BLOCK_SIZE);
+			good &= try(version, "a zeroed block", at);
+			memcpy(image->bytes + at, saved, PAXOS_BLOCK_SIZE);
+		}
+	}
+	tell(good, "each block of the journal is zeroed");
 }
 
 /* ---- one bit of a superblock copy ---- */
@@ -604,22 +633,35 @@ static const struct {
 
 #define SUPER_SHARE	20u
 
+static void harm_journal(u32 flips)
+{
+	u32 i;
+
+	for (i = 0; i < ARRAY_SIZE(journal); i++)
+		flip_journal(journal[i].name, journal[i].choose, flips * journal[i].share / 100);
+	torn_at_every_sector();
+	rotten_in_every_run_of_sectors();
+}
+
 int main(int argc, char **argv)
 {
-	u32 flips = argc > 1 ? strtoul(argv[1], NULL, 0) : FLIPS, i;
+	u32 flips = argc > 1 ? strtoul(argv[1], NULL, 0) : FLIPS;
 	u64 seed = argc > 2 ? strtoull(argv[2], NULL, 0) : 1;
 
 	random_seed(seed);
-	image = image_make();
+	image = image_make(false);
 	printf("# %u flips, seed %llu\n", flips, (unsigned long long)seed);
 	if (well_used()) {
 		flip_supers(flips * SUPER_SHARE / 100);
-		for (i = 0; i < ARRAY_SIZE(journal); i++)
-			flip_journal(journal[i].name, journal[i].choose,
-				     flips * journal[i].share / 100);
 		two_new_two_old_and_some_lost();
-		torn_at_every_sector();
-		rotten_in_every_run_of_sectors();
+		harm_journal(flips);
+	}
+	image_free(image);
+	image = image_make(true);
+	if (well_used()) {
+		zero_each_block(OLD);
+		zero_each_block(NEW);
+		harm_journal(flips / 10);
 	}
 	printf("1..%u\n%u passed, %u failed\n", number, number - failures, failures);
 	image_free(image);

@@ -55,6 +55,8 @@ struct image {
 	u64 address;			/* where the next batch goes */
 	u64 sequence;			/* of the next batch */
 	u32 previous_crc;
+	bool with_parity;		/* false: as older modules wrote it */
+	struct paxos_parity parity;	/* of the last batch */
 	u32 batches, records;
 	struct written batch[FLIPS_BATCHES_MAX];
 	struct paxos_record record[FLIPS_RECORDS_MAX];	/* with offsets, as laid out */
@@ -66,7 +68,7 @@ struct image {
 	u8 *pool;			/* what values are made of */
 };
 
-struct image *image_make(void);
+struct image *image_make(bool with_parity);
 void image_free(struct image *image);
 void image_put_super(struct image *image, u32 copy, u32 version);
 u32 image_next_batch(struct image *image, u8 *out);

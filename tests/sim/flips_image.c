@@ -59,6 +59,7 @@ static void lay_out(struct image *image, u8 *out)
 		.records = gathered.records,
 		.payload = gathered.bytes,
 	};
+	gathered.parity = image->with_parity ? &image->parity : NULL;
 	bytes = paxos_batch_encode(&gathered, &image->ring, &image->vow, image->address,
 				   image->previous_crc, out, &image->previous_crc);
 	memcpy(&header, ((struct paxos_sector *)out)->data, sizeof(header));
@@ -340,6 +341,7 @@ void image_put_super(struct image *image, u32 copy, u32 version)
 /* The batch that would be written next, to @out; returns its length in bytes. */
 u32 image_next_batch(struct image *image, u8 *out)
 {
+	struct paxos_parity parity = image->parity;
 	u32 previous_crc = image->previous_crc;
 
 	add_entry(image, PAXOS_RECORD_ACCEPTED, image->top, image->vow.promised);
@@ -347,6 +349,7 @@ u32 image_next_batch(struct image *image, u8 *out)
 	lay_out(image, out);
 	paxos_batch_start(&gathered, image->sequence);
 	image->previous_crc = previous_crc;
+	image->parity = parity;
 	return image->batch[image->batches].sectors * PAXOS_SECTOR_SIZE;
 }
 
@@ -408,11 +411,12 @@ static void live(struct image *image)
 	old->promised = image->vow.promised;
 }
 
-struct image *image_make(void)
+struct image *image_make(bool with_parity)
 {
 	struct image *image = calloc(1, sizeof(*image));
 	u32 i;
 
+	image->with_parity = with_parity;
 	image->bytes = calloc(1, FLIPS_DEVICE);
 	image->pool = malloc(POOL_SIZE);
 	for (i = 0; i < POOL_SIZE; i++)

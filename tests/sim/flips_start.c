@@ -15,10 +15,18 @@ struct replaying {
 	struct paxos_super super;
 	struct paxos_ring ring;
 	struct paxos_restore restore;
+	struct paxos_rebuild rebuild;
 };
 
 static u8 wrapped[PAXOS_REPLAY_WINDOW] __attribute__((aligned(8)));
 static u8 scratch[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
+static u64 rebuilt[PAXOS_BATCH_MAX / sizeof(u64)];
+
+static bool read_for_rebuild(void *bytes, u64 address, u8 *to)
+{
+	memcpy(to, (u8 *)bytes + address, PAXOS_BATCH_MAX);
+	return true;
+}
 
 static const u8 *window(const struct replaying *replaying)
 {
@@ -110,8 +118,8 @@ static bool restore_table(struct replaying *replaying)
 	static struct paxos_table table;
 	u64 address = le64_to_cpu(replaying->super.table_offset);
 	struct paxos_batch_view view;
-	bool whole = paxos_batch_parse(&replaying->ring, replaying->image->bytes + address,
-				       PAXOS_BATCH_MAX, address, scratch, &view);
+	bool whole = paxos_rebuild_parse(&replaying->rebuild, replaying->image->bytes + address,
+					 address, 0, 0, scratch, &view);
 
 	return paxos_restore_table(&replaying->restore, &replaying->super, whole ? &view : NULL,
 				   &table) &&
@@ -123,6 +131,7 @@ static bool scan(struct replaying *replaying)
 	enum paxos_replay_result result;
 	struct paxos_batch_view view;
 
+	replaying->restore.at.rebuild = &replaying->rebuild;
 	for (;;) {
 		result = paxos_replay_next(&replaying->restore.at, window(replaying), scratch, &view);
 		if (result != PAXOS_REPLAY_BATCH)
@@ -222,6 +231,10 @@ void start_on(struct image *image, struct start *start)
 	start->replica = new_replica(super);
 	start->delivered = le64_to_cpu(super->trim);
 	paxos_super_ring(super, &replaying.ring);
+	replaying.rebuild.ring = &replaying.ring;
+	replaying.rebuild.read = read_for_rebuild;
+	replaying.rebuild.source = image->bytes;
+	replaying.rebuild.sectors = (u8 *)rebuilt;
 	if (!paxos_restore_begin(&replaying.restore, start->replica, &replaying.ring, super) ||
 	    !restore_table(&replaying) || !scan(&replaying))
 		forget(&replaying);

@@ -7,7 +7,8 @@
  * Harm keeps to what the protocol promises to survive: of the voters of each
  * configuration in force, less than half are ever hit, so that of each chosen value
  * an intact copy is left.  A node must notice what was done to it, and must not see
- * more in it than there is: node->harmed says what it may come to.
+ * more in it than there is: node->harmed says what it may come to.  Damage within one block of a
+ * batch whose parity is in the next batch must cost nothing at all.
  */
 #include "sim.h"
 
@@ -221,14 +222,86 @@ static const struct laid *whom(struct node *node)
 	return &disk->laid[sim_below(node->sim, disk->laids)];
 }
 
-static void harm_journal(struct node *node, enum harm harm)
+static u32 contents_of(const struct laid *laid)
+{
+	return extent_of(laid).header * PAXOS_SECTOR_DATA + laid->payload;
+}
+
+static bool is_intact(const struct disk *disk, const struct laid *laid)
+{
+	return whole(disk, laid, 0, laid->bytes / PAXOS_SECTOR_SIZE);
+}
+
+/* Byte @at of the parity that batch @laid carries. */
+static u8 *parity_byte(const struct disk *disk, const struct laid *laid, u32 at)
+{
+	at += contents_of(laid);
+	return disk->image + sector_at(laid, at / PAXOS_SECTOR_DATA) + at % PAXOS_SECTOR_DATA;
+}
+
+/* Is @laid intact, and followed by a batch that has its parity and will survive a power cut? */
+static bool has_parity(const struct disk *disk, const struct laid *laid)
+{
+	const struct laid *next = laid + 1;
+	static struct paxos_parity parity;
+	struct paxos_batch_header header;
+	u32 i;
+
+	if (next == disk->laid + disk->laids || !is_intact(disk, laid) || !is_intact(disk, next) ||
+	    (disk->cached_bytes && disk->cached_address == next->address))
+		return false;
+	memcpy(&header, disk->image + next->address, sizeof(header));
+	if (le64_to_cpu(header.sequence) != next->sequence || !header.parity_covers)
+		return false;
+	paxos_parity_compute(&parity, disk->image + laid->address, contents_of(laid));
+	for (i = 0; i < paxos_parity_size(parity.covers); i++)
+		if (*parity_byte(disk, next, i) != ((u8 *)parity.row)[i])
+			return false;
+	return true;
+}
+
+/* Make the parity of @laid wrong, under valid stamps.  Rules 7 and 9 then apply to that batch. */
+static void falsify_parity(struct disk *disk, const struct laid *laid)
+{
+	const struct laid *next = laid + 1;
+	u32 i;
+
+	for (i = 0; i < paxos_parity_size(contents_of(laid)); i++)
+		*parity_byte(disk, next, i) ^= 0x5a;
+	for (i = 0; i < next->bytes / PAXOS_SECTOR_SIZE; i++)
+		paxos_sector_stamp((struct paxos_sector *)(disk->image + sector_at(next, i)),
+				   &disk->ring, next->sequence, sector_at(next, i));
+}
+
+/* Earlier damage to @laid may no longer be rebuilt, so count it in full. */
+static void count_earlier_damage(struct node *node, const struct laid *laid)
+{
+	struct extent extent = extent_of(laid);
+
+	if (!whole(&node->disk, laid, extent.header, extent.payload))
+		harmed(node, laid->others ? HARMED_FORGETS : HARMED_VALUES);
+	check_headers(node, laid, extent);
+}
+
+/* One block of @laid is zeroed, garbage or unreadable. */
+static void lose_block(struct node *node, const struct laid *laid)
 {
 	struct disk *disk = &node->disk;
-	const struct laid *laid;
+	u64 address = laid->address +
+		      sim_below(node->sim, laid->bytes / PAXOS_BLOCK_SIZE) * PAXOS_BLOCK_SIZE;
+	u32 kind = sim_below(node->sim, 3), i;
 
-	if (!disk->laids)
-		return;
-	laid = whom(node);
+	for (i = 0; i < PAXOS_BLOCK_SIZE; i++)
+		disk->image[address + i] = kind ? 0 : sim_random(node->sim);
+	for (i = 0; kind == 2 && i < PAXOS_BLOCK_SECTORS; i++)
+		paxos_sector_unreadable((struct paxos_sector *)(disk->image + address) + i);
+	disk->rotten[disk->rots++ % ROTS_MAX] = address;
+}
+
+static void harm_batch(struct node *node, const struct laid *laid, enum harm harm)
+{
+	struct disk *disk = &node->disk;
+
 	switch (harm) {
 	case HARM_VALUE:
 		harm_value(node, laid);
@@ -261,6 +334,41 @@ static void harm_journal(struct node *node, enum harm harm)
 	default:
 		break;
 	}
+}
+
+/* Does @harm only corrupt sectors of a batch, which one batch's parity can restore? */
+static bool is_rot(enum harm harm)
+{
+	return harm == HARM_VALUE || harm == HARM_HEADER || harm == HARM_HEADERS ||
+	       harm == HARM_STAMP || harm == HARM_UNREADABLE;
+}
+
+static void harm_journal(struct node *node, enum harm harm)
+{
+	struct disk *disk = &node->disk;
+	const struct laid *laid;
+	enum harmed before;
+	bool covered;
+
+	if (!disk->laids)
+		return;
+	laid = whom(node);
+	count_earlier_damage(node, laid);
+	if (laid > disk->laid)
+		count_earlier_damage(node, laid - 1);
+	covered = is_rot(harm) && has_parity(disk, laid);
+	/* Otherwise the repair from peers would hardly ever be needed. */
+	if (covered && sim_below(node->sim, 3)) {
+		falsify_parity(disk, laid);
+		covered = false;
+	}
+	before = node->harmed;
+	if (covered && (harm == HARM_UNREADABLE || sim_below(node->sim, 2)))
+		lose_block(node, laid);
+	else
+		harm_batch(node, laid, harm);
+	if (covered)
+		node->harmed = before;
 }
 
 /* ---- superblocks ---- */
@@ -456,9 +564,7 @@ static bool all_have_pinned(struct sim *sim, const struct node *node)
 /* What a running node finds when it reads old slots, and the next start anyway. */
 static bool may_wait(const struct node *node, enum harm harm)
 {
-	return node->state == NODE_UP && !node->failed &&
-	       (harm == HARM_VALUE || harm == HARM_HEADER || harm == HARM_HEADERS ||
-		harm == HARM_STAMP || harm == HARM_UNREADABLE);
+	return node->state == NODE_UP && !node->failed && is_rot(harm);
 }
 
 static void begin(struct sim *sim, struct node *node, enum harm harm)

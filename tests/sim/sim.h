@@ -407,6 +407,10 @@ struct flight {
 	u8 data[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
 };
 
+/* The first log formats whose modules acknowledge datagrams, and write parity. */
+#define FORMAT_ACKS	3u
+#define FORMAT_PARITY	4u
+
 #define ROTS_MAX	64u		/* of one disk, to be remembered */
 
 struct disk {
@@ -433,6 +437,7 @@ struct disk {
 	u32 stale;			/* copies that do not hold @super */
 	u64 next_sequence, address, used;
 	u32 previous_crc;
+	struct paxos_parity parity;	/* of the batch that was encoded last */
 	bool ended, error;		/* the write has, and nobody was told yet */
 };
 
@@ -449,6 +454,7 @@ void disk_exit(struct disk *disk);
 void disk_format(struct sim *sim, struct disk *disk, u16 node, u32 founders);
 void disk_blank(struct disk *disk, u64 address);
 void disk_touch(struct disk *disk, u64 address, u64 bytes);
+struct paxos_rebuild *disk_rebuild(struct disk *disk);
 const u8 *disk_window(struct disk *disk, u64 offset, u8 *wrapped);
 enum paxos_super_result disk_read_super(struct sim *sim, struct disk *disk);
 bool disk_commit(struct node *node);

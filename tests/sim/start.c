@@ -26,7 +26,7 @@ static void init_replica(struct node *node)
 		.seed = sim_random(sim),
 		.heartbeat_ms = node->heartbeat_ms,
 		.election_ms = node->election_ms,
-		.unacknowledged = node->format < PAXOS_LOG_FORMAT,
+		.unacknowledged = node->format < FORMAT_ACKS,
 		.priority = node->priority,
 	};
 
@@ -100,6 +100,7 @@ static enum paxos_replay_result scan(struct replaying *replaying)
 	struct paxos_batch_view view;
 	const u8 *window;
 
+	replaying->restore.at.rebuild = disk_rebuild(&node->disk);
 	for (;;) {
 		window = disk_window(&node->disk, replaying->restore.at.offset, wrapped);
 		result = paxos_replay_next(&replaying->restore.at, window, scratch, &view);
@@ -107,6 +108,10 @@ static enum paxos_replay_result scan(struct replaying *replaying)
 			return result;
 		if (!restore_batch(replaying, &view))
 			return PAXOS_REPLAY_DAMAGED;
+		if (paxos_rebuild_needs_write(&view))
+			memcpy(node->disk.image + view.address,
+			       replaying->restore.at.rebuild->sectors,
+			       view.sectors * PAXOS_SECTOR_SIZE);
 	}
 }
 
@@ -122,9 +127,29 @@ static bool read_table(struct replaying *replaying)
 
 	if (!super->trim)
 		return true;
-	whole = paxos_batch_parse(&node->disk.ring, disk_window(&node->disk, at, wrapped),
-				  PAXOS_BATCH_MAX, at, scratch, &view);
+	whole = paxos_rebuild_parse(disk_rebuild(&node->disk),
+				    disk_window(&node->disk, at, wrapped), at, 0, 0, scratch, &view);
 	return paxos_restore_table(&replaying->restore, super, whole ? &view : NULL, &table);
+}
+
+/* Parse the last batch again.  Returns its sectors. */
+static const u8 *read_last(struct replaying *replaying, struct paxos_batch_view *view)
+{
+	struct node *node = replaying->node;
+	const u8 *window = disk_window(&node->disk, replaying->last_address, wrapped);
+
+	if (!paxos_batch_parse(&node->disk.ring, window, PAXOS_BATCH_MAX,
+			       replaying->last_address, scratch, view))
+		sim_fail(node->sim, "replay: the last batch cannot be read again");
+	return window;
+}
+
+static void load_parity(struct replaying *replaying)
+{
+	struct paxos_batch_view view;
+	const u8 *sectors = read_last(replaying, &view);
+
+	paxos_parity_compute(&replaying->node->disk.parity, sectors, view.contents);
 }
 
 /* The last batch once more: what was read may have come from a cache. */
@@ -132,14 +157,11 @@ static void rewrite_last(struct replaying *replaying, bool with_table)
 {
 	struct node *node = replaying->node;
 	struct paxos_batch_view view;
-	const u8 *window = disk_window(&node->disk, replaying->last_address, wrapped);
 	struct paxos_record record;
 	struct paxos_hard_state vow;
 	u32 i;
 
-	if (!paxos_batch_parse(&node->disk.ring, window, PAXOS_BATCH_MAX,
-			       replaying->last_address, scratch, &view))
-		sim_fail(node->sim, "replay: the last batch cannot be read again");
+	read_last(replaying, &view);
 	for (i = 0; i < view.records; i++) {
 		if (!paxos_batch_record(&view, i, NULL, &record))
 			sim_fail(node->sim, "replay: the last batch reads otherwise now");
@@ -178,6 +200,7 @@ static void reset(struct node *node)
 	archive_forget(disk);
 	disk->used = 0;
 	disk->previous_crc = 0;
+	disk->parity.covers = 0;
 	disk->ended = false;
 	disk->error = false;
 	node->sim->fx.batch = node->batch;
@@ -296,6 +319,8 @@ static void settle(struct replaying *replaying)
 	if (replaying->restore.at.unreadable)
 		mend_tail(node, &replaying->restore.at);
 	paxos_batch_start(node->batch, disk->next_sequence);
+	if (replaying->any)
+		load_parity(replaying);
 	with_table = disk_table_lags(node);
 	if (replaying->any && (with_table || !paxos_ring_low(&disk->ring, disk->used))) {
 		rewrite_last(replaying, with_table);

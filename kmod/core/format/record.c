@@ -4,9 +4,10 @@
  *
  * A batch is collected as a list of records that reference the values' buffers, and is encoded
  * once, when it is written.  Each sector has a stamp (sector.c), so replay can distinguish a torn
- * write, which was never acknowledged and is dropped, from later corruption.  If the corruption
- * affects only values, they are reported as faulty (rule 9).  Any other corruption means that the
- * node has lost durable state (rule 7).
+ * write, which was never acknowledged and is dropped, from later corruption.  A corrupt batch is
+ * rebuilt from the next one if possible (parity.c).  Otherwise, if the corruption affects only
+ * values, they are reported as faulty (rule 9).  Any other corruption means that the node has lost
+ * durable state (rule 7).
  *
  * This file has no state and does no I/O.  The core appends records during a step or flush; disk/
  * encodes, reads and replays batches, and paxosctl reads them.  Each caller serializes access to
@@ -40,6 +41,7 @@ void paxos_batch_start(struct paxos_batch *batch, u64 sequence)
 	batch->self_contained = false;
 	batch->records = 0;
 	batch->bytes = 0;
+	batch->parity = NULL;
 }
 
 /*
@@ -67,14 +69,28 @@ void paxos_batch_drop(struct paxos_batch *batch)
 bool paxos_batch_has_room(const struct paxos_batch *batch, u32 records, u32 bytes)
 {
 	return batch->records + records <= PAXOS_BATCH_RECORDS_MAX &&
-	       batch_sectors(batch->records + records, batch->bytes + bytes) <=
+	       batch_sectors(batch->records + records, batch->bytes + bytes + PAXOS_PARITY_MAX) <=
 		       PAXOS_BATCH_SECTORS;
+}
+
+/*
+ * The header's @parity_covers for @batch.  paxos_batch_has_room() leaves room for the parity, but
+ * a full batch of an older module has none when startup writes its records again.
+ */
+static u32 parity_covers(const struct paxos_batch *batch)
+{
+	u32 covers = batch->parity ? batch->parity->covers : 0;
+
+	return batch_sectors(batch->records, batch->bytes + paxos_parity_size(covers)) <=
+		       PAXOS_BATCH_SECTORS ? covers : 0;
 }
 
 /* The number of bytes that paxos_batch_encode() would write. */
 u32 paxos_batch_size(const struct paxos_batch *batch)
 {
-	return batch_sectors(batch->records, batch->bytes) * PAXOS_SECTOR_SIZE;
+	u32 payload = batch->bytes + paxos_parity_size(parity_covers(batch));
+
+	return batch_sectors(batch->records, payload) * PAXOS_SECTOR_SIZE;
 }
 
 /*
@@ -259,7 +275,8 @@ u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 {
 	struct paxos_sector *sector = (struct paxos_sector *)out;
 	u32 hdr_sectors = header_sectors(batch->records);
-	u32 sectors = batch_sectors(batch->records, batch->bytes);
+	u32 covers = parity_covers(batch), bytes = batch->bytes + paxos_parity_size(covers);
+	u32 sectors = batch_sectors(batch->records, bytes);
 	struct stream tags = { .sector = sector }, payload = { .sector = sector + hdr_sectors };
 	struct paxos_batch_header header = {
 		.magic = cpu_to_le32(PAXOS_BATCH_MAGIC),
@@ -267,7 +284,8 @@ u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 		.address = cpu_to_le64(address),
 		.sectors = cpu_to_le32(sectors),
 		.header_sectors = cpu_to_le32(hdr_sectors),
-		.payload_bytes = cpu_to_le32(batch->bytes),
+		.payload_bytes = cpu_to_le32(bytes),
+		.parity_covers = cpu_to_le32(covers),
 		.previous_crc = cpu_to_le32(previous_crc),
 		.records = cpu_to_le16(batch->records),
 		.node = cpu_to_le16(ring->node),
@@ -283,12 +301,16 @@ u32 paxos_batch_encode(struct paxos_batch *batch, const struct paxos_ring *ring,
 	for (record = batch->record; record < end; record++)
 		put_tag(&tags, record, put_payload(&payload, record));
 	stream_end(&tags);
-	if (batch->bytes)
+	if (covers)
+		stream_put(&payload, batch->parity->row, paxos_parity_size(covers));
+	if (bytes)
 		stream_end(&payload);
 	*crc = header_crc(sector, batch->records);
 	((struct paxos_batch_header *)sector->data)->crc = cpu_to_le32(*crc);
-	seal_batch(sector, sectors, hdr_sectors, sectors_of(batch->bytes), ring, batch->sequence,
-		   address);
+	seal_batch(sector, sectors, hdr_sectors, sectors_of(bytes), ring, batch->sequence, address);
+	if (batch->parity)
+		paxos_parity_compute(batch->parity, out,
+				     hdr_sectors * PAXOS_SECTOR_DATA + batch->bytes);
 	paxos_batch_drop(batch);
 	return sectors * PAXOS_SECTOR_SIZE;
 }
@@ -343,6 +365,7 @@ static bool header_plausible(const struct paxos_batch_header *header,
 	       le64_to_cpu(header->sequence) == sequence &&
 	       le64_to_cpu(header->address) == address && records <= PAXOS_BATCH_RECORDS_MAX &&
 	       payload <= PAXOS_BATCH_MAX &&
+	       paxos_parity_size(le32_to_cpu(header->parity_covers)) <= payload &&
 	       le32_to_cpu(header->header_sectors) == header_sectors(records) &&
 	       le32_to_cpu(header->sectors) == batch_sectors(records, payload) &&
 	       le32_to_cpu(header->sectors) <= PAXOS_BATCH_SECTORS &&
@@ -372,6 +395,14 @@ static bool header_at(const struct paxos_ring *ring, const struct paxos_sector *
 		return false;
 	header->crc = cpu_to_le32(crc);
 	return true;
+}
+
+/* The size of the contents of the batch with the plausible @header. */
+static u32 contents_of(const struct paxos_batch_header *header)
+{
+	return le32_to_cpu(header->header_sectors) * PAXOS_SECTOR_DATA +
+	       le32_to_cpu(header->payload_bytes) -
+	       paxos_parity_size(le32_to_cpu(header->parity_covers));
 }
 
 /*
@@ -425,6 +456,70 @@ static u64 stamped_sequence(const struct paxos_ring *ring, const struct paxos_se
 }
 
 /*
+ * Returns the length in sectors of batch @sequence at @address, from its first sector alone; the
+ * stamp's CRC covers the header fields there.  Returns 0 if that sector is missing or inconsistent.
+ */
+static u32 stamped_sectors(const struct paxos_ring *ring, const struct paxos_sector *sector,
+			   u64 sequence, u64 address)
+{
+	struct paxos_batch_header header;
+
+	if (paxos_sector_check(sector, ring, sequence, address) != PAXOS_STAMP_OURS)
+		return 0;
+	memcpy(&header, sector->data, sizeof(header));
+	if (!header_plausible(&header, ring, sequence, address))
+		return 0;
+	return le32_to_cpu(header.sectors);
+}
+
+/*
+ * Returns the size in bytes of the damaged batch in the PAXOS_BATCH_MAX bytes at @sectors.
+ * @sequence is 0 if unknown.  One lost block takes both the first sector and the second header copy
+ * only if it is the whole batch.
+ */
+u32 paxos_batch_span(const struct paxos_ring *ring, const u8 *sectors, u64 address, u64 sequence,
+		     u8 *scratch)
+{
+	const struct paxos_sector *sector = (const struct paxos_sector *)sectors;
+	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
+	u32 count;
+
+	if (!sequence)
+		sequence = stamped_sequence(ring, sector, PAXOS_BATCH_SECTORS, address);
+	count = stamped_sectors(ring, sector, sequence, address);
+	if (!count && find_header(ring, sector, PAXOS_BATCH_SECTORS, sequence, address, scratch))
+		count = le32_to_cpu(header->sectors);
+	return (count ?: PAXOS_BLOCK_SECTORS) * PAXOS_SECTOR_SIZE;
+}
+
+/*
+ * Complete the batch at @sectors from its contents: put in the parity @carried, if that is known,
+ * and then the padding, the second header copy and all stamps.  Returns false if the first header
+ * copy is not intact.
+ */
+bool paxos_batch_reseal(const struct paxos_ring *ring, u8 *sectors, u64 address, u64 sequence,
+			const struct paxos_parity *carried, u8 *scratch)
+{
+	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
+	struct paxos_sector *sector = (struct paxos_sector *)sectors;
+	struct stream rest;
+	u32 covers;
+
+	if (!header_at(ring, sector, PAXOS_BATCH_SECTORS, sequence, address, scratch))
+		return false;
+	covers = le32_to_cpu(header->parity_covers);
+	if (!covers || covers == carried->covers) {
+		rest.sector = sector + contents_of(header) / PAXOS_SECTOR_DATA;
+		rest.at = contents_of(header) % PAXOS_SECTOR_DATA;
+		stream_put(&rest, carried->row, paxos_parity_size(covers));
+		stream_end(&rest);
+	}
+	seal_batch(sector, le32_to_cpu(header->sectors), le32_to_cpu(header->header_sectors),
+		   sectors_of(le32_to_cpu(header->payload_bytes)), ring, sequence, address);
+	return true;
+}
+
+/*
  * True if the stamps show that the whole batch was written.  A corrupt, unreadable or misdirected
  * sector counts as written, and the last two kinds are noted in @view.  A valid stamp of another
  * batch means that the sector was never written or has been lost.
@@ -438,6 +533,7 @@ static bool all_written(const struct paxos_ring *ring, const struct paxos_sector
 		switch (paxos_sector_check(&sector[i], ring, view->sequence,
 					   view->address + i * PAXOS_SECTOR_SIZE)) {
 		case PAXOS_STAMP_OURS:
+			continue;
 		case PAXOS_STAMP_INVALID:
 			break;
 		case PAXOS_STAMP_UNREADABLE:
@@ -451,6 +547,7 @@ static bool all_written(const struct paxos_ring *ring, const struct paxos_sector
 		case PAXOS_STAMP_LATER:
 			return false;
 		}
+		view->bad_sectors++;
 	}
 	return true;
 }
@@ -569,6 +666,7 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 		.address = address,
 		.sectors = le32_to_cpu(header->sectors),
 		.crc = le32_to_cpu(header->crc),
+		.previous_crc = le32_to_cpu(header->previous_crc),
 		.records = le16_to_cpu(header->records),
 		.hard_state = {
 			.promised = le64_to_cpu(header->promised),
@@ -577,6 +675,8 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 			.incarnation = le64_to_cpu(header->incarnation),
 		},
 		.tags = header->tag,
+		.parity_covers = le32_to_cpu(header->parity_covers),
+		.contents = contents_of(header),
 	};
 	if (!all_written(ring, sector, view))
 		return false;
@@ -584,6 +684,7 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 	view->payload = payload;
 	view->payload_bytes = le32_to_cpu(header->payload_bytes);
 	gather_data(payload, sector + le32_to_cpu(header->header_sectors), view->payload_bytes);
+	view->payload_bytes -= paxos_parity_size(view->parity_covers);
 	return check_payload(view);
 }
 
@@ -727,23 +828,6 @@ static enum paxos_replay_result report_damage(struct paxos_replay *replay, const
 }
 
 /*
- * Returns the length in sectors of the expected batch, from its first sector alone; the stamp's CRC
- * covers the header fields there.  Returns 0 if that sector is missing or inconsistent.
- */
-static u32 next_batch_sectors(const struct paxos_replay *replay, const struct paxos_sector *sector)
-{
-	struct paxos_batch_header header;
-
-	if (paxos_sector_check(sector, replay->ring, replay->sequence, replay->offset) !=
-	    PAXOS_STAMP_OURS)
-		return 0;
-	memcpy(&header, sector->data, sizeof(header));
-	if (!header_plausible(&header, replay->ring, replay->sequence, replay->offset))
-		return 0;
-	return le32_to_cpu(header.sectors);
-}
-
-/*
  * The next batch, N+1, could not be parsed.  Decide whether this is the end of the journal, a torn
  * write or damage; see the table under "Starting" in disk/README.md.
  *
@@ -759,7 +843,7 @@ static u32 next_batch_sectors(const struct paxos_replay *replay, const struct pa
 static enum paxos_replay_result classify_tail(struct paxos_replay *replay, const u8 *window)
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)window;
-	u32 sectors = next_batch_sectors(replay, sector);
+	u32 sectors = stamped_sectors(replay->ring, sector, replay->sequence, replay->offset);
 	u32 ours = 0, older = 0, bad = 0, later = 0, i;
 	enum paxos_stamp stamp;
 	bool start_unreadable = false;
@@ -810,6 +894,31 @@ static enum paxos_replay_result classify_tail(struct paxos_replay *replay, const
 	return PAXOS_REPLAY_TORN;
 }
 
+/* Parse the expected batch at the start of @window, and rebuild it if it is damaged. */
+static enum paxos_replay_result parse_next(struct paxos_replay *replay, const u8 *window,
+					   u8 *scratch, struct paxos_batch_view *view)
+{
+	bool parsed = paxos_batch_parse(replay->ring, window, PAXOS_BATCH_MAX, replay->offset,
+					scratch, view) && view->sequence == replay->sequence;
+	enum paxos_replay_result result = PAXOS_REPLAY_BATCH;
+	bool unreadable = replay->unreadable;
+
+	if (parsed && !view->bad_sectors)
+		return result;
+	if (!parsed)
+		result = classify_tail(replay, window);
+	if (!replay->rebuild || result == PAXOS_REPLAY_END || result == PAXOS_REPLAY_TORN)
+		return result;
+	if (paxos_rebuild_parse(replay->rebuild, window, replay->offset, replay->sequence,
+				replay->previous, scratch, view) && view->rebuilt) {
+		replay->unreadable = unreadable;
+		replay->damage = NULL;
+		return PAXOS_REPLAY_BATCH;
+	}
+	replay->unreadable |= replay->rebuild->unreadable;
+	return result;
+}
+
 /**
  * paxos_replay_next() - read the next batch of the journal
  * @replay: the replay position; advanced if the result is PAXOS_REPLAY_BATCH
@@ -826,13 +935,11 @@ static enum paxos_replay_result classify_tail(struct paxos_replay *replay, const
 enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8 *window,
 					   u8 *scratch, struct paxos_batch_view *view)
 {
-	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
+	enum paxos_replay_result result = parse_next(replay, window, scratch, view);
 
-	if (!paxos_batch_parse(replay->ring, window, PAXOS_BATCH_MAX, replay->offset, scratch,
-			       view) ||
-	    view->sequence != replay->sequence)
-		return classify_tail(replay, window);
-	if (!replay->first && le32_to_cpu(header->previous_crc) != replay->previous_crc)
+	if (result != PAXOS_REPLAY_BATCH)
+		return result;
+	if (!replay->first && view->previous_crc != replay->previous_crc)
 		return report_damage(replay, "a batch does not follow the one before it");
 	replay->unreadable |= view->unreadable;
 	view->trim = replay->trim;
@@ -843,6 +950,7 @@ enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8
 		return report_damage(replay, view->damage);
 	replay->first = false;
 	replay->sequence++;
+	replay->previous = view->address;
 	replay->previous_crc = view->crc;
 	replay->misdirected = port_max(replay->misdirected, view->misdirected);
 	replay->offset = paxos_ring_place(replay->ring,

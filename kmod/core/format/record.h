@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The journal's records, batches and sector stamps, the ring's space thresholds, and replay. */
+/* The journal's records, batches, parity and stamps, the ring's space thresholds, and replay. */
 #ifndef _PAXOS_CORE_RECORD_H
 #define _PAXOS_CORE_RECORD_H
 
@@ -16,9 +16,9 @@
 
 /*
  * New proposals stop this many bytes before the reserve is reached, so that the undecided slots
- * still fit on every node.
+ * still fit on every node: a window of 4 KiB values takes up to three blocks per slot.
  */
-#define PAXOS_RING_MARGIN	(2u << 20)
+#define PAXOS_RING_MARGIN	(3u << 20)
 
 /*
  * With less free space than this, a node stops promising and accepting, so that the table for a
@@ -60,6 +60,18 @@ struct paxos_hard_state {
 	u64 incarnation;
 };
 
+/* The parity of one batch, which the next batch carries (include/paxos/disk.h). */
+struct paxos_parity {
+	u32 covers;			/* size of that batch's contents, bytes; 0: no parity */
+	u64 row[PAXOS_BLOCK_SECTORS][PAXOS_SECTOR_DATA / sizeof(u64)];
+};
+
+/* The size of the parity for contents of @covers bytes. */
+static inline u32 paxos_parity_size(u32 covers)
+{
+	return port_min(covers, PAXOS_PARITY_MAX);
+}
+
 /* A batch that is being filled with records. */
 struct paxos_batch {
 	u64 sequence;			/* the LSN of all its records */
@@ -67,6 +79,11 @@ struct paxos_batch {
 	bool self_contained;		/* has a table, and replay needs no earlier batch */
 	u32 records;
 	u32 bytes;			/* total payload of the records */
+	/*
+	 * The previous batch's parity, which the writer sets just before it encodes this batch;
+	 * NULL: write none.  Encoding replaces its value with the parity of this batch.
+	 */
+	struct paxos_parity *parity;
 	struct paxos_record record[PAXOS_BATCH_RECORDS_MAX];
 };
 
@@ -105,8 +122,11 @@ struct paxos_batch_view {
 	u64 address;
 	u32 sectors;
 	u32 crc;			/* header CRC, which the next batch's header repeats */
+	u32 previous_crc;		/* header CRC of the previous batch */
 	u32 records;
 	struct paxos_hard_state hard_state;
+	bool rebuilt;			/* it was damaged, and has been rebuilt from parity */
+	u32 bad_sectors;		/* number of sectors without the batch's stamp */
 	u32 unreadable;			/* number of sectors that could not be read */
 	u32 faulty;			/* number of records that lack only their value */
 	const char *damage;		/* description of any other loss (rule 7); NULL: none */
@@ -115,7 +135,21 @@ struct paxos_batch_view {
 	u64 lost[PAXOS_BATCH_RECORDS_MAX / 64];	/* bitmap of records with a corrupt payload */
 	const struct paxos_record_tag *tags;
 	const u8 *payload;
-	u32 payload_bytes;
+	u32 payload_bytes;		/* excluding the parity, which follows */
+	u32 parity_covers;		/* as in the header */
+	u32 contents;			/* bytes that the next batch's parity covers */
+};
+
+/* Access to the device, and memory, for rebuilding a batch.  The caller sets the first four. */
+struct paxos_rebuild {
+	const struct paxos_ring *ring;
+	/* Read PAXOS_BATCH_MAX bytes, marking unreadable sectors.  False: the device has failed. */
+	bool (*read)(void *source, u64 address, u8 *to);
+	void *source;
+	u8 *sectors;			/* PAXOS_BATCH_MAX bytes, suitable for @read */
+	bool unreadable;		/* the last attempt may have failed because a read did */
+	struct paxos_parity parity;	/* of the damaged batch */
+	struct paxos_parity carried;	/* of the batch before it */
 };
 
 enum paxos_replay_result {
@@ -132,6 +166,8 @@ struct paxos_replay {
 	u64 sequence;			/* sequence number of the next batch */
 	u64 offset;			/* device offset of the next batch */
 	u64 start;			/* device offset of the first batch */
+	u64 previous;			/* device offset of the previous batch; 0: none */
+	struct paxos_rebuild *rebuild;	/* set by the caller; NULL: rebuild nothing */
 	u32 previous_crc;		/* header CRC of the previous batch; 0: unknown */
 	bool first;			/* no batch has been read yet */
 	u64 trim;			/* slot of the table that was loaded first; 0: none */
@@ -180,9 +216,20 @@ enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8
 					   u8 *scratch, struct paxos_batch_view *view);
 bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 length, u64 address,
 		       u8 *scratch, struct paxos_batch_view *view);
+u32 paxos_batch_span(const struct paxos_ring *ring, const u8 *sectors, u64 address, u64 sequence,
+		     u8 *scratch);
+bool paxos_batch_reseal(const struct paxos_ring *ring, u8 *sectors, u64 address, u64 sequence,
+			const struct paxos_parity *carried, u8 *scratch);
 enum paxos_read paxos_batch_record(const struct paxos_batch_view *view, u32 index,
 				   struct paxos_buf *buf, struct paxos_record *record);
 enum paxos_read paxos_batch_entry(const struct paxos_batch_view *view, u64 slot,
 				  struct paxos_record *record);
+
+void paxos_parity_compute(struct paxos_parity *parity, const u8 *sectors, u32 contents);
+bool paxos_rebuild_batch(struct paxos_rebuild *rebuild, u64 address, u64 sequence, u64 previous,
+			 u8 *scratch, struct paxos_batch_view *view);
+bool paxos_rebuild_parse(struct paxos_rebuild *rebuild, const u8 *sectors, u64 address,
+			 u64 sequence, u64 previous, u8 *scratch, struct paxos_batch_view *view);
+bool paxos_rebuild_needs_write(const struct paxos_batch_view *view);
 
 #endif /* _PAXOS_CORE_RECORD_H */

@@ -176,7 +176,7 @@ enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_S
 	if (invalid >= 2)
 		return PAXOS_SUPER_DAMAGED;
 	if (le32_to_cpu(copy[best].version) - PAXOS_DISK_VERSION > PAXOS_LOG_FORMAT -
-	    PAXOS_DISK_VERSION)
+	    PAXOS_DISK_VERSION || le32_to_cpu(copy[best].batch_max) > PAXOS_BATCH_MAX)
 		return PAXOS_SUPER_VERSION;
 	if (!super_fields_valid(&copy[best]))
 		return PAXOS_SUPER_INCONSISTENT;

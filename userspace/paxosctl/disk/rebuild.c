@@ -26,6 +26,7 @@ struct writer {
 	struct paxos_hard_state hard_state;
 	uint64_t offset;		/* of the next batch */
 	u32 crc;			/* of the previous batch */
+	struct paxos_parity parity;	/* of the previous batch */
 	struct paxos_batch batch;
 	u8 values[PAXOS_BATCH_MAX];	/* the payloads of @batch */
 	u8 table[PAXOS_TABLE_SIZE_MAX];
@@ -52,6 +53,7 @@ static int write_batch(struct writer *writer)
 
 	writer->offset += length;
 	paxos_batch_start(&writer->batch, writer->batch.sequence + 1);
+	writer->batch.parity = &writer->parity;
 	if (error)
 		return write_failed(writer, error);
 	/* The node must be able to elect itself. */
@@ -140,6 +142,7 @@ static int write_disk(struct writer *writer, uint64_t size)
 	};
 	writer->offset = PAXOS_RING_OFFSET;
 	paxos_batch_start(&writer->batch, 1);
+	writer->batch.parity = &writer->parity;
 	code = merge_run(merge, &writer->sink) ?:
 	       append(writer, PAXOS_RECORD_CHOSEN, merge->last, 0, (struct paxos_entry) { 0 }) ?:
 	       write_batch(writer);

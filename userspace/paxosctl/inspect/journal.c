@@ -22,6 +22,7 @@ struct reading {
 	struct paxos_effects *fx;
 	struct paxos_table *table;	/* room to read one */
 	u8 *scratch;			/* PAXOS_BATCH_MAX */
+	struct paxos_rebuild rebuild;
 	u8 *window;			/* WINDOW_BYTES of the ring */
 	uint64_t window_base;		/* device offset of its first byte */
 	size_t window_filled;		/* bytes */
@@ -30,36 +31,6 @@ struct reading {
 static void *zeroed(size_t size)
 {
 	return must(calloc(1, size));
-}
-
-static void begin_reading(struct reading *reading, struct inspection *seen,
-			  inspect_record_fn *show)
-{
-	*reading = (struct reading) {
-		.seen = seen,
-		.show = show,
-		.replica = zeroed(paxos_replica_size()),
-		.fx = zeroed(sizeof(*reading->fx)),
-		.table = zeroed(sizeof(*reading->table)),
-		.scratch = zeroed(PAXOS_BATCH_MAX),
-		.window = image_buffer(WINDOW_BYTES),
-	};
-	reading->fx->arena = zeroed(PAXOS_ARENA_SIZE);
-	reading->fx->batch = zeroed(sizeof(*reading->fx->batch));
-	paxos_batch_start(reading->fx->batch, 0);
-}
-
-static void end_reading(struct reading *reading)
-{
-	paxos_batch_drop(reading->fx->batch);
-	paxos_replica_exit(reading->replica);
-	free(reading->fx->batch);
-	free(reading->fx->arena);
-	free(reading->window);
-	free(reading->scratch);
-	free(reading->table);
-	free(reading->fx);
-	free(reading->replica);
 }
 
 /*
@@ -79,6 +50,48 @@ static int read_blocks(const struct image *image, uint64_t offset, u8 *to, size_
 			paxos_sector_unreadable((struct paxos_sector *)(to + at + i));
 	}
 	return bad == bytes ? error : 0;
+}
+
+static bool read_for_rebuild(void *image, u64 address, u8 *to)
+{
+	return !read_blocks(image, address, to, PAXOS_BATCH_MAX);
+}
+
+static void begin_reading(struct reading *reading, struct inspection *seen,
+			  inspect_record_fn *show)
+{
+	*reading = (struct reading) {
+		.seen = seen,
+		.show = show,
+		.replica = zeroed(paxos_replica_size()),
+		.fx = zeroed(sizeof(*reading->fx)),
+		.table = zeroed(sizeof(*reading->table)),
+		.scratch = zeroed(PAXOS_BATCH_MAX),
+		.window = image_buffer(WINDOW_BYTES),
+		.rebuild = {
+			.ring = &seen->ring,
+			.read = read_for_rebuild,
+			.source = &seen->image,
+			.sectors = image_buffer(PAXOS_BATCH_MAX),
+		},
+	};
+	reading->fx->arena = zeroed(PAXOS_ARENA_SIZE);
+	reading->fx->batch = zeroed(sizeof(*reading->fx->batch));
+	paxos_batch_start(reading->fx->batch, 0);
+}
+
+static void end_reading(struct reading *reading)
+{
+	paxos_batch_drop(reading->fx->batch);
+	paxos_replica_exit(reading->replica);
+	free(reading->fx->batch);
+	free(reading->fx->arena);
+	free(reading->rebuild.sectors);
+	free(reading->window);
+	free(reading->scratch);
+	free(reading->table);
+	free(reading->fx);
+	free(reading->replica);
 }
 
 /* Read @bytes of the ring from device offset @offset on; they may wrap. */
@@ -144,9 +157,10 @@ static void note_sectors(struct inspection *seen, const struct paxos_batch_view 
 		/* The place is named by who goes over the ring. */
 		if (stamp == PAXOS_STAMP_UNREADABLE)
 			continue;
-		inspect_damage(seen, address, PAXOS_SECTOR_SIZE, view->sequence, "%s: %s",
+		inspect_damage(seen, address, PAXOS_SECTOR_SIZE, view->sequence, "%s: %s%s",
 			       part_of(view, i), stamp == PAXOS_STAMP_ELSEWHERE ?
-			       "misdirected write" : "no valid stamp");
+			       "misdirected write" : "no valid stamp",
+			       view->rebuilt ? "; can be rebuilt from parity" : "");
 	}
 	if (!bad && view->faulty)
 		inspect_damage(seen, view->address, (uint64_t)view->sectors * PAXOS_SECTOR_SIZE,
@@ -293,14 +307,14 @@ static bool restore_table(struct reading *reading)
 		unreadable(reading, address, error);
 		return false;
 	}
-	whole = paxos_batch_parse(&reading->seen->ring, reading->window, PAXOS_BATCH_MAX,
-				  address, reading->scratch, &view);
+	whole = paxos_rebuild_parse(&reading->rebuild, reading->window, address, 0, 0,
+				    reading->scratch, &view);
 	if (paxos_restore_table(&reading->restore, super, whole ? &view : NULL, reading->table)) {
 		deliver(reading);
 		return true;
 	}
-	reading->restore.at.unreadable = paxos_sectors_unreadable(reading->window,
-								  PAXOS_BATCH_MAX);
+	reading->restore.at.unreadable = reading->rebuild.unreadable ||
+					 paxos_sectors_unreadable(reading->window, PAXOS_BATCH_MAX);
 	forget(reading, address, 0);
 	return false;
 }
@@ -335,6 +349,7 @@ static bool scan(struct reading *reading)
 	const u8 *at;
 	int error;
 
+	replay->rebuild = &reading->rebuild;
 	for (;;) {
 		offset = replay->offset;
 		error = read_next(reading, &seen->tail, &at, &view);
