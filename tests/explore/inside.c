@@ -74,8 +74,11 @@ void inside_feed(struct paxos_replica *r, void (*flush)(void))
 	r->feeds.active = r->other_members;
 	r->feeds.following = r->other_members;
 	flush();
-	for (u32 i = 0; i < NODES; i++)
+	for (u32 i = 0; i < NODES; i++) {
 		r->peer[i].commit = commit[i];
+		/* A relay would keep its feed open.  A later request stands for what it sends. */
+		paxos_feed_end(r, i);
+	}
 }
 
 /* Every peer has reported a commit index of at least @slot. */
