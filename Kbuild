@@ -36,7 +36,7 @@ paxos-y += $(addprefix kmod/core/consensus/, \
 	pending.o prepare.o propose.o repair.o)
 paxos-y += $(addprefix kmod/core/leader/, \
 	barrier.o basic.o election.o heartbeat.o latency.o role.o space.o succession.o \
-	transfer.o)
+	survey.o transfer.o)
 paxos-y += $(addprefix kmod/core/snapshot/, \
 	install.o renew.o trim.o)
 paxos-y += $(addprefix kmod/core/membership/, \

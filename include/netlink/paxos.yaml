@@ -621,6 +621,30 @@ definitions:
         doc: >-
           this node's journal is full or almost full because the lowest claim
           prevents automatic trimming
+      -
+        name: bad-link
+        doc: >-
+          a faulty link of the leader delays or blocks this node's requests
+  -
+    type: enum
+    name: link-fault
+    enum-name: paxos-link-fault
+    name-prefix: paxos-link-
+    doc: what is wrong with the link between two voters
+    value-start: 1
+    entries:
+      -
+        name: loss
+        doc: it loses many datagrams
+      -
+        name: delay
+        doc: a round trip takes more than a quarter of the election timeout
+      -
+        name: bandwidth
+        doc: it has little bandwidth
+      -
+        name: size-limit
+        doc: it carries small datagrams, but none of 1232 bytes
 
 attribute-sets:
   -
@@ -1246,6 +1270,17 @@ attribute-sets:
         doc: >-
           The name under which that module has pinned the group, at most
           PAXOS_NAME_MAX bytes; absent until it has
+      -
+        name: bad-link
+        type: u16
+        doc: >-
+          The voter at the other end of this node's worst faulty link; absent:
+          it has none
+      -
+        name: link-fault
+        type: u8
+        enum: link-fault
+        doc: The fault of that link; only with BAD_LINK
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1539,6 +1574,15 @@ attribute-sets:
         type: u8
         doc: >-
           The same for the second address
+      -
+        name: bad-link
+        type: u16
+        doc: As in STATUS
+      -
+        name: link-fault
+        type: u8
+        enum: link-fault
+        doc: As in STATUS
   -
     name: event
     name-prefix: paxos-event-a-

@@ -265,6 +265,40 @@ static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v
 	return PAXOS_REASON_LEADER_UNREACHABLE;
 }
 
+static u16 explain_link(struct paxos_view *v, u16 from, const char *to, u8 fault)
+{
+	static const char * const does[] = {
+		[PAXOS_LINK_LOSS] = "loses many datagrams",
+		[PAXOS_LINK_DELAY] = "has a long delay",
+		[PAXOS_LINK_BANDWIDTH] = "has little bandwidth",
+		[PAXOS_LINK_SIZE_LIMIT] = "drops large datagrams",
+	};
+
+	append(v, "the link between the leader, node %u, and %s %s", from, to,
+	       fault < ARRAY_SIZE(does) ? does[fault] : "is faulty");
+	return PAXOS_REASON_BAD_LINK;
+}
+
+/* A leader is known, but this node's requests make little or no progress through it. */
+static u16 explain_unfit_leader(const struct paxos_replica *r, struct paxos_view *v)
+{
+	int leader = paxos_leader(r);
+	u8 fault;
+
+	if (leader < 0)
+		return 0;
+	fault = paxos_survey_reach(r, leader).fault;
+	if (fault == PAXOS_LINK_SIZE_LIMIT || (fault && paxos_latency_outpaced(r, leader)))
+		return explain_link(v, v->leader, "the other voters", fault);
+	if (paxos_survey_link(r, leader).fault == PAXOS_LINK_SIZE_LIMIT)
+		return explain_link(v, v->leader, "this node", PAXOS_LINK_SIZE_LIMIT);
+	if (!r->peer[leader].summary.stalled)
+		return 0;
+	append(v, "the leader, node %u, cannot get its proposals chosen: see its status",
+	       v->leader);
+	return PAXOS_REASON_SLOT_STALLED;
+}
+
 /* Fill in the reason; the rest of @v is complete.  The most specific reason wins. */
 void paxos_reason_view(const struct paxos_replica *r, struct paxos_view *v)
 {
@@ -276,5 +310,5 @@ void paxos_reason_view(const struct paxos_replica *r, struct paxos_view *v)
 		v->reason_code = explain_stopped(r, v) ?: explain_refused(r, v) ?:
 				 explain_unconfirmed(r, v) ?: explain_corrupt(r, v) ?:
 				 explain_no_quorum(r, v) ?: explain_group_full(r, v) ?:
-				 explain_no_leader(r, v);
+				 explain_no_leader(r, v) ?: explain_unfit_leader(r, v);
 }

@@ -389,6 +389,12 @@ static void on_message(struct paxos_replica *r, const struct paxos_hdr *hdr,
 	case PAXOS_TABLE:
 		paxos_on_table(r, m, from, fx);
 		break;
+	case PAXOS_SURVEY:
+		paxos_on_survey(r, m, from, fx);
+		break;
+	case PAXOS_SURVEY_ACK:
+		paxos_on_survey_ack(r, m, from);
+		break;
 	}
 }
 
@@ -398,6 +404,7 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	if (r->failed)
 		return;
 	paxos_hello_tick(r);
+	paxos_survey_tick(r);
 	paxos_latency_tick(r);
 	paxos_election_tick(r, fx);
 	paxos_succession_tick(r, fx);
@@ -646,6 +653,7 @@ static void flush_slow_path(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_install_flush(r, fx);
 	paxos_trim_flush(r, fx);
 	paxos_hello_flush(r, fx);
+	paxos_survey_flush(r, fx);
 	/* These functions may have stopped early because @fx was full, so run them again. */
 	r->slow_path |= paxos_effects_pending(fx);
 }

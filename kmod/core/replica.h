@@ -18,6 +18,7 @@
 #define _PAXOS_CORE_REPLICA_H
 
 #include "effects.h"
+#include "format/summary.h"
 
 struct paxos_channel_message;
 struct paxos_paths;
@@ -100,6 +101,7 @@ struct paxos_peer_view {
 	u8 log_format;			/* newest log format it supports; 0: not heard from */
 	u8 priority;			/* its leader priority */
 	bool slow;			/* its disk is slow, or was when it recently led */
+	struct paxos_bad_link bad_link;	/* the worst link that it reports */
 	bool accepted;			/* it is known to have accepted slot paxos_view.open */
 	bool one_way;			/* it reports that it receives nothing from this node */
 	bool heard;			/* it was heard from, so @heard_us is valid */
@@ -123,6 +125,7 @@ enum paxos_cause {
 	PAXOS_CAUSE_FULL,		/* the leader's journal is full */
 	PAXOS_CAUSE_SLOW,		/* the leader's disk is slow */
 	PAXOS_CAUSE_PRIORITY,		/* another voter has a higher priority */
+	PAXOS_CAUSE_LINKS,		/* the leader's links are faulty */
 };
 
 /* A leadership transfer that the leader attempted without being asked. */
@@ -161,6 +164,7 @@ struct paxos_view {
 	bool can_vote;			/* this node is a voter and is able to vote */
 	bool safe_to_stop;		/* the other voters that are able to vote are a majority */
 	bool slow;			/* this node's disk is slow, or was when it recently led */
+	struct paxos_bad_link bad_link;	/* this node's worst link */
 	bool pinned;			/* this node leads on request, regardless of priorities */
 	bool may_stop;			/* paxos_replica_prepare_stop() has finished */
 	struct paxos_handover handover;	/* this node's latest attempt */

@@ -3,7 +3,7 @@
  * The view: a copy of the replica's status, for reporting.
  *
  * The caller builds it between steps.  This file only reads the replica.  state/health.c,
- * leader/succession.c, membership/identity.c and reason.c each fill in their own fields.
+ * leader/, membership/identity.c and reason.c each fill in their own fields.
  */
 #include "../../include/paxos/version.h"
 #include "state/state.h"
@@ -178,6 +178,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 	v->state = replica_state(r, v);
 	paxos_health_view(r, v);
 	paxos_succession_view(r, v);
+	paxos_survey_view(r, v);
 	paxos_identity_view(r, &v->lineage);
 	paxos_reason_view(r, v);
 }

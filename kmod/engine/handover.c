@@ -51,6 +51,7 @@ static void log_handover(struct paxos_group *group, const struct paxos_handover 
 		[PAXOS_CAUSE_FULL] = "this node's journal is full",
 		[PAXOS_CAUSE_SLOW] = "this node's disk is much slower than the others",
 		[PAXOS_CAUSE_PRIORITY] = "that node has a higher priority",
+		[PAXOS_CAUSE_LINKS] = "this node's links are much worse than the others",
 	};
 
 	if (handover->number == group->leadership.logged)

@@ -181,6 +181,9 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 	    (peer->log_format && nla_put_u8(skb, PAXOS_PEER_A_LOG_FORMAT_MAX, peer->log_format)) ||
 	    (peer->version && nla_put_u8(skb, PAXOS_PEER_A_PRIORITY, peer->priority)) ||
 	    nla_put_u8(skb, PAXOS_PEER_A_SLOW_DISK, peer->slow) ||
+	    (peer->bad_link.fault &&
+	     (nla_put_u16(skb, PAXOS_PEER_A_BAD_LINK, peer->bad_link.to) ||
+	      nla_put_u8(skb, PAXOS_PEER_A_LINK_FAULT, peer->bad_link.fault))) ||
 	    nla_put_u32(skb, PAXOS_PEER_A_RTT_US, peer->rtt_us) ||
 	    nla_put_u8(skb, PAXOS_PEER_A_FULL, peer->full) ||
 	    (peer->heard && nla_put_u16(skb, PAXOS_PEER_A_USED, peer->used)) ||
@@ -304,6 +307,9 @@ static bool put_view(struct sk_buff *skb, const struct snapshot *snap)
 	       nla_put_u8(skb, PAXOS_STATUS_A_CAN_VOTE, view->can_vote) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_PINNED, view->pinned) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_SLOW_DISK, view->slow) ||
+	       (view->bad_link.fault &&
+		(nla_put_u16(skb, PAXOS_STATUS_A_BAD_LINK, view->bad_link.to) ||
+		 nla_put_u8(skb, PAXOS_STATUS_A_LINK_FAULT, view->bad_link.fault))) ||
 	       (view->log_format && nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT, view->log_format)) ||
 	       (view->leader && nla_put_u16(skb, PAXOS_STATUS_A_LEADER, view->leader)) ||
 	       put_u64(skb, PAXOS_STATUS_A_BALLOT, view->ballot) ||

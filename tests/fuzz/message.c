@@ -25,6 +25,7 @@ static bool write_item(struct paxos_writer *writer, u8 type, const struct paxos_
 	switch (type) {
 	case PAXOS_TABLE:
 	case PAXOS_CHANNEL:
+	case PAXOS_SURVEY:
 		return paxos_writer_bytes(writer, item->bytes, item->length);
 	case PAXOS_HELLO:
 		return paxos_writer_disk(writer, item->slot, &item->watermark);

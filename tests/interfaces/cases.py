@@ -76,12 +76,12 @@ STATUS = {
              "error": (str, None)},
     "snapshot_needed": (int, None), "strays": [STRAY],
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
-    "priority": int, "pinned": bool, "slow_disk": bool,
+    "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None,
     "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 3,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
                "version": (VERSION, None), "log_format_max": (int, None),
-               "priority": (int, None), "slow_disk": bool}],
+               "priority": (int, None), "slow_disk": bool, "bad_link": None}],
     "replay": (REPLAY, None)}
 JUDGED = {"group": "kv", "healthy": bool, "state": str, "reason": (str, None), **HEALTH}
 PROPOSED = {"slot": int, "ballot": BALLOT, "latency_us": int}

@@ -13,6 +13,7 @@ static const u8 kinds[PAXOS_MESSAGE_TYPES] = {
 	[PAXOS_LEARNT] = ENTRY,
 	[PAXOS_TABLE] = BYTES,
 	[PAXOS_CHANNEL] = BYTES,
+	[PAXOS_SURVEY] = BYTES,
 };
 
 static const struct paxos_watermark claim = {

@@ -6,6 +6,12 @@
  */
 #include "sim.h"
 
+/* The faults of enum slowness. */
+#define SLOW_LOSS_PPM		300000u
+#define SLOW_BYTE_US		8u		/* 1 Mbit/s */
+#define SLOW_QUEUE_US		500000u
+#define SLOW_SIZE		1100u
+
 static struct packet *free_packets;
 
 void packet_free(struct packet *packet)
@@ -84,6 +90,39 @@ static u64 cross_link(struct sim *sim, const struct packet *packet)
 	return *busy_us;
 }
 
+/* When @packet has crossed the link of the slow node, if it takes that one; 0 if it is lost. */
+static u64 cross_slow_link(struct sim *sim, const struct packet *packet, u64 from_us)
+{
+	struct network *network = &sim->network;
+	u64 *busy_us = &network->slow_busy_us[packet->from];
+	u64 bytes = packet->payload->length + PAXOS_DATAGRAM_OVERHEAD;
+
+	if (packet->from != network->slow_node && packet->to != network->slow_node &&
+	    network->slowness != SLOW_ALL_LOSSY && network->slowness != SLOW_ALL_THIN)
+		return from_us;
+	switch (network->slowness) {
+	case SLOW_LOSS:
+		return sim_chance(sim, SLOW_LOSS_PPM) ? 0 : from_us;
+	case SLOW_DELAY:
+		/* In each direction, so a round trip takes 0.3 election timeouts longer. */
+		return from_us + 150ull * sim->config.election_ms;
+	case SLOW_DISTANCE:
+		return from_us + 100ull * sim->config.election_ms;
+	case SLOW_ALL_LOSSY:
+		return sim_chance(sim, SLOW_LOSS_PPM / 3) ? 0 : from_us;
+	case SLOW_BANDWIDTH:
+	case SLOW_ALL_THIN:
+		if (*busy_us > from_us + SLOW_QUEUE_US)
+			return 0;
+		*busy_us = port_max(*busy_us, from_us) + bytes * SLOW_BYTE_US;
+		return *busy_us;
+	case SLOW_SIZE_LIMIT:
+		return bytes > SLOW_SIZE ? 0 : from_us;
+	default:
+		return from_us;
+	}
+}
+
 /* @packet stays the caller's. */
 void network_send(struct sim *sim, struct packet *packet)
 {
@@ -103,6 +142,8 @@ void network_send(struct sim *sim, struct packet *packet)
 		return;
 	}
 	crossed_us = cross_link(sim, packet);
+	if (crossed_us)
+		crossed_us = cross_slow_link(sim, packet, crossed_us);
 	if (crossed_us < sim->now_us) {
 		fault_did(FAULT_OVERFLOW);
 		return;

@@ -314,5 +314,6 @@ void recover(struct sim *sim)
 	sim->config.echo_us *= ECHO_SLOWDOWN;
 	check_if(sim, config->broken_link, degraded_link);
 	check_if(sim, sim->model.rules < PAXOS_LOG_FORMAT, upgrade_finish);
+	check_if(sim, config->slowness, rate_check);
 	check_if(sim, config->incident, incident_run);
 }

@@ -161,6 +161,7 @@ struct config {
 	bool key;			/* datagrams are encrypted */
 	bool hung_load;			/* a node whose disk hangs gets requests */
 	bool broken_link;		/* a link to the leader fails after the recovery */
+	u8 slowness;			/* enum slowness: a lasting fault, for rate.c */
 	bool upgrade;			/* some founders begin with an older module */
 	bool priorities;		/* nodes have them, and they change */
 	bool slow_disks;		/* some become slow during the faults */
@@ -198,6 +199,7 @@ extern struct limits limits;
 	F(CRASH,	"crashes")			\
 	F(PAUSE,	"pauses")			\
 	F(FOR_GOOD,	"permanent failures")		\
+	F(SLOWNESS,	"rate checks")			\
 	F(SPLIT,	"partitions")			\
 	F(CUT,		"cuts of one link")		\
 	F(DROPPED,	"datagrams lost")		\
@@ -320,7 +322,26 @@ struct packet {
 	u8 format;			/* the newest log format of its sender's module */
 };
 
+/* A fault of one node or link, which must leave a healthy majority most of its rate (rate.c). */
+enum slowness {
+	SLOW_NONE,
+	SLOW_LOSS,
+	SLOW_DELAY,
+	SLOW_BANDWIDTH,
+	SLOW_SIZE_LIMIT,
+	SLOW_DISK,
+	SLOW_CUT_LINK,
+	/* With these, no other voter would do better, so the leader must keep its role. */
+	SLOW_DISTANCE,
+	SLOW_ALL_LOSSY,
+	SLOW_ALL_THIN,
+	SLOW_KINDS,
+};
+
 struct network {
+	u8 slowness;			/* enum slowness: of the links of @slow_node */
+	u32 slow_node;
+	u64 slow_busy_us[NODES_MAX];	/* the queue of a thin uplink is empty then */
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
 	bool healed;
 	struct packet *old[OLD_MAX];
@@ -921,6 +942,8 @@ void recover_command(struct sim *sim, const struct call *command,
 void recover_change(struct sim *sim, u8 op, u16 node, u16 other);
 void degraded_disk(struct sim *sim);
 void degraded_link(struct sim *sim);
+void rate_configure(struct config *config);
+void rate_check(struct sim *sim);
 void health_check(struct sim *sim);
 void incident_run(struct sim *sim);
 

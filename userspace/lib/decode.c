@@ -135,6 +135,8 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	peer->retransmitted = ipc_u64(attr[PAXOS_PEER_A_RETRANSMITTED]);
 	peer->priority = ipc_u8(attr[PAXOS_PEER_A_PRIORITY]);
 	peer->slow_disk = ipc_u8(attr[PAXOS_PEER_A_SLOW_DISK]);
+	peer->bad_link.to = ipc_u16(attr[PAXOS_PEER_A_BAD_LINK]);
+	peer->bad_link.fault = ipc_u8(attr[PAXOS_PEER_A_LINK_FAULT]);
 }
 
 static void decode_stray(struct nlattr *nest, struct ipc_status *status)
@@ -311,6 +313,8 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->priority = ipc_u8(attr[PAXOS_STATUS_A_PRIORITY]);
 	status->pinned = ipc_u8(attr[PAXOS_STATUS_A_PINNED]);
 	status->slow_disk = ipc_u8(attr[PAXOS_STATUS_A_SLOW_DISK]);
+	status->bad_link.to = ipc_u16(attr[PAXOS_STATUS_A_BAD_LINK]);
+	status->bad_link.fault = ipc_u8(attr[PAXOS_STATUS_A_LINK_FAULT]);
 	log_id = attr[status->version ? PAXOS_STATUS_A_LOG_ID : PAXOS_STATUS_A_CLUSTER];
 	status->lineage.known = log_id;
 	ipc_uuid(log_id, status->lineage.id);

@@ -70,6 +70,12 @@ struct ipc_keys {
 	uint8_t format;		/* of a peer: newest of datagrams that it speaks; 0: not known */
 };
 
+/* The worst faulty link that a node reports. */
+struct ipc_bad_link {
+	uint16_t to;		/* the node at its other end */
+	uint8_t fault;		/* enum paxos_link_fault; 0: there is no such link */
+};
+
 struct ipc_peer {
 	uint16_t node;
 	union address address;	/* in use */
@@ -98,6 +104,7 @@ struct ipc_peer {
 	uint64_t retransmitted;	/* datagrams */
 	uint8_t priority;	/* valid if @version is */
 	bool slow_disk;
+	struct ipc_bad_link bad_link;
 };
 
 /* What the start of a group found on its disk. */
@@ -204,6 +211,7 @@ struct ipc_status {
 	uint8_t priority;
 	bool pinned;		/* this node leads because of a transfer, despite priorities */
 	bool slow_disk;
+	struct ipc_bad_link bad_link;
 	struct ipc_quorum quorum;
 	struct ipc_lineage lineage;
 	unsigned int claims;

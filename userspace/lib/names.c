@@ -52,6 +52,14 @@ static const char *const reasons[] = {
 	[PAXOS_REASON_HOST_BUSY] = "host-busy",
 	[PAXOS_REASON_ENGINE_STALLED] = "engine-stalled",
 	[PAXOS_REASON_JOURNAL_CLAIMED] = "journal-claimed",
+	[PAXOS_REASON_BAD_LINK] = "bad-link",
+};
+
+static const char *const link_faults[] = {
+	[PAXOS_LINK_LOSS] = "loss",
+	[PAXOS_LINK_DELAY] = "delay",
+	[PAXOS_LINK_BANDWIDTH] = "bandwidth",
+	[PAXOS_LINK_SIZE_LIMIT] = "size-limit",
 };
 
 static const char *lookup(const char *const *names, size_t bytes, unsigned int value)
@@ -67,4 +75,9 @@ const char *name_of_state(unsigned int state)
 const char *name_of_reason(unsigned int code)
 {
 	return lookup(reasons, sizeof(reasons), code);
+}
+
+const char *name_of_link_fault(unsigned int fault)
+{
+	return lookup(link_faults, sizeof(link_faults), fault);
 }

@@ -199,8 +199,9 @@ static int pick_source(const struct paxos_replica *r)
 		return first;
 	for (n = 1; n <= r->members; n++) {
 		i = (r->fetch.peer + n) % r->members;
-		/* A peer that cannot receive from this node is tried only after the others. */
-		if (has_next_slot(r, i) && (fetch_stuck(r) || !r->peer[i].one_way))
+		/* A peer that is slow, or cannot hear this node, is tried only after the others. */
+		if (has_next_slot(r, i) &&
+		    (fetch_stuck(r) || !(r->peer[i].one_way || r->peer[i].summary.slow)))
 			return i;
 	}
 	for (i = 0; i < r->members; i++)

@@ -156,6 +156,17 @@
  *	echo	length of the channel message, in bytes
  *	items	two byte strings: the channel's name, then the segment's data
  *
+ * SURVEY: one datagram of a train that measures a link (leader/survey.c).  It is sent only to a
+ * node whose summary announces support.
+ *	number	number of the round
+ *	index	position in the train, from 0
+ *	items	one byte string, which pads the datagram to its full size
+ *
+ * SURVEY_ACK: the reply to a SURVEY.
+ *	number	copied from the SURVEY
+ *	index	copied from the SURVEY
+ *	echo	the sender's clock in microseconds when the SURVEY arrived
+ *
  * An entry item is a struct paxos_wire_entry followed by the entry.  A byte string is a __le32
  * length followed by that many bytes.
  */
@@ -191,7 +202,9 @@
 	type(PAXOS_TABLE,		20, "table",		ITEM_BYTES,	false)	\
 	type(PAXOS_MISSING,		21, "missing",		ITEM_NONE,	false)	\
 	type(PAXOS_ACK,			22, "ack",		ITEM_NONE,	false)	\
-	type(PAXOS_CHANNEL,		23, "channel",		ITEM_BYTES,	false)
+	type(PAXOS_CHANNEL,		23, "channel",		ITEM_BYTES,	false)	\
+	type(PAXOS_SURVEY,		24, "survey",		ITEM_BYTES,	false)	\
+	type(PAXOS_SURVEY_ACK,		25, "survey-ack",	ITEM_NONE,	false)
 
 enum paxos_message_type {
 #define PAXOS_MESSAGE_NUMBER(type, number, ...)	type = number,

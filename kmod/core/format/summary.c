@@ -13,26 +13,56 @@
 #define QUORUM		0x2
 #define FINALIZE	0x4
 #define SEEDED		0x8
+#define SURVEYS		0x100
+#define WANTS_SURVEY	0x200
+#define SLOW_LINKS	0x400
+#define STALLED		0x800
 #define ACKNOWLEDGES	0x8000
 
-#define FOUNDER_SHIFT	16	/* in @promised, above the impairment */
+/* These share @promised with the impairment, which has the low 16 bits. */
+#define FOUNDER_SHIFT	16
+#define BAD_FAULT_SHIFT	24
+#define BAD_TO_SHIFT	32
+
+/* Two link qualities of 28 bits share @incarnation with the link count, which has the low 8. */
+#define LINK_SHIFT	8
+#define REACH_SHIFT	36
+#define FAULT_SHIFT	24	/* in a link quality, above the cost */
 
 /* These share @durable with the write latency, which has the low 32 bits. */
 #define PRIORITY_SHIFT	32
 #define SLOW		0x10000000000ull
 #define STOPPING	0x20000000000ull
 
+static u64 encode_quality(struct paxos_link_quality quality)
+{
+	return quality.cost_us | quality.fault << FAULT_SHIFT;
+}
+
+static struct paxos_link_quality decode_quality(u32 bits)
+{
+	return (struct paxos_link_quality) {
+		.cost_us = bits & PAXOS_LINK_COST_MAX_US, .fault = bits >> FAULT_SHIFT & 0xf,
+	};
+}
+
 /* Append @summary to a HELLO for node @to. */
 void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct paxos_writer *writer)
 {
 	struct paxos_watermark item = {
 		.session_tag = summary->version,
-		.incarnation = summary->links,
+		.incarnation = summary->links | encode_quality(summary->link) << LINK_SHIFT |
+			       encode_quality(summary->reach) << REACH_SHIFT,
 		.durable = summary->write_us | (u64)summary->priority << PRIORITY_SHIFT |
 			   (summary->slow ? SLOW : 0) | (summary->stopping ? STOPPING : 0),
-		.promised = summary->impairment | summary->founder_format << FOUNDER_SHIFT,
+		.promised = summary->impairment | summary->founder_format << FOUNDER_SHIFT |
+			    (u64)summary->bad_link.fault << BAD_FAULT_SHIFT |
+			    (u64)summary->bad_link.to << BAD_TO_SHIFT,
 		.written = (summary->one_way ? ONE_WAY : 0) | (summary->quorum ? QUORUM : 0) |
 			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
+			   (summary->surveys ? SURVEYS : 0) | (summary->stalled ? STALLED : 0) |
+			   (summary->wants_survey ? WANTS_SURVEY : 0) |
+			   (summary->slow_links ? SLOW_LINKS : 0) |
 			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
 
@@ -63,6 +93,14 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.finalize = item.watermark.written & FINALIZE,
 			.seeded = item.watermark.written & SEEDED,
 			.acknowledges = item.watermark.written & ACKNOWLEDGES,
+			.surveys = item.watermark.written & SURVEYS,
+			.wants_survey = item.watermark.written & WANTS_SURVEY,
+			.slow_links = item.watermark.written & SLOW_LINKS,
+			.stalled = item.watermark.written & STALLED,
+			.link = decode_quality(item.watermark.incarnation >> LINK_SHIFT),
+			.reach = decode_quality(item.watermark.incarnation >> REACH_SHIFT),
+			.bad_link.fault = item.watermark.promised >> BAD_FAULT_SHIFT,
+			.bad_link.to = item.watermark.promised >> BAD_TO_SHIFT,
 		};
 		memcpy(summary->seed, item.watermark.disk, sizeof(summary->seed));
 		return;

@@ -5,6 +5,20 @@
 
 #include "message.h"
 
+#define PAXOS_LINK_COST_MAX_US	0xffffffu
+
+/* The result of measuring a link (leader/survey.c). */
+struct paxos_link_quality {
+	u32 cost_us;			/* estimated time to exchange a large value; 0: unknown */
+	u8 fault;			/* enum paxos_link_fault; 0: none */
+};
+
+/* The worst link that a node reports. */
+struct paxos_bad_link {
+	u16 to;				/* node id at the other end */
+	u8 fault;			/* enum paxos_link_fault; 0: it has no bad link */
+};
+
 /* What a HELLO reports about its sender, apart from disks and membership. */
 struct paxos_summary {
 	u32 version;			/* PAXOS_VERSION_CODE of the sender's module */
@@ -13,7 +27,14 @@ struct paxos_summary {
 	u8 founder_format;		/* as in struct paxos_founder */
 	u32 write_us;			/* latency of its journal writes; 0: unknown */
 	u8 priority;			/* its leader priority */
-	bool slow;			/* its disk is slow, or was when it recently led */
+	bool slow;			/* it is slow, or was when it recently led */
+	bool slow_links;		/* the cause of @slow is its links rather than its disk */
+	bool stalled;			/* it leads, and has long been unable to commit */
+	bool surveys;			/* it answers SURVEY */
+	bool wants_survey;		/* it asks all voters to measure their links */
+	struct paxos_link_quality link;	/* from the sender to the receiver */
+	struct paxos_link_quality reach;	/* see paxos_survey_reach() */
+	struct paxos_bad_link bad_link;
 	bool stopping;			/* it is about to stop */
 	bool one_way;			/* it is not in contact with the receiver */
 	bool quorum;			/* it is in contact with a majority */

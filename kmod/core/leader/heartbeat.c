@@ -109,7 +109,19 @@ static bool commit_notice_due(const struct paxos_replica *r)
 	       (paxos_is_basic(r) || !paxos_broadcasts(r));
 }
 
-/* The peers whose proposals were chosen since the last commit notice. */
+/* The peers that have recently sent requests, and so may be relaying for another node. */
+static u32 possible_relays(const struct paxos_replica *r)
+{
+	unsigned int i;
+	u32 relays = 0;
+
+	for (i = 0; i < r->members; i++)
+		if (r->now_us < r->peer[i].requested_us + paxos_heartbeat_us(r))
+			relays |= paxos_bit(i);
+	return relays;
+}
+
+/* The peers whose proposals were chosen since the last commit notice, and their relays. */
 static u32 waiting_origins(const struct paxos_replica *r)
 {
 	u64 slot = port_max(r->commit_sent, r->heartbeat.origins_notified) + 1;
@@ -122,6 +134,8 @@ static u32 waiting_origins(const struct paxos_replica *r)
 		origin = at ? paxos_replica_member(r, at->entry.id.origin) : -1;
 		if (origin >= 0)
 			origins |= paxos_bit(origin);
+		if (origin >= 0 && origin != r->self && !paxos_linked(r, origin))
+			origins |= possible_relays(r);
 	}
 	return origins & r->other_members;
 }

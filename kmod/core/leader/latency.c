@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Write latency: how fast each voter's disk is, and which disks are slow.
+ * Latency: how fast each voter could commit as leader, and which voters are slow.
  *
- * The caller reports the time that the device took, which excludes the time that a busy node needs
- * to notice a completion.  Each node sends the mean of its last period in its HELLOs.  A disk is
- * slow only in comparison: a majority of the voters must be much faster, for several periods.
+ * A commit takes a journal write and an exchange with a majority.  For a write, the caller reports
+ * the time that the device took, which excludes the time that a busy node needs to notice a
+ * completion.  survey.c estimates the exchange.  Each node sends both times in its HELLOs.  A voter
+ * is slow only in comparison: a majority of the voters must be much faster, for several periods.
  * Safety depends on none of this.
  *
  * This file owns r->latency.  The caller adds samples between steps, and a tick evaluates them.
  */
 #include "../state/state.h"
 
-#define PERIOD_US	250000u		/* a period lasts at least this long, and has a write */
-#define SLOW_FACTOR	4u		/* a slow write takes this many times a fast one's time, */
-#define SLOW_MARGIN_US	5000u		/* plus this margin */
+#define PERIOD_US	250000u		/* a period lasts at least this long, and has a sample */
 #define SLOW_PERIODS	3u
 #define HOLD_US		30000000ull	/* see extend_slow_hold(); doubles with each strike */
 #define STRIKES_MAX	5u
@@ -31,13 +30,21 @@ u32 paxos_latency_of(const struct paxos_replica *r, unsigned int member)
 	return member == r->self ? r->latency.write_us : r->peer[member].summary.write_us;
 }
 
-/* Is the disk of @member much faster than that of @than?  False if either latency is unknown. */
+/*
+ * Would @member commit much faster than @than?  False if a latency is unknown.  The links count
+ * only if those of either node are faulty, so that distance alone never moves the leader.
+ */
 bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int member,
 			       unsigned int than)
 {
-	u64 write_us = paxos_latency_of(r, member);
+	struct paxos_link_quality reach = paxos_survey_reach(r, member);
+	struct paxos_link_quality than_reach = paxos_survey_reach(r, than);
+	u64 write_us = paxos_latency_of(r, member), than_us = paxos_latency_of(r, than);
 
-	return write_us && SLOW_FACTOR * write_us + SLOW_MARGIN_US < paxos_latency_of(r, than);
+	if (!reach.fault && !than_reach.fault)
+		return write_us && paxos_much_less(write_us, than_us);
+	return reach.cost_us &&
+	       paxos_much_less(write_us + reach.cost_us, than_us + than_reach.cost_us);
 }
 
 /* Could a majority commit much faster without @member, going by the latest reports? */
@@ -52,7 +59,7 @@ bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member)
 	return paxos_is_window_majority(r, faster);
 }
 
-/* Does @member report that its disk is slow, or was slow when it recently led? */
+/* Does @member report that it is slow, or was slow when it recently led? */
 bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member)
 {
 	if (member != r->self)
@@ -60,8 +67,22 @@ bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member)
 	return r->latency.slow || r->now_us < r->latency.hold_until_us;
 }
 
+/* The same, if the cause is the disk. */
+bool paxos_latency_slow_disk(const struct paxos_replica *r, unsigned int member)
+{
+	return paxos_latency_slow(r, member) &&
+	       !(member == r->self ? r->latency.links : r->peer[member].summary.slow_links);
+}
+
+/* Has this node, as leader, had undecided proposals and no commit for the settling time? */
+bool paxos_latency_stalled(const struct paxos_replica *r)
+{
+	return paxos_leads(r) &&
+	       r->now_us - port_max(r->latency.idle_us, r->moved_us) >= paxos_settle_us(r);
+}
+
 /*
- * A disk may be slow only at times, or only while its node leads.  The hold keeps leadership from
+ * A node may be slow only at times, or only while its node leads.  The hold keeps leadership from
  * returning to it, for longer after each recurrence.
  */
 static void extend_slow_hold(struct paxos_replica *r)
@@ -80,11 +101,14 @@ static void evaluate_period(struct paxos_replica *r)
 {
 	struct paxos_latency *l = &r->latency;
 
-	if (!paxos_latency_outpaced(r, r->self))
+	if (!paxos_latency_outpaced(r, r->self)) {
 		l->slow_periods = 0;
-	else if (!l->slow_periods++)
-		l->slow_since_us = r->now_us;
-	l->slow_periods = port_min(l->slow_periods, (u8)SLOW_PERIODS);
+	} else {
+		if (!l->slow_periods)
+			l->slow_since_us = r->now_us;
+		l->slow_periods += l->slow_periods < SLOW_PERIODS;
+		l->links = r->survey.reach.fault;
+	}
 	l->slow = l->slow_periods == SLOW_PERIODS &&
 		  r->now_us - l->slow_since_us >= paxos_settle_us(r);
 	if (l->slow && paxos_leads(r))
@@ -104,16 +128,24 @@ static void track_peak(struct paxos_replica *r)
 	l->peak_until_us = r->now_us + PAXOS_PHASE_1_WRITES * l->peak_us;
 }
 
-/* End the period if it is over.  An idle node has no new samples, so its last result remains. */
+/*
+ * End the period if it is over.  An idle disk has no new samples, so its last result remains.
+ * Faulty links are measured even then.
+ */
 void paxos_latency_tick(struct paxos_replica *r)
 {
 	struct paxos_latency *l = &r->latency;
 	u32 total_us = port_min(l->total_us, (u64)~0u), writes = port_min(l->writes, (u64)~0u);
+	bool links = r->survey.reach.fault || (l->links && l->slow_periods);
 
 	track_peak(r);
-	if (!writes || (l->write_us && r->now_us - l->period_us < PERIOD_US))
+	if (!paxos_leads(r) || r->proposer.next_slot <= r->commit + 1)
+		l->idle_us = r->now_us;
+	if (!(writes || links) ||
+	    ((l->write_us || !writes) && r->now_us - l->period_us < PERIOD_US))
 		return;
-	l->write_us = total_us / writes ?: 1;
+	if (writes)
+		l->write_us = total_us / writes ?: 1;
 	l->writes = 0;
 	l->total_us = 0;
 	l->period_us = r->now_us;

@@ -116,7 +116,7 @@ struct paxos_succession {
 	struct paxos_successor member[PAXOS_MEMBERS_MAX];
 };
 
-/* The latency of this node's journal writes, and whether its disk counts as slow. */
+/* The latency of this node's journal writes, and whether this node counts as slow. */
 struct paxos_latency {
 	u64 writes, total_us;		/* in the current period */
 	u64 period_us;			/* when that period began */
@@ -124,10 +124,54 @@ struct paxos_latency {
 	u64 peak_us, peak_until_us;	/* the longest recent wait for a write, and its expiry */
 	u8 slow_periods;		/* consecutive slow periods, up to SLOW_PERIODS */
 	u64 slow_since_us;		/* the end of the first of them */
-	bool slow;			/* the disk has been slow for long enough to count */
+	bool slow;			/* this node has been slow for long enough to count */
+	bool links;			/* its links were faulty in the last slow period */
 	u8 strikes;			/* how often it was slow while this node led */
 	u64 hold_until_us;		/* it is reported as slow until then, even if it recovers */
+	u64 idle_us;			/* the last tick at which it had no undecided proposal */
 };
+
+#define PAXOS_SURVEY_ROUNDS	8u	/* that the result for a link covers */
+
+/* One train of SURVEY datagrams. */
+struct paxos_survey_round {
+	u64 number;			/* 0: the round is over */
+	u64 sent_us;			/* when it began */
+	u8 sent;			/* datagrams sent so far */
+	u8 replies;			/* mask of the datagrams that were answered */
+	u32 rtt_us;			/* time until the first reply */
+	u64 replied_us;			/* time until the latest reply */
+	u64 first_us, last_us;		/* arrival of the outermost of those, on the peer's clock */
+};
+
+/* The survey of the link from this node to one peer. */
+struct paxos_link_survey {
+	struct paxos_survey_round round;
+	u32 rounds;			/* completed */
+	u8 steady;			/* consecutive rounds that agreed with the earlier ones */
+	struct {
+		u32 rtt_us[PAXOS_SURVEY_ROUNDS], spread_us[PAXOS_SURVEY_ROUNDS];
+		u8 lost[PAXOS_SURVEY_ROUNDS];
+	} history;			/* a ring, indexed by @rounds */
+	u32 rtt_us, spread_us, lost_percent;	/* estimates from @history */
+	struct paxos_link_quality result;
+};
+
+struct paxos_survey {
+	u64 inspected_us;		/* the last inspection of the paths */
+	u64 retransmitted;		/* by all paths, at that time */
+	u8 signs;			/* consecutive inspections that found signs of trouble */
+	u64 wanted_until_us;		/* this node asks for a survey until then */
+	u64 rounds;			/* the number of the newest round */
+	struct paxos_link_quality reach;	/* see paxos_survey_reach() */
+	struct paxos_bad_link bad_link;
+};
+
+/* Is the time @a_us so much less than @b_us that the difference justifies a hand-over? */
+static inline bool paxos_much_less(u64 a_us, u64 b_us)
+{
+	return 4 * a_us + 5000 < b_us;
+}
 
 /* role.c */
 u64 paxos_next_ballot(const struct paxos_replica *r);
@@ -173,8 +217,21 @@ bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int membe
 			       unsigned int than);
 bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member);
 bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member);
+bool paxos_latency_slow_disk(const struct paxos_replica *r, unsigned int member);
+bool paxos_latency_stalled(const struct paxos_replica *r);
 void paxos_latency_tick(struct paxos_replica *r);
 u64 paxos_latency_of_quorum(const struct paxos_replica *r);
+
+/* survey.c */
+struct paxos_link_quality paxos_survey_link(const struct paxos_replica *r, unsigned int member);
+struct paxos_link_quality paxos_survey_reach(const struct paxos_replica *r, unsigned int member);
+void paxos_survey_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_on_survey(struct paxos_replica *r, const struct paxos_message *m, u8 from,
+		     struct paxos_effects *fx);
+void paxos_on_survey_ack(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_survey_tick(struct paxos_replica *r);
+void paxos_survey_report(const struct paxos_replica *r, int to, struct paxos_summary *summary);
+void paxos_survey_view(const struct paxos_replica *r, struct paxos_view *v);
 
 /* basic.c */
 void paxos_basic_abort_round(struct paxos_replica *r);

@@ -2,11 +2,11 @@
 /*
  * Succession: which voter should lead next, and when a leader hands over by itself.
  *
- * All nodes order the voters in the same way: healthy disks first, then by priority, then by id.
- * A leader hands over to the first suitable one when it is about to stop, when its journal is full
- * or its disk is slow, or when that voter has a higher priority.  After a leader has failed, the
- * followers campaign in the same order.  transfer.c moves the leadership, and safety depends on
- * none of this.
+ * All nodes order the voters in the same way: slow ones last, then by priority, then by id.
+ * A leader hands over to the first suitable one when it is about to stop, when its journal is full,
+ * when its disk or its links make it slow, or when that voter has a higher priority.  After a
+ * leader has failed, the followers campaign in the same order.  transfer.c moves the leadership,
+ * and safety depends on none of this.
  *
  * This file owns r->succession.  A hand-over begins on a tick, or for a stop in the slow path of
  * flush.  The caller sets the priority and announces a stop between steps.
@@ -74,6 +74,7 @@ static bool suits_cause(const struct paxos_replica *r, unsigned int i, enum paxo
 
 	switch (cause) {
 	case PAXOS_CAUSE_SLOW:
+	case PAXOS_CAUSE_LINKS:
 		return is_fit(r, i) && paxos_latency_much_faster(r, i, r->self);
 	case PAXOS_CAUSE_PRIORITY:
 		return priority_of(r, i) > r->settings.priority && fit_since_us &&
@@ -139,7 +140,7 @@ static bool attempt_handover(struct paxos_replica *r, enum paxos_cause cause)
 	return true;
 }
 
-/* ---- a full journal, a slow disk and priority ---- */
+/* ---- a full journal, slowness and priority ---- */
 
 /* A priority change on any node overrides an earlier manual transfer, and resets the backoff. */
 static void priorities_changed(struct paxos_succession *s)
@@ -211,7 +212,7 @@ static void follow_priority(struct paxos_replica *r)
 		s->backoff += s->backoff < BACKOFF_MAX;
 }
 
-/* As leader: hand over because of a full journal, a slow disk or priority, in that order. */
+/* As leader: hand over because of a full journal, slowness or priority, in that order. */
 void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	unsigned int i;
@@ -226,7 +227,8 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 		return;
 	if (fx->journal_full && !r->space.group_full)
 		attempt_in_turn(r, PAXOS_CAUSE_FULL);
-	else if (!r->latency.slow || !attempt_in_turn(r, PAXOS_CAUSE_SLOW))
+	else if (!r->latency.slow ||
+		 !attempt_in_turn(r, r->latency.links ? PAXOS_CAUSE_LINKS : PAXOS_CAUSE_SLOW))
 		follow_priority(r);
 }
 
@@ -318,6 +320,8 @@ void paxos_succession_report(const struct paxos_replica *r, struct paxos_summary
 	summary->write_us = r->latency.write_us;
 	summary->priority = r->settings.priority;
 	summary->slow = paxos_latency_slow(r, r->self);
+	summary->slow_links = r->latency.links;
+	summary->stalled = paxos_latency_stalled(r);
 	summary->stopping = r->succession.stopping;
 }
 
@@ -328,7 +332,7 @@ void paxos_succession_view(const struct paxos_replica *r, struct paxos_view *v)
 
 	for (i = 0; i < r->members; i++) {
 		v->peer[i].priority = priority_of(r, i);
-		v->peer[i].slow = v->peer[i].up && paxos_latency_slow(r, i);
+		v->peer[i].slow = v->peer[i].up && paxos_latency_slow_disk(r, i);
 	}
 	v->slow = v->peer[r->self].slow;
 	v->pinned = is_pinned(r);

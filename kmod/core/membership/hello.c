@@ -123,14 +123,14 @@ static void put_disks(const struct paxos_replica *r, struct paxos_writer *writer
 }
 
 static void put_summary(const struct paxos_replica *r, struct paxos_writer *writer, u16 node,
-			bool one_way)
+			int to)
 {
 	struct paxos_summary summary = {
 		.version = PAXOS_VERSION_CODE,
 		.impairment = paxos_health_impairment(r),
 		.links = paxos_health_links(r),
 		.founder_format = r->founder.log_format,
-		.one_way = one_way,
+		.one_way = to >= 0 && !paxos_in_contact(r, to),
 		.acknowledges = !r->settings.unacknowledged,
 		.quorum = paxos_health_quorum(r),
 		.finalize = r->upgrade.announced,
@@ -139,6 +139,7 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 
 	memcpy(summary.seed, r->table.seed, sizeof(summary.seed));
 	paxos_succession_report(r, &summary);
+	paxos_survey_report(r, to, &summary);
 	paxos_summary_write(&summary, node, writer);
 }
 
@@ -173,7 +174,7 @@ static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 n
 	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_HELLO_MAX);
 	paxos_writer_disk(&writer, r->settings.node, &watermark);
 	put_config_digest(r, &writer);
-	put_summary(r, &writer, node, receiver && !paxos_in_contact(r, to));
+	put_summary(r, &writer, node, to);
 	if (receiver) {
 		put_disks(r, &writer, to, first);
 		put_disks(r, &writer, to, ~first);

@@ -87,6 +87,7 @@ struct paxos_peer {
 	u64 acked_us;			/* when that was sent, or when an ACCEPTED last arrived */
 	u64 idle_us;			/* when the last one that found its disk idle was sent */
 	u32 rtt_us;
+	struct paxos_link_survey link;	/* leader/survey.c: measurements of the link to it */
 
 	/* membership/hello.c: the session that the peer has proved to be alive. */
 	u64 session;			/* the nonce of its incarnation; 0: there is no session */
@@ -199,6 +200,7 @@ struct paxos_replica {
 	struct paxos_transfer transfer;
 	struct paxos_succession succession;
 	struct paxos_latency latency;
+	struct paxos_survey survey;
 	struct paxos_basic basic;
 	struct paxos_barriers barriers;
 	struct paxos_space space;

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "../../lib/names.h"
 #include "node.h"
 #include "text.h"
 
@@ -164,9 +165,9 @@ static const union address *failed_address(const struct ipc_peer *peer)
 bool group_degraded(const struct ipc_status *status)
 {
 	for (unsigned int i = 0; i < status->peers; i++)
-		if (failed_address(&status->peer[i]))
+		if (failed_address(&status->peer[i]) || status->peer[i].bad_link.fault)
 			return true;
-	return voters_able(status) < status->voters;
+	return status->bad_link.fault || voters_able(status) < status->voters;
 }
 
 const char *peer_obstacle(const struct ipc_peer *peer)
@@ -185,6 +186,28 @@ static size_t append_lag(char text[GROUP_HEALTH_MAX], size_t used, uint64_t lag)
 	if (!lag || used >= GROUP_HEALTH_MAX)
 		return 0;
 	return snprintf(text + used, GROUP_HEALTH_MAX - used, " (%" PRIu64 " slots behind)", lag);
+}
+
+/* Does @node report the link to @to? */
+static bool reports_link(const struct ipc_status *status, uint16_t node, uint16_t to)
+{
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (status->peer[i].node == node)
+			return status->peer[i].bad_link.to == to;
+	return status->node == node && status->bad_link.to == to;
+}
+
+/* A link that both of its ends report is named once. */
+static size_t append_bad_link(char text[GROUP_HEALTH_MAX], size_t used,
+			      const struct ipc_status *status, uint16_t node,
+			      struct ipc_bad_link link)
+{
+	if (!link.fault || used >= GROUP_HEALTH_MAX ||
+	    (link.to < node && reports_link(status, link.to, node)))
+		return 0;
+	return snprintf(text + used, GROUP_HEALTH_MAX - used, "; bad link %u-%u: %s",
+			node < link.to ? node : link.to, node < link.to ? link.to : node,
+			name_of_link_fault(link.fault));
 }
 
 const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH_MAX])
@@ -217,5 +240,9 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 					 "; node %u: no reply at %s", status->peer[i].node,
 					 address_print(failed, address));
 	}
+	used += append_bad_link(text, used, status, status->node, status->bad_link);
+	for (unsigned int i = 0; i < status->peers; i++)
+		used += append_bad_link(text, used, status, status->peer[i].node,
+					status->peer[i].bad_link);
 	return text;
 }

@@ -294,6 +294,25 @@ static void print_slow_disk(const struct metric *metric, const struct observed *
 	sample(metric, group, group->status.slow_disk);
 }
 
+static void sample_bad_link(const struct metric *metric, const struct observed *group,
+			    uint16_t from, struct ipc_bad_link link)
+{
+	if (!link.fault)
+		return;
+	begin_sample(metric->name, "", group);
+	printf(",from=\"%u\",to=\"%u\",fault=\"%s\"} 1\n", from, link.to,
+	       name_of_link_fault(link.fault));
+}
+
+static void print_bad_link(const struct metric *metric, const struct observed *group)
+{
+	const struct ipc_status *status = &group->status;
+
+	sample_bad_link(metric, group, status->node, status->bad_link);
+	for (unsigned int i = 0; i < status->peers; i++)
+		sample_bad_link(metric, group, status->peer[i].node, status->peer[i].bad_link);
+}
+
 static void print_tolerance(const struct metric *metric, const struct observed *group)
 {
 	begin_sample(metric->name, "", group);
@@ -500,11 +519,13 @@ static const struct metric metrics[] = {
 	{ "paxos_priority", "gauge", "The priority setting of this node.", print_priority, 0 },
 	{ "paxos_slow_disk", "gauge",
 	  "1 if a slow disk makes this node the last choice as leader.", print_slow_disk, 0 },
+	{ "paxos_bad_link", "gauge", "Always 1; the labels name the worst faulty link of a voter.",
+	  print_bad_link, 0 },
 	{ "paxos_failure_tolerance", "gauge",
 	  "Further voter failures that the group survives; negative without a quorum.",
 	  print_tolerance, 0 },
 	{ "paxos_degraded", "gauge",
-	  "1 if any voter is unable to vote, or one of a member's two addresses is down.",
+	  "1 if any voter is unable to vote or has a bad link, or one of two addresses is down.",
 	  print_degraded, 0 },
 	{ "paxos_can_vote", "gauge", "1 if this node is a voter and is able to vote.",
 	  print_can_vote, 0 },

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../../lib/names.h"
 #include "../commands.h"
 #include "../group/keys.h"
 #include "../cli/node.h"
@@ -60,6 +61,13 @@ static json_t *version_json(uint32_t version)
 	return version ? json_string(text_version(version, text)) : json_null();
 }
 
+static json_t *bad_link_json(struct ipc_bad_link link)
+{
+	if (!link.fault)
+		return json_null();
+	return json_pack("{s:i,s:s}", "to", link.to, "fault", name_of_link_fault(link.fault));
+}
+
 static json_t *peers_json(const struct ipc_status *status)
 {
 	json_t *array = json_array();
@@ -76,6 +84,7 @@ static json_t *peers_json(const struct ipc_status *status)
 		json_object_set_new(json, "priority",
 				    peer->version ? json_integer(peer->priority) : json_null());
 		json_object_set_new(json, "slow_disk", json_boolean(peer->slow_disk));
+		json_object_set_new(json, "bad_link", bad_link_json(peer->bad_link));
 		json_array_append_new(array, json);
 	}
 	return array;
@@ -195,6 +204,7 @@ static json_t *status_json(const struct ipc_status *status)
 	put_integer(json, "priority", status->priority);
 	json_object_set_new(json, "pinned", json_boolean(status->pinned));
 	json_object_set_new(json, "slow_disk", json_boolean(status->slow_disk));
+	json_object_set_new(json, "bad_link", bad_link_json(status->bad_link));
 	put_log(json, status);
 	json_object_set_new(json, "peers", peers_json(status));
 	json_object_set_new(json, "strays", why_strays_json(status));

@@ -446,6 +446,9 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 	case PAXOS_REASON_NOT_CATCHING_UP:
 		say(list, "check that large datagrams reach this node (path MTU, packet filters)");
 		break;
+	case PAXOS_REASON_BAD_LINK:
+		say(list, "check the cable, the switch port and the path MTU at both ends of that link");
+		break;
 	case PAXOS_REASON_HOST_BUSY:
 		say(list, "reduce the load on this host, or raise the election timeout on all nodes");
 		break;
