@@ -121,7 +121,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	paxos_learners_init(&group->learners);
 	paxos_pins_init(&group->pins);
 	paxos_stats_init(&group->stats);
-	paxos_handover_init(&group->leadership, request->priority);
+	paxos_handover_init(&group->leadership, request->priority, request->never_lead);
 	if (alloc_parts(group)) {
 		free_parts(group);
 		vfree(group);

@@ -181,6 +181,7 @@ struct paxos_group_request {
 	bool exclusive;			/* the log is reserved for a kernel module */
 	u64 retain;			/* slots to keep; 0: retain is disabled */
 	u8 priority;
+	bool never_lead;
 	bool insecure;			/* datagrams are neither encrypted nor authenticated */
 	const u8 *key, *next_key;	/* PAXOS_KEY_SIZE bytes each; NULL: none */
 	const struct nlattr *name_attr, *device_attr, *listen_attr, *role_attr, *node_attr;

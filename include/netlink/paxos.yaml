@@ -625,6 +625,9 @@ definitions:
         name: bad-link
         doc: >-
           a faulty link of the leader delays or blocks this node's requests
+      -
+        name: no-candidate
+        doc: every reachable voter has NEVER_LEAD
   -
     type: enum
     name: link-fault
@@ -882,6 +885,12 @@ attribute-sets:
         doc: >-
           As ADDRESS, on another network. Both addresses are monitored, and
           traffic uses this one while the first does not work
+      -
+        name: never-lead
+        type: u8
+        doc: >-
+          Not 0: this node votes, but never becomes the leader; default 0. If it
+          leads already, it hands over as soon as another voter can take over
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1281,6 +1290,10 @@ attribute-sets:
         type: u8
         enum: link-fault
         doc: The fault of that link; only with BAD_LINK
+      -
+        name: never-lead
+        type: u8
+        doc: As in GROUP_ADD
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1583,6 +1596,10 @@ attribute-sets:
         type: u8
         enum: link-fault
         doc: As in STATUS
+      -
+        name: never-lead
+        type: u8
+        doc: As in STATUS, as it last reported
   -
     name: event
     name-prefix: paxos-event-a-
@@ -1832,7 +1849,8 @@ operations:
         encrypted and unencrypted datagrams, and sends unencrypted ones.
         Optional: NEXT_KEY (only with KEY and without INSECURE), HEARTBEAT_MS,
         ELECTION_MS, MODE, LEARN, ROLE, NODE (the device must belong to this
-        node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY and EXCLUSIVE. Reply:
+        node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY, EXCLUSIVE and NEVER_LEAD.
+        Reply:
         GROUP, NODE, CLUSTER. The reply and the acknowledgment are sent once
         the superblocks have been read. Until then, requests for the group fail
         with ENOENT and a message that explains this. The journal is replayed
@@ -1872,6 +1890,7 @@ operations:
             - next-key
             - priority
             - exclusive
+            - never-lead
         reply:
           attributes:
             - group
@@ -2343,8 +2362,8 @@ operations:
     -
       name: group-set
       doc: >-
-        Change settings of the running GROUP: RETAIN (0 disables it) and
-        PRIORITY. Reply: GROUP.
+        Change settings of the running GROUP: RETAIN (0 disables it), PRIORITY
+        and NEVER_LEAD. Reply: GROUP.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2353,6 +2372,7 @@ operations:
             - group
             - retain
             - priority
+            - never-lead
         reply:
           attributes:
             - group

@@ -109,6 +109,7 @@ enum paxos_why {
 	PAXOS_WHY_DAMAGED,		/* the trim needs @slot, which is corrupt and unrepaired */
 	PAXOS_WHY_OLDER,		/* a node's module is too old for the request */
 	PAXOS_WHY_NOT_JOINING,		/* the node to be added was formatted without --join */
+	PAXOS_WHY_NEVER_LEADS,		/* the named node is configured not to lead */
 };
 
 /* Effect: a request has completed. */

@@ -240,6 +240,27 @@ static u16 explain_group_full(const struct paxos_replica *r, struct paxos_view *
 	return PAXOS_REASON_GROUP_FULL;
 }
 
+/* A leader that was reconfigured may still be in office, but nothing can succeed it. */
+static u16 explain_no_candidate(const struct paxos_replica *r, struct paxos_view *v)
+{
+	u32 never = 0, others = 0, up = 0;
+	unsigned int i;
+
+	for (i = 0; i < v->peers; i++) {
+		if (v->peer[i].voter && v->peer[i].never_leads)
+			never |= paxos_bit(i);
+		else if (v->peer[i].voter)
+			others |= paxos_bit(i);
+		if (v->peer[i].up)
+			up |= paxos_bit(i);
+	}
+	if (!never || others & up || (others && v->leader))
+		return 0;
+	append_nodes(v, "no reachable voter may lead: leader = never is set on ", never);
+	append_nodes(v, "; unreachable: ", others);
+	return PAXOS_REASON_NO_CANDIDATE;
+}
+
 static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v)
 {
 	int leader = paxos_leader(r), relay = paxos_pending_next_hop(r);
@@ -310,5 +331,6 @@ void paxos_reason_view(const struct paxos_replica *r, struct paxos_view *v)
 		v->reason_code = explain_stopped(r, v) ?: explain_refused(r, v) ?:
 				 explain_unconfirmed(r, v) ?: explain_corrupt(r, v) ?:
 				 explain_no_quorum(r, v) ?: explain_group_full(r, v) ?:
-				 explain_no_leader(r, v) ?: explain_unfit_leader(r, v);
+				 explain_no_candidate(r, v) ?: explain_no_leader(r, v) ?:
+				 explain_unfit_leader(r, v);
 }

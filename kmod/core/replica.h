@@ -100,6 +100,7 @@ struct paxos_peer_view {
 	u32 version;			/* PAXOS_VERSION_CODE of its module; 0: not heard from */
 	u8 log_format;			/* newest log format it supports; 0: not heard from */
 	u8 priority;			/* its leader priority */
+	bool never_leads;		/* it is configured not to lead */
 	bool slow;			/* its disk is slow, or was when it recently led */
 	struct paxos_bad_link bad_link;	/* the worst link that it reports */
 	bool accepted;			/* it is known to have accepted slot paxos_view.open */
@@ -126,6 +127,7 @@ enum paxos_cause {
 	PAXOS_CAUSE_SLOW,		/* the leader's disk is slow */
 	PAXOS_CAUSE_PRIORITY,		/* another voter has a higher priority */
 	PAXOS_CAUSE_LINKS,		/* the leader's links are faulty */
+	PAXOS_CAUSE_NEVER,		/* the leader was reconfigured not to lead */
 };
 
 /* A leadership transfer that the leader attempted without being asked. */
@@ -215,6 +217,7 @@ void paxos_replica_served(struct paxos_replica *replica, u32 member, u64 from, u
 void paxos_replica_trim_all(struct paxos_replica *replica, u64 slot, u64 now_us);
 void paxos_replica_wrote(struct paxos_replica *replica, u64 writes, u64 total_us);
 void paxos_replica_set_priority(struct paxos_replica *replica, u8 priority);
+void paxos_replica_set_never_leads(struct paxos_replica *replica, bool never);
 void paxos_replica_prepare_stop(struct paxos_replica *replica, u64 now_us);
 void paxos_replica_rewrite_base(struct paxos_replica *replica, struct paxos_effects *fx);
 

@@ -19,9 +19,10 @@
 
 #define STOP_WAIT	(2 * HZ)
 
-void paxos_handover_init(struct paxos_leadership *leadership, u8 priority)
+void paxos_handover_init(struct paxos_leadership *leadership, u8 priority, bool never)
 {
 	leadership->priority = priority;
+	leadership->never = never;
 	init_completion(&leadership->may_stop);
 }
 
@@ -29,6 +30,14 @@ void paxos_handover_set_priority(struct paxos_group *group, u8 priority)
 {
 	mutex_lock(&group->lock);
 	WRITE_ONCE(group->leadership.priority, priority);
+	mutex_unlock(&group->lock);
+	paxos_engine_wake(group);
+}
+
+void paxos_handover_set_never(struct paxos_group *group, bool never)
+{
+	mutex_lock(&group->lock);
+	WRITE_ONCE(group->leadership.never, never);
 	mutex_unlock(&group->lock);
 	paxos_engine_wake(group);
 }
@@ -52,6 +61,7 @@ static void log_handover(struct paxos_group *group, const struct paxos_handover 
 		[PAXOS_CAUSE_SLOW] = "this node's disk is much slower than the others",
 		[PAXOS_CAUSE_PRIORITY] = "that node has a higher priority",
 		[PAXOS_CAUSE_LINKS] = "this node's links are much worse than the others",
+		[PAXOS_CAUSE_NEVER] = "this node has leader = never",
 	};
 
 	if (handover->number == group->leadership.logged)
@@ -68,6 +78,7 @@ void paxos_handover_poll(struct paxos_group *group)
 
 	lockdep_assert_held(&group->lock);
 	paxos_replica_set_priority(group->replica, group->leadership.priority);
+	paxos_replica_set_never_leads(group->replica, group->leadership.never);
 	report_writes(group);
 	log_handover(group, &view->handover);
 	if (view->may_stop)

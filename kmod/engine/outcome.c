@@ -179,6 +179,10 @@ static void why_text(const struct paxos_request *request, char *text)
 	case PAXOS_WHY_NOT_VOTER:
 		set_text(text, "node %u is not a voter", refused_node(request));
 		break;
+	case PAXOS_WHY_NEVER_LEADS:
+		set_text(text, "node %u has leader = never; choose another voter",
+			 refused_node(request));
+		break;
 	case PAXOS_WHY_IS_VOTER:
 		set_text(text, "node %u is already a voter", refused_node(request));
 		break;

@@ -23,7 +23,7 @@
 #include "../extack.h"
 #include "family.h"
 
-static const struct nla_policy group_add_policy[PAXOS_A_EXCLUSIVE + 1] = {
+static const struct nla_policy group_add_policy[PAXOS_A_NEVER_LEAD + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE]	= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE_FD]	= { .type = NLA_S32 },
@@ -42,6 +42,7 @@ static const struct nla_policy group_add_policy[PAXOS_A_EXCLUSIVE + 1] = {
 	[PAXOS_A_NEXT_KEY]	= { .type = NLA_BINARY },
 	[PAXOS_A_PRIORITY]	= { .type = NLA_U8 },
 	[PAXOS_A_EXCLUSIVE]	= { .type = NLA_FLAG },
+	[PAXOS_A_NEVER_LEAD]	= { .type = NLA_U8 },
 };
 
 static const struct nla_policy group_policy[PAXOS_A_GROUP + 1] = {
@@ -145,10 +146,11 @@ static const struct nla_policy claim_del_policy[PAXOS_A_CLAIM + 1] = {
 	[PAXOS_A_CLAIM]		= { .type = NLA_STRING },
 };
 
-static const struct nla_policy group_set_policy[PAXOS_A_PRIORITY + 1] = {
+static const struct nla_policy group_set_policy[PAXOS_A_NEVER_LEAD + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_RETAIN]	= { .type = NLA_U64 },
 	[PAXOS_A_PRIORITY]	= { .type = NLA_U8 },
+	[PAXOS_A_NEVER_LEAD]	= { .type = NLA_U8 },
 };
 
 static const struct nla_policy channel_open_policy[PAXOS_A_CHANNEL + 1] = {
@@ -254,7 +256,7 @@ static const struct genl_ops operations[] = {
 	{
 		.cmd = PAXOS_CMD_GROUP_ADD,
 		.doit = group_add_doit,
-		TAKES(group_add_policy, PAXOS_A_EXCLUSIVE),
+		TAKES(group_add_policy, PAXOS_A_NEVER_LEAD),
 	}, {
 		.cmd = PAXOS_CMD_GROUP_DEL,
 		.doit = group_del_doit,
@@ -356,7 +358,7 @@ static const struct genl_ops operations[] = {
 	}, {
 		.cmd = PAXOS_CMD_GROUP_SET,
 		.doit = group_set_doit,
-		TAKES(group_set_policy, PAXOS_A_PRIORITY),
+		TAKES(group_set_policy, PAXOS_A_NEVER_LEAD),
 	}, {
 		.cmd = PAXOS_CMD_CHANNEL_OPEN,
 		.doit = channel_open_doit,

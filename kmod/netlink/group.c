@@ -184,11 +184,13 @@ static int parse_group_add(struct group_add *add, struct genl_info *info)
 	struct paxos_group_request *request = &add->request;
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
+	const struct nlattr *never_lead = info->attrs[PAXOS_A_NEVER_LEAD];
 	int err;
 
 	request->name = add->name;
 	request->retain = retain ? nla_get_u64(retain) : 0;
 	request->priority = priority ? nla_get_u8(priority) : 0;
+	request->never_lead = never_lead && nla_get_u8(never_lead);
 	request->gid_snapshots = nla_get_flag(info->attrs[PAXOS_A_GID_SNAPSHOTS]);
 	request->exclusive = nla_get_flag(info->attrs[PAXOS_A_EXCLUSIVE]);
 	request->name_attr = info->attrs[PAXOS_A_GROUP];
@@ -312,6 +314,7 @@ put_requester:
 
 int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 {
+	const struct nlattr *never_lead = info->attrs[PAXOS_A_NEVER_LEAD];
 	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	struct paxos_group *group;
@@ -332,6 +335,8 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 			paxos_retain_set(group, nla_get_u64(retain));
 		if (priority)
 			paxos_handover_set_priority(group, nla_get_u8(priority));
+		if (never_lead)
+			paxos_handover_set_never(group, nla_get_u8(never_lead));
 		genlmsg_end(reply, hdr);
 		err = genlmsg_reply(reply, info);
 	}

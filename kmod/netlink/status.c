@@ -180,6 +180,7 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 	    (peer->version && nla_put_u32(skb, PAXOS_PEER_A_VERSION, peer->version)) ||
 	    (peer->log_format && nla_put_u8(skb, PAXOS_PEER_A_LOG_FORMAT_MAX, peer->log_format)) ||
 	    (peer->version && nla_put_u8(skb, PAXOS_PEER_A_PRIORITY, peer->priority)) ||
+	    nla_put_u8(skb, PAXOS_PEER_A_NEVER_LEAD, peer->never_leads) ||
 	    nla_put_u8(skb, PAXOS_PEER_A_SLOW_DISK, peer->slow) ||
 	    (peer->bad_link.fault &&
 	     (nla_put_u16(skb, PAXOS_PEER_A_BAD_LINK, peer->bad_link.to) ||
@@ -457,6 +458,7 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    nla_put_u32(skb, PAXOS_STATUS_A_HEARTBEAT_MS, group->heartbeat_ms) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_ELECTION_MS, group->election_ms) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_PRIORITY, READ_ONCE(group->leadership.priority)) ||
+	    nla_put_u8(skb, PAXOS_STATUS_A_NEVER_LEAD, READ_ONCE(group->leadership.never)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_LOG_FORMAT) ||
 	    put_keys(skb, snap) || put_view(skb, snap) || put_lineage(skb, &snap->view.lineage) ||

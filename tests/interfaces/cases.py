@@ -76,12 +76,13 @@ STATUS = {
              "error": (str, None)},
     "snapshot_needed": (int, None), "strays": [STRAY],
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
-    "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None,
+    "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
     "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 3,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
                "version": (VERSION, None), "log_format_max": (int, None),
-               "priority": (int, None), "slow_disk": bool, "bad_link": None}],
+               "priority": (int, None), "slow_disk": bool, "bad_link": None,
+               "never_lead": bool}],
     "replay": (REPLAY, None)}
 JUDGED = {"group": "kv", "healthy": bool, "state": str, "reason": (str, None), **HEALTH}
 PROPOSED = {"slot": int, "ballot": BALLOT, "latency_us": int}
@@ -125,7 +126,9 @@ CHECKED = {"file": str, "group": "kv", "device": str, "cluster": (UUID, None), "
            "role": ("voter", "learner", None), "heartbeat_ms": int, "election_ms": int,
            "gid": (int, None), "gid_snapshots": bool, "locks": bool, "retain": (int, None),
            "key_file": (str, None), "next_key_file": (str, None), "priority": int,
-           "peers": [{"id": int, "address": ADDRESS, "host?": str, "priority?": int}]}
+           "never_lead": bool,
+           "peers": [{"id": int, "address": ADDRESS, "host?": str, "priority?": int,
+                      "never_lead?": bool}]}
 RELOADED = {"group": "kv", "added": [int], "changed": [int], "deleted": [int], "settings": [str]}
 DIFFERENCES = {"group": "kv", "file": str, "differences": [
     {"setting": str, "line": (int, None), "configured": str, "running": str,
@@ -246,7 +249,8 @@ STORY = [
 
     # Groups.
     (1, f"{ADD} --insecure --mode multi --learn leader --role voter --heartbeat 100 "
-        "--election 1000 --node 1 --gid 1234 --gid-snapshots --retain 1000000 --priority 0",
+        "--election 1000 --node 1 --gid 1234 --gid-snapshots --retain 1000000 --priority 0 "
+        "--leader allowed",
      0, {"group": "kv", "node": 1, "cluster": CLUSTER}),
     (1, f"{ADD} --insecure", 2, "/dev/vda is in use"),
     (1, "group add kv --listen 10.1.0.1:7401 --device /dev/vde --insecure", 2, "group kv exists; delete it"),

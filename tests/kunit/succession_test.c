@@ -346,6 +346,104 @@ static void a_withheld_prevote_is_requested_again(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, leader(lab), B);
 }
 
+/* ---- a voter that never leads ---- */
+
+static void set_never(struct lab *lab, u32 nodes)
+{
+	u8 i;
+
+	for (i = 0; i < lab->nodes; i++)
+		paxos_replica_set_never_leads(lab->node[i].replica, nodes & paxos_bit(i));
+	lab_live(lab, 300);
+}
+
+static void a_tie_breaker_is_passed_over(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	set_priority(lab, B, 9);
+	set_never(lab, paxos_bit(B));
+	transfer(lab, C, B);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 5)->why, PAXOS_WHY_NEVER_LEADS);
+	lab_live(lab, 5000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->handover.number, 0);
+	lab_power_cut(lab, A);
+	lab_live(lab, 1080);
+	KUNIT_EXPECT_EQ(test, leader(lab), C);
+}
+
+/* A leads with the tie-breaker C while B is down.  Then A fails, and B returns. */
+static struct lab *only_the_tie_breaker_has_the_log(struct kunit *test, u64 trim)
+{
+	struct lab *lab = led_by(test, 3, A);
+	u32 i;
+
+	lab->serving = true;
+	set_never(lab, paxos_bit(C));
+	lab_power_cut(lab, B);
+	for (i = 1; i <= PAXOS_SLOTS + PAXOS_WINDOW; i++) {
+		lab_propose(lab, A, "old", i);
+		if (!(i % 32))
+			lab_settle(lab);
+	}
+	lab_propose(lab, A, "last", i);
+	lab_live(lab, 1000);
+	if (trim)
+		lab_trim(lab, C, trim, 1);
+	lab_power_cut(lab, A);
+	lab_boot(lab, B);
+	lab_live(lab, 6000);
+	return lab;
+}
+
+static void a_server_far_behind_is_elected_by_the_tie_breaker(struct kunit *test)
+{
+	struct lab *lab = only_the_tie_breaker_has_the_log(test, 0);
+
+	KUNIT_EXPECT_EQ(test, leader(lab), B);
+	KUNIT_EXPECT_EQ(test, log_find(lab, B, "last"), 1);
+}
+
+static void a_server_below_its_trim_point_needs_a_snapshot_first(struct kunit *test)
+{
+	struct lab *lab = only_the_tie_breaker_has_the_log(test, 200);
+
+	KUNIT_EXPECT_EQ(test, leader(lab), -1);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, PAXOS_REASON_SNAPSHOT_NEEDED);
+	KUNIT_EXPECT_LT(test, lab_view(lab, C)->tolerance, 0);
+	lab_install(lab, B, 200, 2);
+	lab_live(lab, 6000);
+	KUNIT_EXPECT_EQ(test, leader(lab), B);
+	KUNIT_EXPECT_EQ(test, log_find(lab, B, "last"), 1);
+}
+
+static void a_reconfigured_leader_hands_over(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	set_never(lab, paxos_bit(A) | paxos_bit(B));
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, leader(lab), C);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->tolerance, 0);
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, C)->safe_to_stop);
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, A)->safe_to_stop);
+}
+
+static void a_group_in_which_no_voter_may_lead_is_reported(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	set_never(lab, 7);
+	KUNIT_EXPECT_EQ(test, leader(lab), A);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, PAXOS_REASON_NO_CANDIDATE);
+	set_never(lab, paxos_bit(B) | paxos_bit(C));
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, 0);
+	lab_power_cut(lab, A);
+	lab_live(lab, 5000);
+	KUNIT_EXPECT_EQ(test, leader(lab), -1);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, PAXOS_REASON_NO_CANDIDATE);
+}
+
 /* ---- short timeouts ---- */
 
 static void writes_may_outlast_the_election_timeout(struct kunit *test)
@@ -402,6 +500,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(losing_the_preferred_site_does_not_delay_failover),
 	KUNIT_CASE(followers_take_turns),
 	KUNIT_CASE(a_withheld_prevote_is_requested_again),
+	KUNIT_CASE(a_tie_breaker_is_passed_over),
+	KUNIT_CASE(a_server_far_behind_is_elected_by_the_tie_breaker),
+	KUNIT_CASE(a_server_below_its_trim_point_needs_a_snapshot_first),
+	KUNIT_CASE(a_reconfigured_leader_hands_over),
+	KUNIT_CASE(a_group_in_which_no_voter_may_lead_is_reported),
 	KUNIT_CASE(writes_may_outlast_the_election_timeout),
 	{}
 };

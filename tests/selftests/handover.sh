@@ -64,6 +64,23 @@ short_timeouts_survive_slow_disks() {
 		px "$i" -t 1 propose kv "after an election"
 }
 
+reload_sets_never() {
+	local i
+	devices_up 3 && format_disks 3 --cluster "$uuid" && start_cluster 3 && lead 2 || return
+	for i in 1 2 3; do
+		write_conf $i 1 2 3 && sed -i "/^\[peer 2\]/a leader = never" "$(conf $i)" || return
+	done
+	refuses 4 "leader: configured never, running allowed" px 2 config diff "$(conf 2)" &&
+		reload_all && comes_true 4 leads 1 && px 2 config diff "$(conf 2)" &&
+		refuses 0 "leader = never: node 2 does not lead" px 3 status kv &&
+		refuses 2 "node 2 has leader = never" px 3 leader transfer kv 2
+}
+
+lagging_server_is_elected() {
+	stop_node 3 && values 1 1500 && stop_node 1 && stop_node 2 && px 2 up "$(conf 2)" &&
+		px 3 up "$(conf 3)" && comes_true 15 leads 3 && px 2 propose kv "after the election"
+}
+
 begin "priorities, planned stops and slow disks"
 ok "a priority in the shared file takes effect with a reload" reload_sets_priority
 ok "a leader hands over before it stops" stop_hands_over
@@ -71,6 +88,9 @@ ok "the preferred node leads again after its restart" preferred_node_returns
 ok "a transfer overrides priorities until they change" transfer_overrides_priority
 ok "a leader with a slow disk hands over, despite its priority" slow_leader_hands_over
 ok "a leader without a successor stops at once" last_nodes_stop_at_once
+begin "two servers and a tie-breaker"
+ok "leader = never takes effect with a reload" reload_sets_never
+ok "a server that is far behind is elected with the tie-breaker's vote" lagging_server_is_elected
 begin "short timeouts"
 ok "writes may take longer than the election timeout" short_timeouts_survive_slow_disks
 begin "end of handover"

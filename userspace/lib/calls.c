@@ -75,6 +75,8 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 		NLA_PUT_U64(message, PAXOS_A_RETAIN, add->retain);
 	if (add->priority)
 		NLA_PUT_U8(message, PAXOS_A_PRIORITY, add->priority);
+	if (add->never_lead)
+		NLA_PUT_U8(message, PAXOS_A_NEVER_LEAD, 1);
 	memset(group, 0, sizeof(*group));
 	return ipc_call(ipc, message, 1, take_group, group, IPC_FAMILY_TIMEOUT_MS);
 
@@ -101,12 +103,15 @@ int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms)
 	return message ? ipc_call(ipc, message, 1, NULL, NULL, timeout_ms) : -ENOMEM;
 }
 
-int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority)
+/* @never_lead is NULL to leave that setting alone, which older modules require. */
+int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority,
+		  const bool *never_lead)
 {
 	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_SET, group, 96);
 
 	if (!message || nla_put_u64(message, PAXOS_A_RETAIN, retain) ||
-	    nla_put_u8(message, PAXOS_A_PRIORITY, priority)) {
+	    nla_put_u8(message, PAXOS_A_PRIORITY, priority) ||
+	    (never_lead && nla_put_u8(message, PAXOS_A_NEVER_LEAD, *never_lead))) {
 		nlmsg_free(message);
 		return -ENOMEM;
 	}

@@ -134,6 +134,7 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	peer->loss_ppm = ipc_u32(attr[PAXOS_PEER_A_LOSS_PPM]);
 	peer->retransmitted = ipc_u64(attr[PAXOS_PEER_A_RETRANSMITTED]);
 	peer->priority = ipc_u8(attr[PAXOS_PEER_A_PRIORITY]);
+	peer->never_lead = ipc_u8(attr[PAXOS_PEER_A_NEVER_LEAD]);
 	peer->slow_disk = ipc_u8(attr[PAXOS_PEER_A_SLOW_DISK]);
 	peer->bad_link.to = ipc_u16(attr[PAXOS_PEER_A_BAD_LINK]);
 	peer->bad_link.fault = ipc_u8(attr[PAXOS_PEER_A_LINK_FAULT]);
@@ -311,6 +312,7 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->heartbeat_ms = ipc_u32(attr[PAXOS_STATUS_A_HEARTBEAT_MS]);
 	status->election_ms = ipc_u32(attr[PAXOS_STATUS_A_ELECTION_MS]);
 	status->priority = ipc_u8(attr[PAXOS_STATUS_A_PRIORITY]);
+	status->never_lead = ipc_u8(attr[PAXOS_STATUS_A_NEVER_LEAD]);
 	status->pinned = ipc_u8(attr[PAXOS_STATUS_A_PINNED]);
 	status->slow_disk = ipc_u8(attr[PAXOS_STATUS_A_SLOW_DISK]);
 	status->bad_link.to = ipc_u16(attr[PAXOS_STATUS_A_BAD_LINK]);

@@ -58,6 +58,7 @@ struct ipc_group_add {
 	bool locks;		/* reserve the log for paxos_lock */
 	uint64_t retain;	/* slots to keep; 0: the log is not trimmed by itself */
 	uint8_t priority;
+	bool never_lead;
 	uint8_t cluster[16];	/* whose @device has to be, as a file says; or zeroes */
 };
 
@@ -103,6 +104,7 @@ struct ipc_peer {
 	uint32_t loss_ppm;
 	uint64_t retransmitted;	/* datagrams */
 	uint8_t priority;	/* valid if @version is */
+	bool never_lead;
 	bool slow_disk;
 	struct ipc_bad_link bad_link;
 };
@@ -209,6 +211,7 @@ struct ipc_status {
 	uint32_t heartbeat_ms;
 	uint32_t election_ms;
 	uint8_t priority;
+	bool never_lead;
 	bool pinned;		/* this node leads because of a transfer, despite priorities */
 	bool slow_disk;
 	struct ipc_bad_link bad_link;
@@ -224,7 +227,8 @@ int ipc_probe_locks(struct ipc *ipc);
 /* Returns when the device is free again; -ETIMEDOUT if that takes longer. */
 int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms);
 /* Changes both settings or neither.  @retain 0 disables automatic trimming. */
-int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority);
+int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority,
+		  const bool *never_lead);
 /* @second may be NULL, or have family 0. */
 int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
 		 const union address *second);

@@ -53,6 +53,7 @@ static const char *const reasons[] = {
 	[PAXOS_REASON_ENGINE_STALLED] = "engine-stalled",
 	[PAXOS_REASON_JOURNAL_CLAIMED] = "journal-claimed",
 	[PAXOS_REASON_BAD_LINK] = "bad-link",
+	[PAXOS_REASON_NO_CANDIDATE] = "no-candidate",
 };
 
 static const char *const link_faults[] = {

@@ -28,7 +28,8 @@ static const struct command commands[] = {
 	  "GROUP --device DEV --listen ADDR:PORT --key-file FILE|--insecure "
 	  "[--next-key-file FILE] [--mode multi|basic] "
 	  "[--learn leader|broadcast] [--role voter|learner] [--heartbeat MS] [--election MS] "
-	  "[--node ID] [--gid GID] [--gid-snapshots] [--retain SLOTS] [--priority N] [--locks]",
+	  "[--node ID] [--gid GID] [--gid-snapshots] [--retain SLOTS] [--priority N] "
+	  "[--leader allowed|never] [--locks]",
 	  "create a group in this network namespace and start it", true },
 	{ "group del", group_del_run, NULL, "GROUP", "stop and remove a group", true },
 	{ "group list", group_list_run, NULL, "", "list the groups in this namespace", false },

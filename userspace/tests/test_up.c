@@ -255,8 +255,10 @@ int ipc_events_read(struct ipc *ipc, const struct ipc_listener *listener, int ti
 	return 0;
 }
 
-int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority)
+int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority,
+		  const bool *never_lead)
 {
+	(void)never_lead;
 	(void)ipc;
 	(void)group;
 	if (kernel.refuse_retain)

@@ -17,6 +17,7 @@
 #define WANTS_SURVEY	0x200
 #define SLOW_LINKS	0x400
 #define STALLED		0x800
+#define NEVER_LEADS	0x1000
 #define ACKNOWLEDGES	0x8000
 
 /* These share @promised with the impairment, which has the low 16 bits. */
@@ -62,6 +63,7 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 			   (summary->finalize ? FINALIZE : 0) | (summary->seeded ? SEEDED : 0) |
 			   (summary->surveys ? SURVEYS : 0) | (summary->stalled ? STALLED : 0) |
 			   (summary->wants_survey ? WANTS_SURVEY : 0) |
+			   (summary->never_leads ? NEVER_LEADS : 0) |
 			   (summary->slow_links ? SLOW_LINKS : 0) |
 			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
@@ -96,6 +98,7 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.surveys = item.watermark.written & SURVEYS,
 			.wants_survey = item.watermark.written & WANTS_SURVEY,
 			.slow_links = item.watermark.written & SLOW_LINKS,
+			.never_leads = item.watermark.written & NEVER_LEADS,
 			.stalled = item.watermark.written & STALLED,
 			.link = decode_quality(item.watermark.incarnation >> LINK_SHIFT),
 			.reach = decode_quality(item.watermark.incarnation >> REACH_SHIFT),

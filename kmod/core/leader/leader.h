@@ -110,6 +110,7 @@ struct paxos_succession {
 	u32 tried;			/* the members already tried for @last.cause */
 	u8 backoff;			/* the number of recent attempts because of priority */
 	u64 pinned;			/* this node's ballot, if an administrator made it leader */
+	bool never;			/* this node is configured not to lead */
 	bool stopping;			/* this node is about to stop */
 	bool led;			/* it had a ballot then, and still expects a successor */
 	u64 stop_us;			/* when the stop began, or the last flush as leader since */

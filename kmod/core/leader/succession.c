@@ -8,6 +8,9 @@
  * leader has failed, the followers campaign in the same order.  transfer.c moves the leadership,
  * and safety depends on none of this.
  *
+ * A voter can be configured never to lead.  It is not in the order and does not campaign, but it
+ * votes and serves chosen slots as usual, so a candidate that lags catches up from it.
+ *
  * This file owns r->succession.  A hand-over begins on a tick, or for a stop in the slow path of
  * flush.  The caller sets the priority and announces a stop between steps.
  */
@@ -34,7 +37,7 @@ static bool precedes(const struct paxos_replica *r, unsigned int a, unsigned int
 static bool is_able_peer(const struct paxos_replica *r, unsigned int i)
 {
 	return i != r->self && r->newest.voters & paxos_bit(i) && paxos_health_can_vote(r, i) &&
-	       !r->peer[i].summary.stopping;
+	       !r->peer[i].summary.stopping && !paxos_never_leads(r, i);
 }
 
 /*
@@ -159,6 +162,20 @@ void paxos_replica_set_priority(struct paxos_replica *r, u8 priority)
 	paxos_schedule_hellos(r);
 }
 
+/*
+ * Set whether this node refuses to lead, and announce it to the peers.  A leader keeps its role
+ * until a successor takes over, so that the setting cannot stop a working group.
+ */
+void paxos_replica_set_never_leads(struct paxos_replica *r, bool never)
+{
+	if (never == r->succession.never)
+		return;
+	r->succession.never = never;
+	paxos_schedule_hellos(r);
+	if (r->election.prevote_ballot)
+		paxos_become_follower(r);
+}
+
 /* Record since when member @i has been fit to lead, and detect a change of its priority. */
 static void track_fitness(struct paxos_replica *r, unsigned int i)
 {
@@ -212,7 +229,7 @@ static void follow_priority(struct paxos_replica *r)
 		s->backoff += s->backoff < BACKOFF_MAX;
 }
 
-/* As leader: hand over because of a full journal, slowness or priority, in that order. */
+/* As leader: hand over because of the setting, a full journal, slowness or priority. */
 void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	unsigned int i;
@@ -225,7 +242,9 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 		r->succession.tried = 0;
 	if (!paxos_leads(r) || r->transfer.to || !pause_elapsed(r, 2 * paxos_election_us(r)))
 		return;
-	if (fx->journal_full && !r->space.group_full)
+	if (r->succession.never)
+		attempt_in_turn(r, PAXOS_CAUSE_NEVER);
+	else if (fx->journal_full && !r->space.group_full)
 		attempt_in_turn(r, PAXOS_CAUSE_FULL);
 	else if (!r->latency.slow ||
 		 !attempt_in_turn(r, r->latency.links ? PAXOS_CAUSE_LINKS : PAXOS_CAUSE_SLOW))
@@ -322,6 +341,7 @@ void paxos_succession_report(const struct paxos_replica *r, struct paxos_summary
 	summary->slow = paxos_latency_slow(r, r->self);
 	summary->slow_links = r->latency.links;
 	summary->stalled = paxos_latency_stalled(r);
+	summary->never_leads = r->succession.never;
 	summary->stopping = r->succession.stopping;
 }
 
@@ -332,6 +352,7 @@ void paxos_succession_view(const struct paxos_replica *r, struct paxos_view *v)
 
 	for (i = 0; i < r->members; i++) {
 		v->peer[i].priority = priority_of(r, i);
+		v->peer[i].never_leads = paxos_never_leads(r, i);
 		v->peer[i].slow = v->peer[i].up && paxos_latency_slow_disk(r, i);
 	}
 	v->slow = v->peer[r->self].slow;

@@ -24,6 +24,8 @@ static u8 check_target(const struct paxos_replica *r, u16 node)
 		return PAXOS_WHY_NOT_MEMBER;
 	if (!(r->newest.voters & paxos_bit(at)))
 		return PAXOS_WHY_NOT_VOTER;
+	if (paxos_never_leads(r, at))
+		return PAXOS_WHY_NEVER_LEADS;
 	peer = &r->peer[at];
 	if (at != r->self && (peer->forgotten || r->crosscheck.dissenters & paxos_bit(at) ||
 			      peer->commit + PAXOS_WINDOW < r->commit))

@@ -133,8 +133,8 @@ bool paxos_health_changed(struct paxos_replica *r)
 }
 
 /*
- * Would another of the @able voters still reach a majority if this node stopped?  A peer's link
- * count omits the peer itself, and is assumed to include this node if this node is in @able.
+ * Could another of the @able voters lead, and still reach a majority if this node stopped?  A
+ * peer's link count omits the peer itself, and is assumed to include this node if it is in @able.
  */
 static bool has_successor(const struct paxos_replica *r, u32 able)
 {
@@ -142,10 +142,21 @@ static bool has_successor(const struct paxos_replica *r, u32 able)
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
-		if (able & ~self & paxos_bit(i) &&
+		if (able & ~self & paxos_bit(i) && !paxos_never_leads(r, i) &&
 		    r->peer[i].summary.links + !(able & self) >= r->newest.majority)
 			return true;
 	return false;
+}
+
+/* How many of the @able voters may fail before none is left that may lead. */
+static int leader_margin(const struct paxos_replica *r, u32 able)
+{
+	unsigned int i;
+	int leaders = 0;
+
+	for (i = 0; i < r->members; i++)
+		leaders += able & r->newest.voters & paxos_bit(i) && !paxos_never_leads(r, i);
+	return leaders - 1;
 }
 
 static int quorum_margin(const struct paxos_quorum *quorum, u32 able)
@@ -167,5 +178,7 @@ void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
 		v->peer[i].can_vote = able & r->newest.voters & paxos_bit(i);
 	v->can_vote = v->peer[r->self].can_vote;
 	v->tolerance = port_min(quorum_margin(next, able), quorum_margin(&r->newest, able));
+	if (r->newest.voters && leader_margin(r, able) < v->tolerance)
+		v->tolerance = leader_margin(r, able);
 	v->safe_to_stop = paxos_is_window_majority(r, able & ~self) && has_successor(r, able);
 }

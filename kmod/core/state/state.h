@@ -400,10 +400,17 @@ static inline bool paxos_may_promise(const struct paxos_replica *r)
 static inline bool paxos_may_lead(const struct paxos_replica *r)
 {
 	return paxos_may_promise(r) && !r->admission.removed && (r->voters & paxos_bit(r->self)) &&
-	       !r->succession.stopping;
+	       !r->succession.stopping && !r->succession.never;
 }
 
 /* ---- peers ---- */
+
+/* Is @member, which may be this node, configured not to lead?  Mode basic ignores that. */
+static inline bool paxos_never_leads(const struct paxos_replica *r, unsigned int member)
+{
+	return !paxos_is_basic(r) &&
+	       (member == r->self ? r->succession.never : r->peer[member].summary.never_leads);
+}
 
 /* True if @member has a session, and was heard from within an election timeout. */
 static inline bool paxos_in_contact(const struct paxos_replica *r, unsigned int member)

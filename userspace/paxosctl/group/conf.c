@@ -226,11 +226,26 @@ static int take_priority(struct reading *reading, struct conf_peer *peer, const 
 	return EXIT_DONE;
 }
 
+static int take_leader(struct reading *reading, struct conf_peer *peer, const char *value)
+{
+	char wants[SETTING_WANTS_MAX];
+
+	if (peer->leader_line)
+		return wrong(reading, "leader is already set for node %u on line %u", peer->node,
+			     peer->leader_line);
+	if (!setting_take_leader(value, &peer->never_lead, wants))
+		return wrong(reading, "leader expects %s, not '%s'", wants, value);
+	peer->leader_line = reading->line;
+	return EXIT_DONE;
+}
+
 static int take_peer_key(struct reading *reading, const char *key, const char *value)
 {
-	static const char *const keys[] = { "address", "second_address", "priority", NULL };
+	static const char *const keys[] = {
+		"address", "second_address", "priority", "leader", NULL
+	};
 	static typeof(take_address) *const take[] = {
-		take_address, take_second_address, take_priority,
+		take_address, take_second_address, take_priority, take_leader,
 	};
 	struct conf *conf = reading->conf;
 	struct conf_peer *peer = conf->peer;
@@ -487,8 +502,10 @@ static int check_missing(const struct conf *conf)
 	if (!conf->line[SETTING_DEVICE])
 		return conf_fail(conf, EXIT_USAGE, 0, "[group] has no device: add device = /dev/...");
 	for (const struct conf_peer *peer = conf->peer; peer < conf->peer + conf->peers; peer++)
-		if (!peer->line && (peer->priority_line || peer->second_line))
-			return conf_fail(conf, EXIT_USAGE, peer->priority_line ?: peer->second_line,
+		if (!peer->line && (peer->priority_line || peer->second_line || peer->leader_line))
+			return conf_fail(conf, EXIT_USAGE,
+					 peer->priority_line ?: peer->second_line ?:
+					 peer->leader_line,
 					 "[peer %u] has no address: add address = " ADDRESS_FORMS,
 					 peer->node);
 	if (!conf->line[SETTING_LISTEN] && !conf->peers)

@@ -22,6 +22,8 @@ struct conf_peer {
 	unsigned int second_line;
 	uint8_t priority;
 	unsigned int priority_line;	/* 0: its section sets none */
+	bool never_lead;
+	unsigned int leader_line;	/* 0: its section has no leader setting */
 	int error;		/* an exit status if @host did not resolve, because of @problem */
 	char problem[CONF_HOST_MAX + 2 * ADDRESS_TEXT_MAX + 64];
 };

@@ -239,6 +239,10 @@ static int take_own(struct conf *conf, unsigned int at)
 		conf->add.priority = own.priority;
 		conf->line[SETTING_PRIORITY] = own.priority_line;
 	}
+	if (own.leader_line) {
+		conf->add.never_lead = own.never_lead;
+		conf->line[SETTING_LEADER] = own.leader_line;
+	}
 	if (!listen->family) {
 		*listen = own.address;
 		conf->line[SETTING_LISTEN] = own.line;

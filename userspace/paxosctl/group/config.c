@@ -39,6 +39,8 @@ static json_t *peers_json(const struct conf *conf)
 					    json_string(address_print(&peer->second, text)));
 		if (peer->priority_line)
 			json_object_set_new(json, "priority", json_integer(peer->priority));
+		if (peer->leader_line)
+			json_object_set_new(json, "never_lead", json_boolean(peer->never_lead));
 		json_array_append_new(array, json);
 	}
 	return array;
@@ -50,7 +52,7 @@ static json_t *conf_json(const struct conf *conf)
 	char text[ADDRESS_TEXT_MAX], cluster[UUID_TEXT_MAX];
 
 	return json_pack("{s:o,s:s,s:o,s:o,s:o,s:o,s:s,s:s,s:o,s:i,s:i,s:o,s:b,s:o,s:o,s:o,s:o,"
-			 "s:i,s:b}",
+			 "s:i,s:b,s:b}",
 			 "file", json_text(conf->path),
 			 "group", conf->group, "device", json_text(conf->device),
 			 "cluster", conf->line[SETTING_CLUSTER] ?
@@ -69,7 +71,7 @@ static json_t *conf_json(const struct conf *conf)
 			 "next_key_file",
 			 add->next_key_file ? json_text(add->next_key_file) : json_null(),
 			 "peers", peers_json(conf), "priority", add->priority,
-			 "locks", add->locks);
+			 "locks", add->locks, "never_lead", add->never_lead);
 }
 
 static void print_node(const struct conf *conf)
@@ -111,6 +113,8 @@ static void print_conf(const struct conf *conf)
 		printf("  retain     %" PRIu64 " slots\n", add->retain);
 	if (conf->line[SETTING_PRIORITY])
 		printf("  priority   %u\n", add->priority);
+	if (conf->line[SETTING_LEADER])
+		printf("  leader     %s\n", setting_leader_text(add->never_lead));
 	if (add->key_file)
 		printf("  key        %s%s\n", add->key_file,
 		       add->insecure ? " (accepted only; this node sends unencrypted)" : "");
@@ -125,6 +129,8 @@ static void print_conf(const struct conf *conf)
 			printf(", second address %s", address_print(&peer->second, text));
 		if (peer->priority_line)
 			printf(", priority %u", peer->priority);
+		if (peer->leader_line)
+			printf(", leader %s", setting_leader_text(peer->never_lead));
 		putchar('\n');
 	}
 }

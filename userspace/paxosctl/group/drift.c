@@ -43,8 +43,8 @@ static void compare(struct drift *drift, enum setting setting, const char *file,
 		    const char *running)
 {
 	/* Module 0.1.0, which reports no version, cannot change these. */
-	bool live = (setting == SETTING_RETAIN || setting == SETTING_PRIORITY) &&
-		    drift->status.version;
+	bool live = (setting == SETTING_RETAIN || setting == SETTING_PRIORITY ||
+		     setting == SETTING_LEADER) && drift->status.version;
 	struct difference *new;
 
 	if (!strcmp(file, running))
@@ -190,6 +190,8 @@ int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf)
 		number(drift->status.retain, drift->status.retain, b));
 	compare(drift, SETTING_PRIORITY, number(true, conf->add.priority, a),
 		number(true, drift->status.priority, b));
+	compare(drift, SETTING_LEADER, setting_leader_text(conf->add.never_lead),
+		setting_leader_text(drift->status.never_lead));
 	return EXIT_DONE;
 }
 

@@ -39,6 +39,7 @@ const struct option group_add_options[] = {
 	{ "key-file", required_argument, NULL, OPTION_FIRST + SETTING_KEY_FILE },
 	{ "next-key-file", required_argument, NULL, OPTION_FIRST + SETTING_NEXT_KEY_FILE },
 	{ "priority", required_argument, NULL, OPTION_FIRST + SETTING_PRIORITY },
+	{ "leader", required_argument, NULL, OPTION_FIRST + SETTING_LEADER },
 	{ "locks", no_argument, NULL, OPTION_FIRST + SETTING_LOCKS },
 	{ 0 },
 };

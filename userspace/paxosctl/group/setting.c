@@ -29,6 +29,7 @@ const char *const setting_names[SETTINGS + 1] = {
 	[SETTING_KEY_FILE] = "key_file",
 	[SETTING_NEXT_KEY_FILE] = "next_key_file",
 	[SETTING_PRIORITY] = "priority",
+	[SETTING_LEADER] = "leader",
 	[SETTING_LOCKS] = "locks",
 	[SETTING_CLUSTER] = "cluster",
 };
@@ -154,6 +155,23 @@ bool setting_take_priority(const char *text, uint8_t *priority, char wants[SETTI
 	return true;
 }
 
+static const struct choice leader_choice = { { "allowed", "never" }, { false, true } };
+
+bool setting_take_leader(const char *text, bool *never, char wants[SETTING_WANTS_MAX])
+{
+	uint8_t number;
+
+	if (!take_choice(text, &leader_choice, &number, wants))
+		return false;
+	*never = number;
+	return true;
+}
+
+const char *setting_leader_text(bool never)
+{
+	return leader_choice.word[never];
+}
+
 bool setting_take(enum setting setting, const char *text, struct ipc_group_add *add,
 		  char wants[SETTING_WANTS_MAX])
 {
@@ -191,6 +209,8 @@ bool setting_take(enum setting setting, const char *text, struct ipc_group_add *
 		return take_path(text, &add->next_key_file, wants);
 	case SETTING_PRIORITY:
 		return setting_take_priority(text, &add->priority, wants);
+	case SETTING_LEADER:
+		return setting_take_leader(text, &add->never_lead, wants);
 	case SETTING_LOCKS:
 		return take_yes(text, &add->locks, wants);
 	case SETTING_CLUSTER:

@@ -21,6 +21,7 @@ enum setting {
 	SETTING_KEY_FILE,
 	SETTING_NEXT_KEY_FILE,
 	SETTING_PRIORITY,
+	SETTING_LEADER,
 	SETTING_LOCKS,
 	SETTING_CLUSTER,
 	SETTINGS
@@ -38,6 +39,10 @@ bool setting_take(enum setting setting, const char *text, struct ipc_group_add *
 		  char wants[SETTING_WANTS_MAX]);
 /* The same for a priority, which a [peer] section may have as well. */
 bool setting_take_priority(const char *text, uint8_t *priority, char wants[SETTING_WANTS_MAX]);
+/* The same for the leader setting. */
+bool setting_take_leader(const char *text, bool *never, char wants[SETTING_WANTS_MAX]);
+/* The value of that setting, as it is written in a file. */
+const char *setting_leader_text(bool never);
 /* What else can be said of such a @text, to end a message with; may be empty. */
 const char *setting_hint(enum setting setting, const char *text);
 /* The setting of @add that a lock group cannot have; SETTINGS: there is no conflict. */

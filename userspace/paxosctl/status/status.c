@@ -85,6 +85,7 @@ static json_t *peers_json(const struct ipc_status *status)
 				    peer->version ? json_integer(peer->priority) : json_null());
 		json_object_set_new(json, "slow_disk", json_boolean(peer->slow_disk));
 		json_object_set_new(json, "bad_link", bad_link_json(peer->bad_link));
+		json_object_set_new(json, "never_lead", json_boolean(peer->never_lead));
 		json_array_append_new(array, json);
 	}
 	return array;
@@ -205,6 +206,7 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "pinned", json_boolean(status->pinned));
 	json_object_set_new(json, "slow_disk", json_boolean(status->slow_disk));
 	json_object_set_new(json, "bad_link", bad_link_json(status->bad_link));
+	json_object_set_new(json, "never_lead", json_boolean(status->never_lead));
 	put_log(json, status);
 	json_object_set_new(json, "peers", peers_json(status));
 	json_object_set_new(json, "strays", why_strays_json(status));
@@ -270,6 +272,11 @@ static void print_slow_disk(uint16_t node)
 static void print_leadership(const struct ipc_status *status)
 {
 	print_priorities(status);
+	if (status->never_lead)
+		puts("leader = never: this node does not lead");
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (status->peer[i].never_lead)
+			printf("leader = never: node %u does not lead\n", status->peer[i].node);
 	if (status->slow_disk)
 		print_slow_disk(status->node);
 	for (unsigned int i = 0; i < status->peers; i++)

@@ -449,6 +449,9 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 	case PAXOS_REASON_BAD_LINK:
 		say(list, "check the cable, the switch port and the path MTU at both ends of that link");
 		break;
+	case PAXOS_REASON_NO_CANDIDATE:
+		say(list, "start a voter that may lead, or remove leader = never on one node and reload");
+		break;
 	case PAXOS_REASON_HOST_BUSY:
 		say(list, "reduce the load on this host, or raise the election timeout on all nodes");
 		break;
