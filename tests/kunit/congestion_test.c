@@ -368,15 +368,15 @@ static void an_unused_window_decays(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, c->threshold, 16 * PAXOS_CWND_INITIAL);
 }
 
-/* The silence may be the result of congestion (RFC 9002, 7.6). */
-static void silence_leaves_the_smallest_window(struct kunit *test)
+static void silence_restarts_slow_start(struct kunit *test)
 {
 	struct net *net = warm(test, RTT_US);
 
+	window_of(net)->window = 16 * PAXOS_CWND_INITIAL;
 	link_to(net, B)->down = true;
 	send_round(net, 1);
 	net_run(net, NET_TIMEOUT_US);
-	KUNIT_EXPECT_EQ(test, window_of(net)->window, PAXOS_CWND_MIN);
+	KUNIT_EXPECT_EQ(test, window_of(net)->window, PAXOS_CWND_INITIAL);
 	link_to(net, B)->down = false;
 	net_stream(net, LENGTH, 6 * RTT_US);
 	KUNIT_EXPECT_GE(test, window_of(net)->window, 16 * PAXOS_CWND_MIN);
@@ -404,7 +404,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_minimum_rtt_expires),
 	KUNIT_CASE(a_standing_queue_does_not_raise_the_minimum_rtt),
 	KUNIT_CASE(an_unused_window_decays),
-	KUNIT_CASE(silence_leaves_the_smallest_window),
+	KUNIT_CASE(silence_restarts_slow_start),
 	{}
 };
 

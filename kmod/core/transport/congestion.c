@@ -52,13 +52,6 @@ void paxos_congestion_init(struct paxos_congestion *c)
 	};
 }
 
-/* The peer has acknowledged nothing for a long time.  Slow start begins from the minimum. */
-void paxos_congestion_silence(struct paxos_congestion *c)
-{
-	paxos_congestion_init(c);
-	c->window = PAXOS_CWND_MIN;
-}
-
 /*
  * Halve the window for each @period_us in which less than half of it was in use, but not below its
  * initial size (RFC 2861).  The path may no longer carry a burst of the old size.

@@ -60,7 +60,6 @@ static inline u32 paxos_congestion_limit(const struct paxos_congestion *c)
 }
 
 void paxos_congestion_init(struct paxos_congestion *c);
-void paxos_congestion_silence(struct paxos_congestion *c);
 void paxos_congestion_decay(struct paxos_congestion *c, u64 period_us, u64 now_us);
 u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rtt, u64 now_us);
 void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us);

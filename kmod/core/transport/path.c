@@ -493,7 +493,8 @@ static void abandon_path(struct paxos_path *path)
 	paxos_lane_clear(path, &path->control);
 	paxos_lane_clear(path, &path->bulk);
 	paxos_channel_discard(&path->channel);
-	paxos_congestion_silence(&path->congestion);
+	/* Not the smallest window: with heavy loss, an election would need many more timeouts. */
+	paxos_congestion_init(&path->congestion);
 	path->last_bulk = 0;
 	path->consumes = false;
 }
