@@ -644,6 +644,7 @@ void paxos_on_hello(struct paxos_replica *r, const struct paxos_hdr *hdr,
 void paxos_hello_tick(struct paxos_replica *r)
 {
 	u64 idle_interval_us = paxos_election_us(r) / 4;
+	u64 busy_interval_us = port_min(2 * paxos_heartbeat_us(r), idle_interval_us);
 	unsigned int i;
 
 	/* Slots delivered since the last comparison may have changed this node's digest. */
@@ -657,7 +658,7 @@ void paxos_hello_tick(struct paxos_replica *r)
 		bool often = !r->confirmed || !paxos_in_contact(r, i);
 
 		if (r->now_us - peer->hello_sent_us >=
-		    (often ? 2 * paxos_heartbeat_us(r) : idle_interval_us))
+		    (often ? busy_interval_us : idle_interval_us))
 			peer->hello_due = true;
 	}
 }
