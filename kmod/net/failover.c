@@ -4,9 +4,10 @@
  *
  * A peer that has a second address is probed at both addresses in every round.  It replies to the
  * source of each probe, so a reply shows that one network works in both directions.  Traffic moves
- * when one address answers and the other has fallen MISSED_ROUNDS behind.  A peer that is down or
- * busy delays both replies equally, and therefore moves nothing.  Traffic returns to the first
- * address once that has kept up for STABLE_ROUNDS.
+ * when one address answers and the other has been silent for MISSED_ROUNDS.  A late reply counts,
+ * so the group's own queues do not move it.  A peer that is down or busy is silent at both
+ * addresses, and moves nothing either.  Traffic returns to the first address once that has kept up
+ * for STABLE_ROUNDS.
  *
  * The core sees one path to the peer, which loses some datagrams at a failover and retransmits
  * them.  Probes need a session, so peers.c finds the working address of a peer that has none.
@@ -67,17 +68,17 @@ void paxos_failover_poll(struct paxos_group *group)
 	}
 }
 
-/* Address @i has answered the probe of @round.  Returns true if traffic should move to it. */
+/* A reply from address @i has arrived in @round.  Returns true if traffic should move to it. */
 static bool note_reply(struct paxos_peer_address *peer, u32 i, u64 round)
 {
 	struct paxos_failover *f = &peer->failover;
 	bool other_failed;
 
 	/* The peer itself may have been silent, so the first reply must not win by a moment. */
-	if (round >= f->answered[i] + MISSED_ROUNDS)
-		f->answered[!i] = max(f->answered[!i], round - 1);
-	other_failed = round >= f->answered[!i] + MISSED_ROUNDS;
-	f->answered[i] = round;
+	if (round >= f->heard[i] + MISSED_ROUNDS)
+		f->heard[!i] = max(f->heard[!i], round - 1);
+	other_failed = round >= f->heard[!i] + MISSED_ROUNDS;
+	f->heard[i] = round;
 	if (i == PAXOS_ADDRESS_SECOND && other_failed)
 		f->first_stable = round;
 	/* peers.c may have moved on to an address that is not monitored. */
@@ -98,11 +99,10 @@ void paxos_failover_on_reply(struct paxos_group *group, u16 node, u64 token)
 	lockdep_assert_held(&group->lock);
 	spin_lock(&peers->lock);
 	peer = paxos_peers_find(peers, node);
-	if (!peer || !paxos_peer_has_second(peer) || round > peers->round ||
-	    round <= peer->failover.answered[i])
+	if (!peer || !paxos_peer_has_second(peer) || round <= peer->failover.set_round)
 		goto unlock;
 	peer->failover.up_until_us[i] = group->now_us + election_us(group);
-	if (note_reply(peer, i, round) && peer->turn != i) {
+	if (note_reply(peer, i, peers->round) && peer->turn != i) {
 		paxos_peers_use(group, peer, i);
 		pr_notice_ratelimited("group %s: traffic to node %u now goes to its %s address, %pISpc\n",
 				      group->name, node, i ? "second" : "first", &peer->from[i].sa);

@@ -9,7 +9,8 @@ struct paxos_group;
 
 /* The probes of one peer.  The arrays are indexed by PAXOS_ADDRESS_GIVEN and _SECOND. */
 struct paxos_failover {
-	u64 answered[2];		/* the newest round that was answered */
+	u64 set_round;			/* the last round before the addresses were set */
+	u64 heard[2];			/* the round in which the last reply arrived */
 	u64 up_until_us[2];		/* the address counts as working until this time */
 	u64 first_stable;		/* the first address has kept up since this round */
 };

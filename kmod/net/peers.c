@@ -26,10 +26,14 @@ static const struct paxos_address no_address;
 
 static bool same_host(const struct paxos_address *a, const struct paxos_address *b)
 {
-	return a->sa.sa_family == b->sa.sa_family &&
-	       (a->sa.sa_family == AF_INET6 ?
-		ipv6_addr_equal(&a->in6.sin6_addr, &b->in6.sin6_addr) :
-		a->in.sin_addr.s_addr == b->in.sin_addr.s_addr);
+	if (a->sa.sa_family != b->sa.sa_family)
+		return false;
+	if (a->sa.sa_family != AF_INET6)
+		return a->in.sin_addr.s_addr == b->in.sin_addr.s_addr;
+	/* A link-local address may exist on each link.  One from a configuration has no scope. */
+	return ipv6_addr_equal(&a->in6.sin6_addr, &b->in6.sin6_addr) &&
+	       (!a->in6.sin6_scope_id || !b->in6.sin6_scope_id ||
+		a->in6.sin6_scope_id == b->in6.sin6_scope_id);
 }
 
 static bool same_address(const struct paxos_address *a, const struct paxos_address *b)
@@ -100,6 +104,19 @@ static struct paxos_peer_address *find_or_add_peer(struct paxos_peers *peers, u1
 	return peer;
 }
 
+static void replace_given(struct paxos_peer_address *peer, const struct paxos_address *first,
+			  const struct paxos_address *second)
+{
+	struct paxos_address *observed = &peer->from[PAXOS_ADDRESS_OBSERVED];
+	bool was_known = is_known_host(peer, observed);
+
+	peer->from[PAXOS_ADDRESS_GIVEN] = *first;
+	peer->from[PAXOS_ADDRESS_SECOND] = *second;
+	/* Another port of a host must not outlast the host's address. */
+	if (was_known && !is_known_host(peer, observed))
+		*observed = no_address;
+}
+
 /*
  * Set the user-supplied addresses of @node.  @second has family 0 if there is only one.  Returns
  * -ENOSPC if the table is full.
@@ -109,17 +126,13 @@ int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_addr
 {
 	struct paxos_peers *peers = &group->peers;
 	struct paxos_peer_address *peer;
-	u64 round;
 
 	spin_lock(&peers->lock);
 	peer = find_or_add_peer(peers, node);
 	if (peer) {
-		peer->from[PAXOS_ADDRESS_GIVEN] = *address;
-		peer->from[PAXOS_ADDRESS_SECOND] = *second;
+		replace_given(peer, address, second);
 		peer->turn = PAXOS_ADDRESS_GIVEN;
-		/* Ignore the replies to probes of the previous addresses. */
-		round = READ_ONCE(peers->round);
-		peer->failover = (struct paxos_failover) { .answered = { round, round } };
+		peer->failover = (struct paxos_failover) { .set_round = READ_ONCE(peers->round) };
 	}
 	peers->changed = true;
 	spin_unlock(&peers->lock);
@@ -137,13 +150,8 @@ int paxos_peers_unset(struct paxos_group *group, u16 node)
 	spin_lock(&peers->lock);
 	peer = paxos_peers_find(peers, node);
 	given = peer && peer->from[PAXOS_ADDRESS_GIVEN].sa.sa_family;
-	if (given) {
-		/* Another port of that host must not outlast the address itself. */
-		if (is_known_host(peer, &peer->from[PAXOS_ADDRESS_OBSERVED]))
-			peer->from[PAXOS_ADDRESS_OBSERVED] = no_address;
-		peer->from[PAXOS_ADDRESS_GIVEN] = no_address;
-		peer->from[PAXOS_ADDRESS_SECOND] = no_address;
-	}
+	if (given)
+		replace_given(peer, &no_address, &no_address);
 	peers->changed = true;
 	spin_unlock(&peers->lock);
 	paxos_engine_wake(group);
@@ -253,9 +261,9 @@ static bool try_next_address(struct paxos_peer_address *peer)
  * Advance @newest to the HELLO in @in.  Returns false if that HELLO is not newer, and so may be a
  * replay.  Without a key the order proves nothing, and a forged HELLO must not block later ones.
  */
-static bool advance_order(struct paxos_hello_order *newest, const struct paxos_incoming *in)
+static bool advance_order(struct paxos_hello_stamp *newest, const struct paxos_incoming *in)
 {
-	struct paxos_hello_order order = { in->message.number, in->hdr.counter };
+	struct paxos_hello_stamp order = { in->message.number, in->hdr.counter };
 
 	if (in->hdr.key != PAXOS_KEY_NONE &&
 	    (order.incarnation < newest->incarnation ||
@@ -314,8 +322,8 @@ void paxos_peers_poll(struct paxos_group *group)
 
 /*
  * @peer is down, and the current HELLO comes from one of its known hosts.  Reply to that source: it
- * may be the peer's other network, or a port that NAT has assigned.  A replay cannot do this, and a
- * forged source cannot send traffic to any other host.
+ * may be the peer's other network, or a port that NAT has assigned.  A HELLO that is older than one
+ * seen before does not count, and a forged source cannot send traffic to any other host.
  *
  * Each source is tried once for each incarnation.  If it does not work, paxos_peers_poll() must be
  * free to go on to the other addresses.
@@ -336,6 +344,8 @@ static void follow_source(struct paxos_group *group, struct paxos_peer_address *
 	if (i == PAXOS_ADDRESS_OBSERVED)
 		peer->from[i] = in->source;
 	paxos_peers_use(group, peer, i);
+	/* Allow the session to be established before the next address is tried. */
+	group->peers.polled_us = group->now_us;
 }
 
 /*

@@ -25,7 +25,7 @@ enum paxos_address_source {
 };
 
 /* The position of a HELLO among all HELLOs of its sender. */
-struct paxos_hello_order {
+struct paxos_hello_stamp {
 	u64 incarnation, counter;
 };
 
@@ -39,9 +39,9 @@ struct paxos_peer_address {
 	s8 reported;
 	u8 turn;			/* index in @from of the address to try first */
 	struct paxos_address from[PAXOS_ADDRESS_SOURCES];	/* family 0: none */
-	struct paxos_hello_order introduced;	/* see paxos_peers_introduced() */
+	struct paxos_hello_stamp introduced;	/* see paxos_peers_introduced() */
 	/* The newest HELLO that arrived while the node was down, and its source. */
-	struct paxos_hello_order followed;
+	struct paxos_hello_stamp followed;
 	struct paxos_address followed_source;
 	struct paxos_failover failover;
 };

@@ -89,6 +89,13 @@ restarts_on_second() {
 		sleep 1 && all_use 2
 }
 
+# The name server may be on the network that has failed.
+restarts_without_names() {
+	mkdir -p /tmp/names &&
+		sed 's/^address = 10.1.0.\(.\)/address = db\1.invalid/' "$(conf 3)" >/tmp/names/kv.conf &&
+		stop_node 3 && px 3 up /tmp/names/kv.conf && px 3 -t 10 propose kv "without names"
+}
+
 reload_removes_second() {
 	sed -i '/second_address/d; 1a listen = 0.0.0.0:7400' "$(conf 1)" &&
 		px 1 up --reload "$(conf 1)" && lacks addresses px 1 -j status kv && px 1 status kv --check --strict
@@ -105,6 +112,7 @@ ok "the standby network recovers" comes_true 10 all_are_healthy
 ok "losing the active network pauses commits only briefly" goes_on_during switch 1 down
 ok "all traffic has moved to the second network" all_use 2
 ok "status and the metrics name the lost first network" reports_loss 1 first
+ok "a node restarts although no name resolves" restarts_without_names
 ok "a node restarts while the first network is down" restarts_on_second
 ok "traffic returns once the first network has been stable" returns_to_first
 ok "the leader's first cable is pulled" survives_cable "$(leader 1)"

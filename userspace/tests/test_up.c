@@ -13,6 +13,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <paxos/version.h>
+
 #include "captured.h"
 #include "commands.h"
 #include "disk/device.h"
@@ -607,11 +609,15 @@ static void test_second_address(void)
 	code = run(GROUP PEER(2, "10.0.0.2:1") "second_address = 10.1.0.2:1\n", false);
 	holds(!code && find(2)->second.family, code, "up sets a peer's second address");
 	find(2)->address = find(2)->second;
+	kernel.version = PAXOS_VERSION_CODE;
 	code = run(GROUP PEER(2, "10.0.0.2:1") "second_address = 10.1.0.2:1\n", true);
 	holds(!code && address_equal(&find(2)->address, &find(2)->second), code,
 	      "a reload does not undo a failover");
 	code = run(GROUP PEER(2, "10.0.0.2:1"), true);
 	holds(!code && !find(2)->second.family, code, "a reload removes a second address");
+	kernel.version = PAXOS_VERSION_CODE_OF(0, 2, 0);
+	code = run(GROUP PEER(2, "10.0.0.2:1") "second_address = 10.1.0.2:1\n", true);
+	holds(!code && !find(2)->second.family, code, "an older module is not given one");
 }
 
 static void test_old_module(void)

@@ -76,6 +76,9 @@ int conf_check_listen(const struct conf *conf);
 bool conf_owns_disk(const struct conf *conf);
 
 const struct conf_peer *conf_find_peer(const struct conf *conf, uint16_t node);
+/* The second address of @peer.  It has family 0 if the module that sent @status is too old. */
+const union address *conf_second_address(const struct conf_peer *peer,
+					 const struct ipc_status *status);
 /* Parses HOST:PORT into @peer, without resolving it. */
 bool conf_parse_host(const char *value, struct conf_peer *peer);
 

@@ -215,6 +215,9 @@ static int listen_on_both(struct conf *conf, bool explicit)
 		return conf_fail(conf, EXIT_USAGE, own->second_line,
 				 "both addresses of node %u must have the same port, %u", own->node,
 				 ntohs(port));
+	/* On the wrong host, or before its addresses exist, bind() must still fail. */
+	if (!is_local(listen) && !is_local(&own->second))
+		return EXIT_DONE;
 	memset(listen, 0, sizeof(*listen));
 	listen->family = family;
 	listen->v4.sin_port = port;
@@ -229,7 +232,7 @@ static int take_own(struct conf *conf, unsigned int at)
 	bool explicit = listen->family;
 	char text[ADDRESS_TEXT_MAX];
 
-	if (!listen->family && own.error)
+	if (!listen->family && own.error && !own.second.family)
 		return conf_fail(conf, own.error, own.line,
 				 "%s; this node needs its own address: correct /etc/hosts or DNS, or set listen = 0.0.0.0:%u in [group]",
 				 own.problem, own.port);
@@ -244,7 +247,7 @@ static int take_own(struct conf *conf, unsigned int at)
 		conf->line[SETTING_LEADER] = own.leader_line;
 	}
 	if (!listen->family) {
-		*listen = own.address;
+		*listen = own.error ? own.second : own.address;
 		conf->line[SETTING_LISTEN] = own.line;
 	} else if (own.address.family && !address_equal(listen, &own.address) &&
 		   !is_any(listen) && !is_behind_nat(conf, &own.address)) {

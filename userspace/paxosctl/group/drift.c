@@ -103,15 +103,16 @@ static void compare_peer(struct drift *drift, uint16_t node, const struct ipc_pe
 	static const struct conf_peer not_wanted;
 	const struct ipc_peer *before = running ?: &not_running;
 	const struct conf_peer *after = wanted ?: &not_wanted;
+	const union address *second = conf_second_address(after, &drift->status);
 	char name[16], a[ADDRESSES_TEXT_MAX] = UNSET, b[ADDRESSES_TEXT_MAX] = UNSET;
 	struct difference *new;
 
 	if (after->error || (address_equal(&before->first, &after->address) &&
-			     address_equal(&before->second, &after->second)))
+			     address_equal(&before->second, second)))
 		return;
 	snprintf(name, sizeof(name), "peer %u", node);
 	if (after->address.family)
-		addresses_print(&after->address, &after->second, a);
+		addresses_print(&after->address, second, a);
 	if (before->first.family)
 		addresses_print(&before->first, &before->second, b);
 	new = append(drift, DIFFERENCE_PEER, name, after->line, a, b);
@@ -120,7 +121,7 @@ static void compare_peer(struct drift *drift, uint16_t node, const struct ipc_pe
 	new->before = before->first;
 	new->second_before = before->second;
 	new->after = after->address;
-	new->second_after = after->second;
+	new->second_after = *second;
 }
 
 static int compare_peers(struct drift *drift)

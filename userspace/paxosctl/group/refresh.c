@@ -53,11 +53,15 @@ void refresh_names(struct refresh *refresh, struct ipc *ipc, const struct ipc_st
 	for (unsigned int i = 0; i < conf->peers; i++) {
 		struct conf_peer peer = conf->peer[i];
 
-		if (!peer.host[0] || is_reachable(status, peer.node))
+		/* A peer that is reached only at its second address still needs its first. */
+		if (!peer.host[0] ||
+		    (is_reachable(status, peer.node) &&
+		     (peer.address.family || !peer.second.family)))
 			continue;
 		resolve_for(&peer, &status->listen);
 		if (peer.error || address_equal(&peer.address, &conf->peer[i].address) ||
-		    ipc_peer_add(ipc, conf->group, peer.node, &peer.address, &peer.second))
+		    ipc_peer_add(ipc, conf->group, peer.node, &peer.address,
+				 conf_second_address(&peer, status)))
 			continue;
 		conf->peer[i] = peer;
 		if (!settings.json && !settings.brief)

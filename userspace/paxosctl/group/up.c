@@ -69,11 +69,13 @@ int up_prepare(struct up *up)
 	for (unsigned int i = 0; !code && i < conf->peers; i++) {
 		const struct conf_peer *peer = &conf->peer[i];
 
-		up->left_out[i] = peer->error;
+		up->left_out[i] = peer->error && !peer->second.family;
 		if (peer->error)
 			conf_warn(conf, peer->line,
-				  "%s; skipping node %u until up --stay or up --reload resolves it",
-				  peer->problem, peer->node);
+				  "%s; %s node %u until up --stay or up --reload resolves it",
+				  peer->problem,
+				  up->left_out[i] ? "skipping" : "using the second address of",
+				  peer->node);
 	}
 	return code;
 }
@@ -96,12 +98,13 @@ static int check_disk(const struct conf *conf)
 static int add_peer(struct up *up, unsigned int at)
 {
 	const struct conf_peer *peer = &up->conf.peer[at];
-	int error = ipc_peer_add(up->ipc, up->conf.group, peer->node, &peer->address,
-				 &peer->second);
+	const union address *first = peer->error ? &peer->second : &peer->address;
+	int error = ipc_peer_add(up->ipc, up->conf.group, peer->node, first,
+				 peer->error ? NULL : &peer->second);
 
 	/* An older module refuses the attribute.  After a rollback the node must still start. */
 	if (error == -EINVAL && peer->second.family) {
-		error = ipc_peer_add(up->ipc, up->conf.group, peer->node, &peer->address, NULL);
+		error = ipc_peer_add(up->ipc, up->conf.group, peer->node, first, NULL);
 		if (!error)
 			conf_warn(&up->conf, peer->second_line,
 				  "the loaded module ignores second_address: upgrade it");
