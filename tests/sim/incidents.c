@@ -172,6 +172,41 @@ static void stale_copy(struct sim *sim)
 	recover_expect(sim, "with the true disk after a stale copy");
 }
 
+/* Run for @eighths of an election timeout, with one proposal at a member in each. */
+static void keep_proposing(struct sim *sim, u32 eighths)
+{
+	while (eighths--) {
+		workload_one(sim, any_member(sim)->index, 0);
+		recover_run(sim, sim->now_us + sim->config.election_ms * 1000 / 8, NULL);
+	}
+}
+
+/*
+ * A node restarts while the answer to its barrier is delayed, and values are committed meanwhile.
+ * Each incarnation numbers its barriers from 1, so only the session shows that the old answer does
+ * not apply to the new barrier.  Random faults delay the values together with the answer.
+ */
+static void late_barrier(struct sim *sim)
+{
+	struct node *node;
+
+	resize(sim, 3);
+	node = any_member(sim);
+	stop(node);
+	start(node);
+	wait_elections(sim, 4);
+	/* The leader cannot confirm the barrier, or its answer stays in the network. */
+	sim->network.held_type = sim_below(sim, 2) ? PAXOS_HEARTBEAT_ACK : PAXOS_BARRIER_ANSWER;
+	sim->network.held_until_us = sim->now_us + 15ull * sim->config.election_ms * 1000 / 8;
+	admin_barrier_at(sim, node, 0);
+	keep_proposing(sim, 2);
+	stop(node);
+	start(node);
+	keep_proposing(sim, 10);
+	admin_barrier_at(sim, node, 0);
+	keep_proposing(sim, 4);
+}
+
 void incident_run(struct sim *sim)
 {
 	static void (* const incidents[INCIDENT_KINDS])(struct sim *sim) = {
@@ -179,6 +214,7 @@ void incident_run(struct sim *sim)
 		[INCIDENT_BLANK_FOUNDER] = blank_founder,
 		[INCIDENT_FORGOT_JOIN] = forgot_join,
 		[INCIDENT_STALE_COPY] = stale_copy,
+		[INCIDENT_LATE_BARRIER] = late_barrier,
 	};
 
 	/* The expected outcomes assume a reliable network and no change in progress. */

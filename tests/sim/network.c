@@ -61,6 +61,8 @@ static void travel(struct sim *sim, struct packet *packet, u64 from_us)
 		.packet = packet,
 	};
 
+	if (packet->head.type == sim->network.held_type)
+		happening.at_us = port_max(happening.at_us, sim->network.held_until_us);
 	queue_push(&sim->queue, &happening);
 }
 

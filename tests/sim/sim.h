@@ -100,6 +100,7 @@ enum incident {
 	INCIDENT_BLANK_FOUNDER,
 	INCIDENT_FORGOT_JOIN,
 	INCIDENT_STALE_COPY,
+	INCIDENT_LATE_BARRIER,
 	INCIDENT_KINDS
 };
 
@@ -344,6 +345,8 @@ struct network {
 	u64 slow_busy_us[NODES_MAX];	/* the queue of a thin uplink is empty then */
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
 	bool healed;
+	u8 held_type;			/* datagrams of this type arrive only after @held_until_us */
+	u64 held_until_us;
 	struct packet *old[OLD_MAX];
 	struct packet *hello[NODES_MAX][NODES_MAX];	/* one of some life, from, to */
 	u32 echoes;			/* node whose HELLOs come again after the faults */
