@@ -39,6 +39,7 @@ SCENARIOS = {
     "tail": {"paxos": 3, "etcd": 2},
     "slow-disk": {"paxos": 3, "etcd": 3},
     "slow-leader": {"paxos": 3, "etcd": 2},
+    "bad-link": {"paxos": 1, "etcd": 1},
     "catch-up": {"paxos": 3},
     "sweep": {"paxos": 2},
     "depths": {"paxos": 1},
@@ -176,6 +177,10 @@ ROWS = [
     *slow_follower("slow-sender", "The same, queue on the sender"),
     Row("slow-leader", "Leader with a slow disk: throughput after 5 s / healthy",
         lambda v: v.ratio("slow", "healthy"), at_least=0.9),
+    *(Row("bad-link", f"Leader with {fault}: throughput after 10 s / with that host off",
+          lambda v, case=case: v.ratio(case, f"{case}, off"), at_least=0.9)
+      for case, fault in (("loss", "30% loss"), ("delay", "300 ms of delay"), ("thin", "1 Mbit/s"),
+                          ("size", "a size limit"))),
     *thin_link("thin", "switch", "10 Mbit/s, short queue"),
     *thin_link("thin-sender", "sender", "The same, queue on the sender"),
     Row("tcp", "Share of the link left to a TCP flow",
