@@ -29,6 +29,7 @@
 #define LOSS_US		256000u	/* cost of a link that loses everything, */
 #define LOSS_RTTS	16u	/* plus this many round trips */
 #define SILENT_US	0xffffffu	/* round-trip time of a round without a reply */
+#define PAUSE_MIN_US	250000u	/* between rounds; limits the trains to 40 kB/s for each peer */
 #define BACKOFF_MAX	2u	/* doublings of the time between rounds */
 #define SIGNS_MIN	2u	/* consecutive periods with signs of trouble */
 
@@ -60,7 +61,7 @@ static u32 lower_quartile(const u32 *sample, u32 count)
 	return result;
 }
 
-/* The transport lets its own queue grow up to this delay (check_delay() in path.c). */
+/* The transport lets its own queue grow up to this delay (on_ack() in path.c). */
 static u64 queue_us(const struct paxos_replica *r)
 {
 	return paxos_election_us(r) / 4;
@@ -221,14 +222,17 @@ static bool round_is_over(const struct paxos_replica *r, const struct paxos_surv
 }
 
 /*
- * The trains take at most a quarter of a thin link's time.  While the leader seems unfit, all
+ * The trains have no congestion control, so they must be rare with any election timeout.  Those for
+ * all peers together take at most half of a thin link's time.  While the leader seems unfit, all
  * results must be equally recent, or a change that affects every link could move it.
  */
 static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_survey *link)
 {
-	u64 pause_us = port_max(period_us(r), 4ull * link->spread_us);
+	u64 peers = port_max(paxos_count(r->voters) - 1, 2u);
+	u64 pause_us = port_max(period_us(r), 2 * peers * link->spread_us);
 	int leader = paxos_leader(r);
 
+	pause_us = port_max(pause_us, (u64)PAUSE_MIN_US);
 	if (leader < 0 || !paxos_latency_outpaced(r, leader))
 		pause_us <<= link->steady / ROUNDS_MIN;
 	return !link->rounds || r->now_us - link->round.sent_us >= pause_us;
