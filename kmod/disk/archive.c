@@ -10,7 +10,8 @@
  * no lock to do so.  Reading a slot sleeps, and the archive's mutex serializes the readers.  The
  * last batch read and the data after it stay cached, so reading slots in order costs one transfer
  * per 256 KiB.  Freeing ring space invalidates the cache, because a new batch may then be written
- * to a cached address.
+ * to a cached address.  The cache may also hold space that was already free, and a block on the
+ * device may be stale, so a batch from before the start of the journal is never accepted.
  *
  * A damaged batch is rebuilt in the cache (core/format/parity.c).  Only replay writes it back,
  * because here its space could be freed and reused during the write.
@@ -37,6 +38,7 @@ int paxos_archive_open(struct paxos_journal *journal)
 	mutex_init(&archive->trim_lock);
 	archive->base = le64_to_cpu(journal->supers.now.trim);
 	archive->highest = archive->base;
+	archive->start_sequence = le64_to_cpu(journal->supers.now.start_sequence);
 	archive->slots = paxos_ring_slots(&journal->ring);
 	archive->index = kvcalloc(chunk_count(archive), sizeof(*archive->index), GFP_KERNEL);
 	return archive->index ? 0 : -ENOMEM;
@@ -177,17 +179,14 @@ void paxos_archive_trim(struct paxos_journal *journal, u64 through)
 	mutex_unlock(&archive->trim_lock);
 }
 
-/*
- * True unless the cached batch is from an earlier pass of the ring.  Where a block is lost, the
- * remains of such a batch can take the place of the one that was written last.
- */
-static bool view_is_current(const struct paxos_journal *journal)
+/* The sequence number of the journal's first batch.  Those of earlier passes are all lower. */
+static u64 oldest_batch(const struct paxos_archive *archive)
 {
-	return journal->archive.view.sequence >=
-	       le64_to_cpu(READ_ONCE(journal->supers.now.start_sequence));
+	/* Pairs with commit_start(). */
+	return smp_load_acquire(&archive->start_sequence);
 }
 
-/* Parse the batch at @address from the read cache.  Return false if it is absent or invalid. */
+/* Parse the batch at @address from the cache.  Return false if it is absent, invalid or old. */
 static bool parse_cached(struct paxos_journal *journal, u64 address)
 {
 	struct paxos_archive *archive = &journal->archive;
@@ -199,7 +198,7 @@ static bool parse_cached(struct paxos_journal *journal, u64 address)
 	skip = address - archive->raw_address;
 	return paxos_batch_parse(&journal->ring, archive->raw + skip, archive->raw_bytes - skip,
 				 address, archive->scratch, &archive->view) &&
-	       (!archive->view.bad_sectors || view_is_current(journal));
+	       archive->view.sequence >= oldest_batch(archive);
 }
 
 /* Drop the cache if ring space was freed, because cached batches may have been overwritten. */
@@ -294,6 +293,7 @@ void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebu
 	rebuild->read = read_for_rebuild;
 	rebuild->source = &journal->device;
 	rebuild->sectors = sectors;
+	rebuild->oldest = oldest_batch(&journal->archive);
 }
 
 /* Rebuild the batch at @address in the read cache.  On failure the cache is empty. */
@@ -303,7 +303,7 @@ static bool rebuild_cached(struct paxos_journal *journal, u64 address)
 
 	paxos_archive_init_rebuild(journal, archive->rebuild, archive->raw);
 	if (!paxos_rebuild_batch(archive->rebuild, address, 0, 0, archive->scratch,
-				 &archive->view) || !view_is_current(journal)) {
+				 &archive->view)) {
 		drop_cache(archive);
 		return false;
 	}

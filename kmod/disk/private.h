@@ -57,6 +57,7 @@ struct paxos_archive {
 	struct mutex trim_lock;		/* serializes advancing @base */
 	u64 base;			/* @index covers slots base + 1 .. base + slots */
 	u64 highest;			/* highest slot indexed so far, initially @base */
+	u64 start_sequence;		/* @index refers to no batch before this one */
 
 	struct mutex lock;		/* protects the fields below, and serializes readers */
 	struct paxos_lazy buffers;	/* holds @raw, @scratch and @rebuild */

@@ -9,11 +9,21 @@
 #define COMBINATIONS	300
 #define VALUES_MAX	1024
 
-enum loss { ZEROED, GARBAGE, UNREADABLE, LOSSES };
+enum loss {
+	ZEROED,
+	GARBAGE,
+	UNREADABLE,
+	/* The block is stale: it has valid stamps from before its last write. */
+	FORMATTED,
+	OLD_BATCH,			/* a whole batch of the previous pass */
+	OLD_START,			/* the first block of a longer one */
+	LOSSES
+};
 
 /* A node's state while it is down. */
 struct image {
 	u8 *memory;
+	struct paxos_ring ring;
 	u64 incarnation, promised;
 	u64 start;			/* device offset of the first batch */
 	u32 blocks;			/* ring blocks from there to the last batch, gap included */
@@ -142,6 +152,7 @@ static struct image *save(struct lab *lab, u8 node)
 
 	*image = (struct image) {
 		.memory = (u8 *)memory[node],
+		.ring = journal->ring,
 		.incarnation = lab->node[node].incarnation,
 		.promised = lab->node[node].replica->acceptor.promised.durable,
 		.start = le64_to_cpu(journal->supers.now.start_offset),
@@ -170,13 +181,42 @@ static bool in_journal(const struct image *image, u32 block)
 	return block_sequence(image, block) >= block_sequence(image, 0);
 }
 
+/* Write the first block of batch @sequence, which has one value of @length bytes. */
+static void plant_batch(u8 node, u64 address, u64 sequence, u32 length)
+{
+	static u64 sectors[PAXOS_BATCH_MAX / sizeof(u64)];
+	static const u8 value[PAXOS_VALUE_MAX];
+	static struct paxos_batch batch;
+	struct paxos_entry entry = {
+		.type = PAXOS_ENTRY_VALUE, .value = { .data = value, .length = length },
+	};
+	struct paxos_hard_state hard_state = {};
+	u32 crc;
+
+	paxos_batch_start(&batch, sequence);
+	paxos_batch_add(&batch, PAXOS_RECORD_ACCEPTED, 1, ballot_of(1, A), &entry);
+	paxos_batch_encode(&batch, &images[node].ring, &hard_state, address, 0, (u8 *)sectors,
+			   &crc);
+	memcpy(disks[node].memory + address, sectors, PAXOS_BLOCK_SIZE);
+}
+
+/* The stale kinds need save().  Before the first trim, they all leave the stamps of `format`. */
 static void lose(u8 node, u64 address, enum loss loss)
 {
+	u8 *block = disks[node].memory + address;
 	u32 i;
 
 	for (i = 0; i < PAXOS_BLOCK_SIZE; i++)
-		disks[node].memory[address + i] = loss == GARBAGE ? random_below(256) : 0;
+		block[i] = loss == GARBAGE ? random_below(256) : 0;
 	disks[node].unreadable = loss == UNREADABLE ? address : 0;
+	if (loss < FORMATTED)
+		return;
+	for (i = 0; i < PAXOS_BLOCK_SIZE; i += PAXOS_SECTOR_SIZE)
+		paxos_sector_stamp((struct paxos_sector *)(block + i), &images[node].ring, 0,
+				   address + i);
+	if (loss != FORMATTED && block_sequence(&images[node], 0) > 1)
+		plant_batch(node, address, block_sequence(&images[node], 0) - 1,
+			    loss == OLD_BATCH ? 10 : 20000);
 }
 
 /* Stop @node, and undo everything that it wrote since save(). */
@@ -279,13 +319,107 @@ static void each_block_of_a_trimmed_journal_that_wraps(struct kunit *test)
 		lose_each_block(lab, node);
 }
 
-/* The next batch on disk is then from the previous pass, and has the parity of an old batch. */
+/* The superblock does not record the sequence number of the table's batch. */
+static void each_loss_in_the_batch_of_the_table(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	const struct image *image;
+	u64 table, sequence, at;
+	enum loss loss;
+
+	propose(lab, 10);
+	trim_all(lab);
+	propose(lab, 10);
+	lab_live(lab, 3000);
+	/* The parity of this value makes the table's batch longer than one block. */
+	propose(lab, 9000);
+	disk_trim(lab, A, acknowledged[0].slot);
+	lab_live(lab, 600);
+	values = 0;
+	propose_each_size(lab);
+	image = save(lab, A);
+	table = le64_to_cpu(disks[A].journal->supers.now.table_offset);
+	sequence = sector_at(image->memory, table)->sequence;
+	KUNIT_ASSERT_LT(test, 1ull, block_sequence(image, 0));
+	for (at = table; sector_at(image->memory, at)->sequence == sequence; at = next_block(at)) {
+		for (loss = 0; loss < LOSSES; loss++) {
+			put_back(lab, A);
+			lose(A, at, loss);
+			expect_restart(lab, A);
+			expect_values(lab, A);
+		}
+	}
+	KUNIT_EXPECT_LT(test, table + PAXOS_BLOCK_SIZE, at);
+}
+
+static void each_loss_while_the_node_runs(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	const struct image *image;
+	enum loss loss;
+	u32 block;
+	u64 at;
+
+	propose(lab, 10);
+	trim_all(lab);
+	propose_each_size(lab);
+	lab_live(lab, 3000);
+	image = save(lab, A);
+	for (block = 0; block < image->blocks; block++) {
+		at = block_address(image, block);
+		for (loss = 0; loss < LOSSES; loss++) {
+			lose(A, at, loss);
+			expect_values(lab, A);
+		}
+		memcpy(disks[A].memory + at, image->memory + at, PAXOS_BLOCK_SIZE);
+	}
+}
+
+/*
+ * If the superblocks were reverted, replay begins in space that later batches have reused.  Such a
+ * batch is not a lost block, and a repair would erase it (rule 7).
+ */
+static void a_later_batch_is_not_overwritten(struct kunit *test)
+{
+	static u64 sectors[PAXOS_BATCH_MAX / sizeof(u64)], scratch[ARRAY_SIZE(sectors)];
+	static struct paxos_rebuild rebuild;
+	struct lab *lab = start(test);
+	struct paxos_batch_view view;
+	struct paxos_replay replay;
+	const struct image *image;
+	u32 block, first = 0;
+	u64 at;
+
+	propose_each_size(lab);
+	image = save(lab, A);
+	paxos_archive_init_rebuild(disks[A].journal, &rebuild, (u8 *)sectors);
+	for (block = 0; block < image->blocks; block++) {
+		if (block_sequence(image, block) != block_sequence(image, first))
+			first = block;
+		at = block_address(image, block);
+		plant_batch(A, at, disks[A].journal->durable + 100, 10);
+		paxos_replay_start(&replay, &image->ring, block_address(image, first),
+				   block_sequence(image, first));
+		replay.rebuild = &rebuild;
+		KUNIT_EXPECT_EQ(test, paxos_replay_next(&replay, disks[A].memory + replay.offset,
+							(u8 *)scratch, &view),
+				PAXOS_REPLAY_DAMAGED);
+		memcpy(disks[A].memory + at, image->memory + at, PAXOS_BLOCK_SIZE);
+	}
+}
+
+/*
+ * Slot 2 is accepted twice at the same place, one pass apart.  The next batch on disk is then from
+ * the previous pass, and has the parity of the old batch.
+ */
 static void an_old_batch_does_not_replace_the_last_one(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, NODES, paxos_bit(A));
 	struct paxos_journal *journal = disks[A].journal;
 	u64 ballot = voter_ballot(lab), place;
+	static u8 earlier[PAXOS_BLOCK_SIZE];
 	struct paxos_record record;
+	u32 barriers = 0;
 
 	voter_accept(lab, ballot, 1, "x");
 	voter_chosen(lab, ballot, 1);
@@ -294,11 +428,26 @@ static void an_old_batch_does_not_replace_the_last_one(struct kunit *test)
 	voter_barrier(lab);
 	place = journal->address;
 	voter_accept(lab, voter_ballot(lab), 2, "old");
-	do
+	do {
 		KUNIT_ASSERT_TRUE(test, voter_barrier(lab));
-	while (journal->address != place);
+		KUNIT_ASSERT_LT(test, barriers++, PAXOS_RING_MIN / PAXOS_BLOCK_SIZE);
+	} while (journal->address >= place || journal->address + 4 * PAXOS_BLOCK_SIZE < place);
+
+	/* The disk has no fault yet.  Reading slot 3 also caches the old batch after it. */
+	while (journal->address < place)
+		KUNIT_ASSERT_TRUE(test, voter_accept(lab, voter_ballot(lab), 3, "y"));
+	KUNIT_ASSERT_EQ(test, paxos_journal_peek(journal, 3, &record), 0);
+	KUNIT_ASSERT_EQ(test, journal->address, place);
+	memcpy(earlier, disks[A].memory + place, sizeof(earlier));
 	voter_accept(lab, voter_ballot(lab), 2, "new");
+	KUNIT_ASSERT_EQ(test, paxos_journal_read(journal, 2, &record), 0);
+	KUNIT_EXPECT_EQ(test, memcmp(record.entry.value.data, "new", 3), 0);
+	paxos_buf_put(record.entry.value.buf);
+
+	empty_cache(A);
 	lose(A, place, ZEROED);
+	KUNIT_EXPECT_EQ(test, paxos_journal_read(journal, 2, &record), -EUCLEAN);
+	memcpy(disks[A].memory + place, earlier, sizeof(earlier));
 	KUNIT_EXPECT_EQ(test, paxos_journal_read(journal, 2, &record), -EUCLEAN);
 }
 
@@ -350,6 +499,9 @@ static void small_values_take_one_block(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(each_block_of_a_new_journal),
 	KUNIT_CASE(each_block_of_a_trimmed_journal_that_wraps),
+	KUNIT_CASE(each_loss_in_the_batch_of_the_table),
+	KUNIT_CASE(each_loss_while_the_node_runs),
+	KUNIT_CASE(a_later_batch_is_not_overwritten),
 	KUNIT_CASE(an_old_batch_does_not_replace_the_last_one),
 	KUNIT_CASE(one_block_of_each_disk),
 	KUNIT_CASE(small_values_take_one_block),

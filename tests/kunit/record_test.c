@@ -1245,6 +1245,39 @@ static void an_earlier_pass_does_not_replace_the_last_batch(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, g->replay.sequence, 3ull);
 }
 
+static void an_earlier_pass_is_not_believed_without_a_sequence(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 address = put_guarded(g, 1, 100);
+	static u8 earlier[PAXOS_BLOCK_SIZE];
+
+	put_guarded(g, 1, 100);
+	memcpy(earlier, at_offset(g->node, address), sizeof(earlier));
+	g->rebuild.oldest = 2;
+	memset(at_offset(g->node, address), 0xa5, PAXOS_BLOCK_SIZE);
+	KUNIT_EXPECT_FALSE(test, rebuild_guarded(g, address, 0));
+
+	g->node->offset = address;
+	put_guarded(g, 1, 9000);
+	put_guarded(g, 1, 100);
+	memcpy(at_offset(g->node, address), earlier, sizeof(earlier));
+	KUNIT_ASSERT_TRUE(test, paxos_rebuild_parse(&g->rebuild, at_offset(g->node, address),
+						    address, 0, 0, g->lab->scratch, &g->view));
+	KUNIT_EXPECT_EQ(test, g->view.sequence, 3ull);
+}
+
+static void a_rebuild_does_not_overwrite_a_later_batch(struct kunit *test)
+{
+	struct guarded *g = guarded_journal(test);
+	u64 first = put_guarded(g, 1, 100);
+
+	put_guarded(g, 1, 100);
+	g->node->offset = first;
+	put_guarded(g, 1, 100);
+	KUNIT_EXPECT_EQ(test, replay_guarded(g, first, 1), PAXOS_REPLAY_DAMAGED);
+	KUNIT_EXPECT_EQ(test, g->written_back, 0u);
+}
+
 /* The last batch lands on the first.  Rebuilding the first must not hide the loss of the last. */
 static void a_rebuild_does_not_hide_a_misdirected_write(struct kunit *test)
 {
@@ -1339,6 +1372,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(parity_is_found_across_the_end_of_the_ring),
 	KUNIT_CASE(wrong_parity_is_not_trusted),
 	KUNIT_CASE(an_earlier_pass_does_not_replace_the_last_batch),
+	KUNIT_CASE(an_earlier_pass_is_not_believed_without_a_sequence),
+	KUNIT_CASE(a_rebuild_does_not_overwrite_a_later_batch),
 	KUNIT_CASE(a_rebuild_does_not_hide_a_misdirected_write),
 	KUNIT_CASE(unreadable_parity_is_no_permanent_loss),
 	KUNIT_CASE(a_full_batch_has_room_for_parity),

@@ -117,6 +117,7 @@ struct paxos_rebuild *disk_rebuild(struct disk *disk)
 	rebuild.sectors = (u8 *)sectors;
 	rebuild.ring = &disk->ring;
 	rebuild.source = disk;
+	rebuild.oldest = le64_to_cpu(disk->super.start_sequence);
 	return &rebuild;
 }
 

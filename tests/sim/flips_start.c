@@ -235,6 +235,7 @@ void start_on(struct image *image, struct start *start)
 	replaying.rebuild.read = read_for_rebuild;
 	replaying.rebuild.source = image->bytes;
 	replaying.rebuild.sectors = (u8 *)rebuilt;
+	replaying.rebuild.oldest = le64_to_cpu(super->start_sequence);
 	if (!paxos_restore_begin(&replaying.restore, start->replica, &replaying.ring, super) ||
 	    !restore_table(&replaying) || !scan(&replaying))
 		forget(&replaying);

@@ -75,7 +75,8 @@ static bool load_parity(struct paxos_rebuild *rebuild, u64 address, u64 sequence
 
 	if (!read_batch(rebuild, address))
 		return false;
-	bytes = paxos_batch_span(rebuild->ring, rebuild->sectors, address, sequence, scratch);
+	bytes = paxos_batch_span(rebuild->ring, rebuild->sectors, address, sequence,
+				 rebuild->oldest, scratch);
 	address = paxos_ring_place(rebuild->ring, address + bytes);
 	if (!read_batch(rebuild, address))
 		return false;
@@ -98,6 +99,19 @@ static void load_carried(struct paxos_rebuild *rebuild, u64 previous, u8 *scratc
 	if (previous && read_batch(rebuild, previous) &&
 	    parse_batch(rebuild, previous, scratch, &view) && !view.bad_sectors)
 		paxos_parity_compute(&rebuild->carried, rebuild->sectors, view.contents);
+}
+
+/* The number of sectors at @address before the first one that a batch after @sequence wrote. */
+static u32 sectors_before_later(const struct paxos_rebuild *rebuild, u64 address, u64 sequence)
+{
+	const struct paxos_sector *sector = (const struct paxos_sector *)rebuild->sectors;
+	u32 i;
+
+	for (i = 0; i < PAXOS_BATCH_SECTORS; i++, address += PAXOS_SECTOR_SIZE)
+		if (paxos_sector_check(&sector[i], rebuild->ring, sequence, address) ==
+		    PAXOS_STAMP_LATER)
+			break;
+	return i;
 }
 
 /* Restore the sectors of the contents that lack their stamp.  Fails if two are in the same row. */
@@ -144,12 +158,14 @@ static u64 highest_misdirected(const struct paxos_rebuild *rebuild, const u8 *se
  * paxos_rebuild_batch() - rebuild a damaged batch from the parity in the next batch
  * @rebuild: access to the device; on success, @rebuild->sectors holds the batch with valid stamps
  * @address: device offset of the batch
- * @sequence: its sequence number, or 0 if unknown.  In that case the result may be a batch from an
- *	earlier pass of the ring, so the caller must check @view->sequence.
+ * @sequence: its sequence number, or 0 to accept any from @rebuild->oldest on
  * @previous: device offset of the previous batch, or 0.  It is needed only to restore the parity
  *	that the damaged batch carried, before @rebuild->sectors is written back.
  * @scratch: as for paxos_batch_parse(); overwritten even on failure
  * @view: set on success; overwritten even on failure
+ *
+ * A sector that a later batch wrote to its correct address is not lost.  It shows that the space
+ * was reused, as after the superblocks were reverted, so the batch is not rebuilt (rule 7).
  *
  * Return: true if the header and all records are intact again.
  */
@@ -157,19 +173,23 @@ bool paxos_rebuild_batch(struct paxos_rebuild *rebuild, u64 address, u64 sequenc
 			 u8 *scratch, struct paxos_batch_view *view)
 {
 	const struct paxos_ring *ring = rebuild->ring;
-	u32 crc;
+	u32 crc, room;
 
 	rebuild->unreadable = false;
 	if (!load_parity(rebuild, address, sequence, scratch, view) ||
+	    view->sequence <= rebuild->oldest ||
 	    (sequence && view->sequence != sequence + 1))
 		return false;
 	sequence = view->sequence - 1;
 	crc = view->previous_crc;
 	load_carried(rebuild, previous, scratch);
-	if (!read_batch(rebuild, address) || !restore_contents(rebuild, address, sequence) ||
+	if (!read_batch(rebuild, address))
+		return false;
+	room = sectors_before_later(rebuild, address, sequence);
+	if (!restore_contents(rebuild, address, sequence) ||
 	    !paxos_batch_reseal(ring, rebuild->sectors, address, sequence, &rebuild->carried,
 				scratch) ||
-	    !parse_batch(rebuild, address, scratch, view))
+	    !parse_batch(rebuild, address, scratch, view) || view->sectors > room)
 		return false;
 	view->rebuilt = true;
 	return view->crc == crc && !view->faulty && !view->damage;
@@ -197,7 +217,8 @@ bool paxos_rebuild_parse(struct paxos_rebuild *rebuild, const u8 *sectors, u64 a
 
 	rebuild->unreadable = false;
 	if (paxos_batch_parse(ring, sectors, PAXOS_BATCH_MAX, address, scratch, view) &&
-	    !view->bad_sectors && (!sequence || view->sequence == sequence))
+	    !view->bad_sectors && view->sequence >= rebuild->oldest &&
+	    (!sequence || view->sequence == sequence))
 		return true;
 	if (!paxos_rebuild_batch(rebuild, address, sequence, previous, scratch, view))
 		return paxos_batch_parse(ring, sectors, PAXOS_BATCH_MAX, address, scratch, view);

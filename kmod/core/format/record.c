@@ -435,10 +435,11 @@ static bool find_header(const struct paxos_ring *ring, const struct paxos_sector
 /*
  * Returns the highest sequence number among the valid stamps in the first block at @address, which
  * belongs entirely to one batch.  A disk can lose a whole block at once, so if that block has no
- * valid stamp, use the next one that does.  Returns 0 if there is none.
+ * valid stamp, use the next one that does.  Stamps below @oldest do not count.  Returns 0 if there
+ * is none.
  */
 static u64 stamped_sequence(const struct paxos_ring *ring, const struct paxos_sector *sector,
-			    u32 sectors, u64 address)
+			    u32 sectors, u64 address, u64 oldest)
 {
 	bool stamped = false;
 	u64 highest = 0;
@@ -447,7 +448,8 @@ static u64 stamped_sequence(const struct paxos_ring *ring, const struct paxos_se
 	for (i = 0; i < sectors; i++, sector++, address += PAXOS_SECTOR_SIZE) {
 		if (stamped && !(i % PAXOS_BLOCK_SECTORS))
 			break;
-		if (paxos_sector_check(sector, ring, 0, address) > PAXOS_STAMP_LATER)
+		if (paxos_sector_check(sector, ring, 0, address) > PAXOS_STAMP_LATER ||
+		    le64_to_cpu(sector->sequence) < oldest)
 			continue;
 		highest = port_max(highest, le64_to_cpu(sector->sequence));
 		stamped = true;
@@ -474,18 +476,18 @@ static u32 stamped_sectors(const struct paxos_ring *ring, const struct paxos_sec
 
 /*
  * Returns the size in bytes of the damaged batch in the PAXOS_BATCH_MAX bytes at @sectors.
- * @sequence is 0 if unknown.  One lost block takes both the first sector and the second header copy
- * only if it is the whole batch.
+ * If @sequence is 0, it is taken from the stamps that are at least @oldest.  One lost block takes
+ * both the first sector and the second header copy only if it is the whole batch.
  */
 u32 paxos_batch_span(const struct paxos_ring *ring, const u8 *sectors, u64 address, u64 sequence,
-		     u8 *scratch)
+		     u64 oldest, u8 *scratch)
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)sectors;
 	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
 	u32 count;
 
 	if (!sequence)
-		sequence = stamped_sequence(ring, sector, PAXOS_BATCH_SECTORS, address);
+		sequence = stamped_sequence(ring, sector, PAXOS_BATCH_SECTORS, address, oldest);
 	count = stamped_sectors(ring, sector, sequence, address);
 	if (!count && find_header(ring, sector, PAXOS_BATCH_SECTORS, sequence, address, scratch))
 		count = le32_to_cpu(header->sectors);
@@ -657,7 +659,7 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 
 	if (available < PAXOS_BLOCK_SECTORS)
 		return false;
-	sequence = stamped_sequence(ring, sector, available, address);
+	sequence = stamped_sequence(ring, sector, available, address, 0);
 	if (!sequence || !find_header(ring, sector, available, sequence, address, scratch) ||
 	    le32_to_cpu(header->sectors) > available)
 		return false;

@@ -140,13 +140,14 @@ struct paxos_batch_view {
 	u32 contents;			/* bytes that the next batch's parity covers */
 };
 
-/* Access to the device, and memory, for rebuilding a batch.  The caller sets the first four. */
+/* Access to the device, and memory, for rebuilding a batch.  The caller sets the first five. */
 struct paxos_rebuild {
 	const struct paxos_ring *ring;
 	/* Read PAXOS_BATCH_MAX bytes, marking unreadable sectors.  False: the device has failed. */
 	bool (*read)(void *source, u64 address, u8 *to);
 	void *source;
 	u8 *sectors;			/* PAXOS_BATCH_MAX bytes, suitable for @read */
+	u64 oldest;			/* the journal's first batch; lower stamps are stale */
 	bool unreadable;		/* the last attempt may have failed because a read did */
 	struct paxos_parity parity;	/* of the damaged batch */
 	struct paxos_parity carried;	/* of the batch before it */
@@ -217,7 +218,7 @@ enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8
 bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 length, u64 address,
 		       u8 *scratch, struct paxos_batch_view *view);
 u32 paxos_batch_span(const struct paxos_ring *ring, const u8 *sectors, u64 address, u64 sequence,
-		     u8 *scratch);
+		     u64 oldest, u8 *scratch);
 bool paxos_batch_reseal(const struct paxos_ring *ring, u8 *sectors, u64 address, u64 sequence,
 			const struct paxos_parity *carried, u8 *scratch);
 enum paxos_read paxos_batch_record(const struct paxos_batch_view *view, u32 index,

@@ -73,6 +73,7 @@ static void begin_reading(struct reading *reading, struct inspection *seen,
 			.read = read_for_rebuild,
 			.source = &seen->image,
 			.sectors = image_buffer(PAXOS_BATCH_MAX),
+			.oldest = le64_to_cpu(seen->super->start_sequence),
 		},
 	};
 	reading->fx->arena = zeroed(PAXOS_ARENA_SIZE);
