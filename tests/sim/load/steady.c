@@ -461,6 +461,9 @@ static void serve(struct node *n, u32 to)
 	struct kept *kept;
 
 	paxos_writer_begin(&writer, body, sizeof(body));
+	/* This log drops what all nodes have, which an outdated request may still ask for. */
+	for (; n->job[to].count && n->job[to].from < n->first; n->job[to].count--)
+		n->job[to].from++;
 	while (n->job[to].count) {
 		kept = &n->log[n->job[to].from % LOG_SLOTS];
 		item = (struct paxos_item) {
