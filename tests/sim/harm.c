@@ -363,7 +363,9 @@ static void harm_journal(struct node *node, enum harm harm)
 		covered = false;
 	}
 	before = node->harmed;
-	if (covered && (harm == HARM_UNREADABLE || sim_below(node->sim, 2)))
+	/* The header copies of a larger batch are in two blocks, which parity does not cover. */
+	if (covered && (harm == HARM_UNREADABLE || sim_below(node->sim, 2) ||
+			(harm == HARM_HEADERS && laid->bytes > PAXOS_BLOCK_SIZE)))
 		lose_block(node, laid);
 	else
 		harm_batch(node, laid, harm);
