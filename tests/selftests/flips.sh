@@ -179,6 +179,8 @@ flip() { # structure
 flips_of() {
 	local i what undo='' outcome
 	outcomes=()
+	# A rebuild is recognized by its warning, and the kernel logs only ten of those in 5 s.
+	sleep 5
 	for ((i = 0; i < of_each; i++)); do
 		flip "$1" || return
 	done
