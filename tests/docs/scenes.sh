@@ -20,7 +20,7 @@ trim_without_host3() {
 		propose_hello && on_each "1 2" 'paxosctl trim kv 1400' && on 3 'paxosctl up kv'
 }
 
-# Each host loses the batch of a different slot.
+# Each host loses the batch of a different slot, and the next one, which has its parity.
 damage_disks() {
 	local host slot batch
 	for slot in a b c d e f; do
@@ -31,7 +31,7 @@ damage_disks() {
 		slot=$((hello + 2 * host - 1))
 		batch=$(on "$host" 'paxosctl inspect /dev/vdb --records' |
 			sed -n "s/^batch .* at \([0-9]*\): [a-z]* slot $slot,.*/\1/p" | head -n 1)
-		on "$host" "dd if=/dev/zero of=/dev/vdb bs=4k count=1 seek=$((batch / 4096))" || return
+		on "$host" "dd if=/dev/zero of=/dev/vdb bs=4k count=2 seek=$((batch / 4096))" || return
 	done
 }
 

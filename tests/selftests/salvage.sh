@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# A zeroed block stops a lone voter, and one on each disk stops a group.  Salvage recovers the log.
+# Two zeroed blocks stop a lone voter, and two on each disk stop a group.  Salvage recovers the log.
 
 . ./hosts.sh
 
@@ -14,7 +14,7 @@ fill() { # nodes
 	field 1 log_id >/tmp/old_log && sleep 1 && stop_cluster "$1"
 }
 
-# Two blocks in a row, which no log format repairs by itself.
+# Two blocks in a row, so that parity can restore only the second.
 lose() { # node value
 	dd if=/dev/zero of="$(disk_of "$1")" bs=4096 count=2 conv=notrunc,fsync 2>/dev/null \
 		seek=$(($(offset_of "$1" "acknowledged value $2") / 4096))
@@ -40,24 +40,26 @@ gains_member() { # numbers
 		px 2 -t 60 propose kv "two voters" && has_values 2 "$1"
 }
 
-marks_two_slots() { # host
-	[ "$(px "$1" -j learn kv | grep -c '"ballot":"1.1","origin":65535,"type":"noop"')" = 2 ]
+marks_one_slot() { # host
+	[ "$(px "$1" -j learn kv | grep -c '"ballot":"1.1","origin":65535,"type":"noop"')" = 1 ]
 }
 
 lone_voter_continues() {
 	local salvage=(paxosctl salvage "$(disk_of 1)" --to "$(disk_of 4)" --force)
-	refuses 4 "missing: slots 3 to 4" "${salvage[@]}" && "${salvage[@]}" --skip-missing &&
+	refuses 4 "missing: slot 3" "${salvage[@]}" && "${salvage[@]}" --skip-missing &&
 		refuses 2 "use a blank device" "${salvage[@]}" --skip-missing && starts &&
-		has_values 4 1456789 && marks_two_slots 4 &&
+		has_values 4 13456789 && marks_one_slot 4 &&
 		refuses 0 "from log $(</tmp/old_log), identical through slot 2" px 4 status kv
 }
 
+# The last value is in slot 10.  A leader that was elected during the stop adds a no-op.
 disks_are_merged() {
-	local before
+	local before log
+	log=$(</tmp/old_log)
 	before=$(cat "$(disk_of 1)" "$(disk_of 2)" "$(disk_of 3)" | md5sum)
 	paxosctl salvage "$(disk_of 1)" --from "$(disk_of 2)" --from "$(disk_of 3)" \
 		--to "$(disk_of 4)" --force && starts && has_values 4 123456789 &&
-		refuses 0 "from log $(</tmp/old_log), identical through slot 10" px 4 status kv &&
+		px 4 status kv | grep -E "from log $log, identical through slot 1[0-9]" &&
 		[ "$(cat "$(disk_of 1)" "$(disk_of 2)" "$(disk_of 3)" | md5sum)" = "$before" ]
 }
 
@@ -70,9 +72,9 @@ begin "a lone voter"
 ok "nine values" fill 1
 lose 1 2
 ok "the advice leads to salvage" is_led_to_salvage 1 1
-ok "it continues without the lost slots, only on request" lone_voter_continues
-ok "a new member gets the values" gains_member 1456789
-ok "and sees which slots were lost" marks_two_slots 2
+ok "it continues without the lost slot, only on request" lone_voter_continues
+ok "a new member gets the values" gains_member 13456789
+ok "and sees which slot was lost" marks_one_slot 2
 
 begin "three voters that each lose other values"
 for i in 1 2 3 4; do blank $i; done
@@ -84,3 +86,6 @@ done
 ok "the merged log has every value, and the old disks are unchanged" disks_are_merged
 ok "a new member gets the values" gains_member 123456789
 ok "the salvaged node trims and restarts" trims_and_restarts
+for i in 2 4; do
+	ok "stop node $i of the salvaged group" stop_node $i
+done

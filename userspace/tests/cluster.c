@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Drives real replicas in virtual time, so that tests get journals that the core wrote.  Every
- * batch is written at once, and messages are delivered in order unless a node is isolated.  The
+ * batch is written at once, and messages are delivered in order unless a test drops them.  The
  * disks are memory files, which paxosctl opens by path.
  */
 #include <assert.h>
@@ -71,7 +71,7 @@ static void absorb(struct cluster *cluster, struct node *node)
 	paxos_effects_reset(fx);
 }
 
-static void write_batch(struct node *node)
+static void write_batch(const struct cluster *cluster, struct node *node)
 {
 	static _Alignas(8) u8 bytes[PAXOS_BATCH_MAX];
 	struct paxos_batch *batch = node->fx.batch;
@@ -95,6 +95,7 @@ static void write_batch(struct node *node)
 	}
 	paxos_super_ring(&node->super, &ring);
 	paxos_replica_hard_state(node->replica, &hard_state);
+	batch->parity = cluster->parity ? &node->parity : NULL;
 	length = paxos_batch_encode(batch, &ring, &hard_state, node->end, node->crc, bytes,
 				    &node->crc);
 	assert(!write_at(node->fd, bytes, length, node->end));
@@ -115,8 +116,16 @@ static void step(struct cluster *cluster, struct node *node, struct paxos_event 
 		event = (struct paxos_event) {
 			.type = PAXOS_EVENT_WRITTEN, .lsn = node->fx.batch->sequence,
 		};
-		write_batch(node);
+		write_batch(cluster, node);
 	}
+}
+
+static bool is_dropped(const struct cluster *cluster, const struct paxos_hdr *hdr)
+{
+	const struct node *from = &cluster->node[hdr->from], *to = &cluster->node[hdr->to];
+
+	return from->isolated || to->isolated || from->muted ||
+	       (to->misses_ballots && (hdr->type == PAXOS_PREPARE || hdr->type == PAXOS_ACCEPT));
 }
 
 static void settle(struct cluster *cluster)
@@ -131,7 +140,7 @@ static void settle(struct cluster *cluster)
 			cluster->tail = &cluster->first;
 		assert(paxos_message_decode(&message, letter->hdr.type, letter->body.data,
 					    letter->body.length, letter->body.buf));
-		if (!to->isolated && !cluster->node[letter->hdr.from].isolated)
+		if (!is_dropped(cluster, &letter->hdr))
 			step(cluster, to, (struct paxos_event) {
 				.type = PAXOS_EVENT_MESSAGE,
 				.hdr = &letter->hdr,
@@ -258,11 +267,12 @@ static void boot(struct cluster *cluster, struct node *node)
 			     (struct paxos_event) { .type = PAXOS_EVENT_REACHABLE, .node = id });
 }
 
-struct cluster *cluster_start(unsigned int nodes)
+struct cluster *cluster_start(unsigned int nodes, bool parity)
 {
 	struct cluster *cluster = must(calloc(1, sizeof(*cluster)));
 
 	cluster->nodes = nodes;
+	cluster->parity = parity;
 	cluster->now_us = 1000000;
 	cluster->tail = &cluster->first;
 	for (unsigned int id = 1; id <= nodes; id++) {

@@ -13,6 +13,8 @@ struct node {
 	char path[32];			/* of its disk */
 	int fd;
 	bool isolated;			/* its messages are dropped, in both directions */
+	bool muted;			/* only the messages that it sends are dropped */
+	bool misses_ballots;		/* each PREPARE and ACCEPT for it is dropped */
 	uint64_t end;			/* device offset of the next batch */
 	uint64_t table_at;		/* device offset of the batch with the newest table */
 	uint64_t first_at[CLUSTER_SLOTS], last_at[CLUSTER_SLOTS];	/* of a slot's records */
@@ -20,10 +22,12 @@ struct node {
 	struct paxos_replica *replica;
 	struct paxos_effects fx;
 	uint32_t crc;
+	struct paxos_parity parity;
 };
 
 struct cluster {
 	unsigned int nodes;
+	bool parity;					/* else write like older modules */
 	struct node node[CLUSTER_NODES + 1];		/* by id */
 	uint64_t now_us, cookie;
 	struct paxos_entry chosen[CLUSTER_SLOTS];	/* as some node delivered them */
@@ -34,7 +38,7 @@ struct cluster {
 };
 
 /* Formats and bootstraps @nodes voters.  Each cluster has the same UUID, and its own disk UUIDs. */
-struct cluster *cluster_start(unsigned int nodes);
+struct cluster *cluster_start(unsigned int nodes, bool parity);
 void cluster_free(struct cluster *cluster);
 void cluster_run(struct cluster *cluster, unsigned int ms);
 /* Runs until one of the nodes that are not isolated leads, and returns it. */

@@ -25,7 +25,8 @@
 #define SKIP		"--force --skip-missing"
 
 static struct cluster *cluster;
-static char target[] = "/tmp/test_salvage.XXXXXX";
+static bool parity;		/* do new clusters write it? */
+static char target[32];
 static int target_fd;
 
 /* The log on the target. */
@@ -42,7 +43,7 @@ static struct {
 	int fd;
 	uint64_t offset;
 	uint8_t data[PAXOS_BLOCK_SIZE];
-} zeroed[8];
+} zeroed[16];
 static unsigned int zeroes;
 
 /* Replaces the C library's: after this many flushes, the process dies.  Negative: never. */
@@ -60,7 +61,7 @@ static void zero_bytes(const struct node *node, uint64_t offset, size_t length)
 {
 	static const uint8_t none[PAXOS_BLOCK_SIZE];
 
-	assert(offset);
+	assert(offset && zeroes < sizeof(zeroed) / sizeof(*zeroed));
 	zeroed[zeroes].fd = node->fd;
 	zeroed[zeroes].offset = offset;
 	assert(pread(node->fd, zeroed[zeroes++].data, sizeof(none), offset) == sizeof(none));
@@ -86,7 +87,7 @@ static void begin(unsigned int nodes)
 	zeroes = 0;
 	if (cluster)
 		cluster_free(cluster);
-	cluster = cluster_start(nodes);
+	cluster = cluster_start(nodes, parity);
 }
 
 static void take_record(const struct paxos_batch_view *view, const struct paxos_record *record)
@@ -388,6 +389,142 @@ static void stale_entries(void)
 	       "another disk supplies the chosen entry");
 }
 
+/* A node that only learns the outcome of a higher ballot keeps its old promise. */
+static void earlier_images(void)
+{
+	struct node *old, *leader, *image;
+	uint64_t slot;
+
+	begin(3);
+	old = cluster_leader(cluster);
+	slot = propose(old, 3, 10) + 1;
+	old->muted = true;
+	cluster_propose(cluster, after(old), "chosen in a later slot");
+	old->muted = false;
+	old->misses_ballots = true;
+	old->isolated = true;
+	image = copy_of(after(old)->fd);
+	leader = cluster_leader(cluster);
+	propose(leader, 1, 10);
+	old->isolated = false;
+	cluster_run(cluster, 3000);
+	zero(old, old->last_at[slot]);
+	tap_ok(!salvage(old, image, NULL, SKIP) && shared_through() < slot,
+	       "an earlier image does not confirm an entry that a lost LEARNED record replaced");
+	restore();
+	old->isolated = true;
+	propose(leader, 1, 10);
+	old->isolated = false;
+	cluster_run(cluster, 3000);
+	zero(old, old->last_at[slot]);
+	tap_ok(!salvage(old, image, NULL, SKIP) && result.missing[slot],
+	       "and the slot is missing if a later one shows the higher ballot");
+}
+
+/* Zeroes the batches of @node from device offset @start on. */
+static void zero_tail(const struct node *node, uint64_t start)
+{
+	for (; start < node->end; start += PAXOS_BLOCK_SIZE)
+		zero(node, start);
+}
+
+static void lost_elections(void)
+{
+	struct node *old, *one, *other, *image[2];
+	uint64_t slot, start[2];
+	char from[128];
+
+	begin(3);
+	old = cluster_leader(cluster);
+	one = after(old);
+	other = after(one);
+	slot = propose(old, 3, 10) + 1;
+	old->isolated = true;
+	cluster_propose(cluster, old, "never chosen");
+	image[0] = copy_of(one->fd);
+	image[1] = copy_of(other->fd);
+	start[0] = one->end;
+	start[1] = other->end;
+	propose(cluster_leader(cluster), 1, 10);
+	zero_tail(one, start[0]);
+	zero_tail(other, start[1]);
+	tap_ok(!salvage(old, one, other, SKIP) && result.missing[slot],
+	       "the ends of two journals may hide a whole election");
+	snprintf(from, sizeof(from), SKIP " --from %s --from %s", image[0]->path, image[1]->path);
+	tap_ok(!salvage(old, one, other, from) && result.missing[slot],
+	       "earlier images of those journals do not exclude that");
+}
+
+static void votes_out_of_order(void)
+{
+	struct node *leader, *follower;
+	uint64_t slot;
+
+	begin(3);
+	leader = cluster_leader(cluster);
+	follower = after(leader);
+	slot = propose(leader, 2, 10) + 2;
+	after(follower)->isolated = true;
+	leader->isolated = true;
+	cluster_propose(cluster, leader, "sent twice");
+	leader->isolated = false;
+	assert(propose(leader, 1, 10) == slot);
+	assert(follower->last_at[slot] < follower->last_at[slot - 1]);
+	zero_tail(leader, leader->last_at[slot]);
+	zero(follower, follower->last_at[slot]);
+	tap_ok(salvage(leader, follower, after(follower), "--force") == EXIT_UNHEALTHY &&
+	       says("any slots after %lu\n", slot - 1),
+	       "a late vote for an earlier slot does not hide a lost last slot");
+}
+
+static void rebuilt_batches(void)
+{
+	uint8_t stale[PAXOS_BLOCK_SIZE];
+	struct node *node;
+	uint64_t slot, big;
+
+	begin(1);
+	node = &cluster->node[1];
+	slot = propose(node, 3, 10);
+	big = propose(node, 1, 9000);
+	propose(node, 3, 10);
+	zero(node, node->last_at[slot - 1]);
+	zero(node, node->last_at[big] + PAXOS_BLOCK_SIZE);
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0),
+	       "parity restores a lost batch and a corrupt value");
+	restore();
+	zero(node, node->last_at[slot - 1]);
+	zero(node, node->last_at[slot]);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && all_kept_but(slot - 1),
+	       "it restores the second of two lost batches");
+	restore();
+	zero(node, node->last_at[slot]);
+	zero(node, node->last_at[big]);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && kept(big),
+	       "and a corrupt value after a lost batch");
+	restore();
+
+	cluster_run(cluster, 2000);
+	assert(cluster_trim(cluster, node, slot));
+	propose(node, 2, 10);
+	zero(node, node->table_at);
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0) &&
+	       shared_through() == cluster->last, "parity restores the table");
+	restore();
+
+	assert(pread(node->fd, stale, sizeof(stale), PAXOS_RING_OFFSET) == sizeof(stale));
+	while (node->end < PAXOS_RING_MIN / 2)
+		slot = propose(node, 1, 60000);
+	cluster_run(cluster, 2000);
+	assert(cluster_trim(cluster, node, slot - 1));
+	while (node->end != PAXOS_RING_OFFSET)
+		propose(node, 1, 60000);
+	propose(node, 3, 10);
+	assert(!write_at(node->fd, stale, sizeof(stale), PAXOS_RING_OFFSET));
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0),
+	       "and a lost write, whose block still has a batch of the ring's previous pass");
+}
+
 static void single_copies(void)
 {
 	struct node *leader, *follower, *absent;
@@ -473,6 +610,12 @@ static void tables(uint64_t config)
 	zero(&node[3], node[3].table_at);
 	tap_ok(!salvage(&node[3], &node[2], &node[1], "--force") && all_kept_but(0) &&
 	       result.seen.trim == config + 100, "a lost table is computed from an earlier one");
+	restore();
+	zero(&node[2], node[2].table_at);
+	tap_ok(!salvage(&node[2], &node[3], NULL, SKIP) &&
+	       result.delivered_as[4] == PAXOS_ENTRY_VALUE &&
+	       says("is trimmed through slot %lu", config + 100),
+	       "a later table on another disk does not displace intact values");
 	restore();
 	zero(&node[1], node[1].last_at[2]);
 	tap_ok(!salvage(&node[1], &node[2], &node[3], SKIP) && result.missing[2] &&
@@ -578,7 +721,8 @@ static void combinations(unsigned int count)
 			printf("# seed %u failed: %s", seed, printed);
 		restore();
 	}
-	printf("# %u seeds, %u with missing slots\n", count, incomplete);
+	printf("# %s parity: %u seeds, %u with missing slots\n", parity ? "with" : "without", count,
+	       incomplete);
 	tap_ok(!lost, "with a zeroed block on each disk, no value with an intact copy is lost");
 	tap_ok(!replaced, "and every other slot has its chosen entry or is reported as missing");
 }
@@ -591,18 +735,28 @@ static void stop(int number)
 
 int main(int argc, char **argv)
 {
+	unsigned int seeds = argc > 1 ? atoi(argv[1]) : COMBINATIONS;
+
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	signal(SIGPIPE, stop);
 	signal(SIGABRT, stop);
+	snprintf(target, sizeof(target), "/tmp/test_salvage.XXXXXX");
 	target_fd = mkstemp(target);
 	lone_voter();
 	wrapped_ring();
 	stale_entries();
+	earlier_images();
+	lost_elections();
+	votes_out_of_order();
 	single_copies();
 	foreign_disks();
 	tables(write_history());
 	lost_membership();
-	combinations(argc > 1 ? atoi(argv[1]) : COMBINATIONS);
+	combinations(seeds);
+	parity = true;
+	rebuilt_batches();
+	write_history();
+	combinations(seeds);
 	forget_result();
 	cluster_free(cluster);
 	unlink(target);

@@ -5,7 +5,7 @@
  * - one disk proves that (survey.c);
  * - a majority of the slot's voters accepted it at one ballot; or
  * - the slot is known to be chosen, the entry has the highest readable ballot, and every majority
- *   includes a voter that cannot have lost a vote at a higher ballot.
+ *   includes a voter that cannot have lost a vote at a higher ballot (see also weigh_witnesses()).
  *
  * Above the highest commit index, a slot may be undecided although its value was acknowledged.  It
  * gets the entry that phase 1 would propose, unless a lost vote could change that outcome.  Every
@@ -49,8 +49,10 @@ enum verdict {
 	VERDICT_CONFLICT,		/* the disks cannot hold the same log */
 };
 
-#define for_each_disk(each, merge) \
-	for (struct survey *each = (merge)->disk; each < (merge)->disk + (merge)->disks; each++)
+static struct survey *disks_end(const struct merge *merge)
+{
+	return merge->disk + merge->disks;
+}
 
 static const char *path_of(const struct survey *disk)
 {
@@ -84,7 +86,7 @@ int merge_check_disks(const struct merge *merge)
 	const struct survey *own = merge->disk;
 	uint64_t linked = 1;
 
-	for_each_disk(disk, merge) {
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++) {
 		if (memcmp(disk->seen->super->cluster, own->seen->super->cluster, 16))
 			return fail(EXIT_REFUSED,
 				    "%s belongs to another cluster than %s, or only one of them was salvaged: omit it",
@@ -100,7 +102,7 @@ int merge_check_disks(const struct merge *merge)
 			for (unsigned int k = 0; k < merge->disks; k++)
 				if (linked >> k & 1 && shared_members(own + i, own + k))
 					linked |= 1ull << i;
-	for_each_disk(disk, merge)
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++)
 		if (!(linked >> (disk - own) & 1))
 			return fail(EXIT_REFUSED,
 				    "nothing shows that %s holds the same log as %s: omit it",
@@ -114,14 +116,14 @@ static void find_voters(const struct run *run, uint64_t slot, struct voters *vot
 	bool unknown = run->doubtful && slot >= run->doubtful + PAXOS_WINDOW;
 
 	voters->count = 0;
-	for_each_disk(disk, run->merge) {
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		uint64_t alone = le64_to_cpu(disk->seen->super->alone);
 
 		/* Votes from before an earlier salvage belong to another log. */
 		if (slot < alone || (disk->has_company && (unknown || run->merge->table_missing)))
 			return;
 	}
-	for_each_disk(disk, run->merge) {
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		if (config->slot < le64_to_cpu(disk->seen->super->alone)) {
 			voters->node[voters->count++] = disk->node;
 			return;
@@ -155,17 +157,59 @@ static bool meets_every_majority(const struct voters *voters, uint32_t mask)
 /*
  * The highest ballot that can have chosen anything.  Some voter was in both of its majorities, and
  * wrote its promise in an earlier batch than its vote.  That promise is readable if every voter's
- * disk is here and lacks at most one batch at its end.
+ * disk is here and lacks at most one batch at its end.  An earlier image cannot stand in for it.
  */
 static uint64_t ballot_limit(const struct run *run, const struct voters *voters)
 {
 	uint32_t complete = 0;
 
-	for_each_disk(disk, run->merge)
-		if (!disk->long_tail)
-			complete |= voter_bit(voters, disk);
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
+		if (disk->long_tail && voter_bit(voters, disk))
+			return BALLOT_UNKNOWN;
+		complete |= voter_bit(voters, disk);
+	}
 	return complete && complete == (1u << voters->count) - 1 ? run->merge->promised :
 								   BALLOT_UNKNOWN;
+}
+
+/* The ballot of the first entry after @slot that @disk proves chosen; 0: there is none nearby. */
+static uint64_t next_chosen_ballot(const struct survey *disk, uint64_t slot)
+{
+	for (uint64_t next = slot + 1; next <= slot + PAXOS_WINDOW; next++) {
+		const struct survey_entry *at = survey_entry(disk, next);
+
+		if (at && at->chosen)
+			return at->ballot;
+	}
+	return 0;
+}
+
+/*
+ * The votes show that @best is the chosen entry, unless some disks are images from before the slot
+ * was chosen.  The voters in @informed saw it chosen, so their disks are recent enough.
+ *
+ * If they are too few, look for signs of a higher ballot.  A node can learn its outcome without
+ * promising it, but the next slots that the node learns then have that ballot too.
+ */
+static enum verdict weigh_witnesses(const struct run *run, const struct survey_entry *best,
+				    const struct voters *voters, uint32_t informed)
+{
+	enum verdict verdict = VERDICT_MISSING;
+
+	if (meets_every_majority(voters, informed))
+		return VERDICT_CHOSEN;
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
+		uint64_t next;
+
+		if (!(voter_bit(voters, disk) & informed) || disk->commit < best->slot)
+			continue;
+		next = next_chosen_ballot(disk, best->slot);
+		if (!next)
+			verdict = VERDICT_OPEN;
+		else if (next <= best->ballot)
+			return VERDICT_CHOSEN;
+	}
+	return verdict;
 }
 
 /* No disk proves an entry chosen by itself.  @best has the highest ballot, or is NULL. */
@@ -179,7 +223,7 @@ static enum verdict weigh_votes(const struct run *run, uint64_t slot,
 
 	find_voters(run, slot, &voters);
 	limit = ballot_limit(run, &voters);
-	for_each_disk(disk, run->merge) {
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		const struct survey_entry *at = survey_entry(disk, slot);
 		uint32_t bit = voter_bit(&voters, disk);
 
@@ -199,21 +243,20 @@ static enum verdict weigh_votes(const struct run *run, uint64_t slot,
 		return slot <= run->commit || doubted ? VERDICT_MISSING : VERDICT_OPEN;
 	if (slot > run->commit)
 		return VERDICT_OPEN;
-	/* Disks that never saw the slot chosen might all be images from before that. */
-	return best && informed & ~doubts ? VERDICT_CHOSEN : VERDICT_MISSING;
+	return best ? weigh_witnesses(run, best, &voters, informed & ~doubts) : VERDICT_MISSING;
 }
 
 static enum verdict decide(const struct run *run, uint64_t slot, const struct survey_entry **best)
 {
 	*best = NULL;
-	for_each_disk(disk, run->merge) {
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		const struct survey_entry *at = survey_entry(disk, slot), *old = *best;
 
 		if (at && (!old || (at->chosen == old->chosen ? at->ballot > old->ballot :
 								at->chosen)))
 			*best = at;
 	}
-	for_each_disk(disk, run->merge) {
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		const struct survey_entry *at = survey_entry(disk, slot);
 
 		if (at && at->fingerprint != (*best)->fingerprint &&
@@ -223,10 +266,7 @@ static enum verdict decide(const struct run *run, uint64_t slot, const struct su
 	return *best && (*best)->chosen ? VERDICT_CHOSEN : weigh_votes(run, slot, *best);
 }
 
-/*
- * Could a lost batch have held chosen slots after the last readable one?  Slots are proposed in
- * order, so this considers only the gaps that no entry follows.
- */
+/* Could a lost batch have held chosen slots after the last readable one? */
 static bool is_end_missing(const struct run *run)
 {
 	uint32_t present = 0, doubts = 0;
@@ -234,7 +274,7 @@ static bool is_end_missing(const struct run *run)
 	bool doubted = false;
 
 	find_voters(run, run->merge->last + 1, &voters);
-	for_each_disk(disk, run->merge) {
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		present |= voter_bit(&voters, disk);
 		doubts |= disk->ends_in_gap ? voter_bit(&voters, disk) : 0;
 		doubted |= disk->ends_in_gap;
@@ -247,10 +287,10 @@ static int fetch(const struct run *run, const struct survey_entry *best, struct 
 {
 	int result = 0;
 
-	for_each_disk(disk, run->merge) {
+	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		const struct survey_entry *at = survey_entry(disk, best->slot);
 
-		if (!at || !at->block || at->fingerprint != best->fingerprint)
+		if (!at || !at->copy.sequence || at->fingerprint != best->fingerprint)
 			continue;
 		if (survey_read_entry(disk, at, entry))
 			return 1;
@@ -388,9 +428,21 @@ static bool is_closer(uint64_t slot, uint64_t other, uint64_t trim)
 	return other > trim ? slot < other : slot > other && slot <= trim;
 }
 
+/* Would a log that begins after @slot omit entries that the node has not trimmed? */
+static bool skips_entries(const struct merge *merge, uint64_t slot)
+{
+	uint64_t trim = merge->disk->trim;
+
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++)
+		if (slot > port_max(trim, disk->trim) && disk->last > port_max(trim, disk->trim))
+			return true;
+	return false;
+}
+
 /*
  * Begin with the table at the node's own trim point.  If that is lost, use an earlier one from a
- * disk whose slots reach the trim point, or else a later one, or else a table of the node alone.
+ * disk whose slots reach the trim point, or else a later one that costs no entries, or else a table
+ * of the node alone.
  */
 static int load_table(struct run *run)
 {
@@ -399,7 +451,7 @@ static int load_table(struct run *run)
 	uint64_t trim = merge->disk->trim, slot = UINT64_MAX;
 	struct survey *from = NULL;
 
-	for_each_disk(disk, merge) {
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++) {
 		if (port_max(disk->last, disk->commit) < trim)
 			continue;
 		if (!disk->trim && !paxos_super_joins(disk->seen->super) &&
@@ -409,7 +461,8 @@ static int load_table(struct run *run)
 			slot = 0;
 		}
 		for (uint32_t i = 0; i < disk->tables; i++) {
-			if (!is_closer(disk->table[i].slot, slot, trim))
+			if (!is_closer(disk->table[i].slot, slot, trim) ||
+			    skips_entries(merge, disk->table[i].slot))
 				continue;
 			from = disk;
 			table = &disk->table[i];
@@ -441,7 +494,7 @@ static int merge_log(struct run *run, struct merge_sink *sink)
 	uint64_t capacity = 0;
 	int own, code = load_table(run);
 
-	for_each_disk(disk, merge)
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++)
 		capacity = port_max(capacity, disk->capacity);
 	if (!code && merge->last - merge->trim > capacity)
 		code = fail(EXIT_REFUSED,
@@ -479,7 +532,7 @@ int merge_run(struct merge *merge, struct merge_sink *sink)
 	run->merge = merge;
 	memcpy(&run->client, merge->disk->seen->super->disk, sizeof(run->client));
 	run->client = run->client / 2 + 1;
-	for_each_disk(disk, merge) {
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++) {
 		run->commit = port_max(run->commit, disk->commit);
 		merge->last = port_max(merge->last, port_max(disk->last, disk->commit));
 		merge->promised = port_max(merge->promised, disk->promised);

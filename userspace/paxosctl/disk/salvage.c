@@ -118,6 +118,9 @@ static void missing_json(json_t *json, const struct merge *merge)
 
 static void missing_print(const struct merge *merge)
 {
+	uint64_t first = merge->ranges ? merge->missing[0].first : UINT64_MAX;
+
+	first = port_max(merge->table_missing ? 0 : first, merge->trim + 1);
 	if (merge->table_missing)
 		printf("missing: the table at slot %" PRIu64 ", so earlier proposals may be delivered again\n",
 		       merge->trim);
@@ -132,8 +135,8 @@ static void missing_print(const struct merge *merge)
 	}
 	if (merge->end_missing)
 		printf("missing: any slots after %" PRIu64 "\n", merge->last);
-	for (unsigned int i = 1; merge->ranges && i < merge->disks; i++)
-		if (merge->disk[i].trim >= port_max(merge->missing[0].first, merge->trim + 1))
+	for (unsigned int i = 1; i < merge->disks; i++)
+		if (merge->disk[i].trim >= first)
 			printf("note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot\n",
 			       merge->disk[i].seen->image.path, merge->disk[i].trim);
 }

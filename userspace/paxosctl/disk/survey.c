@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Surveys one journal for salvage.  Unlike replay, a survey continues after lost batches (gaps).
- * It records where each slot's newest entry is, and whether this disk proves that entry chosen.
+ * Surveys one journal for salvage.  Unlike replay, a survey continues after batches that parity
+ * cannot rebuild (gaps).  It records where each slot's newest entry is, and whether this disk
+ * proves that entry chosen.
  *
  * A LEARNED record is such a proof.  So is an ACCEPTED record that a commit index covers, but only
  * if no gap lies between the two: a lost batch may have replaced the entry.
@@ -22,6 +23,7 @@ struct survey_reader {
 	uint64_t base;			/* device offset of @window; 0: it is empty */
 	u8 *scratch;			/* PAXOS_BATCH_MAX */
 	struct paxos_batch_view view;	/* the batch in @scratch, if .address is not 0 */
+	struct paxos_rebuild rebuild;
 	struct paxos_table table;
 };
 
@@ -41,6 +43,12 @@ static void read_tolerant(const struct image *image, uint64_t offset, u8 *to, si
 		for (u32 i = 0; i < PAXOS_BLOCK_SIZE; i += PAXOS_SECTOR_SIZE)
 			paxos_sector_unreadable((struct paxos_sector *)(to + at + i));
 	}
+}
+
+static bool read_for_rebuild(void *image, u64 address, u8 *to)
+{
+	read_tolerant(image, address, to, PAXOS_BATCH_MAX);
+	return true;
 }
 
 /* Returns PAXOS_REPLAY_WINDOW bytes of the ring from device offset @offset on. */
@@ -70,6 +78,24 @@ static bool parse_at(struct survey *disk, uint64_t offset)
 	return false;
 }
 
+/* Like parse_at(), for batch @sequence, which is rebuilt if necessary. */
+static bool rebuild_at(struct survey *disk, uint64_t offset, uint64_t sequence)
+{
+	struct survey_reader *reader = disk->reader;
+
+	if (paxos_rebuild_parse(&reader->rebuild, window_at(disk, offset), offset, sequence, 0,
+				reader->scratch, &reader->view) &&
+	    reader->view.sequence == sequence)
+		return true;
+	reader->view.address = 0;
+	return false;
+}
+
+static struct survey_position position_of(const struct paxos_batch_view *view, u32 index)
+{
+	return (struct survey_position) { view->sequence, view->address / PAXOS_BLOCK_SIZE, index };
+}
+
 static uint64_t fingerprint(const struct paxos_batch_view *view, u32 index,
 			    const struct paxos_entry *entry)
 {
@@ -90,6 +116,7 @@ static void note_gap(struct survey *disk, uint64_t promised)
 {
 	disk->gap = grow(disk->gap, disk->gaps, sizeof(*disk->gap));
 	disk->gap[disk->gaps++] = (struct survey_mark) { disk->commit, promised };
+	disk->last_before_gap = port_max(disk->last, disk->commit);
 	disk->ends_in_gap = true;
 }
 
@@ -117,9 +144,14 @@ static void note_entry(struct survey *disk, u32 index, const struct paxos_record
 	bool learned = record->type == PAXOS_RECORD_LEARNED;
 	bool same = at->slot == record->slot && at->fingerprint == print;
 
+	/*
+	 * Votes can arrive out of order, and old slots are written again, so not every entry after
+	 * a gap is newer than the lost ones.  Wait for a vote in a new slot after a new commit.
+	 */
+	if (!learned && record->slot > disk->last && disk->commit > disk->last_before_gap)
+		disk->ends_in_gap = false;
 	disk->last = port_max(disk->last, record->slot);
 	disk->promised = port_max(disk->promised, record->ballot);
-	disk->ends_in_gap = false;
 	disk->has_company |= learned || paxos_ballot_node(record->ballot) != disk->node;
 	if (at->slot > record->slot)
 		return;
@@ -136,10 +168,8 @@ static void note_entry(struct survey *disk, u32 index, const struct paxos_record
 		at->gaps = disk->gaps;
 	}
 	at->chosen |= learned;
-	if (!record->faulty) {
-		at->block = view->address / PAXOS_BLOCK_SIZE;
-		at->index = index;
-	}
+	if (!record->faulty)
+		at->copy = position_of(view, index);
 }
 
 static void note_commit(struct survey *disk, uint64_t commit)
@@ -171,7 +201,7 @@ static void note_table(struct survey *disk, u32 index, const struct paxos_record
 		return;
 	disk->table = grow(disk->table, disk->tables, sizeof(*disk->table));
 	disk->table[disk->tables++] = (struct survey_table) {
-		record->slot, disk->reader->view.address / PAXOS_BLOCK_SIZE, index,
+		record->slot, position_of(&disk->reader->view, index),
 	};
 	for (unsigned int i = 0; i < table->newest.members; i++)
 		note_member(disk, table->newest.member[i].node, table->newest.member[i].disk);
@@ -239,6 +269,16 @@ static bool block_sequence(struct survey *disk, uint64_t offset, uint64_t *seque
 }
 
 /*
+ * The search has found batch @sequence at @offset.  Its parity can restore its predecessor, if that
+ * was only the block at @before (0: none).  Parses the first of the two that is usable.
+ */
+static bool resume_at(struct survey *disk, uint64_t before, uint64_t offset, uint64_t sequence)
+{
+	return (before && rebuild_at(disk, before, sequence - 1)) ||
+	       rebuild_at(disk, offset, sequence);
+}
+
+/*
  * Replay has stopped at damage.  Search for the next batch that can be parsed, until a whole
  * replay window holds only older data.  Returns false if there is none.
  */
@@ -247,6 +287,7 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 	const struct paxos_ring *ring = replay->ring;
 	const struct paxos_batch_view *view = &disk->reader->view;
 	uint64_t offset = replay->offset, passed = replay->sequence - 1, sequence, older = 0;
+	uint64_t before = 0;
 	bool lost = replay->misdirected >= replay->sequence, several = lost;
 
 	for (uint64_t done = 0; done < ring->size && older < PAXOS_REPLAY_WINDOW;
@@ -255,7 +296,9 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 
 		if (stamped && sequence < replay->sequence) {
 			older += PAXOS_BLOCK_SIZE;
-		} else if (parse_at(disk, offset) && view->sequence > passed) {
+		} else if (parse_at(disk, offset) && view->sequence > passed &&
+			   resume_at(disk, view->sequence > replay->sequence ? before : 0, offset,
+				     view->sequence)) {
 			/* @passed excludes a value that imitates a header within a lost batch. */
 			if (done || view->sequence != replay->sequence || !view->damage)
 				note_gap(disk, view->hard_state.promised);
@@ -265,6 +308,7 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 			several |= done != 0;
 			older = 0;
 			passed = port_max(passed, sequence);
+			before = offset;
 		}
 		offset = paxos_ring_place(ring, offset + PAXOS_BLOCK_SIZE);
 	}
@@ -285,6 +329,7 @@ static int scan(struct survey *disk)
 	paxos_replay_start(&replay, ring, le64_to_cpu(super->start_offset),
 			   le64_to_cpu(super->start_sequence));
 	for (;;) {
+		replay.rebuild = &disk->reader->rebuild;
 		result = paxos_replay_next(&replay, window_at(disk, replay.offset),
 					   disk->reader->scratch, view);
 		if (result == PAXOS_REPLAY_DAMAGED && skip_damage(disk, &replay))
@@ -322,6 +367,12 @@ int survey_open(struct survey *disk, const char *path)
 	super = seen->super;
 	disk->reader->window = image_buffer(WINDOW_BYTES);
 	disk->reader->scratch = must(malloc(PAXOS_BATCH_MAX));
+	disk->reader->rebuild = (struct paxos_rebuild) {
+		.ring = &seen->ring,
+		.read = read_for_rebuild,
+		.source = &seen->image,
+		.sectors = image_buffer(PAXOS_BATCH_MAX),
+	};
 	disk->node = le16_to_cpu(super->node);
 	disk->promised = le64_to_cpu(super->promised);
 	disk->capacity = paxos_ring_slots(&seen->ring);
@@ -341,6 +392,7 @@ void survey_close(struct survey *disk)
 	image_close(&disk->seen->image);
 	free(disk->reader->window);
 	free(disk->reader->scratch);
+	free(disk->reader->rebuild.sectors);
 	free(disk->reader);
 	free(disk->seen);
 	free(disk->entry);
@@ -378,13 +430,15 @@ uint64_t survey_hidden_ballot(const struct survey *disk, uint64_t slot)
 	return gaps > (at ? at->gaps : 0) ? disk->gap[gaps - 1].promised : 0;
 }
 
-static bool read_record(struct survey *disk, uint32_t block, u32 index, struct paxos_record *record)
+static bool read_record(struct survey *disk, const struct survey_position *at,
+			struct paxos_record *record)
 {
 	const struct paxos_batch_view *view = &disk->reader->view;
-	uint64_t offset = (uint64_t)block * PAXOS_BLOCK_SIZE;
+	uint64_t offset = (uint64_t)at->block * PAXOS_BLOCK_SIZE;
 
-	return (view->address == offset || parse_at(disk, offset)) && index < view->records &&
-	       paxos_batch_record(view, index, NULL, record) == PAXOS_READ_INTACT;
+	return (view->address == offset || rebuild_at(disk, offset, at->sequence)) &&
+	       at->index < view->records &&
+	       paxos_batch_record(view, at->index, NULL, record) == PAXOS_READ_INTACT;
 }
 
 bool survey_read_entry(struct survey *disk, const struct survey_entry *at,
@@ -392,10 +446,10 @@ bool survey_read_entry(struct survey *disk, const struct survey_entry *at,
 {
 	struct paxos_record record;
 
-	if (!read_record(disk, at->block, at->index, &record))
+	if (!read_record(disk, &at->copy, &record))
 		return false;
 	*entry = record.entry;
-	return fingerprint(&disk->reader->view, at->index, entry) == at->fingerprint;
+	return fingerprint(&disk->reader->view, at->copy.index, entry) == at->fingerprint;
 }
 
 bool survey_read_table(struct survey *disk, const struct survey_table *at,
@@ -403,7 +457,7 @@ bool survey_read_table(struct survey *disk, const struct survey_table *at,
 {
 	struct paxos_record record;
 
-	return read_record(disk, at->block, at->index, &record) &&
+	return read_record(disk, &at->copy, &record) &&
 	       paxos_table_decode(table, record.entry.value.data, record.entry.value.length) &&
 	       table->slot == at->slot;
 }

@@ -7,14 +7,20 @@
 
 #define BALLOT_UNKNOWN UINT64_MAX
 
+/* The position of an intact record. */
+struct survey_position {
+	uint64_t sequence;	/* of its batch, which may have to be rebuilt; 0: there is none */
+	uint32_t block;		/* device block of the batch */
+	uint32_t index;		/* in the batch */
+};
+
 /* The newest readable entry of one slot on one disk. */
 struct survey_entry {
 	uint64_t slot;
 	uint64_t ballot;
 	uint64_t fingerprint;	/* of the proposal id and the value, even if the value is lost */
-	uint32_t block;		/* device block of a batch with the intact entry; 0: none */
+	struct survey_position copy;
 	uint32_t gaps;		/* number of gaps before the record */
-	uint16_t index;		/* of the intact record in its batch */
 	uint8_t type;		/* enum paxos_entry_type */
 	bool chosen;		/* this disk alone proves it */
 };
@@ -25,11 +31,10 @@ struct survey_mark {
 	uint64_t promised;	/* bounds the ballots of all earlier votes */
 };
 
-/* The position of an intact TABLE record. */
+/* An intact TABLE record. */
 struct survey_table {
 	uint64_t slot;
-	uint32_t block;
-	uint16_t index;
+	struct survey_position copy;
 };
 
 struct survey_member {
@@ -55,7 +60,8 @@ struct survey {
 	/* For each run of lost batches, the commit index before it and the promise after it. */
 	struct survey_mark *gap;
 	uint32_t gaps;
-	bool ends_in_gap;		/* no entry follows the last gap */
+	uint64_t last_before_gap;	/* the highest known slot when the last gap began */
+	bool ends_in_gap;		/* the last gap may hide slots after @last */
 	bool long_tail;			/* more than one batch may be lost at the end */
 
 	struct survey_table *table;
