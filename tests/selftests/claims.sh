@@ -162,12 +162,13 @@ ok "a node rejoins while its peers keep trimming" rejoins_under_load
 ok "a new node joins a trimmed log without a snapshot" joins_a_trimmed_log
 
 # Destroy the whole batch of slot 2 and its parity, once that slot is no longer in memory.
+# The page cache of /dev/ram0 still holds the blocks that the previous call read and zeroed.
 lose_a_record() {
 	local offset
 	anew 1 && px 1 propose kv "a record that will be lost" && values 1 2500 && sleep 1 &&
 		offset=$(head -c 200000 "$(disk_of 1)" | strings -t d |
 			awk '/will be lost/ { print $1; exit }') && [ -n "$offset" ] &&
-		spoil_parity /dev/ram0 $((offset / 4096 * 4096)) &&
+		blockdev --flushbufs /dev/ram0 && spoil_parity /dev/ram0 $((offset / 4096 * 4096)) &&
 		dd if=/dev/zero of=/dev/ram0 bs=4096 seek=$((offset / 4096)) count=1 conv=fsync
 }
 
