@@ -369,6 +369,7 @@ int survey_open(struct survey *disk, const char *path)
 	disk->reader->scratch = must(malloc(PAXOS_BATCH_MAX));
 	disk->reader->rebuild = (struct paxos_rebuild) {
 		.ring = &seen->ring,
+		.oldest = le64_to_cpu(super->start_sequence),
 		.read = read_for_rebuild,
 		.source = &seen->image,
 		.sectors = image_buffer(PAXOS_BATCH_MAX),
