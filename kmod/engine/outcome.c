@@ -210,7 +210,8 @@ static void why_text(const struct paxos_request *request, char *text)
 			 refused_node(request));
 		break;
 	case PAXOS_WHY_MAJORITY:
-		set_text(text, "the group would lose its working majority; use --force to proceed");
+		set_text(text,
+			 "the group would lose its working majority, or its last possible leader; use --force to proceed");
 		break;
 	case PAXOS_WHY_BUSY:
 		set_text(text, "another change is in progress; try again when it is complete");

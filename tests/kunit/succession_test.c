@@ -429,6 +429,17 @@ static void a_reconfigured_leader_hands_over(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, lab_view(lab, A)->safe_to_stop);
 }
 
+static void the_last_possible_leader_is_not_removed(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	set_never(lab, paxos_bit(B) | paxos_bit(C));
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, A, A, false, 2);
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 2)->why, PAXOS_WHY_MAJORITY);
+	KUNIT_EXPECT_EQ(test, leader(lab), A);
+}
+
 static void a_group_in_which_no_voter_may_lead_is_reported(struct kunit *test)
 {
 	struct lab *lab = led_by(test, 3, A);
@@ -504,6 +515,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_server_far_behind_is_elected_by_the_tie_breaker),
 	KUNIT_CASE(a_server_below_its_trim_point_needs_a_snapshot_first),
 	KUNIT_CASE(a_reconfigured_leader_hands_over),
+	KUNIT_CASE(the_last_possible_leader_is_not_removed),
 	KUNIT_CASE(a_group_in_which_no_voter_may_lead_is_reported),
 	KUNIT_CASE(writes_may_outlast_the_election_timeout),
 	{}

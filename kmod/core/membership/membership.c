@@ -161,18 +161,22 @@ static u32 bit_of(const struct paxos_replica *r, u16 node)
 }
 
 /*
- * Would a majority of the voters be up after the change?  @promoted and @removed are node ids, or 0
- * for none.
+ * Would a majority of the voters be up after the change, including one that may lead?  @promoted
+ * and @removed are node ids, or 0 for none.
  */
 static bool keeps_quorum(const struct paxos_replica *r, u16 promoted, u16 removed)
 {
 	u32 voters = (r->newest.voters & ~bit_of(r, removed)) | bit_of(r, promoted), up = 0;
+	bool has_candidate = false;
 	unsigned int i;
 
-	for (i = 0; i < r->members; i++)
-		if (member_is_up(r, i))
-			up |= paxos_bit(i);
-	return paxos_count(up & voters) > paxos_count(voters) / 2;
+	for (i = 0; i < r->members; i++) {
+		if (!(voters & paxos_bit(i)) || !member_is_up(r, i))
+			continue;
+		up++;
+		has_candidate |= !paxos_never_leads(r, i);
+	}
+	return has_candidate && up > paxos_count(voters) / 2;
 }
 
 static u8 check_add(const struct paxos_replica *r, u16 node)
