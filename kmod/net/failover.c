@@ -4,10 +4,10 @@
  *
  * A peer that has a second address is probed at both addresses in every round.  It replies to the
  * source of each probe, so a reply shows that one network works in both directions.  Traffic moves
- * when one address answers and the other has been silent for MISSED_ROUNDS.  A late reply counts,
- * so the group's own queues do not move it.  A peer that is down or busy is silent at both
- * addresses, and moves nothing either.  Traffic returns to the first address once that has kept up
- * for STABLE_ROUNDS.
+ * when one address answers and the other has been silent for MISSED_ROUNDS.  A reply may take
+ * LATE_ROUNDS, so the group's own queues do not move it.  A peer that is down or busy is silent at
+ * both addresses, and moves nothing either.  Traffic returns to the first address once that has
+ * kept up for STABLE_ROUNDS.
  *
  * The core sees one path to the peer, which loses some datagrams at a failover and retransmits
  * them.  Probes need a session, so peers.c finds the working address of a peer that has none.
@@ -23,6 +23,7 @@
 
 #define ROUNDS_PER_TIMEOUT	16u	/* rounds in an election timeout */
 #define MISSED_ROUNDS		3u
+#define LATE_ROUNDS		(3u * ROUNDS_PER_TIMEOUT / 4)	/* a later reply counts as lost */
 #define STABLE_ROUNDS		(10u * ROUNDS_PER_TIMEOUT)
 
 static u64 election_us(const struct paxos_group *group)
@@ -99,7 +100,8 @@ void paxos_failover_on_reply(struct paxos_group *group, u16 node, u64 token)
 	lockdep_assert_held(&group->lock);
 	spin_lock(&peers->lock);
 	peer = paxos_peers_find(peers, node);
-	if (!peer || !paxos_peer_has_second(peer) || round <= peer->failover.set_round)
+	if (!peer || !paxos_peer_has_second(peer) || round <= peer->failover.set_round ||
+	    peers->round - round > LATE_ROUNDS)
 		goto unlock;
 	peer->failover.up_until_us[i] = group->now_us + election_us(group);
 	if (note_reply(peer, i, peers->round) && peer->turn != i) {

@@ -314,7 +314,7 @@ void paxos_peers_poll(struct paxos_group *group)
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
 		peer = &peers->at[i];
 		if (peer->node && !is_up(&group->published.view, peer->node) &&
-		    try_next_address(peer))
+		    group->now_us >= peer->followed_until_us && try_next_address(peer))
 			peers->changed = true;
 	}
 	spin_unlock(&peers->lock);
@@ -343,9 +343,8 @@ static void follow_source(struct paxos_group *group, struct paxos_peer_address *
 			break;
 	if (i == PAXOS_ADDRESS_OBSERVED)
 		peer->from[i] = in->source;
+	peer->followed_until_us = group->now_us + (u64)group->election_ms * USEC_PER_MSEC;
 	paxos_peers_use(group, peer, i);
-	/* Allow the session to be established before the next address is tried. */
-	group->peers.polled_us = group->now_us;
 }
 
 /*

@@ -43,6 +43,7 @@ struct paxos_peer_address {
 	/* The newest HELLO that arrived while the node was down, and its source. */
 	struct paxos_hello_stamp followed;
 	struct paxos_address followed_source;
+	u64 followed_until_us;		/* no other address is tried before this time */
 	struct paxos_failover failover;
 };
 

@@ -84,6 +84,11 @@ survives_cable() { # node
 	goes_on_during cut_off "$1" && uses "$1" $peer "$(address_in 2 $peer)"
 }
 
+leaves_slow_network() {
+	netem 3 delay 600ms && sleep 4 && all_use 2 && px 1 -t 0.5 propose kv quickly && netem 3 off &&
+		comes_true 20 all_use 1
+}
+
 restarts_on_second() {
 	stop_node 3 && px 3 up "$(conf 3)" && px 3 -t 10 propose kv "on the second network" &&
 		sleep 1 && all_use 2
@@ -115,6 +120,7 @@ ok "status and the metrics name the lost first network" reports_loss 1 first
 ok "a node restarts although no name resolves" restarts_without_names
 ok "a node restarts while the first network is down" restarts_on_second
 ok "traffic returns once the first network has been stable" returns_to_first
+ok "traffic leaves a network that is slower than the election timeout" leaves_slow_network
 ok "the leader's first cable is pulled" survives_cable "$(leader 1)"
 ok "the logs agree" same_logs 3
 plug_in 1 && plug_in 2 && plug_in 3

@@ -41,7 +41,7 @@ static bool is_reachable(const struct ipc_status *status, uint16_t node)
 	for (unsigned int i = 0; i < status->peers; i++)
 		if (status->peer[i].node == node)
 			return peer_is_up(&status->peer[i]);
-	return node == status->node;
+	return false;
 }
 
 void refresh_names(struct refresh *refresh, struct ipc *ipc, const struct ipc_status *status)
@@ -54,7 +54,7 @@ void refresh_names(struct refresh *refresh, struct ipc *ipc, const struct ipc_st
 		struct conf_peer peer = conf->peer[i];
 
 		/* A peer that is reached only at its second address still needs its first. */
-		if (!peer.host[0] ||
+		if (!peer.host[0] || peer.node == status->node ||
 		    (is_reachable(status, peer.node) &&
 		     (peer.address.family || !peer.second.family)))
 			continue;
