@@ -104,8 +104,8 @@ reload_wants_a_stop() {
 
 # All members look for it where it went, and go on to: files say else, one node after a restart.
 member_moves() {
-	local there=10.1.0.3:7600
-	px 3 down kv || return
+	local there=10.1.0.34:7600
+	px 3 down kv && at 3 ip addr replace 10.1.0.34/24 dev eth0 || return
 	sed -i "s/^listen = .*/listen = $there/" "$(file_of 3)"
 	px 3 up "$(file_of 3)" &&
 		comes_true 60 refuses 0 "paxosctl member move kv 3 $there" px 1 status kv &&
