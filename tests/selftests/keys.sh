@@ -204,7 +204,7 @@ goes_on_during() {
 	wait $pid && echo "$n values meanwhile" && [ $n -gt 5 ]
 }
 
-noise() { keep && counts 2 broken 1000 goes_on_during ./wire flood v2 /tmp/kept 4 noise; }
+noise() { keep && counts 2 broken 1000 goes_on_during ./wire flood v2 /tmp/kept 10 noise; }
 
 # What node 1 said to node 2, in the last life of both.  HELLO is message 1.
 old_hellos() {
