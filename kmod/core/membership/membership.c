@@ -528,7 +528,8 @@ static void step_change(struct paxos_replica *r, struct paxos_effects *fx)
 	if (r->change.phase == PHASE_READY)
 		step_ready(r, fx);
 	/* A node that lost durable state or was removed may never learn the outcome. */
-	if (r->change.phase == PHASE_PROPOSED && (r->forgotten || !is_member(r, r->settings.node)))
+	if (r->change.phase == PHASE_PROPOSED &&
+	    (r->forgotten || r->admission.removal_complete || !is_member(r, r->settings.node)))
 		finish_change_with(r, PAXOS_OUTCOME_UNKNOWN, PAXOS_WHY_NONE, fx);
 	if (r->change.phase == PHASE_SETTLE &&
 	    (r->complete >= r->change.slot || r->table.newest.slot > r->change.slot))
