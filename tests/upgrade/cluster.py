@@ -106,7 +106,10 @@ class Cluster:
     def verify(self):
         """Check that all hosts have every acknowledged write. Return the last slot checked."""
         last = int(self.paxosctl(1, "-b propose kv end"))
-        first, count = self.trimmed + 1, last - self.trimmed
+        first = self.trimmed + 1
+        if self.with_redis:  # it trims by itself if a slow run fills the journal
+            first = max(first, *(status["first"] for status in on_each(self.status).values()))
+        count = last + 1 - first
         logs = on_each(lambda node: self.paxosctl(
             node, f"-b learn kv --follow --from {first} --count {count}").split("\n"))
         for node, entries in logs.items():
