@@ -7,7 +7,7 @@
 
 /* The module's limits.  ../tests/test_layout.c compares them with its source. */
 #define JOURNAL_RESERVE (4u << 20)	/* bytes */
-#define JOURNAL_MARGIN (2u << 20)
+#define JOURNAL_MARGIN (3u << 20)
 #define JOURNAL_SLOTS_MAX (4u << 20)
 
 /* Of this node's journal, what is used; 0..100. */

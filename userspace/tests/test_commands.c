@@ -699,7 +699,7 @@ static void test_why(void)
 	kernel.status.state = PAXOS_STATE_OK;
 	asks("-j status kv", "", 0, "\"advice\":[],");
 	kernel.status.disk_size = 16 << 20;
-	kernel.status.disk_used = 7 << 20;
+	kernel.status.disk_used = 6 << 20;
 	asks("-j status kv", "", 0, "\"advice\":[],");
 	kernel.status.disk_used = 8 << 20;
 	advises("then: paxosctl trim kv SLOT");

@@ -299,10 +299,10 @@ static void peer_status(const struct node *node, const struct node *peer, struct
 	status->version = peer->version;
 }
 
-/* Beyond the capacity, a ring has a margin of 2 MiB and a reserve of a quarter or 4 MiB. */
+/* Beyond the capacity, a ring has a margin of 3 MiB and a reserve of a quarter or 4 MiB. */
 static uint64_t ring_bytes(void)
 {
-	return smaller((group.capacity + 2 * MIB) * 4 / 3, group.capacity + 6 * MIB);
+	return smaller((group.capacity + 3 * MIB) * 4 / 3, group.capacity + 7 * MIB);
 }
 
 void node_status(const struct node *node, struct ipc_status *status)
