@@ -77,7 +77,7 @@ STATUS = {
     "snapshot_needed": (int, None), "strays": [STRAY],
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
     "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
-    "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 3,
+    "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 4,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
                "version": (VERSION, None), "log_format_max": (int, None),

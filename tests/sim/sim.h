@@ -345,7 +345,7 @@ struct network {
 	u64 slow_busy_us[NODES_MAX];	/* the queue of a thin uplink is empty then */
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
 	bool healed;
-	u8 held_type;			/* datagrams of this type arrive only after @held_until_us */
+	u8 held_type;			/* datagrams of this type arrive after @held_until_us */
 	u64 held_until_us;
 	struct packet *old[OLD_MAX];
 	struct packet *hello[NODES_MAX][NODES_MAX];	/* one of some life, from, to */

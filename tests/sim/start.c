@@ -128,7 +128,8 @@ static bool read_table(struct replaying *replaying)
 	if (!super->trim)
 		return true;
 	whole = paxos_rebuild_parse(disk_rebuild(&node->disk),
-				    disk_window(&node->disk, at, wrapped), at, 0, 0, scratch, &view);
+				    disk_window(&node->disk, at, wrapped), at, 0, 0, scratch,
+				    &view);
 	return paxos_restore_table(&replaying->restore, super, whole ? &view : NULL, &table);
 }
 

@@ -90,7 +90,7 @@ ok "first words" in_all "$(first_words)" paxosctl ''
 ok "first words, begun" in_all "$(first_words | tr ' ' '\n' | grep '^p' | xargs)" paxosctl p
 ok "second words of each first word" second_words_are_proposed
 ok "options of each command" options_are_proposed
-ok "options, begun" in_all "--learn --listen --locks" paxosctl group add kv --l
+ok "options, begun" in_all "--leader --learn --listen --locks" paxosctl group add kv --l
 ok "what an option may be" in_all "basic multi" paxosctl group add kv --mode ''
 ok "the same, begun" in_all "basic" paxosctl group add kv --mode b
 ok "nothing, where a number is wanted" in_all "" paxosctl group add kv --heartbeat ''
@@ -98,7 +98,7 @@ ok "a file, where one is wanted" in_all "a-file" paxosctl propose kv --file a-
 ok "what a word may be, behind options and their values" \
 	in_all "chosen leader ready restored safe-to-stop voter" paxosctl -t 3 wait --json kv ''
 ok "what a word may be, behind an address" \
-	proposes bash "--learn" paxosctl group add kv --listen 10.0.0.1 : 7400 --le
+	proposes bash "--learn" paxosctl group add kv --listen 10.0.0.1 : 7400 --lear
 ok "an option with its value in one word: bash" \
 	proposes bash "basic" paxosctl group add kv --mode = b
 ok "an option with its value in one word: zsh" proposes zsh "basic" paxosctl group add kv --mode=b

@@ -42,6 +42,11 @@ static bool says(int code, int wanted, const char *text)
 	return right;
 }
 
+static int signatures(const char *path, int fd)
+{
+	return check_signatures(path, fd, "--force destroys it");
+}
+
 static int check(int (*function)(const char *path, int fd), int fd)
 {
 	int code;
@@ -77,12 +82,12 @@ int main(void)
 	align_offset = -1;
 	tap_ok(says(check(device_check_aligned, fd), EXIT_REFUSED, "align the partition to 1 MiB"),
 	       "so is one of which the kernel knows no more");
-	tap_ok(says(check(check_signatures, fd), EXIT_DONE, ""), "an empty device is empty");
+	tap_ok(says(check(signatures, fd), EXIT_DONE, ""), "an empty device is empty");
 	write_label(fd);
-	tap_ok(says(check(check_signatures, fd), EXIT_REFUSED, "/dev/vdb holds LVM2_member; --force"),
+	tap_ok(says(check(signatures, fd), EXIT_REFUSED, "/dev/vdb holds LVM2_member; --force"),
 	       "a signature counts, even if its checksum is wrong");
 	tap_ok(says(check(device_wipe_signatures, fd), EXIT_DONE, "") &&
-	       says(check(check_signatures, fd), EXIT_DONE, ""), "and is taken away with --force");
+	       says(check(signatures, fd), EXIT_DONE, ""), "and is taken away with --force");
 	close(fd);
 	return tap_done();
 }

@@ -63,7 +63,8 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 		.claims = 1, .claim = { { "redis", 40 } },
 		.peer = { { .node = 2, .health = PAXOS_HEALTH_OK, .rtt_us = 210, .chosen = 88,
 			    .window = 49152, .loss_ppm = 12500, .retransmitted = 7,
-			    .second.family = AF_INET, .first_up = true, .second_up = true },
+			    .second.family = AF_INET, .first_up = true, .second_up = true,
+			    .bad_link = { .to = 3, .fault = PAXOS_LINK_LOSS } },
 			  { .node = 3, .voter = true, .health = PAXOS_HEALTH_UNREACHABLE } },
 	};
 	snprintf(status->group, sizeof(status->group), "%s", group);

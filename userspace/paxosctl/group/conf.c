@@ -85,7 +85,10 @@ const struct conf_peer *conf_find_peer(const struct conf *conf, uint16_t node)
 }
 
 /* About the newest line. */
-#define wrong(reading, ...) conf_fail((reading)->conf, EXIT_USAGE, (reading)->line, __VA_ARGS__)
+#define wrong(state, ...) ({						\
+	const struct reading *state_ = (state);				\
+	conf_fail(state_->conf, EXIT_USAGE, state_->line, __VA_ARGS__);	\
+})
 
 /* What looks like a space or a quote and is none, from word processors and web pages. */
 static const char *find_lookalike(const char *text)
