@@ -17,7 +17,8 @@ TOOL := ../../userspace/paxosctl
 TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
 		address clock number cli/args group/conf cli/output group/setting cli/suggest \
 		cli/text)
-TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi $(shell pkg-config --cflags jansson uuid)
+TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi -I../../include \
+	      $(shell pkg-config --cflags jansson uuid)
 LOCK_OBJECTS := $(OUT)/lock.o $(OUT)/lock_entry.o $(OUT)/lock_machine.o
 CORE_OBJECTS := $(call core_objects,$(OUT)/core)
 
