@@ -69,6 +69,7 @@ trims_and_restarts() {
 }
 
 begin "a lone voter"
+blank 4
 ok "nine values" fill 1
 lose 1 2
 ok "the advice leads to salvage" is_led_to_salvage 1 1
