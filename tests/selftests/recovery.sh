@@ -121,11 +121,13 @@ retry_without_quorum() {
 
 # 512 clients are tracked, and 5120 more are remembered.  Each commit takes a journal block.
 evict_client() {
-	local first
+	local first slot
 	for first in 1000 2900 4800; do
 		seq $first $((first + 1899)) | sed 's/.*/propose kv other --client & --seq 1/' \
 			>/tmp/batch
-		px 1 -B /tmp/batch >/dev/null && px 1 trim kv "$(($(chosen 1) - 1))" --all || return
+		# The peer trims in the background, and its journal cannot hold two rounds.
+		px 1 -B /tmp/batch >/dev/null && slot=$(chosen 1) && px 1 trim kv $((slot - 1)) --all &&
+			comes_true 20 says "$slot" field 2 first || return
 	done
 }
 
