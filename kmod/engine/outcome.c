@@ -211,7 +211,7 @@ static void why_text(const struct paxos_request *request, char *text)
 		break;
 	case PAXOS_WHY_MAJORITY:
 		set_text(text,
-			 "the group would lose its working majority, or its last possible leader; use --force to proceed");
+			 "no working majority or possible leader would remain; use --force to proceed");
 		break;
 	case PAXOS_WHY_BUSY:
 		set_text(text, "another change is in progress; try again when it is complete");
