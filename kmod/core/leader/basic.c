@@ -79,11 +79,13 @@ static bool sees_gap(const struct paxos_replica *r)
 /*
  * The election timer expires when no proposer has been heard for a random one to two election
  * timeouts.  Any node that sees a gap then fills it (row 20).  A stalled round is abandoned,
- * because the nodes that can promise or supply missing slots may have changed.
+ * because the nodes that can promise or supply missing slots may have changed.  A round that
+ * follows failed ones gets the backoff as extra time, or on a lossy link each round could expire
+ * while its promises wait behind those for earlier rounds.
  */
 void paxos_basic_tick(struct paxos_replica *r)
 {
-	if (r->now_us < r->deadline_us)
+	if (r->now_us < r->deadline_us + (r->basic.in_round ? r->basic.backoff_us : 0))
 		return;
 	if (!r->basic.in_round)
 		r->basic.gap = !lags_behind_peer(r) && sees_gap(r);
