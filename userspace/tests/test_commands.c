@@ -682,6 +682,10 @@ static void test_why(void)
 	never_advises("salvage", "a node that can be replaced is not told to salvage");
 	kernel.status.quorum.safe_to_stop = false;
 	advises("paxosctl salvage /dev/vdb --to BLANK");
+	kernel.status.locks = true;
+	advises("create the lock group again");
+	never_advises("paxosctl salvage", "a lock group is not told to skip missing slots");
+	kernel.status.locks = false;
 	kernel.status.quorum.safe_to_stop = true;
 
 	kernel.status.state = PAXOS_STATE_SNAPSHOT_NEEDED;

@@ -132,6 +132,12 @@ static bool is_blank(const struct ipc_status *status)
 
 static void say_rebuild(json_t *list, const struct ipc_status *status, const char *when)
 {
+	/* A missing slot could hide a holder, and a lock group has no lasting data to recover. */
+	if (status->locks) {
+		say(list, "%s, stop all nodes and create the lock group again: see \"Recreate a lock group\" in the locks guide",
+		    when);
+		return;
+	}
 	say(list, "%s, stop all nodes and rebuild the log on a BLANK device; to see what can be recovered, with --from DISK for each other member's disk: paxosctl down %s; paxosctl salvage %s --to BLANK",
 	    when, status->group, status->device);
 }
