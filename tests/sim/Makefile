@@ -98,7 +98,7 @@ check: all locks layers digest
 	./flips
 	./steady
 	./sim-san --seeds 1501..1700
-	./sim --seeds 101..600
+	./sim --seeds 1..600
 	./sim --seeds 1..360 --with pairs
 
 layers: $(call plain,$(REPLICA))
