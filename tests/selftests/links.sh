@@ -39,6 +39,13 @@ blocked_group_is_not_healthy() {
 		checks_say 4 "drops large datagrams" 1 2 3
 }
 
+# The group commits without this voter, so only its own check fails.
+blocked_follower_is_not_healthy() {
+	anew 3 && lead 1 && limit_frames 1500 1 2 && limit_frames 1100 3 && large_values 2 8 &&
+		checks_say 4 "drops large datagrams" 3 && checks_say 0 "bad link 1-3: size-limit" 1 2 &&
+		is 1 field 1 leader
+}
+
 begin "a lossy link"
 ok "a leader with 30% loss hands over" bad_link_hands_over loss impair loss 30%
 repair
@@ -52,6 +59,8 @@ begin "a size limit"
 ok "a leader whose port drops large frames hands over" \
 	bad_link_hands_over size-limit limit_frames 1100 1
 limit_frames 1500 1
+begin "a size limit on a follower"
+ok "a follower whose port drops large frames is not healthy" blocked_follower_is_not_healthy
 begin "a size limit everywhere"
 ok "if all ports drop large frames, no node is healthy" blocked_group_is_not_healthy
 limit_frames 1500 1 2 3

@@ -133,21 +133,24 @@ no_route() {
 	is_well 1 && return $status
 }
 
-# Short datagrams get through to node 3, those with a longer value do not.
+# Short datagrams get through to host 4, those with a longer value do not.  Its node is a learner,
+# because a voter's link is surveyed, and its reason would become bad-link (see links.sh).
 long_ones_get_lost() {
 	local bit status
-	[ "$(leader 1)" != 3 ] || px 1 -t 30 leader transfer kv 1 || return
-	tc qdisc add dev v3 root handle 1: prio bands 3 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 &&
-		tc qdisc add dev v3 parent 1:3 netem loss 100% || return
+	join_node 4 9 1 2 3 && px 1 -t 30 member add kv 9 "$(address 4)" &&
+		px 4 -t 60 wait kv ready || return
+	tc qdisc add dev v4 root handle 1: prio bands 3 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 &&
+		tc qdisc add dev v4 parent 1:3 netem loss 100% || return
 	for bit in 0x0400 0x0800 0x1000 0x2000 0x4000 0x8000; do
-		tc filter add dev v3 parent 1: protocol ip u32 match u16 $bit $bit at 2 flowid 1:3 || return
+		tc filter add dev v4 parent 1: protocol ip u32 match u16 $bit $bit at 2 flowid 1:3 || return
 	done
 	head -c 3000 /dev/urandom >/tmp/long
-	px 1 -t 30 propose kv --file /tmp/long && comes_true 60 tells 3 "behind, and not catching up" &&
-		refuses 4 "not catching up" px 3 status kv --check && refuses 0 "is healthy" px 1 status kv --check
+	px 1 -t 30 propose kv --file /tmp/long && comes_true 60 tells 4 "behind, and not catching up" &&
+		refuses 4 "not catching up" px 4 status kv --check && refuses 0 "is healthy" px 1 status kv --check
 	status=$?
-	tc qdisc del dev v3 root
-	px 3 -t 30 wait kv chosen "$(chosen 1)" && is_well 3 && return $status
+	tc qdisc del dev v4 root
+	px 4 -t 30 wait kv chosen "$(chosen 1)" && is_well 4 && px 1 -t 30 member remove kv 9 &&
+		stop_node 4 && return $status
 }
 
 # The disks of both followers hang: all are up, and nothing is accepted.
