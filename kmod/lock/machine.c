@@ -411,6 +411,21 @@ static void write_checkpoint(struct lock_machine *m, u64 now, struct lock_output
 	out->checkpoint_length = LOCK_ENTRY_SIZE(m->count);
 }
 
+/*
+ * The longest renewal that can sustain one of the leases.  A lease runs from the start of one
+ * renewal, and must last until the end of the next.
+ */
+static u32 renewal_limit_ms(const struct lock_machine *m)
+{
+	const struct lock_claim *claim;
+	u32 limit_ms = LOCK_RETRY_MS;
+
+	for (claim = m->claims; claim; claim = claim->next)
+		if (claim->lease_ms / 2 > limit_ms)
+			limit_ms = claim->lease_ms / 2;
+	return limit_ms < LOCK_BARRIER_MAX_MS ? limit_ms : LOCK_BARRIER_MAX_MS;
+}
+
 /* Call this after any change, and at least every 100 ms while there are rows or claims. */
 void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	       struct lock_output *out)
@@ -430,6 +445,7 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 		barrier |= lock_claim_waits(claim) || claim->state == PAXOS_LOCK_HELD;
 	out->barrier = barrier && m->slot >= m->barrier_slot &&
 		       (!m->barrier_began || now >= m->barrier_began + LOCK_RENEW_MS);
+	out->barrier_ms = renewal_limit_ms(m);
 	/* Propose nothing before the log has been read once, since it may be foreign. */
 	if (!m->confirmed)
 		return;

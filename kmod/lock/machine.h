@@ -11,6 +11,7 @@
 
 #define LOCK_RENEW_MS		500
 #define LOCK_RETRY_MS		1000	/* a command is repeated until it takes effect */
+#define LOCK_BARRIER_MAX_MS	10000	/* a barrier in flight keeps the module loaded */
 #define LOCK_AUDIT_MS		60000	/* a waiter challenges even a holder that looks healthy */
 #define LOCK_COMMANDS		16	/* maximum commands from one step */
 
@@ -80,6 +81,7 @@ struct lock_view {
 /* The actions that a step requests.  Proposals may be lost, delayed, reordered or duplicated. */
 struct lock_output {
 	bool barrier;			/* start a barrier, unless one is in flight */
+	u32 barrier_ms;			/* wait at least this long for its result */
 	unsigned int commands;		/* if this is LOCK_COMMANDS, step again */
 	u8 command[LOCK_COMMANDS][LOCK_ENTRY_SIZE(1)];
 	size_t checkpoint_length;	/* 0: none */

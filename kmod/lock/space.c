@@ -225,9 +225,9 @@ static void barrier_done(void *ctx, int err, u64 slot)
 	lock_space_put(space);
 }
 
-static void start_barrier(struct lock_space *space)
+static void start_barrier(struct lock_space *space, u32 limit_ms)
 {
-	unsigned long timeout = msecs_to_jiffies(max_t(u32, space->election_ms, LOCK_RETRY_MS));
+	unsigned long timeout = msecs_to_jiffies(max_t(u32, space->election_ms, limit_ms));
 	int err;
 
 	kref_get(&space->refs);
@@ -344,7 +344,7 @@ static void step(struct work_struct *work)
 	spin_unlock(&space->lock);
 
 	if (barrier)
-		start_barrier(space);
+		start_barrier(space, out->barrier_ms);
 	for (i = 0; i < out->commands; i++)
 		propose(space, out->command[i], sizeof(out->command[i]));
 	if (out->checkpoint_length)

@@ -80,6 +80,22 @@ majority_is_lost() {
 		was_fenced "$cut"
 }
 
+# with_delay NODE DELAY COMMAND...: the node's outgoing packets are late while the command runs.
+with_delay() {
+	local status=0
+	at "$1" tc qdisc replace dev eth0 root netem delay "$2" && "${@:3}" || status=1
+	at "$1" tc qdisc del dev eth0 root
+	return $status
+}
+
+# A renewal passes the leader's link twice, so it takes longer than an election timeout.
+slow_leader() { lead 1 && pair 2 && with_delay 1 $((election_ms * 11 / 20))ms stays_held; }
+
+slow_holder() {
+	lead 1 && lock_options="--lease $((2 * lease))" pair 2 &&
+		with_delay 2 $((election_ms * 6 / 5))ms stays_held $((3 * lease))
+}
+
 begin_locks "fencing"
 quick_scenario "a holder on a partitioned leader is killed before the next starts" \
 	partitioned leader 1
@@ -88,6 +104,8 @@ scenario "so is a frozen holder, which keeps the lock while it is connected" fro
 scenario "so is a holder that forks and exits in a loop" fork_loop
 scenario "so is a holder in a nested cgroup" nested_cgroup
 scenario "a holder is killed if the whole group loses its quorum" majority_is_lost
+quick_scenario "a holder survives a long delay on the leader's link" slow_leader
+scenario "a holder with a long lease survives a long delay on its own link" slow_holder
 scenario "a partitioned waiter blocks nobody, and queues again" partitioned_waiter
 scenario "a process that enters a fenced cgroup later is killed, but is not overdue" latecomer
 scenario "it is killed within a second, however long the margin is" latecomer_within_the_margin

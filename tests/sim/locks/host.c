@@ -74,7 +74,7 @@ static void propose(struct host *host, const u8 *entry, size_t length)
 		submit(host, model_call(host->node, CALL_VALUE, value), timeout_us(host));
 }
 
-static void start_barrier(struct host *host, u64 now)
+static void start_barrier(struct host *host, u32 limit_ms, u64 now)
 {
 	host->barrier_retry = now + BARRIER_RETRY_MS;
 	if (!node_has_room(host->node, CALL_BARRIER))
@@ -83,7 +83,7 @@ static void start_barrier(struct host *host, u64 now)
 	host->barrier = model_call(host->node, CALL_BARRIER, 0);
 	/* Leases rely on this: the answer covers all that any node has delivered. */
 	model_call_at(host->sim, host->barrier)->slot = host->sim->model.top;
-	submit(host, host->barrier, timeout_us(host));
+	submit(host, host->barrier, port_max(timeout_us(host), 1000ull * limit_ms));
 }
 
 static void barrier_done(struct host *host)
@@ -263,7 +263,7 @@ static void step(struct host *host)
 		kick(host, WORK_STEP);
 	schedule_step(host);
 	if (out.barrier && !host->barrier && now >= host->barrier_retry)
-		start_barrier(host, now);
+		start_barrier(host, out.barrier_ms, now);
 	for (i = 0; i < out.commands; i++)
 		propose(host, out.command[i], sizeof(out.command[i]));
 	if (out.checkpoint_length)
