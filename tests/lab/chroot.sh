@@ -5,7 +5,8 @@
 #
 #	chroot.sh RELEASE [PACKAGE]...
 #		print the directory of a chroot with minbase and these packages;
-#		RELEASE is bookworm, trixie, sid or any other on the mirror
+#		RELEASE is bookworm, trixie, sid or any other on the mirror; with the
+#		suffix -security or -backports, packages come from that suite first
 #	chroot.sh run [--bind SOURCE:DESTINATION]... DIRECTORY COMMAND [ARGUMENT]...
 #		run a command in the chroot, as root
 #
@@ -17,9 +18,9 @@ set -euo pipefail
 lab=$(cd "$(dirname "$0")" && pwd)
 . "$lab/cache.sh"
 
-mirror() { # the archive that this machine's own release comes from
+mirror() { # [-security]: the archive that this machine's own release comes from
 	local codename
-	codename=$(. /etc/os-release && echo "$VERSION_CODENAME")
+	codename=$(. /etc/os-release && echo "$VERSION_CODENAME")${1-}
 	apt-get indextargets --format '$(REPO_URI)' "Codename: $codename" \
 		"Component: main" "Identifier: Packages" | head -n 1
 }
@@ -54,11 +55,23 @@ make_base() { # final release
 	rm -rf "$work/out"/var/cache/apt/archives/*.deb
 }
 
-make_with() { # final base package...
-	local base=$2
-	shift 2
+prefer_suite() { # tree suite
+	local from
+	case $2 in
+	*-security)	from=$(mirror -security) ;;
+	*)		from=$(mirror) ;;
+	esac
+	[ -n "$from" ] || die "apt lists no mirror for $2; run apt-get update"
+	echo "deb $from $2 main" >>"$1/etc/apt/sources.list"
+	echo "APT::Default-Release \"$2\";" >>"$1/etc/apt/apt.conf.d/99lab"
+}
+
+make_with() { # final base suite package...
+	local base=$2 suite=$3
+	shift 3
 	say "installing $*"
 	cp -a --reflink=auto "$base" "$work/out"
+	[[ $suite != *-* ]] || prefer_suite "$work/out" "$suite"
 	{
 		inside "$work/out" "" -- apt-get -q update &&
 		inside "$work/out" "" -- apt-get -q -y install "$@" &&
@@ -116,13 +129,13 @@ run)
 *)
 	command -v debootstrap >/dev/null || die "debootstrap is missing; run tests/lab/install.sh kernels"
 	[ "$(id -u)" = 0 ] || die "creating a chroot requires root"
-	release=$1
+	suite=$1 release=${1%%-*}
 	shift
 	key=$(cat "$0" <(mirror) | sha256sum)
 	base=$(cached "chroot-$release-${key:0:16}" make_base "$release")
-	if [ $# -gt 0 ]; then
+	if [ $# -gt 0 ] || [ "$suite" != "$release" ]; then
 		key=$(printf '%s\n' "$base" "$@" | sha256sum)
-		base=$(cached "chroot-$release-${key:0:16}" make_with "$base" "$@")
+		base=$(cached "chroot-$suite-${key:0:16}" make_with "$base" "$suite" "$@")
 	fi
 	echo "$base" ;;
 esac

@@ -7,7 +7,7 @@
 #	kernel.sh stock-rt	the same version with PREEMPT_RT
 #	kernel.sh stock-arm64	the same version for arm64, with the programs that its guests need
 #	kernel.sh stock-oldest	the oldest cloud kernel in Debian 12's archive
-#	kernel.sh stock-trixie, stock-sid
+#	kernel.sh stock-bullseye, stock-trixie, stock-trixie-backports, stock-sid
 #				the cloud kernel of that release; its headers and toolchain
 #				are in a chroot (see chroot.sh)
 #	kernel.sh debug		built from linux-source-6.1 with debug-kernel.config
@@ -205,7 +205,9 @@ stock-arm64)
 stock-oldest)
 	abi=$(oldest_abi)
 	variant "$abi" cloud-amd64 common ;;
-stock-trixie | stock-sid)
+stock-bullseye)
+	stock_of bullseye-security ;;
+stock-trixie | stock-trixie-backports | stock-sid)
 	stock_of "${1#stock-}" ;;
 debug)
 	need "$tarball" check
