@@ -98,7 +98,7 @@ tests/test_%: tests/test_%.o build/tool.a $(library)
 SANITIZE := -O1 -g -U_FORTIFY_SOURCE -fsanitize=address,undefined -fno-sanitize-recover=all \
 	-fno-omit-frame-pointer
 parsers := $(wildcard $(patsubst %,paxosctl/%.c,cli/* disk/super group/conf* group/setting \
-	inspect/* disk/salvage disk/survey disk/merge disk/rebuild))
+	inspect/* disk/salvage disk/survey disk/merge disk/rescue disk/rebuild))
 
 build/tool.a: $(filter-out $(library),$(objects))
 build/sanitized.a: $(parsers:paxosctl/%.c=build/san_%.o) $(core:build/%=build/san_%) \

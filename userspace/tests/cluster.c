@@ -191,11 +191,14 @@ static uint64_t request(struct cluster *cluster, struct node *node, struct paxos
 	       cluster->answer.outcome == PAXOS_OUTCOME_CHOSEN ? cluster->answer.slot : 0;
 }
 
-uint64_t cluster_propose(struct cluster *cluster, struct node *node, const char *text)
+uint64_t cluster_propose_as(struct cluster *cluster, struct node *node, const char *text,
+			    uint64_t client, uint64_t sequence)
 {
 	struct paxos_event event = {
 		.type = PAXOS_EVENT_PROPOSE,
 		.value = { .data = (const u8 *)text, .length = strlen(text) },
+		.client = client,
+		.sequence = sequence,
 	};
 	uint64_t slot;
 
@@ -203,6 +206,11 @@ uint64_t cluster_propose(struct cluster *cluster, struct node *node, const char 
 	slot = request(cluster, node, event, node->isolated ? 0 : 500);
 	paxos_buf_put(event.value.buf);
 	return slot;
+}
+
+uint64_t cluster_propose(struct cluster *cluster, struct node *node, const char *text)
+{
+	return cluster_propose_as(cluster, node, text, 0, 0);
 }
 
 uint64_t cluster_remove(struct cluster *cluster, struct node *node, unsigned int id)

@@ -45,6 +45,8 @@ void cluster_run(struct cluster *cluster, unsigned int ms);
 struct node *cluster_leader(struct cluster *cluster);
 /* These return the acknowledged slot, or 0. */
 uint64_t cluster_propose(struct cluster *cluster, struct node *node, const char *text);
+uint64_t cluster_propose_as(struct cluster *cluster, struct node *node, const char *text,
+			    uint64_t client, uint64_t sequence);
 uint64_t cluster_remove(struct cluster *cluster, struct node *node, unsigned int id);
 uint64_t cluster_trim(struct cluster *cluster, struct node *node, uint64_t slot);
 

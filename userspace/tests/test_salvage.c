@@ -19,6 +19,7 @@
 #include "commands.h"
 #include "disk/layout.h"
 #include "disk/merge.h"
+#include "disk/rescue.h"
 #include "tap.h"
 
 #define COMBINATIONS	12
@@ -409,7 +410,7 @@ static void earlier_images(void)
 	old->isolated = false;
 	cluster_run(cluster, 3000);
 	zero(old, old->last_at[slot]);
-	tap_ok(!salvage(old, image, NULL, SKIP) && shared_through() < slot,
+	tap_ok(!salvage(old, image, NULL, SKIP) && result.missing[slot],
 	       "an earlier image does not confirm an entry that a lost LEARNED record replaced");
 	restore();
 	old->isolated = true;
@@ -453,6 +454,44 @@ static void lost_elections(void)
 	snprintf(from, sizeof(from), SKIP " --from %s --from %s", image[0]->path, image[1]->path);
 	tap_ok(!salvage(old, one, other, from) && result.missing[slot],
 	       "earlier images of those journals do not exclude that");
+}
+
+/* Only the images are old, and only the current disk has lost its end. */
+static void outdated_images(void)
+{
+	struct node *old, *own, *image[2];
+	uint64_t slot, last;
+
+	begin(3);
+	old = cluster_leader(cluster);
+	own = after(old);
+	propose(old, 3, 10);
+	image[0] = copy_of(old->fd);
+	image[1] = copy_of(after(own)->fd);
+	last = propose(old, 4, 10);
+	zero_tail(own, own->last_at[last]);
+	tap_ok(salvage(own, image[0], image[1], "--force") == EXIT_UNHEALTHY &&
+	       says("any slots after %lu\n", last - 1) && strstr(printed, "earlier image"),
+	       "images that lack the votes for a chosen slot cannot vouch for the end of the log");
+	tap_ok(!salvage(own, old, after(own), "--force") && all_kept_but(0), "their disks can");
+	restore();
+
+	begin(3);
+	old = cluster_leader(cluster);
+	slot = propose(old, 3, 10) + 1;
+	cluster_run(cluster, 2000);
+	old->isolated = true;
+	cluster_propose(cluster, old, "never chosen");
+	cluster_propose(cluster, old, "nor this");
+	image[0] = copy_of(after(old)->fd);
+	image[1] = copy_of(after(after(old))->fd);
+	own = after(cluster_leader(cluster));
+	if (own == old)
+		own = after(old);
+	assert(propose(cluster_leader(cluster), 1, 10) == slot + 1);
+	zero(own, own->last_at[slot + 1]);
+	tap_ok(!salvage(own, old, image[own == after(old)], SKIP) && result.missing[slot + 1],
+	       "images that lack the promises for a ballot cannot vouch for an undecided entry");
 }
 
 static void votes_out_of_order(void)
@@ -523,6 +562,134 @@ static void rebuilt_batches(void)
 	assert(!write_at(node->fd, stale, sizeof(stale), PAXOS_RING_OFFSET));
 	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0),
 	       "and a lost write, whose block still has a batch of the ring's previous pass");
+}
+
+/* Zeroes a block, or gives it the @stale contents that a lost write would leave. */
+static void lose_block(const struct node *node, uint64_t offset, const uint8_t *stale)
+{
+	zero(node, offset);
+	assert(!stale || !write_at(node->fd, stale, PAXOS_BLOCK_SIZE, offset));
+}
+
+/* Whichever block of a batch is lost, and however, the loss of its predecessor does not matter. */
+static void rebuilt_after_a_gap(void)
+{
+	static uint8_t formatted[64 * PAXOS_BLOCK_SIZE];
+	unsigned int failures = 0;
+	uint64_t small, big, start;
+	struct node *node;
+
+	begin(1);
+	node = &cluster->node[1];
+	start = node->end;
+	assert(pread(node->fd, formatted, sizeof(formatted), start) == sizeof(formatted));
+	small = propose(node, 3, 10);
+	big = propose(node, 1, 6000);
+	propose(node, 3, 10);
+	for (uint64_t at = node->last_at[small]; at < node->last_at[big + 1];
+	     at += PAXOS_BLOCK_SIZE) {
+		uint64_t slot = at < node->last_at[big] ? small : big;
+		uint64_t before = node->last_at[slot - 1];
+
+		for (unsigned int stale = 0; stale < 3; stale++) {
+			lose_block(node, before, stale == 1 ? formatted + (before - start) : NULL);
+			lose_block(node, at, stale == 2 ? formatted + (at - start) : NULL);
+			failures += salvage(node, NULL, NULL, SKIP) || !kept(slot);
+			restore();
+		}
+	}
+	tap_ok(!failures, "parity restores the batch after a gap, with zeroed or stale blocks");
+}
+
+static void evicted_clients(void)
+{
+	struct node *node;
+	uint64_t slot;
+
+	begin(1);
+	node = &cluster->node[1];
+	for (uint64_t client = 1; client <= PAXOS_CLIENTS_MAX; client++)
+		assert(cluster_propose_as(cluster, node, "first", client, 1));
+	slot = cluster_propose_as(cluster, node, "keeps client 1 in the table", 1, 2);
+	assert(cluster_propose_as(cluster, node, "evicts client 2", PAXOS_CLIENTS_MAX + 1, 1));
+	assert(cluster_propose_as(cluster, node, "acknowledged", 1, 3) == slot + 2);
+	propose(node, 1, 10);
+	zero(node, node->last_at[slot]);
+	tap_ok(!salvage(node, NULL, NULL, SKIP) && result.missings == 1 &&
+	       result.delivered_as[slot + 2] == PAXOS_ENTRY_VALUE,
+	       "a client that only the merged log evicts keeps its later values");
+}
+
+#define DRAWN_CLIENTS	(PAXOS_CLIENTS_MAX + 200)
+#define DRAWN_SLOTS	6000
+
+/* A client that retries some values.  Like libpaxos, it takes a new id when it is evicted. */
+struct drawn_client {
+	uint64_t id, sequence;
+	uint32_t value;			/* the slot where its latest value first appeared */
+	bool delivered;			/* that value, in the old log */
+};
+
+static struct paxos_entry draw_entry(struct drawn_client *client, uint32_t slot)
+{
+	if (!client->delivered) {
+		client->id = slot;
+		client->sequence = 1;
+		client->value = client->value ?: slot;
+	} else if (random() % 4) {
+		client->sequence++;
+		client->value = slot;
+		client->delivered = false;
+	}
+	return (struct paxos_entry) {
+		.type = PAXOS_ENTRY_VALUE,
+		.id = {
+			.origin = 1, .client = true,
+			.incarnation = client->id, .sequence = client->sequence,
+		},
+		.value = { .data = (const u8 *)&client->value, .length = sizeof(client->value) },
+	};
+}
+
+/* Applies a random log to one table, and the same log with @holes missing slots to another. */
+static void deduplication(unsigned int log_format, unsigned int holes)
+{
+	struct paxos_config config = { .members = 1, .member[0] = { .node = 1, .voter = true } };
+	struct drawn_client clients[DRAWN_CLIENTS] = { 0 };
+	unsigned int lost = 0, twice = 0, rescued = 0, listed = 0;
+	struct rescue *rescue = rescue_new(1ull << 40);
+	static struct paxos_table old, merged;
+	bool seen[DRAWN_SLOTS + 1] = { 0 };
+	u64 first;
+
+	srandom(log_format);
+	paxos_table_first(&old, &config);
+	old.log_format = log_format;
+	merged = old;
+	for (uint32_t slot = 1; slot <= DRAWN_SLOTS; slot++) {
+		struct drawn_client *client = &clients[random() % DRAWN_CLIENTS];
+		struct paxos_entry entry = draw_entry(client, slot);
+		bool wanted = paxos_table_apply(&old, &entry, &first) == PAXOS_ENTRY_VALUE;
+		bool hole = slot >= DRAWN_SLOTS / 2 && slot < DRAWN_SLOTS / 2 + holes;
+
+		client->delivered |= wanted;
+		if (hole || (slot > DRAWN_SLOTS / 2 && !rescue_entry(rescue, &merged, &entry))) {
+			entry.type = PAXOS_ENTRY_NOOP;
+			rescue_skip(rescue);
+			listed += !hole;
+		}
+		rescued += entry.id.incarnation != client->id;
+		if (paxos_table_apply(&merged, &entry, &first) == PAXOS_ENTRY_VALUE) {
+			twice += seen[client->value];
+			seen[client->value] = true;
+		}
+		lost += wanted && !seen[client->value] && entry.type == PAXOS_ENTRY_VALUE;
+	}
+	rescue_free(rescue);
+	printf("# format %u, %u holes: %u rescued, %u listed, %u lost, %u delivered twice\n",
+	       log_format, holes, rescued, listed, lost, twice);
+	tap_ok(!lost && !twice && rescued && listed,
+	       "after missing slots, each client's value is delivered once or listed");
 }
 
 static void single_copies(void)
@@ -656,27 +823,53 @@ static void lost_membership(void)
 	restore();
 }
 
-/* Independently of salvage: does some batch that replay would need hold the entry of @slot? */
-static void find_intact(const struct node *node, bool *intact)
+/*
+ * Independently of salvage: marks each slot whose entry is in a batch that replay would need, and
+ * returns the highest readable commit index.
+ */
+static uint64_t find_intact(const struct node *node, bool *intact)
 {
 	static _Alignas(8) u8 scratch[PAXOS_BATCH_MAX];
 	const u8 *disk = mmap(NULL, PAXOS_DEVICE_MIN, PROT_READ, MAP_SHARED, node->fd, 0);
 	struct paxos_batch_view view;
 	struct paxos_record record;
 	struct paxos_ring ring;
+	uint64_t commit = 0;
 
 	paxos_super_ring(&node->super, &ring);
 	for (uint64_t at = le64_to_cpu(node->super.start_offset); at < node->end;
 	     at += PAXOS_BLOCK_SIZE) {
 		if (!paxos_batch_parse(&ring, disk + at, PAXOS_BATCH_MAX, at, scratch, &view))
 			continue;
-		for (u32 i = 0; i < view.records; i++)
-			if (paxos_batch_record(&view, i, NULL, &record) == PAXOS_READ_INTACT &&
-			    record.entry.type && record.slot > le64_to_cpu(node->super.trim) &&
+		for (u32 i = 0; i < view.records; i++) {
+			if (paxos_batch_record(&view, i, NULL, &record) != PAXOS_READ_INTACT)
+				continue;
+			if (record.type == PAXOS_RECORD_CHOSEN)
+				commit = record.slot;
+			if (record.entry.type && record.slot > le64_to_cpu(node->super.trim) &&
 			    paxos_entry_equal(&record.entry, &cluster->chosen[record.slot]))
 				intact[record.slot] = true;
+		}
 	}
 	munmap((void *)disk, PAXOS_DEVICE_MIN);
+	return commit;
+}
+
+/*
+ * With one copy and one commit index, earlier images could look the same for an entry that was
+ * never chosen: see earlier_images().
+ */
+static bool is_unprovable(uint64_t slot, bool intact[][CLUSTER_SLOTS], const uint64_t *commit)
+{
+	unsigned int copies = 0, witnesses = 0;
+
+	for (unsigned int i = 0; i < 3; i++) {
+		if (intact[i][slot] && commit[i] >= slot)
+			return false;
+		copies += intact[i][slot];
+		witnesses += commit[i] >= slot;
+	}
+	return copies == 1 && witnesses == 1;
 }
 
 /* Half of the seeds aim at the records of neighboring slots, where the losses interact. */
@@ -697,34 +890,40 @@ static void zero_three_blocks(unsigned int seed)
 
 static void combinations(unsigned int count)
 {
-	unsigned int lost = 0, replaced = 0, incomplete = 0;
+	unsigned int lost = 0, replaced = 0, incomplete = 0, unprovable = 0, suspected = 0;
 
 	for (unsigned int seed = 1; seed <= count; seed++) {
 		struct node *own = &cluster->node[seed % 3 + 1];
-		bool intact[CLUSTER_SLOTS] = { 0 };
+		bool intact[3][CLUSTER_SLOTS] = { 0 };
+		uint64_t commit[3];
 		unsigned int before = lost + replaced;
 
 		zero_three_blocks(seed);
 		for (unsigned int id = 1; id <= 3; id++)
-			find_intact(&cluster->node[id], intact);
+			commit[id - 1] = find_intact(&cluster->node[id], intact[id - 1]);
 		assert(!salvage(own, after(own), after(after(own)), SKIP));
 		for (u64 slot = le64_to_cpu(own->super.trim) + 1; slot <= cluster->last; slot++) {
 			if (kept(slot))
 				continue;
-			lost += intact[slot] && cluster->delivered_as[slot] == PAXOS_ENTRY_VALUE;
+			if (is_unprovable(slot, intact, commit))
+				unprovable++;
+			else if (intact[0][slot] || intact[1][slot] || intact[2][slot])
+				lost += cluster->delivered_as[slot] == PAXOS_ENTRY_VALUE;
 			replaced += slot <= shared_through() ||
 				    (slot > result.seen.delivered ? !strstr(printed, "any slots") :
 								    !result.missing[slot]);
 		}
+		suspected += !!strstr(printed, "earlier image");
 		incomplete += !!strstr(printed, "missing:");
 		if (lost + replaced != before)
 			printf("# seed %u failed: %s", seed, printed);
 		restore();
 	}
-	printf("# %s parity: %u seeds, %u with missing slots\n", parity ? "with" : "without", count,
-	       incomplete);
-	tap_ok(!lost, "with a zeroed block on each disk, no value with an intact copy is lost");
+	printf("# %s parity: %u seeds, %u with missing slots, %u unprovable entries\n",
+	       parity ? "with" : "without", count, incomplete, unprovable);
+	tap_ok(!lost, "with a zeroed block on each disk, no value with a provable copy is lost");
 	tap_ok(!replaced, "and every other slot has its chosen entry or is reported as missing");
+	tap_ok(!suspected, "and no disk is taken for an earlier image");
 }
 
 static void stop(int number)
@@ -747,7 +946,11 @@ int main(int argc, char **argv)
 	stale_entries();
 	earlier_images();
 	lost_elections();
+	outdated_images();
 	votes_out_of_order();
+	evicted_clients();
+	deduplication(1, 50);
+	deduplication(PAXOS_LOG_FORMAT, 50);
 	single_copies();
 	foreign_disks();
 	tables(write_history());
@@ -755,6 +958,7 @@ int main(int argc, char **argv)
 	combinations(seeds);
 	parity = true;
 	rebuilt_batches();
+	rebuilt_after_a_gap();
 	write_history();
 	combinations(seeds);
 	forget_result();

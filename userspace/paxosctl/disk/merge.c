@@ -4,12 +4,17 @@
  *
  * - one disk proves that (survey.c);
  * - a majority of the slot's voters accepted it at one ballot; or
- * - the slot is known to be chosen, the entry has the highest readable ballot, and every majority
- *   includes a voter that cannot have lost a vote at a higher ballot (see also weigh_witnesses()).
+ * - the entry has the highest readable ballot, and every majority includes a witness: a voter whose
+ *   disk has a commit index that covers the slot, and cannot have lost a vote at a higher ballot.
+ *
+ * Each of these holds even if some disks are earlier images.  A witness's disk was written after
+ * the slot was first chosen, so one witness shows its vote in that majority, or a later vote.  A
+ * disk without such a commit index proves nothing by lacking a vote.
  *
  * Above the highest commit index, a slot may be undecided although its value was acknowledged.  It
- * gets the entry that phase 1 would propose, unless a lost vote could change that outcome.  Every
- * other slot is missing, and so is one whose entry has no intact copy.
+ * gets the entry that phase 1 would propose, unless a lost vote could change that outcome.  This
+ * does assume current disks, so find_outdated() looks for evidence against that.  Every other slot
+ * is missing, and so is one whose entry has no intact copy.
  *
  * The slots are decided in order and applied to a table, because the voters of a slot depend on
  * the slots before it (rule 13).  The result depends only on the surveys, so a run without a sink
@@ -20,20 +25,17 @@
 #include <string.h>
 
 #include "merge.h"
-
-#define STRANGERS_MAX (PAXOS_NODES_MAX + PAXOS_REMOVED_MAX)
+#include "rescue.h"
 
 /* The state of one merge_run(). */
 struct run {
 	struct merge *merge;
 	struct paxos_table table;	/* through the last decided slot */
 	uint64_t commit;		/* the highest commit index on any disk */
-	uint64_t doubtful;		/* first slot where a configuration may be lost; 0: none */
+	uint64_t elected;		/* the highest ballot of an entry on any disk */
+	uint64_t doubtful;		/* first slot whose effect on @table is lost; 0: none */
 	bool diverged;			/* a slot so far may differ from the old log */
-	/* Origins whose admission is lost, and the client id under which their values are kept. */
-	struct paxos_dedup stranger[STRANGERS_MAX];
-	unsigned int strangers;
-	uint64_t client;
+	struct rescue *rescue;
 };
 
 /* The voters of one slot; @count is 0 if they are unknown. */
@@ -57,6 +59,11 @@ static struct survey *disks_end(const struct merge *merge)
 static const char *path_of(const struct survey *disk)
 {
 	return disk->seen->image.path;
+}
+
+static bool is_outdated(const struct merge *merge, const struct survey *disk)
+{
+	return merge->outdated >> (disk - merge->disk) & 1;
 }
 
 /* Returns the number of nodes for which both recorded the same disk, or -1 if one differs. */
@@ -166,57 +173,17 @@ static uint64_t ballot_limit(const struct run *run, const struct voters *voters)
 	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		if (disk->long_tail && voter_bit(voters, disk))
 			return BALLOT_UNKNOWN;
-		complete |= voter_bit(voters, disk);
+		complete |= is_outdated(run->merge, disk) ? 0 : voter_bit(voters, disk);
 	}
 	return complete && complete == (1u << voters->count) - 1 ? run->merge->promised :
 								   BALLOT_UNKNOWN;
-}
-
-/* The ballot of the first entry after @slot that @disk proves chosen; 0: there is none nearby. */
-static uint64_t next_chosen_ballot(const struct survey *disk, uint64_t slot)
-{
-	for (uint64_t next = slot + 1; next <= slot + PAXOS_WINDOW; next++) {
-		const struct survey_entry *at = survey_entry(disk, next);
-
-		if (at && at->chosen)
-			return at->ballot;
-	}
-	return 0;
-}
-
-/*
- * The votes show that @best is the chosen entry, unless some disks are images from before the slot
- * was chosen.  The voters in @informed saw it chosen, so their disks are recent enough.
- *
- * If they are too few, look for signs of a higher ballot.  A node can learn its outcome without
- * promising it, but the next slots that the node learns then have that ballot too.
- */
-static enum verdict weigh_witnesses(const struct run *run, const struct survey_entry *best,
-				    const struct voters *voters, uint32_t informed)
-{
-	enum verdict verdict = VERDICT_MISSING;
-
-	if (meets_every_majority(voters, informed))
-		return VERDICT_CHOSEN;
-	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
-		uint64_t next;
-
-		if (!(voter_bit(voters, disk) & informed) || disk->commit < best->slot)
-			continue;
-		next = next_chosen_ballot(disk, best->slot);
-		if (!next)
-			verdict = VERDICT_OPEN;
-		else if (next <= best->ballot)
-			return VERDICT_CHOSEN;
-	}
-	return verdict;
 }
 
 /* No disk proves an entry chosen by itself.  @best has the highest ballot, or is NULL. */
 static enum verdict weigh_votes(const struct run *run, uint64_t slot,
 				const struct survey_entry *best)
 {
-	uint32_t present = 0, votes = 0, doubts = 0, informed = 0;
+	uint32_t present = 0, votes = 0, doubts = 0, witnesses = 0;
 	uint64_t ballot = best ? best->ballot : 0, limit;
 	struct voters voters;
 	bool doubted = false;
@@ -225,28 +192,59 @@ static enum verdict weigh_votes(const struct run *run, uint64_t slot,
 	limit = ballot_limit(run, &voters);
 	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
 		const struct survey_entry *at = survey_entry(disk, slot);
+		uint64_t hidden = survey_hidden_ballot(disk, slot);
 		uint32_t bit = voter_bit(&voters, disk);
 
-		present |= bit;
+		present |= is_outdated(run->merge, disk) ? 0 : bit;
 		if (at && at->ballot == ballot)
 			votes |= bit;
-		if (port_min(survey_hidden_ballot(disk, slot), limit) > ballot) {
+		if (disk->commit >= slot && hidden <= ballot)
+			witnesses |= bit;
+		if (port_min(hidden, limit) > ballot) {
 			doubts |= bit;
 			doubted = true;
-		} else if (disk->commit >= slot) {
-			informed |= bit;
 		}
 	}
-	if (is_majority(&voters, votes))
+	if (is_majority(&voters, votes) || (best && meets_every_majority(&voters, witnesses)))
 		return VERDICT_CHOSEN;
-	if (!meets_every_majority(&voters, present & ~doubts))
-		return slot <= run->commit || doubted ? VERDICT_MISSING : VERDICT_OPEN;
-	if (slot > run->commit)
-		return VERDICT_OPEN;
-	return best ? weigh_witnesses(run, best, &voters, informed & ~doubts) : VERDICT_MISSING;
+	if (slot <= run->commit || (doubted && !meets_every_majority(&voters, present & ~doubts)))
+		return VERDICT_MISSING;
+	return VERDICT_OPEN;
 }
 
-static enum verdict decide(const struct run *run, uint64_t slot, const struct survey_entry **best)
+/*
+ * A majority has voted for the entry of a chosen slot, and has promised the ballot of any entry.
+ * If the disks that did neither leave no such majority, then one of them is an earlier image.
+ */
+static void find_outdated(struct run *run, uint64_t slot, const struct survey_entry *chosen)
+{
+	struct merge *merge = run->merge;
+	uint32_t behind = 0, current = 0;
+	struct voters voters;
+
+	find_voters(run, slot, &voters);
+	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++) {
+		const struct survey_entry *at = survey_entry(disk, slot);
+		bool absent;
+
+		if (slot > run->commit)
+			absent = disk->promised < run->elected;
+		else
+			absent = !at || (chosen && at->fingerprint != chosen->fingerprint);
+		if (absent && !survey_hidden_ballot(disk, slot))
+			behind |= voter_bit(&voters, disk);
+		else
+			current |= voter_bit(&voters, disk);
+	}
+	behind &= ~current;
+	if (!meets_every_majority(&voters, behind))
+		return;
+	for (unsigned int i = 0; i < merge->disks; i++)
+		if (voter_bit(&voters, merge->disk + i) & behind)
+			merge->outdated |= 1ull << i;
+}
+
+static enum verdict decide(struct run *run, uint64_t slot, const struct survey_entry **best)
 {
 	*best = NULL;
 	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
@@ -263,6 +261,7 @@ static enum verdict decide(const struct run *run, uint64_t slot, const struct su
 		    (at->chosen || at->ballot == (*best)->ballot))
 			return VERDICT_CONFLICT;
 	}
+	find_outdated(run, slot, *best && (*best)->chosen ? *best : NULL);
 	return *best && (*best)->chosen ? VERDICT_CHOSEN : weigh_votes(run, slot, *best);
 }
 
@@ -331,38 +330,6 @@ static struct paxos_entry placeholder(const struct run *run)
 	return entry;
 }
 
-/*
- * The table discards values from non-members (rule 8), but this value's origin may have been added
- * by a lost configuration.  Unless it is a duplicate, make it a client's proposal, which is
- * delivered.  Returns false if there are too many such origins.
- */
-static bool adopt_value(struct run *run, struct paxos_entry *entry)
-{
-	struct paxos_proposal_id *id = &entry->id;
-	unsigned int i = 0;
-	u64 first;
-
-	if (!run->doubtful || entry->type != PAXOS_ENTRY_VALUE || id->client ||
-	    paxos_config_find(&run->table.newest, id->origin) >= 0 ||
-	    paxos_table_removed(&run->table, id->origin))
-		return true;
-	while (i < run->strangers && run->stranger[i].node != id->origin)
-		i++;
-	if (i == STRANGERS_MAX)
-		return false;
-	if (i == run->strangers)
-		run->stranger[run->strangers++].node = id->origin;
-	if (!paxos_dedup_deliver(&run->stranger[i], id))
-		return true;
-	id->client = true;
-	id->nonce = 0;
-	id->sequence = run->table.slot + 1;
-	id->incarnation = run->client;
-	while (paxos_table_delivered(&run->table, id, &first))
-		id->incarnation = ++run->client;
-	return true;
-}
-
 static int merge_slot(struct run *run, struct merge_sink *sink)
 {
 	struct merge *merge = run->merge;
@@ -386,7 +353,7 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 			return fail(EXIT_UNHEALTHY,
 				    "slot %" PRIu64 " could not be read a second time: copy the disks to images, and salvage those",
 				    slot);
-		if (found && adopt_value(run, &entry))
+		if (found && (!run->doubtful || rescue_entry(run->rescue, &run->table, &entry)))
 			may_be_config = false;
 		else
 			verdict = VERDICT_MISSING;
@@ -394,6 +361,7 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 	if (verdict == VERDICT_MISSING) {
 		entry = placeholder(run);
 		note_missing(merge, slot, slot);
+		rescue_skip(run->rescue);
 	}
 	if (may_be_config && !run->doubtful)
 		run->doubtful = slot;
@@ -514,13 +482,14 @@ static int merge_log(struct run *run, struct merge_sink *sink)
 			    "node %u is not a member in the merged log: salvage another member's disk, with --from %s",
 			    merge->disk->node, path_of(merge->disk));
 	merge->incarnation = run->table.dedup[own].incarnation;
-	merge->end_missing = is_end_missing(run);
+	merge->end_missing = merge->outdated || is_end_missing(run);
 	return EXIT_DONE;
 }
 
 int merge_run(struct merge *merge, struct merge_sink *sink)
 {
 	struct run *run = must(calloc(1, sizeof(*run)));
+	uint64_t client;
 	int code;
 
 	free(merge->missing);
@@ -530,15 +499,17 @@ int merge_run(struct merge *merge, struct merge_sink *sink)
 		.promised = paxos_ballot(1, merge->disk->node),
 	};
 	run->merge = merge;
-	memcpy(&run->client, merge->disk->seen->super->disk, sizeof(run->client));
-	run->client = run->client / 2 + 1;
+	memcpy(&client, merge->disk->seen->super->disk, sizeof(client));
+	run->rescue = rescue_new(client / 2 + 1);
 	for (struct survey *disk = merge->disk; disk < disks_end(merge); disk++) {
 		run->commit = port_max(run->commit, disk->commit);
+		run->elected = port_max(run->elected, disk->elected);
 		merge->last = port_max(merge->last, port_max(disk->last, disk->commit));
 		merge->promised = port_max(merge->promised, disk->promised);
 		merge->version = port_max(merge->version, le32_to_cpu(disk->seen->super->version));
 	}
 	code = merge_log(run, sink);
+	rescue_free(run->rescue);
 	free(run);
 	return code;
 }

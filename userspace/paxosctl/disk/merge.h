@@ -36,6 +36,7 @@ struct merge {
 	uint32_t version;		/* the highest superblock version */
 	struct slot_range *missing;	/* ascending; the caller frees it */
 	size_t ranges;
+	uint64_t outdated;		/* mask of disks, one of which is an earlier image */
 	bool end_missing;		/* slots after @last may have been chosen */
 	bool table_missing;		/* no disk has a table to begin with */
 };

@@ -135,6 +135,10 @@ static void missing_print(const struct merge *merge)
 	}
 	if (merge->end_missing)
 		printf("missing: any slots after %" PRIu64 "\n", merge->last);
+	for (unsigned int i = 0; i < merge->disks; i++)
+		if (merge->outdated >> i & 1)
+			printf("note: %s lacks votes and may be an earlier image; if so, use the member's disk or a new image\n",
+			       merge->disk[i].seen->image.path);
 	for (unsigned int i = 1; i < merge->disks; i++)
 		if (merge->disk[i].trim >= first)
 			printf("note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot\n",

@@ -152,6 +152,7 @@ static void note_entry(struct survey *disk, u32 index, const struct paxos_record
 		disk->ends_in_gap = false;
 	disk->last = port_max(disk->last, record->slot);
 	disk->promised = port_max(disk->promised, record->ballot);
+	disk->elected = port_max(disk->elected, record->ballot);
 	disk->has_company |= learned || paxos_ballot_node(record->ballot) != disk->node;
 	if (at->slot > record->slot)
 		return;
@@ -268,14 +269,25 @@ static bool block_sequence(struct survey *disk, uint64_t offset, uint64_t *seque
 	return stamped;
 }
 
+/* Where the predecessor of the next intact batch may begin, if it has lost only one block. */
+enum start {
+	START_BEFORE_STAMPS,	/* the block before the first one with its stamps */
+	START_AT_STAMPS,	/* that first one */
+	START_LAST_BLOCK,	/* it was a single block, and has left no stamp */
+	STARTS,
+};
+
 /*
- * The search has found batch @sequence at @offset.  Its parity can restore its predecessor, if that
- * was only the block at @before (0: none).  Parses the first of the two that is usable.
+ * The search has found batch @sequence at @offset.  Its parity can restore its predecessor, which
+ * may begin at each nonzero offset in @start.  Parses the first of the two that is usable.
  */
-static bool resume_at(struct survey *disk, uint64_t before, uint64_t offset, uint64_t sequence)
+static bool resume_at(struct survey *disk, const uint64_t *start, uint64_t offset,
+		      uint64_t sequence)
 {
-	return (before && rebuild_at(disk, before, sequence - 1)) ||
-	       rebuild_at(disk, offset, sequence);
+	for (unsigned int i = 0; start && i < STARTS; i++)
+		if (start[i] && rebuild_at(disk, start[i], sequence - 1))
+			return true;
+	return rebuild_at(disk, offset, sequence);
 }
 
 /*
@@ -287,7 +299,7 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 	const struct paxos_ring *ring = replay->ring;
 	const struct paxos_batch_view *view = &disk->reader->view;
 	uint64_t offset = replay->offset, passed = replay->sequence - 1, sequence, older = 0;
-	uint64_t before = 0;
+	uint64_t start[STARTS] = { 0 };
 	bool lost = replay->misdirected >= replay->sequence, several = lost;
 
 	for (uint64_t done = 0; done < ring->size && older < PAXOS_REPLAY_WINDOW;
@@ -297,7 +309,7 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 		if (stamped && sequence < replay->sequence) {
 			older += PAXOS_BLOCK_SIZE;
 		} else if (parse_at(disk, offset) && view->sequence > passed &&
-			   resume_at(disk, view->sequence > replay->sequence ? before : 0, offset,
+			   resume_at(disk, view->sequence > replay->sequence ? start : NULL, offset,
 				     view->sequence)) {
 			/* @passed excludes a value that imitates a header within a lost batch. */
 			if (done || view->sequence != replay->sequence || !view->damage)
@@ -307,9 +319,13 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 			lost = true;
 			several |= done != 0;
 			older = 0;
-			passed = port_max(passed, sequence);
-			before = offset;
+			if (sequence > passed) {
+				passed = sequence;
+				start[START_BEFORE_STAMPS] = start[START_LAST_BLOCK];
+				start[START_AT_STAMPS] = offset;
+			}
 		}
+		start[START_LAST_BLOCK] = offset;
 		offset = paxos_ring_place(ring, offset + PAXOS_BLOCK_SIZE);
 	}
 	if (lost)

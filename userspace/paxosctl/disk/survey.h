@@ -51,6 +51,7 @@ struct survey {
 
 	uint64_t trim, commit, promised;
 	uint64_t last;			/* highest slot with an entry */
+	uint64_t elected;		/* highest ballot of an entry */
 	struct survey_entry *entry;	/* by slot modulo @capacity */
 	uint64_t capacity;
 

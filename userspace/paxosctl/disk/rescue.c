@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * After a missing slot, the merged log's table differs from the old log's, and may discard a value
+ * that the old log delivered (rule 8).  That happens in two ways:
+ *
+ * - The missing slot added the value's origin to the members.
+ * - The missing slot changed the order or the number of evictions, so the value's client is evicted
+ *   only in the merged log.
+ *
+ * This file keeps the deduplication state of such origins and clients.  A value that this state
+ * shows to be new gets a proposal id that the table accepts.
+ *
+ * The opposite is possible too: only the old log evicted a client, and discarded its value.  The
+ * client then proposed the value again under a new id, and the merged log would deliver both.  Such
+ * a repetition cannot be told from an equal value of another client, so it is reported as missing.
+ *
+ * The memory use is proportional to the number of slots.  This runs in merge_run(), without I/O.
+ */
+#include <assert.h>
+#include <search.h>
+#include <stdlib.h>
+
+#include "../cli/output.h"
+#include "rescue.h"
+
+#define STRANGERS_MAX	(PAXOS_NODES_MAX + PAXOS_REMOVED_MAX)
+/* The filter of log format 1 may be so full that it matches every client id. */
+#define ID_ATTEMPTS	65536
+
+struct client {
+	struct paxos_client state;	/* .used is 0 if the table has never held it */
+	bool doubtful;			/* the old log may have evicted it */
+};
+
+/* A value of a doubtful client. */
+struct digest {
+	uint64_t hash;
+	uint64_t client;
+};
+
+struct rescue {
+	uint64_t client;		/* the id under which values are kept */
+	struct paxos_dedup stranger[STRANGERS_MAX];	/* origins whose admission is lost */
+	unsigned int strangers;
+	void *clients;			/* tsearch() tree of struct client, never evicted */
+	void *digests;			/* tsearch() tree of struct digest */
+	uint64_t unseen;		/* slots whose clients only the old table has */
+	uint64_t copied;		/* @clients has the table's deliveries through this slot */
+	struct paxos_table scratch;	/* lets the core judge one element of @clients */
+};
+
+enum novelty {
+	NOVELTY_NEW,
+	NOVELTY_DUPLICATE,		/* or discarded by the old log for another reason */
+	NOVELTY_UNKNOWN,
+};
+
+struct rescue *rescue_new(uint64_t client)
+{
+	struct rescue *rescue = must(calloc(1, sizeof(*rescue)));
+
+	rescue->client = client;
+	return rescue;
+}
+
+void rescue_free(struct rescue *rescue)
+{
+	tdestroy(rescue->clients, free);
+	tdestroy(rescue->digests, free);
+	free(rescue);
+}
+
+void rescue_skip(struct rescue *rescue)
+{
+	rescue->unseen++;
+}
+
+/* The key is the first field of struct client and of struct digest. */
+static int compare_keys(const void *a, const void *b)
+{
+	uint64_t one = *(const uint64_t *)a, other = *(const uint64_t *)b;
+
+	return (one > other) - (one < other);
+}
+
+static_assert(!offsetof(struct client, state.client), "the client id is the key");
+
+static void *find(void *const *tree, uint64_t key)
+{
+	void **found = tfind(&key, tree, compare_keys);
+
+	return found ? *found : NULL;
+}
+
+static void *find_or_add(void **tree, uint64_t key, size_t size)
+{
+	uint64_t *element = find(tree, key);
+
+	if (element)
+		return element;
+	element = must(calloc(1, size));
+	*element = key;
+	must(tsearch(element, tree, compare_keys));
+	return element;
+}
+
+static void copy_clients(struct rescue *rescue, const struct paxos_table *table)
+{
+	for (unsigned int i = 0; i < table->clients; i++) {
+		struct client *copy;
+
+		if (table->client[i].used <= rescue->copied)
+			continue;
+		copy = find_or_add(&rescue->clients, table->client[i].client, sizeof(*copy));
+		copy->state = table->client[i];
+	}
+	rescue->copied = table->slot;
+}
+
+/*
+ * A client without a copy was evicted before the first missing slot, or is a false positive of the
+ * filter.  The old log may have accepted it as a new client, so its value cannot be judged.
+ */
+static enum novelty judge_client(struct rescue *rescue, uint64_t slot,
+				 const struct paxos_proposal_id *id)
+{
+	struct client *copy = find(&rescue->clients, id->incarnation);
+	struct paxos_table *scratch = &rescue->scratch;
+	u64 first;
+
+	if (!copy || !copy->state.used)
+		return NOVELTY_UNKNOWN;
+	scratch->slot = slot;
+	scratch->clients = 1;
+	scratch->client[0] = copy->state;
+	if (paxos_client_delivered(scratch, id, &first))
+		return NOVELTY_DUPLICATE;
+	paxos_client_deliver(scratch, id);
+	copy->state = scratch->client[0];
+	return NOVELTY_NEW;
+}
+
+static enum novelty judge_origin(struct rescue *rescue, const struct paxos_table *table,
+				 const struct paxos_proposal_id *id)
+{
+	unsigned int i = 0;
+
+	if (paxos_config_find(&table->newest, id->origin) >= 0 ||
+	    paxos_table_removed(table, id->origin))
+		return NOVELTY_DUPLICATE;
+	while (i < rescue->strangers && rescue->stranger[i].node != id->origin)
+		i++;
+	if (i == STRANGERS_MAX)
+		return NOVELTY_UNKNOWN;
+	if (i == rescue->strangers)
+		rescue->stranger[rescue->strangers++].node = id->origin;
+	return paxos_dedup_deliver(&rescue->stranger[i], id) ? NOVELTY_NEW : NOVELTY_DUPLICATE;
+}
+
+static bool assign_id(struct rescue *rescue, const struct paxos_table *table,
+		      struct paxos_proposal_id *id)
+{
+	u64 first;
+
+	rescue->unseen++;
+	id->client = true;
+	id->nonce = 0;
+	id->sequence = table->slot + 1;
+	for (unsigned int i = 0; i < ID_ATTEMPTS; i++, rescue->client++) {
+		id->incarnation = rescue->client;
+		if (!paxos_table_delivered(table, id, &first))
+			return true;
+	}
+	return false;
+}
+
+/* FNV-1a. */
+static uint64_t hash_value(const struct paxos_value *value)
+{
+	uint64_t hash = 0xcbf29ce484222325ull;
+
+	for (uint32_t i = 0; i < value->length; i++)
+		hash = (hash ^ value->data[i]) * 0x100000001b3ull;
+	return hash;
+}
+
+/* Could PAXOS_CLIENTS_MAX other clients have been active in the old log since @client was? */
+static bool may_be_evicted(const struct rescue *rescue, const struct paxos_table *table,
+			   const struct client *client)
+{
+	uint64_t newer = rescue->unseen;
+
+	for (unsigned int i = 0; i < table->clients; i++)
+		newer += table->client[i].used > client->state.used;
+	return newer >= PAXOS_CLIENTS_MAX;
+}
+
+/* Remembers the value of a doubtful client, and returns true if another client repeats one. */
+static bool is_repetition(struct rescue *rescue, const struct paxos_entry *entry, bool doubtful)
+{
+	uint64_t hash = doubtful || rescue->digests ? hash_value(&entry->value) : 0;
+	struct digest *digest = find(&rescue->digests, hash);
+
+	if (digest && digest->client != entry->id.incarnation)
+		return true;
+	if (doubtful) {
+		digest = find_or_add(&rescue->digests, hash, sizeof(*digest));
+		digest->client = entry->id.incarnation;
+	}
+	return false;
+}
+
+bool rescue_entry(struct rescue *rescue, const struct paxos_table *table, struct paxos_entry *entry)
+{
+	struct paxos_proposal_id *id = &entry->id;
+	enum novelty novelty = NOVELTY_NEW;
+	struct client *client;
+	bool discarded;
+	u64 first;
+
+	copy_clients(rescue, table);
+	if (entry->type != PAXOS_ENTRY_VALUE)
+		return true;
+	client = id->client ? find(&rescue->clients, id->incarnation) : NULL;
+	/* Its earlier values may all be in missing slots. */
+	if (id->client && !client && id->sequence > 1)
+		client = find_or_add(&rescue->clients, id->incarnation, sizeof(*client));
+	if (client)
+		client->doubtful |= may_be_evicted(rescue, table, client);
+	discarded = paxos_table_delivered(table, id, &first);
+	if (discarded)
+		novelty = id->client ? judge_client(rescue, table->slot + 1, id) :
+				       judge_origin(rescue, table, id);
+	if (novelty != NOVELTY_NEW)
+		return novelty == NOVELTY_DUPLICATE;
+	if (id->client && is_repetition(rescue, entry, client && client->doubtful))
+		return false;
+	return !discarded || assign_id(rescue, table, id);
+}
