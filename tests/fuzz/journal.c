@@ -2,10 +2,10 @@
 /*
  * Target: a journal that was written properly, and then hit.
  *
- * The script writes batches with the real codec, then lets sectors of the ring rot,
- * stay as they were, or be written to the wrong place.  Whatever replay makes of it,
- * what it gives back is what was written, or known to be lost; and what was
- * acknowledged is not taken for torn (kmod/disk/README.md, "Starting").
+ * The script writes batches with the real codec, with or without parity.  Sectors or blocks of the
+ * ring are then corrupted, left stale, or written to the wrong place.  Replay must return what was
+ * written or report it as lost, and must not take an acknowledged batch for a torn one
+ * (kmod/disk/README.md, "Starting").  One lost block must be rebuilt if the next batch has parity.
  */
 #include "script.h"
 
@@ -15,6 +15,7 @@
 #define BATCHES_MAX	24u
 #define RECORDS_MAX	48u
 #define HITS_MAX	7u		/* sectors; a batch has eight at least */
+#define DAMAGE_BYTES	48u		/* of the script */
 #define SECTOR		PAXOS_SECTOR_SIZE
 #define SECTORS		(RING / SECTOR)
 
@@ -22,6 +23,8 @@ struct written {
 	u32 records;
 	u32 bytes;
 	u64 address;
+	bool has_parity;
+	bool repaired;
 	struct paxos_record record[RECORDS_MAX];
 };
 
@@ -32,6 +35,10 @@ static struct journal {
 	u8 *values;			/* what values are made of */
 	u8 *scratch;
 	struct paxos_batch *batch;
+	struct paxos_parity parity;
+	struct paxos_rebuild rebuild;
+	u32 first_parity;		/* earlier batches are written as by older modules */
+	bool repairable;		/* parity covers all of the damage */
 	struct paxos_hard_state vow;
 	u64 offset;
 	u32 crc, batches;
@@ -54,6 +61,13 @@ static u8 *sector_at(u8 *image, u32 sector)
 	return image + sector * SECTOR;
 }
 
+static bool read_batch(void *source, u64 address, u8 *to)
+{
+	must(address >= j->ring.offset && address + PAXOS_BATCH_MAX <= j->ring.offset + RING);
+	memcpy(to, j->image + (address - j->ring.offset), PAXOS_BATCH_MAX);
+	return true;
+}
+
 static void prepare(void)
 {
 	u32 used = j ? j->offset - j->ring.offset : 0, i;
@@ -70,6 +84,10 @@ static void prepare(void)
 		j->values = malloc(2 * PAXOS_VALUE_MAX);
 		j->scratch = malloc(PAXOS_BATCH_MAX);
 		j->batch = calloc(1, sizeof(*j->batch));
+		j->rebuild = (struct paxos_rebuild) {
+			.ring = &j->ring, .read = read_batch, .oldest = 1,
+			.sectors = malloc(PAXOS_BATCH_MAX),
+		};
 		for (i = 0; i < SECTORS; i++)
 			stamp(sector_at(j->blank, i), 0, j->ring.offset + i * SECTOR);
 		for (i = 0; i < 2 * PAXOS_VALUE_MAX; i++)
@@ -82,6 +100,8 @@ static void prepare(void)
 	j->crc = 0;
 	j->batches = 0;
 	j->last_hit = false;
+	j->parity.covers = 0;
+	j->repairable = false;
 }
 
 static void make_entry(struct script *script, struct paxos_record *record)
@@ -150,6 +170,9 @@ static bool write_batch(struct script *script)
 	to->records = 0;
 	to->address = j->offset;
 	paxos_batch_start(j->batch, j->batches + 1);
+	j->batch->parity = j->batches >= j->first_parity ? &j->parity : NULL;
+	to->has_parity = j->parity.covers;
+	to->repaired = false;
 	for (i = 0; i < count && script->left; i++)
 		if (!add_record(script, to))
 			break;
@@ -209,6 +232,25 @@ static void hit(struct script *script)
 	j->last_hit |= of_last(address);
 }
 
+/* A whole block of a batch is zeroed, unreadable or stale.  The last batch has no protection. */
+static void lose_block(struct script *script)
+{
+	u32 batch = script_below(script, j->batches - 1), kind = script_below(script, 3), i;
+	const struct written *was = &j->written[batch];
+	u32 first = (was->address - j->ring.offset) / SECTOR +
+		    script_below(script, was->bytes / PAXOS_BLOCK_SIZE) * PAXOS_BLOCK_SECTORS;
+
+	for (i = first; i < first + PAXOS_BLOCK_SECTORS; i++) {
+		if (kind == 0)
+			memset(sector_at(j->image, i), 0, SECTOR);
+		else if (kind == 1)
+			paxos_sector_unreadable((struct paxos_sector *)sector_at(j->image, i));
+		else
+			memcpy(sector_at(j->image, i), sector_at(j->blank, i), SECTOR);
+	}
+	j->repairable = was[1].has_parity;
+}
+
 static void check_record(const struct paxos_record *was, const struct paxos_record *is)
 {
 	must(is->type == was->type && is->slot == was->slot && is->ballot == was->ballot);
@@ -228,7 +270,7 @@ static void check_record(const struct paxos_record *was, const struct paxos_reco
 
 static void check_batch(const struct paxos_batch_view *view)
 {
-	const struct written *was = &j->written[view->sequence - 1];
+	struct written *was = &j->written[view->sequence - 1];
 	struct paxos_record record;
 	u32 i;
 
@@ -237,16 +279,25 @@ static void check_batch(const struct paxos_batch_view *view)
 	for (i = 0; i < view->records; i++) {
 		must(paxos_batch_record(view, i, NULL, &record));
 		check_record(&was->record[i], &record);
+		must(!record.faulty || !(j->repairable || view->rebuilt));
 	}
+	/* The module writes a rebuilt batch back, and the next replay must find it intact. */
+	must(!was->repaired || (!view->rebuilt && !view->bad_sectors));
+	if (!paxos_rebuild_needs_write(view))
+		return;
+	memcpy(j->image + (was->address - j->ring.offset), j->rebuild.sectors, was->bytes);
+	was->repaired = true;
 }
 
-static void replay(void)
+/* Returns the number of batches that were read.  *@repairs counts those that were written back. */
+static u64 replay(u32 *repairs)
 {
 	enum paxos_replay_result result;
 	struct paxos_batch_view view;
 	struct paxos_replay state;
 
 	paxos_replay_start(&state, &j->ring, j->ring.offset, 1);
+	state.rebuild = &j->rebuild;
 	for (;;) {
 		/* No batch is that near to the ring's end. */
 		result = paxos_replay_next(&state, j->image + (state.offset - j->ring.offset),
@@ -254,26 +305,42 @@ static void replay(void)
 		if (result != PAXOS_REPLAY_BATCH)
 			break;
 		check_batch(&view);
+		*repairs += paxos_rebuild_needs_write(&view);
 	}
 	must((result == PAXOS_REPLAY_DAMAGED) == !!state.damage);
-	if (result == PAXOS_REPLAY_DAMAGED || state.sequence > j->batches)
-		return;
+	must(!j->repairable || (result == PAXOS_REPLAY_END && state.sequence > j->batches));
 	/* It ends early: at most a last batch that does look torn. */
-	must(state.sequence == j->batches && j->last_hit);
+	if (result != PAXOS_REPLAY_DAMAGED && state.sequence <= j->batches)
+		must(state.sequence == j->batches && j->last_hit);
+	return state.sequence - 1;
 }
 
 int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 {
 	struct script script = { data, size };
 	u32 count = script_below(&script, BATCHES_MAX), hits = script_below(&script, HITS_MAX + 1);
-	u32 i;
+	u8 options = script_u8(&script);
+	/* The batches use up most scripts, so the damage has its own part. */
+	struct script damage = { script.at, port_min(script.left, (size_t)DAMAGE_BYTES) };
+	u32 repairs = 0, i;
+	u64 read;
 
+	script.at += damage.left;
+	script.left -= damage.left;
 	prepare();
+	j->first_parity = options & 3 ? 0 : options >> 3;
 	for (i = 0; i < count && script.left && write_batch(&script); i++)
 		;
-	for (i = 0; i < hits && script.left; i++)
-		hit(&script);
-	replay();
+	if (options & 4 && j->batches > 1) {
+		lose_block(&damage);
+		hits /= 4;
+	}
+	j->repairable &= !hits;
+	for (i = 0; i < hits; i++)
+		hit(&damage);
+	read = replay(&repairs);
+	if (repairs)
+		must(replay(&repairs) >= read);
 	must(!buf_account.count);
 	return 0;
 }
