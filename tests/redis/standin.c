@@ -404,6 +404,8 @@ static int read_entries(struct link *link, uint64_t from, uint64_t count,
 		entry.slot = at.slot;
 		entry.type = size ? PAXOS_ENTRY_VALUE : PAXOS_ENTRY_NOOP;
 		entry.length = size;
+		entry.origin = !size && at.slot == number_in(link, "missing") ? 65535 : 1;
+		entry.ballot = 1 << 16 | 1;
 		stop = reader->entry(reader->context, &entry);
 	}
 	link->read = at;

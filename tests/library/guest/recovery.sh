@@ -115,6 +115,35 @@ retain_rejoins() {
 		start_node 3 3 && same_state 3 1 2 && is_well 3 && restart_all && unchanged 1 2 3
 }
 
+# Two blocks are zeroed, because parity would restore one.  Host 4 continues with the merged log.
+salvage_without_a_write() {
+	local disk
+	disk=$(disk_of 1)
+	new_group 1 && serve 1 && is OK ask 1 SET before 1 && is OK ask 1 SAVE &&
+		cp -p "$(snapshot 1)" /tmp/earlier && is OK ask 1 SET lost "in a zeroed block" &&
+		is OK ask 1 SET after 2 && is OK ask 1 SET last 3 && is OK ask 1 SAVE &&
+		cp -p "$(snapshot 1)" /tmp/later && kill_server 1 && stop_node 1 || return
+	dd if=/dev/zero of="$disk" bs=4096 count=2 conv=notrunc,fsync status=none \
+		seek=$(($(offset_of 1 "in a zeroed block") / 4096)) && blank 4 &&
+		refuses 4 "missing: slot" paxosctl salvage "$disk" --to "$(disk_of 4)" --force &&
+		paxosctl salvage "$disk" --to "$(disk_of 4)" --force --skip-missing && start_joined 4
+}
+
+lacks_only_that_write() {
+	serve 4 && is 1 ask 4 GET before && is "" ask 4 GET lost && is 2 ask 4 GET after &&
+		is 3 ask 4 GET last && refuses 0 "salvage could not recover slot" ask 4 INFO &&
+		kill_server 4
+}
+
+later_snapshot() {
+	cp -p /tmp/later "$(snapshot 4)" && launch 4 && exits_with 4 'values that a salvage discarded' &&
+		cmp /tmp/later "$(snapshot 4)"
+}
+
+earlier_snapshot() {
+	cp -p /tmp/earlier "$(snapshot 4)" && lacks_only_that_write && [ "$(restores 4)" = 1 ]
+}
+
 begin_group "lost and damaged files"
 check "a write on one host is read on the others" answers
 check "bad requests change nothing" refuses_bad_requests
@@ -133,3 +162,9 @@ check "the backup is imported, and reaches all hosts" imports
 check "a second import is refused" second_import
 check "retain does not trim unsaved writes" retain_keeps_unsaved
 check "a node behind the peers' trim points rejoins" retain_rejoins
+
+begin_group "a log with a missing slot"
+check "a lone voter is salvaged without one write" salvage_without_a_write
+check "a server without a snapshot lacks only that write, and warns" lacks_only_that_write
+check "a snapshot that has the write is refused and left alone" later_snapshot
+check "an earlier snapshot is restored, with the same warning" earlier_snapshot

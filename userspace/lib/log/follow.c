@@ -13,11 +13,16 @@
 #define SOLO_SLOTS 8		/* own ones in a row, after which notifications are turned off */
 #define SOLO_US 5000		/* without a slot, after which they are turned on again */
 
+/* A no-op with these replaces a missing slot: see salvage in paxosctl(8). */
+#define MISSING_ORIGIN PAXOS_NODE_ID_MAX
+#define MISSING_BALLOT (1 << 16 | 1)
+
 struct scan {
 	struct session *session;
 	uint64_t next;
 	int (*visit)(void *context, uint64_t slot, const void *value, size_t size);
 	void *context;
+	void (*missing)(void *context, uint64_t slot);
 };
 
 /* Each start of a group has its own generation. */
@@ -37,6 +42,9 @@ static int take_entry(void *context, const struct ipc_entry *entry)
 	if (entry->slot != scan->next)
 		return entry->slot > scan->next ? -EAGAIN : 0;
 	scan->next++;
+	if (scan->missing && entry->type == PAXOS_ENTRY_NOOP && entry->origin == MISSING_ORIGIN &&
+	    entry->ballot == MISSING_BALLOT)
+		scan->missing(scan->session->options.context, entry->slot);
 	return scan->visit(scan->context, entry->slot,
 			   entry->type == PAXOS_ENTRY_VALUE ? entry->value : NULL,
 			   entry->type == PAXOS_ENTRY_VALUE ? entry->length : 0);
@@ -53,7 +61,7 @@ int session_read(struct session *session, uint64_t from, uint64_t count,
 		 int (*visit)(void *context, uint64_t slot, const void *value, size_t size),
 		 void *context)
 {
-	struct scan scan = { session, from, visit, context };
+	struct scan scan = { session, from, visit, context, NULL };
 	int error = count ? run_scan(&scan, count) : 0;
 
 	return error ?: scan.next == from + count ? 0 : -EAGAIN;
@@ -106,7 +114,7 @@ static void pull(struct session *session)
 {
 	struct follow *follow = &session->follow;
 	uint64_t from = follow->last + 1;
-	struct scan scan = { session, from, deliver, session };
+	struct scan scan = { session, from, deliver, session, session->options.events->missing };
 	int error = run_scan(&scan, PULL_SLOTS);
 
 	follow->unsure = true;

@@ -14,6 +14,8 @@ struct session;
 struct session_events {
 	/* The next slot.  @value is NULL unless the slot holds a value. */
 	void (*entry)(void *context, uint64_t slot, const void *value, size_t size);
+	/* The next slot is a no-op that replaces what a salvage could not recover.  Optional. */
+	void (*missing)(void *context, uint64_t slot);
 	/* Proposal @number ended.  -ETIMEDOUT: its outcome is unknown; else it is never chosen. */
 	void (*failed)(void *context, uint64_t number, int error, const char *why);
 	/* The outcome of session_request().  @why is NULL if @error is 0. */

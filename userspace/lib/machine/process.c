@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /* One round of work: the session's events, followed by a step of each ongoing task. */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "../clock.h"
@@ -53,6 +54,12 @@ static void on_entry(void *context, uint64_t slot, const void *value, size_t siz
 		return;
 	paxos->view.growth += SLOT_BYTES + size;
 	replica_apply(paxos, slot, value, size);
+}
+
+static void on_missing(void *context, uint64_t slot)
+{
+	machine_warn(context, "a salvage could not recover slot %" PRIu64 ", so the state may lack its values",
+		     slot);
 }
 
 static void on_failed(void *context, uint64_t number, int error, const char *why)
@@ -122,6 +129,7 @@ static void on_message(void *context, uint16_t node, const void *data, size_t si
 
 const struct session_events machine_events = {
 	.entry = on_entry,
+	.missing = on_missing,
 	.failed = on_failed,
 	.answered = on_answered,
 	.trimmed = on_trimmed,

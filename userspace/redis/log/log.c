@@ -25,6 +25,14 @@ static void on_entry(void *context, uint64_t slot, const void *value, size_t siz
 	events->entry(slot, value, size);
 }
 
+static void on_missing(void *context, uint64_t slot)
+{
+	(void)context;
+	redis.log(NULL, "warning",
+		  "paxos: a salvage could not recover slot %llu, so the data may lack its commands",
+		  (unsigned long long)slot);
+}
+
 static void on_failed(void *context, uint64_t number, int error, const char *why)
 {
 	(void)context;
@@ -101,6 +109,7 @@ const char *log_open(const char *group, const struct log_events *handlers)
 {
 	static const struct session_events session_events = {
 		.entry = on_entry,
+	.missing = on_missing,
 		.failed = on_failed,
 		.answered = on_answered,
 		.trimmed = on_trimmed,
