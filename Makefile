@@ -39,7 +39,7 @@ module_files = paxos.ko paxos_lock.ko
 module_sources = Kbuild $(shell find kmod include -name '*.[ch]' ! -name '*.mod.c' ! -name libpaxos.h)
 sources = $(module_sources) Makefile README.md include/libpaxos.h include/netlink/paxos.yaml \
 	$(wildcard $(addprefix userspace/, \
-	Makefile lib/Makefile lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
+	Makefile lib/Makefile lib/flags.mk lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
 	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] port/core.mk man/*.[1-9] completion/* \
 	systemd/*.in bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] \
 	redis/*.conf redis/haproxy.cfg redis/migrate/paxos-redis redis/migrate/*/*.py \

@@ -22,24 +22,17 @@ python_minor = $(shell python3 -c 'import sys; print(f".{sys.version_info.minor}
 pythondir ?= $(prefix)/lib/python3$(if $(filter /usr,$(prefix)),,$(python_minor))/dist-packages
 LDCONFIG ?= /sbin/ldconfig
 
-# A default of make's own, so that CC from the environment or command line wins.
-ifeq ($(origin CC),default)
-CC := gcc
-endif
-PKG_CONFIG ?= pkg-config
+here := $(dir $(lastword $(MAKEFILE_LIST)))
+include $(here)lib/flags.mk
 PACKAGES := libnl-genl-3.0 blkid uuid jansson ncursesw libsodium
 
-CFLAGS ?= -O2 -g
-HARDENING := -fstack-protector-strong -D_FORTIFY_SOURCE=2 -fPIE
-WARNINGS := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wmissing-prototypes
 CORE_WARNINGS := -Wno-unused-parameter -Wno-missing-field-initializers -Wno-sign-compare
-override CFLAGS += -std=gnu11 $(WARNINGS) $(HARDENING)
+override CFLAGS += -fPIE
 override CPPFLAGS += -D_GNU_SOURCE -I$(here)paxosctl -I$(here)build \
 	-I$(here)../include/uapi -I$(here)../include $(shell $(PKG_CONFIG) --cflags $(PACKAGES))
 override LDFLAGS += -pie -Wl,-z,relro,-z,now -Wl,--as-needed
 LDLIBS := $(shell $(PKG_CONFIG) --libs $(PACKAGES)) -lm
 
-here := $(dir $(lastword $(MAKEFILE_LIST)))
 tool := paxosctl/paxosctl
 sources := $(wildcard paxosctl/*.c paxosctl/*/*.c)
 library := lib/libpaxos.a

@@ -10,15 +10,10 @@ prefix ?= /usr/local
 libdir ?= $(prefix)/lib
 includedir ?= $(prefix)/include
 
-ifeq ($(origin CC),default)
-CC := gcc
-endif
-PKG_CONFIG ?= pkg-config
+include flags.mk
 PACKAGES := libnl-genl-3.0 libxxhash
 
-CFLAGS ?= -O2 -g
-WARNINGS := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wmissing-prototypes
-override CFLAGS += -std=gnu11 $(WARNINGS) -fstack-protector-strong -D_FORTIFY_SOURCE=2 -fPIC
+override CFLAGS += -fPIC
 override CPPFLAGS += -D_GNU_SOURCE -I../../include/uapi -I../../include \
 	$(shell $(PKG_CONFIG) --cflags $(PACKAGES))
 # LDFLAGS from the environment include the -pie of ../Makefile.

@@ -12,14 +12,9 @@ mandir ?= $(prefix)/share/man
 docdir ?= $(prefix)/share/doc/paxos-redis
 unitdir ?= $(prefix)/lib/systemd/system
 
-ifeq ($(origin CC),default)
-CC := gcc
-endif
-PKG_CONFIG ?= pkg-config
-WARNINGS := -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -Wmissing-prototypes
-CFLAGS ?= -O2 -g
-override CFLAGS += -std=gnu11 $(WARNINGS) -fstack-protector-strong -D_FORTIFY_SOURCE=2 -fPIC \
-	-fvisibility=hidden
+include ../lib/flags.mk
+
+override CFLAGS += -fPIC -fvisibility=hidden
 override CPPFLAGS += -D_GNU_SOURCE -I../../include/uapi -I../../include \
 	$(shell $(PKG_CONFIG) --cflags libnl-genl-3.0)
 # From the environment they come with what ../Makefile added for a program.

@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: LGPL-2.1-only
+#
+# The compiler and the flags that libpaxos, paxosctl and the Redis module share.
+#
+# WERROR=1 turns warnings into errors.  The tests set it.  It is off by default, because a new
+# compiler or C library brings new warnings, and these must not break a user's build.
+
+# CC from the environment or the command line takes precedence.
+ifeq ($(origin CC),default)
+CC := gcc
+endif
+PKG_CONFIG ?= pkg-config
+
+CFLAGS ?= -O2 -g
+WARNINGS := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes
+
+# Keep a level of _FORTIFY_SOURCE that the compiler or the distribution's flags have chosen.
+predefined := $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null)
+fortify := $(if $(filter _FORTIFY_SOURCE,$(predefined)),,-D_FORTIFY_SOURCE=2)
+
+override CFLAGS += -std=gnu11 $(WARNINGS) $(if $(filter 1,$(WERROR)),-Werror) \
+	-fstack-protector-strong $(if $(filter __OPTIMIZE__,$(predefined)),$(fortify))
