@@ -6,8 +6,10 @@
  * source of each probe, so a reply shows that one network works in both directions.  Traffic moves
  * when one address answers and the other has been silent for MISSED_ROUNDS.  A reply may take
  * LATE_ROUNDS, so the group's own queues do not move it.  A peer that is down or busy is silent at
- * both addresses, and moves nothing either.  Traffic returns to the first address once that has
- * kept up for STABLE_ROUNDS.
+ * both addresses, and moves nothing either.  An address that has failed is suspect until it has
+ * kept up for STABLE_ROUNDS.  Only then is it reported as up and, if it is the first, used again, so
+ * a lossy network stays visible.  Some probes are padded, and an address that loses all of those
+ * counts as silent.
  *
  * The core sees one path to the peer, which loses some datagrams at a failover and retransmits
  * them.  Probes need a session, so peers.c finds the working address of a peer that has none.
@@ -24,6 +26,8 @@
 #define ROUNDS_PER_TIMEOUT	16u	/* rounds in an election timeout */
 #define MISSED_ROUNDS		3u
 #define LATE_ROUNDS		(3u * ROUNDS_PER_TIMEOUT / 4)	/* a later reply counts as lost */
+#define PADDED_EVERY		4u	/* rounds */
+#define PADDED_MISSED_ROUNDS	(4u * PADDED_EVERY)
 #define STABLE_ROUNDS		(10u * ROUNDS_PER_TIMEOUT)
 
 static u64 election_us(const struct paxos_group *group)
@@ -46,7 +50,8 @@ static void probe_peer(struct paxos_group *group, u32 member, u16 node)
 		memcpy(to, peer->from, sizeof(to));
 	spin_unlock(&peers->lock);
 	for (i = 0; monitored && i < ARRAY_SIZE(to); i++)
-		paxos_transmit_address_probe(group, member, &to[i], peers->round << 1 | i);
+		paxos_transmit_address_probe(group, member, &to[i], peers->round << 1 | i,
+					     !(peers->round % PADDED_EVERY));
 }
 
 /* Send a round of probes if one is due. */
@@ -69,6 +74,13 @@ void paxos_failover_poll(struct paxos_group *group)
 	}
 }
 
+/* Does address @i lose the padded probes, while the other address answers them? */
+static bool drops_padded(const struct paxos_failover *f, u32 i, u64 round)
+{
+	return round < f->heard_padded[!i] + PADDED_MISSED_ROUNDS &&
+	       f->heard_padded[!i] >= f->heard_padded[i] + PADDED_MISSED_ROUNDS;
+}
+
 /* A reply from address @i has arrived in @round.  Returns true if traffic should move to it. */
 static bool note_reply(struct paxos_peer_address *peer, u32 i, u64 round)
 {
@@ -80,13 +92,12 @@ static bool note_reply(struct paxos_peer_address *peer, u32 i, u64 round)
 		f->heard[!i] = max(f->heard[!i], round - 1);
 	other_failed = round >= f->heard[!i] + MISSED_ROUNDS;
 	f->heard[i] = round;
-	if (i == PAXOS_ADDRESS_SECOND && other_failed)
-		f->first_stable = round;
+	if (other_failed)
+		f->suspect_until[!i] = round + STABLE_ROUNDS;
 	/* peers.c may have moved on to an address that is not monitored. */
 	if (other_failed || peer->turn > PAXOS_ADDRESS_SECOND)
 		return true;
-	return i == PAXOS_ADDRESS_GIVEN &&
-	       (!f->first_stable || round >= f->first_stable + STABLE_ROUNDS);
+	return i == PAXOS_ADDRESS_GIVEN && round >= f->suspect_until[i];
 }
 
 /* @node has replied to the probe that carried @token. */
@@ -94,6 +105,7 @@ void paxos_failover_on_reply(struct paxos_group *group, u16 node, u64 token)
 {
 	struct paxos_peers *peers = &group->peers;
 	struct paxos_peer_address *peer;
+	struct paxos_failover *f;
 	u64 round = token >> 1;
 	u32 i = token & 1;
 
@@ -103,12 +115,18 @@ void paxos_failover_on_reply(struct paxos_group *group, u16 node, u64 token)
 	if (!peer || !paxos_peer_has_second(peer) || round <= peer->failover.set_round ||
 	    peers->round - round > LATE_ROUNDS)
 		goto unlock;
-	peer->failover.up_until_us[i] = group->now_us + election_us(group);
+	f = &peer->failover;
+	if (!(round % PADDED_EVERY))
+		f->heard_padded[i] = peers->round;
+	if (drops_padded(f, i, peers->round))
+		goto unlock;
 	if (note_reply(peer, i, peers->round) && peer->turn != i) {
 		paxos_peers_use(group, peer, i);
 		pr_notice_ratelimited("group %s: traffic to node %u now goes to its %s address, %pISpc\n",
 				      group->name, node, i ? "second" : "first", &peer->from[i].sa);
 	}
+	if (peer->turn == i || peers->round >= f->suspect_until[i])
+		f->up_until_us[i] = group->now_us + election_us(group);
 unlock:
 	spin_unlock(&peers->lock);
 }

@@ -11,8 +11,9 @@ struct paxos_group;
 struct paxos_failover {
 	u64 set_round;			/* the last round before the addresses were set */
 	u64 heard[2];			/* the round in which the last reply arrived */
+	u64 heard_padded[2];		/* the same for replies to padded probes */
+	u64 suspect_until[2];		/* it was recently silent while the other answered */
 	u64 up_until_us[2];		/* the address counts as working until this time */
-	u64 first_stable;		/* the first address has kept up since this round */
 };
 
 /* Under the engine lock. */

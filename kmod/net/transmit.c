@@ -530,30 +530,36 @@ static void confirm_probe(struct paxos_group *group, u32 member, u64 size)
 	send_once(group, 1u << member, PAXOS_MISSING, body, paxos_writer_end(&writer, &fields));
 }
 
-/* Send a MISSING with @number and @token to @member at the address @to. */
+/*
+ * Send a MISSING with @number and @token to @member at the address @to.  A @padded one is as long
+ * as the fragments that every path must carry.
+ */
 static void send_token(struct paxos_group *group, u32 member, const struct paxos_address *to,
-		       u64 number, u64 token)
+		       u64 number, u64 token, bool padded)
 {
 	struct paxos_message fields = { .type = PAXOS_MISSING, .number = number, .slot = token };
+	u8 *body = group->transmit.acked;
 	struct paxos_writer writer;
 	struct paxos_burst burst;
-	u8 body[PAXOS_BODY_SIZE];
 	struct paxos_hdr hdr;
+	u32 padding;
 
-	paxos_writer_begin(&writer, body, sizeof(body));
+	paxos_writer_begin(&writer, body, PAXOS_BODY_SIZE);
 	burst = single_burst(group, 0, PAXOS_MISSING, body, paxos_writer_end(&writer, &fields));
 	fill_hdr(group, member, &burst, &hdr);
 	if (!hdr.to_session)
 		return;
-	build_burst(group, &hdr, &burst, 0);
+	padding = padded && hdr.format == PAXOS_WIRE_V2 ? PAXOS_FRAG_SIZE - burst.length : 0;
+	memset(body + burst.length, 0, padding);
+	build_burst(group, &hdr, &burst, padding);
 	send_singly(group, to, PAXOS_TRAFFIC_CONTROL);
 }
 
 /* Ask @member, at the address @to, to return @token.  Nothing is sent without a session. */
 void paxos_transmit_address_probe(struct paxos_group *group, u32 member,
-				  const struct paxos_address *to, u64 token)
+				  const struct paxos_address *to, u64 token, bool padded)
 {
-	send_token(group, member, to, PAXOS_ADDRESS_PROBE, token);
+	send_token(group, member, to, PAXOS_ADDRESS_PROBE, token, padded);
 }
 
 /*
@@ -573,7 +579,7 @@ void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, 
 		paxos_pmtu_confirm(&transmit->pmtu[member], wanted, group->now_us);
 	else if (message == PAXOS_ADDRESS_PROBE)
 		send_token(group, member, &group->incoming->source, PAXOS_ADDRESS_PROBE_ACK,
-			   wanted);
+			   wanted, false);
 	else if (message <= U32_MAX)
 		paxos_paths_missing(transmit->paths, member, message, wanted);
 }

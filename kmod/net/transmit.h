@@ -70,7 +70,7 @@ void paxos_transmit_due(struct paxos_group *group);
 void paxos_transmit_durable(struct paxos_group *group);
 void paxos_transmit_drop_held(struct paxos_transmit *transmit);
 void paxos_transmit_address_probe(struct paxos_group *group, u32 member,
-				  const struct paxos_address *to, u64 token);
+				  const struct paxos_address *to, u64 token, bool padded);
 void paxos_transmit_missing(struct paxos_group *group, u32 member, u64 message, u64 wanted);
 
 #endif /* _PAXOS_TRANSMIT_H */

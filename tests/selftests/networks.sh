@@ -7,7 +7,7 @@
 address_in() { echo "10.$1.0.$2:7400"; } # network host
 
 ip link add br1 up type bridge
-for host in 1 2 3; do
+for host in 1 2 3 4; do
 	ip link add "w$host" type veth peer name eth1 netns "n$host"
 	ip link set "w$host" master br1 up
 	at $host ip link set eth1 up
@@ -71,10 +71,11 @@ goes_on_during() {
 }
 
 reports_loss() { # network label
-	comes_true 5 refuses 4 "node 2: no reply at $(address_in "$1" 2)" \
+	comes_true 5 refuses 4 "node 2: no reliable reply at $(address_in "$1" 2)" \
 		px 1 status kv --check --strict && px 1 status kv --check &&
 		is 0 metric 1 paxos_peer_address_up "peer=\"2\",address=\"$2\"" &&
-		px 1 status kv | grep -E "$(address_in "$1" 2) +down"
+		px 1 status kv | grep -E "$(address_in "$1" 2) +down" &&
+		px 1 status kv | grep "^do: node 2 is reached on only one network.*$(address_in "$1" 2)"
 }
 
 returns_to_first() { switch 1 up && sleep 5 && all_use 2 && comes_true 15 all_use 1; }
@@ -87,6 +88,40 @@ survives_cable() { # node
 leaves_slow_network() {
 	netem 3 delay 600ms && sleep 4 && all_use 2 && px 1 -t 0.5 propose kv quickly && netem 3 off &&
 		comes_true 20 all_use 1
+}
+
+first_mtu() { # bytes
+	local i
+	for i in 1 2 3; do
+		at $i ip link set eth0 gso_max_segs 1 && ip link set "v$i" mtu "$1" || return
+	done
+}
+
+leaves_small_mtu() {
+	first_mtu 1000 && px 2 -t 3 propose kv "$(printf %05000d 1)" && reports_loss 1 first &&
+		first_mtu 1500 && comes_true 20 all_use 1
+}
+
+reports_lossy_network() {
+	local i
+	netem 2 loss 30% && sleep 5 || return
+	for i in 1 2 3 4 5; do reports_loss 1 first && sleep 1 || return; done
+	netem 2 off && comes_true 20 all_use 1
+}
+
+# As "Add a node" in the operations guide.
+new_member_has_both() {
+	local i
+	printf '[peer 4]\naddress = 10.1.0.4:7400\nsecond_address = 10.2.0.4:7400\n' |
+		tee -a "$(conf 1)" "$(conf 2)" "$(conf 3)" && mkdir -p /tmp/host4 && blank 4 &&
+		sed "s|^device = .*|device = $(disk_of 4)|" "$(conf 1)" >"$(conf 4)" &&
+		px 4 init "$(conf 4)" --join &&
+		refuses 0 "node 4 has no second address here" px 1 member add kv 4 "$(address 4)" || return
+	for i in 1 2 3; do px $i up --reload "$(conf $i)" || return; done
+	switch 1 down && px 4 -t 2 propose kv "from the new member" && switch 1 up &&
+		px 1 member remove kv 4 && stop_node 4 || return
+	for i in 1 2 3; do sed -i '/^\[peer 4/,$d' "$(conf $i)" || return; done
+	comes_true 20 all_use 1
 }
 
 restarts_on_second() {
@@ -113,7 +148,7 @@ ok "traffic uses the first network" comes_true 2 all_use 1
 ok "losing the standby network does not pause commits" goes_on_during switch 2 down
 ok "status and the metrics name the lost standby network" reports_loss 2 second
 switch 2 up
-ok "the standby network recovers" comes_true 10 all_are_healthy
+ok "the standby network recovers" comes_true 15 all_are_healthy
 ok "losing the active network pauses commits only briefly" goes_on_during switch 1 down
 ok "all traffic has moved to the second network" all_use 2
 ok "status and the metrics name the lost first network" reports_loss 1 first
@@ -121,6 +156,11 @@ ok "a node restarts although no name resolves" restarts_without_names
 ok "a node restarts while the first network is down" restarts_on_second
 ok "traffic returns once the first network has been stable" returns_to_first
 ok "traffic leaves a network that is slower than the election timeout" leaves_slow_network
+if [ "$size" = long ]; then
+	ok "traffic leaves a network that drops large frames" leaves_small_mtu
+	ok "a lossy network is reported for as long as it is avoided" reports_lossy_network
+	ok "a new member is reached on both networks" new_member_has_both
+fi
 ok "the leader's first cable is pulled" survives_cable "$(leader 1)"
 ok "the logs agree" same_logs 3
 plug_in 1 && plug_in 2 && plug_in 3
@@ -168,4 +208,4 @@ ok "a replayed HELLO does not bring the old port back" replay_changes_nothing
 begin "end of networks"
 ok "paxos_lock unloads" unload_locks
 ip link del br1
-for host in 1 2 3; do ip link del "w$host"; done
+for host in 1 2 3 4; do ip link del "w$host"; done
