@@ -154,8 +154,7 @@ unsigned int voters_able(const struct ipc_status *status)
 	return able;
 }
 
-/* The address of a member that does not answer although its other one does, or NULL. */
-static const union address *failed_address(const struct ipc_peer *peer)
+const union address *failed_address(const struct ipc_peer *peer)
 {
 	if (!peer->member || peer->first_up == peer->second_up)
 		return NULL;
@@ -237,7 +236,7 @@ const char *group_health(const struct ipc_status *status, char text[GROUP_HEALTH
 
 		if (failed)
 			used += snprintf(text + used, GROUP_HEALTH_MAX - used,
-					 "; node %u: no reply at %s", status->peer[i].node,
+					 "; node %u: no reliable reply at %s", status->peer[i].node,
 					 address_print(failed, address));
 	}
 	used += append_bad_link(text, used, status, status->node, status->bad_link);

@@ -28,7 +28,9 @@ unsigned int node_reason(const struct ipc_status *status);
 
 /* Voters that are able to vote, including this node. */
 unsigned int voters_able(const struct ipc_status *status);
-/* At least one voter is unable to vote. */
+/* The address of a member that does not answer although its other one does, or NULL. */
+const union address *failed_address(const struct ipc_peer *peer);
+/* A voter is unable to vote, or a link or an address has failed. */
 bool group_degraded(const struct ipc_status *status);
 /* Why voter @peer cannot vote: a reason code or its health.  NULL if it can, or is a learner. */
 const char *peer_obstacle(const struct ipc_peer *peer);

@@ -452,15 +452,31 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 	case PAXOS_REASON_NOT_CATCHING_UP:
 		say(list, "check that large datagrams reach this node (path MTU, packet filters)");
 		break;
-	case PAXOS_REASON_BAD_LINK:
-		say(list, "check the cable, the switch port and the path MTU at both ends of that link");
-		break;
 	case PAXOS_REASON_NO_CANDIDATE:
 		say(list, "start a voter that may lead, or remove leader = never on one node and reload");
 		break;
 	case PAXOS_REASON_HOST_BUSY:
 		say(list, "reduce the load on this host, or raise the election timeout on all nodes");
 		break;
+	}
+}
+
+/* Advice on this node's own links.  The other nodes advise on theirs. */
+static void say_links(json_t *list, const struct ipc_status *status, unsigned int reason)
+{
+	static const char check[] = "check the cable, the switch port and the path MTU";
+	char text[ADDRESS_TEXT_MAX];
+
+	if (reason == PAXOS_REASON_BAD_LINK)
+		say(list, "%s at both ends of that link", check);
+	else if (status->bad_link.fault)
+		say(list, "%s at both ends of the link to node %u", check, status->bad_link.to);
+	for (unsigned int i = 0; i < status->peers; i++) {
+		const union address *failed = failed_address(&status->peer[i]);
+
+		if (failed)
+			say(list, "node %u is reached on only one network: %s on the way to %s",
+			    status->peer[i].node, check, address_print(failed, text));
 	}
 }
 
@@ -472,6 +488,7 @@ static void say_state(json_t *list, const struct ipc_status *status)
 	    say_stopped(list, status, reason))
 		return;
 	say_impaired(list, status, reason);
+	say_links(list, status, reason);
 	say_peers(list, status);
 	if (status->state == PAXOS_STATE_NO_QUORUM)
 		say_salvage(list, status);
