@@ -4,7 +4,9 @@
 # make modules, tools   build only one of them
 # make install          install both; make uninstall removes them
 # make dkms-install     install the modules through DKMS; make dkms-remove removes them
-# make deb OUT=build    build the Debian packages
+# make dist OUT=build   create the source tarball
+# make deb OUT=build    build the Debian packages; make deb-source builds only the source package
+# make rpm OUT=build    build the RPM packages
 # make clean            remove build products
 #
 # make demo             run three virtual hosts through a leader failure and a lock take-over
@@ -13,7 +15,7 @@
 # make lab              run the long campaigns, which make check omits
 # make check-kernels    test older and newer kernels, PREEMPT_RT and arm64
 #     TIER=name         with the four targets above: run one tier; TIER=list names them
-# make check-packages   build and install the packages in fresh Debian 12 and 13 chroots
+# make check-packages   build and install all packages in fresh Debian 12 and 13 chroots
 # make style            run checkpatch, sparse and the script linters
 # make sim SEEDS=A..B   simulate clusters with these seeds
 # make soak MINUTES=n   simulate clusters with new seeds
@@ -101,8 +103,24 @@ dkms-install: headers
 dkms-remove:
 	userspace/packaging/dkms remove $(VERSION)
 
-deb:
-	@userspace/packaging/deb $(VERSION) $(OUT) $(sources)
+# The tarball has everything that building, installing and packaging need, but no tests.
+dist_files = $(sources) LICENSE $(shell find kmod include userspace -name '*.md' ! -path '*/build/*') \
+	$(wildcard $(addprefix userspace/, lib/LICENSE python/LICENSE python/pyproject.toml \
+	screens/*.txt)) $(shell find userspace/packaging -type f ! -name '.*' ! -name '*~')
+
+dist:
+	@userspace/packaging/dist $(VERSION) $(OUT) $(dist_files)
+
+deb: dist
+	@userspace/packaging/deb $(VERSION) $(OUT)
+
+deb-source: dist
+	@userspace/packaging/deb $(VERSION) $(OUT) -S
+
+rpm: dist
+	rpmbuild -ta --define '_rpmdir $(abspath $(OUT))' --define '_srcrpmdir $(abspath $(OUT))' \
+		--define '_rpmfilename %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' \
+		$(RPMFLAGS) $(OUT)/paxos-$(VERSION).tar.gz
 
 # What packages are made from, for the test that it is all.
 list-sources:
@@ -146,15 +164,11 @@ clean:
 	rm -rf build
 	$(if $(KERNELDIR),$(MAKE) -C $(KERNELDIR) M=$(CURDIR) clean)
 	$(MAKE) -C userspace clean
-	$(MAKE) -C tests/sim clean
-	$(MAKE) -C tests/explore clean
-	$(MAKE) -C tests/kunit clean
-	$(MAKE) -C tests/disk clean
-	$(MAKE) -C tests/fuzz clean
-	$(MAKE) -C tests/library clean
-	$(MAKE) -C tests/selftests clean
-	$(MAKE) -C tests/bench clean
-	$(MAKE) -C tests/upgrade clean
+	for directory in $(wildcard $(addprefix tests/, \
+		sim explore kunit disk fuzz library selftests bench upgrade)); do \
+		$(MAKE) -C $$directory clean || exit; \
+	done
 
-.PHONY: all help headers modules tools install uninstall dkms-source dkms-install dkms-remove deb list-sources \
+.PHONY: all help headers modules tools install uninstall dkms-source dkms-install dkms-remove \
+	dist deb deb-source rpm list-sources \
 	style demo test check lab check-kernels check-packages bench profile sim soak mutants fuzz clean

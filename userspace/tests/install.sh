@@ -139,7 +139,9 @@ commands_are_right() {
 
 # The header's: the module has it by its preprocessor, dkms.conf from the Makefile.
 version_is_one() {
-	is "$version" sed -n '1s/^paxos (\(.*\)) .*/\1/p' packaging/debian/changelog &&
+	is "$version" sed -n '1s/^paxos (\(.*\)-[0-9]*) .*/\1/p' packaging/debian/changelog &&
+		is "$version" sed -n 's/^Version: *//p' packaging/paxos.spec &&
+		is "$version" sed -n 's/^version = "\(.*\)"/\1/p' python/pyproject.toml &&
 		is "$version" eval 'paxosctl/paxosctl --version | cut -d " " -f 2' &&
 		is "$version" make -s -C .. --eval 'version: ; @echo $(VERSION)' version
 }
