@@ -1,7 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0
+
+# $(call declares,PATTERN,HEADER) is not empty if the kernel's HEADER matches PATTERN as a word.
+declares = $(shell grep -lsw '$(1)' $(srctree)/include/$(2))
+
 obj-m := paxos.o
-# Locks are held by cgroups.
-obj-$(if $(CONFIG_CGROUPS),m) += paxos_lock.o
+
+# A lock's holder is killed through cgroup.kill, which came with Linux 5.14.  dkms.conf repeats
+# this condition.
+ifneq ($(and $(CONFIG_CGROUPS),$(call declares,CGRP_KILL\|kill_seq,linux/cgroup-defs.h)),)
+obj-m += paxos_lock.o
+endif
 
 # Slot numbers and counters are read without a lock.  "make clean" has no configuration.
 ifeq ($(CONFIG_MODULES)-$(CONFIG_64BIT),y-)
@@ -48,8 +56,22 @@ paxos_lock-y := \
 
 ccflags-y := -I$(src)/include -I$(src)/include/uapi -DPAXOS_INLINE_BUFFERS
 
-# What is no macro and so cannot be seen by the preprocessor: probed in headers.
-probe = $(if $(shell grep -sw '$(1)' $(srctree)/include/$(2)),-D$(3))
+# Older kernels compile as C89.
+ccflags-y += $(if $(filter -std=gnu89,$(KBUILD_CFLAGS)),-std=gnu11)
+
+# The probes for kmod/compat.h, of features that the preprocessor cannot see.
+probe = $(if $(call declares,$(1),$(2)),-D$(3))
+ccflags-y += $(call probe,rb_add_cached,linux/rbtree.h,PAXOS_HAVE_RB_ADD_CACHED)
+ccflags-y += $(call probe,nla_strscpy,net/netlink.h,PAXOS_HAVE_NLA_STRSCPY)
+ccflags-y += $(call probe,blkdev_issue_flush.*gfp_t,linux/blkdev.h,PAXOS_HAVE_FLUSH_WITH_GFP)
+ccflags-y += $(call probe,cgroup_bpf_enabled_key;,linux/bpf-cgroup.h,PAXOS_HAVE_ONE_CGROUP_BPF_KEY)
+ccflags-y += $(call probe,CGROUP_UDP4_SENDMSG,linux/bpf-cgroup.h,PAXOS_HAVE_CGROUP_BPF_TYPES)
+ccflags-y += $(call probe,bdev_nr_bytes,linux/blkdev.h,PAXOS_HAVE_BDEV_NR_BYTES)
+ccflags-y += $(call probe,bio_init.*block_device,linux/bio.h,PAXOS_HAVE_BIO_INIT_WITH_BDEV)
+ccflags-y += $(call probe,register_random_vmfork_notifier,linux/random.h,PAXOS_HAVE_VMFORK_NOTIFIER)
+ccflags-y += $(call probe,__skb_recv_udp.*noblock,net/udp.h,PAXOS_HAVE_UDP_NOBLOCK)
+ccflags-y += $(call probe,blk_opf_t,linux/blk_types.h,PAXOS_HAVE_BLK_OPF_T)
+ccflags-y += $(call probe,resv_start_op,net/genetlink.h,PAXOS_HAVE_RESV_START_OP)
 ccflags-y += $(call probe,genl_info_dump,net/genetlink.h,PAXOS_HAVE_GENL_INFO_DUMP)
 ccflags-y += $(call probe,define __assign_str(dst),trace/stages/stage6_event_callback.h,PAXOS_HAVE_ASSIGN_STR_OF_ONE)
 ccflags-y += $(call probe,struct chacha_state,crypto/chacha.h,PAXOS_HAVE_CHACHA_STATE)

@@ -4,6 +4,8 @@
  * this file gives an older kernel the newest interface, so that the rest of the code is written for
  * the newest kernel.  Features are detected by probing the headers (macros here, everything else in
  * Kbuild), never by version number, because distributions backport them.
+ *
+ * Before a macro takes the name of a kernel function, the header that declares it is included.
  */
 #ifndef _PAXOS_COMPAT_H
 #define _PAXOS_COMPAT_H
@@ -13,6 +15,110 @@
 #include <linux/hrtimer.h>
 #include <linux/netlink.h>
 #include <net/genetlink.h>
+
+#ifndef PAXOS_HAVE_RB_ADD_CACHED
+#include <linux/rbtree.h>
+
+/* Insert @node after all nodes that it is not @less than. */
+static inline void rb_add_cached(struct rb_node *node, struct rb_root_cached *tree,
+				 bool (*less)(struct rb_node *, const struct rb_node *))
+{
+	struct rb_node **link = &tree->rb_root.rb_node, *parent = NULL;
+	bool leftmost = true;
+
+	while (*link) {
+		parent = *link;
+		if (less(node, parent)) {
+			link = &parent->rb_left;
+		} else {
+			link = &parent->rb_right;
+			leftmost = false;
+		}
+	}
+	rb_link_node(node, parent, link);
+	rb_insert_color_cached(node, tree, leftmost);
+}
+#endif
+
+#ifndef PAXOS_HAVE_BLK_OPF_T
+#define blk_opf_t	unsigned int
+#endif
+
+#ifndef PAXOS_HAVE_BIO_INIT_WITH_BDEV
+#include <linux/blkdev.h>
+
+static inline void paxos_bio_init(struct bio *bio, struct block_device *bdev, struct bio_vec *vecs,
+				  unsigned short count, blk_opf_t operation)
+{
+	bio_init(bio, vecs, count);
+	bio->bi_opf = operation;
+	bio_set_dev(bio, bdev);
+}
+
+#define bio_init	paxos_bio_init
+#endif
+
+#ifndef PAXOS_HAVE_BDEV_NR_BYTES
+#define bdev_nr_bytes(bdev)	i_size_read((bdev)->bd_inode)
+#endif
+
+#ifdef PAXOS_HAVE_FLUSH_WITH_GFP
+#include <linux/blkdev.h>
+
+#define blkdev_issue_flush(bdev)	blkdev_issue_flush(bdev, GFP_NOIO)
+#endif
+
+#ifdef PAXOS_HAVE_UDP_NOBLOCK
+#include <net/udp.h>
+
+/* MSG_DONTWAIT in @flags has the same effect as the omitted argument. */
+#define skb_recv_udp(sk, flags, err)	skb_recv_udp(sk, flags, 0, err)
+#endif
+
+/* May a cgroup have a BPF program for sendmsg() on UDP over IPv4?  Needs linux/bpf-cgroup.h. */
+#if defined(PAXOS_HAVE_CGROUP_BPF_TYPES)
+#define paxos_udp4_sendmsg_has_bpf()	cgroup_bpf_enabled(CGROUP_UDP4_SENDMSG)
+#elif defined(PAXOS_HAVE_ONE_CGROUP_BPF_KEY)
+#define paxos_udp4_sendmsg_has_bpf()	cgroup_bpf_enabled
+#else
+#define paxos_udp4_sendmsg_has_bpf()	cgroup_bpf_enabled(BPF_CGROUP_UDP4_SENDMSG)
+#endif
+
+/* Does the kernel call the vmfork notifier when its VM is restored from a snapshot? */
+#ifdef PAXOS_HAVE_VMFORK_NOTIFIER
+#define PAXOS_DETECTS_VM_RESTORE	IS_ENABLED(CONFIG_VMGENID)
+#else
+#define PAXOS_DETECTS_VM_RESTORE	0
+
+static inline int register_random_vmfork_notifier(struct notifier_block *notifier)
+{
+	return 0;
+}
+
+static inline int unregister_random_vmfork_notifier(struct notifier_block *notifier)
+{
+	return 0;
+}
+#endif
+
+#ifndef PAXOS_HAVE_NLA_STRSCPY
+static inline ssize_t nla_strscpy(char *to, const struct nlattr *attr, size_t size)
+{
+	size_t length = nla_strlcpy(to, attr, size);
+
+	return length < size ? length : -E2BIG;
+}
+#endif
+
+/*
+ * For the initializer of a genl_family: validate every command strictly.  An older kernel ignores
+ * the reserved header fields, and the attributes of a command that takes none.
+ */
+#ifdef PAXOS_HAVE_RESV_START_OP
+#define PAXOS_GENL_STRICT	.resv_start_op = PAXOS_CMD_UNSPEC + 1,
+#else
+#define PAXOS_GENL_STRICT
+#endif
 
 #ifndef PAXOS_HAVE_GENL_INFO_DUMP
 /* Return the structure that holds the parsed attributes of the dump @cb. */

@@ -8,6 +8,7 @@
  */
 #include <linux/ctype.h>
 #include <linux/slab.h>
+#include <net/net_namespace.h>
 #include <net/netns/generic.h>
 
 #include "extack.h"

@@ -19,6 +19,7 @@
  */
 #include <linux/ktime.h>
 
+#include "compat.h"
 #include "core/port.h"
 #include "request.h"
 

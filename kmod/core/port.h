@@ -88,7 +88,7 @@ static __always_inline u32 port_crc_short(u32 crc, const u8 *data, size_t length
 static __always_inline u32 port_crc32c(u32 crc, const void *data, size_t length)
 {
 #ifdef CONFIG_X86_64
-	if (length < PORT_CRC_SHORT && static_cpu_has(X86_FEATURE_XMM4_2))
+	if (length < PORT_CRC_SHORT && cpu_feature_enabled(X86_FEATURE_XMM4_2))
 		return port_crc_short(crc, data, length);
 #endif
 	return crc32c(crc, data, length);

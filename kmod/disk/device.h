@@ -8,6 +8,7 @@
 #include <linux/mutex.h>
 #include <linux/sizes.h>
 
+#include "../compat.h"
 #include "../core/format/superblock.h"
 
 struct block_device;

@@ -13,6 +13,7 @@
  */
 #include <linux/random.h>
 
+#include "../compat.h"
 #include "../disk/journal.h"
 #include "../group.h"
 

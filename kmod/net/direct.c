@@ -22,6 +22,7 @@
 #include <net/sock.h>
 #include <net/udp.h>
 
+#include "../compat.h"
 #include "direct.h"
 
 /* A multipath route stays valid when its gateway dies; only a new lookup avoids the gateway. */
@@ -142,7 +143,7 @@ int paxos_direct_send(struct paxos_routes *routes, struct sock *sk, const struct
 	size_t i;
 	int err;
 
-	if (cgroup_bpf_enabled(CGROUP_UDP4_SENDMSG) ||
+	if (paxos_udp4_sendmsg_has_bpf() ||
 	    (!route_is_valid(entry, to) && !lookup_route(sk, entry, to)))
 		return 0;
 	skb = alloc_datagram(sk, entry->route, length);

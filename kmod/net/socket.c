@@ -20,6 +20,7 @@
 #include <net/sock.h>
 #include <net/udp.h>
 
+#include "../compat.h"
 #include "../core/transport/path.h"
 #include "../extack.h"
 #include "socket.h"

@@ -17,6 +17,7 @@
  * called by the engine with the engine lock held.
  */
 #include <linux/jhash.h>
+#include <linux/mm.h>
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
 

@@ -30,8 +30,7 @@ struct genl_family paxos_family = {
 	.module = THIS_MODULE,
 	.mcgrps = multicasts,
 	.n_mcgrps = ARRAY_SIZE(multicasts),
-	/* Validate every command strictly; the family has no legacy commands. */
-	.resv_start_op = PAXOS_CMD_UNSPEC + 1,
+	PAXOS_GENL_STRICT
 };
 
 /*
@@ -71,7 +70,7 @@ int paxos_nl_key(u8 *key, struct nlattr *attr, struct netlink_ext_ack *extack)
 {
 	u32 length = nla_len(attr);
 
-	memcpy(key, nla_data(attr), min(length, PAXOS_KEY_SIZE));
+	memcpy(key, nla_data(attr), min_t(u32, length, PAXOS_KEY_SIZE));
 	paxos_nl_wipe_key(attr);
 	if (length == PAXOS_KEY_SIZE)
 		return 0;

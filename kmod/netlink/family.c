@@ -173,7 +173,7 @@ static const struct nla_policy channel_send_policy[PAXOS_A_DATA + 1] = {
 	.policy = (policy_of), .maxattr = (highest)
 /*
  * An operation that needs CAP_NET_ADMIN and takes no attributes.  It has no policy, so netlink
- * rejects all attributes (see .resv_start_op).  Do not give it an empty policy: a .maxattr of 0
+ * rejects all attributes (PAXOS_GENL_STRICT).  Do not give it an empty policy: a .maxattr of 0
  * selects the family's maxattr, and netlink would index the policy up to that value.
  */
 #define TAKES_NOTHING	.flags = GENL_UNS_ADMIN_PERM

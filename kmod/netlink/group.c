@@ -11,6 +11,7 @@
 #include <linux/slab.h>
 #include <net/netlink.h>
 
+#include "../compat.h"
 #include "../extack.h"
 #include "../group.h"
 #include "family.h"

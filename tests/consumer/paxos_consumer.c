@@ -440,7 +440,6 @@ static struct genl_family family = {
 	.module = THIS_MODULE,
 	.ops = operations,
 	.n_ops = ARRAY_SIZE(operations),
-	.resv_start_op = 2,
 };
 
 static int __init consumer_begin(void)

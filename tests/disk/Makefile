@@ -15,7 +15,7 @@ flags := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initi
 # Of the kernel's headers kernel.h has what is used; they are empty.
 headers := $(filter-out linux/types.h,$(sort $(shell sed -n 's/^\#include <\(.*\)>$$/\1/p' \
 	$(KMOD)/*.h $(KMOD)/engine/*.h $(KMOD)/status/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch])))
-kernel := -D_GNU_SOURCE -D_PAXOS_TRACE_H -include kernel.h -Ibuild/include
+kernel := -D_GNU_SOURCE -D_PAXOS_TRACE_H -D_PAXOS_COMPAT_H -include kernel.h -Ibuild/include
 
 disk := archive journal log marks recovery replay super
 objects := $(disk:%=build/disk_%.o) $(patsubst %.c,build/%.o,$(wildcard *.c))
