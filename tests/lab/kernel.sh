@@ -205,9 +205,7 @@ stock-arm64)
 stock-oldest)
 	abi=$(oldest_abi)
 	variant "$abi" cloud-amd64 common ;;
-stock-bullseye)
-	stock_of bullseye-security ;;
-stock-trixie | stock-trixie-backports | stock-sid)
+stock-bullseye | stock-trixie | stock-trixie-backports | stock-sid)
 	stock_of "${1#stock-}" ;;
 debug)
 	need "$tarball" check
