@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "../cli/mountinfo.h"
 #include "../cli/output.h"
@@ -61,24 +62,50 @@ static bool parse_mount(struct mount *mount)
 	return mount->options;
 }
 
-/* The caller frees @mount->line. */
-static bool find_mount_of(int fd, const char *path, struct mount *mount)
+/* The id of the mount that @fd is on, or -1.  musl's statx() does not report it. */
+static int mount_id_of(int fd)
 {
-	struct statx status;
-	bool found = false;
-	size_t size = 0;
+	char text[64];
+	int id = -1;
 	FILE *file;
 
-	if (statx(fd, path, AT_EMPTY_PATH, STATX_MNT_ID, &status) ||
-	    !(status.stx_mask & STATX_MNT_ID))
-		return false;
-	file = fopen("/proc/self/mountinfo", "re");
+	snprintf(text, sizeof(text), "/proc/self/fdinfo/%d", fd);
+	file = fopen(text, "re");
+	if (!file)
+		return -1;
+	while (id < 0 && fgets(text, sizeof(text), file))
+		if (!strncmp(text, "mnt_id:", strlen("mnt_id:")))
+			id = atoi(text + strlen("mnt_id:"));
+	fclose(file);
+	return id;
+}
+
+/* The caller frees @mount->line. */
+static bool find_mount_of(int fd, struct mount *mount)
+{
+	int id = mount_id_of(fd);
+	FILE *file = id < 0 ? NULL : fopen("/proc/self/mountinfo", "re");
+	bool found = false;
+	size_t size = 0;
+
 	if (!file)
 		return false;
 	while (!found && getline(&mount->line, &size, file) > 0)
-		found = strtoull(mount->line, NULL, 10) == status.stx_mnt_id;
+		found = atoi(mount->line) == id;
 	fclose(file);
 	return found && parse_mount(mount);
+}
+
+static bool find_mount_at(const char *path, struct mount *mount)
+{
+	int fd = open(path, O_PATH | O_CLOEXEC);
+	bool found;
+
+	if (fd < 0)
+		return false;
+	found = find_mount_of(fd, mount);
+	close(fd);
+	return found;
 }
 
 /* NULL: no risk is known.  @depth counts the overlays above @mount. */
@@ -98,7 +125,7 @@ static const char *mount_risk(struct mount *mount, unsigned int depth)
 		const char *risk = hidden;
 
 		if (upper && *upper == '/' && depth < OVERLAY_DEPTH_MAX &&
-		    find_mount_of(AT_FDCWD, upper, &below))
+		    find_mount_at(upper, &below))
 			risk = mount_risk(&below, depth + 1);
 		free(below.line);
 		return risk;
@@ -125,7 +152,7 @@ void durability_warn(const char *path, int fd)
 
 	if (fstat(fd, &status) || status.st_dev == warned)
 		return;
-	if (find_mount_of(fd, "", &mount))
+	if (find_mount_of(fd, &mount))
 		risk = mount_risk(&mount, 0);
 	if (risk && !(risk == copy_on_write && overwrites_in_place(fd))) {
 		warning("%s is on a file system (%s) that %s" USE_OTHER, path, mount.type, risk);

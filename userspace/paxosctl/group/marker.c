@@ -112,7 +112,7 @@ void marker_clear_node(const uint8_t cluster[16], uint16_t node)
 	if (!directory)
 		return;
 	set_path(&any, cluster, node, "", "");
-	prefix = basename(any.path);
+	prefix = strrchr(any.path, '/') + 1;
 	while ((entry = readdir(directory)))
 		if (!strncmp(entry->d_name, prefix, strlen(prefix)))
 			unlinkat(dirfd(directory), entry->d_name, 0);

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -41,7 +42,10 @@ static void close_others(const struct keeper *keeper)
 	for (int fd = 0; fd < last; fd++)
 		if (fd != keep[0] && fd != keep[1] && fd != keep[2] && fd != keep[3])
 			close(fd);
-	closefrom(last + 1);
+	/* musl has no closefrom().  A seccomp filter may refuse the system call. */
+	if (syscall(SYS_close_range, last + 1, ~0u, 0))
+		for (long fd = sysconf(_SC_OPEN_MAX) - 1; fd > last; fd--)
+			close(fd);
 }
 
 /* Only SIGKILL removes the address early, because the command may need it while it shuts down. */

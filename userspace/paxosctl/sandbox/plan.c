@@ -38,6 +38,12 @@ void sandbox_node(const struct sandbox *sandbox, unsigned int id, struct sandbox
 	snprintf(node->conf, sizeof(node->conf), "%s/sandbox%u.conf", sandbox->directory, id);
 }
 
+/* @path is one of those that sandbox_node() builds. */
+static const char *file_name(const char *path)
+{
+	return strrchr(path, '/') + 1;
+}
+
 static int file_failed(const struct sandbox *sandbox, const char *verb, const char *name, int error)
 {
 	return fail(EXIT_REFUSED, "cannot %s %s%s%s: %s", verb, sandbox->directory,
@@ -262,7 +268,7 @@ static int write_conf(const struct sandbox *sandbox, unsigned int id,
 	for (unsigned int i = 0; i < plan->nodes; i++)
 		fprintf(file, "\n[peer %u]\naddress = 127.0.0.1:%u\n", i + 1, plan->port[i]);
 	fclose(file);
-	code = write_file(sandbox, basename(node->conf), text);
+	code = write_file(sandbox, file_name(node->conf), text);
 	free(text);
 	return code;
 }
@@ -274,7 +280,7 @@ int sandbox_write_files(const struct sandbox *sandbox)
 
 	for (unsigned int id = 1; !code && id <= sandbox->plan.nodes; id++) {
 		sandbox_node(sandbox, id, &node);
-		if (!has_file(sandbox, basename(node.conf)))
+		if (!has_file(sandbox, file_name(node.conf)))
 			code = write_conf(sandbox, id, &node);
 	}
 	return code;
@@ -302,7 +308,7 @@ static int remove_disk(const struct sandbox *sandbox, const char *path)
 	/* A salvaged disk has a cluster of its own. */
 	if (device_label(path, &label))
 		marker_clear_node(label.cluster, label.node);
-	code = remove_file(sandbox, basename(path));
+	code = remove_file(sandbox, file_name(path));
 	close(fd);
 	return code;
 }
@@ -316,7 +322,7 @@ static int remove_planned(struct sandbox *sandbox)
 	for (unsigned int id = 1; !code && id <= nodes; id++) {
 		sandbox_node(sandbox, id, &node);
 		code = remove_disk(sandbox, node.device) ?:
-		       remove_file(sandbox, basename(node.conf));
+		       remove_file(sandbox, file_name(node.conf));
 		if (!code)
 			marker_clear_node(sandbox->plan.cluster, id);
 	}

@@ -6,13 +6,12 @@
  * searching for known values during the first command.  Nothing of Redis's is modified.
  */
 #include <dlfcn.h>
-#include <link.h>
 
 #include "bytes.h"
 #include "caller.h"
 
 #define CLIENT_WORDS 24		/* argv is among the first words of a client */
-#define elf_symbol ElfW(Sym)
+#define SYMBOL_SIZE_MAX 0x100000
 
 static struct {
 	void **current;		/* &server.current_client; NULL until it is located */
@@ -35,19 +34,27 @@ static void **find_word(void **words, size_t count, const void *value)
 	return found;
 }
 
+/* A binary search for the end of an exported variable, because musl has no dladdr1(). */
+static size_t symbol_size(const char *symbol)
+{
+	size_t size = 0;
+	Dl_info info;
+
+	for (size_t step = SYMBOL_SIZE_MAX / 2; step; step /= 2)
+		if (dladdr(symbol + size + step - 1, &info) && info.dli_saddr == symbol)
+			size += step;
+	return size;
+}
+
 static void locate(void **client, const void *argv)
 {
 	void **field = find_word(client, CLIENT_WORDS, argv);
 	void *server = field ? dlsym(RTLD_DEFAULT, "server") : NULL;
-	void *symbol = NULL;
-	Dl_info info;
-	size_t size;
 
-	if (!server || !dladdr1(server, &info, &symbol, RTLD_DL_SYMENT) || !symbol)
+	if (!server)
 		return;
-	size = ((const elf_symbol *)symbol)->st_size;
 	layout.argv = field - client;
-	layout.current = find_word(server, size / sizeof(void *), client);
+	layout.current = find_word(server, symbol_size(server) / sizeof(void *), client);
 	if (layout.current)
 		bytes_free(&layout.clients);
 }
