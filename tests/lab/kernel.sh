@@ -11,6 +11,7 @@
 #				the cloud kernel of that release; its headers and toolchain
 #				are in a chroot (see chroot.sh)
 #	kernel.sh debug		built from linux-source-6.1 with debug-kernel.config
+#	kernel.sh clang		only headers: those of linux-source-6.1, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
 #
 # A kernel's directory contains a file `env` for other scripts to source:
@@ -68,10 +69,10 @@ make_stock_of() { # final release chroot
 	unpack_kernel "$1" "$2" "$3/usr/src/linux-headers-$2"
 }
 
-# With what W=1 wants besides the headers: trixie's kernel-doc is in Perl.
+# Some releases' headers do not depend on the assembler, or on Perl, which W=1 needs for kernel-doc.
 stock_of() { # Debian's release
 	local chroot headers release version
-	chroot=$("$lab/chroot.sh" "$1" make perl linux-headers-cloud-amd64)
+	chroot=$("$lab/chroot.sh" "$1" make binutils perl linux-headers-cloud-amd64)
 	headers=("$chroot"/usr/src/linux-headers-*-cloud-amd64)
 	release=${headers[0]#*linux-headers-}
 	version=$(dpkg-query --admindir="$chroot/var/lib/dpkg" -W -f '${Version}' \
@@ -180,6 +181,21 @@ make_debug() { # final
 	write_env "$work/out" "$1/vmlinuz" "$release" "$1/lib/modules/$release" "$1/build"
 }
 
+# The stock kernel's options and symbols, which suffice to build a module but not to load it.
+make_clang() { # final stock-headers
+	local tree=$work/linux
+
+	say "configuring linux-source-6.1 for clang"
+	mkdir -p "$tree" "$work/out/build"
+	tar -xf "$tarball" -C "$tree" --strip-components=1
+	cp "$2"/{.config,Module.symvers} "$tree"
+	"$tree/scripts/config" --file "$tree/.config" -d DEBUG_INFO_BTF -d MODULE_SIG_ALL
+	make -C "$tree" -j"$(nproc)" CC=clang olddefconfig modules_prepare >"$work/log" 2>&1 ||
+		die "cannot configure: $(tail -n 5 "$work/log")"
+	copy_headers "$tree" "$work/out/build"
+	write_env "$work/out" "" "$(cat "$tree/include/config/kernel.release") with clang" "" "$1/build"
+}
+
 make_source() { # final
 	mkdir "$work/out"
 	tar -xf "$tarball" -C "$work/out" --strip-components=1 --wildcards \
@@ -211,6 +227,11 @@ debug)
 	need "$tarball" check
 	key=$({ cat "$config"; dpkg-query -W -f '${Version}' linux-source-6.1; } | sha256sum)
 	cached "debug-${key:0:16}" make_debug ;;
+clang)
+	need "$tarball" check
+	abi=$(installed_abi)
+	cached "clang-$abi-$(dpkg-query -W -f '${Version}' linux-source-6.1)" make_clang \
+		"/usr/src/linux-headers-$abi-cloud-amd64" ;;
 source)
 	need "$tarball" check
 	cached "source-$(dpkg-query -W -f '${Version}' linux-source-6.1)" make_source ;;
