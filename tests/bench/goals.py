@@ -40,6 +40,7 @@ SCENARIOS = {
     "slow-disk": {"paxos": 3, "etcd": 3},
     "slow-leader": {"paxos": 3, "etcd": 2},
     "bad-link": {"paxos": 1, "etcd": 1},
+    "all-lossy": {"paxos": 1},
     "catch-up": {"paxos": 3},
     "sweep": {"paxos": 2},
     "depths": {"paxos": 1},
@@ -181,6 +182,8 @@ ROWS = [
           lambda v, case=case: v.ratio(case, f"{case}, off"), at_least=0.9)
       for case, fault in (("loss", "30% loss"), ("delay", "300 ms of delay"), ("thin", "1 Mbit/s"),
                           ("size", "a size limit"))),
+    Row("all-lossy", "Elections in 10 minutes with 5% loss on every link",
+        lambda v: v("5%", "elections"), at_most=0),
     *thin_link("thin", "switch", "10 Mbit/s, short queue"),
     *thin_link("thin-sender", "sender", "The same, queue on the sender"),
     Row("tcp", "Share of the link left to a TCP flow",
