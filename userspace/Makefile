@@ -10,6 +10,7 @@ prefix ?= /usr/local
 bindir ?= $(prefix)/bin
 sbindir ?= $(prefix)/sbin
 libdir ?= $(prefix)/lib
+libexecdir ?= $(prefix)/libexec
 includedir ?= $(prefix)/include
 datadir ?= $(prefix)/share
 mandir ?= $(datadir)/man
@@ -21,6 +22,7 @@ zshdir ?= $(datadir)/zsh/site-functions
 python_minor = $(shell python3 -c 'import sys; print(f".{sys.version_info.minor}")' 2>/dev/null)
 pythondir ?= $(prefix)/lib/python3$(if $(filter /usr,$(prefix)),,$(python_minor))/dist-packages
 LDCONFIG ?= /sbin/ldconfig
+SYSTEMCTL ?= $(if $(wildcard /run/systemd/system),systemctl,:)
 
 here := $(dir $(lastword $(MAKEFILE_LIST)))
 include $(here)lib/flags.mk
@@ -141,6 +143,8 @@ completions = bash:$(datadir)/bash-completion/completions/paxosctl zsh:$(zshdir)
 examples := Makefile $(notdir $(wildcard examples/*.c examples/*.py)) \
 	module/Makefile module/Kbuild module/paxos_tail.c
 update_cache = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(LDCONFIG))
+systemctl = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(SYSTEMCTL) $1 || :)
+units := paxos@.service paxos-shutdown.service
 
 install-library: lib
 	$(MAKE) -C lib install DESTDIR=$(DESTDIR) prefix=$(prefix) libdir=$(libdir) \
@@ -175,8 +179,17 @@ install: $(tool) install-library | build
 		install -D -m 0644 build/completion $(DESTDIR)$${at#*:} || exit; \
 	done
 	install -d -m 0755 $(DESTDIR)$(unitdir) $(DESTDIR)$(sysconfdir)/paxos
-	sed 's,@sbindir@,$(sbindir),' systemd/paxos@.service.in >build/paxos@.service
-	install -m 0644 build/paxos@.service $(DESTDIR)$(unitdir)/paxos@.service
+	for file in $(units) stop-groups; do \
+		sed 's,@sbindir@,$(sbindir),; s,@libexecdir@,$(libexecdir),' systemd/$$file.in \
+			>build/$$file || exit; \
+	done
+	install -m 0644 $(addprefix build/,$(units)) $(DESTDIR)$(unitdir)
+	install -D -m 0755 build/stop-groups $(DESTDIR)$(libexecdir)/paxos/stop-groups
+	install -d -m 0755 $(DESTDIR)$(unitdir)/sysinit.target.wants
+	ln -sf ../paxos-shutdown.service $(DESTDIR)$(unitdir)/sysinit.target.wants/
+	$(call systemctl,daemon-reload)
+	$(call systemctl,start paxos-shutdown.service)
+	install -D -m 0644 -t $(DESTDIR)$(sysconfdir)/needrestart/conf.d needrestart/paxos.conf
 	install -d -m 0755 $(DESTDIR)$(docdir)/bpftrace $(DESTDIR)$(docdir)/grafana
 	for guide in $(wildcard docs/*.md); do install -m 0644 $$guide $(DESTDIR)$(docdir) || exit; done
 	install -m 0755 bpftrace/*.bt $(DESTDIR)$(docdir)/bpftrace
@@ -184,14 +197,15 @@ install: $(tool) install-library | build
 
 # What install puts somewhere, and folders of its own that are empty then.
 uninstall:
+	$(call systemctl,--quiet disable --now paxos-shutdown.service)
 	rm -rf build/installed
 	$(MAKE) -s install DESTDIR=$(abspath build/installed)
 	cd build/installed && find . ! -type d -exec sh -c 'cd "$$0/" && rm -f "$$@"' \
 		"$(abspath $(DESTDIR))" {} +
 	rm -rf build/installed $(DESTDIR)$(pythondir)/paxos/__pycache__
 	$(update_cache)
-	for folder in $(addprefix $(docdir)/,bpftrace grafana examples/module examples) $(docdir) \
-		$(pythondir)/paxos $(datadir)/paxos $(sysconfdir)/paxos; do \
+	for folder in $(addprefix $(docdir)/,bpftrace grafana examples/module examples) \
+		$(docdir) $(libexecdir)/paxos $(pythondir)/paxos $(datadir)/paxos $(sysconfdir)/paxos; do \
 		[ ! -d $(DESTDIR)$$folder ] || \
 			rmdir --ignore-fail-on-non-empty $(DESTDIR)$$folder || exit; \
 	done

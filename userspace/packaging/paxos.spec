@@ -130,12 +130,15 @@ done
 %post tools
 # An upgrade restarts no node. The file triggers of systemd reload the units.
 %systemd_post paxos@.service
+if [ -d /run/systemd/system ]; then
+    systemctl start paxos-shutdown.service || :
+fi
 
 %preun tools
 if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
     systemctl stop 'paxos@*.service' || :
 fi
-%systemd_preun paxos@.service
+%systemd_preun paxos@.service paxos-shutdown.service
 
 %files dkms
 %license LICENSE
@@ -150,6 +153,11 @@ fi
 %{_sbindir}/paxosctl
 %endif
 %{_unitdir}/paxos*
+%{_unitdir}/sysinit.target.wants/paxos-shutdown.service
+%{_libexecdir}/paxos/
+%dir %{_sysconfdir}/needrestart
+%dir %{_sysconfdir}/needrestart/conf.d
+%config(noreplace) %{_sysconfdir}/needrestart/conf.d/paxos.conf
 %{_datadir}/bash-completion/
 %{_datadir}/fish/
 %{_datadir}/zsh/

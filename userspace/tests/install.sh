@@ -36,6 +36,10 @@ wanted() { # prefix
 		.$1/include/linux/paxos.h
 		.$1/include/linux/paxos_lock.h
 		.$1/lib/systemd/system/paxos@.service
+		.$1/lib/systemd/system/paxos-shutdown.service
+		.$1/lib/systemd/system/sysinit.target.wants/paxos-shutdown.service
+		.$1/libexec/paxos/stop-groups
+		./etc/needrestart/conf.d/paxos.conf
 		.$1/sbin/paxosctl
 		.$1/share/bash-completion/completions/paxosctl
 		.$1/share/doc/paxos/bpftrace/commit-latency.bt
@@ -110,19 +114,22 @@ taken_away() { # prefix
 unit=lib/systemd/system/paxos@.service
 
 names_the_tool() { # prefix
-	! grep '@[a-z]*@' "$work/staged$1/$unit" &&
+	lacks '@[a-z]*@' cat "$work/staged$1"/{lib/systemd/system/paxos*,libexec/paxos/*} &&
 		is 3 grep -c "^Exec[A-Z][a-z]*=-\?$1/sbin/paxosctl " "$work/staged$1/$unit"
 }
 
 in_place() {
 	make -s install prefix="$work/here" sysconfdir="$work/here/etc" \
-		LDCONFIG="touch $work/ldconfig" && { [ "$(id -u)" != 0 ] || [ -e "$work/ldconfig" ]; }
+		LDCONFIG="touch $work/ldconfig" SYSTEMCTL="echo >>$work/systemctl" || return
+	[ "$(id -u)" = 0 ] || return 0
+	[ -e "$work/ldconfig" ] && grep -x 'start paxos-shutdown.service' "$work/systemctl"
 }
 
 # All that it says is an error.
 unit_is_clean() {
 	local said
-	said=$(MANPATH=$work/here/share/man systemd-analyze verify "$work/here/$unit" 2>&1) &&
+	said=$(MANPATH=$work/here/share/man systemd-analyze verify \
+		"$work"/here/lib/systemd/system/paxos* 2>&1) &&
 		[ -z "$said" ] || { echo "$said"; return 1; }
 }
 

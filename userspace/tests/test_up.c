@@ -40,6 +40,7 @@ static struct {
 	uint16_t refuse_peer;		/* no change of this one */
 	uint16_t configured;		/* whose address is not a user's to delete */
 	bool device_busy;
+	unsigned int pauses;		/* of up --stay, between attempts */
 	struct ipc_group_add add;
 	struct ipc_keys keys;
 	bool members_lag;		/* they do not have the other key yet */
@@ -681,12 +682,36 @@ static void test_failing_reload(void)
 	holds(kernel.peers == 2 && kernel.up, 0, "and nothing was touched");
 }
 
+/* Time passes only here: the disk of test_stay() appears during the second pause. */
+unsigned int sleep(unsigned int seconds)
+{
+	(void)seconds;
+	if (++kernel.pauses == 2)
+		kernel.device_busy = false;
+	return 0;
+}
+
+/* Takes all pending notifications from @fd.  Is @wanted one of them? */
+static bool was_notified(int fd, const char *wanted)
+{
+	bool found = false;
+	char text[128];
+	ssize_t length;
+
+	while ((length = recv(fd, text, sizeof(text) - 1, 0)) > 0) {
+		text[length] = '\0';
+		found |= !!strstr(text, wanted);
+	}
+	return found;
+}
+
+#define LOCAL(device) "[group]\ndevice = " device "\nlisten = 0.0.0.0:7400\ninsecure = yes\n"
+
 /* As systemd does: it listens, and the unit is active from READY on until the group is gone. */
 static void test_stay(void)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	int code, fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
-	char told[32] = "";
 
 	snprintf(address.sun_path, sizeof(address.sun_path), "%s/notify", folder);
 	if (bind(fd, (struct sockaddr *)&address, sizeof(address)))
@@ -695,18 +720,26 @@ static void test_stay(void)
 	memset(&kernel, 0, sizeof(kernel));
 	code = run_with(GROUP PEER(2, "10.0.0.2:1"), "stay");
 	holds(!code && kernel.adds == 1 && !kernel.up && strstr(printed, "group kv: node 1 of cluster") &&
-	      recv(fd, told, sizeof(told) - 1, 0) > 0 && !strcmp(told, "READY=1"), code,
+	      was_notified(fd, "READY=1"), code,
 	      "up --stay tells systemd, and ends when the group does");
 	kernel.up = true;
 	kernel.peers = 0;
 	code = run_with(GROUP PEER(2, "10.0.0.2:1"), "stay");
 	holds(!code && strstr(printed, "node 2 is at 10.0.0.2:1") &&
-	      recv(fd, told, sizeof(told) - 1, 0) > 0, code,
+	      was_notified(fd, "STOPPING=1"), code,
 	      "a group that somebody started by hand gets the file's peers");
 	kernel.device_busy = true;
-	code = run_with(GROUP, "stay");
-	holds(code == EXIT_REFUSED && recv(fd, told, sizeof(told) - 1, 0) < 0, code,
+	code = run_with(LOCAL("/dev/null"), "stay");
+	holds(code == EXIT_REFUSED && !kernel.pauses && !was_notified(fd, "READY=1"), code,
 	      "one that cannot be started is not ready");
+	code = run_with(LOCAL("/dev/paxos-absent"), "stay");
+	holds(!code && kernel.pauses == 2 && was_notified(fd, "READY=1"), code,
+	      "the start is retried while the disk is absent");
+	unsetenv("NOTIFY_SOCKET");
+	kernel.device_busy = true;
+	kernel.pauses = 0;
+	code = run_with(LOCAL("/dev/paxos-absent"), "stay");
+	holds(code == EXIT_REFUSED && !kernel.pauses, code, "without systemd, it fails at once");
 	close(fd);
 	unlink(address.sun_path);
 }

@@ -7,9 +7,12 @@
  * it (reload.c); with --stay the command ends when the group does (stay.c).
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "../commands.h"
 #include "../lock/attach.h"
@@ -227,6 +230,49 @@ static int print_up(const struct up *up)
 	return EXIT_DONE;
 }
 
+/* A network or multipath device can exist before it has a medium. */
+static bool disk_is_absent(const char *path)
+{
+	struct stat status;
+	bool absent;
+	int fd;
+
+	if (stat(path, &status))
+		return true;
+	if (!S_ISBLK(status.st_mode))
+		return false;
+	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (fd < 0)
+		return errno != EACCES && errno != EPERM;
+	absent = lseek(fd, 0, SEEK_END) <= 0;
+	close(fd);
+	return absent;
+}
+
+/* This includes an IPv6 address whose duplicate address detection has not finished. */
+static bool address_is_absent(const union address *listen)
+{
+	int fd = socket(listen->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	union address any_port = *listen;
+	bool absent;
+
+	if (fd < 0)
+		return false;
+	any_port.v4.sin_port = 0;
+	absent = bind(fd, (const void *)&any_port, address_size(listen)) &&
+		 (errno == EADDRNOTAVAIL || errno == ENODEV);
+	close(fd);
+	return absent;
+}
+
+/* Can an attempt that failed with @code succeed once the host has finished booting? */
+static bool may_succeed_later(const struct up *up, int code)
+{
+	/* EXIT_MISSING is the disk, a key file or this node's host name, once the file is read. */
+	return code == EXIT_NO_MODULE || (code && up->too_early) ||
+	       (code == EXIT_MISSING && up->ipc && !up->running);
+}
+
 /* @apply: a group that is already running is changed to match the file. */
 static int bring_up(struct up *up, bool apply)
 {
@@ -238,11 +284,14 @@ static int bring_up(struct up *up, bool apply)
 		return conf_fail(&up->conf, EXIT_REFUSED, 0,
 				 "group %s is already running; up --reload applies changes to it",
 				 up->conf.group);
+	/* Look before the attempt: what appears just after its failure must get another one. */
+	up->too_early = !up->running && disk_is_absent(up->conf.device);
 	code = up_prepare(up);
 	if (code)
 		return code;
 	if (up->running && apply)
 		return reload(up->ipc, &up->conf);
+	up->too_early |= !up->running && address_is_absent(&up->conf.add.listen);
 	if (!up->running)
 		code = check_disk(&up->conf) ?: up_start(up);
 	else
@@ -260,10 +309,12 @@ int up_run(const struct args *args)
 	code = args_words(args, 1, 1);
 	if (code)
 		return code;
-	code = up_open(&up, args->word[0], option == OPTION_RELOAD);
-	if (!code)
-		code = bring_up(&up, option);
-	group_wipe_keys(&up.conf.add);
+	do {
+		code = up_open(&up, args->word[0], option == OPTION_RELOAD);
+		if (!code)
+			code = bring_up(&up, option);
+		group_wipe_keys(&up.conf.add);
+	} while (option == OPTION_STAY && may_succeed_later(&up, code) && stay_await_retry());
 	if (code || option != OPTION_STAY)
 		return code;
 	return output_flush_done(code) ?: stay(up.ipc, &up.conf);

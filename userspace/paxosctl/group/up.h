@@ -12,6 +12,7 @@ struct up {
 	struct ipc *ipc;
 	struct conf conf;
 	bool running;			/* before this command */
+	bool too_early;			/* the disk or the address was absent before the start */
 	struct ipc_group group;		/* node and cluster, once the group runs */
 	bool left_out[PAXOS_NODES_MAX];	/* peers of the file that the kernel was not given */
 };
