@@ -105,13 +105,16 @@ const char *address_hint(const char *text)
 	return ": use a numeric address, not a host name";
 }
 
+#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.+@-"
+
 static void print6(const struct sockaddr_in6 *address, char *text)
 {
 	char host[INET6_ADDRSTRLEN], scope[IF_NAMESIZE + 1] = "", name[IF_NAMESIZE];
 
 	inet_ntop(AF_INET6, &address->sin6_addr, host, sizeof(host));
 	if (address->sin6_scope_id) {
-		if (if_indextoname(address->sin6_scope_id, name))
+		/* Other characters would have to be escaped for terminals, JSON and metrics. */
+		if (if_indextoname(address->sin6_scope_id, name) && !name[strspn(name, PLAIN)])
 			snprintf(scope, sizeof(scope), "%%%s", name);
 		else
 			snprintf(scope, sizeof(scope), "%%%u", address->sin6_scope_id);

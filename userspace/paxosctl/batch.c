@@ -2,19 +2,34 @@
 /*
  * paxosctl --batch: many commands, one process and one netlink socket.
  *
- * One command a line, as on a shell's command line without the tool's name
- * (words.c).  A byte-order mark before the first and returns at their ends are an
- * editor's.  It stops at the first failure unless --force, which is not handed
- * on to the commands themselves.
+ * Each line is a command without the tool's name, quoted as in a shell (words.c).  A byte-order
+ * mark and CRLF line endings are accepted.  The batch stops at the first failure unless --force is
+ * given, which is not passed on to the commands.  A command that was not read completely never
+ * runs.  The reader's state is in struct batch.
  */
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+#include <linux/paxos.h>
 
 #include "commands.h"
 #include "cli/output.h"
 #include "cli/words.h"
+
+/* Twice the space that WORDS_MAX values of the maximum size need. */
+#define COMMAND_BYTES_MAX (2 * WORDS_MAX * PAXOS_VALUE_MAX)
+
+struct batch {
+	FILE *file;
+	unsigned int lines;	/* read so far */
+	bool ended;		/* nothing more can be read, even with --force */
+	char *command;		/* COMMAND_BYTES_MAX bytes and a NUL */
+	size_t length;
+};
 
 static int run_line(char *line)
 {
@@ -30,47 +45,79 @@ static int run_line(char *line)
 	return count ? command_line(count + 1, word, true) : EXIT_DONE;
 }
 
-/* As an old Mac ends lines: all of the file would be one. */
-static bool ends_in_returns(const char *line, size_t length)
+/* Appends the next line, with its newline, to the command.  Returns an exit status. */
+static int read_line(struct batch *batch)
 {
-	const char *end = strchr(line, '\r');
+	char *line = batch->command + batch->length, *end = line, *cr;
+	const char *limit = batch->command + COMMAND_BYTES_MAX;
+	bool first = !batch->lines++;
+	int byte = 0;
 
-	return line[length - 1] != '\n' && end && end[1];
+	while (byte != '\n' && end < limit && (byte = getc_unlocked(batch->file)) != EOF)
+		*end++ = byte;
+	*end = '\0';
+	batch->ended = byte != '\n' || end == limit;
+	if (ferror(batch->file))
+		return fail(EXIT_USAGE, "cannot read the batch: %s", strerror(errno));
+	if (line + strlen(line) < end || !strncmp(line, "\xff\xfe", 2) ||
+	    !strncmp(line, "\xfe\xff", 2))
+		return fail(EXIT_USAGE, "the file is binary or UTF-16: save it as UTF-8");
+	if (end == limit)
+		return fail(EXIT_USAGE, "the command is longer than %u MiB",
+			    COMMAND_BYTES_MAX >> 20);
+	cr = strchr(line, '\r');
+	if (first && batch->ended && cr && cr[1])
+		return fail(EXIT_USAGE, "the lines end in bare carriage returns: convert them to newlines");
+	if (first && !strncmp(line, "\xef\xbb\xbf", 3))
+		memmove(line, line + 3, end - line - 2);
+	batch->length += strlen(line);
+	return EXIT_DONE;
 }
 
-static int take_line(char *line, size_t length, bool first)
+/* Reads a line and its continuation lines.  Returns an exit status. */
+static int read_command(struct batch *batch)
 {
-	if (strlen(line) < length || !strncmp(line, "\xff\xfe", 2) || !strncmp(line, "\xfe\xff", 2))
-		return fail(EXIT_USAGE, "the file is binary or UTF-16: save it as UTF-8");
-	if (first && ends_in_returns(line, length))
-		return fail(EXIT_USAGE, "the lines end in bare carriage returns: convert them to newlines");
-	return run_line(first && !strncmp(line, "\xef\xbb\xbf", 3) ? line + 3 : line);
+	struct words_state state = { 0 };
+
+	batch->length = 0;
+	for (bool continued = false;; continued = true) {
+		char *line = batch->command + batch->length, *backslash;
+		int code = read_line(batch);
+
+		if (code)
+			return code;
+		if (continued && !*line)
+			return fail(EXIT_USAGE, "the last line ends in a backslash: the command is incomplete");
+		backslash = words_find_continuation(line, &state);
+		if (!backslash)
+			return EXIT_DONE;
+		batch->length = backslash - batch->command;
+	}
 }
 
 static int run_lines(FILE *file, const char *path)
 {
+	struct batch batch = { .file = file, .command = must(malloc(COMMAND_BYTES_MAX + 1)) };
 	struct settings outer = settings;
-	bool go_on = settings.force;
-	unsigned int number = 0;
-	char context[128], *line = NULL;
-	size_t size = 0;
-	ssize_t length;
+	bool keep_going = settings.force;
+	char context[PATH_MAX + 16];
 	int code = EXIT_DONE;
 
 	outer.force = false;
-	while ((go_on || !code) && (length = getline(&line, &size, file)) > 0) {
+	outer.batch_on_stdin = file == stdin && !isatty(STDIN_FILENO);
+	while (!batch.ended && (keep_going || !code)) {
 		int status;
 
-		snprintf(context, sizeof(context), "%s:%u: ", path, ++number);
+		snprintf(context, sizeof(context), "%s:%u: ", path, batch.lines + 1);
 		output_context(context);
 		settings = outer;
-		status = output_flush(take_line(line, length, number == 1));
+		status = output_flush(read_command(&batch) ?: run_line(batch.command));
 		if (!code)
 			code = status;
 	}
 	output_context(NULL);
 	settings = outer;
-	free(line);
+	free(batch.command);
 	return code;
 }
 

@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Addresses: what is taken, what is not, and that printing gives back the text. */
+#include <net/if.h>
 #include <string.h>
 
 #include "../lib/address.h"
 #include "tap.h"
+
+/* Interface 1 is the loopback interface, and every other one has a quote in its name. */
+char *if_indextoname(unsigned int index, char name[IF_NAMESIZE])
+{
+	return strcpy(name, index == 1 ? "lo" : "eth\"0");
+}
 
 static bool comes_back(const char *text)
 {
@@ -28,6 +35,10 @@ int main(void)
 	tap_ok(comes_back("10.0.0.1:7400"), "an IPv4 address comes back as written");
 	tap_ok(comes_back("[fd00::1]:7400"), "an IPv6 address comes back as written");
 	tap_ok(comes_back("[fe80::1%lo]:1"), "a scope comes back by name");
+	address_parse("[fe80::1%lo]:1", &address);
+	address.v6.sin6_scope_id = 7;
+	tap_ok(!strcmp(address_print(&address, text), "[fe80::1%7]:1"),
+	       "a name that would break a metrics label is replaced by its number");
 	tap_ok(comes_back("[::]:65535"), "any IPv6 address and the last port are taken");
 	tap_ok(comes_back("[::ffff:10.0.0.1]:7400"), "a mapped address is taken");
 	tap_ok(address_parse("1.2.3.4:5", &address) && address_size(&address) == 16,

@@ -471,6 +471,65 @@ static void test_failures(void)
 	kernel.refuse = 0;
 }
 
+static void test_snapshot_needed(void)
+{
+	kernel.status = (struct ipc_status) {
+		.node = 1, .peers = 1,
+		.peer = { { .node = 4, .reason_code = PAXOS_REASON_SNAPSHOT_NEEDED } },
+	};
+	fails(EAGAIN, "", "member promote kv 4 -t 0.001", EXIT_REFUSED, "snapshot-installed");
+	fails(EAGAIN, "", "member promote kv 5 -t 0.001", EXIT_REFUSED, "not caught up");
+	kernel.status = (struct ipc_status) { 0 };
+}
+
+/* Proposes a file that holds @text, followed by zeroes up to @size bytes. */
+static int propose_file(const char *options, const char *text, off_t size)
+{
+	FILE *file = tmpfile();
+	char line[64];
+	int code;
+
+	if (fputs(text, file) < 0 || fflush(file) || (size && ftruncate(fileno(file), size)))
+		abort();
+	kernel.result = (struct ipc_result) { .slot = 1 };
+	snprintf(line, sizeof(line), "propose kv %s /proc/self/fd/%d", options, fileno(file));
+	code = run(line);
+	fclose(file);
+	return code;
+}
+
+static void test_files(void)
+{
+	int code = propose_file("--lines --file", "one\r\n\r\n\n", 0);
+
+	holds(!code && kernel.requests == 1, code, "empty lines at the end of a file are ignored");
+	code = propose_file("--lines --file", "one\n\nthree\n", 0);
+	holds(code == EXIT_REFUSED && !kernel.requests &&
+	      strstr(printed, "nothing was proposed: line 2: value is empty"), code,
+	      "a file with an empty line elsewhere is refused as a whole");
+	code = propose_file("--lines --file", "one\n", 2000000);
+	holds(code == EXIT_REFUSED && !kernel.requests &&
+	      strstr(printed, "line 2: value is at least 1048576 bytes"), code,
+	      "so is a file with a long line");
+	code = propose_file("--file", "", 2000000);
+	holds(code == EXIT_REFUSED && strstr(printed, "value is 2000000 bytes"), code,
+	      "a large file is reported with its size");
+}
+
+/* A reason is cut to its maximum length, which can split a character of the path in it. */
+static void test_odd_device(void)
+{
+	kernel.status = (struct ipc_status) {
+		.node = 1, .state = PAXOS_STATE_SUSPENDED, .reason_code = PAXOS_REASON_START_FAILED,
+		.device = "/srv/disk #1", .reason = "/srv/\033[2J\xc3",
+	};
+	asks("status kv", "", 0, "paxosctl inspect '/srv/disk #1'\n");
+	asks("status kv", "", 0, "reason: /srv/\\x1b[2J\\xc3\n");
+	asks("-j status kv", "", 0, "\"reason\":\"/srv/\\u001B[2J\\\\xc3\"");
+	asks("-j status kv --check", "", EXIT_UNHEALTHY, "\"reason\":\"/srv/\\u001B[2J\\\\xc3\"");
+	kernel.status = (struct ipc_status) { 0 };
+}
+
 static void test_catch_up(void)
 {
 	int code;
@@ -1147,6 +1206,9 @@ int main(void)
 	test_wrong_lines();
 	test_right_lines();
 	test_failures();
+	test_snapshot_needed();
+	test_files();
+	test_odd_device();
 	test_catch_up();
 	test_progress();
 	test_status();

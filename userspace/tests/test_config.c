@@ -128,6 +128,27 @@ static bool others_are_meant(void)
 	return least_is_meant() && conf.add.heartbeat_ms == 500 && conf.add.election_ms == 2500;
 }
 
+/* @text still starts a node, with the settings of GROUP, and a warning that contains @problem. */
+static void is_doubtful(const char *name, const char *text, const char *problem)
+{
+	int code = read_text(text);
+
+	holds(!code && strstr(printed, "warning: ") && strstr(printed, problem) &&
+	      least_is_meant() && !conf.add.retain, code, name);
+}
+
+static void test_doubts(void)
+{
+	is_doubtful("a setting after a section name is ignored with a warning",
+		    "[group] retain = 5\ndevice = /dev/vdb\nlisten = 10.0.0.1:7400\ninsecure = yes\n",
+		    ":1: 'retain = 5' after the section name is ignored");
+	is_doubtful("so is a setting after a bare carriage return", GROUP "# keep\rretain = 5\n",
+		    ":5: the carriage return");
+	is_doubtful("a comment that may be part of a path gets a warning",
+		    "[group]\ndevice = /dev/vdb #1.img\nlisten = 10.0.0.1:7400\ninsecure = yes\n",
+		    ":2: device is '/dev/vdb', and '1.img' is a comment");
+}
+
 /* As people and their editors write them. */
 static void test_spellings(void)
 {
@@ -440,6 +461,7 @@ int main(void)
 	snprintf(path, sizeof(path), "%s/kv.conf", folder);
 	test_right();
 	test_spellings();
+	test_doubts();
 	test_places();
 	test_wrong_lines();
 	test_wrong_values();

@@ -71,6 +71,9 @@ static void test_values(void)
 	tap_ok(prints_as("a\nb\x1b[m\x7f", 7, "a\\nb\\x1b[m\\x7f"),
 	       "control characters are escaped for people");
 	tap_ok(prints_as("\xc2\x9b", 2, "\\u009b"), "C1 control characters too");
+	tap_ok(prints_as("a\\nb", 4, "a\\\\nb"), "a backslash does not look like an escape");
+	tap_ok(prints_as("base64://4=", 11, "\\x62ase64://4=") &&
+	       prints_as("(no-op)", 7, "\\x28no-op)"), "text does not look like binary or a no-op");
 	tap_ok(prints_as("\xff\xfe", 2, "base64://4="), "what is not text prints as base64");
 	tap_ok(json_is("hi\n", 3, "{\"value\":\"hi\\n\"}"), "text is text in JSON");
 	tap_ok(json_is("a\0b", 3, "{\"value\":\"a\\u0000b\"}"), "a NUL survives in JSON");
@@ -96,6 +99,11 @@ static void test_numbers(void)
 	       "no time, too much time and no number are refused");
 	tap_ok(parse_size("64M", &number) && number == 64 << 20, "sizes take M");
 	tap_ok(parse_size("3g", &number) && number == 3ull << 30, "and g");
+	tap_ok(parse_size("1.5G", &number) && number == 1536 << 20 &&
+	       parse_size("2GiB", &number) && number == 2ull << 30, "and fractions, and GiB");
+	tap_ok(!parse_size("1.5", &number) && !parse_size("1.G", &number) &&
+	       !parse_size("1.024G", &number) && !parse_size("1.5e3G", &number) &&
+	       !parse_size("1,5G", &number), "doubtful fractions are refused");
 	tap_ok(parse_size("4096", &number) && number == 4096, "and bytes");
 	tap_ok(!parse_size("1X", &number) && !parse_size("1MB", &number) &&
 	       !parse_size("", &number) &&
@@ -104,6 +112,21 @@ static void test_numbers(void)
 	tap_ok(parse_node("65535", &node) && node == 65535, "node 65535 is one");
 	tap_ok(!parse_node("0", &node) && !parse_node("65536", &node) && !parse_node("1x", &node) &&
 	       !parse_node(" 1", &node) && !parse_node("+1", &node), "others are not");
+}
+
+static void test_paths(void)
+{
+	char *escaped = text_escape("/\xc3\xa9\x1b\n\xc2\x9b\xff"), text[SHELL_TEXT_MAX];
+	char longest[PAXOS_DEVICE_PATH_MAX + 1] = "";
+
+	tap_ok(!strcmp(escaped, "/\xc3\xa9\\x1b\\n\\u009b\\xff"), "a path is escaped for terminals");
+	free(escaped);
+	tap_ok(!strcmp(text_shell("/dev/vdb", text), "/dev/vdb") &&
+	       !strcmp(text_shell("/a #1's", text), "'/a #1'\\''s'") &&
+	       !strcmp(text_shell("/a\n'", text), "$'/a\\x0a\\x27'"), "and quoted for shells");
+	memset(longest, '\n', PAXOS_DEVICE_PATH_MAX);
+	tap_ok(strlen(text_shell(longest, text)) == 4 * PAXOS_DEVICE_PATH_MAX + 3,
+	       "the longest device path fits");
 }
 
 static int splits(const char *text)
@@ -141,6 +164,7 @@ int main(void)
 {
 	test_values();
 	test_numbers();
+	test_paths();
 	test_words();
 	return tap_done();
 }

@@ -6,11 +6,13 @@
  * words.  All are read before the command runs, so that --json at the very end
  * governs how an error in front of it is printed.
  */
+#include <ctype.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include <linux/paxos.h>
 
@@ -37,6 +39,18 @@ const struct option global_options[] = {
 };
 
 #define GLOBAL_OPTIONS (sizeof(global_options) / sizeof(global_options[0]) - 1)
+
+/* Abbreviations that a release accepted, and that a later option would make ambiguous. */
+static const struct {
+	const char *command, *abbreviation, *option;
+} kept_abbreviations[] = {
+	{ "group add", "le", "learn" },
+	{ "group add", "lea", "learn" },
+	{ "salvage", "f", "force" },
+	{ "salvage", "t", "timeout" },
+};
+
+#define KEPT_ABBREVIATIONS (sizeof(kept_abbreviations) / sizeof(kept_abbreviations[0]))
 
 static bool set_color(const char *when)
 {
@@ -103,6 +117,23 @@ static void merge_options(struct option *merged, const struct option *own)
 	memset(&merged[count], 0, sizeof(merged[count]));
 }
 
+/* Copies @options to @all, and adds the kept abbreviations of @command as exact names. */
+static void add_abbreviations(struct option *all, const struct option *options,
+			      const struct command *command)
+{
+	for (; options->name; options++) {
+		*all++ = *options;
+		for (size_t i = 0; command && i < KEPT_ABBREVIATIONS; i++) {
+			if (strcmp(kept_abbreviations[i].command, command->name) ||
+			    strcmp(kept_abbreviations[i].option, options->name))
+				continue;
+			*all = *options;
+			all++->name = kept_abbreviations[i].abbreviation;
+		}
+	}
+	*all = *options;
+}
+
 /* The getopt string for @options: an option whose id is a letter has that as its short form. */
 static void list_letters(char *letters, const struct option *options, bool leading)
 {
@@ -133,15 +164,38 @@ static const char *nearest_option(const char *word, const struct option *known)
 	return suggest(name, names);
 }
 
+/* Describes @word if it abbreviates several of the @known options. */
+static bool describe_ambiguous(char *text, size_t size, const char *word,
+			       const struct option *known)
+{
+	size_t length = strcspn(word, "="), end, found = 0;
+
+	if (strncmp(word, "--", 2) || length == 2)
+		return false;
+	end = snprintf(text, size, "option %.*s is ambiguous:", (int)length, word);
+	for (; known->name && end < size; known++)
+		if (!strncmp(known->name, word + 2, length - 2))
+			end += snprintf(text + end, size - end, "%s --%s", found++ ? " or" : "",
+					known->name);
+	return found > 1;
+}
+
 static void describe_bad_option(char *text, size_t size, int id, const char *word,
 				const struct option *known)
 {
+	const struct option *option = known;
 	const char *meant;
 
+	while (option->name && option->val != optopt)
+		option++;
 	if (id == ':')
 		snprintf(text, size, "option %s needs a value", word);
-	else if (optopt && optopt < OPTION_COLOR)
+	else if (option->name)
+		snprintf(text, size, "option --%s takes no value", option->name);
+	else if (optopt)
 		snprintf(text, size, "unknown option -%c", optopt);
+	else if (describe_ambiguous(text, size, word, known))
+		return;
 	else if ((meant = nearest_option(word, known)))
 		snprintf(text, size, "unknown option %s (did you mean --%s?)", word, meant);
 	else
@@ -157,19 +211,20 @@ void args_take_json(char **argv)
 
 int args_parse(struct args *args, int argc, char **argv, bool leading, int *next)
 {
-	struct option merged[MERGED_MAX];
+	struct option merged[MERGED_MAX], all[MERGED_MAX + KEPT_ABBREVIATIONS];
 	const char *wrong = NULL;
 	char problem[128], letters[2 * MERGED_MAX + 3];
 	int id;
 
 	merge_options(merged, args->command ? args->command->options : NULL);
+	add_abbreviations(all, merged, args->command);
 	list_letters(letters, merged, leading);
 	for (int i = argc - 1; !leading && i > 0; i--)
 		if (!strcmp(argv[i], "--"))
 			args->literal = argc - 1 - i;
 	opterr = 0;
 	optind = 0;
-	while ((id = getopt_long(argc, argv, letters, merged, NULL)) != -1) {
+	while ((id = getopt_long(argc, argv, letters, all, NULL)) != -1) {
 		if (global_option(args, id, optarg, &wrong))
 			continue;
 		if (id == '?' || id == ':') {
@@ -240,8 +295,11 @@ bool parse_seconds(const char *text, int *value_ms)
 
 bool parse_size(const char *text, uint64_t *bytes)
 {
-	unsigned int shift = 0;
+	static const char units[] = "KMGT";
 	unsigned long long number;
+	unsigned int shift = 0;
+	double fraction = 0;
+	const char *unit;
 	char *end;
 
 	if (*text < '0' || *text > '9')
@@ -250,16 +308,25 @@ bool parse_size(const char *text, uint64_t *bytes)
 	number = strtoull(text, &end, 10);
 	if (errno)
 		return false;
-	if (*end) {
-		const char *units = "KMGT", *unit = strchr(units, *end & ~0x20);
+	if (*end == '.') {
+		size_t digits = strspn(end + 1, "0123456789");
 
-		if (!unit || !*unit || end[1])
+		fraction = strtod(end, NULL);
+		end += 1 + digits;
+		/* Three digits could be a thousands separator, as in 1.024M. */
+		if (!digits || digits > 2 || !*end)
+			return false;
+	}
+	if (*end) {
+		/* GB is refused, because other tools disagree on whether it is a power of 1000. */
+		unit = strchr(units, toupper((unsigned char)*end));
+		if (!unit || (end[1] && strcasecmp(end + 1, "iB")))
 			return false;
 		shift = 10 * (unit - units + 1);
 	}
 	if (number > UINT64_MAX >> shift)
 		return false;
-	*bytes = (uint64_t)number << shift;
+	*bytes = ((uint64_t)number << shift) + (uint64_t)(fraction * (1ull << shift));
 	return true;
 }
 

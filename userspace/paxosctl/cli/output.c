@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "output.h"
+#include "text.h"
 
 #define PROGRESS_EVERY_MS 100
 #define PROGRESS_WIDTH 30
@@ -69,7 +70,10 @@ static void report(const int *code, const char *format, va_list list)
 
 	fflush(stdout);
 	if (!settings.json) {
-		fprintf(stderr, "paxosctl: %s%s\n", code ? "" : "warning: ", message);
+		char *escaped = must(text_escape(message));
+
+		fprintf(stderr, "paxosctl: %s%s\n", code ? "" : "warning: ", escaped);
+		free(escaped);
 		return;
 	}
 	json = code ? json_pack("{s:o}", "error", error_json(*code, message)) :
@@ -96,6 +100,37 @@ void warning(const char *format, ...)
 	va_start(list, format);
 	report(NULL, format, list);
 	va_end(list);
+}
+
+static char *format_escaped(const char *format, va_list list)
+{
+	char *text, *escaped;
+
+	if (vasprintf(&text, format, list) < 0)
+		text = NULL;
+	escaped = must(text_escape(must(text)));
+	free(text);
+	return escaped;
+}
+
+void output_line(const char *format, ...)
+{
+	va_list list;
+	char *text;
+
+	va_start(list, format);
+	text = format_escaped(format, list);
+	va_end(list);
+	puts(text);
+	free(text);
+}
+
+void output_text(const char *text)
+{
+	char *escaped = must(text_escape(text));
+
+	fputs(escaped, stdout);
+	free(escaped);
 }
 
 void print_json(json_t *json)
@@ -218,10 +253,8 @@ void table_cell(struct table *table, enum color color, const char *format, ...)
 	cell = &table->cell[table->count++];
 	cell->color = color;
 	va_start(list, format);
-	if (vasprintf(&cell->text, format, list) < 0)
-		cell->text = NULL;
+	cell->text = format_escaped(format, list);
 	va_end(list);
-	must(cell->text);
 	if (strlen(cell->text) > table->width[column])
 		table->width[column] = strlen(cell->text);
 }

@@ -23,6 +23,7 @@ struct settings {
 	bool brief;
 	bool force;
 	bool idempotent;	/* a command whose goal already holds succeeds */
+	bool batch_on_stdin;	/* standard input holds the commands, so it has no values */
 	enum color_mode color;
 	int timeout_ms;		/* 0: not given */
 };
@@ -43,6 +44,15 @@ void *must(void *memory);
 
 /* Prints a warning on standard error; with --json, as {"warning": {"message": ...}}. */
 void warning(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/*
+ * Prints a line and its newline on standard output.  As in errors, warnings and table cells,
+ * control characters are escaped, so use this for lines that contain a path or a reason.
+ */
+void output_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Prints a part of a line, escaped in the same way. */
+void output_text(const char *text);
 
 /* What fail() prints for @code, as JSON. */
 json_t *error_json(int code, const char *message);

@@ -89,18 +89,94 @@ char *text_base64(const void *bytes, size_t length)
 	return text;
 }
 
+static bool is_control(uint32_t code)
+{
+	return code < 0x20 || (code >= 0x7f && code < 0xa0);
+}
+
 static void print_code(FILE *file, const uint8_t *byte, size_t length, uint32_t code)
 {
 	if (code == '\n')
 		fputs("\\n", file);
 	else if (code == '\r')
 		fputs("\\r", file);
-	else if (code < 0x20 || code == 0x7f)
+	else if (is_control(code) && code < 0x80)
 		fprintf(file, "\\x%02" PRIx32, code);
-	else if (code >= 0x80 && code < 0xa0)
+	else if (is_control(code))
 		fprintf(file, "\\u%04" PRIx32, code);
 	else
 		fwrite(byte, 1, length, file);
+}
+
+bool text_has_control(const char *text)
+{
+	const uint8_t *byte = (const uint8_t *)text;
+	size_t left = strlen(text), step;
+	uint32_t code;
+
+	for (; left; byte += step, left -= step) {
+		step = utf8_next(byte, left, &code);
+		if (is_control(step ? code : *byte))
+			return true;
+		step = step ?: 1;
+	}
+	return false;
+}
+
+char *text_escape(const char *text)
+{
+	const uint8_t *byte = (const uint8_t *)text;
+	size_t left = strlen(text), step, size;
+	char *escaped;
+	FILE *file = open_memstream(&escaped, &size);
+	uint32_t code;
+
+	if (!file)
+		return NULL;
+	for (; left; byte += step, left -= step) {
+		step = utf8_next(byte, left, &code);
+		if (step)
+			print_code(file, byte, step, code);
+		else
+			fprintf(file, "\\x%02x", *byte);
+		step = step ?: 1;
+	}
+	return fclose(file) ? NULL : escaped;
+}
+
+const char *text_shell(const char *path, char text[SHELL_TEXT_MAX])
+{
+	static const char plain[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789%+,-./:=@_";
+	bool hex = text_has_control(path) || !text_is_utf8(path, strlen(path));
+	char *out;
+
+	if (!path[strspn(path, plain)])
+		return path;
+	out = stpcpy(text, hex ? "$'" : "'");
+	for (; *path && out + 6 <= text + SHELL_TEXT_MAX; path++) {
+		if (hex && !strchr(plain, *path))
+			out += sprintf(out, "\\x%02x", (unsigned char)*path);
+		else if (*path == '\'')
+			out = stpcpy(out, "'\\''");
+		else
+			*out++ = *path;
+	}
+	/* A path that does not fit keeps its quote open, so that it cannot name another file. */
+	stpcpy(out, *path ? "" : "'");
+	return text;
+}
+
+/* Could this text be mistaken for a binary value, or for a slot that has no value? */
+static bool looks_special(const void *bytes, size_t length)
+{
+	static const char *const prefixes[] = { "base64:", "(no-op)", "(configuration)" };
+
+	for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
+		if (length >= strlen(prefixes[i]) &&
+		    !memcmp(bytes, prefixes[i], strlen(prefixes[i])))
+			return true;
+	return false;
 }
 
 void text_print_value(FILE *file, const void *bytes, size_t length)
@@ -115,9 +191,15 @@ void text_print_value(FILE *file, const void *bytes, size_t length)
 		free(base64);
 		return;
 	}
+	if (looks_special(bytes, length)) {
+		fprintf(file, "\\x%02x", *byte++);
+		length--;
+	}
 	while (length) {
 		size_t step = utf8_next(byte, length, &code);
 
+		if (code == '\\')
+			fputc('\\', file);
 		print_code(file, byte, step, code);
 		byte += step;
 		length -= step;

@@ -15,7 +15,13 @@
 bool text_is_utf8(const void *bytes, size_t length);
 /* Base64 of @bytes with a NUL, in new memory. */
 char *text_base64(const void *bytes, size_t length);
-/* A value for people, on one line. */
+bool text_has_control(const char *text);
+/* @text with control characters and invalid UTF-8 escaped, in new memory; NULL if there is none. */
+char *text_escape(const char *text);
+/* @path as one argument of a shell command.  Returns @path itself if it needs no quotes. */
+#define SHELL_TEXT_MAX (4 * PAXOS_DEVICE_PATH_MAX + 8)
+const char *text_shell(const char *path, char text[SHELL_TEXT_MAX]);
+/* Prints a value for people, on one line, with backslashes and control characters escaped. */
 void text_print_value(FILE *file, const void *bytes, size_t length);
 /* Adds "value", and "encoding" where it is not UTF-8 text. */
 void text_json_value(json_t *object, const void *bytes, size_t length);

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Splitting a line of a batch into words, as a shell would: 'single' and
- * "double" quotes, a backslash before the next character, and a # where a word
- * would start for a comment.  What else a shell knows, such as ; between two commands,
- * is refused where it would end up in a value.
+ * Splits a command of a batch into arguments, with the quotes, backslashes and comments of a POSIX
+ * shell.  Nothing is expanded.  A shell operator, such as ; between two commands, is refused where
+ * it would otherwise become a value.  This file has no state.
  */
 #include <errno.h>
 #include <stdbool.h>
@@ -22,6 +21,14 @@ static bool is_for_shell(const char *word, size_t length, size_t plain)
 			 (plain == length && strspn(word, OPERATORS) == length));
 }
 
+/* Does @in begin with a backslash that quotes the next character? */
+static bool is_escape(const char *in, char quote)
+{
+	if (in[0] != '\\' || !in[1] || quote == '\'')
+		return false;
+	return !quote || strchr("$`\"\\", in[1]);
+}
+
 /* Takes one word's quotes off in place: 0, with *@rest behind it, or as words_split(). */
 static int unquote(char *in, char **rest)
 {
@@ -35,7 +42,7 @@ static int unquote(char *in, char **rest)
 			quote = *in;
 		else if (!quote && strchr(SPACE, *in))
 			break;
-		else if (*in == '\\' && quote != '\'' && in[1])
+		else if (is_escape(in, quote))
 			*out++ = *++in, plain = out;
 		else
 			*out++ = *in;
@@ -47,6 +54,24 @@ static int unquote(char *in, char **rest)
 	*rest = *in ? in + 1 : in;
 	*out = '\0';
 	return is_for_shell(word, out - word, out - plain) ? -ENOTSUP : 0;
+}
+
+char *words_find_continuation(char *line, struct words_state *state)
+{
+	for (; *line; line++) {
+		if (state->quote != '\'' && (!strcmp(line, "\\\n") || !strcmp(line, "\\\r\n")))
+			return line;
+		if (*line == '#' && !state->in_word)
+			break;
+		state->in_word = state->quote || !strchr(SPACE, *line);
+		if (is_escape(line, state->quote))
+			line++;
+		else if (*line == state->quote)
+			state->quote = '\0';
+		else if (!state->quote && (*line == '\'' || *line == '"'))
+			state->quote = *line;
+	}
+	return NULL;
 }
 
 int words_split(char *line, char **word, int most)

@@ -2,7 +2,18 @@
 #ifndef PAXOSCTL_WORDS_H
 #define PAXOSCTL_WORDS_H
 
-#define WORDS_MAX 256	/* in one line of a batch */
+#include <stdbool.h>
+
+#define WORDS_MAX 256	/* in one command of a batch */
+
+/* The state at the end of a continued line.  It is zero at the start of a command. */
+struct words_state {
+	char quote;	/* the open quote, or NUL */
+	bool in_word;
+};
+
+/* Returns the backslash that continues @line on the next line, or NULL. */
+char *words_find_continuation(char *line, struct words_state *state);
 
 /*
  * Splits @line in place into at most @most words.  How many; -EINVAL: a quote is not closed;

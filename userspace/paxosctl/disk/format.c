@@ -100,7 +100,10 @@ static int parse_voters(const struct args *args, const char *text, struct layout
 
 int format_parse_size(const struct args *args, const char *text, uint64_t *size)
 {
-	if (parse_size(text, size) && *size >= PAXOS_RING_MIN)
+	if (!parse_size(text, size))
+		return args_fail(args, "--size expects a size such as 512M, 1.5G or 2GiB, in powers of 1024, not '%s'",
+				 text);
+	if (*size >= PAXOS_RING_MIN)
 		return EXIT_DONE;
 	return args_fail(args, "--size expects %uM or more, not '%s'", PAXOS_RING_MIN >> 20, text);
 }

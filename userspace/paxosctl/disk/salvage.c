@@ -18,6 +18,7 @@
 #include <uuid/uuid.h>
 
 #include "../commands.h"
+#include "../group/conf.h"
 #include "device.h"
 #include "../inspect/inspect.h"
 #include "layout.h"
@@ -137,12 +138,12 @@ static void missing_print(const struct merge *merge)
 		printf("missing: any slots after %" PRIu64 "\n", merge->last);
 	for (unsigned int i = 0; i < merge->disks; i++)
 		if (merge->outdated >> i & 1)
-			printf("note: %s lacks votes and may be an earlier image; if so, use the member's disk or a new image\n",
-			       merge->disk[i].seen->image.path);
+			output_line("note: %s lacks votes and may be an earlier image; if so, use the member's disk or a new image",
+				    merge->disk[i].seen->image.path);
 	for (unsigned int i = 1; i < merge->disks; i++)
 		if (merge->disk[i].trim >= first)
-			printf("note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot\n",
-			       merge->disk[i].seen->image.path, merge->disk[i].trim);
+			output_line("note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot",
+				    merge->disk[i].seen->image.path, merge->disk[i].trim);
 }
 
 /*
@@ -176,12 +177,15 @@ static void print(const struct inspection *seen, const struct merge *merge)
 		puts(cluster);
 		return;
 	}
-	printf("%s: node %u is now the only member of the new cluster %s, with slots through %"
-	       PRIu64 "\n", seen->image.path, le16toh(super->node), cluster, last);
+	output_line("%s: node %u is now the only member of the new cluster %s, with slots through %"
+		    PRIu64, seen->image.path, le16toh(super->node), cluster, last);
 	inspect_log_print(seen);
 	if (merge) {
+		const char *quote = conf_quote_for(seen->image.path) ?: "";
+
 		missing_print(merge);
-		printf("do: in the configuration file, set device = %s\n", seen->image.path);
+		output_line("do: in the configuration file, set device = %s%s%s", quote,
+			    seen->image.path, quote);
 	}
 	printf("do: in the configuration file, set cluster = %s, remove the other peers, and start the group\n"
 	       "do: add other hosts under unused node ids: run paxosctl init --join on each, then member add and member promote\n",

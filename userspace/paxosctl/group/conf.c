@@ -3,8 +3,10 @@
  * Reading a configuration file: paxos.conf(5).
  *
  * Files come as people, other systems and their editors write them.  What can mean
- * one thing only is taken; all else is refused, with the line and what to write.
+ * one thing only is taken; all else is refused, with the line and what to write.  A doubtful line
+ * that a release accepted keeps its meaning and gets a warning, so that its node still starts.
  */
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,6 +19,7 @@
 #include "conf.h"
 #include "../cli/output.h"
 #include "../cli/suggest.h"
+#include "../cli/text.h"
 
 #define FILE_MAX_BYTES (1u << 20)
 #define SPACE " \t\r\v\f"
@@ -25,6 +28,8 @@
 #define PROBLEM_MAX 1024
 #define NAME_BYTES "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
 #define HOST_BYTES NAME_BYTES
+#define IGNORED_AFTER_SECTION \
+	"'%s' after the section name is ignored: move it to its own line, or put # before it"
 
 struct reading {
 	struct conf *conf;
@@ -32,6 +37,8 @@ struct reading {
 	const char *section;	/* NULL: none yet */
 	unsigned int header;	/* its line, while nothing stands in it; 0: something does */
 	unsigned int group;	/* line of [group]; 0: it was not met */
+	const char *comment;	/* after the line's unquoted value, without ; or #; or NULL */
+	bool strict;		/* a setting that would be ignored is an error */
 };
 
 /* Prints an error, or a warning if @code is 0. */
@@ -149,6 +156,13 @@ static int take_path(struct reading *reading, enum setting setting, const char *
 			     setting_names[setting], value);
 	if ((size_t)snprintf(room, size, "%s", value) >= size)
 		return wrong(reading, "this path is too long");
+	if (text_has_control(value))
+		conf_warn(reading->conf, reading->line, "%s contains a control character: '%s'",
+			  setting_names[setting], value);
+	if (reading->comment && isalnum((unsigned char)*reading->comment))
+		conf_warn(reading->conf, reading->line,
+			  "%s is '%s', and '%s' is a comment: put the path in quotes to show where it ends",
+			  setting_names[setting], value, reading->comment);
 	*path = room;
 	return EXIT_DONE;
 }
@@ -322,7 +336,26 @@ static void trim_end(char *text)
 		text[--length] = '\0';
 }
 
-/* What stands behind the bracket is a comment, whatever it begins with. */
+/*
+ * @rest follows the name of a section.  A setting there is never applied: releases ignore it, and
+ * a node must not change its behavior, for example by trimming, because the tool was upgraded.
+ */
+static int check_after_section(struct reading *reading, char *rest)
+{
+	const char *separator;
+
+	rest += strspn(rest, SPACE);
+	if (!*rest || strchr(COMMENT, *rest))
+		return EXIT_DONE;
+	trim_end(rest);
+	separator = rest + strspn(rest, NAME_BYTES);
+	separator += strspn(separator, SPACE);
+	if (reading->strict && (*separator == '=' || *separator == ':'))
+		return wrong(reading, IGNORED_AFTER_SECTION, rest);
+	conf_warn(reading->conf, reading->line, IGNORED_AFTER_SECTION, rest);
+	return EXIT_DONE;
+}
+
 static int take_section(struct reading *reading, char *name)
 {
 	char *end = strchr(name, ']');
@@ -341,14 +374,15 @@ static int take_section(struct reading *reading, char *name)
 	trim_end(name);
 	reading->section = name;
 	reading->header = reading->line;
-	return check_section(reading);
+	return check_section(reading) ?: check_after_section(reading, end + 1);
 }
 
 /* Without its quotes and the comment behind it; NULL: the quotes make no sense. */
-static char *find_value(char *text)
+static char *find_value(char *text, const char **comment)
 {
 	char *end;
 
+	*comment = NULL;
 	text += strspn(text, SPACE);
 	if (*text == '"' || *text == '\'') {
 		end = strchr(text + 1, *text);
@@ -361,6 +395,7 @@ static char *find_value(char *text)
 	for (end = text; *end; end++) {
 		if (strchr(COMMENT, *end) && strchr(SPACE, end[-1])) {
 			*end = '\0';
+			*comment = end + 1;
 			break;
 		}
 	}
@@ -370,10 +405,14 @@ static char *find_value(char *text)
 
 static int take_line(struct reading *reading, char *line)
 {
-	const char *lookalike;
+	const char *lookalike, *cr;
 	char *value;
 
 	line += strspn(line, SPACE);
+	cr = strchr(line, '\r');
+	if (cr && cr[strspn(cr, SPACE)])
+		conf_warn(reading->conf, reading->line,
+			  "the carriage return in this line does not start a new line: replace it with a newline");
 	if (!*line || strchr(COMMENT, *line))
 		return EXIT_DONE;
 	if (*line == '[')
@@ -383,7 +422,7 @@ static int take_line(struct reading *reading, char *line)
 		return wrong(reading, "syntax error: expected [section], key = value or a comment");
 	*value++ = '\0';
 	trim_end(line);
-	value = find_value(value);
+	value = find_value(value, &reading->comment);
 	if (!value)
 		return wrong(reading, "the value of %s has an unclosed quote, or text after the closing quote",
 			     line);
@@ -401,10 +440,10 @@ static int take_line(struct reading *reading, char *line)
 }
 
 /* Lines end as on Unix, on Windows (a return is a space), or on an old Mac. */
-static int take_lines(struct conf *conf, char *text)
+static int take_lines(struct conf *conf, char *text, bool strict)
 {
 	const char *ends = strchr(text, '\n') ? "\n" : "\r";
-	struct reading reading = { .conf = conf };
+	struct reading reading = { .conf = conf, .strict = strict };
 	int code = EXIT_DONE;
 
 	while (!code && *text) {
@@ -437,7 +476,7 @@ static int check_bytes(const struct conf *conf, const char *text, size_t length)
 	return conf_fail(conf, EXIT_USAGE, line, "this line contains a NUL byte: not a text file");
 }
 
-static int read_file(struct conf *conf, FILE *file)
+static int read_file(struct conf *conf, FILE *file, bool strict)
 {
 	char *text = must(calloc(1, FILE_MAX_BYTES + 2));
 	size_t length = fread(text, 1, FILE_MAX_BYTES + 1, file);
@@ -449,7 +488,7 @@ static int read_file(struct conf *conf, FILE *file)
 	else
 		code = check_bytes(conf, text, length);
 	if (!code)
-		code = take_lines(conf, text + (marked ? 3 : 0));
+		code = take_lines(conf, text + (marked ? 3 : 0), strict);
 	free(text);
 	return code;
 }
@@ -482,11 +521,11 @@ int conf_read_text(const char *name, char *text, struct conf *conf)
 	memset(conf, 0, sizeof(*conf));
 	conf->add.name = conf->group;
 	snprintf(conf->path, sizeof(conf->path), "%s", name);
-	code = take_lines(conf, text);
+	code = take_lines(conf, text, true);
 	return code ? code : conf_check(conf);
 }
 
-int conf_read(const char *name, struct conf *conf)
+static int read_named(const char *name, struct conf *conf, bool strict)
 {
 	FILE *file;
 	int code;
@@ -500,9 +539,32 @@ int conf_read(const char *name, struct conf *conf)
 	if (!file)
 		return fail(errno == ENOENT ? EXIT_MISSING : EXIT_REFUSED, "cannot open %s: %s",
 			    conf->path, strerror(errno));
-	code = read_file(conf, file);
+	code = read_file(conf, file, strict);
 	fclose(file);
 	return code ? code : conf_check(conf);
+}
+
+int conf_read(const char *name, struct conf *conf)
+{
+	return read_named(name, conf, false);
+}
+
+int conf_read_strict(const char *name, struct conf *conf)
+{
+	return read_named(name, conf, true);
+}
+
+const char *conf_quote_for(const char *value)
+{
+	size_t length = strlen(value);
+	bool needed = length && (strchr(SPACE COMMENT "\"'", value[0]) ||
+				 strchr(SPACE, value[length - 1]));
+
+	for (size_t i = 1; i < length; i++)
+		needed |= strchr(COMMENT, value[i]) && strchr(SPACE, value[i - 1]);
+	if (!needed)
+		return "";
+	return !strchr(value, '"') ? "\"" : !strchr(value, '\'') ? "'" : NULL;
 }
 
 /*

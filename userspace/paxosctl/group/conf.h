@@ -59,6 +59,10 @@ struct conf {
  * in .conf.  Returns an exit status; the error has been printed.
  */
 int conf_read(const char *name, struct conf *conf);
+/* The same, but a setting that would be ignored is an error instead of a warning. */
+int conf_read_strict(const char *name, struct conf *conf);
+/* The quote to write around @value in a file, which may be empty; NULL if none can protect it. */
+const char *conf_quote_for(const char *value);
 
 /*
  * Which of its nodes is this host, and where are the others?  @node: that of the group

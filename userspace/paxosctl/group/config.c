@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <uuid/uuid.h>
 
@@ -93,9 +94,9 @@ static void print_conf(const struct conf *conf)
 	const struct ipc_group_add *add = &conf->add;
 	char text[ADDRESS_TEXT_MAX], cluster[UUID_TEXT_MAX];
 
-	printf("%s: group %s on %s at %s, %u peers: ok\n", conf->path, conf->group, conf->device,
-	       add->listen.family ? address_print(&add->listen, text) : "an undetermined address",
-	       conf->peers);
+	output_line("%s: group %s on %s at %s, %u peers: ok", conf->path, conf->group, conf->device,
+		    add->listen.family ? address_print(&add->listen, text) :
+					 "an undetermined address", conf->peers);
 	if (conf->line[SETTING_CLUSTER])
 		printf("  cluster    %s\n", text_uuid(add->cluster, cluster));
 	print_node(conf);
@@ -116,10 +117,10 @@ static void print_conf(const struct conf *conf)
 	if (conf->line[SETTING_LEADER])
 		printf("  leader     %s\n", setting_leader_text(add->never_lead));
 	if (add->key_file)
-		printf("  key        %s%s\n", add->key_file,
-		       add->insecure ? " (accepted only; this node sends unencrypted)" : "");
+		output_line("  key        %s%s", add->key_file,
+			    add->insecure ? " (accepted only; this node sends unencrypted)" : "");
 	if (add->next_key_file)
-		printf("  next key   %s\n", add->next_key_file);
+		output_line("  next key   %s", add->next_key_file);
 	for (unsigned int i = 0; i < conf->peers; i++) {
 		const struct conf_peer *peer = &conf->peer[i];
 
@@ -146,13 +147,25 @@ static int check_keys(struct conf *conf)
 	return code;
 }
 
+/* A missing device is accepted: init creates a file, and the disk may be on another host. */
+static int check_device(const struct conf *conf)
+{
+	struct stat status;
+
+	if (stat(conf->device, &status) ? errno != ENOTDIR :
+	    S_ISBLK(status.st_mode) || S_ISREG(status.st_mode))
+		return EXIT_DONE;
+	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING_DEVICE],
+			 "%s is not a block device or a regular file", conf->device);
+}
+
 int config_check_run(const struct args *args)
 {
 	struct conf conf;
 	int code = args_words(args, 1, 1);
 
 	if (!code)
-		code = conf_read(args->word[0], &conf);
+		code = conf_read_strict(args->word[0], &conf) ?: check_device(&conf);
 	if (!code)
 		code = conf_place(&conf, 0);
 	if (!code)
@@ -186,6 +199,24 @@ const struct option config_new_options[] = {
 	{ 0 },
 };
 
+/* Refuses an argument that would not be read back unchanged.  Returns an exit status. */
+static int check_writable(const char *value)
+{
+	if (text_has_control(value))
+		return fail(EXIT_USAGE, "'%s' contains a control character", value);
+	if (!conf_quote_for(value))
+		return fail(EXIT_USAGE, "'%s' needs quotes in the file, but contains both kinds of quote: use another name",
+			    value);
+	return EXIT_DONE;
+}
+
+static void write_setting(FILE *file, const char *key, const char *value)
+{
+	const char *quote = conf_quote_for(value) ?: "";
+
+	fprintf(file, "%s = %s%s%s\n", key, quote, value, quote);
+}
+
 static char *write_conf(const struct args *args)
 {
 	char cluster[UUID_TEXT_MAX], *text = NULL;
@@ -196,8 +227,9 @@ static char *write_conf(const struct args *args)
 	FILE *file = must(open_memstream(&text, &size));
 
 	uuid_generate_random(drawn);
-	fprintf(file, "[group]\ndevice = %s\ncluster = %s\n", args->word[0],
-		text_uuid(drawn, cluster));
+	fputs("[group]\n", file);
+	write_setting(file, "device", args->word[0]);
+	write_setting(file, "cluster", text_uuid(drawn, cluster));
 	for (unsigned int i = 0; i < args->options; i++) {
 		if (args->option[i].id == OPTION_LOCKS)
 			locks = true;
@@ -207,17 +239,18 @@ static char *write_conf(const struct args *args)
 	if (locks)
 		fputs("locks = yes\n", file);
 	if (key_file)
-		fprintf(file, "key_file = %s\n", key_file);
+		write_setting(file, "key_file", key_file);
 	else
 		fputs("insecure = yes\t; datagrams are neither encrypted nor authenticated\n",
 		      file);
 	for (int i = 1; i < args->count; i++) {
-		const char *word = args->word[i];
-		int length = strcspn(word, ",");
+		char *second = must(strdup(args->word[i])), *first = strsep(&second, ",");
 
-		fprintf(file, "\n[peer %d]\naddress = %.*s\n", i, length, word);
-		if (word[length])
-			fprintf(file, "second_address = %s\n", word + length + 1);
+		fprintf(file, "\n[peer %d]\n", i);
+		write_setting(file, "address", first);
+		if (second)
+			write_setting(file, "second_address", second);
+		free(first);
 	}
 	fclose(file);
 	return text;
@@ -229,6 +262,11 @@ int config_new_run(const struct args *args)
 	struct conf conf;
 	char *text, *copy;
 
+	for (int i = 0; !code && i < args->count; i++)
+		code = check_writable(args->word[i]);
+	for (unsigned int i = 0; !code && i < args->options; i++)
+		if (args->option[i].id == OPTION_KEY_FILE)
+			code = check_writable(args->option[i].value);
 	if (code)
 		return code;
 	text = write_conf(args);

@@ -51,10 +51,10 @@ static int print_drift(struct drift *drift)
 	if (settings.json)
 		print_json(drift_json(drift));
 	else if (!drift->count && !settings.brief)
-		printf("group %s: matches %s\n", drift->conf->group, drift->conf->path);
+		output_line("group %s: matches %s", drift->conf->group, drift->conf->path);
 	for (unsigned int i = 0; !settings.json && i < drift->count; i++)
-		puts(settings.brief ? drift->difference[i].name :
-		     drift_describe(&drift->difference[i], text));
+		output_line("%s", settings.brief ? drift->difference[i].name :
+			    drift_describe(&drift->difference[i], text));
 	return drift->count ? EXIT_UNHEALTHY : EXIT_DONE;
 }
 

@@ -32,6 +32,21 @@ struct change {
 	bool held;		/* the goal held already */
 };
 
+/* Without a snapshot from its application, such a node never catches up. */
+static bool needs_snapshot(const struct change *change)
+{
+	struct ipc_status status;
+
+	if (ipc_status(change->queued.ipc, change->queued.group, &status))
+		return false;
+	if (status.node == change->watched)
+		return status.reason_code == PAXOS_REASON_SNAPSHOT_NEEDED;
+	for (unsigned int i = 0; i < status.peers; i++)
+		if (status.peer[i].node == change->watched)
+			return status.peer[i].reason_code == PAXOS_REASON_SNAPSHOT_NEEDED;
+	return false;
+}
+
 static void show_node(struct change *change, const struct ipc_status *status,
 		      const struct ipc_peer *peer)
 {
@@ -40,6 +55,8 @@ static void show_node(struct change *change, const struct ipc_status *status,
 
 	if (peer->health == PAXOS_HEALTH_UNREACHABLE)
 		snprintf(note, sizeof(note), "waiting for node %u to reply", peer->node);
+	else if (peer->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED)
+		snprintf(note, sizeof(note), "node %u needs a snapshot", peer->node);
 	else
 		snprintf(note, sizeof(note), "node %u is at slot %" PRIu64 ", %" PRIu64 " behind",
 			 peer->node, peer->chosen, behind);
@@ -120,6 +137,10 @@ static int run_change(struct change *change, struct ipc_result *result)
 	if (!error && result->error == ESTALE)
 		return fail(EXIT_REFUSED, "%s", result->message[0] ? result->message :
 			    "another membership change was chosen first: nothing was changed");
+	if ((error ? -error : result->error) == EAGAIN && needs_snapshot(change))
+		return fail(EXIT_REFUSED,
+			    "node %u cannot catch up, because the slots that it lacks are trimmed: install an application snapshot there, run paxosctl snapshot-installed, and repeat this command",
+			    change->watched);
 	return queued_judge(&change->queued, error, result);
 }
 

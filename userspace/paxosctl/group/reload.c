@@ -111,14 +111,14 @@ static void print_text(const struct drift *drift)
 			continue;
 		changed = true;
 		if (change->kind != DIFFERENCE_PEER)
-			printf("group %s: %s is now %s\n", group, change->name, change->file);
+			output_line("group %s: %s is now %s", group, change->name, change->file);
 		else if (change->after.family)
 			printf("group %s: node %u is at %s\n", group, change->node, change->file);
 		else
 			printf("group %s: address of node %u removed\n", group, change->node);
 	}
 	if (!changed)
-		printf("group %s: no changes to apply from %s\n", group, drift->conf->path);
+		output_line("group %s: no changes to apply from %s", group, drift->conf->path);
 }
 
 static json_t *changes_json(const struct drift *drift)

@@ -13,6 +13,8 @@
 #include "../cli/args.h"
 #include "setting.h"
 
+#define ROUNDING_ERROR_MS 0.000000001
+
 const char *const setting_names[SETTINGS + 1] = {
 	[SETTING_DEVICE] = "device",
 	[SETTING_LISTEN] = "listen",
@@ -58,18 +60,19 @@ static bool take_ms(const char *text, uint32_t most, uint32_t *value_ms, char *w
 	size_t digits = strspn(text, "0123456789.");
 	const char *unit = text + digits + strspn(text + digits, " \t");
 	bool seconds = !strcasecmp(unit, "s");
-	double value_exact;
+	double ms;
 	char *end;
 
 	snprintf(wants, SETTING_WANTS_MAX, "a time of at most %u ms, such as 500, 500ms or 0.5s",
 		 most);
 	if (!digits || (!seconds && *unit && strcasecmp(unit, "ms")))
 		return false;
-	value_exact = strtod(text, &end) * (seconds ? 1000 : 1);
-	if (end != text + digits || value_exact < 1 || value_exact > most ||
-	    value_exact != (uint32_t)value_exact)
+	/* In binary floating point, 2.01 * 1000 is slightly less than 2010. */
+	ms = strtod(text, &end) * (seconds ? 1000 : 1) + ROUNDING_ERROR_MS;
+	if (end != text + digits || ms < 1 || ms >= most + 1.0 ||
+	    ms - (uint32_t)ms > 2 * ROUNDING_ERROR_MS)
 		return false;
-	*value_ms = value_exact;
+	*value_ms = ms;
 	return true;
 }
 
@@ -199,8 +202,9 @@ bool setting_take(enum setting setting, const char *text, struct ipc_group_add *
 	case SETTING_GID:
 		return take_gid(text, add, wants);
 	case SETTING_RETAIN:
-		snprintf(wants, SETTING_WANTS_MAX, "a positive number of slots");
-		return parse_u64(text, 1, INT64_MAX, &add->retain);
+		snprintf(wants, SETTING_WANTS_MAX, "a positive number of slots, or off");
+		add->retain = 0;
+		return !strcasecmp(text, "off") || parse_u64(text, 1, INT64_MAX, &add->retain);
 	case SETTING_GID_SNAPSHOTS:
 		return take_yes(text, &add->gid_snapshots, wants);
 	case SETTING_KEY_FILE:

@@ -225,7 +225,7 @@ json_t *inspect_json(const struct inspection *seen)
 {
 	json_t *json = json_object();
 
-	json_object_set_new(json, "device", json_string(seen->image.path));
+	json_object_set_new(json, "device", json_text(seen->image.path));
 	put(json, "bytes", seen->image.size);
 	json_object_set_new(json, "in_use", json_boolean(seen->image.in_use));
 	if (seen->super)

@@ -322,7 +322,8 @@ void inspect_print(const struct inspection *seen)
 		return;
 	}
 	key("device");
-	printf("%s%s%s%s\n", seen->image.path, color_on(COLOR_WARN),
+	output_text(seen->image.path);
+	printf("%s%s%s\n", color_on(COLOR_WARN),
 	       seen->image.in_use ? ": in use, so its contents may be changing" : "",
 	       color_off(COLOR_WARN));
 	if (seen->super)

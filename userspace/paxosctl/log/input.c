@@ -21,11 +21,13 @@ void input_words(struct input *input, char **word, int words)
 
 void input_file(struct input *input, int fd, bool lines)
 {
+	off_t offset = lseek(fd, 0, SEEK_CUR);
 	struct stat status;
 
 	*input = (struct input) { .fd = fd, .lines = lines };
-	if (!fstat(fd, &status) && S_ISREG(status.st_mode) && status.st_size > 0)
-		input->total = status.st_size;
+	if (offset >= 0 && !fstat(fd, &status) && S_ISREG(status.st_mode) &&
+	    status.st_size > offset)
+		input->total = status.st_size - offset;
 	input->bytes = malloc(INPUT_BYTES);
 	if (!input->bytes) {
 		input->ended = true;
@@ -66,6 +68,15 @@ static const char *find_wrong(const struct input *input, const char *line, size_
 	return NULL;
 }
 
+/* Does the buffer hold nothing but line endings, with room for more? */
+static bool has_only_empty_lines(const struct input *input)
+{
+	for (size_t i = input->start; i < input->end; i++)
+		if (input->bytes[i] != '\n' && input->bytes[i] != '\r')
+			return false;
+	return input->end - input->start < INPUT_BYTES;
+}
+
 static enum input_next next_line(struct input *input, const void **value, size_t *length)
 {
 	char *newline = memchr(input->bytes + input->scanned, '\n', input->end - input->scanned);
@@ -78,6 +89,10 @@ static enum input_next next_line(struct input *input, const void **value, size_t
 	}
 	if (!newline && input->start == input->end)
 		return INPUT_END;
+	/* Empty lines after the last value are not values. */
+	if (newline && input->number && has_only_empty_lines(input))
+		return input->ended ? INPUT_END : INPUT_WAIT;
+	input->cut = !newline && !input->ended;
 	if (newline) {
 		*length = newline - (input->bytes + input->start);
 		taken = *length + 1;
@@ -112,6 +127,7 @@ static enum input_next next_whole(struct input *input, const void **value, size_
 	*value = input->bytes;
 	*length = input->end;
 	input->number = 1;
+	input->cut = !input->ended;
 	return INPUT_VALUE;
 }
 
@@ -143,4 +159,25 @@ void input_fill(struct input *input)
 	} else if (got > 0) {
 		input->end += got;
 	}
+}
+
+uint64_t input_find_bad_line(struct input *input, size_t most, size_t *length)
+{
+	off_t offset = lseek(input->fd, 0, SEEK_CUR);
+	struct input scan = *input;	/* borrows the empty buffer */
+	enum input_next next;
+	const void *value;
+
+	if (!input->lines || !input->total)
+		return 0;
+	while ((next = input_next(&scan, &value, length)) != INPUT_END) {
+		if (next == INPUT_WAIT)
+			input_fill(&scan);
+		else if (!*length || *length > most)
+			break;
+	}
+	input->cut = scan.cut;
+	input->error = lseek(input->fd, offset, SEEK_SET) < 0 ? errno : scan.error;
+	input->wrong = scan.wrong;
+	return next == INPUT_VALUE ? scan.number : 0;
 }

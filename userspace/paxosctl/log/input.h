@@ -24,8 +24,9 @@ struct input {
 	size_t end;
 	size_t scanned;		/* no newline before this */
 	uint64_t consumed;	/* bytes given out, with their newlines */
-	uint64_t total;		/* bytes of the file; 0: not known */
+	uint64_t total;		/* bytes to read from a regular file; 0: not known */
 	bool ended;		/* nothing more can be read */
+	bool cut;		/* the last value filled the buffer, and may be longer */
 	int error;		/* errno of a failed read; EILSEQ: these are no lines */
 	const char *wrong;	/* with EILSEQ: what they are */
 };
@@ -38,6 +39,12 @@ enum input_next {
 
 void input_words(struct input *input, char **word, int words);
 void input_file(struct input *input, int fd, bool lines);
+/*
+ * Checks every line of a regular file in advance, and returns to the first.  Returns the number of
+ * the first line that is empty or longer than @most bytes, with its *@length; 0 if there is none,
+ * or if the input cannot be read twice.
+ */
+uint64_t input_find_bad_line(struct input *input, size_t most, size_t *length);
 void input_free(struct input *input);
 
 /* The value is valid until the next call about @input. */

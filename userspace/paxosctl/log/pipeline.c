@@ -10,6 +10,7 @@
  * unknown.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -72,6 +73,21 @@ static void on_refused(void *context, uint32_t sequence, int error)
 	}
 }
 
+void pipeline_describe_length(struct pipeline *pipeline, uint64_t length)
+{
+	const struct input *input = pipeline->input;
+	bool whole_file = input->cut && !input->lines && input->total > length;
+
+	if (!length)
+		snprintf(pipeline->refusal, sizeof(pipeline->refusal),
+			 "value is empty; at least 1 byte is needed");
+	else
+		snprintf(pipeline->refusal, sizeof(pipeline->refusal),
+			 "value is %s%" PRIu64 " bytes; at most %u are allowed",
+			 input->cut && !whole_file ? "at least " : "",
+			 whole_file ? input->total : length, PAXOS_VALUE_MAX);
+}
+
 /* What the tool must refuse itself: the kernel would refuse the whole message. */
 static bool refuse_value(struct pipeline *pipeline, size_t length)
 {
@@ -81,12 +97,7 @@ static bool refuse_value(struct pipeline *pipeline, size_t length)
 		return false;
 	if (alone && length <= IPC_VALUE_MAX)
 		return false;
-	if (!length)
-		snprintf(pipeline->refusal, sizeof(pipeline->refusal),
-			 "value is empty; at least 1 byte is needed");
-	else
-		snprintf(pipeline->refusal, sizeof(pipeline->refusal),
-			 "value is %zu bytes; at most %u are allowed", length, PAXOS_VALUE_MAX);
+	pipeline_describe_length(pipeline, length);
 	return true;
 }
 

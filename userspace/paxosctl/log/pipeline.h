@@ -45,6 +45,8 @@ struct pipeline {
 	char refusal[PAXOS_MESSAGE_TEXT_MAX + 64];	/* why a request was refused */
 };
 
+/* Explains in @pipeline->refusal why the input's last value, of @length bytes, is refused. */
+void pipeline_describe_length(struct pipeline *pipeline, uint64_t length);
 /* 0 or a negative errno of the connection itself. */
 int pipeline_run(struct pipeline *pipeline);
 

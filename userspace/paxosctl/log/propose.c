@@ -183,6 +183,8 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 		propose->many = args->count > 2;
 		return EXIT_DONE;
 	}
+	if (standard && settings.batch_on_stdin)
+		return fail(EXIT_USAGE, "standard input holds the batch, so it cannot supply values: use --file");
 	if (!standard)
 		fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
@@ -228,6 +230,19 @@ static int check_client(const struct args *args, const struct propose *propose)
 	return EXIT_DONE;
 }
 
+/* A file with a line that cannot be a value is refused before any line is proposed. */
+static int check_lines(struct propose *propose)
+{
+	size_t length;
+	uint64_t line = input_find_bad_line(&propose->input, PAXOS_VALUE_MAX, &length);
+
+	if (!line)
+		return EXIT_DONE;
+	pipeline_describe_length(&propose->pipeline, length);
+	return fail(EXIT_REFUSED, "nothing was proposed: line %" PRIu64 ": %s", line,
+		    propose->pipeline.refusal);
+}
+
 int propose_run(const struct args *args)
 {
 	struct propose propose = { .input.fd = -1 };
@@ -251,7 +266,7 @@ int propose_run(const struct args *args)
 	propose.pipeline.done = on_done;
 	propose.pipeline.ipc = ipc_get(&code);
 	if (propose.pipeline.ipc)
-		code = propose_input(&propose);
+		code = check_lines(&propose) ?: propose_input(&propose);
 	input_free(&propose.input);
 	if (propose.input.fd > STDIN_FILENO)
 		close(propose.input.fd);

@@ -72,10 +72,10 @@ int sandbox_open(struct sandbox *sandbox)
 	const char *state = marker_directory();
 
 	*sandbox = (struct sandbox) { .fd = -1 };
-	if (*state != '/' || strpbrk(state, "\"\n") ||
+	if (*state != '/' || strchr(state, '"') || text_has_control(state) ||
 	    (size_t)snprintf(sandbox->directory, sizeof(sandbox->directory), "%s/sandbox", state) >=
 	    sizeof(sandbox->directory))
-		return fail(EXIT_USAGE, "PAXOS_STATE_DIR must be a short absolute path without quotes");
+		return fail(EXIT_USAGE, "PAXOS_STATE_DIR must be a short absolute path without quotes or control characters");
 	return lock_directory(sandbox);
 }
 

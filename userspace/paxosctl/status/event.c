@@ -47,9 +47,10 @@ json_t *event_json(const struct ipc_event *event)
 	case PAXOS_HAPPENED_GROUP_GONE:
 		return json_pack("{s:i}", "node", event->node);
 	case PAXOS_HAPPENED_STATE:
-		return json_pack("{s:s,s:s,s:s*,s:s*}", "state", text_state(event->state),
+		return json_pack("{s:s,s:s,s:o*,s:s*}", "state", text_state(event->state),
 				 "was", text_state(event->state_was),
-				 "reason", event->reason[0] ? event->reason : NULL, "reason_code",
+				 "reason", event->reason[0] ? json_text(event->reason) : NULL,
+				 "reason_code",
 				 event->reason_code ? name_of_reason(event->reason_code) : NULL);
 	case PAXOS_HAPPENED_ROLE:
 		return json_pack("{s:s,s:s?}", "role", text_role(event->role), "was",

@@ -102,7 +102,9 @@ static void print_event(const struct ipc_event *event)
 	event_text(event, text);
 	if (!settings.brief)
 		printf("%s  ", time_local(event->time_ns, when));
-	printf("%s  %s%s%s\n", event->group, color_on(color), text, color_off(color));
+	printf("%s  %s", event->group, color_on(color));
+	output_text(text);
+	puts(color_off(color));
 }
 
 /* False: no more lines are wanted, or can be printed. */

@@ -158,7 +158,7 @@ static json_t *status_json(const struct ipc_status *status)
 
 	json_object_set_new(json, "healthy", json_boolean(!verdict_trouble(status)));
 	if (reason_of(status))
-		json_object_set_new(json, "reason", json_string(reason_of(status)));
+		json_object_set_new(json, "reason", json_text(reason_of(status)));
 	json_object_set_new(json, "advice", why_advice_json(status));
 	json_object_set_new(json, "state_ms", status->since ? json_integer(status->state_ms) :
 							      json_null());
@@ -239,7 +239,7 @@ static void print_health(const struct ipc_status *status)
 	char text[GROUP_HEALTH_MAX];
 
 	if (reason_of(status))
-		printf("reason: %s\n", reason_of(status));
+		output_line("reason: %s", reason_of(status));
 	if (verdict_code(status))
 		printf("reason code: %s\n", verdict_code(status));
 	if (status->voters)
@@ -433,14 +433,14 @@ static void print_check(const struct ipc_status *status)
 	char health[GROUP_HEALTH_MAX];
 
 	if (settings.json) {
-		json_t *json = json_pack("{s:s,s:b,s:s,s:s?}", "group", status->group,
+		json_t *json = json_pack("{s:s,s:b,s:s,s:o}", "group", status->group,
 					 "healthy", !trouble, "state", text_state(status->state),
-					 "reason", trouble);
+					 "reason", trouble ? json_text(trouble) : json_null());
 
 		put_health(json, status);
 		print_json(json);
 	} else if (trouble) {
-		printf("group %s is not healthy: %s\n", status->group, trouble);
+		output_line("group %s is not healthy: %s", status->group, trouble);
 	} else if (group_degraded(status)) {
 		printf("group %s is degraded: node %u is healthy, %s\n", status->group,
 		       status->node, group_health(status, health));

@@ -19,7 +19,10 @@
 #include "verdict.h"
 #include "why.h"
 
-#define LINE_MAX_BYTES 512
+#define LINE_MAX_BYTES (512 + SHELL_TEXT_MAX)
+
+/* The node's device as an argument of a command.  It is valid until the end of the block. */
+#define DEVICE_ARGUMENT(status) text_shell((status)->device, (char[SHELL_TEXT_MAX]) { 0 })
 
 static void say(json_t *list, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
@@ -112,7 +115,7 @@ static void say_replace(json_t *list, const struct ipc_status *status, bool expe
 	text_uuid(status->cluster, cluster);
 	if (expendable)
 		say(list, "reformat this node with an id NEW that the group has never used: paxosctl down %s; paxosctl format %s --cluster %s --node NEW --join --force",
-		    status->group, status->device, cluster);
+		    status->group, DEVICE_ARGUMENT(status), cluster);
 	else
 		say(list, "keep %s, which may hold the only copy of some values; if the other voters have a quorum, replace this node using a blank DEVICE and an unused id NEW: paxosctl down %s; paxosctl format DEVICE --cluster %s --node NEW --join",
 		    status->device, status->group, cluster);
@@ -139,13 +142,13 @@ static void say_rebuild(json_t *list, const struct ipc_status *status, const cha
 		return;
 	}
 	say(list, "%s, stop all nodes and rebuild the log on a BLANK device; to see what can be recovered, with --from DISK for each other member's disk: paxosctl down %s; paxosctl salvage %s --to BLANK",
-	    when, status->group, status->device);
+	    when, status->group, DEVICE_ARGUMENT(status));
 }
 
 static void say_state_lost(json_t *list, const struct ipc_status *status)
 {
 	if (status->replay.lost[0])
-		say(list, "to see what was lost: paxosctl inspect %s", status->device);
+		say(list, "to see what was lost: paxosctl inspect %s", DEVICE_ARGUMENT(status));
 	if (status->voter && status->voters == 1) {
 		say(list, "keep %s: no other voter has a copy of the log", status->device);
 		say_rebuild(list, status, "to continue");
@@ -329,7 +332,7 @@ static void say_salvage(json_t *list, const struct ipc_status *status)
 	}
 	if (status->voters && gone + status->voters / 2 >= status->voters)
 		say(list, "only if the disks of a majority are permanently lost, see how this node can continue alone: paxosctl down %s; paxosctl salvage %s",
-		    status->group, status->device);
+		    status->group, DEVICE_ARGUMENT(status));
 }
 
 /* Advice for a node that the group has not admitted.  Returns false for other reasons. */
@@ -408,7 +411,8 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 		say_restart(list, status, "after making sure that no other host runs this node");
 		return true;
 	case PAXOS_REASON_START_FAILED:
-		say(list, "to see why recovery failed: paxosctl inspect %s", status->device);
+		say(list, "to see why recovery failed: paxosctl inspect %s",
+		    DEVICE_ARGUMENT(status));
 		break;
 	}
 	if (status->state != PAXOS_STATE_SUSPENDED)
@@ -574,6 +578,6 @@ void why_print(const struct ipc_status *status)
 
 	print_strays(status);
 	json_array_foreach(list, i, line)
-		printf("do: %s\n", json_string_value(line));
+		output_line("do: %s", json_string_value(line));
 	json_decref(list);
 }
