@@ -21,6 +21,7 @@
 #include "../group/up.h"
 #include "../lock/attach.h"
 #include "../status/verdict.h"
+#include "example.h"
 #include "plan.h"
 
 #define DOC_DIRECTORY "/share/doc/paxos"	/* below the installation prefix */
@@ -272,7 +273,6 @@ static void print_next_steps(const struct plan *plan)
 	const char *sudo = secure_getenv("SUDO_GID") ? "sudo " : "";
 	const char *user = plan->shared ? "" : sudo;
 	char path[PATH_MAX];
-	const char *documents = find_documents(path);
 
 	if (plan->locks)
 		printf("\nRun a command under a lock, and list the locks:\n"
@@ -286,9 +286,7 @@ static void print_next_steps(const struct plan *plan)
 	       "  %spaxosctl sandbox stop 1\n"
 	       "  %spaxosctl sandbox start 1\n", sudo, sudo);
 	if (!plan->locks)
-		printf("Run a replicated counter (in C: counter.c; guide: %s/%s):\n"
-		       "  %spython3 %s/examples/counter.py sandbox1 counter1\n",
-		       documents, "programming.md", user, documents);
+		example_suggest(find_documents(path), user);
 	printf("Remove the sandbox and its data:\n"
 	       "  %spaxosctl sandbox down\n", sudo);
 }
