@@ -240,8 +240,9 @@ static void print(const struct init *init)
 		json_object_set_new(json, "formatted", json_boolean(init->format));
 		print_json(json);
 	} else if (!settings.brief) {
-		printf("group %s: %s %s\n", conf->group, init->up.running ? "already running on" :
-		       init->format ? "formatted" : "kept the existing node on", conf->device);
+		output_line("group %s: %s %s", conf->group,
+			    init->up.running ? "already running on" :
+			    init->format ? "formatted" : "kept the existing node on", conf->device);
 		up_print(&init->up);
 		if (init->format && init->layout.join)
 			print_join_hint(conf);
