@@ -9,6 +9,8 @@
  * @extack: must be embedded in a struct paxos_extack
  * @attr: the attribute that caused the error, or NULL
  * @format: printf format; the result is truncated to PAXOS_MESSAGE_TEXT_MAX bytes
+ *
+ * tests/static/extack-lengths checks that no message can exceed that limit.
  */
 void paxos_extack(struct netlink_ext_ack *extack, const struct nlattr *attr,
 		  const char *format, ...)

@@ -191,7 +191,8 @@ static void why_text(const struct paxos_request *request, char *text)
 			 refused_node(request));
 		break;
 	case PAXOS_WHY_BEHIND:
-		set_text(text, "node %u has not caught up or cannot vote; try again later",
+		set_text(text,
+			 "node %u has not caught up or cannot vote; see paxosctl status on that node",
 			 refused_node(request));
 		break;
 	case PAXOS_WHY_NO_ANSWER:
@@ -239,8 +240,8 @@ static void why_text(const struct paxos_request *request, char *text)
 			 request->slot);
 		break;
 	case PAXOS_WHY_DAMAGED:
-		set_text(text, "slot %llu is corrupt; await repair, or trim through %llu or later",
-			 request->slot, request->checkpoint);
+		set_text(text, "a slot is corrupt; await repair, or trim through %llu or later",
+			 request->checkpoint);
 		break;
 	case PAXOS_WHY_NO_PEER:
 		set_text(text, "no reachable peer can serve slot %llu", request->through);
