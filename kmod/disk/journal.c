@@ -43,6 +43,7 @@ static void free_journal(struct paxos_journal *journal)
 	paxos_archive_close(journal);
 	paxos_lazy_free(&journal->large);
 	vfree(journal->small);
+	kfree(journal->exact_path);
 	kfree(journal->path);
 	kvfree(journal);
 }
@@ -103,6 +104,19 @@ void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 	paxos_archive_free_idle(journal, reserve);
 }
 
+/* Replace control characters, which could forge a line of the kernel log or drive a terminal. */
+static void make_printable(char *text)
+{
+	u8 *at;
+
+	for (at = (u8 *)text; *at; at++) {
+		if (at[0] == 0xc2 && at[1] >= 0x80 && at[1] < 0xa0)	/* C1 controls in UTF-8 */
+			memset(at, '?', 2);
+		else if (*at < ' ' || *at == 0x7f)
+			*at = '?';
+	}
+}
+
 /**
  * paxos_journal_take() - create a journal on an open device
  * @fd: the current task's descriptor of a block device that paxosctl format has prepared
@@ -123,9 +137,11 @@ struct paxos_journal *paxos_journal_take(int fd, const char *path, struct netlin
 		return ERR_PTR(-ENOMEM);
 	atomic_set(&journal->users, 1);
 	init_completion(&journal->unused);
+	journal->exact_path = kstrdup(path, GFP_KERNEL);
 	journal->path = kstrdup(path, GFP_KERNEL);
-	if (!journal->path)
+	if (!journal->exact_path || !journal->path)
 		goto free;
+	make_printable(journal->path);
 	err = paxos_device_open(&journal->device, fd, extack);
 	if (!err)
 		return journal;
@@ -694,12 +710,23 @@ u64 paxos_journal_trimmed(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_device() - get the name of the device
+ * paxos_journal_device() - get the name of the device, for messages
  * @journal: open journal
  *
- * Return: the path that was passed to paxos_journal_take().
+ * Return: the path that was passed to paxos_journal_take(), with '?' for control characters.
  */
 const char *paxos_journal_device(const struct paxos_journal *journal)
 {
 	return journal->path;
+}
+
+/**
+ * paxos_journal_path() - get the path of the device, for programs
+ * @journal: open journal
+ *
+ * Return: the path that was passed to paxos_journal_take(), unchanged.
+ */
+const char *paxos_journal_path(const struct paxos_journal *journal)
+{
+	return journal->exact_path;
 }

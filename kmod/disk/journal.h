@@ -108,6 +108,7 @@ u64 paxos_journal_size(const struct paxos_journal *journal);	/* ring size, bytes
 u64 paxos_journal_used(const struct paxos_journal *journal);
 u64 paxos_journal_trimmed(const struct paxos_journal *journal);	/* last trimmed slot */
 const char *paxos_journal_device(const struct paxos_journal *journal);
+const char *paxos_journal_path(const struct paxos_journal *journal);
 
 /*
  * Set the callback for a read that finds a slot's value (rule 9) or its whole record lost; the

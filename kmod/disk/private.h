@@ -98,7 +98,8 @@ struct paxos_journal {
 	struct paxos_ring ring;
 	struct paxos_archive archive;
 	struct paxos_marks marks;
-	char *path;
+	char *exact_path;		/* as userspace passed it */
+	char *path;			/* for messages: without control characters */
 	struct paxos_recovery recovery;	/* private to replay until @recovered is set */
 	bool recovered;
 

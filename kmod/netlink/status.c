@@ -405,7 +405,7 @@ static bool put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	       put_u64(skb, PAXOS_STATUS_A_DELIVERED, paxos_log_delivered(group->log)) ||
 	       put_u64(skb, PAXOS_STATUS_A_FIRST, paxos_log_first(group->log)) ||
 	       nla_put_string(skb, PAXOS_STATUS_A_DEVICE,
-			      paxos_journal_device(group->journal)) ||
+			      paxos_journal_path(group->journal)) ||
 	       put_u64(skb, PAXOS_STATUS_A_DISK_SIZE, paxos_journal_size(group->journal)) ||
 	       put_u64(skb, PAXOS_STATUS_A_DISK_USED, paxos_journal_used(group->journal));
 }
@@ -592,7 +592,7 @@ static int put_group_message(struct sk_buff *skb, struct paxos_group *group, voi
 		return -EMSGSIZE;
 	if (!paxos_group_read_trylock(group))
 		return -ENOENT;
-	err = nla_put_string(skb, PAXOS_A_DEVICE, paxos_journal_device(group->journal));
+	err = nla_put_string(skb, PAXOS_A_DEVICE, paxos_journal_path(group->journal));
 	paxos_group_read_unlock(group);
 	return err;
 }
