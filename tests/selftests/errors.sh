@@ -50,6 +50,26 @@ no_format_while_busy() {
 	refuses 2 'in use' paxosctl format /dev/vda --cluster new --node 1 --voters 1 --force
 }
 
+# The group runs in the initial namespace, which is found through a process.
+busy_elsewhere() {
+	local where='group kv in another network namespace; see nsenter --net=/proc/1/ns/net paxosctl'
+	refuses 2 "$where" unshare -n paxosctl format /dev/vda --cluster new --node 1 --voters 1 &&
+		refuses 2 "$where" unshare -n paxosctl salvage /dev/vda
+}
+
+# Only a mount keeps this namespace alive.  The file's name tries to forge a line of the kernel log.
+busy_in_lingering_namespace() {
+	local file=$'/tmp/odd\nforged\e[2J' there=(nsenter --net=/run/netns/left paxosctl)
+	ip netns add left &&
+		paxosctl format "$file" --cluster new --node 1 --voters 1 --size 16M &&
+		"${there[@]}" group add odd --device "$file" --listen 0.0.0.0:7400 \
+			--key-file "$key_file" && "${there[@]}" wait odd ready &&
+		refuses 2 'see nsenter --net=/run/netns/left paxosctl status odd' add "$file" &&
+		refuses 0 '/tmp/odd\nforged\x1b[2J' "${there[@]}" group list &&
+		refuses 0 '"/tmp/odd\nforged\u001B[2J"' "${there[@]}" -j status odd &&
+		refuses 0 '/tmp/odd?forged?[2J: ' dmesg && "${there[@]}" down odd && ip netns del left
+}
+
 busy_address() {
 	paxosctl format /dev/vdb --cluster new --node 1 --voters 1 --force >/dev/null &&
 		refuses 2 'in use' paxosctl group add other --device /dev/vdb \
@@ -81,6 +101,8 @@ ok "a key is wanted, or --insecure" needs_insecure
 ok "but for what stays on this host" needs_nothing_on_loopback
 ok "a device in use is refused" busy_device
 ok "a device in use is not formatted" no_format_while_busy
+ok "a group in another namespace is named as the holder of its disk" busy_elsewhere
+ok "so is one in a namespace without processes; its path stays text" busy_in_lingering_namespace
 ok "an address in use is refused" busy_address
 ok "a name that is taken is refused" refuses 2 'exists' add /dev/vdb
 ok "an unknown group is not found" refuses 5 'nope' paxosctl status nope

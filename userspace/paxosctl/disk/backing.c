@@ -26,6 +26,7 @@
 
 #include "../cli/output.h"
 #include "backing.h"
+#include "holder.h"
 #include "loop.h"
 #include "paxos/disk.h"
 
@@ -59,8 +60,7 @@ static int lock_exclusive(const char *path, int fd, uint64_t *size)
 	struct stat status;
 
 	if (error == -EWOULDBLOCK)
-		return fail(EXIT_REFUSED, "%s is in use; stop the paxos group or program that uses it",
-			    path);
+		return holder_fail(path, "; stop the paxos group or program that uses it");
 	if (error || fstat(fd, &status))
 		return fail(EXIT_REFUSED, "cannot lock %s: %s", path,
 			    strerror(error ? -error : errno));

@@ -20,6 +20,7 @@
 #include "backing.h"
 #include "device.h"
 #include "durability.h"
+#include "holder.h"
 #include "layout.h"
 #include "loop.h"
 #include "../cli/output.h"
@@ -59,9 +60,9 @@ static int open_failed(const char *path, const struct stat *status, int error)
 	if (error != EBUSY)
 		return fail(EXIT_REFUSED, "cannot open %s: %s", path, strerror(error));
 	find_mount(status->st_rdev, mount, sizeof(mount));
-	return fail(EXIT_REFUSED,
-		    "%s is in use%s; unmount it, or stop the paxos group, LVM volume or RAID array that uses it",
-		    path, mount);
+	if (mount[0])
+		return fail(EXIT_REFUSED, "%s is in use%s; unmount it", path, mount);
+	return holder_fail(path, "; unmount it, or stop the paxos group, LVM volume or RAID array that uses it");
 }
 
 /* How large it is, and whether the module can write it block by block. */

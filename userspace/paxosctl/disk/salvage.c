@@ -22,6 +22,7 @@
 #include "device.h"
 #include "../inspect/inspect.h"
 #include "layout.h"
+#include "holder.h"
 #include "rebuild.h"
 #include "../cli/text.h"
 
@@ -231,7 +232,7 @@ static int salvage_in_place(struct inspection *seen, const char *path)
 
 	if (!code) {
 		code = seen->image.in_use ?
-			fail(EXIT_REFUSED, "%s is in use: stop its group first", path) :
+			holder_fail(path, ": stop its group first") :
 			inspect_replay(seen, NULL);
 		image_close(&seen->image);
 	}

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "holder.h"
 #include "survey.h"
 #include "../../../kmod/core/format/ballot.h"
 
@@ -374,7 +375,7 @@ int survey_open(struct survey *disk, const char *path)
 	*disk = (struct survey) { .seen = seen, .reader = must(calloc(1, sizeof(*disk->reader))) };
 	code = image_open(path, &seen->image);
 	if (!code && seen->image.in_use)
-		code = fail(EXIT_REFUSED, "%s is in use: stop its group first", path);
+		code = holder_fail(path, ": stop its group first");
 	code = code ?: inspect_super(seen);
 	if (code)
 		return code;
