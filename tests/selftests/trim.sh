@@ -74,6 +74,7 @@ after_all_restart() {
 joins_trimmed() {
 	join_node 4 4 1 2 3 && px 1 -t 60 member add kv 4 "$(address 4)" || return
 	comes_true 30 says snapshot-needed field 4 state || { px 4 status kv; return 1; }
+	comes_true 30 refuses 2 'run paxosctl snapshot-installed' px 1 -t 0.5 member promote kv 4 || return
 	px 4 -t 30 snapshot-installed kv "$(trim_point)" && px 1 -t 60 member promote kv 4 &&
 		px 4 -t 60 wait kv voter && px 4 -t 60 propose kv "from the fourth" || return
 	is $(($(trim_point) + 1)) field 4 first
