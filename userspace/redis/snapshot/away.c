@@ -162,7 +162,7 @@ static bool replace_files(const struct incoming *fetched)
 			  (!memcmp(own->id, fetched->source.id, sizeof(own->id)) &&
 			   memcmp(own->id, own->cluster, sizeof(own->id)));
 
-	if (!superseded && (!snapshot_rescue() || !snapshot_keep()))
+	if (!superseded && (!snapshot_rescue() || !snapshot_keep(snapshot_file())))
 		return false;
 	snapshot_path(state.file, "");
 	unlink(incoming_path(state.previous, PREVIOUS));

@@ -195,23 +195,23 @@ bool snapshot_has_tail(void)
 	return tail_reach(durable.slot) > durable.slot;
 }
 
-/* Links the snapshot file to an unused name, which is returned in @name. */
-static bool link_aside(char name[PATH_MAX])
+/* Links @file to an unused name, which is returned in @name. */
+static bool link_aside(const char *file, char name[PATH_MAX])
 {
 	for (unsigned int number = 1;; number++) {
-		snprintf(name, PATH_MAX, "%s.kept-%u", snapshot_file(), number);
-		if (!link(snapshot_file(), name))
+		snprintf(name, PATH_MAX, "%s.kept-%u", file, number);
+		if (!link(file, name))
 			return sync_path(".");
 		if (errno != EEXIST)
 			return false;
 	}
 }
 
-bool snapshot_keep(void)
+bool snapshot_keep(const char *file)
 {
 	char name[PATH_MAX];
 
-	if (!link_aside(name))
+	if (!link_aside(file, name))
 		return errno == ENOENT;
 	redis.log(NULL, "warning", "paxos: kept a copy of the data as %s", name);
 	return true;
@@ -229,10 +229,10 @@ bool snapshot_rescue(void)
 	existed = !access(snapshot_file(), F_OK);
 	if (existed && run.slot == durable.slot)
 		return true;
-	if (existed && !link_aside(previous))
+	if (existed && !link_aside(snapshot_file(), previous))
 		return false;
 	redis.free_reply(call_plain(call_ctx, "SAVE", "E"));
-	kept = collect_saves() && snapshot_keep();
+	kept = collect_saves() && snapshot_keep(snapshot_file());
 	durable = before;
 	if (existed && rename(previous, snapshot_file()))
 		return false;

@@ -34,6 +34,15 @@ static void tail_remove(void)
 	unlink(snapshot_path(path, SUFFIX));
 }
 
+/* After a salvage, the tail may be the only copy of acknowledged commands.  False on failure. */
+static bool tail_set_aside(void)
+{
+	char path[PATH_MAX];
+
+	snap_close(&tail);
+	return snapshot_keep(snapshot_path(path, SUFFIX)) && !unlink(path);
+}
+
 static bool tail_open(void)
 {
 	unsigned char trailer[TRAILER_BYTES];
@@ -43,10 +52,8 @@ static bool tail_open(void)
 
 	snap_close(&tail);
 	tail.tail = open(snapshot_path(path, SUFFIX), O_RDONLY | O_CLOEXEC);
-	/* Its writer may have died before syncing the directory. */
 	if (tail.tail < 0 || fstat(tail.tail, &status) || status.st_size < TRAILER_BYTES ||
-	    snap_read(tail.tail, trailer, TRAILER_BYTES, status.st_size - TRAILER_BYTES) ||
-	    !snapshot_sync()) {
+	    snap_read(tail.tail, trailer, TRAILER_BYTES, status.st_size - TRAILER_BYTES)) {
 		snap_close(&tail);
 		return false;
 	}
@@ -61,26 +68,37 @@ bool tail_install(const struct snap *snap, const char *path)
 {
 	unsigned char trailer[TRAILER_BYTES];
 	unsigned char *at = write_bytes(trailer, snap->header.log, SOURCE_ID_BYTES);
+	bool in_use = tail.tail >= 0;
 	char target[PATH_MAX];
 
+	if ((in_use || tail_open()) &&
+	    memcmp(tail.header.log, snap->header.log, SOURCE_ID_BYTES) && !tail_set_aside())
+		return false;
+	if (!in_use)
+		snap_close(&tail);
 	if (!snap->end.size)
 		return true;
 	write_u64(write_u64(at, snap->header.slot), snap->end.last);
 	return !ftruncate(snap->tail, snap->end.size) &&
 	       !snap_write(snap->tail, trailer, sizeof(trailer), snap->end.size) &&
 	       !fdatasync(snap->tail) && !rename(path, snapshot_path(target, SUFFIX)) &&
-	       tail_open();
+	       snapshot_sync() && tail_open();
 }
 
 void tail_verify(const struct log_status *status)
 {
 	bool needed = run.slot + 1 < status->first || status->needs_snapshot;
+	bool in_use = tail.tail >= 0;
 
-	if (tail.tail < 0 && needed && !tail_open())
+	if (!in_use && !tail_open())
 		return;
-	if (tail.tail < 0 ||
-	    history_match(&status->lineage, tail.header.log, tail.end.last) != HISTORY_SAME)
+	if (history_match(&status->lineage, tail.header.log, tail.end.last) != HISTORY_SAME)
+		tail_set_aside();
+	else if (!in_use && !needed)
 		tail_remove();
+	/* Its writer may have died before syncing the directory. */
+	else if (!in_use && !snapshot_sync())
+		snap_close(&tail);
 }
 
 uint64_t tail_reach(uint64_t slot)

@@ -7,7 +7,10 @@
 
 /* Makes the tail of @snap, which is the file @path, the durable tail.  False on failure. */
 bool tail_install(const struct snap *snap, const char *path);
-/* After the data was verified: opens the tail if it is needed, and removes it otherwise. */
+/*
+ * After the data was verified: opens the tail if it is needed, and removes it otherwise.  A tail
+ * with entries that are not in the log's history is renamed instead.
+ */
 void tail_verify(const struct log_status *status);
 /* The last slot that data at @slot reaches with the tail. */
 uint64_t tail_reach(uint64_t slot);
