@@ -25,6 +25,7 @@ struct step {
 
 static const struct step *script;
 static uint64_t noops;		/* slots up to this hold no value */
+static uint64_t lost_from;	/* the no-ops from this slot on mark a salvage's loss; 0: none */
 static uint64_t generation_now;
 
 struct ipc *ipc_get(int *code)
@@ -89,6 +90,10 @@ int ipc_learn(struct ipc *ipc, const char *group, uint64_t from, uint64_t count,
 		};
 		char value[24];
 
+		if (lost_from && slot >= lost_from && slot <= noops) {
+			entry.origin = 65535;
+			entry.ballot = 1 << 16 | 1;
+		}
 		entry.value = value;
 		entry.length = snprintf(value, sizeof(value), "%" PRIu64, slot);
 		if (slot != step->missing)
@@ -234,6 +239,13 @@ int main(void)
 	tap_ok(shows(quiet, 0, "1..3  (3 no-ops)\n4  1.2  node 2  4\n"), "no-ops in a row share a line");
 	tap_ok(shows(quiet, 1, "1  1.2  node 2  (no-op)\n"), "one alone has its own");
 	tap_ok(shows(quiet, 2, "1..2  (2 no-ops)\n"), "--count counts slots");
+	lost_from = 2;
+	tap_ok(shows(quiet, 3, "1  1.2  node 2  (no-op)\n2..3  (2 slots lost in a salvage)\n"),
+	       "slots that a salvage lost do not share a line with other no-ops");
+	lost_from = 3;
+	tap_ok(shows(quiet, 3, "1..2  (2 no-ops)\n3  1.1  node 65535  (lost in a salvage)\n"),
+	       "and a single one is named too");
+	lost_from = 0;
 	tap_ok(ends_with_its_reader(), "following ends when nobody reads it");
 	settings.timeout_ms = 100;
 	tap_ok(follows((struct learn) { 0 }, lost, "", EXIT_UNHEALTHY),

@@ -18,6 +18,7 @@
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "../disk/merge.h"
 
 #define POLL_MS 1000		/* between looks without news: a restart makes none */
 #define RETRY_MS 50
@@ -75,6 +76,13 @@ static const char *type_name(unsigned int type)
 	return "noop";
 }
 
+/* Does this no-op replace a slot that a salvage could not recover? */
+static bool is_lost(const struct ipc_entry *entry)
+{
+	return entry->type == PAXOS_ENTRY_NOOP && entry->origin == MISSING_ORIGIN &&
+	       entry->ballot == MISSING_BALLOT;
+}
+
 static void print_json_entry(const struct ipc_entry *entry)
 {
 	char ballot[BALLOT_TEXT_MAX];
@@ -99,7 +107,8 @@ static void print_line(const struct ipc_entry *entry)
 		text_print_value(stdout, entry->value, entry->length);
 	else
 		printf("%s(%s)%s", color_on(COLOR_WARN),
-		       entry->type == PAXOS_ENTRY_CONFIG ? "configuration" : "no-op",
+		       entry->type == PAXOS_ENTRY_CONFIG ? "configuration" :
+		       is_lost(entry) ? "lost in a salvage" : "no-op",
 		       color_off(COLOR_WARN));
 	putchar('\n');
 }
@@ -110,8 +119,9 @@ static void print_noops(struct learn *learn)
 	if (learn->noops == 1)
 		print_line(&learn->noop);
 	else if (learn->noops)
-		printf("%" PRIu64 "..%" PRIu64 "  %s(%" PRIu64 " no-ops)%s\n", learn->noop.slot,
+		printf("%" PRIu64 "..%" PRIu64 "  %s(%" PRIu64 " %s)%s\n", learn->noop.slot,
 		       learn->noop.slot + learn->noops - 1, color_on(COLOR_WARN), learn->noops,
+		       is_lost(&learn->noop) ? "slots lost in a salvage" : "no-ops",
 		       color_off(COLOR_WARN));
 	learn->noops = 0;
 }
@@ -126,6 +136,8 @@ static void print_entry(struct learn *learn, const struct ipc_entry *entry)
 	} else if (settings.json) {
 		print_json_entry(entry);
 	} else if (entry->type == PAXOS_ENTRY_NOOP && !settings.brief) {
+		if (is_lost(entry) != is_lost(&learn->noop))
+			print_noops(learn);
 		if (!learn->noops++)
 			learn->noop = *entry;
 	} else {
