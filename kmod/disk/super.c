@@ -28,7 +28,8 @@ static int explain_damage(u32 invalid, struct netlink_ext_ack *extack)
 	for (i = 0; i < PAXOS_SUPER_COPIES; i++)
 		if (invalid & (1u << i))
 			at += scnprintf(copies + at, sizeof(copies) - at, "%s%u", at ? "," : "", i);
-	paxos_extack(extack, NULL, "superblock copies %s are corrupt: see paxosctl inspect",
+	paxos_extack(extack, NULL,
+		     "superblock copies %s are corrupt: replace or salvage; see paxosctl inspect",
 		     copies);
 	return -EUCLEAN;
 }

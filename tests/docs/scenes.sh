@@ -98,7 +98,8 @@ after() { # scene
 	replace-a-disk) works "1 2 3" && on 2 'paxosctl -j status kv | grep \"node\":4' ;;
 	recover-from-a-lost-majority) works "1 4 5" ;;
 	recover-from-damaged-disks)
-		works 1 && on 1 'paxosctl down kv && rm /srv/kv.img /hosts/?/node?.img' ;;
+		works "1 2 3" && on_each "2 3" 'test ! -e /srv/kv.img' &&
+			on 1 'paxosctl down kv && rm /srv/kv.img /hosts/?/node?.img' ;;
 	rotate-the-key) works "1 2 3" && key_id && [ "$(key_id)" != "$old_key" ] ;;
 	enable-encryption) works "1 2 3" && key_id ;;
 	free-journal-space) propose_hello && works "1 2 3" && reusable=true ;;

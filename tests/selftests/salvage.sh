@@ -27,6 +27,13 @@ is_led_to_salvage() { # node nodes
 		refuses 4 "add --to BLANK" paxosctl salvage "$(disk_of "$1")" --force
 }
 
+# Both superblock copies at the start, and the first batches.
+is_refused_without_its_start() { # node nodes
+	dd if=/dev/zero of="$(disk_of "$1")" bs=4096 count=4 conv=notrunc,fsync 2>/dev/null &&
+		refuses 2 "copies 0,1 are corrupt: replace or salvage" start_node "$1" "$2" &&
+		refuses 4 "salvage --to" paxosctl inspect "$(disk_of "$1")"
+}
+
 has_values() { # host numbers
 	[ "$(px "$1" learn kv --raw | sed -n 's/^acknowledged value //p' | tr -d '\n')" = "$2" ]
 }
@@ -41,12 +48,14 @@ gains_member() { # numbers
 }
 
 marks_one_slot() { # host
-	[ "$(px "$1" -j learn kv | grep -c '"ballot":"1.1","origin":65535,"type":"noop"')" = 1 ]
+	[ "$(px "$1" -j learn kv | grep -c '"ballot":"1.1","origin":65535,"type":"noop"')" = 1 ] &&
+		refuses 0 "(lost in a salvage)" px "$1" learn kv
 }
 
 lone_voter_continues() {
 	local salvage=(paxosctl salvage "$(disk_of 1)" --to "$(disk_of 4)" --force)
-	refuses 4 "missing: slot 3" "${salvage[@]}" && "${salvage[@]}" --skip-missing &&
+	refuses 4 "missing: slot 3" "${salvage[@]}" &&
+		"${salvage[@]}" -b --skip-missing 2>&1 >/dev/null | grep "missing: slot 3" &&
 		refuses 2 "use a blank device" "${salvage[@]}" --skip-missing && starts &&
 		has_values 4 13456789 && marks_one_slot 4 &&
 		refuses 0 "from log $(</tmp/old_log), identical through slot 2" px 4 status kv
@@ -58,7 +67,7 @@ disks_are_merged() {
 	log=$(</tmp/old_log)
 	before=$(cat "$(disk_of 1)" "$(disk_of 2)" "$(disk_of 3)" | md5sum)
 	paxosctl salvage "$(disk_of 1)" --from "$(disk_of 2)" --from "$(disk_of 3)" \
-		--to "$(disk_of 4)" --force && starts && has_values 4 123456789 &&
+		--to "$(disk_of 4)" --latest --force && starts && has_values 4 123456789 &&
 		px 4 status kv | grep -E "from log $log, identical through slot 1[0-9]" &&
 		[ "$(cat "$(disk_of 1)" "$(disk_of 2)" "$(disk_of 3)" | md5sum)" = "$before" ]
 }
@@ -84,6 +93,7 @@ for i in 1 2 3; do
 	lose $i $((2 * i))
 	ok "node $i is led to salvage" is_led_to_salvage $i 3
 done
+ok "so is node 1 after losing the start of its disk" is_refused_without_its_start 1 3
 ok "the merged log has every value, and the old disks are unchanged" disks_are_merged
 ok "a new member gets the values" gains_member 123456789
 ok "the salvaged node trims and restarts" trims_and_restarts

@@ -22,7 +22,7 @@ static const struct command commands[] = {
 	{ "inspect", inspect_run, inspect_options, "DEVICE|IMAGE [--records]",
 	  "check a device without modifying it; exit 4 if it is corrupt", false },
 	{ "salvage", salvage_run, salvage_options,
-	  "DEVICE [--to BLANK [--from DISK]... [--skip-missing]] [--force]",
+	  "DEVICE [--to BLANK [--from DISK]... [--latest] [--skip-missing]] [--force]",
 	  "start a new cluster from the remaining disks after a majority is lost", true },
 	{ "group add", group_add_run, group_add_options,
 	  "GROUP --device DEV --listen ADDR:PORT --key-file FILE|--insecure "

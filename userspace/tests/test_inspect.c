@@ -307,6 +307,10 @@ static void test_text(void)
 	run(false);
 	check(prints("\033[31m!\033[0m....") && prints("\033[33mrepair\033[0m"), "or with it");
 	report.color = COLOR_NEVER;
+	memset(device, 0, PAXOS_RING_OFFSET);
+	run(false);
+	check(prints("refused: superblock copies 0,1 are corrupt: replace the node") &&
+	      prints("see paxosctl salvage --to"), "surviving superblock copies lead to salvage");
 	memset(device, 0, DEVICE_SIZE);
 	super_at(3)->magic = cpu_to_le64(PAXOS_SUPER_MAGIC);
 	run(false);

@@ -29,6 +29,7 @@ static struct cluster *cluster;
 static bool parity;		/* do new clusters write it? */
 static char target[32];
 static int target_fd;
+static FILE *script_output;	/* if set, only the standard error goes to printed[] */
 
 /* The log on the target. */
 static struct {
@@ -44,7 +45,7 @@ static struct {
 	int fd;
 	uint64_t offset;
 	uint8_t data[PAXOS_BLOCK_SIZE];
-} zeroed[16];
+} zeroed[32];
 static unsigned int zeroes;
 
 /* Replaces the C library's: after this many flushes, the process dies.  Negative: never. */
@@ -62,7 +63,7 @@ static void zero_bytes(const struct node *node, uint64_t offset, size_t length)
 {
 	static const uint8_t none[PAXOS_BLOCK_SIZE];
 
-	assert(offset && zeroes < sizeof(zeroed) / sizeof(*zeroed));
+	assert(zeroes < sizeof(zeroed) / sizeof(*zeroed));
 	zeroed[zeroes].fd = node->fd;
 	zeroed[zeroes].offset = offset;
 	assert(pread(node->fd, zeroed[zeroes++].data, sizeof(none), offset) == sizeof(none));
@@ -71,7 +72,14 @@ static void zero_bytes(const struct node *node, uint64_t offset, size_t length)
 
 static void zero(const struct node *node, uint64_t offset)
 {
+	assert(offset);
 	zero_bytes(node, offset, PAXOS_BLOCK_SIZE);
+}
+
+static void zero_start(const struct node *node, unsigned int blocks)
+{
+	while (blocks--)
+		zero_bytes(node, blocks * PAXOS_BLOCK_SIZE, PAXOS_BLOCK_SIZE);
 }
 
 static void restore(void)
@@ -144,11 +152,15 @@ static int run(const char *line)
 		argv[argc++] = word;
 	settings.force = false;
 	settings.json = false;
+	settings.brief = false;
 	capture();
+	if (script_output)
+		stdout = script_output;
 	assert(!args_parse(&args, argc, argv, false, &next));
 	args.word = argv + next;
 	args.count = argc - next;
 	code = salvage_run(&args);
+	stdout = stderr;
 	release();
 	free(copy);
 	return code;
@@ -294,6 +306,13 @@ static void lone_voter(void)
 
 	zero(node, node->last_at[big] + PAXOS_BLOCK_SIZE);
 	tap_ok(!salvage(node, NULL, NULL, SKIP) && all_kept_but(big), "a corrupt value is missing");
+	script_output = tmpfile();
+	tap_ok(salvage(node, NULL, NULL, "--brief --force") && says("missing: slot %lu\n", big) &&
+	       !salvage(node, NULL, NULL, "--brief " SKIP) && says("missing: slot %lu\n", big) &&
+	       ftell(script_output) == 37,
+	       "with --brief, the output is only the UUID, and the standard error lists the losses");
+	fclose(script_output);
+	script_output = NULL;
 	restore();
 
 	zero(node, node->last_at[1]);
@@ -336,11 +355,14 @@ static void lone_voter(void)
 
 static void wrapped_ring(void)
 {
+	struct paxos_super outdated;
 	struct node *node;
 	uint64_t slot;
 
 	begin(1);
 	node = &cluster->node[1];
+	outdated = node->super;
+	outdated.version = cpu_to_le32(PAXOS_DISK_VERSION);
 	slot = propose(node, 490, 30000);
 	cluster_run(cluster, 2000);
 	assert(cluster_trim(cluster, node, slot - 5));
@@ -350,6 +372,13 @@ static void wrapped_ring(void)
 	zero(node, node->last_at[slot]);
 	tap_ok(!salvage(node, NULL, NULL, SKIP) && all_kept_but(slot) &&
 	       !strstr(printed, "any slots"), "the search for the next batch wraps with the ring");
+	restore();
+	assert(!super_replace(node->fd, &outdated, 0, &outdated, PAXOS_DEVICE_MIN));
+	zero_start(node, 2);
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0) &&
+	       result.seen.trim == le64_to_cpu(node->super.trim) &&
+	       result.seen.super->version == node->super.version,
+	       "the journal corrects the start, trim point and version of an outdated superblock");
 }
 
 static void stale_entries(void)
@@ -382,6 +411,8 @@ static void stale_entries(void)
 	zero(third, third->last_at[slot]);
 	tap_ok(!salvage(old, leader, third, SKIP) && result.missing[slot],
 	       "nor is it used when it is the only entry left on three disks");
+	tap_ok(!strstr(printed, "--latest") && !salvage(old, leader, third, "--latest " SKIP) &&
+	       result.missing[slot], "not even with --latest");
 	tap_ok(!salvage(informed, image, bystander, SKIP) && result.missing[slot],
 	       "nor is it taken from earlier images of a majority");
 	restore();
@@ -412,6 +443,9 @@ static void earlier_images(void)
 	zero(old, old->last_at[slot]);
 	tap_ok(!salvage(old, image, NULL, SKIP) && result.missing[slot],
 	       "an earlier image does not confirm an entry that a lost LEARNED record replaced");
+	tap_ok(salvage(old, image, NULL, "--force") && strstr(printed, "add --latest") &&
+	       strstr(printed, "add --latest") < strstr(printed, "add --skip-missing"),
+	       "only the operator can tell, so the refusal names --latest first");
 	restore();
 	old->isolated = true;
 	propose(leader, 1, 10);
@@ -473,7 +507,9 @@ static void outdated_images(void)
 	tap_ok(salvage(own, image[0], image[1], "--force") == EXIT_UNHEALTHY &&
 	       says("any slots after %lu\n", last - 1) && strstr(printed, "earlier image"),
 	       "images that lack the votes for a chosen slot cannot vouch for the end of the log");
-	tap_ok(!salvage(own, old, after(own), "--force") && all_kept_but(0), "their disks can");
+	tap_ok(salvage(own, image[0], image[1], "--latest " SKIP) == EXIT_REFUSED &&
+	       strstr(printed, "omit --latest"), "--latest is refused for such images");
+	tap_ok(!salvage(own, old, after(own), "--force") && all_kept_but(0), "their disks can vouch");
 	restore();
 
 	begin(3);
@@ -719,6 +755,121 @@ static void single_copies(void)
 	       "the votes of a majority prove such a value chosen");
 }
 
+/* Only @follower has a copy of @slot, and only @leader has a commit index that covers it. */
+static void one_copy_and_one_witness(void)
+{
+	struct node *leader, *follower, *absent;
+	uint64_t slot;
+
+	begin(3);
+	leader = cluster_leader(cluster);
+	follower = after(leader);
+	absent = after(follower);
+	propose(leader, 2, 10);
+	absent->isolated = true;
+	slot = propose(leader, 1, 10);
+	follower->isolated = true;
+	cluster_propose(cluster, leader, "its batch has the commit index");
+	zero(leader, leader->last_at[slot]);
+	tap_ok(!salvage(leader, follower, absent, SKIP) && result.missing[slot] &&
+	       strstr(printed, "--latest recovers 1 "),
+	       "an entry with one copy and one witness is missing, with a note about --latest");
+	tap_ok(!salvage(leader, follower, absent, "--latest --force") && all_kept_but(0) &&
+	       shared_through() >= slot, "--latest recovers it");
+}
+
+static void lost_superblocks(void)
+{
+	struct node *leader, *follower, *absent;
+	uint64_t slot, last;
+	char line[128];
+
+	begin(3);
+	leader = cluster_leader(cluster);
+	follower = after(leader);
+	absent = after(follower);
+	propose(leader, 16, 10);
+	absent->isolated = true;
+	slot = propose(leader, 2, 10);
+	last = propose(leader, 4, 10);
+	for (unsigned int blocks = 2; blocks <= 16; blocks += 14) {
+		zero(leader, leader->last_at[slot]);
+		zero_start(follower, blocks);
+		tap_ok(!salvage(leader, follower, absent, "--force") && all_kept_but(0),
+		       "a disk whose start is zeroed supplies the only copy of a value");
+		tap_ok(!salvage(follower, leader, absent, "--force") && all_kept_but(0) &&
+		       strstr(printed, "claims may be out of date"), "and its node can continue");
+		restore();
+	}
+	zero_start(follower, 2);
+	snprintf(line, sizeof(line), "%s --force", follower->path);
+	tap_ok(run(line) == EXIT_UNHEALTHY && strstr(printed, "--to BLANK"),
+	       "it is not salvaged in place, and the error names --to");
+	zero(follower, paxos_super_offset(3, PAXOS_DEVICE_MIN));
+	tap_ok(!salvage(follower, NULL, NULL, "--force") && all_kept_but(0), "one copy is enough");
+	restore();
+
+	/* Only @follower has the last vote, and the leader's lost one could be newer. */
+	zero(leader, leader->last_at[last]);
+	zero(absent, absent->end);
+	tap_ok(!salvage(leader, follower, absent, SKIP) && kept(last),
+	       "the promises on three disks limit the ballots of their lost last batches");
+	zero_start(absent, 2);
+	tap_ok(!salvage(leader, follower, absent, SKIP) && result.missing[last],
+	       "but not if the newest superblock of one may be lost");
+}
+
+static struct paxos_entry value_of(uint16_t origin, uint64_t client, uint64_t sequence)
+{
+	return (struct paxos_entry) {
+		.type = PAXOS_ENTRY_VALUE,
+		.id = {
+			.origin = origin, .client = client,
+			.incarnation = client ?: 1, .sequence = sequence,
+		},
+	};
+}
+
+/* The type as which the merged log delivers @entry; 0 if it is listed as missing. */
+static unsigned int merged_as(struct rescue *rescue, struct paxos_table *table,
+			      struct paxos_entry entry)
+{
+	u64 first;
+
+	return rescue_entry(rescue, table, &entry) ? paxos_table_apply(table, &entry, &first) : 0;
+}
+
+/* After a missing slot, the merged table admits, removes and forgets what the old one did not. */
+static void diverging_tables(void)
+{
+	struct paxos_config config = { .members = 1, .member = { { 1, true }, { 2, true } } };
+	struct paxos_entry raise = { .type = PAXOS_ENTRY_FORMAT, .id.sequence = 2 };
+	struct rescue *rescue = rescue_new(1ull << 40);
+	static struct paxos_table table;
+	bool rescued;
+
+	paxos_table_first(&table, &config);
+	rescued = merged_as(rescue, &table, value_of(2, 0, 1)) == PAXOS_ENTRY_VALUE;
+	config.members = 2;
+	paxos_table_first(&table, &config);
+	table.slot = 2;
+	tap_ok(rescued && merged_as(rescue, &table, value_of(2, 0, 1)) != PAXOS_ENTRY_VALUE &&
+	       merged_as(rescue, &table, value_of(2, 0, 2)) == PAXOS_ENTRY_VALUE,
+	       "a rescued value is not delivered again after its origin is admitted");
+	table.removed[table.removed_count++] = 3;
+	tap_ok(!merged_as(rescue, &table, value_of(3, 0, 1)),
+	       "a value is listed if only the merged log may have removed its origin");
+
+	for (uint64_t client = 1; client <= PAXOS_CLIENTS_MAX + 1; client++)
+		merged_as(rescue, &table, value_of(1, client, 1));
+	rescued = merged_as(rescue, &table, value_of(1, 1, 2)) == PAXOS_ENTRY_VALUE;
+	merged_as(rescue, &table, raise);
+	tap_ok(rescued && merged_as(rescue, &table, value_of(1, 1, 3)) == PAXOS_ENTRY_VALUE &&
+	       merged_as(rescue, &table, value_of(1, 1, 2)) != PAXOS_ENTRY_VALUE,
+	       "a rescued value is not delivered again after its client's eviction is forgotten");
+	rescue_free(rescue);
+}
+
 static void foreign_disks(void)
 {
 	struct node *one, *other;
@@ -823,18 +974,14 @@ static void lost_membership(void)
 	restore();
 }
 
-/*
- * Independently of salvage: marks each slot whose entry is in a batch that replay would need, and
- * returns the highest readable commit index.
- */
-static uint64_t find_intact(const struct node *node, bool *intact)
+/* Independently of salvage: marks each slot whose entry is in a batch that replay would need. */
+static void find_intact(const struct node *node, bool *intact)
 {
 	static _Alignas(8) u8 scratch[PAXOS_BATCH_MAX];
 	const u8 *disk = mmap(NULL, PAXOS_DEVICE_MIN, PROT_READ, MAP_SHARED, node->fd, 0);
 	struct paxos_batch_view view;
 	struct paxos_record record;
 	struct paxos_ring ring;
-	uint64_t commit = 0;
 
 	paxos_super_ring(&node->super, &ring);
 	for (uint64_t at = le64_to_cpu(node->super.start_offset); at < node->end;
@@ -844,32 +991,12 @@ static uint64_t find_intact(const struct node *node, bool *intact)
 		for (u32 i = 0; i < view.records; i++) {
 			if (paxos_batch_record(&view, i, NULL, &record) != PAXOS_READ_INTACT)
 				continue;
-			if (record.type == PAXOS_RECORD_CHOSEN)
-				commit = record.slot;
 			if (record.entry.type && record.slot > le64_to_cpu(node->super.trim) &&
 			    paxos_entry_equal(&record.entry, &cluster->chosen[record.slot]))
 				intact[record.slot] = true;
 		}
 	}
 	munmap((void *)disk, PAXOS_DEVICE_MIN);
-	return commit;
-}
-
-/*
- * With one copy and one commit index, earlier images could look the same for an entry that was
- * never chosen: see earlier_images().
- */
-static bool is_unprovable(uint64_t slot, bool intact[][CLUSTER_SLOTS], const uint64_t *commit)
-{
-	unsigned int copies = 0, witnesses = 0;
-
-	for (unsigned int i = 0; i < 3; i++) {
-		if (intact[i][slot] && commit[i] >= slot)
-			return false;
-		copies += intact[i][slot];
-		witnesses += commit[i] >= slot;
-	}
-	return copies == 1 && witnesses == 1;
 }
 
 /* Half of the seeds aim at the records of neighboring slots, where the losses interact. */
@@ -888,27 +1015,35 @@ static void zero_three_blocks(unsigned int seed)
 	}
 }
 
+/* Does what the guide and the refusals say.  Returns true if that includes --latest. */
+static bool salvage_as_advised(const struct node *own)
+{
+	bool latest;
+
+	if (!salvage(own, after(own), after(after(own)), "--force"))
+		return false;
+	latest = strstr(printed, "add --latest");
+	assert(!salvage(own, after(own), after(after(own)), latest ? "--latest " SKIP : SKIP));
+	return latest;
+}
+
 static void combinations(unsigned int count)
 {
-	unsigned int lost = 0, replaced = 0, incomplete = 0, unprovable = 0, suspected = 0;
+	unsigned int lost = 0, replaced = 0, incomplete = 0, latest = 0, suspected = 0;
 
 	for (unsigned int seed = 1; seed <= count; seed++) {
 		struct node *own = &cluster->node[seed % 3 + 1];
-		bool intact[3][CLUSTER_SLOTS] = { 0 };
-		uint64_t commit[3];
+		bool intact[CLUSTER_SLOTS] = { 0 };
 		unsigned int before = lost + replaced;
 
 		zero_three_blocks(seed);
 		for (unsigned int id = 1; id <= 3; id++)
-			commit[id - 1] = find_intact(&cluster->node[id], intact[id - 1]);
-		assert(!salvage(own, after(own), after(after(own)), SKIP));
+			find_intact(&cluster->node[id], intact);
+		latest += salvage_as_advised(own);
 		for (u64 slot = le64_to_cpu(own->super.trim) + 1; slot <= cluster->last; slot++) {
 			if (kept(slot))
 				continue;
-			if (is_unprovable(slot, intact, commit))
-				unprovable++;
-			else if (intact[0][slot] || intact[1][slot] || intact[2][slot])
-				lost += cluster->delivered_as[slot] == PAXOS_ENTRY_VALUE;
+			lost += intact[slot] && cluster->delivered_as[slot] == PAXOS_ENTRY_VALUE;
 			replaced += slot <= shared_through() ||
 				    (slot > result.seen.delivered ? !strstr(printed, "any slots") :
 								    !result.missing[slot]);
@@ -919,9 +1054,9 @@ static void combinations(unsigned int count)
 			printf("# seed %u failed: %s", seed, printed);
 		restore();
 	}
-	printf("# %s parity: %u seeds, %u with missing slots, %u unprovable entries\n",
-	       parity ? "with" : "without", count, incomplete, unprovable);
-	tap_ok(!lost, "with a zeroed block on each disk, no value with a provable copy is lost");
+	printf("# %s parity: %u seeds, %u with missing slots, %u needed --latest\n",
+	       parity ? "with" : "without", count, incomplete, latest);
+	tap_ok(!lost, "with a zeroed block on each disk, no value with an intact copy is lost");
 	tap_ok(!replaced, "and every other slot has its chosen entry or is reported as missing");
 	tap_ok(!suspected, "and no disk is taken for an earlier image");
 }
@@ -951,7 +1086,10 @@ int main(int argc, char **argv)
 	evicted_clients();
 	deduplication(1, 50);
 	deduplication(PAXOS_LOG_FORMAT, 50);
+	diverging_tables();
 	single_copies();
+	one_copy_and_one_witness();
+	lost_superblocks();
 	foreign_disks();
 	tables(write_history());
 	lost_membership();

@@ -113,7 +113,7 @@ static char *format_escaped(const char *format, va_list list)
 	return escaped;
 }
 
-void output_line(const char *format, ...)
+void output_line_to(FILE *stream, const char *format, ...)
 {
 	va_list list;
 	char *text;
@@ -121,7 +121,7 @@ void output_line(const char *format, ...)
 	va_start(list, format);
 	text = format_escaped(format, list);
 	va_end(list);
-	puts(text);
+	fprintf(stream, "%s\n", text);
 	free(text);
 }
 

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include "../../lib/clock.h"
 #include "connection.h"
@@ -46,10 +47,11 @@ void *must(void *memory);
 void warning(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /*
- * Prints a line and its newline on standard output.  As in errors, warnings and table cells,
+ * Prints a line and its newline on @stream.  As in errors, warnings and table cells,
  * control characters are escaped, so use this for lines that contain a path or a reason.
  */
-void output_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
+void output_line_to(FILE *stream, const char *format, ...) __attribute__((format(printf, 2, 3)));
+#define output_line(...) output_line_to(stdout, __VA_ARGS__)
 
 /* Prints a part of a line, escaped in the same way. */
 void output_text(const char *text);

@@ -9,7 +9,9 @@
  *
  * Each of these holds even if some disks are earlier images.  A witness's disk was written after
  * the slot was first chosen, so one witness shows its vote in that majority, or a later vote.  A
- * disk without such a commit index proves nothing by lacking a vote.
+ * disk without such a commit index proves nothing by lacking a vote, unless the operator states
+ * that the disks are the latest ones.  Then any voter is a witness of a slot that is known to be
+ * chosen, if it cannot have lost a vote at a higher ballot.
  *
  * Above the highest commit index, a slot may be undecided although its value was acknowledged.  It
  * gets the entry that phase 1 would propose, unless a lost vote could change that outcome.  This
@@ -47,6 +49,7 @@ struct voters {
 enum verdict {
 	VERDICT_CHOSEN,			/* the entry is the chosen one */
 	VERDICT_OPEN,			/* undecided: phase 1 would propose the entry, or a no-op */
+	VERDICT_UNCONFIRMED,		/* the chosen one, unless some disks are earlier images */
 	VERDICT_MISSING,
 	VERDICT_CONFLICT,		/* the disks cannot hold the same log */
 };
@@ -164,14 +167,15 @@ static bool meets_every_majority(const struct voters *voters, uint32_t mask)
 /*
  * The highest ballot that can have chosen anything.  Some voter was in both of its majorities, and
  * wrote its promise in an earlier batch than its vote.  That promise is readable if every voter's
- * disk is here and lacks at most one batch at its end.  An earlier image cannot stand in for it.
+ * disk is here and lacks at most one batch at its end.  An earlier image cannot stand in for it,
+ * and neither can a disk whose newest superblock, which also holds a promise, may be lost.
  */
 static uint64_t ballot_limit(const struct run *run, const struct voters *voters)
 {
 	uint32_t complete = 0;
 
 	for (struct survey *disk = run->merge->disk; disk < disks_end(run->merge); disk++) {
-		if (disk->long_tail && voter_bit(voters, disk))
+		if ((disk->long_tail || !disk->seen->good) && voter_bit(voters, disk))
 			return BALLOT_UNKNOWN;
 		complete |= is_outdated(run->merge, disk) ? 0 : voter_bit(voters, disk);
 	}
@@ -186,7 +190,7 @@ static enum verdict weigh_votes(const struct run *run, uint64_t slot,
 	uint32_t present = 0, votes = 0, doubts = 0, witnesses = 0;
 	uint64_t ballot = best ? best->ballot : 0, limit;
 	struct voters voters;
-	bool doubted = false;
+	bool doubted = false, covered;
 
 	find_voters(run, slot, &voters);
 	limit = ballot_limit(run, &voters);
@@ -207,9 +211,12 @@ static enum verdict weigh_votes(const struct run *run, uint64_t slot,
 	}
 	if (is_majority(&voters, votes) || (best && meets_every_majority(&voters, witnesses)))
 		return VERDICT_CHOSEN;
-	if (slot <= run->commit || (doubted && !meets_every_majority(&voters, present & ~doubts)))
+	covered = meets_every_majority(&voters, present & ~doubts);
+	if (slot > run->commit)
+		return doubted && !covered ? VERDICT_MISSING : VERDICT_OPEN;
+	if (!best || !covered)
 		return VERDICT_MISSING;
-	return VERDICT_OPEN;
+	return run->merge->latest ? VERDICT_CHOSEN : VERDICT_UNCONFIRMED;
 }
 
 /*
@@ -338,10 +345,15 @@ static int merge_slot(struct run *run, struct merge_sink *sink)
 	const struct survey_entry *best;
 	enum verdict verdict = decide(run, slot, &best);
 	bool config = best && best->type == PAXOS_ENTRY_CONFIG;
-	bool may_be_config = config || verdict == VERDICT_MISSING;
+	bool may_be_config;
 	u64 first;
 	int found;
 
+	if (verdict == VERDICT_UNCONFIRMED) {
+		merge->unconfirmed += fetch(run, best, &entry) > 0;
+		verdict = VERDICT_MISSING;
+	}
+	may_be_config = config || verdict == VERDICT_MISSING;
 	if (verdict == VERDICT_CONFLICT)
 		return fail(EXIT_REFUSED,
 			    "the disks contradict each other in slot %" PRIu64 ", so they hold different logs: omit one",
@@ -476,12 +488,20 @@ static int merge_log(struct run *run, struct merge_sink *sink)
 		code = merge_slot(run, sink);
 	if (code)
 		return code;
+	for (struct survey *disk = merge->disk; merge->latest && disk < disks_end(merge); disk++)
+		if (is_outdated(merge, disk))
+			return fail(EXIT_REFUSED,
+				    "%s lacks votes and may be an earlier image: use the member's disk or a new image, or omit --latest",
+				    path_of(disk));
+	if (merge->outdated)
+		merge->unconfirmed = 0;
 	own = paxos_config_find(&run->table.newest, merge->disk->node);
 	if (own < 0)
 		return fail(EXIT_REFUSED,
 			    "node %u is not a member in the merged log: salvage another member's disk, with --from %s",
 			    merge->disk->node, path_of(merge->disk));
 	merge->incarnation = run->table.dedup[own].incarnation;
+	merge->version = port_max(merge->version, run->table.log_format);
 	merge->end_missing = merge->outdated || is_end_missing(run);
 	return EXIT_DONE;
 }
@@ -496,6 +516,7 @@ int merge_run(struct merge *merge, struct merge_sink *sink)
 	*merge = (struct merge) {
 		.disk = merge->disk,
 		.disks = merge->disks,
+		.latest = merge->latest,
 		.promised = paxos_ballot(1, merge->disk->node),
 	};
 	run->merge = merge;

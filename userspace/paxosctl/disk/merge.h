@@ -27,15 +27,17 @@ struct merge_sink {
 struct merge {
 	struct survey *disk;		/* the first one belongs to the node that continues */
 	unsigned int disks;
+	bool latest;			/* the operator states that no disk is an earlier image */
 
 	/* The results of merge_run(). */
 	uint64_t trim, last;		/* the merged log has the slots after @trim through @last */
 	uint64_t identical;		/* it is known to equal the old log through this slot */
 	uint64_t promised;		/* no ballot in it is higher */
 	uint64_t incarnation;		/* the node's newest incarnation in it */
-	uint32_t version;		/* the highest superblock version */
+	uint32_t version;		/* the highest superblock version or log format */
 	struct slot_range *missing;	/* ascending; the caller frees it */
 	size_t ranges;
+	uint64_t unconfirmed;		/* number of missing slots that @latest would recover */
 	uint64_t outdated;		/* mask of disks, one of which is an earlier image */
 	bool end_missing;		/* slots after @last may have been chosen */
 	bool table_missing;		/* no disk has a table to begin with */

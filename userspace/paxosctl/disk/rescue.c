@@ -14,6 +14,9 @@
  * client then proposed the value again under a new id, and the merged log would deliver both.  Such
  * a repetition cannot be told from an equal value of another client, so it is reported as missing.
  *
+ * The table may later accept such an origin or client as a new one, without the deliveries that
+ * were made for it here.  Its values therefore keep being judged here.
+ *
  * The memory use is proportional to the number of slots.  This runs in merge_run(), without I/O.
  */
 #include <assert.h>
@@ -30,6 +33,7 @@
 struct client {
 	struct paxos_client state;	/* .used is 0 if the table has never held it */
 	bool doubtful;			/* the old log may have evicted it */
+	bool rescued;			/* @state has deliveries that the table lacks */
 };
 
 /* A value of a doubtful client. */
@@ -112,7 +116,8 @@ static void copy_clients(struct rescue *rescue, const struct paxos_table *table)
 		if (table->client[i].used <= rescue->copied)
 			continue;
 		copy = find_or_add(&rescue->clients, table->client[i].client, sizeof(*copy));
-		copy->state = table->client[i];
+		if (!copy->rescued)
+			copy->state = table->client[i];
 	}
 	rescue->copied = table->slot;
 }
@@ -137,24 +142,33 @@ static enum novelty judge_client(struct rescue *rescue, uint64_t slot,
 		return NOVELTY_DUPLICATE;
 	paxos_client_deliver(scratch, id);
 	copy->state = scratch->client[0];
+	copy->rescued = true;
 	return NOVELTY_NEW;
+}
+
+static struct paxos_dedup *find_stranger(struct rescue *rescue, uint16_t node)
+{
+	for (unsigned int i = 0; i < rescue->strangers; i++)
+		if (rescue->stranger[i].node == node)
+			return &rescue->stranger[i];
+	return NULL;
 }
 
 static enum novelty judge_origin(struct rescue *rescue, const struct paxos_table *table,
 				 const struct paxos_proposal_id *id)
 {
-	unsigned int i = 0;
+	struct paxos_dedup *stranger = find_stranger(rescue, id->origin);
 
-	if (paxos_config_find(&table->newest, id->origin) >= 0 ||
-	    paxos_table_removed(table, id->origin))
-		return NOVELTY_DUPLICATE;
-	while (i < rescue->strangers && rescue->stranger[i].node != id->origin)
-		i++;
-	if (i == STRANGERS_MAX)
-		return NOVELTY_UNKNOWN;
-	if (i == rescue->strangers)
-		rescue->stranger[rescue->strangers++].node = id->origin;
-	return paxos_dedup_deliver(&rescue->stranger[i], id) ? NOVELTY_NEW : NOVELTY_DUPLICATE;
+	if (!stranger) {
+		if (paxos_config_find(&table->newest, id->origin) >= 0)
+			return NOVELTY_DUPLICATE;
+		/* The old log may have refused the removal, for a change in a missing slot. */
+		if (paxos_table_removed(table, id->origin) || rescue->strangers == STRANGERS_MAX)
+			return NOVELTY_UNKNOWN;
+		stranger = &rescue->stranger[rescue->strangers++];
+		stranger->node = id->origin;
+	}
+	return paxos_dedup_deliver(stranger, id) ? NOVELTY_NEW : NOVELTY_DUPLICATE;
 }
 
 static bool assign_id(struct rescue *rescue, const struct paxos_table *table,
@@ -228,11 +242,12 @@ bool rescue_entry(struct rescue *rescue, const struct paxos_table *table, struct
 	if (client)
 		client->doubtful |= may_be_evicted(rescue, table, client);
 	discarded = paxos_table_delivered(table, id, &first);
-	if (discarded)
+	if (discarded || (id->client ? client && client->rescued :
+				       !!find_stranger(rescue, id->origin)))
 		novelty = id->client ? judge_client(rescue, table->slot + 1, id) :
 				       judge_origin(rescue, table, id);
 	if (novelty != NOVELTY_NEW)
-		return novelty == NOVELTY_DUPLICATE;
+		return novelty == NOVELTY_DUPLICATE && discarded;
 	if (id->client && is_repetition(rescue, entry, client && client->doubtful))
 		return false;
 	return !discarded || assign_id(rescue, table, id);

@@ -29,12 +29,14 @@
 enum {
 	OPTION_FROM = OPTION_FIRST,
 	OPTION_TO,
+	OPTION_LATEST,
 	OPTION_SKIP_MISSING,
 };
 
 const struct option salvage_options[] = {
 	{ "from", required_argument, NULL, OPTION_FROM },
 	{ "to", required_argument, NULL, OPTION_TO },
+	{ "latest", no_argument, NULL, OPTION_LATEST },
 	{ "skip-missing", no_argument, NULL, OPTION_SKIP_MISSING },
 	{ 0 },
 };
@@ -43,7 +45,7 @@ struct request {
 	const char *source[1 + ARGS_OPTIONS_MAX];	/* DEVICE, then each --from */
 	unsigned int sources;
 	const char *target;				/* NULL: salvage in place */
-	bool skip_missing;
+	bool latest, skip_missing;
 };
 
 /* What of the log is on the disk, be it chosen or not. */
@@ -63,7 +65,7 @@ static int check(const struct inspection *seen)
 	const char *path = seen->image.path;
 	char cluster[UUID_TEXT_MAX];
 
-	if (!seen->good)
+	if (!seen->readable)
 		return fail(EXIT_UNHEALTHY, "%s cannot be salvaged: %s", path, seen->reason);
 	if (seen->outcome != OUTCOME_OK)
 		return fail(EXIT_UNHEALTHY,
@@ -114,37 +116,46 @@ static void missing_json(json_t *json, const struct merge *merge)
 						"last", (json_int_t)merge->missing[i].last));
 	json_object_set_new(json, "identical", json_integer(merge->identical));
 	json_object_set_new(json, "missing", ranges);
+	json_object_set_new(json, "unconfirmed", json_integer(merge->unconfirmed));
 	json_object_set_new(json, "end_missing", json_boolean(merge->end_missing));
 	json_object_set_new(json, "table_missing", json_boolean(merge->table_missing));
 }
 
+/* With --brief, a script captures the standard output, but its user must still see the losses. */
 static void missing_print(const struct merge *merge)
 {
 	uint64_t first = merge->ranges ? merge->missing[0].first : UINT64_MAX;
+	FILE *to = settings.brief ? stderr : stdout;
 
 	first = port_max(merge->table_missing ? 0 : first, merge->trim + 1);
 	if (merge->table_missing)
-		printf("missing: the table at slot %" PRIu64 ", so earlier proposals may be delivered again\n",
-		       merge->trim);
+		fprintf(to, "missing: the table at slot %" PRIu64 ", so earlier proposals may be delivered again\n",
+			merge->trim);
 	for (size_t i = 0; i < merge->ranges; i++) {
 		const struct slot_range *range = &merge->missing[i];
 
 		if (range->first == range->last)
-			printf("missing: slot %" PRIu64 "\n", range->first);
+			fprintf(to, "missing: slot %" PRIu64 "\n", range->first);
 		else
-			printf("missing: slots %" PRIu64 " to %" PRIu64 "\n", range->first,
-			       range->last);
+			fprintf(to, "missing: slots %" PRIu64 " to %" PRIu64 "\n", range->first,
+				range->last);
 	}
 	if (merge->end_missing)
-		printf("missing: any slots after %" PRIu64 "\n", merge->last);
+		fprintf(to, "missing: any slots after %" PRIu64 "\n", merge->last);
+	if (merge->unconfirmed)
+		fprintf(to, "note: --latest recovers %" PRIu64 " of the missing slots; use it only if no disk is a backup or an earlier image\n",
+			merge->unconfirmed);
 	for (unsigned int i = 0; i < merge->disks; i++)
 		if (merge->outdated >> i & 1)
-			output_line("note: %s lacks votes and may be an earlier image; if so, use the member's disk or a new image",
-				    merge->disk[i].seen->image.path);
+			output_line_to(to, "note: %s lacks votes and may be an earlier image; if so, use the member's disk or a new image",
+				       merge->disk[i].seen->image.path);
 	for (unsigned int i = 1; i < merge->disks; i++)
 		if (merge->disk[i].trim >= first)
-			output_line("note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot",
-				    merge->disk[i].seen->image.path, merge->disk[i].trim);
+			output_line_to(to, "note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot",
+				       merge->disk[i].seen->image.path, merge->disk[i].trim);
+	if (!merge->disk->seen->good)
+		output_line_to(to, "note: %s: %s, so its claims may be out of date",
+			       merge->disk->seen->image.path, merge->disk->seen->reason);
 }
 
 /*
@@ -176,6 +187,8 @@ static void print(const struct inspection *seen, const struct merge *merge)
 	}
 	if (settings.brief) {
 		puts(cluster);
+		if (merge)
+			missing_print(merge);
 		return;
 	}
 	output_line("%s: node %u is now the only member of the new cluster %s, with slots through %"
@@ -253,9 +266,10 @@ static void print_plan(const struct merge *merge)
 		json = json_pack("{s:I}", "last", (json_int_t)merge->last);
 		missing_json(json, merge);
 		print_json(json);
-	} else if (!settings.brief) {
-		printf("the merged log has slots through %" PRIu64 ", and is identical to the old log through %"
-		       PRIu64 "\n", merge->last, merge->identical);
+	} else {
+		if (!settings.brief)
+			printf("the merged log has slots through %" PRIu64 ", and is identical to the old log through %"
+			       PRIu64 "\n", merge->last, merge->identical);
 		missing_print(merge);
 	}
 	fflush(stdout);
@@ -271,6 +285,9 @@ static int check_plan(const struct merge *merge, const struct request *request)
 	if (settings.force && (request->skip_missing || !incomplete))
 		return EXIT_DONE;
 	print_plan(merge);
+	if (merge->unconfirmed && !request->skip_missing)
+		return fail(EXIT_UNHEALTHY,
+			    "part of the log is missing: if no disk is a backup or an image from before its node last ran, add --latest; then add --from DISK for every other member's disk; only if neither helps, add --skip-missing --force to continue without that part");
 	if (incomplete && !request->skip_missing)
 		return fail(EXIT_UNHEALTHY,
 			    "part of the log is missing: add --from DISK for every other member's disk; only if there is none, add --skip-missing --force to continue without that part");
@@ -281,7 +298,10 @@ static int check_plan(const struct merge *merge, const struct request *request)
 
 static int salvage_to_target(struct inspection *seen, const struct request *request)
 {
-	struct merge merge = { .disk = must(calloc(request->sources, sizeof(*merge.disk))) };
+	struct merge merge = {
+		.disk = must(calloc(request->sources, sizeof(*merge.disk))),
+		.latest = request->latest,
+	};
 	int code = EXIT_DONE;
 
 	while (!code && merge.disks < request->sources) {
@@ -312,12 +332,15 @@ static int parse_request(const struct args *args, struct request *request)
 			request->source[request->sources++] = args->option[i].value;
 		else if (args->option[i].id == OPTION_TO)
 			request->target = args->option[i].value;
+		else if (args->option[i].id == OPTION_LATEST)
+			request->latest = true;
 		else
 			request->skip_missing = true;
 	}
+	if (!request->target && args->options)
+		return args_fail(args, "--from, --latest and --skip-missing require --to");
 	if (!request->target)
-		return args->options ? args_fail(args, "--from and --skip-missing require --to") :
-				       EXIT_DONE;
+		return EXIT_DONE;
 	for (unsigned int i = 0; i < request->sources; i++) {
 		if (device_same(request->source[i], request->target))
 			return args_fail(args, "--to names %s, which is being read: use a blank device or a new file",

@@ -7,6 +7,9 @@
  * A LEARNED record is such a proof.  So is an ACCEPTED record that a commit index covers, but only
  * if no gap lies between the two: a lost batch may have replaced the entry.
  *
+ * One intact superblock copy is enough.  It may be out of date, so its trim point, promise and
+ * start of replay are only lower bounds, which the batches raise.
+ *
  * The device is only read, and only the core decodes it.  Values stay on the disk, so the memory
  * use depends on the number of slots, which paxos_ring_slots() limits.
  */
@@ -335,6 +338,33 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 	return false;
 }
 
+/*
+ * Where the oldest data is.  An outdated superblock may name a start that has been overwritten
+ * since; the oldest batch then follows the newest one.  Replay finds a gap there.
+ */
+static uint64_t find_start(struct survey *disk)
+{
+	const struct paxos_super *super = disk->seen->super;
+	const struct paxos_ring *ring = &disk->seen->ring;
+	uint64_t start = le64_to_cpu(super->start_offset), offset = start;
+	uint64_t first = le64_to_cpu(super->start_sequence), newest = 0, sequence;
+
+	if (disk->seen->good)
+		return start;
+	for (uint64_t done = 0; done < ring->size; done += PAXOS_BLOCK_SIZE) {
+		if (block_sequence(disk, offset, &sequence)) {
+			/* Without a reuse of the ring, each batch has at least one block. */
+			if (!newest && sequence <= first + done / PAXOS_BLOCK_SIZE)
+				break;
+			if (sequence < newest && sequence >= first)
+				return offset;
+			newest = port_max(newest, sequence);
+		}
+		offset = paxos_ring_place(ring, offset + PAXOS_BLOCK_SIZE);
+	}
+	return start;
+}
+
 static int scan(struct survey *disk)
 {
 	const struct paxos_super *super = disk->seen->super;
@@ -343,8 +373,7 @@ static int scan(struct survey *disk)
 	enum paxos_replay_result result;
 	struct paxos_replay replay;
 
-	paxos_replay_start(&replay, ring, le64_to_cpu(super->start_offset),
-			   le64_to_cpu(super->start_sequence));
+	paxos_replay_start(&replay, ring, find_start(disk), le64_to_cpu(super->start_sequence));
 	for (;;) {
 		replay.rebuild = &disk->reader->rebuild;
 		result = paxos_replay_next(&replay, window_at(disk, replay.offset),
@@ -379,7 +408,7 @@ int survey_open(struct survey *disk, const char *path)
 	code = code ?: inspect_super(seen);
 	if (code)
 		return code;
-	if (!seen->good)
+	if (!seen->readable)
 		return fail(EXIT_UNHEALTHY, "%s cannot be salvaged: %s", path, seen->reason);
 	super = seen->super;
 	disk->reader->window = image_buffer(WINDOW_BYTES);

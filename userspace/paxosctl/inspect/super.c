@@ -95,6 +95,23 @@ static void refuse_damaged(struct inspection *seen, uint32_t invalid)
 	inspect_outcome(seen, OUTCOME_REFUSED, "superblock copies %s are corrupt", copies);
 }
 
+/* What startup would decide if the newest intact copy were in all four places. */
+static enum paxos_super_result judge_survivor(const struct inspection *seen)
+{
+	struct paxos_super *copy = must(calloc(PAXOS_SUPER_COPIES, sizeof(*copy)));
+	enum paxos_super_result result;
+	unsigned int good;
+	uint32_t invalid;
+
+	for (unsigned int i = 0; i < PAXOS_SUPER_COPIES; i++) {
+		copy[i] = *seen->super;
+		paxos_super_seal(&copy[i], i, seen->image.size);
+	}
+	result = paxos_super_choose(copy, seen->image.size, &good, &invalid);
+	free(copy);
+	return result;
+}
+
 /* A copy that counts may still be of a device that had more room. */
 static void check_room(struct inspection *seen)
 {
@@ -106,7 +123,7 @@ static void check_room(struct inspection *seen)
 		inspect_outcome(seen, OUTCOME_REFUSED,
 				"the journal exceeds 16 TiB: run paxosctl format with a smaller --size");
 	else
-		seen->good = true;
+		seen->readable = true;
 }
 
 static int judge(struct inspection *seen, enum paxos_super_result result, uint32_t invalid)
@@ -114,6 +131,7 @@ static int judge(struct inspection *seen, enum paxos_super_result result, uint32
 	switch (result) {
 	case PAXOS_SUPER_GOOD:
 		check_room(seen);
+		seen->good = seen->readable;
 		break;
 	case PAXOS_SUPER_NONE:
 		return fail(EXIT_MISSING, "no paxos superblock on %s: run paxosctl format",
@@ -123,6 +141,8 @@ static int judge(struct inspection *seen, enum paxos_super_result result, uint32
 			    "%s has format version %u, but this paxosctl supports up to %u: upgrade paxosctl",
 			    seen->image.path, le32toh(seen->super->version), PAXOS_LOG_FORMAT);
 	case PAXOS_SUPER_DAMAGED:
+		if (seen->super && judge_survivor(seen) == PAXOS_SUPER_GOOD)
+			check_room(seen);
 		refuse_damaged(seen, invalid);
 		break;
 	case PAXOS_SUPER_SHRUNK:

@@ -298,10 +298,6 @@ static void print_map(const struct inspection *seen)
 
 static void print_start(const struct inspection *seen)
 {
-	static const char * const then[] = {
-		[OUTCOME_REPAIR] = "; the node keeps voting",
-		[OUTCOME_FORGOTTEN] = ": replace the node if the other voters have a quorum; otherwise keep this disk, and see paxosctl salvage --to",
-	};
 	enum color color = seen->outcome == OUTCOME_OK ? COLOR_GOOD :
 			   seen->outcome == OUTCOME_REPAIR ? COLOR_WARN : COLOR_BAD;
 
@@ -310,8 +306,11 @@ static void print_start(const struct inspection *seen)
 	print_colored(color, word_outcome(seen->outcome));
 	if (seen->outcome != OUTCOME_OK)
 		printf(": %s", seen->reason);
-	if (seen->outcome < sizeof(then) / sizeof(then[0]) && then[seen->outcome])
-		fputs(then[seen->outcome], stdout);
+	if (seen->outcome == OUTCOME_REPAIR)
+		fputs("; the node keeps voting", stdout);
+	if (seen->outcome == OUTCOME_FORGOTTEN || (seen->readable && !seen->good))
+		fputs(": replace the node if the other voters have a quorum; otherwise keep this disk, and see paxosctl salvage --to",
+		      stdout);
 	putchar('\n');
 }
 
