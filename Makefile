@@ -44,7 +44,7 @@ sources = $(module_sources) Makefile README.md include/libpaxos.h include/netlin
 	Makefile lib/Makefile lib/flags.mk lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
 	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] port/core.mk man/*.[1-9] completion/* \
 	needrestart/paxos.conf \
-	systemd/*.in bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] \
+	systemd/*.in udev/*.in bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] \
 	redis/*.conf redis/haproxy.cfg redis/migrate/paxos-redis redis/migrate/*/*.py \
 	python/paxos/*.py python/paxos/py.typed examples/Makefile examples/*.c examples/*.py \
 	examples/module/Makefile examples/module/Kbuild examples/module/paxos_tail.c \

@@ -17,6 +17,7 @@ mandir ?= $(datadir)/man
 docdir ?= $(datadir)/doc/paxos
 sysconfdir ?= /etc
 unitdir ?= $(prefix)/lib/systemd/system
+udevrulesdir ?= $(prefix)/lib/udev/rules.d
 zshdir ?= $(datadir)/zsh/site-functions
 # Debian's Python searches python3/ under /usr, but python3.X/ under /usr/local.
 python_minor = $(shell python3 -c 'import sys; print(f".{sys.version_info.minor}")' 2>/dev/null)
@@ -190,6 +191,8 @@ install: $(tool) install-library | build
 	$(call systemctl,daemon-reload)
 	$(call systemctl,start paxos-shutdown.service)
 	install -D -m 0644 -t $(DESTDIR)$(sysconfdir)/needrestart/conf.d needrestart/paxos.conf
+	sed 's,@sbindir@,$(sbindir),' udev/61-paxos.rules.in >build/61-paxos.rules
+	install -D -m 0644 -t $(DESTDIR)$(udevrulesdir) build/61-paxos.rules
 	install -d -m 0755 $(DESTDIR)$(docdir)/bpftrace $(DESTDIR)$(docdir)/grafana
 	for guide in $(wildcard docs/*.md); do install -m 0644 $$guide $(DESTDIR)$(docdir) || exit; done
 	install -m 0755 bpftrace/*.bt $(DESTDIR)$(docdir)/bpftrace

@@ -262,6 +262,8 @@ static void record_failure(struct paxos_journal *journal, int err)
 		what = "the device is out of space but the journal is not (thin provisioning?)";
 	else if (err == -ESTALE)
 		what = "the node was started from this device while this host slept";
+	else if (err == -EMEDIUMTYPE)
+		what = "something else has written its signature to the device";
 	WRITE_ONCE(journal->error, err);
 	pr_err("%s: %s: error %d; this node will not vote until its group is restarted\n",
 	       journal->path, what, err);

@@ -6,7 +6,8 @@
  * paxos_supers.  An update is prepared as a draft and then written to each copy in turn, with
  * PREFLUSH | FUA.  It takes effect only when all four copies hold it (disk/README.md).  Copies
  * that were invalid or old when the device was opened are repaired before the first update.
- * Otherwise one more torn write could leave two invalid copies.
+ * Otherwise one more torn write could leave two invalid copies.  Nothing is written if a copy
+ * holds a foreign signature, because something else then uses the device.
  *
  * There is no lock.  Updates come from the work item that starts the group, and later from the
  * superblock work item (engine/diskwork.c).  The engine thread may run paxos_supers_check()
@@ -63,6 +64,30 @@ static int explain_choice(enum paxos_super_result result, u32 invalid,
 	return -EUCLEAN;
 }
 
+/* Name the signature in @copy, which was read from the place of copy @i, or return NULL. */
+static const char *foreign_signature(const struct paxos_device *device,
+				     const struct paxos_super *copy, unsigned int i)
+{
+	if (paxos_super_valid(copy, paxos_super_offset(i, device->size)))
+		return NULL;
+	return paxos_super_foreign(copy);
+}
+
+static int check_not_reused(const struct paxos_device *device, const struct paxos_super *copies,
+			    struct netlink_ext_ack *extack)
+{
+	const char *name = NULL;
+	unsigned int i;
+
+	for (i = 0; i < PAXOS_SUPER_COPIES && !name; i++)
+		name = foreign_signature(device, &copies[i], i);
+	if (!name)
+		return 0;
+	if (extack)
+		paxos_extack(extack, NULL, "device holds %s: something else may use it", name);
+	return -EMEDIUMTYPE;
+}
+
 /* Treat one unreadable copy as corrupt.  If a second read fails, return the device's error. */
 static int read_copies(struct paxos_device *device, struct paxos_super *copies)
 {
@@ -110,7 +135,8 @@ int paxos_supers_open(struct paxos_supers *supers, struct paxos_device *device,
 		goto free;
 	}
 	result = paxos_super_choose(copies, device->size, &good, &supers->stale);
-	err = explain_choice(result, supers->stale, extack);
+	err = check_not_reused(device, copies, extack) ?:
+	      explain_choice(result, supers->stale, extack);
 	if (err)
 		goto free;
 	supers->now = copies[good];
@@ -133,7 +159,8 @@ free:
  * they could undo those of the other instance.
  *
  * Return: 0 if there was no other startup, -ESTALE if there was one or the superblocks are no
- * longer valid, or another negative error if the check could not be made.
+ * longer valid, -EMEDIUMTYPE if they hold a foreign signature, or another negative error if the
+ * check could not be made.
  */
 int paxos_supers_check(struct paxos_supers *supers)
 {
@@ -145,7 +172,7 @@ int paxos_supers_check(struct paxos_supers *supers)
 
 	if (!copies)
 		return -ENOMEM;
-	err = read_copies(supers->device, copies);
+	err = read_copies(supers->device, copies) ?: check_not_reused(supers->device, copies, NULL);
 	if (err)
 		goto free;
 	err = -ESTALE;
@@ -166,6 +193,23 @@ free:
 void paxos_supers_close(struct paxos_supers *supers)
 {
 	vfree(supers->block);
+}
+
+/*
+ * The exclusive open stops neither fdisk nor another host, so look for a foreign signature again.
+ * An unreadable copy counts as corrupt, and the update repairs it.
+ */
+static int recheck_not_reused(struct paxos_supers *supers)
+{
+	struct paxos_device *device = supers->device;
+	unsigned int i;
+
+	for (i = 0; i < PAXOS_SUPER_COPIES; i++)
+		if (!paxos_device_read(device, paxos_super_offset(i, device->size), supers->block,
+				       sizeof(*supers->block)) &&
+		    foreign_signature(device, supers->block, i))
+			return -EMEDIUMTYPE;
+	return 0;
 }
 
 /* Write @super to each copy that is in @mask, one at a time. */
@@ -211,9 +255,13 @@ struct paxos_super *paxos_supers_draft(struct paxos_supers *supers)
  */
 int paxos_supers_commit(struct paxos_supers *supers)
 {
+	/* The first update is part of the startup, which has just read the copies. */
+	if (!supers->error && supers->updated)
+		supers->error = recheck_not_reused(supers);
 	if (supers->error)
 		return supers->error;
 
+	supers->updated = true;
 	supers->draft.sequence = cpu_to_le64(le64_to_cpu(supers->now.sequence) + 1);
 	supers->error = write_copies(supers, &supers->now, supers->stale);
 	if (!supers->error) {

@@ -229,6 +229,8 @@ STORY = [
     (1, "format /dev/vda --cluster new --node 1 --voters 1 --size 1", 1, "16M or more"),
     (1, "format /dev/vda --cluster new --node 1 --voters 1 --size 1T --force", 2, "has space for"),
     (1, "inspect /dev/vda", 0, INSPECTED),
+    (1, "inspect /dev/vda --udev", 0, Text(r"ID_FS_TYPE=paxos\n(\w+=[\w-]+\n)+")),
+    (1, "inspect /dev/vda --udev --records", 1, "cannot be combined"),
     (1, "inspect /dev/vdx", 5, "/dev/vdx"),
     (1, "inspect /dev/null", 2, "neither a block device nor a file"),
     (1, "inspect /tmp/lines", 5, "paxos"),

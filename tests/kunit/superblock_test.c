@@ -166,6 +166,32 @@ static void a_device_of_something_else_is_not_ours(struct kunit *test)
 			PAXOS_SUPER_NONE);
 }
 
+static bool is_foreign(struct kunit *test, u32 offset, const char *bytes, u32 length)
+{
+	struct paxos_super *copy = copies(test);
+
+	memcpy((u8 *)copy + offset, bytes, length);
+	return paxos_super_foreign(copy);
+}
+
+static void a_foreign_signature_is_told_from_corruption(struct kunit *test)
+{
+	struct paxos_super *copy;
+
+	KUNIT_EXPECT_TRUE(test, is_foreign(test, 510, "\x55\xaa", 2));
+	KUNIT_EXPECT_TRUE(test, is_foreign(test, 512, "LABELONE", 8));
+	KUNIT_EXPECT_TRUE(test, is_foreign(test, 4086, "SWAPSPACE2", 10));
+	KUNIT_EXPECT_TRUE(test, is_foreign(test, 0, "\xfc\x4e\x2b\xa9", 4));
+	KUNIT_EXPECT_FALSE(test, is_foreign(test, 510, "\x55\xab", 2));
+	KUNIT_EXPECT_FALSE(test, is_foreign(test, 1080, "\x53\xef", 2));
+
+	/* Garbage that happens to end like an MBR. */
+	copy = copies(test);
+	memset(copy, 0x55, sizeof(*copy));
+	((u8 *)copy)[511] = 0xaa;
+	KUNIT_EXPECT_FALSE(test, paxos_super_foreign(copy));
+}
+
 /* The last two are looked for where the device ends now. */
 static void a_device_that_shrank_is_named_as_such(struct kunit *test)
 {
@@ -466,6 +492,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_copy_in_the_place_of_another_is_invalid),
 	KUNIT_CASE(no_byte_is_without_a_check),
 	KUNIT_CASE(a_device_of_something_else_is_not_ours),
+	KUNIT_CASE(a_foreign_signature_is_told_from_corruption),
 	KUNIT_CASE(a_device_that_shrank_is_named_as_such),
 	KUNIT_CASE(a_device_that_grew_is_named_as_such),
 	KUNIT_CASE(another_version_is_refused),

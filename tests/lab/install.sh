@@ -3,9 +3,9 @@
 #
 # Install the Debian packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|node]...
+#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node]...
 #
-# The default is all sets except arm64, bench, apps and node.  Missing packages are
+# The default is all sets except arm64, bench, apps, disks and node.  Missing packages are
 # listed before they are installed; with --list, nothing is installed.
 set -euo pipefail
 
@@ -35,6 +35,9 @@ declare -A packages=(
 	# the tier redis-apps, which installs these itself
 	[apps]="python3-celery python3-rq ruby-sidekiq"
 	[node]="nodejs npm"
+
+	# the tier reused, which installs these itself
+	[disks]="udev fdisk"
 
 	# make check-kernels, and whatever takes a chroot
 	[kernels]="debootstrap"

@@ -120,6 +120,9 @@ two_lost() {
 		put_copy 3 1 && put_copy 3 2 && works_again 3
 }
 
+# paxosctl reads the disk itself before it asks the module, so these tests use the raw interface.
+add_raw() { exec nsenter --net=/run/netns/n3 /selftests/rawclient add "$(disk_of 3)" exclusive; }
+
 # Node 3's disk hangs while its group is added.  That holds up nobody else, not even who brings
 # a generic netlink family; and the group is there as soon as the disk answers.
 hangs_while_added() {
@@ -127,19 +130,19 @@ hangs_while_added() {
 	stop_node 3 && dmsetup suspend --noflush --nolockfs disk3 || return
 	{ sleep 60; dmsetup resume disk3; } &	# or nothing here would ever end
 	waker=$!
-	start_node 3 3 >/tmp/added 2>&1 &
-	comes_true 20 refuses 5 'kv is being added: waiting for its disk' px 3 status kv &&
-		refuses 2 'kv is being added: waiting for its disk' px 3 group add kv \
+	add_raw >/tmp/added 2>&1 &
+	comes_true 20 refuses 5 'raw is being added: waiting for its disk' px 3 status raw &&
+		refuses 2 'raw is being added: waiting for its disk' px 3 group add raw \
 			--device "$(raw_of 5)" --listen 10.1.0.3:7401 --key-file "$key_file" &&
-		refuses 5 'kv is being added' px 3 group del kv &&
+		refuses 5 'raw is being added' px 3 group del raw &&
 		at 2 insmod /paxos_consumer.ko group=kv count=1 && px 2 status kv &&
 		[ $((SECONDS - began)) -lt 50 ]
 	status=$?
 	kill $waker
 	dmsetup resume disk3
-	wait $! || { cat /tmp/added; return 1; }
+	{ wait $! && px 3 group del raw; } || { cat /tmp/added; return 1; }
 	comes_true 60 rmmod paxos_consumer
-	is_well 3 && same_logs 3 && return $status
+	works_again 3 && return $status
 }
 
 # Nobody waits for the answer any more, and then the disk turns out to be none of ours.
@@ -147,14 +150,13 @@ hangs_and_is_left() {
 	local adding
 	stop_node 3 && save_copy 3 1 && save_copy 3 2 && spoil_copy 3 1 && spoil_copy 3 2 &&
 		dmsetup suspend --noflush --nolockfs disk3 || return
-	nsenter --net=/run/netns/n3 paxosctl group add kv --device "$(disk_of 3)" --key-file "$key_file" \
-		--listen "$(address 3)" &
+	add_raw &
 	adding=$!
-	comes_true 20 refuses 5 'kv is being added' px 3 status kv && kill -KILL $adding
+	comes_true 20 refuses 5 'raw is being added' px 3 status raw && kill -KILL $adding
 	local status=$?
 	[ $status = 0 ] && wait $adding 2>/dev/null
 	dmsetup resume disk3
-	comes_true 20 refuses 5 'no group kv here' px 3 status kv && put_copy 3 1 &&
+	comes_true 20 refuses 5 'no group raw here' px 3 status raw && put_copy 3 1 &&
 		put_copy 3 2 && works_again 3 && return $status
 }
 

@@ -238,8 +238,8 @@ disk_is_well() { # node
 # Of the reads of a start, and of its writes, one of four fails, or all from some byte on:
 # it is refused or suspended, with the reason, or has not met any.
 start_meets() { # node space probability
-	local status=0
-	stop_node "$1" && disk_fails "$1" "$2" probability="$3" || return
+	local status=0 probed=$((4096 + (1 << 20)))	# bytes that paxosctl reads before the module
+	stop_node "$1" && disk_fails "$1" $(($2 ? probed + $2 : 0)) probability="$3" || return
 	start_node "$1" 3 2>/tmp/refused || status=$?
 	if [ $status = 0 ]; then
 		comes_true 60 has_started "$1" || status=1

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # shellcheck disable=SC2154 # lib.sh sets key_file
 # Nodes on regular files: locking, loop devices, full file systems and durability warnings.
-# The guest needs mkfs.ext4.
+# The guest needs mkfs.ext4, and util-linux's losetup.
 
 file=/mnt/kv.img
 
@@ -24,7 +24,7 @@ init_creates_file() {
 		refuses 5 "cannot open $file" start_on kv $file && [ ! -e $file ] &&
 		lacks warning eval 'paxosctl init /tmp/kv.conf --size 16M 2>&1' &&
 		paxosctl propose kv hello && is "$file" field_of kv device &&
-		is $'1\n1' cat /sys/block/loop0/loop/{autoclear,dio}
+		is 1 cat /sys/block/loop0/loop/autoclear
 }
 
 field_of() { json_value "$2" "$(paxosctl -j status "$1")"; }
@@ -82,6 +82,45 @@ restores_flushes() {
 	local mode=/sys/block/loop0/queue/write_cache
 	start_on kv $file && echo "write through" >$mode && paxosctl down kv &&
 		start_on kv $file && is "write back" cat $mode && paxosctl down kv
+}
+
+device_sum() { dd if=/dev/ram0 bs=1M iflag=direct 2>/dev/null | md5sum; }
+
+# A VM backup freezes the file system while it takes a snapshot.
+freeze_and_thaw() {
+	local before after status proposer
+	start_on kv $file && paxosctl wait kv ready && paxosctl propose kv before &&
+		fsfreeze --freeze /mnt || return
+	before=$(device_sum)
+	paxosctl -t 60 propose kv during &
+	proposer=$!
+	refuses 3 "" paxosctl -t 5 propose kv impatient
+	status=$?
+	after=$(device_sum)
+	fsfreeze --unfreeze /mnt
+	wait $proposer && paxosctl -t 30 propose kv after || status=1
+	paxosctl down kv && [ $status = 0 ] && is "$before" echo "$after" && no_warning &&
+		start_on kv $file && paxosctl wait kv ready &&
+		is 3 eval 'paxosctl learn kv --raw | grep -cx "before\|during\|after"' && paxosctl down kv
+}
+
+# After a failed write, the page cache differs from the disk in the same way.
+start_reads_the_disk() {
+	local at block=/dev/ram0 status
+	start_on kv $file && paxosctl wait kv ready && paxosctl propose kv "only in the page cache" &&
+		paxosctl propose kv "the next batch" && paxosctl down kv && blockdev --flushbufs $block &&
+		at=$(strings -t d $block | awk '/only in the page cache/ { print $1; exit }') &&
+		dd if=/dev/zero of=$block bs=4k seek=$((at / 4096)) count=1 oflag=direct &&
+		start_on kv $file && paxosctl wait kv ready || return
+	dmesg | grep "from parity"
+	status=$?
+	paxosctl down kv && return $status
+}
+
+warns_of_direct_io() {
+	losetup-full --direct-io=on --sector-size 4096 /dev/loop5 $file &&
+		refuses 0 "losetup --direct-io=off /dev/loop5" start_on kv /dev/loop5 &&
+		paxosctl down kv && losetup -d /dev/loop5
 }
 
 full_file_system() {
@@ -146,6 +185,9 @@ ok "a failed start leaves no loop device" failed_start_leaks_nothing
 ok "status shows a relative path as an absolute one" relative_path
 ok "the lock holds across namespaces, and ends with the group's namespace" namespace_ends
 ok "a loop device passes flushes on, whatever its last user set" restores_flushes
+ok "a frozen file system is not written, and the node resumes after the thaw" freeze_and_thaw
+ok "a start reads the disk, not the page cache" start_reads_the_disk
+ok "a loop device with direct I/O causes a warning" warns_of_direct_io
 ok "a full file system fails format cleanly, and does not affect a node" full_file_system
 ok "a file can be salvaged" salvage_file
 ok "nobarrier causes a warning" warns_of_nobarrier

@@ -158,6 +158,7 @@ fi
 %dir %{_sysconfdir}/needrestart
 %dir %{_sysconfdir}/needrestart/conf.d
 %config(noreplace) %{_sysconfdir}/needrestart/conf.d/paxos.conf
+%{_prefix}/lib/udev/rules.d/61-paxos.rules
 %{_datadir}/bash-completion/
 %{_datadir}/fish/
 %{_datadir}/zsh/

@@ -19,7 +19,7 @@ static const struct command commands[] = {
 	  "DEVICE --cluster UUID|new --node ID (--voters 1,2,3 | --join) "
 	  "[--size BYTES[K|M|G]] [--force]",
 	  "format a block device or file for one node and print the cluster UUID", true },
-	{ "inspect", inspect_run, inspect_options, "DEVICE|IMAGE [--records]",
+	{ "inspect", inspect_run, inspect_options, "DEVICE|IMAGE [--records | --udev]",
 	  "check a device without modifying it; exit 4 if it is corrupt", false },
 	{ "salvage", salvage_run, salvage_options,
 	  "DEVICE [--to BLANK [--from DISK]... [--latest] [--skip-missing]] [--force]",

@@ -40,6 +40,7 @@ wanted() { # prefix
 		.$1/lib/systemd/system/sysinit.target.wants/paxos-shutdown.service
 		.$1/libexec/paxos/stop-groups
 		./etc/needrestart/conf.d/paxos.conf
+		.$1/lib/udev/rules.d/61-paxos.rules
 		.$1/sbin/paxosctl
 		.$1/share/bash-completion/completions/paxosctl
 		.$1/share/doc/paxos/bpftrace/commit-latency.bt

@@ -40,6 +40,58 @@ bool paxos_super_valid(const struct paxos_super *super, u64 address)
 	       le64_to_cpu(super->address) == address;
 }
 
+#define SIGNATURE(name, offset, magic)	{ name, magic, offset, sizeof(magic) - 1 }
+
+/*
+ * Signatures that other software writes where a superblock copy is.  Each has at least 32 bits, so
+ * that corruption is not mistaken for it.  The names are those of libblkid.
+ */
+static const struct {
+	const char *name;
+	const char *magic;
+	u16 offset;			/* within the block, bytes */
+	u16 length;
+} signatures[] = {
+	SIGNATURE("LVM2_member", 512, "LABELONE"),
+	SIGNATURE("linux_raid_member", 0, "\xfc\x4e\x2b\xa9"),
+	SIGNATURE("crypto_LUKS", 0, "LUKS\xba\xbe"),
+	SIGNATURE("swap", 4086, "SWAPSPACE2"),
+	SIGNATURE("swsuspend", 4086, "S1SUSPEND"),
+	SIGNATURE("ext4", 1080, "\x53\xef\x01\x00"),
+	SIGNATURE("xfs", 0, "XFSB"),
+	SIGNATURE("bcache", 24, "\xc6\x85\x73\xf6\x4e\x1a\x45\xca"),
+	SIGNATURE("ceph_bluestore", 0, "bluestore block device"),
+	SIGNATURE("a partition table (gpt)", 0, "EFI PART"),
+	SIGNATURE("a partition table (gpt)", 512, "EFI PART"),
+};
+
+/* The magic number of an MBR has only 16 bits, so check the status of its four partitions too. */
+static bool is_mbr(const u8 *sector)
+{
+	unsigned int i;
+
+	for (i = 0; i < 4; i++)
+		if (sector[446 + 16 * i] & 0x7f)
+			return false;
+	return sector[510] == 0x55 && sector[511] == 0xaa;
+}
+
+/*
+ * Name what something else has written over the invalid @copy, or return NULL if it is merely
+ * corrupt.  Repairing such a copy would destroy the other user's data.
+ */
+const char *paxos_super_foreign(const struct paxos_super *copy)
+{
+	const u8 *block = (const u8 *)copy;
+	unsigned int i;
+
+	for (i = 0; i < ARRAY_SIZE(signatures); i++)
+		if (!memcmp(block + signatures[i].offset, signatures[i].magic,
+			    signatures[i].length))
+			return signatures[i].name;
+	return is_mbr(block) ? "a partition table (dos)" : NULL;
+}
+
 /*
  * The member list must hold either the initial voters, including this node and without duplicates,
  * or only this node as a non-voter that will join a group (rule 10).

@@ -20,6 +20,7 @@ enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_S
 					   u32 *invalid_mask);
 
 bool paxos_super_valid(const struct paxos_super *super, u64 address);
+const char *paxos_super_foreign(const struct paxos_super *copy);
 
 u64 paxos_super_size(const struct paxos_super first[2], u64 device_size);
 void paxos_super_seal(struct paxos_super *super, unsigned int copy, u64 device_size);

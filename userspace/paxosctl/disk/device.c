@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The block device that a group is to live on, and that format is about to
- * overwrite: is it one, is it free, and what does it hold?
+ * Opening the block device or file of a node, and checking it before anything is written: whether
+ * it is suitable, whether it is free, and what it holds.
  */
-#include <blkid/blkid.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/blkzoned.h>
@@ -23,8 +22,11 @@
 #include "holder.h"
 #include "layout.h"
 #include "loop.h"
+#include "signature.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+
+#define REUSED_REMEDY "nothing was written: check the device name, and see Reused disks in paxosctl(8)"
 
 /* Where @device is mounted, for the message; empty if it is not. */
 static void find_mount(dev_t device, char *text, size_t size)
@@ -115,22 +117,53 @@ void device_try_direct_io(int fd)
 		fcntl(fd, F_SETFL, flags);
 }
 
+static int probe_failed(const char *path, int error)
+{
+	return fail(EXIT_REFUSED, "cannot check %s for existing data: %s", path, strerror(-error));
+}
+
+static int check_foreign(const char *path, int fd, const char *remedy)
+{
+	char found[SIGNATURE_TEXT_MAX];
+	int error = signature_find_foreign(fd, found);
+
+	if (error)
+		return probe_failed(path, error);
+	if (!found[0])
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "%s holds %s, so something else may use it; %s", path, found,
+		    remedy);
+}
+
+int device_check_not_reused(const char *path)
+{
+	int code, fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+
+	if (fd < 0)
+		return fail(EXIT_REFUSED, "cannot open %s: %s", path, strerror(errno));
+	code = check_foreign(path, fd, REUSED_REMEDY);
+	close(fd);
+	return code;
+}
+
 int device_open_block(const char *path, int *fd)
 {
-	struct stat status;
+	struct stat status = { 0 };
 	uint64_t size;
 	int opened, code = device_open(path, &opened, &size);
 
 	if (code)
 		return code;
-	if (fstat(opened, &status) || !S_ISREG(status.st_mode)) {
+	code = check_foreign(path, opened, REUSED_REMEDY);
+	if (!code && (fstat(opened, &status) || !S_ISREG(status.st_mode))) {
+		loop_warn_direct(path, status.st_rdev);
 		*fd = opened;
 		return EXIT_DONE;
 	}
-	durability_warn(path, opened);
-	/* A write that failed must not stay readable in the page cache. */
-	device_try_direct_io(opened);
-	code = loop_attach(path, opened, fd);
+	if (!code) {
+		durability_warn(path, opened);
+		code = loop_attach(path, opened, fd);
+	}
 	close(opened);
 	return code;
 }
@@ -208,6 +241,7 @@ static int check_paxos(const char *path, int fd, uint64_t size, const char *reme
 {
 	char cluster[UUID_TEXT_MAX];
 	struct paxos_super super;
+	int code;
 
 	for (unsigned int copy = 0; copy < PAXOS_SUPER_COPIES; copy++) {
 		uint64_t offset = paxos_super_offset(copy, size);
@@ -215,6 +249,10 @@ static int check_paxos(const char *path, int fd, uint64_t size, const char *reme
 		if (pread(fd, &super, sizeof(super), offset) != sizeof(super) ||
 		    le64toh(super.magic) != PAXOS_SUPER_MAGIC)
 			continue;
+		/* Remains of a journal must not hide the device's present user. */
+		code = check_foreign(path, fd, remedy);
+		if (code)
+			return code;
 		if (!paxos_super_valid(&super, offset))
 			return fail(EXIT_REFUSED,
 				    "%s holds a corrupt paxos superblock; %s", path,
@@ -226,52 +264,14 @@ static int check_paxos(const char *path, int fd, uint64_t size, const char *reme
 	return EXIT_DONE;
 }
 
-static blkid_probe open_probe(int fd)
-{
-	blkid_probe probe = blkid_new_probe();
-
-	if (!probe)
-		return NULL;
-	if (blkid_probe_set_device(probe, fd, 0, 0)) {
-		blkid_free_probe(probe);
-		return NULL;
-	}
-	blkid_probe_enable_superblocks(probe, 1);
-	/* A file system that is damaged may be mended, unless it is overwritten. */
-	blkid_probe_set_superblocks_flags(probe, BLKID_SUBLKS_TYPE | BLKID_SUBLKS_MAGIC |
-					  BLKID_SUBLKS_BADCSUM);
-	blkid_probe_enable_partitions(probe, 1);
-	blkid_probe_set_partitions_flags(probe, BLKID_PARTS_MAGIC);
-	return probe;
-}
-
-static int probe_failed(const char *path)
-{
-	return fail(EXIT_REFUSED, "cannot check %s for existing data: %s", path,
-		    errno ? strerror(errno) : "libblkid failed");
-}
-
 static int check_signatures(const char *path, int fd, const char *remedy)
 {
-	blkid_probe probe = open_probe(fd);
-	const char *type = NULL;
-	int found, code = EXIT_DONE;
+	char found[SIGNATURE_TEXT_MAX];
+	int error = signature_find(fd, found);
 
-	if (!probe)
-		return probe_failed(path);
-	errno = 0;
-	found = blkid_do_probe(probe);
-	if (found < 0)
-		code = probe_failed(path);
-	else if (!found && !blkid_probe_lookup_value(probe, "TYPE", &type, NULL))
-		code = fail(EXIT_REFUSED, "%s holds %s; %s", path, type, remedy);
-	else if (!found && !blkid_probe_lookup_value(probe, "PTTYPE", &type, NULL))
-		code = fail(EXIT_REFUSED, "%s holds a partition table (%s); %s", path, type,
-			    remedy);
-	else if (!found)
-		code = fail(EXIT_REFUSED, "%s holds an unknown signature; %s", path, remedy);
-	blkid_free_probe(probe);
-	return code;
+	if (error)
+		return probe_failed(path, error);
+	return found[0] ? fail(EXIT_REFUSED, "%s holds %s; %s", path, found, remedy) : EXIT_DONE;
 }
 
 int device_check_empty(const char *path, int fd, uint64_t size)
@@ -290,17 +290,10 @@ int device_check_blank(const char *path, int fd, uint64_t size)
 
 int device_wipe_signatures(const char *path, int fd)
 {
-	blkid_probe probe = open_probe(fd);
-	int error = 0;
+	int error = signature_wipe(fd);
 
-	if (!probe)
-		return probe_failed(path);
-	errno = 0;
-	while (!error && !blkid_do_probe(probe))
-		error = blkid_do_wipe(probe, 0);
-	blkid_free_probe(probe);
-	if (error || fsync(fd))
+	if (error)
 		return fail(EXIT_REFUSED, "cannot wipe the signatures on %s: %s", path,
-			    strerror(errno));
+			    strerror(-error));
 	return EXIT_DONE;
 }

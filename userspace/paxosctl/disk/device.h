@@ -9,7 +9,10 @@
 
 /* Opens @path, an unused block device or regular file, exclusively.  An exit status. */
 int device_open(const char *path, int *fd, uint64_t *size);
-/* The same for the module: *@fd is always a block device, a loop device if @path is a file. */
+/*
+ * The same for the module: *@fd is always a block device, a loop device if @path is a file.
+ * Refuses a device that holds a foreign signature.
+ */
 int device_open_block(const char *path, int *fd);
 /* Sets O_DIRECT on @fd if that works. */
 void device_try_direct_io(int fd);
@@ -34,6 +37,8 @@ bool device_label(const char *path, struct device_label *label);
  */
 int device_check_aligned(const char *path, int fd);
 int device_check_unzoned(const char *path, int fd);
+/* Refuses a journal, in use or not, on which a foreign signature has appeared. */
+int device_check_not_reused(const char *path);
 /* Refuses a device that holds anything known, a paxos node included. */
 int device_check_empty(const char *path, int fd, uint64_t size);
 /* The same, for a command whose --force does not override the check. */

@@ -316,7 +316,9 @@ int format_run(const struct args *args)
 	if (code)
 		return code;
 	format.device = args->word[0];
-	if (!settings.idempotent || !adopt_existing(&format))
+	if (settings.idempotent && adopt_existing(&format))
+		code = device_check_not_reused(format.device);
+	else
 		code = format_device(&format);
 	if (!code)
 		print_done(&format);

@@ -5,6 +5,9 @@
  * A single ioctl attaches the file and sets autoclear, so the device cannot outlive its last
  * user, wherever this process is killed.  The loop driver turns a flush into fsync(), and the
  * block layer turns a FUA write into a write and a flush.
+ *
+ * The device uses the page cache.  With direct I/O, the loop driver of many kernels ignores a
+ * freeze of the file system, and writes to it while a snapshot is taken.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -45,6 +48,17 @@ bool loop_backing_file(dev_t device, char path[PATH_MAX])
 	snprintf(attribute, sizeof(attribute), "/sys/dev/block/%u:%u/loop/backing_file",
 		 major(device), minor(device));
 	return read_line(attribute, path, PATH_MAX);
+}
+
+void loop_warn_direct(const char *path, dev_t device)
+{
+	char attribute[64], value[8];
+
+	snprintf(attribute, sizeof(attribute), "/sys/dev/block/%u:%u/loop/dio", major(device),
+		 minor(device));
+	if (read_line(attribute, value, sizeof(value)) && !strcmp(value, "1"))
+		warning("%s uses direct I/O, so it may write to its file system while that is frozen for a backup; run losetup --direct-io=off %s",
+			path, path);
 }
 
 /*
@@ -120,8 +134,6 @@ static int configure(int number, const char *path, int file)
 	char device[LOOP_PATH_MAX];
 	int fd, error;
 
-	if (fcntl(file, F_GETFL) & O_DIRECT)
-		config.info.lo_flags |= LO_FLAGS_DIRECT_IO;
 	snprintf((char *)config.info.lo_file_name, LO_NAME_SIZE, "%s", path);
 	snprintf(device, sizeof(device), "/dev/loop%d", number);
 	fd = open(device, O_RDWR | O_EXCL | O_CLOEXEC);
@@ -142,6 +154,13 @@ static int open_control(void)
 	return open(LOOP_CONTROL, O_RDWR | O_CLOEXEC);
 }
 
+/* Recovery must read the disk: a write that failed stays readable in the page cache. */
+static void drop_cache(int file)
+{
+	fdatasync(file);
+	posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+}
+
 int loop_attach(const char *path, int file, int *fd)
 {
 	int number, control = open_control();
@@ -150,6 +169,7 @@ int loop_attach(const char *path, int file, int *fd)
 		return fail(EXIT_REFUSED,
 			    "cannot open %s: %s; a node on a file (%s) needs root and the loop driver",
 			    LOOP_CONTROL, strerror(errno), path);
+	drop_cache(file);
 	for (unsigned int tries = 1;; tries++) {
 		number = ioctl(control, LOOP_CTL_GET_FREE);
 		*fd = number < 0 ? -errno : configure(number, path, file);

@@ -17,5 +17,7 @@ int loop_attach(const char *path, int file, int *fd);
 unsigned int loop_find(const struct stat *file, char device[LOOP_PATH_MAX]);
 /* The file behind @device; false if that is not an attached loop device. */
 bool loop_backing_file(dev_t device, char path[PATH_MAX]);
+/* Warns if @device, named @path, is a loop device with direct I/O. */
+void loop_warn_direct(const char *path, dev_t device);
 
 #endif

@@ -224,6 +224,14 @@ static int listen_on_both(struct conf *conf, bool explicit)
 	return EXIT_DONE;
 }
 
+/* If disks have changed names, the node id that the disk supplied is the cause of an error. */
+static const char *node_source(const struct conf *conf)
+{
+	if (conf->known != CONF_BY_DISK)
+		return "";
+	return "; the device belongs to that node, so check whether the disks have changed names";
+}
+
 /* This node's own section says where the others reach it, and so where it listens. */
 static int take_own(struct conf *conf, unsigned int at)
 {
@@ -252,9 +260,10 @@ static int take_own(struct conf *conf, unsigned int at)
 	} else if (own.address.family && !address_equal(listen, &own.address) &&
 		   !is_any(listen) && !is_behind_nat(conf, &own.address)) {
 		return conf_fail(conf, EXIT_USAGE, own.line,
-				 "node %u is this node, which listens on %s (line %u): make the two addresses agree%s",
+				 "node %u is this node, which listens on %s (line %u): make the two addresses agree%s%s",
 				 own.node, address_print(listen, text), conf->line[SETTING_LISTEN],
-				 conf->add.node ? "" : " or, behind NAT, add node = ID to [group]");
+				 conf->add.node ? "" : " or, behind NAT, add node = ID to [group]",
+				 node_source(conf));
 	}
 	memmove(&conf->peer[at], &conf->peer[at + 1],
 		(--conf->peers - at) * sizeof(conf->peer[0]));
@@ -283,7 +292,7 @@ int conf_place(struct conf *conf, uint16_t node)
 		code = conf_require_names(conf);
 	else if (!conf->add.listen.family)
 		code = conf_fail(conf, EXIT_USAGE, 0,
-				 "this node (node %u) has no address: add a [peer %u] section, or set listen in [group]",
-				 conf->node, conf->node);
+				 "this node (node %u) has no address: add a [peer %u] section, or set listen in [group]%s",
+				 conf->node, conf->node, node_source(conf));
 	return code ? code : conf_check(conf);
 }

@@ -113,6 +113,7 @@ int group_check_module(struct ipc *ipc, const struct ipc_group_add *add)
 static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
 {
 	char problem[IPC_PROBLEM_MAX];
+	struct device_label disk;
 	int error, code = device_open_block(add->device, &add->device_fd);
 
 	if (code)
@@ -125,6 +126,10 @@ static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_grou
 	snprintf(problem, sizeof(problem), "%s", ipc_error_text(ipc, error));
 	if (error == -EOPNOTSUPP)
 		return group_check_module(ipc, add) ?: fail(EXIT_REFUSED, "%s", problem);
+	if (error == -EADDRNOTAVAIL && device_label(add->device, &disk))
+		return fail(ipc_exit_status(error),
+			    "%s; %s belongs to node %u: if that is not this host's node, check whether the disks have changed names",
+			    problem, add->device, disk.node);
 	return ipc_fail(ipc, error);
 }
 

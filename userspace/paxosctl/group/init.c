@@ -8,6 +8,7 @@
  *
  * Formatting is slow and destructive, so everything else is checked first.
  */
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -76,6 +77,17 @@ static int refuse_used_disk(const struct conf *conf)
 			 conf->device, conf->disk.node);
 }
 
+static void warn_of_other_size(const struct init *init)
+{
+	const struct conf *conf = &init->up.conf;
+	uint64_t size = conf->disk.ring_size;
+
+	if (init->size && init->size / PAXOS_BLOCK_SIZE != size / PAXOS_BLOCK_SIZE)
+		conf_warn(conf, 0,
+			  "ignoring --size: %s already has a journal of %" PRIu64 " bytes; to resize it, see Replace a disk in the operations guide",
+			  conf->device, size);
+}
+
 /* The disk belongs to the file's cluster: decide whether to keep it. */
 static int check_own_disk(struct init *init)
 {
@@ -84,10 +96,17 @@ static int check_own_disk(struct init *init)
 	const struct layout *layout = &init->layout;
 	const char *mismatch = layout_mismatch(layout, disk);
 	bool same_node = disk->node == layout->node;
+	int code;
 
 	/* Once a node is formatted to join, later runs need not repeat --join. */
-	if (!mismatch || (same_node && disk->join))
+	if (!mismatch || (same_node && disk->join)) {
+		warn_of_other_size(init);
 		return EXIT_DONE;
+	}
+	/* Here --force means to replace an unused journal, not another program's data. */
+	code = device_check_not_reused(conf->device);
+	if (code)
+		return code;
 	if (inspect_is_unused(conf->device)) {
 		init->format = settings.force;
 		return init->format ? EXIT_DONE :
@@ -101,6 +120,7 @@ static int check_own_disk(struct init *init)
 	if (layout->join)
 		conf_warn(conf, 0, "ignoring --join: %s already holds initial voter %u",
 			  conf->device, disk->node);
+	warn_of_other_size(init);
 	return EXIT_DONE;
 }
 

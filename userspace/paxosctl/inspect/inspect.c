@@ -13,6 +13,8 @@
 #include <string.h>
 
 #include "../commands.h"
+#include "../disk/signature.h"
+#include "../disk/udev.h"
 #include "inspect.h"
 
 /* A device in use may change under our eyes: damage must be seen so often. */
@@ -20,10 +22,12 @@
 
 enum {
 	OPTION_RECORDS = OPTION_FIRST,
+	OPTION_UDEV,
 };
 
 const struct option inspect_options[] = {
 	{ "records", no_argument, NULL, OPTION_RECORDS },
+	{ "udev", no_argument, NULL, OPTION_UDEV },
 	{ 0 },
 };
 
@@ -61,6 +65,20 @@ static bool sound(const struct inspection *seen)
 	return seen->outcome == OUTCOME_OK && !seen->damages;
 }
 
+/* A start refuses a device that holds a foreign signature, and so does a salvage in place. */
+static void check_not_reused(struct inspection *seen)
+{
+	char found[SIGNATURE_TEXT_MAX];
+	int error = signature_find_foreign(seen->image.fd, found);
+
+	if (error)
+		inspect_outcome(seen, OUTCOME_REFUSED, "cannot check for other data: %s",
+				strerror(-error));
+	else if (found[0])
+		inspect_outcome(seen, OUTCOME_REFUSED,
+				"device holds %s, so something else may use it", found);
+}
+
 int inspect_replay(struct inspection *seen, inspect_record_fn *show)
 {
 	struct image image = seen->image;
@@ -70,9 +88,11 @@ int inspect_replay(struct inspection *seen, inspect_record_fn *show)
 	memset(seen, 0, sizeof(*seen));
 	seen->image = image;
 	code = inspect_super(seen);
-	if (code || !seen->good)
+	if (code)
 		return code;
-	inspect_journal(seen, show);
+	if (seen->good)
+		inspect_journal(seen, show);
+	check_not_reused(seen);
 	return EXIT_DONE;
 }
 
@@ -126,10 +146,17 @@ int inspect_run(const struct args *args)
 
 	if (code)
 		return code;
+	for (unsigned int i = 0; i < args->options; i++) {
+		if (args->option[i].id != OPTION_UDEV)
+			continue;
+		if (args->options > 1 || settings.json)
+			return args_fail(args, "--udev cannot be combined with --records or --json");
+		return udev_identify(args->word[0]);
+	}
 	seen = must(calloc(1, sizeof(*seen)));
 	code = image_open(args->word[0], &seen->image);
 	if (!code) {
-		/* The only option. */
+		/* The only other option is --records. */
 		code = inspect(seen, args->options);
 		image_close(&seen->image);
 	}
