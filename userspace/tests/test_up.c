@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -41,6 +42,7 @@ static struct {
 	uint16_t configured;		/* whose address is not a user's to delete */
 	bool device_busy;
 	unsigned int pauses;		/* of up --stay, between attempts */
+	bool killable;			/* a stray signal would have ended one of them */
 	struct ipc_group_add add;
 	struct ipc_keys keys;
 	bool members_lag;		/* they do not have the other key yet */
@@ -682,10 +684,24 @@ static void test_failing_reload(void)
 	holds(kernel.peers == 2 && kernel.up, 0, "and nothing was touched");
 }
 
+/* Signals that "pkill paxosctl" may send for another command.  Each is fatal by default. */
+static const int stray_signals[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGALRM };
+
+/* Restores the default actions.  Returns true if all were ignored. */
+static bool restore_signals(void)
+{
+	bool ignored = true;
+
+	for (size_t i = 0; i < sizeof(stray_signals) / sizeof(*stray_signals); i++)
+		ignored &= signal(stray_signals[i], SIG_DFL) == SIG_IGN;
+	return ignored;
+}
+
 /* Time passes only here: the disk of test_stay() appears during the second pause. */
 unsigned int sleep(unsigned int seconds)
 {
 	(void)seconds;
+	kernel.killable |= !restore_signals();
 	if (++kernel.pauses == 2)
 		kernel.device_busy = false;
 	return 0;
@@ -722,6 +738,7 @@ static void test_stay(void)
 	holds(!code && kernel.adds == 1 && !kernel.up && strstr(printed, "group kv: node 1 of cluster") &&
 	      was_notified(fd, "READY=1"), code,
 	      "up --stay tells systemd, and ends when the group does");
+	holds(restore_signals(), code, "it ignores the signals for other commands");
 	kernel.up = true;
 	kernel.peers = 0;
 	code = run_with(GROUP PEER(2, "10.0.0.2:1"), "stay");
@@ -732,9 +749,11 @@ static void test_stay(void)
 	code = run_with(LOCAL("/dev/null"), "stay");
 	holds(code == EXIT_REFUSED && !kernel.pauses && !was_notified(fd, "READY=1"), code,
 	      "one that cannot be started is not ready");
+	restore_signals();
 	code = run_with(LOCAL("/dev/paxos-absent"), "stay");
 	holds(!code && kernel.pauses == 2 && was_notified(fd, "READY=1"), code,
 	      "the start is retried while the disk is absent");
+	holds(!kernel.killable, code, "it ignores those signals meanwhile too");
 	unsetenv("NOTIFY_SOCKET");
 	kernel.device_busy = true;
 	kernel.pauses = 0;

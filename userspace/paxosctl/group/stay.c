@@ -69,10 +69,22 @@ static bool on_event(void *context, const struct ipc_event *event)
 	return event->type != PAXOS_HAPPENED_GROUP_GONE || strcmp(event->group, context);
 }
 
+/* "pkill paxosctl" reaches the standby too, and the lock command passes these to its program. */
+static void ignore_signals(void)
+{
+	static const int signals[] = {
+		SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGALRM, SIGPIPE,
+	};
+
+	for (size_t i = 0; i < sizeof(signals) / sizeof(*signals); i++)
+		signal(signals[i], SIG_IGN);
+}
+
 bool stay_await_retry(void)
 {
 	if (!has_systemd())
 		return false;
+	ignore_signals();
 	notify("STATUS=Waiting for the disk, address, key file or module; see the log");
 	/* The module may be loaded again meanwhile, with another netlink family id. */
 	ipc_close();
@@ -130,10 +142,7 @@ int stay(struct ipc *ipc, struct conf *conf)
 	struct ipc_status status;
 	int error, code;
 
-	signal(SIGTERM, SIG_IGN);
-	signal(SIGINT, SIG_IGN);
-	signal(SIGHUP, SIG_IGN);
-	signal(SIGPIPE, SIG_IGN);
+	ignore_signals();
 	error = ipc_events_join(ipc);
 	if (error)
 		return ipc_fail(ipc, error);
