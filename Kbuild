@@ -17,7 +17,8 @@ $(error paxos.ko requires a 64-bit kernel)
 endif
 
 paxos-y := $(addprefix kmod/, \
-	main.o api.o buf.o extack.o group.o groups.o learners.o pins.o request.o trace.o)
+	main.o api.o buf.o container.o extack.o group.o groups.o learners.o pins.o request.o \
+	trace.o)
 paxos-y += $(addprefix kmod/engine/, \
 	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o resume.o \
 	retain.o serve.o start.o step.o thread.o watchdog.o)
@@ -28,8 +29,8 @@ paxos-y += $(addprefix kmod/net/, \
 paxos-y += $(addprefix kmod/disk/, \
 	ahead.o archive.o device.o journal.o log.o marks.o recovery.o replay.o super.o)
 paxos-y += $(addprefix kmod/netlink/, \
-	args.o channel.o command.o events.o family.o group.o key.o learn.o propose.o requester.o \
-	rights.o stats.o status.o)
+	announce.o args.o budget.o channel.o command.o events.o family.o group.o key.o learn.o \
+	propose.o requester.o rights.o stats.o status.o)
 paxos-y += $(addprefix kmod/core/, \
 	channel_access.o reason.o replica.o restore.o view.o)
 paxos-y += $(addprefix kmod/core/format/, \

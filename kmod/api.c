@@ -331,7 +331,8 @@ static struct call *proposal_new(struct paxos_group *group, const struct paxos_p
 
 	if (!call)
 		return NULL;
-	call->request.value = paxos_buf_alloc(proposal->length, gfp);
+	/* The log keeps the value, so it is not charged to the caller. */
+	call->request.value = paxos_buf_alloc(proposal->length, gfp & ~__GFP_ACCOUNT);
 	if (!call->request.value) {
 		kfree(call);
 		return NULL;

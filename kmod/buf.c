@@ -11,12 +11,14 @@
  * charged to a memory cgroup are not cached, and none are with KASAN, which must be able to detect
  * a use after free.
  */
+#include <linux/log2.h>
 #include <linux/mm.h>
 #include <linux/percpu.h>
 #include <linux/slab.h>
 #include <linux/spinlock.h>
 
 #include "buf.h"
+#include "container.h"
 #include "core/port.h"
 
 #define SPARE_ORDERS	5u	/* 1 to 16 pages; no message is larger */
@@ -98,10 +100,13 @@ out:
 	return buf;
 }
 
-/* Writeback may depend on the group, so this never waits for I/O. */
+/*
+ * Allocate a buffer that belongs to the group, and is charged to its container if it has one.
+ * Writeback may depend on the group, so this never waits for I/O.
+ */
 struct paxos_buf *paxos_buf_new(u32 length)
 {
-	return paxos_buf_alloc(length, GFP_NOIO | __GFP_NOWARN);
+	return paxos_buf_alloc(length, GFP_NOIO | __GFP_NOWARN | paxos_container_current_gfp());
 }
 
 u8 *paxos_buf_data(struct paxos_buf *buf)
@@ -109,9 +114,22 @@ u8 *paxos_buf_data(struct paxos_buf *buf)
 	return buf->data;
 }
 
+static bool has_separate_data(const struct paxos_buf *buf)
+{
+	return buf->data != (const u8 *)(buf + 1);
+}
+
+/* The memory that @buf occupies, with the allocator's rounding. */
+static u32 footprint(const struct paxos_buf *buf)
+{
+	if (has_separate_data(buf))
+		return sizeof(*buf) + roundup_pow_of_two((u32)buf->length);
+	return roundup_pow_of_two(sizeof(*buf) + buf->length);
+}
+
 static void free_buf(struct paxos_buf *buf)
 {
-	if (buf->data != (u8 *)(buf + 1))
+	if (has_separate_data(buf))
 		kvfree(buf->data);
 	kfree(buf);
 }
@@ -144,6 +162,7 @@ void *paxos_pool_take(struct paxos_pool *pool, u32 size, u32 expected, struct pa
 		pool->used = 0;
 		if (!pool->buf)
 			return NULL;
+		pool->footprint += footprint(pool->buf);
 	}
 	refcount_inc(&pool->buf->refs);
 	*buf = pool->buf;
@@ -151,10 +170,14 @@ void *paxos_pool_take(struct paxos_pool *pool, u32 size, u32 expected, struct pa
 	return pool->buf->data + pool->used - size;
 }
 
-/* Release the pool.  Each allocation stays valid until its own reference is dropped. */
+/*
+ * Release the pool's current buffer, so that later allocations do not share it.  Each allocation
+ * stays valid until its own reference is dropped.
+ */
 void paxos_pool_end(struct paxos_pool *pool)
 {
 	paxos_buf_put(pool->buf);
+	pool->buf = NULL;
 }
 
 /* Enable the cache until the matching paxos_spares_end().  Each group is one user. */

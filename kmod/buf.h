@@ -25,6 +25,7 @@ struct paxos_pool {
 	gfp_t gfp;
 	struct paxos_buf *buf;		/* current buffer, with a reference; NULL: none yet */
 	u32 used;			/* bytes of @buf that are allocated */
+	u32 footprint;			/* bytes that all its buffers took from the allocator */
 };
 
 void *paxos_pool_take(struct paxos_pool *pool, u32 size, u32 expected, struct paxos_buf **buf);

@@ -47,19 +47,19 @@ static void wake_engine(void *data)
 }
 
 /*
- * Allocate the group's large parts.  free_parts() frees them, also after a failure.  vzalloc()
+ * Allocate the group's large parts.  free_parts() frees them, also after a failure.  vmalloc
  * rounds up to pages, whereas kvzalloc() would round up to a power of two.
  */
-static int alloc_parts(struct paxos_group *group)
+static int alloc_parts(struct paxos_group *group, gfp_t gfp)
 {
-	group->replica = vzalloc(paxos_replica_size());
-	group->batch = vzalloc(sizeof(*group->batch));
-	group->fx = vzalloc(sizeof(*group->fx));
-	group->incoming = kzalloc(sizeof(*group->incoming), GFP_KERNEL);
-	group->keys = vzalloc(sizeof(*group->keys));
+	group->replica = __vmalloc(paxos_replica_size(), gfp | __GFP_ZERO);
+	group->batch = __vmalloc(sizeof(*group->batch), gfp | __GFP_ZERO);
+	group->fx = __vmalloc(sizeof(*group->fx), gfp | __GFP_ZERO);
+	group->incoming = kzalloc(sizeof(*group->incoming), gfp);
+	group->keys = __vmalloc(sizeof(*group->keys), gfp | __GFP_ZERO);
 	if (!group->replica || !group->batch || !group->fx || !group->incoming || !group->keys)
 		return -ENOMEM;
-	group->fx->arena = vmalloc(PAXOS_ARENA_SIZE);
+	group->fx->arena = __vmalloc(PAXOS_ARENA_SIZE, gfp);
 	group->fx->batch = group->batch;
 	if (!group->fx->arena)
 		return -ENOMEM;
@@ -84,6 +84,7 @@ static void free_parts(struct paxos_group *group)
 	if (group->replica && group->nonce)
 		paxos_replica_exit(group->replica);
 	kvfree(group->replica);
+	paxos_container_exit(&group->container);
 }
 
 static void start_work(struct work_struct *work);
@@ -91,7 +92,8 @@ static void end_work(struct work_struct *work);
 
 static struct paxos_group *alloc_group(struct net *net, const struct paxos_group_request *request)
 {
-	struct paxos_group *group = vzalloc(sizeof(*group));
+	gfp_t gfp = request->confined ? GFP_KERNEL_ACCOUNT : GFP_KERNEL;
+	struct paxos_group *group = __vmalloc(sizeof(*group), gfp | __GFP_ZERO);
 
 	if (!group)
 		return NULL;
@@ -115,14 +117,16 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	rcuwait_init(&group->wait);
 	INIT_WORK(&group->start_work, start_work);
 	INIT_WORK(&group->end_work, end_work);
+	paxos_container_init(&group->container, request->confined);
 	paxos_queue_init(&group->queue);
+	paxos_announcer_init(&group->announcer);
 	paxos_server_init(&group->server);
 	paxos_channels_init(&group->channels);
 	paxos_learners_init(&group->learners);
 	paxos_pins_init(&group->pins);
 	paxos_stats_init(&group->stats);
 	paxos_handover_init(&group->leadership, request->priority, request->never_lead);
-	if (alloc_parts(group)) {
+	if (alloc_parts(group, gfp)) {
 		free_parts(group);
 		vfree(group);
 		return NULL;
@@ -230,6 +234,32 @@ static void add_initial_keys(struct paxos_group *group)
 	group->published.keys = group->keys->view;
 }
 
+static int create_thread(struct paxos_group *group)
+{
+	struct task_struct *thread;
+
+	thread = kthread_create(paxos_engine_thread, group, "paxos/%s", group->name);
+	if (IS_ERR(thread))
+		return PTR_ERR(thread);
+	group->thread = thread;
+	return 0;
+}
+
+/* The thread of a container's group is created early, because only the caller can confine it. */
+static int create_confined_thread(struct paxos_group *group, struct netlink_ext_ack *extack)
+{
+	int err = create_thread(group);
+
+	if (err)
+		return err;
+	err = paxos_container_adopt(group->thread);
+	if (!err)
+		return 0;
+	NL_SET_ERR_MSG(extack, "cannot move the group's thread into the caller's cgroup");
+	kthread_stop(group->thread);
+	return err;
+}
+
 /* The steps of "group add" that wait for the disk, or that depend on the superblock. */
 static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 			  struct netlink_ext_ack *extack)
@@ -242,19 +272,22 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 		return err;
 	add_initial_keys(group);
 	paxos_claims_load(group);
+	paxos_container_enter(&group->container);
 	group->log = paxos_log_new(group->journal);
+	paxos_container_leave();
 	if (!group->log)
 		return -ENOMEM;
-	group->thread = kthread_create(paxos_engine_thread, group, "paxos/%s", group->name);
-	if (!IS_ERR(group->thread))
-		return 0;
-	paxos_log_free(group->log);
-	return PTR_ERR(group->thread);
+	err = group->thread ? 0 : create_thread(group);
+	if (err)
+		paxos_log_free(group->log);
+	return err;
 }
 
 /* Undo what paxos_group_create() did: the device and the name are free on return. */
 static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 {
+	if (group->thread)
+		kthread_stop(group->thread);
 	paxos_socket_close(&group->transmit.socket);
 	paxos_resume_unwatch(group);
 	paxos_journal_close(group->journal);
@@ -347,12 +380,17 @@ int paxos_group_create(struct net *net, struct paxos_group_request *request,
 				request->listen_attr, extack);
 	if (err)
 		goto close_journal;
+	err = request->confined ? create_confined_thread(group, extack) : 0;
+	if (err)
+		goto close_socket;
 	paxos_resume_watch(group);
 	group->request = request;
 	get_net(net);
 	queue_work(paxos_groups_workqueue, &group->start_work);
 	return 0;
 
+close_socket:
+	paxos_socket_close(&group->transmit.socket);
 close_journal:
 	paxos_journal_close(group->journal);
 unlist:
@@ -382,6 +420,7 @@ static void end_work(struct work_struct *work)
 	/* With the thread stopped, no new background work is queued. */
 	paxos_server_stop(&group->server);
 	paxos_diskwork_stop(&group->diskwork);
+	paxos_announcer_stop(&group->announcer);
 
 	mutex_lock(&group->lock);
 	group->phase = PAXOS_PHASE_STOPPED;

@@ -6,9 +6,11 @@
 #ifndef _PAXOS_GROUP_H
 #define _PAXOS_GROUP_H
 
+#include <linux/hashtable.h>
 #include <linux/kref.h>
 #include <linux/list.h>
 #include <linux/mutex.h>
+#include <linux/rbtree.h>
 #include <linux/rcuwait.h>
 #include <linux/rwsem.h>
 #include <linux/socket.h>
@@ -17,6 +19,7 @@
 #include <linux/wait.h>
 #include <linux/workqueue.h>
 
+#include "container.h"
 #include "core/format/datagram.h"
 #include "core/replica.h"
 #include "core/transport/fragment.h"
@@ -33,6 +36,8 @@
 #include "net/seal.h"
 #include "net/strays.h"
 #include "net/transmit.h"
+#include "netlink/announce.h"
+#include "netlink/budget.h"
 #include "netlink/channel.h"
 #include "pins.h"
 #include "request.h"
@@ -86,9 +91,11 @@ struct paxos_group {
 	struct paxos_journal *journal;	/* freed by @end_work; see @readers */
 	struct paxos_log *log;		/* freed by @end_work; see @readers */
 	struct task_struct *thread;
+	struct paxos_container container;
 
-	/* Protected by paxos_net.lock.  @list and @ready are also read without it. */
+	/* Protected by paxos_net.lock.  @list, @by_name and @ready are also read without it. */
 	struct list_head list;
+	struct hlist_node by_name;
 	long number;			/* increases along the list; the cursor of dumps */
 	bool ready;			/* the group can be found by name; never cleared */
 	bool known;			/* @cluster and @node are valid and were checked */
@@ -105,6 +112,7 @@ struct paxos_group {
 	u8 progress;			/* progress of the replay, in percent */
 
 	struct paxos_queue queue;
+	struct paxos_budgets budgets;
 	struct paxos_published published;
 	struct paxos_server server;
 	struct paxos_diskwork diskwork;
@@ -137,6 +145,7 @@ struct paxos_group {
 	struct paxos_keys *keys;
 	struct paxos_incoming *incoming;
 	struct paxos_events events;
+	struct paxos_announcer announcer;
 	struct paxos_leadership leadership;
 	u64 nonce;			/* this node's session; 0 until the replica is set up */
 	u64 now_us;			/* the time at which the current run began */
@@ -182,6 +191,7 @@ struct paxos_group_request {
 	u64 retain;			/* slots to keep; 0: retain is disabled */
 	u8 priority;
 	bool never_lead;
+	bool confined;			/* the caller has no CAP_NET_ADMIN on the host */
 	bool insecure;			/* datagrams are neither encrypted nor authenticated */
 	const u8 *key, *next_key;	/* PAXOS_KEY_SIZE bytes each; NULL: none */
 	const struct nlattr *name_attr, *device_attr, *listen_attr, *role_attr, *node_attr;
@@ -189,17 +199,18 @@ struct paxos_group_request {
 
 /* The module's state in one network namespace. */
 struct paxos_net {
-	struct mutex lock;		/* protects @groups, @count and @last_number */
+	struct mutex lock;		/* protects the next four fields */
 	struct list_head groups;	/* read under RCU too */
+	DECLARE_HASHTABLE(by_name, 6);	/* the same groups; read under RCU too */
 	unsigned int count;
 	long last_number;		/* the last paxos_group.number that was assigned */
 	struct mutex sockets_lock;	/* protects @sockets; see netlink/requester.c */
-	struct list_head sockets;
+	struct rb_root sockets;
 };
 
 /* Starts and ends groups.  It is freezable, so the host does not sleep during either. */
 extern struct workqueue_struct *paxos_groups_workqueue;
-/* Runs kernel learners, which may block for any reason. */
+/* Runs kernel learners, which may block for any reason, and expensive announcements. */
 extern struct workqueue_struct *paxos_workqueue;
 /* Runs the learners of groups that back storage, which must not wait for memory. */
 extern struct workqueue_struct *paxos_storage_workqueue;

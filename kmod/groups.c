@@ -7,6 +7,7 @@
  * with the last one.  group.c creates and stops groups.
  */
 #include <linux/ctype.h>
+#include <linux/jhash.h>
 #include <linux/slab.h>
 #include <net/net_namespace.h>
 #include <net/netns/generic.h>
@@ -40,14 +41,20 @@ void paxos_group_drop(struct paxos_group *group)
 	kref_put(&group->refs, free_group);
 }
 
+static u32 name_hash(const char *name)
+{
+	return jhash(name, strlen(name), 0);
+}
+
 /* Return group @name of @net with a new reference, or NULL.  Any context. */
 struct paxos_group *paxos_group_find(struct net *net, const char *name)
 {
 	struct paxos_net *pn = paxos_net(net);
+	u32 hash = name_hash(name);
 	struct paxos_group *group;
 
 	rcu_read_lock();
-	list_for_each_entry_rcu(group, &pn->groups, list)
+	hash_for_each_possible_rcu(pn->by_name, group, by_name, hash)
 		if (READ_ONCE(group->ready) && !strcmp(group->name, name) &&
 		    kref_get_unless_zero(&group->refs))
 			goto found;
@@ -75,6 +82,7 @@ void paxos_group_unlist(struct paxos_net *pn, struct paxos_group *group)
 {
 	lockdep_assert_held(&pn->lock);
 	list_del_rcu(&group->list);
+	hash_del_rcu(&group->by_name);
 	pn->count--;
 }
 
@@ -103,6 +111,7 @@ int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 	}
 	group->number = ++pn->last_number;
 	list_add_tail_rcu(&group->list, &pn->groups);
+	hash_add_rcu(pn->by_name, &group->by_name, name_hash(group->name));
 	pn->count++;
 unlock:
 	mutex_unlock(&pn->lock);

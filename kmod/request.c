@@ -4,9 +4,9 @@
  *
  * A request is queued from any context, under an IRQ-safe spinlock.  From then on the engine lock
  * protects it.  It is "waiting" until it is passed to the core, "given" until the core reports its
- * outcome, and then "done".  All requests other than proposals, including barriers, are "commands".
- * They have their own list, so that they do not wait behind proposals that the core has no space
- * for.
+ * outcome, and then "done".  Proposals and barriers each wait in a line, in which the origins take
+ * turns.  All other requests are "commands".  They have their own list, so that they do not wait
+ * behind requests that the core has no space for.
  *
  * The caller owns the request's memory again when its done() callback is called.  That happens
  * exactly once and with no lock held, from the engine thread, the watchdog or the group's teardown.
@@ -15,7 +15,8 @@
  * deadline had passed.
  *
  * Most requests complete long before their deadline.  Requests therefore enter the deadline tree
- * only when the earliest deadline outside the tree has passed.
+ * only when the earliest deadline outside the tree has passed.  That visits each request in a line
+ * at most once, and abandoning a request visits no other, so long lines slow down neither.
  */
 #include <linux/ktime.h>
 
@@ -23,11 +24,21 @@
 #include "core/port.h"
 #include "request.h"
 
+static void line_init(struct paxos_line *line)
+{
+	u32 origin;
+
+	for (origin = 0; origin < PAXOS_ORIGINS; origin++)
+		INIT_LIST_HEAD(&line->from[origin]);
+}
+
 void paxos_queue_init(struct paxos_queue *queue)
 {
 	spin_lock_init(&queue->lock);
 	INIT_LIST_HEAD(&queue->incoming);
-	INIT_LIST_HEAD(&queue->waiting);
+	INIT_LIST_HEAD(&queue->abandoned);
+	line_init(&queue->proposals);
+	line_init(&queue->barriers);
 	INIT_LIST_HEAD(&queue->commands);
 	INIT_LIST_HEAD(&queue->done);
 	hash_init(queue->given);
@@ -60,14 +71,15 @@ int paxos_queue_add(struct paxos_queue *queue, struct list_head *requests)
 	return err;
 }
 
-/* Make @request time out now.  It must not be freed during this call.  Any context. */
+/* Make the queued @request time out now.  It must not be freed during this call.  Any context. */
 void paxos_queue_abandon(struct paxos_queue *queue, struct paxos_request *request)
 {
 	unsigned long flags;
 
 	spin_lock_irqsave(&queue->lock, flags);
 	request->abandoned = true;
-	queue->abandoned = true;
+	if (!queue->closed && !atomic_xchg(&request->settled, 1))
+		list_add_tail(&request->abandon, &queue->abandoned);
 	spin_unlock_irqrestore(&queue->lock, flags);
 }
 
@@ -77,23 +89,33 @@ static bool deadline_before(struct rb_node *a, const struct rb_node *b)
 	       rb_entry(b, struct paxos_request, by_deadline)->deadline_us;
 }
 
-/*
- * Insert @request into the deadline tree, unless it is there already or its deadline was cleared.
- * An abandoned request is inserted, or moved, with a deadline of 0, and so becomes due immediately.
- */
-static void sort_deadline(struct paxos_queue *queue, struct paxos_request *request)
+static void sort_deadline(struct paxos_queue *queue, struct paxos_request *request, u64 deadline_us)
 {
-	bool abandoned = READ_ONCE(request->abandoned);
-
-	if (!request->unsorted) {
-		if (!abandoned || RB_EMPTY_NODE(&request->by_deadline) || !request->deadline_us)
-			return;
-		rb_erase_cached(&request->by_deadline, &queue->deadlines);
-	}
-	if (abandoned)
-		request->deadline_us = 0;
-	request->unsorted = false;
+	paxos_queue_clear_deadline(queue, request);
+	request->deadline_us = deadline_us;
+	request->deadline = PAXOS_DEADLINE_SORTED;
 	rb_add_cached(&request->by_deadline, &queue->deadlines, deadline_before);
+}
+
+static void sort_if_unsorted(struct paxos_queue *queue, struct paxos_request *request)
+{
+	if (request->deadline == PAXOS_DEADLINE_UNSORTED)
+		sort_deadline(queue, request, request->deadline_us);
+}
+
+/* Only the newest requests of a line can be unsorted. */
+static void sort_line(struct paxos_queue *queue, struct paxos_line *line)
+{
+	struct paxos_request *request;
+	u32 origin;
+
+	for (origin = 0; origin < PAXOS_ORIGINS; origin++) {
+		list_for_each_entry_reverse(request, &line->from[origin], list) {
+			if (request->cookie <= queue->sorted_cookie)
+				break;
+			sort_if_unsorted(queue, request);
+		}
+	}
 }
 
 static void sort_deadlines(struct paxos_queue *queue)
@@ -101,75 +123,109 @@ static void sort_deadlines(struct paxos_queue *queue)
 	struct paxos_request *request;
 	unsigned int i;
 
-	list_for_each_entry(request, &queue->waiting, list)
-		sort_deadline(queue, request);
+	sort_line(queue, &queue->proposals);
+	sort_line(queue, &queue->barriers);
 	list_for_each_entry(request, &queue->commands, list)
-		sort_deadline(queue, request);
+		sort_if_unsorted(queue, request);
 	hash_for_each(queue->given, i, request, hash)
-		sort_deadline(queue, request);
+		sort_if_unsorted(queue, request);
+	queue->sorted_cookie = queue->cookie;
 	queue->unsorted_us = U64_MAX;
 }
 
-/* Return the list on which @request waits for the core. */
-static struct list_head *waiting_list(struct paxos_queue *queue,
-				      const struct paxos_request *request)
+/* Return the line in which @request waits for the core, or NULL for a command. */
+static struct paxos_line *line_of(struct paxos_queue *queue, const struct paxos_request *request)
 {
-	return request->kind == PAXOS_KIND_PROPOSE ? &queue->waiting : &queue->commands;
+	if (request->kind == PAXOS_KIND_PROPOSE)
+		return &queue->proposals;
+	return request->kind == PAXOS_KIND_BARRIER ? &queue->barriers : NULL;
+}
+
+/* Count @request as waiting, and return the list that the caller must add it to. */
+static struct list_head *begin_waiting(struct paxos_queue *queue,
+				       const struct paxos_request *request)
+{
+	struct paxos_line *line = line_of(queue, request);
+
+	if (!line)
+		return &queue->commands;
+	line->count++;
+	return &line->from[request->origin];
+}
+
+static inline void end_waiting(struct paxos_queue *queue, struct paxos_request *request)
+{
+	struct paxos_line *line = line_of(queue, request);
+
+	list_del(&request->list);
+	if (line)
+		line->count--;
+}
+
+static inline void end_given(struct paxos_queue *queue, struct paxos_request *request)
+{
+	hash_del(&request->hash);
+	if (request->kind == PAXOS_KIND_BARRIER)
+		queue->barriers_given--;
 }
 
 static noinline void take_incoming(struct paxos_queue *queue)
 {
+	struct list_head *list, *usual = NULL;
 	struct paxos_request *request, *next;
+	LIST_HEAD(abandoned);
 	LIST_HEAD(incoming);
-	bool abandoned;
 
 	spin_lock_irq(&queue->lock);
 	list_splice_init(&queue->incoming, &incoming);
-	abandoned = queue->abandoned;
-	queue->abandoned = false;
+	list_splice_init(&queue->abandoned, &abandoned);
 	spin_unlock_irq(&queue->lock);
 
 	list_for_each_entry_safe(request, next, &incoming, list) {
-		INIT_HLIST_NODE(&request->hash);
 		request->cookie = ++queue->cookie;
-		request->epoch = 0;
-		RB_CLEAR_NODE(&request->by_deadline);
-		request->unsorted = true;
+		request->deadline = PAXOS_DEADLINE_UNSORTED;
 		queue->unsorted_us = min(queue->unsorted_us, request->deadline_us);
-		if (waiting_list(queue, request) == &queue->commands)
-			list_move_tail(&request->list, &queue->commands);
+		list = begin_waiting(queue, request);
+		usual = usual ?: list;
+		if (list != usual)
+			list_move_tail(&request->list, list);
 	}
-	list_splice_tail(&incoming, &queue->waiting);
-	if (abandoned)
-		sort_deadlines(queue);
+	/* Most requests go to the same list as the first, and are moved together. */
+	if (usual)
+		list_splice_tail(&incoming, usual);
+	list_for_each_entry_safe(request, next, &abandoned, abandon) {
+		list_del_init(&request->abandon);
+		if (request->deadline != PAXOS_DEADLINE_NONE)
+			sort_deadline(queue, request, 0);
+	}
 }
 
 /* Move new requests to the engine's lists, and make abandoned requests due. */
 void paxos_queue_take(struct paxos_queue *queue)
 {
-	/* The unlocked check is safe, because a caller that races with it wakes the engine. */
-	if (!list_empty_careful(&queue->incoming) || READ_ONCE(queue->abandoned))
+	/* The unlocked checks are safe, because a caller that races with them wakes the engine. */
+	if (!list_empty(&queue->incoming) || !list_empty(&queue->abandoned))
 		take_incoming(queue);
-}
-
-/* Return the next proposal for the core, or NULL. */
-struct paxos_request *paxos_queue_waiting(struct paxos_queue *queue)
-{
-	return list_first_entry_or_null(&queue->waiting, struct paxos_request, list);
 }
 
 /* Mark @request as given.  Call this before the step, because the core may complete it there. */
 void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
 {
-	list_del_init(&request->list);
+	end_waiting(queue, request);
 	hash_add(queue->given, &request->hash, request->cookie);
+	if (request->kind == PAXOS_KIND_BARRIER)
+		queue->barriers_given++;
 }
 
-/* The core had no space for @request.  Put it back at the head of its list. */
+/* The core had no space for @request.  It keeps its place and its turn. */
 void paxos_queue_refused(struct paxos_queue *queue, struct paxos_request *request)
 {
-	hash_del(&request->hash);
-	list_add(&request->list, waiting_list(queue, request));
+	struct paxos_line *line = line_of(queue, request);
+
+	end_given(queue, request);
+	list_add(&request->list, begin_waiting(queue, request));
+	if (line)
+		line->turn = request->origin + 1;
 }
 
 /* Return the given request with @cookie, or NULL. */
@@ -196,11 +252,9 @@ struct paxos_request *paxos_queue_due(struct paxos_queue *queue, u64 now_us)
 /* Clear the deadline of @request.  After a cancellation, the core may report the outcome later. */
 void paxos_queue_clear_deadline(struct paxos_queue *queue, struct paxos_request *request)
 {
-	request->unsorted = false;
-	if (RB_EMPTY_NODE(&request->by_deadline))
-		return;
-	rb_erase_cached(&request->by_deadline, &queue->deadlines);
-	RB_CLEAR_NODE(&request->by_deadline);
+	if (request->deadline == PAXOS_DEADLINE_SORTED)
+		rb_erase_cached(&request->by_deadline, &queue->deadlines);
+	request->deadline = PAXOS_DEADLINE_NONE;
 }
 
 /* Return the earliest time at which a request may be due, or U64_MAX if there is no deadline. */
@@ -219,10 +273,15 @@ void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request
 {
 	request->error = error;
 	paxos_queue_clear_deadline(queue, request);
+	if (unlikely(atomic_xchg(&request->settled, 1))) {
+		spin_lock_irq(&queue->lock);
+		list_del(&request->abandon);
+		spin_unlock_irq(&queue->lock);
+	}
 	if (paxos_request_given(request))
-		hash_del(&request->hash);
+		end_given(queue, request);
 	else
-		list_del(&request->list);
+		end_waiting(queue, request);
 	list_add_tail(&request->list, &queue->done);
 	atomic_dec(&queue->pending);
 }
@@ -240,7 +299,7 @@ void paxos_queue_close(struct paxos_queue *queue)
 	paxos_queue_take(queue);
 	list_for_each_entry_safe(request, other, &queue->commands, list)
 		paxos_queue_finish(queue, request, -ESHUTDOWN);
-	while ((request = paxos_queue_waiting(queue)))
+	while ((request = paxos_line_next(&queue->barriers) ?: paxos_line_next(&queue->proposals)))
 		paxos_queue_finish(queue, request, -ESHUTDOWN);
 	hash_for_each_safe(queue->given, i, next, request, hash)
 		paxos_queue_finish(queue, request, -ESHUTDOWN);

@@ -32,6 +32,21 @@ enum paxos_kind {
 	PAXOS_KIND_FINALIZE,
 };
 
+/* Who made a request.  No origin has to wait for the backlog of another. */
+enum paxos_origin {
+	PAXOS_ORIGIN_KERNEL,
+	PAXOS_ORIGIN_ADMIN,		/* a process with CAP_NET_ADMIN */
+	PAXOS_ORIGIN_USER,		/* any other member of the group's gid */
+	PAXOS_ORIGINS
+};
+
+/* Where the queue keeps a request's deadline. */
+enum paxos_deadline {
+	PAXOS_DEADLINE_NONE,
+	PAXOS_DEADLINE_UNSORTED,	/* it applies, but is not in the tree yet */
+	PAXOS_DEADLINE_SORTED,		/* in paxos_queue.deadlines */
+};
+
 /* A caller whose requests are completed in batches. */
 struct paxos_owner {
 	/* @requests is linked by paxos_request.list.  Process context, no lock held. */
@@ -39,17 +54,20 @@ struct paxos_owner {
 };
 
 /*
- * A request, embedded in the caller's own structure.  The caller sets @kind, the fields for that
- * kind, @timeout_ms, and either @owner or @done.  It owns the memory again when that callback is
- * called.
+ * A request, embedded in the caller's own structure.  The caller zeroes it, and sets @kind, the
+ * fields for that kind, @origin, @timeout_ms, and either @owner or @done.  It owns the memory again
+ * when that callback is called.
  */
 struct paxos_request {
-	/* In the queue's incoming, waiting, commands or done list. */
+	/* In the queue's incoming, commands or done list, or in one of its lines. */
 	struct list_head list;
 	/* Hashed while the core or engine/claims.c has the request. */
 	struct hlist_node hash;
 	struct rb_node by_deadline;
+	struct list_head abandon;	/* in paxos_queue.abandoned */
 	enum paxos_kind kind;
+	/* Set by the first to finish or abandon the request; only that abandon uses @abandon. */
+	atomic_t settled;
 	struct paxos_buf *value;	/* this reference is dropped before the callback */
 	union {
 		struct {
@@ -71,10 +89,12 @@ struct paxos_request {
 	u64 cookie;			/* id for the core; unique in the group, and never 0 */
 	/* The result of paxos_clients_stamp() if the proposal had to wait here; else 0. */
 	u64 epoch;
-	u32 timeout_ms;			/* counted from @queued_us */
 	u64 queued_us;			/* time of paxos_queue_add() */
 	u64 deadline_us;
-	bool unsorted;			/* @deadline_us applies, but is not in the tree yet */
+	u32 timeout_ms;			/* counted from @queued_us */
+	u8 deadline;			/* enum paxos_deadline */
+	u8 origin;			/* enum paxos_origin */
+	bool charged;			/* @value is charged to the caller's memory cgroup */
 	bool abandoned;			/* the caller has stopped waiting */
 	int error;			/* result: 0 or -errno */
 	u8 why;				/* result: enum paxos_why */
@@ -83,20 +103,29 @@ struct paxos_request {
 	void (*done)(struct paxos_request *request);	/* process context, no lock held */
 };
 
+/* Requests of one kind that wait for the core, oldest first.  Their origins take turns. */
+struct paxos_line {
+	struct list_head from[PAXOS_ORIGINS];
+	u32 count;
+	u32 turn;			/* the last origin served; the one below it is next */
+};
+
 struct paxos_queue {
 	spinlock_t lock;		/* IRQ-safe; protects the next three fields */
 	struct list_head incoming;
-	bool abandoned;			/* a request was abandoned since paxos_queue_take() */
+	struct list_head abandoned;	/* requests abandoned since paxos_queue_take() */
 	bool closed;			/* the group is being deleted: refuse new requests */
 	atomic_t callers;		/* unanswered requests of kernel callers */
 	atomic_t pending;		/* unanswered requests of all callers */
 
 	/* Protected by the engine lock. */
-	struct list_head waiting;	/* proposals not yet given to the core */
+	struct paxos_line proposals, barriers;
 	struct list_head commands;	/* other requests not yet given to the core */
+	u32 barriers_given;
 	DECLARE_HASHTABLE(given, PAXOS_QUEUE_BITS);	/* given requests, by cookie */
 	struct rb_root_cached deadlines;
 	u64 unsorted_us;		/* lower bound of the deadlines outside the tree */
+	u64 sorted_cookie;		/* no request up to this one has such a deadline */
 	u64 cookie;			/* cookie of the newest request */
 
 	/* Filled under the engine lock.  The same thread completes these after unlocking. */
@@ -111,7 +140,6 @@ void paxos_queue_abandon(struct paxos_queue *queue, struct paxos_request *reques
 
 /* For the engine.  All but paxos_requests_complete() need the engine lock. */
 void paxos_queue_take(struct paxos_queue *queue);
-struct paxos_request *paxos_queue_waiting(struct paxos_queue *queue);
 void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request);
 void paxos_queue_refused(struct paxos_queue *queue, struct paxos_request *request);
 struct paxos_request *paxos_queue_find(struct paxos_queue *queue, u64 cookie);
@@ -121,6 +149,20 @@ u64 paxos_queue_next_us(struct paxos_queue *queue);
 void paxos_queue_finish(struct paxos_queue *queue, struct paxos_request *request, int error);
 void paxos_queue_close(struct paxos_queue *queue);
 void paxos_requests_complete(struct list_head *done);
+
+/* Return the oldest request of the origin whose turn it is, or NULL if @line is empty. */
+static inline struct paxos_request *paxos_line_next(struct paxos_line *line)
+{
+	struct list_head *from;
+
+	if (!line->count)
+		return NULL;
+	do {
+		line->turn = line->turn ?: PAXOS_ORIGINS;
+		from = &line->from[--line->turn];
+	} while (list_empty(from));
+	return list_first_entry(from, struct paxos_request, list);
+}
 
 /* Does the core, or engine/claims.c, have this request? */
 static inline bool paxos_request_given(const struct paxos_request *request)

@@ -1991,8 +1991,9 @@ operations:
         proposal gets exactly one RESULT, in a later PROPOSE message with the
         request's sequence number: GROUP, RESULT (repeated). Results that do
         not fit in the receive buffer are kept, and PAXOS_CMD_RESULTS resends
-        them. ENOBUFS: the socket would exceed PAXOS_INFLIGHT_MAX. EMSGSIZE: a
-        value is longer than PAXOS_VALUE_MAX. EINVAL: a value is empty.
+        them. ENOBUFS: the socket would exceed PAXOS_INFLIGHT_MAX, or the
+        group's queue is full. EMSGSIZE: a value is longer than
+        PAXOS_VALUE_MAX. EINVAL: a value is empty.
       attribute-set: paxos
       do:
         request:

@@ -75,7 +75,7 @@ static struct cached_slot *cache_element(struct paxos_log *log, u64 slot)
  */
 struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 {
-	struct paxos_log *log = vzalloc(sizeof(*log));
+	struct paxos_log *log = __vmalloc(sizeof(*log), GFP_KERNEL_ACCOUNT | __GFP_ZERO);
 
 	BUILD_BUG_ON(RING_SLOTS & (RING_SLOTS - 1));
 	BUILD_BUG_ON(PAXOS_LOG_MEMORY + 2 * PAXOS_BATCH_RECORDS_MAX + PAXOS_CHOSEN_MAX >=
@@ -83,7 +83,7 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 	if (!log)
 		return NULL;
 	log->slots = paxos_journal_slots(journal);
-	log->noop = kvcalloc(BITS_TO_LONGS(log->slots), sizeof(long), GFP_KERNEL);
+	log->noop = kvcalloc(BITS_TO_LONGS(log->slots), sizeof(long), GFP_KERNEL_ACCOUNT);
 	if (!log->noop) {
 		vfree(log);
 		return NULL;

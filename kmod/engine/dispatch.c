@@ -19,6 +19,9 @@
 #include "outcome.h"
 #include "step.h"
 
+/* The core has room for 256 barriers.  Local callers leave a quarter of that to the peers. */
+#define BARRIERS_GIVEN_MAX	192u
+
 /* Finish @request without an answer from the core, which never had it or has dropped it. */
 static void finish_early(struct paxos_group *group, struct paxos_request *request,
 			 enum paxos_outcome outcome, u8 why)
@@ -81,28 +84,18 @@ void paxos_dispatch_refuse(struct paxos_group *group)
 
 	list_for_each_entry_safe(request, next, &group->queue.commands, list)
 		finish_early(group, request, PAXOS_OUTCOME_WITHDRAWN, PAXOS_WHY_NONE);
-	while ((request = paxos_queue_waiting(&group->queue)))
+	while ((request = paxos_line_next(&group->queue.barriers) ?:
+			  paxos_line_next(&group->queue.proposals)))
 		finish_early(group, request, PAXOS_OUTCOME_WITHDRAWN, PAXOS_WHY_NONE);
 }
 
 /* The event for @request.  If @table is not NULL, it is a TRIM event with that table. */
-static __always_inline struct paxos_event request_event(const struct paxos_request *request,
-							const struct paxos_table *table)
+static struct paxos_event request_event(const struct paxos_request *request,
+					const struct paxos_table *table)
 {
 	struct paxos_event event = { .cookie = request->cookie };
 
 	switch (table ? PAXOS_KIND_TRIM : request->kind) {
-	case PAXOS_KIND_PROPOSE:
-		event.type = PAXOS_EVENT_PROPOSE;
-		event.value = (struct paxos_value) {
-			.buf = request->value,
-			.data = request->data,
-			.length = request->length,
-		};
-		event.client = request->client;
-		event.sequence = request->sequence;
-		event.epoch = request->epoch;
-		break;
 	case PAXOS_KIND_BARRIER:
 		event.type = PAXOS_EVENT_BARRIER;
 		break;
@@ -127,9 +120,10 @@ static __always_inline struct paxos_event request_event(const struct paxos_reque
 	case PAXOS_KIND_FINALIZE:
 		event.type = PAXOS_EVENT_FINALIZE;
 		break;
+	case PAXOS_KIND_PROPOSE:
 	case PAXOS_KIND_CLAIM_SET:
 	case PAXOS_KIND_CLAIM_DEL:
-		/* Handled by claims.c. */
+		/* Handled by dispatch_proposals() and claims.c. */
 		WARN_ON_ONCE(1);
 		break;
 	}
@@ -137,16 +131,22 @@ static __always_inline struct paxos_event request_event(const struct paxos_reque
 }
 
 /* Pass @request to the core.  Returns false if there was no room; the request then stays queued. */
+static __always_inline bool offer(struct paxos_group *group, struct paxos_request *request,
+				  struct paxos_event *event)
+{
+	paxos_queue_given(&group->queue, request);
+	if (paxos_step_event(group, event))
+		return true;
+	paxos_queue_refused(&group->queue, request);
+	return false;
+}
+
 static bool step_request(struct paxos_group *group, struct paxos_request *request,
 			 const struct paxos_table *table)
 {
 	struct paxos_event event = request_event(request, table);
 
-	paxos_queue_given(&group->queue, request);
-	if (paxos_step_event(group, &event))
-		return true;
-	paxos_queue_refused(&group->queue, request);
-	return false;
+	return offer(group, request, &event);
 }
 
 static void refuse_trim(struct paxos_group *group, struct paxos_request *request, u8 why)
@@ -267,7 +267,7 @@ static void dispatch_installed(struct paxos_group *group, struct paxos_request *
 
 static void dispatch_commands(struct paxos_group *group)
 {
-	bool barriers = true, trims = true, claims = true, others = true;
+	bool trims = true, claims = true, others = true;
 	struct paxos_request *request, *next;
 
 	/* A command that has to wait delays only the later commands that share its flag. */
@@ -282,9 +282,6 @@ static void dispatch_commands(struct paxos_group *group)
 		case PAXOS_KIND_CLAIM_SET:
 		case PAXOS_KIND_CLAIM_DEL:
 			claims = claims && paxos_claims_change(group, request);
-			break;
-		case PAXOS_KIND_BARRIER:
-			barriers = barriers && step_request(group, request, NULL);
 			break;
 		default:
 			others = others && step_request(group, request, NULL);
@@ -301,31 +298,78 @@ static void stamp_waiting(struct paxos_group *group)
 {
 	const struct paxos_table *table = paxos_replica_table(group->replica);
 	struct paxos_request *request;
+	u32 origin;
 
-	list_for_each_entry_reverse(request, &group->queue.waiting, list) {
-		if (request->epoch)
-			return;
-		request->epoch = paxos_clients_stamp(table, request->client, request->sequence);
+	for (origin = 0; origin < PAXOS_ORIGINS; origin++) {
+		list_for_each_entry_reverse(request, &group->queue.proposals.from[origin], list) {
+			if (request->epoch)
+				break;
+			request->epoch = paxos_clients_stamp(table, request->client,
+							     request->sequence);
+		}
 	}
+}
+
+/*
+ * The core and the log keep a value after its request has completed, and its sender cannot release
+ * it then.  Replace a buffer that is charged to the sender, unless memory is short.
+ */
+static noinline void take_over_value(struct paxos_request *request)
+{
+	struct paxos_buf *buf = paxos_buf_new(request->length);
+
+	request->charged = false;
+	if (!buf)
+		return;
+	request->data = memcpy(buf->data, request->data, request->length);
+	paxos_buf_put(request->value);
+	request->value = buf;
+}
+
+static void dispatch_proposals(struct paxos_group *group)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_PROPOSE };
+	struct paxos_request *request;
+
+	while ((request = paxos_line_next(&group->queue.proposals))) {
+		if (request->charged)
+			take_over_value(request);
+		event.cookie = request->cookie;
+		event.value.buf = request->value;
+		event.value.data = request->data;
+		event.value.length = request->length;
+		event.client = request->client;
+		event.sequence = request->sequence;
+		event.epoch = request->epoch;
+		if (!offer(group, request, &event)) {
+			stamp_waiting(group);
+			return;
+		}
+	}
+}
+
+/* Is a barrier waiting that may be offered to the core? */
+bool paxos_dispatch_barrier_due(const struct paxos_group *group)
+{
+	return group->queue.barriers.count && group->queue.barriers_given < BARRIERS_GIVEN_MAX;
 }
 
 static noinline void dispatch_requests(struct paxos_group *group)
 {
-	struct paxos_request *request;
-
 	if (group->failed)
 		paxos_dispatch_refuse(group);
 	dispatch_commands(group);
-	while ((request = paxos_queue_waiting(&group->queue)))
-		if (!step_request(group, request, NULL))
+	while (paxos_dispatch_barrier_due(group))
+		if (!step_request(group, paxos_line_next(&group->queue.barriers), NULL))
 			break;
-	if (request)
-		stamp_waiting(group);
+	dispatch_proposals(group);
 }
 
 /* Pass the queued requests to the core, as far as it has room. */
 void paxos_dispatch_take(struct paxos_group *group)
 {
-	if (!list_empty(&group->queue.waiting) || !list_empty(&group->queue.commands))
+	const struct paxos_queue *queue = &group->queue;
+
+	if (queue->proposals.count || queue->barriers.count || !list_empty(&queue->commands))
 		dispatch_requests(group);
 }

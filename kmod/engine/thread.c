@@ -195,6 +195,8 @@ static bool run_replica(struct paxos_group *group)
 	group->engine.delivered_bytes = 0;
 	/* Delivering slots makes room for the bulk messages that wait. */
 	more |= paths->arrived && group->engine.announce;
+	/* Answered barriers make room for those that wait. */
+	more |= group->queue.barriers.count && !group->blocked && paxos_dispatch_barrier_due(group);
 	more |= prepare_write(group);
 	return more;
 }
@@ -319,7 +321,8 @@ int paxos_engine_thread(void *data)
 	hrtimer_setup(&group->engine.alarm, alarm_expired, CLOCK_MONOTONIC, HRTIMER_MODE_ABS);
 	group->engine.alarm_us = U64_MAX;
 	paxos_watchdog_init(&group->watchdog);
-	paxos_priority_init(&priority);
+	paxos_container_enter(&group->container);
+	paxos_priority_init(&priority, &group->container);
 	slept = paxos_set_freezable();
 	while (!kthread_should_stop()) {
 		if (freezing(current)) {
@@ -346,6 +349,8 @@ int paxos_engine_thread(void *data)
 	}
 	paxos_watchdog_stop(&group->watchdog);
 	hrtimer_cancel(&group->engine.alarm);
+	paxos_priority_exit(&priority);
+	paxos_container_leave();
 	paxos_memory_end(memory);
 	return 0;
 }

@@ -44,6 +44,7 @@ static int queue_command(struct sk_buff *skb, struct genl_info *info, enum paxos
 	if (!nlreq)
 		goto drop;
 	nlreq->request.kind = kind;
+	nlreq->cost = PAXOS_REQUEST_COST_MIN;
 	list_add(&nlreq->node, &list);
 	err = paxos_nl_timeout(info->attrs[PAXOS_A_TIMEOUT_MS], &nlreq->request.timeout_ms,
 			       info->extack) ?:
@@ -51,7 +52,7 @@ static int queue_command(struct sk_buff *skb, struct genl_info *info, enum paxos
 	if (!err && parse)
 		err = parse(&nlreq->request, group, info);
 	if (!err)
-		err = paxos_nl_submit(skb, info, group, &list, 1);
+		err = paxos_nl_submit(skb, info, group, paxos_nl_origin(skb, group), &list, 1);
 	if (!list_empty(&list))
 		paxos_nl_request_free(nlreq);
 drop:

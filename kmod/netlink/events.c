@@ -119,14 +119,12 @@ void paxos_nl_event(struct net *net, const char *name, u64 sequence,
 				GFP_NOWAIT | __GFP_NOWARN);
 }
 
-/* Multicast that the slots through @slot were delivered.  Process context. */
+/* Multicast that the slots through @slot were delivered.  Called by announce.c. */
 void paxos_nl_announce(struct net *net, const char *name, u64 slot)
 {
 	struct sk_buff *skb;
 	void *hdr;
 
-	if (!genl_has_listeners(&paxos_family, net, PAXOS_MULTICAST_LEARNED))
-		return;
 	skb = genlmsg_new(nla_total_size(PAXOS_NAME_MAX + 1) + nla_total_size_64bit(sizeof(u64)),
 			  GFP_NOWAIT | __GFP_NOWARN | __GFP_NOMEMALLOC);
 	if (!skb) {

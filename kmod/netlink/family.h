@@ -6,6 +6,8 @@
 #include <linux/types.h>
 #include <net/genetlink.h>
 
+#include "../request.h"
+
 struct net;
 struct netlink_callback;
 struct paxos_address;
@@ -46,6 +48,7 @@ int paxos_nl_register(void);
 void paxos_nl_unregister(void);
 
 /* rights.c */
+enum paxos_origin paxos_nl_origin(const struct sk_buff *request, const struct paxos_group *group);
 struct paxos_group *paxos_nl_group_to_read(const struct sk_buff *request, const struct nlattr *attr,
 					   struct netlink_ext_ack *extack);
 struct paxos_group *paxos_nl_group_to_write(const struct sk_buff *request,

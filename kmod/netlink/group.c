@@ -258,6 +258,7 @@ int paxos_nl_group_add(struct sk_buff *skb, struct genl_info *info)
 	if (err)
 		goto free;
 	add->request.done = group_add_done;
+	add->request.confined = !netlink_capable(skb, CAP_NET_ADMIN);
 	add->requester = paxos_requester_get(skb, info);
 	add->skb = netlink_skb_clone(skb, GFP_KERNEL);
 	add->reply = paxos_nl_reply_new(info, PAXOS_CMD_GROUP_ADD, add->name, &add->hdr);

@@ -70,7 +70,7 @@ int paxos_nl_learn_start(struct netlink_callback *cb, struct netlink_ext_ack *ex
 	struct learn *learn;
 	int err;
 
-	learn = kzalloc(sizeof(*learn), GFP_KERNEL);
+	learn = kzalloc(sizeof(*learn), GFP_KERNEL_ACCOUNT);
 	if (!learn)
 		return -ENOMEM;
 	learn->group = paxos_nl_group_to_read(cb->skb, attrs[PAXOS_A_GROUP], extack);

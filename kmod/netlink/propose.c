@@ -23,7 +23,19 @@ static const struct nla_policy proposal_policy[PAXOS_PROPOSAL_A_MAX + 1] = {
 /* The proposals of one request share their allocations. */
 struct pools {
 	struct paxos_pool requests, values;
+	u32 timeout_ms;			/* of the previous proposal; 0: there is none */
 };
+
+static void end_pools(struct pools *pools)
+{
+	paxos_pool_end(&pools->requests);
+	paxos_pool_end(&pools->values);
+}
+
+static u32 pools_footprint(const struct pools *pools)
+{
+	return pools->requests.footprint + pools->values.footprint;
+}
 
 /*
  * A much cheaper nla_parse_nested() for well-formed proposals.  Returns false on anything unusual,
@@ -98,6 +110,7 @@ static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct
 	struct nlattr *tb[PAXOS_PROPOSAL_A_MAX + 1] = {};
 	const struct nlattr *value;
 	struct paxos_nl_request *nlreq;
+	u32 timeout_ms, before;
 	int err = 0;
 	u8 *data;
 
@@ -106,21 +119,33 @@ static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct
 	if (err)
 		return ERR_PTR(err);
 	value = tb[PAXOS_PROPOSAL_A_VALUE];
-	err = check_value(value, attr, extack);
+	err = check_value(value, attr, extack) ?:
+	      paxos_nl_timeout(tb[PAXOS_PROPOSAL_A_TIMEOUT_MS], &timeout_ms, extack);
 	if (err)
 		return ERR_PTR(err);
+	/*
+	 * The first proposal in a buffer pays for all of it, so the others must not stay queued for
+	 * longer.
+	 */
+	if (timeout_ms > pools->timeout_ms) {
+		end_pools(pools);
+		expected = pools->timeout_ms ? 1 : expected;
+	}
+	pools->timeout_ms = timeout_ms;
+	before = pools_footprint(pools);
 	nlreq = paxos_nl_request_alloc(&pools->requests, expected);
 	if (!nlreq)
 		return ERR_PTR(-ENOMEM);
 	data = paxos_pool_take(&pools->values, nla_len(value), expected, &nlreq->request.value);
-	err = paxos_nl_timeout(tb[PAXOS_PROPOSAL_A_TIMEOUT_MS], &nlreq->request.timeout_ms,
-			       extack) ?:
-	      parse_client(&nlreq->request, tb, extack);
+	err = parse_client(&nlreq->request, tb, extack);
 	if (err || !data) {
 		paxos_nl_request_free(nlreq);
 		return ERR_PTR(err ?: -ENOMEM);
 	}
+	nlreq->cost = max_t(u32, pools_footprint(pools) - before, PAXOS_REQUEST_COST_MIN);
 	nlreq->request.kind = PAXOS_KIND_PROPOSE;
+	nlreq->request.timeout_ms = timeout_ms;
+	nlreq->request.charged = !!(pools->values.gfp & __GFP_ACCOUNT);
 	nlreq->request.data = memcpy(data, nla_data(value), nla_len(value));
 	nlreq->request.length = nla_len(value);
 	if (tb[PAXOS_PROPOSAL_A_COOKIE])
@@ -161,10 +186,11 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 {
 	struct pools pools = {
 		.requests.gfp = PAXOS_NL_REQUEST_GFP,
-		.values.gfp = GFP_KERNEL_ACCOUNT,
+		.values.gfp = GFP_KERNEL,
 	};
 	struct paxos_nl_request *nlreq, *next;
 	struct paxos_group *group;
+	enum paxos_origin origin;
 	LIST_HEAD(proposals);
 	u32 count = 0;
 	int err;
@@ -172,11 +198,14 @@ int paxos_nl_propose(struct sk_buff *skb, struct genl_info *info)
 	group = paxos_nl_group_to_write(skb, info->attrs[PAXOS_A_GROUP], info->extack);
 	if (IS_ERR(group))
 		return PTR_ERR(group);
+	origin = paxos_nl_origin(skb, group);
+	/* A value that is charged to its sender costs another copy; see take_over_value(). */
+	if (group->container.confined || paxos_budget_backlog(&group->budgets, origin))
+		pools.values.gfp = GFP_KERNEL_ACCOUNT;
 	err = paxos_nl_generation(group, info) ?: parse_proposals(info, &pools, &proposals, &count);
-	paxos_pool_end(&pools.requests);
-	paxos_pool_end(&pools.values);
+	end_pools(&pools);
 	if (!err)
-		err = paxos_nl_submit(skb, info, group, &proposals, count);
+		err = paxos_nl_submit(skb, info, group, origin, &proposals, count);
 	list_for_each_entry_safe(nlreq, next, &proposals, node)
 		paxos_nl_request_free(nlreq);
 	paxos_group_drop(group);

@@ -5,7 +5,7 @@
  *
  * A struct paxos_requester represents a netlink socket that has sent such a request.  It counts the
  * requests whose results are not delivered yet, and keeps the results that did not fit in the
- * socket's receive buffer.  The namespace's list holds a reference until the socket is released,
+ * socket's receive buffer.  The namespace's tree holds a reference until the socket is released,
  * and each request holds another.  So do channel bindings, and GROUP_ADD and GROUP_DEL, whose
  * replies bypass the engine and are never resent.  While requester->lock is held and the requester
  * is not released, the socket's namespace is alive.
@@ -17,6 +17,7 @@
  */
 #include <linux/netlink.h>
 #include <linux/notifier.h>
+#include <linux/rbtree.h>
 #include <linux/sched/mm.h>
 #include <linux/slab.h>
 #include <net/netlink.h>
@@ -32,7 +33,7 @@
 
 struct paxos_requester {
 	struct paxos_owner owner;
-	struct list_head node;		/* in paxos_net.sockets */
+	struct rb_node node;		/* in paxos_net.sockets, ordered by @portid */
 	struct kref refs;
 	struct mutex lock;		/* protects the fields below */
 	struct net *net;
@@ -100,16 +101,55 @@ void paxos_nl_request_free(struct paxos_nl_request *nlreq)
 
 static void requests_done(struct paxos_owner *owner, struct list_head *requests);
 
-/* Match by socket, because a port id can be reused before the release notification arrives. */
-static struct paxos_requester *requester_find(struct paxos_net *pn, const struct sock *sk)
+static struct paxos_requester *requester_of(struct rb_node *node)
 {
-	struct paxos_requester *requester;
+	return rb_entry_safe(node, struct paxos_requester, node);
+}
+
+/* Return the first requester with @portid, or NULL. */
+static struct paxos_requester *requester_first(struct paxos_net *pn, u32 portid)
+{
+	struct paxos_requester *requester, *first = NULL;
+	struct rb_node *node = pn->sockets.rb_node;
 
 	lockdep_assert_held(&pn->sockets_lock);
-	list_for_each_entry(requester, &pn->sockets, node)
-		if (requester->sk == sk)
-			return requester;
-	return NULL;
+	while ((requester = requester_of(node))) {
+		if (requester->portid == portid)
+			first = requester;
+		node = portid <= requester->portid ? node->rb_left : node->rb_right;
+	}
+	return first;
+}
+
+/* A port id can be reused before the release notification arrives, so it may occur twice. */
+static struct paxos_requester *requester_next(struct paxos_requester *requester)
+{
+	struct paxos_requester *next = requester_of(rb_next(&requester->node));
+
+	return next && next->portid == requester->portid ? next : NULL;
+}
+
+static struct paxos_requester *requester_find(struct paxos_net *pn, u32 portid,
+					      const struct sock *sk)
+{
+	struct paxos_requester *requester = requester_first(pn, portid);
+
+	while (requester && requester->sk != sk)
+		requester = requester_next(requester);
+	return requester;
+}
+
+static void requester_insert(struct paxos_net *pn, struct paxos_requester *requester)
+{
+	struct rb_node **link = &pn->sockets.rb_node, *parent = NULL;
+
+	while (*link) {
+		parent = *link;
+		link = requester->portid < requester_of(parent)->portid ? &parent->rb_left :
+									  &parent->rb_right;
+	}
+	rb_link_node(&requester->node, parent, link);
+	rb_insert_color(&requester->node, &pn->sockets);
 }
 
 /*
@@ -120,10 +160,11 @@ static struct paxos_requester *requester_get(struct net *net, struct sk_buff *sk
 {
 	const struct sock *sk = NETLINK_CB(skb).sk;
 	struct paxos_net *pn = paxos_net(net);
+	u32 portid = NETLINK_CB(skb).portid;
 	struct paxos_requester *requester;
 
 	mutex_lock(&pn->sockets_lock);
-	requester = requester_find(pn, sk);
+	requester = requester_find(pn, portid, sk);
 	if (!requester && create) {
 		requester = kzalloc(sizeof(*requester), GFP_KERNEL_ACCOUNT);
 		if (!requester)
@@ -133,10 +174,10 @@ static struct paxos_requester *requester_get(struct net *net, struct sk_buff *sk
 		mutex_init(&requester->lock);
 		requester->net = net;
 		requester->sk = sk;
-		requester->portid = NETLINK_CB(skb).portid;
+		requester->portid = portid;
 		INIT_LIST_HEAD(&requester->pending);
 		INIT_LIST_HEAD(&requester->results);
-		list_add(&requester->node, &pn->sockets);
+		requester_insert(pn, requester);
 	}
 	if (requester)
 		kref_get(&requester->refs);
@@ -327,17 +368,18 @@ static size_t results_size(const struct paxos_requester *requester,
 
 /*
  * Build one message from the oldest results that share a sequence number, command and group.
- * *@count is set to the number of results in it.  Returns NULL on failure.
+ * *@last is set to the last result in it.  Returns NULL on failure.
  */
-static struct sk_buff *results_message(struct paxos_requester *requester, u32 *count)
+static struct sk_buff *results_message(struct paxos_requester *requester,
+				       struct paxos_nl_request **last)
 {
 	struct paxos_nl_request *first = list_first_entry(&requester->results,
 							  struct paxos_nl_request, node);
 	struct paxos_nl_request *nlreq;
 	struct sk_buff *skb;
+	u32 count = 0;
 	void *hdr;
 
-	*count = 0;
 	/*
 	 * The engine may be waiting for requester->lock, so do not retry the allocation.  Do not
 	 * use the memory reserves, even if the engine may: the socket would drop a pfmemalloc skb.
@@ -350,16 +392,17 @@ static struct sk_buff *results_message(struct paxos_requester *requester, u32 *c
 	if (!hdr || nla_put_string(skb, PAXOS_A_GROUP, first->group->name))
 		goto free;
 	list_for_each_entry(nlreq, &requester->results, node) {
-		if (*count == RESULTS_MAX || nlreq->seq != first->seq ||
+		if (count == RESULTS_MAX || nlreq->seq != first->seq ||
 		    nlreq->cmd != first->cmd || nlreq->group != first->group)
 			break;
 		/* Results with a message string may not fit; they go into the next skb. */
 		if (put_result(skb, nlreq))
 			break;
-		++*count;
+		count++;
 	}
-	if (!*count)
+	if (!count)
 		goto free;
+	*last = list_prev_entry(nlreq, node);
 	genlmsg_end(skb, hdr);
 	return skb;
 free:
@@ -375,23 +418,21 @@ free:
 static void send_results(struct paxos_requester *requester)
 {
 	unsigned int flags = memalloc_noio_save();
-	struct paxos_nl_request *nlreq;
+	struct paxos_nl_request *nlreq, *next, *last;
+	struct list_head sent;
 	struct sk_buff *skb;
-	u32 count;
 	int err;
 
 	while (!list_empty(&requester->results) && socket_is_open(requester)) {
-		skb = results_message(requester, &count);
+		skb = results_message(requester, &last);
 		if (!skb)
 			break;
 		err = genlmsg_unicast(requester->net, skb, requester->portid);
 		/* Retry these later.  Any other error means that the receiver is gone. */
 		if (err == -EAGAIN || err == -ENOMEM || err == -ENOBUFS)
 			break;
-		while (count--) {
-			nlreq = list_first_entry(&requester->results, struct paxos_nl_request,
-						 node);
-			list_del(&nlreq->node);
+		list_cut_position(&sent, &requester->results, &last->node);
+		list_for_each_entry_safe(nlreq, next, &sent, node) {
 			requester->inflight--;
 			paxos_nl_request_free(nlreq);
 		}
@@ -408,6 +449,7 @@ static void requests_done(struct paxos_owner *owner, struct list_head *requests)
 	kref_get(&requester->refs);
 	mutex_lock(&requester->lock);
 	list_for_each_entry_safe(nlreq, next, requests, request.list) {
+		paxos_budget_return(&nlreq->group->budgets, &nlreq->request, nlreq->cost);
 		if (requester->released) {
 			list_del(&nlreq->node);
 			paxos_nl_request_free(nlreq);
@@ -421,37 +463,44 @@ static void requests_done(struct paxos_owner *owner, struct list_head *requests)
 }
 
 /*
- * Charge the @count requests on @list to the socket's PAXOS_INFLIGHT_MAX limit.  On success, move
- * them to the pending list and link their struct paxos_request into @requests.
+ * Charge the @count requests on @list, which cost @cost together, to the socket's limit and to the
+ * group's budget.  On success, move them to the pending list and link their struct paxos_request
+ * into @requests.
  */
 static int admit_requests(struct paxos_requester *requester, struct list_head *list, u32 count,
-			  struct list_head *requests, struct netlink_ext_ack *extack)
+			  u32 cost, struct list_head *requests, struct netlink_ext_ack *extack)
 {
-	struct paxos_nl_request *nlreq;
+	struct paxos_nl_request *nlreq = list_first_entry(list, struct paxos_nl_request, node);
+	int err = -EAGAIN;
 
 	mutex_lock(&requester->lock);
-	if (requester->released) {
-		mutex_unlock(&requester->lock);
-		return -EAGAIN;
-	}
+	if (requester->released)
+		goto unlock;
 	if (requester->inflight + count > PAXOS_INFLIGHT_MAX) {
 		paxos_extack(extack, NULL, "this socket has %u requests in flight; the limit is %u",
 			     requester->inflight, PAXOS_INFLIGHT_MAX);
-		mutex_unlock(&requester->lock);
-		return -ENOBUFS;
+		err = -ENOBUFS;
+		goto unlock;
 	}
+	err = paxos_budget_take(&nlreq->group->budgets, &nlreq->request, cost, extack);
+	if (err)
+		goto unlock;
 	requester->inflight += count;
 	list_for_each_entry(nlreq, list, node)
 		list_add_tail(&nlreq->request.list, requests);
 	list_splice_tail_init(list, &requester->pending);
+unlock:
 	mutex_unlock(&requester->lock);
-	return 0;
+	return err;
 }
 
-static void attach_requests(struct genl_info *info, struct paxos_requester *requester,
-			    struct paxos_group *group, struct list_head *list, u32 count)
+/* Returns the total cost of the requests. */
+static u32 attach_requests(struct genl_info *info, struct paxos_requester *requester,
+			   struct paxos_group *group, enum paxos_origin origin,
+			   struct list_head *list, u32 count)
 {
 	struct paxos_nl_request *nlreq;
+	u32 cost = 0;
 
 	refcount_add(count, &requester->refs.refcount);
 	refcount_add(count, &group->refs.refcount);
@@ -461,7 +510,10 @@ static void attach_requests(struct genl_info *info, struct paxos_requester *requ
 		nlreq->seq = info->snd_seq;
 		nlreq->cmd = info->genlhdr->cmd;
 		nlreq->request.owner = &requester->owner;
+		nlreq->request.origin = origin;
+		cost += nlreq->cost;
 	}
+	return cost;
 }
 
 /**
@@ -469,24 +521,26 @@ static void attach_requests(struct genl_info *info, struct paxos_requester *requ
  * @skb: the netlink request
  * @info: generic netlink information of the request
  * @group: the target group
- * @list: the struct paxos_nl_request entries parsed from @skb; the caller must free any that
- *	are still on the list on return
+ * @origin: the result of paxos_nl_origin()
+ * @list: the struct paxos_nl_request entries parsed from @skb, all of one kind; the caller must
+ *	free any that are still on the list on return
  * @count: number of entries on @list
  *
  * Return: the doit's return value: -EINTR if the request was acknowledged, or an error.
  */
 int paxos_nl_submit(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
-		    struct list_head *list, u32 count)
+		    enum paxos_origin origin, struct list_head *list, u32 count)
 {
 	struct paxos_requester *requester = requester_get(genl_info_net(info), skb, true);
 	struct paxos_request *request;
 	LIST_HEAD(requests);
+	u32 cost;
 	int err;
 
 	if (!requester)
 		return -ENOMEM;
-	attach_requests(info, requester, group, list, count);
-	err = admit_requests(requester, list, count, &requests, info->extack);
+	cost = attach_requests(info, requester, group, origin, list, count);
+	err = admit_requests(requester, list, count, cost, &requests, info->extack);
 	if (err)
 		goto put;
 
@@ -524,7 +578,7 @@ static void requester_close(struct paxos_requester *requester)
 	mutex_unlock(&requester->lock);
 }
 
-/* Drop a closed requester's results, abandon its pending requests and put the list's reference. */
+/* Drop a closed requester's results, abandon its pending requests and put the tree's reference. */
 static void requester_release(struct paxos_requester *requester)
 {
 	struct paxos_nl_request *nlreq, *next;
@@ -544,29 +598,35 @@ static void requester_release(struct paxos_requester *requester)
 	paxos_requester_put(requester);
 }
 
+/* Close a requester with @portid whose socket is dead, and remove it from the tree; or NULL. */
+static struct paxos_requester *requester_detach(struct paxos_net *pn, u32 portid)
+{
+	struct paxos_requester *requester;
+
+	mutex_lock(&pn->sockets_lock);
+	requester = requester_first(pn, portid);
+	while (requester && !sock_flag(requester->sk, SOCK_DEAD))
+		requester = requester_next(requester);
+	if (requester) {
+		/*
+		 * Close it under sockets_lock.  The notification may be for another socket with the
+		 * same port id, so requester->sk can be freed as soon as the lock is dropped.
+		 */
+		requester_close(requester);
+		rb_erase(&requester->node, &pn->sockets);
+	}
+	mutex_unlock(&pn->sockets_lock);
+	return requester;
+}
+
 static int socket_released(struct notifier_block *block, unsigned long event, void *data)
 {
 	const struct netlink_notify *notify = data;
-	struct paxos_requester *requester, *next;
-	struct paxos_net *pn;
-	LIST_HEAD(released);
+	struct paxos_requester *requester;
 
 	if (event != NETLINK_URELEASE || notify->protocol != NETLINK_GENERIC)
 		return NOTIFY_DONE;
-	pn = paxos_net(notify->net);
-	mutex_lock(&pn->sockets_lock);
-	list_for_each_entry_safe(requester, next, &pn->sockets, node)
-		if (requester->portid == notify->portid && sock_flag(requester->sk, SOCK_DEAD)) {
-			/*
-			 * Close it under sockets_lock.  This notification may be for another socket
-			 * with the same port id, so requester->sk can be freed as soon as the lock
-			 * is dropped.
-			 */
-			requester_close(requester);
-			list_move(&requester->node, &released);
-		}
-	mutex_unlock(&pn->sockets_lock);
-	list_for_each_entry_safe(requester, next, &released, node)
+	while ((requester = requester_detach(paxos_net(notify->net), notify->portid)))
 		requester_release(requester);
 	return NOTIFY_DONE;
 }
@@ -592,10 +652,10 @@ void paxos_requesters_exit(void)
 void paxos_requesters_forget(struct net *net)
 {
 	struct paxos_net *pn = paxos_net(net);
-	struct paxos_requester *requester, *next;
+	struct paxos_requester *requester;
 
-	list_for_each_entry_safe(requester, next, &pn->sockets, node) {
-		list_del(&requester->node);
+	while ((requester = requester_of(rb_first(&pn->sockets)))) {
+		rb_erase(&requester->node, &pn->sockets);
 		requester_close(requester);
 		requester_release(requester);
 	}

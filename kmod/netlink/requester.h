@@ -13,7 +13,7 @@ struct paxos_requester;
 struct paxos_group;
 struct sk_buff;
 
-/* A queued netlink request.  The command handler fills in @request and @cookie. */
+/* A queued netlink request.  The command handler fills in @request, @cookie and @cost. */
 struct paxos_nl_request {
 	struct paxos_request request;
 	struct paxos_buf *memory;	/* reference to the buffer that holds this structure */
@@ -21,6 +21,7 @@ struct paxos_nl_request {
 	/* Both are NULL until the request is submitted, and then hold a reference. */
 	struct paxos_requester *requester;
 	struct paxos_group *group;
+	u32 cost;			/* bytes that it takes from its budget (budget.c) */
 	u32 seq;			/* netlink sequence number of the request */
 	u8 cmd;				/* command of the request and of its reply */
 	u64 cookie;			/* user's value, echoed in the result */
@@ -42,6 +43,6 @@ void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_bu
 				 int err, struct netlink_ext_ack *extack);
 
 int paxos_nl_submit(struct sk_buff *skb, struct genl_info *info, struct paxos_group *group,
-		    struct list_head *list, u32 count);
+		    enum paxos_origin origin, struct list_head *list, u32 count);
 
 #endif /* _PAXOS_REQUESTER_H */

@@ -66,6 +66,12 @@ static int check_gid_access(const struct paxos_group *group, const struct sk_buf
 	return -EPERM;
 }
 
+/* The origin of a request that has passed the permission check for @group. */
+enum paxos_origin paxos_nl_origin(const struct sk_buff *request, const struct paxos_group *group)
+{
+	return !gid_valid(group->gid) || is_admin(request) ? PAXOS_ORIGIN_ADMIN : PAXOS_ORIGIN_USER;
+}
+
 /* Like paxos_nl_group(), but also check that the sender may read the group's log and status. */
 struct paxos_group *paxos_nl_group_to_read(const struct sk_buff *request, const struct nlattr *attr,
 					   struct netlink_ext_ack *extack)

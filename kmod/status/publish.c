@@ -9,7 +9,6 @@
  * Called by the engine thread, under the engine lock.
  */
 #include "../group.h"
-#include "../netlink/family.h"
 #include "diagnose.h"
 #include "events.h"
 #include "publish.h"
@@ -75,6 +74,6 @@ void paxos_publish(struct paxos_group *group)
 		paxos_learners_wake(group);
 	/* Anyone may subscribe, and could thereby slow down the owner of an exclusive group. */
 	if (group->engine.announce && group->net && !group->exclusive)
-		paxos_nl_announce(group->net, group->name, group->engine.announce);
+		paxos_announce(group, group->engine.announce);
 	group->engine.announce = 0;
 }
