@@ -82,6 +82,24 @@ CASE(requests_time_out_without_a_quorum)
 	require(!host_info(a).ready);
 }
 
+CASE(requests_are_retried_while_the_queue_is_full)
+{
+	struct request *value, *read;
+
+	start_all();
+	group.faults.queue_full = true;
+	value = host_submit(a, 100);
+	expect_timeout(value, 10 * SECOND);
+	expect(value->error, -EHOSTUNREACH);
+	expect(finish(host_read(a)), -EHOSTUNREACH);
+	value = host_submit(a, 100);
+	read = host_read(a);
+	world_run(SECOND);
+	group.faults.queue_full = false;
+	expect(finish(value), 0);
+	expect(finish(read), 0);
+}
+
 CASE(a_late_read_gets_its_whole_timeout)
 {
 	struct request *early, *late;

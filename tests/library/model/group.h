@@ -56,6 +56,7 @@ struct group_faults {
 	unsigned int lose_message;
 	unsigned int repeat_message;
 	unsigned int corrupt_message;
+	bool queue_full;		/* other programs have used up the group's queue */
 };
 
 struct group {

@@ -242,7 +242,9 @@ static int admit(struct link *link, uint64_t generation)
 {
 	int error = reach_group(link, generation);
 
-	return error ?: requests_pending(link) >= PAXOS_INFLIGHT_MAX ? -ENOBUFS : 0;
+	if (!error && (group.faults.queue_full || requests_pending(link) >= PAXOS_INFLIGHT_MAX))
+		return -ENOBUFS;
+	return error;
 }
 
 /* Only an error of sendmsg() is returned; the kernel's refusal arrives later. */

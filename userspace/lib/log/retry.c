@@ -178,8 +178,9 @@ void retry_refused(struct session *session, uint32_t ticket, int error, const ch
 {
 	struct proposal *proposal = find(session, ticket);
 
+	/* A program treats a queue that stays full like any other timeout without effect. */
 	if (proposal)
-		refuse(session, proposal, error, why,
+		refuse(session, proposal, error == -ENOBUFS ? -EHOSTUNREACH : error, why,
 		       error == -ENOBUFS || error == -ENOMEM || error == -EIDRM ||
 		       (session->options.patient && error != -EPERM));
 }
