@@ -8,7 +8,7 @@
 
 CFLAGS ?= -O2 -g
 WARNINGS := -std=gnu11 -Wall -Wextra -Werror
-clients := rawclient swarm callers channel
+clients := rawclient swarm callers channel sockets
 lock_clients := bin/lockcalls bin/lockload
 # What asks three Redis, and what judges their answers.
 redis := redis-load redis-clients redis-linear
