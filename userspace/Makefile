@@ -145,7 +145,7 @@ examples := Makefile $(notdir $(wildcard examples/*.c examples/*.py)) \
 	module/Makefile module/Kbuild module/paxos_tail.c
 update_cache = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(LDCONFIG))
 systemctl = $(if $(DESTDIR),,[ "$$(id -u)" != 0 ] || $(SYSTEMCTL) $1 || :)
-units := paxos@.service paxos-shutdown.service
+units := paxos@.service paxos-shutdown.service paxos-metrics.service paxos-metrics.timer
 
 install-library: lib
 	$(MAKE) -C lib install DESTDIR=$(DESTDIR) prefix=$(prefix) libdir=$(libdir) \
@@ -193,6 +193,7 @@ install: $(tool) install-library | build
 	install -D -m 0644 -t $(DESTDIR)$(sysconfdir)/needrestart/conf.d needrestart/paxos.conf
 	sed 's,@sbindir@,$(sbindir),' udev/61-paxos.rules.in >build/61-paxos.rules
 	install -D -m 0644 -t $(DESTDIR)$(udevrulesdir) build/61-paxos.rules
+	install -D -m 0644 -t $(DESTDIR)$(docdir)/prometheus prometheus/alerts.yml
 	install -d -m 0755 $(DESTDIR)$(docdir)/bpftrace $(DESTDIR)$(docdir)/grafana
 	for guide in $(wildcard docs/*.md); do install -m 0644 $$guide $(DESTDIR)$(docdir) || exit; done
 	install -m 0755 bpftrace/*.bt $(DESTDIR)$(docdir)/bpftrace
@@ -200,14 +201,14 @@ install: $(tool) install-library | build
 
 # What install puts somewhere, and folders of its own that are empty then.
 uninstall:
-	$(call systemctl,--quiet disable --now paxos-shutdown.service)
+	$(call systemctl,--quiet disable --now paxos-metrics.timer paxos-shutdown.service)
 	rm -rf build/installed
 	$(MAKE) -s install DESTDIR=$(abspath build/installed)
 	cd build/installed && find . ! -type d -exec sh -c 'cd "$$0/" && rm -f "$$@"' \
 		"$(abspath $(DESTDIR))" {} +
 	rm -rf build/installed $(DESTDIR)$(pythondir)/paxos/__pycache__
 	$(update_cache)
-	for folder in $(addprefix $(docdir)/,bpftrace grafana examples/module examples) \
+	for folder in $(addprefix $(docdir)/,bpftrace grafana prometheus examples/module examples) \
 		$(docdir) $(libexecdir)/paxos $(pythondir)/paxos $(datadir)/paxos $(sysconfdir)/paxos; do \
 		[ ! -d $(DESTDIR)$$folder ] || \
 			rmdir --ignore-fail-on-non-empty $(DESTDIR)$$folder || exit; \

@@ -129,7 +129,7 @@ done
 
 %post tools
 # An upgrade restarts no node. The file triggers of systemd reload the units.
-%systemd_post paxos@.service
+%systemd_post paxos@.service paxos-metrics.timer
 if [ -d /run/systemd/system ]; then
     systemctl start paxos-shutdown.service || :
 fi
@@ -138,7 +138,7 @@ fi
 if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
     systemctl stop 'paxos@*.service' || :
 fi
-%systemd_preun paxos@.service paxos-shutdown.service
+%systemd_preun paxos@.service paxos-metrics.timer paxos-shutdown.service
 
 %files dkms
 %license LICENSE

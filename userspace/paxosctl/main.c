@@ -99,7 +99,7 @@ static const struct command commands[] = {
 	  "wait until a condition holds", false },
 	{ "monitor", monitor_run, monitor_options, "[GROUP] [--count N]",
 	  "print events of one group or all as they occur", false },
-	{ "stats", stats_run, stats_options, "[GROUP] [--prometheus] [--reset]",
+	{ "stats", stats_run, stats_options, "[GROUP] [--prometheus] [--reset] | --textfile FILE",
 	  "show counters and latency histograms", false },
 	{ "bench", bench_run, bench_options,
 	  "GROUP [--clients N] [--size BYTES] [--seconds S] [--rate R] [--plot FILE]",

@@ -36,9 +36,12 @@ wanted() { # prefix
 		.$1/include/linux/paxos.h
 		.$1/include/linux/paxos_lock.h
 		.$1/lib/systemd/system/paxos@.service
+		.$1/lib/systemd/system/paxos-metrics.service
+		.$1/lib/systemd/system/paxos-metrics.timer
 		.$1/lib/systemd/system/paxos-shutdown.service
 		.$1/lib/systemd/system/sysinit.target.wants/paxos-shutdown.service
 		.$1/libexec/paxos/stop-groups
+		.$1/share/doc/paxos/prometheus/alerts.yml
 		./etc/needrestart/conf.d/paxos.conf
 		.$1/lib/udev/rules.d/61-paxos.rules
 		.$1/sbin/paxosctl

@@ -5,10 +5,14 @@
  *
  *	test_watch --metrics	prints what tests/metrics looks into: two groups, whose
  *				figures differ
+ *	test_watch --metrics-of-host	the same, with the metrics that --textfile adds
  */
 #include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "captured.h"
@@ -16,6 +20,7 @@
 #include "line.h"
 #include "cli/output.h"
 #include "lock/table.h"
+#include "status/prometheus.h"
 #include "tap.h"
 
 #define NOON_NS 1796040000123456789ull	/* 2026-11-30 12:00:00.123456789 UTC */
@@ -30,7 +35,8 @@ struct step {
 static const struct step *script;
 static struct ipc_stats groups[2];
 static unsigned int resets;
-static bool missing, status_gone, locks_detached;
+static bool missing, status_gone, locks_detached, no_module;
+static int list_error;
 
 struct ipc *ipc_get(int *code)
 {
@@ -38,6 +44,11 @@ struct ipc *ipc_get(int *code)
 
 	(void)code;
 	return (struct ipc *)&there;
+}
+
+bool ipc_module_loaded(void)
+{
+	return !no_module;
 }
 
 int ipc_exit_status(int error)
@@ -114,6 +125,8 @@ int ipc_stats(struct ipc *ipc, const char *group, bool reset, struct ipc_stats *
 int ipc_stats_list(struct ipc *ipc, struct ipc_stats **list, unsigned int *count)
 {
 	(void)ipc;
+	if (list_error)
+		return list_error;
 	*list = malloc(sizeof(groups));
 	memcpy(*list, groups, sizeof(groups));
 	*count = 2;
@@ -411,12 +424,88 @@ static void test_lock_metrics(void)
 	       "other groups have no lock samples");
 }
 
+/* Runs stats --textfile, and reads the file into printed[].  Returns the exit status. */
+static int write_textfile(void)
+{
+	int code = line_run(&stats, "--textfile paxos.prom"), fd = open("paxos.prom", O_RDONLY);
+	ssize_t length = read(fd, printed, sizeof(printed) - 1);
+
+	printed[length > 0 ? length : 0] = '\0';
+	close(fd);
+	return code;
+}
+
+/* A file size limit stands for a full file system. */
+static int write_textfile_without_space(void)
+{
+	struct rlimit limit, none;
+	int code;
+
+	getrlimit(RLIMIT_FSIZE, &limit);
+	none = (struct rlimit) { .rlim_max = limit.rlim_max };
+	fflush(stdout);
+	signal(SIGXFSZ, SIG_IGN);
+	setrlimit(RLIMIT_FSIZE, &none);
+	code = write_textfile();
+	setrlimit(RLIMIT_FSIZE, &limit);
+	return code;
+}
+
+static void test_configured_groups(void)
+{
+	static const char *const files[] = { "kv.conf", "a.b.conf", "kv.key", "c.conf.bak",
+					     "d\".conf", ".e.conf" };
+	static struct observed running = { .stats.group = "kv" };
+
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		close(creat(files[i], 0600));
+	capture();
+	prometheus_print_host(&running, 1, ".");
+	release();
+	tap_ok(strstr(printed,
+		      "gauge\npaxos_up{group=\"kv\"} 1\npaxos_up{group=\"a.b\"} 0\n# HELP"),
+	       "a configured group that does not run is down, and other files are ignored");
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		unlink(files[i]);
+}
+
+static void test_textfile(void)
+{
+	char directory[] = "/tmp/paxos-test-XXXXXX";
+
+	if (!mkdtemp(directory) || chdir(directory))
+		exit(1);
+	test_configured_groups();
+	tap_ok(!write_textfile() && strstr(printed, "\npaxos_healthy{group=\"kv\"") &&
+	       strstr(printed, "\npaxos_up{group=\"b\"} 1\n"), "--textfile writes all groups");
+	no_module = true;
+	tap_ok(!write_textfile() && !strstr(printed, "\npaxos_healthy") &&
+	       strstr(printed, "\npaxos_metrics_timestamp_seconds "),
+	       "without the module, the file is replaced");
+	no_module = false;
+	write_textfile();
+	list_error = -EIO;
+	tap_ok(write_textfile() == EXIT_REFUSED && !strstr(printed, "\npaxos_healthy") &&
+	       strstr(printed, "TYPE paxos_up"), "a failed request replaces the file too");
+	list_error = 0;
+	prints(&stats, "kv --textfile paxos.prom", EXIT_USAGE, "combined",
+	       "--textfile has no group");
+	prints(&stats, "--textfile kv.conf", EXIT_USAGE, ".prom", "--textfile needs its suffix");
+	write_textfile();
+	tap_ok(write_textfile_without_space() == EXIT_REFUSED && !rmdir(directory),
+	       "a failed write removes the old file and the temporary one");
+}
+
 int main(int argc, char **argv)
 {
 	setenv("TZ", "UTC", 1);
 	fill_groups();
 	if (argc > 1 && !strcmp(argv[1], "--metrics"))
 		return line_run(&stats, "--prometheus");
+	if (argc > 1 && !strcmp(argv[1], "--metrics-of-host")) {
+		prometheus_print_host(&(struct observed) { .stats.group = "kv" }, 1, "/absent");
+		return line_run(&stats, "--prometheus");
+	}
 	test_life();
 	test_others();
 	test_disk();
@@ -425,5 +514,6 @@ int main(int argc, char **argv)
 	test_time_is_over();
 	test_stats();
 	test_lock_metrics();
+	test_textfile();
 	return tap_done();
 }

@@ -48,6 +48,7 @@ static const struct {
 	{ "group add", "lea", "learn" },
 	{ "salvage", "f", "force" },
 	{ "salvage", "t", "timeout" },
+	{ "stats", "t", "timeout" },
 };
 
 #define KEPT_ABBREVIATIONS (sizeof(kept_abbreviations) / sizeof(kept_abbreviations[0]))

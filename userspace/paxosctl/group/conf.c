@@ -26,8 +26,7 @@
 #define COMMENT ";#"
 #define SUFFIX ".conf"
 #define PROBLEM_MAX 1024
-#define NAME_BYTES "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
-#define HOST_BYTES NAME_BYTES
+#define HOST_BYTES CONF_NAME_BYTES
 #define IGNORED_AFTER_SECTION \
 	"'%s' after the section name is ignored: move it to its own line, or put # before it"
 
@@ -348,7 +347,7 @@ static int check_after_section(struct reading *reading, char *rest)
 	if (!*rest || strchr(COMMENT, *rest))
 		return EXIT_DONE;
 	trim_end(rest);
-	separator = rest + strspn(rest, NAME_BYTES);
+	separator = rest + strspn(rest, CONF_NAME_BYTES);
 	separator += strspn(separator, SPACE);
 	if (reading->strict && (*separator == '=' || *separator == ':'))
 		return wrong(reading, IGNORED_AFTER_SECTION, rest);
@@ -507,7 +506,7 @@ static int find_file(const char *name, struct conf *conf)
 		return fail(EXIT_USAGE, "the path %.64s... is too long", name);
 	if (suffixed)
 		length -= strlen(SUFFIX);
-	if (!length || length > PAXOS_NAME_MAX || strspn(base, NAME_BYTES) < length)
+	if (!length || length > PAXOS_NAME_MAX || strspn(base, CONF_NAME_BYTES) < length)
 		return fail(EXIT_USAGE, "'%.*s' is not a valid group name (%s): use 1 to %u letters, "
 			    "digits, _, . and -", (int)length, base, conf->path, PAXOS_NAME_MAX);
 	memcpy(conf->group, base, length);

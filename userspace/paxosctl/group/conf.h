@@ -9,6 +9,7 @@
 #include "setting.h"
 
 #define CONF_FOLDER "/etc/paxos"
+#define CONF_NAME_BYTES "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
 
 #define CONF_HOST_MAX 253
 

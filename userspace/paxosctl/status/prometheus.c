@@ -7,11 +7,14 @@
  * are a table, and each is printed for all groups.  Names and units are as promtool
  * wants them.  Group names and the words below need no escaping.
  */
+#include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 #include "../../lib/history.h"
+#include "../group/conf.h"
 #include "histogram.h"
 #include "../cli/node.h"
 #include "../log/upgrade.h"
@@ -569,14 +572,62 @@ static const struct metric metrics[] = {
 	  print_lock_health, 0 },
 };
 
+static void print_header(const struct metric *metric)
+{
+	printf("# HELP %s %s\n# TYPE %s %s\n", metric->name, metric->help, metric->name,
+	       metric->type);
+}
+
 void prometheus_print(const struct observed *groups, unsigned int count)
 {
 	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
 		const struct metric *metric = &metrics[i];
 
-		printf("# HELP %s %s\n# TYPE %s %s\n", metric->name, metric->help, metric->name,
-		       metric->type);
+		print_header(metric);
 		for (unsigned int g = 0; g < count; g++)
 			metric->print(metric, &groups[g]);
 	}
+}
+
+/* Is @file named GROUP.conf?  Its contents do not matter: a broken file keeps its group down. */
+static bool names_group(const char *file, char group[PAXOS_NAME_MAX + 1])
+{
+	size_t length = strspn(file, CONF_NAME_BYTES);
+	const char *suffix = strrchr(file, '.');
+
+	if (file[length] || *file == '.' || !suffix || strcmp(suffix, ".conf") ||
+	    suffix - file > PAXOS_NAME_MAX)
+		return false;
+	snprintf(group, PAXOS_NAME_MAX + 1, "%.*s", (int)(suffix - file), file);
+	return true;
+}
+
+static bool is_running(const char *name, const struct observed *groups, unsigned int count)
+{
+	for (unsigned int g = 0; g < count; g++)
+		if (!strcmp(groups[g].stats.group, name))
+			return true;
+	return false;
+}
+
+void prometheus_print_host(const struct observed *groups, unsigned int count, const char *directory)
+{
+	static const struct metric up = { "paxos_up", "gauge",
+		"1 if the group runs on this host, 0 if it is only configured.", NULL, 0 };
+	static const struct metric timestamp = { "paxos_metrics_timestamp_seconds", "gauge",
+		"Unix time at which these metrics were collected.", NULL, 0 };
+	DIR *files = opendir(directory);
+	char name[PAXOS_NAME_MAX + 1];
+	const struct dirent *file;
+
+	print_header(&up);
+	for (unsigned int g = 0; g < count; g++)
+		printf("%s{group=\"%s\"} 1\n", up.name, groups[g].stats.group);
+	while (files && (file = readdir(files)))
+		if (names_group(file->d_name, name) && !is_running(name, groups, count))
+			printf("%s{group=\"%s\"} 0\n", up.name, name);
+	if (files)
+		closedir(files);
+	print_header(&timestamp);
+	printf("%s %lld\n", timestamp.name, (long long)time(NULL));
 }

@@ -14,5 +14,8 @@ struct observed {
 };
 
 void prometheus_print(const struct observed *groups, unsigned int count);
+/* Prints paxos_up for @groups and for the groups configured in @directory, and the time. */
+void prometheus_print_host(const struct observed *groups, unsigned int count,
+			   const char *directory);
 
 #endif

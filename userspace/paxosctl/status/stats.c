@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * paxosctl stats: what groups have counted on this node, as text, JSON, or in
- * Prometheus' format, to which the status' figures are added.
+ * Prometheus' format, to which the status' figures are added.  With --textfile it replaces a file
+ * for node_exporter, which also reports the configured groups that are down.
  */
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdio_ext.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "../commands.h"
+#include "../group/conf.h"
 #include "histogram.h"
 #include "../cli/output.h"
 #include "prometheus.h"
@@ -16,11 +22,13 @@
 enum {
 	OPTION_PROMETHEUS = OPTION_FIRST,
 	OPTION_RESET,
+	OPTION_TEXTFILE,
 };
 
 const struct option stats_options[] = {
 	{ "prometheus", no_argument, NULL, OPTION_PROMETHEUS },
 	{ "reset", no_argument, NULL, OPTION_RESET },
+	{ "textfile", required_argument, NULL, OPTION_TEXTFILE },
 	{ 0 },
 };
 
@@ -178,6 +186,93 @@ static int read_stats(struct ipc *ipc, const char *group, bool reset, struct ipc
 	return error || !reset ? error : reset_each(ipc, *stats, count);
 }
 
+/* Observes all groups; none after a failure.  Returns an exit status. */
+static int observe_host(struct observed **groups, unsigned int *count)
+{
+	struct ipc_stats *stats = NULL;
+	int error, code = EXIT_DONE;
+	/* A request would load the module, even while an administrator is replacing it. */
+	struct ipc *ipc = ipc_module_loaded() ? ipc_get(&code) : NULL;
+
+	if (!ipc)
+		return code;
+	error = ipc_stats_list(ipc, &stats, count);
+	if (!error) {
+		*groups = must(calloc(*count ?: 1, sizeof(**groups)));
+		error = observe(ipc, stats, count, false, *groups);
+	}
+	free(stats);
+	if (!error)
+		return EXIT_DONE;
+	*count = 0;
+	return ipc_fail(ipc, error);
+}
+
+/* Prints the metrics into @fd instead of standard output.  Returns 0 or -errno. */
+static int print_into(int fd, const struct observed *groups, unsigned int count)
+{
+	int error = 0, saved = dup(STDOUT_FILENO);
+
+	if (saved < 0)
+		return -errno;
+	fflush(stdout);
+	dup2(fd, STDOUT_FILENO);
+	prometheus_print(groups, count);
+	prometheus_print_host(groups, count, CONF_FOLDER);
+	if (fflush(stdout) || ferror(stdout))
+		error = errno ? -errno : -EIO;
+	__fpurge(stdout);
+	clearerr(stdout);
+	dup2(saved, STDOUT_FILENO);
+	close(saved);
+	return error;
+}
+
+/* Returns 0 or -errno.  The collector ignores the temporary file, because of its suffix. */
+static int replace_file(const char *path, const struct observed *groups, unsigned int count)
+{
+	char temporary[PATH_MAX];
+	int fd, error;
+
+	if ((size_t)snprintf(temporary, sizeof(temporary), "%s.XXXXXX", path) >= sizeof(temporary))
+		return -ENAMETOOLONG;
+	fd = mkstemp(temporary);
+	if (fd < 0)
+		return -errno;
+	error = fchmod(fd, 0644) ? -errno : print_into(fd, groups, count);
+	if (close(fd) && !error)
+		error = -errno;
+	if (!error && rename(temporary, path))
+		error = -errno;
+	if (error)
+		unlink(temporary);
+	return error;
+}
+
+/* Whatever fails, the previous metrics must not remain: they may say that all is well. */
+static int write_textfile(const struct args *args, const char *path)
+{
+	const char *suffix = strrchr(path, '.');
+	struct observed *groups = NULL;
+	unsigned int count = 0;
+	int error, code;
+
+	if (args->count || args->options > 1)
+		return args_fail(args,
+				 "--textfile cannot be combined with a group or another option");
+	if (!suffix || strcmp(suffix, ".prom"))
+		return args_fail(args, "--textfile expects a name that ends in .prom, not '%s'",
+				 path);
+	code = observe_host(&groups, &count);
+	error = replace_file(path, groups, count);
+	free(groups);
+	if (!error)
+		return code;
+	unlink(path);
+	return fail(error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED, "cannot write %s: %s", path,
+		    strerror(-error));
+}
+
 int stats_run(const struct args *args)
 {
 	const char *group = args->count ? args->word[0] : NULL;
@@ -188,6 +283,8 @@ int stats_run(const struct args *args)
 	struct ipc *ipc;
 
 	for (unsigned int i = 0; i < args->options; i++) {
+		if (!code && args->option[i].id == OPTION_TEXTFILE)
+			return write_textfile(args, args->option[i].value);
 		prometheus |= args->option[i].id == OPTION_PROMETHEUS;
 		reset |= args->option[i].id == OPTION_RESET;
 	}
