@@ -39,7 +39,7 @@ void example_suggest(const char *documents, const char *sudo)
 	char example[PATH_MAX], quoted[SHELL_TEXT_MAX];
 
 	puts("Replicate your own program, in C or Python:");
-	output_line("  see %s/programming.md", documents);
+	output_line("  see %s/%s", documents, "programming.md");
 	snprintf(example, sizeof(example), "%s/examples/counter.py", documents);
 	if (access(example, R_OK) || !has_python_binding())
 		return;
