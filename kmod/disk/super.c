@@ -195,11 +195,20 @@ void paxos_supers_close(struct paxos_supers *supers)
 	vfree(supers->block);
 }
 
+/* Does @copy, from the place of copy @i, hold a foreign signature or belong to a new format? */
+static bool is_taken_over(const struct paxos_supers *supers, const struct paxos_super *copy,
+			  unsigned int i)
+{
+	if (paxos_super_valid(copy, paxos_super_offset(i, supers->device->size)))
+		return memcmp(copy->disk, supers->now.disk, sizeof(copy->disk));
+	return paxos_super_foreign(copy);
+}
+
 /*
- * The exclusive open stops neither fdisk nor another host, so look for a foreign signature again.
+ * The exclusive open stops neither fdisk nor another host, so check the copies again.
  * An unreadable copy counts as corrupt, and the update repairs it.
  */
-static int recheck_not_reused(struct paxos_supers *supers)
+static bool is_reused(struct paxos_supers *supers)
 {
 	struct paxos_device *device = supers->device;
 	unsigned int i;
@@ -207,9 +216,9 @@ static int recheck_not_reused(struct paxos_supers *supers)
 	for (i = 0; i < PAXOS_SUPER_COPIES; i++)
 		if (!paxos_device_read(device, paxos_super_offset(i, device->size), supers->block,
 				       sizeof(*supers->block)) &&
-		    foreign_signature(device, supers->block, i))
-			return -EMEDIUMTYPE;
-	return 0;
+		    is_taken_over(supers, supers->block, i))
+			return true;
+	return false;
 }
 
 /* Write @super to each copy that is in @mask, one at a time. */
@@ -255,9 +264,12 @@ struct paxos_super *paxos_supers_draft(struct paxos_supers *supers)
  */
 int paxos_supers_commit(struct paxos_supers *supers)
 {
-	/* The first update is part of the startup, which has just read the copies. */
-	if (!supers->error && supers->updated)
-		supers->error = recheck_not_reused(supers);
+	/*
+	 * The first update is part of the startup, which has just read the copies.  Never store 0
+	 * here: paxos_supers_check() may have failed during the reads.
+	 */
+	if (!supers->error && supers->updated && is_reused(supers))
+		supers->error = -EMEDIUMTYPE;
 	if (supers->error)
 		return supers->error;
 

@@ -42,6 +42,22 @@ static void a_running_node_stops_before_its_next_update(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, port_crc(disks[A].memory, DISK_SIZE), crc);
 }
 
+static void a_running_node_spares_the_superblocks_of_a_new_format(struct kunit *test)
+{
+	struct paxos_super *copy;
+	u32 crc, i;
+
+	lab_start(test, 3, paxos_bit(A));
+	for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
+		copy = (void *)(disks[A].memory + paxos_super_offset(i, DISK_SIZE));
+		copy->disk[15] ^= 1;
+		paxos_super_seal(copy, i, DISK_SIZE);
+	}
+	crc = port_crc(disks[A].memory, DISK_SIZE);
+	KUNIT_EXPECT_EQ(test, paxos_journal_set_claims(disks[A].journal, claims), -EMEDIUMTYPE);
+	KUNIT_EXPECT_EQ(test, port_crc(disks[A].memory, DISK_SIZE), crc);
+}
+
 static void a_resumed_host_stops_at_once(struct kunit *test)
 {
 	lab_start(test, 3, paxos_bit(A));
@@ -64,6 +80,7 @@ static void a_valid_copy_holds_no_signature(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_start_is_refused),
 	KUNIT_CASE(a_running_node_stops_before_its_next_update),
+	KUNIT_CASE(a_running_node_spares_the_superblocks_of_a_new_format),
 	KUNIT_CASE(a_resumed_host_stops_at_once),
 	KUNIT_CASE(a_valid_copy_holds_no_signature),
 	{}
