@@ -27,15 +27,12 @@ run_tier() {
 		"$((SECONDS - began)) s, $cpu s of CPU time"
 }
 
-# lane JOB...: run the jobs that no other lane has taken.  A job is a tier, or several joined by
-# "+" if they must not run concurrently.
+# lane NAME...: run the tiers that no other lane has taken.
 lane() {
-	local job name
-	for job; do
-		for name in ${job//+/ }; do
-			mkdir "$results/$name" 2>/dev/null || break
-			run_tier "$name"
-		done
+	local name
+	for name; do
+		mkdir "$results/$name" 2>/dev/null || continue
+		run_tier "$name"
 	done
 }
 
