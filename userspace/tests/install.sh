@@ -134,7 +134,9 @@ unit_is_clean() {
 	local said
 	said=$(MANPATH=$work/here/share/man systemd-analyze verify \
 		"$work"/here/lib/systemd/system/paxos* 2>&1) &&
-		[ -z "$said" ] || { echo "$said"; return 1; }
+		[ -z "$said" ] && return
+	echo "$said"
+	return 1
 }
 
 # What the unit runs is what the tool takes: no group of that name has a file.
