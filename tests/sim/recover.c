@@ -142,7 +142,7 @@ u64 recover_election_us(const struct sim *sim)
 	return 1000ull * sim->config.election_ms * sim->config.uneven;
 }
 
-/* The time that a thin link needs to carry the largest journal to a lagging node. */
+/* The time that a thin link needs to carry the largest journal, and the clients' backlog. */
 static u64 transfer_us(const struct sim *sim)
 {
 	u64 bytes = 0;
@@ -152,7 +152,7 @@ static u64 transfer_us(const struct sim *sim)
 		return 0;
 	for (i = 0; i < sim->nodes; i++)
 		bytes = port_max(bytes, sim->node[i]->disk.used);
-	return bytes / sim->config.link_rate;
+	return (bytes + clients_backlog(sim)) / sim->config.link_rate;
 }
 
 u64 recover_patience_us(const struct sim *sim)

@@ -180,6 +180,25 @@ void clients_healed(struct sim *sim)
 		sim_push(sim, sim_below(sim, 200000), HAPPENS_CLIENT, 0, i);
 }
 
+/* The total length of the clients' values that have not been delivered yet. */
+u64 clients_backlog(const struct sim *sim)
+{
+	const struct value *value;
+	u64 bytes = 0;
+	u32 i, k;
+
+	for (i = 0; i < sim->config.clients; i++) {
+		for (k = 0; k < OPEN_MAX; k++) {
+			if (!sim->client[i].open[k])
+				continue;
+			value = &sim->model.value[sim->client[i].open[k] - 1];
+			if (!value->slot)
+				bytes += value->length;
+		}
+	}
+	return bytes;
+}
+
 bool clients_idle(struct sim *sim)
 {
 	u32 i, k;
