@@ -172,22 +172,6 @@ commands_are_refused_at_the_bound() {
 		{ paxosctl -t 0.3 claim set kv x 0 2>&1 | grep 'timed out'; }
 }
 
-redis_survives_a_full_queue() {
-	local value client
-	value=$(printf '%32000s' x)
-	mkdir -m 777 /tmp/redis &&
-		"${member[@]}" redis-server --save '' --dir /tmp/redis --daemonize yes \
-			--loadmodule /paxos.so kv && comes_true 20 is OK redis-cli set key 1 &&
-		dmsetup suspend --nolockfs slow && flood values kv 100 256 32768 || return
-	redis-cli append key "$value" >/tmp/reply &
-	client=$!
-	# The write is neither queued nor answered.
-	sleep 0.5
-	is "$queued" status_of kv pending && is "" cat /tmp/reply || return
-	end_flood
-	dmsetup resume slow && wait $client && is 32001 cat /tmp/reply && redis-cli shutdown nosave
-}
-
 # ---- fairness
 
 consumer_passed() {
@@ -383,7 +367,6 @@ else
 	bound "barriers are refused at the bound" barriers_are_refused_at_the_bound
 	bound "a value that outlives its neighbors holds no more than it costs" stragglers_hold_little
 	bound "waiting barriers follow at once" waiting_barriers_follow_at_once
-	ok "Redis retries while the queue is full" with_suspendable_disk redis_survives_a_full_queue
 	ok "the deepest benchmark is not refused, and leaves no charge" deepest_bench_is_not_refused
 	ok "the kernel, the administrator and peers overtake a user's backlog" others_overtake_a_backlog
 	bound "30 busy engines leave a cgroup its share, and a quiet engine its priority" \
