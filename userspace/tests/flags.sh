@@ -25,6 +25,14 @@ fortify_level() { # as compile_command
 		sed -n 's/^#define _FORTIFY_SOURCE //p'
 }
 
+# Compile a file that causes a warning, as a kernel with CONFIG_WERROR would.
+survives_config_werror() {
+	local flags
+	# shellcheck disable=SC2016 # make expands this
+	read -ra flags < <(make -s -f ../Kbuild --eval 'print: ; @echo $(ccflags-y)' print) &&
+		gcc -Werror "${flags[@]}" -fsyntax-only -x c - <<<'#warning new compiler'
+}
+
 for object in "${objects[@]}"; do
 	name=${object%:*}/Makefile
 	ok "$name: a user's build has no -Werror" lacks -Werror compile_command "$object"
@@ -38,5 +46,6 @@ for object in "${objects[@]}"; do
 done
 ok "the modules and the examples have no -Werror" \
 	lacks -Werror cat ../Kbuild ../Makefile examples/Makefile examples/module/{Makefile,Kbuild}
+ok "a kernel with CONFIG_WERROR does not impose it on the modules" survives_config_werror
 ok "tests/check sets WERROR" grep -x 'export WERROR=1' ../tests/check
 finish
