@@ -1294,6 +1294,12 @@ attribute-sets:
         name: never-lead
         type: u8
         doc: As in GROUP_ADD
+      -
+        name: vmgenid
+        type: u8
+        doc: >-
+          0 if this kernel cannot detect that its VM was restored from a
+          snapshot, else 1
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-

@@ -9,7 +9,7 @@
  * VM generation ID.  After a restart it has a new session, and its peers detect whether its disk
  * was rolled back too (rule 10).
  *
- * A kernel without CONFIG_VMGENID cannot detect a restore.
+ * A kernel without CONFIG_VMGENID cannot detect a restore, and STATUS reports that.
  */
 #include <linux/random.h>
 

@@ -461,6 +461,7 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    nla_put_u8(skb, PAXOS_STATUS_A_NEVER_LEAD, READ_ONCE(group->leadership.never)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_LOG_FORMAT) ||
+	    nla_put_u8(skb, PAXOS_STATUS_A_VMGENID, PAXOS_DETECTS_VM_RESTORE) ||
 	    put_keys(skb, snap) || put_view(skb, snap) || put_lineage(skb, &snap->view.lineage) ||
 	    put_claims(skb, snap))
 		return -EMSGSIZE;

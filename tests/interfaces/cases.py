@@ -72,6 +72,7 @@ STATUS = {
     "delivered": int, "first": int, "damaged": int, "pending": int, "crypto": ("none", "xchacha20-poly1305"),
     "key": KEY, "other_key": (KEY, None),
     "gid": (int, None), "gid_snapshots": bool, "locks": bool, "retain": (int, None),
+    "vmgenid": bool,
     "disk": {"device": str, "size": int, "used": int, "room": ("ok", "full", "low", None),
              "error": (str, None)},
     "snapshot_needed": (int, None), "strays": [STRAY],

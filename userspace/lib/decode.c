@@ -317,6 +317,8 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->slow_disk = ipc_u8(attr[PAXOS_STATUS_A_SLOW_DISK]);
 	status->bad_link.to = ipc_u16(attr[PAXOS_STATUS_A_BAD_LINK]);
 	status->bad_link.fault = ipc_u8(attr[PAXOS_STATUS_A_LINK_FAULT]);
+	status->vmgenid_known = attr[PAXOS_STATUS_A_VMGENID];
+	status->vmgenid = ipc_u8(attr[PAXOS_STATUS_A_VMGENID]);
 	log_id = attr[status->version ? PAXOS_STATUS_A_LOG_ID : PAXOS_STATUS_A_CLUSTER];
 	status->lineage.known = log_id;
 	ipc_uuid(log_id, status->lineage.id);

@@ -215,6 +215,8 @@ struct ipc_status {
 	bool pinned;		/* this node leads because of a transfer, despite priorities */
 	bool slow_disk;
 	struct ipc_bad_link bad_link;
+	bool vmgenid_known;	/* older modules do not report @vmgenid */
+	bool vmgenid;		/* the kernel can detect a restored VM snapshot */
 	struct ipc_quorum quorum;
 	struct ipc_lineage lineage;
 	unsigned int claims;

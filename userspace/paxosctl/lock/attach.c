@@ -29,6 +29,8 @@ int lock_load_module(void)
 		try_modprobe("paxos_lock");
 	if (!access(PAXOS_LOCK_DEVICE, F_OK))
 		return EXIT_DONE;
+	if (lock_check_kernel())
+		return EXIT_NO_MODULE;
 	return fail(EXIT_NO_MODULE,
 		    "a lock group needs the paxos_lock kernel module, but %s is missing: run modprobe paxos_lock as root and see dmesg",
 		    PAXOS_LOCK_DEVICE);

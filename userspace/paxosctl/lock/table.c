@@ -2,8 +2,11 @@
 /* Reads lock tables through /dev/paxos-lock, and explains why a group has none. */
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/version.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "../../lib/ipc.h"
@@ -76,12 +79,27 @@ int lock_table_peek(const char *group, struct lock_table *table)
 	return error;
 }
 
+/* The version only explains a missing device, so a backport of cgroup.kill is not refused. */
+int lock_check_kernel(void)
+{
+	unsigned int major, minor;
+	struct utsname kernel;
+
+	if (!access(PAXOS_LOCK_DEVICE, F_OK) || uname(&kernel) ||
+	    sscanf(kernel.release, "%u.%u", &major, &minor) != 2 ||
+	    KERNEL_VERSION(major, minor, 0) >= KERNEL_VERSION(5, 14, 0))
+		return EXIT_DONE;
+	return fail(EXIT_NO_MODULE,
+		    "locks are not available on Linux %s, which has no cgroup.kill to stop a holder: use Linux 5.14 or later",
+		    kernel.release);
+}
+
 /* The group's status has the better message if the group, the module or a permission is missing. */
 static int explain(const char *group, int error)
 {
 	struct ipc_status status;
-	int code, status_error;
-	struct ipc *ipc = ipc_get(&code);
+	int status_error, code = lock_check_kernel();
+	struct ipc *ipc = code ? NULL : ipc_get(&code);
 
 	if (!ipc)
 		return code;

@@ -22,6 +22,8 @@ int lock_table_peek(const char *group, struct lock_table *table);
 
 /* These return an exit status; the error has been printed. */
 
+/* Fails if this kernel is too old for locks. */
+int lock_check_kernel(void);
 /* Binds *@device to @group and reads its table, which must not have halted. */
 int lock_table_open(const char *group, int *device, struct lock_table *table);
 /* Reads the table again, and fails if it has halted. */

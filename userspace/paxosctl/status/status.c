@@ -184,6 +184,8 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "gid", status->shared ? json_integer(status->gid) : json_null());
 	json_object_set_new(json, "gid_snapshots", json_boolean(status->gid_snapshots));
 	json_object_set_new(json, "locks", json_boolean(status->locks));
+	json_object_set_new(json, "vmgenid",
+			    status->vmgenid_known ? json_boolean(status->vmgenid) : json_null());
 	json_object_set_new(json, "disk",
 			    json_pack("{s:o,s:I,s:I,s:o,s:o}",
 				      "device", json_text(status->device),
@@ -337,6 +339,8 @@ static void print_header(const struct ipc_status *status)
 		       color_on(COLOR_WARN), status->damaged, color_off(COLOR_WARN));
 	print_log(status);
 	keys_print(status);
+	if (status->vmgenid_known && !status->vmgenid)
+		puts("note: this kernel cannot detect a restored VM snapshot");
 	print_replay(&status->replay);
 	why_print(status);
 }
