@@ -3,9 +3,9 @@
 #
 # Install the Debian packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node]...
+#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node|toolchains]...
 #
-# The default is all sets except arm64, bench, apps, disks and node.  Missing packages are
+# The default is build, test, lab, check and kernels.  Missing packages are
 # listed before they are installed; with --list, nothing is installed.
 set -euo pipefail
 
@@ -38,6 +38,9 @@ declare -A packages=(
 
 	# the tier reused, which installs these itself
 	[disks]="udev fdisk"
+
+	# the tier toolchains, likewise
+	[toolchains]="clang musl-tools"
 
 	# make check-kernels, and whatever takes a chroot
 	[kernels]="debootstrap"
