@@ -459,7 +459,7 @@ STORY = [
     # A majority that is gone for good.
     (2, "salvage /dev/vdb", 2, "only if a majority is permanently lost"),
     (2, "salvage /dev/vdb --from /dev/vda", 1, "require --to"),
-    (2, "salvage /dev/vdb --to /dev/vdb --skip-missing", 1, "which is being read"),
+    (2, "salvage /dev/vdb --to /dev/vdb --latest --skip-missing", 1, "which is being read"),
     (2, "salvage /dev/vdb --force", 0, {"device": "/dev/vdb", "node": 2, "cluster": UUID,
                                         "before": CLUSTER, "chosen": int, "last": int, **LOG}),
     (2, "salvage /dev/vdb --force", 2, "it is the only voter of its cluster"),
