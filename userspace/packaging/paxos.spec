@@ -102,7 +102,8 @@ cp -p userspace/lib/LICENSE LICENSE.libpaxos
 %install
 %set_build_flags
 %make_install -C userspace prefix=%{_prefix} sbindir=%{_sbindir} libdir=%{_libdir} \
-    docdir=%{_docdir}/paxos unitdir=%{_unitdir} pythondir=%{python3_sitelib}
+    docdir=%{_docdir}/paxos unitdir=%{_unitdir} udevrulesdir=%{_udevrulesdir} \
+    pythondir=%{python3_sitelib}
 make dkms-source DESTDIR=%{buildroot}
 # RPM extracts dependencies and debug information only from executable files.
 chmod 0755 %{buildroot}%{_libdir}/libpaxos.so.%{version}
@@ -158,7 +159,7 @@ fi
 %dir %{_sysconfdir}/needrestart
 %dir %{_sysconfdir}/needrestart/conf.d
 %config(noreplace) %{_sysconfdir}/needrestart/conf.d/paxos.conf
-%{_prefix}/lib/udev/rules.d/61-paxos.rules
+%{_udevrulesdir}/61-paxos.rules
 %{_datadir}/bash-completion/
 %{_datadir}/fish/
 %{_datadir}/zsh/
