@@ -290,7 +290,7 @@ int help_run(const struct args *args)
 	if (code)
 		return code;
 	for (size_t i = 0; args->count && i < COMMANDS; i++) {
-		const char *first = args->word[0], *second = args->word[1];
+		const char *first = args->word[0], *second = is_noun(first) ? args->word[1] : NULL;
 		const char *name = commands[i].name;
 		size_t length = strlen(first);
 
