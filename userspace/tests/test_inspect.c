@@ -465,7 +465,8 @@ static void test_strangers(void)
 		super_at(i)->magic ^= 1;
 	run(false);
 	check(report.code == EXIT_MISSING && counts("error.code", 5) &&
-	      says("error.message", "no paxos superblock"), "another magic is no paxos device");
+	      says("error.message", "no paxos superblock") &&
+	      says("error.message", "check the device name"), "another magic is no paxos device");
 	device_size = 4096;
 	run(false);
 	check(report.code == EXIT_MISSING && says("error.message", "too small"),

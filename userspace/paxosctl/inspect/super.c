@@ -134,7 +134,8 @@ static int judge(struct inspection *seen, enum paxos_super_result result, uint32
 		seen->good = seen->readable;
 		break;
 	case PAXOS_SUPER_NONE:
-		return fail(EXIT_MISSING, "no paxos superblock on %s: run paxosctl format",
+		return fail(EXIT_MISSING,
+			    "no paxos superblock on %s: it was never formatted, or has been overwritten; check the device name",
 			    seen->image.path);
 	case PAXOS_SUPER_VERSION:
 		return fail(EXIT_REFUSED,
