@@ -58,11 +58,12 @@ groups:
           action: Run paxosctl status {{ $labels.group }} on {{ $labels.instance }}, and repair that network before the other one fails
 
       - alert: PaxosJournalFilling
-        expr: paxos_journal_used_bytes / paxos_journal_size_bytes > 0.8
+        # The last 7 MiB are reserved, and not available for values.
+        expr: paxos_journal_used_bytes / (paxos_journal_size_bytes - 7 * 2^20) > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The journal of group {{ $labels.group }} on {{ $labels.instance }} is more than 80% full
+          summary: The journal of group {{ $labels.group }} on {{ $labels.instance }} has used more than 80% of its space for values
           action: Run paxosctl claim list {{ $labels.group }} on every host to see what holds back trimming. Never trim slots that an application has not saved
 
       - alert: PaxosLeaderUnstable
