@@ -7,8 +7,8 @@
  * when one address answers and the other has been silent for MISSED_ROUNDS.  A reply may take
  * LATE_ROUNDS, so the group's own queues do not move it.  A peer that is down or busy is silent at
  * both addresses, and moves nothing either.  An address that has failed is suspect until it has
- * kept up for STABLE_ROUNDS.  Only then is it reported as up and, if it is the first, used again, so
- * a lossy network stays visible.  Some probes are padded, and an address that loses all of those
+ * kept up for STABLE_ROUNDS.  Only then is it reported as up and, if it is the first, used again,
+ * so a lossy network stays visible.  Some probes are padded, and an address that loses all of those
  * counts as silent.
  *
  * The core sees one path to the peer, which loses some datagrams at a failover and retransmits
