@@ -85,7 +85,7 @@ bool stay_await_retry(void)
 	if (!has_systemd())
 		return false;
 	ignore_signals();
-	notify("STATUS=Waiting for the disk, address, key file or module; see the log");
+	notify("STATUS=Waiting for the disk, address, host name, key file or module; see the log");
 	/* The module may be loaded again meanwhile, with another netlink family id. */
 	ipc_close();
 	sleep(RETRY_S);
