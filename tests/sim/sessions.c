@@ -187,6 +187,9 @@ u64 clients_backlog(const struct sim *sim)
 	u64 bytes = 0;
 	u32 i, k;
 
+	/* The lock simulator starts no clients. */
+	if (!sim->client)
+		return 0;
 	for (i = 0; i < sim->config.clients; i++) {
 		for (k = 0; k < OPEN_MAX; k++) {
 			if (!sim->client[i].open[k])
