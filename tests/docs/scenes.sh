@@ -105,7 +105,9 @@ after() { # scene
 	free-journal-space) propose_hello && works "1 2 3" && reusable=true ;;
 	back-up) works "1 2 3" && restore_backup ;;
 	read-the-status) on_each "2 3" 'paxosctl up kv' && works "1 2 3" ;;
-	monitor-a-group) on 1 'grep ^paxos_healthy paxos.prom && rm paxos.prom' && reusable=true ;;
+	monitor-a-group)
+		on 1 'paxosctl stats --textfile paxos.prom && grep "^paxos_healthy.* 1$" paxos.prom &&
+			rm paxos.prom' && reusable=true ;;
 	*) works "1 2 3" && reusable=true ;;
 	esac
 }
