@@ -130,11 +130,12 @@ in_place() {
 }
 
 # All that it says is an error.
+# The remark about cgroups v1 describes the test's host, and not the units.
 unit_is_clean() {
 	local said
 	said=$(MANPATH=$work/here/share/man systemd-analyze verify \
 		"$work"/here/lib/systemd/system/paxos* 2>&1) &&
-		[ -z "$said" ] && return
+		[ -z "$(sed '/legacy cgroups v1/d' <<<"$said")" ] && return
 	echo "$said"
 	return 1
 }
