@@ -251,15 +251,6 @@ exits_cost_linear_time() { # sockets
 
 # ---- CPU time
 
-cpu_ns() { # pid...
-	local pid ns sum=0
-	for pid; do
-		read -r ns _ <"/proc/$pid/schedstat"
-		sum=$((sum + ns))
-	done
-	echo $sum
-}
-
 # Eight busy tasks share one cgroup, like systemd's system.slice.  The clients stand in for remote
 # ones, so they have real-time priority.
 services_keep_a_share() {

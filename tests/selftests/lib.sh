@@ -436,3 +436,13 @@ no_warning() {
 	local log
 	log=$(dmesg) && ! complaints <<<"$log"
 }
+
+# The total CPU time of some processes.
+cpu_ns() { # pid...
+	local pid ns sum=0
+	for pid; do
+		read -r ns _ <"/proc/$pid/schedstat"
+		sum=$((sum + ns))
+	done
+	echo $sum
+}

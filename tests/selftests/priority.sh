@@ -22,15 +22,6 @@ renice_engines() { # nice
 	done
 }
 
-cpu_ns() { # pid...
-	local pid ns sum=0
-	for pid; do
-		read -r ns _ <"/proc/$pid/schedstat"
-		sum=$((sum + ns))
-	done
-	echo $sum
-}
-
 # beside_hogs COUNT COMMAND...: the command has real-time priority, so only the engines compete
 # with the busy tasks, whose ids are in $hogs.
 beside_hogs() (
