@@ -187,6 +187,12 @@ static bool has_next_slot(const struct paxos_replica *r, unsigned int i)
 	       r->peer[i].trim <= r->commit;
 }
 
+/* Does @i report that it is slow, or has the survey found a fault in its link to this node? */
+static bool is_slow_source(const struct paxos_replica *r, unsigned int i)
+{
+	return r->peer[i].summary.slow || r->peer[i].link.result.fault;
+}
+
 /* The member to ask for the next slot: upstream(), or else each peer in turn; -1: none has it. */
 static int pick_source(const struct paxos_replica *r)
 {
@@ -201,7 +207,7 @@ static int pick_source(const struct paxos_replica *r)
 		i = (r->fetch.peer + n) % r->members;
 		/* A peer that is slow, or cannot hear this node, is tried only after the others. */
 		if (has_next_slot(r, i) &&
-		    (fetch_stuck(r) || !(r->peer[i].one_way || r->peer[i].summary.slow)))
+		    (fetch_stuck(r) || !(r->peer[i].one_way || is_slow_source(r, i))))
 			return i;
 	}
 	for (i = 0; i < r->members; i++)
@@ -217,6 +223,12 @@ static bool slot_arriving(const struct paxos_replica *r, int member)
 	       paxos_paths_receiving(&r->paths, member) && !has_gap(r, member);
 }
 
+/* Is it worth waiting for the next slot from @member, although @other could send it? */
+static bool worth_awaiting(const struct paxos_replica *r, int member, unsigned int other)
+{
+	return slot_arriving(r, member) && (!is_slow_source(r, member) || is_slow_source(r, other));
+}
+
 /* If a peer is ahead and the commit index has stalled for a retry interval, send a LEARN. */
 void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -230,7 +242,7 @@ void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 	timeout_us = paxos_retry_us(r, r->fetch.through ? r->fetch.peer : peer, 0);
 	if (r->now_us - port_max(r->moved_us, r->fetch.sent_us) >= timeout_us &&
-	    !slot_arriving(r, r->fetch.peer) && !slot_arriving(r, paxos_leader(r)))
+	    !worth_awaiting(r, r->fetch.peer, peer) && !worth_awaiting(r, paxos_leader(r), peer))
 		send_learn(r, fx, peer, r->peer[peer].commit);
 }
 

@@ -74,11 +74,16 @@ bool paxos_latency_slow_disk(const struct paxos_replica *r, unsigned int member)
 	       !(member == r->self ? r->latency.links : r->peer[member].summary.slow_links);
 }
 
-/* Has this node, as leader, had undecided proposals and no commit for the settling time? */
+/* How long this node, as leader, has had undecided proposals and no commit. */
+u64 paxos_latency_stalled_us(const struct paxos_replica *r)
+{
+	return paxos_leads(r) ? r->now_us - port_max(r->latency.idle_us, r->moved_us) : 0;
+}
+
+/* Has that lasted for the settling time? */
 bool paxos_latency_stalled(const struct paxos_replica *r)
 {
-	return paxos_leads(r) &&
-	       r->now_us - port_max(r->latency.idle_us, r->moved_us) >= paxos_settle_us(r);
+	return paxos_latency_stalled_us(r) >= paxos_settle_us(r);
 }
 
 /*
@@ -109,8 +114,10 @@ static void evaluate_period(struct paxos_replica *r)
 		l->slow_periods += l->slow_periods < SLOW_PERIODS;
 		l->links = r->survey.reach.fault;
 	}
-	l->slow = l->slow_periods == SLOW_PERIODS &&
-		  r->now_us - l->slow_since_us >= paxos_settle_us(r);
+	/* A stalled leader has already let the settling time pass, and has nothing to lose. */
+	l->slow = (l->slow_periods == SLOW_PERIODS &&
+		   r->now_us - l->slow_since_us >= paxos_settle_us(r)) ||
+		  (l->slow_periods && (l->slow || paxos_latency_stalled(r)));
 	if (l->slow && paxos_leads(r))
 		extend_slow_hold(r);
 }

@@ -219,6 +219,7 @@ bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int membe
 bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member);
 bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member);
 bool paxos_latency_slow_disk(const struct paxos_replica *r, unsigned int member);
+u64 paxos_latency_stalled_us(const struct paxos_replica *r);
 bool paxos_latency_stalled(const struct paxos_replica *r);
 void paxos_latency_tick(struct paxos_replica *r);
 u64 paxos_latency_of_quorum(const struct paxos_replica *r);

@@ -23,6 +23,7 @@
 #define TRAIN		8u	/* datagrams in a round */
 #define PADDING		(PAXOS_FRAG_SIZE - PAXOS_BODY_SIZE - sizeof(__le32))
 #define ROUNDS_MIN	4u	/* before a link has a result */
+#define LOST_ENOUGH	(2 * TRAIN)	/* gives a result earlier, because silent rounds are slow */
 #define TRAINS_PER_VALUE 4u	/* the largest value is about as long as this many trains */
 #define THIN_US		5000u	/* spread of a train at about 14 Mbit/s */
 #define LOSSY_PERCENT	18u	/* of round trips; a lossy link recovers at half of this */
@@ -101,7 +102,7 @@ static void evaluate_link(const struct paxos_replica *r, struct paxos_link_surve
 	link->lost_percent = 100 * lost / (count * TRAIN);
 	link->rtt_us = lower_quartile(link->history.rtt_us, count);
 	link->spread_us = lower_quartile(link->history.spread_us, count);
-	if (count < ROUNDS_MIN)
+	if (count < ROUNDS_MIN && lost < LOST_ENOUGH)
 		return;
 	link->result.fault = classify(r, link);
 	link->result.cost_us = port_min(link_cost_us(r, link), PAXOS_LINK_COST_MAX_US) ?: 1;
@@ -224,7 +225,8 @@ static bool round_is_over(const struct paxos_replica *r, const struct paxos_surv
 /*
  * The trains have no congestion control, so they must be rare with any election timeout.  Those for
  * all peers together take at most half of a thin link's time.  While the leader seems unfit, all
- * results must be equally recent, or a change that affects every link could move it.
+ * results must be equally recent, or a change that affects every link could move it.  A leader that
+ * cannot commit needs new results at once.
  */
 static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_survey *link)
 {
@@ -233,7 +235,8 @@ static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_
 	int leader = paxos_leader(r);
 
 	pause_us = port_max(pause_us, (u64)PAUSE_MIN_US);
-	if (leader < 0 || !paxos_latency_outpaced(r, leader))
+	if ((leader < 0 || !paxos_latency_outpaced(r, leader)) &&
+	    paxos_latency_stalled_us(r) < period_us(r))
 		pause_us <<= link->steady / ROUNDS_MIN;
 	return !link->rounds || r->now_us - link->round.sent_us >= pause_us;
 }

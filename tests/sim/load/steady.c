@@ -66,6 +66,10 @@ struct load {
 	bool lags;			/* node 3 cannot keep up */
 	bool trails;			/* both followers' paths are saturated, so one may lag */
 	u32 percent;			/* of a healthy group's throughput must remain; 0: any */
+	struct {			/* a fault of node 1's link, which begins under load */
+		u32 loss;		/* percent, in each direction */
+		u32 size_limit;		/* bytes; it cannot send larger datagrams */
+	} leader;
 };
 
 struct letter {
@@ -123,7 +127,7 @@ static const struct load *load;
 static u64 now_ns, spent_ns;
 static u64 cookie;
 static u32 random_state = 1;
-static bool verbose, loaded;
+static bool verbose, loaded, leader_link_bad;
 static u32 leaders_lost;
 static u32 number, failures;
 
@@ -164,6 +168,14 @@ static bool is_cut(u32 from, u32 to)
 			  (load->unheeded && from == 1 && to == 0));
 }
 
+static bool leader_link_drops(u32 from, u32 to, u32 bytes)
+{
+	if (!leader_link_bad || (from && to))
+		return false;
+	return (!from && load->leader.size_limit && bytes > load->leader.size_limit) ||
+	       draw(100) < load->leader.loss;
+}
+
 /* When a datagram of @bytes that leaves @from now reaches node @to; NEVER if it is lost. */
 static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 {
@@ -171,6 +183,7 @@ static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 	struct node *n = &node[to];
 
 	if (from->away || n->away || is_cut(from - node, to) ||
+	    leader_link_drops(from - node, to, bytes) ||
 	    (load->lose && !draw(load->lose)))
 		return NEVER;
 	if (load->mbits && (load->all_thin || to == 2)) {
@@ -853,6 +866,44 @@ static void bear(const struct load *l)
 	stop();
 }
 
+/* Run for @ms or until @lost leaders are lost.  Raise *@longest to the clients' longest wait. */
+static void watch_pauses(u32 ms, u32 lost, u32 *longest)
+{
+	u32 pause = 0;
+	u64 before;
+
+	while (ms-- && leaders_lost < lost) {
+		before = cookie;
+		live(now_ns + 1000000);
+		pause = cookie == before ? pause + 1 : 0;
+		*longest = port_max(*longest, pause);
+	}
+}
+
+/*
+ * The leader's link turns bad, at several points of a survey that the load itself may have caused.
+ * The clients wait for one hand-over, and then no longer depend on that link.
+ */
+static void replace_leader(const struct load *l)
+{
+	u32 longest = 0, later = 0, moved_once = 0, runs = 0, start_ms;
+
+	for (start_ms = 500; start_ms < 5000; start_ms += 900, runs++) {
+		begin(l);
+		live_for(start_ms);
+		leader_link_bad = true;
+		watch_pauses(10 * ELECTION_MS, 1, &longest);
+		watch_pauses(2 * ELECTION_MS, 2, &later);
+		moved_once += leaders_lost == 1;
+		leader_link_bad = false;
+		stop();
+	}
+	printf("# the longest pause is %u ms, and %u ms after the hand-over\n", longest, later);
+	ok(moved_once == runs, "leadership moves once");
+	ok(longest <= 3 * ELECTION_MS, "clients wait at most three election timeouts");
+	ok(later <= ELECTION_MS / 2, "they do not wait for the old leader afterwards");
+}
+
 static const struct load loads[] = {
 	{ .name = "small values", .size = 64 },
 	{ "small values, one processor", 64, .shared = true },
@@ -889,6 +940,12 @@ static const struct load loads[] = {
 	  .lags = true, .percent = 90 },
 	{ "all disks are slow", 1024, .rtt_ms = 1, .write_ms = 300, .all_slow = true },
 	{ "all links are thin", 32768, .rtt_ms = 2, .clients = 32, .mbits = 10, .all_thin = true },
+	{ "the leader cannot send large datagrams", 2000, .rtt_ms = 2, .clients = 8, .remote = true,
+	  .times = 4, .leader.size_limit = 1000 },
+	{ "the leader cannot send large datagrams, large values", 32768, .rtt_ms = 2, .clients = 8,
+	  .remote = true, .times = 4, .leader.size_limit = 1000 },
+	{ "the leader's link loses 50%", 32768, .rtt_ms = 2, .clients = 8, .remote = true,
+	  .times = 4, .leader.loss = 50 },
 };
 
 int main(int argc, char **argv)
@@ -896,9 +953,14 @@ int main(int argc, char **argv)
 	u32 i;
 
 	verbose = argc > 1 && !strcmp(argv[1], "-v");
-	for (i = 0; i < ARRAY_SIZE(loads); i++)
-		if (argc == 1 + verbose || strstr(loads[i].name, argv[argc - 1]))
+	for (i = 0; i < ARRAY_SIZE(loads); i++) {
+		if (argc > 1 + verbose && !strstr(loads[i].name, argv[argc - 1]))
+			continue;
+		if (loads[i].leader.loss || loads[i].leader.size_limit)
+			replace_leader(&loads[i]);
+		else
 			bear(&loads[i]);
+	}
 	printf("1..%u\n", number);
 	return failures != 0;
 }
