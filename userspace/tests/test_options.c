@@ -24,7 +24,7 @@ static const struct {
 	{ "inspect", GLOBAL "records " },
 	{ "learn", GLOBAL "from count follow raw " },
 	{ "lock", GLOBAL "nonblock nonblocking nb wait conflict-exit-code no-fork exclusive "
-		  "command verbose lease margin reset min-hold address " },
+		  "command verbose lease margin reset min-hold address user private-mounts " },
 	{ "locks", GLOBAL "watch " },
 	{ "monitor", GLOBAL "count " },
 	{ "propose", GLOBAL "file lines client seq " },

@@ -45,7 +45,7 @@ static int execute(const struct run *run, int keeper)
 	code = lock_acquire(request, run->device, run->cgroup.fd, &token);
 	if (!token)
 		return code;
-	code = keeper_activate(request, keeper);
+	code = keeper_activate(request, keeper) ?: lock_context_enter(&request->context);
 	if (code)
 		return code;
 	snprintf(variable, sizeof(variable), TOKEN_VARIABLE "%" PRIu64, token);
@@ -149,9 +149,11 @@ int lock_run(const struct args *args)
 	if (code)
 		return code;
 	text_uuid(table.head.cluster, run.cluster);
-	code = lock_choose_lease(&run.request, table.head.lease_min_ms);
+	code = lock_choose_lease(&run.request, table.head.lease_min_ms) ?:
+	       lock_context_prepare(&run.request.context);
 	if (!code)
 		code = run.request.no_fork ? run_in_place(&run) : run_wrapped(&run);
+	lock_context_free(&run.request.context);
 	close(run.device);
 	return code;
 }

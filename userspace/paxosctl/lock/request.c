@@ -26,6 +26,8 @@ enum {
 	OPTION_RESET,
 	OPTION_MIN_HOLD,
 	OPTION_ADDRESS,
+	OPTION_USER,
+	OPTION_PRIVATE_MOUNTS,
 };
 
 const struct option lock_options[] = {
@@ -43,6 +45,8 @@ const struct option lock_options[] = {
 	{ "reset", no_argument, NULL, OPTION_RESET },
 	{ "min-hold", required_argument, NULL, OPTION_MIN_HOLD },
 	{ "address", required_argument, NULL, OPTION_ADDRESS },
+	{ "user", required_argument, NULL, OPTION_USER },
+	{ "private-mounts", no_argument, NULL, OPTION_PRIVATE_MOUNTS },
 	{ 0 },
 };
 
@@ -124,6 +128,12 @@ static int take_option(const struct args *args, int id, const char *value,
 				 &request->margin_ms);
 	case OPTION_RESET:
 		request->reset = true;
+		break;
+	case OPTION_USER:
+		request->context.user = value;
+		break;
+	case OPTION_PRIVATE_MOUNTS:
+		request->context.private_mounts = true;
 		break;
 	case OPTION_MIN_HOLD:
 		return take_seconds(args, "min-hold", value, 0, WAIT_MAX_MS, &request->min_hold_ms);

@@ -6,6 +6,7 @@
 #include <netinet/in.h>
 
 #include "../cli/args.h"
+#include "context.h"
 
 /* As in the shell. */
 #define EXIT_CANNOT_RUN		126
@@ -26,6 +27,7 @@ struct lock_request {
 	uint32_t margin_ms;
 	int64_t min_hold_ms;
 	struct in_addr address;		/* 0: none */
+	struct lock_context context;
 	bool no_fork, reset, verbose;
 };
 
