@@ -67,25 +67,52 @@ static int group_ioctl(struct client *client, unsigned int cmd, const void __use
 	return err;
 }
 
-static void copy_table(struct client *client, struct paxos_lock_table *table,
-		       struct paxos_lock_entry *entries)
+static struct paxos_lock_detail describe_row(const struct lock_row *row, u64 now)
 {
+	const struct lock_request *request = &row->request;
+	const struct lock_claim *claim = row->claim;
+	struct paxos_lock_detail detail = {
+		.entry.token = request->token,
+		.entry.term_ms = request->term_ms,
+		.entry.node = request->node,
+		.entry.flags = (row->first ? PAXOS_LOCK_FIRST : 0) |
+			       (request->challenge ? PAXOS_LOCK_CHALLENGED : 0) |
+			       (lock_is_note(request) ? PAXOS_LOCK_NOTE : 0) |
+			       (request->term_ms == LOCK_TERM_ADMIN_NOTE ? PAXOS_LOCK_ADMIN : 0),
+		.age_ms = now - row->appended,
+	};
+
+	memcpy(detail.entry.name, request->name, sizeof(detail.entry.name));
+	if (claim) {
+		detail.pid = pid_vnr(container_of(claim, struct lock_holder, claim)->requester);
+		detail.left_ms = claim->deadline > now ? claim->deadline - now : 0;
+	}
+	return detail;
+}
+
+/* Each of the @entries is the first @size bytes of a struct paxos_lock_detail. */
+static void copy_table(struct client *client, struct paxos_lock_table *table, u8 *entries,
+		       size_t size)
+{
+	bool with_notes = size == sizeof(struct paxos_lock_detail);
 	struct lock_space *space = client->space;
 	const struct lock_machine *m = &space->machine;
-	unsigned int i;
+	const struct lock_row *row;
+	u64 now;
 
+	table->count = 0;
 	spin_lock(&space->lock);
-	for (i = 0; i < min(m->count, table->capacity); i++) {
-		const struct lock_row *row = &m->row[i];
+	now = lock_now_ms();
+	for (row = m->row; row < m->row + m->count; row++) {
+		if (lock_is_note(&row->request) && !with_notes)
+			continue;
+		if (table->count < table->capacity) {
+			struct paxos_lock_detail detail = describe_row(row, now);
 
-		memcpy(entries[i].name, row->request.name, sizeof(entries[i].name));
-		entries[i].token = row->request.token;
-		entries[i].term_ms = row->request.term_ms;
-		entries[i].node = row->request.node;
-		entries[i].flags = (row->first ? PAXOS_LOCK_FIRST : 0) |
-				   (row->request.challenge ? PAXOS_LOCK_CHALLENGED : 0);
+			memcpy(entries + table->count * size, &detail, size);
+		}
+		table->count++;
 	}
-	table->count = m->count;
 	table->slot = m->slot;
 	table->node = m->node;
 	table->health = m->halted ?: space->health;
@@ -99,21 +126,20 @@ static void copy_table(struct client *client, struct paxos_lock_table *table,
 	table->counters.sweep_max_us = lock_fence_sweep_max_us();
 }
 
-static int list_ioctl(struct client *client, void __user *user)
+static int list_ioctl(struct client *client, void __user *user, size_t size)
 {
-	struct paxos_lock_entry *entries;
 	struct paxos_lock_table table;
+	u8 *entries;
 	int err = 0;
 
 	if (copy_from_user(&table, user, sizeof(table)))
 		return -EFAULT;
-	entries = kvmalloc_array(min_t(u32, table.capacity, LOCK_REQUESTS), sizeof(*entries),
-				 GFP_KERNEL_ACCOUNT);
+	entries = kvmalloc_array(min_t(u32, table.capacity, LOCK_REQUESTS), size, GFP_KERNEL_ACCOUNT);
 	if (!entries)
 		return -ENOMEM;
-	copy_table(client, &table, entries);
+	copy_table(client, &table, entries, size);
 	if (copy_to_user(u64_to_user_ptr(table.entries), entries,
-			 min(table.count, table.capacity) * sizeof(*entries)) ||
+			 min(table.count, table.capacity) * size) ||
 	    copy_to_user(user, &table, sizeof(table)))
 		err = -EFAULT;
 	kvfree(entries);
@@ -163,6 +189,15 @@ static int status_ioctl(struct client *client, void __user *user)
 	return copy_to_user(user, &answer, sizeof(answer)) ? -EFAULT : 0;
 }
 
+static int linger_ioctl(struct client *client, const u32 __user *user)
+{
+	u32 ms;
+
+	if (get_user(ms, user))
+		return -EFAULT;
+	return client->holder ? lock_holder_linger(client->holder, ms) : -ENOENT;
+}
+
 static long dispatch_ioctl(struct client *client, unsigned int cmd, void __user *user)
 {
 	switch (cmd) {
@@ -171,7 +206,13 @@ static long dispatch_ioctl(struct client *client, unsigned int cmd, void __user 
 	case PAXOS_LOCK_SELECT:
 		return group_ioctl(client, cmd, user);
 	case PAXOS_LOCK_LIST:
-		return client->space ? list_ioctl(client, user) : -EBADFD;
+		return client->space ? list_ioctl(client, user, sizeof(struct paxos_lock_entry)) :
+				       -EBADFD;
+	case PAXOS_LOCK_DESCRIBE:
+		return client->space ? list_ioctl(client, user, sizeof(struct paxos_lock_detail)) :
+				       -EBADFD;
+	case PAXOS_LOCK_LINGER:
+		return client->space ? linger_ioctl(client, user) : -EBADFD;
 	case PAXOS_LOCK_ACQUIRE:
 		return client->space ? acquire_ioctl(client, user) : -EBADFD;
 	case PAXOS_LOCK_STATUS:

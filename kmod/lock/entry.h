@@ -55,6 +55,18 @@ struct lock_request {
 	char name[LOCK_NAME_SIZE];
 };
 
+/*
+ * A note is a request with one of these terms.  No module has ever let a user choose so short a
+ * term, and all of them preserve it in checkpoints, so the mark cannot be forged or lost.
+ */
+#define LOCK_TERM_NOTE		2001
+#define LOCK_TERM_ADMIN_NOTE	2002
+
+static inline bool lock_is_note(const struct lock_request *request)
+{
+	return request->term_ms == LOCK_TERM_NOTE || request->term_ms == LOCK_TERM_ADMIN_NOTE;
+}
+
 struct lock_entry {
 	enum lock_op op;
 	unsigned int count;

@@ -10,7 +10,9 @@
 #include <linux/capability.h>
 #include <linux/file.h>
 #include <linux/module.h>
+#include <linux/nsproxy.h>
 #include <linux/slab.h>
+#include <net/net_namespace.h>
 
 #include "holder.h"
 
@@ -19,6 +21,7 @@ static void free_holder(struct kref *refs)
 	struct lock_holder *holder = container_of(refs, struct lock_holder, refs);
 
 	lock_space_put(holder->space);
+	put_pid(holder->requester);
 	kfree(holder);
 }
 
@@ -31,7 +34,8 @@ static void retire_holder(struct work_struct *work)
 {
 	struct lock_holder *holder = container_of(work, struct lock_holder, retire);
 
-	lock_fence_close(&holder->fence);
+	if (!lock_is_note(&holder->claim.request))
+		lock_fence_close(&holder->fence);
 	lock_holder_put(holder);
 }
 
@@ -57,14 +61,25 @@ static const struct file_operations hold_operations = {
 
 static int check_args(const struct lock_space *space, const struct paxos_lock_acquire *args)
 {
-	if (args->name[PAXOS_LOCK_NAME_MAX] ||
-	    args->flags & ~(PAXOS_LOCK_NONBLOCK | PAXOS_LOCK_RESET))
+	if (args->name[PAXOS_LOCK_NAME_MAX])
+		return -EINVAL;
+	if (args->flags == PAXOS_LOCK_POST)
+		return args->cgroup || args->lease_ms || args->margin_ms ? -EINVAL : 0;
+	if (args->flags & ~(PAXOS_LOCK_NONBLOCK | PAXOS_LOCK_RESET))
 		return -EINVAL;
 	if (args->lease_ms < lock_lease_min_ms(space->election_ms) ||
 	    args->lease_ms > PAXOS_LOCK_TIME_MAX_MS || args->margin_ms < PAXOS_LOCK_MARGIN_MIN_MS ||
 	    args->margin_ms > PAXOS_LOCK_TIME_MAX_MS)
 		return -ERANGE;
 	return args->flags & PAXOS_LOCK_RESET && !capable(CAP_SYS_BOOT) ? -EPERM : 0;
+}
+
+static u32 term_of(const struct paxos_lock_acquire *args)
+{
+	if (args->flags != PAXOS_LOCK_POST)
+		return args->lease_ms + args->margin_ms;
+	return ns_capable_noaudit(current->nsproxy->net_ns->user_ns, CAP_NET_ADMIN) ?
+	       LOCK_TERM_ADMIN_NOTE : LOCK_TERM_NOTE;
 }
 
 static struct lock_holder *alloc_holder(struct lock_space *space,
@@ -77,9 +92,10 @@ static struct lock_holder *alloc_holder(struct lock_space *space,
 	kref_init(&holder->refs);
 	kref_get(&space->refs);
 	holder->space = space;
+	holder->requester = get_pid(task_tgid(current));
 	INIT_WORK(&holder->retire, retire_holder);
 	memcpy(holder->claim.request.name, args->name, strlen(args->name));
-	holder->claim.request.term_ms = args->lease_ms + args->margin_ms;
+	holder->claim.request.term_ms = term_of(args);
 	holder->claim.lease_ms = args->lease_ms;
 	holder->claim.nonblock = args->flags & PAXOS_LOCK_NONBLOCK;
 	holder->fence.group = space->name;
@@ -145,7 +161,10 @@ int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *a
 		return -EINVAL;
 	}
 	kref_get(&holder->refs);
-	fd = lock_fence_open(&holder->fence, args->cgroup) ?: install_hold_fd(holder);
+	/* A note is never granted, so its fence is never armed. */
+	if (!lock_is_note(&holder->claim.request))
+		fd = lock_fence_open(&holder->fence, args->cgroup);
+	fd = fd ?: install_hold_fd(holder);
 	if (fd >= 0) {
 		*result = holder;
 		return fd;
@@ -153,6 +172,20 @@ int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *a
 	retire_holder(&holder->retire);
 	lock_holder_put(holder);
 	return fd;
+}
+
+int lock_holder_linger(struct lock_holder *holder, u32 ms)
+{
+	bool held;
+
+	if (ms > PAXOS_LOCK_TIME_MAX_MS)
+		return -ERANGE;
+	spin_lock(&holder->space->lock);
+	held = holder->claim.state == PAXOS_LOCK_HELD && !lock_fence_is_over(&holder->fence);
+	if (held)
+		holder->linger_until = lock_now_ms() + ms;
+	spin_unlock(&holder->space->lock);
+	return held ? 0 : -ENOENT;
 }
 
 struct paxos_lock_status lock_holder_status(struct lock_holder *holder)

@@ -11,6 +11,8 @@ struct lock_holder {
 	struct lock_space *space;
 	struct lock_claim claim;
 	struct lock_fence fence;
+	struct pid *requester;
+	u64 linger_until;		/* see PAXOS_LOCK_LINGER; protected like @claim */
 	struct work_struct retire;	/* drops the machine's reference */
 };
 
@@ -18,5 +20,6 @@ int lock_holder_add(struct lock_space *space, const struct paxos_lock_acquire *a
 		    struct lock_holder **result);
 void lock_holder_put(struct lock_holder *holder);
 struct paxos_lock_status lock_holder_status(struct lock_holder *holder);
+int lock_holder_linger(struct lock_holder *holder, u32 ms);
 
 #endif /* _PAXOS_LOCK_HOLDER_H */

@@ -33,7 +33,7 @@ static struct lock_row *find_holder(struct lock_machine *m, const struct lock_re
 	struct lock_row *row;
 
 	for (row = m->row; row < m->row + m->count; row++)
-		if (same_name(&row->request, request))
+		if (same_name(&row->request, request) && !lock_is_note(&row->request))
 			return row;
 	return NULL;
 }
@@ -188,7 +188,8 @@ static void append_row(struct lock_machine *m, const struct lock_request *reques
 	m->row[m->count] = (struct lock_row) {
 		.request = *request,
 		.claim = find_claim(m, request),
-		.first = !find_holder(m, request),
+		.first = !lock_is_note(request) && !find_holder(m, request),
+		.appended = now,
 		.changed = now,
 	};
 	m->count++;

@@ -34,7 +34,8 @@ struct lock_claim {
 struct lock_row {
 	struct lock_request request;
 	struct lock_claim *claim;
-	bool first;			/* no earlier row has its name */
+	bool first;			/* it is the first for its name; notes do not count */
+	u64 appended;			/* when this node added the row */
 	u64 changed;			/* when this node applied the row's last change */
 	u64 retry;			/* earliest time of its next command */
 };

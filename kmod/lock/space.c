@@ -283,13 +283,18 @@ static void update_health(struct lock_space *space, const struct paxos_status *s
 	space->health = health;
 }
 
+static bool lingers(struct lock_claim *claim)
+{
+	return claim->state == PAXOS_LOCK_HELD && lock_now_ms() < holder_of(claim)->linger_until;
+}
+
 static void reap_claims(struct lock_space *space)
 {
 	struct lock_claim *claim, *next;
 
 	for (claim = space->machine.claims; claim; claim = next) {
 		next = claim->next;
-		if (!lock_fence_is_over(&holder_of(claim)->fence))
+		if (!lock_fence_is_over(&holder_of(claim)->fence) || lingers(claim))
 			continue;
 		lock_remove(&space->machine, claim);
 		queue_work(cleanup_queue, &holder_of(claim)->retire);
@@ -503,7 +508,7 @@ static bool has_released_all(struct lock_space *space)
 
 /*
  * True if detaching need not wait any longer: either all releases were chosen, or a request is
- * still in use and the detach will fail.
+ * still in use and the detach will fail.  Locks that only linger are given up.
  */
 static bool is_settled(struct lock_space *space)
 {
@@ -515,6 +520,8 @@ static bool is_settled(struct lock_space *space)
 	settled = !m->claims && (m->halted || has_released_all(space));
 	for (claim = m->claims; claim; claim = claim->next)
 		settled |= !lock_fence_is_over(&holder_of(claim)->fence);
+	for (claim = m->claims; claim && !settled; claim = claim->next)
+		holder_of(claim)->linger_until = 0;
 	spin_unlock(&space->lock);
 	return settled;
 }

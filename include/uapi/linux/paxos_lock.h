@@ -35,13 +35,14 @@ struct paxos_lock_group {
 
 #define PAXOS_LOCK_NONBLOCK	(1U << 0)	/* give up if another request is ahead */
 #define PAXOS_LOCK_RESET	(1U << 1)	/* reboot if the holder outlives the margin */
+#define PAXOS_LOCK_POST		(1U << 2)	/* post a note; see PAXOS_LOCK_ACQUIRE */
 
 /**
  * struct paxos_lock_acquire - a request for a lock
  * @name: the name of the lock
  * @cgroup: descriptor of a cgroup v2 directory that contains the caller.  Do not reuse the cgroup
  *	after the holder has been fenced
- * @flags: PAXOS_LOCK_NONBLOCK, PAXOS_LOCK_RESET
+ * @flags: PAXOS_LOCK_NONBLOCK, PAXOS_LOCK_RESET; or PAXOS_LOCK_POST alone
  * @lease_ms: the cgroup is killed after this long without a renewal; at least the table's
  *	@lease_min_ms
  * @margin_ms: the time that killed processes have to exit
@@ -90,6 +91,8 @@ struct paxos_lock_status {
 
 #define PAXOS_LOCK_FIRST	(1U << 0)	/* it holds the lock */
 #define PAXOS_LOCK_CHALLENGED	(1U << 1)	/* it will be evicted unless its node replies */
+#define PAXOS_LOCK_NOTE		(1U << 2)	/* it is a note */
+#define PAXOS_LOCK_ADMIN	(1U << 3)	/* the note was posted with CAP_NET_ADMIN */
 
 /**
  * struct paxos_lock_entry - a request in the table
@@ -97,7 +100,7 @@ struct paxos_lock_status {
  * @token: the slot at which it was queued, which is its fencing token
  * @term_ms: its lease plus its margin
  * @node: the node that made it
- * @flags: PAXOS_LOCK_FIRST, PAXOS_LOCK_CHALLENGED
+ * @flags: PAXOS_LOCK_FIRST, PAXOS_LOCK_CHALLENGED, PAXOS_LOCK_NOTE, PAXOS_LOCK_ADMIN
  */
 struct paxos_lock_entry {
 	char name[PAXOS_LOCK_NAME_MAX + 1];
@@ -105,6 +108,20 @@ struct paxos_lock_entry {
 	__u32 term_ms;
 	__u16 node;
 	__u16 flags;
+};
+
+/**
+ * struct paxos_lock_detail - a request or a note, with what only this node knows about it
+ * @entry: the replicated part
+ * @age_ms: the time since this node entered it in its table
+ * @pid: for a request of this node, the process that made it, in the reader's PID namespace; or 0
+ * @left_ms: for a holder on this node, the rest of its lease; or 0
+ */
+struct paxos_lock_detail {
+	struct paxos_lock_entry entry;
+	__u64 age_ms;
+	__u32 pid;
+	__u32 left_ms;
 };
 
 /**
@@ -205,10 +222,24 @@ struct paxos_lock_table {
  * margin; EBADF: not a cgroup v2 directory; ESRCH: the caller is not in it, or it is threaded;
  * ENOSPC: this node has PAXOS_LOCK_REQUESTS_MAX requests; ESHUTDOWN: the table has halted;
  * EALREADY: the descriptor has a request.
+ *
+ * With PAXOS_LOCK_POST the request is a note: a name that all nodes can read for as long as the new
+ * descriptor is open.  It takes a place in the table, but is never granted and means nothing to the
+ * module.  The cgroup, the lease and the margin must be 0.  Older modules list it as a lock.
  */
 #define PAXOS_LOCK_ACQUIRE	_IOW(PAXOS_LOCK_IOCTL, 0x84, struct paxos_lock_acquire)
 
 /* ENOENT: the descriptor has no request. */
 #define PAXOS_LOCK_STATUS	_IOR(PAXOS_LOCK_IOCTL, 0x85, struct paxos_lock_status)
+
+/* As PAXOS_LOCK_LIST, but the entries are of type struct paxos_lock_detail, and include notes. */
+#define PAXOS_LOCK_DESCRIBE	_IOWR(PAXOS_LOCK_IOCTL, 0x86, struct paxos_lock_table)
+
+/*
+ * Delay the release of this descriptor's lock until that many milliseconds from now, even if its
+ * processes are gone.  The delay ends early if the lease expires or the group is detached.  ENOENT:
+ * the descriptor holds no lock; ERANGE: the time exceeds PAXOS_LOCK_TIME_MAX_MS.
+ */
+#define PAXOS_LOCK_LINGER	_IOW(PAXOS_LOCK_IOCTL, 0x87, __u32)
 
 #endif /* _UAPI_LINUX_PAXOS_LOCK_H */

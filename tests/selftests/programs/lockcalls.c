@@ -133,7 +133,7 @@ static void check_unbound(void)
 		expect(-ENOENT, lockdev_group_call(device, commands[i], ""), "empty group");
 		expect(-EBADFD, lockdev_call(device, commands[3 + i], guard - PAGE), "unbound");
 	}
-	expect(-ENOTTY, lockdev_call(device, PAXOS_LOCK_STATUS + 1, guard - PAGE), "unknown ioctl");
+	expect(-ENOTTY, lockdev_call(device, PAXOS_LOCK_LINGER + 1, guard - PAGE), "unknown ioctl");
 	expect(POLLERR, events(device), "poll while unbound");
 	expect(0, lockdev_group_call(device, PAXOS_LOCK_ATTACH, LOCKDEV_GROUP), "second attach");
 }
@@ -166,7 +166,8 @@ static void check_requests(int device, struct paxos_lock_acquire valid)
 	REFUSED(EINVAL, name[1] = 0x7f);
 	REFUSED(EINVAL, name[1] = (char)0xe4);
 	REFUSED(EINVAL, name[PAXOS_LOCK_NAME_MAX] = 'n');
-	REFUSED(EINVAL, flags = PAXOS_LOCK_RESET << 1);
+	REFUSED(EINVAL, flags = PAXOS_LOCK_POST);
+	REFUSED(EINVAL, flags = PAXOS_LOCK_POST << 1);
 	REFUSED(ERANGE, lease_ms = valid.lease_ms - 1);
 	REFUSED(ERANGE, lease_ms = PAXOS_LOCK_TIME_MAX_MS + 1);
 	REFUSED(ERANGE, margin_ms = PAXOS_LOCK_MARGIN_MIN_MS - 1);
@@ -206,6 +207,33 @@ static void check_list(int device, const struct paxos_lock_acquire *request)
 	expect(PAXOS_LOCK_FIRST, entry->flags, "flags");
 }
 
+/* The table has one entry, which is this process's holder.  A note is added to it. */
+static void check_note(const struct paxos_lock_acquire *held)
+{
+	struct paxos_lock_acquire note = { .name = "note", .flags = PAXOS_LOCK_POST };
+	struct paxos_lock_detail *rows = (struct paxos_lock_detail *)guard_page() - 2;
+	struct paxos_lock_table table = { .entries = (unsigned long)rows, .capacity = 2 };
+	struct pollfd change = { .fd = lockdev_select(), .events = POLLIN };
+	unsigned int ms = PAXOS_LOCK_TIME_MAX_MS + 1;
+	int device = change.fd;
+
+	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger without a request");
+	must(lockdev_call(device, PAXOS_LOCK_ACQUIRE, &note), "post");
+	expect(-ERANGE, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger too long");
+	expect(-EFAULT, lockdev_call(device, PAXOS_LOCK_LINGER, guard_page() - 1), "truncated time");
+	while (!must(lockdev_call(device, PAXOS_LOCK_DESCRIBE, &table), "describe") &&
+	       table.count < 2)
+		poll(&change, 1, -1);
+	ms = 1;
+	expect(-ENOENT, lockdev_call(device, PAXOS_LOCK_LINGER, &ms), "linger with a note");
+	expect(PAXOS_LOCK_QUEUED, lockdev_status(device).state, "state of a note");
+	expect(PAXOS_LOCK_NOTE | PAXOS_LOCK_ADMIN, rows[1].entry.flags, "flags of a note");
+	expect(getpid(), rows[0].pid, "pid");
+	expect(true, rows[0].left_ms && rows[0].left_ms <= held->lease_ms, "rest of the lease");
+	expect(true, rows[0].age_ms >= rows[1].age_ms, "ages");
+	expect(1, lockdev_table(device).count, "count without notes");
+}
+
 static int check_arguments(int cgroup)
 {
 	int hold, device = lockdev_select();
@@ -225,6 +253,7 @@ static int check_arguments(int cgroup)
 	expect(-EBUSY, lockdev_group_call(device, PAXOS_LOCK_DETACH, LOCKDEV_GROUP), "detach");
 	check_list(device, &request);
 	expect(POLLPRI, events(device), "poll after the list");
+	check_note(&request);
 	return !!failures;
 }
 
