@@ -187,12 +187,6 @@ static bool has_next_slot(const struct paxos_replica *r, unsigned int i)
 	       r->peer[i].trim <= r->commit;
 }
 
-/* Does @i report that it is slow, or has the survey found a fault in its link to this node? */
-static bool is_slow_source(const struct paxos_replica *r, unsigned int i)
-{
-	return r->peer[i].summary.slow || r->peer[i].link.result.fault;
-}
-
 /* The member to ask for the next slot: upstream(), or else each peer in turn; -1: none has it. */
 static int pick_source(const struct paxos_replica *r)
 {
@@ -207,7 +201,7 @@ static int pick_source(const struct paxos_replica *r)
 		i = (r->fetch.peer + n) % r->members;
 		/* A peer that is slow, or cannot hear this node, is tried only after the others. */
 		if (has_next_slot(r, i) &&
-		    (fetch_stuck(r) || !(r->peer[i].one_way || is_slow_source(r, i))))
+		    (fetch_stuck(r) || !(r->peer[i].one_way || r->peer[i].summary.slow)))
 			return i;
 	}
 	for (i = 0; i < r->members; i++)
@@ -223,10 +217,20 @@ static bool slot_arriving(const struct paxos_replica *r, int member)
 	       paxos_paths_receiving(&r->paths, member) && !has_gap(r, member);
 }
 
+/* Would member @a send slots much more slowly than @b, by their own reports or by the survey? */
+static bool is_slower_source(const struct paxos_replica *r, unsigned int a, unsigned int b)
+{
+	struct paxos_link_quality link = r->peer[a].link.result, other = r->peer[b].link.result;
+
+	if (r->peer[a].summary.slow != r->peer[b].summary.slow)
+		return r->peer[a].summary.slow;
+	return link.fault && other.cost_us && other.cost_us < link.cost_us / 4;
+}
+
 /* Is it worth waiting for the next slot from @member, although @other could send it? */
 static bool worth_awaiting(const struct paxos_replica *r, int member, unsigned int other)
 {
-	return slot_arriving(r, member) && (!is_slow_source(r, member) || is_slow_source(r, other));
+	return slot_arriving(r, member) && !is_slower_source(r, member, other);
 }
 
 /* If a peer is ahead and the commit index has stalled for a retry interval, send a LEARN. */

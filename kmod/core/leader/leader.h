@@ -142,7 +142,8 @@ struct paxos_survey_round {
 	u8 replies;			/* mask of the datagrams that were answered */
 	u32 rtt_us;			/* time until the first reply */
 	u64 replied_us;			/* time until the latest reply */
-	u64 first_us, last_us;		/* arrival of the outermost of those, on the peer's clock */
+	u8 first_index, last_index;	/* the outermost datagrams that were answered, */
+	u64 first_us, last_us;		/* and their arrival on the peer's clock */
 };
 
 /* The survey of the link from this node to one peer. */
@@ -164,6 +165,8 @@ struct paxos_survey {
 	u8 signs;			/* consecutive inspections that found signs of trouble */
 	u64 wanted_until_us;		/* this node asks for a survey until then */
 	u64 rounds;			/* the number of the newest round */
+	u64 began_us;			/* when that round began */
+	u32 spread_us;			/* of the link whose round ended last */
 	struct paxos_link_quality reach;	/* see paxos_survey_reach() */
 	struct paxos_bad_link bad_link;
 };

@@ -81,14 +81,17 @@ static u8 classify(const struct paxos_replica *r, const struct paxos_link_survey
 	return link->rtt_us > queue_us(r) ? PAXOS_LINK_DELAY : 0;
 }
 
-/* A thin link has a queue whenever it is in use.  That would follow the leader, so it is free. */
+/*
+ * A thin link has a queue whenever it is in use.  That would follow the leader, so it is free.  A
+ * full queue may drop too much to show the spread, so losses behind a long delay weigh little too.
+ */
 static u32 link_cost_us(const struct paxos_replica *r, const struct paxos_link_survey *link)
 {
 	u32 rtt_us = link->rtt_us, loss_us = LOSS_US;
 
 	if (link->spread_us > THIN_US)
 		rtt_us -= port_min((u64)rtt_us, queue_us(r));
-	else
+	else if (rtt_us <= queue_us(r))
 		loss_us += LOSS_RTTS * rtt_us;
 	return rtt_us + TRAINS_PER_VALUE * link->spread_us + loss_us / 100 * link->lost_percent;
 }
@@ -194,14 +197,28 @@ static bool differs(u32 a_us, u32 b_us)
 	return port_max(a_us, b_us) > 2 * port_min(a_us, b_us) + THIN_US;
 }
 
+/*
+ * The spread that a complete train would have had.  A thin link's queue may drop most of a train,
+ * which must not make the link seem fast.  With fewer than two replies, the estimate stays.
+ */
+static u32 train_spread_us(const struct paxos_link_survey *link)
+{
+	const struct paxos_survey_round *round = &link->round;
+	u64 spread_us = round->last_us - port_min(round->first_us, round->last_us);
+
+	if (round->last_index == round->first_index)
+		return link->spread_us;
+	return (u32)port_min(spread_us, (u64)SILENT_US / TRAIN) * (TRAIN - 1) /
+	       (round->last_index - round->first_index);
+}
+
 static void end_round(const struct paxos_replica *r, struct paxos_link_survey *link)
 {
 	const struct paxos_survey_round *round = &link->round;
 	u32 at = link->rounds++ % PAXOS_SURVEY_ROUNDS, lost = TRAIN - paxos_count(round->replies);
-	u64 spread_us = round->last_us - port_min(round->first_us, round->last_us);
 
 	link->history.rtt_us[at] = round->replies ? round->rtt_us : SILENT_US;
-	link->history.spread_us[at] = port_min(spread_us, (u64)SILENT_US);
+	link->history.spread_us[at] = train_spread_us(link);
 	link->history.lost[at] = lost;
 	if (differs(link->history.rtt_us[at], link->rtt_us) ||
 	    differs(link->history.spread_us[at], link->spread_us) ||
@@ -243,12 +260,19 @@ static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_
 
 static void advance_link(struct paxos_replica *r, struct paxos_link_survey *link)
 {
-	if (link->round.number && round_is_over(r, &link->round))
+	struct paxos_survey *s = &r->survey;
+
+	if (link->round.number && round_is_over(r, &link->round)) {
 		end_round(r, link);
-	if (link->round.number || !round_is_due(r, link))
+		s->spread_us = link->spread_us;
+	}
+	/* The peers may share one thin link, whose queue cannot take all their trains at once. */
+	if (link->round.number || !round_is_due(r, link) ||
+	    r->now_us - s->began_us < 2ull * s->spread_us)
 		return;
+	s->began_us = r->now_us;
 	link->round = (struct paxos_survey_round) {
-		.number = ++r->survey.rounds, .sent_us = r->now_us,
+		.number = ++s->rounds, .sent_us = r->now_us,
 	};
 }
 
@@ -294,10 +318,14 @@ void paxos_on_survey_ack(struct paxos_replica *r, const struct paxos_message *m,
 	round->replied_us = r->now_us - round->sent_us;
 	if (!round->replies)
 		round->rtt_us = port_min(round->replied_us, SILENT_US - 1ull);
-	if (!(round->replies & (paxos_bit(m->index) - 1)))
+	if (!round->replies || m->index < round->first_index) {
+		round->first_index = m->index;
 		round->first_us = m->echo;
-	if (!(round->replies >> m->index))
+	}
+	if (m->index >= round->last_index) {
+		round->last_index = m->index;
 		round->last_us = m->echo;
+	}
 	round->replies |= paxos_bit(m->index);
 }
 
