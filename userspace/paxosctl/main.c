@@ -70,7 +70,8 @@ static const struct command commands[] = {
 	{ "lock", lock_run, lock_options,
 	  "GROUP NAME [-n|--nonblock] [-w|--wait SECONDS] [-E|--conflict-exit-code CODE] "
 	  "[-F|--no-fork] [-x|--exclusive] [--verbose] [--lease SECONDS] [--margin SECONDS] "
-	  "[--reset] [--min-hold SECONDS] [--address IP] [--user USER[:GROUP]] [--private-mounts] "
+	  "[--reset] [--min-hold SECONDS] [--address ADDRESS]... [--user USER[:GROUP]] "
+	  "[--private-mounts] "
 	  "(-c|--command STRING | -- COMMAND...)",
 	  "run a command under a cluster-wide lock, on at most one host at a time", false },
 	{ "locks", locks_run, locks_options, "GROUP [NAME] [--watch]",

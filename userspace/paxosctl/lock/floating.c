@@ -1,110 +1,72 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The address of paxosctl lock --address.  It is assigned to a non-persistent tun device, so the
- * kernel removes it when the owner is killed.  Linux answers ARP for it on the real interfaces.
+ * The addresses of paxosctl lock --address.  They are assigned to a non-persistent tun device, so
+ * the kernel removes them when the owner is killed.  This file keeps them assigned and announced,
+ * and watches their links.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ifaddrs.h>
-#include <netinet/if_ether.h>
-#include <netpacket/packet.h>
+#include <netlink/msg.h>
 #include <stdio.h>
-#include <string.h>
+#include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "../../lib/ipc.h"
 #include "../cli/modprobe.h"
 #include "../cli/output.h"
 #include "floating.h"
+#include "neighbor.h"
 
 #include <linux/if_tun.h>
 
 #define TUN_DEVICE "/dev/net/tun"
-#define DEVICE_PREFIX "paxoslock"
+#define BURST 5			/* announcements after the assignment or a link event */
+#define BURST_EVERY_US 1000000
+#define REFRESH_EVERY_US 10000000
+#define MESSAGES_PER_CALL 64	/* so that a flood does not starve the caller */
 
-static in_addr_t ipv4(const struct sockaddr *address)
+static int check_addresses(const struct floating_list *list)
 {
-	return ((const struct sockaddr_in *)address)->sin_addr.s_addr;
+	struct ifaddrs *all;
+	int code = EXIT_DONE;
+
+	if (getifaddrs(&all))
+		return fail(EXIT_REFUSED, "cannot list the network interfaces: %s",
+			    strerror(errno));
+	for (unsigned int i = 0; !code && i < list->count; i++)
+		code = interfaces_check(all, &list->entry[i]);
+	freeifaddrs(all);
+	return code;
 }
 
-static bool is_ipv4(const struct ifaddrs *entry)
+static int check_member(const struct floating_list *list, const struct ipc_peer *member)
 {
-	return entry->ifa_addr && entry->ifa_addr->sa_family == AF_INET;
-}
-
-static bool is_on_link(const struct ifaddrs *entry, struct in_addr address)
-{
-	return is_ipv4(entry) && !(entry->ifa_flags & (IFF_LOOPBACK | IFF_NOARP)) &&
-	       !((ipv4(entry->ifa_addr) ^ address.s_addr) & ipv4(entry->ifa_netmask));
-}
-
-/* Subnets of one or two addresses have no network or broadcast address. */
-static bool is_reserved(const struct ifaddrs *entry, struct in_addr address)
-{
-	uint32_t hosts = ~ntohl(ipv4(entry->ifa_netmask)), host = ntohl(address.s_addr) & hosts;
-
-	return hosts > 1 && (!host || host == hosts);
-}
-
-static int read_arp_ignore(const char *interface)
-{
-	char path[64];
-	int value = 0;
-	FILE *file;
-
-	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/arp_ignore", interface);
-	file = fopen(path, "re");
-	if (!file)
-		return 0;
-	if (fscanf(file, "%d", &value) != 1)
-		value = 0;
-	fclose(file);
-	return value;
-}
-
-static int check_interface(const struct ifaddrs *entry, struct in_addr address)
-{
-	const char *name = entry->ifa_name;
-	int all, own, ignore;
-
-	/* The current holder may be on this host. */
-	if (is_ipv4(entry) && ipv4(entry->ifa_addr) == address.s_addr &&
-	    strncmp(name, DEVICE_PREFIX, strlen(DEVICE_PREFIX)))
-		return fail(EXIT_REFUSED, "%s is already assigned to %s: remove it there first",
-			    inet_ntoa(address), name);
-	if (!is_on_link(entry, address))
-		return EXIT_DONE;
-	if (is_reserved(entry, address))
-		return fail(EXIT_REFUSED, "%s is the network or broadcast address of %s",
-			    inet_ntoa(address), name);
-	all = read_arp_ignore("all");
-	own = read_arp_ignore(name);
-	ignore = all > own ? all : own;
-	if (ignore == 1 || ignore == 2 || ignore == 8)
-		return fail(EXIT_REFUSED,
-			    "%s would not answer ARP requests for %s: set the sysctl arp_ignore to 0 for it and for all",
-			    name, inet_ntoa(address));
+	for (unsigned int i = 0; i < list->count; i++)
+		if (ip_equal(&list->entry[i].ip, &member->first) ||
+		    ip_equal(&list->entry[i].ip, &member->second))
+			return fail(EXIT_REFUSED,
+				    "%s is the address of node %u: choose an unused address",
+				    list->entry[i].text, member->node);
 	return EXIT_DONE;
 }
 
-static int check_address(struct in_addr address)
+static int check_members(const struct floating_list *list, const char *group)
 {
-	struct ifaddrs *list;
-	bool on_link = false;
-	int code = EXIT_DONE;
+	struct ipc_peer *members;
+	int error, code = EXIT_DONE;
+	struct ipc *ipc = ipc_get(&code);
+	unsigned int count;
+	uint64_t slot;
 
-	if (getifaddrs(&list))
-		return fail(EXIT_REFUSED, "cannot list the network interfaces: %s",
-			    strerror(errno));
-	for (const struct ifaddrs *entry = list; !code && entry; entry = entry->ifa_next) {
-		code = check_interface(entry, address);
-		on_link |= is_on_link(entry, address);
-	}
-	freeifaddrs(list);
-	if (!code && !on_link)
-		warning("%s is not in the subnet of any interface, so clients need a route to it",
-			inet_ntoa(address));
+	if (!ipc)
+		return code;
+	error = ipc_member_list(ipc, group, &members, &count, &slot);
+	if (error)
+		return ipc_fail(ipc, error);
+	for (unsigned int i = 0; !code && i < count; i++)
+		code = check_member(list, &members[i]);
+	free(members);
 	return code;
 }
 
@@ -115,95 +77,274 @@ static int setup_failed(const char *what)
 		    "; it needs CAP_NET_ADMIN and CAP_NET_RAW" : "");
 }
 
-static int open_descriptors(struct floating *floating)
+static int watch(const struct floating *floating, int which)
 {
-	struct ifreq request = { .ifr_name = DEVICE_PREFIX "%d", .ifr_flags = IFF_TUN };
+	struct epoll_event event = { .events = EPOLLIN };
 
-	floating->packet = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (floating->packet < 0)
-		return setup_failed("open a packet socket");
-	if (access(TUN_DEVICE, F_OK))
-		try_modprobe("tun");
-	floating->tun = open(TUN_DEVICE, O_RDWR | O_CLOEXEC);
-	if (floating->tun < 0)
-		return setup_failed("open " TUN_DEVICE);
-	if (ioctl(floating->tun, TUNSETIFF, &request))
-		return setup_failed("create a tun device");
+	return epoll_ctl(floating->fd[FLOATING_POLL], EPOLL_CTL_ADD, floating->fd[which], &event);
+}
+
+static int open_events(struct floating *floating)
+{
+	struct sockaddr_nl groups = {
+		.nl_family = AF_NETLINK,
+		.nl_groups = RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR,
+	};
+	int *fd = floating->fd;
+
+	fd[FLOATING_POLL] = epoll_create1(EPOLL_CLOEXEC);
+	fd[FLOATING_EVENTS] = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
+				     NETLINK_ROUTE);
+	if (fd[FLOATING_POLL] < 0 || fd[FLOATING_EVENTS] < 0 ||
+	    bind(fd[FLOATING_EVENTS], (struct sockaddr *)&groups, sizeof(groups)) ||
+	    watch(floating, FLOATING_EVENTS))
+		return setup_failed("watch the network interfaces");
 	return EXIT_DONE;
 }
 
-int floating_prepare(struct floating *floating, struct in_addr address)
+static int open_ipv6(struct floating *floating, const char *device)
+{
+	if (interfaces_sysctl("ipv6", device, "disable_ipv6"))
+		return fail(EXIT_REFUSED,
+			    "IPv6 is disabled on new interfaces: set the sysctl net.ipv6.conf.default.disable_ipv6 to 0");
+	floating->fd[FLOATING_NDP] = ndp_open();
+	if (floating->fd[FLOATING_NDP] < 0 || watch(floating, FLOATING_NDP))
+		return setup_failed("open an ICMPv6 socket");
+	return EXIT_DONE;
+}
+
+static int open_device(struct floating *floating)
+{
+	struct ifreq request = { .ifr_name = FLOATING_DEVICE_PREFIX "%d", .ifr_flags = IFF_TUN };
+	int *fd = floating->fd;
+
+	fd[FLOATING_ARP] = arp_open();
+	if (fd[FLOATING_ARP] < 0)
+		return setup_failed("open a packet socket");
+	if (access(TUN_DEVICE, F_OK))
+		try_modprobe("tun");
+	fd[FLOATING_TUN] = open(TUN_DEVICE, O_RDWR | O_CLOEXEC);
+	if (fd[FLOATING_TUN] < 0)
+		return setup_failed("open " TUN_DEVICE);
+	if (ioctl(fd[FLOATING_TUN], TUNSETIFF, &request))
+		return setup_failed("create a tun device");
+	for (unsigned int i = 0; i < floating->list->count; i++)
+		if (floating->list->entry[i].ip.family == AF_INET6)
+			return open_ipv6(floating, request.ifr_name);
+	return EXIT_DONE;
+}
+
+/* Returns 0 or a positive errno.  libnl's own receive functions would lose the errno. */
+static int send_request(struct nl_msg *message)
+{
+	int error, route = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+	struct {
+		struct nlmsghdr header;
+		struct nlmsgerr body;
+	} reply;
+
+	if (route < 0)
+		return errno;
+	if (send(route, nlmsg_hdr(message), nlmsg_hdr(message)->nlmsg_len, 0) < 0 ||
+	    recv(route, &reply, sizeof(reply), 0) < 0)
+		error = errno;
+	else
+		error = -reply.body.error;
+	close(route);
+	return error;
+}
+
+/* Without duplicate address detection, the command can bind to an IPv6 address at once. */
+static int add_address(const char *device, const union address *ip)
+{
+	int error = ENOMEM, flags = NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE;
+	struct nl_msg *message = must(nlmsg_alloc_simple(RTM_NEWADDR, flags));
+	struct ifaddrmsg header = {
+		.ifa_family = ip->family,
+		.ifa_prefixlen = 8 * ip_size(ip),
+		.ifa_flags = ip->family == AF_INET6 ? IFA_F_NODAD : 0,
+		.ifa_index = if_nametoindex(device),
+	};
+
+	if (!nlmsg_append(message, &header, sizeof(header), NLMSG_ALIGNTO) &&
+	    !nla_put(message, IFA_LOCAL, ip_size(ip), ip_bytes(ip)))
+		error = send_request(message);
+	nlmsg_free(message);
+	return error;
+}
+
+/* Assigns the addresses that @all lacks.  Returns 0 or a positive errno. */
+static int assign_missing(const struct floating *floating, const struct ifaddrs *all)
+{
+	struct ifreq request = { 0 };
+	int error = 0;
+
+	/* Look the name up again, in case the device was renamed. */
+	if (ioctl(floating->fd[FLOATING_TUN], TUNGETIFF, &request) ||
+	    ioctl(floating->fd[FLOATING_ARP], SIOCGIFFLAGS, &request))
+		return errno == EBADFD ? ENODEV : errno;
+	if (!(request.ifr_flags & IFF_UP)) {
+		request.ifr_flags |= IFF_UP;
+		if (ioctl(floating->fd[FLOATING_ARP], SIOCSIFFLAGS, &request))
+			return errno;
+	}
+	for (unsigned int i = 0; !error && i < floating->list->count; i++)
+		if (!interfaces_serve(all, request.ifr_name, &floating->list->entry[i].ip))
+			error = add_address(request.ifr_name, &floating->list->entry[i].ip);
+	return error;
+}
+
+/* Updates the links and the fault.  A failure to list the interfaces changes neither. */
+static void survey(struct floating *floating)
+{
+	struct ifaddrs *all;
+	int error;
+
+	if (getifaddrs(&all))
+		return;
+	*floating->fault = 0;
+	for (unsigned int i = 0; i < floating->list->count; i++) {
+		struct floating_links *links = &floating->links[i];
+		unsigned int before = links->count;
+
+		interfaces_find_links(all, &floating->list->entry[i], links, floating->fault,
+				      sizeof(floating->fault));
+		if (links->count != before)
+			floating->announced = 0;
+	}
+	error = floating->assigned ? assign_missing(floating, all) : 0;
+	if (error)
+		snprintf(floating->fault, sizeof(floating->fault),
+			 "cannot restore a removed address: %s", strerror(error));
+	freeifaddrs(all);
+}
+
+int floating_prepare(struct floating *floating, const struct floating_list *list, const char *group)
 {
 	int code;
 
-	*floating = (struct floating) { .address = address, .tun = -1, .packet = -1 };
-	code = check_address(address) ?: open_descriptors(floating);
+	*floating = (struct floating) { .list = list };
+	memset(floating->fd, -1, sizeof(floating->fd));
+	if (!list->count)
+		return EXIT_DONE;
+	code = check_addresses(list) ?: check_members(list, group) ?: open_events(floating) ?:
+	       open_device(floating);
 	if (code)
 		floating_close(floating);
+	else
+		survey(floating);
 	return code;
 }
 
-/* The device is point-to-point, so the prefix length is 32.  Packet sockets take these ioctls. */
-int floating_assign(const struct floating *floating)
+static void announce(struct floating *floating)
 {
-	struct sockaddr_in address = { .sin_family = AF_INET, .sin_addr = floating->address };
-	struct ifreq request = { 0 };
+	for (unsigned int i = 0; i < floating->list->count; i++) {
+		const union address *ip = &floating->list->entry[i].ip;
+		const struct floating_links *links = &floating->links[i];
 
-	/* Look the name up again, in case the device was renamed. */
-	if (ioctl(floating->tun, TUNGETIFF, &request))
-		return errno;
-	memcpy(&request.ifr_addr, &address, sizeof(address));
-	if (ioctl(floating->packet, SIOCSIFADDR, &request) ||
-	    ioctl(floating->packet, SIOCGIFFLAGS, &request))
-		return errno;
-	request.ifr_flags |= IFF_UP;
-	return ioctl(floating->packet, SIOCSIFFLAGS, &request) ? errno : 0;
+		for (unsigned int k = 0; k < links->count; k++) {
+			if (ip->family == AF_INET)
+				arp_announce(floating->fd[FLOATING_ARP], &links->entry[k], ip);
+			else
+				ndp_announce(floating->fd[FLOATING_NDP], &links->entry[k], ip);
+		}
+	}
+	floating->announced += floating->announced < BURST;
+	floating->announced_us = now_us();
 }
 
-static void announce_on(const struct floating *floating, const char *interface)
+int floating_assign(struct floating *floating)
 {
-	struct ether_arp arp = {
-		.ea_hdr = { htons(ARPHRD_ETHER), htons(ETH_P_IP), ETH_ALEN, sizeof(in_addr_t),
-			    htons(ARPOP_REQUEST) },
-	};
-	struct sockaddr_ll to = {
-		.sll_family = AF_PACKET,
-		.sll_protocol = htons(ETH_P_ARP),
-		.sll_ifindex = if_nametoindex(interface),
-		.sll_halen = ETH_ALEN,
-	};
-	struct ifreq request = { 0 };
+	int error = floating->list->count ? assign_missing(floating, NULL) : 0;
 
-	snprintf(request.ifr_name, sizeof(request.ifr_name), "%s", interface);
-	if (ioctl(floating->packet, SIOCGIFHWADDR, &request) ||
-	    request.ifr_hwaddr.sa_family != ARPHRD_ETHER)
-		return;
-	memset(to.sll_addr, 0xff, ETH_ALEN);
-	memcpy(arp.arp_sha, request.ifr_hwaddr.sa_data, ETH_ALEN);
-	memcpy(arp.arp_spa, &floating->address, sizeof(arp.arp_spa));
-	memcpy(arp.arp_tpa, &floating->address, sizeof(arp.arp_tpa));
-	sendto(floating->packet, &arp, sizeof(arp), 0, (struct sockaddr *)&to, sizeof(to));
+	if (error || !floating->list->count)
+		return error;
+	floating->assigned = true;
+	floating_serve(floating);
+	return 0;
 }
 
-/* The interfaces may have changed while the request was waiting. */
-void floating_announce(const struct floating *floating)
+static const struct floating_link *find_link(const struct floating_links *links, int index)
 {
-	struct ifaddrs *list;
+	for (unsigned int k = 0; k < links->count; k++)
+		if (links->entry[k].index == index)
+			return &links->entry[k];
+	return NULL;
+}
 
-	if (getifaddrs(&list))
+/*
+ * Returns whether there was an event.  Any event of one of the links restarts the announcements,
+ * because a short loss of carrier or a bond's failover leaves no other trace.
+ */
+static bool read_events(struct floating *floating)
+{
+	struct {
+		struct nlmsghdr header;
+		struct ifinfomsg link;
+	} event;
+	int count;
+
+	for (count = 0; count < MESSAGES_PER_CALL; count++) {
+		ssize_t size = recv(floating->fd[FLOATING_EVENTS], &event, sizeof(event), 0);
+
+		if (size < 0 && errno != ENOBUFS)
+			break;
+		for (unsigned int i = 0; i < floating->list->count; i++)
+			if (size < 0 || (event.header.nlmsg_type == RTM_NEWLINK &&
+					 find_link(&floating->links[i], event.link.ifi_index)))
+				floating->announced = 0;
+	}
+	return count;
+}
+
+static void answer(const struct floating *floating, const struct solicitation *solicitation)
+{
+	for (unsigned int i = 0; i < floating->list->count; i++) {
+		const struct floating_link *link = find_link(&floating->links[i],
+							     solicitation->index);
+
+		if (link && ip_equal(&floating->list->entry[i].ip, &solicitation->target))
+			ndp_answer(floating->fd[FLOATING_NDP], link, solicitation);
+	}
+}
+
+void floating_serve(struct floating *floating)
+{
+	int ndp = floating->fd[FLOATING_NDP];
+	struct solicitation solicitation;
+
+	if (floating->fd[FLOATING_POLL] < 0)
 		return;
-	for (const struct ifaddrs *entry = list; entry; entry = entry->ifa_next)
-		if (is_on_link(entry, floating->address))
-			announce_on(floating, entry->ifa_name);
-	freeifaddrs(list);
+	if (read_events(floating))
+		survey(floating);
+	if (now_us() >= floating_due_us(floating))
+		announce(floating);
+	for (int i = 0; ndp >= 0 && i < MESSAGES_PER_CALL && ndp_receive(ndp, &solicitation); i++)
+		if (floating->assigned)
+			answer(floating, &solicitation);
+}
+
+uint64_t floating_due_us(const struct floating *floating)
+{
+	if (!floating->assigned)
+		return UINT64_MAX;
+	if (!floating->announced)
+		return floating->announced_us;
+	return floating->announced_us +
+	       (floating->announced < BURST ? BURST_EVERY_US : REFRESH_EVERY_US);
+}
+
+const char *floating_fault(const struct floating *floating)
+{
+	return *floating->fault ? floating->fault : NULL;
 }
 
 void floating_close(struct floating *floating)
 {
-	if (floating->tun >= 0)
-		close(floating->tun);
-	if (floating->packet >= 0)
-		close(floating->packet);
-	floating->tun = -1;
-	floating->packet = -1;
+	for (int i = 0; i < FLOATING_FDS; i++) {
+		if (floating->fd[i] >= 0)
+			close(floating->fd[i]);
+		floating->fd[i] = -1;
+	}
+	floating->assigned = false;
 }

@@ -2,22 +2,49 @@
 #ifndef PAXOSCTL_LOCK_FLOATING_H
 #define PAXOSCTL_LOCK_FLOATING_H
 
-#include <net/if.h>
-#include <netinet/in.h>
+#include "interfaces.h"
 
-/* A floating IPv4 address.  It disappears when the last copy of @tun is closed. */
-struct floating {
-	struct in_addr address;
-	int tun;
-	int packet;		/* socket for ARP */
+/* Descriptors that a forked process must keep open.  Unused ones are -1. */
+enum {
+	FLOATING_POLL,		/* readable when floating_serve() has work */
+	FLOATING_TUN,		/* the addresses disappear when its last copy is closed */
+	FLOATING_EVENTS,	/* link and address events */
+	FLOATING_ARP,
+	FLOATING_NDP,
+	FLOATING_FDS,
 };
 
-/* Checks the address and creates its device, still without it.  Returns an exit status. */
-int floating_prepare(struct floating *floating, struct in_addr address);
-/* Assigns the address.  Returns 0 or a positive errno. */
-int floating_assign(const struct floating *floating);
-/* Sends a gratuitous ARP request on each Ethernet interface whose subnet contains the address. */
-void floating_announce(const struct floating *floating);
+/*
+ * The floating addresses of one request.  With an empty list, all functions do nothing.
+ *
+ * Waiters and holders call floating_serve() whenever fd[FLOATING_POLL] is readable or the time
+ * floating_due_us() has come.  They must not block for long, because a holder answers IPv6 neighbor
+ * solicitations there.
+ */
+struct floating {
+	const struct floating_list *list;
+	struct floating_links links[FLOATING_ADDRESSES_MAX];
+	int fd[FLOATING_FDS];
+	bool assigned;
+	unsigned int announced;		/* times since the assignment or the last link event */
+	uint64_t announced_us;
+	char fault[128];
+};
+
+/*
+ * Checks the addresses and creates their device, still without them.  Returns an exit status.
+ * A link that is down is not an error, but a fault.
+ */
+int floating_prepare(struct floating *floating, const struct floating_list *list,
+		     const char *group);
+/* Assigns and announces the addresses.  Returns 0 or a positive errno. */
+int floating_assign(struct floating *floating);
+/* Handles events, restores removed addresses and sends what is due.  It may be called any time. */
+void floating_serve(struct floating *floating);
+/* The now_us() of the next announcement, or UINT64_MAX. */
+uint64_t floating_due_us(const struct floating *floating);
+/* Why this host cannot serve the addresses, such as "eth0 has no carrier", or NULL if it can. */
+const char *floating_fault(const struct floating *floating);
 void floating_close(struct floating *floating);
 
 #endif

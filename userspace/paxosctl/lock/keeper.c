@@ -4,9 +4,9 @@
  * the address until the command's cgroup is empty, and then keeps the lock's cgroup populated for
  * the rest of the minimum time.  Fencing kills it together with the command.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -20,9 +20,6 @@
 #include "floating.h"
 #include "keeper.h"
 
-#define ANNOUNCEMENTS 3
-#define ANNOUNCE_EVERY_MS 1000
-
 struct keeper {
 	const struct lock_request *request;
 	struct floating floating;
@@ -33,15 +30,20 @@ struct keeper {
 /* Whoever reads the command's output must not wait for the keeper, nor must an outer lock. */
 static void close_others(const struct keeper *keeper)
 {
-	const int keep[] = { keeper->channel, keeper->command_cgroup, keeper->floating.tun,
-			     keeper->floating.packet };
+	int keep[FLOATING_FDS + 2] = { keeper->channel, keeper->command_cgroup };
 	int last = 0;
 
-	for (size_t i = 0; i < sizeof(keep) / sizeof(keep[0]); i++)
+	memcpy(keep + 2, keeper->floating.fd, sizeof(keeper->floating.fd));
+	for (int i = 0; i < FLOATING_FDS + 2; i++)
 		last = keep[i] > last ? keep[i] : last;
-	for (int fd = 0; fd < last; fd++)
-		if (fd != keep[0] && fd != keep[1] && fd != keep[2] && fd != keep[3])
+	for (int fd = 0; fd < last; fd++) {
+		bool kept = false;
+
+		for (int i = 0; i < FLOATING_FDS + 2; i++)
+			kept |= fd == keep[i];
+		if (!kept)
 			close(fd);
+	}
 	/* musl has no closefrom().  A seccomp filter may refuse the system call. */
 	if (syscall(SYS_close_range, last + 1, ~0u, 0))
 		for (long fd = sysconf(_SC_OPEN_MAX) - 1; fd > last; fd--)
@@ -64,13 +66,21 @@ static void detach(const struct keeper *keeper)
 
 static void keep_address(struct keeper *keeper)
 {
-	for (int i = 1; i <= ANNOUNCEMENTS; i++) {
-		floating_announce(&keeper->floating);
-		if (cgroup_await_empty(keeper->command_cgroup,
-				       i < ANNOUNCEMENTS ? ANNOUNCE_EVERY_MS : -1))
-			break;
+	struct floating *floating = &keeper->floating;
+	int events = openat(keeper->command_cgroup, "cgroup.events", O_RDONLY | O_CLOEXEC);
+	struct pollfd fds[] = {
+		{ events, POLLPRI, 0 }, { floating->fd[FLOATING_POLL], POLLIN, 0 },
+	};
+	char byte;
+
+	/* Reading the file rearms poll(). */
+	while (pread(events, &byte, 1, 0) > 0 && !cgroup_await_empty(keeper->command_cgroup, 0)) {
+		int64_t left_us = floating_due_us(floating) - now_us();
+
+		poll(fds, 2, left_us > 0 ? left_us / 1000 + 1 : 0);
+		floating_serve(floating);
 	}
-	floating_close(&keeper->floating);
+	floating_close(floating);
 }
 
 /* SIGTERM ends the wait, so that it does not delay a service manager. */
@@ -92,7 +102,7 @@ static void sleep_until(uint64_t end_us)
 
 static void keep(struct keeper *keeper)
 {
-	bool has_address = keeper->request->address.s_addr;
+	bool has_address = keeper->request->addresses.count;
 	uint64_t end_us;
 	int error = 0;
 
@@ -150,15 +160,12 @@ int keeper_start(const struct lock_request *request, const struct lock_cgroup *c
 {
 	struct keeper keeper = {
 		.request = request,
-		.floating = { .tun = -1, .packet = -1 },
 		.command_cgroup = cgroup->command,
 	};
-	int error, code = EXIT_DONE;
+	int error, code = floating_prepare(&keeper.floating, &request->addresses, request->group);
 
 	*channel = -1;
-	if (request->address.s_addr)
-		code = floating_prepare(&keeper.floating, request->address);
-	if (code || !(request->address.s_addr || request->min_hold_ms))
+	if (code || !(request->addresses.count || request->min_hold_ms))
 		return code;
 	error = spawn(&keeper, channel);
 	floating_close(&keeper.floating);
@@ -175,7 +182,7 @@ int keeper_activate(const struct lock_request *request, int channel)
 	if (send(channel, &error, sizeof(error), MSG_NOSIGNAL) < 0)
 		return fail(EXIT_REFUSED, "the keeper process was killed while waiting for lock %s",
 			    request->name);
-	error = request->address.s_addr ? receive(channel) : 0;
-	return error ? fail(EXIT_REFUSED, "cannot assign %s: %s", inet_ntoa(request->address),
-			    strerror(error)) : EXIT_DONE;
+	error = request->addresses.count ? receive(channel) : 0;
+	return error ? fail(EXIT_REFUSED, "cannot assign the addresses: %s", strerror(error)) :
+		       EXIT_DONE;
 }

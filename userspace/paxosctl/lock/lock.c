@@ -67,7 +67,7 @@ static int become_command(const struct run *run)
 	int code = lock_cgroup_enter(cgroup, cgroup->fd) ?:
 		   keeper_start(&run->request, cgroup, &keeper);
 
-	if (!code && run->request.address.s_addr)
+	if (!code && run->request.addresses.count)
 		code = lock_cgroup_enter(cgroup, cgroup->command);
 	if (!code)
 		code = execute(run, keeper);
@@ -99,7 +99,7 @@ static int finish(struct run *run, int code)
 
 static int run_in_place(struct run *run)
 {
-	int code = lock_cgroup_create(&run->cgroup, run->request.address.s_addr);
+	int code = lock_cgroup_create(&run->cgroup, run->request.addresses.count);
 
 	if (code)
 		return code;
@@ -110,7 +110,7 @@ static int run_in_place(struct run *run)
 
 static int run_as_child(struct run *run, struct relay *relay)
 {
-	int code = lock_cgroup_create(&run->cgroup, run->request.address.s_addr);
+	int code = lock_cgroup_create(&run->cgroup, run->request.addresses.count);
 	pid_t child, wrapper = getpid();
 
 	if (code)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Parses and checks the command line of paxosctl lock.  The option names follow flock(1). */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <math.h>
 #include <paths.h>
@@ -87,17 +86,6 @@ static int take_term(const struct args *args, const char *option, const char *te
 	return code;
 }
 
-static int take_address(const struct args *args, const char *text, struct in_addr *address)
-{
-	unsigned int first = inet_pton(AF_INET, text, address) ? ntohl(address->s_addr) >> 24 : 0;
-
-	if (first && first != IN_LOOPBACKNET && first < 224)
-		return EXIT_DONE;
-	return args_fail(args,
-			 "--address expects a unicast IPv4 address without a prefix length, not '%s'",
-			 text);
-}
-
 static int take_option(const struct args *args, int id, const char *value,
 		       struct lock_request *request)
 {
@@ -138,7 +126,7 @@ static int take_option(const struct args *args, int id, const char *value,
 	case OPTION_MIN_HOLD:
 		return take_seconds(args, "min-hold", value, 0, WAIT_MAX_MS, &request->min_hold_ms);
 	case OPTION_ADDRESS:
-		return take_address(args, value, &request->address);
+		return floating_parse(args, value, &request->addresses);
 	}
 	return EXIT_DONE;
 }

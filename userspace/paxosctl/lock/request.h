@@ -3,9 +3,9 @@
 #define PAXOSCTL_LOCK_REQUEST_H
 
 #include <limits.h>
-#include <netinet/in.h>
 
 #include "../cli/args.h"
+#include "interfaces.h"
 #include "context.h"
 
 /* As in the shell. */
@@ -26,7 +26,7 @@ struct lock_request {
 	uint32_t lease_ms;		/* 0: the default, until lock_choose_lease() */
 	uint32_t margin_ms;
 	int64_t min_hold_ms;
-	struct in_addr address;		/* 0: none */
+	struct floating_list addresses;
 	struct lock_context context;
 	bool no_fork, reset, verbose;
 };
