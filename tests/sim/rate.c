@@ -63,16 +63,12 @@ static u64 measure_us(struct node *node, u32 timeouts)
 	return sim->now_us - began_us;
 }
 
-/* No node may campaign while @client keeps the group busy. */
-static void expect_same_leader(struct node *leader, struct node *client)
+static void keep_busy(struct node *client, u32 timeouts)
 {
-	struct sim *sim = leader->sim;
-	u64 until_us = sim->now_us + STAY_TIMEOUTS * recover_election_us(sim), ballot;
-	struct paxos_view view;
+	struct sim *sim = client->sim;
+	u64 until_us = sim->now_us + timeouts * recover_election_us(sim);
 	u32 i;
 
-	paxos_replica_view(leader->replica, &view);
-	ballot = view.ballot;
 	while (sim->now_us < until_us) {
 		for (i = 1; i < STAY_CLIENTS && node_has_room(client, CALL_VALUE); i++)
 			node_take_call(client, model_call(client, CALL_VALUE,
@@ -80,8 +76,28 @@ static void expect_same_leader(struct node *leader, struct node *client)
 		propose(client, until_us);
 		recover_run(sim, sim->now_us + PACE_US, NULL);
 	}
+}
+
+/*
+ * The leader must not hand over while @client keeps the group busy, and no node may campaign.  The
+ * exception is the first burst on links that have just become thin.  It fills the queues in both
+ * directions, so a round trip can take a whole election timeout.
+ */
+static void expect_same_leader(struct node *leader, struct node *client)
+{
+	struct sim *sim = leader->sim;
+	struct paxos_view view;
+	u64 handovers, ballot;
+
 	paxos_replica_view(leader->replica, &view);
-	if (view.ballot != ballot)
+	handovers = view.handover.number;
+	if (sim->config.slowness == SLOW_ALL_THIN)
+		keep_busy(client, ALLOWED_TIMEOUTS);
+	paxos_replica_view(leader->replica, &view);
+	ballot = view.ballot;
+	keep_busy(client, STAY_TIMEOUTS);
+	paxos_replica_view(leader->replica, &view);
+	if (view.ballot != ballot || view.handover.number != handovers)
 		sim_fail(sim, "rate: with %s, leadership moves", names[sim->config.slowness]);
 }
 
