@@ -383,6 +383,27 @@ static void a_peer_without_acks_gets_a_bounded_number_of_bytes(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, last, 18);
 }
 
+/* Only the relay can stream, so a bounded range from another peer would leave E lagging. */
+static void a_relay_is_asked_before_it_reports_the_slot(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 5, 31);
+	struct paxos_replica *r = lab->node[E].replica;
+	int relay;
+
+	lab_elect(lab, A);
+	lab->cut[A] = paxos_bit(E);
+	lab->cut[E] = paxos_bit(A);
+	lab_live(lab, 3000);
+	relay = paxos_pending_next_hop(r);
+	KUNIT_ASSERT_TRUE(test, relay > A && relay < E);
+	lab_reliable(lab, E, relay);
+	r->peer[relay == B ? C : B].commit = r->commit + 1;
+	lab_tick(lab, E, 100);
+	KUNIT_EXPECT_EQ(test, r->fetch.from, r->commit + 1);
+	KUNIT_EXPECT_EQ(test, r->fetch.peer, relay);
+	KUNIT_EXPECT_TRUE(test, r->fetch.following);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_backlogged_follower_falls_behind_without_a_gap),
 	KUNIT_CASE(held_accepts_leave_before_a_feed_begins),
@@ -400,6 +421,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_commit_notice_may_overtake_the_stream),
 	KUNIT_CASE(a_fragment_from_a_deaf_leader_does_not_stop_catchup),
 	KUNIT_CASE(a_peer_without_acks_gets_a_bounded_number_of_bytes),
+	KUNIT_CASE(a_relay_is_asked_before_it_reports_the_slot),
 	{}
 };
 

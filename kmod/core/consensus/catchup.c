@@ -187,16 +187,11 @@ static bool has_next_slot(const struct paxos_replica *r, unsigned int i)
 	       r->peer[i].trim <= r->commit;
 }
 
-/* The member to ask for the next slot: upstream(), or else each peer in turn; -1: none has it. */
-static int pick_source(const struct paxos_replica *r)
+/* The next peer in turn that has the next slot; -1: none has it. */
+static int next_source(const struct paxos_replica *r)
 {
-	int first = upstream(r);
 	unsigned int n, i;
 
-	/* A relay seldom reports its commit index, but soon has what the leader has announced. */
-	if (can_stream(r, first) && !fetch_stuck(r) && r->peer[first].trim <= r->commit &&
-	    port_max(r->peer[first].commit, r->learner.heard_commit) > r->commit)
-		return first;
 	for (n = 1; n <= r->members; n++) {
 		i = (r->fetch.peer + n) % r->members;
 		/* A peer that is slow, or cannot hear this node, is tried only after the others. */
@@ -208,6 +203,20 @@ static int pick_source(const struct paxos_replica *r)
 		if (has_next_slot(r, i))
 			return i;
 	return -1;
+}
+
+/* The member to ask for the next slot: upstream(), or else each peer in turn; -1: none has it. */
+static int pick_source(const struct paxos_replica *r)
+{
+	int first = upstream(r), next = next_source(r);
+
+	if (!can_stream(r, first) || fetch_stuck(r) || r->peer[first].trim > r->commit)
+		return next;
+	/* A relay seldom reports its commit index, but soon has what any other node has. */
+	if (port_max(r->peer[first].commit, r->learner.heard_commit) > r->commit ||
+	    (next >= 0 && first != paxos_leader(r)))
+		return first;
+	return next;
 }
 
 /* Is the next slot still in flight from @member, because the link or this node's disk is slow? */
