@@ -399,6 +399,21 @@ static void a_trim_finds_a_slot_where_room_is_low(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r->journal.commit.durable, 2ull);
 }
 
+static void a_round_after_failures_waits_for_clear_paths(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, ALL(3));
+	struct paxos_replica *r = lab->node[A].replica;
+
+	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
+	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
+	r->basic.backoff_us = paxos_election_us(r);
+	lab_propose(lab, A, "x", 1);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
+	r->paths.path[B]->congestion.in_flight = 0;
+	lab_tick(lab, A, 20);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_lone_proposer_decides_without_delay),
 	KUNIT_CASE(a_node_alone_decides),
@@ -406,6 +421,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(review_the_forgotten_are_no_company),
 	KUNIT_CASE(who_needs_a_snapshot_leaves_rounds_to_others),
 	KUNIT_CASE(a_refusal_backs_off),
+	KUNIT_CASE(a_round_after_failures_waits_for_clear_paths),
 	KUNIT_CASE(five_that_duel_all_decide),
 	KUNIT_CASE(three_that_duel_decide_whatever_gets_lost),
 	KUNIT_CASE(a_gap_is_filled_by_whoever_sees_it),

@@ -112,6 +112,27 @@ static bool round_is_done(const struct paxos_replica *r)
 	       (paxos_basic_closing(r) || !paxos_pending_any(r));
 }
 
+/*
+ * After repeated failures: are messages of earlier rounds still in transit on the paths to a
+ * majority?  On a lossy link they can outlast any backoff, and a new round would wait behind them.
+ */
+static bool earlier_rounds_in_transit(const struct paxos_replica *r)
+{
+	const struct paxos_path *path;
+	u32 clear = 0;
+	unsigned int i;
+
+	if (r->basic.backoff_us < paxos_election_us(r))
+		return false;
+	for (i = 0; i < r->members; i++) {
+		path = paxos_reliable(&r->paths, i);
+		if (!path || !paxos_linked(r, i) ||
+		    (!path->congestion.in_flight && !paxos_paths_receiving(&r->paths, i)))
+			clear |= paxos_bit(i);
+	}
+	return !paxos_is_window_majority(r, clear);
+}
+
 /* End the current round if it is done, and begin a new one if there is work for it. */
 void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -132,7 +153,7 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	    !r->upgrade.announced)
 		return;
 	/* Rule 10: peers can refuse a stale disk copy before it uses a ballot. */
-	if (!paxos_health_quorum(r) || paxos_lags_behind_trim(r))
+	if (!paxos_health_quorum(r) || paxos_lags_behind_trim(r) || earlier_rounds_in_transit(r))
 		return;
 	/* Back-to-back rounds keep paxos_learner_tick() from recording the commit index. */
 	if (paxos_batch_has_room(fx->batch, 1, 0))
