@@ -53,7 +53,7 @@ paxos-y += $(addprefix kmod/core/membership/, \
 
 paxos_lock-y := \
 	kmod/lock/entry.o kmod/lock/machine.o kmod/lock/fence.o kmod/lock/space.o \
-	kmod/lock/holder.o kmod/lock/device.o
+	kmod/lock/lineage.o kmod/lock/holder.o kmod/lock/device.o
 
 ccflags-y := -I$(src)/include -I$(src)/include/uapi -DPAXOS_INLINE_BUFFERS
 
@@ -81,6 +81,7 @@ ccflags-y += $(call probe,genl_info_dump,net/genetlink.h,PAXOS_HAVE_GENL_INFO_DU
 ccflags-y += $(call probe,define __assign_str(dst),trace/stages/stage6_event_callback.h,PAXOS_HAVE_ASSIGN_STR_OF_ONE)
 ccflags-y += $(call probe,struct chacha_state,crypto/chacha.h,PAXOS_HAVE_CHACHA_STATE)
 ccflags-y += $(call probe,hrtimer_setup,linux/hrtimer.h,PAXOS_HAVE_HRTIMER_SETUP)
+ccflags-y += $(call probe,group_dead,trace/events/sched.h,PAXOS_HAVE_EXIT_GROUP_DEAD)
 
 # trace/define_trace.h looks for it.
 CFLAGS_kmod/trace.o := -I$(src)/kmod

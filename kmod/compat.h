@@ -171,6 +171,13 @@ static inline void hrtimer_setup(struct hrtimer *timer,
 }
 #endif
 
+/* The parameters of a probe for sched_process_exit, after its data. */
+#ifdef PAXOS_HAVE_EXIT_GROUP_DEAD
+#define PAXOS_EXIT_PROBE_ARGS(task)	struct task_struct *task, bool group_dead
+#else
+#define PAXOS_EXIT_PROBE_ARGS(task)	struct task_struct *task
+#endif
+
 /* For use in TP_fast_assign(), with the same arguments as the matching __string(). */
 #ifdef PAXOS_HAVE_ASSIGN_STR_OF_ONE
 #define paxos_assign_str(field, text)	__assign_str(field)

@@ -198,6 +198,16 @@ static int linger_ioctl(struct client *client, const u32 __user *user)
 	return client->holder ? lock_holder_linger(client->holder, ms) : -ENOENT;
 }
 
+static int signal_ioctl(struct client *client, const u32 __user *user)
+{
+	u32 signal;
+
+	if (get_user(signal, user))
+		return -EFAULT;
+	return client->holder ? lock_lineage_signal(&client->holder->fence.lineage, signal) :
+				-ENOENT;
+}
+
 static long dispatch_ioctl(struct client *client, unsigned int cmd, void __user *user)
 {
 	switch (cmd) {
@@ -213,6 +223,8 @@ static long dispatch_ioctl(struct client *client, unsigned int cmd, void __user 
 				       -EBADFD;
 	case PAXOS_LOCK_LINGER:
 		return client->space ? linger_ioctl(client, user) : -EBADFD;
+	case PAXOS_LOCK_SIGNAL:
+		return client->space ? signal_ioctl(client, user) : -EBADFD;
 	case PAXOS_LOCK_ACQUIRE:
 		return client->space ? acquire_ioctl(client, user) : -EBADFD;
 	case PAXOS_LOCK_STATUS:
@@ -251,6 +263,8 @@ static __poll_t device_poll(struct file *file, poll_table *wait)
 		events |= EPOLLIN | EPOLLRDNORM;
 	if (holder && !lock_claim_waits(&holder->claim))
 		events |= EPOLLPRI;
+	if (holder && holder->fence.lineage.id && !lock_lineage_is_alive(&holder->fence.lineage))
+		events |= EPOLLRDHUP;
 	spin_unlock(&space->lock);
 	return events;
 }

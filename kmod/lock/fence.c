@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fencing.  At a deadline, a timer sends SIGKILL to every thread in the cgroup.  That needs no
- * thread, mutex or memory, so a holder cannot starve it.  A work item then writes to cgroup.kill,
- * which catches a child that was being forked during the sweep.
+ * Fencing.  At a deadline, a timer sends SIGKILL to every thread in the cgroup or in the lineage.
+ * That needs no thread, mutex or memory, so a holder cannot starve it.  A work item then writes to
+ * cgroup.kill, which catches a child that was being forked during the sweep.  Outside the cgroup,
+ * such a child causes another sweep.
  *
  * A sweep visits every thread on the host.  All fences share one timer, and a sweep covers all that
  * have fired, so that many holders need only one sweep.  A deadline that passes during a sweep is
@@ -14,6 +15,7 @@
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
+#include <linux/capability.h>
 #include <linux/cgroup.h>
 #include <linux/file.h>
 #include <linux/kthread.h>
@@ -33,6 +35,8 @@ enum {
 	FENCE_FD_CLOSED,	/* the descriptor is closed */
 	FENCE_OVER,		/* the descriptor is closed, and nothing is left to kill */
 	FENCE_FIRED,		/* the deadline has passed */
+	FENCE_ESCAPE,		/* it fired early, because a process left the cgroup */
+	FENCE_KILLED,		/* it has found a process to kill */
 	/* Seen empty after firing; a later process is killed, but is not overdue. */
 	FENCE_EMPTIED,
 	FENCE_REPORTED,		/* the loss of the lock was logged */
@@ -68,6 +72,10 @@ static struct cgroup *domain_of(struct task_struct *thread)
  */
 static bool is_populated(const struct lock_fence *fence)
 {
+	if (lock_lineage_is_alive(&fence->lineage))
+		return true;
+	/* A lineage can end while its last process is still exiting in the cgroup. */
+	smp_rmb();
 	if (cgroup_is_populated(fence->cgroup))
 		return true;
 	/* Keeps the two readings apart. */
@@ -76,24 +84,22 @@ static bool is_populated(const struct lock_fence *fence)
 }
 
 /*
- * Kill @thread if a fired fence covers it.  *@spared caches the last cgroup that no fence covered,
- * because consecutive threads are usually in the same cgroup.
+ * *@spared caches the last cgroup that no fired fence covered, because consecutive threads are
+ * usually in the same cgroup.
  */
-static void sweep_thread(struct task_struct *thread, struct cgroup **spared)
+static bool in_fenced_cgroup(struct task_struct *thread, struct cgroup **spared)
 {
 	struct cgroup *cgroup = domain_of(thread);
 	struct lock_fence *fence;
 
-	if (thread->flags & PF_KTHREAD || cgroup == *spared)
-		return;
-	list_for_each_entry_rcu(fence, &fences.fired, fired_node) {
+	if (cgroup == *spared)
+		return false;
+	list_for_each_entry_rcu(fence, &fences.fired, fired_node)
 		if (cgroup_is_descendant(cgroup, fence->cgroup) &&
-		    !test_bit(FENCE_OVER, &fence->flags)) {
-			send_sig(SIGKILL, thread, 1);
-			return;
-		}
-	}
+		    !test_bit(FENCE_OVER, &fence->flags))
+			return true;
 	*spared = cgroup;
+	return false;
 }
 
 static void sweep(void)
@@ -105,7 +111,9 @@ static void sweep(void)
 
 	rcu_read_lock();
 	for_each_process_thread(process, thread)
-		sweep_thread(thread, &spared);
+		if (!(thread->flags & PF_KTHREAD) &&
+		    (in_fenced_cgroup(thread, &spared) || lock_lineage_is_condemned(thread)))
+			send_sig(SIGKILL, thread, 1);
 	rcu_read_unlock();
 	took = ktime_us_delta(ktime_get(), began);
 	if (took > READ_ONCE(fences.sweep_max_us))
@@ -134,6 +142,16 @@ static int run_sweeper(void *unused)
 	return 0;
 }
 
+static void report_kill(const struct lock_fence *fence)
+{
+	if (lock_fence_fired_on_escape(fence))
+		pr_warn_ratelimited("group %s: a process left the cgroup of lock %s, which was requested without CAP_KILL; killing its holder\n",
+				    fence->group, fence->name);
+	else
+		pr_warn_ratelimited("group %s: lost lock %s; killing its holder\n", fence->group,
+				    fence->name);
+}
+
 static void kill_work(struct work_struct *work)
 {
 	struct lock_fence *fence = container_of(work, struct lock_fence, kill_work);
@@ -142,8 +160,7 @@ static void kill_work(struct work_struct *work)
 	if (!test_bit(FENCE_OVER, &fence->flags))
 		kernel_write(fence->kill, "1", 1, &position);
 	if (!test_and_set_bit(FENCE_REPORTED, &fence->flags))
-		pr_warn_ratelimited("group %s: lost lock %s; killing its holder\n", fence->group,
-				    fence->name);
+		report_kill(fence);
 	if (test_bit(FENCE_OVERDUE, &fence->flags) &&
 	    !test_and_set_bit(FENCE_OVERDUE_REPORTED, &fence->flags))
 		pr_err_ratelimited("group %s: the holder of lock %s has outlived its margin\n",
@@ -163,6 +180,15 @@ static bool is_over(struct lock_fence *fence)
 	return true;
 }
 
+static void fire(struct lock_fence *fence)
+{
+	lockdep_assert_held(&fences.lock);
+	if (test_and_set_bit(FENCE_FIRED, &fence->flags))
+		return;
+	list_add_rcu(&fence->fired_node, &fences.fired);
+	lock_lineage_condemn(&fence->lineage);
+}
+
 /*
  * Returns true if the fence needs a sweep now.  A fence that has fired is examined even if it is
  * not due, because each sweep for another fence postpones its @due_ms.
@@ -173,14 +199,14 @@ static bool check_fence(struct lock_fence *fence, u64 now)
 
 	if ((!due && !lock_fence_has_fired(fence)) || is_over(fence))
 		return false;
-	if (!test_and_set_bit(FENCE_FIRED, &fence->flags)) {
-		list_add_rcu(&fence->fired_node, &fences.fired);
-		atomic64_inc(&fence->counters->fenced);
-	}
+	fire(fence);
+	fence->due_ms = fence->due_ms ?: now;
 	if (!is_populated(fence)) {
 		set_bit(FENCE_EMPTIED, &fence->flags);
 		return false;
 	}
+	if (!test_and_set_bit(FENCE_KILLED, &fence->flags))
+		atomic64_inc(&fence->counters->fenced);
 	if (now >= fence->deadline_ms + fence->margin_ms &&
 	    !test_bit(FENCE_EMPTIED, &fence->flags) &&
 	    !test_and_set_bit(FENCE_OVERDUE, &fence->flags)) {
@@ -235,9 +261,12 @@ static enum hrtimer_restart fence_timer(struct hrtimer *timer)
 
 	now = lock_now_ms();
 	raw_spin_lock(&fences.lock);
-	/* A sweep counts for every fence that has fired, so that staggered ones share it. */
+	/*
+	 * A sweep counts for every fence that has fired, so that staggered ones share it, unless a
+	 * process has escaped meanwhile.
+	 */
 	list_for_each_entry(fence, &fences.fired, fired_node)
-		if (needed || fence->due_ms <= began)
+		if (fence->due_ms && (needed || fence->due_ms <= began))
 			fence->due_ms = next_check_ms(fence, began, now);
 	start_timer();
 	raw_spin_unlock(&fences.lock);
@@ -250,7 +279,7 @@ static enum hrtimer_restart fence_timer(struct hrtimer *timer)
  */
 void lock_fence_set(struct lock_fence *fence, u64 deadline_ms)
 {
-	u64 before = fence->deadline_ms;
+	u64 before = READ_ONCE(fence->deadline_ms);
 	unsigned long flags;
 
 	if (deadline_ms == before)
@@ -293,6 +322,35 @@ bool lock_fence_is_over(struct lock_fence *fence)
 bool lock_fence_has_fired(const struct lock_fence *fence)
 {
 	return test_bit(FENCE_FIRED, &fence->flags);
+}
+
+bool lock_fence_fired_on_escape(const struct lock_fence *fence)
+{
+	return test_bit(FENCE_ESCAPE, &fence->flags);
+}
+
+/*
+ * Outside the cgroup, a process can become one that the caller may not kill.  Unless the caller may
+ * kill all its descendants, the fence therefore fires as the process leaves, even before the grant.
+ */
+static void process_escaped(struct lock_lineage *lineage)
+{
+	struct lock_fence *fence = container_of(lineage, struct lock_fence, lineage);
+
+	raw_spin_lock(&fences.lock);
+	if (!fence->may_follow && !lock_fence_has_fired(fence) && !is_over(fence)) {
+		if (!fence->deadline_ms)
+			list_add(&fence->armed_node, &fences.armed);
+		WRITE_ONCE(fence->deadline_ms, lock_now_ms());
+		set_bit(FENCE_ESCAPE, &fence->flags);
+		fire(fence);
+	}
+	/* A sweep that is under way may have missed this process. */
+	if (lock_fence_has_fired(fence)) {
+		fence->due_ms = 0;
+		start_timer();
+	}
+	raw_spin_unlock(&fences.lock);
 }
 
 static int events_changed(wait_queue_entry_t *entry, unsigned int mode, int sync, void *key)
@@ -367,12 +425,17 @@ int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 		return -ESRCH;
 	init_poll_funcptr(&fence->poll, events_watch);
 	vfs_poll(fence->events, &fence->poll);
-	return 0;
+	/* Descendants cannot leave the caller's user namespace, except for one below it. */
+	fence->may_follow = ns_capable_noaudit(current_user_ns(), CAP_KILL);
+	fence->lineage.cgroup = fence->cgroup;
+	fence->lineage.escaped = process_escaped;
+	return lock_lineage_open(&fence->lineage);
 }
 
 /* The fence must be over, or must never have been armed.  May wait for cgroup_mutex. */
 void lock_fence_close(struct lock_fence *fence)
 {
+	lock_lineage_close(&fence->lineage);
 	raw_spin_lock_irq(&fences.lock);
 	if (fence->deadline_ms)
 		list_del(&fence->armed_node);
@@ -418,9 +481,15 @@ int lock_fence_init(void)
 					    WQ_UNBOUND | WQ_HIGHPRI | WQ_MEM_RECLAIM, 0);
 	if (!fences.kill_queue)
 		return -ENOMEM;
-	err = IS_ENABLED(CONFIG_PREEMPT_RT) ? start_sweeper() : 0;
+	err = lock_lineage_init(fences.kill_queue);
 	if (err)
-		destroy_workqueue(fences.kill_queue);
+		goto destroy_queue;
+	err = IS_ENABLED(CONFIG_PREEMPT_RT) ? start_sweeper() : 0;
+	if (!err)
+		return 0;
+	lock_lineage_exit();
+destroy_queue:
+	destroy_workqueue(fences.kill_queue);
 	return err;
 }
 
@@ -430,4 +499,5 @@ void lock_fence_exit(void)
 	hrtimer_cancel(&fences.timer);
 	if (IS_ENABLED(CONFIG_PREEMPT_RT))
 		kthread_stop(fences.sweeper);
+	lock_lineage_exit();
 }

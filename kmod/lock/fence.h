@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* A fence kills the processes of a cgroup at a deadline, unless the deadline is extended. */
+/* A fence kills a cgroup and a lineage at a deadline, unless the deadline is extended. */
 #ifndef _PAXOS_LOCK_FENCE_H
 #define _PAXOS_LOCK_FENCE_H
 
@@ -7,7 +7,7 @@
 #include <linux/poll.h>
 #include <linux/workqueue.h>
 
-struct cgroup;
+#include "lineage.h"
 
 struct lock_fence_counters {
 	atomic64_t fenced, overdue;
@@ -22,6 +22,8 @@ struct lock_fence {
 	void (*changed)(struct lock_fence *fence);	/* the cgroup may have become empty */
 
 	struct cgroup *cgroup;
+	struct lock_lineage lineage;		/* the caller sets its ended() */
+	bool may_follow;			/* the caller may kill any of its descendants */
 	struct file *kill, *events;
 	poll_table poll;
 	wait_queue_head_t *events_head;
@@ -29,7 +31,7 @@ struct lock_fence {
 	struct work_struct kill_work;
 	struct list_head armed_node, fired_node;
 	u64 deadline_ms;			/* CLOCK_BOOTTIME; 0: not armed */
-	u64 due_ms;				/* when the timer must next check this fence */
+	u64 due_ms;				/* when the timer must next check it; 0: at once */
 	unsigned long flags;			/* FENCE_* bits of fence.c */
 };
 
@@ -47,5 +49,6 @@ void lock_fence_set(struct lock_fence *fence, u64 deadline_ms);
 void lock_fence_fd_closed(struct lock_fence *fence);
 bool lock_fence_is_over(struct lock_fence *fence);
 bool lock_fence_has_fired(const struct lock_fence *fence);
+bool lock_fence_fired_on_escape(const struct lock_fence *fence);
 
 #endif /* _PAXOS_LOCK_FENCE_H */

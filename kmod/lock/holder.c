@@ -3,8 +3,8 @@
  * Creates holders, and ties each to the "hold" descriptor that PAXOS_LOCK_ACQUIRE returns.
  *
  * A holder's claim is protected by the lock of its space.  The functions run in the ioctls and file
- * operations of the calling process.  The exceptions are the cgroup's wake-up callback, which only
- * schedules a step, and the work item that retires a holder.
+ * operations of the calling process.  The exceptions are the callbacks of the cgroup and the
+ * lineage, which only wake others, and the work item that retires a holder.
  */
 #include <linux/anon_inodes.h>
 #include <linux/capability.h>
@@ -42,6 +42,14 @@ static void retire_holder(struct work_struct *work)
 static void cgroup_changed(struct lock_fence *fence)
 {
 	lock_space_kick(container_of(fence, struct lock_holder, fence)->space);
+}
+
+static void lineage_ended(struct lock_lineage *lineage)
+{
+	struct lock_space *space = container_of(lineage, struct lock_holder, fence.lineage)->space;
+
+	lock_space_kick(space);
+	wake_up_all(&space->wait);
 }
 
 static int hold_release(struct inode *inode, struct file *file)
@@ -104,6 +112,7 @@ static struct lock_holder *alloc_holder(struct lock_space *space,
 	holder->fence.reset = args->flags & PAXOS_LOCK_RESET;
 	holder->fence.counters = &space->fences;
 	holder->fence.changed = cgroup_changed;
+	holder->fence.lineage.ended = lineage_ended;
 	return holder;
 }
 
@@ -201,5 +210,9 @@ struct paxos_lock_status lock_holder_status(struct lock_holder *holder)
 		status.state = PAXOS_LOCK_FENCED;
 	else if (status.state == PAXOS_LOCK_HELD && lock_fence_is_over(&holder->fence))
 		status.state = PAXOS_LOCK_RELEASED;
+	if (lock_fence_fired_on_escape(&holder->fence)) {
+		status.state = PAXOS_LOCK_FENCED;
+		status.flags = PAXOS_LOCK_ESCAPED;
+	}
 	return status;
 }

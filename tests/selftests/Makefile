@@ -9,7 +9,7 @@
 CFLAGS ?= -O2 -g
 WARNINGS := -std=gnu11 -Wall -Wextra -Werror
 clients := rawclient swarm callers channel sockets
-lock_clients := bin/lockcalls bin/lockload
+lock_clients := bin/lockcalls bin/lockload bin/escape
 # What asks three Redis, and what judges their answers.
 redis := redis-load redis-clients redis-linear
 
@@ -18,7 +18,7 @@ tool := ../../userspace/paxosctl/paxosctl
 of_tool = $(shell cd ../../userspace && printf 'print:\n\t@echo $$($1)\n' | \
 	$(MAKE) -s --no-print-directory -f Makefile -f - print)
 all: $(clients) misled wire liar starts $(redis) inject.so example bin/paxosctl bin/nsenter \
-	bin/witness $(lock_clients)
+	bin/witness bin/terminal $(lock_clients)
 
 $(tool):
 	$(MAKE) -C ../../userspace
@@ -28,7 +28,7 @@ bin/paxosctl: $(tool) | bin
 	$(CC) -static -s -Wl,--no-warnings -o $@ $(addprefix ../../userspace/,$(call of_tool,objects)) \
 		$(shell pkg-config --static --libs $(call of_tool,PACKAGES)) -lm
 
-bin/nsenter: programs/nsenter.c | bin
+bin/nsenter bin/terminal: bin/%: programs/%.c | bin
 	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
 
 bin/witness: programs/witness.c | bin

@@ -48,11 +48,11 @@ blocked_and_partitioned() {
 		kernel_said 'the holder of lock x has outlived its margin'
 }
 
-# A process outside the cgroup keeps the descriptor open, so the fence stays armed.  An overdue
-# holder is what --reset reacts to.
+# Another process keeps the descriptor open, so the fence stays armed.  An overdue holder is what
+# --reset reacts to.
 leave_a_fence() {
-	pair 1 sh -c 'sleep 1000 & echo $! >keeper; exec witness run a' &&
-		cat keeper >"$cgroups/a/cgroup.procs" && kill -KILL "${wrapper[a]}"
+	pair 1 sh -c 'echo $$ >pid; witness run a; :' && lend_descriptor "$(<pid)" &&
+		kill -KILL "${wrapper[a]}"
 }
 
 latecomer_is_killed() {

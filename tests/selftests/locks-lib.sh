@@ -143,6 +143,16 @@ cut_and_fence() { # node of job a
 	cut_off "$1" && cut=$(now_ms) && was_fenced "$cut"
 }
 
+# A process that does not descend from the command gets a copy of its hold descriptor.
+lend_descriptor() { # pid
+	local fd
+	for fd in /proc/"$1"/fd/*; do
+		[[ $(readlink "$fd") != *'[paxos-lock]' ]] || break
+	done
+	(enter borrower && exec escape borrow "$1" "${fd##*/}") >borrower.log 2>&1 &
+	eventually grep -qx borrowed borrower.log
+}
+
 # start_holders COUNT STEP_MS: run `lockload expiry` on node 2, and set $load to its pid.
 start_holders() {
 	rm -f load.log

@@ -10,6 +10,8 @@ quick_only=1
 . ./locks.sh
 . ./locks-rights.sh
 . ./locks-fencing.sh
+. ./locks-escapes.sh
+. ./locks-holders.sh
 . ./locks-groups.sh
 quick_only=
 end_locks

@@ -61,13 +61,13 @@ outlives_the_wrapper() { # signal
 }
 
 daemon_keeps_the_lock() {
-	pair 2 sh -c 'setsid witness run a &' && stays_held && follows_promptly b a signal TERM a
+	pair 2 sh -c 'setsid witness run a &' && stays_held "$takeover" &&
+		follows_promptly b a signal TERM a
 }
 
-# The shell keeps the descriptor, but leaves the cgroup empty.
 descriptor_keeps_the_lock() {
-	pair 3 sh -c "echo \$\$ >$cgroups/a/cgroup.procs; witness run a; :" && stays_held "$margin" &&
-		follows_promptly b a signal TERM a
+	pair 3 sh -c 'echo $$ >pid; witness run a; :' && lend_descriptor "$(<pid)" && signal TERM a &&
+		exits a 0 && sleep "$margin" && follows_promptly b a kill_job borrower
 }
 
 waiter_is_withdrawn() {
@@ -99,8 +99,7 @@ scenario "--min-hold keeps the lock after a short command" holds_for_a_minimum
 scenario "a stopped wrapper changes nothing" outlives_the_wrapper STOP
 scenario "a killed wrapper changes nothing" outlives_the_wrapper KILL
 quick_scenario "a daemon that closes its descriptors keeps the lock" daemon_keeps_the_lock
-scenario "a process that leaves the cgroup keeps the lock through its descriptor" \
-	descriptor_keeps_the_lock
+scenario "a copy of the descriptor keeps the lock" descriptor_keeps_the_lock
 scenario "a killed waiter leaves the queue" waiter_is_withdrawn
 scenario "a lease that is too short for an election is refused" refuses_a_short_lease
 scenario "a full table refuses requests until it has room" full_table

@@ -6,6 +6,12 @@
  * PAXOS_LOCK_SELECT and PAXOS_LOCK_ACQUIRE.  It then polls for POLLPRI, and starts the command if
  * PAXOS_LOCK_STATUS reports PAXOS_LOCK_HELD.  No ioctl waits for the network.
  *
+ * The lock covers that cgroup and the request's lineage: the caller and the descendants that it
+ * starts after the request, in whichever cgroup they are.  If the caller lacks CAP_KILL in its user
+ * namespace, the request is fenced as soon as one of them leaves the cgroup.  Until it calls exec,
+ * the caller may move itself out of the cgroup, which also takes it out of the lineage.  Lineages
+ * need CONFIG_TRACEPOINTS.
+ *
  * Group names refer to the caller's network namespace.  Names end with a null byte.  Reserved
  * fields and unknown flags must be zero.
  */
@@ -60,7 +66,7 @@ struct paxos_lock_acquire {
  * @PAXOS_LOCK_PENDING: it is not in the table yet, or it is first and waits for a quorum
  * @PAXOS_LOCK_QUEUED: it waits behind another request
  * @PAXOS_LOCK_HELD: it has the lock
- * @PAXOS_LOCK_FENCED: it has lost the lock, and its processes were killed
+ * @PAXOS_LOCK_FENCED: it has lost the lock, and its remaining processes are killed
  * @PAXOS_LOCK_BUSY: another request was ahead, and it had PAXOS_LOCK_NONBLOCK
  * @PAXOS_LOCK_FULL: the table had no space for it
  * @PAXOS_LOCK_FAILED: the table has halted; see enum paxos_lock_health
@@ -77,16 +83,18 @@ enum paxos_lock_state {
 	PAXOS_LOCK_RELEASED,
 };
 
+#define PAXOS_LOCK_ESCAPED	(1U << 0)	/* it was fenced because a process left the cgroup */
+
 /**
  * struct paxos_lock_status - the request that was made through this descriptor
  * @token: the fencing token once the lock was granted, or 0.  Only @state shows if it is held
  * @state: enum paxos_lock_state
- * @reserved: 0
+ * @flags: PAXOS_LOCK_ESCAPED
  */
 struct paxos_lock_status {
 	__u64 token;
 	__u32 state;
-	__u32 reserved;
+	__u32 flags;
 };
 
 #define PAXOS_LOCK_FIRST	(1U << 0)	/* it holds the lock */
@@ -212,16 +220,17 @@ struct paxos_lock_table {
 /*
  * Queue a request, and return a new descriptor (close-on-exec) that keeps it alive.  A request that
  * was not granted is withdrawn when that descriptor is closed.  A lock is released when the
- * descriptor is closed and the cgroup is empty.  The device's own descriptor keeps nothing alive,
- * so a supervisor can retain it for PAXOS_LOCK_STATUS.  poll() on it reports POLLPRI once the state
- * is neither PAXOS_LOCK_PENDING nor PAXOS_LOCK_QUEUED.
+ * descriptor is closed, the cgroup is empty and the lineage has ended.  The device's own descriptor
+ * keeps nothing alive, so a supervisor can retain it for PAXOS_LOCK_STATUS.  poll() on it reports
+ * POLLPRI once the state is neither PAXOS_LOCK_PENDING nor PAXOS_LOCK_QUEUED, and POLLRDHUP once
+ * the lineage has ended.
  *
  * The caller needs the same permission as for PAXOS_LOCK_SELECT, and must be in the same network
  * namespace (EPERM).  It must be able to write to the cgroup's cgroup.kill (EACCES), and needs
  * CAP_SYS_BOOT for PAXOS_LOCK_RESET (EPERM).  EINVAL: bad name or flags; ERANGE: bad lease or
  * margin; EBADF: not a cgroup v2 directory; ESRCH: the caller is not in it, or it is threaded;
- * ENOSPC: this node has PAXOS_LOCK_REQUESTS_MAX requests; ESHUTDOWN: the table has halted;
- * EALREADY: the descriptor has a request.
+ * ENOSPC: this node has PAXOS_LOCK_REQUESTS_MAX requests, or the host has 32767 in all groups;
+ * ESHUTDOWN: the table has halted; EALREADY: the descriptor has a request.
  *
  * With PAXOS_LOCK_POST the request is a note: a name that all nodes can read for as long as the new
  * descriptor is open.  It takes a place in the table, but is never granted and means nothing to the
@@ -241,5 +250,13 @@ struct paxos_lock_table {
  * the descriptor holds no lock; ERANGE: the time exceeds PAXOS_LOCK_TIME_MAX_MS.
  */
 #define PAXOS_LOCK_LINGER	_IOW(PAXOS_LOCK_IOCTL, 0x87, __u32)
+
+/*
+ * Send a signal to each process in the lineage of this descriptor's request, except the caller and
+ * those that kill(2) would refuse.  A child that is being forked may be missed.  Signal 0 only
+ * checks.  ESRCH: the lineage has ended; ENOENT: the descriptor has no request; EINVAL: bad signal;
+ * EOPNOTSUPP: the kernel has no tracepoints.
+ */
+#define PAXOS_LOCK_SIGNAL	_IOW(PAXOS_LOCK_IOCTL, 0x88, __u32)
 
 #endif /* _UAPI_LINUX_PAXOS_LOCK_H */

@@ -15,6 +15,7 @@
 #include <grp.h>
 #include <poll.h>
 #include <sched.h>
+#include <signal.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 
@@ -133,7 +134,7 @@ static void check_unbound(void)
 		expect(-ENOENT, lockdev_group_call(device, commands[i], ""), "empty group");
 		expect(-EBADFD, lockdev_call(device, commands[3 + i], guard - PAGE), "unbound");
 	}
-	expect(-ENOTTY, lockdev_call(device, PAXOS_LOCK_LINGER + 1, guard - PAGE), "unknown ioctl");
+	expect(-ENOTTY, lockdev_call(device, PAXOS_LOCK_SIGNAL + 1, guard - PAGE), "unknown ioctl");
 	expect(POLLERR, events(device), "poll while unbound");
 	expect(0, lockdev_group_call(device, PAXOS_LOCK_ATTACH, LOCKDEV_GROUP), "second attach");
 }
@@ -234,6 +235,24 @@ static void check_note(const struct paxos_lock_acquire *held)
 	expect(1, lockdev_table(device).count, "count without notes");
 }
 
+/* This process is the founder of the lineage, so it is spared. */
+static void check_signal(int device)
+{
+	unsigned int signal = SIGTERM;
+	int status, other = lockdev_select();
+	pid_t child = must(fork(), "fork");
+
+	if (!child)
+		_exit(pause());
+	expect(-ENOENT, lockdev_call(other, PAXOS_LOCK_SIGNAL, &signal), "signal without a request");
+	expect(-EFAULT, lockdev_call(device, PAXOS_LOCK_SIGNAL, guard_page() - 1), "truncated signal");
+	must(lockdev_call(device, PAXOS_LOCK_SIGNAL, &signal), "signal");
+	must(waitpid(child, &status, 0), "waitpid");
+	expect(SIGTERM, status, "status of the signalled child");
+	signal = -1;
+	expect(-EINVAL, lockdev_call(device, PAXOS_LOCK_SIGNAL, &signal), "bad signal");
+}
+
 static int check_arguments(int cgroup)
 {
 	int hold, device = lockdev_select();
@@ -253,6 +272,7 @@ static int check_arguments(int cgroup)
 	expect(-EBUSY, lockdev_group_call(device, PAXOS_LOCK_DETACH, LOCKDEV_GROUP), "detach");
 	check_list(device, &request);
 	expect(POLLPRI, events(device), "poll after the list");
+	check_signal(device);
 	check_note(&request);
 	return !!failures;
 }

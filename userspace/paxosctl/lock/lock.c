@@ -76,6 +76,21 @@ static int become_command(const struct run *run)
 	return code;
 }
 
+/* @code is the command's exit status.  It may have ended by itself before the lock was lost. */
+static int report_fencing(const struct lock_request *request,
+			  const struct paxos_lock_status *status, int code)
+{
+	const char *outcome = code == EXIT_SIGNAL + SIGKILL ? ", so the command was killed" : "";
+
+	if (status->flags & PAXOS_LOCK_ESCAPED)
+		return fail(EXIT_SIGNAL + SIGKILL,
+			    "lost lock %s of group %s: a process left its cgroup%s (fenced); for su, sudo or systemd-run --scope, take the lock as root",
+			    request->name, request->group, outcome);
+	return fail(EXIT_SIGNAL + SIGKILL,
+		    "lost lock %s of group %s: its lease could not be renewed%s (fenced)",
+		    request->name, request->group, outcome);
+}
+
 /* Waiting for the release lets the caller's next command, on any node, find the lock free. */
 static int finish(struct run *run, int code)
 {
@@ -86,9 +101,7 @@ static int finish(struct run *run, int code)
 	ioctl(run->device, PAXOS_LOCK_STATUS, &status);
 	fenced = status.state == PAXOS_LOCK_FENCED;
 	if (fenced)
-		code = fail(EXIT_SIGNAL + SIGKILL,
-			    "lost lock %s of group %s: its lease could not be renewed, so the command was killed (fenced)",
-			    request->name, request->group);
+		code = report_fencing(request, &status, code);
 	lingers = !fenced && status.token &&
 		  (request->min_hold_ms || cgroup_has_processes(run->cgroup.command));
 	if (!lingers && cgroup_await_empty(run->cgroup.fd, EXIT_WAIT_MS) && status.token)
