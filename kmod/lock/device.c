@@ -134,7 +134,8 @@ static int list_ioctl(struct client *client, void __user *user, size_t size)
 
 	if (copy_from_user(&table, user, sizeof(table)))
 		return -EFAULT;
-	entries = kvmalloc_array(min_t(u32, table.capacity, LOCK_REQUESTS), size, GFP_KERNEL_ACCOUNT);
+	entries = kvmalloc_array(min_t(u32, table.capacity, LOCK_REQUESTS), size,
+				 GFP_KERNEL_ACCOUNT);
 	if (!entries)
 		return -ENOMEM;
 	copy_table(client, &table, entries, size);

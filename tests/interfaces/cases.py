@@ -163,9 +163,11 @@ RECORD = {"batch": (int, None), "offset": int, "record": RECORDS, "node?": int, 
           "length?": int, "faulty?": bool}
 SANDBOX = {"groups": [re.compile("sandbox[12]")], "cluster": UUID,
            "directory": "/var/lib/paxos/sandbox", "gid": 65534}
-REQUEST = {"node": 1, "token": int, "term_ms": int, "challenged": False}
+REQUEST = {"node": 1, "token": int, "term_ms": int, "challenged": False, "movable": False,
+           "age_ms": int, "pid": int}
 LOCKS = {"group": "kv", "node": 1, "cluster": CLUSTER, "slot": int, "health": "current",
-         "stale": False, "locks": [{"name": "held", "holder": REQUEST, "waiters": [REQUEST]}]}
+         "stale": False, "locks": [{"name": "held", "holder": REQUEST, "waiters": [REQUEST]}],
+         "absent": [{"name": str, "node": int, "reason": str, "age_ms": int}]}
 
 FILE = "/var/lib/paxos/kv.img"
 ADD = "group add kv --listen 10.1.0.1:7400 --device /dev/vda"
@@ -515,12 +517,23 @@ STORY = [
     (1, "lock kv a --lease 4.9 -c true", 2, "the minimum is 5 s"),
     (1, "lock kv 'a b' -c true", 1, "invalid lock name"),
     (1, "lock -j kv a -- /tmp/missing", 127, "cannot run /tmp/missing"),
+    (1, "lock kv a --grace 1 --kill-rest --movable --check true --check-holder true "
+     "--check-interval 5 --check-timeout 60 --check-start 5 --check-failures 3 --check-passes 1 "
+     "-c 'sleep 600 & echo ran'", 0, Text("ran\n")),
+    (1, "lock kv a -e --timeout 0 -c 'echo ran'", 0, Text("ran\n")),
+    (1, "standby kv", 0, {"group": "kv", "standby": False, "changed": False}),
+    (1, "standby kv on", 0, {"group": "kv", "standby": True, "changed": True}),
+    (1, "standby kv off", 0, Text("group kv: this host is not on standby\n")),
+    (1, "standby kv maybe", 1, "expected on or off"),
     "for i in 1 2; do px 1 lock kv held -- sleep 600 >/dev/null 2>&1 & done; "
     "timeout 60 sh -c 'until nsenter --net=/run/netns/n1 paxosctl locks kv | grep -q waiting; "
     "do sleep 0.2; done'",
     (1, "locks kv", 0, LOCKS),
     (1, "locks kv --watch | head -n 3", 0,
-     Text(r"NAME +NODE +TOKEN +STATE\nheld +1 +\d+ +held\nheld +1 +\d+ +waiting\n")),
+     Text(r"NAME +NODE +TOKEN +STATE +AGE +PID\nheld +1 +\d+ +held .*\nheld +1 +\d+ +waiting .*\n")),
+    (1, "move kv held 1", 0,
+     {"group": "kv", "name": "held", "from": 1, "to": 1, "token": int, "changed": False}),
+    (1, "move kv held 2", 2, "node 2 is not queueing"),
     (1, "locks kv other", 0, Text(r"lock other is not held\n")),
     (1, "lock kv held -n -c 'echo started'", 1, Text("")),
     (1, "lock kv held --wait 0.1 --conflict-exit-code 75 --verbose -c true", 75,

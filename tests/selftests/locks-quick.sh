@@ -8,6 +8,7 @@ begin_locks "locks"
 quick_only=1
 . ./locks-calls.sh
 . ./locks.sh
+. ./locks-checks.sh
 . ./locks-rights.sh
 . ./locks-fencing.sh
 . ./locks-escapes.sh

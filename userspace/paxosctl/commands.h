@@ -65,6 +65,8 @@ int claim_list_run(const struct args *args);
 int upgrade_finalize_run(const struct args *args);
 int lock_run(const struct args *args);
 int locks_run(const struct args *args);
+int move_run(const struct args *args);
+int standby_run(const struct args *args);
 int wait_run(const struct args *args);
 int monitor_run(const struct args *args);
 int stats_run(const struct args *args);

@@ -72,10 +72,17 @@ static const struct command commands[] = {
 	  "[-F|--no-fork] [-x|--exclusive] [--verbose] [--lease SECONDS] [--margin SECONDS] "
 	  "[--reset] [--min-hold SECONDS] [--address ADDRESS]... [--user USER[:GROUP]] "
 	  "[--private-mounts] "
+	  "[--grace SECONDS] [--kill-rest] [--movable] [--check STRING] [--check-holder STRING] "
+	  "[--check-interval SECONDS] [--check-timeout SECONDS] [--check-start SECONDS] "
+	  "[--check-failures N] [--check-passes N] "
 	  "(-c|--command STRING | -- COMMAND...)",
 	  "run a command under a cluster-wide lock, on at most one host at a time", false },
 	{ "locks", locks_run, locks_options, "GROUP [NAME] [--watch]",
 	  "list the holders and waiters of a lock group", false },
+	{ "move", move_run, NULL, "GROUP NAME NODE",
+	  "hand a lock to another node that waits for it", true },
+	{ "standby", standby_run, NULL, "GROUP [on|off]",
+	  "keep this host from holding movable locks, or let it queue again", true },
 	{ "member list", member_list_run, NULL, "GROUP", "list the members of a group", false },
 	{ "member add", member_add_run, NULL, "GROUP ID ADDR:PORT",
 	  "add a node formatted with --join as a learner", true },

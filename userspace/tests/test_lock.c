@@ -23,6 +23,8 @@ static struct fake {
 	unsigned int state, health;
 	struct paxos_lock_acquire acquire;
 	int hold;		/* hangs up once the request is withdrawn */
+	const struct paxos_lock_detail *rows;	/* NULL: the module is too old to have them */
+	unsigned int row_count;
 } kernel;
 
 static const struct paxos_lock_entry entries[] = {
@@ -57,6 +59,9 @@ int ioctl(int fd, unsigned long request, ...)
 	void *data;
 
 	(void)fd;
+	errno = ENOTTY;
+	if (request == PAXOS_LOCK_DESCRIBE && !kernel.rows)
+		return -1;
 	va_start(list, request);
 	data = va_arg(list, void *);
 	va_end(list);
@@ -67,6 +72,13 @@ int ioctl(int fd, unsigned long request, ...)
 			return -1;
 		kernel.hold = ends[0];
 		return ends[1];
+	}
+	if (request == PAXOS_LOCK_DESCRIBE) {
+		struct paxos_lock_table *head = data;
+
+		head->count = kernel.row_count;
+		memcpy((void *)head->entries, kernel.rows, head->count * sizeof(*kernel.rows));
+		return 0;
 	}
 	status = data;
 	status->state = kernel.pending ? PAXOS_LOCK_PENDING : kernel.state;
@@ -86,7 +98,11 @@ static int parse(const struct args *args)
 
 static int acquire(const struct args *args)
 {
-	return parse(args) ?: lock_acquire(&request, lock_device_call(0, ""), -1, &token);
+	struct lock_attempt attempt = {
+		.request = &request, .device = lock_device_call(0, ""), .keeper = -1,
+	};
+
+	return parse(args) ?: lock_acquire(&attempt, &token);
 }
 
 static const struct command parser = { "lock", parse, lock_options, "", "", false };
@@ -117,6 +133,8 @@ static void test_options(void)
 	       request.lease_ms == 3000 && request.margin_ms == 100, "short options and fractions");
 	tap_ok(gives(&parser, "--timeout 2 g a -- sh", 0, "") && request.wait_ms == 2000,
 	       "--timeout is --wait, as in flock(1)");
+	tap_ok(gives(&parser, "-e --timeout 0 g a -- sh", 0, "") && !request.wait_ms,
+	       "-e and --timeout 0, as in flock(1)");
 	tap_ok(gives(&parser, "--nb -w 3 g a -- sh", 0, "") && !request.wait_ms, "-n overrides -w");
 	tap_ok(gives(&parser, "g a -- sh -j -n --help", 0, "") && !settings.json && request.wait_ms,
 	       "the command's options are left alone");
@@ -139,7 +157,8 @@ static void test_bad_lines(void)
 		{ "g a rm -f x", 1, "put -- before the command 'rm'" },
 		{ "g -- sh x", 1, "must come before --" },
 		{ "g a -c x -- sh", 1, "too many arguments" },
-		{ "g a -s -- sh", 1, "unknown option -s" },
+		{ "g a -s -- sh", 1, "all locks are exclusive" },
+		{ "g a -o -- sh", 1, "--kill-rest" },
 		{ "g \xc3\xa4 -- sh", 1, "invalid lock name" },
 		{ "g 12345678901234567890123456789012345678901234567890123456 -- sh", 1, "to 55" },
 		{ "g a -w -1 -- sh", 1, "--wait expects" },
@@ -155,6 +174,13 @@ static void test_bad_lines(void)
 		{ "g a --address fd00::1 --address fd00:0::1/64 -- sh", 1, "given twice" },
 		{ "g a --address 127.0.0.2 -- sh", 1, "unicast IPv4" },
 		{ "g a --address 224.0.0.1 -- sh", 1, "unicast IPv4" },
+		{ "g a --grace 2 --lease 4.9 -- sh", 2, "the minimum is 5 s" },
+		{ "g a --check a --check b -- sh", 1, "only once" },
+		{ "g a --check= -- sh", 1, "expects a shell command" },
+		{ "g a --check-interval 1 -- sh", 1, "need --check" },
+		{ "g a --check a --check-start 1 -- sh", 1, "needs --check-holder" },
+		{ "g a --check a --check-failures 0 -- sh", 1, "1 to 1000" },
+		{ "g 1234567890123456789012345678901234567890123456 --movable -- sh", 1, "most 45" },
 		{ "g a -- no-such-program", 127, "No such file" },
 		{ "g a -- passwd", 126, "Permission denied" },
 		{ "g a -- /tmp", 126, "Permission denied" },
@@ -210,20 +236,59 @@ static void test_waiting(void)
 static void test_listing(void)
 {
 	kernel = (struct fake) { 0 };
-	tap_ok(gives(&lister, "g", 0, "NAME  NODE  TOKEN  STATE\n"
-				      "a     2     4      held\n"
-				      "b     1     3      held, challenged\n"
-				      "b     3     5      waiting\n"
-				      "b     2     6      waiting\n"), "waiters follow their holder");
+	tap_ok(gives(&lister, "g", 0, "NAME  NODE  TOKEN  STATE             AGE  PID\n"
+				      "a     2     4      held              -    -\n"
+				      "b     1     3      held, challenged  -    -\n"
+				      "b     3     5      waiting           -    -\n"
+				      "b     2     6      waiting           -    -\n"),
+	       "waiters follow their holder");
 	tap_ok(gives(&lister, "g -b", 0, "a 2 4\nb 1 3\n"), "-b lists the holders");
 	tap_ok(gives(&lister, "g b -j", 0, "\"locks\":[{\"name\":\"b\",\"holder\":{\"node\":1,"
-		     "\"token\":3,\"term_ms\":6000,\"challenged\":true},\"waiters\":[{\"node\":3,"),
+		     "\"token\":3,\"term_ms\":6000,\"challenged\":true,\"movable\":false,"
+		     "\"age_ms\":null,\"pid\":null},\"waiters\":[{\"node\":3,"),
 	       "one lock as JSON");
 	kernel.health = PAXOS_LOCK_STALE;
 	tap_ok(gives(&lister, "g", 0, "may be stale") &&
 	       gives(&lister, "g -j", 0, "\"stale\":true"), "a stale list says so");
 	kernel.health = PAXOS_LOCK_FOREIGN;
 	tap_ok(gives(&lister, "g", 4, "has halted"), "a halted table is an error");
+}
+
+#define NOTE(name, token, node, flags) { { name, token, 0, node, PAXOS_LOCK_NOTE | (flags) }, 0, 0, 0 }
+
+static void test_notes(void)
+{
+	struct paxos_lock_detail rows[] = {
+		NOTE("a~b~check", 2, 4, 0),
+		{ { "a~b", 3, 6000, 1, PAXOS_LOCK_FIRST }, 61000, 77, 0 },
+		{ { "a~b", 4, 6000, 2, 0 }, 1500, 0, 0 },
+		NOTE("a~b~to.2", 5, 3, PAXOS_LOCK_ADMIN),
+		NOTE("a~b~accept", 6, 2, 0),
+		NOTE("a~b~unknown", 7, 2, 0),
+		NOTE("nothing", 8, 2, 0),
+	};
+	struct lock_queue queue;
+	bool accepted = false;
+
+	kernel = (struct fake) { .rows = rows, .row_count = sizeof(rows) / sizeof(rows[0]) };
+	tap_ok(gives(&lister, "g", 0, "NAME  NODE  TOKEN  STATE         AGE    PID\n"
+				      "a~b   1     3      held          61 s   77\n"
+				      "a~b   2     4      waiting       1.5 s  -\n"
+				      "a~b   4     -      check failed  0.0 s  -\n") &&
+	       !strstr(printed, "nothing"), "ages, pids and absent hosts, but no other notes");
+	tap_ok(gives(&lister, "g -j", 0, "\"absent\":[{\"name\":\"a~b\",\"node\":4,"
+		     "\"reason\":\"check\",\"age_ms\":0}]"), "absent hosts as JSON");
+	lock_queue_read(-1, &queue);
+	tap_ok(note_move_target(&queue, "a~b", &accepted) == &queue.row[2] && accepted,
+	       "a move has a target");
+	queue.row[4].entry.token = 1;
+	tap_ok(note_move_target(&queue, "a~b", &accepted) && !accepted,
+	       "an answer to an earlier move does not count");
+	queue.row[2].entry.token = 9;
+	tap_ok(!note_move_target(&queue, "a~b", &accepted), "a move ignores a later request");
+	lock_queue_read(-1, &queue);
+	queue.row[3].entry.flags = PAXOS_LOCK_NOTE;
+	tap_ok(!note_move_target(&queue, "a~b", &accepted), "an unprivileged move is ignored");
 }
 
 /* @wanted is NULL if the mount does not contain @own. */
@@ -246,6 +311,8 @@ static void test_mounts(void)
 	tap_ok(locates("/ /cg", "cgroup2", "/../a", NULL), "a cgroup outside the namespace");
 }
 
+static int fatal;
+
 static int relayed(const char *script)
 {
 	struct relay relay;
@@ -260,13 +327,17 @@ static int relayed(const char *script)
 		_exit(EXIT_NO_COMMAND);
 	}
 	code = relay_wait(&relay, child);
+	fatal = relay.fatal;
+	relay.fatal = 0;
 	relay_end(&relay);
 	return code;
 }
 
 static void test_signals(void)
 {
-	tap_ok(relayed("kill -TERM $PPID; exec sleep 20") == 128 + SIGTERM, "a signal is forwarded");
+	tap_ok(relayed("kill -TERM $PPID; exec sleep 20") == 128 + SIGTERM && fatal == SIGTERM,
+	       "a signal is forwarded, and the wrapper would die of it too");
+	tap_ok(relayed("kill -TERM $$") == 128 + SIGTERM && !fatal, "but not of another's signal");
 	signal(SIGCHLD, SIG_IGN);
 	tap_ok(relayed("exit 9") == 9, "the exit status survives an ignored SIGCHLD");
 }
@@ -279,6 +350,7 @@ int main(void)
 	test_bad_lines();
 	test_waiting();
 	test_listing();
+	test_notes();
 	test_mounts();
 	test_signals();
 	return tap_done();

@@ -53,6 +53,14 @@ static const struct {
 
 #define KEPT_ABBREVIATIONS (sizeof(kept_abbreviations) / sizeof(kept_abbreviations[0]))
 
+/* paxosctl lock also knows these options of flock(1), which have no long form here. */
+#define FLOCK_LETTERS "eosu"
+
+static bool is_flock(const struct args *args)
+{
+	return args->command && !strcmp(args->command->name, "lock");
+}
+
 static bool set_color(const char *when)
 {
 	if (!when || !strcmp(when, "always"))
@@ -214,18 +222,23 @@ int args_parse(struct args *args, int argc, char **argv, bool leading, int *next
 {
 	struct option merged[MERGED_MAX], all[MERGED_MAX + KEPT_ABBREVIATIONS];
 	const char *wrong = NULL;
-	char problem[128], letters[2 * MERGED_MAX + 3];
-	int id;
+	char problem[128], letters[2 * MERGED_MAX + 3 + sizeof(FLOCK_LETTERS)];
+	int id, ms;
 
 	merge_options(merged, args->command ? args->command->options : NULL);
 	add_abbreviations(all, merged, args->command);
 	list_letters(letters, merged, leading);
+	if (is_flock(args))
+		strcat(letters, FLOCK_LETTERS);
 	for (int i = argc - 1; !leading && i > 0; i--)
 		if (!strcmp(argv[i], "--"))
 			args->literal = argc - 1 - i;
 	opterr = 0;
 	optind = 0;
 	while ((id = getopt_long(argc, argv, letters, all, NULL)) != -1) {
+		/* In flock(1), --timeout is --wait, which has a wider range. */
+		if (id == 't' && is_flock(args) && !parse_seconds(optarg, &ms))
+			id = 'w';
 		if (global_option(args, id, optarg, &wrong))
 			continue;
 		if (id == '?' || id == ':') {

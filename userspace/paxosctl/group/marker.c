@@ -48,6 +48,11 @@ void marker_retired(struct marker *marker, const uint8_t cluster[16], uint16_t n
 	set_path(marker, cluster, node, "retired-", text_key(key, text));
 }
 
+void marker_standby(struct marker *marker, const char *group)
+{
+	snprintf(marker->path, sizeof(marker->path), "%s/%s.standby", marker_directory(), group);
+}
+
 bool marker_exists(const struct marker *marker)
 {
 	return !access(marker->path, F_OK);
@@ -95,6 +100,13 @@ int marker_set(const struct marker *marker)
 int marker_create_directory(const char *path, mode_t mode)
 {
 	return create(path, mode);
+}
+
+int marker_remove(const struct marker *marker)
+{
+	if (unlink(marker->path))
+		return errno == ENOENT ? 0 : -errno;
+	return open_and_sync(marker_directory(), O_RDONLY);
 }
 
 void marker_clear(const struct marker *marker)

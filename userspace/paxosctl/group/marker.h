@@ -17,10 +17,14 @@ void marker_started(struct marker *marker, const uint8_t cluster[16], uint16_t n
 /* The administrator has dropped @key (0: none) from that node. */
 void marker_retired(struct marker *marker, const uint8_t cluster[16], uint16_t node,
 		    uint32_t key);
+/* The administrator has put this host on standby for the locks of @group. */
+void marker_standby(struct marker *marker, const char *group);
 
 bool marker_exists(const struct marker *marker);
 /* Creates the file durably.  Returns 0 or a negative errno. */
 int marker_set(const struct marker *marker);
+/* Removes the file durably.  Returns 0 or a negative errno. */
+int marker_remove(const struct marker *marker);
 void marker_clear(const struct marker *marker);
 /* Clears every fact about @node of @cluster. */
 void marker_clear_node(const uint8_t cluster[16], uint16_t node);

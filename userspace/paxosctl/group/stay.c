@@ -12,17 +12,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "../../lib/ipc.h"
 #include "../cli/output.h"
+#include "../cli/systemd.h"
 #include "refresh.h"
 #include "stay.h"
 
@@ -40,27 +38,6 @@ static bool has_systemd(void)
 	const char *path = getenv("NOTIFY_SOCKET");
 
 	return path && *path;
-}
-
-/* As sd_notify(3).  Without systemd there is nobody to tell. */
-static void notify(const char *state)
-{
-	struct sockaddr_un address = { .sun_family = AF_UNIX };
-	const char *path = getenv("NOTIFY_SOCKET");
-	size_t length = path ? strlen(path) : 0;
-	int fd;
-
-	if (!length || length >= sizeof(address.sun_path))
-		return;
-	memcpy(address.sun_path, path, length);
-	if (*path == '@')
-		address.sun_path[0] = '\0';
-	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	if (fd < 0)
-		return;
-	sendto(fd, state, strlen(state), 0, (struct sockaddr *)&address,
-	       offsetof(struct sockaddr_un, sun_path) + length);
-	close(fd);
 }
 
 /* False: it is worth a look whether the group is still there. */
@@ -85,7 +62,7 @@ bool stay_await_retry(void)
 	if (!has_systemd())
 		return false;
 	ignore_signals();
-	notify("STATUS=Waiting for the disk, address, host name, key file or module; see the log");
+	systemd_notify("STATUS=Waiting for the disk, address, host name, key file or module; see the log");
 	/* The module may be loaded again meanwhile, with another netlink family id. */
 	ipc_close();
 	sleep(RETRY_S);
@@ -120,7 +97,7 @@ static bool keep_standby(struct standby *standby)
 		return false;
 	sleep(TAKEOVER_S);
 	snprintf(text, sizeof(text), "MAINPID=%d", getpid());
-	notify(text);
+	systemd_notify(text);
 	return true;
 }
 
@@ -146,7 +123,7 @@ int stay(struct ipc *ipc, struct conf *conf)
 	error = ipc_events_join(ipc);
 	if (error)
 		return ipc_fail(ipc, error);
-	notify("READY=1\nSTATUS=");
+	systemd_notify("READY=1\nSTATUS=");
 	while (!error) {
 		if (keep_standby(&standby)) {
 			/* The inherited socket may hold replies for the previous process. */
@@ -172,6 +149,6 @@ int stay(struct ipc *ipc, struct conf *conf)
 	if (error != -ENOENT && error != -ESHUTDOWN)
 		return ipc_fail(ipc, error);
 	/* An exit alone leaves the unit active, because of RemainAfterExit=. */
-	notify("STOPPING=1");
+	systemd_notify("STOPPING=1");
 	return EXIT_DONE;
 }

@@ -6,10 +6,14 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
+#include "../cli/systemd.h"
 #include "acquire.h"
+#include "keeper.h"
 #include "table.h"
 
 #define HOLD_FD_MIN 10		/* shell scripts use the lower numbers */
@@ -132,36 +136,79 @@ static int await_answer(const struct lock_request *request, int device, uint64_t
 	}
 }
 
-static int await_grant(const struct lock_request *request, int device, uint64_t *token)
+/* What is left of the time to wait, or INT64_MAX. */
+static int64_t patience_ms(const struct lock_request *request)
 {
-	bool forever = request->wait_ms == LOCK_WAIT_FOREVER;
-	int64_t began_ms = now_ms();
+	if (request->wait_ms == LOCK_WAIT_FOREVER)
+		return INT64_MAX;
+	return (int64_t)(request->began_us / 1000) + request->wait_ms - now_ms();
+}
+
+/* Returns true if the keeper has sent something or has ended.  A waiter is not a hung service. */
+static bool await_event(const struct lock_attempt *attempt, int device, int64_t timeout_ms)
+{
+	struct pollfd fds[] = { { attempt->keeper, POLLIN, 0 }, { device, POLLPRI, 0 } };
+	int64_t feed_ms = systemd_feed_watchdog_ms();
+
+	if (feed_ms >= 0 && feed_ms < timeout_ms)
+		timeout_ms = feed_ms;
+	poll(fds, 2, timeout_ms == INT64_MAX ? -1 : MIN(timeout_ms, INT_MAX));
+	return fds[0].revents;
+}
+
+/* Sets *@fit once the keeper lets this host queue.  Even -n waits for the first check. */
+static int await_fitness(const struct lock_attempt *attempt, bool *fit)
+{
+	int message = attempt->keeper < 0 ? KEEPER_FIT : 0;
+
+	while (message != KEEPER_FIT) {
+		int64_t left_ms = message ? patience_ms(attempt->request) : INT64_MAX;
+
+		/* The keeper has printed the reason. */
+		if (left_ms <= 0)
+			return attempt->request->conflict_code;
+		if (await_event(attempt, -1, left_ms) &&
+		    recv(attempt->keeper, &message, sizeof(message), 0) != sizeof(message))
+			return keeper_ended(attempt);
+	}
+	*fit = true;
+	return EXIT_DONE;
+}
+
+static int await_grant(const struct lock_attempt *attempt, uint64_t *token)
+{
+	const struct lock_request *request = attempt->request;
 
 	for (;;) {
-		struct paxos_lock_status status = read_status(device);
-		int64_t left_ms;
+		struct paxos_lock_status status = read_status(attempt->device);
+		int64_t left_ms = patience_ms(request);
 
 		if (!is_waiting(&status))
-			return conclude(request, device, &status, token);
-		left_ms = began_ms + request->wait_ms - now_ms();
-		if (!forever && left_ms <= 0)
-			return await_answer(request, device, token);
-		await(device, POLLPRI, forever ? -1 : left_ms);
+			return conclude(request, attempt->device, &status, token);
+		if (left_ms <= 0)
+			return await_answer(request, attempt->device, token);
+		if (await_event(attempt, attempt->device, left_ms))
+			return keeper_ended(attempt);
 	}
 }
 
-int lock_acquire(const struct lock_request *request, int device, int cgroup, uint64_t *token)
+int lock_acquire(const struct lock_attempt *attempt, uint64_t *token)
 {
+	const struct lock_request *request = attempt->request;
 	struct paxos_lock_acquire acquire = {
-		.cgroup = cgroup,
+		.cgroup = attempt->cgroup.fd,
 		.flags = (request->wait_ms ? 0 : PAXOS_LOCK_NONBLOCK) |
 			 (request->reset ? PAXOS_LOCK_RESET : 0),
 		.lease_ms = request->lease_ms,
 		.margin_ms = request->margin_ms,
 	};
-	int fd, hold, code;
+	int fd, hold, code, device = attempt->device;
+	bool fit = false;
 
 	*token = 0;
+	code = await_fitness(attempt, &fit);
+	if (!fit)
+		return code;
 	snprintf(acquire.name, sizeof(acquire.name), "%s", request->name);
 	fd = ioctl(device, PAXOS_LOCK_ACQUIRE, &acquire);
 	if (fd < 0)
@@ -171,7 +218,7 @@ int lock_acquire(const struct lock_request *request, int device, int cgroup, uin
 	close(fd);
 	if (code)
 		return code;
-	code = await_grant(request, device, token);
+	code = await_grant(attempt, token);
 	if (!*token)
 		close(hold);
 	return code;

@@ -140,6 +140,16 @@ bool cgroup_await_empty(int fd, int timeout_ms)
 	return empty;
 }
 
+void cgroup_kill(int fd)
+{
+	int file = openat(fd, "cgroup.kill", O_WRONLY | O_CLOEXEC);
+
+	if (file < 0)
+		return;
+	(void)!write(file, "1", 1);
+	close(file);
+}
+
 static void remove_tree(int parent, const char *name, int depth);
 
 /* Calls remove_tree() for the children of @fd.  At @depth 0, only for abandoned requests. */
@@ -236,8 +246,7 @@ int lock_cgroup_create(struct lock_cgroup *cgroup, bool nested)
 	return cgroup_fail(cgroup, "set up", error);
 }
 
-/* Returns 0 or a positive errno. */
-static int move_to(int fd)
+int cgroup_move_to(int fd)
 {
 	int procs = openat(fd, "cgroup.procs", O_WRONLY | O_CLOEXEC);
 	int error = procs < 0 || write(procs, "0", 1) < 0 ? errno : 0;
@@ -249,14 +258,14 @@ static int move_to(int fd)
 
 int lock_cgroup_enter(const struct lock_cgroup *cgroup, int fd)
 {
-	int error = move_to(fd);
+	int error = cgroup_move_to(fd);
 
 	return error ? cgroup_fail(cgroup, "enter", error) : EXIT_DONE;
 }
 
 void lock_cgroup_leave(const struct lock_cgroup *cgroup)
 {
-	move_to(cgroup->parent);
+	cgroup_move_to(cgroup->parent);
 }
 
 void lock_cgroup_remove(struct lock_cgroup *cgroup)

@@ -26,6 +26,9 @@ void lock_cgroup_leave(const struct lock_cgroup *cgroup);
 /* Removes the cgroup if it is empty, and closes the descriptors. */
 void lock_cgroup_remove(struct lock_cgroup *cgroup);
 
+/* Moves this process.  Returns 0 or a positive errno. */
+int cgroup_move_to(int fd);
+void cgroup_kill(int fd);
 /* Does the cgroup itself contain a process that has not exited? */
 bool cgroup_has_processes(int fd);
 /* Waits until the cgroup and its descendants are empty.  A negative @timeout_ms means no limit. */

@@ -1,90 +1,263 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The keeper is a process in the lock's cgroup that implements --address and --min-hold.  It owns
- * the address until the command's cgroup is empty, and then keeps the lock's cgroup populated for
- * the rest of the minimum time.  Fencing kills it together with the command.
+ * The keeper is a process in the lock's cgroup that applies the policy of a request.  It tells the
+ * waiter when to queue and when to withdraw, owns the addresses, stops the command when the lock
+ * should be given up, and implements --min-hold.  Fencing kills it together with the command.
  */
 #include <errno.h>
-#include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/prctl.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "floating.h"
+#include "backoff.h"
+#include "fitness.h"
+#include "guard.h"
 #include "keeper.h"
+#include "process.h"
+#include "table.h"
 
-struct keeper {
-	const struct lock_request *request;
-	struct floating floating;
-	int channel;
-	int command_cgroup;
+/* A lock can be granted with part of its lease gone, just before the next renewal. */
+#define FIRST_RENEWAL_US 1000000
+
+struct posting {
+	enum note_kind kind;
+	int fd;
 };
 
-/* Whoever reads the command's output must not wait for the keeper, nor must an outer lock. */
-static void close_others(const struct keeper *keeper)
+struct keeper {
+	struct lock_attempt *attempt;
+	const struct lock_request *request;
+	struct fitness fitness;
+	int channel;
+	int device;			/* for @queue; -1 if the request does not depend on it */
+	struct lock_queue queue;
+	struct posting state, answer;	/* this request's notes */
+	uint64_t started_us;
+	uint64_t grace_us;		/* see grace_due_us() */
+};
+
+/* Notes are advisory, so a request works without them, for example with an older module. */
+static void post(const struct keeper *keeper, struct posting *posting, enum note_kind kind)
 {
-	int keep[FLOATING_FDS + 2] = { keeper->channel, keeper->command_cgroup };
-	int last = 0;
+	if (posting->kind == kind)
+		return;
+	if (posting->kind && posting->fd >= 0)
+		close(posting->fd);
+	posting->kind = kind;
+	if (kind)
+		posting->fd = note_post(keeper->request->group, keeper->request->name, kind, 0);
+}
 
-	memcpy(keep + 2, keeper->floating.fd, sizeof(keeper->floating.fd));
-	for (int i = 0; i < FLOATING_FDS + 2; i++)
-		last = keep[i] > last ? keep[i] : last;
-	for (int fd = 0; fd < last; fd++) {
-		bool kept = false;
+static void tell(const struct keeper *keeper, int message)
+{
+	send(keeper->channel, &message, sizeof(message), MSG_NOSIGNAL | MSG_DONTWAIT);
+}
 
-		for (int i = 0; i < FLOATING_FDS + 2; i++)
-			kept |= fd == keep[i];
-		if (!kept)
-			close(fd);
+/* Returns the waiter's message, 0 if there is none, or EPIPE if the waiter is gone. */
+static int listen_to_waiter(const struct keeper *keeper)
+{
+	int message;
+	ssize_t length = recv(keeper->channel, &message, sizeof(message), MSG_DONTWAIT);
+
+	if (length < 0 && errno == EAGAIN)
+		return 0;
+	return length == sizeof(message) ? message : EPIPE;
+}
+
+static void refresh(struct keeper *keeper)
+{
+	fitness_serve(&keeper->fitness);
+	if (keeper->device >= 0)
+		lock_queue_read(keeper->device, &keeper->queue);
+}
+
+/* Sleeps until a source of refresh() changes, one of the @count @others is ready, or @due_us. */
+static void await(const struct keeper *keeper, const struct pollfd *others, size_t count,
+		  uint64_t due_us)
+{
+	struct pollfd fds[1 + FITNESS_FDS + STOP_FDS] = { { keeper->device, POLLIN, 0 } };
+
+	due_us = earlier(due_us, fitness_sources(&keeper->fitness, fds + 1));
+	memcpy(fds + 1 + FITNESS_FDS, others, count * sizeof(*others));
+	process_poll(fds, 1 + FITNESS_FDS + count, due_us);
+}
+
+static void await_waiter(const struct keeper *keeper)
+{
+	await(keeper, &(struct pollfd) { keeper->channel, POLLIN, 0 }, 1, UINT64_MAX);
+}
+
+/* Waiting */
+
+static void report_obstacle(const struct keeper *keeper)
+{
+	const struct fitness *fitness = &keeper->fitness;
+	struct lock_report *report = keeper->attempt->report;
+
+	if (report->obstacle == fitness->obstacle)
+		return;
+	report->obstacle = fitness->obstacle;
+	if (fitness->obstacle)
+		process_warn("not queueing for lock %s: %s", keeper->request->name, fitness->why);
+	else
+		process_warn("queueing for lock %s now", keeper->request->name);
+}
+
+/* Returns false if the waiter has given up. */
+static bool await_fitness(struct keeper *keeper)
+{
+	const struct fitness *fitness = &keeper->fitness;
+
+	for (; !listen_to_waiter(keeper); await_waiter(keeper)) {
+		refresh(keeper);
+		if (!fitness_is_known(fitness))
+			continue;
+		report_obstacle(keeper);
+		if (!fitness->obstacle) {
+			post(keeper, &keeper->state, keeper->request->movable ? NOTE_MOVABLE : 0);
+			tell(keeper, KEEPER_FIT);
+			return true;
+		}
+		if (!keeper->state.kind)
+			tell(keeper, KEEPER_UNFIT);
+		post(keeper, &keeper->state, fitness->obstacle);
 	}
-	/* musl has no closefrom().  A seccomp filter may refuse the system call. */
-	if (syscall(SYS_close_range, last + 1, ~0u, 0))
-		for (long fd = sysconf(_SC_OPEN_MAX) - 1; fd > last; fd--)
-			close(fd);
+	return false;
 }
 
-/* Only SIGKILL removes the address early, because the command may need it while it shuts down. */
-static void detach(const struct keeper *keeper)
+/* Answers a move to this waiter.  Returns true if the waiter is in the way of another move. */
+static bool follow_move(struct keeper *keeper)
 {
-	sigset_t all;
+	const char *name = keeper->request->name;
+	const struct paxos_lock_detail *target = NULL, *own = NULL;
+	bool accepted = false;
 
-	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, NULL);
-	setsid();
-	prctl(PR_SET_NAME, "paxos-keeper");
-	close_others(keeper);
-	if (chdir("/"))
-		_exit(EXIT_REFUSED);
+	if (keeper->request->movable)
+		target = note_move_target(&keeper->queue, name, &accepted);
+	lock_queue_for_each(row, &keeper->queue)
+		if (lock_row_requests(row, name) && (pid_t)row->pid == keeper->attempt->waiter)
+			own = row;
+	/* The answer is not withdrawn during the hand-over, which that would slow down. */
+	if (!own || !(own->entry.flags & PAXOS_LOCK_FIRST))
+		post(keeper, &keeper->answer, target && own == target ? NOTE_ACCEPT : NOTE_NONE);
+	return target && own && own < target;
 }
 
-static void keep_address(struct keeper *keeper)
+/* Returns false if the attempt is over. */
+static bool await_grant(struct keeper *keeper)
 {
-	struct floating *floating = &keeper->floating;
-	int events = openat(keeper->command_cgroup, "cgroup.events", O_RDONLY | O_CLOEXEC);
-	struct pollfd fds[] = {
-		{ events, POLLPRI, 0 }, { floating->fd[FLOATING_POLL], POLLIN, 0 },
-	};
-	char byte;
+	for (;; await_waiter(keeper)) {
+		int message = listen_to_waiter(keeper);
 
-	/* Reading the file rearms poll(). */
-	while (pread(events, &byte, 1, 0) > 0 && !cgroup_await_empty(keeper->command_cgroup, 0)) {
-		int64_t left_us = floating_due_us(floating) - now_us();
-
-		poll(fds, 2, left_us > 0 ? left_us / 1000 + 1 : 0);
-		floating_serve(floating);
+		if (message == EPIPE)
+			return false;
+		refresh(keeper);
+		report_obstacle(keeper);
+		if (keeper->fitness.obstacle || follow_move(keeper)) {
+			keeper->attempt->report->requeue = true;
+			return false;
+		}
+		if (message == KEEPER_GRANTED)
+			return true;
 	}
-	floating_close(floating);
 }
 
-/* SIGTERM ends the wait, so that it does not delay a service manager. */
-static void sleep_until(uint64_t end_us)
+/* Holding */
+
+static void end_checks(struct keeper *keeper)
+{
+	for (int i = 0; i < CHECK_ROLES; i++)
+		check_end(&keeper->fitness.check[i]);
+}
+
+static void give_up(struct keeper *keeper, const char *why)
+{
+	keeper->attempt->report->stopped = true;
+	process_warn("giving up lock %s: %s", keeper->request->name, why);
+	stop_begin(&keeper->attempt->stop);
+	end_checks(keeper);
+}
+
+/* When --grace must stop the command unless the lease is renewed. */
+static uint64_t grace_due_us(const struct keeper *keeper, const struct paxos_lock_detail *own)
+{
+	int64_t left_ms = own ? own->left_ms - keeper->request->grace_ms : 0;
+
+	if (!keeper->request->grace_ms)
+		return UINT64_MAX;
+	/* A table that is being restored has no rows, and renews no lease. */
+	if (!own)
+		return keeper->grace_us;
+	return left_ms > 0 ? now_us() + left_ms * 1000 : keeper->started_us + FIRST_RENEWAL_US;
+}
+
+static bool is_moving_to_next(const struct keeper *keeper, const struct paxos_lock_detail *own)
+{
+	const char *name = keeper->request->name;
+	bool accepted = false;
+	const struct paxos_lock_detail *target = note_move_target(&keeper->queue, name, &accepted);
+
+	return own && accepted && target == lock_queue_find(&keeper->queue, name, 0,
+							    own->entry.token);
+}
+
+/* Stops the command if there is a reason. */
+static void judge_holder(struct keeper *keeper)
+{
+	const struct lock_request *request = keeper->request;
+	const struct paxos_lock_detail *own = lock_queue_find(&keeper->queue, request->name,
+							      request->node, 0);
+
+	keeper->grace_us = grace_due_us(keeper, own);
+	if (request->kill_rest && process_has_exited(keeper->attempt->stop.pidfd)) {
+		stop_begin(&keeper->attempt->stop);
+		end_checks(keeper);
+	} else if (keeper->fitness.obstacle) {
+		/* The next paxosctl may start as soon as the command has exited. */
+		if (keeper->fitness.obstacle == NOTE_CHECK)
+			backoff_record(request);
+		give_up(keeper, keeper->fitness.why);
+	} else if (request->movable && is_moving_to_next(keeper, own)) {
+		give_up(keeper, "it is being moved to another node");
+	} else if (now_us() >= keeper->grace_us) {
+		give_up(keeper, "its lease has not been renewed, and is about to expire");
+	}
+}
+
+/* Returns when all processes of the command have exited. */
+static void hold(struct keeper *keeper)
+{
+	struct lock_attempt *attempt = keeper->attempt;
+	struct stop *stop = &attempt->stop;
+	int events = stop_open_events(stop);
+	struct pollfd fds[STOP_FDS];
+
+	check_begin(&keeper->fitness.check[CHECK_HOLDER], &keeper->request->checks, CHECK_HOLDER,
+		    attempt->check_cgroup[CHECK_HOLDER], CHECK_PASSING);
+	while (!stop_watch(stop, events, fds)) {
+		if (process_has_exited(stop->pidfd))
+			process_leave_pipe();
+		refresh(keeper);
+		if (!stop->begun)
+			judge_holder(keeper);
+		stop_serve(stop);
+		await(keeper, fds, STOP_FDS, stop->begun ? stop->kill_us : keeper->grace_us);
+		post(keeper, &keeper->answer, NOTE_NONE);
+	}
+	/* The service has exited without ever passing its check. */
+	if (keeper->fitness.check[CHECK_HOLDER].starting_until_us && !attempt->report->stopped)
+		backoff_record(keeper->request);
+}
+
+/*
+ * A service manager sends SIGTERM once the command has exited, and waits for this process.  The
+ * kernel then keeps the lock for the rest of the time.
+ */
+static void hold_until(const struct keeper *keeper, uint64_t end_us)
 {
 	sigset_t term;
 	uint64_t now;
@@ -94,95 +267,157 @@ static void sleep_until(uint64_t end_us)
 	while ((now = now_us()) < end_us) {
 		uint64_t left_us = end_us - now;
 		struct timespec left = { left_us / 1000000, left_us % 1000000 * 1000 };
+		uint32_t left_ms;
 
-		if (sigtimedwait(&term, NULL, &left) == SIGTERM)
-			break;
+		if (sigtimedwait(&term, NULL, &left) != SIGTERM)
+			continue;
+		left_ms = earlier((end_us - earlier(now_us(), end_us)) / 1000,
+				  PAXOS_LOCK_TIME_MAX_MS);
+		ioctl(keeper->attempt->device, PAXOS_LOCK_LINGER, &left_ms);
+		break;
 	}
 }
 
 static void keep(struct keeper *keeper)
 {
-	bool has_address = keeper->request->addresses.count;
-	uint64_t end_us;
-	int error = 0;
-
-	detach(keeper);
-	if (send(keeper->channel, &error, sizeof(error), MSG_NOSIGNAL) < 0 ||
-	    recv(keeper->channel, &error, sizeof(error), 0) <= 0)
-		return;
-	end_us = now_us() + keeper->request->min_hold_ms * 1000;
-	if (has_address) {
-		error = floating_assign(&keeper->floating);
-		if (send(keeper->channel, &error, sizeof(error), MSG_NOSIGNAL) < 0 || error)
-			return;
-		keep_address(keeper);
-	}
-	sleep_until(end_us);
-}
-
-/* Returns the keeper's answer: 0 or a positive errno. */
-static int receive(int channel)
-{
+	const struct lock_request *request = keeper->request;
+	struct lock_attempt *attempt = keeper->attempt;
 	int error;
 
-	return recv(channel, &error, sizeof(error), 0) == sizeof(error) ? error : ESRCH;
+	fitness_begin(&keeper->fitness, request);
+	check_begin(&keeper->fitness.check[CHECK_HOST], &request->checks, CHECK_HOST,
+		    attempt->check_cgroup[CHECK_HOST],
+		    attempt->report->obstacle == NOTE_CHECK ? CHECK_FAILING : CHECK_UNKNOWN);
+	if (!await_fitness(keeper) || !await_grant(keeper))
+		return;
+	keeper->started_us = now_us();
+	keeper->grace_us = keeper->started_us + FIRST_RENEWAL_US;
+	error = floating_assign(&keeper->fitness.floating);
+	attempt->report->started = !error;
+	tell(keeper, error);
+	if (error)
+		return;
+	hold(keeper);
+	floating_close(&keeper->fitness.floating);
+	if (attempt->report->stopped || !request->min_hold_ms)
+		return;
+	end_checks(keeper);
+	post(keeper, &keeper->state, NOTE_NONE);
+	close(attempt->lifeline);
+	close(STDERR_FILENO);
+	hold_until(keeper, keeper->started_us + request->min_hold_ms * 1000);
 }
 
-/* Forks twice, so that the command does not inherit a child.  Returns 0 or a positive errno. */
-static int spawn(struct keeper *keeper, int *channel)
+/* The waiter's side */
+
+/* Returns 0 or a positive errno. */
+static int spawn(struct keeper *keeper)
 {
-	int pair[2], error;
-	pid_t child;
+	struct lock_attempt *attempt = keeper->attempt;
+	int pair[2], result, error;
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return errno;
+	int fds[8 + FLOATING_FDS] = {
+		pair[1], keeper->device, attempt->device, attempt->lifeline, attempt->stop.cgroup,
+		attempt->stop.pidfd, attempt->check_cgroup[0], attempt->check_cgroup[1],
+	};
+
+	memcpy(fds + 8, keeper->fitness.floating.fd, sizeof(keeper->fitness.floating.fd));
 	keeper->channel = pair[1];
-	child = fork();
-	if (!child) {
-		child = fork();
-		error = errno;
-		if (!child)
+	attempt->keeper = pair[0];
+	result = process_detach("paxos-keeper", fds, 8 + FLOATING_FDS);
+	error = result < 0 ? errno : 0;
+	if (!result) {
+		/* Checks run in the caller's directory.  Otherwise it must not stay busy. */
+		if (lock_has_checks(keeper->request) || !chdir("/"))
 			keep(keeper);
-		else if (child < 0)
-			send(pair[1], &error, sizeof(error), MSG_NOSIGNAL);
+		end_checks(keeper);
 		_exit(EXIT_DONE);
 	}
-	error = child < 0 ? errno : 0;
 	close(pair[1]);
-	*channel = pair[0];
-	if (error)
-		return error;
-	waitpid(child, NULL, 0);
-	return receive(*channel);
+	return error;
 }
 
-int keeper_start(const struct lock_request *request, const struct lock_cgroup *cgroup, int *channel)
+static int start_in_cgroup(struct keeper *keeper)
 {
-	struct keeper keeper = {
-		.request = request,
-		.command_cgroup = cgroup->command,
-	};
-	int error, code = floating_prepare(&keeper.floating, &request->addresses, request->group);
+	const struct lock_request *request = keeper->request;
+	struct lock_table table;
+	int error, code = EXIT_DONE;
 
-	*channel = -1;
-	if (code || !(request->addresses.count || request->min_hold_ms))
+	if (request->movable || request->grace_ms)
+		code = lock_table_open(request->group, &keeper->device, &table);
+	if (code)
 		return code;
-	error = spawn(&keeper, channel);
-	floating_close(&keeper.floating);
+	code = floating_prepare(&keeper->fitness.floating, &request->addresses, request->group);
+	error = code ? 0 : spawn(keeper);
+	floating_close(&keeper->fitness.floating);
+	close(keeper->device);
 	return error ? fail(EXIT_REFUSED, "cannot start the keeper process: %s", strerror(error)) :
-		       EXIT_DONE;
+		       code;
 }
 
-int keeper_activate(const struct lock_request *request, int channel)
+static bool may_stop_command(const struct lock_request *request)
 {
-	int error = 0;
+	return request->addresses.count || request->movable || request->grace_ms ||
+	       request->kill_rest;
+}
 
-	if (channel < 0)
+bool keeper_is_needed(const struct lock_request *request)
+{
+	return may_stop_command(request) || request->min_hold_ms;
+}
+
+int keeper_start(struct lock_attempt *attempt)
+{
+	const struct lock_request *request = attempt->request;
+	const struct lock_cgroup *cgroup = &attempt->cgroup;
+	struct keeper keeper = { .attempt = attempt, .request = request, .device = -1 };
+	int code = EXIT_DONE;
+
+	attempt->keeper = -1;
+	if (!keeper_is_needed(request))
+		return lock_cgroup_enter(cgroup, cgroup->fd);
+	attempt->lifeline = -1;
+	for (int i = 0; i < CHECK_ROLES; i++)
+		attempt->check_cgroup[i] = -1;
+	attempt->waiter = getpid();
+	attempt->stop = (struct stop) {
+		.device = attempt->device,
+		.cgroup = cgroup->command,
+		.pidfd = process_open(getpid()),
+		.grace_ms = lock_stop_ms(request),
+	};
+	if (attempt->stop.pidfd < 0)
+		return fail(EXIT_REFUSED, "cannot open a pidfd: %s", strerror(errno));
+	if (may_stop_command(request))
+		code = guard_start(attempt);
+	code = code ?: lock_cgroup_enter(cgroup, cgroup->fd) ?: start_in_cgroup(&keeper) ?:
+	       lock_cgroup_enter(cgroup, cgroup->command);
+	close(attempt->lifeline);
+	close(attempt->stop.pidfd);
+	for (int i = 0; i < CHECK_ROLES; i++)
+		close(attempt->check_cgroup[i]);
+	return code;
+}
+
+int keeper_ended(const struct lock_attempt *attempt)
+{
+	if (attempt->report->requeue)
+		return EXIT_REFUSED;
+	return fail(EXIT_REFUSED, "the keeper process was killed while waiting for lock %s",
+		    attempt->request->name);
+}
+
+int keeper_activate(const struct lock_attempt *attempt)
+{
+	int error, message = KEEPER_GRANTED;
+
+	if (attempt->keeper < 0)
 		return EXIT_DONE;
-	if (send(channel, &error, sizeof(error), MSG_NOSIGNAL) < 0)
-		return fail(EXIT_REFUSED, "the keeper process was killed while waiting for lock %s",
-			    request->name);
-	error = request->addresses.count ? receive(channel) : 0;
+	if (send(attempt->keeper, &message, sizeof(message), MSG_NOSIGNAL) < 0 ||
+	    recv(attempt->keeper, &error, sizeof(error), 0) != sizeof(error))
+		return keeper_ended(attempt);
 	return error ? fail(EXIT_REFUSED, "cannot assign the addresses: %s", strerror(error)) :
 		       EXIT_DONE;
 }

@@ -11,6 +11,7 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 #include "../commands.h"
+#include "note.h"
 #include "request.h"
 #include "table.h"
 
@@ -19,132 +20,206 @@ const struct option locks_options[] = {
 	{ 0 },
 };
 
+/* A request, or a host that would queue but cannot. */
+struct line {
+	struct paxos_lock_detail row;	/* always with the name of the lock */
+	enum note_kind absence;
+	bool movable;
+};
+
+struct listing {
+	struct paxos_lock_table head;
+	struct line line[PAXOS_LOCK_REQUESTS_MAX];
+	unsigned int count;
+	bool detailed;
+};
+
+#define for_each_line(l, listing) \
+	for (const struct line *l = (listing)->line; l < (listing)->line + (listing)->count; l++)
+
 /* Tokens rise in queue order. */
-static int compare_entries(const void *left, const void *right)
+static int compare_lines(const void *left, const void *right)
 {
-	const struct paxos_lock_entry *a = left, *b = right;
+	const struct line *l = left, *r = right;
+	const struct paxos_lock_entry *a = &l->row.entry, *b = &r->row.entry;
 
-	return strcmp(a->name, b->name) ?: (a->token > b->token) - (a->token < b->token);
+	return strcmp(a->name, b->name) ?: !!l->absence - !!r->absence ?:
+	       (a->token > b->token) - (a->token < b->token);
 }
 
-/* Keeps the requests for @name (NULL: all), with each holder directly before its waiters. */
-static void select_entries(struct lock_table *table, const char *name)
+/* Lists lock @name (NULL: all), with each holder directly before its waiters and absent hosts. */
+static int read_listing(const char *group, const char *name, int device, struct listing *listing)
 {
-	unsigned int kept = 0;
+	struct lock_queue queue;
+	int code = lock_queue_refresh(group, device, &queue);
 
-	for (unsigned int i = 0; i < table->head.count; i++)
-		if (!name || !strcmp(table->entry[i].name, name))
-			table->entry[kept++] = table->entry[i];
-	table->head.count = kept;
-	qsort(table->entry, kept, sizeof(table->entry[0]), compare_entries);
+	if (code)
+		return code;
+	listing->head = queue.head;
+	listing->detailed = queue.detailed;
+	listing->count = 0;
+	lock_queue_for_each(row, &queue) {
+		struct line line = { .row = *row };
+		struct note note;
+
+		if (note_parse(row, &note) && note_is_absence(note.kind)) {
+			memcpy(line.row.entry.name, note.lock, sizeof(note.lock));
+			line.absence = note.kind;
+		} else if (row->entry.flags & PAXOS_LOCK_NOTE) {
+			continue;
+		}
+		line.movable = note_exists(&queue, row->entry.name, NOTE_MOVABLE,
+					   row->entry.node, 0);
+		if (!name || !strcmp(line.row.entry.name, name))
+			listing->line[listing->count++] = line;
+	}
+	qsort(listing->line, listing->count, sizeof(listing->line[0]), compare_lines);
+	return EXIT_DONE;
 }
 
-static json_t *entry_json(const struct paxos_lock_entry *entry)
+static json_t *line_json(const struct listing *listing, const struct line *line)
 {
-	return json_pack("{s:i,s:I,s:I,s:b}", "node", entry->node,
-			 "token", (json_int_t)entry->token, "term_ms", (json_int_t)entry->term_ms,
-			 "challenged", entry->flags & PAXOS_LOCK_CHALLENGED);
+	const struct paxos_lock_entry *entry = &line->row.entry;
+	json_t *object;
+
+	if (line->absence)
+		object = json_pack("{s:s,s:i,s:s}", "name", entry->name, "node", entry->node,
+				   "reason", note_keyword(line->absence));
+	else
+		object = json_pack("{s:i,s:I,s:I,s:b,s:b}", "node", entry->node,
+				   "token", (json_int_t)entry->token,
+				   "term_ms", (json_int_t)entry->term_ms,
+				   "challenged", entry->flags & PAXOS_LOCK_CHALLENGED,
+				   "movable", line->movable);
+	json_object_set_new(object, "age_ms",
+			    listing->detailed ? json_integer(line->row.age_ms) : json_null());
+	if (!line->absence)
+		json_object_set_new(object, "pid",
+				    line->row.pid ? json_integer(line->row.pid) : json_null());
+	return object;
 }
 
-static json_t *table_json(const char *group, const struct lock_table *table)
+static json_t *listing_json(const char *group, const struct listing *listing)
 {
-	const struct paxos_lock_table *head = &table->head;
-	json_t *locks = json_array(), *waiters = NULL;
+	const struct paxos_lock_table *head = &listing->head;
+	json_t *locks = json_array(), *absent = json_array(), *waiters = NULL;
 	char cluster[UUID_TEXT_MAX];
 
-	for (const struct paxos_lock_entry *e = table->entry; e < table->entry + head->count; e++) {
-		if (!(e->flags & PAXOS_LOCK_FIRST)) {
-			json_array_append_new(waiters, entry_json(e));
+	for_each_line(line, listing) {
+		json_t *object = line_json(listing, line);
+
+		if (!(line->row.entry.flags & PAXOS_LOCK_FIRST)) {
+			json_array_append_new(line->absence ? absent : waiters, object);
 			continue;
 		}
 		waiters = json_array();
-		json_array_append_new(locks, json_pack("{s:s,s:o,s:o}", "name", e->name,
-						       "holder", entry_json(e),
-						       "waiters", waiters));
+		json_array_append_new(locks, json_pack("{s:s,s:o,s:o}",
+						       "name", line->row.entry.name,
+						       "holder", object, "waiters", waiters));
 	}
-	return json_pack("{s:s,s:i,s:s,s:I,s:s,s:b,s:o}", "group", group, "node", head->node,
+	return json_pack("{s:s,s:i,s:s,s:I,s:s,s:b,s:o,s:o}", "group", group, "node", head->node,
 			 "cluster", text_uuid(head->cluster, cluster),
 			 "slot", (json_int_t)head->slot, "health", lock_health_name(head->health),
-			 "stale", head->health != PAXOS_LOCK_CURRENT, "locks", locks);
+			 "stale", head->health != PAXOS_LOCK_CURRENT, "locks", locks,
+			 "absent", absent);
 }
 
-static void add_row(struct table *rows, const struct paxos_lock_entry *entry)
+static void add_row(struct table *rows, const struct listing *listing, const struct line *line)
 {
+	const struct paxos_lock_entry *entry = &line->row.entry;
 	bool challenged = entry->flags & PAXOS_LOCK_CHALLENGED;
 	bool holds = entry->flags & PAXOS_LOCK_FIRST;
+	char age[AGE_TEXT_MAX];
 
 	table_cell(rows, COLOR_NONE, "%s", entry->name);
 	table_cell(rows, COLOR_NONE, "%u", entry->node);
-	table_cell(rows, COLOR_NONE, "%" PRIu64, (uint64_t)entry->token);
-	table_cell(rows, challenged ? COLOR_WARN : holds ? COLOR_GOOD : COLOR_NONE, "%s%s",
-		   holds ? "held" : "waiting", challenged ? ", challenged" : "");
+	if (line->absence) {
+		table_cell(rows, COLOR_NONE, "-");
+		table_cell(rows, COLOR_WARN, "%s", note_text(line->absence));
+	} else {
+		table_cell(rows, COLOR_NONE, "%" PRIu64, (uint64_t)entry->token);
+		table_cell(rows, challenged ? COLOR_WARN : holds ? COLOR_GOOD : COLOR_NONE, "%s%s",
+			   holds ? "held" : "waiting", challenged ? ", challenged" : "");
+	}
+	table_cell(rows, COLOR_NONE, "%s", listing->detailed ? text_age(line->row.age_ms, age) : "-");
+	if (line->row.pid && !line->absence)
+		table_cell(rows, COLOR_NONE, "%u", line->row.pid);
+	else
+		table_cell(rows, COLOR_NONE, "-");
 }
 
-static void print_rows(const struct lock_table *table)
+static void print_rows(const struct listing *listing)
 {
-	static const char *const head[] = { "NAME", "NODE", "TOKEN", "STATE" };
-	struct table *rows = table_new(4);
+	static const char *const head[] = { "NAME", "NODE", "TOKEN", "STATE", "AGE", "PID" };
+	struct table *rows = table_new(6);
 
-	for (int i = 0; i < 4; i++)
+	for (int i = 0; i < 6; i++)
 		table_cell(rows, COLOR_HEAD, "%s", head[i]);
-	for (unsigned int i = 0; i < table->head.count; i++)
-		add_row(rows, &table->entry[i]);
+	for_each_line(line, listing)
+		add_row(rows, listing, line);
 	table_print(rows);
 }
 
-static void print_holders(const struct lock_table *table)
+static void print_holders(const struct listing *listing)
 {
-	for (unsigned int i = 0; i < table->head.count; i++)
-		if (table->entry[i].flags & PAXOS_LOCK_FIRST)
-			printf("%s %u %" PRIu64 "\n", table->entry[i].name, table->entry[i].node,
-			       (uint64_t)table->entry[i].token);
+	for_each_line(line, listing) {
+		const struct paxos_lock_entry *entry = &line->row.entry;
+
+		if (entry->flags & PAXOS_LOCK_FIRST)
+			printf("%s %u %" PRIu64 "\n", entry->name, entry->node,
+			       (uint64_t)entry->token);
+	}
 }
 
-static void print_table(const char *group, const char *name, const struct lock_table *table)
+static void print_listing(const char *group, const char *name, const struct listing *listing)
 {
 	if (settings.json) {
-		print_json(table_json(group, table));
+		print_json(listing_json(group, listing));
 		return;
 	}
-	if (table->head.health != PAXOS_LOCK_CURRENT)
-		warning("the list may be stale: %s", lock_health_text(table->head.health));
+	if (listing->head.health != PAXOS_LOCK_CURRENT)
+		warning("the list may be stale: %s", lock_health_text(listing->head.health));
 	if (settings.brief)
-		print_holders(table);
-	else if (table->head.count)
-		print_rows(table);
+		print_holders(listing);
+	else if (listing->count)
+		print_rows(listing);
 	else if (name)
 		printf("lock %s is not held\n", name);
 	else
 		puts("no locks are held");
 }
 
-static bool looks_same(const struct lock_table *a, const struct lock_table *b)
+/* Ages do not count. */
+static bool looks_same(const struct listing *a, const struct listing *b)
 {
-	return a->head.health == b->head.health && a->head.count == b->head.count &&
-	       !memcmp(a->entry, b->entry, a->head.count * sizeof(a->entry[0]));
+	bool same = a->head.health == b->head.health && a->count == b->count;
+
+	for (unsigned int i = 0; same && i < a->count; i++)
+		same = !memcmp(&a->line[i].row.entry, &b->line[i].row.entry,
+			       sizeof(struct paxos_lock_entry));
+	return same;
 }
 
 /* Ends when the table halts or nobody reads the output any more. */
-static int watch(const char *group, const char *name, int device, struct lock_table *shown)
+static int watch(const char *group, const char *name, int device, struct listing *shown)
 {
 	struct pollfd fds[] = { { .fd = device, .events = POLLIN }, { .fd = STDOUT_FILENO } };
-	struct lock_table table;
+	struct listing listing;
 	bool gone;
 	int code;
 
 	while (!(code = output_flush_followed(&gone)) && !gone) {
 		if (poll(fds, 2, -1) < 0 && errno != EINTR)
 			return fail(EXIT_REFUSED, "cannot wait for changes: %s", strerror(errno));
-		code = lock_table_refresh(group, device, &table);
+		code = read_listing(group, name, device, &listing);
 		if (code)
 			break;
-		select_entries(&table, name);
-		if (looks_same(&table, shown))
+		if (looks_same(&listing, shown))
 			continue;
-		*shown = table;
+		*shown = listing;
 		if (!settings.json)
 			putchar('\n');
-		print_table(group, name, shown);
+		print_listing(group, name, shown);
 	}
 	return code;
 }
@@ -154,6 +229,7 @@ int locks_run(const struct args *args)
 	const char *name = args->count > 1 ? args->word[1] : NULL;
 	int device, code = args_words(args, 1, 2);
 	struct lock_table table;
+	struct listing listing;
 
 	if (!code && name)
 		code = lock_check_name(args, name);
@@ -161,10 +237,11 @@ int locks_run(const struct args *args)
 		code = lock_table_open(args->word[0], &device, &table);
 	if (code)
 		return code;
-	select_entries(&table, name);
-	print_table(args->word[0], name, &table);
-	if (args->options)
-		code = watch(args->word[0], name, device, &table);
+	code = read_listing(args->word[0], name, device, &listing);
+	if (!code)
+		print_listing(args->word[0], name, &listing);
+	if (!code && args->options)
+		code = watch(args->word[0], name, device, &listing);
 	close(device);
 	return code;
 }

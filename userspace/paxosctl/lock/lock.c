@@ -12,11 +12,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
 #include "../cli/output.h"
-#include "../cli/text.h"
+#include "../cli/systemd.h"
 #include "../commands.h"
 #include "acquire.h"
 #include "keeper.h"
@@ -25,33 +26,29 @@
 
 #define TOKEN_VARIABLE "PAXOS_LOCK_TOKEN="
 #define EXIT_WAIT_MS 1000	/* for processes that are already exiting */
+#define LEFTOVER_WAIT_MS 100	/* for others, before they are reported */
 
-struct run {
-	struct lock_request request;
-	struct lock_cgroup cgroup;
-	int device;
-	char cluster[UUID_TEXT_MAX];
-};
-
-static int execute(const struct run *run, int keeper)
+static int execute(const struct lock_attempt *attempt)
 {
 	static char variable[sizeof(TOKEN_VARIABLE) + 20] = TOKEN_VARIABLE;
-	const struct lock_request *request = &run->request;
-	uint64_t token, began_us = now_us();
+	const struct lock_request *request = attempt->request;
+	uint64_t token;
 	int code;
 
-	if (setenv("PAXOS_CLUSTER", run->cluster, true) || putenv(variable))
+	if (setenv("PAXOS_CLUSTER", request->cluster, true) || putenv(variable))
 		return lock_cannot_run(request, errno);
-	code = lock_acquire(request, run->device, run->cgroup.fd, &token);
+	code = lock_acquire(attempt, &token);
 	if (!token)
 		return code;
-	code = keeper_activate(request, keeper) ?: lock_context_enter(&request->context);
+	/* The command gets a whole period for its first notification. */
+	systemd_feed_watchdog_ms();
+	code = keeper_activate(attempt) ?: lock_context_enter(&request->context);
 	if (code)
 		return code;
 	snprintf(variable, sizeof(variable), TOKEN_VARIABLE "%" PRIu64, token);
 	if (request->verbose)
 		fprintf(stderr, "paxosctl: got lock %s with token %" PRIu64 " after %.6f s\n",
-			request->name, token, (now_us() - began_us) / 1e6);
+			request->name, token, (now_us() - request->began_us) / 1e6);
 	/* From here on the command is independent of the wrapper. */
 	if (!request->no_fork)
 		prctl(PR_SET_PDEATHSIG, 0);
@@ -60,20 +57,33 @@ static int execute(const struct run *run, int keeper)
 }
 
 /* Returns only if the command was not started. */
-static int become_command(const struct run *run)
+static int become_command(struct lock_attempt *attempt)
 {
-	const struct lock_cgroup *cgroup = &run->cgroup;
-	int keeper = -1;
-	int code = lock_cgroup_enter(cgroup, cgroup->fd) ?:
-		   keeper_start(&run->request, cgroup, &keeper);
+	int code = keeper_start(attempt) ?: execute(attempt);
 
-	if (!code && run->request.addresses.count)
-		code = lock_cgroup_enter(cgroup, cgroup->command);
-	if (!code)
-		code = execute(run, keeper);
-	if (keeper >= 0)
-		close(keeper);
+	if (attempt->keeper >= 0)
+		close(attempt->keeper);
 	return code;
+}
+
+/* The command's first process has exited.  Returns true if others keep the lock. */
+static bool leaves_processes(const struct lock_attempt *attempt)
+{
+	const struct lock_request *request = attempt->request;
+	struct stop stop = {
+		.device = attempt->device, .cgroup = attempt->cgroup.command, .pidfd = -1,
+	};
+	int64_t wait_ms = cgroup_has_processes(stop.cgroup) ? LEFTOVER_WAIT_MS : EXIT_WAIT_MS;
+	bool gone;
+
+	if (request->kill_rest || attempt->report->stopped)
+		wait_ms = lock_stop_ms(request) + request->margin_ms;
+	gone = stop_await(&stop, now_us() + wait_ms * 1000);
+	if (!gone)
+		warning("the command has exited, but its other processes still hold lock %s: see cgroup %s/%s%s",
+			request->name, attempt->cgroup.parent_path, attempt->cgroup.name,
+			request->kill_rest ? "" : ", or use --kill-rest");
+	return !gone;
 }
 
 /* @code is the command's exit status.  It may have ended by itself before the lock was lost. */
@@ -92,38 +102,42 @@ static int report_fencing(const struct lock_request *request,
 }
 
 /* Waiting for the release lets the caller's next command, on any node, find the lock free. */
-static int finish(struct run *run, int code)
+static int finish(struct lock_attempt *attempt, int code)
 {
-	const struct lock_request *request = &run->request;
+	const struct lock_request *request = attempt->request;
+	const struct lock_report *report = attempt->report;
 	struct paxos_lock_status status = { 0 };
 	bool fenced, lingers;
 
-	ioctl(run->device, PAXOS_LOCK_STATUS, &status);
+	ioctl(attempt->device, PAXOS_LOCK_STATUS, &status);
 	fenced = status.state == PAXOS_LOCK_FENCED;
 	if (fenced)
 		code = report_fencing(request, &status, code);
-	lingers = !fenced && status.token &&
-		  (request->min_hold_ms || cgroup_has_processes(run->cgroup.command));
-	if (!lingers && cgroup_await_empty(run->cgroup.fd, EXIT_WAIT_MS) && status.token)
-		lock_await_release(run->device, status.token);
-	lock_cgroup_remove(&run->cgroup);
+	else if (report->stopped)
+		code = fail(EXIT_GAVE_UP, "the command was stopped to give up lock %s of group %s",
+			    request->name, request->group);
+	lingers = !fenced && status.token && !report->requeue &&
+		  (leaves_processes(attempt) || (request->min_hold_ms && !report->stopped));
+	if (!lingers && cgroup_await_empty(attempt->cgroup.fd, EXIT_WAIT_MS) && status.token)
+		lock_await_release(attempt->device, status.token);
+	lock_cgroup_remove(&attempt->cgroup);
 	return code;
 }
 
-static int run_in_place(struct run *run)
+static int run_in_place(struct lock_attempt *attempt)
 {
-	int code = lock_cgroup_create(&run->cgroup, run->request.addresses.count);
+	int code = lock_cgroup_create(&attempt->cgroup, keeper_is_needed(attempt->request));
 
 	if (code)
 		return code;
-	code = become_command(run);
-	lock_cgroup_leave(&run->cgroup);
-	return finish(run, code);
+	code = become_command(attempt);
+	lock_cgroup_leave(&attempt->cgroup);
+	return finish(attempt, code);
 }
 
-static int run_as_child(struct run *run, struct relay *relay)
+static int run_as_child(struct lock_attempt *attempt, struct relay *relay)
 {
-	int code = lock_cgroup_create(&run->cgroup, run->request.addresses.count);
+	int code = lock_cgroup_create(&attempt->cgroup, keeper_is_needed(attempt->request));
 	pid_t child, wrapper = getpid();
 
 	if (code)
@@ -134,39 +148,77 @@ static int run_as_child(struct run *run, struct relay *relay)
 		if (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != wrapper)
 			_exit(EXIT_REFUSED);
 		relay_end(relay);
-		_exit(become_command(run));
+		_exit(become_command(attempt));
 	}
 	code = child < 0 ? fail(EXIT_REFUSED, "cannot fork: %s", strerror(errno)) :
 			   relay_wait(relay, child);
-	return finish(run, code);
+	/* The waiter may have been exiting already when the signal was forwarded. */
+	if (attempt->report->requeue)
+		relay->fatal = relay->ending;
+	return finish(attempt, code);
 }
 
-static int run_wrapped(struct run *run)
+static int run_wrapped(struct lock_attempt *attempt)
 {
 	struct relay relay;
 	int code;
 
 	relay_begin(&relay);
-	code = run_as_child(run, &relay);
+	code = run_as_child(attempt, &relay);
 	relay_end(&relay);
 	return code;
 }
 
+/* Takes over @device. */
+static int run_attempts(const struct lock_request *request, int device, struct lock_report *report)
+{
+	struct lock_attempt attempt = { .request = request, .report = report, .device = device };
+	struct lock_table table;
+	int code;
+
+	do {
+		report->requeue = false;
+		code = request->no_fork ? run_in_place(&attempt) : run_wrapped(&attempt);
+		close(attempt.device);
+	} while (report->requeue &&
+		 !(code = lock_table_open(request->group, &attempt.device, &table)));
+	return code;
+}
+
+static int prepare(struct lock_request *request, int device)
+{
+	struct lock_queue queue;
+	int code = lock_queue_refresh(request->group, device, &queue);
+
+	if (!code && request->grace_ms)
+		code = lock_queue_require_details(&queue, "--grace");
+	if (code)
+		return code;
+	text_uuid(queue.head.cluster, request->cluster);
+	request->node = queue.head.node;
+	return lock_choose_lease(request, queue.head.lease_min_ms) ?:
+	       lock_context_prepare(&request->context);
+}
+
 int lock_run(const struct args *args)
 {
+	struct lock_request request;
+	struct lock_report *report;
 	struct lock_table table;
-	struct run run;
-	int code = lock_parse(args, &run.request) ?: lock_find_program(&run.request) ?:
-		   lock_table_open(run.request.group, &run.device, &table);
+	int device, code = lock_parse(args, &request) ?: lock_find_program(&request) ?:
+			   lock_table_open(request.group, &device, &table);
 
 	if (code)
 		return code;
-	text_uuid(table.head.cluster, run.cluster);
-	code = lock_choose_lease(&run.request, table.head.lease_min_ms) ?:
-	       lock_context_prepare(&run.request.context);
-	if (!code)
-		code = run.request.no_fork ? run_in_place(&run) : run_wrapped(&run);
-	lock_context_free(&run.request.context);
-	close(run.device);
+	report = mmap(NULL, sizeof(*report), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
+		      -1, 0);
+	must(report == MAP_FAILED ? NULL : report);
+	code = prepare(&request, device);
+	if (code)
+		close(device);
+	else
+		code = run_attempts(&request, device, report);
+	lock_context_free(&request.context);
+	munmap(report, sizeof(*report));
 	return code;
 }

@@ -13,7 +13,8 @@ void relay_begin(struct relay *relay)
 	};
 	const struct sigaction standard = { .sa_handler = SIG_DFL };
 
-	relay->interrupted = false;
+	relay->ending = 0;
+	relay->fatal = 0;
 	sigemptyset(&relay->signals);
 	sigaddset(&relay->signals, SIGCHLD);
 	for (size_t i = 0; i < sizeof(forwarded) / sizeof(forwarded[0]); i++)
@@ -35,20 +36,25 @@ static bool child_got_it(const siginfo_t *info, pid_t child)
 
 int relay_wait(struct relay *relay, pid_t child)
 {
-	bool interrupt = false;
+	sigset_t received;
 	siginfo_t info;
 	int status = 0;
 
+	sigemptyset(&received);
 	while (!waitpid(child, &status, WNOHANG)) {
 		if (sigwaitinfo(&relay->signals, &info) < 0 || info.si_signo == SIGCHLD)
 			continue;
-		interrupt |= info.si_signo == SIGINT;
+		sigaddset(&received, info.si_signo);
+		if (info.si_signo <= SIGQUIT || info.si_signo == SIGTERM)
+			relay->ending = info.si_signo;
 		if (!child_got_it(&info, child))
 			kill(child, info.si_signo);
 	}
 	if (!WIFSIGNALED(status))
 		return WEXITSTATUS(status);
-	relay->interrupted = interrupt && WTERMSIG(status) == SIGINT;
+	if ((WTERMSIG(status) == SIGINT || WTERMSIG(status) == SIGTERM) &&
+	    sigismember(&received, WTERMSIG(status)))
+		relay->fatal = WTERMSIG(status);
 	return EXIT_SIGNAL + WTERMSIG(status);
 }
 
@@ -56,7 +62,7 @@ void relay_end(const struct relay *relay)
 {
 	sigaction(SIGCHLD, &relay->old_child_action, NULL);
 	sigprocmask(SIG_SETMASK, &relay->old_mask, NULL);
-	/* A shell aborts a script on Ctrl-C only if its child died of the signal. */
-	if (relay->interrupted)
-		raise(SIGINT);
+	/* A shell's Ctrl-C and systemd's stop both expect a death by the signal, not a status. */
+	if (relay->fatal)
+		raise(relay->fatal);
 }

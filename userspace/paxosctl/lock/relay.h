@@ -10,7 +10,8 @@ struct relay {
 	sigset_t signals;
 	sigset_t old_mask;
 	struct sigaction old_child_action;
-	bool interrupted;		/* SIGINT was received, and the child died of it */
+	int ending;			/* the last SIGHUP, SIGINT, SIGQUIT or SIGTERM; or 0 */
+	int fatal;			/* SIGINT or SIGTERM, if the child got it and died of it */
 };
 
 /* Blocks the signals.  Call before fork(), so that none is lost. */

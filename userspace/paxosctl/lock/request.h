@@ -6,8 +6,11 @@
 
 #include "../cli/args.h"
 #include "interfaces.h"
+#include "../cli/text.h"
+#include "check.h"
 #include "context.h"
 
+#define EXIT_GAVE_UP		75	/* EX_TEMPFAIL */
 /* As in the shell. */
 #define EXIT_CANNOT_RUN		126
 #define EXIT_NO_COMMAND		127
@@ -28,8 +31,25 @@ struct lock_request {
 	int64_t min_hold_ms;
 	struct floating_list addresses;
 	struct lock_context context;
-	bool no_fork, reset, verbose;
+	struct check_options checks;
+	int64_t grace_ms;		/* 0: no SIGTERM before the deadline */
+	bool no_fork, reset, verbose, kill_rest, movable;
+
+	uint64_t began_us;		/* @wait_ms counts from here */
+	char cluster[UUID_TEXT_MAX];	/* set by the caller, like @node */
+	uint16_t node;
 };
+
+static inline bool lock_has_checks(const struct lock_request *request)
+{
+	return request->checks.command[CHECK_HOST] || request->checks.command[CHECK_HOLDER];
+}
+
+/* The time from SIGTERM to SIGKILL when paxosctl stops the command. */
+static inline int64_t lock_stop_ms(const struct lock_request *request)
+{
+	return request->grace_ms ?: 5000;
+}
 
 /* These return an exit status; the error has been printed. */
 

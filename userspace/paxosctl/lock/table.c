@@ -118,17 +118,20 @@ static int explain(const char *group, int error)
 		    strerror(-error));
 }
 
-int lock_table_refresh(const char *group, int device, struct lock_table *table)
+int lock_table_judge(const char *group, int error, const struct paxos_lock_table *head)
 {
-	int error = lock_table_read(device, table);
-
 	if (error)
 		return fail(EXIT_REFUSED, "cannot read the lock table of group %s: %s", group,
 			    strerror(-error));
-	if (lock_health_halted(table->head.health))
+	if (lock_health_halted(head->health))
 		return fail(EXIT_UNHEALTHY, "the lock table of group %s has halted: %s", group,
-			    lock_health_text(table->head.health));
+			    lock_health_text(head->health));
 	return EXIT_DONE;
+}
+
+int lock_table_refresh(const char *group, int device, struct lock_table *table)
+{
+	return lock_table_judge(group, lock_table_read(device, table), &table->head);
 }
 
 int lock_table_open(const char *group, int *device, struct lock_table *table)

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Notifications to systemd. */
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "../../lib/number.h"
+#include "systemd.h"
+
+void systemd_notify(const char *state)
+{
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	const char *path = getenv("NOTIFY_SOCKET");
+	size_t length = path ? strlen(path) : 0;
+	int fd;
+
+	if (!length || length >= sizeof(address.sun_path))
+		return;
+	memcpy(address.sun_path, path, length);
+	if (*path == '@')
+		address.sun_path[0] = '\0';
+	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return;
+	sendto(fd, state, strlen(state), 0, (struct sockaddr *)&address,
+	       offsetof(struct sockaddr_un, sun_path) + length);
+	close(fd);
+}
+
+int64_t systemd_feed_watchdog_ms(void)
+{
+	const char *period = getenv("WATCHDOG_USEC"), *watched = getenv("WATCHDOG_PID");
+	uint64_t period_us, pid;
+
+	if (!period || !parse_u64(period, 1, UINT64_MAX, &period_us))
+		return -1;
+	if (watched && (!parse_u64(watched, 1, INT32_MAX, &pid) || (pid_t)pid != getpid()))
+		return -1;
+	systemd_notify("WATCHDOG=1");
+	return period_us / 3000 + 1;
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Runs a health check periodically, and derives a verdict from its results.
+ *
+ * A check has a cgroup of its own, which is killed after each run.  That cgroup is outside the
+ * lock's, so that a check that is stuck on a dead disk cannot delay the release.  A run waits for
+ * the cgroup to be empty, so stuck processes do not pile up.
+ */
+#include <fcntl.h>
+#include <paths.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../../lib/clock.h"
+#include "cgroup.h"
+#include "check.h"
+#include "process.h"
+#include "request.h"
+
+#define RETRY_US 50000		/* while a run cannot start */
+
+void check_begin(struct check *check, const struct check_options *options, enum check_role role,
+		 int cgroup, enum check_verdict verdict)
+{
+	uint64_t now = now_us();
+
+	if (!options->command[role])
+		return;
+	*check = (struct check) {
+		.options = options,
+		.command = options->command[role],
+		.cgroup = cgroup,
+		.verdict = verdict,
+		.starting_until_us = role == CHECK_HOLDER ? now + options->start_ms * 1000 : 0,
+		.failure = "has not passed again yet",
+		.run_us = now,
+	};
+}
+
+static void execute(const struct check *check)
+{
+	int null = open(_PATH_DEVNULL, O_RDWR);
+	sigset_t none;
+
+	if (null < 0 || cgroup_move_to(check->cgroup))
+		return;
+	for (int fd = 0; fd <= STDERR_FILENO; fd++)
+		dup2(null, fd);
+	/* The check may signal its own process group. */
+	setpgid(0, 0);
+	sigemptyset(&none);
+	sigprocmask(SIG_SETMASK, &none, NULL);
+	execl(_PATH_BSHELL, "sh", "-c", check->command, NULL);
+}
+
+static void start_run(struct check *check)
+{
+	pid_t pid = fork();
+
+	if (!pid) {
+		execute(check);
+		_exit(EXIT_CANNOT_RUN);
+	}
+	if (pid < 0)
+		return;
+	check->pid = pid;
+	check->pidfd = process_open(pid);
+	check->run = RUN_STARTED;
+}
+
+static void kill_run(const struct check *check)
+{
+	/* The child may not have entered the cgroup yet. */
+	if (check->pid)
+		kill(check->pid, SIGKILL);
+	cgroup_kill(check->cgroup);
+}
+
+static void end_run(struct check *check, bool passed, uint64_t now)
+{
+	enum check_verdict result = passed ? CHECK_PASSING : CHECK_FAILING;
+	const struct check_options *options = check->options;
+
+	kill_run(check);
+	check->run = RUN_NONE;
+	check->run_us += options->interval_ms * 1000;
+	if (passed)
+		check->starting_until_us = 0;
+	check->streak = result == check->verdict ? 0 : check->streak + 1;
+	if (now < check->starting_until_us ||
+	    (check->verdict && check->streak < (passed ? options->passes : options->failures)))
+		return;
+	check->verdict = result;
+	check->streak = 0;
+}
+
+static void reap(struct check *check, uint64_t now)
+{
+	int status;
+
+	if (!check->pid || waitpid(check->pid, &status, WNOHANG) <= 0)
+		return;
+	close(check->pidfd);
+	check->pid = 0;
+	if (check->run != RUN_STARTED)
+		return;
+	if (WIFSIGNALED(status))
+		snprintf(check->failure, sizeof(check->failure), "was killed by signal %d",
+			 WTERMSIG(status));
+	else if (status)
+		snprintf(check->failure, sizeof(check->failure), "exited with status %d",
+			 WEXITSTATUS(status));
+	end_run(check, !status, now);
+}
+
+static uint64_t timeout_us(const struct check *check)
+{
+	return check->run_us + check->options->timeout_ms * 1000;
+}
+
+void check_serve(struct check *check)
+{
+	uint64_t now = now_us();
+
+	if (!check->command)
+		return;
+	reap(check, now);
+	if (check->run && now >= timeout_us(check)) {
+		snprintf(check->failure, sizeof(check->failure), "did not %s within %g s",
+			 check->run == RUN_DUE ? "start" : "finish",
+			 check->options->timeout_ms / 1000.0);
+		end_run(check, false, now);
+	}
+	if (!check->run && now >= check->run_us) {
+		check->run = RUN_DUE;
+		check->run_us = now;
+	}
+	if (check->run == RUN_DUE && !check->pid && cgroup_await_empty(check->cgroup, 0))
+		start_run(check);
+}
+
+int check_fd(const struct check *check)
+{
+	return check->command && check->pid ? check->pidfd : -1;
+}
+
+uint64_t check_due_us(const struct check *check)
+{
+	if (!check->command)
+		return UINT64_MAX;
+	if (!check->run)
+		return check->run_us;
+	return check->run == RUN_DUE || check->pidfd < 0 ? now_us() + RETRY_US : timeout_us(check);
+}
+
+void check_end(struct check *check)
+{
+	if (check->command && check->pid)
+		kill_run(check);
+	check->command = NULL;
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Reads a lock table with its notes and details, and finds requests in it. */
+#include <errno.h>
+#include <string.h>
+#include <sys/ioctl.h>
+
+#include "../cli/output.h"
+#include "queue.h"
+#include "table.h"
+
+static int read_without_details(int device, struct lock_queue *queue)
+{
+	struct lock_table table;
+	int error = lock_table_read(device, &table);
+
+	if (error)
+		return error;
+	queue->head = table.head;
+	for (unsigned int i = 0; i < table.head.count; i++)
+		queue->row[i] = (struct paxos_lock_detail) { .entry = table.entry[i] };
+	return 0;
+}
+
+int lock_queue_read(int device, struct lock_queue *queue)
+{
+	queue->head = (struct paxos_lock_table) {
+		.entries = (uintptr_t)queue->row,
+		.capacity = PAXOS_LOCK_REQUESTS_MAX,
+	};
+	queue->detailed = !ioctl(device, PAXOS_LOCK_DESCRIBE, &queue->head);
+	if (!queue->detailed)
+		return errno == ENOTTY ? read_without_details(device, queue) : -errno;
+	if (queue->head.count <= PAXOS_LOCK_REQUESTS_MAX)
+		return 0;
+	queue->head.count = 0;
+	return -EOVERFLOW;
+}
+
+int lock_queue_refresh(const char *group, int device, struct lock_queue *queue)
+{
+	int error = lock_queue_read(device, queue);
+
+	return lock_table_judge(group, error, &queue->head);
+}
+
+int lock_queue_require_details(const struct lock_queue *queue, const char *feature)
+{
+	if (queue->detailed)
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "%s needs a newer paxos_lock module than the one that is loaded",
+		    feature);
+}
+
+bool lock_row_requests(const struct paxos_lock_detail *row, const char *name)
+{
+	return !(row->entry.flags & PAXOS_LOCK_NOTE) && !strcmp(row->entry.name, name);
+}
+
+const struct paxos_lock_detail *lock_queue_find(const struct lock_queue *queue, const char *name,
+						uint16_t node, uint64_t after)
+{
+	lock_queue_for_each(row, queue)
+		if (lock_row_requests(row, name) && (!node || row->entry.node == node) &&
+		    row->entry.token > after)
+			return row;
+	return NULL;
+}
