@@ -186,6 +186,7 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 		status->chosen = view->commit;
 		status->durable = view->durable;
 		status->snapshot = view->snapshot;
+		status->trim_due = published->trim_due;
 		strscpy(status->reason, view->reason, sizeof(status->reason));
 		paxos_diagnose_silent(group, ktime_to_us(ktime_get()) - published->published_us,
 				      status->reason);

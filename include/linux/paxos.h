@@ -70,6 +70,8 @@ typedef void (*paxos_done_fn)(void *ctx, int err, u64 slot);
  * @snapshot: if not 0, this node needs paxos_snapshot_installed() with at least this slot
  * @election_ms: this node's election timeout
  * @cluster: the cluster's UUID
+ * @trim_due: half of this node's journal space for new values is used.  Elections and, in mode
+ *	basic, barriers use space without adding slots
  */
 struct paxos_status {
 	u16 node, leader;
@@ -81,6 +83,7 @@ struct paxos_status {
 	u64 snapshot;
 	u32 election_ms;
 	u8 cluster[16];
+	bool trim_due;
 };
 
 /**

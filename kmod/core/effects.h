@@ -245,6 +245,7 @@ struct paxos_effects {
 	bool journal_full;		/* no space for new values */
 	bool journal_low;		/* no space for anything but the table of a trim */
 	bool journal_renew_due;		/* rewriting the table would free space (see renew.c) */
+	bool journal_scarce;		/* it is worth rewriting the chosen slots as well */
 };
 
 /* Does @fx hold any effect to carry out?  Records in @fx->batch do not count. */

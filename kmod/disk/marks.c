@@ -154,7 +154,7 @@ static struct paxos_mark newest_table(struct paxos_journal *journal)
  * paxos_journal_renew_due() - check whether renewing the journal would be worthwhile
  * @journal: replayed journal
  *
- * The core renews the journal only if it also has no slots that could be trimmed.
+ * The core also requires that no slot could be trimmed, or that space is scarce.
  *
  * Return: true if at least PAXOS_RING_RENEW bytes are used, the superblock already refers to the
  * newest table, and another table would fit.

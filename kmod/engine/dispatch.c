@@ -166,7 +166,8 @@ static void refuse_trim(struct paxos_group *group, struct paxos_request *request
  *
  * A chosen slot normally becomes durable soon, so the trim waits for that.  A journal that has
  * nearly used up its reserve (paxos_journal_low()) writes no more slots, so the trim is refused
- * instead.  In such a journal, each trim must also free enough space for the next one.
+ * instead.  In such a journal, each trim must also free enough space for the next one, or trim
+ * all that it can.  The owner of an exclusive group always does the latter.
  */
 static u8 check_trim(struct paxos_group *group, const struct paxos_request *request, bool *wait)
 {
@@ -178,7 +179,7 @@ static u8 check_trim(struct paxos_group *group, const struct paxos_request *requ
 	if (request->through > group->published.view.durable)
 		return PAXOS_WHY_NOT_CHOSEN;
 	if (!*wait && !paxos_journal_trim_worthwhile(group->journal, request->through,
-						     request->through ==
+						     group->exclusive || request->through ==
 						     group->published.view.durable))
 		return PAXOS_WHY_TOO_LITTLE;
 	return 0;

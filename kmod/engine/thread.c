@@ -43,22 +43,29 @@
 /*
  * Update the free space that the core sees in fx->journal_*.  Once per run is enough: at most one
  * write completes in a run, and the thresholds allow for that.  The values change only with the
- * used bytes and with the trim point, because a trim also frees entries of the slot index.
+ * used bytes and with the trim point, because a trim also frees entries of the slot index.  A
+ * renewal becomes due just after such a change, and a low journal may never see another one.
+ *
+ * The owner of an exclusive group needs a value chosen before it can trim, so its values may use
+ * the reserve.
  */
 static void update_journal_space(struct paxos_group *group)
 {
 	u64 trimmed = paxos_journal_trimmed(group->journal);
 	u64 used = paxos_journal_used(group->journal);
+	struct paxos_effects *fx = group->fx;
 
-	if (used == group->engine.space_used && trimmed == group->engine.space_trimmed)
+	if (used == group->engine.space_used && trimmed == group->engine.space_trimmed &&
+	    !fx->journal_low)
 		return;
 	group->engine.space_used = used;
 	group->engine.space_trimmed = trimmed;
-	group->fx->journal_used = div64_u64(used * 1000, paxos_journal_size(group->journal));
-	group->fx->journal_filling = paxos_journal_filling(group->journal);
-	group->fx->journal_full = paxos_journal_full(group->journal);
-	group->fx->journal_low = paxos_journal_low(group->journal);
-	group->fx->journal_renew_due = paxos_journal_renew_due(group->journal);
+	fx->journal_used = div64_u64(used * 1000, paxos_journal_size(group->journal));
+	fx->journal_scarce = paxos_journal_filling(group->journal);
+	fx->journal_low = paxos_journal_low(group->journal);
+	fx->journal_filling = group->exclusive ? fx->journal_low : fx->journal_scarce;
+	fx->journal_full = group->exclusive ? fx->journal_low : paxos_journal_full(group->journal);
+	fx->journal_renew_due = paxos_journal_renew_due(group->journal);
 }
 
 /*

@@ -123,6 +123,20 @@ static void explain_claim(const struct paxos_group *group, struct paxos_view *vi
 	}
 }
 
+/* Only the owner of an exclusive group can trim or install a snapshot, so do not ask for either. */
+static void explain_exclusive(const struct paxos_group *group, struct paxos_view *view)
+{
+	if (!group->exclusive)
+		return;
+	if (view->reason_code == PAXOS_REASON_GROUP_FULL)
+		set_reason(view, PAXOS_REASON_GROUP_FULL,
+			   "no majority has journal space for new values; the module that owns the log must free it");
+	else if (view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED)
+		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
+			   "snapshot needed: the module that owns the log must skip to slot %llu or later",
+			   view->snapshot);
+}
+
 /*
  * Is @took_us too long to be a transient delay?  The threshold is twice the core's limit for a hung
  * disk.
@@ -273,6 +287,7 @@ void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 	explain_disk(group, view);
 	explain_room(group, view, paxos_diagnose_room(group));
 	explain_claim(group, view, paxos_diagnose_room(group));
+	explain_exclusive(group, view);
 	explain_hang(group, view);
 	if (slot_is_stalled(group, view) && !view->reason[0])
 		explain_stall(group, view);

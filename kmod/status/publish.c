@@ -8,6 +8,7 @@
  *
  * Called by the engine thread, under the engine lock.
  */
+#include "../disk/journal.h"
 #include "../group.h"
 #include "diagnose.h"
 #include "events.h"
@@ -45,6 +46,7 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 	if (group->phase == PAXOS_PHASE_RUNNING) {
 		paxos_diagnose_view(group, &published->view);
 		published->room = paxos_diagnose_room(group);
+		published->trim_due = paxos_journal_uses(group->journal, 2);
 	}
 	publish_state(group, published);
 	published->strays = group->strays;

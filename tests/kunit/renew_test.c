@@ -66,6 +66,62 @@ static void what_can_be_trimmed_is_not_written_again(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, node->written, written);
 }
 
+static void scarce_space_moves_the_chosen_slots_too(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, ALL(3));
+	struct node *node = &lab->node[A];
+	u64 written;
+
+	lab_elect(lab, B);
+	lab_propose(lab, B, "x", 1);
+	lab_propose(lab, B, "y", 2);
+	lab_live(lab, 3000);
+	lab_trim(lab, A, 1, 1);
+	lab_live(lab, 3000);
+	written = node->written;
+	node->fx->journal_renew_due = true;
+	node->fx->journal_scarce = true;
+	/* Replay could not begin with this record. */
+	paxos_batch_add(node->fx->batch, PAXOS_RECORD_CHOSEN, 3, 0, &(struct paxos_entry) {});
+	lab_tick(lab, A, 100);
+	lab_settle(lab);
+	if (node->start.sequence <= written) {
+		lab_tick(lab, A, 100);
+		lab_settle(lab);
+	}
+	KUNIT_EXPECT_GT(test, node->start.sequence, written);
+	node->fx->journal_renew_due = false;
+
+	lab_power_cut(lab, A);
+	lab_boot(lab, A);
+	KUNIT_EXPECT_EQ(test, node->replica->trim, 1ull);
+	KUNIT_EXPECT_EQ(test, node->replica->journal.commit.durable, 3ull);
+	KUNIT_EXPECT_STREQ(test, accepted_text(lab, A, 2), "x");
+	KUNIT_EXPECT_STREQ(test, accepted_text(lab, A, 3), "y");
+}
+
+static void a_slot_that_has_left_the_memory_prevents_renewal(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, ALL(3));
+	struct node *node = &lab->node[A];
+	struct paxos_slot *at;
+	u64 written;
+
+	lab_elect(lab, B);
+	lab_propose(lab, B, "x", 1);
+	lab_live(lab, 3000);
+	lab_trim(lab, A, 1, 1);
+	lab_live(lab, 3000);
+	at = paxos_slot_at(node->replica, 2);
+	at->slot += PAXOS_SLOTS;
+	written = node->written;
+	node->fx->journal_renew_due = true;
+	node->fx->journal_scarce = true;
+	lab_tick(lab, A, 100);
+	lab_settle(lab);
+	KUNIT_EXPECT_EQ(test, node->written, written);
+}
+
 /*
  * Mode basic.  What A accepted has rotted, so it does not begin anew; and barriers of others,
  * who are done before A has answered, keep it from filling the gap.  Then it must ask for a
@@ -111,6 +167,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(who_cannot_begin_anew_asks_for_a_round),
 	KUNIT_CASE(the_journal_begins_with_all_that_was_said),
 	KUNIT_CASE(what_can_be_trimmed_is_not_written_again),
+	KUNIT_CASE(scarce_space_moves_the_chosen_slots_too),
+	KUNIT_CASE(a_slot_that_has_left_the_memory_prevents_renewal),
 	{}
 };
 

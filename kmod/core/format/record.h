@@ -32,10 +32,7 @@
  * reclaims at least half of them.
  */
 #define PAXOS_RING_IDLE		(2u * PAXOS_TABLE_SIZE_MAX)
-/*
- * The journal is renewed (snapshot/renew.c) if this many bytes are in use and there is no slot to
- * trim.
- */
+/* The journal is renewed (snapshot/renew.c) only if this many bytes are in use. */
 #define PAXOS_RING_RENEW	(4u * PAXOS_BATCH_MAX)
 /* Below PAXOS_RING_LOW, a trim must free this many bytes to justify writing its table. */
 #define PAXOS_RING_WORTH	(2u * PAXOS_BATCH_MAX)
