@@ -102,7 +102,8 @@ const char *node_trouble(const struct ipc_status *status)
 	if (unready)
 		return unready;
 	if (journal_full(status))
-		return "this node's journal is full: trim the log before a majority fills up";
+		return status->locks ? "this node's journal is full" :
+		       "this node's journal is full: trim the log before a majority fills up";
 	if (status->damaged)
 		return "corrupt values on this disk are being fetched from peers";
 	/* It works, but: its disk hangs, it is behind, its host is too busy. */

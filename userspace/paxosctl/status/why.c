@@ -179,6 +179,11 @@ static void say_room(json_t *list, const struct ipc_status *status)
 	if (!journal_full(status) && !journal_fills(status) &&
 	    status->reason_code != PAXOS_REASON_JOURNAL_FILLING && !blocked)
 		return;
+	if (status->locks) {
+		say(list, "the journal is %u%% full; a lock group frees space by itself: check that the disks and links of all members work, and upgrade any older module",
+		    journal_percent(status));
+		return;
+	}
 	if (held)
 		say(list, "claim %s keeps the slots after %" PRIu64
 		    ": have its application save a snapshot; only if that application is permanently gone: paxosctl claim del %s %s",
@@ -430,6 +435,10 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 	switch (reason) {
 	case PAXOS_REASON_SNAPSHOT_NEEDED:
 	case PAXOS_REASON_SNAPSHOT_FOR_REPAIR:
+		if (status->locks) {
+			say(list, "a lock group catches up by itself, as soon as this node reaches a peer");
+			break;
+		}
 		for (unsigned int i = 0; i < status->claims; i++)
 			if (status->retain && status->claim[i].slot < status->snapshot)
 				say(list, "claim %s prevents this node from skipping ahead: start its application; only if that application is permanently gone: paxosctl claim del %s %s",
