@@ -260,6 +260,8 @@ static __poll_t device_poll(struct file *file, poll_table *wait)
 	/* Pairs with acquire_ioctl(). */
 	holder = smp_load_acquire(&client->holder);
 	spin_lock(&space->lock);
+	if (holder && poll_requested_events(wait) & EPOLLPRI)
+		lock_space_collect(space, &holder->claim);
 	if (client->listed != space->machine.changes)
 		events |= EPOLLIN | EPOLLRDNORM;
 	if (holder && !lock_claim_waits(&holder->claim))

@@ -202,6 +202,7 @@ struct paxos_lock_status lock_holder_status(struct lock_holder *holder)
 	struct paxos_lock_status status = {};
 
 	spin_lock(&holder->space->lock);
+	lock_space_collect(holder->space, &holder->claim);
 	status.token = holder->claim.request.token;
 	status.state = holder->claim.state;
 	spin_unlock(&holder->space->lock);

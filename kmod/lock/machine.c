@@ -60,6 +60,7 @@ void lock_init(struct lock_machine *m, u16 node, u64 owner)
 	memset(m, 0, sizeof(*m));
 	m->node = node;
 	m->owner = owner;
+	m->checkpoint_slots = LOCK_CHECKPOINT_SLOTS;
 }
 
 /* Returns false if this node has too many claims, or the machine has halted. */
@@ -72,6 +73,8 @@ bool lock_add(struct lock_machine *m, struct lock_claim *claim)
 	claim->request.owner = m->owner;
 	claim->request.serial = ++m->serial;
 	claim->request.node = m->node;
+	claim->turn.length_ms = claim->lease_ms < LOCK_TURN_MAX_MS ? claim->lease_ms :
+								     LOCK_TURN_MAX_MS;
 	while (*last)
 		last = &(*last)->next;
 	*last = claim;
@@ -110,7 +113,24 @@ static void extend_lease(struct lock_machine *m, struct lock_claim *claim, u64 n
 	claim->deadline = deadline;
 }
 
-/* The only place that grants or extends a lease. */
+static bool may_hold(const struct lock_row *row)
+{
+	return row->first && !row->request.challenge;
+}
+
+/* A new holder starts with most of its lease, so that it can survive an election. */
+static bool may_start(const struct lock_machine *m, const struct lock_claim *claim, u64 now)
+{
+	return lock_claim_waits(claim) && m->confirmed && now < m->confirmed + claim->lease_ms / 4;
+}
+
+static void set_offered(struct lock_machine *m, struct lock_claim *claim, bool offered)
+{
+	m->changes += offered && !claim->turn.offered;
+	claim->turn.offered = offered;
+}
+
+/* The only place that extends a lease. */
 static void renew_row(struct lock_machine *m, const struct lock_row *row, u64 now)
 {
 	struct lock_claim *claim = row->claim;
@@ -119,15 +139,8 @@ static void renew_row(struct lock_machine *m, const struct lock_row *row, u64 no
 		set_state(m, claim, claim->nonblock ? PAXOS_LOCK_BUSY : PAXOS_LOCK_QUEUED);
 	else if (lock_claim_waits(claim))
 		set_state(m, claim, PAXOS_LOCK_PENDING);
-	if (!row->first || row->request.challenge || !m->confirmed)
-		return;
-	/* A new holder starts with most of its lease, so that it can survive an election. */
-	if (lock_claim_waits(claim) && now < m->confirmed + claim->lease_ms / 4) {
-		set_state(m, claim, PAXOS_LOCK_HELD);
-		claim->request.token = row->request.token;
-		m->counters.grants++;
-	}
-	if (claim->state == PAXOS_LOCK_HELD)
+	set_offered(m, claim, may_hold(row) && may_start(m, claim, now));
+	if (may_hold(row) && claim->state == PAXOS_LOCK_HELD)
 		extend_lease(m, claim, now);
 }
 
@@ -146,6 +159,62 @@ static void renew_leases(struct lock_machine *m, u64 now)
 	for (row = m->row; row < m->row + m->count; row++)
 		if (row->claim)
 			renew_row(m, row, now);
+	for (claim = m->claims; claim; claim = claim->next)
+		if (claim->turn.aside)
+			set_offered(m, claim, may_start(m, claim, now));
+}
+
+/*
+ * The claim's process asks for its state, so it is running.  This is the only place that grants a
+ * lock, or lets a claim that has stepped aside queue again.
+ */
+void lock_collect(struct lock_machine *m, struct lock_claim *claim, u64 now)
+{
+	struct lock_row *row;
+
+	if (!claim->turn.offered)
+		return;
+	claim->turn.offered = false;
+	if (m->restoring || !may_start(m, claim, now))
+		return;
+	claim->turn.aside = false;
+	row = find_row(m, &claim->request);
+	if (!row || !may_hold(row))
+		return;
+	set_state(m, claim, PAXOS_LOCK_HELD);
+	claim->request.token = row->request.token;
+	m->counters.grants++;
+	extend_lease(m, claim, now);
+}
+
+/*
+ * The first waiter has not taken the lock: its barriers are too slow, or its process does not run.
+ * Its row is released, and the claim takes a new id, which no late RELEASE can remove.
+ */
+static void step_aside(struct lock_machine *m, struct lock_row *row)
+{
+	struct lock_claim *claim = row->claim;
+	u32 length_ms = claim->turn.length_ms;
+
+	/* A program that asks only rarely must get the lock in the end. */
+	if (claim->turn.offered && length_ms < PAXOS_LOCK_TIME_MAX_MS)
+		length_ms *= 2;
+	claim->turn = (struct lock_turn) { .length_ms = length_ms, .aside = true };
+	claim->request.serial = ++m->serial;
+	row->claim = NULL;
+	row->retry = 0;
+}
+
+static void limit_turn(struct lock_machine *m, struct lock_row *row, u64 now)
+{
+	struct lock_claim *claim = row->claim;
+
+	if (!claim || !row->first || !lock_claim_waits(claim))
+		return;
+	if (!claim->turn.ends)
+		claim->turn.ends = now + claim->turn.length_ms;
+	else if (now >= claim->turn.ends)
+		step_aside(m, row);
 }
 
 /* A barrier that was started at the time @began or later has returned @slot. */
@@ -164,6 +233,7 @@ static void lose_row(struct lock_machine *m, struct lock_claim *claim, u64 now)
 		claim->deadline = now < claim->deadline ? now : claim->deadline;
 	} else if (lock_claim_waits(claim)) {
 		set_state(m, claim, PAXOS_LOCK_PENDING);
+		claim->turn.ends = 0;
 	}
 }
 
@@ -226,7 +296,8 @@ static void set_challenge(struct lock_machine *m, struct lock_row *row, u64 chal
 {
 	row->request.challenge = challenge;
 	row->changed = now;
-	row->retry = 0;
+	/* A node that has just refuted a challenge is not challenged again at once. */
+	row->retry = challenge ? 0 : now + LOCK_RETRY_MS;
 	m->changes++;
 }
 
@@ -260,6 +331,11 @@ static void apply_command(struct lock_machine *m, u64 slot, enum lock_op op, con
 /* The log now begins at @first, and the next call of lock_apply() is for that slot. */
 void lock_trimmed(struct lock_machine *m, u64 first)
 {
+	/* Slot 1 holds no lock entry, so the table is empty there and needs no checkpoint. */
+	if (first == 2) {
+		m->slot = 1;
+		return;
+	}
 	m->restoring = first;
 	m->count = 0;
 	m->changes++;
@@ -300,11 +376,21 @@ static void note_checkpoint(struct lock_machine *m, u64 base, u64 slot)
 
 /*
  * The slot through which the log may be trimmed, if it is durable through @durable.  The newest
- * checkpoint is not used, so that a peer that lags slightly can still fetch its slots.
+ * checkpoint is used only if @trim_due, so that a peer that lags a little can still catch up.
  */
-u64 lock_trim_point(const struct lock_machine *m, u64 durable)
+u64 lock_trim_point(const struct lock_machine *m, u64 durable, bool trim_due)
 {
-	return !m->halted && durable >= m->previous.slot ? m->previous.base : 0;
+	if (m->halted)
+		return 0;
+	if (trim_due && m->newest.slot && durable >= m->newest.slot)
+		return m->newest.base;
+	if (m->previous.slot && durable >= m->previous.slot)
+		return m->previous.base;
+	/*
+	 * paxos.ko can reclaim space during an outage only in a log that has been trimmed before.
+	 * All of the log must have been read, since it may be foreign.
+	 */
+	return trim_due && durable && m->slot >= durable ? 1 : 0;
 }
 
 /*
@@ -391,19 +477,32 @@ static enum lock_op command_for(const struct lock_machine *m, const struct lock_
 	if (request->challenge)
 		return age > request->term_ms + request->term_ms / 4 ? LOCK_EVICT : LOCK_NONE;
 	if (request->node == m->node ||
-	    (age >= (view->leads ? LOCK_RETRY_MS : LOCK_AUDIT_MS) &&
-	     is_silent(view, request->node)) ||
+	    ((view->leads || age >= LOCK_AUDIT_MS) && is_silent(view, request->node)) ||
 	    (row->first && age >= LOCK_AUDIT_MS && is_awaited(m, row)))
 		return LOCK_CHALLENGE;
 	return LOCK_NONE;
 }
 
+static bool checkpoint_is_due(const struct lock_machine *m, const struct lock_view *view)
+{
+	/* The log is trimmed as far as it can be.  Older modules need one in any trimmed log. */
+	if (view->first > m->newest.base &&
+	    (view->trim_due || (view->first > 1 && !m->newest.slot)))
+		return true;
+	/*
+	 * Other nodes write checkpoints too, later than the leader.  The leader's module may be
+	 * detached, and without checkpoints the journal could never be trimmed.
+	 */
+	return m->slot >= m->newest.slot + (view->leads ? 1 : 2) * m->checkpoint_slots;
+}
+
+/* A checkpoint is repeated only while the group works, or copies would pile up in an outage. */
 static void write_checkpoint(struct lock_machine *m, u64 now, struct lock_output *out)
 {
 	struct lock_entry entry = { .op = LOCK_CHECKPOINT, .count = m->count, .base = m->slot };
 	unsigned int i;
 
-	if (now < m->checkpoint_retry)
+	if (m->confirmed < m->checkpoint_retry)
 		return;
 	m->checkpoint_retry = now + LOCK_RETRY_MS;
 	lock_entry_put(out->checkpoint, &entry);
@@ -427,11 +526,12 @@ static u32 renewal_limit_ms(const struct lock_machine *m)
 	return limit_ms < LOCK_BARRIER_MAX_MS ? limit_ms : LOCK_BARRIER_MAX_MS;
 }
 
-/* Call this after any change, and at least every 100 ms while there are rows or claims. */
+/* Call this after any change, and at least every lock_tick_ms() while there are rows or claims. */
 void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	       struct lock_output *out)
 {
-	bool barrier = !m->confirmed;
+	bool checkpoint = checkpoint_is_due(m, view);
+	bool barrier = !m->confirmed || (checkpoint && m->checkpoint_retry);
 	struct lock_claim *claim;
 	struct lock_row *row;
 
@@ -447,19 +547,18 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	out->barrier = barrier && m->slot >= m->barrier_slot &&
 		       (!m->barrier_began || now >= m->barrier_began + LOCK_RENEW_MS);
 	out->barrier_ms = renewal_limit_ms(m);
-	/* Propose nothing before the log has been read once, since it may be foreign. */
-	if (!m->confirmed)
+	/* Propose nothing in slot 1, nor before the log was read once, since it may be foreign. */
+	if (!m->confirmed || !m->slot)
 		return;
-	for (row = m->row; row < m->row + m->count; row++)
+	for (row = m->row; row < m->row + m->count; row++) {
+		limit_turn(m, row, now);
 		add_command(out, command_for(m, row, view, now), &row->request, &row->retry, now);
+	}
 	for (claim = m->claims; claim && !view->congested; claim = claim->next)
-		if (claim->state == PAXOS_LOCK_PENDING && !find_row(m, &claim->request))
+		if (claim->state == PAXOS_LOCK_PENDING && !claim->turn.aside &&
+		    !find_row(m, &claim->request))
 			add_command(out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
-	/*
-	 * Other nodes write checkpoints too, later than the leader.  The leader's module may be
-	 * detached, and without checkpoints the journal could never be trimmed.
-	 */
-	if (m->slot >= m->newest.slot + (view->leads ? 1 : 2) * LOCK_CHECKPOINT_SLOTS)
+	if (checkpoint)
 		write_checkpoint(m, now, out);
 }
 

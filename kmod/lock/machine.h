@@ -13,11 +13,17 @@
 #define LOCK_RETRY_MS		1000	/* a command is repeated until it takes effect */
 #define LOCK_BARRIER_MAX_MS	10000	/* a barrier in flight keeps the module loaded */
 #define LOCK_AUDIT_MS		60000	/* a waiter challenges even a holder that looks healthy */
+#define LOCK_TURN_MAX_MS	(2 * LOCK_BARRIER_MAX_MS)	/* see struct lock_turn */
 #define LOCK_COMMANDS		16	/* maximum commands from one step */
-
-#ifndef LOCK_CHECKPOINT_SLOTS
 #define LOCK_CHECKPOINT_SLOTS	256
-#endif
+
+/* A waiter at the head of its queue has a limited time to take the lock, and then steps aside. */
+struct lock_turn {
+	u32 length_ms;
+	u64 ends;			/* 0: the claim is not first */
+	bool aside;			/* it has left the queue, until it could take a lock */
+	bool offered;			/* it waits only for lock_collect() */
+};
 
 /* A request of this node, for as long as its processes exist.  Unrelated to claims on the log. */
 struct lock_claim {
@@ -28,6 +34,7 @@ struct lock_claim {
 	enum paxos_lock_state state;
 	u64 deadline;			/* when its processes must be killed; 0: not granted */
 	u64 retry;			/* earliest time of its next command */
+	struct lock_turn turn;
 };
 
 /* Only @request is replicated. */
@@ -61,7 +68,8 @@ struct lock_machine {
 	u64 restoring;
 	enum paxos_lock_health halted;	/* 0, or why nothing is applied or renewed any more */
 	struct lock_checkpoint newest, previous;
-	u64 checkpoint_retry;
+	u32 checkpoint_slots;		/* LOCK_CHECKPOINT_SLOTS, except in the simulator */
+	u64 checkpoint_retry;		/* another one needs a barrier from this time or later */
 
 	u64 barrier_began, barrier_slot;	/* last completed barrier; @slot may be behind it */
 	u64 confirmed;			/* the table reflects all slots chosen before this time */
@@ -75,6 +83,8 @@ struct lock_view {
 	/* This node writes checkpoints and challenges silent nodes. */
 	bool leads;
 	bool congested;			/* many proposals are in flight: start no ACQUIRE */
+	bool trim_due;			/* this node's journal needs a trim */
+	u64 first;			/* first slot of this node's log */
 	unsigned int up_count;
 	u16 up[PAXOS_NODES_MAX];	/* ids of the members that this node hears from */
 };
@@ -102,16 +112,25 @@ static inline u32 lock_lease_min_ms(u32 election_ms)
 	return ms > 5 * LOCK_RENEW_MS ? ms : 5 * LOCK_RENEW_MS;
 }
 
+/* The longest time between two steps while there are rows or claims.  A take-over waits for two. */
+static inline u32 lock_tick_ms(u32 election_ms)
+{
+	u32 ms = election_ms / 10;
+
+	return ms < 20 ? 20 : ms > 100 ? 100 : ms;
+}
+
 void lock_init(struct lock_machine *m, u16 node, u64 owner);
 bool lock_add(struct lock_machine *m, struct lock_claim *claim);
 void lock_remove(struct lock_machine *m, struct lock_claim *claim);
+void lock_collect(struct lock_machine *m, struct lock_claim *claim, u64 now);
 bool lock_apply(struct lock_machine *m, u64 slot, const u8 *value, size_t length, u64 now);
 void lock_trimmed(struct lock_machine *m, u64 first);
 void lock_barrier_done(struct lock_machine *m, u64 began, u64 slot, u64 now);
 void lock_halt(struct lock_machine *m, enum paxos_lock_health why);
 void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	       struct lock_output *out);
-u64 lock_trim_point(const struct lock_machine *m, u64 durable);
+u64 lock_trim_point(const struct lock_machine *m, u64 durable, bool trim_due);
 bool lock_has_rows(const struct lock_machine *m);
 
 #endif /* _PAXOS_LOCK_MACHINE_H */

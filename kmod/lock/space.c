@@ -19,12 +19,12 @@
 #include "holder.h"
 #include "space.h"
 
-#define TICK		(HZ / 10)
 #define IDLE_TICK	HZ
 #define BARRIER_RETRY_MS 100
 #define CONGESTED	64	/* new requests wait while this many proposals are unanswered */
 #define PROPOSALS_MAX	1024	/* leaves room in the group's queue for barriers */
 #define DETACH_WAIT	(2 * HZ)
+#define DETACH_POLL	(HZ / 10)
 /* A holder may be responsible for writeback, so the group counts as storage. */
 #define GFP_LOCK	(GFP_NOIO | __GFP_MEMALLOC)
 
@@ -68,6 +68,16 @@ static void sync_fences(struct lock_space *space)
 static void wake_pollers(struct work_struct *work)
 {
 	wake_up_all(&container_of(work, struct lock_space, announce)->wait);
+}
+
+/* The process of @claim asks for its state, and takes the lock if it is on offer. */
+void lock_space_collect(struct lock_space *space, struct lock_claim *claim)
+{
+	lockdep_assert_held(&space->lock);
+	if (!claim->turn.offered)
+		return;
+	lock_collect(&space->machine, claim, lock_now_ms());
+	sync_fences(space);
 }
 
 /* The log */
@@ -160,7 +170,7 @@ static void trim_work(struct work_struct *work)
 	if (paxos_group_status(space->group, &status))
 		goto put;
 	spin_lock(&space->lock);
-	trim = lock_trim_point(&space->machine, status.durable);
+	trim = lock_trim_point(&space->machine, status.durable, status.trim_due);
 	halted = space->machine.halted;
 	spin_unlock(&space->lock);
 	if (status.snapshot && !halted)
@@ -264,6 +274,8 @@ static void read_group_view(struct lock_space *space, struct paxos_status *statu
 		view->up[view->up_count++] = members[i].node;
 		lowest = min(lowest, members[i].node);
 	}
+	view->trim_due = status->trim_due;
+	view->first = status->first;
 	view->leads = status->state == PAXOS_STATE_OK && (status->leader ?: lowest) == status->node;
 }
 
@@ -317,6 +329,7 @@ static void step(struct work_struct *work)
 	struct lock_space *space = container_of(to_delayed_work(work), struct lock_space, step);
 	struct lock_machine *m = &space->machine;
 	struct lock_output *out = &space->output;
+	unsigned long tick = msecs_to_jiffies(lock_tick_ms(space->election_ms));
 	struct paxos_status status;
 	struct lock_view view = {};
 	unsigned int i;
@@ -338,14 +351,15 @@ static void step(struct work_struct *work)
 		space->barrier_began = now;
 	if (space->rewind)
 		queue_work(rewind_queue, &space->rewinder);
-	behind = status.snapshot || lock_trim_point(m, status.durable) >= status.first;
+	behind = status.snapshot ||
+		 lock_trim_point(m, status.durable, status.trim_due) >= status.first;
 	if (space->ended && close_space(space)) {
 		queue_work(cleanup_queue, &space->end);
 	} else if (out->commands == LOCK_COMMANDS) {
 		lock_space_kick(space);
 	} else {
 		queue_delayed_work(step_queue, &space->step,
-				   m->count || m->claims || !m->confirmed ? TICK : IDLE_TICK);
+				   m->count || m->claims || !m->confirmed ? tick : IDLE_TICK);
 	}
 	spin_unlock(&space->lock);
 
@@ -536,10 +550,10 @@ int lock_space_detach(struct paxos_group *group)
 		return 0;
 	/*
 	 * Without the releases, other nodes would have to wait for the leases to expire.  A
-	 * completed proposal does not wake this queue, so check again at each tick.
+	 * completed proposal does not wake this queue, so check again regularly.
 	 */
 	while (time_before(jiffies, end))
-		if (wait_event_killable_timeout(space->wait, is_settled(space), TICK))
+		if (wait_event_killable_timeout(space->wait, is_settled(space), DETACH_POLL))
 			break;
 	spin_lock(&space->lock);
 	closed = close_space(space);

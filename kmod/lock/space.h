@@ -53,5 +53,6 @@ int lock_space_detach(struct paxos_group *group);
 struct lock_space *lock_space_get(struct paxos_group *group);
 void lock_space_put(struct lock_space *space);
 void lock_space_kick(struct lock_space *space);
+void lock_space_collect(struct lock_space *space, struct lock_claim *claim);
 
 #endif /* _PAXOS_LOCK_SPACE_H */

@@ -66,8 +66,8 @@ $(OUT)/tool_%.o: $(TOOL)/../lib/%.c | $(OUT)
 
 # Its checks walk every queue after each step, and tracing them would take most of the time.
 $(OUT)/path.o: override FUZZED := $(FLAGS)
-# A small table and frequent checkpoints bring their limits within reach of short inputs.
-$(LOCK_OBJECTS): override FUZZED += -DLOCK_REQUESTS=6 -DLOCK_CHECKPOINT_SLOTS=4
+# A small table brings its limits within reach of short inputs.
+$(LOCK_OBJECTS): override FUZZED += -DLOCK_REQUESTS=6
 $(OUT)/conf.o: override FUZZED += $(TOOL_FLAGS)
 $(OUT)/%.o: %.c | $(OUT)
 	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<

@@ -88,6 +88,9 @@ static void check_checkpoint(const struct world *w)
 
 	lock_init(&copy, NODE + 1, OWNER + 1);
 	lock_trimmed(&copy, m->slot + 1);
+	/* The table at slot 1 is never restored. */
+	if (!copy.restoring)
+		return;
 	must(lock_apply(&copy, m->slot + 1, w->output.checkpoint, w->output.checkpoint_length, 1));
 	must(copy.slot == m->slot && copy.count == m->count);
 	for (i = 0; i < m->count; i++) {
@@ -105,9 +108,12 @@ static void step(struct world *w)
 	u8 bits = script_u8(&w->script);
 	struct lock_view view = { .leads = bits & 1, .up_count = !(bits & 2), .up = { NODE + 1 } };
 	struct lock_output *out = &w->output;
+	struct lock_claim *claim;
 	struct lock_entry entry;
 	u32 i;
 
+	for (claim = w->machine.claims; claim && bits >> 2 & 1; claim = claim->next)
+		lock_collect(&w->machine, claim, w->now);
 	lock_step(&w->machine, &view, w->now, out);
 	must(out->commands <= LOCK_COMMANDS);
 	if (w->machine.halted || w->machine.restoring)
@@ -186,7 +192,7 @@ static void check_table(const struct lock_machine *m)
 	bool first;
 
 	must(m->count <= LOCK_REQUESTS && m->claim_count <= LOCK_REQUESTS);
-	must(lock_trim_point(m, ~0ull) <= (m->halted ? 0 : m->slot));
+	must(lock_trim_point(m, ~0ull, true) <= (m->halted ? 0 : m->slot));
 	for (row = m->row; row < m->row + m->count; row++) {
 		first = true;
 		for (earlier = m->row; earlier < row; earlier++)
@@ -218,6 +224,7 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 
 	w = (struct world) { .script = { data, size }, .next = 1, .now = 1 };
 	lock_init(&w.machine, NODE, OWNER);
+	w.machine.checkpoint_slots = 4;
 	while (w.script.left) {
 		act(&w);
 		check_table(&w.machine);

@@ -21,9 +21,9 @@ SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
 KUNIT := $(patsubst ../%.c,tests/%,$(wildcard ../kunit/*_test.c)) \
 	 $(addprefix tests/kunit/,fixture script archive user/main)
 LOCK := kmod/lock/entry kmod/lock/machine
-LOCK_SIM := $(addprefix tests/sim/locks/,check holder host run) $(LOCK)
-# A small table and frequent checkpoints make full tables and restores common.
-LOCK_SIZES := -DLOCK_REQUESTS=8 -DLOCK_CHECKPOINT_SLOTS=12
+LOCK_SIM := $(addprefix tests/sim/locks/,check holder host outage run) $(LOCK)
+# A small table is often full.
+LOCK_SIZES := -DLOCK_REQUESTS=8
 
 plain = $(1:%=build/plain/%.o)
 sanitized = $(1:%=build/sanitized/%.o)
@@ -118,6 +118,11 @@ locks: sim-locks unit-locks
 	./sim-locks --failures 100 --with lock-frozen-clocks --without lock-lemmas | \
 		grep -m1 '^seed .*: overlap' && echo "ok - a host that pauses with its clock overlaps"
 
+locks-day: sim-locks
+	./sim-locks --seed 1 --with lock-day --without basic && \
+		./sim-locks --seed 1 --with lock-day,basic && \
+		echo "ok - the smallest journal survives a day of flapping hosts, in both modes"
+
 # Run new seeds for a given time: make soak MINUTES=60 JOBS=2
 SECONDS := $(if $(MINUTES),$(shell expr $(MINUTES) \* 60),$(or $(SECONDS),600))
 
@@ -133,5 +138,5 @@ mutants-apply:
 clean:
 	rm -rf build sim sim-san unit flips steady sim-locks unit-locks
 
-.PHONY: all test check layers digest locks soak mutants mutants-apply \
+.PHONY: all test check layers digest locks locks-day soak mutants mutants-apply \
 	mutant-sim-locks mutant-unit-locks clean

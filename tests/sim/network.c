@@ -55,7 +55,7 @@ static u64 delay_us(struct sim *sim)
 static void travel(struct sim *sim, struct packet *packet, u64 from_us)
 {
 	struct happening happening = {
-		.at_us = from_us + delay_us(sim),
+		.at_us = from_us + delay_us(sim) + sim->network.extra_us[packet->from],
 		.kind = HAPPENS_PACKET,
 		.node = packet->to,
 		.packet = packet,

@@ -287,12 +287,18 @@ static void carry_out(struct node *node)
 
 static void ask_room(struct node *node)
 {
+	const struct config *config = &node->sim->config;
 	const struct disk *disk = &node->disk;
 
 	node->sim->fx.journal_used = disk->used * 1000 / disk->ring.size;
 	node->sim->fx.journal_filling = paxos_ring_filling(&disk->ring, disk->used);
 	node->sim->fx.journal_full = paxos_ring_full(&disk->ring, disk->used);
 	node->sim->fx.journal_low = paxos_ring_low(&disk->ring, disk->used);
+	node->sim->fx.journal_scarce = node->sim->fx.journal_filling && !config->no_reclaim;
+	if (config->exclusive) {
+		node->sim->fx.journal_filling = node->sim->fx.journal_low;
+		node->sim->fx.journal_full = node->sim->fx.journal_low;
+	}
 	node->sim->fx.journal_renew_due = disk_is_stale(disk);
 	if (node->sim->fx.journal_low && !node->low)
 		fault_did(FAULT_FULL);
@@ -414,7 +420,8 @@ static bool offer_command(struct node *node, u64 number)
 		event.table = archive_table(node, call->slot);
 		paxos_replica_view(node->replica, &view);
 		if (!event.table ||
-		    !disk_worth(&node->disk, call->slot, call->slot == view.durable)) {
+		    !disk_worth(&node->disk, call->slot,
+				call->slot == view.durable || node->sim->config.exclusive)) {
 			model_end_call(node->sim, number, CALL_REFUSED);
 			return true;
 		}

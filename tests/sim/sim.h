@@ -171,6 +171,10 @@ struct config {
 	u8 incident;			/* enum incident: at the end of the run */
 	bool lemmas;			/* locks/: also check each step of the safety argument */
 	bool frozen_clocks;		/* locks/: a paused host's clock stops, which is unsafe */
+	bool outage;			/* locks/: slow disks fill the journals */
+	bool day;			/* locks/: hosts flap for a day */
+	bool exclusive;			/* values may use the journal's reserve */
+	bool no_reclaim;		/* as in 7570b97, only a trim by slot count frees space */
 };
 
 struct part {
@@ -343,6 +347,7 @@ struct network {
 	u8 slowness;			/* enum slowness: of the links of @slow_node */
 	u32 slow_node;
 	u64 slow_busy_us[NODES_MAX];	/* the queue of a thin uplink is empty then */
+	u64 extra_us[NODES_MAX];	/* all that this node sends is so much later */
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
 	bool healed;
 	u8 held_type;			/* datagrams of this type arrive after @held_until_us */
@@ -396,6 +401,7 @@ void addresses_attach(const struct node *node, struct paxos_change *change);
 
 /* ---- disk (disk.c) ---- */
 
+#define TINY_RING	(5u << 20)	/* bytes; about the smallest that the thresholds allow */
 #define DEVICE_MAX	(64ull << 20)	/* bytes; touched only where it is used */
 #define IMAGE_CHUNK	(32u << 10)	/* bytes that are stamped at once */
 #define IMAGE_CHUNKS	(DEVICE_MAX / IMAGE_CHUNK)

@@ -12,6 +12,10 @@
  * the caller may move itself out of the cgroup, which also takes it out of the lineage.  Lineages
  * need CONFIG_TRACEPOINTS.
  *
+ * The lock is granted only during such a poll or PAXOS_LOCK_STATUS.  A request that is first and is
+ * not granted within its lease, or 20 s at most, leaves the table.  It stays PAXOS_LOCK_PENDING, and
+ * is queued again by a later call.
+ *
  * Group names refer to the caller's network namespace.  Names end with a null byte.  Reserved
  * fields and unknown flags must be zero.
  */

@@ -119,10 +119,13 @@ static int flood(int cgroup, int seconds)
 static int close_round(int cgroup, int delay_us, const char *path)
 {
 	struct request request = submit(lockdev_select(), cgroup, "x");
+	struct timespec delay = { delay_us / 1000000, delay_us % 1000000 * 1000 };
+	struct pollfd decided = { .fd = request.device, .events = POLLPRI };
 	struct paxos_lock_status status;
 	int file;
 
-	usleep(delay_us);
+	/* A lock is granted only to a process that asks for it. */
+	must(ppoll(&decided, 1, &delay, NULL), "poll");
 	close(request.hold);
 	status = lockdev_outcome(request.device);
 	if (status.state == PAXOS_LOCK_RELEASED)

@@ -150,6 +150,8 @@ void check_log(struct sim *sim)
 		entry = check_entry(sim, past.slot, &length);
 		if (lock_entry_get(entry, length, &header) != LOCK_ENTRY_VALID)
 			continue;
+		if (past.slot == 1)
+			sim_fail(sim, "tables: slot 1 holds a lock entry");
 		if (header.op == LOCK_CHECKPOINT) {
 			past.checkpoint_base = port_max(past.checkpoint_base, header.base);
 		} else {
@@ -253,7 +255,7 @@ static void check_eviction(const struct host *host, const struct lock_request *r
 
 void check_trim(const struct host *host, u64 slot)
 {
-	if (host->sim->config.lemmas && slot > past.checkpoint_base)
+	if (host->sim->config.lemmas && slot > port_max(past.checkpoint_base, 1ull))
 		sim_fail(host->sim, "lemma: n%u trims slot %llu, which no checkpoint covers",
 			 host->node->id, (ull)slot);
 }

@@ -5,7 +5,6 @@
  */
 #include "locks.h"
 
-#define TICK_US			100000
 #define IDLE_TICK_US		SECOND_US
 #define CHORE_TIMEOUT_US	(10 * SECOND_US)
 #define STALL_US		(3 * SECOND_US)
@@ -40,12 +39,34 @@ static void kick(struct host *host, enum work work)
 								  sim_scaled(sim, 10, 2000));
 }
 
+static bool would_collect(const struct host *host, struct lock_claim *claim)
+{
+	return claim->turn.offered && host->sim->now_us >= holder_of(claim)->continues_us;
+}
+
 static void update(struct host *host)
 {
 	struct lock_claim *claim;
 
-	for (claim = host->machine.claims; claim; claim = claim->next)
+	for (claim = host->machine.claims; claim; claim = claim->next) {
 		holder_update(holder_of(claim));
+		if (would_collect(host, claim))
+			kick(host, WORK_COLLECT);
+	}
+}
+
+/* The waiting processes were woken, and ask for their states. */
+static void collect(struct host *host)
+{
+	struct lock_claim *claim;
+
+	for (claim = host->machine.claims; claim; claim = claim->next) {
+		if (!would_collect(host, claim))
+			continue;
+		lock_counts[COUNT_ASIDE] += claim->turn.aside;
+		lock_collect(&host->machine, claim, host_now_ms(host));
+	}
+	update(host);
 }
 
 /* ---- calls into the replica ---- */
@@ -176,13 +197,21 @@ static void end_chore(struct host *host)
 	host->chore = 0;
 }
 
+static bool trim_is_due(const struct host *host)
+{
+	const struct disk *disk = &host->node->disk;
+
+	return !host->sim->config.no_reclaim &&
+	       paxos_ring_filling(&disk->ring, port_min(2 * disk->used, disk->ring.size));
+}
+
 static void chores(struct host *host)
 {
 	struct paxos_view status;
 	u64 trim;
 
 	paxos_replica_view(host->node->replica, &status);
-	trim = lock_trim_point(&host->machine, status.durable);
+	trim = lock_trim_point(&host->machine, status.durable, trim_is_due(host));
 	if (status.snapshot && !host->machine.halted) {
 		start_chore(host, CALL_INSTALLED, status.snapshot);
 	} else if (trim >= first_slot(host)) {
@@ -209,6 +238,8 @@ static void look(const struct host *host, struct paxos_view *status, struct lock
 		lowest = port_min(lowest, peer->node);
 	}
 	view->congested = sim_chance(host->sim, cluster.rejected_ppm);
+	view->trim_due = trim_is_due(host);
+	view->first = first_slot(host);
 	view->leads = status->state == PAXOS_STATE_OK &&
 		      (status->leader ?: lowest) == host->node->id;
 }
@@ -231,7 +262,8 @@ static void reap(struct host *host)
 static void schedule_step(struct host *host)
 {
 	struct lock_machine *m = &host->machine;
-	u64 tick_us = m->count || m->claims || !m->confirmed ? TICK_US : IDLE_TICK_US;
+	u64 tick_us = m->count || m->claims || !m->confirmed ?
+		      1000 * lock_tick_ms(host->node->election_ms) : IDLE_TICK_US;
 	struct lock_claim *claim;
 
 	schedule(host, WORK_STEP, tick_us * 1000 / host->clock_permille);
@@ -257,7 +289,7 @@ static void step(struct host *host)
 	if (host->rewind)
 		kick(host, WORK_REWIND);
 	if (!host->chore &&
-	    (status.snapshot || lock_trim_point(m, status.durable) >= first_slot(host)))
+	    (status.snapshot || lock_trim_point(m, status.durable, view.trim_due) >= view.first))
 		kick(host, WORK_CHORES);
 	if (out.commands == LOCK_COMMANDS)
 		kick(host, WORK_STEP);
@@ -278,6 +310,7 @@ void host_work(struct host *host, enum work work)
 		[WORK_REWIND] = rewind_learner,
 		[WORK_BARRIER] = barrier_done,
 		[WORK_CHORES] = chores,
+		[WORK_COLLECT] = collect,
 	};
 
 	host->due_us[work] = NEVER;
@@ -308,6 +341,7 @@ static void attach(struct host *host)
 	host->barrier = 0;
 	host->barrier_retry = 0;
 	lock_init(&host->machine, host->node->id, sim_random(host->sim));
+	host->machine.checkpoint_slots = cluster.checkpoint_slots;
 	kick(host, WORK_STEP);
 }
 

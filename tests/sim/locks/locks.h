@@ -3,6 +3,7 @@
  * The state machine of paxos_lock.ko on the simulated cluster.
  *
  *	run.c		the settings, workload and phases of a run
+ *	outage.c	the phases with full journals, slow links and flapping hosts
  *	host.c		the code around the machine; imitates kmod/lock/space.c
  *	holder.c	a request's processes and their timer; imitates kmod/lock/fence.c
  *	check.c		a second implementation of the table, and the safety checks
@@ -14,6 +15,8 @@
 #include "../sim.h"
 
 #define NEVER		(~0ull)
+#define FOREVER_US	(1000000 * SECOND_US)
+#define POLL_US		50000u
 #define DRIFT_PERMILLE	100u
 #define ull		unsigned long long
 
@@ -34,6 +37,11 @@ enum lock_count {
 	COUNT_BASIC,
 	COUNT_RECOVERIES,
 	COUNT_FAILOVERS,
+	COUNT_ASIDE,
+	COUNT_BLOCKERS,
+	COUNT_OUTAGES,
+	COUNT_FILLED,
+	COUNT_EXHAUSTED,
 	COUNT_KINDS
 };
 
@@ -46,6 +54,7 @@ struct wish {
 	u32 lease_ms, margin_ms;
 	u64 patience_us;		/* it is withdrawn if it has waited for so long */
 	u64 hold_us;			/* the command's run time */
+	u64 stopped_us;			/* its process does not run for so long at first */
 };
 
 struct holder {
@@ -53,12 +62,15 @@ struct holder {
 	struct host *host;
 	struct wish wish;
 	u64 exit_us;			/* its processes end by themselves, or it is withdrawn */
+	u64 continues_us;		/* its process is stopped until then */
 	u64 deadline_ms;		/* of its timer; 0: not granted */
 	u32 dying_ms;			/* it runs on for so long after the deadline */
 };
 
 /* The work items of a host. */
-enum work { WORK_STEP, WORK_LEARN, WORK_REWIND, WORK_BARRIER, WORK_CHORES, WORK_KINDS };
+enum work {
+	WORK_STEP, WORK_LEARN, WORK_REWIND, WORK_BARRIER, WORK_CHORES, WORK_COLLECT, WORK_KINDS
+};
 
 struct host {
 	struct sim *sim;
@@ -81,6 +93,7 @@ struct host {
 
 struct cluster {
 	struct host host[NODES_MAX];
+	u32 checkpoint_slots;
 	u32 stall_ppm;			/* of work items that are delayed for a long time */
 	u32 rejected_ppm;		/* of proposals that fail at once, and of congested steps */
 };
@@ -91,6 +104,16 @@ static inline struct holder *holder_of(struct lock_claim *claim)
 {
 	return (struct holder *)((char *)claim - offsetof(struct holder, claim));
 }
+
+/* run.c */
+void run_for(struct sim *sim, u64 us);
+struct wish run_wish(const struct host *host, char name, u64 hold_us);
+bool run_progress(struct sim *sim);
+
+/* outage.c */
+void outage_block_queue(struct sim *sim);
+void outage_fill_journals(struct sim *sim);
+void outage_flap_for_a_day(struct sim *sim);
 
 /* host.c */
 u64 host_clock_ms(const struct host *host, u64 at_us);

@@ -2,16 +2,15 @@
 /*
  * A run has three phases.  Users compete for a few locks while faults are injected.  Then the
  * faults end, and every host must get a lock.  Finally the leader fails, which must kill no other
- * holder.
+ * holder.  Some runs insert phases of outage.c before the last one.
  */
 #include "locks.h"
 
-#define FOREVER_US	(1000000 * SECOND_US)
 #define EXTRA_LEASE_MS	3000u	/* above the shortest lease */
 #define MARGIN_MAX_MS	2000u
 #define HOLD_MAX_US	(12 * SECOND_US)
 #define OUTAGE_MAX_US	(12 * SECOND_US)
-#define POLL_US		50000u
+#define SHORT_INTERVAL	12u	/* slots between checkpoints, to make restores common */
 
 struct cluster cluster;
 u64 lock_counts[COUNT_KINDS];
@@ -46,6 +45,17 @@ static void configure(struct sim *sim)
 	config->echo_us = 0;
 	config->twin = 0;
 	config->lemmas = true;
+	config->exclusive = true;
+	config->outage = sim->seed % 32 == 0;
+	if (config->outage || !sim_below(sim, 4))
+		config->ring_size = TINY_RING;
+	if (!config->outage)
+		return;
+	config->uneven = 1;
+	config->healed_drop_ppm = 0;
+	config->loses = false;
+	/* The outage then meets a log that was never trimmed. */
+	config->end_us *= sim_below(sim, 2);
 }
 
 /* ---- the event loop ---- */
@@ -77,7 +87,7 @@ static struct host *next_work(struct sim *sim, u64 *at_us, enum work *work)
 	return next;
 }
 
-static void run_for(struct sim *sim, u64 us)
+void run_for(struct sim *sim, u64 us)
 {
 	u64 until_us = sim->now_us + us, at_us;
 	struct happening happening;
@@ -103,7 +113,7 @@ static void run_for(struct sim *sim, u64 us)
 
 /* ---- contention under faults ---- */
 
-static struct wish short_lease(const struct host *host, char name, u64 hold_us)
+struct wish run_wish(const struct host *host, char name, u64 hold_us)
 {
 	return (struct wish) {
 		.name = name,
@@ -117,7 +127,7 @@ static struct wish short_lease(const struct host *host, char name, u64 hold_us)
 static void request(struct host *host, u32 names)
 {
 	struct sim *sim = host->sim;
-	struct wish wish = short_lease(host, 'a' + sim_below(sim, names), 0);
+	struct wish wish = run_wish(host, 'a' + sim_below(sim, names), 0);
 
 	wish.nonblock = !sim_below(sim, 8);
 	wish.lease_ms += sim_below(sim, 2) * sim_below(sim, EXTRA_LEASE_MS);
@@ -125,6 +135,7 @@ static void request(struct host *host, u32 names)
 	wish.patience_us = sim_below(sim, sim_below(sim, 4) ? 2 * HOLD_MAX_US : SECOND_US);
 	wish.hold_us = sim_below(sim, 20) ? sim_scaled(sim, 1000, SECOND_US) :
 					   sim_below(sim, HOLD_MAX_US);
+	wish.stopped_us = sim_below(sim, 16) ? 0 : sim_below(sim, HOLD_MAX_US);
 	host_request(host, &wish);
 }
 
@@ -139,6 +150,14 @@ static void isolate(struct host *host)
 		sim->network.cut[index][i] |= directions != 1;
 		sim->network.cut[i][index] |= directions != 2;
 	}
+}
+
+static void slow_down(struct host *host)
+{
+	struct sim *sim = host->sim;
+
+	trace(sim, "the link of n%u is slow", host->node->id);
+	sim->network.extra_us[host->node->index] = sim_between(sim, 100000, 3 * SECOND_US);
 }
 
 static void pause_host(struct host *host, u64 us)
@@ -170,16 +189,19 @@ static void strike(struct sim *sim, struct users *users)
 	holder->exit_us = sim->now_us + outage_us + SECOND_US;
 	users->heal_us = sim->now_us + outage_us;
 	users->strike_us = users->heal_us + sim_below(sim, OUTAGE_MAX_US / 2);
-	if (!sim->config.frozen_clocks && sim_below(sim, 4))
+	if (sim->config.frozen_clocks || !sim_below(sim, 5))
+		pause_host(holder->host, outage_us);
+	else if (sim_below(sim, 4))
 		isolate(holder->host);
 	else
-		pause_host(holder->host, outage_us);
+		slow_down(holder->host);
 }
 
 static void heal(struct sim *sim, struct users *users)
 {
 	trace(sim, "all partitions end");
 	memset(sim->network.cut, 0, sizeof(sim->network.cut));
+	memset(sim->network.extra_us, 0, sizeof(sim->network.extra_us));
 	users->heal_us = sim->now_us + sim_below(sim, OUTAGE_MAX_US);
 }
 
@@ -216,6 +238,7 @@ static void contend(struct sim *sim)
 	}
 	cluster.stall_ppm = 0;
 	cluster.rejected_ppm = 0;
+	heal(sim, &users);
 	faults_end(sim);
 	watch(sim);
 }
@@ -260,7 +283,7 @@ static struct node *laggard(struct sim *sim)
 	for_each_node(i, recover_members(sim)) {
 		host = &cluster.host[i];
 		if (host->life && !host->grants && !host->machine.claims) {
-			wish = short_lease(host, 'a', 1000);
+			wish = run_wish(host, 'a', 1000);
 			host_request(host, &wish);
 		}
 		if (!host->life || !host->grants || host->machine.slot != sim->model.top ||
@@ -286,7 +309,7 @@ static u64 patience_us(struct sim *sim)
 }
 
 /* Returns false if the group has legitimately lost its quorum. */
-static bool make_progress(struct sim *sim)
+bool run_progress(struct sim *sim)
 {
 	u64 until_us = sim->now_us + patience_us(sim);
 	struct node *node;
@@ -325,7 +348,7 @@ static void fail_leader(struct sim *sim)
 
 	run_for(sim, 2 * recover_election_us(sim));
 	for_each_node(i, members) {
-		wish = short_lease(&cluster.host[i], 'A' + i, FOREVER_US);
+		wish = run_wish(&cluster.host[i], 'A' + i, FOREVER_US);
 		cluster.host[i].grants = 0;
 		if (cluster.host[i].life)
 			host_request(&cluster.host[i], &wish);
@@ -352,8 +375,20 @@ static void fail_leader(struct sim *sim)
 
 static void run(struct sim *sim)
 {
+	const struct config *config = &sim->config;
+	bool healthy;
+
+	cluster.checkpoint_slots = config->day || sim_below(sim, 4) < (config->outage ? 3 : 1) ?
+				   LOCK_CHECKPOINT_SLOTS : SHORT_INTERVAL;
 	contend(sim);
-	if (make_progress(sim) && is_healthy(sim))
+	healthy = run_progress(sim) && is_healthy(sim);
+	if (config->day)
+		outage_flap_for_a_day(sim);
+	else if (healthy && config->outage && recover_intact(sim))
+		outage_fill_journals(sim);
+	else if (healthy && !sim_below(sim, 4))
+		outage_block_queue(sim);
+	if (healthy && run_progress(sim) && is_healthy(sim))
 		fail_leader(sim);
 	lock_counts[COUNT_CHANGES] += sim->model.configs - 1;
 	lock_counts[COUNT_BASIC] += sim->config.mode == PAXOS_MODE_BASIC;
@@ -387,6 +422,11 @@ static void report(void)
 		[COUNT_BASIC] = "runs in mode basic",
 		[COUNT_RECOVERIES] = "recoveries",
 		[COUNT_FAILOVERS] = "leader failures without a kill",
+		[COUNT_ASIDE] = "returns to the queue",
+		[COUNT_BLOCKERS] = "blockers passed",
+		[COUNT_OUTAGES] = "long outages",
+		[COUNT_FILLED] = "journals filled",
+		[COUNT_EXHAUSTED] = "journals exhausted before an upgrade",
 	};
 	u32 i;
 

@@ -87,13 +87,14 @@ static void enqueue(struct lock_claim *claim)
 	expect(add(claim));
 	command(LOCK_ACQUIRE, claim->request);
 	barrier();
+	lock_collect(&m, claim, now);
 }
 
 static bool is_inert(void)
 {
 	step(&leader);
 	return !out.barrier && !out.commands && !out.checkpoint_length &&
-	       !lock_trim_point(&m, ~0ull);
+	       !lock_trim_point(&m, ~0ull, true);
 }
 
 /* ---- the format ---- */
@@ -217,7 +218,7 @@ static void a_newer_entry_halts_the_machine(void)
 	checkpoint(slot, holder.request);
 	checkpoint(slot, holder.request);
 	deadline = holder.deadline;
-	expect(lock_trim_point(&m, slot));
+	expect(lock_trim_point(&m, slot, false));
 	apply("PXLK\2\77\0\0\0\0\0\0\0\0\0\0", 16);
 	expect(m.halted == PAXOS_LOCK_TOO_NEW && waiter.state == PAXOS_LOCK_FAILED && !add(&late));
 	now += LOCK_RENEW_MS;
@@ -348,6 +349,7 @@ static void a_request_of_an_earlier_attach_is_not_inherited(void)
 	add(&new);
 	command(LOCK_ACQUIRE, old.request);
 	barrier();
+	lock_collect(&m, &new, now);
 	expect(new.state == PAXOS_LOCK_PENDING && step(&follower) == LOCK_CHALLENGE);
 }
 
@@ -378,7 +380,144 @@ static void a_follower_takes_over_duties_that_are_overdue(void)
 	expect(step(&alone) == LOCK_CHALLENGE && out.checkpoint_length);
 }
 
+static void a_silent_node_is_challenged_at_once_unless_it_has_just_refuted(void)
+{
+	struct lock_view view = alone;
+
+	view.leads = true;
+	begin();
+	command(LOCK_ACQUIRE, remote(1));
+	barrier();
+	expect(step(&view) == LOCK_CHALLENGE);
+	command(LOCK_CHALLENGE, remote(1));
+	command(LOCK_REFUTE, remote(1));
+	expect(step(&view) == LOCK_NONE);
+	now += LOCK_RETRY_MS;
+	expect(step(&view) == LOCK_CHALLENGE);
+}
+
+/* ---- turns ---- */
+
+/* Let the turn of the first waiter run out.  Its barriers take @barrier_ms. */
+static void miss_turn(struct lock_claim *claim, u32 length_ms, u32 barrier_ms, bool asks)
+{
+	struct lock_request old = claim->request;
+	u64 ends = now + length_ms;
+
+	for (; now <= ends; now += 100) {
+		lock_barrier_done(&m, now - barrier_ms, slot, now);
+		if (asks)
+			lock_collect(&m, claim, now);
+		expect(step(&follower) == (now < ends ? LOCK_NONE : LOCK_RELEASE));
+	}
+	command(LOCK_RELEASE, old);
+	expect(claim->state == PAXOS_LOCK_PENDING && !claim->deadline && !m.count);
+	expect(claim->request.serial > old.serial);
+}
+
+static void a_slow_waiter_steps_aside_until_its_barriers_are_fast(void)
+{
+	struct lock_claim claim;
+
+	begin();
+	now += LEASE_MS;
+	add(&claim);
+	command(LOCK_ACQUIRE, claim.request);
+	miss_turn(&claim, LEASE_MS, LEASE_MS / 4, true);
+	lock_collect(&m, &claim, now);
+	expect(step(&follower) == LOCK_NONE);
+	barrier();
+	lock_collect(&m, &claim, now);
+	expect(step(&follower) == LOCK_ACQUIRE);
+}
+
+static void a_stopped_waiter_steps_aside_and_gets_a_longer_turn(void)
+{
+	struct lock_claim claim;
+	u32 turn;
+
+	begin();
+	add(&claim);
+	for (turn = 1; turn <= 2; turn++) {
+		command(LOCK_ACQUIRE, claim.request);
+		miss_turn(&claim, turn * LEASE_MS, 0, false);
+		expect(step(&follower) == LOCK_NONE);
+		lock_collect(&m, &claim, now);
+		expect(claim.state == PAXOS_LOCK_PENDING && step(&follower) == LOCK_ACQUIRE);
+	}
+}
+
+static void an_offer_that_has_lapsed_is_not_granted(void)
+{
+	struct lock_claim claim;
+
+	begin();
+	add(&claim);
+	command(LOCK_ACQUIRE, claim.request);
+	barrier();
+	now += LEASE_MS / 4;
+	lock_collect(&m, &claim, now);
+	expect(!claim.deadline);
+	barrier();
+	lock_trimmed(&m, 11);
+	lock_collect(&m, &claim, now);
+	expect(!claim.deadline);
+}
+
 /* ---- checkpoints ---- */
+
+static void a_journal_under_pressure_is_trimmed_as_far_as_possible(void)
+{
+	struct lock_view view = follower;
+
+	view.trim_due = true;
+	view.first = 1;
+	begin();
+	apply(NULL, 0);
+	command(LOCK_ACQUIRE, remote(1));
+	expect(!lock_trim_point(&m, 2, false) && !lock_trim_point(&m, 3, true));
+	expect(lock_trim_point(&m, 2, true) == 1);
+	barrier();
+	step(&view);
+	expect(out.checkpoint_length);
+	checkpoint(2, remote(1));
+	expect(lock_trim_point(&m, 2, true) == 1 && lock_trim_point(&m, 3, true) == 2);
+	step(&view);
+	expect(!out.checkpoint_length);
+	view.first = 3;
+	step(&view);
+	expect(out.checkpoint_length);
+}
+
+static void a_checkpoint_is_repeated_only_after_a_barrier(void)
+{
+	struct lock_view view = follower;
+
+	view.first = 2;
+	begin();
+	lock_trimmed(&m, ++slot + 1);
+	barrier();
+	step(&view);
+	expect(out.checkpoint_length);
+	now += LOCK_AUDIT_MS;
+	step(&view);
+	expect(!out.checkpoint_length && out.barrier);
+	barrier();
+	step(&view);
+	expect(out.checkpoint_length);
+}
+
+static void slot_1_never_gets_a_lock_entry(void)
+{
+	struct lock_claim claim;
+
+	begin();
+	add(&claim);
+	barrier();
+	expect(step(&leader) == LOCK_NONE);
+	apply(NULL, 0);
+	expect(step(&leader) == LOCK_ACQUIRE);
+}
 
 static void a_trim_needs_a_durable_checkpoint_and_a_later_one(void)
 {
@@ -386,9 +525,9 @@ static void a_trim_needs_a_durable_checkpoint_and_a_later_one(void)
 	command(LOCK_ACQUIRE, remote(1));
 	checkpoint(1, remote(1));
 	checkpoint(1, remote(1));
-	expect(!lock_trim_point(&m, slot));
+	expect(!lock_trim_point(&m, slot, false));
 	checkpoint(3, remote(1));
-	expect(!lock_trim_point(&m, 1) && lock_trim_point(&m, 2) == 1);
+	expect(!lock_trim_point(&m, 1, false) && lock_trim_point(&m, 2, false) == 1);
 }
 
 static void a_restore_needs_a_checkpoint_that_reaches_the_log(void)
@@ -448,6 +587,13 @@ int main(void)
 	RUN(a_request_of_an_earlier_attach_is_not_inherited);
 	RUN(a_waiter_audits_a_holder_that_looks_healthy);
 	RUN(a_follower_takes_over_duties_that_are_overdue);
+	RUN(a_silent_node_is_challenged_at_once_unless_it_has_just_refuted);
+	RUN(a_slow_waiter_steps_aside_until_its_barriers_are_fast);
+	RUN(a_stopped_waiter_steps_aside_and_gets_a_longer_turn);
+	RUN(an_offer_that_has_lapsed_is_not_granted);
+	RUN(a_journal_under_pressure_is_trimmed_as_far_as_possible);
+	RUN(a_checkpoint_is_repeated_only_after_a_barrier);
+	RUN(slot_1_never_gets_a_lock_entry);
 	RUN(a_trim_needs_a_durable_checkpoint_and_a_later_one);
 	RUN(a_restore_needs_a_checkpoint_that_reaches_the_log);
 	RUN(a_checkpoint_cannot_give_a_claim_two_rows);
