@@ -68,6 +68,29 @@ reused_pid_is_spared() {
 		is "$(<pid)" cat "$cgroups/other/cgroup.procs"
 }
 
+# The leftover process ignores SIGTERM, and keeps changing its pid.
+rest_is_killed() {
+	lock_options="--kill-rest --grace 1 --lease $((lease + 1))" pair 1 sh -c "$leave; trap '' TERM
+		hop() { sleep 0.05; hop & }; hop & witness run a" && signal TERM a && follows b a &&
+		exits a 0 && is '' cat "$away/cgroup.procs"
+}
+
+# The first process has exited, so only the lineage leads to the witness.
+stoppable_daemon() { # options
+	PAXOS_STATE_DIR=$records/state lock_options=$1 launch 1 a \
+		sh -c "$leave; (trap : TERM; witness run a; echo \$? >status) &" && starts a &&
+		launch 2 b && eventually has_requests 2 2 && stays_held "$margin"
+}
+
+failed_check_stops_it() {
+	printf '#!/bin/sh\n[ ! -e broken ]\n' >check && chmod +x check &&
+		stoppable_daemon '--check ./check' && touch broken && follows b a && is 0 cat status
+}
+
+grace_stops_it() {
+	stoppable_daemon "--grace 1 --lease $((lease + 1))" && cut_off 1 && follows b a && is 0 cat status
+}
+
 supervise() {
 	in_cgroup a at 1 sh -c "cd $records && echo \$\$ >pid &&
 		exec escape supervise $cgroups/a witness run a" >a.log 2>&1 &
@@ -124,6 +147,9 @@ scenario "an outer lock covers what escapes from an inner one" outer_lock_is_fen
 scenario "an inner lock does not cover the outer command" inner_lock_is_fenced
 scenario "a withdrawn inner request leaves the outer lock in force" withdrawn_inner_request
 scenario "a process that reuses the pid of a holder is not killed" reused_pid_is_spared
+scenario "--kill-rest ends a process that has left the cgroup" rest_is_killed
+scenario "a failed check sends it SIGTERM" failed_check_stops_it
+scenario "so does --grace" grace_stops_it
 scenario "a supervisor that moves itself out does not keep the lock" supervisor_keeps_no_lock
 scenario "nor is it killed with its command" supervisor_is_spared
 quick_scenario "without CAP_KILL, the command is killed as a process leaves" users_holder_is_stopped
