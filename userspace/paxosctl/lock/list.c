@@ -141,7 +141,8 @@ static void add_row(struct table *rows, const struct listing *listing, const str
 		table_cell(rows, challenged ? COLOR_WARN : holds ? COLOR_GOOD : COLOR_NONE, "%s%s",
 			   holds ? "held" : "waiting", challenged ? ", challenged" : "");
 	}
-	table_cell(rows, COLOR_NONE, "%s", listing->detailed ? text_age(line->row.age_ms, age) : "-");
+	table_cell(rows, COLOR_NONE, "%s",
+		   listing->detailed ? text_age(line->row.age_ms, age) : "-");
 	if (line->row.pid && !line->absence)
 		table_cell(rows, COLOR_NONE, "%u", line->row.pid);
 	else

@@ -116,7 +116,8 @@ static int take_check(const struct args *args, const char *option, const char *t
 		      const char **command)
 {
 	if (*command)
-		return args_fail(args, "--%s can be given only once; join commands with &&", option);
+		return args_fail(args, "--%s can be given only once; join commands with &&",
+				 option);
 	if (!text[strspn(text, " \t\n")])
 		return args_fail(args, "--%s expects a shell command", option);
 	*command = text;
@@ -175,7 +176,8 @@ static int take_option(const struct args *args, int id, const char *value,
 		request->conflict_code = number;
 		break;
 	case 'o':
-		return args_fail(args, "-o is not supported: child processes keep the lock, unless --kill-rest ends them");
+		return args_fail(args,
+				 "-o is not supported: child processes keep the lock, unless --kill-rest ends them");
 	case 's':
 		return args_fail(args, "-s is not supported: all locks are exclusive");
 	case 'u':
@@ -236,7 +238,8 @@ static int complete_checks(const struct args *args, struct lock_request *request
 		checks->timeout_ms = MAX(checks->interval_ms, CHECK_TIMEOUT_DEFAULT_MS);
 	request->movable |= lock_has_checks(request);
 	if (request->movable && strlen(request->name) > NOTE_LOCK_NAME_MAX)
-		return args_fail(args, "with --movable or a check, a name has at most %u characters",
+		return args_fail(args,
+				 "with --movable or a check, a name has at most %u characters",
 				 NOTE_LOCK_NAME_MAX);
 	return EXIT_DONE;
 }

@@ -82,7 +82,8 @@ static int change(const char *group, int device, const struct marker *marker, bo
 		return EXIT_DONE;
 	if (before.detailed)
 		return await_leaving(group, device, &before);
-	warning("the loaded paxos_lock module cannot report progress; see paxosctl locks %s", group);
+	warning("the loaded paxos_lock module cannot report progress; see paxosctl locks %s",
+		group);
 	return EXIT_DONE;
 }
 
