@@ -111,6 +111,12 @@ static bool links_flap(const struct config *config)
 	return config->heartbeat_ms * config->uneven >= config->election_ms;
 }
 
+/* With a little jitter, the survey rates 2 MB/s as a bandwidth fault. */
+static bool has_faulty_link(const struct config *config)
+{
+	return config->link_rate && config->link_rate <= 2;
+}
+
 /*
  * Before the calm: the disks are healthy again and get a write, and one voter gets the highest
  * priority.  That also ends the effect of any earlier transfer.
@@ -128,8 +134,8 @@ void leadership_settle(struct sim *sim)
 		recover_expect(sim, "before leadership settles");
 		recover_run(sim, sim->now_us + hung_us / 2, NULL);
 	}
-	/* Leadership rightly stays away from a voter whose links flap, whatever its priority. */
-	if (links_flap(&sim->config))
+	/* Leadership rightly stays away from a voter with bad links, whatever its priority. */
+	if (links_flap(&sim->config) || has_faulty_link(&sim->config))
 		for (i = 0; i < sim->nodes; i++)
 			set_priority(sim->node[i], 0);
 	else if (sim->config.priorities)
