@@ -11,12 +11,17 @@
 #define HOSTS		3
 #define BOARD_SIZE	(1 << 20)
 
+enum family { IPV4, IPV6, FAMILIES };
+
 enum behavior {
 	PLAIN = 1,
 	DAEMON,
 	FORK_LOOP,
 	FIFO,
 	MEMORY,
+	STUBBORN,
+	LEFTOVER,
+	ESCAPED,
 };
 
 /* One run of `paxosctl lock`. */
@@ -30,9 +35,11 @@ struct contender {
 	_Atomic uint64_t behavior;	/* the order that is in effect */
 	_Atomic uint64_t exited;
 	_Atomic uint64_t holder;	/* the last challenge that it has read */
-	/* Written by the client: the last challenge that came back from the floating address. */
-	_Atomic uint64_t direct;	/* in a probe that was sent to this host's MAC address */
-	_Atomic uint64_t routed;	/* in a probe that followed the client's ARP cache */
+	/* Written by the client: the last challenge that came back from each floating address. */
+	struct {
+		_Atomic uint64_t direct;	/* in a probe to this host's MAC address */
+		_Atomic uint64_t routed;	/* in one that followed the neighbor cache */
+	} family[FAMILIES];
 };
 
 struct board {

@@ -100,6 +100,26 @@ static void exhaust_memory(struct contender *self)
 	}
 }
 
+/* A child answers from now on, and ignores SIGTERM.  The command waits for the order to exit. */
+static void delegate(struct contender *self)
+{
+	if (!must_fork()) {
+		signal(SIGTERM, SIG_IGN);
+		return;
+	}
+	while (!self->must_exit)
+		usleep(5 * PAUSE_US);
+	self->exited = 1;
+	exit(0);
+}
+
+/* As pam_systemd does to a command that su has started. */
+static void leave_cgroup(void)
+{
+	if (write(open("/sys/fs/cgroup/cgroup.procs", O_WRONLY), "0", 1) != 1)
+		err(1, "cannot leave the cgroup");
+}
+
 static void obey(struct contender *self, enum behavior order)
 {
 	if (order == MEMORY) {
@@ -111,6 +131,12 @@ static void obey(struct contender *self, enum behavior order)
 		daemonize();
 	if (order == FIFO)
 		become_real_time();
+	if (order == STUBBORN)
+		signal(SIGTERM, SIG_IGN);
+	if (order == LEFTOVER || order == ESCAPED)
+		delegate(self);
+	if (order == ESCAPED)
+		leave_cgroup();
 	self->process_group = getpgrp();
 	self->behavior = order;
 }
@@ -129,7 +155,7 @@ int main(int argc, char **argv)
 		err(1, "setpgid");
 	self->token = strtoull(token, NULL, 10);
 	self->process_group = getpgrp();
-	while (!self->must_exit) {
+	while (!self->must_exit || order == LEFTOVER) {
 		self->holder = board->challenge;
 		if (order != self->order) {
 			order = self->order;

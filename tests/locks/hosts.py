@@ -84,7 +84,8 @@ class Hosts:
         """Queue a holder on this host."""
         contender = self.observer.add(host)
         files = f"/tmp/{contender.index}"
-        self.lab.must(host, f"(paxosctl lock {options} {GROUP} job -- holder {contender.index} &"
+        self.lab.must(host, f"(ulimit -r 99; paxosctl lock {options} {GROUP} job --"
+                      f" holder {contender.index} &"
                       f" echo $! >{files}.pid; wait $!; echo $? >{files}.status)"
                       f" >{files}.log 2>&1 &")
         return contender

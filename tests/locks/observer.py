@@ -18,11 +18,12 @@ from common import LabError
 BOARD_SIZE = 1 << 20
 CHALLENGE, HEADER_WORDS = 0, 4
 FIELDS = ("order", "must_exit", "token", "process_group", "behavior", "exited",
-          "holder", "direct", "routed")
-PLAIN, DAEMON, FORK_LOOP, FIFO, MEMORY = range(1, 6)
+          "holder", "direct", "routed", "direct6", "routed6")
+PLAIN, DAEMON, FORK_LOOP, FIFO, MEMORY, STUBBORN, LEFTOVER, ESCAPED = range(1, 9)
 
 # The fields that contain answers, and what each is evidence of.
-SOURCES = {"holder": "command", "direct": "address", "routed": "address"}
+SOURCES = {"holder": "command", "direct": "address", "routed": "address",
+           "direct6": "address", "routed6": "address"}
 PERIOD_S = 0.002
 TIMEOUT_S = 90
 
