@@ -414,6 +414,23 @@ static void a_round_after_failures_waits_for_clear_paths(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
 }
 
+/* A channel transfer, a feed or another node's round can keep the paths busy indefinitely. */
+static void busy_paths_do_not_prevent_a_round(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, ALL(3));
+	struct paxos_replica *r = lab->node[A].replica;
+	u32 i;
+
+	r->basic.backoff_us = paxos_election_us(r);
+	lab_reliable(lab, A, B)->path[B]->congestion.in_flight = 1000;
+	lab_reliable(lab, A, C)->path[C]->congestion.in_flight = 1000;
+	lab_propose(lab, A, "x", 1);
+	for (i = 0; i < 60 && !chosen(lab, A); i++)
+		lab_live(lab, 1000);
+	KUNIT_EXPECT_GT(test, i, 4);
+	KUNIT_EXPECT_EQ(test, chosen(lab, A), 1);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_lone_proposer_decides_without_delay),
 	KUNIT_CASE(a_node_alone_decides),
@@ -422,6 +439,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(who_needs_a_snapshot_leaves_rounds_to_others),
 	KUNIT_CASE(a_refusal_backs_off),
 	KUNIT_CASE(a_round_after_failures_waits_for_clear_paths),
+	KUNIT_CASE(busy_paths_do_not_prevent_a_round),
 	KUNIT_CASE(five_that_duel_all_decide),
 	KUNIT_CASE(three_that_duel_decide_whatever_gets_lost),
 	KUNIT_CASE(a_gap_is_filled_by_whoever_sees_it),

@@ -18,6 +18,8 @@
 
 /* The maximum backoff, in election timeouts. */
 #define BACKOFF_TIMEOUTS	4u
+/* The longest wait for the messages of earlier rounds, in election timeouts. */
+#define DRAIN_TIMEOUTS		16u
 
 /* The round made progress, so the next wait can be shorter. */
 static void shrink_backoff(struct paxos_replica *r)
@@ -133,6 +135,16 @@ static bool earlier_rounds_in_transit(const struct paxos_replica *r)
 	return !paxos_is_window_majority(r, clear);
 }
 
+/* The wait for earlier rounds is limited, because other traffic can keep the paths busy too. */
+static bool await_earlier_rounds(struct paxos_replica *r)
+{
+	if (!earlier_rounds_in_transit(r))
+		return false;
+	if (!r->basic.drain_until_us)
+		r->basic.drain_until_us = r->now_us + DRAIN_TIMEOUTS * paxos_election_us(r);
+	return r->now_us < r->basic.drain_until_us;
+}
+
 /* End the current round if it is done, and begin a new one if there is work for it. */
 void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
@@ -153,8 +165,9 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	    !r->upgrade.announced)
 		return;
 	/* Rule 10: peers can refuse a stale disk copy before it uses a ballot. */
-	if (!paxos_health_quorum(r) || paxos_lags_behind_trim(r) || earlier_rounds_in_transit(r))
+	if (!paxos_health_quorum(r) || paxos_lags_behind_trim(r) || await_earlier_rounds(r))
 		return;
+	r->basic.drain_until_us = 0;
 	/* Back-to-back rounds keep paxos_learner_tick() from recording the commit index. */
 	if (paxos_batch_has_room(fx->batch, 1, 0))
 		paxos_record_commit(r, fx);

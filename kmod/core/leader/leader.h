@@ -58,6 +58,7 @@ struct paxos_transfer {
 struct paxos_basic {
 	u64 backoff_us;			/* grows with each round that fails without progress */
 	u64 next_round_us;		/* no round begins before this time */
+	u64 drain_until_us;		/* the wait for earlier rounds ends then; 0: not waiting */
 	bool in_round;
 	bool round_full;		/* the round has given a slot to every waiting proposal */
 	bool gap;			/* a round is needed to finish undecided slots */
