@@ -174,6 +174,51 @@ static void a_slot_that_moves_is_found(struct kunit *test)
 	paxos_buf_put(record.entry.value.buf);
 }
 
+/* Trim slot 1 only, and use up space until the renewal that moves slot 2 awaits its superblock. */
+static struct lab *move_a_chosen_slot(struct kunit *test)
+{
+	struct lab *lab = start(test);
+
+	disk_trim(lab, A, 1);
+	voter_write(lab);
+	disks[A].late = true;
+	while (!disks[A].trimmed)
+		KUNIT_ASSERT_TRUE(test, voter_barrier(lab));
+	return lab;
+}
+
+static void expect_the_chosen_slot(struct lab *lab)
+{
+	struct paxos_record record;
+
+	KUNIT_EXPECT_EQ(lab->test, lab->node[A].replica->journal.commit.durable, 2ull);
+	KUNIT_ASSERT_EQ(lab->test, paxos_journal_read(disks[A].journal, 2, &record), 0);
+	KUNIT_EXPECT_EQ(lab->test, memcmp(record.entry.value.data, "y", 1), 0);
+	paxos_buf_put(record.entry.value.buf);
+}
+
+static void a_chosen_slot_survives_renewals(struct kunit *test)
+{
+	struct lab *lab = move_a_chosen_slot(test);
+
+	disk_write_late(lab, A);
+	lab_boot(lab, A);
+	expect_the_chosen_slot(lab);
+	promises_for_ever(lab);
+	expect_the_chosen_slot(lab);
+}
+
+static void a_chosen_slot_survives_an_interrupted_renewal(struct kunit *test)
+{
+	struct lab *lab = move_a_chosen_slot(test);
+
+	lab_boot(lab, A);
+	expect_the_chosen_slot(lab);
+	promises_for_ever(lab);
+	lab_boot(lab, A);
+	expect_the_chosen_slot(lab);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(barriers_do_not_fill_a_journal),
 	KUNIT_CASE(a_trim_of_a_full_journal_is_not_too_late),
@@ -184,6 +229,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_power_cut_before_the_superblock_costs_nothing),
 	KUNIT_CASE(a_batch_is_not_taken_for_one_that_stood_there),
 	KUNIT_CASE(a_slot_that_moves_is_found),
+	KUNIT_CASE(a_chosen_slot_survives_renewals),
+	KUNIT_CASE(a_chosen_slot_survives_an_interrupted_renewal),
 	{}
 };
 

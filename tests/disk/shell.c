@@ -108,6 +108,7 @@ static void ask_room(struct lab *lab, u8 which)
 	fx->journal_filling = paxos_journal_filling(journal);
 	fx->journal_full = paxos_journal_full(journal);
 	fx->journal_low = paxos_journal_low(journal);
+	fx->journal_scarce = fx->journal_filling;
 	fx->journal_renew_due = paxos_journal_renew_due(journal);
 }
 
