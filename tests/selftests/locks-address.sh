@@ -15,19 +15,24 @@ add_service_network() {
 	done
 }
 
+remove_service_network() { printf 'link del %s\n' w{1..4} br1 | ip -batch -; }
+
 # The client keeps its neighbor entries for hours, as routers do.
 repair_service_network() {
 	local i
 	for i in 1 2 3 4; do
 		ip link set w$i up master br1 && at $i ip link set eth1 up &&
 			at $i ip address replace 10.2.0.$i/24 dev eth1 &&
-			at $i ip address replace fd02::$i/64 dev eth1 nodad &&
-			eventually has_carrier $i || return
+			at $i ip address replace fd02::$i/64 dev eth1 nodad || return
+	done
+	for i in 1 2 3 4; do
+		eventually has_link_local $i || return
 	done
 	at 4 sysctl -qw net.ipv{4,6}.neigh.eth1.base_reachable_time_ms=14400000 && forget
 }
 
-has_carrier() { at "$1" ip link show eth1 | grep 'state UP'; } # host
+# Until then the host cannot resolve its IPv6 neighbors.
+has_link_local() { at "$1" ip -6 address show eth1 scope link -tentative | grep inet6; } # host
 
 forget() { at 4 ip neigh flush dev eth1; }
 
@@ -45,12 +50,15 @@ served_by() { # host [address...]
 
 has_no_address() { lacks '10\.2\.0\.100|fd02::100' at "$1" ip address; } # host
 
-# Job a serves both addresses on node 1, and has finished its first announcements.
-floats() { lock_options=${1:-$both} pair 1 && sleep 6 && forget && served_by 1; }
+# Job a serves both addresses on node 1.
+floats() { lock_options=${1:-$both} pair 1 && forget && served_by 1; } # [options]
+
+# An announcement would hide that solicitations get no answer.
+after_announcements() { sleep 6 && forget; }
 
 several_addresses() {
-	floats "$both --address 10.2.0.101/24 --address fd02::101/64" &&
-		served_by 1 10.2.0.101 fd02::101 && has_no_address 2 &&
+	floats "$both --address 10.2.0.101/24 --address fd02::101/64" && after_announcements &&
+		served_by 1 10.2.0.10{0,1} fd02::10{0,1} && has_no_address 2 &&
 		follows_promptly b a signal TERM a && served_by 2 10.2.0.10{0,1} fd02::10{0,1} &&
 		has_no_address 1
 }
@@ -62,8 +70,8 @@ usable_at_once() {
 others_are_not_answered() { floats && ! answers fd02::1:0:100 && forget && served_by 1; }
 
 duplicate_is_detected() {
-	floats && at 3 ip address add fd02::100/64 dev eth1 &&
-		eventually eval 'at 3 ip address show eth1 | grep dadfailed' &&
+	floats && after_announcements && at 3 ip address add fd02::100/64 dev eth1 &&
+		sleep 2 && at 3 ip address show eth1 | grep dadfailed &&
 		at 3 ip address del fd02::100/64 dev eth1
 }
 
@@ -86,6 +94,18 @@ announced_after_link_event() {
 		served_by 2
 }
 
+moves_after() { # reason command...
+	floats "--address 10.2.0.100/24 --address fd02::100/64" && follows_promptly b a "${@:2}" &&
+		served_by 2 && has_no_address 1 && grep -F "$1" a.log
+}
+
+waits_for_its_link() {
+	lock_options="--address fd02::100/64"
+	at 1 ip link set eth1 down && launch 1 a &&
+		eventually grep 'no interface is in the subnet of fd02::100' a.log && waits a &&
+		repair_service_network && starts a && served_by 1 fd02::100
+}
+
 refusals() {
 	refuses 2 'address of node 2' lock 1 --address 10.1.0.2 kv x -- true &&
 		refuses 2 'already assigned to eth1' lock 1 --address fd02::1 kv x -- true &&
@@ -93,7 +113,9 @@ refusals() {
 		refuses 1 'dev INTERFACE' lock 1 --address '10.2.0.100 label x' kv x -- true
 }
 
-address_scenario() { scenario "$1" eval "repair_service_network && ${*:2}"; } # name command...
+with_repaired_network() { repair_service_network && "$@"; }
+
+address_scenario() { scenario "$1" with_repaired_network "${@:2}"; } # name command...
 
 begin_locks "floating addresses"
 ok "the hosts get a second network" add_service_network
@@ -106,6 +128,15 @@ address_scenario "flushed addresses return" restored_after ip address flush dev 
 address_scenario "their device is brought up again" restored_after ip link set paxoslock0 down
 address_scenario "a client that missed the move learns of it" announced_periodically
 address_scenario "a link event causes an announcement" announced_after_link_event
+address_scenario "the addresses leave a host without carrier" \
+	moves_after 'eth1 has no carrier' ip link set w1 down
+address_scenario "they leave a host whose interface is down" \
+	moves_after 'giving up' at 1 ip link set eth1 down
+address_scenario "they leave a host that has lost its own address" \
+	moves_after 'subnet of 10.2.0.100' at 1 ip -4 address flush dev eth1
+address_scenario "they leave a host where their device was deleted" \
+	moves_after 'cannot restore' at 1 ip link del paxoslock0
+address_scenario "a host queues only once its link works" waits_for_its_link
 address_scenario "unusable addresses are refused" refusals
-ok "the second network is removed" eval 'for i in w1 w2 w3 w4 br1; do ip link del $i; done'
+ok "the second network is removed" remove_service_network
 end_locks
