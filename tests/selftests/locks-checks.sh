@@ -119,6 +119,20 @@ fenced_with_a_check() {
 		cut_and_fence 1 && exits a 137 && is_tidy a && lacks 'keeper' cat a.log
 }
 
+# A frozen cgroup stops the next run before its exec, as a hung root file system would.  The
+# address belongs to no link, so the partition does not make the keeper give up.
+fenced_while_a_check_starts() {
+	local cgroup
+	services 2 --check true --check-timeout 100 --address 10.9.0.100 || return
+	for cgroup in "$cgroups"/a/paxos-lock.*; do
+		[ -e "$cgroup/command" ] || break
+	done
+	echo 1 >"$cgroup/cgroup.freeze" && echo 1 >"$cgroup/cgroup.kill" && sleep 2 &&
+		is paxos-keeper cat "/proc/$(<"$cgroup/cgroup.procs")/comm" && cut_and_fence 1 &&
+		exits a 137 && at 2 ip address | grep -F 10.9.0.100 && lacks '10\.9\.0\.100' at 1 ip address &&
+		is_tidy a
+}
+
 keeper_is_killed() { # options...
 	services 2 --check "$check" "$@" &&
 		moves_within 500 b a kill -9 "$(pid_of a paxos-keeper)" &&
@@ -245,6 +259,7 @@ scenario "-n and -w give up if the check fails" gives_up_at_once
 scenario "--check-holder applies to the holder, once it has started" holder_check_waits_for_the_start
 scenario "a host whose service keeps failing backs off" broken_service_backs_off
 scenario "fencing leaves no check behind" fenced_with_a_check
+scenario "a check that is slow to start does not keep the address" fenced_while_a_check_starts
 scenario "the command is stopped if the keeper is killed" keeper_is_killed
 scenario "the same with -F" keeper_is_killed -F
 scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline

@@ -41,9 +41,12 @@ void check_begin(struct check *check, const struct check_options *options, enum 
 
 static void execute(const struct check *check)
 {
-	int null = open(_PATH_DEVNULL, O_RDWR);
 	sigset_t none;
+	int null;
 
+	/* Fencing does not reach the check's cgroup, so the tun device must not get there. */
+	process_close_others(&check->cgroup, 1);
+	null = open(_PATH_DEVNULL, O_RDWR | O_CLOEXEC);
 	if (null < 0 || cgroup_move_to(check->cgroup))
 		return;
 	for (int fd = 0; fd <= STDERR_FILENO; fd++)

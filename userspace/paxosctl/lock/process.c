@@ -26,8 +26,7 @@ static void fill_standard_streams(void)
 	close(fd);
 }
 
-/* Whoever reads the command's output must not wait for this process, nor must an outer lock. */
-static void close_others(const int *keep, size_t count)
+void process_close_others(const int *keep, size_t count)
 {
 	int last = STDERR_FILENO;
 
@@ -69,7 +68,8 @@ int process_detach(const char *name, const int *keep, size_t count)
 	if (child)
 		_exit(child < 0 ? errno : 0);
 	prctl(PR_SET_NAME, name);
-	close_others(keep, count);
+	/* Neither a reader of the command's output nor an outer lock must wait for this process. */
+	process_close_others(keep, count);
 	return 0;
 }
 

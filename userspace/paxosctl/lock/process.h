@@ -14,6 +14,8 @@
  * descriptors in @keep.  Returns 0 in that process; in the caller 1, or -1 with errno set.
  */
 int process_detach(const char *name, const int *keep, size_t count);
+/* Closes all descriptors except standard error and the @count in @keep. */
+void process_close_others(const int *keep, size_t count);
 /* Closes standard error if it is a pipe, whose reader would wait for this process. */
 void process_leave_pipe(void);
 /* Prints a warning unless that would block. */
