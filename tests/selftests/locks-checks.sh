@@ -133,6 +133,15 @@ fenced_while_a_check_starts() {
 		is_tidy a
 }
 
+# The keeper learns of the grant and of the standby at the same time.
+unfit_at_the_grant() { # options...
+	local keeper
+	services 3 --movable "$@" && keeper=$(pid_of b paxos-keeper) && kill -STOP "$keeper" &&
+		mkdir state2 && touch state2/kv.standby && signal TERM a &&
+		eventually shows '^x +2 +[0-9]+ +held' && sleep 1 &&
+		follows_promptly c a kill -CONT "$keeper" && waits b
+}
+
 keeper_is_killed() { # options...
 	services 2 --check "$check" "$@" &&
 		moves_within 500 b a kill -9 "$(pid_of a paxos-keeper)" &&
@@ -260,6 +269,8 @@ scenario "--check-holder applies to the holder, once it has started" holder_chec
 scenario "a host whose service keeps failing backs off" broken_service_backs_off
 scenario "fencing leaves no check behind" fenced_with_a_check
 scenario "a check that is slow to start does not keep the address" fenced_while_a_check_starts
+scenario "a waiter that becomes unfit as it gets the lock passes it on" unfit_at_the_grant
+scenario "the same with -F" unfit_at_the_grant -F
 scenario "the command is stopped if the keeper is killed" keeper_is_killed
 scenario "the same with -F" keeper_is_killed -F
 scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline

@@ -192,7 +192,7 @@ static int await_grant(const struct lock_attempt *attempt, uint64_t *token)
 	}
 }
 
-int lock_acquire(const struct lock_attempt *attempt, uint64_t *token)
+int lock_acquire(struct lock_attempt *attempt, uint64_t *token)
 {
 	const struct lock_request *request = attempt->request;
 	struct paxos_lock_acquire acquire = {
@@ -219,7 +219,9 @@ int lock_acquire(const struct lock_attempt *attempt, uint64_t *token)
 	if (code)
 		return code;
 	code = await_grant(attempt, token);
-	if (!*token)
+	if (*token)
+		attempt->hold = hold;
+	else
 		close(hold);
 	return code;
 }

@@ -6,10 +6,10 @@
 
 /*
  * Queues the request when the keeper allows it, and waits for the lock.  On success *@token is
- * not 0, and a descriptor that keeps the lock stays open across exec.  Otherwise the request is
+ * not 0, and @attempt->hold keeps the lock, also across exec.  Otherwise the request is
  * withdrawn, and the result is the exit status, which --conflict-exit-code can make 0.
  */
-int lock_acquire(const struct lock_attempt *attempt, uint64_t *token);
+int lock_acquire(struct lock_attempt *attempt, uint64_t *token);
 
 /* Waits briefly until the request with @token has left this node's table. */
 void lock_await_release(int device, uint64_t token);

@@ -28,7 +28,7 @@
 #define EXIT_WAIT_MS 1000	/* for processes that are already exiting */
 #define LEFTOVER_WAIT_MS 100	/* for others, before they are reported */
 
-static int execute(const struct lock_attempt *attempt)
+static int execute(struct lock_attempt *attempt)
 {
 	static char variable[sizeof(TOKEN_VARIABLE) + 20] = TOKEN_VARIABLE;
 	const struct lock_request *request = attempt->request;
@@ -59,8 +59,13 @@ static int execute(const struct lock_attempt *attempt)
 /* Returns only if the command was not started. */
 static int become_command(struct lock_attempt *attempt)
 {
-	int code = keeper_start(attempt) ?: execute(attempt);
+	int code;
 
+	attempt->hold = -1;
+	code = keeper_start(attempt) ?: execute(attempt);
+	/* With -F this process lives on, and may queue again. */
+	if (attempt->hold >= 0)
+		close(attempt->hold);
 	if (attempt->keeper >= 0)
 		close(attempt->keeper);
 	return code;
