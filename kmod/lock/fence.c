@@ -109,6 +109,7 @@ static void sweep(void)
 	struct cgroup *spared = NULL;
 	u64 took;
 
+	lock_lineage_condemn_inner();
 	rcu_read_lock();
 	for_each_process_thread(process, thread)
 		if (!(thread->flags & PF_KTHREAD) &&
@@ -401,6 +402,16 @@ static int open_cgroup(struct lock_fence *fence, int fd)
 	return err;
 }
 
+static int check_inside(const struct lock_fence *fence)
+{
+	bool inside;
+
+	rcu_read_lock();
+	inside = cgroup_is_descendant(domain_of(current), fence->cgroup);
+	rcu_read_unlock();
+	return inside ? 0 : -ESRCH;
+}
+
 /*
  * The caller must be in the cgroup, and must be able to kill it.  Call lock_fence_close() even if
  * this fails.
@@ -408,7 +419,6 @@ static int open_cgroup(struct lock_fence *fence, int fd)
 int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 {
 	loff_t position = 0;
-	bool inside;
 	int err;
 
 	INIT_WORK(&fence->kill_work, kill_work);
@@ -418,18 +428,14 @@ int lock_fence_open(struct lock_fence *fence, int cgroup_fd)
 	/* Some permissions are checked only on write.  "0" fails with -ERANGE if they pass. */
 	if (kernel_write(fence->kill, "0", 1, &position) != -ERANGE)
 		return -EACCES;
-	rcu_read_lock();
-	inside = cgroup_is_descendant(domain_of(current), fence->cgroup);
-	rcu_read_unlock();
-	if (!inside)
-		return -ESRCH;
 	init_poll_funcptr(&fence->poll, events_watch);
 	vfs_poll(fence->events, &fence->poll);
 	/* Descendants cannot leave the caller's user namespace, except for one below it. */
 	fence->may_follow = ns_capable_noaudit(current_user_ns(), CAP_KILL);
 	fence->lineage.cgroup = fence->cgroup;
 	fence->lineage.escaped = process_escaped;
-	return lock_lineage_open(&fence->lineage);
+	/* Moves are reported only once the lineage is open, so check again then. */
+	return check_inside(fence) ?: lock_lineage_open(&fence->lineage) ?: check_inside(fence);
 }
 
 /* The fence must be over, or must never have been armed.  May wait for cgroup_mutex. */

@@ -7,7 +7,7 @@
  * with an entry for each possible pid.  A mark names the innermost lineage of its process.
  *
  * The probes and the fence's timer run in atomic context, so the lock is a raw spinlock.  It is
- * taken before that of the fences.  Processes without a mark never take it.
+ * taken before that of the fences.  Without a mark, a fork or an exit never takes it.
  */
 #define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
 
@@ -31,7 +31,7 @@
 static struct {
 	raw_spinlock_t lock;		/* protects changes to the marks and to the lineages */
 	u16 *marks;			/* by thread group id; NULL without tracepoints */
-	struct list_head all;
+	struct list_head all;		/* outer lineages come before inner ones */
 	struct workqueue_struct *queue;
 } lineages;
 
@@ -84,20 +84,43 @@ static bool has_mark_of(const struct task_struct *task, const struct lock_lineag
 	return found;
 }
 
-/* Is @thread in a lineage that was condemned?  Any context. */
+static void inherit_verdict(struct lock_lineage *lineage)
+{
+	if (lineage->outer && READ_ONCE(lineage->outer->condemned))
+		lock_lineage_condemn(lineage);
+}
+
+/*
+ * Condemn the lineages inside condemned ones.  Users decide how deeply lineages nest, so a sweep
+ * must not walk outward from each thread.  Any context.
+ */
+void lock_lineage_condemn_inner(void)
+{
+	struct lock_lineage *lineage;
+	unsigned long flags;
+
+	if (!lineages.marks)
+		return;
+	raw_spin_lock_irqsave(&lineages.lock, flags);
+	list_for_each_entry(lineage, &lineages.all, node)
+		inherit_verdict(lineage);
+	raw_spin_unlock_irqrestore(&lineages.lock, flags);
+}
+
+/* Is the innermost lineage of @thread condemned?  Any context. */
 bool lock_lineage_is_condemned(struct task_struct *thread)
 {
 	struct lock_lineage *lineage;
 	unsigned long flags;
+	bool condemned;
 
 	if (!lineages.marks || !is_running_mark(mark_of(thread)))
 		return false;
 	raw_spin_lock_irqsave(&lineages.lock, flags);
 	lineage = lineage_of(thread);
-	while (lineage && !READ_ONCE(lineage->condemned))
-		lineage = lineage->outer;
+	condemned = lineage && READ_ONCE(lineage->condemned);
 	raw_spin_unlock_irqrestore(&lineages.lock, flags);
-	return lineage;
+	return condemned;
 }
 
 /* The end of a lineage */
@@ -209,8 +232,7 @@ static void probe_move(void *unused, struct cgroup *to, const char *path, struct
 	struct lock_lineage *lineage;
 	unsigned long flags;
 
-	if (!mark_of(task))
-		return;
+	/* If @task is being marked, either this sees the mark or the marker sees the move. */
 	raw_spin_lock_irqsave(&lineages.lock, flags);
 	lineage = lineage_of(task);
 	/* A move in a cgroup v1 hierarchy does not matter. */
@@ -245,7 +267,8 @@ int lock_lineage_open(struct lock_lineage *lineage)
 	raw_spin_lock_irq(&lineages.lock);
 	lineage->alive = true;
 	lineage->outer = lineage_of(current);
-	list_add(&lineage->node, &lineages.all);
+	inherit_verdict(lineage);
+	list_add_tail(&lineage->node, &lineages.all);
 	set_mark(current, lineage, 0);
 	raw_spin_unlock_irq(&lineages.lock);
 	return 0;

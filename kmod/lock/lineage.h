@@ -43,6 +43,7 @@ int lock_lineage_init(struct workqueue_struct *queue);
 void lock_lineage_exit(void);
 int lock_lineage_open(struct lock_lineage *lineage);
 void lock_lineage_close(struct lock_lineage *lineage);
+void lock_lineage_condemn_inner(void);
 bool lock_lineage_is_condemned(struct task_struct *thread);
 int lock_lineage_signal(struct lock_lineage *lineage, unsigned int signal);
 

@@ -12,9 +12,9 @@ report_sweep() {
 	holds "$took > 0 && $took < $margin * 1000000 / 4" && is 0 table_field 1 overdue
 }
 
-start_crowd() { # threads
+start_crowd() { # threads [prefix of the command...]
 	mkdir crowd || return
-	(enter crowd && cd crowd && exec witness threads record "$1") >crowd.log 2>&1 &
+	(enter crowd && cd crowd && exec "${@:2}" witness threads record "$1") >crowd.log 2>&1 &
 	eventually test -s crowd/record
 }
 
@@ -30,6 +30,21 @@ threads_inside() { # count
 
 full_table_expires() { start_crowd "$1" && all_expire_together && report_sweep; } # threads
 
+threads_under_locks() { # count, depth
+	local i prefix=(nsenter --net=/run/netns/n3)
+	for ((i = 0; i < $2; i++)); do
+		prefix+=(paxosctl lock -F kv "y$i" --)
+	done
+	start_crowd "$1" "${prefix[@]}" && launch 1 a && starts a && cut_off 1 && exits a 137 &&
+		runs crowd/record && report_sweep
+}
+
+nesting_is_free() { # threads
+	local shallow
+	shallow=$(table_field 1 sweep_max_us) && threads_under_locks "$1" 100 &&
+		holds "$(table_field 1 sweep_max_us) < $shallow * 3 / 2"
+}
+
 # The maximum is reset only by reloading the module.
 measure() { # name command...
 	begin_locks "$1"
@@ -43,6 +58,10 @@ measure "an idle host" threads_outside 0
 measure "10,000 threads outside the cgroup" threads_outside 10000
 measure "10,000 threads inside the cgroup" threads_inside 10000
 measure "256 holders and 10,000 other threads" full_table_expires 10000
+begin_locks "nested locks"
+scenario "2,000 threads that hold another lock" threads_under_locks 2000 1
+scenario "they delay the kill no more if they hold 100 locks" nesting_is_free 2000
+end_locks
 if [ "$size" = long ]; then
 	measure "100,000 threads outside the cgroup" threads_outside 100000
 	measure "100,000 threads inside the cgroup" threads_inside 100000
