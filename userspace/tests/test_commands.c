@@ -343,6 +343,7 @@ static void test_wrong_lines(void)
 	is_wrong("-j barrier", "{\"error\":{\"code\":1,");
 	is_wrong("leader", "an argument is missing");
 	is_wrong("leader transfer kv", "usage: paxosctl leader transfer");
+	is_wrong("lock kv a", "usage: paxosctl lock GROUP NAME [OPTION]... (-c");
 	is_wrong("leader transfer kv 0", "'0' is not a node id");
 	is_wrong("leader transfer kv 65536", "'65536' is not a node id");
 	is_wrong("member", "needs a subcommand");

@@ -155,6 +155,7 @@ static void test_bad_lines(void)
 		{ "g a", 1, "the command is missing" },
 		{ "g a --", 1, "the command is missing" },
 		{ "g a rm -f x", 1, "put -- before the command 'rm'" },
+		{ "--address 10.0.0.9 dev eth0 g a -- sh", 1, "quote an option's value" },
 		{ "g -- sh x", 1, "must come before --" },
 		{ "g a -c x -- sh", 1, "too many arguments" },
 		{ "g a -s -- sh", 1, "all locks are exclusive" },

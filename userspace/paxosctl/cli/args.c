@@ -20,6 +20,8 @@
 #include "output.h"
 #include "suggest.h"
 
+#define OPTIONS_SHOWN_MAX 160	/* characters, in the message of a usage error */
+
 #define OPTION_COLOR 256
 #define OPTION_IDEMPOTENT 257
 #define MERGED_MAX (ARGS_OPTIONS_MAX + 16)
@@ -263,6 +265,7 @@ int args_parse(struct args *args, int argc, char **argv, bool leading, int *next
 
 int args_fail(const struct args *args, const char *format, ...)
 {
+	const char *usage, *first, *last;
 	char problem[256];
 	va_list list;
 
@@ -271,8 +274,14 @@ int args_fail(const struct args *args, const char *format, ...)
 	va_end(list);
 	if (!args->command)
 		return fail(EXIT_USAGE, "%s; see paxosctl --help", problem);
-	return fail(EXIT_USAGE, "%s; usage: paxosctl %s %s", problem, args->command->name,
-		    args->command->usage);
+	usage = args->command->usage;
+	first = strchr(usage, '[');
+	last = strrchr(usage, ']');
+	/* A long list of options would bury the problem. */
+	if (first && last - first > OPTIONS_SHOWN_MAX)
+		return fail(EXIT_USAGE, "%s; usage: paxosctl %s %.*s[OPTION]...%s", problem,
+			    args->command->name, (int)(first - usage), usage, last + 1);
+	return fail(EXIT_USAGE, "%s; usage: paxosctl %s %s", problem, args->command->name, usage);
 }
 
 int args_words(const struct args *args, int least, int most)

@@ -257,6 +257,9 @@ static int take_command(const struct args *args, struct lock_request *request)
 	}
 	if (args->count == 2)
 		return args_fail(args, "the command is missing");
+	if (args->literal && args->count - args->literal > 2)
+		return args_fail(args,
+				 "expected only GROUP and NAME before --; quote an option's value if it has spaces");
 	if (args->count - args->literal > 2)
 		return args_fail(args, "put -- before the command '%s'", args->word[2]);
 	if (args->count - args->literal < 2)
