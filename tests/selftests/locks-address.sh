@@ -108,7 +108,7 @@ waits_for_its_link() {
 
 refusals() {
 	refuses 2 'address of node 2' lock 1 --address 10.1.0.2 kv x -- true &&
-		refuses 2 'already assigned to eth1' lock 1 --address fd02::1 kv x -- true &&
+		refuses 2 'assigned to eth1: choose an unused' lock 1 --address fd02::1 kv x -- true &&
 		refuses 2 'broadcast address' lock 1 --address 10.2.0.255/24 kv x -- true &&
 		refuses 1 'dev INTERFACE' lock 1 --address '10.2.0.100 label x' kv x -- true
 }

@@ -170,7 +170,7 @@ int interfaces_check(const struct ifaddrs *all, const struct floating_address *a
 		if (has_ip(entry, ip) &&
 		    strncmp(name, FLOATING_DEVICE_PREFIX, strlen(FLOATING_DEVICE_PREFIX)))
 			return fail(EXIT_REFUSED,
-				    "%s is already assigned to %s: remove it there first",
+				    "%s is already assigned to %s: choose an unused address, or remove it there if it is left over",
 				    address->text, name);
 		if (is_reserved(entry, ip))
 			return fail(EXIT_REFUSED, "%s is the network or broadcast address of %s",
