@@ -97,6 +97,12 @@ gives_up_at_once() {
 		lock 1 -n --check 'sleep 1' kv x -- witness once a && starts a
 }
 
+check_cannot_run() {
+	refuses 1 '127 (command not found)' lock 1 -n --check ./missing kv x -- true &&
+		script plain true &&
+		refuses 1 '126 (command not executable)' lock 1 -n --check ./plain kv x -- true
+}
+
 holder_check_waits_for_the_start() {
 	script a.holder false && script b.holder 'touch b.ran' &&
 		services 2 --check-holder "$holder_check" --check-start 60 && stays_held 5 &&
@@ -214,13 +220,22 @@ refused_moves() {
 	script b.check false && serve 1 a --movable && starts a && serve 2 b --check "$check" &&
 		eventually shows 'check failed' &&
 		refuses 2 'node 2 is not queueing for it (check failed)' px 3 move kv x 2 &&
-		refuses 2 'node 3 is not queueing' px 1 move kv x 3 &&
-		refuses 2 'node 1 is not queueing' px 1 move kv y 1 && stays_held 2
+		refuses 2 'node 3 is not queueing for it; see paxosctl locks kv' px 1 move kv x 3 &&
+		refuses 2 'no host holds or waits for a lock of that name' px 1 move kv y 1 && stays_held 2
 }
 
 move_to_a_dead_host() {
 	px 1 leader transfer kv 1 && services 2 --movable && cut_off 2 &&
-		refuses 2 'node 2 is not answering' px 1 move kv x 2 && stays_held 2
+		refuses 2 'node 2 is not answering' px 1 move kv x 2 >move.log &&
+		lacks 'already begun' cat move.log && stays_held 2
+}
+
+target_leaves_during_a_move() {
+	local mover
+	services 2 --movable --grace 5 -- "${stubborn[@]}" || return
+	refuses 2 'node 1 had already begun to give up lock x' px 3 move kv x 2 &
+	mover=$!
+	eventually test -e a.term && sleep 1 && standby 2 on && wait $mover && exits a 75 && waits b
 }
 
 move_needs_privilege() {
@@ -265,6 +280,7 @@ scenario "one failure is tolerated" one_failure_is_tolerated
 scenario "a waiter whose check fails leaves the queue, and returns" failing_waiter
 scenario "the same with -F" failing_waiter -F
 scenario "-n and -w give up if the check fails" gives_up_at_once
+scenario "a check that is missing or not executable is reported as such" check_cannot_run
 scenario "--check-holder applies to the holder, once it has started" holder_check_waits_for_the_start
 scenario "a host whose service keeps failing backs off" broken_service_backs_off
 scenario "fencing leaves no check behind" fenced_with_a_check
@@ -284,6 +300,7 @@ scenario "but does not keep the node from stopping" minimum_does_not_block_a_sto
 quick_scenario "a lock moves to the chosen host, and does not fail back" moves_past_a_waiter
 scenario "a move to a host that is not queueing is refused" refused_moves
 scenario "a move to a host that has just failed leaves the holder alone" move_to_a_dead_host
+scenario "a move that fails after the holder began to stop says so" target_leaves_during_a_move
 quick_scenario "an unprivileged move leaves the holder alone" move_needs_privilege
 scenario "a holder that is not movable ignores moves and standby" plain_holder_stays
 scenario "a host on standby hands over, and stays out until it is taken back" standby_and_back

@@ -99,6 +99,14 @@ static void end_run(struct check *check, bool passed, uint64_t now)
 	check->streak = 0;
 }
 
+/* The shell's own message is discarded with the check's output. */
+static const char *explain_status(int code)
+{
+	if (code == EXIT_NO_COMMAND)
+		return " (command not found)";
+	return code == EXIT_CANNOT_RUN ? " (command not executable)" : "";
+}
+
 static void reap(struct check *check, uint64_t now)
 {
 	int status;
@@ -113,8 +121,8 @@ static void reap(struct check *check, uint64_t now)
 		snprintf(check->failure, sizeof(check->failure), "was killed by signal %d",
 			 WTERMSIG(status));
 	else if (status)
-		snprintf(check->failure, sizeof(check->failure), "exited with status %d",
-			 WEXITSTATUS(status));
+		snprintf(check->failure, sizeof(check->failure), "exited with status %d%s",
+			 WEXITSTATUS(status), explain_status(WEXITSTATUS(status)));
 	end_run(check, !status, now);
 }
 

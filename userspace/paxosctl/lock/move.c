@@ -17,6 +17,7 @@ struct move {
 	const char *group, *name;
 	uint16_t from, to;
 	uint64_t token;		/* of the target's request */
+	bool accepted;		/* the target has answered, so the holder stops */
 	int device;
 	struct lock_queue queue;
 };
@@ -25,9 +26,11 @@ static int not_queueing(const struct move *move, const char *verb)
 {
 	enum note_kind absence = note_absence(&move->queue, move->name, move->to);
 
-	return fail(EXIT_REFUSED, "cannot move lock %s: node %u %s for it%s%s%s", move->name,
-		    move->to, verb, absence ? " (" : "", absence ? note_text(absence) : "",
-		    absence ? ")" : "");
+	if (absence)
+		return fail(EXIT_REFUSED, "cannot move lock %s: node %u %s for it (%s)", move->name,
+			    move->to, verb, note_text(absence));
+	return fail(EXIT_REFUSED, "cannot move lock %s: node %u %s for it; see paxosctl locks %s",
+		    move->name, move->to, verb, move->group);
 }
 
 /* The target and every request ahead of it must take part. */
@@ -56,6 +59,10 @@ static int plan(struct move *move)
 	if (queue->head.health != PAXOS_LOCK_CURRENT)
 		return fail(EXIT_UNHEALTHY, "cannot move lock %s: %s", move->name,
 			    lock_health_text(queue->head.health));
+	if (!holder && !note_absence(queue, move->name, move->to))
+		return fail(EXIT_REFUSED,
+			    "cannot move lock %s: no host holds or waits for a lock of that name; see paxosctl locks %s",
+			    move->name, move->group);
 	if (!target)
 		return not_queueing(move, "is not queueing");
 	move->from = holder->entry.node;
@@ -78,6 +85,7 @@ static int await_outcome(struct move *move)
 	uint64_t end_us = now_us() + limit_ms * 1000;
 
 	while (now_us() < end_us) {
+		bool accepted = false;
 		int code;
 
 		process_poll(&(struct pollfd) { move->device, POLLIN, 0 }, 1, end_us);
@@ -86,6 +94,8 @@ static int await_outcome(struct move *move)
 			return code;
 		if (is_unprivileged(&move->queue))
 			return fail(EXIT_REFUSED, "moving a lock needs CAP_NET_ADMIN; run as root");
+		note_move_target(&move->queue, move->name, &accepted);
+		move->accepted |= accepted;
 		row = lock_queue_find(&move->queue, move->name, move->to, move->token - 1);
 		if (!row || row->entry.token != move->token)
 			return not_queueing(move, "has stopped queueing");
@@ -111,6 +121,9 @@ static int carry_out(struct move *move)
 		return fail(EXIT_REFUSED, "cannot move lock %s: %s", move->name, strerror(-note));
 	code = await_outcome(move);
 	close(note);
+	if (code == EXIT_REFUSED && move->accepted)
+		warning("node %u had already begun to give up lock %s, which may have no holder",
+			move->from, move->name);
 	return code;
 }
 
@@ -132,7 +145,7 @@ static void print_outcome(const struct move *move)
 int move_run(const struct args *args)
 {
 	struct lock_table table;
-	struct move move;
+	struct move move = { 0 };
 	int code = args_words(args, 3, 3) ?: lock_check_name(args, args->word[1]) ?:
 		   args_node(args, 2, &move.to) ?:
 		   lock_table_open(args->word[0], &move.device, &table);
