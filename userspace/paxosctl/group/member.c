@@ -37,7 +37,8 @@ static bool needs_snapshot(const struct change *change)
 {
 	struct ipc_status status;
 
-	if (ipc_status(change->queued.ipc, change->queued.group, &status))
+	/* In a lock group, the module restores the table by itself. */
+	if (ipc_status(change->queued.ipc, change->queued.group, &status) || status.locks)
 		return false;
 	if (status.node == change->watched)
 		return status.reason_code == PAXOS_REASON_SNAPSHOT_NEEDED;
