@@ -171,11 +171,11 @@ static inline void hrtimer_setup(struct hrtimer *timer,
 }
 #endif
 
-/* The parameters of a probe for sched_process_exit, after its data. */
+/* The parameters of a probe for sched_process_exit, after its data.  One is @task. */
 #ifdef PAXOS_HAVE_EXIT_GROUP_DEAD
-#define PAXOS_EXIT_PROBE_ARGS(task)	struct task_struct *task, bool group_dead
+#define PAXOS_EXIT_PROBE_ARGS	struct task_struct *task, bool group_dead
 #else
-#define PAXOS_EXIT_PROBE_ARGS(task)	struct task_struct *task
+#define PAXOS_EXIT_PROBE_ARGS	struct task_struct *task
 #endif
 
 /* For use in TP_fast_assign(), with the same arguments as the matching __string(). */

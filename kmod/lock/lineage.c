@@ -202,7 +202,7 @@ static void probe_fork(void *unused, struct task_struct *parent, struct task_str
 }
 
 /* Several threads may see that none is live any more; the first one changes the mark. */
-static void probe_exit(void *unused, PAXOS_EXIT_PROBE_ARGS(task))
+static void probe_exit(void *unused, PAXOS_EXIT_PROBE_ARGS)
 {
 	struct lock_lineage *lineage;
 	unsigned long flags;

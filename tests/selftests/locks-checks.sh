@@ -18,6 +18,7 @@ serve() {
 	rm -f "$job"
 	(enter "$job" && JOB=$job PAXOS_STATE_DIR=$records/state$node exec \
 		nsenter --net="/run/netns/n$node" paxosctl lock kv x "$@") >"$job.log" 2>&1 &
+	# shellcheck disable=SC2004 # locks-lib.sh declares this array as associative
 	wrapper[$job]=$!
 }
 

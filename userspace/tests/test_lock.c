@@ -181,7 +181,8 @@ static void test_bad_lines(void)
 		{ "g a --check-interval 1 -- sh", 1, "need --check" },
 		{ "g a --check a --check-start 1 -- sh", 1, "needs --check-holder" },
 		{ "g a --check a --check-failures 0 -- sh", 1, "1 to 1000" },
-		{ "g 1234567890123456789012345678901234567890123456 --movable -- sh", 1, "most 45" },
+		{ "g 1234567890123456789012345678901234567890123456 --movable -- sh", 1,
+		  "most 45" },
 		{ "g a -- no-such-program", 127, "No such file" },
 		{ "g a -- passwd", 126, "Permission denied" },
 		{ "g a -- /tmp", 126, "Permission denied" },
@@ -255,7 +256,8 @@ static void test_listing(void)
 	tap_ok(gives(&lister, "g", 4, "has halted"), "a halted table is an error");
 }
 
-#define NOTE(name, token, node, flags) { { name, token, 0, node, PAXOS_LOCK_NOTE | (flags) }, 0, 0, 0 }
+#define NOTE(name, token, node, flags) \
+	{ { name, token, 0, node, PAXOS_LOCK_NOTE | (flags) }, 0, 0, 0 }
 
 static void test_notes(void)
 {

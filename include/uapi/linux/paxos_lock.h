@@ -13,8 +13,8 @@
  * need CONFIG_TRACEPOINTS.
  *
  * The lock is granted only during such a poll or PAXOS_LOCK_STATUS.  A request that is first and is
- * not granted within its lease, or 20 s at most, leaves the table.  It stays PAXOS_LOCK_PENDING, and
- * is queued again by a later call.
+ * not granted within its lease, or 20 s at most, leaves the table.  It stays PAXOS_LOCK_PENDING,
+ * and is queued again by a later call.
  *
  * Group names refer to the caller's network namespace.  Names end with a null byte.  Reserved
  * fields and unknown flags must be zero.
@@ -87,7 +87,7 @@ enum paxos_lock_state {
 	PAXOS_LOCK_RELEASED,
 };
 
-#define PAXOS_LOCK_ESCAPED	(1U << 0)	/* it was fenced because a process left the cgroup */
+#define PAXOS_LOCK_ESCAPED	(1U << 0)	/* fenced because a process left the cgroup */
 
 /**
  * struct paxos_lock_status - the request that was made through this descriptor

@@ -138,7 +138,8 @@ static bool follow_move(struct keeper *keeper)
 
 	if (keeper->request->movable)
 		target = note_move_target(&keeper->queue, name, &accepted);
-	lock_queue_for_each(row, &keeper->queue)
+	for (const struct paxos_lock_detail *row = keeper->queue.row;
+	     row < lock_queue_end(&keeper->queue); row++)
 		if (lock_row_requests(row, name) && (pid_t)row->pid == keeper->attempt->waiter)
 			own = row;
 	/* The answer is not withdrawn during the hand-over, which that would slow down. */

@@ -34,8 +34,10 @@ struct listing {
 	bool detailed;
 };
 
-#define for_each_line(l, listing) \
-	for (const struct line *l = (listing)->line; l < (listing)->line + (listing)->count; l++)
+static const struct line *listing_end(const struct listing *listing)
+{
+	return listing->line + listing->count;
+}
 
 /* Tokens rise in queue order. */
 static int compare_lines(const void *left, const void *right)
@@ -58,7 +60,7 @@ static int read_listing(const char *group, const char *name, int device, struct 
 	listing->head = queue.head;
 	listing->detailed = queue.detailed;
 	listing->count = 0;
-	lock_queue_for_each(row, &queue) {
+	for (const struct paxos_lock_detail *row = queue.row; row < lock_queue_end(&queue); row++) {
 		struct line line = { .row = *row };
 		struct note note;
 
@@ -105,7 +107,7 @@ static json_t *listing_json(const char *group, const struct listing *listing)
 	json_t *locks = json_array(), *absent = json_array(), *waiters = NULL;
 	char cluster[UUID_TEXT_MAX];
 
-	for_each_line(line, listing) {
+	for (const struct line *line = listing->line; line < listing_end(listing); line++) {
 		json_t *object = line_json(listing, line);
 
 		if (!(line->row.entry.flags & PAXOS_LOCK_FIRST)) {
@@ -156,14 +158,14 @@ static void print_rows(const struct listing *listing)
 
 	for (int i = 0; i < 6; i++)
 		table_cell(rows, COLOR_HEAD, "%s", head[i]);
-	for_each_line(line, listing)
+	for (const struct line *line = listing->line; line < listing_end(listing); line++)
 		add_row(rows, listing, line);
 	table_print(rows);
 }
 
 static void print_holders(const struct listing *listing)
 {
-	for_each_line(line, listing) {
+	for (const struct line *line = listing->line; line < listing_end(listing); line++) {
 		const struct paxos_lock_entry *entry = &line->row.entry;
 
 		if (entry->flags & PAXOS_LOCK_FIRST)

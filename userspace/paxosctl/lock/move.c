@@ -36,7 +36,8 @@ static int not_queueing(const struct move *move, const char *verb)
 /* The target and every request ahead of it must take part. */
 static int check_way(const struct move *move, const struct paxos_lock_detail *target)
 {
-	lock_queue_for_each(row, &move->queue) {
+	for (const struct paxos_lock_detail *row = move->queue.row;
+	     row < lock_queue_end(&move->queue); row++) {
 		if (row > target || !lock_row_requests(row, move->name))
 			continue;
 		if (row->entry.flags & PAXOS_LOCK_CHALLENGED)
@@ -72,7 +73,7 @@ static int plan(struct move *move)
 
 static bool is_unprivileged(const struct lock_queue *queue)
 {
-	lock_queue_for_each(row, queue)
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++)
 		if ((pid_t)row->pid == getpid() && row->entry.flags & PAXOS_LOCK_NOTE)
 			return !(row->entry.flags & PAXOS_LOCK_ADMIN);
 	return false;

@@ -82,7 +82,7 @@ bool note_exists(const struct lock_queue *queue, const char *lock, enum note_kin
 {
 	struct note note;
 
-	lock_queue_for_each(row, queue)
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++)
 		if (row->entry.node == node && row->entry.token > after && note_parse(row, &note) &&
 		    note.kind == kind && !strcmp(note.lock, lock))
 			return true;
@@ -103,7 +103,7 @@ const struct paxos_lock_detail *note_move_target(const struct lock_queue *queue,
 	const struct paxos_lock_detail *target;
 	struct note note;
 
-	lock_queue_for_each(row, queue) {
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++) {
 		if (!(row->entry.flags & PAXOS_LOCK_ADMIN) || !note_parse(row, &note) ||
 		    note.kind != NOTE_MOVE || strcmp(note.lock, lock))
 			continue;

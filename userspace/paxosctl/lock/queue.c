@@ -59,7 +59,7 @@ bool lock_row_requests(const struct paxos_lock_detail *row, const char *name)
 const struct paxos_lock_detail *lock_queue_find(const struct lock_queue *queue, const char *name,
 						uint16_t node, uint64_t after)
 {
-	lock_queue_for_each(row, queue)
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++)
 		if (lock_row_requests(row, name) && (!node || row->entry.node == node) &&
 		    row->entry.token > after)
 			return row;

@@ -14,9 +14,10 @@ struct lock_queue {
 	bool detailed;		/* false: the module is older, and only the entries are set */
 };
 
-#define lock_queue_for_each(r, queue) \
-	for (const struct paxos_lock_detail *r = (queue)->row; \
-	     r < (queue)->row + (queue)->head.count; r++)
+static inline const struct paxos_lock_detail *lock_queue_end(const struct lock_queue *queue)
+{
+	return queue->row + queue->head.count;
+}
 
 /* Returns 0 or a negative errno. */
 int lock_queue_read(int device, struct lock_queue *queue);

@@ -22,10 +22,11 @@ static bool is_movable_here(const struct lock_queue *queue, const struct paxos_l
 /* A holder's note vanishes just before its request, so the requests of @before count too. */
 static bool has_left(const struct lock_queue *before, const struct lock_queue *queue)
 {
-	lock_queue_for_each(row, queue) {
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++) {
 		if (is_movable_here(queue, row))
 			return false;
-		lock_queue_for_each(old, before)
+		for (const struct paxos_lock_detail *old = before->row;
+		     old < lock_queue_end(before); old++)
 			if (old->entry.token == row->entry.token && is_movable_here(before, old))
 				return false;
 	}
@@ -34,10 +35,11 @@ static bool has_left(const struct lock_queue *before, const struct lock_queue *q
 
 static void warn_of_rest(const struct lock_queue *before, const struct lock_queue *queue)
 {
-	lock_queue_for_each(row, before)
+	for (const struct paxos_lock_detail *row = before->row;
+	     row < lock_queue_end(before); row++)
 		if (is_movable_here(before, row) && !lock_queue_find(queue, row->entry.name, 0, 0))
 			warning("no other host has taken lock %s", row->entry.name);
-	lock_queue_for_each(row, queue)
+	for (const struct paxos_lock_detail *row = queue->row; row < lock_queue_end(queue); row++)
 		if (!(row->entry.flags & PAXOS_LOCK_NOTE) && row->entry.node == queue->head.node)
 			warning("this host still %s lock %s, because that request is not movable",
 				row->entry.flags & PAXOS_LOCK_FIRST ? "holds" : "waits for",
