@@ -69,6 +69,12 @@ usable_at_once() {
 
 others_are_not_answered() { floats && ! answers fd02::1:0:100 && forget && served_by 1; }
 
+foreign_address_is_reported() {
+	floats && at 2 ip address add 10.2.0.100/24 dev eth1 &&
+		eventually grep 'another program has assigned 10.2.0.100 to eth1' b.log &&
+		at 2 ip address del 10.2.0.100/24 dev eth1 && lacks 'another program' cat a.log
+}
+
 duplicate_is_detected() {
 	floats && after_announcements && at 3 ip address add fd02::100/64 dev eth1 &&
 		sleep 2 && at 3 ip address show eth1 | grep dadfailed &&
@@ -123,6 +129,7 @@ address_scenario "several IPv4 and IPv6 addresses move together" several_address
 address_scenario "the command can bind to an IPv6 address at once" usable_at_once
 address_scenario "solicitations for other addresses get no answer" others_are_not_answered
 address_scenario "another host's duplicate address detection fails" duplicate_is_detected
+address_scenario "a waiter warns if another program assigns the address" foreign_address_is_reported
 address_scenario "the addresses vanish with a fenced holder" vanish_when_fenced
 address_scenario "flushed addresses return" restored_after ip address flush dev paxoslock0
 address_scenario "their device is brought up again" restored_after ip link set paxoslock0 down

@@ -17,6 +17,7 @@
 #include "../cli/output.h"
 #include "floating.h"
 #include "neighbor.h"
+#include "process.h"
 
 #include <linux/if_tun.h>
 
@@ -194,6 +195,18 @@ static int assign_missing(const struct floating *floating, const struct ifaddrs 
 	return error;
 }
 
+/* This is no fault, because a holder that gave up the lock would create the second answer. */
+static void warn_if_foreign(struct floating *floating, const struct ifaddrs *all, unsigned int i)
+{
+	const struct floating_address *address = &floating->list->entry[i];
+	const char *name = interfaces_find_foreign(all, &address->ip);
+
+	if (name && !floating->foreign[i])
+		process_warn("another program has assigned %s to %s, so this host answers for it without the lock: remove it there",
+			     address->text, name);
+	floating->foreign[i] = name;
+}
+
 /* Updates the links and the fault.  A failure to list the interfaces changes neither. */
 static void survey(struct floating *floating)
 {
@@ -211,6 +224,7 @@ static void survey(struct floating *floating)
 				      sizeof(floating->fault));
 		if (links->count != before)
 			floating->announced = 0;
+		warn_if_foreign(floating, all, i);
 	}
 	error = floating->assigned ? assign_missing(floating, all) : 0;
 	if (error)

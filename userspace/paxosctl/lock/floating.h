@@ -24,6 +24,7 @@ enum {
 struct floating {
 	const struct floating_list *list;
 	struct floating_links links[FLOATING_ADDRESSES_MAX];
+	bool foreign[FLOATING_ADDRESSES_MAX];	/* another program has assigned it on this host */
 	int fd[FLOATING_FDS];
 	bool assigned;
 	unsigned int announced;		/* times since the assignment or the last link event */

@@ -158,20 +158,29 @@ static bool ignores_arp(const char *name)
 	return ignore == 1 || ignore == 2 || ignore == 8;
 }
 
+const char *interfaces_find_foreign(const struct ifaddrs *all, const union address *ip)
+{
+	size_t length = strlen(FLOATING_DEVICE_PREFIX);
+
+	for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next)
+		if (has_ip(entry, ip) && strncmp(entry->ifa_name, FLOATING_DEVICE_PREFIX, length))
+			return entry->ifa_name;
+	return NULL;
+}
+
 int interfaces_check(const struct ifaddrs *all, const struct floating_address *address)
 {
 	const union address *ip = &address->ip;
 	bool on_link = *address->device || address->has_subnet;
+	const char *foreign = interfaces_find_foreign(all, ip);
 
+	if (foreign)
+		return fail(EXIT_REFUSED,
+			    "%s is already assigned to %s: choose an unused address, or remove it there if it is left over",
+			    address->text, foreign);
 	for (const struct ifaddrs *entry = all; entry; entry = entry->ifa_next) {
 		const char *name = entry->ifa_name;
 
-		/* The current holder may be on this host. */
-		if (has_ip(entry, ip) &&
-		    strncmp(name, FLOATING_DEVICE_PREFIX, strlen(FLOATING_DEVICE_PREFIX)))
-			return fail(EXIT_REFUSED,
-				    "%s is already assigned to %s: choose an unused address, or remove it there if it is left over",
-				    address->text, name);
 		if (is_reserved(entry, ip))
 			return fail(EXIT_REFUSED, "%s is the network or broadcast address of %s",
 				    address->text, name);

@@ -45,6 +45,8 @@ int floating_parse(const struct args *args, const char *text, struct floating_li
 
 /* @all is the result of getifaddrs(3). */
 
+/* The interface that has @ip although no lock assigned it there, or NULL. */
+const char *interfaces_find_foreign(const struct ifaddrs *all, const union address *ip);
 /* Refuses an address that cannot work on this host.  Returns an exit status. */
 int interfaces_check(const struct ifaddrs *all, const struct floating_address *address);
 /* Updates @links.  If the address lacks a working link, describes why in @fault. */
