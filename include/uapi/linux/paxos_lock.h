@@ -94,11 +94,15 @@ enum paxos_lock_state {
  * @token: the fencing token once the lock was granted, or 0.  Only @state shows if it is held
  * @state: enum paxos_lock_state
  * @flags: PAXOS_LOCK_ESCAPED
+ * @reserved: the same field, for programs that use this name
  */
 struct paxos_lock_status {
 	__u64 token;
 	__u32 state;
-	__u32 flags;
+	union {
+		__u32 flags;
+		__u32 reserved;
+	};
 };
 
 #define PAXOS_LOCK_FIRST	(1U << 0)	/* it holds the lock */
