@@ -338,8 +338,14 @@ static int relayed(const char *script)
 
 static void test_signals(void)
 {
+	char pid[16];
+
+	tap_ok(relayed("kill -TERM $PPID; exec sleep 20") == 128 + SIGTERM && !fatal,
+	       "a signal is forwarded, and becomes an exit status");
+	snprintf(pid, sizeof(pid), "%d", getpid());
+	setenv("SYSTEMD_EXEC_PID", pid, true);
 	tap_ok(relayed("kill -TERM $PPID; exec sleep 20") == 128 + SIGTERM && fatal == SIGTERM,
-	       "a signal is forwarded, and the wrapper would die of it too");
+	       "as a unit's main process, the wrapper would die of it too");
 	tap_ok(relayed("kill -TERM $$") == 128 + SIGTERM && !fatal, "but not of another's signal");
 	signal(SIGCHLD, SIG_IGN);
 	tap_ok(relayed("exit 9") == 9, "the exit status survives an ignored SIGCHLD");

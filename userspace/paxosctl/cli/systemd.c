@@ -30,14 +30,26 @@ void systemd_notify(const char *state)
 	close(fd);
 }
 
+static bool is_own_pid(const char *text)
+{
+	uint64_t pid;
+
+	return text && parse_u64(text, 1, INT32_MAX, &pid) && (pid_t)pid == getpid();
+}
+
+bool systemd_started_this_process(void)
+{
+	return is_own_pid(getenv("SYSTEMD_EXEC_PID"));
+}
+
 int64_t systemd_feed_watchdog_ms(void)
 {
 	const char *period = getenv("WATCHDOG_USEC"), *watched = getenv("WATCHDOG_PID");
-	uint64_t period_us, pid;
+	uint64_t period_us;
 
 	if (!period || !parse_u64(period, 1, UINT64_MAX, &period_us))
 		return -1;
-	if (watched && (!parse_u64(watched, 1, INT32_MAX, &pid) || (pid_t)pid != getpid()))
+	if (watched && !is_own_pid(watched))
 		return -1;
 	systemd_notify("WATCHDOG=1");
 	return period_us / 3000 + 1;

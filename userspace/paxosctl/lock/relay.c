@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../cli/systemd.h"
 #include "relay.h"
 #include "request.h"
 
@@ -34,6 +35,12 @@ static bool child_got_it(const siginfo_t *info, pid_t child)
 	return info->si_signo != SIGHUP || getsid(0) != getpid();
 }
 
+/* A shell's Ctrl-C and systemd's stop expect a death by the signal.  Other callers get a status. */
+static bool caller_expects_death(int number)
+{
+	return number == SIGINT || (number == SIGTERM && systemd_started_this_process());
+}
+
 int relay_wait(struct relay *relay, pid_t child)
 {
 	sigset_t received;
@@ -52,8 +59,7 @@ int relay_wait(struct relay *relay, pid_t child)
 	}
 	if (!WIFSIGNALED(status))
 		return WEXITSTATUS(status);
-	if ((WTERMSIG(status) == SIGINT || WTERMSIG(status) == SIGTERM) &&
-	    sigismember(&received, WTERMSIG(status)))
+	if (caller_expects_death(WTERMSIG(status)) && sigismember(&received, WTERMSIG(status)))
 		relay->fatal = WTERMSIG(status);
 	return EXIT_SIGNAL + WTERMSIG(status);
 }
@@ -62,7 +68,6 @@ void relay_end(const struct relay *relay)
 {
 	sigaction(SIGCHLD, &relay->old_child_action, NULL);
 	sigprocmask(SIG_SETMASK, &relay->old_mask, NULL);
-	/* A shell's Ctrl-C and systemd's stop both expect a death by the signal, not a status. */
 	if (relay->fatal)
 		raise(relay->fatal);
 }

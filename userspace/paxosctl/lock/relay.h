@@ -11,7 +11,7 @@ struct relay {
 	sigset_t old_mask;
 	struct sigaction old_child_action;
 	int ending;			/* the last SIGHUP, SIGINT, SIGQUIT or SIGTERM; or 0 */
-	int fatal;			/* SIGINT or SIGTERM, if the child got it and died of it */
+	int fatal;			/* the signal of which the wrapper will die; or 0 */
 };
 
 /* Blocks the signals.  Call before fork(), so that none is lost. */
