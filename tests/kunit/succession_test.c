@@ -491,6 +491,28 @@ static void writes_may_outlast_the_election_timeout(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, rounds(lab), 1ull);
 }
 
+/* Any leader would cause that queue, so only the spread of the trains counts. */
+static void the_queue_on_a_thin_link_costs_nothing(struct kunit *test)
+{
+	struct paxos_replica *r = lab_start(test, 3, 7)->node[A].replica;
+	struct paxos_link_survey *link = &r->peer[B].link;
+	u32 queue_us = paxos_election_us(r) / 5, i;
+
+	lab_elect(test->priv, A);
+	lab_live(test->priv, 1000);
+	r->peer[B].summary.surveys = true;
+	r->survey.wanted_until_us = ~0ull;
+	for (i = 0; i < PAXOS_SURVEY_ROUNDS; i++) {
+		link->round = (struct paxos_survey_round) {
+			.number = 1, .sent = 8, .replies = 0xff, .rtt_us = queue_us,
+			.last_index = 7, .last_us = 10000,
+		};
+		paxos_survey_tick(r);
+	}
+	KUNIT_EXPECT_EQ(test, link->result.fault, PAXOS_LINK_BANDWIDTH);
+	KUNIT_EXPECT_EQ(test, link->result.cost_us, 4 * 10000u);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_stopping_leader_hands_over_without_a_timer),
 	KUNIT_CASE(it_stays_until_its_successor_has_the_log),
@@ -518,6 +540,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_last_possible_leader_is_not_removed),
 	KUNIT_CASE(a_group_in_which_no_voter_may_lead_is_reported),
 	KUNIT_CASE(writes_may_outlast_the_election_timeout),
+	KUNIT_CASE(the_queue_on_a_thin_link_costs_nothing),
 	{}
 };
 
