@@ -118,6 +118,8 @@ new_member_has_both() {
 		px 4 init "$(conf 4)" --join &&
 		refuses 0 "node 4 has no second address here" px 1 member add kv 4 "$(address 4)" || return
 	for i in 1 2 3; do px $i up --reload "$(conf $i)" || return; done
+	# Failover needs a session, which member add does not wait for.
+	px 4 -t 5 wait kv ready || return
 	switch 1 down && px 4 -t 2 propose kv "from the new member" && switch 1 up &&
 		px 1 member remove kv 4 && stop_node 4 || return
 	for i in 1 2 3; do sed -i '/^\[peer 4/,$d' "$(conf $i)" || return; done
