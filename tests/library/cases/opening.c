@@ -73,6 +73,22 @@ CASE(options_of_a_later_version_must_be_zero)
 	expect(try_open(a, &longer.options), -E2BIG);
 }
 
+/* The sanitizer reports a read beyond the allocation. */
+CASE(options_of_the_first_release_are_accepted)
+{
+	const struct paxos_options options = plain_options(a->process.disk.path);
+	const size_t size = offsetof(struct paxos_options, timeout_ms) + sizeof(uint64_t);
+	size_t *shorter = memcpy(allocate(size), &options, size);
+
+	*shorter = size;
+	expect(try_open(a, (void *)shorter), 0);
+	*shorter = size - sizeof(uint64_t);
+	expect(try_open(a, (void *)shorter), -EINVAL);
+	*shorter = size + 1;
+	expect(try_open(a, (void *)shorter), -EINVAL);
+	free(shorter);
+}
+
 CASE(a_null_handle_can_be_described_and_closed)
 {
 	require(*paxos_error(NULL));

@@ -7,16 +7,29 @@
 #include "machine.h"
 
 #define TIMEOUT_DEFAULT_MS 10000
+#define OPTIONS_SIZE_MIN (offsetof(struct paxos_options, timeout_ms) + sizeof(uint64_t))
 
-/* A newer program may pass a longer structure, provided that it uses none of the new fields. */
-static int take_options(struct paxos *paxos, const struct paxos_options *options)
+/*
+ * An older program passes a shorter structure, whose missing fields count as zero.  A newer one
+ * may pass a longer structure, provided that it uses none of the new fields.
+ */
+static int copy_options(struct paxos *paxos, const struct paxos_options *options)
 {
-	if (!options || options->size < sizeof(*options))
+	if (!options || options->size < OPTIONS_SIZE_MIN || options->size % sizeof(void *))
 		return machine_refuse(paxos, -EINVAL,
 				      "options.size must be sizeof(struct paxos_options)");
 	for (size_t i = sizeof(*options); i < options->size; i++)
 		if (((const char *)options)[i])
 			return machine_refuse(paxos, -E2BIG, "the options need a newer libpaxos");
+	memcpy(&paxos->options, options,
+	       options->size < sizeof(*options) ? options->size : sizeof(*options));
+	return 0;
+}
+
+static int check_options(struct paxos *paxos)
+{
+	const struct paxos_options *options = &paxos->options;
+
 	if (!options->group || !options->apply)
 		return machine_refuse(paxos, -EINVAL,
 				      "options.group and options.apply are required");
@@ -25,7 +38,6 @@ static int take_options(struct paxos *paxos, const struct paxos_options *options
 	if (options->timeout_ms > PAXOS_TIMEOUT_MAX_MS)
 		return machine_refuse(paxos, -EINVAL, "the timeout must be at most %d ms",
 				      PAXOS_TIMEOUT_MAX_MS);
-	paxos->options = *options;
 	paxos->directory = options->directory ? strdup(options->directory) : NULL;
 	if (options->directory && !paxos->directory)
 		return machine_refuse(paxos, -ENOMEM, "out of memory");
@@ -97,8 +109,8 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 	store_open(&paxos->store, NULL);
 	paxos->save.snap = store_blank(&paxos->store);
 	paxos->import.found = store_blank(&paxos->store);
-	error = take_options(paxos, options) ?: open_session(paxos) ?: open_store(paxos) ?:
-		open_outbox(paxos);
+	error = copy_options(paxos, options) ?: check_options(paxos) ?: open_session(paxos) ?:
+		open_store(paxos) ?: open_outbox(paxos);
 	if (error)
 		return machine_fail(paxos, error, "%s", paxos->error);
 	receiver_open(&paxos->receiver, paxos->session, &paxos->store, &paxos->view.status);
