@@ -55,6 +55,12 @@ struct paxos_options {
 	void (*done)(void *user, void *request, int error, const char *message);
 
 	uint64_t timeout_ms;	/* a request fails after this long without progress; 0: 10 s */
+
+	/*
+	 * Optional.  Stores a hash of the current state in *@digest, which must be equal on hosts
+	 * whose states are equal.  Returns 0 or a negative errno.  "paxosctl compare" calls for it.
+	 */
+	int (*digest)(void *user, uint64_t *digest);
 };
 
 struct paxos_info {

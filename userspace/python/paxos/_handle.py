@@ -81,6 +81,8 @@ class Handle:
         if directory is not None:
             options.directory = os.fsencode(directory)
             options.save, options.restore = _save, _restore
+        if type(machine).digest is not StateMachine.digest:
+            options.digest = _digest
         if status := lib.paxos_open(self._pointer, options):
             error = Error(-status, self._message())
             self.close()
@@ -220,6 +222,18 @@ class Handle:
         with open(fd, "rb", closefd=False) as file:
             self._call_machine(self._machine.restore, file)
 
+    def on_digest(self, result: "ctypes._Pointer[ctypes.c_uint64]") -> int:
+        def store(_: object) -> None:
+            result[0] = self._machine.digest() % 2**64
+
+        try:
+            self._call_machine(store, None)
+        except Exception:       # the state is intact
+            import logging
+            logging.getLogger("paxos").exception("cannot compute the digest")
+            return -errno.EIO
+        return 0
+
     def on_done(self, number: int, status: int, message: bytes) -> None:
         if request := self._pending.pop(number, None):
             kind = UnknownOutcome if status == -errno.ETIMEDOUT else Refused
@@ -247,4 +261,5 @@ def _trampoline(method: Callable[..., int | None]) -> Callable[..., int]:
 _apply = _library.Apply(_trampoline(Handle.on_apply))
 _save = _library.Transfer(_trampoline(Handle.on_save))
 _restore = _library.Transfer(_trampoline(Handle.on_restore))
+_digest = _library.Digest(_trampoline(Handle.on_digest))
 _done = _library.Done(_trampoline(Handle.on_done))

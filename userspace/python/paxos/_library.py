@@ -7,13 +7,14 @@ from ctypes import (CFUNCTYPE, POINTER, c_bool, c_char, c_char_p, c_int, c_size_
 
 Apply = CFUNCTYPE(None, c_void_p, c_void_p, c_size_t, c_void_p)
 Transfer = CFUNCTYPE(c_int, c_void_p, c_int)
+Digest = CFUNCTYPE(c_int, c_void_p, POINTER(c_uint64))
 Done = CFUNCTYPE(None, c_void_p, c_void_p, c_int, c_char_p)
 
 
 class Options(ctypes.Structure):
     _fields_ = [("size", c_size_t), ("group", c_char_p), ("directory", c_char_p),
                 ("user", c_void_p), ("apply", Apply), ("save", Transfer), ("restore", Transfer),
-                ("done", Done), ("timeout_ms", c_uint64)]
+                ("done", Done), ("timeout_ms", c_uint64), ("digest", Digest)]
 
 
 class Info(ctypes.Structure):

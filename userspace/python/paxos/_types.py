@@ -45,6 +45,14 @@ class StateMachine(abc.ABC, Generic[Result]):
         """Replace all state with the rest of the file. An exception stops the replica."""
         raise NotImplementedError
 
+    def digest(self) -> int:
+        """Return a hash of the state, for "paxosctl compare". Optional.
+
+        Equal states must have equal digests in every process, which rules out hash(). Only the
+        low 64 bits are compared.
+        """
+        raise NotImplementedError
+
 
 class Info(NamedTuple):
     """The progress and readiness of a replica; see paxos_info(3)."""
