@@ -13,18 +13,19 @@ SECONDS ?= 20
 flags := -std=gnu11 -O1 -g -Wall -Wextra -Werror -Wno-unused-parameter \
 	-Wno-missing-field-initializers -Wno-sign-compare -U_FORTIFY_SOURCE -fno-omit-frame-pointer \
 	-fsanitize=address,undefined -fno-sanitize-recover=all
-includes := -D_GNU_SOURCE -I../../include/uapi -I../../include -I$(LIB) \
+includes := -D_GNU_SOURCE -I../../include/uapi -I../../include -I$(LIB) -I$(LIB)/testing/model \
 	$(shell pkg-config --cflags libnl-genl-3.0 libxxhash)
 export UBSAN_OPTIONS := print_stacktrace=1
 # The tests create many short-lived files, and never need them on a disk.
 export TMPDIR ?= $(shell test -w /dev/shm && echo /dev/shm || echo /tmp)
 
-library := journal history names $(filter-out log/link, \
+library := journal history names $(filter-out log/link testing/%, \
 	$(patsubst $(LIB)/%.c,%,$(wildcard $(LIB)/*/*.c)))
 client := address calls decode events ipc journal module number proposals queued stats log/link
 sockets := genl_connect genl_ctrl_resolve genl_ctrl_resolve_grp nl_socket_add_membership \
 	setsockopt poll sendto recvfrom
-model := $(basename $(wildcard model/*.c))
+model := $(basename $(wildcard model/*.c)) \
+	$(patsubst $(LIB)/%.c,lib/%,$(wildcard $(LIB)/testing/model/*.c))
 targets := entries files messages backups netlink
 
 all: $(OUT)/cases $(OUT)/sim
@@ -53,7 +54,8 @@ $(OUT)/mutant.o: $(OUT)/mutant.c
 $(OUT)/mutant.a: $(OUT)/mutant.o $(patsubst %,$(OUT)/gcc/lib/%.o,$(filter-out $(ORIGINAL),$(library)))
 	$(call redirect,system_,$(file <intercepted))
 
-$(OUT)/fuzz-netlink: $(addprefix $(OUT)/clang/,fuzz/netlink.o fuzz/fuzz.o model/util.o client.a)
+$(OUT)/fuzz-netlink: $(addprefix $(OUT)/clang/,fuzz/netlink.o fuzz/fuzz.o model/util.o \
+	lib/testing/model/base.o client.a)
 	$(CLANG) $(flags) -fsanitize=fuzzer -o $@ $^ $(shell pkg-config --libs libnl-genl-3.0)
 
 $(OUT)/fuzz-%: $(addprefix $(OUT)/clang/,fuzz/%.o fuzz/fuzz.o fuzz/program.o $(model:=.o) library.a)
@@ -83,6 +85,10 @@ $(OUT)/gcc/%.o: %.c
 $(OUT)/clang/lib/%.o: $(LIB)/%.c
 	@mkdir -p $(@D)
 	$(CLANG) $(flags) $(includes) -fsanitize=fuzzer-no-link -MMD -MP -c -o $@ $<
+
+$(OUT)/clang/lib/testing/%.o: $(LIB)/testing/%.c
+	@mkdir -p $(@D)
+	$(CLANG) $(flags) $(includes) -MMD -MP -c -o $@ $<
 
 $(OUT)/clang/%.o: %.c
 	@mkdir -p $(@D)

@@ -7,11 +7,8 @@
 #include "clock.h"
 #include "util.h"
 
-uint64_t time_us;
 bool tracing;
 char test_name[128];
-
-static uint64_t random_state;
 
 /* A large quarantine makes page faults the main cost of the tests. */
 const char *__asan_default_options(void)
@@ -22,33 +19,6 @@ const char *__asan_default_options(void)
 uint64_t now_us(void)
 {
 	return time_us;
-}
-
-void seed_random(uint64_t seed)
-{
-	random_state = mix(seed);
-}
-
-uint64_t mix(uint64_t value)
-{
-	for (int round = 0; round < 3; round++)
-		value = (value ^ value >> 29) * 0x9fb21c651e98df25ull + 1;
-	return value ^ value >> 32;
-}
-
-uint64_t random_u64(void)
-{
-	return mix(++random_state);
-}
-
-uint64_t between(uint64_t low, uint64_t high)
-{
-	return low + random_u64() % (high - low + 1);
-}
-
-bool chance(unsigned int per_mille)
-{
-	return per_mille && random_u64() % 1000 < per_mille;
 }
 
 void *allocate(size_t size)
@@ -69,9 +39,7 @@ void *duplicate(const void *data, size_t size)
 
 void *grow(void *array, size_t count, size_t size)
 {
-	if (count & (count - 1))
-		return array;
-	array = realloc(array, (2 * count + 1) * size);
+	array = try_grow(array, count, size);
 	require(array);
 	return array;
 }

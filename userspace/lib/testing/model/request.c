@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
 /* Queued requests, with the results that the uapi header and kmod/engine/outcome.c define. */
 #include <errno.h>
 #include <stdio.h>
@@ -24,16 +24,19 @@ struct queued {
 	bool admitted;
 	uint64_t slot;		/* where this attempt was chosen */
 	uint64_t first;		/* where the value is delivered; 0: unknown */
+	unsigned char value[];
 };
 
 static struct queued *queue;
 
 static struct queued *enqueue(struct node *node, struct link *link, uint32_t ticket,
-			      uint32_t timeout_ms)
+			      uint32_t timeout_ms, size_t length)
 {
-	struct queued *request = allocate(sizeof(*request)), **at = &queue;
+	struct queued *request = malloc(sizeof(*request) + length), **at = &queue;
 
-	require(timeout_ms && timeout_ms <= PAXOS_TIMEOUT_MAX_MS);
+	model_expect(timeout_ms && timeout_ms <= PAXOS_TIMEOUT_MAX_MS);
+	if (!request)
+		return NULL;
 	*request = (struct queued) {
 		.node = node,
 		.link = link,
@@ -49,28 +52,35 @@ static struct queued *enqueue(struct node *node, struct link *link, uint32_t tic
 	return request;
 }
 
-void requests_propose(struct node *node, struct link *link, uint32_t ticket,
-		      const struct ipc_proposal *proposal)
+int requests_propose(struct node *node, struct link *link, uint32_t ticket,
+		     const struct ipc_proposal *proposal)
 {
-	struct queued *request = enqueue(node, link, ticket, proposal->timeout_ms);
+	struct queued *request = enqueue(node, link, ticket, proposal->timeout_ms,
+					 proposal->length);
 
-	require(proposal->length && proposal->length <= PAXOS_VALUE_MAX);
-	require(proposal->client && proposal->sequence);
+	model_expect(proposal->length && proposal->length <= PAXOS_VALUE_MAX);
+	model_expect(proposal->client && proposal->sequence);
+	if (!request)
+		return -ENOMEM;
 	request->proposal = *proposal;
-	request->proposal.value = duplicate(proposal->value, proposal->length);
+	request->proposal.value = memcpy(request->value, proposal->value, proposal->length);
+	return 0;
 }
 
-void requests_command(struct node *node, struct link *link, uint32_t ticket,
-		      const struct link_request *command)
+int requests_command(struct node *node, struct link *link, uint32_t ticket,
+		     const struct link_request *command)
 {
-	struct queued *request = enqueue(node, link, ticket, command->timeout_ms);
+	struct queued *request = enqueue(node, link, ticket, command->timeout_ms, 0);
 
+	if (!request)
+		return -ENOMEM;
 	request->command = *command;
 	group.trims += command->command == LINK_TRIM;
 	if (command->command == LINK_BARRIER)
 		request->command.slot = group.chosen;
 	if (command->command == LINK_CLAIM)
 		snprintf(request->name, sizeof(request->name), "%s", command->name);
+	return 0;
 }
 
 static void answer(struct queued *request, int error, uint64_t slot)
@@ -88,15 +98,18 @@ static void answer(struct queued *request, int error, uint64_t slot)
 	request->link = NULL;
 }
 
+/* Without memory for the slot, the request stays pending. */
 static void choose(struct queued *request)
 {
 	const struct ipc_proposal *proposal = &request->proposal;
 
 	if (clients_delivered(proposal->client, proposal->sequence, &request->first)) {
-		group_append(NULL, 0, 0, 0);
+		if (!group_append(NULL, 0, 0, 0))
+			return;
 	} else {
-		group_append(proposal->value, proposal->length, proposal->client,
-			     proposal->sequence);
+		if (!group_append(proposal->value, proposal->length, proposal->client,
+				  proposal->sequence))
+			return;
 		request->first = group.chosen;
 	}
 	request->slot = group.chosen;
@@ -193,7 +206,8 @@ static int run_command(struct queued *request, uint64_t *slot)
 		*slot = node->trim;
 		return run_claim(node, request->name, through);
 	default:
-		fail("unknown command %d", request->command.command);
+		model_expect(!"unknown command");
+		return EOPNOTSUPP;
 	}
 }
 
@@ -202,7 +216,6 @@ static void drop(struct queued **at)
 	struct queued *request = *at;
 
 	*at = request->next;
-	free((void *)request->proposal.value);
 	free(request);
 }
 

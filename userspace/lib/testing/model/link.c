@@ -1,5 +1,5 @@
-// SPDX-License-Identifier: GPL-2.0
-/* The library's log/link.h, connected to the node of the current process. */
+// SPDX-License-Identifier: LGPL-2.1-only
+/* The library's log/link.h, connected to a node of the model. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,7 +8,6 @@
 #include <unistd.h>
 
 #include "group.h"
-#include "system.h"
 
 #define RECEIVE_MAX	64		/* events per link_receive() */
 #define BUFFER_BYTES	(4 * MIB)	/* of messages that a socket holds */
@@ -43,10 +42,13 @@ struct link {
 
 static struct link *links;
 
+/* Without memory the event is lost, as it is in the kernel. */
 static struct event *post(struct link *link, enum event_kind kind, size_t size)
 {
-	struct event *event = allocate(sizeof(*event) + size);
+	struct event *event = calloc(1, sizeof(*event) + size);
 
+	if (!event)
+		return NULL;
 	event->kind = kind;
 	event->size = size;
 	link->bytes += size;
@@ -80,6 +82,8 @@ void link_post_result(struct link *link, uint32_t ticket, const struct ipc_resul
 		link->awaited = 0;
 	} else if (!chance(group.faults.lose_result)) {
 		event = post(link, RESULT, 0);
+		if (!event)
+			return;
 		event->ticket = ticket;
 		event->result = *result;
 	}
@@ -92,6 +96,8 @@ void link_post_message(struct link *link, uint16_t node, const void *data, size_
 	if (link->bytes + size > BUFFER_BYTES)
 		return;
 	event = post(link, MESSAGE, size);
+	if (!event)
+		return;
 	event->node = node;
 	memcpy(event->data, data, size);
 }
@@ -100,13 +106,15 @@ void links_post_learned(const struct node *node)
 {
 	for (struct link *link = links; link; link = link->next) {
 		uint64_t slot = node->delivered;
+		struct event *event;
 
 		if (link->node != node || link->misnamed || link->muted || link_outdated(link))
 			continue;
 		if (chance(group.faults.lose_notice))
 			slot = chance(500) ? UINT64_MAX : 0;
-		if (slot)
-			post(link, LEARNED, 0)->result.slot = slot;
+		event = slot ? post(link, LEARNED, 0) : NULL;
+		if (event)
+			event->result.slot = slot;
 	}
 }
 
@@ -118,19 +126,31 @@ int link_subscribe(struct link *link, bool on)
 
 int link_open(struct link **result, const char *name, char problem[IPC_PROBLEM_MAX])
 {
+	bool misnamed = false;
+	struct node *node = embedder_node(name, &misnamed);
 	struct link *link;
 
-	if (process->node->unloaded) {
+	if (!name[0] || strlen(name) > PAXOS_NAME_MAX) {
+		snprintf(problem, IPC_PROBLEM_MAX, "a group name must have 1 to %d bytes",
+			 PAXOS_NAME_MAX);
+		return -EINVAL;
+	}
+	if (!node) {
+		snprintf(problem, IPC_PROBLEM_MAX,
+			 "%s is not a test group, and libpaxos-testing reaches no others", name);
+		return -ENOENT;
+	}
+	if (node->unloaded) {
 		snprintf(problem, IPC_PROBLEM_MAX, "the paxos module is not loaded");
 		return -ENOPKG;
 	}
-	link = system_calloc(1, sizeof(*link));
+	link = embedder_allocate(sizeof(*link));
 	if (!link) {
 		snprintf(problem, IPC_PROBLEM_MAX, "out of memory");
 		return -ENOMEM;
 	}
-	link->node = process->node;
-	link->misnamed = strcmp(name, GROUP_NAME);
+	link->node = node;
+	link->misnamed = misnamed;
 	link->module = link->node->module;
 	link->fd = -1;
 	link->next = links;
@@ -145,7 +165,7 @@ void link_close(struct link *link)
 
 	if (!link)
 		return;
-	require(!link->receiving && !link->learning);
+	model_expect(!link->receiving && !link->learning);
 	while (*at != link)
 		at = &(*at)->next;
 	*at = link->next;
@@ -156,7 +176,7 @@ void link_close(struct link *link)
 		link->node->listener = NULL;
 	if (link->fd >= 0)
 		close(link->fd);
-	system_free(link);
+	embedder_free(link);
 }
 
 const char *link_error(struct link *link, int error)
@@ -173,18 +193,7 @@ int link_fd(struct link *link)
 {
 	if (link->fd < 0)
 		link->fd = eventfd(!!link->first, EFD_NONBLOCK | EFD_CLOEXEC);
-	require(link->fd >= 0);
 	return link->fd;
-}
-
-static void block(void)
-{
-	struct process *waiter = process;
-
-	group_advance(MS);
-	if (group.on_wait)
-		group.on_wait();
-	process = waiter;
 }
 
 static void report(const struct link_events *events, const struct event *event)
@@ -211,9 +220,9 @@ int link_receive(struct link *link, const struct link_events *events, int timeou
 	uint64_t end_us = time_us + timeout_ms * MS;
 	bool single = false;
 
-	require(timeout_ms >= 0 && !link->receiving && !link->learning);
+	model_expect(timeout_ms >= 0 && !link->receiving && !link->learning);
 	while (!link->first && time_us < end_us)
-		block();
+		embedder_wait();
 	link->receiving = true;
 	for (int i = 0; i < RECEIVE_MAX && link->first && !single; i++) {
 		struct event *event = take(link);
@@ -229,10 +238,10 @@ int link_receive(struct link *link, const struct link_events *events, int timeou
 /* The errors that every request can get. */
 static int reach_group(struct link *link, uint64_t generation)
 {
-	if (!system_alive() || link->misnamed || link_outdated(link) || !link->node->running)
+	if (!embedder_alive() || link->misnamed || link_outdated(link) || !link->node->running)
 		return -ENOENT;
 	if (chance(group.faults.refuse)) {
-		process->injected = true;
+		embedder_injected();
 		return -ENOMEM;
 	}
 	return generation && generation != link->node->generation ? -EIDRM : 0;
@@ -255,6 +264,8 @@ static int refuse(struct link *link, uint32_t ticket, int error)
 	if (error == -ENOMEM && chance(500))
 		return error;
 	event = post(link, REFUSED, 0);
+	if (!event)
+		return error;
 	event->ticket = ticket;
 	event->result.error = error;
 	return 0;
@@ -268,10 +279,8 @@ int link_propose(struct link *link, const struct ipc_proposal *proposal, uint64_
 	*ticket = ++link->tickets;
 	trace("node %u: request %u: propose %zu bytes as %lx/%lu: %d", link->node->id, *ticket,
 	      proposal->length, proposal->client, proposal->sequence, error);
-	if (error)
-		return refuse(link, *ticket, error);
-	requests_propose(link->node, link, *ticket, proposal);
-	return 0;
+	error = error ?: requests_propose(link->node, link, *ticket, proposal);
+	return error ? refuse(link, *ticket, error) : 0;
 }
 
 static int start_command(struct link *link, const struct link_request *request)
@@ -290,8 +299,7 @@ static int start_command(struct link *link, const struct link_request *request)
 		return error;
 	if (command != LINK_BARRIER && request->slot && group.on_release)
 		group.on_release(link->node, request->slot);
-	requests_command(link->node, link, link->tickets, request);
-	return 0;
+	return requests_command(link->node, link, link->tickets, request);
 }
 
 int link_request(struct link *link, const struct link_request *request, uint32_t *ticket)
@@ -309,7 +317,7 @@ int link_call(struct link *link, const struct link_request *request, struct ipc_
 	if (error)
 		return error;
 	for (link->awaited = link->tickets; link->awaited;)
-		block();
+		embedder_wait();
 	*result = link->outcome;
 	return 0;
 }
@@ -367,7 +375,8 @@ int link_learn(struct link *link, uint64_t from, uint64_t count, const struct ip
 	if (count && from <= last && count <= last - from)
 		last = from + count - 1;
 	node->unnoticed = false;
-	require(++link->learning <= 2);
+	link->learning++;
+	model_expect(link->learning <= 2);
 	error = reader->head(reader->context, &log) ?: learn_entries(link, from, last, reader);
 	link->learning--;
 	return error;
@@ -377,7 +386,7 @@ int link_listen(struct link *link, const char *channel)
 {
 	int error = reach_group(link, 0);
 
-	require(!link->receiving);
+	model_expect(!link->receiving);
 	if (error)
 		return error;
 	if (link->node->forbids_snapshots)
@@ -394,7 +403,7 @@ int link_send(struct link *link, const char *channel, uint16_t node, const void 
 {
 	int error = reach_group(link, 0);
 
-	require(size && size <= PAXOS_VALUE_MAX && node != link->node->id);
+	model_expect(size && size <= PAXOS_VALUE_MAX && node != link->node->id);
 	if (!error)
 		node_send(link->node, node, data, size);
 	return error;

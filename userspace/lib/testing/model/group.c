@@ -1,4 +1,5 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
+/* The log, the nodes' progress through it, their status, and channel messages. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -97,13 +98,20 @@ bool node_refuses_values(const struct node *node)
 	       (node_has_quorum(node) && voters(node, true) <= group.nodes / 2);
 }
 
-void group_append(const void *value, size_t size, uint64_t client, uint64_t sequence)
+bool group_append(const void *value, size_t size, uint64_t client, uint64_t sequence)
 {
-	uint64_t slot = ++group.chosen;
+	uint64_t slot = group.chosen + 1;
+	struct slot *log = try_grow(group.log, slot, sizeof(*group.log));
+	unsigned char *copy = value ? malloc(size ?: 1) : NULL;
 
-	group.log = grow(group.log, slot, sizeof(*group.log));
+	group.log = log ?: group.log;
+	if (!log || (value && !copy) || !clients_reserve()) {
+		free(copy);
+		return false;
+	}
+	group.chosen = slot;
 	group.log[slot] = (struct slot) {
-		.value = value ? duplicate(value, size) : NULL,
+		.value = value ? memcpy(copy, value, size) : NULL,
 		.size = size,
 		.client = client,
 		.sequence = sequence,
@@ -112,6 +120,7 @@ void group_append(const void *value, size_t size, uint64_t client, uint64_t sequ
 	};
 	if (client)
 		clients_deliver(client, sequence, slot);
+	return true;
 }
 
 void node_trim(struct node *node, uint64_t slot)
@@ -202,8 +211,10 @@ static struct node *find_node(uint16_t id)
 
 static void send_copy(uint16_t from, uint16_t to, const void *data, size_t size)
 {
-	struct message *message = allocate(sizeof(*message) + size), **at = &messages;
+	struct message *message = malloc(sizeof(*message) + size), **at = &messages;
 
+	if (!message)
+		return;
 	*message = (struct message) {
 		.from = from,
 		.to = to,
@@ -379,7 +390,7 @@ void node_unload(struct node *node)
 
 void node_replace(struct node *node)
 {
-	require(!node->running);
+	model_expect(!node->running);
 	node->id = ++group.last_id;
 	node->trim = 0;
 	node->freed = 0;
@@ -434,26 +445,30 @@ void group_format(void)
 		node_replace(node);
 }
 
-void group_create(unsigned int nodes, uint64_t capacity)
+bool group_create(unsigned int nodes, uint64_t capacity)
 {
 	time_us = 1000 * SECOND;
 	group = (struct group) {
 		.nodes = nodes,
 		.capacity = capacity,
 		.latency_us = MS,
-		.log = allocate(sizeof(*group.log)),
+		.log = calloc(1, sizeof(*group.log)),
 	};
+	if (!group.log)
+		return false;
 	group_format();
 	for (struct node *node = group.node; is_node(node); node++) {
 		node->version = PAXOS_VERSION_CODE;
 		node_start(node, 0);
 	}
 	group_advance(0);
+	return true;
 }
 
 void group_destroy(void)
 {
 	continue_log_from(0);
+	clients_free();
 	free(group.log);
 	group.log = NULL;
 }

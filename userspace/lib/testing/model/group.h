@@ -1,17 +1,19 @@
-/* SPDX-License-Identifier: GPL-2.0 */
+/* SPDX-License-Identifier: LGPL-2.1-only */
 /*
  * A model of one paxos.ko group, as seen through netlink.  There is one log; each node has
  * delivered a prefix of it and trimmed a shorter prefix.  group.c moves the log, request.c answers
  * queued requests, and link.c implements the library's log/link.h on top of both.
+ *
+ * The test backend and the project's own tests both run on it.  It is a single global object.
  */
 #ifndef MODEL_GROUP_H
 #define MODEL_GROUP_H
 
-#include "log/link.h"
-#include "util.h"
+#include "../../log/link.h"
+#include "embedder.h"
 
 #define GROUP_NAME	"test"
-#define NODES_MAX	5
+#define NODES_MAX	PAXOS_VOTERS_MAX
 
 struct slot {
 	unsigned char *value;	/* NULL: a no-op */
@@ -88,12 +90,13 @@ static inline bool is_node(const struct node *node)
 	return node < group.node + group.nodes;
 }
 
-void group_create(unsigned int nodes, uint64_t capacity);
+/* False if there is no memory. */
+bool group_create(unsigned int nodes, uint64_t capacity);
 void group_destroy(void);
 void group_advance(uint64_t us);
 
-/* Appends a value, or a no-op if @value is NULL. */
-void group_append(const void *value, size_t size, uint64_t client, uint64_t sequence);
+/* Appends a value, or a no-op if @value is NULL.  False if there is no memory. */
+bool group_append(const void *value, size_t size, uint64_t client, uint64_t sequence);
 /* Stops every node.  The log continues from what @source has delivered; the others are blank. */
 void group_salvage(struct node *source);
 /* Stops every node and formats all disks for an unrelated log. */
@@ -118,18 +121,22 @@ void node_status(const struct node *node, struct ipc_status *status);
 void node_send(struct node *from, uint16_t to, const void *data, size_t size);
 
 /* clients.c: deduplication, as in kmod/core/format/clients.c. */
+/* Keeps the memory, which suffices for delivering the same log again. */
 void clients_clear(void);
+void clients_free(void);
 /* True if the proposal is never delivered again.  *@first is its slot, or 0 if that is unknown. */
 bool clients_delivered(uint64_t client, uint64_t sequence, uint64_t *first);
+/* Makes room for another client, so that clients_deliver() cannot fail. */
+bool clients_reserve(void);
 void clients_deliver(uint64_t client, uint64_t sequence, uint64_t slot);
 /* Evicts the least recently used clients, as a crowd of other clients would. */
 void clients_evict(unsigned int count);
 
-/* request.c */
-void requests_propose(struct node *node, struct link *link, uint32_t ticket,
-		      const struct ipc_proposal *proposal);
-void requests_command(struct node *node, struct link *link, uint32_t ticket,
-		      const struct link_request *command);
+/* request.c.  The first two return 0 or -ENOMEM. */
+int requests_propose(struct node *node, struct link *link, uint32_t ticket,
+		     const struct ipc_proposal *proposal);
+int requests_command(struct node *node, struct link *link, uint32_t ticket,
+		     const struct link_request *command);
 void requests_advance(void);
 void requests_stop(const struct node *node);
 void requests_disown(const struct link *link);

@@ -1,4 +1,5 @@
-// SPDX-License-Identifier: GPL-2.0
+// SPDX-License-Identifier: LGPL-2.1-only
+/* The deduplication table. */
 #include <stdlib.h>
 
 #include "group.h"
@@ -16,10 +17,15 @@ static size_t known, active;
 
 void clients_clear(void)
 {
-	free(clients);
-	clients = NULL;
 	known = 0;
 	active = 0;
+}
+
+void clients_free(void)
+{
+	clients_clear();
+	free(clients);
+	clients = NULL;
 }
 
 static struct client *find(uint64_t id)
@@ -56,13 +62,20 @@ void clients_evict(unsigned int count)
 	}
 }
 
+bool clients_reserve(void)
+{
+	struct client *grown = try_grow(clients, known, sizeof(*clients));
+
+	clients = grown ?: clients;
+	return grown;
+}
+
 void clients_deliver(uint64_t id, uint64_t sequence, uint64_t slot)
 {
 	struct client *client = find(id);
 
 	if (!client) {
 		clients_evict(active == PAXOS_CLIENTS_MAX);
-		clients = grow(clients, known, sizeof(*clients));
 		client = &clients[known++];
 		*client = (struct client) { .id = id };
 		active++;
