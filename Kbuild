@@ -20,8 +20,8 @@ paxos-y := $(addprefix kmod/, \
 	main.o api.o buf.o container.o extack.o group.o groups.o learners.o pins.o request.o \
 	trace.o)
 paxos-y += $(addprefix kmod/engine/, \
-	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o resume.o \
-	retain.o serve.o start.o step.o thread.o watchdog.o)
+	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o reports.o \
+	resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
 paxos-y += $(addprefix kmod/status/, \
 	diagnose.o events.o notices.o publish.o stats.o)
 paxos-y += $(addprefix kmod/net/, \
@@ -30,7 +30,7 @@ paxos-y += $(addprefix kmod/disk/, \
 	ahead.o archive.o device.o journal.o log.o marks.o recovery.o replay.o super.o)
 paxos-y += $(addprefix kmod/netlink/, \
 	announce.o args.o budget.o channel.o command.o events.o family.o group.o key.o learn.o \
-	propose.o requester.o rights.o stats.o status.o)
+	propose.o report.o requester.o rights.o stats.o status.o)
 paxos-y += $(addprefix kmod/core/, \
 	channel_access.o reason.o replica.o restore.o view.o)
 paxos-y += $(addprefix kmod/core/format/, \

@@ -27,6 +27,7 @@
 #include "engine/diskwork.h"
 #include "engine/engine.h"
 #include "engine/handover.h"
+#include "engine/reports.h"
 #include "engine/resume.h"
 #include "engine/retain.h"
 #include "engine/serve.h"
@@ -120,6 +121,7 @@ struct paxos_group {
 	struct paxos_resume resume;
 	struct paxos_retain retain;
 	struct paxos_claims claims;
+	struct paxos_reports reports;
 	struct paxos_channels channels;
 	struct paxos_learners learners;
 	struct paxos_pins pins;

@@ -119,6 +119,11 @@ definitions:
     value: 16
     doc: claims on the log of one node
   -
+    name: peer-claims-max
+    type: const
+    value: 2
+    doc: Claims that a node reports to its peers
+  -
     name: channels-max
     type: const
     value: 16
@@ -628,6 +633,12 @@ definitions:
       -
         name: no-candidate
         doc: every reachable voter has NEVER_LEAD
+      -
+        name: journal-unsaved
+        doc: >-
+          this node runs no application, and its journal is full or almost full
+          because no peer's application has saved the slots that it would have
+          to trim
   -
     type: enum
     name: link-fault
@@ -742,8 +753,9 @@ attribute-sets:
         doc: >-
           Identifies one run of the group on this node: random, never 0, and new
           whenever the group is created. If PROPOSE, BARRIER, TRIM,
-          SNAPSHOT_INSTALLED or CLAIM_SET has one that differs from the group's,
-          the request is refused with EIDRM and nothing is queued
+          SNAPSHOT_INSTALLED, CLAIM_SET or CLAIM_REPORT has one that differs
+          from the group's, the request is refused with EIDRM and nothing is
+          queued
       -
         name: entry
         type: nest
@@ -891,6 +903,10 @@ attribute-sets:
         doc: >-
           Not 0: this node votes, but never becomes the leader; default 0. If it
           leads already, it hands over as soon as another voter can take over
+      -
+        name: report
+        type: nest
+        nested-attributes: report
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1300,6 +1316,13 @@ attribute-sets:
         doc: >-
           0 if this kernel cannot detect that its VM was restored from a
           snapshot, else 1
+      -
+        name: unclaimed
+        type: nest
+        nested-attributes: claim
+        multi-attr: true
+        doc: >-
+          An application that has reported, but holds no claim
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1326,7 +1349,7 @@ attribute-sets:
     name: claim
     name-prefix: paxos-claim-a-
     enum-name: paxos-claim-attr
-    doc: an application's claim on this node's log
+    doc: an application's claim on a node's log
     attributes:
       -
         name: name
@@ -1335,7 +1358,54 @@ attribute-sets:
         name: slot
         type: u64
         doc: >-
-          Automatic trimming keeps every slot after it
+          Automatic trimming keeps every slot after it; absent in UNCLAIMED
+      -
+        name: pad
+        type: pad
+      -
+        name: report
+        type: nest
+        nested-attributes: report
+        doc: >-
+          Absent if the application has not reported since the group was started
+          on its node
+  -
+    name: report
+    name-prefix: paxos-report-a-
+    enum-name: paxos-report-attr
+    doc: what an application says about itself; an absent number is 0
+    attributes:
+      -
+        name: applied
+        type: u64
+        doc: >-
+          The last slot in its state
+      -
+        name: ready
+        type: flag
+        doc: >-
+          It has the state, and follows the log
+      -
+        name: digest-slot
+        type: u64
+        doc: >-
+          The slot of its last comparison of states; 0: none
+      -
+        name: digest
+        type: u64
+        doc: >-
+          The digest of its state at DIGEST_SLOT
+      -
+        name: error
+        type: string
+        doc: >-
+          Its last error or warning, cut to PAXOS_REASON_MAX bytes. It may
+          contain any byte except NUL, so escape it for display
+      -
+        name: ago-ms
+        type: u64
+        doc: >-
+          The age of the report; only in replies
       -
         name: pad
         type: pad
@@ -1606,6 +1676,33 @@ attribute-sets:
         name: never-lead
         type: u8
         doc: As in STATUS, as it last reported
+      -
+        name: claims-ms
+        type: u64
+        doc: >-
+          Time since it last reported its claims. Absent, like the next three,
+          if it has not since the group was started here, as with an older
+          module
+      -
+        name: trim
+        type: u64
+        doc: >-
+          Its trim point at that time
+      -
+        name: claim
+        type: nest
+        nested-attributes: claim
+        multi-attr: true
+        doc: >-
+          The claims of its applications, then its lowest other ones. With
+          UNCLAIMED there are at most PAXOS_PEER_CLAIMS_MAX
+      -
+        name: unclaimed
+        type: nest
+        nested-attributes: claim
+        multi-attr: true
+        doc: >-
+          As in STATUS
   -
     name: event
     name-prefix: paxos-event-a-
@@ -2429,6 +2526,23 @@ operations:
           - channel
           - node
           - data
+    -
+      name: claim-report
+      doc: >-
+        Replace the REPORT of the application whose claim is named CLAIM. The
+        claim need not exist yet. STATUS shows the report on every member, until
+        the group stops on this node or the claim is deleted. Nothing is written
+        to the disk, and there is no reply. An application reports about once a
+        second, so that the age of its report shows whether it runs. EINVAL:
+        CLAIM is not an application's name, which is "libpaxos" or "redis".
+      attribute-set: paxos
+      do:
+        request:
+          attributes:
+            - group
+            - claim
+            - report
+            - generation
 
 mcast-groups:
   list:

@@ -146,6 +146,13 @@ static const struct nla_policy claim_del_policy[PAXOS_A_CLAIM + 1] = {
 	[PAXOS_A_CLAIM]		= { .type = NLA_STRING },
 };
 
+static const struct nla_policy claim_report_policy[PAXOS_A_REPORT + 1] = {
+	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
+	[PAXOS_A_GENERATION]	= { .type = NLA_U64 },
+	[PAXOS_A_CLAIM]		= { .type = NLA_STRING },
+	[PAXOS_A_REPORT]	= { .type = NLA_NESTED },
+};
+
 static const struct nla_policy group_set_policy[PAXOS_A_NEVER_LEAD + 1] = {
 	[PAXOS_A_GROUP]		= { .type = NLA_STRING },
 	[PAXOS_A_RETAIN]	= { .type = NLA_U64 },
@@ -251,6 +258,7 @@ DOIT(finalize)
 DOIT(group_set)
 DOIT(channel_open)
 DOIT(channel_send)
+DOIT(claim_report)
 
 static const struct genl_ops operations[] = {
 	{
@@ -367,6 +375,10 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_CHANNEL_SEND,
 		.doit = channel_send_doit,
 		TAKES_FROM_USERS(channel_send_policy, PAXOS_A_DATA),
+	}, {
+		.cmd = PAXOS_CMD_CLAIM_REPORT,
+		.doit = claim_report_doit,
+		TAKES_FROM_USERS(claim_report_policy, PAXOS_A_REPORT),
 	},
 };
 

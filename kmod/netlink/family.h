@@ -123,6 +123,7 @@ int paxos_nl_trim(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_snapshot_installed(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_claim_set(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_claim_del(struct sk_buff *skb, struct genl_info *info);
+int paxos_nl_claim_report(struct sk_buff *skb, struct genl_info *info);
 int paxos_nl_finalize(struct sk_buff *skb, struct genl_info *info);
 
 /* channel.c */

@@ -355,6 +355,12 @@ static void identify(const struct link *link, struct ipc_status *status)
 	lineage->ancestor[0].through = number_in(link, "through");
 }
 
+int link_report(struct link *link, const char *name, const struct ipc_report *report,
+		uint64_t generation)
+{
+	return -EOPNOTSUPP;
+}
+
 int link_status(struct link *link, struct ipc_status *status)
 {
 	memset(status, 0, sizeof(*status));

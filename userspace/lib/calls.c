@@ -185,6 +185,37 @@ int ipc_key_change(struct ipc *ipc, uint8_t command, const char *group, uint32_t
 	return ipc_call(ipc, message, 1, NULL, NULL, IPC_FAMILY_TIMEOUT_MS);
 }
 
+int ipc_claim_report(struct ipc *ipc, const char *group, const char *name,
+		     const struct ipc_report *report, uint64_t generation)
+{
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_CLAIM_REPORT, group,
+						   strlen(name) + sizeof(*report) + 128);
+	struct nlattr *nest;
+
+	if (!message)
+		return -ENOMEM;
+	NLA_PUT_STRING(message, PAXOS_A_CLAIM, name);
+	if (generation)
+		NLA_PUT_U64(message, PAXOS_A_GENERATION, generation);
+	nest = nla_nest_start(message, NLA_F_NESTED | PAXOS_A_REPORT);
+	if (!nest)
+		goto nla_put_failure;
+	NLA_PUT_U64(message, PAXOS_REPORT_A_APPLIED, report->applied);
+	if (report->ready)
+		NLA_PUT_FLAG(message, PAXOS_REPORT_A_READY);
+	NLA_PUT_U64(message, PAXOS_REPORT_A_DIGEST_SLOT, report->digest_slot);
+	NLA_PUT_U64(message, PAXOS_REPORT_A_DIGEST, report->digest);
+	if (report->error[0])
+		NLA_PUT(message, PAXOS_REPORT_A_ERROR, strnlen(report->error, PAXOS_REASON_MAX),
+			report->error);
+	nla_nest_end(message, nest);
+	return ipc_call(ipc, message, 0, NULL, NULL, IPC_AFTER_LOSS_MS);
+
+nla_put_failure:
+	nlmsg_free(message);
+	return -ENOMEM;
+}
+
 static int take_status(void *context, struct nlattr **attr)
 {
 	ipc_decode_status(attr, context);

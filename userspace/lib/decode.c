@@ -96,6 +96,41 @@ static void decode_keys(const struct nlattr *key, const struct nlattr *other, st
 	keys->other = ipc_u32(other);
 }
 
+static void decode_report(struct nlattr *nest, struct ipc_claim *claim)
+{
+	struct nlattr *attr[PAXOS_REPORT_A_MAX + 1];
+	struct ipc_report *report = &claim->report;
+
+	if (!nest || nla_parse_nested(attr, PAXOS_REPORT_A_MAX, nest, NULL))
+		return;
+	claim->reported = true;
+	claim->reported_ms = ipc_u64(attr[PAXOS_REPORT_A_AGO_MS]);
+	report->applied = ipc_u64(attr[PAXOS_REPORT_A_APPLIED]);
+	report->ready = attr[PAXOS_REPORT_A_READY];
+	report->digest_slot = ipc_u64(attr[PAXOS_REPORT_A_DIGEST_SLOT]);
+	report->digest = ipc_u64(attr[PAXOS_REPORT_A_DIGEST]);
+	ipc_string(attr[PAXOS_REPORT_A_ERROR], report->error, sizeof(report->error));
+}
+
+/* Decodes at most @max attributes of @type in @parent into @claim, and returns their number. */
+static unsigned int decode_claims(struct nlattr *parent, int type, struct ipc_claim *claim,
+				  unsigned int max)
+{
+	struct nlattr *attr[PAXOS_CLAIM_A_MAX + 1], *nest;
+	unsigned int count = 0;
+	int left;
+
+	nla_for_each_nested(nest, parent, left) {
+		if (nla_type(nest) != type || count == max ||
+		    nla_parse_nested(attr, PAXOS_CLAIM_A_MAX, nest, NULL))
+			continue;
+		ipc_string(attr[PAXOS_CLAIM_A_NAME], claim[count].name, sizeof(claim->name));
+		claim[count].slot = ipc_u64(attr[PAXOS_CLAIM_A_SLOT]);
+		decode_report(attr[PAXOS_CLAIM_A_REPORT], &claim[count++]);
+	}
+	return count;
+}
+
 void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 {
 	struct nlattr *attr[PAXOS_PEER_A_MAX + 1];
@@ -138,6 +173,12 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	peer->slow_disk = ipc_u8(attr[PAXOS_PEER_A_SLOW_DISK]);
 	peer->bad_link.to = ipc_u16(attr[PAXOS_PEER_A_BAD_LINK]);
 	peer->bad_link.fault = ipc_u8(attr[PAXOS_PEER_A_LINK_FAULT]);
+	peer->reports = attr[PAXOS_PEER_A_CLAIMS_MS];
+	peer->reports_ms = ipc_u64(attr[PAXOS_PEER_A_CLAIMS_MS]);
+	peer->trim = ipc_u64(attr[PAXOS_PEER_A_TRIM]);
+	peer->claims = decode_claims(nest, PAXOS_PEER_A_CLAIM, peer->claim, PAXOS_PEER_CLAIMS_MAX);
+	peer->unclaimed = decode_claims(nest, PAXOS_PEER_A_UNCLAIMED, peer->claim + peer->claims,
+					PAXOS_PEER_CLAIMS_MAX - peer->claims);
 }
 
 static void decode_stray(struct nlattr *nest, struct ipc_status *status)
@@ -175,19 +216,6 @@ static void decode_ancestor(struct nlattr *nest, struct ipc_lineage *lineage)
 	ancestor = &lineage->ancestor[lineage->ancestors++];
 	ipc_uuid(attr[PAXOS_ANCESTOR_A_LOG_ID], ancestor->id);
 	ancestor->through = ipc_u64(attr[PAXOS_ANCESTOR_A_THROUGH]);
-}
-
-static void decode_claim(struct nlattr *nest, struct ipc_status *status)
-{
-	struct nlattr *attr[PAXOS_CLAIM_A_MAX + 1];
-	struct ipc_claim *claim;
-
-	if (status->claims == PAXOS_CLAIMS_MAX ||
-	    nla_parse_nested(attr, PAXOS_CLAIM_A_MAX, nest, NULL))
-		return;
-	claim = &status->claim[status->claims++];
-	ipc_string(attr[PAXOS_CLAIM_A_NAME], claim->name, sizeof(claim->name));
-	claim->slot = ipc_u64(attr[PAXOS_CLAIM_A_SLOT]);
 }
 
 /* Module 0.1.0 does not report group health, so derive it from what that module does report. */
@@ -228,9 +256,10 @@ static void decode_lists(struct nlattr *nest, struct ipc_status *status)
 			decode_stray(attr, status);
 		else if (nla_type(attr) == PAXOS_STATUS_A_ANCESTOR)
 			decode_ancestor(attr, &status->lineage);
-		else if (nla_type(attr) == PAXOS_STATUS_A_CLAIM)
-			decode_claim(attr, status);
 	}
+	status->claims = decode_claims(nest, PAXOS_STATUS_A_CLAIM, status->claim, PAXOS_CLAIMS_MAX);
+	status->unclaimed = decode_claims(nest, PAXOS_STATUS_A_UNCLAIMED,
+					  status->claim + status->claims, PAXOS_APPLICATIONS);
 }
 
 static void decode_replay(struct nlattr *nest, struct ipc_replay *replay)

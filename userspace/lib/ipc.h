@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include <linux/paxos.h>
+#include <paxos/application.h>
 
 #include "address.h"
 
@@ -77,6 +78,32 @@ struct ipc_bad_link {
 	uint8_t fault;		/* enum paxos_link_fault; 0: there is no such link */
 };
 
+/* What an application says about itself.  Unlike its claim, this is not durable. */
+struct ipc_report {
+	uint64_t applied;	/* the last slot in its state */
+	bool ready;		/* it has the state, and follows the log */
+	uint64_t digest_slot;	/* of the last comparison; 0: none */
+	uint64_t digest;
+	char error[PAXOS_REASON_MAX + 1];	/* or warning; arbitrary bytes; empty: none */
+};
+
+/* An application reports at least this often.  It has died or hangs if its report is stale. */
+#define IPC_REPORT_MS 1000
+#define IPC_REPORT_STALE_MS 5000
+
+struct ipc_claim {
+	char name[PAXOS_NAME_MAX + 1];
+	uint64_t slot;		/* automatic trimming keeps every slot after it */
+	bool reported;		/* since its group started; older programs never report */
+	uint64_t reported_ms;	/* the age of @report */
+	struct ipc_report report;
+};
+
+static inline bool ipc_claim_running(const struct ipc_claim *claim)
+{
+	return claim->reported && claim->reported_ms < IPC_REPORT_STALE_MS;
+}
+
 struct ipc_peer {
 	uint16_t node;
 	union address address;	/* in use */
@@ -107,6 +134,13 @@ struct ipc_peer {
 	bool never_lead;
 	bool slow_disk;
 	struct ipc_bad_link bad_link;
+	/* False: it has an older module, or has not been heard, so the rest is unknown. */
+	bool reports;
+	uint64_t reports_ms;	/* the age of the rest, which is kept while it is unreachable */
+	uint64_t trim;		/* its trim point */
+	/* As in struct ipc_status: those of its applications, then its lowest other ones. */
+	unsigned int claims, unclaimed;
+	struct ipc_claim claim[PAXOS_PEER_CLAIMS_MAX];
 };
 
 /* What the start of a group found on its disk. */
@@ -156,11 +190,6 @@ struct ipc_lineage {
 	uint8_t id[16];
 	unsigned int ancestors;
 	struct ipc_ancestor ancestor[PAXOS_ANCESTORS_MAX];	/* newest first */
-};
-
-struct ipc_claim {
-	char name[PAXOS_NAME_MAX + 1];
-	uint64_t slot;		/* automatic trimming keeps every slot after it */
 };
 
 struct ipc_status {
@@ -220,7 +249,9 @@ struct ipc_status {
 	struct ipc_quorum quorum;
 	struct ipc_lineage lineage;
 	unsigned int claims;
-	struct ipc_claim claim[PAXOS_CLAIMS_MAX];
+	/* After the claims, @claim has the applications that report but hold none, with slot 0. */
+	unsigned int unclaimed;
+	struct ipc_claim claim[PAXOS_CLAIMS_MAX + PAXOS_APPLICATIONS];
 };
 
 int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_group *group);
@@ -240,6 +271,9 @@ int ipc_key_add(struct ipc *ipc, const char *group, const uint8_t key[PAXOS_KEY_
 		uint32_t *id);
 /* PAXOS_CMD_KEY_USE or PAXOS_CMD_KEY_DROP. */
 int ipc_key_change(struct ipc *ipc, uint8_t command, const char *group, uint32_t id, bool force);
+/* Replaces the report of application @name.  @generation may be 0. */
+int ipc_claim_report(struct ipc *ipc, const char *group, const char *name,
+		     const struct ipc_report *report, uint64_t generation);
 int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status);
 
 /* Whole lists, in new memory. */

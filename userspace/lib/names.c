@@ -54,6 +54,7 @@ static const char *const reasons[] = {
 	[PAXOS_REASON_JOURNAL_CLAIMED] = "journal-claimed",
 	[PAXOS_REASON_BAD_LINK] = "bad-link",
 	[PAXOS_REASON_NO_CANDIDATE] = "no-candidate",
+	[PAXOS_REASON_JOURNAL_UNSAVED] = "journal-unsaved",
 };
 
 static const char *const link_faults[] = {

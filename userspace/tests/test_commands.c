@@ -958,8 +958,8 @@ static void test_claims(void)
 	struct ipc_status *status = healthy_group();
 
 	status->claims = 2;
-	status->claim[0] = (struct ipc_claim) { "backup", 6 };
-	status->claim[1] = (struct ipc_claim) { "redis", 4 };
+	status->claim[0] = (struct ipc_claim) { .name = "backup", .slot = 6 };
+	status->claim[1] = (struct ipc_claim) { .name = "redis", .slot = 4 };
 	status->room = PAXOS_ROOM_FULL;
 	advises("(at most 4), then: paxosctl trim kv SLOT");
 	advises("paxosctl claim del kv redis");

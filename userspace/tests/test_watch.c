@@ -71,7 +71,7 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 		.node = 1, .role = PAXOS_ROLE_LEADER, .state = PAXOS_STATE_OK, .leader = 1,
 		.ballot = 7 << 16 | 1, .voters = 3, .voters_up = 2, .chosen = 90, .durable = 89,
 		.delivered = 88, .first = 5, .disk_size = 1 << 20, .disk_used = 4096, .peers = 2,
-		.claims = 1, .claim = { { "redis", 40 } },
+		.claims = 1, .claim = { { .name = "redis", .slot = 40 } },
 		.peer = { { .node = 2, .health = PAXOS_HEALTH_OK, .rtt_us = 210, .chosen = 88,
 			    .window = 49152, .loss_ppm = 12500, .retransmitted = 7,
 			    .second.family = AF_INET, .first_up = true, .second_up = true,

@@ -29,7 +29,10 @@
 #define TOGETHER	32u	/* requests that leave at once, or the way there would cost most */
 #define ATTRS_MAX	17u
 
-enum kind { GROUP, DEVICE, FD, ADDRESS, FLAG, U8, U16, U32, U64, MS, KEY, KEY_ID, PROPOSAL, DATA };
+enum kind {
+	GROUP, DEVICE, FD, ADDRESS, FLAG, U8, U16, U32, U64, MS, KEY, KEY_ID, PROPOSAL, DATA, CLAIM,
+	REPORT,
+};
 
 static const uint8_t kind_of[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_GROUP] = GROUP, [PAXOS_A_DEVICE] = DEVICE, [PAXOS_A_DEVICE_FD] = FD,
@@ -42,8 +45,9 @@ static const uint8_t kind_of[PAXOS_A_MAX + 1] = {
 	[PAXOS_A_HEARTBEAT_MS] = MS, [PAXOS_A_ELECTION_MS] = MS, [PAXOS_A_TIMEOUT_MS] = MS,
 	[PAXOS_A_SLOT] = U64, [PAXOS_A_COUNT] = U64, [PAXOS_A_RETAIN] = U64,
 	[PAXOS_A_KEY] = KEY, [PAXOS_A_NEXT_KEY] = KEY, [PAXOS_A_KEY_ID] = KEY_ID,
-	[PAXOS_A_PROPOSAL] = PROPOSAL, [PAXOS_A_CLAIM] = GROUP, [PAXOS_A_PRIORITY] = U8,
+	[PAXOS_A_PROPOSAL] = PROPOSAL, [PAXOS_A_CLAIM] = CLAIM, [PAXOS_A_PRIORITY] = U8,
 	[PAXOS_A_GENERATION] = U64, [PAXOS_A_CHANNEL] = GROUP, [PAXOS_A_DATA] = DATA,
+	[PAXOS_A_REPORT] = REPORT,
 };
 
 /* What each command takes besides GROUP; 0 ends it. */
@@ -76,6 +80,7 @@ static const uint8_t takes[PAXOS_CMD_MAX + 1][ATTRS_MAX] = {
 	[PAXOS_CMD_GROUP_SET] = { PAXOS_A_RETAIN, PAXOS_A_PRIORITY },
 	[PAXOS_CMD_CHANNEL_OPEN] = { PAXOS_A_CHANNEL },
 	[PAXOS_CMD_CHANNEL_SEND] = { PAXOS_A_CHANNEL, PAXOS_A_NODE, PAXOS_A_DATA },
+	[PAXOS_CMD_CLAIM_REPORT] = { PAXOS_A_CLAIM, PAXOS_A_REPORT },
 };
 
 static const char *device;
@@ -143,6 +148,22 @@ static struct nlattr *put_proposal(void)
 	return nest;
 }
 
+/* Its text is unterminated, and may be too long. */
+static struct nlattr *put_report(void)
+{
+	struct nlattr *nest = raw_put(PAXOS_A_REPORT | (below(32) ? NLA_F_NESTED : 0), NULL, 0);
+	uint8_t text[2 * PAXOS_REASON_MAX];
+
+	memset(text, below(256), sizeof(text));
+	put_number(PAXOS_REPORT_A_APPLIED, 8);
+	if (below(2))
+		raw_put(PAXOS_REPORT_A_ERROR, text, below(sizeof(text)));
+	if (!below(4))
+		put_number(1 + below(PAXOS_REPORT_A_MAX + 1), 8);
+	raw_end_nest(nest);
+	return nest;
+}
+
 static struct nlattr *put_right(uint16_t type, int device_fd)
 {
 	static const char * const names[] = { "kv", "kv", "kv", "kv", "kv", "kv", "b", "", "a b" };
@@ -150,6 +171,12 @@ static struct nlattr *put_right(uint16_t type, int device_fd)
 	uint32_t number;
 
 	switch (kind_of[type]) {
+	case CLAIM:
+		if (below(2)) {
+			raw_put_string(type, below(2) ? "libpaxos" : "redis");
+			return NULL;
+		}
+		__attribute__((fallthrough));
 	case GROUP:
 		raw_put_string(type, names[below(sizeof(names) / sizeof(names[0]))]);
 		return NULL;
@@ -180,6 +207,8 @@ static struct nlattr *put_right(uint16_t type, int device_fd)
 		return raw_put(type, &number, sizeof(number));
 	case DATA:
 		return raw_put(type, data, below(32) ? below(100) : sizeof(data) - below(16));
+	case REPORT:
+		return put_report();
 	default:
 		return put_proposal();
 	}

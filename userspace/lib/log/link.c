@@ -270,6 +270,13 @@ int link_status(struct link *link, struct ipc_status *status)
 	return ipc_status(link->call, link->group, status);
 }
 
+int link_report(struct link *link, const char *name, const struct ipc_report *report,
+		uint64_t generation)
+{
+	link->used = link->call;
+	return ipc_claim_report(link->call, link->group, name, report, generation);
+}
+
 int link_learn(struct link *link, uint64_t from, uint64_t count, const struct ipc_reader *reader)
 {
 	bool nested = link->dumping;

@@ -343,6 +343,11 @@ int session_call(struct session *session, enum link_command command, uint64_t sl
 	return link_call(session->link, &request, result);
 }
 
+int session_report(struct session *session, const struct ipc_report *report)
+{
+	return link_report(session->link, session->options.name, report, session_guard(session));
+}
+
 int session_channel_error(const struct session *session)
 {
 	return session->channel_error;

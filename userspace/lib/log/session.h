@@ -81,6 +81,8 @@ int session_call(struct session *session, enum link_command command, uint64_t sl
 		 uint32_t timeout_ms, struct ipc_result *result);
 
 int session_status(struct session *session, struct ipc_status *status);
+/* Tells all members how the application is doing.  Call it every IPC_REPORT_MS; it may fail. */
+int session_report(struct session *session, const struct ipc_report *report);
 /* 0 if the log is readable.  -EIDRM: the group was restarted, and restarted() was raised. */
 int session_check(struct session *session);
 /* Passes @count entries to @visit, which may return an error.  Fails unless all were read. */

@@ -330,7 +330,7 @@ void node_status(const struct node *node, struct ipc_status *status)
 		.disk_size = ring_bytes(),
 		.claims = node->claims,
 	};
-	memcpy(status->claim, node->claim, sizeof(status->claim));
+	memcpy(status->claim, node->claim, sizeof(node->claim));
 	if (!node_active(node))
 		return;
 	status->role = leader == node ? PAXOS_ROLE_LEADER : PAXOS_ROLE_FOLLOWER;

@@ -331,6 +331,22 @@ int link_status(struct link *link, struct ipc_status *status)
 	return error;
 }
 
+/* Unlike the kernel, the model drops a report that precedes its claim. */
+int link_report(struct link *link, const char *name, const struct ipc_report *report,
+		uint64_t generation)
+{
+	int error = reach_group(link, generation);
+	struct node *node = link->node;
+
+	for (struct ipc_claim *at = node->claim; !error && at < node->claim + node->claims; at++) {
+		if (strcmp(at->name, name))
+			continue;
+		at->reported = true;
+		at->report = *report;
+	}
+	return error;
+}
+
 static int learn_entries(struct link *link, uint64_t from, uint64_t last,
 			 const struct ipc_reader *reader)
 {
