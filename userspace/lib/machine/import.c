@@ -2,12 +2,15 @@
 /*
  * Importing a backup into a group that has no state.
  *
- * The backup is copied into the directory and verified.  An entry with its size and checksum then
- * fixes the slot at which it becomes the state.  A host that has the copy turns it into its
- * snapshot at that slot, and the others fetch that snapshot like any other.
+ * The backup is copied into the directory and verified, together with any tail that lies beside
+ * it.  An entry with the copy's size and checksum then fixes the slot at which it becomes the
+ * state.  A host that has the copy turns it into its snapshot at that slot, and the others fetch
+ * that snapshot like any other.
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,6 +18,14 @@
 #include "machine.h"
 
 #define NOT_EMPTY "the group already has a state: import into a new group"
+
+static struct backup identify(const struct snap_header *header)
+{
+	return (struct backup){
+		.size = header->parts_size + header->data_size,
+		.sum = header->parts_sum ^ header->data_sum,
+	};
+}
 
 static bool same_backup(const struct backup *a, const struct backup *b)
 {
@@ -27,8 +38,9 @@ static void stop_staging(struct paxos *paxos)
 
 	if (import->phase != IMPORT_STAGING)
 		return;
-	close(import->source);
-	store_discard(&paxos->store, &import->staged, STORE_STAGING);
+	backup_close(&import->writer);
+	snap_close(&import->writer.from);
+	store_discard(&paxos->store, &import->writer.to, STORE_STAGING);
 }
 
 void import_end(struct paxos *paxos, int error, const char *why)
@@ -46,79 +58,113 @@ void import_close(struct paxos *paxos)
 	snap_close(&paxos->import.found);
 }
 
-static int read_source(struct paxos *paxos, int fd, struct snap_header *header)
+/* Returns the directory that holds the file @fd, and sets *@name to the file's name in @path. */
+static int open_parent(int fd, char path[PATH_MAX], const char **name)
+{
+	char link[32], *slash;
+	ssize_t length;
+
+	snprintf(link, sizeof(link), "/proc/self/fd/%d", fd);
+	length = readlink(link, path, PATH_MAX - 1);
+	if (length < 0)
+		return -errno;
+	path[length] = '\0';
+	slash = strrchr(path, '/');
+	if (!slash)
+		return -ENOTDIR;
+	*slash = '\0';
+	*name = slash + 1;
+	fd = open(path[0] ? path : "/", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	return fd < 0 ? -errno : fd;
+}
+
+/* The snapshot of a directory is only a part of its state.  The tail beside it has the rest. */
+static int find_tail(struct paxos *paxos, struct snap *from)
+{
+	char path[PATH_MAX];
+	const char *name = "";
+	int directory, error;
+
+	if (backup_is_whole(&from->header))
+		return 0;
+	directory = open_parent(from->fd, path, &name);
+	error = directory < 0 ? directory : backup_open_tail(from, directory);
+	if (directory >= 0)
+		close(directory);
+	if (error && !strcmp(name, STORE_SNAPSHOT))
+		return machine_refuse(paxos, error, "cannot open the snapshot's tail in %s: %s",
+				      path, strerror(-error));
+	if (error)
+		machine_warn(paxos, "cannot look for a tail beside the backup: %s; the import ends at slot %" PRIu64,
+			     strerror(-error), from->header.slot);
+	return 0;
+}
+
+static int open_source(struct paxos *paxos, int fd, struct snap *from)
 {
 	struct stat status;
 	int error;
 
 	if (fstat(fd, &status) || !S_ISREG(status.st_mode))
 		return machine_refuse(paxos, -EINVAL, "the backup must be an open regular file");
-	error = snap_read_header(header, fd);
+	from->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+	error = from->fd < 0 ? -errno : snap_read_header(&from->header, fd);
 	if (error)
 		return machine_refuse(paxos, error, "cannot import the backup: %s",
 				      snap_error(error));
-	return 0;
+	return find_tail(paxos, from);
+}
+
+static int create_copy(struct paxos *paxos, struct snap *to)
+{
+	int error = store_create(&paxos->store, to, STORE_STAGING);
+
+	return error ? machine_refuse(paxos, error, "cannot copy the backup to %s: %s",
+				      paxos->directory, strerror(-error)) : 0;
 }
 
 int import_begin(struct paxos *paxos, int fd, void *request)
 {
 	struct import *import = &paxos->import;
-	struct snap_header header = { 0 };
+	struct backup_writer *writer = &import->writer;
 	int error;
 
 	if (import->phase != IMPORT_IDLE)
 		return machine_refuse(paxos, -EBUSY, "another import is in progress");
 	if (paxos->replica.used)
 		return machine_refuse(paxos, -ENOTEMPTY, NOT_EMPTY);
-	error = read_source(paxos, fd, &header);
-	if (error)
-		return error;
-	import->source = fcntl(fd, F_DUPFD_CLOEXEC, 0);
-	error = import->source < 0 ? -errno :
-				     store_create(&paxos->store, &import->staged, STORE_STAGING);
+	*writer = (struct backup_writer){ .from = store_blank(&paxos->store) };
+	error = open_source(paxos, fd, &writer->from) ?: create_copy(paxos, &writer->to);
 	if (error) {
-		if (import->source >= 0)
-			close(import->source);
-		return machine_refuse(paxos, error, "cannot copy the backup to %s: %s",
-				      paxos->directory, strerror(-error));
+		snap_close(&writer->from);
+		return error;
 	}
-	/* Unfinished values belong to the old log, and are left out. */
-	import->staged.header = (struct snap_header){
-		.used = true,
-		.data_size = header.data_size,
-		.data_sum = header.data_sum,
-	};
-	snap_rewind(&import->staged);
-	import->backup = (struct backup){ header.data_size, header.data_sum };
-	import->source_offset = snap_data_offset(&header);
-	import->copied = 0;
 	import->request = request;
 	import->phase = IMPORT_STAGING;
 	return 0;
 }
 
-static int stage(struct paxos *paxos)
+static int stage(struct backup_writer *writer)
 {
-	struct import *import = &paxos->import;
-	struct snap *staged = &import->staged;
-	int copying = snap_copy(staged->buffer, import->source, import->source_offset, staged->fd,
-				SNAP_HEADER_BYTES, import->backup.size, &import->copied);
+	int result = writer->summing ? 0 : backup_read(writer, UINT64_MAX);
 
-	if (copying < 0)
-		return copying;
-	return snap_verify(staged, SNAP_HEADER_BYTES + import->copied) ?: copying ?:
-	       snap_write_header(staged);
+	return result ?: writer->torn ? -EBADMSG : backup_finish(writer);
 }
 
 static int announce(struct paxos *paxos)
 {
 	struct import *import = &paxos->import;
 	unsigned char entry[2 * sizeof(uint64_t)];
-	int error = store_rename(&paxos->store, &import->staged, STORE_STAGING, STORE_IMPORT);
+	struct snap *copy = &import->writer.to;
+	int error;
 
+	import->backup = identify(&copy->header);
+	if (import->awaited_slot && !same_backup(&import->backup, &import->awaited))
+		return -ENOTEMPTY;
+	error = store_rename(&paxos->store, copy, STORE_STAGING, STORE_IMPORT);
 	if (error)
 		return error;
-	snap_close(&import->staged);
+	snap_close(copy);
 	stop_staging(paxos);
 	snap_close(&import->found);
 	import->searched = false;
@@ -134,18 +180,19 @@ static void continue_staging(struct paxos *paxos)
 {
 	struct import *import = &paxos->import;
 	char why[MACHINE_TEXT_MAX];
-	int result;
+	int result = paxos->replica.used ? -ENOTEMPTY : stage(&import->writer) ?: announce(paxos);
 
-	if (paxos->replica.used ||
-	    (import->awaited_slot && !same_backup(&import->backup, &import->awaited))) {
-		import_end(paxos, -ENOTEMPTY, NOT_EMPTY);
-		return;
-	}
-	result = stage(paxos) ?: announce(paxos);
 	session_wake(paxos->session);
 	if (result >= 0)
 		return;
-	snprintf(why, sizeof(why), "cannot import the backup: %s", snap_error(result));
+	if (result == -ENOTEMPTY)
+		snprintf(why, sizeof(why), NOT_EMPTY);
+	else if (import->writer.torn)
+		snprintf(why, sizeof(why),
+			 "the snapshot's tail is damaged after slot %" PRIu64 ": import another host's, or keep the slots until then with paxosctl backup --offline --force",
+			 import->writer.last);
+	else
+		snprintf(why, sizeof(why), "cannot import the backup: %s", snap_error(result));
 	import_end(paxos, result, why);
 }
 
@@ -168,17 +215,23 @@ void import_step(struct paxos *paxos)
 	}
 }
 
-bool import_apply(struct paxos *paxos, uint64_t slot, struct batch *batch)
+bool import_decode(struct batch *batch, struct backup *backup)
 {
-	struct import *import = &paxos->import;
 	struct reader reader = { 0 };
-	struct backup backup;
 
 	reader.at = (const unsigned char *)read_block(&batch->values, &reader.left);
 	reader.bad = !reader.at;
-	backup.size = read_u64(&reader);
-	backup.sum = read_u64(&reader);
-	batch->foreign = batch->count != 1 || reader.bad || reader.left;
+	backup->size = read_u64(&reader);
+	backup->sum = read_u64(&reader);
+	return batch->count == 1 && !reader.bad && !reader.left;
+}
+
+bool import_apply(struct paxos *paxos, uint64_t slot, struct batch *batch)
+{
+	struct import *import = &paxos->import;
+	struct backup backup;
+
+	batch->foreign = !import_decode(batch, &backup);
 	if (batch->foreign || paxos->replica.used) {
 		if (batch->sent && import->phase == IMPORT_PROPOSED)
 			import_end(paxos, -ENOTEMPTY, NOT_EMPTY);
@@ -203,12 +256,12 @@ static int find_staged(struct paxos *paxos)
 	struct import *import = &paxos->import;
 	struct snap *snap = &import->found;
 	int error = snap->fd < 0 ? store_reopen(&paxos->store, snap, STORE_IMPORT) : 0;
+	struct backup found = identify(&snap->header);
 
 	if (error)
 		return error;
-	if (snap->header.parts_size ||
-	    !same_backup(&import->awaited,
-			 &(struct backup){ snap->header.data_size, snap->header.data_sum }))
+	if ((snap->header.parts_size && !snap->header.values) ||
+	    !same_backup(&import->awaited, &found))
 		return -ENOENT;
 	return snap_verify(snap, UINT64_MAX);
 }
@@ -237,4 +290,26 @@ int import_adopt(struct paxos *paxos)
 	if (import->phase == IMPORT_CHOSEN)
 		import_end(paxos, -ETIMEDOUT, "the backup's copy is unusable: import it again");
 	return -ENOENT;
+}
+
+static int replay_value(void *context, uint64_t slot, const void *value, size_t size)
+{
+	struct paxos *paxos = context;
+
+	(void)slot;
+	paxos->options.apply(paxos->options.user, value, size, NULL);
+	return 0;
+}
+
+/* All values belong to one slot, so nothing may come between them. */
+int import_replay(struct paxos *paxos, const struct snap *snap)
+{
+	uint64_t done = 0;
+	int result;
+
+	do {
+		result = backup_scan(snap, &done, replay_value, paxos);
+	} while (result == SNAP_MORE);
+	return result ? machine_fail(paxos, result, "cannot read the imported values in %s: %s",
+				     paxos->directory, snap_error(result)) : 0;
 }

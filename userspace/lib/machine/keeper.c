@@ -120,7 +120,8 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	/* A new snapshot restarts the transfer, which pays only if the tail has outgrown it. */
 	if (serving)
 		return snap->end.size / TAIL_FACTOR > snap_size(&snap->header) + status->disk_size;
-	return paxos->save.waiters.first ||
+	/* An imported backup that carries values is in a format that older libraries reject. */
+	return paxos->save.waiters.first || snap->header.values ||
 	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
 }
 

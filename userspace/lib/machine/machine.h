@@ -8,6 +8,7 @@
 #include "../log/batch.h"
 #include "../snapshot/receiver.h"
 #include "../snapshot/sender.h"
+#include "backup.h"
 
 #define MACHINE_NAME "libpaxos"		/* of the claim and the channel */
 #define MACHINE_COMMAND_MS 5000		/* timeout of claims, trims and installations */
@@ -106,9 +107,7 @@ struct import {
 	enum import_phase phase;
 	void *request;
 	struct backup backup;
-	int source;
-	uint64_t source_offset, copied;
-	struct snap staged;
+	struct backup_writer writer;	/* while staging */
 
 	/* An import in the log that this host has yet to restore. */
 	uint64_t awaited_slot;	/* 0: none */
@@ -174,6 +173,8 @@ void machine_process(struct paxos *paxos, int timeout_ms);
 int replica_apply(void *context, uint64_t slot, const void *value, size_t size);
 /* Writes the unfinished values after the header, and returns their size in *@size. */
 int replica_write_parts(const struct replica *replica, int fd, uint64_t *size);
+/* Adds the unfinished values of @snap to @parts. */
+int replica_read_parts(const struct snap *snap, struct parts *parts);
 /* Replaces all state with the current snapshot.  An error is fatal. */
 int replica_restore(struct paxos *paxos);
 
@@ -217,10 +218,14 @@ bool keeper_extensible(const struct paxos *paxos);
 /* import.c */
 int import_begin(struct paxos *paxos, int fd, void *request);
 void import_step(struct paxos *paxos);
+/* Reads the value of an import entry.  False if it is malformed. */
+bool import_decode(struct batch *batch, struct backup *backup);
 /* Takes an import entry.  Returns true if it takes effect, so that its state has to be restored. */
 bool import_apply(struct paxos *paxos, uint64_t slot, struct batch *batch);
 /* Makes the awaited backup the current snapshot, in steps.  -ENOENT: it is not staged here. */
 int import_adopt(struct paxos *paxos);
+/* Applies the values that @snap carries, after its data was restored.  An error is fatal. */
+int import_replay(struct paxos *paxos, const struct snap *snap);
 void import_end(struct paxos *paxos, int error, const char *why);
 void import_close(struct paxos *paxos);
 

@@ -127,31 +127,39 @@ static int read_unfinished(const struct snap *snap, uint64_t *offset, struct par
 	return error;
 }
 
+int replica_read_parts(const struct snap *snap, struct parts *parts)
+{
+	uint64_t offset = SNAP_HEADER_BYTES;
+	int error = 0;
+
+	while (!error && !snap->header.values && offset < snap_data_offset(&snap->header))
+		error = read_unfinished(snap, &offset, parts);
+	return error;
+}
+
 int replica_restore(struct paxos *paxos)
 {
 	const struct snap *snap = &paxos->store.current;
 	struct replica *replica = &paxos->replica;
-	uint64_t offset = SNAP_HEADER_BYTES;
-	int error = 0;
+	int error;
 
 	/* An import that is the next slot skips no value, but it discards unfinished ones. */
 	if (snap->header.slot != replica->applied + 1 ||
 	    snap->header.slot != paxos->import.awaited_slot || replica->parts.count)
 		outbox_abandon(&paxos->outbox, "this host skipped to a snapshot");
 	parts_clear(&replica->parts);
-	while (!error && offset < snap_data_offset(&snap->header))
-		error = read_unfinished(snap, &offset, &replica->parts);
-	if (!error && lseek(snap->fd, offset, SEEK_SET) < 0)
+	error = replica_read_parts(snap, &replica->parts);
+	if (!error && lseek(snap->fd, snap_data_offset(&snap->header), SEEK_SET) < 0)
 		error = -errno;
 	if (error)
 		return machine_fail(paxos, error, "cannot read %s/" STORE_SNAPSHOT ": %s",
 				    paxos->directory, snap_error(error));
-	error = paxos->options.restore(paxos->options.user, snap->fd);
+	error = snap->header.blank ? 0 : paxos->options.restore(paxos->options.user, snap->fd);
 	if (error)
 		return machine_fail(paxos, error < 0 ? error : -EIO,
 				    "the application could not restore %s/" STORE_SNAPSHOT ": %s",
 				    paxos->directory, strerror(error < 0 ? -error : EIO));
 	replica->applied = snap->header.slot;
 	replica->used = snap->header.used;
-	return 0;
+	return import_replay(paxos, snap);
 }

@@ -13,8 +13,10 @@
 
 #define MAGIC "PAXOSLIB"
 #define MAGIC_BYTES 8
-#define FORMAT 1
 #define FLAG_USED 1
+#define FLAG_VALUES 2
+#define FLAG_BLANK 4
+#define FLAGS (FLAG_USED | FLAG_VALUES | FLAG_BLANK)
 #define SECTION_MAX (1ull << 60)
 #define RECORD_HEAD_BYTES 12
 
@@ -23,12 +25,20 @@ static uint64_t header_sum(const unsigned char *bytes)
 	return XXH64(bytes, SNAP_HEADER_BYTES - sizeof(uint64_t), 0);
 }
 
+/* Libraries that know only format 1 can read every snapshot that needs no later flag. */
+static uint32_t format_for(uint32_t flags)
+{
+	return flags & ~FLAG_USED ? 2 : 1;
+}
+
 void snap_encode(struct snap_header *header, unsigned char bytes[SNAP_HEADER_BYTES])
 {
 	unsigned char *at = write_bytes(bytes, MAGIC, MAGIC_BYTES);
+	uint32_t flags = (header->used ? FLAG_USED : 0) | (header->values ? FLAG_VALUES : 0) |
+			 (header->blank ? FLAG_BLANK : 0);
 
-	at = write_u32(at, FORMAT);
-	at = write_u32(at, header->used ? FLAG_USED : 0);
+	at = write_u32(at, format_for(flags));
+	at = write_u32(at, flags);
 	at = write_bytes(at, header->log, sizeof(header->log));
 	at = write_u64(at, header->slot);
 	at = write_u64(at, header->parts_size);
@@ -45,6 +55,8 @@ int snap_decode(struct snap_header *header, const unsigned char bytes[SNAP_HEADE
 	uint32_t format = read_u32(&reader), flags = read_u32(&reader);
 
 	header->used = flags & FLAG_USED;
+	header->values = flags & FLAG_VALUES;
+	header->blank = flags & FLAG_BLANK;
 	memcpy(header->log, reader.at, sizeof(header->log));
 	read_bytes(&reader, sizeof(header->log));
 	header->slot = read_u64(&reader);
@@ -55,10 +67,11 @@ int snap_decode(struct snap_header *header, const unsigned char bytes[SNAP_HEADE
 	header->id = read_u64(&reader);
 	if (memcmp(bytes, MAGIC, MAGIC_BYTES) || header->id != header_sum(bytes))
 		return -EBADMSG;
-	if (format != FORMAT || flags & ~FLAG_USED)
+	if (format != format_for(flags) || flags & ~FLAGS)
 		return -EPROTO;
 	if (header->slot > SECTION_MAX || header->parts_size > SECTION_MAX ||
-	    header->data_size > SECTION_MAX)
+	    header->data_size > SECTION_MAX ||
+	    (header->blank && (header->data_size || !header->values)))
 		return -EBADMSG;
 	return 0;
 }

@@ -18,6 +18,8 @@
 
 struct snap_header {
 	bool used;		/* a value or an import was applied */
+	bool values;		/* the parts section holds values to apply after the data instead */
+	bool blank;		/* there is no data: those values apply to the empty state */
 	uint8_t log[16];
 	uint64_t slot;
 	uint64_t parts_size, data_size;
