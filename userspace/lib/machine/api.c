@@ -115,6 +115,7 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 		return machine_fail(paxos, error, "%s", paxos->error);
 	receiver_open(&paxos->receiver, paxos->session, &paxos->store, &paxos->view.status);
 	machine_look(paxos);
+	marker_open(paxos);
 	recovery_begin(paxos);
 	return 0;
 }

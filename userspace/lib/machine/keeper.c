@@ -121,7 +121,7 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	if (serving)
 		return snap->end.size / TAIL_FACTOR > snap_size(&snap->header) + status->disk_size;
 	/* An imported backup that carries values is in a format that older libraries reject. */
-	return paxos->save.waiters.first || snap->header.values ||
+	return paxos->save.waiters.first || marker_wants_save(paxos) || snap->header.values ||
 	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
 }
 

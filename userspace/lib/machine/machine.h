@@ -9,6 +9,7 @@
 #include "../snapshot/receiver.h"
 #include "../snapshot/sender.h"
 #include "backup.h"
+#include "marker.h"
 
 #define MACHINE_NAME "libpaxos"		/* of the claim and the channel */
 #define MACHINE_COMMAND_MS 5000		/* timeout of claims, trims and installations */
@@ -117,6 +118,14 @@ struct import {
 	bool cleaned;		/* the staged files are removed */
 };
 
+struct markers {
+	/* Markers through this slot of this log were chosen before the handle was opened. */
+	uint64_t old_slot;
+	uint8_t old_log[16];
+	uint64_t save_slot, save_us;	/* a snapshot through that slot is wanted until then */
+	uint64_t digest_slot, digest;
+};
+
 struct paxos {
 	struct paxos_options options;
 	char *directory;
@@ -132,6 +141,7 @@ struct paxos {
 	struct save save;
 	struct keeper keeper;
 	struct import import;
+	struct markers markers;
 
 	uint64_t now_us;	/* when this round's tasks began */
 	uint64_t tick_us;
@@ -214,6 +224,12 @@ void keeper_answered(struct paxos *paxos, enum link_command command, int error, 
 		     const char *why);
 /* True if the log's entries can extend the current snapshot's tail. */
 bool keeper_extensible(const struct paxos *paxos);
+
+/* marker.c */
+void marker_open(struct paxos *paxos);
+/* Answers @batch if it is a marker.  The application's state must be that of @slot. */
+void marker_apply(struct paxos *paxos, uint64_t slot, const struct batch *batch);
+bool marker_wants_save(const struct paxos *paxos);
 
 /* import.c */
 int import_begin(struct paxos *paxos, int fd, void *request);

@@ -48,6 +48,7 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 		paxos->skipped += batch.foreign;
 		if (batch.head.kind != ENTRY_IMPORT)
 			apply_values(paxos, &batch);
+		marker_apply(paxos, slot, &batch);
 	}
 	batch_close(&batch);
 	return error;

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/* Writes markers, and answers those that a command may still be waiting for. */
+#include <errno.h>
+#include <inttypes.h>
+#include <time.h>
+
+#include "../clock.h"
+#include "machine.h"
+
+#define CLOCK_SKEW_MS 600000	/* between hosts; a greater one can leave a marker unanswered */
+
+static uint64_t wall_clock_ms(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return now.tv_sec * 1000ull + now.tv_nsec / 1000000;
+}
+
+void marker_write(unsigned char entry[ENTRY_HEAD_BYTES], enum marker_request request,
+		  uint16_t node, uint32_t timeout_ms)
+{
+	const struct entry_head head = {
+		.kind = ENTRY_BATCH,
+		.origin = node,
+		.number = timeout_ms,
+		.clock_ms = wall_clock_ms(),
+		.part = request,
+	};
+
+	entry_write_head(entry, &machine_format, &head);
+}
+
+void marker_open(struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+
+	paxos->markers.old_slot = status->chosen;
+	memcpy(paxos->markers.old_log, status->lineage.id, sizeof(status->lineage.id));
+}
+
+/* A host that catches up has only the clock to tell it which markers are old. */
+static bool is_old(const struct paxos *paxos, uint64_t slot, const struct entry_head *head)
+{
+	const struct markers *markers = &paxos->markers;
+
+	if (slot <= markers->old_slot &&
+	    !memcmp(markers->old_log, paxos->replica.log, sizeof(markers->old_log)))
+		return true;
+	return wall_clock_ms() > head->clock_ms + head->number + CLOCK_SKEW_MS;
+}
+
+static void take_digest(struct paxos *paxos, uint64_t slot)
+{
+	uint64_t digest = 0, begun_us = now_us();
+	int error = paxos->options.digest(paxos->options.user, &digest);
+
+	/* Requests must not time out just because the application has blocked the handle. */
+	if (now_us() - begun_us > paxos->outbox.timeout_us / 2)
+		machine_progress(paxos);
+	if (error) {
+		machine_warn(paxos, "cannot compute the digest of slot %" PRIu64 ": %s", slot,
+			     strerror(error < 0 ? -error : EIO));
+		return;
+	}
+	paxos->markers.digest_slot = slot;
+	paxos->markers.digest = digest;
+}
+
+void marker_apply(struct paxos *paxos, uint64_t slot, const struct batch *batch)
+{
+	const struct entry_head *head = &batch->head;
+
+	if (head->kind != ENTRY_BATCH || head->count || batch->foreign || !paxos->directory ||
+	    (head->origin && head->origin != paxos->view.status.node) ||
+	    head->number > PAXOS_TIMEOUT_MAX_MS || is_old(paxos, slot, head))
+		return;
+	if (head->part == MARKER_DIGEST && paxos->options.digest)
+		take_digest(paxos, slot);
+	if (head->part == MARKER_SAVE) {
+		paxos->markers.save_slot = slot;
+		paxos->markers.save_us = now_us() + head->number * 1000;
+	}
+}
+
+bool marker_wants_save(const struct paxos *paxos)
+{
+	return paxos->now_us < paxos->markers.save_us &&
+	       paxos->store.current.header.slot < paxos->markers.save_slot;
+}
