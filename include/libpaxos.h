@@ -71,7 +71,7 @@ struct paxos_info {
 	uint64_t skipped;	/* entries of other programs that this handle ignored */
 	uint32_t node;
 	uint32_t leader;	/* 0: none is known */
-	bool ready;		/* the state is restored, and the node has a quorum */
+	bool ready;		/* the state has caught up, and the node has a quorum */
 	char reason[255];	/* why it is not ready, or a warning; empty if there is neither */
 };
 
@@ -112,6 +112,11 @@ int paxos_process(struct paxos *paxos, int timeout_ms);
 
 /* Ends a save() that returned PAXOS_SAVE_LATER.  @error is 0 or a negative errno. */
 int paxos_saved(struct paxos *paxos, int error);
+/*
+ * Fails the handle with -ECANCELED, for a program that cannot continue; only done() is called after
+ * that.  "paxosctl status" shows @reason on every host, with the slot if apply() is running.
+ */
+void paxos_abort(struct paxos *paxos, const char *reason);
 
 #ifdef __cplusplus
 }

@@ -221,6 +221,7 @@ def exception_in_apply_stops_the_replica():
         machine.hook = on_value(b"bad", lambda: 1 / 0)
         with replica(2, Counter()) as two:
             two.submit(b"bad")
+            slot = two.info().applied
             two.submit(b"later")
         with raises(paxos.UnknownOutcome, cause=ZeroDivisionError):
             one.submit(b"own")
@@ -228,6 +229,10 @@ def exception_in_apply_stops_the_replica():
         for call in one.read, one.snapshot, one.serve_forever:
             with raises(paxos.Stopped, cause=ZeroDivisionError):
                 call()
+        try:
+            one.read()
+        except paxos.Stopped as error:
+            assert f"applying slot {slot}: " in str(error), error
     equal(current(1).count, current(2).count)
 
 

@@ -37,6 +37,7 @@ static struct {
 	size_t value_max;
 	bool importing;		/* the state may exist on only one host, so none may be lost */
 	bool loading;
+	bool small_disks;
 	struct bytes foreign;	/* a snapshot of an earlier log */
 } sim;
 
@@ -124,6 +125,7 @@ static void supervise(struct host *host)
 		node_start(node, PICK(0, 20 * MS, SECOND));
 		node->side = 0;
 		node->lag_us = 0;
+		host->process.disk.occupied = 0;
 	}
 	if (!host->paxos && time_us >= machine->restart_us && host_open(host))
 		handle_error(host, true);
@@ -234,6 +236,19 @@ static void lag(struct host *host)
 static void stall(struct host *host)
 {
 	host->stalled_us = soon();
+}
+
+static void slow_apply(struct host *host)
+{
+	host->apply_us = soon() - time_us;
+}
+
+static void fill_disk(struct host *host)
+{
+	struct disk *disk = &host->process.disk;
+
+	disk->occupied += disk_free(disk) - between(0, smaller(disk_free(disk), 100 * KIB));
+	machine_of(host)->repair_us = soon();
 }
 
 static void evict_clients(struct host *host)
@@ -359,6 +374,7 @@ static const struct {
 	INCIDENT(stall), INCIDENT(evict_clients), INCIDENT(propose_foreign),
 	INCIDENT(lose_directory), INCIDENT(replace_host), INCIDENT(damage_file),
 	INCIDENT(plant_foreign_snapshot), INCIDENT(corrupt_slot), INCIDENT(salvage_group),
+	INCIDENT(fill_disk), INCIDENT(slow_apply),
 };
 
 static void step(void)
@@ -381,6 +397,25 @@ static void step(void)
 static unsigned int maybe(unsigned int most)
 {
 	return chance(300) ? between(1, most) : 0;
+}
+
+/* The bytes of long values that may be unfinished, which are part of the state. */
+static size_t unfinished_bytes(void)
+{
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < world.requests; i++)
+		if (!world.request[i]->applied && world.request[i]->length > PAXOS_VALUE_MAX / 2)
+			bytes += world.request[i]->length;
+	return bytes;
+}
+
+/* The manual asks for four times the state.  The rest is for files that are set aside. */
+static void size_disks(size_t state)
+{
+	for (struct host *host = world.host; sim.small_disks && is_host(host); host++)
+		host->process.disk.capacity = larger(host->process.disk.capacity,
+						     7 * (state + KIB));
 }
 
 static void begin_faults(void)
@@ -412,12 +447,14 @@ static void end_faults(void)
 	trace("the faults end");
 	sim.incidents = 0;
 	sim.loading = false;
+	size_disks(world.ballast + unfinished_bytes() + larger(sim.value_max, group.capacity / 4));
 	group.faults = (struct group_faults) { 0 };
 	for (struct host *host = world.host; is_host(host); host++) {
 		host->process.fail_memory = 0;
 		host->process.fail_files = 0;
 		host->process.fuse = 0;
 		host->block_us = 0;
+		host->apply_us = 0;
 		host->fail_save = 0;
 		host->fail_restore = 0;
 		host->stalled_us = 0;
@@ -469,11 +506,8 @@ static void expect_success(struct request *request)
 
 static void check_memory(void)
 {
-	size_t limit = IDLE_MEMORY;
+	size_t limit = IDLE_MEMORY + unfinished_bytes();
 
-	for (size_t i = 0; i < world.requests; i++)
-		if (!world.request[i]->applied && world.request[i]->length > PAXOS_VALUE_MAX / 2)
-			limit += world.request[i]->length;
 	for (struct host *host = world.host; is_host(host); host++)
 		if (host->process.memory > limit)
 			fail("host %u is idle, and holds %zu bytes", host->index,
@@ -596,6 +630,8 @@ static void simulate(uint64_t seed)
 	group.retain = PICK(0, 0, 0, 20);
 	world.ballast = PICK(0, KIB, 100 * KIB, 400 * KIB);
 	world.audit = 200;
+	sim.small_disks = chance(400);
+	size_disks(world.ballast + sim.value_max);
 	for (struct host *host = world.host; is_host(host); host++) {
 		host->polls = chance(500);
 		host->timeout_ms = PICK(0, 3000, 30000);

@@ -7,4 +7,10 @@
 /* CLOCK_MONOTONIC.  It is alone in its file so that tests can replace it. */
 uint64_t now_us(void);
 
+/* The time @us after @time, but at most @limit. */
+static inline uint64_t postponed(uint64_t time, uint64_t us, uint64_t limit)
+{
+	return time + us < limit ? time + us : limit;
+}
+
 #endif

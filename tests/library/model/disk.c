@@ -265,3 +265,26 @@ unsigned int disk_count(const struct disk *disk)
 	list(disk, &listing);
 	return listing.count;
 }
+
+uint64_t disk_used(const struct disk *disk)
+{
+	char path[2 * PATH_BYTES];
+	struct listing listing;
+	struct stat status;
+	uint64_t used = 0;
+
+	list(disk, &listing);
+	for (unsigned int i = 0; i < listing.count; i++) {
+		snprintf(path, sizeof(path), "%s/%s", disk->path, listing.name[i]);
+		require(!stat(path, &status));
+		used += status.st_size;
+	}
+	return used;
+}
+
+uint64_t disk_free(const struct disk *disk)
+{
+	if (!disk->capacity)
+		return 1ull << 50;
+	return disk->capacity - smaller(disk->capacity, disk->occupied + disk_used(disk));
+}

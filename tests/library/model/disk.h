@@ -25,6 +25,9 @@ struct disk_file {
 struct disk {
 	char path[PATH_BYTES];
 	bool linked;		/* the parent directory was synced */
+	uint64_t capacity;	/* bytes; 0: unlimited */
+	uint64_t occupied;	/* of these, by other programs */
+	bool quota;		/* statvfs() does not show the capacity */
 	struct disk_file file[DISK_FILES];
 };
 
@@ -49,5 +52,8 @@ void disk_write(struct disk *disk, const char *name, struct bytes content);
 /* Finds a file whose name begins with @prefix. */
 bool disk_find(const struct disk *disk, const char *prefix, char name[64]);
 unsigned int disk_count(const struct disk *disk);
+/* The sum of the file sizes, and what the capacity leaves. */
+uint64_t disk_used(const struct disk *disk);
+uint64_t disk_free(const struct disk *disk);
 
 #endif

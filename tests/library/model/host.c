@@ -57,6 +57,13 @@ static struct request *request_in(const unsigned char *value, size_t length)
 	return world.request[number];
 }
 
+static void block_for(struct host *host, uint64_t us)
+{
+	for (uint64_t end_us = time_us + us; time_us < end_us;)
+		world_step(20 * MS);
+	enter(host);
+}
+
 static void on_apply(void *user, const void *value, size_t length, void *token)
 {
 	struct request *request = request_in(value, length);
@@ -71,6 +78,8 @@ static void on_apply(void *user, const void *value, size_t length, void *token)
 		     request->number);
 	request->reported |= own;
 	history_apply(host, request, info_of(host).applied);
+	block_for(host, host->apply_us);
+	host->apply_us = 0;
 	if (host->on_callback)
 		host->on_callback(host);
 }
@@ -87,13 +96,15 @@ static void write_state(int fd, const struct state *state)
 
 static void block(struct host *host)
 {
-	for (uint64_t end_us = time_us + between(0, host->block_us); time_us < end_us;)
-		world_step(20 * MS);
-	enter(host);
+	block_for(host, between(0, host->block_us));
 }
 
 static int finish_save(struct host *host)
 {
+	size_t size = host->save_state.ballast + sizeof(host->save_state);
+
+	if (system_fitting(host->save_fd, size, lseek(host->save_fd, 0, SEEK_CUR)) < size)
+		return -errno;
 	if (chance(host->fail_save)) {
 		require(write(host->save_fd, noise, 100) == 100);
 		return -EDQUOT;
@@ -299,7 +310,7 @@ int host_open(struct host *host)
 	host->diverged = false;
 	host->impaired_us = 0;
 	host->last_saved = 0;
-	host->first_trim = process->node->freed;
+	host->first_end = process->node->delivered;
 	process->injected = false;
 	host->error = paxos_open(&host->paxos, &options);
 	trace("host %u: open: %s", host->index, host->error ? paxos_error(host->paxos) : "done");
@@ -342,8 +353,8 @@ struct paxos_info host_info(struct host *host)
 		return info;
 	if (!info.ready && !info.reason[0])
 		fail("host %u is not ready, and gives no reason", host->index);
-	if (info.ready && info.applied < host->first_trim)
-		fail("host %u is ready before its state is restored", host->index);
+	if (info.ready && info.applied < host->first_end)
+		fail("host %u is ready before it has the values that its node had", host->index);
 	if (info.ready && host->impaired_us && time_us > host->impaired_us + STATUS_AGE_US &&
 	    !process->injected)
 		fail("host %u is ready, but its node is not", host->index);
@@ -352,8 +363,9 @@ struct paxos_info host_info(struct host *host)
 	    (host->state.count || !world.base.count))
 		fail("host %u has %lu values at slot %lu, and others have %lu", host->index,
 		     host->state.count, info.applied, history_count(info.applied));
-	/* A salvage can shorten the tail. */
-	if (info.saved < host->last_saved && !process->injected && !group.lineage.ancestors)
+	/* A salvage can shorten the tail, and so can a full disk while the log has the entries. */
+	if (info.saved < host->last_saved && !process->injected && !group.lineage.ancestors &&
+	    !(process->disk.capacity && info.saved >= node->trim))
 		fail("host %u: the directory went back from slot %lu to %lu", host->index,
 		     host->last_saved, info.saved);
 	host->last_saved = info.saved;

@@ -52,6 +52,7 @@ struct host {
 	unsigned int defer_save, fail_save, fail_restore;
 	uint64_t save_us;	/* the longest time for a deferred save */
 	uint64_t block_us;	/* the longest time that save() and restore() block */
+	uint64_t apply_us;	/* the time that the next apply() takes */
 	void (*on_callback)(struct host *host);
 
 	/* A deferred save. */
@@ -65,7 +66,7 @@ struct host {
 	bool tampered;		/* a test has changed its files behind the library's back */
 	uint64_t saved;		/* the slot through which its directory is known to be durable */
 	uint64_t last_saved;	/* that this handle reported */
-	uint64_t first_trim;	/* the node's trim point when the handle was opened */
+	uint64_t first_end;	/* the node's last slot when the handle was opened */
 	uint64_t impaired_us;	/* since when it has seen its node without a quorum or the log */
 	uint64_t calls, saves, restores;
 };

@@ -10,6 +10,7 @@
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -157,9 +158,47 @@ ssize_t system_pread(int fd, void *data, size_t size, off_t offset)
 	return pread(fd, data, size, offset);
 }
 
+size_t system_fitting(int fd, size_t size, off_t offset)
+{
+	struct stat status;
+	uint64_t limit;
+
+	if (!process->disk.capacity)
+		return size;
+	require(!fstat(fd, &status));
+	limit = status.st_size + disk_free(&process->disk);
+	if (offset + size <= limit)
+		return size;
+	trace("%s: the disk is full", strrchr(process->disk.path, '/') + 1);
+	process->injected = true;
+	process->overflows++;
+	errno = process->disk.quota ? EDQUOT : ENOSPC;
+	return limit - smaller(limit, offset);
+}
+
+int system_fstatvfs(int fd, struct statvfs *status)
+{
+	const struct disk *disk = &process->disk;
+
+	*status = (struct statvfs) {
+		.f_frsize = 1,
+		.f_blocks = disk->quota ? 0 : disk->capacity,
+		.f_bavail = disk_free(disk),
+	};
+	return 0;
+}
+
+int system_ftruncate(int fd, off_t size)
+{
+	return file_fails(EIO, "ftruncate") ? -1 : ftruncate(fd, size);
+}
+
 ssize_t system_pwrite(int fd, const void *data, size_t size, off_t offset)
 {
 	if (file_fails(chance(300) ? EINTR : ENOSPC, "pwrite"))
+		return -1;
+	size = system_fitting(fd, size, offset);
+	if (!size)
 		return -1;
 	if (size && chance(process->fail_files))
 		size = between(1, size);

@@ -24,6 +24,7 @@ struct process {
 	size_t memory, peak_memory;
 	int descriptors;
 	uint64_t written;	/* bytes, by the library itself */
+	unsigned int overflows;	/* writes that did not fit on the disk */
 	int timer;
 	uint64_t timer_us;	/* 0: not armed */
 };
@@ -33,6 +34,8 @@ extern struct process *process;
 
 /* Burns the fuse. */
 bool system_alive(void);
+/* How many of @size bytes at @offset of a file fit on the disk.  Sets errno unless all do. */
+size_t system_fitting(int fd, size_t size, off_t offset);
 /* Makes the timer's descriptor readable if it has expired. */
 void system_run_timer(void);
 void *system_calloc(size_t count, size_t size);

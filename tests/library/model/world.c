@@ -86,7 +86,7 @@ static void cut_history(uint64_t slot)
 
 		node->common = node->unnoticed ? smaller(node->common, slot) : slot;
 		node->unnoticed = true;
-		host->first_trim = 0;
+		host->first_end = 0;
 	}
 	history_truncate(slot);
 }

@@ -183,6 +183,16 @@ void outbox_flush(struct outbox *outbox)
 				return;
 }
 
+void outbox_postpone(struct outbox *outbox, uint64_t us)
+{
+	uint64_t now = now_us();
+
+	outbox->progress_us = postponed(outbox->progress_us, us, now);
+	for (struct sent *sent = outbox->first; sent; sent = sent->next)
+		sent->queued_us = postponed(sent->queued_us, us, now);
+	session_postpone(outbox->session, us, now + outbox->timeout_us);
+}
+
 static void report(struct outbox *outbox, struct sent *sent, int error, const char *why)
 {
 	for (unsigned int i = 0; i < sent->count; i++)

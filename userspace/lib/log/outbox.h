@@ -50,6 +50,9 @@ int outbox_add(struct outbox *outbox, enum entry_kind kind, const void *value, s
 /* Proposes as much as the session has room for.  It does not call failed(). */
 void outbox_flush(struct outbox *outbox);
 
+/* Extends the timeouts of the pending values by @us, or restarts them if that is less. */
+void outbox_postpone(struct outbox *outbox, uint64_t us);
+
 /* Fails the values that are not fully proposed: all, or only those past their timeout. */
 void outbox_refuse_unsent(struct outbox *outbox, bool all, int error, const char *why);
 /* Reports every proposed value as unknown, because slots will be skipped. */

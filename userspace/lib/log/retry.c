@@ -251,6 +251,12 @@ void session_propose(struct session *session, uint64_t number, void *value, size
 		attempt(session, proposal);
 }
 
+void session_postpone(struct session *session, uint64_t us, uint64_t limit_us)
+{
+	for_each_proposal()
+		proposal->deadline_us = postponed(proposal->deadline_us, us, limit_us);
+}
+
 void session_forget(struct session *session, uint64_t from, uint64_t to)
 {
 	if (!session->retry.count)

@@ -69,6 +69,8 @@ bool session_idle(const struct session *session);
 /* Takes @value, which comes from malloc().  Numbers increase, and there must be room. */
 void session_propose(struct session *session, uint64_t number, void *value, size_t size,
 		     uint64_t deadline_us);
+/* Moves the deadlines of the pending proposals by @us, but not beyond @limit_us. */
+void session_postpone(struct session *session, uint64_t us, uint64_t limit_us);
 /* Stops retrying proposals @from through @to.  Call it for each own entry that is delivered. */
 void session_forget(struct session *session, uint64_t from, uint64_t to);
 

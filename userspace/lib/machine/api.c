@@ -116,7 +116,10 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 	receiver_open(&paxos->receiver, paxos->session, &paxos->store, &paxos->view.status);
 	machine_look(paxos);
 	marker_open(paxos);
+	if (paxos->directory)
+		reporter_open(&paxos->reporter, paxos->session, &paxos->view.status, MACHINE_NAME);
 	recovery_begin(paxos);
+	machine_report(paxos);
 	return 0;
 }
 
@@ -132,6 +135,7 @@ void paxos_close(struct paxos *paxos)
 	import_close(paxos);
 	receiver_stop(&paxos->receiver);
 	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
+	reporter_close(&paxos->reporter, paxos->replica.applied, REPORTER_CLOSED);
 	session_close(paxos->session);
 	store_close(&paxos->store);
 	free(paxos->directory);
@@ -152,6 +156,7 @@ int paxos_info(struct paxos *paxos, struct paxos_info *info)
 {
 	const struct ipc_status *status = &paxos->view.status;
 	size_t size = info->size;
+	char text[MACHINE_TEXT_MAX];
 
 	if (size < sizeof(*info))
 		return machine_refuse(paxos, -EINVAL, "info.size must be sizeof(info)");
@@ -169,7 +174,8 @@ int paxos_info(struct paxos *paxos, struct paxos_info *info)
 	info->ready = machine_ready(paxos, info->reason, sizeof(info->reason));
 	if (info->ready)
 		snprintf(info->reason, sizeof(info->reason), "%.254s",
-			 paxos->warning[0] ? paxos->warning : status->reason);
+			 paxos->warning[0] ? paxos->warning :
+			 machine_explain(paxos, 0, status->reason, text));
 	return 0;
 }
 

@@ -5,6 +5,7 @@
  * Slots are trimmed only when the directory holds them durably, in the snapshot or in its tail.  A
  * new snapshot is taken when the entries since the last one outweigh it.  Until then they are
  * appended to the tail, so the cost of a write does not depend on the size of the state.
+ * The tail never takes the space that the next snapshot needs, because only that can replace it.
  */
 #include <errno.h>
 
@@ -15,6 +16,7 @@
 
 #define SPILL_SLOTS 256		/* in one step: more than a round applies */
 #define TAIL_FACTOR 4
+#define QUIET_US 60000000	/* after which a peer's request begins a new transfer */
 
 bool keeper_extensible(const struct paxos *paxos)
 {
@@ -95,6 +97,9 @@ static void spill(struct paxos *paxos, uint64_t slot, uint64_t goal)
 
 	if (!error && snap->end.last >= goal && paxos->store.durable.last < goal)
 		error = store_sync(&paxos->store);
+	/* A quota is not visible in the free space. */
+	if (error == -ENOSPC || error == -EDQUOT)
+		snap_truncate(snap, paxos->store.durable);
 	if (error) {
 		/* Meanwhile a snapshot takes its place, and reports a lasting file error. */
 		paxos->keeper.spill_us = now_us() + MACHINE_RETRY_US;
@@ -102,6 +107,65 @@ static void spill(struct paxos *paxos, uint64_t slot, uint64_t goal)
 	} else if (count > SPILL_SLOTS) {
 		session_wake(paxos->session);
 	}
+}
+
+/*
+ * A tail can still be in the way of the next snapshot, for example if an older version wrote it.
+ * Then the entries that the log also has are removed, once the claim no longer includes them.
+ * Returns true while that is in progress.
+ */
+static bool shorten_tail(struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	const struct ipc_claim *claim = claim_find(status, MACHINE_NAME);
+	struct store *store = &paxos->store;
+	struct keeper *keeper = &paxos->keeper;
+	uint64_t last = store->current.end.last;
+
+	if (!keeper_extensible(paxos)) {
+		keeper->shortening = false;
+	} else if (keeper->shortening) {
+		keeper_claim(paxos);
+		if (session_requesting(paxos->session, LINK_CLAIM) || (claim && claim->slot > last))
+			return true;
+		snap_truncate(&store->current, store->current.end);
+		keeper->shortening = false;
+	} else if (paxos->save.failures && paxos->save.phase == SAVE_IDLE &&
+		   store->current.end.size &&
+		   status->first <= last && last <= status->durable && !status->retain &&
+		   status->first > keeper->trimmed && paxos->now_us >= keeper->trim_us &&
+		   !session_requesting(paxos->session, LINK_TRIM) &&
+		   !snap_leaves_room(&store->current, 0)) {
+		store_cut(store, status->first - 1);
+		session_wake(paxos->session);
+		keeper->shortening = true;
+	}
+	return keeper->shortening;
+}
+
+/* An estimate of the size of a tail through the applied slot. */
+static uint64_t full_tail_size(const struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	const struct snap_mark *end = &paxos->store.current.end;
+	uint64_t applied = paxos->replica.applied;
+
+	if (applied <= end->last || applied < status->first)
+		return end->size;
+	return end->size + status->disk_used / (applied - status->first + 1) * (applied - end->last);
+}
+
+/* A new snapshot restarts the transfer, so later on it pays only if the tail has outgrown it. */
+static bool must_restart_transfer(const struct paxos *paxos, bool extensible)
+{
+	const struct snap *snap = &paxos->store.current;
+	uint64_t size = snap_size(&snap->header);
+
+	if (paxos->sender.needed > snap->end.last && !extensible)
+		return true;
+	if (paxos->sender.needed > snap->header.slot && paxos->now_us >= paxos->keeper.quiet_us)
+		return size <= full_tail_size(paxos);
+	return snap->end.size / TAIL_FACTOR > size + paxos->view.status.disk_size;
 }
 
 static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bool extensible)
@@ -117,9 +181,8 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 		return true;
 	if (behind && !extensible)
 		return true;
-	/* A new snapshot restarts the transfer, which pays only if the tail has outgrown it. */
 	if (serving)
-		return snap->end.size / TAIL_FACTOR > snap_size(&snap->header) + status->disk_size;
+		return must_restart_transfer(paxos, extensible);
 	/* An imported backup that carries values is in a format that older libraries reject. */
 	return paxos->save.waiters.first || marker_wants_save(paxos) || snap->header.values ||
 	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
@@ -133,10 +196,17 @@ void keeper_step(struct paxos *paxos)
 	bool extensible = keeper_extensible(paxos) && paxos->now_us >= keeper->spill_us;
 	uint64_t goal = find_goal(paxos);
 
+	if (shorten_tail(paxos))
+		return;
 	if (must_save(paxos, goal, serving, extensible))
 		save_begin(paxos);
+	if (serving)
+		keeper->quiet_us = now_us() + QUIET_US;
 	if (!store->loaded)
 		return;
+	/* No peer is served during a save, and a recent snapshot needs no tail. */
+	serving &= paxos->save.phase == SAVE_IDLE &&
+		   paxos->sender.needed > store->current.header.slot;
 	if (extensible && (serving || goal > store->durable.last))
 		spill(paxos, serving ? paxos->replica.applied : goal, goal);
 	keeper_claim(paxos);

@@ -6,6 +6,7 @@
 #include <libpaxos.h>
 
 #include "../log/batch.h"
+#include "../log/reporter.h"
 #include "../snapshot/receiver.h"
 #include "../snapshot/sender.h"
 #include "backup.h"
@@ -23,6 +24,7 @@ struct replica {
 	uint64_t applied;
 	uint8_t log[16];	/* the slots came from this log; valid if there are any */
 	bool used;		/* a value or an import was applied */
+	bool applying;		/* the values of slot @applied */
 	struct parts parts;
 };
 
@@ -58,6 +60,7 @@ struct reads {
 struct recovery {
 	bool running;		/* the state is restored, and follows the log */
 	bool restarted;		/* the group was restarted since the last round */
+	uint64_t ready_slot;	/* the end of the log when it began to follow */
 	uint64_t wanted;	/* the kernel refused to install an earlier slot */
 	uint64_t retry_us;	/* of an installation */
 	uint64_t replay_id;	/* the snapshot whose tail @replay refers to */
@@ -80,13 +83,16 @@ struct save {
 	uint64_t split;		/* offset in the old tail of the entry after the new snapshot */
 	uint64_t copied;
 	uint64_t begun_us;
-	uint64_t retry_us;	/* after a failure */
+	unsigned int failures;	/* in a row */
+	uint64_t failed_us, pause_us;
 	struct waiters waiters;
 };
 
 struct keeper {
 	uint64_t trimmed;	/* the status shows this trim point only after another disk write */
 	bool urgent;		/* the last trim failed, so trim as much as possible */
+	bool shortening;	/* the tail's file has entries that await their removal */
+	uint64_t quiet_us;	/* a peer's request before this time continues a transfer */
 	/* After a failure, each operation waits until its time. */
 	uint64_t spill_us, claim_us, trim_us;
 };
@@ -142,8 +148,10 @@ struct paxos {
 	struct keeper keeper;
 	struct import import;
 	struct markers markers;
+	struct reporter reporter;
 
 	uint64_t now_us;	/* when this round's tasks began */
+	uint64_t awake_us;	/* busy time is accounted for until then */
 	uint64_t tick_us;
 	uint64_t progress_us;	/* when a recovery last advanced */
 	uint64_t skipped;
@@ -170,6 +178,11 @@ void machine_done(struct paxos *paxos, void *request, int error, const char *why
 void machine_progress(struct paxos *paxos);
 /* Returns true if the handle is ready, and otherwise describes why it is not. */
 bool machine_ready(const struct paxos *paxos, char *why, size_t size);
+/* Returns @why, or a better description if the journal is full, which may be in @text. */
+const char *machine_explain(const struct paxos *paxos, int error, const char *why,
+			    char text[MACHINE_TEXT_MAX]);
+/* Tells the group how this handle is doing, if that is due. */
+void machine_report(struct paxos *paxos);
 
 /* process.c */
 extern const struct session_events machine_events;
@@ -196,6 +209,7 @@ void waiters_complete(struct paxos *paxos, struct waiters *waiters, uint64_t slo
 /* Fails the waiters whose timeout has passed since both their start and @progress_us. */
 void waiters_expire(struct paxos *paxos, struct waiters *waiters, uint64_t progress_us,
 		    int error, const char *why);
+void waiters_postpone(struct waiters *waiters, uint64_t us, uint64_t now);
 void waiters_move(struct waiters *from, struct waiters *to);
 void waiters_clear(struct waiters *waiters);
 

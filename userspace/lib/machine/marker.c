@@ -52,12 +52,9 @@ static bool is_old(const struct paxos *paxos, uint64_t slot, const struct entry_
 
 static void take_digest(struct paxos *paxos, uint64_t slot)
 {
-	uint64_t digest = 0, begun_us = now_us();
+	uint64_t digest = 0;
 	int error = paxos->options.digest(paxos->options.user, &digest);
 
-	/* Requests must not time out just because the application has blocked the handle. */
-	if (now_us() - begun_us > paxos->outbox.timeout_us / 2)
-		machine_progress(paxos);
 	if (error) {
 		machine_warn(paxos, "cannot compute the digest of slot %" PRIu64 ": %s", slot,
 			     strerror(error < 0 ? -error : EIO));

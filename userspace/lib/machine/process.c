@@ -10,6 +10,8 @@
 #define TICK_US (SESSION_TICK_MS * 1000 / 2)	/* so that every tick of the session has one */
 #define IDLE_LOOK_US 1000000
 #define LOOK_BYTES (1 << 20)	/* of journal growth between two looks at the status */
+#define ROUND_MIN_US (2 * SESSION_TICK_MS * 1000)	/* longer than a round's own wait */
+#define ROUNDS_PER_TIMEOUT 8
 #define SLOT_BYTES 4096		/* the most that a slot takes beyond its value */
 
 /* The status belongs to the log that the session follows only if no restart came in between. */
@@ -65,10 +67,11 @@ static void on_missing(void *context, uint64_t slot)
 static void on_failed(void *context, uint64_t number, int error, const char *why)
 {
 	struct paxos *paxos = context;
-	char reason[MACHINE_TEXT_MAX];
+	char reason[MACHINE_TEXT_MAX], text[MACHINE_TEXT_MAX];
 
-	outbox_fail(&paxos->outbox, number, error,
-		    machine_ready(paxos, reason, sizeof(reason)) ? why : reason);
+	if (!machine_ready(paxos, reason, sizeof(reason)))
+		why = reason;
+	outbox_fail(&paxos->outbox, number, error, machine_explain(paxos, error, why, text));
 }
 
 void machine_value_failed(void *context, void *request, int error, const char *why)
@@ -106,6 +109,7 @@ static void on_restarted(void *context)
 	paxos->recovery.wanted = 0;
 	paxos->recovery.restarted = true;
 	paxos->keeper.trimmed = 0;
+	paxos->reporter.due_us = 0;
 	reads_restart(&paxos->reads);
 	recovery_begin(paxos);
 }
@@ -137,13 +141,40 @@ const struct session_events machine_events = {
 	.message = on_message,
 };
 
+/*
+ * Requests make no progress while the program is busy, in a callback or between two rounds.  Only
+ * a part of that time counts, so that they still end in a program that is always busy.
+ */
+static uint64_t discount_busy_time(struct paxos *paxos)
+{
+	uint64_t now = now_us(), busy_us = now - paxos->awake_us;
+	uint64_t counted_us = paxos->outbox.timeout_us / ROUNDS_PER_TIMEOUT;
+
+	paxos->awake_us = now;
+	if (counted_us < ROUND_MIN_US)
+		counted_us = ROUND_MIN_US;
+	if (busy_us <= counted_us)
+		return now;
+	busy_us -= counted_us;
+	paxos->progress_us = postponed(paxos->progress_us, busy_us, now);
+	paxos->reads.advanced_us = postponed(paxos->reads.advanced_us, busy_us, now);
+	outbox_postpone(&paxos->outbox, busy_us);
+	waiters_postpone(&paxos->reads.fresh, busy_us, now);
+	waiters_postpone(&paxos->reads.asked, busy_us, now);
+	waiters_postpone(&paxos->reads.granted, busy_us, now);
+	waiters_postpone(&paxos->save.waiters, busy_us, now);
+	return now;
+}
+
 static void expire(struct paxos *paxos)
 {
-	char why[MACHINE_TEXT_MAX];
+	char reason[MACHINE_TEXT_MAX], text[MACHINE_TEXT_MAX];
+	const char *why = reason;
 
-	if (machine_ready(paxos, why, sizeof(why)))
-		snprintf(why, sizeof(why), "%s", paxos->view.status.reason[0] ?
-			 paxos->view.status.reason : "timed out");
+	discount_busy_time(paxos);
+	if (machine_ready(paxos, reason, sizeof(reason)))
+		why = paxos->view.status.reason[0] ? paxos->view.status.reason : "timed out";
+	why = machine_explain(paxos, 0, why, text);
 	outbox_refuse_unsent(&paxos->outbox, false, -EHOSTUNREACH, why);
 	reads_expire(paxos, why);
 	if (paxos->save.phase == SAVE_IDLE || !paxos->view.valid ||
@@ -199,7 +230,7 @@ static void run_tasks(struct paxos *paxos)
 {
 	bool tick;
 
-	paxos->now_us = now_us();
+	paxos->now_us = discount_busy_time(paxos);
 	tick = paxos->now_us >= paxos->tick_us;
 	if (tick)
 		paxos->tick_us = paxos->now_us + TICK_US;
@@ -245,6 +276,8 @@ void machine_process(struct paxos *paxos, int timeout_ms)
 {
 	paxos->processing = true;
 	paxos->receiving = true;
+	if (paxos->pending)
+		discount_busy_time(paxos);
 	if (!paxos->fatal)
 		session_process(paxos->session, timeout_ms);
 	paxos->receiving = false;
@@ -252,5 +285,7 @@ void machine_process(struct paxos *paxos, int timeout_ms)
 		run_tasks(paxos);
 	if (paxos->fatal)
 		fail_all(paxos);
+	else
+		machine_report(paxos);
 	paxos->processing = false;
 }

@@ -185,6 +185,7 @@ static void resume(struct paxos *paxos)
 	}
 	paxos->recovery.running = true;
 	paxos->recovery.wanted = 0;
+	paxos->recovery.ready_slot = reporter_ready_slot(status);
 	session_follow(paxos->session, paxos->replica.applied);
 }
 

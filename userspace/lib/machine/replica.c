@@ -22,9 +22,11 @@ static void apply_values(struct paxos *paxos, struct batch *batch)
 		const char *value = read_block(&batch->values, &size);
 
 		paxos->replica.used = true;
-		paxos->options.apply(paxos->options.user, value, size, request);
+		if (!paxos->fatal)
+			paxos->options.apply(paxos->options.user, value, size, request);
 		if (batch->sent)
-			machine_done(paxos, request, 0, NULL);
+			machine_done(paxos, request, paxos->fatal ? -ETIMEDOUT : 0,
+				     paxos->fatal_text);
 	}
 }
 
@@ -37,6 +39,7 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 
 	if (slot <= replica->applied)
 		return 0;
+	reporter_applying(&paxos->reporter, slot);
 	error = batch_open(&batch, &paxos->outbox, &replica->parts, slot, value, size);
 	if (error) {
 		machine_fail(paxos, error, "cannot apply slot %" PRIu64 ": %s", slot,
@@ -46,9 +49,12 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 	} else {
 		replica->applied = slot;
 		paxos->skipped += batch.foreign;
+		replica->applying = true;
 		if (batch.head.kind != ENTRY_IMPORT)
 			apply_values(paxos, &batch);
+		replica->applying = false;
 		marker_apply(paxos, slot, &batch);
+		error = paxos->fatal;
 	}
 	batch_close(&batch);
 	return error;

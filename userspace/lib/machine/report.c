@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: LGPL-2.1-only
-/* Errors, warnings, readiness and the completion of requests. */
+/* Errors, warnings, readiness, the report to the group, and the completion of requests. */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -30,11 +31,25 @@ int machine_fail(struct paxos *paxos, int error, const char *format, ...)
 	vsnprintf(paxos->fatal_text, sizeof(paxos->fatal_text), format, arguments);
 	va_end(arguments);
 	paxos->recovery.running = false;
+	/* The claim and its report belong to the handle that has the channel. */
+	if (error == -EADDRINUSE)
+		paxos->reporter.session = NULL;
+	reporter_close(&paxos->reporter, paxos->replica.applied - paxos->replica.applying,
+		       paxos->fatal_text);
 	if (paxos->session) {
 		session_pause(paxos->session);
 		session_wake(paxos->session);
 	}
 	return error;
+}
+
+void paxos_abort(struct paxos *paxos, const char *reason)
+{
+	if (paxos->replica.applying)
+		machine_fail(paxos, -ECANCELED, "failed while " REPORTER_APPLYING "%" PRIu64 ": %s",
+			     paxos->replica.applied, reason);
+	else
+		machine_fail(paxos, -ECANCELED, "%s", reason);
 }
 
 void machine_warn(struct paxos *paxos, const char *format, ...)
@@ -97,7 +112,43 @@ bool machine_ready(const struct paxos *paxos, char *why, size_t size)
 			 status->reason[0] ? status->reason : name_of_state(status->state));
 	else if (!paxos->recovery.running)
 		describe_recovery(paxos, why, size);
+	else if (paxos->replica.applied < paxos->recovery.ready_slot)
+		snprintf(why, size, "replaying the log: slot %" PRIu64 " of %" PRIu64,
+			 paxos->replica.applied, paxos->recovery.ready_slot);
 	else
 		return true;
 	return false;
+}
+
+/* The kernel's own text asks for a trim, which would discard slots that no snapshot has. */
+const char *machine_explain(const struct paxos *paxos, int error, const char *why,
+			    char text[MACHINE_TEXT_MAX])
+{
+	const struct ipc_status *status = &paxos->view.status;
+	uint16_t code = paxos->view.valid ? status->reason_code : 0;
+
+	if (error != -ENOSPC && code != PAXOS_REASON_GROUP_FULL &&
+	    code != PAXOS_REASON_JOURNAL_FULL && code != PAXOS_REASON_JOURNAL_EXHAUSTED)
+		return why;
+	if (reporter_blame(status, MACHINE_NAME, paxos->warning, text, MACHINE_TEXT_MAX))
+		return text;
+	if (!paxos->directory || code == PAXOS_REASON_JOURNAL_CLAIMED)
+		return why;
+	return "the journal is full until the programs have saved snapshots: see paxosctl status";
+}
+
+void machine_report(struct paxos *paxos)
+{
+	const char *problem = paxos->receiver.problem;
+	struct ipc_report report = {
+		.applied = paxos->replica.applied,
+		.ready = paxos->recovery.running &&
+			 paxos->replica.applied >= paxos->recovery.ready_slot,
+		.digest_slot = paxos->markers.digest_slot,
+		.digest = paxos->markers.digest,
+	};
+	const char *error = problem[0] ? problem : paxos->warning;
+
+	memcpy(report.error, error, strnlen(error, sizeof(report.error) - 1));
+	reporter_update(&paxos->reporter, &report, paxos->now_us);
 }

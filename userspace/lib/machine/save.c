@@ -6,6 +6,7 @@
 
 #include "../clock.h"
 #include "../history.h"
+#include "../snapshot/space.h"
 #include "machine.h"
 
 #define DURABLE_US 2000000	/* a node with a failed disk must not prevent a backup */
@@ -21,8 +22,10 @@ static void fail(struct paxos *paxos, int error)
 {
 	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
 	paxos->save.phase = SAVE_IDLE;
-	paxos->save.retry_us = now_us() + MACHINE_RETRY_US;
-	machine_warn(paxos, "cannot save a snapshot in %s: %s", paxos->directory, describe(error));
+	paxos->save.failed_us = now_us();
+	paxos->save.pause_us = space_pause_us(paxos->save.failures++,
+					      paxos->save.failed_us - paxos->save.begun_us);
+	machine_warn(paxos, REPORTER_CANNOT_SAVE " in %s: %s", paxos->directory, describe(error));
 	waiters_complete(paxos, &paxos->save.waiters, UINT64_MAX,
 			 error == -ETIMEDOUT ? -EIO : error, paxos->warning);
 }
@@ -50,8 +53,12 @@ void save_begin(struct paxos *paxos)
 	struct save *save = &paxos->save;
 	int result;
 
-	if (save->phase != SAVE_IDLE || paxos->now_us < save->retry_us)
+	/* The program's own request does not wait for the whole pause. */
+	if (save->phase != SAVE_IDLE ||
+	    (save->failures && paxos->now_us < save->failed_us +
+			       (save->waiters.first ? MACHINE_RETRY_US : save->pause_us)))
 		return;
+	save->begun_us = now_us();
 	result = prepare(paxos);
 	if (result) {
 		fail(paxos, result);
@@ -60,12 +67,8 @@ void save_begin(struct paxos *paxos)
 	save->phase = SAVE_WRITING;
 	save->split = paxos->store.current.end.size;
 	save->copied = 0;
-	save->begun_us = paxos->now_us;
 	paxos->sender.wanted = false;
 	result = paxos->options.save(paxos->options.user, save->snap.fd);
-	/* Requests must not time out just because the application has blocked the handle. */
-	if (now_us() - save->begun_us > paxos->outbox.timeout_us / 2)
-		machine_progress(paxos);
 	if (result != PAXOS_SAVE_LATER) {
 		save->phase = SAVE_WRITTEN;
 		save->error = result > 0 ? -EIO : result;
@@ -178,6 +181,7 @@ void save_step(struct paxos *paxos)
 	if (result)
 		return;
 	save->phase = SAVE_IDLE;
+	save->failures = 0;
 	paxos->sender.damaged = 0;
 	paxos->warning[0] = '\0';
 	waiters_complete(paxos, &save->waiters, paxos->store.current.header.slot, 0, NULL);

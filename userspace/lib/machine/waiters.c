@@ -61,6 +61,12 @@ void waiters_expire(struct paxos *paxos, struct waiters *waiters, uint64_t progr
 		machine_done(paxos, remove_first(waiters), error, why);
 }
 
+void waiters_postpone(struct waiters *waiters, uint64_t us, uint64_t now)
+{
+	for (struct waiter *waiter = waiters->first; waiter; waiter = waiter->next)
+		waiter->since_us = postponed(waiter->since_us, us, now);
+}
+
 void waiters_clear(struct waiters *waiters)
 {
 	while (waiters->first)

@@ -19,7 +19,7 @@ enum transfer_type {
 	TRANSFER_DECLINE = 3,	/* the peer has nothing suitable at the moment */
 	TRANSFER_READ = 4,	/* @id, and the bytes from @offset to @end */
 	TRANSFER_DATA = 5,	/* @id, @offset, @end, @slot and those bytes */
-	TRANSFER_DAMAGED = 6,	/* snapshot @id or its tail failed verification */
+	TRANSFER_DAMAGED = 6,	/* snapshot @id or its tail is unusable, so save another */
 	TRANSFER_DONE = 7,	/* the receiver needs nothing more from this peer */
 };
 

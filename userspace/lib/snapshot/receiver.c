@@ -44,6 +44,11 @@ static uint64_t request(struct receiver *receiver, struct transfer_message messa
 	return message.serial;
 }
 
+static void ask_to_replace(struct receiver *receiver, uint64_t id)
+{
+	request(receiver, (struct transfer_message){ .type = TRANSFER_DAMAGED, .id = id });
+}
+
 /* Everything before this offset has arrived. */
 static uint64_t contiguous(const struct receiver *receiver)
 {
@@ -68,7 +73,7 @@ static void drop_data(struct receiver *receiver)
 {
 	store_discard(receiver->store, &receiver->incoming, STORE_FETCHING);
 	if (receiver->target == &receiver->store->current)
-		receiver->target->end = receiver->store->durable;
+		snap_truncate(receiver->target, receiver->store->durable);
 	receiver->target = NULL;
 }
 
@@ -147,6 +152,23 @@ static void measure(struct receiver_peer *peer, uint64_t delay_us)
 	peer->timeout_us = timeout < TIMEOUT_MAX_US ? timeout : TIMEOUT_MAX_US;
 }
 
+/* As in snap_leaves_room(), but the files that the snapshot replaces count as free space. */
+static int write_tail(struct receiver *receiver, const struct reader *body, uint64_t offset)
+{
+	const struct snap *snap = receiver->target, *old = &receiver->store->current;
+	uint64_t space = snap_free_space(snap);
+	int error = -EFBIG;
+
+	if (snap != old)
+		space += snap_size(&old->header) + old->end.size;
+	if (space >= offset + 2 * body->left)
+		error = snap_write(snap->tail, body->at, body->left, offset);
+	/* A newer snapshot needs a shorter tail. */
+	if (error == -EFBIG || error == -ENOSPC || error == -EDQUOT)
+		ask_to_replace(receiver, snap->header.id);
+	return error;
+}
+
 static int take_data(struct receiver *receiver, const struct transfer_message *reply)
 {
 	struct snap *snap = receiver->target;
@@ -161,9 +183,10 @@ static int take_data(struct receiver *receiver, const struct transfer_message *r
 			measure(&receiver->peer, now_us() - read->sent_us);
 		*read = (struct receiver_read){ 0 };
 		receiver->advanced = true;
-		return snap_write(offset < size ? snap->fd : snap->tail, reply->body.at,
-				  reply->body.left,
-				  offset < size ? snap_position(snap, offset) : offset - size);
+		if (offset >= size)
+			return write_tail(receiver, &reply->body, offset - size);
+		return snap_write(snap->fd, reply->body.at, reply->body.left,
+				  snap_position(snap, offset));
 	}
 	return 0;
 }
@@ -285,10 +308,7 @@ static bool check(struct receiver *receiver, uint64_t slot)
 	if (verdict < 0)
 		result = verdict;
 	if (result == -EBADMSG)
-		request(receiver, (struct transfer_message){
-			.type = TRANSFER_DAMAGED,
-			.id = snap->header.id,
-		});
+		ask_to_replace(receiver, snap->header.id);
 	if (result >= 0) {
 		if (verdict || !snap_verified(snap) || snap->end.last < slot ||
 		    snap->end.last < receiver->peer.sufficient)

@@ -82,6 +82,10 @@ void sender_serve(struct sender *sender, struct session *session, const struct s
 	reply.offset = request->offset;
 	reply.end = snap_size(&snap->header) + snap->end.size;
 	reply.slot = sufficient_slot(stock);
+	if (sender->needed < reply.slot)
+		sender->needed = reply.slot;
+	if (request->type == TRANSFER_ASK && sender->needed < request->slot)
+		sender->needed = request->slot;
 	transfer_encode(&reply, snap->buffer);
 	session_send(session, node, snap->buffer, TRANSFER_HEAD_BYTES + length);
 	sender->busy_us = now_us() + TRANSFER_STALL_US;

@@ -16,6 +16,7 @@ struct sender_stock {
 
 struct sender {
 	uint64_t busy_us;	/* until then, keep the snapshot and extend its tail */
+	uint64_t needed;	/* the slot that the receivers must reach, as far as is known */
 	bool wanted;		/* a peer waits for a new snapshot; the owner clears this */
 	uint64_t damaged;	/* the id of a snapshot that is never offered again; 0: none */
 };

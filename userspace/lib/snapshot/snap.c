@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include <xxhash.h>
 
@@ -103,6 +104,8 @@ const char *snap_error(int error)
 		return "it is damaged: wrong header, size or checksum";
 	if (error == -EPROTO)
 		return "it was written by a newer libpaxos: upgrade this host";
+	if (error == -EFBIG)
+		return "its tail would leave no space for the next snapshot";
 	return strerror(-error);
 }
 
@@ -250,13 +253,43 @@ int snap_scan_tail(struct snap *snap, struct snap_mark *mark, uint64_t limit, sn
 	return result;
 }
 
+/* A file system without a fixed size reports no blocks. */
+uint64_t snap_free_space(const struct snap *snap)
+{
+	struct statvfs status;
+
+	if (fstatvfs(snap->tail, &status) || !status.f_blocks)
+		return SECTION_MAX;
+	return (uint64_t)status.f_bavail * status.f_frsize;
+}
+
+bool snap_leaves_room(const struct snap *snap, uint64_t growth)
+{
+	uint64_t space = snap_free_space(snap);
+
+	return space >= growth + snap_size(&snap->header) && space >= 2 * growth + snap->end.size;
+}
+
+void snap_truncate(struct snap *snap, struct snap_mark mark)
+{
+	snap->end = mark;
+	/* If this fails, the next append overwrites the rest. */
+	while (ftruncate(snap->tail, mark.size) && errno == EINTR)
+		;
+}
+
 int snap_append_flush(struct snap_appender *appender)
 {
 	struct snap *snap = appender->snap;
-	int error = snap_write(snap->tail, snap->buffer, appender->end.size - snap->end.size,
-			       snap->end.size);
+	uint64_t growth = appender->end.size - snap->end.size;
+	int error;
 
-	if (!error)
+	if (growth && !snap_leaves_room(snap, growth))
+		return -EFBIG;
+	error = snap_write(snap->tail, snap->buffer, growth, snap->end.size);
+	if (error)
+		snap_truncate(snap, snap->end);
+	else
 		snap->end = appender->end;
 	return error;
 }

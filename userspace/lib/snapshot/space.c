@@ -8,6 +8,8 @@
 
 #define MARK_LOW 40		/* percent of the space for values: the lowest mark */
 #define MARK_HIGH 70		/* all marks are below this */
+#define PAUSE_US 1000000
+#define PAUSE_DOUBLINGS 3
 
 static unsigned int mark(const struct ipc_status *status)
 {
@@ -32,4 +34,12 @@ uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t 
 	if (goal > status->durable)
 		goal = status->durable;
 	return goal >= status->first ? goal : 0;
+}
+
+/* Failing saves take at most a fifth of the time. */
+uint64_t space_pause_us(unsigned int failures, uint64_t duration_us)
+{
+	uint64_t pause_us = PAUSE_US << (failures < PAUSE_DOUBLINGS ? failures : PAUSE_DOUBLINGS);
+
+	return pause_us > 4 * duration_us ? pause_us : 4 * duration_us;
 }

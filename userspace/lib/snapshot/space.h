@@ -11,5 +11,7 @@
  * @saved is that of its durable snapshot.
  */
 uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved);
+/* The pause after a failed save that took @duration_us, and followed @failures other ones. */
+uint64_t space_pause_us(unsigned int failures, uint64_t duration_us);
 
 #endif

@@ -155,10 +155,7 @@ class Handle:
             status = lib.paxos_process(self._pointer, timeout_ms)
         finally:
             self._deferral = None
-        if self._exception:
-            self._stop_reason = (errno.ECANCELED, f"the state machine raised {self._exception!r}")
-            self.close()
-        elif status:
+        if status:
             self._stop_reason = (-status, self._message())
             self.close()
         else:
@@ -196,6 +193,11 @@ class Handle:
                 return method(self, *arguments) or 0
             except BaseException as exception:
                 self._exception = exception
+                reason = f"the state machine raised {type(exception).__name__}"
+                try:
+                    reason = f"the state machine raised {exception!r}"
+                finally:
+                    lib.paxos_abort(self._pointer, reason.encode(errors="replace"))
         return -errno.ECANCELED
 
     def _call_machine(self, method: Callable[[Any], object], argument: object) -> object:

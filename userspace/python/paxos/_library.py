@@ -34,5 +34,7 @@ lib.paxos_submit.argtypes = [c_void_p, c_char_p, c_size_t, c_void_p]
 lib.paxos_read.argtypes = [c_void_p, c_void_p]
 lib.paxos_snapshot.argtypes = [c_void_p, c_void_p]
 lib.paxos_import.argtypes = [c_void_p, c_int, c_void_p]
+lib.paxos_abort.argtypes = [c_void_p, c_char_p]
+lib.paxos_abort.restype = None
 lib.paxos_fd.argtypes = [c_void_p]
 lib.paxos_process.argtypes = [c_void_p, c_int]

@@ -4,6 +4,7 @@
 
 #include "../clients/command.h"
 #include "../log/log.h"
+#include "../log/run.h"
 #include "../migrate/import.h"
 #include "../server/call.h"
 #include "../server/clock.h"
@@ -11,6 +12,7 @@
 #include "../snapshot/guard.h"
 #include "disconnect.h"
 #include "health.h"
+#include "report.h"
 
 /*
  * The node reports a lost quorum after one election timeout.  Two checks and the grace period add
@@ -75,6 +77,8 @@ static enum problem diagnose(void)
 		return found(PROBLEM_HOST, "the quorum has only just returned");
 	if (leaderless > LEADERLESS_ELECTIONS * health.election_ms)
 		return found(PROBLEM_HOST, "no leader was elected");
+	if (run.slot < log_ready_slot())
+		return found(PROBLEM_HELD, "the server is replaying the log");
 	return import_reason() ? found(PROBLEM_GROUP, import_reason()) : PROBLEM_NONE;
 }
 
@@ -126,6 +130,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 	(void)ctx;
 	(void)user;
 	update();
+	report_update();
 	if (health.down && health.problem == PROBLEM_HOST)
 		disconnect_requesters();
 	if (health.down)
@@ -179,6 +184,7 @@ int health_open(struct redis_ctx *ctx)
 	ping->handle = probe;
 	role->is_plain = is_up;
 	role->handle = probe;
+	report_open();
 	redis.create_timer(ctx, 0, tick, NULL);
 	return command_create_probe(ctx, "paxos.health", check);
 }

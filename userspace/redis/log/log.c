@@ -6,18 +6,18 @@
 
 #include "../../lib/history.h"
 #include "../../lib/journal.h"
-#include "../../lib/log/session.h"
+#include "../../lib/log/reporter.h"
 #include "../../lib/names.h"
 #include "../server/call.h"
 #include "log.h"
 
 #define CHORE_TIMEOUT_MS 10000
 #define END_TIMEOUT_MS 1000	/* of log_end(), which blocks the server */
-#define CLAIM_NAME "redis"
 
 static const struct log_events *events;
 static struct session *session;
 static bool following;
+static uint64_t ready_slot;
 
 static void on_entry(void *context, uint64_t slot, const void *value, size_t size)
 {
@@ -118,7 +118,7 @@ const char *log_open(const char *group, const struct log_events *handlers)
 	};
 	const struct session_options options = {
 		.group = group,
-		.name = CLAIM_NAME,
+		.name = LOG_CLAIM_NAME,
 		.channel = true,
 		.channel_optional = true,
 		.events = &session_events,
@@ -158,7 +158,7 @@ const char *log_status(struct log_status *status)
 	error = session_status(session, &status->kernel);
 	if (error)
 		return session_error(session, error);
-	claim = claim_find(from, CLAIM_NAME);
+	claim = claim_find(from, LOG_CLAIM_NAME);
 	memcpy(status->cluster, from->cluster, sizeof(status->cluster));
 	status->lineage = from->lineage;
 	status->has_claims = from->version;
@@ -197,6 +197,10 @@ bool log_read(uint64_t from, uint64_t count,
 
 void log_follow(uint64_t last)
 {
+	struct log_status status;
+
+	log_status(&status);
+	ready_slot = reporter_ready_slot(&status.kernel);
 	following = true;
 	session_follow(session, last);
 }
@@ -210,6 +214,11 @@ void log_pause(void)
 bool log_following(void)
 {
 	return following;
+}
+
+uint64_t log_ready_slot(void)
+{
+	return ready_slot;
 }
 
 static void request(enum link_command command, uint64_t slot, uint32_t timeout_ms)

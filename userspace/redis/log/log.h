@@ -14,6 +14,7 @@
  */
 
 #define LOG_TIMEOUT_MS 5000	/* of a write or a barrier */
+#define LOG_CLAIM_NAME "redis"
 
 struct log_events {
 	/* Slot after slot, none left out; @value NULL: there is none in it. */
@@ -73,6 +74,8 @@ void log_follow(uint64_t last);
 /* Stops both until log_follow(). */
 void log_pause(void);
 bool log_following(void);
+/* The end of the log at the last log_follow(). */
+uint64_t log_ready_slot(void);
 /* For the outbox. */
 struct session *log_session(void);
 

@@ -10,12 +10,14 @@
 #include <stdlib.h>
 
 #include "../../lib/log/batch.h"
+#include "../../lib/log/reporter.h"
 #include "../clients/access.h"
 #include "../clients/denial.h"
 #include "../server/call.h"
 #include "../server/host.h"
 #include "../commands/deadline.h"
 #include "../divergence/check.h"
+#include "../failover/report.h"
 #include "entry.h"
 #include "../commands/hash.h"
 #include "../commands/order.h"
@@ -35,7 +37,7 @@ struct run run;
 
 void run_stop(const char *format, ...)
 {
-	char why[512];
+	char why[512], text[600];
 	va_list arguments;
 
 	va_start(arguments, format);
@@ -43,6 +45,9 @@ void run_stop(const char *format, ...)
 	va_end(arguments);
 	redis.log(call_ctx, "warning", "paxos: slot %llu %s; exiting",
 		  (unsigned long long)run.slot, why);
+	snprintf(text, sizeof(text), "failed while " REPORTER_APPLYING "%llu, which %s",
+		 (unsigned long long)run.slot, why);
+	report_fatal(run.slot - 1, text);
 	exit(1);
 }
 
@@ -131,6 +136,7 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 	bool ours = entry_is_ours(value, size, &head);
 	struct batch batch;
 
+	report_applying(slot);
 	run.slot = slot;
 	run.entries++;
 	source_note(slot, value, size);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "../../lib/log/outbox.h"
+#include "../failover/report.h"
 #include "../server/host.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
@@ -83,5 +84,6 @@ void write_abandon(void)
 
 void write_failed(uint64_t number, int error, const char *why)
 {
-	outbox_fail(&write_outbox, number, error, why);
+	outbox_fail(&write_outbox, number, error,
+		    error == -ENOSPC ? report_explain_full(why) : why);
 }

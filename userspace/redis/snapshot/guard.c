@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../failover/report.h"
 #include "../log/write.h"
 #include "../log/read.h"
 #include "../log/run.h"
@@ -100,6 +101,7 @@ static void reject(enum verdict verdict)
 		  "belongs to a different log", snapshot_file(),
 		  verdict == VERDICT_AHEAD ? "Otherwise see" :
 		  "To restore it into a new group, rename it, start the servers, and run paxos-redis restore FILE. See");
+	report_fatal(0, "the data does not match the group's log: see the server's log");
 	exit(1);
 }
 

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../failover/report.h"
 #include "../log/log.h"
 #include "../server/call.h"
 #include "invalid.h"
@@ -127,6 +128,7 @@ void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node)
 		  why, snapshot_file());
 	if (invalid.keep)
 		move_aside();
+	report_fatal(0, why);
 	exit(1);
 }
 

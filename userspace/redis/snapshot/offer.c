@@ -172,8 +172,12 @@ static bool maintain(struct redis_ctx *ctx, const struct log_status *status)
 	spilled = spill();
 	if (summed >= 0 && spilled >= 0)
 		return summed || spilled;
+	/* A newer file needs a shorter tail. */
+	if (spilled == -EFBIG || spilled == -ENOSPC || spilled == -EDQUOT)
+		offer.floor = offer.snap.header.slot + 1;
+	else
+		offer.wanted_us = 0;
 	give_up(summed < 0 ? summed : spilled);
-	offer.wanted_us = 0;
 	return false;
 }
 

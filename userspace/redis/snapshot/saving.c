@@ -11,6 +11,7 @@
  */
 #include <string.h>
 
+#include "../../lib/log/reporter.h"
 #include "../../lib/snapshot/space.h"
 #include "away.h"
 #include "../server/call.h"
@@ -27,6 +28,48 @@
 #define AGAIN_MS 5000		/* until what has come to nothing is tried again */
 
 static int64_t again;
+
+/* The saves that make room. */
+static struct {
+	int64_t begun_ms;	/* 0: none is running */
+	bool failed;
+	uint64_t saved;		/* the snapshot's slot at the last failure */
+} attempt;
+
+const char *saving_problem(void)
+{
+	if (!attempt.failed || attempt.saved != snapshot_slot())
+		return "";
+	return REPORTER_CANNOT_SAVE " in Redis's directory: see the server's log";
+}
+
+static bool last_save_failed(void)
+{
+	static const char failed[] = "rdb_last_bgsave_status:err";
+	struct redis_reply *reply = call_plain(call_ctx, "INFO", "Ec", "persistence");
+	size_t size = 0;
+	const char *text = redis.reply_text(reply, &size);
+	bool found = text && memmem(text, size, failed, strlen(failed));
+
+	redis.free_reply(reply);
+	return found;
+}
+
+static void note_outcome(struct redis_ctx *ctx)
+{
+	int64_t now = clock_steady_ms();
+
+	if (!attempt.begun_ms || redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD)
+		return;
+	attempt.failed = last_save_failed();
+	if (attempt.failed) {
+		int64_t next = now + space_pause_us(0, (now - attempt.begun_ms) * 1000) / 1000;
+
+		again = next > again ? next : again;
+		attempt.saved = snapshot_slot();
+	}
+	attempt.begun_ms = 0;
+}
 
 /* Not while the last try may still be under way. */
 static bool may_try(const struct log_status *status)
@@ -55,6 +98,7 @@ static void make_room(const struct log_status *status)
 			again = 0;
 		return;
 	}
+	attempt.begun_ms = attempt.begun_ms ?: clock_steady_ms();
 	/* An error: one is under way, or Redis has said in its log why not. */
 	reply = call_plain(call_ctx, "BGSAVE", "E");
 	if (redis.reply_type(reply) != REDIS_REPLY_ERROR)
@@ -82,6 +126,7 @@ static void look(struct redis_ctx *ctx, void *user)
 	struct log_status status;
 
 	(void)user;
+	note_outcome(ctx);
 	if (guard_verified() && !log_status(&status) && !log_check()) {
 		refresh(&status);
 		if (!away())

@@ -6,5 +6,7 @@
 
 /* Snapshots are made before the log is full, and never in the middle of a slot. */
 int saving_open(struct redis_ctx *ctx);
+/* Why the last attempt to make room in the journal failed; empty if it did not. */
+const char *saving_problem(void);
 
 #endif

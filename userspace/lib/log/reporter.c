@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * Paces an application's reports, so that they cost nothing for each write.
+ *
+ * The kernel keeps a report after its process has died.  The next process therefore knows roughly
+ * where a crash happened, and reports each slot in that region before it applies the slot.
+ */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../clock.h"
+#include "reporter.h"
+
+#define REPORT_US ((IPC_REPORT_MS - SESSION_TICK_MS) * 1000)
+#define WATCH_US (2 * REPORT_US)	/* a crash was at most one period after the last report */
+
+static const struct ipc_claim *find_report(const struct ipc_claim *claims, unsigned int count,
+					   const char *name)
+{
+	for (unsigned int i = 0; i < count; i++)
+		if (claims[i].reported && !strcmp(claims[i].name, name))
+			return &claims[i];
+	return NULL;
+}
+
+void reporter_open(struct reporter *reporter, struct session *session,
+		   const struct ipc_status *status, const char *name)
+{
+	const struct ipc_claim *last = find_report(status->claim,
+						   status->claims + status->unclaimed, name);
+	const char *phrase = last ? strstr(last->report.error, REPORTER_APPLYING) : NULL;
+
+	*reporter = (struct reporter){ .session = session };
+	if (phrase) {
+		reporter->suspect = strtoull(phrase + strlen(REPORTER_APPLYING), NULL, 10);
+		strcpy(reporter->inherited, last->report.error);
+	} else if (last && strcmp(last->report.error, REPORTER_CLOSED)) {
+		reporter->suspect = last->report.applied + 1;
+	}
+}
+
+/* A report that fails is replaced by the next periodic one. */
+static void transmit(struct reporter *reporter, uint64_t now)
+{
+	session_report(reporter->session, &reporter->sent);
+	reporter->due_us = now + REPORT_US;
+}
+
+void reporter_update(struct reporter *reporter, struct ipc_report *report, uint64_t now)
+{
+	struct ipc_report *sent = &reporter->sent;
+
+	if (!reporter->session)
+		return;
+	if (report->ready)
+		reporter->suspect = 0;
+	if (report->applied < reporter->suspect && !report->error[0])
+		strcpy(report->error, reporter->inherited);
+	if (now < reporter->due_us && report->ready == sent->ready &&
+	    report->digest_slot == sent->digest_slot && !strcmp(report->error, sent->error))
+		return;
+	*sent = *report;
+	transmit(reporter, now);
+}
+
+void reporter_applying(struct reporter *reporter, uint64_t slot)
+{
+	struct ipc_report *sent = &reporter->sent;
+	uint64_t now;
+
+	if (!reporter->suspect || slot < reporter->suspect || !reporter->session)
+		return;
+	now = now_us();
+	reporter->watch_us = reporter->watch_us ?: now + WATCH_US;
+	*sent = (struct ipc_report){ .applied = slot - 1 };
+	if (now < reporter->watch_us)
+		snprintf(sent->error, sizeof(sent->error),
+			 "has not finished " REPORTER_APPLYING "%" PRIu64, slot);
+	else
+		reporter->suspect = 0;
+	transmit(reporter, now);
+}
+
+void reporter_close(struct reporter *reporter, uint64_t applied, const char *why)
+{
+	if (!reporter->session)
+		return;
+	reporter->sent.applied = applied;
+	reporter->sent.ready = false;
+	snprintf(reporter->sent.error, sizeof(reporter->sent.error), "%s", why);
+	transmit(reporter, 0);
+	reporter->session = NULL;
+}
+
+/* A node that has just skipped to a snapshot knows the end of the log only from its peers. */
+uint64_t reporter_ready_slot(const struct ipc_status *status)
+{
+	uint64_t slot = status->delivered;
+
+	for (const struct ipc_peer *peer = status->peer; peer < status->peer + status->peers; peer++)
+		if ((peer->health == PAXOS_HEALTH_OK || peer->health == PAXOS_HEALTH_CATCH_UP) &&
+		    peer->chosen > slot)
+			slot = peer->chosen;
+	return slot;
+}
+
+static bool blame(uint16_t node, const char *error, char *text, size_t size)
+{
+	if (strncmp(error, REPORTER_CANNOT_SAVE, strlen(REPORTER_CANNOT_SAVE)))
+		return false;
+	snprintf(text, size, "the journal is full, because node %u %s", node, error);
+	for (; *text; text++)
+		if ((unsigned char)*text < ' ' || *text == '\x7f')
+			*text = '?';
+	return true;
+}
+
+bool reporter_blame(const struct ipc_status *status, const char *name, const char *own, char *text,
+		    size_t size)
+{
+	if (blame(status->node, own, text, size))
+		return true;
+	for (unsigned int i = 0; i < status->peers; i++) {
+		const struct ipc_peer *peer = &status->peer[i];
+		const struct ipc_claim *claim = find_report(peer->claim,
+							    peer->claims + peer->unclaimed, name);
+
+		if (claim && blame(peer->node, claim->report.error, text, size))
+			return true;
+	}
+	return false;
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/* An application's reports to the members of its group, and what it learns from theirs. */
+#ifndef PAXOS_LIB_REPORTER_H
+#define PAXOS_LIB_REPORTER_H
+
+#include "session.h"
+
+/* These phrases are recognized in the reports of other processes. */
+#define REPORTER_APPLYING "applying slot "	/* and its number */
+#define REPORTER_CANNOT_SAVE "cannot save a snapshot"
+#define REPORTER_CLOSED "the program has stopped"
+
+struct reporter {
+	struct session *session;	/* NULL: nothing is reported */
+	struct ipc_report sent;
+	uint64_t due_us;
+
+	/* After an unclean exit, the slots from this one on are reported singly.  0: none are. */
+	uint64_t suspect;
+	uint64_t watch_us;		/* until then; 0: the slot was not reached yet */
+	char inherited[PAXOS_REASON_MAX + 1];	/* the previous process's error about that slot */
+};
+
+/* Finds out from @status how the previous process with the claim @name ended. */
+void reporter_open(struct reporter *reporter, struct session *session,
+		   const struct ipc_status *status, const char *name);
+/* Sends @report if it is due, or if more than its applied slot has changed. */
+void reporter_update(struct reporter *reporter, struct ipc_report *report, uint64_t now);
+/* Call it before each slot, so that the report names a slot that crashes the program. */
+void reporter_applying(struct reporter *reporter, uint64_t slot);
+/* Sends the last report. */
+void reporter_close(struct reporter *reporter, uint64_t applied, const char *why);
+
+/* An application that starts to follow the log now is ready once it has applied this slot. */
+uint64_t reporter_ready_slot(const struct ipc_status *status);
+/*
+ * For a full journal: describes a failure to save in @text, and returns true if there is one.  It
+ * is @own, this program's last error, or the error of the claim @name on another node.
+ */
+bool reporter_blame(const struct ipc_status *status, const char *name, const char *own, char *text,
+		    size_t size);
+
+#endif

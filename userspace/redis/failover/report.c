@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Supplies libpaxos's reporter with this server's slot, readiness and last error. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "../../lib/clock.h"
+#include "../../lib/log/reporter.h"
+#include "../log/log.h"
+#include "../log/run.h"
+#include "../snapshot/away.h"
+#include "../snapshot/guard.h"
+#include "../snapshot/saving.h"
+#include "report.h"
+
+static struct reporter reporter;
+static pid_t server;
+
+void report_update(void)
+{
+	const char *why = away_reason() ?: guard_reason();
+	struct ipc_report report = {
+		.applied = run.slot,
+		.ready = !why && log_following() && run.slot >= log_ready_slot(),
+	};
+
+	snprintf(report.error, sizeof(report.error), "%s", why ?: saving_problem());
+	reporter_update(&reporter, &report, now_us());
+}
+
+void report_applying(uint64_t slot)
+{
+	reporter_applying(&reporter, slot);
+}
+
+void report_fatal(uint64_t applied, const char *why)
+{
+	if (getpid() == server)
+		reporter_close(&reporter, applied, why);
+}
+
+static void on_exit_of_server(void)
+{
+	report_fatal(run.slot, REPORTER_CLOSED);
+}
+
+const char *report_explain_full(const char *why)
+{
+	static char text[220];
+	struct log_status status;
+
+	log_status(&status);
+	return reporter_blame(&status.kernel, LOG_CLAIM_NAME, saving_problem(), text, sizeof(text)) ?
+	       text : why;
+}
+
+void report_open(void)
+{
+	struct log_status status;
+
+	log_status(&status);
+	reporter_open(&reporter, log_session(), &status.kernel, LOG_CLAIM_NAME);
+	server = getpid();
+	atexit(on_exit_of_server);
+}
