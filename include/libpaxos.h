@@ -3,7 +3,8 @@
  * libpaxos: a replicated state machine on the log of a paxos.ko group.  See libpaxos(3).
  *
  * Functions return 0 or a negative errno, and paxos_error() describes the last failure.  The
- * library never prints, exits or starts a thread.  One thread may use a handle at a time.
+ * library never prints, exits or starts a thread.  One thread may use a handle at a time.  In a
+ * forked child, functions fail with -ECHILD, and paxos_close() does nothing.
  */
 #ifndef LIBPAXOS_H
 #define LIBPAXOS_H
@@ -38,6 +39,8 @@ struct paxos_options {
 	 * Applies a value.  Every host sees the same values in the same order, each once.
 	 * @request is the pointer given to paxos_submit() while that request is pending on this
 	 * handle, and otherwise NULL.  @value is not aligned, and is valid during the call.
+	 *
+	 * NULL makes a handle that only submits.  It has no directory and no state.
 	 */
 	void (*apply)(void *user, const void *value, size_t length, void *request);
 	/*

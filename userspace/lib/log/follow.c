@@ -147,6 +147,8 @@ void follow_deliver(struct session *session)
 		free(value);
 		session->solo.slots += session->solo.slots < SOLO_SLOTS;
 	}
+	if (session->options.lazy && !retry_needs_log(session))
+		return;
 	if (follow->active && (follow->unsure || follow->last < follow->end))
 		pull(session);
 }
@@ -156,7 +158,8 @@ void follow_solo(struct session *session, uint64_t now)
 {
 	struct solo *solo = &session->solo;
 
-	if (solo->check_us ? now < solo->check_us : solo->slots < SOLO_SLOTS)
+	if (session->options.lazy ||
+	    (solo->check_us ? now < solo->check_us : solo->slots < SOLO_SLOTS))
 		return;
 	if (!solo->check_us) {
 		link_subscribe(session->link, false);
@@ -178,6 +181,11 @@ void session_follow(struct session *session, uint64_t last)
 	session->follow.active = true;
 	session->follow.unsure = true;
 	session_wake(session);
+}
+
+void session_skip(struct session *session, uint64_t last)
+{
+	session->follow.last = last;
 }
 
 void session_pause(struct session *session)

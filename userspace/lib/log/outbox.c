@@ -162,6 +162,8 @@ static bool propose_next(struct outbox *outbox, struct sent *sent)
 	}
 	head.clock_ms = wall_clock_ms();
 	entry_write_head(value, outbox->format, &head);
+	if (!sent->number)
+		sent->after = outbox->chosen;
 	sent->number = first;
 	sent->parts = parts;
 	outbox->numbers = first + parts - 1;
@@ -240,12 +242,25 @@ void outbox_abandon(struct outbox *outbox, const char *why)
 	report_all(outbox, list, -ETIMEDOUT, why);
 }
 
+static bool has_number(const struct sent *sent, uint64_t number)
+{
+	return number >= sent->number && number - sent->number < sent->parts;
+}
+
+const struct sent *outbox_find(const struct outbox *outbox, uint64_t number)
+{
+	for (const struct sent *sent = outbox->first; sent && sent->number; sent = sent->next)
+		if (has_number(sent, number))
+			return sent;
+	return NULL;
+}
+
 struct sent *outbox_take(struct outbox *outbox, uint64_t number)
 {
 	struct sent *previous = NULL;
 
 	for (struct sent *sent = outbox->first; sent && sent->number; sent = sent->next) {
-		if (number >= sent->number && number - sent->number < sent->parts)
+		if (has_number(sent, number))
 			return remove_after(outbox, previous);
 		previous = sent;
 	}

@@ -15,6 +15,7 @@ struct sent {
 	enum entry_kind kind;
 	uint64_t queued_us;
 	uint64_t number;	/* of its first proposal; 0 until that is made */
+	uint64_t after;		/* all of them are chosen after this slot; valid with @number */
 	uint32_t parts;		/* proposals in all; valid with @number */
 	uint32_t proposed;
 	unsigned char *data;	/* room for a head, then the values; NULL once it is proposed */
@@ -33,6 +34,7 @@ struct outbox {
 	void (*failed)(void *context, void *request, int error, const char *why);
 	void *context;
 
+	uint64_t chosen;	/* optional: a slot that the owner knows to be chosen */
 	uint64_t origin;
 	uint64_t numbers;
 	uint64_t progress_us;	/* when an own entry was last delivered */
@@ -60,8 +62,9 @@ void outbox_abandon(struct outbox *outbox, const char *why);
 /* Fails the values of proposal @number.  For session_events.failed. */
 void outbox_fail(struct outbox *outbox, uint64_t number, int error, const char *why);
 
-/* For batch.c. */
+/* For readers of the log. */
 void outbox_delivered(struct outbox *outbox, uint64_t number);
+const struct sent *outbox_find(const struct outbox *outbox, uint64_t number);
 struct sent *outbox_take(struct outbox *outbox, uint64_t number);
 void sent_free(struct sent *sent);
 

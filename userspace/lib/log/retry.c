@@ -159,6 +159,9 @@ void retry_result(struct session *session, uint32_t ticket, const struct ipc_res
 		proposal->slot = result->slot;
 		if (session->follow.end < result->slot)
 			session->follow.end = result->slot;
+		if (session->options.events->chosen)
+			session->options.events->chosen(session->options.context, proposal->number,
+							result->slot);
 		return;
 	}
 	if (result->error == EHOSTUNREACH || result->error == ENOSPC) {
@@ -194,6 +197,14 @@ void retry_lost(struct session *session)
 		proposal->slot = 0;
 	}
 	session->follow.unsure = true;
+}
+
+bool retry_needs_log(const struct session *session)
+{
+	for (unsigned int i = 0; i < PAXOS_CLIENT_WINDOW; i++)
+		if (session->retry.proposal[i].held || session->retry.proposal[i].slot)
+			return true;
+	return false;
 }
 
 void retry_release(struct session *session)

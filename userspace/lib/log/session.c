@@ -12,6 +12,7 @@
 #include "state.h"
 
 #define LOOK_US 1000000		/* between checks for changes that raise no notification */
+#define REST_US 3600000000	/* between the ticks of a session that rests */
 
 const char *result_text(const struct ipc_result *result)
 {
@@ -38,6 +39,8 @@ static uint64_t due_us(const struct session *session)
 {
 	uint64_t check_us = session->solo.check_us;
 
+	if (session->resting)
+		return session->tick_us + REST_US;
 	return check_us && check_us < session->tick_us ? check_us : session->tick_us;
 }
 
@@ -58,6 +61,8 @@ static void arm(struct session *session)
 
 static void close_poller(struct poller *poller)
 {
+	unshared_remove(&poller->unshared_epoll);
+	unshared_remove(&poller->unshared_timer);
 	if (poller->epoll >= 0)
 		close(poller->epoll);
 	if (poller->timer >= 0)
@@ -75,6 +80,8 @@ int session_fd(struct session *session)
 	poller->epoll = epoll_create1(EPOLL_CLOEXEC);
 	if (poller->epoll >= 0)
 		poller->timer = timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC | TFD_NONBLOCK);
+	unshared_add(&poller->unshared_epoll, poller->epoll);
+	unshared_add(&poller->unshared_timer, poller->timer);
 	error = poller->timer < 0 ? -errno : watch(poller, poller->timer);
 	if (!error)
 		error = watch(poller, link_fd(session->link));
@@ -89,6 +96,12 @@ int session_fd(struct session *session)
 void session_wake(struct session *session)
 {
 	session->woken = true;
+	arm(session);
+}
+
+void session_rest(struct session *session, bool on)
+{
+	session->resting = on;
 	arm(session);
 }
 
@@ -183,6 +196,19 @@ int session_status(struct session *session, struct ipc_status *status)
 	return error;
 }
 
+/* Closes the session's link, and takes @link, which may be NULL. */
+static void replace_link(struct session *session, struct link *link)
+{
+	unshared_remove(&session->unshared_link);
+	link_close(session->link);
+	session->link = link;
+	if (!link)
+		return;
+	unshared_add(&session->unshared_link, link_fd(link));
+	if (session->options.lazy)
+		link_subscribe(link, false);
+}
+
 static void reconnect(struct session *session)
 {
 	char problem[IPC_PROBLEM_MAX];
@@ -200,8 +226,7 @@ static void reconnect(struct session *session)
 		/* A forked child may keep the old socket open. */
 		epoll_ctl(poller->epoll, EPOLL_CTL_DEL, link_fd(session->link), NULL);
 	}
-	link_close(session->link);
-	session->link = link;
+	replace_link(session, link);
 	session->solo = (struct solo){ 0 };
 	session->listening = false;
 	session_status(session, &status);
@@ -381,6 +406,7 @@ int session_open(struct session **out, const struct session_options *options,
 		 char problem[IPC_PROBLEM_MAX])
 {
 	struct session *session = calloc(1, sizeof(*session));
+	struct link *link;
 	int error;
 
 	*out = NULL;
@@ -391,8 +417,9 @@ int session_open(struct session **out, const struct session_options *options,
 	session->options = *options;
 	session->poller = (struct poller){ .epoll = -1, .timer = -1 };
 	snprintf(session->group, sizeof(session->group), "%s", options->group);
-	error = link_open(&session->link, options->group, problem);
+	error = link_open(&link, options->group, problem);
 	if (!error) {
+		replace_link(session, link);
 		error = attach(session);
 		if (error)
 			snprintf(problem, IPC_PROBLEM_MAX, "%s", session_error(session, error));
@@ -410,6 +437,6 @@ void session_close(struct session *session)
 		return;
 	session_forget(session, 0, UINT64_MAX);
 	close_poller(&session->poller);
-	link_close(session->link);
+	replace_link(session, NULL);
 	free(session);
 }

@@ -16,6 +16,8 @@ struct session_events {
 	void (*entry)(void *context, uint64_t slot, const void *value, size_t size);
 	/* The next slot is a no-op that replaces what a salvage could not recover.  Optional. */
 	void (*missing)(void *context, uint64_t slot);
+	/* Proposal @number was chosen, and stays pending until it is forgotten.  Optional. */
+	void (*chosen)(void *context, uint64_t number, uint64_t slot);
 	/* Proposal @number ended.  -ETIMEDOUT: its outcome is unknown; else it is never chosen. */
 	void (*failed)(void *context, uint64_t number, int error, const char *why);
 	/* The outcome of session_request().  @why is NULL if @error is 0. */
@@ -35,6 +37,7 @@ struct session_options {
 	bool channel;		/* keep the channel open, if the kernel module has channels */
 	bool channel_optional;	/* session_open() succeeds without it */
 	bool patient;		/* retry while the journal is full or the group is stopped */
+	bool lazy;		/* deliver slots only while a proposal waits for them */
 	const struct session_events *events;
 	void *context;
 };
@@ -61,6 +64,10 @@ void session_process(struct session *session, int timeout_ms);
 void session_follow(struct session *session, uint64_t last);
 /* Stops both. */
 void session_pause(struct session *session);
+/* Continues the delivery after slot @last. */
+void session_skip(struct session *session, uint64_t last);
+/* While a session rests, it has no periodic work.  Nothing may be pending. */
+void session_rest(struct session *session, bool on);
 
 /* Whether proposal @number fits into the kernel's deduplication window. */
 bool session_has_room(const struct session *session, uint64_t number);

@@ -3,6 +3,7 @@
 #ifndef PAXOS_LIB_STATE_H
 #define PAXOS_LIB_STATE_H
 
+#include "fork.h"
 #include "session.h"
 
 #define ANSWER_LOST_US 1000000	/* after a request's timeout, its answer is considered lost */
@@ -53,6 +54,7 @@ struct command {
 /* The descriptor for event loops, which is created on demand. */
 struct poller {
 	int epoll, timer;
+	struct unshared unshared_epoll, unshared_timer;
 	uint64_t armed_us;
 };
 
@@ -60,12 +62,14 @@ struct session {
 	struct session_options options;
 	char group[PAXOS_NAME_MAX + 1];
 	struct link *link;
+	struct unshared unshared_link;
 	bool has_guard;		/* the kernel module accepts a generation in requests */
 	bool listening;		/* on the channel */
 	int channel_error;
 	bool suspect;		/* an answer suggests that the group was restarted */
 	bool processing;
 	bool woken;
+	bool resting;
 	uint64_t tick_us, look_us, listen_us;
 	struct poller poller;
 	struct follow follow;
@@ -97,6 +101,8 @@ void retry_result(struct session *session, uint32_t ticket, const struct ipc_res
 void retry_refused(struct session *session, uint32_t ticket, int error, const char *why);
 /* No answer to an earlier attempt will arrive, or can be trusted. */
 void retry_lost(struct session *session);
+/* True if a proposal cannot advance until more of the log is read. */
+bool retry_needs_log(const struct session *session);
 /* The log was read to its end. */
 void retry_release(struct session *session);
 /* Removes the proposal that was chosen in @slot, and returns its value; NULL if there is none. */

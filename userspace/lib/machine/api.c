@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "../log/fork.h"
 #include "machine.h"
 
 #define TIMEOUT_DEFAULT_MS 10000
@@ -30,9 +31,11 @@ static int check_options(struct paxos *paxos)
 {
 	const struct paxos_options *options = &paxos->options;
 
-	if (!options->group || !options->apply)
+	if (!options->group)
+		return machine_refuse(paxos, -EINVAL, "options.group is required");
+	if (!options->apply && (options->directory || options->save || options->restore))
 		return machine_refuse(paxos, -EINVAL,
-				      "options.group and options.apply are required");
+				      "a directory, save() and restore() require apply()");
 	if (options->directory && (!options->save || !options->restore))
 		return machine_refuse(paxos, -EINVAL, "a directory requires save() and restore()");
 	if (options->timeout_ms > PAXOS_TIMEOUT_MAX_MS)
@@ -51,7 +54,8 @@ static int open_session(struct paxos *paxos)
 		.name = MACHINE_NAME,
 		.channel = paxos->directory,
 		.patient = true,
-		.events = &machine_events,
+		.lazy = !paxos->options.apply,
+		.events = paxos->options.apply ? &machine_events : &submitter_events,
 		.context = paxos,
 	};
 	char problem[IPC_PROBLEM_MAX];
@@ -106,6 +110,7 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 	*out = paxos;
 	if (!paxos)
 		return -ENOMEM;
+	paxos->depth = fork_depth();
 	store_open(&paxos->store, NULL);
 	paxos->save.snap = store_blank(&paxos->store);
 	paxos->import.found = store_blank(&paxos->store);
@@ -123,9 +128,18 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 	return 0;
 }
 
+static int check_owner(struct paxos *paxos)
+{
+	if (paxos->depth != fork_depth())
+		return machine_refuse(paxos, -ECHILD,
+				      "the handle belongs to the parent process: open one without apply() after fork()");
+	return 0;
+}
+
+/* A child frees nothing: the files are the parent's, and a thread may have been in the handle. */
 void paxos_close(struct paxos *paxos)
 {
-	if (!paxos)
+	if (!paxos || check_owner(paxos))
 		return;
 	outbox_close(&paxos->outbox);
 	reads_restart(&paxos->reads);
@@ -149,6 +163,8 @@ const char *paxos_error(const struct paxos *paxos)
 
 static int check_alive(struct paxos *paxos)
 {
+	if (check_owner(paxos))
+		return -ECHILD;
 	return paxos->fatal ? machine_refuse(paxos, paxos->fatal, "%s", paxos->fatal_text) : 0;
 }
 
@@ -158,14 +174,19 @@ int paxos_info(struct paxos *paxos, struct paxos_info *info)
 	size_t size = info->size;
 	char text[MACHINE_TEXT_MAX];
 
+	if (check_owner(paxos))
+		return -ECHILD;
 	if (size < sizeof(*info))
 		return machine_refuse(paxos, -EINVAL, "info.size must be sizeof(info)");
 	/* Callbacks get the last status, because apply() may ask for the slot of every value. */
 	if (!paxos->processing && !paxos->fatal)
 		machine_look(paxos);
+	/* Nothing else makes an idle submitter notice changes, and it has no callback to run. */
+	if (!paxos->options.apply && !paxos->processing && !paxos->pending)
+		machine_process(paxos, 0);
 	memset(info, 0, size);
 	info->size = size;
-	info->applied = paxos->replica.applied;
+	info->applied = paxos->options.apply ? paxos->replica.applied : 0;
 	info->chosen = status->chosen > info->applied ? status->chosen : info->applied;
 	info->saved = paxos->store.durable.last;
 	info->skipped = paxos->skipped;
@@ -190,7 +211,7 @@ static int admit(struct paxos *paxos, size_t length)
 
 static int admit_with_directory(struct paxos *paxos)
 {
-	if (!paxos->fatal && !paxos->directory)
+	if (!check_alive(paxos) && !paxos->directory)
 		return machine_refuse(paxos, -EINVAL, "this request needs a directory");
 	return check_alive(paxos) ?: admit(paxos, 0);
 }
@@ -226,12 +247,17 @@ int paxos_submit(struct paxos *paxos, const void *value, size_t length, void *re
 		return count_request(paxos, error);
 	/* There is nothing to share a slot with, so waiting for the next round gains nothing. */
 	paxos->pending++;
-	outbox_flush(&paxos->outbox);
+	if (paxos->options.apply)
+		outbox_flush(&paxos->outbox);
+	else
+		submitter_flush(paxos);
 	return 0;
 }
 
 int paxos_read(struct paxos *paxos, void *request)
 {
+	if (!check_alive(paxos) && !paxos->options.apply)
+		return machine_refuse(paxos, -EINVAL, "a handle without apply() cannot read");
 	return check_alive(paxos) ?: admit(paxos, 0) ?:
 	       count_request(paxos, waiters_add(&paxos->reads.fresh, request, 0));
 }
@@ -252,6 +278,8 @@ int paxos_import(struct paxos *paxos, int fd, void *request)
 
 static int check_outside(struct paxos *paxos)
 {
+	if (check_owner(paxos))
+		return -ECHILD;
 	if (paxos->processing)
 		return machine_refuse(paxos, -EDEADLK, "a callback must not process or wait");
 	return 0;
@@ -259,8 +287,10 @@ static int check_outside(struct paxos *paxos)
 
 int paxos_process(struct paxos *paxos, int timeout_ms)
 {
-	if (check_outside(paxos))
-		return -EDEADLK;
+	int error = check_outside(paxos);
+
+	if (error)
+		return error;
 	machine_process(paxos, timeout_ms);
 	return check_alive(paxos);
 }
@@ -279,8 +309,10 @@ static bool waits_for_caller(const struct paxos *paxos)
 
 int paxos_wait(struct paxos *paxos)
 {
-	if (check_outside(paxos))
-		return -EDEADLK;
+	int error = check_outside(paxos);
+
+	if (error)
+		return error;
 	paxos->outcome = 0;
 	while (paxos->pending && !waits_for_caller(paxos))
 		machine_process(paxos, -1);
@@ -305,6 +337,8 @@ int paxos_fd(struct paxos *paxos)
 
 int paxos_saved(struct paxos *paxos, int error)
 {
+	if (check_owner(paxos))
+		return -ECHILD;
 	if (paxos->save.phase != SAVE_WRITING)
 		return machine_refuse(paxos, -EINVAL, "no save() is in progress");
 	paxos->save.phase = SAVE_WRITTEN;

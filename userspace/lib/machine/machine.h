@@ -155,6 +155,7 @@ struct paxos {
 	uint64_t tick_us;
 	uint64_t progress_us;	/* when a recovery last advanced */
 	uint64_t skipped;
+	unsigned int depth;	/* fork_depth() of the process that opened the handle */
 	unsigned int pending;	/* requests */
 	bool processing;	/* callbacks may be running */
 	bool receiving;		/* the tasks have yet to run in this round */
@@ -200,6 +201,12 @@ int replica_write_parts(const struct replica *replica, int fd, uint64_t *size);
 int replica_read_parts(const struct snap *snap, struct parts *parts);
 /* Replaces all state with the current snapshot.  An error is fatal. */
 int replica_restore(struct paxos *paxos);
+
+/* submitter.c: a handle without apply() uses these instead of the events and the tasks. */
+extern const struct session_events submitter_events;
+void submitter_step(struct paxos *paxos);
+/* Proposes the waiting values, if that is possible.  It calls no callback. */
+void submitter_flush(struct paxos *paxos);
 
 /* waiters.c */
 int waiters_add(struct waiters *waiters, void *request, uint64_t slot);

@@ -281,8 +281,10 @@ void machine_process(struct paxos *paxos, int timeout_ms)
 	if (!paxos->fatal)
 		session_process(paxos->session, timeout_ms);
 	paxos->receiving = false;
-	if (!paxos->fatal)
+	if (!paxos->fatal && paxos->options.apply)
 		run_tasks(paxos);
+	else if (!paxos->fatal)
+		submitter_step(paxos);
 	if (paxos->fatal)
 		fail_all(paxos);
 	else

@@ -93,7 +93,7 @@ static void fetch(struct paxos *paxos, uint64_t slot)
 {
 	if (!paxos->directory) {
 		machine_fail(paxos, -ESTALE,
-			     "slot %" PRIu64 " is only in a snapshot: open the group with a directory",
+			     "slot %" PRIu64 " is only in a snapshot: open the group with a directory, or without apply() to only submit (paxos.Submitter in Python)",
 			     slot);
 		return;
 	}

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "../clock.h"
+#include "../log/fork.h"
 #include "../names.h"
 #include "machine.h"
 
@@ -45,6 +46,8 @@ int machine_fail(struct paxos *paxos, int error, const char *format, ...)
 
 void paxos_abort(struct paxos *paxos, const char *reason)
 {
+	if (paxos->depth != fork_depth())
+		return;
 	if (paxos->replica.applying)
 		machine_fail(paxos, -ECANCELED, "failed while " REPORTER_APPLYING "%" PRIu64 ": %s",
 			     paxos->replica.applied, reason);

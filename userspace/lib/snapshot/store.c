@@ -49,6 +49,7 @@ int store_open(struct store *store, const char *path)
 	if (mkdir(path, 0700) && errno != EEXIST)
 		return -errno;
 	store->directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	unshared_add(&store->unshared, store->directory);
 	if (store->directory < 0 || faccessat(store->directory, ".", W_OK, AT_EACCESS))
 		return -errno;
 	if (flock(store->directory, LOCK_EX | LOCK_NB))
@@ -60,6 +61,7 @@ void store_close(struct store *store)
 {
 	snap_close(&store->current);
 	free(store->current.buffer);
+	unshared_remove(&store->unshared);
 	if (store->directory >= 0)
 		close(store->directory);
 }

@@ -3,6 +3,7 @@
 #ifndef PAXOS_LIB_STORE_H
 #define PAXOS_LIB_STORE_H
 
+#include "../log/fork.h"
 #include "snap.h"
 
 #define STORE_SNAPSHOT	"snapshot"
@@ -15,6 +16,7 @@
 
 struct store {
 	int directory;		/* -1: there is none */
+	struct unshared unshared;
 	bool loaded;		/* @current is verified, or absent */
 	struct snap current;
 	bool torn;		/* the tail that was loaded ends with an invalid record */
