@@ -2,10 +2,12 @@
 """Replicated state machines on the log of paxos.ko, through libpaxos(3).
 
 Subclass StateMachine and pass an instance to Replica, or to paxos.aio.Replica under asyncio.
+Other processes on the host write through a Submitter.
 The guide is /usr/share/doc/paxos/programming.md.
 """
 
-from ._blocking import Replica
+from ._blocking import Replica, Submitter
 from ._types import Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
 
-__all__ = ["Error", "Info", "Refused", "Replica", "StateMachine", "Stopped", "UnknownOutcome"]
+__all__ = ["Error", "Info", "Refused", "Replica", "StateMachine", "Stopped", "Submitter",
+           "UnknownOutcome"]

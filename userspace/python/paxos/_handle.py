@@ -2,6 +2,7 @@
 """A libpaxos handle and its requests, independent of how the caller waits."""
 
 import collections
+import contextlib
 import ctypes
 import errno
 import itertools
@@ -10,8 +11,8 @@ import os
 import threading
 import warnings
 import weakref
-from collections.abc import Callable
-from typing import Any
+from collections.abc import Callable, Iterator
+from typing import Any, cast
 
 from . import _library
 from ._library import lib
@@ -44,9 +45,10 @@ class Request:
         return cls(lib.paxos_submit, data, len(data))
 
     def finish(self, error: Error | None, cause: BaseException | None = None) -> None:
-        self.finished, self.error = True, error
         if error:
             error.__cause__ = cause
+        self.error = error
+        self.finished = True        # last, because the waiting thread reads it without the lock
         if self.notify:
             self.notify()
 
@@ -60,28 +62,35 @@ class Request:
 
 
 class Handle:
-    def __init__(self, group: str, machine: StateMachine[Any], directory: Path | None,
+    """Any thread may call the methods. Without a state machine, the handle only submits."""
+
+    def __init__(self, group: str, machine: StateMachine[Any] | None, directory: Path | None,
                  timeout: float) -> None:
         self._pointer = ctypes.c_void_p()
         self._lock = threading.RLock()
-        self._machine = machine
+        self._machine = cast(StateMachine[Any], machine)        # None gets no callbacks
         self._waiting: collections.OrderedDict[int, Request] = collections.OrderedDict()
         self._pending: dict[int, Request] = {}
         self._deferral: Deferral | None = None      # set during paxos_process()
         self._exception: BaseException | None = None        # no callback runs after one
-        self._stop_reason = (errno.EBADF, "the replica is closed")
+        self._pauses = 0        # by the thread that has the lock
+        self._inherited = False
+        self._kind = "submitter" if machine is None else "replica"
+        self._stop_reason = (errno.EBADF, f"the {self._kind} is closed")
         self.before_close: Callable[[], object] | None = None
 
         _check_arguments(group, machine, directory, timeout)
         number = next(_numbers)
         _handles[number] = self
         options = _library.Options(
-            size=ctypes.sizeof(_library.Options), group=group.encode(), user=number, apply=_apply,
-            done=_done, timeout_ms=math.ceil(timeout * 1000))
+            size=ctypes.sizeof(_library.Options), group=group.encode(), user=number, done=_done,
+            timeout_ms=math.ceil(timeout * 1000))
+        if machine is not None:
+            options.apply = _apply
         if directory is not None:
             options.directory = os.fsencode(directory)
             options.save, options.restore = _save, _restore
-        if type(machine).digest is not StateMachine.digest:
+        if machine is not None and type(machine).digest is not StateMachine.digest:
             options.digest = _digest
         if status := lib.paxos_open(self._pointer, options):
             error = Error(-status, self._message())
@@ -91,7 +100,20 @@ class Handle:
     def __del__(self) -> None:
         if self._pointer:
             self.close()
-            warnings.warn("unclosed paxos replica", ResourceWarning)
+            warnings.warn(f"unclosed paxos {self._kind}", ResourceWarning)
+
+    @property
+    def closed(self) -> bool:
+        return not self._pointer
+
+    def disown(self) -> None:
+        """Stop a forked child's copy, without touching anything that the parent uses."""
+        self._lock = threading.RLock()      # the thread that held it may not exist here
+        self._deferral, self._pauses, self._inherited = None, 0, True
+        if self._pointer:
+            self._pointer, self.before_close = ctypes.c_void_p(), None
+            self._stop_reason = (errno.ECHILD, f"the {self._kind} belongs to the parent process: "
+                                 "open a paxos.Submitter after fork()")
 
     def close(self) -> None:
         with self._lock:
@@ -108,13 +130,32 @@ class Handle:
                                                  self._exception)
 
     def check_open(self) -> None:
-        if not self._pointer:
-            raise Stopped(*self._stop_reason) from self._exception
+        with self._lock:
+            if not self._pointer:
+                raise Stopped(*self._stop_reason) from self._exception
+
+    def check_may_wait(self) -> None:
+        with self._lock:
+            self.check_outside_callback()
+            self.check_open()
+            if self._pauses:
+                raise RuntimeError("a paused replica cannot make progress: leave paused() first")
 
     def check_outside_callback(self) -> None:
         with self._lock:
             if self._deferral:
                 raise RuntimeError("apply(), save() and restore() may call only info()")
+
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
+        with self._lock:
+            self.check_open()
+            before = self._pauses
+            try:
+                self._pauses = before + 1
+                yield
+            finally:
+                self._pauses = before
 
     def fileno(self) -> int:
         return self._query(lib.paxos_fd)
@@ -128,31 +169,32 @@ class Handle:
     def start(self, request: Request) -> None:
         """Start the request, or queue it until the library has room."""
         with self._lock:
-            self.check_outside_callback()
-            self.check_open()
+            self.check_may_wait()
             self._waiting[request.number] = request
             self._start_waiting()
 
     def forget(self, request: Request) -> None:
         """Drop the request. If it has started, it may still take effect."""
+        if request.finished:
+            return
         with self._lock:
             self._waiting.pop(request.number, None)
             self._pending.pop(request.number, None)
 
-    def process(self, timeout_ms: int) -> None:
-        """Run the library. If that fails, close the handle; check_open() then raises the cause."""
-        with self._lock:
-            self.check_outside_callback()
-            self.check_open()
-            deferral = Deferral()
-            deferral.run(lambda: self._process(deferral, timeout_ms))
-            if self._exception and not isinstance(self._exception, Exception):
-                raise self._exception       # KeyboardInterrupt or SystemExit
+    def process(self) -> None:
+        """Do the work that is ready. A failure closes the handle, and check_open() raises it."""
+        deferral = Deferral()
+        exception = deferral.run(self._lock, lambda: self._process(deferral))
+        if exception and not isinstance(exception, Exception):
+            raise exception     # KeyboardInterrupt or SystemExit
 
-    def _process(self, deferral: Deferral, timeout_ms: int) -> None:
+    def _process(self, deferral: Deferral) -> BaseException | None:
+        self.check_outside_callback()
+        if not self._pointer:
+            return None
         self._deferral = deferral
         try:
-            status = lib.paxos_process(self._pointer, timeout_ms)
+            status = lib.paxos_process(self._pointer, 0)
         finally:
             self._deferral = None
         if status:
@@ -160,6 +202,7 @@ class Handle:
             self.close()
         else:
             self._start_waiting()
+        return self._exception
 
     def _start_waiting(self) -> None:
         while self._waiting:
@@ -188,17 +231,22 @@ class Handle:
 
     def callback(self, method: Callable[..., int | None], *arguments: object) -> int:
         """Run a method for the library. No exception may escape, because ctypes discards it."""
+        status = -errno.ECANCELED
         if not self._exception:
             try:
-                return method(self, *arguments) or 0
+                status = method(self, *arguments) or 0
             except BaseException as exception:
                 self._exception = exception
                 reason = f"the state machine raised {type(exception).__name__}"
                 try:
                     reason = f"the state machine raised {exception!r}"
                 finally:
-                    lib.paxos_abort(self._pointer, reason.encode(errors="replace"))
-        return -errno.ECANCELED
+                    if not self._inherited:
+                        lib.paxos_abort(self._pointer, reason.encode(errors="replace"))
+        if self._inherited:     # the method forked, and the child must not do the parent's work
+            code = self._exception.code if isinstance(self._exception, SystemExit) else bool(status)
+            os._exit(code & 0xff if isinstance(code, int) else code is not None)
+        return status
 
     def _call_machine(self, method: Callable[[Any], object], argument: object) -> object:
         assert self._deferral
@@ -242,18 +290,30 @@ class Handle:
             request.finish(kind(-status, message.decode(errors="replace")) if status else None)
 
 
-def _check_arguments(group: str, machine: StateMachine[Any], directory: Path | None,
-                     timeout: float) -> None:
-    if not isinstance(group, str) or not isinstance(machine, StateMachine):
+def checked(machine: StateMachine[Any]) -> StateMachine[Any]:
+    if not isinstance(machine, StateMachine):
         raise TypeError("expected a group name and an instance of paxos.StateMachine")
+    return machine
+
+
+def _check_arguments(group: str, machine: StateMachine[Any] | None, directory: Path | None,
+                     timeout: float) -> None:
+    if not isinstance(group, str):
+        raise TypeError("the group name must be a string")
     if "\0" in group or (directory is not None and b"\0" in os.fsencode(directory)):
         raise ValueError("embedded null byte")
     if not 0 < timeout <= 3600:
         raise ValueError("timeout must be positive and at most 3600 seconds")
+    if machine is None or directory is None:
+        return
     kind = type(machine)
-    if directory is not None and (kind.save is StateMachine.save or
-                                  kind.restore is StateMachine.restore):
+    if kind.save is StateMachine.save or kind.restore is StateMachine.restore:
         raise TypeError(f"{kind.__name__} must define save() and restore() to use a directory")
+
+
+def _disown_all() -> None:
+    for handle in list(_handles.values()):
+        handle.disown()
 
 
 def _trampoline(method: Callable[..., int | None]) -> Callable[..., int]:
@@ -265,3 +325,4 @@ _save = _library.Transfer(_trampoline(Handle.on_save))
 _restore = _library.Transfer(_trampoline(Handle.on_restore))
 _digest = _library.Digest(_trampoline(Handle.on_digest))
 _done = _library.Done(_trampoline(Handle.on_done))
+os.register_at_fork(after_in_child=_disown_all)

@@ -7,14 +7,23 @@ or the snapshot written. Blocking signals is not enough, because another thread 
 """
 
 import contextlib
+import importlib
+import itertools
+import os
 import signal
 import threading
 from collections.abc import Callable
 from types import FrameType
 from typing import TypeVar
 
+# The wrappers in the module "signal" convert to enums, which would double the cost of a request.
+_signal = importlib.import_module("_signal")
+
 T = TypeVar("T")
 SIGNALS = tuple(map(int, signal.valid_signals()))
+
+_active: "set[Deferral]" = set()
+os.register_at_fork(after_in_child=_active.clear)       # a child never ends its parent's call
 
 
 class Deferral:
@@ -23,28 +32,35 @@ class Deferral:
     def __init__(self) -> None:
         self._handlers: dict[int, Callable[[int, FrameType | None], object]] = {}
         self._arrived: list[int] = []
-        self._active = False
         self._interruptible = False
 
-    def run(self, function: Callable[[], T]) -> T:
-        """Call the function, and then the handlers of the signals that arrived meanwhile."""
-        if threading.current_thread() is not threading.main_thread():
-            return function()
+    def run(self, lock: contextlib.AbstractContextManager[object], function: Callable[[], T]) -> T:
+        """Call the function under the lock, and then the handlers of the signals that arrived."""
+        if threading.get_ident() != threading.main_thread().ident:
+            with lock:
+                return function()
         try:
-            for number in SIGNALS:
-                if callable(handler := signal.getsignal(number)):
-                    self._handlers[number] = handler
-                    signal.signal(number, self._receive)
-            self._active = True
-            return function()
+            for number in itertools.compress(SIGNALS,
+                                             map(callable, map(_signal.getsignal, SIGNALS))):
+                self._handlers[number] = _signal.getsignal(number)
+                _signal.signal(number, self._receive)
+            with lock:
+                _active.add(self)
+                return function()
         finally:
-            self._active = False
-            with contextlib.ExitStack() as stack:       # runs all, even if one raises
-                for number in reversed(self._arrived):
-                    stack.callback(self._handlers[number], number, None)
+            _active.discard(self)
+            try:
                 for number, original in self._handlers.items():
-                    if signal.getsignal(number) == self._receive:
-                        signal.signal(number, original)
+                    if _signal.getsignal(number) == self._receive:
+                        _signal.signal(number, original)
+            finally:
+                if self._arrived:
+                    self._deliver()
+
+    def _deliver(self) -> None:
+        with contextlib.ExitStack() as stack:       # runs all, even if one raises
+            for number in reversed(self._arrived):
+                stack.callback(self._handlers[number], number, None)
 
     def interruptible(self, function: Callable[[], T]) -> T:
         """Call the application's code. A second Ctrl-C interrupts it, in case it is stuck."""
@@ -55,7 +71,7 @@ class Deferral:
             self._interruptible = False
 
     def _receive(self, number: int, frame: FrameType | None) -> None:
-        if not self._active:
+        if self not in _active:
             self._handlers[number](number, frame)
         elif number not in self._arrived:
             self._arrived.append(number)

@@ -23,7 +23,7 @@ class UnknownOutcome(Error):
 
 
 class Stopped(Error):
-    """The replica was closed or has failed, and its state is no longer updated."""
+    """The replica or submitter is closed, has failed, or belongs to the parent process."""
 
 
 class StateMachine(abc.ABC, Generic[Result]):

@@ -5,23 +5,18 @@ import asyncio
 import functools
 from typing import Any, Generic, NoReturn, Self, cast
 
-from ._handle import Bytes, Handle, Path, Request
+from ._handle import Bytes, Handle, Path, Request, checked
 from ._library import lib
 from ._types import Info, Result, StateMachine, Stopped
 
-__all__ = ["Replica"]
+__all__ = ["Replica", "Submitter"]
 
 
-class Replica(Generic[Result]):
-    """A paxos.Replica that the running event loop keeps up to date until it is closed.
+class _Client:
+    """A handle that the running event loop serves."""
 
-    Any number of tasks may make requests; they wait in order when the library has no room. If a
-    task is cancelled, the outcome of its request is unknown. The state machine's methods run in
-    the event loop.
-    """
-
-    def __init__(self, group: str, machine: StateMachine[Result], directory: Path | None = None,
-                 *, timeout: float = 10) -> None:
+    def __init__(self, group: str, machine: StateMachine[Any] | None, directory: Path | None,
+                 timeout: float) -> None:
         self._loop = asyncio.get_running_loop()
         self._closed = asyncio.Event()
         self._servers = 0       # tasks in serve_forever()
@@ -47,6 +42,46 @@ class Replica(Generic[Result]):
         """
         self._handle.close()
 
+    def info(self) -> Info:
+        """Return the progress and readiness of this handle."""
+        return self._handle.info()
+
+    def _detach(self, fd: int) -> None:
+        self._loop.remove_reader(fd)
+        self._closed.set()
+
+    def _process(self) -> None:
+        self._handle.process()
+        try:
+            self._handle.check_open()
+        except Stopped as error:
+            if not self._servers:
+                self._loop.call_exception_handler(
+                    {"message": "a paxos replica has stopped", "exception": error})
+
+    async def _run(self, request: Request) -> Any:
+        finished = self._loop.create_future()
+        request.notify = functools.partial(_wake, finished)
+        try:
+            self._handle.start(request)
+            await finished
+        finally:
+            self._handle.forget(request)
+        return request.outcome()
+
+
+class Replica(_Client, Generic[Result]):
+    """A paxos.Replica that the running event loop keeps up to date until it is closed.
+
+    Any number of tasks may make requests; they wait in order when the library has no room. If a
+    task is cancelled, the outcome of its request is unknown. The state machine's methods run in
+    the event loop.
+    """
+
+    def __init__(self, group: str, machine: StateMachine[Result], directory: Path | None = None,
+                 *, timeout: float = 10) -> None:
+        super().__init__(group, checked(machine), directory, timeout)
+
     async def submit(self, value: Bytes) -> Result:
         """Apply the value once on every host, and return what apply() returned here."""
         return cast(Result, await self._run(Request.submit(value)))
@@ -64,10 +99,6 @@ class Replica(Generic[Result]):
         with open(path, "rb") as file:
             await self._run(Request(lib.paxos_import, file.fileno()))
 
-    def info(self) -> Info:
-        """Return the progress and readiness of this replica."""
-        return self._handle.info()
-
     async def serve_forever(self) -> NoReturn:
         """Wait until the replica fails or is closed, and then raise Stopped."""
         self._servers += 1
@@ -78,28 +109,16 @@ class Replica(Generic[Result]):
         finally:
             self._servers -= 1
 
-    def _detach(self, fd: int) -> None:
-        self._loop.remove_reader(fd)
-        self._closed.set()
 
-    def _process(self) -> None:
-        self._handle.process(0)
-        try:
-            self._handle.check_open()
-        except Stopped as error:
-            if not self._servers:
-                self._loop.call_exception_handler(
-                    {"message": "a paxos replica has stopped", "exception": error})
+class Submitter(_Client):
+    """A paxos.Submitter for the tasks of the running event loop."""
 
-    async def _run(self, request: Request) -> Any:
-        finished = self._loop.create_future()
-        request.notify = functools.partial(_wake, finished)
-        try:
-            self._handle.start(request)
-            await finished
-        finally:
-            self._handle.forget(request)
-        return request.outcome()
+    def __init__(self, group: str, *, timeout: float = 10) -> None:
+        super().__init__(group, None, None, timeout)
+
+    async def submit(self, value: Bytes) -> None:
+        """Wait until it is certain that every replica applies the value, once."""
+        await self._run(Request.submit(value))
 
 
 def _wake(future: asyncio.Future[None]) -> None:
