@@ -94,6 +94,7 @@ static void reject(enum verdict verdict)
 		wait_because("the data does not match the log and cannot be saved to disk");
 		return;
 	}
+	tail_warn();
 	redis.log(NULL, "warning",
 		  "paxos: the data at slot %llu %s; exiting. Do not delete %s: it may be the only copy. If another host serves this group's data, rename the file and restart. %s RECOVERY in paxos-redis(7)",
 		  (unsigned long long)run.slot,

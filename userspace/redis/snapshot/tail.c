@@ -106,6 +106,14 @@ uint64_t tail_reach(uint64_t slot)
 	return slot >= tail.header.slot && slot < tail.end.last ? tail.end.last : slot;
 }
 
+void tail_warn(void)
+{
+	if ((tail.tail >= 0 || tail_open()) && tail_reach(run.slot) > run.slot)
+		redis.log(NULL, "warning",
+			  "paxos: %s" SUFFIX " has the later commands through slot %llu, which a restore of this host's snapshot would lack: prefer the snapshot of a host that reports that slot or a later one",
+			  snapshot_file(), (unsigned long long)tail.end.last);
+}
+
 static int apply(void *proceed, uint64_t slot, const void *value, size_t size)
 {
 	if (slot <= run.slot)

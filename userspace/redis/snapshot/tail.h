@@ -12,6 +12,8 @@ bool tail_install(const struct snap *snap, const char *path);
  * with entries that are not in the log's history is renamed instead.
  */
 void tail_verify(const struct log_status *status);
+/* Before the server exits without using the tail: warns if that has entries after the data. */
+void tail_warn(void);
 /* The last slot that data at @slot reaches with the tail. */
 uint64_t tail_reach(uint64_t slot);
 /* Applies some of the entries after the data, until one of them clears *@proceed. */

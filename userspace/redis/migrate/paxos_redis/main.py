@@ -61,6 +61,9 @@ def run_import(arguments: argparse.Namespace, work: pathlib.Path) -> str:
             fetch_current(server, source)
         else:
             snapshot.fetch(server, source)
+    elif (tail := pathlib.Path(f"{source}.tail")).exists():
+        raise Failure(f"{tail} has later commands, which cannot be restored: use another host's "
+                      f"snapshot, or move {source} elsewhere to restore it without them")
     with scratch.loaded(source, arguments.server, work) as data:
         return f"imported {load.copy(data, group, arguments.restart):,} keys"
 
