@@ -51,6 +51,23 @@ tests:
       - {expr: *firing, eval_time: 1m, exp_samples: []}
       - {expr: *firing, eval_time: 2m, exp_samples: [{labels: '{alertname="PaxosNodeUnhealthy"}', value: 1}]}
 
+  - name: an application keeps reporting an error
+    interval: 1m
+    input_series:
+      - {series: 'paxos_application_error{instance="h1",group="kv",node="1",application="redis",member="2"}', values: '1x10'}
+      - {series: 'paxos_application_error{instance="h2",group="kv",node="2",application="redis",member="2"}', values: '1x10'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="PaxosApplicationError"}', value: 1}]}
+
+  - name: states differ
+    interval: 1m
+    input_series:
+      - {series: 'paxos_application_diverged{instance="h1",group="kv",node="1",application="redis",member="2"}', values: '0 1'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 0m, exp_samples: []}
+      - {expr: *firing, eval_time: 1m, exp_samples: [{labels: '{alertname="PaxosApplicationDiverged"}', value: 1}]}
+
   - name: a degraded group
     interval: 1m
     input_series:

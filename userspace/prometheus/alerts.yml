@@ -36,7 +36,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Group {{ $labels.group }} has a voter that cannot vote, or a network fault
+          summary: Group {{ $labels.group }} has a voter that cannot vote, a network fault or an impaired application
           action: Run paxosctl status {{ $labels.group }} on {{ $labels.instance }}
 
       # The kind of fault may change while a link stays bad, so it is not part of the alert.
@@ -64,7 +64,23 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The journal of group {{ $labels.group }} on {{ $labels.instance }} has used more than 80% of its space for values
-          action: Run paxosctl claim list {{ $labels.group }} on every host to see what holds back trimming. Never trim slots that an application has not saved
+          action: Run paxosctl status {{ $labels.group }} and paxosctl claim list {{ $labels.group }} on that host to see what holds back trimming. Never trim slots that an application has not saved
+
+      # Every node exports these for all members.
+      - alert: PaxosApplicationError
+        expr: max without (instance, node) (paxos_application_error) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Application {{ $labels.application }} on node {{ $labels.member }} of group {{ $labels.group }} reports an error
+          action: Run paxosctl status {{ $labels.group }} on any host
+
+      - alert: PaxosApplicationDiverged
+        expr: max without (instance, node) (paxos_application_diverged) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The state of {{ $labels.application }} on node {{ $labels.member }} of group {{ $labels.group }} differs from another host's
+          action: Run paxosctl status {{ $labels.group }} on any host, and delete nothing
 
       - alert: PaxosLeaderUnstable
         expr: increase(paxos_leader_changes_total[10m]) > 3

@@ -959,17 +959,17 @@ static void test_claims(void)
 
 	status->claims = 2;
 	status->claim[0] = (struct ipc_claim) { .name = "backup", .slot = 6 };
-	status->claim[1] = (struct ipc_claim) { .name = "redis", .slot = 4 };
+	status->claim[1] = (struct ipc_claim) { .name = "indexer", .slot = 4 };
 	status->room = PAXOS_ROOM_FULL;
 	advises("(at most 4), then: paxosctl trim kv SLOT");
-	advises("paxosctl claim del kv redis");
+	advises("paxosctl claim del kv indexer");
 	status->first = 5;
 	never_advises("paxosctl trim", "no trim past a claim is advised");
 	asks("-j claim list kv", "", 0, "\"slot\":4,\"overtaken\":false}]");
 	status->first = 6;
 	asks("claim list kv", "", 0, "after 4, but the log is trimmed through slot 5\n");
 	kernel.result = (struct ipc_result) { .slot = 6 };
-	asks("trim kv 6", "trim kv 6 10000", 0, "warning: claim redis is at slot 4");
+	asks("trim kv 6", "trim kv 6 10000", 0, "warning: claim indexer is at slot 4");
 	tap_ok(!strstr(printed, "backup"), "a trim up to a claim does not warn about it");
 	asks("-j claim set kv late 0", "claim kv late 0 10000", 0, "{\"warning\":");
 	fails(ENOSPC, "", "claim set kv more 9", EXIT_REFUSED, "already has 16 claims");

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../status/verdict.h"
 #include "output.h"
 #include "queued.h"
 
@@ -82,11 +83,11 @@ void status_reason(struct ipc *ipc, const char *group, int error, char text[STAT
 	if ((error != EHOSTUNREACH && error != ETIMEDOUT && error != ENOSPC) ||
 	    ipc_status(ipc, group, &status))
 		return;
-	reason = status.reason;
+	reason = status.reason[0] ? verdict_reason(&status) : "";
 	if (!strncmp(reason, known, strlen(known)))
 		reason += strlen(known);
 	if (*reason)
-		snprintf(text, STATUS_REASON_MAX, " (%.*s)", PAXOS_REASON_MAX, reason);
+		snprintf(text, STATUS_REASON_MAX, " (%.*s)", STATUS_REASON_MAX - 4, reason);
 }
 
 /* What stands in for a message that the kernel did not give. */

@@ -37,7 +37,7 @@ int queued_status(int error);
  * What keeps the group from choosing, as its status says, in brackets: where @error may
  * come of that, and of something the status knows; else empty.
  */
-#define STATUS_REASON_MAX (PAXOS_REASON_MAX + 8)
+#define STATUS_REASON_MAX (2 * PAXOS_REASON_MAX + 8)
 void status_reason(struct ipc *ipc, const char *group, int error, char text[STATUS_REASON_MAX]);
 
 #endif

@@ -90,8 +90,10 @@ static int warn(const struct inspection *seen)
 	return fail(EXIT_REFUSED,
 		    "salvage only if a majority is permanently lost: %s has slots through %"
 		    PRIu64 ", chosen through %" PRIu64
-		    "; chosen values missing from it will be lost permanently. Use the disk with the highest chosen slot, and never start the other disks again. To proceed, add --force",
-		    seen->image.path, last_slot(seen), seen->delivered);
+		    "; chosen values missing from it will be lost permanently. Use the disk with the highest chosen slot, and never start the other disks again. %sTo proceed, add --force",
+		    seen->image.path, last_slot(seen), seen->delivered,
+		    seen->trim ? "This disk is trimmed, so keep the application's snapshots on all hosts, and prefer a host that has one. " :
+		    "");
 }
 
 /* The copies that do not say what the one that counts says. */

@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "../application/application.h"
+#include "../application/guard.h"
 #include "../commands.h"
 #include "goal.h"
 #include "../cli/node.h"
@@ -30,16 +32,18 @@ struct change {
 	struct progress progress;
 	uint16_t watched;	/* the node that catches up; 0: none */
 	bool held;		/* the goal held already */
+	int refusal;		/* exit status of the check of the applications */
 };
 
 /* Without a snapshot from its application, such a node never catches up. */
-static bool needs_snapshot(const struct change *change)
+static bool needs_snapshot(const struct change *change, bool *automatic)
 {
 	struct ipc_status status;
 
 	/* In a lock group, the module restores the table by itself. */
 	if (ipc_status(change->queued.ipc, change->queued.group, &status) || status.locks)
 		return false;
+	*automatic = has_application(&status);
 	if (status.node == change->watched)
 		return status.reason_code == PAXOS_REASON_SNAPSHOT_NEEDED;
 	for (unsigned int i = 0; i < status.peers; i++)
@@ -98,14 +102,27 @@ static bool is_too_early(int error)
 	return error == EAGAIN || (settings.idempotent && (error == EBUSY || error == ESTALE));
 }
 
+static int guard_change(const struct change *change, bool first)
+{
+	const struct ipc_member_change *request = &change->request;
+
+	if (request->op != PAXOS_MEMBER_REMOVE && request->op != PAXOS_MEMBER_REPLACE)
+		return EXIT_DONE;
+	return guard_retire(&change->queued, request->node, request->other, first);
+}
+
 /* As try_change(), but what is too early is tried again. */
 static int keep_trying(struct change *change, struct ipc_result *result)
 {
 	static const struct timespec pause = { .tv_nsec = RETRY_MS * 1000000l };
 
-	for (;;) {
-		int error = try_change(change, result);
+	for (bool first = true;; first = false) {
+		int error;
 
+		change->refusal = guard_change(change, first);
+		if (change->refusal)
+			return 0;
+		error = try_change(change, result);
 		if (!is_too_early(error ? -error : result->error))
 			return error;
 		if (queued_is_over(&change->queued))
@@ -117,6 +134,7 @@ static int keep_trying(struct change *change, struct ipc_result *result)
 
 static int run_change(struct change *change, struct ipc_result *result)
 {
+	bool automatic;
 	int error;
 
 	change->queued.context = change;
@@ -128,6 +146,8 @@ static int run_change(struct change *change, struct ipc_result *result)
 		change->queued.meanwhile = NULL;
 	error = keep_trying(change, result);
 	progress_end(&change->progress);
+	if (change->refusal)
+		return change->refusal;
 	if (settings.idempotent && !error && result->error && !queued_is_over(&change->queued)) {
 		int code = goal_check(&change->queued, &change->request, &change->held,
 				      &result->slot);
@@ -138,10 +158,12 @@ static int run_change(struct change *change, struct ipc_result *result)
 	if (!error && result->error == ESTALE)
 		return fail(EXIT_REFUSED, "%s", result->message[0] ? result->message :
 			    "another membership change was chosen first: nothing was changed");
-	if ((error ? -error : result->error) == EAGAIN && needs_snapshot(change))
+	if ((error ? -error : result->error) == EAGAIN && needs_snapshot(change, &automatic))
 		return fail(EXIT_REFUSED,
-			    "node %u cannot catch up, because the slots that it lacks are trimmed: install an application snapshot there, run paxosctl snapshot-installed, and repeat this command",
-			    change->watched);
+			    "node %u cannot catch up, because the slots that it lacks are trimmed: %s, and repeat this command",
+			    change->watched, automatic ?
+			    "start the application there, which fetches a snapshot" :
+			    "install an application snapshot there, run paxosctl snapshot-installed");
 	return queued_judge(&change->queued, error, result);
 }
 

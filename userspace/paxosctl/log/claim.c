@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "../application/guard.h"
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/queued.h"
@@ -80,6 +81,9 @@ int claim_set_run(const struct args *args)
 		return code;
 	name = args->word[1];
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
+	code = guard_claim_set(&queued, name, slot);
+	if (code)
+		return code;
 	error = ipc_claim_set(ipc, queued.group, name, slot, queued.timeout_ms);
 	error = queued_await(&queued, error, &result);
 	if (!error && result.error == ENOSPC)
@@ -109,6 +113,9 @@ int claim_del_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
+	code = guard_claim_del(&queued, args->word[1]);
+	if (code)
+		return code;
 	error = ipc_claim_del(ipc, queued.group, args->word[1], queued.timeout_ms);
 	error = queued_await(&queued, error, &result);
 	absent = !error && result.error == ENOENT;

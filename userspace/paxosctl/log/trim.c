@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "../application/guard.h"
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/queued.h"
@@ -37,6 +38,9 @@ int trim_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
+	code = guard_discard(&queued, slot);
+	if (code)
+		return code;
 	error = ipc_trim(ipc, queued.group, slot, args->options, queued.timeout_ms);
 	code = queued_end(&queued, error, &result);
 	if (code)
@@ -65,6 +69,9 @@ int snapshot_installed_run(const struct args *args)
 	if (!ipc)
 		return code;
 	queued_start(&queued, ipc, args->word[0], PAXOS_TIMEOUT_DEFAULT_MS);
+	code = guard_discard(&queued, slot);
+	if (code)
+		return code;
 	error = ipc_snapshot_installed(ipc, queued.group, slot, queued.timeout_ms);
 	code = queued_end(&queued, error, &result);
 	if (code)

@@ -14,6 +14,7 @@
 #include <time.h>
 
 #include "../../lib/history.h"
+#include "../application/application.h"
 #include "../group/conf.h"
 #include "histogram.h"
 #include "../cli/node.h"
@@ -324,7 +325,7 @@ static void print_tolerance(const struct metric *metric, const struct observed *
 
 static void print_degraded(const struct metric *metric, const struct observed *group)
 {
-	sample(metric, group, group_degraded(&group->status));
+	sample(metric, group, verdict_degraded(&group->status));
 }
 
 static void print_can_vote(const struct metric *metric, const struct observed *group)
@@ -350,8 +351,8 @@ static void print_reason(const struct metric *metric, const struct observed *gro
 
 	begin_sample(metric->name, "", group);
 	printf(",code=\"%s\"", code);
-	if (!strcmp(code, VERDICT_NOT_RESTORED))
-		printf(",claim=\"%s\"", claim_lowest(&group->status)->name);
+	if (verdict_claim(&group->status))
+		printf(",claim=\"%s\"", verdict_claim(&group->status));
 	puts("} 1");
 }
 
@@ -366,6 +367,34 @@ static void print_claims(const struct metric *metric, const struct observed *gro
 
 	for (unsigned int i = 0; i < status->claims; i++)
 		labelled(metric, group, "claim", status->claim[i].name, status->claim[i].slot);
+}
+
+enum replica_figure { REPLICA_CONDITION, REPLICA_LAG, REPLICA_ERROR, REPLICA_DIVERGED };
+
+static void print_replicas(const struct metric *metric, const struct observed *group)
+{
+	for_each_application(app, &group->status) {
+		for_each_replica(replica, &app) {
+			if (metric->which != REPLICA_CONDITION && !replica_reported(replica))
+				continue;
+			begin_sample(metric->name, "", group);
+			printf(",application=\"%s\",member=\"%u\"", app.name, replica->node);
+			if (metric->which == REPLICA_CONDITION)
+				printf(",condition=\"%s\"} 1\n", condition_name(replica->condition));
+			else if (metric->which == REPLICA_LAG)
+				printf("} %" PRIu64 "\n", replica_lag(&group->status, replica));
+			else if (metric->which == REPLICA_ERROR)
+				printf("} %d\n", !!replica_error(replica));
+			else
+				printf("} %d\n", application_suspects(&app, replica));
+		}
+	}
+}
+
+static void print_copies(const struct metric *metric, const struct observed *group)
+{
+	for_each_application(app, &group->status)
+		labelled(metric, group, "application", app.name, application_copies(&app));
 }
 
 static void print_info(const struct metric *metric, const struct observed *group)
@@ -528,7 +557,7 @@ static const struct metric metrics[] = {
 	  "Further voter failures that the group survives; negative without a quorum.",
 	  print_tolerance, 0 },
 	{ "paxos_degraded", "gauge",
-	  "1 if any voter is unable to vote or has a bad link, or one of two addresses is down.",
+	  "1 if a voter cannot vote, a link or an address has failed, or an application is impaired.",
 	  print_degraded, 0 },
 	{ "paxos_can_vote", "gauge", "1 if this node is a voter and is able to vote.",
 	  print_can_vote, 0 },
@@ -539,6 +568,20 @@ static const struct metric metrics[] = {
 	{ "paxos_retain_slots", "gauge", "The retain setting; 0 if it is off.", print_retain, 0 },
 	{ "paxos_claim_slot", "gauge",
 	  "A claim protects the slots after this one from automatic trimming.", print_claims, 0 },
+	{ "paxos_application_condition", "gauge",
+	  "Always 1; the label is the condition of a member's application.",
+	  print_replicas, REPLICA_CONDITION },
+	{ "paxos_application_lag_slots", "gauge",
+	  "Chosen slots that a member's application had not applied at its last report.",
+	  print_replicas, REPLICA_LAG },
+	{ "paxos_application_error", "gauge",
+	  "1 if a member's application reports an error or a warning.",
+	  print_replicas, REPLICA_ERROR },
+	{ "paxos_application_diverged", "gauge",
+	  "1 if a member's state differs from another one, and no majority shares it.",
+	  print_replicas, REPLICA_DIVERGED },
+	{ "paxos_application_copies", "gauge",
+	  "Reachable members that are known to have the application's state.", print_copies, 0 },
 	{ "paxos_info", "gauge",
 	  "Always 1; the labels give the module version and the log identity.", print_info, 0 },
 	{ "paxos_log_format", "gauge", "Log format in effect; 0 if the module does not report it.",

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "../../lib/names.h"
+#include "../application/show.h"
 #include "../commands.h"
 #include "../group/keys.h"
 #include "../cli/node.h"
@@ -95,7 +96,7 @@ static void put_health(json_t *json, const struct ipc_status *status)
 {
 	json_object_set_new(json, "reason_code",
 			    verdict_code(status) ? json_string(verdict_code(status)) : json_null());
-	json_object_set_new(json, "degraded", json_boolean(group_degraded(status)));
+	json_object_set_new(json, "degraded", json_boolean(verdict_degraded(status)));
 	json_object_set_new(json, "tolerance", json_integer(status->quorum.tolerance));
 }
 
@@ -139,12 +140,6 @@ static json_t *replay_json(const struct ipc_replay *replay)
 						  json_null());
 }
 
-/* The module's, or what is seen from here; NULL: all is well. */
-static const char *reason_of(const struct ipc_status *status)
-{
-	return status->reason[0] ? status->reason : verdict_trouble(status);
-}
-
 static json_t *status_json(const struct ipc_status *status)
 {
 	char cluster[UUID_TEXT_MAX], ballot[BALLOT_TEXT_MAX], listen[ADDRESS_TEXT_MAX];
@@ -157,8 +152,8 @@ static json_t *status_json(const struct ipc_status *status)
 				 "state", text_state(status->state));
 
 	json_object_set_new(json, "healthy", json_boolean(!verdict_trouble(status)));
-	if (reason_of(status))
-		json_object_set_new(json, "reason", json_text(reason_of(status)));
+	if (verdict_reason(status))
+		json_object_set_new(json, "reason", json_text(verdict_reason(status)));
 	json_object_set_new(json, "advice", why_advice_json(status));
 	json_object_set_new(json, "state_ms", status->since ? json_integer(status->state_ms) :
 							      json_null());
@@ -200,7 +195,8 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "snapshot_needed", integer_or_null(status->snapshot));
 	put_health(json, status);
 	json_object_set_new(json, "can_vote", json_boolean(status->quorum.can_vote));
-	json_object_set_new(json, "safe_to_stop", json_boolean(status->quorum.safe_to_stop));
+	json_object_set_new(json, "safe_to_stop", json_boolean(status->quorum.safe_to_stop &&
+							       !verdict_indispensable(status)));
 	json_object_set_new(json, "heartbeat_ms", integer_or_null(status->heartbeat_ms));
 	json_object_set_new(json, "election_ms", integer_or_null(status->election_ms));
 	json_object_set_new(json, "version", version_json(module_version(status)));
@@ -213,6 +209,7 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "peers", peers_json(status));
 	json_object_set_new(json, "strays", why_strays_json(status));
 	json_object_set_new(json, "replay", replay_json(&status->replay));
+	applications_put(json, status);
 	return json;
 }
 
@@ -237,17 +234,17 @@ static void print_replay(const struct ipc_replay *replay)
 
 static void print_health(const struct ipc_status *status)
 {
-	enum color color = group_degraded(status) ? COLOR_WARN : COLOR_NONE;
-	char text[GROUP_HEALTH_MAX];
+	enum color color = verdict_degraded(status) ? COLOR_WARN : COLOR_NONE;
+	char text[VERDICT_HEALTH_MAX];
 
-	if (reason_of(status))
-		output_line("reason: %s", reason_of(status));
+	if (verdict_reason(status))
+		output_line("reason: %s", verdict_reason(status));
 	if (verdict_code(status))
 		printf("reason code: %s\n", verdict_code(status));
 	if (status->voters)
 		printf("%s%s: %s%s\n", color_on(color),
-		       group_degraded(status) ? "degraded" : "health", group_health(status, text),
-		       color_off(color));
+		       verdict_degraded(status) ? "degraded" : "health",
+		       verdict_health(status, text), color_off(color));
 }
 
 static void print_priorities(const struct ipc_status *status)
@@ -429,12 +426,13 @@ static void print_status(const struct ipc_status *status)
 		peer_row(table, status, &status->peer[i]);
 	table_print(table);
 	peer_print_networks(status->peer, status->peers);
+	applications_print(status);
 }
 
 static void print_check(const struct ipc_status *status)
 {
 	const char *trouble = verdict_trouble(status);
-	char health[GROUP_HEALTH_MAX];
+	char health[VERDICT_HEALTH_MAX];
 
 	if (settings.json) {
 		json_t *json = json_pack("{s:s,s:b,s:s,s:o}", "group", status->group,
@@ -445,9 +443,9 @@ static void print_check(const struct ipc_status *status)
 		print_json(json);
 	} else if (trouble) {
 		output_line("group %s is not healthy: %s", status->group, trouble);
-	} else if (group_degraded(status)) {
+	} else if (verdict_degraded(status)) {
 		printf("group %s is degraded: node %u is healthy, %s\n", status->group,
-		       status->node, group_health(status, health));
+		       status->node, verdict_health(status, health));
 	} else {
 		printf("group %s is healthy: node %u, %u of %u voters up, %" PRIu64
 		       " slots chosen, failure tolerance %d\n", status->group, status->node,
@@ -461,7 +459,7 @@ static int check(const struct ipc_status *list, unsigned int count, bool strict)
 	int code = EXIT_DONE;
 
 	for (unsigned int i = 0; i < count; i++) {
-		if (verdict_trouble(&list[i]) || (strict && group_degraded(&list[i])))
+		if (verdict_trouble(&list[i]) || (strict && verdict_degraded(&list[i])))
 			code = EXIT_UNHEALTHY;
 		print_check(&list[i]);
 	}

@@ -4,11 +4,12 @@
  *
  *	ready		proposals work here: this node takes part, a leader is known if the
  *			group's mode has one, and there is room in the journals
- *	restored	ready, and no claim is below the trim point; "ready" must not require that,
+ *	restored	ready, and the application has its state; "ready" must not require that,
  *			because scripts wait for it before they start the application
  *	leader		a leader is known; refused in mode basic, where nobody ever leads
  *	voter		this node votes: its journal is replayed and it is confirmed
- *	safe-to-stop	the other voters are a working majority without this node
+ *	safe-to-stop	the other voters are a working majority without this node, and
+ *			another host has the state of its application
  *	chosen SLOT	all slots up to SLOT can be learned here
  */
 #include <inttypes.h>
@@ -16,6 +17,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "../application/application.h"
 #include "../commands.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
@@ -24,6 +26,7 @@
 
 #define POLL_MS 50
 #define OLD_MARGIN_MS 1000	/* for module 0.1.0, which does not report its heartbeat */
+#define GRACE_MS (2 * IPC_REPORT_MS)	/* for an application that was just started to report */
 #define TIMEOUT_MS 60000	/* without --timeout */
 
 /* When the other voters began to look like a majority, and the commit index at that time. */
@@ -36,6 +39,8 @@ struct wait {
 	const char *what;
 	uint64_t slot;
 	uint64_t asked_us;	/* when the current status was requested */
+	uint64_t start_us;
+	bool last;		/* the timeout has passed */
 	struct safe_since safe;
 	bool (*reached)(struct wait *wait, const struct ipc_status *status);
 };
@@ -58,10 +63,37 @@ static bool is_ready(struct wait *wait, const struct ipc_status *status)
 	return !verdict_unusable(status);
 }
 
+/* Other hosts have an application that this one lacks, and this one is not a tie-breaker. */
+static const char *missing_application(const struct ipc_status *status)
+{
+	for_each_application(app, status)
+		if (app.replica->condition == CONDITION_NONE && application_newest(&app) &&
+		    !status->never_lead)
+			return "other hosts have an application that has not been started here (a tie-breaker needs leader = never)";
+	return NULL;
+}
+
+/*
+ * Only a report that is newer than the wait proves that the application is ready: an earlier one
+ * may come from its previous process.  But an older, idle or short-lived program sends none, so
+ * after a moment its claim decides.
+ */
 static bool is_restored(struct wait *wait, const struct ipc_status *status)
 {
-	(void)wait;
-	return !verdict_unready(status);
+	uint64_t waited_ms = (wait->asked_us - wait->start_us) / 1000;
+	bool proven = !reports_pending(status);
+
+	if (verdict_unready(status) || missing_application(status))
+		return false;
+	for_each_application(app, status)
+		proven &= app.replica->condition == CONDITION_READY &&
+			  app.replica->claim->reported_ms < waited_ms;
+	return proven || waited_ms >= GRACE_MS || wait->last;
+}
+
+static const char *indispensable(const struct ipc_status *status)
+{
+	return settings.force ? NULL : verdict_indispensable(status);
 }
 
 static bool is_voter(struct wait *wait, const struct ipc_status *status)
@@ -90,7 +122,8 @@ static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 
 	if (status->state == PAXOS_STATE_REMOVED)
 		return true;
-	if (!status->quorum.safe_to_stop || status->reason_code == PAXOS_REASON_ENGINE_STALLED) {
+	if (!status->quorum.safe_to_stop || status->reason_code == PAXOS_REASON_ENGINE_STALLED ||
+	    indispensable(status)) {
 		since->time_us = 0;
 		return false;
 	}
@@ -152,9 +185,16 @@ static int print_reached(const struct wait *wait, const struct ipc_status *statu
 
 static int timed_out(const struct wait *wait, const struct ipc_status *status, int timeout_ms)
 {
-	const char *reason = status->reason[0] ? status->reason : verdict_unready(status);
+	const char *reason = status->reason[0] ? verdict_reason(status) : verdict_unready(status);
 	char what[48], health[GROUP_HEALTH_MAX];
 
+	if (!reason && wait->reached == is_restored)
+		reason = missing_application(status);
+	if (wait->reached == is_safe_to_stop && status->quorum.safe_to_stop &&
+	    indispensable(status))
+		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: no other host has the state of application '%s'; accept that with --force",
+			    timeout_ms / 1000.0, status->node, status->group,
+			    indispensable(status));
 	if (wait->reached == is_safe_to_stop)
 		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s",
 			    timeout_ms / 1000.0, status->node, status->group,
@@ -185,8 +225,10 @@ int wait_run(const struct args *args)
 	ipc = code ? NULL : ipc_get(&code);
 	if (!ipc)
 		return code;
+	wait.start_us = now_us();
 	for (;;) {
 		wait.asked_us = now_us();
+		wait.last = wait.asked_us >= end_us;
 		error = ipc_status(ipc, args->word[0], &status);
 		if (error)
 			return ipc_fail(ipc, error);
@@ -199,7 +241,7 @@ int wait_run(const struct args *args)
 		    (status.voters == 1 || status.voters == 2))
 			return fail(EXIT_UNHEALTHY, "group %s has %s, so stopping this node always breaks its quorum; tolerating a failure takes 3 voters",
 				    status.group, status.voters == 1 ? "1 voter" : "2 voters");
-		if (now_us() >= end_us)
+		if (wait.last)
 			return timed_out(&wait, &status, timeout_ms);
 		nanosleep(&pause, NULL);
 	}

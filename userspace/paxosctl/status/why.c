@@ -12,6 +12,8 @@
 #include <string.h>
 
 #include "../../lib/history.h"
+#include "../application/advice.h"
+#include "../application/application.h"
 #include "../group/keys.h"
 #include "../cli/node.h"
 #include "../cli/output.h"
@@ -24,9 +26,7 @@
 /* The node's device as an argument of a command.  It is valid until the end of the block. */
 #define DEVICE_ARGUMENT(status) text_shell((status)->device, (char[SHELL_TEXT_MAX]) { 0 })
 
-static void say(json_t *list, const char *format, ...) __attribute__((format(printf, 2, 3)));
-
-static void say(json_t *list, const char *format, ...)
+void say(json_t *list, const char *format, ...)
 {
 	char line[LINE_MAX_BYTES];
 	va_list arguments;
@@ -145,6 +145,15 @@ static void say_rebuild(json_t *list, const struct ipc_status *status, const cha
 	    when, status->group, DEVICE_ARGUMENT(status));
 }
 
+/* Otherwise this disk may be the only one with the slots after an application's snapshot. */
+static bool has_heirs(const struct ipc_status *status)
+{
+	for_each_application(app, status)
+		if (!application_heir(&app, status->node))
+			return false;
+	return true;
+}
+
 static void say_state_lost(json_t *list, const struct ipc_status *status)
 {
 	if (status->replay.lost[0])
@@ -159,8 +168,9 @@ static void say_state_lost(json_t *list, const struct ipc_status *status)
 		/* After a failed recovery, the node does not know whether it has peers. */
 		if (!status->quorum.safe_to_stop)
 			say_rebuild(list, status, "only if this node is the only voter, or no majority of the voters can ever vote again");
-		say_replace(list, status, status->quorum.safe_to_stop);
+		say_replace(list, status, status->quorum.safe_to_stop && has_heirs(status));
 	}
+	applications_advise_keep(list, status);
 }
 
 static void say_restart(json_t *list, const struct ipc_status *status, const char *when)
@@ -173,7 +183,8 @@ static void say_room(json_t *list, const struct ipc_status *status)
 {
 	const struct ipc_claim *claim = claim_lowest(status);
 	bool held = claim && claim->slot < status->durable;
-	bool blocked = status->reason_code == PAXOS_REASON_JOURNAL_CLAIMED;
+	bool blocked = status->reason_code == PAXOS_REASON_JOURNAL_CLAIMED ||
+		       status->reason_code == PAXOS_REASON_JOURNAL_UNSAVED;
 	uint64_t limit = held ? claim->slot : status->durable;
 
 	if (!journal_full(status) && !journal_fills(status) &&
@@ -184,10 +195,14 @@ static void say_room(json_t *list, const struct ipc_status *status)
 		    journal_percent(status));
 		return;
 	}
-	if (held)
+	if (held && !paxos_is_application(claim->name))
 		say(list, "claim %s keeps the slots after %" PRIu64
 		    ": have its application save a snapshot; only if that application is permanently gone: paxosctl claim del %s %s",
 		    claim->name, claim->slot, status->group, claim->name);
+	if (has_application(status) && status->durable >= status->first) {
+		applications_advise_room(list, status);
+		return;
+	}
 	if (blocked || (status->retain && !journal_full(status)))
 		return;
 	if (limit && limit >= status->first)
@@ -196,7 +211,7 @@ static void say_room(json_t *list, const struct ipc_status *status)
 		    journal_percent(status), limit, status->group);
 	else if (!held && journal_full(status))
 		say_restart(list, status, "no slot is left to trim; to free journal space");
-	if (!status->retain && !claim)
+	if (!status->retain && !claim && !has_application(status))
 		say(list, "only if no application rebuilds its state from this log, set retain = SLOTS in the configuration file: it discards old slots even if no snapshot covers them");
 }
 
@@ -335,9 +350,11 @@ static void say_salvage(json_t *list, const struct ipc_status *status)
 		gone += peer->voter && peer->health == PAXOS_HEALTH_UNREACHABLE &&
 			(peer->heard ? peer->heard_ms : status->state_ms) > GONE_MS;
 	}
-	if (status->voters && gone + status->voters / 2 >= status->voters)
-		say(list, "only if the disks of a majority are permanently lost, see how this node can continue alone: paxosctl down %s; paxosctl salvage %s",
-		    status->group, DEVICE_ARGUMENT(status));
+	if (!status->voters || gone + status->voters / 2 < status->voters)
+		return;
+	say(list, "only if the disks of a majority are permanently lost, see how this node can continue alone: paxosctl down %s; paxosctl salvage %s",
+	    status->group, DEVICE_ARGUMENT(status));
+	applications_advise_keep(list, status);
 }
 
 /* Advice for a node that the group has not admitted.  Returns false for other reasons. */
@@ -440,15 +457,20 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 			break;
 		}
 		for (unsigned int i = 0; i < status->claims; i++)
-			if (status->retain && status->claim[i].slot < status->snapshot)
+			if (status->retain && status->claim[i].slot < status->snapshot &&
+			    !paxos_is_application(status->claim[i].name))
 				say(list, "claim %s prevents this node from skipping ahead: start its application; only if that application is permanently gone: paxosctl claim del %s %s",
 				    status->claim[i].name, status->group, status->claim[i].name);
-		say(list, "install an application snapshot through SLOT, %" PRIu64 " or later, then: paxosctl snapshot-installed %s SLOT",
-		    status->snapshot, status->group);
+		if (has_application(status))
+			applications_advise_snapshot(list, status);
+		else
+			say(list, "install an application snapshot through SLOT, %" PRIu64 " or later, then: paxosctl snapshot-installed %s SLOT",
+			    status->snapshot, status->group);
 		break;
 	case PAXOS_REASON_VALUE_CORRUPT:
 		say(list, "start every voter that is down: one of them may hold an intact copy of the value");
 		say_rebuild(list, status, "only if no voter has one");
+		applications_advise_keep(list, status);
 		break;
 	case PAXOS_REASON_LEADER_UNREACHABLE:
 		say(list, "check routes and packet filters between this node and the leader, in both directions");
@@ -523,6 +545,7 @@ json_t *why_advice_json(const struct ipc_status *status)
 
 	say_state(list, status);
 	say_unrestored(list, status);
+	applications_advise(list, status);
 	say_room(list, status);
 	say_strays(list, status);
 	keys_advise(list, status);

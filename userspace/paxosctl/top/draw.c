@@ -10,6 +10,8 @@
 #include <string.h>
 
 #include "../status/histogram.h"
+#include "../application/application.h"
+#include "../status/verdict.h"
 #include "../cli/node.h"
 #include "../cli/text.h"
 #include "draw.h"
@@ -67,7 +69,9 @@ static unsigned int draw_group(struct canvas *canvas, unsigned int row,
 	canvas_text(canvas, row++, 0, COLOR_NONE, "chosen %" PRIu64 "  durable %" PRIu64
 		    "  first %" PRIu64 "  incarnation %" PRIu64 "  tolerance %d", status->chosen,
 		    status->durable, status->first, status->incarnation, status->quorum.tolerance);
-	if (status->reason[0])
+	if (has_application(status) && verdict_reason(status))
+		canvas_text(canvas, row++, 0, COLOR_WARN, "%s", verdict_reason(status));
+	else if (status->reason[0])
 		canvas_text(canvas, row++, 0, COLOR_WARN, "%s", status->reason);
 	if (status->damaged)
 		canvas_text(canvas, row++, 0, COLOR_WARN, "%" PRIu64 " slots are corrupt, being "

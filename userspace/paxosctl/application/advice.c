@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The advice of status that concerns applications.  They trim the log and fetch snapshots by
+ * themselves, so the remedy is to make them work, and never to do that in their place.
+ */
+#include <inttypes.h>
+#include <string.h>
+
+#include "../status/why.h"
+#include "advice.h"
+#include "application.h"
+
+static void advise_replica(json_t *list, const struct ipc_status *status,
+			   const struct application *app, const struct replica *replica)
+{
+	const char *error = replica_error(replica);
+
+	if (replica->condition == CONDITION_FAILED)
+		say(list, "application '%s' on node %u has failed or hangs (%s): correct the cause and restart it, but keep its directory",
+		    app->name, replica->node, error ?: "see its log");
+	else if (replica->condition == CONDITION_STOPPED)
+		say(list, "application '%s' on node %u is stopped: start it", app->name,
+		    replica->node);
+	/* why.c advises on every claim of this node that is overtaken. */
+	else if (replica->condition == CONDITION_NO_STATE && replica != app->replica)
+		say(list, "application '%s' on node %u needs a snapshot: check that it runs there and on a host that has one",
+		    app->name, replica->node);
+	if (application_only_on(status, app, replica))
+		say(list, "only node %u has the state of application '%s': keep that host's disk and directory, and start the application on another host",
+		    replica->node, app->name);
+}
+
+static void advise_divergence(json_t *list, const struct application *app)
+{
+	for_each_replica(replica, app) {
+		if (!application_suspects(app, replica))
+			continue;
+		say(list, "application '%s' has different states on nodes %u and %u at slot %"
+		    PRIu64 ": stop its clients, copy its directory on every host, and find out which state is right before you change anything",
+		    app->name, replica->node, application_rival(app, replica)->node,
+		    replica->claim->report.digest_slot);
+		return;
+	}
+}
+
+void applications_advise(json_t *list, const struct ipc_status *status)
+{
+	for_each_application(app, status) {
+		advise_divergence(list, &app);
+		for_each_replica(replica, &app)
+			advise_replica(list, status, &app, replica);
+	}
+}
+
+static void advise_saver(json_t *list, const struct application *app, const struct replica *replica)
+{
+	const char *error = replica_error(replica);
+
+	if (error)
+		say(list, "application '%s' on node %u frees journal space by saving its state, but reports (%s): correct that, and do not trim by hand",
+		    app->name, replica->node, error);
+	else
+		say(list, "application '%s' on node %u frees journal space by saving its state: check that it runs and that its file system has free space%s, and do not trim by hand",
+		    app->name, replica->node, strcmp(app->name, "redis") ? "" : ", run BGSAVE");
+}
+
+void applications_advise_room(json_t *list, const struct ipc_status *status)
+{
+	for_each_application(app, status) {
+		if (!application_newest(&app))
+			say(list, "application '%s' has not saved its state on any host: give it a directory, and do not trim by hand",
+			    app.name);
+		/* A node without the application waits for the other hosts to save. */
+		for_each_replica(replica, &app)
+			if (replica->claimed && (replica == app.replica || !app.replica->claimed))
+				advise_saver(list, &app, replica);
+	}
+}
+
+void applications_advise_snapshot(json_t *list, const struct ipc_status *status)
+{
+	bool expendable = true;
+
+	for_each_application(app, status) {
+		const struct replica *newest = application_newest(&app);
+
+		say(list, "application '%s' fetches a snapshot by itself: check that it runs here and on a host that has one",
+		    app.name);
+		expendable &= !app.replica->claim && newest &&
+			      newest->claim->slot >= status->snapshot;
+	}
+	if (expendable)
+		say(list, "only if this host is a tie-breaker that runs no application: paxosctl snapshot-installed %s %"
+		    PRIu64, status->group, status->snapshot);
+}
+
+void applications_advise_keep(json_t *list, const struct ipc_status *status)
+{
+	for_each_application(app, status)
+		say(list, "keep the directories of application '%s' on all hosts: a disk lacks the trimmed slots%s",
+		    app.name, app.replica->saved ? "" :
+		    ", and this host lacks the state, so prefer the disk of a host that has it");
+}

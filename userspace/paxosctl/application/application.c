@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Derives the condition of each host's application from the claims and reports in a status.
+ * The display, the verdicts, the advice and the safety checks all use this one view.
+ */
+#include <string.h>
+
+#include <paxos/version.h>
+
+#include "../cli/node.h"
+#include "application.h"
+
+#define REPORTER_CLOSED "the program has stopped"
+#define REPORTS_SINCE PAXOS_VERSION_CODE_OF(0, 3, 0)
+
+static const struct {
+	const char *name, *text;
+} conditions[] = {
+	[CONDITION_UNKNOWN] = { "unknown", "has not been reported" },
+	[CONDITION_NONE] = { "none", "has not been started" },
+	[CONDITION_SILENT] = { "not-reporting", "does not report" },
+	[CONDITION_READY] = { "ready", "is ready" },
+	[CONDITION_STOPPED] = { "stopped", "is stopped" },
+	[CONDITION_NO_STATE] = { "no-state", "has not restored its state" },
+	[CONDITION_STARTING] = { "starting", "is not ready" },
+	[CONDITION_FAILED] = { "failed", "has failed or hangs" },
+};
+
+const char *condition_name(enum condition condition)
+{
+	return conditions[condition].name;
+}
+
+const char *condition_text(enum condition condition)
+{
+	return conditions[condition].text;
+}
+
+static bool is_closed(const struct ipc_claim *claim)
+{
+	return !strcmp(claim->report.error, REPORTER_CLOSED);
+}
+
+static enum condition condition_of(const struct replica *replica)
+{
+	const struct ipc_claim *claim = replica->claim;
+
+	if (!claim)
+		return CONDITION_NONE;
+	if (replica->claimed && !replica->saved)
+		return CONDITION_NO_STATE;
+	if (!claim->reported)
+		return CONDITION_SILENT;
+	if (is_closed(claim))
+		return replica->claimed ? CONDITION_STOPPED : CONDITION_NONE;
+	if (ipc_claim_running(claim))
+		return claim->report.ready ? CONDITION_READY : CONDITION_STARTING;
+	return claim->report.ready && claim->report.applied >= replica->chosen ?
+	       CONDITION_STOPPED : CONDITION_FAILED;
+}
+
+/* @list has @claims claims, followed by @unclaimed reports. */
+static void examine(struct replica *replica, const char *name, const struct ipc_claim *list,
+		    unsigned int claims, unsigned int unclaimed)
+{
+	for (unsigned int i = 0; i < claims + unclaimed; i++) {
+		if (strcmp(list[i].name, name))
+			continue;
+		replica->claim = &list[i];
+		replica->claimed = i < claims;
+		replica->saved = replica->claimed &&
+				 paxos_claim_has_state(name, list[i].slot, replica->trim);
+	}
+	replica->condition = condition_of(replica);
+}
+
+static void add_local(struct application *app, const struct ipc_status *status)
+{
+	struct replica *replica = &app->replica[app->replicas++];
+
+	*replica = (struct replica) {
+		.node = status->node,
+		.up = status->state == PAXOS_STATE_OK || status->state == PAXOS_STATE_NO_QUORUM ||
+		      status->state == PAXOS_STATE_SNAPSHOT_NEEDED,
+		.known = true,
+		.trim = status->first ? status->first - 1 : 0,
+		.chosen = status->delivered,
+	};
+	examine(replica, app->name, status->claim, status->claims, status->unclaimed);
+}
+
+static void add_peer(struct application *app, const struct ipc_peer *peer)
+{
+	struct replica *replica = &app->replica[app->replicas++];
+
+	*replica = (struct replica) {
+		.node = peer->node,
+		.up = peer_is_up(peer),
+		.known = peer->reports,
+		.trim = peer->trim,
+		.chosen = peer->chosen,
+	};
+	examine(replica, app->name, peer->claim, peer->claims, peer->unclaimed);
+	if (!replica->up || !replica->known)
+		replica->condition = CONDITION_UNKNOWN;
+}
+
+/* A state is current only if its node has every slot that another node has trimmed. */
+static void find_states(struct application *app)
+{
+	uint64_t trim = 0;
+
+	for_each_replica(replica, app)
+		if (replica->trim > trim)
+			trim = replica->trim;
+	for (struct replica *at = app->replica; at < app->replica + app->replicas; at++)
+		at->has_state = at->up && at->saved && at->chosen >= trim &&
+				at->condition < CONDITION_NO_STATE;
+}
+
+bool application_next(const struct ipc_status *status, struct application *app)
+{
+	for (int next = app->name ? paxos_application_index(app->name) + 1 : 0;
+	     next < PAXOS_APPLICATIONS; next++) {
+		app->name = paxos_application_name(next);
+		app->replicas = 0;
+		add_local(app, status);
+		/* A node that is joining does not know the members yet. */
+		for (unsigned int i = 0; i < status->peers; i++)
+			if (status->peer[i].member || (!status->voters && status->peer[i].reports))
+				add_peer(app, &status->peer[i]);
+		find_states(app);
+		for_each_replica(replica, app)
+			if (replica->claimed || replica->condition > CONDITION_NONE)
+				return true;
+	}
+	return false;
+}
+
+bool has_application(const struct ipc_status *status)
+{
+	return application_next(status, &(struct application) { 0 });
+}
+
+bool reports_pending(const struct ipc_status *status)
+{
+	if (status->version < REPORTS_SINCE)
+		return false;
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->member && peer_is_up(at) && at->version >= REPORTS_SINCE && !at->reports)
+			return true;
+	return false;
+}
+
+bool replica_reported(const struct replica *replica)
+{
+	return replica->claim && replica->claim->reported;
+}
+
+const char *replica_error(const struct replica *replica)
+{
+	if (!replica_reported(replica) || is_closed(replica->claim))
+		return NULL;
+	return replica->claim->report.error[0] ? replica->claim->report.error : NULL;
+}
+
+uint64_t replica_lag(const struct ipc_status *status, const struct replica *replica)
+{
+	uint64_t newest = status->chosen + node_lag(status);
+
+	return newest > replica->claim->report.applied ? newest - replica->claim->report.applied : 0;
+}
+
+const struct replica *application_on(const struct application *app, uint16_t node)
+{
+	for_each_replica(replica, app)
+		if (replica->node == node)
+			return replica;
+	return NULL;
+}
+
+const struct replica *application_newest(const struct application *app)
+{
+	const struct replica *newest = NULL;
+
+	for_each_replica(replica, app)
+		if (replica->claimed && (!newest || replica->claim->slot > newest->claim->slot))
+			newest = replica;
+	return newest;
+}
+
+const struct replica *application_heir(const struct application *app, uint16_t node)
+{
+	for_each_replica(replica, app)
+		if (replica->has_state && replica->node != node)
+			return replica;
+	return NULL;
+}
+
+unsigned int application_copies(const struct application *app)
+{
+	unsigned int copies = 0;
+
+	for_each_replica(replica, app)
+		copies += replica->has_state;
+	return copies;
+}
+
+bool application_depends_on(const struct application *app, uint16_t node)
+{
+	const struct replica *own = application_on(app, node);
+
+	if (!own->saved || application_heir(app, node))
+		return false;
+	for_each_replica(other, app)
+		if (other != own && other->up &&
+		    (!other->known || (!other->trim && other->chosen >= own->trim)))
+			return false;
+	return true;
+}
+
+bool application_only_on(const struct ipc_status *status, const struct application *app,
+			 const struct replica *replica)
+{
+	return status->voters > 1 && replica->has_state &&
+	       application_depends_on(app, replica->node);
+}
+
+static bool compared(const struct replica *a, const struct replica *b)
+{
+	return replica_reported(a) && replica_reported(b) && a->claim->report.digest_slot &&
+	       a->claim->report.digest_slot == b->claim->report.digest_slot;
+}
+
+static bool differ(const struct replica *a, const struct replica *b)
+{
+	return compared(a, b) && a->claim->report.digest != b->claim->report.digest;
+}
+
+const struct replica *application_rival(const struct application *app,
+					const struct replica *replica)
+{
+	for_each_replica(other, app)
+		if (differ(replica, other))
+			return other;
+	return NULL;
+}
+
+bool application_suspects(const struct application *app, const struct replica *replica)
+{
+	unsigned int all = 0, against = 0;
+
+	for_each_replica(other, app) {
+		all += compared(replica, other);
+		against += differ(replica, other);
+	}
+	return against && 2 * against >= all;
+}

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* What a node knows about libpaxos or Redis on each host of its group. */
+#ifndef PAXOSCTL_APPLICATION_H
+#define PAXOSCTL_APPLICATION_H
+
+#include "../../lib/ipc.h"
+
+enum condition {
+	CONDITION_UNKNOWN,	/* the host is down, or has an older module */
+	CONDITION_NONE,		/* it has no such application */
+	CONDITION_SILENT,	/* it has a claim, but no report: an older or unstarted program */
+	CONDITION_READY,
+	/* The remaining conditions degrade the group. */
+	CONDITION_STOPPED,	/* it was closed, or has exited with nothing left to apply */
+	/* The remaining conditions also make that host unhealthy. */
+	CONDITION_NO_STATE,	/* it needs a snapshot from another host */
+	CONDITION_STARTING,
+	CONDITION_FAILED,	/* it has died or hangs, with an error or with slots to apply */
+};
+
+/* The application on one host.  For a host that is down, this is what it last reported. */
+struct replica {
+	uint16_t node;
+	enum condition condition;
+	bool up;			/* its node takes part in the group */
+	bool known;			/* the fields below are valid */
+	const struct ipc_claim *claim;	/* NULL: it has neither a claim nor a report */
+	bool claimed;			/* @claim is a claim, and not only a report */
+	bool saved;			/* its directory and its log together hold a state */
+	bool has_state;			/* it is up, and that state is usable and current */
+	uint64_t trim, chosen;		/* of its node */
+};
+
+struct application {
+	const char *name;
+	unsigned int replicas;
+	struct replica replica[1 + PAXOS_NODES_MAX];	/* this node, then the other members */
+};
+
+/* Advances to the next application that some host has.  @app->name is NULL at first. */
+bool application_next(const struct ipc_status *status, struct application *app);
+
+#define for_each_application(app, status) \
+	for (struct application app = { 0 }; application_next(status, &app);)
+#define for_each_replica(at, app) \
+	for (const struct replica *at = (app)->replica; at < (app)->replica + (app)->replicas; at++)
+
+/* Some host has an application. */
+bool has_application(const struct ipc_status *status);
+/* A reachable member is able to report its claims, but has not done so yet. */
+bool reports_pending(const struct ipc_status *status);
+
+const char *condition_name(enum condition condition);
+/* Completes a sentence about an application: "has failed". */
+const char *condition_text(enum condition condition);
+/* Its last error or warning, or NULL. */
+const char *replica_error(const struct replica *replica);
+bool replica_reported(const struct replica *replica);
+uint64_t replica_lag(const struct ipc_status *status, const struct replica *replica);
+
+/* These return NULL if there is no such replica. */
+const struct replica *application_on(const struct application *app, uint16_t node);
+/* The replica with the highest claim. */
+const struct replica *application_newest(const struct application *app);
+/* A replica that has the state, on another node than @node. */
+const struct replica *application_heir(const struct application *app, uint16_t node);
+/* A replica whose digest differs from that of @replica, for the same slot. */
+const struct replica *application_rival(const struct application *app,
+					const struct replica *replica);
+
+/* The hosts that have the state. */
+unsigned int application_copies(const struct application *app);
+/* No host but @node has the state or the whole log, and none may have it unreported. */
+bool application_depends_on(const struct application *app, uint16_t node);
+/* The state is on @replica alone, although the group has several voters. */
+bool application_only_on(const struct ipc_status *status, const struct application *app,
+			 const struct replica *replica);
+/* Its digest differs from another one, and no majority of that comparison shares it. */
+bool application_suspects(const struct application *app, const struct replica *replica);
+
+#endif

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Refuses commands that could lose the state of an application, unless --force is given.
+ *
+ * A claim moves shortly after a snapshot is saved, and peers learn of it later still.  So a command
+ * is refused only if the objection lasts for a moment.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../cli/output.h"
+#include "application.h"
+#include "guard.h"
+
+#define PATIENCE_MS (2 * IPC_REPORT_MS)
+#define POLL_MS 100
+
+/* In order of precedence. */
+enum level {
+	ALLOWED,
+	RISKY,		/* the command proceeds with a warning */
+	PENDING,	/* it is refused at its timeout, because an application is starting */
+	REFUSED,
+};
+
+struct guard {
+	void (*check)(struct guard *guard, const struct application *app);
+	const char *name;		/* of the claim, or NULL for all applications */
+	uint64_t slot;
+	uint16_t node, successor;
+	bool warn;
+	enum level level;
+	char text[512];
+};
+
+static void object(struct guard *guard, enum level level, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
+
+static void object(struct guard *guard, enum level level, const char *format, ...)
+{
+	va_list arguments;
+
+	if (level <= guard->level)
+		return;
+	guard->level = level;
+	va_start(arguments, format);
+	vsnprintf(guard->text, sizeof(guard->text), format, arguments);
+	va_end(arguments);
+}
+
+static int run_guard(const struct queued *queued, struct guard *guard)
+{
+	uint64_t end_us = now_us() + PATIENCE_MS * 1000ull;
+	struct ipc_status status;
+
+	for (; !settings.force; usleep(POLL_MS * 1000)) {
+		int error = ipc_status(queued->ipc, queued->group, &status);
+		bool patient = now_us() < end_us && !queued_is_over(queued);
+
+		/* The command itself fails likewise, and names the permission that it needs. */
+		if (error)
+			return error == -EPERM ? EXIT_DONE : ipc_fail(queued->ipc, error);
+		guard->level = ALLOWED;
+		for_each_application(app, &status)
+			if (!guard->name || !strcmp(guard->name, app.name))
+				guard->check(guard, &app);
+		if (guard->level == PENDING && !queued_is_over(queued))
+			continue;
+		if (patient && (guard->level == REFUSED || (guard->node && reports_pending(&status))))
+			continue;
+		if (guard->level > RISKY)
+			return fail(EXIT_REFUSED, "%s; see paxosctl status %s, or accept the loss with --force",
+				    guard->text, queued->group);
+		if (guard->level == RISKY && guard->warn)
+			warning("%s", guard->text);
+		break;
+	}
+	return EXIT_DONE;
+}
+
+/* A node without the application may discard what another host has saved. */
+static void check_discard(struct guard *guard, const struct application *app)
+{
+	const struct replica *own = app->replica;
+	const struct replica *saver = own->claimed ? own : application_newest(app);
+
+	if (saver && guard->slot > saver->claim->slot && guard->slot > own->trim)
+		object(guard, REFUSED, "application '%s' on node %u has saved its state only through slot %"
+		       PRIu64 ", so the log may be the only durable copy of the later writes",
+		       app->name, saver->node, saver->claim->slot);
+}
+
+int guard_discard(const struct queued *queued, uint64_t slot)
+{
+	return run_guard(queued, &(struct guard) { .check = check_discard, .slot = slot });
+}
+
+int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot)
+{
+	struct ipc_status status;
+
+	if (settings.force || !slot || !paxos_is_application(name))
+		return EXIT_DONE;
+	if (!ipc_status(queued->ipc, queued->group, &status))
+		for (unsigned int i = 0; i < status.claims; i++)
+			if (!strcmp(status.claim[i].name, name) && slot <= status.claim[i].slot)
+				return EXIT_DONE;
+	return fail(EXIT_REFUSED, "application '%s' moves its claim by itself, when it has saved its state; a higher claim lets the group trim unsaved writes: accept that with --force",
+		    name);
+}
+
+/* @leaving may have the last copy of the state. */
+static void check_last(struct guard *guard, const struct application *app,
+		       const struct replica *leaving)
+{
+	enum level level = REFUSED;
+
+	if (application_heir(app, leaving->node))
+		return;
+	for_each_replica(other, app) {
+		if (other == leaving || !other->up)
+			continue;
+		if (!other->known) {
+			object(guard, RISKY, "node %u does not report its applications: check that another host than node %u has the state of '%s'",
+			       other->node, leaving->node, app->name);
+			return;
+		}
+		if (other->claim && ipc_claim_running(other->claim))
+			level = PENDING;
+	}
+	object(guard, level, "no reachable host other than node %u has the state of application '%s': start the application on another host, and wait until it is restored",
+	       leaving->node, app->name);
+}
+
+static void check_claim_del(struct guard *guard, const struct application *app)
+{
+	if (app->replica->saved)
+		check_last(guard, app, app->replica);
+}
+
+int guard_claim_del(const struct queued *queued, const char *name)
+{
+	struct guard guard = { .check = check_claim_del, .name = name, .warn = true };
+
+	return paxos_is_application(name) ? run_guard(queued, &guard) : EXIT_DONE;
+}
+
+/* Replacing a node that is down takes no state away, and restores the failure tolerance. */
+static void check_successor(struct guard *guard, const struct application *app,
+			    const struct replica *leaving, const struct replica *successor)
+{
+	enum level level = REFUSED;
+
+	if (!leaving->up || (successor->up && !successor->known))
+		level = RISKY;
+	else if (!successor->up || (successor->claim && ipc_claim_running(successor->claim)))
+		level = PENDING;
+	object(guard, level, "node %u is not known to have the state of application '%s', unlike node %u: start the application there, and wait until it is restored",
+	       successor->node, app->name, leaving->node);
+}
+
+static void check_retire(struct guard *guard, const struct application *app)
+{
+	const struct replica *leaving = application_on(app, guard->node);
+	const struct replica *successor = application_on(app, guard->successor);
+
+	/* The module refuses a change of nodes that are not members. */
+	if (!leaving || (guard->successor && !successor))
+		return;
+	if (leaving->saved && successor && !successor->has_state)
+		check_successor(guard, app, leaving, successor);
+	if (leaving->saved || (!leaving->known && application_newest(app)))
+		check_last(guard, app, leaving);
+}
+
+int guard_retire(const struct queued *queued, uint16_t node, uint16_t successor, bool warn)
+{
+	struct guard guard = {
+		.check = check_retire, .node = node, .successor = successor, .warn = warn,
+	};
+
+	return run_guard(queued, &guard);
+}

@@ -1,0 +1,467 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * What paxosctl shows, advises and refuses in a group that has an application.  The kernel is a
+ * fake that returns a prepared status, and counts the commands that would change something.
+ */
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+#include <paxos/version.h>
+
+#include "status/prometheus.h"
+
+int paxosctl_main(int argc, char **argv);
+
+#define main paxosctl_main
+#include "../paxosctl/main.c"
+#undef main
+#include "captured.h"
+#include "line.h"
+#include "tap.h"
+
+#define REPORTER_CLOSED "the program has stopped"
+#define FULL "cannot save a snapshot in /data: No space left on device"
+
+static struct ipc_status group;
+static struct ipc_peer *const two = &group.peer[0], *const three = &group.peer[1];
+static unsigned int commands_sent;
+static uint64_t clock_us;
+static void (*later)(void);	/* changes the group at @later_us */
+static uint64_t later_us;
+
+uint64_t now_us(void)
+{
+	return clock_us;
+}
+
+int usleep(useconds_t pause_us)
+{
+	clock_us += pause_us;
+	return 0;
+}
+
+int nanosleep(const struct timespec *pause, struct timespec *left)
+{
+	(void)left;
+	return usleep(pause->tv_nsec / 1000);
+}
+
+struct ipc *ipc_get(int *code)
+{
+	(void)code;
+	return (struct ipc *)&group;
+}
+
+int ipc_status(struct ipc *ipc, const char *name, struct ipc_status *status)
+{
+	(void)ipc;
+	(void)name;
+	if (later && clock_us >= later_us) {
+		later();
+		later = NULL;
+	}
+	*status = group;
+	return 0;
+}
+
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+int ipc_trim(struct ipc *ipc, const char *name, uint64_t slot, bool all, uint32_t timeout_ms)
+{
+	return 0;
+}
+
+int ipc_snapshot_installed(struct ipc *ipc, const char *name, uint64_t slot, uint32_t timeout_ms)
+{
+	return 0;
+}
+
+int ipc_claim_set(struct ipc *ipc, const char *name, const char *claim, uint64_t slot,
+		  uint32_t timeout_ms)
+{
+	return 0;
+}
+
+int ipc_claim_del(struct ipc *ipc, const char *name, const char *claim, uint32_t timeout_ms)
+{
+	return 0;
+}
+
+int ipc_member_change(struct ipc *ipc, const struct ipc_member_change *change)
+{
+	return 0;
+}
+
+int ipc_await(struct ipc *ipc, struct ipc_result *result, int timeout_ms)
+{
+	*result = (struct ipc_result) { 0 };
+	commands_sent++;
+	return 0;
+}
+
+#pragma GCC diagnostic pop
+
+static int run(const char *text)
+{
+	struct line line;
+	int code;
+
+	line_split(&line, text);
+	settings = (struct settings) { 0 };
+	commands_sent = 0;
+	clock_us = 1;
+	capture();
+	code = command_line(line.count, line.word, false);
+	release();
+	return code;
+}
+
+static const char *scene;
+
+static void report(bool right, const char *line, const char *text)
+{
+	char name[512];
+
+	snprintf(name, sizeof(name), "%s: %s: %s", scene, line, text);
+	tap_ok(right, name);
+	if (!right)
+		printf("# printed: %s\n", printed);
+}
+
+static void prints(const char *line, int code, const char *text)
+{
+	report(run(line) == code && strstr(printed, text), line, text);
+}
+
+static void never_prints(const char *line, const char *text)
+{
+	report(!run(line) && !strstr(printed, text), line, "omits a text");
+}
+
+static void allows(const char *line)
+{
+	report(!run(line) && commands_sent == 1 && !strstr(printed, "warning: node"), line,
+	       "allowed");
+}
+
+static void refuses(const char *line, const char *text)
+{
+	char forced[LINE_TEXT_MAX];
+
+	report(run(line) == EXIT_REFUSED && !commands_sent && strstr(printed, text), line, text);
+	snprintf(forced, sizeof(forced), "%s --force", line);
+	allows(forced);
+}
+
+static void checks(int plain, int strict, const char *text)
+{
+	prints("status kv --check", plain, text);
+	prints("status kv --strict", strict, text);
+}
+
+static void exports(const char *text)
+{
+	static struct observed observed = { .stats = { .group = "kv", .node = 1 } };
+
+	observed.status = group;
+	capture();
+	prometheus_print(&observed, 1);
+	release();
+	report(strstr(printed, text), "metrics", text);
+}
+
+static const struct ipc_claim ready = {
+	.name = "libpaxos", .slot = 60, .reported = true, .reported_ms = 300,
+	.report = { .applied = 100, .ready = true },
+};
+
+static struct ipc_peer member(uint16_t node)
+{
+	return (struct ipc_peer) {
+		.node = node, .member = true, .voter = true, .can_vote = true, .heard = true,
+		.health = PAXOS_HEALTH_OK, .chosen = 100, .version = PAXOS_VERSION_CODE,
+		.reports = true, .trim = 50,
+	};
+}
+
+/* Nodes 1 and 2 are servers, and node 3 is a tie-breaker.  All are trimmed through slot 50. */
+static void begin(const char *name)
+{
+	scene = name;
+	group = (struct ipc_status) {
+		.group = "kv", .node = 1, .state = PAXOS_STATE_OK, .leader = 1, .voter = true,
+		.voters = 3, .voters_up = 3, .chosen = 100, .durable = 100, .delivered = 100,
+		.first = 51, .room = PAXOS_ROOM_OK, .version = PAXOS_VERSION_CODE,
+		.device = "/dev/vdb", .heartbeat_ms = 100,
+		.quorum = { .known = true, .tolerance = 1, .safe_to_stop = true, .can_vote = true },
+		.claims = 1, .claim = { ready }, .peers = 2, .peer = { member(2), member(3) },
+	};
+	two->claims = 1;
+	two->claim[0] = ready;
+}
+
+static void fill_journal(void)
+{
+	group.room = PAXOS_ROOM_FULL;
+	group.reason_code = PAXOS_REASON_GROUP_FULL;
+	strcpy(group.reason, "no majority has journal space for new values: trim on each of 1, 2");
+}
+
+static struct ipc_peer *add_learner(void)
+{
+	struct ipc_peer *learner = &group.peer[group.peers++];
+
+	*learner = member(4);
+	learner->voter = false;
+	return learner;
+}
+
+static void save_more(void)
+{
+	group.claim[0].slot = 90;
+}
+
+static void test_trim(void)
+{
+	begin("a server");
+	allows("trim kv 60");
+	refuses("trim kv 61", "'libpaxos' on node 1 has saved its state only through slot 60");
+	refuses("trim kv 61 --all", "only through slot 60");
+	refuses("snapshot-installed kv 61", "only through slot 60");
+	two->claim[0].slot = 90;
+	refuses("trim kv 61", "on node 1");
+	refuses("claim set kv libpaxos 61", "moves its claim by itself");
+	allows("claim set kv libpaxos 55");
+	allows("claim set kv other 99");
+	later = save_more;
+	later_us = 500000;
+	allows("trim kv 90");
+
+	begin("Redis on an older module");
+	group.version = PAXOS_VERSION_CODE_OF(0, 2, 0);
+	group.claim[0] = (struct ipc_claim) { .name = "redis", .slot = 60 };
+	two->reports = false;
+	three->reports = false;
+	two->claims = 0;
+	refuses("trim kv 61", "'redis' on node 1");
+	prints("member remove kv 1", EXIT_DONE, "warning: node 2 does not report");
+	checks(EXIT_DONE, EXIT_DONE, "is healthy");
+
+	begin("a tie-breaker");
+	group.claims = 0;
+	allows("trim kv 60");
+	refuses("trim kv 61", "on node 2 has saved its state only through slot 60");
+	two->health = PAXOS_HEALTH_UNREACHABLE;
+	refuses("snapshot-installed kv 61", "on node 2");
+}
+
+static void test_room(void)
+{
+	begin("a full directory");
+	fill_journal();
+	strcpy(group.claim[0].report.error, FULL);
+	prints("status kv", EXIT_DONE, "but reports (" FULL "): correct that");
+	prints("status kv --check", EXIT_UNHEALTHY, "has saved only through slot 60: " FULL);
+	never_prints("status kv", "paxosctl trim");
+	never_prints("status kv", "trim on each");
+	never_prints("status kv", "claim del");
+
+	begin("a tie-breaker whose server cannot save");
+	fill_journal();
+	group.claims = 0;
+	strcpy(two->claim[0].report.error, FULL);
+	prints("status kv", EXIT_DONE, "on node 2 frees journal space by saving its state, but");
+	never_prints("status kv", "paxosctl trim");
+	never_prints("status kv", "retain =");
+
+	begin("a program without a directory");
+	fill_journal();
+	group.claims = 0;
+	group.unclaimed = 1;
+	two->claims = 0;
+	prints("status kv", EXIT_DONE, "give it a directory");
+	never_prints("status kv", "paxosctl trim");
+}
+
+static void test_recovery_advice(void)
+{
+	begin("a node behind the trim points");
+	group.state = PAXOS_STATE_SNAPSHOT_NEEDED;
+	group.snapshot = 50;
+	group.retain = 10;
+	group.first = 1;
+	group.claim[0].slot = 0;
+	prints("status kv", EXIT_DONE, "fetches a snapshot by itself");
+	never_prints("status kv", "snapshot-installed");
+	never_prints("status kv", "claim del");
+	group.claims = 0;
+	prints("status kv", EXIT_DONE, "runs no application: paxosctl snapshot-installed kv 50");
+	two->claim[0].slot = 49;
+	never_prints("status kv", "snapshot-installed");
+
+	begin("a node that has lost durable state");
+	group.state = PAXOS_STATE_FORGOTTEN;
+	prints("status kv", EXIT_DONE, "reformat this node");
+	prints("status kv", EXIT_DONE, "keep the directories of application 'libpaxos'");
+	two->claims = 0;
+	never_prints("status kv", "reformat this node");
+
+	begin("a tie-breaker without its servers");
+	group.claims = 0;
+	group.state = PAXOS_STATE_NO_QUORUM;
+	for (int i = 0; i < 2; i++) {
+		group.peer[i].health = PAXOS_HEALTH_UNREACHABLE;
+		group.peer[i].heard_ms = 3600000;
+	}
+	prints("status kv", EXIT_DONE, "this host lacks the state, so prefer the disk");
+}
+
+static void restore_learner(void)
+{
+	group.peer[2].claim[0] = ready;
+}
+
+static void test_replacement(void)
+{
+	struct ipc_peer *learner;
+
+	begin("a blank learner");
+	learner = add_learner();
+	refuses("member replace kv 2 4", "node 4 is not known to have the state");
+	allows("member replace kv 3 4");
+	allows("member remove kv 2");
+	allows("claim del kv libpaxos");
+	learner->reports = false;
+	learner->health = PAXOS_HEALTH_UNREACHABLE;
+	refuses("member replace kv 2 4", "node 4 is not known to have the state");
+	learner->health = PAXOS_HEALTH_OK;
+	learner->version = PAXOS_VERSION_CODE_OF(0, 2, 0);
+	prints("member replace kv 2 4", EXIT_DONE, "warning: node 4 is not known");
+
+	begin("a learner that restores");
+	learner = add_learner();
+	learner->claims = 1;
+	learner->claim[0] = (struct ipc_claim) { .name = "libpaxos" };
+	refuses("member replace kv 2 4", "node 4 is not known");
+	learner->trim = 0;
+	learner->chosen = 0;
+	refuses("member replace kv 2 4", "node 4 is not known");
+	learner->chosen = 100;
+	learner->claim[0].reported = true;
+	strcpy(learner->claim[0].report.error, "restoring the snapshot");
+	refuses("member replace kv 2 4", "node 4 is not known");
+	later = restore_learner;
+	later_us = 30000000;
+	allows("member replace kv 2 4");
+
+	begin("a dead server");
+	add_learner();
+	two->health = PAXOS_HEALTH_UNREACHABLE;
+	prints("member replace kv 2 4", EXIT_DONE, "warning: node 4 is not known");
+	refuses("member remove kv 1", "no reachable host other than node 1 has the state");
+	refuses("claim del kv libpaxos", "no reachable host other than node 1");
+	group.claim[0].slot = 0;
+	refuses("member replace kv 2 4", "no reachable host other than node 2");
+	two->reports = false;
+	two->claims = 0;
+	refuses("member remove kv 2", "no reachable host other than node 2");
+}
+
+static void test_health(void)
+{
+	struct ipc_claim *own = &group.claim[0];
+
+	begin("two servers and a tie-breaker");
+	two->claim[0].report.applied = 93;
+	checks(EXIT_DONE, EXIT_DONE, "is healthy");
+	prints("status kv", EXIT_DONE, "2   libpaxos     ready      yes        60     7    0.3 s");
+	prints("status kv", EXIT_DONE, "3   libpaxos     none       no         -      -    -");
+	prints("-j status kv", EXIT_DONE, "\"name\":\"libpaxos\",\"copies\":2,\"diverged\":false");
+	exports("application=\"libpaxos\",member=\"2\"} 7\n");
+	prints("wait kv safe-to-stop", EXIT_DONE, "safe-to-stop");
+	strcpy(two->claim[0].report.error, "\033[2J\xff\n");
+	never_prints("status kv", "\033");
+	prints("-j status kv", EXIT_DONE, "\\\\xff");
+
+	begin("one server");
+	two->claims = 0;
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "only node 1 has the state of libpaxos");
+	prints("wait kv safe-to-stop", EXIT_UNKNOWN, "no other host has the state");
+	prints("wait kv safe-to-stop --force", EXIT_DONE, "safe-to-stop");
+	prints("-j status kv", EXIT_DONE, "\"safe_to_stop\":false");
+	two->trim = 0;
+	checks(EXIT_DONE, EXIT_DONE, "is healthy");
+	group.claims = 0;
+	never_prints("status kv", "APPLICATION");
+	never_prints("-j status kv", "applications");
+
+	begin("a crash in apply");
+	own->reported_ms = IPC_REPORT_STALE_MS;
+	own->report.applied = 99;
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "application 'libpaxos' has failed or hangs");
+	exports("code=\"application-failed\",claim=\"libpaxos\"} 1\n");
+	two->claim[0] = *own;
+	*own = ready;
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: libpaxos has failed or hangs");
+
+	begin("a closed program");
+	own->report = (struct ipc_report) { .applied = 70, .error = REPORTER_CLOSED };
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 1: libpaxos is stopped");
+
+	begin("different digests");
+	own->report.digest_slot = 80;
+	two->claim[0].report.digest = 1;
+	two->claim[0].report.digest_slot = 70;
+	checks(EXIT_DONE, EXIT_DONE, "is healthy");
+	two->claim[0].report.digest_slot = 80;
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "has a different state here");
+	prints("status kv", EXIT_DONE, "different states on nodes 1 and 2 at slot 80: stop");
+	three->claims = 1;
+	three->claim[0] = *own;
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: the state of libpaxos differs");
+	exports("paxos_application_diverged{group=\"kv\",node=\"1\",application=\"libpaxos\",member=\"2\"} 1");
+}
+
+static void start_replay(void)
+{
+	group.claim[0] = ready;
+	group.claim[0].report = (struct ipc_report) { .applied = 70 };
+}
+
+static void test_restored(void)
+{
+	begin("a ready server");
+	prints("wait kv restored", EXIT_DONE, "restored");
+	report(clock_us < 500000, "wait kv restored", "one report suffices");
+
+	begin("a server that has just been restarted");
+	group.claim[0].reported_ms = 4000;
+	later = start_replay;
+	later_us = 1000000;
+	prints("wait kv restored", EXIT_UNKNOWN, "'libpaxos' is not ready");
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "is not ready");
+
+	begin("an older or a short-lived program");
+	group.claim[0].report = (struct ipc_report) { .error = REPORTER_CLOSED };
+	prints("wait kv restored", EXIT_DONE, "restored");
+	group.claim[0].reported = false;
+	prints("-t 0.1 wait kv restored", EXIT_DONE, "restored");
+
+	begin("a host without the application");
+	group.claims = 0;
+	prints("wait kv restored", EXIT_UNKNOWN, "has not been started here");
+	group.never_lead = true;
+	prints("wait kv restored", EXIT_DONE, "restored");
+}
+
+int main(void)
+{
+	test_trim();
+	test_room();
+	test_recovery_advice();
+	test_replacement();
+	test_health();
+	test_restored();
+	return tap_done();
+}
