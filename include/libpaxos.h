@@ -21,9 +21,14 @@ extern "C" {
 #define PAXOS_PENDING_MAX	65536		/* pending requests of one handle */
 #define PAXOS_PENDING_BYTES_MAX	(64u << 20)	/* bytes in their values */
 
-#define PAXOS_SAVE_LATER	1		/* returned by save(): paxos_saved() follows */
+#define PAXOS_SAVE_LATER	1		/* returned by a callback: paxos_saved() follows */
 
 struct paxos;
+
+/* A place in the sequence of values, to be stored as it is.  All zeroes: before the first value. */
+struct paxos_position {
+	unsigned char bytes[48];
+};
 
 /*
  * Callbacks run only inside paxos_process() and paxos_wait().  They may call any function
@@ -64,6 +69,17 @@ struct paxos_options {
 	 * whose states are equal.  Returns 0 or a negative errno.  "paxosctl compare" calls for it.
 	 */
 	int (*digest)(void *user, uint64_t *digest);
+
+	/*
+	 * Optional, for a state on disk.  Makes the program's storage durable, and copies the
+	 * position that is stored there to *@position.  The handle continues from that position
+	 * instead of restoring a snapshot.  Returns 0, or a negative errno that stops the handle.
+	 */
+	int (*sync)(void *user, struct paxos_position *position);
+	/* Instead of save(): creates the file @path.  It returns as save() does. */
+	int (*save_path)(void *user, const char *path);
+	/* Instead of restore(): may read, change or rename @path, or return PAXOS_SAVE_LATER. */
+	int (*restore_path)(void *user, const char *path);
 };
 
 struct paxos_info {
@@ -113,8 +129,10 @@ int paxos_fd(struct paxos *paxos);
  */
 int paxos_process(struct paxos *paxos, int timeout_ms);
 
-/* Ends a save() that returned PAXOS_SAVE_LATER.  @error is 0 or a negative errno. */
+/* Ends a callback that returned PAXOS_SAVE_LATER.  @error is 0 or a negative errno. */
 int paxos_saved(struct paxos *paxos, int error);
+/* With sync(), apply() and restore() store this position atomically with their change. */
+int paxos_position(struct paxos *paxos, struct paxos_position *position);
 /*
  * Fails the handle with -ECANCELED, for a program that cannot continue; only done() is called after
  * that.  "paxosctl status" shows @reason on every host, with the slot if apply() is running.

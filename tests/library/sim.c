@@ -27,6 +27,7 @@ struct machine {
 	bool power_fails;	/* when the program dies */
 	bool suspect;		/* its memory or its directory may belong to another history */
 	bool reopened;		/* after EXDEV */
+	struct record copy;	/* of its storage */
 };
 
 static struct {
@@ -80,6 +81,7 @@ static void stop_program(struct host *host)
 	machine->repair_us = soon();
 	node_stop(host->process.node);
 	disk_cut_power(&host->process.disk);
+	storage_cut_power(host);
 }
 
 static void wipe_directory(struct host *host)
@@ -272,12 +274,30 @@ static void propose_foreign(struct host *host)
 	group_append(chance(700) ? value : NULL, between(1, sizeof(value)), 0, 0);
 }
 
+/* The storage and the directory are lost separately, or the storage returns to an older copy. */
+static void lose_part(struct host *host)
+{
+	struct machine *machine = machine_of(host);
+	struct record record = host->storage.current;
+
+	trace("host %u: a part of its files is lost", host->index);
+	if (chance(300))
+		disk_wipe(&host->process.disk);
+	else
+		storage_set(host, chance(700) ? machine->copy : (struct record) { 0 });
+	machine->copy = record;
+	host->saved = 0;
+}
+
 static void lose_directory(struct host *host)
 {
 	if (!is_expendable(host))
 		return;
 	stop_program(host);
-	wipe_directory(host);
+	if (host->storage.enabled && chance(700))
+		lose_part(host);
+	else
+		wipe_directory(host);
 }
 
 static void replace_host(struct host *host)
@@ -300,7 +320,8 @@ static void damage_file(struct host *host)
 	if (!is_expendable(host))
 		return;
 	stop_program(host);
-	if (!disk_find(disk, chance(500) ? "snapshot" : "tail", name))
+	if (!disk_find(disk, "checkpoint", name) &&
+	    !disk_find(disk, chance(500) ? "snapshot" : "tail", name))
 		return;
 	trace("host %u: %s is damaged", host->index, name);
 	file = disk_read(disk, name);
@@ -343,6 +364,7 @@ static void restart_on_new_log(void)
 		machine_of(host)->suspect |= host->process.node->seen > group.chosen ||
 					     !group.lineage.ancestors;
 		machine_of(host)->reopened = false;
+		machine_of(host)->copy = (struct record) { 0 };
 		machine_of(host)->repair_us = soon();
 		if (!host->process.node->delivered)
 			host->saved = 0;
@@ -638,6 +660,8 @@ static void simulate(uint64_t seed)
 		host->defer_save = PICK(0, 500, 1000);
 		host->save_us = PICK(10 * MS, SECOND);
 		host->on_callback = request_from_callback;
+		host->storage.enabled = seed % 3 == 0 && chance(800);
+		host->storage.paths = seed % 3 == 0 && chance(500);
 	}
 	run_with_faults(between(5 * SECOND, 30 * SECOND));
 	if (chance(250)) {

@@ -26,7 +26,7 @@ uint64_t history_count(uint64_t slot)
 	return world.base.count + length;
 }
 
-static bool is_prefix(const struct state *state)
+bool history_has(const struct state *state)
 {
 	uint64_t length = state->count - world.base.count;
 
@@ -56,7 +56,7 @@ void history_apply(struct host *host, struct request *request, uint64_t slot)
 	/* Until it reads the log again, a handle cannot know of a salvage. */
 	if (node->unnoticed && slot > node->common) {
 		host->diverged = true;
-	} else if (host->diverged || !is_prefix(&host->state)) {
+	} else if (host->diverged || !history_has(&host->state)) {
 		fail("host %u applied slot %lu to a state of another history", host->index, slot);
 	} else if (position == world.length) {
 		append(request, slot, hash);
@@ -88,7 +88,7 @@ void history_restore(struct host *host, const struct state *state)
 	if (state->count && !world.base.count && state->count == world.offered.count &&
 	    state->hash == world.offered.hash)
 		note_import();
-	host->diverged = state->count && !is_prefix(state);
+	host->diverged = state->count && !history_has(state);
 	if (host->diverged && !host->process.node->unnoticed)
 		fail("host %u restored a state of another history", host->index);
 	if (!host->diverged && state->count < host->state.count)
@@ -104,7 +104,7 @@ void history_truncate(uint64_t slot)
 	if (!slot)
 		world.base = (struct state) { 0 };
 	for (struct host *host = world.host; is_host(host); host++)
-		host->diverged |= host->state.count && !is_prefix(&host->state);
+		host->diverged |= host->state.count && !history_has(&host->state);
 	for (size_t i = 0; i < world.requests; i++)
 		world.request[i]->floor = 0;
 }

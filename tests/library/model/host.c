@@ -312,6 +312,7 @@ int host_open(struct host *host)
 	host->last_saved = 0;
 	host->first_end = process->node->delivered;
 	process->injected = false;
+	storage_open(host, &options);
 	host->error = paxos_open(&host->paxos, &options);
 	trace("host %u: open: %s", host->index, host->error ? paxos_error(host->paxos) : "done");
 	if (host->error) {
@@ -326,6 +327,7 @@ void host_close(struct host *host)
 	paxos_close(enter(host));
 	host->paxos = NULL;
 	host->saving = false;
+	storage_close(host);
 	process->dead = false;
 	process->fuse = 0;
 	for (size_t i = world.requests; host->pending && i--;)
@@ -340,6 +342,7 @@ void host_wipe(struct host *host)
 {
 	require(!host->paxos);
 	disk_wipe(&host->process.disk);
+	storage_set(host, (struct record) { 0 });
 	host->saved = 0;
 	host->tampered = false;
 }
@@ -358,8 +361,9 @@ struct paxos_info host_info(struct host *host)
 	if (info.ready && host->impaired_us && time_us > host->impaired_us + STATUS_AGE_US &&
 	    !process->injected)
 		fail("host %u is ready, but its node is not", host->index);
+	storage_settle(host, info.applied);
 	/* Before an import is restored, the state is still empty. */
-	if (host->state.count != history_count(info.applied) &&
+	if (host->state.count != larger(history_count(info.applied), host->storage.ahead) &&
 	    (host->state.count || !world.base.count))
 		fail("host %u has %lu values at slot %lu, and others have %lu", host->index,
 		     host->state.count, info.applied, history_count(info.applied));
@@ -408,6 +412,7 @@ void host_turn(struct host *host)
 		host->saving = false;
 		paxos_saved(host->paxos, finish_save(host));
 	}
+	storage_turn(host);
 	if (host->polls && !has_work(host))
 		return;
 	host->calls++;

@@ -12,6 +12,7 @@
 #include "system.h"
 
 #define VALUE_MIN sizeof(uint64_t)	/* a value begins with the number of its request */
+#define REJECTED_BYTES 9		/* a program with sync() stores nothing for such a value */
 
 /* The program's state.  A snapshot is @ballast bytes, followed by this. */
 struct state {
@@ -36,11 +37,35 @@ struct request {
 	uint64_t started_us, ended_us;
 };
 
+/* What a program with sync() stores in one transaction. */
+struct record {
+	struct state state;
+	struct paxos_position position;
+};
+
+struct storage {
+	/* Behavior, which a test sets. */
+	bool enabled;		/* the program has sync() */
+	bool paths;		/* it has save_path() and restore_path() */
+	bool fails;		/* sync() does */
+	bool forgets;		/* to store the position of a restore */
+
+	struct record current, written, synced;	/* a power cut leaves one of the last two */
+	uint64_t ahead;		/* the state may have this count before the library gets there */
+	uint64_t applies;
+	struct paxos_options inner;
+	int fd;			/* of a path; 0: none */
+	bool restoring;		/* in the background, until @due_us */
+	uint64_t due_us;
+	struct paxos_position restored;
+};
+
 struct host {
 	struct process process;
 	unsigned int index;
 	struct paxos *paxos;	/* NULL: the program is not running */
 	struct state state;
+	struct storage storage;
 	int error;		/* the permanent error of the handle */
 	unsigned int pending;
 
@@ -124,7 +149,19 @@ struct request *host_read(struct host *host);
 struct request *host_snapshot(struct host *host);
 struct request *host_import(struct host *host, struct bytes backup);
 
+/* storage.c */
+void storage_open(struct host *host, struct paxos_options *options);
+void storage_close(struct host *host);
+void storage_turn(struct host *host);
+/* Adds the rejected values through @slot that directly follow the state. */
+void storage_settle(struct host *host, uint64_t slot);
+/* Replaces the storage durably. */
+void storage_set(struct host *host, struct record record);
+void storage_cut_power(struct host *host);
+
 /* history.c */
+/* True if @state is that of a prefix of the history. */
+bool history_has(const struct state *state);
 struct state history_end(void);
 /* The number of values through @slot. */
 uint64_t history_count(uint64_t slot);

@@ -36,8 +36,12 @@ static int check_options(struct paxos *paxos)
 	if (!options->apply && (options->directory || options->save || options->restore))
 		return machine_refuse(paxos, -EINVAL,
 				      "a directory, save() and restore() require apply()");
-	if (options->directory && (!options->save || !options->restore))
-		return machine_refuse(paxos, -EINVAL, "a directory requires save() and restore()");
+	if (options->directory &&
+	    (!options->save == !options->save_path || !options->restore == !options->restore_path))
+		return machine_refuse(paxos, -EINVAL,
+				      "a directory requires save() and restore(), or their versions for paths instead");
+	if (options->sync && !options->directory)
+		return machine_refuse(paxos, -EINVAL, "sync() requires a directory");
 	if (options->timeout_ms > PAXOS_TIMEOUT_MAX_MS)
 		return machine_refuse(paxos, -EINVAL, "the timeout must be at most %d ms",
 				      PAXOS_TIMEOUT_MAX_MS);
@@ -84,7 +88,8 @@ static int open_store(struct paxos *paxos)
 				      paxos->directory,
 				      error == -EBUSY ? "another handle has locked it" :
 							strerror(-error));
-	return 0;
+	stored_open(paxos);
+	return scratch_open(paxos);
 }
 
 static int open_outbox(struct paxos *paxos)
@@ -148,7 +153,9 @@ void paxos_close(struct paxos *paxos)
 	parts_clear(&paxos->replica.parts);
 	import_close(paxos);
 	receiver_stop(&paxos->receiver);
-	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
+	save_discard(paxos);
+	scratch_end(paxos);
+	trash_close(&paxos->trash);
 	reporter_close(&paxos->reporter, paxos->replica.applied, REPORTER_CLOSED);
 	session_close(paxos->session);
 	store_close(&paxos->store);
@@ -188,7 +195,7 @@ int paxos_info(struct paxos *paxos, struct paxos_info *info)
 	info->size = size;
 	info->applied = paxos->options.apply ? paxos->replica.applied : 0;
 	info->chosen = status->chosen > info->applied ? status->chosen : info->applied;
-	info->saved = paxos->store.durable.last;
+	info->saved = machine_saved(paxos);
 	info->skipped = paxos->skipped;
 	info->node = status->node;
 	info->leader = paxos->view.valid ? status->leader : 0;
@@ -295,11 +302,13 @@ int paxos_process(struct paxos *paxos, int timeout_ms)
 	return check_alive(paxos);
 }
 
-/* Only the blocked caller could end the deferred save that all pending requests wait for. */
+/* Only the blocked caller could end the deferred save or restore that all pending requests wait for. */
 static bool waits_for_caller(const struct paxos *paxos)
 {
 	unsigned int count = 0;
 
+	if (paxos->restore.phase == RESTORE_RUNNING)
+		return true;
 	if (paxos->save.phase != SAVE_WRITING)
 		return false;
 	for (struct waiter *waiter = paxos->save.waiters.first; waiter; waiter = waiter->next)
@@ -319,7 +328,7 @@ int paxos_wait(struct paxos *paxos)
 	if (paxos->outcome)
 		return machine_refuse(paxos, paxos->outcome, "%s", paxos->outcome_text);
 	if (paxos->pending)
-		return machine_refuse(paxos, -EDEADLK, "the snapshot waits for paxos_saved()");
+		return machine_refuse(paxos, -EDEADLK, "the requests wait for paxos_saved()");
 	return 0;
 }
 
@@ -339,10 +348,26 @@ int paxos_saved(struct paxos *paxos, int error)
 {
 	if (check_owner(paxos))
 		return -ECHILD;
-	if (paxos->save.phase != SAVE_WRITING)
+	if (paxos->restore.phase == RESTORE_RUNNING) {
+		paxos->restore.phase = RESTORE_ENDED;
+		paxos->restore.error = error > 0 ? -EIO : error;
+	} else if (paxos->save.phase == SAVE_WRITING) {
+		paxos->save.phase = SAVE_WRITTEN;
+		paxos->save.error = error > 0 ? -EIO : error;
+	} else {
 		return machine_refuse(paxos, -EINVAL, "no save() is in progress");
-	paxos->save.phase = SAVE_WRITTEN;
-	paxos->save.error = error > 0 ? -EIO : error;
+	}
 	session_wake(paxos->session);
+	return 0;
+}
+
+int paxos_position(struct paxos *paxos, struct paxos_position *position)
+{
+	if (check_owner(paxos))
+		return -ECHILD;
+	if (!paxos->stored.change.slot)
+		return machine_refuse(paxos, -EINVAL,
+				      "only apply() and restore() have a position, and only with sync()");
+	position_encode(&paxos->stored.change, position);
 	return 0;
 }

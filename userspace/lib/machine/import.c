@@ -292,24 +292,41 @@ int import_adopt(struct paxos *paxos)
 	return -ENOENT;
 }
 
+struct replay {
+	struct paxos *paxos;
+	bool counting;
+	uint32_t left;
+};
+
 static int replay_value(void *context, uint64_t slot, const void *value, size_t size)
 {
-	struct paxos *paxos = context;
+	struct replay *replay = context;
 
 	(void)slot;
-	paxos->options.apply(paxos->options.user, value, size, NULL);
+	if (replay->counting)
+		return ++replay->left == UINT32_MAX ? -EOVERFLOW : 0;
+	replica_apply_value(replay->paxos, --replay->left, value, size, NULL);
 	return 0;
+}
+
+static int scan_values(const struct snap *snap, struct replay *replay, bool counting)
+{
+	uint64_t done = 0;
+	int result;
+
+	replay->counting = counting;
+	do {
+		result = backup_scan(snap, &done, replay_value, replay);
+	} while (result == SNAP_MORE);
+	return result;
 }
 
 /* All values belong to one slot, so nothing may come between them. */
 int import_replay(struct paxos *paxos, const struct snap *snap)
 {
-	uint64_t done = 0;
-	int result;
+	struct replay replay = { .paxos = paxos };
+	int result = scan_values(snap, &replay, true) ?: scan_values(snap, &replay, false);
 
-	do {
-		result = backup_scan(snap, &done, replay_value, paxos);
-	} while (result == SNAP_MORE);
 	return result ? machine_fail(paxos, result, "cannot read the imported values in %s: %s",
 				     paxos->directory, snap_error(result)) : 0;
 }

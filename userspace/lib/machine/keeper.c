@@ -6,6 +6,8 @@
  * new snapshot is taken when the entries since the last one outweigh it.  Until then they are
  * appended to the tail, so the cost of a write does not depend on the size of the state.
  * The tail never takes the space that the next snapshot needs, because only that can replace it.
+ *
+ * With sync(), the application's storage takes that role, and only peers need snapshots and tails.
  */
 #include <errno.h>
 
@@ -29,7 +31,7 @@ bool keeper_extensible(const struct paxos *paxos)
 void keeper_claim(struct paxos *paxos)
 {
 	const struct ipc_claim *claim = claim_find(&paxos->view.status, MACHINE_NAME);
-	uint64_t slot = paxos->store.durable.last;
+	uint64_t slot = machine_saved(paxos);
 
 	if (paxos->directory && (!claim || claim->slot != slot) &&
 	    paxos->now_us >= paxos->keeper.claim_us)
@@ -58,7 +60,7 @@ static uint64_t find_goal(const struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
 	uint64_t applied = paxos->replica.applied;
-	uint64_t goal = space_goal(status, applied, paxos->store.durable.last);
+	uint64_t goal = space_goal(status, applied, machine_saved(paxos));
 
 	if (!goal || status->first <= paxos->keeper.trimmed)
 		return 0;
@@ -122,7 +124,7 @@ static bool shorten_tail(struct paxos *paxos)
 	struct keeper *keeper = &paxos->keeper;
 	uint64_t last = store->current.end.last;
 
-	if (!keeper_extensible(paxos)) {
+	if (!keeper_extensible(paxos) || paxos->options.sync) {
 		keeper->shortening = false;
 	} else if (keeper->shortening) {
 		keeper_claim(paxos);
@@ -172,20 +174,43 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 {
 	const struct ipc_status *status = &paxos->view.status;
 	const struct snap *snap = &paxos->store.current;
-	bool exists = snap->fd >= 0, behind = goal > paxos->store.durable.last;
+	bool exists = snap->fd >= 0;
+	bool needed = !paxos->options.sync, behind = needed && goal > paxos->store.durable.last;
 
 	if (exists && snap->header.id == paxos->sender.damaged)
 		return true;
 	/* A restart could not continue from the directory, or a peer cannot use it. */
-	if (!keeper_extensible(paxos) && (exists || status->first > 1 || paxos->sender.wanted))
+	if (!keeper_extensible(paxos) &&
+	    ((needed && (exists || status->first > 1)) || paxos->sender.wanted))
 		return true;
 	if (behind && !extensible)
 		return true;
-	if (serving)
+	if (serving && (needed || keeper_extensible(paxos)))
 		return must_restart_transfer(paxos, extensible);
 	/* An imported backup that carries values is in a format that older libraries reject. */
 	return paxos->save.waiters.first || marker_wants_save(paxos) || snap->header.values ||
 	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
+}
+
+/* Returns true once the log may be trimmed through @goal. */
+static bool secure_with_snapshot(struct paxos *paxos, uint64_t goal, bool serving, bool extensible)
+{
+	if (extensible && (serving || goal > paxos->store.durable.last))
+		spill(paxos, serving ? paxos->replica.applied : goal, goal);
+	return goal <= paxos->store.durable.last;
+}
+
+/* The same with sync().  The tail is extended only while a peer is reading it, or is about to. */
+static bool secure_with_storage(struct paxos *paxos, uint64_t goal, bool serving, bool extensible)
+{
+	bool kept = save_follow(paxos, goal);
+
+	if (extensible && paxos->save.phase == SAVE_IDLE &&
+	    (paxos->now_us < paxos->sender.busy_us || paxos->now_us < paxos->stored.tail_us))
+		kept = secure_with_snapshot(paxos, goal, serving, true);
+	stored_advance(paxos, goal);
+	stored_expire(paxos);
+	return kept && goal <= paxos->stored.slot;
 }
 
 void keeper_step(struct paxos *paxos)
@@ -195,6 +220,7 @@ void keeper_step(struct paxos *paxos)
 	bool serving = paxos->now_us < paxos->sender.busy_us;
 	bool extensible = keeper_extensible(paxos) && paxos->now_us >= keeper->spill_us;
 	uint64_t goal = find_goal(paxos);
+	bool secure;
 
 	if (shorten_tail(paxos))
 		return;
@@ -207,9 +233,9 @@ void keeper_step(struct paxos *paxos)
 	/* No peer is served during a save, and a recent snapshot needs no tail. */
 	serving &= paxos->save.phase == SAVE_IDLE &&
 		   paxos->sender.needed > store->current.header.slot;
-	if (extensible && (serving || goal > store->durable.last))
-		spill(paxos, serving ? paxos->replica.applied : goal, goal);
+	secure = paxos->options.sync ? secure_with_storage(paxos, goal, serving, extensible) :
+				       secure_with_snapshot(paxos, goal, serving, extensible);
 	keeper_claim(paxos);
-	if (goal && goal <= store->durable.last && paxos->now_us >= keeper->trim_us)
+	if (goal && secure && paxos->now_us >= keeper->trim_us)
 		session_request(paxos->session, LINK_TRIM, goal, MACHINE_COMMAND_MS);
 }

@@ -9,13 +9,16 @@
 #include "../log/reporter.h"
 #include "../snapshot/receiver.h"
 #include "../snapshot/sender.h"
+#include "../snapshot/trash.h"
 #include "backup.h"
 #include "marker.h"
+#include "stored.h"
 
 #define MACHINE_NAME "libpaxos"		/* of the claim and the channel */
 #define MACHINE_COMMAND_MS 5000		/* timeout of claims, trims and installations */
 #define MACHINE_RETRY_US 1000000	/* after a file error */
 #define MACHINE_TEXT_MAX 512
+#define SAVE_TAIL "tail.saving"
 
 extern const struct entry_format machine_format;
 
@@ -82,10 +85,25 @@ struct save {
 	struct snap snap;
 	uint64_t split;		/* offset in the old tail of the entry after the new snapshot */
 	uint64_t copied;
+	bool following;		/* with sync(): the new tail receives the slots that are trimmed */
 	uint64_t begun_us;
 	unsigned int failures;	/* in a row */
 	uint64_t failed_us, pause_us;
 	struct waiters waiters;
+};
+
+enum restore_phase {
+	RESTORE_IDLE,
+	RESTORE_RUNNING,	/* the application is restoring in the background */
+	RESTORE_ENDED,
+};
+
+struct restore {
+	enum restore_phase phase;
+	int error;		/* from the application */
+	uint64_t extracting;	/* the id of the snapshot that the scratch file is for; 0: none */
+	uint64_t retry_us;	/* of the extraction */
+	struct position position;	/* that the application must store */
 };
 
 struct keeper {
@@ -145,6 +163,10 @@ struct paxos {
 	struct reads reads;
 	struct recovery recovery;
 	struct save save;
+	struct restore restore;
+	struct stored stored;
+	struct scratch scratch;
+	struct trash trash;
 	struct keeper keeper;
 	struct import import;
 	struct markers markers;
@@ -166,6 +188,14 @@ struct paxos {
 	char error[MACHINE_TEXT_MAX];
 	char warning[MACHINE_TEXT_MAX];
 };
+
+/* The last slot that a restart would not need from the log. */
+static inline uint64_t machine_saved(const struct paxos *paxos)
+{
+	uint64_t slot = paxos->store.durable.last;
+
+	return paxos->stored.slot > slot ? paxos->stored.slot : slot;
+}
 
 #define __printf(a, b) __attribute__((format(printf, a, b)))
 
@@ -195,12 +225,17 @@ void machine_process(struct paxos *paxos, int timeout_ms);
 /* replica.c */
 /* Returns 0 if the slot was applied.  Otherwise the handle has failed, or awaits an import. */
 int replica_apply(void *context, uint64_t slot, const void *value, size_t size);
-/* Writes the unfinished values after the header, and returns their size in *@size. */
-int replica_write_parts(const struct replica *replica, int fd, uint64_t *size);
+/* Calls apply(), unless the storage has the value.  @left is as in struct position. */
+bool replica_apply_value(struct paxos *paxos, uint32_t left, const void *value, size_t size,
+			 void *request);
+/* Creates the file @name for a snapshot of the applied slot, and writes the unfinished values. */
+int replica_create_file(struct paxos *paxos, struct snap *snap, const char *name);
 /* Adds the unfinished values of @snap to @parts. */
 int replica_read_parts(const struct snap *snap, struct parts *parts);
-/* Replaces all state with the current snapshot.  An error is fatal. */
+/* Replaces all state with the current snapshot, in steps.  An error is fatal. */
 int replica_restore(struct paxos *paxos);
+/* True if a restore has begun, and its next step is not due. */
+bool replica_is_waiting(struct paxos *paxos);
 
 /* submitter.c: a handle without apply() uses these instead of the events and the tasks. */
 extern const struct session_events submitter_events;
@@ -237,6 +272,10 @@ bool recovery_needed(const struct paxos *paxos);
 /* save.c */
 void save_begin(struct paxos *paxos);
 void save_step(struct paxos *paxos);
+/* Removes the files of a save in progress. */
+void save_discard(struct paxos *paxos);
+/* Extends the tail of a save in progress, in steps.  True once a trim to @goal may follow. */
+bool save_follow(struct paxos *paxos, uint64_t goal);
 
 /* keeper.c */
 void keeper_step(struct paxos *paxos);

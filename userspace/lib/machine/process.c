@@ -240,6 +240,8 @@ static void run_tasks(struct paxos *paxos)
 		return;
 	if (paxos->recovery.restarted)
 		forget_old_log(paxos);
+	if (trash_step(&paxos->trash))
+		session_wake(paxos->session);
 	save_step(paxos);
 	if (paxos->recovery.running && !paxos->store.loaded)
 		recovery_begin(paxos);

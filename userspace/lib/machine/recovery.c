@@ -97,6 +97,8 @@ static void fetch(struct paxos *paxos, uint64_t slot)
 			     slot);
 		return;
 	}
+	if (stored_wake(paxos))
+		return;
 	/* After a crash that is normal, and the log has the rest. */
 	if (paxos->store.torn && !paxos->receiver.active)
 		machine_warn(paxos, "the snapshot's tail in %s is damaged after slot %" PRIu64,
@@ -122,12 +124,15 @@ void recovery_installed(struct paxos *paxos, int error, uint64_t slot)
 /* The node cannot continue without a snapshot through slot @needed. */
 static void help_node(struct paxos *paxos, uint64_t needed)
 {
-	uint64_t durable = paxos->store.durable.last;
+	uint64_t durable = machine_saved(paxos);
 
 	if (durable < needed && paxos->directory && paxos->replica.applied >= needed) {
 		receiver_stop(&paxos->receiver);
 		paxos->recovery.activity = "saving a snapshot";
-		save_begin(paxos);
+		if (paxos->options.sync)
+			stored_advance(paxos, needed);
+		else
+			save_begin(paxos);
 	} else if (durable < needed) {
 		fetch(paxos, needed);
 	} else if (paxos->now_us >= paxos->recovery.retry_us) {
@@ -196,6 +201,12 @@ void recovery_step(struct paxos *paxos)
 	const struct snap *snap = &paxos->store.current;
 	uint64_t awaited = paxos->import.awaited_slot, wanted = paxos->recovery.wanted;
 
+	if (replica_is_waiting(paxos))
+		return;
+	if (paxos->restore.phase == RESTORE_ENDED) {
+		catch_up(paxos);
+		return;
+	}
 	if (!paxos->store.loaded) {
 		verify_store(paxos);
 		return;
@@ -207,7 +218,7 @@ void recovery_step(struct paxos *paxos)
 		paxos->recovery.activity = "waiting for the identity of the log";
 		return;
 	}
-	if (check_history(paxos))
+	if (stored_check(paxos) || check_history(paxos))
 		return;
 	keeper_claim(paxos);
 	if (recovery_needed(paxos))

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <unistd.h>
 
+#include "../clock.h"
 #include "machine.h"
 
 #define UNFINISHED_HEAD_BYTES 28
@@ -14,20 +15,47 @@ const struct entry_format machine_format = {
 	.unfinished_max = 32,
 };
 
+bool replica_apply_value(struct paxos *paxos, uint32_t left, const void *value, size_t size,
+			 void *request)
+{
+	uint64_t slot = paxos->replica.applied;
+
+	if (paxos->fatal || stored_has(paxos, slot, left))
+		return false;
+	stored_begin_change(paxos, slot, left, paxos->replica.used || !left);
+	paxos->options.apply(paxos->options.user, value, size, request);
+	paxos->stored.change.slot = 0;
+	return !paxos->fatal;
+}
+
 static void apply_values(struct paxos *paxos, struct batch *batch)
 {
 	for (uint32_t i = 0; i < batch->count; i++) {
 		void *request = batch_request(batch, i);
 		size_t size;
 		const char *value = read_block(&batch->values, &size);
+		bool applied;
 
 		paxos->replica.used = true;
-		if (!paxos->fatal)
-			paxos->options.apply(paxos->options.user, value, size, request);
+		applied = replica_apply_value(paxos, batch->count - 1 - i, value, size, request);
 		if (batch->sent)
-			machine_done(paxos, request, paxos->fatal ? -ETIMEDOUT : 0,
-				     paxos->fatal_text);
+			machine_done(paxos, request, applied ? 0 : -ETIMEDOUT,
+				     paxos->fatal ? paxos->fatal_text :
+						    "the application's storage is ahead of the log");
 	}
+}
+
+/* Returns true if the import's state has to be restored.  The storage may have it already. */
+static bool needs_restore(struct paxos *paxos, uint64_t slot, struct batch *batch)
+{
+	struct batch copy = *batch;
+	struct backup backup;
+
+	if (!paxos->replica.used && stored_has(paxos, slot, 0) && import_decode(&copy, &backup)) {
+		paxos->replica.used = true;
+		parts_clear(&paxos->replica.parts);
+	}
+	return import_apply(paxos, slot, batch);
 }
 
 int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
@@ -44,7 +72,7 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 	if (error) {
 		machine_fail(paxos, error, "cannot apply slot %" PRIu64 ": %s", slot,
 			     error == -EPROTO ? "it requires a newer libpaxos" : strerror(-error));
-	} else if (batch.head.kind == ENTRY_IMPORT && import_apply(paxos, slot, &batch)) {
+	} else if (batch.head.kind == ENTRY_IMPORT && needs_restore(paxos, slot, &batch)) {
 		error = -EINPROGRESS;
 	} else {
 		replica->applied = slot;
@@ -53,7 +81,8 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 		if (batch.head.kind != ENTRY_IMPORT)
 			apply_values(paxos, &batch);
 		replica->applying = false;
-		marker_apply(paxos, slot, &batch);
+		if (!stored_is_ahead(paxos))
+			marker_apply(paxos, slot, &batch);
 		error = paxos->fatal;
 	}
 	batch_close(&batch);
@@ -84,14 +113,18 @@ static int write_unfinished(const struct unfinished *value, int fd, uint64_t *of
 	return error;
 }
 
-int replica_write_parts(const struct replica *replica, int fd, uint64_t *size)
+int replica_create_file(struct paxos *paxos, struct snap *snap, const char *name)
 {
+	const struct replica *replica = &paxos->replica;
 	uint64_t offset = SNAP_HEADER_BYTES;
-	int error = 0;
+	int error = store_create(&paxos->store, snap, name);
 
 	for (struct unfinished *value = replica->parts.first; value && !error; value = value->next)
-		error = write_unfinished(value, fd, &offset);
-	*size = offset - SNAP_HEADER_BYTES;
+		error = write_unfinished(value, snap->fd, &offset);
+	snap->header.used = replica->used;
+	snap->header.slot = replica->applied;
+	snap->header.parts_size = offset - SNAP_HEADER_BYTES;
+	memcpy(snap->header.log, replica->log, sizeof(replica->log));
 	return error;
 }
 
@@ -144,9 +177,27 @@ int replica_read_parts(const struct snap *snap, struct parts *parts)
 	return error;
 }
 
-int replica_restore(struct paxos *paxos)
+/* A failure leaves the state as it is, so it is not fatal. */
+static bool extract(struct paxos *paxos, const struct snap *snap)
 {
-	const struct snap *snap = &paxos->store.current;
+	struct restore *restore = &paxos->restore;
+	int result;
+
+	if (restore->extracting != snap->header.id || !paxos->scratch.name[0])
+		scratch_begin(paxos);
+	result = scratch_extract(paxos, snap);
+	restore->extracting = result == SNAP_MORE ? snap->header.id : 0;
+	if (result < 0) {
+		scratch_end(paxos);
+		restore->retry_us = now_us() + MACHINE_RETRY_US;
+		machine_warn(paxos, "cannot copy the snapshot's data in %s: %s", paxos->directory,
+			     snap_error(result));
+	}
+	return !result;
+}
+
+static int take_parts(struct paxos *paxos, const struct snap *snap)
+{
 	struct replica *replica = &paxos->replica;
 	int error;
 
@@ -161,12 +212,81 @@ int replica_restore(struct paxos *paxos)
 	if (error)
 		return machine_fail(paxos, error, "cannot read %s/" STORE_SNAPSHOT ": %s",
 				    paxos->directory, snap_error(error));
-	error = snap->header.blank ? 0 : paxos->options.restore(paxos->options.user, snap->fd);
+	return 0;
+}
+
+static uint32_t left_after_data(const struct snap *snap)
+{
+	return snap->header.values ? UINT32_MAX : 0;
+}
+
+static void call_restore(struct paxos *paxos, const struct snap *snap)
+{
+	const struct paxos_options *options = &paxos->options;
+	struct restore *restore = &paxos->restore;
+	int result;
+
+	stored_begin_change(paxos, snap->header.slot, left_after_data(snap),
+			    snap->header.used && !snap->header.values);
+	restore->position = paxos->stored.change;
+	restore->phase = RESTORE_RUNNING;
+	result = options->restore ? options->restore(options->user, snap->fd) :
+				    options->restore_path(options->user, paxos->scratch.path);
+	paxos->stored.change.slot = 0;
+	if (result != PAXOS_SAVE_LATER || options->restore) {
+		restore->phase = RESTORE_ENDED;
+		restore->error = result > 0 ? -EIO : result;
+	}
+}
+
+static int end_restore(struct paxos *paxos)
+{
+	int error = paxos->restore.error;
+
+	paxos->restore.phase = RESTORE_IDLE;
+	scratch_end(paxos);
 	if (error)
-		return machine_fail(paxos, error < 0 ? error : -EIO,
+		return machine_fail(paxos, error,
 				    "the application could not restore %s/" STORE_SNAPSHOT ": %s",
-				    paxos->directory, strerror(error < 0 ? -error : EIO));
-	replica->applied = snap->header.slot;
-	replica->used = snap->header.used;
-	return import_replay(paxos, snap);
+				    paxos->directory, strerror(-error));
+	return stored_restored(paxos, &paxos->restore.position);
+}
+
+bool replica_is_waiting(struct paxos *paxos)
+{
+	if (paxos->restore.phase != RESTORE_RUNNING)
+		return paxos->now_us < paxos->restore.retry_us;
+	machine_progress(paxos);
+	return true;
+}
+
+/* Storage that is as recent as the snapshot is never replaced. */
+int replica_restore(struct paxos *paxos)
+{
+	const struct snap *snap = &paxos->store.current;
+	const struct snap_header *header = &snap->header;
+	struct restore *restore = &paxos->restore;
+	int error;
+
+	if (restore->phase == RESTORE_IDLE) {
+		bool needed = !header->blank &&
+			      !stored_has(paxos, header->slot, left_after_data(snap));
+
+		if (needed && paxos->options.restore_path && !extract(paxos, snap))
+			return SNAP_MORE;
+		if (take_parts(paxos, snap))
+			return paxos->fatal;
+		if (needed)
+			call_restore(paxos, snap);
+	}
+	if (restore->phase == RESTORE_RUNNING)
+		return SNAP_MORE;
+	if (restore->phase == RESTORE_ENDED && end_restore(paxos))
+		return paxos->fatal;
+	paxos->replica.applied = header->slot;
+	/* Until all imported values are applied, a restart has to find the import again. */
+	paxos->replica.used = false;
+	error = import_replay(paxos, snap);
+	paxos->replica.used = header->used;
+	return error;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /* Taking a snapshot: the application writes it, and the library makes it verifiable and durable. */
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,17 +12,33 @@
 #include "machine.h"
 
 #define DURABLE_US 2000000	/* a node with a failed disk must not prevent a backup */
+#define FOLLOW_SLOTS 256	/* in one step */
 
 static const char *describe(int error)
 {
 	if (error == -ESPIPE)
 		return "save() must not write before the descriptor's position";
+	if (error == -EMEDIUMTYPE)
+		return "save_path() must create a regular file";
 	return error == -EXDEV ? "the log was replaced meanwhile" : strerror(-error);
+}
+
+void save_discard(struct paxos *paxos)
+{
+	struct save *save = &paxos->save;
+
+	if (save->snap.fd < 0)
+		return;
+	trash_hold(&paxos->trash, paxos->store.directory, STORE_SAVING);
+	store_discard(&paxos->store, &save->snap, STORE_SAVING);
+	if (paxos->options.sync)
+		trash_remove(&paxos->trash, paxos->store.directory, SAVE_TAIL);
+	scratch_end(paxos);
 }
 
 static void fail(struct paxos *paxos, int error)
 {
-	store_discard(&paxos->store, &paxos->save.snap, STORE_SAVING);
+	save_discard(paxos);
 	paxos->save.phase = SAVE_IDLE;
 	paxos->save.failed_us = now_us();
 	paxos->save.pause_us = space_pause_us(paxos->save.failures++,
@@ -32,29 +50,25 @@ static void fail(struct paxos *paxos, int error)
 
 static int prepare(struct paxos *paxos)
 {
-	const struct replica *replica = &paxos->replica;
 	struct snap *snap = &paxos->save.snap;
-	int error = store_create(&paxos->store, snap, STORE_SAVING);
+	int error = replica_create_file(paxos, snap, STORE_SAVING) ?: snap_write_header(snap);
 
 	if (error)
 		return error;
-	snap->header.used = replica->used;
-	snap->header.slot = replica->applied;
-	memcpy(snap->header.log, replica->log, sizeof(replica->log));
-	error = replica_write_parts(replica, snap->fd, &snap->header.parts_size) ?:
-		snap_write_header(snap);
-	if (error)
-		return error;
+	snap_rewind(snap);
+	if (paxos->options.save_path)
+		scratch_begin(paxos);
 	return lseek(snap->fd, snap_data_offset(&snap->header), SEEK_SET) < 0 ? -errno : 0;
 }
 
 void save_begin(struct paxos *paxos)
 {
+	const struct paxos_options *options = &paxos->options;
 	struct save *save = &paxos->save;
 	int result;
 
 	/* The program's own request does not wait for the whole pause. */
-	if (save->phase != SAVE_IDLE ||
+	if (save->phase != SAVE_IDLE || stored_is_ahead(paxos) ||
 	    (save->failures && paxos->now_us < save->failed_us +
 			       (save->waiters.first ? MACHINE_RETRY_US : save->pause_us)))
 		return;
@@ -67,8 +81,10 @@ void save_begin(struct paxos *paxos)
 	save->phase = SAVE_WRITING;
 	save->split = paxos->store.current.end.size;
 	save->copied = 0;
+	save->following = options->sync;
 	paxos->sender.wanted = false;
-	result = paxos->options.save(paxos->options.user, save->snap.fd);
+	result = options->save ? options->save(options->user, save->snap.fd) :
+				 options->save_path(options->user, paxos->scratch.path);
 	if (result != PAXOS_SAVE_LATER) {
 		save->phase = SAVE_WRITTEN;
 		save->error = result > 0 ? -EIO : result;
@@ -76,16 +92,62 @@ void save_begin(struct paxos *paxos)
 	save_step(paxos);
 }
 
+static int append_entry(void *appender, uint64_t slot, const void *value, size_t size)
+{
+	(void)slot;
+	return snap_append(appender, value, size);
+}
+
+/*
+ * With sync(), the log is trimmed during a save although there is no old tail.  A peer could never
+ * use the new snapshot without those entries.  After an error the trim is more important.
+ */
+bool save_follow(struct paxos *paxos, uint64_t goal)
+{
+	struct save *save = &paxos->save;
+	struct snap *snap = &save->snap;
+	struct snap_appender appender = { snap, snap->end };
+	uint64_t count = goal - snap->end.last;
+
+	if (save->phase == SAVE_IDLE || !save->following || goal <= snap->end.last)
+		return true;
+	if (snap->tail < 0)
+		snap->tail = openat(paxos->store.directory, SAVE_TAIL,
+				    O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	if (count > FOLLOW_SLOTS)
+		count = FOLLOW_SLOTS;
+	save->following = snap->tail >= 0 &&
+			  !session_read(paxos->session, snap->end.last + 1, count, append_entry,
+					&appender) &&
+			  !snap_append_flush(&appender) &&
+			  (snap->end.last < goal || !fdatasync(snap->tail));
+	if (!save->following)
+		snap->end = (struct snap_mark){ 0, snap->header.slot };
+	session_wake(paxos->session);
+	return !save->following || snap->end.last >= goal;
+}
+
+static int collect(struct paxos *paxos)
+{
+	int result = paxos->save.error;
+
+	if (result || !paxos->options.save_path)
+		return result;
+	result = scratch_collect(paxos, &paxos->save.snap);
+	if (!result)
+		scratch_end(paxos);
+	return result;
+}
+
 /* Also checks that the application has not rewound the descriptor. */
 static int measure(struct save *save)
 {
 	struct snap *snap = &save->snap;
 	unsigned char bytes[SNAP_HEADER_BYTES];
+	struct snap_mark end = snap->end;
 	struct stat status;
 	int error;
 
-	if (save->error)
-		return save->error;
 	if (fstat(snap->fd, &status))
 		return -errno;
 	if ((uint64_t)status.st_size < snap_data_offset(&snap->header))
@@ -96,8 +158,20 @@ static int measure(struct save *save)
 		return error ?: -ESPIPE;
 	snap->header.data_size = status.st_size - snap_data_offset(&snap->header);
 	snap_rewind(snap);
+	snap->end = end;
 	save->phase = SAVE_SUMMING;
 	return 0;
+}
+
+/* The name of a tail depends on the checksums of its snapshot. */
+static int name_tail(struct store *store, struct snap *snap)
+{
+	char name[STORE_TAIL_BYTES];
+
+	if (snap->tail < 0)
+		return store_open_tail(store, snap);
+	store_tail_name(name, snap);
+	return renameat(store->directory, SAVE_TAIL, store->directory, name) ? -errno : 0;
 }
 
 static int seal(struct paxos *paxos)
@@ -110,7 +184,7 @@ static int seal(struct paxos *paxos)
 	snap->header.parts_sum = snap->parts.value;
 	snap->header.data_sum = snap->data.value;
 	paxos->save.phase = SAVE_COPYING;
-	return snap_write_header(snap) ?: store_open_tail(&paxos->store, snap);
+	return snap_write_header(snap) ?: name_tail(&paxos->store, snap);
 }
 
 /* The log may have been trimmed beyond the new snapshot, relying on the old tail. */
@@ -157,6 +231,17 @@ static int check_with_node(struct paxos *paxos)
 	return SNAP_MORE;
 }
 
+static int commit(struct paxos *paxos)
+{
+	struct store *store = &paxos->store;
+	char name[STORE_TAIL_BYTES];
+
+	trash_hold(&paxos->trash, store->directory, STORE_SNAPSHOT);
+	trash_hold(&paxos->trash, store->directory, store_tail_name(name, &store->current));
+	stored_saved(paxos);
+	return store_commit(store, &paxos->save.snap, STORE_SAVING);
+}
+
 void save_step(struct paxos *paxos)
 {
 	struct save *save = &paxos->save;
@@ -165,7 +250,7 @@ void save_step(struct paxos *paxos)
 	if (save->phase == SAVE_IDLE || save->phase == SAVE_WRITING)
 		return;
 	if (save->phase == SAVE_WRITTEN)
-		result = measure(save);
+		result = collect(paxos) ?: measure(save);
 	if (!result && save->phase == SAVE_SUMMING)
 		result = seal(paxos);
 	if (!result) {
@@ -174,7 +259,7 @@ void save_step(struct paxos *paxos)
 			return;
 	}
 	if (!result)
-		result = copy_tail(paxos) ?: store_commit(&paxos->store, &save->snap, STORE_SAVING);
+		result = copy_tail(paxos) ?: commit(paxos);
 	session_wake(paxos->session);
 	if (result < 0)
 		fail(paxos, result);
@@ -182,6 +267,7 @@ void save_step(struct paxos *paxos)
 		return;
 	save->phase = SAVE_IDLE;
 	save->failures = 0;
+	paxos->sender.wanted = false;
 	paxos->sender.damaged = 0;
 	paxos->warning[0] = '\0';
 	waiters_complete(paxos, &save->waiters, paxos->store.current.header.slot, 0, NULL);
