@@ -27,7 +27,7 @@ SYSTEMCTL ?= $(if $(wildcard /run/systemd/system),systemctl,:)
 
 here := $(dir $(lastword $(MAKEFILE_LIST)))
 include $(here)lib/flags.mk
-PACKAGES := libnl-genl-3.0 blkid uuid jansson ncursesw libsodium
+PACKAGES := libnl-genl-3.0 blkid uuid jansson ncursesw libsodium libxxhash
 
 CORE_WARNINGS := -Wno-unused-parameter -Wno-missing-field-initializers -Wno-sign-compare
 override CFLAGS += -fPIE

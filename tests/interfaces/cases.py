@@ -172,6 +172,10 @@ LOCKS = {"group": "kv", "node": 1, "cluster": CLUSTER, "slot": int, "health": "c
 FILE = "/var/lib/paxos/kv.img"
 ADD = "group add kv --listen 10.1.0.1:7400 --device /dev/vda"
 LOCK_ADD = f"{ADD} --key-file /tmp/kv.key --locks"
+BACKED_UP = {"file": "/tmp/backup", "slot": int, "bytes": int, "complete": True}
+COMPARED = {"group": "kv", "slot": int, "result": "equal",
+            "nodes": [{"id": int, "digest": (re.compile("[0-9a-f]{16}"), None),
+                       "reason": (str, None)}]}
 END_HOLDERS = "kill $(cat /sys/fs/cgroup/paxos-lock.*/cgroup.procs)"
 
 # Files that cases name, and the network; the module is not loaded before these ran.
@@ -375,6 +379,31 @@ STORY = [
     (1, "bench kv --seconds 0", 1, "--seconds"),
     (1, "bench kv --plot /nowhere/x.svg", 1, "/nowhere/x.svg"),
     (1, "top -j", 1, "use status, stats or monitor"),
+
+    # A program on libpaxos.
+    (1, "compare kv", 2, "has no program that uses libpaxos"),
+    (1, "backup kv /tmp/data /tmp/backup", 2, "has no program that uses libpaxos"),
+    "px 1 claim set kv redis 0",
+    (1, "compare kv", 2, "see paxos-redis(7)"),
+    (1, "backup kv /tmp/data /tmp/backup", 2, "use paxos-redis backup"),
+    "px 1 claim del kv redis; nsenter --net=/run/netns/n1 kv kv /tmp/data >/dev/null 2>&1 &"
+    " comes_true 60 px 1 compare kv",
+    (1, "compare kv", 0, COMPARED),
+    (1, "compare kv -b", 0, Text("equal\n")),
+    (1, "backup kv /tmp/data /tmp/backup", 0, BACKED_UP),
+    (1, "backup kv /tmp/data /tmp/backup --force", 2, "never replaces a file"),
+    (1, "backup kv /tmp/data /tmp/data/backup", 2, "put the backup elsewhere"),
+    (1, "backup kv /tmp/missing /tmp/backup.2", 5, "cannot open /tmp/missing"),
+    (1, "backup kv /tmp/data /tmp/missing/backup", 5, "cannot create /tmp/missing/backup"),
+    (1, "backup --offline /tmp/other /tmp/backup.2", 5, "has no snapshot"),
+    (1, "backup --offline kv /tmp/data /tmp/backup.2", 1, "too many arguments"),
+    "cp /tmp/backup /tmp/blank/snapshot",
+    (1, "backup --offline /tmp/blank /tmp/backup.2", 0,
+     {**BACKED_UP, "file": "/tmp/backup.2", "complete": False}),
+    "kill $(pidof kv) && comes_true 60 refuses 3 stopped px 1 compare kv -t 1",
+    (1, "compare kv", 3, {**COMPARED, "result": "incomplete"}),
+    "px 1 claim del kv libpaxos",
+
     (1, "trim kv 3", 0, TRIMMED),
     (1, "trim kv 999999", 2, "slot"),
     (1, "trim kv x", 1, "'x' is not a slot number"),

@@ -11,9 +11,10 @@
  *	SET KEY VALUE, INCR KEY		writes
  *	MULTI, commands, EXEC		lines that are applied atomically; send them together
  *	GET KEY, DUMP			linearizable reads of one key and of all keys
- *	SAVE				updates DIRECTORY/snapshot, which -i can import
+ *	SAVE				updates DIRECTORY/snapshot
  *	INFO				the state of this host
  *
+ * -i imports the output of "paxosctl backup" into a new group.
  * After an error reply nothing has changed.  If the outcome is unknown, the connection is closed.
  */
 #define _GNU_SOURCE
@@ -223,6 +224,26 @@ static int restore(void *user, int fd)
 	fclose(file);
 	warnx("restoring a snapshot: %s", strerror(-error));
 	return error;
+}
+
+/* FNV-1a, over the pairs in order. */
+static void hash_pair(const void *node, VISIT visit, void *context)
+{
+	const struct pair *pair = *(struct pair *const *)node;
+	const char *texts[] = { pair->key, pair->value };
+	uint64_t *hash = context;
+
+	for (int i = 0; i < 2 && (visit == postorder || visit == leaf); i++)
+		for (size_t at = 0, length = strlen(texts[i]); at <= length; at++)
+			*hash = (*hash ^ (unsigned char)texts[i][at]) * 0x100000001b3;
+}
+
+static int digest(void *user, uint64_t *hash)
+{
+	(void)user;
+	*hash = 0xcbf29ce484222325;
+	twalk_r(pairs, hash_pair, hash);
+	return 0;
 }
 
 static void reply_dump(FILE *reply)
@@ -442,7 +463,7 @@ int main(int argc, char **argv)
 {
 	struct paxos_options options = {
 		.size = sizeof(options),
-		.apply = apply, .save = save, .restore = restore, .done = done,
+		.apply = apply, .save = save, .restore = restore, .done = done, .digest = digest,
 	};
 	const char *host = "127.0.0.1", *port = "7379", *backup = NULL;
 	int option, listener;

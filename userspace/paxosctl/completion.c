@@ -63,7 +63,9 @@ static void append(char *maybe, const char *text, size_t length)
 /* One of the alternatives of a usage line: words of ours are in lower case. */
 static void append_alternative(char *maybe, const char *text, size_t length)
 {
-	static const char *const files[] = { "FILE", "DEVICE", "IMAGE", "DEV", "DISK", "BLANK" };
+	static const char *const files[] = {
+		"FILE", "DEVICE", "IMAGE", "DEV", "DISK", "BLANK", "DIRECTORY",
+	};
 
 	if (islower((unsigned char)*text)) {
 		append(maybe, text, length);

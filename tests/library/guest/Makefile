@@ -6,7 +6,7 @@ library := $(root)/userspace/lib/libpaxos.a
 link = mkdir -p build && $(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra -Werror -I$(root)/include \
 	-static -Wl,--no-warnings -o $@ $^ $(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
 
-all: build/kv build/kv-stale build/ballast
+all: build/kv build/kv-stale build/kv-faulty build/ballast
 
 $(library):
 	$(MAKE) -C $(root)/userspace
@@ -16,6 +16,9 @@ build/kv: $(root)/userspace/examples/kv.c $(library)
 
 build/kv-stale: $(root)/userspace/examples/kv.c stale.c $(library)
 	$(link) -Wl,--wrap=paxos_open,--wrap=paxos_read
+
+build/kv-faulty: $(root)/userspace/examples/kv.c faulty.c $(library)
+	$(link) -Wl,--wrap=paxos_open
 
 build/ballast: ballast.c $(library)
 	$(link)

@@ -1,0 +1,398 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * paxosctl backup: the complete state of a program on libpaxos, in one file.
+ *
+ * The backup is the directory's snapshot and its tail, followed by the node's log through the slot
+ * of a barrier.  That needs no help from the program.  Only if those do not fit together is the
+ * program asked for a new snapshot.  Nothing here writes to the directory or holds back trimming.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../../lib/history.h"
+#include "../../lib/log/reporter.h"
+#include "../../lib/machine/backup.h"
+#include "../../lib/snapshot/store.h"
+#include "../cli/output.h"
+#include "../commands.h"
+#include "request.h"
+#include "target.h"
+
+#define AGAIN (-1)	/* in place of an exit status: the directory has a new snapshot */
+
+const struct option backup_options[] = {
+	{ "offline", no_argument, NULL, OPTION_FIRST },
+	{ 0 },
+};
+
+struct job {
+	struct queued queued;	/* without a group if --offline */
+	struct ipc_status status;
+	uint64_t goal;		/* the slot that the backup must reach */
+	bool complete;		/* a barrier gave that slot */
+	bool asked;		/* the program was asked for a snapshot */
+	const char *path;
+	int directory;
+	ino_t inode;		/* of the snapshot that is being read; 0: there is none */
+	struct target target;
+	struct backup_writer writer;
+	int entry_error;
+	unsigned char buffer[SNAP_BUFFER_BYTES];
+};
+
+static int file_fail(const char *verb, const char *path, int error)
+{
+	if (error == -EEXIST)
+		return fail(EXIT_REFUSED, "%s exists, and a backup never replaces a file", path);
+	return fail(error == -ENOENT ? EXIT_MISSING : EXIT_REFUSED, "cannot %s %s: %s", verb, path,
+		    strerror(-error));
+}
+
+static int read_status(struct job *job)
+{
+	int error = ipc_status(job->queued.ipc, job->queued.group, &job->status);
+
+	return error ? ipc_fail(job->queued.ipc, error) : EXIT_DONE;
+}
+
+static int find_goal(struct job *job)
+{
+	struct queued barrier;
+	struct ipc_result result;
+	int error;
+
+	queued_start(&barrier, job->queued.ipc, job->queued.group, PAXOS_TIMEOUT_DEFAULT_MS);
+	error = ipc_barrier(barrier.ipc, barrier.group, barrier.timeout_ms);
+	error = queued_await(&barrier, error, &result);
+	if (error)
+		return ipc_fail(barrier.ipc, error);
+	if (result.error && !settings.force) {
+		const char *outer = output_context("other hosts may have newer values, so only --force takes a backup here: ");
+		int code = queued_judge(&barrier, 0, &result);
+
+		output_context(outer);
+		return code;
+	}
+	error = read_status(job);
+	job->complete = !result.error;
+	job->goal = job->complete ? result.slot : job->status.delivered;
+	return error;
+}
+
+static int open_files(struct job *job, const char *file)
+{
+	struct stat source, target;
+	int error;
+
+	job->directory = open(job->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (job->directory < 0)
+		return file_fail("open", job->path, -errno);
+	error = target_open(&job->target, file);
+	if (error)
+		return file_fail("create", file, error);
+	if (!fstat(job->directory, &source) && !fstat(job->target.directory, &target) &&
+	    source.st_dev == target.st_dev && source.st_ino == target.st_ino)
+		return fail(EXIT_REFUSED, "%s belongs to the program: put the backup elsewhere",
+			    job->path);
+	return EXIT_DONE;
+}
+
+static int open_snapshot(struct job *job)
+{
+	struct snap *from = &job->writer.from;
+	struct stat status;
+
+	backup_close(&job->writer);
+	snap_close(from);
+	job->writer = (struct backup_writer){
+		.from = { .fd = -1, .tail = -1, .buffer = job->buffer },
+		.to = { .fd = job->target.fd, .tail = -1, .buffer = job->buffer },
+	};
+	job->inode = 0;
+	if (ftruncate(job->target.fd, 0))
+		return -errno;
+	from->fd = openat(job->directory, STORE_SNAPSHOT, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (from->fd < 0)
+		return errno == ENOENT ? 0 : -errno;
+	if (fstat(from->fd, &status))
+		return -errno;
+	job->inode = status.st_ino;
+	return snap_read_header(&from->header, from->fd) ?: backup_open_tail(from, job->directory);
+}
+
+/* The old snapshot is still open, so no other file has its inode number. */
+static bool is_replaced(const struct job *job)
+{
+	struct stat status;
+
+	return !fstatat(job->directory, STORE_SNAPSHOT, &status, 0) && status.st_ino != job->inode;
+}
+
+static int read_directory(struct job *job, uint64_t ceiling)
+{
+	int result;
+
+	do {
+		result = backup_read(&job->writer, ceiling);
+	} while (result == SNAP_MORE);
+	return result;
+}
+
+static int take_head(void *context, const struct ipc_log *log)
+{
+	(void)context;
+	(void)log;
+	return 0;
+}
+
+static int take_entry(void *context, const struct ipc_entry *entry)
+{
+	bool value = entry->type == PAXOS_ENTRY_VALUE;
+	struct job *job = context;
+
+	if (entry->slot > job->writer.last + 1)
+		return -ESTALE;
+	job->entry_error = backup_add(&job->writer, entry->slot, value ? entry->value : NULL,
+				      value ? entry->length : 0);
+	return job->entry_error;
+}
+
+/* If the program trims the log meanwhile, the tail gains those slots. */
+static int read_group(struct job *job)
+{
+	const struct ipc_reader reader = { job, take_head, take_entry };
+	struct backup_writer *writer = &job->writer;
+	const struct snap_header *header = &writer->from.header;
+	uint64_t ceiling = 0;
+	int error;
+
+	/* After a salvage, the tail may still have slots that the log has discarded. */
+	if (!history_shared(&job->status.lineage, header->log, &ceiling))
+		ceiling = 0;
+	if (header->slot > ceiling)
+		return -EXDEV;
+	if (job->complete && job->goal < ceiling)
+		ceiling = job->goal;
+	error = read_directory(job, ceiling);
+	while (!error && writer->last < job->goal) {
+		uint64_t last = writer->last;
+
+		job->entry_error = 0;
+		error = ipc_learn(job->queued.ipc, job->queued.group, last + 1, job->goal - last,
+				  &reader);
+		if (job->entry_error)
+			return job->entry_error;
+		if (writer->last == last)
+			error = read_directory(job, ceiling) ?: error;
+		if (writer->last > last && error == -ESTALE)
+			error = 0;
+		if (writer->last == last && !error && !program_pause(&job->queued))
+			error = -ETIMEDOUT;
+	}
+	return error;
+}
+
+static int finish(struct job *job)
+{
+	int result;
+
+	do {
+		result = backup_finish(&job->writer);
+	} while (result == SNAP_MORE);
+	return result;
+}
+
+static int copy_fail(const struct job *job, int error)
+{
+	if (error == -ENOSPC || error == -EDQUOT || error == -EFBIG)
+		return file_fail("write", job->target.path, error);
+	return fail(error == -EBADMSG ? EXIT_UNHEALTHY : EXIT_REFUSED,
+		    "cannot back up %s/" STORE_SNAPSHOT ": %s", job->path, snap_error(error));
+}
+
+static int copy_offline(struct job *job)
+{
+	struct backup_writer *writer = &job->writer;
+	int error = open_snapshot(job) ?: read_directory(job, UINT64_MAX);
+
+	if (is_replaced(job) && job->inode)
+		return AGAIN;
+	if (error)
+		return copy_fail(job, error);
+	if (writer->from.fd < 0)
+		return fail(EXIT_MISSING, "%s has no snapshot of libpaxos", job->path);
+	if (writer->torn && !settings.force)
+		return fail(EXIT_UNHEALTHY,
+			    "the snapshot's tail in %s is damaged after slot %" PRIu64 ": use another host's directory, or --force to keep the slots until then",
+			    job->path, writer->last);
+	if (writer->torn)
+		warning("the tail is damaged after slot %" PRIu64 ", and the rest is left out",
+			writer->last);
+	error = finish(job);
+	return error ? copy_fail(job, error) : EXIT_DONE;
+}
+
+/* A handle locks its directory. */
+static bool is_in_use(const struct job *job)
+{
+	if (flock(job->directory, LOCK_SH | LOCK_NB))
+		return true;
+	flock(job->directory, LOCK_UN);
+	return false;
+}
+
+static bool cannot_save(const struct ipc_claim *claim)
+{
+	return !strncmp(claim->report.error, REPORTER_CANNOT_SAVE, strlen(REPORTER_CANNOT_SAVE));
+}
+
+/* Waits until the program has replaced its snapshot, which cannot be used because of @cause. */
+static int await_snapshot(struct job *job, int code, const char *cause)
+{
+	const struct ipc_status *status = &job->status;
+	const struct ipc_claim *claim;
+	bool failed_before = true;
+	uint64_t slot;
+
+	do {
+		bool in_use = is_in_use(job);
+		int failure;
+
+		if (is_replaced(job))
+			return AGAIN;
+		if (!in_use)
+			return fail(code, "%s, and no program is using %s: check the directory, start the program, or use another host",
+				    cause, job->path);
+		failure = read_status(job);
+		if (failure)
+			return failure;
+		claim = program_find(status->claim, status->claims + status->unclaimed);
+		if (!claim || !claim->reported || !job->complete)
+			return fail(code, "%s, and the program cannot be asked for a snapshot: use another host",
+				    cause);
+		if (cannot_save(claim) && !failed_before)
+			return fail(EXIT_REFUSED, "the program %s", claim->report.error);
+		failed_before = cannot_save(claim);
+		if (!job->asked)
+			failure = program_ask(&job->queued, MARKER_SAVE, status->node, &slot);
+		if (failure)
+			return failure;
+		job->asked = true;
+	} while (program_pause(&job->queued));
+	return fail(EXIT_UNKNOWN,
+		    "%s, and the program saved no snapshot in time: try a longer --timeout%s%s",
+		    cause, claim->report.error[0] ? "; it last reported: " : "",
+		    claim->report.error);
+}
+
+static int copy_online(struct job *job)
+{
+	const struct ipc_lineage lineage = job->status.lineage;
+	const struct snap_header *header = &job->writer.from.header;
+	int error = open_snapshot(job) ?: read_group(job) ?: finish(job);
+	int code = read_status(job);
+	char cause[128];
+
+	if (code)
+		return code;
+	if (lineage.known && memcmp(lineage.id, job->status.lineage.id, sizeof(lineage.id)))
+		return fail(EXIT_REFUSED, "the group's log was replaced during the backup");
+	switch (error) {
+	case 0:
+		return EXIT_DONE;
+	case -EXDEV:
+		return fail(EXIT_REFUSED,
+			    "%s/" STORE_SNAPSHOT " %s: check the directory, or back it up alone with --offline",
+			    job->path,
+			    history_match(&lineage, header->log, header->slot) == HISTORY_DIVERGED ?
+			    "has values that a salvage discarded" : "belongs to a different log");
+	case -ETIMEDOUT:
+		return fail(EXIT_UNKNOWN,
+			    "timed out: this node has slot %" PRIu64 ", but the backup needs slot %" PRIu64 "; use another host",
+			    job->writer.last, job->goal);
+	case -EBADMSG:
+		return await_snapshot(job, EXIT_UNHEALTHY, "the snapshot is damaged");
+	case -ESTALE:
+	case -EUCLEAN:
+	case -EINPROGRESS:
+		snprintf(cause, sizeof(cause),
+			 "neither the directory nor the log has the values of slot %" PRIu64,
+			 job->writer.last + 1);
+		return await_snapshot(job, EXIT_MISSING, cause);
+	}
+	return copy_fail(job, error);
+}
+
+static int copy(struct job *job)
+{
+	for (;;) {
+		int code = job->queued.group ? copy_online(job) : copy_offline(job);
+
+		if (code != AGAIN)
+			return code;
+		if (queued_is_over(&job->queued))
+			return fail(EXIT_UNKNOWN, "timed out: the snapshot in %s keeps changing",
+				    job->path);
+	}
+}
+
+static void print_result(const struct job *job)
+{
+	uint64_t slot = job->writer.last, bytes = snap_size(&job->writer.to.header);
+
+	if (settings.json)
+		print_json(json_pack("{s:o,s:I,s:I,s:b}", "file", json_text(job->target.path),
+				     "slot", (json_int_t)slot, "bytes", (json_int_t)bytes,
+				     "complete", job->complete));
+	else if (settings.brief)
+		printf("%" PRIu64 "\n", slot);
+	else
+		output_line("%s: %" PRIu64 " bytes, through slot %" PRIu64 "%s", job->target.path,
+			    bytes, slot, job->complete ? "" : "; any later values are not in it");
+}
+
+static int run(struct job *job, const char *file)
+{
+	bool online = job->queued.group;
+	int code = online ? program_check(&job->queued, &job->status, "use paxos-redis backup") : 0;
+	int error;
+
+	code = code ?: open_files(job, file) ?: online ? find_goal(job) : 0;
+	code = code ?: copy(job);
+	if (code)
+		return code;
+	error = target_commit(&job->target);
+	if (error)
+		return file_fail("write", file, error);
+	print_result(job);
+	return EXIT_DONE;
+}
+
+int backup_run(const struct args *args)
+{
+	int words = args->options ? 2 : 3, code = args_words(args, words, words);
+	struct ipc *ipc = code || args->options ? NULL : ipc_get(&code);
+	struct job *job;
+
+	if (code)
+		return code;
+	job = must(calloc(1, sizeof(*job)));
+	queued_start(&job->queued, ipc, ipc ? args->word[0] : NULL, PROGRAM_WAIT_MS);
+	job->path = args->word[words - 2];
+	job->directory = -1;
+	job->target = (struct target){ .directory = -1, .fd = -1 };
+	job->writer.from = (struct snap){ .fd = -1, .tail = -1 };
+	code = run(job, args->word[words - 1]);
+	backup_close(&job->writer);
+	snap_close(&job->writer.from);
+	target_close(&job->target);
+	if (job->directory >= 0)
+		close(job->directory);
+	free(job);
+	return code;
+}
