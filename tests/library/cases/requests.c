@@ -401,3 +401,24 @@ CASE(a_waiting_handle_does_not_spin)
 	write_bytes_through(b, 2 * CAPACITY);
 	expect_idle(a, "with a full journal and failing saves");
 }
+
+/* A newer snapshot would include the value, whose outcome would then be unknown. */
+CASE(a_value_succeeds_while_its_host_fetches_a_small_import)
+{
+	struct request *request;
+	struct bytes backup;
+
+	start_all();
+	expect(finish(host_submit(a, 100)), 0);
+	backup = take_backup(a);
+	start_new_group();
+	host_close(b);
+	host_close(c);
+	expect(finish(host_import(a, backup)), 0);
+	free(backup.data);
+	expect(host_open(b), 0);
+	request = host_submit(b, 100);
+	host_turn(b);
+	b->stalled_us = time_us + 20 * MS;
+	expect(finish(request), 0);
+}

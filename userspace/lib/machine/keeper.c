@@ -18,6 +18,7 @@
 
 #define SPILL_SLOTS 256		/* in one step: more than a round applies */
 #define TAIL_FACTOR 4
+#define SMALL_TAIL 32		/* a tail below this fraction of the journal is not worth a save */
 #define QUIET_US 60000000	/* after which a peer's request begins a new transfer */
 
 bool keeper_extensible(const struct paxos *paxos)
@@ -166,7 +167,7 @@ static bool must_restart_transfer(const struct paxos *paxos, bool extensible)
 	if (paxos->sender.needed > snap->end.last && !extensible)
 		return true;
 	if (paxos->sender.needed > snap->header.slot && paxos->now_us >= paxos->keeper.quiet_us)
-		return size <= full_tail_size(paxos);
+		return size + paxos->view.status.disk_size / SMALL_TAIL <= full_tail_size(paxos);
 	return snap->end.size / TAIL_FACTOR > size + paxos->view.status.disk_size;
 }
 
