@@ -17,13 +17,17 @@ CASE(a_forked_child_is_refused_but_can_open_its_own_handle)
 	struct paxos_info info = { .size = sizeof(info) };
 	struct paxos *paxos;
 	pid_t child;
+	int fd;
 
 	start_all();
 	paxos = enter(a);
+	fd = paxos_fd(paxos);
 	child = fork();
 	if (!child) {
 		struct paxos_options options = { .size = sizeof(options), .group = GROUP_NAME };
 
+		/* It is no longer the parent's epoll instance, and it is readable. */
+		expect(read(fd, &(uint64_t) { 0 }, sizeof(uint64_t)), sizeof(uint64_t));
 		expect(paxos_submit(paxos, "x", 1, NULL), -ECHILD);
 		require(strstr(paxos_error(paxos), "parent"));
 		expect(paxos_read(paxos, NULL), -ECHILD);

@@ -138,9 +138,6 @@ static void skip_ahead(struct paxos *paxos)
 	const struct outbox *outbox = &paxos->outbox;
 	uint64_t slot = has_proposed(outbox) ? outbox->first->after : outbox->chosen;
 
-	for (const struct sent *sent = outbox->first; sent && sent->number; sent = sent->next)
-		if (sent->parts > 1)
-			return;
 	if (paxos->replica.applied < slot)
 		skip_to(paxos, slot);
 }
