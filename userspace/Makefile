@@ -134,6 +134,9 @@ tests/test_salvage: $(salvage_test)
 build/salvage-mutant: build/mutant.c $(salvage_test)
 	$(link_test) $(SANITIZE) $(CPPFLAGS) -Ipaxosctl/disk -w
 
+build/application-mutant: build/mutant.c tests/test_application.o build/tool.a $(library)
+	$(link_test) $(CPPFLAGS) -Ipaxosctl/application -Ipaxosctl/status -w
+
 check: $(tool) lib $(tests)
 	@tests/run $(tests) tests/contract tests/metrics tests/grafana $(wildcard tests/*.sh)
 

@@ -9,6 +9,7 @@
 
 #include <paxos/version.h>
 
+#include "../lib/log/reporter.h"
 #include "status/prometheus.h"
 
 int paxosctl_main(int argc, char **argv);
@@ -20,7 +21,6 @@ int paxosctl_main(int argc, char **argv);
 #include "line.h"
 #include "tap.h"
 
-#define REPORTER_CLOSED "the program has stopped"
 #define FULL "cannot save a snapshot in /data: No space left on device"
 
 static struct ipc_status group;

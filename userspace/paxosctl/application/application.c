@@ -7,10 +7,10 @@
 
 #include <paxos/version.h>
 
+#include "../../lib/log/reporter.h"
 #include "../cli/node.h"
 #include "application.h"
 
-#define REPORTER_CLOSED "the program has stopped"
 #define REPORTS_SINCE PAXOS_VERSION_CODE_OF(0, 3, 0)
 
 static const struct {

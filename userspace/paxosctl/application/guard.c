@@ -51,6 +51,18 @@ static void object(struct guard *guard, enum level level, const char *format, ..
 	va_end(arguments);
 }
 
+/* A node without the application may discard what another host has saved. */
+static void check_discard(struct guard *guard, const struct application *app)
+{
+	const struct replica *own = app->replica;
+	const struct replica *saver = own->claimed ? own : application_newest(app);
+
+	if (saver && guard->slot > saver->claim->slot && guard->slot > own->trim)
+		object(guard, REFUSED, "application '%s' on node %u has saved its state only through slot %"
+		       PRIu64 ", so the log may be the only durable copy of the later writes",
+		       app->name, saver->node, saver->claim->slot);
+}
+
 static int run_guard(const struct queued *queued, struct guard *guard)
 {
 	uint64_t end_us = now_us() + PATIENCE_MS * 1000ull;
@@ -69,7 +81,8 @@ static int run_guard(const struct queued *queued, struct guard *guard)
 				guard->check(guard, &app);
 		if (guard->level == PENDING && !queued_is_over(queued))
 			continue;
-		if (patient && (guard->level == REFUSED || (guard->node && reports_pending(&status))))
+		if (patient && (guard->level == REFUSED ||
+				(guard->check != check_discard && reports_pending(&status))))
 			continue;
 		if (guard->level > RISKY)
 			return fail(EXIT_REFUSED, "%s; see paxosctl status %s, or accept the loss with --force",
@@ -79,18 +92,6 @@ static int run_guard(const struct queued *queued, struct guard *guard)
 		break;
 	}
 	return EXIT_DONE;
-}
-
-/* A node without the application may discard what another host has saved. */
-static void check_discard(struct guard *guard, const struct application *app)
-{
-	const struct replica *own = app->replica;
-	const struct replica *saver = own->claimed ? own : application_newest(app);
-
-	if (saver && guard->slot > saver->claim->slot && guard->slot > own->trim)
-		object(guard, REFUSED, "application '%s' on node %u has saved its state only through slot %"
-		       PRIu64 ", so the log may be the only durable copy of the later writes",
-		       app->name, saver->node, saver->claim->slot);
 }
 
 int guard_discard(const struct queued *queued, uint64_t slot)
