@@ -7,7 +7,7 @@ The guide is /usr/share/doc/paxos/programming.md.
 """
 
 from ._blocking import Replica, Submitter
-from ._types import Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
+from ._types import DiskStateMachine, Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
 
-__all__ = ["Error", "Info", "Refused", "Replica", "StateMachine", "Stopped", "Submitter",
-           "UnknownOutcome"]
+__all__ = ["DiskStateMachine", "Error", "Info", "Refused", "Replica", "StateMachine", "Stopped",
+           "Submitter", "UnknownOutcome"]

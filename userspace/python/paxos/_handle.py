@@ -5,6 +5,7 @@ import collections
 import contextlib
 import ctypes
 import errno
+import functools
 import itertools
 import math
 import os
@@ -12,12 +13,13 @@ import threading
 import warnings
 import weakref
 from collections.abc import Callable, Iterator
-from typing import Any, cast
+from typing import Any, BinaryIO, cast
 
 from . import _library
+from ._background import Background
 from ._library import lib
 from ._signals import Deferral
-from ._types import Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
+from ._types import DiskStateMachine, Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
 
 Path = str | os.PathLike[str]
 Bytes = bytes | bytearray | memoryview
@@ -73,6 +75,8 @@ class Handle:
         self._pending: dict[int, Request] = {}
         self._deferral: Deferral | None = None      # set during paxos_process()
         self._exception: BaseException | None = None        # no callback runs after one
+        self._disk = machine if isinstance(machine, DiskStateMachine) else None
+        self._background: Background | None = None
         self._pauses = 0        # by the thread that has the lock
         self._inherited = False
         self._kind = "submitter" if machine is None else "replica"
@@ -89,7 +93,16 @@ class Handle:
             options.apply = _apply
         if directory is not None:
             options.directory = os.fsencode(directory)
-            options.save, options.restore = _save, _restore
+            if _defines(machine, "save_path"):
+                options.save_path = _save_path
+            else:
+                options.save = _save
+            if _defines(machine, "restore_path"):
+                options.restore_path = _restore_path
+            else:
+                options.restore = _restore
+        if self._disk is not None:
+            options.sync = _sync
         if machine is not None and type(machine).digest is not StateMachine.digest:
             options.digest = _digest
         if status := lib.paxos_open(self._pointer, options):
@@ -120,6 +133,8 @@ class Handle:
             self.check_outside_callback()
             if not self._pointer:
                 return
+            if self._background:        # it uses the library's files
+                self._background.wait()
             if self.before_close:
                 self.before_close()
             pointer, self._pointer, self.before_close = self._pointer, ctypes.c_void_p(), None
@@ -194,6 +209,8 @@ class Handle:
             return None
         self._deferral = deferral
         try:
+            if self._background and self._background.finished():
+                lib.paxos_saved(self._pointer, self.callback(Handle._end_background))
             status = lib.paxos_process(self._pointer, 0)
         finally:
             self._deferral = None
@@ -252,23 +269,64 @@ class Handle:
         assert self._deferral
         return self._deferral.interruptible(lambda: method(argument))
 
+    def _set_position(self) -> None:
+        if self._disk is not None:
+            position = _library.Position()
+            lib.paxos_position(self._pointer, position)
+            self._disk.position = position.raw
+
+    def _begin_background(self, work: object, restoring: bool = False) -> int:
+        if not callable(work):
+            return 0
+        self._background = Background(work, restoring)
+        return _library.SAVE_LATER
+
+    def _end_background(self) -> int:
+        background, self._background = self._background, None
+        assert background
+        if not background.restoring:
+            return _try_saving(background.check)
+        background.check()
+        return 0
+
     def on_apply(self, address: int, length: int, number: int) -> None:
+        self._set_position()
         result = self._call_machine(self._machine.apply, ctypes.string_at(address, length))
         if request := self._pending.get(number):
             request.result = result
 
     def on_save(self, fd: int) -> int:
-        try:
-            with open(fd, "wb", closefd=False) as file:
-                self._call_machine(self._machine.save, file)
-        except Exception as exception:      # the state is intact, and the library tries again
-            import logging                  # slow to import, and rarely needed
-            logging.getLogger("paxos").exception("cannot save a snapshot")
-            number = exception.errno if isinstance(exception, OSError) else None
-            return -number if number in errno.errorcode and number else -errno.EIO
-        return 0
+        def begin() -> int:
+            with contextlib.ExitStack() as stack:
+                file = stack.enter_context(open(fd, "wb", closefd=False))
+                work = self._call_machine(self._machine.save, file)
+                if not callable(work):
+                    return 0
+                stack.pop_all()
+            return self._begin_background(functools.partial(_finish_file, work, file))
+
+        return _try_saving(begin)
+
+    def on_save_path(self, path: bytes) -> int:
+        assert self._disk is not None
+        method = self._disk.save_path
+        return _try_saving(
+            lambda: self._begin_background(self._call_machine(method, os.fsdecode(path))))
+
+    def on_restore_path(self, path: bytes) -> int:
+        assert self._disk is not None
+        self._set_position()
+        work = self._call_machine(self._disk.restore_path, os.fsdecode(path))
+        return self._begin_background(work, restoring=True)
+
+    def on_sync(self, result: "ctypes._Pointer[ctypes.Array[ctypes.c_char]]") -> None:
+        position = self._call_machine(lambda disk: disk.sync(), self._disk)
+        if not isinstance(position, bytes) or len(position) not in (0, len(result.contents)):
+            raise TypeError('sync() must return the stored position, or b""')
+        result.contents.raw = position
 
     def on_restore(self, fd: int) -> None:
+        self._set_position()
         with open(fd, "rb", closefd=False) as file:
             self._call_machine(self._machine.restore, file)
 
@@ -290,6 +348,29 @@ class Handle:
             request.finish(kind(-status, message.decode(errors="replace")) if status else None)
 
 
+def _finish_file(work: Callable[[], object], file: BinaryIO) -> None:
+    with file:
+        fd = file.fileno()
+        work()
+    os.fdatasync(fd)        # otherwise the library's own sync would pause the replica
+
+
+def _try_saving(function: Callable[[], int | None]) -> int:
+    try:
+        return function() or 0
+    except Exception as exception:      # the state is intact, and the library tries again
+        import logging                  # slow to import, and rarely needed
+        logging.getLogger("paxos").exception("cannot save a snapshot")
+        number = exception.errno if isinstance(exception, OSError) else None
+        return -number if number in errno.errorcode and number else -errno.EIO
+
+
+def _defines(machine: StateMachine[Any] | None, name: str) -> bool:
+    """Other classes may use the names of DiskStateMachine's methods for their own purposes."""
+    base = DiskStateMachine if isinstance(machine, DiskStateMachine) else StateMachine
+    return hasattr(base, name) and getattr(type(machine), name) is not getattr(base, name)
+
+
 def checked(machine: StateMachine[Any]) -> StateMachine[Any]:
     if not isinstance(machine, StateMachine):
         raise TypeError("expected a group name and an instance of paxos.StateMachine")
@@ -306,9 +387,10 @@ def _check_arguments(group: str, machine: StateMachine[Any] | None, directory: P
         raise ValueError("timeout must be positive and at most 3600 seconds")
     if machine is None or directory is None:
         return
-    kind = type(machine)
-    if kind.save is StateMachine.save or kind.restore is StateMachine.restore:
-        raise TypeError(f"{kind.__name__} must define save() and restore() to use a directory")
+    if not all(_defines(machine, name) or _defines(machine, f"{name}_path")
+               for name in ("save", "restore")):
+        raise TypeError(f"{type(machine).__name__} must define save() and restore() to use a "
+                        "directory")
 
 
 def _disown_all() -> None:
@@ -323,6 +405,9 @@ def _trampoline(method: Callable[..., int | None]) -> Callable[..., int]:
 _apply = _library.Apply(_trampoline(Handle.on_apply))
 _save = _library.Transfer(_trampoline(Handle.on_save))
 _restore = _library.Transfer(_trampoline(Handle.on_restore))
+_sync = _library.Sync(_trampoline(Handle.on_sync))
+_save_path = _library.TransferPath(_trampoline(Handle.on_save_path))
+_restore_path = _library.TransferPath(_trampoline(Handle.on_restore_path))
 _digest = _library.Digest(_trampoline(Handle.on_digest))
 _done = _library.Done(_trampoline(Handle.on_done))
 os.register_at_fork(after_in_child=_disown_all)

@@ -5,16 +5,22 @@ import ctypes
 from ctypes import (CFUNCTYPE, POINTER, c_bool, c_char, c_char_p, c_int, c_size_t, c_uint32,
                     c_uint64, c_void_p)
 
+SAVE_LATER = 1
+
 Apply = CFUNCTYPE(None, c_void_p, c_void_p, c_size_t, c_void_p)
 Transfer = CFUNCTYPE(c_int, c_void_p, c_int)
 Digest = CFUNCTYPE(c_int, c_void_p, POINTER(c_uint64))
+Position = c_char * 48
+Sync = CFUNCTYPE(c_int, c_void_p, POINTER(Position))
+TransferPath = CFUNCTYPE(c_int, c_void_p, c_char_p)
 Done = CFUNCTYPE(None, c_void_p, c_void_p, c_int, c_char_p)
 
 
 class Options(ctypes.Structure):
     _fields_ = [("size", c_size_t), ("group", c_char_p), ("directory", c_char_p),
                 ("user", c_void_p), ("apply", Apply), ("save", Transfer), ("restore", Transfer),
-                ("done", Done), ("timeout_ms", c_uint64), ("digest", Digest)]
+                ("done", Done), ("timeout_ms", c_uint64), ("digest", Digest), ("sync", Sync),
+                ("save_path", TransferPath), ("restore_path", TransferPath)]
 
 
 class Info(ctypes.Structure):
@@ -36,5 +42,7 @@ lib.paxos_snapshot.argtypes = [c_void_p, c_void_p]
 lib.paxos_import.argtypes = [c_void_p, c_int, c_void_p]
 lib.paxos_abort.argtypes = [c_void_p, c_char_p]
 lib.paxos_abort.restype = None
+lib.paxos_saved.argtypes = [c_void_p, c_int]
+lib.paxos_position.argtypes = [c_void_p, POINTER(Position)]
 lib.paxos_fd.argtypes = [c_void_p]
 lib.paxos_process.argtypes = [c_void_p, c_int]

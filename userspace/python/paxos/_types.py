@@ -2,9 +2,11 @@
 """The public types that the blocking and asyncio interfaces share."""
 
 import abc
+from collections.abc import Callable
 from typing import BinaryIO, Generic, NamedTuple, TypeVar
 
 Result = TypeVar("Result")
+Later = Callable[[], object] | None
 
 
 class Error(OSError):
@@ -37,8 +39,12 @@ class StateMachine(abc.ABC, Generic[Result]):
         return a result that says so.
         """
 
-    def save(self, file: BinaryIO) -> None:
-        """Write the state, starting at the file's current position. Required with a directory."""
+    def save(self, file: BinaryIO) -> Later:
+        """Write the state, starting at the file's current position. Required with a directory.
+
+        To save in the background, capture the state and return a function that writes it. That
+        runs in another thread while values are applied, and must not use the replica.
+        """
         raise NotImplementedError
 
     def restore(self, file: BinaryIO) -> None:
@@ -51,6 +57,29 @@ class StateMachine(abc.ABC, Generic[Result]):
         Equal states must have equal digests in every process, which rules out hash(). Only the
         low 64 bits are compared.
         """
+        raise NotImplementedError
+
+
+class DiskStateMachine(StateMachine[Result]):
+    """A state in the program's own storage, from which a restart continues. It needs a directory.
+
+    Each change by apply() or a restore stores `position` in the same transaction. The two methods
+    for paths are alternatives to save() and restore(). Either may return a function that does the
+    rest in another thread.
+    """
+
+    position = b""      # of the value or the snapshot; the replica sets it
+
+    @abc.abstractmethod
+    def sync(self) -> bytes:
+        """Make the storage durable, and return the position in it, or b"" if it is empty."""
+
+    def save_path(self, path: str) -> Later:
+        """Create the file, and write the state to it."""
+        raise NotImplementedError
+
+    def restore_path(self, path: str) -> Later:
+        """Replace all state with the file, which may be changed or renamed."""
         raise NotImplementedError
 
 
