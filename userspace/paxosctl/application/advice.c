@@ -32,7 +32,7 @@ static void advise_replica(json_t *list, const struct ipc_status *status,
 
 static void advise_divergence(json_t *list, const struct application *app)
 {
-	for_each_replica(replica, app) {
+	for (const struct replica *replica = app->replica; replica->node; replica++) {
 		if (!application_suspects(app, replica))
 			continue;
 		say(list, "application '%s' has different states on nodes %u and %u at slot %"
@@ -45,9 +45,9 @@ static void advise_divergence(json_t *list, const struct application *app)
 
 void applications_advise(json_t *list, const struct ipc_status *status)
 {
-	for_each_application(app, status) {
+	for (struct application app = { 0 }; application_next(status, &app);) {
 		advise_divergence(list, &app);
-		for_each_replica(replica, &app)
+		for (const struct replica *replica = app.replica; replica->node; replica++)
 			advise_replica(list, status, &app, replica);
 	}
 }
@@ -66,12 +66,12 @@ static void advise_saver(json_t *list, const struct application *app, const stru
 
 void applications_advise_room(json_t *list, const struct ipc_status *status)
 {
-	for_each_application(app, status) {
+	for (struct application app = { 0 }; application_next(status, &app);) {
 		if (!application_newest(&app))
 			say(list, "application '%s' has not saved its state on any host: give it a directory, and do not trim by hand",
 			    app.name);
 		/* A node without the application waits for the other hosts to save. */
-		for_each_replica(replica, &app)
+		for (const struct replica *replica = app.replica; replica->node; replica++)
 			if (replica->claimed && (replica == app.replica || !app.replica->claimed))
 				advise_saver(list, &app, replica);
 	}
@@ -81,7 +81,7 @@ void applications_advise_snapshot(json_t *list, const struct ipc_status *status)
 {
 	bool expendable = true;
 
-	for_each_application(app, status) {
+	for (struct application app = { 0 }; application_next(status, &app);) {
 		const struct replica *newest = application_newest(&app);
 
 		say(list, "application '%s' fetches a snapshot by itself: check that it runs here and on a host that has one",
@@ -96,7 +96,7 @@ void applications_advise_snapshot(json_t *list, const struct ipc_status *status)
 
 void applications_advise_keep(json_t *list, const struct ipc_status *status)
 {
-	for_each_application(app, status)
+	for (struct application app = { 0 }; application_next(status, &app);)
 		say(list, "keep the directories of application '%s' on all hosts: a disk lacks the trimmed slots%s",
 		    app.name, app.replica->saved ? "" :
 		    ", and this host lacks the state, so prefer the disk of a host that has it");

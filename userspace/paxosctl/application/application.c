@@ -110,10 +110,10 @@ static void find_states(struct application *app)
 {
 	uint64_t trim = 0;
 
-	for_each_replica(replica, app)
+	for (const struct replica *replica = app->replica; replica->node; replica++)
 		if (replica->trim > trim)
 			trim = replica->trim;
-	for (struct replica *at = app->replica; at < app->replica + app->replicas; at++)
+	for (struct replica *at = app->replica; at->node; at++)
 		at->has_state = at->up && at->saved && at->chosen >= trim &&
 				at->condition < CONDITION_NO_STATE;
 }
@@ -122,15 +122,14 @@ bool application_next(const struct ipc_status *status, struct application *app)
 {
 	for (int next = app->name ? paxos_application_index(app->name) + 1 : 0;
 	     next < PAXOS_APPLICATIONS; next++) {
-		app->name = paxos_application_name(next);
-		app->replicas = 0;
+		*app = (struct application) { .name = paxos_application_name(next) };
 		add_local(app, status);
 		/* A node that is joining does not know the members yet. */
 		for (unsigned int i = 0; i < status->peers; i++)
 			if (status->peer[i].member || (!status->voters && status->peer[i].reports))
 				add_peer(app, &status->peer[i]);
 		find_states(app);
-		for_each_replica(replica, app)
+		for (const struct replica *replica = app->replica; replica->node; replica++)
 			if (replica->claimed || replica->condition > CONDITION_NONE)
 				return true;
 	}
@@ -167,13 +166,14 @@ const char *replica_error(const struct replica *replica)
 uint64_t replica_lag(const struct ipc_status *status, const struct replica *replica)
 {
 	uint64_t newest = status->chosen + node_lag(status);
+	uint64_t applied = replica->claim->report.applied;
 
-	return newest > replica->claim->report.applied ? newest - replica->claim->report.applied : 0;
+	return newest > applied ? newest - applied : 0;
 }
 
 const struct replica *application_on(const struct application *app, uint16_t node)
 {
-	for_each_replica(replica, app)
+	for (const struct replica *replica = app->replica; replica->node; replica++)
 		if (replica->node == node)
 			return replica;
 	return NULL;
@@ -183,7 +183,7 @@ const struct replica *application_newest(const struct application *app)
 {
 	const struct replica *newest = NULL;
 
-	for_each_replica(replica, app)
+	for (const struct replica *replica = app->replica; replica->node; replica++)
 		if (replica->claimed && (!newest || replica->claim->slot > newest->claim->slot))
 			newest = replica;
 	return newest;
@@ -191,7 +191,7 @@ const struct replica *application_newest(const struct application *app)
 
 const struct replica *application_heir(const struct application *app, uint16_t node)
 {
-	for_each_replica(replica, app)
+	for (const struct replica *replica = app->replica; replica->node; replica++)
 		if (replica->has_state && replica->node != node)
 			return replica;
 	return NULL;
@@ -201,7 +201,7 @@ unsigned int application_copies(const struct application *app)
 {
 	unsigned int copies = 0;
 
-	for_each_replica(replica, app)
+	for (const struct replica *replica = app->replica; replica->node; replica++)
 		copies += replica->has_state;
 	return copies;
 }
@@ -212,7 +212,7 @@ bool application_depends_on(const struct application *app, uint16_t node)
 
 	if (!own->saved || application_heir(app, node))
 		return false;
-	for_each_replica(other, app)
+	for (const struct replica *other = app->replica; other->node; other++)
 		if (other != own && other->up &&
 		    (!other->known || (!other->trim && other->chosen >= own->trim)))
 			return false;
@@ -240,7 +240,7 @@ static bool differ(const struct replica *a, const struct replica *b)
 const struct replica *application_rival(const struct application *app,
 					const struct replica *replica)
 {
-	for_each_replica(other, app)
+	for (const struct replica *other = app->replica; other->node; other++)
 		if (differ(replica, other))
 			return other;
 	return NULL;
@@ -250,7 +250,7 @@ bool application_suspects(const struct application *app, const struct replica *r
 {
 	unsigned int all = 0, against = 0;
 
-	for_each_replica(other, app) {
+	for (const struct replica *other = app->replica; other->node; other++) {
 		all += compared(replica, other);
 		against += differ(replica, other);
 	}

@@ -34,16 +34,12 @@ struct replica {
 struct application {
 	const char *name;
 	unsigned int replicas;
-	struct replica replica[1 + PAXOS_NODES_MAX];	/* this node, then the other members */
+	/* This node, then the other members, and then an entry with node 0. */
+	struct replica replica[PAXOS_NODES_MAX + 2];
 };
 
 /* Advances to the next application that some host has.  @app->name is NULL at first. */
 bool application_next(const struct ipc_status *status, struct application *app);
-
-#define for_each_application(app, status) \
-	for (struct application app = { 0 }; application_next(status, &app);)
-#define for_each_replica(at, app) \
-	for (const struct replica *at = (app)->replica; at < (app)->replica + (app)->replicas; at++)
 
 /* Some host has an application. */
 bool has_application(const struct ipc_status *status);

@@ -76,7 +76,7 @@ static int run_guard(const struct queued *queued, struct guard *guard)
 		if (error)
 			return error == -EPERM ? EXIT_DONE : ipc_fail(queued->ipc, error);
 		guard->level = ALLOWED;
-		for_each_application(app, &status)
+		for (struct application app = { 0 }; application_next(&status, &app);)
 			if (!guard->name || !strcmp(guard->name, app.name))
 				guard->check(guard, &app);
 		if (guard->level == PENDING && !queued_is_over(queued))
@@ -121,7 +121,7 @@ static void check_last(struct guard *guard, const struct application *app,
 
 	if (application_heir(app, leaving->node))
 		return;
-	for_each_replica(other, app) {
+	for (const struct replica *other = app->replica; other->node; other++) {
 		if (other == leaving || !other->up)
 			continue;
 		if (!other->known) {

@@ -30,7 +30,7 @@ static json_t *application_json(const struct ipc_status *status, const struct ap
 	json_t *hosts = json_array();
 	bool diverged = false;
 
-	for_each_replica(replica, app) {
+	for (const struct replica *replica = app->replica; replica->node; replica++) {
 		json_t *saved = replica->claimed ? json_integer(replica->claim->slot) : json_null();
 
 		diverged |= !!application_rival(app, replica);
@@ -49,7 +49,7 @@ void applications_put(json_t *json, const struct ipc_status *status)
 {
 	json_t *list = json_array();
 
-	for_each_application(app, status)
+	for (struct application app = { 0 }; application_next(status, &app);)
 		json_array_append_new(list, application_json(status, &app));
 	if (json_array_size(list))
 		json_object_set(json, "applications", list);
@@ -107,8 +107,8 @@ void applications_print(const struct ipc_status *status)
 	table = table_new(sizeof(head) / sizeof(head[0]));
 	for (size_t i = 0; i < sizeof(head) / sizeof(head[0]); i++)
 		table_cell(table, COLOR_HEAD, "%s", head[i]);
-	for_each_application(app, status)
-		for_each_replica(replica, &app)
+	for (struct application app = { 0 }; application_next(status, &app);)
+		for (const struct replica *replica = app.replica; replica->node; replica++)
 			add_row(table, status, &app, replica);
 	table_print(table);
 }

@@ -92,8 +92,8 @@ static int warn(const struct inspection *seen)
 		    PRIu64 ", chosen through %" PRIu64
 		    "; chosen values missing from it will be lost permanently. Use the disk with the highest chosen slot, and never start the other disks again. %sTo proceed, add --force",
 		    seen->image.path, last_slot(seen), seen->delivered,
-		    seen->trim ? "This disk is trimmed, so keep the application's snapshots on all hosts, and prefer a host that has one. " :
-		    "");
+		    !seen->trim ? "" :
+		    "This disk is trimmed, so keep the application's snapshots on all hosts, and prefer a host that has one. ");
 }
 
 /* The copies that do not say what the one that counts says. */

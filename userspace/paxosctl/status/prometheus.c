@@ -373,14 +373,15 @@ enum replica_figure { REPLICA_CONDITION, REPLICA_LAG, REPLICA_ERROR, REPLICA_DIV
 
 static void print_replicas(const struct metric *metric, const struct observed *group)
 {
-	for_each_application(app, &group->status) {
-		for_each_replica(replica, &app) {
+	for (struct application app = { 0 }; application_next(&group->status, &app);) {
+		for (const struct replica *replica = app.replica; replica->node; replica++) {
 			if (metric->which != REPLICA_CONDITION && !replica_reported(replica))
 				continue;
 			begin_sample(metric->name, "", group);
 			printf(",application=\"%s\",member=\"%u\"", app.name, replica->node);
 			if (metric->which == REPLICA_CONDITION)
-				printf(",condition=\"%s\"} 1\n", condition_name(replica->condition));
+				printf(",condition=\"%s\"} 1\n",
+				       condition_name(replica->condition));
 			else if (metric->which == REPLICA_LAG)
 				printf("} %" PRIu64 "\n", replica_lag(&group->status, replica));
 			else if (metric->which == REPLICA_ERROR)
@@ -393,7 +394,7 @@ static void print_replicas(const struct metric *metric, const struct observed *g
 
 static void print_copies(const struct metric *metric, const struct observed *group)
 {
-	for_each_application(app, &group->status)
+	for (struct application app = { 0 }; application_next(&group->status, &app);)
 		labelled(metric, group, "application", app.name, application_copies(&app));
 }
 

@@ -40,7 +40,7 @@ static struct finding examine_state(const struct ipc_status *status)
 {
 	const struct ipc_claim *claim = claim_lowest(status);
 
-	for_each_application(app, status) {
+	for (struct application app = { 0 }; application_next(status, &app);) {
 		enum condition condition = app.replica->condition;
 
 		if (condition >= CONDITION_NO_STATE)
@@ -56,7 +56,7 @@ static struct finding examine_state(const struct ipc_status *status)
 
 static struct finding examine_applications(const struct ipc_status *status)
 {
-	for_each_application(app, status)
+	for (struct application app = { 0 }; application_next(status, &app);)
 		if (application_suspects(&app, app.replica))
 			return describe(app.name, VERDICT_DIVERGED,
 					"has a different state here than on another host", NULL);
@@ -87,11 +87,11 @@ static const char *explain(const struct ipc_status *status, const char *reason)
 
 	if (!reason || !shortage(status) || (lowest && !paxos_is_application(lowest->name)))
 		return reason;
-	for_each_application(app, status) {
+	for (struct application app = { 0 }; application_next(status, &app);) {
 		const struct replica *saver = NULL;
 
 		/* Prefer this host, but an error elsewhere if this journal has space. */
-		for_each_replica(replica, &app)
+		for (const struct replica *replica = app.replica; replica->node; replica++)
 			if (replica->claimed &&
 			    (!saver || (replica_error(replica) && !replica_error(saver) &&
 					(saver != app.replica || status->room == PAXOS_ROOM_OK))))
@@ -172,8 +172,8 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 	FILE *file = must(fmemopen(text, size, "w"));
 
 	text[0] = '\0';
-	for_each_application(app, status) {
-		for_each_replica(replica, &app) {
+	for (struct application app = { 0 }; application_next(status, &app);) {
+		for (const struct replica *replica = app.replica; replica->node; replica++) {
 			if (replica->condition >= CONDITION_STOPPED)
 				fprintf(file, "; node %u: %s %s", replica->node, app.name,
 					condition_text(replica->condition));
@@ -207,7 +207,7 @@ const char *verdict_health(const struct ipc_status *status, char text[VERDICT_HE
 
 const char *verdict_indispensable(const struct ipc_status *status)
 {
-	for_each_application(app, status)
+	for (struct application app = { 0 }; application_next(status, &app);)
 		if (app.replica->has_state && application_depends_on(&app, status->node))
 			return app.name;
 	return NULL;

@@ -66,10 +66,13 @@ static bool is_ready(struct wait *wait, const struct ipc_status *status)
 /* Other hosts have an application that this one lacks, and this one is not a tie-breaker. */
 static const char *missing_application(const struct ipc_status *status)
 {
-	for_each_application(app, status)
+	static const char text[] = "other hosts have an application that has not been started here "
+				   "(a tie-breaker needs leader = never)";
+
+	for (struct application app = { 0 }; application_next(status, &app);)
 		if (app.replica->condition == CONDITION_NONE && application_newest(&app) &&
 		    !status->never_lead)
-			return "other hosts have an application that has not been started here (a tie-breaker needs leader = never)";
+			return text;
 	return NULL;
 }
 
@@ -85,7 +88,7 @@ static bool is_restored(struct wait *wait, const struct ipc_status *status)
 
 	if (verdict_unready(status) || missing_application(status))
 		return false;
-	for_each_application(app, status)
+	for (struct application app = { 0 }; application_next(status, &app);)
 		proven &= app.replica->condition == CONDITION_READY &&
 			  app.replica->claim->reported_ms < waited_ms;
 	return proven || waited_ms >= GRACE_MS || wait->last;

@@ -148,7 +148,7 @@ static void say_rebuild(json_t *list, const struct ipc_status *status, const cha
 /* Otherwise this disk may be the only one with the slots after an application's snapshot. */
 static bool has_heirs(const struct ipc_status *status)
 {
-	for_each_application(app, status)
+	for (struct application app = { 0 }; application_next(status, &app);)
 		if (!application_heir(&app, status->node))
 			return false;
 	return true;
