@@ -230,7 +230,7 @@ static int restore(void *user, int fd)
 static void hash_pair(const void *node, VISIT visit, void *context)
 {
 	const struct pair *pair = *(struct pair *const *)node;
-	const char *texts[] = { pair->key, pair->value };
+	const char *texts[2] = { pair->key, pair->value };
 	uint64_t *hash = context;
 
 	for (int i = 0; i < 2 && (visit == postorder || visit == leaf); i++)

@@ -257,13 +257,14 @@ CASE(a_power_cut_at_any_point_of_an_import_loses_no_value)
 	struct state state = lose_group();
 
 	world.ballast = 0;
-	for (unsigned int fuse = 1; !program_of(a)->restores || a->process.dead; fuse += 1 + fuse / 4) {
+	for (unsigned int fuse = 1; !program_of(a)->restores || a->process.dead;) {
 		int fd = open_old("snapshot");
 
 		host_close(a);
 		disk_cut_power(&a->process.disk);
 		reopen(a);
 		a->process.fuse = fuse;
+		fuse += 1 + fuse / 4;
 		paxos_import(enter(a), fd, NULL);
 		close(fd);
 		world_run(200 * MS);
@@ -427,4 +428,26 @@ CASE(a_marker_does_not_prevent_an_import)
 	await(info_of(a).saved == group.chosen);
 	expect(import(a, open_old("snapshot")), 0);
 	expect_state(state);
+}
+
+static void expect_outdated(void)
+{
+	int fd;
+
+	disk_copy_durable(&a->process.disk, &old);
+	fd = open_old("snapshot");
+	expect(paxos_import(enter(c), fd, NULL), -EINVAL);
+	require(strstr(paxos_error(c->paxos), "own storage"));
+	close(fd);
+}
+
+/* This one uses the model's program, which has sync(). */
+CASE(the_snapshot_of_a_state_on_disk_is_not_imported_in_place)
+{
+	scratch_path(old.path, "old");
+	a->storage.enabled = true;
+	start_all();
+	mark(MARKER_SAVE, node_of(a)->id);
+	await(a->saves && disk_read_durable(&a->process.disk, "snapshot"));
+	expect_outdated();
 }

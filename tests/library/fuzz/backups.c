@@ -46,7 +46,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	program_started(&program, paxos_import(program.host->paxos, fd, &program));
 	close(fd);
 	if (program_finish(&program)) {
-		require(!program.restores && !program.hash && !group.chosen && !program.host->error);
+		require(!program.restores && !program.hash);
+		require(!group.chosen && !program.host->error);
 	} else {
 		require(program.restores == !(image.file.data[HEADER_FLAGS] & FLAG_BLANK));
 		require(image.forged || !program.restores || program.restored == image.data_sum);

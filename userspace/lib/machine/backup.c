@@ -19,6 +19,13 @@ bool backup_is_whole(const struct snap_header *header)
 	return !memcmp(header->log, none, sizeof(none));
 }
 
+bool backup_is_outdated(int directory)
+{
+	struct stat status;
+
+	return !fstatat(directory, STORED_SIGN, &status, 0);
+}
+
 int backup_open_tail(struct snap *snap, int directory)
 {
 	char name[STORE_TAIL_BYTES];

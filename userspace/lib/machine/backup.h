@@ -26,6 +26,8 @@ struct backup_writer {
 
 /* True if this writer made the file.  Otherwise it is a directory's, and may have a tail. */
 bool backup_is_whole(const struct snap_header *header);
+/* True if the snapshot in @directory is only a copy of a state that is on disk elsewhere. */
+bool backup_is_outdated(int directory);
 /* Opens the tail of @snap in @directory for reading, if there is one. */
 int backup_open_tail(struct snap *snap, int directory);
 

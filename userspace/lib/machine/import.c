@@ -84,19 +84,26 @@ static int find_tail(struct paxos *paxos, struct snap *from)
 	char path[PATH_MAX];
 	const char *name = "";
 	int directory, error;
+	bool outdated;
 
 	if (backup_is_whole(&from->header))
 		return 0;
 	directory = open_parent(from->fd, path, &name);
 	error = directory < 0 ? directory : backup_open_tail(from, directory);
+	outdated = directory >= 0 && !strcmp(name, STORE_SNAPSHOT) && backup_is_outdated(directory);
 	if (directory >= 0)
 		close(directory);
+	if (outdated)
+		return machine_refuse(paxos, -EINVAL,
+				      "the program of %s keeps a newer state in its own storage: see paxos_position(3)",
+				      path);
 	if (error && !strcmp(name, STORE_SNAPSHOT))
 		return machine_refuse(paxos, error, "cannot open the snapshot's tail in %s: %s",
 				      path, strerror(-error));
 	if (error)
-		machine_warn(paxos, "cannot look for a tail beside the backup: %s; the import ends at slot %" PRIu64,
-			     strerror(-error), from->header.slot);
+		machine_warn(paxos,
+			     "cannot look for a tail beside the backup: %s; the import ends at slot %"
+			     PRIu64, strerror(-error), from->header.slot);
 	return 0;
 }
 

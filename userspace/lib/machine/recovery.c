@@ -71,7 +71,7 @@ static int check_history(struct paxos *paxos)
 
 	if (why)
 		return machine_fail(paxos, -EXDEV,
-				    "%s/" STORE_SNAPSHOT " %s. If another host has the state, move the directory aside; otherwise import the file into a new group",
+				    "%s/" STORE_SNAPSHOT " %s. If another host has the state, move the directory aside; otherwise save it with paxosctl backup --offline, and import that into a new group",
 				    paxos->directory, why);
 	/* The tail is a copy of the log, so it loses the slots that the salvage discarded. */
 	if (snap->end.size && mismatch(paxos, snap->header.log, snap->end.last)) {

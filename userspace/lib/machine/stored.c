@@ -8,6 +8,7 @@
  * snapshot, whose data is the position that the storage had then.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <unistd.h>
 #include <xxhash.h>
 
@@ -102,6 +103,15 @@ static void take_position(struct stored *stored, const struct position *position
 		stored->slot = position->quiet.slot;
 }
 
+/* It takes no space, and is created again with every snapshot and at every start. */
+static void leave_sign(struct paxos *paxos)
+{
+	int fd = openat(paxos->store.directory, STORED_SIGN, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+
+	if (fd >= 0)
+		close(fd);
+}
+
 int stored_restored(struct paxos *paxos, const struct position *expected)
 {
 	struct paxos_position bytes;
@@ -114,6 +124,7 @@ int stored_restored(struct paxos *paxos, const struct position *expected)
 		return machine_fail(paxos, -EINVAL,
 				    "the application restored a snapshot without storing paxos_position()");
 	take_position(&paxos->stored, &position);
+	leave_sign(paxos);
 	return 0;
 }
 
@@ -258,6 +269,8 @@ static int start(struct paxos *paxos)
 
 	/* Loading deals with a snapshot that is damaged or foreign. */
 	error = store_reopen(&paxos->store, &snap, STORE_SNAPSHOT);
+	if (!error)
+		leave_sign(paxos);
 	if (error != -ENOENT && (error || !stored->slot || !is_of_this_log(paxos, &snap.header)))
 		stored_wake(paxos);
 	snap_close(&snap);
@@ -291,6 +304,8 @@ int stored_check(struct paxos *paxos)
 
 void stored_saved(struct paxos *paxos)
 {
+	if (paxos->options.sync)
+		leave_sign(paxos);
 	paxos->stored.tail_us = now_us() + TRANSFER_STALL_US;
 	paxos->stored.expiry_us = now_us() + BACKUP_US;
 }
@@ -312,6 +327,7 @@ void stored_expire(struct paxos *paxos)
 	    is_of_this_log(paxos, &snap.header)) {
 		trash_remove(&paxos->trash, store->directory, STORE_SNAPSHOT);
 		trash_remove(&paxos->trash, store->directory, store_tail_name(tail, &snap));
+		unlinkat(store->directory, STORED_SIGN, 0);
 		snap_close(&store->current);
 		store->durable = (struct snap_mark){ 0 };
 	}

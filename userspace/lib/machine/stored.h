@@ -14,6 +14,9 @@ struct quiet {
 	bool used;		/* as in struct replica, after that slot */
 };
 
+/* An empty file beside the snapshot, which tells an import that the storage is newer. */
+#define STORED_SIGN "storage-is-newer"
+
 /* A decoded struct paxos_position.  All zeroes is the position of the empty state. */
 struct position {
 	uint8_t log[16];

@@ -226,9 +226,14 @@ static int copy_offline(struct job *job)
 		return copy_fail(job, error);
 	if (writer->from.fd < 0)
 		return fail(EXIT_MISSING, "%s has no snapshot of libpaxos", job->path);
+	if (backup_is_outdated(job->directory) && !settings.force)
+		return fail(EXIT_REFUSED,
+			    "the program of %s keeps a newer state in its own storage: see paxos_position(3), or use --force for the older state of slot %"
+			    PRIu64, job->path, writer->last);
 	if (writer->torn && !settings.force)
 		return fail(EXIT_UNHEALTHY,
-			    "the snapshot's tail in %s is damaged after slot %" PRIu64 ": use another host's directory, or --force to keep the slots until then",
+			    "the snapshot's tail in %s is damaged after slot %" PRIu64
+			    ": use another host's directory, or --force to keep the slots until then",
 			    job->path, writer->last);
 	if (writer->torn)
 		warning("the tail is damaged after slot %" PRIu64 ", and the rest is left out",
@@ -256,6 +261,7 @@ static int await_snapshot(struct job *job, int code, const char *cause)
 {
 	const struct ipc_status *status = &job->status;
 	const struct ipc_claim *claim;
+	struct application program;
 	bool failed_before = true;
 	uint64_t slot;
 
@@ -271,7 +277,7 @@ static int await_snapshot(struct job *job, int code, const char *cause)
 		failure = read_status(job);
 		if (failure)
 			return failure;
-		claim = program_find(status->claim, status->claims + status->unclaimed);
+		claim = program_find(status, &program) ? program.replica[0].claim : NULL;
 		if (!claim || !claim->reported || !job->complete)
 			return fail(code, "%s, and the program cannot be asked for a snapshot: use another host",
 				    cause);
@@ -313,8 +319,8 @@ static int copy_online(struct job *job)
 			    "has values that a salvage discarded" : "belongs to a different log");
 	case -ETIMEDOUT:
 		return fail(EXIT_UNKNOWN,
-			    "timed out: this node has slot %" PRIu64 ", but the backup needs slot %" PRIu64 "; use another host",
-			    job->writer.last, job->goal);
+			    "timed out: this node has slot %" PRIu64 ", but the backup needs slot %"
+			    PRIu64 "; use another host", job->writer.last, job->goal);
 	case -EBADMSG:
 		return await_snapshot(job, EXIT_UNHEALTHY, "the snapshot is damaged");
 	case -ESTALE:

@@ -3,12 +3,11 @@
  * paxosctl compare: do the programs of all members have the same state?
  *
  * Each program computes a digest at the slot of a marker, and puts it into its report.  A report
- * has only the newest digest, so if another command's marker follows, that slot is compared instead.
+ * has only the newest digest, so if another command's marker follows, its slot is compared instead.
  */
 #include <inttypes.h>
 
-#include "../../lib/log/reporter.h"
-#include "../cli/node.h"
+#include "../cli/output.h"
 #include "../commands.h"
 #include "request.h"
 
@@ -23,111 +22,101 @@ enum answer {
 
 struct host {
 	uint16_t node;
-	const struct ipc_peer *peer;	/* NULL: this node */
-	const struct ipc_claim *claim;	/* NULL: none is known */
 	enum answer answer;
+	uint64_t digest;
 	char reason[PAXOS_REASON_MAX + 128];
 };
 
 struct comparison {
 	struct queued queued;
-	struct ipc_status before, status;
+	struct ipc_status status;
+	struct application before;	/* the marker was proposed */
 	uint64_t slot;
 	unsigned int hosts;
 	struct host host[PAXOS_NODES_MAX + 1];
 	unsigned int count[ANSWER_EXEMPT + 1];
-	bool different;
 };
 
-static const struct ipc_claim *claim_of(const struct ipc_status *status, uint16_t node)
+static enum answer judge(const struct comparison *comparison, const struct replica *replica,
+			 const char **why)
 {
-	if (node == status->node)
-		return program_find(status->claim, status->claims + status->unclaimed);
-	for (const struct ipc_peer *peer = status->peer; peer < status->peer + status->peers; peer++)
-		if (peer->node == node)
-			return program_find(peer->claim, peer->claims + peer->unclaimed);
-	return NULL;
-}
-
-static void add_host(struct comparison *comparison, uint16_t node, const struct ipc_peer *peer)
-{
-	const struct ipc_claim *claim = claim_of(&comparison->status, node);
-	struct host *host = &comparison->host[comparison->hosts++];
-
-	for (; host > comparison->host && host[-1].node > node; host--)
-		*host = host[-1];
-	*host = (struct host){ .node = node, .peer = peer, .claim = claim };
-	if (claim && claim->report.digest_slot > comparison->slot)
-		comparison->slot = claim->report.digest_slot;
-}
-
-static enum answer explain(struct host *host, enum answer answer, const char *reason)
-{
-	const char *error = host->claim ? host->claim->report.error : "";
-
-	if (!strcmp(error, REPORTER_CLOSED))
-		error = "";
-	snprintf(host->reason, sizeof(host->reason), "%s%s%s", reason,
-		 error[0] ? "; it last reported: " : "", error);
-	return answer;
-}
-
-static enum answer judge(const struct comparison *comparison, struct host *host)
-{
-	const struct ipc_claim *claim = host->claim;
-	const struct ipc_claim *before = claim_of(&comparison->before, host->node);
+	const struct replica *before = application_on(&comparison->before, replica->node);
+	const struct ipc_claim *claim = replica->claim;
 
 	if (claim && claim->report.digest_slot == comparison->slot)
 		return ANSWER_GIVEN;
-	if (host->peer && host->peer->reports && !claim)
-		return explain(host, ANSWER_EXEMPT, "it runs no program");
-	if (host->peer && !peer_is_up(host->peer))
-		return explain(host, ANSWER_MISSING, "it is unreachable");
-	if (host->peer && !host->peer->reports)
-		return explain(host, ANSWER_MISSING, "its module sends no reports: upgrade it");
-	if (!claim)
-		return explain(host, ANSWER_EXEMPT, "it runs no program");
-	if (!claim->reported)
-		return explain(host, ANSWER_MISSING,
-			       "its program is stopped, or its libpaxos sends no reports");
-	if (!strcmp(claim->report.error, REPORTER_CLOSED))
-		return explain(host, ANSWER_MISSING, "its program is stopped");
-	if (claim->report.applied >= comparison->slot)
-		return explain(host, ANSWER_MISSING,
-			       "its program has no digest callback, or passed the slot without it");
+	if (replica->known && (!claim || replica->condition == CONDITION_NONE)) {
+		*why = "it runs no program";
+		return ANSWER_EXEMPT;
+	}
+	if (!replica->up)
+		*why = "it is down or unreachable";
+	else if (!replica->known)
+		*why = "its module sends no reports";
+	else if (!claim->reported)
+		*why = "its program is stopped, or its libpaxos sends no reports";
+	else if (claim->report.applied >= comparison->slot)
+		*why = "its program has no digest callback, or passed the slot without it";
+	else if (replica->condition == CONDITION_STOPPED && ipc_claim_running(claim))
+		*why = "its program is stopped";
 	/* A program does not report while it computes a digest. */
-	if (!ipc_claim_running(claim) && !(before && ipc_claim_running(before)))
-		return explain(host, ANSWER_MISSING, "its program is stopped or hangs");
-	return explain(host, ANSWER_AWAITED, "its program did not get there in time");
+	else if (!ipc_claim_running(claim) &&
+		 !(before && before->claim && ipc_claim_running(before->claim)))
+		*why = "its program is stopped or hangs";
+	else
+		return ANSWER_AWAITED;
+	return ANSWER_MISSING;
+}
+
+/* Keeps the hosts in the order of their ids. */
+static void add_host(struct comparison *comparison, const struct replica *replica)
+{
+	const char *why = "its program did not get there in time", *error = replica_error(replica);
+	struct host *host = &comparison->host[comparison->hosts++];
+
+	for (; host > comparison->host && host[-1].node > replica->node; host--)
+		*host = host[-1];
+	host->node = replica->node;
+	host->answer = judge(comparison, replica, &why);
+	host->digest = replica->claim ? replica->claim->report.digest : 0;
+	snprintf(host->reason, sizeof(host->reason), "%s%s%s", why,
+		 error ? "; it last reported: " : "", error ?: "");
+	comparison->count[host->answer]++;
 }
 
 static int collect(struct comparison *comparison)
 {
 	const struct queued *queued = &comparison->queued;
-	struct ipc_status *status = &comparison->status;
-	int error = ipc_status(queued->ipc, queued->group, status);
-	const struct ipc_report *first = NULL;
+	int error = ipc_status(queued->ipc, queued->group, &comparison->status);
+	struct application program;
 
 	if (error)
 		return ipc_fail(queued->ipc, error);
+	program_find(&comparison->status, &program);
+	for_each_replica(replica, &program)
+		if (replica->claim && replica->claim->report.digest_slot > comparison->slot)
+			comparison->slot = replica->claim->report.digest_slot;
 	comparison->hosts = 0;
-	comparison->different = false;
 	memset(comparison->count, 0, sizeof(comparison->count));
-	add_host(comparison, status->node, NULL);
-	for (unsigned int i = 0; i < status->peers; i++)
-		if (status->peer[i].member)
-			add_host(comparison, status->peer[i].node, &status->peer[i]);
-	for (unsigned int i = 0; i < comparison->hosts; i++) {
-		struct host *host = &comparison->host[i];
+	for_each_replica(replica, &program)
+		add_host(comparison, replica);
+	return EXIT_DONE;
+}
 
-		host->answer = judge(comparison, host);
-		comparison->count[host->answer]++;
+static bool differ(const struct comparison *comparison)
+{
+	const struct host *first = NULL;
+
+	for (unsigned int i = 0; i < comparison->hosts; i++) {
+		const struct host *host = &comparison->host[i];
+
 		if (host->answer != ANSWER_GIVEN)
 			continue;
-		first = first ?: &host->claim->report;
-		comparison->different |= host->claim->report.digest != first->digest;
+		first = first ?: host;
+		if (host->digest != first->digest)
+			return true;
 	}
-	return EXIT_DONE;
+	return false;
 }
 
 static json_t *hosts_json(const struct comparison *comparison)
@@ -137,13 +126,11 @@ static json_t *hosts_json(const struct comparison *comparison)
 	for (unsigned int i = 0; i < comparison->hosts; i++) {
 		const struct host *host = &comparison->host[i];
 		bool given = host->answer == ANSWER_GIVEN;
-		json_t *digest = given ? json_sprintf(DIGEST_FORMAT, host->claim->report.digest) :
-					 json_null();
+		json_t *digest = given ? json_sprintf(DIGEST_FORMAT, host->digest) : json_null();
+		json_t *reason = given ? json_null() : json_text(host->reason);
 
-		json_array_append_new(list,
-				      json_pack("{s:i,s:o,s:o}", "id", host->node, "digest", digest,
-						"reason", given ? json_null() :
-								  json_text(host->reason)));
+		json_array_append_new(list, json_pack("{s:i,s:o,s:o}", "id", host->node,
+						      "digest", digest, "reason", reason));
 	}
 	return list;
 }
@@ -154,7 +141,7 @@ static void print_text(const struct comparison *comparison, const char *summary)
 		const struct host *host = &comparison->host[i];
 
 		if (host->answer == ANSWER_GIVEN)
-			printf("node %u: " DIGEST_FORMAT "\n", host->node, host->claim->report.digest);
+			printf("node %u: " DIGEST_FORMAT "\n", host->node, host->digest);
 		else
 			output_line("node %u: no digest: %s", host->node, host->reason);
 	}
@@ -174,14 +161,14 @@ static int conclude(const struct comparison *comparison)
 	const unsigned int *count = comparison->count;
 	const struct verdict *verdict = &equal;
 
-	if (comparison->different)
+	if (differ(comparison))
 		verdict = &different;
 	else if (count[ANSWER_AWAITED] || count[ANSWER_MISSING] || !count[ANSWER_GIVEN])
 		verdict = &incomplete;
 	if (settings.json)
 		print_json(json_pack("{s:s,s:I,s:s,s:o}", "group", comparison->queued.group,
-				     "slot", (json_int_t)comparison->slot, "result", verdict->result,
-				     "nodes", hosts_json(comparison)));
+				     "slot", (json_int_t)comparison->slot,
+				     "result", verdict->result, "nodes", hosts_json(comparison)));
 	else if (settings.brief)
 		puts(verdict->result);
 	else
@@ -193,15 +180,19 @@ int compare_run(const struct args *args)
 {
 	struct comparison comparison = { 0 };
 	struct queued *queued = &comparison.queued;
+	struct ipc_status before;
 	int code = args_words(args, 1, 1);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
 
 	if (!ipc)
 		return code;
 	queued_start(queued, ipc, args->word[0], PROGRAM_WAIT_MS);
-	code = program_check(queued, &comparison.before,
-			     "its servers compare their results by themselves; see paxos-redis(7)") ?:
-	       program_ask(queued, MARKER_DIGEST, 0, &comparison.slot);
+	code = program_check(queued, &before,
+			     "its servers compare their results by themselves; see paxos-redis(7)");
+	if (code)
+		return code;
+	program_find(&before, &comparison.before);
+	code = program_ask(queued, MARKER_DIGEST, 0, &comparison.slot);
 	while (!code) {
 		code = collect(&comparison);
 		if (!comparison.count[ANSWER_AWAITED] || !program_pause(queued))

@@ -11,38 +11,31 @@
 #define ASK_AGAIN_MS 500	/* for a result that the receive buffer refused */
 #define GRACE_MS 5000		/* beyond the timeout, for the kernel's result */
 
-static const struct ipc_claim *find(const struct ipc_claim *claims, unsigned int count,
-				    const char *name)
+static bool find(const struct ipc_status *status, const char *name, struct application *app)
 {
-	for (unsigned int i = 0; i < count; i++)
-		if (!strcmp(claims[i].name, name))
-			return &claims[i];
-	return NULL;
+	*app = (struct application){ 0 };
+	while (application_next(status, app))
+		if (!strcmp(app->name, name))
+			return true;
+	app->replicas = 0;
+	return false;
 }
 
-const struct ipc_claim *program_find(const struct ipc_claim *claims, unsigned int count)
+bool program_find(const struct ipc_status *status, struct application *program)
 {
-	return find(claims, count, "libpaxos");
-}
-
-static bool runs_anywhere(const struct ipc_status *status, const char *name)
-{
-	bool found = find(status->claim, status->claims + status->unclaimed, name);
-
-	for (const struct ipc_peer *peer = status->peer; peer < status->peer + status->peers; peer++)
-		found |= peer->member && find(peer->claim, peer->claims + peer->unclaimed, name);
-	return found;
+	return find(status, "libpaxos", program);
 }
 
 int program_check(const struct queued *queued, struct ipc_status *status, const char *redis)
 {
 	int error = ipc_status(queued->ipc, queued->group, status);
+	struct application app;
 
 	if (error)
 		return ipc_fail(queued->ipc, error);
-	if (runs_anywhere(status, "redis"))
+	if (find(status, "redis", &app))
 		return fail(EXIT_REFUSED, "group %s runs Redis: %s", queued->group, redis);
-	if (status->locks || !runs_anywhere(status, "libpaxos"))
+	if (status->locks || !program_find(status, &app))
 		return fail(EXIT_REFUSED,
 			    "group %s has no program that uses libpaxos with a directory: see libpaxos(3)",
 			    queued->group);

@@ -4,12 +4,13 @@
 #define PAXOSCTL_REQUEST_H
 
 #include "../../lib/machine/marker.h"
+#include "../application/application.h"
 #include "../cli/queued.h"
 
 #define PROGRAM_WAIT_MS 60000	/* by default, for a digest or a snapshot */
 
-/* The entry of libpaxos among @count claims, or NULL. */
-const struct ipc_claim *program_find(const struct ipc_claim *claims, unsigned int count);
+/* Describes the program on each member, and returns false if there is none. */
+bool program_find(const struct ipc_status *status, struct application *program);
 /* Reads the status, and refuses a group without such a program.  @redis is the advice for Redis. */
 int program_check(const struct queued *queued, struct ipc_status *status, const char *redis);
 /* Proposes a marker for @node, or for all nodes if that is 0, and returns its *@slot. */
