@@ -38,10 +38,11 @@ module_files = paxos.ko paxos_lock.ko
 
 # What the module is built from, and what the tools and the packages are. What builds leave
 # behind in the tree is not among it.
-module_sources = Kbuild $(shell find kmod include -name '*.[ch]' ! -name '*.mod.c' ! -name libpaxos.h)
-sources = $(module_sources) Makefile README.md include/libpaxos.h include/netlink/paxos.yaml \
+module_sources = Kbuild $(shell find kmod include -name '*.[ch]' ! -name '*.mod.c' ! -name 'libpaxos*.h')
+sources = $(module_sources) Makefile README.md $(wildcard include/libpaxos*.h) include/netlink/paxos.yaml \
 	$(wildcard $(addprefix userspace/, \
-	Makefile lib/Makefile lib/flags.mk lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/libpaxos.pc.in \
+	Makefile lib/Makefile lib/flags.mk lib/*.[ch] lib/*/*.[ch] lib/libpaxos.map lib/*.pc.in \
+	lib/testing/model/*.[ch] lib/testing/*.map \
 	paxosctl/*.[ch] paxosctl/*/*.[ch] port/*.[ch] port/core.mk man/*.[1-9] completion/* \
 	needrestart/paxos.conf prometheus/alerts.yml \
 	systemd/*.in udev/*.in bpftrace/*.bt grafana/*.json redis/Makefile redis/*.[ch17] redis/*/*.[ch] \

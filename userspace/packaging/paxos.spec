@@ -106,7 +106,7 @@ cp -p userspace/lib/LICENSE LICENSE.libpaxos
     pythondir=%{python3_sitelib}
 make dkms-source DESTDIR=%{buildroot}
 # RPM extracts dependencies and debug information only from executable files.
-chmod 0755 %{buildroot}%{_libdir}/libpaxos.so.%{version}
+chmod 0755 %{buildroot}%{_libdir}/libpaxos*.so.%{version}
 # Executable documentation would add dependencies on its interpreters.
 find %{buildroot}%{_docdir}/paxos -type f -exec chmod 0644 {} +
 
@@ -169,14 +169,14 @@ fi
 
 %files -n libpaxos
 %license LICENSE.libpaxos
-%{_libdir}/libpaxos.so.0
-%{_libdir}/libpaxos.so.%{version}
+%{_libdir}/libpaxos*.so.0
+%{_libdir}/libpaxos*.so.%{version}
 
 %files -n libpaxos-devel
-%{_includedir}/libpaxos.h
+%{_includedir}/libpaxos*.h
 %{_includedir}/linux/paxos*.h
-%{_libdir}/libpaxos.so
-%{_libdir}/pkgconfig/libpaxos.pc
+%{_libdir}/libpaxos*.so
+%{_libdir}/pkgconfig/libpaxos*.pc
 %{_datadir}/paxos/
 %{_mandir}/man3/*paxos*
 %dir %{_docdir}/paxos

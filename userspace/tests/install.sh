@@ -19,18 +19,17 @@ python_directory() { # prefix
 
 wanted() { # prefix
 	sort <<-EOF
-		.$1/include/libpaxos.h
-		.$1/lib/libpaxos.so
-		.$1/lib/libpaxos.so.0
-		.$1/lib/libpaxos.so.$version
-		.$1/lib/pkgconfig/libpaxos.pc
+		$(printf '%s\n' ".$1"/include/libpaxos{,-testing}.h \
+			".$1"/lib/libpaxos{,-testing}.so{,.0,".$version"} \
+			".$1"/lib/pkgconfig/libpaxos{,-testing}.pc)
 		$(printf '%s\n' python/paxos/*.py python/paxos/py.typed |
 			sed "s,^python,.$(python_directory "$1"),")
 		$(printf '%s\n' examples/{Makefile,*.c,*.py,module/{Makefile,Kbuild,paxos_tail.c}} |
 			sed "s,^,.$1/share/doc/paxos/,")
 		.$1/share/man/man3/libpaxos.3
+		.$1/share/man/man3/libpaxos-testing.3
 		$(sed -n "s,^[a-z].*[ *]\(paxos_[a-z_]*\)(.*,.$1/share/man/man3/\1.3,p" \
-			../include/libpaxos.h)
+			../include/libpaxos*.h)
 		.$1/share/paxos/paxos.yaml
 		.$1/bin/paxosctl
 		.$1/include/linux/paxos.h

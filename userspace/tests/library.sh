@@ -5,20 +5,20 @@
 cd "$(dirname "$0")/.." || exit 1
 . ../tests/selftests/lib.sh
 set -o pipefail
-library=lib/libpaxos.so.0
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-declared() { sed -n 's/^[a-z].*[ *]\(paxos_[a-z_]*\)(.*/\1/p' ../include/libpaxos.h | sort; }
+declared() { sed -n 's/^[a-z].*[ *]\(paxos_[a-z_]*\)(.*/\1/p' "${headers[@]}" | sort; }
 
-exported() { nm -D --defined-only $library | awk '$2 != "A" { print $3 }' | sort; }
+exported() { nm -D --defined-only "$library" | awk '$2 != "A" { print $3 }' | sort; }
 
 packaged() {
-	sed -n 's/^ \(paxos_.*\)@\(.*\) .*/\1@@\2/p' packaging/debian/libpaxos0.symbols | sort
+	sed -n "/^${library#lib/} /,/^lib/s/^ \(paxos_.*\)@\(.*\) .*/\1@@\2/p" \
+		packaging/debian/libpaxos0.symbols | sort
 }
 
 exports_are_declared() {
-	is "$(declared)" eval 'exported | sed -n "s/@@LIBPAXOS_[0-9.]*$//p" | sort' &&
+	is "$(declared)" eval 'exported | sed -n "s/@@LIBPAXOS_[A-Z_0-9.]*$//p" | sort' &&
 		is "$(packaged)" exported
 }
 
@@ -28,11 +28,11 @@ exiting='v?(err|warn)x?|error(_at_line)?|_?_?[eE]xit|quick_exit|abort|assert_fai
 starting='pthread_create|thrd_create|clone|v?fork|posix_spawnp?|system|popen|timer_create|aio_.*'
 imports_are_harmless() {
 	lacks " (__)?($printing|$exiting|$starting|signal|sigaction)(_unlocked|_chk)?(@|$)" \
-		nm -D --undefined-only $library
+		nm -D --undefined-only "$library"
 }
 
 header_compiles() { # compiler's options...
-	gcc "$@" -Wall -Wextra -pedantic -Werror -fsyntax-only ../include/libpaxos.h
+	gcc "$@" -Wall -Wextra -pedantic -Werror -fsyntax-only -I../include ../include/libpaxos*.h
 }
 
 # Python prints its layout as static assertions.
@@ -70,11 +70,15 @@ guide_quotes_examples() {
 	END
 }
 
-ok "the soname is libpaxos.so.0" is libpaxos.so.0 eval "objdump -p $library | sed -n 's/ *SONAME *//p'"
-ok "exactly the functions of libpaxos.h are exported, with versions" exports_are_declared
-ok "nothing that prints, exits, aborts or starts a thread is imported" imports_are_harmless
-ok "libpaxos.h compiles as C99" header_compiles -x c -std=c99
-ok "libpaxos.h compiles as C++11" header_compiles -x c++ -std=c++11
+headers=()
+for name in libpaxos libpaxos-testing; do
+	library=lib/$name.so.0 headers+=("../include/$name.h")
+	ok "the soname is $name.so.0" is $name.so.0 eval "objdump -p $library | sed -n 's/ *SONAME *//p'"
+	ok "$name exports exactly the declared functions, with versions" exports_are_declared
+	ok "$name imports nothing that prints, exits, aborts or starts a thread" imports_are_harmless
+done
+ok "the headers compile as C99" header_compiles -x c -std=c99
+ok "the headers compile as C++11" header_compiles -x c++ -std=c++11
 ok "Python's structures match the header" structures_agree
 ok "counter.c has at most 50 lines" is_short examples/counter.c 50
 ok "counter.py has at most 25 lines" is_short examples/counter.py 25

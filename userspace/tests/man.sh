@@ -129,12 +129,12 @@ words_are_there() {
 
 # One line for each function, without any spaces.
 prototypes_of_header() {
-	grep '^[a-z].*[ *]paxos_[a-z_]*(' ../include/libpaxos.h | tr -d ' ;' | sort
+	grep '^[a-z].*[ *]paxos_[a-z_]*(' -h ../include/libpaxos*.h | tr -d ' ;' | sort
 }
 
 prototypes_of_manual() {
 	awk '/^\.Ft / { type = substr($0, 5) }
-	     /^\.Fn / && type { sub(/ "/, "("); gsub(/" "/, ","); print type substr($0, 5) ")"; type = "" }
+	     /^\.Fn / && type { sub(/ void$/, " \"void\""); sub(/ "/, "("); gsub(/" "/, ","); print type substr($0, 5) ")"; type = "" }
 	' man/*.3 | tr -d ' "' | sort
 }
 

@@ -6,7 +6,6 @@ import functools
 from typing import Any, Generic, NoReturn, Self, cast
 
 from ._handle import Bytes, Handle, Path, Request, checked
-from ._library import lib
 from ._sleepers import PATIENCE, Sleeper, Sleepers
 from ._types import Info, Result, StateMachine
 
@@ -23,6 +22,7 @@ class _Client:
             handle.close()
             raise
         handle.before_close = self._sleepers.close
+        handle.served_elsewhere = self._sleepers.has_others
 
     def __enter__(self) -> Self:
         return self
@@ -32,7 +32,7 @@ class _Client:
 
     def close(self) -> None:
         """Release the group and the directory, and wake all threads. It may be repeated."""
-        self._handle.close()
+        self._handle.release()
 
     def info(self) -> Info:
         """Return the progress and readiness of this handle."""
@@ -82,16 +82,16 @@ class Replica(_Client, Generic[Result]):
 
     def read(self) -> None:
         """Wait until the state includes every value that was acknowledged on any host."""
-        self._run(Request(lib.paxos_read))
+        self._run(Request("paxos_read"))
 
     def snapshot(self) -> None:
         """Save everything applied so far in DIRECTORY/snapshot. A copy of it is a backup."""
-        self._run(Request(lib.paxos_snapshot))
+        self._run(Request("paxos_snapshot"))
 
     def import_backup(self, path: Path) -> None:
         """Make a backup the state of all hosts. The group must not have a state yet."""
         with open(path, "rb") as file:
-            self._run(Request(lib.paxos_import, file.fileno()))
+            self._run(Request("paxos_import", file.fileno()))
 
     def paused(self) -> contextlib.AbstractContextManager[None]:
         """Keep all other threads from changing the state, for the duration of a "with" block."""

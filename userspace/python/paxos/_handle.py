@@ -13,11 +13,10 @@ import threading
 import warnings
 import weakref
 from collections.abc import Callable, Iterator
-from typing import Any, BinaryIO, cast
+from typing import Any, BinaryIO, NamedTuple, cast
 
 from . import _library
 from ._background import Background
-from ._library import lib
 from ._signals import Deferral
 from ._types import DiskStateMachine, Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
 
@@ -29,10 +28,21 @@ _numbers = itertools.count(1)
 _handles: "weakref.WeakValueDictionary[int, Handle]" = weakref.WeakValueDictionary()
 
 
+class Simulation(NamedTuple):
+    """A group of paxos.testing."""
+
+    lib: ctypes.CDLL
+    opened: "Callable[[int, Handle], object]"
+    before_close: Callable[[], object]
+
+
+simulated: dict[str, Simulation] = {}       # by group name
+
+
 class Request:
     """A call of a libpaxos function that takes a handle, the arguments and a request pointer."""
 
-    def __init__(self, function: Callable[..., int], *arguments: object) -> None:
+    def __init__(self, function: str, *arguments: object) -> None:
         self.number = next(_numbers)
         self.function = function
         self.arguments = arguments
@@ -44,7 +54,7 @@ class Request:
     @classmethod
     def submit(cls, value: Bytes) -> "Request":
         data = value if isinstance(value, bytes) else memoryview(value).tobytes()
-        return cls(lib.paxos_submit, data, len(data))
+        return cls("paxos_submit", data, len(data))
 
     def finish(self, error: Error | None, cause: BaseException | None = None) -> None:
         if error:
@@ -82,8 +92,12 @@ class Handle:
         self._kind = "submitter" if machine is None else "replica"
         self._stop_reason = (errno.EBADF, f"the {self._kind} is closed")
         self.before_close: Callable[[], object] | None = None
+        self.served_elsewhere: Callable[[], bool] = lambda: False       # by another thread
+        self.stop_was_raised = False
 
         _check_arguments(group, machine, directory, timeout)
+        self._simulation = simulated.get(group)
+        self._lib = self._simulation.lib if self._simulation else _library.load()
         number = next(_numbers)
         _handles[number] = self
         options = _library.Options(
@@ -105,10 +119,12 @@ class Handle:
             options.sync = _sync
         if machine is not None and type(machine).digest is not StateMachine.digest:
             options.digest = _digest
-        if status := lib.paxos_open(self._pointer, options):
+        if status := self._lib.paxos_open(self._pointer, options):
             error = Error(-status, self._message())
             self.close()
             raise error
+        if self._simulation:
+            self._simulation.opened(number, self)
 
     def __del__(self) -> None:
         if self._pointer:
@@ -119,6 +135,10 @@ class Handle:
     def closed(self) -> bool:
         return not self._pointer
 
+    @property
+    def idle(self) -> bool:
+        return not (self._pending or self._waiting)
+
     def disown(self) -> None:
         """Stop a forked child's copy, without touching anything that the parent uses."""
         self._lock = threading.RLock()      # the thread that held it may not exist here
@@ -127,6 +147,14 @@ class Handle:
             self._pointer, self.before_close = ctypes.c_void_p(), None
             self._stop_reason = (errno.ECHILD, f"the {self._kind} belongs to the parent process: "
                                  "open a paxos.Submitter after fork()")
+
+    def release(self) -> None:
+        """Close the handle at the program's request."""
+        try:
+            if self._simulation and self._pointer and self._kind == "replica" and self.idle:
+                self._simulation.before_close()
+        finally:
+            self.close()
 
     def close(self) -> None:
         with self._lock:
@@ -138,7 +166,7 @@ class Handle:
             if self.before_close:
                 self.before_close()
             pointer, self._pointer, self.before_close = self._pointer, ctypes.c_void_p(), None
-            lib.paxos_close(pointer)
+            self._lib.paxos_close(pointer)
             for requests, kind in (self._pending, UnknownOutcome), (self._waiting, Refused):
                 while requests:
                     requests.popitem()[1].finish(kind(errno.ECANCELED, self._stop_reason[1]),
@@ -147,6 +175,7 @@ class Handle:
     def check_open(self) -> None:
         with self._lock:
             if not self._pointer:
+                self.stop_was_raised = True
                 raise Stopped(*self._stop_reason) from self._exception
 
     def check_may_wait(self) -> None:
@@ -173,11 +202,11 @@ class Handle:
                 self._pauses = before
 
     def fileno(self) -> int:
-        return self._query(lib.paxos_fd)
+        return self._query(self._lib.paxos_fd)
 
     def info(self) -> Info:
         info = _library.Info(size=ctypes.sizeof(_library.Info))
-        self._query(lib.paxos_info, info)
+        self._query(self._lib.paxos_info, info)
         return Info(info.applied, info.chosen, info.saved, info.skipped, info.node, info.leader,
                     info.ready, info.reason.decode(errors="replace"))
 
@@ -203,6 +232,27 @@ class Handle:
         if exception and not isinstance(exception, Exception):
             raise exception     # KeyboardInterrupt or SystemExit
 
+    def try_process(self) -> bool:
+        """Process for a simulated group, without waiting. Return True if that stops the handle."""
+        if self.closed or self.served_elsewhere() or not self._lock.acquire(blocking=False):
+            return False
+        try:
+            if self.closed or self._deferral or self._pauses:
+                return False
+            with contextlib.suppress(BaseException):        # it is the cause of Stopped
+                self.process()
+            return self.closed
+        finally:
+            self._lock.release()
+
+    def is_paused_here(self) -> bool:
+        if not self._lock.acquire(blocking=False):
+            return False
+        try:
+            return self._pauses > 0
+        finally:
+            self._lock.release()
+
     def _process(self, deferral: Deferral) -> BaseException | None:
         self.check_outside_callback()
         if not self._pointer:
@@ -210,8 +260,8 @@ class Handle:
         self._deferral = deferral
         try:
             if self._background and self._background.finished():
-                lib.paxos_saved(self._pointer, self.callback(Handle._end_background))
-            status = lib.paxos_process(self._pointer, 0)
+                self._lib.paxos_saved(self._pointer, self.callback(Handle._end_background))
+            status = self._lib.paxos_process(self._pointer, 0)
         finally:
             self._deferral = None
         if status:
@@ -226,7 +276,7 @@ class Handle:
             # Recorded first, so that an interrupt cannot make a request start twice.
             number, request = self._waiting.popitem(last=False)
             self._pending[number] = request
-            status = request.function(self._pointer, *request.arguments, number)
+            status = getattr(self._lib, request.function)(self._pointer, *request.arguments, number)
             if status:
                 del self._pending[number]
             if status == -errno.EAGAIN:
@@ -244,7 +294,7 @@ class Handle:
             return status
 
     def _message(self) -> str:
-        return str(lib.paxos_error(self._pointer), errors="replace")
+        return str(self._lib.paxos_error(self._pointer), errors="replace")
 
     def callback(self, method: Callable[..., int | None], *arguments: object) -> int:
         """Run a method for the library. No exception may escape, because ctypes discards it."""
@@ -259,7 +309,7 @@ class Handle:
                     reason = f"the state machine raised {exception!r}"
                 finally:
                     if not self._inherited:
-                        lib.paxos_abort(self._pointer, reason.encode(errors="replace"))
+                        self._lib.paxos_abort(self._pointer, reason.encode(errors="replace"))
         if self._inherited:     # the method forked, and the child must not do the parent's work
             code = self._exception.code if isinstance(self._exception, SystemExit) else bool(status)
             os._exit(code & 0xff if isinstance(code, int) else code is not None)
@@ -272,7 +322,7 @@ class Handle:
     def _set_position(self) -> None:
         if self._disk is not None:
             position = _library.Position()
-            lib.paxos_position(self._pointer, position)
+            self._lib.paxos_position(self._pointer, position)
             self._disk.position = position.raw
 
     def _begin_background(self, work: object, restoring: bool = False) -> int:

@@ -2,10 +2,14 @@
 """The declarations of libpaxos.h."""
 
 import ctypes
+import errno
+import functools
 from ctypes import (CFUNCTYPE, POINTER, c_bool, c_char, c_char_p, c_int, c_size_t, c_uint32,
                     c_uint64, c_void_p)
 
 SAVE_LATER = 1
+
+from ._types import Error
 
 Apply = CFUNCTYPE(None, c_void_p, c_void_p, c_size_t, c_void_p)
 Transfer = CFUNCTYPE(c_int, c_void_p, c_int)
@@ -29,20 +33,27 @@ class Info(ctypes.Structure):
                 ("leader", c_uint32), ("ready", c_bool), ("reason", c_char * 255)]
 
 
-lib = ctypes.CDLL("libpaxos.so.0")
-lib.paxos_open.argtypes = [POINTER(c_void_p), POINTER(Options)]
-lib.paxos_close.argtypes = [c_void_p]
-lib.paxos_close.restype = None
-lib.paxos_error.argtypes = [c_void_p]
-lib.paxos_error.restype = c_char_p
-lib.paxos_info.argtypes = [c_void_p, POINTER(Info)]
-lib.paxos_submit.argtypes = [c_void_p, c_char_p, c_size_t, c_void_p]
-lib.paxos_read.argtypes = [c_void_p, c_void_p]
-lib.paxos_snapshot.argtypes = [c_void_p, c_void_p]
-lib.paxos_import.argtypes = [c_void_p, c_int, c_void_p]
-lib.paxos_abort.argtypes = [c_void_p, c_char_p]
-lib.paxos_abort.restype = None
-lib.paxos_saved.argtypes = [c_void_p, c_int]
-lib.paxos_position.argtypes = [c_void_p, POINTER(Position)]
-lib.paxos_fd.argtypes = [c_void_p]
-lib.paxos_process.argtypes = [c_void_p, c_int]
+@functools.cache
+def load(name: str = "libpaxos.so.0") -> ctypes.CDLL:
+    """Importing the package loads nothing, so that it works without the library."""
+    try:
+        lib = ctypes.CDLL(name)
+    except OSError as error:
+        raise Error(errno.ENOPKG, f"cannot load libpaxos: {error}") from None
+    lib.paxos_open.argtypes = [POINTER(c_void_p), POINTER(Options)]
+    lib.paxos_close.argtypes = [c_void_p]
+    lib.paxos_close.restype = None
+    lib.paxos_error.argtypes = [c_void_p]
+    lib.paxos_error.restype = c_char_p
+    lib.paxos_info.argtypes = [c_void_p, POINTER(Info)]
+    lib.paxos_submit.argtypes = [c_void_p, c_char_p, c_size_t, c_void_p]
+    lib.paxos_read.argtypes = [c_void_p, c_void_p]
+    lib.paxos_snapshot.argtypes = [c_void_p, c_void_p]
+    lib.paxos_import.argtypes = [c_void_p, c_int, c_void_p]
+    lib.paxos_abort.argtypes = [c_void_p, c_char_p]
+    lib.paxos_abort.restype = None
+    lib.paxos_saved.argtypes = [c_void_p, c_int]
+    lib.paxos_position.argtypes = [c_void_p, POINTER(Position)]
+    lib.paxos_fd.argtypes = [c_void_p]
+    lib.paxos_process.argtypes = [c_void_p, c_int]
+    return lib

@@ -79,6 +79,10 @@ class Sleepers:
                 sleeper.polling = False
                 os.write(self._pipe[1], b"x")
 
+    def has_others(self) -> bool:
+        """Return True if another thread waits for the handle."""
+        return any(sleeper.thread != threading.get_ident() for sleeper in self._queue.copy())
+
     def _leave(self, sleeper: Sleeper) -> None:
         with self._lock:
             sleeper.polling = False

@@ -3,10 +3,10 @@
 
 import asyncio
 import functools
+import threading
 from typing import Any, Generic, NoReturn, Self, cast
 
 from ._handle import Bytes, Handle, Path, Request, checked
-from ._library import lib
 from ._types import Info, Result, StateMachine, Stopped
 
 __all__ = ["Replica", "Submitter"]
@@ -28,6 +28,8 @@ class _Client:
             self._handle.close()
             raise
         self._handle.before_close = functools.partial(self._detach, fd)
+        thread = threading.get_ident()
+        self._handle.served_elsewhere = lambda: threading.get_ident() != thread
 
     async def __aenter__(self) -> Self:
         return self
@@ -40,7 +42,7 @@ class _Client:
 
         Requests that have started raise UnknownOutcome, and those that wait for room raise Refused.
         """
-        self._handle.close()
+        self._handle.release()
 
     def info(self) -> Info:
         """Return the progress and readiness of this handle."""
@@ -88,16 +90,16 @@ class Replica(_Client, Generic[Result]):
 
     async def read(self) -> None:
         """Wait until the state includes every value that was acknowledged on any host."""
-        await self._run(Request(lib.paxos_read))
+        await self._run(Request("paxos_read"))
 
     async def snapshot(self) -> None:
         """Save everything applied so far in DIRECTORY/snapshot. A copy of it is a backup."""
-        await self._run(Request(lib.paxos_snapshot))
+        await self._run(Request("paxos_snapshot"))
 
     async def import_backup(self, path: Path) -> None:
         """Make a backup the state of all hosts. The group must not have a state yet."""
         with open(path, "rb") as file:
-            await self._run(Request(lib.paxos_import, file.fileno()))
+            await self._run(Request("paxos_import", file.fileno()))
 
     async def serve_forever(self) -> NoReturn:
         """Wait until the replica fails or is closed, and then raise Stopped."""

@@ -8,7 +8,9 @@
 
 #include "group.h"
 
-#define SLOT_OVERHEAD	512	/* journal bytes per slot */
+#define SLOT_OVERHEAD	512	/* journal bytes per slot, without group.real_sizes */
+#define SECTOR_DATA	488
+#define PARITY_MAX	3904
 #define VOTE_AHEAD	768	/* a node that lags by more slots cannot vote */
 
 struct message {
@@ -98,6 +100,14 @@ bool node_refuses_values(const struct node *node)
 	       (node_has_quorum(node) && voters(node, true) <= group.nodes / 2);
 }
 
+/* A batch with one value, as kmod/disk/README.md describes it. */
+static uint64_t slot_bytes(size_t size)
+{
+	uint64_t sectors = 2 + (size + smaller(size, PARITY_MAX) + SECTOR_DATA - 1) / SECTOR_DATA;
+
+	return group.real_sizes ? (sectors + 7) / 8 * 4 * KIB : size + SLOT_OVERHEAD;
+}
+
 bool group_append(const void *value, size_t size, uint64_t client, uint64_t sequence)
 {
 	uint64_t slot = group.chosen + 1;
@@ -116,7 +126,7 @@ bool group_append(const void *value, size_t size, uint64_t client, uint64_t sequ
 		.client = client,
 		.sequence = sequence,
 		.chosen_us = time_us,
-		.end = group.log[slot - 1].end + size + SLOT_OVERHEAD,
+		.end = group.log[slot - 1].end + slot_bytes(size),
 	};
 	if (client)
 		clients_deliver(client, sequence, slot);
@@ -182,7 +192,7 @@ static void deliver(struct node *node)
 {
 	uint64_t before = node->delivered;
 
-	if (chance(250))
+	if (chance(group.sync_odds))
 		node->durable = node->delivered;
 	if (time_us >= node->free_us)
 		node->freed = node->trim;
@@ -452,6 +462,7 @@ bool group_create(unsigned int nodes, uint64_t capacity)
 		.nodes = nodes,
 		.capacity = capacity,
 		.latency_us = MS,
+		.sync_odds = 250,
 		.log = calloc(1, sizeof(*group.log)),
 	};
 	if (!group.log)

@@ -69,8 +69,10 @@ struct group {
 	uint64_t chosen;
 	struct slot *log;	/* indexed by slot */
 	uint64_t capacity;	/* journal bytes that new values may use */
+	bool real_sizes;	/* slots take as much of it as in the kernel, which pads them */
 	uint64_t latency_us;
 	uint64_t superblock_us;	/* from the result of a trim until its space is free */
+	unsigned int sync_odds;	/* per mille: a step makes a node's delivered slots durable */
 	uint64_t retain;
 	struct group_faults faults;
 	uint64_t messages, message_bytes, trims;
@@ -147,5 +149,6 @@ void requests_clear(void);
 void link_post_result(struct link *link, uint32_t ticket, const struct ipc_result *result);
 void link_post_message(struct link *link, uint16_t node, const void *data, size_t size);
 void links_post_learned(const struct node *node);
+bool link_readable(const struct link *link);
 
 #endif

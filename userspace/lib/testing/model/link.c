@@ -118,6 +118,11 @@ void links_post_learned(const struct node *node)
 	}
 }
 
+bool link_readable(const struct link *link)
+{
+	return link->first;
+}
+
 int link_subscribe(struct link *link, bool on)
 {
 	link->muted = !on;

@@ -1,0 +1,256 @@
+# SPDX-License-Identifier: GPL-2.0
+"""paxos.testing, as a program's own tests would use it. Prints TAP. An argument selects cases."""
+
+import asyncio
+import concurrent.futures
+import contextlib
+import errno
+import os
+import sys
+import threading
+import time
+import traceback
+import unittest
+
+import paxos.aio
+from paxos.testing import Diverged, Group
+
+CASES = []
+case = CASES.append
+check = unittest.TestCase()
+equal, raises = check.assertEqual, check.assertRaisesRegex
+
+
+class Journal(paxos.StateMachine):
+    """Keeps the first byte of each value."""
+
+    def __init__(self):
+        self.values = b""
+        self.restores = 0
+        self.threads = set()
+
+    def apply(self, value):
+        self.threads.add(threading.get_ident())
+        self.values += value[:1]
+        return len(self.values)
+
+    def save(self, file):
+        file.write(self.values)
+
+    def restore(self, file):
+        self.values = file.read()
+        self.restores += 1
+
+
+class Forgetful(Journal):
+    def restore(self, file):
+        self.values = file.read()[:-1]
+
+
+def replica(group, node, machine=None, kind=paxos.Replica, **keywords):
+    return kind(group.name(node), machine or Journal(), group.directory(node), **keywords)
+
+
+@contextlib.contextmanager
+def started(*machines, nodes=3):
+    with Group(nodes) as group, contextlib.ExitStack() as stack:
+        yield group, *(stack.enter_context(replica(group, node, machine))
+                       for node, machine in enumerate(machines, 1))
+
+
+@case
+def an_idle_replica_lags_until_it_reads():
+    with started(Journal(), machine := Journal()) as (_, one, two):
+        two.read()
+        one.submit(b"a")
+        equal(machine.values, b"")
+        two.read()
+        equal(machine.values, b"a")
+
+
+@case
+def one_caller_writes_more_than_the_journals_hold():
+    with started(Journal(), Journal(), Journal()) as (group, one, *others):
+        with paxos.Replica(group.name(1), observer := Journal()) as follower:
+            for _ in range(600):
+                one.submit(bytes(30000))
+            follower.read()
+            equal(len(observer.values), 600)
+        assert all(other.info().saved for other in others)
+
+
+@case
+def a_node_that_was_down_fetches_a_snapshot():
+    with started(Journal(), Journal(), machine := Journal()) as (group, one, _, three):
+        group.stop(3)
+        one.submit(b"a")
+        group.trim()
+        group.start(3)
+        equal((three.submit(b"b"), machine.restores), (2, 1))
+
+
+@case
+def a_check_leaves_no_snapshot_behind():
+    with started(Journal(), Journal()) as (group, one, _):
+        one.submit(b"a")
+        one.close()
+        with replica(group, 1, machine := Journal()) as one:
+            one.read()
+            equal((machine.values, machine.restores), (b"a", 0))
+
+
+@case
+def unknown_outcomes_are_immediate_and_do_as_they_are_told():
+    with started(machine := Journal(), Journal()) as (group, one, _):
+        for value, applied in (b"a", True), (b"b", False), (b"c" * 400_000, True):
+            group.unknown(1, applied=applied)
+            with raises(paxos.UnknownOutcome, "forced"):
+                one.submit(value)
+            group.check()
+        with paxos.Submitter(group.name(3)) as submitter:
+            group.unknown(3, applied=True)
+            check.assertRaises(paxos.UnknownOutcome, submitter.submit, b"d")
+            submitter.submit(b"e")
+        one.read()
+        equal(machine.values, b"acde")
+
+
+@case
+def a_wrong_restore_is_caught_and_located():
+    message = r"node 1 has state A, node 2 has state B \(restored from a snapshot\), node 3 .* A"
+    with started(Forgetful(), Forgetful(), Forgetful()) as (group, one, *_):
+        group.stop(2)
+        one.submit(b"a")
+        group.trim()
+        group.start(2)
+        with raises(Diverged, message):
+            group.check()
+
+
+@case
+def a_single_replica_is_compared_with_its_predecessor():
+    with raises(Diverged, "node 1 earlier had state B"), Group(1) as group:
+        with replica(group, 1, Forgetful()) as one:
+            one.submit(b"a")
+            group.trim()
+        replica(group, 1, Forgetful()).close()
+
+
+@case
+def a_digest_replaces_the_saved_bytes():
+    class Untidy(Journal):
+        def save(self, file):
+            file.write(os.urandom(8))
+
+        def digest(self):
+            return len(self.values)
+
+    with started(Untidy(), machine := Untidy()) as (group, one, _):
+        one.submit(b"a")
+        group.check()
+        machine.values += b"!"
+        with raises(Diverged, "digests differ"):
+            group.check()
+
+
+@case
+def states_that_cannot_be_compared_do_not_pass():
+    with raises(paxos.Error, "cannot compare"), Group() as group:
+        with paxos.Replica(group.name(1), Journal()), paxos.Replica(group.name(2), Journal()):
+            pass
+
+
+@case
+def a_failure_in_the_background_is_not_lost():
+    class Broken(Journal):
+        def apply(self, value):
+            raise ZeroDivisionError
+
+    with raises(paxos.Stopped, "ZeroDivisionError"), started(Journal(), Broken()) as (_, one, _):
+        one.submit(b"a")
+
+
+@case
+def a_request_waits_in_real_time_for_a_quorum():
+    with started(Journal()) as (group, one), concurrent.futures.ThreadPoolExecutor() as pool:
+        group.stop(2)
+        group.stop(3)
+        with raises(paxos.Error, "no quorum"):
+            group.check()
+        result = pool.submit(one.submit, b"a")
+        time.sleep(0.3)
+        group.start(2)
+        equal(result.result(), 1)
+
+
+@case
+def threads_share_replicas():
+    with started(Journal(), Journal(), Journal()) as (_, *replicas):
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            results = pool.map(lambda i: replicas[i % 3].submit(bytes(30000)), range(400))
+        equal(sorted(results), list(range(1, 401)))
+
+
+@case
+def asyncio_replicas_stay_in_their_thread():
+    async def serve(group, machine, opened, done):
+        async with replica(group, 1, machine, paxos.aio.Replica) as one:
+            await asyncio.gather(*(one.submit(b"a") for _ in range(100)))
+            group.trim()
+            opened.set()
+            await asyncio.to_thread(done.wait)
+
+    with Group() as group, concurrent.futures.ThreadPoolExecutor() as pool:
+        machine, opened, done = Journal(), threading.Event(), threading.Event()
+        server = pool.submit(asyncio.run, serve(group, machine, opened, done))
+        try:
+            assert opened.wait(60)
+            with replica(group, 2) as two:
+                equal(two.submit(b"b"), 101)
+        finally:
+            done.set()
+        server.result()
+        assert threading.get_ident() not in machine.threads and len(machine.values) == 101
+
+
+@case
+def misuse_is_refused():
+    with raises(paxos.Error, "1 to 7 nodes"):
+        Group(8)
+    with Group() as group:
+        with raises(paxos.Error, "one test group at a time"):
+            Group()
+        with raises(ValueError, "no node 4"):
+            group.stop(4)
+        with raises(paxos.Error, "needs a handle with a directory"):
+            group.trim()
+        name, directory, left = group.name(1), group.directory(1), replica(group, 1)
+        with left.paused(), raises(RuntimeError, "paused"):
+            group.check()
+    assert not directory.parent.exists()
+    with Group() as other:
+        with raises(paxos.Error, "destroyed"):
+            left.submit(b"a")
+        assert other.name(1) != name
+        check.assertRaises(paxos.Error, paxos.Replica, name, Journal())
+    with raises(paxos.Error, "closed") as caught:
+        group.start(1)
+    equal(caught.exception.errno, errno.EBADF)
+
+
+def main():
+    failed = False
+    for function in CASES:
+        name = function.__name__.replace("_", " ")
+        if "".join(sys.argv[1:]) not in name:
+            continue
+        try:
+            function()
+            print("ok -", name, flush=True)
+        except Exception:
+            failed = True
+            print(f"not ok - {name}", *traceback.format_exc().splitlines(), sep="\n# ", flush=True)
+    sys.exit(failed)
+
+
+main()
