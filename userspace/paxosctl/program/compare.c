@@ -93,13 +93,16 @@ static int collect(struct comparison *comparison)
 	if (error)
 		return ipc_fail(queued->ipc, error);
 	program_find(&comparison->status, &program);
-	for_each_replica(replica, &program)
-		if (replica->claim && replica->claim->report.digest_slot > comparison->slot)
-			comparison->slot = replica->claim->report.digest_slot;
+	for (unsigned int i = 0; i < program.replicas; i++) {
+		const struct ipc_claim *claim = program.replica[i].claim;
+
+		if (claim && claim->report.digest_slot > comparison->slot)
+			comparison->slot = claim->report.digest_slot;
+	}
 	comparison->hosts = 0;
 	memset(comparison->count, 0, sizeof(comparison->count));
-	for_each_replica(replica, &program)
-		add_host(comparison, replica);
+	for (unsigned int i = 0; i < program.replicas; i++)
+		add_host(comparison, &program.replica[i]);
 	return EXIT_DONE;
 }
 
