@@ -346,6 +346,19 @@ static void full_journal(void)
 	check(info(one).saved);
 }
 
+static void submitter(void)
+{
+	struct replica *extra = &replicas[0];
+	struct request *request;
+
+	expect(open_with(extra, (struct paxos_options){ .group = rig_group(2) }), 0);
+	request = submit(extra, 2 * LARGE);
+	expect(finish(request), 0);
+	close_replica(extra);
+	expect_agreement(NODES);
+	expect(one->state.applied[request->id], 1);
+}
+
 static void snapshot_and_restore(void)
 {
 	expect(finish(start(one, paxos_snapshot)), 0);
@@ -398,13 +411,21 @@ static void import_into_a_new_group(void)
 	expect(one->error, -EXDEV);
 	reopen(1, "1-new", 0);
 	reopen(2, "2-new", 0);
-	reopen(3, "3-new", 0);
-	request = new_request(three);
-	expect(paxos_import(three->paxos, fd, request), 0);
+	request = new_request(&replicas[2]);
+	expect(paxos_import(replicas[2].paxos, fd, request), 0);
 	close(fd);
 	expect(finish(request), 0);
-	expect_agreement(NODES);
+	expect_agreement(2);
 	check(!memcmp(&state, &one->state, sizeof(state)));
+}
+
+/* The new group's node 3 has no claim, and nodes 1 and 3 are the only quorum. */
+static void node_without_a_replica(void)
+{
+	check(rig_stop(2));
+	for (int i = 0; i < 26; i++)
+		expect(finish(submit(one, 12 * LARGE)), 0);
+	expect_agreement(1);
 }
 
 static void run(const char *name, void (*function)(void))
@@ -429,6 +450,7 @@ int main(int count, char **arguments)
 	run("all replicas apply each value once, in the same order", order_and_exactly_once);
 	run("a read sees every acknowledged value", reads_see_acknowledged_values);
 	run("values and pending requests have limits", limits_of_requests);
+	run("a handle without a state submits a value", submitter);
 	run("a stopped node refuses requests, and catches up later", stopped_node);
 	run("without a quorum, a value has an unknown outcome", loss_of_quorum);
 	run("a full journal refuses values until the replicas trim it", full_journal);
@@ -437,6 +459,7 @@ int main(int count, char **arguments)
 	run("a node that misses the longest value fetches a snapshot",
 	    longest_value_while_a_node_is_down);
 	run("a backup is imported into a new group only", import_into_a_new_group);
+	run("a node without a replica trims by itself", node_without_a_replica);
 	for (int node = 1; node <= NODES; node++)
 		close_replica(&replicas[node]);
 	rig_destroy();

@@ -176,18 +176,6 @@ static bool can_fetch(struct node *node)
 	       (!node->snapshot && node->delivered < group.chosen && node_has_quorum(node));
 }
 
-static void trim_automatically(struct node *node)
-{
-	uint64_t limit = UINT64_MAX;
-
-	for (unsigned int i = 0; i < node->claims; i++)
-		limit = smaller(limit, node->claim[i].slot);
-	if (node->snapshot && node->snapshot <= limit)
-		node_trim(node, node->snapshot);
-	else if (node->durable > node->trim + 2 * group.retain)
-		node_trim(node, smaller(limit, node->durable - group.retain));
-}
-
 static void deliver(struct node *node)
 {
 	uint64_t before = node->delivered;
@@ -198,8 +186,7 @@ static void deliver(struct node *node)
 		node->freed = node->trim;
 	if (node->corrupt && peer_has(node, node->corrupt, &node->repair) && chance(20))
 		node->corrupt = 0;
-	if (group.retain)
-		trim_automatically(node);
+	node_trim_automatically(node);
 	while (can_fetch(node) && !is_exhausted(node) &&
 	       group.log[node->delivered + 1].chosen_us + node->lag_us <= time_us)
 		node->delivered++;
@@ -307,6 +294,7 @@ static void peer_status(const struct node *node, const struct node *peer, struct
 		.member = true,
 		.health = PAXOS_HEALTH_UNREACHABLE,
 	};
+	claims_peer_status(peer, status);
 	if (!node_reaches(node, peer))
 		return;
 	status->health = peer->delivered + 256 < group.chosen ? PAXOS_HEALTH_CATCH_UP :
@@ -338,9 +326,8 @@ void node_status(const struct node *node, struct ipc_status *status)
 		.heartbeat_ms = PAXOS_HEARTBEAT_DEFAULT_MS,
 		.election_ms = PAXOS_ELECTION_DEFAULT_MS,
 		.disk_size = ring_bytes(),
-		.claims = node->claims,
 	};
-	memcpy(status->claim, node->claim, sizeof(node->claim));
+	claims_status(node, status);
 	if (!node_active(node))
 		return;
 	status->role = leader == node ? PAXOS_ROLE_LEADER : PAXOS_ROLE_FOLLOWER;
@@ -386,6 +373,7 @@ void node_start(struct node *node, uint64_t replay_us)
 		return;
 	node->running = true;
 	node->unloaded = false;
+	node_report(node, NULL);
 	node->generation = random_u64() | 1;
 	node->started_us = time_us + replay_us;
 	node->delivered = node->durable;

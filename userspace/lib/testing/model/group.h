@@ -46,6 +46,8 @@ struct node {
 	bool forbids_snapshots;	/* the caller has gid, but not gid-snapshots */
 	unsigned int claims;
 	struct ipc_claim claim[PAXOS_CLAIMS_MAX];
+	struct ipc_claim report;	/* of libpaxos, with or without its claim */
+	uint64_t reported_us;
 	struct link *listener;
 };
 
@@ -121,6 +123,14 @@ bool node_can_commit(const struct node *node);
 bool node_refuses_values(const struct node *node);
 void node_status(const struct node *node, struct ipc_status *status);
 void node_send(struct node *from, uint16_t to, const void *data, size_t size);
+
+/* claims.c.  The first returns 0 or a positive errno. */
+int node_claim(struct node *node, const char *name, uint64_t slot);
+/* NULL forgets the last report. */
+void node_report(struct node *node, const struct ipc_report *report);
+void node_trim_automatically(struct node *node);
+void claims_status(const struct node *node, struct ipc_status *status);
+void claims_peer_status(const struct node *peer, struct ipc_peer *status);
 
 /* clients.c: deduplication, as in kmod/core/format/clients.c. */
 /* Keeps the memory, which suffices for delivering the same log again. */

@@ -336,19 +336,13 @@ int link_status(struct link *link, struct ipc_status *status)
 	return error;
 }
 
-/* Unlike the kernel, the model drops a report that precedes its claim. */
 int link_report(struct link *link, const char *name, const struct ipc_report *report,
 		uint64_t generation)
 {
 	int error = reach_group(link, generation);
-	struct node *node = link->node;
 
-	for (struct ipc_claim *at = node->claim; !error && at < node->claim + node->claims; at++) {
-		if (strcmp(at->name, name))
-			continue;
-		at->reported = true;
-		at->report = *report;
-	}
+	if (!error)
+		node_report(link->node, report);
 	return error;
 }
 

@@ -163,20 +163,6 @@ static int run_install(struct node *node, uint64_t through, uint64_t *slot)
 	return oldest == UINT64_MAX ? PENDING : ESTALE;
 }
 
-static int run_claim(struct node *node, const char *name, uint64_t slot)
-{
-	unsigned int i = 0;
-
-	while (i < node->claims && strcmp(node->claim[i].name, name))
-		i++;
-	if (i == PAXOS_CLAIMS_MAX)
-		return ENOSPC;
-	node->claims += i == node->claims;
-	snprintf(node->claim[i].name, sizeof(node->claim[i].name), "%s", name);
-	node->claim[i].slot = slot;
-	return 0;
-}
-
 static int run_command(struct queued *request, uint64_t *slot)
 {
 	uint64_t through = request->command.slot;
@@ -204,7 +190,7 @@ static int run_command(struct queued *request, uint64_t *slot)
 		return run_install(node, through, slot);
 	case LINK_CLAIM:
 		*slot = node->trim;
-		return run_claim(node, request->name, through);
+		return node_claim(node, request->name, through);
 	default:
 		model_expect(!"unknown command");
 		return EOPNOTSUPP;
