@@ -257,6 +257,23 @@ def exceptions_in_save_and_restore_lose_nothing():
 
 
 @case
+def a_snapshot_that_restore_rejects_is_replaced_by_a_peers():
+    with replica(1, machine := Counter()) as one:
+        count = one.submit(b"+1")
+        machine.save = lambda file: file.write(b"not a number")
+        one.snapshot()
+
+    async def recover():
+        async with (replica(2, Counter(), paxos.aio.Replica),
+                    replica(1, machine := Counter(), paxos.aio.Replica) as one):
+            await one.read()
+        return machine.count
+
+    equal(asyncio.run(recover()), count)
+    os.remove("/tmp/state/1/snapshot.rejected")
+
+
+@case
 def ctrl_c_waits_for_apply_unless_it_is_repeated():
     def interrupt():
         signal.raise_signal(signal.SIGINT)

@@ -460,7 +460,8 @@ static void begin_faults(void)
 		host->process.fail_files = files;
 		host->block_us = maybe(3000) * MS;
 		host->fail_save = maybe(500);
-		host->fail_restore = maybe(300);
+		host->fail_restore = maybe(700);
+		host->restore_crashes = chance(300);
 	}
 }
 

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Another module, which adds data to each snapshot.  With an argument it refuses to load that. */
+/*
+ * Another module, which adds data to each snapshot.  With one argument it refuses to load that, and
+ * with two it crashes.
+ */
+#include <signal.h>
+
 #include "../../userspace/redis/server/api.h"
 
-static int outcome;
+static int arguments;
 
 static void save(struct redis_io *io, int when)
 {
@@ -12,7 +17,9 @@ static void save(struct redis_io *io, int when)
 static int load(struct redis_io *io, int version, int when)
 {
 	redis.load_unsigned(io);
-	return outcome;
+	if (arguments > 1)
+		raise(SIGKILL);
+	return arguments ? REDIS_ERR : REDIS_OK;
 }
 
 int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -26,7 +33,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 
 	if (redis_find_api(ctx))
 		return REDIS_ERR;
-	outcome = argc ? REDIS_ERR : REDIS_OK;
+	arguments = argc;
 	redis.set_attributes(ctx, "datatype", 1, REDIS_API_VERSION);
 	return redis.create_type(ctx, "test-type", 1, &methods) ? REDIS_OK : REDIS_ERR;
 }

@@ -18,6 +18,7 @@
 #include <sys/inotify.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/uio.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -296,6 +297,8 @@ int link_propose(struct link *link, const struct ipc_proposal *proposal, uint64_
 	answer->result.cookie = proposal->cookie;
 	if (is_cut(link, link->node))
 		answer->result.error = EHOSTUNREACH;
+	else if (exists(link, "journal-full"))
+		answer->result.error = ENOSPC;
 	else if (exists(link, "stalled"))
 		answer->result.error = ETIMEDOUT;
 	else
@@ -358,7 +361,42 @@ static void identify(const struct link *link, struct ipc_status *status)
 int link_report(struct link *link, const char *name, const struct ipc_report *report,
 		uint64_t generation)
 {
-	return -EOPNOTSUPP;
+	char file[16];
+	int fd;
+
+	(void)name;
+	(void)generation;
+	snprintf(file, sizeof(file), "reports%u", link->node);
+	fd = openat(link->directory, file, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+	if (fd < 0 || write(fd, report, sizeof(*report)) != sizeof(*report))
+		abort();
+	return close(fd);
+}
+
+static bool read_last_report(const struct link *link, struct ipc_report *report)
+{
+	char file[16];
+	bool found;
+	int fd;
+
+	snprintf(file, sizeof(file), "reports%u", link->node);
+	fd = openat(link->directory, file, O_RDONLY | O_CLOEXEC);
+	if (fd < 0)
+		return false;
+	found = pread(fd, report, sizeof(*report), number_in(link, file) - sizeof(*report)) > 0;
+	close(fd);
+	return found;
+}
+
+/* For the module, the file "free-space" in the server's directory replaces the real figure. */
+__attribute__((visibility("hidden"))) int fstatvfs(int fd, struct statvfs *status)
+{
+	struct stat file;
+
+	(void)fd;
+	*status = (struct statvfs){ .f_frsize = 1, .f_blocks = !stat("free-space", &file) };
+	status->f_bavail = status->f_blocks ? file.st_size : 0;
+	return 0;
 }
 
 int link_status(struct link *link, struct ipc_status *status)
@@ -369,16 +407,18 @@ int link_status(struct link *link, struct ipc_status *status)
 	status->claims = exists(link, link->claim);
 	strcpy(status->claim[0].name, CLAIM_NAME);
 	status->claim[0].slot = number_in(link, link->claim);
+	status->claim[0].reported = read_last_report(link, &status->claim[0].report);
 	status->state = is_cut(link, link->node) ? PAXOS_STATE_NO_QUORUM : PAXOS_STATE_OK;
 	status->election_ms = PAXOS_ELECTION_DEFAULT_MS;
 	status->node = link->node;
 	status->leader = link->node;
 	status->voters = exists(link, "alone") ? 1 : HOSTS;
 	status->disk_size = 64 << 20;
+	status->room = exists(link, "journal-full") ? PAXOS_ROOM_FULL : PAXOS_ROOM_OK;
 	status->first = number_in(link, "trimmed") + 1;
 	status->chosen = count_slots(link);
 	status->durable = status->chosen;
-	status->delivered = status->chosen;
+	status->delivered = status->chosen + number_in(link, "undelivered");
 	for (unsigned int host = 1; host <= status->voters; host++) {
 		struct ipc_peer *peer = &status->peer[status->peers];
 

@@ -72,7 +72,7 @@ CASE(the_log_is_trimmed_during_a_long_save_and_nothing_is_lost)
 	start(a);
 }
 
-CASE(a_failed_restore_is_permanent)
+CASE(a_failed_restore_is_permanent_if_no_peer_helps)
 {
 	start_all();
 	write_bytes_through(a, CAPACITY);

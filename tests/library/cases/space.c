@@ -78,6 +78,19 @@ CASE(a_receiver_asks_for_a_new_snapshot_when_the_tail_does_not_fit)
 	expect(c->process.overflows, 0);
 }
 
+/* A quota is not visible in advance. */
+CASE(a_handle_truncates_a_failed_append)
+{
+	world.ballast = MIB;
+	start_all();
+	write_bytes_through(a, CAPACITY);
+	disk_of(a)->quota = true;
+	disk_of(a)->capacity = disk_used(disk_of(a)) + 1000;
+	write_bytes_through(b, CAPACITY);
+	require(a->process.overflows);
+	expect(disk_free(disk_of(a)), 1000);
+}
+
 static int write_until_refused(struct host *host)
 {
 	int error = 0;

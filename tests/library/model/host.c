@@ -125,6 +125,7 @@ static int on_save(void *user, int fd)
 	host->save_fd = fd;
 	host->save_state = host->state;
 	host->save_state.ballast = world.ballast;
+	host->save_state.format = host->format;
 	if (!chance(host->defer_save)) {
 		block(host);
 		return finish_save(host);
@@ -160,9 +161,14 @@ static int on_restore(void *user, int fd)
 
 	require(host->inside);
 	trace("host %u: restore %lu values", host->index, state.count);
-	if (host->process.dead || chance(host->fail_restore)) {
+	if (host->process.dead || chance(host->fail_restore) ||
+	    (state.format && state.format != host->format && is_host(host))) {
 		host->process.injected = true;
-		host->diverged = true;
+		host->process.dead |= host->restore_crashes;
+		host->rejections++;
+		/* The state is ruined, unless a transaction of the storage protects it. */
+		if (!host->storage.enabled)
+			host->state = (struct state) { .hash = 1 };
 		return -EDOM;
 	}
 	host->restores++;

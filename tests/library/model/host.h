@@ -19,6 +19,7 @@ struct state {
 	uint64_t count;		/* of values */
 	uint64_t hash;		/* of their sequence */
 	uint64_t ballast;
+	uint64_t format;	/* unless it is 0, only a program of the same format restores it */
 };
 
 enum request_kind { SUBMIT, READ, SNAPSHOT, IMPORT };
@@ -75,6 +76,8 @@ struct host {
 	uint64_t timeout_ms;
 	uint64_t stalled_us;	/* it does not run until then */
 	unsigned int defer_save, fail_save, fail_restore;
+	unsigned int format;	/* of the snapshots that it saves */
+	bool restore_crashes;	/* instead of failing */
 	uint64_t save_us;	/* the longest time for a deferred save */
 	uint64_t block_us;	/* the longest time that save() and restore() block */
 	uint64_t apply_us;	/* the time that the next apply() takes */
@@ -93,7 +96,7 @@ struct host {
 	uint64_t last_saved;	/* that this handle reported */
 	uint64_t first_end;	/* the node's last slot when the handle was opened */
 	uint64_t impaired_us;	/* since when it has seen its node without a quorum or the log */
-	uint64_t calls, saves, restores;
+	uint64_t calls, saves, restores, rejections;
 };
 
 struct history_entry {

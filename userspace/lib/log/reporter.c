@@ -99,10 +99,13 @@ uint64_t reporter_ready_slot(const struct ipc_status *status)
 {
 	uint64_t slot = status->delivered;
 
-	for (const struct ipc_peer *peer = status->peer; peer < status->peer + status->peers; peer++)
+	for (unsigned int i = 0; i < status->peers; i++) {
+		const struct ipc_peer *peer = &status->peer[i];
+
 		if ((peer->health == PAXOS_HEALTH_OK || peer->health == PAXOS_HEALTH_CATCH_UP) &&
 		    peer->chosen > slot)
 			slot = peer->chosen;
+	}
 	return slot;
 }
 

@@ -124,6 +124,7 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 	if (error)
 		return machine_fail(paxos, error, "%s", paxos->error);
 	receiver_open(&paxos->receiver, paxos->session, &paxos->store, &paxos->view.status);
+	paxos->receiver.terms.trial = true;
 	machine_look(paxos);
 	marker_open(paxos);
 	if (paxos->directory)

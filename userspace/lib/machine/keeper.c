@@ -32,7 +32,8 @@ bool keeper_extensible(const struct paxos *paxos)
 void keeper_claim(struct paxos *paxos)
 {
 	const struct ipc_claim *claim = claim_find(&paxos->view.status, MACHINE_NAME);
-	uint64_t slot = machine_saved(paxos);
+	/* A snapshot that the application has rejected does not count as saved. */
+	uint64_t slot = paxos->trial.rejections ? paxos->stored.slot : machine_saved(paxos);
 
 	if (paxos->directory && (!claim || claim->slot != slot) &&
 	    paxos->now_us >= paxos->keeper.claim_us)
@@ -151,11 +152,11 @@ static uint64_t full_tail_size(const struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
 	const struct snap_mark *end = &paxos->store.current.end;
-	uint64_t applied = paxos->replica.applied;
+	uint64_t applied = paxos->replica.applied, slots = applied - status->first + 1;
 
 	if (applied <= end->last || applied < status->first)
 		return end->size;
-	return end->size + status->disk_used / (applied - status->first + 1) * (applied - end->last);
+	return end->size + status->disk_used / slots * (applied - end->last);
 }
 
 /* A new snapshot restarts the transfer, so later on it pays only if the tail has outgrown it. */
@@ -188,6 +189,9 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 		return true;
 	if (serving && (needed || keeper_extensible(paxos)))
 		return must_restart_transfer(paxos, extensible);
+	/* The state was ahead of the fetched snapshot, so that one was never restored. */
+	if (paxos->store.trial)
+		return true;
 	/* An imported backup that carries values is in a format that older libraries reject. */
 	return paxos->save.waiters.first || marker_wants_save(paxos) || snap->header.values ||
 	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);

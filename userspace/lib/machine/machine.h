@@ -71,6 +71,17 @@ struct recovery {
 	const char *activity;
 };
 
+/* Restores that have failed since the last one that succeeded. */
+struct trial {
+	unsigned int rejections;
+	bool dirty;		/* the application's state may be half replaced */
+	uint64_t rejected;	/* the id of a snapshot that waits until @retry_us; 0: none */
+	uint64_t retry_us;
+	/* The host's own snapshot, if that was rejected, and the last slot of its tail. */
+	uint64_t own_id, own_last;
+	int own_error;		/* 0: restore() has not returned */
+};
+
 enum save_phase {
 	SAVE_IDLE,
 	SAVE_WRITING,		/* the application is writing */
@@ -162,6 +173,7 @@ struct paxos {
 	struct view view;
 	struct reads reads;
 	struct recovery recovery;
+	struct trial trial;
 	struct save save;
 	struct restore restore;
 	struct stored stored;
@@ -232,7 +244,7 @@ bool replica_apply_value(struct paxos *paxos, uint32_t left, const void *value, 
 int replica_create_file(struct paxos *paxos, struct snap *snap, const char *name);
 /* Adds the unfinished values of @snap to @parts. */
 int replica_read_parts(const struct snap *snap, struct parts *parts);
-/* Replaces all state with the current snapshot, in steps.  An error is fatal. */
+/* Replaces all state with the current snapshot, in steps.  SNAP_MORE: not yet. */
 int replica_restore(struct paxos *paxos);
 /* True if a restore has begun, and its next step is not due. */
 bool replica_is_waiting(struct paxos *paxos);
@@ -268,6 +280,15 @@ void recovery_step(struct paxos *paxos);
 void recovery_installed(struct paxos *paxos, int error, uint64_t slot);
 /* True if the node needs a snapshot, and that concerns this handle. */
 bool recovery_needed(const struct paxos *paxos);
+
+/* trial.c */
+/* These enclose restore().  If the first returns false, restore() must not be called now. */
+bool trial_begin(struct paxos *paxos);
+void trial_end(struct paxos *paxos, int error);
+/* True while the current snapshot is rejected, so that a different one has to be fetched. */
+bool trial_needs_peer(struct paxos *paxos);
+/* True once each peer has had its turn. */
+bool trial_is_stuck(const struct paxos *paxos);
 
 /* save.c */
 void save_begin(struct paxos *paxos);

@@ -40,13 +40,13 @@ static void verify_store(struct paxos *paxos)
 	int result = store_load(&paxos->store);
 
 	if (result == -EBADMSG || (result == -EIO && !snap_verified(&paxos->store.current))) {
-		machine_warn(paxos, "renamed %s/" STORE_SNAPSHOT " to " STORE_DAMAGED ": %s",
-			     paxos->directory, snap_error(result));
+		machine_warn(paxos, "renamed %s/%s to " STORE_DAMAGED ": %s", paxos->directory,
+			     store_name(&paxos->store), snap_error(result));
 		result = store_set_aside(&paxos->store);
 	}
 	if (result < 0)
-		machine_fail(paxos, result, "cannot load %s/" STORE_SNAPSHOT ": %s",
-			     paxos->directory, snap_error(result));
+		machine_fail(paxos, result, "cannot load %s/%s: %s", paxos->directory,
+			     store_name(&paxos->store), snap_error(result));
 	advance(paxos, "verifying the snapshot");
 }
 
@@ -221,6 +221,13 @@ void recovery_step(struct paxos *paxos)
 	if (stored_check(paxos) || check_history(paxos))
 		return;
 	keeper_claim(paxos);
+	if (trial_needs_peer(paxos)) {
+		if (paxos->store.loaded)
+			fetch(paxos, paxos->store.durable.last);
+		return;
+	}
+	if (paxos->fatal)
+		return;
 	if (recovery_needed(paxos))
 		help_node(paxos, wanted > status->snapshot ? wanted : status->snapshot);
 	else if (awaited > replica->applied && awaited > snap->header.slot)

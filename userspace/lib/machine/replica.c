@@ -245,11 +245,8 @@ static int end_restore(struct paxos *paxos)
 
 	paxos->restore.phase = RESTORE_IDLE;
 	scratch_end(paxos);
-	if (error)
-		return machine_fail(paxos, error,
-				    "the application could not restore %s/" STORE_SNAPSHOT ": %s",
-				    paxos->directory, strerror(-error));
-	return stored_restored(paxos, &paxos->restore.position);
+	trial_end(paxos, error);
+	return error ?: stored_restored(paxos, &paxos->restore.position);
 }
 
 bool replica_is_waiting(struct paxos *paxos)
@@ -274,6 +271,10 @@ int replica_restore(struct paxos *paxos)
 
 		if (needed && paxos->options.restore_path && !extract(paxos, snap))
 			return SNAP_MORE;
+		if (needed && !trial_begin(paxos)) {
+			scratch_end(paxos);
+			return SNAP_MORE;
+		}
 		if (take_parts(paxos, snap))
 			return paxos->fatal;
 		if (needed)
@@ -282,7 +283,8 @@ int replica_restore(struct paxos *paxos)
 	if (restore->phase == RESTORE_RUNNING)
 		return SNAP_MORE;
 	if (restore->phase == RESTORE_ENDED && end_restore(paxos))
-		return paxos->fatal;
+		return paxos->fatal ?: SNAP_MORE;
+	paxos->trial = (struct trial){ 0 };
 	paxos->replica.applied = header->slot;
 	/* Until all imported values are applied, a restart has to find the import again. */
 	paxos->replica.used = false;

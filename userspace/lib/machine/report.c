@@ -83,14 +83,21 @@ void machine_done(struct paxos *paxos, void *request, int error, const char *why
 
 void machine_progress(struct paxos *paxos)
 {
+	if (trial_is_stuck(paxos))
+		return;
 	paxos->progress_us = now_us();
 	paxos->outbox.progress_us = paxos->progress_us;
+}
+
+static const char *last_problem(const struct paxos *paxos)
+{
+	return paxos->receiver.problem[0] ? paxos->receiver.problem : paxos->warning;
 }
 
 static void describe_recovery(const struct paxos *paxos, char *why, size_t size)
 {
 	const struct receiver *receiver = &paxos->receiver;
-	const char *cause = receiver->problem[0] ? receiver->problem : paxos->warning;
+	const char *cause = last_problem(paxos);
 	const char *activity = paxos->recovery.activity;
 	char transfer[64];
 
@@ -142,7 +149,7 @@ const char *machine_explain(const struct paxos *paxos, int error, const char *wh
 
 void machine_report(struct paxos *paxos)
 {
-	const char *problem = paxos->receiver.problem;
+	const char *error = last_problem(paxos);
 	struct ipc_report report = {
 		.applied = paxos->replica.applied,
 		.ready = paxos->recovery.running &&
@@ -150,7 +157,6 @@ void machine_report(struct paxos *paxos)
 		.digest_slot = paxos->markers.digest_slot,
 		.digest = paxos->markers.digest,
 	};
-	const char *error = problem[0] ? problem : paxos->warning;
 
 	memcpy(report.error, error, strnlen(error, sizeof(report.error) - 1));
 	reporter_update(&paxos->reporter, &report, paxos->now_us);

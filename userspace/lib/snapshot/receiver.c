@@ -34,19 +34,39 @@ void receiver_open(struct receiver *receiver, struct session *session, struct st
 	};
 }
 
-static uint64_t request(struct receiver *receiver, struct transfer_message message)
+static uint64_t request_from(struct receiver *receiver, uint16_t node,
+			     struct transfer_message message)
 {
 	unsigned char head[TRANSFER_HEAD_BYTES];
 
 	message.serial = ++receiver->serial;
 	transfer_encode(&message, head);
-	session_send(receiver->session, receiver->peer.node, head, sizeof(head));
+	session_send(receiver->session, node, head, sizeof(head));
 	return message.serial;
 }
 
-static void ask_to_replace(struct receiver *receiver, uint64_t id)
+static uint64_t request(struct receiver *receiver, struct transfer_message message)
 {
-	request(receiver, (struct transfer_message){ .type = TRANSFER_DAMAGED, .id = id });
+	return request_from(receiver, receiver->peer.node, message);
+}
+
+static void ask_to_replace(struct receiver *receiver, uint16_t node, uint64_t id)
+{
+	request_from(receiver, node,
+		     (struct transfer_message){ .type = TRANSFER_DAMAGED, .id = id });
+}
+
+void receiver_complain(struct receiver *receiver, uint64_t id)
+{
+	if (receiver->source)
+		ask_to_replace(receiver, receiver->source, id);
+}
+
+void receiver_refuse(struct receiver *receiver, uint64_t id, uint64_t pause_us)
+{
+	receiver->refused = id;
+	if (pause_us)
+		receiver->retry_us = now_us() + pause_us;
 }
 
 /* Everything before this offset has arrived. */
@@ -135,6 +155,8 @@ static int take_offer(struct receiver *receiver, const struct transfer_message *
 		return error;
 	if (!lineage->known || memcmp(header.log, lineage->id, sizeof(header.log)))
 		return -EXDEV;
+	if (header.id == receiver->refused)
+		return -ENOEXEC;
 	if (header.slot < receiver->terms.floor)
 		return -EAGAIN;
 	if (receiver->peer.offered && header.id != receiver->target->header.id)
@@ -157,15 +179,15 @@ static int write_tail(struct receiver *receiver, const struct reader *body, uint
 {
 	const struct snap *snap = receiver->target, *old = &receiver->store->current;
 	uint64_t space = snap_free_space(snap);
-	int error = -EFBIG;
+	int error = -EXFULL;
 
 	if (snap != old)
 		space += snap_size(&old->header) + old->end.size;
 	if (space >= offset + 2 * body->left)
 		error = snap_write(snap->tail, body->at, body->left, offset);
 	/* A newer snapshot needs a shorter tail. */
-	if (error == -EFBIG || error == -ENOSPC || error == -EDQUOT)
-		ask_to_replace(receiver, snap->header.id);
+	if (error == -EXFULL || error == -ENOSPC || error == -EDQUOT)
+		ask_to_replace(receiver, receiver->peer.node, snap->header.id);
 	return error;
 }
 
@@ -191,6 +213,13 @@ static int take_data(struct receiver *receiver, const struct transfer_message *r
 	return 0;
 }
 
+static const char *describe(int error)
+{
+	if (error == -ENOEXEC)
+		return "the application could not restore it";
+	return error == -EXDEV ? "it belongs to a different log" : snap_error(error);
+}
+
 void receiver_take(struct receiver *receiver, uint16_t node, const struct transfer_message *reply)
 {
 	struct receiver_peer *peer = &receiver->peer;
@@ -211,8 +240,7 @@ void receiver_take(struct receiver *receiver, uint16_t node, const struct transf
 	if (error == -EAGAIN) {
 		leave_peer(receiver, ASK_US);
 	} else if (error) {
-		fail(receiver,
-		     error == -EXDEV ? "it belongs to a different log" : snap_error(error));
+		fail(receiver, describe(error));
 	} else {
 		/* A peer that answers but has nothing new counts as stalled. */
 		if (reply->type == TRANSFER_DATA || reply->end > peer->available)
@@ -293,6 +321,18 @@ static int verify(struct receiver *receiver)
 										    result;
 }
 
+static int commit(struct receiver *receiver)
+{
+	struct snap *snap = receiver->target;
+
+	receiver->source = receiver->peer.node;
+	if (snap != &receiver->incoming)
+		return store_sync(receiver->store);
+	if (receiver->terms.trial)
+		return store_commit_trial(receiver->store, snap, STORE_FETCHING);
+	return store_commit(receiver->store, snap, STORE_FETCHING);
+}
+
 /* Returns true if the transfer is complete. */
 static bool check(struct receiver *receiver, uint64_t slot)
 {
@@ -308,14 +348,12 @@ static bool check(struct receiver *receiver, uint64_t slot)
 	if (verdict < 0)
 		result = verdict;
 	if (result == -EBADMSG)
-		ask_to_replace(receiver, snap->header.id);
+		ask_to_replace(receiver, receiver->peer.node, snap->header.id);
 	if (result >= 0) {
 		if (verdict || !snap_verified(snap) || snap->end.last < slot ||
 		    snap->end.last < receiver->peer.sufficient)
 			return false;
-		result = snap == &receiver->incoming ?
-			 store_commit(receiver->store, snap, STORE_FETCHING) :
-			 store_sync(receiver->store);
+		result = commit(receiver);
 	}
 	if (result)
 		fail(receiver, why ?: snap_error(result));

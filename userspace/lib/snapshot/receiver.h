@@ -30,6 +30,7 @@ struct receiver_peer {
 /* The owner's conditions.  Each is optional. */
 struct receiver_terms {
 	uint64_t floor;		/* the snapshot itself must reach this slot, without its tail */
+	bool trial;		/* a new snapshot is committed with store_commit_trial() */
 	bool (*trusted)(uint16_t node);
 	/*
 	 * Judges a snapshot of which @arrived bytes are here, repeatedly.  Returns SNAP_MORE, or 0
@@ -49,6 +50,8 @@ struct receiver {
 	unsigned int turn;	/* selects the next peer */
 	unsigned int failures;
 	uint64_t retry_us;	/* no new peer before this time */
+	uint64_t refused;	/* the id of a snapshot that the owner cannot use; 0: none */
+	uint16_t source;	/* of the last complete transfer */
 	struct receiver_peer peer;
 	struct snap incoming;
 	struct snap *target;	/* @incoming, or the current snapshot if only its tail grows */
@@ -64,6 +67,10 @@ void receiver_open(struct receiver *receiver, struct session *session, struct st
 bool receiver_step(struct receiver *receiver, uint64_t slot);
 /* Takes a reply, and ignores other messages. */
 void receiver_take(struct receiver *receiver, uint16_t node, const struct transfer_message *reply);
+/* Declines snapshot @id from now on, or none if it is 0, and waits @pause_us before it asks. */
+void receiver_refuse(struct receiver *receiver, uint64_t id, uint64_t pause_us);
+/* Asks the source of the last transfer to replace its snapshot @id. */
+void receiver_complain(struct receiver *receiver, uint64_t id);
 /* Abandons the transfer, if there is one. */
 void receiver_stop(struct receiver *receiver);
 /* The bytes that have arrived without a gap. */

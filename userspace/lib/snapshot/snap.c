@@ -104,7 +104,7 @@ const char *snap_error(int error)
 		return "it is damaged: wrong header, size or checksum";
 	if (error == -EPROTO)
 		return "it was written by a newer libpaxos: upgrade this host";
-	if (error == -EFBIG)
+	if (error == -EXFULL)
 		return "its tail would leave no space for the next snapshot";
 	return strerror(-error);
 }
@@ -285,7 +285,7 @@ int snap_append_flush(struct snap_appender *appender)
 	int error;
 
 	if (growth && !snap_leaves_room(snap, growth))
-		return -EFBIG;
+		return -EXFULL;
 	error = snap_write(snap->tail, snap->buffer, growth, snap->end.size);
 	if (error)
 		snap_truncate(snap, snap->end);

@@ -99,14 +99,14 @@ int snap_scan_tail(struct snap *snap, struct snap_mark *mark, uint64_t limit, sn
 /* The free space of the file system that holds the tail. */
 uint64_t snap_free_space(const struct snap *snap);
 /*
- * True if the next snapshot is expected to fit after the tail has grown by @growth bytes.  The free
- * space must cover both this snapshot and its tail, because the entries may have enlarged the state.
+ * True if the next snapshot should fit after the tail has grown by @growth bytes.  The free space
+ * must equal both this snapshot and its tail, because the entries may have enlarged the state.
  */
 bool snap_leaves_room(const struct snap *snap, uint64_t growth);
 /* Ends the tail at @mark, and frees the space after it. */
 void snap_truncate(struct snap *snap, struct snap_mark mark);
 
-/* Appends entries to a tail through the shared buffer.  -EFBIG: they would not leave room. */
+/* Appends entries to a tail through the shared buffer.  -EXFULL: they would not leave room. */
 struct snap_appender {
 	struct snap *snap;
 	struct snap_mark end;	/* including the buffered entries */

@@ -2,6 +2,9 @@
 /*
  * The snapshot directory.  A tail is named after its snapshot's id, so a single rename replaces
  * both atomically.  Files that a crash leaves behind are removed after the next load.
+ *
+ * STORE_FETCHED takes precedence over STORE_SNAPSHOT while its tail exists.  Older versions ignore
+ * that file, and they remove its tail before they change the directory.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -83,7 +86,8 @@ static bool is_stray_tail(const struct store *store, const char *name)
 
 	return strlen(name) == STORE_TAIL_BYTES - 1 && !strncmp(name, TAIL_PREFIX, prefix) &&
 	       !name[prefix + strspn(name + prefix, "0123456789abcdef")] &&
-	       strcmp(name, store_tail_name(current, &store->current));
+	       strcmp(name, store_tail_name(current, &store->current)) &&
+	       (!store->trial || strtoull(name + prefix, NULL, 16) != store->kept);
 }
 
 static void remove_stray_tails(struct store *store)
@@ -145,6 +149,27 @@ void store_cut(struct store *store, uint64_t slot)
 	store->loaded = false;
 }
 
+static int open_fetched(struct store *store)
+{
+	struct snap *current = &store->current, kept;
+	char name[STORE_TAIL_BYTES];
+	int error = store_reopen(store, current, STORE_FETCHED);
+
+	if (!error && faccessat(store->directory, store_tail_name(name, current), F_OK, 0)) {
+		error = -errno;
+		snap_close(current);
+		if (error == -ENOENT && unlinkat(store->directory, STORE_FETCHED, 0))
+			error = -errno;
+	}
+	store->trial = error != -ENOENT;
+	if (error)
+		return error;
+	error = store_reopen(store, &kept, STORE_SNAPSHOT);
+	store->kept = kept.header.id;
+	snap_close(&kept);
+	return error == -ENOENT || error == -EBADMSG || error == -EIO ? 0 : error;
+}
+
 int store_load(struct store *store)
 {
 	struct snap *current = &store->current;
@@ -153,7 +178,9 @@ int store_load(struct store *store)
 	if (current->fd < 0) {
 		unlinkat(store->directory, STORE_SAVING, 0);
 		unlinkat(store->directory, STORE_FETCHING, 0);
-		result = store_reopen(store, current, STORE_SNAPSHOT);
+		result = open_fetched(store);
+		if (!store->trial)
+			result = store_reopen(store, current, STORE_SNAPSHOT);
 		store->loaded = result == -ENOENT;
 		if (result)
 			return store->loaded ? 0 : result;
@@ -174,13 +201,28 @@ int store_load(struct store *store)
 	return 0;
 }
 
-int store_set_aside(struct store *store)
+static void forget_current(struct store *store)
 {
-	if (renameat(store->directory, STORE_SNAPSHOT, store->directory, STORE_DAMAGED))
-		return -errno;
 	snap_close(&store->current);
 	store->durable = (struct snap_mark){ 0 };
-	store->loaded = true;
+	store->ceiling = UINT64_MAX;
+	store->loaded = !store->trial;
+	store->trial = false;
+}
+
+int store_set_aside(struct store *store)
+{
+	if (renameat(store->directory, store_name(store), store->directory, STORE_DAMAGED))
+		return -errno;
+	forget_current(store);
+	return 0;
+}
+
+int store_withdraw(struct store *store)
+{
+	if (unlinkat(store->directory, STORE_FETCHED, 0))
+		return -errno;
+	forget_current(store);
 	return 0;
 }
 
@@ -225,15 +267,19 @@ int store_rename(struct store *store, struct snap *snap, const char *from, const
 	return 0;
 }
 
-int store_commit(struct store *store, struct snap *snap, const char *name)
+static int replace_current(struct store *store, struct snap *snap, const char *name, bool trial)
 {
 	int error;
 
 	if (fdatasync(snap->fd) ||
-	    (snap->end.size && (fdatasync(snap->tail) || fsync(store->directory))) ||
-	    renameat(store->directory, name, store->directory, STORE_SNAPSHOT))
+	    ((snap->end.size || trial) && (fdatasync(snap->tail) || fsync(store->directory))) ||
+	    renameat(store->directory, name, store->directory,
+		     trial ? STORE_FETCHED : STORE_SNAPSHOT))
 		return -errno;
 	error = fsync(store->directory) ? -errno : 0;
+	if (!store->trial)
+		store->kept = store->current.header.id;
+	store->trial = trial;
 	snap_close(&store->current);
 	store->current = *snap;
 	store->torn = false;
@@ -250,6 +296,30 @@ int store_commit(struct store *store, struct snap *snap, const char *name)
 	return 0;
 }
 
+int store_commit_trial(struct store *store, struct snap *snap, const char *name)
+{
+	return replace_current(store, snap, name, true);
+}
+
+int store_accept(struct store *store)
+{
+	if (!store->trial)
+		return 0;
+	if (renameat(store->directory, STORE_FETCHED, store->directory, STORE_SNAPSHOT))
+		return -errno;
+	store->trial = false;
+	if (fsync(store->directory))
+		return -errno;
+	remove_stray_tails(store);
+	return 0;
+}
+
+/* During a trial the new snapshot first replaces the file that takes precedence. */
+int store_commit(struct store *store, struct snap *snap, const char *name)
+{
+	return replace_current(store, snap, name, store->trial) ?: store_accept(store);
+}
+
 void store_discard(struct store *store, struct snap *snap, const char *name)
 {
 	char tail[STORE_TAIL_BYTES];
@@ -257,7 +327,8 @@ void store_discard(struct store *store, struct snap *snap, const char *name)
 	if (snap->fd < 0)
 		return;
 	unlinkat(store->directory, name, 0);
-	if (snap->tail >= 0 && snap->header.id != store->current.header.id)
+	if (snap->tail >= 0 && snap->header.id != store->current.header.id &&
+	    (!store->trial || snap->header.id != store->kept))
 		unlinkat(store->directory, store_tail_name(tail, snap), 0);
 	snap_close(snap);
 }

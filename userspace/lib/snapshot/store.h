@@ -8,6 +8,8 @@
 
 #define STORE_SNAPSHOT	"snapshot"
 #define STORE_DAMAGED	"snapshot.damaged"
+#define STORE_REJECTED	"snapshot.rejected"
+#define STORE_FETCHED	"snapshot.fetched"
 #define STORE_SAVING	"snapshot.saving"
 #define STORE_FETCHING	"snapshot.fetching"
 #define STORE_STAGING	"import.staging"
@@ -19,6 +21,8 @@ struct store {
 	struct unshared unshared;
 	bool loaded;		/* @current is verified, or absent */
 	struct snap current;
+	bool trial;		/* @current is STORE_FETCHED, and has yet to replace STORE_SNAPSHOT */
+	uint64_t kept;		/* then the id of that one, whose tail is kept too */
 	bool torn;		/* the tail that was loaded ends with an invalid record */
 	uint64_t ceiling;	/* the tail's entries after this slot are ignored */
 	struct snap_mark durable;	/* of @current; zeroes without one */
@@ -30,9 +34,14 @@ void store_close(struct store *store);
 /* An empty snapshot object for this store. */
 struct snap store_blank(const struct store *store);
 
+static inline const char *store_name(const struct store *store)
+{
+	return store->trial ? STORE_FETCHED : STORE_SNAPSHOT;
+}
+
 /* Opens and verifies the current snapshot and its tail, in steps. */
 int store_load(struct store *store);
-/* Renames the current snapshot to STORE_DAMAGED, and continues without it. */
+/* Renames the current snapshot to STORE_DAMAGED, and continues with the kept one or none. */
 int store_set_aside(struct store *store);
 /* Ignores the entries after @slot in the current tail.  Call store_load() again. */
 void store_cut(struct store *store, uint64_t slot);
@@ -50,6 +59,11 @@ int store_open_tail(struct store *store, struct snap *snap);
 int store_rename(struct store *store, struct snap *snap, const char *from, const char *to);
 /* Makes @snap and its tail the current snapshot, and leaves @snap empty if that succeeds. */
 int store_commit(struct store *store, struct snap *snap, const char *name);
+/* The same, but keeps STORE_SNAPSHOT until store_accept() or store_commit(). */
+int store_commit_trial(struct store *store, struct snap *snap, const char *name);
+/* These end a trial.  The second removes the current snapshot; call store_load() again. */
+int store_accept(struct store *store);
+int store_withdraw(struct store *store);
 /* Closes @snap, and removes the file @name and its tail. */
 void store_discard(struct store *store, struct snap *snap, const char *name);
 

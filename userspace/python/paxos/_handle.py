@@ -85,6 +85,7 @@ class Handle:
         self._pending: dict[int, Request] = {}
         self._deferral: Deferral | None = None      # set during paxos_process()
         self._exception: BaseException | None = None        # no callback runs after one
+        self._rejection: Exception | None = None        # of the first restore that failed in a row
         self._disk = machine if isinstance(machine, DiskStateMachine) else None
         self._background: Background | None = None
         self._pauses = 0        # by the thread that has the lock
@@ -266,6 +267,9 @@ class Handle:
             self._deferral = None
         if status:
             self._stop_reason = (-status, self._message())
+            if self._rejection and not self._exception and status == -errno.EINVAL:
+                self._exception = self._rejection
+                self._stop_reason = (errno.ECANCELED, f"{self._message()} ({self._rejection!r})")
             self.close()
         else:
             self._start_waiting()
@@ -336,8 +340,19 @@ class Handle:
         assert background
         if not background.restoring:
             return _try_saving(background.check)
-        background.check()
-        return 0
+        return self._try_restoring(background.check)
+
+    def _try_restoring(self, function: Callable[[], object]) -> int:
+        try:
+            status = self._begin_background(function(), restoring=True)
+        except Exception as exception:      # the library asks the peers for another snapshot
+            import logging
+            logging.getLogger("paxos").exception("cannot restore a snapshot")
+            self._rejection = self._rejection or exception
+            return -errno.EINVAL
+        if not status:
+            self._rejection = None
+        return status
 
     def on_apply(self, address: int, length: int, number: int) -> None:
         self._set_position()
@@ -366,8 +381,8 @@ class Handle:
     def on_restore_path(self, path: bytes) -> int:
         assert self._disk is not None
         self._set_position()
-        work = self._call_machine(self._disk.restore_path, os.fsdecode(path))
-        return self._begin_background(work, restoring=True)
+        method = self._disk.restore_path
+        return self._try_restoring(lambda: self._call_machine(method, os.fsdecode(path)))
 
     def on_sync(self, result: "ctypes._Pointer[ctypes.Array[ctypes.c_char]]") -> None:
         position = self._call_machine(lambda disk: disk.sync(), self._disk)
@@ -375,10 +390,13 @@ class Handle:
             raise TypeError('sync() must return the stored position, or b""')
         result.contents.raw = position
 
-    def on_restore(self, fd: int) -> None:
+    def on_restore(self, fd: int) -> int:
+        def restore() -> None:
+            with open(fd, "rb", closefd=False) as file:
+                self._call_machine(self._machine.restore, file)
+
         self._set_position()
-        with open(fd, "rb", closefd=False) as file:
-            self._call_machine(self._machine.restore, file)
+        return self._try_restoring(restore)
 
     def on_digest(self, result: "ctypes._Pointer[ctypes.c_uint64]") -> int:
         def store(_: object) -> None:

@@ -48,7 +48,7 @@ class StateMachine(abc.ABC, Generic[Result]):
         raise NotImplementedError
 
     def restore(self, file: BinaryIO) -> None:
-        """Replace all state with the rest of the file. An exception stops the replica."""
+        """Replace all state with the rest of the file. An exception rejects the snapshot."""
         raise NotImplementedError
 
     def digest(self) -> int:

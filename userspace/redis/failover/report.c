@@ -39,8 +39,11 @@ void report_fatal(uint64_t applied, const char *why)
 		reporter_close(&reporter, applied, why);
 }
 
+/* A load that fails is reported by trial.c. */
 static void on_exit_of_server(void)
 {
+	if (away())
+		return;
 	report_fatal(run.slot, REPORTER_CLOSED);
 }
 
@@ -50,8 +53,9 @@ const char *report_explain_full(const char *why)
 	struct log_status status;
 
 	log_status(&status);
-	return reporter_blame(&status.kernel, LOG_CLAIM_NAME, saving_problem(), text, sizeof(text)) ?
-	       text : why;
+	if (reporter_blame(&status.kernel, LOG_CLAIM_NAME, saving_problem(), text, sizeof(text)))
+		return text;
+	return why;
 }
 
 void report_open(void)

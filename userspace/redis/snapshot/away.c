@@ -6,11 +6,8 @@
  * Each step derives the next action from the node's status, the data and the files, so the server
  * can die at any point.  Steps run from a timer, which waits for the end of a script.
  */
-#include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "../commands/script.h"
 #include "../log/peers.h"
@@ -28,11 +25,11 @@
 #include "offer.h"
 #include "snapshot.h"
 #include "tail.h"
+#include "trial.h"
 #include "verify.h"
 
 #define STEP_MS 25
 #define INSTALL_AGAIN_US 500000
-#define PREVIOUS "previous.rdb"
 
 static const char not_yet[] = "";
 
@@ -44,8 +41,6 @@ static struct {
 	uint64_t wanted;	/* the kernel refused to continue from an earlier slot */
 	uint8_t wanted_log[SOURCE_ID_BYTES];
 	uint64_t install_us;	/* do not ask the kernel again before this time */
-	pid_t loader;		/* this process, while Redis loads a peer's snapshot */
-	char file[PATH_MAX], previous[PATH_MAX];
 } state;
 
 bool away(void)
@@ -164,28 +159,8 @@ static bool replace_files(const struct incoming *fetched)
 
 	if (!superseded && (!snapshot_rescue() || !snapshot_keep(snapshot_file())))
 		return false;
-	snapshot_path(state.file, "");
-	unlink(incoming_path(state.previous, PREVIOUS));
-	if (link(state.file, state.previous)) {
-		if (errno != ENOENT)
-			return false;
-		state.previous[0] = '\0';
-	}
-	return !rename(fetched->file, state.file) && snapshot_sync() &&
+	return trial_keep_previous() && !rename(fetched->file, snapshot_file()) && snapshot_sync() &&
 	       (!fetched->snap || tail_install(fetched->snap, fetched->tail));
-}
-
-/* Only the load shows whether another module accepts its data.  If it does not, Redis exits. */
-static void put_back(void)
-{
-	if (state.loader != getpid())
-		return;
-	if (!(state.previous[0] ? rename(state.previous, state.file) : unlink(state.file)))
-		redis.log(NULL, "warning",
-			  "paxos: this server cannot load the peer's snapshot, and keeps its own");
-	snapshot_sync_directory();
-	/* Redis may be exiting with status 0, after its own check of the file. */
-	_exit(1);
 }
 
 static void load(const struct incoming *fetched)
@@ -195,9 +170,7 @@ static void load(const struct incoming *fetched)
 
 	/* What clients wait for may be in there, or come later: nobody can tell them. */
 	write_abandon();
-	state.loader = getpid();
-	snapshot_load();
-	state.loader = 0;
+	trial_load();
 	script_begin();
 	invalid_clear();
 	incoming_close();
@@ -339,6 +312,7 @@ static void clean_up(struct redis_ctx *ctx, void *user)
 	(void)ctx;
 	(void)user;
 	incoming_close();
+	trial_started();
 }
 
 void away_open(void)
@@ -347,5 +321,5 @@ void away_open(void)
 	invalid_open();
 	loadable_open();
 	peers_listen(TRANSFER_MAGIC, on_message);
-	atexit(put_back);
+	trial_open();
 }

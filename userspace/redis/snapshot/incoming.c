@@ -125,6 +125,18 @@ void incoming_reject(const char *why)
 	attempts.turn++;
 }
 
+unsigned int incoming_turn(void)
+{
+	return transfer.result.snap ? transfer.receiver.turn : attempts.turn;
+}
+
+void incoming_postpone(unsigned int turn, uint64_t pause_us, const char *why)
+{
+	attempts.turn = turn;
+	attempts.retry_us = now_us() + pause_us;
+	report(why, true);
+}
+
 static void *work(void *user)
 {
 	(void)user;

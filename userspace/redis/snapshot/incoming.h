@@ -29,6 +29,10 @@ const struct incoming *incoming_step(const struct log_status *status, uint64_t f
 bool incoming_take(uint16_t node, const struct transfer_message *reply);
 /* Discards the snapshot, and tries again later. */
 void incoming_reject(const char *why);
+/* A number that selects the peer after the one whose snapshot was fetched. */
+unsigned int incoming_turn(void);
+/* The next transfer begins with that peer, after a pause. */
+void incoming_postpone(unsigned int turn, uint64_t pause_us, const char *why);
 /* Ends the transfer and removes its files, including those of an earlier process. */
 void incoming_close(void);
 /* The name of a temporary file, which incoming_close() removes. */

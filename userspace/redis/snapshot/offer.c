@@ -173,7 +173,7 @@ static bool maintain(struct redis_ctx *ctx, const struct log_status *status)
 	if (summed >= 0 && spilled >= 0)
 		return summed || spilled;
 	/* A newer file needs a shorter tail. */
-	if (spilled == -EFBIG || spilled == -ENOSPC || spilled == -EDQUOT)
+	if (spilled == -EXFULL || spilled == -ENOSPC || spilled == -EDQUOT)
 		offer.floor = offer.snap.header.slot + 1;
 	else
 		offer.wanted_us = 0;

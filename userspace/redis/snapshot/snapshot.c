@@ -21,7 +21,6 @@
 #include "../server/call.h"
 #include "../clients/changes.h"
 #include "../commands/deadline.h"
-#include "../failover/report.h"
 #include "../log/log.h"
 #include "../log/run.h"
 #include "../commands/script.h"
@@ -248,7 +247,6 @@ void snapshot_load(void)
 
 	if (redis.reply_type(reply) == REDIS_REPLY_ERROR) {
 		redis.log(NULL, "warning", "paxos: cannot load the snapshot; exiting");
-		report_fatal(0, "cannot load the snapshot: see the server's log");
 		exit(1);
 	}
 	redis.free_reply(reply);
