@@ -5,6 +5,7 @@ import asyncio
 import errno
 import gc
 import os
+import shutil
 import signal
 import sys
 import threading
@@ -86,6 +87,27 @@ def threads_share_slots_and_see_whole_states():
                     call()
     with raises(paxos.Stopped), one.paused():
         pass
+
+
+@case
+def pausing_waits_for_a_restore_in_the_background():
+    class Slow(Counter, paxos.DiskStateMachine):
+        def sync(self):
+            return self.position
+
+        def restore_path(self, path):
+            self.count = None
+            return lambda: (time.sleep(0.05), setattr(self, "count", 0))
+
+    with replica(1, Counter()) as one:
+        one.read()
+        one.snapshot()
+    shutil.copytree("/tmp/state/1", "/tmp/state/copy")
+    with paxos.Replica("sandbox1", machine := Slow(), "/tmp/state/copy") as one:
+        while machine.count is not None:
+            one.process(None)
+        with one.paused():
+            equal(machine.count, 0)
 
 
 @case
@@ -188,8 +210,8 @@ def forked_child_can_save():
     def save(file):
         if not (pid := os.fork()):
             file.write(b"%d\n" % machine.count)
-            sys.exit()
-        join(pid)
+            sys.exit(7)
+        equal(os.waitpid(pid, 0)[1], 7 << 8)
 
     with replica(1, machine := Counter()) as one:
         count = one.submit(b"+1")

@@ -194,6 +194,9 @@ class Handle:
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
         with self._lock:
+            while self._pointer and self._background and self._background.restoring:
+                self._background.wait()     # that thread changes the state
+                self.process()
             self.check_open()
             before = self._pauses
             try:

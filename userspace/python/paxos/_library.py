@@ -7,9 +7,9 @@ import functools
 from ctypes import (CFUNCTYPE, POINTER, c_bool, c_char, c_char_p, c_int, c_size_t, c_uint32,
                     c_uint64, c_void_p)
 
-SAVE_LATER = 1
-
 from ._types import Error
+
+SAVE_LATER = 1
 
 Apply = CFUNCTYPE(None, c_void_p, c_void_p, c_size_t, c_void_p)
 Transfer = CFUNCTYPE(c_int, c_void_p, c_int)
