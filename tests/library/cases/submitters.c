@@ -241,6 +241,22 @@ CASE(a_submitter_gives_up_its_values_when_the_log_is_replaced)
 	end();
 }
 
+CASE(a_submitter_continues_after_a_salvage)
+{
+	struct request *request;
+
+	begin();
+	world_run(SECOND);
+	one->stalled_us = time_us + SECOND;
+	request = host_submit(one, 100);
+	world_salvage(a);
+	for (struct node *node = group.node; is_node(node); node++)
+		node_start(node, 0);
+	require(!outcome_of(request) || request->outcome == UNKNOWN);
+	expect(outcome_of(host_submit(one, 2 * ENTRY_ROOM)), 0);
+	end();
+}
+
 CASE(a_submitter_is_refused_on_a_node_that_needs_a_snapshot)
 {
 	begin();

@@ -67,7 +67,7 @@ static int open_session(struct paxos *paxos)
 
 	if (error == -EADDRINUSE)
 		return machine_refuse(paxos, error,
-				      "another handle on this node already has a directory for group %s",
+				      "another handle on this node already has a directory for group %s: further processes can only submit, see libpaxos(3)",
 				      options.group);
 	if (error)
 		return machine_refuse(paxos, error, "%s", problem);
