@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Cases for `run --long`: the programs, the library and the directories of the last release."""
+
+import contextlib
+import json
+import os
+import subprocess
+import sys
+
+import paxos
+from cases import case, equal, new_sandbox, run
+
+NEW = {"PATH": "/released/bin:" + os.environ["PATH"], "PYTHONHOME": "/usr", "PYTHONUTF8": "1"}
+OLD_PACKAGE = NEW | {"PYTHONPATH": "/released/python"}
+OLD = OLD_PACKAGE | {"LD_LIBRARY_PATH": "/released/lib"}
+
+
+def pass_released_tests(environment):
+    """They run the released examples, which were built with the released header."""
+    script = "import sys; sys.path.insert(0, '/released/tests'); import cases; cases.main()"
+    done = subprocess.run([sys.executable, "-S", "-c", script], env=environment, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    run("sh", "-c", "umount /sys/fs/cgroup; rmmod paxos_lock; rm -f /tmp/socket")
+    assert not done.returncode and done.stdout.endswith("\n1..19\n"), done.stdout
+
+
+@case
+def released_tests_pass_with_the_released_package_on_the_new_library():
+    pass_released_tests(OLD_PACKAGE)
+
+
+@case
+def released_tests_pass_with_the_new_package():
+    pass_released_tests(NEW)
+
+
+@contextlib.contextmanager
+def server(node, environment):
+    """Yield a function that sends a command, and returns the state and the number of restores."""
+    def ask(command="read"):
+        print(command, file=process.stdin, flush=True)
+        *state, restores, released = map(int, process.stdout.readline().split())
+        equal(released, environment is OLD)
+        return state, restores
+
+    with subprocess.Popen([sys.executable, "-S", "/released/ballast.py", f"sandbox{node}",
+                           f"/tmp/state/{node}"], env=environment, text=True,
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        yield ask
+    equal(process.returncode, 0)
+
+
+def first_slot(node):
+    return json.loads(run("paxosctl", "-j", "status", f"sandbox{node}"))["first"]
+
+
+def depends_on_tail(node):
+    """True if the log no longer has the slot after the snapshot."""
+    with open(f"/tmp/state/{node}/snapshot", "rb") as file:
+        slot = int.from_bytes(file.read(40)[32:], "little")
+    return first_slot(node) > slot + 1
+
+
+def hand_over(writer, reader):
+    new_sandbox()
+    with server(1, writer) as one, server(2, reader) as two, paxos.Submitter("sandbox1") as third:
+        one("write")
+        one("snapshot")
+        two("snapshot")
+        for count in range(4, 60, 3):
+            two("write")
+            third.submit(os.urandom(100_000))
+            state, _ = one("write")
+            equal((state[0], two()[0]), (count, state))
+            if depends_on_tail(1) and depends_on_tail(2):
+                break
+    assert depends_on_tail(1) and depends_on_tail(2)
+    for node, environment in (1, reader), (2, writer):      # alone, so that nothing is fetched
+        with server(node, environment) as ask:
+            equal(ask(), (state, 1))
+    run("paxosctl", "trim", "sandbox3", str(first_slot(1) - 1))
+    with server(1, writer) as one, server(3, reader) as three:
+        equal(three(), (state, 1))
+        equal(three("write")[0], one()[0])
+
+
+@case
+def new_library_takes_directories_and_transfers_of_the_released_one():
+    hand_over(OLD, NEW)
+
+
+@case
+def released_library_takes_directories_and_transfers_of_the_new_one():
+    hand_over(NEW, OLD)
