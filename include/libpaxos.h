@@ -86,7 +86,7 @@ struct paxos_info {
 	size_t size;		/* sizeof(struct paxos_info), set by the caller */
 	uint64_t applied;	/* last slot that was applied; inside apply(), the value's slot */
 	uint64_t chosen;	/* last slot that this node knows to be chosen */
-	uint64_t saved;		/* last slot that is durable in the directory */
+	uint64_t saved;		/* last slot that is durable in the directory or storage */
 	uint64_t skipped;	/* entries of other programs that this handle ignored */
 	uint32_t node;
 	uint32_t leader;	/* 0: none is known */
@@ -118,7 +118,7 @@ int paxos_import(struct paxos *paxos, int fd, void *request);
 
 /*
  * Blocks until no request is pending.  If any failed, returns its error, preferably -ETIMEDOUT.
- * -EDEADLK: the remaining requests are snapshots that wait for paxos_saved().
+ * -EDEADLK: the remaining requests wait for paxos_saved().
  */
 int paxos_wait(struct paxos *paxos);
 /* A descriptor that is readable when paxos_process() has work, or a negative errno. */
