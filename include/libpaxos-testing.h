@@ -24,7 +24,7 @@ void paxos_test_destroy(struct paxos_test *test);
 /* Describes this thread's last failure in a function of this header. */
 const char *paxos_test_error(void);
 
-/* The options for a handle on @node: a group name and a temporary directory.  NULL: no such node. */
+/* The group name and a temporary directory for a handle on @node.  NULL: there is no such node. */
 const char *paxos_test_group(struct paxos_test *test, unsigned int node);
 const char *paxos_test_directory(struct paxos_test *test, unsigned int node);
 

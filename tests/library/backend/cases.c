@@ -115,7 +115,7 @@ static void *submit_many(void *replica)
 	return NULL;
 }
 
-static void a_thread_for_each_replica(void)
+static void one_thread_per_replica(void)
 {
 	pthread_t threads[3];
 
@@ -131,19 +131,21 @@ static void other_groups(void)
 {
 	struct replica extra;
 	const char *name = paxos_test_group(test, 1);
+	pid_t child;
 	int status;
 
 	expect(open_replica(&extra, "sandbox1", NULL), -ENOENT);
 	paxos_close(extra.paxos);
 	expect(submit(one), 0);
-	if (!fork()) {
+	child = fork();
+	if (!child) {
 		expect(open_replica(&extra, name, NULL), -ENOENT);
 		expect(submit(one), -ECHILD);
 		expect(paxos_test_check(test), -ECHILD);
 		paxos_test_destroy(test);
 		_exit(0);
 	}
-	expect(wait(&status) > 0 && !status, true);
+	expect(waitpid(child, &status, 0) == child && !status, true);
 	expect(paxos_test_trim(test), 0);
 }
 
@@ -172,9 +174,9 @@ static void run(const char *name, void (*function)(void))
 int main(void)
 {
 	setlinebuf(stdout);
-	run("paxos_wait() reports a request that failed during another call", failure_in_another_call);
+	run("paxos_wait() reports a failure during another call", failure_in_another_call);
 	run("a trim and a check wait for saves in the background", background_saves);
-	run("each replica can have its own thread", a_thread_for_each_replica);
+	run("each replica can have its own thread", one_thread_per_replica);
 	run("real groups and forked children are refused", other_groups);
 	run("a check reports a handle that has failed", failed_handle);
 	return 0;

@@ -5,7 +5,9 @@ import asyncio
 import concurrent.futures
 import contextlib
 import errno
+import json
 import os
+import pathlib
 import sys
 import threading
 import time
@@ -13,6 +15,7 @@ import traceback
 import unittest
 
 import paxos.aio
+from database import Database
 from paxos.testing import Diverged, Group
 
 CASES = []
@@ -151,6 +154,50 @@ def a_digest_replaces_the_saved_bytes():
         machine.values += b"!"
         with raises(Diverged, "digests differ"):
             group.check()
+
+
+@case
+def the_sqlite_example_resumes_and_transfers():
+    def write(sequence, statement):
+        request = {"client": "a", "sequence": sequence, "write": [[statement]]}
+        return json.loads(one.submit(json.dumps(request).encode()))["rows"][0]
+
+    def start(node):
+        database = Database(f"{group.directory(node)}.db")
+        stack.callback(database.db.close)
+        return stack.enter_context(replica(group, node, database))
+
+    with Group() as group, contextlib.ExitStack() as stack:
+        one = start(1)
+        write(1, "CREATE TABLE t(n)")
+        group.trim()
+        start(2)
+        group.unknown(1, applied=True)
+        check.assertRaises(paxos.UnknownOutcome, write, 2, "INSERT INTO t VALUES (7)")
+        one.close()
+        one = start(1)
+        write(2, "INSERT INTO t VALUES (7)")
+        equal(write(3, "SELECT * FROM t"), [[7]])
+
+
+@case
+def files_from_save_path_are_compared():
+    class Stored(paxos.DiskStateMachine):
+        def __init__(self, contents):
+            self.contents = contents
+
+        def save_path(self, path):
+            return lambda: pathlib.Path(path).write_text(self.contents)
+
+        def sync(self):
+            return b""
+
+        apply = restore_path = lambda self, argument: None
+
+    with started(Stored("a"), machine := Stored("a")) as (group, *_):
+        group.check()
+        machine.contents = "b"
+        check.assertRaises(Diverged, group.check)
 
 
 @case

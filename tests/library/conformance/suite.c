@@ -61,8 +61,9 @@ static void expect_at(int line, const char *text, long actual, long expected)
 	printf("not ok - %s\n# line %d: %s is %ld, not %ld\n", title, line, text, actual, expected);
 	for (int node = 0; node <= NODES; node++)
 		if (replicas[node].paxos)
-			printf("# replica %d: slot %lu: %s; %s\n", node, info(&replicas[node]).applied,
-			       info(&replicas[node]).reason, paxos_error(replicas[node].paxos));
+			printf("# replica %d: slot %lu: %s; %s\n", node,
+			       info(&replicas[node]).applied, info(&replicas[node]).reason,
+			       paxos_error(replicas[node].paxos));
 	rig_destroy();
 	exit(1);
 }

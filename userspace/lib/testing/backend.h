@@ -124,7 +124,13 @@ typeof(paxos_snapshot) real_snapshot;
 typeof(paxos_submit) real_submit;
 typeof(paxos_wait) real_wait;
 
-#define for_each_member(member) \
-	for (struct member *member = backend ? backend->members : NULL; member; member = member->next)
+static inline struct member *first_member(void)
+{
+	return backend ? backend->members : NULL;
+}
+
+/* The body sees the variable "member". */
+#define for_each_member() \
+	for (struct member *member = first_member(); member; member = member->next)
 
 #endif

@@ -59,7 +59,8 @@ void sample_end(struct member *member, int error)
 static int create_file(struct member *member)
 {
 	member->file = -1;
-	snprintf(member->path, sizeof(member->path) - sizeof(STATE), "%s/check-XXXXXX", backend->root);
+	snprintf(member->path, sizeof(member->path) - sizeof(STATE), "%s/check-XXXXXX",
+		 backend->root);
 	if (!mkdtemp(member->path))
 		return -errno;
 	strcat(member->path, STATE);
@@ -106,7 +107,7 @@ void sample_begin(struct member *member)
 
 static int request_samples(void)
 {
-	for_each_member(member) {
+	for_each_member() {
 		member->sample = (struct sample){
 			.method = method_of(member),
 			.node = member->node->id,
@@ -131,7 +132,7 @@ static int refuse_difference(const struct sample *first)
 	char letters[SAMPLES_SHOWN], next = 'A', text[SAMPLES_SHOWN * 64] = "";
 	unsigned int count = 0;
 
-	for_each_member(member)
+	for_each_member()
 		if (comparable(first, &member->sample) && count < SAMPLES_SHOWN - 1)
 			samples[count++] = &member->sample;
 	if (comparable(first, &backend->agreed))
@@ -162,13 +163,13 @@ static int compare_samples(void)
 {
 	unsigned int states = 0, pairs = 0;
 
-	for_each_member(member) {
+	for_each_member() {
 		if (member->job_error)
 			return backend_refuse(member->job_error, "cannot read the state of node %u: %s",
 					      member->node->id, strerror(-member->job_error));
 		states += member->options.apply && node_active(member->node);
 	}
-	for_each_member(member) {
+	for_each_member() {
 		if (differ(&member->sample, &backend->agreed))
 			return refuse_difference(&member->sample);
 		for (struct member *other = member->next; other; other = other->next) {
@@ -180,7 +181,7 @@ static int compare_samples(void)
 	if (states > 1 && !pairs)
 		return backend_refuse(-EOPNOTSUPP,
 				      "cannot compare the states: all replicas need digest(), or all need save() and a directory");
-	for_each_member(member)
+	for_each_member()
 		if (member->sample.method)
 			backend->agreed = member->sample;
 	return 0;

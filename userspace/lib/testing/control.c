@@ -226,7 +226,7 @@ int backend_settle(const struct paxos_test *test)
 	error = error ?: schedule_settle();
 	if (error)
 		return error;
-	for_each_member(member)
+	for_each_member()
 		if (member->paxos->fatal)
 			return backend_refuse(member->paxos->fatal,
 					      "the handle on node %u has failed: %s",
@@ -241,7 +241,7 @@ static bool can_save(const struct member *member)
 
 static int request_snapshots(void)
 {
-	for_each_member(member) {
+	for_each_member() {
 		int error;
 
 		if (!can_save(member) || member->job)
@@ -260,7 +260,7 @@ static int trim_journals(void)
 {
 	uint64_t saved = UINT64_MAX;
 
-	for_each_member(member) {
+	for_each_member() {
 		if (!can_save(member))
 			continue;
 		if (member->job_error)
@@ -274,7 +274,7 @@ static int trim_journals(void)
 	for (struct node *node = group.node; is_node(node); node++)
 		if (node_active(node))
 			node_trim(node, saved);
-	for_each_member(member)
+	for_each_member()
 		member->paxos->view.stale = true;
 	return 0;
 }

@@ -109,6 +109,7 @@ void backend_lock(void)
 {
 	if (!depth++)
 		pthread_mutex_lock(&mutex);
+	time_us = now_us();
 }
 
 int backend_unlock(int result)
@@ -167,19 +168,19 @@ static void skip_to_next_timer(void)
 {
 	uint64_t now = now_us(), next = now + SESSION_TICK_MS * MS;
 
-	for_each_member(member)
+	for_each_member()
 		if (!member->paxos->fatal)
 			next = smaller(next, due_us(member->paxos));
 	skipped_us += larger(next, now) - now;
 	/* Their timers are now late, and are set again in the next round. */
-	for_each_member(member)
+	for_each_member()
 		session_wake(member->paxos->session);
 }
 
 /* A turn may open and close handles, so each search starts from the beginning. */
 static struct member *next_in_pass(uint64_t pass)
 {
-	for_each_member(member) {
+	for_each_member() {
 		if (member->pass < pass) {
 			member->pass = pass;
 			return member;
@@ -243,10 +244,10 @@ static void await_work(struct member *member, uint64_t until_us)
 			continue;
 		if (pass == PASS_IDLE && paxos->pending && node_has_quorum(member->node))
 			skip_to_next_timer();
-		else if (now_us() >= until_us)
-			return;
-		else
+		else if (now_us() < until_us)
 			sleep_until(smaller(until_us, larger(due_us(paxos), now_us() + MS)));
+		else
+			return;
 	}
 }
 
@@ -277,7 +278,7 @@ static void take_turn(struct member *member)
 
 static bool any_lags(void)
 {
-	for_each_member(member)
+	for_each_member()
 		if (!member->busy && member->options.apply && !member->paxos->fatal &&
 		    member->paxos->replica.applied + LAG_SLOTS < member->node->delivered)
 			return true;
@@ -298,8 +299,10 @@ void schedule_process(struct paxos *paxos, int timeout_ms)
 	if (member == offered) {
 		take_turn(member);
 	} else {
+		uint64_t until_us = timeout_ms < 0 ? UINT64_MAX : now_us() + timeout_ms * MS;
+
 		if (timeout_ms)
-			await_work(member, timeout_ms < 0 ? UINT64_MAX : now_us() + timeout_ms * MS);
+			await_work(member, until_us);
 		run_round(member);
 		if (any_lags())
 			run_pass();
@@ -311,7 +314,7 @@ void schedule_process(struct paxos *paxos, int timeout_ms)
 
 static struct member *find_unsettled(void)
 {
-	for_each_member(member) {
+	for_each_member() {
 		const struct paxos *paxos = member->paxos;
 
 		if (!paxos->fatal && node_active(member->node) &&

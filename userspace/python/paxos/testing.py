@@ -139,8 +139,8 @@ class Group:
     def _wait(self, function: str) -> int:
         if self._paused():
             raise RuntimeError("a paused replica cannot catch up: leave paused() first")
-        status: int = Deferral().run(contextlib.nullcontext(),
-                                     lambda: getattr(self._lib, function)(self._pointer))
+        status = Deferral().run(contextlib.nullcontext(),
+                                lambda: int(getattr(self._lib, function)(self._pointer)))
         while self._stopped:
             if not (handle := self._stopped.pop(0)).stop_was_raised:
                 handle.check_open()

@@ -49,7 +49,7 @@ void node_report(struct node *node, const struct ipc_report *report)
 	}
 }
 
-/* Lists at most @limit claims, the application's first.  Returns the number of unclaimed reports. */
+/* Lists at most @limit claims, the application's first.  Returns 1 if a report follows them. */
 static unsigned int list_claims(const struct node *node, struct ipc_claim *list,
 				unsigned int limit, unsigned int *count)
 {
@@ -120,8 +120,8 @@ static bool uses(const struct node *node, unsigned int quarters)
 /* A node without an application follows its slowest peer for as long as it has the space. */
 void node_trim_automatically(struct node *node)
 {
-	uint64_t least = node->snapshot ? UINT64_MAX : uses(node, 3) ? least_useful_trim(node) + 1 : 0;
-	uint64_t limit = saved_from(node, least);
+	uint64_t least = uses(node, 3) ? least_useful_trim(node) + 1 : 0;
+	uint64_t limit = saved_from(node, node->snapshot ? UINT64_MAX : least);
 	bool has_servers = limit != UINT64_MAX;
 
 	for (unsigned int i = 0; i < node->claims; i++)
@@ -143,5 +143,6 @@ void claims_peer_status(const struct node *peer, struct ipc_peer *status)
 {
 	status->reports = true;
 	status->trim = peer->trim;
-	status->unclaimed = list_claims(peer, status->claim, PAXOS_PEER_CLAIMS_MAX, &status->claims);
+	status->unclaimed = list_claims(peer, status->claim, PAXOS_PEER_CLAIMS_MAX,
+					&status->claims);
 }
