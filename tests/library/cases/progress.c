@@ -125,14 +125,15 @@ CASE(a_handle_is_not_ready_until_it_has_caught_up_after_a_transfer)
 	start_all();
 	write_bytes_through(a, 2 * CAPACITY);
 	make_blank(c);
-	write_slots(a, 3);
 	node_of(c)->lag_us = 5 * SECOND;
 	node_start(node_of(c), 0);
 	expect(host_open(c), 0);
-	await(c->restores);
+	await(node_of(c)->trim);
+	c->stalled_us = UINT64_MAX;
 	write_slots(a, 3);
+	c->stalled_us = 0;
 	await(host_info(c).ready);
-	require(c->state.count >= history_end().count - 3);
+	expect(c->state.count, history_end().count);
 }
 
 CASE(a_ready_handle_stays_ready_when_it_lags)
@@ -166,6 +167,7 @@ CASE(a_busy_program_does_not_time_out_its_requests)
 {
 	group.capacity = 10 * MIB;
 	start_all();
+	world_run(20 * SECOND);
 	expect_success_despite(&a->apply_us, 12 * SECOND);
 	expect_success_despite(&a->stalled_us, time_us + 12 * SECOND);
 	/* The first attempts have to be repeated after the pause. */

@@ -127,13 +127,16 @@ CASE(a_tail_that_fills_the_directory_gives_way_to_a_snapshot)
 	require(disk_used(disk_of(a)) > 10 * STATE);
 	disk_of(a)->capacity = disk_used(disk_of(a));
 	start(a);
+	/* The handle does not notice this trim before its first attempt. */
+	node_trim(node_of(a), host_info(a).saved - 100);
 	expect(finish(host_submit(a, 100)), 0);
 	expect(finish(host_snapshot(a)), -ENOSPC);
 	while (disk_used(disk_of(a)) == disk_of(a)->capacity) {
 		require(time_us < world.request[world.requests - 1]->ended_us + SECOND);
 		world_step(MS);
 	}
-	expect(node_of(a)->claim[0].slot, host_info(a).saved);
+	expect(node_of(a)->claim[0].slot, node_of(a)->trim);
+	expect(host_info(a).saved, node_of(a)->trim);
 	expect(finish(host_snapshot(a)), 0);
 }
 

@@ -127,6 +127,9 @@ static bool shorten_tail(struct paxos *paxos)
 	uint64_t last = store->current.end.last;
 
 	if (!keeper_extensible(paxos) || paxos->options.sync) {
+		/* Somebody else has trimmed the log meanwhile, so the entries are needed. */
+		if (keeper->shortening)
+			store_cut(store, UINT64_MAX);
 		keeper->shortening = false;
 	} else if (keeper->shortening) {
 		keeper_claim(paxos);
@@ -144,7 +147,7 @@ static bool shorten_tail(struct paxos *paxos)
 		session_wake(paxos->session);
 		keeper->shortening = true;
 	}
-	return keeper->shortening;
+	return keeper->shortening || !store->loaded;
 }
 
 /* An estimate of the size of a tail through the applied slot. */

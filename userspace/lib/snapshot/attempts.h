@@ -10,7 +10,7 @@
 struct attempts {
 	uint64_t id;		/* of the last snapshot */
 	uint32_t count;		/* of the attempts that did not end well */
-	uint32_t turn;		/* of the receiver, so that a restart continues with the next peer */
+	uint32_t turn;		/* of the receiver, so that a restart asks the next peer */
 };
 
 /* The file has to survive only its process.  It reads as zeroes if it is missing. */

@@ -21,7 +21,7 @@ struct store {
 	struct unshared unshared;
 	bool loaded;		/* @current is verified, or absent */
 	struct snap current;
-	bool trial;		/* @current is STORE_FETCHED, and has yet to replace STORE_SNAPSHOT */
+	bool trial;		/* @current is STORE_FETCHED, and STORE_SNAPSHOT is older */
 	uint64_t kept;		/* then the id of that one, whose tail is kept too */
 	bool torn;		/* the tail that was loaded ends with an invalid record */
 	uint64_t ceiling;	/* the tail's entries after this slot are ignored */

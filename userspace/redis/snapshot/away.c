@@ -159,8 +159,8 @@ static bool replace_files(const struct incoming *fetched)
 
 	if (!superseded && (!snapshot_rescue() || !snapshot_keep(snapshot_file())))
 		return false;
-	return trial_keep_previous() && !rename(fetched->file, snapshot_file()) && snapshot_sync() &&
-	       (!fetched->snap || tail_install(fetched->snap, fetched->tail));
+	return trial_keep_previous() && !rename(fetched->file, snapshot_file()) &&
+	       snapshot_sync() && (!fetched->snap || tail_install(fetched->snap, fetched->tail));
 }
 
 static void load(const struct incoming *fetched)
