@@ -34,8 +34,8 @@ paxos-y += $(addprefix kmod/netlink/, \
 paxos-y += $(addprefix kmod/core/, \
 	channel_access.o reason.o replica.o restore.o view.o)
 paxos-y += $(addprefix kmod/core/format/, \
-	clients.o config.o datagram.o dedup.o entry.o message.o parity.o record.o sector.o \
-	summary.o superblock.o table.o)
+	clients.o config.o datagram.o dedup.o entry.o message.o parity.o record.o report.o \
+	sector.o summary.o superblock.o table.o)
 paxos-y += $(addprefix kmod/core/transport/, \
 	channel.o congestion.o fragment.o inbox.o lane.o path.o)
 paxos-y += $(addprefix kmod/core/state/, \

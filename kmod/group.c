@@ -74,6 +74,7 @@ static void free_parts(struct paxos_group *group)
 	paxos_transmit_exit(&group->transmit);
 	kvfree_sensitive(group->keys, sizeof(*group->keys));
 	kfree(group->incoming);
+	paxos_reports_exit(&group->reports);
 	if (group->fx)
 		vfree(group->fx->arena);
 	kvfree(group->fx);

@@ -483,7 +483,7 @@ definitions:
           three quarters of this node's journal space for new values are used,
           so the log should be trimmed. The event repeats only after usage has
           fallen below half. With automatic trimming, it is sent only if a
-          CLAIM prevents the trim
+          CLAIM or an unsaved state prevents the trim
   -
     type: enum
     name: reason
@@ -829,7 +829,8 @@ attribute-sets:
           Number of slots that automatic trimming keeps, or fewer if the journal
           would fill up. Absent or 0 disables automatic trimming. With RETAIN,
           the node also skips missing slots that its peers have trimmed. It
-          never trims or skips past a claim
+          never trims or skips past a claim, nor, if only peers have an
+          application, past what one of those has saved
       -
         name: all
         type: flag
@@ -1703,6 +1704,13 @@ attribute-sets:
         multi-attr: true
         doc: >-
           As in STATUS
+      -
+        name: wanted
+        type: u64
+        doc: >-
+          Present if it runs no application, and will soon need to trim more
+          than any application has saved: one should save its state through this
+          slot
   -
     name: event
     name-prefix: paxos-event-a-

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Access to channels: which peers may exchange channel messages with this node.
+ * Access to channels: which peers may exchange channel messages, and reports, with this node.
  *
  * transport/channel.c moves the messages, but has no access to the membership.  These entry points
  * add that check.  The caller uses them between steps, and they change only the paths.
@@ -30,6 +30,17 @@ static bool is_trusted(const struct paxos_replica *r, u32 member)
 {
 	return !r->failed && !r->founder.displaced_by && r->peer[member].session &&
 	       (r->confirmed || paxos_identity_trusts(r, member));
+}
+
+/* The mask of the members whose current sessions exchange REPORTs, whether or not in contact. */
+u32 paxos_replica_reporters(const struct paxos_replica *r)
+{
+	u32 reporters = 0, i;
+
+	for (i = 0; i < r->members; i++)
+		if (r->peer[i].summary.reports && is_member(r, i) && is_trusted(r, i))
+			reporters |= paxos_bit(i);
+	return reporters;
 }
 
 /**

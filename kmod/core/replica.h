@@ -61,6 +61,7 @@ struct paxos_settings {
 	u8 members;			/* elements of @member in use */
 	struct paxos_member_settings member[PAXOS_NODES_MAX];
 	bool unacknowledged;		/* for tests: send no ACKs, like version 0.1.0 */
+	bool reports;			/* the caller sends and accepts REPORT */
 	/*
 	 * The number of this node's startups, including this one.  The caller must make it durable
 	 * before paxos_replica_start().
@@ -232,6 +233,7 @@ bool paxos_replica_view_advance(const struct paxos_replica *replica, struct paxo
 bool paxos_replica_lost(const struct paxos_replica *replica, u64 slot);
 bool paxos_replica_is_new_session(const struct paxos_replica *replica, u32 member, u64 session);
 bool paxos_replica_removed(const struct paxos_replica *replica, u16 node);
+u32 paxos_replica_reporters(const struct paxos_replica *replica);
 u8 paxos_replica_log_format(const struct paxos_replica *replica);
 
 /* When the next PAXOS_EVENT_TICK is due, and when a flush is due even without an event. */

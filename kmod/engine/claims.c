@@ -31,14 +31,21 @@ void paxos_claims_load(struct paxos_group *group)
 	memcpy(claims->durable, claims->next, sizeof(claims->durable));
 }
 
-static struct paxos_super_claim *find_claim(struct paxos_claims *claims, const char *name)
+/* The claim @name among the PAXOS_CLAIMS_MAX at @claim, or NULL.  "" finds an unused one. */
+const struct paxos_super_claim *paxos_claims_find(const struct paxos_super_claim *claim,
+						  const char *name)
 {
 	u32 i;
 
 	for (i = 0; i < PAXOS_CLAIMS_MAX; i++)
-		if (!strcmp(claims->next[i].name, name))
-			return &claims->next[i];
+		if (!strcmp(claim[i].name, name))
+			return &claim[i];
 	return NULL;
+}
+
+static struct paxos_super_claim *find_claim(struct paxos_claims *claims, const char *name)
+{
+	return (struct paxos_super_claim *)paxos_claims_find(claims->next, name);
 }
 
 static int apply_change(struct paxos_claims *claims, const struct paxos_request *request)
@@ -61,6 +68,9 @@ static int apply_change(struct paxos_claims *claims, const struct paxos_request 
 
 static void finish_change(struct paxos_group *group, struct paxos_request *request, int error)
 {
+	if (!error || error == -ENOENT)
+		paxos_reports_on_claim(group, request->claim,
+				       request->kind == PAXOS_KIND_CLAIM_DEL);
 	/* Unlike the journal's trim point, this one includes a trim that is being written. */
 	request->slot = paxos_replica_base(group->replica)->slot;
 	paxos_queue_finish(&group->queue, request, error);

@@ -20,6 +20,8 @@ struct paxos_claims {
 
 void paxos_claims_load(struct paxos_group *group);
 void paxos_claims_write(struct paxos_group *group);
+const struct paxos_super_claim *paxos_claims_find(const struct paxos_super_claim *claim,
+						  const char *name);
 
 /* Under the engine lock. */
 bool paxos_claims_change(struct paxos_group *group, struct paxos_request *request);

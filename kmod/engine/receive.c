@@ -141,6 +141,11 @@ static bool process_datagram(struct paxos_group *group, const u8 *data, u32 leng
 		return false;
 	if (in->hdr.type == PAXOS_HELLO)
 		paxos_peers_on_hello(group, member);
+	if (in->hdr.type == PAXOS_REPORT) {
+		if (same)
+			paxos_reports_receive(group, member, &in->message);
+		return false;
+	}
 	if (in->hdr.type != PAXOS_MISSING)
 		return true;
 	if (same && in->message.number == PAXOS_ADDRESS_PROBE_ACK)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* The reports of this node's applications. */
+/* Reports: what the members tell each other about their claims and their applications. */
 #ifndef _PAXOS_REPORTS_H
 #define _PAXOS_REPORTS_H
 
@@ -9,12 +9,46 @@
 
 struct paxos_group;
 
+/* The last REPORT of a peer. */
+struct paxos_peer_report {
+	u16 node;
+	bool outdated;			/* the peer has restarted since */
+	u64 session;
+	u64 received_us;
+	struct paxos_node_report report;
+};
+
 struct paxos_reports {
 	/* Under published.lock. */
 	struct paxos_report own[PAXOS_APPLICATIONS];
+	bool fresh;			/* @own has changed since the last REPORT */
+
+	/* Changed under both the engine lock and published.lock. */
+	struct paxos_peer_report *peer[PAXOS_MEMBERS_MAX];	/* by member index; may be NULL */
+	u32 peers;			/* how many are not NULL; also read without a lock */
+
+	/* Under the engine lock. */
+	bool claimed[PAXOS_APPLICATIONS];	/* its claim was set since the group started */
+	bool informed;			/* enough peers have reported since the group started */
+	u64 started_us;			/* time of the first poll */
+	u64 number;			/* of the last REPORT that was sent */
+	u64 trim;			/* in that REPORT */
+	bool wanted;			/* that REPORT asked for a save */
+	u32 told;			/* mask of its receivers */
+	u64 sent_us;
+	u64 interval_us;		/* until the next REPORT; 0: something has changed */
 };
 
 void paxos_reports_set(struct paxos_group *group, u32 application,
 		       const struct paxos_report *report);
+void paxos_reports_exit(struct paxos_reports *reports);
+
+/* Under the engine lock. */
+void paxos_reports_on_claim(struct paxos_group *group, const char *name, bool deleted);
+void paxos_reports_receive(struct paxos_group *group, u32 member, const struct paxos_message *m);
+void paxos_reports_poll(struct paxos_group *group);
+
+/* Under published.lock. */
+const struct paxos_peer_report *paxos_reports_of(const struct paxos_reports *reports, u16 node);
 
 #endif /* _PAXOS_REPORTS_H */

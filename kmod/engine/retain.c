@@ -11,6 +11,11 @@
  * request as an installed snapshot.  Readers see that as a trim.  Neither a trim nor a skip ever
  * passes a claim (claims.c).
  *
+ * A node without an application, such as a tie-breaker, has no claim that follows the application's
+ * snapshots.  If peers have one, what they have saved takes the place of that claim (reports.c),
+ * and the node makes room even without retain.  It then also skips, but only if it never leads: any
+ * other node may be a new server, which should not count as a voter before it has the state.
+ *
  * Runs under the engine lock, except for the completion callback retain_done().
  */
 #include <linux/ktime.h>
@@ -50,6 +55,19 @@ static bool in_flight(const struct paxos_retain *retain)
 	return smp_load_acquire(&retain->in_flight);
 }
 
+/* Without retain, a large journal is trimmed before its usage would cause warnings. */
+static bool needs_space(const struct paxos_group *group)
+{
+	return paxos_journal_trim_due(group->journal) ||
+	       (!group->retain.slots && paxos_journal_uses(group->journal, 3));
+}
+
+/* The lowest trim point that frees enough space to be worth a table. */
+static u64 least_useful_trim(const struct paxos_view *view)
+{
+	return view->trim + (view->delivered - view->trim) / TRIM_FRACTION;
+}
+
 /* The trim point that a nearly full journal needs, at most @bound; 0: none would help. */
 static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 {
@@ -57,7 +75,7 @@ static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 	u64 held = view->delivered - view->trim, through;
 
 	/* Following a slow claim slot by slot would write more tables than it frees space. */
-	if (bound - view->trim < held / TRIM_FRACTION)
+	if (bound < least_useful_trim(view))
 		return 0;
 	/* In a low journal, trimming half of the slots may free too little to be accepted. */
 	if (paxos_journal_low(group->journal))
@@ -78,13 +96,13 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 		return 0;
 	if (view->trim_requested > view->trim && view->trim_requested <= view->delivered)
 		through = min(view->trim_requested, bound);
-	if (!slots)
+	if (!paxos_retain_makes_room(&group->retain))
 		return through;
-	surplus = min(view->delivered > slots ? view->delivered - slots : 0, bound);
+	surplus = min(slots && view->delivered > slots ? view->delivered - slots : 0, bound);
 	if (surplus >= view->trim + max_t(u64, slots / TRIM_FRACTION, TRIM_SLOTS_MIN))
 		through = max(through, surplus);
 	if ((!through || through < paxos_diskwork_checkpoint(&group->diskwork)) &&
-	    paxos_journal_trim_due(group->journal))
+	    needs_space(group))
 		through = max(through, trim_for_space(group, bound));
 	return through;
 }
@@ -93,8 +111,9 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 static bool skip_due(const struct paxos_group *group, u64 bound)
 {
 	const struct paxos_view *view = &group->published.view;
+	bool tie_breaker = group->retain.saved.servers && READ_ONCE(group->leadership.never);
 
-	return group->retain.slots && view->state == PAXOS_STATE_SNAPSHOT_NEEDED &&
+	return (group->retain.slots || tie_breaker) && view->state == PAXOS_STATE_SNAPSHOT_NEEDED &&
 	       view->snapshot > view->commit && view->snapshot <= bound;
 }
 
@@ -142,6 +161,41 @@ static u64 bound_of(const struct paxos_super_claim *claim)
 	return claim ? le64_to_cpu(claim->slot) : U64_MAX;
 }
 
+/* The lowest saved slot from @least on.  If there is none, the highest. */
+static u64 saved_from(const struct paxos_saved *saved, u64 least)
+{
+	u64 lowest = U64_MAX, highest = 0;
+	u32 i;
+
+	for (i = 0; i < saved->servers; i++) {
+		highest = max(highest, saved->slot[i]);
+		if (saved->slot[i] >= least)
+			lowest = min(lowest, saved->slot[i]);
+	}
+	return min(lowest, highest);
+}
+
+/*
+ * The bound that the peers' applications set.  It is the slot of the slowest server, until this
+ * node could not go on with that.  It then gives up as few servers as necessary, but never all.
+ */
+static u64 saved_bound(const struct paxos_group *group)
+{
+	const struct paxos_view *view = &group->published.view;
+	const struct paxos_saved *saved = &group->retain.saved;
+
+	if (saved->unknown)
+		return 0;
+	if (!saved->servers)
+		return U64_MAX;
+	if (view->snapshot > view->commit || paxos_journal_low(group->journal))
+		return saved_from(saved, U64_MAX);
+	if (!needs_space(group))
+		return saved_from(saved, 0);
+	return saved_from(saved, max(least_useful_trim(view) + 1,
+				     paxos_diskwork_checkpoint(&group->diskwork)));
+}
+
 /* Queue a trim or a skip if one is due.  Called at the end of each run. */
 void paxos_retain_poll(struct paxos_group *group)
 {
@@ -160,7 +214,7 @@ void paxos_retain_poll(struct paxos_group *group)
 		return;
 	if (view->state == PAXOS_STATE_OK && view->commit >= paxos_others_commit(view))
 		group->retain.skips = 0;
-	bound = bound_of(paxos_claims_lowest(&group->claims));
+	bound = min(bound_of(paxos_claims_lowest(&group->claims)), saved_bound(group));
 	through = trim_through(group, bound);
 	if (skip_due(group, bound))
 		skip_ahead(group, bound);
@@ -178,6 +232,29 @@ const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *g
 	if (skip_due(group, U64_MAX))
 		return skip_due(group, bound_of(claim)) ? NULL : claim;
 	return trim_through(group, U64_MAX) && !trim_through(group, bound_of(claim)) ? claim : NULL;
+}
+
+/* Is a trim due, but prevented because no peer has saved more than *@saved? */
+bool paxos_retain_unsaved(const struct paxos_group *group, u64 *saved)
+{
+	*saved = saved_from(&group->retain.saved, U64_MAX);
+	return group->retain.saved.servers && trim_through(group, U64_MAX) &&
+	       !trim_through(group, *saved);
+}
+
+/*
+ * The slot that a peer should save, so that this node can make room in time; 0: none.  Servers with
+ * larger journals would otherwise save too rarely.
+ */
+u64 paxos_retain_wanted(const struct paxos_group *group)
+{
+	const struct paxos_view *view = &group->published.view;
+	const struct paxos_saved *saved = &group->retain.saved;
+
+	if (!saved->servers || group->exclusive || !paxos_journal_uses(group->journal, 2) ||
+	    saved_from(saved, U64_MAX) > least_useful_trim(view))
+		return 0;
+	return view->trim + (view->delivered - view->trim + 1) / 2;
 }
 
 /*

@@ -5,6 +5,13 @@
 
 #include "../request.h"
 
+/* What the peers' applications have saved.  Empty if this node has an application itself. */
+struct paxos_saved {
+	bool unknown;			/* too few peers have reported since this node started */
+	u32 servers;			/* peers that have an application */
+	u64 slot[PAXOS_MEMBERS_MAX];	/* that each of them has saved; 0: none */
+};
+
 /* Protected by the engine lock, except that retain_done() ends a request without it. */
 struct paxos_retain {
 	/* The number of slots to keep; 0: retain is disabled.  Also read without the lock. */
@@ -14,6 +21,7 @@ struct paxos_retain {
 	u32 skips;			/* recent consecutive attempts to skip ahead */
 	u64 skip_us;			/* when the last of those attempts began */
 	struct paxos_request request;
+	struct paxos_saved saved;	/* kept up to date by reports.c */
 };
 
 void paxos_retain_set(struct paxos_group *group, u64 slots);
@@ -22,5 +30,13 @@ void paxos_retain_set(struct paxos_group *group, u64 slots);
 void paxos_retain_poll(struct paxos_group *group);
 bool paxos_retain_cancel(struct paxos_group *group, u64 slot);
 const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *group);
+bool paxos_retain_unsaved(const struct paxos_group *group, u64 *saved);
+u64 paxos_retain_wanted(const struct paxos_group *group);
+
+/* Does this node trim when its journal needs space? */
+static inline bool paxos_retain_makes_room(const struct paxos_retain *retain)
+{
+	return retain->slots || retain->saved.servers;
+}
 
 #endif /* _PAXOS_RETAIN_H */

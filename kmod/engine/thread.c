@@ -245,6 +245,7 @@ static bool run_once(struct paxos_group *group)
 	paxos_publish(group);
 	paxos_peers_poll(group);
 	paxos_failover_poll(group);
+	paxos_reports_poll(group);
 	paxos_retain_poll(group);
 	group->engine.wake_us = next_run_us(group);
 	write = group->engine.write;

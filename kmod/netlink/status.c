@@ -24,6 +24,8 @@
 
 /* Message size for the status of the largest group, with the maximum number of peers. */
 #define STATUS_ALLOC	24576u
+/* Further bytes for the reports of each node. */
+#define REPORTS_ALLOC	640u
 
 /* A private copy of the published state, from which one message is built. */
 struct snapshot {
@@ -36,6 +38,7 @@ struct snapshot {
 	u64 view_age_us;
 	u64 now_us;
 	struct paxos_super_claim claim[PAXOS_CLAIMS_MAX];
+	struct paxos_report report[PAXOS_APPLICATIONS];
 	struct paxos_strays strays;
 	struct paxos_keys_view keys;
 	struct paxos_view view;		/* only partly filled in unless running */
@@ -84,6 +87,7 @@ static void take_snapshot(struct paxos_group *group, struct snapshot *snap)
 	snap->keys = published->keys;
 	snap->stopped_state = published->stopped_state;
 	memcpy(snap->claim, group->claims.durable, sizeof(snap->claim));
+	memcpy(snap->report, group->reports.own, sizeof(snap->report));
 	memcpy(snap->view.reason, published->reason, sizeof(snap->view.reason));
 	snap->view.reason_code = published->reason_code;
 	if (published->phase == PAXOS_PHASE_RUNNING)
@@ -164,8 +168,76 @@ static bool put_peer_path(struct sk_buff *skb, const struct paxos_peer_view *pee
 				  PAXOS_PEER_A_PAD));
 }
 
+/* Milliseconds from timestamp @us to the time of the snapshot. */
+static u64 ago_ms(const struct snapshot *snap, u64 us)
+{
+	return (s64)(snap->now_us - us) > 0 ? div_u64(snap->now_us - us, USEC_PER_MSEC) : 0;
+}
+
+static bool put_report(struct sk_buff *skb, const struct snapshot *snap,
+		       const struct paxos_report *report)
+{
+	struct nlattr *nest = nla_nest_start(skb, PAXOS_CLAIM_A_REPORT);
+	int pad = PAXOS_REPORT_A_PAD;
+
+	if (!nest || nla_put_u64_64bit(skb, PAXOS_REPORT_A_APPLIED, report->applied, pad) ||
+	    (report->ready && nla_put_flag(skb, PAXOS_REPORT_A_READY)) ||
+	    nla_put_u64_64bit(skb, PAXOS_REPORT_A_DIGEST_SLOT, report->digest_slot, pad) ||
+	    nla_put_u64_64bit(skb, PAXOS_REPORT_A_DIGEST, report->digest, pad) ||
+	    (*report->error && nla_put_string(skb, PAXOS_REPORT_A_ERROR, report->error)) ||
+	    nla_put_u64_64bit(skb, PAXOS_REPORT_A_AGO_MS, ago_ms(snap, report->at_us), pad))
+		return true;
+	nla_nest_end(skb, nest);
+	return false;
+}
+
+/* Append a claim as a nest of @type.  @slot is NULL if it is not held; @report may be NULL. */
+static bool put_claim(struct sk_buff *skb, int type, const struct snapshot *snap, const char *name,
+		      const u64 *slot, const struct paxos_report *report)
+{
+	struct nlattr *nest = nla_nest_start(skb, type);
+
+	if (!nest || nla_put_string(skb, PAXOS_CLAIM_A_NAME, name) ||
+	    (slot && nla_put_u64_64bit(skb, PAXOS_CLAIM_A_SLOT, *slot, PAXOS_CLAIM_A_PAD)) ||
+	    (report && report->known && put_report(skb, snap, report)))
+		return true;
+	nla_nest_end(skb, nest);
+	return false;
+}
+
+static bool put_node_report(struct sk_buff *skb, const struct snapshot *snap,
+			    const struct paxos_peer_report *peer)
+{
+	const struct paxos_node_report *report = &peer->report;
+	const struct paxos_reported_claim *claim;
+	int pad = PAXOS_PEER_A_PAD;
+
+	for (claim = report->claim; claim < report->claim + report->claims; claim++)
+		if (put_claim(skb, claim->held ? PAXOS_PEER_A_CLAIM : PAXOS_PEER_A_UNCLAIMED, snap,
+			      claim->name, claim->held ? &claim->slot : NULL, &claim->report))
+			return true;
+	return nla_put_u64_64bit(skb, PAXOS_PEER_A_CLAIMS_MS, ago_ms(snap, peer->received_us),
+				 pad) ||
+	       nla_put_u64_64bit(skb, PAXOS_PEER_A_TRIM, report->trim, pad) ||
+	       (report->wanted && nla_put_u64_64bit(skb, PAXOS_PEER_A_WANTED, report->wanted, pad));
+}
+
+/* Append what @node last reported, if anything.  The reports are too large for the snapshot. */
+static bool put_peer_report(struct sk_buff *skb, struct paxos_group *group,
+			    const struct snapshot *snap, u16 node)
+{
+	const struct paxos_peer_report *peer;
+	bool full;
+
+	spin_lock(&group->published.lock);
+	peer = paxos_reports_of(&group->reports, node);
+	full = peer && put_node_report(skb, snap, peer);
+	spin_unlock(&group->published.lock);
+	return full;
+}
+
 /* Append the status of @peer as a nest of @type. */
-static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *group,
+static int put_peer(struct sk_buff *skb, int type, struct paxos_group *group,
 		    const struct paxos_peer_view *peer, const struct snapshot *snap)
 {
 	u64 heard_ms = div_u64(peer->silent_us + snap->view_age_us, USEC_PER_MSEC);
@@ -197,7 +269,8 @@ static int put_peer(struct sk_buff *skb, int type, const struct paxos_group *gro
 		return -EMSGSIZE;
 	if (peer->known && nla_put(skb, PAXOS_PEER_A_DISK, sizeof(peer->disk), peer->disk))
 		return -EMSGSIZE;
-	if (put_peer_keys(skb, snap, peer->node) || put_peer_path(skb, peer))
+	if (put_peer_keys(skb, snap, peer->node) || put_peer_path(skb, peer) ||
+	    put_peer_report(skb, group, snap, peer->node))
 		return -EMSGSIZE;
 	nla_nest_end(skb, nest);
 	return 0;
@@ -235,8 +308,7 @@ static bool peer_at(const struct snapshot *snap, u32 i, struct paxos_peer_view *
 	return true;
 }
 
-static int put_peers(struct sk_buff *skb, const struct paxos_group *group,
-		     const struct snapshot *snap)
+static int put_peers(struct sk_buff *skb, struct paxos_group *group, const struct snapshot *snap)
 {
 	struct paxos_peer_view peer;
 	int err = 0;
@@ -251,12 +323,6 @@ static int put_peers(struct sk_buff *skb, const struct paxos_group *group,
 static bool put_u64(struct sk_buff *skb, int type, u64 value)
 {
 	return nla_put_u64_64bit(skb, type, value, PAXOS_STATUS_A_PAD);
-}
-
-/* Milliseconds from timestamp @us to the time of the snapshot. */
-static u64 ago_ms(const struct snapshot *snap, u64 us)
-{
-	return snap->now_us > us ? div_u64(snap->now_us - us, USEC_PER_MSEC) : 0;
 }
 
 static bool put_stray(struct sk_buff *skb, const struct snapshot *snap, enum paxos_stray_kind kind)
@@ -348,17 +414,22 @@ static bool put_lineage(struct sk_buff *skb, const struct paxos_lineage *lineage
 static bool put_claims(struct sk_buff *skb, const struct snapshot *snap)
 {
 	const struct paxos_super_claim *claim;
-	struct nlattr *nest;
+	const char *name;
+	u64 slot;
+	int i;
 
 	for (claim = snap->claim; claim < snap->claim + PAXOS_CLAIMS_MAX; claim++) {
-		if (!*claim->name)
-			continue;
-		nest = nla_nest_start(skb, PAXOS_STATUS_A_CLAIM);
-		if (!nest || nla_put_string(skb, PAXOS_CLAIM_A_NAME, claim->name) ||
-		    nla_put_u64_64bit(skb, PAXOS_CLAIM_A_SLOT, le64_to_cpu(claim->slot),
-				      PAXOS_CLAIM_A_PAD))
+		i = paxos_application_index(claim->name);
+		slot = le64_to_cpu(claim->slot);
+		if (*claim->name && put_claim(skb, PAXOS_STATUS_A_CLAIM, snap, claim->name, &slot,
+					      i < 0 ? NULL : &snap->report[i]))
 			return true;
-		nla_nest_end(skb, nest);
+	}
+	for (i = 0; i < PAXOS_APPLICATIONS; i++) {
+		name = paxos_application_name(i);
+		if (snap->report[i].known && !paxos_claims_find(snap->claim, name) &&
+		    put_claim(skb, PAXOS_STATUS_A_UNCLAIMED, snap, name, NULL, &snap->report[i]))
+			return true;
 	}
 	return false;
 }
@@ -561,19 +632,37 @@ static int put_status_message(struct sk_buff *skb, struct paxos_group *group, vo
 	return put_status(skb, group, snap);
 }
 
+/* There is room for this node's reports, and for those of peers that begin to report meanwhile. */
+static u32 status_size(const struct paxos_group *group)
+{
+	return STATUS_ALLOC + (READ_ONCE(group->reports.peers) + 4) * REPORTS_ALLOC;
+}
+
 int paxos_nl_status(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_group *group = paxos_nl_group_to_read(skb, info->attrs[PAXOS_A_GROUP],
 							   info->extack);
 
-	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATUS, STATUS_ALLOC,
+	if (IS_ERR(group))
+		return PTR_ERR(group);
+	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATUS, status_size(group),
 				    put_status_message, sizeof(struct snapshot), NULL);
 }
 
 int paxos_nl_status_start(struct netlink_callback *cb, struct netlink_ext_ack *extack)
 {
+	struct paxos_net *pn = paxos_net(sock_net(cb->skb->sk));
+	int err = paxos_nl_require_admin(cb->skb, extack, "name a group");
+	struct paxos_group *group;
+
+	if (err)
+		return err;
 	cb->min_dump_alloc = STATUS_ALLOC;
-	return paxos_nl_require_admin(cb->skb, extack, "name a group");
+	mutex_lock(&pn->lock);
+	list_for_each_entry(group, &pn->groups, list)
+		cb->min_dump_alloc = max_t(u32, cb->min_dump_alloc, status_size(group));
+	mutex_unlock(&pn->lock);
+	return 0;
 }
 
 int paxos_nl_status_dump(struct sk_buff *skb, struct netlink_callback *cb)

@@ -95,32 +95,36 @@ static void explain_room(const struct paxos_group *group, struct paxos_view *vie
 			   "the journal is almost full: it will stop accepting new values unless the log is trimmed");
 }
 
-/* Name the claim that keeps retain.c from resolving the current reason. */
+/* Is the reason that this node's own journal lacks space? */
+static bool lacks_space(const struct paxos_view *view, u8 room)
+{
+	return room != PAXOS_ROOM_OK && (view->reason_code == PAXOS_REASON_GROUP_FULL ||
+					 view->reason_code == PAXOS_REASON_JOURNAL_FILLING ||
+					 view->reason_code == PAXOS_REASON_JOURNAL_FULL ||
+					 view->reason_code == PAXOS_REASON_JOURNAL_EXHAUSTED);
+}
+
+/* Name the claim, here or on the peers, that keeps retain.c from resolving the current reason. */
 static void explain_claim(const struct paxos_group *group, struct paxos_view *view, u8 room)
 {
-	bool almost = view->reason_code == PAXOS_REASON_JOURNAL_FILLING;
+	const char *full = view->reason_code == PAXOS_REASON_JOURNAL_FILLING ? "almost full" :
+									       "full";
 	const struct paxos_super_claim *claim;
+	u64 saved;
 
 	claim = view->reason_code ? paxos_retain_blocker(group) : NULL;
-	if (!claim)
-		return;
-	switch (view->reason_code) {
-	case PAXOS_REASON_SNAPSHOT_NEEDED:
+	if (claim && view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED)
 		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
 			   "snapshot needed: claim %s needs slots that no reachable peer has; install a snapshot through %llu or later",
 			   claim->name, view->snapshot);
-		break;
-	case PAXOS_REASON_GROUP_FULL:
-	case PAXOS_REASON_JOURNAL_FILLING:
-	case PAXOS_REASON_JOURNAL_FULL:
-	case PAXOS_REASON_JOURNAL_EXHAUSTED:
-		if (room != PAXOS_ROOM_OK)
-			set_reason(view, PAXOS_REASON_JOURNAL_CLAIMED,
-				   "the journal is %s: claim %s prevents trimming past slot %llu",
-				   almost ? "almost full" : "full", claim->name,
-				   le64_to_cpu(claim->slot));
-		break;
-	}
+	else if (claim && lacks_space(view, room))
+		set_reason(view, PAXOS_REASON_JOURNAL_CLAIMED,
+			   "the journal is %s: claim %s prevents trimming past slot %llu",
+			   full, claim->name, le64_to_cpu(claim->slot));
+	else if (lacks_space(view, room) && paxos_retain_unsaved(group, &saved))
+		set_reason(view, PAXOS_REASON_JOURNAL_UNSAVED,
+			   "the journal is %s: this node runs no application, and none on a peer has saved its state past slot %llu",
+			   full, saved);
 }
 
 /* Only the owner of an exclusive group can trim or install a snapshot, so do not ask for either. */

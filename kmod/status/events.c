@@ -136,6 +136,7 @@ static void report_room(struct paxos_group *group)
 static void report_filling(struct paxos_group *group)
 {
 	struct paxos_group_event event = { .type = PAXOS_HAPPENED_FILLING };
+	u64 saved;
 
 	if (!paxos_journal_uses(group->journal, 2))
 		group->events.filling = false;
@@ -144,7 +145,7 @@ static void report_filling(struct paxos_group *group)
 	event.text = blocking_claim(group);
 	if (event.text)
 		paxos_notice_claim(group->name, event.text);
-	else if (group->retain.slots)
+	else if (paxos_retain_makes_room(&group->retain) && !paxos_retain_unsaved(group, &saved))
 		return;
 	group->events.filling = true;
 	send_event(group, &event);

@@ -37,6 +37,9 @@ struct paxos_group {
 	u32 heartbeat_ms, election_ms;
 	u8 phase;
 	bool viewed, failed, exclusive;
+	struct {
+		bool never;
+	} leadership;
 	/* Returned by the fakes below. */
 	struct {
 		const struct paxos_super_claim *lowest;
@@ -64,6 +67,11 @@ static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *r
 #define paxos_claims_lowest(claims)		((claims)->lowest)
 #define paxos_diskwork_checkpoint(diskwork)	((diskwork)->checkpoint)
 #define paxos_others_commit(view)		((view)->peer[B].commit)
+
+/* A test can pretend that this many quarters of the space for values are used. */
+static u32 quarters_used;
+#define paxos_journal_uses(journal, quarters)	\
+	(quarters_used >= (quarters) || paxos_journal_uses(journal, quarters))
 
 #include "../../kmod/engine/retain.c"
 
@@ -109,6 +117,7 @@ static struct paxos_group *new_group(struct kunit *test)
 	static struct paxos_group group;
 
 	lab_start(test, 3, paxos_bit(A));
+	quarters_used = 0;
 	group = (struct paxos_group) {
 		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
 		.viewed = true, .retain.slots = 1000, .election_ms = 1000,
@@ -209,6 +218,89 @@ static void only_a_request_past_the_slot_is_cancelled(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, group->retain.request.abandoned);
 }
 
+/* A node without retain and without an application, whose two servers have saved these slots. */
+static struct paxos_group *new_tie_breaker(struct kunit *test, u64 slow, u64 fast)
+{
+	struct paxos_group *group = new_group(test);
+
+	group->retain.slots = 0;
+	group->retain.saved = (struct paxos_saved) { .servers = 2, .slot = { fast, slow } };
+	return group;
+}
+
+static void a_tie_breaker_trims_for_space_and_spares_the_slower_server(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 1000, 2000);
+	u64 *slot = group->retain.saved.slot, saved;
+
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	quarters_used = 3;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
+	slot[1] = 10;
+	KUNIT_EXPECT_EQ(test, next_request(group), 2000);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_unsaved(group, &saved));
+	slot[0] = 5000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
+	slot[0] = 20;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	KUNIT_EXPECT_TRUE(test, paxos_retain_unsaved(group, &saved));
+	KUNIT_EXPECT_EQ(test, saved, 20);
+	group->retain.saved.servers = 0;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_unsaved(group, &saved));
+}
+
+static void a_tie_breaker_respects_its_own_claims(struct kunit *test)
+{
+	struct paxos_super_claim claim = { "app", cpu_to_le64(700) };
+	struct paxos_group *group = new_tie_breaker(test, 1000, 2000);
+
+	quarters_used = 3;
+	group->claims.lowest = &claim;
+	KUNIT_EXPECT_EQ(test, next_request(group), 700);
+}
+
+static void retain_and_a_requested_trim_keep_what_is_not_saved(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 1500, 3000);
+
+	group->published.view.trim_requested = 4500;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	group->published.view.trim_requested = 0;
+	group->retain.slots = 1000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	group->retain.saved = (struct paxos_saved) { .unknown = true };
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->retain.saved.unknown = false;
+	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
+}
+
+static void only_a_node_that_never_leads_skips_to_a_saved_slot(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 0, 9200);
+
+	fall_behind(&group->published.view);
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->leadership.never = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
+	KUNIT_EXPECT_EQ(test, next_request(group), 9200);
+	group->retain.saved.slot[0] = 8999;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->retain.saved.servers = 0;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+}
+
+static void a_half_full_tie_breaker_asks_for_a_save(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 0, 100);
+
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
+	quarters_used = 2;
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 2500);
+	group->retain.saved.slot[0] = 2500;
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
+}
+
 static void claims_can_be_written_when_the_reserve_is_exhausted(struct kunit *test)
 {
 	struct paxos_super_claim claims[PAXOS_DISK_CLAIMS] = { { "app", cpu_to_le64(3) } };
@@ -247,6 +339,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(repeated_skips_approach_the_end_but_pass_no_claim),
 	KUNIT_CASE(after_catching_up_the_next_skip_is_minimal),
 	KUNIT_CASE(only_a_request_past_the_slot_is_cancelled),
+	KUNIT_CASE(a_tie_breaker_trims_for_space_and_spares_the_slower_server),
+	KUNIT_CASE(a_tie_breaker_respects_its_own_claims),
+	KUNIT_CASE(retain_and_a_requested_trim_keep_what_is_not_saved),
+	KUNIT_CASE(only_a_node_that_never_leads_skips_to_a_saved_slot),
+	KUNIT_CASE(a_half_full_tie_breaker_asks_for_a_save),
 	KUNIT_CASE(claims_can_be_written_when_the_reserve_is_exhausted),
 	KUNIT_CASE(after_trimming_everything_replay_begins_at_the_table),
 	KUNIT_CASE(a_log_that_trims_itself_makes_room_in_a_low_journal),

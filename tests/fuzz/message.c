@@ -10,6 +10,7 @@
 #include "../../userspace/port/port.h"
 
 #include "../../kmod/core/transport/inbox.h"
+#include "../../kmod/core/format/report.h"
 #include "../../kmod/core/format/table.h"
 
 #define DATAGRAM	0x40
@@ -26,6 +27,7 @@ static bool write_item(struct paxos_writer *writer, u8 type, const struct paxos_
 	case PAXOS_TABLE:
 	case PAXOS_CHANNEL:
 	case PAXOS_SURVEY:
+	case PAXOS_REPORT:
 		return paxos_writer_bytes(writer, item->bytes, item->length);
 	case PAXOS_HELLO:
 		return paxos_writer_disk(writer, item->slot, &item->watermark);
@@ -63,6 +65,21 @@ static u32 again(const struct paxos_message *m, u8 *out)
 	return paxos_writer_end(&writer, m);
 }
 
+static void try_report(const struct paxos_message *m)
+{
+	struct paxos_node_report report;
+	struct paxos_message back;
+	u32 length;
+
+	if (!paxos_report_read(&report, 0, m))
+		return;
+	length = paxos_report_write(&report, 0, first);
+	must(length <= PAXOS_REPORT_MAX);
+	must(paxos_message_decode(&back, PAXOS_REPORT, first, length, NULL));
+	must(paxos_report_read(&report, 0, &back));
+	must(paxos_report_write(&report, 0, second) == length && !memcmp(first, second, length));
+}
+
 static void try_body(u8 type, const u8 *data, size_t size)
 {
 	struct paxos_message m, back;
@@ -76,6 +93,8 @@ static void try_body(u8 type, const u8 *data, size_t size)
 	must(paxos_message_decode(&back, type, first, length, NULL));
 	must(back.ballot == m.ballot && back.slot == m.slot && back.commit == m.commit);
 	must(again(&back, second) == length && !memcmp(first, second, length));
+	if (type == PAXOS_REPORT)
+		try_report(&m);
 }
 
 /* Nobody guesses a sum: what is long enough to have one gets the right one. */

@@ -7,6 +7,7 @@
 
 #include "../../kmod/core/membership/membership.h"
 #include "../../kmod/core/format/ballot.h"
+#include "../../kmod/core/format/report.h"
 #include "../../kmod/core/format/summary.h"
 
 #define BABBLE_MAX	200u		/* bytes */
@@ -205,7 +206,7 @@ static void write_summary(struct peer *peer, struct paxos_writer *writer)
 	struct paxos_summary summary = {
 		.one_way = flags & 1, .quorum = flags & 2, .finalize = flags & 4,
 		.seeded = flags & 8,
-		.acknowledges = flags & 32,
+		.acknowledges = flags & 32, .reports = flags & 0xc0,
 		.impairment = flags & 16 ? script_u8(script) : 0,
 	};
 
@@ -248,6 +249,23 @@ static void write_segment(struct peer *peer, struct paxos_writer *writer, struct
 		paxos_writer_bytes(writer, data.data, data.length);
 }
 
+/* A claim of a REPORT, which is usually an application's.  Its error is not terminated. */
+static void write_reported_claim(struct peer *peer, struct paxos_writer *writer)
+{
+	struct paxos_wire_claim claim = { .name = "libpaxos" };
+	struct script *script = peer->script;
+	u8 item[PAXOS_REPORT_ITEM_MAX + 8];
+	u32 length = script_below(script, sizeof(item));
+
+	claim.slot = cpu_to_le64(peer_slot(peer));
+	claim.age_us = cpu_to_le64(script_take(script, 8));
+	claim.flags = cpu_to_le64(script_u8(script));
+	memset(item, script_u8(script), sizeof(item));
+	if (script_below(script, 8))
+		memcpy(item, &claim, sizeof(claim));
+	paxos_writer_bytes(writer, item, length);
+}
+
 static void write_items(struct peer *peer, struct paxos_writer *writer, struct paxos_message *m,
 			u16 from)
 {
@@ -279,6 +297,10 @@ static void write_items(struct peer *peer, struct paxos_writer *writer, struct p
 		break;
 	case PAXOS_CHANNEL:
 		write_segment(peer, writer, m);
+		break;
+	case PAXOS_REPORT:
+		while (count--)
+			write_reported_claim(peer, writer);
 		break;
 	}
 }

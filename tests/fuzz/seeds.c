@@ -59,7 +59,7 @@ static void scripts(void)
 
 static void bodies(void)
 {
-	static u8 data[1 + PAXOS_MESSAGE_MAX], value[] = "value";
+	static u8 data[1 + PAXOS_MESSAGE_MAX], value[] = "value", reported[100] = "libpaxos";
 	struct paxos_watermark claim = { .known = true, .incarnation = 3, .promised = 0x10001 };
 	struct paxos_item item = {
 		.slot = 7, .ballot = 0x10001,
@@ -81,6 +81,8 @@ static void bodies(void)
 			paxos_writer_bytes(&writer, (const u8 *)"name", 4);
 		if (m.type == PAXOS_HELLO)
 			paxos_writer_disk(&writer, 2, &claim);
+		else if (m.type == PAXOS_REPORT)
+			paxos_writer_bytes(&writer, reported, sizeof(reported));
 		else if (m.type == PAXOS_ACCEPTED)
 			paxos_writer_range(&writer, 5, 3);
 		else if (m.type == PAXOS_TABLE || m.type == PAXOS_CHANNEL)

@@ -14,6 +14,7 @@ static const u8 kinds[PAXOS_MESSAGE_TYPES] = {
 	[PAXOS_TABLE] = BYTES,
 	[PAXOS_CHANNEL] = BYTES,
 	[PAXOS_SURVEY] = BYTES,
+	[PAXOS_REPORT] = BYTES,
 };
 
 static const struct paxos_watermark claim = {

@@ -8,7 +8,7 @@
 
 CFLAGS ?= -O2 -g
 WARNINGS := -std=gnu11 -Wall -Wextra -Werror
-clients := rawclient swarm callers channel sockets
+clients := rawclient swarm callers channel sockets report
 lock_clients := bin/lockcalls bin/lockload bin/escape
 # What asks three Redis, and what judges their answers.
 redis := redis-load redis-clients redis-linear

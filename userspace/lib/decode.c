@@ -176,6 +176,7 @@ void ipc_decode_peer(struct nlattr *nest, struct ipc_peer *peer)
 	peer->reports = attr[PAXOS_PEER_A_CLAIMS_MS];
 	peer->reports_ms = ipc_u64(attr[PAXOS_PEER_A_CLAIMS_MS]);
 	peer->trim = ipc_u64(attr[PAXOS_PEER_A_TRIM]);
+	peer->wanted = ipc_u64(attr[PAXOS_PEER_A_WANTED]);
 	peer->claims = decode_claims(nest, PAXOS_PEER_A_CLAIM, peer->claim, PAXOS_PEER_CLAIMS_MAX);
 	peer->unclaimed = decode_claims(nest, PAXOS_PEER_A_UNCLAIMED, peer->claim + peer->claims,
 					PAXOS_PEER_CLAIMS_MAX - peer->claims);

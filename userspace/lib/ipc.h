@@ -138,6 +138,7 @@ struct ipc_peer {
 	bool reports;
 	uint64_t reports_ms;	/* the age of the rest, which is kept while it is unreachable */
 	uint64_t trim;		/* its trim point */
+	uint64_t wanted;	/* it has no application, and needs one to save this slot; or 0 */
 	/* As in struct ipc_status: those of its applications, then its lowest other ones. */
 	unsigned int claims, unclaimed;
 	struct ipc_claim claim[PAXOS_PEER_CLAIMS_MAX];

@@ -45,12 +45,13 @@ bool paxos_message_is_bulk(u8 type)
 
 /*
  * True if a path retransmits messages of @type.  The other types set up sessions, measure the
- * link or are the path's own feedback.
+ * link, are repeated anyway or are the path's own feedback.
  */
 bool paxos_message_is_tracked(u8 type)
 {
 	return type != PAXOS_HELLO && type != PAXOS_REFUSED && type != PAXOS_MISSING &&
-	       type != PAXOS_ACK && type != PAXOS_SURVEY && type != PAXOS_SURVEY_ACK;
+	       type != PAXOS_ACK && type != PAXOS_SURVEY && type != PAXOS_SURVEY_ACK &&
+	       type != PAXOS_REPORT;
 }
 
 static inline bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf,

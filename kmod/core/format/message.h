@@ -167,6 +167,13 @@
  *	index	copied from the SURVEY
  *	echo	the sender's clock in microseconds when the SURVEY arrived
  *
+ * REPORT: the sender's claims and applications (engine/reports.c).  It is always a single datagram,
+ * and is sent only to a node whose summary announces support.
+ *	slot	the sender's trim point
+ *	number	number of the report in the sender's session
+ *	echo	the slot that the sender wants an application to save; 0: none
+ *	items	one byte string for each claim (struct paxos_wire_claim in report.h)
+ *
  * An entry item is a struct paxos_wire_entry followed by the entry.  A byte string is a __le32
  * length followed by that many bytes.
  */
@@ -204,7 +211,8 @@
 	type(PAXOS_ACK,			22, "ack",		ITEM_NONE,	false)	\
 	type(PAXOS_CHANNEL,		23, "channel",		ITEM_BYTES,	false)	\
 	type(PAXOS_SURVEY,		24, "survey",		ITEM_BYTES,	false)	\
-	type(PAXOS_SURVEY_ACK,		25, "survey-ack",	ITEM_NONE,	false)
+	type(PAXOS_SURVEY_ACK,		25, "survey-ack",	ITEM_NONE,	false)	\
+	type(PAXOS_REPORT,		26, "report",		ITEM_BYTES,	false)
 
 enum paxos_message_type {
 #define PAXOS_MESSAGE_NUMBER(type, number, ...)	type = number,

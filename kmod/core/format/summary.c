@@ -18,6 +18,7 @@
 #define SLOW_LINKS	0x400
 #define STALLED		0x800
 #define NEVER_LEADS	0x1000
+#define REPORTS		0x2000
 #define ACKNOWLEDGES	0x8000
 
 /* These share @promised with the impairment, which has the low 16 bits. */
@@ -65,6 +66,7 @@ void paxos_summary_write(const struct paxos_summary *summary, u16 to, struct pax
 			   (summary->wants_survey ? WANTS_SURVEY : 0) |
 			   (summary->never_leads ? NEVER_LEADS : 0) |
 			   (summary->slow_links ? SLOW_LINKS : 0) |
+			   (summary->reports ? REPORTS : 0) |
 			   (summary->acknowledges ? ACKNOWLEDGES : 0),
 	};
 
@@ -95,6 +97,7 @@ void paxos_summary_read(struct paxos_summary *summary, u16 to, const struct paxo
 			.finalize = item.watermark.written & FINALIZE,
 			.seeded = item.watermark.written & SEEDED,
 			.acknowledges = item.watermark.written & ACKNOWLEDGES,
+			.reports = item.watermark.written & REPORTS,
 			.surveys = item.watermark.written & SURVEYS,
 			.wants_survey = item.watermark.written & WANTS_SURVEY,
 			.slow_links = item.watermark.written & SLOW_LINKS,

@@ -41,6 +41,7 @@ struct paxos_summary {
 	bool quorum;			/* it is in contact with a majority */
 	bool finalize;			/* it has a pending request for the newest log format */
 	bool acknowledges;		/* it sends ACKs (transport/path.h) */
+	bool reports;			/* it sends and accepts REPORT */
 	bool seeded;			/* @seed is known */
 	u8 seed[16];			/* seed of its log (membership/identity.c) */
 };

@@ -132,6 +132,7 @@ static void put_summary(const struct paxos_replica *r, struct paxos_writer *writ
 		.founder_format = r->founder.log_format,
 		.one_way = to >= 0 && !paxos_in_contact(r, to),
 		.acknowledges = !r->settings.unacknowledged,
+		.reports = r->settings.reports,
 		.quorum = paxos_health_quorum(r),
 		.finalize = r->upgrade.announced,
 		.seeded = r->table.slot != 0,

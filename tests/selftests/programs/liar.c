@@ -17,6 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../../../kmod/core/format/summary.h"
 #include "../../../kmod/net/seal.h"
 #include "../../../userspace/port/port.h"
 #include "../../fuzz/peer.h"
@@ -200,6 +201,8 @@ static void say_hello(u32 to)
 	said.written += 1u << 20;
 	paxos_writer_begin(&writer, body, sizeof(body));
 	paxos_writer_disk(&writer, SELF, &said);
+	paxos_summary_write(&(struct paxos_summary) { .links = SELF, .reports = true }, to,
+			    &writer);
 	for (u16 node = 1; node < SELF; node++)
 		if (claim[node].known)
 			paxos_writer_disk(&writer, node, &claim[node]);
