@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Linked with --wrap, this makes a server differ from the others: it ignores writes to one key. */
-#include <libpaxos.h>
 #include <string.h>
 
-#define IGNORED "SET ignored "
+#include "wrap.h"
 
-int __real_paxos_open(struct paxos **paxos, const struct paxos_options *options);
+#define IGNORED "SET ignored "
 
 static struct paxos_options opened;
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Linked with --wrap, this makes a server answer reads from its local state, without a barrier. */
-#include <libpaxos.h>
-
-int __real_paxos_open(struct paxos **paxos, const struct paxos_options *options);
+#include "wrap.h"
 
 static struct paxos_options opened;
 
