@@ -237,6 +237,36 @@ def exception_in_apply_stops_the_replica():
 
 
 @case
+def status_names_a_value_that_ends_the_program():
+    def run_into(value, action):
+        if not (pid := os.fork()):
+            with contextlib.suppress(paxos.Error), replica(1, machine := Counter()) as one:
+                machine.hook = on_value(value, action)
+                one.serve_forever()
+            os._exit(0)
+        os.waitpid(pid, 0)
+
+    for value, action in ((b"raise", lambda: 1 / 0),
+                          (b"crash", lambda: os.kill(os.getpid(), signal.SIGSEGV))):
+        current(1)
+        with replica(2, Counter()) as two:
+            two.submit(value)
+            slot = two.info().applied
+            two.submit(b"later")
+            for _ in range(2):
+                run_into(value, action)
+            for node in 1, 2:
+                for _ in range(100):
+                    text = run("paxosctl", "status", f"sandbox{node}")
+                    if f"applying slot {slot}" in text:
+                        break
+                    two.process(0.1)
+                assert f"applying slot {slot}" in text, text
+        run("paxosctl", "status", "sandbox1", "--check", status=4)
+    equal(current(1).count, current(2).count)
+
+
+@case
 def exceptions_in_save_and_restore_lose_nothing():
     def full(file):
         file.write(b"1")

@@ -353,6 +353,11 @@ void host_wipe(struct host *host)
 	host->tampered = false;
 }
 
+static bool is_impaired(const struct node *node)
+{
+	return !node_has_quorum(node) || node->snapshot;
+}
+
 struct paxos_info host_info(struct host *host)
 {
 	struct paxos_info info = info_of(host);
@@ -365,7 +370,7 @@ struct paxos_info host_info(struct host *host)
 	if (info.ready && info.applied < host->first_end)
 		fail("host %u is ready before it has the values that its node had", host->index);
 	if (info.ready && host->impaired_us && time_us > host->impaired_us + STATUS_AGE_US &&
-	    !process->injected)
+	    is_impaired(node) && !process->injected)
 		fail("host %u is ready, but its node is not", host->index);
 	storage_settle(host, info.applied);
 	/* Before an import is restored, the state is still empty. */
@@ -407,7 +412,7 @@ void host_turn(struct host *host)
 
 	if (!host->paxos || host->error || host->inside || host->process.dead)
 		return;
-	if (time_us < host->stalled_us || (node_has_quorum(node) && !node->snapshot))
+	if (time_us < host->stalled_us || !is_impaired(node))
 		host->impaired_us = 0;
 	else
 		host->impaired_us = host->impaired_us ?: time_us;

@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Snapshot directories that are much smaller than the journals.  The state stays at 200 kB.
+. /library/servers.sh
+
+start_servers() {
+	local host
+	new_group 3 || return
+	for host in 1 2 3; do
+		mkdir "/tmp/server$host" "$(directory $host)" && mkfifo /tmp/server$host/input &&
+			mount -t tmpfs -o size=1m,uid=65534 none "$(directory $host)" || return
+	done
+	serve 1 2 3
+}
+
+overwrite() { # times
+	local i
+	for ((i = 0; i < $1; i++)); do fill 1 4 || return; done
+}
+
+# The peers' snapshots are then 2 MB behind their logs.
+write_past_snapshots() {
+	overwrite 35 && save_and_trim 1 2 3 && overwrite 10
+}
+
+gets_the_state() {
+	kill_server 3 && rm "$(directory 3)"/* && serve 3 && px 3 wait kv restored
+}
+
+unmount() {
+	local host
+	for host in 1 2 3; do
+		kill_server $host && umount "$(directory $host)" || return
+	done
+}
+
+begin_group "directories of 1 MB"
+check "the servers start" start_servers
+check "they save and trim" write_past_snapshots
+check "a host that has lost its directory gets the state back" gets_the_state
+check "the group accepts more than its journals hold" overwrite 55
+check "the servers are stopped" unmount
