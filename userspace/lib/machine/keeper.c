@@ -244,6 +244,7 @@ void keeper_step(struct paxos *paxos)
 	secure = paxos->options.sync ? secure_with_storage(paxos, goal, serving, extensible) :
 				       secure_with_snapshot(paxos, goal, serving, extensible);
 	keeper_claim(paxos);
-	if (goal && secure && paxos->now_us >= keeper->trim_us)
+	/* A goal that only a peer needed ends once it is secure. */
+	if (goal && secure && paxos->now_us >= keeper->trim_us && goal <= find_goal(paxos))
 		session_request(paxos->session, LINK_TRIM, goal, MACHINE_COMMAND_MS);
 }

@@ -8,7 +8,8 @@
 /*
  * The slot through which the log should be trimmed now, or 0 if there is enough room.  If no
  * durable snapshot reaches that slot, save one first.  @applied is the program's last slot, and
- * @saved is that of its durable snapshot.
+ * @saved is that of its durable snapshot.  Ask again after saving: if only a peer needed the save,
+ * there is then nothing to trim.
  */
 uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved);
 /* The pause after a failed save that took @duration_us, and followed @failures other ones. */
