@@ -662,6 +662,7 @@ static void simulate(uint64_t seed)
 		host->save_us = PICK(10 * MS, SECOND);
 		host->on_callback = request_from_callback;
 		host->storage.enabled = seed % 3 == 0 && chance(800);
+		host->storage.clears = host->storage.enabled && seed % 2;
 		host->storage.paths = seed % 3 == 0 && chance(500);
 	}
 	run_with_faults(between(5 * SECOND, 30 * SECOND));

@@ -134,6 +134,22 @@ CASE(stored_checkpoint_keeps_an_unfinished_value)
 	require(a->state.count == 10 && !a->restores);
 }
 
+CASE(stored_position_lies_among_the_parts_of_a_value)
+{
+	struct request *request;
+
+	group.capacity = 10 * MIB;
+	start_stored();
+	request = host_submit(b, MIB);
+	await(group.chosen);
+	expect(finish(host_submit(a, 100)), 0);
+	require(!request->applied);
+	host_close(a);
+	expect(finish(request), 0);
+	start(a);
+	expect(a->state.count, 2);
+}
+
 CASE(stored_state_that_went_back_is_fetched_and_the_claim_withdrawn)
 {
 	struct record old;
@@ -179,6 +195,32 @@ CASE(stored_state_is_not_replaced_by_an_older_snapshot)
 	start(a);
 	require(has_file(a, "snapshot") && !a->restores);
 	expect(a->storage.applies, world.length);
+}
+
+CASE(stored_position_is_read_again_after_a_failed_restore)
+{
+	world.ballast = 2 * MIB;
+	a->storage.enabled = true;
+	a->storage.clears = true;
+	start_all();
+	write_bytes_through(b, CAPACITY);
+	catch_up(a);
+	host_close(a);
+	node_stop(node_of(a));
+	write_bytes_through(b, 2 * CAPACITY);
+	expect(finish(host_snapshot(b)), 0);
+	catch_up(c);
+	host_close(c);
+	a->fail_restore = 1000;
+	node_start(node_of(a), 0);
+	expect(host_open(a), 0);
+	await(a->rejections);
+	a->fail_restore = 0;
+	host_close(b);
+	/* Its snapshot is older than the storage was. */
+	start(c);
+	catch_up(a);
+	require(a->restores == 1 && c->saves == 1 && a->state.hash == history_end().hash);
 }
 
 CASE(stored_state_is_not_saved_while_it_is_ahead)
@@ -351,6 +393,8 @@ CASE(stored_import_resumes_among_the_values_of_a_tail)
 	world_format();
 	for (struct host *host = world.host; is_host(host); host++)
 		node_start(node_of(host), 0);
+	await(node_can_commit(node_of(a)));
+	group_append("the import is not the first slot", 32, 0, 0);
 	snprintf(path, sizeof(path), "%s/snapshot", b->process.disk.path);
 	fd = open(path, O_RDONLY);
 	for (uint64_t i = 0; i < values; i++) {

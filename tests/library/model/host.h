@@ -49,6 +49,7 @@ struct storage {
 	bool enabled;		/* the program has sync() */
 	bool paths;		/* it has save_path() and restore_path() */
 	bool fails;		/* sync() does */
+	bool clears;		/* a failed restore leaves it without a position */
 	bool forgets;		/* to store the position of a restore */
 
 	struct record current, written, synced;	/* a power cut leaves one of the last two */

@@ -91,6 +91,11 @@ static int restore_now(struct host *host, int fd)
 
 	if (!error && !host->storage.forgets)
 		commit(host, &host->storage.restored);
+	/* A restore that is not atomic begins by storing zeroes as its position. */
+	if (error && host->storage.clears && !host->process.dead) {
+		storage_set(host, (struct record) { 0 });
+		host->state = (struct state) { .hash = 1 };
+	}
 	host->storage.ahead = host->state.count;
 	return error;
 }

@@ -246,6 +246,8 @@ static int end_restore(struct paxos *paxos)
 	paxos->restore.phase = RESTORE_IDLE;
 	scratch_end(paxos);
 	trial_end(paxos, error);
+	if (error)
+		stored_reread(paxos);
 	return error ?: stored_restored(paxos, &paxos->restore.position);
 }
 

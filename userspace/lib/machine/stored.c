@@ -128,6 +128,19 @@ int stored_restored(struct paxos *paxos, const struct position *expected)
 	return 0;
 }
 
+void stored_reread(struct paxos *paxos)
+{
+	struct stored *stored = &paxos->stored;
+	struct position position;
+
+	if (!paxos->options.sync || call_sync(paxos, &position))
+		return;
+	if (!position.slot || !reaches(&position, stored->synced.slot, stored->synced.left))
+		stored->slot = 0;
+	stored->quiet = position.quiet;
+	take_position(stored, &position);
+}
+
 static int fill_checkpoint(struct snap *snap, const struct position *position)
 {
 	struct paxos_position bytes;
@@ -267,11 +280,12 @@ static int start(struct paxos *paxos)
 	trash_remove(&paxos->trash, paxos->store.directory, STORE_FETCHING);
 	trash_remove(&paxos->trash, paxos->store.directory, SAVE_TAIL);
 
-	/* Loading deals with a snapshot that is damaged or foreign. */
+	/* Loading deals with a snapshot that is damaged, foreign or on trial. */
 	error = store_reopen(&paxos->store, &snap, STORE_SNAPSHOT);
 	if (!error)
 		leave_sign(paxos);
-	if (error != -ENOENT && (error || !stored->slot || !is_of_this_log(paxos, &snap.header)))
+	if (!faccessat(paxos->store.directory, STORE_FETCHED, F_OK, 0) ||
+	    (error != -ENOENT && (error || !stored->slot || !is_of_this_log(paxos, &snap.header))))
 		stored_wake(paxos);
 	snap_close(&snap);
 	return stored->dormant ? 0 : -EAGAIN;
@@ -318,7 +332,7 @@ void stored_expire(struct paxos *paxos)
 	char tail[STORE_TAIL_BYTES];
 	struct snap snap;
 
-	if (paxos->now_us < stored->expiry_us || paxos->save.phase != SAVE_IDLE ||
+	if (paxos->now_us < stored->expiry_us || paxos->save.phase != SAVE_IDLE || store->trial ||
 	    keeper_extensible(paxos) || stored->slot + 1 < first ||
 	    stored->slot < store->durable.last)
 		return;

@@ -62,6 +62,8 @@ bool stored_is_ahead(const struct paxos *paxos);
 void stored_begin_change(struct paxos *paxos, uint64_t slot, uint32_t left, bool used);
 /* Confirms that the storage is durably at the position @expected. */
 int stored_restored(struct paxos *paxos, const struct position *expected);
+/* After a failed restore, the storage either is unchanged or has lost its position. */
+void stored_reread(struct paxos *paxos);
 /* Tries to make the storage sufficient for a restart after slot @goal, which is applied. */
 void stored_advance(struct paxos *paxos, uint64_t goal);
 /* Notes that there is a new snapshot. */
