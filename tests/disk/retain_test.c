@@ -70,8 +70,13 @@ static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *r
 
 /* A test can pretend that this many quarters of the space for values are used. */
 static u32 quarters_used;
-#define paxos_journal_uses(journal, quarters)	\
-	(quarters_used >= (quarters) || paxos_journal_uses(journal, quarters))
+
+static bool journal_uses(const struct paxos_journal *journal, u32 quarters)
+{
+	return quarters_used >= quarters || paxos_journal_uses(journal, quarters);
+}
+
+#define paxos_journal_uses journal_uses
 
 #include "../../kmod/engine/retain.c"
 

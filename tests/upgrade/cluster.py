@@ -41,6 +41,8 @@ class Writer:
 
 
 class Cluster:
+    format_options = ""
+
     def __init__(self, lab, with_key, with_redis):
         self.lab, self.with_key, self.with_redis = lab, with_key, with_redis
         self.uuid = str(uuid.uuid4())
@@ -72,7 +74,7 @@ class Cluster:
             *(f"[peer {peer}]\naddress = 10.77.0.{peer}:7400" for peer in NODES if peer != node)])
         self.lab.must(node, f"{INSTALL_KEY} && mkfifo /tmp/silent && mkdir -p /etc/paxos &&"
                       f" echo '{config}' >/etc/paxos/kv.conf && /{OLD}/paxosctl format /dev/vda"
-                      f" --voters 1,2,3 --cluster {self.uuid} --node {node}")
+                      f" --voters 1,2,3 --cluster {self.uuid} --node {node} {self.format_options}")
 
     def start(self, node, module, tools):
         self.lab.must(node, f"ln -sf /{tools}/paxosctl /bin/paxosctl && insmod /{module}/paxos.ko"

@@ -14,7 +14,7 @@
 #define REPORTED	0x4
 #define READY		0x8
 
-#define AGE_MAX_US	(1ull << 62)
+#define AGE_MAX_US	0x4000000000000000ull	/* so that an age is never negative */
 
 static_assert(PAXOS_REPORT_MAX <= PAXOS_FRAG_SIZE, "a REPORT fits a datagram");
 

@@ -1,0 +1,46 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The key-value example on two servers whose journals are six times as large as the tie-breaker's.
+# Run this part first, because it chooses the size of the disks.
+modprobe brd rd_nr=6 rd_size=102400
+. /library/servers.sh
+
+set_up() {
+	local node
+	for node in 1 2 3; do
+		paxosctl format "$(disk_of $node)" --cluster "$uuid" --node $node --voters 1,2,3 \
+			--size $((node == 3 ? 16 : 96))M --force >/dev/null || return
+	done
+	start_node 1 3 && start_node 2 3 && options="--leader never" start_node 3 3 && is_well 3 &&
+		serve 1 2 && is OK ask 1 SET precious 42
+}
+
+# 13 MB, which is more than the tie-breaker's journal takes.  The servers skip these values.
+write() {
+	for _ in {1..14}; do
+		yes "$(printf %032000d 0)" | head -n 30 | px 1 -t 5 propose kv --lines >/dev/null &&
+			sleep 0.3 || return
+	done
+}
+
+servers_save_early() {
+	set_up && write && trimmed_past 3 100 && is ok field 3 room && is 1 field 1 first &&
+		is 1 field 2 first
+}
+
+one_server_suffices() {
+	kill_server 2 && stop_node 2 && write && is 1 ask 1 INCR n && is ok field 3 room &&
+		start_node 2 3 && serve 2 && same_state 1 2
+}
+
+a_late_program_fetches_the_state() {
+	trimmed_past 3 500 && stop_node 3 && start_node 3 3 && serve 3 && same_state 1 3 &&
+		is 42 ask 3 GET precious
+}
+
+begin_group "a small tie-breaker"
+check "the servers save for it, and keep their own logs" servers_save_early
+check "the group goes on while one server is down" one_server_suffices
+check "a program that starts on a node which has trimmed by itself fetches the state" \
+	a_late_program_fetches_the_state
