@@ -292,6 +292,18 @@ CASE(a_damaged_tail_is_not_imported)
 	close(tail);
 }
 
+CASE(a_snapshot_is_not_imported_if_a_fetched_one_lies_beside_it)
+{
+	struct bytes file;
+
+	lose_group();
+	file = disk_read(&old, "snapshot");
+	disk_write(&old, "snapshot.fetched", file);
+	expect(import(a, open_old("snapshot")), -EINVAL);
+	expect(import(a, open_old("snapshot.fetched")), 0);
+	free(file.data);
+}
+
 CASE(a_damaged_unfinished_value_is_not_imported)
 {
 	int fd;

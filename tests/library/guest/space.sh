@@ -28,6 +28,15 @@ gets_the_state() {
 	kill_server 3 && rm "$(directory 3)"/* && serve 3 && px 3 wait kv restored
 }
 
+# As after a crash during the restore of a peer's snapshot.
+prefers_the_fetched_snapshot() {
+	local data
+	data=$(directory 3)
+	kill_server 3 && mv "$data/snapshot" "$data/snapshot.fetched" && echo old >"$data/snapshot" &&
+		paxosctl backup --offline "$data" /tmp/fetched.backup && serve 3 &&
+		[ ! -e "$data/snapshot.fetched" ] && [ ! -e "$data/snapshot.damaged" ]
+}
+
 unmount() {
 	local host
 	for host in 1 2 3; do
@@ -40,4 +49,5 @@ check "the servers start" start_servers
 check "they save and trim" write_past_snapshots
 check "a host that has lost its directory gets the state back" gets_the_state
 check "the group accepts more than its journals hold" overwrite 55
+check "a backup and a restart use a snapshot that was fetched" prefers_the_fetched_snapshot
 check "the servers are stopped" unmount

@@ -84,15 +84,21 @@ static int find_tail(struct paxos *paxos, struct snap *from)
 	char path[PATH_MAX];
 	const char *name = "";
 	int directory, error;
-	bool outdated;
+	bool outdated, superseded;
 
 	if (backup_is_whole(&from->header))
 		return 0;
 	directory = open_parent(from->fd, path, &name);
 	error = directory < 0 ? directory : backup_open_tail(from, directory);
 	outdated = directory >= 0 && !strcmp(name, STORE_SNAPSHOT) && backup_is_outdated(directory);
+	superseded = directory >= 0 && !strcmp(name, STORE_SNAPSHOT) &&
+		     strcmp(name, store_newest(directory));
 	if (directory >= 0)
 		close(directory);
+	if (superseded)
+		return machine_refuse(paxos, -EINVAL,
+				      "%s/" STORE_FETCHED " is more recent: import that file",
+				      path);
 	if (outdated)
 		return machine_refuse(paxos, -EINVAL,
 				      "the program of %s keeps a newer state in its own storage: see paxos_position(3)",

@@ -149,6 +149,20 @@ void store_cut(struct store *store, uint64_t slot)
 	store->loaded = false;
 }
 
+const char *store_newest(int directory)
+{
+	struct snap snap = { .fd = openat(directory, STORE_FETCHED, O_RDONLY | O_CLOEXEC) };
+	char name[STORE_TAIL_BYTES];
+	bool valid;
+
+	if (snap.fd < 0)
+		return STORE_SNAPSHOT;
+	valid = !snap_read_header(&snap.header, snap.fd) &&
+		!faccessat(directory, store_tail_name(name, &snap), F_OK, 0);
+	close(snap.fd);
+	return valid ? STORE_FETCHED : STORE_SNAPSHOT;
+}
+
 static int open_fetched(struct store *store)
 {
 	struct snap *current = &store->current, kept;

@@ -39,6 +39,9 @@ static inline const char *store_name(const struct store *store)
 	return store->trial ? STORE_FETCHED : STORE_SNAPSHOT;
 }
 
+/* For readers of a directory: the file with the most recent snapshot. */
+const char *store_newest(int directory);
+
 /* Opens and verifies the current snapshot and its tail, in steps. */
 int store_load(struct store *store);
 /* Renames the current snapshot to STORE_DAMAGED, and continues with the kept one or none. */

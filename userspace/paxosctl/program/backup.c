@@ -116,7 +116,8 @@ static int open_snapshot(struct job *job)
 	job->inode = 0;
 	if (ftruncate(job->target.fd, 0))
 		return -errno;
-	from->fd = openat(job->directory, STORE_SNAPSHOT, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	from->fd = openat(job->directory, store_newest(job->directory),
+			  O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	if (from->fd < 0)
 		return errno == ENOENT ? 0 : -errno;
 	if (fstat(from->fd, &status))
@@ -130,7 +131,8 @@ static bool is_replaced(const struct job *job)
 {
 	struct stat status;
 
-	return !fstatat(job->directory, STORE_SNAPSHOT, &status, 0) && status.st_ino != job->inode;
+	return !fstatat(job->directory, store_newest(job->directory), &status, 0) &&
+	       status.st_ino != job->inode;
 }
 
 static int read_directory(struct job *job, uint64_t ceiling)
