@@ -303,7 +303,7 @@ int paxos_process(struct paxos *paxos, int timeout_ms)
 	return check_alive(paxos);
 }
 
-/* Only the blocked caller could end the deferred save or restore that all pending requests wait for. */
+/* Only the blocked caller could end the save or restore that all pending requests wait for. */
 static bool waits_for_caller(const struct paxos *paxos)
 {
 	unsigned int count = 0;
