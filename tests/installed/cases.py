@@ -275,6 +275,7 @@ def exceptions_in_save_and_restore_lose_nothing():
     logging.getLogger("paxos").addHandler(log := logging.handlers.BufferingHandler(10))
     with replica(1, machine := Counter()) as one:
         one.submit(b"+1")
+        one.snapshot()
         machine.save = full
         with raises(paxos.Refused, errno.ENOSPC):
             one.snapshot()

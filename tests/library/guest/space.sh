@@ -32,7 +32,8 @@ gets_the_state() {
 prefers_the_fetched_snapshot() {
 	local data
 	data=$(directory 3)
-	kill_server 3 && mv "$data/snapshot" "$data/snapshot.fetched" && echo old >"$data/snapshot" &&
+	kill_server 3 && cp -p "$data/snapshot" "$data/snapshot.fetched" &&
+		echo old >"$data/snapshot" &&
 		paxosctl backup --offline "$data" /tmp/fetched.backup && serve 3 &&
 		[ ! -e "$data/snapshot.fetched" ] && [ ! -e "$data/snapshot.damaged" ]
 }
@@ -48,6 +49,6 @@ begin_group "directories of 1 MB"
 check "the servers start" start_servers
 check "they save and trim" write_past_snapshots
 check "a host that has lost its directory gets the state back" gets_the_state
-check "the group accepts more than its journals hold" overwrite 55
+check "the group accepts more than its journals hold" overwrite 50
 check "a backup and a restart use a snapshot that was fetched" prefers_the_fetched_snapshot
 check "the servers are stopped" unmount

@@ -181,7 +181,12 @@ static int open_fetched(struct store *store)
 	error = store_reopen(store, &kept, STORE_SNAPSHOT);
 	store->kept = kept.header.id;
 	snap_close(&kept);
-	return error == -ENOENT || error == -EBADMSG || error == -EIO ? 0 : error;
+	if (!error || error == -ENOENT || error == -EBADMSG || error == -EIO)
+		return 0;
+	/* Without its id, its tail cannot be told from a stray one. */
+	snap_close(current);
+	store->trial = false;
+	return error;
 }
 
 int store_load(struct store *store)
@@ -193,7 +198,7 @@ int store_load(struct store *store)
 		unlinkat(store->directory, STORE_SAVING, 0);
 		unlinkat(store->directory, STORE_FETCHING, 0);
 		result = open_fetched(store);
-		if (!store->trial)
+		if (result == -ENOENT)
 			result = store_reopen(store, current, STORE_SNAPSHOT);
 		store->loaded = result == -ENOENT;
 		if (result)
