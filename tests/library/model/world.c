@@ -30,6 +30,8 @@ static void audit_directory(struct node *node, uint64_t slot)
 	group.faults = (struct group_faults) { 0 };
 	group.retain = 0;
 	disk_copy_durable(&host->process.disk, &auditor->process.disk);
+	/* The count of crashes would only make the auditor wait for peers first. */
+	disk_write(&auditor->process.disk, "restoring", (struct bytes) { 0 });
 	auditor->storage.enabled = host->storage.enabled;
 	storage_set(auditor, host->storage.synced);
 	*isolated = (struct node) {
