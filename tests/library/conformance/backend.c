@@ -31,8 +31,9 @@ bool rig_start(int node)
 	return !paxos_test_start(test, node);
 }
 
-bool rig_trim(uint64_t slot)
+bool rig_trim(int nodes, uint64_t slot)
 {
+	(void)nodes;
 	(void)slot;
 	return !paxos_test_trim(test);
 }

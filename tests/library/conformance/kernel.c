@@ -45,9 +45,9 @@ bool rig_start(int node)
 	return paxosctl("sandbox start %d", node);
 }
 
-bool rig_trim(uint64_t slot)
+bool rig_trim(int nodes, uint64_t slot)
 {
-	for (int node = 1; node <= NODES; node++)
+	for (int node = 1; node <= nodes; node++)
 		if (!paxosctl("trim %s %lu", rig_group(node), slot))
 			return false;
 	return true;

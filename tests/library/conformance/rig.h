@@ -13,7 +13,7 @@ void rig_destroy(void);
 const char *rig_group(int node);
 bool rig_stop(int node);
 bool rig_start(int node);
-/* Trims all nodes through @slot, which is the last one, and which every node's handle has saved. */
-bool rig_trim(uint64_t slot);
+/* Trims the first @nodes, which are all that run, through the last slot.  Each has saved it. */
+bool rig_trim(int nodes, uint64_t slot);
 
 #endif

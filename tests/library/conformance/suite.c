@@ -3,7 +3,9 @@
  * The behavior that a program can rely on, on both the kernel module and the test backend.
  * The cases build on each other, so the first failure ends the run.  Prints TAP.
  *
- *	conformance DIRECTORY		an empty directory for the replicas' files
+ *	conformance DIRECTORY [--quick]
+ *
+ * The empty DIRECTORY receives the replicas' files.  --quick omits the cases that fill a journal.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -370,11 +372,17 @@ static void snapshot_and_restore(void)
 	expect(one->restores, 1);
 }
 
-static void trim_and_transfer(void)
+static void save_and_trim(int nodes)
 {
-	for (int node = 1; node <= NODES; node++)
+	expect_agreement(nodes);
+	for (int node = 1; node <= nodes; node++)
 		expect(finish(start(&replicas[node], paxos_snapshot)), 0);
-	check(rig_trim(info(one).saved));
+	check(rig_trim(nodes, info(one).saved));
+}
+
+static void blank_replica(void)
+{
+	save_and_trim(NODES);
 	reopen(3, NULL, 0);
 	await(three->error);
 	expect(three->error, -ESTALE);
@@ -383,14 +391,22 @@ static void trim_and_transfer(void)
 	expect(three->restores, 1);
 }
 
-/* The value is larger than the journals, so the running nodes trim while it is on its way. */
-static void longest_value_while_a_node_is_down(void)
+/* Until they restart, the kernel's nodes can still serve recent slots that they have trimmed. */
+static void node_behind_a_trim(void)
 {
 	check(rig_stop(3));
-	expect(finish(submit(one, PAXOS_SUBMIT_MAX)), 0);
-	check(rig_start(3));
+	expect(finish(submit(one, 4)), 0);
+	save_and_trim(2);
+	check(rig_stop(1) && rig_stop(2) && rig_start(1) && rig_start(2) && rig_start(3));
 	expect_agreement(NODES);
 	expect(three->restores, 2);
+}
+
+/* The value is larger than the journals, so the replicas trim while it is on its way. */
+static void longest_value(void)
+{
+	expect(finish(submit(one, PAXOS_SUBMIT_MAX)), 0);
+	expect_agreement(NODES);
 }
 
 static void import_into_a_new_group(void)
@@ -438,8 +454,10 @@ static void run(const char *name, void (*function)(void))
 
 int main(int count, char **arguments)
 {
-	if (count != 2 || chdir(arguments[1])) {
-		fputs("usage: conformance DIRECTORY\n", stderr);
+	bool quick = count == 3 && !strcmp(arguments[2], "--quick");
+
+	if (count != 2 + quick || chdir(arguments[1])) {
+		fputs("usage: conformance DIRECTORY [--quick]\n", stderr);
 		return 2;
 	}
 	setlinebuf(stdout);
@@ -454,13 +472,16 @@ int main(int count, char **arguments)
 	run("a handle without a state submits a value", submitter);
 	run("a stopped node refuses requests, and catches up later", stopped_node);
 	run("without a quorum, a value has an unknown outcome", loss_of_quorum);
-	run("a full journal refuses values until the replicas trim it", full_journal);
+	if (!quick)
+		run("a full journal refuses values until the replicas trim it", full_journal);
 	run("a restart restores the snapshot", snapshot_and_restore);
-	run("after a trim, a blank replica fetches a snapshot", trim_and_transfer);
-	run("a node that misses the longest value fetches a snapshot",
-	    longest_value_while_a_node_is_down);
+	run("after a trim, a blank replica fetches a snapshot", blank_replica);
+	run("a node that falls behind a trim fetches a snapshot", node_behind_a_trim);
+	if (!quick)
+		run("the longest value is applied", longest_value);
 	run("a backup is imported into a new group only", import_into_a_new_group);
-	run("a node without a replica trims by itself", node_without_a_replica);
+	if (!quick)
+		run("a node without a replica trims by itself", node_without_a_replica);
 	for (int node = 1; node <= NODES; node++)
 		close_replica(&replicas[node]);
 	rig_destroy();

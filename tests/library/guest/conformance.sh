@@ -4,7 +4,9 @@
 # ../conformance on the sandbox.  ../backend/run runs the same suite on the test backend.
 [ -d /sys/module/paxos ] || insmod /paxos.ko
 mkdir /tmp/conformance
-/library/build/conformance /tmp/conformance >/tmp/conformance.out 2>&1
+conformance_options=(--quick)
+[ "$size" != long ] || conformance_options=()
+/library/build/conformance /tmp/conformance "${conformance_options[@]}" >/tmp/conformance.out 2>&1
 conformance_status=$?
 while IFS= read -r line; do
 	case $line in

@@ -143,6 +143,8 @@ void claims_peer_status(const struct node *peer, struct ipc_peer *status)
 {
 	status->reports = true;
 	status->trim = peer->trim;
+	if (uses(peer, 2) && saved_from(peer, UINT64_MAX) <= least_useful_trim(peer))
+		status->wanted = older_half(peer);
 	status->unclaimed = list_claims(peer, status->claim, PAXOS_PEER_CLAIMS_MAX,
 					&status->claims);
 }
