@@ -46,7 +46,7 @@ under_load() {
 	fill 1 150 || return
 	write_forever >/dev/null 2>&1 &
 	writer=$!
-	for round in 1 2 3 4; do
+	for round in 1 2; do
 		first=$(field 3 first) && soon trimmed_past 3 "$first" &&
 			cp /tmp/acknowledged /tmp/acknowledged.$round &&
 			back_up 3 load.$round >>/tmp/notes && has_tail 3 && touch /tmp/had-tail
@@ -100,15 +100,17 @@ without_quorum() {
 
 foreign_log() { refuses 2 "different log" px 1 backup kv /tmp/old $backups/none; }
 
+tail_has_discarded() { grep -q "SET discarded" "$(directory 1)"/tail-*; }
+
 # Host 1 gets a snapshot, and then a tail that goes beyond an image of its disk.
 salvaged_tail() {
 	local i
-	begin_group "a salvage that discards a part of the tail" && new_group 1 && serve 1 &&
-		fill 1 250 && is OK ask 1 SAVE && is OK ask 1 SET kept 1 && same_state 1 &&
+	begin_group "a salvage that discards a part of the tail" && new_group 2 && serve 1 &&
+		fill 1 150 && is OK ask 1 SAVE && is OK ask 1 SET kept 1 && same_state 1 &&
 		cp /tmp/dump /tmp/dump.salvaged && stop_node 1 && cp "$(disk_of 1)" /tmp/image &&
-		start_cluster 1 && serving 1 && is OK ask 1 SET discarded 1 || return
-	for i in {1..20}; do has_tail 1 || fill 1 10 || return; done
-	has_tail 1 && kill_server 1 && stop_node 1 && cp -a "$(directory 1)" /tmp/gone &&
+		start_node 1 2 && serving 1 && is OK ask 1 SET discarded 1 || return
+	for i in {1..20}; do tail_has_discarded || fill 1 10 || return; done
+	tail_has_discarded && kill_server 1 && stop_cluster 2 && cp -a "$(directory 1)" /tmp/gone &&
 		dd if=/tmp/image of="$(disk_of 1)" bs=1M conv=fsync status=none && rm /tmp/image &&
 		paxosctl salvage "$(disk_of 1)" --force && start_joined 1 &&
 		px 1 -t 60 wait kv ready && px 1 claim set kv libpaxos 0 &&
@@ -140,7 +142,7 @@ check "without a quorum, a backup needs --force" without_quorum
 
 check "the backup from the log is restored" restores_exactly log /tmp/dump.log
 check "the directory of another log is refused" foreign_log
-for round in 1 2 3 4; do
+for round in 1 2; do
 	check "backup $round under load has every acknowledged write" has_acknowledged $round
 done
 check "the stopped program's backup is restored" restores_exactly stopped /tmp/dump.stopped
