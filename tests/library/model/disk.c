@@ -10,6 +10,8 @@
 
 #include "disk.h"
 
+#define GENERATED_MAX 6	/* files with generated names */
+
 struct listing {
 	unsigned int count;
 	char name[DISK_FILES][64];
@@ -58,6 +60,7 @@ static void list(const struct disk *disk, struct listing *listing)
 {
 	DIR *directory = opendir(disk->path);
 	const struct dirent *entry;
+	unsigned int generated = 0;
 
 	listing->count = 0;
 	if (!directory)
@@ -65,7 +68,10 @@ static void list(const struct disk *disk, struct listing *listing)
 	while ((entry = readdir(directory))) {
 		if (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, ".."))
 			continue;
-		if (listing->count == DISK_FILES / 2)
+		/* All other files have fixed names. */
+		generated += !strncmp(entry->d_name, "tail-", 5) ||
+			     !strncmp(entry->d_name, "scratch-", 8);
+		if (generated > GENERATED_MAX || listing->count == DISK_FILES / 2)
 			fail("files accumulate in %s", disk->path);
 		snprintf(listing->name[listing->count++], 64, "%.63s", entry->d_name);
 	}

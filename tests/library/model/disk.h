@@ -7,7 +7,7 @@
 
 #include "util.h"
 
-#define DISK_FILES	16
+#define DISK_FILES	32
 #define PATH_BYTES	256
 
 struct bytes {
