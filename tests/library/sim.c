@@ -167,7 +167,10 @@ static void add_load(struct host *host)
 		start_request(host);
 }
 
-/* Whether the directory and the journal of @host together cover everything that is trimmed. */
+/*
+ * Whether the directory and the journal of @host together cover everything that is trimmed.  A
+ * node without a claim may trim by itself.
+ */
 static bool holds_everything(struct host *host)
 {
 	const struct node *node = host->process.node;
@@ -177,8 +180,7 @@ static bool holds_everything(struct host *host)
 		    node->durable < other->process.node->corrupt)
 			return false;
 	return !host->tampered && !machine_of(host)->suspect && host->saved >= node->trim &&
-	       (host->saved || !world.base.count) && !node->corrupt &&
-	       (node->claims || !group.retain);
+	       (host->saved || !world.base.count) && !node->corrupt && node->claims;
 }
 
 static bool is_expendable(const struct host *host)
