@@ -93,7 +93,7 @@ an_overtaken_claim_frees_nothing() {
 a_full_journal_says_why() {
 	force 2 claim set kv libpaxos 0 && force 2 trim kv 250 && write && write && write &&
 		comes_true 5 is journal-unsaved field 3 reason_code &&
-		refuses 0 'slot 0' reason 3 && refuses 0 wanted= report 1 show 3
+		refuses 0 'has saved' reason 3 && refuses 0 wanted= report 1 show 3
 }
 
 a_save_frees_the_journal() {
@@ -101,11 +101,11 @@ a_save_frees_the_journal() {
 		catches_up 3 && comes_true 5 lacks wanted= report 1 show 3
 }
 
-# Server 1 saves everything, and server 2 only what was chosen three rounds earlier.
+# Server 1 saves everything, and server 2 only what was chosen two rounds earlier.
 spares_the_slower_server() {
 	local round slot slots=()
 	for ((round = 0; round < 14; round++)); do
-		slots+=("$(chosen 1)") && slot=${slots[round < 3 ? 0 : round - 3]} && save "$slot" 2 &&
+		slots+=("$(chosen 1)") && slot=${slots[round < 2 ? 0 : round - 2]} && save "$slot" 2 &&
 			write && save "$(chosen 1)" 1 && sleep 0.3 && first_at_most 3 $((slot + 1)) ||
 			return
 	done
