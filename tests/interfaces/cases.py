@@ -383,10 +383,12 @@ STORY = [
     # A program on libpaxos.
     (1, "compare kv", 2, "has no program that uses libpaxos"),
     (1, "backup kv /tmp/data /tmp/backup", 2, "has no program that uses libpaxos"),
-    "px 1 claim set kv redis 0",
+    (1, "claim set kv redis 0 --force", 0, {"group": "kv", "name": "redis", "slot": 0, "trimmed": 0}),
     (1, "compare kv", 2, "see paxos-redis(7)"),
     (1, "backup kv /tmp/data /tmp/backup", 2, "use paxos-redis backup"),
-    "px 1 claim del kv redis; nsenter --net=/run/netns/n1 kv kv /tmp/data >/dev/null 2>&1 &"
+    (1, "claim del kv redis", 2, "accept the loss with --force"),
+    (1, "claim del kv redis --force", 0, {"group": "kv", "name": "redis", "changed": True}),
+    "nsenter --net=/run/netns/n1 kv kv /tmp/data >/dev/null 2>&1 &"
     " comes_true 60 px 1 compare kv",
     (1, "compare kv", 0, COMPARED),
     (1, "compare kv -b", 0, Text("equal\n")),
@@ -402,15 +404,17 @@ STORY = [
      {**BACKED_UP, "file": "/tmp/backup.2", "complete": False}),
     "kill $(pidof kv) && comes_true 60 refuses 3 stopped px 1 compare kv -t 1",
     (1, "compare kv", 3, {**COMPARED, "result": "incomplete"}),
-    "px 1 claim del kv libpaxos",
+    "px 1 claim del kv libpaxos --force",
 
     (1, "trim kv 3", 0, TRIMMED),
+    (1, "trim kv 3 --force", 0, TRIMMED),
     (1, "trim kv 999999", 2, "slot"),
     (1, "trim kv x", 1, "'x' is not a slot number"),
     (1, "learn kv --from 1", 5, "slot 1 is trimmed; the oldest is 4"),
     (1, "snapshot-installed kv 0", 1, "not a slot"),
     (1, "snapshot-installed kv 999999", 4, "can serve slot 999999"),
     (1, "snapshot-installed kv 4", 0, {"group": "kv", "installed": int, "first": int}),
+    (1, "snapshot-installed kv 4 --force", 0, {"group": "kv", "installed": int, "first": int}),
     "(sleep 1; px 1 trim kv 6) >/dev/null 2>&1 &",
     (1, "monitor kv --count 1 -t 60", 0, Lines(EVENT, 1)),
     (1, "monitor -t 0.1", 0, Text("")),
