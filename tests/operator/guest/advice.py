@@ -3,6 +3,7 @@
 
 Nothing is repaired here unless `status` says so. The operator only fills in the
 placeholders, and decides conditions such as "if it has moved" from its own record.
+In a group with libpaxos, advice that is not listed here is a failure.
 """
 
 import re
@@ -98,9 +99,37 @@ def correct_file(group, node, status, match):
 def install_snapshot(group, node, status, match):
     if group.with_redis:  # Redis fetches and installs snapshots by itself
         return False
-    group.must(node, match[1].replace("SLOT", str(status["snapshot_needed"])))
+    command = match[1].replace("SLOT", str(status["snapshot_needed"]))
+    if group.with_library:  # the node may have skipped ahead by itself in the meantime
+        return not group.attempt(node, command).code
+    group.must(node, command)
     advance_claim(group, node, status["snapshot_needed"])
     return True
+
+
+def skip_ahead(group, node, status, match):
+    return not node.serves and not group.attempt(node, match[1]).code
+
+
+def enable(group, nodes):
+    disabled = [node for node in nodes if node and node.disabled]
+    for node in disabled:
+        node.disabled = False
+        group.supervise(node)
+    return bool(disabled)
+
+
+def start_program(group, node, status, match):
+    return enable(group, [find_node(group, match[1])])
+
+
+def start_programs(group, node, status, match):
+    return enable(group, group.running())
+
+
+def free_directory(group, node, status, match):
+    full = find_node(group, match[1])
+    return bool(full) and (full.host.kv.vacate() or enable(group, [full]))
 
 
 REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
@@ -111,12 +140,51 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"^node (\d+) .*paxosctl (key add kv FILE) here", add_key),
     (r"paxosctl (snapshot-installed kv SLOT)", install_snapshot),
     (r"that this node has their addresses", correct_file),
+    (r"^only if this host is a tie-breaker .*paxosctl (snapshot-installed kv \d+)$", skip_ahead),
+    (r"^application 'libpaxos' on node (\d+) (?:has failed or hangs|is stopped)", start_program),
+    (r"^application 'libpaxos' .*(?:needs|fetches) a snapshot.*: check that it runs",
+     start_programs),
+    (r"^only node \d+ has the state .* start the application on another host$", start_programs),
+    (r"^application 'libpaxos' on node (\d+) frees journal space .*"
+     r"(?:No space left on device|file system has free space)", free_directory),
+    (r"^application 'libpaxos' on node (\d+) frees journal space .*but reports", start_program),
 )]
+
+# Advice to look, to wait or to keep something, or that the scenario or `rejoin` carries out.
+PASSIVE = re.compile("|".join((
+    r"node \d+ at \S+ (was last heard from|has never been heard from|is heard but)",
+    r"node \d+ cannot vote \(.*\); for advice, run on that node",
+    r"node \d+ has lost durable state and cannot vote",
+    r"this node is fetching the log",
+    r"this node was removed from the group",
+    r"check (routes and packet filters|the cable|that large datagrams)",
+    r"on the voters that have not accepted the slot",
+    r"start a voter that may lead",
+    r"the group knows node \d+ with a different disk",
+    r"all initial voters must be formatted with the same voter list",
+    r"compare the membership here",
+    r"to see what was lost",
+    r"keep the directories of application",
+    r"update the configuration file for node NEW",
+    r"then, on a member: paxosctl member add kv NEW",
+    r"\S+ is a stale copy: start from the current disk",
+    r"\S+ (claims to be node|runs node \d+ from a stale|mistakes this node)",
+    r"\S+(, the address of node \d+,)? belongs to another cluster",
+    r"only if this node is the only voter, or no majority of the voters can ever vote again",
+)))
+
+
+def review(group, node, status):
+    """Reject advice that the operator would not know how to follow, such as a trim."""
+    for line in status["advice"] if group.with_library else ():
+        if not PASSIVE.match(line) and not any(pattern.search(line) for pattern, _ in REMEDIES):
+            raise Failure("advice", f"{node} gives unknown advice: {line}")
 
 
 def follow(group, node):
     """Act on the first piece of the node's advice that applies."""
     status = node.host.status()
+    review(group, node, status)
     for line in status["advice"]:
         for pattern, remedy in REMEDIES:
             if (match := pattern.search(line)) and remedy(group, node, status, match):
@@ -149,6 +217,21 @@ def problem(group, node):
         return f"its healthy voters are {sorted(voters)}, not {sorted(expected)}"
     if "tolerance" in status and status["tolerance"] != (len(expected) - 1) // 2:
         return f"it reports a tolerance of {status['tolerance']}"
+    return problem_of_programs(group, node, status) if group.with_library else None
+
+
+def problem_of_programs(group, node, status):
+    if node.disabled:
+        return "its program does not run"
+    hosts = [host for found in status.get("applications", ()) for host in found["hosts"]]
+    conditions = {host["id"]: host["condition"] for host in hosts}
+    for voter in group.voters:
+        if conditions.get(voter.id) != ("ready" if voter.serves else "none"):
+            return f"it shows the program of {voter} as {conditions.get(voter.id)}"
+    # An error stays in the report until the next snapshot, so the directory itself is checked too.
+    own = hosts[0]["report"]
+    if own and own["error"] and node.host.kv.is_occupied():
+        return "its directory is full"
     return None
 
 

@@ -24,6 +24,8 @@ class Node:
         self.config = None    # the version in effect; None while the node is stopped
         self.mistake = False  # it was started wrongly, so it is not expected to work
         self.claim = None     # the slot of the application's claim
+        self.serves = True    # False: a tie-breaker
+        self.disabled = False  # nothing restarts its libpaxos program
         self.read = 0         # its log was checked through this slot since it started
 
     def __str__(self):
@@ -34,6 +36,8 @@ class Group:
     def __init__(self, hosts, seed):
         self.hosts, self.rng = hosts, random.Random(seed)
         self.with_redis = seed % 3 == 0
+        self.with_library = seed % 6 == 1
+        self.with_tie_breaker = seed % 12 == 1
         self.nodes = []      # includes removed nodes that have not been erased yet
         self.voters = []
         self.ids, self.key_numbers = itertools.count(1), itertools.count(1)
@@ -41,7 +45,8 @@ class Group:
         self.key, self.next_key, self.retain = self.new_key(), None, None
         self.retained = set()  # the `retain` settings in effect since the last check
         self.expendable = 0    # the operator has allowed trimming through this slot
-        self.load = Load(seed, lambda: [node.host for node in self.running()], self.with_redis)
+        self.load = Load(seed, lambda: [node.host for node in self.running()], self.with_redis,
+                         self.with_library)
 
     def running(self):
         return [node for node in self.nodes if node.config]
@@ -82,7 +87,8 @@ class Group:
 
     def config_for(self, node):
         peers = {peer.id: peer.host.address for peer in [*self.voters, node]}
-        return Config(self.cluster, peers, self.key, self.next_key, self.retain)
+        return Config(self.cluster, peers, self.key, self.next_key, self.retain,
+                      None if node.serves else "never")
 
     def write_file(self, node, config=None):
         config = config or self.config_for(node)
@@ -128,10 +134,18 @@ class Group:
     def supervise(self, node):
         if self.with_redis:
             node.host.redis.start()
+        if self.with_library and node.serves and not node.disabled:
+            node.host.kv.start()
+
+    def disable(self, node):
+        transcript.note(f"the program of {node} is killed, and not restarted")
+        node.host.kv.kill()
+        node.disabled = True
 
     def stop(self, node):
-        """Stop a node as a reboot would. Redis gets no chance to save."""
+        """Stop a node as a reboot would. Its application gets no chance to save."""
         node.host.redis.kill()
+        node.host.kv.kill()
         if node.config:
             self.must(node, "down kv")
         node.config, node.read = None, 0

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0
-"""A simulated host: a network namespace, a RAM disk, a configuration file and a Redis server."""
+"""A simulated host: a network namespace, a RAM disk, a configuration file and applications."""
 
 import collections
 import fcntl
@@ -9,6 +9,7 @@ import os
 import struct
 import subprocess
 
+from kv import Kv
 from paxosctl import Paxosctl
 from redis import Redis
 from report import transcript
@@ -19,7 +20,7 @@ ELECTION_S = 0.5
 BLKZEROOUT = 0x127F
 
 # The contents of a configuration file. `peers` maps node ids to addresses.
-Config = collections.namedtuple("Config", "cluster peers key next_key retain")
+Config = collections.namedtuple("Config", "cluster peers key next_key retain leader")
 
 
 def ip(*commands, prefix=()):
@@ -29,7 +30,7 @@ def ip(*commands, prefix=()):
 def create_hosts():
     subprocess.run(["insmod", "/paxos.ko"], check=True)
     subprocess.run(["modprobe", "brd", f"rd_nr={HOSTS}", f"rd_size={DISK_BYTES >> 10}"], check=True)
-    ip("link add br0 up type bridge")
+    ip("link add br0 up type bridge", "addr add 10.1.255.1/16 dev br0")  # for the clients
     return [Host(number) for number in range(1, HOSTS + 1)]
 
 
@@ -43,6 +44,7 @@ class Host:
                        "busybox", "nsenter", "-F", f"-n/run/netns/n{number}"]
         self.paxosctl = Paxosctl(self.prefix)
         self.redis = Redis(self.prefix, os.path.dirname(self.file))
+        self.kv = Kv(self, os.path.dirname(self.file))
         self.plugged, self.blocked = True, None
         os.makedirs(self.state_directory)
         ip(f"netns add n{number}",
@@ -60,21 +62,23 @@ class Host:
     def write_config(self, config):
         settings = {"cluster": config.cluster, "device": self.device, "key_file": config.key,
                     "next_key_file": config.next_key, "retain": config.retain,
-                    "election": f"{ELECTION_S}s"}
+                    "leader": config.leader, "election": f"{ELECTION_S}s"}
         lines = ["[group]", *(f"{name} = {value}" for name, value in settings.items() if value),
                  *(f"[peer {node}]\naddress = {at}" for node, at in config.peers.items())]
         with open(self.file, "w") as file:
             file.write("\n".join(lines) + "\n")
 
     def reinstall(self):
-        """Lose the files that paxosctl and Redis keep on the system disk."""
+        """Lose the files that paxosctl and the applications keep on the system disk."""
         self.redis.erase()
+        self.kv.erase()
         for entry in os.scandir(self.state_directory):
             os.unlink(entry)
 
     def reset(self):
         """Return the host to the state of a new machine."""
         self.redis.kill()
+        self.kv.kill()
         self.reinstall()
         self.paxosctl.run("group del kv")
         self.erase_disk()

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """The checks for durability, agreement and progress. The fourth invariant is in advice.py."""
 
+import advice
 from report import Failure, attempts
 
 READ_LIST = """EVAL_RO "return table.concat(redis.call('lrange', KEYS[1], 0, -1), ' ')" 1 list"""
@@ -16,15 +17,19 @@ def check_logs(group):
     statuses = {node: node.host.status() for node in group.running()}
     working = {node: status for node, status in statuses.items()
                if status["state"] == "ok" and status["cluster"] == group.cluster}
+    for node, status in statuses.items():
+        advice.review(group, node, status)
     for node, status in working.items():
         read_log(group, node, status)
     group.load.log.verify()
-    # Redis trims the log by itself. Its data is checked instead.
-    if not group.with_redis and working:
+    # An application trims the log by itself. Its data is checked instead.
+    if not group.with_redis and not group.with_library and working:
         check_trimming(group, working)
 
 
 def read_log(group, node, status):
+    if group.with_library:  # its logs hold megabytes, which are slow to read
+        return
     for _ in attempts():
         first, last = max(node.read + 1, status["first"]), status["delivered"]
         if first > last:
@@ -55,7 +60,8 @@ def check_trimming(group, statuses):
 
 def awaits_application(group, node):
     """Is the node waiting for a snapshot that, as documented, the operator must install?"""
-    automatic = group.with_redis or (node.config.retain and node.claim is None)
+    automatic = (group.with_redis or group.with_library or
+                 (node.config.retain and node.claim is None))
     return not automatic and node.host.status()["state"] == "snapshot-needed"
 
 
@@ -85,6 +91,8 @@ def commit(group, node):
         return error
     read_log(group, node, status := host.status())
     require_length(load.log, node, status["delivered"], expected)
+    if group.with_library and node.serves:
+        return load.count(host, 2) or check_counts(load.list, node)
     if not group.with_redis:
         return None
     if error := load.append(host, 2):
@@ -96,6 +104,24 @@ def commit(group, node):
         return f"Redis: {error}"
     load.list.observe(host, 1, elements)
     require_length(load.list, node, len(elements), expected)
+    return None
+
+
+def check_counts(ledger, node):
+    """Each acknowledged value was counted once. Return None, or the error of the read."""
+    acknowledged = list(ledger.acknowledged)
+    try:
+        dump, = node.host.kv.call("DUMP")
+    except OSError as error:
+        return f"kv: {error}"
+    counts = dict(line.split()[1:] for line in dump.splitlines())
+    counts.pop("ballast", None)
+    total = int(counts.pop("n", 0))
+    if lost := [value for _, value, _, _ in acknowledged if value not in counts]:
+        raise Failure("durability", f"{node} lacks the acknowledged '{lost[0]}'")
+    if set(counts.values()) != {"1"} or total != len(counts):
+        raise Failure("durability", f"{node} has counted {total} for {len(counts)} values")
+    ledger.verify()
     return None
 
 

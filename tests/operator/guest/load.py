@@ -24,11 +24,13 @@ def connection(client, host):
 
 
 class Load:
-    def __init__(self, seed, running_hosts, with_redis):
-        self.log, self.list = Ledger("slot"), Ledger("Redis element")
+    def __init__(self, seed, running_hosts, with_redis, with_library):
+        self.log = Ledger("slot")
+        self.list = Ledger("count" if with_library else "Redis element")
         self.numbers = itertools.count(1)
         writers = (self.propose_with_retry if seed % 2 else self.propose_once,
-                   self.append_once if with_redis else self.propose_once)
+                   self.append_once if with_redis else
+                   self.count_once if with_library else self.propose_once)
         self.clients = [Client(number, write, running_hosts, seed)
                         for number, write in enumerate(writers)]
         self.turns = itertools.cycle(self.clients)
@@ -59,6 +61,18 @@ class Load:
         self.list.acknowledged.append((position, value, int(slot), host))
         return None
 
+    def count(self, host, timeout_s):
+        """Count a value in the libpaxos program, and in its total. Return as propose() does."""
+        value = self.new_value()
+        try:
+            *_, (position, _), info = host.kv.call("MULTI", "INCR n", f"INCR {value}", "EXEC",
+                                                   "INFO", timeout_s=timeout_s)
+        except OSError as error:
+            return f"kv: {error}"
+        latest_slot = int(info.partition("applied=")[2].split()[0])
+        self.list.acknowledged.append((position, value, latest_slot, host))
+        return None
+
     def burst(self, host):
         transcript.note(f"{host} proposes {BURST} values")
         values = [self.new_value() for _ in range(BURST)]
@@ -84,6 +98,9 @@ class Load:
 
     def append_once(self, client, hosts):
         self.append(hosts[0], 0.3)
+
+    def count_once(self, client, hosts):
+        self.count(hosts[0], 0.3)
 
     def wake(self):
         """Make a client write now, so that its request races with the next command."""

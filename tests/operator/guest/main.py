@@ -13,7 +13,8 @@ from report import Failure, comment, transcript
 
 def show_nodes(group):
     for node in group.running():
-        comment(f"--- {node}\n{node.host.paxosctl.text('status kv')}\n{node.host.redis.log_tail()}")
+        comment(f"--- {node}\n{node.host.paxosctl.text('status kv')}\n"
+                f"{node.host.redis.log_tail()}{node.host.kv.log_tail()}")
 
 
 def run(seeds, steps, verbose, replay):
@@ -23,7 +24,9 @@ def run(seeds, steps, verbose, replay):
     for number, seed in enumerate(seeds, 1):
         transcript.begin(verbose)
         group = Group(hosts, seed)
-        title = f"{number} - seed {seed}{', with Redis' if group.with_redis else ''}"
+        title = (f"{number} - seed {seed}{', with Redis' * group.with_redis}"
+                 f"{', with libpaxos' * group.with_library}"
+                 f"{' and a tie-breaker' * group.with_tie_breaker}")
         try:
             with group.load.running():
                 scenario.run(group, steps, tally)

@@ -12,6 +12,7 @@ RETAIN = 200
 
 def bootstrap(group, size):
     group.voters = [group.new_node() for _ in range(size)]
+    group.voters[-1].serves = not group.with_tie_breaker
     for node in group.voters:
         group.write_file(node)
         group.start(node, "init")

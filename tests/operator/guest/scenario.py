@@ -5,6 +5,7 @@ import collections
 
 import advice
 import invariants
+import library
 import mistakes
 import procedures
 from report import transcript
@@ -37,8 +38,23 @@ STEPS = [
     Step(mistakes.one_way_firewall, 1, 3, 5, NEVER),
 ]
 
+# With libpaxos, these take the place of the steps that trim by hand.
+LIBRARY_STEPS = [
+    Step(library.cycle_journals, 5, 1, 5, 3),
+    Step(library.full_directories, 6, 1, 5, NEVER),
+    Step(library.stopped_program, 4, 3, 5, NEVER),
+    Step(library.lost_directory, 6, 2, 5, NEVER),
+    Step(library.blank_replacement, 8, 1, 5, 3),
+    *(step for step in STEPS if step.action not in (procedures.trim, procedures.toggle_claim)),
+]
+# These steps need every voter to be a server.
+NO_TIE_BREAKER = (procedures.grow, procedures.shrink, procedures.replace, procedures.salvage,
+                  procedures.transfer_leadership, mistakes.forget_join, mistakes.one_way_firewall)
+
 
 def is_possible(group, step):
+    if group.with_tie_breaker and step.action in NO_TIE_BREAKER:
+        return False
     if not step.fewest <= len(group.voters) <= step.most:
         return False
     if step.action in (mistakes.reload_stale_file, mistakes.boot_stale_file):
@@ -68,7 +84,9 @@ def run_while_away(group, action, away):
     leave(group, away)
     action(group)
     invariants.check(group)
-    failed = group.pick() if group.rng.random() < 0.6 and len(group.voters) > 2 else None
+    # A tie-breaker cannot supply a snapshot, so its group needs both of the other voters.
+    may_fail = len(group.voters) > 2 and not group.with_tie_breaker
+    failed = group.pick() if group.rng.random() < 0.6 and may_fail else None
     if failed:
         group.stop(failed)
     come_back(group, away)
@@ -91,11 +109,13 @@ def finish_step(group):
 def run(group, steps, tally):
     rng = group.rng
     size, group.retain = rng.choice([1, 3, 3]), rng.choice([None, None, procedures.RETAIN])
+    size = 3 if group.with_tie_breaker else size
     transcript.step(f"bootstrap, voters {size}, retain {group.retain}")
     procedures.bootstrap(group, size)
     finish_step(group)
     for _ in range(steps):
-        possible = [step for step in STEPS if is_possible(group, step)]
+        possible = [step for step in (LIBRARY_STEPS if group.with_library else STEPS)
+                    if is_possible(group, step)]
         step, = rng.choices(possible, [step.weight for step in possible])
         name = step.action.__name__
         tally[name] += 1
