@@ -6,9 +6,10 @@ import json
 import os
 import subprocess
 import sys
+import threading
 
 import paxos
-from cases import case, equal, new_sandbox, run
+from cases import case, equal, new_sandbox, replica, run
 
 NEW = {"PATH": "/released/bin:" + os.environ["PATH"], "PYTHONHOME": "/usr", "PYTHONUTF8": "1"}
 OLD_PACKAGE = NEW | {"PYTHONPATH": "/released/python"}
@@ -92,3 +93,45 @@ def new_library_takes_directories_and_transfers_of_the_released_one():
 @case
 def released_library_takes_directories_and_transfers_of_the_new_one():
     hand_over(NEW, OLD)
+
+
+class StoredChain(paxos.DiskStateMachine):
+    """The state of ballast.py. The object stands for the storage."""
+
+    count = sum = 0
+
+    def apply(self, value):
+        self.count += 1
+        self.sum = hash((self.sum, len(value), int.from_bytes(value[:4] + value[-3:])))
+
+    def sync(self):
+        return self.position
+
+    def save_path(self, path):
+        with open(path, "wb") as file:
+            file.write(b"%d %d\n" % (self.count, self.sum))
+
+    def restore_path(self, path):
+        with open(path, "rb") as file:
+            self.count, self.sum = map(int, file.readline().split())
+
+
+@case
+def state_on_disk_is_exchanged_with_the_released_library():
+    def serve():
+        with contextlib.suppress(paxos.Stopped):
+            one.serve_forever()
+
+    new_sandbox()
+    with replica(1, first := StoredChain()) as one:
+        threading.Thread(target=serve).start()
+        one.submit(bytes(100_000))
+        for node in 2, 3:
+            run("paxosctl", "barrier", f"sandbox{node}")
+            run("paxosctl", "trim", f"sandbox{node}", "2", "--force")
+        with server(2, OLD) as two:
+            equal(two(), ([1, first.sum], 1))
+            one.close()
+            with replica(3, third := StoredChain()) as three:
+                three.submit(b"12345678")
+            equal(two()[0], [2, third.sum])

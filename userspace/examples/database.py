@@ -127,8 +127,8 @@ class Database(paxos.DiskStateMachine[str]):
 
     def digest(self) -> int:
         digest = hashlib.sha256()
-        for kind, name, sql in self.db.execute(
-                "SELECT type, name, sql FROM sqlite_schema WHERE name != '_position' ORDER BY 1, 2"):
+        for kind, name, sql in self.db.execute("SELECT type, name, sql FROM sqlite_schema"
+                                               " WHERE name != '_position' ORDER BY 1, 2"):
             digest.update(repr(sql).encode())
             quoted = name.replace('"', '""')
             for row in self.db.execute(f'SELECT * FROM "{quoted}"') if kind == "table" else ():
