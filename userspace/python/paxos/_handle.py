@@ -118,7 +118,7 @@ class Handle:
                 options.restore = _restore
         if self._disk is not None:
             options.sync = _sync
-        if machine is not None and type(machine).digest is not StateMachine.digest:
+        if callable(getattr(type(machine), "digest", None)):
             options.digest = _digest
         if status := self._lib.paxos_open(self._pointer, options):
             error = Error(-status, self._message())
@@ -403,7 +403,7 @@ class Handle:
 
     def on_digest(self, result: "ctypes._Pointer[ctypes.c_uint64]") -> int:
         def store(_: object) -> None:
-            result[0] = self._machine.digest() % 2**64
+            result[0] = cast(Any, self._machine).digest() % 2**64
 
         try:
             self._call_machine(store, None)

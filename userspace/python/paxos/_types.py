@@ -29,7 +29,14 @@ class Stopped(Error):
 
 
 class StateMachine(abc.ABC, Generic[Result]):
-    """The replicated state. The type parameter is the return type of apply()."""
+    """The replicated state. The type parameter is the return type of apply().
+
+    For "paxosctl compare", a subclass may define digest(self), which returns a hash of the state
+    as an integer. Only the low 64 bits are compared. Equal states must have equal digests in every
+    process, which rules out hash().
+    """
+
+    # digest() is not declared here, because that would break programs that already use the name.
 
     @abc.abstractmethod
     def apply(self, value: bytes) -> Result:
@@ -49,14 +56,6 @@ class StateMachine(abc.ABC, Generic[Result]):
 
     def restore(self, file: BinaryIO) -> None:
         """Replace all state with the rest of the file. An exception rejects the snapshot."""
-        raise NotImplementedError
-
-    def digest(self) -> int:
-        """Return a hash of the state, for "paxosctl compare". Optional.
-
-        Equal states must have equal digests in every process, which rules out hash(). Only the
-        low 64 bits are compared.
-        """
         raise NotImplementedError
 
 
