@@ -8,7 +8,7 @@
 
 A write is one transaction. The reply has "rows" or "error". If it has "retry", or is lost, send
 the same request to any host: a client's sequence number takes effect once. Run the same version of
-SQLite on all hosts, and do not insert the largest rowid, after which SQLite picks rowids at random.
+SQLite and Python on all hosts. Admit only trusted clients, because SQL can exhaust disk and memory.
 """
 
 import asyncio
@@ -28,18 +28,23 @@ SCHEMA = """BEGIN;
     INSERT INTO _position VALUES (x'');
     CREATE TABLE _clients(client PRIMARY KEY, sequence, reply);
     COMMIT"""
-PRIVATE = {"_position", "_clients", "dbstat", "sqlite_dbpage", "sqlite_stmt"}
+# The last one rules out AUTOINCREMENT, whose overflow cannot be told from a full disk.
+PRIVATE = {"_position", "_clients", "dbstat", "fts3_tokenizer", "sqlite_dbpage", "sqlite_stmt",
+           "sqlite_sequence"}
 FORBIDDEN = {sqlite3.SQLITE_ANALYZE, sqlite3.SQLITE_ATTACH, sqlite3.SQLITE_CREATE_VTABLE,
              sqlite3.SQLITE_PRAGMA, sqlite3.SQLITE_SAVEPOINT, sqlite3.SQLITE_TRANSACTION}
-# Functions that SQLite does not mark as deterministic, and those that can read the clock.
-UNSTABLE = """SELECT DISTINCT name FROM pragma_function_list WHERE builtin AND type = 's' AND
-    (NOT flags & 0x800 OR name GLOB 'current_*' OR name GLOB 'sqlite_*' OR name IN
-     ('date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime', 'timediff'))"""
+# Functions that a schema may use, but that are not marked as deterministic or can read the clock.
+UNSTABLE = """SELECT name, max(narg, -1) FROM pragma_function_list WHERE type = 's' AND
+    NOT flags & 0x80000 AND (NOT flags & 0x800 OR name GLOB 'current_*' OR name GLOB 'sqlite_*'
+    OR name IN ('date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime', 'timediff'))"""
 # A statement has these errors on every host. Any other, such as a full disk, stops this host.
 REJECTIONS = {sqlite3.SQLITE_AUTH, sqlite3.SQLITE_CONSTRAINT, sqlite3.SQLITE_ERROR,
               sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_MISMATCH, sqlite3.SQLITE_TOOBIG}
 BAD_INPUT = (LookupError, OverflowError, RecursionError, TypeError, ValueError)
 STEPS_MAX = 100_000_000     # of one statement, so that an endless one cannot stop every host
+LENGTH_MAX = 16 << 20       # of one value, and of the rows in a reply
+# A table that has no rowids gets the outer column.
+LAST_ROW = "SELECT (SELECT 1 FROM {} WHERE _rowid_ = 0x7fffffffffffffff) FROM (SELECT 0 AS _rowid_)"
 
 
 def connect(path: str, mode: str = "rwc") -> sqlite3.Connection:
@@ -47,18 +52,38 @@ def connect(path: str, mode: str = "rwc") -> sqlite3.Connection:
                            isolation_level=None, check_same_thread=False, cached_statements=0)
 
 
-def authorize(action: int, one: str | None, two: str | None, schema: str | None, _: object) -> int:
-    temporary = action == sqlite3.SQLITE_INSERT and schema == "temp"
-    refused = action in FORBIDDEN or temporary or {str(one).lower(), str(two).lower()} & PRIVATE
-    return sqlite3.SQLITE_DENY if refused else sqlite3.SQLITE_OK
+def quote(name: str) -> str:
+    return '"' + name.replace('"', '""') + '"'
 
 
 def run(db: sqlite3.Connection, statements: Any) -> str:
     """Run a client's statements, and return the reply. After an error, roll back."""
+    rows, written, length = [], set[str](), 0
+
+    def authorize(action: int, one: str | None, two: str | None, schema: str | None, _: Any) -> int:
+        if action in (sqlite3.SQLITE_INSERT, sqlite3.SQLITE_UPDATE) and schema == "main":
+            written.add(str(one))
+        temporary = action == sqlite3.SQLITE_INSERT and schema == "temp"
+        refused = action in FORBIDDEN or temporary or {str(one).lower(), str(two).lower()} & PRIVATE
+        return sqlite3.SQLITE_DENY if refused else sqlite3.SQLITE_OK
+
+    def count(cursor: sqlite3.Cursor, row: Any) -> Any:
+        nonlocal length
+        if (length := length + len(repr(row))) > LENGTH_MAX:
+            raise ValueError("the reply is too long")
+        if [column[0] for column in cursor.description[:2]] == ["addr", "opcode"]:
+            raise ValueError("EXPLAIN is not deterministic")
+        return row
+
+    db.row_factory, limit = count, db.setlimit(sqlite3.SQLITE_LIMIT_LENGTH, LENGTH_MAX)
     db.set_authorizer(authorize)
     db.set_progress_handler(lambda: 1, STEPS_MAX)
     try:
-        rows = [db.execute(*statement).fetchall() for statement in statements]
+        for statement in statements:
+            rows.append(db.execute(*statement).fetchall())
+            while written:
+                if db.execute(LAST_ROW.format(quote(written.pop()))).fetchone()[0]:
+                    raise ValueError("after the largest rowid, SQLite would pick rowids at random")
         return json.dumps({"rows": rows}, default=bytes.hex)
     except (sqlite3.Error, *BAD_INPUT) as error:
         if getattr(error, "sqlite_errorcode", sqlite3.SQLITE_ERROR) & 0xff not in REJECTIONS:
@@ -66,6 +91,8 @@ def run(db: sqlite3.Connection, statements: Any) -> str:
         message = str(error).replace("user-defined function raised exception",
                                      "the statement is not deterministic: pass a parameter")
     finally:
+        db.row_factory = None
+        db.setlimit(sqlite3.SQLITE_LIMIT_LENGTH, limit)
         db.set_authorizer(None)
         db.set_progress_handler(None, 0)
     db.rollback()
@@ -78,8 +105,10 @@ class Database(paxos.DiskStateMachine[str]):
         self.db.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL")
         if not self.db.execute("SELECT 1 FROM sqlite_schema").fetchone():
             self.db.executescript(SCHEMA)
-        for (name,) in self.db.execute(UNSTABLE).fetchall():     # this covers defaults and triggers
-            self.db.create_function(name, -1, lambda *_: 1 // 0)
+        self.db.text_factory = lambda text: text.decode(errors="backslashreplace")
+        with closing(sqlite3.connect(":memory:")) as empty:     # a table could hide the list
+            for name, count in empty.execute(UNSTABLE):     # this covers defaults and triggers
+                self.db.create_function(name, count, lambda *_: 1 // 0)
 
     def apply(self, value: bytes) -> str:
         try:
@@ -92,7 +121,8 @@ class Database(paxos.DiskStateMachine[str]):
             return json.dumps({"error": "a write needs a client, a sequence and statements"})
         if last:
             return str(last[1]) if last[0] == sequence else '{"error": "the sequence is too old"}'
-        self.db.execute("BEGIN IMMEDIATE")
+        # The old position differs between hosts, and authorize() does not see every read of it.
+        self.db.executescript("BEGIN IMMEDIATE; UPDATE _position SET bytes = x''")
         reply = run(self.db, statements)
         if not self.db.in_transaction:
             self.db.execute("BEGIN IMMEDIATE")
@@ -130,8 +160,7 @@ class Database(paxos.DiskStateMachine[str]):
         for kind, name, sql in self.db.execute("SELECT type, name, sql FROM sqlite_schema"
                                                " WHERE name != '_position' ORDER BY 1, 2"):
             digest.update(repr(sql).encode())
-            quoted = name.replace('"', '""')
-            for row in self.db.execute(f'SELECT * FROM "{quoted}"') if kind == "table" else ():
+            for row in self.db.execute(f"SELECT * FROM {quote(name)}") if kind == "table" else ():
                 digest.update(repr(row).encode())
         return int.from_bytes(digest.digest())
 

@@ -4,11 +4,14 @@
 import asyncio
 import concurrent.futures
 import contextlib
+import dataclasses
 import errno
 import json
 import os
 import pathlib
+import sqlite3
 import sys
+import tempfile
 import threading
 import time
 import traceback
@@ -178,6 +181,69 @@ def the_sqlite_example_resumes_and_transfers():
         one = start(1)
         write(2, "INSERT INTO t VALUES (7)")
         equal(write(3, "SELECT * FROM t"), [[7]])
+
+
+def run_sql(*transactions):
+    """Return the replies, on which a host that keeps running and one that restarts must agree."""
+    replies = []
+    with tempfile.TemporaryDirectory() as directory:
+        one = Database(f"{directory}/1")
+        for sequence, statements in enumerate(transactions):
+            two = Database(f"{directory}/2")
+            one.position, two.position = b"1", b"2"
+            value = json.dumps({"client": "a", "sequence": sequence,
+                                "write": [[text] for text in statements.split(";;")]}).encode()
+            replies.append(json.loads(one.apply(value)))
+            equal(json.loads(two.apply(value)), replies[-1], statements)
+            equal(one.digest(), two.digest(), statements)
+            two.db.close()
+        one.db.close()
+    return replies
+
+
+@case
+def the_sqlite_example_refuses_sql_that_would_split_or_stop_the_hosts():
+    largest = f"INSERT INTO t(rowid) VALUES ({2**63 - 1});; INSERT INTO t VALUES (0)"
+    refused = ["SELECT random()", "SELECT changes()", "SELECT last_insert_rowid()", "COMMIT",
+               "SELECT fts3_tokenizer('simple')", "EXPLAIN SELECT * FROM json_each('1')", largest,
+               "CREATE TABLE a(n INTEGER PRIMARY KEY AUTOINCREMENT)", "ATTACH '' AS other",
+               "PRAGMA query_only = 1", "CREATE TRIGGER temp.g DELETE ON t BEGIN SELECT 1; END",
+               "DROP TABLE _position", "SELECT length(zeroblob(1e8))", "SELECT zeroblob(5e6)"]
+    first, *replies = run_sql("CREATE TABLE t(n);; CREATE TABLE pragma_function_list(n)", *refused)
+    assert "rows" in first, first
+    equal([text for text, reply in zip(refused, replies) if "error" not in reply], [])
+    replies = run_sql("CREATE TABLE t(bytes);; CREATE TABLE w(n PRIMARY KEY) WITHOUT ROWID",
+                      "INSERT INTO t SELECT * FROM _position",
+                      "INSERT INTO w VALUES (CAST(x'ff' AS TEXT))")
+    assert "rows" in replies[-1], replies
+
+
+@case
+def the_sqlite_example_accepts_no_schema_that_it_cannot_open_again():
+    with contextlib.closing(sqlite3.connect(":memory:")) as db:
+        functions = db.execute("SELECT DISTINCT name, narg FROM pragma_function_list WHERE"
+                               " type = 's' AND NOT flags & 0x800").fetchall()
+    run_sql(*(f"DROP TABLE IF EXISTS t;; CREATE TABLE t(n CHECK ({name}({', '.join('n' * count)})))"
+              for name, valid in functions for count in (valid, valid + 1)), "SELECT * FROM t")
+
+
+@case
+def a_released_class_may_use_the_name_digest():
+    class Hashing:
+        def digest(self):
+            return 7
+
+    class Mixed(Journal, Hashing):
+        pass
+
+    @dataclasses.dataclass
+    class Record(Journal):
+        digest: str
+        values: bytes
+
+    equal(Mixed().digest(), 7)
+    with started(Record("a", b""), Record("b", b"")) as (group, *_):
+        group.check()
 
 
 @case
