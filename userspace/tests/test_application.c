@@ -275,6 +275,13 @@ static void test_room(void)
 	never_prints("status kv", "paxosctl trim");
 	never_prints("status kv", "retain =");
 
+	begin("a server that cannot save the snapshot that its peer needs");
+	two->claim[0].slot = 10;
+	two->claim[0].report = (struct ipc_report) { .applied = 10 };
+	never_prints("status kv", "correct that");
+	strcpy(group.claim[0].report.error, FULL);
+	prints("status kv", EXIT_DONE, "on node 1 reports (" FULL "): correct that");
+
 	begin("a program without a directory");
 	fill_journal();
 	group.claims = 0;
@@ -355,6 +362,16 @@ static void test_replacement(void)
 	later_us = 30000000;
 	allows("member replace kv 2 4");
 
+	begin("a dead server, and a learner whose last report predates its restore");
+	learner = add_learner();
+	learner->claims = 1;
+	learner->claim[0] = (struct ipc_claim) { .name = "libpaxos", .reported = true };
+	two->health = PAXOS_HEALTH_UNREACHABLE;
+	prints("member replace kv 2 4", EXIT_DONE, "warning: node 4 is not known");
+	later = restore_learner;
+	later_us = 1000000;
+	allows("member replace kv 2 4");
+
 	begin("a dead server");
 	add_learner();
 	two->health = PAXOS_HEALTH_UNREACHABLE;
@@ -417,6 +434,7 @@ static void test_health(void)
 	two->claim[0].report.digest_slot = 80;
 	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "has a different state here");
 	prints("status kv", EXIT_DONE, "different states on nodes 1 and 2 at slot 80: stop");
+	prints("status kv", EXIT_DONE, "copy its directory and any database");
 	three->claims = 1;
 	three->claim[0] = *own;
 	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: the state of libpaxos differs");

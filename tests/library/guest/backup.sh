@@ -73,6 +73,12 @@ wrong_directory() {
 	refuses 5 "no program is using /tmp/empty" px 1 backup kv /tmp/empty $backups/none
 }
 
+# The directory of a program with sync() usually has no snapshot.  That is not a loss of values.
+stopped_disk_state() {
+	mkdir /tmp/disk && touch /tmp/disk/storage-is-newer &&
+		refuses 5 "a state on disk needs a new snapshot" px 1 backup kv /tmp/disk $backups/none
+}
+
 full_disk() {
 	mount -t tmpfs -o size=1M none /tmp/small &&
 		refuses 2 "cannot write /tmp/small/backup: No space" \
@@ -135,6 +141,7 @@ check "equal states compare equal" all_equal
 check "backups and comparisons succeed under load" under_load
 check "a stopped program is backed up, but not compared" stopped_program
 check "a wrong directory is refused" wrong_directory
+check "a state on disk needs its program" stopped_disk_state
 check "a full disk leaves no file" full_disk
 check "a damaged snapshot is refused, unless the program can replace it" damaged_snapshot
 check "a host that differs is found" differing_host

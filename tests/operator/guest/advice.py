@@ -148,6 +148,7 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"^application 'libpaxos' on node (\d+) frees journal space .*"
      r"(?:No space left on device|file system has free space)", free_directory),
     (r"^application 'libpaxos' on node (\d+) frees journal space .*but reports", start_program),
+    (r"^application 'libpaxos' on node (\d+) reports .*No space left on device", free_directory),
 )]
 
 # Advice to look, to wait or to keep something, or that the scenario or `rejoin` carries out.

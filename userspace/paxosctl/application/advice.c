@@ -10,6 +10,14 @@
 #include "advice.h"
 #include "application.h"
 
+static bool needs_snapshot(const struct application *app)
+{
+	for (const struct replica *replica = app->replica; replica->node; replica++)
+		if (replica->condition == CONDITION_NO_STATE)
+			return true;
+	return false;
+}
+
 static void advise_replica(json_t *list, const struct ipc_status *status,
 			   const struct application *app, const struct replica *replica)
 {
@@ -25,6 +33,9 @@ static void advise_replica(json_t *list, const struct ipc_status *status,
 	else if (replica->condition == CONDITION_NO_STATE && replica != app->replica)
 		say(list, "application '%s' on node %u needs a snapshot: check that it runs there and on a host that has one",
 		    app->name, replica->node);
+	else if (replica->has_state && replica_cannot_save(replica) && needs_snapshot(app))
+		say(list, "application '%s' on node %u reports (%s): correct that, because another host needs a snapshot",
+		    app->name, replica->node, error);
 	if (application_only_on(status, app, replica))
 		say(list, "only node %u has the state of application '%s': keep that host's disk and directory, and start the application on another host",
 		    replica->node, app->name);
@@ -36,7 +47,7 @@ static void advise_divergence(json_t *list, const struct application *app)
 		if (!application_suspects(app, replica))
 			continue;
 		say(list, "application '%s' has different states on nodes %u and %u at slot %"
-		    PRIu64 ": stop its clients, copy its directory on every host, and find out which state is right before you change anything",
+		    PRIu64 ": stop its clients, copy its directory and any database on every host, and find out which state is right before you change anything",
 		    app->name, replica->node, application_rival(app, replica)->node,
 		    replica->claim->report.digest_slot);
 		return;

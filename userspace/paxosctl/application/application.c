@@ -151,6 +151,13 @@ bool reports_pending(const struct ipc_status *status)
 	return false;
 }
 
+bool replica_cannot_save(const struct replica *replica)
+{
+	const char *error = replica_error(replica);
+
+	return error && !strncmp(error, REPORTER_CANNOT_SAVE, strlen(REPORTER_CANNOT_SAVE));
+}
+
 bool replica_reported(const struct replica *replica)
 {
 	return replica->claim && replica->claim->reported;

@@ -51,6 +51,7 @@ const char *condition_name(enum condition condition);
 const char *condition_text(enum condition condition);
 /* Its last error or warning, or NULL. */
 const char *replica_error(const struct replica *replica);
+bool replica_cannot_save(const struct replica *replica);
 bool replica_reported(const struct replica *replica);
 uint64_t replica_lag(const struct ipc_status *status, const struct replica *replica);
 

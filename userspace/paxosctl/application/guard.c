@@ -32,6 +32,7 @@ struct guard {
 	uint64_t slot;
 	uint16_t node, successor;
 	bool warn;
+	bool passing;			/* the next report may remove the objection */
 	enum level level;
 	char text[512];
 };
@@ -76,12 +77,13 @@ static int run_guard(const struct queued *queued, struct guard *guard)
 		if (error)
 			return error == -EPERM ? EXIT_DONE : ipc_fail(queued->ipc, error);
 		guard->level = ALLOWED;
+		guard->passing = false;
 		for (struct application app = { 0 }; application_next(&status, &app);)
 			if (!guard->name || !strcmp(guard->name, app.name))
 				guard->check(guard, &app);
 		if (guard->level == PENDING && !queued_is_over(queued))
 			continue;
-		if (patient && (guard->level == REFUSED ||
+		if (patient && (guard->level == REFUSED || guard->passing ||
 				(guard->check != check_discard && reports_pending(&status))))
 			continue;
 		if (guard->level > RISKY)
@@ -153,11 +155,13 @@ int guard_claim_del(const struct queued *queued, const char *name)
 static void check_successor(struct guard *guard, const struct application *app,
 			    const struct replica *leaving, const struct replica *successor)
 {
+	bool running = successor->claim && ipc_claim_running(successor->claim);
 	enum level level = REFUSED;
 
+	guard->passing |= running;
 	if (!leaving->up || (successor->up && !successor->known))
 		level = RISKY;
-	else if (!successor->up || (successor->claim && ipc_claim_running(successor->claim)))
+	else if (!successor->up || running)
 		level = PENDING;
 	object(guard, level, "node %u is not known to have the state of application '%s', unlike node %u: start the application there, and wait until it is restored",
 	       successor->node, app->name, leaving->node);

@@ -15,7 +15,6 @@
 #include <unistd.h>
 
 #include "../../lib/history.h"
-#include "../../lib/log/reporter.h"
 #include "../../lib/machine/backup.h"
 #include "../../lib/snapshot/store.h"
 #include "../cli/output.h"
@@ -253,11 +252,6 @@ static bool is_in_use(const struct job *job)
 	return false;
 }
 
-static bool cannot_save(const struct ipc_claim *claim)
-{
-	return !strncmp(claim->report.error, REPORTER_CANNOT_SAVE, strlen(REPORTER_CANNOT_SAVE));
-}
-
 /* Waits until the program has replaced its snapshot, which cannot be used because of @cause. */
 static int await_snapshot(struct job *job, int code, const char *cause)
 {
@@ -283,9 +277,9 @@ static int await_snapshot(struct job *job, int code, const char *cause)
 		if (!claim || !claim->reported || !job->complete)
 			return fail(code, "%s, and the program cannot be asked for a snapshot: use another host",
 				    cause);
-		if (cannot_save(claim) && !failed_before)
+		if (replica_cannot_save(program.replica) && !failed_before)
 			return fail(EXIT_REFUSED, "the program %s", claim->report.error);
-		failed_before = cannot_save(claim);
+		failed_before = replica_cannot_save(program.replica);
 		if (!job->asked)
 			failure = program_ask(&job->queued, MARKER_SAVE, status->node, &slot);
 		if (failure)
@@ -328,6 +322,9 @@ static int copy_online(struct job *job)
 	case -ESTALE:
 	case -EUCLEAN:
 	case -EINPROGRESS:
+		if (backup_is_outdated(job->directory))
+			return await_snapshot(job, EXIT_MISSING,
+					      "a state on disk needs a new snapshot for a backup");
 		snprintf(cause, sizeof(cause),
 			 "neither the directory nor the log has the values of slot %" PRIu64,
 			 job->writer.last + 1);
