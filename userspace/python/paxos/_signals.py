@@ -33,6 +33,7 @@ class Deferral:
         self._handlers: dict[int, Callable[[int, FrameType | None], object]] = {}
         self._arrived: list[int] = []
         self._interruptible = False
+        self._ended = False
 
     def run(self, lock: contextlib.AbstractContextManager[object], function: Callable[[], T]) -> T:
         """Call the function under the lock, and then the handlers of the signals that arrived."""
@@ -42,12 +43,13 @@ class Deferral:
         try:
             for number in itertools.compress(SIGNALS,
                                              map(callable, map(_signal.getsignal, SIGNALS))):
-                self._handlers[number] = _signal.getsignal(number)
+                self._handlers[number] = self._find_handler(number)
                 _signal.signal(number, self._receive)
             with lock:
                 _active.add(self)
                 return function()
         finally:
+            self._ended = True
             _active.discard(self)
             try:
                 for number, original in self._handlers.items():
@@ -56,6 +58,13 @@ class Deferral:
             finally:
                 if self._arrived:
                     self._deliver()
+
+    @staticmethod
+    def _find_handler(number: int) -> Callable[[int, FrameType | None], object]:
+        """A handler that raises can keep run() from reinstalling the program's handlers."""
+        handler: Callable[[int, FrameType | None], object] = _signal.getsignal(number)
+        owner = getattr(handler, "__self__", None)
+        return owner._handlers[number] if isinstance(owner, Deferral) and owner._ended else handler
 
     def _deliver(self) -> None:
         with contextlib.ExitStack() as stack:       # runs all, even if one raises
