@@ -9,6 +9,7 @@ import errno
 import json
 import os
 import pathlib
+import signal
 import sqlite3
 import sys
 import tempfile
@@ -119,6 +120,44 @@ def unknown_outcomes_are_immediate_and_do_as_they_are_told():
             submitter.submit(b"e")
         one.read()
         equal(machine.values, b"acde")
+
+
+@case
+def unknown_outcomes_can_be_pending_together():
+    async def submit(one, value):
+        if value in b"bd":
+            group.unknown(1, applied=value == b"b")
+        with contextlib.suppress(paxos.UnknownOutcome):
+            await one.submit(value)
+            return value
+
+    async def submit_all():
+        async with replica(group, 1, machine, paxos.aio.Replica) as one:
+            return await asyncio.gather(*(submit(one, bytes([byte])) for byte in b"abcde"))
+
+    with Group() as group:
+        machine = Journal()
+        equal(asyncio.run(submit_all()), [b"a", None, b"c", None, b"e"])
+        equal(bytes(sorted(machine.values)), b"abce")
+
+
+@case
+def a_signal_handler_that_raises_is_not_wrapped_for_good():
+    def interrupt(*_):
+        if armed:
+            raise armed.pop()
+
+    armed = []
+    signal.signal(signal.SIGALRM, interrupt)
+    with started(Journal()) as (_, one):
+        for count in range(500):
+            with contextlib.suppress(ZeroDivisionError):
+                armed.append(ZeroDivisionError)
+                signal.setitimer(signal.ITIMER_REAL, (count + 1) / 1e6)
+                while armed:
+                    one.process()
+        one.submit(b"a")
+    equal(signal.signal(signal.SIGALRM, signal.SIG_DFL), interrupt)
 
 
 @case
@@ -337,6 +376,9 @@ def misuse_is_refused():
             group.stop(4)
         with raises(paxos.Error, "needs a handle with a directory"):
             group.trim()
+        group.stop(2)
+        with raises(paxos.Error, "node is stopped"):
+            replica(group, 2)
         name, directory, left = group.name(1), group.directory(1), replica(group, 1)
         with left.paused(), raises(RuntimeError, "paused"):
             group.check()

@@ -47,8 +47,7 @@ struct member {
 	int file;		/* its descriptor; -1 with save_path() */
 	struct sample sample;
 
-	bool unknown;		/* @unknown_request has yet to be failed */
-	void *unknown_request;
+	struct waiters unknown;	/* requests that have yet to get their forced outcome */
 
 	/* A request failed while another call processed this handle; paxos_wait() reports it. */
 	int missed;

@@ -95,6 +95,7 @@ void paxos_close(struct paxos *paxos)
 		*at = member->next;
 		if (member->job == JOB_SAMPLE_PENDING && member->file >= 0)
 			close(member->file);
+		waiters_clear(&member->unknown);
 		free(member);
 	}
 	real_close(paxos);
@@ -106,10 +107,7 @@ void member_prepare(struct member *member)
 	struct paxos *paxos = member->paxos;
 
 	paxos->processing = true;
-	if (member->unknown) {
-		member->unknown = false;
-		machine_done(paxos, member->unknown_request, -ETIMEDOUT, "the test has forced this");
-	}
+	waiters_complete(paxos, &member->unknown, 0, -ETIMEDOUT, "the test has forced this");
 	if (member->job == JOB_SAMPLE && !paxos->fatal && paxos->save.phase == SAVE_IDLE)
 		sample_begin(member);
 	paxos->processing = false;
@@ -120,19 +118,23 @@ static int submit(struct paxos *paxos, const void *value, size_t length, void *r
 {
 	struct member *member = paxos->fatal || !backend_usable() ? NULL : member_of(paxos);
 	struct test_node *node = member ? &backend->node[member->node - group.node] : NULL;
+	struct waiters forced = { 0 };
 	int error;
 
 	if (member && !member_running())
 		backend->submitted++;
-	if (!node || !node->unknown || member->unknown || length > PAXOS_SUBMIT_MAX ||
+	if (!node || !node->unknown || length > PAXOS_SUBMIT_MAX ||
 	    (length && !value) || paxos->pending + 1 >= PAXOS_PENDING_MAX)
 		return real_submit(paxos, value, length, request);
+	if (waiters_add(&forced, request, 0))
+		return machine_refuse(paxos, -ENOMEM, "out of memory");
 	error = node->applied ? real_submit(paxos, value, length, member) : 0;
-	if (error)
+	if (error) {
+		waiters_clear(&forced);
 		return error;
+	}
 	node->unknown = false;
-	member->unknown = true;
-	member->unknown_request = request;
+	waiters_move(&forced, &member->unknown);
 	paxos->pending++;
 	session_wake(paxos->session);
 	return 0;

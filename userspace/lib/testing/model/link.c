@@ -186,7 +186,8 @@ void link_close(struct link *link)
 
 const char *link_error(struct link *link, int error)
 {
-	return strerror(-error);
+	return error == -ENOENT && !node_active(link->node) ? "the node is stopped" :
+							      strerror(-error);
 }
 
 bool link_outdated(struct link *link)
