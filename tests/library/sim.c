@@ -9,7 +9,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
+#include "machine/backup.h"
+#include "machine/marker.h"
 #include "model/host.h"
 
 #define SETTLE_US	(180 * SECOND)
@@ -28,6 +32,7 @@ struct machine {
 	bool suspect;		/* its memory or its directory may belong to another history */
 	bool reopened;		/* after EXDEV */
 	struct record copy;	/* of its storage */
+	struct host submitter;	/* a second process */
 };
 
 static struct {
@@ -39,6 +44,8 @@ static struct {
 	bool importing;		/* the state may exist on only one host, so none may be lost */
 	bool loading;
 	bool small_disks;
+	bool submitters;
+	size_t old_requests;	/* these began before the log was last replaced */
 	struct bytes foreign;	/* a snapshot of an earlier log */
 } sim;
 
@@ -55,6 +62,11 @@ static struct machine *machine_of(const struct host *host)
 static struct host *any_host(void)
 {
 	return &world.host[between(0, group.nodes - 1)];
+}
+
+static bool is_server(const struct host *host)
+{
+	return !host->process.node->never_leads;
 }
 
 static bool is_usable(const struct host *host)
@@ -78,6 +90,7 @@ static void stop_program(struct host *host)
 	if (!machine->power_fails)
 		return;
 	machine->power_fails = false;
+	host_close(&machine->submitter);
 	machine->repair_us = soon();
 	node_stop(host->process.node);
 	disk_cut_power(&host->process.disk);
@@ -129,7 +142,7 @@ static void supervise(struct host *host)
 		node->lag_us = 0;
 		host->process.disk.occupied = 0;
 	}
-	if (!host->paxos && time_us >= machine->restart_us && host_open(host))
+	if (is_server(host) && !host->paxos && time_us >= machine->restart_us && host_open(host))
 		handle_error(host, true);
 }
 
@@ -165,6 +178,22 @@ static void add_load(struct host *host)
 		return;
 	for (int burst = chance(100) ? between(2, 30) : 1; burst; burst--)
 		start_request(host);
+}
+
+/* What a submitter reads does not tell the host's other process that the log was replaced. */
+static void run_submitter(struct host *host)
+{
+	struct host *submitter = &machine_of(host)->submitter;
+	struct node *node = host->process.node;
+	bool unnoticed = node->unnoticed;
+
+	if (!submitter->paxos && node_active(node))
+		host_open(submitter);
+	if (submitter->paxos && sim.loading && submitter->pending < 10 && chance(sim.load / 4))
+		host_submit(submitter, between(VALUE_MIN, chance(100) ? sim.value_max : 200));
+	host_turn(submitter);
+	require(!submitter->paxos || !submitter->error);
+	node->unnoticed = unnoticed;
 }
 
 /*
@@ -276,6 +305,15 @@ static void propose_foreign(struct host *host)
 	group_append(chance(700) ? value : NULL, between(1, sizeof(value)), 0, 0);
 }
 
+static void ask_for_snapshots(struct host *host)
+{
+	unsigned char entry[ENTRY_HEAD_BYTES];
+
+	marker_write(entry, MARKER_SAVE, 0, 10000);
+	if (node_can_commit(host->process.node))
+		group_append(entry, sizeof(entry), 0, 0);
+}
+
 /* The storage and the directory are lost separately, or the storage returns to an older copy. */
 static void lose_part(struct host *host)
 {
@@ -287,7 +325,8 @@ static void lose_part(struct host *host)
 		disk_wipe(&host->process.disk);
 	else
 		storage_set(host, chance(700) ? machine->copy : (struct record) { 0 });
-	machine->copy = record;
+	if (!machine->suspect)
+		machine->copy = record;
 	host->saved = 0;
 }
 
@@ -362,6 +401,7 @@ static void plant_foreign_snapshot(struct host *host)
 
 static void restart_on_new_log(void)
 {
+	sim.old_requests = world.requests;
 	for (struct host *host = world.host; is_host(host); host++) {
 		machine_of(host)->suspect |= host->process.node->seen > group.chosen ||
 					     !group.lineage.ancestors;
@@ -398,7 +438,7 @@ static const struct {
 	INCIDENT(stall), INCIDENT(evict_clients), INCIDENT(propose_foreign),
 	INCIDENT(lose_directory), INCIDENT(replace_host), INCIDENT(damage_file),
 	INCIDENT(plant_foreign_snapshot), INCIDENT(corrupt_slot), INCIDENT(salvage_group),
-	INCIDENT(fill_disk), INCIDENT(slow_apply),
+	INCIDENT(fill_disk), INCIDENT(slow_apply), INCIDENT(ask_for_snapshots),
 };
 
 static void step(void)
@@ -414,6 +454,8 @@ static void step(void)
 	for (struct host *host = world.host; is_host(host); host++) {
 		supervise(host);
 		add_load(host);
+		if (sim.submitters)
+			run_submitter(host);
 	}
 	world_step(us);
 }
@@ -492,6 +534,10 @@ static bool is_current(struct host *host)
 {
 	struct paxos_info info;
 
+	if (machine_of(host)->submitter.pending)
+		return false;
+	if (!is_server(host))
+		return !node_refuses_values(host->process.node);
 	if (!is_usable(host) || host->pending || host->process.node->unnoticed ||
 	    node_refuses_values(host->process.node))
 		return false;
@@ -554,18 +600,22 @@ static void recover(void)
 	/* Delayed requests and the library's backoff can outlast the faults. */
 	run_for(15 * SECOND);
 	await_all();
-	for (struct host *host = world.host; is_host(host); host++) {
+	for (struct host *host = world.host; is_host(host) && is_server(host); host++) {
 		expect_success(host_submit(host, between(VALUE_MIN, group.capacity / 4)));
 		/* A host that falls behind its peers' trims reports unknown outcomes. */
 		run_for(2 * SECOND);
 	}
-	for (struct host *host = world.host; is_host(host); host++) {
+	for (struct host *host = world.host; is_host(host) && is_server(host); host++) {
 		expect_success(host_read(host));
 		machine_of(host)->suspect = false;
 	}
 	await_all();
-	for (struct host *host = world.host; is_host(host); host++)
+	for (struct host *host = world.host; is_host(host) && is_server(host); host++)
 		require(host->state.hash == history_end().hash);
+	for (size_t i = sim.old_requests; i < world.requests; i++)
+		if (world.request[i]->kind == SUBMIT && world.request[i]->outcome == SUCCEEDED &&
+		    !world.request[i]->applied)
+			fail("value %zu succeeded, but was not applied", i);
 	check_memory();
 }
 
@@ -603,16 +653,52 @@ static void import_everywhere(struct bytes backup)
 		step();
 		restored = 0;
 		for (struct host *other = world.host; is_host(other); other++)
-			restored += is_usable(other) && !other->diverged && other->state.count;
+			restored += !is_server(other) ||
+				    (is_usable(other) && !other->diverged && other->state.count);
 	}
+}
+
+/* Adds the rest of the log to @snapshot, as "paxosctl backup" does. */
+static struct bytes write_backup(struct bytes snapshot)
+{
+	static unsigned char buffer[SNAP_BUFFER_BYTES];
+	struct backup_writer writer = {
+		.from = { .fd = memfd_create("from", 0), .tail = -1, .buffer = buffer },
+		.to = { .fd = memfd_create("to", 0), .tail = -1, .buffer = buffer },
+	};
+	struct bytes backup;
+	int result;
+
+	require(write(writer.from.fd, snapshot.data, snapshot.size) == snapshot.size);
+	require(!snap_read_header(&writer.from.header, writer.from.fd));
+	while ((result = backup_read(&writer, UINT64_MAX)))
+		require(result == SNAP_MORE);
+	for (uint64_t slot = writer.last + 1; slot <= group.chosen; slot++)
+		require(!backup_add(&writer, slot, group.log[slot].value, group.log[slot].size));
+	while ((result = backup_finish(&writer)))
+		require(result == SNAP_MORE);
+	backup = read_all(writer.to.fd);
+	backup_close(&writer);
+	close(writer.from.fd);
+	close(writer.to.fd);
+	return backup;
 }
 
 static void move_to_new_group(void)
 {
 	struct host *source = any_host();
+	struct bytes backup;
+	struct state state;
 
+	source -= !is_server(source);
 	expect_success(host_snapshot(source));
 	sim.foreign = disk_read(&source->process.disk, "snapshot");
+	sim.loading = true;
+	run_for(PICK(0, SECOND, 5 * SECOND));
+	recover();
+	state = history_end();
+	backup = write_backup(sim.foreign);
+	size_disks(backup.size);
 	trace("a new group");
 	totals.imports++;
 	world_format();
@@ -625,8 +711,10 @@ static void move_to_new_group(void)
 	sim.importing = true;
 	begin_faults();
 	sim.incidents |= 1;
-	import_everywhere(sim.foreign);
+	import_everywhere(backup);
 	recover();
+	require(history_has(&state));
+	free(backup.data);
 	sim.importing = false;
 }
 
@@ -656,8 +744,18 @@ static void simulate(uint64_t seed)
 	world.ballast = PICK(0, KIB, 100 * KIB, 400 * KIB);
 	world.audit = 200;
 	sim.small_disks = chance(400);
+	sim.submitters = chance(400);
 	size_disks(world.ballast + sim.value_max);
+	/* The servers come first. */
+	group.node[group.nodes - 1].never_leads = group.nodes > 1 && chance(200);
 	for (struct host *host = world.host; is_host(host); host++) {
+		machine_of(host)->submitter = (struct host) {
+			.process.node = host->process.node,
+			.index = host->index,
+			.submits_only = true,
+			.polls = chance(500),
+		};
+		host->process.disk.quota = chance(300);
 		host->polls = chance(500);
 		host->timeout_ms = PICK(0, 3000, 30000);
 		host->defer_save = PICK(0, 500, 1000);
@@ -674,6 +772,8 @@ static void simulate(uint64_t seed)
 	}
 	add_totals();
 	free(sim.foreign.data);
+	for (struct host *host = world.host; is_host(host); host++)
+		host_close(&machine_of(host)->submitter);
 	world_destroy();
 }
 

@@ -181,7 +181,7 @@ static void check_success(struct host *host, const struct request *request)
 {
 	const struct disk *disk = &host->process.disk;
 
-	if (request->kind == SUBMIT && !request->reported)
+	if (request->kind == SUBMIT && !request->reported && !host->submits_only)
 		fail("value %lu succeeded without being applied", request->number);
 	if (request->kind == READ && request->floor &&
 	    (host->state.count < request->floor || host->diverged))
@@ -312,6 +312,10 @@ int host_open(struct host *host)
 	};
 
 	require(!enter(host));
+	if (host->submits_only)
+		options = (struct paxos_options) {
+			.size = sizeof(options), .group = GROUP_NAME, .user = host, .done = on_done,
+		};
 	host->state = (struct state) { 0 };
 	host->diverged = false;
 	host->impaired_us = 0;

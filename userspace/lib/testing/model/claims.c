@@ -126,7 +126,8 @@ void node_trim_automatically(struct node *node)
 
 	for (unsigned int i = 0; i < node->claims; i++)
 		limit = smaller(limit, node->claim[i].slot);
-	if (group.retain && node->snapshot && node->snapshot <= limit)
+	if ((group.retain || (has_servers && node->never_leads)) && node->snapshot &&
+	    node->snapshot <= limit)
 		node_trim(node, node->snapshot);
 	else if (group.retain && node->durable > node->trim + 2 * group.retain)
 		node_trim(node, smaller(limit, node->durable - group.retain));

@@ -43,6 +43,7 @@ struct node {
 	bool unnoticed;		/* no LEARN has been answered since the log was replaced */
 	uint64_t common;	/* then, the last slot of the old log that remains */
 	bool knows_log;
+	bool never_leads;	/* a tie-breaker */
 	bool forbids_snapshots;	/* the caller has gid, but not gid-snapshots */
 	unsigned int claims;
 	struct ipc_claim claim[PAXOS_CLAIMS_MAX];
