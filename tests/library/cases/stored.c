@@ -424,6 +424,28 @@ CASE(stored_mode_can_be_turned_on)
 	}
 }
 
+CASE(stored_mode_can_be_turned_off)
+{
+	start_stored();
+	write_bytes_through(a, 2 * CAPACITY);
+	expect(finish(host_snapshot(a)), 0);
+	host_close(a);
+	require(has_file(a, "storage-is-newer"));
+	a->storage.enabled = false;
+	start(a);
+	expect(finish(host_snapshot(a)), 0);
+	require(!has_file(a, "storage-is-newer"));
+}
+
+CASE(stored_state_marks_a_fetched_snapshot_durably)
+{
+	start_stored();
+	write_bytes_through(a, 2 * CAPACITY);
+	make_blank(c);
+	start(c);
+	require(c->restores && disk_read_durable(&c->process.disk, "storage-is-newer"));
+}
+
 CASE(stored_misuse_stops_the_handle)
 {
 	struct paxos_position position;

@@ -106,10 +106,13 @@ static void take_position(struct stored *stored, const struct position *position
 /* It takes no space, and is created again with every snapshot and at every start. */
 static void leave_sign(struct paxos *paxos)
 {
-	int fd = openat(paxos->store.directory, STORED_SIGN, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+	int directory = paxos->store.directory;
+	int fd = openat(directory, STORED_SIGN, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 
-	if (fd >= 0)
-		close(fd);
+	if (fd < 0)
+		return;
+	close(fd);
+	fsync(directory);
 }
 
 int stored_restored(struct paxos *paxos, const struct position *expected)
@@ -320,6 +323,8 @@ void stored_saved(struct paxos *paxos)
 {
 	if (paxos->options.sync)
 		leave_sign(paxos);
+	else
+		unlinkat(paxos->store.directory, STORED_SIGN, 0);
 	paxos->stored.tail_us = now_us() + TRANSFER_STALL_US;
 	paxos->stored.expiry_us = now_us() + BACKUP_US;
 }
