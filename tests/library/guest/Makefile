@@ -6,7 +6,7 @@ library := $(root)/userspace/lib/libpaxos.a
 link = mkdir -p build && $(CC) $(CFLAGS) -std=gnu11 -Wall -Wextra -Werror -I$(root)/include \
 	-static -Wl,--no-warnings -o $@ $^ $(shell pkg-config --static --libs libnl-genl-3.0 libxxhash)
 
-all: build/kv build/kv-stale build/kv-faulty build/ballast build/conformance
+all: build/kv build/kv-stale build/kv-faulty build/kv-stored build/ballast build/conformance
 
 $(library):
 	$(MAKE) -C $(root)/userspace
@@ -18,6 +18,9 @@ build/kv-stale: $(root)/userspace/examples/kv.c stale.c $(library)
 	$(link) -Wl,--wrap=paxos_open,--wrap=paxos_read
 
 build/kv-faulty: $(root)/userspace/examples/kv.c faulty.c $(library)
+	$(link) -Wl,--wrap=paxos_open
+
+build/kv-stored: $(root)/userspace/examples/kv.c stored.c $(library)
 	$(link) -Wl,--wrap=paxos_open
 
 build/ballast: ballast.c $(library)

@@ -135,6 +135,22 @@ damaged_tail() {
 		[ ! -e $backups/none ]
 }
 
+# The steps of paxos_position(3).
+existing_storage() {
+	begin_group "a state on disk" && new_group 1 &&
+		EXISTING="SET existing 1" server=kv-stored serve 1 && back_up 1 existing &&
+		same_state 1 && cp /tmp/dump /tmp/dump.existing && grep -q existing /tmp/dump
+}
+
+# The log no longer continues the snapshot, so the program has to save another.
+stored_state() {
+	local slot
+	sleep 6 && slot=$(chosen 1) && fill 1 150 && fill 1 150 && soon trimmed_past 1 "$slot" &&
+		refuses 2 "own storage" paxosctl backup --offline "$(directory 1)" $backups/none &&
+		back_up 1 stored && same_state 1 && cp /tmp/dump /tmp/dump.stored &&
+		is 2 grep -c "saving a snapshot" "$(output 1)"
+}
+
 begin_group "backups of a running group"
 check "a program without a snapshot is backed up from the log" without_snapshot
 check "equal states compare equal" all_equal
@@ -161,3 +177,10 @@ check "a backup is taken after a salvage" salvaged_tail
 check "it lacks the discarded writes" restores_exactly salvaged /tmp/dump.salvaged
 check "an offline backup has the whole tail" offline
 check "a damaged tail needs --force" damaged_tail
+rm -r ${backups:?}/* /tmp/gone
+
+check "a storage that no log describes is backed up" existing_storage
+check "a program with sync() saves a snapshot for a backup" stored_state
+check "the backup of that storage is restored" restores_exactly existing /tmp/dump.existing
+server=kv-stored check "a program with sync() imports its backup" \
+	restores_exactly stored /tmp/dump.stored

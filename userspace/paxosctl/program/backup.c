@@ -198,6 +198,12 @@ static int read_group(struct job *job)
 	return error;
 }
 
+/* A program with sync() may have begun with a state, which only its snapshot would have. */
+static int check_not_empty(const struct job *job)
+{
+	return job->writer.from.fd < 0 && !job->writer.values ? -ENODATA : 0;
+}
+
 static int finish(struct job *job)
 {
 	int result;
@@ -296,7 +302,7 @@ static int copy_online(struct job *job)
 {
 	const struct ipc_lineage lineage = job->status.lineage;
 	const struct snap_header *header = &job->writer.from.header;
-	int error = open_snapshot(job) ?: read_group(job) ?: finish(job);
+	int error = open_snapshot(job) ?: read_group(job) ?: check_not_empty(job) ?: finish(job);
 	int code = read_status(job);
 	char cause[128];
 
@@ -319,6 +325,8 @@ static int copy_online(struct job *job)
 			    PRIu64 "; use another host", job->writer.last, job->goal);
 	case -EBADMSG:
 		return await_snapshot(job, EXIT_UNHEALTHY, "the snapshot is damaged");
+	case -ENODATA:
+		return await_snapshot(job, EXIT_MISSING, "there are no values and no snapshot");
 	case -ESTALE:
 	case -EUCLEAN:
 	case -EINPROGRESS:
