@@ -72,6 +72,32 @@ CASE(a_rejected_snapshot_does_not_replace_the_good_one)
 	free(good.data);
 }
 
+/* The directory then holds two snapshots with their tails, and a third has to fit. */
+CASE(a_rejected_snapshot_makes_room_for_another_peers)
+{
+	struct disk *disk = &c->process.disk;
+
+	world.ballast = MIB;
+	world.audit = 100;
+	disk->capacity = 4 * (MIB + KIB);
+	a->format = 1;
+	start_all();
+	while (disk_used(disk) < 17 * MIB / 10)
+		write_bytes_through(a, 8 * KIB);
+	node_stop(node_of(c));
+	write_bytes_through(a, 2 * CAPACITY);
+	while (disk_used(&a->process.disk) < 15 * MIB / 10)
+		write_bytes_through(a, 8 * KIB);
+	host_close(b);
+	node_start(node_of(c), 0);
+	await(c->rejections);
+	world_run(10 * SECOND);
+	require(disk_free(disk) < MIB);
+	start(b);
+	catch_up(c);
+	require(c->process.overflows && !has_file(c, "snapshot."));
+}
+
 CASE(an_upgraded_program_restores_the_snapshot_that_was_rejected)
 {
 	free(fall_behind_a_newer_peer().data);

@@ -107,15 +107,31 @@ void trial_end(struct paxos *paxos, int error)
 	reject(paxos, store->current.header.id);
 }
 
-/* A peer's snapshot was no better, so a corrected program should find the host's own one. */
-static bool must_go_back(const struct paxos *paxos)
+/* True if there is a fetched snapshot, and the claim needs nothing after slot @last. */
+static bool can_withdraw(const struct paxos *paxos, uint64_t last)
 {
-	const struct ipc_status *status = &paxos->view.status;
-	const struct ipc_claim *claim = claim_find(status, MACHINE_NAME);
-	uint64_t last = paxos->trial.own_last;
+	const struct ipc_claim *claim = claim_find(&paxos->view.status, MACHINE_NAME);
 
-	return paxos->store.trial && paxos->trial.own_id && last + 1 >= status->first &&
-	       claim && claim->slot <= last && !session_requesting(paxos->session, LINK_CLAIM);
+	return paxos->store.trial && !paxos->receiver.target && claim && claim->slot <= last &&
+	       !session_requesting(paxos->session, LINK_CLAIM);
+}
+
+static void withdraw_if_useless(struct paxos *paxos)
+{
+	const struct trial *trial = &paxos->trial;
+	struct receiver *receiver = &paxos->receiver;
+
+	if (trial->own_id && trial->own_last + 1 >= paxos->view.status.first &&
+	    can_withdraw(paxos, trial->own_last)) {
+		/* It was no better, so a corrected program should find the host's own one. */
+		store_withdraw(&paxos->store);
+	} else if (receiver->full && paxos->store.kept && trial_is_stuck(paxos) &&
+		   can_withdraw(paxos, paxos->stored.slot)) {
+		/* A peer offers another one, and the directory has space for only two. */
+		store_withdraw(&paxos->store);
+		receiver_repeat(receiver);
+	}
+	receiver->full = false;
 }
 
 bool trial_needs_peer(struct paxos *paxos)
@@ -125,8 +141,7 @@ bool trial_needs_peer(struct paxos *paxos)
 	bool own = !paxos->store.trial && header->id == trial->own_id;
 
 	if (trial->rejected && (own || header->id == trial->rejected)) {
-		if (must_go_back(paxos) && !paxos->receiver.target)
-			store_withdraw(&paxos->store);
+		withdraw_if_useless(paxos);
 		if (!paxos->store.loaded || paxos->receiver.peer.offered ||
 		    (paxos->now_us < trial->retry_us &&
 		     (!own || !trial->own_error || can_ask_peers(paxos))))

@@ -69,6 +69,11 @@ void receiver_refuse(struct receiver *receiver, uint64_t id, uint64_t pause_us)
 		receiver->retry_us = now_us() + pause_us;
 }
 
+void receiver_repeat(struct receiver *receiver)
+{
+	receiver->turn--;
+}
+
 /* Everything before this offset has arrived. */
 static uint64_t contiguous(const struct receiver *receiver)
 {
@@ -174,6 +179,11 @@ static void measure(struct receiver_peer *peer, uint64_t delay_us)
 	peer->timeout_us = timeout < TIMEOUT_MAX_US ? timeout : TIMEOUT_MAX_US;
 }
 
+static bool is_lack_of_space(int error)
+{
+	return error == -EXFULL || error == -ENOSPC || error == -EDQUOT;
+}
+
 /* As in snap_leaves_room(), but the files that the snapshot replaces count as free space. */
 static int write_tail(struct receiver *receiver, const struct reader *body, uint64_t offset)
 {
@@ -186,7 +196,7 @@ static int write_tail(struct receiver *receiver, const struct reader *body, uint
 	if (space >= offset + 2 * body->left)
 		error = snap_write(snap->tail, body->at, body->left, offset);
 	/* A newer snapshot needs a shorter tail. */
-	if (error == -EXFULL || error == -ENOSPC || error == -EDQUOT)
+	if (is_lack_of_space(error))
 		ask_to_replace(receiver, receiver->peer.node, snap->header.id);
 	return error;
 }
@@ -240,6 +250,7 @@ void receiver_take(struct receiver *receiver, uint16_t node, const struct transf
 	if (error == -EAGAIN) {
 		leave_peer(receiver, ASK_US);
 	} else if (error) {
+		receiver->full = is_lack_of_space(error);
 		fail(receiver, describe(error));
 	} else {
 		/* A peer that answers but has nothing new counts as stalled. */

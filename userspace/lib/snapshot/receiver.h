@@ -58,6 +58,7 @@ struct receiver {
 	uint64_t next;		/* offset to request */
 	struct receiver_read read[RECEIVER_WINDOW];
 	bool advanced;		/* data has arrived; the owner clears this */
+	bool full;		/* an attempt has lacked space; the owner clears this */
 	char problem[256];	/* why the last attempt failed; empty: none did */
 };
 
@@ -69,6 +70,8 @@ bool receiver_step(struct receiver *receiver, uint64_t slot);
 void receiver_take(struct receiver *receiver, uint16_t node, const struct transfer_message *reply);
 /* Declines snapshot @id from now on, or none if it is 0, and waits @pause_us before it asks. */
 void receiver_refuse(struct receiver *receiver, uint64_t id, uint64_t pause_us);
+/* Makes the peer of the last attempt the next one to ask. */
+void receiver_repeat(struct receiver *receiver);
 /* Asks the source of the last transfer to replace its snapshot @id. */
 void receiver_complain(struct receiver *receiver, uint64_t id);
 /* Abandons the transfer, if there is one. */
