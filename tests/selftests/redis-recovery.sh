@@ -34,7 +34,10 @@ reload_with_retain() { # host
 retain_enabled_later() {
 	fresh_group && serve 1 && counts 1 20 20 && kill_server 1 && stop_cluster 3 &&
 		timing='' start_cluster 3 && reload_with_retain 1 && reload_with_retain 2 &&
-		values 1 1500 && comes_true 20 trimmed_past 2 1000 && serve 1 && has_count 1 20
+		values 1 1500 && sleep 2 || return
+	# Host 2 has no server, so it trims only what host 1 has saved.
+	is 1 field 1 first && is 1 field 2 first && serve 1 && has_count 1 20 && saved 1 &&
+		comes_true 20 trimmed_past 2 1000
 }
 
 skipped_ahead() {
