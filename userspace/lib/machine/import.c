@@ -71,7 +71,7 @@ static int open_parent(int fd, char path[PATH_MAX], const char **name)
 	path[length] = '\0';
 	slash = strrchr(path, '/');
 	if (!slash)
-		return -ENOTDIR;
+		return -EINVAL;
 	*slash = '\0';
 	*name = slash + 1;
 	fd = open(path[0] ? path : "/", O_PATH | O_DIRECTORY | O_CLOEXEC);
@@ -317,7 +317,7 @@ static int replay_value(void *context, uint64_t slot, const void *value, size_t 
 
 	(void)slot;
 	if (replay->counting)
-		return ++replay->left == UINT32_MAX ? -EOVERFLOW : 0;
+		return ++replay->left == UINT32_MAX ? -EMSGSIZE : 0;
 	replica_apply_value(replay->paxos, --replay->left, value, size, NULL);
 	return 0;
 }
