@@ -34,8 +34,7 @@ CASE(the_report_follows_the_handle)
 	expect(finish(host_snapshot(b)), -EDQUOT);
 	require(report_of(b)->ready && strstr(report_of(b)->error, "cannot save"));
 	b->fail_save = 0;
-	expect(finish(host_snapshot(b)), 0);
-	require(!report_of(b)->error[0]);
+	await(!report_of(b)->error[0]);
 	host_close(b);
 	require(!report_of(b)->ready && strstr(report_of(b)->error, "stopped"));
 }

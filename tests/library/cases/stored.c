@@ -527,3 +527,16 @@ CASE(a_large_file_is_freed_in_steps_unless_it_is_being_copied)
 	}
 	close(directory);
 }
+
+CASE(a_failed_snapshot_that_nobody_needs_is_not_reported_forever)
+{
+	const char *error;
+
+	start_stored();
+	error = node_of(a)->claim[0].report.error;
+	a->fail_save = 1000;
+	expect(finish(host_snapshot(a)), -EDQUOT);
+	require(strstr(error, "cannot save"));
+	await(!error[0]);
+	expect(a->saves, 1);
+}

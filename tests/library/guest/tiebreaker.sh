@@ -34,6 +34,19 @@ one_server_suffices() {
 		start_node 2 3 && serve 2 && same_state 1 2
 }
 
+# Without pauses, the tie-breaker may refuse values until the server has saved.
+a_fast_writer_is_only_delayed() {
+	local before
+	kill_server 2 && stop_node 2 && before=$(chosen 1) || return
+	for _ in {1..40}; do
+		yes "$(printf %032000d 0)" | head -n 1000 | px 1 -t 5 propose kv --lines >/dev/null
+		[ "$(chosen 1)" -lt $((before + 1000)) ] || break
+		sleep 0.3
+	done
+	[ "$(chosen 1)" -ge $((before + 1000)) ] && comes_true 10 is ok field 3 room &&
+		start_node 2 3 && serve 2 && same_state 1 2
+}
+
 a_late_program_fetches_the_state() {
 	trimmed_past 3 500 && stop_node 3 && start_node 3 3 && serve 3 && same_state 1 3 &&
 		is 42 ask 3 GET precious
@@ -42,5 +55,6 @@ a_late_program_fetches_the_state() {
 begin_group "a small tie-breaker"
 check "the servers save for it, and keep their own logs" servers_save_early
 check "the group goes on while one server is down" one_server_suffices
+check "also with a writer that never pauses" a_fast_writer_is_only_delayed
 check "a program that starts on a node which has trimmed by itself fetches the state" \
 	a_late_program_fetches_the_state

@@ -144,6 +144,7 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"^application 'libpaxos' on node (\d+) (?:has failed or hangs|is stopped)", start_program),
     (r"^application 'libpaxos' .*(?:needs|fetches) a snapshot.*: check that it runs",
      start_programs),
+    (r"^application 'libpaxos' frees journal space .*start a host that has it", start_programs),
     (r"^only node \d+ has the state .* start the application on another host$", start_programs),
     (r"^application 'libpaxos' on node (\d+) frees journal space .*"
      r"(?:No space left on device|file system has free space)", free_directory),
@@ -229,10 +230,9 @@ def problem_of_programs(group, node, status):
     for voter in group.voters:
         if conditions.get(voter.id) != ("ready" if voter.serves else "none"):
             return f"it shows the program of {voter} as {conditions.get(voter.id)}"
-    # An error stays in the report until the next snapshot, so the directory itself is checked too.
     own = hosts[0]["report"]
-    if own and own["error"] and node.host.kv.is_occupied():
-        return "its directory is full"
+    if own and own["error"]:
+        return f"its program reports: {own['error']}"
     return None
 
 

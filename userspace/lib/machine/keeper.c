@@ -195,6 +195,9 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	/* The state was ahead of the fetched snapshot, so that one was never restored. */
 	if (paxos->store.trial)
 		return true;
+	/* Only a save that succeeds shows that the reported failure is over. */
+	if (needed && paxos->save.failures)
+		return true;
 	/* An imported backup that carries values is in a format that older libraries reject. */
 	return paxos->save.waiters.first || marker_wants_save(paxos) || snap->header.values ||
 	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
@@ -227,7 +230,9 @@ void keeper_step(struct paxos *paxos)
 	const struct store *store = &paxos->store;
 	bool serving = paxos->now_us < paxos->sender.busy_us;
 	bool extensible = keeper_extensible(paxos) && paxos->now_us >= keeper->spill_us;
-	uint64_t goal = find_goal(paxos);
+	uint64_t trim = find_goal(paxos);
+	uint64_t goal = trim ?: space_wanted(&paxos->view.status, paxos->replica.applied,
+					     machine_saved(paxos));
 	bool secure;
 
 	if (shorten_tail(paxos))
@@ -244,7 +249,6 @@ void keeper_step(struct paxos *paxos)
 	secure = paxos->options.sync ? secure_with_storage(paxos, goal, serving, extensible) :
 				       secure_with_snapshot(paxos, goal, serving, extensible);
 	keeper_claim(paxos);
-	/* A goal that only a peer needed ends once it is secure. */
-	if (goal && secure && paxos->now_us >= keeper->trim_us && goal <= find_goal(paxos))
-		session_request(paxos->session, LINK_TRIM, goal, MACHINE_COMMAND_MS);
+	if (trim && secure && paxos->now_us >= keeper->trim_us)
+		session_request(paxos->session, LINK_TRIM, trim, MACHINE_COMMAND_MS);
 }

@@ -329,6 +329,18 @@ void stored_saved(struct paxos *paxos)
 	paxos->stored.expiry_us = now_us() + BACKUP_US;
 }
 
+/* A save that nobody needs is not retried, because it could take the storage's free space. */
+static void expire_failure(struct paxos *paxos)
+{
+	const struct save *save = &paxos->save;
+
+	if (save->phase == SAVE_IDLE &&
+	    paxos->now_us >= save->failed_us + save->pause_us + TRANSFER_STALL_US &&
+	    paxos->now_us >= paxos->stored.retry_us + TRANSFER_STALL_US &&
+	    !strncmp(paxos->warning, REPORTER_CANNOT_SAVE, strlen(REPORTER_CANNOT_SAVE)))
+		paxos->warning[0] = '\0';
+}
+
 void stored_expire(struct paxos *paxos)
 {
 	uint64_t first = paxos->view.status.first;
@@ -337,6 +349,7 @@ void stored_expire(struct paxos *paxos)
 	char tail[STORE_TAIL_BYTES];
 	struct snap snap;
 
+	expire_failure(paxos);
 	if (paxos->now_us < stored->expiry_us || paxos->save.phase != SAVE_IDLE || store->trial ||
 	    keeper_extensible(paxos) || stored->slot + 1 < first ||
 	    stored->slot < store->durable.last)

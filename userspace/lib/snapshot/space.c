@@ -21,7 +21,7 @@ static unsigned int mark(const struct ipc_status *status)
 }
 
 /* The newer half of the slots stays for peers that lag, unless the journal is full. */
-static uint64_t own_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved)
+uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved)
 {
 	unsigned int filled = journal_full(status) ? 100 : journal_filled(status);
 	uint64_t goal;
@@ -37,17 +37,16 @@ static uint64_t own_goal(const struct ipc_status *status, uint64_t applied, uint
 }
 
 /* A peer without an application can trim only what is saved, and its journal may be smaller. */
-uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved)
+uint64_t space_wanted(const struct ipc_status *status, uint64_t applied, uint64_t saved)
 {
 	const struct ipc_peer *peer = status->peer;
-	uint64_t goal = own_goal(status, applied, saved);
 
-	for (; !goal && peer < status->peer + status->peers; peer++)
+	for (; peer < status->peer + status->peers; peer++)
 		if (peer->health != PAXOS_HEALTH_UNREACHABLE && peer->wanted > saved &&
 		    peer->wanted >= status->first && peer->wanted <= applied &&
 		    peer->wanted <= status->durable)
-			goal = peer->wanted;
-	return goal;
+			return peer->wanted;
+	return 0;
 }
 
 /* Failing saves take at most a fifth of the time. */

@@ -4,7 +4,7 @@
  *
  * Its points to save at count changes and seconds, and know nothing of the log's room, which
  * messages and attempts that change nothing take as well.  So a host makes room when the
- * library's space_goal() asks for it.
+ * library's space_goal() or space_wanted() asks for it, and retries until a save succeeds.
  *
  * And FLUSHALL saves on the spot if there are such points.  That file would name a slot of which
  * it lacks the rest.
@@ -89,11 +89,13 @@ static bool may_try(const struct log_status *status)
 static void make_room(const struct log_status *status)
 {
 	uint64_t goal = space_goal(&status->kernel, run.slot, snapshot_slot());
+	uint64_t wanted = space_wanted(&status->kernel, run.slot, snapshot_slot());
+	bool retry = saving_problem()[0];
 	struct redis_reply *reply;
 
-	if (!goal || !may_try(status))
+	if ((!goal && !wanted && !retry) || !may_try(status))
 		return;
-	if (snapshot_slot() >= goal) {
+	if (goal && snapshot_slot() >= goal) {
 		if (!claim_trim(status, goal))
 			again = 0;
 		return;
@@ -101,9 +103,11 @@ static void make_room(const struct log_status *status)
 	attempt.begun_ms = attempt.begun_ms ?: clock_steady_ms();
 	/* An error: one is under way, or Redis has said in its log why not. */
 	reply = call_plain(call_ctx, "BGSAVE", "E");
-	if (redis.reply_type(reply) != REDIS_REPLY_ERROR)
+	if (redis.reply_type(reply) != REDIS_REPLY_ERROR && goal)
 		redis.log(call_ctx, "notice", "paxos: the log is %u%% full: saving",
 			  status->filled);
+	else if (redis.reply_type(reply) != REDIS_REPLY_ERROR && wanted)
+		redis.log(call_ctx, "notice", "paxos: saving, so that a tie-breaker can trim");
 	redis.free_reply(reply);
 }
 
