@@ -273,6 +273,7 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 		return err;
 	add_initial_keys(group);
 	paxos_claims_load(group);
+	paxos_reports_load(group);
 	paxos_container_enter(&group->container);
 	group->log = paxos_log_new(group->journal);
 	paxos_container_leave();

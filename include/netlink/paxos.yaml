@@ -1323,7 +1323,8 @@ attribute-sets:
         nested-attributes: claim
         multi-attr: true
         doc: >-
-          An application that has reported, but holds no claim
+          An application that holds no claim here, but has reported or is known to
+          have one on a peer
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-

@@ -15,6 +15,8 @@
 #include <linux/types.h>
 
 #define PAXOS_APPLICATIONS	2
+/* The first module that reports its claims. */
+#define PAXOS_REPORTS_SINCE	PAXOS_VERSION_CODE_OF(0, 3, 0)
 
 static inline const char *paxos_application_name(unsigned int index)
 {

@@ -141,7 +141,12 @@ struct paxos_super {
 	/* Version 0.1.0 ignores these two, but preserves them when it rewrites the superblock. */
 	struct paxos_super_ancestor ancestor[PAXOS_DISK_ANCESTORS];	/* newest first */
 	struct paxos_super_claim claim[PAXOS_DISK_CLAIMS];
-	__u8 reserved1[4096 - 144 - 32 * 31 - 4 * 32 - 24 - 24 * 8 - 40 * 16];
+	/*
+	 * On a node without an application, those that its peers have: a mask of the indices in
+	 * application.h.  Versions before 0.3.0 ignore and preserve it.
+	 */
+	__le64 applications;
+	__u8 reserved1[4096 - 144 - 32 * 31 - 4 * 32 - 24 - 24 * 8 - 40 * 16 - 8];
 };
 
 /*

@@ -141,6 +141,7 @@ int paxos_journal_trim(struct paxos_journal *journal, u64 slot);
 
 /* Replace the PAXOS_DISK_CLAIMS claims in the superblock.  Same context as the updates above. */
 int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_super_claim *claims);
+int paxos_journal_set_applications(struct paxos_journal *journal, u64 applications);
 
 /*
  * True once the superblock version is at least @log_format.  The engine writes no batch until

@@ -347,6 +347,20 @@ int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_s
 	return err;
 }
 
+/* As paxos_journal_set_claims(), for the mask of the peers' applications, if that has changed. */
+int paxos_journal_set_applications(struct paxos_journal *journal, u64 applications)
+{
+	int err;
+
+	if (le64_to_cpu(journal->supers.now.applications) == applications)
+		return 0;
+	paxos_supers_draft(&journal->supers)->applications = cpu_to_le64(applications);
+	err = paxos_journal_error(journal) ?: paxos_supers_commit(&journal->supers);
+	if (err)
+		paxos_journal_fail(journal, err);
+	return err;
+}
+
 /* No lock is needed: supers.now is durable in all copies, and its version only increases. */
 bool paxos_journal_has_format(const struct paxos_journal *journal, u32 log_format)
 {

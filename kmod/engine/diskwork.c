@@ -78,6 +78,11 @@ static void super_work(struct work_struct *work)
 		paxos_engine_wake(group);
 	}
 	paxos_claims_write(group);
+	err = paxos_journal_set_applications(group->journal,
+					     READ_ONCE(group->reports.applications));
+	if (err)
+		pr_err("group %s: cannot record the peers' applications: error %d\n",
+		       group->name, -err);
 	err = paxos_journal_set_format(group->journal, READ_ONCE(diskwork->log_format));
 	if (err)
 		pr_err("group %s: cannot write the log format version: error %d\n",

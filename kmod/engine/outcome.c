@@ -301,7 +301,7 @@ static void error_text(const struct paxos_request *request, char *text)
 			set_text(text, "this node already has %u claims; delete one first",
 				 PAXOS_CLAIMS_MAX);
 		else
-			set_text(text, "the journal is full: trim the log");
+			set_text(text, "the journal is full until the log is trimmed");
 		break;
 	case ENOMEM:
 		set_text(text, "out of memory; nothing was changed, try again");

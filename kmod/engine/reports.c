@@ -15,6 +15,8 @@
 #include <linux/ktime.h>
 #include <linux/slab.h>
 
+#include "../../include/paxos/version.h"
+#include "../disk/journal.h"
 #include "../disk/log.h"
 #include "../group.h"
 
@@ -24,6 +26,14 @@
 #define INTERVAL_FACTOR	4u
 
 static_assert(PAXOS_APPLICATIONS <= PAXOS_PEER_CLAIMS_MAX);
+
+/* Called once, before the group becomes visible. */
+void paxos_reports_load(struct paxos_group *group)
+{
+	const struct paxos_super *super = paxos_journal_super(group->journal);
+
+	group->reports.applications = le64_to_cpu(super->applications);
+}
 
 /* Replace the report of @application.  Called without the engine lock. */
 void paxos_reports_set(struct paxos_group *group, u32 application,
@@ -140,8 +150,8 @@ void paxos_reports_exit(struct paxos_reports *reports)
 /* ---- what the peers have saved ---- */
 
 /*
- * Reports are not durable, so after a start this node cannot tell whether the group has an
- * application.  It waits for a majority, and gives the other members one election timeout.
+ * The group may have gained an application while this node was away.  After a start it therefore
+ * waits for a majority, and gives the other members one election timeout.
  */
 static bool is_informed(const struct paxos_group *group, u32 reporters)
 {
@@ -157,17 +167,21 @@ static bool is_informed(const struct paxos_group *group, u32 reporters)
 	return view->voters_up >= view->need || view->state == PAXOS_STATE_SNAPSHOT_NEEDED;
 }
 
-/* If @peer has an application, add it to @saved.  With two, the lower claim counts. */
-static void add_server(struct paxos_saved *saved, const struct paxos_peer_report *peer)
+/* Add @peer to @saved if it has applications, and return their mask.  The lower claim counts. */
+static u64 add_server(struct paxos_saved *saved, const struct paxos_peer_report *peer)
 {
 	const struct paxos_reported_claim *claim = peer->report.claim;
-	u64 slot = U64_MAX;
+	u64 applications = 0, slot = U64_MAX;
 
-	for (; claim < peer->report.claim + peer->report.claims; claim++)
-		if (claim->held && paxos_is_application(claim->name))
-			slot = min(slot, claim->saved && !peer->outdated ? claim->slot : 0);
-	if (slot != U64_MAX)
+	for (; claim < peer->report.claim + peer->report.claims; claim++) {
+		if (!claim->held || !paxos_is_application(claim->name))
+			continue;
+		applications |= BIT(paxos_application_index(claim->name));
+		slot = min(slot, claim->saved && !peer->outdated ? claim->slot : 0);
+	}
+	if (applications)
 		saved->slot[saved->servers++] = slot;
+	return applications;
 }
 
 static bool has_application(const struct paxos_claims *claims)
@@ -180,22 +194,67 @@ static bool has_application(const struct paxos_claims *claims)
 	return false;
 }
 
+static bool is_too_old(const struct paxos_peer_view *peer)
+{
+	return peer->member && peer->version && peer->version < PAXOS_REPORTS_SINCE;
+}
+
+/* Are there other members, and has each of them reported, unless it cannot? */
+static bool all_have_reported(const struct paxos_group *group)
+{
+	const struct paxos_view *view = &group->published.view;
+	bool any = false;
+	u32 i;
+
+	for (i = 0; i < view->peers; i++) {
+		if (!view->peer[i].member || view->peer[i].self)
+			continue;
+		if (!group->reports.peer[i] && !is_too_old(&view->peer[i]))
+			return false;
+		any = true;
+	}
+	return any;
+}
+
+static void remember(struct paxos_group *group, u64 applications)
+{
+	if (applications == group->reports.applications || group->failed)
+		return;
+	WRITE_ONCE(group->reports.applications, applications);
+	queue_work(paxos_diskwork_workqueue, &group->diskwork.super_work);
+}
+
 static void update_saved(struct paxos_group *group, u32 reporters)
 {
+	const struct paxos_view *view = &group->published.view;
 	struct paxos_reports *reports = &group->reports;
 	struct paxos_saved *saved = &group->retain.saved;
+	bool server_up = false, older_up = false;
+	u64 applications, found;
 	u32 i;
 
 	reports->started_us = reports->started_us ?: group->now_us;
 	reports->informed = reports->informed || is_informed(group, reporters);
 	saved->servers = 0;
 	saved->unknown = false;
-	if (has_application(&group->claims))
+	if (has_application(&group->claims)) {
+		remember(group, 0);
 		return;
+	}
+	applications = all_have_reported(group) ? 0 : reports->applications;
+	for (i = 0; i < view->peers; i++) {
+		found = reports->peer[i] ? add_server(saved, reports->peer[i]) : 0;
+		applications |= found;
+		server_up |= view->peer[i].up && found;
+		older_up |= view->peer[i].up && is_too_old(&view->peer[i]);
+	}
+	remember(group, applications);
 	saved->unknown = !reports->informed;
-	for (i = 0; i < PAXOS_MEMBERS_MAX; i++)
-		if (reports->peer[i])
-			add_server(saved, reports->peer[i]);
+	/* The group may be running on a server that cannot report, so only retain can make room. */
+	if (group->retain.slots && older_up && !server_up)
+		saved->servers = 0;
+	else if (applications && !saved->servers)
+		saved->unknown = true;
 }
 
 /* ---- this node's report ---- */

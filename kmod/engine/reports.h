@@ -27,6 +27,9 @@ struct paxos_reports {
 	struct paxos_peer_report *peer[PAXOS_MEMBERS_MAX];	/* by member index; may be NULL */
 	u32 peers;			/* how many are not NULL; also read without a lock */
 
+	/* As in the superblock, which follows it shortly.  Only the engine writes it. */
+	u64 applications;
+
 	/* Under the engine lock. */
 	bool claimed[PAXOS_APPLICATIONS];	/* its claim was set since the group started */
 	bool informed;			/* enough peers have reported since the group started */
@@ -39,6 +42,7 @@ struct paxos_reports {
 	u64 interval_us;		/* until the next REPORT; 0: something has changed */
 };
 
+void paxos_reports_load(struct paxos_group *group);
 void paxos_reports_set(struct paxos_group *group, u32 application,
 		       const struct paxos_report *report);
 void paxos_reports_exit(struct paxos_reports *reports);

@@ -249,10 +249,15 @@ bool paxos_retain_unsaved(const struct paxos_group *group, u64 *saved)
 u64 paxos_retain_wanted(const struct paxos_group *group)
 {
 	const struct paxos_view *view = &group->published.view;
-	const struct paxos_saved *saved = &group->retain.saved;
+	u64 saved = saved_from(&group->retain.saved, U64_MAX);
+	u64 all = min(view->durable, view->delivered);
 
-	if (!saved->servers || group->exclusive || !paxos_journal_uses(group->journal, 2) ||
-	    saved_from(saved, U64_MAX) > least_useful_trim(view))
+	if (!group->retain.saved.servers || group->exclusive)
+		return 0;
+	/* As in trim_for_space(). */
+	if (paxos_journal_low(group->journal))
+		return saved < all ? all : 0;
+	if (!paxos_journal_uses(group->journal, 2) || saved > least_useful_trim(view))
 		return 0;
 	return view->trim + (view->delivered - view->trim + 1) / 2;
 }

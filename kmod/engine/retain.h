@@ -7,7 +7,7 @@
 
 /* What the peers' applications have saved.  Empty if this node has an application itself. */
 struct paxos_saved {
-	bool unknown;			/* too few peers have reported since this node started */
+	bool unknown;			/* a server may not have reported since the start */
 	u32 servers;			/* peers that have an application */
 	u64 slot[PAXOS_MEMBERS_MAX];	/* that each of them has saved; 0: none */
 };

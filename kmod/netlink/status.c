@@ -39,6 +39,7 @@ struct snapshot {
 	u64 now_us;
 	struct paxos_super_claim claim[PAXOS_CLAIMS_MAX];
 	struct paxos_report report[PAXOS_APPLICATIONS];
+	u64 applications;		/* of the peers */
 	struct paxos_strays strays;
 	struct paxos_keys_view keys;
 	struct paxos_view view;		/* only partly filled in unless running */
@@ -88,6 +89,7 @@ static void take_snapshot(struct paxos_group *group, struct snapshot *snap)
 	snap->stopped_state = published->stopped_state;
 	memcpy(snap->claim, group->claims.durable, sizeof(snap->claim));
 	memcpy(snap->report, group->reports.own, sizeof(snap->report));
+	snap->applications = READ_ONCE(group->reports.applications);
 	memcpy(snap->view.reason, published->reason, sizeof(snap->view.reason));
 	snap->view.reason_code = published->reason_code;
 	if (published->phase == PAXOS_PHASE_RUNNING)
@@ -427,7 +429,8 @@ static bool put_claims(struct sk_buff *skb, const struct snapshot *snap)
 	}
 	for (i = 0; i < PAXOS_APPLICATIONS; i++) {
 		name = paxos_application_name(i);
-		if (snap->report[i].known && !paxos_claims_find(snap->claim, name) &&
+		if ((snap->report[i].known || snap->applications & BIT(i)) &&
+		    !paxos_claims_find(snap->claim, name) &&
 		    put_claim(skb, PAXOS_STATUS_A_UNCLAIMED, snap, name, NULL, &snap->report[i]))
 			return true;
 	}

@@ -116,6 +116,20 @@ static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *te
 	KUNIT_EXPECT_TRUE(test, voter_barrier(lab));
 }
 
+static void a_tie_breaker_with_a_low_journal_asks_for_everything(struct kunit *test)
+{
+	struct lab *lab = fill(test);
+	struct paxos_group group = {
+		.journal = disks[A].journal, .retain.saved = { .servers = 1, .slot = { 4 } },
+	};
+
+	paxos_replica_view(lab->node[A].replica, &group.published.view);
+	KUNIT_ASSERT_FALSE(test, paxos_journal_trim_worthwhile(group.journal, 4, false));
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(&group), 8);
+	group.retain.saved.slot[0] = 8;
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(&group), 0);
+}
+
 /* Retain 1000, an empty journal, and a view in which 5000 slots are delivered. */
 static struct paxos_group *new_group(struct kunit *test)
 {
@@ -349,6 +363,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(retain_and_a_requested_trim_keep_what_is_not_saved),
 	KUNIT_CASE(only_a_node_that_never_leads_skips_to_a_saved_slot),
 	KUNIT_CASE(a_half_full_tie_breaker_asks_for_a_save),
+	KUNIT_CASE(a_tie_breaker_with_a_low_journal_asks_for_everything),
 	KUNIT_CASE(claims_can_be_written_when_the_reserve_is_exhausted),
 	KUNIT_CASE(after_trimming_everything_replay_begins_at_the_table),
 	KUNIT_CASE(a_log_that_trims_itself_makes_room_in_a_low_journal),

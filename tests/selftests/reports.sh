@@ -31,7 +31,7 @@ all_see_a_report() {
 
 bad_reports_are_refused() {
 	refuses 1 'only the claims libpaxos and redis' report 1 send other 1 "" &&
-		refuses 1 EIDRM report 1 send redis 1 "" 1 && sees 1 1 "." &&
+		refuses 1 EIDRM report 1 send redis 1 "" 1 && sees 1 1 "libpaxos ." &&
 		report 1 send redis 1 "$(printf %0300d 0)" &&
 		sees 3 1 "redis applied=1 digest_slot=0 digest=2 error=$(printf %0159d 0) trim=0 ." &&
 		refuses 5 'no such claim' force 1 claim del kv redis && sees 3 1 "trim=0 ."
@@ -51,7 +51,8 @@ a_restart_keeps_only_the_claims() {
 }
 
 a_removed_member_is_forgotten() {
-	is_well 2 && lead 1 && force 1 member remove kv 2 && sees 3 2 "."
+	is_well 2 && lead 1 && force 1 member remove kv 2 && sees 3 2 "." &&
+		sees 3 3 "."
 }
 
 begin "reports"
@@ -167,18 +168,26 @@ retain_keeps_the_unsaved() {
 		save 2000 1 && save 1500 2 && first_is 3 1501
 }
 
+remembers_the_application() {
+	force 2 claim del kv libpaxos && save 2600 1 && first_is 3 2601 && values 1 1200 &&
+		stop_cluster 3 && start_tie_breaker --retain 100 && start_node 2 3 && is_well 3 &&
+		first_stays 3 2601 && refuses 2 'has reported what it has saved' px 3 trim kv 2700 &&
+		start_node 1 3 && is_well 1 && lead 1 && save 3700 1 && first_is 3 3701
+}
+
 # The salvage discards the claim's slot, and the new log then reaches that slot with other values.
 a_claim_from_before_a_salvage_frees_nothing() {
-	force 1 claim set kv libpaxos 4000 && stop_cluster 3 && paxosctl salvage "$(disk_of 1)" --force &&
-		start_node 1 1 && is_well 1 && force 1 trim kv 2000 &&
+	force 1 claim set kv libpaxos 5000 && stop_cluster 3 && paxosctl salvage "$(disk_of 1)" --force &&
+		start_node 1 1 && is_well 1 && force 1 trim kv 3800 &&
 		options="--leader never --retain 100" join_node 4 4 1 &&
 		px 1 member add kv 4 "$(address 4)" && values 1 1500 &&
 		is_state 4 snapshot-needed 'snapshot needed' && sleep 3 &&
-		is snapshot-needed field 4 state && report 1 send libpaxos 4000 "" && catches_up 4
+		is snapshot-needed field 4 state && report 1 send libpaxos 5000 "" && catches_up 4
 }
 
 begin "a tie-breaker with retain"
 ok "retain keeps what is not saved, also after a restart" retain_keeps_the_unsaved
+ok "after a restart it trims nothing until a server has reported" remembers_the_application
 ok "a claim from before a salvage counts only when its application runs again" \
 	a_claim_from_before_a_salvage_frees_nothing
 

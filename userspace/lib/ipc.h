@@ -250,7 +250,7 @@ struct ipc_status {
 	struct ipc_quorum quorum;
 	struct ipc_lineage lineage;
 	unsigned int claims;
-	/* After the claims, @claim has the applications that report but hold none, with slot 0. */
+	/* After the claims, @claim has the applications without one: PAXOS_STATUS_A_UNCLAIMED. */
 	unsigned int unclaimed;
 	struct ipc_claim claim[PAXOS_CLAIMS_MAX + PAXOS_APPLICATIONS];
 };

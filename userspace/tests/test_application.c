@@ -282,6 +282,21 @@ static void test_room(void)
 	strcpy(group.claim[0].report.error, FULL);
 	prints("status kv", EXIT_DONE, "on node 1 reports (" FULL "): correct that");
 
+	begin("a restarted tie-breaker whose servers are down");
+	fill_journal();
+	group.claims = 0;
+	group.unclaimed = 1;
+	group.claim[0] = (struct ipc_claim) { .name = "libpaxos" };
+	prints("status kv --check", EXIT_UNHEALTHY, "'libpaxos' on node 2 has saved only");
+	*two = (struct ipc_peer) { .node = 2, .member = true, .health = PAXOS_HEALTH_UNREACHABLE };
+	prints("status kv", EXIT_DONE, "start a host that has it, and do not trim");
+	never_prints("status kv", "paxosctl trim");
+	never_prints("status kv", "trim on each");
+	never_prints("status kv", "retain =");
+	allows("trim kv 50");
+	refuses("trim kv 51", "no host with application 'libpaxos' has reported");
+	refuses("member remove kv 2", "no reachable host other than node 2");
+
 	begin("a program without a directory");
 	fill_journal();
 	group.claims = 0;

@@ -448,7 +448,7 @@ static void test_failures(void)
 	fails(ETIMEDOUT, "", "member promote kv 4 -t 2", EXIT_UNKNOWN, "timed out after 2.0 s");
 	fails(ETIMEDOUT, "node 2 leads", "leader transfer kv 3", EXIT_UNKNOWN,
 	      ": node 2 leads (hears 1 of 3)\n");
-	fails(ENOSPC, "", "trim kv 3", EXIT_UNHEALTHY, "to free space (hears 1 of 3)\n");
+	fails(ENOSPC, "", "trim kv 3", EXIT_UNHEALTHY, "log is trimmed (hears 1 of 3)\n");
 	fails(EAGAIN, "node 3 has not caught up", "leader transfer kv 3", EXIT_REFUSED,
 	      "caught up\n");
 	fails(EINVAL, "node 3 is no voter", "leader transfer kv 3", EXIT_REFUSED, "no voter");

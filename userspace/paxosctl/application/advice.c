@@ -78,7 +78,10 @@ static void advise_saver(json_t *list, const struct application *app, const stru
 void applications_advise_room(json_t *list, const struct ipc_status *status)
 {
 	for (struct application app = { 0 }; application_next(status, &app);) {
-		if (!application_newest(&app))
+		if (app.unheard)
+			say(list, "application '%s' frees journal space by saving its state: start a host that has it, and do not trim by hand",
+			    app.name);
+		else if (!application_newest(&app))
 			say(list, "application '%s' has not saved its state on any host: give it a directory, and do not trim by hand",
 			    app.name);
 		/* A node without the application waits for the other hosts to save. */

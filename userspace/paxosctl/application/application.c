@@ -11,8 +11,6 @@
 #include "../cli/node.h"
 #include "application.h"
 
-#define REPORTS_SINCE PAXOS_VERSION_CODE_OF(0, 3, 0)
-
 static const struct {
 	const char *name, *text;
 } conditions[] = {
@@ -64,7 +62,7 @@ static void examine(struct replica *replica, const char *name, const struct ipc_
 		    unsigned int claims, unsigned int unclaimed)
 {
 	for (unsigned int i = 0; i < claims + unclaimed; i++) {
-		if (strcmp(list[i].name, name))
+		if (strcmp(list[i].name, name) || (i >= claims && !list[i].reported))
 			continue;
 		replica->claim = &list[i];
 		replica->claimed = i < claims;
@@ -118,6 +116,14 @@ static void find_states(struct application *app)
 				at->condition < CONDITION_NO_STATE;
 }
 
+static bool is_remembered(const struct ipc_status *status, const char *name)
+{
+	for (unsigned int i = status->claims; i < status->claims + status->unclaimed; i++)
+		if (!status->claim[i].reported && !strcmp(status->claim[i].name, name))
+			return true;
+	return false;
+}
+
 bool application_next(const struct ipc_status *status, struct application *app)
 {
 	for (int next = app->name ? paxos_application_index(app->name) + 1 : 0;
@@ -129,6 +135,9 @@ bool application_next(const struct ipc_status *status, struct application *app)
 			if (status->peer[i].member || (!status->voters && status->peer[i].reports))
 				add_peer(app, &status->peer[i]);
 		find_states(app);
+		app->unheard = is_remembered(status, app->name) && !application_newest(app);
+		if (app->unheard)
+			return true;
 		for (const struct replica *replica = app->replica; replica->node; replica++)
 			if (replica->claimed || replica->condition > CONDITION_NONE)
 				return true;
@@ -143,10 +152,11 @@ bool has_application(const struct ipc_status *status)
 
 bool reports_pending(const struct ipc_status *status)
 {
-	if (status->version < REPORTS_SINCE)
+	if (status->version < PAXOS_REPORTS_SINCE)
 		return false;
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
-		if (at->member && peer_is_up(at) && at->version >= REPORTS_SINCE && !at->reports)
+		if (at->member && peer_is_up(at) && at->version >= PAXOS_REPORTS_SINCE &&
+		    !at->reports)
 			return true;
 	return false;
 }

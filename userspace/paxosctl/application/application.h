@@ -33,6 +33,7 @@ struct replica {
 
 struct application {
 	const char *name;
+	bool unheard;		/* a peer has it, but has not reported since this node started */
 	unsigned int replicas;
 	/* This node, then the other members, and then an entry with node 0. */
 	struct replica replica[PAXOS_NODES_MAX + 2];

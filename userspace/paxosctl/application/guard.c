@@ -62,6 +62,9 @@ static void check_discard(struct guard *guard, const struct application *app)
 		object(guard, REFUSED, "application '%s' on node %u has saved its state only through slot %"
 		       PRIu64 ", so the log may be the only durable copy of the later writes",
 		       app->name, saver->node, saver->claim->slot);
+	else if (app->unheard && guard->slot > own->trim)
+		object(guard, REFUSED, "no host with application '%s' has reported what it has saved, so the log may be the only durable copy of the latest writes",
+		       app->name);
 }
 
 static int run_guard(const struct queued *queued, struct guard *guard)
@@ -177,7 +180,7 @@ static void check_retire(struct guard *guard, const struct application *app)
 		return;
 	if (leaving->saved && successor && !successor->has_state)
 		check_successor(guard, app, leaving, successor);
-	if (leaving->saved || (!leaving->known && application_newest(app)))
+	if (leaving->saved || (!leaving->known && (application_newest(app) || app->unheard)))
 		check_last(guard, app, leaving);
 }
 

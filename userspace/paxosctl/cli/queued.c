@@ -108,7 +108,7 @@ static const char *error_text(int error)
 	case ESTALE:
 		return "that slot is trimmed";
 	case ENOSPC:
-		return "the journal is full: trim the log to free space";
+		return "the journal is full until the log is trimmed";
 	case ESHUTDOWN:
 		return "the group was stopped before it replied";
 	}

@@ -30,7 +30,7 @@ void outcome_text(int error, uint32_t timeout_ms, char *text, size_t size)
 		known = "no quorum: the value was never sent and is withdrawn";
 		break;
 	case ENOSPC:
-		known = "the journal is full: trim the log to free space for new values";
+		known = "the journal is full until the log is trimmed";
 		break;
 	case EIO:
 		known = "this node is suspended: outcome unknown, the value may still be chosen";

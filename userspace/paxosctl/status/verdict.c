@@ -104,7 +104,7 @@ static const char *explain(const struct ipc_status *status, const char *reason)
 			 replica_error(saver) ? ": " : "", replica_error(saver) ?: "");
 		return text;
 	}
-	return reason;
+	return has_application(status) ? shortage(status) : reason;
 }
 
 static struct finding examine_locks(const struct ipc_status *status)
