@@ -209,8 +209,9 @@ static int timed_out(const struct wait *wait, const struct ipc_status *status, i
 		snprintf(what, sizeof(what), "%s %" PRIu64, wait->what, wait->slot);
 	return fail(EXIT_UNKNOWN,
 		    "timed out after %.1f s waiting for %s of %s: state %s, leader %u, delivered %"
-		    PRIu64 "%s%s", timeout_ms / 1000.0, what, status->group, text_state(status->state),
-		    status->leader, status->delivered, reason ? ": " : "", reason ? reason : "");
+		    PRIu64 "%s%s", timeout_ms / 1000.0, what, status->group,
+		    text_state(status->state), status->leader, status->delivered,
+		    reason ? ": " : "", reason ? reason : "");
 }
 
 int wait_run(const struct args *args)
