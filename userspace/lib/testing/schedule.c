@@ -26,7 +26,7 @@ enum pass {
 };
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
+static pthread_cond_t changed;
 static uint64_t skipped_us, rounds, passes;
 
 static __thread unsigned int depth;		/* of the lock */
@@ -92,16 +92,22 @@ void embedder_wait(void)
 	advance_model();
 }
 
-/* The other threads do not exist in a forked child. */
+/* Also runs in a forked child, where the other threads do not exist. */
 static void reset_lock(void)
 {
-	pthread_cond_init(&changed, NULL);
+	pthread_condattr_t attributes;
+
+	pthread_condattr_init(&attributes);
+	pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+	pthread_cond_init(&changed, &attributes);
+	pthread_condattr_destroy(&attributes);
 	if (!depth)
 		pthread_mutex_init(&mutex, NULL);
 }
 
-static void __attribute__((constructor)) watch_forks(void)
+static void __attribute__((constructor)) init_lock(void)
 {
+	reset_lock();
 	pthread_atfork(NULL, NULL, reset_lock);
 }
 
@@ -127,7 +133,7 @@ static void sleep_until(uint64_t until_us)
 {
 	const struct timespec until = to_timespec(until_us - skipped_us);
 
-	pthread_cond_clockwait(&changed, &mutex, CLOCK_MONOTONIC, &until);
+	pthread_cond_timedwait(&changed, &mutex, &until);
 }
 
 struct member *member_running(void)

@@ -3,9 +3,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <linux/fs.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "target.h"
@@ -54,8 +56,9 @@ static int give_name(const struct target *target)
 		snprintf(self, sizeof(self), DESCRIPTORS "/%d", target->fd);
 		return linkat(AT_FDCWD, self, AT_FDCWD, target->path, AT_SYMLINK_FOLLOW);
 	}
-	return renameat2(AT_FDCWD, target->temporary, AT_FDCWD, target->path, RENAME_NOREPLACE) &&
-	       link(target->temporary, target->path);
+	/* musl has no wrapper for this call. */
+	return syscall(SYS_renameat2, AT_FDCWD, target->temporary, AT_FDCWD, target->path,
+		       RENAME_NOREPLACE) && link(target->temporary, target->path);
 }
 
 int target_commit(struct target *target)
