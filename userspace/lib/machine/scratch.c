@@ -43,19 +43,14 @@ static bool is_scratch(const char *name)
 
 static void remove_files(struct paxos *paxos)
 {
-	int directory = paxos->store.directory;
-	int fd = openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	DIR *list = fd < 0 ? NULL : fdopendir(fd);
+	DIR *list = store_list(&paxos->store);
 	struct dirent *file;
 
-	if (!list) {
-		if (fd >= 0)
-			close(fd);
+	if (!list)
 		return;
-	}
 	while ((file = readdir(list)))
 		if (is_scratch(file->d_name))
-			trash_remove(&paxos->trash, directory, file->d_name);
+			trash_remove(&paxos->trash, paxos->store.directory, file->d_name);
 	closedir(list);
 }
 

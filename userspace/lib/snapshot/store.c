@@ -90,17 +90,23 @@ static bool is_stray_tail(const struct store *store, const char *name)
 	       (!store->trial || strtoull(name + prefix, NULL, 16) != store->kept);
 }
 
-static void remove_stray_tails(struct store *store)
+DIR *store_list(const struct store *store)
 {
 	int fd = openat(store->directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	DIR *list = fd < 0 ? NULL : fdopendir(fd);
+
+	if (!list && fd >= 0)
+		close(fd);
+	return list;
+}
+
+static void remove_stray_tails(struct store *store)
+{
+	DIR *list = store_list(store);
 	struct dirent *file;
 
-	if (!list) {
-		if (fd >= 0)
-			close(fd);
+	if (!list)
 		return;
-	}
 	while ((file = readdir(list)))
 		if (is_stray_tail(store, file->d_name))
 			unlinkat(store->directory, file->d_name, 0);

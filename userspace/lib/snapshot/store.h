@@ -4,6 +4,8 @@
 #define PAXOS_LIB_STORE_H
 
 #include "../log/fork.h"
+#include <dirent.h>
+
 #include "snap.h"
 
 #define STORE_SNAPSHOT	"snapshot"
@@ -33,6 +35,8 @@ int store_open(struct store *store, const char *path);
 void store_close(struct store *store);
 /* An empty snapshot object for this store. */
 struct snap store_blank(const struct store *store);
+/* Opens the directory for readdir().  NULL: that failed. */
+DIR *store_list(const struct store *store);
 
 static inline const char *store_name(const struct store *store)
 {
