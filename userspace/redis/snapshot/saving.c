@@ -160,7 +160,7 @@ static int flush_unsaved(struct redis_ctx *ctx, struct redis_string **argv, int 
 	return REDIS_OK;
 }
 
-static void flushall(struct redis_filter *filter)
+static void redirect_flushall(struct redis_filter *filter)
 {
 	static const char name[] = "paxos.flushall";
 
@@ -169,7 +169,7 @@ static void flushall(struct redis_filter *filter)
 
 int saving_open(struct redis_ctx *ctx)
 {
-	command_named("flushall")->alike = flushall;
+	command_named("flushall")->alike = redirect_flushall;
 	redis.create_timer(ctx, LOOK_MS, look, NULL);
 	return command_create(ctx, "paxos.flushall", flush_unsaved, "write", 0);
 }
