@@ -15,6 +15,7 @@ flags := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initi
 # Of the kernel's headers kernel.h has what is used; they are empty.
 headers := $(filter-out linux/types.h,$(sort $(shell sed -n 's/^\#include <\(.*\)>$$/\1/p' \
 	$(KMOD)/*.h $(KMOD)/engine/*.h $(KMOD)/status/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch])))
+empty_headers := $(headers:%=build/include/%)
 kernel := -D_GNU_SOURCE -D_PAXOS_TRACE_H -D_PAXOS_COMPAT_H -include kernel.h -Ibuild/include
 
 disk := archive journal log marks recovery replay super
@@ -28,15 +29,14 @@ check: build/disk
 build/disk: $(objects) $(shared)
 	$(CC) $(CFLAGS) $(flags) -o $@ $^
 
-build/disk_%.o: $(KMOD)/disk/%.c | build/include
+build/disk_%.o: $(KMOD)/disk/%.c | $(empty_headers)
 	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
 
-build/%.o: %.c | build/include
+build/%.o: %.c | $(empty_headers)
 	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
 
-build/include:
-	mkdir -p $(addprefix $@/,$(sort $(dir $(headers))))
-	touch $(addprefix $@/,$(headers))
+$(empty_headers):
+	@mkdir -p $(@D) && touch $@
 
 $(shared) &: FORCE
 	$(MAKE) -s -C ../kunit $(shared:../kunit/%=%)
