@@ -262,7 +262,8 @@ static void ask(uint32_t number)
 	if (adds && below(4)) {
 		put_sound_group(device_fd);
 	} else {
-		if (below(32))
+		/* GROUP_GET is accepted only without a group. */
+		if (below(command == PAXOS_CMD_GROUP_GET ? 2 : 32))
 			put(PAXOS_A_GROUP, -1);
 		for (i = 0; command <= PAXOS_CMD_MAX && i < ATTRS_MAX && takes[command][i]; i++)
 			if (below(4))
