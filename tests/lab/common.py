@@ -14,6 +14,10 @@ MAX_GUESTS = 7
 KEY_FILE = "/tmp/kv.key"
 INSTALL_KEY = f"(umask 077 && echo {base64.b64encode(os.urandom(32)).decode()} >{KEY_FILE})"
 
+# For file systems that lose power.  A cut can tear ext4's superblock, which has two sectors.  Its
+# checksum would then prevent the mount that replays the journal, and the guests have no fsck.
+EXT4_OPTIONS = ("-q", "-t", "ext4", "-O", "^metadata_csum")
+
 
 class LabError(Exception):
     """A guest or the lab itself failed (not: a command that exits non-zero)."""

@@ -15,7 +15,7 @@ TESTS = pathlib.Path(__file__).resolve().parent.parent
 ROOT = TESTS.parent
 sys.path.insert(0, str(TESTS / "lab"))
 
-from common import INSTALL_KEY, KEY_FILE, LabError, on_each, tool  # noqa: E402
+from common import EXT4_OPTIONS, INSTALL_KEY, KEY_FILE, LabError, on_each, tool  # noqa: E402
 from lab import Lab  # noqa: E402
 
 HOSTS = (1, 2, 3)
@@ -67,7 +67,7 @@ class Hosts:
             disk = self.lab.guests[host].disk(1, "img")
             disk.parent.mkdir()
             tool("truncate", "-s", DISKS[1], disk)
-            tool("/sbin/mke2fs", "-q", "-t", "ext4", disk)
+            tool("/sbin/mke2fs", *EXT4_OPTIONS, disk)
         self.lab.boot(*HOSTS, CLIENTS)
         cluster = pathlib.Path("/proc/sys/kernel/random/uuid").read_text().strip()
         on_each(lambda host: self.lab.must(
