@@ -201,7 +201,10 @@ static int save(void *user, int fd)
 	twalk_r(pairs, print_pair, file);
 	error = fflush(file) || ferror(file) ? -errno : 0;
 	fclose(file);
-	warnx("saving a snapshot: %s", strerror(-error));
+	if (error)
+		warnx("cannot save a snapshot: %s", strerror(-error));
+	else
+		warnx("saved a snapshot");
 	return error;
 }
 

@@ -148,7 +148,7 @@ stored_state() {
 	sleep 6 && slot=$(chosen 1) && fill 1 150 && fill 1 150 && soon trimmed_past 1 "$slot" &&
 		refuses 2 "own storage" paxosctl backup --offline "$(directory 1)" $backups/none &&
 		back_up 1 stored && same_state 1 && cp /tmp/dump /tmp/dump.stored &&
-		is 2 grep -c "saving a snapshot" "$(output 1)"
+		is 2 grep -c "saved a snapshot" "$(output 1)"
 }
 
 begin_group "backups of a running group"

@@ -113,7 +113,7 @@ survives_faults() { # kills
 		note "$event: $(counted "$event")"
 		[ "$(counted "$event")" -gt 0 ] || return
 	done
-	note "snapshot: $(cat /tmp/server?/output | grep -c '^kv: saving a snapshot: Success')"
+	note "snapshot: $(cat /tmp/server?/output | grep -c '^kv: saved a snapshot')"
 	lacks damaged find /tmp/server? && same_state 1 2 3
 }
 
