@@ -160,6 +160,15 @@ static void missing_print(const struct merge *merge)
 			       merge->disk->seen->image.path, merge->disk->seen->reason);
 }
 
+/* A trimmed disk without a claim, such as a tie-breaker's, may belong to a host with no snapshot. */
+static bool may_lack_snapshot(const struct inspection *seen)
+{
+	for (unsigned int i = 0; i < PAXOS_DISK_CLAIMS; i++)
+		if (seen->super->claim[i].name[0])
+			return false;
+	return seen->trim;
+}
+
 /*
  * @seen is the salvaged disk, and @merge is NULL if it was salvaged in place.  Version 0.1.0
  * recorded no ancestors.
@@ -203,6 +212,10 @@ static void print(const struct inspection *seen, const struct merge *merge)
 		output_line("do: in the configuration file, set device = %s%s%s", quote,
 			    seen->image.path, quote);
 	}
+	if (may_lack_snapshot(seen))
+		printf("do: keep the snapshots of all hosts, because this log is trimmed through slot %"
+		       PRIu64 "; if this host has no snapshot, copy a server's to it before you start the application\n",
+		       seen->trim);
 	printf("do: in the configuration file, set cluster = %s, remove the other peers, and start the group\n"
 	       "do: add other hosts under unused node ids: run paxosctl init --join on each, then member add and member promote\n",
 	       cluster);
