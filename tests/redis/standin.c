@@ -3,9 +3,9 @@
  * An implementation of userspace/lib/log/link.h for tests on one host, without the kernel module.
  * The log is a file that several servers append to, and inotify wakes them.
  *
- * The group's name is the directory of that file.  An entry is chosen once it is in the file, and
- * every host is a leader.  Host N of 3 is at 127.0.0.N.  README.md lists the other files, with
- * which tests control the log.
+ * The group's name is the directory of that file.  An entry is chosen once it is in the file.
+ * Host N of 3 is at 127.0.0.N.  As with the kernel, one node leads, even while its server is
+ * stopped.  README.md lists the other files, with which tests control the log.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -399,6 +399,20 @@ __attribute__((visibility("hidden"))) int fstatvfs(int fd, struct statvfs *statu
 	return 0;
 }
 
+/* The node named by the file "leader", by default node 1, or the next one that has a quorum. */
+static unsigned int leader_of(const struct link *link)
+{
+	unsigned int node = number_in(link, "leader") ?: 1;
+
+	if (is_cut(link, link->node))
+		return 0;
+	if (exists(link, "alone"))
+		return link->node;
+	while (is_cut(link, node) && node != link->node)
+		node = node % HOSTS + 1;
+	return node;
+}
+
 int link_status(struct link *link, struct ipc_status *status)
 {
 	memset(status, 0, sizeof(*status));
@@ -411,7 +425,7 @@ int link_status(struct link *link, struct ipc_status *status)
 	status->state = is_cut(link, link->node) ? PAXOS_STATE_NO_QUORUM : PAXOS_STATE_OK;
 	status->election_ms = PAXOS_ELECTION_DEFAULT_MS;
 	status->node = link->node;
-	status->leader = link->node;
+	status->leader = leader_of(link);
 	status->voters = exists(link, "alone") ? 1 : HOSTS;
 	status->disk_size = 64 << 20;
 	status->room = exists(link, "journal-full") ? PAXOS_ROOM_FULL : PAXOS_ROOM_OK;

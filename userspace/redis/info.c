@@ -46,6 +46,7 @@ static void tell(struct redis_info *info, int crash)
 	away_info(info);
 	vote_info(info);
 	redis.info_integer(info, "rules", rules_finalized() ? 2 : 1);
+	redis.info_integer(info, "rules_version", rules_version());
 }
 
 int info_open(struct redis_ctx *ctx)

@@ -25,8 +25,10 @@ enum operation {
 
 	/* Besides: where it comes from memory is short, so scripts may not add to the data. */
 	OPERATION_FULL = 1 << 8,
-	/* Execute it by rules 2: see rules.c. */
+	/* The version of its execution rules: see rules.c.  Rules 3 have both flags. */
 	OPERATION_RULES_2 = 1 << 9,
+	OPERATION_RULES_3 = 1 << 10,
+	OPERATION_RULES = OPERATION_RULES_2 | OPERATION_RULES_3,
 	/* It ends with a profile: see profile.h. */
 	OPERATION_PROFILE = 1 << 15,
 };

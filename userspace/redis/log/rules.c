@@ -2,11 +2,14 @@
 /*
  * Versions of the execution rules.
  *
- * Rules 1 are those of module 0.1.0, and an operation without a flag is executed by them for ever.
- * An operation with OPERATION_RULES_2 stops that module instead of letting it diverge, so hosts set
- * the flag only once the group is finalized.  A group that module 0.1.0 has written to is finalized
- * by the administrator, which ends the possibility of a rollback.  Any other group is finalized as
- * soon as every member is known to run this module.
+ * The flags of an operation name the rules by which it is executed, for ever.  Rules 1 are those of
+ * module 0.1.0, and rules 2 those of 0.2.0.  Rules 3 check watched keys and expiry entries against
+ * the exact history in changes.c.  A module stops at a flag that it does not know instead of
+ * diverging, so hosts set a flag only once the group is finalized to that version.
+ *
+ * A new group is finalized to the newest version that all members support, as soon as all have
+ * been heard from.  Every other step ends the possibility of a rollback, so the administrator takes
+ * it.
  */
 #include <stdio.h>
 
@@ -36,17 +39,51 @@ enum stage {
 struct member {
 	uint16_t node;
 	enum stage stage;
+	unsigned int newest;	/* the newest version that it supports */
 	int64_t heard_ms;
+};
+
+/* What the recent hellos say about the other members. */
+struct census {
+	unsigned int silent;	/* a node that sent none, or 0 */
+	unsigned int newest;	/* the newest version that all others support */
+	unsigned int oldest_node;	/* a node that supports no newer one */
+	bool old;		/* one is in STAGE_OLD */
 };
 
 static struct {
 	enum stage stage;
+	unsigned int version;
 	struct member member[PAXOS_NODES_MAX];
-} rules;
+} rules = { .version = 1 };
+
+unsigned int rules_version(void)
+{
+	return rules.version;
+}
 
 bool rules_finalized(void)
 {
 	return rules.stage == STAGE_FINAL;
+}
+
+static uint32_t flags_of(unsigned int version)
+{
+	return (version >= 2 ? OPERATION_RULES_2 : 0) | (version >= 3 ? OPERATION_RULES_3 : 0);
+}
+
+uint32_t rules_flags(void)
+{
+	return flags_of(rules.version);
+}
+
+/* Module 0.2.0 does not state its version in hellos and snapshots, so 0 means 2. */
+static void finalize(unsigned int version)
+{
+	version = version < 2 ? 2 : version < RULES_NEWEST ? version : RULES_NEWEST;
+	rules.stage = STAGE_FINAL;
+	if (version > rules.version)
+		rules.version = version;
 }
 
 uint64_t rules_mark_origin(uint64_t origin)
@@ -63,9 +100,9 @@ void rules_note_origin(uint64_t origin)
 void rules_note_operation(uint32_t operation)
 {
 	run.operations++;
-	run.rules = operation & OPERATION_RULES_2 ? 2 : 1;
-	if (run.rules == 2)
-		rules.stage = STAGE_FINAL;
+	run.rules = operation & OPERATION_RULES_3 ? 3 : operation & OPERATION_RULES_2 ? 2 : 1;
+	if (run.rules >= 2)
+		finalize(run.rules);
 }
 
 /* The entry of @node, or else the one that has been silent for longest. */
@@ -83,36 +120,48 @@ static struct member *member_of(uint16_t node)
 	return oldest;
 }
 
-/* Returns a member that has not recently been heard from, or 0.  *@old: another one says so. */
-static unsigned int find_silent(const struct ipc_status *status, bool *old)
+static struct census take_census(const struct ipc_status *status)
 {
+	struct census census = { .newest = RULES_NEWEST };
+
 	for (unsigned int i = 0; i < status->peers; i++) {
 		const struct member *member = member_of(status->peer[i].node);
 
 		if (member->node != status->peer[i].node ||
-		    clock_steady_ms() - member->heard_ms > HEARD_MS)
-			return status->peer[i].node;
-		*old |= member->stage == STAGE_OLD;
+		    clock_steady_ms() - member->heard_ms > HEARD_MS) {
+			census.silent = census.silent ?: status->peer[i].node;
+			continue;
+		}
+		census.old |= member->stage == STAGE_OLD;
+		if (member->newest < census.newest) {
+			census.newest = member->newest;
+			census.oldest_node = member->node;
+		}
 	}
-	return 0;
+	return census;
 }
 
 static void finalize_if_new(void)
 {
 	struct log_status status;
-	bool old = false;
+	struct census census;
 
-	if (rules.stage == STAGE_NEW && guard_verified() && !log_status(&status) && status.ready &&
-	    run.slot >= status.chosen && !find_silent(&status.kernel, &old) && !old)
-		rules.stage = STAGE_FINAL;
+	if (rules.stage != STAGE_NEW || !guard_verified() || log_status(&status) || !status.ready ||
+	    run.slot < status.chosen)
+		return;
+	census = take_census(&status.kernel);
+	if (!census.silent && !census.old)
+		finalize(census.newest);
 }
 
 /* To all members if @node is 0, which asks for their replies. */
 static void say_hello(uint16_t node)
 {
-	unsigned char hello[3 * sizeof(uint32_t)];
+	const uint32_t words[] = { HELLO_MAGIC, rules.stage, !node, rules.version, RULES_NEWEST };
+	unsigned char hello[sizeof(words)];
 
-	write_u32(write_u32(write_u32(hello, HELLO_MAGIC), rules.stage), !node);
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		write_u32(hello + i * sizeof(words[0]), words[i]);
 	if (node)
 		peers_send(node, hello, sizeof(hello));
 	else
@@ -122,16 +171,18 @@ static void say_hello(uint16_t node)
 static void on_hello(uint16_t node, const void *message, size_t size)
 {
 	struct reader reader = { .at = message, .left = size };
-	uint32_t stage, asks;
+	uint32_t stage, asks, version, newest;
 
 	read_u32(&reader);
 	stage = read_u32(&reader);
 	asks = read_u32(&reader);
 	if (reader.bad || stage > STAGE_FINAL)
 		return;
-	*member_of(node) = (struct member){ node, stage, clock_steady_ms() };
+	version = read_u32(&reader);
+	newest = read_u32(&reader) ?: 2;
+	*member_of(node) = (struct member){ node, stage, newest, clock_steady_ms() };
 	if (stage == STAGE_FINAL && guard_verified())
-		rules.stage = STAGE_FINAL;
+		finalize(version);
 	finalize_if_new();
 	if (asks)
 		say_hello(node);
@@ -141,34 +192,42 @@ static void tick(struct redis_ctx *ctx, void *user)
 {
 	(void)user;
 	finalize_if_new();
-	if (!rules_finalized())
+	if (rules.version < RULES_NEWEST)
 		say_hello(0);
 	redis.create_timer(ctx, HELLO_MS, tick, NULL);
 }
 
-/* PAXOS.FINALIZE [FORCE] */
+/* PAXOS.FINALIZE [VERSION] [FORCE] */
 static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct bytes operation = { 0 };
 	struct log_status status;
 	const char *why = log_status(&status);
-	bool old = false;
-	unsigned int silent = find_silent(&status.kernel, &old);
+	struct census census = take_census(&status.kernel);
+	bool force = argc > 1 && is_word(argv[argc - 1], "force");
+	long long version = 2;
 	char text[256];
 
-	if (argc > 2 || (argc == 2 && !is_word(argv[1], "force")))
-		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [FORCE]");
+	if (argc - force > 2 || (argc - force == 2 && redis.to_integer(argv[1], &version)) ||
+	    version < 2 || version > RULES_NEWEST)
+		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3] [FORCE]");
 	if (why) {
 		snprintf(text, sizeof(text), "TRYAGAIN nothing was changed: %s", why);
 		return redis.answer_error(ctx, text);
 	}
-	if (silent && argc == 1 && !rules_finalized()) {
+	if (version > census.newest && version > rules.version) {
 		snprintf(text, sizeof(text),
-			 "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
-			 silent);
+			 "ERR paxos: the Redis module on node %u supports only rules %u: upgrade it first",
+			 census.oldest_node, census.newest);
 		return redis.answer_error(ctx, text);
 	}
-	bytes_put_u32(&operation, OPERATION_COMMAND | OPERATION_RULES_2);
+	if (census.silent && !force && version > rules.version) {
+		snprintf(text, sizeof(text),
+			 "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
+			 census.silent);
+		return redis.answer_error(ctx, text);
+	}
+	bytes_put_u32(&operation, OPERATION_COMMAND | flags_of(version));
 	bytes_put_u32(&operation, 0);
 	entry_put_command(&operation, 0, argv, 1);
 	request_send(ctx, &operation);
@@ -186,6 +245,7 @@ static int run_finalize(struct redis_ctx *ctx, struct redis_string **argv, int a
 static void save(struct bytes *bytes)
 {
 	bytes_put_u32(bytes, rules.stage);
+	bytes_put_u32(bytes, rules.version);
 }
 
 static void load(struct reader *reader)
@@ -194,7 +254,9 @@ static void load(struct reader *reader)
 
 	if (reader->bad || stage > STAGE_FINAL)
 		stage = STAGE_OLD;
-	if (stage > rules.stage)
+	if (stage == STAGE_FINAL)
+		finalize(read_u32(reader));
+	else if (stage > rules.stage)
 		rules.stage = stage;
 }
 

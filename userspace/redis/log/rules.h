@@ -8,12 +8,18 @@
 
 #include "../server/api.h"
 
+#define RULES_NEWEST 3
+
 /* The end of an error about a feature that needs the current rules. */
 #define RULES_ADVICE "upgrade the paxos module on all hosts, then run PAXOS.FINALIZE"
 
 int rules_open(struct redis_ctx *ctx);
-/* True if this host's operations carry OPERATION_RULES_2.  That lasts for the rest of the log. */
+/* The version of this host's new operations.  It never decreases. */
+unsigned int rules_version(void);
+/* True from version 2 on. */
 bool rules_finalized(void);
+/* The flags for a new operation. */
+uint32_t rules_flags(void);
 
 /* Marks the random origin of this process as that of a current module. */
 uint64_t rules_mark_origin(uint64_t origin);

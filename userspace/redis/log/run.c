@@ -92,7 +92,7 @@ static void run_operation(struct client *client, struct reader *reader)
 	rules_note_operation(operation);
 	profile_begin(operation, reader);
 	order_begin();
-	switch (operation & ~(OPERATION_FULL | OPERATION_RULES_2 | OPERATION_PROFILE)) {
+	switch (operation & ~(OPERATION_FULL | OPERATION_RULES | OPERATION_PROFILE)) {
 	case OPERATION_COMMAND:
 		run_one(client, reader);
 		return;

@@ -16,7 +16,7 @@ extern struct run {
 	int64_t clock_ms;	/* of its host, since 1970 */
 	/* Counted by this process.  Unlike @slot, they never go back. */
 	uint64_t entries, operations;
-	unsigned int rules;	/* of the operation that is being executed: 1 or 2 */
+	unsigned int rules;	/* of the operation that is being executed: see rules.c */
 	bool full;		/* OPERATION_FULL */
 	struct parts parts;	/* of operations that are not complete yet */
 } run;

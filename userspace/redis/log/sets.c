@@ -30,7 +30,7 @@ static bool read_set(struct reader *reader, struct set *set)
 
 	operation.at = (const unsigned char *)read_block(reader, &operation.left);
 	set->operation = operation.at ? read_u32(&operation) : 0;
-	if ((set->operation & ~(OPERATION_RULES_2 | OPERATION_PROFILE)) != OPERATION_COMMAND ||
+	if ((set->operation & ~(OPERATION_RULES | OPERATION_PROFILE)) != OPERATION_COMMAND ||
 	    read_u32(&operation))
 		return false;
 	set->database = read_u32(&operation);

@@ -48,7 +48,7 @@ void write_add(struct client *client, struct bytes *operation)
 	int error;
 
 	if (rules_finalized()) {
-		word |= OPERATION_RULES_2 | profile_attach(operation);
+		word |= rules_flags() | profile_attach(operation);
 		write_u32(operation->at, word);
 	}
 	error = outbox_add(&write_outbox, ENTRY_BATCH, operation->at, operation->size, client);

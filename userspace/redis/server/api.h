@@ -172,6 +172,9 @@ struct redis_api {
 	struct redis_ctx *(*detached_ctx)(struct redis_ctx *ctx);
 	void (*log)(struct redis_ctx *ctx, const char *level, const char *format, ...)
 		__attribute__((format(printf, 3, 4)));
+	/* These count towards used_memory, and abort the server if they fail. */
+	void *(*alloc)(size_t size);
+	void *(*realloc)(void *memory, size_t size);
 	void (*free)(void *memory);
 	int (*server_version)(void);
 
@@ -239,6 +242,8 @@ struct redis_api {
 	int (*notify_key)(struct redis_ctx *ctx, int type, const char *event,
 			  struct redis_string *key);
 	int (*notified_types)(void);
+	int (*publish)(struct redis_ctx *ctx, struct redis_string *channel,
+		       struct redis_string *message);
 	/* Redis runs a command once more, to be told where among its arguments keys are. */
 	int (*wants_keys)(struct redis_ctx *ctx);
 	void (*key_at)(struct redis_ctx *ctx, int at);
