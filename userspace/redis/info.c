@@ -3,9 +3,9 @@
  * INFO paxos: how far this host is, and what is wrong if something is.
  */
 #include "snapshot/away.h"
-#include "commands/deadline.h"
 #include "commands/digest.h"
 #include "divergence/vote.h"
+#include "expiry/tracker.h"
 #include "failover/health.h"
 #include "info.h"
 #include "log/log.h"
@@ -36,7 +36,7 @@ static void tell(struct redis_info *info, int crash)
 	redis.info_integer(info, "lag", status.chosen > run.slot ? status.chosen - run.slot : 0);
 	redis.info_integer(info, "first", status.first);
 	redis.info_integer(info, "saved", snapshot_slot());
-	redis.info_integer(info, "deadlines", deadline_count());
+	redis.info_integer(info, "deadlines", tracker_count());
 	redis.info_integer(info, "waiting", waiting_count());
 	redis.info_integer(info, "digest_slot", digest.slot);
 	redis.info_text(info, "digest", digest.text);

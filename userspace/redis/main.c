@@ -23,7 +23,7 @@
 #include "divergence/check.h"
 #include "failover/health.h"
 #include "failover/sentinel.h"
-#include "commands/timeline.h"
+#include "expiry/timeline.h"
 #include "info.h"
 #include "migrate/adopt.h"
 #include "migrate/import.h"

@@ -1,4 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The slots in which keys last changed, for WATCH and expiry.  Every host gives the same answers.
+ * An answer may report a change that did not happen, but never misses one.
+ */
 #ifndef PAXOS_REDIS_CHANGES_H
 #define PAXOS_REDIS_CHANGES_H
 
@@ -7,15 +11,20 @@
 
 #include "../server/api.h"
 
-/*
- * In which slot keys last changed, for WATCH: the same on every host.  Keys share places, so that
- * a change is sometimes seen where there was none; never the other way round.
- */
+void changes_open(void);
+/* The key's index in the table of rules 1 and 2. */
 uint32_t changes_place(int database, const struct redis_string *key);
+
 void changes_key(int database, const struct redis_string *key);
-/* A whole database, or several: for keys that were there. */
-void changes_all(void);
-bool changes_since(uint32_t place, uint64_t slot, bool there);
+/* The key, or one of its fields, starts a countdown for this stored time. */
+void changes_ttl(int database, const struct redis_string *key, int64_t stored);
+void changes_flushed(void);
+void changes_swapped(int first, int second);
+
+/* Whether the key changed after @slot.  Flushes and swaps count only if it @existed then. */
+bool changes_since(int database, const struct redis_string *key, uint64_t slot, bool existed);
+/* For rules 3 only. */
+bool changes_ttl_since(int database, const struct redis_string *key, int64_t stored, uint64_t slot);
 
 void changes_save(struct redis_io *io);
 void changes_load(struct redis_io *io);

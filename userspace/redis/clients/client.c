@@ -12,6 +12,7 @@
 #include "../server/call.h"
 #include "client.h"
 #include "input.h"
+#include "transaction.h"
 #include "waiting.h"
 
 enum kind {
@@ -102,7 +103,14 @@ struct client *client_block(struct redis_ctx *ctx)
 /* @answer NULL: OK, as most often.  Redis calls for that, and has nothing to free. */
 static void wake(struct client *client, struct answer *answer)
 {
+	if (client->ended) {
+		client->ended(answer ? answer->error : NULL);
+		if (answer)
+			free_answer(NULL, answer);
+		return;
+	}
 	waiting_end(client->waiter);
+	transaction_free(client->exec);
 	redis.unblock_client(client->blocked, answer);
 	free(client);
 }
@@ -156,6 +164,7 @@ void client_close(struct client *client)
 {
 	if (!client)
 		return;
-	redis.close_client(NULL, client->id);
+	if (client->blocked)
+		redis.close_client(NULL, client->id);
 	client_refuse(client, "TRYAGAIN the outcome of this command is unknown");
 }

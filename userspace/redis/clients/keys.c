@@ -6,11 +6,11 @@
 
 #include "../server/call.h"
 #include "changes.h"
-#include "../commands/deadline.h"
-#include "../commands/hash.h"
 #include "../commands/index.h"
+#include "../expiry/tracker.h"
 #include "keys.h"
 #include "waiting.h"
+#include "watch.h"
 
 #define EVENTS "notify-keyspace-events"
 
@@ -39,42 +39,19 @@ void keys_unmute(void)
 		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, muted));
 }
 
-static enum deadline_origin origin_of(int type, const char *event)
-{
-	if (type & REDIS_NOTIFY_LOADED)
-		return DEADLINE_LOADED;
-	/* move_to, copy_to, rename_to */
-	return strstr(event, "_to") ? DEADLINE_MOVED : DEADLINE_SET;
-}
-
-/* A value that comes whole may be a hash whose fields have their deadlines already. */
-static void look_for_fields(struct redis_ctx *ctx, int type, const char *event,
-			    struct redis_string *key)
-{
-	enum deadline_origin origin = strcmp(event, "restore") ? origin_of(type, event) :
-								 DEADLINE_MOVED;
-
-	if (origin != DEADLINE_SET)
-		deadline_of_hash(ctx, key, origin);
-}
-
 static int on_key(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key)
 {
 	int database = redis.selected_db(ctx);
 
 	if (keys_quiet)
 		return REDIS_OK;
-	/* Of these some give a key its deadline: expire, rename_to, copy_to, restore ... */
-	if (type & (REDIS_NOTIFY_GENERIC | REDIS_NOTIFY_LOADED) && strcmp(event, "del")) {
-		deadline_of_key(ctx, database, key, origin_of(type, event));
-		if (hash_has_deadlines())
-			look_for_fields(ctx, type, event, key);
-	}
+	tracker_event(ctx, type, event, key);
 	if (type & REDIS_NOTIFY_LOADED) {
 		keys_loaded++;
 		return REDIS_OK;
 	}
 	changes_key(database, key);
+	watch_key_changed(database, key);
 	waiting_key(database, key);
 	return REDIS_OK;
 }
@@ -88,8 +65,9 @@ static void on_flush(struct redis_ctx *ctx, struct redis_event event, uint64_t s
 	if (sub != REDIS_FLUSH_ENDED)
 		return;
 	index_forget();
-	deadline_flushed(info->database);
-	changes_all();
+	tracker_flushed(info->database, !info->sync);
+	changes_flushed();
+	watch_database_changed(info->database);
 	waiting_all_keys();
 }
 
@@ -101,13 +79,16 @@ static void on_swap(struct redis_ctx *ctx, struct redis_event event, uint64_t su
 	(void)event;
 	(void)sub;
 	index_forget();
-	deadline_swapped(info->first, info->second);
-	changes_all();
+	tracker_swapped(info->first, info->second);
+	changes_swapped(info->first, info->second);
+	watch_database_changed(info->first);
+	watch_database_changed(info->second);
 	waiting_all_keys();
 }
 
 void keys_open(struct redis_ctx *ctx)
 {
+	changes_open();
 	redis.subscribe_keys(ctx, REDIS_NOTIFY_ALL | REDIS_NOTIFY_LOADED, on_key);
 	redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_FLUSH, 1 }, on_flush);
 	redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_SWAP, 1 }, on_swap);

@@ -25,8 +25,7 @@ struct session {
 	int database;		/* before */
 	uint32_t count;		/* of @commands */
 	struct bytes commands;
-	uint32_t watches;
-	struct bytes watched;
+	struct watches *watches;
 
 	struct session *next;
 };

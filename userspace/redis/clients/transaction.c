@@ -3,8 +3,11 @@
  * Transactions.
  *
  * Redis would queue commands itself, but run them where the client is and at once.  So the queue is
- * here.  A watched key has changed if it did after the slot that this host had executed when WATCH
- * came: what the client reads after that is as new, or newer.
+ * here.
+ *
+ * WATCH takes effect after a barrier, like a read.  The client's host then follows the keys exactly
+ * until EXEC.  The log decides only about the few slots between the proposal and its execution, and
+ * may report a false conflict.  The client's host recognizes that, and proposes the EXEC again.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -13,21 +16,30 @@
 #include "../server/host.h"
 #include "access.h"
 #include "../server/call.h"
-#include "changes.h"
 #include "denial.h"
 #include "../log/entry.h"
 #include "memory.h"
+#include "../log/read.h"
 #include "../log/run.h"
 #include "../log/turn.h"
 #include "../log/write.h"
 #include "state.h"
 #include "../snapshot/guard.h"
 #include "transaction.h"
+#include "watch.h"
+
+#define ATTEMPTS_MAX 16
+
+struct exec {
+	struct bytes head, tail;	/* its operation, before and after the watched keys */
+	struct watches *watches;
+	unsigned int attempts;
+};
 
 static void unwatch(struct session *session)
 {
-	bytes_free(&session->watched);
-	session->watches = 0;
+	watches_free(session->watches);
+	session->watches = NULL;
 }
 
 void transaction_end(struct session *session)
@@ -83,15 +95,6 @@ static int discard(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return redis.answer_status(ctx, "OK");
 }
 
-static bool is_there(struct redis_ctx *ctx, struct redis_string *name)
-{
-	struct redis_key *key = redis.open_key(ctx, name, REDIS_READ | REDIS_NO_TOUCH);
-
-	if (key)
-		redis.close_key(key);
-	return key;
-}
-
 static int watch(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_make(ctx);
@@ -100,19 +103,21 @@ static int watch(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return wrong_count(ctx, "watch");
 	if (session->open)
 		return redis.answer_error(ctx, "ERR WATCH inside MULTI is not allowed");
-	for (int i = 1; i < argc; i++) {
-		int database = redis.selected_db(ctx);
-		size_t size;
-		const char *name = redis.text(argv[i], &size);
-
-		bytes_put_u32(&session->watched, changes_place(database, argv[i]));
-		bytes_put_u64(&session->watched, guard_verified() ? run.slot : 0);
-		bytes_put_u32(&session->watched, is_there(ctx, argv[i]));
-		bytes_put_u32(&session->watched, database);
-		bytes_put_block(&session->watched, name, size);
-		session->watches++;
-	}
+	/* If the barrier fails, the keys stay unarmed, and so EXEC fails too. */
+	for (int i = 1; i < argc; i++)
+		watches_add(&session->watches, redis.selected_db(ctx), argv[i]);
+	if (!read_local && !session->local_reads && state_now() == STATE_NORMAL)
+		return read_add(ctx, argv, argc);
+	watches_arm(session->watches);
 	return redis.answer_status(ctx, "OK");
+}
+
+void transaction_watch(struct client *client)
+{
+	struct session *session = session_of(client->id);
+
+	watches_arm(session ? session->watches : NULL);
+	client_answer_ok(client);
 }
 
 static int forget(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -181,12 +186,55 @@ static bool accepts_queued(enum state state, const struct session *session)
 	return accepts;
 }
 
+void transaction_free(struct exec *exec)
+{
+	if (!exec)
+		return;
+	bytes_free(&exec->head);
+	bytes_free(&exec->tail);
+	watches_free(exec->watches);
+	free(exec);
+}
+
+/* Proposes the client's transaction, unless a watched key is known to have changed. */
+static void attempt(struct client *client)
+{
+	struct exec *exec = client ? client->exec : NULL;
+	struct bytes operation = { 0 };
+
+	if (!exec || watches_changed(exec->watches) || exec->attempts++ == ATTEMPTS_MAX) {
+		client_answer_null_array(client);
+		return;
+	}
+	bytes_put(&operation, exec->head.at, exec->head.size);
+	watches_put(&operation, exec->watches);
+	bytes_put(&operation, exec->tail.at, exec->tail.size);
+	if (!exec->watches)
+		bytes_free(&exec->tail);
+	write_add(client, &operation);
+	turn_has_work();
+}
+
+static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
+{
+	struct exec *exec = must(calloc(1, sizeof(*exec)));
+
+	bytes_put_u32(&exec->head, OPERATION_EXEC | (memory_is_short() ? OPERATION_FULL : 0));
+	access_put(&exec->head, ctx);
+	bytes_put_u32(&exec->tail, session->count);
+	bytes_put(&exec->tail, session->commands.at, session->commands.size);
+	exec->watches = session->watches;
+	session->watches = NULL;
+	transaction_end(session);
+	return exec;
+}
+
 static int exec(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
 	enum state state = state_now();
-	struct bytes operation = { 0 };
 	struct client *client;
+	struct exec *taken;
 
 	(void)argv;
 	if (argc != 1)
@@ -199,22 +247,16 @@ static int exec(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return abort_exec(ctx, session, NULL);
 	if (session->grows && memory_is_short())
 		return abort_exec(ctx, session, MEMORY_SHORT);
-	bytes_put_u32(&operation, OPERATION_EXEC |
-		      (memory_is_short() ? OPERATION_FULL : 0));
-	access_put(&operation, ctx);
-	bytes_put_u32(&operation, session->watches);
-	bytes_put(&operation, session->watched.at, session->watched.size);
-	bytes_put_u32(&operation, session->count);
-	bytes_put(&operation, session->commands.at, session->commands.size);
-	transaction_end(session);
+	taken = take_exec(ctx, session);
 	client = client_block(ctx);
-	if (client) {
-		/* A transaction that does not run must not have changed the database. */
-		client->database = session->database;
-		write_add(client, &operation);
-		turn_has_work();
+	if (!client) {
+		transaction_free(taken);
+		return REDIS_OK;
 	}
-	bytes_free(&operation);
+	/* A transaction that does not run must not have changed the database. */
+	client->database = session->database;
+	client->exec = taken;
+	attempt(client);
 	return REDIS_OK;
 }
 
@@ -269,40 +311,11 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 	return redis.answer_status(ctx, "QUEUED");
 }
 
-/* One that was not there may also have come with another database, by SWAPDB. */
-static bool has_changed(struct reader *reader)
-{
-	uint32_t place = read_u32(reader);
-	uint64_t slot = read_u64(reader);
-	bool was_there = read_u32(reader), changed = changes_since(place, slot, was_there);
-	int database = read_u32(reader);
-	size_t size;
-	const char *text = read_block(reader, &size);
-	struct redis_string *name;
-
-	if (!text || changed || was_there)
-		return changed;
-	name = redis.string(NULL, text, size);
-	redis.select_db(call_ctx, database);
-	changed = is_there(call_ctx, name);
-	redis.free_string(NULL, name);
-	return changed;
-}
-
-static bool is_unchanged(struct reader *reader)
-{
-	bool unchanged = true;
-
-	for (uint32_t left = read_u32(reader); left && !reader->bad; left--)
-		unchanged &= !has_changed(reader);
-	return unchanged;
-}
-
 void transaction_run(struct client *client, struct reader *reader)
 {
 	size_t size;
 	const char *rules = read_block(reader, &size);
-	bool unchanged = is_unchanged(reader);
+	bool conflict = watches_conflict(reader);
 	struct redis_reply **replies;
 	uint32_t count = read_u32(reader), done = 0;
 
@@ -311,8 +324,8 @@ void transaction_run(struct client *client, struct reader *reader)
 		client_refuse(client, "ERR paxos: the transaction's log entry is malformed");
 		return;
 	}
-	if (!unchanged) {
-		client_answer_null_array(client);
+	if (conflict) {
+		attempt(client);
 		return;
 	}
 	replies = must(calloc(count + 1, sizeof(*replies)));

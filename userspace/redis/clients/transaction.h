@@ -17,6 +17,10 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 /* A command was refused: if @session is between MULTI and EXEC, that will refuse, too. */
 void transaction_break(struct session *session);
 void transaction_end(struct session *session);
+/* The barrier of this client's WATCH has passed.  Answers it. */
+void transaction_watch(struct client *client);
+/* @exec may be NULL. */
+void transaction_free(struct exec *exec);
 
 /* An OPERATION_EXEC. */
 void transaction_run(struct client *client, struct reader *reader);

@@ -14,6 +14,7 @@
 #include "../server/call.h"
 #include "../server/clock.h"
 #include "../clients/command.h"
+#include "../expiry/tracker.h"
 #include "deadline.h"
 #include "fields.h"
 #include "rewrite.h"
@@ -277,6 +278,12 @@ static void get_and_change(struct redis_filter *filter)
 	redis.close_key(key);
 }
 
+static void copy(struct redis_filter *filter)
+{
+	if (redis.filter_count(filter) > 1)
+		tracker_copying(redis.filter_get(filter, 1));
+}
+
 /* TTL key and its kind are answered by paxos.ttl. */
 static void ttl(struct redis_filter *filter)
 {
@@ -338,7 +345,7 @@ int alike_open(struct redis_ctx *ctx)
 		{ "pexpireat", expire }, { "setex", setex }, { "psetex", setex }, { "set", set },
 		{ "getex", getex }, { "restore", restore }, { "ttl", ttl }, { "pttl", ttl },
 		{ "expiretime", ttl }, { "pexpiretime", ttl }, { "getset", get_and_change },
-		{ "getdel", get_and_change },
+		{ "getdel", get_and_change }, { "copy", copy },
 	};
 
 	for (size_t i = 0; i < sizeof(changed) / sizeof(changed[0]); i++)

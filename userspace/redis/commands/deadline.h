@@ -23,32 +23,12 @@ void deadline_is_over(const struct redis_string *key);
 /* The command in @database is done. */
 void deadline_settle(int database);
 
-enum deadline_origin {
-	DEADLINE_SET,		/* by the entry that is executed */
-	DEADLINE_MOVED,		/* from another key */
-	DEADLINE_LOADED,
-};
-
-/* @key was made, or has another deadline than it had. */
-void deadline_of_key(struct redis_ctx *ctx, int database, struct redis_string *key,
-		     enum deadline_origin origin);
-/* The same for all fields of @key, if it is a hash: it was moved or loaded. */
-void deadline_of_hash(struct redis_ctx *ctx, struct redis_string *key, enum deadline_origin origin);
-/* The entry that is executed has given @fields their deadline; takes them. */
-void deadline_of_fields(int database, struct hash_fields *fields);
-/* True if the current entry makes @fields end later than any countdown for their stored time. */
-bool deadline_is_extended(int database, const struct hash_fields *fields);
-void deadline_flushed(int database);
-void deadline_swapped(int first, int second);
+/* The stored time of a key, or of its @field if that is not NULL.  0 if there is none. */
+int64_t deadline_of(struct redis_ctx *ctx, struct redis_string *key, struct redis_string *field);
 
 /* An OPERATION_EXPIRE. */
 void deadline_expire(struct reader *reader);
 /* An OPERATION_EXPIRE_FIELDS. */
 void deadline_expire_fields(struct reader *reader);
-unsigned int deadline_count(void);
-
-/* For snapshots, before their keys. */
-void deadline_save(struct redis_io *io);
-void deadline_load(struct redis_io *io);
 
 #endif

@@ -13,6 +13,7 @@
 #include "alike.h"
 #include "../server/call.h"
 #include "../clients/command.h"
+#include "../expiry/tracker.h"
 #include "deadline.h"
 #include "fields.h"
 #include "hash.h"
@@ -133,17 +134,18 @@ static struct redis_reply *call_with(struct redis_ctx *ctx, const struct words *
 
 static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t stored)
 {
-	struct hash_fields *fields = named(words, stored);
+	struct hash_fields *same = named(words, stored), *others = named(words, stored);
 	struct redis_reply *reply;
 
-	/* Fields that already have this time keep their countdown, unless it ends too early. */
-	if (!deadline_is_extended(redis.selected_db(ctx), fields))
-		hash_keep(ctx, fields, HASH_OTHERS);
+	/* For fields that already have this time, it is unknown whether the command sets it again. */
+	hash_keep(ctx, same, HASH_WITH_DEADLINE);
+	hash_keep(ctx, others, HASH_OTHERS);
 	reply = call_with(ctx, words, stored);
-	if (hash_keep(ctx, fields, HASH_WITH_DEADLINE))
-		deadline_of_fields(redis.selected_db(ctx), fields);
-	else
-		hash_free(fields);
+	hash_keep(ctx, others, HASH_WITH_DEADLINE);
+	tracker_set_fields(redis.selected_db(ctx), same, true);
+	tracker_set_fields(redis.selected_db(ctx), others, false);
+	hash_free(same);
+	hash_free(others);
 	return call_answer(ctx, reply);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Fields of a hash that share a deadline: found, compared with the hash, written into the log and
- * deleted.  When they are due deadline.c knows.  Only hash_all() looks at a whole hash.
+ * Fields of a hash that share a deadline: found, compared with the hash, read from the log and
+ * deleted.  Only hash_all() looks at a whole hash.
  */
 #include <stdlib.h>
 
@@ -9,9 +9,6 @@
 #include "../server/call.h"
 #include "hash.h"
 #include "../clients/keys.h"
-
-/* Leaves no trace, and shows the same whatever this host's clock says. */
-#define LOOK (REDIS_READ | REDIS_NO_EFFECTS | REDIS_EXPIRED_TOO)
 
 struct hash_fields *hash_make(const struct redis_string *key, int64_t stored, size_t room)
 {
@@ -31,8 +28,7 @@ void hash_free(struct hash_fields *fields)
 	free(fields);
 }
 
-/* REDIS_NO_EXPIRE also if there is no such field, or no hash. */
-static int64_t stored_for(struct redis_key *key, struct redis_string *name)
+int64_t hash_deadline(struct redis_key *key, struct redis_string *name)
 {
 	long long stored = REDIS_NO_EXPIRE;
 
@@ -41,13 +37,23 @@ static int64_t stored_for(struct redis_key *key, struct redis_string *name)
 	return stored;
 }
 
+bool hash_expires(struct redis_ctx *ctx, struct redis_string *name)
+{
+	struct redis_key *key = redis.open_key(ctx, name, REDIS_LOOK);
+	bool expires = key && redis.hash_first_deadline(key) != REDIS_NO_EXPIRE;
+
+	if (key)
+		redis.close_key(key);
+	return expires;
+}
+
 size_t hash_keep(struct redis_ctx *ctx, struct hash_fields *fields, enum hash_which which)
 {
-	struct redis_key *key = redis.open_key(ctx, fields->key, LOOK);
+	struct redis_key *key = redis.open_key(ctx, fields->key, REDIS_LOOK);
 	size_t kept = 0;
 
 	for (size_t i = 0; i < fields->count; i++) {
-		bool has = stored_for(key, fields->names[i]) == fields->stored;
+		bool has = hash_deadline(key, fields->names[i]) == fields->stored;
 
 		if (has == (which == HASH_WITH_DEADLINE))
 			fields->names[kept++] = fields->names[i];
@@ -68,7 +74,7 @@ struct field {
 static void on_field(struct redis_key *key, struct redis_string *name, struct redis_string *value,
 		     void *found)
 {
-	struct field field = { .stored = stored_for(key, name) };
+	struct field field = { .stored = hash_deadline(key, name) };
 
 	(void)value;
 	if (field.stored == REDIS_NO_EXPIRE)
@@ -77,22 +83,16 @@ static void on_field(struct redis_key *key, struct redis_string *name, struct re
 	bytes_put(found, &field, sizeof(field));
 }
 
-/* Appends a struct field for each with a deadline.  @name may lie on the stack: see deadline.c. */
-static void scan(struct redis_ctx *ctx, const struct redis_string *name, struct bytes *found)
+/* Appends a struct field for each with a deadline. */
+static void scan(struct redis_ctx *ctx, struct redis_string *name, struct bytes *found)
 {
-	struct redis_string *copy = redis.string_copy(NULL, name);
-	struct redis_key *key = redis.open_key(ctx, copy, LOOK);
+	struct redis_key *key = redis.open_key(ctx, name, REDIS_LOOK);
+	struct redis_cursor *cursor = redis.create_cursor();
 
-	if (key && redis.hash_first_deadline(key) != REDIS_NO_EXPIRE) {
-		struct redis_cursor *cursor = redis.create_cursor();
-
-		while (redis.scan_key(key, cursor, on_field, found))
-			;
-		redis.free_cursor(cursor);
-	}
-	if (key)
-		redis.close_key(key);
-	redis.free_string(NULL, copy);
+	while (redis.scan_key(key, cursor, on_field, found))
+		;
+	redis.free_cursor(cursor);
+	redis.close_key(key);
 }
 
 static int by_stored(const void *left, const void *right)
@@ -102,7 +102,7 @@ static int by_stored(const void *left, const void *right)
 	return (a->stored > b->stored) - (a->stored < b->stored);
 }
 
-struct hash_fields **hash_all(struct redis_ctx *ctx, const struct redis_string *key, size_t *count)
+struct hash_fields **hash_all(struct redis_ctx *ctx, struct redis_string *key, size_t *count)
 {
 	struct bytes found = { 0 };
 	struct hash_fields **all;
@@ -110,7 +110,8 @@ struct hash_fields **hash_all(struct redis_ctx *ctx, const struct redis_string *
 	size_t size;
 
 	*count = 0;
-	scan(ctx, key, &found);
+	if (hash_expires(ctx, key))
+		scan(ctx, key, &found);
 	if (!found.size)
 		return NULL;
 	each = (struct field *)found.at;
@@ -145,28 +146,11 @@ void hash_expire(struct redis_ctx *ctx, struct hash_fields *fields)
 	hash_delete(ctx, fields);
 	keys_unmute();
 	redis.notify_key(ctx, REDIS_NOTIFY_HASH, "hexpired", fields->key);
-	key = redis.open_key(ctx, fields->key, LOOK);
+	key = redis.open_key(ctx, fields->key, REDIS_LOOK);
 	if (key)
 		redis.close_key(key);
 	else
 		redis.notify_key(ctx, REDIS_NOTIFY_GENERIC, "del", fields->key);
-}
-
-static void put_string(struct bytes *bytes, const struct redis_string *string)
-{
-	size_t size;
-	const char *text = redis.text(string, &size);
-
-	bytes_put_block(bytes, text, size);
-}
-
-void hash_put(struct bytes *bytes, const struct hash_fields *fields)
-{
-	bytes_put_u64(bytes, fields->stored);
-	put_string(bytes, fields->key);
-	bytes_put_u32(bytes, fields->count);
-	for (size_t i = 0; i < fields->count; i++)
-		put_string(bytes, fields->names[i]);
 }
 
 /* Empty if @reader has none: then that is bad. */

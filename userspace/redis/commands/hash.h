@@ -22,11 +22,16 @@ static inline bool hash_has_deadlines(void)
 	return redis.hash_first_deadline;
 }
 
+/* REDIS_NO_EXPIRE also if there is no such field, or no hash. */
+int64_t hash_deadline(struct redis_key *key, struct redis_string *name);
+/* True if @key is a hash and any of its fields has a deadline. */
+bool hash_expires(struct redis_ctx *ctx, struct redis_string *key);
+
 /* With @room for names, and none yet. */
 struct hash_fields *hash_make(const struct redis_string *key, int64_t stored, size_t room);
 void hash_free(struct hash_fields *fields);
 /* All of @key that have a deadline, the earliest first; the caller frees them.  NULL: none. */
-struct hash_fields **hash_all(struct redis_ctx *ctx, const struct redis_string *key, size_t *count);
+struct hash_fields **hash_all(struct redis_ctx *ctx, struct redis_string *key, size_t *count);
 
 enum hash_which {
 	HASH_WITH_DEADLINE,	/* that of the hash_fields */
@@ -39,7 +44,6 @@ size_t hash_keep(struct redis_ctx *ctx, struct hash_fields *fields, enum hash_wh
 void hash_delete(struct redis_ctx *ctx, struct hash_fields *fields);
 void hash_expire(struct redis_ctx *ctx, struct hash_fields *fields);
 
-void hash_put(struct bytes *bytes, const struct hash_fields *fields);
 /* NULL: they are not whole. */
 struct hash_fields *hash_read(struct reader *reader);
 

@@ -19,9 +19,11 @@ enum operation {
 	/* Both begin with what scripts may do: access.h. */
 	OPERATION_COMMAND = 1,	/* a command */
 	OPERATION_EXEC = 2,	/* what was watched, and commands: transaction.c */
-	OPERATION_EXPIRE = 3,	/* a key whose time is up */
-	OPERATION_EXPIRE_FIELDS = 4,	/* the same, and then names: of a hash only these */
+	/* Since rules 3, both end with the last slot that their proposer had applied. */
+	OPERATION_EXPIRE = 3,	/* a database, a stored time and a key */
+	OPERATION_EXPIRE_FIELDS = 4,	/* the same, and the names of fields */
 	OPERATION_CHECK = 16,	/* a token, flags and keys to compare: divergence/check.c */
+	OPERATION_KIND = 0xff,
 
 	/* Besides: where it comes from memory is short, so scripts may not add to the data. */
 	OPERATION_FULL = 1 << 8,
@@ -32,6 +34,9 @@ enum operation {
 	/* It ends with a profile: see profile.h. */
 	OPERATION_PROFILE = 1 << 15,
 };
+
+/* The bytes before the database and the name of a watched key: see watches_put(). */
+#define ENTRY_WATCH_HEAD 16
 
 void entry_put_command(struct bytes *bytes, int database, struct redis_string **argv, int argc);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Reads wait for a barrier, and then for its slot to be executed here.
+ * Reads wait for a barrier, then for its slot to be executed here, and then for the expiry of any
+ * overdue keys that they would see.
  */
 #include <stdbool.h>
 #include <stdio.h>
@@ -13,6 +14,9 @@
 #include "../snapshot/guard.h"
 #include "../server/call.h"
 #include "../clients/command.h"
+#include "../clients/transaction.h"
+#include "../expiry/expiry.h"
+#include "../server/clock.h"
 #include "log.h"
 #include "read.h"
 #include "run.h"
@@ -26,6 +30,8 @@ struct read {
 	int argc;
 	struct bytes rules;	/* of who asks, if it is a script */
 	uint64_t slot;		/* to be executed before; once it is granted */
+	int64_t began_ms;
+	uint64_t ticket;	/* of the expiry that it waits for */
 	struct read *next;
 };
 
@@ -38,6 +44,24 @@ struct queue {
 static struct queue fresh = { .end = &fresh.first };	/* wait for the next barrier */
 static struct queue asked = { .end = &asked.first };	/* for the one under way */
 static struct queue granted = { .end = &granted.first };	/* for a slot */
+static struct queue held = { .end = &held.first };	/* for an expiry */
+
+static void push(struct queue *queue, struct read *read)
+{
+	read->next = NULL;
+	*queue->end = read;
+	queue->end = &read->next;
+}
+
+static struct read *pop(struct queue *queue)
+{
+	struct read *read = queue->first;
+
+	queue->first = read->next;
+	if (!queue->first)
+		queue->end = &queue->first;
+	return read;
+}
 
 static void move(struct queue *from, struct queue *to)
 {
@@ -66,8 +90,8 @@ int read_add(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		read->argv[i] = argv[i];
 		redis.retain_string(NULL, argv[i]);
 	}
-	*fresh.end = read;
-	fresh.end = &read->next;
+	read->began_ms = clock_steady_ms();
+	push(&fresh, read);
 	turn_has_work();
 	return REDIS_OK;
 }
@@ -90,11 +114,14 @@ void read_flush(void)
 
 void read_again(void)
 {
+	move(&held, &fresh);
 	move(&granted, &fresh);
 }
 
 static void free_read(struct read *read)
 {
+	for (int i = 0; i < read->argc; i++)
+		redis.free_string(NULL, read->argv[i]);
 	bytes_free(&read->rules);
 	free(read->argv);
 	free(read);
@@ -112,7 +139,22 @@ static void run_read(struct read *read)
 	reply = call_command(CALL_READ, read->client->database, read->argv, read->argc,
 			     read->client->resp3);
 	access_unlimit();
+	read->argc = 0;		/* the call has taken the strings */
 	client_answer(read->client, reply);
+}
+
+static void run_or_hold(struct read *read)
+{
+	read->ticket = expiry_before_read(read->client->database, read->argv, read->argc,
+					  read->began_ms);
+	if (read->ticket) {
+		push(&held, read);
+		return;
+	}
+	if (is_word(read->argv[0], "watch"))
+		transaction_watch(read->client);
+	else
+		run_read(read);
 	free_read(read);
 }
 
@@ -132,14 +174,10 @@ void read_all(void)
 		redis.create_timer(call_ctx, 0, read_later, NULL);
 		return;
 	}
-	while (granted.first && granted.first->slot <= run.slot) {
-		struct read *read = granted.first;
-
-		granted.first = read->next;
-		if (!granted.first)
-			granted.end = &granted.first;
-		run_read(read);
-	}
+	while (held.first && expiry_has_ended(held.first->ticket))
+		run_or_hold(pop(&held));
+	while (granted.first && granted.first->slot <= run.slot)
+		run_or_hold(pop(&granted));
 }
 
 void read_granted(uint64_t slot)
@@ -155,19 +193,25 @@ void read_interrupted(void)
 	move(&asked, &fresh);
 }
 
-void read_denied(const char *why)
+static void refuse_all(struct queue *queue, const char *why)
 {
 	char text[256];
 
 	snprintf(text, sizeof(text), "TRYAGAIN paxos: cannot serve a consistent read: %s", why);
-	while (asked.first) {
-		struct read *read = asked.first;
+	while (queue->first) {
+		struct read *read = pop(queue);
 
-		asked.first = read->next;
 		client_refuse(read->client, text);
-		for (int i = 0; i < read->argc; i++)
-			redis.free_string(NULL, read->argv[i]);
 		free_read(read);
 	}
-	asked.end = &asked.first;
+}
+
+void read_denied(const char *why)
+{
+	refuse_all(&asked, why);
+}
+
+void read_expiry_failed(void)
+{
+	refuse_all(&held, "the deletion of an expired key could not be committed");
 }

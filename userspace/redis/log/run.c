@@ -104,11 +104,13 @@ static void run_operation(struct client *client, struct reader *reader)
 		return;
 	case OPERATION_EXPIRE:
 		deadline_expire(reader);
+		client_answer_ok(client);
 		return;
 	case OPERATION_EXPIRE_FIELDS:
 		if (!hash_has_deadlines())
 			break;
 		deadline_expire_fields(reader);
+		client_answer_ok(client);
 		return;
 	}
 	run_stop("requires a newer module or server: upgrade this host");
@@ -138,6 +140,7 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 
 	report_applying(slot);
 	run.slot = slot;
+	run.applying = true;
 	run.entries++;
 	source_note(slot, value, size);
 	if (batch_open(&batch, &write_outbox, &run.parts, slot, ours ? value : NULL, size))
@@ -153,5 +156,6 @@ void run_entry(uint64_t slot, const void *value, size_t size)
 	run_batch(&batch);
 	replay_end();
 	batch_close(&batch);
+	run.applying = false;
 	read_all();
 }

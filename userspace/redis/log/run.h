@@ -17,9 +17,16 @@ extern struct run {
 	/* Counted by this process.  Unlike @slot, they never go back. */
 	uint64_t entries, operations;
 	unsigned int rules;	/* of the operation that is being executed: see rules.c */
+	bool applying;		/* @slot is only partly executed */
 	bool full;		/* OPERATION_FULL */
 	struct parts parts;	/* of operations that are not complete yet */
 } run;
+
+/* The last slot that is completely executed. */
+static inline uint64_t run_applied(void)
+{
+	return run.slot - run.applying;
+}
 
 /* Runs the next command of an operation.  NULL: there is none that is whole. */
 struct redis_reply *run_command(struct reader *reader, bool resp3);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "../../lib/log/outbox.h"
+#include "../expiry/expiry.h"
 #include "../failover/report.h"
 #include "../server/host.h"
 #include "../snapshot/away.h"
@@ -47,6 +48,7 @@ void write_add(struct client *client, struct bytes *operation)
 	uint32_t word = read_u32(&(struct reader){ .at = operation->at, .left = operation->size });
 	int error;
 
+	expiry_before_write(operation);
 	if (rules_finalized()) {
 		word |= rules_flags() | profile_attach(operation);
 		write_u32(operation->at, word);

@@ -32,6 +32,8 @@ enum {
 	REDIS_NO_TOUCH = 1 << 16,
 	REDIS_NO_EFFECTS = 1 << 20,
 	REDIS_EXPIRED_TOO = 1 << 21,
+	/* Leaves no trace, as far as the server supports that, and ignores this host's clock. */
+	REDIS_LOOK = REDIS_READ | REDIS_NO_TOUCH | REDIS_NO_EFFECTS | REDIS_EXPIRED_TOO,
 	REDIS_NO_EXPIRE = -1,
 
 	REDIS_HASH_DEADLINE = 1 << 5,	/* hash_get() */

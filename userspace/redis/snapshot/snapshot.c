@@ -20,7 +20,8 @@
 
 #include "../server/call.h"
 #include "../clients/changes.h"
-#include "../commands/deadline.h"
+#include "../clients/watch.h"
+#include "../expiry/saved.h"
 #include "../log/log.h"
 #include "../log/run.h"
 #include "../commands/script.h"
@@ -57,7 +58,7 @@ static void save(struct redis_io *io, int when)
 	changes_save(io);
 	script_save(io);
 	settings_save(io);
-	deadline_save(io);
+	saved_write(io);
 }
 
 static bool load_cluster(struct redis_io *io)
@@ -128,9 +129,10 @@ static int load(struct redis_io *io, int version, int when)
 	run.clock_ms = redis.load_unsigned(io);
 	unfinished_load(io);
 	changes_load(io);
+	watch_all_changed();
 	script_load(io);
 	settings_load(io);
-	deadline_load(io);
+	saved_read(io);
 	collect_saves();
 	/* The file may have been copied here, or its writer may have died before syncing. */
 	durable = snapshot_sync() ? position_of_data() : (struct position){ 0 };

@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * A countdown starts when this host applies the entry that sets the TTL, and runs on the steady
+ * clock, so a wall clock that is wrong or jumps ends nothing early.
+ *
+ * Every command that sets a TTL replaces the countdown, so it is correct whenever its key or field
+ * has a TTL.  Otherwise it is stale and harmless.  Keyspace events remove the stale countdowns of
+ * keys.  They do not name fields, so those are found by sweeping.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "../clients/changes.h"
+#include "../commands/deadline.h"
+#include "../log/run.h"
+#include "../server/call.h"
+#include "expiry.h"
+#include "saved.h"
+#include "timeline.h"
+#include "tracker.h"
+
+#define SWEPT_PER_FIELD 2	/* checked for each new one, which bounds the share of stale ones */
+#define SWEPT_PER_CALL 1024
+
+struct database {
+	struct countdowns set[TRACKED_KINDS];
+	size_t swept;		/* the position of the sweep in the heap of fields */
+};
+
+/* The key that is being renamed, moved or copied. */
+struct source {
+	struct redis_string *key;
+	int database;		/* -1 for COPY: the filter cannot see a script's database */
+};
+
+static struct {
+	struct database *database;
+	int databases;
+	struct source source;
+	struct redis_ctx *ctx;	/* separate, because call_ctx is in use during events */
+	struct bytes name;	/* a buffer for name_of() */
+} tracker;
+
+int tracker_databases(void)
+{
+	return tracker.databases;
+}
+
+struct countdowns *tracker_set(int database, enum tracked kind)
+{
+	if (database >= tracker.databases) {
+		tracker.database = redis.realloc(tracker.database,
+						 (database + 1) * sizeof(*tracker.database));
+		while (tracker.databases <= database)
+			tracker.database[tracker.databases++] = (struct database){ 0 };
+	}
+	return &tracker.database[database].set[kind];
+}
+
+static struct countdowns *set_for(int database, const struct redis_string *field)
+{
+	return tracker_set(database, field ? TRACKED_FIELDS : TRACKED_KEYS);
+}
+
+/* A field's countdown is named by the length of the key, the key and the field. */
+static const void *name_of(const struct redis_string *key, const struct redis_string *field,
+			   size_t *size)
+{
+	const char *text = redis.text(key, size);
+
+	if (!field)
+		return text;
+	tracker.name.size = 0;
+	bytes_put_block(&tracker.name, text, *size);
+	text = redis.text(field, size);
+	bytes_put(&tracker.name, text, *size);
+	*size = tracker.name.size;
+	return tracker.name.at;
+}
+
+static struct countdown *find(int database, const struct redis_string *key,
+			      const struct redis_string *field)
+{
+	size_t size;
+	const void *name = name_of(key, field, &size);
+
+	return countdown_find(set_for(database, field), name, size);
+}
+
+static int64_t stored_for(int database, struct redis_string *key, struct redis_string *field)
+{
+	tracker.ctx = tracker.ctx ?: redis.detached_ctx(call_ctx);
+	redis.select_db(tracker.ctx, database);
+	return deadline_of(tracker.ctx, key, field);
+}
+
+struct target tracker_resolve(int database, enum tracked kind, const struct countdown *countdown)
+{
+	struct target target = { .key = countdown->name, .key_size = countdown->size };
+	struct reader name = { .at = (const unsigned char *)target.key, .left = target.key_size };
+	struct redis_string *key, *field = NULL;
+
+	if (kind == TRACKED_FIELDS) {
+		target.key = read_block(&name, &target.key_size);
+		target.field = (const char *)name.at;
+		target.field_size = name.left;
+		field = redis.string(NULL, target.field, target.field_size);
+	}
+	key = redis.string(NULL, target.key, target.key_size);
+	target.stored = stored_for(database, key, field);
+	redis.free_string(NULL, key);
+	if (field)
+		redis.free_string(NULL, field);
+	return target;
+}
+
+static void sweep(int database, size_t budget)
+{
+	struct countdowns *set = tracker_set(database, TRACKED_FIELDS);
+	size_t *swept = &tracker.database[database].swept;
+
+	for (size_t left = budget < set->count ? budget : set->count; left; left--) {
+		struct countdown *countdown = set->heap[*swept %= set->count];
+
+		if (tracker_resolve(database, TRACKED_FIELDS, countdown).stored)
+			++*swept;
+		else
+			countdown_remove(set, countdown);
+	}
+}
+
+void tracker_sweep(void)
+{
+	for (int database = 0; database < tracker.databases; database++)
+		sweep(database, SWEPT_PER_CALL);
+}
+
+static void start(int database, const struct redis_string *key, const struct redis_string *field,
+		  int64_t at)
+{
+	size_t size;
+	const void *name = name_of(key, field, &size);
+
+	countdown_set(set_for(database, field), name, size, at);
+	expiry_expect(at);
+}
+
+/* By the current entry.  The steady clock rounds down, so add a millisecond. */
+static int64_t when_set(int64_t stored)
+{
+	return timeline_applied() + 1 + stored - DEADLINE_SHIFT - run.clock_ms;
+}
+
+/* The source's countdown continues, because another host's clock may have set the time. */
+static int64_t when_moved(struct redis_string *field, int64_t stored)
+{
+	const struct source *source = &tracker.source;
+	int64_t at = INT64_MIN;
+	struct countdown *from;
+
+	if (source->key && source->database >= 0) {
+		from = find(source->database, source->key, field);
+		at = from ? from->at : at;
+		countdown_remove(set_for(source->database, field), from);
+	}
+	for (int i = 0; source->key && source->database < 0 && i < tracker.databases; i++) {
+		from = find(i, source->key, field);
+		if (from && from->at > at && stored_for(i, source->key, field) == stored)
+			at = from->at;
+	}
+	return at > INT64_MIN ? at : when_set(stored);
+}
+
+enum origin { ORIGIN_SET, ORIGIN_MOVED, ORIGIN_LOADED };
+
+static void track(int database, struct redis_string *key, struct redis_string *field,
+		  int64_t stored, enum origin origin)
+{
+	if (stored <= DEADLINE_SHIFT) {
+		countdown_remove(set_for(database, field), find(database, key, field));
+	} else if (origin == ORIGIN_LOADED) {
+		start(database, key, field, saved_end(stored));
+	} else {
+		changes_ttl(database, key, stored);
+		start(database, key, field,
+		      origin == ORIGIN_MOVED ? when_moved(field, stored) : when_set(stored));
+	}
+}
+
+void tracker_set_fields(int database, const struct hash_fields *fields, bool only_extend)
+{
+	int64_t at = when_set(fields->stored);
+
+	for (size_t i = 0; i < fields->count; i++) {
+		const struct countdown *old = find(database, fields->key, fields->names[i]);
+
+		start(database, fields->key, fields->names[i],
+		      only_extend && old && old->at > at ? old->at : at);
+	}
+	if (fields->count)
+		changes_ttl(database, fields->key, fields->stored);
+	sweep(database, SWEPT_PER_FIELD * fields->count);
+}
+
+/* A whole value arrives.  The name of a key that is being loaded is on the stack: open a copy. */
+static void track_value(struct redis_ctx *ctx, const struct redis_string *name, enum origin origin)
+{
+	struct redis_string *key = redis.string_copy(NULL, name);
+	int database = redis.selected_db(ctx);
+	size_t times = 0, fields = 0;
+	struct hash_fields **all = hash_has_deadlines() ? hash_all(ctx, key, &times) : NULL;
+
+	track(database, key, NULL, deadline_of(ctx, key, NULL), origin);
+	for (size_t i = 0; i < times; i++) {
+		for (size_t j = 0; j < all[i]->count; j++, fields++)
+			track(database, key, all[i]->names[j], all[i]->stored, origin);
+		hash_free(all[i]);
+	}
+	if (origin != ORIGIN_LOADED)
+		sweep(database, SWEPT_PER_FIELD * fields);
+	free(all);
+	redis.free_string(NULL, key);
+}
+
+static void remember_source(int database, const struct redis_string *key)
+{
+	if (tracker.source.key)
+		redis.free_string(NULL, tracker.source.key);
+	tracker.source = (struct source){ key ? redis.string_copy(NULL, key) : NULL, database };
+}
+
+void tracker_copying(const struct redis_string *source)
+{
+	remember_source(-1, source);
+}
+
+void tracker_event(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key)
+{
+	int database = redis.selected_db(ctx);
+	const char *suffix = type & REDIS_NOTIFY_GENERIC ? strrchr(event, '_') ?: event : "";
+	bool deleted = type & REDIS_NOTIFY_EXPIRED || !strcmp(event, "del");
+	struct countdown *countdown;
+
+	if (type & REDIS_NOTIFY_LOADED) {
+		track_value(ctx, key, ORIGIN_LOADED);
+	} else if (!strcmp(suffix, "expire")) {
+		track(database, key, NULL, deadline_of(ctx, key, NULL), ORIGIN_SET);
+	} else if (!strcmp(suffix, "restore")) {
+		track_value(ctx, key, ORIGIN_SET);
+	} else if (!strcmp(suffix, "_from")) {
+		remember_source(database, key);
+	} else if (!strcmp(suffix, "_to")) {
+		track_value(ctx, key, ORIGIN_MOVED);
+		remember_source(-1, NULL);
+	} else if (deleted || *suffix || !strcmp(event, "set") || strstr(event, "store")) {
+		countdown = find(database, key, NULL);
+		if (countdown && (deleted || !deadline_of(ctx, key, NULL)))
+			countdown_remove(set_for(database, NULL), countdown);
+	}
+}
+
+void tracker_flushed(int database, bool async)
+{
+	for (int i = 0; i < tracker.databases; i++)
+		for (int kind = 0; kind < TRACKED_KINDS && (database < 0 || i == database); kind++)
+			countdowns_clear(tracker_set(i, kind), async);
+}
+
+void tracker_swapped(int first, int second)
+{
+	struct database other;
+
+	tracker_set(first > second ? first : second, TRACKED_KEYS);
+	other = tracker.database[first];
+	tracker.database[first] = tracker.database[second];
+	tracker.database[second] = other;
+}
+
+size_t tracker_count(void)
+{
+	size_t count = 0;
+
+	for (int i = 0; i < tracker.databases; i++)
+		count += tracker_set(i, TRACKED_KEYS)->count + tracker_set(i, TRACKED_FIELDS)->count;
+	return count;
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* Keeps one countdown for each key and each hash field that has a TTL. */
+#ifndef PAXOS_REDIS_TRACKER_H
+#define PAXOS_REDIS_TRACKER_H
+
+#include "../commands/hash.h"
+#include "countdowns.h"
+
+enum tracked { TRACKED_KEYS, TRACKED_FIELDS, TRACKED_KINDS };
+
+/* What a countdown stands for.  The names point into the countdown. */
+struct target {
+	const char *key, *field;	/* @field is NULL for a whole key */
+	size_t key_size, field_size;
+	int64_t stored;			/* its expiry time as Redis has it; 0: it has lost it */
+};
+
+/* A keyspace event in the database that @ctx has selected. */
+void tracker_event(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key);
+/* COPY is about to run.  No event names its source. */
+void tracker_copying(const struct redis_string *source);
+/* The current entry gives @fields their time.  With @only_extend, no countdown is shortened. */
+void tracker_set_fields(int database, const struct hash_fields *fields, bool only_extend);
+/* @database is -1 for all. */
+void tracker_flushed(int database, bool async);
+void tracker_swapped(int first, int second);
+/* Drops some countdowns of deleted fields.  Call this periodically. */
+void tracker_sweep(void);
+
+/* Databases from this number on have no countdowns. */
+int tracker_databases(void);
+/* Valid until the next call. */
+struct countdowns *tracker_set(int database, enum tracked kind);
+struct target tracker_resolve(int database, enum tracked kind, const struct countdown *countdown);
+size_t tracker_count(void);
+
+#endif
