@@ -62,7 +62,7 @@ static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int a
 		break;
 	}
 	for (unsigned int i = 0; i < answer->count; i++)
-		redis.answer_reply(ctx, answer->replies[i]);
+		redis.answer_reply(ctx, answer->replies[i] ?: reply_ok);
 	return REDIS_OK;
 }
 
@@ -72,7 +72,8 @@ static void free_answer(struct redis_ctx *ctx, void *data)
 
 	(void)ctx;
 	for (unsigned int i = 0; i < answer->count; i++)
-		redis.free_reply(answer->replies[i]);
+		if (answer->replies[i])
+			redis.free_reply(answer->replies[i]);
 	free(answer->replies);
 	free(answer->error);
 	free(answer);

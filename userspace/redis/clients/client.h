@@ -27,7 +27,7 @@ void client_open(void);
 struct client *client_block(struct redis_ctx *ctx);
 /* With @reply, which is freed. */
 void client_answer(struct client *client, struct redis_reply *reply);
-/* With all @count of them, as one array; they and @replies are freed. */
+/* With all @count of them, as one array; they and @replies are freed.  NULL stands for OK. */
 void client_answer_array(struct client *client, struct redis_reply **replies, unsigned int count);
 /* With OK. */
 void client_answer_ok(struct client *client);

@@ -21,6 +21,7 @@
 #include "memory.h"
 #include "../log/read.h"
 #include "../log/run.h"
+#include "../log/sets.h"
 #include "../log/turn.h"
 #include "../log/write.h"
 #include "state.h"
@@ -331,8 +332,16 @@ void transaction_run(struct client *client, struct reader *reader)
 	replies = must(calloc(count + 1, sizeof(*replies)));
 	denial_set_client(client ? client->id : 0);
 	access_limit(rules, size);
-	while (done < count && (replies[done] = run_command(reader, client && client->resp3)))
-		done++;
+	while (done < count) {
+		uint32_t sets = sets_run(reader, count - done, true);
+
+		if (!sets) {
+			replies[done] = run_command(reader, client && client->resp3);
+			if (!replies[done])
+				break;
+		}
+		done += sets ?: 1;
+	}
 	access_unlimit();
 	client_answer_array(client, replies, done);
 }

@@ -78,6 +78,17 @@ static const char *check_database(const struct review *review, int at)
 	return NULL;
 }
 
+static bool is_optional(const struct command *command, const char *option)
+{
+	size_t size = strlen(command->name);
+
+	for (const char *const *name = verdicts_optional; *name; name++)
+		if (**name == *command->name && !strncmp(*name, command->name, size) &&
+		    (*name)[size] == ':' && !strcasecmp(*name + size + 1, option))
+			return true;
+	return false;
+}
+
 /* An option that Redis 7.0 lacks, or any argument in an option's place that the table lacks. */
 static const char *check_addition(const struct review *review, const struct redis_string *word,
 				  bool reviewed)
@@ -86,11 +97,10 @@ static const char *check_addition(const struct review *review, const struct redi
 	char name[COMMAND_NAME_MAX];
 	bool supported;
 
-	if (!command->additions.size && !review->profile->size && !reviewed)
+	if (reviewed ? !is_optional(command, redis.text(word, NULL)) :
+		       !command->additions.size && !review->profile->size)
 		return NULL;
 	if (has_nul(word) || !command_option_name(name, command, redis.text(word, NULL)))
-		return NULL;
-	if (reviewed && command_optional(name) < 0)
 		return NULL;
 	supported = names_find((const char *)command->additions.at, command->additions.size, name,
 			       strlen(name));

@@ -13,13 +13,12 @@
 #include "../server/api.h"
 #include "countdowns.h"
 
-#define LOAD 2			/* countdowns for each bucket */
 #define ROOM_MIN 16
 #define ASYNC_MIN 4096		/* a smaller set is not worth a thread */
 
 static size_t buckets_for(size_t count)
 {
-	return count / LOAD + 1;
+	return count + 1;
 }
 
 /* The largest power of two that does not exceed @number. */

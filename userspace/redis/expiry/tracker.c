@@ -187,6 +187,11 @@ static void track(int database, struct redis_string *key, struct redis_string *f
 	}
 }
 
+void tracker_set_key(int database, struct redis_string *key, int64_t stored)
+{
+	track(database, key, NULL, stored, ORIGIN_SET);
+}
+
 void tracker_set_fields(int database, const struct hash_fields *fields, bool only_extend)
 {
 	int64_t at = when_set(fields->stored);
@@ -244,7 +249,7 @@ void tracker_event(struct redis_ctx *ctx, int type, const char *event, struct re
 	if (type & REDIS_NOTIFY_LOADED) {
 		track_value(ctx, key, ORIGIN_LOADED);
 	} else if (!strcmp(suffix, "expire")) {
-		track(database, key, NULL, deadline_of(ctx, key, NULL), ORIGIN_SET);
+		tracker_set_key(database, key, deadline_of(ctx, key, NULL));
 	} else if (!strcmp(suffix, "restore")) {
 		track_value(ctx, key, ORIGIN_SET);
 	} else if (!strcmp(suffix, "_from")) {

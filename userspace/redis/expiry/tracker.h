@@ -19,6 +19,8 @@ struct target {
 void tracker_event(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key);
 /* COPY is about to run.  No event names its source. */
 void tracker_copying(const struct redis_string *source);
+/* The current entry gives @key its time. */
+void tracker_set_key(int database, struct redis_string *key, int64_t stored);
 /* The current entry gives @fields their time.  With @only_extend, no countdown is shortened. */
 void tracker_set_fields(int database, const struct hash_fields *fields, bool only_extend);
 /* @database is -1 for all. */

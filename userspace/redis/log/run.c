@@ -120,9 +120,10 @@ static void run_batch(struct batch *batch)
 {
 	for (uint32_t i = 0; i < batch->count;) {
 		struct reader operation = { 0 };
-		uint32_t sets = sets_run(batch, i);
+		uint32_t sets = sets_run(&batch->values, batch->count - i, false);
 
-		i += sets;
+		for (uint32_t end = i + sets; i < end; i++)
+			client_answer_ok(batch_request(batch, i));
 		if (sets)
 			continue;
 		operation.at = (const unsigned char *)read_block(&batch->values, &operation.left);

@@ -1,89 +1,165 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * SETs that follow each other in an entry: Redis runs them as one MSET, which does the same to the
- * data, in the same order, at half the cost.
+ * Runs consecutive SET commands as one MSET, which has the same effect at half the cost.  If they
+ * have TTLs, those are set afterwards through the module API.
  */
-#include <stdio.h>
 #include <strings.h>
 
-#include "../server/call.h"
-#include "../clients/client.h"
 #include "../clients/command.h"
+#include "../clients/keys.h"
+#include "../commands/deadline.h"
 #include "../divergence/check.h"
+#include "../expiry/tracker.h"
+#include "../migrate/import.h"
+#include "../server/call.h"
 #include "entry.h"
+#include "profile.h"
 #include "rules.h"
+#include "run.h"
 #include "sets.h"
 
-#define SETS_MAX 512		/* at once */
+#define SETS_MAX 128		/* their keys stay in the CPU's cache until the TTLs are set */
+#define SETS_MIN 2
+#define SETS_MIN_IN_EXEC 16	/* MONITOR shows an ordinary transaction as it is */
+#define WORDS_MAX 5
+#define TTL_DIGITS_MAX 11
 
-/* SET key value, and nothing more. */
-struct set {
-	uint32_t operation, database;
-	const char *name, *key, *value;
-	size_t key_size, value_size;
+struct word {
+	const char *text;
+	size_t size;
 };
 
+struct set {
+	uint32_t operation, database;
+	struct word key, value;
+	int64_t stored;		/* its expiry time, or 0 */
+};
+
+static bool is(struct word word, const char *name)
+{
+	return word.size == strlen(name) && !strncasecmp(word.text, name, word.size);
+}
+
+/* 0 unless it is an ordinary positive number. */
+static int64_t stored_after(struct word ttl, int64_t unit_ms)
+{
+	int64_t number = 0;
+
+	if (!ttl.size || ttl.size > TTL_DIGITS_MAX || ttl.text[0] == '0')
+		return 0;
+	for (size_t i = 0; i < ttl.size; i++) {
+		if (ttl.text[i] < '0' || ttl.text[i] > '9')
+			return 0;
+		number = 10 * number + ttl.text[i] - '0';
+	}
+	return deadline_stored(run.clock_ms + number * unit_ms);
+}
+
+/* SET key value [EX|PX time], or SETEX key time value. */
 static bool read_set(struct reader *reader, struct set *set)
 {
+	struct word word[WORDS_MAX];
+	uint32_t words;
+
+	set->database = read_u32(reader);
+	words = read_u32(reader);
+	if (words < 3 || words > WORDS_MAX)
+		return false;
+	for (uint32_t i = 0; i < words; i++)
+		word[i].text = read_block(reader, &word[i].size);
+	if (reader->bad || !is(word[0], words == 4 ? "setex" : "set"))
+		return false;
+	set->key = word[1];
+	set->value = word[words == 4 ? 3 : 2];
+	set->stored = 0;
+	if (words == 4)
+		set->stored = stored_after(word[2], 1000);
+	else if (words == 5 && (is(word[3], "ex") || is(word[3], "px")))
+		set->stored = stored_after(word[4], is(word[3], "ex") ? 1000 : 1);
+	return words == 3 || set->stored;
+}
+
+static bool read_operation(struct reader *reader, struct set *set)
+{
 	struct reader operation = { 0 };
-	size_t size;
 
 	operation.at = (const unsigned char *)read_block(reader, &operation.left);
 	set->operation = operation.at ? read_u32(&operation) : 0;
-	if ((set->operation & ~(OPERATION_RULES | OPERATION_PROFILE)) != OPERATION_COMMAND ||
-	    read_u32(&operation))
-		return false;
-	set->database = read_u32(&operation);
-	if (read_u32(&operation) != 3)
-		return false;
-	set->name = read_block(&operation, &size);
-	if (!set->name || size != 3 || strncasecmp(set->name, "set", size))
-		return false;
-	set->key = read_block(&operation, &set->key_size);
-	set->value = read_block(&operation, &set->value_size);
-	return set->value;
+	return (set->operation & ~(OPERATION_RULES | OPERATION_PROFILE)) == OPERATION_COMMAND &&
+	       !read_u32(&operation) && read_set(&operation, set);
 }
 
-static void answer(struct client *client, struct redis_reply *reply)
+static bool is_alike(const struct set *a, const struct set *b)
 {
-	char text[256];
-	const char *why;
-	size_t size;
-
-	if (redis.reply_type(reply) != REDIS_REPLY_ERROR) {
-		client_answer_ok(client);
-		return;
-	}
-	why = redis.reply_text(reply, &size);
-	snprintf(text, sizeof(text), "%.*s", (int)size, why);
-	client_refuse(client, text);
+	return a->operation == b->operation && a->database == b->database &&
+	       !a->stored == !b->stored;
 }
 
-uint32_t sets_run(struct batch *batch, uint32_t first)
+static void set_ttl(const struct set *set)
 {
-	/* Who has renamed it has each run alone. */
-	uint32_t most = !command_look("mset", 4)->absent ? SETS_MAX : 1, count = 0;
+	struct redis_string *name = redis.string(NULL, set->key.text, set->key.size);
+	struct redis_key *key = redis.open_key(call_ctx, name, REDIS_WRITE);
+
+	redis.set_key_deadline(key, set->stored);
+	redis.close_key(key);
+	tracker_set_key(set->database, name, set->stored);
+	/* The module needs no second event, and would look the key up again. */
+	keys_quiet = true;
+	redis.notify_key(call_ctx, REDIS_NOTIFY_GENERIC, "expire", name);
+	keys_quiet = false;
+	redis.free_string(NULL, name);
+}
+
+static bool execute(const struct set *sets, uint32_t count)
+{
 	struct redis_string *argv[1 + 2 * SETS_MAX];
-	struct reader next = batch->values;
 	struct redis_reply *reply;
-	struct set set, before = { 0 };
+	bool done;
 
-	while (first + count < batch->count && count < most && read_set(&next, &set) &&
-	       (!count || set.database == before.database)) {
-		argv[1 + 2 * count] = redis.string(NULL, set.key, set.key_size);
-		argv[2 + 2 * count] = redis.string(NULL, set.value, set.value_size);
-		count++;
-		batch->values = next;
-		before = set;
+	argv[0] = redis.string(NULL, "MSET", 4);
+	for (uint32_t i = 0; i < count; i++) {
+		argv[1 + 2 * i] = redis.string(NULL, sets[i].key.text, sets[i].key.size);
+		argv[2 + 2 * i] = redis.string(NULL, sets[i].value.text, sets[i].value.size);
 	}
-	if (!count)
-		return 0;
-	rules_note_operation(before.operation);
-	argv[0] = count > 1 ? redis.string(NULL, "MSET", 4) : redis.string(NULL, before.name, 3);
-	reply = call_command(CALL_ENTRY, before.database, argv, 1 + 2 * count, false);
-	check_note(NULL, reply);
-	for (uint32_t i = first; i < first + count; i++)
-		answer(batch_request(batch, i), reply);
+	reply = call_command(CALL_ENTRY, sets->database, argv, 1 + 2 * count, false);
+	done = redis.reply_type(reply) != REDIS_REPLY_ERROR;
+	if (done)
+		check_note(NULL, reply);
 	redis.free_reply(reply);
+	for (uint32_t i = 0; done && sets->stored && i < count; i++)
+		set_ttl(&sets[i]);
+	return done;
+}
+
+/* The ordinary way reports whatever stands against any of these commands. */
+static bool is_usable(void)
+{
+	static const char *const names[] = { "-mset", "-set", "-setex" };
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		if (command_named(names[i] + 1)->absent || profile_has(&profile_current, names[i]))
+			return false;
+	return !import_reason();
+}
+
+uint32_t sets_run(struct reader *reader, uint32_t most, bool in_exec)
+{
+	struct reader next = *reader, end = next;
+	struct set sets[SETS_MAX];
+	uint32_t count = 0;
+
+	for (; count < most && count < SETS_MAX; count++, end = next) {
+		sets[count].operation = 0;
+		if (!(in_exec ? read_set : read_operation)(&next, &sets[count]) ||
+		    !is_alike(sets, &sets[count]))
+			break;
+	}
+	if (count < (in_exec ? SETS_MIN_IN_EXEC : SETS_MIN) || !is_usable())
+		return 0;
+	if (!in_exec)
+		rules_note_operation(sets->operation);
+	if (!execute(sets, count))
+		return 0;
+	*reader = end;
 	return count;
 }

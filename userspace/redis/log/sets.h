@@ -2,11 +2,12 @@
 #ifndef PAXOS_REDIS_SETS_H
 #define PAXOS_REDIS_SETS_H
 
-#include <stdint.h>
+#include "../server/bytes.h"
 
-#include "../../lib/log/batch.h"
-
-/* Runs the consecutive SETs that begin with operation @first of @batch.  Returns their number. */
-uint32_t sets_run(struct batch *batch, uint32_t first);
+/*
+ * Executes and consumes up to @most SET commands at the front of @reader, and returns how many.
+ * Each one's reply is OK.  @reader has a batch's operations, or with @in_exec, bare commands.
+ */
+uint32_t sets_run(struct reader *reader, uint32_t most, bool in_exec);
 
 #endif

@@ -82,6 +82,7 @@ static const struct {
 	FUNCTION(key_type, "KeyType"),
 	FUNCTION(key_length, "ValueLength"),
 	FUNCTION(key_deadline, "GetAbsExpire"),
+	FUNCTION(set_key_deadline, "SetAbsExpire"),
 	FUNCTION(unlink_key, "UnlinkKey"),
 	FUNCTION(notify_key, "NotifyKeyspaceEvent"),
 	FUNCTION(notified_types, "GetNotifyKeyspaceEvents"),

@@ -240,6 +240,7 @@ struct redis_api {
 	int (*key_type)(struct redis_key *key);
 	size_t (*key_length)(struct redis_key *key);
 	long long (*key_deadline)(struct redis_key *key);
+	int (*set_key_deadline)(struct redis_key *key, long long at);
 	int (*unlink_key)(struct redis_key *key);
 	int (*notify_key)(struct redis_ctx *ctx, int type, const char *event,
 			  struct redis_string *key);
