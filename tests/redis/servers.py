@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0
 """Three servers with the module on loopback, on a stand-in for the kernel's log (standin.c)."""
+import json
 import os
 import pathlib
 import shutil
@@ -11,9 +12,17 @@ import time
 import redis
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-MODULE = os.path.join(HERE, "../../userspace/redis/standin.so")
+SOURCE = pathlib.Path(HERE).parent.parent / "userspace/redis"
+MODULE = str(SOURCE / "standin.so")
+SAMPLE_MODULE = "loadmodule /usr/lib/redis/modules/paxos.so kv\n"
 # Debian's redis-tools has the server, by the name of a tool that it is too.
 PROGRAMS = ["/usr/bin/redis-server", "/usr/bin/redis-check-rdb"]
+
+
+def directives(options):
+    """Convert command-line options to the lines of a configuration file."""
+    return "".join(f"\n{word[2:]}" if word.startswith("--") else f" {json.dumps(word)}"
+                   for word in map(str, options)).lstrip() + "\n"
 
 
 class Client(redis.Redis):
@@ -57,7 +66,9 @@ class Servers:
         self.count = count
         self.options = list(options)
         self.arguments = ["keep", "0"]      # of the module
+        self.module = MODULE
         self.process = {}
+        self.configured = {}    # the text that configure() last wrote to each file
         self.plain = plain      # without the module
         program = program or os.environ.get("REDIS_SERVER") or next(filter(os.path.exists, PROGRAMS))
         # It goes by its own name.
@@ -97,16 +108,34 @@ class Servers:
         return ["--tls-port", str(port), "--tls-cert-file", certificate, "--tls-key-file", key,
                 "--tls-auth-clients", "no"], certificate
 
+    def conf(self, node, name="redis.conf"):
+        return pathlib.Path(self.folder, f"etc{node}", name)
+
+    def configure(self, node):
+        """Set a server up as the module's README says: redis.conf includes the sample paxos.conf.
+
+        A file is written only if its settings have changed, so CONFIG REWRITE outlasts a restart.
+        """
+        options = ["--port", self.port, "--bind", f"127.0.0.{node}", "--dir", self.place(node),
+                   "--save", "", "--enable-debug-command", "yes", *self.options]
+        files = {}
+        if not self.plain:
+            before, after = (SOURCE / "paxos.conf").read_text().split(SAMPLE_MODULE)
+            load = ["--loadmodule", self.module, "log", "pipelines", self.port + 1, *self.arguments]
+            files[self.conf(node, "paxos.conf")] = before + directives(load) + after
+            options += ["--include", self.conf(node, "paxos.conf")]
+        files[self.conf(node)] = directives(options)
+        self.conf(node).parent.mkdir(exist_ok=True)
+        for path, text in files.items():
+            if self.configured.get(path) != text:
+                path.write_text(text)
+        self.configured.update(files)
+
     def launch(self, node):
         os.makedirs(self.place(node), exist_ok=True)
-        arguments = [self.program, "--port", str(self.port), "--bind", f"127.0.0.{node}",
-                     "--dir", self.place(node), "--save", "", "--enable-debug-command", "yes",
-                     *self.options]
-        if not self.plain:
-            arguments += ["--loadmodule", MODULE, "log",
-                          *self.arguments, "pipelines", str(self.port + 1)]
+        self.configure(node)
         with open(self.place(node, "output"), "a") as output:
-            self.process[node] = subprocess.Popen(arguments, stdout=output, stderr=output)
+            self.process[node] = subprocess.Popen([self.program, self.conf(node)], stdout=output, stderr=output)
 
     def start(self, node):
         self.launch(node)

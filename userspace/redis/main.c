@@ -15,6 +15,7 @@
 #include "snapshot/claim.h"
 #include "snapshot/guard.h"
 #include "server/call.h"
+#include "server/duplicate.h"
 #include "clients/client.h"
 #include "clients/command.h"
 #include "commands/deadline.h"
@@ -152,6 +153,7 @@ static void begin(struct redis_ctx *ctx, void *user)
 	}
 	/* A host that fetches a snapshot need not wait for others that might. */
 	redis.free_reply(call_plain(ctx, "CONFIG", "Eccc", "SET", "repl-diskless-sync-delay", "0"));
+	duplicate_unload(ctx);
 	script_begin();
 	access_begin();
 	guard_check();
@@ -204,7 +206,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 			why);
 		return REDIS_ERR;
 	}
-	redis.set_attributes(ctx, "paxos", 1, REDIS_API_VERSION);
+	if (!duplicate_register(ctx, argv, argc))
+		return duplicate_load(ctx, argv, argc);
 	if (!parse(argv, argc, &options))
 		return refuse(ctx, USAGE);
 	call_open(ctx);
