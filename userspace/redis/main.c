@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../lib/log/session.h"
 #include "clients/access.h"
 #include "commands/alike.h"
 #include "snapshot/away.h"
@@ -165,6 +166,18 @@ static int refuse(struct redis_ctx *ctx, const char *why)
 	return REDIS_ERR;
 }
 
+/* After a failed MODULE LOAD the server continues, and must not call the unloaded code. */
+static void close_log(void)
+{
+	struct session *session = log_session();
+
+	if (!session)
+		return;
+	if (session_fd(session) >= 0)
+		redis.event_loop_del(session_fd(session), REDIS_READABLE);
+	session_close(session);
+}
+
 /* The first knows what there is; the others say what is special. */
 static int open_commands(struct redis_ctx *ctx)
 {
@@ -213,9 +226,12 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	call_open(ctx);
 	why = conflict(ctx) ?: adopt_portable_file();
 	if (!why)
-		why = log_open(options.group, &events) ?: write_open();
-	if (why)
+		why = log_open(options.group, &events) ?: write_open() ?:
+		      pipelines_open(ctx, options.pipelines);
+	if (why) {
+		close_log();
 		return refuse(ctx, why);
+	}
 	read_local = options.local;
 	claim_open(options.keep);
 	guard_trust(options.trusted);
@@ -226,9 +242,6 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	if (open_commands(ctx) || info_open(ctx) ||
 	    snapshot_open(ctx) || saving_open(ctx) || filter_open(ctx))
 		return refuse(ctx, "cannot register the module's commands and data type");
-	why = pipelines_open(ctx, options.pipelines);
-	if (why)
-		return refuse(ctx, why);
 	redis.create_timer(ctx, 0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
 	timeline_open();
