@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * redis-cli --rdb gets a portable file from export.c.  Every other client gets the module's own
- * snapshot from Redis.
+ * redis-cli --rdb gets a portable file from export.c.  Replicas are refused.  Every other client
+ * gets the module's own snapshot from Redis.
  *
  * redis-cli sends "REPLCONF capa eof" and then "REPLCONF rdb-only 1".  Peers, including those of
- * version 0.1.0, send them in the opposite order, and paxos-redis sends only the second.
+ * version 0.1.0, send them in the opposite order, and paxos-redis sends only the second.  Versions
+ * of redis-cli before 6.2 do not send "rdb-only", so its absence does not identify a replica.
+ *
+ * A replica falls back to SYNC if PSYNC fails.  It would replace its data with a snapshot that it
+ * cannot load, and the server would send it no later writes.
  */
 #include "../clients/command.h"
 #include "../clients/output.h"
@@ -25,19 +29,35 @@ static bool sets(struct redis_filter *filter, const char *option, const char *va
 	       is_word(redis.filter_get(filter, 2), value);
 }
 
-static void on_replconf(struct redis_filter *filter)
+/* redis-cli --replica sends no port, but asks for a snapshot without data. */
+static bool is_from_replica(struct redis_filter *filter)
+{
+	return is_word(redis.filter_get(filter, 0), "psync") ||
+	       sets(filter, "rdb-filter-only", "") ||
+	       (redis.filter_count(filter) > 1 &&
+		is_word(redis.filter_get(filter, 1), "listening-port"));
+}
+
+static void on_handshake(struct redis_filter *filter)
 {
 	uint64_t id = caller_of(filter);
 	struct session *session = id ? session_make_for(id) : NULL;
 
-	if (!session)
+	if (!session || session->handshake == HANDSHAKE_REPLICA)
 		return;
-	if (sets(filter, "capa", "eof"))
+	if (is_from_replica(filter))
+		session->handshake = HANDSHAKE_REPLICA;
+	else if (sets(filter, "capa", "eof"))
 		session->handshake = HANDSHAKE_EOF;
 	else if (sets(filter, "rdb-only", "1") && session->handshake == HANDSHAKE_EOF)
 		session->handshake = HANDSHAKE_EXPORT;
 	else
 		session->handshake = HANDSHAKE_NONE;
+}
+
+static bool is_replica(const struct session *session)
+{
+	return session && session->handshake == HANDSHAKE_REPLICA;
 }
 
 /* NULL, or why redis-cli gets the module's snapshot. */
@@ -61,7 +81,7 @@ static bool is_left_to_redis(struct redis_filter *filter)
 	const struct session *session = session_of(caller_of(filter));
 	const char *why;
 
-	if (!guard_verified() || (session && session->open))
+	if (!guard_verified() || (session && session->open) || is_replica(session))
 		return false;
 	if (!session || session->handshake != HANDSHAKE_EXPORT)
 		return true;
@@ -82,6 +102,9 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	(void)argv;
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
+	if (is_replica(session))
+		return redis.answer_error(ctx,
+					  "ERR paxos: this server does not serve replicas: add a host to its group instead, or copy the data with paxos-redis export");
 	if (!guard_verified())
 		return redis.answer_error(ctx, "ERR paxos: sync is not allowed: " GUARD_UNVERIFIED);
 	if (import_reason())
@@ -97,7 +120,8 @@ void sync_open(void)
 	struct command *sync = command_named("sync");
 
 	can_stream = output_open();
-	command_named("replconf")->seen = on_replconf;
+	command_named("replconf")->seen = on_handshake;
+	command_named("psync")->seen = on_handshake;
 	sync->class = COMMAND_OWN;
 	sync->is_plain = is_left_to_redis;
 	sync->handle = handle;
