@@ -251,6 +251,6 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	if (health_open(ctx) || sentinel_open(ctx, options.service ?: options.group))
 		return refuse(ctx, "cannot register PAXOS.HEALTH and SENTINEL");
 	/* Now, because a client's command can evict keys before the first timer fires. */
-	settings_begin();
+	settings_begin(options.pipelines);
 	return REDIS_OK;
 }

@@ -3,6 +3,7 @@
  * Settings that are the same on all hosts.
  */
 #include <ctype.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +20,8 @@
 #include "../snapshot/source.h"
 
 #define VALUE_MAX 64
+#define NO_EVICTION \
+	"eviction is not supported, so writes fail with OOM once maxmemory is reached"
 
 /* With what Redis has if nobody says otherwise. */
 static struct setting {
@@ -50,7 +53,25 @@ static const struct {
 	{ "rdb-version-check", "strict" },
 	/* Valkey would keep a key whose expiry time is in the past. */
 	{ "import-mode", "no" },
+	/* Redis would delete the snapshot after a SYNC, although the log was trimmed for it. */
+	{ "rdb-del-sync-files", "no" },
 };
+
+/* These may have any value, but only a restart changes them. */
+static const struct {
+	const char *name;
+	bool for_pipeline_port;
+} pinned[] = {
+	/* The log would be trimmed for a snapshot that a restart does not find. */
+	{ "dir", false },
+	{ "dbfilename", false },
+	/* The pipeline port reads these once. */
+	{ "port", true },
+	{ "bind", true },
+	{ "protected-mode", true },
+};
+
+static bool pipeline_port;
 
 static struct setting *find(const struct redis_string *name)
 {
@@ -68,6 +89,29 @@ static bool is_fixed(const struct redis_string *name, const struct redis_string 
 			return !is_word(value, fixed[i].only);
 	}
 	return false;
+}
+
+static bool is_pinned(const struct redis_string *name)
+{
+	for (size_t i = 0; i < sizeof(pinned) / sizeof(pinned[0]); i++) {
+		if (is_word(name, pinned[i].name))
+			return pipeline_port || !pinned[i].for_pipeline_port;
+	}
+	return false;
+}
+
+static bool has_value(const struct redis_string *name, const struct redis_string *value)
+{
+	char current[PATH_MAX];
+
+	call_setting(redis.text(name, NULL), current, sizeof(current));
+	return !strcmp(current, redis.text(value, NULL));
+}
+
+/* Without a limit, a policy only selects the statistics that OBJECT reports. */
+static bool would_evict(uint64_t limit, const char *policy)
+{
+	return limit && strcasecmp(policy, "noeviction");
 }
 
 /* Bytes, as Redis reads them: 100mb, 1g. */
@@ -107,18 +151,25 @@ static int set_here(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct redis_string **words = must(malloc(argc * sizeof(*words)));
 	struct redis_string *none = redis.string(NULL, "0", 1);
-	bool limited = false;
-	uint64_t limit;
+	uint64_t limit = memory_limited_to();
+	char policy[VALUE_MAX];
+	bool warned;
 
+	call_setting("maxmemory-policy", policy, sizeof(policy));
+	warned = would_evict(limit, policy);
 	memcpy(words, argv, argc * sizeof(*words));
 	for (int i = 2; i + 1 < argc; i += 2) {
 		if (is_word(argv[i], "maxmemory") &&
-		    parse_memory(redis.text(argv[i + 1], NULL), &limit)) {
+		    parse_memory(redis.text(argv[i + 1], NULL), &limit))
 			words[i + 1] = none;
-			limited = true;
-		}
+		if (is_word(argv[i], "maxmemory-policy"))
+			snprintf(policy, sizeof(policy), "%s", redis.text(argv[i + 1], NULL));
 	}
-	if (run_here(ctx, words, argc) == REDIS_OK && limited)
+	/* A server that started with such a policy must still be able to change its limit. */
+	if (would_evict(limit, policy) && !warned)
+		redis.answer_error(ctx, "ERR paxos: maxmemory requires maxmemory-policy noeviction: "
+				   NO_EVICTION);
+	else if (run_here(ctx, words, argc) == REDIS_OK)
 		memory_limit(limit);
 	redis.free_string(NULL, none);
 	free(words);
@@ -131,7 +182,8 @@ static int set(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	int shared = 0;
 
 	for (int i = 2; i + 1 < argc; i += 2) {
-		if (is_fixed(argv[i], argv[i + 1]))
+		if (is_fixed(argv[i], argv[i + 1]) ||
+		    (is_pinned(argv[i]) && !has_value(argv[i], argv[i + 1])))
 			return redis.answer_error(ctx,
 						  "ERR paxos: this option cannot be changed while the module is loaded: see paxos-redis(7)");
 		shared += !!find(argv[i]);
@@ -186,7 +238,8 @@ static bool may_get_memory(const struct redis_string *pattern)
 
 static bool is_ours(const struct redis_string *name, const struct redis_string *value)
 {
-	return is_word(name, "maxmemory") || find(name) || is_fixed(name, value);
+	return is_word(name, "maxmemory") || is_word(name, "maxmemory-policy") || find(name) ||
+	       is_fixed(name, value) || is_pinned(name);
 }
 
 /* Redis does what has nothing to do with the module. */
@@ -212,13 +265,9 @@ static bool is_plain(struct redis_filter *filter)
 
 static void take_over_memory(void)
 {
-	static bool done;
 	char text[32];
 	uint64_t bytes;
 
-	if (done)
-		return;
-	done = true;
 	call_setting("maxmemory", text, sizeof(text));
 	if (parse_memory(text, &bytes))
 		memory_limit(bytes);
@@ -227,8 +276,6 @@ static void take_over_memory(void)
 
 static int config(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	/* CONFIG works while the server is loading, before settings_begin(). */
-	take_over_memory();
 	if (argc > 2 && is_word(argv[1], "get"))
 		return get(ctx, argv, argc);
 	if (argc > 3 && is_word(argv[1], "set"))
@@ -251,9 +298,16 @@ static void set_common(void)
 					    common[i].value));
 }
 
-void settings_begin(void)
+void settings_begin(bool has_pipeline_port)
 {
+	char policy[VALUE_MAX];
+
+	pipeline_port = has_pipeline_port;
 	take_over_memory();
+	call_setting("maxmemory-policy", policy, sizeof(policy));
+	if (would_evict(memory_limited_to(), policy))
+		redis.log(call_ctx, "warning", "paxos: ignoring maxmemory-policy %s: " NO_EVICTION,
+			  policy);
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
 		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", fixed[i].name,
 					    fixed[i].only));

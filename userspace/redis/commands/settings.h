@@ -2,6 +2,8 @@
 #ifndef PAXOS_REDIS_SETTINGS_H
 #define PAXOS_REDIS_SETTINGS_H
 
+#include <stdbool.h>
+
 #include "../server/api.h"
 
 /*
@@ -13,7 +15,7 @@
  */
 void settings_open(void);
 /* Gives them to Redis, whatever its file says. */
-void settings_begin(void);
+void settings_begin(bool has_pipeline_port);
 void settings_save(struct redis_io *io);
 void settings_load(struct redis_io *io);
 
