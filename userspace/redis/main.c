@@ -20,6 +20,7 @@
 #include "clients/client.h"
 #include "clients/command.h"
 #include "commands/deadline.h"
+#include "commands/debug.h"
 #include "commands/digest.h"
 #include "clients/filter.h"
 #include "divergence/check.h"
@@ -246,6 +247,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	guard_open();		/* its timer must fire after begin() */
 	timeline_open();
 	sync_open();
+	debug_open();
 	if (rules_open(ctx) || import_open(ctx) || check_open(ctx, options.check_ms))
 		return refuse(ctx, "cannot register the module's commands");
 	if (health_open(ctx) || sentinel_open(ctx, options.service ?: options.group))

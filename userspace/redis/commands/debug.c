@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Refuses the debugging commands that would destroy data. */
+#include "../clients/command.h"
+#include "debug.h"
+
+/* These empty the databases before they read a file, and do not exit if it is missing. */
+static bool keeps_data(struct redis_filter *filter)
+{
+	int count = redis.filter_count(filter);
+	bool saves = true, flushes = true;
+
+	if (count < 2)
+		return true;
+	if (!is_word(redis.filter_get(filter, 1), "reload"))
+		return !is_word(redis.filter_get(filter, 1), "loadaof");
+	for (int i = 2; i < count; i++) {
+		saves &= !is_word(redis.filter_get(filter, i), "nosave");
+		flushes &= !is_word(redis.filter_get(filter, i), "noflush");
+	}
+	return saves || !flushes;
+}
+
+static int refuse_debug(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	if (argc > 1 && is_word(argv[1], "reload"))
+		return redis.answer_error(ctx,
+					  "ERR paxos: DEBUG RELOAD must save first: omit NOSAVE, or restart the server");
+	return redis.answer_error(ctx, "ERR paxos: the log replaces the append-only file");
+}
+
+void debug_open(void)
+{
+	struct command *debug = command_named("debug");
+
+	debug->class = COMMAND_OWN;
+	debug->is_plain = keeps_data;
+	debug->handle = refuse_debug;
+}
