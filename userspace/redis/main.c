@@ -9,15 +9,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../lib/log/session.h"
 #include "clients/access.h"
 #include "commands/alike.h"
 #include "snapshot/away.h"
 #include "snapshot/claim.h"
 #include "snapshot/guard.h"
 #include "server/call.h"
+#include "server/duplicate.h"
 #include "clients/client.h"
 #include "clients/command.h"
 #include "commands/deadline.h"
+#include "commands/debug.h"
 #include "commands/digest.h"
 #include "clients/filter.h"
 #include "divergence/check.h"
@@ -152,6 +155,7 @@ static void begin(struct redis_ctx *ctx, void *user)
 	}
 	/* A host that fetches a snapshot need not wait for others that might. */
 	redis.free_reply(call_plain(ctx, "CONFIG", "Eccc", "SET", "repl-diskless-sync-delay", "0"));
+	duplicate_unload(ctx);
 	script_begin();
 	access_begin();
 	guard_check();
@@ -161,6 +165,18 @@ static int refuse(struct redis_ctx *ctx, const char *why)
 {
 	redis.log(ctx, "warning", "paxos: %s", why);
 	return REDIS_ERR;
+}
+
+/* After a failed MODULE LOAD the server continues, and must not call the unloaded code. */
+static void close_log(void)
+{
+	struct session *session = log_session();
+
+	if (!session)
+		return;
+	if (session_fd(session) >= 0)
+		redis.event_loop_del(session_fd(session), REDIS_READABLE);
+	session_close(session);
 }
 
 /* The first knows what there is; the others say what is special. */
@@ -204,15 +220,19 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 			why);
 		return REDIS_ERR;
 	}
-	redis.set_attributes(ctx, "paxos", 1, REDIS_API_VERSION);
+	if (!duplicate_register(ctx, argv, argc))
+		return duplicate_load(ctx, argv, argc);
 	if (!parse(argv, argc, &options))
 		return refuse(ctx, USAGE);
 	call_open(ctx);
 	why = conflict(ctx) ?: adopt_portable_file();
 	if (!why)
-		why = log_open(options.group, &events) ?: write_open();
-	if (why)
+		why = log_open(options.group, &events) ?: write_open() ?:
+		      pipelines_open(ctx, options.pipelines);
+	if (why) {
+		close_log();
 		return refuse(ctx, why);
+	}
 	read_local = options.local;
 	claim_open(options.keep);
 	guard_trust(options.trusted);
@@ -223,18 +243,16 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	if (open_commands(ctx) || info_open(ctx) ||
 	    snapshot_open(ctx) || saving_open(ctx) || filter_open(ctx))
 		return refuse(ctx, "cannot register the module's commands and data type");
-	why = pipelines_open(ctx, options.pipelines);
-	if (why)
-		return refuse(ctx, why);
 	redis.create_timer(ctx, 0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
 	timeline_open();
 	sync_open();
+	debug_open();
 	if (rules_open(ctx) || import_open(ctx) || check_open(ctx, options.check_ms))
 		return refuse(ctx, "cannot register the module's commands");
 	if (health_open(ctx) || sentinel_open(ctx, options.service ?: options.group))
 		return refuse(ctx, "cannot register PAXOS.HEALTH and SENTINEL");
 	/* Now, because a client's command can evict keys before the first timer fires. */
-	settings_begin();
+	settings_begin(options.pipelines);
 	return REDIS_OK;
 }
