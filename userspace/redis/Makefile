@@ -62,7 +62,10 @@ install: paxos.so
 	install -D -m 0644 paxos-redis.7 $(DESTDIR)$(mandir)/man7/paxos-redis.7
 	install -D -m 0644 paxos.conf $(DESTDIR)$(docdir)/examples/paxos.conf
 	install -D -m 0644 haproxy.cfg $(DESTDIR)$(docdir)/examples/haproxy.cfg
-	install -D -m 0644 redis-server.conf $(DESTDIR)$(unitdir)/redis-server.service.d/paxos.conf
+	for unit in redis-server redis-server@ valkey-server valkey-server@; do \
+		install -D -m 0644 redis-server.conf \
+			$(DESTDIR)$(unitdir)/$$unit.service.d/paxos.conf || exit; \
+	done
 
 clean:
 	rm -rf build paxos.so standin.so

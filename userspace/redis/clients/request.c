@@ -20,6 +20,7 @@
 #include "../log/read.h"
 #include "rejected.h"
 #include "request.h"
+#include "../commands/debug.h"
 #include "../commands/review.h"
 #include "../commands/script.h"
 #include "session.h"
@@ -159,6 +160,8 @@ static bool is_refused(struct redis_ctx *ctx, const struct command *command,
 		redis.answer_error(ctx, "ERR Command not allowed inside a transaction");
 	else if (command->class == COMMAND_REFUSED || command->class == COMMAND_CONNECTION)
 		refuse(ctx, command);
+	else if (command->runs_others && session && session->debugs)
+		redis.answer_error(ctx, DEBUG_NO_SCRIPTS);
 	else if (!pipelines_is_batch(command) && !access_may_run(ctx, argv, argc))
 		forbid(ctx, command, argv, argc);
 	else if (command->class != COMMAND_OWN && is_too_much(command, argv, argc))
@@ -214,19 +217,6 @@ static int choose_reads(struct redis_ctx *ctx, struct redis_string **argv, int a
 	return redis.answer_status(ctx, "OK");
 }
 
-/* DEBUG LOADAOF would leave this host without its data. */
-static bool is_harmless(struct redis_filter *filter)
-{
-	return redis.filter_count(filter) < 2 || !is_word(redis.filter_get(filter, 1), "loadaof");
-}
-
-static int refuse_debug(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	(void)argv;
-	(void)argc;
-	return redis.answer_error(ctx, "ERR paxos: the log replaces the append-only file");
-}
-
 /* WAIT: what was answered a majority has, this host among them, or another in its place. */
 static int wait_for_others(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
@@ -248,7 +238,7 @@ int request_open(struct redis_ctx *ctx)
 		int (*handle)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 	} own[] = {
 		{ "readonly", choose_reads }, { "readwrite", choose_reads },
-		{ "wait", wait_for_others }, { "debug", refuse_debug },
+		{ "wait", wait_for_others },
 	};
 
 	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
@@ -259,7 +249,6 @@ int request_open(struct redis_ctx *ctx)
 	    command_create(ctx, "paxos.read", request,
 			   WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0))
 		return REDIS_ERR;
-	command_named("debug")->is_plain = is_harmless;
 	/* After a pause Redis shows them to the filter once more, as they are. */
 	command_named("paxos")->class = COMMAND_CONNECTION;
 	command_named("paxos.read")->class = COMMAND_CONNECTION;

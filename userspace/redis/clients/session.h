@@ -16,6 +16,7 @@ struct session {
 	struct input input;
 	enum sync_handshake handshake;
 	bool local_reads;	/* it said READONLY */
+	bool debugs;		/* it asked for the Lua debugger */
 
 	/* Between MULTI and EXEC. */
 	bool open;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Refuses the debugging commands that would destroy data. */
 #include "../clients/command.h"
+#include "../clients/session.h"
+#include "../log/entry.h"
 #include "debug.h"
 
 /* These empty the databases before they read a file, and do not exit if it is missing. */
@@ -28,6 +30,23 @@ static int refuse_debug(struct redis_ctx *ctx, struct redis_string **argv, int a
 	return redis.answer_error(ctx, "ERR paxos: the log replaces the append-only file");
 }
 
+/* The user of the Lua debugger expects a rollback, but every host would run the script. */
+static bool pack_script(struct redis_ctx *ctx, struct redis_string **argv, int argc,
+			struct bytes *operation)
+{
+	if (argc >= 3 && is_word(argv[1], "debug")) {
+		struct session *session = session_make(ctx);
+
+		session->debugs = is_word(argv[2], "yes") || is_word(argv[2], "sync");
+		if (session->debugs) {
+			redis.answer_error(ctx, DEBUG_NO_SCRIPTS);
+			return false;
+		}
+	}
+	entry_put_command(operation, redis.selected_db(ctx), argv, argc);
+	return true;
+}
+
 void debug_open(void)
 {
 	struct command *debug = command_named("debug");
@@ -35,4 +54,5 @@ void debug_open(void)
 	debug->class = COMMAND_OWN;
 	debug->is_plain = keeps_data;
 	debug->handle = refuse_debug;
+	command_named("script")->pack = pack_script;
 }
