@@ -25,20 +25,41 @@ static struct {
 	int epoll;			/* -1 if input cannot be suspended */
 	struct epoll_event *events;
 	unsigned int capacity, polled, suspended;
+	bool enabled;
 } inputs = { .epoll = -1 };
 
-void input_open(void)
+static void check_threads(void)
 {
 	char threads[16];
 
 	call_setting("io-threads", threads, sizeof(threads));
-	inputs.protect = redis_find_internal("protectClient");
-	inputs.unprotect = redis_find_internal("unprotectClient");
-	if (inputs.protect && inputs.unprotect && !strcmp(threads, "1"))
-		inputs.epoll = epoll_create1(EPOLL_CLOEXEC);
-	if (inputs.epoll < 0)
+	inputs.enabled = inputs.epoll >= 0 && !strcmp(threads, "1");
+	if (!inputs.enabled)
 		redis.log(call_ctx, "warning",
 			  "paxos: long pipelines are slow with I/O threads or this server version: send them to the pipeline port (see paxos-redis(7))");
+}
+
+/* Valkey 9 can start I/O threads at run time. */
+static void on_config(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
+{
+	const struct redis_config_change *change = data;
+
+	(void)ctx;
+	(void)event;
+	(void)sub;
+	for (uint32_t i = 0; i < change->count; i++)
+		if (!strcasecmp(change->names[i], "io-threads"))
+			check_threads();
+}
+
+void input_open(void)
+{
+	inputs.protect = redis_find_internal("protectClient");
+	inputs.unprotect = redis_find_internal("unprotectClient");
+	if (inputs.protect && inputs.unprotect)
+		inputs.epoll = epoll_create1(EPOLL_CLOEXEC);
+	check_threads();
+	redis.subscribe_event(call_ctx, (struct redis_event){ REDIS_EVENT_CONFIG, 1 }, on_config);
 }
 
 static void take_socket(const struct connection *connection, void *input)
@@ -73,7 +94,7 @@ void input_suspend(struct redis_ctx *ctx)
 {
 	struct input *input;
 
-	if (inputs.epoll < 0)
+	if (!inputs.enabled)
 		return;
 	input = &session_make(ctx)->input;
 	if (!input->client)
@@ -104,7 +125,7 @@ void input_after_poll(void)
 {
 	int count = 0;
 
-	if (inputs.suspended)
+	if (inputs.suspended && inputs.enabled)
 		count = epoll_wait(inputs.epoll, inputs.events, inputs.polled, 0);
 	for (int i = 0; i < count; i++) {
 		struct input *input = inputs.events[i].data.ptr;

@@ -2,6 +2,7 @@
 #ifndef PAXOS_REDIS_API_H
 #define PAXOS_REDIS_API_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -86,7 +87,8 @@ enum redis_notify {
 	REDIS_NOTIFY_EXPIRED = 1 << 8,
 	REDIS_NOTIFY_LOADED = 1 << 12,
 	REDIS_NOTIFY_NEW = 1 << 14,
-	REDIS_NOTIFY_ALL = 0x7fc | 1 << 13,	/* but misses, and LOADED */
+	REDIS_NOTIFY_ARRAY = 1 << 23,
+	REDIS_NOTIFY_ALL = 0x7fc | 1 << 13 | REDIS_NOTIFY_ARRAY,	/* but misses, and LOADED */
 };
 
 /* Events of the server: their ids, and what of them is used. */
@@ -102,6 +104,7 @@ enum redis_event_id {
 	REDIS_EVENT_MODULE = 9,
 	REDIS_EVENT_SWAP = 11,
 	REDIS_EVENT_LOOP = 15,
+	REDIS_EVENT_CONFIG = 16,
 };
 
 enum redis_subevent {
@@ -135,6 +138,12 @@ struct redis_swap_info {
 	int32_t second;
 };
 
+struct redis_config_change {
+	uint64_t version;
+	uint32_t count;
+	const char **names;
+};
+
 struct redis_type_methods {
 	uint64_t version;
 	void *(*load)(struct redis_io *io, int version);
@@ -149,6 +158,7 @@ struct redis_type_methods {
 typedef int (*redis_command)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 
 struct redis_api {
+	bool valkey;
 	int (*set_attributes)(struct redis_ctx *ctx, const char *name, int version, int api);
 	int (*create_command)(struct redis_ctx *ctx, const char *name, redis_command command,
 			      const char *flags, int first_key, int last_key, int step);
@@ -303,7 +313,7 @@ static inline void *redis_client_of(struct redis_ctx *ctx)
 
 /* Finds the functions by the context of OnLoad.  NULL, or the name of one that is not there. */
 const char *redis_find_api(struct redis_ctx *ctx);
-/* A function outside the module API, or NULL if this server version's source was not reviewed. */
+/* A function outside the module API, or NULL if this server version is not supported. */
 void *redis_find_internal(const char *name);
 
 #endif

@@ -1,11 +1,43 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Versions of the RDB format, which snapshots and DUMP payloads share. */
+/* Versions of the server, and of the RDB format, which snapshots and DUMP payloads share. */
+#include <stdio.h>
+
 #include "call.h"
 #include "version.h"
 
 #define FOOTER_BYTES 10		/* of a payload: the RDB version and a checksum */
 #define LAST_SHARED 11		/* after this one, the formats of Redis and Valkey differ */
 #define FIRST_VALKEY 80
+
+/* Before raising these, review the server's new commands, RDB types and internal functions. */
+#define NEWEST_REDIS VERSION(8, 8, 255)
+#define NEWEST_VALKEY VERSION(9, 1, 255)
+
+bool version_is_supported(void)
+{
+	return redis.server_version() <= (redis.valkey ? NEWEST_VALKEY : NEWEST_REDIS);
+}
+
+/* All hosts execute the same entries, so an entry that crashes a server crashes all of them. */
+const char *version_refusal(bool (*allows)(const char *name))
+{
+	int version = redis.server_version(), newest = redis.valkey ? NEWEST_VALKEY : NEWEST_REDIS;
+	static char text[320];
+	char series[32];
+
+	/* Earlier servers lack a function of the API. */
+	if (version < VERSION(7, 0, 8))
+		return "Redis 7.0.6 and 7.0.7 corrupt memory when a module adds arguments to a script's command (redis#11652): "
+		       VERSION_REQUIRED;
+	snprintf(series, sizeof(series), "%s-%d.%d", redis.valkey ? "valkey" : "redis",
+		 version >> 16, version >> 8 & 0xff);
+	if (version <= newest || allows(series))
+		return NULL;
+	snprintf(text, sizeof(text),
+		 "this module supports servers up to version %d.%d, and a later one could crash or diverge on every host: upgrade the module, or accept the risk with the module arguments \"allow %s\"",
+		 newest >> 16, newest >> 8 & 0xff, series);
+	return text;
+}
 
 unsigned int version_of_payload(const char *payload, size_t size)
 {

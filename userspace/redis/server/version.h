@@ -1,10 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* Versions of the RDB format, which snapshots and DUMP payloads share. */
+/* Versions of the server, and of the RDB format, which snapshots and DUMP payloads share. */
 #ifndef PAXOS_REDIS_VERSION_H
 #define PAXOS_REDIS_VERSION_H
 
 #include <stdbool.h>
 #include <stddef.h>
+
+/* As redis.server_version() returns it. */
+#define VERSION(major, minor, patch) ((major) << 16 | (minor) << 8 | (patch))
+#define VERSION_REQUIRED "Redis 7.0.8 or later is required"
+
+/* False if the server is from a later release series than any that was reviewed and tested. */
+bool version_is_supported(void);
+/* NULL, or why the module must not run in this server.  @allows: see profile_allows(). */
+const char *version_refusal(bool (*allows)(const char *name));
 
 /* 0 if it is too short to have one. */
 unsigned int version_of_payload(const char *payload, size_t size);
