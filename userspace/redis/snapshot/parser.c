@@ -13,10 +13,11 @@
 /* Every field of a module's data has a type tag. */
 enum { TAG_END, TAG_SIGNED, TAG_UNSIGNED, TAG_FLOAT, TAG_DOUBLE, TAG_STRING };
 enum { SCORE_NAN = 253 };
+enum { ELEMENT_STRING, ELEMENT_INTEGER, ELEMENT_DOUBLE, ELEMENT_SHORT_STRING };
 
 /*
  * What follows each type or opcode: s is a string, n a length, d a score in text, m the fields of a
- * module, a digit that many bytes, and parentheses a count and that many repetitions.
+ * module, a an array, a digit that many bytes, and parentheses a count and that many repetitions.
  */
 static const char *const layouts[256] = {
 	[0] = "ss", [1] = "s(s)", [2] = "s(s)", [3] = "s(sd)", [4] = "s(ss)", [5] = "s(s8)",
@@ -28,6 +29,10 @@ static const char *const layouts[256] = {
 	[21] = "s(ss)nnnnnnnn(snnn(888n)(s88(88)))",
 	/* Hashes with field expiry. */
 	[24] = "s8(nss)", [25] = "s8s",
+	/* Streams with idempotent producers, and then also with released entries. */
+	[26] = "s(ss)nnnnnnnn(snnn(888n)(s88(88)))nn(s(snn))nn",
+	[27] = "s(ss)nnnnnnnn(snnn(888n)(s88(88))(88))nn(s(snn))nn",
+	[28] = "sa",
 	[244] = "nnn", [245] = "s", [247] = "nm", [248] = "n", [249] = "1", [250] = "ss",
 	[251] = "nn", [252] = "8", [253] = "4", [254] = "n",
 };
@@ -143,6 +148,21 @@ bool parser_field(struct parser *in, struct rdb_field *field)
 	return tag != TAG_END && !in->bad;
 }
 
+/* A count, an optional insertion cursor, and elements that each have an index and a type tag. */
+static void skip_array(struct parser *in)
+{
+	uint64_t count = parser_length(in), tag;
+
+	if (parser_length(in))
+		parser_length(in);
+	for (; count && !in->bad; count--) {
+		parser_length(in);
+		tag = parser_length(in);
+		in->bad |= tag > ELEMENT_SHORT_STRING;
+		parser_skip_layout(in, tag == ELEMENT_INTEGER || tag == ELEMENT_DOUBLE ? "8" : "s");
+	}
+}
+
 /* Skips one item of a layout, unless @dry, and returns the next. */
 static const char *skip_item(struct parser *in, const char *item, bool dry)
 {
@@ -167,6 +187,8 @@ static const char *skip_item(struct parser *in, const char *item, bool dry)
 	} else if (*item == 'm') {
 		while (parser_field(in, &ignored))
 			;
+	} else if (*item == 'a') {
+		skip_array(in);
 	} else if (*item == 'd') {
 		uint8_t length = get_byte(in);
 
