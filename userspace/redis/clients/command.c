@@ -128,7 +128,8 @@ static bool has_flag_or_part(struct redis_reply *command, const char *flag)
 int command_optional(const char *name)
 {
 	for (int i = 0; verdicts_optional[i]; i++)
-		if (!strcasecmp(verdicts_optional[i], name))
+		if (names_find(verdicts_optional[i], strlen(verdicts_optional[i]), name,
+			       strlen(name)))
 			return i;
 	return -1;
 }
@@ -148,6 +149,12 @@ char command_option(const struct command *command, const char *option)
 	return 0;
 }
 
+bool command_lists(const struct command *command, const char *option)
+{
+	return names_find((const char *)command->listed.at, command->listed.size, option,
+			  strlen(option));
+}
+
 bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
 			 const char *option)
 {
@@ -159,9 +166,11 @@ bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *comm
 	return true;
 }
 
-bool command_is_unreviewed(const struct command *command)
+bool command_is_unreviewed(const struct command *command, unsigned int rules)
 {
-	return command->verdict ? command->verdict->kind == UNSAFE : command->foreign;
+	const struct command_verdict *verdict = command->verdict;
+
+	return verdict ? verdict->kind == UNSAFE || verdict->rules > rules : command->foreign;
 }
 
 bool command_is_required(const struct command *command)
@@ -187,7 +196,7 @@ bool command_varies(const struct command *command, unsigned int rules)
 {
 	if (rules < 2)
 		return command->differs;
-	return command->verdict &&
+	return command->verdict && command->verdict->rules <= rules &&
 	       (command->verdict->kind == ADAPTED || command->verdict->kind == VARYING);
 }
 
@@ -197,7 +206,7 @@ void command_list_differences(struct bytes *list)
 		if (command->absent && command_is_required(command)) {
 			bytes_put(list, "-", 1);
 			names_add(list, command->name);
-		} else if ((command->optional || command_is_unreviewed(command)) &&
+		} else if ((command->optional || command_is_unreviewed(command, 2)) &&
 			   command_is_usable(command)) {
 			names_add(list, command->name);
 		}
@@ -216,7 +225,7 @@ void command_list_unreviewed(struct bytes *list)
 		if (command->foreign && !command->absent)
 			names_add(list, command->name);
 		while (names_next(&at, end, name))
-			if (command_optional(name) < 0)
+			if (!command_lists(command, strchr(name, ':') + 1))
 				names_add(list, name);
 	}
 }
@@ -298,7 +307,7 @@ static void take_option(struct command *command, struct redis_reply *from)
 	if (strchr(option, '|'))
 		word = strchr(option, '|') + 1;
 	if (command_option_name(name, command, word) &&
-	    (!command_option(command, word) || command_optional(name) >= 0) &&
+	    (!command_option(command, word) || command_lists(command, word)) &&
 	    !names_find((const char *)command->additions.at, command->additions.size, name,
 			strlen(name)))
 		names_add(&command->additions, name);
@@ -360,15 +369,20 @@ static void take_verdict(const struct command_verdict *verdict)
 	}
 }
 
-static void take_optional(const char *name)
+static void take_listed(const char *names)
 {
-	size_t size = strcspn(name, ":");
-	struct command *command = look(name, size, true);
+	const char *end = names + strlen(names);
+	char name[COMMAND_NAME_MAX];
 
-	if (name[size])
-		command->has_optional = true;
-	else
-		command->optional = true;
+	while (names_next(&names, end, name)) {
+		size_t size = strcspn(name, ":");
+		struct command *command = look(name, size, true);
+
+		if (name[size])
+			names_add(&command->listed, name + size + 1);
+		else
+			command->optional = true;
+	}
 }
 
 void command_refuse(struct redis_filter *filter)
@@ -400,8 +414,9 @@ void command_open(void)
 {
 	for (const struct command_verdict *verdict = verdicts; verdict->names; verdict++)
 		take_verdict(verdict);
-	for (const char *const *name = verdicts_optional; *name; name++)
-		take_optional(*name);
+	for (const char *const *names = verdicts_optional; *names; names++)
+		take_listed(*names);
+	take_listed(verdicts_unsafe);
 	command_learn_again();
 	take_documentation();
 }

@@ -25,7 +25,7 @@ struct command {
 	bool from_module;
 	bool absent;		/* this server lacks it, or has renamed it */
 	bool optional;		/* it is in verdicts_optional[] */
-	bool has_optional;	/* one of its options is */
+	struct bytes listed;	/* its options in verdicts_optional[] or verdicts_unsafe */
 	struct bytes additions;	/* this server's options for it that Redis 7.0 lacks */
 	enum command_class class;
 	const char *why;	/* it is refused */
@@ -83,17 +83,19 @@ bool command_may_write(const struct command *command, const struct redis_string 
 void command_learn_again(void);
 /* Scripts may call it only through its rewrite hook, under these execution rules. */
 bool command_varies(const struct command *command, unsigned int rules);
-/* It needs the administrator's allowance in scripts. */
-bool command_is_unreviewed(const struct command *command);
+/* It needs the administrator's allowance in scripts, under these execution rules. */
+bool command_is_unreviewed(const struct command *command, unsigned int rules);
 /* Entries may assume that every host has it, unless their profile says otherwise. */
 bool command_is_required(const struct command *command);
 bool command_is_usable(const struct command *command);
 /* The table lacks @name, but Redis might run a write command for it. */
 bool command_may_be_alias(const struct redis_string *name);
-/* The position of @name in verdicts_optional[], or -1. */
+/* The position of the item of verdicts_optional[] that has @name, or -1. */
 int command_optional(const char *name);
 /* The option's suffix in the table ('0' if it has none), or 0 if the table lacks the option. */
 char command_option(const struct command *command, const char *option);
+/* True if verdicts_optional[] or verdicts_unsafe has the option. */
+bool command_lists(const struct command *command, const char *option);
 /* Writes "command:option".  False if that is too long. */
 bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
 			 const char *option);

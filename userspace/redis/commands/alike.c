@@ -155,12 +155,24 @@ static void setex(struct redis_filter *filter)
 	redis.filter_insert(filter, 4, number(at));
 }
 
+/* Whether the next argument is this option's value, and so cannot be a unit. */
+static bool takes_value(struct redis_filter *filter, int at)
+{
+	const struct redis_string *word = redis.filter_get(filter, at);
+	const struct command *command;
+
+	if (run.rules < 3)
+		return run.rules == 2 && is_word(word, "ifeq");
+	command = command_find(redis.filter_get(filter, 0));
+	return command_option(command, redis.text(word, NULL)) == '1';
+}
+
 /* Redis accepts a repeated option, and uses only the last. */
 static void drop_repeated_units(struct redis_filter *filter, int first)
 {
 	int before = 0;
 
-	for (int i = first; i < redis.filter_count(filter) - 1; i++) {
+	for (int i = first; run.rules >= 2 && i < redis.filter_count(filter) - 1; i++) {
 		const struct unit *unit = alike_option(redis.filter_get(filter, i));
 
 		if (unit && before && unit == alike_option(redis.filter_get(filter, before))) {
@@ -170,60 +182,84 @@ static void drop_repeated_units(struct redis_filter *filter, int first)
 		}
 		if (unit)
 			before = i;
-		i += unit || is_word(redis.filter_get(filter, i), "ifeq");
+		i += unit || takes_value(filter, i);
 	}
 }
 
-/* SET key value [...] [EX time], and GETEX key [EX time]: the time becomes PXAT. */
-static void options(struct redis_filter *filter, int first)
+/*
+ * Turns "EX time" and the other units among the options from @first on into "PXAT time".  If the
+ * time has passed, it becomes @past, and the result is true.
+ */
+static bool convert_time(struct redis_filter *filter, int first, int64_t past)
 {
-	int count;
+	int count = redis.filter_count(filter);
 
-	if (run.rules >= 2)
-		drop_repeated_units(filter, first);
-	count = redis.filter_count(filter);
 	for (int i = first; i < count - 1; i++) {
 		const struct unit *unit = alike_option(redis.filter_get(filter, i));
 		int64_t value, at;
 
 		if (!unit) {
-			i += run.rules >= 2 && is_word(redis.filter_get(filter, i), "ifeq");
+			i += takes_value(filter, i);
 			continue;
 		}
 		/* With two different units, rewriting the first could make them the same. */
 		for (int j = i + 2; run.rules >= 2 && j < count; j++) {
 			if (alike_option(redis.filter_get(filter, j)))
-				return;
-			j += is_word(redis.filter_get(filter, j), "ifeq");
+				return false;
+			j += takes_value(filter, j);
 		}
 		if (replace_distant(filter, i + 1, unit)) {
 			redis.filter_replace(filter, i, text("PXAT"));
-			return;
+			return false;
 		}
 		if (!arg_number(filter, i + 1, &value) || value <= 0)
-			return;
+			return false;
 		at = alike_moment(unit, value);
-		if (at <= run.clock_ms) {
-			at = 1;
-			deadline_is_over(redis.filter_get(filter, 1));
-		}
-		at = deadline_stored(at);
+		at = at <= run.clock_ms ? past : deadline_stored(at);
 		if (!at)
-			return;
+			return false;
 		redis.filter_replace(filter, i, text("PXAT"));
 		redis.filter_replace(filter, i + 1, number(at));
-		return;
+		return at == past;
 	}
+	return false;
+}
+
+/* For a command whose keys are every second argument from @key up to its @first option. */
+static void options(struct redis_filter *filter, int key, int first)
+{
+	drop_repeated_units(filter, first);
+	if (!convert_time(filter, first, deadline_stored(1)))
+		return;
+	for (; key < first; key += 2)
+		deadline_is_over(redis.filter_get(filter, key));
 }
 
 static void set(struct redis_filter *filter)
 {
-	options(filter, 3);
+	options(filter, 1, 3);
 }
 
 static void getex(struct redis_filter *filter)
 {
-	options(filter, 2);
+	options(filter, 1, 2);
+}
+
+/* MSETEX count key value ... [option]... */
+static void msetex(struct redis_filter *filter)
+{
+	int count = redis.filter_count(filter);
+	int64_t keys;
+
+	if (run.rules >= 3 && count > 1 && arg_number(filter, 1, &keys) && keys > 0 && keys < count)
+		options(filter, 2, 2 + 2 * keys);
+}
+
+/* INCREX rejects a repeated unit.  Like EXPIRE, it deletes the key if the time has passed. */
+static void increx(struct redis_filter *filter)
+{
+	if (run.rules >= 3)
+		convert_time(filter, 2, 1);
 }
 
 /* RESTORE key ttl value [...]: with a time, that is absolute. */
@@ -341,6 +377,7 @@ int alike_open(struct redis_ctx *ctx)
 		const char *name;
 		void (*alike)(struct redis_filter *filter);
 	} changed[] = {
+		{ "msetex", msetex }, { "increx", increx },
 		{ "expire", expire }, { "pexpire", expire }, { "expireat", expire },
 		{ "pexpireat", expire }, { "setex", setex }, { "psetex", setex }, { "set", set },
 		{ "getex", getex }, { "restore", restore }, { "ttl", ttl }, { "pttl", ttl },

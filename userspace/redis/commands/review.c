@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "../log/profile.h"
+#include "../log/rules.h"
 #include "../log/run.h"
 #include "../server/call.h"
 #include "payload.h"
@@ -27,6 +28,7 @@ struct review {
 	struct redis_string **argv;	/* on the client's host */
 	int argc;
 	const struct profile *profile;
+	unsigned int rules;
 };
 
 /* The entry's last command, for review_reply(). */
@@ -78,33 +80,61 @@ static const char *check_database(const struct review *review, int at)
 	return NULL;
 }
 
-/* An option that Redis 7.0 lacks, or any argument in an option's place that the table lacks. */
+/* Earlier rules treat what was reviewed for rules 3 like any other unreviewed name. */
+static bool is_for_later_rules(const struct review *review, const char *name)
+{
+	return review->rules < 3 && command_optional(name) >= VERDICTS_OF_RULES_3;
+}
+
+static bool is_offered(const struct review *review, const char *name)
+{
+	const struct profile *profile = review->profile;
+
+	return names_find(profile->names, profile->size, name, strlen(name)) ||
+	       (!is_for_later_rules(review, name) && profile_has(profile, name));
+}
+
+/* During execution, the text must be that of modules which lack rules 3. */
+static const char *not_reviewed(const struct review *review, const char *kind, const char *name)
+{
+	if (!review->filter && is_for_later_rules(review, name))
+		return error("ERR paxos: %s%s requires rules 3: " RULES_ADVICE " 3", kind, name);
+	return error("ERR paxos: %s%s has not been reviewed for replication: " ALLOW, kind, name,
+		     name);
+}
+
+/*
+ * Checks an option that Redis 7.0 lacks, or any argument in an option's place that the table lacks.
+ * Clears *@suffix if these rules have no verdict for the option.
+ */
 static const char *check_addition(const struct review *review, const struct redis_string *word,
-				  bool reviewed)
+				  char *suffix)
 {
 	const struct command *command = review->command;
+	bool listed = command_lists(command, redis.text(word, NULL)), supported;
 	char name[COMMAND_NAME_MAX];
-	bool supported;
 
-	if (!command->additions.size && !review->profile->size && !reviewed)
+	if (!listed && (*suffix || (!command->additions.size && !review->profile->size)))
 		return NULL;
 	if (has_nul(word) || !command_option_name(name, command, redis.text(word, NULL)))
 		return NULL;
-	if (reviewed && command_optional(name) < 0)
-		return NULL;
+	if (is_for_later_rules(review, name))
+		*suffix = 0;
 	supported = names_find((const char *)command->additions.at, command->additions.size, name,
 			       strlen(name));
-	if (profile_has(review->profile, name)) {
+	if (is_offered(review, name)) {
 		if (!supported)
 			stop_without(name);
 		return NULL;
 	}
-	if (reviewed || (!review->filter && supported && profile_allows(name)))
+	if (*suffix || (!review->filter && supported && profile_allows(name)))
 		return error("ERR syntax error: the option %s is not available on every host",
 			     name);
+	if (listed && review->rules >= 3)
+		return error("ERR paxos: the option %s is refused: its result could differ between hosts",
+			     name);
 	/* A server that lacks the option reports an error by itself. */
-	return supported ? error("ERR paxos: the option %s has not been reviewed for replication: "
-				 ALLOW, name, name) : NULL;
+	return supported ? not_reviewed(review, "the option ", name) : NULL;
 }
 
 /* The number of keys in a command with AFTER_KEYS(), or -1. */
@@ -145,28 +175,27 @@ static const char *check_options(const struct review *review)
 	const struct command_verdict *verdict = command->verdict;
 	const char *why = NULL;
 	int at = verdict->first;
+	char suffix = 0;
 
 	/* Without a known syntax, any argument after the key could be a new option. */
 	if (!verdict->options) {
 		for (at = 2; at < review->argc && !why; at++)
-			why = check_addition(review, argument(review, at), false);
+			why = check_addition(review, argument(review, at), &suffix);
 		return why;
 	}
 	if (at < 0 && count_keys(review) < 0)
 		return NULL;
 	if (at < 0)
-		at = count_keys(review) + 1 - at;
+		at = count_keys(review) * (1 + verdict->pairs) + 1 - at;
 	for (; at < review->argc && !why; at++) {
 		const struct redis_string *word = argument(review, at);
-		char suffix;
 
 		/* Redis would accept the option, but the rewrite hooks would miss it. */
 		if (has_nul(word))
 			return error("ERR syntax error: an option of %s contains a NUL byte",
 				     command->name);
 		suffix = command_option(command, redis.text(word, NULL));
-		if (!suffix || command->has_optional)
-			why = check_addition(review, word, suffix);
+		why = check_addition(review, word, &suffix);
 		if (!why && suffix == 'd')
 			why = check_database(review, at + 1);
 		if (suffix)
@@ -218,15 +247,15 @@ static const char *check_presence(const struct command *command, const struct pr
 	return NULL;
 }
 
-static const char *check_unreviewed_request(const struct command *command)
+static const char *check_unreviewed_request(const struct review *review)
 {
+	const struct command *command = review->command;
 	unsigned int node = profile_node_without(command->name);
 
 	/* The administrator chose to load any other module. */
 	if (command->class == COMMAND_WRITE && (command->verdict || !command->from_module) &&
 	    !profile_allows(command->name))
-		return error("ERR paxos: %s has not been reviewed for replication: " ALLOW,
-			     command->name, command->name);
+		return not_reviewed(review, "", command->name);
 	if (node)
 		return error("ERR paxos: %s is not available on every host: node %u lacks it",
 			     command->name, node);
@@ -236,7 +265,9 @@ static const char *check_unreviewed_request(const struct command *command)
 const char *review_request(struct redis_ctx *ctx, const struct command *command,
 			   struct redis_string **argv, int argc, bool queued)
 {
-	const struct review review = { command, NULL, argv, argc, &profile_offered };
+	const struct review review = {
+		command, NULL, argv, argc, &profile_offered, rules_version(),
+	};
 
 	if (command && command->class == COMMAND_REFUSED)
 		return NULL;
@@ -247,8 +278,8 @@ const char *review_request(struct redis_ctx *ctx, const struct command *command,
 	if (command->class != COMMAND_OWN &&
 	    (uint32_t)redis.selected_db(ctx) >= profile_offered.databases)
 		return DATABASE_RANGE ": another host has fewer databases";
-	if (command_is_unreviewed(command))
-		return check_unreviewed_request(command);
+	if (command_is_unreviewed(command, review.rules))
+		return check_unreviewed_request(&review);
 	if (!command->verdict)
 		return NULL;
 	if (queued && command->class != COMMAND_OWN && !command_fits(command, argc))
@@ -263,7 +294,7 @@ static const char *check_unreviewed_call(const struct review *review, bool scrip
 
 	/* The client's host has checked a command that is in the entry itself. */
 	if (script && (has_nul(word) || name[0] == '-' || strchr(name, ':') ||
-		       !profile_has(review->profile, name)))
+		       !is_offered(review, name)))
 		return error("ERR Unknown Redis command called from script: %.64s. Unknown commands must exist on every host and be listed in the paxos module's \"allow\" argument",
 			     name);
 	if (!review->command || review->command->absent)
@@ -274,9 +305,9 @@ static const char *check_unreviewed_call(const struct review *review, bool scrip
 bool review_call(struct redis_filter *filter, const struct command *command, bool script)
 {
 	const struct review review = {
-		command, filter, NULL, redis.filter_count(filter), &profile_current,
+		command, filter, NULL, redis.filter_count(filter), &profile_current, run.rules,
 	};
-	bool unreviewed = !command || command_is_unreviewed(command);
+	bool unreviewed = !command || command_is_unreviewed(command, run.rules);
 	const char *why = NULL;
 
 	if (!script)

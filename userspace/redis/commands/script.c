@@ -13,6 +13,7 @@
 #include "../log/entry.h"
 #include "../log/rules.h"
 #include "../log/run.h"
+#include "review.h"
 #include "script.h"
 #include "steps.h"
 #include "stuck.h"
@@ -424,6 +425,14 @@ static bool pack_eval(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	return true;
 }
 
+/* Since Valkey 9.1, Lua is a module.  Without it, this host would lose its functions. */
+static void keep_lua(struct redis_filter *filter)
+{
+	if (redis.filter_count(filter) == 3 && is_word(redis.filter_get(filter, 1), "unload") &&
+	    is_word(redis.filter_get(filter, 2), "lua"))
+		review_refuse(filter, "ERR paxos: MODULE UNLOAD refused: every host needs Lua");
+}
+
 int script_open(struct redis_ctx *ctx)
 {
 	static const struct {
@@ -441,6 +450,7 @@ int script_open(struct redis_ctx *ctx)
 		command_named(runs[i].name)->alike = runs[i].alike;
 	}
 	command_named("script")->alike = on_script;
+	command_named("module")->seen = keep_lua;
 	command_named("eval")->pack = pack_eval;
 	command_named("evalsha")->pack = pack_evalsha;
 	texts_open();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A verdict for every command of Redis 7.0, Redis 8.0 and Valkey 8.1.
+ * A verdict for every command of Redis 7.0 to 8.8, and of Valkey up to 9.1.
  *
  * The table is part of the execution rules: a change to what scripts may call needs new rules.
  * These dependencies are removed for all commands, and so are not listed:
@@ -29,11 +29,13 @@
 #define UNITS "ex:1 px:1 exat:1 pxat:1 "
 #define GEO "m km ft mi asc desc count:1 any "
 #define GEO_WITH "withcoord withdist withhash "
-#define GEO_FROM "frommember:1 fromlonlat:2 byradius:1 bybox:2 "
-#define WEIGHTS "weights:k aggregate sum min max "
+#define GEO_FROM "frommember:1 fromlonlat:2 byradius:1 bybox:2 bypolygon:1 "
+#define WEIGHTS "weights:k aggregate sum min max count "
 #define FUNCTION_READS "dump kill stats help list libraryname:1 withcode "
 #define CONSUMERS "createconsumer:* delconsumer:* "
-#define TRIM "maxlen:t minid:t = ~ limit:1 "
+#define REFERENCES "keepref delref acked "
+#define TRIM REFERENCES "maxlen:t minid:t = ~ limit:1 "
+#define COMPARE "ifeq:1 ifne:1 ifdeq:1 ifdne:1 "
 
 /* A row without a reason. */
 #define SAME(names, class, ...) { names, class, DETERMINISTIC, NULL, __VA_ARGS__ }
@@ -66,10 +68,17 @@ const struct command_verdict verdicts[] = {
 	SAME("append decr decrby getdel getset incr incrby incrbyfloat", WRITE),
 	SAME("mset msetnx setbit setnx setrange", WRITE),
 	SAME("get getbit getrange mget strlen substr", READ),
-	{ "set", WRITE, ADAPTED, CLOCK, 3, UNITS "nx xx get keepttl ifeq:1" },
+	{ "set", WRITE, ADAPTED, CLOCK, 3, UNITS COMPARE "nx xx get keepttl" },
 	{ "getex", WRITE, ADAPTED, CLOCK, 2, UNITS "persist" },
 	{ "setex psetex", WRITE, ADAPTED, CLOCK },
-	SAME("bitop", WRITE, 1, "and:* or:* xor:* not:* ..."),
+	{ "msetex", WRITE, ADAPTED, CLOCK, AFTER_KEYS(1), UNITS "nx xx keepttl", .pairs = true,
+	  .rules = 3 },
+	{ "increx", WRITE, ADAPTED, CLOCK, 2,
+	  UNITS "byint:1 byfloat:1 lbound:1 ubound:1 saturate persist enx", .rules = 3 },
+	SAME("delex", WRITE, 2, COMPARE, .rules = 3),
+	SAME("delifeq", WRITE, .rules = 3),
+	SAME("digest", READ, .rules = 3),
+	SAME("bitop", WRITE, 1, "and:* or:* xor:* not:* diff:* diff1:* andor:* one:* ..."),
 	SAME("bitfield", WRITE, 2, "get:2 set:3 incrby:3 overflow wrap sat fail"),
 	SAME("bitfield_ro", READ, 2, "get:2"),
 	SAME("bitcount bitpos", READ, 2, "byte bit"),
@@ -89,6 +98,16 @@ const struct command_verdict verdicts[] = {
 	SAME("blpop brpop brpoplpush", WRITE, .waits_for = REDIS_KEY_LIST),
 	SAME("blmove", WRITE, 3, "left right", .waits_for = REDIS_KEY_LIST),
 	SAME("blmpop", WRITE, AFTER_KEYS(2), "left right count:1", .waits_for = REDIS_KEY_LIST),
+
+	/* Arrays.  Every command visits the elements in index order. */
+	SAME("ardel ardelrange arinsert armset arring arseek arset", WRITE, .rules = 3),
+	SAME("arcount arget argetrange arlen armget arnext", READ, .rules = 3),
+	SAME("arlastitems", READ, 3, "rev", .rules = 3),
+	SAME("arscan", READ, 4, "limit:1", .rules = 3),
+	SAME("arop", READ, 4, "sum min max and or xor match:1 used", .rules = 3),
+	SAME("argrep", READ, 4, "exact:1 match:1 glob:1 re:1 and or limit:1 withvalues nocase",
+	     .rules = 3),
+	{ "arinfo", READ, VARYING, ENCODING, .rules = 3 },
 
 	/* Sets */
 	SAME("sadd smove srem sdiffstore sinterstore sunionstore", WRITE),
@@ -146,6 +165,9 @@ const struct command_verdict verdicts[] = {
 
 	/* Streams.  Node sizes are group-wide.  Each host keeps its own delivery times. */
 	SAME("xack xdel", WRITE),
+	SAME("xdelex", WRITE, 2, REFERENCES "ids:*", .rules = 3),
+	SAME("xackdel", WRITE, 3, REFERENCES "ids:*", .rules = 3),
+	SAME("xnack", WRITE, 3, "silent fail fatal ids:1 retrycount:1 force", .rules = 3),
 	SAME("xlen", READ),
 	SAME("xrange xrevrange", READ, 4, "count:1"),
 	SAME("xread", READ, 1, "count:1 block:1 streams:*"),
@@ -159,6 +181,8 @@ const struct command_verdict verdicts[] = {
 	{ "xclaim", WRITE, ADAPTED, CLOCK, 5, "idle:1 time:1 retrycount:1 force justid lastid:1" },
 	{ "xautoclaim", WRITE, ADAPTED, CLOCK, 6, "count:1 justid" },
 	{ "xpending xinfo", READ, VARYING, CLOCK },
+	/* Each server forgets the ids of idempotent producers by its own clock. */
+	{ "xcfgset xidmprecord", WRITE, UNSAFE, CLOCK },
 
 	/* Scripts.  Redis refuses all of these inside a script. */
 	{ "eval evalsha fcall", WRITE, ADAPTED, CHANCE },
@@ -181,21 +205,37 @@ const struct command_verdict verdicts[] = {
 	{ "multi exec discard watch unwatch asking readonly readwrite", LOCAL, VARYING, CLIENTS },
 	{ "acl bgsave command config info lastsave role save wait waitaof", LOCAL, VARYING, HOST },
 	{ "commandlog latency slowlog", LOCAL, VARYING, HOST },
+	{ "hotkeys", LOCAL, VARYING, HOST, .rules = 3 },
 	{ "auth hello client quit reset monitor sync replconf shutdown debug module",
 	  COMMAND_CONNECTION, VARYING, HOST },
 	{ "replicaof slaveof migrate failover cluster psync restore-asking sflush",
 	  COMMAND_REFUSED, VARYING, "the log already replicates all data to every host" },
+	{ "clusterscan trimslots", COMMAND_REFUSED, VARYING, "every host has all of the data",
+	  .rules = 3 },
 	{ "bgrewriteaof", COMMAND_REFUSED, VARYING, "the log replaces the append-only file" },
 
 	/* Vector sets, a module built into Redis 8.  Each host builds a different random graph. */
 	{ "vadd vrem vsetattr", WRITE, UNSAFE, CHANCE },
-	{ "vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vsim", READ, UNSAFE,
-	  CHANCE },
+	{ "vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vsim", READ,
+	  UNSAFE, CHANCE },
 	{ NULL },
 };
 
 const char *const verdicts_optional[] = {
 	"hexpire", "hpexpire", "hexpireat", "hpexpireat", "hgetex", "hsetex", "httl", "hpttl",
 	"hexpiretime", "hpexpiretime", "hgetdel", "hpersist", "set:ifeq", "zrank:withscore",
-	"zrevrank:withscore", "hscan:novalues", "zscan:noscores", NULL,
+	"zrevrank:withscore", "hscan:novalues", "zscan:noscores",
+	[VERDICTS_OF_RULES_3] = "bitop:diff bitop:diff1 bitop:andor bitop:one",
+	("xdelex xackdel xadd:keepref xadd:delref xadd:acked "
+	 "xtrim:keepref xtrim:delref xtrim:acked"),
+	"delex digest set:ifne set:ifdeq set:ifdne",
+	"msetex", "increx", "xnack", "delifeq",
+	"zinter:count zinterstore:count zunion:count zunionstore:count",
+	("ardel ardelrange arinsert armset arring arseek arset arcount arget argetrange arlen "
+	 "armget arnext arlastitems arscan arop argrep"),
+	"geosearch:bypolygon geosearchstore:bypolygon",
+	NULL,
 };
+
+/* These depend on the clock.  Only Valkey has the last two, and its field expiry is refused. */
+const char verdicts_unsafe[] = "xadd:idmp xadd:idmpauto xreadgroup:claim hsetex:nx hsetex:xx";

@@ -39,15 +39,23 @@ struct command_verdict {
 	const char *options;
 	int database;			/* the first argument that is a database number, or 0 */
 	enum redis_key_type waits_for;
+	bool pairs;			/* with AFTER_KEYS(): a value follows each key */
+	unsigned int rules;		/* earlier execution rules treat it as unreviewed */
 };
 
 /* Ends with a row whose @names is NULL. */
 extern const struct command_verdict verdicts[];
 
 /*
- * The reviewed commands and options ("set:ifeq") that Redis 7.0 lacks.  Their positions are bit
- * numbers in the log, so only append to the list.  It ends with NULL.
+ * The reviewed commands and options ("set:ifeq") that Redis 7.0 lacks.  The names in one item are
+ * available only together.  The positions are bit numbers in the log, so only append to the list,
+ * up to 32 items.  It ends with NULL.
  */
 extern const char *const verdicts_optional[];
+/* Rules 2 treat the items from this position on as unreviewed. */
+#define VERDICTS_OF_RULES_3 17
+
+/* The options that are known not to be deterministic. */
+extern const char verdicts_unsafe[];
 
 #endif
