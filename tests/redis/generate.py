@@ -4,7 +4,7 @@ import random
 
 # Most commands get keys of their own type, so that they do more than report an error.
 KEYS = {"string": "s", "bitmap": "s", "list": "l", "set": "t", "sorted-set": "z", "hash": "h",
-        "hyperloglog": "p", "geo": "g", "stream": "x"}
+        "hyperloglog": "p", "geo": "g", "stream": "x", "array": "a"}
 ALL_KEYS = [prefix + digit for prefix in sorted(set(KEYS.values())) for digit in "12"]
 OTHERS = {"publish", "spublish", "pubsub numsub", "time", "echo", "ping", "dbsize", "swapdb", "lolwut",
           "flushdb", "memory usage", "info", "command list", "lastsave"}
@@ -17,7 +17,7 @@ WORDS = ["a", "b", "B", "c", "d", "e", "1", "2", "3", "10", "", "ex", "long" * 2
 NUMBERS = ["0", "1", "2", "3", "-1", "-2", "5"]
 FLOATS = [*NUMBERS, "0.1", "-0", "1e17", "-1e17", "inf"]
 IDS = ["0", "1-1", "2-0", "3-1", "5-0", "9-9"]
-COUNTS = {"numkeys", "numfields", "numids"}
+COUNTS = {"numkeys", "numfields", "numids", "num-vertices"}
 DURATIONS = {"seconds", "milliseconds", "ttl"}
 
 
@@ -124,6 +124,12 @@ class Generator:
                     "milliseconds": ["1"], "min-idle-time": ["0", "0", "1"], "last-id": IDS, "lastid": IDS,
                     "group": ["g"], "groupname": ["g"], "consumer": ["c", "d"],
                     "consumername": ["c", "d"]}.get(name)
+        if self.name == "argrep" and name in ("start", "end"):
+            return ["-", "+", "1"]
+        if name in ("lowerbound", "upperbound"):
+            return NUMBERS
+        if name.endswith("-digest"):
+            return ["0123456789abcdef"]
         if self.group == "sorted-set" and name in ("min", "max", "start", "stop"):
             lex = ["-", "+", "[b", "(d"]
             return lex if "lex" in self.name else [*NUMBERS, "-inf", "(1", *lex[:3]]

@@ -1,12 +1,14 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Cache one of Debian's servers with its test suite, and print the directory.
+# Cache a server with its test suite, and print the directory.
 #
 #	server.sh redis		the installed Redis
 #	server.sh conf		only the redis.conf of Debian's package redis-server
 #	server.sh redis-trixie, valkey-trixie
 #				Debian 13's servers, from a chroot (../lab/chroot.sh)
+#	server.sh redis-newest, valkey-newest
+#				the newest supported servers, without tests; needs micromamba
 #
 # The directory contains `runtest` and `tests` from the source package, and runnable programs in `src`.
 set -euo pipefail
@@ -60,6 +62,16 @@ make_of() { # final release package chroot
 	done
 }
 
+# The programs find their libraries by their own path, and the tests copy the server.
+make_newest() { # final product version
+	command -v micromamba >/dev/null || die "install micromamba, to get $2 $3 from conda-forge"
+	micromamba create -q -y -p "$work/out/conda" -c conda-forge "$2-server=$3" >&2 ||
+		die "cannot install $2 $3"
+	mkdir "$work/out/src"
+	printf '#!/bin/sh\nexec %s "$@"\n' "$1/conda/bin/$2-server" >"$work/out/src/$2-server"
+	chmod 755 "$work/out/src/$2-server"
+}
+
 case "${1-}" in
 redis)
 	version=$(dpkg-query -W -f '${Version}' redis-tools) || die "run tests/lab/install.sh check"
@@ -70,6 +82,10 @@ redis-trixie | valkey-trixie)
 	package=${1%-trixie}
 	chroot=$("$lab/chroot.sh" trixie "$package-tools")
 	cached "$1-${chroot##*-}" make_of trixie "$package" "$chroot" ;;
+redis-newest)
+	cached redis-conda-8.8.0 make_newest redis 8.8.0 ;;
+valkey-newest)
+	cached valkey-conda-9.1.0 make_newest valkey 9.1.0 ;;
 *)
 	usage ;;
 esac
