@@ -238,4 +238,5 @@ const char *const verdicts_optional[] = {
 };
 
 /* These depend on the clock.  Only Valkey has the last two, and its field expiry is refused. */
-const char verdicts_unsafe[] = "xadd:idmp xadd:idmpauto xreadgroup:claim hsetex:nx hsetex:xx";
+const char *const verdicts_unsafe =
+	"xadd:idmp xadd:idmpauto xreadgroup:claim hsetex:nx hsetex:xx";

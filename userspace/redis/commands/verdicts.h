@@ -56,6 +56,6 @@ extern const char *const verdicts_optional[];
 #define VERDICTS_OF_RULES_3 17
 
 /* The options that are known not to be deterministic. */
-extern const char verdicts_unsafe[];
+extern const char *const verdicts_unsafe;
 
 #endif
