@@ -65,6 +65,11 @@ def fill(plain, keys):
     client.xgroup_create("stream", "group", 0)
     client.xreadgroup("group", "reader", {"stream": ">"})
     client.function_load("#!lua name=library\nredis.register_function('one', function() return 1 end)")
+    # The RDB types of Redis 8.8.
+    if "arset" in client.execute_command("COMMAND LIST"):
+        client.execute_command("XNACK", "stream", "group", "FAIL", "IDS", 1, client.xrange("stream")[0][0])
+        client.execute_command("ARSET", "array", 1000, "short", "a longer string", -7, 3.5)
+        client.execute_command("ARINSERT", "array with a cursor", *range(100))
     if has_field_expiry(client):
         client.hset("fields", mapping={"a": 1, "b": "compressible " * 4})
         client.hset("many fields", mapping=dict.fromkeys(["a", "b", *range(1000)], 1))

@@ -17,6 +17,7 @@
 #include "snapshot/guard.h"
 #include "server/call.h"
 #include "server/duplicate.h"
+#include "server/version.h"
 #include "clients/client.h"
 #include "clients/command.h"
 #include "commands/deadline.h"
@@ -216,8 +217,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	struct options options;
 
 	if (why) {
-		fprintf(stderr, "paxos: this server lacks %s: Redis 7.0 or later is required\n",
-			why);
+		fprintf(stderr, "paxos: this server lacks %s: " VERSION_REQUIRED "\n", why);
 		return REDIS_ERR;
 	}
 	if (!duplicate_register(ctx, argv, argc))
@@ -225,7 +225,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	if (!parse(argv, argc, &options))
 		return refuse(ctx, USAGE);
 	call_open(ctx);
-	why = conflict(ctx) ?: adopt_portable_file();
+	why = version_refusal(profile_allows) ?: conflict(ctx) ?: adopt_portable_file();
 	if (!why)
 		why = log_open(options.group, &events) ?: write_open() ?:
 		      pipelines_open(ctx, options.pipelines);

@@ -72,7 +72,9 @@ static void take_rules(const char *text, size_t size)
 		const char *space = memchr(text, ' ', end - text);
 		const char *next = space ? space + 1 : end;
 
-		if (*text != '#' && strncmp(text, WRAPPER, strlen(WRAPPER)))
+		/* Valkey 9.1.0 lists its default "alldbs", which earlier servers reject. */
+		if (*text != '#' && strncmp(text, WRAPPER, strlen(WRAPPER)) &&
+		    strncmp(text, "alldbs ", strlen("alldbs ")))
 			bytes_put(&asked.rules, text, next - text);
 		text = next;
 	}

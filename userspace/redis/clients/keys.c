@@ -8,6 +8,7 @@
 #include "changes.h"
 #include "../commands/index.h"
 #include "../expiry/tracker.h"
+#include "../log/run.h"
 #include "keys.h"
 #include "waiting.h"
 #include "watch.h"
@@ -43,7 +44,7 @@ static int on_key(struct redis_ctx *ctx, int type, const char *event, struct red
 {
 	int database = redis.selected_db(ctx);
 
-	if (keys_quiet)
+	if (keys_quiet || (type == REDIS_NOTIFY_ARRAY && run.rules < 3))
 		return REDIS_OK;
 	tracker_event(ctx, type, event, key);
 	if (type & REDIS_NOTIFY_LOADED) {

@@ -12,7 +12,7 @@
 #include "../stats.h"
 #include "deadline.h"
 
-static struct redis_string *over;
+static struct bytes over;	/* the names of the keys of deadline_is_over() */
 
 int64_t deadline_stored(int64_t at)
 {
@@ -50,18 +50,28 @@ static void expire(int database, struct redis_string *name, int64_t stored)
 
 void deadline_is_over(const struct redis_string *key)
 {
-	if (!over)
-		over = redis.string_copy(NULL, key);
+	size_t size;
+	const char *name = redis.text(key, &size);
+
+	if (!over.size || run.rules >= 3)
+		bytes_put_block(&over, name, size);
 }
 
 /* One that is over is stored as the earliest there is. */
 void deadline_settle(int database)
 {
-	if (!over)
-		return;
-	expire(database, over, DEADLINE_SHIFT + 1);
-	redis.free_string(NULL, over);
-	over = NULL;
+	struct reader reader = { .at = over.at, .left = over.size };
+
+	while (reader.left) {
+		size_t size;
+		const char *text = read_block(&reader, &size);
+		struct redis_string *name = redis.string(NULL, text, size);
+
+		expire(database, name, DEADLINE_SHIFT + 1);
+		redis.free_string(NULL, name);
+	}
+	if (over.size)
+		bytes_free(&over);
 }
 
 static bool is_outdated(struct reader *reader, int database, const struct redis_string *key,

@@ -30,7 +30,7 @@ static int id_of_xadd(struct redis_string **argv, int argc)
 	int at = 2;
 
 	while (at < argc) {
-		/* The administrator may allow these options of Redis 8.2. */
+		/* Options of Redis 8.2. */
 		bool newer = is_word(argv[at], "keepref") || is_word(argv[at], "delref") ||
 			     is_word(argv[at], "acked");
 
@@ -204,7 +204,9 @@ static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int ar
 			return hand_on(ctx, reply);
 		}
 		found = redis.reply_length(reply) ? redis.reply_element(reply, 0) : NULL;
-		if (found && redis.reply_integer(redis.reply_element(found, 2)) >= idle) {
+		/* An entry that XNACK has released reports -1, and can be claimed at once. */
+		if (found && (uint64_t)redis.reply_integer(redis.reply_element(found, 2)) >=
+			     (uint64_t)idle) {
 			add_holder(&holders, found);
 		} else if (!found) {	/* with FORCE it is claimed all the same */
 			add_copies(&holders, argv + at, 1);

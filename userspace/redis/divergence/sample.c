@@ -11,6 +11,7 @@
  */
 #include <stdlib.h>
 
+#include "../log/run.h"
 #include "../server/call.h"
 #include "results.h"
 #include "sample.h"
@@ -230,6 +231,8 @@ static uint64_t digest_key(struct reader *sample, uint64_t seed, struct bytes *s
 	bool large = !span || (key && elements_of(key) > span);
 	uint64_t digest = results_chain(type, key ? redis.key_deadline(key) : 0);
 
+	/* DEBUG DIGEST-VALUE visits every index of an array, even the unused ones. */
+	large |= run.rules >= 3 && type > REDIS_KEY_STREAM;
 	if (key) {
 		length = redis.key_length(key);
 		redis.close_key(key);

@@ -81,6 +81,17 @@ unsigned int profile_node_rejecting(unsigned int version)
 	return 0;
 }
 
+static bool all_have(const char *names)
+{
+	const char *end = names + strlen(names);
+	char name[COMMAND_NAME_MAX];
+
+	while (names_next(&names, end, name))
+		if (!holds(&self.names, name) || profile_node_without(name))
+			return false;
+	return true;
+}
+
 /* One host suffices to remove a command, but all must have an addition. */
 static void offer(const struct member *member)
 {
@@ -92,9 +103,9 @@ static void offer(const struct member *member)
 
 		if (name[0] != '-' && (member != &self || profile_node_without(name)))
 			continue;
-		if (bit >= 0)
+		if (bit >= 0 && all_have(verdicts_optional[bit]))
 			profile_offered.optional |= 1u << bit;
-		else if ((name[0] == '-' || profile_allows(name)) && !holds(&offered, name))
+		if ((name[0] == '-' || profile_allows(name)) && !holds(&offered, name))
 			names_add(&offered, name);
 	}
 	if (member->databases < profile_offered.databases)
