@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOS_REDIS_SUBSCRIBERS_H
+#define PAXOS_REDIS_SUBSCRIBERS_H
+
+#include "../server/api.h"
+
+/* Makes PUBSUB report the subscriptions of all hosts. */
+int subscribers_open(struct redis_ctx *ctx);
+
+#endif
