@@ -19,7 +19,7 @@
 #include "../log/turn.h"
 #include "waiting.h"
 
-#define KEYS_MAX 1024		/* of one command; it does not hear of others */
+#define FOREVER_MS 1000000000000000ll	/* Redis's timers overflow not far above this */
 #define BUCKETS 16384
 
 enum state {
@@ -103,19 +103,30 @@ static long long patience(const struct command *command, struct redis_string **a
 	bool first_word = !strcmp(command->name, "blmpop") || !strcmp(command->name, "bzmpop");
 	double seconds = strtod(redis.text(argv[first_word ? 1 : argc - 1], NULL), NULL);
 
-	return seconds > 0 && seconds < 1e12 ? seconds * 1000 + 0.999 : 0;
+	return seconds > 0 && seconds < FOREVER_MS / 1000 ? seconds * 1000 + 0.999 : 0;
+}
+
+/* The first value of an option of XREADGROUP, or NULL.  A group may have an option's name. */
+static struct redis_string *stream_option(struct redis_string **argv, int argc, const char *name)
+{
+	for (int i = 1; i < argc - 1 && !is_word(argv[i], "streams"); i++) {
+		if (is_word(argv[i], name))
+			return argv[i + 1];
+		if (is_word(argv[i], "group"))
+			i += 2;
+	}
+	return NULL;
 }
 
 /* XREADGROUP has a word for it; -1: it does not wait. */
 static long long patience_of_stream(struct redis_string **argv, int argc)
 {
+	struct redis_string *block = stream_option(argv, argc, "block");
 	long long ms;
 
-	for (int i = 1; i < argc - 1 && !is_word(argv[i], "streams"); i++) {
-		if (is_word(argv[i], "block"))
-			return redis.to_integer(argv[i + 1], &ms) == REDIS_OK && ms > 0 ? ms : 0;
-	}
-	return -1;
+	if (!block)
+		return -1;
+	return redis.to_integer(block, &ms) == REDIS_OK && ms > 0 && ms < FOREVER_MS ? ms : 0;
 }
 
 /* Redis is at work on it just now: it ends with the turn. */
@@ -134,29 +145,19 @@ static void on_gone(struct redis_ctx *ctx, struct redis_blocked *blocked)
 	turn_has_work();
 }
 
-/* XREADGROUP GROUP group consumer ... */
-static struct redis_string *group_of(struct redis_string **argv, int argc)
-{
-	for (int i = 1; i < argc - 1; i++) {
-		if (is_word(argv[i], "group"))
-			return argv[i + 1];
-	}
-	return NULL;
-}
-
 /* A place for each key, in no queue yet. */
 static struct waiter *new_waiter(struct client *client, const struct command *command,
 				 struct redis_string **argv, int argc)
 {
 	bool stream = command->waits_for == REDIS_KEY_STREAM;
-	struct redis_string *group = stream ? group_of(argv, argc) : NULL;
+	struct redis_string *group = stream ? stream_option(argv, argc, "group") : NULL;
 	struct waiter *waiter;
 	int keys, *at = redis.command_keys(NULL, argv, argc, &keys, NULL);
 
 	/* The last of these is where an element goes to. */
 	if (!strcmp(command->name, "blmove") || !strcmp(command->name, "brpoplpush"))
 		keys = 1;
-	if (!at || keys > KEYS_MAX)
+	if (!at)
 		keys = 0;
 	waiter = must(calloc(1, sizeof(*waiter) + keys * sizeof(*waiter->places)));
 	waiter->client = client;
