@@ -122,7 +122,8 @@ static void end_if_answered(void)
 		if (peer->awaited)
 			return;
 		if (peer->ours.complete)
-			answers[count++] = (struct reader){ .at = answer->at, .left = answer->size };
+			answers[count++] = (struct reader){ .at = answer->at,
+							    .left = answer->size };
 	}
 	bytes_free(&survey.question);
 	survey.events->ended(answers, count);
