@@ -5,6 +5,7 @@
 #
 #	server.sh redis		the installed Redis
 #	server.sh conf		only the redis.conf of Debian's package redis-server
+#	server.sh redis-py	only the tests of the installed python3-redis
 #	server.sh redis-trixie, valkey-trixie
 #				Debian 13's servers, from a chroot (../lab/chroot.sh)
 #	server.sh redis-newest, valkey-newest
@@ -17,7 +18,7 @@ lab=$(cd "$(dirname "$0")/../lab" && pwd)
 . "$lab/cache.sh"
 
 # From where this machine's own packages come, without a change to its lists.
-take_source() { # release package
+fetch_source() { # release package
 	local apt=(apt-get -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
 		-o "Dir::State::Lists=$work/lists" -o APT::Sandbox::User=root)
 	say "fetching the source of $2, for its tests"
@@ -28,6 +29,10 @@ take_source() { # release package
 		tac >"$work/sources.list"	# security first: mirrors have that at once
 	(cd "$work/source" && "${apt[@]}" update && "${apt[@]}" source "$2") >"$work/log" 2>&1 ||
 		die "cannot fetch the source of $2: $(tail -n 3 "$work/log")"
+}
+
+take_source() { # release package
+	fetch_source "$@"
 	mkdir -p "$work/out/src"
 	mv "$work/source"/*/{runtest,tests} "$work/out"
 }
@@ -37,6 +42,12 @@ make_installed() { # final
 	ln -s /usr/bin/redis-{cli,benchmark} "$work/out/src"
 	# Debian's redis-tools has the server, by the name of a tool that it is too.
 	ln -s /usr/bin/redis-check-rdb "$work/out/src/redis-server"
+}
+
+make_redis_py() { # final
+	fetch_source "$(. /etc/os-release && echo "$VERSION_CODENAME")" python-redis
+	mkdir "$work/out"
+	mv "$work/source"/*/{tests,tox.ini} "$work/out"
 }
 
 make_conf() { # final
@@ -76,6 +87,9 @@ case "${1-}" in
 redis)
 	version=$(dpkg-query -W -f '${Version}' redis-tools) || die "run tests/lab/install.sh check"
 	cached "redis-$version" make_installed ;;
+redis-py)
+	version=$(dpkg-query -W -f '${Version}' python3-redis) || die "run tests/lab/install.sh check"
+	cached "redis-py-$version" make_redis_py ;;
 conf)
 	cached redis-conf make_conf ;;
 redis-trixie | valkey-trixie)

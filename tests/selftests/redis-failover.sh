@@ -16,7 +16,9 @@ client() { # node name command...
 	{ at "$1" "${@:3}" >"/tmp/$2$1" 2>&1; now_ms >"/tmp/$2$1.ended"; } >/dev/null 2>&1 &
 }
 
-has_listeners() { is 1 about "$1" waiting && is $'channel\n1' rc "$1" pubsub numsub channel; } # node
+has_listeners() { # node, subscribers on all hosts
+	is 1 about "$1" waiting && is $'channel\n'"$2" rc "$1" pubsub numsub channel
+}
 
 listens() {
 	local i
@@ -24,7 +26,7 @@ listens() {
 		comes_true 20 offers_itself $i || return
 		client $i subscriber redis-cli subscribe channel
 		client $i blocked redis-cli -p 6380 blpop list 0
-		comes_true 20 has_listeners $i || return
+		comes_true 20 has_listeners $i $i || return
 	done
 }
 
@@ -58,7 +60,7 @@ is_not_offered() {
 keeps_the_others() {
 	local i
 	for i in 1 2 3; do
-		[ $i = "$victim" ] || { has_listeners $i && offers_itself $i; } || return
+		[ $i = "$victim" ] || { has_listeners $i 2 && offers_itself $i; } || return
 	done
 }
 

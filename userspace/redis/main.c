@@ -50,6 +50,7 @@
 #include "snapshot/saving.h"
 #include "commands/script.h"
 #include "clients/session.h"
+#include "clients/subscribers.h"
 #include "commands/settings.h"
 #include "commands/slot.h"
 #include "snapshot/snapshot.h"
@@ -193,7 +194,7 @@ static int open_commands(struct redis_ctx *ctx)
 	return script_open(ctx) || alike_open(ctx) ||
 	       unordered_open(ctx) || stream_open(ctx) ||
 	       digest_open(ctx) || slot_open(ctx) || request_open(ctx) ||
-	       order_open(ctx) || replay_open(ctx) || review_open(ctx);
+	       order_open(ctx) || replay_open(ctx) || subscribers_open(ctx) || review_open(ctx);
 }
 
 /* Redis finds it by this name. */
