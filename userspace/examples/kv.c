@@ -202,7 +202,7 @@ static int save(void *user, int fd)
 	error = fflush(file) || ferror(file) ? -errno : 0;
 	fclose(file);
 	if (error)
-		warnx("cannot save a snapshot: %s", strerror(-error));
+		warnx("cannot write a snapshot: %s", strerror(-error));
 	else
 		warnx("saved a snapshot");
 	return error;

@@ -160,7 +160,7 @@ static void missing_print(const struct merge *merge)
 			       merge->disk->seen->image.path, merge->disk->seen->reason);
 }
 
-/* A trimmed disk without a claim, such as a tie-breaker's, may belong to a host with no snapshot. */
+/* A trimmed disk without a claim, such as a tie-breaker's, may be on a host with no snapshot. */
 static bool may_lack_snapshot(const struct inspection *seen)
 {
 	for (unsigned int i = 0; i < PAXOS_DISK_CLAIMS; i++)
