@@ -8,6 +8,7 @@
  * All other keys and all fields expire in rounds of bounded size.  The leader's host starts a round
  * at once, and the others after a grace period, in case its server is stopped.
  */
+#include <stdlib.h>
 #include <string.h>
 
 #include "../clients/command.h"
@@ -19,6 +20,7 @@
 #include "../log/write.h"
 #include "../server/call.h"
 #include "../server/clock.h"
+#include "../server/host.h"
 #include "../snapshot/guard.h"
 #include "expiry.h"
 #include "saved.h"
@@ -77,7 +79,7 @@ static void propose(int database, const struct target *target, size_t count)
 /* Stale countdowns are dropped instead. */
 static void propose_all(int database, enum tracked kind, struct countdown **due, size_t count)
 {
-	static struct target target[ROUND_MAX];
+	struct target *target = must(malloc((count + 1) * sizeof(*target)));
 	size_t valid = 0;
 
 	for (size_t i = 0; i < count; i++) {
@@ -92,6 +94,17 @@ static void propose_all(int database, enum tracked kind, struct countdown **due,
 			end++;
 		propose(database, &target[first], end - first);
 	}
+	free(target);
+}
+
+/* Fields that were given a TTL together expire together, even if they exceed a round. */
+static void propose_fields_through(int database, int64_t by)
+{
+	struct countdowns *set = tracker_set(database, TRACKED_FIELDS);
+	struct countdown **due = must(malloc(set->count * sizeof(*due)));
+
+	propose_all(database, TRACKED_FIELDS, due, countdowns_due(set, by, due, set->count));
+	free(due);
 }
 
 /* Returns true if the round is full. */
@@ -107,7 +120,11 @@ static bool start_round(int64_t by)
 		int database = i % sets / TRACKED_KINDS, kind = i % TRACKED_KINDS;
 		size_t count = countdowns_due(tracker_set(database, kind), by, due, room);
 
-		propose_all(database, kind, due, count);
+		/* The list need not have the earliest, so only its beginning bounds the work. */
+		if (kind == TRACKED_FIELDS && count && count == room)
+			propose_fields_through(database, due[count / 8]->at);
+		else if (count)
+			propose_all(database, kind, due, count);
 		room -= count;
 	}
 	expiry.round = expiry.queued;
