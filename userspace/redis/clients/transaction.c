@@ -230,7 +230,7 @@ static struct exec *take_exec(struct redis_ctx *ctx, struct session *session)
 	return exec;
 }
 
-static int exec(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+static int execute(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
 	enum state state = state_now();
@@ -352,8 +352,8 @@ void transaction_open(void)
 		const char *name;
 		int (*handle)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 	} own[] = {
-		{ "multi", multi }, { "exec", exec }, { "discard", discard }, { "watch", watch },
-		{ "unwatch", forget }, { "select", choose },
+		{ "multi", multi }, { "exec", execute }, { "discard", discard },
+		{ "watch", watch }, { "unwatch", forget }, { "select", choose },
 	};
 
 	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {

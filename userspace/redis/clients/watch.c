@@ -53,7 +53,8 @@ static bool exists(int database, struct redis_string *name)
 
 static bool is_for(const struct watch *watch, int database, const struct redis_string *key)
 {
-	return watch->database == database && !redis.compare(watch->key, (struct redis_string *)key);
+	return watch->database == database &&
+	       !redis.compare(watch->key, (struct redis_string *)key);
 }
 
 void watches_add(struct watches **watches, int database, const struct redis_string *key)

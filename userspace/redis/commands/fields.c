@@ -137,7 +137,7 @@ static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t s
 	struct hash_fields *same = named(words, stored), *others = named(words, stored);
 	struct redis_reply *reply;
 
-	/* For fields that already have this time, it is unknown whether the command sets it again. */
+	/* The command may or may not set this time again for fields that already have it. */
 	hash_keep(ctx, same, HASH_WITH_DEADLINE);
 	hash_keep(ctx, others, HASH_OTHERS);
 	reply = call_with(ctx, words, stored);

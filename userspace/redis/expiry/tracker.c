@@ -286,6 +286,7 @@ size_t tracker_count(void)
 	size_t count = 0;
 
 	for (int i = 0; i < tracker.databases; i++)
-		count += tracker_set(i, TRACKED_KEYS)->count + tracker_set(i, TRACKED_FIELDS)->count;
+		count += tracker_set(i, TRACKED_KEYS)->count +
+			 tracker_set(i, TRACKED_FIELDS)->count;
 	return count;
 }
