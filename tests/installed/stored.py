@@ -17,6 +17,7 @@ import sys
 import threading
 import time
 import traceback
+import urllib.parse  # noqa: F401 (pathlib imports it late since Python 3.13)
 
 import paxos
 from cases import Counter, case, equal, new_sandbox, raises, replica, run
