@@ -22,6 +22,7 @@ static int load(struct redis_io *io, int version, int when)
 	return arguments ? REDIS_ERR : REDIS_OK;
 }
 
+__attribute__((visibility("default")))
 int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct redis_type_methods methods = {
