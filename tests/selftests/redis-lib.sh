@@ -126,6 +126,28 @@ same_data() {
 	done
 }
 
+# A journal of hosts.sh holds fewer than 600 of these values.
+write_large() { # node times pause words...
+	head -c 30000 /dev/urandom | rc "$1" -r "$2" -i "$3" -x "${@:4}"
+}
+
+add_large_keys() { # count; they are distinct, so that a snapshot has all of the bytes
+	write_large 1 "$1" 0.02 eval "return redis.call('set', redis.call('incr', 'n'), ARGV[1])" 0 |
+		sort | uniq -c
+	[ "$(rc 1 get n)" -gt $(($1 * 4 / 5)) ]
+}
+
+# Limit the link to host 3, and write on the other hosts until /tmp/enough exists.
+load_slow_link() {
+	local i
+	rm -f /tmp/enough && tc qdisc replace dev v3 root netem rate 16mbit limit 2000 || return
+	for i in 1 2; do
+		until [ -e /tmp/enough ]; do
+			write_large $i 12 0.08 set hot || sleep 1
+		done >/tmp/hot$i 2>&1 &
+	done
+}
+
 load() { # node file words...: until it is killed
 	local node=$1 file=$2
 	shift 2

@@ -45,21 +45,11 @@ rejoins() {
 		same_data && comes_true 20 has_no_leftovers 3
 }
 
-piece=30000
-pieces=1000	# a journal holds 576
-
-write() { head -c $piece /dev/urandom | rc "$1" -r "$2" -i "$3" -x "${@:4}"; } # node times pause words...
-
-fill() { # Distinct keys, so that the snapshot has all of the bytes.
-	write 1 $pieces 0.02 eval "return redis.call('set', redis.call('incr', 'n'), ARGV[1])" 0 |
-		sort | uniq -c
-	[ "$(rc 1 get n)" -gt 800 ]
-}
-
 # The peers keep their last 1,024 slots in memory, so more values have to follow the data.
 falls_behind() {
-	fresh_group && serve_all && is OK rc 1 set a 1 && is 1 rc 3 get a && stop_node 3 && fill &&
-		values 1 1100 && comes_true 20 trimmed_past 1 100 && comes_true 20 trimmed_past 2 100
+	fresh_group && serve_all && is OK rc 1 set a 1 && is 1 rc 3 get a && stop_node 3 &&
+		add_large_keys 1000 && values 1 1100 &&
+		comes_true 20 trimmed_past 1 100 && comes_true 20 trimmed_past 2 100
 }
 
 has_received() { [ "$(about 3 transfer_bytes)" -gt "$1" ]; }
@@ -68,11 +58,8 @@ rss_kib() { sed -n 's/^VmRSS:\s*\([0-9]*\).*/\1/p' "/proc/$(pid_of "$1")/status"
 
 # One transfer lasts longer than the journals reach back.
 transfers_under_load() {
-	local i sender survivor first before
-	tc qdisc replace dev v3 root netem rate 16mbit limit 2000 || return
-	for i in 1 2; do
-		until [ -e /tmp/enough ]; do write $i 12 0.08 set hot || sleep 1; done >/tmp/hot$i 2>&1 &
-	done
+	local sender survivor first before
+	load_slow_link || return
 	before=$(rss_kib 3)
 	start_node 3 3 || return
 	comes_true 120 has_received 12000000 || { redis_log 3; return 1; }

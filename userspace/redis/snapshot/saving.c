@@ -32,6 +32,7 @@ static int64_t again;
 /* The saves that make room. */
 static struct {
 	int64_t begun_ms;	/* 0: none is running */
+	int64_t ended_ms;
 	bool failed;
 	uint64_t saved;		/* the snapshot's slot at the last failure */
 } attempt;
@@ -69,6 +70,17 @@ static void note_outcome(struct redis_ctx *ctx)
 		attempt.saved = snapshot_slot();
 	}
 	attempt.begun_ms = 0;
+	attempt.ended_ms = now;
+}
+
+/*
+ * A lagging node may hold entries of later slots, and no trim frees the space after those.  Another
+ * save can therefore wait if the unsaved slots are too few to explain the journal's usage.
+ */
+static bool is_premature(const struct log_status *status, uint64_t goal)
+{
+	return goal > snapshot_slot() && clock_steady_ms() < attempt.ended_ms + AGAIN_MS &&
+	       (run.slot - snapshot_slot()) * PAXOS_VALUE_MAX < status->kernel.disk_used / 4;
 }
 
 /* Not while the last try may still be under way. */
@@ -93,7 +105,7 @@ static void make_room(const struct log_status *status)
 	bool retry = saving_problem()[0];
 	struct redis_reply *reply;
 
-	if ((!goal && !wanted && !retry) || !may_try(status))
+	if ((!wanted && !retry && (!goal || is_premature(status, goal))) || !may_try(status))
 		return;
 	if (goal && snapshot_slot() >= goal) {
 		if (!claim_trim(status, goal))
