@@ -20,12 +20,12 @@ fills_its_journal() {
 	comes_true 40 is_blocked || { px 3 status kv; return 1; }
 }
 
-# A save after each of the futile trims would make it more than ten.
+# A save after each of the futile trims would make it six or more.
 saves_rarely() {
 	local saves
 	saves=$(grep -c 'full: saving' /tmp/redis3/log)
 	echo "host 3 saved $saves times" | tee /tmp/figures
-	[ "$saves" -le 6 ]
+	[ "$saves" -le 4 ]
 }
 
 catches_up() {
