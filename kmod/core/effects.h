@@ -169,7 +169,10 @@ enum paxos_notice_type {
 	 * @why is PAXOS_REFUSED_STALE; otherwise both are 0.
 	 */
 	PAXOS_NOTICE_FORGOTTEN,
-	/* This node needs slots that no peer has; @slot is the first that a peer still has. */
+	/*
+	 * This node cannot get the slots before @slot: no peer has them all, or, if @why is 1, they
+	 * do not fit in the journal.
+	 */
 	PAXOS_NOTICE_SNAPSHOT_NEEDED,
 	PAXOS_NOTICE_REPAIRED,		/* the corrupt value of @slot was repaired */
 	PAXOS_NOTICE_TWO_VALUES,	/* a peer sent a conflicting value for @slot (rule 3) */

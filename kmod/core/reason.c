@@ -190,7 +190,10 @@ static u16 explain_corrupt(const struct paxos_replica *r, struct paxos_view *v)
 
 static u16 explain_snapshot(const struct paxos_replica *r, struct paxos_view *v)
 {
-	if (r->snapshot.needed)
+	if (r->snapshot.needed && r->snapshot.blocked)
+		append(v, "snapshot needed: the journal has no space for slot %llu",
+		       (unsigned long long)r->commit + 1);
+	else if (r->snapshot.needed)
 		append(v, "snapshot needed: no reachable peer still has slot %llu",
 		       (unsigned long long)r->commit + 1);
 	else

@@ -115,7 +115,7 @@ static void explain_claim(const struct paxos_group *group, struct paxos_view *vi
 	claim = view->reason_code ? paxos_retain_blocker(group) : NULL;
 	if (claim && view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED)
 		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
-			   "snapshot needed: claim %s needs slots that no reachable peer has; install a snapshot through %llu or later",
+			   "snapshot needed: claim %s needs slots that this node cannot fetch; install a snapshot through %llu or later",
 			   claim->name, view->snapshot);
 	else if (claim && lacks_space(view, room))
 		set_reason(view, PAXOS_REASON_JOURNAL_CLAIMED,

@@ -99,8 +99,9 @@ void paxos_notice_print(const char *group, u16 self, const struct paxos_notice *
 		       notice->why ? paxos_refused_why(notice->why) : "its journal is corrupt");
 		break;
 	case PAXOS_NOTICE_SNAPSHOT_NEEDED:
-		pr_notice("group %s: snapshot needed: no reachable peer has all the slots before slot %llu\n",
-			  group, slot);
+		pr_notice("group %s: snapshot needed: %s all the slots before slot %llu\n", group,
+			  notice->why ? "the journal has no space for" : "no reachable peer has",
+			  slot);
 		break;
 	case PAXOS_NOTICE_REPAIRED:
 		pr_info_ratelimited("group %s: slot %llu was corrupt and has been repaired\n",

@@ -399,6 +399,43 @@ static void a_node_behind_every_trim_point_says_so(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab->node[C].notice[PAXOS_NOTICE_SNAPSHOT_NEEDED], 2);
 }
 
+/* For three seconds, A reports that it has all slots through @commit. */
+static void hear_of_commit(struct lab *lab, u64 commit)
+{
+	u32 i;
+
+	for (i = 0; i < 30; i++) {
+		trimmed(lab, A, 0, commit);
+		lab_tick(lab, C, 100);
+		lab_write(lab, C);
+	}
+}
+
+/* The entry of slot 9 keeps the later batches in the journal, so slot 3 never fits. */
+static void a_full_journal_with_a_gap_needs_a_snapshot(struct kunit *test)
+{
+	struct lab *lab = trimmer(test);
+
+	say_accept(lab, A, C, ballot_of(1, A), 9, "i", 0);
+	learn(lab, 2);
+	lab->node[C].fx->journal_full = true;
+	/* A trim may still free space. */
+	hear_of_commit(lab, 20);
+	KUNIT_EXPECT_EQ(test, view_of(lab, C)->snapshot, 0ull);
+	lab_trim(lab, C, 2, 1);
+	lab_write(lab, C);
+	lab_tick(lab, C, 100);
+	KUNIT_EXPECT_EQ(test, view_of(lab, C)->snapshot, 0ull);
+	hear_of_commit(lab, 20);
+	KUNIT_EXPECT_EQ(test, view_of(lab, C)->state, PAXOS_STATE_SNAPSHOT_NEEDED);
+	KUNIT_EXPECT_EQ(test, view_of(lab, C)->snapshot, 9ull);
+	KUNIT_EXPECT_NOT_NULL(test, strstr(view_of(lab, C)->reason, "no space for slot 3"));
+	KUNIT_EXPECT_EQ(test, lab->node[C].notice[PAXOS_NOTICE_SNAPSHOT_NEEDED], 1);
+	lab->node[C].fx->journal_full = false;
+	lab_tick(lab, C, 100);
+	KUNIT_EXPECT_EQ(test, view_of(lab, C)->snapshot, 0ull);
+}
+
 /* A's disk hangs for good: it talks, and gives nothing; B has trimmed what C lacks. */
 static void who_talks_but_does_not_answer_has_no_old_slots(struct kunit *test)
 {
@@ -937,6 +974,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_trim_for_all_is_heard),
 	KUNIT_CASE(a_peer_that_trimmed_is_not_asked_again),
 	KUNIT_CASE(a_node_behind_every_trim_point_says_so),
+	KUNIT_CASE(a_full_journal_with_a_gap_needs_a_snapshot),
 	KUNIT_CASE(who_talks_but_does_not_answer_has_no_old_slots),
 	KUNIT_CASE(a_snapshot_begins_with_the_table),
 	KUNIT_CASE(a_jump_is_replayed_from_the_journal),

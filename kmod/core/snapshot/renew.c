@@ -24,6 +24,17 @@ static struct paxos_slot *recorded_slot(struct paxos_replica *r, u64 slot)
 	return at && (at->ballot || at->learned) ? at : NULL;
 }
 
+/* The highest slot in the journal above the commit index and at most @limit; 0: there is none. */
+u64 paxos_renew_last_recorded(struct paxos_replica *r, u64 limit)
+{
+	u64 slot;
+
+	for (slot = port_min(limit, r->delivered + PAXOS_AHEAD); slot > r->commit; slot--)
+		if (recorded_slot(r, slot))
+			return slot;
+	return 0;
+}
+
 /*
  * Do the table and all entries fit in the batch?  False if a chosen slot has left the memory, and
  * while a corrupt value awaits repair.

@@ -31,6 +31,10 @@ struct paxos_snapshot {
 	u64 needed;			/* for the slot after the commit index */
 	u64 needed_for_repair;		/* for the first slot that waits for repair */
 	u64 needed_reported;		/* the slot in the last SNAPSHOT_NEEDED notice */
+
+	/* A full journal that only a snapshot can free. */
+	u64 blocked_us;			/* since when no slot is left to trim; 0: one is */
+	bool blocked;			/* @needed is set for this reason */
 };
 
 /* Fetching the table for a snapshot through @slot. */
@@ -74,6 +78,7 @@ void paxos_install_forget_refusal(struct paxos_replica *r, unsigned int member);
 void paxos_install_forget_member(struct paxos_replica *r, unsigned int member);
 
 /* renew.c */
+u64 paxos_renew_last_recorded(struct paxos_replica *r, u64 limit);
 void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx);
 
 #endif /* _PAXOS_CORE_SNAPSHOT_H */

@@ -26,6 +26,7 @@ static void set_base(struct paxos_replica *r, const struct paxos_table *table)
 	r->trim = table->slot;
 	paxos_repair_trim(r);
 	r->snapshot.needed_for_repair = 0;
+	r->snapshot.blocked_us = 0;
 }
 
 /* Append the base table to the batch.  @cookie, unless 0, is answered when it is durable. */
@@ -302,24 +303,52 @@ static u64 first_available_slot(struct paxos_replica *r, u64 slot)
 }
 
 /*
- * Check whether a snapshot is needed, because no peer has the next slot or the first slot that
- * awaits repair.  In the first case this node cannot catch up; in the second it still votes and
- * leads normally.  The caller is notified once, and again if the snapshot named in that notice
- * would be too old.
+ * An entry that was accepted above a gap keeps all later batches in the journal until its slot is
+ * trimmed.  If the journal fills before the gap is closed, this node can neither learn nor free
+ * space.  Return the first slot after the snapshot that ends this state, or 0 if none is needed.
+ * The delay gives the last trim, or a renewal, time to free space.
+ */
+static u64 first_unblocked_slot(struct paxos_replica *r, const struct paxos_effects *fx)
+{
+	u64 chosen = 0, last;
+	unsigned int i;
+
+	if (!fx->journal_full || r->trim != r->commit) {
+		r->snapshot.blocked_us = 0;
+		return 0;
+	}
+	r->snapshot.blocked_us = r->snapshot.blocked_us ?: r->now_us;
+	if (r->now_us - r->snapshot.blocked_us < 2 * paxos_election_us(r))
+		return 0;
+	for (i = 0; i < r->members; i++)
+		if (i != r->self && paxos_in_contact(r, i))
+			chosen = port_max(chosen, r->peer[i].commit);
+	last = paxos_renew_last_recorded(r, chosen);
+	return last ? last + 1 : 0;
+}
+
+/*
+ * Check whether a snapshot is needed, because this node cannot get or store the next slot, or no
+ * peer has the first slot that awaits repair.  In the first case this node cannot catch up; in the
+ * second it still votes and leads normally.  The caller is notified once, and again if the snapshot
+ * named in that notice would be too old.
  *
  * Also repeat a request to trim on all nodes.
  */
 void paxos_trim_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	u64 needed = first_available_slot(r, r->commit + 1);
+	u64 available = first_available_slot(r, r->commit + 1);
+	u64 unblocked = first_unblocked_slot(r, fx), needed = port_max(available, unblocked);
 	u64 repair = r->repair.count ? first_available_slot(r, r->repair.slot[0]) : 0;
 
 	if ((needed && (!r->snapshot.needed || r->commit + 1 >= r->snapshot.needed_reported)) ||
 	    (repair && (!r->snapshot.needed_for_repair ||
 			r->repair.slot[0] >= r->snapshot.needed_reported))) {
 		r->snapshot.needed_reported = needed ?: repair;
-		paxos_notice(r, PAXOS_NOTICE_SNAPSHOT_NEEDED, 0, r->snapshot.needed_reported, 0);
+		paxos_notice(r, PAXOS_NOTICE_SNAPSHOT_NEEDED, 0, r->snapshot.needed_reported,
+			     needed > available);
 	}
+	r->snapshot.blocked = needed > available;
 	r->snapshot.needed = needed;
 	r->snapshot.needed_for_repair = repair;
 	broadcast_trim_request(r, fx);
