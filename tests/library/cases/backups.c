@@ -45,7 +45,7 @@ static int save(void *user, int fd)
 	struct program *program = program_of(user);
 	off_t end = lseek(fd, 0, SEEK_CUR) + world.ballast + sizeof(program->state);
 
-	program->saves++;
+	program->saves += program->state.count > 0;
 	require(write(fd, &program->state, sizeof(program->state)) == sizeof(program->state));
 	return ftruncate(fd, end);
 }

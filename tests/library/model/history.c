@@ -91,7 +91,7 @@ void history_restore(struct host *host, const struct state *state)
 	host->diverged = state->count && !history_has(state);
 	if (host->diverged && !host->process.node->unnoticed)
 		fail("host %u restored a state of another history", host->index);
-	if (!host->diverged && state->count < host->state.count)
+	if (!host->diverged && !host->keeps_state && state->count < host->state.count)
 		fail("host %u went back from %lu values to %lu", host->index, host->state.count,
 		     state->count);
 	host->state = *state;

@@ -116,16 +116,18 @@ static int finish_save(struct host *host)
 static int on_save(void *user, int fd)
 {
 	struct host *host = user;
+	struct paxos_info info = { .size = sizeof(info) };
+	bool initial = !host->storage.enabled && !paxos_info(host->paxos, &info) && !info.applied;
 
 	require(host->inside && !host->saving);
 	if (host->process.dead)
 		return -EIO;
 	trace("host %u: save %lu values", host->index, host->state.count);
-	host->saves++;
+	host->saves += !initial;
 	host->save_fd = fd;
 	host->save_state = host->state;
-	host->save_state.ballast = world.ballast;
-	host->save_state.format = host->format;
+	host->save_state.ballast = initial ? 0 : world.ballast;
+	host->save_state.format = initial ? 0 : host->format;
 	if (!chance(host->defer_save)) {
 		block(host);
 		return finish_save(host);
@@ -316,7 +318,8 @@ int host_open(struct host *host)
 		options = (struct paxos_options) {
 			.size = sizeof(options), .group = GROUP_NAME, .user = host, .done = on_done,
 		};
-	host->state = (struct state) { 0 };
+	if (!host->keeps_state)
+		host->state = (struct state) { 0 };
 	host->diverged = false;
 	host->impaired_us = 0;
 	host->last_saved = 0;
@@ -379,7 +382,7 @@ struct paxos_info host_info(struct host *host)
 	storage_settle(host, info.applied);
 	/* Before an import is restored, the state is still empty. */
 	if (host->state.count != larger(history_count(info.applied), host->storage.ahead) &&
-	    (host->state.count || !world.base.count))
+	    (host->state.count || !world.base.count) && (info.applied || !host->keeps_state))
 		fail("host %u has %lu values at slot %lu, and others have %lu", host->index,
 		     host->state.count, info.applied, history_count(info.applied));
 	/* A salvage can shorten the tail, and so can a full disk while the log has the entries. */

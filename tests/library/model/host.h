@@ -73,6 +73,7 @@ struct host {
 
 	/* Behavior, which a test sets.  Probabilities are per mille. */
 	bool no_directory;
+	bool keeps_state;	/* between handles, although it has no sync() */
 	bool submits_only;	/* it has no apply(), and is not one of world.host */
 	bool polls;		/* it calls paxos_process() only when paxos_fd() is readable */
 	uint64_t timeout_ms;

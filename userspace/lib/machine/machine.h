@@ -117,6 +117,10 @@ struct restore {
 	struct position position;	/* that the application must store */
 };
 
+struct initial {
+	enum { INITIAL_DUE, INITIAL_SAVING, INITIAL_DONE } phase;
+};
+
 struct keeper {
 	uint64_t trimmed;	/* the status shows this trim point only after another disk write */
 	bool urgent;		/* the last trim failed, so trim as much as possible */
@@ -176,6 +180,7 @@ struct paxos {
 	struct trial trial;
 	struct save save;
 	struct restore restore;
+	struct initial initial;
 	struct stored stored;
 	struct scratch scratch;
 	struct trash trash;
@@ -297,6 +302,13 @@ void save_step(struct paxos *paxos);
 void save_discard(struct paxos *paxos);
 /* Extends the tail of a save in progress, in steps.  True once a trim to @goal may follow. */
 bool save_follow(struct paxos *paxos, uint64_t goal);
+
+/* initial.c */
+/* True if slot 1 must wait for initial_begin(). */
+bool initial_is_due(const struct paxos *paxos);
+void initial_begin(struct paxos *paxos);
+/* Takes the result of that save, or NULL if it failed. */
+void initial_end(struct paxos *paxos, struct snap *saved);
 
 /* keeper.c */
 void keeper_step(struct paxos *paxos);

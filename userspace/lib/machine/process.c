@@ -41,7 +41,8 @@ static bool identify(struct paxos *paxos)
 	const struct ipc_lineage *lineage = &paxos->view.status.lineage;
 
 	machine_look(paxos);
-	if (paxos->recovery.running && (!paxos->view.valid || !lineage->known))
+	if (paxos->recovery.running &&
+	    (!paxos->view.valid || !lineage->known || initial_is_due(paxos)))
 		recovery_begin(paxos);
 	if (paxos->recovery.running)
 		memcpy(paxos->replica.log, lineage->id, sizeof(lineage->id));

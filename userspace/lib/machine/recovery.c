@@ -236,6 +236,8 @@ void recovery_step(struct paxos *paxos)
 		catch_up(paxos);
 	else if (replica->applied + 1 < status->first)
 		fetch(paxos, status->first - 1);
+	else if (initial_is_due(paxos))
+		initial_begin(paxos);
 	else
 		resume(paxos);
 }

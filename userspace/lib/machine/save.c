@@ -36,8 +36,21 @@ void save_discard(struct paxos *paxos)
 	scratch_end(paxos);
 }
 
+/* Nobody has asked for the save of the initial state, so its outcome is not reported. */
+static bool end_initial(struct paxos *paxos, struct snap *saved)
+{
+	if (paxos->initial.phase != INITIAL_SAVING)
+		return false;
+	initial_end(paxos, saved);
+	save_discard(paxos);
+	paxos->save.phase = SAVE_IDLE;
+	return true;
+}
+
 static void fail(struct paxos *paxos, int error)
 {
+	if (end_initial(paxos, NULL))
+		return;
 	save_discard(paxos);
 	paxos->save.phase = SAVE_IDLE;
 	paxos->save.failed_us = now_us();
@@ -253,6 +266,8 @@ void save_step(struct paxos *paxos)
 		result = collect(paxos) ?: measure(save);
 	if (!result && save->phase == SAVE_SUMMING)
 		result = seal(paxos);
+	if (!result && end_initial(paxos, &save->snap))
+		return;
 	if (!result) {
 		result = check_with_node(paxos);
 		if (result == SNAP_MORE)
