@@ -25,6 +25,7 @@
 #define TOO_LATE INT64_MAX		/* Redis refuses it, in any unit and by any clock */
 #define WAS_SET 1			/* as HEXPIRE answers of a field */
 #define WAS_DELETED 2
+#define WAS_MISSING (-2)
 
 static const struct unit setting[UNITS] = {
 	{ "hexpire", true, true },
@@ -149,6 +150,34 @@ static int end_later(struct redis_ctx *ctx, const struct words *words, int64_t s
 	return call_answer(ctx, reply);
 }
 
+/* Redis deletes each field at once, so it does not find one that is named a second time. */
+static void answer_deleted(struct redis_ctx *ctx, const struct words *words,
+			   struct redis_reply *reply)
+{
+	struct redis_dict *deleted = redis.create_dict(NULL);
+	bool getting = words->unit_at;
+
+	redis.answer_array(ctx, redis.reply_length(reply));
+	for (size_t i = 0; i < redis.reply_length(reply); i++) {
+		struct redis_reply *each = redis.reply_element(reply, i);
+		bool deletes = getting || redis.reply_integer(each) == WAS_SET;
+		size_t size;
+		void *name = (void *)redis.text(words->argv[words->names_at + i], &size);
+		int is_first;
+
+		redis.dict_get(deleted, name, size, &is_first);
+		if (deletes && run.rules >= 3)
+			redis.dict_set(deleted, name, size, NULL);
+		if (!is_first && getting)
+			redis.answer_null(ctx);
+		else if (!is_first || (deletes && !getting))
+			redis.answer_integer(ctx, is_first ? WAS_DELETED : WAS_MISSING);
+		else
+			redis.answer_reply(ctx, each);
+	}
+	redis.free_dict(NULL, deleted);
+}
+
 /*
  * Not by giving Redis a time that is over: where a timer executes the entry it would tell replicas
  * of the fields, and so a server that has sent a snapshot aborts if its clients are paused.
@@ -167,14 +196,9 @@ static int end_now(struct redis_ctx *ctx, const struct words *words)
 		hash_delete(ctx, fields);
 	}
 	hash_free(fields);
-	if (words->unit_at || redis.reply_type(reply) != REDIS_REPLY_ARRAY)
+	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
 		return call_answer(ctx, reply);
-	redis.answer_array(ctx, redis.reply_length(reply));
-	for (size_t i = 0; i < redis.reply_length(reply); i++) {
-		long long what = redis.reply_integer(redis.reply_element(reply, i));
-
-		redis.answer_integer(ctx, what == WAS_SET ? WAS_DELETED : what);
-	}
+	answer_deleted(ctx, words, reply);
 	redis.free_reply(reply);
 	return REDIS_OK;
 }
