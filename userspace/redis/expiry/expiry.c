@@ -3,7 +3,8 @@
  * A key is deleted by a log entry, which any host may propose.
  *
  * A command that names an overdue key commits its expiry first.  Every argument counts as a name:
- * that is cheaper than finding the keys, and expiring an overdue key is never wrong.
+ * that is cheaper than finding the keys, and expiring an overdue key is never wrong.  For a write
+ * it counts in every database, because MOVE, COPY, SWAPDB and scripts reach into the others.
  *
  * All other keys and all fields expire in rounds of bounded size.  The leader's host starts a round
  * at once, and the others after a grace period, in case its server is stopped.
@@ -216,9 +217,7 @@ static void expire_named(int database, const char *name, size_t size, int64_t by
 {
 	struct countdown *countdown;
 
-	if (!name || database >= tracker_databases())
-		return;
-	countdown = countdown_find(tracker_set(database, TRACKED_KEYS), name, size);
+	countdown = name ? countdown_find(tracker_set(database, TRACKED_KEYS), name, size) : NULL;
 	if (countdown && countdown->at <= by)
 		propose_all(database, TRACKED_KEYS, &countdown, 1);
 }
@@ -234,30 +233,35 @@ static void expire_blocks(struct reader *reader, int database, uint32_t count, i
 	}
 }
 
-void expiry_before_write(const struct bytes *operation)
+static void expire_operands(const struct bytes *operation, int database, int64_t by)
 {
 	struct reader reader = { .at = operation->at, .left = operation->size };
 	uint32_t kind = read_u32(&reader) & OPERATION_KIND, commands = 1;
-	int64_t now = clock_steady_ms();
 	size_t size;
 
-	if (expiry.earliest > now || (kind != OPERATION_COMMAND && kind != OPERATION_EXEC))
+	if (kind != OPERATION_COMMAND && kind != OPERATION_EXEC)
 		return;
 	read_block(&reader, &size);
 	if (kind == OPERATION_EXEC) {
 		for (uint32_t watched = read_u32(&reader); watched; watched--) {
-			read_bytes(&reader, ENTRY_WATCH_HEAD);
-			expire_blocks(&reader, read_u32(&reader), 1, now);
+			read_bytes(&reader, ENTRY_WATCH_HEAD + sizeof(uint32_t));
+			expire_blocks(&reader, database, 1, by);
 		}
 		commands = read_u32(&reader);
 	}
 	while (commands--) {
-		int database = read_u32(&reader);
-		uint32_t argc = read_u32(&reader);
-
-		read_block(&reader, &size);
-		expire_blocks(&reader, database, argc - 1, now);
+		read_u32(&reader);	/* its own database */
+		expire_blocks(&reader, database, read_u32(&reader), by);
 	}
+}
+
+void expiry_before_write(const struct bytes *operation)
+{
+	int64_t now = clock_steady_ms();
+
+	for (int database = 0; expiry.earliest <= now && database < tracker_databases(); database++)
+		if (countdowns_earliest(tracker_set(database, TRACKED_KEYS)) <= now)
+			expire_operands(operation, database, now);
 }
 
 /* The earliest end among the fields, and the keys that this read may see without naming them. */
