@@ -53,7 +53,8 @@ void deadline_is_over(const struct redis_string *key)
 	size_t size;
 	const char *name = redis.text(key, &size);
 
-	if (!over.size || run.rules >= 3)
+	/* A read-only script can attempt the command too, and it runs on one host only. */
+	if (run.applying && (!over.size || run.rules >= 3))
 		bytes_put_block(&over, name, size);
 }
 

@@ -148,10 +148,13 @@ static void start(int database, const struct redis_string *key, const struct red
 /* By the current entry.  The steady clock rounds down, so add a millisecond. */
 static int64_t when_set(int64_t stored)
 {
-	return timeline_applied() + 1 + stored - DEADLINE_SHIFT - run.clock_ms;
+	return stored - DEADLINE_SHIFT - run.clock_ms + timeline_applied() + 1;
 }
 
-/* The source's countdown continues, because another host's clock may have set the time. */
+/*
+ * The source's countdown continues, because another host's clock may have set the time.  The
+ * destination has already dropped its own, so it cannot be mistaken for a source of the same name.
+ */
 static int64_t when_moved(struct redis_string *field, int64_t stored)
 {
 	const struct source *source = &tracker.source;
@@ -176,9 +179,11 @@ enum origin { ORIGIN_SET, ORIGIN_MOVED, ORIGIN_LOADED };
 static void track(int database, struct redis_string *key, struct redis_string *field,
 		  int64_t stored, enum origin origin)
 {
-	if (stored <= DEADLINE_SHIFT) {
+	if (stored <= DEADLINE_SHIFT || origin == ORIGIN_MOVED)
 		countdown_remove(set_for(database, field), find(database, key, field));
-	} else if (origin == ORIGIN_LOADED) {
+	if (stored <= DEADLINE_SHIFT)
+		return;
+	if (origin == ORIGIN_LOADED) {
 		start(database, key, field, saved_end(stored));
 	} else {
 		changes_ttl(database, key, stored);
