@@ -32,7 +32,7 @@ static struct {
 	uint64_t floor;		/* the last slot in which another operation changed anything */
 } recent;
 
-static uint64_t subject_of(int database, const struct redis_string *key)
+static uint64_t hash_of(int database, const struct redis_string *key)
 {
 	uint64_t hash = FNV_BASIS ^ (unsigned int)database;
 	size_t size;
@@ -41,6 +41,12 @@ static uint64_t subject_of(int database, const struct redis_string *key)
 	for (size_t i = 0; i < size; i++)
 		hash = (hash ^ (unsigned char)text[i]) * FNV_PRIME;
 	return hash;
+}
+
+/* In the hash alone, the database and the first byte of the name can cancel out. */
+static uint64_t subject_of(int database, const struct redis_string *key)
+{
+	return hash_of(database, key) + database;
 }
 
 static uint64_t subject_of_ttl(int database, const struct redis_string *key, int64_t stored)
@@ -53,14 +59,11 @@ static uint64_t subject_of_swap(int database)
 	return ~(uint64_t)database;
 }
 
-static uint32_t place_of(uint64_t subject)
-{
-	return (subject ^ subject >> 32) % PLACES;
-}
-
 uint32_t changes_place(int database, const struct redis_string *key)
 {
-	return place_of(subject_of(database, key));
+	uint64_t hash = hash_of(database, key);
+
+	return (hash ^ hash >> 32) % PLACES;
 }
 
 static struct change *bucket_of(uint64_t subject)
@@ -90,17 +93,17 @@ static void note(uint64_t subject)
 	bucket[0] = (struct change){ subject, run.slot };
 }
 
-static bool is_noted_since(uint64_t subject, uint64_t slot)
+/* A swap of its database may have changed any subject. */
+static bool is_noted_since(int database, uint64_t subject, uint64_t slot)
 {
-	return recent.floor > slot || way_of(subject)->slot > slot;
+	return recent.floor > slot || way_of(subject)->slot > slot ||
+	       way_of(subject_of_swap(database))->slot > slot;
 }
 
 void changes_key(int database, const struct redis_string *key)
 {
-	uint64_t subject = subject_of(database, key);
-
-	changed[place_of(subject)] = run.slot;
-	note(subject);
+	changed[changes_place(database, key)] = run.slot;
+	note(subject_of(database, key));
 }
 
 void changes_ttl(int database, const struct redis_string *key, int64_t stored)
@@ -123,19 +126,19 @@ void changes_swapped(int first, int second)
 	note(subject_of_swap(second));
 }
 
-bool changes_since(int database, const struct redis_string *key, uint64_t slot, bool existed)
+bool changes_since(int database, const struct redis_string *key, uint64_t slot, bool existed,
+		   bool exists)
 {
-	uint64_t subject = subject_of(database, key);
-
-	if (existed && all_changed > slot)
-		return true;
-	return run.rules >= 3 ? is_noted_since(subject, slot) : changed[place_of(subject)] > slot;
+	if (run.rules < 3)
+		return changed[changes_place(database, key)] > slot ||
+		       (existed ? all_changed > slot : exists);
+	/* A flush is not noted, but whatever brings the key back afterwards is. */
+	return existed != exists || is_noted_since(database, subject_of(database, key), slot);
 }
 
 bool changes_ttl_since(int database, const struct redis_string *key, int64_t stored, uint64_t slot)
 {
-	return is_noted_since(subject_of_ttl(database, key, stored), slot) ||
-	       is_noted_since(subject_of_swap(database), slot);
+	return is_noted_since(database, subject_of_ttl(database, key, stored), slot);
 }
 
 void changes_save(struct redis_io *io)

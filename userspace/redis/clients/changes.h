@@ -21,8 +21,9 @@ void changes_ttl(int database, const struct redis_string *key, int64_t stored);
 void changes_flushed(void);
 void changes_swapped(int first, int second);
 
-/* Whether the key changed after @slot.  Flushes and swaps count only if it @existed then. */
-bool changes_since(int database, const struct redis_string *key, uint64_t slot, bool existed);
+/* Whether the key changed after @slot, given whether it @existed then and @exists now. */
+bool changes_since(int database, const struct redis_string *key, uint64_t slot, bool existed,
+		   bool exists);
 /* For rules 3 only. */
 bool changes_ttl_since(int database, const struct redis_string *key, int64_t stored, uint64_t slot);
 

@@ -99,25 +99,23 @@ static int discard(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 static int watch(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_make(ctx);
+	bool at_once = read_local || session->local_reads || state_now() != STATE_NORMAL;
 
 	if (argc < 2)
 		return wrong_count(ctx, "watch");
 	if (session->open)
 		return redis.answer_error(ctx, "ERR WATCH inside MULTI is not allowed");
 	/* If the barrier fails, the keys stay unarmed, and so EXEC fails too. */
-	for (int i = 1; i < argc; i++)
-		watches_add(&session->watches, redis.selected_db(ctx), argv[i]);
-	if (!read_local && !session->local_reads && state_now() == STATE_NORMAL)
-		return read_add(ctx, argv, argc);
-	watches_arm(session->watches);
-	return redis.answer_status(ctx, "OK");
+	watches_add(&session->watches, redis.selected_db(ctx), argv + 1, argc - 1, at_once);
+	return at_once ? redis.answer_status(ctx, "OK") : read_add(ctx, argv, argc);
 }
 
-void transaction_watch(struct client *client)
+void transaction_watch(struct client *client, struct redis_string **argv, int argc)
 {
 	struct session *session = session_of(client->id);
 
-	watches_arm(session ? session->watches : NULL);
+	if (session)
+		watches_add(&session->watches, client->database, argv + 1, argc - 1, true);
 	client_answer_ok(client);
 }
 

@@ -18,7 +18,7 @@ int transaction_add(struct redis_ctx *ctx, struct session *session, const struct
 void transaction_break(struct session *session);
 void transaction_end(struct session *session);
 /* The barrier of this client's WATCH has passed.  Answers it. */
-void transaction_watch(struct client *client);
+void transaction_watch(struct client *client, struct redis_string **argv, int argc);
 /* @exec may be NULL. */
 void transaction_free(struct exec *exec);
 

@@ -17,14 +17,14 @@ struct watch {
 	struct redis_string *key;
 	int database;
 	bool armed, existed;
-	struct watch *next;	/* of the same owner; the newest comes first */
+	struct watch *next;	/* of the same owner */
 
 	LIST_ENTRY(watch) link;
 };
 
 struct watches {
 	struct watch *first;
-	uint32_t count;
+	uint32_t count, armed;
 	bool changed;
 
 	LIST_ENTRY(watches) link;
@@ -57,7 +57,8 @@ static bool is_for(const struct watch *watch, int database, const struct redis_s
 	       !redis.compare(watch->key, (struct redis_string *)key);
 }
 
-void watches_add(struct watches **watches, int database, const struct redis_string *key)
+static struct watch *find_or_add(struct watches **watches, int database,
+				 const struct redis_string *key)
 {
 	struct bucket *bucket = bucket_of(database, key);
 	struct watches *owner = *watches;
@@ -70,28 +71,33 @@ void watches_add(struct watches **watches, int database, const struct redis_stri
 	}
 	for (watch = LIST_FIRST(bucket); watch; watch = LIST_NEXT(watch, link))
 		if (watch->owner == owner && is_for(watch, database, key))
-			return;
+			return watch;
 	watch = must(malloc(sizeof(*watch)));
 	*watch = (struct watch){ .owner = owner, .database = database, .next = owner->first };
 	watch->key = redis.string_copy(NULL, key);
 	owner->first = watch;
 	owner->count++;
 	LIST_INSERT_HEAD(bucket, watch, link);
+	return watch;
 }
 
-void watches_arm(struct watches *watches)
+void watches_add(struct watches **watches, int database, struct redis_string **keys, int count,
+		 bool arm)
 {
-	struct watch *watch = watches ? watches->first : NULL;
+	for (int i = 0; i < count; i++) {
+		struct watch *watch = find_or_add(watches, database, keys[i]);
 
-	for (; watch && !watch->armed; watch = watch->next) {
+		if (!arm || watch->armed)
+			continue;
 		watch->armed = true;
+		watch->owner->armed++;
 		watch->existed = exists(watch->database, watch->key);
 	}
 }
 
 bool watches_changed(const struct watches *watches)
 {
-	return watches && (watches->changed || !watches->first->armed);
+	return watches && (watches->changed || watches->armed < watches->count);
 }
 
 void watches_put(struct bytes *operation, const struct watches *watches)
@@ -140,9 +146,7 @@ static bool read_conflict(struct reader *reader)
 	if (!name)
 		return true;
 	key = redis.string(NULL, name, size);
-	/* A missing key may have come with another database, by SWAPDB. */
-	conflict = changes_since(database, key, slot, existed) ||
-		   (!existed && exists(database, key));
+	conflict = changes_since(database, key, slot, existed, exists(database, key));
 	redis.free_string(NULL, key);
 	return conflict;
 }
@@ -176,5 +180,5 @@ void watch_database_changed(int database)
 void watch_all_changed(void)
 {
 	for (struct watches *owner = LIST_FIRST(&all); owner; owner = LIST_NEXT(owner, link))
-		owner->changed |= owner->first->armed;
+		owner->changed |= owner->armed > 0;
 }

@@ -11,10 +11,9 @@
 /* The keys of one connection.  NULL stands for none. */
 struct watches;
 
-/* Adds a key, which counts as changed until watches_arm(). */
-void watches_add(struct watches **watches, int database, const struct redis_string *key);
-/* From now on, only real changes of the added keys count. */
-void watches_arm(struct watches *watches);
+/* A key counts as changed until it is added with @arm.  From then on, only real changes count. */
+void watches_add(struct watches **watches, int database, struct redis_string **keys, int count,
+		 bool arm);
 bool watches_changed(const struct watches *watches);
 /* Appends them for an OPERATION_EXEC, as unchanged through the last applied slot. */
 void watches_put(struct bytes *operation, const struct watches *watches);

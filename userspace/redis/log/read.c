@@ -152,7 +152,7 @@ static void run_or_hold(struct read *read)
 		return;
 	}
 	if (is_word(read->argv[0], "watch"))
-		transaction_watch(read->client);
+		transaction_watch(read->client, read->argv, read->argc);
 	else
 		run_read(read);
 	free_read(read);
