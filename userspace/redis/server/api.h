@@ -9,7 +9,7 @@
 /*
  * What this module uses of Redis's module interface, and no more.  Debian has no header of it.
  * Redis hands out its functions by name, so one binary serves Redis 7.0 and later, and Valkey.
- * Each does what the documentation says of RedisModule_NAME; api.c has the names.
+ * Each does what the documentation says of RedisModule_NAME; see functions.h.
  */
 struct redis_ctx;
 struct redis_string;
@@ -158,150 +158,16 @@ struct redis_type_methods {
 typedef int (*redis_command)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 
 struct redis_api {
-	bool valkey;
-	int (*set_attributes)(struct redis_ctx *ctx, const char *name, int version, int api);
-	int (*create_command)(struct redis_ctx *ctx, const char *name, redis_command command,
-			      const char *flags, int first_key, int last_key, int step);
-	void *(*create_type)(struct redis_ctx *ctx, const char *name, int version,
-			     struct redis_type_methods *methods);
-	void *(*register_filter)(struct redis_ctx *ctx, void (*filter)(struct redis_filter *filter),
-				 int flags);
-	int (*register_info)(struct redis_ctx *ctx, void (*info)(struct redis_info *, int crash));
-	int (*subscribe_keys)(struct redis_ctx *ctx, int types,
-			      int (*notify)(struct redis_ctx *, int type, const char *event,
-					    struct redis_string *key));
-	int (*subscribe_event)(struct redis_ctx *ctx, struct redis_event event,
-			       void (*notify)(struct redis_ctx *, struct redis_event, uint64_t sub,
-					      void *data));
+	/* These come first: api.c fills them in by position. */
+#define FUNCTION(name, member) member
+#include "functions.h"
+#undef FUNCTION
 
-	int (*event_loop_add)(int fd, int mask, void (*ready)(int fd, void *user, int mask),
-			      void *user);
-	int (*event_loop_del)(int fd, int mask);
-	int (*event_loop_one_shot)(void (*run)(void *user), void *user);
-	uint64_t (*create_timer)(struct redis_ctx *ctx, long long ms,
-				 void (*run)(struct redis_ctx *, void *user), void *user);
-	int (*stop_timer)(struct redis_ctx *ctx, uint64_t timer, void **user);
-	struct redis_ctx *(*detached_ctx)(struct redis_ctx *ctx);
-	void (*log)(struct redis_ctx *ctx, const char *level, const char *format, ...)
-		__attribute__((format(printf, 3, 4)));
-	/* These count towards used_memory, and abort the server if they fail. */
-	void *(*alloc)(size_t size);
-	void *(*realloc)(void *memory, size_t size);
-	void (*free)(void *memory);
-	int (*server_version)(void);
-
-	int (*filter_count)(struct redis_filter *filter);
-	struct redis_string *(*filter_get)(struct redis_filter *filter, int at);
-	int (*filter_insert)(struct redis_filter *filter, int at, struct redis_string *string);
-	int (*filter_replace)(struct redis_filter *filter, int at, struct redis_string *string);
-	int (*filter_delete)(struct redis_filter *filter, int at);
 	/* NULL in Redis 7.0. */
 	unsigned long long (*filter_client)(struct redis_filter *filter);
-
-	struct redis_blocked *(*block_client)(struct redis_ctx *ctx, redis_command reply,
-					      redis_command timeout,
-					      void (*free)(struct redis_ctx *, void *data),
-					      long long timeout_ms);
-	int (*unblock_client)(struct redis_blocked *client, void *data);
-	void (*on_disconnect)(struct redis_blocked *client,
-			      void (*gone)(struct redis_ctx *, struct redis_blocked *));
-	void *(*blocked_data)(struct redis_ctx *ctx);
-	int (*close_client)(struct redis_ctx *ctx, uint64_t id);
-	unsigned long long (*client_id)(struct redis_ctx *ctx);
-	int (*client_info)(struct redis_client_info *info, uint64_t id);
-	int (*ctx_flags)(struct redis_ctx *ctx);
-	int (*selected_db)(struct redis_ctx *ctx);
-	int (*select_db)(struct redis_ctx *ctx, int database);
-
-	struct redis_reply *(*call)(struct redis_ctx *ctx, const char *command,
-				    const char *format, ...);
-	void (*free_reply)(struct redis_reply *reply);
-	int (*reply_type)(struct redis_reply *reply);
-	size_t (*reply_length)(struct redis_reply *reply);
-	struct redis_reply *(*reply_element)(struct redis_reply *reply, size_t at);
-	const char *(*reply_text)(struct redis_reply *reply, size_t *size);
-	const char *(*reply_protocol)(struct redis_reply *reply, size_t *size);
-	long long (*reply_integer)(struct redis_reply *reply);
-
-	int (*answer_reply)(struct redis_ctx *ctx, struct redis_reply *reply);
-	int (*answer_error)(struct redis_ctx *ctx, const char *text);
-	int (*answer_status)(struct redis_ctx *ctx, const char *text);
-	int (*answer_text)(struct redis_ctx *ctx, const char *text, size_t size);
-	int (*answer_verbatim)(struct redis_ctx *ctx, const char *text, size_t size);
-	int (*answer_integer)(struct redis_ctx *ctx, long long value);
-	int (*answer_array)(struct redis_ctx *ctx, long length);
-	int (*answer_map)(struct redis_ctx *ctx, long length);
-	int (*answer_set)(struct redis_ctx *ctx, long length);
-	int (*answer_null)(struct redis_ctx *ctx);
-	int (*answer_null_array)(struct redis_ctx *ctx);
-	int (*wrong_arity)(struct redis_ctx *ctx);
-
-	struct redis_string *(*string)(struct redis_ctx *ctx, const char *text, size_t size);
-	struct redis_string *(*string_copy)(struct redis_ctx *ctx, const struct redis_string *of);
-	struct redis_string *(*string_integer)(struct redis_ctx *ctx, long long value);
-	void (*retain_string)(struct redis_ctx *ctx, struct redis_string *string);
-	void (*free_string)(struct redis_ctx *ctx, struct redis_string *string);
-	const char *(*text)(const struct redis_string *string, size_t *size);
-	int (*to_integer)(const struct redis_string *string, long long *value);
-	int (*compare)(struct redis_string *a, struct redis_string *b);
-
-	struct redis_key *(*open_key)(struct redis_ctx *ctx, struct redis_string *name, int mode);
-	void (*close_key)(struct redis_key *key);
-	int (*key_type)(struct redis_key *key);
-	size_t (*key_length)(struct redis_key *key);
-	long long (*key_deadline)(struct redis_key *key);
-	int (*set_key_deadline)(struct redis_key *key, long long at);
-	int (*unlink_key)(struct redis_key *key);
-	int (*notify_key)(struct redis_ctx *ctx, int type, const char *event,
-			  struct redis_string *key);
-	int (*notified_types)(void);
-	int (*publish)(struct redis_ctx *ctx, struct redis_string *channel,
-		       struct redis_string *message);
-	/* Redis runs a command once more, to be told where among its arguments keys are. */
-	int (*wants_keys)(struct redis_ctx *ctx);
-	void (*key_at)(struct redis_ctx *ctx, int at);
-	int *(*command_keys)(struct redis_ctx *ctx, struct redis_string **argv, int argc,
-			     int *count, int **flags);
-
-	struct redis_dict *(*create_dict)(struct redis_ctx *ctx);
-	void (*free_dict)(struct redis_ctx *ctx, struct redis_dict *dict);
-	void *(*dict_get)(struct redis_dict *dict, void *key, size_t size, int *missing);
-	int (*dict_set)(struct redis_dict *dict, void *key, size_t size, void *value);
-	int (*dict_delete)(struct redis_dict *dict, void *key, size_t size, void *old);
-
-	struct redis_cursor *(*create_cursor)(void);
-	void (*free_cursor)(struct redis_cursor *cursor);
-	unsigned long long (*db_size)(struct redis_ctx *ctx);
-	int (*scan)(struct redis_ctx *ctx, struct redis_cursor *cursor,
-		    void (*found)(struct redis_ctx *, struct redis_string *name, struct redis_key *,
-				  void *user), void *user);
-	int (*scan_key)(struct redis_key *key, struct redis_cursor *cursor,
-			void (*found)(struct redis_key *, struct redis_string *field,
-				      struct redis_string *value, void *user), void *user);
-	struct redis_string *(*list_get)(struct redis_key *key, long index);
-	int (*hash_get)(struct redis_key *key, int flags, ...);
 	/* NULL before Redis 8.0, and in Valkey. */
 	long long (*hash_first_deadline)(struct redis_key *key);
-
-	struct redis_string *(*user_name)(struct redis_ctx *ctx);
-	struct redis_string *(*client_user)(struct redis_ctx *ctx, uint64_t id);
-	int (*log_denial)(struct redis_ctx *ctx, struct redis_user *user,
-			  struct redis_string *object, enum redis_denial reason);
-	struct redis_user *(*user_by_name)(struct redis_string *name);
-	struct redis_user *(*create_user)(const char *name);
-	void (*free_user)(struct redis_user *user);
-	int (*set_user_rules)(struct redis_ctx *ctx, struct redis_user *user, const char *rules,
-			      struct redis_string **error);
-	int (*may_run)(struct redis_user *user, struct redis_string **argv, int argc);
-
-	int (*info_section)(struct redis_info *info, const char *name);
-	int (*info_text)(struct redis_info *info, const char *field, const char *value);
-	int (*info_integer)(struct redis_info *info, const char *field, unsigned long long value);
-
-	void (*save_unsigned)(struct redis_io *io, uint64_t value);
-	void (*save_text)(struct redis_io *io, const char *text, size_t size);
-	uint64_t (*load_unsigned)(struct redis_io *io);
-	char *(*load_text)(struct redis_io *io, size_t *size);
+	bool valkey;
 };
 
 extern struct redis_api redis;

@@ -16,7 +16,6 @@
 #define MODULE_NAME "paxos"
 #define NAME_BYTES 32
 
-static int (*is_loaded)(const char *name);
 static struct bytes first_arguments;
 
 static const char *duplicate_name(char name[NAME_BYTES], int number)
@@ -38,13 +37,11 @@ static void join(struct bytes *line, struct redis_string **argv, int argc)
 
 bool duplicate_register(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	int (*find)(const char *name, void *function) = *(int (**)(const char *, void *))ctx;
 	const char *name = MODULE_NAME;
 	char buffer[NAME_BYTES];
 	int duplicates = 0;
 
-	find("RedisModule_IsModuleNameBusy", &is_loaded);
-	while (is_loaded(name))
+	while (redis.is_loaded(name))
 		name = duplicate_name(buffer, ++duplicates);
 	redis.set_attributes(ctx, name, 1, REDIS_API_VERSION);
 	if (duplicates)
@@ -86,6 +83,6 @@ void duplicate_unload(struct redis_ctx *ctx)
 {
 	char name[NAME_BYTES];
 
-	for (int number = 1; is_loaded(duplicate_name(name, number)); number++)
+	for (int number = 1; redis.is_loaded(duplicate_name(name, number)); number++)
 		redis.free_reply(call_plain(ctx, "MODULE", "Ecc", "UNLOAD", name));
 }
