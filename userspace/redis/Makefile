@@ -14,7 +14,8 @@ unitdir ?= $(prefix)/lib/systemd/system
 
 include ../lib/flags.mk
 
-override CFLAGS += -fPIC -fvisibility=hidden
+# Redis fixes the parameters of its callbacks.
+override CFLAGS += -fPIC -fvisibility=hidden -Wno-unused-parameter
 override CPPFLAGS += -D_GNU_SOURCE -I../../include/uapi -I../../include \
 	$(shell $(PKG_CONFIG) --cflags libnl-genl-3.0)
 # From the environment they come with what ../Makefile added for a program.

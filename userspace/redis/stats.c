@@ -135,7 +135,6 @@ static int info(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 /* The module makes no calls of its own in the middle of a script or of loading. */
 static bool cannot_call(struct redis_filter *filter)
 {
-	(void)filter;
 	return call_under_way() || redis.ctx_flags(call_ctx) & REDIS_CTX_LOADING;
 }
 

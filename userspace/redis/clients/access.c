@@ -226,7 +226,6 @@ void access_begin(void)
 
 static void open_again(void *user)
 {
-	(void)user;
 	access_begin();
 }
 

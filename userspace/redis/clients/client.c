@@ -43,8 +43,6 @@ static int write_answer(struct redis_ctx *ctx, struct redis_string **argv, int a
 {
 	struct answer *answer = redis.blocked_data(ctx);
 
-	(void)argv;
-	(void)argc;
 	input_resume(ctx);
 	if (!answer)
 		return redis.answer_reply(ctx, reply_ok);
@@ -70,7 +68,6 @@ static void free_answer(struct redis_ctx *ctx, void *data)
 {
 	struct answer *answer = data;
 
-	(void)ctx;
 	for (unsigned int i = 0; i < answer->count; i++)
 		if (answer->replies[i])
 			redis.free_reply(answer->replies[i]);

@@ -44,9 +44,6 @@ static void on_config(struct redis_ctx *ctx, struct redis_event event, uint64_t 
 {
 	const struct redis_config_change *change = data;
 
-	(void)ctx;
-	(void)event;
-	(void)sub;
 	for (uint32_t i = 0; i < change->count; i++)
 		if (!strcasecmp(change->names[i], "io-threads"))
 			check_threads();

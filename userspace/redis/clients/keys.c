@@ -61,8 +61,6 @@ static void on_flush(struct redis_ctx *ctx, struct redis_event event, uint64_t s
 {
 	const struct redis_flush_info *info = data;
 
-	(void)ctx;
-	(void)event;
 	if (sub != REDIS_FLUSH_ENDED)
 		return;
 	index_forget();
@@ -76,9 +74,6 @@ static void on_swap(struct redis_ctx *ctx, struct redis_event event, uint64_t su
 {
 	const struct redis_swap_info *info = data;
 
-	(void)ctx;
-	(void)event;
-	(void)sub;
 	index_forget();
 	tracker_swapped(info->first, info->second);
 	changes_swapped(info->first, info->second);

@@ -89,7 +89,6 @@ static void on_timer(struct redis_ctx *ctx, void *user)
 {
 	struct waiter *waiter = user;
 
-	(void)ctx;
 	waiter->timer = 0;
 	if (waiter->state == TRYING)
 		waiter->ends = "";
@@ -134,7 +133,6 @@ static void on_gone(struct redis_ctx *ctx, struct redis_blocked *blocked)
 {
 	struct waiter *waiter = *place_in_table(redis.client_id(ctx));
 
-	(void)blocked;
 	if (!waiter || waiter->ends)
 		return;
 	waiter->ends = "";

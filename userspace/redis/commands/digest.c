@@ -18,7 +18,6 @@ static int take(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	const char *text;
 	size_t size;
 
-	(void)argv;
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
 	reply = call_plain(ctx, "DEBUG", "Ec", "DIGEST");

@@ -417,7 +417,6 @@ static int list_unreviewed(struct redis_ctx *ctx, struct redis_string **argv, in
 	const char *at, *end;
 	long count = 0;
 
-	(void)argv;
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
 	command_list_unreviewed(&list);
@@ -433,10 +432,6 @@ static int list_unreviewed(struct redis_ctx *ctx, struct redis_string **argv, in
 
 static void on_module(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
 {
-	(void)ctx;
-	(void)event;
-	(void)sub;
-	(void)data;
 	command_learn_again();
 	profile_refresh();
 }

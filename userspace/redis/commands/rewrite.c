@@ -52,16 +52,12 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 
 static int forbidden(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	return redis.answer_error(ctx, "NOPERM this user has no permissions to run this command "
 				  "in a script or to access its keys");
 }
 
 static int full(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	return redis.answer_error(ctx, MEMORY_SHORT);
 }
 

@@ -128,8 +128,6 @@ static void on_known_eval(struct redis_filter *filter)
 
 static int known_eval_missed(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	return redis.answer_error(ctx,
 				  "TRYAGAIN nothing was changed: the script was evicted meanwhile");
 }

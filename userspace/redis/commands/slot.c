@@ -9,7 +9,6 @@
 
 static int answer_slot(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
 	return redis.answer_integer(ctx, run.slot);

@@ -50,8 +50,6 @@ void stuck_note(struct redis_filter *filter)
 
 static int run_skipped(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	redis.log(ctx, "warning", "paxos: skipped script %llu.%u as configured",
 		  stuck.current.slot, stuck.current.script);
 	return redis.answer_error(ctx, "ERR paxos: the administrator skipped this script");
@@ -61,8 +59,6 @@ static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int arg
 {
 	char text[256];
 
-	(void)argv;
-	(void)argc;
 	snprintf(text, sizeof(text),
 		 "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
 		 stuck.current.slot, stuck.current.script);

@@ -126,7 +126,6 @@ static bool is_due(void)
 
 static void tick(struct redis_ctx *ctx, void *user)
 {
-	(void)user;
 	vote_repeat();
 	if (is_due())
 		propose();

@@ -50,7 +50,6 @@ static void count_element(struct redis_key *key, struct redis_string *field,
 	struct estimate *estimate = context;
 	size_t size = 0;
 
-	(void)key;
 	redis.text(field, &size);
 	estimate->bytes += size;
 	if (value) {
@@ -116,7 +115,6 @@ static void choose_key(struct redis_ctx *ctx, struct redis_string *name, struct 
 	const char *text = redis.text(name, &size);
 	int type = redis.key_type(key);
 
-	(void)ctx;
 	if (!key || size > BYTES_MAX)
 		return;
 	elements = elements_of(key);

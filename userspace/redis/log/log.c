@@ -21,13 +21,11 @@ static uint64_t ready_slot;
 
 static void on_entry(void *context, uint64_t slot, const void *value, size_t size)
 {
-	(void)context;
 	events->entry(slot, value, size);
 }
 
 static void on_missing(void *context, uint64_t slot)
 {
-	(void)context;
 	redis.log(NULL, "warning",
 		  "paxos: a salvage could not recover slot %llu, so the data may lack its commands",
 		  (unsigned long long)slot);
@@ -35,13 +33,11 @@ static void on_missing(void *context, uint64_t slot)
 
 static void on_failed(void *context, uint64_t number, int error, const char *why)
 {
-	(void)context;
 	events->failed(number, error, why);
 }
 
 static void on_restarted(void *context)
 {
-	(void)context;
 	log_pause();
 	events->restarted();
 }
@@ -66,13 +62,11 @@ static void on_answered(void *context, enum link_command command, int error, uin
 
 static void on_trimmed(void *context)
 {
-	(void)context;
 	events->trimmed();
 }
 
 static void on_message(void *context, uint16_t node, const void *data, size_t size)
 {
-	(void)context;
 	events->message(node, data, size);
 }
 
@@ -85,8 +79,6 @@ static bool watch(void)
 
 static void watch_again(struct redis_ctx *ctx, void *user)
 {
-	(void)ctx;
-	(void)user;
 	watch();
 }
 
@@ -96,7 +88,6 @@ static void watch_again(struct redis_ctx *ctx, void *user)
  */
 static void on_readable(int fd, void *user, int mask)
 {
-	(void)user;
 	if (!call_under_way()) {
 		session_process(session, 0);
 		return;

@@ -192,7 +192,6 @@ static void forget_former_members(void)
 
 static void tick(struct redis_ctx *ctx, void *user)
 {
-	(void)user;
 	forget_former_members();
 	announce(0);
 	redis.create_timer(ctx, ANNOUNCE_MS, tick, NULL);

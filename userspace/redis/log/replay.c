@@ -94,7 +94,6 @@ static void find_end(struct redis_ctx *ctx, void *user)
 	struct log_status status;
 	bool readable = !replay.known && !log_status(&status);
 
-	(void)user;
 	if (readable)
 		replay.through = status.chosen;
 	if (readable && status.ready)

@@ -206,7 +206,6 @@ static void tick(struct redis_ctx *ctx, void *user)
 	unsigned char heartbeat[2 * sizeof(uint32_t)];
 	struct log_status status;
 
-	(void)user;
 	write_u32(write_u32(heartbeat, MAGIC), KIND_HEARTBEAT);
 	/* A new member counts as running until it has had time to send a heartbeat. */
 	if (!log_status(&status) && status.kernel.version)

@@ -25,7 +25,6 @@ static void flush(void)
 
 static void turn_again(void *user)
 {
-	(void)user;
 	again = false;
 	/* In a slow script or while loading, leave it to the end of the outer iteration. */
 	if (state_now() == STATE_NORMAL)
@@ -42,9 +41,6 @@ void turn_has_work(void)
 
 static void on_loop(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
 {
-	(void)ctx;
-	(void)event;
-	(void)data;
 	awake = sub == REDIS_LOOP_AFTER_SLEEP;
 	if (awake)
 		input_after_poll();

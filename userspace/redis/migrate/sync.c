@@ -99,7 +99,6 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct session *session = session_find(ctx);
 
-	(void)argv;
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
 	if (is_replica(session))

@@ -252,8 +252,6 @@ static void step(struct redis_ctx *ctx, void *user)
 {
 	bool more;
 
-	(void)ctx;
-	(void)user;
 	state.timer = 0;
 	more = advance();
 	if (away_overdue())
@@ -276,8 +274,6 @@ void away_too_long(void)
 
 static void abandon_writes(struct redis_ctx *ctx, void *user)
 {
-	(void)ctx;
-	(void)user;
 	write_abandon();
 }
 
@@ -309,8 +305,6 @@ static void on_message(uint16_t node, const void *data, size_t size)
 /* The previous snapshot may be among these files, so they stay until Redis has loaded its own. */
 static void clean_up(struct redis_ctx *ctx, void *user)
 {
-	(void)ctx;
-	(void)user;
 	incoming_close();
 	trial_started();
 }

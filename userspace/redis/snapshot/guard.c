@@ -187,8 +187,6 @@ static void schedule(int ms)
 
 static void tick(struct redis_ctx *ctx, void *user)
 {
-	(void)ctx;
-	(void)user;
 	guard.timer = 0;
 	guard_check();
 	schedule(!guard.attached && !guard_overdue() ? QUICK_MS : SLOW_MS);

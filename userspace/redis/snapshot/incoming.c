@@ -139,7 +139,6 @@ void incoming_postpone(unsigned int turn, uint64_t pause_us, const char *why)
 
 static void *work(void *user)
 {
-	(void)user;
 	if (job.kind == JOB_SYNC &&
 	    fetch_snapshot(&job.fetch, job.path, job.problem, sizeof(job.problem)))
 		job.fd = open(job.path, O_RDONLY | O_CLOEXEC);

@@ -52,7 +52,6 @@ static void save_modules(struct bytes *bytes)
 
 static void ignore_modules(struct reader *reader)
 {
-	(void)reader;
 }
 
 /* A file without the list may need any module besides this one. */

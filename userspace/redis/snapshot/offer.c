@@ -126,7 +126,6 @@ static int seal(void)
 
 static int append(void *appender, uint64_t slot, const void *value, size_t size)
 {
-	(void)slot;
 	return snap_append(appender, value, size);
 }
 

@@ -48,7 +48,6 @@ static void save(struct redis_io *io, int when)
 	char file[64];
 	struct stat status;
 
-	(void)when;
 	snprintf(file, sizeof(file), "temp-%d.rdb", getpid());
 	begun = stat(file, &status) ? 0 : status.st_ino;
 	redis.save_text(io, (const char *)source_of_data()->cluster, SOURCE_ID_BYTES);
@@ -112,7 +111,6 @@ static bool collect_saves(void)
 
 static int load(struct redis_io *io, int version, int when)
 {
-	(void)when;
 	if (version != SNAPSHOT_FORMAT) {
 		redis.log(NULL, "warning",
 			  "paxos: the snapshot was written by a newer module: upgrade this host");
@@ -159,9 +157,6 @@ static void on_saved(struct redis_ctx *ctx, struct redis_event event, uint64_t s
 	struct position saved = position_of_data();
 	struct stat status;
 
-	(void)ctx;
-	(void)event;
-	(void)data;
 	if (sub != REDIS_PERSISTENCE_ENDED || !begun)
 		return;
 	if (stat(snapshot_file(), &status) || status.st_ino != begun || !snapshot_sync())
@@ -173,9 +168,6 @@ static void on_saved(struct redis_ctx *ctx, struct redis_event event, uint64_t s
 
 static void on_durable(int fd, void *user, int mask)
 {
-	(void)fd;
-	(void)user;
-	(void)mask;
 	if (!collect_saves() || !guard_verified() || call_under_way())
 		return;
 	tail_release(durable.slot);
