@@ -36,6 +36,13 @@ static struct {
 	struct bytes rules;
 } made;
 
+static bool permits(struct redis_user *user, struct redis_string **argv, int argc)
+{
+	errno = 0;
+	/* There is no such command or part, or it has other arguments: that Redis says. */
+	return redis.may_run(user, argv, argc) == REDIS_OK || errno == ENOENT || errno == EINVAL;
+}
+
 static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct redis_string *name = redis.user_name(ctx);
@@ -45,10 +52,7 @@ static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int 
 	if (!name)
 		return true;
 	asks = redis.user_by_name(name);
-	errno = 0;
-	may = asks && redis.may_run(asks, argv, argc) == REDIS_OK;
-	/* There is no such command or part, or it has other arguments: that Redis says. */
-	may |= asks && (errno == ENOENT || errno == EINVAL);
+	may = asks && permits(asks, argv, argc);
 	if (asks)
 		redis.free_user(asks);
 	redis.free_string(ctx, name);
@@ -194,17 +198,12 @@ void access_unlimit(void)
 bool access_allows(struct redis_filter *filter)
 {
 	struct redis_string **argv;
-	int argc;
 	bool may;
 
 	if (!limited)
 		return true;
-	argc = redis.filter_count(filter);
-	argv = must(malloc(argc * sizeof(*argv)));
-	for (int i = 0; i < argc; i++)
-		argv[i] = redis.filter_get(filter, i);
-	errno = 0;
-	may = redis.may_run(limited, argv, argc) == REDIS_OK || errno == ENOENT || errno == EINVAL;
+	argv = filter_argv(filter);
+	may = permits(limited, argv, redis.filter_count(filter));
 	free(argv);
 	return may;
 }
@@ -236,11 +235,10 @@ static void on_acl(struct redis_filter *filter)
 
 	forget();
 	all_known = false;
-	if (count > 2 && is_word(redis.filter_get(filter, 1), "setuser")) {
-		redis.filter_insert(filter, count, redis.string(NULL, WRAPPER, strlen(WRAPPER)));
-		redis.filter_insert(filter, count, redis.string(NULL, READ_WRAPPER,
-								strlen(READ_WRAPPER)));
-	} else if (count == 2 && is_word(redis.filter_get(filter, 1), "load")) {
+	if (count > 2 && filter_has(filter, 1, "setuser")) {
+		redis.filter_insert(filter, count, string_from(WRAPPER));
+		redis.filter_insert(filter, count, string_from(READ_WRAPPER));
+	} else if (count == 2 && filter_has(filter, 1, "load")) {
 		redis.event_loop_one_shot(open_again, NULL);
 	}
 }

@@ -94,14 +94,6 @@ struct command *command_named(const char *name)
 	return look(name, strlen(name), true);
 }
 
-bool is_word(const struct redis_string *string, const char *word)
-{
-	size_t size;
-	const char *text = redis.text(string, &size);
-
-	return size == strlen(word) && !strncasecmp(text, word, size);
-}
-
 bool command_has_flag(struct redis_reply *flags, const char *flag)
 {
 	for (size_t i = 0; i < redis.reply_length(flags); i++) {
@@ -387,7 +379,7 @@ static void take_listed(const char *names)
 
 void command_refuse(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.refused", 13));
+	filter_prefix(filter, "paxos.refused");
 }
 
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "../server/api.h"
+#include "../server/args.h"
 #include "../server/bytes.h"
 #include "../server/names.h"
 
@@ -102,7 +102,5 @@ bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *comm
 /* Appends how this server differs from Redis 7.0, in the names of log/profile.h. */
 void command_list_differences(struct bytes *list);
 void command_list_unreviewed(struct bytes *list);
-/* In whatever letters. */
-bool is_word(const struct redis_string *string, const char *word);
 
 #endif

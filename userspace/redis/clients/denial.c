@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../server/args.h"
 #include "../server/call.h"
 #include "../server/host.h"
 #include "denial.h"
@@ -61,14 +62,11 @@ void denial_set_client(uint64_t id)
 
 void denial_log_script(struct redis_filter *filter)
 {
-	int argc = redis.filter_count(filter);
 	struct redis_string **argv;
 
 	if (!script_client)
 		return;
-	argv = must(malloc(argc * sizeof(*argv)));
-	for (int i = 0; i < argc; i++)
-		argv[i] = redis.filter_get(filter, i);
-	log_for(call_ctx, script_client, argv, argc);
+	argv = filter_argv(filter);
+	log_for(call_ctx, script_client, argv, redis.filter_count(filter));
 	free(argv);
 }

@@ -120,7 +120,7 @@ static bool is_malformed(struct redis_filter *filter, const struct command *comm
 static bool asks_about_script(struct redis_filter *filter, const struct command *command)
 {
 	return command && !strcmp(command->name, "function") && redis.filter_count(filter) == 2 &&
-	       is_word(redis.filter_get(filter, 1), "stats") && state_now() == STATE_BUSY;
+	       filter_has(filter, 1, "stats") && state_now() == STATE_BUSY;
 }
 
 static void from_client(struct redis_filter *filter, const struct command *command, uint64_t id)
@@ -205,7 +205,7 @@ static void see(struct redis_filter *filter)
 
 int filter_open(struct redis_ctx *ctx)
 {
-	strict = redis.string(NULL, "paxos", 5);
-	lenient = redis.string(NULL, "paxos.read", 10);
+	strict = string_from("paxos");
+	lenient = string_from("paxos.read");
 	return rewrite_open(ctx) || !redis.register_filter(ctx, see, 0);
 }

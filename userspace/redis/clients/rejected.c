@@ -64,11 +64,9 @@ static bool fails_dry_run(struct redis_string **argv, int argc)
 bool rejected_as_malformed(struct redis_filter *filter)
 {
 	int argc = redis.filter_count(filter), count, *keys;
-	struct redis_string **argv = must(malloc(argc * sizeof(*argv)));
+	struct redis_string **argv = filter_argv(filter);
 	bool malformed;
 
-	for (int i = 0; i < argc; i++)
-		argv[i] = redis.filter_get(filter, i);
 	errno = 0;
 	keys = redis.command_keys(call_ctx, argv, argc, &count, NULL);
 	malformed = !keys && (errno == ENOENT || errno == EINVAL);

@@ -378,7 +378,7 @@ static int unblock(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 static bool does_not_unblock(struct redis_filter *filter)
 {
-	return redis.filter_count(filter) < 2 || !is_word(redis.filter_get(filter, 1), "unblock");
+	return !filter_has(filter, 1, "unblock");
 }
 
 void waiting_open(void)

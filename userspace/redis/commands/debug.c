@@ -8,18 +8,9 @@
 /* These empty the databases before they read a file, and do not exit if it is missing. */
 static bool keeps_data(struct redis_filter *filter)
 {
-	int count = redis.filter_count(filter);
-	bool saves = true, flushes = true;
-
-	if (count < 2)
-		return true;
-	if (!is_word(redis.filter_get(filter, 1), "reload"))
-		return !is_word(redis.filter_get(filter, 1), "loadaof");
-	for (int i = 2; i < count; i++) {
-		saves &= !is_word(redis.filter_get(filter, i), "nosave");
-		flushes &= !is_word(redis.filter_get(filter, i), "noflush");
-	}
-	return saves || !flushes;
+	if (!filter_has(filter, 1, "reload"))
+		return !filter_has(filter, 1, "loadaof");
+	return !filter_contains(filter, 2, "nosave") || filter_contains(filter, 2, "noflush");
 }
 
 static int refuse_debug(struct redis_ctx *ctx, struct redis_string **argv, int argc)

@@ -198,24 +198,11 @@ static int run_sort(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return REDIS_OK;
 }
 
-static bool has_word(struct redis_filter *filter, int first, const char *word)
-{
-	for (int i = first; i < redis.filter_count(filter); i++)
-		if (is_word(redis.filter_get(filter, i), word))
-			return true;
-	return false;
-}
-
-static void wrap(struct redis_filter *filter, const char *name)
-{
-	redis.filter_insert(filter, 0, redis.string(NULL, name, strlen(name)));
-}
-
 static void sort(struct redis_filter *filter)
 {
-	if (run.rules >= 2 && has_word(filter, 2, "by"))
-		wrap(filter, is_word(redis.filter_get(filter, 0), "sort") ? "paxos.sort" :
-									    "paxos.sort_ro");
+	if (run.rules >= 2 && filter_contains(filter, 2, "by"))
+		filter_prefix(filter,
+			      filter_has(filter, 0, "sort") ? "paxos.sort" : "paxos.sort_ro");
 	/* SORT takes an ERANGE that any earlier command has left for a failed conversion. */
 	errno = 0;
 }
@@ -238,7 +225,7 @@ static void clear_sign(struct redis_filter *filter, int at)
 	const char *text = redis.text(redis.filter_get(filter, at), &size);
 
 	if (is_negative_zero(text) && strlen(text) == size)
-		redis.filter_replace(filter, at, redis.string(NULL, "0", 1));
+		redis.filter_replace(filter, at, string_from("0"));
 }
 
 /* ZADD key [option]... score member ..., ZINCRBY key score member */
@@ -283,8 +270,8 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 
 static void combine(struct redis_filter *filter)
 {
-	if (run.rules >= 2 && has_word(filter, 4, "weights"))
-		wrap(filter, "paxos.weighted");
+	if (run.rules >= 2 && filter_contains(filter, 4, "weights"))
+		filter_prefix(filter, "paxos.weighted");
 }
 
 static bool has_one_score(struct redis_ctx *ctx, struct redis_string *key)
@@ -335,8 +322,9 @@ static void name_range(struct redis_filter *filter)
 	const struct command *command = command_find(redis.filter_get(filter, 0));
 
 	if (run.rules >= 2 && command_fits(command, redis.filter_count(filter)) &&
-	    (strstr(command->name, "lex") || has_word(filter, 4, "bylex")))
-		wrap(filter, command->class == COMMAND_WRITE ? "paxos.lex" : "paxos.lex_ro");
+	    (strstr(command->name, "lex") || filter_contains(filter, 4, "bylex")))
+		filter_prefix(filter,
+			      command->class == COMMAND_WRITE ? "paxos.lex" : "paxos.lex_ro");
 }
 
 int order_open(struct redis_ctx *ctx)

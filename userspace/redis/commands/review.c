@@ -366,8 +366,8 @@ void review_reply(struct redis_reply *reply)
 
 void review_refuse(struct redis_filter *filter, const char *text)
 {
-	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.error", 11));
-	redis.filter_insert(filter, 1, redis.string(NULL, text, strlen(text)));
+	filter_prefix(filter, "paxos.error");
+	redis.filter_insert(filter, 1, string_from(text));
 }
 
 static int answer_error(struct redis_ctx *ctx, struct redis_string **argv, int argc)

@@ -210,7 +210,7 @@ static void in_script(struct redis_filter *filter)
 	if (run.rules < 2)
 		command_refuse(filter);
 	else
-		redis.filter_insert(filter, 0, redis.string(NULL, "paxos.scan", 10));
+		filter_prefix(filter, "paxos.scan");
 }
 
 int scan_open(struct redis_ctx *ctx)

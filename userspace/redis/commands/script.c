@@ -21,11 +21,6 @@
 
 #define NOSCRIPT "NOSCRIPT No matching script. Please use EVAL."
 
-static struct redis_string *string_of(const char *text)
-{
-	return redis.string(NULL, text, strlen(text));
-}
-
 static struct redis_string *string_of_bytes(const struct bytes *bytes)
 {
 	return redis.string(NULL, bytes->size ? (char *)bytes->at : "", bytes->size);
@@ -84,7 +79,7 @@ static const struct bytes *text_to_run(struct script *script)
 static void replace(struct redis_filter *filter, const char *command, const struct bytes *text)
 {
 	if (command)
-		redis.filter_replace(filter, 0, string_of(command));
+		filter_rename(filter, command);
 	redis.filter_replace(filter, 1, string_of_bytes(text));
 }
 
@@ -142,7 +137,7 @@ static void start_by_name(struct redis_filter *filter, const char *command)
 	if (script)
 		start(filter, command, script);
 	else	/* the server replies NOSCRIPT */
-		redis.filter_replace(filter, 1, string_of(""));
+		redis.filter_replace(filter, 1, string_from(""));
 }
 
 static void on_evalsha(struct redis_filter *filter)
@@ -181,11 +176,10 @@ static bool is_flush(struct redis_filter *filter)
 {
 	int words = redis.filter_count(filter);
 
-	if (words < 2 || !is_word(redis.filter_get(filter, 1), "flush"))
+	if (!filter_has(filter, 1, "flush"))
 		return false;
 	return run.rules < 2 || words == 2 ||
-	       (words == 3 && (is_word(redis.filter_get(filter, 2), "sync") ||
-			       is_word(redis.filter_get(filter, 2), "async")));
+	       (words == 3 && (filter_has(filter, 2, "sync") || filter_has(filter, 2, "async")));
 }
 
 /* SCRIPT LOAD text, SCRIPT FLUSH [how], SCRIPT EXISTS name... */
@@ -197,11 +191,11 @@ static void on_script(struct redis_filter *filter)
 
 	if (is_flush(filter)) {
 		texts_flush();
-	} else if (words == 3 && is_word(redis.filter_get(filter, 1), "load")) {
+	} else if (words == 3 && filter_has(filter, 1, "load")) {
 		text = redis.text(redis.filter_get(filter, 2), &size);
 		texts_learn(text, size);
-	} else if (words > 2 && run.rules >= 2 && is_word(redis.filter_get(filter, 1), "exists")) {
-		redis.filter_replace(filter, 0, string_of("paxos.script"));
+	} else if (words > 2 && run.rules >= 2 && filter_has(filter, 1, "exists")) {
+		filter_rename(filter, "paxos.script");
 	}
 }
 
@@ -324,7 +318,7 @@ static void put_as(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 	struct redis_string **copy = must(malloc(argc * sizeof(*copy)));
 
 	memcpy(copy, argv, argc * sizeof(*copy));
-	copy[0] = string_of(command);
+	copy[0] = string_from(command);
 	copy[1] = script;
 	entry_put_command(operation, redis.selected_db(ctx), copy, argc);
 	redis.free_string(NULL, copy[0]);
@@ -417,7 +411,7 @@ static bool pack_eval(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	struct script *script = argc < 3 ? NULL : known(ctx, argv[1]);
 
 	if (script)
-		put_as(ctx, argv, argc, operation, "paxos.eval", string_of(script->name));
+		put_as(ctx, argv, argc, operation, "paxos.eval", string_from(script->name));
 	else
 		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
 	return true;
@@ -426,8 +420,8 @@ static bool pack_eval(struct redis_ctx *ctx, struct redis_string **argv, int arg
 /* Since Valkey 9.1, Lua is a module.  Without it, this host would lose its functions. */
 static void keep_lua(struct redis_filter *filter)
 {
-	if (redis.filter_count(filter) == 3 && is_word(redis.filter_get(filter, 1), "unload") &&
-	    is_word(redis.filter_get(filter, 2), "lua"))
+	if (redis.filter_count(filter) == 3 && filter_has(filter, 1, "unload") &&
+	    filter_has(filter, 2, "lua"))
 		review_refuse(filter, "ERR paxos: MODULE UNLOAD refused: every host needs Lua");
 }
 

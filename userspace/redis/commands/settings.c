@@ -150,7 +150,7 @@ static int run_here(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 static int set_here(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct redis_string **words = must(malloc(argc * sizeof(*words)));
-	struct redis_string *none = redis.string(NULL, "0", 1);
+	struct redis_string *none = string_from("0");
 	uint64_t limit = memory_limited_to();
 	char policy[VALUE_MAX];
 	bool warned;
@@ -246,11 +246,9 @@ static bool is_ours(const struct redis_string *name, const struct redis_string *
 static bool is_plain(struct redis_filter *filter)
 {
 	int count = redis.filter_count(filter);
-	bool gets = count > 2 && is_word(redis.filter_get(filter, 1), "get");
+	bool gets = count > 2 && filter_has(filter, 1, "get");
 
-	if (count == 2 && is_word(redis.filter_get(filter, 1), "rewrite"))
-		return false;
-	if (count == 2 && is_word(redis.filter_get(filter, 1), "resetstat"))
+	if (count == 2 && (filter_has(filter, 1, "rewrite") || filter_has(filter, 1, "resetstat")))
 		return false;
 	for (int i = 2; gets && i < count; i++) {
 		if (may_get_memory(redis.filter_get(filter, i)))

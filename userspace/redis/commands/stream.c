@@ -19,11 +19,6 @@
 
 #define COUNT 100		/* of XAUTOCLAIM, if nothing else is said */
 
-static struct redis_string *text(const char *from)
-{
-	return redis.string(NULL, from, strlen(from));
-}
-
 /* Where the id of XADD stands among @argv, the command's own arguments; or @argc. */
 static int id_of_xadd(struct redis_string **argv, int argc)
 {
@@ -76,7 +71,7 @@ static void last_id(struct redis_ctx *ctx, struct redis_string *name, unsigned l
 /* XADD key ... *: the time in the id is the entry's, or the last id's if that is later. */
 static void xadd(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, text("paxos.xadd"));
+	filter_prefix(filter, "paxos.xadd");
 }
 
 static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -97,7 +92,7 @@ static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int 
 			now = sequence == ~0ull ? ms + 1 : ms;
 		snprintf(id, sizeof(id), "%llu-*", now);
 		star = argv[at];
-		argv[at] = text(id);
+		argv[at] = string_from(id);
 	}
 	reply = call_plain(ctx, "XADD", "Ev", argv + 2, (size_t)argc - 2);
 	if (star) {
@@ -210,12 +205,12 @@ static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int ar
 			add_holder(&holders, found);
 		} else if (!found) {	/* with FORCE it is claimed all the same */
 			add_copies(&holders, argv + at, 1);
-			add(&holders, text(""));
-			add(&holders, text("0"));
+			add(&holders, string_from(""));
+			add(&holders, string_from("0"));
 		}
 		redis.free_reply(reply);
 	}
-	add(&words, text("paxos.xclaim"));
+	add(&words, string_from("paxos.xclaim"));
 	add(&words, redis.string_integer(NULL, holders.count / 3));
 	add_copies(&words, holders.at, holders.count);
 	add_copies(&words, argv + 1, 3);
@@ -256,8 +251,8 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 	if (!is_array(reply))
 		return hand_on(ctx, reply);
 	found = redis.reply_length(reply);
-	add(&words, text("paxos.xautoclaim"));
-	add(&words, found <= (size_t)count ? text("0-0") :
+	add(&words, string_from("paxos.xautoclaim"));
+	add(&words, found <= (size_t)count ? string_from("0-0") :
 	    string_of(redis.reply_element(redis.reply_element(reply, count), 0)));
 	if (found > (size_t)count)
 		found = count;
@@ -266,7 +261,7 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 		add_holder(&words, redis.reply_element(reply, i));
 	add_copies(&words, argv + 1, 3);
 	if (ids)
-		add(&words, text("JUSTID"));
+		add(&words, string_from("JUSTID"));
 	redis.free_reply(reply);
 	put(ctx, &words, operation);
 	return true;
@@ -310,7 +305,7 @@ static struct redis_reply *claim(struct redis_ctx *ctx, struct redis_string **ar
 			add_copies(claimed, argv + 1 + 3 * i, 1);
 	}
 	add_copies(&words, rest, 3);
-	add(&words, text("0"));
+	add(&words, string_from("0"));
 	add_copies(&words, claimed->at, claimed->count);
 	add_copies(&words, rest + 3, argc - 3);
 	if (claimed->count)
@@ -412,10 +407,8 @@ static void trim_in_script(struct redis_filter *filter)
 /* XREAD BLOCK waits at this host: it asks for what is to come. */
 static bool waits(struct redis_filter *filter)
 {
-	int count = redis.filter_count(filter);
-
-	for (int i = 1; i < count && !is_word(redis.filter_get(filter, i), "streams"); i++) {
-		if (is_word(redis.filter_get(filter, i), "block"))
+	for (int i = 1; i < redis.filter_count(filter) && !filter_has(filter, i, "streams"); i++) {
+		if (filter_has(filter, i, "block"))
 			return true;
 	}
 	return false;

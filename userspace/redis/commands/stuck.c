@@ -44,7 +44,7 @@ void stuck_note(struct redis_filter *filter)
 	stuck.current.script++;
 	for (unsigned int i = 0; i < stuck.skips; i++) {
 		if (stuck.skip[i].slot == run.slot && stuck.skip[i].script == stuck.current.script)
-			redis.filter_replace(filter, 0, redis.string(NULL, "paxos.skipped", 13));
+			filter_rename(filter, "paxos.skipped");
 	}
 }
 
@@ -68,11 +68,10 @@ static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int arg
 /* SCRIPT KILL or FUNCTION KILL during a script.  A read-only script runs here alone. */
 static bool is_kill(struct redis_filter *filter)
 {
-	if (!call_under_way() || redis.filter_count(filter) != 2 ||
-	    !is_word(redis.filter_get(filter, 1), "kill"))
+	if (!call_under_way() || redis.filter_count(filter) != 2 || !filter_has(filter, 1, "kill"))
 		return false;
 	if (call_mode != CALL_READ)
-		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.unkillable", 16));
+		filter_rename(filter, "paxos.unkillable");
 	return true;
 }
 

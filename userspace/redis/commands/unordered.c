@@ -359,9 +359,9 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 		return true;
 	}
 	words = must(malloc((count + 3) * sizeof(*words)));
-	words[0] = redis.string(NULL, "paxos.pop", 9);
+	words[0] = string_from("paxos.pop");
 	words[1] = argv[1];
-	words[2] = argc == 3 ? argv[2] : redis.string(NULL, "-", 1);
+	words[2] = argc == 3 ? argv[2] : string_from("-");
 	for (size_t i = 0; i < count; i++) {
 		size_t size;
 		const char *text = redis.reply_text(redis.reply_element(reply, i), &size);
@@ -381,15 +381,14 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 /* paxos.sample is the same command, but scripts that must not write may call it. */
 static void by_pick(struct redis_filter *filter)
 {
-	bool reads = run.rules >= 2 && !is_word(redis.filter_get(filter, 0), "spop");
-	const char *name = reads ? "paxos.sample" : "paxos.pick";
+	bool reads = run.rules >= 2 && !filter_has(filter, 0, "spop");
 
-	redis.filter_insert(filter, 0, redis.string(NULL, name, strlen(name)));
+	filter_prefix(filter, reads ? "paxos.sample" : "paxos.pick");
 }
 
 static void by_sorted(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.sorted", 12));
+	filter_prefix(filter, "paxos.sorted");
 }
 
 int unordered_open(struct redis_ctx *ctx)

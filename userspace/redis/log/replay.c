@@ -60,10 +60,8 @@ bool replay_pending(void)
 
 bool replay_refuses(struct redis_filter *filter)
 {
-	if (!replay_pending() || redis.filter_count(filter) < 3 ||
-	    !is_word(redis.filter_get(filter, 0), "client") ||
-	    !is_word(redis.filter_get(filter, 1), "tracking") ||
-	    !is_word(redis.filter_get(filter, 2), "on"))
+	if (!replay_pending() || !filter_has(filter, 0, "client") ||
+	    !filter_has(filter, 1, "tracking") || !filter_has(filter, 2, "on"))
 		return false;
 	review_refuse(filter, "LOADING the server is replaying the log");
 	return true;
@@ -119,7 +117,7 @@ static void on_message(struct redis_filter *filter)
 {
 	if (redis.filter_count(filter) == 3 &&
 	    (replay.old || (rewrite_for_script() && run.rules >= 2)))
-		redis.filter_insert(filter, 0, redis.string(NULL, "paxos.publish", 13));
+		filter_prefix(filter, "paxos.publish");
 }
 
 int replay_open(struct redis_ctx *ctx)

@@ -48,7 +48,7 @@ bool import_excludes(struct redis_filter *filter, const struct command *command,
 		return false;
 	/* The tool learns the server's RDB version from it. */
 	if (!strcmp(command->name, "function") && redis.filter_count(filter) == 2 &&
-	    is_word(redis.filter_get(filter, 1), "dump"))
+	    filter_has(filter, 1, "dump"))
 		return false;
 	review_refuse(filter, in_batch ? REPLACED : "TRYAGAIN paxos: " IMPORT_UNFINISHED);
 	return true;

@@ -25,17 +25,15 @@ static bool can_stream;
 
 static bool sets(struct redis_filter *filter, const char *option, const char *value)
 {
-	return redis.filter_count(filter) == 3 && is_word(redis.filter_get(filter, 1), option) &&
-	       is_word(redis.filter_get(filter, 2), value);
+	return redis.filter_count(filter) == 3 && filter_has(filter, 1, option) &&
+	       filter_has(filter, 2, value);
 }
 
 /* redis-cli --replica sends no port, but asks for a snapshot without data. */
 static bool is_from_replica(struct redis_filter *filter)
 {
-	return is_word(redis.filter_get(filter, 0), "psync") ||
-	       sets(filter, "rdb-filter-only", "") ||
-	       (redis.filter_count(filter) > 1 &&
-		is_word(redis.filter_get(filter, 1), "listening-port"));
+	return filter_has(filter, 0, "psync") || sets(filter, "rdb-filter-only", "") ||
+	       filter_has(filter, 1, "listening-port");
 }
 
 static void on_handshake(struct redis_filter *filter)
