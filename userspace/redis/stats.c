@@ -121,12 +121,10 @@ static int info(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	size_t size;
 	const char *text = redis.reply_text(reply, &size);
 
-	if (redis.reply_type(reply) == REDIS_REPLY_STRING) {
-		correct(&result, text, text + size);
-		redis.answer_verbatim(ctx, size ? (char *)result.at : "", result.size);
-	} else {
-		redis.answer_reply(ctx, reply);
-	}
+	if (redis.reply_type(reply) != REDIS_REPLY_STRING)
+		return call_answer(ctx, reply);
+	correct(&result, text, text + size);
+	redis.answer_verbatim(ctx, size ? (char *)result.at : "", result.size);
 	bytes_free(&result);
 	redis.free_reply(reply);
 	return REDIS_OK;

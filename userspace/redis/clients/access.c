@@ -104,8 +104,7 @@ static void look_up(const char *name, size_t size)
 		if (length > size + 6 && !memcmp(line + 5, name, size) && line[size + 5] == ' ')
 			take_rules(line + size + 6, length - size - 6);
 	}
-	if (all)
-		redis.free_reply(all);
+	call_free(all);
 }
 
 static void look_at_all(void)
@@ -123,8 +122,7 @@ static void look_at_all(void)
 		take_rules(rules + 1, line + size - rules - 1);
 		all_may &= !asked.rules.size;
 	}
-	if (all)
-		redis.free_reply(all);
+	call_free(all);
 }
 
 bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -219,8 +217,7 @@ void access_begin(void)
 		redis.free_reply(call_plain(call_ctx, "ACL", "Ecbcc", "SETUSER", name, size,
 					    WRAPPER, READ_WRAPPER));
 	}
-	if (all)
-		redis.free_reply(all);
+	call_free(all);
 }
 
 static void open_again(void *user)

@@ -69,8 +69,7 @@ static void free_answer(struct redis_ctx *ctx, void *data)
 	struct answer *answer = data;
 
 	for (unsigned int i = 0; i < answer->count; i++)
-		if (answer->replies[i])
-			redis.free_reply(answer->replies[i]);
+		call_free(answer->replies[i]);
 	free(answer->replies);
 	free(answer->error);
 	free(answer);

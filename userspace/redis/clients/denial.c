@@ -43,8 +43,7 @@ static void log_for(struct redis_ctx *ctx, uint64_t client, struct redis_string 
 	text = reply ? redis.reply_text(reply, &size) : NULL;
 	if (user && text)
 		add_entry(ctx, user, text, size);
-	if (reply)
-		redis.free_reply(reply);
+	call_free(reply);
 	if (user)
 		redis.free_user(user);
 	redis.free_string(ctx, name);

@@ -31,7 +31,6 @@ bool memory_is_short(void)
 	int64_t now = clock_steady_ms();
 	struct redis_reply *reply;
 	const char *text;
-	size_t size;
 
 	if (!limit)
 		return false;
@@ -39,10 +38,8 @@ bool memory_is_short(void)
 		return is_short;
 	looked = now;
 	reply = call_plain(call_ctx, "INFO", "c", "memory");
-	text = reply ? redis.reply_text(reply, &size) : NULL;
-	text = text ? memmem(text, size, "used_memory:", 12) : NULL;
+	text = reply_contains(reply, "used_memory:");
 	is_short = text && strtoull(text + 12, NULL, 10) > limit;
-	if (reply)
-		redis.free_reply(reply);
+	call_free(reply);
 	return is_short;
 }

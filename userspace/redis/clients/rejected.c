@@ -48,16 +48,9 @@ static bool fails_dry_run(struct redis_string **argv, int argc)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "ACL", "ccv", "DRYRUN", "default", argv,
 					       (size_t)argc);
-	const char *text = NULL;
-	size_t size;
-	bool fails;
+	bool fails = reply_contains(reply, ARITY) && redis.reply_type(reply) == REDIS_REPLY_ERROR;
 
-	if (!reply)
-		return false;
-	if (redis.reply_type(reply) == REDIS_REPLY_ERROR)
-		text = redis.reply_text(reply, &size);
-	fails = text && memmem(text, size, ARITY, strlen(ARITY));
-	redis.free_reply(reply);
+	call_free(reply);
 	return fails;
 }
 

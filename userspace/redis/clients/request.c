@@ -62,9 +62,7 @@ static int run_here(struct redis_ctx *ctx, enum call_mode mode, struct redis_str
 					       (size_t)argc - 1);
 
 	call_leave(before);
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
+	return call_answer(ctx, reply);
 }
 
 /* With what this host has; a script with the rights of who asks. */

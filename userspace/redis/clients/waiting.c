@@ -355,7 +355,6 @@ static int unblock(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	bool error = argc == 4 && is_word(argv[3], "error");
 	const char *text = error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : "";
-	struct redis_reply *reply;
 	struct waiter *waiter;
 	long long id;
 
@@ -370,10 +369,7 @@ static int unblock(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		if (waiter)
 			return redis.answer_integer(ctx, 1);
 	}
-	reply = call_plain(ctx, "CLIENT", "E0v", argv + 1, (size_t)argc - 1);
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
+	return call_answer(ctx, call_plain(ctx, "CLIENT", "E0v", argv + 1, (size_t)argc - 1));
 }
 
 static bool does_not_unblock(struct redis_filter *filter)

@@ -26,9 +26,7 @@ static int take(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	digest.slot = run.slot;
 	redis.log(call_ctx, "notice", "paxos: data digest at slot %llu: %s",
 		  (unsigned long long)digest.slot, digest.text);
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
+	return call_answer(ctx, reply);
 }
 
 int digest_open(struct redis_ctx *ctx)

@@ -133,8 +133,7 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 	struct redis_reply *reply = argc > 3 ? try_value(ctx, argv[3], &shifted) : NULL;
 	bool broken = reply && is_error(reply);
 
-	if (reply)
-		redis.free_reply(reply);
+	call_free(reply);
 	if (!broken && argc > 3 && is_too_new(ctx, shifted ?: argv[3])) {
 		if (shifted)
 			redis.free_string(NULL, shifted);
@@ -147,9 +146,7 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 		return true;
 	}
 	/* So it comes to nothing, but Redis may have more to say of it. */
-	reply = call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1);
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
+	call_answer(ctx, call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1));
 	return false;
 }
 
@@ -214,8 +211,7 @@ static bool pack_function(struct redis_ctx *ctx, struct redis_string **argv, int
 		broken = is_too_slow(ctx, argv[argc - 1]);
 	if (!broken)
 		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-	if (reply)
-		redis.free_reply(reply);
+	call_free(reply);
 	return !broken;
 }
 

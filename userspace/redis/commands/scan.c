@@ -141,15 +141,10 @@ static void answer(struct redis_ctx *ctx, const struct scan *scan, uint64_t curs
 	redis.answer_text(ctx, text, sprintf(text, "%llu", (unsigned long long)cursor));
 	redis.answer_array(ctx, scan->kind.value ? 2 * count : count);
 	for (size_t i = 0; i < count; i++) {
-		struct redis_reply *value;
-
 		redis.answer_text(ctx, found[i]->text, found[i]->size);
-		if (!scan->kind.value)
-			continue;
-		value = call_plain(ctx, scan->kind.value, "Esb", scan->key, found[i]->text,
-				   (size_t)found[i]->size);
-		redis.answer_reply(ctx, value);
-		redis.free_reply(value);
+		if (scan->kind.value)
+			call_answer(ctx, call_plain(ctx, scan->kind.value, "Esb", scan->key,
+						    found[i]->text, (size_t)found[i]->size));
 	}
 }
 

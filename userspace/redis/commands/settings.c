@@ -141,8 +141,7 @@ static int run_here(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	struct redis_reply *reply = call_plain(ctx, "CONFIG", "E0v", argv + 1, (size_t)argc - 1);
 	bool done = redis.reply_type(reply) != REDIS_REPLY_ERROR;
 
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
+	call_answer(ctx, reply);
 	return done ? REDIS_OK : REDIS_ERR;
 }
 
@@ -209,11 +208,10 @@ static int get(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	size_t length = redis.reply_length(reply);
 	bool memory = false;
 
-	if (redis.reply_type(reply) == REDIS_REPLY_ARRAY)
-		redis.answer_map(ctx, length / 2);
-	else
-		redis.answer_reply(ctx, reply);
-	for (size_t i = 0; i < length && redis.reply_type(reply) == REDIS_REPLY_ARRAY; i++) {
+	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
+		return call_answer(ctx, reply);
+	redis.answer_map(ctx, length / 2);
+	for (size_t i = 0; i < length; i++) {
 		size_t size;
 		const char *text = redis.reply_text(redis.reply_element(reply, i), &size);
 		char limit[32];

@@ -99,9 +99,7 @@ static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int 
 		redis.free_string(NULL, argv[at]);
 		argv[at] = star;
 	}
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
+	return call_answer(ctx, reply);
 }
 
 /* Words of a command that is being made; all are its own. */
@@ -160,8 +158,7 @@ static bool is_array(struct redis_reply *reply)
 
 static bool hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
 {
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
+	call_answer(ctx, reply);
 	return false;
 }
 
@@ -323,11 +320,7 @@ static int run_claim(struct redis_ctx *ctx, struct redis_string **argv, int argc
 		return redis.wrong_arity(ctx);
 	reply = claim(ctx, argv + 1, argc - 1, &claimed);
 	free_words(&claimed);
-	if (reply)
-		hand_on(ctx, reply);
-	else
-		redis.answer_array(ctx, 0);
-	return REDIS_OK;
+	return reply ? call_answer(ctx, reply) : redis.answer_array(ctx, 0);
 }
 
 /* The id in what XCLAIM answered, with or without the message. */
@@ -377,8 +370,7 @@ static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int 
 		else
 			redis.answer_array(ctx, 0);
 		answer_deleted(ctx, &claimed, reply);
-		if (reply)
-			redis.free_reply(reply);
+		call_free(reply);
 	}
 	free_words(&claimed);
 	return REDIS_OK;

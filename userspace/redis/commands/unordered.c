@@ -214,8 +214,7 @@ static bool sample_take(struct redis_ctx *ctx, struct redis_string *key, size_t 
 
 static void sample_free(struct sample *sample)
 {
-	if (sample->reply)
-		redis.free_reply(sample->reply);
+	call_free(sample->reply);
 	bytes_free(&sample->texts);
 	free(sample->items);
 }
@@ -354,8 +353,7 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 		count = redis.reply_length(reply);
 	if (!count) {
 		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		if (reply)
-			redis.free_reply(reply);
+		call_free(reply);
 		return true;
 	}
 	words = must(malloc((count + 3) * sizeof(*words)));

@@ -73,6 +73,11 @@ void call_setting(const char *name, char *value, size_t size)
 		text = redis.reply_text(redis.reply_element(reply, 1), &length);
 		snprintf(value, size, "%.*s", text ? (int)length : 0, text);
 	}
+	call_free(reply);
+}
+
+void call_free(struct redis_reply *reply)
+{
 	if (reply)
 		redis.free_reply(reply);
 }
@@ -84,12 +89,18 @@ int call_answer(struct redis_ctx *ctx, struct redis_reply *reply)
 	return REDIS_OK;
 }
 
+const char *reply_contains(struct redis_reply *reply, const char *text)
+{
+	size_t size;
+	const char *all = reply ? redis.reply_text(reply, &size) : NULL;
+
+	return all ? memmem(all, size, text, strlen(text)) : NULL;
+}
+
 bool call_info_has(const char *section, const char *text)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "INFO", "Ec", section);
-	size_t size;
-	const char *info = redis.reply_text(reply, &size);
-	bool found = memmem(info, size, text, strlen(text));
+	bool found = reply_contains(reply, text);
 
 	redis.free_reply(reply);
 	return found;

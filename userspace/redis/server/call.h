@@ -40,6 +40,10 @@ void call_begun(void);
 
 /* Sends @reply to the client and frees it.  Returns REDIS_OK. */
 int call_answer(struct redis_ctx *ctx, struct redis_reply *reply);
+/* Frees @reply.  It may be NULL, which a failed call without the flag E returns. */
+void call_free(struct redis_reply *reply);
+/* Where @text is in the string or error @reply, which may be NULL.  NULL if it is not there. */
+const char *reply_contains(struct redis_reply *reply, const char *text);
 
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);

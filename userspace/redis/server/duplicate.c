@@ -56,8 +56,7 @@ static bool has_clients(struct redis_ctx *ctx)
 	struct redis_reply *list = call_plain(ctx, "CLIENT", "c", "LIST");
 	bool any = list && redis.reply_length(list);
 
-	if (list)
-		redis.free_reply(list);
+	call_free(list);
 	return any;
 }
 
