@@ -100,25 +100,19 @@ static int compare_rows(const void *left, const void *right, void *reply)
 static void store_sorted(struct redis_ctx *ctx, struct redis_string *key,
 			 struct redis_reply **values, size_t count)
 {
-	struct redis_string **words = must(calloc(count + 1, sizeof(*words)));
+	struct args words = { 0 };
 
-	for (size_t i = 0; i < count; i++) {
-		size_t size;
-		const char *text = redis.reply_text(values[i], &size);
-
-		words[i] = redis.string(NULL, text ?: "", text ? size : 0);
-	}
+	for (size_t i = 0; i < count; i++)
+		args_add(&words, string_from_reply(values[i]));
 	if (count)
 		replay_mute();
 	redis.free_reply(call_plain(ctx, "DEL", "Es", key));
 	if (count) {
-		redis.free_reply(call_plain(ctx, "RPUSH", "Esv", key, words, count));
+		redis.free_reply(call_plain(ctx, "RPUSH", "Esv", key, words.at, count));
 		replay_unmute();
 		redis.notify_key(ctx, REDIS_NOTIFY_LIST, "sortstore", key);
 	}
-	for (size_t i = 0; i < count; i++)
-		redis.free_string(NULL, words[i]);
-	free(words);
+	args_free(&words);
 	redis.answer_integer(ctx, count);
 }
 

@@ -60,11 +60,9 @@ static struct redis_string *dump(struct redis_ctx *ctx, struct redis_string *key
 {
 	struct redis_reply *reply = call_plain(ctx, "DUMP", "Es", key);
 	struct redis_string *payload = NULL;
-	size_t size;
-	const char *text = redis.reply_text(reply, &size);
 
 	if (redis.reply_type(reply) == REDIS_REPLY_STRING)
-		payload = redis.string(NULL, text, size);
+		payload = string_from_reply(reply);
 	redis.free_reply(reply);
 	return payload;
 }

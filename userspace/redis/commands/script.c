@@ -263,9 +263,7 @@ static struct redis_reply *field(struct redis_reply *from, const char *name)
 
 static bool is_called(struct redis_reply *function, const struct redis_string *name)
 {
-	size_t size;
-	const char *text = redis.reply_text(field(function, "name"), &size);
-	struct redis_string *string = redis.string(NULL, text, size);
+	struct redis_string *string = string_from_reply(field(function, "name"));
 	bool same = !redis.compare(string, (struct redis_string *)name);
 
 	redis.free_string(NULL, string);

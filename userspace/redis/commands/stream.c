@@ -102,46 +102,13 @@ static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int 
 	return call_answer(ctx, reply);
 }
 
-/* Words of a command that is being made; all are its own. */
-struct words {
-	struct redis_string **at;
-	int count;
-};
-
-static void add(struct words *words, struct redis_string *word)
-{
-	words->at = must(realloc(words->at, (words->count + 1) * sizeof(*words->at)));
-	words->at[words->count++] = word;
-}
-
-static void add_copies(struct words *words, struct redis_string **from, int count)
-{
-	for (int i = 0; i < count; i++)
-		add(words, redis.string_copy(NULL, from[i]));
-}
-
-static void free_words(struct words *words)
-{
-	for (int i = 0; i < words->count; i++)
-		redis.free_string(NULL, words->at[i]);
-	free(words->at);
-}
-
-static struct redis_string *string_of(struct redis_reply *reply)
-{
-	size_t size;
-	const char *from = redis.reply_text(reply, &size);
-
-	return redis.string(NULL, from, size);
-}
-
 /* A message that somebody has: its id, whose it is, and how often it was handed out. */
-static void add_holder(struct words *words, struct redis_reply *pending)
+static void add_holder(struct args *words, struct redis_reply *pending)
 {
-	add(words, string_of(redis.reply_element(pending, 0)));
-	add(words, string_of(redis.reply_element(pending, 1)));
-	add(words, redis.string_integer(NULL, redis.reply_integer(redis.reply_element(pending,
-										      3))));
+	args_add(words, string_from_reply(redis.reply_element(pending, 0)));
+	args_add(words, string_from_reply(redis.reply_element(pending, 1)));
+	args_add(words,
+		 redis.string_integer(NULL, redis.reply_integer(redis.reply_element(pending, 3))));
 }
 
 /* What XPENDING says of @id alone. */
@@ -162,10 +129,10 @@ static bool hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
 	return false;
 }
 
-static void put(struct redis_ctx *ctx, struct words *words, struct bytes *operation)
+static void put(struct redis_ctx *ctx, struct args *words, struct bytes *operation)
 {
 	entry_put_command(operation, redis.selected_db(ctx), words->at, words->count);
-	free_words(words);
+	args_free(words);
 }
 
 static bool is_id(const struct redis_string *word)
@@ -180,7 +147,7 @@ static bool is_id(const struct redis_string *word)
 static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 		       struct bytes *operation)
 {
-	struct words holders = { 0 }, words = { 0 };
+	struct args holders = { 0 }, words = { 0 };
 	long long idle;
 	int at = 5;
 
@@ -192,7 +159,7 @@ static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		struct redis_reply *reply = pending(ctx, argv[1], argv[2], argv[at]), *found;
 
 		if (!is_array(reply)) {
-			free_words(&holders);
+			args_free(&holders);
 			return hand_on(ctx, reply);
 		}
 		found = redis.reply_length(reply) ? redis.reply_element(reply, 0) : NULL;
@@ -201,18 +168,18 @@ static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int ar
 			     (uint64_t)idle) {
 			add_holder(&holders, found);
 		} else if (!found) {	/* with FORCE it is claimed all the same */
-			add_copies(&holders, argv + at, 1);
-			add(&holders, string_from(""));
-			add(&holders, string_from("0"));
+			args_add_copies(&holders, argv + at, 1);
+			args_add(&holders, string_from(""));
+			args_add(&holders, string_from("0"));
 		}
 		redis.free_reply(reply);
 	}
-	add(&words, string_from("paxos.xclaim"));
-	add(&words, redis.string_integer(NULL, holders.count / 3));
-	add_copies(&words, holders.at, holders.count);
-	add_copies(&words, argv + 1, 3);
-	add_copies(&words, argv + at, argc - at);
-	free_words(&holders);
+	args_add(&words, string_from("paxos.xclaim"));
+	args_add(&words, redis.string_integer(NULL, holders.count / 3));
+	args_add_copies(&words, holders.at, holders.count);
+	args_add_copies(&words, argv + 1, 3);
+	args_add_copies(&words, argv + at, argc - at);
+	args_free(&holders);
 	put(ctx, &words, operation);
 	return true;
 }
@@ -222,7 +189,7 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 			   struct bytes *operation)
 {
 	long long idle, count = COUNT;
-	struct words words = { 0 };
+	struct args words = { 0 };
 	struct redis_reply *reply;
 	bool ids = false, nonsense = argc < 6;
 	size_t found;
@@ -248,17 +215,17 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 	if (!is_array(reply))
 		return hand_on(ctx, reply);
 	found = redis.reply_length(reply);
-	add(&words, string_from("paxos.xautoclaim"));
-	add(&words, found <= (size_t)count ? string_from("0-0") :
-	    string_of(redis.reply_element(redis.reply_element(reply, count), 0)));
+	args_add(&words, string_from("paxos.xautoclaim"));
+	args_add(&words, found <= (size_t)count ? string_from("0-0") :
+		 string_from_reply(redis.reply_element(redis.reply_element(reply, count), 0)));
 	if (found > (size_t)count)
 		found = count;
-	add(&words, redis.string_integer(NULL, found));
+	args_add(&words, redis.string_integer(NULL, found));
 	for (size_t i = 0; i < found; i++)
 		add_holder(&words, redis.reply_element(reply, i));
-	add_copies(&words, argv + 1, 3);
+	args_add_copies(&words, argv + 1, 3);
 	if (ids)
-		add(&words, string_from("JUSTID"));
+		args_add(&words, string_from("JUSTID"));
 	redis.free_reply(reply);
 	put(ctx, &words, operation);
 	return true;
@@ -268,7 +235,7 @@ static bool still_holds(struct redis_ctx *ctx, struct redis_string *key,
 			struct redis_string *group, struct redis_string **holder)
 {
 	struct redis_reply *reply = pending(ctx, key, group, holder[0]);
-	struct words now = { 0 };
+	struct args now = { 0 };
 	size_t size;
 	bool same;
 
@@ -279,17 +246,17 @@ static bool still_holds(struct redis_ctx *ctx, struct redis_string *key,
 		redis.text(holder[1], &size);
 		same = !size;
 	}
-	free_words(&now);
+	args_free(&now);
 	redis.free_reply(reply);
 	return same;
 }
 
 /* COUNT holder... key group consumer [options]; NULL: none of them is left. */
 static struct redis_reply *claim(struct redis_ctx *ctx, struct redis_string **argv, int argc,
-				 struct words *claimed)
+				 struct args *claimed)
 {
 	struct redis_reply *reply = NULL;
-	struct words words = { 0 };
+	struct args words = { 0 };
 	struct redis_string **rest;
 	long long count;
 
@@ -299,44 +266,44 @@ static struct redis_reply *claim(struct redis_ctx *ctx, struct redis_string **ar
 	argc -= 1 + 3 * count;
 	for (int i = 0; i < count; i++) {
 		if (still_holds(ctx, rest[0], rest[1], argv + 1 + 3 * i))
-			add_copies(claimed, argv + 1 + 3 * i, 1);
+			args_add_copies(claimed, argv + 1 + 3 * i, 1);
 	}
-	add_copies(&words, rest, 3);
-	add(&words, string_from("0"));
-	add_copies(&words, claimed->at, claimed->count);
-	add_copies(&words, rest + 3, argc - 3);
+	args_add_copies(&words, rest, 3);
+	args_add(&words, string_from("0"));
+	args_add_copies(&words, claimed->at, claimed->count);
+	args_add_copies(&words, rest + 3, argc - 3);
 	if (claimed->count)
-		reply = call_plain(ctx, "XCLAIM", "Ev", words.at, (size_t)words.count);
-	free_words(&words);
+		reply = call_plain(ctx, "XCLAIM", "Ev", words.at, words.count);
+	args_free(&words);
 	return reply;
 }
 
 static int run_claim(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct words claimed = { 0 };
+	struct args claimed = { 0 };
 	struct redis_reply *reply;
 
 	if (argc < 5)
 		return redis.wrong_arity(ctx);
 	reply = claim(ctx, argv + 1, argc - 1, &claimed);
-	free_words(&claimed);
+	args_free(&claimed);
 	return reply ? call_answer(ctx, reply) : redis.answer_array(ctx, 0);
 }
 
 /* The id in what XCLAIM answered, with or without the message. */
 static struct redis_string *id_of(struct redis_reply *claimed)
 {
-	return string_of(is_array(claimed) ? redis.reply_element(claimed, 0) : claimed);
+	return string_from_reply(is_array(claimed) ? redis.reply_element(claimed, 0) : claimed);
 }
 
 /* Those that were claimed and are not in the stream any more: XCLAIM has dropped them. */
-static void answer_deleted(struct redis_ctx *ctx, const struct words *claimed,
+static void answer_deleted(struct redis_ctx *ctx, const struct args *claimed,
 			   struct redis_reply *reply)
 {
 	size_t size, left = reply ? redis.reply_length(reply) : 0, at = 0;
 
 	redis.answer_array(ctx, claimed->count - left);
-	for (int i = 0; i < claimed->count; i++) {
+	for (size_t i = 0; i < claimed->count; i++) {
 		struct redis_string *id = at < left ? id_of(redis.reply_element(reply, at)) : NULL;
 		const char *name = redis.text(claimed->at[i], &size);
 
@@ -351,7 +318,7 @@ static void answer_deleted(struct redis_ctx *ctx, const struct words *claimed,
 
 static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct words claimed = { 0 };
+	struct args claimed = { 0 };
 	struct redis_reply *reply;
 	const char *next;
 	size_t size;
@@ -372,7 +339,7 @@ static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int 
 		answer_deleted(ctx, &claimed, reply);
 		call_free(reply);
 	}
-	free_words(&claimed);
+	args_free(&claimed);
 	return REDIS_OK;
 }
 

@@ -222,15 +222,13 @@ static void sample_free(struct sample *sample)
 static void take_out(struct redis_ctx *ctx, struct redis_string *key, const struct item *items,
 		     size_t count)
 {
-	struct redis_string **names = must(malloc((count + 1) * sizeof(*names)));
+	struct args names = { 0 };
 
 	for (size_t i = 0; i < count; i++)
-		names[i] = redis.string(NULL, items[i].text, items[i].size);
+		args_add(&names, redis.string(NULL, items[i].text, items[i].size));
 	if (count)
-		redis.free_reply(call_plain(ctx, "SREM", "Esv", key, names, count));
-	for (size_t i = 0; i < count; i++)
-		redis.free_string(NULL, names[i]);
-	free(names);
+		redis.free_reply(call_plain(ctx, "SREM", "Esv", key, names.at, count));
+	args_free(&names);
 }
 
 static void answer_some(struct redis_ctx *ctx, const struct item *items, size_t count,
@@ -342,7 +340,7 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 		     struct bytes *operation)
 {
 	struct redis_reply *reply = NULL;
-	struct redis_string **words;
+	struct args words = { 0 };
 	long long want = 1;
 	size_t count = 0;
 
@@ -356,22 +354,14 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 		call_free(reply);
 		return true;
 	}
-	words = must(malloc((count + 3) * sizeof(*words)));
-	words[0] = string_from("paxos.pop");
-	words[1] = argv[1];
-	words[2] = argc == 3 ? argv[2] : string_from("-");
-	for (size_t i = 0; i < count; i++) {
-		size_t size;
-		const char *text = redis.reply_text(redis.reply_element(reply, i), &size);
-
-		words[3 + i] = redis.string(NULL, text, size);
-	}
-	entry_put_command(operation, redis.selected_db(ctx), words, count + 3);
-	for (size_t i = 0; i < count + 3; i++) {
-		if (words[i] != argv[1] && (argc == 2 || words[i] != argv[2]))
-			redis.free_string(NULL, words[i]);
-	}
-	free(words);
+	args_add(&words, string_from("paxos.pop"));
+	args_add_copies(&words, argv + 1, argc - 1);
+	if (argc == 2)
+		args_add(&words, string_from("-"));
+	for (size_t i = 0; i < count; i++)
+		args_add(&words, string_from_reply(redis.reply_element(reply, i)));
+	entry_put_command(operation, redis.selected_db(ctx), words.at, words.count);
+	args_free(&words);
 	redis.free_reply(reply);
 	return true;
 }

@@ -218,7 +218,7 @@ static uint64_t digest_members(struct reader *sample, struct redis_string *name,
 }
 
 /* Small keys are collected in @small, so that one command digests them all. */
-static uint64_t digest_key(struct reader *sample, uint64_t seed, struct bytes *small)
+static uint64_t digest_key(struct reader *sample, uint64_t seed, struct args *small)
 {
 	size_t size, length = 0;
 	const char *text = read_block(sample, &size);
@@ -243,7 +243,7 @@ static uint64_t digest_key(struct reader *sample, uint64_t seed, struct bytes *s
 					       digest_range(name, type, length, span, seed));
 		redis.free_string(NULL, name);
 	} else {
-		bytes_put(small, &name, sizeof(name));
+		args_add(small, name);
 	}
 	return digest;
 }
@@ -265,10 +265,8 @@ const char *sample_obstacle(void)
 
 uint64_t sample_digest(struct reader *sample, uint64_t seed)
 {
-	struct bytes small = { 0 };
-	struct redis_string **names;
+	struct args small = { 0 };
 	uint64_t digest = 0;
-	size_t count;
 
 	for (int database = 0; select_used(&database); database++)
 		digest = results_chain(results_chain(digest, database), redis.db_size(call_ctx));
@@ -276,14 +274,10 @@ uint64_t sample_digest(struct reader *sample, uint64_t seed)
 		return digest;
 	while (sample->left && !sample->bad)
 		digest = results_chain(digest, digest_key(sample, seed, &small));
-	names = (struct redis_string **)small.at;
-	count = small.size / sizeof(*names);
-	if (count)
+	if (small.count)
 		digest = results_chain(digest, digest_and_free(call_plain(call_ctx, "DEBUG", "Ecv",
-									  "DIGEST-VALUE", names,
-									  count)));
-	for (size_t i = 0; i < count; i++)
-		redis.free_string(NULL, names[i]);
-	bytes_free(&small);
+									  "DIGEST-VALUE", small.at,
+									  small.count)));
+	args_free(&small);
 	return digest;
 }

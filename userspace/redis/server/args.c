@@ -11,12 +11,42 @@ struct redis_string *string_from(const char *text)
 	return redis.string(NULL, text, strlen(text));
 }
 
+struct redis_string *string_from_reply(struct redis_reply *reply)
+{
+	size_t size;
+	const char *text = redis.reply_text(reply, &size);
+
+	return redis.string(NULL, text ?: "", text ? size : 0);
+}
+
 bool is_word(const struct redis_string *string, const char *word)
 {
 	size_t size;
 	const char *text = redis.text(string, &size);
 
 	return size == strlen(word) && !strncasecmp(text, word, size);
+}
+
+void args_add(struct args *args, struct redis_string *string)
+{
+	if (args->count == args->room) {
+		args->room = 2 * args->room + 8;
+		args->at = must(realloc(args->at, args->room * sizeof(*args->at)));
+	}
+	args->at[args->count++] = string;
+}
+
+void args_add_copies(struct args *args, struct redis_string **from, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		args_add(args, redis.string_copy(NULL, from[i]));
+}
+
+void args_free(struct args *args)
+{
+	for (size_t i = 0; i < args->count; i++)
+		redis.free_string(NULL, args->at[i]);
+	free(args->at);
 }
 
 bool filter_has(struct redis_filter *filter, int at, const char *word)

@@ -6,8 +6,20 @@
 #include "api.h"
 
 struct redis_string *string_from(const char *text);
+/* Empty if @reply has no text. */
+struct redis_string *string_from_reply(struct redis_reply *reply);
 /* In whatever letters. */
 bool is_word(const struct redis_string *string, const char *word);
+
+/* A growing list, which owns its strings.  All zeros is an empty one. */
+struct args {
+	struct redis_string **at;
+	size_t count, room;
+};
+
+void args_add(struct args *args, struct redis_string *string);
+void args_add_copies(struct args *args, struct redis_string **from, size_t count);
+void args_free(struct args *args);
 
 /* True if argument @at exists and is @word. */
 bool filter_has(struct redis_filter *filter, int at, const char *word);
