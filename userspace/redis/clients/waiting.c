@@ -217,17 +217,8 @@ void waiting_end(struct waiter *waiter)
 /* Of the type that is wanted; what else the key may hold does not count. */
 static size_t elements(const struct queue *queue)
 {
-	struct redis_key *key;
-	size_t length = 0;
-
 	redis.select_db(call_ctx, queue->database);
-	key = redis.open_key(call_ctx, queue->name, REDIS_READ | REDIS_NO_TOUCH);
-	if (!key)
-		return 0;
-	if (redis.key_type(key) == (int)queue->type)
-		length = redis.key_length(key);
-	redis.close_key(key);
-	return length;
+	return call_key_length(call_ctx, queue->name, queue->type, REDIS_READ | REDIS_NO_TOUCH);
 }
 
 /* For @waiter, which tries no more. */
@@ -294,15 +285,8 @@ static void try(struct waiter *waiter)
 
 static bool is_stream(const struct queue *queue)
 {
-	struct redis_key *key;
-	bool there;
-
 	redis.select_db(call_ctx, queue->database);
-	key = redis.open_key(call_ctx, queue->name, REDIS_READ | REDIS_NO_TOUCH);
-	there = key && redis.key_type(key) == REDIS_KEY_STREAM;
-	if (key)
-		redis.close_key(key);
-	return there;
+	return call_key_type(call_ctx, queue->name) == REDIS_KEY_STREAM;
 }
 
 static void serve_stream(struct queue *queue)

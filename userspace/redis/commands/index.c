@@ -197,20 +197,13 @@ static struct index **find(int database, struct redis_string *key)
 size_t index_size(struct redis_ctx *ctx, struct redis_string *key, enum redis_key_type type)
 {
 	struct redis_reply *reply;
-	struct redis_key *value;
 	size_t size;
 
-	if (!key) {
-		reply = call_plain(ctx, "DBSIZE", "E");
-		size = redis.reply_integer(reply);
-		redis.free_reply(reply);
-		return size;
-	}
-	value = redis.open_key(ctx, key, REDIS_READ);
-	if (!value)
-		return 0;
-	size = redis.key_type(value) == (int)type ? redis.key_length(value) : 0;
-	redis.close_key(value);
+	if (key)
+		return call_key_length(ctx, key, type, REDIS_READ);
+	reply = call_plain(ctx, "DBSIZE", "E");
+	size = redis.reply_integer(reply);
+	redis.free_reply(reply);
 	return size;
 }
 

@@ -40,16 +40,6 @@ static int compare_texts(struct redis_reply *left, struct redis_reply *right)
 	       (a_size > b_size) - (a_size < b_size);
 }
 
-static enum redis_key_type type_of(struct redis_ctx *ctx, struct redis_string *name)
-{
-	struct redis_key *key = redis.open_key(ctx, name, REDIS_READ | REDIS_NO_TOUCH);
-	enum redis_key_type type = key ? redis.key_type(key) : REDIS_KEY_EMPTY;
-
-	if (key)
-		redis.close_key(key);
-	return type;
-}
-
 struct sort {
 	struct redis_string *by, *store;
 	struct redis_string **gets;	/* GET pattern GET pattern ... */
@@ -180,7 +170,7 @@ static int run_sort(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 	if (argc < 3)
 		return redis.wrong_arity(ctx);
-	type = type_of(ctx, argv[2]);
+	type = call_key_type(ctx, argv[2]);
 	sort.gets = must(calloc(argc, sizeof(*sort.gets)));
 	if (parse_sort(&sort, argv + 1, argc - 1) && sort.by &&
 	    (sort.unsorted ? type == REDIS_KEY_SET :
@@ -286,7 +276,7 @@ static bool is_in_name_order(struct redis_ctx *ctx, struct redis_string *key)
 	struct redis_reply *all;
 	bool ordered = true;
 
-	if (type_of(ctx, key) != REDIS_KEY_ZSET || has_one_score(ctx, key))
+	if (call_key_type(ctx, key) != REDIS_KEY_ZSET || has_one_score(ctx, key))
 		return true;
 	all = call_plain(ctx, "ZRANGE", "Escc", key, "0", "-1");
 	for (size_t i = 1; ordered && i < redis.reply_length(all); i++)

@@ -62,6 +62,25 @@ struct redis_reply *call_command(enum call_mode mode, int database, struct redis
 	return reply;
 }
 
+/* open_key() returns NULL for a missing key, which the other functions take as an empty one. */
+size_t call_key_length(struct redis_ctx *ctx, struct redis_string *name, int type, int mode)
+{
+	struct redis_key *key = redis.open_key(ctx, name, mode);
+	size_t length = redis.key_type(key) == type ? redis.key_length(key) : 0;
+
+	redis.close_key(key);
+	return length;
+}
+
+enum redis_key_type call_key_type(struct redis_ctx *ctx, struct redis_string *name)
+{
+	struct redis_key *key = redis.open_key(ctx, name, REDIS_READ | REDIS_NO_TOUCH);
+	enum redis_key_type type = redis.key_type(key);
+
+	redis.close_key(key);
+	return type;
+}
+
 void call_setting(const char *name, char *value, size_t size)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "CONFIG", "cc", "GET", name);

@@ -45,6 +45,11 @@ void call_free(struct redis_reply *reply);
 /* Where @text is in the string or error @reply, which may be NULL.  NULL if it is not there. */
 const char *reply_contains(struct redis_reply *reply, const char *text);
 
+/* The length of a key, or 0 if its type is not @type.  @mode is for open_key(). */
+size_t call_key_length(struct redis_ctx *ctx, struct redis_string *name, int type, int mode);
+/* Does not touch the key. */
+enum redis_key_type call_key_type(struct redis_ctx *ctx, struct redis_string *name);
+
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);
 /* True if this section of INFO contains @text. */
