@@ -18,26 +18,35 @@
 uint64_t keys_loaded;
 bool keys_quiet;
 
-static char muted[64];		/* what EVENTS was */
+static struct {
+	unsigned int depth;
+	char events[64];	/* what EVENTS was */
+} muted;
 
-void keys_mute(void)
+void keys_mute_if(int enabled)
 {
 	int types = redis.notified_types();
 
-	muted[0] = '\0';
-	if (!(types & (REDIS_NOTIFY_HASH | REDIS_NOTIFY_GENERIC)))
+	if (muted.depth++ || !(types & enabled))
 		return;
-	call_setting(EVENTS, muted, sizeof(muted) - 1);
-	/* Beside "A" Redis does not tell of it. */
+	call_setting(EVENTS, muted.events, sizeof(muted.events) - 1);
+	/* CONFIG GET omits "n" if "A" is set. */
 	if (types & REDIS_NOTIFY_NEW)
-		strcat(muted, "n");
-	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, ""));
+		strcat(muted.events, "n");
+	call_set(EVENTS, "");
+}
+
+void keys_mute(void)
+{
+	keys_mute_if(REDIS_NOTIFY_HASH | REDIS_NOTIFY_GENERIC);
 }
 
 void keys_unmute(void)
 {
-	if (muted[0])
-		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, muted));
+	if (--muted.depth || !muted.events[0])
+		return;
+	call_set(EVENTS, muted.events);
+	muted.events[0] = '\0';
 }
 
 static int on_key(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key)

@@ -13,7 +13,9 @@ extern uint64_t keys_loaded;
 /* What changes is nobody's business. */
 extern bool keys_quiet;
 
-/* Between these two, clients that have subscribed to changes of keys hear of none of hashes. */
+/* Turns notifications off until keys_unmute(), if any of these flags is on.  Calls may nest. */
+void keys_mute_if(int enabled);
+/* The same, to hide the changes of hashes. */
 void keys_mute(void);
 void keys_unmute(void);
 

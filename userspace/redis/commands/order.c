@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "../clients/command.h"
-#include "../log/replay.h"
+#include "../clients/keys.h"
 #include "../log/run.h"
 #include "../server/call.h"
 #include "../server/host.h"
@@ -95,11 +95,11 @@ static void store_sorted(struct redis_ctx *ctx, struct redis_string *key,
 	for (size_t i = 0; i < count; i++)
 		args_add(&words, string_from_reply(values[i]));
 	if (count)
-		replay_mute();
+		keys_mute_if(REDIS_NOTIFY_CLIENTS);
 	redis.free_reply(call_plain(ctx, "DEL", "Es", key));
 	if (count) {
 		redis.free_reply(call_plain(ctx, "RPUSH", "Esv", key, words.at, count));
-		replay_unmute();
+		keys_unmute();
 		redis.notify_key(ctx, REDIS_NOTIFY_LIST, "sortstore", key);
 	}
 	args_free(&words);
@@ -238,7 +238,7 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 	/* Every zero is rewritten, because the encoding decides which ones show their sign. */
 	zeros = call_plain(ctx, "ZRANGEBYSCORE", "Escc", argv[2], "0", "0");
 	if (redis.reply_type(zeros) == REDIS_REPLY_ARRAY && redis.reply_length(zeros)) {
-		replay_mute();
+		keys_mute_if(REDIS_NOTIFY_CLIENTS);
 		for (size_t i = 0; i < redis.reply_length(zeros); i++) {
 			size_t size;
 			const char *name = redis.reply_text(redis.reply_element(zeros, i), &size);
@@ -246,7 +246,7 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 			redis.free_reply(call_plain(ctx, "ZADD", "Escbcb", argv[2], "1", name, size,
 						    "0", name, size));
 		}
-		replay_unmute();
+		keys_unmute();
 	}
 	redis.free_reply(zeros);
 	return call_answer(ctx, reply);

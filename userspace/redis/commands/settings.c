@@ -290,8 +290,7 @@ static void set_common(void)
 {
 	/* One that this server does not have is of no use to it. */
 	for (size_t i = 0; i < SETTINGS; i++)
-		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", common[i].name,
-					    common[i].value));
+		call_set(common[i].name, common[i].value);
 }
 
 void settings_begin(bool has_pipeline_port)
@@ -305,8 +304,7 @@ void settings_begin(bool has_pipeline_port)
 		redis.log(call_ctx, "warning", "paxos: ignoring maxmemory-policy %s: " NO_EVICTION,
 			  policy);
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
-		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", fixed[i].name,
-					    fixed[i].only));
+		call_set(fixed[i].name, fixed[i].only);
 	set_common();
 }
 

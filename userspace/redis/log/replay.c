@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "../clients/command.h"
+#include "../clients/keys.h"
 #include "../commands/review.h"
 #include "../commands/rewrite.h"
 #include "../server/call.h"
@@ -15,8 +16,6 @@
 #include "replay.h"
 #include "run.h"
 
-#define EVENTS "notify-keyspace-events"
-#define NOTIFY_CLIENTS 3	/* the flags K and E */
 #define LOOK_MS 20
 #define RETRY_MS 500		/* after a barrier has failed */
 
@@ -26,32 +25,6 @@ static struct {
 	bool known;		/* false: there was no quorum yet, so any entry may be old */
 	bool old;		/* the current entry */
 } replay;
-
-static struct {
-	unsigned int depth;
-	char events[64];
-} muted;
-
-void replay_mute(void)
-{
-	int types = redis.notified_types();
-
-	if (muted.depth++ || !(types & NOTIFY_CLIENTS))
-		return;
-	call_setting(EVENTS, muted.events, sizeof(muted.events) - 1);
-	/* CONFIG GET omits "n" if "A" is set. */
-	if (types & REDIS_NOTIFY_NEW)
-		strcat(muted.events, "n");
-	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, ""));
-}
-
-void replay_unmute(void)
-{
-	if (--muted.depth || !muted.events[0])
-		return;
-	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, muted.events));
-	muted.events[0] = '\0';
-}
 
 bool replay_pending(void)
 {
@@ -77,13 +50,13 @@ void replay_begin(bool own)
 	if (run.slot > replay.executed)
 		replay.executed = run.slot;
 	if (replay.old)
-		replay_mute();
+		keys_mute_if(REDIS_NOTIFY_CLIENTS);
 }
 
 void replay_end(void)
 {
 	if (replay.old)
-		replay_unmute();
+		keys_unmute();
 	replay.old = false;
 }
 

@@ -17,8 +17,4 @@ bool replay_refuses(struct redis_filter *filter);
 void replay_begin(bool own);
 void replay_end(void);
 
-/* Between these, clients get no keyspace notifications.  They may be nested. */
-void replay_mute(void);
-void replay_unmute(void);
-
 #endif

@@ -81,6 +81,7 @@ enum redis_ctx_flags {
 };
 
 enum redis_notify {
+	REDIS_NOTIFY_CLIENTS = 3,	/* the flags K and E */
 	REDIS_NOTIFY_GENERIC = 1 << 2,
 	REDIS_NOTIFY_LIST = 1 << 4,
 	REDIS_NOTIFY_HASH = 1 << 6,

@@ -95,6 +95,11 @@ void call_setting(const char *name, char *value, size_t size)
 	call_free(reply);
 }
 
+void call_set(const char *name, const char *value)
+{
+	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", name, value));
+}
+
 void call_free(struct redis_reply *reply)
 {
 	if (reply)

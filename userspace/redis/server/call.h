@@ -52,6 +52,8 @@ enum redis_key_type call_key_type(struct redis_ctx *ctx, struct redis_string *na
 
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);
+/* CONFIG SET, ignoring errors. */
+void call_set(const char *name, const char *value);
 /* True if this section of INFO contains @text. */
 bool call_info_has(const char *section, const char *text);
 
