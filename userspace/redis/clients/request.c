@@ -35,22 +35,16 @@
 
 static int refuse(struct redis_ctx *ctx, const struct command *command)
 {
-	char text[256];
-
-	snprintf(text, sizeof(text), "ERR paxos: %s is not allowed: %s", command->name,
-		 command->why ?: "send it without the \"paxos\" prefix");
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx, "ERR paxos: %s is not allowed: %s", command->name,
+			     command->why ?: "send it without the \"paxos\" prefix");
 }
 
 static int forbid(struct redis_ctx *ctx, const struct command *command, struct redis_string **argv,
 		  int argc)
 {
-	char text[256];
-
 	denial_log(ctx, argv, argc);
-	snprintf(text, sizeof(text), "NOPERM this user has no permissions to run the '%s' command "
-		 "or to access its keys", command->name);
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx, "NOPERM this user has no permissions to run the '%s' command "
+			     "or to access its keys", command->name);
 }
 
 /* On this host, and at once. */

@@ -289,16 +289,13 @@ static bool is_in_name_order(struct redis_ctx *ctx, struct redis_string *key)
 /* paxos.lex NAME ...: Redis leaves the result undefined unless the names are in order. */
 static int run_lex(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	char text[192];
-
 	if (argc < 5)
 		return redis.wrong_arity(ctx);
 	if (is_in_name_order(ctx, argv[is_word(argv[1], "zrangestore") ? 3 : 2]))
 		return call_answer(ctx, call_wrapped(ctx, argv, argc));
-	snprintf(text, sizeof(text),
-		 "ERR paxos: %s refused: a lexicographical range is undefined if the scores put the members in another order",
-		 command_find(argv[1])->name);
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx,
+			     "ERR paxos: %s refused: a lexicographical range is undefined if the scores put the members in another order",
+			     command_find(argv[1])->name);
 }
 
 static void name_range(struct redis_filter *filter)

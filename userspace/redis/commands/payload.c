@@ -37,15 +37,12 @@ static bool is_too_new(struct redis_ctx *ctx, const struct redis_string *payload
 	const char *text = redis.text(payload, &size);
 	unsigned int version = version_of_payload(text, size);
 	unsigned int node = profile_node_rejecting(version);
-	char error[160];
 
-	if (!node)
-		return false;
-	snprintf(error, sizeof(error),
-		 "ERR paxos: RESTORE refused: the server on node %u cannot read RDB version %u",
-		 node, version);
-	redis.answer_error(ctx, error);
-	return true;
+	if (node)
+		answer_errorf(ctx,
+			      "ERR paxos: RESTORE refused: the server on node %u cannot read RDB version %u",
+			      node, version);
+	return node;
 }
 
 static bool has_field_deadlines(const struct redis_string *payload)

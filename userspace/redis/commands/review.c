@@ -34,17 +34,6 @@ struct review {
 /* The entry's last command, for review_reply(). */
 static const struct command *executed;
 
-static __attribute__((format(printf, 1, 2))) const char *error(const char *format, ...)
-{
-	static char text[512];
-	va_list arguments;
-
-	va_start(arguments, format);
-	vsnprintf(text, sizeof(text), format, arguments);
-	va_end(arguments);
-	return text;
-}
-
 static struct redis_string *argument(const struct review *review, int at)
 {
 	return review->filter ? redis.filter_get(review->filter, at) : review->argv[at];
@@ -98,9 +87,10 @@ static bool is_offered(const struct review *review, const char *name)
 static const char *not_reviewed(const struct review *review, const char *kind, const char *name)
 {
 	if (!review->filter && is_for_later_rules(review, name))
-		return error("ERR paxos: %s%s requires rules 3: " RULES_ADVICE " 3", kind, name);
-	return error("ERR paxos: %s%s has not been reviewed for replication: " ALLOW, kind, name,
-		     name);
+		return formatted("ERR paxos: %s%s requires rules 3: " RULES_ADVICE " 3",
+				 kind, name);
+	return formatted("ERR paxos: %s%s has not been reviewed for replication: " ALLOW,
+			 kind, name, name);
 }
 
 /*
@@ -128,11 +118,11 @@ static const char *check_addition(const struct review *review, const struct redi
 		return NULL;
 	}
 	if (*suffix || (!review->filter && supported && profile_allows(name)))
-		return error("ERR syntax error: the option %s is not available on every host",
-			     name);
+		return formatted("ERR syntax error: the option %s is not available on every host",
+				 name);
 	if (listed && review->rules >= 3)
-		return error("ERR paxos: the option %s is refused: its result could differ between hosts",
-			     name);
+		return formatted("ERR paxos: the option %s is refused: its result could differ between hosts",
+				 name);
 	/* A server that lacks the option reports an error by itself. */
 	return supported ? not_reviewed(review, "the option ", name) : NULL;
 }
@@ -192,8 +182,8 @@ static const char *check_options(const struct review *review)
 
 		/* Redis would accept the option, but the rewrite hooks would miss it. */
 		if (has_nul(word))
-			return error("ERR syntax error: an option of %s contains a NUL byte",
-				     command->name);
+			return formatted("ERR syntax error: an option of %s contains a NUL byte",
+					 command->name);
 		suffix = command_option(command, redis.text(word, NULL));
 		why = check_addition(review, word, &suffix);
 		if (!why && suffix == 'd')
@@ -240,8 +230,8 @@ static const char *check_presence(const struct command *command, const struct pr
 		offered = !profile_has(profile, removed);
 	}
 	if (!offered)
-		return error("ERR unknown command '%s': it is not available on every host",
-			     command->name);
+		return formatted("ERR unknown command '%s': it is not available on every host",
+				 command->name);
 	if (!command_is_usable(command))
 		stop_without(command->name);
 	return NULL;
@@ -257,8 +247,8 @@ static const char *check_unreviewed_request(const struct review *review)
 	    !profile_allows(command->name))
 		return not_reviewed(review, "", command->name);
 	if (node)
-		return error("ERR paxos: %s is not available on every host: node %u lacks it",
-			     command->name, node);
+		return formatted("ERR paxos: %s is not available on every host: node %u lacks it",
+				 command->name, node);
 	return NULL;
 }
 
@@ -272,7 +262,7 @@ const char *review_request(struct redis_ctx *ctx, const struct command *command,
 	if (command && command->class == COMMAND_REFUSED)
 		return NULL;
 	if (command ? command->absent : command_may_be_alias(argv[0]))
-		return error("ERR unknown command '%.64s'", redis.text(argv[0], NULL));
+		return formatted("ERR unknown command '%.64s'", redis.text(argv[0], NULL));
 	if (!command || (command->class != COMMAND_WRITE && !queued))
 		return NULL;
 	if (command->class != COMMAND_OWN &&
@@ -283,7 +273,7 @@ const char *review_request(struct redis_ctx *ctx, const struct command *command,
 	if (!command->verdict)
 		return NULL;
 	if (queued && command->class != COMMAND_OWN && !command_fits(command, argc))
-		return error("ERR wrong number of arguments for '%s' command", command->name);
+		return formatted("ERR wrong number of arguments for '%s' command", command->name);
 	return check_presence(command, review.profile) ?: check_arguments(&review);
 }
 
@@ -295,8 +285,8 @@ static const char *check_unreviewed_call(const struct review *review, bool scrip
 	/* The client's host has checked a command that is in the entry itself. */
 	if (script && (has_nul(word) || name[0] == '-' || strchr(name, ':') ||
 		       !is_offered(review, name)))
-		return error("ERR Unknown Redis command called from script: %.64s. Unknown commands must exist on every host and be listed in the paxos module's \"allow\" argument",
-			     name);
+		return formatted("ERR Unknown Redis command called from script: %.64s. Unknown commands must exist on every host and be listed in the paxos module's \"allow\" argument",
+				 name);
 	if (!review->command || review->command->absent)
 		stop_without(name);
 	return NULL;
@@ -400,13 +390,12 @@ static int answer_refusal(struct redis_ctx *ctx, struct redis_string **argv, int
 	bool depends = command && !command->why && command->verdict && command->verdict->why;
 
 	if (!command || (run.rules < 2 && call_mode != CALL_READ))
-		return redis.answer_error(ctx, error("ERR paxos: in a script this is refused: %s",
-						     released_reason(command)));
-	return redis.answer_error(ctx, error("ERR paxos: command not allowed in a script: %s: %s%s",
-					     command->name, depends ? "its result depends on " : "",
-					     depends ? command->verdict->why :
-					     command->why ?:
-					     "its result could differ between hosts"));
+		return answer_errorf(ctx, "ERR paxos: in a script this is refused: %s",
+				     released_reason(command));
+	return answer_errorf(ctx, "ERR paxos: command not allowed in a script: %s: %s%s",
+			     command->name, depends ? "its result depends on " : "",
+			     depends ? command->verdict->why :
+			     command->why ?: "its result could differ between hosts");
 }
 
 /* PAXOS.UNREVIEWED: this server's commands and options that the table does not cover. */

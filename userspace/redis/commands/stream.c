@@ -85,14 +85,12 @@ static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int 
 	at = argc < 4 ? argc : 1 + id_of_xadd(argv + 1, argc - 1);
 	if (at < argc && is_word(argv[at], "*")) {
 		unsigned long long ms, sequence, now = run.clock_ms;
-		char id[32];
 
 		last_id(ctx, argv[2], &ms, &sequence);
 		if (ms >= now)
 			now = sequence == ~0ull ? ms + 1 : ms;
-		snprintf(id, sizeof(id), "%llu-*", now);
 		star = argv[at];
-		argv[at] = string_from(id);
+		argv[at] = string_from(formatted("%llu-*", now));
 	}
 	reply = call_plain(ctx, "XADD", "Ev", argv + 2, (size_t)argc - 2);
 	if (star) {

@@ -57,12 +57,9 @@ static int run_skipped(struct redis_ctx *ctx, struct redis_string **argv, int ar
 
 static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	char text[256];
-
-	snprintf(text, sizeof(text),
-		 "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
-		 stuck.current.slot, stuck.current.script);
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx,
+			     "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
+			     stuck.current.slot, stuck.current.script);
 }
 
 /* SCRIPT KILL or FUNCTION KILL during a script.  A read-only script runs here alone. */

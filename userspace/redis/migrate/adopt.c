@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../server/host.h"
 #include "../snapshot/rdb.h"
 #include "../snapshot/snapshot.h"
 #include "adopt.h"
@@ -32,7 +33,6 @@ static const char *replace_file(int from)
 
 const char *adopt_portable_file(void)
 {
-	static char problem[400];
 	int fd = open(snapshot_file(), O_RDONLY | O_CLOEXEC);
 	const char *why = NULL;
 	struct rdb rdb;
@@ -48,7 +48,5 @@ const char *adopt_portable_file(void)
 	close(fd);
 	if (!why)
 		return NULL;
-	snprintf(problem, sizeof(problem), "cannot convert %s from its portable form: %s",
-		 snapshot_file(), why);
-	return problem;
+	return formatted("cannot convert %s from its portable form: %s", snapshot_file(), why);
 }

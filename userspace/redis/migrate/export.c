@@ -78,10 +78,7 @@ static void put_text(const struct export *export, const char *text)
 /* Only before the first mark. */
 static void refuse(struct export *export, const char *code, const char *why)
 {
-	char line[300];
-
-	snprintf(line, sizeof(line), "-%s paxos: %.250s\r\n", code, why);
-	put_text(export, line);
+	put_text(export, formatted("-%s paxos: %.250s\r\n", code, why));
 	export->state = EXPORT_DONE;
 }
 

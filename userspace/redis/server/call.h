@@ -6,6 +6,7 @@
 #include <stddef.h>
 
 #include "api.h"
+#include "host.h"
 
 /* Redis runs commands for clients, scripts and this module, and the filter sees them all. */
 enum call_mode {
@@ -40,6 +41,7 @@ void call_begun(void);
 
 /* Sends @reply to the client and frees it.  Returns REDIS_OK. */
 int call_answer(struct redis_ctx *ctx, struct redis_reply *reply);
+#define answer_errorf(ctx, ...) redis.answer_error(ctx, formatted(__VA_ARGS__))
 /* Frees @reply.  It may be NULL, which a failed call without the flag E returns. */
 void call_free(struct redis_reply *reply);
 /* Where @text is in the string or error @reply, which may be NULL.  NULL if it is not there. */

@@ -14,15 +14,9 @@
 #include "duplicate.h"
 
 #define MODULE_NAME "paxos"
-#define NAME_BYTES 32
+#define DUPLICATE_NAME MODULE_NAME "-duplicate-%d"
 
 static struct bytes first_arguments;
-
-static const char *duplicate_name(char name[NAME_BYTES], int number)
-{
-	snprintf(name, NAME_BYTES, MODULE_NAME "-duplicate-%d", number);
-	return name;
-}
 
 static void join(struct bytes *line, struct redis_string **argv, int argc)
 {
@@ -38,11 +32,10 @@ static void join(struct bytes *line, struct redis_string **argv, int argc)
 bool duplicate_register(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const char *name = MODULE_NAME;
-	char buffer[NAME_BYTES];
 	int duplicates = 0;
 
 	while (redis.is_loaded(name))
-		name = duplicate_name(buffer, ++duplicates);
+		name = formatted(DUPLICATE_NAME, ++duplicates);
 	redis.set_attributes(ctx, name, 1, REDIS_API_VERSION);
 	if (duplicates)
 		return false;
@@ -80,8 +73,8 @@ int duplicate_load(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 void duplicate_unload(struct redis_ctx *ctx)
 {
-	char name[NAME_BYTES];
+	const char *name;
 
-	for (int number = 1; redis.is_loaded(duplicate_name(name, number)); number++)
+	for (int number = 1; redis.is_loaded(name = formatted(DUPLICATE_NAME, number)); number++)
 		redis.free_reply(call_plain(ctx, "MODULE", "Ecc", "UNLOAD", name));
 }

@@ -6,5 +6,7 @@
 
 /* Returns @memory, or aborts the server if the allocation failed. */
 void *must(void *memory);
+/* For the main thread.  The result is valid until the next call, whose argument it may be. */
+const char *formatted(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

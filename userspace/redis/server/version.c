@@ -22,7 +22,6 @@ bool version_is_supported(void)
 const char *version_refusal(bool (*allows)(const char *name))
 {
 	int version = redis.server_version(), newest = redis.valkey ? NEWEST_VALKEY : NEWEST_REDIS;
-	static char text[320];
 	char series[32];
 
 	/* Earlier servers lack a function of the API. */
@@ -33,10 +32,8 @@ const char *version_refusal(bool (*allows)(const char *name))
 		 version >> 16, version >> 8 & 0xff);
 	if (version <= newest || allows(series))
 		return NULL;
-	snprintf(text, sizeof(text),
-		 "this module supports servers up to version %d.%d, and a later one could crash or diverge on every host: upgrade the module, or accept the risk with the module arguments \"allow %s\"",
-		 newest >> 16, newest >> 8 & 0xff, series);
-	return text;
+	return formatted("this module supports servers up to version %d.%d, and a later one could crash or diverge on every host: upgrade the module, or accept the risk with the module arguments \"allow %s\"",
+			 newest >> 16, newest >> 8 & 0xff, series);
 }
 
 unsigned int version_of_payload(const char *payload, size_t size)

@@ -187,7 +187,6 @@ static void load(const struct incoming *fetched)
 static void install(const struct incoming *fetched, const struct log_status *status)
 {
 	const char *why;
-	char text[128];
 
 	/* A child would put its older file in the place of this one. */
 	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD)
@@ -202,8 +201,7 @@ static void install(const struct incoming *fetched, const struct log_status *sta
 	/* The log's identity may have just become known: foreign data ends the server. */
 	guard_check();
 	if (!replace_files(fetched)) {
-		snprintf(text, sizeof(text), "cannot replace the local snapshot: %m");
-		incoming_reject(text);
+		incoming_reject(formatted("cannot replace the local snapshot: %m"));
 		return;
 	}
 	/* The peers continue to trim during a long load. */

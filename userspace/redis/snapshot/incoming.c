@@ -102,7 +102,8 @@ void incoming_close(void)
 
 static void report(const char *problem, bool refused)
 {
-	if (strcmp(problem, attempts.problem) && (refused || !attempts.refused)) {
+	if (strncmp(problem, attempts.problem, sizeof(attempts.problem) - 1) &&
+	    (refused || !attempts.refused)) {
 		redis.log(call_ctx, "warning", "paxos: %s; retrying", problem);
 		snprintf(attempts.problem, sizeof(attempts.problem), "%s", problem);
 		attempts.refused = refused;
@@ -111,10 +112,7 @@ static void report(const char *problem, bool refused)
 
 static void report_snapshot(uint16_t node, const char *why)
 {
-	char text[sizeof(attempts.problem)];
-
-	snprintf(text, sizeof(text), "cannot use the snapshot of node %u: %s", node, why);
-	report(text, true);
+	report(formatted("cannot use the snapshot of node %u: %s", node, why), true);
 }
 
 void incoming_reject(const char *why)
@@ -208,15 +206,14 @@ static int inspect(const struct snap *snap, uint64_t arrived, const char **why)
 
 static bool open_transfer(void)
 {
-	char path[PATH_MAX], text[sizeof(attempts.problem)];
+	char path[PATH_MAX];
 	int error;
 
 	remove_directory();
 	error = store_open(&transfer.store, incoming_path(path, ""));
 	if (error) {
 		store_close(&transfer.store);
-		snprintf(text, sizeof(text), "cannot create %.200s: %s", path, strerror(-error));
-		report(text, true);
+		report(formatted("cannot create %.200s: %s", path, strerror(-error)), true);
 		attempts.retry_us = now_us() + RETRY_US;
 		return false;
 	}
@@ -296,16 +293,15 @@ static void start_sync(void)
 
 static void finish_sync(void)
 {
-	char text[sizeof(attempts.problem)], host[ADDRESS_TEXT_MAX];
+	char host[ADDRESS_TEXT_MAX];
 	const char *why = job.problem[0] ? NULL : unusable(&job.rdb);
 
 	job.wanted = false;
 	transfer.silent_us = now_us();
 	if (job.problem[0]) {
-		snprintf(text, sizeof(text),
-			 "node %u is silent on the group's channel, and SYNC from %s failed: %s",
-			 job.node, address_print(&job.fetch.from, host), job.problem);
-		report(text, false);
+		report(formatted("node %u is silent on the group's channel, and SYNC from %s failed: %s",
+				 job.node, address_print(&job.fetch.from, host), job.problem),
+		       false);
 	} else if (why) {
 		report_snapshot(job.node, why);
 	} else {

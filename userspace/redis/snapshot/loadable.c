@@ -18,8 +18,6 @@
 
 #define FILTER_HASHES 4
 
-static char problem[200];
-
 /* Returns the number of modules. */
 static size_t list_modules(uint8_t filter[RDB_MODULES_BYTES])
 {
@@ -76,10 +74,8 @@ const char *loadable_version(const struct rdb *rdb)
 		return "FUNCTION must not be renamed: restrict it with an ACL instead";
 	if (version_is_readable(rdb->version, own))
 		return NULL;
-	snprintf(problem, sizeof(problem),
-		 "this server, with RDB version %u, cannot load RDB version %u: install the same server version as on the other hosts",
-		 own, rdb->version);
-	return problem;
+	return formatted("this server, with RDB version %u, cannot load RDB version %u: install the same server version as on the other hosts",
+			 own, rdb->version);
 }
 
 const char *loadable(const struct rdb *rdb)
@@ -93,16 +89,12 @@ const char *loadable(const struct rdb *rdb)
 		return "the RDB file is corrupt";
 	call_setting("databases", databases, sizeof(databases));
 	if (rdb->databases > strtoull(databases, NULL, 10))
-		snprintf(problem, sizeof(problem),
-			 "it needs %llu databases, but this server has %s: raise the option databases",
-			 (unsigned long long)rdb->databases, databases);
-	else if (rdb->module_type[0] && !has_modules(rdb))
-		snprintf(problem, sizeof(problem),
-			 "it has data of the module type %s: load the same modules as on the other hosts",
-			 rdb->module_type);
-	else
-		return NULL;
-	return problem;
+		return formatted("it needs %llu databases, but this server has %s: raise the option databases",
+				 (unsigned long long)rdb->databases, databases);
+	if (rdb->module_type[0] && !has_modules(rdb))
+		return formatted("it has data of the module type %s: load the same modules as on the other hosts",
+				 rdb->module_type);
+	return NULL;
 }
 
 void loadable_open(void)
