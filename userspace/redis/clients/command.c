@@ -382,6 +382,16 @@ void command_refuse(struct redis_filter *filter)
 	filter_prefix(filter, "paxos.refused");
 }
 
+void command_take_over(const char *name, redis_command handle,
+		       bool (*is_plain)(struct redis_filter *filter))
+{
+	struct command *command = command_named(name);
+
+	command->class = COMMAND_OWN;
+	command->handle = handle;
+	command->is_plain = is_plain;
+}
+
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,
 		   int key)
 {

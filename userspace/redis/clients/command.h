@@ -60,6 +60,9 @@ void command_open(void);
 /* NULL: there is none of this name. */
 struct command *command_find(const struct redis_string *name);
 struct command *command_named(const char *name);
+/* Makes it COMMAND_OWN.  @is_plain may be NULL. */
+void command_take_over(const char *name, redis_command handle,
+		       bool (*is_plain)(struct redis_filter *filter));
 /* One of the module's own: clients and scripts are refused.  Its key is word @key. */
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,
 		   int key);

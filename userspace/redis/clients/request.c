@@ -225,18 +225,9 @@ static int wait_for_others(struct redis_ctx *ctx, struct redis_string **argv, in
 
 int request_open(struct redis_ctx *ctx)
 {
-	static const struct {
-		const char *name;
-		int (*handle)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
-	} own[] = {
-		{ "readonly", choose_reads }, { "readwrite", choose_reads },
-		{ "wait", wait_for_others },
-	};
-
-	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
-		command_named(own[i].name)->class = COMMAND_OWN;
-		command_named(own[i].name)->handle = own[i].handle;
-	}
+	command_take_over("readonly", choose_reads, NULL);
+	command_take_over("readwrite", choose_reads, NULL);
+	command_take_over("wait", wait_for_others, NULL);
 	if (command_create(ctx, "paxos", request, WRAPPER_FLAGS " may-replicate", 0) ||
 	    command_create(ctx, "paxos.read", request,
 			   WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0))

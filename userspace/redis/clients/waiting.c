@@ -363,9 +363,5 @@ static bool does_not_unblock(struct redis_filter *filter)
 
 void waiting_open(void)
 {
-	struct command *command = command_named("client");
-
-	command->class = COMMAND_OWN;
-	command->handle = unblock;
-	command->is_plain = does_not_unblock;
+	command_take_over("client", unblock, does_not_unblock);
 }

@@ -40,10 +40,6 @@ static bool pack_script(struct redis_ctx *ctx, struct redis_string **argv, int a
 
 void debug_open(void)
 {
-	struct command *debug = command_named("debug");
-
-	debug->class = COMMAND_OWN;
-	debug->is_plain = keeps_data;
-	debug->handle = refuse_debug;
+	command_take_over("debug", refuse_debug, keeps_data);
 	command_named("script")->pack = pack_script;
 }

@@ -342,9 +342,5 @@ void settings_load(struct redis_io *io)
 
 void settings_open(void)
 {
-	struct command *command = command_named("config");
-
-	command->class = COMMAND_OWN;
-	command->is_plain = is_plain;
-	command->handle = config;
+	command_take_over("config", config, is_plain);
 }

@@ -244,11 +244,9 @@ void vote_info(struct redis_info *info)
 int vote_open(struct redis_ctx *ctx)
 {
 	int error = command_create(ctx, "paxos.resync", resync, "admin deny-script", 0);
-	struct command *command = command_named("paxos.resync");
 
-	command->class = COMMAND_OWN;
-	command->admin = true;
-	command->handle = resync;
+	command_take_over("paxos.resync", resync, NULL);
+	command_named("paxos.resync")->admin = true;
 	peers_listen(MAGIC, on_vote);
 	return error;
 }

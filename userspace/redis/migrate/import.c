@@ -166,11 +166,9 @@ int import_open(struct redis_ctx *ctx)
 	static struct extra extra = { .name = RDB_IMPORT_NAME, .save = save, .load = load };
 	int error = command_create(ctx, "paxos.import", run_import, "admin deny-script", 0) ||
 		    command_create(ctx, "paxos.importing", begin_batch, "deny-script", 0);
-	struct command *command = command_named("paxos.import");
 
-	command->class = COMMAND_OWN;
-	command->admin = true;
-	command->handle = request_import;
+	command_take_over("paxos.import", request_import, NULL);
+	command_named("paxos.import")->admin = true;
 	command_named("paxos.importing")->class = COMMAND_WRITE;
 	extra_register(&extra);
 	return error;

@@ -114,12 +114,8 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 void sync_open(void)
 {
-	struct command *sync = command_named("sync");
-
 	can_stream = output_open();
 	command_named("replconf")->seen = on_handshake;
 	command_named("psync")->seen = on_handshake;
-	sync->class = COMMAND_OWN;
-	sync->is_plain = is_left_to_redis;
-	sync->handle = handle;
+	command_take_over("sync", handle, is_left_to_redis);
 }
