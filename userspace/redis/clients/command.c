@@ -120,8 +120,7 @@ static bool has_flag_or_part(struct redis_reply *command, const char *flag)
 int command_optional(const char *name)
 {
 	for (int i = 0; verdicts_optional[i]; i++)
-		if (names_find(verdicts_optional[i], strlen(verdicts_optional[i]), name,
-			       strlen(name)))
+		if (names_has(verdicts_optional[i], name))
 			return i;
 	return -1;
 }
@@ -139,12 +138,6 @@ char command_option(const struct command *command, const char *option)
 		at += *at == ' ';
 	}
 	return 0;
-}
-
-bool command_lists(const struct command *command, const char *option)
-{
-	return names_find((const char *)command->listed.at, command->listed.size, option,
-			  strlen(option));
 }
 
 bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
@@ -217,7 +210,7 @@ void command_list_unreviewed(struct bytes *list)
 		if (command->foreign && !command->absent)
 			names_add(list, command->name);
 		while (names_next(&at, end, name))
-			if (!command_lists(command, strchr(name, ':') + 1))
+			if (!names_holds(&command->listed, strchr(name, ':') + 1))
 				names_add(list, name);
 	}
 }
@@ -299,9 +292,8 @@ static void take_option(struct command *command, struct redis_reply *from)
 	if (strchr(option, '|'))
 		word = strchr(option, '|') + 1;
 	if (command_option_name(name, command, word) &&
-	    (!command_option(command, word) || command_lists(command, word)) &&
-	    !names_find((const char *)command->additions.at, command->additions.size, name,
-			strlen(name)))
+	    (!command_option(command, word) || names_holds(&command->listed, word)) &&
+	    !names_holds(&command->additions, name))
 		names_add(&command->additions, name);
 }
 

@@ -97,8 +97,6 @@ bool command_may_be_alias(const struct redis_string *name);
 int command_optional(const char *name);
 /* The option's suffix in the table ('0' if it has none), or 0 if the table lacks the option. */
 char command_option(const struct command *command, const char *option);
-/* True if verdicts_optional[] or verdicts_unsafe has the option. */
-bool command_lists(const struct command *command, const char *option);
 /* Writes "command:option".  False if that is too long. */
 bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
 			 const char *option);

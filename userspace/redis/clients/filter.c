@@ -45,14 +45,7 @@ static bool is_plain(struct redis_filter *filter, const struct command *command)
 /* Inside MULTI these still take effect at once, because only Redis can run them for a client. */
 static bool is_immediate(const struct command *command)
 {
-	static const char *const names[] = {
-		"auth", "client", "debug", "hello", "module", "quit", "reset",
-	};
-
-	for (size_t i = 0; command && i < sizeof(names) / sizeof(names[0]); i++)
-		if (!strcmp(command->name, names[i]))
-			return true;
-	return false;
+	return command && names_has("auth client debug hello module quit reset", command->name);
 }
 
 static bool is_exec(const struct command *command)

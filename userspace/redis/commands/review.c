@@ -101,7 +101,7 @@ static const char *check_addition(const struct review *review, const struct redi
 				  char *suffix)
 {
 	const struct command *command = review->command;
-	bool listed = command_lists(command, redis.text(word, NULL)), supported;
+	bool listed = names_holds(&command->listed, redis.text(word, NULL)), supported;
 	char name[COMMAND_NAME_MAX];
 
 	if (!listed && (*suffix || (!command->additions.size && !review->profile->size)))
@@ -110,8 +110,7 @@ static const char *check_addition(const struct review *review, const struct redi
 		return NULL;
 	if (is_for_later_rules(review, name))
 		*suffix = 0;
-	supported = names_find((const char *)command->additions.at, command->additions.size, name,
-			       strlen(name));
+	supported = names_holds(&command->additions, name);
 	if (is_offered(review, name)) {
 		if (!supported)
 			stop_without(name);
@@ -370,17 +369,15 @@ static int answer_error(struct redis_ctx *ctx, struct redis_string **argv, int a
 /* A script can store the text of an error, so rules 1 keep the words of module 0.1.0. */
 static const char *released_reason(const struct command *command)
 {
-	static const char replaced[] =
-		" replicaof slaveof migrate failover cluster psync restore-asking ";
-	char name[COMMAND_NAME_MAX + 2];
+	const char *name = command ? command->name : "";
 
-	snprintf(name, sizeof(name), " %s ", command ? command->name : "");
-	if (!strncmp(name, " paxos.", strlen(" paxos.")))
+	if (!strncmp(name, "paxos.", strlen("paxos.")))
 		return "it is the module's own";
-	if (!strcmp(name, " bgrewriteaof "))
+	if (!strcmp(name, "bgrewriteaof"))
 		return "there is no append-only file: the log is one";
-	return strstr(replaced, name) ? "the log does that: all hosts have all of the data" :
-					"it would come to something else on each host";
+	if (names_has("replicaof slaveof migrate failover cluster psync restore-asking", name))
+		return "the log does that: all hosts have all of the data";
+	return "it would come to something else on each host";
 }
 
 /* For command_refuse(). */

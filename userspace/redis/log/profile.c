@@ -45,14 +45,9 @@ bool profile_allow(const char *names)
 	return true;
 }
 
-static bool holds(const struct bytes *list, const char *name)
-{
-	return names_find((const char *)list->at, list->size, name, strlen(name));
-}
-
 bool profile_allows(const char *name)
 {
-	return holds(&allowed, name);
+	return names_holds(&allowed, name);
 }
 
 bool profile_has(const struct profile *profile, const char *name)
@@ -67,7 +62,7 @@ bool profile_has(const struct profile *profile, const char *name)
 unsigned int profile_node_without(const char *name)
 {
 	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
-		if (member->node && !holds(&member->names, name))
+		if (member->node && !names_holds(&member->names, name))
 			return member->node;
 	return 0;
 }
@@ -87,7 +82,7 @@ static bool all_have(const char *names)
 	char name[COMMAND_NAME_MAX];
 
 	while (names_next(&names, end, name))
-		if (!holds(&self.names, name) || profile_node_without(name))
+		if (!names_holds(&self.names, name) || profile_node_without(name))
 			return false;
 	return true;
 }
@@ -105,7 +100,7 @@ static void offer(const struct member *member)
 			continue;
 		if (bit >= 0 && all_have(verdicts_optional[bit]))
 			profile_offered.optional |= 1u << bit;
-		if ((name[0] == '-' || profile_allows(name)) && !holds(&offered, name))
+		if ((name[0] == '-' || profile_allows(name)) && !names_holds(&offered, name))
 			names_add(&offered, name);
 	}
 	if (member->databases < profile_offered.databases)

@@ -29,6 +29,16 @@ bool names_find(const char *list, size_t size, const char *name, size_t length)
 	return false;
 }
 
+bool names_has(const char *list, const char *name)
+{
+	return names_find(list, strlen(list), name, strlen(name));
+}
+
+bool names_holds(const struct bytes *list, const char *name)
+{
+	return names_find((const char *)list->at, list->size, name, strlen(name));
+}
+
 bool names_next(const char **at, const char *end, char name[COMMAND_NAME_MAX])
 {
 	size_t length;
