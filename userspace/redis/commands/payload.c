@@ -145,14 +145,6 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 	return false;
 }
 
-static int64_t cpu_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-	return now.tv_sec * 1000ll + now.tv_nsec / 1000000;
-}
-
 /* Runs a library's code under another name.  True if some hosts might reach the time limit. */
 static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *library)
 {
@@ -161,7 +153,7 @@ static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *librar
 	const char *text = redis.text(library, &size), *body = memchr(text, '\n', size);
 	struct bytes trial = { 0 };
 	struct redis_reply *reply;
-	int64_t began = cpu_ms();
+	int64_t began = clock_ms(CLOCK_THREAD_CPUTIME_ID);
 	bool slow;
 
 	if (!body || strncasecmp(text, head, strlen("#!lua")))
@@ -169,7 +161,7 @@ static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *librar
 	bytes_put(&trial, head, strlen(head));
 	bytes_put(&trial, body, text + size - body);
 	reply = call_plain(ctx, "FUNCTION", "Ecb", "LOAD", trial.at, trial.size);
-	slow = cpu_ms() - began > LIBRARY_MS || payload_timed_out(reply);
+	slow = clock_ms(CLOCK_THREAD_CPUTIME_ID) - began > LIBRARY_MS || payload_timed_out(reply);
 	if (!is_error(reply))
 		redis.free_reply(call_plain(ctx, "FUNCTION", "Ecc", "DELETE", TRIAL_LIBRARY));
 	redis.free_reply(reply);

@@ -12,11 +12,6 @@
 
 #define ERROR_DIGEST 0x9e3779b97f4a7c15ull	/* the text is left out: it may have addresses */
 
-uint64_t results_chain_bytes(uint64_t digest, const void *data, size_t size)
-{
-	return XXH64(data, size, digest);
-}
-
 uint64_t results_chain(uint64_t digest, uint64_t number)
 {
 	unsigned char bytes[sizeof(number)];
@@ -49,7 +44,7 @@ static uint64_t digest_element(const char **at, const char *end)
 	return XXH64(stop + 2, size, 0);
 }
 
-uint64_t results_digest(struct redis_reply *reply)
+static uint64_t results_digest(struct redis_reply *reply)
 {
 	size_t size;
 	const char *at = redis.reply_protocol(reply, &size), *end = at + size;

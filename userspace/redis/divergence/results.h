@@ -5,12 +5,9 @@
 
 #include "../clients/command.h"
 
-/* Extends a digest with a number, or with bytes.  The order matters. */
+/* Extends a digest with a number.  The order matters. */
 uint64_t results_chain(uint64_t digest, uint64_t number);
-uint64_t results_chain_bytes(uint64_t digest, const void *data, size_t size);
-
-uint64_t results_digest(struct redis_reply *reply);
-/* The same for a command of the log, leaving out what may differ between hosts.  0: nothing. */
+/* Of the reply to a command of the log, leaving out what may differ between hosts.  0: nothing. */
 uint64_t results_digest_of(const struct command *command, struct redis_reply *reply);
 
 #endif

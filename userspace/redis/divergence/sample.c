@@ -9,7 +9,7 @@
  * A sample is a database number, followed by keys.  Each has its name, the number of elements to
  * compare, and a list of members.
  */
-#include <stdlib.h>
+#include <xxhash.h>
 
 #include "../log/run.h"
 #include "../server/call.h"
@@ -173,7 +173,7 @@ static uint64_t digest_and_free(struct redis_reply *reply)
 {
 	size_t size;
 	const char *bytes = redis.reply_protocol(reply, &size);
-	uint64_t digest = results_chain_bytes(0, bytes, size);
+	uint64_t digest = XXH64(bytes, size, 0);
 
 	redis.free_reply(reply);
 	return digest;
