@@ -298,17 +298,16 @@ static struct redis_string *id_of(struct redis_reply *claimed)
 static void answer_deleted(struct redis_ctx *ctx, const struct args *claimed,
 			   struct redis_reply *reply)
 {
-	size_t size, left = reply ? redis.reply_length(reply) : 0, at = 0;
+	size_t left = reply ? redis.reply_length(reply) : 0, at = 0;
 
 	redis.answer_array(ctx, claimed->count - left);
 	for (size_t i = 0; i < claimed->count; i++) {
 		struct redis_string *id = at < left ? id_of(redis.reply_element(reply, at)) : NULL;
-		const char *name = redis.text(claimed->at[i], &size);
 
 		if (id && !redis.compare(id, claimed->at[i]))
 			at++;
 		else
-			redis.answer_text(ctx, name, size);
+			redis.answer_string(ctx, claimed->at[i]);
 		if (id)
 			redis.free_string(NULL, id);
 	}
@@ -318,8 +317,6 @@ static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int 
 {
 	struct args claimed = { 0 };
 	struct redis_reply *reply;
-	const char *next;
-	size_t size;
 
 	if (argc < 6)
 		return redis.wrong_arity(ctx);
@@ -327,9 +324,8 @@ static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int 
 	if (reply && !is_array(reply)) {
 		hand_on(ctx, reply);
 	} else {
-		next = redis.text(argv[1], &size);
 		redis.answer_array(ctx, 3);
-		redis.answer_text(ctx, next, size);
+		redis.answer_string(ctx, argv[1]);
 		if (reply)
 			redis.answer_reply(ctx, reply);
 		else

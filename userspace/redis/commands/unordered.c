@@ -64,22 +64,6 @@ static struct item *items_of(struct redis_reply *reply, bool pairs, size_t *coun
 	return items;
 }
 
-static void answer_value(struct redis_ctx *ctx, struct redis_reply *value)
-{
-	size_t size;
-	const char *text = redis.reply_text(value, &size);
-
-	redis.answer_text(ctx, text, size);
-}
-
-static void answer_string(struct redis_ctx *ctx, const struct redis_string *string)
-{
-	size_t size;
-	const char *text = redis.text(string, &size);
-
-	redis.answer_text(ctx, text, size);
-}
-
 /* paxos.sorted NAME ...: HVALS in the order of the fields. */
 static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
@@ -107,7 +91,7 @@ static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		if (!values)
 			redis.answer_text(ctx, items[i].text, items[i].size);
 		if (map || values)
-			answer_value(ctx, items[i].value);
+			redis.answer_reply(ctx, items[i].value);
 	}
 	free(items);
 	redis.free_reply(reply);
@@ -326,7 +310,7 @@ static int pop_chosen(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	else if (!taken && !left)
 		redis.answer_null(ctx);
 	for (int i = 0; i < taken; i++)
-		answer_string(ctx, members[i]);
+		redis.answer_string(ctx, members[i]);
 	for (size_t i = 0; i < left; i++)
 		redis.answer_text(ctx, others.items[i].text, others.items[i].size);
 	take_out(ctx, argv[1], others.items, left);

@@ -85,6 +85,7 @@ FUNCTION(ReplyWithError, int (*answer_error)(struct redis_ctx *ctx, const char *
 FUNCTION(ReplyWithSimpleString, int (*answer_status)(struct redis_ctx *ctx, const char *text));
 FUNCTION(ReplyWithStringBuffer,
 	 int (*answer_text)(struct redis_ctx *ctx, const char *text, size_t size));
+FUNCTION(ReplyWithString, int (*answer_string)(struct redis_ctx *ctx, struct redis_string *string));
 FUNCTION(ReplyWithVerbatimString,
 	 int (*answer_verbatim)(struct redis_ctx *ctx, const char *text, size_t size));
 FUNCTION(ReplyWithLongLong, int (*answer_integer)(struct redis_ctx *ctx, long long value));
