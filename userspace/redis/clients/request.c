@@ -87,7 +87,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct command *command = command_find(argv[0]);
 	struct bytes operation = { 0 };
-	struct client *client;
+	struct client *client = NULL;
 	bool full = command->runs_others && memory_is_short() &&
 		    script_when_full(argv, argc) != SCRIPT_MAY_ADD;
 
@@ -96,13 +96,8 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		access_put(&operation, ctx);
 	else
 		bytes_put_u32(&operation, 0);
-	if (!command->pack) {
-		entry_put_command(&operation, redis.selected_db(ctx), argv, argc);
-	} else if (!command->pack(ctx, argv, argc, &operation)) {
-		bytes_free(&operation);
-		return REDIS_OK;
-	}
-	client = client_block(ctx);
+	if ((command->pack ?: entry_pack)(ctx, argv, argc, &operation))
+		client = client_block(ctx);
 	if (!client) {
 		bytes_free(&operation);
 		return REDIS_OK;

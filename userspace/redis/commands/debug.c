@@ -34,8 +34,7 @@ static bool pack_script(struct redis_ctx *ctx, struct redis_string **argv, int a
 			return false;
 		}
 	}
-	entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-	return true;
+	return entry_pack(ctx, argv, argc, operation);
 }
 
 void debug_open(void)

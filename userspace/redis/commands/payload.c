@@ -100,7 +100,6 @@ static bool is_error(struct redis_reply *reply)
 	return redis.reply_type(reply) == REDIS_REPLY_ERROR;
 }
 
-/* Takes @shifted. */
 static bool pack_shifted(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 			 struct redis_string *shifted, struct bytes *operation)
 {
@@ -114,8 +113,7 @@ static bool pack_shifted(struct redis_ctx *ctx, struct redis_string **argv, int 
 	words = must(malloc(argc * sizeof(*words)));
 	memcpy(words, argv, argc * sizeof(*words));
 	words[3] = shifted;
-	entry_put_command(operation, redis.selected_db(ctx), words, argc);
-	redis.free_string(NULL, shifted);
+	entry_pack(ctx, words, argc, operation);
 	free(words);
 	return true;
 }
@@ -125,24 +123,23 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 			 struct bytes *operation)
 {
 	struct redis_string *shifted = NULL;
-	struct redis_reply *reply = argc > 3 ? try_value(ctx, argv[3], &shifted) : NULL;
-	bool broken = reply && is_error(reply);
+	struct redis_reply *reply;
+	bool packed = false;
 
-	call_free(reply);
-	if (!broken && argc > 3 && is_too_new(ctx, shifted ?: argv[3])) {
-		if (shifted)
-			redis.free_string(NULL, shifted);
-		return false;
-	}
-	if (!broken && argc > 3 && has_field_deadlines(argv[3]))
-		return pack_shifted(ctx, argv, argc, shifted, operation);
-	if (!broken) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (argc < 4)
+		return entry_pack(ctx, argv, argc, operation);
+	reply = try_value(ctx, argv[3], &shifted);
 	/* So it comes to nothing, but Redis may have more to say of it. */
-	call_answer(ctx, call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1));
-	return false;
+	if (is_error(reply))
+		call_answer(ctx, call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1));
+	else if (!is_too_new(ctx, shifted ?: argv[3]))
+		packed = has_field_deadlines(argv[3]) ?
+			 pack_shifted(ctx, argv, argc, shifted, operation) :
+			 entry_pack(ctx, argv, argc, operation);
+	redis.free_reply(reply);
+	if (shifted)
+		redis.free_string(NULL, shifted);
+	return packed;
 }
 
 /* Runs a library's code under another name.  True if some hosts might reach the time limit. */
@@ -196,10 +193,8 @@ static bool pack_function(struct redis_ctx *ctx, struct redis_string **argv, int
 		broken = is_too_new(ctx, argv[2]);
 	else if (argc > 2 && is_word(argv[1], "load"))
 		broken = is_too_slow(ctx, argv[argc - 1]);
-	if (!broken)
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
 	call_free(reply);
-	return !broken;
+	return !broken && entry_pack(ctx, argv, argc, operation);
 }
 
 void payload_open(void)

@@ -318,7 +318,7 @@ static void put_as(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 	memcpy(copy, argv, argc * sizeof(*copy));
 	copy[0] = string_from(command);
 	copy[1] = script;
-	entry_put_command(operation, redis.selected_db(ctx), copy, argc);
+	entry_pack(ctx, copy, argc, operation);
 	redis.free_string(NULL, copy[0]);
 	redis.free_string(NULL, copy[1]);
 	free(copy);
@@ -372,10 +372,8 @@ static bool pack_evalsha(struct redis_ctx *ctx, struct redis_string **argv, int 
 	struct redis_string *text;
 	struct script *script;
 
-	if (argc < 3 || rules_finalized()) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (argc < 3 || rules_finalized())
+		return entry_pack(ctx, argv, argc, operation);
 	script = loaded(argv[1]);
 	text = script ? string_of_bytes(&script->text) : queued(ctx, argv[1]);
 	if (!text) {
@@ -408,10 +406,9 @@ static bool pack_eval(struct redis_ctx *ctx, struct redis_string **argv, int arg
 {
 	struct script *script = argc < 3 ? NULL : known(ctx, argv[1]);
 
-	if (script)
-		put_as(ctx, argv, argc, operation, "paxos.eval", string_from(script->name));
-	else
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
+	if (!script)
+		return entry_pack(ctx, argv, argc, operation);
+	put_as(ctx, argv, argc, operation, "paxos.eval", string_from(script->name));
 	return true;
 }
 

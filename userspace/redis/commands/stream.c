@@ -129,7 +129,7 @@ static bool hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
 
 static void put(struct redis_ctx *ctx, struct args *words, struct bytes *operation)
 {
-	entry_put_command(operation, redis.selected_db(ctx), words->at, words->count);
+	entry_pack(ctx, words->at, words->count, operation);
 	args_free(words);
 }
 
@@ -149,10 +149,8 @@ static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	long long idle;
 	int at = 5;
 
-	if (argc < 6 || redis.to_integer(argv[4], &idle) || idle <= 0) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (argc < 6 || redis.to_integer(argv[4], &idle) || idle <= 0)
+		return entry_pack(ctx, argv, argc, operation);
 	for (; at < argc && is_id(argv[at]); at++) {
 		struct redis_reply *reply = pending(ctx, argv[1], argv[2], argv[at]), *found;
 
@@ -204,10 +202,8 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 		return hand_on(ctx, call_plain(ctx, "XAUTOCLAIM", "Ev", argv + 1, (size_t)argc - 1));
 	if (count > INT32_MAX)
 		count = INT32_MAX;
-	if (redis.to_integer(argv[4], &idle) || idle <= 0) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (redis.to_integer(argv[4], &idle) || idle <= 0)
+		return entry_pack(ctx, argv, argc, operation);
 	reply = call_plain(ctx, "XPENDING", "Esscsscl", argv[1], argv[2], "IDLE", argv[4], argv[5],
 			   "+", count + 1);
 	if (!is_array(reply))

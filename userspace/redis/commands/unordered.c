@@ -334,9 +334,8 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 	if (reply && redis.reply_type(reply) == REDIS_REPLY_ARRAY)
 		count = redis.reply_length(reply);
 	if (!count) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
 		call_free(reply);
-		return true;
+		return entry_pack(ctx, argv, argc, operation);
 	}
 	args_add(&words, string_from("paxos.pop"));
 	args_add_copies(&words, argv + 1, argc - 1);
@@ -344,7 +343,7 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 		args_add(&words, string_from("-"));
 	for (size_t i = 0; i < count; i++)
 		args_add(&words, string_from_reply(redis.reply_element(reply, i)));
-	entry_put_command(operation, redis.selected_db(ctx), words.at, words.count);
+	entry_pack(ctx, words.at, words.count, operation);
 	args_free(&words);
 	redis.free_reply(reply);
 	return true;

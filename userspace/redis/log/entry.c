@@ -34,6 +34,12 @@ void entry_put_command(struct bytes *bytes, int database, struct redis_string **
 	}
 }
 
+bool entry_pack(struct redis_ctx *ctx, struct redis_string **argv, int argc, struct bytes *bytes)
+{
+	entry_put_command(bytes, redis.selected_db(ctx), argv, argc);
+	return true;
+}
+
 void entry_free_command(struct entry_command *command)
 {
 	for (int i = 0; i < command->argc; i++)

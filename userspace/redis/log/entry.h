@@ -39,6 +39,8 @@ enum operation {
 #define ENTRY_WATCH_HEAD 16
 
 void entry_put_command(struct bytes *bytes, int database, struct redis_string **argv, int argc);
+/* For the pack hook of struct command: appends it as it is, and returns true. */
+bool entry_pack(struct redis_ctx *ctx, struct redis_string **argv, int argc, struct bytes *bytes);
 
 /* The strings are the caller's. */
 struct entry_command {
