@@ -237,15 +237,6 @@ static bool advance(void)
 	return false;
 }
 
-static void step(struct redis_ctx *ctx, void *user);
-
-static void schedule(int ms)
-{
-	if (state.timer)
-		redis.stop_timer(call_ctx, state.timer, NULL);
-	state.timer = redis.create_timer(call_ctx, ms, step, NULL);
-}
-
 static void step(struct redis_ctx *ctx, void *user)
 {
 	bool more;
@@ -255,7 +246,7 @@ static void step(struct redis_ctx *ctx, void *user)
 	if (away_overdue())
 		read_again();
 	if (state.busy)
-		schedule(more ? 0 : STEP_MS);
+		call_later(&state.timer, more ? 0 : STEP_MS, step);
 }
 
 void away_too_long(void)
@@ -267,7 +258,7 @@ void away_too_long(void)
 	log_pause();
 	redis.log(call_ctx, "notice", "paxos: cannot continue from slot %llu: fetching a snapshot",
 		  (unsigned long long)run.slot + 1);
-	schedule(0);
+	call_later(&state.timer, 0, step);
 }
 
 static void abandon_writes(struct redis_ctx *ctx, void *user)
@@ -297,7 +288,7 @@ static void on_message(uint16_t node, const void *data, size_t size)
 		return;
 	offer_take(node, &message);
 	if (incoming_take(node, &message))
-		schedule(0);
+		call_later(&state.timer, 0, step);
 }
 
 /* The previous snapshot may be among these files, so they stay until Redis has loaded its own. */

@@ -176,20 +176,11 @@ void guard_check(void)
 		claim_update(&status);
 }
 
-static void tick(struct redis_ctx *ctx, void *user);
-
-static void schedule(int ms)
-{
-	if (guard.timer)
-		redis.stop_timer(call_ctx, guard.timer, NULL);
-	guard.timer = redis.create_timer(call_ctx, ms, tick, NULL);
-}
-
 static void tick(struct redis_ctx *ctx, void *user)
 {
 	guard.timer = 0;
 	guard_check();
-	schedule(!guard.attached && !guard_overdue() ? QUICK_MS : SLOW_MS);
+	call_later(&guard.timer, !guard.attached && !guard_overdue() ? QUICK_MS : SLOW_MS, tick);
 }
 
 void guard_suspend(void)
@@ -202,11 +193,11 @@ void guard_suspend(void)
 	claim_forget();
 	offer_withdraw();
 	read_again();
-	schedule(0);
+	call_later(&guard.timer, 0, tick);
 }
 
 void guard_open(void)
 {
 	away_open();
-	schedule(0);
+	call_later(&guard.timer, 0, tick);
 }
