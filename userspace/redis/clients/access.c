@@ -6,11 +6,9 @@
  * judged where they run, by the rules as the client's host had them: so all hosts come to the same.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "../server/host.h"
 #include "access.h"
 #include "../server/call.h"
 #include "command.h"

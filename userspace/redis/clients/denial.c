@@ -5,7 +5,6 @@
 
 #include "../server/args.h"
 #include "../server/call.h"
-#include "../server/host.h"
 #include "denial.h"
 
 static uint64_t script_client;

@@ -3,7 +3,6 @@
  * maxmemory, which Redis itself has as 0: it would refuse what the log runs, or throw keys away.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "../server/call.h"
 #include "../server/clock.h"

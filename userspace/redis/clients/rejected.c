@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "../server/call.h"
-#include "../server/host.h"
 #include "rejected.h"
 #include "transaction.h"
 

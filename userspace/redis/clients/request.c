@@ -2,10 +2,6 @@
 /*
  * What clients of this host ask for: judged here, then on its way into the log, or to a barrier.
  */
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "access.h"
 #include "../server/call.h"
 #include "../server/caller.h"

@@ -5,7 +5,6 @@
  * A hash from a plain Redis may bring deadlines of fields, which each host would act on by its own
  * clock.  They are shifted in that moment, and the log gets a payload of what has come of it.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

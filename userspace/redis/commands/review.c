@@ -6,10 +6,7 @@
  * because a script can catch the error and store it.
  */
 #include <limits.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "../log/profile.h"
 #include "../log/rules.h"

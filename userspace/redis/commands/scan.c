@@ -11,7 +11,6 @@
 #include "../clients/command.h"
 #include "../log/run.h"
 #include "../server/call.h"
-#include "../server/host.h"
 #include "index.h"
 #include "scan.h"
 

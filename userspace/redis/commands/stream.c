@@ -7,7 +7,6 @@
  * messages were found: they are claimed if nobody got them meanwhile.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../server/host.h"

@@ -6,7 +6,6 @@
  * that choose by chance.  To look at a whole set takes long if it is large, so a plain SPOP comes
  * as paxos.pop: its host has chosen some, and those that are still there are taken.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

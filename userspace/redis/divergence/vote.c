@@ -13,7 +13,6 @@
 #include "../log/peers.h"
 #include "../log/rules.h"
 #include "../log/run.h"
-#include "../server/bytes.h"
 #include "../server/clock.h"
 #include "../snapshot/away.h"
 #include "vote.h"

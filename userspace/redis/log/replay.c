@@ -5,8 +5,6 @@
  *
  * Redis cannot suppress invalidations, so clients cannot turn on tracking during the replay.
  */
-#include <string.h>
-
 #include "../clients/command.h"
 #include "../clients/keys.h"
 #include "../commands/review.h"

@@ -7,8 +7,6 @@
  * Each command names the importer's random token, which makes it safe to repeat.  So does each
  * transaction of RESTOREs, which has no effect once that import has ended or was replaced.
  */
-#include <stdio.h>
-
 #include "../clients/request.h"
 #include "../commands/review.h"
 #include "../log/rules.h"

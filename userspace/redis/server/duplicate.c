@@ -6,7 +6,6 @@
  * server exits if any load fails.  A duplicate therefore succeeds, as an empty module with another
  * name.  It may come from another file, so it cannot rely on the variables of the first load.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include "bytes.h"

@@ -6,7 +6,6 @@
  * of the loaded modules, and one that has another module's data requires all of them.  The names
  * are stored as a Bloom filter, which is short enough for Redis to leave it uncompressed.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>

@@ -15,7 +15,6 @@
 #include "../../lib/snapshot/sender.h"
 #include "../log/run.h"
 #include "../server/call.h"
-#include "../server/host.h"
 #include "away.h"
 #include "guard.h"
 #include "offer.h"

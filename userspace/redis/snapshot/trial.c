@@ -13,7 +13,6 @@
 
 #include "../../lib/snapshot/attempts.h"
 #include "../failover/report.h"
-#include "../server/call.h"
 #include "incoming.h"
 #include "snapshot.h"
 #include "trial.h"
