@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_ACCESS_H
 #define PAXOS_REDIS_ACCESS_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 #include "../server/bytes.h"
 

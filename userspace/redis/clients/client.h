@@ -2,9 +2,6 @@
 #ifndef PAXOS_REDIS_CLIENT_H
 #define PAXOS_REDIS_CLIENT_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../server/api.h"
 
 /*

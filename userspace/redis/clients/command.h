@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_COMMAND_H
 #define PAXOS_REDIS_COMMAND_H
 
-#include <stdbool.h>
-
 #include "../server/args.h"
 #include "../server/bytes.h"
 #include "../server/names.h"

@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_DENIAL_H
 #define PAXOS_REDIS_DENIAL_H
 
-#include <stdint.h>
-
 #include "../server/api.h"
 
 /* The client of @ctx was denied this command. */

@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_INPUT_H
 #define PAXOS_REDIS_INPUT_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 /* Part of a session. */

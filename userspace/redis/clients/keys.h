@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_KEYS_H
 #define PAXOS_REDIS_KEYS_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 /* Hears of each key that changes, and tells those who have to know. */

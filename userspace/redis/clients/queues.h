@@ -2,10 +2,6 @@
 #ifndef PAXOS_REDIS_QUEUES_H
 #define PAXOS_REDIS_QUEUES_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
 #include "../server/api.h"
 
 /*

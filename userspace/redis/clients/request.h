@@ -2,9 +2,6 @@
 #ifndef PAXOS_REDIS_REQUEST_H
 #define PAXOS_REDIS_REQUEST_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../server/api.h"
 #include "../server/bytes.h"
 

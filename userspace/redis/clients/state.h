@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_STATE_H
 #define PAXOS_REDIS_STATE_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 enum state {

@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_WAITING_H
 #define PAXOS_REDIS_WAITING_H
 
-#include <stdbool.h>
-
 #include "client.h"
 #include "command.h"
 

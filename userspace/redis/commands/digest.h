@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_DIGEST_H
 #define PAXOS_REDIS_DIGEST_H
 
-#include <stdint.h>
-
 #include "../server/api.h"
 
 /* PAXOS.DIGEST: every host notes what all of its data come to, at the same place of the log. */

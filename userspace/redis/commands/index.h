@@ -6,9 +6,6 @@
 #ifndef PAXOS_REDIS_INDEX_H
 #define PAXOS_REDIS_INDEX_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../server/api.h"
 
 /* Hashes serve as cursors, and Lua prints numbers with 14 digits. */

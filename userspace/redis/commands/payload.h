@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_PAYLOAD_H
 #define PAXOS_REDIS_PAYLOAD_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 /*

@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_SCRIPT_H
 #define PAXOS_REDIS_SCRIPT_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 int script_open(struct redis_ctx *ctx);

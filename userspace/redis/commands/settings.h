@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_SETTINGS_H
 #define PAXOS_REDIS_SETTINGS_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 /*

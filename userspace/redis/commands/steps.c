@@ -10,7 +10,6 @@
  * The limit and the places of the checks are part of the execution rules.
  */
 #include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include "steps.h"

@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_STUCK_H
 #define PAXOS_REDIS_STUCK_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 int stuck_open(struct redis_ctx *ctx);

@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_VOTE_H
 #define PAXOS_REDIS_VOTE_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 struct digests {

@@ -2,9 +2,6 @@
 #ifndef PAXOS_REDIS_ENTRY_H
 #define PAXOS_REDIS_ENTRY_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../../lib/log/entry.h"
 #include "../server/api.h"
 #include "../server/bytes.h"

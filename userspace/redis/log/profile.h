@@ -11,9 +11,6 @@
 #ifndef PAXOS_REDIS_PROFILE_H
 #define PAXOS_REDIS_PROFILE_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../server/api.h"
 #include "../server/bytes.h"
 

@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_REPLAY_H
 #define PAXOS_REDIS_REPLAY_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 int replay_open(struct redis_ctx *ctx);

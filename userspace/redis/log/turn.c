@@ -5,8 +5,6 @@
  * Clients that were just woken have their next command run after that end, before the loop sleeps:
  * then it has to turn once more.
  */
-#include <stdbool.h>
-
 #include "write.h"
 #include "read.h"
 #include "turn.h"

@@ -3,9 +3,6 @@
 #ifndef PAXOS_REDIS_EXPORT_H
 #define PAXOS_REDIS_EXPORT_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../server/api.h"
 
 /* For a command handler.  Requires output_open(). */

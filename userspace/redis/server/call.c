@@ -5,7 +5,6 @@
  * Redis takes references of its own to the arguments, and stores strings in a compact form only if
  * nobody else has one.  So ours are dropped as soon as it has its own: when the filter is called.
  */
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -2,9 +2,6 @@
 #ifndef PAXOS_REDIS_CALL_H
 #define PAXOS_REDIS_CALL_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
 #include "api.h"
 #include "host.h"
 

@@ -3,9 +3,6 @@
 #ifndef PAXOS_REDIS_CALLER_H
 #define PAXOS_REDIS_CALLER_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "api.h"
 
 /* The client's id, or 0 for a call by a script or a module. */

@@ -2,8 +2,6 @@
 #ifndef PAXOS_REDIS_DUPLICATE_H
 #define PAXOS_REDIS_DUPLICATE_H
 
-#include <stdbool.h>
-
 #include "api.h"
 
 /* Registers the module with the server.  False if it is already loaded: this is a duplicate. */

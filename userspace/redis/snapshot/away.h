@@ -2,9 +2,6 @@
 #ifndef PAXOS_REDIS_AWAY_H
 #define PAXOS_REDIS_AWAY_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../server/api.h"
 
 void away_open(void);

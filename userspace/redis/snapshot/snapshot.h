@@ -3,8 +3,6 @@
 #define PAXOS_REDIS_SNAPSHOT_H
 
 #include <limits.h>
-#include <stdbool.h>
-#include <stdint.h>
 
 #include "../server/api.h"
 
