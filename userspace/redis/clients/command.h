@@ -2,9 +2,7 @@
 #ifndef PAXOS_REDIS_COMMAND_H
 #define PAXOS_REDIS_COMMAND_H
 
-#include <stdbool.h>
-
-#include "../server/api.h"
+#include "../server/args.h"
 #include "../server/bytes.h"
 #include "../server/names.h"
 
@@ -60,6 +58,9 @@ void command_open(void);
 /* NULL: there is none of this name. */
 struct command *command_find(const struct redis_string *name);
 struct command *command_named(const char *name);
+/* Makes it COMMAND_OWN.  @is_plain may be NULL. */
+void command_take_over(const char *name, redis_command handle,
+		       bool (*is_plain)(struct redis_filter *filter));
 /* One of the module's own: clients and scripts are refused.  Its key is word @key. */
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,
 		   int key);
@@ -94,15 +95,11 @@ bool command_may_be_alias(const struct redis_string *name);
 int command_optional(const char *name);
 /* The option's suffix in the table ('0' if it has none), or 0 if the table lacks the option. */
 char command_option(const struct command *command, const char *option);
-/* True if verdicts_optional[] or verdicts_unsafe has the option. */
-bool command_lists(const struct command *command, const char *option);
 /* Writes "command:option".  False if that is too long. */
 bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
 			 const char *option);
 /* Appends how this server differs from Redis 7.0, in the names of log/profile.h. */
 void command_list_differences(struct bytes *list);
 void command_list_unreviewed(struct bytes *list);
-/* In whatever letters. */
-bool is_word(const struct redis_string *string, const char *word);
 
 #endif

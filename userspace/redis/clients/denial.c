@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../server/args.h"
 #include "../server/call.h"
-#include "../server/host.h"
 #include "denial.h"
 
 static uint64_t script_client;
@@ -42,8 +42,7 @@ static void log_for(struct redis_ctx *ctx, uint64_t client, struct redis_string 
 	text = reply ? redis.reply_text(reply, &size) : NULL;
 	if (user && text)
 		add_entry(ctx, user, text, size);
-	if (reply)
-		redis.free_reply(reply);
+	call_free(reply);
 	if (user)
 		redis.free_user(user);
 	redis.free_string(ctx, name);
@@ -61,14 +60,11 @@ void denial_set_client(uint64_t id)
 
 void denial_log_script(struct redis_filter *filter)
 {
-	int argc = redis.filter_count(filter);
 	struct redis_string **argv;
 
 	if (!script_client)
 		return;
-	argv = must(malloc(argc * sizeof(*argv)));
-	for (int i = 0; i < argc; i++)
-		argv[i] = redis.filter_get(filter, i);
-	log_for(call_ctx, script_client, argv, argc);
+	argv = filter_argv(filter);
+	log_for(call_ctx, script_client, argv, redis.filter_count(filter));
 	free(argv);
 }

@@ -45,14 +45,7 @@ static bool is_plain(struct redis_filter *filter, const struct command *command)
 /* Inside MULTI these still take effect at once, because only Redis can run them for a client. */
 static bool is_immediate(const struct command *command)
 {
-	static const char *const names[] = {
-		"auth", "client", "debug", "hello", "module", "quit", "reset",
-	};
-
-	for (size_t i = 0; command && i < sizeof(names) / sizeof(names[0]); i++)
-		if (!strcmp(command->name, names[i]))
-			return true;
-	return false;
+	return command && names_has("auth client debug hello module quit reset", command->name);
 }
 
 static bool is_exec(const struct command *command)
@@ -120,7 +113,7 @@ static bool is_malformed(struct redis_filter *filter, const struct command *comm
 static bool asks_about_script(struct redis_filter *filter, const struct command *command)
 {
 	return command && !strcmp(command->name, "function") && redis.filter_count(filter) == 2 &&
-	       is_word(redis.filter_get(filter, 1), "stats") && state_now() == STATE_BUSY;
+	       filter_has(filter, 1, "stats") && state_now() == STATE_BUSY;
 }
 
 static void from_client(struct redis_filter *filter, const struct command *command, uint64_t id)
@@ -205,7 +198,7 @@ static void see(struct redis_filter *filter)
 
 int filter_open(struct redis_ctx *ctx)
 {
-	strict = redis.string(NULL, "paxos", 5);
-	lenient = redis.string(NULL, "paxos.read", 10);
+	strict = string_from("paxos");
+	lenient = string_from("paxos.read");
 	return rewrite_open(ctx) || !redis.register_filter(ctx, see, 0);
 }

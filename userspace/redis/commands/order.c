@@ -3,12 +3,11 @@
 #include <errno.h>
 #include <locale.h>
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "../clients/command.h"
-#include "../log/replay.h"
+#include "../clients/keys.h"
 #include "../log/run.h"
 #include "../server/call.h"
 #include "../server/host.h"
@@ -38,16 +37,6 @@ static int compare_texts(struct redis_reply *left, struct redis_reply *right)
 		return !!a - !!b;
 	return memcmp(a, b, a_size < b_size ? a_size : b_size) ?:
 	       (a_size > b_size) - (a_size < b_size);
-}
-
-static enum redis_key_type type_of(struct redis_ctx *ctx, struct redis_string *name)
-{
-	struct redis_key *key = redis.open_key(ctx, name, REDIS_READ | REDIS_NO_TOUCH);
-	enum redis_key_type type = key ? redis.key_type(key) : REDIS_KEY_EMPTY;
-
-	if (key)
-		redis.close_key(key);
-	return type;
 }
 
 struct sort {
@@ -100,25 +89,19 @@ static int compare_rows(const void *left, const void *right, void *reply)
 static void store_sorted(struct redis_ctx *ctx, struct redis_string *key,
 			 struct redis_reply **values, size_t count)
 {
-	struct redis_string **words = must(calloc(count + 1, sizeof(*words)));
+	struct args words = { 0 };
 
-	for (size_t i = 0; i < count; i++) {
-		size_t size;
-		const char *text = redis.reply_text(values[i], &size);
-
-		words[i] = redis.string(NULL, text ?: "", text ? size : 0);
-	}
+	for (size_t i = 0; i < count; i++)
+		args_add(&words, string_from_reply(values[i]));
 	if (count)
-		replay_mute();
+		keys_mute_if(REDIS_NOTIFY_CLIENTS);
 	redis.free_reply(call_plain(ctx, "DEL", "Es", key));
 	if (count) {
-		redis.free_reply(call_plain(ctx, "RPUSH", "Esv", key, words, count));
-		replay_unmute();
+		redis.free_reply(call_plain(ctx, "RPUSH", "Esv", key, words.at, count));
+		keys_unmute();
 		redis.notify_key(ctx, REDIS_NOTIFY_LIST, "sortstore", key);
 	}
-	for (size_t i = 0; i < count; i++)
-		redis.free_string(NULL, words[i]);
-	free(words);
+	args_free(&words);
 	redis.answer_integer(ctx, count);
 }
 
@@ -186,7 +169,7 @@ static int run_sort(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 	if (argc < 3)
 		return redis.wrong_arity(ctx);
-	type = type_of(ctx, argv[2]);
+	type = call_key_type(ctx, argv[2]);
 	sort.gets = must(calloc(argc, sizeof(*sort.gets)));
 	if (parse_sort(&sort, argv + 1, argc - 1) && sort.by &&
 	    (sort.unsorted ? type == REDIS_KEY_SET :
@@ -198,24 +181,11 @@ static int run_sort(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return REDIS_OK;
 }
 
-static bool has_word(struct redis_filter *filter, int first, const char *word)
-{
-	for (int i = first; i < redis.filter_count(filter); i++)
-		if (is_word(redis.filter_get(filter, i), word))
-			return true;
-	return false;
-}
-
-static void wrap(struct redis_filter *filter, const char *name)
-{
-	redis.filter_insert(filter, 0, redis.string(NULL, name, strlen(name)));
-}
-
 static void sort(struct redis_filter *filter)
 {
-	if (run.rules >= 2 && has_word(filter, 2, "by"))
-		wrap(filter, is_word(redis.filter_get(filter, 0), "sort") ? "paxos.sort" :
-									    "paxos.sort_ro");
+	if (run.rules >= 2 && filter_contains(filter, 2, "by"))
+		filter_prefix(filter,
+			      filter_has(filter, 0, "sort") ? "paxos.sort" : "paxos.sort_ro");
 	/* SORT takes an ERANGE that any earlier command has left for a failed conversion. */
 	errno = 0;
 }
@@ -238,7 +208,7 @@ static void clear_sign(struct redis_filter *filter, int at)
 	const char *text = redis.text(redis.filter_get(filter, at), &size);
 
 	if (is_negative_zero(text) && strlen(text) == size)
-		redis.filter_replace(filter, at, redis.string(NULL, "0", 1));
+		redis.filter_replace(filter, at, string_from("0"));
 }
 
 /* ZADD key [option]... score member ..., ZINCRBY key score member */
@@ -267,7 +237,7 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 	/* Every zero is rewritten, because the encoding decides which ones show their sign. */
 	zeros = call_plain(ctx, "ZRANGEBYSCORE", "Escc", argv[2], "0", "0");
 	if (redis.reply_type(zeros) == REDIS_REPLY_ARRAY && redis.reply_length(zeros)) {
-		replay_mute();
+		keys_mute_if(REDIS_NOTIFY_CLIENTS);
 		for (size_t i = 0; i < redis.reply_length(zeros); i++) {
 			size_t size;
 			const char *name = redis.reply_text(redis.reply_element(zeros, i), &size);
@@ -275,7 +245,7 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 			redis.free_reply(call_plain(ctx, "ZADD", "Escbcb", argv[2], "1", name, size,
 						    "0", name, size));
 		}
-		replay_unmute();
+		keys_unmute();
 	}
 	redis.free_reply(zeros);
 	return call_answer(ctx, reply);
@@ -283,8 +253,8 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 
 static void combine(struct redis_filter *filter)
 {
-	if (run.rules >= 2 && has_word(filter, 4, "weights"))
-		wrap(filter, "paxos.weighted");
+	if (run.rules >= 2 && filter_contains(filter, 4, "weights"))
+		filter_prefix(filter, "paxos.weighted");
 }
 
 static bool has_one_score(struct redis_ctx *ctx, struct redis_string *key)
@@ -305,7 +275,7 @@ static bool is_in_name_order(struct redis_ctx *ctx, struct redis_string *key)
 	struct redis_reply *all;
 	bool ordered = true;
 
-	if (type_of(ctx, key) != REDIS_KEY_ZSET || has_one_score(ctx, key))
+	if (call_key_type(ctx, key) != REDIS_KEY_ZSET || has_one_score(ctx, key))
 		return true;
 	all = call_plain(ctx, "ZRANGE", "Escc", key, "0", "-1");
 	for (size_t i = 1; ordered && i < redis.reply_length(all); i++)
@@ -318,16 +288,13 @@ static bool is_in_name_order(struct redis_ctx *ctx, struct redis_string *key)
 /* paxos.lex NAME ...: Redis leaves the result undefined unless the names are in order. */
 static int run_lex(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	char text[192];
-
 	if (argc < 5)
 		return redis.wrong_arity(ctx);
 	if (is_in_name_order(ctx, argv[is_word(argv[1], "zrangestore") ? 3 : 2]))
 		return call_answer(ctx, call_wrapped(ctx, argv, argc));
-	snprintf(text, sizeof(text),
-		 "ERR paxos: %s refused: a lexicographical range is undefined if the scores put the members in another order",
-		 command_find(argv[1])->name);
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx,
+			     "ERR paxos: %s refused: a lexicographical range is undefined if the scores put the members in another order",
+			     command_find(argv[1])->name);
 }
 
 static void name_range(struct redis_filter *filter)
@@ -335,8 +302,9 @@ static void name_range(struct redis_filter *filter)
 	const struct command *command = command_find(redis.filter_get(filter, 0));
 
 	if (run.rules >= 2 && command_fits(command, redis.filter_count(filter)) &&
-	    (strstr(command->name, "lex") || has_word(filter, 4, "bylex")))
-		wrap(filter, command->class == COMMAND_WRITE ? "paxos.lex" : "paxos.lex_ro");
+	    (strstr(command->name, "lex") || filter_contains(filter, 4, "bylex")))
+		filter_prefix(filter,
+			      command->class == COMMAND_WRITE ? "paxos.lex" : "paxos.lex_ro");
 }
 
 int order_open(struct redis_ctx *ctx)

@@ -5,7 +5,6 @@
  * A hash from a plain Redis may bring deadlines of fields, which each host would act on by its own
  * clock.  They are shifted in that moment, and the log gets a payload of what has come of it.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -37,15 +36,12 @@ static bool is_too_new(struct redis_ctx *ctx, const struct redis_string *payload
 	const char *text = redis.text(payload, &size);
 	unsigned int version = version_of_payload(text, size);
 	unsigned int node = profile_node_rejecting(version);
-	char error[160];
 
-	if (!node)
-		return false;
-	snprintf(error, sizeof(error),
-		 "ERR paxos: RESTORE refused: the server on node %u cannot read RDB version %u",
-		 node, version);
-	redis.answer_error(ctx, error);
-	return true;
+	if (node)
+		answer_errorf(ctx,
+			      "ERR paxos: RESTORE refused: the server on node %u cannot read RDB version %u",
+			      node, version);
+	return node;
 }
 
 static bool has_field_deadlines(const struct redis_string *payload)
@@ -60,11 +56,9 @@ static struct redis_string *dump(struct redis_ctx *ctx, struct redis_string *key
 {
 	struct redis_reply *reply = call_plain(ctx, "DUMP", "Es", key);
 	struct redis_string *payload = NULL;
-	size_t size;
-	const char *text = redis.reply_text(reply, &size);
 
 	if (redis.reply_type(reply) == REDIS_REPLY_STRING)
-		payload = redis.string(NULL, text, size);
+		payload = string_from_reply(reply);
 	redis.free_reply(reply);
 	return payload;
 }
@@ -105,7 +99,6 @@ static bool is_error(struct redis_reply *reply)
 	return redis.reply_type(reply) == REDIS_REPLY_ERROR;
 }
 
-/* Takes @shifted. */
 static bool pack_shifted(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 			 struct redis_string *shifted, struct bytes *operation)
 {
@@ -119,8 +112,7 @@ static bool pack_shifted(struct redis_ctx *ctx, struct redis_string **argv, int 
 	words = must(malloc(argc * sizeof(*words)));
 	memcpy(words, argv, argc * sizeof(*words));
 	words[3] = shifted;
-	entry_put_command(operation, redis.selected_db(ctx), words, argc);
-	redis.free_string(NULL, shifted);
+	entry_pack(ctx, words, argc, operation);
 	free(words);
 	return true;
 }
@@ -130,35 +122,23 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 			 struct bytes *operation)
 {
 	struct redis_string *shifted = NULL;
-	struct redis_reply *reply = argc > 3 ? try_value(ctx, argv[3], &shifted) : NULL;
-	bool broken = reply && is_error(reply);
+	struct redis_reply *reply;
+	bool packed = false;
 
-	if (reply)
-		redis.free_reply(reply);
-	if (!broken && argc > 3 && is_too_new(ctx, shifted ?: argv[3])) {
-		if (shifted)
-			redis.free_string(NULL, shifted);
-		return false;
-	}
-	if (!broken && argc > 3 && has_field_deadlines(argv[3]))
-		return pack_shifted(ctx, argv, argc, shifted, operation);
-	if (!broken) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (argc < 4)
+		return entry_pack(ctx, argv, argc, operation);
+	reply = try_value(ctx, argv[3], &shifted);
 	/* So it comes to nothing, but Redis may have more to say of it. */
-	reply = call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1);
-	redis.answer_reply(ctx, reply);
+	if (is_error(reply))
+		call_answer(ctx, call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1));
+	else if (!is_too_new(ctx, shifted ?: argv[3]))
+		packed = has_field_deadlines(argv[3]) ?
+			 pack_shifted(ctx, argv, argc, shifted, operation) :
+			 entry_pack(ctx, argv, argc, operation);
 	redis.free_reply(reply);
-	return false;
-}
-
-static int64_t cpu_ms(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-	return now.tv_sec * 1000ll + now.tv_nsec / 1000000;
+	if (shifted)
+		redis.free_string(NULL, shifted);
+	return packed;
 }
 
 /* Runs a library's code under another name.  True if some hosts might reach the time limit. */
@@ -169,7 +149,7 @@ static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *librar
 	const char *text = redis.text(library, &size), *body = memchr(text, '\n', size);
 	struct bytes trial = { 0 };
 	struct redis_reply *reply;
-	int64_t began = cpu_ms();
+	int64_t began = clock_ms(CLOCK_THREAD_CPUTIME_ID);
 	bool slow;
 
 	if (!body || strncasecmp(text, head, strlen("#!lua")))
@@ -177,7 +157,7 @@ static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *librar
 	bytes_put(&trial, head, strlen(head));
 	bytes_put(&trial, body, text + size - body);
 	reply = call_plain(ctx, "FUNCTION", "Ecb", "LOAD", trial.at, trial.size);
-	slow = cpu_ms() - began > LIBRARY_MS || payload_timed_out(reply);
+	slow = clock_ms(CLOCK_THREAD_CPUTIME_ID) - began > LIBRARY_MS || payload_timed_out(reply);
 	if (!is_error(reply))
 		redis.free_reply(call_plain(ctx, "FUNCTION", "Ecc", "DELETE", TRIAL_LIBRARY));
 	redis.free_reply(reply);
@@ -212,11 +192,8 @@ static bool pack_function(struct redis_ctx *ctx, struct redis_string **argv, int
 		broken = is_too_new(ctx, argv[2]);
 	else if (argc > 2 && is_word(argv[1], "load"))
 		broken = is_too_slow(ctx, argv[argc - 1]);
-	if (!broken)
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-	if (reply)
-		redis.free_reply(reply);
-	return !broken;
+	call_free(reply);
+	return !broken && entry_pack(ctx, argv, argc, operation);
 }
 
 void payload_open(void)

@@ -33,11 +33,11 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 	}
 	if (mode != CALL_ENTRY && !access_allows(filter)) {
 		denial_log_script(filter);
-		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.forbidden", 15));
+		filter_rename(filter, "paxos.forbidden");
 		return;
 	}
 	if (script && run.full && !wrote && command->grows) {
-		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.full", 10));
+		filter_rename(filter, "paxos.full");
 		return;
 	}
 	wrote |= script && command->class == COMMAND_WRITE;
@@ -52,16 +52,12 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 
 static int forbidden(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	return redis.answer_error(ctx, "NOPERM this user has no permissions to run this command "
 				  "in a script or to access its keys");
 }
 
 static int full(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	return redis.answer_error(ctx, MEMORY_SHORT);
 }
 

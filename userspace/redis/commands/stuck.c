@@ -44,14 +44,12 @@ void stuck_note(struct redis_filter *filter)
 	stuck.current.script++;
 	for (unsigned int i = 0; i < stuck.skips; i++) {
 		if (stuck.skip[i].slot == run.slot && stuck.skip[i].script == stuck.current.script)
-			redis.filter_replace(filter, 0, redis.string(NULL, "paxos.skipped", 13));
+			filter_rename(filter, "paxos.skipped");
 	}
 }
 
 static int run_skipped(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	redis.log(ctx, "warning", "paxos: skipped script %llu.%u as configured",
 		  stuck.current.slot, stuck.current.script);
 	return redis.answer_error(ctx, "ERR paxos: the administrator skipped this script");
@@ -59,24 +57,18 @@ static int run_skipped(struct redis_ctx *ctx, struct redis_string **argv, int ar
 
 static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	char text[256];
-
-	(void)argv;
-	(void)argc;
-	snprintf(text, sizeof(text),
-		 "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
-		 stuck.current.slot, stuck.current.script);
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx,
+			     "UNKILLABLE paxos: the script runs on all hosts. If it never ends, restart all servers with the module argument skip-script %llu.%u (see paxos-redis(7))",
+			     stuck.current.slot, stuck.current.script);
 }
 
 /* SCRIPT KILL or FUNCTION KILL during a script.  A read-only script runs here alone. */
 static bool is_kill(struct redis_filter *filter)
 {
-	if (!call_under_way() || redis.filter_count(filter) != 2 ||
-	    !is_word(redis.filter_get(filter, 1), "kill"))
+	if (!call_under_way() || redis.filter_count(filter) != 2 || !filter_has(filter, 1, "kill"))
 		return false;
 	if (call_mode != CALL_READ)
-		redis.filter_replace(filter, 0, redis.string(NULL, "paxos.unkillable", 16));
+		filter_rename(filter, "paxos.unkillable");
 	return true;
 }
 

@@ -6,7 +6,6 @@
  * that choose by chance.  To look at a whole set takes long if it is large, so a plain SPOP comes
  * as paxos.pop: its host has chosen some, and those that are still there are taken.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -64,22 +63,6 @@ static struct item *items_of(struct redis_reply *reply, bool pairs, size_t *coun
 	return items;
 }
 
-static void answer_value(struct redis_ctx *ctx, struct redis_reply *value)
-{
-	size_t size;
-	const char *text = redis.reply_text(value, &size);
-
-	redis.answer_text(ctx, text, size);
-}
-
-static void answer_string(struct redis_ctx *ctx, const struct redis_string *string)
-{
-	size_t size;
-	const char *text = redis.text(string, &size);
-
-	redis.answer_text(ctx, text, size);
-}
-
 /* paxos.sorted NAME ...: HVALS in the order of the fields. */
 static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
@@ -107,7 +90,7 @@ static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		if (!values)
 			redis.answer_text(ctx, items[i].text, items[i].size);
 		if (map || values)
-			answer_value(ctx, items[i].value);
+			redis.answer_reply(ctx, items[i].value);
 	}
 	free(items);
 	redis.free_reply(reply);
@@ -214,8 +197,7 @@ static bool sample_take(struct redis_ctx *ctx, struct redis_string *key, size_t 
 
 static void sample_free(struct sample *sample)
 {
-	if (sample->reply)
-		redis.free_reply(sample->reply);
+	call_free(sample->reply);
 	bytes_free(&sample->texts);
 	free(sample->items);
 }
@@ -223,15 +205,13 @@ static void sample_free(struct sample *sample)
 static void take_out(struct redis_ctx *ctx, struct redis_string *key, const struct item *items,
 		     size_t count)
 {
-	struct redis_string **names = must(malloc((count + 1) * sizeof(*names)));
+	struct args names = { 0 };
 
 	for (size_t i = 0; i < count; i++)
-		names[i] = redis.string(NULL, items[i].text, items[i].size);
+		args_add(&names, redis.string(NULL, items[i].text, items[i].size));
 	if (count)
-		redis.free_reply(call_plain(ctx, "SREM", "Esv", key, names, count));
-	for (size_t i = 0; i < count; i++)
-		redis.free_string(NULL, names[i]);
-	free(names);
+		redis.free_reply(call_plain(ctx, "SREM", "Esv", key, names.at, count));
+	args_free(&names);
 }
 
 static void answer_some(struct redis_ctx *ctx, const struct item *items, size_t count,
@@ -329,7 +309,7 @@ static int pop_chosen(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	else if (!taken && !left)
 		redis.answer_null(ctx);
 	for (int i = 0; i < taken; i++)
-		answer_string(ctx, members[i]);
+		redis.answer_string(ctx, members[i]);
 	for (size_t i = 0; i < left; i++)
 		redis.answer_text(ctx, others.items[i].text, others.items[i].size);
 	take_out(ctx, argv[1], others.items, left);
@@ -343,7 +323,7 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 		     struct bytes *operation)
 {
 	struct redis_reply *reply = NULL;
-	struct redis_string **words;
+	struct args words = { 0 };
 	long long want = 1;
 	size_t count = 0;
 
@@ -353,27 +333,17 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 	if (reply && redis.reply_type(reply) == REDIS_REPLY_ARRAY)
 		count = redis.reply_length(reply);
 	if (!count) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		if (reply)
-			redis.free_reply(reply);
-		return true;
+		call_free(reply);
+		return entry_pack(ctx, argv, argc, operation);
 	}
-	words = must(malloc((count + 3) * sizeof(*words)));
-	words[0] = redis.string(NULL, "paxos.pop", 9);
-	words[1] = argv[1];
-	words[2] = argc == 3 ? argv[2] : redis.string(NULL, "-", 1);
-	for (size_t i = 0; i < count; i++) {
-		size_t size;
-		const char *text = redis.reply_text(redis.reply_element(reply, i), &size);
-
-		words[3 + i] = redis.string(NULL, text, size);
-	}
-	entry_put_command(operation, redis.selected_db(ctx), words, count + 3);
-	for (size_t i = 0; i < count + 3; i++) {
-		if (words[i] != argv[1] && (argc == 2 || words[i] != argv[2]))
-			redis.free_string(NULL, words[i]);
-	}
-	free(words);
+	args_add(&words, string_from("paxos.pop"));
+	args_add_copies(&words, argv + 1, argc - 1);
+	if (argc == 2)
+		args_add(&words, string_from("-"));
+	for (size_t i = 0; i < count; i++)
+		args_add(&words, string_from_reply(redis.reply_element(reply, i)));
+	entry_pack(ctx, words.at, words.count, operation);
+	args_free(&words);
 	redis.free_reply(reply);
 	return true;
 }
@@ -381,15 +351,14 @@ static bool pack_pop(struct redis_ctx *ctx, struct redis_string **argv, int argc
 /* paxos.sample is the same command, but scripts that must not write may call it. */
 static void by_pick(struct redis_filter *filter)
 {
-	bool reads = run.rules >= 2 && !is_word(redis.filter_get(filter, 0), "spop");
-	const char *name = reads ? "paxos.sample" : "paxos.pick";
+	bool reads = run.rules >= 2 && !filter_has(filter, 0, "spop");
 
-	redis.filter_insert(filter, 0, redis.string(NULL, name, strlen(name)));
+	filter_prefix(filter, reads ? "paxos.sample" : "paxos.pick");
 }
 
 static void by_sorted(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.sorted", 12));
+	filter_prefix(filter, "paxos.sorted");
 }
 
 int unordered_open(struct redis_ctx *ctx)

@@ -5,9 +5,8 @@
  *
  * Redis cannot suppress invalidations, so clients cannot turn on tracking during the replay.
  */
-#include <string.h>
-
 #include "../clients/command.h"
+#include "../clients/keys.h"
 #include "../commands/review.h"
 #include "../commands/rewrite.h"
 #include "../server/call.h"
@@ -15,8 +14,6 @@
 #include "replay.h"
 #include "run.h"
 
-#define EVENTS "notify-keyspace-events"
-#define NOTIFY_CLIENTS 3	/* the flags K and E */
 #define LOOK_MS 20
 #define RETRY_MS 500		/* after a barrier has failed */
 
@@ -27,32 +24,6 @@ static struct {
 	bool old;		/* the current entry */
 } replay;
 
-static struct {
-	unsigned int depth;
-	char events[64];
-} muted;
-
-void replay_mute(void)
-{
-	int types = redis.notified_types();
-
-	if (muted.depth++ || !(types & NOTIFY_CLIENTS))
-		return;
-	call_setting(EVENTS, muted.events, sizeof(muted.events) - 1);
-	/* CONFIG GET omits "n" if "A" is set. */
-	if (types & REDIS_NOTIFY_NEW)
-		strcat(muted.events, "n");
-	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, ""));
-}
-
-void replay_unmute(void)
-{
-	if (--muted.depth || !muted.events[0])
-		return;
-	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", EVENTS, muted.events));
-	muted.events[0] = '\0';
-}
-
 bool replay_pending(void)
 {
 	return run.slot < replay.through;
@@ -60,10 +31,8 @@ bool replay_pending(void)
 
 bool replay_refuses(struct redis_filter *filter)
 {
-	if (!replay_pending() || redis.filter_count(filter) < 3 ||
-	    !is_word(redis.filter_get(filter, 0), "client") ||
-	    !is_word(redis.filter_get(filter, 1), "tracking") ||
-	    !is_word(redis.filter_get(filter, 2), "on"))
+	if (!replay_pending() || !filter_has(filter, 0, "client") ||
+	    !filter_has(filter, 1, "tracking") || !filter_has(filter, 2, "on"))
 		return false;
 	review_refuse(filter, "LOADING the server is replaying the log");
 	return true;
@@ -79,13 +48,13 @@ void replay_begin(bool own)
 	if (run.slot > replay.executed)
 		replay.executed = run.slot;
 	if (replay.old)
-		replay_mute();
+		keys_mute_if(REDIS_NOTIFY_CLIENTS);
 }
 
 void replay_end(void)
 {
 	if (replay.old)
-		replay_unmute();
+		keys_unmute();
 	replay.old = false;
 }
 
@@ -94,7 +63,6 @@ static void find_end(struct redis_ctx *ctx, void *user)
 	struct log_status status;
 	bool readable = !replay.known && !log_status(&status);
 
-	(void)user;
 	if (readable)
 		replay.through = status.chosen;
 	if (readable && status.ready)
@@ -120,7 +88,7 @@ static void on_message(struct redis_filter *filter)
 {
 	if (redis.filter_count(filter) == 3 &&
 	    (replay.old || (rewrite_for_script() && run.rules >= 2)))
-		redis.filter_insert(filter, 0, redis.string(NULL, "paxos.publish", 13));
+		filter_prefix(filter, "paxos.publish");
 }
 
 int replay_open(struct redis_ctx *ctx)

@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_REPLAY_H
 #define PAXOS_REDIS_REPLAY_H
 
-#include <stdbool.h>
-
 #include "../server/api.h"
 
 int replay_open(struct redis_ctx *ctx);
@@ -16,9 +14,5 @@ bool replay_refuses(struct redis_filter *filter);
 /* Around each entry.  @own: this process proposed it. */
 void replay_begin(bool own);
 void replay_end(void);
-
-/* Between these, clients get no keyspace notifications.  They may be nested. */
-void replay_mute(void);
-void replay_unmute(void);
 
 #endif

@@ -5,8 +5,6 @@
  * Clients that were just woken have their next command run after that end, before the loop sleeps:
  * then it has to turn once more.
  */
-#include <stdbool.h>
-
 #include "write.h"
 #include "read.h"
 #include "turn.h"
@@ -25,7 +23,6 @@ static void flush(void)
 
 static void turn_again(void *user)
 {
-	(void)user;
 	again = false;
 	/* In a slow script or while loading, leave it to the end of the outer iteration. */
 	if (state_now() == STATE_NORMAL)
@@ -42,9 +39,6 @@ void turn_has_work(void)
 
 static void on_loop(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)
 {
-	(void)ctx;
-	(void)event;
-	(void)data;
 	awake = sub == REDIS_LOOP_AFTER_SLEEP;
 	if (awake)
 		input_after_poll();

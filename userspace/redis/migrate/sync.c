@@ -25,17 +25,15 @@ static bool can_stream;
 
 static bool sets(struct redis_filter *filter, const char *option, const char *value)
 {
-	return redis.filter_count(filter) == 3 && is_word(redis.filter_get(filter, 1), option) &&
-	       is_word(redis.filter_get(filter, 2), value);
+	return redis.filter_count(filter) == 3 && filter_has(filter, 1, option) &&
+	       filter_has(filter, 2, value);
 }
 
 /* redis-cli --replica sends no port, but asks for a snapshot without data. */
 static bool is_from_replica(struct redis_filter *filter)
 {
-	return is_word(redis.filter_get(filter, 0), "psync") ||
-	       sets(filter, "rdb-filter-only", "") ||
-	       (redis.filter_count(filter) > 1 &&
-		is_word(redis.filter_get(filter, 1), "listening-port"));
+	return filter_has(filter, 0, "psync") || sets(filter, "rdb-filter-only", "") ||
+	       filter_has(filter, 1, "listening-port");
 }
 
 static void on_handshake(struct redis_filter *filter)
@@ -99,7 +97,6 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct session *session = session_find(ctx);
 
-	(void)argv;
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
 	if (is_replica(session))
@@ -117,12 +114,8 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 void sync_open(void)
 {
-	struct command *sync = command_named("sync");
-
 	can_stream = output_open();
 	command_named("replconf")->seen = on_handshake;
 	command_named("psync")->seen = on_handshake;
-	sync->class = COMMAND_OWN;
-	sync->is_plain = is_left_to_redis;
-	sync->handle = handle;
+	command_take_over("sync", handle, is_left_to_redis);
 }

@@ -5,7 +5,6 @@
  * Redis takes references of its own to the arguments, and stores strings in a compact form only if
  * nobody else has one.  So ours are dropped as soon as it has its own: when the filter is called.
  */
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -62,6 +61,32 @@ struct redis_reply *call_command(enum call_mode mode, int database, struct redis
 	return reply;
 }
 
+/* open_key() returns NULL for a missing key, which the other functions take as an empty one. */
+size_t call_key_length(struct redis_ctx *ctx, struct redis_string *name, int type, int mode)
+{
+	struct redis_key *key = redis.open_key(ctx, name, mode);
+	size_t length = redis.key_type(key) == type ? redis.key_length(key) : 0;
+
+	redis.close_key(key);
+	return length;
+}
+
+enum redis_key_type call_key_type(struct redis_ctx *ctx, struct redis_string *name)
+{
+	struct redis_key *key = redis.open_key(ctx, name, REDIS_READ | REDIS_NO_TOUCH);
+	enum redis_key_type type = redis.key_type(key);
+
+	redis.close_key(key);
+	return type;
+}
+
+void call_later(uint64_t *timer, int ms, void (*callback)(struct redis_ctx *ctx, void *user))
+{
+	if (*timer)
+		redis.stop_timer(call_ctx, *timer, NULL);
+	*timer = redis.create_timer(call_ctx, ms, callback, NULL);
+}
+
 void call_setting(const char *name, char *value, size_t size)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "CONFIG", "cc", "GET", name);
@@ -73,6 +98,16 @@ void call_setting(const char *name, char *value, size_t size)
 		text = redis.reply_text(redis.reply_element(reply, 1), &length);
 		snprintf(value, size, "%.*s", text ? (int)length : 0, text);
 	}
+	call_free(reply);
+}
+
+void call_set(const char *name, const char *value)
+{
+	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", name, value));
+}
+
+void call_free(struct redis_reply *reply)
+{
 	if (reply)
 		redis.free_reply(reply);
 }
@@ -84,12 +119,18 @@ int call_answer(struct redis_ctx *ctx, struct redis_reply *reply)
 	return REDIS_OK;
 }
 
+const char *reply_contains(struct redis_reply *reply, const char *text)
+{
+	size_t size;
+	const char *all = reply ? redis.reply_text(reply, &size) : NULL;
+
+	return all ? memmem(all, size, text, strlen(text)) : NULL;
+}
+
 bool call_info_has(const char *section, const char *text)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "INFO", "Ec", section);
-	size_t size;
-	const char *info = redis.reply_text(reply, &size);
-	bool found = memmem(info, size, text, strlen(text));
+	bool found = reply_contains(reply, text);
 
 	redis.free_reply(reply);
 	return found;

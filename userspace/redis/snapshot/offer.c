@@ -15,7 +15,6 @@
 #include "../../lib/snapshot/sender.h"
 #include "../log/run.h"
 #include "../server/call.h"
-#include "../server/host.h"
 #include "away.h"
 #include "guard.h"
 #include "offer.h"
@@ -126,7 +125,6 @@ static int seal(void)
 
 static int append(void *appender, uint64_t slot, const void *value, size_t size)
 {
-	(void)slot;
 	return snap_append(appender, value, size);
 }
 
