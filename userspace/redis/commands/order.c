@@ -12,6 +12,7 @@
 #include "../server/call.h"
 #include "../server/host.h"
 #include "order.h"
+#include "verdicts.h"
 
 #define HIDDEN "no-monitor no-slowlog"	/* the wrapped command appears instead */
 
@@ -297,10 +298,22 @@ static int run_lex(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 			     command_find(argv[1])->name);
 }
 
+/* A negative offset selects nothing, except in Valkey's skip lists, so it becomes a huge one. */
+static void limit_range(struct redis_filter *filter)
+{
+	long long offset;
+
+	for (int i = 5; run.rules >= 3 && i < redis.filter_count(filter); i++)
+		if (is_word(redis.filter_get(filter, i - 1), "limit") &&
+		    !redis.to_integer(redis.filter_get(filter, i), &offset) && offset < 0)
+			redis.filter_replace(filter, i, redis.string_integer(NULL, 1ll << 40));
+}
+
 static void name_range(struct redis_filter *filter)
 {
 	const struct command *command = command_find(redis.filter_get(filter, 0));
 
+	limit_range(filter);
 	if (run.rules >= 2 && command_fits(command, redis.filter_count(filter)) &&
 	    (strstr(command->name, "lex") || filter_contains(filter, 4, "bylex")))
 		filter_prefix(filter,
@@ -318,13 +331,16 @@ int order_open(struct redis_ctx *ctx)
 		{ "zremrangebylex", name_range }, { "zrangestore", name_range },
 		{ "zrange", name_range }, { "zrangebylex", name_range },
 		{ "zrevrangebylex", name_range }, { "zlexcount", name_range },
+		{ "zrangebyscore", limit_range }, { "zrevrangebyscore", limit_range },
 	};
 
 	for (size_t i = 0; i < sizeof(hooks) / sizeof(hooks[0]); i++) {
 		struct command *command = command_named(hooks[i].name);
 
 		command->alike = hooks[i].alike;
-		command->in_scripts = command->class == COMMAND_READ;
+		/* Hosts compare the replies of deterministic reads in transactions. */
+		command->in_scripts = command->class == COMMAND_READ &&
+				      command->verdict->kind != DETERMINISTIC;
 	}
 	c_locale = must(newlocale(LC_ALL_MASK, "C", NULL));
 	return command_create(ctx, "paxos.sort", run_sort, "write " HIDDEN, 0) ||
