@@ -121,12 +121,10 @@ static int info(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	size_t size;
 	const char *text = redis.reply_text(reply, &size);
 
-	if (redis.reply_type(reply) == REDIS_REPLY_STRING) {
-		correct(&result, text, text + size);
-		redis.answer_verbatim(ctx, size ? (char *)result.at : "", result.size);
-	} else {
-		redis.answer_reply(ctx, reply);
-	}
+	if (redis.reply_type(reply) != REDIS_REPLY_STRING)
+		return call_answer(ctx, reply);
+	correct(&result, text, text + size);
+	redis.answer_verbatim(ctx, size ? (char *)result.at : "", result.size);
 	bytes_free(&result);
 	redis.free_reply(reply);
 	return REDIS_OK;
@@ -135,7 +133,6 @@ static int info(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 /* The module makes no calls of its own in the middle of a script or of loading. */
 static bool cannot_call(struct redis_filter *filter)
 {
-	(void)filter;
 	return call_under_way() || redis.ctx_flags(call_ctx) & REDIS_CTX_LOADING;
 }
 

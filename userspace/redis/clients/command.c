@@ -8,7 +8,6 @@
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -94,14 +93,6 @@ struct command *command_named(const char *name)
 	return look(name, strlen(name), true);
 }
 
-bool is_word(const struct redis_string *string, const char *word)
-{
-	size_t size;
-	const char *text = redis.text(string, &size);
-
-	return size == strlen(word) && !strncasecmp(text, word, size);
-}
-
 bool command_has_flag(struct redis_reply *flags, const char *flag)
 {
 	for (size_t i = 0; i < redis.reply_length(flags); i++) {
@@ -128,8 +119,7 @@ static bool has_flag_or_part(struct redis_reply *command, const char *flag)
 int command_optional(const char *name)
 {
 	for (int i = 0; verdicts_optional[i]; i++)
-		if (names_find(verdicts_optional[i], strlen(verdicts_optional[i]), name,
-			       strlen(name)))
+		if (names_has(verdicts_optional[i], name))
 			return i;
 	return -1;
 }
@@ -147,12 +137,6 @@ char command_option(const struct command *command, const char *option)
 		at += *at == ' ';
 	}
 	return 0;
-}
-
-bool command_lists(const struct command *command, const char *option)
-{
-	return names_find((const char *)command->listed.at, command->listed.size, option,
-			  strlen(option));
 }
 
 bool command_option_name(char name[COMMAND_NAME_MAX], const struct command *command,
@@ -225,7 +209,7 @@ void command_list_unreviewed(struct bytes *list)
 		if (command->foreign && !command->absent)
 			names_add(list, command->name);
 		while (names_next(&at, end, name))
-			if (!command_lists(command, strchr(name, ':') + 1))
+			if (!names_holds(&command->listed, strchr(name, ':') + 1))
 				names_add(list, name);
 	}
 }
@@ -307,9 +291,8 @@ static void take_option(struct command *command, struct redis_reply *from)
 	if (strchr(option, '|'))
 		word = strchr(option, '|') + 1;
 	if (command_option_name(name, command, word) &&
-	    (!command_option(command, word) || command_lists(command, word)) &&
-	    !names_find((const char *)command->additions.at, command->additions.size, name,
-			strlen(name)))
+	    (!command_option(command, word) || names_holds(&command->listed, word)) &&
+	    !names_holds(&command->additions, name))
 		names_add(&command->additions, name);
 }
 
@@ -387,7 +370,17 @@ static void take_listed(const char *names)
 
 void command_refuse(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, redis.string(NULL, "paxos.refused", 13));
+	filter_prefix(filter, "paxos.refused");
+}
+
+void command_take_over(const char *name, redis_command handle,
+		       bool (*is_plain)(struct redis_filter *filter))
+{
+	struct command *command = command_named(name);
+
+	command->class = COMMAND_OWN;
+	command->handle = handle;
+	command->is_plain = is_plain;
 }
 
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,

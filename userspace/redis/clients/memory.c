@@ -3,7 +3,6 @@
  * maxmemory, which Redis itself has as 0: it would refuse what the log runs, or throw keys away.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "../server/call.h"
 #include "../server/clock.h"
@@ -31,7 +30,6 @@ bool memory_is_short(void)
 	int64_t now = clock_steady_ms();
 	struct redis_reply *reply;
 	const char *text;
-	size_t size;
 
 	if (!limit)
 		return false;
@@ -39,10 +37,8 @@ bool memory_is_short(void)
 		return is_short;
 	looked = now;
 	reply = call_plain(call_ctx, "INFO", "c", "memory");
-	text = reply ? redis.reply_text(reply, &size) : NULL;
-	text = text ? memmem(text, size, "used_memory:", 12) : NULL;
+	text = reply_contains(reply, "used_memory:");
 	is_short = text && strtoull(text + 12, NULL, 10) > limit;
-	if (reply)
-		redis.free_reply(reply);
+	call_free(reply);
 	return is_short;
 }

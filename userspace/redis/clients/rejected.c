@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "../server/call.h"
-#include "../server/host.h"
 #include "rejected.h"
 #include "transaction.h"
 
@@ -48,27 +47,18 @@ static bool fails_dry_run(struct redis_string **argv, int argc)
 {
 	struct redis_reply *reply = call_plain(call_ctx, "ACL", "ccv", "DRYRUN", "default", argv,
 					       (size_t)argc);
-	const char *text = NULL;
-	size_t size;
-	bool fails;
+	bool fails = reply_contains(reply, ARITY) && redis.reply_type(reply) == REDIS_REPLY_ERROR;
 
-	if (!reply)
-		return false;
-	if (redis.reply_type(reply) == REDIS_REPLY_ERROR)
-		text = redis.reply_text(reply, &size);
-	fails = text && memmem(text, size, ARITY, strlen(ARITY));
-	redis.free_reply(reply);
+	call_free(reply);
 	return fails;
 }
 
 bool rejected_as_malformed(struct redis_filter *filter)
 {
 	int argc = redis.filter_count(filter), count, *keys;
-	struct redis_string **argv = must(malloc(argc * sizeof(*argv)));
+	struct redis_string **argv = filter_argv(filter);
 	bool malformed;
 
-	for (int i = 0; i < argc; i++)
-		argv[i] = redis.filter_get(filter, i);
 	errno = 0;
 	keys = redis.command_keys(call_ctx, argv, argc, &count, NULL);
 	malformed = !keys && (errno == ENOENT || errno == EINVAL);

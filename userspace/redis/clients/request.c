@@ -2,10 +2,6 @@
 /*
  * What clients of this host ask for: judged here, then on its way into the log, or to a barrier.
  */
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "access.h"
 #include "../server/call.h"
 #include "../server/caller.h"
@@ -35,22 +31,16 @@
 
 static int refuse(struct redis_ctx *ctx, const struct command *command)
 {
-	char text[256];
-
-	snprintf(text, sizeof(text), "ERR paxos: %s is not allowed: %s", command->name,
-		 command->why ?: "send it without the \"paxos\" prefix");
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx, "ERR paxos: %s is not allowed: %s", command->name,
+			     command->why ?: "send it without the \"paxos\" prefix");
 }
 
 static int forbid(struct redis_ctx *ctx, const struct command *command, struct redis_string **argv,
 		  int argc)
 {
-	char text[256];
-
 	denial_log(ctx, argv, argc);
-	snprintf(text, sizeof(text), "NOPERM this user has no permissions to run the '%s' command "
-		 "or to access its keys", command->name);
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx, "NOPERM this user has no permissions to run the '%s' command "
+			     "or to access its keys", command->name);
 }
 
 /* On this host, and at once. */
@@ -62,9 +52,7 @@ static int run_here(struct redis_ctx *ctx, enum call_mode mode, struct redis_str
 					       (size_t)argc - 1);
 
 	call_leave(before);
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
+	return call_answer(ctx, reply);
 }
 
 /* With what this host has; a script with the rights of who asks. */
@@ -95,7 +83,7 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct command *command = command_find(argv[0]);
 	struct bytes operation = { 0 };
-	struct client *client;
+	struct client *client = NULL;
 	bool full = command->runs_others && memory_is_short() &&
 		    script_when_full(argv, argc) != SCRIPT_MAY_ADD;
 
@@ -104,13 +92,8 @@ int request_write(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		access_put(&operation, ctx);
 	else
 		bytes_put_u32(&operation, 0);
-	if (!command->pack) {
-		entry_put_command(&operation, redis.selected_db(ctx), argv, argc);
-	} else if (!command->pack(ctx, argv, argc, &operation)) {
-		bytes_free(&operation);
-		return REDIS_OK;
-	}
-	client = client_block(ctx);
+	if ((command->pack ?: entry_pack)(ctx, argv, argc, &operation))
+		client = client_block(ctx);
 	if (!client) {
 		bytes_free(&operation);
 		return REDIS_OK;
@@ -233,18 +216,9 @@ static int wait_for_others(struct redis_ctx *ctx, struct redis_string **argv, in
 
 int request_open(struct redis_ctx *ctx)
 {
-	static const struct {
-		const char *name;
-		int (*handle)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
-	} own[] = {
-		{ "readonly", choose_reads }, { "readwrite", choose_reads },
-		{ "wait", wait_for_others },
-	};
-
-	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
-		command_named(own[i].name)->class = COMMAND_OWN;
-		command_named(own[i].name)->handle = own[i].handle;
-	}
+	command_take_over("readonly", choose_reads, NULL);
+	command_take_over("readwrite", choose_reads, NULL);
+	command_take_over("wait", wait_for_others, NULL);
 	if (command_create(ctx, "paxos", request, WRAPPER_FLAGS " may-replicate", 0) ||
 	    command_create(ctx, "paxos.read", request,
 			   WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0))

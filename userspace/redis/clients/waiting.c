@@ -89,7 +89,6 @@ static void on_timer(struct redis_ctx *ctx, void *user)
 {
 	struct waiter *waiter = user;
 
-	(void)ctx;
 	waiter->timer = 0;
 	if (waiter->state == TRYING)
 		waiter->ends = "";
@@ -134,7 +133,6 @@ static void on_gone(struct redis_ctx *ctx, struct redis_blocked *blocked)
 {
 	struct waiter *waiter = *place_in_table(redis.client_id(ctx));
 
-	(void)blocked;
 	if (!waiter || waiter->ends)
 		return;
 	waiter->ends = "";
@@ -219,17 +217,8 @@ void waiting_end(struct waiter *waiter)
 /* Of the type that is wanted; what else the key may hold does not count. */
 static size_t elements(const struct queue *queue)
 {
-	struct redis_key *key;
-	size_t length = 0;
-
 	redis.select_db(call_ctx, queue->database);
-	key = redis.open_key(call_ctx, queue->name, REDIS_READ | REDIS_NO_TOUCH);
-	if (!key)
-		return 0;
-	if (redis.key_type(key) == (int)queue->type)
-		length = redis.key_length(key);
-	redis.close_key(key);
-	return length;
+	return call_key_length(call_ctx, queue->name, queue->type, REDIS_READ | REDIS_NO_TOUCH);
 }
 
 /* For @waiter, which tries no more. */
@@ -296,15 +285,8 @@ static void try(struct waiter *waiter)
 
 static bool is_stream(const struct queue *queue)
 {
-	struct redis_key *key;
-	bool there;
-
 	redis.select_db(call_ctx, queue->database);
-	key = redis.open_key(call_ctx, queue->name, REDIS_READ | REDIS_NO_TOUCH);
-	there = key && redis.key_type(key) == REDIS_KEY_STREAM;
-	if (key)
-		redis.close_key(key);
-	return there;
+	return call_key_type(call_ctx, queue->name) == REDIS_KEY_STREAM;
 }
 
 static void serve_stream(struct queue *queue)
@@ -357,7 +339,6 @@ static int unblock(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	bool error = argc == 4 && is_word(argv[3], "error");
 	const char *text = error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : "";
-	struct redis_reply *reply;
 	struct waiter *waiter;
 	long long id;
 
@@ -372,22 +353,15 @@ static int unblock(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		if (waiter)
 			return redis.answer_integer(ctx, 1);
 	}
-	reply = call_plain(ctx, "CLIENT", "E0v", argv + 1, (size_t)argc - 1);
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
+	return call_answer(ctx, call_plain(ctx, "CLIENT", "E0v", argv + 1, (size_t)argc - 1));
 }
 
 static bool does_not_unblock(struct redis_filter *filter)
 {
-	return redis.filter_count(filter) < 2 || !is_word(redis.filter_get(filter, 1), "unblock");
+	return !filter_has(filter, 1, "unblock");
 }
 
 void waiting_open(void)
 {
-	struct command *command = command_named("client");
-
-	command->class = COMMAND_OWN;
-	command->handle = unblock;
-	command->is_plain = does_not_unblock;
+	command_take_over("client", unblock, does_not_unblock);
 }

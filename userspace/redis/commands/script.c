@@ -21,11 +21,6 @@
 
 #define NOSCRIPT "NOSCRIPT No matching script. Please use EVAL."
 
-static struct redis_string *string_of(const char *text)
-{
-	return redis.string(NULL, text, strlen(text));
-}
-
 static struct redis_string *string_of_bytes(const struct bytes *bytes)
 {
 	return redis.string(NULL, bytes->size ? (char *)bytes->at : "", bytes->size);
@@ -84,7 +79,7 @@ static const struct bytes *text_to_run(struct script *script)
 static void replace(struct redis_filter *filter, const char *command, const struct bytes *text)
 {
 	if (command)
-		redis.filter_replace(filter, 0, string_of(command));
+		filter_rename(filter, command);
 	redis.filter_replace(filter, 1, string_of_bytes(text));
 }
 
@@ -128,8 +123,6 @@ static void on_known_eval(struct redis_filter *filter)
 
 static int known_eval_missed(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	return redis.answer_error(ctx,
 				  "TRYAGAIN nothing was changed: the script was evicted meanwhile");
 }
@@ -144,7 +137,7 @@ static void start_by_name(struct redis_filter *filter, const char *command)
 	if (script)
 		start(filter, command, script);
 	else	/* the server replies NOSCRIPT */
-		redis.filter_replace(filter, 1, string_of(""));
+		redis.filter_replace(filter, 1, string_from(""));
 }
 
 static void on_evalsha(struct redis_filter *filter)
@@ -183,11 +176,10 @@ static bool is_flush(struct redis_filter *filter)
 {
 	int words = redis.filter_count(filter);
 
-	if (words < 2 || !is_word(redis.filter_get(filter, 1), "flush"))
+	if (!filter_has(filter, 1, "flush"))
 		return false;
 	return run.rules < 2 || words == 2 ||
-	       (words == 3 && (is_word(redis.filter_get(filter, 2), "sync") ||
-			       is_word(redis.filter_get(filter, 2), "async")));
+	       (words == 3 && (filter_has(filter, 2, "sync") || filter_has(filter, 2, "async")));
 }
 
 /* SCRIPT LOAD text, SCRIPT FLUSH [how], SCRIPT EXISTS name... */
@@ -199,11 +191,11 @@ static void on_script(struct redis_filter *filter)
 
 	if (is_flush(filter)) {
 		texts_flush();
-	} else if (words == 3 && is_word(redis.filter_get(filter, 1), "load")) {
+	} else if (words == 3 && filter_has(filter, 1, "load")) {
 		text = redis.text(redis.filter_get(filter, 2), &size);
 		texts_learn(text, size);
-	} else if (words > 2 && run.rules >= 2 && is_word(redis.filter_get(filter, 1), "exists")) {
-		redis.filter_replace(filter, 0, string_of("paxos.script"));
+	} else if (words > 2 && run.rules >= 2 && filter_has(filter, 1, "exists")) {
+		filter_rename(filter, "paxos.script");
 	}
 }
 
@@ -271,9 +263,7 @@ static struct redis_reply *field(struct redis_reply *from, const char *name)
 
 static bool is_called(struct redis_reply *function, const struct redis_string *name)
 {
-	size_t size;
-	const char *text = redis.reply_text(field(function, "name"), &size);
-	struct redis_string *string = redis.string(NULL, text, size);
+	struct redis_string *string = string_from_reply(field(function, "name"));
 	bool same = !redis.compare(string, (struct redis_string *)name);
 
 	redis.free_string(NULL, string);
@@ -326,9 +316,9 @@ static void put_as(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 	struct redis_string **copy = must(malloc(argc * sizeof(*copy)));
 
 	memcpy(copy, argv, argc * sizeof(*copy));
-	copy[0] = string_of(command);
+	copy[0] = string_from(command);
 	copy[1] = script;
-	entry_put_command(operation, redis.selected_db(ctx), copy, argc);
+	entry_pack(ctx, copy, argc, operation);
 	redis.free_string(NULL, copy[0]);
 	redis.free_string(NULL, copy[1]);
 	free(copy);
@@ -382,10 +372,8 @@ static bool pack_evalsha(struct redis_ctx *ctx, struct redis_string **argv, int 
 	struct redis_string *text;
 	struct script *script;
 
-	if (argc < 3 || rules_finalized()) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (argc < 3 || rules_finalized())
+		return entry_pack(ctx, argv, argc, operation);
 	script = loaded(argv[1]);
 	text = script ? string_of_bytes(&script->text) : queued(ctx, argv[1]);
 	if (!text) {
@@ -418,18 +406,17 @@ static bool pack_eval(struct redis_ctx *ctx, struct redis_string **argv, int arg
 {
 	struct script *script = argc < 3 ? NULL : known(ctx, argv[1]);
 
-	if (script)
-		put_as(ctx, argv, argc, operation, "paxos.eval", string_of(script->name));
-	else
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
+	if (!script)
+		return entry_pack(ctx, argv, argc, operation);
+	put_as(ctx, argv, argc, operation, "paxos.eval", string_from(script->name));
 	return true;
 }
 
 /* Since Valkey 9.1, Lua is a module.  Without it, this host would lose its functions. */
 static void keep_lua(struct redis_filter *filter)
 {
-	if (redis.filter_count(filter) == 3 && is_word(redis.filter_get(filter, 1), "unload") &&
-	    is_word(redis.filter_get(filter, 2), "lua"))
+	if (redis.filter_count(filter) == 3 && filter_has(filter, 1, "unload") &&
+	    filter_has(filter, 2, "lua"))
 		review_refuse(filter, "ERR paxos: MODULE UNLOAD refused: every host needs Lua");
 }
 

@@ -141,8 +141,7 @@ static int run_here(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	struct redis_reply *reply = call_plain(ctx, "CONFIG", "E0v", argv + 1, (size_t)argc - 1);
 	bool done = redis.reply_type(reply) != REDIS_REPLY_ERROR;
 
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
+	call_answer(ctx, reply);
 	return done ? REDIS_OK : REDIS_ERR;
 }
 
@@ -150,7 +149,7 @@ static int run_here(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 static int set_here(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct redis_string **words = must(malloc(argc * sizeof(*words)));
-	struct redis_string *none = redis.string(NULL, "0", 1);
+	struct redis_string *none = string_from("0");
 	uint64_t limit = memory_limited_to();
 	char policy[VALUE_MAX];
 	bool warned;
@@ -209,11 +208,10 @@ static int get(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	size_t length = redis.reply_length(reply);
 	bool memory = false;
 
-	if (redis.reply_type(reply) == REDIS_REPLY_ARRAY)
-		redis.answer_map(ctx, length / 2);
-	else
-		redis.answer_reply(ctx, reply);
-	for (size_t i = 0; i < length && redis.reply_type(reply) == REDIS_REPLY_ARRAY; i++) {
+	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
+		return call_answer(ctx, reply);
+	redis.answer_map(ctx, length / 2);
+	for (size_t i = 0; i < length; i++) {
 		size_t size;
 		const char *text = redis.reply_text(redis.reply_element(reply, i), &size);
 		char limit[32];
@@ -246,11 +244,9 @@ static bool is_ours(const struct redis_string *name, const struct redis_string *
 static bool is_plain(struct redis_filter *filter)
 {
 	int count = redis.filter_count(filter);
-	bool gets = count > 2 && is_word(redis.filter_get(filter, 1), "get");
+	bool gets = count > 2 && filter_has(filter, 1, "get");
 
-	if (count == 2 && is_word(redis.filter_get(filter, 1), "rewrite"))
-		return false;
-	if (count == 2 && is_word(redis.filter_get(filter, 1), "resetstat"))
+	if (count == 2 && (filter_has(filter, 1, "rewrite") || filter_has(filter, 1, "resetstat")))
 		return false;
 	for (int i = 2; gets && i < count; i++) {
 		if (may_get_memory(redis.filter_get(filter, i)))
@@ -294,8 +290,7 @@ static void set_common(void)
 {
 	/* One that this server does not have is of no use to it. */
 	for (size_t i = 0; i < SETTINGS; i++)
-		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", common[i].name,
-					    common[i].value));
+		call_set(common[i].name, common[i].value);
 }
 
 void settings_begin(bool has_pipeline_port)
@@ -309,8 +304,7 @@ void settings_begin(bool has_pipeline_port)
 		redis.log(call_ctx, "warning", "paxos: ignoring maxmemory-policy %s: " NO_EVICTION,
 			  policy);
 	for (size_t i = 0; i < sizeof(fixed) / sizeof(fixed[0]); i++)
-		redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", fixed[i].name,
-					    fixed[i].only));
+		call_set(fixed[i].name, fixed[i].only);
 	set_common();
 }
 
@@ -348,9 +342,5 @@ void settings_load(struct redis_io *io)
 
 void settings_open(void)
 {
-	struct command *command = command_named("config");
-
-	command->class = COMMAND_OWN;
-	command->is_plain = is_plain;
-	command->handle = config;
+	command_take_over("config", config, is_plain);
 }

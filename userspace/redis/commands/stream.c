@@ -7,7 +7,6 @@
  * messages were found: they are claimed if nobody got them meanwhile.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "../server/host.h"
@@ -18,11 +17,6 @@
 #include "stream.h"
 
 #define COUNT 100		/* of XAUTOCLAIM, if nothing else is said */
-
-static struct redis_string *text(const char *from)
-{
-	return redis.string(NULL, from, strlen(from));
-}
 
 /* Where the id of XADD stands among @argv, the command's own arguments; or @argc. */
 static int id_of_xadd(struct redis_string **argv, int argc)
@@ -76,7 +70,7 @@ static void last_id(struct redis_ctx *ctx, struct redis_string *name, unsigned l
 /* XADD key ... *: the time in the id is the entry's, or the last id's if that is later. */
 static void xadd(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, text("paxos.xadd"));
+	filter_prefix(filter, "paxos.xadd");
 }
 
 static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -90,65 +84,28 @@ static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int 
 	at = argc < 4 ? argc : 1 + id_of_xadd(argv + 1, argc - 1);
 	if (at < argc && is_word(argv[at], "*")) {
 		unsigned long long ms, sequence, now = run.clock_ms;
-		char id[32];
 
 		last_id(ctx, argv[2], &ms, &sequence);
 		if (ms >= now)
 			now = sequence == ~0ull ? ms + 1 : ms;
-		snprintf(id, sizeof(id), "%llu-*", now);
 		star = argv[at];
-		argv[at] = text(id);
+		argv[at] = string_from(formatted("%llu-*", now));
 	}
 	reply = call_plain(ctx, "XADD", "Ev", argv + 2, (size_t)argc - 2);
 	if (star) {
 		redis.free_string(NULL, argv[at]);
 		argv[at] = star;
 	}
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
-	return REDIS_OK;
-}
-
-/* Words of a command that is being made; all are its own. */
-struct words {
-	struct redis_string **at;
-	int count;
-};
-
-static void add(struct words *words, struct redis_string *word)
-{
-	words->at = must(realloc(words->at, (words->count + 1) * sizeof(*words->at)));
-	words->at[words->count++] = word;
-}
-
-static void add_copies(struct words *words, struct redis_string **from, int count)
-{
-	for (int i = 0; i < count; i++)
-		add(words, redis.string_copy(NULL, from[i]));
-}
-
-static void free_words(struct words *words)
-{
-	for (int i = 0; i < words->count; i++)
-		redis.free_string(NULL, words->at[i]);
-	free(words->at);
-}
-
-static struct redis_string *string_of(struct redis_reply *reply)
-{
-	size_t size;
-	const char *from = redis.reply_text(reply, &size);
-
-	return redis.string(NULL, from, size);
+	return call_answer(ctx, reply);
 }
 
 /* A message that somebody has: its id, whose it is, and how often it was handed out. */
-static void add_holder(struct words *words, struct redis_reply *pending)
+static void add_holder(struct args *words, struct redis_reply *pending)
 {
-	add(words, string_of(redis.reply_element(pending, 0)));
-	add(words, string_of(redis.reply_element(pending, 1)));
-	add(words, redis.string_integer(NULL, redis.reply_integer(redis.reply_element(pending,
-										      3))));
+	args_add(words, string_from_reply(redis.reply_element(pending, 0)));
+	args_add(words, string_from_reply(redis.reply_element(pending, 1)));
+	args_add(words,
+		 redis.string_integer(NULL, redis.reply_integer(redis.reply_element(pending, 3))));
 }
 
 /* What XPENDING says of @id alone. */
@@ -165,15 +122,14 @@ static bool is_array(struct redis_reply *reply)
 
 static bool hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
 {
-	redis.answer_reply(ctx, reply);
-	redis.free_reply(reply);
+	call_answer(ctx, reply);
 	return false;
 }
 
-static void put(struct redis_ctx *ctx, struct words *words, struct bytes *operation)
+static void put(struct redis_ctx *ctx, struct args *words, struct bytes *operation)
 {
-	entry_put_command(operation, redis.selected_db(ctx), words->at, words->count);
-	free_words(words);
+	entry_pack(ctx, words->at, words->count, operation);
+	args_free(words);
 }
 
 static bool is_id(const struct redis_string *word)
@@ -188,19 +144,17 @@ static bool is_id(const struct redis_string *word)
 static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 		       struct bytes *operation)
 {
-	struct words holders = { 0 }, words = { 0 };
+	struct args holders = { 0 }, words = { 0 };
 	long long idle;
 	int at = 5;
 
-	if (argc < 6 || redis.to_integer(argv[4], &idle) || idle <= 0) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (argc < 6 || redis.to_integer(argv[4], &idle) || idle <= 0)
+		return entry_pack(ctx, argv, argc, operation);
 	for (; at < argc && is_id(argv[at]); at++) {
 		struct redis_reply *reply = pending(ctx, argv[1], argv[2], argv[at]), *found;
 
 		if (!is_array(reply)) {
-			free_words(&holders);
+			args_free(&holders);
 			return hand_on(ctx, reply);
 		}
 		found = redis.reply_length(reply) ? redis.reply_element(reply, 0) : NULL;
@@ -209,18 +163,18 @@ static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int ar
 			     (uint64_t)idle) {
 			add_holder(&holders, found);
 		} else if (!found) {	/* with FORCE it is claimed all the same */
-			add_copies(&holders, argv + at, 1);
-			add(&holders, text(""));
-			add(&holders, text("0"));
+			args_add_copies(&holders, argv + at, 1);
+			args_add(&holders, string_from(""));
+			args_add(&holders, string_from("0"));
 		}
 		redis.free_reply(reply);
 	}
-	add(&words, text("paxos.xclaim"));
-	add(&words, redis.string_integer(NULL, holders.count / 3));
-	add_copies(&words, holders.at, holders.count);
-	add_copies(&words, argv + 1, 3);
-	add_copies(&words, argv + at, argc - at);
-	free_words(&holders);
+	args_add(&words, string_from("paxos.xclaim"));
+	args_add(&words, redis.string_integer(NULL, holders.count / 3));
+	args_add_copies(&words, holders.at, holders.count);
+	args_add_copies(&words, argv + 1, 3);
+	args_add_copies(&words, argv + at, argc - at);
+	args_free(&holders);
 	put(ctx, &words, operation);
 	return true;
 }
@@ -230,7 +184,7 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 			   struct bytes *operation)
 {
 	long long idle, count = COUNT;
-	struct words words = { 0 };
+	struct args words = { 0 };
 	struct redis_reply *reply;
 	bool ids = false, nonsense = argc < 6;
 	size_t found;
@@ -247,26 +201,24 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 		return hand_on(ctx, call_plain(ctx, "XAUTOCLAIM", "Ev", argv + 1, (size_t)argc - 1));
 	if (count > INT32_MAX)
 		count = INT32_MAX;
-	if (redis.to_integer(argv[4], &idle) || idle <= 0) {
-		entry_put_command(operation, redis.selected_db(ctx), argv, argc);
-		return true;
-	}
+	if (redis.to_integer(argv[4], &idle) || idle <= 0)
+		return entry_pack(ctx, argv, argc, operation);
 	reply = call_plain(ctx, "XPENDING", "Esscsscl", argv[1], argv[2], "IDLE", argv[4], argv[5],
 			   "+", count + 1);
 	if (!is_array(reply))
 		return hand_on(ctx, reply);
 	found = redis.reply_length(reply);
-	add(&words, text("paxos.xautoclaim"));
-	add(&words, found <= (size_t)count ? text("0-0") :
-	    string_of(redis.reply_element(redis.reply_element(reply, count), 0)));
+	args_add(&words, string_from("paxos.xautoclaim"));
+	args_add(&words, found <= (size_t)count ? string_from("0-0") :
+		 string_from_reply(redis.reply_element(redis.reply_element(reply, count), 0)));
 	if (found > (size_t)count)
 		found = count;
-	add(&words, redis.string_integer(NULL, found));
+	args_add(&words, redis.string_integer(NULL, found));
 	for (size_t i = 0; i < found; i++)
 		add_holder(&words, redis.reply_element(reply, i));
-	add_copies(&words, argv + 1, 3);
+	args_add_copies(&words, argv + 1, 3);
 	if (ids)
-		add(&words, text("JUSTID"));
+		args_add(&words, string_from("JUSTID"));
 	redis.free_reply(reply);
 	put(ctx, &words, operation);
 	return true;
@@ -276,7 +228,7 @@ static bool still_holds(struct redis_ctx *ctx, struct redis_string *key,
 			struct redis_string *group, struct redis_string **holder)
 {
 	struct redis_reply *reply = pending(ctx, key, group, holder[0]);
-	struct words now = { 0 };
+	struct args now = { 0 };
 	size_t size;
 	bool same;
 
@@ -287,17 +239,17 @@ static bool still_holds(struct redis_ctx *ctx, struct redis_string *key,
 		redis.text(holder[1], &size);
 		same = !size;
 	}
-	free_words(&now);
+	args_free(&now);
 	redis.free_reply(reply);
 	return same;
 }
 
 /* COUNT holder... key group consumer [options]; NULL: none of them is left. */
 static struct redis_reply *claim(struct redis_ctx *ctx, struct redis_string **argv, int argc,
-				 struct words *claimed)
+				 struct args *claimed)
 {
 	struct redis_reply *reply = NULL;
-	struct words words = { 0 };
+	struct args words = { 0 };
 	struct redis_string **rest;
 	long long count;
 
@@ -307,55 +259,50 @@ static struct redis_reply *claim(struct redis_ctx *ctx, struct redis_string **ar
 	argc -= 1 + 3 * count;
 	for (int i = 0; i < count; i++) {
 		if (still_holds(ctx, rest[0], rest[1], argv + 1 + 3 * i))
-			add_copies(claimed, argv + 1 + 3 * i, 1);
+			args_add_copies(claimed, argv + 1 + 3 * i, 1);
 	}
-	add_copies(&words, rest, 3);
-	add(&words, text("0"));
-	add_copies(&words, claimed->at, claimed->count);
-	add_copies(&words, rest + 3, argc - 3);
+	args_add_copies(&words, rest, 3);
+	args_add(&words, string_from("0"));
+	args_add_copies(&words, claimed->at, claimed->count);
+	args_add_copies(&words, rest + 3, argc - 3);
 	if (claimed->count)
-		reply = call_plain(ctx, "XCLAIM", "Ev", words.at, (size_t)words.count);
-	free_words(&words);
+		reply = call_plain(ctx, "XCLAIM", "Ev", words.at, words.count);
+	args_free(&words);
 	return reply;
 }
 
 static int run_claim(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct words claimed = { 0 };
+	struct args claimed = { 0 };
 	struct redis_reply *reply;
 
 	if (argc < 5)
 		return redis.wrong_arity(ctx);
 	reply = claim(ctx, argv + 1, argc - 1, &claimed);
-	free_words(&claimed);
-	if (reply)
-		hand_on(ctx, reply);
-	else
-		redis.answer_array(ctx, 0);
-	return REDIS_OK;
+	args_free(&claimed);
+	return reply ? call_answer(ctx, reply) : redis.answer_array(ctx, 0);
 }
 
 /* The id in what XCLAIM answered, with or without the message. */
 static struct redis_string *id_of(struct redis_reply *claimed)
 {
-	return string_of(is_array(claimed) ? redis.reply_element(claimed, 0) : claimed);
+	return string_from_reply(is_array(claimed) ? redis.reply_element(claimed, 0) : claimed);
 }
 
 /* Those that were claimed and are not in the stream any more: XCLAIM has dropped them. */
-static void answer_deleted(struct redis_ctx *ctx, const struct words *claimed,
+static void answer_deleted(struct redis_ctx *ctx, const struct args *claimed,
 			   struct redis_reply *reply)
 {
-	size_t size, left = reply ? redis.reply_length(reply) : 0, at = 0;
+	size_t left = reply ? redis.reply_length(reply) : 0, at = 0;
 
 	redis.answer_array(ctx, claimed->count - left);
-	for (int i = 0; i < claimed->count; i++) {
+	for (size_t i = 0; i < claimed->count; i++) {
 		struct redis_string *id = at < left ? id_of(redis.reply_element(reply, at)) : NULL;
-		const char *name = redis.text(claimed->at[i], &size);
 
 		if (id && !redis.compare(id, claimed->at[i]))
 			at++;
 		else
-			redis.answer_text(ctx, name, size);
+			redis.answer_string(ctx, claimed->at[i]);
 		if (id)
 			redis.free_string(NULL, id);
 	}
@@ -363,10 +310,8 @@ static void answer_deleted(struct redis_ctx *ctx, const struct words *claimed,
 
 static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct words claimed = { 0 };
+	struct args claimed = { 0 };
 	struct redis_reply *reply;
-	const char *next;
-	size_t size;
 
 	if (argc < 6)
 		return redis.wrong_arity(ctx);
@@ -374,18 +319,16 @@ static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int 
 	if (reply && !is_array(reply)) {
 		hand_on(ctx, reply);
 	} else {
-		next = redis.text(argv[1], &size);
 		redis.answer_array(ctx, 3);
-		redis.answer_text(ctx, next, size);
+		redis.answer_string(ctx, argv[1]);
 		if (reply)
 			redis.answer_reply(ctx, reply);
 		else
 			redis.answer_array(ctx, 0);
 		answer_deleted(ctx, &claimed, reply);
-		if (reply)
-			redis.free_reply(reply);
+		call_free(reply);
 	}
-	free_words(&claimed);
+	args_free(&claimed);
 	return REDIS_OK;
 }
 
@@ -412,10 +355,8 @@ static void trim_in_script(struct redis_filter *filter)
 /* XREAD BLOCK waits at this host: it asks for what is to come. */
 static bool waits(struct redis_filter *filter)
 {
-	int count = redis.filter_count(filter);
-
-	for (int i = 1; i < count && !is_word(redis.filter_get(filter, i), "streams"); i++) {
-		if (is_word(redis.filter_get(filter, i), "block"))
+	for (int i = 1; i < redis.filter_count(filter) && !filter_has(filter, i, "streams"); i++) {
+		if (filter_has(filter, i, "block"))
 			return true;
 	}
 	return false;

@@ -9,7 +9,7 @@
  * A sample is a database number, followed by keys.  Each has its name, the number of elements to
  * compare, and a list of members.
  */
-#include <stdlib.h>
+#include <xxhash.h>
 
 #include "../log/run.h"
 #include "../server/call.h"
@@ -50,7 +50,6 @@ static void count_element(struct redis_key *key, struct redis_string *field,
 	struct estimate *estimate = context;
 	size_t size = 0;
 
-	(void)key;
 	redis.text(field, &size);
 	estimate->bytes += size;
 	if (value) {
@@ -116,7 +115,6 @@ static void choose_key(struct redis_ctx *ctx, struct redis_string *name, struct 
 	const char *text = redis.text(name, &size);
 	int type = redis.key_type(key);
 
-	(void)ctx;
 	if (!key || size > BYTES_MAX)
 		return;
 	elements = elements_of(key);
@@ -175,7 +173,7 @@ static uint64_t digest_and_free(struct redis_reply *reply)
 {
 	size_t size;
 	const char *bytes = redis.reply_protocol(reply, &size);
-	uint64_t digest = results_chain_bytes(0, bytes, size);
+	uint64_t digest = XXH64(bytes, size, 0);
 
 	redis.free_reply(reply);
 	return digest;
@@ -220,7 +218,7 @@ static uint64_t digest_members(struct reader *sample, struct redis_string *name,
 }
 
 /* Small keys are collected in @small, so that one command digests them all. */
-static uint64_t digest_key(struct reader *sample, uint64_t seed, struct bytes *small)
+static uint64_t digest_key(struct reader *sample, uint64_t seed, struct args *small)
 {
 	size_t size, length = 0;
 	const char *text = read_block(sample, &size);
@@ -245,7 +243,7 @@ static uint64_t digest_key(struct reader *sample, uint64_t seed, struct bytes *s
 					       digest_range(name, type, length, span, seed));
 		redis.free_string(NULL, name);
 	} else {
-		bytes_put(small, &name, sizeof(name));
+		args_add(small, name);
 	}
 	return digest;
 }
@@ -267,10 +265,8 @@ const char *sample_obstacle(void)
 
 uint64_t sample_digest(struct reader *sample, uint64_t seed)
 {
-	struct bytes small = { 0 };
-	struct redis_string **names;
+	struct args small = { 0 };
 	uint64_t digest = 0;
-	size_t count;
 
 	for (int database = 0; select_used(&database); database++)
 		digest = results_chain(results_chain(digest, database), redis.db_size(call_ctx));
@@ -278,14 +274,10 @@ uint64_t sample_digest(struct reader *sample, uint64_t seed)
 		return digest;
 	while (sample->left && !sample->bad)
 		digest = results_chain(digest, digest_key(sample, seed, &small));
-	names = (struct redis_string **)small.at;
-	count = small.size / sizeof(*names);
-	if (count)
+	if (small.count)
 		digest = results_chain(digest, digest_and_free(call_plain(call_ctx, "DEBUG", "Ecv",
-									  "DIGEST-VALUE", names,
-									  count)));
-	for (size_t i = 0; i < count; i++)
-		redis.free_string(NULL, names[i]);
-	bytes_free(&small);
+									  "DIGEST-VALUE", small.at,
+									  small.count)));
+	args_free(&small);
 	return digest;
 }

@@ -2,9 +2,6 @@
 #ifndef PAXOS_REDIS_ENTRY_H
 #define PAXOS_REDIS_ENTRY_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "../../lib/log/entry.h"
 #include "../server/api.h"
 #include "../server/bytes.h"
@@ -39,6 +36,8 @@ enum operation {
 #define ENTRY_WATCH_HEAD 16
 
 void entry_put_command(struct bytes *bytes, int database, struct redis_string **argv, int argc);
+/* For the pack hook of struct command: appends it as it is, and returns true. */
+bool entry_pack(struct redis_ctx *ctx, struct redis_string **argv, int argc, struct bytes *bytes);
 
 /* The strings are the caller's. */
 struct entry_command {

@@ -7,8 +7,6 @@
  * Each command names the importer's random token, which makes it safe to repeat.  So does each
  * transaction of RESTOREs, which has no effect once that import has ended or was replaced.
  */
-#include <stdio.h>
-
 #include "../clients/request.h"
 #include "../commands/review.h"
 #include "../log/rules.h"
@@ -48,7 +46,7 @@ bool import_excludes(struct redis_filter *filter, const struct command *command,
 		return false;
 	/* The tool learns the server's RDB version from it. */
 	if (!strcmp(command->name, "function") && redis.filter_count(filter) == 2 &&
-	    is_word(redis.filter_get(filter, 1), "dump"))
+	    filter_has(filter, 1, "dump"))
 		return false;
 	review_refuse(filter, in_batch ? REPLACED : "TRYAGAIN paxos: " IMPORT_UNFINISHED);
 	return true;
@@ -166,11 +164,9 @@ int import_open(struct redis_ctx *ctx)
 	static struct extra extra = { .name = RDB_IMPORT_NAME, .save = save, .load = load };
 	int error = command_create(ctx, "paxos.import", run_import, "admin deny-script", 0) ||
 		    command_create(ctx, "paxos.importing", begin_batch, "deny-script", 0);
-	struct command *command = command_named("paxos.import");
 
-	command->class = COMMAND_OWN;
-	command->admin = true;
-	command->handle = request_import;
+	command_take_over("paxos.import", request_import, NULL);
+	command_named("paxos.import")->admin = true;
 	command_named("paxos.importing")->class = COMMAND_WRITE;
 	extra_register(&extra);
 	return error;

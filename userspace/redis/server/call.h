@@ -2,10 +2,8 @@
 #ifndef PAXOS_REDIS_CALL_H
 #define PAXOS_REDIS_CALL_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
 #include "api.h"
+#include "host.h"
 
 /* Redis runs commands for clients, scripts and this module, and the filter sees them all. */
 enum call_mode {
@@ -40,9 +38,24 @@ void call_begun(void);
 
 /* Sends @reply to the client and frees it.  Returns REDIS_OK. */
 int call_answer(struct redis_ctx *ctx, struct redis_reply *reply);
+#define answer_errorf(ctx, ...) redis.answer_error(ctx, formatted(__VA_ARGS__))
+/* Frees @reply.  It may be NULL, which a failed call without the flag E returns. */
+void call_free(struct redis_reply *reply);
+/* Where @text is in the string or error @reply, which may be NULL.  NULL if it is not there. */
+const char *reply_contains(struct redis_reply *reply, const char *text);
+
+/* The length of a key, or 0 if its type is not @type.  @mode is for open_key(). */
+size_t call_key_length(struct redis_ctx *ctx, struct redis_string *name, int type, int mode);
+/* Does not touch the key. */
+enum redis_key_type call_key_type(struct redis_ctx *ctx, struct redis_string *name);
+
+/* Starts the timer *@timer, and stops it first unless it is 0. */
+void call_later(uint64_t *timer, int ms, void (*callback)(struct redis_ctx *ctx, void *user));
 
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);
+/* CONFIG SET, ignoring errors. */
+void call_set(const char *name, const char *value);
 /* True if this section of INFO contains @text. */
 bool call_info_has(const char *section, const char *text);
 

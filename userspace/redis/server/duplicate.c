@@ -6,7 +6,6 @@
  * server exits if any load fails.  A duplicate therefore succeeds, as an empty module with another
  * name.  It may come from another file, so it cannot rely on the variables of the first load.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include "bytes.h"
@@ -14,16 +13,9 @@
 #include "duplicate.h"
 
 #define MODULE_NAME "paxos"
-#define NAME_BYTES 32
+#define DUPLICATE_NAME MODULE_NAME "-duplicate-%d"
 
-static int (*is_loaded)(const char *name);
 static struct bytes first_arguments;
-
-static const char *duplicate_name(char name[NAME_BYTES], int number)
-{
-	snprintf(name, NAME_BYTES, MODULE_NAME "-duplicate-%d", number);
-	return name;
-}
 
 static void join(struct bytes *line, struct redis_string **argv, int argc)
 {
@@ -38,14 +30,11 @@ static void join(struct bytes *line, struct redis_string **argv, int argc)
 
 bool duplicate_register(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	int (*find)(const char *name, void *function) = *(int (**)(const char *, void *))ctx;
 	const char *name = MODULE_NAME;
-	char buffer[NAME_BYTES];
 	int duplicates = 0;
 
-	find("RedisModule_IsModuleNameBusy", &is_loaded);
-	while (is_loaded(name))
-		name = duplicate_name(buffer, ++duplicates);
+	while (redis.is_loaded(name))
+		name = formatted(DUPLICATE_NAME, ++duplicates);
 	redis.set_attributes(ctx, name, 1, REDIS_API_VERSION);
 	if (duplicates)
 		return false;
@@ -59,8 +48,7 @@ static bool has_clients(struct redis_ctx *ctx)
 	struct redis_reply *list = call_plain(ctx, "CLIENT", "c", "LIST");
 	bool any = list && redis.reply_length(list);
 
-	if (list)
-		redis.free_reply(list);
+	call_free(list);
 	return any;
 }
 
@@ -84,8 +72,8 @@ int duplicate_load(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 void duplicate_unload(struct redis_ctx *ctx)
 {
-	char name[NAME_BYTES];
+	const char *name;
 
-	for (int number = 1; is_loaded(duplicate_name(name, number)); number++)
+	for (int number = 1; redis.is_loaded(name = formatted(DUPLICATE_NAME, number)); number++)
 		redis.free_reply(call_plain(ctx, "MODULE", "Ecc", "UNLOAD", name));
 }

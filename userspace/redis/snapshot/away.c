@@ -187,7 +187,6 @@ static void load(const struct incoming *fetched)
 static void install(const struct incoming *fetched, const struct log_status *status)
 {
 	const char *why;
-	char text[128];
 
 	/* A child would put its older file in the place of this one. */
 	if (redis.ctx_flags(call_ctx) & REDIS_CTX_ACTIVE_CHILD)
@@ -202,8 +201,7 @@ static void install(const struct incoming *fetched, const struct log_status *sta
 	/* The log's identity may have just become known: foreign data ends the server. */
 	guard_check();
 	if (!replace_files(fetched)) {
-		snprintf(text, sizeof(text), "cannot replace the local snapshot: %m");
-		incoming_reject(text);
+		incoming_reject(formatted("cannot replace the local snapshot: %m"));
 		return;
 	}
 	/* The peers continue to trim during a long load. */
@@ -239,27 +237,16 @@ static bool advance(void)
 	return false;
 }
 
-static void step(struct redis_ctx *ctx, void *user);
-
-static void schedule(int ms)
-{
-	if (state.timer)
-		redis.stop_timer(call_ctx, state.timer, NULL);
-	state.timer = redis.create_timer(call_ctx, ms, step, NULL);
-}
-
 static void step(struct redis_ctx *ctx, void *user)
 {
 	bool more;
 
-	(void)ctx;
-	(void)user;
 	state.timer = 0;
 	more = advance();
 	if (away_overdue())
 		read_again();
 	if (state.busy)
-		schedule(more ? 0 : STEP_MS);
+		call_later(&state.timer, more ? 0 : STEP_MS, step);
 }
 
 void away_too_long(void)
@@ -271,13 +258,11 @@ void away_too_long(void)
 	log_pause();
 	redis.log(call_ctx, "notice", "paxos: cannot continue from slot %llu: fetching a snapshot",
 		  (unsigned long long)run.slot + 1);
-	schedule(0);
+	call_later(&state.timer, 0, step);
 }
 
 static void abandon_writes(struct redis_ctx *ctx, void *user)
 {
-	(void)ctx;
-	(void)user;
 	write_abandon();
 }
 
@@ -303,14 +288,12 @@ static void on_message(uint16_t node, const void *data, size_t size)
 		return;
 	offer_take(node, &message);
 	if (incoming_take(node, &message))
-		schedule(0);
+		call_later(&state.timer, 0, step);
 }
 
 /* The previous snapshot may be among these files, so they stay until Redis has loaded its own. */
 static void clean_up(struct redis_ctx *ctx, void *user)
 {
-	(void)ctx;
-	(void)user;
 	incoming_close();
 	trial_started();
 }

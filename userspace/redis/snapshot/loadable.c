@@ -6,7 +6,6 @@
  * of the loaded modules, and one that has another module's data requires all of them.  The names
  * are stored as a Bloom filter, which is short enough for Redis to leave it uncompressed.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
@@ -17,8 +16,6 @@
 #include "loadable.h"
 
 #define FILTER_HASHES 4
-
-static char problem[200];
 
 /* Returns the number of modules. */
 static size_t list_modules(uint8_t filter[RDB_MODULES_BYTES])
@@ -52,7 +49,6 @@ static void save_modules(struct bytes *bytes)
 
 static void ignore_modules(struct reader *reader)
 {
-	(void)reader;
 }
 
 /* A file without the list may need any module besides this one. */
@@ -77,10 +73,8 @@ const char *loadable_version(const struct rdb *rdb)
 		return "FUNCTION must not be renamed: restrict it with an ACL instead";
 	if (version_is_readable(rdb->version, own))
 		return NULL;
-	snprintf(problem, sizeof(problem),
-		 "this server, with RDB version %u, cannot load RDB version %u: install the same server version as on the other hosts",
-		 own, rdb->version);
-	return problem;
+	return formatted("this server, with RDB version %u, cannot load RDB version %u: install the same server version as on the other hosts",
+			 own, rdb->version);
 }
 
 const char *loadable(const struct rdb *rdb)
@@ -94,16 +88,12 @@ const char *loadable(const struct rdb *rdb)
 		return "the RDB file is corrupt";
 	call_setting("databases", databases, sizeof(databases));
 	if (rdb->databases > strtoull(databases, NULL, 10))
-		snprintf(problem, sizeof(problem),
-			 "it needs %llu databases, but this server has %s: raise the option databases",
-			 (unsigned long long)rdb->databases, databases);
-	else if (rdb->module_type[0] && !has_modules(rdb))
-		snprintf(problem, sizeof(problem),
-			 "it has data of the module type %s: load the same modules as on the other hosts",
-			 rdb->module_type);
-	else
-		return NULL;
-	return problem;
+		return formatted("it needs %llu databases, but this server has %s: raise the option databases",
+				 (unsigned long long)rdb->databases, databases);
+	if (rdb->module_type[0] && !has_modules(rdb))
+		return formatted("it has data of the module type %s: load the same modules as on the other hosts",
+				 rdb->module_type);
+	return NULL;
 }
 
 void loadable_open(void)
