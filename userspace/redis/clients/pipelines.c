@@ -13,6 +13,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/close_range.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
@@ -21,7 +22,9 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "../server/host.h"
@@ -29,9 +32,11 @@
 #include "../server/call.h"
 #include "command.h"
 #include "../log/entry.h"
+#include "../log/read.h"
 #include "pipelines.h"
 #include "request.h"
 #include "resp.h"
+#include "session.h"
 
 #define JOINED_MAX 1000		/* commands */
 #define JOINED_BYTES 24000	/* of them: a slot holds 32768 */
@@ -39,6 +44,7 @@
 #define WAITING_BYTES (1u << 30)	/* of one side, or for it; then the link ends */
 #define BACKLOG_BYTES (256u << 10)	/* see is_throttled() */
 #define EVENTS 64
+#define SEPARATELY "PAXOSPIPE send these commands separately"
 
 /* Bytes that come at one end, and go at the other. */
 struct queue {
@@ -60,6 +66,7 @@ struct link {
 	bool streaming;		/* it is plain because of a command such as SUBSCRIBE */
 	bool shut;		/* the server has been sent the end of the stream */
 	size_t awaited;		/* reply elements that are still to come */
+	size_t pushed;		/* the same for a push message, which is not a reply */
 	size_t taken;		/* bytes of client.in that they are for */
 	int joined;		/* commands in a PAXOS.PIPE whose reply has not begun */
 	bool probing;		/* the command in flight requires authentication */
@@ -68,8 +75,13 @@ struct link {
 	bool gone;
 };
 
-static int port, listener = -1, events_fd;
-static struct sockaddr_in server = { .sin_family = AF_INET };
+static struct {
+	struct sockaddr_in address;
+	int listener;
+	int normal_port;	/* 0 until the thread has started */
+	int keepalive_s;	/* tcp-keepalive at startup */
+	int epoll, spare;	/* in the thread's own table of descriptors */
+} proxy = { .listener = -1 };
 
 static const char *head_of(const struct queue *queue)
 {
@@ -207,15 +219,22 @@ static void take_batch_head(struct link *link, const char *at, size_t size)
 	link->joined = 0;
 }
 
-/* Forwards the reply elements that have arrived.  True after the last one. */
+/* Forwards the elements that have arrived.  True after the last one of a reply. */
 static bool take_answer(struct link *link)
 {
-	while (link->awaited) {
+	for (;;) {
 		const char *at = head_of(&link->server.in);
 		size_t children, size = resp_element(at, left_in(&link->server.in), &children);
 
 		if (!size)
 			return false;
+		/* A tracking client can redirect its invalidations to any RESP3 connection. */
+		if (link->pushed || *at == '>' || !link->awaited) {
+			link->pushed += children - !!link->pushed;
+			put(&link->client.out, at, size);
+			drop(&link->server.in, size);
+			continue;
+		}
 		link->awaited += children - 1;
 		link->authenticated |= link->probing && *at != '-';
 		if (link->joined)
@@ -223,9 +242,11 @@ static bool take_answer(struct link *link)
 		else
 			put(&link->client.out, at, size);
 		drop(&link->server.in, size);
+		if (!link->awaited) {
+			drop(&link->client.in, link->taken);
+			return true;
+		}
 	}
-	drop(&link->client.in, link->taken);
-	return true;
 }
 
 static void move(struct queue *from, struct queue *to)
@@ -262,7 +283,7 @@ static void flush(struct side *side)
 	event.events = side->ended || is_throttled(side) ? EPOLLET : EPOLLIN;
 	event.events |= left_in(&side->out) ? EPOLLOUT : 0;
 	if (event.events != side->events)
-		epoll_ctl(events_fd, EPOLL_CTL_MOD, side->fd, &event);
+		epoll_ctl(proxy.epoll, EPOLL_CTL_MOD, side->fd, &event);
 	side->events = event.events;
 }
 
@@ -271,11 +292,11 @@ static void go_on(struct link *link)
 	do {
 		if (!link->awaited && !link->plain)
 			ask(link);
-	} while (link->awaited && take_answer(link));
-	if (link->plain)
+	} while (!link->plain && take_answer(link));
+	if (link->plain) {
 		move(&link->client.in, &link->server.out);
-	if (!link->awaited)
 		move(&link->server.in, &link->client.out);
+	}
 	flush(&link->client);
 	flush(&link->server);
 	/* Pass on the end of the stream after the last command, or to end a blocking command. */
@@ -306,7 +327,7 @@ static void fill(struct side *side)
 static void free_side(struct side *side)
 {
 	if (side->fd >= 0) {
-		epoll_ctl(events_fd, EPOLL_CTL_DEL, side->fd, NULL);
+		epoll_ctl(proxy.epoll, EPOLL_CTL_DEL, side->fd, NULL);
 		shutdown(side->fd, SHUT_RDWR);
 		close(side->fd);
 	}
@@ -331,24 +352,64 @@ static bool watch(struct side *side, struct link *link, int fd)
 	side->events = event.events;
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 	return !fcntl(fd, F_SETFL, O_NONBLOCK) &&
-	       !epoll_ctl(events_fd, EPOLL_CTL_ADD, fd, &event);
+	       !epoll_ctl(proxy.epoll, EPOLL_CTL_ADD, fd, &event);
+}
+
+/* The server's own probes end at this thread, so they cannot detect a client that has vanished. */
+static void keep_alive(int fd)
+{
+	int on = !!proxy.keepalive_s, probes = 3, interval = proxy.keepalive_s / probes ?: 1;
+
+	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &proxy.keepalive_s, sizeof(int));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval, sizeof(interval));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof(probes));
+}
+
+/*
+ * Connects to the address that the client reached.  Protected mode trusts connections over the
+ * loopback address, so it still refuses a client that came from another host.
+ */
+static bool connect_for(int client, int fd)
+{
+	struct sockaddr_in address;
+	socklen_t size = sizeof(address);
+
+	if (getsockname(client, (struct sockaddr *)&address, &size))
+		return false;
+	address.sin_port = htons(proxy.normal_port);
+	return !connect(fd, (struct sockaddr *)&address, size);
 }
 
 static void begin_link(void)
 {
-	int client = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
 	struct link *link;
-	int fd;
+	int client, fd;
 
+	/* With no descriptor left to accept and refuse a client, the thread would spin. */
+	close(proxy.spare);
+	client = accept4(proxy.listener, NULL, NULL, SOCK_CLOEXEC);
+	proxy.spare = fcntl(proxy.listener, F_DUPFD_CLOEXEC, 0);
 	if (client < 0)
 		return;
 	link = must(calloc(1, sizeof(*link)));
 	link->client.fd = client;
+	keep_alive(client);
 	fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	link->server.fd = fd;
-	if (fd < 0 || connect(fd, (struct sockaddr *)&server, sizeof(server)) ||
+	if (fd < 0 || !connect_for(client, fd) ||
 	    !watch(&link->client, link, client) || !watch(&link->server, link, fd))
 		end_link(link);
+}
+
+/*
+ * The server refuses a client whose descriptor is much above maxclients, and a link takes two more.
+ * So the thread gets its own table.  Kernels before 5.9 cannot do this, and the table stays shared.
+ */
+static void unshare_descriptors(void)
+{
+	if (!syscall(SYS_close_range, proxy.listener + 1, ~0U, CLOSE_RANGE_UNSHARE))
+		syscall(SYS_close_range, STDERR_FILENO + 1, proxy.listener - 1, 0);
 }
 
 /* A link may have two events at once: it ends after the last. */
@@ -357,9 +418,12 @@ static void *work(void *user)
 	struct epoll_event events[EVENTS], event = { .events = EPOLLIN };
 
 	(void)user;
-	epoll_ctl(events_fd, EPOLL_CTL_ADD, listener, &event);
+	unshare_descriptors();
+	proxy.spare = -1;
+	proxy.epoll = epoll_create1(EPOLL_CLOEXEC);
+	epoll_ctl(proxy.epoll, EPOLL_CTL_ADD, proxy.listener, &event);
 	for (;;) {
-		int count = epoll_wait(events_fd, events, EVENTS, -1);
+		int count = epoll_wait(proxy.epoll, events, EVENTS, -1);
 
 		for (int i = 0; i < count; i++) {
 			struct side *side = events[i].data.ptr;
@@ -394,6 +458,8 @@ static void *work(void *user)
 static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct bytes operation = { 0 }, commands = { 0 };
+	const struct session *session = session_find(ctx);
+	bool local = read_local || (session && session->local_reads);
 	uint32_t joined = 0;
 	long long count;
 
@@ -404,10 +470,16 @@ static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		}
 		if (!request_may_join(ctx, argv + at, count)) {
 			bytes_free(&commands);
-			return redis.answer_error(ctx, "PAXOSPIPE send these commands separately");
+			return redis.answer_error(ctx, SEPARATELY);
 		}
+		local &= command_find(argv[at])->class == COMMAND_READ;
 		entry_put_command(&commands, redis.selected_db(ctx), argv + at, count);
 		joined++;
+	}
+	/* Local reads need neither a commit nor a quorum. */
+	if (local) {
+		bytes_free(&commands);
+		return redis.answer_error(ctx, SEPARATELY);
 	}
 	bytes_put_u32(&operation, OPERATION_EXEC);
 	bytes_put_u32(&operation, 0);		/* no rules: no scripts */
@@ -445,35 +517,57 @@ bool pipelines_batch_writes(struct redis_filter *filter)
 /* Redis forks to save: a child that outlives it must not keep the port. */
 static void close_in_child(void)
 {
-	close(listener);
+	close(proxy.listener);
+}
+
+static int number_setting(const char *name)
+{
+	char text[16];
+
+	call_setting(name, text, sizeof(text));
+	return atoi(text);
 }
 
 static void start(void *user)
 {
-	char text[16];
+	struct rlimit files;
 	pthread_t thread;
 
 	(void)user;
-	call_setting("port", text, sizeof(text));
-	server.sin_port = htons(atoi(text));
-	events_fd = epoll_create1(EPOLL_CLOEXEC);
+	/* The server raises the limit only to one descriptor for each client. */
+	if (!getrlimit(RLIMIT_NOFILE, &files)) {
+		files.rlim_cur = files.rlim_max;
+		setrlimit(RLIMIT_NOFILE, &files);
+	}
+	proxy.normal_port = number_setting("port");
+	proxy.keepalive_s = number_setting("tcp-keepalive");
 	pthread_atfork(NULL, NULL, close_in_child);
-	if (listen(listener, SOMAXCONN) || pthread_create(&thread, NULL, work, NULL)) {
+	if (listen(proxy.listener, SOMAXCONN) || pthread_create(&thread, NULL, work, NULL)) {
 		redis.log(call_ctx, "warning",
 			  "paxos: cannot serve the pipeline port: %s",
 			  strerror(errno));
+		proxy.normal_port = 0;
 		return;
 	}
 	pthread_detach(thread);
 }
 
-const char *pipelines_open(struct redis_ctx *ctx, int at)
+int pipelines_port_for(const char *host, int normal)
 {
-	struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(at) };
-	char text[64], guarded[8];
+	in_addr_t bound = proxy.address.sin_addr.s_addr;
+	struct in_addr reached;
+
+	if (normal != proxy.normal_port || inet_pton(AF_INET, host, &reached) != 1 ||
+	    (bound && bound != reached.s_addr))
+		return 0;
+	return ntohs(proxy.address.sin_port);
+}
+
+const char *pipelines_open(struct redis_ctx *ctx, int port)
+{
+	char text[64], *first = text;
 	int on = 1;
 
-	port = at;
 	if (command_create(ctx, "paxos.pipe", join, "deny-script", 0))
 		return "cannot register the PAXOS.PIPE command";
 	command_named("paxos.pipe")->class = COMMAND_OWN;
@@ -481,19 +575,14 @@ const char *pipelines_open(struct redis_ctx *ctx, int at)
 	if (!port)
 		return NULL;
 	call_setting("bind", text, sizeof(text));
-	call_setting("protected-mode", guarded, sizeof(guarded));
 	text[strcspn(text, " ")] = '\0';
-	if (inet_pton(AF_INET, text, &address.sin_addr) != 1)
+	first += *first == '-';
+	proxy.address = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(port) };
+	if (strcmp(first, "*") && inet_pton(AF_INET, first, &proxy.address.sin_addr) != 1)
 		return "the pipeline port requires the first bind address to be IPv4";
-	/* Its clients come to the server from this host, whom that mode trusts. */
-	if (!address.sin_addr.s_addr && !strcmp(guarded, "yes"))
-		return "a pipeline port on all addresses requires protected-mode no";
-	server.sin_addr = address.sin_addr;
-	if (!address.sin_addr.s_addr)
-		server.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-	listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	if (bind(listener, (struct sockaddr *)&address, sizeof(address)))
+	proxy.listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	setsockopt(proxy.listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+	if (bind(proxy.listener, (struct sockaddr *)&proxy.address, sizeof(proxy.address)))
 		return "the pipeline port is already in use";
 	/* This runs as soon as the server accepts clients, even if it is still loading. */
 	redis.event_loop_one_shot(start, NULL);

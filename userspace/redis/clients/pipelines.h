@@ -10,6 +10,8 @@
  * none.  NULL, or what is wrong.
  */
 const char *pipelines_open(struct redis_ctx *ctx, int port);
+/* The pipeline port, if it leads from @host to the server's port @normal, and otherwise 0. */
+int pipelines_port_for(const char *host, int normal);
 /* Is it PAXOS.PIPE, which checks the permissions for each of its commands? */
 bool pipelines_is_batch(const struct command *command);
 bool pipelines_batch_writes(struct redis_filter *filter);
