@@ -10,6 +10,7 @@
 #include "../server/clock.h"
 #include "../snapshot/away.h"
 #include "../snapshot/guard.h"
+#include "announce.h"
 #include "disconnect.h"
 #include "health.h"
 #include "report.h"
@@ -116,6 +117,12 @@ bool health_is_down(void)
 	return health.down;
 }
 
+bool health_prefers_others(void)
+{
+	return health.problem == PROBLEM_HOST || health.problem == PROBLEM_HELD ||
+	       redis.ctx_flags(call_ctx) & REDIS_CTX_LOADING;
+}
+
 void health_info(struct redis_info *info)
 {
 	const char *word = health.problem == PROBLEM_NONE ? "ok" : "unhealthy";
@@ -137,7 +144,10 @@ static void tick(struct redis_ctx *ctx, void *user)
 		disconnect_listeners();
 	ms = health.election_ms / CHECKS_PER_ELECTION;
 	ms = ms < CHECK_MAX_MS ? ms : CHECK_MAX_MS;
-	redis.create_timer(call_ctx, ms > CHECK_MIN_MS ? ms : CHECK_MIN_MS, tick, NULL);
+	ms = ms > CHECK_MIN_MS ? ms : CHECK_MIN_MS;
+	/* By then, a partitioned peer has stopped offering itself. */
+	announce_check(health.problem == PROBLEM_NONE, health.election_ms / ms + 2);
+	redis.create_timer(call_ctx, ms, tick, NULL);
 }
 
 /* Redis uses this error code for a replica that has lost its master. */

@@ -14,6 +14,8 @@ int health_open(struct redis_ctx *ctx);
 /* NULL, or why this host is unhealthy now.  The text is valid until the next call. */
 const char *health_problem(void);
 bool health_is_down(void);
+/* The last check found a problem that other hosts may not have, or the server is loading. */
+bool health_prefers_others(void);
 /* Adds the field "health" to INFO paxos. */
 void health_info(struct redis_info *info);
 

@@ -3,57 +3,74 @@
  * The discovery commands of Redis Sentinel.
  *
  * Every host accepts writes, so a healthy host offers itself, at the address by which the client
- * reached it.  An unhealthy host offers nothing, and the client asks the next one on its list.  It
- * must not reply with an error, because redis-py would then give up.
+ * reached it.  An unhealthy host must make the client ask the next one on its list.  No reply does
+ * that for all libraries: Predis gives up at a null reply, redis-rb at an error, and Lettuce asks
+ * the first Sentinel that completes its handshake.  So the host hangs up, like a failed Sentinel.
  */
 #include <stdio.h>
 #include <string.h>
+#include <xxhash.h>
 
 #include "../clients/command.h"
 #include "../log/log.h"
 #include "../server/call.h"
-#include "../server/connections.h"
+#include "../server/caller.h"
+#include "address.h"
+#include "announce.h"
 #include "health.h"
 #include "sentinel.h"
 
 #define USAGE "ERR paxos: usage: SENTINEL MASTERS, or SENTINEL " \
 	"GET-MASTER-ADDR-BY-NAME|MASTER|REPLICAS|SLAVES|SENTINELS NAME"
-
-struct offer {
-	bool healthy;
-	char host[256];
-	char port[8];
-};
+#define ASKERS 4096
 
 static struct redis_string *service;
+/* Hashes of the addresses that have asked for the master.  A collision evicts the older one. */
+static uint64_t askers[ASKERS];
 
-static void take_address(const struct connection *connection, void *user)
+static uint64_t hash_address(uint64_t id)
 {
-	const char *host = connection->local, *colon = strrchr(host, ':');
-	struct offer *offer = user;
-	int bracket = host[0] == '[';
+	struct redis_client_info info = { .version = 1 };
 
-	if (!colon || strchr(connection->flags, 'U'))
-		return;
-	if (!offer->host[0])
-		snprintf(offer->host, sizeof(offer->host), "%.*s",
-			 (int)(colon - host) - 2 * bracket, host + bracket);
-	if (!strcmp(offer->port, "0"))
-		snprintf(offer->port, sizeof(offer->port), "%s", colon + 1);
+	redis.client_info(&info, id);
+	return XXH64(info.address, strlen(info.address), 0);
 }
 
-/* A client on a Unix socket can be offered only an announced address. */
-static struct offer offer_for(struct redis_ctx *ctx)
+/* Other clients, such as monitors, must still be able to connect to an unhealthy host. */
+static void on_hello(struct redis_filter *filter)
 {
-	const struct offer none = { .port = "0" };
-	struct offer offer = { .healthy = true };
+	uint64_t id = caller_of(filter), hash;
 
-	if (health_problem())
-		return none;
-	call_setting("replica-announce-ip", offer.host, sizeof(offer.host));
-	call_setting("replica-announce-port", offer.port, sizeof(offer.port));
-	connections_visit(redis.client_id(ctx), take_address, &offer);
-	return offer.host[0] && strcmp(offer.port, "0") ? offer : none;
+	if (!id || !health_prefers_others())
+		return;
+	hash = hash_address(id);
+	if (askers[hash % ASKERS] == hash)
+		redis.filter_insert(filter, 0, redis.string(NULL, "sentinel", 8));
+}
+
+static void close_client(void *id)
+{
+	redis.close_client(NULL, (uintptr_t)id);
+}
+
+/* The first call only stops the client's commands: the server then waits to send a reply. */
+static int hang_up(struct redis_ctx *ctx)
+{
+	void *id = (void *)(uintptr_t)redis.client_id(ctx);
+
+	close_client(id);
+	redis.event_loop_one_shot(close_client, id);
+	return REDIS_OK;
+}
+
+static bool is_resp3(struct redis_ctx *ctx)
+{
+	return redis.ctx_flags(ctx) & REDIS_CTX_RESP3;
+}
+
+static void take_address(const struct connection *connection, void *offer)
+{
+	*(struct offer *)offer = address_for(connection);
 }
 
 static void put(struct redis_ctx *ctx, const char *text)
@@ -78,27 +95,32 @@ static void put_number(struct redis_ctx *ctx, const char *name, unsigned int val
 static int put_master(struct redis_ctx *ctx, const struct offer *offer)
 {
 	struct log_status status;
+	bool healthy = offer->host[0];
 
 	log_status(&status);
 	redis.answer_map(ctx, 8);
 	put_pair(ctx, "name", redis.text(service, NULL));
 	put_pair(ctx, "ip", offer->host);
 	put_pair(ctx, "port", offer->port);
-	put_pair(ctx, "flags", offer->healthy ? "master" : "s_down,o_down,master,disconnected");
+	put_pair(ctx, "flags", healthy ? "master" : "s_down,o_down,master,disconnected");
 	put_pair(ctx, "role-reported", "master");
-	put_number(ctx, "num-slaves", offer->healthy);
+	put_number(ctx, "num-slaves", healthy && is_resp3(ctx));
 	put_number(ctx, "num-other-sentinels", status.kernel.peers);
 	put_number(ctx, "quorum", status.voters / 2 + 1);
 	return REDIS_OK;
 }
 
-/* The host also offers itself to clients that want to read from a replica. */
+/*
+ * There are no replicas.  Predis, which uses RESP2, verifies the role of any that is listed.
+ * Lettuce and node-redis, which use RESP3, do not, and can be configured to require one.
+ */
 static int put_replicas(struct redis_ctx *ctx, const struct offer *offer)
 {
 	char name[sizeof(offer->host) + sizeof(offer->port)];
+	bool listed = offer->host[0] && is_resp3(ctx);
 
-	redis.answer_array(ctx, offer->healthy);
-	if (!offer->healthy)
+	redis.answer_array(ctx, listed);
+	if (!listed)
 		return REDIS_OK;
 	snprintf(name, sizeof(name), "%s:%s", offer->host, offer->port);
 	redis.answer_map(ctx, 8);
@@ -115,7 +137,7 @@ static int put_replicas(struct redis_ctx *ctx, const struct offer *offer)
 
 static int put_address(struct redis_ctx *ctx, const struct offer *offer)
 {
-	if (!offer->healthy)
+	if (!offer->host[0])
 		return redis.answer_null_array(ctx);
 	redis.answer_array(ctx, 2);
 	put_pair(ctx, offer->host, offer->port);
@@ -129,21 +151,42 @@ static int put_sentinels(struct redis_ctx *ctx, const struct offer *offer)
 	return redis.answer_array(ctx, 0);
 }
 
+/*
+ * Notes a request for the master, and returns whether to hang up.  It is too late for that after
+ * HELLO, because Lettuce would reconnect and repeat the request until it times out.
+ */
+static bool turn_away(struct redis_ctx *ctx, bool healthy)
+{
+	uint64_t hash = hash_address(redis.client_id(ctx));
+
+	askers[hash % ASKERS] = hash;
+	if (!healthy && is_resp3(ctx))
+		announce_soon();
+	return !healthy && !is_resp3(ctx);
+}
+
 static int sentinel(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	static const struct {
 		const char *name;
 		int (*put)(struct redis_ctx *ctx, const struct offer *offer);
+		bool finds_master;
 	} queries[] = {
-		{ "get-master-addr-by-name", put_address },
-		{ "get-primary-addr-by-name", put_address },
-		{ "master", put_master },
-		{ "replicas", put_replicas },
-		{ "slaves", put_replicas },
-		{ "sentinels", put_sentinels },
+		{ "get-master-addr-by-name", put_address, true },
+		{ "get-primary-addr-by-name", put_address, true },
+		{ "master", put_master, true },
+		{ "replicas", put_replicas, false },
+		{ "slaves", put_replicas, false },
+		{ "sentinels", put_sentinels, false },
 	};
-	struct offer offer = offer_for(ctx);
+	struct offer offer = { .port = "0" };
+	bool healthy = !health_problem();
 
+	/* From on_hello(). */
+	if (argc > 1 && is_word(argv[1], "hello"))
+		return hang_up(ctx);
+	if (healthy)
+		connections_visit(redis.client_id(ctx), take_address, &offer);
 	if (argc == 2 && is_word(argv[1], "masters")) {
 		redis.answer_array(ctx, 1);
 		return put_master(ctx, &offer);
@@ -152,7 +195,8 @@ static int sentinel(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		if (!is_word(argv[1], queries[i].name))
 			continue;
 		if (!redis.compare(argv[2], service))
-			return queries[i].put(ctx, &offer);
+			return queries[i].finds_master && turn_away(ctx, healthy) ?
+			       hang_up(ctx) : queries[i].put(ctx, &offer);
 		if (queries[i].put == put_address)
 			return redis.answer_null_array(ctx);
 		return redis.answer_error(ctx, "ERR No such master with that name");
@@ -163,5 +207,7 @@ static int sentinel(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 int sentinel_open(struct redis_ctx *ctx, const char *name)
 {
 	service = redis.string(NULL, name, strlen(name));
+	announce_open(redis.text(service, NULL));
+	command_named("hello")->seen = on_hello;
 	return command_create_probe(ctx, "sentinel", sentinel);
 }
