@@ -14,7 +14,7 @@ import redis
 HERE = os.path.dirname(os.path.abspath(__file__))
 SOURCE = pathlib.Path(HERE).parent.parent / "userspace/redis"
 MODULE = str(SOURCE / "standin.so")
-SAMPLE_MODULE = "loadmodule /usr/lib/redis/modules/paxos.so kv\n"
+SAMPLE_MODULE = "loadmodule /usr/lib/redis/modules/paxos.so kv"
 # Debian's redis-tools has the server, by the name of a tool that it is too.
 PROGRAMS = ["/usr/bin/redis-server", "/usr/bin/redis-check-rdb"]
 
@@ -66,6 +66,8 @@ class Servers:
         self.count = count
         self.options = list(options)
         self.arguments = ["keep", "0"]      # of the module
+        # The default, 10000 above the normal port, would be among the ephemeral ports.
+        self.pipeline_port = ["pipelines", self.port + 1]
         self.module = MODULE
         self.process = {}
         self.configured = {}    # the text that configure() last wrote to each file
@@ -121,7 +123,8 @@ class Servers:
         files = {}
         if not self.plain:
             before, after = (SOURCE / "paxos.conf").read_text().split(SAMPLE_MODULE)
-            load = ["--loadmodule", self.module, "log", "pipelines", self.port + 1, *self.arguments]
+            sample, after = after.split("\n", 1)
+            load = ["--loadmodule", self.module, "log", *sample.split(), *self.pipeline_port, *self.arguments]
             files[self.conf(node, "paxos.conf")] = before + directives(load) + after
             options += ["--include", self.conf(node, "paxos.conf")]
         files[self.conf(node)] = directives(options)

@@ -54,7 +54,7 @@ sends_clients_away() {
 
 is_not_offered() {
 	rc "$victim" paxos.health | grep '^MASTERDOWN paxos: no quorum' &&
-		rc "$victim" ping | grep ^MASTERDOWN && is "" rc "$victim" sentinel get-master-addr-by-name kv
+		rc "$victim" ping | grep ^MASTERDOWN && rc "$victim" sentinel masters | grep s_down
 }
 
 keeps_the_others() {

@@ -39,6 +39,7 @@
 #include "commands/order.h"
 #include "commands/payload.h"
 #include "commands/review.h"
+#include "clients/listeners.h"
 #include "clients/pipelines.h"
 #include "log/read.h"
 #include "clients/request.h"
@@ -69,6 +70,7 @@ struct options {
 	const char *group;
 	const char *service;
 	bool local;
+	bool offer_pipelines, no_pipelines;
 	uint64_t keep;
 	uint64_t trusted;
 	uint64_t check_ms;
@@ -93,6 +95,10 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 				return false;
 		} else if (is_word(argv[i], "sentinel-name")) {
 			options->service = redis.text(argv[i + 1], NULL);
+		} else if (is_word(argv[i], "sentinel-port")) {
+			options->offer_pipelines = is_word(argv[i + 1], "pipelines");
+			if (!options->offer_pipelines && !is_word(argv[i + 1], "normal"))
+				return false;
 		} else if (is_word(argv[i], "skip-script")) {
 			if (!stuck_skip(redis.text(argv[i + 1], NULL)))
 				return false;
@@ -106,6 +112,7 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 			options->trusted = number;
 		} else if (is_word(argv[i], "pipelines") && number <= UINT16_MAX) {
 			options->pipelines = number;
+			options->no_pipelines = !number;
 		} else {
 			return false;
 		}
@@ -229,7 +236,8 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	why = version_refusal(profile_allows) ?: conflict(ctx) ?: adopt_portable_file();
 	if (!why)
 		why = log_open(options.group, &events) ?: write_open() ?:
-		      pipelines_open(ctx, options.pipelines);
+		      pipelines_open(ctx, options.pipelines,
+				     options.offer_pipelines && !options.no_pipelines);
 	if (why) {
 		close_log();
 		return refuse(ctx, why);
@@ -254,6 +262,6 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	if (health_open(ctx) || sentinel_open(ctx, options.service ?: options.group))
 		return refuse(ctx, "cannot register PAXOS.HEALTH and SENTINEL");
 	/* Now, because a client's command can evict keys before the first timer fires. */
-	settings_begin(options.pipelines);
+	settings_begin(listeners.count);
 	return REDIS_OK;
 }

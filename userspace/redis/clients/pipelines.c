@@ -10,7 +10,6 @@
  * The thread uses nothing of Redis and nothing of the module but the table of commands, which does
  * not change any more.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/close_range.h>
@@ -33,6 +32,7 @@
 #include "command.h"
 #include "../log/entry.h"
 #include "../log/read.h"
+#include "listeners.h"
 #include "pipelines.h"
 #include "request.h"
 #include "resp.h"
@@ -57,7 +57,7 @@ struct side {
 	struct queue in, out;
 	bool ended;		/* the peer sends nothing more */
 	uint32_t events;	/* being polled */
-	struct link *link;
+	struct link *link;	/* NULL for a listener */
 };
 
 struct link {
@@ -68,20 +68,18 @@ struct link {
 	size_t awaited;		/* reply elements that are still to come */
 	size_t pushed;		/* the same for a push message, which is not a reply */
 	size_t taken;		/* bytes of client.in that they are for */
+	size_t sent;		/* bytes of an incomplete command that the server already has */
 	int joined;		/* commands in a PAXOS.PIPE whose reply has not begun */
-	bool probing;		/* the command in flight requires authentication */
-	bool authenticated;	/* otherwise the server would disconnect at a long command */
+	bool authenticated;	/* a reply has proved it; until then, the server's limits apply */
 	bool may_block;		/* the command in flight can wait for ever */
 	bool gone;
 };
 
 static struct {
-	struct sockaddr_in address;
-	int listener;
-	int normal_port;	/* 0 until the thread has started */
+	struct side listeners[LISTENERS_MAX];
 	int keepalive_s;	/* tcp-keepalive at startup */
 	int epoll, spare;	/* in the thread's own table of descriptors */
-} proxy = { .listener = -1 };
+} proxy;
 
 static const char *head_of(const struct queue *queue)
 {
@@ -104,6 +102,8 @@ static void drop(struct queue *queue, size_t size)
 	bytes->size -= queue->gone;
 	memmove(bytes->at, bytes->at + queue->gone, bytes->size);
 	queue->gone = 0;
+	if (!bytes->size && size > BACKLOG_BYTES)
+		bytes_free(bytes);
 }
 
 static void put(struct queue *queue, const void *from, size_t size)
@@ -167,6 +167,10 @@ static void ask(struct link *link)
 	char head[64];
 
 	link->taken = 0;
+	/* The client is not reading its errors: let the server buffer them, or disconnect it. */
+	link->plain = !link->authenticated && left_in(&link->client.out) > BACKLOG_BYTES;
+	if (link->plain)
+		return;
 	while ((more = resp_command(at + link->taken, size - link->taken, &command))) {
 		if (more == RESP_BROKEN || changes_connection(&command)) {
 			/* What is before it goes first. */
@@ -182,10 +186,9 @@ static void ask(struct link *link)
 		link->taken += more;
 		commands++;
 		link->may_block = blocks;
-		link->probing = joins;
 		if (is(command.first, "reset"))
 			link->authenticated = false;
-		if (!joins || !link->authenticated)
+		if (!joins || !link->authenticated || link->sent)
 			break;
 		snprintf(head, sizeof(head), "$%d\r\n%d\r\n",
 			 snprintf(NULL, 0, "%d", command.count), command.count);
@@ -194,8 +197,13 @@ static void ask(struct link *link)
 		count += command.count + 1;
 	}
 	link->awaited = !!commands;
-	if (commands == 1) {
-		put(&link->server.out, at, link->taken);
+	if (!more && !commands && !link->authenticated && size) {
+		/* The server refuses a long command before AUTH as soon as it sees the length. */
+		put(&link->server.out, at + link->sent, size - link->sent);
+		link->sent = size;
+	} else if (commands == 1) {
+		put(&link->server.out, at + link->sent, link->taken - link->sent);
+		link->sent = 0;
 	} else if (commands) {
 		link->joined = commands;
 		snprintf(head, sizeof(head), "*%d\r\n$10\r\nPAXOS.PIPE\r\n", count + 1);
@@ -224,8 +232,14 @@ static bool take_answer(struct link *link)
 {
 	for (;;) {
 		const char *at = head_of(&link->server.in);
-		size_t children, size = resp_element(at, left_in(&link->server.in), &children);
+		size_t children, size = left_in(&link->server.in);
 
+		/* Before AUTH, the only replies are errors and that of RESET. */
+		if (size && *at != '-' && strncmp(at, "+RESET", size < 6 ? size : 6))
+			link->authenticated = true;
+		if (link->plain && link->authenticated)
+			return false;
+		size = resp_element(at, size, &children);
 		if (!size)
 			return false;
 		/* A tracking client can redirect its invalidations to any RESP3 connection. */
@@ -236,7 +250,6 @@ static bool take_answer(struct link *link)
 			continue;
 		}
 		link->awaited += children - 1;
-		link->authenticated |= link->probing && *at != '-';
 		if (link->joined)
 			take_batch_head(link, at, size);
 		else
@@ -257,20 +270,26 @@ static void move(struct queue *from, struct queue *to)
 	drop(from, size);
 }
 
-/* Unrequested output stays in the server, which has limits for it, until the client reads. */
+/*
+ * Unrequested output stays in the server, which has limits for it, until the client reads.  Before
+ * AUTH so does all output, and input is read only as fast as the server takes it.
+ */
 static bool is_throttled(const struct side *side)
 {
 	const struct link *link = side->link;
 
-	return link->streaming && side == &link->server &&
-	       left_in(&link->client.out) > BACKLOG_BYTES;
+	if (side == &link->server)
+		return (link->streaming || !link->authenticated) &&
+		       left_in(&link->client.out) > BACKLOG_BYTES;
+	return !link->authenticated &&
+	       (link->server.ended || left_in(&link->server.out) > BACKLOG_BYTES ||
+		left_in(&side->in) - link->sent > BACKLOG_BYTES);
 }
 
 static void flush(struct side *side)
 {
 	size_t left = left_in(&side->out);
 	ssize_t size = left ? send(side->fd, head_of(&side->out), left, MSG_NOSIGNAL) : 0;
-	struct epoll_event event = { .data.ptr = side };
 
 	/* Like Redis, run what has been received even if the replies cannot be delivered. */
 	if (size < 0 && errno != EAGAIN)
@@ -279,6 +298,12 @@ static void flush(struct side *side)
 		drop(&side->out, size);
 	if (left_in(&side->out) > WAITING_BYTES)
 		side->link->gone = true;
+}
+
+static void poll_for(struct side *side)
+{
+	struct epoll_event event = { .data.ptr = side };
+
 	/* Edge-triggered while not reading, because a hangup cannot be masked. */
 	event.events = side->ended || is_throttled(side) ? EPOLLET : EPOLLIN;
 	event.events |= left_in(&side->out) ? EPOLLOUT : 0;
@@ -292,13 +317,18 @@ static void go_on(struct link *link)
 	do {
 		if (!link->awaited && !link->plain)
 			ask(link);
-	} while (!link->plain && take_answer(link));
+	} while (take_answer(link));
 	if (link->plain) {
+		drop(&link->client.in, link->sent);
+		link->sent = 0;
 		move(&link->client.in, &link->server.out);
-		move(&link->server.in, &link->client.out);
 	}
+	if (link->plain && link->authenticated)
+		move(&link->server.in, &link->client.out);
 	flush(&link->client);
 	flush(&link->server);
+	poll_for(&link->client);
+	poll_for(&link->server);
 	/* Pass on the end of the stream after the last command, or to end a blocking command. */
 	if (link->client.ended && !link->shut && !left_in(&link->server.out) &&
 	    (!link->awaited || link->may_block)) {
@@ -370,35 +400,38 @@ static void keep_alive(int fd)
  * Connects to the address that the client reached.  Protected mode trusts connections over the
  * loopback address, so it still refuses a client that came from another host.
  */
-static bool connect_for(int client, int fd)
+static bool connect_for(struct link *link)
 {
-	struct sockaddr_in address;
+	union {
+		struct sockaddr any;
+		struct sockaddr_in6 in6;	/* IPv4 has its port at the same offset */
+	} address;
 	socklen_t size = sizeof(address);
 
-	if (getsockname(client, (struct sockaddr *)&address, &size))
+	if (getsockname(link->client.fd, &address.any, &size))
 		return false;
-	address.sin_port = htons(proxy.normal_port);
-	return !connect(fd, (struct sockaddr *)&address, size);
+	address.in6.sin6_port = htons(listeners.normal_port);
+	link->server.fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	return !connect(link->server.fd, &address.any, size);
 }
 
-static void begin_link(void)
+static void begin_link(int listener)
 {
 	struct link *link;
-	int client, fd;
+	int client;
 
 	/* With no descriptor left to accept and refuse a client, the thread would spin. */
 	close(proxy.spare);
-	client = accept4(proxy.listener, NULL, NULL, SOCK_CLOEXEC);
-	proxy.spare = fcntl(proxy.listener, F_DUPFD_CLOEXEC, 0);
+	client = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+	proxy.spare = fcntl(listener, F_DUPFD_CLOEXEC, 0);
 	if (client < 0)
 		return;
 	link = must(calloc(1, sizeof(*link)));
 	link->client.fd = client;
+	link->server.fd = -1;
 	keep_alive(client);
-	fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	link->server.fd = fd;
-	if (fd < 0 || !connect_for(client, fd) ||
-	    !watch(&link->client, link, client) || !watch(&link->server, link, fd))
+	if (!connect_for(link) || !watch(&link->client, link, client) ||
+	    !watch(&link->server, link, link->server.fd))
 		end_link(link);
 }
 
@@ -408,28 +441,41 @@ static void begin_link(void)
  */
 static void unshare_descriptors(void)
 {
-	if (!syscall(SYS_close_range, proxy.listener + 1, ~0U, CLOSE_RANGE_UNSHARE))
-		syscall(SYS_close_range, STDERR_FILENO + 1, proxy.listener - 1, 0);
+	int last = 0;
+
+	for (int i = 0; i < listeners.count; i++)
+		last = listeners.all[i].fd > last ? listeners.all[i].fd : last;
+	if (syscall(SYS_close_range, last + 1, ~0U, CLOSE_RANGE_UNSHARE))
+		return;
+	for (int fd = STDERR_FILENO + 1; fd < last; fd++) {
+		int i = 0;
+
+		while (i < listeners.count && listeners.all[i].fd != fd)
+			i++;
+		if (i == listeners.count)
+			close(fd);
+	}
 }
 
 /* A link may have two events at once: it ends after the last. */
 static void *work(void *user)
 {
-	struct epoll_event events[EVENTS], event = { .events = EPOLLIN };
+	struct epoll_event events[EVENTS];
 
 	(void)user;
 	unshare_descriptors();
 	proxy.spare = -1;
 	proxy.epoll = epoll_create1(EPOLL_CLOEXEC);
-	epoll_ctl(proxy.epoll, EPOLL_CTL_ADD, proxy.listener, &event);
+	for (int i = 0; i < listeners.count; i++)
+		watch(&proxy.listeners[i], NULL, listeners.all[i].fd);
 	for (;;) {
 		int count = epoll_wait(proxy.epoll, events, EVENTS, -1);
 
 		for (int i = 0; i < count; i++) {
 			struct side *side = events[i].data.ptr;
 
-			if (!side) {
-				begin_link();
+			if (!side->link) {
+				begin_link(side->fd);
 				continue;
 			}
 			if (events[i].events & ~EPOLLOUT)
@@ -514,77 +560,43 @@ bool pipelines_batch_writes(struct redis_filter *filter)
 	return false;
 }
 
-/* Redis forks to save: a child that outlives it must not keep the port. */
-static void close_in_child(void)
-{
-	close(proxy.listener);
-}
-
-static int number_setting(const char *name)
-{
-	char text[16];
-
-	call_setting(name, text, sizeof(text));
-	return atoi(text);
-}
-
 static void start(void *user)
 {
 	struct rlimit files;
 	pthread_t thread;
+	char text[16];
 
 	(void)user;
+	listeners_listen();
 	/* The server raises the limit only to one descriptor for each client. */
 	if (!getrlimit(RLIMIT_NOFILE, &files)) {
 		files.rlim_cur = files.rlim_max;
 		setrlimit(RLIMIT_NOFILE, &files);
 	}
-	proxy.normal_port = number_setting("port");
-	proxy.keepalive_s = number_setting("tcp-keepalive");
-	pthread_atfork(NULL, NULL, close_in_child);
-	if (listen(proxy.listener, SOMAXCONN) || pthread_create(&thread, NULL, work, NULL)) {
-		redis.log(call_ctx, "warning",
-			  "paxos: cannot serve the pipeline port: %s",
+	call_setting("tcp-keepalive", text, sizeof(text));
+	proxy.keepalive_s = atoi(text);
+	/* Redis forks to save: a child that outlives it must not keep the port. */
+	pthread_atfork(NULL, NULL, listeners_close);
+	errno = pthread_create(&thread, NULL, work, NULL);
+	if (errno) {
+		redis.log(call_ctx, "warning", "paxos: cannot serve the pipeline port: %s",
 			  strerror(errno));
-		proxy.normal_port = 0;
+		listeners_close();
 		return;
 	}
 	pthread_detach(thread);
 }
 
-int pipelines_port_for(const char *host, int normal)
+const char *pipelines_open(struct redis_ctx *ctx, int port, bool offered)
 {
-	in_addr_t bound = proxy.address.sin_addr.s_addr;
-	struct in_addr reached;
-
-	if (normal != proxy.normal_port || inet_pton(AF_INET, host, &reached) != 1 ||
-	    (bound && bound != reached.s_addr))
-		return 0;
-	return ntohs(proxy.address.sin_port);
-}
-
-const char *pipelines_open(struct redis_ctx *ctx, int port)
-{
-	char text[64], *first = text;
-	int on = 1;
-
 	if (command_create(ctx, "paxos.pipe", join, "deny-script", 0))
 		return "cannot register the PAXOS.PIPE command";
 	command_named("paxos.pipe")->class = COMMAND_OWN;
 	command_named("paxos.pipe")->handle = join;
-	if (!port)
-		return NULL;
-	call_setting("bind", text, sizeof(text));
-	text[strcspn(text, " ")] = '\0';
-	first += *first == '-';
-	proxy.address = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(port) };
-	if (strcmp(first, "*") && inet_pton(AF_INET, first, &proxy.address.sin_addr) != 1)
-		return "the pipeline port requires the first bind address to be IPv4";
-	proxy.listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	setsockopt(proxy.listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	if (bind(proxy.listener, (struct sockaddr *)&proxy.address, sizeof(proxy.address)))
-		return "the pipeline port is already in use";
+	if ((port || offered) && !listeners_bind(port, offered))
+		return "the pipeline port is not available: change the argument pipelines";
 	/* This runs as soon as the server accepts clients, even if it is still loading. */
-	redis.event_loop_one_shot(start, NULL);
+	if (listeners.count)
+		redis.event_loop_one_shot(start, NULL);
 	return NULL;
 }

@@ -6,12 +6,10 @@
 
 /*
  * A second port for clients that send many commands without waiting for answers.  On the server's
- * own each of them costs a round of the log; here all that has come shares one.  @port 0: there is
- * none.  NULL, or what is wrong.
+ * own each of them costs a round of the log; here all that has come shares one.  There is none if
+ * @port is 0 and it is not @offered to Sentinel clients.  NULL, or what is wrong.
  */
-const char *pipelines_open(struct redis_ctx *ctx, int port);
-/* The pipeline port, if it leads from @host to the server's port @normal, and otherwise 0. */
-int pipelines_port_for(const char *host, int normal);
+const char *pipelines_open(struct redis_ctx *ctx, int port, bool offered);
 /* Is it PAXOS.PIPE, which checks the permissions for each of its commands? */
 bool pipelines_is_batch(const struct command *command);
 bool pipelines_batch_writes(struct redis_filter *filter);

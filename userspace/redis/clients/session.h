@@ -17,6 +17,7 @@ struct session {
 	enum sync_handshake handshake;
 	bool local_reads;	/* it said READONLY */
 	bool debugs;		/* it asked for the Lua debugger */
+	bool follows_master;	/* it has subscribed to +switch-master */
 
 	/* Between MULTI and EXEC. */
 	bool open;

@@ -4,16 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../clients/pipelines.h"
+#include "../clients/listeners.h"
 #include "../server/call.h"
 #include "address.h"
-
-static bool prefers_pipelines;
-
-void address_prefer_pipelines(void)
-{
-	prefers_pipelines = true;
-}
 
 struct offer address_for(const struct connection *connection)
 {
@@ -32,8 +25,8 @@ struct offer address_for(const struct connection *connection)
 	if (!announced)
 		snprintf(offer.host, sizeof(offer.host), "%.*s",
 			 (int)(colon - host) - 2 * bracket, host + bracket);
-	if (!port && !announced && prefers_pipelines)
-		port = pipelines_port_for(offer.host, atoi(colon + 1));
+	if (!port && !announced)
+		port = listeners_offer(offer.host, atoi(colon + 1));
 	snprintf(offer.port, sizeof(offer.port), "%hu", (uint16_t)(port ?: atoi(colon + 1)));
 	return offer;
 }

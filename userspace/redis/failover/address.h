@@ -3,8 +3,6 @@
 #ifndef PAXOS_REDIS_ADDRESS_H
 #define PAXOS_REDIS_ADDRESS_H
 
-#include <stdbool.h>
-
 #include "../server/connections.h"
 
 struct offer {
@@ -12,8 +10,6 @@ struct offer {
 	char port[8];
 };
 
-/* From now on, offer the pipeline port wherever it can replace the normal port. */
-void address_prefer_pipelines(void);
 struct offer address_for(const struct connection *connection);
 
 #endif

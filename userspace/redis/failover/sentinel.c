@@ -104,32 +104,34 @@ static int put_master(struct redis_ctx *ctx, const struct offer *offer)
 	put_pair(ctx, "port", offer->port);
 	put_pair(ctx, "flags", healthy ? "master" : "s_down,o_down,master,disconnected");
 	put_pair(ctx, "role-reported", "master");
-	put_number(ctx, "num-slaves", healthy && is_resp3(ctx));
+	put_number(ctx, "num-slaves", healthy);
 	put_number(ctx, "num-other-sentinels", status.kernel.peers);
 	put_number(ctx, "quorum", status.voters / 2 + 1);
 	return REDIS_OK;
 }
 
 /*
- * There are no replicas.  Predis, which uses RESP2, verifies the role of any that is listed.
- * Lettuce and node-redis, which use RESP3, do not, and can be configured to require one.
+ * The host offers itself to clients that require a replica.  Predis must skip it, because Predis
+ * verifies the role.  Older versions take the fifth value for the flags, whatever its name, and
+ * newer ones skip a replica without a link to its master.
  */
 static int put_replicas(struct redis_ctx *ctx, const struct offer *offer)
 {
 	char name[sizeof(offer->host) + sizeof(offer->port)];
-	bool listed = offer->host[0] && is_resp3(ctx);
+	bool listed = offer->host[0];
 
 	redis.answer_array(ctx, listed);
 	if (!listed)
 		return REDIS_OK;
 	snprintf(name, sizeof(name), "%s:%s", offer->host, offer->port);
-	redis.answer_map(ctx, 8);
+	redis.answer_map(ctx, 9);
 	put_pair(ctx, "name", name);
 	put_pair(ctx, "ip", offer->host);
 	put_pair(ctx, "port", offer->port);
 	put_pair(ctx, "flags", "slave");
+	put_pair(ctx, "master-link", "disconnected");
 	put_pair(ctx, "role-reported", "slave");
-	put_pair(ctx, "master-link-status", "ok");
+	put_pair(ctx, "master-link-status", "err");
 	put_pair(ctx, "master-host", offer->host);
 	put_pair(ctx, "master-port", offer->port);
 	return REDIS_OK;

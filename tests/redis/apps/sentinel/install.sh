@@ -1,0 +1,30 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Install Predis, build the go-redis client, and print the path of that program.
+#
+# Debian 12 and 13 lack go-redis 9, so the library is unpacked from Debian unstable.
+set -euo pipefail
+
+here=$(cd "$(dirname "$0")" && pwd)
+. "$here/../../../lab/cache.sh"
+
+build() { # final
+	local package apt=(apt-get -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
+		-o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work" -o APT::Sandbox::User=root)
+	say "building the go-redis client"
+	mkdir -p "$work/lists/partial" "$work/out"
+	apt-get indextargets --format 'deb $(REPO_URI) sid main' "Identifier: Packages" "Component: main" \
+		"Codename: $(. /etc/os-release && echo "$VERSION_CODENAME")" | head -n 1 >"$work/sources.list"
+	(cd "$work" && "${apt[@]}" update && "${apt[@]}" download \
+		golang-github-{redis-go-redis,cespare-xxhash,dgryski-go-rendezvous}-dev) >"$work/log" 2>&1 ||
+		die "cannot fetch go-redis: $(tail -n 3 "$work/log")"
+	for package in "$work"/*.deb; do dpkg-deb -x "$package" "$work/root"; done
+	ln -sT . "$work/root/usr/share/gocode/src/github.com/redis/go-redis/v9"
+	GO111MODULE=off CGO_ENABLED=0 GOPATH=$work/root/usr/share/gocode GOCACHE=$work/go \
+		go build -o "$work/out/go-redis" "$here/go-redis.go"
+}
+
+"$here/../../../lab/install.sh" sentinel >&2
+directory=$(cached "go-redis-$(sha256sum <"$here/go-redis.go" | cut -c -16)" build)
+echo "$directory/go-redis"
