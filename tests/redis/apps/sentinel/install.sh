@@ -3,7 +3,8 @@
 #
 # Install Predis, build the go-redis client, and print the path of that program.
 #
-# Debian 12 and 13 lack go-redis 9, so the library is unpacked from Debian unstable.
+# Debian 12 and 13 lack go-redis 9, so the library is unpacked from Debian unstable.  It needs a
+# newer Go than Debian 12's, which comes from conda-forge.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -21,8 +22,10 @@ build() { # final
 		die "cannot fetch go-redis: $(tail -n 3 "$work/log")"
 	for package in "$work"/*.deb; do dpkg-deb -x "$package" "$work/root"; done
 	ln -sT . "$work/root/usr/share/gocode/src/github.com/redis/go-redis/v9"
+	ln -sT . "$work/root/usr/share/gocode/src/github.com/cespare/xxhash/v2"
+	micromamba create -q -y -p "$work/conda" -c conda-forge go-nocgo >&2 || die "cannot install Go with micromamba"
 	GO111MODULE=off CGO_ENABLED=0 GOPATH=$work/root/usr/share/gocode GOCACHE=$work/go \
-		go build -o "$work/out/go-redis" "$here/go-redis.go"
+		"$work/conda/bin/go" build -o "$work/out/go-redis" "$here/go-redis.go"
 }
 
 "$here/../../../lab/install.sh" sentinel >&2
