@@ -15,14 +15,17 @@ build() { # final
 		-o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work" -o APT::Sandbox::User=root)
 	say "building the go-redis client"
 	mkdir -p "$work/lists/partial" "$work/out"
+	# shellcheck disable=SC2016 # apt-get expands it
 	apt-get indextargets --format 'deb $(REPO_URI) sid main' "Identifier: Packages" "Component: main" \
 		"Codename: $(. /etc/os-release && echo "$VERSION_CODENAME")" | head -n 1 >"$work/sources.list"
 	(cd "$work" && "${apt[@]}" update && "${apt[@]}" download \
-		golang-github-{redis-go-redis,cespare-xxhash,dgryski-go-rendezvous}-dev) >"$work/log" 2>&1 ||
+		golang-github-{redis-go-redis,cespare-xxhash-v2,dgryski-go-rendezvous}-dev) >"$work/log" 2>&1 ||
 		die "cannot fetch go-redis: $(tail -n 3 "$work/log")"
 	for package in "$work"/*.deb; do dpkg-deb -x "$package" "$work/root"; done
-	ln -sT . "$work/root/usr/share/gocode/src/github.com/redis/go-redis/v9"
-	ln -sT . "$work/root/usr/share/gocode/src/github.com/cespare/xxhash/v2"
+	# Without Go modules, an import path must exist with its major version.
+	for package in "$work"/root/usr/share/gocode/src/github.com/{redis/go-redis/v9,cespare/xxhash/v2}; do
+		[ -e "$package" ] || ln -s . "$package"
+	done
 	micromamba create -q -y -p "$work/conda" -c conda-forge go-nocgo >&2 || die "cannot install Go with micromamba"
 	GO111MODULE=off CGO_ENABLED=0 GOPATH=$work/root/usr/share/gocode GOCACHE=$work/go \
 		"$work/conda/bin/go" build -o "$work/out/go-redis" "$here/go-redis.go"
