@@ -10,9 +10,9 @@
  * The thread uses nothing of Redis and nothing of the module but the table of commands, which does
  * not change any more.
  */
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/close_range.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
@@ -21,7 +21,9 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "../server/host.h"
@@ -29,9 +31,12 @@
 #include "../server/call.h"
 #include "command.h"
 #include "../log/entry.h"
+#include "../log/read.h"
+#include "listeners.h"
 #include "pipelines.h"
 #include "request.h"
 #include "resp.h"
+#include "session.h"
 
 #define JOINED_MAX 1000		/* commands */
 #define JOINED_BYTES 24000	/* of them: a slot holds 32768 */
@@ -39,6 +44,7 @@
 #define WAITING_BYTES (1u << 30)	/* of one side, or for it; then the link ends */
 #define BACKLOG_BYTES (256u << 10)	/* see is_throttled() */
 #define EVENTS 64
+#define SEPARATELY "PAXOSPIPE send these commands separately"
 
 /* Bytes that come at one end, and go at the other. */
 struct queue {
@@ -51,7 +57,7 @@ struct side {
 	struct queue in, out;
 	bool ended;		/* the peer sends nothing more */
 	uint32_t events;	/* being polled */
-	struct link *link;
+	struct link *link;	/* NULL for a listener */
 };
 
 struct link {
@@ -60,16 +66,20 @@ struct link {
 	bool streaming;		/* it is plain because of a command such as SUBSCRIBE */
 	bool shut;		/* the server has been sent the end of the stream */
 	size_t awaited;		/* reply elements that are still to come */
+	size_t pushed;		/* the same for a push message, which is not a reply */
 	size_t taken;		/* bytes of client.in that they are for */
+	size_t sent;		/* bytes of an incomplete command that the server already has */
 	int joined;		/* commands in a PAXOS.PIPE whose reply has not begun */
-	bool probing;		/* the command in flight requires authentication */
-	bool authenticated;	/* otherwise the server would disconnect at a long command */
+	bool authenticated;	/* a reply has proved it; until then, the server's limits apply */
 	bool may_block;		/* the command in flight can wait for ever */
 	bool gone;
 };
 
-static int port, listener = -1, events_fd;
-static struct sockaddr_in server = { .sin_family = AF_INET };
+static struct {
+	struct side listeners[LISTENERS_MAX];
+	int keepalive_s;	/* tcp-keepalive at startup */
+	int epoll, spare;	/* in the thread's own table of descriptors */
+} proxy;
 
 static const char *head_of(const struct queue *queue)
 {
@@ -92,6 +102,8 @@ static void drop(struct queue *queue, size_t size)
 	bytes->size -= queue->gone;
 	memmove(bytes->at, bytes->at + queue->gone, bytes->size);
 	queue->gone = 0;
+	if (!bytes->size && size > BACKLOG_BYTES)
+		bytes_free(bytes);
 }
 
 static void put(struct queue *queue, const void *from, size_t size)
@@ -155,6 +167,10 @@ static void ask(struct link *link)
 	char head[64];
 
 	link->taken = 0;
+	/* The client is not reading its errors: let the server buffer them, or disconnect it. */
+	link->plain = !link->authenticated && left_in(&link->client.out) > BACKLOG_BYTES;
+	if (link->plain)
+		return;
 	while ((more = resp_command(at + link->taken, size - link->taken, &command))) {
 		if (more == RESP_BROKEN || changes_connection(&command)) {
 			/* What is before it goes first. */
@@ -170,10 +186,9 @@ static void ask(struct link *link)
 		link->taken += more;
 		commands++;
 		link->may_block = blocks;
-		link->probing = joins;
 		if (is(command.first, "reset"))
 			link->authenticated = false;
-		if (!joins || !link->authenticated)
+		if (!joins || !link->authenticated || link->sent)
 			break;
 		snprintf(head, sizeof(head), "$%d\r\n%d\r\n",
 			 snprintf(NULL, 0, "%d", command.count), command.count);
@@ -182,8 +197,13 @@ static void ask(struct link *link)
 		count += command.count + 1;
 	}
 	link->awaited = !!commands;
-	if (commands == 1) {
-		put(&link->server.out, at, link->taken);
+	if (!more && !commands && !link->authenticated && size) {
+		/* The server refuses a long command before AUTH as soon as it sees the length. */
+		put(&link->server.out, at + link->sent, size - link->sent);
+		link->sent = size;
+	} else if (commands == 1) {
+		put(&link->server.out, at + link->sent, link->taken - link->sent);
+		link->sent = 0;
 	} else if (commands) {
 		link->joined = commands;
 		snprintf(head, sizeof(head), "*%d\r\n$10\r\nPAXOS.PIPE\r\n", count + 1);
@@ -207,25 +227,39 @@ static void take_batch_head(struct link *link, const char *at, size_t size)
 	link->joined = 0;
 }
 
-/* Forwards the reply elements that have arrived.  True after the last one. */
+/* Forwards the elements that have arrived.  True after the last one of a reply. */
 static bool take_answer(struct link *link)
 {
-	while (link->awaited) {
+	for (;;) {
 		const char *at = head_of(&link->server.in);
-		size_t children, size = resp_element(at, left_in(&link->server.in), &children);
+		size_t children, size = left_in(&link->server.in);
 
+		/* Before AUTH, the only replies are errors and that of RESET. */
+		if (size && *at != '-' && strncmp(at, "+RESET", size < 6 ? size : 6))
+			link->authenticated = true;
+		if (link->plain && link->authenticated)
+			return false;
+		size = resp_element(at, size, &children);
 		if (!size)
 			return false;
+		/* A tracking client can redirect its invalidations to any RESP3 connection. */
+		if (link->pushed || *at == '>' || !link->awaited) {
+			link->pushed += children - !!link->pushed;
+			put(&link->client.out, at, size);
+			drop(&link->server.in, size);
+			continue;
+		}
 		link->awaited += children - 1;
-		link->authenticated |= link->probing && *at != '-';
 		if (link->joined)
 			take_batch_head(link, at, size);
 		else
 			put(&link->client.out, at, size);
 		drop(&link->server.in, size);
+		if (!link->awaited) {
+			drop(&link->client.in, link->taken);
+			return true;
+		}
 	}
-	drop(&link->client.in, link->taken);
-	return true;
 }
 
 static void move(struct queue *from, struct queue *to)
@@ -236,20 +270,26 @@ static void move(struct queue *from, struct queue *to)
 	drop(from, size);
 }
 
-/* Unrequested output stays in the server, which has limits for it, until the client reads. */
+/*
+ * Unrequested output stays in the server, which has limits for it, until the client reads.  Before
+ * AUTH so does all output, and input is read only as fast as the server takes it.
+ */
 static bool is_throttled(const struct side *side)
 {
 	const struct link *link = side->link;
 
-	return link->streaming && side == &link->server &&
-	       left_in(&link->client.out) > BACKLOG_BYTES;
+	if (side == &link->server)
+		return (link->streaming || !link->authenticated) &&
+		       left_in(&link->client.out) > BACKLOG_BYTES;
+	return !link->authenticated &&
+	       (link->server.ended || left_in(&link->server.out) > BACKLOG_BYTES ||
+		left_in(&side->in) - link->sent > BACKLOG_BYTES);
 }
 
 static void flush(struct side *side)
 {
 	size_t left = left_in(&side->out);
 	ssize_t size = left ? send(side->fd, head_of(&side->out), left, MSG_NOSIGNAL) : 0;
-	struct epoll_event event = { .data.ptr = side };
 
 	/* Like Redis, run what has been received even if the replies cannot be delivered. */
 	if (size < 0 && errno != EAGAIN)
@@ -258,11 +298,17 @@ static void flush(struct side *side)
 		drop(&side->out, size);
 	if (left_in(&side->out) > WAITING_BYTES)
 		side->link->gone = true;
+}
+
+static void poll_for(struct side *side)
+{
+	struct epoll_event event = { .data.ptr = side };
+
 	/* Edge-triggered while not reading, because a hangup cannot be masked. */
 	event.events = side->ended || is_throttled(side) ? EPOLLET : EPOLLIN;
 	event.events |= left_in(&side->out) ? EPOLLOUT : 0;
 	if (event.events != side->events)
-		epoll_ctl(events_fd, EPOLL_CTL_MOD, side->fd, &event);
+		epoll_ctl(proxy.epoll, EPOLL_CTL_MOD, side->fd, &event);
 	side->events = event.events;
 }
 
@@ -271,13 +317,18 @@ static void go_on(struct link *link)
 	do {
 		if (!link->awaited && !link->plain)
 			ask(link);
-	} while (link->awaited && take_answer(link));
-	if (link->plain)
+	} while (take_answer(link));
+	if (link->plain) {
+		drop(&link->client.in, link->sent);
+		link->sent = 0;
 		move(&link->client.in, &link->server.out);
-	if (!link->awaited)
+	}
+	if (link->plain && link->authenticated)
 		move(&link->server.in, &link->client.out);
 	flush(&link->client);
 	flush(&link->server);
+	poll_for(&link->client);
+	poll_for(&link->server);
 	/* Pass on the end of the stream after the last command, or to end a blocking command. */
 	if (link->client.ended && !link->shut && !left_in(&link->server.out) &&
 	    (!link->awaited || link->may_block)) {
@@ -306,7 +357,7 @@ static void fill(struct side *side)
 static void free_side(struct side *side)
 {
 	if (side->fd >= 0) {
-		epoll_ctl(events_fd, EPOLL_CTL_DEL, side->fd, NULL);
+		epoll_ctl(proxy.epoll, EPOLL_CTL_DEL, side->fd, NULL);
 		shutdown(side->fd, SHUT_RDWR);
 		close(side->fd);
 	}
@@ -331,41 +382,100 @@ static bool watch(struct side *side, struct link *link, int fd)
 	side->events = event.events;
 	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
 	return !fcntl(fd, F_SETFL, O_NONBLOCK) &&
-	       !epoll_ctl(events_fd, EPOLL_CTL_ADD, fd, &event);
+	       !epoll_ctl(proxy.epoll, EPOLL_CTL_ADD, fd, &event);
 }
 
-static void begin_link(void)
+/* The server's own probes end at this thread, so they cannot detect a client that has vanished. */
+static void keep_alive(int fd)
 {
-	int client = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
-	struct link *link;
-	int fd;
+	int on = !!proxy.keepalive_s, probes = 3, interval = proxy.keepalive_s / probes ?: 1;
 
+	setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &proxy.keepalive_s, sizeof(int));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval, sizeof(interval));
+	setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof(probes));
+}
+
+/*
+ * Connects to the address that the client reached.  Protected mode trusts connections over the
+ * loopback address, so it still refuses a client that came from another host.
+ */
+static bool connect_for(struct link *link)
+{
+	union {
+		struct sockaddr any;
+		struct sockaddr_in6 in6;	/* IPv4 has its port at the same offset */
+	} address;
+	socklen_t size = sizeof(address);
+
+	if (getsockname(link->client.fd, &address.any, &size))
+		return false;
+	address.in6.sin6_port = htons(listeners.normal_port);
+	link->server.fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	return !connect(link->server.fd, &address.any, size);
+}
+
+static void begin_link(int listener)
+{
+	struct link *link;
+	int client;
+
+	/* With no descriptor left to accept and refuse a client, the thread would spin. */
+	close(proxy.spare);
+	client = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+	proxy.spare = fcntl(listener, F_DUPFD_CLOEXEC, 0);
 	if (client < 0)
 		return;
 	link = must(calloc(1, sizeof(*link)));
 	link->client.fd = client;
-	fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	link->server.fd = fd;
-	if (fd < 0 || connect(fd, (struct sockaddr *)&server, sizeof(server)) ||
-	    !watch(&link->client, link, client) || !watch(&link->server, link, fd))
+	link->server.fd = -1;
+	keep_alive(client);
+	if (!connect_for(link) || !watch(&link->client, link, client) ||
+	    !watch(&link->server, link, link->server.fd))
 		end_link(link);
+}
+
+/*
+ * The server refuses a client whose descriptor is much above maxclients, and a link takes two more.
+ * So the thread gets its own table.  Kernels before 5.9 cannot do this, and the table stays shared.
+ */
+static void unshare_descriptors(void)
+{
+	int last = 0;
+
+	for (int i = 0; i < listeners.count; i++)
+		last = listeners.all[i].fd > last ? listeners.all[i].fd : last;
+	if (syscall(SYS_close_range, last + 1, ~0U, CLOSE_RANGE_UNSHARE))
+		return;
+	for (int fd = STDERR_FILENO + 1; fd < last; fd++) {
+		int i = 0;
+
+		while (i < listeners.count && listeners.all[i].fd != fd)
+			i++;
+		if (i == listeners.count)
+			close(fd);
+	}
 }
 
 /* A link may have two events at once: it ends after the last. */
 static void *work(void *user)
 {
-	struct epoll_event events[EVENTS], event = { .events = EPOLLIN };
+	struct epoll_event events[EVENTS];
 
 	(void)user;
-	epoll_ctl(events_fd, EPOLL_CTL_ADD, listener, &event);
+	unshare_descriptors();
+	proxy.spare = -1;
+	proxy.epoll = epoll_create1(EPOLL_CLOEXEC);
+	for (int i = 0; i < listeners.count; i++)
+		watch(&proxy.listeners[i], NULL, listeners.all[i].fd);
 	for (;;) {
-		int count = epoll_wait(events_fd, events, EVENTS, -1);
+		int count = epoll_wait(proxy.epoll, events, EVENTS, -1);
 
 		for (int i = 0; i < count; i++) {
 			struct side *side = events[i].data.ptr;
 
-			if (!side) {
-				begin_link();
+			if (!side->link) {
+				begin_link(side->fd);
 				continue;
 			}
 			if (events[i].events & ~EPOLLOUT)
@@ -394,6 +504,8 @@ static void *work(void *user)
 static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct bytes operation = { 0 }, commands = { 0 };
+	const struct session *session = session_find(ctx);
+	bool local = read_local || (session && session->local_reads);
 	uint32_t joined = 0;
 	long long count;
 
@@ -404,10 +516,16 @@ static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		}
 		if (!request_may_join(ctx, argv + at, count)) {
 			bytes_free(&commands);
-			return redis.answer_error(ctx, "PAXOSPIPE send these commands separately");
+			return redis.answer_error(ctx, SEPARATELY);
 		}
+		local &= command_find(argv[at])->class == COMMAND_READ;
 		entry_put_command(&commands, redis.selected_db(ctx), argv + at, count);
 		joined++;
+	}
+	/* Local reads need neither a commit nor a quorum. */
+	if (local) {
+		bytes_free(&commands);
+		return redis.answer_error(ctx, SEPARATELY);
 	}
 	bytes_put_u32(&operation, OPERATION_EXEC);
 	bytes_put_u32(&operation, 0);		/* no rules: no scripts */
@@ -442,60 +560,43 @@ bool pipelines_batch_writes(struct redis_filter *filter)
 	return false;
 }
 
-/* Redis forks to save: a child that outlives it must not keep the port. */
-static void close_in_child(void)
-{
-	close(listener);
-}
-
 static void start(void *user)
 {
-	char text[16];
+	struct rlimit files;
 	pthread_t thread;
+	char text[16];
 
 	(void)user;
-	call_setting("port", text, sizeof(text));
-	server.sin_port = htons(atoi(text));
-	events_fd = epoll_create1(EPOLL_CLOEXEC);
-	pthread_atfork(NULL, NULL, close_in_child);
-	if (listen(listener, SOMAXCONN) || pthread_create(&thread, NULL, work, NULL)) {
-		redis.log(call_ctx, "warning",
-			  "paxos: cannot serve the pipeline port: %s",
+	listeners_listen();
+	/* The server raises the limit only to one descriptor for each client. */
+	if (!getrlimit(RLIMIT_NOFILE, &files)) {
+		files.rlim_cur = files.rlim_max;
+		setrlimit(RLIMIT_NOFILE, &files);
+	}
+	call_setting("tcp-keepalive", text, sizeof(text));
+	proxy.keepalive_s = atoi(text);
+	/* Redis forks to save: a child that outlives it must not keep the port. */
+	pthread_atfork(NULL, NULL, listeners_close);
+	errno = pthread_create(&thread, NULL, work, NULL);
+	if (errno) {
+		redis.log(call_ctx, "warning", "paxos: cannot serve the pipeline port: %s",
 			  strerror(errno));
+		listeners_close();
 		return;
 	}
 	pthread_detach(thread);
 }
 
-const char *pipelines_open(struct redis_ctx *ctx, int at)
+const char *pipelines_open(struct redis_ctx *ctx, int port, bool offered)
 {
-	struct sockaddr_in address = { .sin_family = AF_INET, .sin_port = htons(at) };
-	char text[64], guarded[8];
-	int on = 1;
-
-	port = at;
 	if (command_create(ctx, "paxos.pipe", join, "deny-script", 0))
 		return "cannot register the PAXOS.PIPE command";
 	command_named("paxos.pipe")->class = COMMAND_OWN;
 	command_named("paxos.pipe")->handle = join;
-	if (!port)
-		return NULL;
-	call_setting("bind", text, sizeof(text));
-	call_setting("protected-mode", guarded, sizeof(guarded));
-	text[strcspn(text, " ")] = '\0';
-	if (inet_pton(AF_INET, text, &address.sin_addr) != 1)
-		return "the pipeline port requires the first bind address to be IPv4";
-	/* Its clients come to the server from this host, whom that mode trusts. */
-	if (!address.sin_addr.s_addr && !strcmp(guarded, "yes"))
-		return "a pipeline port on all addresses requires protected-mode no";
-	server.sin_addr = address.sin_addr;
-	if (!address.sin_addr.s_addr)
-		server.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-	listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	if (bind(listener, (struct sockaddr *)&address, sizeof(address)))
-		return "the pipeline port is already in use";
+	if ((port || offered) && !listeners_bind(port, offered))
+		return "the pipeline port is not available: change the argument pipelines";
 	/* This runs as soon as the server accepts clients, even if it is still loading. */
-	redis.event_loop_one_shot(start, NULL);
+	if (listeners.count)
+		redis.event_loop_one_shot(start, NULL);
 	return NULL;
 }
