@@ -3,7 +3,7 @@
 #
 # Install the Debian packages that building and testing paxos.ko need.
 #
-#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node|pytest|toolchains]...
+#	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node|pytest|sentinel|toolchains]...
 #
 # The default is build, test, lab, check and kernels.  Missing packages are
 # listed before they are installed; with --list, nothing is installed.
@@ -35,6 +35,9 @@ declare -A packages=(
 	# the tier redis-apps, which installs these itself
 	[apps]="python3-celery python3-rq ruby-sidekiq"
 	[node]="nodejs npm"
+
+	# tests/redis/failover --lab, likewise
+	[sentinel]="php-cli php-predis"
 
 	# tests/redis/redis-py, which installs these itself
 	[pytest]="iproute2 mandoc python3-pytest python3-pytest-asyncio python3-pytest-timeout"

@@ -68,7 +68,6 @@ static const struct {
 	/* The pipeline port reads these once. */
 	{ "port", true },
 	{ "bind", true },
-	{ "protected-mode", true },
 };
 
 static bool pipeline_port;
