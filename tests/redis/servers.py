@@ -69,6 +69,7 @@ class Servers:
         # The default, 10000 above the normal port, would be among the ephemeral ports.
         self.pipeline_port = ["pipelines", self.port + 1]
         self.module = MODULE
+        self.sample_arguments = True        # a released module does not know them
         self.process = {}
         self.configured = {}    # the text that configure() last wrote to each file
         self.plain = plain      # without the module
@@ -124,7 +125,8 @@ class Servers:
         if not self.plain:
             before, after = (SOURCE / "paxos.conf").read_text().split(SAMPLE_MODULE)
             sample, after = after.split("\n", 1)
-            load = ["--loadmodule", self.module, "log", *sample.split(), *self.pipeline_port, *self.arguments]
+            sample = sample.split() if self.sample_arguments else []
+            load = ["--loadmodule", self.module, "log", *sample, *self.pipeline_port, *self.arguments]
             files[self.conf(node, "paxos.conf")] = before + directives(load) + after
             options += ["--include", self.conf(node, "paxos.conf")]
         files[self.conf(node)] = directives(options)

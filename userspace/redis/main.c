@@ -155,7 +155,6 @@ static const char *conflict(struct redis_ctx *ctx)
 /* In the first turn of the event loop: then the snapshot is loaded. */
 static void begin(struct redis_ctx *ctx, void *user)
 {
-	(void)user;
 	if (!run.slot && keys_loaded) {
 		redis.log(ctx, "warning",
 			  "paxos: %s was written without this module. Keep the file, start this server in an empty directory, and run paxos-redis import",

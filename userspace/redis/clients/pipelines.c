@@ -462,7 +462,6 @@ static void *work(void *user)
 {
 	struct epoll_event events[EVENTS];
 
-	(void)user;
 	unshare_descriptors();
 	proxy.spare = -1;
 	proxy.epoll = epoll_create1(EPOLL_CLOEXEC);
@@ -566,7 +565,6 @@ static void start(void *user)
 	pthread_t thread;
 	char text[16];
 
-	(void)user;
 	listeners_listen();
 	/* The server raises the limit only to one descriptor for each client. */
 	if (!getrlimit(RLIMIT_NOFILE, &files)) {

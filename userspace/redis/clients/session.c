@@ -53,7 +53,6 @@ static void on_client(struct redis_ctx *ctx, struct redis_event event, uint64_t 
 	const struct redis_client_info *info = data;
 	struct session **at = &table[info->id % BUCKETS], *session;
 
-	(void)event;
 	caller_connected(ctx, sub != REDIS_CLIENT_DISCONNECTED);
 	if (sub != REDIS_CLIENT_DISCONNECTED)
 		return;

@@ -72,7 +72,6 @@ static int multi(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_make(ctx);
 
-	(void)argv;
 	if (argc != 1)
 		return wrong_count(ctx, "multi");
 	if (session->open)
@@ -86,7 +85,6 @@ static int discard(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
 
-	(void)argv;
 	if (argc != 1)
 		return wrong_count(ctx, "discard");
 	if (!session || !session->open)
@@ -235,7 +233,6 @@ static int execute(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	struct client *client;
 	struct exec *taken;
 
-	(void)argv;
 	if (argc != 1)
 		return abort_exec(ctx, session, "wrong number of arguments for 'exec' command");
 	if (state == STATE_BUSY || !accepts_queued(state, session))
@@ -261,7 +258,6 @@ static int execute(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 static bool always(struct redis_filter *filter)
 {
-	(void)filter;
 	return true;
 }
 

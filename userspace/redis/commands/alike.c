@@ -361,7 +361,6 @@ static int answer_time(struct redis_ctx *ctx, struct redis_string **argv, int ar
 {
 	char part[32];
 
-	(void)argv;
 	if (argc != 2)
 		return redis.wrong_arity(ctx);
 	redis.answer_array(ctx, 2);

@@ -76,7 +76,6 @@ static void on_field(struct redis_key *key, struct redis_string *name, struct re
 {
 	struct field field = { .stored = hash_deadline(key, name) };
 
-	(void)value;
 	if (field.stored == REDIS_NO_EXPIRE)
 		return;
 	field.name = redis.string_copy(NULL, name);

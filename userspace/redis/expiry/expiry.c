@@ -159,8 +159,6 @@ static void on_timer(struct redis_ctx *ctx, void *user)
 {
 	int64_t now = clock_steady_ms();
 
-	(void)ctx;
-	(void)user;
 	expiry.timer_at = 0;
 	if (now >= expiry.chores_at)
 		do_chores(now);

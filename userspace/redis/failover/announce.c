@@ -42,8 +42,6 @@ static void on_heartbeat(uint16_t node, const void *message, size_t size)
 {
 	unsigned int at = 0;
 
-	(void)message;
-	(void)size;
 	while (at < announcer.count && announcer.peers[at].node != node)
 		at++;
 	if (at == PAXOS_NODES_MAX)

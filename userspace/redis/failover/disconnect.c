@@ -27,7 +27,6 @@ static bool is_listener(const struct connection *connection)
 
 static void close_listener(const struct connection *connection, void *user)
 {
-	(void)user;
 	if (is_listener(connection))
 		input_disconnect(connection->id);
 }
@@ -39,7 +38,6 @@ void disconnect_listeners(void)
 
 static void mark_stale(const struct connection *connection, void *user)
 {
-	(void)user;
 	if (connection->id > outage.last_stale)
 		outage.last_stale = connection->id;
 	if (strchr(connection->flags, 'b') && !export_has(connection->id))

@@ -134,8 +134,6 @@ static void tick(struct redis_ctx *ctx, void *user)
 {
 	int64_t ms;
 
-	(void)ctx;
-	(void)user;
 	update();
 	report_update();
 	if (health.down && health.problem == PROBLEM_HOST)
@@ -163,7 +161,6 @@ static int check(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const char *why = health_problem();
 
-	(void)argv;
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
 	return why ? refuse(ctx, why) : redis.answer_status(ctx, "OK");
@@ -171,7 +168,6 @@ static int check(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 
 static bool is_up(struct redis_filter *filter)
 {
-	(void)filter;
 	return !health.down;
 }
 

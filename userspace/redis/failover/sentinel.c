@@ -112,10 +112,9 @@ static int put_master(struct redis_ctx *ctx, const struct offer *offer)
 
 /*
  * The host offers itself to clients that require a replica.  Predis must skip it, because Predis
- * verifies the role.  Older versions take the fifth value for the flags, whatever its name, and
- * newer ones skip a replica without a link to its master.
+ * verifies the role.  Older versions take the fifth value for the flags, whatever its name.
  */
-static int put_replicas(struct redis_ctx *ctx, const struct offer *offer)
+static int put_self(struct redis_ctx *ctx, const struct offer *offer, const char *link_status)
 {
 	char name[sizeof(offer->host) + sizeof(offer->port)];
 	bool listed = offer->host[0];
@@ -131,10 +130,21 @@ static int put_replicas(struct redis_ctx *ctx, const struct offer *offer)
 	put_pair(ctx, "flags", "slave");
 	put_pair(ctx, "master-link", "disconnected");
 	put_pair(ctx, "role-reported", "slave");
-	put_pair(ctx, "master-link-status", "err");
+	put_pair(ctx, "master-link-status", link_status);
 	put_pair(ctx, "master-host", offer->host);
 	put_pair(ctx, "master-port", offer->port);
 	return REDIS_OK;
+}
+
+static int put_replicas(struct redis_ctx *ctx, const struct offer *offer)
+{
+	return put_self(ctx, offer, "ok");
+}
+
+/* Predis uses this older name, and from version 3.5 skips a replica that has no link. */
+static int put_slaves(struct redis_ctx *ctx, const struct offer *offer)
+{
+	return put_self(ctx, offer, "err");
 }
 
 static int put_address(struct redis_ctx *ctx, const struct offer *offer)
@@ -149,7 +159,6 @@ static int put_address(struct redis_ctx *ctx, const struct offer *offer)
 /* A host does not know the addresses by which this client could reach the others. */
 static int put_sentinels(struct redis_ctx *ctx, const struct offer *offer)
 {
-	(void)offer;
 	return redis.answer_array(ctx, 0);
 }
 
@@ -178,7 +187,7 @@ static int sentinel(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		{ "get-primary-addr-by-name", put_address, true },
 		{ "master", put_master, true },
 		{ "replicas", put_replicas, false },
-		{ "slaves", put_replicas, false },
+		{ "slaves", put_slaves, false },
 		{ "sentinels", put_sentinels, false },
 	};
 	struct offer offer = { .port = "0" };

@@ -160,8 +160,6 @@ static void run_or_hold(struct read *read)
 
 static void read_later(struct redis_ctx *ctx, void *user)
 {
-	(void)ctx;
-	(void)user;
 	read_all();
 }
 

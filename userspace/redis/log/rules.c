@@ -190,7 +190,6 @@ static void on_hello(uint16_t node, const void *message, size_t size)
 
 static void tick(struct redis_ctx *ctx, void *user)
 {
-	(void)user;
 	finalize_if_new();
 	if (rules.version < RULES_NEWEST)
 		say_hello(0);
@@ -237,8 +236,6 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 /* The operation's flag has done the work. */
 static int run_finalize(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	(void)argv;
-	(void)argc;
 	return redis.answer_status(ctx, "OK");
 }
 

@@ -19,7 +19,6 @@ static void fail(void *context, void *client, int error, const char *why)
 {
 	char text[256];
 
-	(void)context;
 	if (error == -ETIMEDOUT) {
 		client_close(client);
 		return;

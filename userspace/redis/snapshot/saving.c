@@ -141,7 +141,6 @@ static void look(struct redis_ctx *ctx, void *user)
 {
 	struct log_status status;
 
-	(void)user;
 	note_outcome(ctx);
 	if (guard_verified() && !log_status(&status) && !log_check()) {
 		refresh(&status);
