@@ -47,8 +47,8 @@ static void restore_kept(struct paxos *paxos, const struct snap *kept)
 
 	if (error)
 		machine_fail(paxos, error < 0 ? error : -EIO,
-			     "the state differs from that of the first start, and the application could not restore %s/" STORE_INITIAL ". If the program starts with an empty state, delete that file",
-			     paxos->directory);
+			     "the state differs from that of the first start, and the application could not restore %s/%s. If the program starts with an empty state, delete that file",
+			     paxos->directory, STORE_INITIAL);
 }
 
 void initial_end(struct paxos *paxos, struct snap *saved)

@@ -68,16 +68,18 @@ bool listeners_bind(int port, bool offered)
 	listeners.port = port ?: listeners.normal_port + DEFAULT_OFFSET;
 	call_setting("bind", text, sizeof(text));
 	word = strtok_r(text, " ", &rest);
-	if (!listeners.normal_port || !word)
+	if (!listeners.normal_port || !word) {
 		fail("any address", "the server has no TCP port without TLS");
-	else if (listeners.port > UINT16_MAX)
+		return true;
+	}
+	if (listeners.port > UINT16_MAX) {
 		fail("any address", "choose its number with the argument pipelines PORT");
-	else if (!bind_to(word) && port)
+		return true;
+	}
+	if (!bind_to(word) && port)
 		return false;
-	else
-		while (offered && listeners.count < LISTENERS_MAX &&
-		       (word = strtok_r(NULL, " ", &rest)))
-			bind_to(word);
+	while (offered && listeners.count < LISTENERS_MAX && (word = strtok_r(NULL, " ", &rest)))
+		bind_to(word);
 	return true;
 }
 
