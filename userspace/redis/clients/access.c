@@ -123,11 +123,34 @@ static void look_at_all(void)
 	call_free(all);
 }
 
+static bool user_may(struct redis_ctx *ctx, const char *name, const char *argument)
+{
+	struct redis_string *argv[] = { string_from(name), string_from(argument) };
+	bool may = user_may_run(ctx, argv, 2);
+
+	redis.free_string(NULL, argv[0]);
+	redis.free_string(NULL, argv[1]);
+	return may;
+}
+
+/*
+ * Redis 7.0 cannot add a module's command to an ACL category, so "+@all -@admin" would allow the
+ * administrative ones.  Only +@all grants an internal command; without it, the user has this
+ * command by name.
+ */
+static bool lacks_admin_rights(struct redis_ctx *ctx, const struct command *command)
+{
+	return command && command->admin && !strncmp(command->name, "paxos.", strlen("paxos.")) &&
+	       user_may(ctx, "paxos.error", "") && !user_may(ctx, "config", "rewrite") &&
+	       !user_may(ctx, "bgsave", "schedule");
+}
+
 bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	if (!all_known)
 		look_at_all();
-	return all_may || user_may_run(ctx, argv, argc);
+	return all_may ||
+	       (user_may_run(ctx, argv, argc) && !lacks_admin_rights(ctx, command_find(argv[0])));
 }
 
 void access_put(struct bytes *bytes, struct redis_ctx *ctx)

@@ -182,8 +182,9 @@ static int set(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	for (int i = 2; i + 1 < argc; i += 2) {
 		if (is_fixed(argv[i], argv[i + 1]) ||
 		    (is_pinned(argv[i]) && !has_value(argv[i], argv[i + 1])))
-			return redis.answer_error(ctx,
-						  "ERR paxos: this option cannot be changed while the module is loaded: see paxos-redis(7)");
+			return answer_errorf(ctx,
+					     "ERR paxos: %s cannot be changed while the module is loaded: see Configuration in paxos-redis(7)",
+					     redis.text(argv[i], NULL));
 		shared += !!find(argv[i]);
 	}
 	if (!shared)

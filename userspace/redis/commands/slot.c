@@ -16,6 +16,10 @@ static int answer_slot(struct redis_ctx *ctx, struct redis_string **argv, int ar
 
 int slot_open(struct redis_ctx *ctx)
 {
-	command_named("paxos.slot")->for_scripts = true;
-	return command_create(ctx, "paxos.slot", answer_slot, "", 0);
+	int error = command_create(ctx, "paxos.slot", answer_slot, "", 0);
+	struct command *command = command_named("paxos.slot");
+
+	command->for_scripts = true;
+	command->why = "only scripts can call it";
+	return error;
 }

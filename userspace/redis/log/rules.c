@@ -214,6 +214,9 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 		snprintf(text, sizeof(text), "TRYAGAIN nothing was changed: %s", why);
 		return redis.answer_error(ctx, text);
 	}
+	if (argc - force == 2 && version < rules.version)
+		return answer_errorf(ctx, "ERR paxos: the group has rules %u, and cannot go back",
+				     rules.version);
 	if (version > census.newest && version > rules.version) {
 		snprintf(text, sizeof(text),
 			 "ERR paxos: the Redis module on node %u supports only rules %u: upgrade it first",

@@ -21,6 +21,9 @@
 #include "import.h"
 #include "sync.h"
 
+#define NO_REPLICAS "paxos: this server does not serve replicas: " \
+	"add a host to its group instead, or copy the data with paxos-redis export"
+
 static bool can_stream;
 
 static bool sets(struct redis_filter *filter, const char *option, const char *value)
@@ -100,8 +103,7 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	if (argc != 1)
 		return redis.wrong_arity(ctx);
 	if (is_replica(session))
-		return redis.answer_error(ctx,
-					  "ERR paxos: this server does not serve replicas: add a host to its group instead, or copy the data with paxos-redis export");
+		return redis.answer_error(ctx, "ERR " NO_REPLICAS);
 	if (!guard_verified())
 		return redis.answer_error(ctx, "ERR paxos: sync is not allowed: " GUARD_UNVERIFIED);
 	if (import_reason())
@@ -112,10 +114,17 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return export_start(ctx);
 }
 
+/* With this code a replica retries once a second.  With any other, it reconnects without a pause. */
+static int refuse_psync(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	return redis.answer_error(ctx, "NOMASTERLINK " NO_REPLICAS);
+}
+
 void sync_open(void)
 {
 	can_stream = output_open();
 	command_named("replconf")->seen = on_handshake;
 	command_named("psync")->seen = on_handshake;
+	command_take_over("psync", refuse_psync, NULL);
 	command_take_over("sync", handle, is_left_to_redis);
 }
