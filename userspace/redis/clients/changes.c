@@ -30,7 +30,7 @@ static uint64_t changed[PLACES], all_changed;
 static struct {
 	struct change bucket[1 << BUCKET_BITS][WAYS];	/* the most recent first */
 	uint64_t floor;		/* the last slot in which another operation changed anything */
-} recent;
+} __attribute__((aligned(64))) recent;
 
 static uint64_t hash_of(int database, const struct redis_string *key)
 {
@@ -59,11 +59,14 @@ static uint64_t subject_of_swap(int database)
 	return ~(uint64_t)database;
 }
 
+static uint32_t place_of(uint64_t hash)
+{
+	return (hash ^ hash >> 32) % PLACES;
+}
+
 uint32_t changes_place(int database, const struct redis_string *key)
 {
-	uint64_t hash = hash_of(database, key);
-
-	return (hash ^ hash >> 32) % PLACES;
+	return place_of(hash_of(database, key));
 }
 
 static struct change *bucket_of(uint64_t subject)
@@ -102,8 +105,10 @@ static bool is_noted_since(int database, uint64_t subject, uint64_t slot)
 
 void changes_key(int database, const struct redis_string *key)
 {
-	changed[changes_place(database, key)] = run.slot;
-	note(subject_of(database, key));
+	uint64_t subject = subject_of(database, key);
+
+	changed[place_of(subject - database)] = run.slot;
+	note(subject);
 }
 
 void changes_ttl(int database, const struct redis_string *key, int64_t stored)

@@ -270,6 +270,19 @@ static void take_command(struct redis_reply *from)
 			   names_find(RULES_1_DIFFER, strlen(RULES_1_DIFFER), name, size);
 }
 
+bool command_other_modules;
+
+static void look_for_modules(void)
+{
+	struct redis_reply *all = call_plain(call_ctx, "MODULE", "c", "LIST");
+	static size_t own;	/* this module is listed only after it has loaded */
+
+	command_other_modules = !all || redis.reply_type(all) != REDIS_REPLY_ARRAY ||
+				redis.reply_length(all) > own;
+	own = 1;
+	call_free(all);
+}
+
 void command_learn_again(void)
 {
 	struct redis_reply *all = call_plain(call_ctx, "COMMAND", "");
@@ -279,6 +292,7 @@ void command_learn_again(void)
 	for (size_t i = 0; i < redis.reply_length(all); i++)
 		take_command(redis.reply_element(all, i));
 	redis.free_reply(all);
+	look_for_modules();
 }
 
 static void take_option(struct command *command, struct redis_reply *from)

@@ -54,6 +54,9 @@ struct command {
 	bool in_scripts;	/* @alike is for scripts alone */
 };
 
+/* Another module may be loaded. */
+extern bool command_other_modules;
+
 void command_open(void);
 /* NULL: there is none of this name. */
 struct command *command_find(const struct redis_string *name);

@@ -6,6 +6,7 @@
 
 #include "../server/call.h"
 #include "changes.h"
+#include "command.h"
 #include "../commands/index.h"
 #include "../expiry/tracker.h"
 #include "../log/run.h"
@@ -16,7 +17,7 @@
 #define EVENTS "notify-keyspace-events"
 
 uint64_t keys_loaded;
-bool keys_quiet;
+bool keys_quiet, keys_get_ttls;
 
 static struct {
 	unsigned int depth;
@@ -55,7 +56,8 @@ static int on_key(struct redis_ctx *ctx, int type, const char *event, struct red
 
 	if (keys_quiet || (type == REDIS_NOTIFY_ARRAY && run.rules < 3))
 		return REDIS_OK;
-	tracker_event(ctx, type, event, key);
+	if (!keys_get_ttls)
+		tracker_event(ctx, type, event, key);
 	if (type & REDIS_NOTIFY_LOADED) {
 		keys_loaded++;
 		return REDIS_OK;
@@ -64,6 +66,16 @@ static int on_key(struct redis_ctx *ctx, int type, const char *event, struct red
 	watch_key_changed(database, key);
 	waiting_key(database, key);
 	return REDIS_OK;
+}
+
+/* The module needs no second event, and would look the key up again. */
+void keys_notify_ttl(struct redis_string *key)
+{
+	if (!command_other_modules && !(redis.notified_types() & REDIS_NOTIFY_GENERIC))
+		return;
+	keys_quiet = true;
+	redis.notify_key(call_ctx, REDIS_NOTIFY_GENERIC, "expire", key);
+	keys_quiet = false;
 }
 
 static void on_flush(struct redis_ctx *ctx, struct redis_event event, uint64_t sub, void *data)

@@ -10,6 +10,10 @@ void keys_open(struct redis_ctx *ctx);
 extern uint64_t keys_loaded;
 /* What changes is nobody's business. */
 extern bool keys_quiet;
+/* The caller sets the countdown of each key that changes, and then calls keys_notify_ttl(). */
+extern bool keys_get_ttls;
+
+void keys_notify_ttl(struct redis_string *key);
 
 /* Turns notifications off until keys_unmute(), if any of these flags is on.  Calls may nest. */
 void keys_mute_if(int enabled);

@@ -95,24 +95,19 @@ static bool is_alike(const struct set *a, const struct set *b)
 	       !a->stored == !b->stored;
 }
 
-static void set_ttl(const struct set *set)
+static void set_ttl(const struct set *set, struct redis_string *name)
 {
-	struct redis_string *name = redis.string(NULL, set->key.text, set->key.size);
 	struct redis_key *key = redis.open_key(call_ctx, name, REDIS_WRITE);
 
 	redis.set_key_deadline(key, set->stored);
 	redis.close_key(key);
 	tracker_set_key(set->database, name, set->stored);
-	/* The module needs no second event, and would look the key up again. */
-	keys_quiet = true;
-	redis.notify_key(call_ctx, REDIS_NOTIFY_GENERIC, "expire", name);
-	keys_quiet = false;
-	redis.free_string(NULL, name);
+	keys_notify_ttl(name);
 }
 
 static bool execute(const struct set *sets, uint32_t count)
 {
-	struct redis_string *argv[1 + 2 * SETS_MAX];
+	struct redis_string *argv[1 + 2 * SETS_MAX], *keys[SETS_MAX];
 	struct redis_reply *reply;
 	bool done;
 
@@ -120,14 +115,21 @@ static bool execute(const struct set *sets, uint32_t count)
 	for (uint32_t i = 0; i < count; i++) {
 		argv[1 + 2 * i] = redis.string(NULL, sets[i].key.text, sets[i].key.size);
 		argv[2 + 2 * i] = redis.string(NULL, sets[i].value.text, sets[i].value.size);
+		keys[i] = argv[1 + 2 * i];
+		redis.retain_string(NULL, keys[i]);
 	}
+	keys_get_ttls = sets->stored;
 	reply = call_command(CALL_ENTRY, sets->database, argv, 1 + 2 * count, false);
+	keys_get_ttls = false;
 	done = redis.reply_type(reply) != REDIS_REPLY_ERROR;
 	if (done)
 		check_note(NULL, reply);
 	redis.free_reply(reply);
-	for (uint32_t i = 0; done && sets->stored && i < count; i++)
-		set_ttl(&sets[i]);
+	for (uint32_t i = 0; i < count; i++) {
+		if (done && sets->stored)
+			set_ttl(&sets[i], keys[i]);
+		redis.free_string(NULL, keys[i]);
+	}
 	return done;
 }
 
