@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A binary heap and a hash table over the same records.  The table uses linear hashing: it gains or
- * loses one bucket at a time, so no change has to rehash all names.
+ * A binary heap and a hash table over the same records.  The table is split into shards with linear
+ * probing, which are resized one at a time, so no change has to move all of it.
  */
 #define XXH_INLINE_ALL
 #include <pthread.h>
@@ -14,71 +14,117 @@
 #include "countdowns.h"
 
 #define ROOM_MIN 16
+#define SHARDS 256
+#define CELLS_MIN 4
+#define TAG_BITS 16
 #define ASYNC_MIN 4096		/* a smaller set is not worth a thread */
 
-static size_t buckets_for(size_t count)
+/*
+ * A cell is 0, or a countdown's address and the 16 bits of its hash that choose the cell.  So a
+ * search reads only the matching countdown, and moving cells reads none.  Linux keeps addresses
+ * within 48 bits unless a program asks for more.
+ */
+struct countdown_shard {
+	uint64_t *cells;
+	uint32_t used, size;
+};
+
+static struct countdown *countdown_in(uint64_t cell)
 {
-	return count + 1;
+	return (struct countdown *)(uintptr_t)(cell >> TAG_BITS);
 }
 
-/* The largest power of two that does not exceed @number. */
-static size_t top_bit(size_t number)
-{
-	return 1ull << (63 - __builtin_clzll(number));
-}
-
-static struct countdown **bucket_of(const struct countdowns *set, const void *name, size_t size)
+static uint64_t hash_of(const void *name, size_t size)
 {
 	static uint64_t seed;
-	size_t buckets = buckets_for(set->count), top = top_bit(buckets), index;
 
 	/* Users choose the names, so the hash must not be predictable. */
 	if (!seed && getrandom(&seed, sizeof(seed), 0) != sizeof(seed))
 		seed = 1;
-	index = XXH3_64bits_withSeed(name, size, seed) & (2 * top - 1);
-	return &set->buckets[index < buckets ? index : index - top];
+	return XXH3_64bits_withSeed(name, size, seed);
 }
 
-static void link_in(struct countdowns *set, struct countdown *countdown)
+static struct countdown_shard *shard_of(const struct countdowns *set, uint64_t hash)
 {
-	struct countdown **bucket = bucket_of(set, countdown->name, countdown->size);
-
-	countdown->next = *bucket;
-	*bucket = countdown;
+	return &set->shards[(hash >> TAG_BITS) % SHARDS];
 }
 
-static void rehash_bucket(struct countdowns *set, size_t index)
+static uint32_t home_of(const struct countdown_shard *shard, uint16_t tag)
 {
-	struct countdown *countdown = set->buckets[index], *next;
+	return (uint64_t)tag * shard->size >> TAG_BITS;
+}
 
-	set->buckets[index] = NULL;
-	for (; countdown; countdown = next) {
-		next = countdown->next;
-		link_in(set, countdown);
+static uint32_t after(const struct countdown_shard *shard, uint32_t index)
+{
+	return index + 1 < shard->size ? index + 1 : 0;
+}
+
+static void add_cell(struct countdown_shard *shard, uint64_t cell)
+{
+	uint32_t index = home_of(shard, cell);
+
+	while (shard->cells[index])
+		index = after(shard, index);
+	shard->cells[index] = cell;
+}
+
+/* Keeps between a quarter and four fifths of the cells in use. */
+static void fit_shard(struct countdown_shard *shard)
+{
+	struct countdown_shard old = *shard;
+
+	if (5ull * old.used < 4ull * old.size && 4ull * old.used + CELLS_MIN >= old.size)
+		return;
+	shard->size = old.used + old.used * 3 / 4 + CELLS_MIN;
+	shard->cells = memset(redis.alloc(shard->size * sizeof(uint64_t)), 0,
+			      shard->size * sizeof(uint64_t));
+	for (uint32_t i = 0; i < old.size; i++)
+		if (old.cells[i])
+			add_cell(shard, old.cells[i]);
+	redis.free(old.cells);
+}
+
+/* The cells after it are added again, because a search ends at an empty cell. */
+static void remove_cell(struct countdown_shard *shard, uint64_t *cell)
+{
+	*cell = 0;
+	for (uint32_t i = after(shard, cell - shard->cells); shard->cells[i]; i = after(shard, i)) {
+		uint64_t moved = shard->cells[i];
+
+		shard->cells[i] = 0;
+		add_cell(shard, moved);
 	}
+	shard->used--;
+	fit_shard(shard);
 }
 
-/* @count differs from the current one by one, so at most one bucket is split or merged. */
+static uint64_t *find_cell(const struct countdowns *set, uint64_t hash, const void *name,
+			   size_t size)
+{
+	struct countdown_shard *shard = set->count ? shard_of(set, hash) : NULL;
+
+	if (!shard || !shard->used)
+		return NULL;
+	for (uint32_t i = home_of(shard, hash); shard->cells[i]; i = after(shard, i)) {
+		const struct countdown *countdown = countdown_in(shard->cells[i]);
+
+		if ((uint16_t)shard->cells[i] == (uint16_t)hash && countdown->size == size &&
+		    !memcmp(countdown->name, name, size))
+			return &shard->cells[i];
+	}
+	return NULL;
+}
+
 static void resize(struct countdowns *set, size_t count)
 {
-	size_t before = buckets_for(set->count), after = buckets_for(count);
-	bool first = !set->room;
-
 	if (count > set->room || 4 * count + ROOM_MIN < set->room) {
 		set->room = count + count / 8 + ROOM_MIN;
 		set->heap = redis.realloc(set->heap, set->room * sizeof(*set->heap));
-		set->buckets = redis.realloc(set->buckets,
-					     buckets_for(set->room) * sizeof(*set->buckets));
 	}
-	if (first)
-		set->buckets[0] = NULL;
+	if (!set->shards)
+		set->shards = memset(redis.alloc(SHARDS * sizeof(*set->shards)), 0,
+				     SHARDS * sizeof(*set->shards));
 	set->count = count;
-	if (after > before) {
-		set->buckets[before] = NULL;
-		rehash_bucket(set, before - top_bit(before));
-	} else if (after < before) {
-		rehash_bucket(set, after);
-	}
 }
 
 static void put(struct countdowns *set, struct countdown *countdown, size_t position)
@@ -105,19 +151,19 @@ static void sift(struct countdowns *set, struct countdown *countdown, size_t at)
 
 struct countdown *countdown_find(const struct countdowns *set, const void *name, size_t size)
 {
-	struct countdown *countdown;
+	const uint64_t *cell;
 
 	if (!set->count || size > set->longest)
 		return NULL;
-	countdown = *bucket_of(set, name, size);
-	while (countdown && (countdown->size != size || memcmp(countdown->name, name, size)))
-		countdown = countdown->next;
-	return countdown;
+	cell = find_cell(set, hash_of(name, size), name, size);
+	return cell ? countdown_in(*cell) : NULL;
 }
 
 void countdown_set(struct countdowns *set, const void *name, size_t size, int64_t at)
 {
-	struct countdown *countdown = countdown_find(set, name, size);
+	uint64_t hash = hash_of(name, size), *cell = find_cell(set, hash, name, size);
+	struct countdown *countdown = cell ? countdown_in(*cell) : NULL;
+	struct countdown_shard *shard;
 
 	if (!countdown) {
 		countdown = redis.alloc(sizeof(*countdown) + size);
@@ -126,7 +172,10 @@ void countdown_set(struct countdowns *set, const void *name, size_t size, int64_
 		memcpy(countdown->name, name, size);
 		set->longest = size > set->longest ? size : set->longest;
 		resize(set, set->count + 1);
-		link_in(set, countdown);
+		shard = shard_of(set, hash);
+		shard->used++;
+		fit_shard(shard);
+		add_cell(shard, (uint64_t)(uintptr_t)countdown << TAG_BITS | (uint16_t)hash);
 	}
 	countdown->at = at;
 	sift(set, countdown, countdown->position);
@@ -134,13 +183,13 @@ void countdown_set(struct countdowns *set, const void *name, size_t size, int64_
 
 void countdown_remove(struct countdowns *set, struct countdown *countdown)
 {
-	struct countdown **link, *last;
+	struct countdown *last;
+	uint64_t hash;
 
 	if (!countdown)
 		return;
-	for (link = bucket_of(set, countdown->name, countdown->size); *link != countdown;)
-		link = &(*link)->next;
-	*link = countdown->next;
+	hash = hash_of(countdown->name, countdown->size);
+	remove_cell(shard_of(set, hash), find_cell(set, hash, countdown->name, countdown->size));
 	last = set->heap[set->count - 1];
 	resize(set, set->count - 1);
 	if (last != countdown)
@@ -188,7 +237,9 @@ static void *free_set(void *detached)
 	for (size_t i = 0; i < set->count; i++)
 		redis.free(set->heap[i]);
 	redis.free(set->heap);
-	redis.free(set->buckets);
+	for (size_t i = 0; set->shards && i < SHARDS; i++)
+		redis.free(set->shards[i].cells);
+	redis.free(set->shards);
 	redis.free(set);
 	return NULL;
 }

@@ -8,7 +8,6 @@
 #include <stdint.h>
 
 struct countdown {
-	struct countdown *next;	/* in its bucket */
 	int64_t at;		/* when it ends, by this host's steady clock */
 	uint32_t position;	/* in the heap */
 	uint32_t size;
@@ -18,7 +17,7 @@ struct countdown {
 /* All zeros is an empty set. */
 struct countdowns {
 	struct countdown **heap;	/* the first ends earliest */
-	struct countdown **buckets;
+	struct countdown_shard *shards;
 	size_t count, room;
 	size_t longest;			/* no name is longer */
 };
