@@ -145,11 +145,16 @@ static bool lacks_admin_rights(struct redis_ctx *ctx, const struct command *comm
 	       !user_may(ctx, "bgsave", "schedule");
 }
 
-bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+bool access_is_unlimited(void)
 {
 	if (!all_known)
 		look_at_all();
-	return all_may ||
+	return all_may;
+}
+
+bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	return access_is_unlimited() ||
 	       (user_may_run(ctx, argv, argc) && !lacks_admin_rights(ctx, command_find(argv[0])));
 }
 

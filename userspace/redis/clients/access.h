@@ -12,6 +12,8 @@
 void access_open(void);
 /* Lets all users run the module's wrapper, which asks what else they may do. */
 void access_begin(void);
+/* True if every user may run every command. */
+bool access_is_unlimited(void);
 bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 
 /* Appends a block: the rules of who asks, empty if there are no limits. */

@@ -29,9 +29,11 @@
 #include "../server/host.h"
 #include "../server/bytes.h"
 #include "../server/call.h"
+#include "access.h"
 #include "command.h"
 #include "../log/entry.h"
 #include "../log/read.h"
+#include "../log/sets.h"
 #include "listeners.h"
 #include "pipelines.h"
 #include "request.h"
@@ -162,7 +164,7 @@ static void ask(struct link *link)
 	const char *at = head_of(&link->client.in);
 	size_t size = left_in(&link->client.in), more;
 	struct resp_command command;
-	int count = 0, commands = 0;
+	int commands = 0;
 	bool blocks, joins;
 	char head[64];
 
@@ -190,11 +192,7 @@ static void ask(struct link *link)
 			link->authenticated = false;
 		if (!joins || !link->authenticated || link->sent)
 			break;
-		snprintf(head, sizeof(head), "$%d\r\n%d\r\n",
-			 snprintf(NULL, 0, "%d", command.count), command.count);
-		put_text(&words, head);
-		bytes_put(&words, command.words, at + link->taken - command.words);
-		count += command.count + 1;
+		resp_put_entry(&words, &command, at + link->taken);
 	}
 	link->awaited = !!commands;
 	if (!more && !commands && !link->authenticated && size) {
@@ -206,7 +204,8 @@ static void ask(struct link *link)
 		link->sent = 0;
 	} else if (commands) {
 		link->joined = commands;
-		snprintf(head, sizeof(head), "*%d\r\n$10\r\nPAXOS.PIPE\r\n", count + 1);
+		snprintf(head, sizeof(head), "*2\r\n$10\r\nPAXOS.PIPE\r\n$%zu\r\n", words.size);
+		put_text(&words, "\r\n");
 		put_text(&link->server.out.bytes, head);
 		put(&link->server.out, words.at, words.size);
 	}
@@ -499,27 +498,48 @@ static void *work(void *user)
 	return NULL;
 }
 
-/* PAXOS.PIPE count word... count word...: one entry, whose answers are an array. */
+/* Consumes one command, and clears *@only_reads unless it is a read. */
+static bool may_join(struct redis_ctx *ctx, struct reader *reader, bool *only_reads)
+{
+	struct entry_command command;
+	bool may;
+
+	if (!entry_read_command(reader, &command))
+		return false;
+	may = request_may_join(ctx, command.argv, command.argc);
+	*only_reads &= may && command_find(command.argv[0])->class == COMMAND_READ;
+	entry_free_command(&command);
+	return may;
+}
+
+/* PAXOS.PIPE commands, encoded as in the log: one entry, whose answers are an array. */
 static int join(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct bytes operation = { 0 }, commands = { 0 };
 	const struct session *session = session_find(ctx);
 	bool local = read_local || (session && session->local_reads);
-	uint32_t joined = 0;
-	long long count;
+	struct bytes operation = { 0 }, commands = { 0 };
+	uint32_t joined = 0, accepted_forms = 0;
+	struct reader reader = { 0 };
 
-	for (int at = 1; at < argc; at += count) {
-		if (redis.to_integer(argv[at++], &count) || count < 1 || count > argc - at) {
-			bytes_free(&commands);
-			return redis.wrong_arity(ctx);
-		}
-		if (!request_may_join(ctx, argv + at, count)) {
+	if (argc != 2)
+		return redis.wrong_arity(ctx);
+	reader.at = (const unsigned char *)redis.text(argv[1], &reader.left);
+	bytes_put(&commands, reader.at, reader.left);
+	for (; reader.left; joined++) {
+		size_t offset = commands.size - reader.left;
+		struct reader after_set = reader;
+		uint32_t form = sets_read_form(&after_set);
+
+		/* Without ACL limits, all SETs of one form get the same verdict. */
+		if (form & accepted_forms) {
+			reader = after_set;
+		} else if (may_join(ctx, &reader, &local)) {
+			accepted_forms |= access_is_unlimited() ? form : 0;
+		} else {
 			bytes_free(&commands);
 			return redis.answer_error(ctx, SEPARATELY);
 		}
-		local &= command_find(argv[at])->class == COMMAND_READ;
-		entry_put_command(&commands, redis.selected_db(ctx), argv + at, count);
-		joined++;
+		write_u32(commands.at + offset, redis.selected_db(ctx));
 	}
 	/* Local reads need neither a commit nor a quorum. */
 	if (local) {
@@ -543,18 +563,21 @@ bool pipelines_is_batch(const struct command *command)
 
 bool pipelines_batch_writes(struct redis_filter *filter)
 {
-	int argc = redis.filter_count(filter);
-	long long count;
+	struct reader reader = { 0 };
 
-	for (int at = 1; at < argc; at += count) {
-		const struct command *command;
+	if (redis.filter_count(filter) == 2)
+		reader.at = (const unsigned char *)redis.text(redis.filter_get(filter, 1),
+							      &reader.left);
+	while (reader.left && !reader.bad) {
+		uint32_t words = read_u64(&reader) >> 32;	/* after the database */
+		size_t size;
+		const char *name = read_block(&reader, &size);
+		const struct command *command = name ? command_look(name, size) : NULL;
 
-		if (redis.to_integer(redis.filter_get(filter, at++), &count) || count < 1 ||
-		    count > argc - at)
-			return false;
-		command = command_find(redis.filter_get(filter, at));
 		if (command && command->class == COMMAND_WRITE)
 			return true;
+		for (; words > 1 && !reader.bad; words--)
+			read_block(&reader, &size);
 	}
 	return false;
 }

@@ -17,6 +17,12 @@ static size_t line(const char *at, size_t size)
 	return end ? end + 1 - at : 0;
 }
 
+/* True if the line at @at, of @size bytes, has only a decimal number after its first byte. */
+static bool has_length(const char *at, size_t size)
+{
+	return size > 3 && strspn(at + 1, "0123456789") == size - 3 && at[size - 2] == '\r';
+}
+
 /* A string behind its line: "$3\r\n" "abc\r\n". */
 static size_t string(const char *at, size_t size, struct resp_word *word)
 {
@@ -53,6 +59,8 @@ size_t resp_command(const char *at, size_t size, struct resp_command *command)
 		more = string(at + done, size - done, &word);
 		if (!more)
 			return 0;
+		if (!word.at || !has_length(at + done, word.at - at - done))
+			return RESP_BROKEN;
 		if (!i)
 			command->first = word;
 		if (i < 2)
@@ -60,6 +68,19 @@ size_t resp_command(const char *at, size_t size, struct resp_command *command)
 		done += more;
 	}
 	return done;
+}
+
+void resp_put_entry(struct bytes *bytes, const struct resp_command *command, const char *end)
+{
+	const char *at = command->words;
+	struct resp_word word = { 0 };
+
+	bytes_put_u32(bytes, 0);
+	bytes_put_u32(bytes, command->count);
+	while (at < end) {
+		at += string(at, end - at, &word);
+		bytes_put_block(bytes, word.at, word.size);
+	}
 }
 
 size_t resp_element(const char *at, size_t size, size_t *children)

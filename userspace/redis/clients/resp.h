@@ -2,8 +2,7 @@
 #ifndef PAXOS_REDIS_RESP_H
 #define PAXOS_REDIS_RESP_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "../server/bytes.h"
 
 /* Redis's protocol, as bytes that come bit by bit. */
 #define RESP_BROKEN ((size_t)-1)
@@ -23,6 +22,8 @@ struct resp_command {
 
 /* How many bytes the command at @at has; 0: not all are there; RESP_BROKEN: it is none. */
 size_t resp_command(const char *at, size_t size, struct resp_command *command);
+/* Appends @command, which ends at @end, as entry_put_command() does for database 0. */
+void resp_put_entry(struct bytes *bytes, const struct resp_command *command, const char *end);
 /*
  * The size of the next element of a reply, like resp_command().  An aggregate's element is only its
  * header, and *@children more elements belong to it.

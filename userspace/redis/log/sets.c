@@ -30,7 +30,7 @@ struct word {
 };
 
 struct set {
-	uint32_t operation, database;
+	uint32_t operation, database, words;
 	struct word key, value;
 	int64_t stored;		/* its expiry time, or 0 */
 };
@@ -69,6 +69,7 @@ static bool read_set(struct reader *reader, struct set *set)
 		word[i].text = read_block(reader, &word[i].size);
 	if (reader->bad || !is(word[0], words == 4 ? "setex" : "set"))
 		return false;
+	set->words = words;
 	set->key = word[1];
 	set->value = word[words == 4 ? 3 : 2];
 	set->stored = 0;
@@ -77,6 +78,13 @@ static bool read_set(struct reader *reader, struct set *set)
 	else if (words == 5 && (is(word[3], "ex") || is(word[3], "px")))
 		set->stored = stored_after(word[4], is(word[3], "ex") ? 1000 : 1);
 	return words == 3 || set->stored;
+}
+
+uint32_t sets_read_form(struct reader *reader)
+{
+	struct set set;
+
+	return read_set(reader, &set) ? 1 << set.words : 0;
 }
 
 static bool read_operation(struct reader *reader, struct set *set)
