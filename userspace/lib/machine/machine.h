@@ -118,7 +118,7 @@ struct restore {
 };
 
 struct initial {
-	enum { INITIAL_DUE, INITIAL_SAVING, INITIAL_DONE } phase;
+	enum { INITIAL_DUE, INITIAL_SAVING, INITIAL_BACKGROUND, INITIAL_DONE } phase;
 };
 
 struct keeper {

@@ -194,6 +194,13 @@ static void resume(struct paxos *paxos)
 	session_follow(paxos->session, paxos->replica.applied);
 }
 
+static void prepare_empty_state(struct paxos *paxos)
+{
+	initial_begin(paxos);
+	if (paxos->initial.phase == INITIAL_BACKGROUND)
+		resume(paxos);
+}
+
 void recovery_step(struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
@@ -237,7 +244,7 @@ void recovery_step(struct paxos *paxos)
 	else if (replica->applied + 1 < status->first)
 		fetch(paxos, status->first - 1);
 	else if (initial_is_due(paxos))
-		initial_begin(paxos);
+		prepare_empty_state(paxos);
 	else
 		resume(paxos);
 }

@@ -39,7 +39,7 @@ void save_discard(struct paxos *paxos)
 /* Nobody has asked for the save of the initial state, so its outcome is not reported. */
 static bool end_initial(struct paxos *paxos, struct snap *saved)
 {
-	if (paxos->initial.phase != INITIAL_SAVING)
+	if (paxos->initial.phase != INITIAL_SAVING && paxos->initial.phase != INITIAL_BACKGROUND)
 		return false;
 	initial_end(paxos, saved);
 	save_discard(paxos);

@@ -13,6 +13,7 @@
 #define STORE_REJECTED	"snapshot.rejected"
 #define STORE_FETCHED	"snapshot.fetched"
 #define STORE_INITIAL	"initial"
+#define STORE_REPLACED	"initial.replaced"
 #define STORE_SAVING	"snapshot.saving"
 #define STORE_FETCHING	"snapshot.fetching"
 #define STORE_STAGING	"import.staging"
