@@ -123,10 +123,10 @@ static void look_at_all(void)
 	call_free(all);
 }
 
-static bool user_may(struct redis_ctx *ctx, const char *name, const char *argument)
+static bool user_may(struct redis_ctx *ctx, const char *name, int argc)
 {
-	struct redis_string *argv[] = { string_from(name), string_from(argument) };
-	bool may = user_may_run(ctx, argv, 2);
+	struct redis_string *argv[] = { string_from(name), string_from("") };
+	bool may = user_may_run(ctx, argv, argc);
 
 	redis.free_string(NULL, argv[0]);
 	redis.free_string(NULL, argv[1]);
@@ -136,13 +136,12 @@ static bool user_may(struct redis_ctx *ctx, const char *name, const char *argume
 /*
  * Redis 7.0 cannot add a module's command to an ACL category, so "+@all -@admin" would allow the
  * administrative ones.  Only +@all grants an internal command; without it, the user has this
- * command by name.
+ * command by name.  PFSELFTEST stands for @admin, because nobody grants or renames it by itself.
  */
 static bool lacks_admin_rights(struct redis_ctx *ctx, const struct command *command)
 {
 	return command && command->admin && !strncmp(command->name, "paxos.", strlen("paxos.")) &&
-	       user_may(ctx, "paxos.error", "") && !user_may(ctx, "config", "rewrite") &&
-	       !user_may(ctx, "bgsave", "schedule");
+	       user_may(ctx, "paxos.error", 2) && !user_may(ctx, "pfselftest", 1);
 }
 
 bool access_is_unlimited(void)

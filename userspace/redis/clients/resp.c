@@ -20,7 +20,8 @@ static size_t line(const char *at, size_t size)
 /* True if the line at @at, of @size bytes, has only a decimal number after its first byte. */
 static bool has_length(const char *at, size_t size)
 {
-	return size > 3 && strspn(at + 1, "0123456789") == size - 3 && at[size - 2] == '\r';
+	return size > 3 && strspn(at + 1, "0123456789") == size - 3 && at[size - 2] == '\r' &&
+	       (at[1] != '0' || size == 4);
 }
 
 /* A string behind its line: "$3\r\n" "abc\r\n". */
