@@ -114,7 +114,7 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return export_start(ctx);
 }
 
-/* With this code a replica retries once a second.  With any other, it reconnects without a pause. */
+/* With this code a replica retries once a second.  With any other, it reconnects at once. */
 static int refuse_psync(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	return redis.answer_error(ctx, "NOMASTERLINK " NO_REPLICAS);
