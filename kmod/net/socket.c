@@ -25,8 +25,8 @@
 #include "../extack.h"
 #include "socket.h"
 
-/* Space for a window of large values.  The kernel charges each skb's truesize. */
-#define RECEIVE_BUFFER	(8 << 20)	/* bytes */
+/* Space for a window of large values.  The kernel charges each queued skb's truesize. */
+#define RECEIVE_BUFFER	(2 * PAXOS_CWND_MAX)
 #define SEND_BUFFER	(4 << 20)	/* bytes */
 #define SEND_RESERVE	(256 << 10)	/* additional bytes that only control datagrams may use */
 /* Space for all peers.  A congestion window limits the share of each. */

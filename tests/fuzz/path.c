@@ -81,7 +81,7 @@ static void check_lane(const struct paxos_path *path, const struct paxos_lane *l
 	if (lane == &path->control)
 		return;
 	must(path->waiting_bytes == waiting && path->started_bytes == started);
-	must(waiting + started <= 3 * PAXOS_CWND_MAX);
+	must(waiting + started <= 3 * path->congestion.ceiling);
 	must(path->congestion.in_flight == in_flight);
 }
 
@@ -113,7 +113,8 @@ static void check(const struct paxos_paths *paths)
 	check_lane(path, &path->bulk);
 	check_inbox(&path->inbox);
 	must(path->congestion.window >= PAXOS_CWND_MIN);
-	must(path->congestion.window <= PAXOS_CWND_MAX);
+	must(path->congestion.window <= path->congestion.ceiling);
+	must(path->congestion.ceiling <= PAXOS_CWND_MAX);
 	paxos_paths_view(paths, PEER, &view);
 	must(view.loss_ppm <= 1000000);
 }

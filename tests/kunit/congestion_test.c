@@ -132,7 +132,7 @@ static void the_window_has_a_maximum(struct kunit *test)
 	struct paxos_congestion c;
 	u32 i;
 
-	paxos_congestion_init(&c);
+	paxos_congestion_init(&c, PAXOS_CWND_MAX);
 	for (i = 1; i < 20; i++) {
 		paxos_congestion_sent(&c, c.window, i);
 		paxos_congestion_acked(&c, c.in_flight, i);

@@ -334,8 +334,8 @@ static void an_inbox_is_bounded(struct kunit *test)
 		KUNIT_EXPECT_EQ(test, flood(p, most + 1, 32768), most);
 	}
 	p->from = NEW;
-	KUNIT_EXPECT_EQ(test, inbox_of(p)->arrivals[0].index, most / 32);
-	KUNIT_EXPECT_EQ(test, inbox_of(p)->arrivals[0].bits, ~0u);
+	KUNIT_EXPECT_EQ(test, inbox_of(p)->arrivals[0].index, (31 + most) / 32);
+	KUNIT_EXPECT_EQ(test, inbox_of(p)->arrivals[0].bits, ~0u >> (31 - (31 + most) % 32));
 }
 
 static void peers_take_turns(struct kunit *test)

@@ -39,6 +39,7 @@ struct net_host {
 	u64 counter;
 	u32 key;
 	bool stalled;			/* it consumes nothing, as with a slow disk */
+	bool advertises_nothing;	/* like version 0.2.0 */
 	u32 no_memory;			/* datagrams that it dropped for that reason */
 	struct net_link to[HOSTS];
 };

@@ -129,6 +129,8 @@ static void send_datagram(struct net *net, u8 from, u8 to, const struct paxos_bu
 		},
 		.frag = packet->data, .length = length, .trailer = acks ? sizeof(ack) : 0,
 	};
+	if (host->advertises_nothing && !burst->bulk)
+		packet->datagram.hdr.after = 0;
 	memcpy(packet->data, burst->body + piece * burst->size, length);
 	if (acks)
 		memcpy(packet->data + length, &ack, sizeof(ack));

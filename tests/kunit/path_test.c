@@ -245,6 +245,42 @@ static void a_slow_disk_is_not_loss(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, path->congestion.recovery_us, 0);
 }
 
+/* Its inbox has 4 MiB.  Its bulk messages use the same header field for their order. */
+static void an_older_peer_keeps_its_small_window(struct kunit *test)
+{
+	struct paxos_datagram bulk = {
+		.hdr = { .type = PAXOS_FORWARD, .message = 1000, .after = 999, .frags = 1 },
+		.frag = (const u8 *)"body", .length = 4,
+	};
+	struct net *net = test->priv;
+
+	net->host[B].advertises_nothing = true;
+	net_warm_up(net);
+	paxos_paths_receive(&net->host[A].paths, B, &bulk, net->now_us);
+	net_stream(net, LARGE, 12 * NET_RTT_US);
+	KUNIT_EXPECT_EQ(test, path_to(net, B)->congestion.window, 2 << 20);
+	net->host[B].stalled = true;
+	net_stream(net, LARGE, 12 * NET_RTT_US);
+	KUNIT_EXPECT_EQ(test, path_to(net, B)->started_bytes, 2 << 20);
+	KUNIT_EXPECT_LE(test, net->host[B].paths.path[A]->inbox.bytes, 4 << 20);
+	KUNIT_EXPECT_EQ(test, path_to(net, C)->congestion.ceiling, PAXOS_CWND_MAX);
+
+	/* The next session of a peer may be an older version. */
+	net_connect(net, A, C, PAXOS_WIRE_V2, true);
+	net_send(net, TO_C, PAXOS_HEARTBEAT, SMALL);
+	KUNIT_EXPECT_EQ(test, path_to(net, C)->congestion.ceiling, 2 << 20);
+}
+
+static void a_larger_advertised_window_is_capped(struct kunit *test)
+{
+	struct paxos_datagram ack = { .hdr = { .type = PAXOS_ACK, .after = 0x7fff, .frags = 1 } };
+	struct net *net = test->priv;
+
+	ack.frag = net->pattern;
+	paxos_paths_receive(&net->host[A].paths, B, &ack, net->now_us);
+	KUNIT_EXPECT_EQ(test, path_to(net, B)->congestion.ceiling, PAXOS_CWND_MAX);
+}
+
 static void a_receiver_discards_its_inbox_within_the_session(struct kunit *test)
 {
 	struct net *net = warm(test);
@@ -583,7 +619,7 @@ static void the_bulk_lane_is_bounded_in_bytes(struct kunit *test)
 	for (bytes = 0; !net_queue(net, TO_B, PAXOS_ACCEPT, LARGE); bytes += LARGE)
 		KUNIT_ASSERT_EQ(test, !paxos_paths_room(&net->host[A].paths, B),
 				bytes + LARGE >= PAXOS_BACKLOG_BYTES);
-	KUNIT_EXPECT_EQ(test, bytes, 3 * PAXOS_CWND_MAX);
+	KUNIT_EXPECT_EQ(test, bytes, 3 * PAXOS_CWND_ASSUMED);
 }
 
 /* The record is full before the probes begin. */
@@ -640,6 +676,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(control_messages_overtake_a_full_window),
 	KUNIT_CASE(a_blocked_peer_leaves_the_others_alone),
 	KUNIT_CASE(a_slow_disk_is_not_loss),
+	KUNIT_CASE(an_older_peer_keeps_its_small_window),
+	KUNIT_CASE(a_larger_advertised_window_is_capped),
 	KUNIT_CASE(a_receiver_discards_its_inbox_within_the_session),
 	KUNIT_CASE(a_silent_peer_loses_its_queue),
 	KUNIT_CASE(a_receiver_does_not_wait_for_ever),

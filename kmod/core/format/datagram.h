@@ -57,6 +57,11 @@ struct paxos_wire_hdr {
 };
 
 #define PAXOS_WIRE_ACK_NOW	0x8000u
+/*
+ * Control messages and ACKs are not ordered.  Their paxos_hdr.after advertises the largest window
+ * that the sender's inbox holds, in this unit.  Versions before 0.3.0 send 0, and ignore the value.
+ */
+#define PAXOS_WIRE_WINDOW_UNIT	(64u << 10)
 #define PAXOS_ACK_WORDS		5u
 
 /*

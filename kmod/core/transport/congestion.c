@@ -45,10 +45,13 @@ u64 paxos_rtt_loss_us(const struct paxos_rtt *rtt)
 	return port_max(us, PAXOS_GRANULARITY_US);
 }
 
-void paxos_congestion_init(struct paxos_congestion *c)
+void paxos_congestion_init(struct paxos_congestion *c, u32 ceiling)
 {
 	*c = (struct paxos_congestion) {
-		.window = PAXOS_CWND_INITIAL, .threshold = PAXOS_CWND_MAX, .credit = BURST,
+		.window = PAXOS_CWND_INITIAL,
+		.ceiling = ceiling,
+		.threshold = PAXOS_CWND_MAX,
+		.credit = BURST,
 	};
 }
 
@@ -116,7 +119,7 @@ void paxos_congestion_acked(struct paxos_congestion *c, u32 bytes, u64 sent_us)
 		for (c->acked += bytes; c->acked >= c->window; c->window += SEGMENT)
 			c->acked -= c->window;
 	}
-	c->window = port_min(c->window, PAXOS_CWND_MAX);
+	c->window = port_min(c->window, c->ceiling);
 }
 
 static void shrink_window(struct paxos_congestion *c, u32 window)

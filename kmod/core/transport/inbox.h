@@ -7,7 +7,8 @@
 #include "fragment.h"
 
 #define PAXOS_BULK_MAX		512u	/* most bulk messages in a lane or an inbox */
-#define PAXOS_INBOX_BYTES	(2 * PAXOS_CWND_MAX)
+/* A full window.  The buffer of each message is rounded up to whole fragments. */
+#define PAXOS_INBOX_BYTES	(PAXOS_CWND_MAX + PAXOS_BULK_MAX * PAXOS_DATAGRAM_MAX)
 
 /* Only for peers of version 0.1.0, which retransmit a fragment when they get a MISSING. */
 #define PAXOS_MISSING_TRIES	8u	/* requests before a message is abandoned */

@@ -13,9 +13,10 @@
  */
 #include "lane.h"
 
-#define QUEUED_BYTES_MAX	(3 * PAXOS_CWND_MAX)	/* limit for one bulk lane */
+#define QUEUED_WINDOWS		3u	/* limit for one bulk lane, in largest windows */
 #define PIGGYBACK_US		900u	/* usual minimum between piggybacked ACKs */
 #define AFTER_MAX		0x7fffu	/* largest value of paxos_hdr.after */
+#define ADVERTISED		(PAXOS_CWND_MAX / PAXOS_WIRE_WINDOW_UNIT)
 
 static_assert(PAXOS_MESSAGE_MAX <= 0xffff, "a length has 16 bits");
 static_assert(sizeof(struct paxos_path) <= 64u << 10, "a path takes 16 pages");
@@ -105,7 +106,7 @@ struct paxos_path *paxos_paths_open(struct paxos_paths *paths, u32 member)
 			PAXOS_CONTROL_MAX, paths->initial_rtt_us);
 	paxos_lane_init(&path->bulk, path->bulk_outgoing, path->bulk_flight, PAXOS_BULK_MAX,
 			paths->initial_rtt_us);
-	paxos_congestion_init(&path->congestion);
+	paxos_congestion_init(&path->congestion, PAXOS_CWND_ASSUMED);
 	paxos_inbox_init(&path->inbox, paths->link[member].acknowledges, paths->timeout_us);
 	paths->path[member] = path;
 	paths->open |= 1u << member;
@@ -178,7 +179,8 @@ static bool has_space(struct paxos_path *path, struct paxos_lane *lane, u32 leng
 		return false;
 	if (lane == &path->control)
 		return paxos_lane_can_track(lane);
-	return path->waiting_bytes + path->started_bytes + length <= QUEUED_BYTES_MAX;
+	return path->waiting_bytes + path->started_bytes + length <=
+	       QUEUED_WINDOWS * path->congestion.ceiling;
 }
 
 /**
@@ -246,7 +248,7 @@ static u32 frags_allowed(struct paxos_path *path, const struct paxos_outgoing *o
 	if (lane->probe)
 		return 1;
 	/* Flow control: start no message that might not fit in the peer's inbox. */
-	if (lane->next == lane->started && path->started_bytes + out->length > PAXOS_CWND_MAX)
+	if (lane->next == lane->started && path->started_bytes + out->length > c->ceiling)
 		return 0;
 	if (c->in_flight >= limit || !paxos_lane_can_track(lane))
 		return 0;
@@ -294,7 +296,7 @@ static bool next_burst(struct paxos_path *path, u64 now_us, struct paxos_burst *
 		.body = paxos_buf_data(out->buf),
 		.length = out->length,
 		.size = out->size,
-		.after = out->after,
+		.after = lane == &path->bulk ? out->after : ADVERTISED,
 		.type = out->type,
 		.frags = out->frags,
 		.first = first,
@@ -331,7 +333,9 @@ static bool next_feedback(struct paxos_paths *paths, struct paxos_path *path, u6
 	struct paxos_missing_request ask;
 
 	if (path->ping || path->inbox.ack_us <= now_us) {
-		*burst = (struct paxos_burst) { .type = PAXOS_ACK, .ack_now = path->ping };
+		*burst = (struct paxos_burst) {
+			.type = PAXOS_ACK, .after = ADVERTISED, .ack_now = path->ping,
+		};
 		path->inbox.ack_us = now_us;
 		path->ping = false;
 	} else if (!is_reliable(path) && path->inbox.due_us <= now_us &&
@@ -494,7 +498,7 @@ static void abandon_path(struct paxos_path *path)
 	paxos_lane_clear(path, &path->bulk);
 	paxos_channel_discard(&path->channel);
 	/* Not the smallest window: with heavy loss, an election would need many more timeouts. */
-	paxos_congestion_init(&path->congestion);
+	paxos_congestion_init(&path->congestion, path->congestion.ceiling);
 	path->last_bulk = 0;
 	path->consumes = false;
 }
@@ -572,6 +576,12 @@ static void read_acks(struct paxos_paths *paths, u32 member, const struct paxos_
 	}
 }
 
+/* The peer's inbox holds a window of @units.  That never shrinks within a session. */
+static void raise_ceiling(struct paxos_congestion *c, u32 units)
+{
+	c->ceiling = port_max(c->ceiling, port_min(units, ADVERTISED) * PAXOS_WIRE_WINDOW_UNIT);
+}
+
 /* Process @datagram, which must be authentic and from the current session with @member. */
 enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 					const struct paxos_datagram *datagram, u64 now_us)
@@ -585,6 +595,8 @@ enum paxos_received paxos_paths_receive(struct paxos_paths *paths, u32 member,
 		return hdr->frags == 1 ? PAXOS_RECEIVED_CONTROL : PAXOS_RECEIVED_DONE;
 	path = bulk || paths->link[member].acknowledges ? paxos_paths_open(paths, member) : NULL;
 	if (path && is_reliable(path)) {
+		if (!bulk)
+			raise_ceiling(&path->congestion, hdr->after);
 		read_acks(paths, member, datagram, now_us);
 		if (hdr->ack_now)
 			path->inbox.ack_us = now_us;

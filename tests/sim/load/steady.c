@@ -37,7 +37,7 @@
 #define DRAIN_MAX	64u		/* as kmod/engine/receive.c */
 #define RUN_NS_MAX	(HEARTBEAT_MS * 1000000u / 8)
 #define SERVE_BODY	(16u << 10)
-#define RECEIVE_BUFFER	(8u << 20)
+#define RECEIVE_BUFFER	(2 * PAXOS_CWND_MAX)
 #define LINK_QUEUE	50u		/* datagrams that wait for a thin link */
 #define DATAGRAM_BYTES	1452u
 #define FRAME_BYTES	42u		/* of Ethernet, IP and UDP headers */
