@@ -13,7 +13,7 @@ USERSPACE = TESTS.parent / "userspace"
 
 # As a host has it: modules lie still, and the clock is the processor's.
 APPEND = "nokaslr tsc=reliable clocksource=tsc"
-MEMORY_MB = 3072
+MEMORY_MB = 4096
 
 Files = dict[pathlib.Path, str]         # of this machine; where they go in the guest
 
@@ -42,6 +42,14 @@ def peer_files(system: str) -> Files:
         return {etcd: "/bench/etcd", etcd.with_name("etcdctl"): "/bench/etcdctl",
                 pathlib.Path("/sbin/mke2fs"): "/bench/mke2fs"}
     return {}
+
+
+def redis_files() -> Files:
+    """The Redis module and its server.  Debian's redis-check-rdb is the server's binary."""
+    return {pathlib.Path("/usr/bin/redis-check-rdb"): "/bin/redis-server",
+            pathlib.Path("/usr/bin/redis-cli"): "/bin/redis-cli",
+            pathlib.Path("/usr/bin/setpriv"): "/bin/setpriv-full",
+            USERSPACE / "redis/paxos.so": "/paxos.so"}
 
 
 def profiler(symbols: pathlib.Path, output: pathlib.Path) -> tuple[Files, list[str]]:

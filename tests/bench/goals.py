@@ -13,12 +13,24 @@ RTT_MS = 1
 ELECTION_MS = 1000
 LEASE_MS = 5000
 THIN_BYTES_PER_S = 10e6 / 8
-THIN_VALUE_BYTES = 32768
+FAR_RTT_S = 0.64
+FAR_ELECTION_MS = 8000
+FOLLOWER_RTT_MS = 20
+LARGE_VALUE_BYTES = 32768
+LIBRARY_VALUE_BYTES = 1024
+REDIS_VALUE_BYTES = 5000
+FULL_WINDOW_VALUES = 256
+
+# Measured on commit 69345b33, which had fixed windows and batches of 256 KiB.
+OLD_DISK_MB_PER_S = 11.3
+OLD_CRASH_FAR = None
+OLD_CRASH_THIN = None
 
 NETLINK_PER_S = 11700           # at an RTT of 20 ms, with one value in each slot
 
 # The default repetitions for each system.  The order is that of a complete run: etcd's cluster is
-# new for "memory", has seen no loss before "loss", and moves to ext4 for the last two scenarios.
+# new for "memory", has seen no loss before "loss", and moves to ext4 for "slow-disk".  From
+# "far" on, each scenario starts its own cluster.
 SCENARIOS = {
     "memory": {"paxos": 3, "etcd": 1},
     "cost": {"paxos": 7, "etcd": 3},
@@ -37,9 +49,21 @@ SCENARIOS = {
     "tcp": {"paxos": 3, "etcd": 2},
     "loss": {"paxos": 3, "etcd": 2},
     "tail": {"paxos": 3, "etcd": 2},
+    "lan-loss": {"paxos": 3, "etcd": 2},
     "slow-disk": {"paxos": 3, "etcd": 3},
     "slow-leader": {"paxos": 3, "etcd": 2},
     "bad-link": {"paxos": 1, "etcd": 1},
+    "far": {"paxos": 2, "etcd": 2},
+    "far-tuned": {"etcd": 2},
+    "far-library": {"paxos": 1},
+    "far-redis": {"paxos": 1},
+    "far-loss": {"paxos": 3, "etcd": 3},
+    "route": {"paxos": 1, "etcd": 1},
+    "crash-far": {"paxos": 3, "etcd": 2},
+    "crash-thin": {"paxos": 3, "etcd": 2},
+    "follower": {"paxos": 3, "etcd": 3},
+    "disk-writes": {"paxos": 2, "etcd": 2},
+    "disk-reads": {"paxos": 2},
     "all-lossy": {"paxos": 1},
     "catch-up": {"paxos": 3},
     "sweep": {"paxos": 2},
@@ -62,6 +86,10 @@ class View(NamedTuple):
 
     def ratio(self, case: str, reference: str, figure: str = "per_s") -> Series:
         return self(case, figure) / self(reference, figure)
+
+    def pooled_rate(self, case: str) -> float:
+        """Unlike the median of short windows, this includes rare, long stalls."""
+        return sum(self(case, "count").values) / sum(self(case, "seconds").values)
 
     def load(self, way: str, depth: int, size: int = 64, *, by: str = "leader", nodes: int = 3,
              setting: str = "fast", figure: str = "each_us") -> Series:
@@ -120,14 +148,76 @@ def slow_follower(scenario: str, what: str) -> list[Row]:
 
 def thin_link(scenario: str, case: str, what: str) -> list[Row]:
     return [Row(scenario, f"{what}: goodput / link",
-                lambda v: v(case, "per_s") / (THIN_BYTES_PER_S / THIN_VALUE_BYTES), at_least=0.85),
+                lambda v: v(case, "per_s") / (THIN_BYTES_PER_S / LARGE_VALUE_BYTES), at_least=0.85),
             Row(scenario, f"{what}: packets dropped, %",
                 lambda v: v(f"{case} packets", "dropped_percent"), at_most=5)]
 
 
+def loss(percent: str, added_rtts: float) -> list[Row]:
+    """The goal is in RTTs, so that it does not depend on the lossless latency."""
+    def added(view: View) -> Series:
+        lossless_us = view("0%", "each_us").median
+        return view(percent, "each_us").map(lambda us: us - lossless_us) / (1000 * RTT_MS)
+
+    return [Row("loss", f"Follower, depth 1: throughput at {percent} loss / lossless",
+                lambda v: v.ratio(percent, "0%")),
+            Row("loss", f"Mean time that {percent} loss adds to a write / RTT", added,
+                at_most=added_rtts)]
+
+
 def tail(kind: str) -> Row:
-    return Row("tail", f"Follower, {kind}: p99.9 at 1% loss / lossless median",
-               lambda v: v(f"{kind} 1%", "p999_ms") / v(f"{kind} 0%", "p50_ms"), at_most=10)
+    return Row("tail", f"Follower, {kind}: p99.9 at 1% loss / RTT",
+               lambda v: v(f"{kind} 1%", "p999_ms") / RTT_MS, at_most=21)
+
+
+def megabytes_per_trip(view: View, case: str = "leader", size: int = LARGE_VALUE_BYTES) -> Series:
+    return view(case, "per_s").map(lambda rate: rate * size * FAR_RTT_S / 1e6)
+
+
+def etcd_beside(view: View, scenario: str) -> View:
+    """The reference of a figure that only paxos.ko has."""
+    if view.system != "paxos":
+        raise NotMeasured(scenario)
+    return View(view.results, scenario, "etcd")
+
+
+def tuned(view: View) -> View:
+    """TCP's settings do not affect paxos.ko, so its figures are those of "far"."""
+    return view._replace(scenario="far") if view.system == "paxos" else view
+
+
+def far_client(scenario: str, name: str, size: int, node: str) -> list[Row]:
+    return [Row(scenario, f"MB per round trip, {name} on {'the' if node == 'leader' else 'a'} {node}",
+                lambda v: megabytes_per_trip(v, node, size)),
+            Row(scenario, "The same / etcd on its leader, with default TCP buffers",
+                lambda v: (megabytes_per_trip(v, node, size) /
+                           megabytes_per_trip(etcd_beside(v, "far"))), at_least=1.5)]
+
+
+def large_megabytes_per_s(view: View) -> Series:
+    return view("leader", "per_s") / (1e6 / LARGE_VALUE_BYTES)
+
+
+def trips_until(view: View, commits: float) -> Series:
+    """The round trip from which each had so many commits; 41 if the 40th had fewer."""
+    firsts: list[float] = []
+    for trip, count in zip(view("trips", "trip").values, view("trips", "commits").values):
+        if trip == 1:
+            firsts.append(1)
+        if count < commits:
+            firsts[-1] = trip + 1
+    return Series(firsts)
+
+
+def trips_until_half(view: View) -> Series:
+    steady = view._replace(scenario="far")("leader", "per_s").median * FAR_RTT_S
+    return trips_until(view, steady / 2)
+
+
+def trips_until_half_window(view: View) -> Series:
+    if view.system != "paxos":
+        raise NotMeasured("etcd's window is smaller")
+    return trips_until(view, FULL_WINDOW_VALUES / 2)
 
 
 def over_raft(view: View, depth: int) -> Series:
@@ -136,9 +226,7 @@ def over_raft(view: View, depth: int) -> Series:
 
 
 def over_etcdctl(view: View, case: str) -> Series:
-    if view.system != "paxos":
-        raise NotMeasured(case)
-    return View(view.results, "locks", "etcd")(case, "ms") / view(case, "ms")
+    return etcd_beside(view, "locks")(case, "ms") / view(case, "ms")
 
 
 def library_cost(view: View, form: str) -> Series:
@@ -167,12 +255,48 @@ ROWS = [
         lambda v: over_etcdctl(v, "exit"), at_least=2),
     Row("locks", "The same without network delay", lambda v: over_etcdctl(v, "exit, no delay"), at_least=2),
     Row("locks", "The same, `kill -9`", lambda v: over_etcdctl(v, "kill -9"), at_least=100),
-    Row("loss", "Follower, depth 1: throughput at 1% loss / lossless",
-        lambda v: v.ratio("1%", "0%"), at_least=0.9),
-    Row("loss", "Follower, depth 1: throughput at 5% loss / lossless",
-        lambda v: v.ratio("5%", "0%"), at_least=0.6),
+    *loss("1%", 0.236),
+    *loss("5%", 1.42),
     tail("writes"),
     tail("reads"),
+    Row("lan-loss", "Follower, RTT 0.1 ms and 1% loss: p99 / median",
+        lambda v: v("1%", "p99_ms") / v("1%", "p50_ms"), at_most=4),
+    Row("lan-loss", "That p99, ms", lambda v: v("1%", "p99_ms")),
+    Row("follower", "Write on a follower / RTT",
+        lambda v: v("writes", "p50_ms") / FOLLOWER_RTT_MS, at_most=1.1),
+    Row("follower", "Linearizable read on a follower / RTT",
+        lambda v: v("reads", "p50_ms") / FOLLOWER_RTT_MS, at_most=1.1),
+    Row("far", "MB per round trip, netlink on the leader", megabytes_per_trip),
+    Row("far", "The same / etcd with default TCP buffers",
+        lambda v: megabytes_per_trip(v) / megabytes_per_trip(etcd_beside(v, "far")), at_least=2),
+    Row("far", "CPU busy meanwhile, %", lambda v: v("leader", "busy_percent")),
+    Row("far-tuned", "MB per round trip with TCP buffers of 32 MiB",
+        lambda v: megabytes_per_trip(tuned(v))),
+    Row("far-tuned", "The same / etcd",
+        lambda v: megabytes_per_trip(tuned(v)) / megabytes_per_trip(etcd_beside(v, "far-tuned"))),
+    Row("far-tuned", "CPU busy meanwhile, %", lambda v: tuned(v)("leader", "busy_percent")),
+    *far_client("far-library", "libpaxos", LIBRARY_VALUE_BYTES, "leader"),
+    *far_client("far-library", "libpaxos", LIBRARY_VALUE_BYTES, "follower"),
+    *far_client("far-redis", "Redis", REDIS_VALUE_BYTES, "leader"),
+    *far_client("far-redis", "Redis", REDIS_VALUE_BYTES, "follower"),
+    Row("far-loss", "MB/s at an RTT of 80 ms and 0.1% loss", large_megabytes_per_s),
+    Row("far-loss", "The same / etcd, all repetitions pooled",
+        lambda v: Series([v.pooled_rate("leader") /
+                          etcd_beside(v, "far-loss").pooled_rate("leader")]), at_least=1),
+    Row("route", "Round trips until half of the rate of `far`, after the RTT rises tenfold",
+        trips_until_half, at_most=20),
+    Row("route", "The same until 4 MiB per round trip", trips_until_half_window),
+    Row("crash-far", "Pause after a crash with a full window, long link / election timeout",
+        lambda v: v("pause", "pause_ms") / FAR_ELECTION_MS, at_most=OLD_CRASH_FAR),
+    Row("crash-thin", "The same at 10 Mbit/s",
+        lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=OLD_CRASH_THIN),
+    Row("disk-writes", "MB/s on disks that take 20 ms; paxos.ko has no key", large_megabytes_per_s,
+        at_least=round(3.5 * OLD_DISK_MB_PER_S, 2)),
+    Row("disk-reads", "Old slots per second, one reader", lambda v: v("one reader", "per_s")),
+    Row("disk-reads", "Total rate of eight readers / one reader",
+        lambda v: v.ratio("eight readers", "one reader"), at_least=0.9),
+    Row("disk-reads", "Bytes that eight readers read from the disk per 1 KiB value",
+        lambda v: v("eight readers", "bytes_per_slot")),
     *slow_follower("slow-disk", "A follower with a slow disk"),
     *slow_follower("slow-link", "A follower on a slow link"),
     *slow_follower("slow-sender", "The same, queue on the sender"),
@@ -199,7 +323,7 @@ ROWS = [
     Row("cost", "Thousand instructions per commit, depth 1",
         lambda v: v.load("netlink", 1), at_most=100),
     Row("cost", "Thousand instructions per commit, depth 64",
-        lambda v: v.load("netlink", 64), at_most=11),
+        lambda v: v.load("netlink", 64), at_most=10.5),
     Row("cost", "The same with `loadgen` as the client, depth 1",
         lambda v: v("loadgen, depth 1", "each_us")),
     Row("cost", "The same with `loadgen` as the client, depth 64",
@@ -207,7 +331,7 @@ ROWS = [
     Row("raft", "Cost of canonical/raft / ours, unencrypted, depth 1",
         lambda v: over_raft(v, 1)),
     Row("raft", "Cost of batched canonical/raft / ours, unencrypted, depth 64",
-        lambda v: over_raft(v, 64), at_least=1.2),
+        lambda v: over_raft(v, 64), at_least=1.25),
     Row("library", "Cost of libpaxos / netlink, depth 1, blocking",
         lambda v: library_cost(v, "blocking"), at_most=1.1),
     Row("library", "The same in an event loop",

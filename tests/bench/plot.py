@@ -100,10 +100,7 @@ def chart(title: str, panels: dict[str, Lines]) -> str:
 
 
 def overall(view: View, case: str, figure: str) -> float:
-    """Rates are pooled: the median of short windows would overlook rare, long stalls."""
-    if figure != "per_s":
-        return view(case, figure).median
-    return sum(view(case, "count").values) / sum(view(case, "seconds").values)
+    return view.pooled_rate(case) if figure == "per_s" else view(case, figure).median
 
 
 def sweep(view: View, depth: int, figure: str, lossless: str | None = None) -> dict[str, Lines]:

@@ -10,6 +10,9 @@ from common import LabError
 
 Sample = dict[str, float]
 
+# The other systems' runs, which a change to this project does not affect.
+PEERS = pathlib.Path(__file__).resolve().parent / "peers/results.json"
+
 
 def sample_of(record: dict) -> Sample:
     """The figures of one line from the guest, whichever program measured them."""

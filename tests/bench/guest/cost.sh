@@ -122,9 +122,7 @@ scenario_depths() {
 	end
 
 	setting=slow
-	modprobe null_blk nr_devices=6 submit_queues=1 queue_mode=2 irqmode=2 \
-		completion_nsec=100000 memory_backed=1 gb=1 bs=4096
-	disks=/dev/nullb
+	slow_disks 100
 	begin "$((24 + 4 * repetitions))M"
 	links 100
 	fill_memory 64

@@ -34,6 +34,15 @@ scenario_tail() {
 	end
 }
 
+scenario_lan_loss() {
+	local count
+	count=$(by_system 2000 500)
+	begin "$(journal_for $((count + 200)))"
+	links 100 1
+	measure 1% "$follower" -w 20 -n "$count"
+	end
+}
+
 sweep_point() { # RTT in us, loss in percent
 	local name="$nodes nodes, $1 us, $2%" warm=$((2 + $1 / 50))
 	links "$1" "$2"

@@ -5,9 +5,7 @@
  */
 #include <arpa/inet.h>
 #include <errno.h>
-#include <netinet/tcp.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "loadgen.h"
@@ -70,15 +68,8 @@ static void make_body(const struct connection *connection)
 
 static void etcd_open(struct connection *connection)
 {
-	struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons(PORT) };
-
 	make_body(connection);
-	connection->fd = socket(AF_INET, SOCK_STREAM, 0);
-	errno = EINVAL;
-	if (!inet_aton(connection->address, &to.sin_addr) ||
-	    connect(connection->fd, (struct sockaddr *)&to, sizeof(to)))
-		die(connection->address);
-	setsockopt(connection->fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
+	connection->fd = connect_tcp(connection->address, PORT);
 	connection->used = strlen(PREFACE);
 	memcpy(connection->out, PREFACE, connection->used);
 	put_frame(connection, SETTINGS, 0, 0, "", 0);

@@ -49,6 +49,7 @@ static void blocking_open(struct connection *connection)
 	const struct paxos_options options = {
 		.size = sizeof(options), .group = "kv", .directory = connection->directory,
 		.apply = apply, .save = save, .restore = restore, .done = done,
+		.timeout_ms = connection->timeout_ms,
 	};
 
 	check(paxos_open(&paxos, &options));

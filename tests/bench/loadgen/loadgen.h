@@ -14,10 +14,11 @@
 #define BUFFER_SIZE (1 << 18)
 
 struct connection {
-	const char *address;	/* of etcd */
+	const char *address;	/* of etcd or Redis */
 	const char *directory;	/* of libpaxos */
 	bool reads;		/* linearizable reads instead of writes */
 	unsigned int size;	/* of a value */
+	uint32_t timeout_ms;	/* of a proposal to paxos.ko; 0: the default */
 	int fd;
 	size_t used;		/* bytes of @out that have not been sent */
 	uint8_t out[BUFFER_SIZE];
@@ -36,8 +37,10 @@ struct client {
 	bool blocks;		/* receive() waits for the replies itself */
 };
 
-extern const struct client paxos_client, library_client, blocking_client, etcd_client;
+extern const struct client paxos_client, library_client, blocking_client, redis_client,
+	etcd_client;
 
+int connect_tcp(const char *address, uint16_t port);
 void flush(struct connection *connection);
 void answered(uint32_t id, enum outcome outcome, uint64_t now);
 

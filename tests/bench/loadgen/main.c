@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A closed-loop load generator for paxos.ko (group "kv") and etcd.  After a warm-up it measures
- * consecutive windows, and prints one JSON object for each when the load has ended.
+ * A closed-loop load generator for paxos.ko (group "kv"), Redis and etcd.  After a warm-up it
+ * measures consecutive windows, and prints one JSON object for each when the load has ended.
  */
+#include <arpa/inet.h>
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "loadgen.h"
@@ -20,24 +23,27 @@
 
 static const char usage[] =
 	"loadgen CLIENT [OPTION]...\n"
-	"  CLIENT      paxos (netlink), library (event loop), blocking (paxos_wait) or etcd\n"
-	"  -a ADDRESS  of etcd (127.0.0.1)\n"
+	"  CLIENT      paxos (netlink), library (event loop), blocking (paxos_wait), redis or etcd\n"
+	"  -a ADDRESS  of etcd or Redis (127.0.0.1)\n"
 	"  -D PATH     the directory of libpaxos (none)\n"
 	"  -R          linearizable reads instead of writes\n"
 	"  -d DEPTH    requests in flight (1); with 0, libpaxos only applies values\n"
 	"  -s BYTES    size of a value (64)\n"
 	"  -i MS       send no more than one batch of requests in this interval\n"
 	"  -p MS       send a new request after this long without a successful reply\n"
+	"  -T MS       timeout of a proposal through netlink or libpaxos (10000)\n"
 	"  -w MS       warm-up (0)\n"
 	"  -N          print an empty line when the warm-up has ended\n"
+	"  -l MS       after the warm-up, print the number of replies in each such interval\n"
+	"  -u          report how much of each window the CPU was busy\n"
 	"  -k WINDOWS  number of windows (1)\n"
 	"  -t MS       a window ends after this long (60000),\n"
 	"  -n COUNT    or after this many replies, or 20 replies after SIGTERM\n";
 
 struct options {
 	unsigned int depth, windows, count;
-	uint64_t interval, patience, warm_up, length;
-	bool notify;
+	uint64_t interval, patience, warm_up, length, report;
+	bool notify, utilization;
 };
 
 struct window {
@@ -45,16 +51,31 @@ struct window {
 	uint64_t pause;			/* the longest time without a successful reply */
 	unsigned int first, count;	/* its part of latencies[] */
 	unsigned int errors;
+	double idle_s;			/* of the CPU; only with -u */
 };
 
 static struct options options = { .depth = 1, .windows = 1, .length = 60000 * MS };
 static struct connection connection = { .address = "127.0.0.1", .size = 64 };
 static struct window windows[1 + WINDOWS_MAX], *window = windows;	/* the first: warm-up */
 static uint64_t sent_at[REQUESTS_MAX], latencies[REQUESTS_MAX];
-static uint64_t last_request, last_reply;
+static uint64_t last_request, last_reply, next_report = UINT64_MAX;
 static unsigned int requests, replies;
 static unsigned int awaited, oldest_awaited;	/* older requests were given up */
 static volatile sig_atomic_t signalled;
+
+int connect_tcp(const char *address, uint16_t port)
+{
+	struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons(port) };
+	int fd = socket(AF_INET, SOCK_STREAM, 0);
+
+	if (fd < 0)
+		die("socket");
+	errno = EINVAL;
+	if (!inet_aton(address, &to.sin_addr) || connect(fd, (struct sockaddr *)&to, sizeof(to)))
+		die(address);
+	setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){ 1 }, sizeof(int));
+	return fd;
+}
 
 void flush(struct connection *connection)
 {
@@ -116,9 +137,32 @@ static uint64_t send_requests(const struct client *client, uint64_t now)
 	return options.patience ? last_request + options.patience : UINT64_MAX;
 }
 
+static void report_replies(void)
+{
+	static unsigned int reported;
+
+	if (!reported)
+		reported = windows[0].count;
+	dprintf(STDOUT_FILENO, "%u\n", replies - reported);
+	reported = replies;
+	next_report += options.report;
+}
+
+static double idle_seconds(void)
+{
+	FILE *file = fopen("/proc/uptime", "r");
+	double idle;
+
+	if (!file || fscanf(file, "%*f %lf", &idle) != 1)
+		die("/proc/uptime");
+	fclose(file);
+	return idle;
+}
+
 static void run_window(const struct client *client, uint64_t length, unsigned int count)
 {
 	uint64_t now = window->start, due = now + length, limit = due + STALL_NS;
+	double idle_s = options.utilization ? idle_seconds() : 0;
 
 	window->first = replies;
 	while (last_reply < due && now < limit && (!count || window->count < count)) {
@@ -128,6 +172,7 @@ static void run_window(const struct client *client, uint64_t length, unsigned in
 
 		now = now_ns();
 		until = until < limit ? until : limit;
+		until = until < next_report ? until : next_report;
 		wait = until > now ? until - now : 0;
 		timeout.tv_sec = wait / (1000 * MS);
 		timeout.tv_nsec = wait % (1000 * MS);
@@ -138,7 +183,11 @@ static void run_window(const struct client *client, uint64_t length, unsigned in
 			signalled = false;
 		}
 		now = now_ns();
+		if (now >= next_report)
+			report_replies();
 	}
+	if (options.utilization)
+		window->idle_s = idle_seconds() - idle_s;
 	note_pause(now);
 	window->end = now;
 }
@@ -158,6 +207,8 @@ static void print_window(const struct window *w)
 	qsort(latencies + w->first, w->count, sizeof(*latencies), compare_times);
 	printf("{\"count\":%u,\"errors\":%u,\"seconds\":%.6f,\"per_s\":%.3f,", w->count, w->errors,
 	       seconds, w->count / seconds);
+	if (options.utilization)
+		printf("\"busy_percent\":%.0f,", 100 - 100 * w->idle_s / seconds);
 	printf("\"p50_ms\":%.4f,\"p99_ms\":%.4f,\"p999_ms\":%.4f,\"pause_ms\":%.4f}\n",
 	       percentile_ms(w, 500), percentile_ms(w, 990), percentile_ms(w, 999), w->pause / 1e6);
 }
@@ -202,6 +253,15 @@ static void parse_option(int option)
 	case 'p':
 		options.patience = number(1, UINT32_MAX) * MS;
 		break;
+	case 'T':
+		connection.timeout_ms = number(1, UINT32_MAX);
+		break;
+	case 'l':
+		options.report = number(1, UINT32_MAX) * MS;
+		break;
+	case 'u':
+		options.utilization = true;
+		break;
 	case 'w':
 		options.warm_up = number(0, UINT32_MAX) * MS;
 		break;
@@ -233,7 +293,7 @@ int main(int argc, char **argv)
 	const struct client *client = NULL;
 	int option;
 
-	while ((option = getopt(argc, argv, "a:D:Rd:s:i:p:w:Nk:t:n:")) > 0)
+	while ((option = getopt(argc, argv, "a:D:Rd:s:i:p:T:l:uw:Nk:t:n:")) > 0)
 		parse_option(option);
 	if (optind == argc - 1 && !strcmp(argv[optind], "paxos"))
 		client = &paxos_client;
@@ -241,6 +301,8 @@ int main(int argc, char **argv)
 		client = &library_client;
 	else if (optind == argc - 1 && !strcmp(argv[optind], "blocking"))
 		client = &blocking_client;
+	else if (optind == argc - 1 && !strcmp(argv[optind], "redis"))
+		client = &redis_client;
 	else if (optind == argc - 1 && !strcmp(argv[optind], "etcd"))
 		client = &etcd_client;
 	else
@@ -255,6 +317,8 @@ int main(int argc, char **argv)
 	run_window(client, options.warm_up, 0);
 	if (options.notify && write(STDOUT_FILENO, "\n", 1) != 1)
 		die("stdout");
+	if (options.report)
+		next_report = window->end + options.report;
 	while (window < windows + options.windows) {
 		window[1].start = window->end;
 		window++;

@@ -97,6 +97,9 @@ static bool paxos_request(struct connection *connection, uint32_t id)
 	proposal = put(connection, PAXOS_A_PROPOSAL | NLA_F_NESTED, "", 0);
 	put(connection, PAXOS_PROPOSAL_A_VALUE, connection->value, connection->size);
 	put(connection, PAXOS_PROPOSAL_A_COOKIE, &cookie, sizeof(cookie));
+	if (connection->timeout_ms)
+		put(connection, PAXOS_PROPOSAL_A_TIMEOUT_MS, &connection->timeout_ms,
+		    sizeof(connection->timeout_ms));
 	proposal->nla_len = connection->out + connection->used - (uint8_t *)proposal;
 	return true;
 }

@@ -4,6 +4,7 @@
 # canonical/raft and etcd, inside the guest.  Node N keeps its files in /data/N.
 
 etcd_storage=tmpfs
+etcd_timing=
 
 mount_data() { # tmpfs|ext4
 	local i
@@ -41,11 +42,12 @@ etcd_call() { # node, method of the Maintenance service, JSON
 
 etcd_status() { etcd_call "$1" status '{}' 2>/dev/null; }
 
-# Peer TLS and the default timeouts.  The client's connection is local, and not encrypted.
+# Peer TLS, and by default etcd's own timeouts.  The client's connection is local, and not encrypted.
 spawn_etcd() { # node
 	local peer=https://10.1.0.$1:2380 client=http://10.1.0.$1:2379
+	# shellcheck disable=SC2086 # several words
 	nsenter --net="/run/netns/n$1" /bench/etcd --name "n$1" --data-dir "/data/$1/etcd" \
-		--log-level error --peer-auto-tls \
+		--log-level error --peer-auto-tls $etcd_timing \
 		--listen-client-urls "$client" --advertise-client-urls "$client" \
 		--listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster \
 		n1=https://10.1.0.1:2380,n2=https://10.1.0.2:2380,n3=https://10.1.0.3:2380 \
@@ -90,16 +92,19 @@ etcd_transfer() {
 	etcd_call "$1" transfer-leadership "{\"targetID\":\"$(etcd_id "$2")\"}" >/dev/null
 }
 
+etcd_stop() {
+	local i
+	[ -e /tmp/etcd.storage ] || return 0
+	for i in 1 2 3; do etcd_down $i KILL; done
+	sleep 0.1
+	unmount_data && rm /tmp/etcd.storage /tmp/etcd?.id
+}
+
 # Starting etcd is expensive, so consecutive scenarios share a cluster if they use the same storage.
 etcd_begin() {
 	local i
-	if [ -e /tmp/etcd.storage ]; then
-		[ "$(cat /tmp/etcd.storage)" != "$etcd_storage" ] || return 0
-		for i in 1 2 3; do etcd_down $i KILL; done
-		sleep 0.1
-		unmount_data || return
-	fi
-	mount_data "$etcd_storage" && start_etcd || return
+	[ "$(cat /tmp/etcd.storage 2>/dev/null)" != "$etcd_storage" ] || return 0
+	etcd_stop && mount_data "$etcd_storage" && start_etcd || return
 	for i in 1 2 3; do etcd_id $i >/dev/null; done
 	echo "$etcd_storage" >/tmp/etcd.storage
 }

@@ -1,0 +1,52 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Use of the disk.  The groups have no key, so that the CPU is not the limit.
+
+# Put the nodes on disks with a fixed latency and unlimited bandwidth.
+slow_disks() { # microseconds
+	[ ! -e /sys/module/null_blk ] || rmmod null_blk
+	modprobe null_blk nr_devices=6 submit_queues=1 queue_mode=2 irqmode=2 \
+		completion_nsec=$(($1 * 1000)) memory_backed=1 gb=1 bs=4096
+	disks=/dev/nullb etcd_storage=ext4
+}
+
+scenario_disk_writes() {
+	security=--insecure
+	slow_disks 20000
+	begin_wide "$((128 + 32 * repetitions))M" 100
+	measure leader "$leader" "${full_window[@]}" -u -w "$(by_system 500 1000)" \
+		-t "$(by_system 400 1000)"
+	end_wide
+}
+
+reader_count=8 reader_slots=4000
+
+sectors_read() { awk '{ print $3 }' /sys/block/nullb0/stat; }
+
+# Both cases run the same commands, so they include the same time for starting processes.
+read_old_slots() { # "one reader" or "eight readers"
+	local i sectors start us readers=() slots=$((reader_count * reader_slots))
+	sectors=$(sectors_read)
+	start=${EPOCHREALTIME/./}
+	for ((i = 0; i < reader_count; i++)); do
+		px 1 learn kv --from $((10 + i * reader_slots)) --count $reader_slots --raw >/dev/null &
+		if [ "$1" = "one reader" ]; then wait $!; else readers+=($!); fi
+	done
+	for i in "${readers[@]}"; do wait "$i"; done
+	us=$((${EPOCHREALTIME/./} - start))
+	printf '{"per_s":%d,"bytes_per_slot":%d}\n' $((slots * 1000000 / us)) \
+		$((($(sectors_read) - sectors) * 512 / slots)) | record "$1"
+}
+
+# Reading is local, so the group has one node.  The newest slots are in memory, and are not read.
+scenario_disk_reads() {
+	security=--insecure
+	slow_disks 1000
+	begin 128M 1
+	px 1 upgrade finalize kv >/dev/null
+	generate 1 -d 256 -s 1024 -n $((reader_count * reader_slots + 2000)) >/dev/null
+	repeat read_old_slots "one reader"
+	repeat read_old_slots "eight readers"
+	end
+}
