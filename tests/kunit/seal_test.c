@@ -136,7 +136,7 @@ static void what_is_sealed_is_opened_by_any_implementation(struct kunit *test)
 		head.to_session = sessions[i];
 		is_what_any_implementation_seals(test, &head, PIECE);
 	}
-	for (i = 0; i < 300; i++) {
+	for (i = 0; i < 600; i++) {
 		head.size = i;
 		is_what_any_implementation_seals(test, &head, i);
 	}
