@@ -84,8 +84,9 @@ static int outcome_error(enum paxos_kind kind, enum paxos_outcome outcome, u8 wh
 	return failed ? -EIO : -ETIMEDOUT;
 }
 
-static void count_proposal(struct paxos_group *group, const struct paxos_request *request,
-			   const struct paxos_answer *answer, int error)
+static __always_inline void count_proposal(struct paxos_group *group,
+					   const struct paxos_request *request,
+					   const struct paxos_answer *answer, int error, u64 now_us)
 {
 	static const enum paxos_stats_attr which[] = {
 		[PAXOS_OUTCOME_CHOSEN] = PAXOS_STATS_A_CHOSEN,
@@ -94,8 +95,7 @@ static void count_proposal(struct paxos_group *group, const struct paxos_request
 		[PAXOS_OUTCOME_FULL] = PAXOS_STATS_A_FULL,
 		[PAXOS_OUTCOME_STALE] = PAXOS_STATS_A_STALE,
 	};
-	/* Not group->now_us, because the run may have begun long ago. */
-	u64 took_us = ktime_to_us(ktime_get()) - request->queued_us;
+	u64 took_us = now_us - request->queued_us;
 
 	trace_paxos_answered(group->name, group->node, answer->slot, took_us, error);
 	/* Only commands can have PAXOS_OUTCOME_REFUSED. */
@@ -106,9 +106,9 @@ static void count_proposal(struct paxos_group *group, const struct paxos_request
 		paxos_histogram_add(&group->stats.now.commit, took_us);
 }
 
-/* Store the result of @request, count it, and move it to the queue's list of finished requests. */
-void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *request,
-			  const struct paxos_answer *answer)
+/* @now_us is a fresh reading of the clock, because the run may have begun long ago. */
+static __always_inline void finish_at(struct paxos_group *group, struct paxos_request *request,
+				      const struct paxos_answer *answer, u64 now_us)
 {
 	static const struct paxos_answer unknown = { .outcome = PAXOS_OUTCOME_UNKNOWN };
 	bool fails = group->failed || group->phase == PAXOS_PHASE_STOPPED;
@@ -125,7 +125,7 @@ void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *reque
 		answer = &unknown;
 	error = outcome_error(request->kind, answer->outcome, answer->why, fails);
 	if (request->kind == PAXOS_KIND_PROPOSE)
-		count_proposal(group, request, answer, error);
+		count_proposal(group, request, answer, error, now_us);
 	else if (request->kind == PAXOS_KIND_BARRIER && answer->outcome == PAXOS_OUTCOME_CHOSEN)
 		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, 1);
 	request->why = answer->why;
@@ -134,13 +134,24 @@ void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *reque
 	paxos_queue_finish(&group->queue, request, error);
 }
 
-/* Finish the request that @answer is for, unless it has timed out and was finished already. */
-void paxos_outcome_answer(struct paxos_group *group, const struct paxos_answer *answer)
+/* Store the result of @request, count it, and move it to the queue's list of finished requests. */
+void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *request,
+			  const struct paxos_answer *answer)
 {
-	struct paxos_request *request = paxos_queue_find(&group->queue, answer->cookie);
+	finish_at(group, request, answer, ktime_to_us(ktime_get()));
+}
 
-	if (request)
-		paxos_outcome_finish(group, request, answer);
+/* Finish the requests that @count answers are for, except those that have timed out already. */
+void paxos_outcome_answers(struct paxos_group *group, const struct paxos_answer *answer, u32 count)
+{
+	u64 now_us = ktime_to_us(ktime_get());
+	struct paxos_request *request;
+
+	for (; count; count--, answer++) {
+		request = paxos_queue_find(&group->queue, answer->cookie);
+		if (request)
+			finish_at(group, request, answer, now_us);
+	}
 }
 
 /* The node that a refusal is about. */

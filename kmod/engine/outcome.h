@@ -10,7 +10,7 @@ struct paxos_group;
 /* Under the engine lock. */
 void paxos_outcome_finish(struct paxos_group *group, struct paxos_request *request,
 			  const struct paxos_answer *answer);
-void paxos_outcome_answer(struct paxos_group *group, const struct paxos_answer *answer);
+void paxos_outcome_answers(struct paxos_group *group, const struct paxos_answer *answer, u32 count);
 
 /*
  * Describe the error of the finished @request, with advice, in @text: at most

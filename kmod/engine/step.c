@@ -88,8 +88,8 @@ static void carry_out_effects(struct paxos_group *group)
 	}
 	if (fx->chosens || fx->skipped)
 		group->engine.announce = paxos_log_delivered(group->log);
-	for (i = 0; i < fx->answers; i++)
-		paxos_outcome_answer(group, &fx->answer[i]);
+	if (fx->answers)
+		paxos_outcome_answers(group, fx->answer, fx->answers);
 	for (i = 0; i < fx->serves; i++)
 		paxos_serve_begin(group, &fx->serve[i]);
 	for (i = 0; i < fx->notices; i++) {
