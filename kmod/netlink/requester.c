@@ -99,6 +99,26 @@ void paxos_nl_request_free(struct paxos_nl_request *nlreq)
 	paxos_buf_put(nlreq->memory);
 }
 
+/*
+ * Free the completed requests on @list, which is not empty.  They all belong to one group, and the
+ * caller has its own reference to @requester.
+ */
+static void free_completed(struct paxos_requester *requester, struct list_head *list)
+{
+	struct paxos_group *group = list_first_entry(list, struct paxos_nl_request, node)->group;
+	struct paxos_nl_request *nlreq, *next;
+	u32 count = 0;
+
+	list_for_each_entry_safe(nlreq, next, list, node) {
+		paxos_buf_put(nlreq->memory);
+		count++;
+	}
+	requester->inflight -= count;
+	WARN_ON_ONCE(refcount_sub_and_test(count, &requester->refs.refcount));
+	WARN_ON_ONCE(count > 1 && refcount_sub_and_test(count - 1, &group->refs.refcount));
+	paxos_group_drop(group);
+}
+
 static void requests_done(struct paxos_owner *owner, struct list_head *requests);
 
 static struct paxos_requester *requester_of(struct rb_node *node)
@@ -418,7 +438,7 @@ free:
 static void send_results(struct paxos_requester *requester)
 {
 	unsigned int flags = memalloc_noio_save();
-	struct paxos_nl_request *nlreq, *next, *last;
+	struct paxos_nl_request *last;
 	struct list_head sent;
 	struct sk_buff *skb;
 	int err;
@@ -432,32 +452,61 @@ static void send_results(struct paxos_requester *requester)
 		if (err == -EAGAIN || err == -ENOMEM || err == -ENOBUFS)
 			break;
 		list_cut_position(&sent, &requester->results, &last->node);
-		list_for_each_entry_safe(nlreq, next, &sent, node) {
-			requester->inflight--;
-			paxos_nl_request_free(nlreq);
-		}
+		free_completed(requester, &sent);
 	}
 	memalloc_noio_restore(flags);
+}
+
+/* Free the undelivered results of a requester that is released. */
+static void drop_results(struct paxos_requester *requester)
+{
+	struct paxos_nl_request *nlreq, *next;
+
+	list_for_each_entry_safe(nlreq, next, &requester->results, node)
+		paxos_nl_request_free(nlreq);
+	INIT_LIST_HEAD(&requester->results);
+}
+
+/* Does @next follow @nlreq in the pending list, and does it use the same budget? */
+static bool continues_run(const struct paxos_nl_request *nlreq, const struct paxos_nl_request *next)
+{
+	return nlreq->node.next == &next->node && nlreq->request.kind == next->request.kind &&
+	       nlreq->request.origin == next->request.origin;
+}
+
+/*
+ * Move the completed @requests of one group to the list of results, and return their cost to its
+ * budgets.  Requests mostly complete in order, so each run of them is moved at once.
+ */
+static void queue_results(struct paxos_requester *requester, struct list_head *requests)
+{
+	struct paxos_nl_request *nlreq, *next, *first = NULL;
+	u32 cost = 0;
+
+	list_for_each_entry_safe(nlreq, next, requests, request.list) {
+		first = first ?: nlreq;
+		cost += nlreq->cost;
+		if (!list_is_last(&nlreq->request.list, requests) && continues_run(nlreq, next))
+			continue;
+		paxos_budget_return(&first->group->budgets, &first->request, cost);
+		list_bulk_move_tail(&requester->results, &first->node, &nlreq->node);
+		first = NULL;
+		cost = 0;
+	}
 }
 
 /* The paxos_owner.done callback: @requests have completed, so send their results. */
 static void requests_done(struct paxos_owner *owner, struct list_head *requests)
 {
 	struct paxos_requester *requester = container_of(owner, struct paxos_requester, owner);
-	struct paxos_nl_request *nlreq, *next;
 
 	kref_get(&requester->refs);
 	mutex_lock(&requester->lock);
-	list_for_each_entry_safe(nlreq, next, requests, request.list) {
-		paxos_budget_return(&nlreq->group->budgets, &nlreq->request, nlreq->cost);
-		if (requester->released) {
-			list_del(&nlreq->node);
-			paxos_nl_request_free(nlreq);
-		} else {
-			list_move_tail(&nlreq->node, &requester->results);
-		}
-	}
-	send_results(requester);
+	queue_results(requester, requests);
+	if (requester->released)
+		drop_results(requester);
+	else
+		send_results(requester);
 	mutex_unlock(&requester->lock);
 	paxos_requester_put(requester);
 }
@@ -584,10 +633,7 @@ static void requester_release(struct paxos_requester *requester)
 	struct paxos_nl_request *nlreq, *next;
 
 	mutex_lock(&requester->lock);
-	list_for_each_entry_safe(nlreq, next, &requester->results, node) {
-		list_del(&nlreq->node);
-		paxos_nl_request_free(nlreq);
-	}
+	drop_results(requester);
 	/* requests_done() frees these when they complete. */
 	list_for_each_entry_safe(nlreq, next, &requester->pending, node) {
 		list_del_init(&nlreq->node);
