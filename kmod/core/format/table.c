@@ -41,11 +41,12 @@ bool paxos_table_removed(const struct paxos_table *t, u16 node)
 
 static struct paxos_dedup *find_dedup(const struct paxos_table *t, u16 node)
 {
-	unsigned int i;
+	const struct paxos_dedup *dedup = t->dedup;
+	unsigned int left;
 
-	for (i = 0; i < t->dedups; i++)
-		if (t->dedup[i].node == node)
-			return (struct paxos_dedup *)&t->dedup[i];
+	for (left = t->dedups; left; left--, dedup++)
+		if (dedup->node == node)
+			return (struct paxos_dedup *)dedup;
 	return NULL;
 }
 
@@ -186,7 +187,7 @@ static void raise_format(struct paxos_table *t, u64 log_format)
 	t->log_format = port_max((u64)t->log_format, log_format);
 }
 
-static void set_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
+static port_rare void set_seed(struct paxos_table *t, const struct paxos_proposal_id *id)
 {
 	__le64 seed[2] = { cpu_to_le64(id->incarnation), cpu_to_le64(id->nonce) };
 
