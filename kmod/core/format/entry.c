@@ -32,11 +32,11 @@ u32 paxos_entry_mark(const struct paxos_entry *entry)
 /* Encode @entry into @out, which must hold paxos_entry_size() bytes. */
 void paxos_entry_encode(u8 *out, const struct paxos_entry *entry)
 {
-	struct paxos_entry_hdr hdr = make_entry_hdr(entry);
+	struct paxos_packed_entry *packed = (struct paxos_packed_entry *)out;
 
-	memcpy(out, &hdr, sizeof(hdr));
+	packed->hdr = make_entry_hdr(entry);
 	if (entry->value.length)
-		memcpy(out + sizeof(hdr), entry->value.data, entry->value.length);
+		memcpy(out + sizeof(*packed), entry->value.data, entry->value.length);
 }
 
 /* Decode an entry like paxos_entry_read(), and also return false if it is invalid. */

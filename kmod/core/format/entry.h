@@ -100,6 +100,14 @@ static inline u32 paxos_entry_size(const struct paxos_entry *entry)
 
 /* ---- decoding, inline because one datagram holds many entries ---- */
 
+/* An entry's header inside a message, where it may have any alignment. */
+#pragma pack(push, 1)
+struct paxos_packed_entry {
+	struct paxos_entry_hdr hdr;
+};
+
+#pragma pack(pop)
+
 /* Check that the fields of @entry are consistent.  The value's bytes are not examined. */
 static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 {
@@ -128,12 +136,14 @@ static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_reader *reader,
 				    struct paxos_buf *buf)
 {
+	const struct paxos_packed_entry *packed = (const void *)paxos_read(reader, sizeof(*packed));
 	struct paxos_entry_hdr hdr;
 	const u8 *data;
 	u32 value;
 
-	if (!paxos_read_into(reader, &hdr, sizeof(hdr)))
+	if (!packed)
 		return false;
+	hdr = packed->hdr;
 	value = le32_to_cpu(hdr.length);
 	data = paxos_read(reader, value);
 	if (!data || hdr.client > 1)

@@ -54,14 +54,24 @@ bool paxos_message_is_tracked(u8 type)
 	       type != PAXOS_REPORT;
 }
 
+/* The start of an entry item inside a message, where it may have any alignment. */
+#pragma pack(push, 1)
+struct packed_item {
+	struct paxos_wire_entry wire;
+};
+
+#pragma pack(pop)
+
 static inline bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf,
 			      struct paxos_item *item)
 {
+	const struct packed_item *packed = (const void *)paxos_read(reader, sizeof(*packed));
 	static const struct paxos_entry none;
 	struct paxos_wire_entry wire;
 
-	if (!paxos_read_into(reader, &wire, sizeof(wire)))
+	if (!packed)
 		return false;
+	wire = packed->wire;
 	item->slot = le64_to_cpu(wire.slot);
 	item->ballot = le64_to_cpu(wire.ballot);
 	item->flags = le32_to_cpu(wire.flags);
@@ -155,6 +165,20 @@ static bool entry_item_valid(const struct paxos_item *item)
 	return item->flags & PAXOS_ITEM_FAULTY || paxos_entry_valid(&item->entry);
 }
 
+/* Are the items of @message valid entries that fill it exactly? */
+static bool entries_valid(const struct paxos_message *message)
+{
+	struct paxos_reader reader = { .at = message->data, .left = message->length };
+	struct paxos_item item;
+	u32 left;
+
+	for (left = message->items; left; left--)
+		if (!next_entry(&reader, NULL, &item) ||
+		    !(item.entry.type || may_lack_entry(message->type)) || !entry_item_valid(&item))
+			return false;
+	return !reader.left;
+}
+
 /*
  * Decode and validate a complete body of @length bytes.  Returns false if it is malformed.
  * @message points into @data.  The values of its entries record @buf as their buffer, but no
@@ -190,11 +214,11 @@ bool paxos_message_decode(struct paxos_message *message, u8 type, const u8 *data
 		return false;
 	if (message->slot > PAXOS_SLOT_LIMIT || message->commit > PAXOS_SLOT_LIMIT)
 		return false;
-	for (i = 0; i < message->items; i++) {
-		if (!next_item(message, &reader, &item) ||
-		    (types[type].items == ITEM_ENTRY && !entry_item_valid(&item)))
+	if (types[type].items == ITEM_ENTRY)
+		return entries_valid(message);
+	for (i = 0; i < message->items; i++)
+		if (!next_non_entry(message, &reader, &item))
 			return false;
-	}
 	return !reader.left;
 }
 
@@ -239,22 +263,21 @@ static u8 *writer_reserve(struct paxos_writer *writer, u32 bytes)
  */
 bool paxos_writer_entry(struct paxos_writer *writer, const struct paxos_item *item)
 {
-	struct paxos_wire_entry wire = {
+	bool faulty = item->flags & PAXOS_ITEM_FAULTY;
+	u32 size = sizeof(struct packed_item) + (faulty ? 0 : paxos_entry_size(&item->entry));
+	struct packed_item *packed = (struct packed_item *)writer_reserve(writer, size);
+
+	if (!packed)
+		return false;
+	packed->wire = (struct paxos_wire_entry) {
 		.slot = cpu_to_le64(item->slot),
 		.ballot = cpu_to_le64(item->ballot),
 		.flags = cpu_to_le32(item->flags),
 	};
-	bool faulty = item->flags & PAXOS_ITEM_FAULTY;
-	u8 *at = writer_reserve(writer,
-				sizeof(wire) + (faulty ? 0 : paxos_entry_size(&item->entry)));
-
-	if (!at)
-		return false;
-	if (faulty && item->entry.type)
-		wire.mark = cpu_to_le32(paxos_entry_mark(&item->entry));
-	memcpy(at, &wire, sizeof(wire));
 	if (!faulty)
-		paxos_entry_encode(at + sizeof(wire), &item->entry);
+		paxos_entry_encode((u8 *)(packed + 1), &item->entry);
+	else if (item->entry.type)
+		packed->wire.mark = cpu_to_le32(paxos_entry_mark(&item->entry));
 	return true;
 }
 
