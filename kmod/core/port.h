@@ -32,6 +32,9 @@ static inline unsigned int port_popcount(u32 mask)
 /* Keeps a rare case out of the function that handles the common one. */
 #define port_rare	noinline
 
+/* Keeps @pointer in a register.  GCC would otherwise recompute it from an index for each use. */
+#define port_keep(pointer)	OPTIMIZER_HIDE_VAR(pointer)
+
 /* A core_check() has failed, which is a bug.  Warn once; only the affected group stops. */
 #define port_violated(text)	WARN_ONCE(1, "paxos: %s\n", text)
 
@@ -121,6 +124,7 @@ typedef __s64 s64;
 #define le64_to_cpu(x)	le64toh(x)
 
 #define port_rare
+#define port_keep(pointer)	((void)(pointer))
 
 #define ARRAY_SIZE(a)	(sizeof(a) / sizeof((a)[0]))
 

@@ -145,9 +145,11 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
 	    fx->answers + PAXOS_CLIENTS_OUTSTANDING > PAXOS_ANSWERS_MAX)
 		return false;
 	chosen = &fx->chosen[fx->chosens++];
+	port_keep(chosen);
 	chosen->slot = at->slot;
 	chosen->ballot = at->learned ? at->learned : at->ballot;
-	paxos_clients_keep_filter(&r->table, &at->entry, &r->pending.old_filter);
+	if (at->entry.type == PAXOS_ENTRY_FORMAT)
+		paxos_clients_keep_filter(&r->table, &at->entry, &r->pending.old_filter);
 	/* Rule 8: a proposal that is chosen a second time is delivered as a no-op. */
 	chosen->type = paxos_table_apply(&r->table, &at->entry, &first);
 	chosen->repair = false;

@@ -22,11 +22,6 @@ void paxos_table_first(struct paxos_table *t, const struct paxos_config *config)
 		t->dedup[i].node = config->member[i].node;
 }
 
-const struct paxos_config *paxos_table_config(const struct paxos_table *t, u64 slot)
-{
-	return !t->newest.slot || slot >= t->newest.slot + PAXOS_WINDOW ? &t->newest : &t->older;
-}
-
 bool paxos_table_removed(const struct paxos_table *t, u16 node)
 {
 	unsigned int i;

@@ -121,8 +121,11 @@ u8 paxos_table_apply(struct paxos_table *table, const struct paxos_entry *entry,
 bool paxos_table_delivered(const struct paxos_table *table, const struct paxos_proposal_id *id,
 			   u64 *first);
 
-/* The configuration that governs @slot, which must not exceed table->slot + PAXOS_WINDOW. */
-const struct paxos_config *paxos_table_config(const struct paxos_table *table, u64 slot);
+/* The configuration that governs @slot, which must not exceed @t->slot + PAXOS_WINDOW. */
+static inline const struct paxos_config *paxos_table_config(const struct paxos_table *t, u64 slot)
+{
+	return !t->newest.slot || slot >= t->newest.slot + PAXOS_WINDOW ? &t->newest : &t->older;
+}
 
 bool paxos_table_removed(const struct paxos_table *table, u16 node);
 

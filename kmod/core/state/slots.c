@@ -11,7 +11,7 @@
  */
 #include "state.h"
 
-static void forget_report(struct paxos_slot *slot)
+static port_rare void forget_report(struct paxos_slot *slot)
 {
 	paxos_entry_clear(&slot->report);
 	slot->report_ballot = 0;
@@ -25,6 +25,7 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 {
 	struct paxos_slot *at = &r->slot[slot & (PAXOS_SLOTS - 1)];
 
+	port_keep(at);
 	if (!slot || at->slot == slot)
 		return slot ? at : NULL;
 	/* Rule 6: a trimmed slot must not be created again, because it would appear free. */

@@ -232,6 +232,7 @@ static inline struct paxos_slot *paxos_slot_at(const struct paxos_replica *r, u6
 {
 	const struct paxos_slot *at = &r->slot[slot & (PAXOS_SLOTS - 1)];
 
+	port_keep(at);
 	return at->slot == slot && slot ? (struct paxos_slot *)at : NULL;
 }
 
