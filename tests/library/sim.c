@@ -45,6 +45,7 @@ static struct {
 	bool loading;
 	bool small_disks;
 	bool submitters;
+	bool far;		/* bursts of full entries on a long path widen the window */
 	size_t old_requests;	/* these began before the log was last replaced */
 	struct bytes foreign;	/* a snapshot of an earlier log */
 } sim;
@@ -176,6 +177,8 @@ static void add_load(struct host *host)
 		host_info(host);
 	if (!sim.loading || host->pending >= 40 || !chance(sim.load))
 		return;
+	for (int burst = sim.far && chance(30) ? between(30, 100) : 0; burst; burst--)
+		host_submit(host, between(PAXOS_VALUE_MAX / 2, sim.value_max));
 	for (int burst = chance(100) ? between(2, 30) : 1; burst; burst--)
 		start_request(host);
 }
@@ -492,6 +495,7 @@ static void begin_faults(void)
 	sim.incident_us = PICK(200 * MS, SECOND, 3 * SECOND);
 	group.faults = (struct group_faults) {
 		.slow = maybe(300),
+		.shuffle = sim.far ? maybe(1000) : 0,
 		.lose_result = maybe(200),
 		.lose_notice = maybe(500),
 		.refuse = maybe(50),
@@ -739,6 +743,12 @@ static void simulate(uint64_t seed)
 	sim.load = PICK(20, 50, 150);
 	sim.value_max = PICK(2 * KIB, 40 * KIB, 100 * KIB, 400 * KIB);
 	group.latency_us = PICK(0, MS, 10 * MS, 40 * MS);
+	sim.far = seed % 10 == 1;
+	if (sim.far) {
+		sim.value_max = 40 * KIB;
+		group.latency_us = 40 * MS;
+		group.capacity = 4 * MIB;
+	}
 	group.superblock_us = PICK(0, 5 * MS, 200 * MS);
 	group.retain = PICK(0, 0, 0, 20);
 	world.ballast = PICK(0, KIB, 100 * KIB, 400 * KIB);

@@ -30,7 +30,8 @@
 #include "../../userspace/redis/server/host.h"
 
 #define HOSTS 3
-#define ANSWERS_MAX 64
+#define ANSWERS_MAX PAXOS_INFLIGHT_MAX
+#define MESSAGES_MAX 64		/* in one link_receive() */
 #define CHUNK_BYTES 16384	/* or more */
 #define CLAIM_NAME "redis"
 
@@ -214,7 +215,7 @@ static void receive_messages(struct link *link, const struct link_events *events
 	const struct iovec parts[] = { { &from, sizeof(from) }, { data, sizeof(data) } };
 	ssize_t size;
 
-	for (int i = 0; i < ANSWERS_MAX && (size = readv(link->channel, parts, 2)) > 0; i++)
+	for (int i = 0; i < MESSAGES_MAX && (size = readv(link->channel, parts, 2)) > 0; i++)
 		events->message(events->context, from, data, size - sizeof(from));
 }
 

@@ -297,7 +297,7 @@ CASE(a_submitter_notices_that_its_long_value_is_dropped)
 	request = begin_long_value(LONG);
 	crowd_out(UNFINISHED_MAX - 1);
 	expect(outcome_of(request), 0);
-	request = begin_long_value(LONG);
+	request = begin_long_value(5 * LONG);
 	crowd_out(UNFINISHED_MAX);
 	expect(outcome_of(request), -ENOBUFS);
 	request = begin_long_value(LONG / 2);
@@ -321,6 +321,25 @@ CASE(a_submitter_does_not_refuse_a_value_that_only_it_has_dropped)
 	crowd_out(1);
 	expect(outcome_of(request), -ETIMEDOUT);
 	await(request->applied);
+	end();
+}
+
+/* A submitter cannot be sure of a drop, so it must not cause one by its own values. */
+CASE(a_submitter_has_few_long_values_in_flight)
+{
+	group.capacity = 1024 * MIB;
+	world.audit = 0;
+	begin();
+	group.latency_us = 80 * MS;
+	for (int i = 0; i < 600; i++)
+		host_submit(one, ENTRY_ROOM / 2);
+	while (one->pending)
+		step();
+	group.faults.shuffle = 1000;
+	for (int i = 0; i < 120; i++)
+		host_submit(one, ENTRY_ROOM);
+	for (size_t i = 0; i < world.requests; i++)
+		expect(outcome_of(world.request[i]), 0);
 	end();
 }
 

@@ -11,8 +11,7 @@ static void drop_parts(struct outbox *outbox, struct parts *parts, uint64_t slot
 
 	while (parts_drop(parts, outbox->format, slot, &origin, &number))
 		if (origin == outbox->origin)
-			outbox_fail(outbox, number, -ENOBUFS,
-				    "the value's fragments took too long to commit");
+			outbox_dropped(outbox, number);
 }
 
 static bool is_complete(struct reader values, uint32_t count)

@@ -4,6 +4,10 @@
  *
  * Values are appended to the last batch until it is full or proposed.  A batch is proposed as soon
  * as the session has room, so a single caller does not wait and many callers share a slot.
+ *
+ * Hosts drop a long value if too many are unfinished.  Parts are normally chosen in order, but a
+ * change of leader can shuffle a whole window of them.  So an outbox has only a few long values in
+ * flight, unless it can propose a dropped one again.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -12,6 +16,8 @@
 
 #include "../clock.h"
 #include "outbox.h"
+
+#define LONG_VALUES_MAX 8	/* in flight, when one that cannot be repeated begins */
 
 int outbox_open(struct outbox *outbox)
 {
@@ -25,6 +31,7 @@ void sent_free(struct sent *sent)
 	if (!sent)
 		return;
 	free(sent->data);
+	free(sent->kept);
 	free(sent->request);
 	free(sent);
 }
@@ -84,6 +91,13 @@ static bool can_share(const struct outbox *outbox, enum entry_kind kind, size_t 
 	       now_us() - sent->queued_us < outbox->timeout_us / 16;
 }
 
+static void append(struct outbox *outbox, struct sent *sent)
+{
+	sent->queued_us = now_us();
+	*(outbox->last ? &outbox->last->next : &outbox->first) = sent;
+	outbox->last = sent;
+}
+
 static struct sent *add_batch(struct outbox *outbox, enum entry_kind kind, size_t size)
 {
 	struct sent *sent = calloc(1, sizeof(*sent));
@@ -93,9 +107,7 @@ static struct sent *add_batch(struct outbox *outbox, enum entry_kind kind, size_
 		return NULL;
 	}
 	sent->kind = kind;
-	sent->queued_us = now_us();
-	*(outbox->last ? &outbox->last->next : &outbox->first) = sent;
-	outbox->last = sent;
+	append(outbox, sent);
 	return sent;
 }
 
@@ -136,6 +148,11 @@ static int64_t wall_clock_ms(void)
 	return now.tv_sec * 1000ll + now.tv_nsec / 1000000;
 }
 
+static bool can_repeat(const struct outbox *outbox, const struct sent *sent)
+{
+	return outbox->repeats && !sent->repeated;
+}
+
 /* Proposes the batch, or its next part.  False if that has to wait. */
 static bool propose_next(struct outbox *outbox, struct sent *sent)
 {
@@ -150,9 +167,10 @@ static bool propose_next(struct outbox *outbox, struct sent *sent)
 		.count = parts > 1 ? parts : sent->count,
 		.part = sent->proposed,
 	};
+	bool full = sent->next || sent->size > ENTRY_ROOM / 2;
 	unsigned char *value = sent->data;
 
-	if (!session_has_room(outbox->session, head.number))
+	if (!session_make_room(outbox->session, full))
 		return false;
 	if (parts > 1) {
 		value = malloc(ENTRY_HEAD_BYTES + size);
@@ -168,21 +186,29 @@ static bool propose_next(struct outbox *outbox, struct sent *sent)
 	sent->parts = parts;
 	outbox->numbers = first + parts - 1;
 	if (++sent->proposed == parts) {
-		if (parts > 1)
+		if (parts > 1 && can_repeat(outbox, sent))
+			sent->kept = sent->data;
+		else if (parts > 1)
 			free(sent->data);
 		sent->data = NULL;
 	}
-	session_propose(outbox->session, head.number, value, ENTRY_HEAD_BYTES + size,
+	session_propose(outbox->session, head.number, value, ENTRY_HEAD_BYTES + size, full,
 			deadline_of(outbox, sent));
 	return true;
 }
 
 void outbox_flush(struct outbox *outbox)
 {
-	for (struct sent *sent = outbox->first; sent; sent = sent->next)
+	unsigned int long_values = 0;
+
+	for (struct sent *sent = outbox->first; sent; sent = sent->next) {
+		if (sent->size > ENTRY_ROOM && ++long_values > LONG_VALUES_MAX && !sent->number &&
+		    outbox->format->unfinished_max && !can_repeat(outbox, sent))
+			return;
 		while (sent->data)
 			if (!propose_next(outbox, sent))
 				return;
+	}
 }
 
 void outbox_postpone(struct outbox *outbox, uint64_t us)
@@ -275,9 +301,30 @@ void outbox_fail(struct outbox *outbox, uint64_t number, int error, const char *
 		report(outbox, sent, error, why);
 }
 
+/* A part that was dropped is never delivered again, so the old numbers cannot form a value. */
+void outbox_dropped(struct outbox *outbox, uint64_t number)
+{
+	struct sent *sent = outbox_take(outbox, number);
+
+	if (!sent)
+		return;
+	if (!can_repeat(outbox, sent)) {
+		report(outbox, sent, -ENOBUFS, "the value's fragments took too long to commit");
+		return;
+	}
+	sent->data = sent->data ?: sent->kept;
+	sent->kept = NULL;
+	sent->next = NULL;
+	sent->number = 0;
+	sent->proposed = 0;
+	sent->repeated = true;
+	outbox->bytes += sent->size - sizeof(uint32_t);
+	append(outbox, sent);
+}
+
 void outbox_delivered(struct outbox *outbox, uint64_t number)
 {
-	session_forget(outbox->session, number, number);
+	session_delivered(outbox->session, number);
 	/* Only values that are still waiting need the time. */
 	if (outbox->last && outbox->last->data)
 		outbox->progress_us = now_us();

@@ -19,6 +19,8 @@ struct sent {
 	uint32_t parts;		/* proposals in all; valid with @number */
 	uint32_t proposed;
 	unsigned char *data;	/* room for a head, then the values; NULL once it is proposed */
+	unsigned char *kept;	/* the data of a proposed long value that may be repeated */
+	bool repeated;
 	size_t size;		/* of the values, with their lengths */
 	size_t room;
 	unsigned int count;
@@ -33,6 +35,7 @@ struct outbox {
 	/* -ETIMEDOUT: the outcome is unknown.  Otherwise the value is never applied. */
 	void (*failed)(void *context, void *request, int error, const char *why);
 	void *context;
+	bool repeats;		/* the owner calls outbox_dropped(), so long values need no limit */
 
 	uint64_t chosen;	/* optional: a slot that the owner knows to be chosen */
 	uint64_t origin;
@@ -64,6 +67,8 @@ void outbox_fail(struct outbox *outbox, uint64_t number, int error, const char *
 
 /* For readers of the log. */
 void outbox_delivered(struct outbox *outbox, uint64_t number);
+/* Every host has dropped the parts of this value.  It is queued again, or it fails. */
+void outbox_dropped(struct outbox *outbox, uint64_t number);
 const struct sent *outbox_find(const struct outbox *outbox, uint64_t number);
 struct sent *outbox_take(struct outbox *outbox, uint64_t number);
 void sent_free(struct sent *sent);

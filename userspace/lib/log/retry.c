@@ -2,9 +2,12 @@
 /*
  * Exactly-once proposals.
  *
- * A proposal carries a random client id and its number as the sequence, so the kernel delivers it
- * at most once however often it is sent.  It is pending until its entry is delivered or its
- * deadline passes.  It is reported as refused only if no attempt can have left this host.
+ * A proposal carries the random client id of a lane and one of its sequence numbers, so the kernel
+ * delivers it at most once however often it is sent.  It is pending until its entry is delivered or
+ * its deadline passes.  It is reported as refused only if no attempt can have left this host.
+ *
+ * The kernel remembers PAXOS_CLIENT_WINDOW sequence numbers of a client, so a wider window needs
+ * several lanes.  A lane keeps its id while it is idle, because new ids evict other clients.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -14,31 +17,83 @@
 #include "../clock.h"
 #include "state.h"
 
-static struct proposal *window_end(struct session *session)
-{
-	return session->retry.proposal + PAXOS_CLIENT_WINDOW;
-}
-
-/* Iterates over the window of the enclosing function's session. */
+/* Iterates over the proposals of the enclosing function's session.  None may be released. */
 #define for_each_proposal() \
-	for (struct proposal *proposal = session->retry.proposal; proposal < window_end(session); \
-	     proposal++)
+	for (struct proposal *proposal = session->retry.first; proposal; proposal = proposal->next)
 
-int retry_open(struct session *session)
+static int new_client(struct lane *lane)
 {
 	uint64_t client;
 
 	if (getrandom(&client, sizeof(client), 0) != sizeof(client))
 		return -errno;
-	session->retry.client = client ?: 1;
+	lane->client = client ?: 1;
 	return 0;
+}
+
+int retry_open(struct session *session)
+{
+	window_reset(&session->retry.window);
+	return new_client(session->retry.lane);
+}
+
+void retry_close(struct session *session)
+{
+	session_forget(session, 0, UINT64_MAX);
+	free(session->retry.spare);
+}
+
+static unsigned int bit_of(uint64_t sequence)
+{
+	return 1u << sequence % PAXOS_CLIENT_WINDOW;
 }
 
 static void release(struct session *session, struct proposal *proposal)
 {
+	struct retry *retry = &session->retry;
+	struct proposal **at = &retry->first, *previous = NULL;
+
+	for (; *at != proposal; at = &previous->next)
+		previous = *at;
+	*at = proposal->next;
+	if (retry->last == proposal)
+		retry->last = previous;
+	if (retry->round == proposal->number)
+		retry->round = 0;
+	retry->count--;
+	retry->partial -= !proposal->full;
+	proposal->lane->pending &= ~bit_of(proposal->sequence);
 	free(proposal->value);
-	*proposal = (struct proposal){ 0 };
-	session->retry.count--;
+	if (retry->spare)
+		free(proposal);
+	else
+		retry->spare = proposal;
+}
+
+/*
+ * A proposal beyond the first lane's worth may wait in the kernel instead of the outbox.  As it
+ * would there, its timeout restarts on progress, until a whole window has overtaken it.
+ */
+static void restart_timeouts(struct session *session, uint64_t delivered, uint64_t now)
+{
+	for_each_proposal()
+		if (proposal->ahead >= PAXOS_CLIENT_WINDOW &&
+		    delivered < proposal->number + PAXOS_INFLIGHT_MAX &&
+		    proposal->deadline_us < now + proposal->timeout_us)
+			proposal->deadline_us = now + proposal->timeout_us;
+}
+
+static void release_delivered(struct session *session, struct proposal *proposal)
+{
+	struct retry *retry = &session->retry;
+	uint64_t now = now_us(), latency_us = now - proposal->proposed_us;
+
+	if (!proposal->ahead && proposal->number == retry->newest)
+		window_lone(&retry->window, now, latency_us);
+	else if (proposal->number == retry->round)
+		window_round(&retry->window, now, latency_us, proposal->ahead + 1);
+	restart_timeouts(session, proposal->number, now);
+	release(session, proposal);
 }
 
 static void give_up(struct session *session, struct proposal *proposal)
@@ -48,6 +103,7 @@ static void give_up(struct session *session, struct proposal *proposal)
 	bool unknown = ended.doubtful || ended.ticket || ended.slot;
 
 	release(session, proposal);
+	window_reset(&session->retry.window);
 	session->options.events->failed(session->options.context, ended.number,
 					unknown ? -ETIMEDOUT : ended.error ?: -EHOSTUNREACH, why);
 }
@@ -67,7 +123,7 @@ static void attempt(struct session *session, struct proposal *proposal)
 		.value = proposal->value,
 		.length = proposal->size,
 		.client = proposal->client,
-		.sequence = proposal->number,
+		.sequence = proposal->sequence,
 	};
 	int error;
 
@@ -83,14 +139,12 @@ static void attempt(struct session *session, struct proposal *proposal)
 
 static bool is_due(const struct session *session, const struct proposal *proposal)
 {
-	return proposal->number && session->follow.active && !proposal->ticket &&
-	       !proposal->slot && !proposal->delayed && !proposal->held;
+	return session->follow.active && !proposal->ticket && !proposal->slot &&
+	       !proposal->delayed && !proposal->held;
 }
 
 void retry_send(struct session *session)
 {
-	if (!session->retry.count)
-		return;
 	for_each_proposal() {
 		if (!is_due(session, proposal))
 			continue;
@@ -101,19 +155,32 @@ void retry_send(struct session *session)
 	}
 }
 
+static struct proposal *find_expired(struct session *session, uint64_t now)
+{
+	for_each_proposal()
+		if (now >= proposal->deadline_us + (proposal->ticket ? ANSWER_LOST_US : 0))
+			return proposal;
+	return NULL;
+}
+
 void retry_tick(struct session *session, uint64_t now)
 {
-	for_each_proposal() {
-		uint64_t grace = proposal->ticket ? ANSWER_LOST_US : 0;
+	struct retry *retry = &session->retry;
+	struct proposal *expired;
 
+	/* A window that is too wide never fills, and has to be measured all the same. */
+	if (retry->window.lanes > 1 && retry->count > PAXOS_CLIENT_WINDOW && !retry->round)
+		retry->round = retry->last->number;
+	for_each_proposal() {
 		proposal->delayed = false;
 		/* A host that is catching up will reach the slot. */
 		if (proposal->slot && session->follow.advanced &&
 		    proposal->deadline_us < now + ANSWER_LOST_US)
 			proposal->deadline_us = now + ANSWER_LOST_US;
-		if (proposal->number && now >= proposal->deadline_us + grace)
-			give_up(session, proposal);
 	}
+	/* The event may release other proposals, so each search starts from the first. */
+	while ((expired = find_expired(session, now)))
+		give_up(session, expired);
 }
 
 static struct proposal *find(struct session *session, uint32_t ticket)
@@ -140,9 +207,9 @@ static void refuse(struct session *session, struct proposal *proposal, int error
  */
 static void evicted(struct session *session, struct proposal *proposal)
 {
-	if (proposal->client == session->retry.client && retry_open(session))
+	if (proposal->client == proposal->lane->client && new_client(proposal->lane))
 		return;
-	proposal->client = session->retry.client;
+	proposal->client = proposal->lane->client;
 	proposal->delayed = false;
 	proposal->held = true;
 	session->follow.unsure = true;
@@ -201,8 +268,8 @@ void retry_lost(struct session *session)
 
 bool retry_needs_log(const struct session *session)
 {
-	for (unsigned int i = 0; i < PAXOS_CLIENT_WINDOW; i++)
-		if (session->retry.proposal[i].held || session->retry.proposal[i].slot)
+	for_each_proposal()
+		if (proposal->held || proposal->slot)
 			return true;
 	return false;
 }
@@ -215,8 +282,6 @@ void retry_release(struct session *session)
 
 void *retry_take(struct session *session, uint64_t slot, size_t *size)
 {
-	if (!session->retry.count)
-		return NULL;
 	for_each_proposal() {
 		void *value = proposal->value;
 
@@ -225,21 +290,40 @@ void *retry_take(struct session *session, uint64_t slot, size_t *size)
 			continue;
 		*size = proposal->size;
 		proposal->value = NULL;
-		release(session, proposal);
+		release_delivered(session, proposal);
 		return value;
 	}
 	return NULL;
 }
 
-bool session_has_room(const struct session *session, uint64_t number)
+/* The first lane whose next sequence number leaves its pending ones in the kernel's window. */
+static struct lane *free_lane(struct retry *retry)
 {
-	for (unsigned int i = 0; session->retry.count && i < PAXOS_CLIENT_WINDOW; i++) {
-		uint64_t pending = session->retry.proposal[i].number;
+	if (retry->count >= retry->window.lanes * PAXOS_CLIENT_WINDOW)
+		return NULL;
+	for (struct lane *lane = retry->lane; lane < retry->lane + retry->window.lanes; lane++)
+		if (!(lane->pending & bit_of(lane->sequence + 1)))
+			return lane;
+	return NULL;
+}
 
-		if (pending && number >= pending + PAXOS_CLIENT_WINDOW)
-			return false;
+bool session_make_room(struct session *session, bool full)
+{
+	struct retry *retry = &session->retry;
+	struct lane *lane;
+
+	if ((retry->window.probing && retry->count) ||
+	    (!full && retry->partial == PAXOS_CLIENT_WINDOW))
+		return false;
+	lane = free_lane(retry);
+	if (!lane) {
+		if (full && !retry->round)
+			retry->round = retry->last->number;
+		return false;
 	}
-	return true;
+	if (!retry->spare)
+		retry->spare = malloc(sizeof(*retry->spare));
+	return retry->spare && (lane->client || !new_client(lane));
 }
 
 bool session_idle(const struct session *session)
@@ -247,17 +331,34 @@ bool session_idle(const struct session *session)
 	return !session->retry.count;
 }
 
-void session_propose(struct session *session, uint64_t number, void *value, size_t size,
+void session_propose(struct session *session, uint64_t number, void *value, size_t size, bool full,
 		     uint64_t deadline_us)
 {
-	struct proposal *proposal = &session->retry.proposal[number % PAXOS_CLIENT_WINDOW];
+	struct retry *retry = &session->retry;
+	struct proposal *proposal = retry->spare;
+	struct lane *lane = free_lane(retry);
+	uint64_t now = now_us();
 
-	proposal->number = number;
-	proposal->client = session->retry.client;
-	proposal->value = value;
-	proposal->size = size;
-	proposal->deadline_us = deadline_us;
-	session->retry.count++;
+	*proposal = (struct proposal){
+		.number = number,
+		.lane = lane,
+		.client = lane->client,
+		.sequence = ++lane->sequence,
+		.value = value,
+		.size = size,
+		.proposed_us = now,
+		.deadline_us = deadline_us,
+		.timeout_us = deadline_us > now ? deadline_us - now : 0,
+		.ahead = retry->count,
+		.full = full,
+	};
+	lane->pending |= bit_of(proposal->sequence);
+	*(retry->last ? &retry->last->next : &retry->first) = proposal;
+	retry->last = proposal;
+	retry->spare = NULL;
+	retry->newest = number;
+	retry->count++;
+	retry->partial += !full;
 	if (is_due(session, proposal))
 		attempt(session, proposal);
 }
@@ -268,11 +369,26 @@ void session_postpone(struct session *session, uint64_t us, uint64_t limit_us)
 		proposal->deadline_us = postponed(proposal->deadline_us, us, limit_us);
 }
 
+static struct proposal *find_between(struct session *session, uint64_t from, uint64_t to)
+{
+	for_each_proposal()
+		if (proposal->number >= from)
+			return proposal->number <= to ? proposal : NULL;
+	return NULL;
+}
+
+void session_delivered(struct session *session, uint64_t number)
+{
+	struct proposal *proposal = find_between(session, number, number);
+
+	if (proposal)
+		release_delivered(session, proposal);
+}
+
 void session_forget(struct session *session, uint64_t from, uint64_t to)
 {
-	if (!session->retry.count)
-		return;
-	for_each_proposal()
-		if (proposal->number && proposal->number >= from && proposal->number <= to)
-			release(session, proposal);
+	struct proposal *proposal;
+
+	while ((proposal = find_between(session, from, to)))
+		release(session, proposal);
 }

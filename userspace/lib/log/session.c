@@ -435,7 +435,7 @@ void session_close(struct session *session)
 {
 	if (!session)
 		return;
-	session_forget(session, 0, UINT64_MAX);
+	retry_close(session);
 	close_poller(&session->poller);
 	replace_link(session, NULL);
 	free(session);

@@ -69,16 +69,21 @@ void session_skip(struct session *session, uint64_t last);
 /* While a session rests, it has no periodic work.  Nothing may be pending. */
 void session_rest(struct session *session, bool on);
 
-/* Whether proposal @number fits into the kernel's deduplication window. */
-bool session_has_room(const struct session *session, uint64_t number);
+/*
+ * Prepares for one more proposal.  False if that has to wait.  An entry is @full if waiting would
+ * not add much to it.  Only such entries widen the window, and use more of it than one lane.
+ */
+bool session_make_room(struct session *session, bool full);
 /* True if no proposal is pending. */
 bool session_idle(const struct session *session);
-/* Takes @value, which comes from malloc().  Numbers increase, and there must be room. */
-void session_propose(struct session *session, uint64_t number, void *value, size_t size,
+/* Takes @value, which comes from malloc().  Numbers increase.  Call session_make_room() first. */
+void session_propose(struct session *session, uint64_t number, void *value, size_t size, bool full,
 		     uint64_t deadline_us);
 /* Moves the deadlines of the pending proposals by @us, but not beyond @limit_us. */
 void session_postpone(struct session *session, uint64_t us, uint64_t limit_us);
-/* Stops retrying proposals @from through @to.  Call it for each own entry that is delivered. */
+/* Ends proposal @number, if it is pending.  Call it for each own entry that is delivered. */
+void session_delivered(struct session *session, uint64_t number);
+/* Stops retrying proposals @from through @to. */
 void session_forget(struct session *session, uint64_t from, uint64_t to);
 
 /* One of each command at a time; -EBUSY otherwise.  On success, answered() follows. */

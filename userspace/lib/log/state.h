@@ -5,15 +5,28 @@
 
 #include "fork.h"
 #include "session.h"
+#include "window.h"
 
 #define ANSWER_LOST_US 1000000	/* after a request's timeout, its answer is considered lost */
 
+/* A client id, and its part of the window. */
+struct lane {
+	uint64_t client;	/* 0: not generated yet */
+	uint64_t sequence;	/* the last that was used */
+	unsigned int pending;	/* one bit for each sequence, modulo PAXOS_CLIENT_WINDOW */
+};
+
 struct proposal {
-	uint64_t number;	/* 0: unused */
-	uint64_t client;
+	struct proposal *next;
+	uint64_t number;
+	struct lane *lane;
+	uint64_t client, sequence;
 	void *value;
 	size_t size;
-	uint64_t deadline_us;
+	uint64_t proposed_us, deadline_us;
+	uint64_t timeout_us;	/* from @proposed_us to the first deadline */
+	unsigned int ahead;	/* proposals that were pending at @proposed_us */
+	bool full;		/* see session_make_room() */
 	uint64_t slot;		/* where it was chosen; 0: not known */
 	uint32_t ticket;	/* of the attempt that awaits an answer */
 	bool guarded;		/* that attempt named the group's generation */
@@ -25,9 +38,14 @@ struct proposal {
 };
 
 struct retry {
-	uint64_t client;
+	struct proposal *first, *last;	/* in the order of their numbers */
+	struct proposal *spare;		/* memory for the next one */
 	unsigned int count;
-	struct proposal proposal[PAXOS_CLIENT_WINDOW];	/* by number, modulo the window */
+	unsigned int partial;		/* those that are not full */
+	uint64_t newest;		/* the highest number so far */
+	uint64_t round;			/* the number whose delivery ends the round; 0: none */
+	struct window window;
+	struct lane lane[WINDOW_LANES_MAX];
 };
 
 struct follow {
@@ -94,6 +112,7 @@ void follow_solo(struct session *session, uint64_t now);
 
 /* retry.c */
 int retry_open(struct session *session);
+void retry_close(struct session *session);
 /* Makes every attempt that is due. */
 void retry_send(struct session *session);
 void retry_tick(struct session *session, uint64_t now);

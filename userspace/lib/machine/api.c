@@ -102,6 +102,7 @@ static int open_outbox(struct paxos *paxos)
 		.timeout_us = (paxos->options.timeout_ms ?: TIMEOUT_DEFAULT_MS) * 1000,
 		.failed = machine_value_failed,
 		.context = paxos,
+		.repeats = paxos->options.apply,
 	};
 	error = outbox_open(&paxos->outbox);
 	return error ? machine_refuse(paxos, error, "no random numbers: %s", strerror(-error)) : 0;
@@ -274,6 +275,8 @@ int paxos_snapshot(struct paxos *paxos, void *request)
 {
 	struct waiters *waiters = &paxos->save.waiters;
 
+	/* The save waits until the status shows its slot as durable, which nothing announces. */
+	paxos->view.stale = true;
 	return admit_with_directory(paxos) ?:
 	       count_request(paxos, waiters_add(waiters, request, paxos->replica.applied));
 }

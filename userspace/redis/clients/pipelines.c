@@ -41,7 +41,7 @@
 #include "session.h"
 
 #define JOINED_MAX 1000		/* commands */
-#define JOINED_BYTES 24000	/* of them: a slot holds 32768 */
+#define JOINED_BYTES (512u << 10)	/* of them: below the least client-query-buffer-limit */
 #define READ_BYTES 65536
 #define WAITING_BYTES (1u << 30)	/* of one side, or for it; then the link ends */
 #define BACKLOG_BYTES (256u << 10)	/* see is_throttled() */

@@ -55,6 +55,7 @@ struct node {
 /* Probabilities are per mille. */
 struct group_faults {
 	unsigned int slow;		/* a request or message is delayed, and so overtaken */
+	unsigned int shuffle;		/* a proposal takes up to twice the latency */
 	unsigned int lose_result;
 	unsigned int lose_notice;
 	unsigned int refuse;		/* a call fails for lack of kernel memory */
@@ -74,6 +75,8 @@ struct group {
 	uint64_t capacity;	/* journal bytes that new values may use */
 	bool real_sizes;	/* slots take as much of it as in the kernel, which pads them */
 	uint64_t latency_us;
+	uint64_t slot_us;	/* the time that a link or a CPU spends on each proposal */
+	uint64_t busy_us;	/* no proposal is chosen until then */
 	uint64_t superblock_us;	/* from the result of a trim until its space is free */
 	unsigned int sync_odds;	/* per mille: a step makes a node's delivered slots durable */
 	uint64_t retain;

@@ -62,6 +62,9 @@ int requests_propose(struct node *node, struct link *link, uint32_t ticket,
 	model_expect(proposal->client && proposal->sequence);
 	if (!request)
 		return -ENOMEM;
+	if (group.faults.shuffle && chance(group.faults.shuffle))
+		request->due_us += between(0, group.latency_us);
+	request->due_us += group.slot_us;
 	request->proposal = *proposal;
 	request->proposal.value = memcpy(request->value, proposal->value, proposal->length);
 	return 0;
@@ -113,6 +116,7 @@ static void choose(struct queued *request)
 		request->first = group.chosen;
 	}
 	request->slot = group.chosen;
+	group.busy_us = group.slot_us ? time_us + group.slot_us : 0;
 }
 
 /* These return a positive errno, 0 or PENDING. */
@@ -132,7 +136,7 @@ static int run_proposal(struct queued *request, uint64_t *slot)
 			return ENOSPC;
 		request->admitted = true;
 	}
-	if (!request->slot && time_us >= request->due_us &&
+	if (!request->slot && time_us >= larger(request->due_us, group.busy_us) &&
 	    node_can_commit(request->link ? node : NULL))
 		choose(request);
 	if (!request->slot || (request->link && request->slot > node->delivered))
