@@ -153,14 +153,14 @@ static void an_unused_window_does_not_grow(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, window_of(net)->window, PAXOS_CWND_INITIAL);
 }
 
-/* The losses are found by different ACKs.  A loss in the next round trip halves it again. */
-static void loss_halves_the_window_once_per_round_trip(struct kunit *test)
+/* The losses are found by different ACKs.  A loss in the next round trip reduces it again. */
+static void loss_reduces_the_window_once_per_round_trip(struct kunit *test)
 {
 	struct net *net = warm(test, RTT_US);
 	struct paxos_congestion *c = window_of(net);
 	u32 i;
 
-	c->window = 32 * WIRE;
+	c->window = 25 * WIRE;
 	c->threshold = c->window;
 	link_to(net, B)->lose = 0x1 | 0x1 << 8 | 0x1 << 16;
 	for (i = 0; i < 3; i++) {
@@ -169,13 +169,112 @@ static void loss_halves_the_window_once_per_round_trip(struct kunit *test)
 	}
 	net_run(net, 4 * RTT_US);
 	net_expect_done(net, B, 24);
-	KUNIT_EXPECT_EQ(test, c->window, 16 * WIRE);
+	KUNIT_EXPECT_EQ(test, c->window, 20 * WIRE);
 
 	link_to(net, B)->lose = 0x1;
 	send_round(net, 12);
 	net_run(net, 4 * RTT_US);
 	net_expect_done(net, B, 36);
-	KUNIT_EXPECT_EQ(test, c->window, 8 * WIRE);
+	KUNIT_EXPECT_EQ(test, c->window, 16 * WIRE);
+}
+
+/* The window after one loss at @rtt_us, on a path whose minimum is RTT_US. */
+static u32 window_after_loss(u32 rtt_us, u32 threshold)
+{
+	struct paxos_rtt rtt = { .min_us = RTT_US, .smoothed_us = rtt_us, .latest_us = rtt_us };
+	struct paxos_congestion c;
+
+	paxos_congestion_init(&c, PAXOS_CWND_MAX);
+	c.window = 300000;
+	c.threshold = threshold;
+	paxos_congestion_sent(&c, c.window, 1);
+	paxos_congestion_lost(&c, &rtt, WIRE, 1, 2);
+	return c.window;
+}
+
+static void a_loss_halves_the_window_only_with_a_queue(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, window_after_loss(RTT_US, 0), 240000);
+	KUNIT_EXPECT_EQ(test, window_after_loss(RTT_US * 5 / 4, 0), 150000);
+	/* Slow start has doubled the window since the lost datagram was sent. */
+	KUNIT_EXPECT_EQ(test, window_after_loss(RTT_US, PAXOS_CWND_MAX), 150000);
+}
+
+/* Reno, and CUBIC at this RTT, average 1.22 / sqrt(0.001), or 39 datagrams per round trip. */
+static void random_loss_costs_less_than_it_costs_tcp(struct kunit *test)
+{
+	struct net *net = warm(test, 80000);
+	struct net_link *link = link_to(net, B);
+
+	link->lose_one_in = 1000;
+	window_of(net)->threshold = PAXOS_CWND_INITIAL;
+	net_stream(net, 8 * LENGTH, 100 * 80000);
+	link->bulk = 0;
+	net_stream(net, 8 * LENGTH, 400 * 80000);
+	KUNIT_EXPECT_GE(test, link->bulk / 400, 39 * 3 / 2);
+}
+
+/* Stream until the window has @bytes.  Returns the number of round trips, at most 100. */
+static u32 trips_until(struct net *net, u32 bytes)
+{
+	u32 trips;
+
+	for (trips = 0; trips < 100; trips++) {
+		if (paxos_congestion_limit(window_of(net)) >= bytes)
+			break;
+		net_stream(net, 32768, 2 * link_to(net, B)->delay_us);
+	}
+	return trips;
+}
+
+static void the_window_recovers_when_congestion_ends(struct kunit *test)
+{
+	struct net *net = warm(test, 80000);
+
+	link_to(net, B)->lose_one_in = 50;
+	net_stream(net, 32768, 40 * 80000);
+	KUNIT_EXPECT_LE(test, window_of(net)->window, 4 * PAXOS_CWND_INITIAL);
+	link_to(net, B)->lose_one_in = 0;
+	KUNIT_EXPECT_LE(test, trips_until(net, 4 << 20), 30);
+}
+
+/* CUBIC needs the cube root of 200,000 / 600 seconds, which is 87 round trips; Reno needs 133. */
+static void a_large_window_returns_on_the_cubic_curve(struct kunit *test)
+{
+	struct paxos_congestion c;
+	struct paxos_rtt rtt;
+	u64 now_us = 1;
+	u32 trips;
+
+	paxos_rtt_init(&rtt, 0);
+	paxos_rtt_sample(&rtt, 80000);
+	paxos_congestion_init(&c, PAXOS_CWND_MAX);
+	c.window = 1000000;
+	c.threshold = c.window;
+	paxos_congestion_sent(&c, 3 * WIRE, now_us);
+	paxos_congestion_lost(&c, &rtt, 3 * WIRE, now_us, now_us);
+	for (trips = 0; trips < 35; trips++, now_us += 80000) {
+		paxos_congestion_sent(&c, c.window, now_us);
+		paxos_congestion_acked(&c, c.in_flight, now_us);
+		paxos_congestion_delay(&c, &rtt, NET_TIMEOUT_US / 4, now_us, now_us + 80000);
+	}
+	/* 1,000,000 - 600 * (6.93 - 2.8)^3 */
+	KUNIT_EXPECT_GE(test, c.window, 957700 - 3 * 1500);
+	KUNIT_EXPECT_LE(test, c.window, 957700 + 3 * 1500);
+}
+
+/* The link is full, so a faster increase would only take the share of other flows. */
+static void with_a_queue_the_window_grows_linearly(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct paxos_congestion *c = window_of(net);
+
+	link_to(net, B)->datagram_us = 1000;
+	c->window = 40 * WIRE;
+	c->threshold = c->window;
+	net_stream(net, LENGTH, 20 * RTT_US);
+	KUNIT_EXPECT_GE(test, c->window, 40 * WIRE + 6 * 1500);
+	KUNIT_EXPECT_LE(test, c->window, 40 * WIRE + 14 * 1500);
 }
 
 static void after_a_loss_the_window_grows_linearly(struct kunit *test)
@@ -184,6 +283,8 @@ static void after_a_loss_the_window_grows_linearly(struct kunit *test)
 	struct paxos_congestion *c = window_of(net);
 	u32 window;
 
+	/* It stays below the size that met the loss. */
+	c->window = 50 * WIRE;
 	link_to(net, B)->lose = 0x1;
 	net_stream(net, LENGTH, 3 * RTT_US);
 	window = c->window;
@@ -315,6 +416,92 @@ static void a_much_longer_route_restarts_slow_start(struct kunit *test)
 	KUNIT_EXPECT_GE(test, window_of(net)->window, 16 * PAXOS_CWND_INITIAL);
 }
 
+/* The link is full before the change, and an earlier loss has ended slow start. */
+static void a_tenfold_rtt_is_filled_in_20_round_trips(struct kunit *test)
+{
+	static const u32 rtts_us[][2] = {
+		{ 2000, 20000 }, { 8000, 80000 }, { 32000, 320000 }, { 100, 320000 },
+	};
+	struct net *net = test->priv;
+	u32 i;
+
+	for (i = 0; i < ARRAY_SIZE(rtts_us); i++) {
+		net_connect(net, A, B, PAXOS_WIRE_V2, true);
+		warm(test, rtts_us[i][0]);
+		link_to(net, B)->lose = 0x1;
+		net_stream(net, 32768, 4 * rtts_us[i][0]);
+		net_delay(net, rtts_us[i][1]);
+		KUNIT_EXPECT_LE(test, trips_until(net, 4 << 20), 20);
+		/* The next session must not get this one's datagrams. */
+		net_run(net, 4 * rtts_us[i][1]);
+	}
+}
+
+/* The RTT jumps because the path's own window meets a thinner link. */
+static void a_sudden_queue_does_not_restart_slow_start(struct kunit *test)
+{
+	struct net *net = warm(test, RTT_US);
+	struct paxos_congestion *c = window_of(net);
+
+	c->window = 50 * WIRE;
+	c->threshold = c->window;
+	link_to(net, B)->datagram_us = 3000;
+	net_stream(net, LENGTH, NET_TIMEOUT_US);
+	KUNIT_EXPECT_EQ(test, c->threshold, 50 * WIRE);
+	KUNIT_EXPECT_LE(test, path_to(net, B)->bulk.rtt.min_us, RTT_US + 2 * 3000);
+}
+
+/* The delay may be the queue of a flow that has just begun. */
+static void a_loss_soon_after_a_jump_halves_the_window(struct kunit *test)
+{
+	struct net *net = warm(test, 1000);
+	struct paxos_congestion *c = window_of(net);
+
+	warm(test, 50000);
+	c->window = 24 * WIRE;
+	c->threshold = c->window;
+	link_to(net, B)->lose = 0x1;
+	send_round(net, 16);
+	net_run(net, 4 * 50000);
+	KUNIT_EXPECT_LE(test, c->window, 12 * WIRE + 1500);
+}
+
+/* The first loss takes the full timeout.  Prompt ACKs end when the path has stopped losing. */
+static void a_lossy_lan_repairs_in_round_trips(struct kunit *test)
+{
+	struct net *net = warm(test, 100);
+	struct net_link *link = link_to(net, B), *back = &net->host[B].to[A];
+	u32 i;
+
+	link->lose = 0x1;
+	send_round(net, 1);
+	net_run(net, PAXOS_ACK_DELAY_US);
+	KUNIT_EXPECT_EQ(test, link->consumed, 0);
+	net_run(net, 10000);
+	/* A lone message, and one that a later message overtakes. */
+	for (i = 1; i <= 2; i++) {
+		link->consumed = 0;
+		link->lose = 0x1;
+		send_round(net, i);
+		net_run(net, 300);
+		KUNIT_EXPECT_EQ(test, link->consumed, i);
+		net_run(net, 10000);
+	}
+	link->down = true;
+	net_send(net, TO_B, PAXOS_ACCEPTED, 64);
+	link->down = false;
+	net_run(net, 300);
+	KUNIT_EXPECT_EQ(test, link->stepped, 1);
+
+	for (i = 0; i < 2500; i++) {
+		back->acks = i == 2400 ? 0 : back->acks;
+		send_round(net, 1);
+		net_run(net, 200);
+	}
+	KUNIT_EXPECT_EQ(test, path_to(net, B)->retransmitted, 4);
+	KUNIT_EXPECT_LE(test, back->acks, 100 * 200 / PAXOS_ACK_DELAY_US + 1);
+}
+
 /* Otherwise channels would take the longer route for a queue, and yield to it forever. */
 static void the_minimum_rtt_expires(struct kunit *test)
 {
@@ -390,7 +577,12 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(slow_start_doubles_the_window),
 	KUNIT_CASE(the_window_has_a_maximum),
 	KUNIT_CASE(an_unused_window_does_not_grow),
-	KUNIT_CASE(loss_halves_the_window_once_per_round_trip),
+	KUNIT_CASE(loss_reduces_the_window_once_per_round_trip),
+	KUNIT_CASE(a_loss_halves_the_window_only_with_a_queue),
+	KUNIT_CASE(random_loss_costs_less_than_it_costs_tcp),
+	KUNIT_CASE(the_window_recovers_when_congestion_ends),
+	KUNIT_CASE(a_large_window_returns_on_the_cubic_curve),
+	KUNIT_CASE(with_a_queue_the_window_grows_linearly),
 	KUNIT_CASE(after_a_loss_the_window_grows_linearly),
 	KUNIT_CASE(heavy_loss_leaves_the_smallest_window),
 	KUNIT_CASE(loss_in_a_light_flow_leaves_the_window),
@@ -401,6 +593,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_long_queue_counts_as_congestion),
 	KUNIT_CASE(a_longer_route_does_not_keep_the_window_small),
 	KUNIT_CASE(a_much_longer_route_restarts_slow_start),
+	KUNIT_CASE(a_tenfold_rtt_is_filled_in_20_round_trips),
+	KUNIT_CASE(a_sudden_queue_does_not_restart_slow_start),
+	KUNIT_CASE(a_loss_soon_after_a_jump_halves_the_window),
+	KUNIT_CASE(a_lossy_lan_repairs_in_round_trips),
 	KUNIT_CASE(the_minimum_rtt_expires),
 	KUNIT_CASE(a_standing_queue_does_not_raise_the_minimum_rtt),
 	KUNIT_CASE(an_unused_window_decays),

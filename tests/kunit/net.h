@@ -23,6 +23,7 @@ struct net_link {
 	bool down;
 	u64 lose, late;			/* bit n is about the nth bulk datagram from now */
 	u32 late_us;
+	u32 lose_one_in;		/* bulk datagrams, at random; 0: none */
 	u32 datagram_us;		/* a bulk datagram occupies the link for so long */
 
 	u32 bulk, control, acks, missing;	/* datagrams that were sent */
@@ -50,6 +51,7 @@ struct net {
 	struct kunit *test;
 	u64 now_us;
 	u32 serial;			/* of the newest message */
+	u32 random;
 	struct net_host host[HOSTS];
 	struct net_packet *first, *last;	/* in order of arrival */
 	u8 pattern[PAXOS_MESSAGE_MAX + 256];

@@ -79,7 +79,9 @@ static u64 cross(struct net *net, struct net_link *link, const struct paxos_burs
 		link->largest_burst = port_max(link->largest_burst, link->burst);
 		link->free_us = port_max(link->free_us, net->now_us) + link->datagram_us;
 		due_us = link->free_us + link->delay_us + (link->late & 1 ? link->late_us : 0);
+		net->random = net->random * 1664525u + 1013904223u;
 		lost |= link->lose & 1;
+		lost |= link->lose_one_in && net->random < ~0u / link->lose_one_in;
 		link->lose >>= 1;
 		link->late >>= 1;
 	}

@@ -6,6 +6,7 @@
 #include "../port.h"
 
 #define PAXOS_GRANULARITY_US	1000u		/* the shortest timer */
+#define PAXOS_PROMPT_US		100u		/* the same, with paxos_rtt.prompt */
 #define PAXOS_ACK_DELAY_US	2000u		/* the longest that a receiver delays an ACK */
 #define PAXOS_CWND_INITIAL	14720u		/* the initial congestion window, bytes */
 #define PAXOS_CWND_MIN		3000u		/* two Ethernet frames */
@@ -18,6 +19,22 @@ struct paxos_rtt {
 	u32 variance_us;
 	u32 min_us;			/* without a queue; see paxos_congestion_delay() */
 	u8 reordering;			/* extra wait before a loss is declared, in quarter RTTs */
+	bool prompt;			/* the receiver was asked not to delay its ACK */
+};
+
+/* A round ends when a datagram that was sent after its start is acknowledged. */
+struct paxos_round {
+	u64 start_us;
+	u32 lowest_us;			/* its lowest RTT sample; 0: there is none yet */
+	u32 usual_us;			/* a decaying maximum of that over the earlier rounds */
+};
+
+/* How the window grows after slow start. */
+struct paxos_growth {
+	u32 step;			/* segments that it gains in this round */
+	u32 peak;			/* the window at the last reduction, bytes */
+	u32 regain_ms;			/* the time that CUBIC takes to return to @peak */
+	u64 elapsed_us;			/* how long the window was in use since that reduction */
 };
 
 struct paxos_congestion {
@@ -28,10 +45,13 @@ struct paxos_congestion {
 	u32 acked;			/* bytes that count towards the next additive increase */
 	u64 limited_us;			/* when at least half of the window was last in use */
 	u64 decayed_us;			/* when the window last decayed, or could not decay */
+	struct paxos_round round;
+	struct paxos_growth growth;
 
 	/* Renewing the minimum RTT. */
 	u64 confirmed_us;		/* when a sample was last close to it */
 	bool draining;			/* the smallest window applies, until a sample renews it */
+	bool jumped;			/* that is because the RTT rose suddenly */
 	u64 drained_us;			/* since then no own queue delays datagrams; 0: not yet */
 
 	/* The last reduction.  It covers everything that was sent before @recovery_us. */
@@ -51,6 +71,8 @@ u64 paxos_rtt_loss_us(const struct paxos_rtt *rtt);
 /* The retransmission timeout before any backoff. */
 static inline u64 paxos_rtt_timeout_us(const struct paxos_rtt *rtt)
 {
+	if (rtt->prompt)
+		return rtt->smoothed_us + port_max(4ull * rtt->variance_us, PAXOS_PROMPT_US);
 	return rtt->smoothed_us + port_max(4ull * rtt->variance_us, PAXOS_GRANULARITY_US) +
 	       PAXOS_ACK_DELAY_US;
 }
@@ -66,8 +88,8 @@ void paxos_congestion_decay(struct paxos_congestion *c, u64 period_us, u64 now_u
 u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rtt, u64 now_us);
 void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us);
 void paxos_congestion_acked(struct paxos_congestion *c, u32 bytes, u64 sent_us);
-bool paxos_congestion_signal(struct paxos_congestion *c, u64 sent_us, u64 now_us);
-bool paxos_congestion_lost(struct paxos_congestion *c, u32 bytes, u64 sent_us, u64 now_us);
+bool paxos_congestion_lost(struct paxos_congestion *c, const struct paxos_rtt *rtt, u32 bytes,
+			   u64 sent_us, u64 now_us);
 void paxos_congestion_undo(struct paxos_congestion *c);
 void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u64 max_us,
 			    u64 sent_us, u64 now_us);

@@ -127,8 +127,8 @@ static void declare_lost(struct paxos_path *path, struct paxos_lane *lane,
 	if (out)
 		paxos_lane_resend(lane, flight->index, lost << flight->first & out->unacked);
 	if (is_bulk(path, lane) &&
-	    !paxos_congestion_lost(&path->congestion, count * flight->bytes, flight->sent_us,
-				   now_us))
+	    !paxos_congestion_lost(&path->congestion, &lane->rtt, count * flight->bytes,
+				   flight->sent_us, now_us))
 		return;
 	lane->suspect = flight->counter + __builtin_ctz(lost);
 	lane->suspected = true;
@@ -154,6 +154,7 @@ void paxos_lane_sent(struct paxos_path *path, struct paxos_lane *lane,
 	else
 		path->retransmitted += burst->count;
 	lane->probe = false;
+	lane->rtt.prompt = paxos_lane_wants_prompt_acks(path, lane);
 	lane->active_us = now_us;
 	if (!path->inbox.ordered)
 		return;

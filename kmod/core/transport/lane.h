@@ -32,6 +32,16 @@ static inline bool paxos_lane_can_track(const struct paxos_lane *lane)
 	return lane->flight_tail - lane->flight_head < lane->capacity;
 }
 
+/*
+ * On a short path, waiting for a delayed ACK is most of the time that it takes to repair a loss.
+ * Prompt ACKs are extra datagrams, so only a path that has recently lost something asks for them.
+ */
+static inline bool paxos_lane_wants_prompt_acks(const struct paxos_path *path,
+						const struct paxos_lane *lane)
+{
+	return path->lost && lane->rtt.smoothed_us < 2 * PAXOS_ACK_DELAY_US;
+}
+
 /* The approximate wire size of a datagram with @size payload bytes, including IPv4 and UDP. */
 static inline u32 paxos_wire_bytes(u32 size)
 {

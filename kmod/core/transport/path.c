@@ -270,6 +270,7 @@ static bool needs_ack_now(const struct paxos_path *path, const struct paxos_lane
 	if (!is_reliable(path))
 		return false;
 	return lane->probe || paxos_serial_before(lane->next + 1, lane->started) ||
+	       paxos_lane_wants_prompt_acks(path, lane) ||
 	       (burst->bulk && in_flight >= paxos_congestion_limit(c) / 2);
 }
 
