@@ -14,22 +14,41 @@
 
 struct paxos_lazy {
 	void *memory;			/* page-aligned; NULL: not allocated */
+	u32 size;			/* bytes at @memory */
 	bool used;			/* used since the last paxos_lazy_expire() */
 };
 
-/* Return the buffer, or NULL if the allocation fails.  A newly allocated buffer is zeroed. */
+/*
+ * Return a buffer of at least @size bytes.  A smaller one is replaced, and its contents are lost.
+ * If the allocation fails, return NULL and keep the present buffer.
+ */
+static inline void *paxos_lazy_alloc(struct paxos_lazy *lazy, size_t size, gfp_t gfp)
+{
+	void *memory;
+
+	lazy->used = true;
+	if (size <= lazy->size)
+		return lazy->memory;
+	memory = __vmalloc(size, PAXOS_LAZY_GFP | gfp);
+	if (!memory)
+		return NULL;
+	vfree(lazy->memory);
+	lazy->memory = memory;
+	lazy->size = size;
+	return memory;
+}
+
+/* Like paxos_lazy_alloc(), but a newly allocated buffer is zeroed. */
 static inline void *paxos_lazy_get(struct paxos_lazy *lazy, size_t size)
 {
-	if (!lazy->memory)
-		lazy->memory = __vmalloc(size, PAXOS_LAZY_GFP | __GFP_ZERO);
-	lazy->used = true;
-	return lazy->memory;
+	return paxos_lazy_alloc(lazy, size, __GFP_ZERO);
 }
 
 static inline void paxos_lazy_free(struct paxos_lazy *lazy)
 {
 	vfree(lazy->memory);
 	lazy->memory = NULL;
+	lazy->size = 0;
 }
 
 /* Free the buffer unless it was used since the last call.  Return true if none is allocated. */

@@ -52,7 +52,9 @@
 #define PAXOS_SUPER_COPIES	4u
 #define PAXOS_RING_OFFSET	8192u		/* bytes from the start of the device */
 #define PAXOS_RING_TAIL		8192u		/* bytes reserved after the ring */
-#define PAXOS_BATCH_MAX		262144u		/* maximum size of a batch on disk, bytes */
+#define PAXOS_BATCH_MAX		262144u		/* maximum size of an ordinary batch, bytes */
+#define PAXOS_LARGE_BATCH_MAX	1048576u	/* the same if the superblock has @batch_max */
+#define PAXOS_FORMAT_LARGE	4u		/* the first log format with large batches */
 #define PAXOS_BATCH_SECTORS	(PAXOS_BATCH_MAX / PAXOS_SECTOR_SIZE)
 #define PAXOS_BATCH_RECORDS_MAX	1024u		/* records in one batch */
 #define PAXOS_RING_MIN		(16u << 20)	/* minimum ring size, bytes */
@@ -115,7 +117,8 @@ struct paxos_super {
 	__u8 members;			/* number of entries in @member */
 	/*
 	 * The largest batch that the ring may hold, bytes; 0: 256 KiB.  A module refuses the disk
-	 * if this exceeds its PAXOS_BATCH_MAX.  It must be 0 while @version is below 4.
+	 * if this exceeds its PAXOS_LARGE_BATCH_MAX.  It must be 0 while @version is below
+	 * PAXOS_FORMAT_LARGE.  All copies hold it before the first large batch is written.
 	 */
 	__le32 batch_max;
 	__le64 incarnation;		/* number of times started; 0 after format */
@@ -226,7 +229,8 @@ struct paxos_record_tag {
  * modules that do not know parity ignore it.
  *
  * Batches never wrap.  If less than PAXOS_BATCH_MAX remains before the end of the ring, the next
- * batch goes to the start of the ring.
+ * batch goes to the start of the ring.  Large batches do not change that rule: they end at the end
+ * of the ring at the latest.
  */
 struct paxos_batch_header {
 	__le32 magic;

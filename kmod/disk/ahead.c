@@ -15,6 +15,7 @@
  * waited for the read.
  */
 #include <linux/blkdev.h>
+#include <linux/math64.h>
 #include <linux/mm.h>
 #include <linux/slab.h>
 #include <linux/vmalloc.h>
@@ -60,17 +61,28 @@ int paxos_ahead_open(struct paxos_ahead *ahead, struct paxos_device *device,
 	ahead->ring = ring;
 	ahead->offset = from;
 	ahead->next = from;
-	ahead->memory = vmalloc(PAXOS_AHEAD_BYTES);
+	ahead->size = 2 * paxos_ring_window(ring);
+	ahead->reads = ahead->size / PAXOS_AHEAD_READ;
+	ahead->memory = vmalloc(ahead->size);
 	if (ahead->memory)
-		ahead->mirror = map_twice(ahead->memory, PAXOS_AHEAD_BYTES);
+		ahead->mirror = map_twice(ahead->memory, ahead->size);
 	if (!ahead->mirror)
 		return -ENOMEM;
-	for (i = 0; i < PAXOS_AHEAD_READS; i++) {
+	for (i = 0; i < ahead->reads; i++) {
 		ahead->read[i] = kmalloc(sizeof(*ahead->read[i]), GFP_KERNEL);
 		if (!ahead->read[i])
 			return -ENOMEM;
 	}
 	return 0;
+}
+
+/* The place in the buffer of the byte at @position. */
+static u8 *buffer_at(const struct paxos_ahead *ahead, u64 position)
+{
+	u32 offset;
+
+	div_u64_rem(position, ahead->size, &offset);
+	return ahead->mirror + offset;
 }
 
 static void read_end_io(struct bio *bio)
@@ -85,7 +97,7 @@ static void submit_read(struct paxos_ahead *ahead)
 {
 	const struct paxos_ring *ring = ahead->ring;
 	struct paxos_ahead_read *read =
-		ahead->read[(ahead->oldest + ahead->in_flight) % PAXOS_AHEAD_READS];
+		ahead->read[(ahead->oldest + ahead->in_flight) % ahead->reads];
 	u64 left = ring->offset + ring->size - ahead->next;
 
 	bio_init(&read->bio, ahead->device->bdev, read->vecs, ARRAY_SIZE(read->vecs),
@@ -95,8 +107,7 @@ static void submit_read(struct paxos_ahead *ahead)
 	read->bio.bi_end_io = read_end_io;
 	read->bio.bi_private = read;
 	init_completion(&read->ended);
-	read->bytes = paxos_device_map(&read->bio,
-				       ahead->mirror + ahead->submitted % PAXOS_AHEAD_BYTES,
+	read->bytes = paxos_device_map(&read->bio, buffer_at(ahead, ahead->submitted),
 				       min_t(u64, left, PAXOS_AHEAD_READ));
 	ahead->submitted += read->bytes;
 	ahead->next += read->bytes;
@@ -109,8 +120,8 @@ static void submit_read(struct paxos_ahead *ahead)
 /* Submit reads until the buffer is full. */
 static void submit_reads(struct paxos_ahead *ahead)
 {
-	while (ahead->in_flight < PAXOS_AHEAD_READS &&
-	       ahead->submitted + PAXOS_AHEAD_READ <= ahead->window + PAXOS_AHEAD_BYTES)
+	while (ahead->in_flight < ahead->reads &&
+	       ahead->submitted + PAXOS_AHEAD_READ <= ahead->window + ahead->size)
 		submit_read(ahead);
 }
 
@@ -123,11 +134,9 @@ static void finish_read(struct paxos_ahead *ahead, bool wanted)
 	if (read->bio.bi_status && wanted && !ahead->err)
 		ahead->err =
 			paxos_device_read_tolerant(ahead->device, read->offset,
-						   ahead->mirror +
-						   ahead->finished % PAXOS_AHEAD_BYTES,
-						   read->bytes);
+						   buffer_at(ahead, ahead->finished), read->bytes);
 	ahead->finished += read->bytes;
-	ahead->oldest = (ahead->oldest + 1) % PAXOS_AHEAD_READS;
+	ahead->oldest = (ahead->oldest + 1) % ahead->reads;
 	ahead->in_flight--;
 }
 
@@ -141,14 +150,14 @@ void paxos_ahead_close(struct paxos_ahead *ahead)
 
 	while (ahead->in_flight)
 		finish_read(ahead, false);
-	for (i = 0; i < PAXOS_AHEAD_READS; i++)
+	for (i = 0; i < ahead->reads; i++)
 		kfree(ahead->read[i]);
 	vunmap(ahead->mirror);
 	vfree(ahead->memory);
 }
 
 /**
- * paxos_ahead_window() - get PAXOS_REPLAY_WINDOW bytes of the ring
+ * paxos_ahead_window() - get paxos_ring_window() bytes of the ring
  * @ahead: open read-ahead state
  * @offset: device offset of the window; must not precede the previous window in ring order
  * @at: set to the window's data, which is valid until the next call
@@ -162,11 +171,11 @@ int paxos_ahead_window(struct paxos_ahead *ahead, u64 offset, const u8 **at)
 	ahead->window += paxos_ring_distance(ahead->ring, ahead->offset, offset);
 	ahead->offset = offset;
 	submit_reads(ahead);
-	while (!ahead->err && ahead->finished < ahead->window + PAXOS_REPLAY_WINDOW) {
+	while (!ahead->err && ahead->finished < ahead->window + paxos_ring_window(ahead->ring)) {
 		finish_read(ahead, true);
 		submit_reads(ahead);
 	}
-	*at = ahead->mirror + ahead->window % PAXOS_AHEAD_BYTES;
+	*at = buffer_at(ahead, ahead->window);
 	return ahead->err;
 }
 

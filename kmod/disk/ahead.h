@@ -9,9 +9,8 @@
 
 /* The size of one read in bytes, large enough for sequential throughput. */
 #define PAXOS_AHEAD_READ	SZ_128K
-/* The buffer size: the window that replay parses, plus the same amount of read-ahead. */
-#define PAXOS_AHEAD_BYTES	(2 * PAXOS_REPLAY_WINDOW)
-#define PAXOS_AHEAD_READS	(PAXOS_AHEAD_BYTES / PAXOS_AHEAD_READ)
+/* The most reads in flight. */
+#define PAXOS_AHEAD_READS	(2 * PAXOS_LARGE_WINDOW / PAXOS_AHEAD_READ)
 
 struct paxos_ahead_read {
 	struct bio bio;
@@ -24,12 +23,13 @@ struct paxos_ahead_read {
 struct paxos_ahead {
 	struct paxos_device *device;
 	const struct paxos_ring *ring;
-	void *memory;			/* PAXOS_AHEAD_BYTES */
+	u32 size;			/* the window that replay parses, and as much read-ahead */
+	void *memory;			/* @size bytes */
 	u8 *mirror;			/* @memory, mapped twice in a row */
 
 	/*
-	 * Byte positions, counted from where replay began.  Modulo PAXOS_AHEAD_BYTES, they are
-	 * offsets into the buffer.
+	 * Byte positions, counted from where replay began.  Modulo @size, they are offsets into
+	 * the buffer.
 	 */
 	u64 window;			/* start of the window */
 	u64 finished;			/* end of the finished reads */
@@ -39,6 +39,7 @@ struct paxos_ahead {
 	u64 next;			/* device offset of the next read to submit */
 	int err;			/* first read error; all later windows return it too */
 
+	u32 reads;			/* allocated elements of @read */
 	u32 oldest;			/* index in @read of the oldest read in flight */
 	u32 in_flight;			/* number of reads in flight */
 	struct paxos_ahead_read *read[PAXOS_AHEAD_READS];

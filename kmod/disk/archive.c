@@ -1,29 +1,31 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The archive reads old slots back from the ring.  It owns the slot index and a read cache.
+ * The archive reads old slots back from the ring.  It owns the slot index and the streams.
  *
  * The index maps each slot above the trim point to the batch with the slot's newest entry.  An
  * index element changes only when that batch is durable, so a reader always finds a complete
  * batch.  Until then, log.c keeps the value in memory.
  *
  * Replay and the write completion handler, which runs in any context, update the index.  They take
- * no lock to do so.  Reading a slot sleeps, and the archive's mutex serializes the readers.  The
- * last batch read and the data after it stay cached, so reading slots in order costs one transfer
- * per 256 KiB.  Freeing ring space invalidates the cache, because a new batch may then be written
- * to a cached address.  The cache may also hold space that was already free, and a block on the
- * device may be stale, so a batch from before the start of the journal is never accepted.
+ * no lock to do so.
  *
- * A damaged batch is rebuilt in the cache (core/format/parity.c).  Only replay writes it back,
- * because here its space could be freed and reused during the write.
+ * Each reader gets a stream (stream.c) of its own.  Readers have no handle: a read belongs to the
+ * stream that returned the preceding slot, so a series of short dumps keeps its read-ahead.  A
+ * stream is only a cache, so a wrong choice costs time and nothing else.  The archive's mutex
+ * covers the choice and the index lookup, and is never held while waiting for the disk.
  */
 #define pr_fmt(fmt) "paxos: " fmt
 
+#include <linux/jiffies.h>
 #include <linux/mm.h>
 #include <linux/printk.h>
 #include <linux/slab.h>
 
 #include "../buf.h"
 #include "private.h"
+
+/* A reader that has paused for this long may lose its stream to a new one, in jiffies. */
+#define PAUSE		(HZ / 4)
 
 static u32 chunk_count(const struct paxos_archive *archive)
 {
@@ -33,7 +35,10 @@ static u32 chunk_count(const struct paxos_archive *archive)
 int paxos_archive_open(struct paxos_journal *journal)
 {
 	struct paxos_archive *archive = &journal->archive;
+	u32 i;
 
+	for (i = 0; i < PAXOS_STREAMS; i++)
+		paxos_stream_init(&archive->stream[i], journal, !i);
 	mutex_init(&archive->lock);
 	mutex_init(&archive->trim_lock);
 	archive->base = le64_to_cpu(journal->supers.now.trim);
@@ -49,7 +54,8 @@ void paxos_archive_close(struct paxos_journal *journal)
 	struct paxos_archive *archive = &journal->archive;
 	u32 i;
 
-	paxos_lazy_free(&archive->buffers);
+	for (i = 0; i < PAXOS_STREAMS; i++)
+		paxos_stream_exit(&archive->stream[i]);
 	for (i = 0; archive->index && i < chunk_count(archive); i++)
 		kfree(archive->index[i]);
 	kvfree(archive->index);
@@ -71,23 +77,6 @@ int paxos_archive_add_chunk(u32 **chunkp)
 	/* Pairs with index_of(). */
 	smp_store_release(chunkp, chunk);
 	return chunk ? 0 : -ENOMEM;
-}
-
-static bool get_buffers(struct paxos_archive *archive)
-{
-	archive->raw = paxos_lazy_get(&archive->buffers,
-				      2 * PAXOS_BATCH_MAX + sizeof(*archive->rebuild));
-	if (!archive->raw)
-		return false;
-	archive->scratch = archive->raw + PAXOS_BATCH_MAX;
-	archive->rebuild = (struct paxos_rebuild *)(archive->scratch + PAXOS_BATCH_MAX);
-	return true;
-}
-
-static void drop_cache(struct paxos_archive *archive)
-{
-	archive->view.sectors = 0;
-	archive->raw_bytes = 0;
 }
 
 /* Free the chunks that cover no retained slot. */
@@ -120,17 +109,12 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve)
 	for (i = 0; reserve && i < chunk_count(archive); i++)
 		if (!archive->index[i] && paxos_archive_add_chunk(&archive->index[i]))
 			break;
-	/* Do not block: a reader may hold the lock while it waits for the disk. */
-	if (!mutex_trylock(&archive->lock))
-		return;
-	if (reserve) {
-		get_buffers(archive);
-	} else {
-		if (paxos_lazy_expire(&archive->buffers))
-			drop_cache(archive);
-		if (!paxos_journal_busy(journal))
-			free_chunks(archive);
-	}
+	mutex_lock(&archive->lock);
+	for (i = 0; i < PAXOS_STREAMS; i++)
+		if (paxos_stream_free_idle(&archive->stream[i], reserve))
+			archive->last[i] = (struct paxos_last_read) { };
+	if (!reserve && !paxos_journal_busy(journal))
+		free_chunks(archive);
 	mutex_unlock(&archive->lock);
 }
 
@@ -150,7 +134,7 @@ void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 cou
 		if (slot <= READ_ONCE(archive->base))
 			continue;
 		/*
-		 * Pairs with find_newest(): a reader that sees the new block number also sees the
+		 * Pairs with look_up(): a reader that sees the new block number also sees the
 		 * earlier update of journal->freed that made the block available.
 		 */
 		smp_store_release(index_of(archive, slot), block);
@@ -179,85 +163,13 @@ void paxos_archive_trim(struct paxos_journal *journal, u64 through)
 	mutex_unlock(&archive->trim_lock);
 }
 
-/* The sequence number of the journal's first batch.  Those of earlier passes are all lower. */
-static u64 oldest_batch(const struct paxos_archive *archive)
-{
-	/* Pairs with commit_start(). */
-	return smp_load_acquire(&archive->start_sequence);
-}
-
-/* Parse the batch at @address from the cache.  Return false if it is absent, invalid or old. */
-static bool parse_cached(struct paxos_journal *journal, u64 address)
-{
-	struct paxos_archive *archive = &journal->archive;
-	u32 skip;
-
-	if (address < archive->raw_address ||
-	    address >= archive->raw_address + archive->raw_bytes)
-		return false;
-	skip = address - archive->raw_address;
-	return paxos_batch_parse(&journal->ring, archive->raw + skip, archive->raw_bytes - skip,
-				 address, archive->scratch, &archive->view) &&
-	       archive->view.sequence >= oldest_batch(archive);
-}
-
-/* Drop the cache if ring space was freed, because cached batches may have been overwritten. */
-static void drop_cache_if_freed(struct paxos_journal *journal)
-{
-	struct paxos_archive *archive = &journal->archive;
-	/* Pairs with commit_start(). */
-	u64 freed = smp_load_acquire(&journal->freed);
-
-	if (archive->freed == freed)
-		return;
-	archive->freed = freed;
-	drop_cache(archive);
-}
-
-/**
- * paxos_archive_load() - parse the batch at @address into archive.view
- * @journal: open journal, with archive.lock held
- * @address: device offset of a durable batch
- * @reread: read the batch from the device even if it is cached
- *
- * Return: 0, -EUCLEAN if the batch header is corrupt, -ENOMEM, or a device error.
- */
-int paxos_archive_load(struct paxos_journal *journal, u64 address, bool reread)
-{
-	struct paxos_archive *archive = &journal->archive;
-	u64 end = journal->ring.offset + journal->ring.size;
-	int err;
-
-	lockdep_assert_held(&archive->lock);
-	if (!get_buffers(archive))
-		return -ENOMEM;
-	drop_cache_if_freed(journal);
-	if (!reread && archive->view.sectors && archive->view.address == address)
-		return 0;
-	archive->view.sectors = 0;
-	if (!reread && parse_cached(journal, address))
-		return 0;
-	archive->view.sectors = 0;
-	archive->raw_address = address;
-	archive->raw_bytes = 0;
-	err = paxos_device_read_tolerant(&journal->device, address, archive->raw,
-					 min_t(u64, end - address, PAXOS_BATCH_MAX));
-	if (err)
-		return err;
-	archive->raw_bytes = min_t(u64, end - address, PAXOS_BATCH_MAX);
-	if (parse_cached(journal, address))
-		return 0;
-	archive->view.sectors = 0;
-	return -EUCLEAN;
-}
-
 /*
- * Get the entry of @slot from the cached batch.  -EBADMSG means that its value is lost, and
- * -EUCLEAN that the whole record is lost.
+ * Get the entry of @slot from the batch that @stream has parsed.  -EBADMSG means that its value is
+ * lost, and -EUCLEAN that the whole record is lost.
  */
-static int find_cached(struct paxos_journal *journal, u64 slot, struct paxos_record *record)
+static int find_parsed(const struct paxos_stream *stream, u64 slot, struct paxos_record *record)
 {
-	switch (paxos_batch_entry(&journal->archive.view, slot, record)) {
+	switch (paxos_batch_entry(stream->view, slot, record)) {
 	case PAXOS_READ_INTACT:
 		return 0;
 	case PAXOS_READ_NO_VALUE:
@@ -267,12 +179,12 @@ static int find_cached(struct paxos_journal *journal, u64 slot, struct paxos_rec
 	}
 }
 
-/* Like find_cached(), for the batch at @address. */
-static int find_at(struct paxos_journal *journal, u64 address, u64 slot, bool reread,
+/* Like find_parsed(), for the batch at @address. */
+static int find_at(struct paxos_stream *stream, u64 address, u64 slot, bool reread,
 		   struct paxos_record *record)
 {
 	*record = (struct paxos_record) { };
-	return paxos_archive_load(journal, address, reread) ?: find_cached(journal, slot, record);
+	return paxos_stream_load(stream, address, reread) ?: find_parsed(stream, slot, record);
 }
 
 static bool is_corruption(int err)
@@ -280,70 +192,119 @@ static bool is_corruption(int err)
 	return err == -EBADMSG || err == -EUCLEAN;
 }
 
-static bool read_for_rebuild(void *device, u64 address, u8 *to)
+static bool read_for_rebuild(void *source, u64 address, u8 *to)
 {
-	return !paxos_device_read_tolerant(device, address, to, PAXOS_BATCH_MAX);
+	struct paxos_journal *journal = source;
+
+	return !paxos_device_read_tolerant(&journal->device, address, to,
+					   paxos_ring_span(&journal->ring, address));
 }
 
-/* Prepare @rebuild to read the device into @sectors, a page-aligned buffer of PAXOS_BATCH_MAX. */
+/* Prepare @rebuild to read the device into @sectors, a page-aligned buffer for any batch. */
 void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuild *rebuild,
 				u8 *sectors)
 {
 	rebuild->ring = &journal->ring;
 	rebuild->read = read_for_rebuild;
-	rebuild->source = &journal->device;
+	rebuild->source = journal;
 	rebuild->sectors = sectors;
-	rebuild->oldest = oldest_batch(&journal->archive);
+	rebuild->oldest = paxos_archive_oldest(&journal->archive);
 }
 
-/* Rebuild the batch at @address in the read cache.  On failure the cache is empty. */
-static bool rebuild_cached(struct paxos_journal *journal, u64 address)
+/* The device offset of the batch with the newest entry of @slot; 0: the index has none. */
+static u64 look_up(struct paxos_journal *journal, u64 slot)
 {
-	struct paxos_archive *archive = &journal->archive;
+	u32 *index = index_of(&journal->archive, slot);
+	/* Pairs with paxos_archive_note(). */
+	u32 block = index ? smp_load_acquire(index) : 0;
 
-	paxos_archive_init_rebuild(journal, archive->rebuild, archive->raw);
-	if (!paxos_rebuild_batch(archive->rebuild, address, 0, 0, archive->scratch,
-				 &archive->view)) {
-		drop_cache(archive);
-		return false;
+	lockdep_assert_held(&journal->archive.lock);
+	return block ? journal->ring.offset + (block - 1) * (u64)PAXOS_BLOCK_SIZE : 0;
+}
+
+/* True if the index no longer has @slot at *@address, which is then updated. */
+static bool has_moved(struct paxos_journal *journal, u64 slot, u64 *address)
+{
+	u64 before = *address;
+
+	mutex_lock(&journal->archive.lock);
+	*address = look_up(journal, slot);
+	mutex_unlock(&journal->archive.lock);
+	return *address != before;
+}
+
+/* The stream for a new reader: an abandoned or unused one, or else the least recently used. */
+static u32 spare_stream(const struct paxos_archive *archive)
+{
+	const struct paxos_last_read *last = archive->last;
+	u32 oldest = 0, i;
+
+	for (i = 0; i < PAXOS_STREAMS; i++) {
+		if (!last[i].slot || time_before(last[i].time + PAUSE, jiffies))
+			return i;
+		if (last[i].number < last[oldest].number)
+			oldest = i;
 	}
-	archive->raw_address = address;
-	archive->raw_bytes = PAXOS_BATCH_MAX;
-	pr_warn_ratelimited("%s: batch %llu at byte %llu is corrupt, and was rebuilt from parity; restart the group to rewrite it\n",
-			    journal->path, archive->view.sequence, address);
-	return true;
+	return oldest;
+}
+
+/* Make stream @i that of the reader of @slot. */
+static struct paxos_stream *assign_stream(struct paxos_archive *archive, u32 i, u64 slot,
+					  u64 address)
+{
+	archive->last[i] = (struct paxos_last_read) {
+		.slot = slot, .address = address, .number = ++archive->reads, .time = jiffies,
+	};
+	return &archive->stream[i];
 }
 
 /*
- * Read the entry of @slot from the batch that the index points to.  If that fails and the index
- * has changed, retry: a journal renewal (core/snapshot/renew.c) moves the entry, and another
- * batch may have overwritten its old location.
+ * Choose the stream for reading @slot from the batch at @address.  A reader may read a slot twice.
+ * A reader without a stream borrows one that has the batch, and leaves it with its owner.
  */
-static int find_newest(struct paxos_journal *journal, u64 slot, struct paxos_record *record)
+static struct paxos_stream *choose_stream(struct paxos_archive *archive, u64 slot, u64 address)
 {
-	u32 *index = index_of(&journal->archive, slot), block;
-	u64 address;
-	int err;
+	const struct paxos_last_read *last = archive->last;
+	struct paxos_stream *borrowed = NULL;
+	u32 i;
 
-	if (!index)
-		return -ENOENT;
-	do {
-		/* Pairs with paxos_archive_note(). */
-		block = smp_load_acquire(index);
-		if (!block)		/* trimmed meanwhile */
-			return -ENOENT;
-		address = journal->ring.offset + (block - 1) * (u64)PAXOS_BLOCK_SIZE;
-		err = find_at(journal, address, slot, false, record);
-		if (is_corruption(err))
-			err = find_at(journal, address, slot, true, record);
-		if (is_corruption(err) && READ_ONCE(*index) == block &&
-		    rebuild_cached(journal, address))
-			err = find_cached(journal, slot, record);
-	} while (is_corruption(err) && READ_ONCE(*index) != block);
-	return err;
+	for (i = 0; i < PAXOS_STREAMS; i++) {
+		if (last[i].slot && slot - last[i].slot <= 1)
+			return assign_stream(archive, i, slot, address);
+		if (last[i].address == address)
+			borrowed = &archive->stream[i];
+	}
+	return borrowed ?: assign_stream(archive, spare_stream(archive), slot, address);
 }
 
-/* Copy @value out of the read cache into a buffer of its own. */
+/*
+ * Read the entry of @slot from the batch at @address.  If that fails and the index has changed,
+ * retry: a journal renewal (core/snapshot/renew.c) moves the entry, and another batch may have
+ * overwritten its old location.
+ */
+static int find_newest(struct paxos_stream *stream, u64 address, u64 slot,
+		       struct paxos_record *record)
+{
+	int err, rebuilt;
+
+	while (address) {
+		err = find_at(stream, address, slot, false, record);
+		if (is_corruption(err))
+			err = find_at(stream, address, slot, true, record);
+		if (!is_corruption(err))
+			return err;
+		if (has_moved(stream->journal, slot, &address))
+			continue;
+		rebuilt = paxos_stream_rebuild(stream, address);
+		if (rebuilt != -EUCLEAN)
+			err = rebuilt ?: find_parsed(stream, slot, record);
+		if (!is_corruption(err) || !has_moved(stream->journal, slot, &address))
+			return err;
+	}
+	return -ENOENT;
+}
+
+/* Copy @value out of the stream into a buffer of its own. */
 static int copy_value(struct paxos_value *value)
 {
 	struct paxos_buf *buf;
@@ -351,8 +312,8 @@ static int copy_value(struct paxos_value *value)
 	if (!value->data)
 		return 0;
 	/*
-	 * Do not wait for memory: trimming needs the lock held here, and storage backed by this
-	 * group may need a trim to make progress.
+	 * Do not wait for memory: trimming may need the lock held here, and storage backed by
+	 * this group may need a trim to make progress.
 	 */
 	buf = paxos_buf_alloc(value->length, GFP_NOIO | __GFP_NORETRY | __GFP_NOWARN);
 	if (!buf)
@@ -364,10 +325,29 @@ static int copy_value(struct paxos_value *value)
 }
 
 /* Read the entry of @slot.  Unless @value is set, only a configuration's value is returned. */
+static int read_through(struct paxos_stream *stream, u64 address, u64 slot, bool value,
+			struct paxos_record *record)
+{
+	int err;
+
+	mutex_lock(&stream->lock);
+	err = find_newest(stream, address, slot, record);
+	value |= record->entry.type == PAXOS_ENTRY_CONFIG;
+	if (!err && value)
+		err = copy_value(&record->entry.value);
+	mutex_unlock(&stream->lock);
+	if (err || !value)
+		record->entry.value.data = NULL;
+	return err;
+}
+
+/* Like read_through(), with the reader's stream.  Reports corruption. */
 static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 		      struct paxos_record *record)
 {
 	struct paxos_archive *archive = &journal->archive;
+	struct paxos_stream *stream;
+	u64 address;
 	int err;
 
 	*record = (struct paxos_record) { };
@@ -375,13 +355,20 @@ static int read_entry(struct paxos_journal *journal, u64 slot, bool value,
 		return -ENOENT;
 
 	mutex_lock(&archive->lock);
-	err = find_newest(journal, slot, record);
-	value |= record->entry.type == PAXOS_ENTRY_CONFIG;
-	if (!err && value)
-		err = copy_value(&record->entry.value);
+	address = look_up(journal, slot);
+	stream = address ? choose_stream(archive, slot, address) : NULL;
 	mutex_unlock(&archive->lock);
-	if (err || !value)
-		record->entry.value.data = NULL;
+	if (!stream)
+		return -ENOENT;
+	err = read_through(stream, address, slot, value, record);
+	/* Fall back to the first stream, which a group that backs storage allocates in advance. */
+	if (err == -ENOMEM && !stream->essential) {
+		mutex_lock(&archive->lock);
+		archive->last[stream - archive->stream] = (struct paxos_last_read) { };
+		stream = assign_stream(archive, 0, slot, address);
+		mutex_unlock(&archive->lock);
+		err = read_through(stream, address, slot, value, record);
+	}
 	/* The slot may have been trimmed and overwritten during the read. */
 	if (err == -ENOENT || (err && slot <= paxos_journal_trimmed(journal)))
 		return -ENOENT;

@@ -58,14 +58,23 @@ static void map_buffer(struct bio_vec *vec, u8 *block, u32 bytes)
 		};
 }
 
-/* Return the large write buffer, allocating it if necessary, or NULL if that fails. */
-static u8 *large_buffer(struct paxos_journal *journal)
+/* The large write buffer is followed by one block with the vectors of its pages. */
+static struct bio_vec *large_vecs(const struct paxos_journal *journal)
 {
-	bool mapped = journal->large.memory;
-	u8 *buffer = paxos_lazy_get(&journal->large, PAXOS_BATCH_MAX);
+	BUILD_BUG_ON(PAXOS_LARGE_BATCH_MAX / PAXOS_BLOCK_SIZE * sizeof(struct bio_vec) >
+		     PAXOS_BLOCK_SIZE);
+	return journal->large.memory + journal->large.size - PAXOS_BLOCK_SIZE;
+}
+
+/* Return the large write buffer with space for @bytes, or NULL if its allocation fails. */
+static u8 *large_buffer(struct paxos_journal *journal, u32 bytes)
+{
+	u32 size = bytes > PAXOS_BATCH_MAX ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
+	bool mapped = journal->large.size > size;
+	u8 *buffer = paxos_lazy_get(&journal->large, size + PAXOS_BLOCK_SIZE);
 
 	if (buffer && !mapped)
-		map_buffer(journal->large_vecs, buffer, PAXOS_BATCH_MAX);
+		map_buffer(large_vecs(journal), buffer, size);
 	return buffer;
 }
 
@@ -77,9 +86,9 @@ static int alloc_buffers(struct paxos_journal *journal, struct netlink_ext_ack *
 		return -EFBIG;
 	}
 	journal->small = vmalloc(PAXOS_SMALL_BATCH);
-	if (!journal->small || !large_buffer(journal) || paxos_archive_open(journal) ||
-	    paxos_marks_open(journal)) {
-		NL_SET_ERR_MSG(extack, "out of memory: the journal needs up to about 1 MiB");
+	if (!journal->small || !large_buffer(journal, paxos_ring_batch_max(&journal->ring)) ||
+	    paxos_archive_open(journal) || paxos_marks_open(journal)) {
+		NL_SET_ERR_MSG(extack, "out of memory: the journal needs up to about 2 MiB");
 		return -ENOMEM;
 	}
 	map_buffer(journal->small_vecs, journal->small, PAXOS_SMALL_BATCH);
@@ -97,10 +106,14 @@ static int alloc_buffers(struct paxos_journal *journal, struct netlink_ext_ack *
  */
 void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 {
-	if (reserve)
-		large_buffer(journal);
-	else if (!paxos_journal_busy(journal))
+	bool busy = paxos_journal_busy(journal);
+
+	/* The write in flight may be using the buffer that a larger one would replace. */
+	if (reserve && !(busy && journal->flight.data == journal->large.memory))
+		large_buffer(journal, PAXOS_LARGE_BATCH_MAX);
+	else if (!reserve && !busy)
 		paxos_lazy_expire(&journal->large);
+	journal->sizing.preallocated = reserve;
 	paxos_archive_free_idle(journal, reserve);
 }
 
@@ -373,19 +386,21 @@ int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batc
 {
 	struct paxos_flight *flight = &journal->flight;
 	bool small;
+	u32 bytes;
 	int err;
 
 	if (WARN_ON_ONCE(!journal->next_sequence || batch->sequence != journal->next_sequence))
 		return -EINVAL;
-	if (journal->ring.size - paxos_journal_used(journal) < PAXOS_BATCH_MAX)
-		return -ENOSPC;
 	batch->parity = &journal->parity;
-	small = paxos_batch_size(batch) <= PAXOS_SMALL_BATCH;
-	flight->data = small ? journal->small : large_buffer(journal);
-	flight->vecs = small ? journal->small_vecs : journal->large_vecs;
+	bytes = paxos_batch_size(batch);
+	if (journal->ring.size - paxos_journal_used(journal) < max(bytes, PAXOS_BATCH_MAX))
+		return -ENOSPC;
+	small = bytes <= PAXOS_SMALL_BATCH;
+	flight->data = small ? journal->small : large_buffer(journal, bytes);
 	err = flight->data ? note_records(journal, batch) : -ENOMEM;
 	if (err)
 		return err;
+	flight->vecs = small ? journal->small_vecs : large_vecs(journal);
 	flight->sequence = batch->sequence;
 	flight->address = journal->address;
 	flight->bytes = paxos_batch_encode(batch, &journal->ring, hard_state, flight->address,
@@ -417,11 +432,13 @@ void paxos_flight_complete(struct paxos_journal *journal)
 /* Count a successful write.  No lock is needed, because only one write is in flight. */
 static void count_write(struct paxos_journal *journal)
 {
+	u64 took_us = ktime_to_us(ktime_get()) - journal->submitted_us;
 	struct paxos_stats *stats = journal->stats;
 
 	paxos_stats_add(stats, PAXOS_STATS_A_WRITES, 1);
 	paxos_stats_add(stats, PAXOS_STATS_A_WRITTEN_BYTES, journal->flight.bytes);
-	paxos_histogram_add(&stats->now.write, ktime_to_us(ktime_get()) - journal->submitted_us);
+	paxos_histogram_add(&stats->now.write, took_us);
+	paxos_sizing_measure(&journal->sizing, journal->flight.bytes, took_us);
 }
 
 static void write_end_io(struct bio *bio)
@@ -473,6 +490,8 @@ bool paxos_journal_prepare(struct paxos_journal *journal, struct paxos_batch *ba
 		wake_engine(journal);
 		return false;
 	}
+	if (journal->sizing.affordable)
+		batch->extra_sectors = paxos_sizing_extra(journal);
 	WRITE_ONCE(journal->submitted_us, ktime_to_us(ktime_get()));
 	/* Pairs with paxos_journal_busy(). */
 	smp_store_release(&journal->busy, true);

@@ -144,6 +144,15 @@ int paxos_journal_set_claims(struct paxos_journal *journal, const struct paxos_s
 int paxos_journal_set_applications(struct paxos_journal *journal, u64 applications);
 
 /*
+ * Large batches (sizing.c).  paxos_journal_set_election() bounds the time that one may take; call
+ * it before the first write.  While paxos_journal_wants_large() is true, the engine should queue
+ * paxos_journal_allow_large(), which is a superblock update like those above.
+ */
+void paxos_journal_set_election(struct paxos_journal *journal, u32 election_ms);
+bool paxos_journal_wants_large(const struct paxos_journal *journal);
+int paxos_journal_allow_large(struct paxos_journal *journal);
+
+/*
  * True once the superblock version is at least @log_format.  The engine writes no batch until
  * then, because a module without that format must refuse the disk before the journal uses it.
  */

@@ -195,9 +195,9 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
 
 	/* Free nothing before the commit, because the old superblock still needs that data. */
 	paxos_archive_trim(journal, table->before);
-	/* Pairs with oldest_batch(): a reader that rejects a dropped batch also sees the trim. */
+	/* Pairs with paxos_archive_oldest(): a reader that rejects a batch also sees the trim. */
 	smp_store_release(&journal->archive.start_sequence, start.sequence);
-	/* Pairs with paxos_journal_used() and drop_cache_if_freed(). */
+	/* Pairs with paxos_journal_used() and paxos_stream_load(). */
 	smp_store_release(&journal->freed,
 			  journal->freed + paxos_ring_distance(&journal->ring, from,
 							       start.address));

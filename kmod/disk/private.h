@@ -11,6 +11,8 @@
 
 #include "../lazy.h"
 #include "journal.h"
+#include "sizing.h"
+#include "stream.h"
 #include "super.h"
 
 /* The slot index's counterpart of PAXOS_RING_RESERVE, capped at a quarter of the index. */
@@ -42,7 +44,18 @@ struct paxos_flight {
 	u64 slot[PAXOS_BATCH_RECORDS_MAX];	/* slots that have an entry in the batch */
 };
 
-/* The slot index, and the cache for reading old slots from the ring. */
+/* The most readers of old slots that have a stream each.  Further readers share the streams. */
+#define PAXOS_STREAMS		12u
+
+/* The last read of a stream, by which the same reader is recognized again. */
+struct paxos_last_read {
+	u64 slot;			/* 0: the stream is unused */
+	u64 address;			/* device offset of that slot's batch */
+	u64 number;			/* the archive's @reads at that time */
+	unsigned long time;		/* jiffies */
+};
+
+/* The slot index, and the streams that read old slots from the ring. */
 struct paxos_archive {
 	/*
 	 * The index is an array of chunks, indexed by slot modulo @slots.  An element holds 1
@@ -59,15 +72,10 @@ struct paxos_archive {
 	u64 highest;			/* highest slot indexed so far, initially @base */
 	u64 start_sequence;		/* @index refers to no batch before this one */
 
-	struct mutex lock;		/* protects the fields below, and serializes readers */
-	struct paxos_lazy buffers;	/* holds @raw, @scratch and @rebuild */
-	u8 *raw;			/* read cache of PAXOS_BATCH_MAX bytes */
-	u64 raw_address;
-	u32 raw_bytes;
-	u8 *scratch;			/* PAXOS_BATCH_MAX bytes that @view points into */
-	struct paxos_rebuild *rebuild;	/* rebuilds a batch in @raw */
-	struct paxos_batch_view view;	/* the last batch parsed; none if .sectors is 0 */
-	u64 freed;			/* the journal's @freed when @raw and @view were read */
+	struct mutex lock;		/* protects @reads, @last, and readers' use of @index */
+	u64 reads;			/* number of reads so far */
+	struct paxos_last_read last[PAXOS_STREAMS];
+	struct paxos_stream stream[PAXOS_STREAMS];
 };
 
 /* A batch where replay may begin. */
@@ -98,6 +106,7 @@ struct paxos_journal {
 	struct paxos_ring ring;
 	struct paxos_archive archive;
 	struct paxos_marks marks;
+	struct paxos_sizing sizing;
 	char *exact_path;		/* as userspace passed it */
 	char *path;			/* for messages: without control characters */
 	struct paxos_recovery recovery;	/* private to replay until @recovered is set */
@@ -115,10 +124,9 @@ struct paxos_journal {
 	struct paxos_parity parity;	/* of the batch that was encoded last */
 	struct paxos_flight flight;
 	u8 *small;			/* PAXOS_SMALL_BATCH, page-aligned */
-	struct paxos_lazy large;	/* PAXOS_BATCH_MAX; allocated throughout replay */
+	struct paxos_lazy large;	/* a batch and its pages; allocated throughout replay */
 	struct bio bio;
 	struct bio_vec small_vecs[PAXOS_SMALL_BATCH / PAXOS_BLOCK_SIZE];
-	struct bio_vec large_vecs[PAXOS_BATCH_MAX / PAXOS_BLOCK_SIZE];
 
 	/* These fields may be read from any context without a lock. */
 	bool busy;
@@ -169,9 +177,15 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve);
 int paxos_archive_add_chunk(u32 **chunkp);
 void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address);
 void paxos_archive_trim(struct paxos_journal *journal, u64 through);
-int paxos_archive_load(struct paxos_journal *journal, u64 address, bool reread);
 void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuild *rebuild,
 				u8 *sectors);
+
+/* The sequence number of the journal's first batch.  Those of earlier passes are all lower. */
+static inline u64 paxos_archive_oldest(const struct paxos_archive *archive)
+{
+	/* Pairs with commit_start(). */
+	return smp_load_acquire(&archive->start_sequence);
+}
 
 static inline u32 **paxos_archive_chunk(const struct paxos_archive *archive, u64 slot)
 {

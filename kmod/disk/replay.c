@@ -50,11 +50,11 @@ struct replay {
 
 	struct paxos_restore restore;
 	struct paxos_ahead ahead;
-	u8 *scratch;			/* PAXOS_BATCH_MAX */
+	u8 *scratch;			/* paxos_ring_batch_max() bytes */
 	struct paxos_rebuild rebuild;
 
 	struct paxos_table *table;	/* buffer for the table at the trim point */
-	const u8 *tail;			/* PAXOS_REPLAY_WINDOW bytes after the journal's end */
+	const u8 *tail;			/* paxos_ring_window() bytes after the journal's end */
 
 	struct paxos_recovery *found;
 	u64 total;			/* estimated bytes to replay; 0: not estimated yet */
@@ -223,18 +223,20 @@ static bool restore_table(struct replay *replay, int *err)
 	u8 *buffer = journal->large.memory;
 	struct paxos_batch_view view;
 	bool parsed;
+	u32 span;
 
 	*err = 0;
 	if (!super->trim)
 		return true;
-	*err = paxos_device_read_tolerant(&journal->device, address, buffer, PAXOS_BATCH_MAX);
+	span = paxos_ring_span(&journal->ring, address);
+	*err = paxos_device_read_tolerant(&journal->device, address, buffer, span);
 	if (*err)
 		return false;
 	parsed = paxos_rebuild_parse(&replay->rebuild, buffer, address, 0, 0, replay->scratch,
 				     &view);
 	if (!paxos_restore_table(&replay->restore, super, parsed ? &view : NULL, replay->table)) {
 		replay->restore.at.unreadable = replay->rebuild.unreadable ||
-						paxos_sectors_unreadable(buffer, PAXOS_BATCH_MAX);
+						paxos_sectors_unreadable(buffer, span);
 		return false;
 	}
 	paxos_marks_table(journal, view.sequence, address, le64_to_cpu(super->trim));
@@ -313,18 +315,20 @@ static int scan_journal(struct replay *replay, const bool *stop, const char **wh
 
 /*
  * Erase a torn batch.  The batch that replaces it has the same sequence number.  If that write
- * were torn too, the remains of both could look like one complete but corrupt batch.
+ * were torn too, the remains of both could look like one complete but corrupt batch.  The batch
+ * lay in free space, which may be shorter than a large batch.
  */
 static int wipe_torn(struct paxos_journal *journal)
 {
 	struct paxos_sector *sector = journal->large.memory;
-	u32 i;
+	u32 bytes = paxos_ring_span(&journal->ring, journal->address), i;
 
-	memset(sector, 0, PAXOS_BATCH_MAX);
-	for (i = 0; i < PAXOS_BATCH_SECTORS; i++)
+	bytes = min_t(u64, bytes, journal->ring.size - paxos_journal_used(journal));
+	memset(sector, 0, bytes);
+	for (i = 0; i < bytes / PAXOS_SECTOR_SIZE; i++)
 		paxos_sector_stamp(&sector[i], &journal->ring, 0,
 				   journal->address + i * PAXOS_SECTOR_SIZE);
-	return paxos_device_write(&journal->device, journal->address, sector, PAXOS_BATCH_MAX,
+	return paxos_device_write(&journal->device, journal->address, sector, bytes,
 				  REQ_PREFLUSH | REQ_FUA);
 }
 
@@ -342,7 +346,7 @@ static void repair_tail(struct replay *replay)
 	u64 address;
 	int err;
 
-	for (block = 0; block < PAXOS_REPLAY_WINDOW / PAXOS_BLOCK_SIZE; block++) {
+	for (block = 0; block < paxos_ring_window(&journal->ring) / PAXOS_BLOCK_SIZE; block++) {
 		address = paxos_replay_address(at, block * PAXOS_BLOCK_SECTORS);
 		if (!at->first && address == at->start)
 			break;
@@ -382,48 +386,74 @@ static bool table_needs_rewrite(struct replay *replay)
 static int load_parity(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
-	struct paxos_archive *archive = &journal->archive;
+	struct paxos_stream *stream = &journal->archive.stream[0];
 	int err;
 
-	mutex_lock(&archive->lock);
-	err = paxos_archive_load(journal, replay->restore.at.previous, true);
+	mutex_lock(&stream->lock);
+	err = paxos_stream_load(stream, replay->restore.at.previous, true);
 	if (!err)
-		paxos_parity_compute(&journal->parity, archive->raw, archive->view.contents);
-	mutex_unlock(&archive->lock);
+		paxos_parity_compute(&journal->parity, stream->raw, stream->view->contents);
+	mutex_unlock(&stream->lock);
 	return err;
 }
 
-/* Flush the device, and write the last batch's records again with the current promise. */
-static int rewrite_last(struct replay *replay, bool with_table)
+/* Flush the device, and write the batch that is being filled. */
+static int write_now(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
-	struct paxos_archive *archive = &journal->archive;
-	struct paxos_batch *batch = replay->fx->batch;
-	struct paxos_record record;
-	u32 i;
-	int err;
+	int err = paxos_flight_prepare(journal, replay->fx->batch, &replay->restore.hard_state);
 
-	mutex_lock(&archive->lock);
-	err = paxos_archive_load(journal, replay->restore.at.previous, false);
-	for (i = 0; !err && i < archive->view.records; i++) {
-		/* The value stays in the archive's cache until the batch is encoded. */
-		if (!paxos_batch_record(&archive->view, i, NULL, &record))
-			err = -EUCLEAN;
-		else if (paxos_restore_needs_rewrite(&archive->view, i, &record,
-						     paxos_log_delivered(replay->log)))
-			paxos_batch_append(batch, &record);
-	}
-	if (!err && with_table)
-		paxos_replica_rewrite_base(replay->replica, replay->fx);
-	if (!err)
-		err = paxos_flight_prepare(journal, batch, &replay->restore.hard_state);
-	mutex_unlock(&archive->lock);
 	if (!err)
 		err = paxos_device_write(&journal->device, journal->flight.address,
 					 journal->flight.data, journal->flight.bytes,
 					 REQ_PREFLUSH | REQ_FUA);
 	if (!err)
 		paxos_flight_complete(journal);
+	return err;
+}
+
+/*
+ * Append the records of the last batch, @view, that must be written again.  A large batch may not
+ * fit at the next position, so its copy is split into ordinary ones.  Replay accepts any prefix of
+ * that copy, because it follows the original and has no superseded entry.
+ */
+static int copy_records(struct replay *replay, const struct paxos_batch_view *view)
+{
+	struct paxos_batch *batch = replay->fx->batch;
+	struct paxos_record record;
+	int err = 0;
+	u32 i;
+
+	for (i = 0; !err && i < view->records; i++) {
+		if (!paxos_batch_record(view, i, NULL, &record))
+			return -EUCLEAN;
+		if (!paxos_restore_needs_rewrite(view, i, &record,
+						 paxos_log_delivered(replay->log)))
+			continue;
+		if (view->sectors > PAXOS_BATCH_SECTORS &&
+		    !paxos_batch_has_room(batch, 1, le32_to_cpu(view->tags[i].length)))
+			err = write_now(replay);
+		if (!err)
+			paxos_batch_append(batch, &record);
+	}
+	return err;
+}
+
+/* Flush the device, and write the last batch's records again with the current promise. */
+static int rewrite_last(struct replay *replay, bool with_table)
+{
+	struct paxos_stream *stream = &replay->journal->archive.stream[0];
+	int err;
+
+	/* The values stay in the stream until the batch is encoded. */
+	mutex_lock(&stream->lock);
+	err = paxos_stream_load(stream, replay->restore.at.previous, false) ?:
+	      copy_records(replay, stream->view);
+	if (!err && with_table)
+		paxos_replica_rewrite_base(replay->replica, replay->fx);
+	if (!err)
+		err = write_now(replay);
+	mutex_unlock(&stream->lock);
 	return err;
 }
 
@@ -547,6 +577,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 			 const bool *stop, const char **why)
 {
 	struct replay *replay = kvzalloc(sizeof(*replay), GFP_KERNEL);
+	u32 batch_max = paxos_ring_batch_max(&journal->ring);
 	u64 began_us = ktime_to_us(ktime_get());
 	int err;
 
@@ -560,9 +591,9 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 	replay->log = log;
 	replay->progress = progress;
 	replay->found = &journal->recovery;
-	replay->scratch = vmalloc(PAXOS_BATCH_MAX);
+	replay->scratch = vmalloc(batch_max);
 	replay->table = vmalloc(sizeof(*replay->table));
-	paxos_archive_init_rebuild(journal, &replay->rebuild, vmalloc(PAXOS_BATCH_MAX));
+	paxos_archive_init_rebuild(journal, &replay->rebuild, vmalloc(batch_max));
 	if (replay->scratch && replay->table && replay->rebuild.sectors)
 		err = run_replay(replay, stop, why);
 	else

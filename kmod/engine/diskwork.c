@@ -87,6 +87,10 @@ static void super_work(struct work_struct *work)
 	if (err)
 		pr_err("group %s: cannot write the log format version: error %d\n",
 		       group->name, -err);
+	err = paxos_journal_allow_large(group->journal);
+	if (err)
+		pr_err("group %s: cannot record the size of large batches: error %d\n",
+		       group->name, -err);
 	paxos_memory_end(memory);
 }
 
@@ -310,14 +314,14 @@ void paxos_diskwork_trimmed(struct paxos_group *group, u64 slot)
 
 /*
  * Queue a superblock write if the log format has changed to @log_format, so that modules that do
- * not support that version refuse the disk.
+ * not support that version refuse the disk.  Also queue one if the journal needs large batches.
  */
 void paxos_diskwork_set_format(struct paxos_group *group, u8 log_format)
 {
 	struct paxos_diskwork *diskwork = &group->diskwork;
 
 	lockdep_assert_held(&group->lock);
-	if (diskwork->log_format == log_format)
+	if (diskwork->log_format == log_format && !paxos_journal_wants_large(group->journal))
 		return;
 	WRITE_ONCE(diskwork->log_format, log_format);
 	queue_work(paxos_diskwork_workqueue, &diskwork->super_work);

@@ -104,6 +104,7 @@ void paxos_engine_start(struct paxos_group *group)
 			   "out of memory; restart the group", -ENOMEM);
 		goto out;
 	}
+	paxos_journal_set_election(group->journal, group->election_ms);
 	/* Rule 7: if replay finds that state was lost, the intact slots stay readable here. */
 	err = paxos_journal_replay(group->journal, group->replica, group->fx, group->log,
 				   &group->progress, &group->stop, &why);

@@ -241,8 +241,10 @@ static void put_back(struct lab *lab, u8 node)
 
 static void empty_cache(u8 node)
 {
-	disks[node].journal->archive.view.sectors = 0;
-	disks[node].journal->archive.raw_bytes = 0;
+	u32 i;
+
+	for (i = 0; i < PAXOS_STREAMS; i++)
+		disks[node].journal->archive.stream[i].freed = U64_MAX;
 }
 
 /* Read every acknowledged value from the disk of @node. */

@@ -22,9 +22,12 @@ extern bool allocations_fail;
 #define GFP_NOIO			0
 #define __GFP_NORETRY			0
 #define __GFP_NOWARN			0
+#define __GFP_NOMEMALLOC		0
+#define __GFP_ZERO			0
+#define GFP_KERNEL_ACCOUNT		0
 #define vmalloc(size)			malloc(size)
 #define vzalloc(size)			calloc(1, size)
-#define __vmalloc(size, gfp)		(allocations_fail ? NULL : calloc(1, size))
+#define __vmalloc(size, gfp)		((void)(gfp), allocations_fail ? NULL : calloc(1, size))
 #define kcalloc(count, size, gfp)	(allocations_fail ? NULL : calloc(count, size))
 #define kvmalloc(size, gfp)		malloc(size)
 #define kvzalloc(size, gfp)		calloc(1, size)
@@ -76,17 +79,21 @@ struct completion {
 #define init_completion(completion)	((completion)->done = false)
 #define complete(completion)		((completion)->done = true)
 #define wait_for_completion(completion)	assert((completion)->done)
+#define wait_for_completion_io(ended)	(disk_finish_reads(), wait_for_completion(ended))
+#define completion_done(completion)	((completion)->done)
 #define cond_resched()			((void)0)
 #define schedule_timeout_idle(jiffies)	0
 
-/* No time passes. */
+/* Time passes only while a batch is written, or if a test advances it. */
+extern u64 disk_now_us;
+
 #define HZ				100
 #define USEC_PER_MSEC			1000u
 #define USEC_PER_SEC			1000000u
-#define jiffies				0ul
+#define jiffies				((unsigned long)(disk_now_us / (USEC_PER_SEC / HZ)))
 #define msecs_to_jiffies(ms)		(ms)
 #define time_before(a, b)		((a) < (b))
-#define ktime_get()			0
+#define ktime_get()			disk_now_us
 #define ktime_to_us(time)		((u64)(time))
 
 /* Numbers and bits */
@@ -142,6 +149,7 @@ struct netlink_ext_ack {
 typedef unsigned int blk_opf_t;
 
 #define SECTOR_SHIFT			9
+#define REQ_OP_READ			0
 #define REQ_OP_WRITE			1
 #define REQ_SYNC			0
 #define REQ_IDLE			0
@@ -168,12 +176,14 @@ struct bio {
 	void (*bi_end_io)(struct bio *bio);
 	void *bi_private;
 	int bi_status;
+	blk_opf_t bi_opf;
+	void *buffer;			/* of a read */
 };
 
 static inline void bio_init(struct bio *bio, void *bdev, const struct bio_vec *vecs,
 			    unsigned short count, blk_opf_t flags)
 {
-	*bio = (struct bio) { .bi_bdev = bdev, .bi_io_vec = vecs };
+	*bio = (struct bio) { .bi_bdev = bdev, .bi_io_vec = vecs, .bi_opf = flags };
 }
 
 static inline void bio_io_error(struct bio *bio)
@@ -183,5 +193,6 @@ static inline void bio_io_error(struct bio *bio)
 }
 
 void submit_bio(struct bio *bio);
+void disk_finish_reads(void);
 
 #endif /* _TESTS_DISK_KERNEL_H */

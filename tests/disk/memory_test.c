@@ -65,10 +65,11 @@ static void idle_memory_is_freed(struct kunit *test)
 	disk_trim(lab, A, 2 * PAXOS_INDEX_CHUNK - 2);
 	voter_write(lab);
 	KUNIT_EXPECT_EQ(test, read_slot(SLOTS, true), 0);
+	disk_finish_reads();
 	paxos_journal_free_idle(journal, false);
-	KUNIT_EXPECT_TRUE(test, journal->archive.buffers.memory);
+	KUNIT_EXPECT_TRUE(test, disk_streams(A));
 	paxos_journal_free_idle(journal, false);
-	KUNIT_EXPECT_FALSE(test, journal->archive.buffers.memory || journal->large.memory);
+	KUNIT_EXPECT_FALSE(test, disk_streams(A) || journal->large.memory);
 	KUNIT_EXPECT_EQ(test, index_chunks(&journal->archive), 2);
 	KUNIT_EXPECT_EQ(test, read_slot(SLOTS, true), 0);
 	KUNIT_EXPECT_EQ(test, read_slot(2 * PAXOS_INDEX_CHUNK - 1, true), 0);

@@ -144,8 +144,8 @@ static void a_batch_is_not_taken_for_one_that_stood_there(struct kunit *test)
 	trim(lab);
 	voter_accept(lab, voter_ballot(lab), 3, "old");
 	lab_boot(lab, A);
-	place = disks[A].journal->archive.view.address;
-	KUNIT_ASSERT_TRUE(test, disks[A].journal->archive.view.sectors);
+	place = disks[A].journal->archive.stream[0].view->address;
+	KUNIT_ASSERT_TRUE(test, disks[A].journal->archive.stream[0].view->sectors);
 	do
 		KUNIT_ASSERT_TRUE(test, voter_barrier(lab));
 	while (disks[A].journal->address != place);

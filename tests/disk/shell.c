@@ -80,6 +80,7 @@ static void journal_open(struct lab *lab, u8 which)
 	disk->journal = paxos_journal_take(which, "disk", NULL);
 	KUNIT_ASSERT_EQ(lab->test, paxos_journal_open(disk->journal, NULL), 0);
 	paxos_journal_set_stats(disk->journal, &disk->stats);
+	paxos_journal_set_election(disk->journal, PAXOS_ELECTION_DEFAULT_MS);
 	disk->log = paxos_log_new(disk->journal);
 	KUNIT_ASSERT_EQ(lab->test, paxos_journal_replay(disk->journal, node->replica, node->fx,
 							disk->log, &progress, &stop, &why), 0);
@@ -148,6 +149,8 @@ static void write_batch(struct lab *lab, u8 which)
 	KUNIT_EXPECT_EQ(lab->test,
 			paxos_journal_set_format(journal, paxos_replica_log_format(node->replica)),
 			0);
+	if (!disks[which].late)
+		KUNIT_EXPECT_EQ(lab->test, paxos_journal_allow_large(journal), 0);
 	paxos_replica_hard_state(node->replica, &vow);
 	/* Each write first finds no memory.  If it needs some, the second attempt succeeds. */
 	allocations_fail = true;

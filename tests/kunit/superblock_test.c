@@ -257,7 +257,8 @@ static void larger_batches_are_refused(struct kunit *test)
 	for (more = 0; more < 2; more++) {
 		for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
 			copy[i].version = cpu_to_le32(PAXOS_LOG_FORMAT);
-			copy[i].batch_max = cpu_to_le32(PAXOS_BATCH_MAX + more * PAXOS_BLOCK_SIZE);
+			copy[i].batch_max = cpu_to_le32(PAXOS_LARGE_BATCH_MAX +
+							more * PAXOS_BLOCK_SIZE);
 			paxos_super_seal(&copy[i], i, DEVICE_SIZE);
 		}
 		KUNIT_EXPECT_EQ(test, paxos_super_choose(copy, DEVICE_SIZE, &good, &mask),
@@ -289,6 +290,7 @@ static const struct nonsense {
 	{ "a start between blocks",	AT(start_offset), 8, PAXOS_RING_OFFSET + 512 },
 	{ "a start that could not be",	AT(start_offset), 8,
 	  PAXOS_RING_OFFSET + PAXOS_RING_MIN - PAXOS_BATCH_MAX + 4096 },
+	{ "large batches in an old format", AT(batch_max), 4, PAXOS_LARGE_BATCH_MAX },
 	{ "no first sequence",		AT(start_sequence), 8, 0 },
 	{ "a late start, untrimmed",	AT(start_sequence), 8, 2 },
 	{ "a table, untrimmed",		AT(table_offset), 8, PAXOS_RING_OFFSET },

@@ -63,24 +63,25 @@ static bool read_batch(struct paxos_rebuild *rebuild, u64 address)
 static bool parse_batch(struct paxos_rebuild *rebuild, u64 address, u8 *scratch,
 			struct paxos_batch_view *view)
 {
-	return paxos_batch_parse(rebuild->ring, rebuild->sectors, PAXOS_BATCH_MAX, address, scratch,
-				 view);
+	return paxos_batch_parse(rebuild->ring, rebuild->sectors,
+				 paxos_ring_span(rebuild->ring, address), address, scratch, view);
 }
 
 /* Parse the batch after the one at @address into @next, and copy the parity that it carries. */
 static bool load_parity(struct paxos_rebuild *rebuild, u64 address, u64 sequence, u8 *scratch,
 			struct paxos_batch_view *next)
 {
-	u32 bytes;
+	u32 bytes, span;
 
 	if (!read_batch(rebuild, address))
 		return false;
 	bytes = paxos_batch_span(rebuild->ring, rebuild->sectors, address, sequence,
 				 rebuild->oldest, scratch);
 	address = paxos_ring_place(rebuild->ring, address + bytes);
+	span = paxos_ring_span(rebuild->ring, address);
 	if (!read_batch(rebuild, address))
 		return false;
-	rebuild->unreadable |= paxos_sectors_unreadable(rebuild->sectors, PAXOS_BATCH_MAX);
+	rebuild->unreadable |= paxos_sectors_unreadable(rebuild->sectors, span);
 	if (!parse_batch(rebuild, address, scratch, next) || !next->parity_covers ||
 	    next->parity_covers > bytes / PAXOS_SECTOR_SIZE * PAXOS_SECTOR_DATA)
 		return false;
@@ -105,9 +106,9 @@ static void load_carried(struct paxos_rebuild *rebuild, u64 previous, u8 *scratc
 static u32 sectors_before_later(const struct paxos_rebuild *rebuild, u64 address, u64 sequence)
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)rebuild->sectors;
-	u32 i;
+	u32 count = paxos_ring_span(rebuild->ring, address) / PAXOS_SECTOR_SIZE, i;
 
-	for (i = 0; i < PAXOS_BATCH_SECTORS; i++, address += PAXOS_SECTOR_SIZE)
+	for (i = 0; i < count; i++, address += PAXOS_SECTOR_SIZE)
 		if (paxos_sector_check(&sector[i], rebuild->ring, sequence, address) ==
 		    PAXOS_STAMP_LATER)
 			break;
@@ -198,7 +199,7 @@ bool paxos_rebuild_batch(struct paxos_rebuild *rebuild, u64 address, u64 sequenc
 /**
  * paxos_rebuild_parse() - parse a batch, and rebuild it if it is damaged
  * @rebuild: access to the device
- * @sectors: PAXOS_BATCH_MAX bytes that were read from @address; not @rebuild->sectors
+ * @sectors: paxos_ring_span() bytes that were read from @address; not @rebuild->sectors
  * @address: device offset of the batch
  * @sequence: as for paxos_rebuild_batch()
  * @previous: as for paxos_rebuild_batch()
@@ -214,14 +215,15 @@ bool paxos_rebuild_parse(struct paxos_rebuild *rebuild, const u8 *sectors, u64 a
 			 u64 sequence, u64 previous, u8 *scratch, struct paxos_batch_view *view)
 {
 	const struct paxos_ring *ring = rebuild->ring;
+	u32 span = paxos_ring_span(ring, address);
 
 	rebuild->unreadable = false;
-	if (paxos_batch_parse(ring, sectors, PAXOS_BATCH_MAX, address, scratch, view) &&
+	if (paxos_batch_parse(ring, sectors, span, address, scratch, view) &&
 	    !view->bad_sectors && view->sequence >= rebuild->oldest &&
 	    (!sequence || view->sequence == sequence))
 		return true;
 	if (!paxos_rebuild_batch(rebuild, address, sequence, previous, scratch, view))
-		return paxos_batch_parse(ring, sectors, PAXOS_BATCH_MAX, address, scratch, view);
+		return paxos_batch_parse(ring, sectors, span, address, scratch, view);
 	view->misdirected = highest_misdirected(rebuild, sectors, address, view->sectors);
 	return true;
 }

@@ -41,6 +41,7 @@ void paxos_batch_start(struct paxos_batch *batch, u64 sequence)
 	batch->self_contained = false;
 	batch->records = 0;
 	batch->bytes = 0;
+	batch->extra_sectors = 0;
 	batch->parity = NULL;
 }
 
@@ -70,7 +71,7 @@ bool paxos_batch_has_room(const struct paxos_batch *batch, u32 records, u32 byte
 {
 	return batch->records + records <= PAXOS_BATCH_RECORDS_MAX &&
 	       batch_sectors(batch->records + records, batch->bytes + bytes + PAXOS_PARITY_MAX) <=
-		       PAXOS_BATCH_SECTORS;
+		       PAXOS_BATCH_SECTORS + batch->extra_sectors;
 }
 
 /*
@@ -82,7 +83,7 @@ static u32 parity_covers(const struct paxos_batch *batch)
 	u32 covers = batch->parity ? batch->parity->covers : 0;
 
 	return batch_sectors(batch->records, batch->bytes + paxos_parity_size(covers)) <=
-		       PAXOS_BATCH_SECTORS ? covers : 0;
+		       PAXOS_BATCH_SECTORS + batch->extra_sectors ? covers : 0;
 }
 
 /* The number of bytes that paxos_batch_encode() would write. */
@@ -336,11 +337,24 @@ bool paxos_ring_filling(const struct paxos_ring *ring, u64 used)
 
 /*
  * Returns the device offset for the batch that follows one ending at @offset.  A batch never wraps,
- * so it moves to the start of the ring if the largest batch would not fit.
+ * so it moves to the start of the ring if the largest ordinary batch would not fit.
  */
 u64 paxos_ring_place(const struct paxos_ring *ring, u64 offset)
 {
 	return offset + PAXOS_BATCH_MAX > ring->offset + ring->size ? ring->offset : offset;
+}
+
+/* The size in bytes of the largest batch that may begin at @address, from paxos_ring_place(). */
+u32 paxos_ring_span(const struct paxos_ring *ring, u64 address)
+{
+	if (!ring->large)
+		return PAXOS_BATCH_MAX;
+	return port_min((u64)PAXOS_LARGE_BATCH_MAX, ring->offset + ring->size - address);
+}
+
+static u32 span_sectors(const struct paxos_ring *ring, u64 address)
+{
+	return paxos_ring_span(ring, address) / PAXOS_SECTOR_SIZE;
 }
 
 /* Copy the first @bytes of data in the sectors at @sector to @to, skipping the stamps. */
@@ -364,11 +378,11 @@ static bool header_plausible(const struct paxos_batch_header *header,
 	return le32_to_cpu(header->magic) == PAXOS_BATCH_MAGIC &&
 	       le64_to_cpu(header->sequence) == sequence &&
 	       le64_to_cpu(header->address) == address && records <= PAXOS_BATCH_RECORDS_MAX &&
-	       payload <= PAXOS_BATCH_MAX &&
+	       payload <= PAXOS_LARGE_BATCH_MAX &&
 	       paxos_parity_size(le32_to_cpu(header->parity_covers)) <= payload &&
 	       le32_to_cpu(header->header_sectors) == header_sectors(records) &&
 	       le32_to_cpu(header->sectors) == batch_sectors(records, payload) &&
-	       le32_to_cpu(header->sectors) <= PAXOS_BATCH_SECTORS &&
+	       le32_to_cpu(header->sectors) <= span_sectors(ring, address) &&
 	       le16_to_cpu(header->node) == ring->node &&
 	       !memcmp(header->cluster, ring->cluster, sizeof(ring->cluster));
 }
@@ -475,7 +489,19 @@ static u32 stamped_sectors(const struct paxos_ring *ring, const struct paxos_sec
 }
 
 /*
- * Returns the size in bytes of the damaged batch in the PAXOS_BATCH_MAX bytes at @sectors.
+ * Returns how many bytes paxos_batch_parse() needs for the batch at @address, given its @first
+ * sector.  That is the size of the batch, or paxos_ring_span() if the sector is damaged.
+ */
+u32 paxos_batch_extent(const struct paxos_ring *ring, const u8 *first, u64 address)
+{
+	const struct paxos_sector *sector = (const struct paxos_sector *)first;
+	u32 count = stamped_sectors(ring, sector, le64_to_cpu(sector->sequence), address);
+
+	return count ? count * PAXOS_SECTOR_SIZE : paxos_ring_span(ring, address);
+}
+
+/*
+ * Returns the size in bytes of the damaged batch in the paxos_ring_span() bytes at @sectors.
  * If @sequence is 0, it is taken from the stamps that are at least @oldest.  One lost block takes
  * both the first sector and the second header copy only if it is the whole batch.
  */
@@ -484,12 +510,12 @@ u32 paxos_batch_span(const struct paxos_ring *ring, const u8 *sectors, u64 addre
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)sectors;
 	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
-	u32 count;
+	u32 room = span_sectors(ring, address), count;
 
 	if (!sequence)
-		sequence = stamped_sequence(ring, sector, PAXOS_BATCH_SECTORS, address, oldest);
+		sequence = stamped_sequence(ring, sector, room, address, oldest);
 	count = stamped_sectors(ring, sector, sequence, address);
-	if (!count && find_header(ring, sector, PAXOS_BATCH_SECTORS, sequence, address, scratch))
+	if (!count && find_header(ring, sector, room, sequence, address, scratch))
 		count = le32_to_cpu(header->sectors);
 	return (count ?: PAXOS_BLOCK_SECTORS) * PAXOS_SECTOR_SIZE;
 }
@@ -507,7 +533,7 @@ bool paxos_batch_reseal(const struct paxos_ring *ring, u8 *sectors, u64 address,
 	struct stream rest;
 	u32 covers;
 
-	if (!header_at(ring, sector, PAXOS_BATCH_SECTORS, sequence, address, scratch))
+	if (!header_at(ring, sector, span_sectors(ring, address), sequence, address, scratch))
 		return false;
 	covers = le32_to_cpu(header->parity_covers);
 	if (!covers || covers == carried->covers) {
@@ -641,7 +667,7 @@ static bool check_payload(struct paxos_batch_view *view)
  * @sectors: the batch's sectors, possibly followed by others
  * @length: length of @sectors in bytes, at least PAXOS_BLOCK_SIZE
  * @address: device offset of @sectors
- * @scratch: PAXOS_BATCH_MAX bytes, 8-byte aligned; the view points into it
+ * @scratch: @length or paxos_ring_batch_max() bytes, 8-byte aligned; the view points into it
  * @view: set on success
  *
  * Return: true if the whole batch was written and one copy of its header is intact.  The payload
@@ -653,7 +679,7 @@ bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 len
 {
 	const struct paxos_sector *sector = (const struct paxos_sector *)sectors;
 	const struct paxos_batch_header *header = (const struct paxos_batch_header *)scratch;
-	u32 available = port_min(length / PAXOS_SECTOR_SIZE, PAXOS_BATCH_SECTORS);
+	u32 available = port_min(length / PAXOS_SECTOR_SIZE, span_sectors(ring, address));
 	u64 sequence;
 	u8 *payload;
 
@@ -850,7 +876,7 @@ static enum paxos_replay_result classify_tail(struct paxos_replay *replay, const
 	enum paxos_stamp stamp;
 	bool start_unreadable = false;
 
-	for (i = 0; i < PAXOS_REPLAY_WINDOW / PAXOS_SECTOR_SIZE; i++) {
+	for (i = 0; i < paxos_ring_window(replay->ring) / PAXOS_SECTOR_SIZE; i++) {
 		/* In a nearly full ring, stop at the batches that were already replayed. */
 		if (!replay->first && paxos_replay_address(replay, i) == replay->start)
 			break;
@@ -900,8 +926,9 @@ static enum paxos_replay_result classify_tail(struct paxos_replay *replay, const
 static enum paxos_replay_result parse_next(struct paxos_replay *replay, const u8 *window,
 					   u8 *scratch, struct paxos_batch_view *view)
 {
-	bool parsed = paxos_batch_parse(replay->ring, window, PAXOS_BATCH_MAX, replay->offset,
-					scratch, view) && view->sequence == replay->sequence;
+	bool parsed = paxos_batch_parse(replay->ring, window, paxos_ring_window(replay->ring),
+					replay->offset, scratch, view) &&
+		      view->sequence == replay->sequence;
 	enum paxos_replay_result result = PAXOS_REPLAY_BATCH;
 	bool unreadable = replay->unreadable;
 
@@ -924,9 +951,9 @@ static enum paxos_replay_result parse_next(struct paxos_replay *replay, const u8
 /**
  * paxos_replay_next() - read the next batch of the journal
  * @replay: the replay position; advanced if the result is PAXOS_REPLAY_BATCH
- * @window: PAXOS_REPLAY_WINDOW bytes of the ring from replay->offset on, wrapping around at the
+ * @window: paxos_ring_window() bytes of the ring from replay->offset on, wrapping around at the
  *	end of the ring
- * @scratch: PAXOS_BATCH_MAX bytes, 8-byte aligned; the view points into it
+ * @scratch: paxos_ring_batch_max() bytes, 8-byte aligned; the view points into it
  * @view: set if the result is PAXOS_REPLAY_BATCH
  *
  * After END or TORN, replay->offset, ->sequence and ->previous_crc are those of the next batch to

@@ -5,8 +5,12 @@
 
 #include "table.h"
 
-/* How far replay looks beyond the last intact batch: twice the maximum batch size. */
-#define PAXOS_REPLAY_WINDOW	(2 * PAXOS_BATCH_MAX)	/* bytes */
+/*
+ * How far replay looks beyond the last intact batch, in bytes.  The window reaches the batch after
+ * a lost one of the maximum size, even across the gap at the end of the ring.
+ */
+#define PAXOS_REPLAY_WINDOW	(2 * PAXOS_BATCH_MAX)
+#define PAXOS_LARGE_WINDOW	(PAXOS_LARGE_BATCH_MAX + PAXOS_BATCH_MAX)
 
 /*
  * Ring space that new values may not use.  It is kept for promises, a new ballot's no-op and
@@ -76,6 +80,7 @@ struct paxos_batch {
 	bool self_contained;		/* has a table, and replay needs no earlier batch */
 	u32 records;
 	u32 bytes;			/* total payload of the records */
+	u32 extra_sectors;		/* allowed beyond PAXOS_BATCH_SECTORS; set by the writer */
 	/*
 	 * The previous batch's parity, which the writer sets just before it encodes this batch;
 	 * NULL: write none.  Encoding replaces its value with the parity of this batch.
@@ -88,10 +93,23 @@ struct paxos_batch {
 struct paxos_ring {
 	u8 cluster[16];
 	u16 node;
+	bool large;			/* may hold batches of up to PAXOS_LARGE_BATCH_MAX */
 	u32 disk_tag;			/* first 4 bytes of the disk UUID */
 	u64 offset;			/* device offset of the ring, bytes */
 	u64 size;			/* bytes */
 };
+
+/* The size of the largest batch that @ring may hold, in bytes. */
+static inline u32 paxos_ring_batch_max(const struct paxos_ring *ring)
+{
+	return ring->large ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
+}
+
+/* The number of bytes that replay examines at each position in @ring. */
+static inline u32 paxos_ring_window(const struct paxos_ring *ring)
+{
+	return ring->large ? PAXOS_LARGE_WINDOW : PAXOS_REPLAY_WINDOW;
+}
 
 /*
  * How much of a record survived on disk.  Only a value can be missing by itself: a damaged table,
@@ -140,10 +158,10 @@ struct paxos_batch_view {
 /* Access to the device, and memory, for rebuilding a batch.  The caller sets the first five. */
 struct paxos_rebuild {
 	const struct paxos_ring *ring;
-	/* Read PAXOS_BATCH_MAX bytes, marking unreadable sectors.  False: the device has failed. */
+	/* Read paxos_ring_span() bytes, marking unreadable sectors.  False: the device failed. */
 	bool (*read)(void *source, u64 address, u8 *to);
 	void *source;
-	u8 *sectors;			/* PAXOS_BATCH_MAX bytes, suitable for @read */
+	u8 *sectors;			/* paxos_ring_batch_max() bytes, suitable for @read */
 	u64 oldest;			/* the journal's first batch; lower stamps are stale */
 	bool unreadable;		/* the last attempt may have failed because a read did */
 	struct paxos_parity parity;	/* of the damaged batch */
@@ -206,6 +224,7 @@ bool paxos_ring_filling(const struct paxos_ring *ring, u64 used);
 bool paxos_ring_full(const struct paxos_ring *ring, u64 used);
 bool paxos_ring_low(const struct paxos_ring *ring, u64 used);
 u64 paxos_ring_place(const struct paxos_ring *ring, u64 offset);
+u32 paxos_ring_span(const struct paxos_ring *ring, u64 address);
 
 void paxos_replay_start(struct paxos_replay *replay, const struct paxos_ring *ring, u64 offset,
 			u64 sequence);
@@ -214,6 +233,7 @@ enum paxos_replay_result paxos_replay_next(struct paxos_replay *replay, const u8
 					   u8 *scratch, struct paxos_batch_view *view);
 bool paxos_batch_parse(const struct paxos_ring *ring, const u8 *sectors, u32 length, u64 address,
 		       u8 *scratch, struct paxos_batch_view *view);
+u32 paxos_batch_extent(const struct paxos_ring *ring, const u8 *first, u64 address);
 u32 paxos_batch_span(const struct paxos_ring *ring, const u8 *sectors, u64 address, u64 sequence,
 		     u64 oldest, u8 *scratch);
 bool paxos_batch_reseal(const struct paxos_ring *ring, u8 *sectors, u64 address, u64 sequence,

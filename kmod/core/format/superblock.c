@@ -150,6 +150,7 @@ static bool super_fields_valid(const struct paxos_super *super)
 	       super->state <= PAXOS_SUPER_FORGOTTEN && members_valid(super) &&
 	       offset == PAXOS_RING_OFFSET && size >= PAXOS_RING_MIN &&
 	       !(size % PAXOS_BLOCK_SIZE) && size <= device &&
+	       (!super->batch_max || le32_to_cpu(super->version) >= PAXOS_FORMAT_LARGE) &&
 	       offset + size + PAXOS_RING_TAIL <= device && replay_start_valid(super);
 }
 
@@ -228,7 +229,7 @@ enum paxos_super_result paxos_super_choose(const struct paxos_super copy[PAXOS_S
 	if (invalid >= 2)
 		return PAXOS_SUPER_DAMAGED;
 	if (le32_to_cpu(copy[best].version) - PAXOS_DISK_VERSION > PAXOS_LOG_FORMAT -
-	    PAXOS_DISK_VERSION || le32_to_cpu(copy[best].batch_max) > PAXOS_BATCH_MAX)
+	    PAXOS_DISK_VERSION || le32_to_cpu(copy[best].batch_max) > PAXOS_LARGE_BATCH_MAX)
 		return PAXOS_SUPER_VERSION;
 	if (!super_fields_valid(&copy[best]))
 		return PAXOS_SUPER_INCONSISTENT;
@@ -247,6 +248,7 @@ void paxos_super_ring(const struct paxos_super *super, struct paxos_ring *ring)
 	memcpy(ring->cluster, super->alone ? super->ring_cluster : super->cluster,
 	       sizeof(ring->cluster));
 	ring->node = le16_to_cpu(super->node);
+	ring->large = le32_to_cpu(super->batch_max) > PAXOS_BATCH_MAX;
 	ring->disk_tag = le32_to_cpu(tag);
 	ring->offset = le64_to_cpu(super->ring_offset);
 	ring->size = le64_to_cpu(super->ring_size);

@@ -101,6 +101,7 @@ static void build_super(struct paxos_super *super, const struct merge *merge,
 	*super = merge->disk->seen->now;
 	super->state = PAXOS_SUPER_OK;
 	super->version = cpu_to_le32(merge->version);
+	super->batch_max = 0;
 	super->promised = cpu_to_le64(merge->promised);
 	super->incarnation = cpu_to_le64(port_max(le64_to_cpu(super->incarnation),
 						  merge->incarnation));

@@ -20,12 +20,12 @@
 #include "survey.h"
 #include "../../../kmod/core/format/ballot.h"
 
-#define WINDOW_BYTES (2u << 20)
+#define WINDOW_BYTES (4u << 20)
 
 struct survey_reader {
 	u8 *window;			/* WINDOW_BYTES of the ring */
 	uint64_t base;			/* device offset of @window; 0: it is empty */
-	u8 *scratch;			/* PAXOS_BATCH_MAX */
+	u8 *scratch;			/* PAXOS_LARGE_BATCH_MAX */
 	struct paxos_batch_view view;	/* the batch in @scratch, if .address is not 0 */
 	struct paxos_rebuild rebuild;
 	struct paxos_table table;
@@ -49,13 +49,15 @@ static void read_tolerant(const struct image *image, uint64_t offset, u8 *to, si
 	}
 }
 
-static bool read_for_rebuild(void *image, u64 address, u8 *to)
+static bool read_for_rebuild(void *source, u64 address, u8 *to)
 {
-	read_tolerant(image, address, to, PAXOS_BATCH_MAX);
+	const struct inspection *seen = source;
+
+	read_tolerant(&seen->image, address, to, paxos_ring_span(&seen->ring, address));
 	return true;
 }
 
-/* Returns PAXOS_REPLAY_WINDOW bytes of the ring from device offset @offset on. */
+/* Returns paxos_ring_window() bytes of the ring from device offset @offset on. */
 static const u8 *window_at(struct survey *disk, uint64_t offset)
 {
 	const struct paxos_ring *ring = &disk->seen->ring;
@@ -63,7 +65,7 @@ static const u8 *window_at(struct survey *disk, uint64_t offset)
 	size_t part = port_min((u64)WINDOW_BYTES, ring->offset + ring->size - offset);
 	uint64_t skip = ring_distance(ring, reader->base, offset);
 
-	if (reader->base && skip + PAXOS_REPLAY_WINDOW <= WINDOW_BYTES)
+	if (reader->base && skip + paxos_ring_window(ring) <= WINDOW_BYTES)
 		return reader->window + skip;
 	read_tolerant(&disk->seen->image, offset, reader->window, part);
 	read_tolerant(&disk->seen->image, ring->offset, reader->window + part, WINDOW_BYTES - part);
@@ -75,8 +77,8 @@ static bool parse_at(struct survey *disk, uint64_t offset)
 {
 	struct survey_reader *reader = disk->reader;
 
-	if (paxos_batch_parse(&disk->seen->ring, window_at(disk, offset), PAXOS_BATCH_MAX, offset,
-			      reader->scratch, &reader->view))
+	if (paxos_batch_parse(&disk->seen->ring, window_at(disk, offset), PAXOS_LARGE_BATCH_MAX,
+			      offset, reader->scratch, &reader->view))
 		return true;
 	reader->view.address = 0;
 	return false;
@@ -306,7 +308,7 @@ static bool skip_damage(struct survey *disk, const struct paxos_replay *replay)
 	uint64_t start[STARTS] = { 0 };
 	bool lost = replay->misdirected >= replay->sequence, several = lost;
 
-	for (uint64_t done = 0; done < ring->size && older < PAXOS_REPLAY_WINDOW;
+	for (uint64_t done = 0; done < ring->size && older < paxos_ring_window(ring);
 	     done += PAXOS_BLOCK_SIZE) {
 		bool stamped = block_sequence(disk, offset, &sequence);
 
@@ -411,14 +413,16 @@ int survey_open(struct survey *disk, const char *path)
 	if (!seen->readable)
 		return fail(EXIT_UNHEALTHY, "%s cannot be salvaged: %s", path, seen->reason);
 	super = seen->super;
+	/* An outdated superblock may be from before the first large batch. */
+	seen->ring.large |= !seen->good;
 	disk->reader->window = image_buffer(WINDOW_BYTES);
-	disk->reader->scratch = must(malloc(PAXOS_BATCH_MAX));
+	disk->reader->scratch = must(malloc(PAXOS_LARGE_BATCH_MAX));
 	disk->reader->rebuild = (struct paxos_rebuild) {
 		.ring = &seen->ring,
 		.oldest = le64_to_cpu(super->start_sequence),
 		.read = read_for_rebuild,
-		.source = &seen->image,
-		.sectors = image_buffer(PAXOS_BATCH_MAX),
+		.source = seen,
+		.sectors = image_buffer(PAXOS_LARGE_BATCH_MAX),
 	};
 	disk->node = le16_to_cpu(super->node);
 	disk->promised = le64_to_cpu(super->promised);

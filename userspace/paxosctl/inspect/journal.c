@@ -9,8 +9,8 @@
 
 #include "inspect.h"
 
-/* Read ahead so much at a time; a good multiple of PAXOS_REPLAY_WINDOW. */
-#define WINDOW_BYTES (2u << 20)
+/* Read ahead so much at a time; a good multiple of PAXOS_LARGE_WINDOW. */
+#define WINDOW_BYTES (4u << 20)
 /* A device in use may change between two reads: a window is read so often, at most. */
 #define TRIES_MAX 5
 
@@ -21,7 +21,7 @@ struct reading {
 	struct paxos_replica *replica;
 	struct paxos_effects *fx;
 	struct paxos_table *table;	/* room to read one */
-	u8 *scratch;			/* PAXOS_BATCH_MAX */
+	u8 *scratch;			/* PAXOS_LARGE_BATCH_MAX */
 	struct paxos_rebuild rebuild;
 	u8 *window;			/* WINDOW_BYTES of the ring */
 	uint64_t window_base;		/* device offset of its first byte */
@@ -52,9 +52,11 @@ static int read_blocks(const struct image *image, uint64_t offset, u8 *to, size_
 	return bad == bytes ? error : 0;
 }
 
-static bool read_for_rebuild(void *image, u64 address, u8 *to)
+static bool read_for_rebuild(void *source, u64 address, u8 *to)
 {
-	return !read_blocks(image, address, to, PAXOS_BATCH_MAX);
+	const struct inspection *seen = source;
+
+	return !read_blocks(&seen->image, address, to, paxos_ring_span(&seen->ring, address));
 }
 
 static void begin_reading(struct reading *reading, struct inspection *seen,
@@ -66,13 +68,13 @@ static void begin_reading(struct reading *reading, struct inspection *seen,
 		.replica = zeroed(paxos_replica_size()),
 		.fx = zeroed(sizeof(*reading->fx)),
 		.table = zeroed(sizeof(*reading->table)),
-		.scratch = zeroed(PAXOS_BATCH_MAX),
+		.scratch = zeroed(PAXOS_LARGE_BATCH_MAX),
 		.window = image_buffer(WINDOW_BYTES),
 		.rebuild = {
 			.ring = &seen->ring,
 			.read = read_for_rebuild,
-			.source = &seen->image,
-			.sectors = image_buffer(PAXOS_BATCH_MAX),
+			.source = seen,
+			.sectors = image_buffer(PAXOS_LARGE_BATCH_MAX),
 			.oldest = le64_to_cpu(seen->super->start_sequence),
 		},
 	};
@@ -107,7 +109,7 @@ static int read_ring(const struct inspection *seen, uint64_t offset, u8 *to, siz
 	return error;
 }
 
-/* Have PAXOS_REPLAY_WINDOW bytes from where replay stands on; says where they are. */
+/* Have paxos_ring_window() bytes from where replay stands on; says where they are. */
 static int look_ahead(struct reading *reading, const u8 **at)
 {
 	struct inspection *seen = reading->seen;
@@ -115,7 +117,7 @@ static int look_ahead(struct reading *reading, const u8 **at)
 	uint64_t skip = ring_distance(&seen->ring, reading->window_base, offset);
 	int error = 0;
 
-	if (skip + PAXOS_REPLAY_WINDOW > reading->window_filled) {
+	if (skip + paxos_ring_window(&seen->ring) > reading->window_filled) {
 		skip = 0;
 		reading->window_base = offset;
 		reading->window_filled = 0;
@@ -299,11 +301,13 @@ static bool restore_table(struct reading *reading)
 	uint64_t address = le64_to_cpu(super->table_offset);
 	struct paxos_batch_view view;
 	bool whole;
+	u32 span;
 	int error;
 
 	if (!super->trim)
 		return true;
-	error = read_blocks(&reading->seen->image, address, reading->window, PAXOS_BATCH_MAX);
+	span = paxos_ring_span(&reading->seen->ring, address);
+	error = read_blocks(&reading->seen->image, address, reading->window, span);
 	if (error) {
 		unreadable(reading, address, error);
 		return false;
@@ -315,7 +319,7 @@ static bool restore_table(struct reading *reading)
 		return true;
 	}
 	reading->restore.at.unreadable = reading->rebuild.unreadable ||
-					 paxos_sectors_unreadable(reading->window, PAXOS_BATCH_MAX);
+					 paxos_sectors_unreadable(reading->window, span);
 	forget(reading, address, 0);
 	return false;
 }
