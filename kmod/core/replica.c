@@ -422,7 +422,7 @@ static void on_written(struct paxos_replica *r, u64 lsn, struct paxos_effects *f
 	paxos_acceptor_written(r);
 	paxos_prepare_written(r);
 	paxos_accept_written(r);
-	paxos_learner_written(r);
+	paxos_votes_written(r);
 	paxos_admission_advance(r, fx);
 }
 
@@ -683,6 +683,8 @@ bool paxos_replica_flush(struct paxos_replica *r, u64 now_us, struct paxos_effec
 		paxos_propose_flush(r, fx, r->transfer.to || paxos_basic_closing(r));
 		paxos_pending_flush(r, fx);
 		paxos_feed_flush(r, fx);
+		if (r->votes.own.due || r->votes.own.readers)
+			paxos_votes_flush(r, fx);
 		paxos_heartbeat_flush(r, fx);
 		paxos_catchup_flush(r, fx);
 		if (needs_slow_path(r))

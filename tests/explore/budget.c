@@ -26,6 +26,8 @@ static const struct word {
 	{ "lazy", &budget.lazy, 0, 1 },
 	{ "forward", &budget.forward, 0, 1 },
 	{ "broadcast", &budget.broadcast, 0, 1 },
+	{ "old", &budget.old, 0, 1 },
+	{ "relay", &budget.relay, 0, 1 },
 	{ "basic", &budget.basic, 0, 1 },
 	{ "audit", &budget.audit, 0, 1 },
 	{ "crosscheck", &budget.crosscheck, 0, 1 },

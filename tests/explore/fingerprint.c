@@ -26,7 +26,8 @@ u16 fingerprint_message(u16 number)
 		break;
 	case PAXOS_ACCEPTED:
 		body->number = 0;	/* an LSN */
-		body->commit = 0;
+		if (!(le16_to_cpu(body->flags) & PAXOS_FLAG_DIRECT))
+			body->commit = 0;
 		break;
 	case PAXOS_PROMISE:
 		body->echo = 0;		/* an LSN */
@@ -143,19 +144,40 @@ static void clear_ended_ballot(struct paxos_replica *r)
 	if (!paxos_leads(r)) {
 		CLEAR(r->proposer.next_slot);
 		CLEAR(r->commit_sent);
+		CLEAR(r->votes.own);
 		CLEAR(r->heartbeat.origins_notified);
 		for (u32 i = 0; i < NODES; i++)
 			CLEAR(r->peer[i].acked);
 	}
 }
 
+/* Can a follower ever be sent votes? */
+static bool followers_count(const struct paxos_replica *r)
+{
+	return paxos_broadcasts(r) || !(budget.old || budget.basic);
+}
+
+/* These positions matter only while they are above the commit index. */
+static void reduce_votes(struct paxos_replica *r)
+{
+	if (r->votes.highest <= r->commit)
+		CLEAR(r->votes.highest);
+	if (r->votes.own.durable <= r->commit)
+		CLEAR(r->votes.own.durable);
+	if (!r->votes.own.readers) {
+		CLEAR(r->votes.own.awaited);
+		CLEAR(r->votes.own.reported);
+	}
+}
+
 static void reduce_slot(const struct paxos_replica *r, struct paxos_slot *slot)
 {
-	if (slot->slot <= r->delivered || (!r->ballot && !paxos_broadcasts(r))) {
+	if (slot->slot <= r->delivered || (!r->ballot && !followers_count(r))) {
 		CLEAR(slot->votes);
 		CLEAR(slot->vote_ballot);
-		CLEAR(slot->proposed);
 	}
+	if (slot->slot <= r->delivered || !r->ballot)
+		CLEAR(slot->proposed);
 	if (!r->ballot || slot->slot < r->proposer.next_slot) {
 		CLEAR(slot->report_ballot);
 		CLEAR(slot->report);
@@ -204,6 +226,7 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	reduce_lsns(r, durable_lsn);
 	clear_requests(r);
 	clear_ended_ballot(r);
+	reduce_votes(r);
 	for (u32 i = 0; i < NODES; i++)
 		reduce_peer(&r->peer[i]);
 	for (u32 i = 0; i < PAXOS_SLOTS; i++)

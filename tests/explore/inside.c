@@ -18,7 +18,7 @@ void inside_connect(struct paxos_replica *r)
 	for (u32 i = 0; i < NODES; i++) {
 		r->peer[i].session = i != r->self;
 		r->peer[i].heard_us = NOW_US;
-		r->peer[i].log_format = PAXOS_LOG_FORMAT;
+		r->peer[i].log_format = budget.old ? PAXOS_LOG_FORMAT_DIRECT - 1 : PAXOS_LOG_FORMAT;
 	}
 }
 

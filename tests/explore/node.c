@@ -64,12 +64,16 @@ static void transmit(u16 message)
 
 static void send_message(const struct paxos_send *send)
 {
+	u8 to = send->to;
 	u16 message;
 
 	/* EVENT_FEED and EVENT_SNAPSHOT make these requests instead. */
 	if (send->type == PAXOS_LEARN || send->type == PAXOS_TABLE_WANTED)
 		return;
-	message = intern_message(node->index, send->to, send->type, send->body, send->length);
+	/* HELLOs and timeouts decide which peer is asked, so ask both. */
+	if (send->type == PAXOS_BARRIER && budget.relay)
+		to = ((1u << NODES) - 1) & ~(1u << node->index);
+	message = intern_message(node->index, to, send->type, send->body, send->length);
 	if (send->lsn > node->disk.lsn)
 		disk_hold(&node->disk, send->lsn, message);
 	else

@@ -83,7 +83,7 @@ static void print_fields(const struct paxos_message *m)
 		printf("commit %llu", m->commit);
 		break;
 	case PAXOS_BARRIER:
-		printf("request %llu", m->number);
+		printf("request %llu, promise %s", m->number, ballot_text(m->ballot));
 		break;
 	case PAXOS_BARRIER_ANSWER:
 		printf("request %llu, slot %llu", m->number, m->slot);
@@ -98,6 +98,10 @@ static void print_fields(const struct paxos_message *m)
 	default:
 		printf("ballot %s", ballot_text(m->ballot));
 	}
+	if (m->flags & PAXOS_FLAG_DIRECT)
+		printf(", direct");
+	if (m->flags & PAXOS_FLAG_DIRECT && m->type == PAXOS_ACCEPTED)
+		printf(", commit %llu", m->commit);
 }
 
 static void print_message(u16 number)

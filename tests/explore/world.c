@@ -187,6 +187,9 @@ const char *world_observe(struct world *world, struct observation seen)
 	case OBSERVED_PROPOSAL_DONE:
 		return check_reply(world, seen.slot, seen.number);
 	case OBSERVED_BARRIER_DONE:
+		if (seen.slot >= first_undecided(world))
+			return violation("barrier: it returned slot %u, but slot %u is undecided",
+					 seen.slot, first_undecided(world));
 		if (seen.slot >= seen.number)
 			return NULL;
 		return violation("barrier: it returned slot %u, but slot %u was delivered before the call",

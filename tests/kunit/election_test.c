@@ -383,7 +383,7 @@ static void a_late_prevote_yes_does_not_depose_who_was_promised(struct kunit *te
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
 }
 
-/* Who proposed hears at once what is chosen; the others with what comes next, or soon. */
+/* The origin gets the leader's vote at once.  The commit index goes with the next ACCEPT. */
 static void a_commit_index_rides_on_the_next_accept(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A) | paxos_bit(B));
@@ -398,7 +398,7 @@ static void a_commit_index_rides_on_the_next_accept(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, lab_deliver(lab, A, B, PAXOS_ACCEPT));
 	lab_write(lab, B);
 	KUNIT_EXPECT_TRUE(test, lab_deliver(lab, B, A, PAXOS_ACCEPTED));
-	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_HEARTBEAT), 1);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_ACCEPTED), 1);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, C, PAXOS_HEARTBEAT), 0);
 	KUNIT_EXPECT_EQ(test, paxos_replica_flush_us(r), lab->now_us + PAXOS_COMMIT_NOTICE_US);
 	lab_propose(lab, A, "w", 2);

@@ -81,9 +81,8 @@ void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u
 	struct paxos_slot *at;
 	u64 slot, last;
 
-	/* Votes for any other ballot are of use only with learn broadcast. */
 	if (!paxos_leads(r) || m->ballot != r->ballot) {
-		paxos_learner_on_accepted(r, m, from);
+		paxos_votes_on_accepted(r, m, from);
 		return;
 	}
 	paxos_peer_on_space_report(r, m, from);
@@ -104,18 +103,24 @@ void paxos_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u
 	paxos_learner_advance(r);
 }
 
-/* Rule 1: the leader's own votes count once they are durable. */
+/* Rule 1: the leader's own votes count once they are durable, which they become in slot order. */
 void paxos_accept_written(struct paxos_replica *r)
 {
+	u64 slot = port_max(r->commit, r->votes.own.durable) + 1;
 	struct paxos_slot *at;
-	u64 slot;
 
 	if (!paxos_leads(r))
 		return;
-	for (slot = r->commit + 1; slot < paxos_open_end(r); slot++) {
+	for (; slot < paxos_open_end(r); slot++) {
 		at = undecided_slot(r, slot);
-		if (at && paxos_is_durable(r, at->lsn))
-			count_vote(r, at, r->self);
+		if (!at)
+			continue;
+		if (!paxos_is_durable(r, at->lsn))
+			break;
+		r->votes.own.durable = slot;
+		count_vote(r, at, r->self);
+		if (at->entry.id.origin != r->settings.node)
+			paxos_votes_cast(r, at);
 	}
 	paxos_learner_advance(r);
 }
@@ -128,6 +133,7 @@ void paxos_accepts_close(struct paxos_replica *r, struct paxos_effects *fx, stru
 		.ballot = r->ballot,
 		.commit = r->commit,
 		.number = r->journal.durable_lsn,
+		.flags = a->direct ? PAXOS_FLAG_DIRECT : 0,
 	};
 
 	if (!a->open)
@@ -170,7 +176,10 @@ void paxos_accepts_add(struct paxos_replica *r, struct paxos_effects *fx, struct
 		paxos_writer_begin(&a->writer, paxos_effects_buffer(fx), PAXOS_MESSAGE_MAX);
 		a->open = true;
 		a->to = to;
+		a->direct = false;
 	}
+	if (slot->entry.id.origin != r->settings.node && !a->direct)
+		a->direct = paxos_votes_needed(r, slot);
 	core_check(r, paxos_writer_entry(&a->writer, &item));
 }
 

@@ -391,6 +391,8 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 					paxos_broadcasts(r) ? r->other_members | paxos_bit(from) :
 							      paxos_bit(from),
 					lsn, PAXOS_ACCEPTED, paxos_writer_end(&writer, &accepted));
+			if (m->flags & PAXOS_FLAG_DIRECT)
+				paxos_votes_on_accept(r, m, from, fx);
 		}
 		if (trimmed)
 			paxos_send_trimmed(r, from, m->ballot, fx);

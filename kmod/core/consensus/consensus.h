@@ -140,6 +140,21 @@ struct paxos_accepts {
 	struct paxos_writer writer;
 	u32 to;				/* the members that the open message is for */
 	bool open;			/* @writer holds a message that has not been sent */
+	bool direct;			/* an origin of its entries needs the acceptors' votes */
+};
+
+/* The leader's own votes, and the followers that wait for them; valid while it leads. */
+struct paxos_own_votes {
+	u64 durable;			/* its votes through this slot are durable and counted */
+	u32 due;			/* the next flush sends the votes to these members */
+	u32 readers;			/* these wait for the slots through @awaited */
+	u64 awaited;
+	u64 reported;			/* @readers need nothing more through this slot */
+};
+
+struct paxos_votes {
+	struct paxos_own_votes own;
+	u64 highest;			/* the highest slot with a vote for another node's ballot */
 };
 
 /* The leader's ACCEPTs that are held back for the members outside the fastest majority. */
@@ -321,10 +336,21 @@ void paxos_pending_clear(struct paxos_replica *r);
 /* learner.c */
 void paxos_learner_advance(struct paxos_replica *r);
 void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit);
-void paxos_learner_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from);
-void paxos_learner_written(struct paxos_replica *r);
 void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_learner_tick(struct paxos_replica *r, struct paxos_effects *fx);
+
+/* votes.c */
+bool paxos_votes_suffice(const struct paxos_replica *r, u64 slot, unsigned int member);
+bool paxos_votes_needed(const struct paxos_replica *r, const struct paxos_slot *slot);
+void paxos_votes_begin(struct paxos_replica *r);
+void paxos_votes_cast(struct paxos_replica *r, const struct paxos_slot *slot);
+void paxos_votes_await(struct paxos_replica *r, unsigned int member, u64 slot);
+void paxos_votes_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_votes_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 leader,
+			   struct paxos_effects *fx);
+void paxos_votes_forget_member(struct paxos_replica *r, unsigned int member);
+void paxos_votes_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from);
+void paxos_votes_written(struct paxos_replica *r);
 
 /* catchup.c */
 void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 from,

@@ -2,10 +2,10 @@
 /*
  * The learner: finding out which slots are chosen, and delivering them in order without gaps.
  *
- * Both variants of Paxos Made Simple, section 2.3, are supported.  With learn leader, only the
- * leader counts votes (accept.c).  It does not send the chosen values again: a follower already
- * holds them, and needs only the commit index in the leader's messages (rule 5).  With learn
- * broadcast, every node also counts the votes.  A node that missed a slot fetches it (catchup.c).
+ * The leader counts the votes (accept.c), as in Paxos Made Simple, section 2.3.  It does not send
+ * the chosen values again: a follower already holds them, and needs only the commit index in the
+ * leader's messages (rule 5).  A follower also counts the votes that it is sent (votes.c).  A node
+ * that missed a slot fetches it (catchup.c).
  *
  * This file owns @r->learner, and advances @r->commit and @r->delivered.  The commit index advances
  * in the steps for messages and completed writes, and the flush delivers the slots.
@@ -64,69 +64,6 @@ void paxos_learner_commit_index(struct paxos_replica *r, u64 ballot, u64 commit)
 			break;
 		if (!r->crosscheck.outvoted)
 			advance_commit(r);
-	}
-	paxos_learner_advance(r);
-}
-
-/* ---- learn broadcast: acceptors send ACCEPTED to all members, and each one counts ---- */
-
-/*
- * Count @member's vote.  Only the highest ballot seen in the slot is counted, and each member once
- * (rule 4).  Rule 5: this node's copy is the chosen entry only if it was accepted at exactly that
- * ballot.  Otherwise, or without a copy, the slot is fetched from a peer that has delivered it.
- */
-static void count_broadcast_vote(struct paxos_replica *r, struct paxos_slot *slot, u64 ballot,
-				 u8 member)
-{
-	if (slot->chosen || ballot < slot->vote_ballot)
-		return;
-	if (ballot > slot->vote_ballot)
-		slot->votes = 0;
-	slot->vote_ballot = ballot;
-	slot->votes |= paxos_bit(member);
-	/* Beyond the window, the slot's voters are not known yet (rule 13). */
-	if (slot->slot <= r->delivered + PAXOS_WINDOW && slot->ballot == ballot &&
-	    !slot->learned && !slot->faulty && paxos_is_majority(r, slot->slot, slot->votes))
-		slot->chosen = true;
-}
-
-/*
- * Count the broadcast votes (phase 2b) for another node's ballot.  A candidate or leader ignores
- * them, because its own ballot decides its slots (rule 5).
- */
-void paxos_learner_on_accepted(struct paxos_replica *r, const struct paxos_message *m, u8 from)
-{
-	struct paxos_cursor cursor = {};
-	struct paxos_item item;
-	struct paxos_slot *at;
-	u64 slot, last;
-
-	if (!paxos_broadcasts(r) || r->ballot || r->crosscheck.outvoted)
-		return;
-	while (paxos_message_next(m, &cursor, &item)) {
-		slot = port_max(item.slot, r->commit + 1);
-		last = port_min(item.slot + item.ballot, r->delivered + PAXOS_AHEAD + 1);
-		for (; slot < last; slot++) {
-			at = paxos_slot_alloc(r, slot);
-			if (at)
-				count_broadcast_vote(r, at, m->ballot, from);
-		}
-	}
-	paxos_learner_advance(r);
-}
-
-/* Rule 1: with learn broadcast, this node's own votes count once they are durable. */
-void paxos_learner_written(struct paxos_replica *r)
-{
-	struct paxos_slot *at;
-	u64 slot;
-
-	if (!paxos_broadcasts(r) || r->ballot || r->crosscheck.outvoted)
-		return;
-	for (slot = r->commit + 1; slot <= r->delivered + PAXOS_AHEAD; slot++) {
-		at = paxos_slot_at(r, slot);
-		if (at && at->ballot && paxos_is_durable(r, at->lsn))
-			count_broadcast_vote(r, at, at->ballot, r->self);
 	}
 	paxos_learner_advance(r);
 }

@@ -65,14 +65,15 @@
  *	ballot	the sender's ballot (*)
  *	commit
  *	number	the sender's durable LSN (*); 0 from older modules
+ *	flags	DIRECT
  *	items	entries to accept; the receiver ignores their own ballot fields
  *
  * ACCEPTED: phase 2b.  When a proposer broadcasts its own votes, number and flags are 0.
  *	ballot	the ballot at which the slots were accepted (*)
- *	commit
+ *	commit	with DIRECT and from the ballot's owner, it is announced as in an ACCEPT
  *	number	LSN that makes these votes durable (*)
- *	flags	FULL
- *	items	ranges of accepted slots (struct paxos_wire_range)
+ *	flags	FULL, or DIRECT
+ *	items	ranges of accepted slots (struct paxos_wire_range); with DIRECT, at most one
  *
  * HEARTBEAT: confirms leadership and announces the commit index.
  *	ballot	the leader's ballot
@@ -115,6 +116,7 @@
  *	number	in a trim request, the slot through which the receiver should trim; otherwise 0
  *
  * BARRIER: requests a slot for a linearizable read.
+ *	ballot	the sender's promise; 0 if it may not vote, and to or from an older module
  *	number	the sender's barrier number; the request also covers its earlier barriers
  *	flags	RELAYED
  *
@@ -123,6 +125,7 @@
  *	slot	the barrier's slot
  *	commit
  *	number	copied from the BARRIER
+ *	flags	DIRECT, only if the BARRIER had a ballot
  *
  * TRANSFER: from the leader, makes the receiver campaign; to the leader, requests a transfer.
  *	ballot	the leader's ballot; 0 in a request to the leader
@@ -233,6 +236,14 @@ enum paxos_message_type {
 #define PAXOS_FLAG_FULL		0x40
 #define PAXOS_FLAG_COMPLETE	0x20	/* REFUSED: the receiver's removal is complete */
 #define PAXOS_FLAG_WRITING	0x80	/* HEARTBEAT_ACK: the sender is waiting for a write */
+/*
+ * ACCEPT: also send the votes to the origins of the entries.  ACCEPTED: the votes are for a
+ * follower to count.  BARRIER_ANSWER: the slot may still be undecided.
+ */
+#define PAXOS_FLAG_DIRECT	0x100
+
+/* A node that supports this log format understands PAXOS_FLAG_DIRECT, in a log of any format. */
+#define PAXOS_LOG_FORMAT_DIRECT	4u
 
 /*
  * As the number of a LEARN: also send the slots that are chosen or proposed later

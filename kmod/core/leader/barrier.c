@@ -10,7 +10,9 @@
  *    promise for b reports as accepted or chosen.
  * 2. Wait until all slots through S are delivered.  This also determines config(S + 1).
  * 3. Wait until a majority of the voters of config(S + 1) has promised b.
- * 4. Wait until a majority of those voters has acknowledged a heartbeat sent after the call.
+ * 4. Wait until a majority of those voters has shown, after the call, that it has promised no
+ *    ballot above b.  A voter shows this by acknowledging a heartbeat that was sent after the call,
+ *    or by naming its promise in the BARRIER that requests the barrier.
  *
  * Proof.  A value is acknowledged only when all earlier slots are chosen, so it is enough to show
  * that slot S + 1 was not chosen before the call.  Suppose that it was, at ballot c, by a majority
@@ -20,14 +22,17 @@
  *   so its promise reports the slot or a commit index that covers it.  Then S >= S + 1.
  * - c = b: this leader proposed in the slot before the call.  Again S >= S + 1.
  * - c > b: a voter of Q is in the majority of step 4.  It had promised c before the call, so it
- *   would have refused the heartbeat.
+ *   would have refused the heartbeat, or named a promise of at least c.
  *
  * The proof uses no clock.  Mode basic has no leader, and a phase 1 that began after the call
  * replaces the heartbeat: c = b is then impossible, and for c > b a voter of Q would have refused
  * the PREPARE.
  *
  * A follower sends a BARRIER to the leader.  If it cannot reach the leader, a peer relays the
- * request (row 19).
+ * request (row 19).  If the two nodes are a majority, step 4 needs no heartbeat.  The leader then
+ * answers *early*, as soon as it knows config(S + 1), which is all that the proof needs of step 2.
+ * The follower does the rest of that step: it waits until it knows that the slots through S are
+ * chosen.  Otherwise a reader might wait for a slot that no later leader fills.
  *
  * This file owns r->barriers.  Steps add barriers, and the slow path of flush advances them.
  */
@@ -66,6 +71,7 @@ static void assign_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 	if (!paxos_leads(r) || b->assigned || b->confirmed || paxos_is_basic(r))
 		return;
 	b->assigned = true;
+	b->awaited = 0;
 	b->slot = port_max(r->proposer.next_slot - 1, r->commit);
 	b->round = r->heartbeat.number + 1;
 }
@@ -154,12 +160,14 @@ void paxos_on_barrier(struct paxos_replica *r, const struct paxos_message *m, u8
 	b->peer_number = m->number;
 	b->session = r->peer[from].session;
 	b->requested_us = r->now_us;
+	b->promised = m->ballot;
 	assign_barrier(r, b);
 }
 
 /*
  * The leader's answer to a request that was sent after barrier m->number began.  It is therefore
- * valid for all earlier barriers too, and one request serves a whole batch.
+ * valid for all earlier barriers too, and one request serves a whole batch.  After an early answer,
+ * the request is still repeated, because the leader may fail before the slot is chosen.
  */
 void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 			     struct paxos_effects *fx)
@@ -171,10 +179,25 @@ void paxos_on_barrier_answer(struct paxos_replica *r, const struct paxos_message
 		left -= b->number != 0;
 		if (!b->number || b->number > m->number || !b->sent_us || b->confirmed)
 			continue;
-		b->confirmed = true;
-		b->slot = m->slot;
-		b->round = m->ballot;
+		if (!(m->flags & PAXOS_FLAG_DIRECT)) {
+			b->confirmed = true;
+			b->slot = m->slot;
+			b->round = m->ballot;
+		} else if (!b->assigned && (!b->awaited || m->slot < b->awaited)) {
+			b->awaited = m->slot;
+			b->round = m->ballot;
+		}
 	}
+}
+
+/* Step 2 after an early answer. */
+static void confirm_awaited(struct paxos_replica *r, struct paxos_barrier *b)
+{
+	if (!b->awaited || b->confirmed ||
+	    b->awaited > port_max(r->commit, r->learner.heard_commit))
+		return;
+	b->confirmed = true;
+	b->slot = b->awaited;
 }
 
 /* ---- confirmation, by the leader or, in mode basic, by the node that runs a round ---- */
@@ -191,6 +214,25 @@ static u32 acked_members(const struct paxos_replica *r, u64 round)
 	return mask;
 }
 
+/* Did the request for @b show that its sender had promised no higher ballot than this node's? */
+static bool request_confirms(const struct paxos_replica *r, const struct paxos_barrier *b)
+{
+	return b->promised && b->promised <= r->ballot;
+}
+
+/* The members that count for step 4. */
+static u32 confirming_members(const struct paxos_replica *r, const struct paxos_barrier *b)
+{
+	return acked_members(r, b->round) | (request_confirms(r, b) ? paxos_bit(b->from) : 0);
+}
+
+/* May @b be answered before its slot is delivered?  config(S + 1) must be known (rule 13). */
+static bool may_answer_early(const struct paxos_replica *r, const struct paxos_barrier *b)
+{
+	return b->promised && b->slot < r->delivered + PAXOS_WINDOW &&
+	       paxos_votes_suffice(r, b->slot, b->from);
+}
+
 /*
  * Check steps 2 to 4.  A late promise may report slots that were chosen before the call, so S can
  * still grow until the barrier is confirmed (rows 35, 37).
@@ -200,14 +242,18 @@ static void confirm_barrier(struct paxos_replica *r, struct paxos_barrier *b)
 	if (!b->assigned || b->confirmed || !paxos_leads(r))
 		return;
 	b->slot = port_max(b->slot, port_max(r->phase1.reported_slot, r->phase1.reported_commit));
-	/* config(S + 1) is known once all slots through S are delivered. */
-	if (r->delivered < b->slot || !paxos_is_majority(r, b->slot + 1, r->phase1.promises))
+	if (r->delivered < b->slot && !may_answer_early(r, b))
+		return;
+	if (!paxos_is_majority(r, b->slot + 1, r->phase1.promises))
 		return;
 	if (paxos_is_basic(r) ? b->round != r->ballot :
-	    !paxos_is_majority(r, b->slot + 1, acked_members(r, b->round)))
+	    !paxos_is_majority(r, b->slot + 1, confirming_members(r, b)))
 		return;
 	b->confirmed = true;
+	b->early = r->commit < b->slot;
 	b->round = r->ballot;
+	if (b->promised)
+		paxos_votes_await(r, b->from, b->slot);
 }
 
 /* Mode basic: is a barrier waiting for a new phase 1? */
@@ -276,6 +322,7 @@ static bool answer_barrier(struct paxos_replica *r, struct paxos_barrier *b,
 		.slot = b->slot,
 		.commit = r->commit,
 		.number = b->peer_number,
+		.flags = b->early ? PAXOS_FLAG_DIRECT : 0,
 	};
 
 	if (fx->answers == PAXOS_ANSWERS_MAX || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
@@ -297,11 +344,17 @@ static bool request_is_due(const struct paxos_replica *r, const struct paxos_bar
 		r->now_us - b->sent_us >= paxos_retry_us(r, next_hop, 0));
 }
 
-/* One request covers every barrier through @number; 0: none is due. */
-static void send_barrier(struct paxos_effects *fx, int next_hop, u64 number, u16 flags)
+/*
+ * One request covers every barrier through @number; 0: none is due.  A node that may not vote names
+ * no promise, because it may have lost a higher one (rules 7, 10).
+ */
+static void send_barrier(struct paxos_replica *r, struct paxos_effects *fx, int next_hop,
+			 u64 number, u16 flags)
 {
 	struct paxos_message m = { .type = PAXOS_BARRIER, .number = number, .flags = flags };
 
+	if (paxos_may_vote(r) && paxos_peer_direct(r, next_hop))
+		m.ballot = paxos_promised(r);
 	if (number)
 		paxos_send(fx, paxos_bit(next_hop), 0, &m);
 }
@@ -324,8 +377,8 @@ static void send_due_barriers(struct paxos_replica *r, int next_hop, struct paxo
 		newest = is_own(r, b) ? &own : &relayed;
 		*newest = port_max(*newest, b->number);
 	}
-	send_barrier(fx, next_hop, own, 0);
-	send_barrier(fx, next_hop, relayed, PAXOS_FLAG_RELAYED);
+	send_barrier(r, fx, next_hop, own, 0);
+	send_barrier(r, fx, next_hop, relayed, PAXOS_FLAG_RELAYED);
 }
 
 /* A peer that has stopped repeating its request has its answer, or has given up. */
@@ -376,6 +429,7 @@ void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx)
 			free_barrier(r, b);
 			continue;
 		}
+		confirm_awaited(r, b);
 		assign_barrier(r, b);
 		confirm_barrier(r, b);
 		if (b->confirmed && !answer_barrier(r, b, fx))

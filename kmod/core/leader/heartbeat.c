@@ -121,7 +121,10 @@ static u32 possible_relays(const struct paxos_replica *r)
 	return relays;
 }
 
-/* The peers whose proposals were chosen since the last commit notice, and their relays. */
+/*
+ * The peers whose proposals were chosen since the last commit notice, and their relays.  A peer is
+ * left out if it learns the slot from this node's vote (consensus/votes.c).
+ */
 static u32 waiting_origins(const struct paxos_replica *r)
 {
 	u64 slot = port_max(r->commit_sent, r->heartbeat.origins_notified) + 1;
@@ -132,9 +135,11 @@ static u32 waiting_origins(const struct paxos_replica *r)
 	for (; slot <= r->commit; slot++) {
 		at = paxos_slot_at(r, slot);
 		origin = at ? paxos_replica_member(r, at->entry.id.origin) : -1;
-		if (origin >= 0)
-			origins |= paxos_bit(origin);
-		if (origin >= 0 && origin != r->self && !paxos_linked(r, origin))
+		if (origin < 0 || origin == r->self ||
+		    (at->votes & paxos_bit(r->self) && paxos_votes_suffice(r, slot, origin)))
+			continue;
+		origins |= paxos_bit(origin);
+		if (!paxos_linked(r, origin))
 			origins |= possible_relays(r);
 	}
 	return origins & r->other_members;

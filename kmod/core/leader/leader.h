@@ -72,7 +72,9 @@ struct paxos_barrier {
 	bool relayed;			/* a peer has relayed it, so it is not passed on again */
 	bool assigned;			/* this node has set @slot and @round for its ballot */
 	bool confirmed;			/* @slot is final */
+	bool early;			/* the peer itself waits until @slot is chosen */
 	u64 slot;			/* S in the proof in barrier.c */
+	u64 awaited;			/* the S of an early answer to this node; 0: none */
 	/*
 	 * Until it is confirmed: the number of the heartbeat that a majority must acknowledge, or
 	 * in mode basic the ballot whose phase 1 must succeed.  Afterwards: the confirming ballot.
@@ -82,6 +84,7 @@ struct paxos_barrier {
 	u64 sent_ballot;		/* the ballot of that leader */
 	u64 session, peer_number;	/* the requesting peer's session, and its own @number */
 	u64 requested_us;		/* the last BARRIER from that peer */
+	u64 promised;			/* the peer's promise in that BARRIER; 0: it named none */
 };
 
 struct paxos_barriers {

@@ -77,6 +77,7 @@ void paxos_become_leader(struct paxos_replica *r)
 	r->role = PAXOS_ROLE_LEADER;
 	r->leader_ballot = paxos_is_basic(r) ? 0 : r->ballot;
 	paxos_propose_begin(r);
+	paxos_votes_begin(r);
 	r->moved_us = r->now_us;
 	paxos_heartbeat_begin(r);
 	paxos_pending_retry_all(r);

@@ -30,6 +30,7 @@ static void forget_votes(struct paxos_replica *r, unsigned int index)
 	paxos_prepare_forget_member(r, index);
 	paxos_election_forget_member(r, index);
 	paxos_deferred_forget_member(r, index);
+	paxos_votes_forget_member(r, index);
 	paxos_feed_end(r, index);
 	paxos_paths_close(&r->paths, index);
 }

@@ -190,6 +190,7 @@ struct paxos_replica {
 	struct paxos_deferred deferred;
 	struct paxos_pending pending;
 	struct paxos_learner_state learner;
+	struct paxos_votes votes;
 	struct paxos_fetch fetch;
 	struct paxos_feeds feeds;
 	struct paxos_repair repair;
@@ -426,6 +427,12 @@ static inline bool paxos_in_contact(const struct paxos_replica *r, unsigned int 
 static inline bool paxos_linked(const struct paxos_replica *r, unsigned int member)
 {
 	return paxos_in_contact(r, member) && !r->peer[member].one_way;
+}
+
+/* Does @member support direct votes, and barriers that carry a promise? */
+static inline bool paxos_peer_direct(const struct paxos_replica *r, unsigned int member)
+{
+	return r->peer[member].log_format >= PAXOS_LOG_FORMAT_DIRECT;
 }
 
 /* Note that @member is being sent a LEARN or a TABLE_WANTED. */
