@@ -28,7 +28,7 @@
 #define PAXOS_SENDS_MAX		64u		/* messages to send */
 #define PAXOS_ARENA_SIZE	(192u << 10)	/* bytes of encoded messages */
 #define PAXOS_CHOSEN_MAX	128u		/* delivered slots */
-#define PAXOS_ANSWERS_MAX	128u		/* answers to requests */
+#define PAXOS_ANSWERS_MAX	320u		/* answers to requests */
 #define PAXOS_SERVES_MAX	4u		/* journal reads for peers */
 #define PAXOS_NOTICES_MAX	16u		/* notices; any more are dropped */
 
@@ -244,9 +244,11 @@ struct paxos_effects {
 	u64 drained_us;
 	/* Free space in the journal: see paxos_ring_filling() and the functions beside it. */
 	u16 journal_used;		/* space in use, in thousandths */
+	u16 journal_free_mib;		/* saturates */
 	bool journal_filling;		/* nearly full: propose no more values */
 	bool journal_full;		/* no space for new values */
 	bool journal_low;		/* no space for anything but the table of a trim */
+	bool journal_trimming;		/* an automatic trim is about to free space */
 	bool journal_renew_due;		/* rewriting the table would free space (see renew.c) */
 	bool journal_scarce;		/* it is worth rewriting the chosen slots as well */
 };

@@ -196,6 +196,22 @@ static u64 saved_bound(const struct paxos_group *group)
 				     paxos_diskwork_checkpoint(&group->diskwork)));
 }
 
+/*
+ * Is an automatic trim about to free space?  The peers trim at about the same time, so their trims
+ * and reports get an election timeout after this node's own, unless that has failed.
+ */
+bool paxos_retain_trimming(struct paxos_group *group)
+{
+	struct paxos_retain *retain = &group->retain;
+
+	if (in_flight(retain))
+		retain->trimming_us = retain->request.kind == PAXOS_KIND_TRIM ? group->now_us : 0;
+	else if (retain->request.error)
+		retain->trimming_us = 0;
+	return retain->trimming_us &&
+	       group->now_us - retain->trimming_us < (u64)group->election_ms * USEC_PER_MSEC;
+}
+
 /* Queue a trim or a skip if one is due.  Called at the end of each run. */
 void paxos_retain_poll(struct paxos_group *group)
 {

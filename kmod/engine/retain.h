@@ -18,6 +18,7 @@ struct paxos_retain {
 	u64 slots;
 	bool in_flight;			/* @request is queued and has not completed */
 	u64 retry_us;			/* after a failure, earliest time for the next request */
+	u64 trimming_us;		/* when a trim was last seen in flight; 0: never */
 	u32 skips;			/* recent consecutive attempts to skip ahead */
 	u64 skip_us;			/* when the last of those attempts began */
 	struct paxos_request request;
@@ -28,6 +29,7 @@ void paxos_retain_set(struct paxos_group *group, u64 slots);
 
 /* Under the engine lock. */
 void paxos_retain_poll(struct paxos_group *group);
+bool paxos_retain_trimming(struct paxos_group *group);
 bool paxos_retain_cancel(struct paxos_group *group, u64 slot);
 const struct paxos_super_claim *paxos_retain_blocker(const struct paxos_group *group);
 bool paxos_retain_unsaved(const struct paxos_group *group, u64 *saved);

@@ -53,14 +53,17 @@ static void update_journal_space(struct paxos_group *group)
 {
 	u64 trimmed = paxos_journal_trimmed(group->journal);
 	u64 used = paxos_journal_used(group->journal);
+	u64 size = paxos_journal_size(group->journal);
 	struct paxos_effects *fx = group->fx;
 
+	fx->journal_trimming = paxos_retain_trimming(group);
 	if (used == group->engine.space_used && trimmed == group->engine.space_trimmed &&
 	    !fx->journal_low)
 		return;
 	group->engine.space_used = used;
 	group->engine.space_trimmed = trimmed;
-	fx->journal_used = div64_u64(used * 1000, paxos_journal_size(group->journal));
+	fx->journal_used = div64_u64(used * 1000, size);
+	fx->journal_free_mib = min_t(u64, (size - used) >> 20, U16_MAX);
 	fx->journal_scarce = paxos_journal_filling(group->journal);
 	fx->journal_low = paxos_journal_low(group->journal);
 	fx->journal_filling = group->exclusive ? fx->journal_low : fx->journal_scarce;

@@ -60,6 +60,33 @@ static void without_a_majority_nothing_is_proposed(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, outcome_of(lab, B, "b"), PAXOS_OUTCOME_CHOSEN);
 }
 
+static void values_wait_for_an_automatic_trim(struct kunit *test)
+{
+	struct lab *lab = led(test);
+	u8 node;
+
+	for (node = A; node <= C; node++) {
+		lab->node[node].fx->journal_trimming = true;
+		fill(lab, node, true, false);
+	}
+	lab_propose(lab, A, "a", 1);
+	lab_propose(lab, B, "b", 2);
+	lab_propose(lab, C, "c", 3);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, B, A, PAXOS_FORWARD), 0);
+	lab_live(lab, 500);
+	KUNIT_EXPECT_EQ(test, lab->node[A].answers + lab->node[B].answers, 0);
+	/* A trim that frees nothing must not keep a value waiting. */
+	lab->node[C].fx->journal_trimming = false;
+	lab_live(lab, 100);
+	KUNIT_ASSERT_EQ(test, lab->node[C].answers, 1);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 3)->outcome, PAXOS_OUTCOME_FULL);
+	for (node = A; node <= C; node++)
+		fill(lab, node, false, false);
+	KUNIT_ASSERT_EQ(test, lab->node[A].answers + lab->node[B].answers, 2);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, B, 2)->outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
 /* Who trims asks for a value next. */
 static void a_trim_makes_room_at_once(struct kunit *test)
 {
@@ -152,6 +179,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_minority_without_room_stops_nobody),
 	KUNIT_CASE(without_a_majority_nothing_is_proposed),
 	KUNIT_CASE(a_trim_makes_room_at_once),
+	KUNIT_CASE(values_wait_for_an_automatic_trim),
 	KUNIT_CASE(who_is_away_has_no_room),
 	KUNIT_CASE(a_leader_without_room_hands_over),
 	KUNIT_CASE(what_has_left_is_kept),

@@ -103,21 +103,17 @@ keeps_the_newest() {
 		[ "$(field 1 first)" -le "$(($(chosen 1) - 499))" ]
 }
 
-# A trim is due at 6 MiB, and values are refused from 9 MiB until it has finished.
-has_room_for_a_burst() { [ "$(field 1 used)" -lt 7000000 ]; }
-
 # More than the journal takes, whatever is to be kept.
 never_full() {
 	local i first
 	stop_node 1 && retaining 1000000 || return
 	first=$(field 1 first)
-	yes "$(head -c 12000 /dev/urandom | base64 -w0)" | head -n 100 >/tmp/lines
-	for ((i = 0; i < 60; i++)); do
-		comes_true 60 has_room_for_a_burst || return
+	yes "$(head -c 12000 /dev/urandom | base64 -w0)" | head -n 300 >/tmp/lines
+	for ((i = 0; i < 20; i++)); do
 		px 1 -t 60 propose kv --lines </tmp/lines >/dev/null || { px 1 status kv; return 1; }
-		[ "$i" -lt 11 ] || [ "$(field 1 first)" = "$first" ] || break
+		[ "$i" -lt 3 ] || [ "$(field 1 first)" = "$first" ] || break
 	done
-	echo "$i times 100, from slot $first to $(field 1 first)"
+	echo "$i times 300, from slot $first to $(field 1 first)"
 	[ "$(field 1 first)" -gt "$first" ]
 }
 

@@ -36,7 +36,7 @@ static void chosen_by_votes(struct paxos_replica *r, struct paxos_slot *slot)
 	slot->chosen = true;
 	r->proposer.open_bytes -= port_min(r->proposer.open_bytes, (u64)slot->entry.value.length);
 	r->proposer.open_limit = port_min(r->proposer.open_limit + slot->entry.value.length,
-					  (u64)PAXOS_OPEN_BYTES);
+					  (u64)PAXOS_OPEN_BYTES_MAX);
 }
 
 /* Count @member's vote for this node's ballot.  A majority chooses the slot. */

@@ -356,6 +356,7 @@ void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 
 	struct paxos_message accepted = {
 		.type = PAXOS_ACCEPTED,
 		.ballot = m->ballot,
+		.count = fx->journal_free_mib,
 		.flags = paxos_full_flag(fx),
 	};
 	struct paxos_cursor cursor = {};

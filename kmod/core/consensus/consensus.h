@@ -19,22 +19,23 @@
 #include "../state/slots.h"
 
 /*
- * A leader stops proposing while its undecided values have this many bytes.  A new leader starts
- * with the lower limit, and raises it by the bytes that it commits.  Otherwise, if leaders changed
- * faster than a window can be chosen, each of them would only write the whole window again.
+ * The bytes of values that a node may have in flight: PAXOS_OPEN_BYTES, and more on a long path
+ * (pipeline.c).  A new leader starts with the lowest limit, and raises it by the bytes that it
+ * commits.  Otherwise, if leaders changed faster than a window can be chosen, each of them would
+ * only write the whole window again.
  */
 #define PAXOS_OPEN_BYTES	(1024u * 1024)
+#define PAXOS_OPEN_BYTES_MAX	(8u << 20)
 #define PAXOS_OPEN_BYTES_INITIAL (64u * 1024)
 
 #ifndef PAXOS_WAITING_MAX
 #define PAXOS_WAITING_MAX	512u	/* local proposals that have not been issued yet */
 #endif
-#define PAXOS_FORWARD_BYTES	(1024u * 1024)	/* of forwarded local proposals in flight */
 #ifndef PAXOS_QUEUE_MAX
 #define PAXOS_QUEUE_MAX		1024u	/* forwarded proposals that wait for a slot */
 #endif
 #ifndef PAXOS_CLIENTS_OUTSTANDING
-#define PAXOS_CLIENTS_OUTSTANDING 64u	/* proposals with a client id in flight */
+#define PAXOS_CLIENTS_OUTSTANDING 256u	/* proposals with a client id in flight */
 #endif
 #ifndef PAXOS_FAULTS_MAX
 #define PAXOS_FAULTS_MAX	2048u	/* FAULTY reports in one phase 1 */
@@ -129,10 +130,16 @@ struct paxos_proposer {
 	bool noop_due;			/* the no-op that begins this ballot is not proposed yet */
 	u64 format_slot;		/* where this node last proposed a newer log format */
 	u64 open_bytes;			/* of the values that are proposed and undecided */
-	u64 open_limit;			/* for @open_bytes; grows to PAXOS_OPEN_BYTES */
+	u64 open_limit;			/* for @open_bytes; grows to PAXOS_OPEN_BYTES_MAX */
 	u64 resent_commit;		/* the commit index when ACCEPTs were last repeated */
 	u32 queue_head, queue_tail;	/* free-running indices; the queue is empty on a follower */
 	struct paxos_queued queue[PAXOS_QUEUE_MAX];
+};
+
+/* The recently delivered bytes, which determine how many may be in flight. */
+struct paxos_pipeline {
+	u64 credit;			/* bytes */
+	u64 round_us;			/* when the current commit round began */
 };
 
 /* Collects slots into ACCEPT messages; lives on the stack. */
@@ -195,6 +202,7 @@ struct paxos_pending {
 	struct paxos_outstanding outstanding[PAXOS_DEDUP_WINDOW];
 	/* Proposals with a client id, in any order. */
 	struct paxos_outstanding client[PAXOS_CLIENTS_OUTSTANDING];
+	u32 clients_end;		/* the elements of @client from this one on are free */
 	u32 unanswered;			/* elements in use in those two arrays */
 	u64 unanswered_bytes;		/* the total length of their values */
 	u64 renewed_evictions;		/* the table's eviction count when epochs were renewed */
@@ -264,6 +272,11 @@ void paxos_on_prepare(struct paxos_replica *r, const struct paxos_message *m, u8
 void paxos_acceptor_flush(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_on_accept(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		     struct paxos_effects *fx);
+
+/* pipeline.c */
+void paxos_pipeline_earn(struct paxos_replica *r, u64 bytes);
+bool paxos_pipeline_has_room(struct paxos_replica *r, u64 bytes);
+bool paxos_pipeline_may_widen(struct paxos_replica *r, const struct paxos_effects *fx);
 
 /* prepare.c */
 void paxos_prepare_begin(struct paxos_replica *r);

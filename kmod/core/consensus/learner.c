@@ -108,9 +108,12 @@ static bool deliver_next(struct paxos_replica *r, struct paxos_effects *fx)
  */
 void paxos_learner_deliver(struct paxos_replica *r, struct paxos_effects *fx)
 {
+	u64 bytes = 0;
+
 	while (r->delivered < r->commit && !r->failed && !r->crosscheck.outvoted &&
 	       deliver_next(r, fx))
-		;
+		bytes += fx->chosen[fx->chosens - 1].entry.value.length;
+	paxos_pipeline_earn(r, bytes);
 }
 
 /*

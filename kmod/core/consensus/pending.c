@@ -69,6 +69,12 @@ bool paxos_pending_allowed(const struct paxos_replica *r)
 	       r->newest.members & paxos_bit(r->self);
 }
 
+/* Must new values fail for lack of journal space?  During an automatic trim, they wait instead. */
+static bool fails_for_space(const struct paxos_replica *r, const struct paxos_effects *fx)
+{
+	return paxos_refuses_values(r, fx) && !fx->journal_trimming;
+}
+
 static bool delivered_already(struct paxos_replica *r, const struct paxos_waiting *w, u64 *first)
 {
 	struct paxos_proposal_id id = {
@@ -101,7 +107,7 @@ bool paxos_pending_add(struct paxos_replica *r, const struct paxos_waiting *wait
 		answer_delivered(fx, cookie, true, first);
 		return true;
 	}
-	if (paxos_refuses_values(r, fx) && waiting->type == PAXOS_ENTRY_VALUE) {
+	if (fails_for_space(r, fx) && waiting->type == PAXOS_ENTRY_VALUE) {
 		answer_outcome(fx, cookie, PAXOS_OUTCOME_FULL);
 		return true;
 	}
@@ -138,6 +144,8 @@ static void release_outstanding(struct paxos_replica *r, struct paxos_outstandin
 	r->pending.unanswered_bytes -= o->entry.value.length;
 	paxos_entry_clear(&o->entry);
 	o->cookie = 0;
+	while (r->pending.clients_end && !r->pending.client[r->pending.clients_end - 1].entry.type)
+		r->pending.clients_end--;
 }
 
 /*
@@ -177,14 +185,14 @@ static u64 retry_at(const struct paxos_replica *r, const struct paxos_outstandin
 	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->pending.next_hop, o->resent) : 0;
 }
 
-static struct paxos_outstanding *find_free_client(struct paxos_replica *r)
+static struct paxos_outstanding *take_free_client(struct paxos_replica *r)
 {
 	u32 i;
 
-	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++)
+	for (i = 0; i < r->pending.clients_end; i++)
 		if (!r->pending.client[i].entry.type)
 			return &r->pending.client[i];
-	return NULL;
+	return i < PAXOS_CLIENTS_OUTSTANDING ? &r->pending.client[r->pending.clients_end++] : NULL;
 }
 
 /* The entry type of the oldest waiting proposal; 0 if none is waiting. */
@@ -206,7 +214,7 @@ struct paxos_outstanding *paxos_pending_issue(struct paxos_replica *r)
 
 	if (r->pending.waiting_head == r->pending.waiting_tail)
 		return NULL;
-	o = w->client ? find_free_client(r) :
+	o = w->client ? take_free_client(r) :
 			&r->pending.outstanding[r->pending.sequence % PAXOS_DEDUP_WINDOW];
 	if (!o || o->entry.type)
 		return NULL;
@@ -245,7 +253,7 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 	struct paxos_outstanding *o;
 	u32 i;
 
-	for (i = 0; i < PAXOS_CLIENTS_OUTSTANDING; i++) {
+	for (i = 0; i < r->pending.clients_end; i++) {
 		o = &r->pending.client[i];
 		if (!o->entry.type || !paxos_id_equal(&o->entry.id, &chosen->entry.id))
 			continue;
@@ -385,7 +393,7 @@ static struct paxos_outstanding *next_due_retry(struct paxos_replica *r, u32 *i,
 			return NULL;
 		r->pending.retry_us = ~0ull;
 	}
-	while (*i < OUTSTANDING_MAX) {
+	while (*i < PAXOS_DEDUP_WINDOW + r->pending.clients_end) {
 		o = outstanding_at(r, (*i)++);
 		if (!o->entry.type)
 			continue;
@@ -469,9 +477,10 @@ static void forward_proposals(struct paxos_replica *r, struct paxos_effects *fx,
 		bytes += o->entry.value.length;
 		forwards_add(r, fx, &f, leader, o, PAXOS_FLAG_RETRY);
 	}
-	/* Limit the bytes in flight, because all followers share the leader's socket buffer. */
+	/* Values wait here for journal space, because a leader without space would drop them. */
 	while (paxos_effects_fit(fx, 2 * PAXOS_MESSAGE_MAX) &&
-	       r->pending.unanswered_bytes < PAXOS_FORWARD_BYTES) {
+	       paxos_pipeline_has_room(r, r->pending.unanswered_bytes) &&
+	       !(paxos_refuses_values(r, fx) && paxos_pending_next(r) == PAXOS_ENTRY_VALUE)) {
 		o = paxos_pending_issue(r);
 		if (!o)
 			break;
@@ -578,7 +587,7 @@ static void renew_epochs(struct paxos_replica *r)
 	u32 i;
 
 	r->pending.renewed_evictions = r->table.evictions;
-	for (o = r->pending.client; o < r->pending.client + PAXOS_CLIENTS_OUTSTANDING; o++)
+	for (o = r->pending.client; o < r->pending.client + r->pending.clients_end; o++)
 		renew_epoch(r, o->entry.id.incarnation, o->entry.id.sequence, &o->epoch);
 	for (i = r->pending.waiting_head; i != r->pending.waiting_tail; i++) {
 		w = &r->pending.waiting[i % PAXOS_WAITING_MAX];
@@ -597,7 +606,7 @@ void paxos_pending_flush(struct paxos_replica *r, struct paxos_effects *fx)
 	}
 	if (r->table.evictions - r->pending.renewed_evictions >= PAXOS_EVICTED_MAX / 4)
 		renew_epochs(r);
-	if (paxos_refuses_values(r, fx))
+	if (fails_for_space(r, fx))
 		refuse_waiting(r, fx, PAXOS_OUTCOME_FULL, true);
 	if (paxos_leads(r)) {
 		r->pending.next_hop = -1;

@@ -9,7 +9,7 @@
  *
  * Unlike in the paper, a leader in mode multi proposes one more no-op before any new value, so that
  * its ballot decides a slot even if the group is idle.  It also limits the bytes of its undecided
- * values (PAXOS_OPEN_BYTES).
+ * values (pipeline.c).
  *
  * This file owns @r->proposer.  Proposals are made only in the flush, so that the values of many
  * steps share one ACCEPT and one journal write.
@@ -103,10 +103,11 @@ static struct paxos_entry recovered_entry(struct paxos_replica *r, u64 slot)
  * of rule 13, so its configuration is known.  A majority of that configuration must have promised.
  * promise_counts() has checked that each of those promises covers the slot.
  */
-static bool may_propose(struct paxos_replica *r)
+static bool may_propose(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	return r->proposer.next_slot <= r->delivered + PAXOS_WINDOW &&
 	       r->proposer.open_bytes < r->proposer.open_limit &&
+	       (r->proposer.open_bytes < PAXOS_OPEN_BYTES || paxos_pipeline_may_widen(r, fx)) &&
 	       paxos_is_majority(r, r->proposer.next_slot, r->phase1.promises) &&
 	       paxos_faulty_allows(r, r->proposer.next_slot);
 }
@@ -121,7 +122,7 @@ static bool propose_recovered(struct paxos_replica *r, struct paxos_effects *fx,
 	struct paxos_entry entry;
 
 	while (r->proposer.next_slot <= r->phase1.reported_slot || r->proposer.noop_due) {
-		if (!may_propose(r))
+		if (!may_propose(r, fx))
 			return false;
 		entry = recovered_entry(r, r->proposer.next_slot);
 		if (!propose_entry(r, fx, a, &entry))
@@ -309,7 +310,7 @@ void paxos_propose_flush(struct paxos_replica *r, struct paxos_effects *fx, bool
 	paxos_feed_backlogged(r);
 	first = r->proposer.next_slot;
 	if (propose_recovered(r, fx, &a) && !hold)
-		while (may_propose(r) && propose_next(r, fx, &a))
+		while (may_propose(r, fx) && propose_next(r, fx, &a))
 			;
 	paxos_accepts_close(r, fx, &a);
 	paxos_deferred_flush(r, fx, first != r->proposer.next_slot);

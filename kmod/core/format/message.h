@@ -72,6 +72,7 @@
  *	ballot	the ballot at which the slots were accepted (*)
  *	commit	with DIRECT and from the ballot's owner, it is announced as in an ACCEPT
  *	number	LSN that makes these votes durable (*)
+ *	count	free space in the sender's journal, in MiB; 0 from older modules or with DIRECT
  *	flags	FULL, or DIRECT
  *	items	ranges of accepted slots (struct paxos_wire_range); with DIRECT, at most one
  *
@@ -91,6 +92,7 @@
  *	number	copied from the HEARTBEAT
  *	echo	copied from the HEARTBEAT
  *	index	used part of the sender's journal, in thousandths
+ *	count	free space in the sender's journal, in MiB; 0 from older modules
  *	flags	FULL, WRITING
  *
  * FORWARD: passes proposals to the leader.

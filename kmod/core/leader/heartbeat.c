@@ -37,6 +37,7 @@ void paxos_on_heartbeat(struct paxos_replica *r, const struct paxos_message *m, 
 		.number = m->number,
 		.echo = m->echo,
 		.index = fx->journal_used,
+		.count = fx->journal_free_mib,
 		.flags = paxos_full_flag(fx),
 	};
 

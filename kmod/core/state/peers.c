@@ -113,12 +113,14 @@ u16 paxos_full_flag(const struct paxos_effects *fx)
 	return fx->journal_filling ? PAXOS_FLAG_FULL : 0;
 }
 
-/* Store the journal usage from a HELLO, ACCEPTED or HEARTBEAT_ACK.  ACCEPTED has only the flag. */
+/* Store the journal usage from a HELLO, ACCEPTED or HEARTBEAT_ACK. */
 void paxos_peer_on_space_report(struct paxos_replica *r, const struct paxos_message *m, u8 from)
 {
 	r->peer[from].full = m->flags & PAXOS_FLAG_FULL;
 	if (m->type != PAXOS_ACCEPTED)
 		r->peer[from].used = port_min(m->index, 1000);
+	if (m->type != PAXOS_HELLO)
+		r->peer[from].free_mib = m->count;
 }
 
 /*

@@ -65,6 +65,7 @@ struct paxos_peer {
 	u64 trim;			/* the highest trim point that it has reported */
 	bool full;			/* it has little space for new values */
 	u16 used;			/* of its journal, in thousandths */
+	u16 free_mib;			/* of its journal, as reported to this leader; 0: unknown */
 
 	/* state/health.c. */
 	u64 one_way_since_us;		/* since then it reports that it cannot hear this node */
@@ -187,6 +188,7 @@ struct paxos_replica {
 	struct paxos_acceptor acceptor;
 	struct paxos_phase1 phase1;
 	struct paxos_proposer proposer;
+	struct paxos_pipeline pipeline;
 	struct paxos_deferred deferred;
 	struct paxos_pending pending;
 	struct paxos_learner_state learner;

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The pipeline: how many bytes of values a node may have in flight.
+ *
+ * The limit applies to a leader's undecided values, and to the values that a follower has
+ * forwarded.  It is PAXOS_OPEN_BYTES on a LAN, and follows the bandwidth-delay product on longer
+ * paths and slower disks.  Each delivered byte adds one byte of credit, and a quarter of the credit
+ * expires in each commit round.  The credit therefore settles at three to four rounds' worth of
+ * data.  A thin link earns little, so its queue stays short and a failover has little to resend.
+ *
+ * The bytes beyond PAXOS_OPEN_BYTES are not covered by PAXOS_RING_MARGIN.  A leader proposes them
+ * only while it and a majority of the voters have journal space to accept them several times.
+ *
+ * Agreement does not depend on any of this.  This file owns @r->pipeline.
+ */
+#include "../state/state.h"
+
+/* Twice the limit, so that a full pipeline stays full when credit expires. */
+#define CREDIT_MAX	(2ull * PAXOS_OPEN_BYTES_MAX)
+/* An entry is written once, and again after each election until it is chosen. */
+#define COPIES		4u
+/* The first log format in which every member reports its free space and has a large inbox. */
+#define LOG_FORMAT_WIDE	4u
+
+/* The time for one commit without queues: a round trip to the farthest voter, and a write. */
+static u64 round_us(const struct paxos_replica *r)
+{
+	const struct paxos_path *path;
+	u64 longest_us = 1;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		path = r->voters & paxos_bit(i) ? paxos_reliable(&r->paths, i) : NULL;
+		if (path && paxos_in_contact(r, i))
+			longest_us = port_max(longest_us, (u64)path->control.rtt.min_us +
+							  paxos_latency_of(r, i));
+	}
+	return port_max(longest_us, (u64)paxos_latency_of(r, r->self));
+}
+
+/* Expire the credit of the rounds that have passed, and add @bytes that were just delivered. */
+void paxos_pipeline_earn(struct paxos_replica *r, u64 bytes)
+{
+	struct paxos_pipeline *p = &r->pipeline;
+	u64 us;
+
+	if (p->credit > PAXOS_OPEN_BYTES) {
+		us = round_us(r);
+		for (; r->now_us - p->round_us >= us && p->credit > PAXOS_OPEN_BYTES;
+		     p->round_us += us)
+			p->credit -= p->credit / 4;
+	}
+	if (p->credit <= PAXOS_OPEN_BYTES)
+		p->round_us = r->now_us;
+	p->credit = port_min(p->credit + bytes, CREDIT_MAX);
+}
+
+/* May a node that has @bytes of values in flight send another one? */
+bool paxos_pipeline_has_room(struct paxos_replica *r, u64 bytes)
+{
+	if (bytes < PAXOS_OPEN_BYTES)
+		return true;
+	paxos_pipeline_earn(r, 0);
+	return bytes < port_min(r->pipeline.credit, (u64)PAXOS_OPEN_BYTES_MAX) &&
+	       r->table.log_format >= LOG_FORMAT_WIDE;
+}
+
+/* Does a journal with @free_mib of free space hold a pipeline of @bytes? */
+static bool journal_holds(u16 free_mib, u64 bytes)
+{
+	return (u64)free_mib << 20 >=
+	       PAXOS_RING_RESERVE + PAXOS_RING_MARGIN + COPIES * (bytes - PAXOS_OPEN_BYTES);
+}
+
+/* May the leader, which already has at least PAXOS_OPEN_BYTES undecided, propose another value? */
+bool paxos_pipeline_may_widen(struct paxos_replica *r, const struct paxos_effects *fx)
+{
+	u64 bytes = r->proposer.open_bytes;
+	u32 members = paxos_bit(r->self);
+	unsigned int i;
+
+	if (!paxos_pipeline_has_room(r, bytes) || !journal_holds(fx->journal_free_mib, bytes))
+		return false;
+	for (i = 0; i < r->members; i++)
+		if (paxos_in_contact(r, i) && journal_holds(r->peer[i].free_mib, bytes))
+			members |= paxos_bit(i);
+	return paxos_is_window_majority(r, members);
+}
