@@ -284,15 +284,18 @@ void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u
 		     rtt->latest_us > c->round.usual_us / 2;
 	if (drained) {
 		/* A jump may be another flow's queue, which the minimum must not hide yet. */
-		if (delay_us > max_us || !c->jumped)
+		if (delay_us > max_us || !c->jumped) {
 			rtt->min_us = rtt->latest_us;
+			c->confirmed_us = now_us;
+		}
 		/* This is another route, and its capacity is unknown. */
 		if (delay_us > max_us || c->jumped)
 			c->threshold = PAXOS_CWND_MAX;
 		c->jumped = false;
 	}
-	if (drained || (delay_us <= max_us / 8 && !c->jumped)) {
+	if (delay_us <= max_us / 8)
 		c->confirmed_us = now_us;
+	if (drained || (delay_us <= max_us / 8 && !c->jumped)) {
 		c->draining = false;
 		c->drained_us = 0;
 	} else if (delay_us > max_us) {
