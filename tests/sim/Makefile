@@ -100,6 +100,7 @@ check: all locks layers digest
 	./sim-san --seeds 1501..1700
 	./sim --seeds 1..600
 	./sim --seeds 1..360 --with pairs
+	./sim --seeds 1..4 --with bulk
 
 layers: $(call plain,$(REPLICA))
 	../static/layers build/plain/kmod/core

@@ -75,6 +75,8 @@ void inside_check_counted(const struct node *node, const struct paxos_message *v
 	struct paxos_item range;
 	u64 slot;
 
+	if (node->replica->proposer.open_bytes > PAXOS_OPEN_BYTES + PAXOS_VALUE_MAX)
+		fault_did(FAULT_WIDE);
 	while (paxos_message_next(votes, &cursor, &range)) {
 		for (slot = range.slot; slot < range.slot + range.ballot; slot++) {
 			at = paxos_slot_at(node->replica, slot);

@@ -248,6 +248,7 @@ extern struct limits limits;
 	F(RESTORED,	"stale disk copies")		\
 	F(RUNNING,	"corrupted while running")	\
 	F(FULL,		"rings full")			\
+	F(WIDE,		"votes in a wide pipeline")	\
 	F(TABLE_AGAIN,	"tables written again")		\
 	F(RENEWED,	"journals restarted")
 
