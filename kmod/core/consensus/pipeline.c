@@ -33,9 +33,9 @@ static u64 round_us(const struct paxos_replica *r)
 		path = r->voters & paxos_bit(i) ? paxos_reliable(&r->paths, i) : NULL;
 		if (path && paxos_in_contact(r, i))
 			longest_us = port_max(longest_us, (u64)path->control.rtt.min_us +
-							  paxos_latency_of(r, i));
+							  r->peer[i].summary.write_us);
 	}
-	return port_max(longest_us, (u64)paxos_latency_of(r, r->self));
+	return port_max(longest_us, (u64)r->latency.write_us);
 }
 
 /* Expire the credit of the rounds that have passed, and add @bytes that were just delivered. */
