@@ -4,6 +4,27 @@
 # Run test tiers and add up their results.  Tier NAME is a function tier_NAME that prints TAP.
 # The caller provides an empty directory in $results.
 
+# Print the hash of the checked-out commit's tree; fail if any file differs from it.
+clean_tree() {
+	local changes
+	changes=$(git status --porcelain 2>/dev/null) && [ -z "$changes" ] && git rev-parse 'HEAD^{tree}'
+}
+
+# keep_passes DIRECTORY: record there the tiers that pass while the sources stay as they are now.
+keep_passes() {
+	tested_tree=$(clean_tree) && mkdir -p "$1/$tested_tree" && passes=$1/$tested_tree
+}
+
+# resume NAME...: take the results of the tiers that have passed before, so that no lane runs them.
+resume() {
+	local name
+	for name; do
+		[[ -n ${passes-} && -s $passes/$name ]] || continue
+		mkdir "$results/$name" && cp "$passes/$name" "$results/$name/counts" &&
+			echo "== $name: passed earlier on this commit"
+	done
+}
+
 # run_tier NAME: show the output as it arrives, and record the counts.  A tier that exits with an
 # error without reporting a failed test, or reports no test at all, counts as one failure.
 run_tier() {
@@ -23,6 +44,10 @@ run_tier() {
 	failed=$(grep -acE '^ *not ok\b' "$log")
 	((failed > 0 || (status == 0 && passed + skipped > 0))) || failed=1
 	echo "$passed $failed $skipped $((SECONDS - began)) $cpu" >"$results/$name/counts"
+	if [ -n "${passes-}" ] && [ "$(clean_tree)" = "$tested_tree" ]; then
+		rm -f "$passes/$name"
+		((failed > 0 || passed == 0)) || cp "$results/$name/counts" "$passes/$name"
+	fi
 	echo "== $name: $passed passed, $failed failed, $skipped skipped," \
 		"$((SECONDS - began)) s, $cpu s of CPU time"
 }
