@@ -24,7 +24,7 @@ declare -A packages=(
 	[lab]="qemu-system-x86 kmod busybox-static bash-static iproute2 nftables dmsetup cpio xz-utils zstd python3
 		 redis-tools e2fsprogs"
 
-	# make check: the debug kernel, style, fuzzing, screens, Redis, released tools
+	# make check and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[check]="git linux-source-6.1 flex bison bc lz4 libelf-dev libssl-dev
 		 sparse clang clang-format libclang-rt-14-dev llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
