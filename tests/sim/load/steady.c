@@ -42,6 +42,8 @@
 #define DATAGRAM_BYTES	1452u
 #define FRAME_BYTES	42u		/* of Ethernet, IP and UDP headers */
 #define SKB_BYTES	2304u		/* that a datagram takes of it */
+#define TCP_RUN_S	12u		/* longer than a minimum RTT lasts */
+#define TCP_WINDOW_MAX	128u		/* segments; more than a thin link holds */
 
 /* A case: what is to be borne. */
 struct load {
@@ -57,6 +59,7 @@ struct load {
 	u32 rtt_ms;			/* between any two nodes */
 	u32 mbits;			/* of the link into node 3; 0: unlimited */
 	bool all_thin;			/* and into the others */
+	bool tcp;			/* a TCP flow shares the link into node 3 */
 	u32 write_ms;			/* of node 3's disk */
 	bool all_slow;			/* and of the others */
 	u32 clients;			/* 0: CLIENTS */
@@ -122,7 +125,17 @@ struct node {
 	u64 accepts;			/* slots in the ACCEPTs that it sent */
 };
 
+/* CUBIC in its Reno-friendly region (RFC 9438, 4.3), where a small window always is. */
+struct tcp_flow {
+	struct { u64 acked_ns; bool lost; } segment[TCP_WINDOW_MAX];
+	u32 head, tail;			/* the segments in flight */
+	u32 recovered;			/* a loss before this segment reduces nothing */
+	double window;			/* segments; 0: there is no flow */
+	u64 delivered;			/* segments */
+};
+
 static struct node node[NODES];
+static struct tcp_flow tcp;
 static const struct load *load;
 static u64 now_ns, spent_ns;
 static u64 cookie;
@@ -176,10 +189,59 @@ static bool leader_link_drops(u32 from, u32 to, u32 bytes)
 	       draw(100) < load->leader.loss;
 }
 
+/* Queue a frame of @bytes for the thin link into @n at @at_ns.  False if the queue is full. */
+static bool enter_link(struct node *n, u64 at_ns, u32 bytes)
+{
+	u64 frame_ns = 8000ull * (DATAGRAM_BYTES + FRAME_BYTES) / load->mbits;
+
+	n->offered++;
+	n->link_ns = port_max(n->link_ns, at_ns);
+	if (n->link_ns - at_ns > LINK_QUEUE * frame_ns) {
+		n->dropped++;
+		return false;
+	}
+	n->link_ns += 8000ull * bytes / load->mbits;
+	return true;
+}
+
+/* When the oldest segment is acknowledged, or found to be lost. */
+static u64 tcp_due_ns(void)
+{
+	return tcp.window ? tcp.segment[tcp.head % TCP_WINDOW_MAX].acked_ns : NEVER;
+}
+
+static void tcp_send(void)
+{
+	u32 i;
+
+	while (tcp.tail - tcp.head + 1 <= tcp.window) {
+		i = tcp.tail++ % TCP_WINDOW_MAX;
+		tcp.segment[i].lost = !enter_link(&node[2], now_ns, DATAGRAM_BYTES + FRAME_BYTES);
+		/* Without jitter, a flow that ACKs clock would always find room in the queue. */
+		tcp.segment[i].acked_ns =
+			node[2].link_ns + load->rtt_ms * 1000000ull + draw(1000000);
+	}
+}
+
+static void tcp_acked(void)
+{
+	if (!tcp.segment[tcp.head % TCP_WINDOW_MAX].lost) {
+		tcp.delivered++;
+		tcp.window += tcp.recovered ? 0.53 / tcp.window : 1;
+	} else if (tcp.head >= tcp.recovered) {
+		tcp.window = tcp.window < 3 ? 2 : 0.7 * tcp.window;
+		tcp.recovered = tcp.tail;
+	}
+	if (tcp.window > TCP_WINDOW_MAX)
+		tcp.window = TCP_WINDOW_MAX;
+	tcp.head++;
+	tcp_send();
+}
+
 /* When a datagram of @bytes that leaves @from now reaches node @to; NEVER if it is lost. */
 static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 {
-	u64 at_ns = now_ns + spent_ns, frame_ns;
+	u64 at_ns = now_ns + spent_ns;
 	struct node *n = &node[to];
 
 	if (from->away || n->away || is_cut(from - node, to) ||
@@ -187,15 +249,8 @@ static u64 arrival_ns(struct node *from, u32 to, u32 bytes)
 	    (load->lose && !draw(load->lose)))
 		return NEVER;
 	if (load->mbits && (load->all_thin || to == 2)) {
-		frame_ns = 8000ull * (DATAGRAM_BYTES + FRAME_BYTES) / load->mbits;
-		n->offered++;
-		n->link_ns = port_max(n->link_ns, at_ns);
-		if (n->link_ns - at_ns > LINK_QUEUE * frame_ns) {
-			n->dropped++;
+		if (!enter_link(n, at_ns, bytes + PAXOS_DATAGRAM_OVERHEAD + FRAME_BYTES))
 			return NEVER;
-		}
-		n->link_ns += 8000ull * (bytes + PAXOS_DATAGRAM_OVERHEAD +
-					 FRAME_BYTES) / load->mbits;
 		at_ns = n->link_ns;
 	}
 	if (from == &node[2] || to == 2)
@@ -672,9 +727,13 @@ static void live(u64 until_ns)
 			if (due_ns(&node[(last + i) % NODES]) < due_ns(next))
 				next = &node[(last + i) % NODES];
 		due = due_ns(next);
-		if (due >= until_ns)
+		if (port_min(due, tcp_due_ns()) >= until_ns)
 			break;
-		now_ns = port_max(now_ns, due);
+		now_ns = port_max(now_ns, port_min(due, tcp_due_ns()));
+		if (tcp_due_ns() <= now_ns) {
+			tcp_acked();
+			continue;
+		}
 		for (i = 0; i < NODES; i++)
 			arrive(&node[i]);
 		last = next - node;
@@ -904,6 +963,34 @@ static void replace_leader(const struct load *l)
 	ok(later <= ELECTION_MS / 2, "they do not wait for the old leader afterwards");
 }
 
+/* One run says little, so this is the mean of several, in which TCP has different head starts. */
+static void share_with_tcp(const struct load *l)
+{
+	u64 segments = 0, runs = 0, percent;
+	u32 start_ms, lost = 0;
+
+	for (start_ms = 0; start_ms < 1000; start_ms += 100, runs++) {
+		begin(l);
+		node[0].answered = 0;
+		tcp.window = 10;
+		tcp_send();
+		live_for(start_ms);
+		node[0].answered = l->clients;
+		live_for(2000);
+		tcp.delivered = 0;
+		live_for(TCP_RUN_S * 1000);
+		segments += tcp.delivered;
+		lost += leaders_lost;
+		tcp = (struct tcp_flow) {};
+		stop();
+	}
+	percent = segments * (DATAGRAM_BYTES + FRAME_BYTES) * 8 / l->mbits / 10000 /
+		  (runs * TCP_RUN_S);
+	printf("# TCP has %llu%% of the link\n", percent);
+	ok(!lost, "no leader is lost");
+	ok(percent >= 60, "TCP keeps 60% of the link");
+}
+
 static const struct load loads[] = {
 	{ .name = "small values", .size = 64 },
 	{ "small values, one processor", 64, .shared = true },
@@ -940,6 +1027,8 @@ static const struct load loads[] = {
 	  .lags = true, .percent = 90 },
 	{ "all disks are slow", 1024, .rtt_ms = 1, .write_ms = 300, .all_slow = true },
 	{ "all links are thin", 32768, .rtt_ms = 2, .clients = 32, .mbits = 10, .all_thin = true },
+	{ "thin links beside TCP", 32768, .rtt_ms = 1, .clients = 32, .mbits = 10, .all_thin = true,
+	  .tcp = true },
 	{ "the leader cannot send large datagrams", 2000, .rtt_ms = 2, .clients = 8, .remote = true,
 	  .times = 4, .leader.size_limit = 1000 },
 	{ "the leader cannot send large datagrams, large values", 32768, .rtt_ms = 2, .clients = 8,
@@ -958,6 +1047,8 @@ int main(int argc, char **argv)
 			continue;
 		if (loads[i].leader.loss || loads[i].leader.size_limit)
 			replace_leader(&loads[i]);
+		else if (loads[i].tcp)
+			share_with_tcp(&loads[i]);
 		else
 			bear(&loads[i]);
 	}
