@@ -1014,13 +1014,13 @@ static const struct load loads[] = {
 	  .remote = true, .percent = 90 },
 	{ "one client on a follower, 5% loss", 64, .lose = 20, .rtt_ms = 1, .clients = 1,
 	  .remote = true, .percent = 60 },
-	/* Through a relay, a request crosses six links instead of four. */
+	/* Through a relay, a request crosses six links instead of two. */
 	{ "clients on a follower that does not hear the leader", 64, .rtt_ms = 2, .clients = 8,
-	  .remote = true, .unheard = true, .percent = 50 },
+	  .remote = true, .unheard = true, .percent = 30 },
 	{ "clients on a follower that the leader does not hear", 64, .rtt_ms = 2, .clients = 8,
-	  .remote = true, .unheeded = true, .percent = 50 },
+	  .remote = true, .unheeded = true, .percent = 30 },
 	{ "clients on a follower without a link to the leader", 64, .rtt_ms = 2, .clients = 8,
-	  .remote = true, .unheard = true, .unheeded = true, .percent = 50 },
+	  .remote = true, .unheard = true, .unheeded = true, .percent = 30 },
 	{ "one follower has a thin link", 1024, .rtt_ms = 1, .clients = 64, .mbits = 10,
 	  .lags = true, .percent = 90 },
 	{ "one follower has a slow disk", 1024, .rtt_ms = 1, .clients = 64, .write_ms = 100,
