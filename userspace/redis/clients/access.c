@@ -16,15 +16,20 @@
 #define NO_LIMITS " ~* &* +@all"	/* not "%R~*", only to read them */
 #define WRAPPER "+paxos"	/* begins both of them */
 #define READ_WRAPPER "+paxos.read"
+#define SETTLE_MS 10
 
-/* Of who asked last; forgotten when any user changes. */
+/*
+ * The filter sees an ACL command before it runs, and its wrapper or a pause can let other
+ * permission checks come in between.  Nothing is cached until the command has certainly run.
+ */
 static struct {
-	struct redis_string *name;
-	struct bytes rules;
-} asked;
-
-/* Every user may do all, as most often; false: or nobody has looked since one changed. */
-static bool all_may, all_known;
+	uint64_t timer;			/* nonzero while an ACL command may be pending */
+	bool was_paused;		/* at the timer's previous run */
+	bool valid;
+	bool unlimited;			/* every user may run every command */
+	struct redis_string *name;	/* of the user who last ran a script, or NULL */
+	struct bytes rules;		/* that user's */
+} cache;
 
 /* Whom scripts run for; NULL: they may do all. */
 static struct redis_user *limited;
@@ -57,19 +62,12 @@ static bool user_may_run(struct redis_ctx *ctx, struct redis_string **argv, int 
 	return may;
 }
 
-static void forget(void)
-{
-	if (asked.name)
-		redis.free_string(NULL, asked.name);
-	asked.name = NULL;
-}
-
 /* Without passwords, since many can read a log; and without what access_begin() adds. */
-static void take_rules(const char *text, size_t size)
+static void take_rules(struct bytes *rules, const char *text, const char *end)
 {
-	const char *end = text + size;
+	size_t size = strlen(NO_LIMITS);
 
-	asked.rules.size = 0;
+	rules->size = 0;
 	while (text < end) {
 		const char *space = memchr(text, ' ', end - text);
 		const char *next = space ? space + 1 : end;
@@ -77,49 +75,39 @@ static void take_rules(const char *text, size_t size)
 		/* Valkey 9.1.0 lists its default "alldbs", which earlier servers reject. */
 		if (*text != '#' && strncmp(text, WRAPPER, strlen(WRAPPER)) &&
 		    strncmp(text, "alldbs ", strlen("alldbs ")))
-			bytes_put(&asked.rules, text, next - text);
+			bytes_put(rules, text, next - text);
 		text = next;
 	}
-	while (asked.rules.size && asked.rules.at[asked.rules.size - 1] == ' ')
-		asked.rules.size--;
-	size = strlen(NO_LIMITS);
-	if (asked.rules.size >= size &&
-	    !memcmp(asked.rules.at + asked.rules.size - size, NO_LIMITS, size))
-		asked.rules.size = 0;
+	while (rules->size && rules->at[rules->size - 1] == ' ')
+		rules->size--;
+	if (rules->size >= size && !memcmp(rules->at + rules->size - size, NO_LIMITS, size))
+		rules->size = 0;
 }
 
-/* ACL LIST has a line for each: "user NAME RULE RULE ...". */
-static void look_up(const char *name, size_t size)
+/* Fills the cache from ACL LIST, which has a line "user NAME RULE..." for each user. */
+static void look_up(void)
 {
 	struct redis_reply *all = call_plain(call_ctx, "ACL", "c", "LIST");
+	size_t size = 0, length;
+	const char *name = cache.name ? redis.text(cache.name, &size) : "";
+	struct bytes rules = { 0 };
 
-	/* Who is gone meanwhile may do nothing. */
-	take_rules("off", 3);
+	cache.valid = !cache.timer;
+	cache.unlimited = all;
+	/* A user who has been deleted may do nothing. */
+	cache.rules.size = 0;
+	bytes_put(&cache.rules, "off", 3);
 	for (size_t i = 0; all && i < redis.reply_length(all); i++) {
-		size_t length;
 		const char *line = redis.reply_text(redis.reply_element(all, i), &length);
+		const char *user = line + strlen("user "), *end = line + length;
+		const char *space = memchr(user, ' ', end - user);
+		bool named = space == user + size && !memcmp(user, name, size);
+		struct bytes *into = named ? &cache.rules : &rules;
 
-		if (length > size + 6 && !memcmp(line + 5, name, size) && line[size + 5] == ' ')
-			take_rules(line + size + 6, length - size - 6);
+		take_rules(into, space + 1, end);
+		cache.unlimited &= !into->size;
 	}
-	call_free(all);
-}
-
-static void look_at_all(void)
-{
-	struct redis_reply *all = call_plain(call_ctx, "ACL", "c", "LIST");
-
-	forget();
-	all_may = all;
-	all_known = true;
-	for (size_t i = 0; all && i < redis.reply_length(all); i++) {
-		size_t size;
-		const char *line = redis.reply_text(redis.reply_element(all, i), &size);
-		const char *rules = memchr(line + 5, ' ', size - 5);
-
-		take_rules(rules + 1, line + size - rules - 1);
-		all_may &= !asked.rules.size;
-	}
+	bytes_free(&rules);
 	call_free(all);
 }
 
@@ -146,9 +134,9 @@ static bool lacks_admin_rights(struct redis_ctx *ctx, const struct command *comm
 
 bool access_is_unlimited(void)
 {
-	if (!all_known)
-		look_at_all();
-	return all_may;
+	if (!cache.valid && !cache.timer)
+		look_up();
+	return cache.valid && cache.unlimited;
 }
 
 bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -160,21 +148,19 @@ bool access_may_run(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 void access_put(struct bytes *bytes, struct redis_ctx *ctx)
 {
 	struct redis_string *name = redis.user_name(ctx);
-	size_t size;
-	const char *text;
 
 	if (!name) {
 		bytes_put_u32(bytes, 0);
 		return;
 	}
-	if (!asked.name || redis.compare(asked.name, name)) {
-		forget();
-		text = redis.text(name, &size);
-		look_up(text, size);
-		asked.name = redis.string(NULL, text, size);
+	if (!cache.valid || !cache.name || redis.compare(cache.name, name)) {
+		if (cache.name)
+			redis.free_string(NULL, cache.name);
+		cache.name = redis.string_copy(NULL, name);
+		look_up();
 	}
 	redis.free_string(ctx, name);
-	bytes_put_block(bytes, asked.rules.at, asked.rules.size);
+	bytes_put_block(bytes, cache.rules.at, cache.rules.size);
 }
 
 void access_limit(const char *rules, size_t size)
@@ -250,13 +236,25 @@ static void open_again(void *user)
 	access_begin();
 }
 
+/* The server runs the postponed commands in the iteration in which a pause ends. */
+static void settle(struct redis_ctx *ctx, void *user)
+{
+	bool paused = redis.clients_paused();
+
+	cache.timer = 0;
+	if (paused || cache.was_paused)
+		call_later(&cache.timer, SETTLE_MS, settle);
+	cache.was_paused = paused;
+}
+
 /* ACL SETUSER name rule..., or another that may change users. */
 static void on_acl(struct redis_filter *filter)
 {
 	int count = redis.filter_count(filter);
 
-	forget();
-	all_known = false;
+	cache.valid = false;
+	cache.was_paused = redis.clients_paused();
+	call_later(&cache.timer, SETTLE_MS, settle);
 	if (count > 2 && filter_has(filter, 1, "setuser")) {
 		redis.filter_insert(filter, count, string_from(WRAPPER));
 		redis.filter_insert(filter, count, string_from(READ_WRAPPER));

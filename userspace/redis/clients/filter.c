@@ -78,6 +78,19 @@ static void wrap(struct redis_filter *filter, struct redis_string *wrapper)
 	redis.filter_insert(filter, 0, wrapper);
 }
 
+/*
+ * Removes a wrapper's name that the sender wrote itself, so that the checks and hooks see the real
+ * command.  If the result is true, the caller must apply the strict wrapper.
+ */
+static bool unwrap(struct redis_filter *filter)
+{
+	if (redis.filter_count(filter) < 2 ||
+	    (!filter_has(filter, 0, "paxos") && !filter_has(filter, 0, "paxos.read")))
+		return false;
+	redis.filter_delete(filter, 0);
+	return true;
+}
+
 /* The wrapper that Redis treats as it would treat the command itself. */
 static struct redis_string *wrapper_for(struct redis_filter *filter, const struct command *command,
 					const struct session *session)
@@ -116,15 +129,17 @@ static bool asks_about_script(struct redis_filter *filter, const struct command 
 	       filter_has(filter, 1, "stats") && state_now() == STATE_BUSY;
 }
 
-static void from_client(struct redis_filter *filter, const struct command *command, uint64_t id)
+static void from_client(struct redis_filter *filter, uint64_t id)
 {
-	struct redis_string *name = redis.filter_get(filter, 0);
 	struct session *session = session_of(id);
-	bool open = session && session->open;
+	bool open = session && session->open, prefixed;
+	const struct command *command;
 
 	/* After a pause, Redis 7.0 filters a command again. */
-	if (name == strict || name == lenient)
+	if (redis.filter_get(filter, 0) == strict || redis.filter_get(filter, 0) == lenient)
 		return;
+	prefixed = unwrap(filter);
+	command = command_find(redis.filter_get(filter, 0));
 	rejected_settle(session);
 	tracking_forget();
 	if (is_malformed(filter, command, open) || replay_refuses(filter)) {
@@ -133,34 +148,32 @@ static void from_client(struct redis_filter *filter, const struct command *comma
 	}
 	if (command && command->seen)
 		command->seen(filter);
-	if (session && is_word(name, "reset")) {
+	if (!prefixed && session && filter_has(filter, 0, "reset")) {
 		transaction_end(session);
 		session->local_reads = false;
 		return;
 	}
-	if (open ? is_immediate(command) && is_plain(filter, command) :
-		   is_plain(filter, command) || asks_about_script(filter, command)) {
+	if (!prefixed && (open ? is_immediate(command) && is_plain(filter, command) :
+			  is_plain(filter, command) || asks_about_script(filter, command))) {
 		if (open)
 			rejected_watch_plain(session, command);
-		/* Only this file may choose the lenient wrapper. */
-		if (is_word(name, "paxos.read")) {
-			wrap(filter, strict);
-			redis.filter_delete(filter, 1);
-		}
 		return;
 	}
 	if (open)
 		rejected_watch_wrapped(session);
-	wrap(filter, wrapper_for(filter, command, session));
+	wrap(filter, prefixed ? strict : wrapper_for(filter, command, session));
 }
 
 /* Another module's call, or a command that Redis does not allow in scripts. */
-static void from_elsewhere(struct redis_filter *filter, const struct command *command)
+static void from_elsewhere(struct redis_filter *filter)
 {
+	bool prefixed = unwrap(filter);
+	const struct command *command = command_find(redis.filter_get(filter, 0));
+
 	tracking_forget();
 	if (command && command->seen)
 		command->seen(filter);
-	if (!is_plain(filter, command))
+	if (prefixed || !is_plain(filter, command))
 		wrap(filter, strict);
 }
 
@@ -172,7 +185,7 @@ static void see(struct redis_filter *filter)
 
 	/* Clients are also served in the middle of a slow script or of loading. */
 	if (client) {
-		from_client(filter, command_find(redis.filter_get(filter, 0)), client);
+		from_client(filter, client);
 		return;
 	}
 	if (mode != CALL_NONE)
@@ -191,7 +204,7 @@ static void see(struct redis_filter *filter)
 	if (mode == CALL_ENTRY)
 		call_mode = CALL_SCRIPT;
 	if (mode == CALL_NONE)
-		from_elsewhere(filter, command);
+		from_elsewhere(filter);
 	else
 		rewrite(filter, command, mode);
 }

@@ -223,7 +223,7 @@ int request_open(struct redis_ctx *ctx)
 	    command_create(ctx, "paxos.read", request,
 			   WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0))
 		return REDIS_ERR;
-	/* After a pause Redis shows them to the filter once more, as they are. */
+	/* Without a command after them, they only report an error. */
 	command_named("paxos")->class = COMMAND_CONNECTION;
 	command_named("paxos.read")->class = COMMAND_CONNECTION;
 	return REDIS_OK;

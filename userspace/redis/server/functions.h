@@ -66,6 +66,7 @@ FUNCTION(DeauthenticateAndCloseClient, int (*close_client)(struct redis_ctx *ctx
 FUNCTION(GetClientId, unsigned long long (*client_id)(struct redis_ctx *ctx));
 FUNCTION(GetClientInfoById, int (*client_info)(struct redis_client_info *info, uint64_t id));
 FUNCTION(GetContextFlags, int (*ctx_flags)(struct redis_ctx *ctx));
+FUNCTION(AvoidReplicaTraffic, int (*clients_paused)(void));
 FUNCTION(GetSelectedDb, int (*selected_db)(struct redis_ctx *ctx));
 FUNCTION(SelectDb, int (*select_db)(struct redis_ctx *ctx, int database));
 
