@@ -2,6 +2,7 @@
 /*
  * INFO paxos: how far this host is, and what is wrong if something is.
  */
+#include "server/call.h"
 #include "snapshot/away.h"
 #include "commands/digest.h"
 #include "divergence/vote.h"
@@ -49,7 +50,7 @@ static void tell(struct redis_info *info, int crash)
 	redis.info_integer(info, "rules_version", rules_version());
 }
 
-int info_open(struct redis_ctx *ctx)
+void info_open(void)
 {
-	return redis.register_info(ctx, tell);
+	redis.register_info(call_ctx, tell);
 }

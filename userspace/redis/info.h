@@ -5,6 +5,6 @@
 #include "server/api.h"
 
 /* INFO paxos */
-int info_open(struct redis_ctx *ctx);
+void info_open(void);
 
 #endif

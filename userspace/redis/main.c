@@ -123,12 +123,7 @@ static bool parse(struct redis_string **argv, int argc, struct options *options)
 /* After MODULE LOAD, the server may hold data or commands that are not in the log. */
 static bool is_in_use(int flags)
 {
-	struct redis_reply *functions = call_plain(call_ctx, "FUNCTION", "c", "LIST");
-	bool used = functions && redis.reply_length(functions);
-
-	if (functions)
-		redis.free_reply(functions);
-	return used || flags & REDIS_CTX_MULTI || call_info_has("keyspace", ":keys=") ||
+	return import_finds_data() || flags & REDIS_CTX_MULTI ||
 	       (call_info_has("clients", "\nblocked_clients:") &&
 		!call_info_has("clients", "\nblocked_clients:0"));
 }
@@ -162,7 +157,7 @@ static void begin(struct redis_ctx *ctx, void *user)
 		exit(1);
 	}
 	/* A host that fetches a snapshot need not wait for others that might. */
-	redis.free_reply(call_plain(ctx, "CONFIG", "Eccc", "SET", "repl-diskless-sync-delay", "0"));
+	call_set("repl-diskless-sync-delay", "0");
 	duplicate_unload(ctx);
 	script_begin();
 	access_begin();
@@ -187,8 +182,8 @@ static void close_log(void)
 	session_close(session);
 }
 
-/* The first knows what there is; the others say what is special. */
-static int open_commands(struct redis_ctx *ctx)
+/* command_open() learns the server's commands, and the others add what is special about some. */
+static void open_commands(void)
 {
 	command_open();
 	access_open();
@@ -197,10 +192,17 @@ static int open_commands(struct redis_ctx *ctx)
 	transaction_open();
 	waiting_open();
 	stats_open();
-	return script_open(ctx) || alike_open(ctx) ||
-	       unordered_open(ctx) || stream_open(ctx) ||
-	       digest_open(ctx) || slot_open(ctx) || request_open(ctx) ||
-	       order_open(ctx) || replay_open(ctx) || subscribers_open(ctx) || review_open(ctx);
+	script_open();
+	alike_open();
+	unordered_open();
+	stream_open();
+	digest_open();
+	slot_open();
+	request_open();
+	order_open();
+	replay_open();
+	subscribers_open();
+	review_open();
 }
 
 /* Redis finds it by this name. */
@@ -248,18 +250,24 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	turn_open(ctx);
 	keys_open(ctx);
 	sessions_open(ctx);
-	if (open_commands(ctx) || info_open(ctx) ||
-	    snapshot_open(ctx) || saving_open(ctx) || filter_open(ctx))
-		return refuse(ctx, "cannot register the module's commands and data type");
+	open_commands();
+	if (snapshot_open(ctx))
+		return refuse(ctx, "cannot register the module's data type");
+	info_open();
+	saving_open();
+	filter_open();
 	redis.create_timer(ctx, 0, begin, NULL);
 	guard_open();		/* its timer must fire after begin() */
 	timeline_open();
 	sync_open();
 	debug_open();
-	if (rules_open(ctx) || import_open(ctx) || check_open(ctx, options.check_ms))
+	rules_open();
+	import_open();
+	check_open(options.check_ms);
+	health_open();
+	sentinel_open(options.service ?: options.group);
+	if (command_failed)
 		return refuse(ctx, "cannot register the module's commands");
-	if (health_open(ctx) || sentinel_open(ctx, options.service ?: options.group))
-		return refuse(ctx, "cannot register PAXOS.HEALTH and SENTINEL");
 	/* Now, because a client's command can evict keys before the first timer fires. */
 	settings_begin(listeners.count);
 	return REDIS_OK;

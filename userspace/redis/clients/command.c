@@ -93,26 +93,14 @@ struct command *command_named(const char *name)
 	return look(name, strlen(name), true);
 }
 
-bool command_has_flag(struct redis_reply *flags, const char *flag)
-{
-	for (size_t i = 0; i < redis.reply_length(flags); i++) {
-		size_t size;
-		const char *text = redis.reply_text(redis.reply_element(flags, i), &size);
-
-		if (size == strlen(flag) && !memcmp(text, flag, size))
-			return true;
-	}
-	return false;
-}
-
 /* One that has parts has few flags, but they do. */
 static bool has_flag_or_part(struct redis_reply *command, const char *flag)
 {
 	struct redis_reply *parts = redis.reply_element(command, 9);
-	bool has = command_has_flag(redis.reply_element(command, 2), flag);
+	bool has = reply_has(redis.reply_element(command, 2), flag);
 
 	for (size_t i = 0; i < redis.reply_length(parts) && !has; i++)
-		has = command_has_flag(redis.reply_element(redis.reply_element(parts, i), 2), flag);
+		has = reply_has(redis.reply_element(redis.reply_element(parts, i), 2), flag);
 	return has;
 }
 
@@ -200,17 +188,12 @@ void command_list_differences(struct bytes *list)
 
 void command_list_unreviewed(struct bytes *list)
 {
-	char name[COMMAND_NAME_MAX];
-
 	for (struct command *command = table; command < table + SLOTS; command++) {
-		const char *at = (const char *)command->additions.at;
-		const char *end = at + command->additions.size;
-
 		if (command->foreign && !command->absent)
 			names_add(list, command->name);
-		while (names_next(&at, end, name))
-			if (!names_holds(&command->listed, strchr(name, ':') + 1))
-				names_add(list, name);
+		for (struct names each = names_of(&command->additions); names_next(&each);)
+			if (!names_holds(&command->listed, strchr(each.name, ':') + 1))
+				names_add(list, each.name);
 	}
 }
 
@@ -260,17 +243,17 @@ static void take_command(struct redis_reply *from)
 	command = look(name, size, true);
 	command->absent = false;
 	command->foreign = !command->verdict;
-	command->from_module = command_has_flag(flags, "module");
+	command->from_module = reply_has(flags, "module");
 	classify(command, from);
 	command->words = redis.reply_integer(redis.reply_element(from, 1));
 	command->admin = has_flag_or_part(from, "admin");
 	command->not_in_scripts = has_flag_or_part(from, "noscript");
-	command->grows = command_has_flag(flags, "denyoom");
-	command->differs = command_has_flag(tips, "nondeterministic_output") ||
+	command->grows = reply_has(flags, "denyoom");
+	command->differs = reply_has(tips, "nondeterministic_output") ||
 			   names_find(RULES_1_DIFFER, strlen(RULES_1_DIFFER), name, size);
 }
 
-bool command_other_modules;
+bool command_other_modules, command_failed;
 
 static void look_for_modules(void)
 {
@@ -313,19 +296,17 @@ static void take_option(struct command *command, struct redis_reply *from)
 /* @map describes a command, a subcommand or an argument, as in COMMAND DOCS. */
 static void take_options(struct command *command, struct redis_reply *map)
 {
-	for (size_t i = 0; i + 1 < redis.reply_length(map); i += 2) {
-		struct redis_reply *value = redis.reply_element(map, i + 1);
-		size_t size;
-		const char *key = redis.reply_text(redis.reply_element(map, i), &size);
+	struct redis_reply *token = reply_field(map, "token");
+	struct redis_reply *lists[] = { reply_field(map, "arguments"),
+					reply_field(map, "subcommands") };
 
-		if (names_find("token", 5, key, size))
-			take_option(command, value);
-		if (!names_find("arguments subcommands", 21, key, size))
-			continue;
-		for (size_t j = 0; j < redis.reply_length(value); j++) {
-			struct redis_reply *part = redis.reply_element(value, j);
+	if (token)
+		take_option(command, token);
+	for (int i = 0; i < 2; i++) {
+		for (size_t j = 0; lists[i] && j < redis.reply_length(lists[i]); j++) {
+			struct redis_reply *part = redis.reply_element(lists[i], j);
 
-			if (redis.reply_type(part) == REDIS_REPLY_ARRAY)
+			if (reply_is_array(part))
 				take_options(command, part);
 			else
 				take_option(command, part);
@@ -350,11 +331,8 @@ static void take_documentation(void)
 
 static void take_verdict(const struct command_verdict *verdict)
 {
-	const char *at = verdict->names, *end = at + strlen(at);
-	char name[COMMAND_NAME_MAX];
-
-	while (names_next(&at, end, name)) {
-		struct command *command = command_named(name);
+	for (struct names each = names_in(verdict->names); names_next(&each);) {
+		struct command *command = command_named(each.name);
 
 		command->verdict = verdict;
 		command->absent = true;
@@ -368,53 +346,91 @@ static void take_verdict(const struct command_verdict *verdict)
 
 static void take_listed(const char *names)
 {
-	const char *end = names + strlen(names);
-	char name[COMMAND_NAME_MAX];
+	for (struct names each = names_in(names); names_next(&each);) {
+		size_t size = strcspn(each.name, ":");
+		struct command *command = look(each.name, size, true);
 
-	while (names_next(&names, end, name)) {
-		size_t size = strcspn(name, ":");
-		struct command *command = look(name, size, true);
-
-		if (name[size])
-			names_add(&command->listed, name + size + 1);
+		if (each.name[size])
+			names_add(&command->listed, each.name + size + 1);
 		else
 			command->optional = true;
 	}
 }
 
-void command_refuse(struct redis_filter *filter)
-{
-	filter_prefix(filter, "paxos.refused");
-}
-
-void command_take_over(const char *name, redis_command handle,
-		       bool (*is_plain)(struct redis_filter *filter))
+struct command *command_take_over(const char *name, redis_command handle,
+				  bool (*is_plain)(struct redis_filter *filter))
 {
 	struct command *command = command_named(name);
 
 	command->class = COMMAND_OWN;
 	command->handle = handle;
 	command->is_plain = is_plain;
+	return command;
+}
+
+void command_adapt(const char *names, void (*alike)(struct redis_filter *filter))
+{
+	for (struct names each = names_in(names); names_next(&each);)
+		command_named(each.name)->alike = alike;
+}
+
+void command_adapt_in_scripts(const char *names, void (*alike)(struct redis_filter *filter))
+{
+	command_adapt(names, alike);
+	for (struct names each = names_in(names); names_next(&each);)
+		command_named(each.name)->in_scripts = true;
+}
+
+void command_reserve(const char *names)
+{
+	for (struct names each = names_in(names); names_next(&each);) {
+		command_named(each.name)->class = COMMAND_REFUSED;
+		command_named(each.name)->why = "it is internal to the module";
+	}
 }
 
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,
 		   int key)
 {
-	struct command *command = command_named(name);
-
-	command->class = COMMAND_REFUSED;
-	command->why = "it is internal to the module";
-	return redis.create_command(ctx, name, run, flags, key, key, !!key);
+	command_reserve(name);
+	command_failed |= redis.create_command(ctx, name, run, flags, key, key, !!key);
+	return command_failed;
 }
 
-int command_create_probe(struct redis_ctx *ctx, const char *name, redis_command run)
+/* Any proposer can put the module's commands into the log, with any arguments. */
+static int run_if_fits(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	const struct command *command = command_find(argv[0]);
+
+	return command && command_fits(command, argc) ? command->run(ctx, argv, argc) :
+							redis.wrong_arity(ctx);
+}
+
+struct command *command_add(const char *name, int words, redis_command run, const char *flags,
+			    int key)
 {
 	struct command *command = command_named(name);
 
+	command->words = words;
+	command->run = run;
+	command_create(call_ctx, name, run_if_fits, flags, key);
+	return command;
+}
+
+void command_add_admin(const char *name, int words, redis_command handle, redis_command run)
+{
+	command_add(name, words, run, "admin deny-script", 0)->admin = true;
+	command_take_over(name, handle, NULL);
+}
+
+void command_add_probe(const char *name, int words, redis_command run)
+{
+	struct command *command = command_add(name, words, run,
+					      "deny-script allow-loading allow-busy", 0);
+
 	command->class = COMMAND_CONNECTION;
+	command->why = NULL;
 	command->not_in_scripts = true;
-	return redis.create_command(ctx, name, run, "deny-script allow-loading allow-busy",
-				    0, 0, 0);
 }
 
 void command_open(void)

@@ -37,6 +37,7 @@ struct command {
 	bool differs;		/* for rules 1: see command_varies() */
 	enum redis_key_type waits_for;	/* a key of this type; REDIS_KEY_EMPTY: it never waits */
 
+	redis_command run;	/* of a command that command_add() has registered */
 	/* With these arguments Redis does it, on this host; NULL: as its class says. */
 	bool (*is_plain)(struct redis_filter *filter);
 	/* For COMMAND_OWN, and to replace a COMMAND_LOCAL outside transactions. */
@@ -56,24 +57,32 @@ struct command {
 
 /* Another module may be loaded. */
 extern bool command_other_modules;
+/* The server has refused to register one of the module's commands. */
+extern bool command_failed;
 
 void command_open(void);
 /* NULL: there is none of this name. */
 struct command *command_find(const struct redis_string *name);
 struct command *command_named(const char *name);
 /* Makes it COMMAND_OWN.  @is_plain may be NULL. */
-void command_take_over(const char *name, redis_command handle,
-		       bool (*is_plain)(struct redis_filter *filter));
-/* One of the module's own: clients and scripts are refused.  Its key is word @key. */
+struct command *command_take_over(const char *name, redis_command handle,
+				  bool (*is_plain)(struct redis_filter *filter));
+/* Gives the commands @names a rewrite hook, for all calls or only for those of scripts. */
+void command_adapt(const char *names, void (*alike)(struct redis_filter *filter));
+void command_adapt_in_scripts(const char *names, void (*alike)(struct redis_filter *filter));
+/* Refuses these names to clients and scripts. */
+void command_reserve(const char *names);
+/* Registers a reserved command.  Its key is argument @key. */
 int command_create(struct redis_ctx *ctx, const char *name, redis_command run, const char *flags,
 		   int key);
+/* The same, but @run is called only with an argument count that fits @words. */
+struct command *command_add(const char *name, int words, redis_command run, const char *flags,
+			    int key);
+/* An administrative command.  @handle takes the client's request, and @run its log entry. */
+void command_add_admin(const char *name, int words, redis_command handle, redis_command run);
 /* A command about this host, which clients can run in every state and scripts cannot. */
-int command_create_probe(struct redis_ctx *ctx, const char *name, redis_command run);
-/* Has what a script calls refused: for its @why, or since hosts would differ. */
-void command_refuse(struct redis_filter *filter);
+void command_add_probe(const char *name, int words, redis_command run);
 struct command *command_look(const char *name, size_t size);
-/* Is @flag among those that Redis tells? */
-bool command_has_flag(struct redis_reply *flags, const char *flag);
 /* It is like any other, wherever it stands among them. */
 bool command_joins(const struct command *command);
 /* With so many words Redis does not refuse it at once. */

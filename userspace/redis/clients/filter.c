@@ -209,9 +209,9 @@ static void see(struct redis_filter *filter)
 		rewrite(filter, command, mode);
 }
 
-int filter_open(struct redis_ctx *ctx)
+void filter_open(void)
 {
 	strict = string_from("paxos");
 	lenient = string_from("paxos.read");
-	return rewrite_open(ctx) || !redis.register_filter(ctx, see, 0);
+	redis.register_filter(call_ctx, see, 0);
 }

@@ -5,6 +5,6 @@
 #include "../server/api.h"
 
 /* Sees each command before Redis does. */
-int filter_open(struct redis_ctx *ctx);
+void filter_open(void);
 
 #endif

@@ -43,26 +43,19 @@ static int forbid(struct redis_ctx *ctx, const struct command *command, struct r
 			     "or to access its keys", command->name);
 }
 
-/* On this host, and at once. */
-static int run_here(struct redis_ctx *ctx, enum call_mode mode, struct redis_string **argv,
-		    int argc)
-{
-	enum call_mode before = call_enter(mode);
-	struct redis_reply *reply = redis.call(ctx, redis.text(argv[0], NULL), "E0v", argv + 1,
-					       (size_t)argc - 1);
-
-	call_leave(before);
-	return call_answer(ctx, reply);
-}
-
 /* With what this host has; a script with the rights of who asks. */
 static int read_here(struct redis_ctx *ctx, const struct command *command,
 		     struct redis_string **argv, int argc)
 {
+	enum call_mode before;
+
 	denial_set_client(redis.client_id(ctx));
 	if (command->runs_others)
 		access_limit_to(ctx);
-	run_here(ctx, CALL_READ, argv, argc);
+	before = call_enter(CALL_READ);
+	call_answer(ctx, redis.call(ctx, redis.text(argv[0], NULL), "E0v", argv + 1,
+				    (size_t)argc - 1));
+	call_leave(before);
 	access_unlimit();
 	return REDIS_OK;
 }
@@ -138,7 +131,7 @@ static bool is_refused(struct redis_ctx *ctx, const struct command *command,
 	if (error)
 		redis.answer_error(ctx, error);
 	else if (!command)		/* Redis says it best */
-		run_here(ctx, CALL_PLAIN, argv, argc);
+		call_through(ctx, argv, argc);
 	else if (command->class == COMMAND_CONNECTION && session && session->open)
 		redis.answer_error(ctx, "ERR Command not allowed inside a transaction");
 	else if (command->class == COMMAND_REFUSED || command->class == COMMAND_CONNECTION)
@@ -171,7 +164,7 @@ static int serve(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	if (command->class == COMMAND_WRITE)
 		return request_write(ctx, argv, argc);
 	if (command->class != COMMAND_READ)
-		return run_here(ctx, CALL_PLAIN, argv, argc);
+		return call_through(ctx, argv, argc);
 	if (tracking_client(ctx))
 		tracking_read(ctx, argv, argc);
 	else if (!read_local && !(session && session->local_reads))
@@ -194,8 +187,6 @@ static int request(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 /* READONLY: reads of this connection are answered at once, with what this host has. */
 static int choose_reads(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	if (argc != 1)
-		return redis.wrong_arity(ctx);
 	session_make(ctx)->local_reads = is_word(argv[0], "readonly");
 	return redis.answer_status(ctx, "OK");
 }
@@ -206,25 +197,21 @@ static int wait_for_others(struct redis_ctx *ctx, struct redis_string **argv, in
 	struct log_status status;
 	long long number;
 
-	if (argc != 3)
-		return redis.wrong_arity(ctx);
 	if (redis.to_integer(argv[1], &number) || redis.to_integer(argv[2], &number))
 		return redis.answer_error(ctx, "ERR value is not an integer or out of range");
 	log_status(&status);
 	return redis.answer_integer(ctx, status.voters / 2);
 }
 
-int request_open(struct redis_ctx *ctx)
+void request_open(void)
 {
 	command_take_over("readonly", choose_reads, NULL);
 	command_take_over("readwrite", choose_reads, NULL);
 	command_take_over("wait", wait_for_others, NULL);
-	if (command_create(ctx, "paxos", request, WRAPPER_FLAGS " may-replicate", 0) ||
-	    command_create(ctx, "paxos.read", request,
-			   WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0))
-		return REDIS_ERR;
+	command_create(call_ctx, "paxos", request, WRAPPER_FLAGS " may-replicate", 0);
+	command_create(call_ctx, "paxos.read", request,
+		       WRAPPER_FLAGS " readonly getkeys-api allow-loading allow-busy", 0);
 	/* Without a command after them, they only report an error. */
 	command_named("paxos")->class = COMMAND_CONNECTION;
 	command_named("paxos.read")->class = COMMAND_CONNECTION;
-	return REDIS_OK;
 }

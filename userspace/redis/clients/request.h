@@ -6,7 +6,7 @@
 #include "../server/bytes.h"
 
 /* The commands "paxos" and "paxos.read", which the filter puts before what clients send. */
-int request_open(struct redis_ctx *ctx);
+void request_open(void);
 /* Is it one that PAXOS.PIPE may have among others, and may this client give it now? */
 bool request_may_join(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 /* On its way into the log; the client has its answer later. */

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "../server/call.h"
-#include "command.h"
 #include "state.h"
 
 enum state state_now(void)
@@ -32,8 +31,8 @@ bool state_accepts(enum state state, struct redis_string *name, struct redis_str
 	if (redis.reply_type(found) != REDIS_REPLY_ARRAY)
 		found = redis.reply_element(reply, 1);
 	accepts = redis.reply_type(found) == REDIS_REPLY_ARRAY &&
-		  command_has_flag(redis.reply_element(found, 2),
-				   state == STATE_BUSY ? "allow_busy" : "loading");
+		  reply_has(redis.reply_element(found, 2),
+			    state == STATE_BUSY ? "allow_busy" : "loading");
 	redis.free_reply(reply);
 	return accepts;
 }

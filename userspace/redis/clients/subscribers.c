@@ -110,7 +110,7 @@ static void answer_sums(struct redis_ctx *ctx, struct redis_reply *reply)
 static void answer_union(struct redis_ctx *ctx, struct redis_reply *reply)
 {
 	struct redis_dict *seen = redis.create_dict(NULL);
-	struct bytes all = { 0 }, distinct = { 0 };
+	struct bytes all = { 0 };
 	struct reader reader;
 	const char *name;
 	long count = 0;
@@ -120,18 +120,15 @@ static void answer_union(struct redis_ctx *ctx, struct redis_reply *reply)
 	for (unsigned int i = 0; i < pubsub.count; i++)
 		bytes_put(&all, pubsub.blocks[i].at, pubsub.blocks[i].left);
 	reader = (struct reader){ .at = all.at, .left = all.size };
+	redis.answer_array(ctx, REDIS_POSTPONED_LENGTH);
 	while ((name = read_block(&reader, &size))) {
 		if (redis.dict_set(seen, (void *)name, size, NULL) == REDIS_OK) {
-			bytes_put_block(&distinct, name, size);
+			redis.answer_text(ctx, name, size);
 			count++;
 		}
 	}
-	redis.answer_array(ctx, count);
-	reader = (struct reader){ .at = distinct.at, .left = distinct.size };
-	while ((name = read_block(&reader, &size)))
-		redis.answer_text(ctx, name, size);
+	redis.set_array_length(ctx, count);
 	redis.free_dict(NULL, seen);
-	bytes_free(&distinct);
 	bytes_free(&all);
 }
 
@@ -220,12 +217,12 @@ static bool is_local(struct redis_filter *filter)
 	       !caller_of(filter) || state_now() != STATE_NORMAL || health_is_down();
 }
 
-int subscribers_open(struct redis_ctx *ctx)
+void subscribers_open(void)
 {
 	static const struct survey_events events = { .asked = on_asked, .ended = on_ended };
 
 	command_named("pubsub")->is_plain = is_local;
 	command_named("pubsub")->handle = request;
 	survey_open(&events);
-	return command_create(ctx, "paxos.pubsub", merge, "allow-loading no-monitor no-slowlog", 0);
+	command_add("paxos.pubsub", -2, merge, "allow-loading no-monitor no-slowlog", 0);
 }

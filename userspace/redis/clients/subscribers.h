@@ -5,6 +5,6 @@
 #include "../server/api.h"
 
 /* Makes PUBSUB report the subscriptions of all hosts. */
-int subscribers_open(struct redis_ctx *ctx);
+void subscribers_open(void);
 
 #endif

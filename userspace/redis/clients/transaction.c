@@ -9,8 +9,6 @@
  * until EXEC.  The log decides only about the few slots between the proposal and its execution, and
  * may report a false conflict.  The client's host recognizes that, and proposes the EXEC again.
  */
-#include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "../server/host.h"
@@ -60,20 +58,10 @@ void transaction_break(struct session *session)
 		session->broken = true;
 }
 
-static int wrong_count(struct redis_ctx *ctx, const char *name)
-{
-	char text[128];
-
-	snprintf(text, sizeof(text), "ERR wrong number of arguments for '%s' command", name);
-	return redis.answer_error(ctx, text);
-}
-
 static int multi(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_make(ctx);
 
-	if (argc != 1)
-		return wrong_count(ctx, "multi");
 	if (session->open)
 		return redis.answer_error(ctx, "ERR MULTI calls can not be nested");
 	session->open = true;
@@ -85,8 +73,6 @@ static int discard(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
 
-	if (argc != 1)
-		return wrong_count(ctx, "discard");
 	if (!session || !session->open)
 		return redis.answer_error(ctx, "ERR DISCARD without MULTI");
 	redis.select_db(ctx, session->database);
@@ -99,8 +85,6 @@ static int watch(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	struct session *session = session_make(ctx);
 	bool at_once = read_local || session->local_reads || state_now() != STATE_NORMAL;
 
-	if (argc < 2)
-		return wrong_count(ctx, "watch");
 	if (session->open)
 		return redis.answer_error(ctx, "ERR WATCH inside MULTI is not allowed");
 	/* If the barrier fails, the keys stay unarmed, and so EXEC fails too. */
@@ -121,8 +105,6 @@ static int forget(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct session *session = session_find(ctx);
 
-	if (argc != 1)
-		return wrong_count(ctx, "unwatch");
 	/* Then it would be too late to do anything. */
 	if (session && session->open)
 		return transaction_add(ctx, session, command_named("unwatch"), argv, argc);
@@ -155,15 +137,12 @@ static int choose(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 /* Redis rejects EXEC itself for @reason. */
 static int abort_exec(struct redis_ctx *ctx, struct session *session, const char *reason)
 {
-	char text[256];
-
 	if (session && session->open)
 		redis.select_db(ctx, session->database);
 	if (session)
 		transaction_end(session);
-	snprintf(text, sizeof(text), "EXECABORT Transaction discarded because of%s%s",
-		 reason ? ": " : " previous errors.", reason ?: "");
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx, "EXECABORT Transaction discarded because of%s%s",
+			     reason ? ": " : " previous errors.", reason ?: "");
 }
 
 static bool accepts_queued(enum state state, const struct session *session)
@@ -261,45 +240,19 @@ static bool always(struct redis_filter *filter)
 	return true;
 }
 
-/* Redis says so before it queues a command: it is not there, or has too few words. */
-static bool is_well_formed(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	int count = 0, *keys;
-
-	errno = 0;
-	keys = redis.command_keys(ctx, argv, argc, &count, NULL);
-	if (!keys && errno == EINVAL)
-		return false;
-	redis.free(keys);
-	return true;
-}
-
-static int abandon(struct session *session)
-{
-	session->broken = true;
-	return REDIS_OK;
-}
-
 int transaction_add(struct redis_ctx *ctx, struct session *session, const struct command *command,
 		    struct redis_string **argv, int argc)
 {
-	char text[128];
-
-	if (!is_well_formed(ctx, argv, argc)) {
-		session->broken = true;
-		return wrong_count(ctx, command->name);
-	}
 	if (command->admin) {
 		session->broken = true;
-		snprintf(text, sizeof(text),
-			 "ERR Command not allowed inside a transaction: %s applies to one host only",
-			 command->name);
-		return redis.answer_error(ctx, text);
+		return answer_errorf(ctx,
+				     "ERR Command not allowed inside a transaction: %s applies to one host only",
+				     command->name);
 	}
-	if (!command->pack)
-		entry_put_command(&session->commands, redis.selected_db(ctx), argv, argc);
-	else if (!command->pack(ctx, argv, argc, &session->commands))
-		return abandon(session);
+	if (!(command->pack ?: entry_pack)(ctx, argv, argc, &session->commands)) {
+		session->broken = true;
+		return REDIS_OK;
+	}
 	session->count++;
 	session->grows |= command->grows;
 	session->writes |= argc > 1 && command_may_write(command, argv[0], argv[1]);
@@ -342,17 +295,10 @@ void transaction_run(struct client *client, struct reader *reader)
 
 void transaction_open(void)
 {
-	static const struct {
-		const char *name;
-		int (*handle)(struct redis_ctx *ctx, struct redis_string **argv, int argc);
-	} own[] = {
-		{ "multi", multi }, { "exec", execute }, { "discard", discard },
-		{ "watch", watch }, { "unwatch", forget }, { "select", choose },
-	};
-
-	for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
-		command_named(own[i].name)->class = COMMAND_OWN;
-		command_named(own[i].name)->handle = own[i].handle;
-	}
-	command_named("select")->is_plain = always;
+	command_take_over("multi", multi, NULL);
+	command_take_over("exec", execute, NULL);
+	command_take_over("discard", discard, NULL);
+	command_take_over("watch", watch, NULL);
+	command_take_over("unwatch", forget, NULL);
+	command_take_over("select", choose, always);
 }

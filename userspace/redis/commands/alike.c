@@ -21,11 +21,14 @@
 #include "../log/run.h"
 
 #define SECONDS_MAX (INT64_MAX / 4000)	/* nothing overflows below */
+#define UNITS 4
 
-static struct redis_string *text(const char *from)
-{
-	return redis.string(NULL, from, strlen(from));
-}
+static const struct unit units[UNITS] = {
+	{ "ex", "expire ttl setex hexpire httl", true, true },
+	{ "px", "pexpire pttl psetex hpexpire hpttl", true, false },
+	{ "exat", "expireat expiretime hexpireat hexpiretime", false, true },
+	{ "pxat", "pexpireat pexpiretime hpexpireat hpexpiretime", false, false },
+};
 
 static struct redis_string *number(int64_t value)
 {
@@ -72,19 +75,19 @@ static bool replace_distant(struct redis_filter *filter, int at, const struct un
 	return stored && stored != INT64_MAX;
 }
 
+const struct unit *alike_unit(const struct redis_string *command)
+{
+	for (int i = 0; i < UNITS; i++)
+		if (names_has(units[i].commands, redis.text(command, NULL)))
+			return &units[i];
+	return NULL;
+}
+
 const struct unit *alike_option(const struct redis_string *word)
 {
-	static const struct unit units[] = {
-		{ "ex", true, true },
-		{ "px", true, false },
-		{ "exat", false, true },
-		{ "pxat", false, false },
-	};
-
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-		if (is_word(word, units[i].name))
+	for (int i = 0; i < UNITS; i++)
+		if (is_word(word, units[i].option))
 			return &units[i];
-	}
 	return NULL;
 }
 
@@ -103,22 +106,14 @@ int64_t alike_moment(const struct unit *unit, int64_t value)
 /* EXPIRE key time [condition], and its kind: all become PEXPIREAT. */
 static void expire(struct redis_filter *filter)
 {
-	static const struct unit units[] = {
-		{ "expire", true, true },
-		{ "pexpire", true, false },
-		{ "expireat", false, true },
-		{ "pexpireat", false, false },
-	};
-	const struct unit *unit = units;
+	const struct unit *unit = alike_unit(redis.filter_get(filter, 0));
 	int64_t value, at;
 
 	if (redis.filter_count(filter) < 3)
 		return;
-	while (!is_word(redis.filter_get(filter, 0), unit->name))
-		unit++;
 	if (!arg_number(filter, 2, &value)) {
 		if (replace_distant(filter, 2, unit))
-			redis.filter_replace(filter, 0, text("PEXPIREAT"));
+			filter_rename(filter, "PEXPIREAT");
 		return;
 	}
 	at = alike_moment(unit, value);
@@ -126,32 +121,29 @@ static void expire(struct redis_filter *filter)
 	at = at <= run.clock_ms ? 1 : deadline_stored(at);
 	if (!at)
 		return;
-	redis.filter_replace(filter, 0, text("PEXPIREAT"));
+	filter_rename(filter, "PEXPIREAT");
 	redis.filter_replace(filter, 2, number(at));
 }
 
 /* SETEX key time value: becomes SET key value PXAT time. */
 static void setex(struct redis_filter *filter)
 {
-	const struct unit unit = {
-		.from_now = true,
-		.seconds = is_word(redis.filter_get(filter, 0), "setex"),
-	};
+	const struct unit *unit = alike_unit(redis.filter_get(filter, 0));
 	int64_t value, at;
 
 	if (redis.filter_count(filter) != 4)
 		return;
 	if (arg_number(filter, 2, &value))
-		at = value > 0 ? deadline_stored(alike_moment(&unit, value)) : 0;
+		at = value > 0 ? deadline_stored(alike_moment(unit, value)) : 0;
 	else
-		at = distant(filter, 2, &unit);
+		at = distant(filter, 2, unit);
 	if (at == INT64_MAX)
 		redis.filter_replace(filter, 2, number(at));
 	if (!at || at == INT64_MAX)
 		return;
-	redis.filter_replace(filter, 0, text("SET"));
+	filter_rename(filter, "SET");
 	redis.filter_delete(filter, 2);
-	redis.filter_insert(filter, 3, text("PXAT"));
+	redis.filter_insert(filter, 3, string_from("PXAT"));
 	redis.filter_insert(filter, 4, number(at));
 }
 
@@ -209,7 +201,7 @@ static bool convert_time(struct redis_filter *filter, int first, int64_t past)
 			j += takes_value(filter, j);
 		}
 		if (replace_distant(filter, i + 1, unit)) {
-			redis.filter_replace(filter, i, text("PXAT"));
+			redis.filter_replace(filter, i, string_from("PXAT"));
 			return false;
 		}
 		if (!arg_number(filter, i + 1, &value) || value <= 0)
@@ -218,7 +210,7 @@ static bool convert_time(struct redis_filter *filter, int first, int64_t past)
 		at = at <= run.clock_ms ? past : deadline_stored(at);
 		if (!at)
 			return false;
-		redis.filter_replace(filter, i, text("PXAT"));
+		redis.filter_replace(filter, i, string_from("PXAT"));
 		redis.filter_replace(filter, i + 1, number(at));
 		return at == past;
 	}
@@ -289,7 +281,7 @@ static void restore(struct redis_filter *filter)
 		return;
 	redis.filter_replace(filter, 2, number(at));
 	if (unit.from_now)
-		redis.filter_insert(filter, count, text("ABSTTL"));
+		redis.filter_insert(filter, count, string_from("ABSTTL"));
 }
 
 /*
@@ -299,19 +291,16 @@ static void restore(struct redis_filter *filter)
 static void get_and_change(struct redis_filter *filter)
 {
 	int count = redis.filter_count(filter);
-	struct redis_key *key;
+	enum redis_key_type type;
 
 	if (rewrite_for_script() || !command_fits(command_find(redis.filter_get(filter, 0)), count))
 		return;
-	key = redis.open_key(call_ctx, redis.filter_get(filter, 1), REDIS_READ | REDIS_NO_TOUCH);
-	if (!key)
+	type = call_key_type(call_ctx, redis.filter_get(filter, 1));
+	if (type == REDIS_KEY_EMPTY || type == REDIS_KEY_STRING)
 		return;
-	if (redis.key_type(key) != REDIS_KEY_STRING) {
-		redis.filter_replace(filter, 0, text("GET"));
-		if (count > 2)
-			redis.filter_delete(filter, 2);
-	}
-	redis.close_key(key);
+	filter_rename(filter, "GET");
+	if (count > 2)
+		redis.filter_delete(filter, 2);
 }
 
 static void copy(struct redis_filter *filter)
@@ -324,19 +313,15 @@ static void copy(struct redis_filter *filter)
 static void ttl(struct redis_filter *filter)
 {
 	if (redis.filter_count(filter) == 2)
-		redis.filter_insert(filter, 0, text("paxos.ttl"));
+		filter_prefix(filter, "paxos.ttl");
 }
 
 static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	bool seconds, from_now;
+	const struct unit *unit = alike_unit(argv[1]) ?: &units[UNITS - 1];
 	struct redis_key *key;
 	int64_t at;
 
-	if (argc != 3)
-		return redis.wrong_arity(ctx);
-	seconds = is_word(argv[1], "ttl") || is_word(argv[1], "expiretime");
-	from_now = is_word(argv[1], "ttl") || is_word(argv[1], "pttl");
 	key = redis.open_key(ctx, argv[2], REDIS_READ | REDIS_NO_TOUCH);
 	if (!key)
 		return redis.answer_integer(ctx, -2);
@@ -347,22 +332,20 @@ static int answer_ttl(struct redis_ctx *ctx, struct redis_string **argv, int arg
 	/* The most distant times are stored unshifted. */
 	if (at < INT64_MAX / 2 + DEADLINE_SHIFT || (run.rules < 2 && call_mode != CALL_READ))
 		at -= DEADLINE_SHIFT;
-	if (from_now)
+	if (unit->from_now)
 		at = alike_left(at);
-	return redis.answer_integer(ctx, seconds ? at / 1000 + (at % 1000 >= 500) : at);
+	return redis.answer_integer(ctx, unit->seconds ? at / 1000 + (at % 1000 >= 500) : at);
 }
 
 static void now(struct redis_filter *filter)
 {
-	redis.filter_insert(filter, 0, text("paxos.time"));
+	filter_prefix(filter, "paxos.time");
 }
 
 static int answer_time(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	char part[32];
 
-	if (argc != 2)
-		return redis.wrong_arity(ctx);
 	redis.answer_array(ctx, 2);
 	redis.answer_text(ctx, part, snprintf(part, sizeof(part), "%lld",
 					      (long long)run.clock_ms / 1000));
@@ -370,24 +353,20 @@ static int answer_time(struct redis_ctx *ctx, struct redis_string **argv, int ar
 						     (long long)run.clock_ms % 1000 * 1000));
 }
 
-int alike_open(struct redis_ctx *ctx)
+void alike_open(void)
 {
-	static const struct {
-		const char *name;
-		void (*alike)(struct redis_filter *filter);
-	} changed[] = {
-		{ "msetex", msetex }, { "increx", increx },
-		{ "expire", expire }, { "pexpire", expire }, { "expireat", expire },
-		{ "pexpireat", expire }, { "setex", setex }, { "psetex", setex }, { "set", set },
-		{ "getex", getex }, { "restore", restore }, { "ttl", ttl }, { "pttl", ttl },
-		{ "expiretime", ttl }, { "pexpiretime", ttl }, { "getset", get_and_change },
-		{ "getdel", get_and_change }, { "copy", copy },
-	};
-
-	for (size_t i = 0; i < sizeof(changed) / sizeof(changed[0]); i++)
-		command_named(changed[i].name)->alike = changed[i].alike;
-	command_named("time")->alike = now;
-	command_named("time")->in_scripts = true;
-	return command_create(ctx, "paxos.ttl", answer_ttl, "readonly", 2) ||
-	       command_create(ctx, "paxos.time", answer_time, "", 0) || fields_open(ctx);
+	command_adapt("expire pexpire expireat pexpireat", expire);
+	command_adapt("ttl pttl expiretime pexpiretime", ttl);
+	command_adapt("setex psetex", setex);
+	command_adapt("set", set);
+	command_adapt("getex", getex);
+	command_adapt("msetex", msetex);
+	command_adapt("increx", increx);
+	command_adapt("restore", restore);
+	command_adapt("getset getdel", get_and_change);
+	command_adapt("copy", copy);
+	command_adapt_in_scripts("time", now);
+	command_add("paxos.ttl", 3, answer_ttl, "readonly", 2);
+	command_add("paxos.time", 2, answer_time, "", 0);
+	fields_open();
 }

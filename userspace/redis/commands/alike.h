@@ -9,11 +9,13 @@
 
 /* A time as commands name it: from now or since 1970, in seconds or milliseconds. */
 struct unit {
-	const char *name;
+	const char *option, *commands;
 	bool from_now;
 	bool seconds;
 };
 
+/* The unit of EXPIRE, TTL, HEXPIRE, HTTL or one of their variants; NULL for any other @command. */
+const struct unit *alike_unit(const struct redis_string *command);
 /* EX, PX, EXAT or PXAT; NULL: @word is none of them. */
 const struct unit *alike_option(const struct redis_string *word);
 /* In ms since 1970, by the entry's clock. */
@@ -22,6 +24,6 @@ int64_t alike_moment(const struct unit *unit, int64_t value);
 int64_t alike_left(int64_t at);
 
 /* Tells command.c which commands are changed before they run, and makes those that replace some. */
-int alike_open(struct redis_ctx *ctx);
+void alike_open(void);
 
 #endif

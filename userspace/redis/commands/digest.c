@@ -18,8 +18,6 @@ static int take(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	const char *text;
 	size_t size;
 
-	if (argc != 1)
-		return redis.wrong_arity(ctx);
 	reply = call_plain(ctx, "DEBUG", "Ec", "DIGEST");
 	text = redis.reply_text(reply, &size);
 	snprintf(digest.text, sizeof(digest.text), "%.*s", text ? (int)size : 0, text);
@@ -29,10 +27,7 @@ static int take(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return call_answer(ctx, reply);
 }
 
-int digest_open(struct redis_ctx *ctx)
+void digest_open(void)
 {
-	int error = command_create(ctx, "paxos.digest", take, "readonly", 0);
-
-	command_named("paxos.digest")->class = COMMAND_WRITE;
-	return error;
+	command_add("paxos.digest", 1, take, "readonly", 0)->class = COMMAND_WRITE;
 }

@@ -5,7 +5,7 @@
 #include "../server/api.h"
 
 /* PAXOS.DIGEST: every host notes what all of its data come to, at the same place of the log. */
-int digest_open(struct redis_ctx *ctx);
+void digest_open(void);
 
 /* The newest; slot 0: none was asked for. */
 #define DIGEST_TEXT 40

@@ -20,35 +20,11 @@
 #include "../clients/keys.h"
 #include "../log/run.h"
 
-#define UNITS 4
 #define OVER (DEADLINE_SHIFT + 1)	/* the earliest that can be stored */
 #define TOO_LATE INT64_MAX		/* Redis refuses it, in any unit and by any clock */
 #define WAS_SET 1			/* as HEXPIRE answers of a field */
 #define WAS_DELETED 2
 #define WAS_MISSING (-2)
-
-static const struct unit setting[UNITS] = {
-	{ "hexpire", true, true },
-	{ "hpexpire", true, false },
-	{ "hexpireat", false, true },
-	{ "hpexpireat", false, false },
-};
-
-static const struct unit asking[UNITS] = {
-	{ "httl", true, true },
-	{ "hpttl", true, false },
-	{ "hexpiretime", false, true },
-	{ "hpexpiretime", false, false },
-};
-
-static const struct unit *unit_of(const struct unit *units, const struct redis_string *name)
-{
-	for (int i = 0; i < UNITS; i++) {
-		if (is_word(name, units[i].name))
-			return &units[i];
-	}
-	return NULL;
-}
 
 /* HEXPIRE key time [...] FIELDS count name..., HGETEX or HSETEX key [...] [EX time] FIELDS ... */
 struct words {
@@ -64,7 +40,7 @@ struct words {
 
 static struct words parse(struct redis_string **argv, int argc)
 {
-	struct words words = { .argv = argv, .argc = argc, .unit = unit_of(setting, argv[0]),
+	struct words words = { .argv = argv, .argc = argc, .unit = alike_unit(argv[0]),
 			       .time_at = 2, .values = is_word(argv[0], "hsetex") };
 	int step = 1 + words.values;
 	long long count;
@@ -108,17 +84,11 @@ static struct hash_fields *named(const struct words *words, int64_t stored)
 	return fields;
 }
 
-static struct redis_reply *call(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	return call_plain(ctx, redis.text(argv[0], NULL), "E0v", argv + 1, (size_t)argc - 1);
-}
-
 static struct redis_reply *call_with(struct redis_ctx *ctx, const struct words *words,
 				     int64_t stored)
 {
 	struct redis_string **argv = must(malloc(words->argc * sizeof(*argv)));
-	const char *name = words->unit_at ? "PXAT" : "HPEXPIREAT";
-	struct redis_string *unit = redis.string(NULL, name, strlen(name));
+	struct redis_string *unit = string_from(words->unit_at ? "PXAT" : "HPEXPIREAT");
 	struct redis_reply *reply;
 
 	memcpy(argv, words->argv, words->argc * sizeof(*argv));
@@ -126,7 +96,7 @@ static struct redis_reply *call_with(struct redis_ctx *ctx, const struct words *
 	if (stored != TOO_LATE)
 		argv[words->unit_at] = unit;
 	argv[words->time_at] = redis.string_integer(NULL, stored);
-	reply = call(ctx, argv, words->argc);
+	reply = call_argv(ctx, argv, words->argc);
 	redis.free_string(NULL, argv[words->time_at]);
 	redis.free_string(NULL, unit);
 	free(argv);
@@ -206,15 +176,11 @@ static int end_now(struct redis_ctx *ctx, const struct words *words)
 /* paxos.hexpire NAME key ... */
 static int set(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct words words;
-	int64_t stored;
+	struct words words = parse(argv + 1, argc - 1);
+	int64_t stored = to_store(&words);
 
-	if (argc < 4)
-		return redis.wrong_arity(ctx);
-	words = parse(argv + 1, argc - 1);
-	stored = to_store(&words);
 	if (!stored)
-		return call_answer(ctx, call(ctx, words.argv, words.argc));
+		return call_through(ctx, words.argv, words.argc);
 	return stored == OVER ? end_now(ctx, &words) : end_later(ctx, &words, stored);
 }
 
@@ -231,7 +197,7 @@ static int64_t shift_back(const struct unit *unit, int64_t stored)
 /* paxos.httl NAME key FIELDS count name... */
 static int ask(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	const struct unit *unit = argc > 2 ? unit_of(asking, argv[1]) : NULL;
+	const struct unit *unit = alike_unit(argv[1]);
 	struct redis_reply *reply;
 
 	if (!unit)
@@ -284,28 +250,21 @@ static void wrap(struct redis_filter *filter)
 	const char *name = command->class == COMMAND_WRITE ? "paxos.hexpire" : "paxos.httl";
 
 	if (command_fits(command, redis.filter_count(filter)))
-		redis.filter_insert(filter, 0, redis.string(NULL, name, strlen(name)));
+		filter_prefix(filter, name);
 }
 
-static void take(const char *name, enum command_class class)
+void fields_open(void)
 {
-	struct command *command = command_named(name);
+	static const char writes[] = "hexpire hpexpire hexpireat hpexpireat hgetex hsetex";
 
-	command->class = class;
-	command->why = NULL;
-	command->alike = wrap;
-}
-
-int fields_open(struct redis_ctx *ctx)
-{
 	if (!hash_has_deadlines())
-		return REDIS_OK;
-	for (int i = 0; i < UNITS; i++) {
-		take(setting[i].name, COMMAND_WRITE);
-		take(asking[i].name, COMMAND_READ);
+		return;
+	for (struct names each = names_in(writes); names_next(&each);) {
+		command_named(each.name)->class = COMMAND_WRITE;
+		command_named(each.name)->why = NULL;
 	}
-	take("hgetex", COMMAND_WRITE);
-	take("hsetex", COMMAND_WRITE);
-	return command_create(ctx, "paxos.hexpire", set, "write no-monitor no-slowlog", 2) ||
-	       command_create(ctx, "paxos.httl", ask, "readonly no-monitor no-slowlog", 2);
+	command_adapt(writes, wrap);
+	command_adapt("httl hpttl hexpiretime hpexpiretime", wrap);
+	command_add("paxos.hexpire", -4, set, "write no-monitor no-slowlog", 2);
+	command_add("paxos.httl", -3, ask, "readonly no-monitor no-slowlog", 2);
 }

@@ -7,7 +7,7 @@
 #include "../server/api.h"
 
 /* Has HEXPIRE, HTTL and their kind come to the same on every host, if this server lets it. */
-int fields_open(struct redis_ctx *ctx);
+void fields_open(void);
 /* Shifts the deadlines that a plain Redis gave the fields of @key.  False: not all of them. */
 bool fields_shift(struct redis_ctx *ctx, struct redis_string *key);
 

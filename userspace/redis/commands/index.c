@@ -196,15 +196,7 @@ static struct index **find(int database, struct redis_string *key)
 
 size_t index_size(struct redis_ctx *ctx, struct redis_string *key, enum redis_key_type type)
 {
-	struct redis_reply *reply;
-	size_t size;
-
-	if (key)
-		return call_key_length(ctx, key, type, REDIS_READ);
-	reply = call_plain(ctx, "DBSIZE", "E");
-	size = redis.reply_integer(reply);
-	redis.free_reply(reply);
-	return size;
+	return key ? call_key_length(ctx, key, type, REDIS_READ) : redis.db_size(ctx);
 }
 
 struct index *index_get(struct redis_ctx *ctx, struct redis_string *key, enum redis_key_type type,
@@ -314,13 +306,8 @@ static void on_smove(struct redis_filter *filter)
 
 static bool adds_nothing(const struct index *index, const char *event)
 {
-	static const char *const events[] = { "srem", "spop", "hdel", "zrem", "expire", "persist" };
-
-	for (size_t i = 0; i < sizeof(events) / sizeof(events[0]); i++) {
-		if (!strcmp(event, events[i]))
-			return true;
-	}
-	return index->announced && !strcmp(event, "sadd");
+	return names_has("srem spop hdel zrem expire persist", event) ||
+	       (index->announced && !strcmp(event, "sadd"));
 }
 
 static int on_key(struct redis_ctx *ctx, int type, const char *event, struct redis_string *key)
@@ -363,11 +350,11 @@ static void discard_idle(struct redis_ctx *ctx, void *user)
 	redis.create_timer(ctx, IDLE_MS, discard_idle, user);
 }
 
-int index_open(struct redis_ctx *ctx)
+void index_open(void)
 {
-	command_named("sadd")->alike = on_sadd;
-	command_named("smove")->alike = on_smove;
-	redis.create_timer(ctx, IDLE_MS, discard_idle, NULL);
-	return redis.subscribe_keys(ctx, REDIS_NOTIFY_ALL | REDIS_NOTIFY_NEW | REDIS_NOTIFY_LOADED,
-				    on_key);
+	command_adapt("sadd", on_sadd);
+	command_adapt("smove", on_smove);
+	redis.create_timer(call_ctx, IDLE_MS, discard_idle, NULL);
+	redis.subscribe_keys(call_ctx, REDIS_NOTIFY_ALL | REDIS_NOTIFY_NEW | REDIS_NOTIFY_LOADED,
+			     on_key);
 }

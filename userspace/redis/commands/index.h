@@ -23,7 +23,7 @@ struct member {
 	char text[];
 };
 
-int index_open(struct redis_ctx *ctx);
+void index_open(void);
 /* Call when a database is flushed or swapped. */
 void index_forget(void);
 /* The number of members of @key, or of keys if it is NULL.  0 if its type is not @type. */

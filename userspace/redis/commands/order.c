@@ -12,7 +12,6 @@
 #include "../server/call.h"
 #include "../server/host.h"
 #include "order.h"
-#include "verdicts.h"
 
 #define HIDDEN "no-monitor no-slowlog"	/* the wrapped command appears instead */
 
@@ -159,18 +158,15 @@ static int sort_with_ties(struct redis_ctx *ctx, const struct sort *sort,
 static struct redis_reply *call_wrapped(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	errno = 0;
-	return call_plain(ctx, redis.text(argv[1], NULL), "E0v", argv + 2, (size_t)argc - 2);
+	return call_argv(ctx, argv + 1, argc - 1);
 }
 
 /* paxos.sort SORT key ... */
 static int run_sort(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct sort sort = { .count = -1 };
-	enum redis_key_type type;
+	enum redis_key_type type = call_key_type(ctx, argv[2]);
 
-	if (argc < 3)
-		return redis.wrong_arity(ctx);
-	type = call_key_type(ctx, argv[2]);
 	sort.gets = must(calloc(argc, sizeof(*sort.gets)));
 	if (parse_sort(&sort, argv + 1, argc - 1) && sort.by &&
 	    (sort.unsorted ? type == REDIS_KEY_SET :
@@ -230,8 +226,6 @@ static int run_weighted(struct redis_ctx *ctx, struct redis_string **argv, int a
 {
 	struct redis_reply *reply, *zeros;
 
-	if (argc < 3)
-		return redis.wrong_arity(ctx);
 	reply = call_wrapped(ctx, argv, argc);
 	if (redis.reply_type(reply) != REDIS_REPLY_INTEGER || !redis.reply_integer(reply))
 		return call_answer(ctx, reply);
@@ -289,8 +283,6 @@ static bool is_in_name_order(struct redis_ctx *ctx, struct redis_string *key)
 /* paxos.lex NAME ...: Redis leaves the result undefined unless the names are in order. */
 static int run_lex(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	if (argc < 5)
-		return redis.wrong_arity(ctx);
 	if (is_in_name_order(ctx, argv[is_word(argv[1], "zrangestore") ? 3 : 2]))
 		return call_answer(ctx, call_wrapped(ctx, argv, argc));
 	return answer_errorf(ctx,
@@ -320,32 +312,20 @@ static void name_range(struct redis_filter *filter)
 			      command->class == COMMAND_WRITE ? "paxos.lex" : "paxos.lex_ro");
 }
 
-int order_open(struct redis_ctx *ctx)
+void order_open(void)
 {
-	static const struct {
-		const char *name;
-		void (*alike)(struct redis_filter *filter);
-	} hooks[] = {
-		{ "sort", sort }, { "sort_ro", sort }, { "zadd", add_scores },
-		{ "zincrby", add_scores }, { "zunionstore", combine }, { "zinterstore", combine },
-		{ "zremrangebylex", name_range }, { "zrangestore", name_range },
-		{ "zrange", name_range }, { "zrangebylex", name_range },
-		{ "zrevrangebylex", name_range }, { "zlexcount", name_range },
-		{ "zrangebyscore", limit_range }, { "zrevrangebyscore", limit_range },
-	};
-
-	for (size_t i = 0; i < sizeof(hooks) / sizeof(hooks[0]); i++) {
-		struct command *command = command_named(hooks[i].name);
-
-		command->alike = hooks[i].alike;
-		/* Hosts compare the replies of deterministic reads in transactions. */
-		command->in_scripts = command->class == COMMAND_READ &&
-				      command->verdict->kind != DETERMINISTIC;
-	}
+	command_adapt("sort", sort);
+	command_adapt("zadd zincrby", add_scores);
+	command_adapt("zunionstore zinterstore", combine);
+	command_adapt("zremrangebylex zrangestore", name_range);
+	command_adapt_in_scripts("sort_ro", sort);
+	command_adapt_in_scripts("zrange zrangebylex zrevrangebylex zlexcount", name_range);
+	/* Hosts compare the replies of deterministic reads in transactions. */
+	command_adapt("zrangebyscore zrevrangebyscore", limit_range);
 	c_locale = must(newlocale(LC_ALL_MASK, "C", NULL));
-	return command_create(ctx, "paxos.sort", run_sort, "write " HIDDEN, 0) ||
-	       command_create(ctx, "paxos.sort_ro", run_sort, "readonly " HIDDEN, 0) ||
-	       command_create(ctx, "paxos.lex", run_lex, "write " HIDDEN, 0) ||
-	       command_create(ctx, "paxos.lex_ro", run_lex, "readonly " HIDDEN, 0) ||
-	       command_create(ctx, "paxos.weighted", run_weighted, "write " HIDDEN, 0);
+	command_add("paxos.sort", -3, run_sort, "write " HIDDEN, 0);
+	command_add("paxos.sort_ro", -3, run_sort, "readonly " HIDDEN, 0);
+	command_add("paxos.lex", -5, run_lex, "write " HIDDEN, 0);
+	command_add("paxos.lex_ro", -5, run_lex, "readonly " HIDDEN, 0);
+	command_add("paxos.weighted", -3, run_weighted, "write " HIDDEN, 0);
 }

@@ -5,7 +5,7 @@
 
 #include "../server/api.h"
 
-int order_open(struct redis_ctx *ctx);
+void order_open(void);
 /* Around each operation: SORT ALPHA and Lua's "<" compare bytes, whatever the host's locale. */
 void order_begin(void);
 void order_end(void);

@@ -94,11 +94,6 @@ static struct redis_reply *try_functions(struct redis_ctx *ctx, struct redis_str
 	return reply;
 }
 
-static bool is_error(struct redis_reply *reply)
-{
-	return redis.reply_type(reply) == REDIS_REPLY_ERROR;
-}
-
 static bool pack_shifted(struct redis_ctx *ctx, struct redis_string **argv, int argc,
 			 struct redis_string *shifted, struct bytes *operation)
 {
@@ -129,7 +124,7 @@ static bool pack_restore(struct redis_ctx *ctx, struct redis_string **argv, int 
 		return entry_pack(ctx, argv, argc, operation);
 	reply = try_value(ctx, argv[3], &shifted);
 	/* So it comes to nothing, but Redis may have more to say of it. */
-	if (is_error(reply))
+	if (reply_is_error(reply))
 		call_answer(ctx, call_plain(ctx, "RESTORE", "Ev", argv + 1, (size_t)argc - 1));
 	else if (!is_too_new(ctx, shifted ?: argv[3]))
 		packed = has_field_deadlines(argv[3]) ?
@@ -158,7 +153,7 @@ static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *librar
 	bytes_put(&trial, body, text + size - body);
 	reply = call_plain(ctx, "FUNCTION", "Ecb", "LOAD", trial.at, trial.size);
 	slow = clock_ms(CLOCK_THREAD_CPUTIME_ID) - began > LIBRARY_MS || payload_timed_out(reply);
-	if (!is_error(reply))
+	if (!reply_is_error(reply))
 		redis.free_reply(call_plain(ctx, "FUNCTION", "Ecc", "DELETE", TRIAL_LIBRARY));
 	redis.free_reply(reply);
 	bytes_free(&trial);
@@ -171,7 +166,7 @@ static bool is_too_slow(struct redis_ctx *ctx, const struct redis_string *librar
 bool payload_timed_out(struct redis_reply *reply)
 {
 	size_t size;
-	const char *text = is_error(reply) ? redis.reply_text(reply, &size) : NULL;
+	const char *text = reply_is_error(reply) ? redis.reply_text(reply, &size) : NULL;
 
 	/* Other errors echo arguments.  This one comes from a library, which was tried first. */
 	return text && size > strlen(LOAD_ERROR) && !memcmp(text, LOAD_ERROR, strlen(LOAD_ERROR)) &&
@@ -184,7 +179,7 @@ static bool pack_function(struct redis_ctx *ctx, struct redis_string **argv, int
 {
 	bool restores = (argc == 3 || argc == 4) && is_word(argv[1], "restore");
 	struct redis_reply *reply = restores ? try_functions(ctx, argv[2]) : NULL;
-	bool broken = reply && is_error(reply);
+	bool broken = reply && reply_is_error(reply);
 
 	if (broken)
 		redis.answer_reply(ctx, reply);

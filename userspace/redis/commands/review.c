@@ -259,6 +259,9 @@ const char *review_request(struct redis_ctx *ctx, const struct command *command,
 		return NULL;
 	if (command ? command->absent : command_may_be_alias(argv[0]))
 		return formatted("ERR unknown command '%.64s'", redis.text(argv[0], NULL));
+	/* The filter has checked most commands.  A malformed EXEC must also end the transaction. */
+	if (command && command->words && !command_fits(command, argc) && !is_word(argv[0], "exec"))
+		return formatted("ERR wrong number of arguments for '%s' command", command->name);
 	if (!command || (command->class != COMMAND_WRITE && !queued))
 		return NULL;
 	if (command->class != COMMAND_OWN &&
@@ -268,8 +271,6 @@ const char *review_request(struct redis_ctx *ctx, const struct command *command,
 		return check_unreviewed_request(&review);
 	if (!command->verdict)
 		return NULL;
-	if (queued && command->class != COMMAND_OWN && !command_fits(command, argc))
-		return formatted("ERR wrong number of arguments for '%s' command", command->name);
 	return check_presence(command, review.profile) ?: check_arguments(&review);
 }
 
@@ -358,16 +359,12 @@ void review_refuse(struct redis_filter *filter, const char *text)
 
 static int answer_error(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	if (argc < 2)
-		return redis.wrong_arity(ctx);
 	return redis.answer_error(ctx, redis.text(argv[1], NULL));
 }
 
 /* A script can store the text of an error, so rules 1 keep the words of module 0.1.0. */
-static const char *released_reason(const struct command *command)
+static const char *released_reason(const char *name)
 {
-	const char *name = command ? command->name : "";
-
 	if (!strncmp(name, "paxos.", strlen("paxos.")))
 		return "it is the module's own";
 	if (!strcmp(name, "bgrewriteaof"))
@@ -377,38 +374,33 @@ static const char *released_reason(const struct command *command)
 	return "it would come to something else on each host";
 }
 
-/* For command_refuse(). */
-static int answer_refusal(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+void review_refuse_in_script(struct redis_filter *filter)
 {
-	const struct command *command = argc > 1 ? command_find(argv[1]) : NULL;
-	bool depends = command && !command->why && command->verdict && command->verdict->why;
+	const struct command *command = command_find(redis.filter_get(filter, 0));
+	bool depends = !command->why && command->verdict && command->verdict->why;
+	const char *why = depends ? command->verdict->why :
+				    command->why ?: "its result could differ between hosts";
 
-	if (!command || (run.rules < 2 && call_mode != CALL_READ))
-		return answer_errorf(ctx, "ERR paxos: in a script this is refused: %s",
-				     released_reason(command));
-	return answer_errorf(ctx, "ERR paxos: command not allowed in a script: %s: %s%s",
-			     command->name, depends ? "its result depends on " : "",
-			     depends ? command->verdict->why :
-			     command->why ?: "its result could differ between hosts");
+	if (run.rules < 2 && call_mode != CALL_READ)
+		why = formatted("ERR paxos: in a script this is refused: %s",
+				released_reason(command->name));
+	else
+		why = formatted("ERR paxos: command not allowed in a script: %s: %s%s",
+				command->name, depends ? "its result depends on " : "", why);
+	review_refuse(filter, why);
 }
 
 /* PAXOS.UNREVIEWED: this server's commands and options that the table does not cover. */
 static int list_unreviewed(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	char name[COMMAND_NAME_MAX];
 	struct bytes list = { 0 };
-	const char *at, *end;
 	long count = 0;
 
-	if (argc != 1)
-		return redis.wrong_arity(ctx);
 	command_list_unreviewed(&list);
-	end = (const char *)list.at + list.size;
-	for (at = (const char *)list.at; names_next(&at, end, name);)
-		count++;
-	redis.answer_array(ctx, count);
-	for (at = (const char *)list.at; names_next(&at, end, name);)
-		redis.answer_text(ctx, name, strlen(name));
+	redis.answer_array(ctx, REDIS_POSTPONED_LENGTH);
+	for (struct names each = names_of(&list); names_next(&each); count++)
+		redis.answer_text(ctx, each.name, strlen(each.name));
+	redis.set_array_length(ctx, count);
 	bytes_free(&list);
 	return REDIS_OK;
 }
@@ -419,13 +411,16 @@ static void on_module(struct redis_ctx *ctx, struct redis_event event, uint64_t 
 	profile_refresh();
 }
 
-int review_open(struct redis_ctx *ctx)
+void review_open(void)
 {
-	command_named("paxos.unreviewed")->admin = true;
-	profile_open(ctx);
-	return redis.create_command(ctx, "paxos.unreviewed", list_unreviewed, "admin deny-script",
-				    0, 0, 0) ||
-	       command_create(ctx, "paxos.refused", answer_refusal, "", 0) ||
-	       command_create(ctx, "paxos.error", answer_error, "allow-loading no-monitor", 0) ||
-	       redis.subscribe_event(ctx, (struct redis_event){ REDIS_EVENT_MODULE, 1 }, on_module);
+	struct command *list = command_add("paxos.unreviewed", 1, list_unreviewed,
+					   "admin deny-script", 0);
+
+	list->class = COMMAND_LOCAL;
+	list->admin = true;
+	command_add("paxos.error", -2, answer_error, "allow-loading no-monitor", 0);
+	/* A script that calls a command of an earlier module must get that module's error. */
+	command_reserve("paxos.refused paxos.forbidden paxos.full paxos.skipped");
+	profile_open();
+	redis.subscribe_event(call_ctx, (struct redis_event){ REDIS_EVENT_MODULE, 1 }, on_module);
 }

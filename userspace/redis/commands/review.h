@@ -5,7 +5,7 @@
 
 #include "../clients/command.h"
 
-int review_open(struct redis_ctx *ctx);
+void review_open(void);
 
 /* The error for a client's command, or NULL.  @queued: it is inside MULTI. */
 const char *review_request(struct redis_ctx *ctx, const struct command *command,
@@ -22,5 +22,7 @@ void review_reply(struct redis_reply *reply);
 
 /* Replaces the command with an error reply. */
 void review_refuse(struct redis_filter *filter, const char *error);
+/* The same for a command that scripts may not call. */
+void review_refuse_in_script(struct redis_filter *filter);
 
 #endif

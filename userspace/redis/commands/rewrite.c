@@ -28,41 +28,25 @@ void rewrite(struct redis_filter *filter, const struct command *command, enum ca
 		return;
 	/* Scripts that only read, too: what the module's own commands call nobody judges. */
 	if (mode != CALL_ENTRY && command->class == COMMAND_REFUSED && !command->for_scripts) {
-		command_refuse(filter);
+		review_refuse_in_script(filter);
 		return;
 	}
 	if (mode != CALL_ENTRY && !access_allows(filter)) {
 		denial_log_script(filter);
-		filter_rename(filter, "paxos.forbidden");
+		review_refuse(filter,
+			      "NOPERM this user has no permissions to run this command in a script or to access its keys");
 		return;
 	}
 	if (script && run.full && !wrote && command->grows) {
-		filter_rename(filter, "paxos.full");
+		review_refuse(filter, MEMORY_SHORT);
 		return;
 	}
 	wrote |= script && command->class == COMMAND_WRITE;
 	if (script && command->only_clients)
-		command_refuse(filter);
+		review_refuse_in_script(filter);
 	else if (command->alike && (script || !command->in_scripts))
 		command->alike(filter);
 	else if (script && command_varies(command, run.rules))
-		command_refuse(filter);
+		review_refuse_in_script(filter);
 	review_nested(filter);
-}
-
-static int forbidden(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	return redis.answer_error(ctx, "NOPERM this user has no permissions to run this command "
-				  "in a script or to access its keys");
-}
-
-static int full(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	return redis.answer_error(ctx, MEMORY_SHORT);
-}
-
-int rewrite_open(struct redis_ctx *ctx)
-{
-	return command_create(ctx, "paxos.forbidden", forbidden, "", 0) ||
-	       command_create(ctx, "paxos.full", full, "", 0);
 }

@@ -5,7 +5,6 @@
 #include "../clients/command.h"
 #include "../server/call.h"
 
-int rewrite_open(struct redis_ctx *ctx);
 /* For the filter, in every mode but CALL_NONE and CALL_PLAIN.  @command is NULL if unknown. */
 void rewrite(struct redis_filter *filter, const struct command *command, enum call_mode mode);
 /* For a rewrite hook: a script of the log has called the command. */

@@ -12,6 +12,7 @@
 #include "../log/run.h"
 #include "../server/call.h"
 #include "index.h"
+#include "review.h"
 #include "scan.h"
 
 #define DEFAULT_COUNT 10
@@ -177,7 +178,7 @@ static int run_scan(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	size_t size;
 	int cursor;
 
-	for (size_t i = 0; i < KINDS && argc > 1; i++) {
+	for (size_t i = 0; i < KINDS; i++) {
 		if (is_word(argv[1], kinds[i].name))
 			scan.kind = kinds[i];
 	}
@@ -202,16 +203,13 @@ static int run_scan(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 static void in_script(struct redis_filter *filter)
 {
 	if (run.rules < 2)
-		command_refuse(filter);
+		review_refuse_in_script(filter);
 	else
 		filter_prefix(filter, "paxos.scan");
 }
 
-int scan_open(struct redis_ctx *ctx)
+void scan_open(void)
 {
-	for (size_t i = 0; i < KINDS; i++) {
-		command_named(kinds[i].name)->alike = in_script;
-		command_named(kinds[i].name)->in_scripts = true;
-	}
-	return command_create(ctx, "paxos.scan", run_scan, "readonly", 0);
+	command_adapt_in_scripts("scan sscan hscan zscan", in_script);
+	command_add("paxos.scan", -2, run_scan, "readonly", 0);
 }

@@ -5,6 +5,6 @@
 
 #include "../server/api.h"
 
-int scan_open(struct redis_ctx *ctx);
+void scan_open(void);
 
 #endif

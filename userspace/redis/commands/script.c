@@ -202,8 +202,6 @@ static void on_script(struct redis_filter *filter)
 /* paxos.script EXISTS name...  The table also holds texts that failed to compile. */
 static int script_exists(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	if (argc < 3)
-		return redis.wrong_arity(ctx);
 	redis.answer_array(ctx, argc - 2);
 	for (int i = 2; i < argc; i++) {
 		struct script *script = loaded(argv[i]);
@@ -248,22 +246,9 @@ bool script_reads(const struct redis_string *command, const struct redis_string 
 	return text && says(text, size, "no-writes");
 }
 
-/* What stands behind @name among the fields of @from. */
-static struct redis_reply *field(struct redis_reply *from, const char *name)
-{
-	for (size_t i = 0; i + 1 < redis.reply_length(from); i += 2) {
-		size_t size;
-		const char *text = redis.reply_text(redis.reply_element(from, i), &size);
-
-		if (size == strlen(name) && !memcmp(text, name, size))
-			return redis.reply_element(from, i + 1);
-	}
-	return NULL;
-}
-
 static bool is_called(struct redis_reply *function, const struct redis_string *name)
 {
-	struct redis_string *string = string_from_reply(field(function, "name"));
+	struct redis_string *string = string_from_reply(reply_field(function, "name"));
 	bool same = !redis.compare(string, (struct redis_string *)name);
 
 	redis.free_string(NULL, string);
@@ -277,13 +262,14 @@ static bool function_says(const struct redis_string *name, const char *flag)
 	bool found = false;
 
 	for (size_t i = 0; i < redis.reply_length(all); i++) {
-		struct redis_reply *functions = field(redis.reply_element(all, i), "functions");
+		struct redis_reply *library = redis.reply_element(all, i);
+		struct redis_reply *functions = reply_field(library, "functions");
 
 		for (size_t j = 0; j < redis.reply_length(functions); j++) {
 			struct redis_reply *function = redis.reply_element(functions, j);
 
 			found |= is_called(function, name) &&
-				 command_has_flag(field(function, "flags"), flag);
+				 reply_has(reply_field(function, "flags"), flag);
 		}
 	}
 	redis.free_reply(all);
@@ -420,27 +406,24 @@ static void keep_lua(struct redis_filter *filter)
 		review_refuse(filter, "ERR paxos: MODULE UNLOAD refused: every host needs Lua");
 }
 
-int script_open(struct redis_ctx *ctx)
+void script_open(void)
 {
-	static const struct {
-		const char *name;
-		void (*alike)(struct redis_filter *filter);
-	} runs[] = {
-		{ "eval", on_eval }, { "eval_ro", on_eval_ro },
-		{ "evalsha", on_evalsha }, { "evalsha_ro", on_evalsha_ro },
-		{ "fcall", on_function }, { "fcall_ro", on_function_ro },
-		{ "paxos.eval", on_known_eval },
-	};
+	static const char runs[] = "eval eval_ro evalsha evalsha_ro fcall fcall_ro paxos.eval";
 
-	for (size_t i = 0; i < sizeof(runs) / sizeof(runs[0]); i++) {
-		command_named(runs[i].name)->runs_others = true;
-		command_named(runs[i].name)->alike = runs[i].alike;
-	}
-	command_named("script")->alike = on_script;
+	for (struct names each = names_in(runs); names_next(&each);)
+		command_named(each.name)->runs_others = true;
+	command_adapt("eval", on_eval);
+	command_adapt("eval_ro", on_eval_ro);
+	command_adapt("evalsha", on_evalsha);
+	command_adapt("evalsha_ro", on_evalsha_ro);
+	command_adapt("fcall", on_function);
+	command_adapt("fcall_ro", on_function_ro);
+	command_adapt("script", on_script);
 	command_named("module")->seen = keep_lua;
 	command_named("eval")->pack = pack_eval;
 	command_named("evalsha")->pack = pack_evalsha;
+	command_add("paxos.eval", -1, known_eval_missed, "", 0)->alike = on_known_eval;
+	command_add("paxos.script", -3, script_exists, "", 0);
 	texts_open();
-	return command_create(ctx, "paxos.eval", known_eval_missed, "", 0) ||
-	       command_create(ctx, "paxos.script", script_exists, "", 0) || stuck_open(ctx);
+	stuck_open();
 }

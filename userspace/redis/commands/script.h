@@ -4,7 +4,7 @@
 
 #include "../server/api.h"
 
-int script_open(struct redis_ctx *ctx);
+void script_open(void);
 /* @command is EVAL or its kind: does @script say that it writes nothing?  Functions may. */
 bool script_reads(const struct redis_string *command, const struct redis_string *script);
 /* Has Redis know the scripts of the snapshot. */

@@ -9,17 +9,13 @@
 
 static int answer_slot(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	if (argc != 1)
-		return redis.wrong_arity(ctx);
 	return redis.answer_integer(ctx, run.slot);
 }
 
-int slot_open(struct redis_ctx *ctx)
+void slot_open(void)
 {
-	int error = command_create(ctx, "paxos.slot", answer_slot, "", 0);
-	struct command *command = command_named("paxos.slot");
+	struct command *command = command_add("paxos.slot", 1, answer_slot, "", 0);
 
 	command->for_scripts = true;
 	command->why = "only scripts can call it";
-	return error;
 }

@@ -5,6 +5,6 @@
 #include "../server/api.h"
 
 /* PAXOS.SLOT, for scripts: the slot that runs them. */
-int slot_open(struct redis_ctx *ctx);
+void slot_open(void);
 
 #endif

@@ -14,6 +14,7 @@
 #include "../clients/command.h"
 #include "../log/entry.h"
 #include "../log/run.h"
+#include "review.h"
 #include "stream.h"
 
 #define COUNT 100		/* of XAUTOCLAIM, if nothing else is said */
@@ -49,20 +50,13 @@ static void last_id(struct redis_ctx *ctx, struct redis_string *name, unsigned l
 		    unsigned long long *sequence)
 {
 	struct redis_reply *info = call_plain(ctx, "XINFO", "Ecs", "STREAM", name);
+	struct redis_reply *id = reply_field(info, "last-generated-id");
+	size_t size = 0;
+	const char *text = id ? redis.reply_text(id, &size) : "";
 
-	*ms = 0;
-	*sequence = 0;
-	for (size_t i = 0; redis.reply_type(info) == REDIS_REPLY_ARRAY &&
-	     i + 1 < redis.reply_length(info); i += 2) {
-		size_t size;
-		const char *field = redis.reply_text(redis.reply_element(info, i), &size);
-		char id[64];
-
-		if (size != 17 || memcmp(field, "last-generated-id", size))
-			continue;
-		field = redis.reply_text(redis.reply_element(info, i + 1), &size);
-		snprintf(id, sizeof(id), "%.*s", (int)size, field);
-		sscanf(id, "%llu-%llu", ms, sequence);
+	if (sscanf(formatted("%.*s", (int)size, text), "%llu-%llu", ms, sequence) != 2) {
+		*ms = 0;
+		*sequence = 0;
 	}
 	redis.free_reply(info);
 }
@@ -79,7 +73,7 @@ static int add_to_stream(struct redis_ctx *ctx, struct redis_string **argv, int 
 	struct redis_reply *reply;
 	int at;
 
-	if (argc < 2 || !is_word(argv[1], "xadd"))
+	if (!is_word(argv[1], "xadd"))
 		return redis.wrong_arity(ctx);
 	at = argc < 4 ? argc : 1 + id_of_xadd(argv + 1, argc - 1);
 	if (at < argc && is_word(argv[at], "*")) {
@@ -115,11 +109,6 @@ static struct redis_reply *pending(struct redis_ctx *ctx, struct redis_string *k
 	return call_plain(ctx, "XPENDING", "Essssc", key, group, id, id, "1");
 }
 
-static bool is_array(struct redis_reply *reply)
-{
-	return redis.reply_type(reply) == REDIS_REPLY_ARRAY;
-}
-
 static bool hand_on(struct redis_ctx *ctx, struct redis_reply *reply)
 {
 	call_answer(ctx, reply);
@@ -153,7 +142,7 @@ static bool pack_claim(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	for (; at < argc && is_id(argv[at]); at++) {
 		struct redis_reply *reply = pending(ctx, argv[1], argv[2], argv[at]), *found;
 
-		if (!is_array(reply)) {
+		if (!reply_is_array(reply)) {
 			args_free(&holders);
 			return hand_on(ctx, reply);
 		}
@@ -205,7 +194,7 @@ static bool pack_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, in
 		return entry_pack(ctx, argv, argc, operation);
 	reply = call_plain(ctx, "XPENDING", "Esscsscl", argv[1], argv[2], "IDLE", argv[4], argv[5],
 			   "+", count + 1);
-	if (!is_array(reply))
+	if (!reply_is_array(reply))
 		return hand_on(ctx, reply);
 	found = redis.reply_length(reply);
 	args_add(&words, string_from("paxos.xautoclaim"));
@@ -232,7 +221,7 @@ static bool still_holds(struct redis_ctx *ctx, struct redis_string *key,
 	size_t size;
 	bool same;
 
-	if (is_array(reply) && redis.reply_length(reply)) {
+	if (reply_is_array(reply) && redis.reply_length(reply)) {
 		add_holder(&now, redis.reply_element(reply, 0));
 		same = !redis.compare(now.at[1], holder[1]) && !redis.compare(now.at[2], holder[2]);
 	} else {
@@ -276,8 +265,6 @@ static int run_claim(struct redis_ctx *ctx, struct redis_string **argv, int argc
 	struct args claimed = { 0 };
 	struct redis_reply *reply;
 
-	if (argc < 5)
-		return redis.wrong_arity(ctx);
 	reply = claim(ctx, argv + 1, argc - 1, &claimed);
 	args_free(&claimed);
 	return reply ? call_answer(ctx, reply) : redis.answer_array(ctx, 0);
@@ -286,7 +273,8 @@ static int run_claim(struct redis_ctx *ctx, struct redis_string **argv, int argc
 /* The id in what XCLAIM answered, with or without the message. */
 static struct redis_string *id_of(struct redis_reply *claimed)
 {
-	return string_from_reply(is_array(claimed) ? redis.reply_element(claimed, 0) : claimed);
+	return string_from_reply(reply_is_array(claimed) ? redis.reply_element(claimed, 0) :
+							   claimed);
 }
 
 /* Those that were claimed and are not in the stream any more: XCLAIM has dropped them. */
@@ -313,10 +301,8 @@ static int run_autoclaim(struct redis_ctx *ctx, struct redis_string **argv, int 
 	struct args claimed = { 0 };
 	struct redis_reply *reply;
 
-	if (argc < 6)
-		return redis.wrong_arity(ctx);
 	reply = claim(ctx, argv + 2, argc - 2, &claimed);
-	if (reply && !is_array(reply)) {
+	if (reply && !reply_is_array(reply)) {
 		hand_on(ctx, reply);
 	} else {
 		redis.answer_array(ctx, 3);
@@ -339,7 +325,7 @@ static void claim_in_script(struct redis_filter *filter)
 
 	if (redis.filter_count(filter) > 4 &&
 	    !redis.to_integer(redis.filter_get(filter, 4), &idle) && idle > 0)
-		command_refuse(filter);
+		review_refuse_in_script(filter);
 }
 
 /*
@@ -349,7 +335,7 @@ static void claim_in_script(struct redis_filter *filter)
 static void trim_in_script(struct redis_filter *filter)
 {
 	if (run.rules < 2)
-		command_refuse(filter);
+		review_refuse_in_script(filter);
 }
 
 /* XREAD BLOCK waits at this host: it asks for what is to come. */
@@ -362,17 +348,15 @@ static bool waits(struct redis_filter *filter)
 	return false;
 }
 
-int stream_open(struct redis_ctx *ctx)
+void stream_open(void)
 {
 	command_named("xread")->is_plain = waits;
-	command_named("xadd")->alike = xadd;
-	command_named("xtrim")->alike = trim_in_script;
-	command_named("xtrim")->in_scripts = true;
 	command_named("xclaim")->pack = pack_claim;
-	command_named("xclaim")->alike = claim_in_script;
 	command_named("xautoclaim")->pack = pack_autoclaim;
-	command_named("xautoclaim")->alike = claim_in_script;
-	return command_create(ctx, "paxos.xadd", add_to_stream, "write deny-oom", 2) ||
-	       command_create(ctx, "paxos.xclaim", run_claim, "write", 0) ||
-	       command_create(ctx, "paxos.xautoclaim", run_autoclaim, "write", 0);
+	command_adapt("xadd", xadd);
+	command_adapt("xclaim xautoclaim", claim_in_script);
+	command_adapt_in_scripts("xtrim", trim_in_script);
+	command_add("paxos.xadd", -2, add_to_stream, "write deny-oom", 2);
+	command_add("paxos.xclaim", -5, run_claim, "write", 0);
+	command_add("paxos.xautoclaim", -6, run_autoclaim, "write", 0);
 }

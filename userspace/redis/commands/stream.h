@@ -8,6 +8,6 @@
  * Commands of streams that go by a clock: ids that Redis makes, and entries that are claimed when
  * they have been idle for long enough.
  */
-int stream_open(struct redis_ctx *ctx);
+void stream_open(void);
 
 #endif

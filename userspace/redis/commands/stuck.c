@@ -10,6 +10,7 @@
 #include "../clients/command.h"
 #include "../log/run.h"
 #include "../server/call.h"
+#include "review.h"
 #include "stuck.h"
 
 #define SKIPS_MAX 64
@@ -43,16 +44,13 @@ void stuck_note(struct redis_filter *filter)
 		stuck.current = (struct position){ .slot = run.slot };
 	stuck.current.script++;
 	for (unsigned int i = 0; i < stuck.skips; i++) {
-		if (stuck.skip[i].slot == run.slot && stuck.skip[i].script == stuck.current.script)
-			filter_rename(filter, "paxos.skipped");
+		if (stuck.skip[i].slot != run.slot || stuck.skip[i].script != stuck.current.script)
+			continue;
+		redis.log(call_ctx, "warning", "paxos: skipped script %llu.%u as configured",
+			  stuck.current.slot, stuck.current.script);
+		review_refuse(filter, "ERR paxos: the administrator skipped this script");
+		return;
 	}
-}
-
-static int run_skipped(struct redis_ctx *ctx, struct redis_string **argv, int argc)
-{
-	redis.log(ctx, "warning", "paxos: skipped script %llu.%u as configured",
-		  stuck.current.slot, stuck.current.script);
-	return redis.answer_error(ctx, "ERR paxos: the administrator skipped this script");
 }
 
 static int unkillable(struct redis_ctx *ctx, struct redis_string **argv, int argc)
@@ -72,10 +70,9 @@ static bool is_kill(struct redis_filter *filter)
 	return true;
 }
 
-int stuck_open(struct redis_ctx *ctx)
+void stuck_open(void)
 {
 	command_named("script")->is_plain = is_kill;
 	command_named("function")->is_plain = is_kill;
-	return command_create(ctx, "paxos.skipped", run_skipped, "", 0) ||
-	       command_create(ctx, "paxos.unkillable", unkillable, "allow-busy deny-script", 0);
+	command_add("paxos.unkillable", -1, unkillable, "allow-busy deny-script", 0);
 }

@@ -5,7 +5,7 @@
 
 #include "../server/api.h"
 
-int stuck_open(struct redis_ctx *ctx);
+void stuck_open(void);
 /* Takes the value of the module argument skip-script.  False if it is malformed. */
 bool stuck_skip(const char *position);
 /* Call for each script or function of the log.  Replaces it with an error if it is skipped. */

@@ -66,14 +66,12 @@ static struct item *items_of(struct redis_reply *reply, bool pairs, size_t *coun
 /* paxos.sorted NAME ...: HVALS in the order of the fields. */
 static int sorted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	bool values = argc > 1 && is_word(argv[1], "hvals");
-	bool map = argc > 1 && is_word(argv[1], "hgetall");
+	bool values = is_word(argv[1], "hvals");
+	bool map = is_word(argv[1], "hgetall");
 	struct redis_reply *reply;
 	struct item *items;
 	size_t count;
 
-	if (argc < 2)
-		return redis.wrong_arity(ctx);
 	reply = call_plain(ctx, values ? "HGETALL" : redis.text(argv[1], NULL), "Ev", argv + 2,
 			   (size_t)argc - 2);
 	if (redis.reply_type(reply) != REDIS_REPLY_ARRAY)
@@ -141,43 +139,32 @@ static struct member *draw(struct redis_ctx *ctx, struct index *index)
 	return member;
 }
 
-/* Distinct members of a set, or keys, in random order. */
-struct sample {
-	struct item *items;
-	size_t count;
-	struct redis_reply *reply;	/* holds their texts, or else @texts does */
-	struct bytes texts;
-};
-
 static void sample_index(struct redis_ctx *ctx, struct index *index, size_t want,
-			 struct sample *sample)
+			 struct args *sample)
 {
 	struct member **members = must(calloc(want + 1, sizeof(*members)));
-	size_t at = 0;
 
 	for (size_t i = 0; i < want; i++) {
 		members[i] = draw(ctx, index);
 		members[i]->chosen = true;
-		bytes_put(&sample->texts, members[i]->text, members[i]->size);
+		args_add(sample, redis.string(NULL, members[i]->text, members[i]->size));
 	}
-	bytes_put(&sample->texts, "", 1);
-	sample->items = must(calloc(want + 1, sizeof(*sample->items)));
-	sample->count = want;
-	for (size_t i = 0; i < want; i++) {
-		sample->items[i].text = (char *)sample->texts.at + at;
-		sample->items[i].size = members[i]->size;
-		at += members[i]->size;
+	for (size_t i = 0; i < want; i++)
 		members[i]->chosen = false;
-	}
 	free(members);
 }
 
-/* At least @want members of @key (keys if it is NULL), if there are so many.  False: see reply. */
+/*
+ * Adds up to @want distinct members of @key, or keys if it is NULL, in random order.  False: @ctx
+ * has an error.
+ */
 static bool sample_take(struct redis_ctx *ctx, struct redis_string *key, size_t want,
-			struct sample *sample)
+			struct args *sample)
 {
 	enum redis_key_type type = key ? REDIS_KEY_SET : REDIS_KEY_EMPTY;
 	size_t size = run.rules >= 2 ? index_size(ctx, key, type) : 0;
+	struct redis_reply *all;
+	struct item *items;
 
 	if (size > INDEX_SMALL && want <= size / SKIP_MAX) {
 		struct index *index = index_get(ctx, key, type, size);
@@ -186,60 +173,49 @@ static bool sample_take(struct redis_ctx *ctx, struct redis_string *key, size_t 
 		index_put(index);
 		return true;
 	}
-	sample->reply = key ? call_plain(ctx, "SMEMBERS", "Es", key) :
-			      call_plain(ctx, "KEYS", "Ec", "*");
-	if (redis.reply_type(sample->reply) != REDIS_REPLY_ARRAY)
+	all = key ? call_plain(ctx, "SMEMBERS", "Es", key) : call_plain(ctx, "KEYS", "Ec", "*");
+	if (!reply_is_array(all)) {
+		call_answer(ctx, all);
 		return false;
-	sample->items = items_of(sample->reply, false, &sample->count);
-	shuffle(sample->items, sample->count);
+	}
+	items = items_of(all, false, &size);
+	shuffle(items, size);
+	for (size_t i = 0; i < size && i < want; i++)
+		args_add(sample, redis.string(NULL, items[i].text, items[i].size));
+	free(items);
+	redis.free_reply(all);
 	return true;
 }
 
-static void sample_free(struct sample *sample)
+/* Replies with @count elements, which repeat those of @sample if necessary. */
+static void answer_sample(struct redis_ctx *ctx, const struct args *sample, size_t count,
+			  int (*answer_aggregate)(struct redis_ctx *ctx, long length))
 {
-	call_free(sample->reply);
-	bytes_free(&sample->texts);
-	free(sample->items);
-}
-
-static void take_out(struct redis_ctx *ctx, struct redis_string *key, const struct item *items,
-		     size_t count)
-{
-	struct args names = { 0 };
-
+	if (answer_aggregate)
+		answer_aggregate(ctx, count);
+	else if (!count)
+		redis.answer_null(ctx);
 	for (size_t i = 0; i < count; i++)
-		args_add(&names, redis.string(NULL, items[i].text, items[i].size));
-	if (count)
-		redis.free_reply(call_plain(ctx, "SREM", "Esv", key, names.at, count));
-	args_free(&names);
+		redis.answer_string(ctx, sample->at[i % sample->count]);
 }
 
-static void answer_some(struct redis_ctx *ctx, const struct item *items, size_t count,
-			long long want, bool pop)
+/* Removes the members of @sample from position @first on. */
+static void take_out(struct redis_ctx *ctx, struct redis_string *key, const struct args *sample,
+		     size_t first)
 {
-	size_t some = want < 0 ? -want : want;
-
-	if (!count || (want > 0 && some > count))
-		some = count;
-	if (pop)
-		redis.answer_set(ctx, some);
-	else
-		redis.answer_array(ctx, some);
-	/* Fewer than none: the same may come twice. */
-	for (size_t i = 0; i < some; i++)
-		redis.answer_text(ctx, items[i % count].text, items[i % count].size);
+	if (sample->count > first)
+		redis.free_reply(call_plain(ctx, "SREM", "Esv", key, sample->at + first,
+					    sample->count - first));
 }
 
 /* paxos.pick SPOP|SRANDMEMBER key [count], paxos.pick RANDOMKEY */
 static int pick(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	bool key = argc > 1 && is_word(argv[1], "randomkey");
-	bool pop = argc > 1 && is_word(argv[1], "spop");
-	struct sample sample = { 0 };
+	bool key = is_word(argv[1], "randomkey");
+	bool pop = is_word(argv[1], "spop");
+	struct args sample = { 0 };
 	long long want = 1;
 
-	if (argc < 2)
-		return redis.wrong_arity(ctx);
 	/* What it does not understand Redis refuses. */
 	if ((key && argc > 2) || (!key && (argc < 3 || argc > 4)) ||
 	    (argc == 4 && (redis.to_integer(argv[3], &want) || want < -INT32_MAX ||
@@ -247,74 +223,38 @@ static int pick(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 		return call_answer(ctx, call_plain(ctx, redis.text(argv[1], NULL), "Ev", argv + 2,
 						   (size_t)argc - 2));
 	if (!sample_take(ctx, key ? NULL : argv[2], llabs(want), &sample))
-		return call_answer(ctx, sample.reply);
-	if (argc == 4)
-		answer_some(ctx, sample.items, sample.count, want, pop);
-	else if (sample.count)
-		redis.answer_text(ctx, sample.items[0].text, sample.items[0].size);
-	else
-		redis.answer_null(ctx);
+		return REDIS_OK;
+	/* With a negative count, members may be repeated. */
+	answer_sample(ctx, &sample, want < 0 && sample.count ? (size_t)-want : sample.count,
+		      argc < 4 ? NULL : pop ? redis.answer_set : redis.answer_array);
 	if (pop)
-		take_out(ctx, argv[2], sample.items,
-			 (size_t)want < sample.count ? (size_t)want : sample.count);
-	sample_free(&sample);
+		take_out(ctx, argv[2], &sample, 0);
+	args_free(&sample);
 	return REDIS_OK;
-}
-
-/* Moves those that are still in the set to the front of @members, @want at most. */
-static int take_members(struct redis_ctx *ctx, struct redis_string *key,
-			struct redis_string **members, int count, long long want)
-{
-	int taken = 0;
-
-	for (int i = 0; i < count && taken < want; i++) {
-		struct redis_string *member = members[i];
-		struct redis_reply *reply = call_plain(ctx, "SREM", "Ess", key, member);
-
-		if (redis.reply_type(reply) == REDIS_REPLY_INTEGER &&
-		    redis.reply_integer(reply)) {
-			members[i] = members[taken];
-			members[taken++] = member;
-		}
-		redis.free_reply(reply);
-	}
-	return taken;
 }
 
 /* paxos.pop key COUNT|- member...: if too few of these are left, others are taken. */
 static int pop_chosen(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct sample others = { 0 };
-	struct redis_string **members;
-	long long want = 1;
-	size_t left;
-	int taken;
-	bool one;
+	bool one = is_word(argv[2], "-");
+	struct args sample = { 0 };
+	long long want = 1, taken;
 
-	if (argc < 3)
-		return redis.wrong_arity(ctx);
-	one = is_word(argv[2], "-");
 	if (!one && (redis.to_integer(argv[2], &want) != REDIS_OK || want < 0))
 		return redis.wrong_arity(ctx);
-	members = must(malloc(argc * sizeof(*members)));
-	memcpy(members, argv + 3, (argc - 3) * sizeof(*members));
-	taken = take_members(ctx, argv[1], members, argc - 3, want);
-	if (taken < want && !sample_take(ctx, argv[1], want - taken, &others)) {
-		free(members);
-		return call_answer(ctx, others.reply);
+	for (int i = 3; i < argc && (long long)sample.count < want; i++) {
+		struct redis_reply *reply = call_plain(ctx, "SREM", "Ess", argv[1], argv[i]);
+
+		if (redis.reply_integer(reply) == 1)
+			args_add_copies(&sample, argv + i, 1);
+		redis.free_reply(reply);
 	}
-	left = others.count < (size_t)(want - taken) ? others.count : (size_t)(want - taken);
-	if (!one)
-		redis.answer_set(ctx, taken + left);
-	else if (!taken && !left)
-		redis.answer_null(ctx);
-	for (int i = 0; i < taken; i++)
-		redis.answer_string(ctx, members[i]);
-	for (size_t i = 0; i < left; i++)
-		redis.answer_text(ctx, others.items[i].text, others.items[i].size);
-	take_out(ctx, argv[1], others.items, left);
-	sample_free(&others);
-	free(members);
+	taken = sample.count;
+	if (taken == want || sample_take(ctx, argv[1], want - taken, &sample)) {
+		answer_sample(ctx, &sample, sample.count, one ? NULL : redis.answer_set);
+		take_out(ctx, argv[1], &sample, taken);
+	}
+	args_free(&sample);
 	return REDIS_OK;
 }
 
@@ -361,27 +301,17 @@ static void by_sorted(struct redis_filter *filter)
 	filter_prefix(filter, "paxos.sorted");
 }
 
-int unordered_open(struct redis_ctx *ctx)
+void unordered_open(void)
 {
-	static const char *const order[] = {
-		"smembers", "sunion", "sinter", "sdiff", "hkeys", "hvals", "hgetall", "keys",
-	};
-	static const char *const chance[] = { "spop", "srandmember", "randomkey" };
-
-	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
-		command_named(order[i])->alike = by_sorted;
-		command_named(order[i])->in_scripts = true;
-	}
-	for (size_t i = 0; i < sizeof(chance) / sizeof(chance[0]); i++) {
-		command_named(chance[i])->alike = by_pick;
-		command_named(chance[i])->in_scripts = true;
-	}
-	/* In a transaction, too. */
-	command_named("spop")->in_scripts = false;
+	command_adapt_in_scripts("smembers sunion sinter sdiff hkeys hvals hgetall keys",
+				 by_sorted);
+	command_adapt_in_scripts("srandmember randomkey", by_pick);
+	command_adapt("spop", by_pick);		/* in a transaction, too */
 	command_named("spop")->pack = pack_pop;
-	return command_create(ctx, "paxos.sorted", sorted, "readonly", 2) ||
-	       command_create(ctx, "paxos.pick", pick, "write", 2) ||
-	       command_create(ctx, "paxos.sample", pick, "readonly", 2) ||
-	       command_create(ctx, "paxos.pop", pop_chosen, "write", 1) ||
-	       index_open(ctx) || scan_open(ctx);
+	command_add("paxos.sorted", -2, sorted, "readonly", 2);
+	command_add("paxos.pick", -2, pick, "write", 2);
+	command_add("paxos.sample", -2, pick, "readonly", 2);
+	command_add("paxos.pop", -3, pop_chosen, "write", 1);
+	index_open();
+	scan_open();
 }

@@ -8,6 +8,6 @@
  * Sets and hashes have no order, and each server has one of its own.  Where that would show in the
  * data, the log's commands see them sorted, and choose from them by a hash.
  */
-int unordered_open(struct redis_ctx *ctx);
+void unordered_open(void);
 
 #endif

@@ -15,6 +15,7 @@
 #include "../log/run.h"
 #include "../log/turn.h"
 #include "../log/write.h"
+#include "../server/call.h"
 #include "../server/clock.h"
 #include "../snapshot/away.h"
 #include "../snapshot/extra.h"
@@ -146,17 +147,17 @@ static void load(struct reader *reader)
 	vote_forget();
 }
 
-int check_open(struct redis_ctx *ctx, uint64_t interval_ms)
+void check_open(uint64_t interval_ms)
 {
 	static struct extra extra = { .name = "paxos-results", .save = save, .load = load };
 
 	if (sample_obstacle())
-		redis.log(ctx, "warning",
+		redis.log(call_ctx, "warning",
 			  "paxos: this host is not checked for divergence, because the command %s is renamed",
 			  sample_obstacle());
 	extra_register(&extra);
 	schedule.interval_ms = interval_ms;
 	if (interval_ms)
-		redis.create_timer(ctx, interval_ms, tick, NULL);
-	return vote_open(ctx);
+		redis.create_timer(call_ctx, interval_ms, tick, NULL);
+	vote_open();
 }

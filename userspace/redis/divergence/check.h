@@ -8,7 +8,7 @@
 #define CHECK_INTERVAL_MS 1000
 
 /* With an interval of 0 this host proposes no checks, but takes part in the others'. */
-int check_open(struct redis_ctx *ctx, uint64_t interval_ms);
+void check_open(uint64_t interval_ms);
 /* Call with the reply of each command of the log.  @command is NULL for plain SETs. */
 void check_note(const struct command *command, struct redis_reply *reply);
 /* Executes OPERATION_CHECK. */

@@ -250,16 +250,11 @@ static uint64_t digest_key(struct reader *sample, uint64_t seed, struct args *sm
 
 const char *sample_obstacle(void)
 {
-	static const char *const needed[] = {
-		"debug", "getrange", "hget", "lrange", "sismember", "xrevrange", "zrange",
-	};
+	static const char needed[] = "debug getrange hget lrange sismember xrevrange zrange";
 
-	for (size_t i = 0; i < sizeof(needed) / sizeof(*needed); i++) {
-		const struct command *command = command_look(needed[i], strlen(needed[i]));
-
-		if (!command || command->absent)
-			return needed[i];
-	}
+	for (struct names each = names_in(needed); names_next(&each);)
+		if (command_named(each.name)->absent)
+			return command_named(each.name)->name;
 	return NULL;
 }
 

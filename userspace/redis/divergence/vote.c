@@ -15,6 +15,7 @@
 #include "../log/run.h"
 #include "../server/clock.h"
 #include "../snapshot/away.h"
+#include "../snapshot/invalid.h"
 #include "vote.h"
 
 #define MAGIC 0x31445850	/* "PXD1" */
@@ -47,8 +48,6 @@ struct round {
 static struct {
 	struct round round[ROUNDS];
 	unsigned int last;
-	unsigned int trusted_count;
-	uint16_t trusted[PAXOS_NODES_MAX];
 } poll;
 
 static struct {
@@ -73,10 +72,7 @@ static void send_vote(const struct round *round, uint16_t node)
 	at = write_u64(at, round->token);
 	at = write_u64(at, round->own.data);
 	write_u64(at, round->own.results);
-	if (node)
-		peers_send(node, message, sizeof(message));
-	else
-		peers_broadcast(message, sizeof(message));
+	peers_send(node, message, sizeof(message));
 }
 
 void vote_cast(uint64_t token, const struct digests *digests)
@@ -121,31 +117,24 @@ static bool supports(const struct digests *vote, const struct digests *digests,
 	return agree(vote, digests) && !agree(vote, own);
 }
 
-static bool is_trusted(uint16_t node)
-{
-	for (unsigned int i = 0; i < poll.trusted_count; i++)
-		if (poll.trusted[i] == node)
-			return true;
-	return false;
-}
-
-static void replace(uint64_t slot)
+static void replace(uint64_t slot, const char *trusted)
 {
 	report.repairs++;
 	vote_forget();
-	away_replace("this host's data has diverged", slot, is_trusted);
+	away_replace("this host's data has diverged", slot, trusted);
 }
 
 static void repair(const struct round *round, const struct digests *majority)
 {
-	poll.trusted_count = 0;
+	char trusted[INVALID_NODES_BYTES] = "", *end = trusted;
+
 	for (unsigned int i = 0; i < round->votes; i++)
 		if (supports(&round->vote[i].digests, majority, &round->own))
-			poll.trusted[poll.trusted_count++] = round->vote[i].node;
+			end += sprintf(end, " %u ", round->vote[i].node);
 	redis.log(NULL, "warning",
 		  "paxos: divergence: this host differs from the majority at slot %llu; replacing its data",
 		  (unsigned long long)round->slot);
-	replace(round->slot);
+	replace(round->slot, trusted);
 }
 
 static void judge(struct round *round, const struct vote *latest)
@@ -212,22 +201,17 @@ static void on_vote(uint16_t node, const void *message, size_t size)
 static int resync(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	struct log_status status;
-	bool member = false;
+	char trusted[INVALID_NODES_BYTES];
 	long long node = 0;
 
-	if (argc != 2)
-		return redis.wrong_arity(ctx);
 	redis.to_integer(argv[1], &node);
 	log_status(&status);
-	for (unsigned int i = 0; i < status.kernel.peers; i++)
-		member |= status.kernel.peer[i].node == node;
-	if (!member)
+	if (!peers_include(&status.kernel, node))
 		return redis.answer_error(ctx, "ERR paxos: give the node id of another member");
 	if (!rules_finalized())
 		return redis.answer_error(ctx, "ERR paxos: " RULES_ADVICE);
-	poll.trusted[0] = node;
-	poll.trusted_count = 1;
-	replace(run.slot);
+	sprintf(trusted, " %u ", (uint16_t)node);
+	replace(run.slot, trusted);
 	return redis.answer_status(ctx, "OK");
 }
 
@@ -240,12 +224,8 @@ void vote_info(struct redis_info *info)
 	redis.info_integer(info, "repairs", report.repairs);
 }
 
-int vote_open(struct redis_ctx *ctx)
+void vote_open(void)
 {
-	int error = command_create(ctx, "paxos.resync", resync, "admin deny-script", 0);
-
-	command_take_over("paxos.resync", resync, NULL);
-	command_named("paxos.resync")->admin = true;
+	command_add_admin("paxos.resync", 2, resync, resync);
 	peers_listen(MAGIC, on_vote);
-	return error;
 }

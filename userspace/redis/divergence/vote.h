@@ -11,7 +11,7 @@ struct digests {
 	bool has_results;
 };
 
-int vote_open(struct redis_ctx *ctx);
+void vote_open(void);
 /* This host has executed the check with the random @token in the current slot. */
 void vote_cast(uint64_t token, const struct digests *digests);
 /* Asks again about the last check, if it is undecided. */

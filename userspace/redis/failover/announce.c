@@ -6,7 +6,6 @@
  *
  * Silence is counted in checks, so a host that was itself stalled does not blame its peers.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include "../../lib/log/reader.h"
@@ -54,9 +53,8 @@ static void on_subscribe(struct redis_filter *filter)
 {
 	uint64_t id = caller_of(filter);
 
-	for (int i = 1; id && i < redis.filter_count(filter); i++)
-		if (is_word(redis.filter_get(filter, i), CHANNEL))
-			session_make_for(id)->follows_master = true;
+	if (id && filter_contains(filter, 1, CHANNEL))
+		session_make_for(id)->follows_master = true;
 }
 
 /*
@@ -84,23 +82,17 @@ static void publish(void)
 {
 	struct redis_string *channel, *message;
 	struct audience audience = { 0 };
-	struct bytes text = { 0 };
-	char addresses[sizeof(audience.offer) + 16];
 
 	connections_visit(0, add_to_audience, &audience);
 	if (!audience.offer.host[0])
 		return;
 	/* The previous master is unknown. */
-	snprintf(addresses, sizeof(addresses), " 0.0.0.0 0 %s %s", audience.offer.host,
-		 audience.offer.port);
-	bytes_put(&text, announcer.service, strlen(announcer.service));
-	bytes_put(&text, addresses, strlen(addresses));
-	channel = redis.string(NULL, CHANNEL, strlen(CHANNEL));
-	message = redis.string(NULL, (char *)text.at, text.size);
+	message = redis.string_printf(NULL, "%s 0.0.0.0 0 %s %s", announcer.service,
+				      audience.offer.host, audience.offer.port);
+	channel = string_from(CHANNEL);
 	redis.publish(call_ctx, channel, message);
 	redis.free_string(NULL, channel);
 	redis.free_string(NULL, message);
-	bytes_free(&text);
 }
 
 void announce_check(bool healthy, unsigned int patience)
@@ -116,7 +108,7 @@ void announce_check(bool healthy, unsigned int patience)
 	if (!healthy)
 		return;
 	write_u32(heartbeat, MAGIC);
-	peers_broadcast(heartbeat, sizeof(heartbeat));
+	peers_send(0, heartbeat, sizeof(heartbeat));
 	if (announcer.due)
 		publish();
 	announcer.due = false;

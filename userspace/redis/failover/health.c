@@ -151,18 +151,13 @@ static void tick(struct redis_ctx *ctx, void *user)
 /* Redis uses this error code for a replica that has lost its master. */
 static int refuse(struct redis_ctx *ctx, const char *why)
 {
-	char text[sizeof(health.reason) + 32];
-
-	snprintf(text, sizeof(text), "MASTERDOWN paxos: %s", why);
-	return redis.answer_error(ctx, text);
+	return answer_errorf(ctx, "MASTERDOWN paxos: %s", why);
 }
 
 static int check(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const char *why = health_problem();
 
-	if (argc != 1)
-		return redis.wrong_arity(ctx);
 	return why ? refuse(ctx, why) : redis.answer_status(ctx, "OK");
 }
 
@@ -174,15 +169,10 @@ static bool is_up(struct redis_filter *filter)
 /* PING and ROLE. */
 static int probe(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	struct redis_reply *reply;
-
-	if (health.down)
-		return refuse(ctx, health.reason);
-	reply = call_plain(ctx, redis.text(argv[0], NULL), "E0v", argv + 1, (size_t)argc - 1);
-	return call_answer(ctx, reply);
+	return health.down ? refuse(ctx, health.reason) : call_through(ctx, argv, argc);
 }
 
-int health_open(struct redis_ctx *ctx)
+void health_open(void)
 {
 	struct command *ping = command_named("ping"), *role = command_named("role");
 
@@ -191,6 +181,6 @@ int health_open(struct redis_ctx *ctx)
 	role->is_plain = is_up;
 	role->handle = probe;
 	report_open();
-	redis.create_timer(ctx, 0, tick, NULL);
-	return command_create_probe(ctx, "paxos.health", check);
+	redis.create_timer(call_ctx, 0, tick, NULL);
+	command_add_probe("paxos.health", 1, check);
 }

@@ -10,7 +10,7 @@
 
 #include "../server/api.h"
 
-int health_open(struct redis_ctx *ctx);
+void health_open(void);
 /* NULL, or why this host is unhealthy now.  The text is valid until the next call. */
 const char *health_problem(void);
 bool health_is_down(void);

@@ -7,7 +7,6 @@
  * that for all libraries: Predis gives up at a null reply, redis-rb at an error, and Lettuce asks
  * the first Sentinel that completes its handshake.  So the host hangs up, like a failed Sentinel.
  */
-#include <stdio.h>
 #include <string.h>
 #include <xxhash.h>
 
@@ -45,7 +44,7 @@ static void on_hello(struct redis_filter *filter)
 		return;
 	hash = hash_address(id);
 	if (askers[hash % ASKERS] == hash)
-		redis.filter_insert(filter, 0, redis.string(NULL, "sentinel", 8));
+		filter_prefix(filter, "sentinel");
 }
 
 static void close_client(void *id)
@@ -84,14 +83,6 @@ static void put_pair(struct redis_ctx *ctx, const char *name, const char *value)
 	put(ctx, value);
 }
 
-static void put_number(struct redis_ctx *ctx, const char *name, unsigned int value)
-{
-	char text[16];
-
-	snprintf(text, sizeof(text), "%u", value);
-	put_pair(ctx, name, text);
-}
-
 static int put_master(struct redis_ctx *ctx, const struct offer *offer)
 {
 	struct log_status status;
@@ -104,9 +95,9 @@ static int put_master(struct redis_ctx *ctx, const struct offer *offer)
 	put_pair(ctx, "port", offer->port);
 	put_pair(ctx, "flags", healthy ? "master" : "s_down,o_down,master,disconnected");
 	put_pair(ctx, "role-reported", "master");
-	put_number(ctx, "num-slaves", healthy);
-	put_number(ctx, "num-other-sentinels", status.kernel.peers);
-	put_number(ctx, "quorum", status.voters / 2 + 1);
+	put_pair(ctx, "num-slaves", healthy ? "1" : "0");
+	put_pair(ctx, "num-other-sentinels", formatted("%u", status.kernel.peers));
+	put_pair(ctx, "quorum", formatted("%u", status.voters / 2 + 1));
 	return REDIS_OK;
 }
 
@@ -116,15 +107,13 @@ static int put_master(struct redis_ctx *ctx, const struct offer *offer)
  */
 static int put_self(struct redis_ctx *ctx, const struct offer *offer, const char *link_status)
 {
-	char name[sizeof(offer->host) + sizeof(offer->port)];
 	bool listed = offer->host[0];
 
 	redis.answer_array(ctx, listed);
 	if (!listed)
 		return REDIS_OK;
-	snprintf(name, sizeof(name), "%s:%s", offer->host, offer->port);
 	redis.answer_map(ctx, 9);
-	put_pair(ctx, "name", name);
+	put_pair(ctx, "name", formatted("%s:%s", offer->host, offer->port));
 	put_pair(ctx, "ip", offer->host);
 	put_pair(ctx, "port", offer->port);
 	put_pair(ctx, "flags", "slave");
@@ -215,10 +204,10 @@ static int sentinel(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 	return redis.answer_error(ctx, USAGE);
 }
 
-int sentinel_open(struct redis_ctx *ctx, const char *name)
+void sentinel_open(const char *name)
 {
-	service = redis.string(NULL, name, strlen(name));
+	service = string_from(name);
 	announce_open(redis.text(service, NULL));
 	command_named("hello")->seen = on_hello;
-	return command_create_probe(ctx, "sentinel", sentinel);
+	command_add_probe("sentinel", -1, sentinel);
 }

@@ -5,6 +5,6 @@
 #include "../server/api.h"
 
 /* Registers SENTINEL, with one service of this @name. */
-int sentinel_open(struct redis_ctx *ctx, const char *name);
+void sentinel_open(const char *name);
 
 #endif

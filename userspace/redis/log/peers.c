@@ -33,15 +33,19 @@ void peers_receive(uint16_t node, const void *message, size_t size)
 
 void peers_send(uint16_t node, const void *message, size_t size)
 {
-	session_send(log_session(), node, message, size);
-}
-
-void peers_broadcast(const void *message, size_t size)
-{
 	struct log_status status;
 
-	if (log_status(&status) || !status.kernel.version)
-		return;
-	for (unsigned int i = 0; i < status.kernel.peers; i++)
-		peers_send(status.kernel.peer[i].node, message, size);
+	if (node)
+		session_send(log_session(), node, message, size);
+	else if (!log_status(&status) && status.kernel.version)
+		for (unsigned int i = 0; i < status.kernel.peers; i++)
+			session_send(log_session(), status.kernel.peer[i].node, message, size);
+}
+
+bool peers_include(const struct ipc_status *status, long long node)
+{
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (status->peer[i].node == node)
+			return true;
+	return false;
 }

@@ -7,15 +7,14 @@
 #ifndef PAXOS_REDIS_PEERS_H
 #define PAXOS_REDIS_PEERS_H
 
-#include <stddef.h>
-#include <stdint.h>
+#include "../../lib/ipc.h"
 
 typedef void peers_handler(uint16_t node, const void *message, size_t size);
 
 void peers_listen(uint32_t magic, peers_handler *handler);
+/* Sends to every other member if @node is 0. */
 void peers_send(uint16_t node, const void *message, size_t size);
-/* Sends to every other member. */
-void peers_broadcast(const void *message, size_t size);
+bool peers_include(const struct ipc_status *status, long long node);
 
 /* For struct log_events. */
 void peers_receive(uint16_t node, const void *message, size_t size);

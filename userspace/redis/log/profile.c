@@ -78,11 +78,8 @@ unsigned int profile_node_rejecting(unsigned int version)
 
 static bool all_have(const char *names)
 {
-	const char *end = names + strlen(names);
-	char name[COMMAND_NAME_MAX];
-
-	while (names_next(&names, end, name))
-		if (!names_holds(&self.names, name) || profile_node_without(name))
+	for (struct names each = names_in(names); names_next(&each);)
+		if (!names_holds(&self.names, each.name) || profile_node_without(each.name))
 			return false;
 	return true;
 }
@@ -90,10 +87,8 @@ static bool all_have(const char *names)
 /* One host suffices to remove a command, but all must have an addition. */
 static void offer(const struct member *member)
 {
-	const char *at = (const char *)member->names.at, *end = at + member->names.size;
-	char name[COMMAND_NAME_MAX];
-
-	while (names_next(&at, end, name)) {
+	for (struct names each = names_of(&member->names); names_next(&each);) {
+		const char *name = each.name;
 		int bit = command_optional(name);
 
 		if (name[0] != '-' && (member != &self || profile_node_without(name)))
@@ -129,10 +124,7 @@ static void announce(uint16_t node)
 	bytes_put_u32(&message, self.databases);
 	bytes_put_u32(&message, self.rdb_version);
 	bytes_put_block(&message, self.names.at, self.names.size);
-	if (node)
-		peers_send(node, message.at, message.size);
-	else
-		peers_broadcast(message.at, message.size);
+	peers_send(node, message.at, message.size);
 	bytes_free(&message);
 }
 
@@ -168,26 +160,15 @@ static void on_announcement(uint16_t node, const void *message, size_t size)
 		announce(node);
 }
 
-static void forget_former_members(void)
+static void tick(struct redis_ctx *ctx, void *user)
 {
 	struct log_status status;
 
-	if (log_status(&status))
-		return;
-	for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++) {
-		bool present = false;
-
-		for (unsigned int i = 0; i < status.kernel.peers; i++)
-			present |= status.kernel.peer[i].node == member->node;
-		if (!present)
-			member->node = 0;
-	}
+	if (!log_status(&status))
+		for (struct member *member = members; member < members + PAXOS_NODES_MAX; member++)
+			if (!peers_include(&status.kernel, member->node))
+				member->node = 0;
 	combine();
-}
-
-static void tick(struct redis_ctx *ctx, void *user)
-{
-	forget_former_members();
 	announce(0);
 	redis.create_timer(ctx, ANNOUNCE_MS, tick, NULL);
 }
@@ -200,18 +181,15 @@ void profile_refresh(void)
 	announce(0);
 }
 
-void profile_open(struct redis_ctx *ctx)
+void profile_open(void)
 {
-	char text[32];
-
-	call_setting("databases", text, sizeof(text));
-	profile_databases = strtoul(text, NULL, 10);
+	profile_databases = call_number("databases");
 	self.databases = profile_databases;
 	self.rdb_version = version_of_server();
 	command_list_differences(&self.names);
 	combine();
 	peers_listen(MAGIC, on_announcement);
-	redis.create_timer(ctx, 0, tick, NULL);
+	redis.create_timer(call_ctx, 0, tick, NULL);
 }
 
 uint32_t profile_attach(struct bytes *operation)

@@ -31,7 +31,7 @@ extern uint32_t profile_databases;
 /* The module argument "allow": names separated by commas.  False if @names is malformed. */
 bool profile_allow(const char *names);
 bool profile_allows(const char *name);
-void profile_open(struct redis_ctx *ctx);
+void profile_open(void);
 /* The server's commands have changed. */
 void profile_refresh(void);
 

@@ -75,8 +75,6 @@ static void find_end(struct redis_ctx *ctx, void *user)
 /* paxos.publish PUBLISH|SPUBLISH channel message */
 static int publish_uncounted(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
-	if (argc != 4)
-		return redis.wrong_arity(ctx);
 	if (!replay.old)
 		redis.free_reply(call_plain(ctx, redis.text(argv[1], NULL), "Ess", argv[2],
 					    argv[3]));
@@ -91,11 +89,10 @@ static void on_message(struct redis_filter *filter)
 		filter_prefix(filter, "paxos.publish");
 }
 
-int replay_open(struct redis_ctx *ctx)
+void replay_open(void)
 {
-	command_named("publish")->alike = on_message;
-	command_named("spublish")->alike = on_message;
-	find_end(ctx, NULL);
-	return command_create(ctx, "paxos.publish", publish_uncounted,
-			      "may-replicate no-monitor no-slowlog", 0);
+	command_adapt("publish spublish", on_message);
+	command_add("paxos.publish", 4, publish_uncounted,
+		    "may-replicate no-monitor no-slowlog", 0);
+	find_end(call_ctx, NULL);
 }

@@ -5,7 +5,7 @@
 
 #include "../server/api.h"
 
-int replay_open(struct redis_ctx *ctx);
+void replay_open(void);
 /* Old entries remain to be executed. */
 bool replay_pending(void);
 /* For a client's command.  True: it must wait for the replay, and was replaced by an error. */

@@ -11,8 +11,6 @@
  * been heard from.  Every other step ends the possibility of a rollback, so the administrator takes
  * it.
  */
-#include <stdio.h>
-
 #include "../clients/command.h"
 #include "../clients/request.h"
 #include "../server/call.h"
@@ -162,10 +160,7 @@ static void say_hello(uint16_t node)
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
 		write_u32(hello + i * sizeof(words[0]), words[i]);
-	if (node)
-		peers_send(node, hello, sizeof(hello));
-	else
-		peers_broadcast(hello, sizeof(hello));
+	peers_send(node, hello, sizeof(hello));
 }
 
 static void on_hello(uint16_t node, const void *message, size_t size)
@@ -205,30 +200,23 @@ static int request_finalize(struct redis_ctx *ctx, struct redis_string **argv, i
 	struct census census = take_census(&status.kernel);
 	bool force = argc > 1 && is_word(argv[argc - 1], "force");
 	long long version = 2;
-	char text[256];
 
 	if (argc - force > 2 || (argc - force == 2 && redis.to_integer(argv[1], &version)) ||
 	    version < 2 || version > RULES_NEWEST)
 		return redis.answer_error(ctx, "ERR usage: PAXOS.FINALIZE [2|3] [FORCE]");
-	if (why) {
-		snprintf(text, sizeof(text), "TRYAGAIN nothing was changed: %s", why);
-		return redis.answer_error(ctx, text);
-	}
+	if (why)
+		return answer_errorf(ctx, "TRYAGAIN nothing was changed: %s", why);
 	if (argc - force == 2 && version < rules.version)
 		return answer_errorf(ctx, "ERR paxos: the group has rules %u, and cannot go back",
 				     rules.version);
-	if (version > census.newest && version > rules.version) {
-		snprintf(text, sizeof(text),
-			 "ERR paxos: the Redis module on node %u supports only rules %u: upgrade it first",
-			 census.oldest_node, census.newest);
-		return redis.answer_error(ctx, text);
-	}
-	if (census.silent && !force && version > rules.version) {
-		snprintf(text, sizeof(text),
-			 "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
-			 census.silent);
-		return redis.answer_error(ctx, text);
-	}
+	if (version > census.newest && version > rules.version)
+		return answer_errorf(ctx,
+				     "ERR paxos: the Redis module on node %u supports only rules %u: upgrade it first",
+				     census.oldest_node, census.newest);
+	if (census.silent && !force && version > rules.version)
+		return answer_errorf(ctx,
+				     "ERR paxos: node %u does not run the current Redis and kernel modules: upgrade and start it, or add FORCE if it has no Redis server",
+				     census.silent);
 	bytes_put_u32(&operation, OPERATION_COMMAND | flags_of(version));
 	bytes_put_u32(&operation, 0);
 	entry_put_command(&operation, 0, argv, 1);
@@ -260,17 +248,12 @@ static void load(struct reader *reader)
 		rules.stage = stage;
 }
 
-int rules_open(struct redis_ctx *ctx)
+void rules_open(void)
 {
 	static struct extra extra = { .name = "paxos-rules", .save = save, .load = load };
-	int error = command_create(ctx, "paxos.finalize", run_finalize, "admin deny-script", 0);
-	struct command *command = command_named("paxos.finalize");
 
-	command->class = COMMAND_OWN;
-	command->admin = true;
-	command->handle = request_finalize;
+	command_add_admin("paxos.finalize", -1, request_finalize, run_finalize);
 	extra_register(&extra);
 	peers_listen(HELLO_MAGIC, on_hello);
-	redis.create_timer(ctx, 0, tick, NULL);
-	return error;
+	redis.create_timer(call_ctx, 0, tick, NULL);
 }

@@ -13,7 +13,7 @@
 /* The end of an error about a feature that needs the current rules. */
 #define RULES_ADVICE "upgrade the paxos module on all hosts, then run PAXOS.FINALIZE"
 
-int rules_open(struct redis_ctx *ctx);
+void rules_open(void);
 /* The version of this host's new operations.  It never decreases. */
 unsigned int rules_version(void);
 /* True from version 2 on. */

@@ -24,6 +24,7 @@
 #include "../server/host.h"
 #include "../snapshot/guard.h"
 #include "../snapshot/rdb.h"
+#include "../snapshot/saving.h"
 #include "../snapshot/snapshot.h"
 #include "export.h"
 #include "import.h"
@@ -102,7 +103,6 @@ static bool make_mark(char mark[MARK_BYTES])
 
 static void begin_sending(struct export *export)
 {
-	char timeout[24];
 	int error;
 
 	if (!make_mark(export->mark) ||
@@ -114,8 +114,7 @@ static void begin_sending(struct export *export)
 		refuse(export, "ERR", strerror(error));
 		return;
 	}
-	call_setting("repl-timeout", timeout, sizeof(timeout));
-	export->timeout_ms = 1000 * strtoll(timeout, NULL, 10);
+	export->timeout_ms = 1000 * call_number("repl-timeout");
 	export->active_ms = clock_steady_ms();
 	export->state = EXPORT_SENDING;
 	put_text(export, "$EOF:");
@@ -151,19 +150,14 @@ static bool open_new_file(struct export *export, struct rdb *rdb)
 	return false;
 }
 
-static bool last_save_failed(void)
-{
-	return call_info_has("persistence", "rdb_last_bgsave_status:err");
-}
-
 bool export_cannot_save(void)
 {
-	return clock_steady_ms() < failure_ends_ms && last_save_failed();
+	return clock_steady_ms() < failure_ends_ms && saving_failed();
 }
 
 static void request_save(struct export *export)
 {
-	if (export->saves > export->failed_before && last_save_failed()) {
+	if (export->saves > export->failed_before && saving_failed()) {
 		failure_ends_ms = clock_steady_ms() + FAILURE_MS;
 		refuse(export, "ERR",
 		       "the save failed (see the server's log); repeat this command within a minute to get a snapshot that plain Redis cannot load");
@@ -293,7 +287,7 @@ int export_start(struct redis_ctx *ctx)
 		.active_ms = clock_steady_ms(),
 		.slot = run.slot,
 		.previous = open(snapshot_file(), O_RDONLY | O_CLOEXEC),
-		.failed_before = last_save_failed(),
+		.failed_before = saving_failed(),
 		.file = -1,
 		.sockets = { -1, -1 },
 	};

@@ -63,21 +63,15 @@ static int begin_batch(struct redis_ctx *ctx, struct redis_string **argv, int ar
 	return batch.admitted ? redis.answer_status(ctx, "OK") : redis.answer_error(ctx, REPLACED);
 }
 
-static bool has_functions(void)
+bool import_finds_data(void)
 {
-	struct redis_reply *reply = call_plain(call_ctx, "FUNCTION", "Ec", "LIST");
-	bool any = redis.reply_type(reply) == REDIS_REPLY_ARRAY && redis.reply_length(reply);
+	struct redis_reply *functions = call_plain(call_ctx, "FUNCTION", "Ec", "LIST");
+	bool any = reply_is_array(functions) && redis.reply_length(functions);
 
-	redis.free_reply(reply);
+	redis.free_reply(functions);
+	for (int database = 0; !any && redis.select_db(call_ctx, database) == REDIS_OK; database++)
+		any = redis.db_size(call_ctx);
 	return any;
-}
-
-static bool has_keys(void)
-{
-	for (int database = 0; redis.select_db(call_ctx, database) == REDIS_OK; database++)
-		if (redis.db_size(call_ctx))
-			return true;
-	return false;
 }
 
 /* FLUSHALL could save a snapshot in the middle of the slot. */
@@ -104,7 +98,7 @@ static const char *execute(struct redis_string *verb, const char *token)
 		return "ERR paxos: " IMPORT_UNFINISHED ": if none is running, add --restart";
 	if (!import.open && is_word(verb, "abort"))
 		return "ERR paxos: there is no unfinished import";
-	if (!import.open && (has_keys() || has_functions()))
+	if (!import.open && import_finds_data())
 		return "ERR paxos: the group already has keys or functions: it must be empty";
 	if (import.open)
 		discard_data();
@@ -159,15 +153,11 @@ static void load(struct reader *reader)
 		memcpy(import.token, token, TOKEN_BYTES);
 }
 
-int import_open(struct redis_ctx *ctx)
+void import_open(void)
 {
 	static struct extra extra = { .name = RDB_IMPORT_NAME, .save = save, .load = load };
-	int error = command_create(ctx, "paxos.import", run_import, "admin deny-script", 0) ||
-		    command_create(ctx, "paxos.importing", begin_batch, "deny-script", 0);
 
-	command_take_over("paxos.import", request_import, NULL);
-	command_named("paxos.import")->admin = true;
-	command_named("paxos.importing")->class = COMMAND_WRITE;
+	command_add_admin("paxos.import", -1, request_import, run_import);
+	command_add("paxos.importing", -1, begin_batch, "deny-script", 0)->class = COMMAND_WRITE;
 	extra_register(&extra);
-	return error;
 }

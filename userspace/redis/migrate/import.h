@@ -7,7 +7,9 @@
 
 #define IMPORT_UNFINISHED "an import is running or was interrupted"
 
-int import_open(struct redis_ctx *ctx);
+void import_open(void);
+/* The server has keys or functions. */
+bool import_finds_data(void);
 /* NULL, or why the data must not be used. */
 const char *import_reason(void);
 /* For rewrite(): turns a command that the import excludes into an error.  True if it did. */

@@ -100,8 +100,6 @@ static int handle(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const struct session *session = session_find(ctx);
 
-	if (argc != 1)
-		return redis.wrong_arity(ctx);
 	if (is_replica(session))
 		return redis.answer_error(ctx, "ERR " NO_REPLICAS);
 	if (!guard_verified())

@@ -36,6 +36,7 @@ enum {
 	/* Leaves no trace, as far as the server supports that, and ignores this host's clock. */
 	REDIS_LOOK = REDIS_READ | REDIS_NO_TOUCH | REDIS_NO_EFFECTS | REDIS_EXPIRED_TOO,
 	REDIS_NO_EXPIRE = -1,
+	REDIS_POSTPONED_LENGTH = -1,	/* answer_array(), until set_array_length() */
 
 	REDIS_HASH_DEADLINE = 1 << 5,	/* hash_get() */
 

@@ -6,6 +6,7 @@
  * nobody else has one.  So ours are dropped as soon as it has its own: when the filter is called.
  */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../log/run.h"
@@ -101,6 +102,14 @@ void call_setting(const char *name, char *value, size_t size)
 	call_free(reply);
 }
 
+long long call_number(const char *name)
+{
+	char text[32];
+
+	call_setting(name, text, sizeof(text));
+	return strtoll(text, NULL, 10);
+}
+
 void call_set(const char *name, const char *value)
 {
 	redis.free_reply(call_plain(call_ctx, "CONFIG", "Eccc", "SET", name, value));
@@ -110,6 +119,16 @@ void call_free(struct redis_reply *reply)
 {
 	if (reply)
 		redis.free_reply(reply);
+}
+
+struct redis_reply *call_argv(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	return call_plain(ctx, redis.text(argv[0], NULL), "E0v", argv + 1, (size_t)argc - 1);
+}
+
+int call_through(struct redis_ctx *ctx, struct redis_string **argv, int argc)
+{
+	return call_answer(ctx, call_argv(ctx, argv, argc));
 }
 
 int call_answer(struct redis_ctx *ctx, struct redis_reply *reply)
@@ -125,6 +144,31 @@ const char *reply_contains(struct redis_reply *reply, const char *text)
 	const char *all = reply ? redis.reply_text(reply, &size) : NULL;
 
 	return all ? memmem(all, size, text, strlen(text)) : NULL;
+}
+
+/* The position of the first element that is @text, among those at multiples of @step. */
+static size_t position_of(struct redis_reply *reply, const char *text, size_t step)
+{
+	size_t at = 0, size;
+
+	for (; at < redis.reply_length(reply); at += step) {
+		const char *element = redis.reply_text(redis.reply_element(reply, at), &size);
+
+		if (element && size == strlen(text) && !memcmp(element, text, size))
+			break;
+	}
+	return at;
+}
+
+bool reply_has(struct redis_reply *reply, const char *text)
+{
+	return position_of(reply, text, 1) < redis.reply_length(reply);
+}
+
+struct redis_reply *reply_field(struct redis_reply *reply, const char *name)
+{
+	return reply_is_array(reply) ? redis.reply_element(reply, position_of(reply, name, 2) + 1) :
+				       NULL;
 }
 
 bool call_info_has(const char *section, const char *text)

@@ -36,6 +36,10 @@ struct redis_reply *call_command(enum call_mode mode, int database, struct redis
 /* For the filter, first of all: Redis has its own references to the strings of call_command(). */
 void call_begun(void);
 
+/* Runs @argv unchanged, in the protocol version of the client of @ctx. */
+struct redis_reply *call_argv(struct redis_ctx *ctx, struct redis_string **argv, int argc);
+/* The same as a command handler, which sends the reply to the client. */
+int call_through(struct redis_ctx *ctx, struct redis_string **argv, int argc);
 /* Sends @reply to the client and frees it.  Returns REDIS_OK. */
 int call_answer(struct redis_ctx *ctx, struct redis_reply *reply);
 #define answer_errorf(ctx, ...) redis.answer_error(ctx, formatted(__VA_ARGS__))
@@ -43,6 +47,12 @@ int call_answer(struct redis_ctx *ctx, struct redis_reply *reply);
 void call_free(struct redis_reply *reply);
 /* Where @text is in the string or error @reply, which may be NULL.  NULL if it is not there. */
 const char *reply_contains(struct redis_reply *reply, const char *text);
+/* True if the array @reply has the element @text. */
+bool reply_has(struct redis_reply *reply, const char *text);
+/* The value after @name in an array of names and values, or NULL. */
+struct redis_reply *reply_field(struct redis_reply *reply, const char *name);
+#define reply_is_array(reply) (redis.reply_type(reply) == REDIS_REPLY_ARRAY)
+#define reply_is_error(reply) (redis.reply_type(reply) == REDIS_REPLY_ERROR)
 
 /* The length of a key, or 0 if its type is not @type.  @mode is for open_key(). */
 size_t call_key_length(struct redis_ctx *ctx, struct redis_string *name, int type, int mode);
@@ -54,6 +64,8 @@ void call_later(uint64_t *timer, int ms, void (*callback)(struct redis_ctx *ctx,
 
 /* What CONFIG GET says of @name; empty: nothing. */
 void call_setting(const char *name, char *value, size_t size);
+/* The same for a numeric setting; 0 if there is none. */
+long long call_number(const char *name);
 /* CONFIG SET, ignoring errors. */
 void call_set(const char *name, const char *value);
 /* True if this section of INFO contains @text. */

@@ -91,6 +91,7 @@ FUNCTION(ReplyWithVerbatimString,
 	 int (*answer_verbatim)(struct redis_ctx *ctx, const char *text, size_t size));
 FUNCTION(ReplyWithLongLong, int (*answer_integer)(struct redis_ctx *ctx, long long value));
 FUNCTION(ReplyWithArray, int (*answer_array)(struct redis_ctx *ctx, long length));
+FUNCTION(ReplySetArrayLength, void (*set_array_length)(struct redis_ctx *ctx, long length));
 FUNCTION(ReplyWithMap, int (*answer_map)(struct redis_ctx *ctx, long length));
 FUNCTION(ReplyWithSet, int (*answer_set)(struct redis_ctx *ctx, long length));
 FUNCTION(ReplyWithNull, int (*answer_null)(struct redis_ctx *ctx));
@@ -99,6 +100,8 @@ FUNCTION(WrongArity, int (*wrong_arity)(struct redis_ctx *ctx));
 
 FUNCTION(CreateString,
 	 struct redis_string *(*string)(struct redis_ctx *ctx, const char *text, size_t size));
+FUNCTION(CreateStringPrintf,
+	 struct redis_string *(*string_printf)(struct redis_ctx *ctx, const char *format, ...));
 FUNCTION(CreateStringFromString,
 	 struct redis_string *(*string_copy)(struct redis_ctx *ctx, const struct redis_string *of));
 FUNCTION(CreateStringFromLongLong,

@@ -39,16 +39,26 @@ bool names_holds(const struct bytes *list, const char *name)
 	return names_find((const char *)list->at, list->size, name, strlen(name));
 }
 
-bool names_next(const char **at, const char *end, char name[COMMAND_NAME_MAX])
+struct names names_in(const char *list)
+{
+	return (struct names){ .at = list, .end = list + strlen(list) };
+}
+
+struct names names_of(const struct bytes *list)
+{
+	return (struct names){ .at = (char *)list->at, .end = (char *)list->at + list->size };
+}
+
+bool names_next(struct names *each)
 {
 	size_t length;
 
-	while (*at < end && **at == ' ')
-		++*at;
-	if (*at >= end)
+	while (each->at < each->end && *each->at == ' ')
+		each->at++;
+	if (each->at >= each->end)
 		return false;
-	length = length_of(*at, end);
-	snprintf(name, COMMAND_NAME_MAX, "%.*s", (int)length, *at);
-	*at += length;
+	length = length_of(each->at, each->end);
+	snprintf(each->name, sizeof(each->name), "%.*s", (int)length, each->at);
+	each->at += length;
 	return true;
 }

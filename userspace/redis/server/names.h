@@ -12,7 +12,15 @@ void names_add(struct bytes *list, const char *name);
 bool names_find(const char *list, size_t size, const char *name, size_t length);
 bool names_has(const char *list, const char *name);
 bool names_holds(const struct bytes *list, const char *name);
-/* Copies the name at *@at, and advances.  False at @end. */
-bool names_next(const char **at, const char *end, char name[COMMAND_NAME_MAX]);
+
+/* An iterator.  Each names_next() sets @name, or returns false at the end of the list. */
+struct names {
+	const char *at, *end;
+	char name[COMMAND_NAME_MAX];
+};
+
+struct names names_in(const char *list);
+struct names names_of(const struct bytes *list);
+bool names_next(struct names *each);
 
 #endif

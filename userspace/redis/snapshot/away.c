@@ -266,7 +266,7 @@ static void abandon_writes(struct redis_ctx *ctx, void *user)
 	write_abandon();
 }
 
-void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node))
+void away_replace(const char *why, uint64_t slot, const char *trusted)
 {
 	invalid_mark(why, slot, trusted);
 	state.replaying = false;

@@ -10,9 +10,9 @@ void away_too_long(void);
 /*
  * This host's data is wrong.  From now on it is neither served, nor changed by later entries, nor
  * sent to peers, even after a restart.  It is kept for diagnosis, and replaced by a snapshot at
- * @slot or later from a node that is @trusted.  May be called while an entry is applied.
+ * @slot or later from a node in the list @trusted.  May be called while an entry is applied.
  */
-void away_replace(const char *why, uint64_t slot, bool (*trusted)(uint16_t node));
+void away_replace(const char *why, uint64_t slot, const char *trusted);
 /* One of these is under way. */
 bool away(void);
 /* It has lasted so long that reads should fail instead of waiting. */

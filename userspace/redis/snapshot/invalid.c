@@ -13,7 +13,6 @@
 #include <unistd.h>
 
 #include "../failover/report.h"
-#include "../log/log.h"
 #include "../server/call.h"
 #include "invalid.h"
 #include "snapshot.h"
@@ -26,8 +25,7 @@ static struct invalid {
 	bool keep;
 	bool saving;
 	uint64_t slot;
-	bool (*trusted)(uint16_t node);
-	char nodes[256];	/* each between spaces, for use after a restart; empty: any */
+	char nodes[INVALID_NODES_BYTES];	/* that may replace the data; empty: any */
 	char why[200];
 } invalid;
 
@@ -63,18 +61,6 @@ void invalid_open(void)
 		  path, invalid.why);
 }
 
-static void list_nodes(void)
-{
-	struct log_status status;
-	const struct ipc_peer *peer = status.kernel.peer;
-	size_t length = 0;
-
-	log_status(&status);
-	for (unsigned int i = 0; i < status.kernel.peers; i++)
-		if (invalid.trusted(peer[i].node) && length + 8 < sizeof(invalid.nodes))
-			length += sprintf(invalid.nodes + length, " %u ", peer[i].node);
-}
-
 static bool write_marker(void)
 {
 	char path[PATH_MAX];
@@ -107,7 +93,7 @@ static void move_aside(void)
 	snapshot_sync_directory();
 }
 
-void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node))
+void invalid_mark(const char *why, uint64_t slot, const char *trusted)
 {
 	struct invalid before = invalid;
 
@@ -118,10 +104,9 @@ void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node)
 		.keep = !before.marked || before.keep,
 		.saving = before.saving,
 		.slot = slot > before.slot ? slot : before.slot,
-		.trusted = trusted,
 	};
 	snprintf(invalid.why, sizeof(invalid.why), "%s", why);
-	list_nodes();
+	snprintf(invalid.nodes, sizeof(invalid.nodes), "%s", trusted);
 	if (write_marker())
 		return;
 	redis.log(NULL, "warning", "paxos: %s, and %s" MARKER " cannot be written: %m; exiting",
@@ -146,8 +131,6 @@ bool invalid_trusts(uint16_t node)
 {
 	char word[8];
 
-	if (invalid.trusted)
-		return invalid.trusted(node);
 	snprintf(word, sizeof(word), " %u ", node);
 	return !invalid.nodes[0] || strstr(invalid.nodes, word);
 }

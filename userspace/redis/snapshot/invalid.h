@@ -2,13 +2,15 @@
 #ifndef PAXOS_REDIS_INVALID_H
 #define PAXOS_REDIS_INVALID_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "../../lib/ipc.h"
+
+/* The size of a list of node ids, each between two spaces. */
+#define INVALID_NODES_BYTES (PAXOS_NODES_MAX * sizeof(" 65535 "))
 
 /* Reads the marker that an earlier process has left. */
 void invalid_open(void);
-/* Marks the data as invalid, durably. */
-void invalid_mark(const char *why, uint64_t slot, bool (*trusted)(uint16_t node));
+/* Marks the data as invalid, durably.  @trusted lists the nodes that may replace it. */
+void invalid_mark(const char *why, uint64_t slot, const char *trusted);
 /* NULL if the data is not marked. */
 const char *invalid_reason(void);
 /* The slot that a replacement must reach; 0 if the data is not marked. */

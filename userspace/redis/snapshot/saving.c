@@ -9,8 +9,6 @@
  * And FLUSHALL saves on the spot if there are such points.  That file would name a slot of which
  * it lacks the rest.
  */
-#include <string.h>
-
 #include "../../lib/log/reporter.h"
 #include "../../lib/snapshot/space.h"
 #include "away.h"
@@ -44,16 +42,9 @@ const char *saving_problem(void)
 	return REPORTER_CANNOT_SAVE " in Redis's directory: see the server's log";
 }
 
-static bool last_save_failed(void)
+bool saving_failed(void)
 {
-	static const char failed[] = "rdb_last_bgsave_status:err";
-	struct redis_reply *reply = call_plain(call_ctx, "INFO", "Ec", "persistence");
-	size_t size = 0;
-	const char *text = redis.reply_text(reply, &size);
-	bool found = text && memmem(text, size, failed, strlen(failed));
-
-	redis.free_reply(reply);
-	return found;
+	return call_info_has("persistence", "rdb_last_bgsave_status:err");
 }
 
 static void note_outcome(struct redis_ctx *ctx)
@@ -62,7 +53,7 @@ static void note_outcome(struct redis_ctx *ctx)
 
 	if (!attempt.begun_ms || redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD)
 		return;
-	attempt.failed = last_save_failed();
+	attempt.failed = saving_failed();
 	if (attempt.failed) {
 		int64_t next = now + space_pause_us(0, (now - attempt.begun_ms) * 1000) / 1000;
 
@@ -173,14 +164,12 @@ static int flush_unsaved(struct redis_ctx *ctx, struct redis_string **argv, int 
 
 static void redirect_flushall(struct redis_filter *filter)
 {
-	static const char name[] = "paxos.flushall";
-
-	redis.filter_replace(filter, 0, redis.string(NULL, name, strlen(name)));
+	filter_rename(filter, "paxos.flushall");
 }
 
-int saving_open(struct redis_ctx *ctx)
+void saving_open(void)
 {
-	command_named("flushall")->alike = redirect_flushall;
-	redis.create_timer(ctx, LOOK_MS, look, NULL);
-	return command_create(ctx, "paxos.flushall", flush_unsaved, "write", 0);
+	command_adapt("flushall", redirect_flushall);
+	command_add("paxos.flushall", -1, flush_unsaved, "write", 0);
+	redis.create_timer(call_ctx, LOOK_MS, look, NULL);
 }

@@ -5,8 +5,10 @@
 #include "../server/api.h"
 
 /* Snapshots are made before the log is full, and never in the middle of a slot. */
-int saving_open(struct redis_ctx *ctx);
+void saving_open(void);
 /* Why the last attempt to make room in the journal failed; empty if it did not. */
 const char *saving_problem(void);
+/* The server's last background save failed or was cancelled. */
+bool saving_failed(void);
 
 #endif
