@@ -181,6 +181,89 @@ static void a_vote_covers_only_its_ballot(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, item.ballot, 1ull);
 }
 
+/* The origin records the ballot as C's durable promise, even if no slot is listed (rule 10). */
+static void an_empty_vote_waits_for_the_promise(struct kunit *test)
+{
+	struct lab *lab = group(test, 5);
+	struct paxos_message accept = {
+		.type = PAXOS_ACCEPT,
+		.ballot = ballot_of(9, D),
+		.commit = 2,
+		.flags = PAXOS_FLAG_DIRECT,
+	};
+	struct paxos_item item = item_of(2, accept.ballot, "y");
+
+	item.entry.id.origin = lab->node[B].id;
+	lab_say(lab, D, C, &accept, &item, 1);
+	lab_deliver(lab, C, B, PAXOS_ACCEPTED);
+	lab_power_cut(lab, C);
+	lab_boot(lab, C);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_FALSE(test, lab->node[C].replica->forgotten);
+}
+
+/* The removal of @which is chosen in slot 2.  B delivers it, and accepts the no-ops after it. */
+static void begin_removal(struct lab *lab, u8 which)
+{
+	u8 node;
+
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, which, A, false, 1);
+	lab_tick(lab, A, 1);
+	for (node = B; node < lab->nodes; node++) {
+		give(lab, A, node, PAXOS_ACCEPT);
+		lab_write(lab, node);
+		give(lab, node, A, PAXOS_ACCEPTED);
+	}
+	give(lab, A, B, PAXOS_ACCEPT);
+	KUNIT_ASSERT_EQ(lab->test, lab->node[B].replica->delivered, 2ull);
+}
+
+/* @from sends B its vote for @slot at A's ballot.  Does B then take the slot as chosen? */
+static bool vote_decides(struct lab *lab, u8 from, u64 slot)
+{
+	struct paxos_message vote = {
+		.type = PAXOS_ACCEPTED,
+		.ballot = lab->node[A].replica->ballot,
+		.flags = PAXOS_FLAG_DIRECT,
+	};
+	struct paxos_item range = { .slot = slot, .ballot = 1 };
+
+	KUNIT_ASSERT_EQ(lab->test, accepted_ballot(lab, B, slot), vote.ballot);
+	lab_say(lab, from, B, &vote, &range, 1);
+	return paxos_slot_at(lab->node[B].replica, slot)->chosen;
+}
+
+static void a_vote_counts_by_the_voters_of_its_slot(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	u64 first = 2 + PAXOS_WINDOW;
+
+	begin_removal(lab, C);
+	say_accept(lab, A, B, lab->node[A].replica->ballot, first, "x", 2);
+	lab_write(lab, B);
+	KUNIT_EXPECT_TRUE(test, vote_decides(lab, C, 4));
+	KUNIT_EXPECT_FALSE(test, vote_decides(lab, C, first));
+	KUNIT_EXPECT_TRUE(test, vote_decides(lab, A, first));
+}
+
+/* Four voters govern slot 3, but B forgets them when it hears that its removal is complete. */
+static void a_removed_node_counts_no_votes(struct kunit *test)
+{
+	struct lab *lab = group(test, 4);
+	struct paxos_message refusal = {
+		.type = PAXOS_REFUSED,
+		.slot = 2,
+		.number = PAXOS_REFUSED_REMOVED,
+		.flags = PAXOS_FLAG_COMPLETE,
+	};
+
+	begin_removal(lab, B);
+	lab_say(lab, A, B, &refusal, NULL, 0);
+	KUNIT_ASSERT_EQ(test, lab->node[B].replica->complete, 2ull);
+	KUNIT_EXPECT_FALSE(test, vote_decides(lab, A, 3));
+	KUNIT_EXPECT_FALSE(test, vote_decides(lab, C, 3));
+}
+
 /* C may have learned another entry for slot 2, which a higher ballot chose. */
 static void only_the_leaders_commit_index_applies(struct kunit *test)
 {
@@ -317,6 +400,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_slots_of_others_cause_no_delay),
 	KUNIT_CASE(five_voters_need_a_third_vote),
 	KUNIT_CASE(a_vote_covers_only_its_ballot),
+	KUNIT_CASE(an_empty_vote_waits_for_the_promise),
+	KUNIT_CASE(a_vote_counts_by_the_voters_of_its_slot),
+	KUNIT_CASE(a_removed_node_counts_no_votes),
 	KUNIT_CASE(only_the_leaders_commit_index_applies),
 	KUNIT_CASE(an_older_peer_gets_the_old_messages),
 	KUNIT_CASE(the_request_confirms_a_barrier),

@@ -34,7 +34,7 @@ static void send_votes(struct paxos_replica *r, struct paxos_effects *fx, u32 to
 		.type = PAXOS_ACCEPTED,
 		.ballot = ballot,
 		.commit = r->commit,
-		.number = r->journal.durable_lsn,
+		.number = port_max(r->journal.durable_lsn, r->acceptor.promised.lsn),
 		.flags = PAXOS_FLAG_DIRECT,
 	};
 	const struct paxos_slot *at;
@@ -50,7 +50,7 @@ static void send_votes(struct paxos_replica *r, struct paxos_effects *fx, u32 to
 	paxos_writer_begin(&writer, paxos_effects_buffer(fx), PAXOS_SMALL_MESSAGE);
 	if (before < last)
 		paxos_writer_range(&writer, before + 1, last - before);
-	/* Rule 1: hold the message until all of these votes are durable. */
+	/* Rule 1: hold the message until the promise and all of these votes are durable. */
 	paxos_send_body(fx, to, m.number, m.type, paxos_writer_end(&writer, &m));
 }
 
@@ -193,10 +193,13 @@ void paxos_votes_forget_member(struct paxos_replica *r, unsigned int member)
 
 /* ---- counting ---- */
 
-/* A candidate or leader counts no votes here, because its own ballot decides its slots (rule 5). */
+/*
+ * A candidate or leader counts no votes here, because its own ballot decides its slots (rule 5).  A
+ * node that was refused as removed may no longer know the voters of its undelivered slots.
+ */
 static bool may_count(const struct paxos_replica *r)
 {
-	return !r->ballot && !r->crosscheck.outvoted;
+	return !r->ballot && !r->crosscheck.outvoted && !r->admission.removed;
 }
 
 /*
