@@ -4,7 +4,7 @@ TOP := ../..
 CFLAGS ?= -O2 -g
 FLAGS := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -include overrides.h
 # States are compared as bytes, so structures must have no padding.
-FLAGS += -fpack-struct -Wno-address-of-packed-member
+FLAGS += -fpack-struct -Wno-address-of-packed-member -Wno-pragmas
 
 CORE := $(TOP)/kmod/core
 include $(TOP)/userspace/port/core.mk

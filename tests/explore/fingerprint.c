@@ -157,6 +157,16 @@ static bool followers_count(const struct paxos_replica *r)
 	return paxos_broadcasts(r) || !(budget.old || budget.basic);
 }
 
+/*
+ * A follower's count matters only while it can decide the slot.  The follower adds its own vote
+ * again with each vote that arrives.
+ */
+static bool count_matters(const struct paxos_replica *r, const struct paxos_slot *slot)
+{
+	return followers_count(r) && !slot->chosen && slot->vote_ballot >= slot->ballot &&
+	       slot->votes & ~paxos_bit(r->self);
+}
+
 /* These positions matter only while they are above the commit index. */
 static void reduce_votes(struct paxos_replica *r)
 {
@@ -172,7 +182,7 @@ static void reduce_votes(struct paxos_replica *r)
 
 static void reduce_slot(const struct paxos_replica *r, struct paxos_slot *slot)
 {
-	if (slot->slot <= r->delivered || (!r->ballot && !followers_count(r))) {
+	if (slot->slot <= r->delivered || (!r->ballot && !count_matters(r, slot))) {
 		CLEAR(slot->votes);
 		CLEAR(slot->vote_ballot);
 	}
@@ -238,6 +248,7 @@ static void reduce_replica(struct paxos_replica *r, u64 durable_lsn)
 	CLEAR(r->acceptor.replies);
 	/* Flow control, which values of two bytes never reach, and batching for reliable paths. */
 	CLEAR(r->proposer.open_limit);
+	CLEAR(r->pipeline);
 	CLEAR(r->pending.retried_slot);
 	CLEAR(r->deferred);
 	/* Only a restart or a change depends on the commit index in the journal. */

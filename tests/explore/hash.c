@@ -19,11 +19,20 @@ void *duplicate(const void *data, size_t size)
 	return size ? memcpy(allocate(size), data, size) : NULL;
 }
 
+/* Most of a node is zero, so only the other blocks are hashed, each with its position. */
 u64 hash_bytes(u64 hash, const void *data, size_t length)
 {
-	u64 word;
+	u64 block[4], word;
 
 	hash = hash_word(hash, length);
+	for (; length >= sizeof(block); length -= sizeof(block), data += sizeof(block)) {
+		memcpy(block, data, sizeof(block));
+		if (!(block[0] | block[1] | block[2] | block[3]))
+			continue;
+		hash = hash_word(hash, length);
+		for (u32 i = 0; i < ARRAY_SIZE(block); i++)
+			hash = hash_word(hash, block[i]);
+	}
 	for (; length >= sizeof(word); length -= sizeof(word), data += sizeof(word)) {
 		memcpy(&word, data, sizeof(word));
 		hash = hash_word(hash, word);
