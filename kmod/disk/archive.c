@@ -194,19 +194,24 @@ static bool is_corruption(int err)
 
 static bool read_for_rebuild(void *source, u64 address, u8 *to)
 {
-	struct paxos_journal *journal = source;
+	struct paxos_rebuilder *rebuilder = source;
 
-	return !paxos_device_read_tolerant(&journal->device, address, to,
-					   paxos_ring_span(&journal->ring, address));
+	return !paxos_device_read_tolerant(rebuilder->device, address, to,
+					   paxos_ring_span(&rebuilder->ring, address));
 }
 
-/* Prepare @rebuild to read the device into @sectors, a page-aligned buffer for any batch. */
-void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuild *rebuild,
-				u8 *sectors)
+/* Prepare @rebuilder to read the device into @sectors, a page-aligned buffer of @bytes. */
+void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuilder *rebuilder,
+				u8 *sectors, u32 bytes)
 {
-	rebuild->ring = &journal->ring;
+	struct paxos_rebuild *rebuild = &rebuilder->rebuild;
+
+	rebuilder->device = &journal->device;
+	rebuilder->ring = journal->ring;
+	rebuilder->ring.large &= bytes >= PAXOS_LARGE_BATCH_MAX;
+	rebuild->ring = &rebuilder->ring;
 	rebuild->read = read_for_rebuild;
-	rebuild->source = journal;
+	rebuild->source = rebuilder;
 	rebuild->sectors = sectors;
 	rebuild->oldest = paxos_archive_oldest(&journal->archive);
 }

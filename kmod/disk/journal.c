@@ -40,7 +40,6 @@
 static void free_journal(struct paxos_journal *journal)
 {
 	paxos_marks_close(journal);
-	paxos_archive_close(journal);
 	paxos_lazy_free(&journal->large);
 	vfree(journal->small);
 	kfree(journal->exact_path);
@@ -106,15 +105,19 @@ static int alloc_buffers(struct paxos_journal *journal, struct netlink_ext_ack *
  */
 void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 {
+	const struct paxos_stream *reader = &journal->archive.stream[0];
 	bool busy = paxos_journal_busy(journal);
 
 	/* The write in flight may be using the buffer that a larger one would replace. */
 	if (reserve && !(busy && journal->flight.data == journal->large.memory))
-		large_buffer(journal, PAXOS_LARGE_BATCH_MAX);
+		large_buffer(journal, paxos_ring_batch_max(&journal->ring));
 	else if (!reserve && !busy)
 		paxos_lazy_expire(&journal->large);
-	journal->sizing.preallocated = reserve;
 	paxos_archive_free_idle(journal, reserve);
+	/* A large batch must be both written and read back without an allocation. */
+	journal->sizing.lacks_memory =
+		reserve && (journal->large.size < PAXOS_LARGE_BATCH_MAX ||
+			    READ_ONCE(reader->batch_max) < PAXOS_LARGE_BATCH_MAX);
 }
 
 /* Replace control characters, which could forge a line of the kernel log or drive a terminal. */
@@ -191,7 +194,7 @@ int paxos_journal_open(struct paxos_journal *journal, struct netlink_ext_ack *ex
 }
 
 /**
- * paxos_journal_close() - wait for the write in flight, release the device and free the journal
+ * paxos_journal_close() - wait for the I/O in flight, release the device and free the journal
  * @journal: journal without remaining users; it need not have been opened
  *
  * paxos_device_close() describes when the exclusive open ends.
@@ -201,6 +204,8 @@ void paxos_journal_close(struct paxos_journal *journal)
 	/* write_end_io() drops its reference only after its last use of the journal. */
 	if (!atomic_dec_and_test(&journal->users))
 		wait_for_completion(&journal->unused);
+	/* This waits for the read-ahead, which needs the device. */
+	paxos_archive_close(journal);
 	paxos_supers_close(&journal->supers);
 	paxos_device_close(&journal->device);
 	free_journal(journal);

@@ -78,6 +78,14 @@ struct paxos_archive {
 	struct paxos_stream stream[PAXOS_STREAMS];
 };
 
+/* The state for rebuilding damaged batches from the device. */
+struct paxos_rebuilder {
+	struct paxos_rebuild rebuild;
+	struct paxos_device *device;
+	/* A copy, because the journal may begin to allow batches that exceed the buffers. */
+	struct paxos_ring ring;
+};
+
 /* A batch where replay may begin. */
 struct paxos_mark {
 	u64 sequence;			/* the batch's sequence number; 0: unused mark */
@@ -177,8 +185,8 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve);
 int paxos_archive_add_chunk(u32 **chunkp);
 void paxos_archive_note(struct paxos_journal *journal, const u64 *slots, u32 count, u64 address);
 void paxos_archive_trim(struct paxos_journal *journal, u64 through);
-void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuild *rebuild,
-				u8 *sectors);
+void paxos_archive_init_rebuild(struct paxos_journal *journal, struct paxos_rebuilder *rebuilder,
+				u8 *sectors, u32 bytes);
 
 /* The sequence number of the journal's first batch.  Those of earlier passes are all lower. */
 static inline u64 paxos_archive_oldest(const struct paxos_archive *archive)

@@ -51,7 +51,7 @@ struct replay {
 	struct paxos_restore restore;
 	struct paxos_ahead ahead;
 	u8 *scratch;			/* paxos_ring_batch_max() bytes */
-	struct paxos_rebuild rebuild;
+	struct paxos_rebuilder rebuilder;
 
 	struct paxos_table *table;	/* buffer for the table at the trim point */
 	const u8 *tail;			/* paxos_ring_window() bytes after the journal's end */
@@ -232,10 +232,10 @@ static bool restore_table(struct replay *replay, int *err)
 	*err = paxos_device_read_tolerant(&journal->device, address, buffer, span);
 	if (*err)
 		return false;
-	parsed = paxos_rebuild_parse(&replay->rebuild, buffer, address, 0, 0, replay->scratch,
-				     &view);
+	parsed = paxos_rebuild_parse(&replay->rebuilder.rebuild, buffer, address, 0, 0,
+				     replay->scratch, &view);
 	if (!paxos_restore_table(&replay->restore, super, parsed ? &view : NULL, replay->table)) {
-		replay->restore.at.unreadable = replay->rebuild.unreadable ||
+		replay->restore.at.unreadable = replay->rebuilder.rebuild.unreadable ||
 						paxos_sectors_unreadable(buffer, span);
 		return false;
 	}
@@ -252,7 +252,7 @@ static void repair_batch(struct replay *replay, const struct paxos_batch_view *v
 			 const u8 *found)
 {
 	struct paxos_journal *journal = replay->journal;
-	u8 *rebuilt = replay->rebuild.sectors;
+	u8 *rebuilt = replay->rebuilder.rebuild.sectors;
 	bool write = paxos_rebuild_needs_write(view) &&
 		     journal->supers.now.state != PAXOS_SUPER_FORGOTTEN;
 	u32 at;
@@ -520,7 +520,7 @@ static int run_replay(struct replay *replay, const bool *stop, const char **why)
 
 	begun = paxos_restore_begin(&replay->restore, replay->replica, &journal->ring,
 				    &journal->supers.now);
-	replay->restore.at.rebuild = &replay->rebuild;
+	replay->restore.at.rebuild = &replay->rebuilder.rebuild;
 	replay->last_report = jiffies;
 	WRITE_ONCE(*replay->progress, 0);
 	if (!begun)
@@ -593,8 +593,8 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 	replay->found = &journal->recovery;
 	replay->scratch = vmalloc(batch_max);
 	replay->table = vmalloc(sizeof(*replay->table));
-	paxos_archive_init_rebuild(journal, &replay->rebuild, vmalloc(batch_max));
-	if (replay->scratch && replay->table && replay->rebuild.sectors)
+	paxos_archive_init_rebuild(journal, &replay->rebuilder, vmalloc(batch_max), batch_max);
+	if (replay->scratch && replay->table && replay->rebuilder.rebuild.sectors)
 		err = run_replay(replay, stop, why);
 	else
 		err = -ENOMEM;
@@ -604,7 +604,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 		*why = no_memory;
 	if (err != -EINTR)
 		report_recovery(replay, began_us, err, *why);
-	vfree(replay->rebuild.sectors);
+	vfree(replay->rebuilder.rebuild.sectors);
 	vfree(replay->table);
 	vfree(replay->scratch);
 	kvfree(replay);

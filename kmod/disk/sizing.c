@@ -53,9 +53,8 @@ u32 paxos_sizing_extra(const struct paxos_journal *journal)
 	u64 used = paxos_journal_used(journal) + bytes + PAXOS_BATCH_MAX +
 		   paxos_ring_distance(ring, flight->address, address);
 
-	if (bytes <= PAXOS_BATCH_MAX || paxos_ring_filling(ring, min(used, ring->size)))
-		return 0;
-	if (journal->sizing.preallocated && journal->large.size < PAXOS_LARGE_BATCH_MAX)
+	if (bytes <= PAXOS_BATCH_MAX || journal->sizing.lacks_memory ||
+	    paxos_ring_filling(ring, min(used, ring->size)))
 		return 0;
 	return (bytes - PAXOS_BATCH_MAX) / PAXOS_SECTOR_SIZE;
 }

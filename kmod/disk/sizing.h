@@ -12,7 +12,7 @@ struct paxos_sizing {
 	u32 budget_us;			/* the longest that a large write should take */
 	u32 affordable;			/* bytes that the disk writes in that time; 0: unknown */
 	bool wanted;			/* the size of ordinary batches has been the bottleneck */
-	bool preallocated;		/* writes must not allocate memory */
+	bool lacks_memory;		/* backs storage, and has no buffers for large batches */
 };
 
 void paxos_sizing_update(struct paxos_sizing *sizing, u32 bytes, u64 took_us);

@@ -29,7 +29,7 @@
 /* The part of a stream's buffers that follows the ring's data and the parser's scratch space. */
 struct stream_state {
 	struct paxos_batch_view view;
-	struct paxos_rebuild rebuild;
+	struct paxos_rebuilder rebuilder;
 	struct completion ended;
 	struct bio bio;
 	struct bio_vec vecs[PAXOS_LARGE_BATCH_MAX / PAXOS_BLOCK_SIZE];
@@ -119,7 +119,7 @@ static int get_buffers(struct paxos_stream *stream, u32 bytes)
 	if (!raw)
 		return -ENOMEM;
 	stream->raw = raw;
-	stream->batch_max = batch_max;
+	WRITE_ONCE(stream->batch_max, batch_max);
 	stream->view = &state_of(stream)->view;
 	drop_cache(stream);
 	return 0;
@@ -153,7 +153,7 @@ bool paxos_stream_free_idle(struct paxos_stream *stream, bool reserve)
 		goto unlock;
 	finish_read(stream);
 	if (reserve && stream->essential)
-		get_buffers(stream, PAXOS_LARGE_BATCH_MAX);
+		get_buffers(stream, paxos_ring_batch_max(&stream->journal->ring));
 	else
 		freed = paxos_lazy_expire(&stream->buffers);
 	if (freed)
@@ -276,18 +276,18 @@ int paxos_stream_load(struct paxos_stream *stream, u64 address, bool reread)
 int paxos_stream_rebuild(struct paxos_stream *stream, u64 address)
 {
 	struct paxos_journal *journal = stream->journal;
-	struct paxos_rebuild *rebuild;
+	struct paxos_rebuilder *rebuilder;
 	int err;
 
 	lockdep_assert_held(&stream->lock);
-	/* The ring may begin to allow large batches at any time. */
-	err = get_buffers(stream, PAXOS_LARGE_BATCH_MAX);
+	err = get_buffers(stream, paxos_ring_batch_max(&journal->ring));
 	if (err)
 		return err;
 	drop_cache(stream);
-	rebuild = &state_of(stream)->rebuild;
-	paxos_archive_init_rebuild(journal, rebuild, stream->raw);
-	if (!paxos_rebuild_batch(rebuild, address, 0, 0, scratch_of(stream), stream->view)) {
+	rebuilder = &state_of(stream)->rebuilder;
+	paxos_archive_init_rebuild(journal, rebuilder, stream->raw, stream->batch_max);
+	if (!paxos_rebuild_batch(&rebuilder->rebuild, address, 0, 0, scratch_of(stream),
+				 stream->view)) {
 		stream->view->sectors = 0;
 		return -EUCLEAN;
 	}

@@ -384,7 +384,7 @@ static void each_loss_while_the_node_runs(struct kunit *test)
 static void a_later_batch_is_not_overwritten(struct kunit *test)
 {
 	static u64 sectors[PAXOS_BATCH_MAX / sizeof(u64)], scratch[ARRAY_SIZE(sectors)];
-	static struct paxos_rebuild rebuild;
+	static struct paxos_rebuilder rebuilder;
 	struct lab *lab = start(test);
 	struct paxos_batch_view view;
 	struct paxos_replay replay;
@@ -394,7 +394,7 @@ static void a_later_batch_is_not_overwritten(struct kunit *test)
 
 	propose_each_size(lab);
 	image = save(lab, A);
-	paxos_archive_init_rebuild(disks[A].journal, &rebuild, (u8 *)sectors);
+	paxos_archive_init_rebuild(disks[A].journal, &rebuilder, (u8 *)sectors, sizeof(sectors));
 	for (block = 0; block < image->blocks; block++) {
 		if (block_sequence(image, block) != block_sequence(image, first))
 			first = block;
@@ -402,7 +402,7 @@ static void a_later_batch_is_not_overwritten(struct kunit *test)
 		plant_batch(A, at, disks[A].journal->durable + 100, 10);
 		paxos_replay_start(&replay, &image->ring, block_address(image, first),
 				   block_sequence(image, first));
-		replay.rebuild = &rebuild;
+		replay.rebuild = &rebuilder.rebuild;
 		KUNIT_EXPECT_EQ(test, paxos_replay_next(&replay, disks[A].memory + replay.offset,
 							(u8 *)scratch, &view),
 				PAXOS_REPLAY_DAMAGED);

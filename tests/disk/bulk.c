@@ -25,17 +25,23 @@ struct lab *bulk_start(struct kunit *test, u32 format, u32 length)
 	return lab;
 }
 
-/* Write one batch of at most @count values, which are chosen if @chosen is set. */
-void bulk_write(struct lab *lab, u32 count, bool chosen)
+/* Add at most @count values to the batch, which are chosen if @chosen is set. */
+void bulk_accept(struct lab *lab, u32 count, bool chosen)
 {
 	const struct paxos_batch *batch = lab->node[A].batch;
 
-	bulk.address = disks[A].journal->address;
 	for (; count && paxos_batch_has_room(batch, 32, bulk.length + 1024); count--) {
 		bulk.sent++;
 		say_accept(lab, B, A, bulk.ballot, bulk.sent, value_of(bulk.sent),
 			   chosen ? bulk.sent - 1 : 0);
 	}
+}
+
+/* Like bulk_accept(), and write the batch. */
+void bulk_write(struct lab *lab, u32 count, bool chosen)
+{
+	bulk.address = disks[A].journal->address;
+	bulk_accept(lab, count, chosen);
 	voter_write(lab);
 	bulk.bytes = disks[A].journal->flight.bytes;
 	if (!disks[A].off)

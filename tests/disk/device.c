@@ -118,6 +118,10 @@ int paxos_device_open(struct paxos_device *device, int fd, struct netlink_ext_ac
 
 void paxos_device_close(struct paxos_device *device)
 {
+	u32 i;
+
+	for (i = 0; i < reads_in_flight; i++)
+		assert(in_flight[i].bio->bi_bdev != device->bdev);
 }
 
 int paxos_device_read(struct paxos_device *device, u64 offset, void *data, size_t bytes)

@@ -86,6 +86,7 @@ extern struct bulk {
 } bulk;
 
 struct lab *bulk_start(struct kunit *test, u32 format, u32 length);
+void bulk_accept(struct lab *lab, u32 count, bool chosen);
 void bulk_write(struct lab *lab, u32 count, bool chosen);
 void bulk_grow(struct lab *lab);
 void bulk_expect(struct lab *lab, u64 from, u64 through);

@@ -77,7 +77,7 @@ struct completion {
 #define atomic_inc(atomic)		((atomic)->counter++)
 #define atomic_dec_and_test(atomic)	(!--(atomic)->counter)
 #define init_completion(completion)	((completion)->done = false)
-#define complete(completion)		((completion)->done = true)
+#define complete(ended)			(((struct completion *)(ended))->done = true)
 #define wait_for_completion(completion)	assert((completion)->done)
 #define wait_for_completion_io(ended)	(disk_finish_reads(), wait_for_completion(ended))
 #define completion_done(completion)	((completion)->done)

@@ -76,7 +76,7 @@ static void advance_to(struct lab *lab, u64 address)
 		bulk_write(lab, 1, true);
 	bulk_write(lab, 5, true);
 	bulk_write(lab, 5, true);
-	KUNIT_ASSERT_LE(lab->test, address - journal->address, 65536);
+	KUNIT_ASSERT_TRUE(lab->test, address - journal->address <= 65536);
 }
 
 static void an_older_format_has_none(struct kunit *test)
@@ -150,7 +150,7 @@ static void they_leave_the_margin_alone(struct kunit *test)
 	while (disk_left(A) > PAXOS_RING_RESERVE + PAXOS_BATCH_MAX) {
 		write_full(lab, 1);
 		if (paxos_journal_filling(disks[A].journal))
-			KUNIT_ASSERT_LE(test, bulk.bytes, PAXOS_BATCH_MAX);
+			KUNIT_EXPECT_LE(test, bulk.bytes, PAXOS_BATCH_MAX);
 	}
 }
 
@@ -161,7 +161,7 @@ static void they_stop_at_the_end_of_the_ring(struct kunit *test)
 	advance_to(lab, RING_END - 600 * 1024);
 	write_full(lab, 1);
 	KUNIT_EXPECT_LT(test, PAXOS_BATCH_MAX, bulk.bytes);
-	KUNIT_ASSERT_LE(test, bulk.address + bulk.bytes, RING_END);
+	KUNIT_ASSERT_TRUE(test, bulk.address + bulk.bytes <= RING_END);
 	write_full(lab, 2);
 	bulk_restart(lab);
 }
@@ -232,7 +232,7 @@ static void a_lost_batch_is_not_taken_for_the_end(struct kunit *test)
 	u64 address;
 	u32 bytes;
 
-	advance_to(lab, RING_END - PAXOS_LARGE_BATCH_MAX - PAXOS_BATCH_MAX / 2);
+	advance_to(lab, RING_END - PAXOS_LARGE_BATCH_MAX - PAXOS_BLOCK_SIZE);
 	write_full(lab, 1);
 	address = bulk.address;
 	bytes = bulk.bytes;
@@ -312,11 +312,17 @@ static void storage_writes_and_reads_without_allocating(struct kunit *test)
 	struct lab *lab = start(test);
 	struct paxos_journal *journal = disks[A].journal;
 
-	/* While the buffer for large batches is missing, none is begun. */
-	allocations_fail = true;
+	/* A group that has not needed large batches reserves no memory for them. */
 	paxos_journal_free_idle(journal, true);
-	allocations_fail = false;
+	KUNIT_EXPECT_LT(test, journal->large.size, 2 * PAXOS_BATCH_MAX);
+	KUNIT_EXPECT_LT(test, journal->archive.stream[0].buffers.size, PAXOS_LARGE_BATCH_MAX);
 	write_full(lab, 4);
+	KUNIT_ASSERT_TRUE(test, journal->ring.large);
+	/* None is begun while the buffer for reading it is missing. */
+	mutex_lock(&journal->archive.stream[0].lock);
+	paxos_journal_free_idle(journal, true);
+	mutex_unlock(&journal->archive.stream[0].lock);
+	write_full(lab, 3);
 	KUNIT_EXPECT_LE(test, disks[A].largest, PAXOS_BATCH_MAX);
 	paxos_journal_free_idle(journal, true);
 	disks[A].postponed = 0;
@@ -326,6 +332,99 @@ static void storage_writes_and_reads_without_allocating(struct kunit *test)
 	bulk_expect(lab, bulk.sent, bulk.sent);
 	bulk_expect(lab, 1, bulk.sent);
 	allocations_fail = false;
+}
+
+static void storage_rebuilds_without_allocating(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	struct paxos_journal *journal = disks[A].journal;
+	u64 address;
+
+	paxos_journal_free_idle(journal, true);
+	bulk_write(lab, 2, true);
+	address = bulk.address;
+	bulk_write(lab, 2, true);
+	memset(disks[A].memory + address + PAXOS_BLOCK_SIZE, 0, PAXOS_BLOCK_SIZE);
+	allocations_fail = true;
+	bulk_expect(lab, 1, bulk.sent);
+	allocations_fail = false;
+}
+
+/* Startup reads the batch with the table before it replays the journal. */
+static void the_table_may_be_in_one(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	u64 trim;
+
+	bulk_grow(lab);
+	voter_chosen(lab, bulk.ballot, bulk.sent);
+	trim = bulk.sent;
+	write_full(lab, 2);
+	bulk_accept(lab, 20, true);
+	disk_trim(lab, A, trim);
+	write_full(lab, 1);
+	KUNIT_ASSERT_LT(test, PAXOS_BATCH_MAX, bulk.bytes);
+	KUNIT_ASSERT_EQ(test, le64_to_cpu(super_on_disk(0)->table_offset), bulk.address);
+	bulk_restart(lab);
+}
+
+/* Cut the power during each write of the superblock copies that announce large batches. */
+static void an_interrupted_announcement_is_harmless(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	u32 copy;
+
+	for (copy = 1; copy <= PAXOS_SUPER_COPIES && !disks[A].journal->ring.large; copy++) {
+		disks[A].late = true;
+		write_full(lab, 3);
+		disks[A].supers = copy;
+		disks[A].torn = 0;
+		KUNIT_ASSERT_EQ(test, paxos_journal_allow_large(disks[A].journal), 0);
+		KUNIT_ASSERT_TRUE(test, disks[A].off);
+		bulk_restart(lab);
+	}
+	KUNIT_EXPECT_EQ(test, le32_to_cpu(super_on_disk(PAXOS_SUPER_COPIES - 1)->batch_max),
+			PAXOS_LARGE_BATCH_MAX);
+	bulk_grow(lab);
+	bulk_restart(lab);
+}
+
+static u64 random_state;
+
+static u32 draw(u32 below)
+{
+	random_state = random_state * 6364136223846793005ull + 1442695040888963407ull;
+	return (random_state >> 32) % below;
+}
+
+/* Batches of all sizes, trims, readers and torn writes, over several passes of the ring. */
+static void random_schedules_lose_nothing(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	u64 first;
+	u32 i;
+
+	random_state = getenv("SEED") ? strtoull(getenv("SEED"), NULL, 0) : 1;
+	for (i = 0; i < 160; i++) {
+		if (!draw(12)) {
+			disks[A].batches = 1;
+			disks[A].torn = draw(2) ? draw(~0u) : ~0u;
+		}
+		bulk_write(lab, draw(4) ? BULK_FULL : 1 + draw(30), draw(4));
+		if (disks[A].off) {
+			bulk_restart(lab);
+			KUNIT_ASSERT_EQ(test, journal_end(), PAXOS_REPLAY_END);
+			bulk.sent = max(bulk.sent, disks[A].journal->archive.highest);
+			bulk_write(lab, 1, true);
+		}
+		first = paxos_journal_trimmed(disks[A].journal) + 1;
+		first += draw(bulk.acknowledged + 1 - first);
+		bulk_expect(lab, first, min(first + 10, bulk.acknowledged));
+		if (paxos_journal_uses(disks[A].journal, 3))
+			bulk_trim(lab);
+	}
+	KUNIT_EXPECT_LT(test, PAXOS_LARGE_BATCH_MAX / 2, disks[A].largest);
+	bulk_restart(lab);
 }
 
 static struct kunit_case cases[] = {
@@ -346,6 +445,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(parity_restores_any_block),
 	KUNIT_CASE(startup_splits_the_copy_of_the_last_batch),
 	KUNIT_CASE(storage_writes_and_reads_without_allocating),
+	KUNIT_CASE(storage_rebuilds_without_allocating),
+	KUNIT_CASE(the_table_may_be_in_one),
+	KUNIT_CASE(an_interrupted_announcement_is_harmless),
+	KUNIT_CASE(random_schedules_lose_nothing),
 	{}
 };
 

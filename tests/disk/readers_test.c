@@ -64,7 +64,7 @@ static void further_readers_share_the_streams(struct kunit *test)
 	struct lab *lab = with_slots(test, 10);
 	u64 slot;
 
-	for (slot = 1; slot < SLOTS; slot += 30)
+	for (slot = 1; slot + 15 <= SLOTS; slot += 30)
 		bulk_expect(lab, slot, slot + 15);
 	KUNIT_EXPECT_EQ(test, disk_streams(A), PAXOS_STREAMS);
 }
