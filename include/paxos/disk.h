@@ -229,8 +229,8 @@ struct paxos_record_tag {
  * modules that do not know parity ignore it.
  *
  * Batches never wrap.  If less than PAXOS_BATCH_MAX remains before the end of the ring, the next
- * batch goes to the start of the ring.  Large batches do not change that rule: they end at the end
- * of the ring at the latest.
+ * batch goes to the start of the ring.  If the superblock's @batch_max permits it, a batch may be
+ * larger than PAXOS_BATCH_MAX.  It has the same layout and position, and ends within the ring.
  */
 struct paxos_batch_header {
 	__le32 magic;
