@@ -652,6 +652,38 @@ static struct ipc_status *healthy_group(void)
 	return &kernel.status;
 }
 
+static void status_omits(const char *text, const char *name)
+{
+	int code = run("status kv");
+
+	holds(!code && strstr(printed, "ADDRESS") && !strstr(printed, text), code, name);
+}
+
+static void test_non_members(void)
+{
+	struct ipc_status *status = healthy_group();
+
+	status->peer[0] = (struct ipc_peer) { .node = 77, .health = PAXOS_HEALTH_UNREACHABLE };
+	status_omits("\n77 ", "a former member has no row");
+	asks("status kv", "", 0, "\n3 ");
+	asks("-j status kv", "", 0, "{\"id\":77,");
+	status->peer[0].member = true;
+	asks("status kv", "", 0, "\n77 ");
+	status->peer[0] = (struct ipc_peer) { .node = 77, .health = PAXOS_HEALTH_REFUSED };
+	asks("status kv", "", 0, "\n77 ");
+
+	*status = (struct ipc_status) {
+		.node = 4, .state = PAXOS_STATE_JOINING, .reason_code = PAXOS_REASON_JOIN_WAITING,
+		.peers = 1, .peer = { { .node = 77, .health = PAXOS_HEALTH_UNREACHABLE } },
+	};
+	asks("status kv", "", 0, "quorum unknown  leader none");
+	asks("status kv", "", 0, "\n77 ");
+	status_omits("unreachable", "a node that waits to be added calls no peer unreachable");
+	asks("-j status kv", "", 0, "\"health\":\"unreachable\"");
+	status->reason_code = PAXOS_REASON_JOIN_NO_CONTACT;
+	asks("status kv", "", 0, "unreachable");
+}
+
 static void test_health(void)
 {
 	healthy_group();
@@ -1213,6 +1245,7 @@ int main(void)
 	test_catch_up();
 	test_progress();
 	test_status();
+	test_non_members();
 	test_health();
 	test_why();
 	test_degraded();

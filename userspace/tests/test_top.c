@@ -270,6 +270,26 @@ static void test_trouble(void)
 	watched_free(&watched);
 }
 
+static void test_non_members(void)
+{
+	struct ipc_status status = status_of("kv");
+	struct watched watched = { 0 };
+	struct top_view view = { 0 };
+
+	status.peers = 1;
+	status.peer[0] = (struct ipc_peer) { .node = 77, .health = PAXOS_HEALTH_UNREACHABLE };
+	watched_take(&watched, &status, 1, NULL, 0, SECOND_US);
+	tap_ok(!watched.group[0]->status.peers, "a former member is not watched");
+	status.state = PAXOS_STATE_JOINING;
+	status.reason_code = PAXOS_REASON_JOIN_WAITING;
+	status.voters = 0;
+	watched_take(&watched, &status, 1, NULL, 0, 2 * SECOND_US);
+	draw(&watched, &view, 24, 80, false);
+	shows("quorum unknown", "a joining node knows no quorum");
+	shows("-         -   ", "and neither the role nor the health of its peers");
+	watched_free(&watched);
+}
+
 static void test_figures(void)
 {
 	struct ipc_stats stats = stats_of("kv", 1000);
@@ -563,6 +583,7 @@ int main(int argc, char **argv)
 	}
 	test_screen();
 	test_trouble();
+	test_non_members();
 	test_figures();
 	test_slow();
 	test_many_groups();

@@ -4,6 +4,7 @@
  * say the same.
  */
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "../../lib/names.h"
@@ -57,6 +58,38 @@ uint64_t node_lag(const struct ipc_status *status)
 unsigned int quorum_need(const struct ipc_status *status)
 {
 	return status->voters / 2 + 1;
+}
+
+const char *quorum_text(const struct ipc_status *status, char text[QUORUM_TEXT_MAX])
+{
+	if (!status->voters)
+		return "unknown";
+	snprintf(text, QUORUM_TEXT_MAX, "%u/%u (%u needed)", status->voters_up, status->voters,
+		 quorum_need(status));
+	return text;
+}
+
+static bool is_silent_non_member(const struct ipc_peer *peer)
+{
+	return !peer->member && !peer->voter && peer->health == PAXOS_HEALTH_UNREACHABLE;
+}
+
+void drop_former_members(struct ipc_status *status)
+{
+	unsigned int kept = 0;
+
+	/* In other states the node may be joining, and a non-member may be its contact. */
+	if (status->state != PAXOS_STATE_OK && status->state != PAXOS_STATE_NO_QUORUM)
+		return;
+	for (unsigned int i = 0; i < status->peers; i++)
+		if (!is_silent_non_member(&status->peer[i]))
+			status->peer[kept++] = status->peer[i];
+	status->peers = kept;
+}
+
+bool peer_awaits_admission(const struct ipc_status *status, const struct ipc_peer *peer)
+{
+	return status->reason_code == PAXOS_REASON_JOIN_WAITING && is_silent_non_member(peer);
 }
 
 const char *peer_role(const struct ipc_status *status, const struct ipc_peer *peer)

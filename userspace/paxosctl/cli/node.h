@@ -11,6 +11,13 @@ enum color state_color(unsigned int state);
 enum color health_color(unsigned int health);
 /* Voters that are a majority. */
 unsigned int quorum_need(const struct ipc_status *status);
+/* "2/3 (2 needed)", or "unknown" on a node that does not know the voters yet. */
+#define QUORUM_TEXT_MAX 48
+const char *quorum_text(const struct ipc_status *status, char text[QUORUM_TEXT_MAX]);
+/* Removes the former members that the module still lists, for example after a salvage. */
+void drop_former_members(struct ipc_status *status);
+/* A joining node has reached the group, and peers do not talk to it until it is added. */
+bool peer_awaits_admission(const struct ipc_status *status, const struct ipc_peer *peer);
 const char *peer_role(const struct ipc_status *status, const struct ipc_peer *peer);
 /* It is heard, and is who it says it is. */
 bool peer_is_up(const struct ipc_peer *peer);

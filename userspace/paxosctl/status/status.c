@@ -305,7 +305,7 @@ static void print_log(const struct ipc_status *status)
 static void print_header(const struct ipc_status *status)
 {
 	char cluster[UUID_TEXT_MAX], ballot[BALLOT_TEXT_MAX], leader[16] = "none";
-	char age[AGE_TEXT_MAX];
+	char age[AGE_TEXT_MAX], quorum[QUORUM_TEXT_MAX];
 	enum color color = state_color(status->state);
 
 	if (status->leader)
@@ -325,10 +325,10 @@ static void print_header(const struct ipc_status *status)
 		printf(" for %s", text_age(status->state_ms, age));
 	if (status->state == PAXOS_STATE_STARTING)
 		printf(" %u%%", status->progress);
-	printf("  quorum %u/%u (%u needed)  leader %s  ballot %s  incarnation %" PRIu64
-	       "  first slot %" PRIu64 "  pending %" PRIu32 "\n", status->voters_up,
-	       status->voters, quorum_need(status), leader, text_ballot(status->ballot, ballot),
-	       status->incarnation, status->first, status->pending);
+	printf("  quorum %s  leader %s  ballot %s  incarnation %" PRIu64 "  first slot %" PRIu64
+	       "  pending %" PRIu32 "\n", quorum_text(status, quorum), leader,
+	       text_ballot(status->ballot, ballot), status->incarnation, status->first,
+	       status->pending);
 	print_health(status);
 	print_leadership(status);
 	if (status->damaged)
@@ -387,7 +387,10 @@ static void peer_row(struct table *table, const struct ipc_status *status,
 	table_cell(table, COLOR_NONE, "%s", address_print(&peer->address, text));
 	table_cell(table, COLOR_NONE, "%s", peer->member ? peer_role(status, peer) : "-");
 	table_cell(table, COLOR_NONE, "%s", peer->voter ? "yes" : peer->member ? "no" : "-");
-	table_cell(table, health_color(peer->health), "%s", text_health(peer->health));
+	if (peer_awaits_admission(status, peer))
+		table_cell(table, COLOR_NONE, "-");
+	else
+		table_cell(table, health_color(peer->health), "%s", text_health(peer->health));
 	peer_heard_cell(table, peer);
 	peer_rtt_cell(table, peer);
 	table_cell(table, COLOR_NONE, "%" PRIu64, peer->chosen);
@@ -403,7 +406,7 @@ static void peer_row(struct table *table, const struct ipc_status *status,
 	peer_path_cells(table, peer);
 }
 
-static void print_status(const struct ipc_status *status)
+static void print_status(struct ipc_status *status)
 {
 	static const char * const head[] = {
 		"ID", "ADDRESS", "ROLE", "VOTER", "HEALTH", "HEARD", "RTT", "CHOSEN", "DURABLE",
@@ -418,6 +421,7 @@ static void print_status(const struct ipc_status *status)
 		return;
 	}
 	print_header(status);
+	drop_former_members(status);
 	table = table_new(sizeof(head) / sizeof(head[0]));
 	for (size_t i = 0; i < sizeof(head) / sizeof(head[0]); i++)
 		table_cell(table, COLOR_HEAD, "%s", head[i]);

@@ -43,7 +43,7 @@ static unsigned int draw_group(struct canvas *canvas, unsigned int row,
 			       const struct watched_group *group)
 {
 	const struct ipc_status *status = &group->status;
-	char cluster[UUID_TEXT_MAX], ballot[BALLOT_TEXT_MAX];
+	char cluster[UUID_TEXT_MAX], ballot[BALLOT_TEXT_MAX], quorum[QUORUM_TEXT_MAX];
 	unsigned int at;
 
 	at = canvas_text(canvas, row, 0, COLOR_HEAD, "group %s", status->group);
@@ -58,8 +58,8 @@ static unsigned int draw_group(struct canvas *canvas, unsigned int row,
 				 text_state(status->state));
 	if (status->state == PAXOS_STATE_STARTING)
 		at = canvas_text(canvas, row, at, COLOR_WARN, " %u%%", status->progress);
-	at = canvas_text(canvas, row, at, COLOR_NONE, "  quorum %u/%u (%u needed)  leader ",
-			 status->voters_up, status->voters, quorum_need(status));
+	at = canvas_text(canvas, row, at, COLOR_NONE, "  quorum %s  leader ",
+			 quorum_text(status, quorum));
 	if (status->leader)
 		at = canvas_text(canvas, row, at, COLOR_HEAD, "%u", status->leader);
 	else
@@ -219,6 +219,10 @@ static void draw_peer(struct node_list *list, const struct watched_group *group,
 	if (peer->rtt_us)
 		snprintf(rtt, sizeof(rtt), "%u.%03u ms", peer->rtt_us / 1000, peer->rtt_us % 1000);
 	snprintf(behind, sizeof(behind), "%" PRIu64, peer_lag(peer, group->status.chosen));
+	if (peer_awaits_admission(&group->status, peer)) {
+		draw_node(list, "-", COLOR_NONE, peer, "-", rtt, behind);
+		return;
+	}
 	draw_node(list, peer_role(&group->status, peer), health_color(peer->health), peer,
 		  text_health(peer->health), rtt, behind);
 	draw_trouble(list, group, peer);

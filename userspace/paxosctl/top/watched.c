@@ -157,6 +157,7 @@ static void take_group(struct watched_group *group, const struct ipc_status *sta
 {
 	take_slots(group, status, now);
 	group->status = *status;
+	drop_former_members(&group->status);
 	group->gone = false;
 	if (stats)
 		take_stats(group, stats, now);
