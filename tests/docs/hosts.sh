@@ -5,6 +5,8 @@
 # a RAM disk at /dev/vdb, its own /etc/paxos and working directory under /hosts/N, and its own
 # /srv and /var/lib/paxos on a shared ext4.
 
+. /docs/applications.sh
+
 hosts=(1 2 3 4 5)
 holder=()		# by host: the process that keeps its namespaces alive
 
@@ -26,11 +28,12 @@ systemctl() {
 	[[ $* != *paxos@* ]] || group=${!#} group=${group#paxos@}
 	case $* in
 	"start paxos@$group" | "enable --now paxos@$group")
-		paxosctl --idempotent up "$group" ;;
+		paxosctl --idempotent up "$group" && start_application ;;
 	"stop paxos@$group" | "disable --now paxos@$group")
-		paxosctl --idempotent down "$group" ;;
+		stop_application && paxosctl --idempotent down "$group" ;;
 	"restart paxos@$group" | reboot)
-		paxosctl down "$group" && paxosctl up "$group" ;;
+		stop_application && paxosctl down "$group" && paxosctl up "$group" &&
+			start_application ;;
 	"reload paxos@$group")
 		paxosctl up --reload "$group" ;;
 	*)
@@ -81,20 +84,26 @@ blank_hosts() { # [group]
 	for i in "${hosts[@]}"; do
 		[ -e "/hosts/$i/etc/paxos/$group.conf" ] || continue
 		lose_disk "$i" "$group" &&
-			rm -rf "/hosts/$i"/etc/paxos/* "/ext4/$i"/paxos/* || return
+			rm -rf "/hosts/$i"/etc/paxos/* "/ext4/$i"/{paxos/*,srv/data} || return
 	done
 }
 
 propose_hello() { hello=$(on 1 'paxosctl -b propose kv hello'); }
 
-# Group kv on hosts 1 to 3, with the value "hello" in slot $hello.
-new_group() { # [insecure]
-	local key='--key-file /etc/paxos/kv.key'
-	[ $# = 0 ] || key=
+# Blank hosts, with the key and the configuration file of group kv on hosts 1 to 3.
+configure() { # device [insecure]
+	local options='--key-file /etc/paxos/kv.key'
+	[ $# = 1 ] || options=
+	[ "$application" != locks ] || options+=' --locks'
 	blank_hosts &&
 		on 1 "paxosctl genkey >/etc/paxos/kv.key &&
-			paxosctl config new /dev/vdb 10.0.0.{1,2,3}:7400 $key >/etc/paxos/kv.conf" &&
-		on_each "2 3" 'cp -p /hosts/1/etc/paxos/* /etc/paxos' &&
-		on_each "1 2 3" 'paxosctl init kv' && on_each "1 2 3" 'paxosctl wait kv ready' &&
-		propose_hello
+			paxosctl config new $1 10.0.0.{1,2,3}:7400 $options >/etc/paxos/kv.conf" &&
+		on_each "2 3" 'cp -p /hosts/1/etc/paxos/* /etc/paxos'
+}
+
+# Group kv on hosts 1 to 3.  Unless it is a lock group, it has the value "hello" in slot $hello.
+new_group() { # [insecure]
+	configure /dev/vdb "$@" && on_each "1 2 3" 'paxosctl init kv' &&
+		on_each "1 2 3" 'paxosctl wait kv ready' && fill_application &&
+		{ [ "$application" = locks ] || propose_hello; }
 }

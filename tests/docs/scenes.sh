@@ -35,10 +35,12 @@ damage_disks() {
 	done
 }
 
-before() { # scene
+before() { # scene [application]
+	[ "${2-}" = "$application" ] || reusable=false
+	application=${2-}
 	case $1 in
-	tutorial | locks | quick-start | three-hosts | create-a-group | use-a-file-as-the-disk)
-		blank_hosts && hello=2 ;;
+	tutorial | locks | quick-start | three-hosts | create-a-group) blank_hosts && hello=2 ;;
+	use-a-file-as-the-disk) configure /srv/kv.img ;;
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | free-journal-space) new_group insecure ;;
 	*) $reusable || new_group ;;
@@ -46,7 +48,9 @@ before() { # scene
 	case $1 in
 	replace-a-dead-host) lose_disk 2 && sleep 4 ;;
 	recover-from-a-lost-majority) lose_disk 2 && lose_disk 3 ;;
-	recover-from-damaged-disks) damage_disks ;;
+	recover-from-damaged-disks)
+		# Step 6 has the reader move the application's files aside.
+		damage_disks && on_each "2 3" 'stop_application && rm -rf /srv/data' ;;
 	read-the-status) on_each "2 3" 'paxosctl down kv' && sleep 4 ;;
 	free-journal-space) fill_journals ;;
 	bring-back-a-node-that-needs-a-snapshot) trim_without_host3 && sleep 4 ;;
@@ -61,12 +65,13 @@ key_id() { on 1 'paxosctl -j status kv' | grep -o '"key":"[0-9a-f]\{8\}"'; }
 
 # Each host commits, is a healthy voter, matches its file, and still has a value from before.
 works() { # "host..."
-	local count=$(((${#1} + 1) / 2)) host out
+	local count=$(((${#1} + 1) / 2)) host out check='paxosctl -B /tmp/checks'
 	on "${1:0:1}" 'paxosctl wait kv ready' && sleep 1 || return
 	printf '%s\n' 'propose kv again' 'status kv --check --strict' 'config diff kv' \
 		"learn kv --raw --from $hello --count 1" >/tmp/checks
+	[ -z "$application" ] || check=check_application
 	for host in $1; do
-		out=$(on "$host" 'paxosctl -B /tmp/checks')
+		out=$(on "$host" "$check")
 		echo "host$host: $out"
 		[[ $out = *"$count of $count voters"*hello ]] || return
 	done
@@ -92,6 +97,8 @@ after() { # scene
 		on 1 'paxosctl wait kv ready' && propose_hello && works "1 2 3" &&
 			on_each "1 2 3" 'paxosctl down kv && rm /srv/kv.img' ;;
 	locks) on 3 'paxosctl lock -n locks demo -- true' && blank_hosts locks ;;
+	run-two-servers-and-a-tie-breaker)
+		works "1 2 3" && on 3 'paxosctl status kv | grep "this node does not lead"' ;;
 	add-a-node) works "1 2 3 4" ;;
 	remove-a-node) works "1 2" ;;
 	replace-a-dead-host) works "1 3 4" ;;
