@@ -432,6 +432,7 @@ static void a_tenfold_rtt_is_filled_in_20_round_trips(struct kunit *test)
 		net_stream(net, 32768, 4 * rtts_us[i][0]);
 		net_delay(net, rtts_us[i][1]);
 		KUNIT_EXPECT_LE(test, trips_until(net, 4 << 20), 20);
+		KUNIT_EXPECT_GE(test, path_to(net, B)->control.rtt.min_us, rtts_us[i][1]);
 		/* The next session must not get this one's datagrams. */
 		net_run(net, 4 * rtts_us[i][1]);
 	}
@@ -449,6 +450,7 @@ static void a_sudden_queue_does_not_restart_slow_start(struct kunit *test)
 	net_stream(net, LENGTH, NET_TIMEOUT_US);
 	KUNIT_EXPECT_EQ(test, c->threshold, 50 * WIRE);
 	KUNIT_EXPECT_LE(test, path_to(net, B)->bulk.rtt.min_us, RTT_US + 2 * 3000);
+	KUNIT_EXPECT_LE(test, path_to(net, B)->control.rtt.min_us, RTT_US + 2 * 3000);
 }
 
 /* The delay may be the queue of a flow that has just begun. */

@@ -533,6 +533,19 @@ static bool was_reopened(const struct paxos_paths *paths, const struct paxos_pat
 	       now_us - lane->acked_us >= paths->timeout_us;
 }
 
+/* The bulk lane has a new RTT sample, for a datagram that was sent at @sent_us. */
+static void judge_delay(const struct paxos_paths *paths, struct paxos_path *path, u64 sent_us,
+			u64 now_us)
+{
+	struct paxos_congestion *c = &path->congestion;
+
+	/* The control lane's minimum sizes the pipeline, so it must follow a longer route too. */
+	if (c->drained_us && sent_us >= c->drained_us)
+		path->control.rtt.min_us = path->bulk.rtt.latest_us;
+	/* A long queue on the path would delay heartbeats until the leader is replaced. */
+	paxos_congestion_delay(c, &path->bulk.rtt, paths->timeout_us / 4, sent_us, now_us);
+}
+
 static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 		   const struct paxos_wire_ack *ack, u64 now_us)
 {
@@ -551,10 +564,8 @@ static void on_ack(struct paxos_paths *paths, struct paxos_path *path,
 	while (control->head != control->started && !paxos_lane_at(control, control->head)->unacked)
 		paxos_lane_retire(path, control);
 	sent_us = paxos_lane_acked(path, &path->bulk, ack, now_us);
-	/* A long queue on the path would delay heartbeats until the leader is replaced. */
 	if (sent_us)
-		paxos_congestion_delay(&path->congestion, &path->bulk.rtt, paths->timeout_us / 4,
-				       sent_us, now_us);
+		judge_delay(paths, path, sent_us, now_us);
 	retire_consumed(path, le32_to_cpu(ack->consumed));
 	if (!path->bulk.rtt.latest_us && control->rtt.latest_us)
 		paxos_rtt_init(&path->bulk.rtt, control->rtt.smoothed_us);
