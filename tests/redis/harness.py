@@ -16,6 +16,10 @@ from common import Tap  # noqa: E402
 cases = []
 
 
+class Skip(Exception):
+    """A case cannot run on this machine, for the given reason."""
+
+
 def case(function):
     cases.append(function)
     return function
@@ -48,6 +52,9 @@ def run_case(tap, function, servers, *clients):
         if clients:
             clients[0].flushall()
         function(servers, *clients)
+    except Skip as reason:
+        tap.skip(name, reason)
+        return True
     except Exception:
         tap.fail(name, "\n".join(traceback.format_exc().splitlines()[-12:]))
         return False

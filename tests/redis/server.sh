@@ -9,7 +9,8 @@
 #	server.sh redis-trixie, valkey-trixie
 #				Debian 13's servers, from a chroot (../lab/chroot.sh)
 #	server.sh redis-newest, valkey-newest
-#				the newest supported servers, without tests; needs micromamba
+#				the newest supported servers, without tests; exits with status 77
+#				if they are not cached and micromamba is missing
 #
 # The directory contains `runtest` and `tests` from the source package, and runnable programs in `src`.
 set -euo pipefail
@@ -75,7 +76,7 @@ make_of() { # final release package chroot
 
 # The programs find their libraries by their own path, and the tests copy the server.
 make_newest() { # final product version
-	command -v micromamba >/dev/null || die "install micromamba, to get $2 $3 from conda-forge"
+	command -v micromamba >/dev/null || { say "install micromamba, to get $2 $3 from conda-forge"; exit 77; }
 	micromamba create -q -y -p "$work/out/conda" -c conda-forge "$2-server=$3" >&2 ||
 		die "cannot install $2 $3"
 	mkdir "$work/out/src"

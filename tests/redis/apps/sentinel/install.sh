@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Install Predis, build the go-redis client, and print the path of that program.
+# Build the go-redis client, and print its path.  Exit with status 77 if that needs micromamba,
+# and it is missing.
 #
 # Debian 12 and 13 lack go-redis 9, so the library is unpacked from Debian unstable.  It needs a
 # newer Go than Debian 12's, which comes from conda-forge.
@@ -13,6 +14,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 build() { # final
 	local package apt=(apt-get -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
 		-o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work" -o APT::Sandbox::User=root)
+	command -v micromamba >/dev/null || { say "install micromamba, to get Go from conda-forge"; exit 77; }
 	say "building the go-redis client"
 	mkdir -p "$work/lists/partial" "$work/out"
 	# shellcheck disable=SC2016 # apt-get expands it
@@ -31,6 +33,5 @@ build() { # final
 		"$work/conda/bin/go" build -o "$work/out/go-redis" "$here/go-redis.go"
 }
 
-"$here/../../../lab/install.sh" sentinel >&2
 directory=$(cached "go-redis-$(sha256sum <"$here/go-redis.go" | cut -c -16)" build)
 echo "$directory/go-redis"
