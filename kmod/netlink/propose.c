@@ -3,7 +3,6 @@
  * The PROPOSE handler.  It queues all proposals of a request or none, and then acknowledges the
  * request.  Each proposal's result is sent later, by requester.c.
  */
-#include <linux/nospec.h>
 #include <linux/slab.h>
 #include <net/netlink.h>
 
@@ -37,27 +36,38 @@ static u32 pools_footprint(const struct pools *pools)
 	return pools->requests.footprint + pools->values.footprint;
 }
 
+/* If the attribute at *@at has @type and @size bytes, store it in @tb and advance past it. */
+static __always_inline void take_attr(struct nlattr **tb, void **at, const void *end, u16 type,
+				      u32 size)
+{
+	struct nlattr *attr = *at;
+
+	if (end - *at < nla_total_size(size) || attr->nla_type != type ||
+	    attr->nla_len != nla_attr_size(size))
+		return;
+	tb[type] = attr;
+	*at += nla_total_size(size);
+}
+
 /*
- * A much cheaper nla_parse_nested() for well-formed proposals.  Returns false on anything unusual,
- * and the caller then falls back to nla_parse_nested().
+ * A much cheaper nla_parse_nested() for a proposal whose attributes are in the order of their
+ * types.  Returns false for any other, and the caller then falls back to nla_parse_nested().
  */
 static bool parse_attrs_fast(struct nlattr **tb, const struct nlattr *proposal)
 {
-	struct nlattr *attr;
-	u32 type;
-	int rem;
+	struct nlattr *value = nla_data(proposal);
+	void *at = value, *end = at + nla_len(proposal);
 
-	nla_for_each_nested(attr, proposal, rem) {
-		if (attr->nla_type > PAXOS_PROPOSAL_A_MAX)
-			return false;
-		type = array_index_nospec(attr->nla_type, PAXOS_PROPOSAL_A_MAX + 1);
-		tb[type] = attr;
-		type = proposal_policy[type].type;
-		if (!(type == NLA_BINARY || (type == NLA_U64 && nla_len(attr) == sizeof(u64)) ||
-		      (type == NLA_U32 && nla_len(attr) == sizeof(u32))))
-			return false;
-	}
-	return !rem && proposal->nla_type & NLA_F_NESTED;
+	if (!(proposal->nla_type & NLA_F_NESTED) || !nla_ok(value, nla_len(proposal)) ||
+	    value->nla_type != PAXOS_PROPOSAL_A_VALUE)
+		return false;
+	tb[PAXOS_PROPOSAL_A_VALUE] = value;
+	at += NLA_ALIGN(value->nla_len);
+	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_COOKIE, sizeof(u64));
+	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_TIMEOUT_MS, sizeof(u32));
+	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_CLIENT, sizeof(u64));
+	take_attr(tb, &at, end, PAXOS_PROPOSAL_A_SEQUENCE, sizeof(u64));
+	return at == end;
 }
 
 static int check_value(const struct nlattr *value, const struct nlattr *proposal,

@@ -56,21 +56,6 @@ void paxos_requester_put(struct paxos_requester *requester)
 }
 
 /*
- * Allocate a zeroed request from @pool.  @expected estimates how many will be allocated, including
- * this one.  Returns NULL if out of memory.
- */
-struct paxos_nl_request *paxos_nl_request_alloc(struct paxos_pool *pool, u32 expected)
-{
-	struct paxos_nl_request *nlreq;
-	struct paxos_buf *memory;
-
-	nlreq = paxos_pool_take(pool, sizeof(*nlreq), expected, &memory);
-	if (nlreq)
-		nlreq->memory = memory;
-	return nlreq;
-}
-
-/*
  * Allocate one request, with a value buffer of @value_size bytes unless that is 0.  Returns NULL if
  * out of memory.
  */

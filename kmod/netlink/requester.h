@@ -5,6 +5,7 @@
 
 #include <linux/gfp.h>
 
+#include "../buf.h"
 #include "../request.h"
 
 struct genl_info;
@@ -30,7 +31,21 @@ struct paxos_nl_request {
 /* For request pools.  The sender may be unprivileged, so the memory is charged to its cgroup. */
 #define PAXOS_NL_REQUEST_GFP	(GFP_KERNEL_ACCOUNT | __GFP_ZERO)
 
-struct paxos_nl_request *paxos_nl_request_alloc(struct paxos_pool *pool, u32 expected);
+/*
+ * Allocate a zeroed request from @pool.  @expected estimates how many will be allocated, including
+ * this one.  Returns NULL if out of memory.
+ */
+static inline struct paxos_nl_request *paxos_nl_request_alloc(struct paxos_pool *pool, u32 expected)
+{
+	struct paxos_nl_request *nlreq;
+	struct paxos_buf *memory;
+
+	nlreq = paxos_pool_take(pool, sizeof(*nlreq), expected, &memory);
+	if (nlreq)
+		nlreq->memory = memory;
+	return nlreq;
+}
+
 struct paxos_nl_request *paxos_nl_request_new(size_t value_size);
 void paxos_nl_request_free(struct paxos_nl_request *nlreq);
 
