@@ -67,20 +67,18 @@ static inline bool next_entry(struct paxos_reader *reader, struct paxos_buf *buf
 {
 	const struct packed_item *packed = (const void *)paxos_read(reader, sizeof(*packed));
 	static const struct paxos_entry none;
-	struct paxos_wire_entry wire;
 
 	if (!packed)
 		return false;
-	wire = packed->wire;
-	item->slot = le64_to_cpu(wire.slot);
-	item->ballot = le64_to_cpu(wire.ballot);
-	item->flags = le32_to_cpu(wire.flags);
-	item->mark = 0;
+	item->slot = le64_to_cpu(packed->wire.slot);
+	item->ballot = le64_to_cpu(packed->wire.ballot);
+	item->flags = le32_to_cpu(packed->wire.flags);
 	if (item->flags & PAXOS_ITEM_FAULTY) {
-		item->mark = le32_to_cpu(wire.mark);
+		item->mark = le32_to_cpu(packed->wire.mark);
 		item->entry = none;
 		return true;
 	}
+	item->mark = 0;
 	return paxos_entry_read(&item->entry, reader, buf);
 }
 
@@ -149,20 +147,12 @@ static port_rare bool next_non_entry(const struct paxos_message *message,
 	}
 }
 
-static inline bool next_item(const struct paxos_message *message, struct paxos_reader *reader,
-			     struct paxos_item *item)
-{
-	if (types[message->type].items != ITEM_ENTRY)
-		return next_non_entry(message, reader, item);
-	/* Entries are the hot path. next_entry() sets every field, so @item needs no clearing. */
-	return next_entry(reader, message->buf, item) &&
-	       (item->entry.type || may_lack_entry(message->type));
-}
-
 /* A FAULTY item has no entry.  Any other entry item must hold a valid one. */
-static bool entry_item_valid(const struct paxos_item *item)
+static bool entry_item_valid(u8 type, const struct paxos_item *item)
 {
-	return item->flags & PAXOS_ITEM_FAULTY || paxos_entry_valid(&item->entry);
+	if (item->flags & PAXOS_ITEM_FAULTY)
+		return may_lack_entry(type);
+	return paxos_entry_valid(&item->entry);
 }
 
 /* Are the items of @message valid entries that fill it exactly? */
@@ -173,8 +163,7 @@ static bool entries_valid(const struct paxos_message *message)
 	u32 left;
 
 	for (left = message->items; left; left--)
-		if (!next_entry(&reader, NULL, &item) ||
-		    !(item.entry.type || may_lack_entry(message->type)) || !entry_item_valid(&item))
+		if (!next_entry(&reader, NULL, &item) || !entry_item_valid(message->type, &item))
 			return false;
 	return !reader.left;
 }
@@ -228,12 +217,12 @@ bool paxos_message_next(const struct paxos_message *message, struct paxos_cursor
 {
 	if (cursor->item == message->items)
 		return false;
-	if (!cursor->item)
+	if (!cursor->item++)
 		cursor->rest = (struct paxos_reader) { message->data, message->length };
-	if (!next_item(message, &cursor->rest, item))
-		return false;
-	cursor->item++;
-	return true;
+	if (types[message->type].items != ITEM_ENTRY)
+		return next_non_entry(message, &cursor->rest, item);
+	/* Entries are the hot path.  next_entry() sets every field, so @item needs no clearing. */
+	return next_entry(&cursor->rest, message->buf, item);
 }
 
 /* Start a body in the @room bytes at @start.  @room must be at least PAXOS_BODY_SIZE. */

@@ -17,6 +17,15 @@ static port_rare void forget_report(struct paxos_slot *slot)
 	slot->report_ballot = 0;
 }
 
+/* Clear all but the report.  For a single memset() GCC uses REP STOS, which is slow to start. */
+static void clear_slot(struct paxos_slot *slot)
+{
+	size_t half = offsetof(struct paxos_slot, report_ballot) / 2;
+
+	memset(slot, 0, half);
+	memset((u8 *)slot + half, 0, half);
+}
+
 /*
  * Returns slot number @slot, and initializes it if it is not in memory.  Returns NULL if it is
  * trimmed or outside the ring, or if its element cannot be reused yet.
@@ -37,7 +46,7 @@ struct paxos_slot *paxos_slot_alloc(struct paxos_replica *r, u64 slot)
 	paxos_buf_put(at->entry.value.buf);
 	if (at->report_ballot)
 		forget_report(at);
-	memset(at, 0, offsetof(struct paxos_slot, report_ballot));
+	clear_slot(at);
 	at->slot = slot;
 	return at;
 }
@@ -135,9 +144,10 @@ static void record_slot(struct paxos_replica *r, struct paxos_effects *fx,
 			struct paxos_slot *slot, u16 type, u64 ballot)
 {
 	paxos_record_commit(r, fx);
-	paxos_batch_add(fx->batch, type, slot->slot, ballot, &slot->entry);
 	paxos_note_log_format(r, &slot->entry);
 	slot->lsn = fx->batch->sequence;
+	fx->batch->urgent = true;
+	paxos_batch_add(fx->batch, type, slot->slot, ballot, &slot->entry);
 }
 
 /* Append an ACCEPTED record for @slot, and make the batch urgent, because the vote waits for it. */
@@ -145,7 +155,6 @@ void paxos_record_accepted(struct paxos_replica *r, struct paxos_effects *fx,
 			   struct paxos_slot *slot)
 {
 	record_slot(r, fx, slot, PAXOS_RECORD_ACCEPTED, slot->ballot);
-	fx->batch->urgent = true;
 }
 
 /* Append a LEARNED record for @slot's chosen entry, and make the batch urgent. */
@@ -153,5 +162,4 @@ void paxos_record_learned(struct paxos_replica *r, struct paxos_effects *fx,
 			  struct paxos_slot *slot)
 {
 	record_slot(r, fx, slot, PAXOS_RECORD_LEARNED, slot->learned);
-	fx->batch->urgent = true;
 }
