@@ -108,17 +108,56 @@ static inline void get(const struct nlattr *attr, void *value, size_t size)
 		memcpy(value, attr + 1, size);
 }
 
+/* A success, as the kernel sends it on architectures that need no padding. */
+struct success {
+	struct nlattr cookie_head;
+	uint64_t cookie;
+	struct nlattr error_head;
+	uint32_t error;
+	struct nlattr slot_head;
+	uint64_t slot;
+	struct nlattr ballot_head;
+	uint64_t ballot;
+} __attribute__((packed));
+
+static inline bool is_head(struct nlattr head, uint16_t type, size_t size)
+{
+	const struct nlattr expected = { .nla_len = NLA_HDRLEN + size, .nla_type = type };
+
+	return !memcmp(&head, &expected, sizeof(head));
+}
+
+/* False if @nest has any other layout. */
+static bool decode_success(const struct nlattr *nest, struct ipc_result *result)
+{
+	const struct success *success = (const void *)(nest + 1);
+
+	if (nest->nla_len != NLA_HDRLEN + sizeof(*success) ||
+	    !is_head(success->cookie_head, PAXOS_RESULT_A_COOKIE, sizeof(uint64_t)) ||
+	    !is_head(success->error_head, PAXOS_RESULT_A_ERROR, sizeof(uint32_t)) ||
+	    !is_head(success->slot_head, PAXOS_RESULT_A_SLOT, sizeof(uint64_t)) ||
+	    !is_head(success->ballot_head, PAXOS_RESULT_A_BALLOT, sizeof(uint64_t)))
+		return false;
+	result->cookie = success->cookie;
+	result->error = success->error;
+	result->slot = success->slot;
+	result->ballot = success->ballot;
+	return true;
+}
+
 /* As in decode.c, an attribute that is absent or too short reads as zero. */
 void ipc_decode_result(const struct nlattr *nest, struct ipc_result *result)
 {
 	const char *at = (const char *)(nest + 1), *end = (const char *)nest + nest->nla_len;
 	const struct nlattr *attr;
 
+	result->message[0] = '\0';
+	if (decode_success(nest, result))
+		return;
 	result->cookie = 0;
 	result->error = 0;
 	result->slot = 0;
 	result->ballot = 0;
-	result->message[0] = '\0';
 	while ((attr = ipc_next(&at, end))) {
 		switch (attr->nla_type & NLA_TYPE_MASK) {
 		case PAXOS_RESULT_A_COOKIE:
