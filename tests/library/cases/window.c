@@ -2,7 +2,8 @@
 /* The entries in flight: when their number grows, and the outcomes of a wide window. */
 #include "cases.h"
 #include "log/entry.h"
-#include "log/window.h"
+#include "log/state.h"
+#include "machine/machine.h"
 
 #define FAR_US		(80 * MS)
 #define FULL		(ENTRY_ROOM - sizeof(uint32_t))	/* a value that fills one entry */
@@ -148,6 +149,17 @@ CASE(the_window_causes_no_timeouts_when_the_link_slows_down)
 	fill(FULL, 300);
 	expect_all_applied();
 	require(load(FULL, 40, SECOND) <= PAXOS_CLIENT_WINDOW);
+}
+
+/* The Redis module's session is not patient, so it reports the first refusal. */
+CASE(the_window_repeats_what_timed_out_in_the_queue_of_the_kernel)
+{
+	widen();
+	a->paxos->session->options.patient = false;
+	group.faults.withdraw = 1000;
+	group.slot_us = 100 * MS;
+	fill(FULL, 300);
+	expect_all_applied();
 }
 
 CASE(the_window_bounds_the_unknown_outcomes)

@@ -79,8 +79,10 @@ static void restart_timeouts(struct session *session, uint64_t delivered, uint64
 	for_each_proposal()
 		if (proposal->ahead >= PAXOS_CLIENT_WINDOW &&
 		    delivered < proposal->number + PAXOS_INFLIGHT_MAX &&
-		    proposal->deadline_us < now + proposal->timeout_us)
+		    proposal->deadline_us < now + proposal->timeout_us) {
 			proposal->deadline_us = now + proposal->timeout_us;
+			proposal->extended = true;
+		}
 }
 
 static void release_delivered(struct session *session, struct proposal *proposal)
@@ -132,6 +134,7 @@ static void attempt(struct session *session, struct proposal *proposal)
 	left_ms = (proposal->deadline_us - now + 999) / 1000;
 	request.timeout_ms = left_ms < PAXOS_TIMEOUT_MAX_MS ? left_ms : PAXOS_TIMEOUT_MAX_MS;
 	proposal->guarded = guard;
+	proposal->extended = false;
 	error = link_propose(session->link, &request, guard, &proposal->ticket);
 	if (error)
 		note_failure(proposal, error, link_error(session->link, error));
@@ -233,7 +236,8 @@ void retry_result(struct session *session, uint32_t ticket, const struct ipc_res
 	}
 	if (result->error == EHOSTUNREACH || result->error == ENOSPC) {
 		refuse(session, proposal, -result->error, result_text(result),
-		       session->options.patient);
+		       session->options.patient ||
+		       (result->error == EHOSTUNREACH && proposal->extended));
 		return;
 	}
 	note_failure(proposal, -result->error, result_text(result));

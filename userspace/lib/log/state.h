@@ -30,6 +30,7 @@ struct proposal {
 	uint64_t slot;		/* where it was chosen; 0: not known */
 	uint32_t ticket;	/* of the attempt that awaits an answer */
 	bool guarded;		/* that attempt named the group's generation */
+	bool extended;		/* progress has moved @deadline_us past that attempt's timeout */
 	bool doubtful;		/* an earlier attempt may be chosen */
 	bool delayed;		/* no attempt before the next tick */
 	bool held;		/* no attempt until the log has been read to its end */

@@ -56,6 +56,7 @@ struct node {
 struct group_faults {
 	unsigned int slow;		/* a request or message is delayed, and so overtaken */
 	unsigned int shuffle;		/* a proposal takes up to twice the latency */
+	unsigned int withdraw;		/* a proposal that times out has not left its node */
 	unsigned int lose_result;
 	unsigned int lose_notice;
 	unsigned int refuse;		/* a call fails for lack of kernel memory */

@@ -230,6 +230,10 @@ static bool run(struct queued *request)
 	}
 	if (time_us < request->deadline_us || (proposal && !request->link))
 		return true;
+	if (proposal && !request->slot && group.faults.withdraw && chance(group.faults.withdraw)) {
+		answer(request, EHOSTUNREACH, 0);
+		return false;
+	}
 	if (!proposal && (command == LINK_BARRIER || command == LINK_INSTALLED))
 		return give_up(request, EHOSTUNREACH);
 	if (!proposal && chance(500)) {
