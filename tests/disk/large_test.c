@@ -212,6 +212,7 @@ static void erasing_a_torn_write_spares_the_journal(struct kunit *test)
 
 	bulk_grow(lab);
 	bulk_trim(lab);
+	bulk_write(lab, 1, true);
 	/* Only the core knows the thresholds of free space, so write past it. */
 	while (disk_left(A) > 2 * PAXOS_BATCH_MAX) {
 		lab_write_begin(lab, A);
