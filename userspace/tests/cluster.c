@@ -73,7 +73,7 @@ static void absorb(struct cluster *cluster, struct node *node)
 
 static void write_batch(const struct cluster *cluster, struct node *node)
 {
-	static _Alignas(8) u8 bytes[PAXOS_BATCH_MAX];
+	static _Alignas(8) u8 bytes[PAXOS_LARGE_BATCH_MAX];
 	struct paxos_batch *batch = node->fx.batch;
 	u32 format = paxos_replica_log_format(node->replica), length;
 	struct paxos_hard_state hard_state;
@@ -111,7 +111,7 @@ static void step(struct cluster *cluster, struct node *node, struct paxos_event 
 		absorb(cluster, node);
 		for (bool more = true; more; absorb(cluster, node))
 			more = paxos_replica_flush(node->replica, cluster->now_us, &node->fx);
-		if (!node->fx.batch->urgent)
+		if (!node->fx.batch->urgent || node->collecting)
 			return;
 		event = (struct paxos_event) {
 			.type = PAXOS_EVENT_WRITTEN, .lsn = node->fx.batch->sequence,
@@ -203,7 +203,7 @@ uint64_t cluster_propose_as(struct cluster *cluster, struct node *node, const ch
 	uint64_t slot;
 
 	buf_own_value(&event.value);
-	slot = request(cluster, node, event, node->isolated ? 0 : 500);
+	slot = request(cluster, node, event, node->isolated || node->collecting ? 0 : 500);
 	paxos_buf_put(event.value.buf);
 	return slot;
 }
@@ -211,6 +211,20 @@ uint64_t cluster_propose_as(struct cluster *cluster, struct node *node, const ch
 uint64_t cluster_propose(struct cluster *cluster, struct node *node, const char *text)
 {
 	return cluster_propose_as(cluster, node, text, 0, 0);
+}
+
+uint64_t cluster_propose_large(struct cluster *cluster, struct node *node, const char *text,
+			       unsigned int count)
+{
+	node->super.batch_max = cpu_to_le32(PAXOS_LARGE_BATCH_MAX);
+	write_super(node);
+	node->fx.batch->extra_sectors =
+		(PAXOS_LARGE_BATCH_MAX - PAXOS_BATCH_MAX) / PAXOS_SECTOR_SIZE;
+	node->collecting = true;
+	while (--count)
+		cluster_propose(cluster, node, text);
+	node->collecting = false;
+	return cluster_propose(cluster, node, text);
 }
 
 uint64_t cluster_remove(struct cluster *cluster, struct node *node, unsigned int id)

@@ -15,6 +15,7 @@ struct node {
 	bool isolated;			/* its messages are dropped, in both directions */
 	bool muted;			/* only the messages that it sends are dropped */
 	bool misses_ballots;		/* each PREPARE and ACCEPT for it is dropped */
+	bool collecting;		/* its batch is not written yet */
 	uint64_t end;			/* device offset of the next batch */
 	uint64_t table_at;		/* device offset of the batch with the newest table */
 	uint64_t first_at[CLUSTER_SLOTS], last_at[CLUSTER_SLOTS];	/* of a slot's records */
@@ -47,6 +48,9 @@ struct node *cluster_leader(struct cluster *cluster);
 uint64_t cluster_propose(struct cluster *cluster, struct node *node, const char *text);
 uint64_t cluster_propose_as(struct cluster *cluster, struct node *node, const char *text,
 			    uint64_t client, uint64_t sequence);
+/* Proposes @text @count times, and @node writes all of them in one batch of up to 1 MiB. */
+uint64_t cluster_propose_large(struct cluster *cluster, struct node *node, const char *text,
+			       unsigned int count);
 uint64_t cluster_remove(struct cluster *cluster, struct node *node, unsigned int id);
 uint64_t cluster_trim(struct cluster *cluster, struct node *node, uint64_t slot);
 

@@ -108,7 +108,7 @@ static void add_confirmed(void)
 
 static void write_batch(void)
 {
-	static u8 bytes[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
+	static u8 bytes[PAXOS_LARGE_BATCH_MAX] __attribute__((aligned(8)));
 	uint64_t sequence = journal.batch->sequence;
 	uint32_t length = paxos_batch_encode(journal.batch, &journal.ring, &journal.vow,
 					     journal.offset, journal.crc, bytes, &journal.crc);
@@ -420,6 +420,39 @@ static void test_headers(void)
 	      "a table that rotted is forgotten");
 }
 
+/* Batch 4 is large, and batch 5 follows it. */
+static void with_large(void)
+{
+	static char value[PAXOS_VALUE_MAX + 1];
+
+	used();
+	super_at(0)->version = cpu_to_le32(PAXOS_FORMAT_LARGE);
+	super_at(0)->batch_max = cpu_to_le32(PAXOS_LARGE_BATCH_MAX);
+	seal_all(super_at(0));
+	memset(value, 'v', PAXOS_VALUE_MAX);
+	for (uint64_t slot = 7; slot < 37; slot++)
+		add_entry(PAXOS_RECORD_ACCEPTED, slot, value);
+	write_batch();
+	add_chosen(36);
+	write_batch();
+}
+
+static void test_large(void)
+{
+	with_large();
+	run(false);
+	check(comes_to("ok", 0, 0) && counts("journal.batches", 5), "a large batch is read");
+	unwrite(journal.place[4], journal.bytes[4]);
+	run(false);
+	check(says("start.outcome", "forgotten") && counts("journal.batches", 3),
+	      "its loss is not taken for the end of the journal");
+	with_large();
+	unwrite(journal.place[4], journal.bytes[4] - PAXOS_BLOCK_SIZE);
+	unwrite(journal.place[5], journal.bytes[5]);
+	run(false);
+	check(comes_to("ok", 0, 0) && counts("journal.batches", 3), "it may be torn");
+}
+
 static void test_supers(void)
 {
 	used();
@@ -588,6 +621,7 @@ int main(void)
 	test_torn();
 	test_values();
 	test_headers();
+	test_large();
 	test_supers();
 	test_strangers();
 	test_much();

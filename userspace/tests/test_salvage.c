@@ -1061,6 +1061,49 @@ static void combinations(unsigned int count)
 	tap_ok(!suspected, "and no disk is taken for an earlier image");
 }
 
+static void large_batches(void)
+{
+	static char text[PAXOS_VALUE_MAX + 1];
+	struct paxos_super outdated;
+	struct node *node;
+	uint64_t slot, at;
+
+	begin(1);
+	node = &cluster->node[1];
+	propose(node, 1, 10);
+	outdated = node->super;
+	memset(text, 'v', PAXOS_VALUE_MAX);
+	/* A new leader limits its undecided bytes, so these still take several batches. */
+	cluster_propose_large(cluster, node, text, 30);
+	slot = cluster_propose_large(cluster, node, text, 30);
+	at = node->last_at[slot];
+	assert(node->end - at > 3 * PAXOS_BATCH_MAX);
+	propose(node, 1, 10);
+	zero(node, at);
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0),
+	       "parity restores the first block of a large batch");
+	restore();
+	zero(node, at + 3 * PAXOS_BATCH_MAX);
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0), "and a later block");
+	restore();
+
+	zero_start(node, 2);
+	zero(node, paxos_super_offset(2, PAXOS_DEVICE_MIN));
+	zero(node, paxos_super_offset(3, PAXOS_DEVICE_MIN));
+	paxos_super_seal(&outdated, 3, PAXOS_DEVICE_MIN);
+	assert(!write_at(node->fd, &outdated, sizeof(outdated), le64_to_cpu(outdated.address)));
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0),
+	       "they are read with a superblock from before the first of them");
+	restore();
+
+	/* In ordinary batches, these 432 values would leave the node no space to vote. */
+	for (unsigned int i = 0; i < 12; i++)
+		cluster_propose_large(cluster, node, text, 30);
+	cluster_propose_large(cluster, node, text, 12);
+	tap_ok(!salvage(node, NULL, NULL, "--force") && all_kept_but(0),
+	       "a full journal of large batches fits in a file of the same size");
+}
+
 static void stop(int number)
 {
 	unlink(target);
@@ -1097,6 +1140,7 @@ int main(int argc, char **argv)
 	parity = true;
 	rebuilt_batches();
 	rebuilt_after_a_gap();
+	large_batches();
 	write_history();
 	combinations(seeds);
 	forget_result();

@@ -28,9 +28,9 @@ struct writer {
 	u32 crc;			/* of the previous batch */
 	struct paxos_parity parity;	/* of the previous batch */
 	struct paxos_batch batch;
-	u8 values[PAXOS_BATCH_MAX];	/* the payloads of @batch */
+	u8 values[PAXOS_LARGE_BATCH_MAX];	/* the payloads of @batch */
 	u8 table[PAXOS_TABLE_SIZE_MAX];
-	u8 *encoded;			/* PAXOS_BATCH_MAX */
+	u8 *encoded;			/* PAXOS_LARGE_BATCH_MAX */
 };
 
 static int write_failed(const struct writer *writer, int error)
@@ -45,6 +45,15 @@ static int too_small(const struct writer *writer)
 		    writer->path);
 }
 
+static void start_batch(struct writer *writer, u64 sequence)
+{
+	u32 span = paxos_ring_span(&writer->ring, writer->offset);
+
+	paxos_batch_start(&writer->batch, sequence);
+	writer->batch.parity = &writer->parity;
+	writer->batch.extra_sectors = (span - PAXOS_BATCH_MAX) / PAXOS_SECTOR_SIZE;
+}
+
 static int write_batch(struct writer *writer)
 {
 	u32 length = paxos_batch_encode(&writer->batch, &writer->ring, &writer->hard_state,
@@ -52,8 +61,7 @@ static int write_batch(struct writer *writer)
 	int error = write_at(writer->fd, writer->encoded, length, writer->offset);
 
 	writer->offset += length;
-	paxos_batch_start(&writer->batch, writer->batch.sequence + 1);
-	writer->batch.parity = &writer->parity;
+	start_batch(writer, writer->batch.sequence + 1);
 	if (error)
 		return write_failed(writer, error);
 	/* The node must be able to elect itself. */
@@ -101,7 +109,10 @@ static void build_super(struct paxos_super *super, const struct merge *merge,
 	*super = merge->disk->seen->now;
 	super->state = PAXOS_SUPER_OK;
 	super->version = cpu_to_le32(merge->version);
-	super->batch_max = 0;
+	/* A log from large batches takes more space in ordinary ones, and might not fit. */
+	for (unsigned int i = 0; i < merge->disks; i++)
+		if (merge->disk[i].seen->super->batch_max)
+			super->batch_max = cpu_to_le32(PAXOS_LARGE_BATCH_MAX);
 	super->promised = cpu_to_le64(merge->promised);
 	super->incarnation = cpu_to_le64(port_max(le64_to_cpu(super->incarnation),
 						  merge->incarnation));
@@ -142,8 +153,7 @@ static int write_disk(struct writer *writer, uint64_t size)
 		.incarnation = le64_to_cpu(writer->super.incarnation),
 	};
 	writer->offset = PAXOS_RING_OFFSET;
-	paxos_batch_start(&writer->batch, 1);
-	writer->batch.parity = &writer->parity;
+	start_batch(writer, 1);
 	code = merge_run(merge, &writer->sink) ?:
 	       append(writer, PAXOS_RECORD_CHOSEN, merge->last, 0, (struct paxos_entry) { 0 }) ?:
 	       write_batch(writer);
@@ -199,7 +209,7 @@ int rebuild_disk(struct merge *merge, const char *path)
 	writer->sink = (struct merge_sink) { put_table, put_entry };
 	writer->merge = merge;
 	writer->path = path;
-	writer->encoded = image_buffer(PAXOS_BATCH_MAX);
+	writer->encoded = image_buffer(PAXOS_LARGE_BATCH_MAX);
 	if (backing_is_file(path) || (access(path, F_OK) && errno == ENOENT))
 		code = write_file(writer);
 	else
