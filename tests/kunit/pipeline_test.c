@@ -25,15 +25,23 @@ static struct lab *led(struct kunit *test)
 	return lab;
 }
 
-/* The same, with a path of RTT_US from A to B.  Returns A. */
+/* Set the minimum RTT from @node to @peer, and return @node's replica. */
+static struct paxos_replica *set_rtt(struct lab *lab, u8 node, u8 peer, u32 us)
+{
+	struct paxos_replica *r = lab->node[node].replica;
+	int member = paxos_replica_member(r, lab->node[peer].id);
+
+	lab_reliable(lab, node, peer)->path[member]->control.rtt.min_us = us;
+	return r;
+}
+
+/* A leader whose followers are both RTT_US away. */
 static struct paxos_replica *far_leader(struct kunit *test)
 {
 	struct lab *lab = led(test);
-	struct paxos_replica *r = lab->node[A].replica;
-	int member = paxos_replica_member(r, lab->node[B].id);
 
-	lab_reliable(lab, A, B)->path[member]->control.rtt.min_us = RTT_US;
-	return r;
+	set_rtt(lab, A, B, RTT_US);
+	return set_rtt(lab, A, C, RTT_US);
 }
 
 /* The limit on the bytes in flight, rounded up to 64 KiB. */
@@ -80,9 +88,25 @@ static void a_thin_path_keeps_it_narrow(struct kunit *test)
 	KUNIT_EXPECT_LE(test, run_rounds(r, 20, MIB / 8), MIB + MIB / 8);
 }
 
+static void a_distant_minority_does_not_count(struct kunit *test)
+{
+	struct lab *lab = led(test);
+
+	set_rtt(lab, A, B, 100);
+	KUNIT_EXPECT_LE(test, run_rounds(set_rtt(lab, A, C, RTT_US), 20, MIB), 2 * MIB);
+}
+
+static void a_distant_leader_counts_on_a_follower(struct kunit *test)
+{
+	struct lab *lab = led(test);
+
+	set_rtt(lab, B, C, 100);
+	KUNIT_EXPECT_EQ(test, run_rounds(set_rtt(lab, B, A, RTT_US), 50, MIB), 4 * MIB);
+}
+
 static void a_slow_disk_opens_it(struct kunit *test)
 {
-	struct paxos_replica *r = led(test)->node[A].replica;
+	struct paxos_replica *r = set_rtt(led(test), A, B, 100);
 
 	r->latency.write_us = 100;
 	KUNIT_EXPECT_LE(test, run_rounds(r, 20, MIB), 2 * MIB);
@@ -166,6 +190,8 @@ static void a_vote_reports_the_space(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_long_fat_path_opens_the_pipeline),
 	KUNIT_CASE(a_thin_path_keeps_it_narrow),
+	KUNIT_CASE(a_distant_minority_does_not_count),
+	KUNIT_CASE(a_distant_leader_counts_on_a_follower),
 	KUNIT_CASE(a_slow_disk_opens_it),
 	KUNIT_CASE(an_older_log_format_keeps_it_narrow),
 	KUNIT_CASE(a_majority_must_have_space),

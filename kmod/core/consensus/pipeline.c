@@ -22,20 +22,48 @@
 /* The first log format in which every member reports its free space and has a large inbox. */
 #define LOG_FORMAT_WIDE	4u
 
-/* The time for one commit without queues: a round trip to the farthest voter, and a write. */
-static u64 round_us(const struct paxos_replica *r)
+/* The time for a vote of @member without queues: a round trip and a write.  0: unknown. */
+static u64 vote_us(const struct paxos_replica *r, unsigned int member)
 {
-	const struct paxos_path *path;
-	u64 longest_us = 1;
+	const struct paxos_path *path = paxos_reliable(&r->paths, member);
+
+	if (member == r->self)
+		return port_max(r->latency.write_us, 1u);
+	if (!path || !paxos_in_contact(r, member))
+		return 0;
+	return port_max(path->control.rtt.min_us + (u64)r->peer[member].summary.write_us, 1ull);
+}
+
+/* The voters whose votes take at most @us. */
+static u32 voters_within(const struct paxos_replica *r, u64 us)
+{
+	u32 voters = 0;
 	unsigned int i;
 
-	for (i = 0; i < r->members; i++) {
-		path = r->voters & paxos_bit(i) ? paxos_reliable(&r->paths, i) : NULL;
-		if (path && paxos_in_contact(r, i))
-			longest_us = port_max(longest_us, (u64)path->control.rtt.min_us +
-							  r->peer[i].summary.write_us);
+	for (i = 0; i < r->members; i++)
+		if (vote_us(r, i) && vote_us(r, i) <= us)
+			voters |= paxos_bit(i);
+	return voters & r->voters;
+}
+
+/*
+ * The time for one commit.  A leader needs its own vote and the fastest majority, so a distant or
+ * slow minority does not count.  A follower uses the time for the leader's vote.
+ */
+static u64 round_us(const struct paxos_replica *r)
+{
+	u64 us, others_us = 0;
+	unsigned int i;
+
+	for (i = 0; paxos_leads(r) && i < r->members; i++) {
+		us = vote_us(r, i);
+		if ((!others_us || us < others_us) &&
+		    paxos_is_window_majority(r, voters_within(r, us)))
+			others_us = us;
 	}
-	return port_max(longest_us, (u64)r->latency.write_us);
+	if (!paxos_leads(r) && paxos_leader(r) >= 0)
+		others_us = vote_us(r, paxos_leader(r));
+	return port_max(others_us, vote_us(r, r->self));
 }
 
 /* Expire the credit of the rounds that have passed, and add @bytes that were just delivered. */
