@@ -112,20 +112,20 @@ struct paxos_packed_entry {
 static inline bool paxos_entry_valid(const struct paxos_entry *entry)
 {
 	const struct paxos_proposal_id *id = &entry->id;
-	bool raises_format = entry->type == PAXOS_ENTRY_FORMAT;
-	bool noop = entry->type == PAXOS_ENTRY_NOOP || raises_format;
+	u32 length = entry->value.length;
 
-	if (!entry->type || entry->type > PAXOS_ENTRY_FORMAT || !id->origin ||
-	    entry->value.length > PAXOS_VALUE_MAX || noop != !entry->value.length)
-		return false;
-	/* A FORMAT entry is a no-op whose sequence field holds the new log format. */
-	if (raises_format && (id->sequence < 2 || id->sequence > PAXOS_LOG_FORMAT))
+	if (!id->origin)
 		return false;
 	/* A client proposes only values, and has a nonzero id and no nonce. */
 	if (id->client && (entry->type != PAXOS_ENTRY_VALUE || !id->incarnation || id->nonce))
 		return false;
 	/* Sequence numbers count from 1 and never exceed 2^62. */
-	return noop || id->sequence - 1 < 1ull << 62;
+	if (entry->type == PAXOS_ENTRY_VALUE || entry->type == PAXOS_ENTRY_CONFIG)
+		return length && length <= PAXOS_VALUE_MAX && id->sequence - 1 < 1ull << 62;
+	/* A FORMAT entry is a no-op whose sequence field holds the new log format. */
+	if (entry->type == PAXOS_ENTRY_FORMAT)
+		return !length && id->sequence >= 2 && id->sequence <= PAXOS_LOG_FORMAT;
+	return entry->type == PAXOS_ENTRY_NOOP && !length;
 }
 
 /*
@@ -137,26 +137,24 @@ static inline bool paxos_entry_read(struct paxos_entry *entry, struct paxos_read
 				    struct paxos_buf *buf)
 {
 	const struct paxos_packed_entry *packed = (const void *)paxos_read(reader, sizeof(*packed));
-	struct paxos_entry_hdr hdr;
 	const u8 *data;
 	u32 value;
 
-	if (!packed)
+	if (!packed || packed->hdr.client > 1)
 		return false;
-	hdr = packed->hdr;
-	value = le32_to_cpu(hdr.length);
+	value = le32_to_cpu(packed->hdr.length);
 	data = paxos_read(reader, value);
-	if (!data || hdr.client > 1)
+	if (!data)
 		return false;
-	entry->id.incarnation = le64_to_cpu(hdr.incarnation);
-	entry->id.nonce = le64_to_cpu(hdr.nonce);
-	entry->id.sequence = le64_to_cpu(hdr.sequence);
-	entry->id.origin = le16_to_cpu(hdr.origin);
-	entry->id.client = hdr.client;
 	entry->value.buf = value ? buf : NULL;
 	entry->value.data = value ? data : NULL;
 	entry->value.length = value;
-	entry->type = hdr.type;
+	entry->id.incarnation = le64_to_cpu(packed->hdr.incarnation);
+	entry->id.nonce = le64_to_cpu(packed->hdr.nonce);
+	entry->id.sequence = le64_to_cpu(packed->hdr.sequence);
+	entry->id.origin = le16_to_cpu(packed->hdr.origin);
+	entry->id.client = packed->hdr.client;
+	entry->type = packed->hdr.type;
 	return true;
 }
 
