@@ -23,8 +23,8 @@ FULL_WINDOW_VALUES = 256
 
 # Measured on commit 69345b33, which had fixed windows and batches of 256 KiB.
 OLD_DISK_MB_PER_S = 11.3
-OLD_CRASH_FAR = None
-OLD_CRASH_THIN = None
+OLD_CRASH_FAR = 2.3
+OLD_CRASH_THIN = 1.29
 
 NETLINK_PER_S = 11700           # at an RTT of 20 ms, with one value in each slot
 
@@ -287,9 +287,9 @@ ROWS = [
         trips_until_half, at_most=20),
     Row("route", "The same until 4 MiB per round trip", trips_until_half_window),
     Row("crash-far", "Pause after a crash with a full window, long link / election timeout",
-        lambda v: v("pause", "pause_ms") / FAR_ELECTION_MS, at_most=OLD_CRASH_FAR),
+        lambda v: v("pause", "pause_ms") / FAR_ELECTION_MS, at_most=round(WORSE * OLD_CRASH_FAR, 2)),
     Row("crash-thin", "The same at 10 Mbit/s",
-        lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=OLD_CRASH_THIN),
+        lambda v: v("pause", "pause_ms") / ELECTION_MS, at_most=round(WORSE * OLD_CRASH_THIN, 2)),
     Row("disk-writes", "MB/s on disks that take 20 ms; paxos.ko has no key", large_megabytes_per_s,
         at_least=round(3.5 * OLD_DISK_MB_PER_S, 2)),
     Row("disk-reads", "Old slots per second, one reader", lambda v: v("one reader", "per_s")),
