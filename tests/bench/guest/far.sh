@@ -168,7 +168,9 @@ crash_far() {
 }
 
 # The link carries 8 MiB during the warm-up, so a window that only counts commits is fully open.
+# etcd gets 3 MiB, because it fails the requests that wait as long as 8 MiB take on this link.
 crash_thin() {
+	local full_window=("${full_window[@]}" -d "$(by_system 256 96)")
 	begin_wide 128M 1000
 	switch_queue "$thin_rate" "$thin_queue" 1 2 3
 	crash_under_load $((7500 + repetition * 37 % 100)) 20
