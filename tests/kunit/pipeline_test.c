@@ -2,7 +2,7 @@
 /* The bytes in flight follow the path, within the journal space of a majority. */
 #include "fixture.h"
 
-#define MIB	(1ull << 20)
+#define MIB	(1024ull * 1024)
 #define RTT_US	80000u
 
 static void set_free(struct lab *lab, u16 a, u16 b, u16 c)
