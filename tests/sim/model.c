@@ -305,7 +305,8 @@ void model_written(struct node *node)
 			 node->id, (ull)flight->commit);
 	for (i = 0; i < flight->votes; i++)
 		accepted(node, flight->vote[i].slot, flight->vote[i].ballot, flight->vote[i].key);
-	if (flight->laid.whole)
+	/* A stale copy of a disk lacks the later votes, and its node may not use it to vote. */
+	if (flight->laid.whole && !node->mute)
 		begun_anew(node);
 }
 
