@@ -310,7 +310,7 @@ static void copy(struct redis_filter *filter)
 }
 
 /* TTL key and its kind are answered by paxos.ttl. */
-static void ttl(struct redis_filter *filter)
+static void redirect_ttl(struct redis_filter *filter)
 {
 	if (redis.filter_count(filter) == 2)
 		filter_prefix(filter, "paxos.ttl");
@@ -356,7 +356,7 @@ static int answer_time(struct redis_ctx *ctx, struct redis_string **argv, int ar
 void alike_open(void)
 {
 	command_adapt("expire pexpire expireat pexpireat", expire);
-	command_adapt("ttl pttl expiretime pexpiretime", ttl);
+	command_adapt("ttl pttl expiretime pexpiretime", redirect_ttl);
 	command_adapt("setex psetex", setex);
 	command_adapt("set", set);
 	command_adapt("getex", getex);
