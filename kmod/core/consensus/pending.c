@@ -16,6 +16,8 @@
  */
 #include "../state/state.h"
 
+#define BASIC_CLIENTS	64u	/* client proposals in flight in mode basic */
+
 /* outstanding_at() indexes the proposals without a client id first, then those with one. */
 #define OUTSTANDING_MAX	(PAXOS_DEDUP_WINDOW + PAXOS_CLIENTS_OUTSTANDING)
 
@@ -185,14 +187,20 @@ static u64 retry_at(const struct paxos_replica *r, const struct paxos_outstandin
 	return o->sent_us ? o->sent_us + paxos_retry_us(r, r->pending.next_hop, o->resent) : 0;
 }
 
+/*
+ * Mode basic uses fewer elements.  Its proposers preempt each other, and each round sends all
+ * undecided values again, so on a slow link more of them would only make the rounds fail.
+ */
 static struct paxos_outstanding *take_free_client(struct paxos_replica *r)
 {
+	u32 limit = paxos_is_basic(r) ? port_min(BASIC_CLIENTS, PAXOS_CLIENTS_OUTSTANDING) :
+					PAXOS_CLIENTS_OUTSTANDING;
 	u32 i;
 
 	for (i = 0; i < r->pending.clients_end; i++)
 		if (!r->pending.client[i].entry.type)
 			return &r->pending.client[i];
-	return i < PAXOS_CLIENTS_OUTSTANDING ? &r->pending.client[r->pending.clients_end++] : NULL;
+	return i < limit ? &r->pending.client[r->pending.clients_end++] : NULL;
 }
 
 /* The entry type of the oldest waiting proposal; 0 if none is waiting. */
