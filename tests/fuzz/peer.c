@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Peer: bodies of messages that are nearly right, or anything.  Who drives a node by them is
- * node.c, which has it in the same process, and ../selftests/liar.c, which reaches it by UDP.
+ * node.c, which has it in the same process, and selftests/programs/liar.c, which reaches it by UDP.
  */
 #include "peer.h"
 

@@ -19,7 +19,7 @@
 #	KERNEL_IMAGE	the image that QEMU boots
 #	KERNEL_RELEASE	the output of uname -r
 #	KERNEL_MODULES	the directory with its modules and modules.dep
-#	KERNELDIR	its headers, for tests/build-module
+#	KERNELDIR	its headers, for tests/lab/build-module
 #	KERNEL_ARCH	arm64; unset for x86-64
 #	KERNEL_USERLAND	programs and libraries for that architecture; unset for x86-64
 set -euo pipefail

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 """Three guests that run Debian with systemd, and a service "scheduler" under a lock.
 
-The guests boot with tests/docs/systemd-init, and their lock group is named "locks".
+The guests boot with tests/lab/systemd-init, and their lock group is named "locks".
 """
 
 import json

@@ -31,12 +31,13 @@ bin/paxosctl: $(tool) | bin
 bin/nsenter bin/terminal: bin/%: programs/%.c | bin
 	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
 
-bin/witness bin/outage: bin/%: programs/%.c | bin
+bin/witness bin/outage: bin/%: locks/programs/%.c | bin
 	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -pthread -static -s -o $@ $<
 
-$(lock_clients): bin/%: programs/%.c programs/lockdev.c programs/lockdev.h \
+$(lock_clients): bin/%: locks/programs/%.c locks/programs/lockdev.c locks/programs/lockdev.h \
 		../../include/uapi/linux/paxos_lock.h | bin
-	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -s -o $@ $< programs/lockdev.c
+	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -s -o $@ $< \
+		locks/programs/lockdev.c
 
 bin:
 	mkdir $@
@@ -67,7 +68,7 @@ starts: programs/starts.c programs/raw.c programs/raw.h $(layout) $(core_headers
 	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) -Wno-sign-compare -Wno-unused-parameter \
 		$(CFLAGS) -static -o $@ programs/starts.c programs/raw.c $(layout)
 
-$(redis): redis-%: ../redis/%.c ../redis/history.h ../redis/dial.h
+$(redis): redis-%: redis/programs/%.c redis/programs/history.h redis/programs/dial.h
 	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -pthread -static -o $@ $<
 
 inject.so: programs/inject.c

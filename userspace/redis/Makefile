@@ -37,7 +37,7 @@ paxos.so: $(objects) $(library)
 standin.so: $(objects) build/standin.o $(library)
 	$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(shell $(PKG_CONFIG) --libs libxxhash)
 
-# The baseline for tests/redis/speed --checks: a function without effects replaces check_note().
+# The baseline for tests/redis/system/speed --checks: a function without effects replaces check_note().
 build/unchecked.so: $(objects) $(library)
 	$(CC) $(CFLAGS) $(LDFLAGS) -Wl,--wrap=check_note,--defsym=__wrap_check_note=rules_finalized \
 		-o $@ $^ $(LDLIBS)
@@ -45,7 +45,7 @@ build/unchecked.so: $(objects) $(library)
 $(library): FORCE
 	$(MAKE) -C $(@D) $(@F)
 
-build/standin.o: ../../tests/redis/standin.c | build
+build/standin.o: ../../tests/redis/lib/standin.c | build
 	$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
 
 build/%.o: %.c | build

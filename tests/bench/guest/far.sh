@@ -98,7 +98,7 @@ far_redis() { # leader|follower
 scenario_far_redis() {
 	# Only here, because it replaces functions of other scenarios.
 	# shellcheck disable=SC1091 # checked separately
-	. ./redis-lib.sh
+	. ./redis/redis-lib.sh
 	keep=1000000
 	ulimit -n 8192
 	far_redis leader

@@ -1,0 +1,310 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# paxosctl lock with health checks, --grace and --kill-rest; paxosctl move and standby.
+# shellcheck disable=SC2016 # the shells of checks and commands expand their variables
+
+. ./locks/locks-lib.sh
+
+mkdir -p /dev/shm
+
+# serve NODE JOB [OPTION...] [-- COMMAND...]: as launch, with a state directory for each node.  The
+# checks "$check" and "$holder_check" run the files JOB.check and JOB.holder if they exist.
+check='[ ! -e $JOB.check ] || . ./$JOB.check'
+holder_check='[ ! -e $JOB.holder ] || . ./$JOB.holder'
+serve() {
+	local node=$1 job=$2
+	shift 2
+	[[ " $* " = *" -- "* ]] || set -- "$@" -- witness run "$job"
+	rm -f "$job"
+	(enter "$job" && JOB=$job PAXOS_STATE_DIR=$records/state$node exec \
+		nsenter --net="/run/netns/n$node" paxosctl lock kv x "$@") >"$job.log" 2>&1 &
+	# shellcheck disable=SC2004 # locks-lib.sh declares this array as associative
+	wrapper[$job]=$!
+}
+
+# services COUNT OPTION...: job a holds the lock on node 1, and b and c wait on nodes 2 and 3.
+services() {
+	local node jobs=(- a b c)
+	rm -f /dev/shm/paxos-lock.*
+	for ((node = 1; node <= $1; node++)); do
+		serve $node "${jobs[node]}" "${@:2}" && eventually has_requests 1 $node || return
+	done
+	starts a
+}
+
+standby() { PAXOS_STATE_DIR=$records/state$1 px "$1" standby kv "${@:2}"; } # node [on|off]
+
+shows() { px 3 locks kv | grep -E "$1"; } # regex
+
+logged() { eventually grep -- "$2" "$1.log"; } # job text
+
+pid_of() { # job, name of a process
+	local pid
+	for pid in $(pidof "$2"); do
+		! grep -q "^0::/jobs/$1\(/\|$\)" "/proc/$pid/cgroup" || echo "$pid"
+	done
+}
+
+# moves_within MS JOB PREVIOUS COMMAND...
+moves_within() {
+	local began
+	began=$(now_ms)
+	waits "$2" && "${@:4}" && follows "$2" "$3" && holds "$(recorded "$2" first) - $began <= $1"
+}
+
+script() { echo "$2" >"$1"; } # file text
+
+is_tidy() { eventually is '' find "$cgroups/$1" -name 'paxos-lock.*'; } # job
+
+# Checks
+
+failing_holder() { # exit status, options...
+	services 2 --check "$check" "${@:2}" && moves_within 3000 b a script a.check 'exit 3' &&
+		logged a 'giving up lock x: the check exited with status 3' && exits a "$1"
+}
+
+hanging_check() {
+	services 2 --check "$check" &&
+		moves_within 6000 b a script a.check 'setsid sleep 1000 & sleep 1000' &&
+		logged a 'did not finish within 2 s' && is_tidy a
+}
+
+stuck_check() {
+	services 2 --check "$check" && dmsetup suspend disk5 &&
+		moves_within 6000 b a script a.check "dd if=/dev/zero of=$(disk_of 5) count=1 conv=fsync"
+}
+
+children_are_killed() {
+	script a.check 'setsid sleep 1000 &' && services 1 --check "$check" --check-interval 0.2 &&
+		sleep 3 && runs a && holds "$(pid_of a sleep | wc -l) <= 1"
+}
+
+one_failure_is_tolerated() {
+	services 2 --check "$check" && script a.check 'rm a.check; false' && stays_held 4 &&
+		test ! -e a.check
+}
+
+failing_waiter() { # options...
+	services 3 --check "$check" "$@" && script b.check false &&
+		eventually shows '^x +2 +- +check failed' && has_requests 1 2 &&
+		logged b 'not queueing for lock x: the check exited' && rm b.check &&
+		eventually has_requests 1 3 && lacks 'check failed' px 3 locks kv &&
+		follows_promptly c a signal TERM a && follows_promptly b c signal TERM c
+}
+
+gives_up_at_once() {
+	refuses 9 'the check exited with status 1' lock 1 -n -E 9 --check false kv x -- witness once a &&
+		refuses 1 'not queueing' lock 1 -w 1 --check false kv x -- witness once a && waits a &&
+		lock 1 -n --check 'sleep 1' kv x -- witness once a && starts a
+}
+
+check_cannot_run() {
+	refuses 1 '127 (command not found)' lock 1 -n --check ./missing kv x -- true &&
+		script plain true &&
+		refuses 1 '126 (command not executable)' lock 1 -n --check ./plain kv x -- true
+}
+
+holder_check_waits_for_the_start() {
+	script a.holder false && script b.holder 'touch b.ran' &&
+		services 2 --check-holder "$holder_check" --check-start 60 && stays_held 5 &&
+		test ! -e b.ran && rm a.holder && sleep 2 &&
+		moves_within 3000 b a script a.holder false && logged a "the holder's check exited"
+}
+
+broken_service_backs_off() {
+	local began
+	rm -f /dev/shm/paxos-lock.*
+	for _ in 1 2 3; do
+		serve 1 a --check-holder false --check-start 1 && exits a 75 || return
+	done
+	began=$(now_ms) && serve 1 a --check-holder true && eventually shows '^x +1 +- +backing off' &&
+		starts a && holds "$(recorded a first) - $began >= 3000"
+}
+
+fenced_with_a_check() {
+	services 2 --check "$check" --check-timeout 100 && script a.check 'sleep 1000' &&
+		cut_and_fence 1 && exits a 137 && is_tidy a && lacks 'keeper' cat a.log
+}
+
+# A frozen cgroup stops the next run before its exec, as a hung root file system would.  The
+# address belongs to no link, so the partition does not make the keeper give up.
+fenced_while_a_check_starts() {
+	local cgroup
+	services 2 --check true --check-timeout 100 --address 10.9.0.100 || return
+	for cgroup in "$cgroups"/a/paxos-lock.*; do
+		[ -e "$cgroup/command" ] || break
+	done
+	echo 1 >"$cgroup/cgroup.freeze" && echo 1 >"$cgroup/cgroup.kill" && sleep 2 &&
+		is paxos-keeper cat "/proc/$(<"$cgroup/cgroup.procs")/comm" && cut_and_fence 1 &&
+		exits a 137 && at 2 ip address | grep -F 10.9.0.100 && lacks '10\.9\.0\.100' at 1 ip address &&
+		is_tidy a
+}
+
+# The keeper learns of the grant and of the standby at the same time.
+unfit_at_the_grant() { # options...
+	local keeper
+	services 3 --movable "$@" && keeper=$(pid_of b paxos-keeper) && kill -STOP "$keeper" &&
+		mkdir state2 && touch state2/kv.standby && signal TERM a &&
+		eventually shows '^x +2 +[0-9]+ +held' && sleep 1 &&
+		follows_promptly c a kill -CONT "$keeper" && waits b
+}
+
+keeper_is_killed() { # options...
+	services 2 --check "$check" "$@" &&
+		moves_within 500 b a kill -9 "$(pid_of a paxos-keeper)" &&
+		logged a 'the keeper process was killed'
+}
+
+# Stopping
+
+stubborn=(sh -c 'trap "echo >>$JOB.term" TERM; witness once $JOB; while :; do sleep 1 & wait; done')
+
+grace_before_the_deadline() {
+	local cut
+	services 2 --grace 3 && cut_off 1 && cut=$(now_ms) && exits a 75 && logged a 'about to expire' &&
+		holds "$(now_ms) - $cut >= ($lease - 1) * 1000 && $(now_ms) - $cut <= ($lease + 1) * 1000" &&
+		follows b a
+}
+
+grace_keeps_the_kill() {
+	services 2 --grace 3 -- "${stubborn[@]}" && cut_off 1 && eventually test -e a.term &&
+		kill -STOP "$(pid_of a paxos-keeper)" && exits a 137 && is 1 grep -c '' a.term
+}
+
+grace_survives_an_election() {
+	local leader
+	leader=$(px 1 -b leader kv) && serve $((leader % 3 + 1)) a --grace 3 && starts a &&
+		cut_off "$leader" && sleep "$takeover" && runs a
+}
+
+stubborn_command_is_killed() {
+	services 2 --movable --grace 2 -- "${stubborn[@]}" && moves_within 2500 b a px 3 move kv x 2 &&
+		holds "$(recorded b first) - $(recorded a first) >= 2000" && is 1 grep -c '' a.term
+}
+
+# As su does under systemd.
+escaped_process_is_stopped() {
+	services 2 --movable -- sh -c "(echo 0 >$cgroups/\$JOB/cgroup.procs; exec witness run \$JOB) &" &&
+		stays_held 2 && moves_within 500 b a px 3 move kv x 2
+}
+
+leftovers() {
+	refuses 7 'use --kill-rest' lock 1 kv y -c 'sleep 2 >/dev/null 2>&1 & exit 7' &&
+		serve 1 a --kill-rest --grace 1 -- sh -c '(trap "" TERM; sleep 1000) & sleep 1; exit 7' &&
+		exits a 7 && is '' cat a.log && lock 2 -n kv x -- true
+}
+
+# As systemd does when the main process of a unit has exited.
+minimum_survives_sigterm() {
+	serve 1 a --min-hold 20 -- witness once a && exits a 0 && kill "$(pid_of a paxos-keeper)" &&
+		eventually grep 'populated 0' "$cgroups/a/cgroup.events" && launch 2 b && follows b a &&
+		holds "$(recorded b first) - $(recorded a first) >= 19500"
+}
+
+minimum_does_not_block_a_stop() {
+	serve 1 a --min-hold 1000 -- true && exits a 0 && kill "$(pid_of a paxos-keeper)" && sleep 1 &&
+		has_requests 2 1 && restart_node 1 && has_requests 2 0
+}
+
+# Moves and standby
+
+moves_past_a_waiter() {
+	services 3 --movable && is 'lock x moved from node 1 to node 3' px 2 move kv x 3 &&
+		follows c a && waits b && exits a 75 &&
+		note "a move took $(($(recorded c first) - $(recorded a last))) ms, in steps of 100" &&
+		is 'lock x is already held by node 3' px 1 move kv x 3 &&
+		serve 1 a --movable && eventually has_requests 1 3 && sleep 3 && runs c &&
+		px 3 move kv x 2 && follows b c
+}
+
+refused_moves() {
+	script b.check false && serve 1 a --movable && starts a && serve 2 b --check "$check" &&
+		eventually shows 'check failed' &&
+		refuses 2 'node 2 is not queueing for it (check failed)' px 3 move kv x 2 &&
+		refuses 2 'node 3 is not queueing for it; see paxosctl locks kv' px 1 move kv x 3 &&
+		refuses 2 'no host holds or waits for a lock of that name' px 1 move kv y 1 && stays_held 2
+}
+
+move_to_a_dead_host() {
+	px 1 leader transfer kv 1 && services 2 --movable && cut_off 2 &&
+		refuses 2 'node 2 is not answering' px 1 move kv x 2 >move.log &&
+		lacks 'already begun' cat move.log && stays_held 2
+}
+
+target_leaves_during_a_move() {
+	local mover
+	services 2 --movable --grace 5 -- "${stubborn[@]}" || return
+	refuses 2 'node 1 had already begun to give up lock x' px 3 move kv x 2 &
+	mover=$!
+	eventually test -e a.term && sleep 1 && standby 2 on && wait $mover && exits a 75 && waits b
+}
+
+move_needs_privilege() {
+	services 2 --movable && refuses 2 CAP_NET_ADMIN member paxosctl move kv x 2 && stays_held 2
+}
+
+plain_holder_stays() {
+	PAXOS_STATE_DIR=$records/state1 launch 1 a && starts a && serve 2 b --movable &&
+		eventually has_requests 1 2 && refuses 2 'node 1 is not movable' px 1 move kv x 2 &&
+		refuses 0 'still holds lock x' standby 1 on && stays_held 2
+}
+
+standby_and_back() {
+	services 3 --movable && standby 2 on && eventually shows '^x +2 +- +on standby' &&
+		standby 1 on && is_gone a && follows c a && exits a 75 &&
+		restart_node 1 && serve 1 a --movable && eventually shows '^x +1 +- +on standby' &&
+		is on standby 1 -b && standby 1 off && eventually has_requests 1 2 && sleep 2 && runs c &&
+		refuses 0 'no other host has taken lock x' eval 'standby 1 on && standby 3 on'
+}
+
+lists_details() {
+	services 2 --movable && sleep 10 &&
+		px 1 locks kv | grep -E "^x +1 +[0-9]+ +held +1[0-9] s +$(recorded a pid)$" &&
+		px 1 locks kv | grep -E '^x +2 +[0-9]+ +waiting +1[0-9] s +-$' &&
+		is "x 1 $(recorded a token)" px 2 -b locks kv
+}
+
+# Node 3 restores the notes from a checkpoint.
+notes_survive_a_trim() {
+	services 2 --movable && stop_node 3 &&
+		yes 'lock kv y -- true' | head -n 400 | px 1 -B - && start_node 3 3 && is_current 3 &&
+		holds "$(field 3 first) > 1" && px 3 move kv x 2 && follows b a
+}
+
+begin_locks "checks, stops and moves"
+quick_scenario "a holder whose check fails gives the lock up" failing_holder 75
+scenario "the same with -F" failing_holder 0 -F
+scenario "a check that hangs fails, and is killed with its children" hanging_check
+scenario "a check in state D does not delay the release" stuck_check
+scenario "the children of a check that passes are killed" children_are_killed
+scenario "one failure is tolerated" one_failure_is_tolerated
+scenario "a waiter whose check fails leaves the queue, and returns" failing_waiter
+scenario "the same with -F" failing_waiter -F
+scenario "-n and -w give up if the check fails" gives_up_at_once
+scenario "a check that is missing or not executable is reported as such" check_cannot_run
+scenario "--check-holder applies to the holder, once it has started" holder_check_waits_for_the_start
+scenario "a host whose service keeps failing backs off" broken_service_backs_off
+scenario "fencing leaves no check behind" fenced_with_a_check
+scenario "a check that is slow to start does not keep the address" fenced_while_a_check_starts
+scenario "a waiter that becomes unfit as it gets the lock passes it on" unfit_at_the_grant
+scenario "the same with -F" unfit_at_the_grant -F
+scenario "the command is stopped if the keeper is killed" keeper_is_killed
+scenario "the same with -F" keeper_is_killed -F
+scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline
+scenario "the kernel still kills a command that ignores it" grace_keeps_the_kill
+scenario "an election causes no SIGTERM" grace_survives_an_election
+scenario "a command that ignores SIGTERM is killed after the grace period" stubborn_command_is_killed
+scenario "a process that has left the cgroup is stopped too" escaped_process_is_stopped
+scenario "leftover processes are reported, or ended by --kill-rest" leftovers
+scenario "--min-hold outlasts a SIGTERM to the keeper" minimum_survives_sigterm
+scenario "but does not keep the node from stopping" minimum_does_not_block_a_stop
+quick_scenario "a lock moves to the chosen host, and does not fail back" moves_past_a_waiter
+scenario "a move to a host that is not queueing is refused" refused_moves
+scenario "a move to a host that has just failed leaves the holder alone" move_to_a_dead_host
+scenario "a move that fails after the holder began to stop says so" target_leaves_during_a_move
+quick_scenario "an unprivileged move leaves the holder alone" move_needs_privilege
+scenario "a holder that is not movable ignores moves and standby" plain_holder_stays
+scenario "a host on standby hands over, and stays out until it is taken back" standby_and_back
+scenario "the list has ages and local pids" lists_details
+scenario "a host that was away across a trim can move a lock" notes_survive_a_trim
+end_locks

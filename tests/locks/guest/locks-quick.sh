@@ -1,0 +1,18 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# The lock scenarios that make check has time for.
+
+. ./locks/locks-lib.sh
+
+begin_locks "locks"
+quick_only=1
+. ./locks/locks-calls.sh
+. ./locks/locks.sh
+. ./locks/locks-checks.sh
+. ./locks/locks-rights.sh
+. ./locks/locks-fencing.sh
+. ./locks/locks-escapes.sh
+. ./locks/locks-holders.sh
+. ./locks/locks-groups.sh
+quick_only=
+end_locks

@@ -1,0 +1,64 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# Commands that systemd moves into a session or a scope.  systemd runs in its own PID, mount and
+# cgroup namespaces, on the root file system that the script session-root makes.
+
+. ./locks/locks-lib.sh
+
+root=/sessions
+
+start_systemd() {
+	mkdir $root /sys/fs/cgroup/systemd && mount -t tmpfs -o mode=755 none $root &&
+		tar -C $root -xf /root.tar && cp /selftests/bin/{paxosctl,witness} $root/usr/bin &&
+		mkdir -m 777 $root/netns $root/jobs && mount --rbind /run/netns $root/netns &&
+		mount --rbind /dev $root/dev && mount -t sysfs none $root/sys || return
+	echo "paxos:x:$users:" >>$root/etc/group
+	(echo 0 >/sys/fs/cgroup/systemd/cgroup.procs && container=selftest exec unshare-full -pfmC sh -c \
+		"cd $root && mount -t proc proc proc && mount -t cgroup2 none sys/fs/cgroup &&
+		mount --move . / && exec chroot . /lib/systemd/systemd --log-target=kmsg \
+		--default-standard-output=null") >/tmp/systemd.log 2>&1 &
+	eventually pidof systemd && eventually inside systemctl is-active systemd-logind
+}
+
+inside() { /bin/nsenter -t "$(pidof systemd)" -m -p -C -r -w "$@"; }
+
+# service JOB NODE PROPERTY ARGUMENT...: run paxosctl lock with these arguments as a service.
+service() {
+	inside systemd-run -q --collect -u "$1" -p "NetworkNamespacePath=/netns/n$2" -p "$3" \
+		-p WorkingDirectory=/jobs -p "StandardOutput=append:/jobs/$1.log" -p Delegate=yes \
+		-p SupplementaryGroups="$users" paxosctl lock --lease "$lease" --margin "$margin" "${@:4}"
+}
+
+with_services() { # command...
+	local status=0
+	cd $root/jobs && rm -f ./* || return
+	"$@" || { status=1; dmesg | tail; }
+	inside systemctl stop a b '*-*.scope'
+	return $status
+}
+
+is_fenced_in_a_scope() { # arguments of paxosctl lock...
+	service a 1 User=root "$@" && starts a && grep '\.scope$' "/proc/$(pidof witness)/cgroup" &&
+		service b 2 User=root kv x -- witness run b && stays_held "$margin" &&
+		eventually has_requests 2 2 && cut_and_fence 1
+}
+
+users_sudo_is_stopped() {
+	service a 1 User=app kv x -- sudo -E witness run a && eventually grep -F 'left its cgroup' a.log &&
+		eventually has_requests 2 0 && ! pidof sudo witness
+}
+
+fenced() { # name, arguments of paxosctl lock...
+	scenario "$1 is killed before the next holder starts" with_services is_fenced_in_a_scope "${@:2}"
+}
+
+begin_locks "sessions"
+ok "systemd and logind start" start_systemd
+fenced "su" kv x -- su app -c 'witness run a'
+fenced "su with -F" -F kv x -- su app -c 'witness run a'
+fenced "a daemon that su has left behind" -F kv x -- su app -c 'witness run a &'
+fenced "runuser" kv x -- runuser -u app witness run a
+fenced "sudo" kv x -- sudo -E -u app witness run a
+fenced "systemd-run --scope" kv x -- systemd-run --scope witness run a
+scenario "sudo under an unprivileged user's lock is stopped with a message" \
+	with_services users_sudo_is_stopped

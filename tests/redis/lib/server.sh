@@ -1,0 +1,106 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Cache a server with its test suite, and print the directory.
+#
+#	server.sh redis		the installed Redis
+#	server.sh conf		only the redis.conf of Debian's package redis-server
+#	server.sh redis-py	only the tests of the installed python3-redis
+#	server.sh redis-trixie, valkey-trixie
+#				Debian 13's servers, from a chroot (tests/lab/chroot.sh)
+#	server.sh redis-newest, valkey-newest
+#				the newest supported servers, without tests; exits with status 77
+#				if they are not cached and micromamba is missing
+#
+# The directory contains `runtest` and `tests` from the source package, and runnable programs in `src`.
+set -euo pipefail
+
+lab=$(cd "$(dirname "$0")/../../lab" && pwd)
+. "$lab/cache.sh"
+
+# From where this machine's own packages come, without a change to its lists.
+fetch_source() { # release package
+	local apt=(apt-get -qq -o "Dir::Etc::SourceList=$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
+		-o "Dir::State::Lists=$work/lists" -o APT::Sandbox::User=root)
+	say "fetching the source of $2, for its tests"
+	mkdir -p "$work/lists/partial" "$work/source"
+	apt-get indextargets --format 'deb-src $(REPO_URI) $(CODENAME) $(COMPONENT)' \
+		"Origin: Debian" "Identifier: Packages" |
+		sed "s/ $(. /etc/os-release && echo "$VERSION_CODENAME")/ $1/" |
+		tac >"$work/sources.list"	# security first: mirrors have that at once
+	(cd "$work/source" && "${apt[@]}" update && "${apt[@]}" source "$2") >"$work/log" 2>&1 ||
+		die "cannot fetch the source of $2: $(tail -n 3 "$work/log")"
+}
+
+take_source() { # release package
+	fetch_source "$@"
+	mkdir -p "$work/out/src"
+	mv "$work/source"/*/{runtest,tests} "$work/out"
+}
+
+make_installed() { # final
+	take_source "$(. /etc/os-release && echo "$VERSION_CODENAME")" redis
+	ln -s /usr/bin/redis-{cli,benchmark} "$work/out/src"
+	# Debian's redis-tools has the server, by the name of a tool that it is too.
+	ln -s /usr/bin/redis-check-rdb "$work/out/src/redis-server"
+}
+
+make_redis_py() { # final
+	fetch_source "$(. /etc/os-release && echo "$VERSION_CODENAME")" python-redis
+	mkdir "$work/out"
+	mv "$work/source"/*/{tests,tox.ini} "$work/out"
+}
+
+make_conf() { # final
+	(cd "$work" && apt-get -qq -o APT::Sandbox::User=root download redis-server) ||
+		die "cannot fetch the package redis-server"
+	mkdir -p "$work/out"
+	dpkg-deb --fsys-tarfile "$work"/*.deb | tar -xO ./etc/redis/redis.conf >"$work/out/redis.conf"
+}
+
+# With that release's own libraries.
+make_of() { # final release package chroot
+	local name program
+	take_source "$2" "$3"
+	for name in server cli benchmark; do
+		program=$name
+		[ "$name" != server ] || program=check-rdb
+		cat >"$work/out/src/$3-$name" <<-END
+			#!/bin/sh
+			exec $(echo "$4"/usr/lib/*/ld-linux-*) --argv0 $3-$name \\
+				--library-path $(dirname "$4"/usr/lib/*/ld-linux-*) $4/usr/bin/$3-$program "\$@"
+		END
+		chmod 755 "$work/out/src/$3-$name"
+	done
+}
+
+# The programs find their libraries by their own path, and the tests copy the server.
+make_newest() { # final product version
+	command -v micromamba >/dev/null || { say "install micromamba, to get $2 $3 from conda-forge"; exit 77; }
+	micromamba create -q -y -p "$work/out/conda" -c conda-forge "$2-server=$3" >&2 ||
+		die "cannot install $2 $3"
+	mkdir "$work/out/src"
+	printf '#!/bin/sh\nexec %s "$@"\n' "$1/conda/bin/$2-server" >"$work/out/src/$2-server"
+	chmod 755 "$work/out/src/$2-server"
+}
+
+case "${1-}" in
+redis)
+	version=$(dpkg-query -W -f '${Version}' redis-tools) || die "run tests/lab/install.sh check"
+	cached "redis-$version" make_installed ;;
+redis-py)
+	version=$(dpkg-query -W -f '${Version}' python3-redis) || die "run tests/lab/install.sh check"
+	cached "redis-py-$version" make_redis_py ;;
+conf)
+	cached redis-conf make_conf ;;
+redis-trixie | valkey-trixie)
+	package=${1%-trixie}
+	chroot=$("$lab/chroot.sh" trixie "$package-tools")
+	cached "$1-${chroot##*-}" make_of trixie "$package" "$chroot" ;;
+redis-newest)
+	cached redis-conda-8.8.0 make_newest redis 8.8.0 ;;
+valkey-newest)
+	cached valkey-conda-9.1.0 make_newest valkey 9.1.0 ;;
+*)
+	usage ;;
+esac

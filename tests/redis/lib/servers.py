@@ -1,0 +1,202 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Three servers with the module on loopback, on a stand-in for the kernel's log (standin.c)."""
+import json
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+
+import redis
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+SOURCE = pathlib.Path(HERE).parents[2] / "userspace/redis"
+MODULE = str(SOURCE / "standin.so")
+SAMPLE_MODULE = "loadmodule /usr/lib/redis/modules/paxos.so kv"
+# Debian's redis-tools has the server, by the name of a tool that it is too.
+PROGRAMS = ["/usr/bin/redis-server", "/usr/bin/redis-check-rdb"]
+
+
+def directives(options):
+    """Convert command-line options to the lines of a configuration file."""
+    return "".join(f"\n{word[2:]}" if word.startswith("--") else f" {json.dumps(word)}"
+                   for word in map(str, options)).lstrip() + "\n"
+
+
+class Client(redis.Redis):
+    def parse_response(self, connection, *arguments, **options):
+        """A host that is down may close the connection right after TRYAGAIN: do not reuse it."""
+        try:
+            return super().parse_response(connection, *arguments, **options)
+        except redis.exceptions.ResponseError as error:
+            if "this host is down" in str(error):
+                connection.disconnect()
+            raise
+
+    def await_reads(self):
+        """A server that has just started may still be fetching or loading a snapshot."""
+        deadline = time.monotonic() + 30
+        while True:
+            try:
+                return self.exists("nothing")
+            except (redis.exceptions.ResponseError, redis.exceptions.ConnectionError) as error:
+                lasting = isinstance(error, redis.exceptions.ResponseError) and "TRYAGAIN" not in str(error)
+                if lasting or time.monotonic() > deadline:
+                    raise
+                time.sleep(0.02)
+
+    def save(self):
+        """Wait for any background save first: a peer may be fetching a snapshot."""
+        deadline = time.monotonic() + 10
+        while True:
+            try:
+                return super().save()
+            except redis.exceptions.ResponseError as error:
+                if "already in progress" not in str(error) or time.monotonic() > deadline:
+                    raise
+                time.sleep(0.02)
+
+
+class Servers:
+    def __init__(self, count=3, port=None, program=None, options=(), plain=False):
+        self.folder = tempfile.mkdtemp(prefix="paxos-redis.")
+        self.port = port or 20000 + os.getpid() % 1000 * 10
+        self.count = count
+        self.options = list(options)
+        self.arguments = ["keep", "0"]      # of the module
+        # The default, 10000 above the normal port, would be among the ephemeral ports.
+        self.pipeline_port = ["pipelines", self.port + 1]
+        self.module = MODULE
+        self.sample_arguments = True        # a released module does not know them
+        self.process = {}
+        self.configured = {}    # the text that configure() last wrote to each file
+        self.plain = plain      # without the module
+        program = program or os.environ.get("REDIS_SERVER") or next(filter(os.path.exists, PROGRAMS))
+        # It goes by its own name.
+        self.program = os.path.join(self.folder, "redis-server")
+        shutil.copy(program, self.program)
+        os.mkdir(os.path.join(self.folder, "log"))
+        self.control(cluster=1, id=2, alone=0 if count == 1 else None)
+
+    def __enter__(self):
+        for node in range(1, self.count + 1):
+            self.start(node)
+        if self.count in (1, 3) and not self.plain:
+            self.await_rules()
+        return self
+
+    def await_rules(self):
+        """A new group changes to the current rules soon after its last server has started."""
+        deadline = time.monotonic() + 30
+        while any(self.client(node).info("paxos")["paxos_rules"] != 2 for node in self.process):
+            assert time.monotonic() < deadline, "the group was not finalized"
+            time.sleep(0.02)
+
+    def __exit__(self, *_):
+        for node in list(self.process):
+            self.kill(node)
+        shutil.rmtree(self.folder)
+
+    def place(self, node, name=""):
+        return os.path.join(self.folder, str(node), name)
+
+    def tls_options(self, port):
+        """Return the server options for TLS on that port, and the certificate for host 1."""
+        key, certificate = (os.path.join(self.folder, name) for name in ("key", "certificate"))
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", key,
+                        "-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1",
+                        "-out", certificate], check=True, capture_output=True)
+        return ["--tls-port", str(port), "--tls-cert-file", certificate, "--tls-key-file", key,
+                "--tls-auth-clients", "no"], certificate
+
+    def conf(self, node, name="redis.conf"):
+        return pathlib.Path(self.folder, f"etc{node}", name)
+
+    def configure(self, node):
+        """Set a server up as the module's README says: redis.conf includes the sample paxos.conf.
+
+        A file is written only if its settings have changed, so CONFIG REWRITE outlasts a restart.
+        """
+        options = ["--port", self.port, "--bind", f"127.0.0.{node}", "--dir", self.place(node),
+                   "--save", "", "--enable-debug-command", "yes", *self.options]
+        files = {}
+        if not self.plain:
+            before, after = (SOURCE / "paxos.conf").read_text().split(SAMPLE_MODULE)
+            sample, after = after.split("\n", 1)
+            sample = sample.split() if self.sample_arguments else []
+            load = ["--loadmodule", self.module, "log", *sample, *self.pipeline_port, *self.arguments]
+            files[self.conf(node, "paxos.conf")] = before + directives(load) + after
+            options += ["--include", self.conf(node, "paxos.conf")]
+        files[self.conf(node)] = directives(options)
+        self.conf(node).parent.mkdir(exist_ok=True)
+        for path, text in files.items():
+            if self.configured.get(path) != text:
+                path.write_text(text)
+        self.configured.update(files)
+
+    def launch(self, node):
+        os.makedirs(self.place(node), exist_ok=True)
+        self.configure(node)
+        with open(self.place(node, "output"), "a") as output:
+            self.process[node] = subprocess.Popen([self.program, self.conf(node)], stdout=output, stderr=output)
+
+    def start(self, node):
+        self.launch(node)
+        for _ in range(200):
+            try:
+                return self.client(node).ping()
+            except redis.exceptions.RedisError as error:
+                if "MASTERDOWN" in str(error):
+                    return True
+                if self.process[node].poll() is not None:
+                    break
+                time.sleep(0.05)
+        raise RuntimeError(f"server {node} does not start:\n{self.output(node)}")
+
+    def output(self, node):
+        with open(self.place(node, "output")) as output:
+            return "".join(output.readlines()[-20:])
+
+    def kill(self, node):
+        process = self.process.pop(node)
+        process.send_signal(signal.SIGKILL)
+        process.wait()
+
+    def cut(self, off=True):
+        """No majority answers; or it does again."""
+        self.control(cut=0 if off else None)
+
+    def control(self, **numbers):
+        """Set the stand-in's control files, in order (see README.md); None removes one."""
+        for name, number in numbers.items():
+            path = pathlib.Path(self.folder, "log", name)
+            if number is None:
+                path.unlink(missing_ok=True)
+                continue
+            # A new file must appear with its final size.
+            target = path if path.exists() else path.with_suffix(".new")
+            with target.open("a") as file:
+                file.truncate(number)
+            target.rename(path)
+
+    def number(self, name):
+        path = pathlib.Path(self.folder, "log", name)
+        return path.stat().st_size if path.exists() else None
+
+    def client(self, node, **options):
+        return Client(f"127.0.0.{node}", **{"port": self.port, "decode_responses": True, **options})
+
+    def pipelines(self, node):
+        """The same by the port for pipelines."""
+        return self.client(node, port=self.port + 1)
+
+    def digests(self):
+        """Of each server's data, after all that was answered before."""
+        digests = []
+        for node in self.process:
+            client = self.client(node)
+            client.await_reads()
+            digests.append(client.execute_command("DEBUG", "DIGEST"))
+        return digests

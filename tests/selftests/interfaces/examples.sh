@@ -1,0 +1,18 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# The example for programs, run as it stands in the tree.
+
+from_c() { # its slot is that of the value
+	local slot
+	slot=$(at 1 /selftests/example kv "from C" | sed -n 's/^slot \([0-9]*\)$/\1/p')
+	[ -n "$slot" ] && px 1 -t 30 wait kv chosen "$slot" &&
+		is "from C" px 1 learn kv --from "$slot" --count 1 --raw
+}
+
+[ -e /sys/module/paxos ] || insmod /paxos.ko
+network_up 3
+ok "format one for the examples" format_disks 1
+ok "start it" start_cluster 1
+ok "a value from C" from_c
+ok "a refusal" refuses 1 'refused: ' at 1 /selftests/example nope x
+ok "stop it" stop_cluster 1
