@@ -4,6 +4,18 @@
 # Run test tiers and add up their results.  Tier NAME is a function tier_NAME that prints TAP.
 # The caller provides an empty directory in $results.
 
+declare -A tier_sets
+background_tiers=()
+
+# add_tiers SET NAME:SECONDS...: SECONDS is a rough duration, which only determines the order.
+add_tiers() { tier_sets[$1]+=$(printf '\n%s' "${@:2}"); }
+
+# tiers_of SET: print the names, the longest tier first, so that the lanes finish together.
+tiers_of() { sort -s -t: -k2,2nr <<<"${tier_sets[$1]}" | sed -n 's/:.*//p'; }
+
+# sized USUAL FULL: print the size of a campaign, which is FULL only with LONG=1.
+sized() { if [ -n "${LONG-}" ]; then echo "$2"; else echo "$1"; fi; }
+
 # Print the hash of the checked-out commit's tree; fail if any file differs from it.
 clean_tree() {
 	local changes

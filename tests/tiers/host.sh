@@ -1,0 +1,43 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Tiers that test the sources on the host.
+
+add_tiers test tools:98 core:193 seeds:40 static:5 harness:19
+add_tiers check simulator:420 explore:46 core:193 style:380 fuzz:115 tools:98 static:5 \
+	harness:19
+add_tiers lab kunit:100 mutants:100 explore-long:100 salvage:100
+background_tiers+=(simulator explore core style mutants explore-long salvage)
+
+tier_tools() { make -s -C userspace check; }
+tier_seeds() { make -s -C tests/sim test; }
+
+tier_harness() {
+	tests/lab/selftest && tests/lab/test-tiers && tests/lab/test-mutate && tests/selftests/test-lib
+}
+
+tier_static() {
+	tests/static/netlink-spec && tests/static/citations && tests/static/guides &&
+		tests/static/extack-lengths &&
+		[[ $(make -f Kbuild CONFIG_MODULES=y 2>&1) = *"requires a 64-bit kernel"* ]] &&
+		echo "ok - a build for a 32-bit kernel is refused with the reason" &&
+		tests/lab/mutate -n . tests/{system,locks/mutants}/*.mutant &&
+		echo "ok - the mutants of the modules apply"
+}
+
+tier_core() {
+	make -s -C tests/kunit user && make -s -C tests/disk check && make -s -C tests/upgrade check
+}
+
+tier_explore() { make -s -C tests/explore check; }
+tier_simulator() { make -s -C tests/sim check mutants-apply; }
+tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS=10 && make -s -C tests/library fuzz SECONDS=1; }
+tier_style() { tests/static/style; }
+tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest; }
+tier_explore-long() { make -s -C tests/explore lab; }
+tier_mutants() { make -s -C tests/sim mutants JOBS=1; }
+
+tier_salvage() {
+	make -s -C userspace tests/test_salvage && userspace/tests/test_salvage 300 &&
+		userspace/tests/salvage-mutants
+}

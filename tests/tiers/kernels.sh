@@ -1,0 +1,66 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# Tiers of other kernels and architectures.
+
+add_tiers kernels stock:100 stock-oldest:100 stock-rt:100 stock-arm64:100 mixed:100 \
+	stock-bullseye:100 stock-trixie:100 stock-trixie-backports:100 stock-sid:100
+
+cluster_tests_on() { # kernel, guest's options...
+	builds_for "$1" && selftests "$1" full 2700 "$cluster_parts teardown" "${@:2}"
+}
+
+all_selftests_on() { # kernel
+	local parts status=0
+	builds_for "$1" || return
+	for parts in "$cluster_parts features $interface_parts teardown" "$protocol_parts" \
+		"$storage_parts"; do
+		selftests "$1" full 2700 "$parts" || status=1
+	done
+	for parts in "$timing_parts" "$recovery_parts" "$lock_parts"; do
+		in_guest "$1" full 2700 "$parts" --virtual-time || status=1
+	done
+	in_guest "$1" full 600 locks-realtime && return $status
+}
+
+tier_stock() { all_selftests_on stock; }
+tier_stock-trixie() { all_selftests_on stock-trixie; }
+tier_stock-trixie-backports() { all_selftests_on stock-trixie-backports; }
+tier_stock-sid() { all_selftests_on stock-sid; }
+tier_stock-oldest() { builds_for stock-oldest; }
+
+# Linux 5.10 takes the old side of every probe in Kbuild.  It has no locks, but 5.14 and 5.15 do
+# and Debian has neither, so the lock module is at least compiled here.
+tier_stock-bullseye() {
+	builds_for stock-bullseye &&
+		selftests stock-bullseye full 2700 "$cluster_parts features teardown" &&
+		test -e "$(modules stock-bullseye tests/system/locks-everywhere.mutant)/paxos_lock.ko" &&
+		echo "ok - the lock module compiles with these headers"
+}
+
+tier_stock-rt() {
+	cluster_tests_on stock-rt --cpus 2 &&
+		in_guest stock-rt full 2700 "$lock_parts locks-realtime" --cpus 2
+}
+
+# Emulation cannot lose a wake-up, so check the code of a function that inlines paxos_engine_wake().
+wake_has_barrier() { # module
+	local verdict=ok
+	aarch64-linux-gnu-objdump --disassemble=paxos_retain_set "$1" | grep -w dmb >/dev/null ||
+		verdict="not ok"
+	echo "$verdict - waking the engine includes a memory barrier"
+}
+
+# Later files replace earlier ones, so the arm64 programs take the place of the host's.
+tier_stock-arm64() {
+	local tools
+	tools=$(tests/lab/cross-build "$(tests/lab/kernel.sh stock-arm64)") || return
+	wake_has_barrier "$(modules stock-arm64)/paxos.ko"
+	cluster_tests_on stock-arm64 --file "$tools:/selftests/bin" --file "$tools/paxosctl:/bin/" \
+		--file "$(kernel_setting stock-arm64 KERNEL_USERLAND)/usr/bin/setpriv:/bin/setpriv-full"
+}
+
+tier_mixed() {
+	local arm64
+	arm64=$(modules stock-arm64) && with_module stock tests/system/mixed --arm64-module "$arm64"
+}
