@@ -13,9 +13,10 @@
 # make test             run the quick tests, which need neither root nor virtual machines
 # make check            run the tests that CI runs
 # make lab              run the long campaigns, which make check omits
-# make check-kernels    test older and newer kernels, PREEMPT_RT and arm64
-#     TIER=name         with the four targets above: run one tier; TIER=list names them
-# make check-packages   build and install all packages in fresh Debian 12 and 13 chroots
+# make check-kernels    test older and newer kernels, PREEMPT_RT, arm64 and other compilers
+# make check-packages   build and install all packages in fresh Debian 12 and 13 systems
+#     TIER=name         with the five targets above: run one tier; TIER=list names them
+#     LONG=1            with the same targets: run the campaigns at their full sizes
 # make style            run checkpatch, sparse and the script linters
 # make sim SEEDS=A..B   simulate clusters with these seeds
 # make soak MINUTES=n   simulate clusters with new seeds
@@ -142,7 +143,7 @@ check-kernels:
 	tests/check kernels $(KERNELS) $(TIER)
 
 check-packages:
-	tests/system/packages
+	tests/check packages $(TIER)
 
 bench:
 	tests/lab/install.sh build lab bench

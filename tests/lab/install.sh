@@ -25,7 +25,7 @@ declare -A packages=(
 		 redis-tools e2fsprogs"
 
 	# make check and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
-	[check]="git linux-source-6.1 flex bison bc lz4 libelf-dev libssl-dev
+	[check]="git ccache linux-source-6.1 flex bison bc lz4 libelf-dev libssl-dev
 		 sparse clang clang-format libclang-rt-14-dev llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
 
@@ -45,7 +45,7 @@ declare -A packages=(
 	# the tier reused, which installs these itself
 	[disks]="udev fdisk"
 
-	# the tier toolchains, likewise
+	# make check-kernels: other compilers
 	[toolchains]="clang musl-tools"
 
 	# make check-kernels, and whatever takes a chroot

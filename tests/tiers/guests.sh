@@ -1,9 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Helpers that run tiers in guests.
+# Helpers that run tiers in guests.  A KERNEL is a name that lab/kernel.sh accepts.
 
-# Kernels, modules and guests.  A KERNEL is a name that lab/kernel.sh accepts.
 kernel_setting() { # kernel variable
 	local directory
 	directory=$(tests/lab/kernel.sh "$1") && (. "$directory/env" && echo "${!2}")

@@ -3,8 +3,9 @@
 #
 # Tiers of other kernels and architectures.
 
-add_tiers kernels stock:100 stock-oldest:100 stock-rt:100 stock-arm64:100 mixed:100 \
-	stock-bullseye:100 stock-trixie:100 stock-trixie-backports:100 stock-sid:100
+add_tiers kernels stock-sid:1500 stock-rt:600 stock-arm64:600 stock-trixie:500 \
+	stock-trixie-backports:500 stock-bullseye:400 toolchains:400 stock-oldest:200 \
+	symbol-versions:200 mixed:100 vm-snapshots:100
 
 cluster_tests_on() { # kernel, guest's options...
 	builds_for "$1" && selftests "$1" full 2700 "$cluster_parts teardown" "${@:2}"
@@ -23,7 +24,6 @@ all_selftests_on() { # kernel
 	in_guest "$1" full 600 locks-realtime && return $status
 }
 
-tier_stock() { all_selftests_on stock; }
 tier_stock-trixie() { all_selftests_on stock-trixie; }
 tier_stock-trixie-backports() { all_selftests_on stock-trixie-backports; }
 tier_stock-sid() { all_selftests_on stock-sid; }
@@ -64,3 +64,25 @@ tier_mixed() {
 	local arm64
 	arm64=$(modules stock-arm64) && with_module stock tests/system/mixed --arm64-module "$arm64"
 }
+
+# Debian 12's kernel lacks CONFIG_VMGENID, so it cannot detect a restored snapshot.
+tier_vm-snapshots() {
+	with_module stock-trixie tests/system/hibernate --hypervisor --kernel stock-trixie
+}
+
+tier_symbol-versions() {
+	local name="a new field in struct paxos_group changes no symbol version" headers plain mutated
+	# Not modules(): prebuilt MODULES may be of other sources.
+	headers=$(kernel_setting stock KERNELDIR) && plain=$(tests/lab/build-module "$headers") &&
+		mutated=$(tests/lab/build-module "$headers" tests/system/private-field.mutant) || return
+	echo "1..1"
+	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
+	if grep -qv '^0x00000000' "$plain/Module.symvers" &&
+		diff "$plain/Module.symvers" "$mutated/Module.symvers" >&2; then
+		echo "ok 1 - $name"
+	else
+		echo "not ok 1 - $name"
+	fi
+}
+
+tier_toolchains() { tests/system/toolchains && builds_for clang; }

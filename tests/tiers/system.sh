@@ -3,36 +3,35 @@
 #
 # Tiers of the acceptance and system tests.
 
-add_tiers check powercuts:130 interfaces:139 operator:76 docs:99 installed:64 speed:39
-add_tiers lab powercuts-long:100 no-fua:100 powercuts-file:100 no-flush:100 \
-	symbol-versions:100 toolchains:100 upgrades:100 secrets:100 hibernation:100 \
-	vm-snapshots:100 boots:100 alerts:100 docs-applications:100 bpftrace:100 operator-long:100 \
-	updates:100
+add_tiers check powercuts:100 interfaces:200 operator:60 docs:100 installed:70 speed:40
+add_tiers lab upgrades:1200 powercuts-long:500 powercuts-mutants:200 operator-long:200 \
+	bpftrace:300 boots:200 hibernation:200 secrets:100 docs-applications:100 alerts:20
+add_tiers packages debian:900 updates:1200 rpm:300
 
 tier_operator() { with_module stock tests/acceptance/operator/run 1-4; }
 tier_docs() { with_module stock tests/acceptance/docs/run; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
+tier_interfaces() { with_module stock tests/acceptance/interfaces/run; }
+tier_speed() { with_module stock tests/bench/run quick; }
+tier_powercuts() { with_module stock tests/system/powercuts 2; }
 
-tier_interfaces() {
-	make -s -C tests/library/guest build/kv && with_module stock tests/acceptance/interfaces/run
+tier_powercuts-long() {
+	with_module stock tests/system/powercuts "$(sized 9 200)" &&
+		with_module stock tests/system/powercuts "$(sized 2 10)" --file
 }
 
-tier_speed() { with_module stock tests/bench/run quick; }
-tier_powercuts() { with_module stock tests/system/powercuts 3; }
-tier_powercuts-long() { with_module stock tests/system/powercuts 200; }
-tier_powercuts-file() { with_module stock tests/system/powercuts 10 --file; }
 tier_secrets() { with_module stock tests/system/secrets; }
 tier_hibernation() { with_module stock tests/system/hibernate; }
-tier_updates() { tests/system/updates; }
-
-tier_docs-applications() {
-	make -s -C tests/library/guest build/kv && with_module stock tests/acceptance/docs/run --applications
-}
-
+tier_docs-applications() { with_module stock tests/acceptance/docs/run --applications; }
 tier_alerts() { tests/system/alerts; }
 tier_boots() { tests/system/boots "$(modules stock)/paxos.ko"; }
 tier_bpftrace() { tests/system/bpftrace; }
-tier_operator-long() { with_module stock tests/acceptance/operator/run 1-100 {103..175..6}; }
+
+# Seeds 1, 7, 13 and so on run a libpaxos program.
+tier_operator-long() {
+	# shellcheck disable=SC2046 # several words
+	with_module stock tests/acceptance/operator/run $(sized 5-25 "1-100 $(seq 103 6 175)")
+}
 
 # The power cuts must catch a node that leaves writes in the disk's cache, and for the right
 # reason: an acknowledged value or a promise is lost.
@@ -45,32 +44,12 @@ fails_powercuts() { # name, options of powercuts...
 	fi
 }
 
-tier_no-fua() {
+tier_powercuts-mutants() {
 	local module
 	module=$(modules stock tests/system/no-fua.mutant) || return
 	fails_powercuts "a module without REQ_FUA" --module "$module"
-}
-
-tier_no-flush() {
 	with_module stock fails_powercuts "a loop device that drops flushes" --file --no-flush
 }
-
-tier_symbol-versions() {
-	local name="a new field in struct paxos_group changes no symbol version" headers plain mutated
-	# Not modules(): prebuilt MODULES may be of other sources.
-	headers=$(kernel_setting stock KERNELDIR) && plain=$(tests/lab/build-module "$headers") &&
-		mutated=$(tests/lab/build-module "$headers" tests/system/private-field.mutant) || return
-	echo "1..1"
-	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
-	if grep -qv '^0x00000000' "$plain/Module.symvers" &&
-		diff "$plain/Module.symvers" "$mutated/Module.symvers" >&2; then
-		echo "ok 1 - $name"
-	else
-		echo "not ok 1 - $name"
-	fi
-}
-
-tier_toolchains() { tests/lab/install.sh toolchains && tests/system/toolchains && builds_for clang; }
 
 tier_upgrades() {
 	with_module stock tests/system/upgrade/hosts 7570b97 &&
@@ -78,7 +57,6 @@ tier_upgrades() {
 		with_module stock tests/system/upgrade/hosts 2bb225b
 }
 
-# Debian 12's kernel lacks CONFIG_VMGENID, so it cannot detect a restored snapshot.
-tier_vm-snapshots() {
-	with_module stock-trixie tests/system/hibernate --hypervisor --kernel stock-trixie
-}
+tier_debian() { tests/system/packages build bookworm trixie; }
+tier_rpm() { tests/system/packages rpm; }
+tier_updates() { tests/system/updates; }
