@@ -168,7 +168,7 @@ clean:
 	$(if $(KERNELDIR),$(MAKE) -C $(KERNELDIR) M=$(CURDIR) clean)
 	$(MAKE) -C userspace clean
 	for directory in $(wildcard $(addprefix tests/, \
-		sim explore kunit disk fuzz library selftests bench upgrade)); do \
+		sim explore kunit fuzz library selftests bench)); do \
 		$(MAKE) -C $$directory clean || exit; \
 	done
 

@@ -24,9 +24,12 @@ CORE_OBJECTS := $(call core_objects,$(OUT)/core)
 
 all: $(TARGETS:%=$(OUT)/%) $(OUT)/seeds
 
-# TAP: each target runs for so long.
+# The lock machine is small and its coverage stops growing early, so it gets a fifth of the time.
+seconds = $(if $(filter lock,$1),$$((($(SECONDS) + 4) / 5)),$(SECONDS))
+
 fuzz: all
-	./run $(SECONDS) $(TARGETS)
+	status=0; $(foreach target,$(TARGETS),./run $(call seconds,$(target)) -len_control=0 \
+		-entropic=0 $(OUT)/$(target) || status=1;) exit $$status
 
 $(OUT)/message $(OUT)/journal: $(OUT)/%: $(OUT)/%.o $(OUT)/port.o $(CORE_OBJECTS)
 	$(CLANG) $(FLAGS) -fsanitize=fuzzer -o $@ $^
@@ -52,6 +55,9 @@ $(OUT)/port.o: ../../userspace/port/port.c | $(OUT)
 
 $(OUT)/core/%.o: $(CORE)/%.c
 	@mkdir -p $(@D)
+	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
+
+$(OUT)/lock.o: ../locks/fuzz/lock.c | $(OUT)
 	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
 
 $(OUT)/lock_%.o: ../../kmod/lock/%.c | $(OUT)

@@ -7,7 +7,7 @@ KERNELDIR ?= $(shell . "$$(../lab/kernel.sh debug)/env" && echo "$$KERNELDIR")
 
 CORE := ../../kmod/core
 include ../../userspace/port/core.mk
-tests := $(patsubst %.c,%,$(wildcard *_test.c)) fixture script archive
+tests := $(patsubst %.c,%,$(filter-out disk/%,$(wildcard */*_test.c))) fixture script archive
 
 modules:
 	$(MAKE) -C "$(KERNELDIR)" M="$(CURDIR)" W=1 KBUILD_MODPOST_WARN= modules
@@ -32,7 +32,8 @@ user/build/core/%.o: $(CORE)/%.c
 user/build/seal.o: ../../kmod/net/seal.c | user/build
 	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
 
-user/build/%.o: %.c | user/build
+user/build/%.o: %.c
+	@mkdir -p $(@D)
 	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build/%.o: user/%.c | user/build
@@ -44,7 +45,10 @@ user/build:
 -include $(objects:.o=.d)
 
 clean:
+	$(MAKE) -C disk clean
+	$(MAKE) -C released clean
 	rm -rf user/build
-	rm -f core_*.c seal.c cipher.c *.o .*.cmd *.ko *.mod *.mod.c .module-common.o Module.symvers modules.order
+	rm -f core_*.c seal.c cipher.c *.o */*.o .*.cmd */.*.cmd *.ko *.mod *.mod.c \
+		.module-common.o Module.symvers modules.order
 
 .PHONY: modules user clean

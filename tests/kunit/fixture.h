@@ -89,7 +89,7 @@ struct node {
 
 struct lab;
 
-/* Another journal than the fixture's own, of all replicas: kmod/disk's, in tests/disk. */
+/* Another journal than the fixture's own, of all replicas: kmod/disk's, in disk/. */
 struct lab_journal {
 	void (*open)(struct lab *lab, u8 node);		/* and replay it */
 	void (*close)(struct lab *lab, u8 node);

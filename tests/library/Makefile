@@ -38,7 +38,7 @@ mutants:
 	./mutants $(OUT) $(MUTANT)
 
 fuzz: $(targets:%=$(OUT)/fuzz-%)
-	fuzz/run $(OUT) $(SECONDS) $(targets)
+	../fuzz/run $(SECONDS) $^
 
 $(OUT)/cases $(OUT)/mutant-cases: $(patsubst %.c,$(OUT)/gcc/%.o,$(wildcard cases/*.c))
 $(OUT)/sim $(OUT)/mutant-sim: $(OUT)/gcc/sim.o

@@ -15,20 +15,20 @@ include ../../userspace/port/core.mk
 # Sources, relative to the top of the tree and without the suffix.
 REPLICA := $(core_sources:../../%.c=%)
 PORT := userspace/port/port
-FLIPS := $(patsubst %.c,tests/sim/%,$(wildcard flips*.c))
-SIM := $(filter-out $(FLIPS) tests/sim/unit,$(patsubst %.c,tests/sim/%,$(wildcard *.c)))
+FLIPS := $(patsubst %.c,tests/sim/%,$(wildcard flips/*.c))
+SIM := $(filter-out tests/sim/unit,$(patsubst %.c,tests/sim/%,$(wildcard *.c check/*.c)))
 SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
-KUNIT := $(patsubst ../%.c,tests/%,$(wildcard ../kunit/*_test.c)) \
+KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../kunit/*/*_test.c))) \
 	 $(addprefix tests/kunit/,fixture script archive user/main)
 LOCK := kmod/lock/entry kmod/lock/machine
-LOCK_SIM := $(addprefix tests/sim/locks/,check holder host outage run) $(LOCK)
+LOCK_SIM := $(addprefix tests/locks/sim/,check holder host outage run) $(LOCK)
 # A small table is often full.
 LOCK_SIZES := -DLOCK_REQUESTS=8
 
 plain = $(1:%=build/plain/%.o)
 sanitized = $(1:%=build/sanitized/%.o)
 
-all: sim sim-san unit flips steady sim-locks unit-locks
+all: sim sim-san unit flips/flips steady sim-locks unit-locks
 
 sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA))
 steady: $(call plain,tests/sim/load/steady $(PORT) $(REPLICA))
@@ -38,9 +38,9 @@ sim steady sim-locks:
 
 sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(REPLICA))
 unit: $(call sanitized,tests/sim/unit $(PORT) $(REPLICA))
-flips: $(call sanitized,$(FLIPS) $(PORT) $(REPLICA))
-unit-locks: $(call sanitized,tests/sim/locks/unit $(LOCK))
-sim-san unit flips unit-locks:
+flips/flips: $(call sanitized,$(FLIPS) $(PORT) $(REPLICA))
+unit-locks: $(call sanitized,tests/locks/sim/unit $(LOCK))
+sim-san unit flips/flips unit-locks:
 	$(CC) $(SANITIZE) -o $@ $^ $(LDLIBS)
 
 # mutants.sh links the files that a mutant changes against these.
@@ -70,7 +70,7 @@ mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM)) build/sim.o build/core.a
 	$(CC) -w -s $(LOCK_SIZES) -o $(MUTANT) $(TREE)/kmod/lock/machine.c $(without_machine) \
 		$(LDLIBS)
 
-mutant-unit-locks: unit-locks $(call sanitized,tests/sim/locks/unit $(LOCK))
+mutant-unit-locks: unit-locks $(call sanitized,tests/locks/sim/unit $(LOCK))
 	$(CC) -w -c -o $(MUTANT).o $(TREE)/kmod/lock/machine.c
 	$(CC) $(SANITIZE) -o $(MUTANT) $(MUTANT).o $(without_machine)
 
@@ -95,7 +95,7 @@ test: sim unit-locks layers mutants-apply
 
 check: all locks layers digest
 	./unit
-	./flips
+	flips/flips
 	./steady
 	./sim-san --seeds 1501..1700
 	./sim --seeds 1..600
@@ -137,7 +137,7 @@ mutants-apply:
 	./mutants.sh -n
 
 clean:
-	rm -rf build sim sim-san unit flips steady sim-locks unit-locks
+	rm -rf build sim sim-san unit flips/flips steady sim-locks unit-locks
 
 .PHONY: all test check layers digest locks locks-day soak mutants mutants-apply \
 	mutant-sim-locks mutant-unit-locks clean

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 #
 # Test the tests: each file in mutants/ introduces a bug into the core, and the
-# simulator or a KUnit suite must detect it.  Those in locks/mutants/ do the same for the lock
-# state machine.  See README.md.  The output is TAP.
+# simulator or a KUnit suite must detect it.  Those in ../locks/sim/mutants/ do the same for
+# the lock state machine.  See README.md.  The output is TAP.
 #
 #	mutants.sh [-s SEEDS] [MUTANT...]	build and run the mutants
 #	mutants.sh -n [MUTANT...]		only check that they apply
@@ -22,7 +22,7 @@ while getopts s:n option; do
 	esac
 done
 shift $((OPTIND - 1))
-[ $# -gt 0 ] || set -- "$here"/mutants/*.mutant "$here"/locks/mutants/*.mutant
+[ $# -gt 0 ] || set -- "$here"/mutants/*.mutant "$here"/../locks/sim/mutants/*.mutant
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tree=$work/tree

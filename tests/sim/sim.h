@@ -25,16 +25,13 @@
  *	upgrade.c	older modules, and finalizing an upgrade
  *	sessions.c	proposals of clients that try again elsewhere
  *	admin.c		barriers, trims, snapshots, transfers, changes of the members
- *	history.c	what the log says: who governs, what is delivered
- *	model.c		what disks hold, and so what is chosen
- *	said.c		may a node say that?
- *	told.c		what callers were told
- *	inside.c	what is left inside of a replica
+ *	check/		the safety checks; README.md lists them
  *	trace.c		what happened, readable
  *	report.c	what many runs did; how a failure is told
  *	minimise.c	from a failure to a shorter one
  *	soak.c		new seeds for as long as one likes
- *	locks/		an application: the state machine of paxos_lock.ko
+ *
+ * ../locks/sim adds an application: the state machine of paxos_lock.ko.
  */
 #ifndef _SIM_H
 #define _SIM_H
@@ -670,7 +667,7 @@ void archive_forget(struct disk *disk);
 const struct paxos_table *archive_table(struct node *node, u64 slot);
 void node_serve(struct node *node, u32 to);
 
-/* ---- what must hold (history.c, model.c, said.c, told.c, inside.c) ---- */
+/* ---- what must hold (check/) ---- */
 
 enum call_kind {
 	CALL_VALUE,

@@ -26,7 +26,8 @@ tier_static() {
 }
 
 tier_core() {
-	make -s -C tests/kunit user && make -s -C tests/disk check && make -s -C tests/upgrade check
+	make -s -C tests/kunit user && make -s -C tests/kunit/disk check &&
+		make -s -C tests/kunit/released check
 }
 
 tier_explore() { make -s -C tests/explore check; }

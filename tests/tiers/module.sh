@@ -63,7 +63,7 @@ tier_links() {
 }
 
 tier_reports() {
-	tests/disk/mutants/run && in_guest stock full 900 reports --virtual-time &&
+	tests/kunit/disk/mutants/run && in_guest stock full 900 reports --virtual-time &&
 		library_tests full 900 tiebreaker &&
 		with_module stock tests/system/upgrade/reports
 }

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-2.0
+#
+#	make check	build and run, with sanitizers; TEST=text runs those whose name contains it,
+#			SEED=n draws other schedules
+#	make clean
+CFLAGS ?= -O1 -g
+KMOD := ../../../kmod
+KUNIT := ../user
+CORE := $(KMOD)/core
+include ../../../userspace/port/core.mk
+
+flags := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers \
+	-Wno-sign-compare -Wdeclaration-after-statement -Werror -I$(KUNIT) \
+	-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+# Of the kernel's headers kernel.h has what is used; they are empty.
+headers := $(filter-out linux/types.h,$(sort $(shell sed -n 's/^\#include <\(.*\)>$$/\1/p' \
+	$(KMOD)/*.h $(KMOD)/engine/*.h $(KMOD)/status/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch])))
+empty_headers := $(headers:%=build/include/%)
+kernel := -D_GNU_SOURCE -D_PAXOS_TRACE_H -D_PAXOS_COMPAT_H -include kernel.h -Ibuild/include
+
+disk := archive journal log marks recovery replay sizing stream super
+objects := $(disk:%=build/disk_%.o) $(patsubst %.c,build/%.o,$(wildcard *.c))
+shared := $(call core_objects,$(KUNIT)/build/core) \
+	$(KUNIT)/build/fixture.o $(KUNIT)/build/archive.o $(KUNIT)/build/main.o
+
+check: build/disk
+	UBSAN_OPTIONS=print_stacktrace=1 build/disk $(TEST)
+
+build/disk: $(objects) $(shared)
+	$(CC) $(CFLAGS) $(flags) -o $@ $^
+
+build/disk_%.o: $(KMOD)/disk/%.c | $(empty_headers)
+	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
+
+build/%.o: %.c | $(empty_headers)
+	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
+
+$(empty_headers):
+	@mkdir -p $(@D) && touch $@
+
+$(shared) &: FORCE
+	$(MAKE) -s -C .. $(shared:../%=%)
+
+-include $(objects:.o=.d)
+
+clean:
+	rm -rf build
+
+.PHONY: check clean FORCE

@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Retain: what kmod/engine/retain.c asks for makes room. */
+#include "disk.h"
+
+/* Of a group and of its requests, what it knows. */
+#define _PAXOS_GROUP_H
+#define _PAXOS_REQUEST_H
+#define LIST_HEAD(name)			struct list_head name
+#define list_add(entry, list)		((list)->next = (entry))
+#define container_of(at, type, member)	((type *)((char *)(at) - offsetof(type, member)))
+
+enum paxos_kind { PAXOS_KIND_TRIM = 1, PAXOS_KIND_INSTALLED };
+enum { PAXOS_PHASE_RUNNING = 1 };
+
+struct paxos_request {
+	struct list_head list;
+	u8 kind;
+	u64 through;
+	u32 timeout_ms;
+	int error;
+	bool abandoned;
+	void (*done)(struct paxos_request *request);
+};
+
+struct paxos_group;
+#include "../../../kmod/engine/retain.h"
+
+struct paxos_group {
+	spinlock_t lock;
+	struct {
+		struct paxos_view view;
+	} published;
+	struct paxos_journal *journal;
+	struct paxos_retain retain;
+	struct list_head queue;
+	u64 now_us;
+	u32 heartbeat_ms, election_ms;
+	u8 phase;
+	bool viewed, failed, exclusive;
+	struct {
+		bool never;
+	} leadership;
+	/* Returned by the fakes below. */
+	struct {
+		const struct paxos_super_claim *lowest;
+	} claims;
+	struct {
+		u64 checkpoint;
+	} diskwork;
+};
+
+static int paxos_queue_add(struct list_head *queue, struct list_head *requests)
+{
+	queue->next = requests->next;
+	return 0;
+}
+
+static void paxos_engine_wake(struct paxos_group *group)
+{
+}
+
+static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *request)
+{
+	request->abandoned = true;
+}
+
+#define paxos_claims_lowest(claims)		((claims)->lowest)
+#define paxos_diskwork_checkpoint(diskwork)	((diskwork)->checkpoint)
+#define paxos_others_commit(view)		((view)->peer[B].commit)
+
+/* A test can pretend that this many quarters of the space for values are used. */
+static u32 quarters_used;
+
+static bool journal_uses(const struct paxos_journal *journal, u32 quarters)
+{
+	return quarters_used >= quarters || paxos_journal_uses(journal, quarters);
+}
+
+#define paxos_journal_uses journal_uses
+
+#include "../../../kmod/engine/retain.c"
+
+/* Eight slots are chosen, and elections have filled the rest. */
+static struct lab *fill(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	u64 ballot = voter_ballot(lab), slot;
+
+	for (slot = 1; slot <= 8; slot++)
+		voter_accept(lab, ballot, slot, "x");
+	voter_chosen(lab, ballot, 8);
+	while (voter_barrier(lab))
+		;
+	KUNIT_ASSERT_TRUE(test, paxos_journal_low(disks[A].journal));
+	return lab;
+}
+
+static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *test)
+{
+	struct lab *lab = fill(test);
+	struct paxos_group group = {
+		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
+		.viewed = true, .retain.slots = 1000,
+	};
+	const struct paxos_view *view = &group.published.view;
+	u64 through;
+
+	paxos_replica_view(lab->node[A].replica, &group.published.view);
+	paxos_retain_poll(&group);
+	through = group.retain.request.through;
+	KUNIT_ASSERT_TRUE(test, through);
+	KUNIT_ASSERT_TRUE(test, paxos_journal_trim_worthwhile(group.journal, through,
+							      through == view->durable));
+	disk_trim(lab, A, through);
+	voter_write(lab);
+	KUNIT_EXPECT_TRUE(test, voter_barrier(lab));
+}
+
+static void a_tie_breaker_with_a_low_journal_asks_for_everything(struct kunit *test)
+{
+	struct lab *lab = fill(test);
+	struct paxos_group group = {
+		.journal = disks[A].journal, .retain.saved = { .servers = 1, .slot = { 4 } },
+	};
+
+	paxos_replica_view(lab->node[A].replica, &group.published.view);
+	KUNIT_ASSERT_FALSE(test, paxos_journal_trim_worthwhile(group.journal, 4, false));
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(&group), 8);
+	group.retain.saved.slot[0] = 8;
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(&group), 0);
+}
+
+/* Retain 1000, an empty journal, and a view in which 5000 slots are delivered. */
+static struct paxos_group *new_group(struct kunit *test)
+{
+	static struct paxos_group group;
+
+	lab_start(test, 3, paxos_bit(A));
+	quarters_used = 0;
+	group = (struct paxos_group) {
+		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
+		.viewed = true, .retain.slots = 1000, .election_ms = 1000,
+		.published.view = { .commit = 5000, .durable = 5000, .delivered = 5000 },
+	};
+	return &group;
+}
+
+/* Complete the last request, and return the slot of the next; 0: there is none. */
+static u64 next_request(struct paxos_group *group)
+{
+	retain_done(&group->retain.request);
+	paxos_retain_poll(group);
+	return group->retain.in_flight ? group->retain.request.through : 0;
+}
+
+static void fall_behind(struct paxos_view *view)
+{
+	view->state = PAXOS_STATE_SNAPSHOT_NEEDED;
+	view->trim = 4000;
+	view->snapshot = 9000;
+	view->peer[B].commit = 10000;
+}
+
+static void a_claim_that_barely_moves_causes_no_trim(struct kunit *test)
+{
+	struct paxos_super_claim claim = { "app", cpu_to_le64(10) };
+	struct paxos_group *group = new_group(test);
+
+	group->claims.lowest = &claim;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	KUNIT_EXPECT_TRUE(test, paxos_retain_blocker(group) == &claim);
+	claim.slot = cpu_to_le64(2000);
+	KUNIT_EXPECT_EQ(test, next_request(group), 2000);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_blocker(group));
+}
+
+static void a_huge_retain_does_not_overflow(struct kunit *test)
+{
+	struct paxos_group *group = new_group(test);
+
+	group->retain.slots = U64_MAX / 9 * 8 + 8;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+}
+
+static void an_exclusive_group_ignores_a_trim_that_a_peer_requests(struct kunit *test)
+{
+	struct paxos_group *group = new_group(test);
+
+	group->retain.slots = 0;
+	group->published.view.trim_requested = 4000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
+	group->exclusive = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+}
+
+static void repeated_skips_approach_the_end_but_pass_no_claim(struct kunit *test)
+{
+	struct paxos_super_claim claim = { "app", cpu_to_le64(9800) };
+	struct paxos_group *group = new_group(test);
+
+	fall_behind(&group->published.view);
+	group->claims.lowest = &claim;
+	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
+	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_INSTALLED);
+	KUNIT_EXPECT_EQ(test, next_request(group), 9500);
+	KUNIT_EXPECT_EQ(test, next_request(group), 9750);
+	KUNIT_EXPECT_EQ(test, next_request(group), 9800);
+	group->now_us += 60 * USEC_PER_SEC;
+	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
+	claim.slot = cpu_to_le64(8999);
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+}
+
+static void after_catching_up_the_next_skip_is_minimal(struct kunit *test)
+{
+	struct paxos_group *group = new_group(test);
+	struct paxos_view *view = &group->published.view;
+
+	fall_behind(view);
+	KUNIT_ASSERT_EQ(test, next_request(group), 9000);
+	view->state = PAXOS_STATE_OK;
+	view->peer[B].commit = view->commit;
+	KUNIT_ASSERT_EQ(test, next_request(group), 0);
+	fall_behind(view);
+	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
+}
+
+static void only_a_request_past_the_slot_is_cancelled(struct kunit *test)
+{
+	struct paxos_group *group = new_group(test);
+
+	fall_behind(&group->published.view);
+	KUNIT_ASSERT_EQ(test, next_request(group), 9000);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_cancel(group, 9000));
+	KUNIT_EXPECT_FALSE(test, group->retain.request.abandoned);
+	KUNIT_EXPECT_TRUE(test, paxos_retain_cancel(group, 8999));
+	KUNIT_EXPECT_TRUE(test, group->retain.request.abandoned);
+}
+
+/* A node without retain and without an application, whose two servers have saved these slots. */
+static struct paxos_group *new_tie_breaker(struct kunit *test, u64 slow, u64 fast)
+{
+	struct paxos_group *group = new_group(test);
+
+	group->retain.slots = 0;
+	group->retain.saved = (struct paxos_saved) { .servers = 2, .slot = { fast, slow } };
+	return group;
+}
+
+static void a_tie_breaker_trims_for_space_and_spares_the_slower_server(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 1000, 2000);
+	u64 *slot = group->retain.saved.slot, saved;
+
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	quarters_used = 3;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
+	slot[1] = 10;
+	KUNIT_EXPECT_EQ(test, next_request(group), 2000);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_unsaved(group, &saved));
+	slot[0] = 5000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
+	slot[0] = 20;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	KUNIT_EXPECT_TRUE(test, paxos_retain_unsaved(group, &saved));
+	KUNIT_EXPECT_EQ(test, saved, 20);
+	group->retain.saved.servers = 0;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_unsaved(group, &saved));
+}
+
+static void a_tie_breaker_respects_its_own_claims(struct kunit *test)
+{
+	struct paxos_super_claim claim = { "app", cpu_to_le64(700) };
+	struct paxos_group *group = new_tie_breaker(test, 1000, 2000);
+
+	quarters_used = 3;
+	group->claims.lowest = &claim;
+	KUNIT_EXPECT_EQ(test, next_request(group), 700);
+}
+
+static void retain_and_a_requested_trim_keep_what_is_not_saved(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 1500, 3000);
+
+	group->published.view.trim_requested = 4500;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	group->published.view.trim_requested = 0;
+	group->retain.slots = 1000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	group->retain.saved = (struct paxos_saved) { .unknown = true };
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->retain.saved.unknown = false;
+	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
+}
+
+static void only_a_node_that_never_leads_skips_to_a_saved_slot(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 0, 9200);
+
+	fall_behind(&group->published.view);
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->leadership.never = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
+	KUNIT_EXPECT_EQ(test, next_request(group), 9200);
+	group->retain.saved.slot[0] = 8999;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->retain.saved.servers = 0;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+}
+
+static void a_half_full_tie_breaker_asks_for_a_save(struct kunit *test)
+{
+	struct paxos_group *group = new_tie_breaker(test, 0, 100);
+
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
+	quarters_used = 2;
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 2500);
+	group->retain.saved.slot[0] = 2500;
+	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
+}
+
+static void claims_can_be_written_when_the_reserve_is_exhausted(struct kunit *test)
+{
+	struct paxos_super_claim claims[PAXOS_DISK_CLAIMS] = { { "app", cpu_to_le64(3) } };
+	const struct paxos_super *copy;
+	u64 left;
+	u32 i;
+
+	fill(test);
+	left = disk_left(A);
+	KUNIT_ASSERT_EQ(test, paxos_journal_set_claims(disks[A].journal, claims), 0);
+	KUNIT_EXPECT_EQ(test, disk_left(A), left);
+	for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
+		copy = (void *)(disks[A].memory + paxos_super_offset(i, DISK_SIZE));
+		KUNIT_EXPECT_EQ(test, memcmp(copy->claim, claims, sizeof(claims)), 0);
+	}
+}
+
+/* An earlier batch may be corrupt, which would cost the node its state at the next start. */
+static void after_trimming_everything_replay_begins_at_the_table(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, paxos_bit(A));
+	const struct paxos_super *super = paxos_journal_super(disks[A].journal);
+	u64 ballot = voter_ballot(lab);
+
+	voter_accept(lab, ballot, 1, "x");
+	voter_chosen(lab, ballot, 1);
+	disk_trim(lab, A, 1);
+	voter_write(lab);
+	KUNIT_EXPECT_EQ(test, le64_to_cpu(super->start_offset), le64_to_cpu(super->table_offset));
+}
+
+static struct kunit_case cases[] = {
+	KUNIT_CASE(a_claim_that_barely_moves_causes_no_trim),
+	KUNIT_CASE(a_huge_retain_does_not_overflow),
+	KUNIT_CASE(an_exclusive_group_ignores_a_trim_that_a_peer_requests),
+	KUNIT_CASE(repeated_skips_approach_the_end_but_pass_no_claim),
+	KUNIT_CASE(after_catching_up_the_next_skip_is_minimal),
+	KUNIT_CASE(only_a_request_past_the_slot_is_cancelled),
+	KUNIT_CASE(a_tie_breaker_trims_for_space_and_spares_the_slower_server),
+	KUNIT_CASE(a_tie_breaker_respects_its_own_claims),
+	KUNIT_CASE(retain_and_a_requested_trim_keep_what_is_not_saved),
+	KUNIT_CASE(only_a_node_that_never_leads_skips_to_a_saved_slot),
+	KUNIT_CASE(a_half_full_tie_breaker_asks_for_a_save),
+	KUNIT_CASE(a_tie_breaker_with_a_low_journal_asks_for_everything),
+	KUNIT_CASE(claims_can_be_written_when_the_reserve_is_exhausted),
+	KUNIT_CASE(after_trimming_everything_replay_begins_at_the_table),
+	KUNIT_CASE(a_log_that_trims_itself_makes_room_in_a_low_journal),
+	{}
+};
+
+DISK_SUITE(retain, cases);

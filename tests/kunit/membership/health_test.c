@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Failure tolerance, and links that work in one direction only (row 19). */
+#include "../fixture.h"
+
+/* Three voters; A leads. */
+static struct lab *healthy(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 3, 7);
+
+	lab_elect(lab, A);
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->tolerance, 1);
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, B)->safe_to_stop);
+	return lab;
+}
+
+static void expect_degraded(struct lab *lab, u16 reason_of_c)
+{
+	const struct paxos_view *view = lab_view(lab, A);
+
+	KUNIT_EXPECT_EQ(lab->test, view->tolerance, 0);
+	KUNIT_EXPECT_FALSE(lab->test, view->safe_to_stop);
+	KUNIT_EXPECT_TRUE(lab->test, view->peer[B].can_vote);
+	KUNIT_EXPECT_FALSE(lab->test, view->peer[C].can_vote);
+	KUNIT_EXPECT_EQ(lab->test, view->peer[C].reason_code, reason_of_c);
+}
+
+static void a_stopped_voter_does_not_count(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_power_cut(lab, C);
+	lab_live(lab, 1500);
+	expect_degraded(lab, 0);
+	lab_power_cut(lab, B);
+	lab_live(lab, 1500);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->tolerance, -1);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->reason_code, PAXOS_REASON_NO_QUORUM);
+}
+
+static void a_voter_with_a_hung_disk_does_not_count(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab->hangs = paxos_bit(C);
+	lab_propose(lab, A, "x", 1);
+	lab_live(lab, 1500);
+	expect_degraded(lab, PAXOS_REASON_DISK_HUNG);
+	KUNIT_EXPECT_TRUE(test, lab_view(lab, C)->safe_to_stop);
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, B, A, false, 2);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 2)->why, PAXOS_WHY_MAJORITY);
+	lab->hangs = 0;
+	lab_live(lab, 100);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->tolerance, 1);
+}
+
+static void expect_relayed(struct kunit *test, u32 cut_a, u32 cut_c)
+{
+	struct lab *lab = healthy(test);
+
+	lab->cut[A] = cut_a;
+	lab->cut[C] = cut_c;
+	lab_propose(lab, C, "x", 1);
+	lab_event(lab, C, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 2 });
+	lab_live(lab, 4000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, C, 2)->outcome, PAXOS_OUTCOME_CHOSEN);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->reason_code, PAXOS_REASON_LEADER_UNREACHABLE);
+	expect_degraded(lab, 0);
+	/* A and C could not form a quorum without B. */
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, B)->safe_to_stop);
+	memset(lab->cut, 0, sizeof(lab->cut));
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->reason_code, 0);
+}
+
+static void the_leader_does_not_hear_a_follower(struct kunit *test)
+{
+	expect_relayed(test, 0, paxos_bit(A));
+}
+
+static void a_follower_does_not_hear_the_leader(struct kunit *test)
+{
+	expect_relayed(test, paxos_bit(C), 0);
+}
+
+static void a_link_is_down_in_both_directions(struct kunit *test)
+{
+	expect_relayed(test, paxos_bit(C), paxos_bit(A));
+}
+
+static void a_forgotten_node_is_not_used_as_a_relay(struct kunit *test)
+{
+	struct lab *lab = lab_start(test, 5, 31);
+
+	lab_elect(lab, A);
+	lab->node[B].replica->forgotten = true;
+	lab->cut[E] = paxos_bit(A);
+	lab_event(lab, E, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 1 });
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, E, 1)->outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
+static void a_view_from_during_a_change_is_not_reused(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, C, A, false, 1);
+	lab_live(lab, 500);
+	lab_view(lab, A);
+	KUNIT_EXPECT_TRUE(test, paxos_replica_view_advance(lab->node[A].replica, &lab->view));
+	lab->view.delivered = lab->view.config;
+	KUNIT_EXPECT_FALSE(test, paxos_replica_view_advance(lab->node[A].replica, &lab->view));
+}
+
+static struct kunit_case cases[] = {
+	KUNIT_CASE(a_stopped_voter_does_not_count),
+	KUNIT_CASE(a_voter_with_a_hung_disk_does_not_count),
+	KUNIT_CASE(the_leader_does_not_hear_a_follower),
+	KUNIT_CASE(a_follower_does_not_hear_the_leader),
+	KUNIT_CASE(a_link_is_down_in_both_directions),
+	KUNIT_CASE(a_forgotten_node_is_not_used_as_a_relay),
+	KUNIT_CASE(a_view_from_during_a_change_is_not_reused),
+	{}
+};
+
+LAB_SUITE(health, cases);
