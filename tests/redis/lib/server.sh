@@ -9,10 +9,10 @@
 #	server.sh redis-trixie, valkey-trixie
 #				Debian 13's servers, from a chroot (tests/lab/chroot.sh)
 #	server.sh redis-newest, valkey-newest
-#				the newest supported servers, without tests; exits with status 77
-#				if they are not cached and micromamba is missing
+#				the newest supported servers, without tests
 #
 # The directory contains `runtest` and `tests` from the source package, and runnable programs in `src`.
+# The exit status is 77 if the mirror lacks a source package, or if micromamba is missing.
 set -euo pipefail
 
 lab=$(cd "$(dirname "$0")/../../lab" && pwd)
@@ -28,8 +28,11 @@ fetch_source() { # release package
 		"Origin: Debian" "Identifier: Packages" |
 		sed "s/ $(. /etc/os-release && echo "$VERSION_CODENAME")/ $1/" |
 		tac >"$work/sources.list"	# security first: mirrors have that at once
-	(cd "$work/source" && "${apt[@]}" update && "${apt[@]}" source "$2") >"$work/log" 2>&1 ||
-		die "cannot fetch the source of $2: $(tail -n 3 "$work/log")"
+	(cd "$work/source" && "${apt[@]}" update && "${apt[@]}" source "$2") >"$work/log" 2>&1 &&
+		return
+	say "cannot fetch the source of $2: $(tail -n 3 "$work/log")"
+	! grep -q '/pool/.* 404 ' "$work/log" || exit 77
+	exit 1
 }
 
 take_source() { # release package

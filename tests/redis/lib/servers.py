@@ -5,6 +5,7 @@ import os
 import pathlib
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import time
@@ -23,6 +24,18 @@ def directives(options):
     """Convert command-line options to the lines of a configuration file."""
     return "".join(f"\n{word[2:]}" if word.startswith("--") else f" {json.dumps(word)}"
                    for word in map(str, options)).lstrip() + "\n"
+
+
+def reserve_ports():
+    """Return the first of ten ports, and a socket that reserves them while it is open."""
+    for attempt in range(1000):
+        port, lock = 20000 + (os.getpid() + attempt) % 1000 * 10, socket.socket(socket.AF_UNIX)
+        try:
+            lock.bind(f"\0paxos-redis-ports-{port}")
+            return port, lock
+        except OSError:
+            lock.close()
+    raise RuntimeError("all ports are reserved")
 
 
 class Client(redis.Redis):
@@ -62,7 +75,7 @@ class Client(redis.Redis):
 class Servers:
     def __init__(self, count=3, port=None, program=None, options=(), plain=False):
         self.folder = tempfile.mkdtemp(prefix="paxos-redis.")
-        self.port = port or 20000 + os.getpid() % 1000 * 10
+        self.port, self.reservation = (port, None) if port else reserve_ports()
         self.count = count
         self.options = list(options)
         self.arguments = ["keep", "0"]      # of the module
@@ -98,6 +111,8 @@ class Servers:
         for node in list(self.process):
             self.kill(node)
         shutil.rmtree(self.folder)
+        if self.reservation:
+            self.reservation.close()
 
     def place(self, node, name=""):
         return os.path.join(self.folder, str(node), name)
