@@ -68,7 +68,7 @@ static u16 explain_stopped(const struct paxos_replica *r, struct paxos_view *v)
 		       r->settings.node);
 	} else if (paxos_removed(r)) {
 		append(v,
-		       "removed: node %u was removed, and its id cannot be reused; delete the group on this host",
+		       "removed: node %u was removed, and its id cannot be reused; stop this node",
 		       r->settings.node);
 		return PAXOS_REASON_REMOVED;
 	} else if (r->founder.displaced_by) {

@@ -263,7 +263,7 @@ static void explain_late(const struct paxos_group *group, struct paxos_view *vie
 
 	if (stall->late >= LATE_TIMES && group->now_us - stall->late_us <= LATE_US)
 		set_reason(view, PAXOS_REASON_HOST_BUSY,
-			   "this host is too busy for its timeouts (%llu ms late); increase --heartbeat and --election on all nodes",
+			   "this host is too busy for its timeouts (%llu ms late); raise them on all nodes",
 			   div_u64(stall->late_by_us, USEC_PER_MSEC));
 }
 

@@ -225,7 +225,8 @@ static int restore(void *user, int fd)
 	error = feof(file) ? 0 : -errno;
 	free(line);
 	fclose(file);
-	warnx("restoring a snapshot: %s", strerror(-error));
+	if (error)
+		warnx("cannot read a snapshot: %s", strerror(-error));
 	return error;
 }
 

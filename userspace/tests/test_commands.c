@@ -784,8 +784,14 @@ static void test_why(void)
 	kernel.status.snapshot = 80000;
 	advises("through SLOT, 80000 or later, then: paxosctl snapshot-installed kv SLOT");
 	asks("-j status kv", "", 0, "\"snapshot_needed\":80000");
+	kernel.status.state = PAXOS_STATE_OK;
+	kernel.status.reason_code = PAXOS_REASON_HOST_BUSY;
+	kernel.status.heartbeat_ms = 100;
+	kernel.status.election_ms = 50000;
+	advises("set heartbeat = 300 and election = 120000 on all nodes");
+	kernel.status.reason_code = 0;
 	kernel.status.state = PAXOS_STATE_REMOVED;
-	advises("paxosctl down kv");
+	advises("systemctl disable --now paxos@kv, or without systemd: paxosctl down kv");
 	kernel.status.state = PAXOS_STATE_JOINING;
 	kernel.status.listen = at;
 	advises("on a member: paxosctl member add kv 1 10.0.0.3:7400");

@@ -17,7 +17,7 @@
 #include "peers.h"
 
 #define UNSET "unset"
-#define NEEDS_RESTART "changing it requires a restart (paxosctl down, then up)"
+#define NEEDS_RESTART "changing it requires a restart of the node"
 
 static struct difference *append(struct drift *drift, enum difference_kind kind, const char *name,
 				 unsigned int line, const char *file, const char *running)

@@ -137,7 +137,7 @@ static bool take_gid(const char *text, struct ipc_group_add *add, char *wants)
 	const struct group *group = getgrnam(text);
 	uint64_t number;
 
-	snprintf(wants, SETTING_WANTS_MAX, "a Unix group name or id");
+	snprintf(wants, SETTING_WANTS_MAX, "a Unix group name or id that exists on this host");
 	if (group)
 		number = group->gr_gid;
 	else if (!parse_u64(text, 0, UINT32_MAX - 1, &number))

@@ -10,6 +10,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "../../lib/history.h"
 #include "../application/advice.h"
@@ -409,8 +410,8 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 
 	switch (reason) {
 	case PAXOS_REASON_REMOVED:
-		say(list, "this node was removed from the group; stop it: paxosctl down %s",
-		    status->group);
+		say(list, "this node was removed from the group; stop its application, then: systemctl disable --now paxos@%s, or without systemd: paxosctl down %s",
+		    status->group, status->group);
 		return true;
 	case PAXOS_REASON_STALE_DISK:
 		say(list, "%s is a stale copy: start from the current disk of node %u if it still exists",
@@ -491,7 +492,9 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 		say(list, "start a voter that may lead, or remove leader = never on one node and reload");
 		break;
 	case PAXOS_REASON_HOST_BUSY:
-		say(list, "reduce the load on this host, or raise the election timeout on all nodes");
+		say(list, "reduce the load on this host, or set heartbeat = %u and election = %u on all nodes and restart them one at a time",
+		    MIN(3 * status->heartbeat_ms, PAXOS_HEARTBEAT_MAX_MS),
+		    MIN(3 * status->election_ms, PAXOS_ELECTION_MAX_MS));
 		break;
 	}
 }
@@ -534,7 +537,7 @@ static void say_unrestored(json_t *list, const struct ipc_status *status)
 	for (unsigned int i = 0; i < status->claims; i++)
 		if (verdict_unrestored(status, &status->claim[i]))
 			say(list, "application '%s' needs a snapshot through slot %" PRIu64
-			    " or later: check that it runs here and on a host that has one; only if it is permanently gone: paxosctl claim del %s %s",
+			    " or later: check that it runs here and on a host that has one; if no host has its data, in memory or in files, restore a backup into a new group; only if this host will never run the application again: paxosctl claim del %s %s",
 			    status->claim[i].name, status->first - 1, status->group,
 			    status->claim[i].name);
 }
