@@ -10,7 +10,7 @@ OUT ?= build
 SEEDS ?= 1 60
 SECONDS ?= 20
 
-flags := -std=gnu11 -O1 -g -Wall -Wextra -Werror -Wno-unused-parameter \
+flags := -std=gnu11 -O1 -g1 -Wall -Wextra -Werror -Wno-unused-parameter \
 	-Wno-missing-field-initializers -Wno-sign-compare -U_FORTIFY_SOURCE -fno-omit-frame-pointer \
 	-fsanitize=address,undefined -fno-sanitize-recover=all
 includes := -D_GNU_SOURCE -I../../include/uapi -I../../include -I$(LIB) -I$(LIB)/testing/model \

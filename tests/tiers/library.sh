@@ -1,44 +1,49 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Tiers of libpaxos.
+# Tiers of libpaxos.  tests/library/README.md describes them.
 
 add_tiers test library-model:30 library-backend:3
 add_tiers check library-model:30 library:69 library-backend:3
-add_tiers lab library-advice:100 library-long:100 library-recovery:100 \
-	library-transfer:100 library-powercuts:100 library-programs:100 library-sqlite:100 \
-	library-sqlite-scale:100 library-upgrade:100 library-model-long:100
-background_tiers+=(library-model library-model-long)
+add_tiers lab library-long:300 library-mutants:200 library-powercuts:200 library-upgrade:170
+[ -z "${LONG-}" ] || add_tiers lab library-sqlite-scale:1200
+background_tiers+=(library-model library-mutants)
 
 library_tests() { # size, timeout, parts in tests/library/guest, guest's options...
 	local parts
 	read -ra parts <<<"${PARTS:-$3}"
-	make -s -C tests/library/guest &&
-		PARTS='' in_guest stock "$1" "$2" "${parts[*]/#/../library/}" --virtual-time \
-			--append clearcpuid=erms --file tests/library/guest:/library "${@:4}"
+	PARTS='' in_guest stock "$1" "$2" "${parts[*]/#/../library/}" --virtual-time \
+		--append clearcpuid=erms --file tests/library/guest:/library "${@:4}"
 }
 
 tier_library-backend() { tests/library/backend/run; }
 tier_library-model() { make -s -C tests/library check; }
 tier_library() { library_tests full 900 "conformance campaign"; }
-tier_library-advice() { userspace/tests/application-mutants && library_tests full 900 advice; }
-tier_library-long() { library_tests long 3600 "conformance campaign"; }
-tier_library-recovery() { library_tests full 900 "recovery backup space"; }
-tier_library-transfer() { library_tests long 3600 transfer --memory 4096; }
+tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
 
-tier_library-model-long() {
-	make -s -C tests/library check SEEDS="1 5000" && make -s -C tests/library mutants &&
-		tests/library/backend/mutants && make -s -C tests/library fuzz SECONDS=60
+tier_library-long() {
+	local usual="conformance-full controls recovery backup space advice transfer"
+	library_tests "$(sized full long)" 10800 "$usual $(sized '' campaign)" --memory 4096
+}
+
+tier_library-mutants() {
+	local status=0
+	make -s -C tests/library check SEEDS="$(sized '61 160' '1 5000')" &&
+		make -s -C tests/library mutants || status=1
+	[ -z "${LONG-}" ] || make -s -C tests/library fuzz SECONDS=60 || status=1
+	tests/library/backend/mutants || status=1
+	userspace/tests/application-mutants && return $status
 }
 
 tier_library-powercuts() {
-	make -s -C tests/library/guest && with_module stock tests/library/system/powercuts 10
+	local status=0
+	with_module stock tests/library/system/powercuts "$(sized 1 10)" || status=1
+	with_module stock tests/library/system/sqlite faults --rounds "$(sized 1 10)" &&
+		return $status
 }
 
-tier_library-sqlite() { with_module stock tests/library/system/sqlite faults; }
-tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
-tier_library-programs() { with_module stock tests/acceptance/installed/run --long; }
-
 tier_library-upgrade() {
-	make -s -C tests/library/guest && with_module stock tests/system/upgrade/library
+	local status=0
+	with_module stock tests/acceptance/installed/run --long || status=1
+	with_module stock tests/system/upgrade/library && return $status
 }

@@ -1,60 +1,68 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Tiers of the locks.
+# Tiers of the locks.  tests/locks/README.md describes them.
 
-add_tiers check locks:67
-add_tiers lab locks-recipes:100 locks-nginx:100 locks-simulator:100 locks-journal:100 \
-	locks-long:100 locks-sweep:100 locks-debug:100 locks-reset:100 locks-sessions:100 \
-	locks-suspend:100 locks-options:100 locks-keepalived:100 locks-takeovers:100 \
-	locks-address:100 locks-moves:100 locks-mutants:100 locks-upgrade:100
+add_tiers check locks:60
+add_tiers lab locks-long:700 locks-recipes:400 locks-upgrade:300 locks-mutants:250 \
+	locks-takeovers:250 locks-simulator:40
+[ -z "${LONG-}" ] || add_tiers lab locks-debug:7000 locks-keepalived:1200
 background_tiers+=(locks-simulator)
 
-lock_parts="locks locks-checks locks-fencing locks-rights locks-calls locks-groups locks-expiry locks-turns"
-lock_parts+=" locks-escapes locks-holders"
+lock_parts="locks locks-checks locks-fencing locks-rights locks-calls locks-groups locks-expiry"
+lock_parts+=" locks-turns locks-escapes locks-holders"
 
 tier_locks() { in_guest stock full 900 locks-quick --virtual-time; }
-tier_locks-recipes() { with_module stock tests/locks/system/lock-recipes; }
-tier_locks-nginx() { with_module stock tests/locks/system/from-keepalived; }
-tier_locks-long() { in_guest stock long 7200 "$lock_parts locks-address locks-steady" --virtual-time; }
-tier_locks-sweep() { in_guest stock long 7200 locks-sweep --virtual-time --memory 6144; }
+tier_locks-mutants() { tests/locks/mutants/run; }
 tier_locks-debug() { selftests debug small 7200 "$lock_parts locks-realtime teardown" --cpus 2; }
 
-tier_locks-sessions() {
-	local root
+tier_locks-simulator() {
+	make -s -C tests/sim locks locks-day LOCK_SEEDS="$(sized 31..200 1..5000)"
+}
+
+tier_locks-long() {
+	in_guest stock "$(sized full long)" 14400 \
+		"$lock_parts locks-address locks-steady locks-sweep" \
+		--virtual-time --memory "$(sized 2048 6144)"
+}
+
+takeovers() { with_module stock tests/locks/system/takeovers "$@"; }
+
+# The usual runs have each of their combinations once.
+tier_locks-takeovers() {
+	local status=0
+	if [ -n "${LONG-}" ]; then
+		takeovers 100 && takeovers 24 --address && takeovers 50 --options || status=1
+	else
+		takeovers 9 --options --kinds plain || status=1
+		takeovers 2 --faults partition --kinds fifo fork-loop || status=1
+	fi
+	with_module stock tests/locks/system/suspend || status=1
+	{ in_guest stock full 600 locks-reset --virtual-time 2>&1 || true; } |
+		tests/locks/guest/judge-reset && return $status
+}
+
+tier_locks-upgrade() {
+	local old next status=0
+	old=$(tests/lab/released 7570b97 module) &&
+		next=$(modules stock tests/locks/mutants/next-version.mutant) || return
+	in_guest stock full 1800 locks-journal --virtual-time --file "$old/paxos.ko:/released/" \
+		--file "$old/paxos_lock.ko:/released/" || status=1
+	with_module stock tests/locks/system/moves --rounds "$(sized 2 10)" || status=1
+	with_module stock tests/locks/system/upgrade --next-module "$next" && return $status
+}
+
+tier_locks-recipes() {
+	local root status=0
 	root=$(tests/locks/guest/session-root) &&
-		in_guest stock full 900 locks-sessions --virtual-time --file "$root:/"
+		in_guest stock full 900 locks-sessions --virtual-time --file "$root:/" || status=1
+	with_module stock tests/locks/system/lock-recipes && return $status
 }
 
 tier_locks-keepalived() {
-	local files
+	local files status=0
 	# shellcheck disable=SC2086 # several words
 	files=$(tests/locks/guest/keepalived-files) &&
-		in_guest stock full 2400 locks-keepalived --virtual-time $files
-}
-
-tier_locks-reset() {
-	{ in_guest stock full 600 locks-reset --virtual-time 2>&1 || true; } | tests/locks/guest/judge-reset
-}
-
-tier_locks-simulator() { make -s -C tests/sim locks locks-day LOCK_SEEDS=1..5000; }
-
-tier_locks-journal() {
-	local old
-	old=$(tests/lab/released 7570b97 module) &&
-		in_guest stock full 1800 locks-journal --virtual-time \
-			--file "$old/paxos.ko:/released/" --file "$old/paxos_lock.ko:/released/"
-}
-
-tier_locks-takeovers() { with_module stock tests/locks/system/takeovers 100; }
-tier_locks-address() { with_module stock tests/locks/system/takeovers 24 --address; }
-tier_locks-options() { with_module stock tests/locks/system/takeovers 50 --options; }
-tier_locks-suspend() { with_module stock tests/locks/system/suspend; }
-tier_locks-moves() { with_module stock tests/locks/system/moves; }
-tier_locks-mutants() { tests/locks/mutants/run; }
-
-tier_locks-upgrade() {
-	local next
-	next=$(modules stock tests/locks/mutants/next-version.mutant) &&
-		with_module stock tests/locks/system/upgrade --next-module "$next"
+		in_guest stock full 2400 locks-keepalived --virtual-time $files || status=1
+	with_module stock tests/locks/system/from-keepalived && return $status
 }

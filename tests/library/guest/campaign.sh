@@ -4,6 +4,7 @@
 # The key-value example under load and faults.  Each fault takes a host, checks that it had its
 # intended effect, and ends with three working hosts.
 . /library/servers.sh
+. /library/load.sh
 
 count() { echo "$1" >>/tmp/events; }
 counted() { grep -cx "$1" /tmp/events; }
@@ -83,14 +84,6 @@ faults=(small_values kill_all kill_while_saving restart_node long_partition kill
 [ "$size" != long ] || faults+=(isolate_leader long_outage large_values kill_while_saving
 				kill_while_saving kill_all kill_one{,}{,,,,,,,,,,})
 
-under_load() { # hosts command...
-	local status=0
-	# shellcheck disable=SC2086 # several hosts
-	start_clients $1
-	"${@:2}" && sleep 0.5 || status=1
-	stop_clients && return $status
-}
-
 run_faults() { # kills
 	local fault host
 	RANDOM=${seed:-1}
@@ -135,36 +128,12 @@ salvage() {
 		px 1 -t 60 member promote kv 5 && px 1 -t 60 member promote kv 6
 }
 
-then_equal() { # hosts command...
-	# shellcheck disable=SC2086 # several hosts
-	under_load "$@" && same_state $1
-}
-
 is_linearizable() { # least
 	local host
 	for host in 1 2 3 4 5; do
 		[ -s /tmp/history/$host ] || { echo "host $host had no clients"; return 1; }
 	done
 	linearizable "$1" >>/tmp/notes
-}
-
-finds_lost_write() {
-	sed -i '/^SET p[0-9]*:0 /s/$/1/' /tmp/dump && refuses 1 "no order" linearizable 1
-}
-
-# Delays the group's datagrams to host 3, but not its clients' requests.
-lag() {
-	tc -batch - <<-EOF || return
-		qdisc add dev v3 root handle 1: prio bands 2 priomap $(echo 0{,,,}{,,,})
-		qdisc add dev v3 parent 1:2 netem delay 100ms
-		filter add dev v3 parent 1: protocol ip u32 match ip protocol 17 0xff flowid 1:2
-	EOF
-	sleep 2 && tc qdisc del dev v3 root
-}
-
-finds_stale_reads() {
-	new_group 3 && lead 1 && serve 1 2 && server=kv-stale serve 3 && then_equal "1 2 3" lag &&
-		refuses 1 "no order" linearizable 100
 }
 
 kills=1 operations=500 large_keys=8 events=(kill restart partition transfer trim)
@@ -178,8 +147,3 @@ check "all hosts have the same state after kills, restarts and partitions" survi
 check "a blank host replaces a dead one" then_equal "1 2 4" replace_host
 check "the last host is salvaged, and two blank hosts join it" then_equal "1 3 5" salvage
 check "the history of all of this is linearizable" is_linearizable $operations
-[ "$size" = long ] || return 0
-check "the check fails for a wrong final state" finds_lost_write
-
-begin_group "a server that does not call paxos_read()"
-check "its history is not linearizable" finds_stale_reads

@@ -104,7 +104,7 @@ scenario "so is a frozen holder, which keeps the lock while it is connected" fro
 scenario "so is a holder that forks and exits in a loop" fork_loop
 scenario "so is a holder in a nested cgroup" nested_cgroup
 scenario "a holder is killed if the whole group loses its quorum" majority_is_lost
-quick_scenario "a holder survives a long delay on the leader's link" slow_leader
+scenario "a holder survives a long delay on the leader's link" slow_leader
 scenario "a holder with a long lease survives a long delay on its own link" slow_holder
 scenario "a partitioned waiter blocks nobody, and queues again" partitioned_waiter
 scenario "a process that enters a fenced cgroup later is killed, but is not overdue" latecomer

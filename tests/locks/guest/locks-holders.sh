@@ -137,7 +137,7 @@ quick_scenario "--user sets the ids, groups and environment, and drops capabilit
 scenario "a wrong user or a missing capability fails before the wait" mistakes_fail_at_once
 scenario "a holder with --user is fenced" user_is_fenced
 if grep -qw ext4 /proc/filesystems; then
-	quick_scenario "--private-mounts unmounts a shared disk before the next holder starts" \
+	scenario "--private-mounts unmounts a shared disk before the next holder starts" \
 		shared_disk_survives true
 	scenario "also if the command has left its cgroup" \
 		shared_disk_survives "echo 0 >$cgroups/a/cgroup.procs"

@@ -92,12 +92,14 @@ releases_pile_up() {
 }
 
 RANDOM=${seed:-1}
+leader_failures=4
+[ "$size" != long ] || leader_failures=40
 begin_locks "long-lived locks"
 scenario "a held lock without waiters writes nothing for 120 s" writes_nothing
 scenario "a waiter costs two slots a minute" waiter_costs_two_slots_a_minute
 scenario "a holder survives 20 s in which all idle journal disks hang" disks_hang
 scenario "a user who floods a group on slow disks gets no holder killed" user_floods
-scenario "40 leader failures kill nobody" leaders_fail 40
+scenario "$leader_failures leader failures kill nobody" leaders_fail $leader_failures
 scenario "the smallest journal never fills under churn" journal_never_fills
 
 timing="--heartbeat 800 --election 8000" patience=200 begin_locks "a long election timeout"

@@ -31,7 +31,7 @@ def module_files(directory, version):
 @contextlib.contextmanager
 def observed_lab(files):
     """Yield a lab and the observer that its guests report to."""
-    tool("make", "-s", "-C", HERE)
+    tool("flock", HERE, "make", "-s", "-C", HERE)     # another tier may be building too
     programs = (HERE / "build/holder", HERE / "build/client",
                 HERE.parents[2] / "userspace/paxosctl/paxosctl")
     with Observer() as observer, Lab.create(
