@@ -43,13 +43,13 @@ bin:
 	mkdir $@
 
 $(clients): %: programs/%.c programs/raw.c programs/raw.h ../../include/uapi/linux/paxos.h
-	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -o $@ $< programs/raw.c
+	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -s -o $@ $< programs/raw.c
 
 misled: programs/misled.c ../../include/paxos/disk.h
-	$(CC) $(WARNINGS) $(CFLAGS) -static -o $@ $<
+	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
 
 wire: programs/wire.c
-	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -static -o $@ $<
+	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
 
 CORE := ../../kmod/core
 include ../../userspace/port/core.mk
@@ -60,16 +60,16 @@ lies := ../fuzz/peer.c ../../kmod/net/seal.c ../../userspace/port/port.c \
 
 liar: programs/liar.c $(lies) $(wildcard ../fuzz/*.h ../../kmod/net/*.h) $(core_headers)
 	$(CC) -D_GNU_SOURCE -I../kunit/user $(WARNINGS) -Wno-stringop-overflow -Wno-sign-compare -Wno-unused-parameter \
-		-Wno-missing-field-initializers $(CFLAGS) -static -o $@ programs/liar.c $(lies) -lsodium
+		-Wno-missing-field-initializers $(CFLAGS) -static -s -o $@ programs/liar.c $(lies) -lsodium
 
 layout := ../../kmod/core/format/superblock.c ../../userspace/port/port.c
 
 starts: programs/starts.c programs/raw.c programs/raw.h $(layout) $(core_headers)
 	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) -Wno-sign-compare -Wno-unused-parameter \
-		$(CFLAGS) -static -o $@ programs/starts.c programs/raw.c $(layout)
+		$(CFLAGS) -static -s -o $@ programs/starts.c programs/raw.c $(layout)
 
 $(redis): redis-%: redis/programs/%.c redis/programs/history.h redis/programs/dial.h
-	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -pthread -static -o $@ $<
+	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -pthread -static -s -o $@ $<
 
 inject.so: programs/inject.c
 	$(CC) -D_GNU_SOURCE $(WARNINGS) $(CFLAGS) -fPIC -shared -o $@ $<

@@ -56,6 +56,7 @@ bad_block() {
 
 # remap NODE: its disk gets the table on standard input, at once.
 remap() {
+	: >"/tmp/healed$1"
 	if [ -e "$(disk_of "$1")" ]; then
 		dmsetup load "disk$1" && dmsetup resume "disk$1"
 	else
@@ -63,7 +64,18 @@ remap() {
 	fi
 }
 
-heal() { plain "$1" | remap "$1"; }
+none_suspended() {
+	local file suspended
+	for file in /sys/block/dm-*/dm/suspended; do
+		read -r suspended <"$file" && [ "$suspended" = 0 ] || return
+	done
+}
+
+# heal NODE: remove its disk's faults.  Most disks have none, and dmsetup is slow to start.
+heal() {
+	[[ -s /tmp/healed$1 && -e /dev/mapper/disk$1 ]] && none_suspended && return
+	plain "$1" | remap "$1" && echo yes >"/tmp/healed$1"
+}
 
 unmap() { dmsetup remove --retry "disk$1"; }
 

@@ -11,7 +11,7 @@ network_up 5
 blank() { # host: zero its disk
 	local raw
 	raw=$(raw_of "$1")
-	dd if=/dev/zero of="$raw" bs=1M count=$(($(sectors "$raw") / 2048)) conv=fsync 2>/dev/null
+	dd if=/dev/zero of="$raw" bs=1M count=$(($(sectors "$raw") / 2048)) oflag=direct 2>/dev/null
 }
 
 # Drop, or deliver again, the IPv4 packets that host $1 sends to host $2.
@@ -26,7 +26,9 @@ begin() {
 	for i in 1 2 3 4 5; do
 		heal $i
 		stop_node $i 2>/dev/null
-		plug_in $i
+	done
+	printf 'link set v%s up\n' 1 2 3 4 5 | ip -force -batch -
+	for i in 1 2 3 4 5; do
 		at $i ip neigh flush dev eth0 nud all
 	done
 	options=

@@ -39,6 +39,20 @@ skip() {
 	echo "ok $tests - $1 # SKIP $2"
 }
 
+# per_size SMALL FULL [LAB [LONG]]: print the count for the size of this run, by default the last.
+# shellcheck disable=SC2154 # run sets size
+per_size() {
+	case $size in
+	small) echo "$1" ;;
+	full) echo "$2" ;;
+	lab) echo "${3:-$2}" ;;
+	long) echo "${!#}" ;;
+	esac
+}
+
+# Whether this run includes the tests that are too slow for make check.
+thorough() { [[ $size = lab || $size = long ]]; }
+
 finish() { # the plan, once all ran
 	echo "1..$tests"
 	[ "$failures" = 0 ]
@@ -84,8 +98,16 @@ disk_of() { # node
 	echo "/dev/vd${letters:$(($1 - 1)):1}"
 }
 
-offset_of() { # node text: where on the node's disk it stands first
-	strings -t d -n 12 "$(disk_of "$1")" | grep -F "$2" | head -n 1 | sed 's/^ *//; s/ .*//'
+# offset_of NODE TEXT: the offset of its first occurrence on the node's disk.  Searching is slow,
+# and most journals are short.
+offset_of() {
+	local mib line
+	for mib in 1 4 1024; do
+		line=$(dd if="$(disk_of "$1")" bs=1M count=$mib 2>/dev/null | strings -t d -n 12 |
+			grep -F -m 1 "$2") && break
+	done
+	read -r line _ <<<"$line"
+	echo "$line"
 }
 
 spoil() { # node offset bytes
@@ -139,13 +161,17 @@ network_up() { # nodes; no matter if it is up already
 	[ -e /sys/class/net/br0 ] || ip link add br0 up type bridge
 	for ((i = 1; i <= $1; i++)); do
 		[ ! -e "/run/netns/n$i" ] || continue
-		ip netns add "n$i"
-		ip link add "v$i" type veth peer name eth0 netns "n$i"
-		ip link set "v$i" master br0 up
-		at "$i" ip link set lo up
-		at "$i" ip link set eth0 up
-		at "$i" ip addr add "10.1.0.$i/24" dev eth0
-		at "$i" ip addr add "fd01::$i/64" dev eth0 nodad
+		ip -batch - <<-EOF
+			netns add n$i
+			link add v$i type veth peer name eth0 netns n$i
+			link set v$i master br0 up
+		EOF
+		at "$i" ip -batch - <<-EOF
+			link set lo up
+			link set eth0 up
+			addr add 10.1.0.$i/24 dev eth0
+			addr add fd01::$i/64 dev eth0 nodad
+		EOF
 	done
 }
 
@@ -270,9 +296,15 @@ propose_each() { # nodes
 
 # json_value NAME JSON: the first number or string with that key; fails if there is none.
 json_value() {
-	local regex="\"$1\":(\"([^\"]*)\"|([^\",}]*))"
-	[[ $2 =~ $regex ]] || { echo "no key $1 in: $2" >&2; return 1; }
-	echo "${BASH_REMATCH[2]}${BASH_REMATCH[3]}"
+	local before=${2%%\""$1"\":*} value
+	[ "$before" != "$2" ] || { echo "no key $1 in: $2" >&2; return 1; }
+	value=${2:${#before} + ${#1} + 3}
+	if [ "${value:0:1}" = '"' ]; then
+		value=${value:1}
+		echo "${value%%\"*}"
+	else
+		echo "${value%%[\",\}]*}"
+	fi
 }
 
 # field NODE NAME: what status says of the node itself.
@@ -345,7 +377,7 @@ log_sum() {
 		px "$1" -j learn kv --from "$2" --count $want >"$log" || return
 	got=$(wc -l <"$log")
 	[ "$got" = $want ] || { echo "node $1 returned $got of $want slots" >&2; return 1; }
-	sed 's/"ballot":"[0-9.]*",//' "$log" | sha256sum && rm "$log"
+	sed 's/"ballot":"[0-9.]*",//' "$log" | md5sum && rm "$log"
 }
 
 # same_logs NODES [FROM]: the first NODES nodes hold the same log, from slot FROM (by default the

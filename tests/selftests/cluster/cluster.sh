@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0
 # Three and five nodes agree.
 
-lines() { echo "${lines:-$([ "$size" = full ] && echo 10000 || echo 300)}"; }
+lines() { echo "${lines:-$(per_size 300 1500 10000)}"; }
 
 bytes() { head -c "$1" /dev/urandom | base64 -w0 | head -c "$1"; }
 
 sizes() {
 	local n f all="1 1400 1500 9000 32768"
-	[ "$size" = full ] || all="1 1500 32768"
+	[ "$size" != small ] || all="1 1500 32768"
 	f=$(follower 3)
 	for n in $all; do
 		bytes "$n" >/tmp/value
@@ -136,7 +136,7 @@ ok "a second node with the same id is refused" second_with_same_id
 ok "it goes away" px 4 group del kv
 [ "$size" = small ] || ok "the kernel log has one stranger a minute" strangers_are_logged_once
 ok "stop" stop_cluster 3
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "three nodes over IPv6" ipv6
 	ok "stop IPv6" stop_cluster 3
 	ok "five nodes agree" five

@@ -264,7 +264,7 @@ starts_meet() { # node: superblocks, ring, then its writes, then anything
 
 starts_meet_anything() {
 	local i
-	for i in 1 2 3 4 5 6 7 8; do
+	for i in $(per_size 1 "1 4 7" "1 4 7" "$(seq 8)"); do
 		start_meets "$1" $((i * 300000)) 100 && start_meets "$1" 0 25 || return
 	done
 }

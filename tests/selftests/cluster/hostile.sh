@@ -6,15 +6,15 @@
 
 # The debug kernel takes 1 to 2 ms for each, and 140 for a start: three hours for all of `long`.
 case $size in
-small) many=2000 each=2000 disks=30 ;;
-full) many=10000 each=10000 disks=200 ;;
+small | full) many=2000 each=2000 disks=30 ;;
+lab) many=10000 each=10000 disks=200 ;;
 long) many=1000000 each=50000 disks=50000 ;;
 esac
 messages=${messages:-$many}
 datagrams=${datagrams:-$many}
 starts=${starts:-$disks}
 seed=${seed:-1}
-[ "$size" = full ] || timing="--heartbeat 300 --election 4000"
+timing="--heartbeat 300 --election 4000"
 
 # rounds TOTAL NAME COMMAND...: with a seed and a number, until so many are done.
 rounds() {
@@ -47,7 +47,7 @@ callers_ask() { # seed number
 # CHANNEL_SEND (28) needs a peer in contact, and these callers have none.
 each_was_accepted() {
 	local spared=0
-	[ "$size" != small ] || spared=2
+	thorough || spared=2
 	awk -v spared=$spared '{ asked[$1] += $2; accepted[$1] += $3; error[$1] = $4 }
 		END { for (i in asked) { print i, asked[i], accepted[i], error[i]
 				none += asked[i] >= 50 && !accepted[i] && error[i] != "EOPNOTSUPP" &&
@@ -135,7 +135,7 @@ if [ $datagrams -gt 0 ]; then
 	rounds $datagrams "datagrams of a member who has the key, too" member_lies
 	security=--insecure
 	key=none
-	[ "$size" = small ] || rounds $each "of one without, where there is none" member_lies
+	! thorough || rounds $each "of one without, where there is none" member_lies
 	security=$default_security
 fi
 cat /tmp/tally

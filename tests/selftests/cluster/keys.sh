@@ -5,14 +5,15 @@
 
 # Values from two nodes all the while; each has to be in every log at the end.
 load_begin() {
-	local i
+	local i pause
+	pause=$(per_size 0.2 0.2 0.02)
 	rm -f /tmp/enough /tmp/load?.status
 	for i in 1 3; do
 		(
 			n=0
 			while [ ! -e /tmp/enough ]; do
 				echo "node $i sends $((++n))"
-				sleep 0.02
+				sleep "$pause"
 			done | tee "/tmp/load$i" | px "$i" -t 60 propose kv --lines >/dev/null
 			echo "${PIPESTATUS[2]}" >"/tmp/load$i.status"
 		) &
@@ -308,7 +309,9 @@ ok "keys, which a shell writes to files" sh -c 'paxosctl genkey >/tmp/a.key && p
 ok "a refusal that quotes its request has no key" is $'wiped\nwiped' ./rawclient keys nowhere
 ok "without one the status says so" plain
 ok "and values are read on their way" overheard yes "in plain sight"
-ok "any bit changed, words swapped, cut short: the checksum has each dropped" each_change
+if thorough; then
+	ok "any bit changed, words swapped, cut short: the checksum has each dropped" each_change
+fi
 ok "what is sealed is dropped, and not answered" sealed_for_nobody
 load_begin
 ok "all nodes take a key; before that none seals with it" gets_key a
@@ -321,22 +324,26 @@ security="--key-file /tmp/b.key"
 ok "a datagram for an earlier start is dropped" replays_to_another_life
 ok "so is one from an earlier start" replays_of_another_life
 ok "a changed one is dropped" forges
-ok "any bit changed, words swapped, cut short: the tag has each dropped" each_change
 ok "another cluster's, with the same key file, is dropped" \
 	counts 2 foreign 10 unanswered new --key-file /tmp/b.key
 ok "so is format 1" of_format_1
 ok "one that comes back to its sender is dropped" sent_back
-ok "noise as fast as it goes is dropped, and never answered" noise
-ok "old HELLOs are answered now and then, where their node is" old_hellos
-ok "they change nothing of what is known of keys" old_hellos_tell_no_keys
-ok "those that are refused are so now and then" old_hellos_are_refused_seldom
-ok "and keep nobody out" old_hellos_keep_nobody_out
+if thorough; then
+	ok "any bit changed, words swapped, cut short: the tag has each dropped" each_change
+	ok "noise as fast as it goes is dropped, and never answered" noise
+	ok "old HELLOs are answered now and then, where their node is" old_hellos
+	ok "they change nothing of what is known of keys" old_hellos_tell_no_keys
+	ok "those that are refused are so now and then" old_hellos_are_refused_seldom
+	ok "and keep nobody out" old_hellos_keep_nobody_out
+fi
 ok "a node with another key is named, and gets the right one" other_key
 ok "so is one without" no_key
 ok "one key, used here and dropped there at once: both say so" used_and_dropped
 security="--key-file /tmp/b.key"
-ok "where a node is that does not answer, no old HELLO tells" moves
-ok "a datagram that comes again, at once or after 5000 others, is dropped" replays
-cat /tmp/changes
+if thorough; then
+	ok "where a node is that does not answer, no old HELLO tells" moves
+	ok "a datagram that comes again, at once or after 5000 others, is dropped" replays
+	cat /tmp/changes
+fi
 ok "stop" stop_cluster 3
 security=$default_security

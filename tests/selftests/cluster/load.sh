@@ -5,8 +5,8 @@
 module_needed() { refuses 6 'paxos' paxosctl group list; }
 
 again_and_again() {
-	local i rounds=50
-	[ "$size" = full ] || rounds=5
+	local i rounds
+	rounds=$(per_size 5 5 50)
 	for ((i = 0; i < rounds; i++)); do
 		insmod /paxos.ko && rmmod paxos || return
 	done

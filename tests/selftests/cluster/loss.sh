@@ -3,9 +3,7 @@
 # Datagrams get lost, doubled, out of order, changed.
 
 many() { # name
-	local n=500
-	[ "$size" = full ] || n=60
-	lines_of "$1" $n >/tmp/lines
+	lines_of "$1" "$(per_size 60 200 500)" >/tmp/lines
 	px "$(follower 3)" -t 120 propose kv --lines </tmp/lines >/dev/null &&
 		logs_in_time && logs_hold /tmp/lines 3
 }
@@ -13,8 +11,8 @@ many() { # name
 logs_in_time() { same_logs 3; }
 
 large() {
-	local i n=4
-	[ "$size" = full ] || n=1
+	local i n
+	n=$(per_size 1 2 4)
 	for ((i = 0; i < n; i++)); do
 		head -c 24500 /dev/urandom | base64 -w0 | head -c 32768 >/tmp/value
 		px "$(follower 3)" -t 60 propose kv --file /tmp/value || return
@@ -48,7 +46,7 @@ changed() {
 unencrypted_cluster() { format_disks 3 && security=--insecure start_cluster 3; }
 
 network_up 5
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "three nodes without a key" unencrypted_cluster
 	ok "a value whose words change places on the way is seen, and sent again" changed
 	ok "stop the nodes without a key" stop_cluster 3
@@ -57,7 +55,7 @@ ok "a fresh cluster of three" format_disks 3
 ok "it starts" start_cluster 3
 ok "20 % loss" netem 3 loss 20%
 ok "values get through 20 % loss" many lossy
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "duplication" netem 3 duplicate 30%
 	ok "values under duplication are there once" many doubled
 	ok "reordering" netem 3 delay 5ms reorder 50% 50%

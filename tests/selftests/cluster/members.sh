@@ -10,6 +10,7 @@ load_on() { # node: lines until load_off; /tmp/load.lines has what was chosen
 			n=$((n + 1))
 			px "$1" -t 60 propose kv "load $n" >/dev/null || exit
 			echo "load $n" >>/tmp/load.lines
+			sleep 0.02
 		done
 	) &
 	load_pid=$!
@@ -66,8 +67,8 @@ blank_is_refused() {
 	local cluster
 	cluster=$(field 2 cluster)
 	stop_node 3 || return
-	paxosctl format /dev/vdc --cluster "$cluster" --node 3 --voters 2,3,4 --force >/dev/null
-	px 3 group add kv --device /dev/vdc --key-file "$key_file" --listen "$(address 3)" >/dev/null &&
+	paxosctl format "$(disk_of 3)" --cluster "$cluster" --node 3 --voters 2,3,4 --force
+	px 3 group add kv --device "$(disk_of 3)" --key-file "$key_file" --listen "$(address 3)" &&
 		px 3 peer add kv 2 "$(address 2)" >/dev/null &&
 		px 3 peer add kv 4 "$(address 4)" >/dev/null || return
 	comes_true 20 says refused health 2 3 || return
@@ -173,7 +174,8 @@ changes_are_told() {
 	return $status
 }
 
-network_up 5
+. ./hosts.sh
+begin "membership"
 ok "format three of five" format_disks 3
 ok "monitor listens" watch 2
 ok "start three of five" start_cluster 3

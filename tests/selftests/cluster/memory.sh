@@ -136,3 +136,4 @@ exec 9>&- 8>&-
 ok "all that was written is in the log" all_chosen
 ok "memory is given back" give_back
 ok "the group goes on, and ends" eval 'px 1 -t 30 propose kv "with memory" && stop_cluster 2'
+rmmod brd

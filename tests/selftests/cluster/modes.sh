@@ -23,8 +23,9 @@ nobody_leads() {
 # Half of what a proposer sent before it went may be accepted somewhere: others end it.
 dies_within() {
 	local i
+	i=$(chosen 5) || return
 	lines_of "unended" 2000 | px 5 propose kv --lines >/dev/null 2>&1 &
-	sleep 0.5
+	px 5 -t 30 wait kv chosen $((i + 20)) || return
 	px 5 -t 30 group del kv >/dev/null || return
 	wait
 	for ((i = 1; i <= 4; i++)); do
@@ -42,26 +43,26 @@ changes() { # the members, of a group of three without a leader
 		px 2 -b member list kv | tr '\n' ' ' | grep -qx '1 2 4 '
 }
 
-count=100
-[ "$size" = full ] || count=5
-network_up 5
+count=$(per_size 5 40 100)
+. ./hosts.sh
+begin "modes"
 options="--mode basic"
 ok "format five for mode basic" format_disks 5
 ok "five nodes without a leader" start_cluster 5
 ok "nobody leads, and it says so" nobody_leads
-ok "five proposers at once decide everything" each_says 5 $count
+ok "five proposers at once decide everything" each_says 5 "$count"
 ok "one that dies within holds nobody up" dies_within
 ok "stop mode basic" stop_cluster 4
 options="--learn broadcast"
 ok "format three for learn broadcast" format_disks 3
 ok "three nodes that tell everybody" start_cluster 3
-ok "three proposers at once, and all learn" each_says 3 $count
+ok "three proposers at once, and all learn" each_says 3 "$count"
 ok "broadcast is what it says" is broadcast field 2 learn
 ok "stop learn broadcast" stop_cluster 3
 options="--mode basic --learn broadcast"
 ok "format three for both" format_disks 3
 ok "three nodes with both" start_cluster 3
-ok "three proposers at once, with both" each_says 3 $count
+ok "three proposers at once, with both" each_says 3 "$count"
 ok "members come and go without a leader" changes
 ok "stop both" stop_cluster 4
 options=

@@ -46,6 +46,9 @@ hear_icmp() {
 # Just below and above what one datagram has room for, what two have, and the largest.
 sizes="1 900 1040 1100 1200 1400 2100 9000 32768"
 
+mtus="9000 1500 1280"
+! thorough || mtus="9000 1500 1400 1300 1280"
+
 values() { # text that they begin with
 	local n
 	for n in $sizes; do
@@ -88,16 +91,16 @@ over() { # family
 	ok "another one leads" led_from_before
 	# First without: what a host was told it remembers.
 	ok "nobody is told of what is too large" filter_icmp
-	for mtu in 9000 1500 1400 1300 1280; do
-		ok "values of 1 to 32768 bytes get over a path of $mtu" carries $mtu
+	for mtu in $mtus; do
+		ok "values of 1 to 32768 bytes get over a path of $mtu" carries "$mtu"
 		case $mtu in
 		9000) ok "in datagrams that fill it" comes_true 20 sends 9 ;;
 		1500) ok "in datagrams that fill it" comes_true 20 sends 27 ;;
 		esac
 	done
 	ok "everybody is told" hear_icmp
-	for mtu in 9000 1500 1400 1300 1280; do
-		ok "values of 1 to 32768 bytes get over a path of $mtu, still" carries $mtu
+	for mtu in $mtus; do
+		ok "values of 1 to 32768 bytes get over a path of $mtu, still" carries "$mtu"
 	done
 	ok "everybody has learnt all of them" all_learnt
 	ok "stop" stop_cluster 3

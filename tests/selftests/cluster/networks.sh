@@ -147,23 +147,25 @@ begin "two networks"
 ok "a group starts with two addresses for each peer" start_from_files
 ok "both networks are monitored" comes_true 5 all_are_healthy
 ok "traffic uses the first network" comes_true 2 all_use 1
-ok "losing the standby network does not pause commits" goes_on_during switch 2 down
-ok "status and the metrics name the lost standby network" reports_loss 2 second
-switch 2 up
-ok "the standby network recovers" comes_true 15 all_are_healthy
+if thorough; then
+	ok "losing the standby network does not pause commits" goes_on_during switch 2 down
+	ok "status and the metrics name the lost standby network" reports_loss 2 second
+	switch 2 up
+	ok "the standby network recovers" comes_true 15 all_are_healthy
+fi
 ok "losing the active network pauses commits only briefly" goes_on_during switch 1 down
 ok "all traffic has moved to the second network" all_use 2
 ok "status and the metrics name the lost first network" reports_loss 1 first
 ok "a node restarts although no name resolves" restarts_without_names
 ok "a node restarts while the first network is down" restarts_on_second
 ok "traffic returns once the first network has been stable" returns_to_first
-ok "traffic leaves a network that is slower than the election timeout" leaves_slow_network
-if [ "$size" = long ]; then
+if thorough; then
+	ok "traffic leaves a network that is slower than the election timeout" leaves_slow_network
 	ok "traffic leaves a network that drops large frames" leaves_small_mtu
 	ok "a lossy network is reported for as long as it is avoided" reports_lossy_network
 	ok "a new member is reached on both networks" new_member_has_both
+	ok "the leader's first cable is pulled" survives_cable "$(leader 1)"
 fi
-ok "the leader's first cable is pulled" survives_cable "$(leader 1)"
 ok "the logs agree" same_logs 3
 plug_in 1 && plug_in 2 && plug_in 3
 ok "reload removes second addresses" reload_removes_second
@@ -180,10 +182,12 @@ holder_survives() {
 		switch 2 down && stays_held "$takeover" && switch 2 up
 }
 
-begin "locks on two networks"
-settled="1 2 3"
-ok "a lock group starts with two addresses for each peer" start_with_locks
-scenario "losing one network and then the other kills no lock holder" holder_survives
+if thorough; then
+	begin "locks on two networks"
+	settled="1 2 3"
+	ok "a lock group starts with two addresses for each peer" start_with_locks
+	scenario "losing one network and then the other kills no lock holder" holder_survives
+fi
 
 # To its peers, a node that listens on another port looks like one whose NAT mapping has changed.
 listen_at() { # node port
@@ -208,6 +212,6 @@ ok "the peers follow a node to its new port" follows_port
 ok "a replayed HELLO does not bring the old port back" replay_changes_nothing
 
 begin "end of networks"
-ok "paxos_lock unloads" unload_locks
+! thorough || ok "paxos_lock unloads" unload_locks
 ip link del br1
 for host in 1 2 3 4; do ip link del "w$host"; done

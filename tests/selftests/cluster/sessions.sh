@@ -83,7 +83,8 @@ while_leaders_change() {
 	same_logs 3 && px 2 learn kv --raw | grep '^of 9, ' | cmp - /tmp/lines
 }
 
-network_up 5
+. ./hosts.sh
+begin "sessions"
 ok "format three for sessions" format_disks 3
 ok "start for sessions" start_cluster 3
 ok "a client's first proposal" first_time 7 1

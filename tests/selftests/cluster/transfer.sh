@@ -9,13 +9,12 @@ hand_on() { # node
 
 under_load() { # rounds
 	local i pid
-	lines_of "load" 3000 >/tmp/lines
-	[ "$size" = full ] || lines_of "load" 200 >/tmp/lines
+	lines_of "load" "$(per_size 200 3000)" >/tmp/lines
 	px 2 -t 120 propose kv --lines </tmp/lines >/dev/null &
 	pid=$!
 	for ((i = 0; i < $1; i++)); do
 		px $((i % 3 + 1)) -t 20 leader transfer kv $((i % 3 + 1)) || return
-		sleep 0.2
+		sleep 0.01
 	done
 	wait $pid && same_logs 3 && logs_hold /tmp/lines 3
 }
@@ -30,7 +29,8 @@ to_nobody() {
 	[ $status != 0 ] && px "$other" -t 60 wait kv ready && px "$other" -t 30 propose kv "led"
 }
 
-network_up 5
+. ./hosts.sh
+begin "leader transfer"
 ok "format three to lead" format_disks 3
 ok "three that may lead" start_cluster 3
 ok "a value each" propose_each 3

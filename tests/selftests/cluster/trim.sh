@@ -80,14 +80,14 @@ joins_trimmed() {
 	is $(($(trim_point) + 1)) field 4 first
 }
 
-# A ring of 16 MiB, three times over.
+# Write more than a ring of 16 MiB holds.
 makes_room() {
 	local i
 	stop_cluster 3 || return
-	paxosctl format /dev/vda --cluster new --node 1 --voters 1 --size 16M --force >/dev/null
+	paxosctl format "$(disk_of 1)" --cluster new --node 1 --voters 1 --size 16M --force
 	start_node 1 1 && px 1 -t 30 wait kv leader || return
 	yes "$(head -c 12000 /dev/urandom | base64 -w0)" | head -n 300 >/tmp/lines
-	for i in 1 2 3 4 5 6 7 8 9 10; do
+	for i in $(seq "$(per_size 5 5 10)"); do
 		px 1 -t 60 propose kv --lines </tmp/lines >/dev/null || return
 		px 1 -t 30 trim kv "$(chosen 1)" || return
 	done
@@ -117,6 +117,19 @@ never_full() {
 	[ "$(field 1 first)" -gt "$first" ]
 }
 
+three_stay_healthy() {
+	local i options="--retain 100000"
+	anew 3 && yes "$(printf %016000d 0)" | head -n 300 >/tmp/lines || return
+	for i in 1 2 3 4 5; do
+		px 1 -t 60 propose kv --lines </tmp/lines >/dev/null || return
+	done
+	for i in 1 2 3; do
+		[ "$(field $i first)" -gt 1 ] &&
+			comes_true 90 refuses 0 "is healthy" px $i status kv --check || return
+	done
+	stop_cluster 3
+}
+
 # One trims for all; who is away is told nothing.
 trims_everywhere() {
 	local slot i
@@ -132,7 +145,8 @@ trims_everywhere() {
 
 # More than the window: what is in memory needs no journal.
 away=1000
-network_up 5
+. ./hosts.sh
+begin "trimming"
 ok "format three to trim" format_disks 3
 ok "start to trim" start_cluster 3
 ok "each trims" trims
@@ -146,12 +160,13 @@ ok "snapshot-installed brings it back" installs
 ok "they restart as they were" after_all_restart
 ok "a node that joins then needs a snapshot too" joins_trimmed
 ok "stop the fourth" stop_node 4
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "trimming makes room, time and again" makes_room
 	ok "stop the trimmed one" stop_node 1
 	ok "retain: a log that trims itself" keeps_the_newest
 	ok "retain: the journal never fills up" never_full
 	ok "stop the one that trims itself" stop_node 1
+	! thorough || ok "retain: three voters stay healthy as journals fill" three_stay_healthy
 else
 	ok "stop the trimmed ones" stop_cluster 3
 fi

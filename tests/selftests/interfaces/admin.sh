@@ -144,6 +144,7 @@ name_follows() {
 }
 
 own_name_on_loopback() {
+	px 2 down kv --idempotent || return
 	names 1 && echo "127.0.1.1 db2" >>/etc/hosts &&
 		refuses 1 "set listen = 0.0.0.0:7400" with_file 2 up &&
 		echo "10.1.0.2 db2" >>/etc/hosts && with_file 2 up && is "$(address 2)" field 2 address
@@ -172,6 +173,9 @@ used_disk_is_kept() { # host
 		sed -i "s/peer 9/peer $1/" "$(conf "$1")" &&
 		refuses 0 "kept the existing node" with_file "$1" init --force && is_well "$1"
 }
+
+# Host 3 still has a disk of the previous scenario's cluster.
+other_clusters_disk() { write_conf 3 1 3 && refuses 2 "--force" with_file 3 init --join; }
 
 blank_founder() {
 	grow 3 && stop_node 1 && blank 1 &&
@@ -288,7 +292,7 @@ ok "down warns only when it breaks the quorum" down_warns
 begin "host names"
 ok "three hosts" found_by_name
 ok "a dead peer's name does not keep a survivor down" dead_name
-ok "up --stay follows the names of unreachable peers" staying 2 name_follows
+! thorough || ok "up --stay follows the names of unreachable peers" staying 2 name_follows
 ok "a host's own name on 127.0.1.1" own_name_on_loopback
 ok "member add accepts a name" add_by_name
 
@@ -298,6 +302,7 @@ ok "init reports a forgotten --join, and --force corrects it" forgot_join
 ok "init never reformats a founder that has taken part" used_disk_is_kept 1
 ok "not even with --join --force" refuses 2 "has taken part" with_file 1 init --join --force
 ok "nor a member that joined" used_disk_is_kept 2
+ok "init --join needs --force for another cluster's disk" other_clusters_disk
 ok "a host refuses to bootstrap its cluster again" blank_founder
 ok "with --force, init reports that the id is in use" \
 	refuses 4 "another disk has its id" with_file 1 init --force

@@ -5,10 +5,10 @@
 consumed() { dmesg | grep -c 'paxos_consumer: .* passed,'; }
 
 consume() {
-	local count=200 before
-	[ "$size" = full ] || count=40
+	local count before
+	count=$(per_size 40 40 200)
 	before=$(consumed)
-	at "$1" insmod /paxos_consumer.ko group=kv count=$count || return
+	at "$1" insmod /paxos_consumer.ko group=kv count="$count" || return
 	comes_true 60 more_than "$before" || return
 	# Refused until the last of its callbacks has returned.
 	comes_true 5 rmmod paxos_consumer
@@ -43,7 +43,7 @@ pinned_namespace_ends() {
 }
 
 ok "kernel code proposes from process and atomic context, at the leader" consume "$(leader 1)"
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "and at a follower" consume "$(follower 3)"
 	ok "the same log on all three afterwards" same_logs 3
 fi

@@ -7,13 +7,7 @@
 reader_gid=1234
 reader_options="--gid $reader_gid"
 
-values_to_follow() {
-	case $size in
-	small) echo 1000 ;;
-	full) echo 20000 ;;
-	*) echo 100000 ;;
-	esac
-}
+values_to_follow() { per_size 1000 4000 20000 100000; }
 
 # Most are short; one of a hundred is longer than many buffers.
 make_values() { # count

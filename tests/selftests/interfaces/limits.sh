@@ -15,9 +15,8 @@ parallel() {
 }
 
 killed_proposer() { # its requests die with its socket
-	local i pid nodes="1 2 3"
-	[ "$size" = full ] || nodes=2
-	for i in $nodes; do
+	local i pid
+	for i in $(per_size 2 "1 2 3"); do
 		lines_of "killed $i" 5000 |
 			nsenter --net="/run/netns/n$i" paxosctl propose kv --lines >/dev/null &
 		pid=$!
@@ -44,7 +43,7 @@ fills() { # a ring of 16 MiB takes no more than that, and says so
 }
 
 ok "proposers that are killed leave nothing behind" killed_proposer
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "many proposers at once" parallel
 	ok "a full disk refuses new values, says so, and still restarts" fills
 	ok "stop the full one" stop_node 1

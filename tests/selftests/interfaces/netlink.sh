@@ -121,7 +121,7 @@ one_write_apart() {
 
 counted() {
 	local lines=300
-	[ "$size" = full ] || lines=30
+	[ "$size" != small ] || lines=30
 	px 1 stats kv --reset >/dev/null || return
 	lines_of counted $lines | px 1 -t 120 propose kv --lines >/dev/null || return
 	px 1 barrier kv >/dev/null || return
@@ -179,7 +179,7 @@ ok "raw client: an event" raw_events
 ok "raw client: three values in one request" raw_propose
 ok "raw client: they can be learned" raw_learn
 ok "raw client: told of a new slot, without any right" raw_learned
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "raw client: what is malformed is refused" raw_strict
 	ok "raw client: a refusal says what to do" raw_refused
 	ok "monitor: no such group" refuses 5 'nope' px 1 monitor nope

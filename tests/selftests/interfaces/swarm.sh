@@ -3,12 +3,10 @@
 # A thousand processes propose at once, on every node, and some are killed meanwhile.
 
 swarm() {
-	local processes=1000 values=4 killed=100
-	if [ "$size" = small ]; then
-		processes=60 killed=10
-	fi
+	local processes values=4 killed
+	processes=$(per_size 60 200 1000) killed=$(per_size 10 20 100)
 	echo "seed ${seed:=$RANDOM}"
-	timeout 900 /selftests/swarm kv $processes $values $killed "$seed" /tmp/answers \
+	timeout 900 /selftests/swarm kv "$processes" $values "$killed" "$seed" /tmp/answers \
 		/run/netns/n1 /run/netns/n2 /run/netns/n3 || return
 	# Those that were not killed got all; of the others some was under way.
 	[ "$(wc -l </tmp/answers)" -ge $(((processes - killed) * values)) ]

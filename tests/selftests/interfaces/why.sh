@@ -99,7 +99,7 @@ clashes() {
 	refuses 2 'group kv exists; delete it' px 1 group add kv \
 		--device "$(disk_of 4)" --listen 10.1.0.1:7401 --key-file "$key_file" || return
 	# A copy of this node's own disk, under another name.
-	dd if="$(raw_of 1)" of="$(raw_of 4)" bs=1M conv=fsync 2>/dev/null
+	dd if="$(raw_of 1)" of="$(raw_of 4)" bs=1M iflag=direct oflag=direct 2>/dev/null
 	refuses 2 'group kv already runs node 1 of this cluster' px 1 group add other \
 		--device "$(disk_of 4)" --listen 10.1.0.1:7401 --key-file "$key_file"
 }
@@ -303,14 +303,14 @@ ok "long datagrams get lost: who does not catch up says so" long_ones_get_lost
 ok "disks that hang: who does not accept, and why" disks_hang
 ok "disks that hang, the leader's too: not only that nobody leads" leaders_disk_hangs
 # Elsewhere elections take longer than this does.
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "a node that stands still: what it said is of a while ago" stands_still
 	ok "a host that is too busy for its timeouts: to give it more time" comes_late
 fi
 ok "a disk that failed: with what error, and what to do" disk_fails
 ok "a snapshot is needed: through where" snapshot_needed
 ok "forgotten: what to do" forgotten
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "a journal that is full: what to trim" journal_full
 	ok "stop the full one" stop_node 1
 else

@@ -60,7 +60,8 @@ disks_are_repaired() { # nodes
 	done
 }
 
-network_up 3
+. ./hosts.sh
+begin "zeroed blocks"
 for nodes in 3 1; do
 	ok "$nodes voters: nine values are acknowledged" nine_values $nodes
 	for loss in each_loses_a_value each_loses_its_first_block; do

@@ -6,7 +6,7 @@
 usable() { echo $(($(sectors "$(raw_of "$1")") - 2048)); }
 sized() { echo "0 $2 linear $(raw_of "$1") 0" | remap "$1"; } # node sectors
 
-content() { sha256sum <"$(raw_of "$1")"; }
+content() { dd if="$(raw_of "$1")" bs=1M iflag=direct 2>/dev/null | md5sum; }
 
 # untouched NODE COMMAND...: the command holds, and not a byte of the disk changes.
 untouched() {
@@ -128,7 +128,7 @@ add_raw() { exec nsenter --net=/run/netns/n3 /selftests/rawclient add "$(disk_of
 hangs_while_added() {
 	local began=$SECONDS waker status
 	stop_node 3 && dmsetup suspend --noflush --nolockfs disk3 || return
-	{ sleep 60; dmsetup resume disk3; } &	# or nothing here would ever end
+	{ sleep 60; dmsetup resume disk3; } &>/dev/null &	# or nothing here would ever end
 	waker=$!
 	add_raw >/tmp/added 2>&1 &
 	comes_true 20 refuses 5 'raw is being added: waiting for its disk' px 3 status raw &&

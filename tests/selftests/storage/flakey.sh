@@ -230,10 +230,10 @@ bad_places_behind_the_end() {
 
 # More was promised of a pool than it has: an image is kept, so what is written takes new room.
 overcommitted() {
-	local data
-	data=$(raw_of 6)
-	dd if=/dev/zero of=/dev/vde bs=4k count=1 2>/dev/null
-	echo "0 $(sectors /dev/vde) linear /dev/vde 0" | dmsetup create pool_meta &&
+	local data meta
+	data=$(raw_of 6) meta=$(raw_of 5)
+	dd if=/dev/zero of="$meta" bs=4k count=1 2>/dev/null
+	echo "0 $(sectors "$meta") linear $meta 0" | dmsetup create pool_meta &&
 		echo "0 $(sectors "$data") thin-pool /dev/mapper/pool_meta $data 128 0 1 error_if_no_space" |
 		dmsetup create pool && dmsetup message pool 0 "create_thin 0" &&
 		echo "0 34816 thin /dev/mapper/pool 0" | dmsetup create thin &&
@@ -253,7 +253,7 @@ pool_down() { dmsetup remove --retry thin && dmsetup remove --retry pool && dmse
 
 . ./devices.sh
 network_up 5
-if [ "$size" = full ]; then
+if [ "$size" != small ]; then
 	ok "a disk of an overcommitted pool" overcommitted
 	ok "it has no room: that is not called a full journal" no_room_is_no_full_journal
 	ok "take the pool away" pool_down

@@ -91,7 +91,8 @@ is_only_read() { # barriers
 		px 1 -t 60 propose kv "read again" >/dev/null && stop_node 1
 }
 
-network_up 5
+. ./hosts.sh
+begin "full journals"
 ok "format three small disks" small_disks 3
 ok "start on them" start_cluster 3
 ok "monitor listens to a journal" watch 1

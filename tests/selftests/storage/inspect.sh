@@ -19,7 +19,7 @@ lines() { lines_of "$1" "$2" | px 1 -t 120 propose kv --lines >/dev/null; }
 
 has_line() { [ "$(px "$1" learn kv --raw 2>/dev/null | grep -cFx -- "$2")" = 1 ]; }
 
-sum_of() { sha256sum <"$(disk_of "$1")"; }
+sum_of() { md5sum <"$(disk_of "$1")"; }
 
 a_new_disk() {
 	inspects 1 0 ok '"state":"fresh"' '"batches":0' '"in_use":false' '"places":[]'
@@ -90,7 +90,8 @@ another_disk() {
 		refuses 5 "No such file" paxosctl inspect /dev/none
 }
 
-network_up 5
+. ./hosts.sh
+begin "inspect"
 ok "format three to be inspected" format_disks 3
 ok "inspect: a new disk is sound" a_new_disk
 ok "start to be inspected" start_cluster 3

@@ -5,11 +5,8 @@
 # of that log the disk is built as it was then; it must start, and hold all that had been
 # acknowledged.  Nor may a module that was put back take it for damaged.
 
-singles=12		# values one by one
-bursts=2		# of 40 values together
-if [ "$size" = long ]; then
-	singles=300 bursts=40
-fi
+singles=$(per_size 3 3 12 300)	# values one by one
+bursts=$(per_size 1 1 2 40)	# of 40 values together
 
 logged=/dev/ram0	# the group's, under dm-log-writes
 log=/dev/ram1		# its log
@@ -85,7 +82,8 @@ list_entries() {
 
 # Marks by where their entry's data would stand.
 list_marks() {
-	strings -t d -n 6 $log |
+	dd if=$log bs=512 count="$(tail -n 1 /tmp/entries | cut -d' ' -f1)" 2>/dev/null |
+		strings -t d -n 6 |
 		awk '$1 % 512 == 32 && $2 ~ /^(acknowledged|trim)-[0-9]+$/ {
 			print ($1 - 32) / 512 + 1, $2 }'
 }

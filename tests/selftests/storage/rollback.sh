@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0
 # An older image of a disk must never run.
 
-image() { dd if="$(disk_of 3)" of="$(disk_of 5)" bs=1M conv=fsync 2>/dev/null; }
-restore() { dd if="$(disk_of 5)" of="$(disk_of 3)" bs=1M conv=fsync 2>/dev/null; }
+image() { dd if="$(disk_of 3)" of="$(disk_of 5)" bs=1M iflag=direct oflag=direct 2>/dev/null; }
+restore() { dd if="$(disk_of 5)" of="$(disk_of 3)" bs=1M iflag=direct oflag=direct 2>/dev/null; }
 
 # What the image does not know of: more values, acknowledged by the node.
 goes_on() {

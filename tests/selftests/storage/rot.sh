@@ -103,7 +103,7 @@ one_copy_is_left() {
 		echo "one of many: $((i += 1));"
 	done | px 1 -t 120 propose kv --lines >/dev/null &
 	load=$!
-	comes_true 60 delivers 3 100 && stop_node 3
+	px 3 -t 60 wait kv chosen 100 && stop_node 3
 	touch /tmp/enough
 	wait $load || return
 	some "so that it leaves memory, line" 1200 && px 1 -j learn kv >/tmp/log || return
@@ -119,8 +119,6 @@ one_copy_is_left() {
 		[ -n "$at" ] && destroy $node "$at" 8 && start_node $node 3 || return
 	done
 }
-
-delivers() { [ "$(chosen "$1")" -ge "$2" ]; } # node slot
 
 all_have_it_again() {
 	local node
@@ -225,7 +223,8 @@ a_snapshot_mends_it() {
 		is_well 2 && knows_four_voters 2
 }
 
-network_up 5
+. ./hosts.sh
+begin "corrupt records"
 ok "format three that will rot" format_disks 3
 ok "start to rot" start_cluster 3
 ok "a value rots, the node votes on and repairs it" a_value_rots
