@@ -14,8 +14,9 @@ interface_parts="config netlink gid examples bench swarm follow"
 realtime_parts="load keys flushes sleep why"
 
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
-protocol_parts="modes transfer members trim sessions admin"
-storage_parts="blocks rot inspect full disks flakey logwrites"
+protocol_parts="modes transfer members full trim sessions admin"
+# The first three use spare RAM disks directly, so they come before the parts that map them all.
+storage_parts="disks flakey logwrites blocks rot inspect"
 timing_parts="mtu learner barrier rollback clone networks"
 recovery_parts="recovery salvage claims channels health stalls handover routes"
 
@@ -35,7 +36,7 @@ tier_selftests-long() {
 }
 
 tier_protocol-long() {
-	in_guest stock "$(sized lab long)" 2400 "mtu links nat networks $(sized '' modes) trim admin" \
+	in_guest stock "$(sized lab long)" 2400 "mtu links nat networks modes full trim admin" \
 		--virtual-time --file /usr/sbin/nft:/bin/
 }
 

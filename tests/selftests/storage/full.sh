@@ -43,11 +43,14 @@ told_before() {
 
 # The reserve is for that.
 others_lead() {
-	local was next
+	local was next from
 	was=$(leader 1) && next=$(leader_of_rest "$was") || return
 	px "$next" -t 60 leader transfer kv "$next" || return
 	stop_node "$next" && px "$was" -t 120 wait kv leader || return
-	start_node "$next" 3 && px "$next" -t 120 wait kv leader && same_logs 3
+	start_node "$next" 3 && px "$next" -t 120 wait kv leader || return
+	# Comparing all 16 MiB is slow.
+	thorough || from=$(($(highest 3) - 100))
+	same_logs 3 "$from"
 }
 
 all_trim() {
