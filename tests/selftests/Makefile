@@ -43,7 +43,8 @@ bin:
 	mkdir $@
 
 $(clients): %: programs/%.c programs/raw.c programs/raw.h ../../include/uapi/linux/paxos.h
-	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -s -o $@ $< programs/raw.c
+	$(CC) -D_GNU_SOURCE -I../../include/uapi $(WARNINGS) $(CFLAGS) -static -s -o $@ $< \
+		programs/raw.c
 
 misled: programs/misled.c ../../include/paxos/disk.h
 	$(CC) $(WARNINGS) $(CFLAGS) -static -s -o $@ $<
@@ -60,7 +61,8 @@ lies := ../fuzz/peer.c ../../kmod/net/seal.c ../../userspace/port/port.c \
 
 liar: programs/liar.c $(lies) $(wildcard ../fuzz/*.h ../../kmod/net/*.h) $(core_headers)
 	$(CC) -D_GNU_SOURCE -I../kunit/user $(WARNINGS) -Wno-stringop-overflow -Wno-sign-compare -Wno-unused-parameter \
-		-Wno-missing-field-initializers $(CFLAGS) -static -s -o $@ programs/liar.c $(lies) -lsodium
+		-Wno-missing-field-initializers $(CFLAGS) -static -s -o $@ programs/liar.c \
+		$(lies) -lsodium
 
 layout := ../../kmod/core/format/superblock.c ../../userspace/port/port.c
 

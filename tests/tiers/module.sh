@@ -36,7 +36,7 @@ tier_selftests-long() {
 }
 
 tier_protocol-long() {
-	in_guest stock "$(sized lab long)" 2400 "mtu links nat networks modes full trim admin" \
+	in_guest stock "$(sized lab long)" 2400 "mtu modes full trim admin links nat networks" \
 		--virtual-time --file /usr/sbin/nft:/bin/
 }
 
