@@ -8,7 +8,7 @@ add_tiers lab debug:700 faults:600 selftests-long:450 protocol-long:250 bounds:2
 	storage-long:150 files:80 startup:60 steady:60 reused:40
 
 cluster_parts="load errors cluster loss partition consumer limits"
-interface_parts="config netlink gid examples bench swarm follow"
+interface_parts="config netlink gid examples swarm follow"
 
 # These flood a node, occupy the CPU or need a virtio disk.
 realtime_parts="load keys flushes sleep why"
@@ -16,9 +16,12 @@ realtime_parts="load keys flushes sleep why"
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
 protocol_parts="modes transfer members full trim sessions admin"
 # The first three use spare RAM disks directly, so they come before the parts that map them all.
-storage_parts="disks flakey logwrites blocks rot inspect"
-timing_parts="mtu learner barrier rollback clone networks"
-recovery_parts="recovery salvage claims channels health stalls handover routes"
+storage_parts="disks flakey logwrites blocks rot"
+timing_parts="mtu learner barrier clone networks"
+recovery_parts="recovery claims channels health handover routes"
+
+# Only make lab runs these; other parts cover their subjects in make check.
+lab_parts="inspect rollback salvage stalls"
 
 tier_selftests() { selftests stock full 1800 "$cluster_parts $interface_parts hostile teardown"; }
 tier_realtime() { selftests stock full 1500 "$realtime_parts"; }
@@ -32,11 +35,13 @@ tier_selftests-long() {
 	parts=$(sized "load swarm follow" "$cluster_parts $interface_parts")
 	# shellcheck disable=SC2046 # several words
 	selftests stock "$(sized lab long)" "$(sized 2400 25000)" \
-		"$parts keys screens hostile teardown" $(tests/selftests/screen-files)
+		"$parts bench keys screens hostile teardown" $(tests/selftests/screen-files)
 }
 
 tier_protocol-long() {
-	in_guest stock "$(sized lab long)" 2400 "mtu modes full trim admin links nat networks" \
+	local parts
+	parts=$(sized "full trim" "modes full trim")
+	in_guest stock "$(sized lab long)" 2400 "mtu $parts $lab_parts admin links nat networks" \
 		--virtual-time --file /usr/sbin/nft:/bin/
 }
 

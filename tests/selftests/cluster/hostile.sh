@@ -135,7 +135,7 @@ if [ $datagrams -gt 0 ]; then
 	rounds $datagrams "datagrams of a member who has the key, too" member_lies
 	security=--insecure
 	key=none
-	! thorough || rounds $each "of one without, where there is none" member_lies
+	! thorough || rounds "$each" "of one without, where there is none" member_lies
 	security=$default_security
 fi
 cat /tmp/tally
