@@ -52,8 +52,7 @@ leader_leaves() {
 	old=$(leader 1)
 	node=$(leader_of_rest "$old")
 	before=$(values)
-	px "$node" -j -t 60 bench kv --rate "$(per_size 50 50 200)" --seconds "$(per_size 8 5 8)" \
-		>/tmp/load 2>/tmp/load-error &
+	px "$node" -j -t 60 bench kv --rate 200 --seconds 8 >/tmp/load 2>/tmp/load-error &
 	pid=$!
 	sleep 2
 	stop_node "$old" || return
