@@ -3,8 +3,8 @@
 #
 # Tiers of selftest parts: the module in one guest.
 
-add_tiers check selftests:260 realtime:250 protocol:200 storage:240 timing:170 recovery:220
-add_tiers lab debug:700 faults:600 selftests-long:450 protocol-long:250 bounds:250 reports:200 \
+add_tiers check selftests:270 storage:200 protocol:190 timing:180 recovery:170 realtime:180
+add_tiers lab debug:700 faults:600 selftests-long:450 protocol-long:400 bounds:250 reports:200 \
 	storage-long:150 files:80 startup:60 steady:60 reused:40
 
 cluster_parts="load errors cluster loss partition consumer limits"
@@ -15,8 +15,8 @@ realtime_parts="load keys flushes sleep why"
 
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
 protocol_parts="modes transfer members full trim sessions admin"
-# The first three use spare RAM disks directly, so they come before the parts that map them all.
-storage_parts="disks flakey logwrites blocks rot"
+# The first two use spare RAM disks directly, so they come before the parts that map them all.
+storage_parts="disks flakey blocks rot"
 timing_parts="mtu learner barrier clone networks"
 recovery_parts="recovery claims channels health handover routes"
 

@@ -5,8 +5,8 @@
 # of that log the disk is built as it was then; it must start, and hold all that had been
 # acknowledged.  Nor may a module that was put back take it for damaged.
 
-singles=$(per_size 3 3 12 300)	# values one by one
-bursts=$(per_size 1 1 2 40)	# of 40 values together
+singles=$(per_size 12 12 12 300)	# values one by one
+bursts=$(per_size 2 2 2 40)	# of 40 values together
 
 logged=/dev/ram0	# the group's, under dm-log-writes
 log=/dev/ram1		# its log
