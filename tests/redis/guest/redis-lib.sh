@@ -116,15 +116,13 @@ rejects_backup() {
 
 # After a read that sees all that was answered, no host has anything else.
 same_data() {
-	local i slot first=''
-	rc 1 paxos.digest && slot=$(about 1 digest_slot) || return
-	for i in 1 2 3; do
-		comes_true 30 says "$slot" about $i digest_slot || return
-		echo "node $i through slot $slot: $(about $i digest)"
-		: "${first:=$(about $i digest)}"
-		[ ${#first} = 40 ] && [ "$(about $i digest)" = "$first" ] || return
-	done
+	local first
+	rc 1 paxos.digest && first=$(digest_of 1) && echo "node 1: $first" &&
+		[[ $first =~ paxos_digest:[0-9a-f]{40} && $first =~ paxos_digest_slot:[1-9] ]] &&
+		comes_true 30 is "$first" digest_of 2 && comes_true 30 is "$first" digest_of 3
 }
+
+digest_of() { rc "$1" info paxos | grep -E '^paxos_digest(_slot)?:'; } # node
 
 # A journal of hosts.sh holds fewer than 600 of these values.
 write_large() { # node times pause words...

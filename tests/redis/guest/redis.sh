@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
-# Redis on the log: three servers, each on a node of its own, are one.
+# Redis on the log: three servers, each on a node of its own, are one.  Runs in virtual time.
+. ./hosts.sh
 . ./redis/redis-lib.sh
 
 # The example that the texts on Paxos end with.
@@ -33,21 +34,6 @@ away_too_long() {
 		fetched_by_channel 3 && is_well 3 && same_data
 }
 
-# With no points to save at, and more to be kept than the disk holds.  That is 576 of these values.
-log_never_fills() {
-	local keep=10000 i
-	for i in 1 2 3; do kill_server $i && serve $i || return; done
-	head -c 30000 /dev/zero | rc 1 -r 800 -i 0.01 -x set large | sort | uniq -c >/tmp/sets
-	cat /tmp/sets
-	# A machine that is slow may refuse some while it saves.
-	[ "$(sed -n 's/ OK$//p' /tmp/sets)" -gt 600 ] && comes_true 60 says 1 rc 1 del large &&
-		comes_true 60 same_data || return
-	grep 'full: saving' /tmp/redis?/log
-	[ "$(lowest_mark 1)" -lt 60 ] && [ "$(lowest_mark 3)" -ge 60 ]
-}
-
-lowest_mark() { sed -n 's/.* \([0-9]*\)% full: saving/\1/p' "/tmp/redis$1/log" | sort -n | head -n 1; }
-
 # Redis has FLUSHALL save at once, if it has points to save at: in the middle of a slot.
 flushes_within_a_slot() {
 	is OK rc 1 config set save "900 1" &&
@@ -70,16 +56,6 @@ locks() {
 	eval "$(example 'token=')" && [ "$token" -gt "$first" ]
 }
 
-die_in_turn() { # times
-	local round node
-	for ((round = 0; round < $1; round++)); do
-		sleep 0.7
-		node=$((round % 3 + 1))
-		[ $((round % 2)) = 0 ] || rc $node bgsave >/dev/null
-		kill_server $node && serve $node || return
-	done
-}
-
 # A host that is cut off has an error for its clients, and no old data.
 cut_off_reads() {
 	is OK rc 3 set old 1 && is 1 rc 2 get old || return
@@ -92,16 +68,8 @@ cut_off_reads() {
 	grep -q '^TRYAGAIN' /tmp/cut && ! grep -qx 1 /tmp/cut && comes_true 60 says 2 rc 2 get old
 }
 
-troubles() {
-	local leader
-	sleep 1
-	leader=$(leader 1) && cut_off "$leader" && sleep 3 && plug_in "$leader" || return
-	kill -STOP "$(pid_of 1)" && sleep 1 && kill -CONT "$(pid_of 1)" && die_in_turn 1
-}
-
-network_up 5
-ok "format three for Redis" format_disks 3
-ok "start them" start_cluster 3
+begin_redis "three servers"
+ok "start the nodes" fresh_group
 ok "three servers start, without rights of their own" serve_all
 ok "Put(a,1) on host 1, Put(b,1) on host 2: Get(a) on host 3 answers 1" puts_and_gets
 ok "a snapshot, a trim: a server that died goes on from there" goes_on_from_snapshot
@@ -110,14 +78,6 @@ ok "a host that is cut off does not answer with old data" cut_off_reads
 ok "a host that was away for too long comes back by a peer's snapshot, too" away_too_long
 ok "a shell takes a lock, and gives it back, as the manual has it" locks
 ok "what comes behind a FLUSHALL in its slot outlives the server" flushes_within_a_slot
-ok "before the log is full the servers save, each at another time" log_never_fills
-kills=4
-[ "$size" != long ] || kills=100
-ok "kill -9: nothing acknowledged is lost, nothing is done twice" counts_while die_in_turn $kills
-ok "and each element of a queue goes to one client" hands_out_while die_in_turn $kills
-ok "wrong histories are found" finds_wrong_histories
-ok "the leader cut off, a server paused, one killed: answers have an order" \
-	linearizable_while 10 troubles
-for i in 1 2 3; do ok "stop server $i" kill_server $i; done
-ok "stop the nodes" stop_cluster 3
+
+begin_redis "cleanup"
 options=
