@@ -22,7 +22,7 @@ def prepare(module: pathlib.Path | None = None) -> pathlib.Path:
     """The folder with paxos.ko: this tree's, or the one that was given."""
     headers = tool("bash", "-c", '. "$(tests/lab/kernel.sh stock)/env" && echo "$KERNELDIR"',
                    cwd=TESTS.parent)
-    module = module or pathlib.Path(tool(TESTS / "build-module", headers))
+    module = module or pathlib.Path(tool(TESTS / "lab/build-module", headers))
     for folder in (USERSPACE, TESTS / "selftests", BENCH):
         tool("make", "-s", "-C", folder)
     # kbuild does not rerun modpost when only KBUILD_EXTRA_SYMBOLS has changed.
