@@ -32,7 +32,7 @@ declare -A packages=(
 	# make bench: what it is compared with
 	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs"
 
-	# the tier redis-apps, which installs these itself
+	# the tier redis-clients, which installs these itself
 	[apps]="python3-celery python3-rq ruby-sidekiq"
 	[node]="nodejs npm"
 

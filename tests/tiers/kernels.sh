@@ -11,22 +11,30 @@ cluster_tests_on() { # kernel, guest's options...
 	builds_for "$1" && selftests "$1" full 2700 "$cluster_parts teardown" "${@:2}"
 }
 
+lock_tests_on() { # kernel, guest's options...
+	in_guest "$1" full 2700 "$(sized locks-quick "$lock_parts")" "${@:2}"
+}
+
 all_selftests_on() { # kernel
 	local parts status=0
 	builds_for "$1" || return
-	for parts in "$cluster_parts features $interface_parts teardown" "$protocol_parts" \
-		"$storage_parts"; do
+	for parts in "$cluster_parts features $interface_parts teardown" "$realtime_parts"; do
 		selftests "$1" full 2700 "$parts" || status=1
 	done
-	for parts in "$timing_parts" "$recovery_parts" "$lock_parts"; do
+	for parts in "$protocol_parts" "$storage_parts" "$timing_parts" "$recovery_parts"; do
 		in_guest "$1" full 2700 "$parts" --virtual-time || status=1
 	done
-	in_guest "$1" full 600 locks-realtime && return $status
+	lock_tests_on "$1" --virtual-time && in_guest "$1" full 600 locks-realtime && return $status
 }
 
-tier_stock-trixie() { all_selftests_on stock-trixie; }
-tier_stock-trixie-backports() { all_selftests_on stock-trixie-backports; }
+some_selftests_on() { # kernel
+	builds_for "$1" && selftests "$1" full 2700 "$cluster_parts features teardown" &&
+		lock_tests_on "$1" --virtual-time
+}
+
 tier_stock-sid() { all_selftests_on stock-sid; }
+tier_stock-trixie() { "$(sized some all)_selftests_on" stock-trixie; }
+tier_stock-trixie-backports() { "$(sized some all)_selftests_on" stock-trixie-backports; }
 tier_stock-oldest() { builds_for stock-oldest; }
 
 # Linux 5.10 takes the old side of every probe in Kbuild.  It has no locks, but 5.14 and 5.15 do
@@ -39,8 +47,8 @@ tier_stock-bullseye() {
 }
 
 tier_stock-rt() {
-	cluster_tests_on stock-rt --cpus 2 &&
-		in_guest stock-rt full 2700 "$lock_parts locks-realtime" --cpus 2
+	cluster_tests_on stock-rt --cpus 2 && lock_tests_on stock-rt --cpus 2 &&
+		in_guest stock-rt full 600 locks-realtime --cpus 2
 }
 
 # Emulation cannot lose a wake-up, so check the code of a function that inlines paxos_engine_wake().

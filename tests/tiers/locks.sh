@@ -5,7 +5,7 @@
 
 add_tiers check locks:60
 add_tiers lab locks-long:700 locks-recipes:400 locks-upgrade:300 locks-mutants:250 \
-	locks-takeovers:250 locks-simulator:40
+	locks-takeovers:250 locks-nginx:250 locks-simulator:40
 [ -z "${LONG-}" ] || add_tiers lab locks-debug:7000 locks-keepalived:1200
 background_tiers+=(locks-simulator)
 
@@ -13,6 +13,7 @@ lock_parts="locks locks-checks locks-fencing locks-rights locks-calls locks-grou
 lock_parts+=" locks-turns locks-escapes locks-holders"
 
 tier_locks() { in_guest stock full 900 locks-quick --virtual-time; }
+tier_locks-nginx() { with_module stock tests/locks/system/from-keepalived; }
 tier_locks-mutants() { tests/locks/mutants/run; }
 tier_locks-debug() { selftests debug small 7200 "$lock_parts locks-realtime teardown" --cpus 2; }
 
@@ -60,9 +61,8 @@ tier_locks-recipes() {
 }
 
 tier_locks-keepalived() {
-	local files status=0
+	local files
 	# shellcheck disable=SC2086 # several words
 	files=$(tests/locks/guest/keepalived-files) &&
-		in_guest stock full 2400 locks-keepalived --virtual-time $files || status=1
-	with_module stock tests/locks/system/from-keepalived && return $status
+		in_guest stock full 2400 locks-keepalived --virtual-time $files
 }
