@@ -91,7 +91,7 @@ tests/test_%: tests/test_%.o build/tool.a $(library)
 	$(link_test)
 
 # Code that parses untrusted input is tested with sanitizers.
-SANITIZE := -O1 -g -U_FORTIFY_SOURCE -fsanitize=address,undefined -fno-sanitize-recover=all \
+SANITIZE := -O1 -g1 -U_FORTIFY_SOURCE -fsanitize=address,undefined -fno-sanitize-recover=all \
 	-fno-omit-frame-pointer
 parsers := $(wildcard $(patsubst %,paxosctl/%.c,cli/* disk/super group/conf* group/setting \
 	inspect/* disk/salvage disk/survey disk/merge disk/rescue disk/rebuild))

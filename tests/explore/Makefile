@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # The exhaustive search of the core.  See README.md.
 TOP := ../..
-CFLAGS ?= -O2 -g
+CFLAGS ?= -O2 -g1
 FLAGS := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -include overrides.h
 # States are compared as bytes, so structures must have no padding.
 FLAGS += -fpack-struct -Wno-address-of-packed-member -Wno-pragmas
@@ -40,6 +40,7 @@ check: explore
 
 lab: explore
 	./run budgets-long
+	$(if $(LONG),./run budgets-full)
 	./mutants
 
 clean:

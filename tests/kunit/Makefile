@@ -12,10 +12,8 @@ tests := $(patsubst %.c,%,$(filter-out disk/%,$(wildcard */*_test.c))) fixture s
 modules:
 	$(MAKE) -C "$(KERNELDIR)" M="$(CURDIR)" W=1 KBUILD_MODPOST_WARN= modules
 
-CFLAGS ?= -O1 -g
-user_flags := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers \
-	-Wno-sign-compare -Wdeclaration-after-statement -Werror -Iuser \
-	-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+include user/sanitize.mk
+user_flags = $(sanitize) -Wdeclaration-after-statement -Iuser
 objects := $(call core_objects,user/build/core) $(tests:%=user/build/%.o) user/build/main.o \
 	user/build/seal.o user/build/chacha20poly1305.o
 
@@ -23,21 +21,21 @@ user: user/build/kunit
 	UBSAN_OPTIONS=print_stacktrace=1 user/build/kunit $(TEST)
 
 user/build/kunit: $(objects)
-	$(CC) $(CFLAGS) $(user_flags) -o $@ $^ -lsodium
+	$(CC) $(user_flags) -o $@ $^ -lsodium
 
 user/build/core/%.o: $(CORE)/%.c
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
+	$(CC) $(sanitize) -MMD -MP -c -o $@ $<
 
 user/build/seal.o: ../../kmod/net/seal.c | user/build
-	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
+	$(CC) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build/%.o: %.c
 	@mkdir -p $(@D)
-	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
+	$(CC) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build/%.o: user/%.c | user/build
-	$(CC) $(CFLAGS) $(user_flags) -MMD -MP -c -o $@ $<
+	$(CC) $(user_flags) -MMD -MP -c -o $@ $<
 
 user/build:
 	mkdir -p $@

@@ -1,9 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0
 # The simulator and related tests of the core in userspace.  See README.md.
-CFLAGS ?= -O2 -g
+CFLAGS ?= -O2 -g1
 FLAGS := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare -I../kunit/user
-SANITIZE := -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined \
-	    -fno-sanitize-recover=all -DSIM_SANITIZED
 LDLIBS := -lsodium
 SEEDS ?= 300
 JOBS ?= 1
@@ -11,6 +9,7 @@ LOCK_SEEDS ?= 1..30
 
 CORE := ../../kmod/core
 include ../../userspace/port/core.mk
+include ../kunit/user/sanitize.mk
 
 # Sources, relative to the top of the tree and without the suffix.
 REPLICA := $(core_sources:../../%.c=%)
@@ -41,7 +40,7 @@ unit: $(call sanitized,tests/sim/unit $(PORT) $(REPLICA))
 flips/flips: $(call sanitized,$(FLIPS) $(PORT) $(REPLICA))
 unit-locks: $(call sanitized,tests/locks/sim/unit $(LOCK))
 sim-san unit flips/flips unit-locks:
-	$(CC) $(SANITIZE) -o $@ $^ $(LDLIBS)
+	$(CC) $(sanitize) -o $@ $^ $(LDLIBS)
 
 # mutants.sh links the files that a mutant changes against these.
 build/core.a: $(call plain,$(REPLICA))
@@ -72,12 +71,13 @@ mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM)) build/sim.o build/core.a
 
 mutant-unit-locks: unit-locks $(call sanitized,tests/locks/sim/unit $(LOCK))
 	$(CC) -w -c -o $(MUTANT).o $(TREE)/kmod/lock/machine.c
-	$(CC) $(SANITIZE) -o $(MUTANT) $(MUTANT).o $(without_machine)
+	$(CC) $(sanitize) -o $(MUTANT) $(MUTANT).o $(without_machine)
 
 # Optimizing the test cases would take longer than running them.
 build/plain/tests/kunit/%_test.o build/plain/tests/kunit/script.o: override CFLAGS := -O0 -w
 
 $(call plain,$(LOCK_SIM)): FLAGS += $(LOCK_SIZES)
+$(call sanitized,$(SIM) $(SEAL)): DEFINES := -I../kunit/user -DSIM_SANITIZED
 
 build/plain/%.o: ../../%.c
 	@mkdir -p $(@D)
@@ -85,7 +85,7 @@ build/plain/%.o: ../../%.c
 
 build/sanitized/%.o: ../../%.c
 	@mkdir -p $(@D)
-	$(CC) $(FLAGS) $(SANITIZE) -MMD -MP -c -o $@ $<
+	$(CC) $(sanitize) $(DEFINES) -MMD -MP -c -o $@ $<
 
 -include $(wildcard build/*/*/*/*.d build/*/*/*/*/*.d)
 
@@ -93,14 +93,27 @@ test: sim unit-locks layers mutants-apply
 	./sim --seeds 1..100
 	./unit-locks
 
-check: all locks layers digest
+# Tiers of make lab that run at the same time share this directory, so they build under a lock.
+locked_make = flock . $(MAKE)
+
+check: all layers digest
+	$(MAKE) locks
 	./unit
-	flips/flips
+	flips/flips 1000
 	./steady
-	./sim-san --seeds 1501..1700
-	./sim --seeds 1..600
-	./sim --seeds 1..360 --with pairs
-	./sim --seeds 1..4 --with bulk
+	./sim-san --seeds 1541..1570
+	./sim --seeds 1..150
+	./sim --seeds 1..72 --with pairs
+	./sim --seed 1 --with bulk
+
+# The ranges of seeds continue those of "check".
+lab:
+	+$(locked_make) sim sim-san flips/flips
+	flips/flips $(if $(LONG),10000,2000 2)
+	./sim-san --seeds 1571..$(if $(LONG),1740,1620)
+	./sim --seeds 151..600
+	./sim --seeds 73..$(if $(LONG),360,216) --with pairs
+	./sim --seeds 2..4 --with bulk
 
 layers: $(call plain,$(REPLICA))
 	../static/layers build/plain/kmod/core
@@ -113,13 +126,15 @@ digest: build/sim-digest
 		echo "ok - the digest is repeatable, and depends on the run"
 
 # The last command shows that an overlap is noticed: a stopped clock is outside the guarantee.
-locks: sim-locks unit-locks
+locks:
+	+$(locked_make) sim-locks unit-locks
 	./unit-locks
 	./sim-locks --seeds $(LOCK_SEEDS) && echo "ok - locks are safe in seeds $(LOCK_SEEDS)"
 	./sim-locks --failures 100 --with lock-frozen-clocks --without lock-lemmas | \
 		grep -m1 '^seed .*: overlap' && echo "ok - a host that pauses with its clock overlaps"
 
-locks-day: sim-locks
+locks-day:
+	+$(locked_make) sim-locks
 	./sim-locks --seed 1 --with lock-day --without basic && \
 		./sim-locks --seed 1 --with lock-day,basic && \
 		echo "ok - the smallest journal survives a day of flapping hosts, in both modes"
@@ -139,5 +154,5 @@ mutants-apply:
 clean:
 	rm -rf build sim sim-san unit flips/flips steady sim-locks unit-locks
 
-.PHONY: all test check layers digest locks locks-day soak mutants mutants-apply \
+.PHONY: all test check lab layers digest locks locks-day soak mutants mutants-apply \
 	mutant-sim-locks mutant-unit-locks clean

@@ -52,17 +52,20 @@ check_all() {
 	[ "$verdict" = ok ]
 }
 
-# build PROGRAM: compile the changed files, and take all other objects from the archive.
-build() {
-	local file sources=()
-
-	for file in $changed; do
-		sources+=("$tree/$file")
+# build PROGRAM: compile the changed files, and take all other objects from the archive.  One file
+# at a time and by relative path, so that ccache can keep the objects.
+build() (
+	cd "$tree"
+	sources=$changed level=-O1
+	# Optimizing the whole core would take longer than it saves.
+	[[ $changed != *.h* ]] || sources=$(find kmod/core -name '*.c') level=-O0
+	for file in $sources; do
+		"${CC:-cc}" -std=gnu11 $level -w -c -o "${file%.c}.o" "$file" || exit
+		objects+=("${file%.c}.o")
 	done
-	[[ $changed != *.h* ]] || sources=("$tree"/kmod/core/{,*/}*.c)
-	"${CC:-cc}" -std=gnu11 -O1 -w -o "$work/mutant" "${sources[@]}" \
-		"$here/build/$1.o" "$here/build/core.a" -lsodium
-}
+	"${CC:-cc}" -s -o "$work/mutant" "${objects[@]}" "$here/build/$1.o" "$here/build/core.a" \
+		-lsodium
+)
 
 # The next four functions print a result, and succeed if the mutant was caught.
 run_kunit() {
@@ -135,15 +138,15 @@ run_one() {
 	elif [ -n "$suite" ]; then
 		run_kunit "$suite"
 	else
-		run_simulator "$(header With "$1")"
+		run_simulator "$(header With "$1")" sim "$(header Seed "$1")"
 	fi
 }
 
 run_all() {
 	local mutant result verdict number=0 survived=0
 
-	make -s -C "$here" sim build/sim.o build/core.a
-	! grep -q '^KUnit: ' "$@" || make -s -C "$here" build/kunit
+	flock "$here" make -s -C "$here" sim sim-locks unit-locks build/sim.o build/core.a
+	! grep -q '^KUnit: ' "$@" || flock "$here" make -s -C "$here" build/kunit
 	echo "1..$#"
 	for mutant; do
 		verdict=ok

@@ -3,11 +3,11 @@
 #
 # Tiers that test the sources on the host.
 
-add_tiers test tools:98 core:193 seeds:40 static:5 harness:19
-add_tiers check simulator:420 explore:46 core:193 style:380 fuzz:115 tools:98 static:5 \
+add_tiers test tools:98 core:110 seeds:40 static:5 harness:19
+add_tiers check simulator:190 explore:46 core:110 style:220 fuzz:90 tools:98 static:5 \
 	harness:19
-add_tiers lab kunit:100 mutants:100 explore-long:100 salvage:100
-background_tiers+=(simulator explore core style mutants explore-long salvage)
+add_tiers lab kunit:200 mutants:400 explore-long:250 simulator-long:150 salvage:100
+background_tiers+=(simulator explore core style mutants simulator-long explore-long salvage)
 
 tier_tools() { make -s -C userspace check; }
 tier_seeds() { make -s -C tests/sim test; }
@@ -30,15 +30,19 @@ tier_core() {
 		make -s -C tests/kunit/released check
 }
 
+tier_fuzz() {
+	make -s -C tests/fuzz fuzz SECONDS="$(sized 4 10)" && make -s -C tests/library fuzz SECONDS=1
+}
+
 tier_explore() { make -s -C tests/explore check; }
 tier_simulator() { make -s -C tests/sim check mutants-apply; }
-tier_fuzz() { make -s -C tests/fuzz fuzz SECONDS=10 && make -s -C tests/library fuzz SECONDS=1; }
 tier_style() { tests/static/style; }
 tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest; }
 tier_explore-long() { make -s -C tests/explore lab; }
-tier_mutants() { make -s -C tests/sim mutants JOBS=1; }
+tier_simulator-long() { make -s -C tests/sim lab; }
+tier_mutants() { make -s -C tests/sim mutants; }
 
 tier_salvage() {
-	make -s -C userspace tests/test_salvage && userspace/tests/test_salvage 300 &&
+	make -s -C userspace tests/test_salvage && userspace/tests/test_salvage "$(sized 60 300)" &&
 		userspace/tests/salvage-mutants
 }

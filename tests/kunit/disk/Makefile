@@ -3,15 +3,13 @@
 #	make check	build and run, with sanitizers; TEST=text runs those whose name contains it,
 #			SEED=n draws other schedules
 #	make clean
-CFLAGS ?= -O1 -g
 KMOD := ../../../kmod
 KUNIT := ../user
 CORE := $(KMOD)/core
 include ../../../userspace/port/core.mk
 
-flags := -std=gnu11 -Wall -Wextra -Wno-unused-parameter -Wno-missing-field-initializers \
-	-Wno-sign-compare -Wdeclaration-after-statement -Werror -I$(KUNIT) \
-	-fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+include $(KUNIT)/sanitize.mk
+flags = $(sanitize) -Wdeclaration-after-statement -I$(KUNIT)
 # Of the kernel's headers kernel.h has what is used; they are empty.
 headers := $(filter-out linux/types.h,$(sort $(shell sed -n 's/^\#include <\(.*\)>$$/\1/p' \
 	$(KMOD)/*.h $(KMOD)/engine/*.h $(KMOD)/status/*.h $(KMOD)/net/*.h $(KMOD)/disk/*.[ch])))
@@ -27,13 +25,13 @@ check: build/disk
 	UBSAN_OPTIONS=print_stacktrace=1 build/disk $(TEST)
 
 build/disk: $(objects) $(shared)
-	$(CC) $(CFLAGS) $(flags) -o $@ $^
+	$(CC) $(flags) -o $@ $^
 
 build/disk_%.o: $(KMOD)/disk/%.c | $(empty_headers)
-	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
+	$(CC) $(kernel) $(flags) -MMD -MP -c -o $@ $<
 
 build/%.o: %.c | $(empty_headers)
-	$(CC) $(CFLAGS) $(kernel) $(flags) -MMD -MP -c -o $@ $<
+	$(CC) $(kernel) $(flags) -MMD -MP -c -o $@ $<
 
 $(empty_headers):
 	@mkdir -p $(@D) && touch $@

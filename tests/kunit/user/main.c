@@ -32,6 +32,18 @@ void kunit_fail(struct kunit *test, const char *file, int line, const char *what
 	printf("\n");
 }
 
+#ifdef __x86_64__
+/* With sanitizers, checksums computed byte by byte are slow. */
+__attribute__((target("sse4.2")))
+static u32 crc_of_word(u32 crc, const u8 *data)
+{
+	u64 word;
+
+	memcpy(&word, data, sizeof(word));
+	return __builtin_ia32_crc32di(crc, word);
+}
+#endif
+
 /* Castagnoli, reflected; raw, as the kernel's crc32c(). */
 u32 port_crc32c(u32 crc, const void *data, size_t length)
 {
@@ -46,6 +58,10 @@ u32 port_crc32c(u32 crc, const void *data, size_t length)
 			table[i] = table[i] >> 1 ^ (table[i] & 1 ? 0x82f63b78 : 0);
 	}
 	ready = true;
+#ifdef __x86_64__
+	for (; length >= 8 && __builtin_cpu_supports("sse4.2"); length -= 8, byte += 8)
+		crc = crc_of_word(crc, byte);
+#endif
 	while (length--)
 		crc = crc >> 8 ^ table[(crc ^ *byte++) & 0xff];
 	return crc;
