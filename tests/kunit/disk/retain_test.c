@@ -26,7 +26,7 @@ struct paxos_group;
 #include "../../../kmod/engine/retain.h"
 
 struct paxos_group {
-	spinlock_t lock;
+	spinlock_t lock;	/* protects @published */
 	struct {
 		struct paxos_view view;
 	} published;
