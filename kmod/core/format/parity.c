@@ -17,6 +17,7 @@
 #include "record.h"
 
 #define ROW_WORDS	(PAXOS_SECTOR_DATA / sizeof(u64))
+#define BLOCK_WORDS	(PAXOS_BLOCK_SIZE / sizeof(u64))
 
 /* XOR the first @bytes of data in @sector into @row. */
 static void add_sector(u64 *row, const struct paxos_sector *sector, u32 bytes)
@@ -36,6 +37,22 @@ static void add_sector(u64 *row, const struct paxos_sector *sector, u32 bytes)
 		((u8 *)row)[i] ^= sector->data[i];
 }
 
+/* XOR four full blocks into @parity.  That writes each row once instead of four times. */
+static void add_four_blocks(struct paxos_parity *parity, const struct paxos_sector *sector)
+{
+	const u64 *word;
+	u32 row, i;
+
+	for (row = 0; row < PAXOS_BLOCK_SECTORS; row++) {
+		word = (const u64 *)&sector[row];
+#pragma GCC unroll 61
+		for (i = 0; i < ROW_WORDS; i++)
+			parity->row[row][i] ^= word[i] ^ word[i + BLOCK_WORDS] ^
+					       word[i + 2 * BLOCK_WORDS] ^
+					       word[i + 3 * BLOCK_WORDS];
+	}
+}
+
 /* Set @parity to that of the encoded batch at @sectors, whose contents are @contents bytes long. */
 void paxos_parity_compute(struct paxos_parity *parity, const u8 *sectors, u32 contents)
 {
@@ -43,12 +60,17 @@ void paxos_parity_compute(struct paxos_parity *parity, const u8 *sectors, u32 co
 	u32 i, part;
 
 	parity->covers = contents;
-	for (i = 0; contents; i++, contents -= part) {
+	for (i = 0; contents && i < PAXOS_BLOCK_SECTORS; i++, sector++, contents -= part) {
 		part = port_min(contents, PAXOS_SECTOR_DATA);
-		if (i < PAXOS_BLOCK_SECTORS)
-			memcpy(parity->row[i], sector[i].data, part);
-		else
-			add_sector(parity->row[i % PAXOS_BLOCK_SECTORS], &sector[i], part);
+		memcpy(parity->row[i], sector->data, part);
+	}
+	for (; contents >= 4 * PAXOS_PARITY_MAX; contents -= 4 * PAXOS_PARITY_MAX) {
+		add_four_blocks(parity, sector);
+		sector += 4 * PAXOS_BLOCK_SECTORS;
+	}
+	for (i = 0; contents; i++, sector++, contents -= part) {
+		part = port_min(contents, PAXOS_SECTOR_DATA);
+		add_sector(parity->row[i % PAXOS_BLOCK_SECTORS], sector, part);
 	}
 }
 
