@@ -5,7 +5,7 @@
 
 add_tiers check selftests:270 storage:200 protocol:190 timing:180 recovery:170 realtime:180
 add_tiers lab debug:700 faults:600 selftests-long:450 protocol-long:400 bounds:250 reports:200 \
-	storage-long:150 files:80 startup:60 steady:60 reused:40
+	storage-long:150 files:80 startup:60 steady:150 reused:40
 
 cluster_parts="load errors cluster loss partition consumer limits"
 interface_parts="config netlink gid examples swarm follow"
@@ -82,8 +82,4 @@ tier_reports() {
 		with_module stock tests/system/upgrade/reports
 }
 
-# The disks hold several seconds of load.
-tier_steady() {
-	in_guest stock "$(sized lab long)" 3600 "load steady teardown" \
-		--disk 128M --disk 128M --disk 128M --disk 128M --disk 128M
-}
+tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }

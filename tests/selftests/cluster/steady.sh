@@ -1,10 +1,15 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 # Steady load, with trims beside it, of small and of large values: who leads goes on leading,
-# nobody falls behind, and all disks fill alike.  Ten seconds each; long: ten minutes.
+# nobody falls behind, and all disks fill alike.  Run it in virtual time.
 
-load_seconds=10
-[ "$size" != long ] || load_seconds=600
+load_seconds=3
+[ "$size" != long ] || load_seconds=60
+
+# The disks hold several seconds of load.
+modprobe brd rd_nr=3 rd_size=131072
+disk_of() { echo "/dev/ram$(($1 - 1))"; }
+[ -e /sys/module/paxos ] || insmod /paxos.ko
 
 watch_all() { # what each of three nodes tells, until unwatch_all
 	local i
