@@ -129,7 +129,7 @@ rpm: dist
 list-sources:
 	@echo $(sources)
 
-# Fails on checkpatch, sparse, shellcheck and ruff; clang-format only reports.
+# Fails on checkpatch, sparse, shellcheck, ruff and mypy.
 style:
 	tests/static/style
 

@@ -26,7 +26,7 @@ declare -A packages=(
 
 	# make check and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[check]="git ccache linux-source-6.1 flex bison bc lz4 libelf-dev libssl-dev
-		 sparse clang clang-format libclang-rt-14-dev llvm
+		 sparse clang libclang-rt-14-dev llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
 
 	# make bench: what it is compared with

@@ -5,7 +5,7 @@
  *
  * Every node runs today's core.  An older module is imitated by lowering the log format in the
  * HELLOs that it sends and receives, by batches without parity and, before format 3, by paths
- * without acknowledgments; tests/upgrade runs the released code.
+ * without acknowledgments; tests/system/upgrade runs the released code.
  */
 #include "sim.h"
 
