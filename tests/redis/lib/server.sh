@@ -24,6 +24,7 @@ fetch_source() { # release package
 		-o "Dir::State::Lists=$work/lists" -o APT::Sandbox::User=root)
 	say "fetching the source of $2, for its tests"
 	mkdir -p "$work/lists/partial" "$work/source"
+	# shellcheck disable=SC2016 # apt's variables
 	apt-get indextargets --format 'deb-src $(REPO_URI) $(CODENAME) $(COMPONENT)' \
 		"Origin: Debian" "Identifier: Packages" |
 		sed "s/ $(. /etc/os-release && echo "$VERSION_CODENAME")/ $1/" |
