@@ -188,15 +188,17 @@ static void keep_proposing(struct sim *sim, u32 eighths)
  */
 static void late_barrier(struct sim *sim)
 {
+	/* The leader cannot confirm the barrier, or its answer stays in the network. */
+	bool unconfirmed = sim_below(sim, 2);
 	struct node *node;
 
-	resize(sim, 3);
+	/* With three voters, the request itself would confirm the leader. */
+	resize(sim, unconfirmed ? 4 : 3);
 	node = any_member(sim);
 	stop(node);
 	start(node);
 	wait_elections(sim, 4);
-	/* The leader cannot confirm the barrier, or its answer stays in the network. */
-	sim->network.held_type = sim_below(sim, 2) ? PAXOS_HEARTBEAT_ACK : PAXOS_BARRIER_ANSWER;
+	sim->network.held_type = unconfirmed ? PAXOS_HEARTBEAT_ACK : PAXOS_BARRIER_ANSWER;
 	sim->network.held_until_us = sim->now_us + 15ull * sim->config.election_ms * 1000 / 8;
 	admin_barrier_at(sim, node, 0);
 	keep_proposing(sim, 2);
