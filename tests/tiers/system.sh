@@ -4,7 +4,7 @@
 # Tiers of the acceptance and system tests.
 
 add_tiers check powercuts:100 interfaces:200 operator:60 docs:100 installed:70 speed:40
-add_tiers lab upgrades:1200 powercuts-long:500 powercuts-mutants:200 operator-long:200 \
+add_tiers lab upgrades:400 upgrades-old:500 powercuts-long:500 powercuts-mutants:200 operator-long:200 \
 	bpftrace:300 boots:200 hibernation:200 secrets:100 docs-applications:100 alerts:20
 add_tiers packages debian:900 updates:1200 rpm:300
 
@@ -51,10 +51,12 @@ tier_powercuts-mutants() {
 	with_module stock fails_powercuts "a loop device that drops flushes" --file --no-flush
 }
 
-tier_upgrades() {
-	with_module stock tests/system/upgrade/hosts 7570b97 &&
-		with_module stock tests/system/upgrade/hosts 0e419a1 &&
-		with_module stock tests/system/upgrade/hosts 2bb225b
+upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
+tier_upgrades() { upgrade_from 7570b97; }
+
+tier_upgrades-old() {
+	# shellcheck disable=SC2046 # no word with LONG=1
+	upgrade_from 0e419a1 $(sized --short "") && upgrade_from 2bb225b $(sized --short "")
 }
 
 tier_debian() { tests/system/packages build bookworm trixie; }

@@ -11,6 +11,8 @@ from common import INSTALL_KEY, KEY_FILE, LabError, on_each
 NODES = (1, 2, 3)
 OLD, NEW = "old", "new"  # the directories in the guests that contain each version
 PAUSE = "read -t 0.2 <>/tmp/silent || :"  # cheaper than starting sleep under emulation
+# At a higher rate, the six writers would take most of the guests' CPU time.
+WRITE_PAUSE = PAUSE.replace("0.2", "0.8")
 
 
 def expect(what, found, expected):
@@ -27,7 +29,7 @@ class Writer:
         self.lab, self.node, self.name = lab, node, f"writer{next(self.numbers)}"
         self.files = f"/tmp/{self.name}"
         lab.must(node, f"(n=0; while [ ! -e {self.files}.stop ]; do"
-                 f" echo {command} {self.name}.$((n += 1)); {PAUSE}; done |"
+                 f" echo {command} {self.name}.$((n += 1)); {WRITE_PAUSE}; done |"
                  f" {program} >{self.files}.out 2>&1; echo $? >{self.files}.status)"
                  f" >/dev/null 2>&1 & until [ -s {self.files}.out ]; do {PAUSE}; done")
 
