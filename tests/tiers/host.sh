@@ -6,8 +6,10 @@
 add_tiers test tools:98 core:110 seeds:40 static:5 harness:19
 add_tiers check simulator:190 explore:46 core:110 style:220 fuzz:90 tools:98 static:5 \
 	harness:19
-add_tiers lab kunit:200 mutants:400 explore-long:250 simulator-long:150 salvage:100
-background_tiers+=(simulator explore core style mutants simulator-long explore-long salvage)
+add_tiers lab kunit:200 mutants:900 disk-mutants:300 \
+	explore-long:250 simulator-long:150 salvage:100
+background_tiers+=(simulator explore core style mutants disk-mutants
+	simulator-long explore-long salvage)
 
 tier_tools() { make -s -C userspace check; }
 tier_seeds() { make -s -C tests/sim test; }
@@ -41,6 +43,7 @@ tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest;
 tier_explore-long() { make -s -C tests/explore lab; }
 tier_simulator-long() { make -s -C tests/sim lab; }
 tier_mutants() { make -s -C tests/sim mutants; }
+tier_disk-mutants() { tests/kunit/disk/mutants/run; }
 
 tier_salvage() {
 	make -s -C userspace tests/test_salvage && userspace/tests/test_salvage "$(sized 60 300)" &&

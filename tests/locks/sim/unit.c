@@ -306,6 +306,19 @@ static void a_held_lock_writes_nothing(void)
 	}
 }
 
+static void a_lease_counts_from_the_start_of_its_barrier(void)
+{
+	struct lock_claim claim;
+	u64 began;
+
+	begin();
+	enqueue(&claim);
+	began = now + 1000;
+	now = began + 500;
+	lock_barrier_done(&m, began, slot, now);
+	expect(claim.state == PAXOS_LOCK_HELD && claim.deadline == began + LEASE_MS);
+}
+
 static void an_expired_lease_is_not_revived(void)
 {
 	struct lock_claim claim;
@@ -582,6 +595,7 @@ int main(void)
 	RUN(a_full_table_refuses_a_request);
 	RUN(a_nonblocking_request_does_not_wait);
 	RUN(a_held_lock_writes_nothing);
+	RUN(a_lease_counts_from_the_start_of_its_barrier);
 	RUN(an_expired_lease_is_not_revived);
 	RUN(an_eviction_applies_only_to_its_own_challenge);
 	RUN(a_request_of_an_earlier_attach_is_not_inherited);
