@@ -227,6 +227,8 @@ static int restore(void *user, int fd)
 	fclose(file);
 	if (error)
 		warnx("cannot read a snapshot: %s", strerror(-error));
+	else
+		warnx("read a snapshot");
 	return error;
 }
 

@@ -89,7 +89,7 @@ not_ready() { # host
 	refuses 4 "not healthy" px "$1" status kv --check && ! px "$1" -t 0.1 wait kv restored
 }
 
-restores() { grep -c '^kv: restoring' "$(output "$1")"; } # host
+restores() { grep -c '^kv: read a snapshot' "$(output "$1")"; } # host
 
 diagnose() {
 	local host
