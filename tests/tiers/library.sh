@@ -5,7 +5,7 @@
 
 add_tiers test library-model:30 library-backend:3
 add_tiers check library-model:30 library:69 library-backend:3
-add_tiers lab library-long:300 library-mutants:200 library-powercuts:200 library-upgrade:170
+add_tiers lab library-long:580 library-mutants:200 library-powercuts:500 library-upgrade:230
 [ -z "${LONG-}" ] || add_tiers lab library-sqlite-scale:1200
 background_tiers+=(library-model library-mutants)
 

@@ -4,8 +4,8 @@
 # Tiers of selftest parts: the module in one guest.
 
 add_tiers check selftests:270 storage:200 protocol:190 timing:180 recovery:170 realtime:180
-add_tiers lab debug:700 faults:600 selftests-long:450 protocol-long:400 bounds:250 reports:200 \
-	storage-long:150 files:80 startup:60 steady:150 reused:40
+add_tiers lab debug:700 faults:600 selftests-long:380 protocol-long:440 bounds:250 reports:340 \
+	storage-long:150 files:50 startup:60 steady:150 reused:100
 
 cluster_parts="load errors cluster loss partition consumer limits"
 interface_parts="config netlink gid examples swarm follow"

@@ -4,8 +4,8 @@
 # Tiers of the Redis module.
 
 add_tiers check redis:180 redis-kernel:200
-add_tiers lab redis-suites:500 redis-transfer:330 redis-servers:200 redis-clients:330 \
-	redis-faults:200 redis-powercuts:200 redis-scale:90
+add_tiers lab redis-suites:500 redis-transfer:340 redis-servers:200 redis-clients:330 \
+	redis-faults:250 redis-powercuts:360 redis-scale:100
 [ -z "${LONG-}" ] || add_tiers lab redis-speed:1000
 
 redis_selftests() { # size, timeout, parts, guest's options...

@@ -4,8 +4,8 @@
 # Tiers of the acceptance and system tests.
 
 add_tiers check powercuts:100 interfaces:200 operator:60 docs:100 installed:70 speed:40
-add_tiers lab upgrades:400 upgrades-old:500 powercuts-long:500 powercuts-mutants:200 operator-long:200 \
-	bpftrace:300 boots:200 hibernation:200 secrets:100 docs-applications:100 alerts:20
+add_tiers lab upgrades:400 upgrades-old:640 powercuts-long:500 powercuts-mutants:200 operator-long:200 \
+	bpftrace:300 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10
 add_tiers packages debian:900 updates:1200 rpm:300
 
 tier_operator() { with_module stock tests/acceptance/operator/run 1-4; }
