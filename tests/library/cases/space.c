@@ -121,16 +121,24 @@ CASE(a_tail_leaves_room_for_the_next_snapshot)
 /* Version 0.2 left such directories. */
 CASE(a_tail_that_fills_the_directory_gives_way_to_a_snapshot)
 {
+	uint64_t saved;
+
 	fill_large_journals(0);
 	transfer_with_long_tail();
 	host_close(a);
 	require(disk_used(disk_of(a)) > 10 * STATE);
 	disk_of(a)->capacity = disk_used(disk_of(a));
 	start(a);
-	/* The handle does not notice this trim before its first attempt. */
-	node_trim(node_of(a), host_info(a).saved - 100);
+	saved = host_info(a).saved;
 	expect(finish(host_submit(a, 100)), 0);
 	expect(finish(host_snapshot(a)), -ENOSPC);
+	/* Another program trims after the handle has chosen a shorter tail. */
+	while (host_info(a).saved >= saved) {
+		require(time_us < world.request[world.requests - 1]->ended_us + SECOND);
+		world_step(1);
+	}
+	expect(node_of(a)->claim[0].slot, saved);
+	node_trim(node_of(a), saved - 100);
 	while (disk_used(disk_of(a)) == disk_of(a)->capacity) {
 		require(time_us < world.request[world.requests - 1]->ended_us + SECOND);
 		world_step(MS);
