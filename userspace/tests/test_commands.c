@@ -789,6 +789,9 @@ static void test_why(void)
 	kernel.status.heartbeat_ms = 100;
 	kernel.status.election_ms = 50000;
 	advises("set heartbeat = 300 and election = 120000 on all nodes");
+	kernel.status.locks = true;
+	advises("first raise any --lease");
+	kernel.status.locks = false;
 	kernel.status.reason_code = 0;
 	kernel.status.state = PAXOS_STATE_REMOVED;
 	advises("systemctl disable --now paxos@kv, or without systemd: paxosctl down kv");

@@ -495,6 +495,8 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 		say(list, "reduce the load on this host, or set heartbeat = %u and election = %u on all nodes and restart them one at a time",
 		    MIN(3 * status->heartbeat_ms, PAXOS_HEARTBEAT_MAX_MS),
 		    MIN(3 * status->election_ms, PAXOS_ELECTION_MAX_MS));
+		if (status->locks)
+			say(list, "a longer election timeout raises the minimum lease: first raise any --lease that would be too short");
 		break;
 	}
 }
