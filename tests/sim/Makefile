@@ -136,8 +136,8 @@ locks:
 locks-day:
 	+$(locked_make) sim-locks
 	./sim-locks --seed 1 --with lock-day --without basic && \
-		./sim-locks --seed 1 --with lock-day,basic && \
-		echo "ok - the smallest journal survives a day of flapping hosts, in both modes"
+		./sim-locks --seed 1 --with $(if $(LONG),lock-day,lock-hours),basic && \
+		echo "ok - the smallest journal survives flapping hosts, in both modes"
 
 # Run new seeds for a given time: make soak MINUTES=60 JOBS=2
 SECONDS := $(if $(MINUTES),$(shell expr $(MINUTES) \* 60),$(or $(SECONDS),600))

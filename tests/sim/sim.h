@@ -169,7 +169,7 @@ struct config {
 	bool lemmas;			/* locks/: also check each step of the safety argument */
 	bool frozen_clocks;		/* locks/: a paused host's clock stops, which is unsafe */
 	bool outage;			/* locks/: slow disks fill the journals */
-	bool day;			/* locks/: hosts flap for a day */
+	u32 flap_hours;			/* locks/: hosts flap for that long */
 	bool exclusive;			/* values may use the journal's reserve */
 	bool no_reclaim;		/* as in 7570b97, only a trim by slot count frees space */
 };

@@ -113,7 +113,7 @@ bool run_progress(struct sim *sim);
 /* outage.c */
 void outage_block_queue(struct sim *sim);
 void outage_fill_journals(struct sim *sim);
-void outage_flap_for_a_day(struct sim *sim);
+void outage_flap(struct sim *sim);
 
 /* host.c */
 u64 host_clock_ms(const struct host *host, u64 at_us);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Disturbances that last much longer than the faults of run.c: a waiter that cannot start, an
- * outage that fills the journals, and a day of flapping hosts.  Each begins in a healthy group
+ * outage that fills the journals, and hours of flapping hosts.  Each begins in a healthy group
  * without requests, and run.c checks that the group recovers afterwards.
  */
 #include "locks.h"
@@ -167,7 +167,7 @@ void outage_fill_journals(struct sim *sim)
 	}
 }
 
-/* ---- a day of flapping hosts ---- */
+/* ---- flapping hosts ---- */
 
 static void flap(struct sim *sim)
 {
@@ -185,13 +185,13 @@ static void flap(struct sim *sim)
 	run_for(sim, sim_between(sim, 1000, 20 * SECOND_US));
 }
 
-/* A host fails every 20 s.  Twice that day, all disks are slow for an hour as well. */
-void outage_flap_for_a_day(struct sim *sim)
+/* A host fails every 20 s.  In the second of every twelve hours, all disks are slow as well. */
+void outage_flap(struct sim *sim)
 {
 	u64 until_us;
 	u32 hour;
 
-	for (hour = 0; hour < 24; hour++) {
+	for (hour = 0; hour < sim->config.flap_hours; hour++) {
 		until_us = sim->now_us + HOUR_US;
 		slow_disks(sim, hour % 12 == 1);
 		while (sim->now_us < until_us)

@@ -378,12 +378,13 @@ static void run(struct sim *sim)
 	const struct config *config = &sim->config;
 	bool healthy;
 
-	cluster.checkpoint_slots = config->day || sim_below(sim, 4) < (config->outage ? 3 : 1) ?
+	cluster.checkpoint_slots = config->flap_hours ||
+				   sim_below(sim, 4) < (config->outage ? 3 : 1) ?
 				   LOCK_CHECKPOINT_SLOTS : SHORT_INTERVAL;
 	contend(sim);
 	healthy = run_progress(sim) && is_healthy(sim);
-	if (config->day)
-		outage_flap_for_a_day(sim);
+	if (config->flap_hours)
+		outage_flap(sim);
 	else if (healthy && config->outage && recover_intact(sim))
 		outage_fill_journals(sim);
 	else if (healthy && !sim_below(sim, 4))
