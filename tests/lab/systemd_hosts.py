@@ -40,7 +40,7 @@ class Hosts:
 
     def run(self, host, command, timeout_s=300):
         path = "PATH=/usr/local/bin:/usr/sbin:/usr/bin"
-        return self.lab.must(host, f"nsenter -t 1 -r -w /usr/bin/env {path} bash -o pipefail "
+        return self.lab.must(host, f"{path} /bin/chroot /proc/1/root /bin/bash -o pipefail "
                                    f"-c {shlex.quote(command)}", timeout_s).strip()
 
     def boot(self, *hosts):

@@ -97,15 +97,20 @@ class Cluster:
     @contextlib.contextmanager
     def load(self, nodes=NODES):
         """Keep clients writing on these hosts. No write may fail."""
-        proposers = [Writer(self.lab, node, "paxosctl -b -t 120 --batch -", "propose kv")
-                     for node in nodes]
-        pushers = [Writer(self.lab, node, "redis-cli", "rpush list")
-                   for node in nodes if self.with_redis]
+        def start(node):
+            return [(Writer(self.lab, node, program, command), acknowledged)
+                    for program, command, acknowledged in clients]
+
+        def stop(node):
+            for writer, acknowledged in writers[node]:
+                acknowledged.extend([(int(reply), value) for reply, value in writer.stop()])
+
+        clients = [("paxosctl -b -t 120 --batch -", "propose kv", self.proposed)]
+        if self.with_redis:
+            clients.append(("redis-cli", "rpush list", self.pushed))
+        writers = on_each(start, nodes)
         yield
-        for writer in proposers:
-            self.proposed += [(int(reply), value) for reply, value in writer.stop()]
-        for writer in pushers:
-            self.pushed += [(int(reply), value) for reply, value in writer.stop()]
+        on_each(stop, nodes)
 
     def verify(self):
         """Check that all hosts have every acknowledged write. Return the last slot checked."""
