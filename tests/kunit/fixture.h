@@ -119,6 +119,13 @@ struct lab {
 	struct paxos_view view;
 };
 
+/* For a case that takes seconds in userspace, and so minutes in an emulator. */
+#ifdef __KERNEL__
+#define lab_skip_in_kernel(test)	kunit_skip(test, "runs only in userspace")
+#else
+#define lab_skip_in_kernel(test)	((void)(test))
+#endif
+
 /* init and exit of a suite whose cases use a lab. */
 int lab_init(struct kunit *test);
 void lab_exit(struct kunit *test);

@@ -206,6 +206,7 @@ static void random_loss_costs_less_than_it_costs_tcp(struct kunit *test)
 	struct net *net = warm(test, 80000);
 	struct net_link *link = link_to(net, B);
 
+	lab_skip_in_kernel(test);
 	link->lose_one_in = 1000;
 	window_of(net)->threshold = PAXOS_CWND_INITIAL;
 	net_stream(net, 8 * LENGTH, 100 * 80000);
@@ -425,6 +426,7 @@ static void a_tenfold_rtt_is_filled_in_20_round_trips(struct kunit *test)
 	struct net *net = test->priv;
 	u32 i;
 
+	lab_skip_in_kernel(test);
 	for (i = 0; i < ARRAY_SIZE(rtts_us); i++) {
 		net_connect(net, A, B, PAXOS_WIRE_V2, true);
 		warm(test, rtts_us[i][0]);
