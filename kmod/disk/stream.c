@@ -107,15 +107,19 @@ static void drop_cache(struct paxos_stream *stream)
 static int get_buffers(struct paxos_stream *stream, u32 bytes)
 {
 	u32 batch_max = bytes > PAXOS_BATCH_MAX ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
+	unsigned long flags = current->flags;
 	u8 *raw;
 
 	stream->buffers.used = true;
 	if (batch_max <= stream->batch_max)
 		return 0;
 	finish_read(stream);
+	/* vmalloc does not support __GFP_NOMEMALLOC, so leave the scope of the reserves instead. */
+	if (!stream->essential)
+		current_restore_flags(0, PF_MEMALLOC);
 	raw = paxos_lazy_alloc(&stream->buffers,
-			       2 * batch_max + READ_MIN + sizeof(struct stream_state),
-			       stream->essential ? 0 : __GFP_NOMEMALLOC);
+			       2 * batch_max + READ_MIN + sizeof(struct stream_state), 0);
+	current_restore_flags(flags, PF_MEMALLOC);
 	if (!raw)
 		return -ENOMEM;
 	stream->raw = raw;

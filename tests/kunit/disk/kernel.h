@@ -19,15 +19,26 @@ struct list_head {
 /* Memory: only lazy buffers and chunks of the index can fail, while this is set. */
 extern bool allocations_fail;
 
+extern struct task {
+	unsigned long flags;
+	u32 reserve_allocations;	/* calls of __vmalloc() that could use the reserves */
+} task;
+
+#define current				(&task)
+#define PF_MEMALLOC			1ul
+#define current_restore_flags(to, mask)	(task.flags = (task.flags & ~(mask)) | ((to) & (mask)))
+
+/* Define only flags that __vmalloc() supports.  Recent kernels warn of others. */
 #define GFP_NOIO			0
 #define __GFP_NORETRY			0
 #define __GFP_NOWARN			0
-#define __GFP_NOMEMALLOC		0
 #define __GFP_ZERO			0
 #define GFP_KERNEL_ACCOUNT		0
 #define vmalloc(size)			malloc(size)
 #define vzalloc(size)			calloc(1, size)
-#define __vmalloc(size, gfp)		((void)(gfp), allocations_fail ? NULL : calloc(1, size))
+#define __vmalloc(size, gfp)						\
+	((void)(gfp), task.reserve_allocations += !!(task.flags & PF_MEMALLOC),	\
+	 allocations_fail ? NULL : calloc(1, size))
 #define kcalloc(count, size, gfp)	(allocations_fail ? NULL : calloc(count, size))
 #define kvmalloc(size, gfp)		malloc(size)
 #define kvzalloc(size, gfp)		calloc(1, size)

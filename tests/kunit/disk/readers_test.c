@@ -46,6 +46,18 @@ static void eight_readers_do_not_disturb_each_other(struct kunit *test)
 			paxos_journal_used(disks[A].journal) + 8 * 2 * PAXOS_BATCH_MAX);
 }
 
+static void only_one_stream_uses_the_reserves(struct kunit *test)
+{
+	struct lab *lab = with_slots(test, 10);
+
+	task = (struct task) { .flags = PF_MEMALLOC };
+	read_in_turn(lab, 8);
+	KUNIT_EXPECT_EQ(test, disk_streams(A), 8);
+	KUNIT_EXPECT_EQ(test, task.reserve_allocations, 1);
+	KUNIT_EXPECT_EQ(test, task.flags, PF_MEMALLOC);
+	task.flags = 0;
+}
+
 static void a_close_follower_does_not_take_the_stream(struct kunit *test)
 {
 	struct lab *lab = with_slots(test, 10);
@@ -115,6 +127,7 @@ static void data_read_ahead_of_the_writer_is_not_used(struct kunit *test)
 static struct kunit_case cases[] = {
 	KUNIT_CASE(one_reader_reads_each_byte_once),
 	KUNIT_CASE(eight_readers_do_not_disturb_each_other),
+	KUNIT_CASE(only_one_stream_uses_the_reserves),
 	KUNIT_CASE(a_close_follower_does_not_take_the_stream),
 	KUNIT_CASE(further_readers_share_the_streams),
 	KUNIT_CASE(an_abandoned_stream_is_reused),

@@ -7,6 +7,7 @@
 
 struct disk disks[NODES_MAX];
 bool allocations_fail;
+struct task task;
 
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 {
