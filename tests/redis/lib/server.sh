@@ -62,7 +62,7 @@ make_conf() { # final
 	dpkg-deb --fsys-tarfile "$work"/*.deb | tar -xO ./etc/redis/redis.conf >"$work/out/redis.conf"
 }
 
-# With that release's own libraries.
+# With that release's own libraries.  DEBUG RESTART executes argv[0], so that must be the script.
 make_of() { # final release package chroot
 	local name program
 	take_source "$2" "$3"
@@ -71,7 +71,7 @@ make_of() { # final release package chroot
 		[ "$name" != server ] || program=check-rdb
 		cat >"$work/out/src/$3-$name" <<-END
 			#!/bin/sh
-			exec $(echo "$4"/usr/lib/*/ld-linux-*) --argv0 $3-$name \\
+			exec $(echo "$4"/usr/lib/*/ld-linux-*) --argv0 "\$0" \\
 				--library-path $(dirname "$4"/usr/lib/*/ld-linux-*) $4/usr/bin/$3-$program "\$@"
 		END
 		chmod 755 "$work/out/src/$3-$name"
@@ -100,7 +100,8 @@ conf)
 redis-trixie | valkey-trixie)
 	package=${1%-trixie}
 	chroot=$("$lab/chroot.sh" trixie "$package-tools")
-	cached "$1-${chroot##*-}" make_of trixie "$package" "$chroot" ;;
+	key=$({ echo "$chroot"; declare -f make_of; } | sha256sum)
+	cached "$1-${key:0:16}" make_of trixie "$package" "$chroot" ;;
 redis-newest)
 	cached redis-conda-8.8.0 make_newest redis 8.8.0 ;;
 valkey-newest)
