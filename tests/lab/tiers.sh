@@ -90,7 +90,7 @@ summarize() {
 	done
 	for name in "${broken[@]}"; do
 		log=$results/$name/log
-		{ grep -aE -m 5 -A 12 '^ *not ok\b' "$log" || tail -n 5 "$log"; } | sed "s/^/[$name] /"
+		{ grep -aE -m 5 -A 12 '^ *not ok\b|^guest: ' "$log" || tail -n 5 "$log"; } | sed "s/^/[$name] /"
 	done
 	echo "== finished in $SECONDS s"
 	printf '%d passed, %d failed, %d skipped\n' "${totals[@]}"
