@@ -103,23 +103,37 @@ static void drop_cache(struct paxos_stream *stream)
 	stream->filled = 0;
 }
 
+/*
+ * Only the essential stream may use the memory reserves.  vmalloc does not support
+ * __GFP_NOMEMALLOC, so the others test for free memory first, and may overdraw it by one buffer.
+ * Clearing PF_MEMALLOC instead would let vmalloc wait indefinitely for a page table.
+ */
+static bool has_free_memory(void)
+{
+	unsigned long page = __get_free_page(PAXOS_LAZY_GFP | __GFP_NOMEMALLOC);
+
+	free_page(page);
+	return page;
+}
+
 /* Make the buffers large enough for a batch of @bytes.  That may drop the cache. */
 static int get_buffers(struct paxos_stream *stream, u32 bytes)
 {
 	u32 batch_max = bytes > PAXOS_BATCH_MAX ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
-	unsigned long flags = current->flags;
+	unsigned int flags;
 	u8 *raw;
 
 	stream->buffers.used = true;
 	if (batch_max <= stream->batch_max)
 		return 0;
+	if (!stream->essential && !has_free_memory())
+		return -ENOMEM;
 	finish_read(stream);
-	/* vmalloc does not support __GFP_NOMEMALLOC, so leave the scope of the reserves instead. */
-	if (!stream->essential)
-		current_restore_flags(0, PF_MEMALLOC);
+	/* Older kernels allocate vmalloc's page tables with GFP_KERNEL, whatever the flags. */
+	flags = memalloc_noio_save();
 	raw = paxos_lazy_alloc(&stream->buffers,
 			       2 * batch_max + READ_MIN + sizeof(struct stream_state), 0);
-	current_restore_flags(flags, PF_MEMALLOC);
+	memalloc_noio_restore(flags);
 	if (!raw)
 		return -ENOMEM;
 	stream->raw = raw;

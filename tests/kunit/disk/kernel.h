@@ -6,6 +6,7 @@
 #ifndef _TESTS_DISK_KERNEL_H
 #define _TESTS_DISK_KERNEL_H
 
+#include <assert.h>
 #include <errno.h>
 
 #include "../../../kmod/core/port.h"
@@ -18,27 +19,22 @@ struct list_head {
 
 /* Memory: only lazy buffers and chunks of the index can fail, while this is set. */
 extern bool allocations_fail;
+/* While this is set, only the reserves are left. */
+extern bool memory_is_low;
 
-extern struct task {
-	unsigned long flags;
-	u32 reserve_allocations;	/* calls of __vmalloc() that could use the reserves */
-} task;
-
-#define current				(&task)
-#define PF_MEMALLOC			1ul
-#define current_restore_flags(to, mask)	(task.flags = (task.flags & ~(mask)) | ((to) & (mask)))
-
-/* Define only flags that __vmalloc() supports.  Recent kernels warn of others. */
 #define GFP_NOIO			0
 #define __GFP_NORETRY			0
 #define __GFP_NOWARN			0
+#define __GFP_NOMEMALLOC		1
 #define __GFP_ZERO			0
 #define GFP_KERNEL_ACCOUNT		0
 #define vmalloc(size)			malloc(size)
 #define vzalloc(size)			calloc(1, size)
-#define __vmalloc(size, gfp)						\
-	((void)(gfp), task.reserve_allocations += !!(task.flags & PF_MEMALLOC),	\
-	 allocations_fail ? NULL : calloc(1, size))
+/* Recent kernels warn of this flag. */
+#define __vmalloc(size, gfp) \
+	(assert(!((gfp) & __GFP_NOMEMALLOC)), allocations_fail ? NULL : calloc(1, size))
+#define __get_free_page(gfp)		(!(memory_is_low && ((gfp) & __GFP_NOMEMALLOC)))
+#define free_page(page)			((void)(page))
 #define kcalloc(count, size, gfp)	(allocations_fail ? NULL : calloc(count, size))
 #define kvmalloc(size, gfp)		malloc(size)
 #define kvzalloc(size, gfp)		calloc(1, size)

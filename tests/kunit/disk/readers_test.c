@@ -50,12 +50,10 @@ static void only_one_stream_uses_the_reserves(struct kunit *test)
 {
 	struct lab *lab = with_slots(test, 10);
 
-	task = (struct task) { .flags = PF_MEMALLOC };
-	read_in_turn(lab, 8);
-	KUNIT_EXPECT_EQ(test, disk_streams(A), 8);
-	KUNIT_EXPECT_EQ(test, task.reserve_allocations, 1);
-	KUNIT_EXPECT_EQ(test, task.flags, PF_MEMALLOC);
-	task.flags = 0;
+	memory_is_low = true;
+	read_in_turn(lab, 2);
+	memory_is_low = false;
+	KUNIT_EXPECT_EQ(test, disk_streams(A), 1);
 }
 
 static void a_close_follower_does_not_take_the_stream(struct kunit *test)
