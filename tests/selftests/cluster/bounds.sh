@@ -297,10 +297,11 @@ check_container() { # KiB of vmalloc memory before it started
 		"and $(charged_kib box) KiB are charged"
 	is 0::/box cat "/proc/$engine/cgroup" && is 5 nice_of "$engine" || return
 	[ "$size" = small ] || ((taken > 1024 && 4 * $(charged_kib box) > 3 * taken)) || return
-	# The log's values are the container's, even if they come from outside.
+	# The log's values are the container's, even if they come from outside.  They have 6,400 KiB,
+	# and memory.current includes up to 256 KiB that the CPU has charged in advance.
 	taken=$(charged_kib box)
-	in_cgroup outside in_container /selftests/sockets commit kv 1 100 32768 &&
-		(($(charged_kib box) - taken > 3000 && $(charged_kib outside) < 2048)) &&
+	in_cgroup outside in_container /selftests/sockets commit kv 1 200 32768 &&
+		(($(charged_kib box) - taken > 6000 && $(charged_kib outside) < 2048)) &&
 		is 5 nice_of "$engine"
 }
 
