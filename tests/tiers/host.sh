@@ -6,8 +6,7 @@
 add_tiers test tools:98 core:110 seeds:40 static:5 harness:19
 add_tiers check simulator:190 explore:46 core:110 style:220 fuzz:90 tools:98 static:5 \
 	harness:19
-add_tiers lab kunit:200 mutants:900 disk-mutants:300 \
-	explore-long:250 simulator-long:150 salvage:100
+add_tiers lab mutants:900 disk-mutants:120 explore-long:300 simulator-long:300 salvage:200
 background_tiers+=(simulator explore core style mutants disk-mutants
 	simulator-long explore-long salvage)
 
@@ -39,7 +38,6 @@ tier_fuzz() {
 tier_explore() { make -s -C tests/explore check; }
 tier_simulator() { make -s -C tests/sim check mutants-apply; }
 tier_style() { tests/static/style; }
-tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest; }
 tier_explore-long() { make -s -C tests/explore lab; }
 tier_simulator-long() { make -s -C tests/sim lab; }
 tier_mutants() { make -s -C tests/sim mutants; }

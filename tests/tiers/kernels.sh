@@ -3,7 +3,7 @@
 #
 # Tiers of other kernels and architectures.
 
-add_tiers kernels stock-sid:1500 stock-rt:600 stock-arm64:600 stock-trixie:500 \
+add_tiers kernels stock-sid:1500 kunit:600 stock-rt:600 stock-arm64:600 stock-trixie:500 \
 	stock-trixie-backports:500 stock-bullseye:400 toolchains:400 stock-oldest:200 \
 	symbol-versions:200 mixed:100 vm-snapshots:100
 
@@ -36,6 +36,7 @@ tier_stock-sid() { all_selftests_on stock-sid; }
 tier_stock-trixie() { "$(sized some all)_selftests_on" stock-trixie; }
 tier_stock-trixie-backports() { "$(sized some all)_selftests_on" stock-trixie-backports; }
 tier_stock-oldest() { builds_for stock-oldest; }
+tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest; }
 
 # Linux 5.10 takes the old side of every probe in Kbuild.  It has no locks, but 5.14 and 5.15 do
 # and Debian has neither, so the lock module is at least compiled here.

@@ -4,9 +4,9 @@
 # Tiers of the acceptance and system tests.
 
 add_tiers check powercuts:100 interfaces:200 operator:60 docs:100 installed:70 speed:40
-add_tiers lab upgrades:400 upgrades-old:640 powercuts-long:500 powercuts-mutants:200 operator-long:200 \
-	bpftrace:300 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10
-add_tiers packages debian:900 updates:1200 rpm:300
+add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator-long:200 \
+	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10
+add_tiers packages debian:1200 updates:2600 rpm:150
 
 tier_operator() { with_module stock tests/acceptance/operator/run 1-4; }
 tier_docs() { with_module stock tests/acceptance/docs/run; }
