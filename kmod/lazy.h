@@ -19,6 +19,19 @@ struct paxos_lazy {
 };
 
 /*
+ * Is there free memory outside the reserves?  A storage group tests this before it allocates a
+ * buffer that it can do without, and may then overdraw the free memory by that buffer.  vmalloc
+ * does not support __GFP_NOMEMALLOC, and without PF_MEMALLOC it waits indefinitely for a page table.
+ */
+static inline bool paxos_has_free_memory(void)
+{
+	unsigned long page = __get_free_page(PAXOS_LAZY_GFP | __GFP_NOMEMALLOC);
+
+	free_page(page);
+	return page;
+}
+
+/*
  * Return a buffer of at least @size bytes.  A smaller one is replaced, and its contents are lost.
  * If the allocation fails, return NULL and keep the present buffer.
  */

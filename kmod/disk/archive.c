@@ -107,7 +107,8 @@ void paxos_archive_free_idle(struct paxos_journal *journal, bool reserve)
 	u32 i;
 
 	for (i = 0; reserve && i < chunk_count(archive); i++)
-		if (!archive->index[i] && paxos_archive_add_chunk(&archive->index[i]))
+		if (!archive->index[i] &&
+		    (!paxos_has_free_memory() || paxos_archive_add_chunk(&archive->index[i])))
 			break;
 	mutex_lock(&archive->lock);
 	for (i = 0; i < PAXOS_STREAMS; i++)

@@ -99,9 +99,9 @@ static int alloc_buffers(struct paxos_journal *journal, struct netlink_ext_ack *
  * @journal: replayed journal
  * @reserve: allocate everything that reads and writes can need, and free nothing
  *
- * A buffer is idle if it was not used since the last call.  An allocation that fails is retried
- * by the next call.  Called by the journal's writer, in process context; does not wait for the
- * disk.
+ * A buffer is idle if it was not used since the last call.  Nothing is allocated in advance while
+ * only the memory reserves are left; the next call tries again.  Called by the journal's writer,
+ * in process context; does not wait for the disk.
  */
 void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 {
@@ -109,7 +109,8 @@ void paxos_journal_free_idle(struct paxos_journal *journal, bool reserve)
 	bool busy = paxos_journal_busy(journal);
 
 	/* The write in flight may be using the buffer that a larger one would replace. */
-	if (reserve && !(busy && journal->flight.data == journal->large.memory))
+	if (reserve && !(busy && journal->flight.data == journal->large.memory) &&
+	    paxos_has_free_memory())
 		large_buffer(journal, paxos_ring_batch_max(&journal->ring));
 	else if (!reserve && !busy)
 		paxos_lazy_expire(&journal->large);

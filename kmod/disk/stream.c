@@ -104,36 +104,35 @@ static void drop_cache(struct paxos_stream *stream)
 }
 
 /*
- * Only the essential stream may use the memory reserves.  vmalloc does not support
- * __GFP_NOMEMALLOC, so the others test for free memory first, and may overdraw it by one buffer.
- * Clearing PF_MEMALLOC instead would let vmalloc wait indefinitely for a page table.
+ * Older kernels allocate vmalloc's page tables with GFP_KERNEL, whatever the flags.  If the group
+ * backs storage, no reader may wait for them, because writeback may need the stream's lock.
  */
-static bool has_free_memory(void)
+static u8 *alloc_buffers(struct paxos_stream *stream, size_t size)
 {
-	unsigned long page = __get_free_page(PAXOS_LAZY_GFP | __GFP_NOMEMALLOC);
+	bool storage = READ_ONCE(stream->storage);
+	unsigned int flags = storage ? memalloc_noreclaim_save() : memalloc_noio_save();
+	u8 *raw = paxos_lazy_alloc(&stream->buffers, size, 0);
 
-	free_page(page);
-	return page;
+	if (storage)
+		memalloc_noreclaim_restore(flags);
+	else
+		memalloc_noio_restore(flags);
+	return raw;
 }
 
 /* Make the buffers large enough for a batch of @bytes.  That may drop the cache. */
 static int get_buffers(struct paxos_stream *stream, u32 bytes)
 {
 	u32 batch_max = bytes > PAXOS_BATCH_MAX ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
-	unsigned int flags;
 	u8 *raw;
 
 	stream->buffers.used = true;
 	if (batch_max <= stream->batch_max)
 		return 0;
-	if (!stream->essential && !has_free_memory())
+	if (!stream->essential && !paxos_has_free_memory())
 		return -ENOMEM;
 	finish_read(stream);
-	/* Older kernels allocate vmalloc's page tables with GFP_KERNEL, whatever the flags. */
-	flags = memalloc_noio_save();
-	raw = paxos_lazy_alloc(&stream->buffers,
-			       2 * batch_max + READ_MIN + sizeof(struct stream_state), 0);
-	memalloc_noio_restore(flags);
+	raw = alloc_buffers(stream, 2 * batch_max + READ_MIN + sizeof(struct stream_state));
 	if (!raw)
 		return -ENOMEM;
 	stream->raw = raw;
@@ -165,15 +164,16 @@ bool paxos_stream_free_idle(struct paxos_stream *stream, bool reserve)
 {
 	bool freed = false;
 
+	WRITE_ONCE(stream->storage, reserve);
 	if (!mutex_trylock(&stream->lock))
 		return false;
 	if (stream->pending && !completion_done(&state_of(stream)->ended))
 		goto unlock;
 	finish_read(stream);
-	if (reserve && stream->essential)
-		get_buffers(stream, paxos_ring_batch_max(&stream->journal->ring));
-	else
+	if (!reserve || !stream->essential)
 		freed = paxos_lazy_expire(&stream->buffers);
+	else if (paxos_has_free_memory())
+		get_buffers(stream, paxos_ring_batch_max(&stream->journal->ring));
 	if (freed)
 		stream->batch_max = 0;
 unlock:

@@ -185,7 +185,6 @@ void paxos_diskwork_free_idle(struct paxos_group *group)
 {
 	struct paxos_diskwork *diskwork = &group->diskwork;
 	bool reserve = READ_ONCE(group->pins.storage);
-	unsigned long flags = current->flags;
 
 	/* Replay owns the journal until the group runs. */
 	if ((group->published.published_us < diskwork->free_idle_us &&
@@ -194,14 +193,11 @@ void paxos_diskwork_free_idle(struct paxos_group *group)
 		return;
 	diskwork->free_idle_us = group->published.published_us + USEC_PER_SEC;
 	diskwork->reserved = reserve;
-	/* The kernel's reserves are only for memory that is needed right now. */
-	current_restore_flags(0, PF_MEMALLOC);
 	paxos_journal_free_idle(group->journal, reserve);
-	if (reserve)
-		get_tables(diskwork);
-	else
+	if (!reserve)
 		expire_tables(group);
-	current->flags |= flags & PF_MEMALLOC;
+	else if (paxos_has_free_memory())
+		get_tables(diskwork);
 }
 
 /* Is a superblock write queued or in flight?  Only for the engine, which queues those writes. */

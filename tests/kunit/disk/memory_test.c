@@ -87,10 +87,29 @@ static void storage_allocates_in_advance(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, read_slot(1, false), 0);
 }
 
+static void storage_takes_no_reserves_in_advance(struct kunit *test)
+{
+	struct paxos_journal *journal;
+
+	lab_start(test, 3, paxos_bit(A));
+	journal = disks[A].journal;
+	paxos_journal_free_idle(journal, false);
+	paxos_journal_free_idle(journal, false);
+	memory_is_low = true;
+	paxos_journal_free_idle(journal, true);
+	memory_is_low = false;
+	KUNIT_EXPECT_FALSE(test, disk_streams(A) || journal->large.memory);
+	KUNIT_EXPECT_EQ(test, index_chunks(&journal->archive), 0);
+	paxos_journal_free_idle(journal, true);
+	KUNIT_EXPECT_TRUE(test, disk_streams(A) && journal->large.memory);
+	KUNIT_EXPECT_TRUE(test, index_chunks(&journal->archive));
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(failed_allocations_are_retried),
 	KUNIT_CASE(idle_memory_is_freed),
 	KUNIT_CASE(storage_allocates_in_advance),
+	KUNIT_CASE(storage_takes_no_reserves_in_advance),
 	{}
 };
 
