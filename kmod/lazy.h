@@ -19,9 +19,10 @@ struct paxos_lazy {
 };
 
 /*
- * Is there free memory outside the reserves?  A storage group tests this before it allocates a
- * buffer that it can do without, and may then overdraw the free memory by that buffer.  vmalloc
- * does not support __GFP_NOMEMALLOC, and without PF_MEMALLOC it waits indefinitely for a page table.
+ * Is there free memory outside the reserves?  Test this before an allocation that writeback does
+ * not need; under PF_MEMALLOC, that allocation may still overdraw the free memory by its own size.
+ * There is no exact way: vmalloc does not support __GFP_NOMEMALLOC, and without PF_MEMALLOC it
+ * waits indefinitely for a page table.
  */
 static inline bool paxos_has_free_memory(void)
 {

@@ -97,7 +97,7 @@ static int alloc_buffers(struct paxos_journal *journal, struct netlink_ext_ack *
 /**
  * paxos_journal_free_idle() - free idle memory, or allocate all memory in advance
  * @journal: replayed journal
- * @reserve: allocate everything that reads and writes can need, and free nothing
+ * @reserve: allocate and keep everything that writes and the essential stream can need
  *
  * A buffer is idle if it was not used since the last call.  Nothing is allocated in advance while
  * only the memory reserves are left; the next call tries again.  Called by the journal's writer,

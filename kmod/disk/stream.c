@@ -103,27 +103,11 @@ static void drop_cache(struct paxos_stream *stream)
 	stream->filled = 0;
 }
 
-/*
- * Older kernels allocate vmalloc's page tables with GFP_KERNEL, whatever the flags.  If the group
- * backs storage, no reader may wait for them, because writeback may need the stream's lock.
- */
-static u8 *alloc_buffers(struct paxos_stream *stream, size_t size)
-{
-	bool storage = READ_ONCE(stream->storage);
-	unsigned int flags = storage ? memalloc_noreclaim_save() : memalloc_noio_save();
-	u8 *raw = paxos_lazy_alloc(&stream->buffers, size, 0);
-
-	if (storage)
-		memalloc_noreclaim_restore(flags);
-	else
-		memalloc_noio_restore(flags);
-	return raw;
-}
-
 /* Make the buffers large enough for a batch of @bytes.  That may drop the cache. */
 static int get_buffers(struct paxos_stream *stream, u32 bytes)
 {
 	u32 batch_max = bytes > PAXOS_BATCH_MAX ? PAXOS_LARGE_BATCH_MAX : PAXOS_BATCH_MAX;
+	unsigned int flags;
 	u8 *raw;
 
 	stream->buffers.used = true;
@@ -132,7 +116,11 @@ static int get_buffers(struct paxos_stream *stream, u32 bytes)
 	if (!stream->essential && !paxos_has_free_memory())
 		return -ENOMEM;
 	finish_read(stream);
-	raw = alloc_buffers(stream, 2 * batch_max + READ_MIN + sizeof(struct stream_state));
+	/* Older kernels allocate vmalloc's page tables with GFP_KERNEL, whatever the flags. */
+	flags = memalloc_noio_save();
+	raw = paxos_lazy_alloc(&stream->buffers,
+			       2 * batch_max + READ_MIN + sizeof(struct stream_state), 0);
+	memalloc_noio_restore(flags);
 	if (!raw)
 		return -ENOMEM;
 	stream->raw = raw;
@@ -164,7 +152,6 @@ bool paxos_stream_free_idle(struct paxos_stream *stream, bool reserve)
 {
 	bool freed = false;
 
-	WRITE_ONCE(stream->storage, reserve);
 	if (!mutex_trylock(&stream->lock))
 		return false;
 	if (stream->pending && !completion_done(&state_of(stream)->ended))

@@ -12,8 +12,7 @@ struct paxos_journal;
 
 struct paxos_stream {
 	struct paxos_journal *journal;
-	bool essential;			/* the fallback of all streams; may use memory reserves */
-	bool storage;			/* the group backs storage; written without the lock */
+	bool essential;			/* the fallback of all streams when memory is low */
 
 	struct mutex lock;		/* protects the fields below */
 	struct paxos_lazy buffers;	/* holds @raw and @view */

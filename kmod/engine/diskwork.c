@@ -184,7 +184,8 @@ static void expire_tables(struct paxos_group *group)
 void paxos_diskwork_free_idle(struct paxos_group *group)
 {
 	struct paxos_diskwork *diskwork = &group->diskwork;
-	bool reserve = READ_ONCE(group->pins.storage);
+	/* paxos_memory_begin() sets this flag, which the allocations below depend on. */
+	bool reserve = current->flags & PF_MEMALLOC;
 
 	/* Replay owns the journal until the group runs. */
 	if ((group->published.published_us < diskwork->free_idle_us &&

@@ -21,9 +21,6 @@ struct list_head {
 extern bool allocations_fail;
 /* While this is set, only the reserves are left. */
 extern bool memory_is_low;
-/* Set in the scope of PF_MEMALLOC.  Outside it, a lazy buffer may wait for a page table. */
-extern bool may_use_reserves;
-extern unsigned int waiting_allocations;
 
 #define GFP_NOIO			0
 #define __GFP_NORETRY			0
@@ -35,8 +32,7 @@ extern unsigned int waiting_allocations;
 #define vzalloc(size)			calloc(1, size)
 /* Recent kernels warn of this flag. */
 #define __vmalloc(size, gfp) \
-	(assert(!((gfp) & __GFP_NOMEMALLOC)), waiting_allocations += !may_use_reserves, \
-	 allocations_fail ? NULL : calloc(1, size))
+	(assert(!((gfp) & __GFP_NOMEMALLOC)), allocations_fail ? NULL : calloc(1, size))
 #define __get_free_page(gfp)		(!(memory_is_low && ((gfp) & __GFP_NOMEMALLOC)))
 #define free_page(page)			((void)(page))
 #define kcalloc(count, size, gfp)	(allocations_fail ? NULL : calloc(count, size))
@@ -49,8 +45,6 @@ extern unsigned int waiting_allocations;
 #define kvfree(memory)			free((void *)(memory))
 #define memalloc_noio_save()		0
 #define memalloc_noio_restore(flags)	((void)(flags))
-#define memalloc_noreclaim_save()	(may_use_reserves = true, 0)
-#define memalloc_noreclaim_restore(flags) (may_use_reserves = (flags))
 #define ERR_PTR(error)			((void *)(long)(error))
 
 /* Locks: who takes one twice, or gives back what he has not, is caught. */

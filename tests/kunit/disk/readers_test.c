@@ -56,17 +56,6 @@ static void only_one_stream_uses_the_reserves(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, disk_streams(A), 1);
 }
 
-static void readers_of_storage_do_not_wait_for_memory(struct kunit *test)
-{
-	struct lab *lab = with_slots(test, 10);
-
-	paxos_journal_free_idle(disks[A].journal, true);
-	waiting_allocations = 0;
-	read_in_turn(lab, 2);
-	KUNIT_EXPECT_EQ(test, disk_streams(A), 2);
-	KUNIT_EXPECT_EQ(test, waiting_allocations, 0);
-}
-
 static void a_close_follower_does_not_take_the_stream(struct kunit *test)
 {
 	struct lab *lab = with_slots(test, 10);
@@ -137,7 +126,6 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(one_reader_reads_each_byte_once),
 	KUNIT_CASE(eight_readers_do_not_disturb_each_other),
 	KUNIT_CASE(only_one_stream_uses_the_reserves),
-	KUNIT_CASE(readers_of_storage_do_not_wait_for_memory),
 	KUNIT_CASE(a_close_follower_does_not_take_the_stream),
 	KUNIT_CASE(further_readers_share_the_streams),
 	KUNIT_CASE(an_abandoned_stream_is_reused),

@@ -6,8 +6,7 @@
 #include "../../../kmod/extack.h"
 
 struct disk disks[NODES_MAX];
-bool allocations_fail, memory_is_low, may_use_reserves;
-unsigned int waiting_allocations;
+bool allocations_fail, memory_is_low;
 
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 {

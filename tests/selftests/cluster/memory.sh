@@ -112,6 +112,14 @@ give_back() {
 	rmmod paxos_storage
 }
 
+# A group counts as storage until it stops.  Only its newest 1,024 slots are in memory.
+old_slots_are_read() {
+	local from
+	from=$(($(chosen 1) + 1))
+	lines_of later 1100 | px 1 propose kv --lines >/dev/null &&
+		[ "$(px 1 learn kv --from $from --raw | grep -c '^later ')" = 1100 ]
+}
+
 all_chosen() { # on both nodes
 	local i
 	for i in 1 2; do
@@ -135,5 +143,6 @@ ok "all is written back through the group, by the reserves" write_back
 exec 9>&- 8>&-
 ok "all that was written is in the log" all_chosen
 ok "memory is given back" give_back
+ok "a process reads the group's old slots from the disk" old_slots_are_read
 ok "the group goes on, and ends" eval 'px 1 -t 30 propose kv "with memory" && stop_cluster 2'
 rmmod brd
