@@ -118,8 +118,9 @@ class Guest:
         prefix, command = self._qemu(accel)
         command += qemu
         with open(self.dir / "qemu.out", "wb") as output:
+            # Not a new session: the scheduler's autogroups would then ignore the tiers' priorities.
             process = subprocess.Popen(prefix + command, stdin=subprocess.DEVNULL, stdout=output,
-                                       stderr=output, start_new_session=True)
+                                       stderr=output, process_group=0)
         self.lab.children.append(process)
         (self.dir / "pid").write_text(str(process.pid))
 
