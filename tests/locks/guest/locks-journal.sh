@@ -23,9 +23,12 @@ everyone_locks() {
 	done
 }
 
+# A trim is due at 4.5 MiB, but starts only on the next tick, so a flood may end above that.
+is_trimmed() { holds "$(field 1 first) > 2 && $(field 1 used) < 9 << 19"; }
+
 trims_under_pressure() {
 	launch 1 a && starts a && stop_node 3 && flood && runs a && has_room &&
-		holds "$(field 1 first) > 2 && $(field 1 used) < 6 << 20" && start_node 3 3 &&
+		eventually is_trimmed && start_node 3 3 &&
 		same_table 1 3 && launch 3 b && eventually has_requests 3 2 &&
 		follows_promptly b a signal TERM a
 }
