@@ -3,9 +3,9 @@
 #
 # Tiers of selftest parts: the module in one guest.
 
-add_tiers check selftests:270 storage:200 protocol:190 timing:180 recovery:170 realtime:180
+add_tiers check selftests:270 storage:200 protocol:190 timing:180 realtime:180
 add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:310 reports:340 \
-	storage-long:150 files:50 startup:60 steady:150 reused:100
+	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100
 
 cluster_parts="load errors cluster loss partition consumer limits"
 interface_parts="config netlink gid examples swarm follow"

@@ -3,12 +3,11 @@
 #
 # Tiers of the acceptance and system tests.
 
-add_tiers check powercuts:100 interfaces:200 operator:60 docs:100 installed:70 speed:40
-add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator-long:200 \
+add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40
+add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:400 \
 	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10
 add_tiers packages debian:1200 updates:2600 rpm:150
 
-tier_operator() { with_module stock tests/acceptance/operator/run 1-4; }
 tier_docs() { with_module stock tests/acceptance/docs/run; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
 tier_interfaces() { with_module stock tests/acceptance/interfaces/run; }
@@ -28,9 +27,9 @@ tier_boots() { tests/system/boots "$(modules stock)/paxos.ko"; }
 tier_bpftrace() { tests/system/bpftrace; }
 
 # Seeds 1, 7, 13 and so on run a libpaxos program.
-tier_operator-long() {
+tier_operator() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run $(sized 5-25 "1-100 $(seq 103 6 175)")
+	with_module stock tests/acceptance/operator/run $(sized 1-25 "1-100 $(seq 103 6 175)")
 }
 
 # The power cuts must catch a node that leaves writes in the disk's cache, and for the right
