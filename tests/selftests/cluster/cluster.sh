@@ -30,17 +30,10 @@ many_lines() {
 	px "$(follower 3)" -t 300 propose kv --lines </tmp/lines >/dev/null
 }
 
-# A leader change or a lost message may reorder the lines (paxosctl(8)).  The debug kernel can
-# stall for long enough to cause either, so only the other kernels must keep the input's order.
 lines_in_order() {
-	local i expected=/tmp/lines
-	if [ "$size" = small ]; then
-		expected=/tmp/learned
-		px 1 learn kv --raw | grep '^line ' >$expected
-		sort -k2n $expected | diff - /tmp/lines || return
-	fi
+	local i
 	for i in 1 2 3; do
-		px "$i" learn kv --raw | grep '^line ' | diff - $expected || return
+		px "$i" learn kv --raw | grep '^line ' | cmp - /tmp/lines || return
 	done
 }
 
