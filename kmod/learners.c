@@ -76,7 +76,7 @@ static int read_next(struct paxos_learner *learner, struct paxos_chosen *chosen,
 	if (READ_ONCE(group->published.phase) == PAXOS_PHASE_STARTING ||
 	    (learner->next > paxos_log_delivered(group->log) && learner->next >= *first))
 		goto unlock;
-	err = paxos_log_read(group->log, learner->next, true, chosen);
+	err = paxos_log_learn(group->log, &group->pins, learner->next, chosen);
 	*first = paxos_log_first(group->log);
 	if (err == -ENOENT)
 		err = -ESTALE;

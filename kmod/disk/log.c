@@ -26,6 +26,7 @@
 #include <linux/vmalloc.h>
 
 #include "../buf.h"
+#include "../pins.h"
 #include "log.h"
 #include "private.h"
 
@@ -315,6 +316,28 @@ int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos
 	if (err && err != -EBADMSG)
 		return err;
 	fill_chosen(log, slot, record.ballot, &record.entry, chosen);
+	return err;
+}
+
+/*
+ * Like paxos_log_read(), for a kernel learner or a netlink dump.  If the group backs storage,
+ * writeback may need the locks of a device read, so that read uses the reserves instead of waiting
+ * for memory.  A caller outside the write path gets -ENOMEM if only the reserves are left.
+ */
+int paxos_log_learn(struct paxos_log *log, const struct paxos_pins *pins, u64 slot,
+		    struct paxos_chosen *chosen)
+{
+	int err = paxos_log_read(log, slot, false, chosen);
+	unsigned long memory;
+
+	if (err != -EAGAIN)
+		return err;
+	/* Test before entering the scope, in which clean pages are not reclaimed. */
+	if (READ_ONCE(pins->storage) && !(current->flags & PF_MEMALLOC) && !paxos_has_free_memory())
+		return -ENOMEM;
+	memory = paxos_memory_begin(pins);
+	err = paxos_log_read(log, slot, true, chosen);
+	paxos_memory_end(memory);
 	return err;
 }
 

@@ -7,6 +7,7 @@
 
 struct paxos_journal;
 struct paxos_log;
+struct paxos_pins;
 struct paxos_table;
 
 /* The maximum number of lost slots that are reported for repair at once. */
@@ -41,6 +42,8 @@ u64 paxos_log_delivered(const struct paxos_log *log);	/* highest delivered slot 
  * put.
  */
 int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos_chosen *chosen);
+int paxos_log_learn(struct paxos_log *log, const struct paxos_pins *pins, u64 slot,
+		    struct paxos_chosen *chosen);
 
 /*
  * Advance @table to the delivered slot @to.  Sleeps.  Returns -EINTR if *@stop was set, -ENOENT

@@ -15,7 +15,6 @@
 #include "../disk/log.h"
 #include "../extack.h"
 #include "../group.h"
-#include "../lazy.h"
 #include "family.h"
 
 /* Fits the largest entry, and stays within a 64 KiB allocation with the skb's overhead. */
@@ -174,32 +173,16 @@ static int read_error(int err)
 	}
 }
 
-/*
- * Writeback may need the locks that a read holds, so a reader of a group that backs storage uses
- * the reserves instead of waiting for memory.  It is refused if only the reserves are left.
- */
-static int read_next(struct learn *learn)
-{
-	struct paxos_group *group = learn->group;
-	unsigned long memory;
-	int err;
-
-	if (READ_ONCE(group->pins.storage) && !paxos_has_free_memory())
-		return -ENOMEM;
-	memory = paxos_memory_begin(&group->pins);
-	err = paxos_log_read(group->log, learn->next, true, &learn->chosen);
-	paxos_memory_end(memory);
-	return err;
-}
-
 /* Append as many entries as fit.  An entry that does not fit is kept for the next call. */
 static int put_entries(struct sk_buff *skb, struct netlink_callback *cb, struct learn *learn)
 {
+	struct paxos_group *group = learn->group;
 	int err;
 
 	while (learn->next <= learn->last) {
 		if (!learn->read) {
-			err = read_next(learn);
+			err = paxos_log_learn(group->log, &group->pins, learn->next,
+					      &learn->chosen);
 			if (err)
 				return read_error(err);
 			learn->read = true;

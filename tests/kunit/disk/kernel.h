@@ -21,6 +21,18 @@ struct list_head {
 extern bool allocations_fail;
 /* While this is set, only the reserves are left. */
 extern bool memory_is_low;
+/* While this is set, clean pages fill the memory.  PF_MEMALLOC prevents their reclaim. */
+extern bool memory_is_cached;
+
+extern struct task_struct {
+	unsigned long flags;
+} the_task;
+
+#define current				(&the_task)
+#define PF_MEMALLOC			1
+#define PF_MEMALLOC_NOIO		2
+#define current_restore_flags(old, mask) \
+	(current->flags ^= (current->flags ^ (old)) & (mask))
 
 #define GFP_NOIO			0
 #define __GFP_NORETRY			0
@@ -33,7 +45,9 @@ extern bool memory_is_low;
 /* Recent kernels warn of this flag. */
 #define __vmalloc(size, gfp) \
 	(assert(!((gfp) & __GFP_NOMEMALLOC)), allocations_fail ? NULL : calloc(1, size))
-#define __get_free_page(gfp)		(!(memory_is_low && ((gfp) & __GFP_NOMEMALLOC)))
+#define only_reserves_are_left() \
+	(memory_is_low || (memory_is_cached && (current->flags & PF_MEMALLOC)))
+#define __get_free_page(gfp)		(!(only_reserves_are_left() && ((gfp) & __GFP_NOMEMALLOC)))
 #define free_page(page)			((void)(page))
 #define kcalloc(count, size, gfp)	(allocations_fail ? NULL : calloc(count, size))
 #define kvmalloc(size, gfp)		malloc(size)

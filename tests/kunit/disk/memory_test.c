@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Memory: the journal allocates on demand, survives failed allocations, and frees idle memory. */
+#include "../../../kmod/pins.h"
 #include "disk.h"
 
 #define SLOTS	(2 * PAXOS_INDEX_CHUNK + 100)
@@ -105,11 +106,43 @@ static void storage_takes_no_reserves_in_advance(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, index_chunks(&journal->archive));
 }
 
+/* Read @slot as a learner, while *@shortage is set. */
+static int learn(u64 slot, bool storage, bool *shortage)
+{
+	struct paxos_pins pins = { .storage = storage };
+	struct paxos_chosen chosen;
+	int err;
+
+	*shortage = true;
+	err = paxos_log_learn(disks[A].log, &pins, slot, &chosen);
+	*shortage = false;
+	paxos_buf_put(chosen.entry.value.buf);
+	return err;
+}
+
+static void low_memory_refuses_only_disk_reads(struct kunit *test)
+{
+	with_slots(test, true);
+	KUNIT_EXPECT_EQ(test, learn(1, true, &memory_is_low), -ENOMEM);
+	KUNIT_EXPECT_EQ(test, learn(SLOTS, true, &memory_is_low), 0);
+	KUNIT_EXPECT_EQ(test, learn(SLOTS + 1, true, &memory_is_low), -ENOENT);
+	KUNIT_EXPECT_EQ(test, learn(1, true, &memory_is_cached), 0);
+	KUNIT_EXPECT_EQ(test, learn(1, false, &memory_is_low), 0);
+	KUNIT_EXPECT_EQ(test, current->flags, 0);
+
+	/* A learner in the write path is never refused. */
+	current->flags = PF_MEMALLOC;
+	KUNIT_EXPECT_EQ(test, learn(1, true, &memory_is_low), 0);
+	KUNIT_EXPECT_EQ(test, current->flags, PF_MEMALLOC);
+	current->flags = 0;
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(failed_allocations_are_retried),
 	KUNIT_CASE(idle_memory_is_freed),
 	KUNIT_CASE(storage_allocates_in_advance),
 	KUNIT_CASE(storage_takes_no_reserves_in_advance),
+	KUNIT_CASE(low_memory_refuses_only_disk_reads),
 	{}
 };
 
