@@ -112,19 +112,27 @@ class Cluster:
         yield
         on_each(stop, nodes)
 
+    def learn(self, node, first, count):
+        """Return (type, value, encoding) for each slot."""
+        lines = self.paxosctl(node, f"-j learn kv --follow --from {first} --count {count}")
+        return [(entry["type"], entry.get("value"), entry.get("encoding"))
+                for entry in map(json.loads, lines.split("\n"))]
+
     def verify(self):
         """Check that all hosts have every acknowledged write. Return the last slot checked."""
-        last = int(self.paxosctl(1, "-b propose kv end"))
+        marker = "end\\"  # the releases print a backslash differently, except in JSON
+        last = int(self.paxosctl(1, f"-b propose kv '{marker}'"))
         first = self.trimmed + 1
         if self.with_redis:  # it trims by itself if a slow run fills the journal
             first = max(first, *(status["first"] for status in on_each(self.status).values()))
         count = last + 1 - first
-        logs = on_each(lambda node: self.paxosctl(
-            node, f"-b learn kv --follow --from {first} --count {count}").split("\n"))
+        logs = on_each(lambda node: self.learn(node, first, count))
+        proposed = [(slot, ("value", value, None))
+                    for slot, value in [*self.proposed, (last, marker)]]
         for node, entries in logs.items():
             expect(f"host {node}: number of slots", len(entries), count)
             log = dict(enumerate(entries, first))
-            for slot, value in [*enumerate(logs[1], first), *self.proposed]:
+            for slot, value in [*enumerate(logs[1], first), *proposed]:
                 if slot >= first:
                     expect(f"host {node}: slot {slot}", log.get(slot), value)
         if self.with_redis:
