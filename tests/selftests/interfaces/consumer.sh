@@ -9,7 +9,9 @@ consume() {
 	count=$(per_size 40 40 200)
 	before=$(consumed)
 	at "$1" insmod /paxos_consumer.ko group=kv count="$count" || return
-	comes_true 60 more_than "$before" || return
+	# The module waits for about 50 commits in turn.  On the debug kernel, the link survey that
+	# follows packet loss can saturate the emulated CPU, and each commit then takes over a second.
+	comes_true "$(per_size 300 60)" more_than "$before" || { print_stall "$1"; return 1; }
 	# Refused until the last of its callbacks has returned.
 	comes_true 5 rmmod paxos_consumer
 	dmesg | grep 'paxos_consumer:' | tail -n 3
@@ -17,6 +19,11 @@ consume() {
 }
 
 more_than() { [ "$(consumed)" -gt "$1" ]; }
+
+print_stall() { # node
+	px "$1" status kv
+	cat "/proc/$(pidof paxos_consumer)/stack"
+}
 
 # A module that needs the group to stay says so, and who deletes it is told.
 pinned() {
