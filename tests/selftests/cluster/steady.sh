@@ -49,10 +49,10 @@ all_keep_up() { # while process $1 runs; $2 slots are kept
 	done
 }
 
-bears() { # bytes of a value
+bears() { # bytes of a value, node of the client, options of bench...
 	local loader status=0 keep=2000
 	[ "$1" -lt 4096 ] || keep=$(((8 << 20) / $1))
-	px 1 -t 60 bench kv --clients 128 --size "$1" --seconds $load_seconds >/tmp/load 2>&1 &
+	px "$2" -t 60 bench kv --size "$1" --seconds $load_seconds "${@:3}" >/tmp/load 2>&1 &
 	loader=$!
 	all_keep_up $loader $keep || status=1
 	wait $loader || status=1
@@ -69,16 +69,24 @@ filled_alike() { # within a quarter
 	awk 'NR == 1 { least = $1 } END { exit !(least > 0 && $1 <= least * 1.25) }' <<<"$bytes"
 }
 
-steady() { # bytes of a value, what they are called
-	ok "steady load of $2 values: nobody is a second behind" bears "$1"
-	ok "steady load of $2 values: no leader is lost" told_by_none 'no leader'
-	ok "steady load of $2 values: nobody's health changes" told_by_none 'catch-up|unreachable'
-	ok "steady load of $2 values: all disks fill alike" filled_alike
+steady() { # name of the load, arguments of bears...
+	ok "steady load of $1: nobody is a second behind" bears "${@:2}"
+	ok "steady load of $1: no leader is lost" told_by_none 'no leader'
+	ok "steady load of $1: nobody's health changes" told_by_none 'catch-up|unreachable'
+	ok "steady load of $1: all disks fill alike" filled_alike
 }
 
-ok "three nodes for steady load" eval 'network_up 3 && format_disks 3 && start_cluster 3 && watch_all'
-steady 64 small
-steady 28672 large
+start_with_leader_1() {
+	network_up 3 && format_disks 3 && start_cluster 3 && px 1 leader transfer kv 1 &&
+		same_logs 3 && watch_all
+}
+
+ok "three nodes for steady load" start_with_leader_1
+steady "small values" 64 1 --clients 128
+steady "large values on a follower" 28672 2 --clients 128
+# The leader waits only for a majority.  An unlimited load on it can therefore outrun the third node,
+# which shares its CPU.  This rate is about three quarters of what the majority can commit.
+steady "large values on the leader" 28672 1 --rate 500
 sed 's/^/# /' /tmp/loads
 ok "and all logs are equal" eval 'trim_behind 50 && same_logs 3'
 ok "they end" eval 'unwatch_all && stop_cluster 3'
