@@ -9,9 +9,7 @@ consume() {
 	count=$(per_size 40 40 200)
 	before=$(consumed)
 	at "$1" insmod /paxos_consumer.ko group=kv count="$count" || return
-	# The module waits for about 50 commits in turn.  On the debug kernel, the link survey that
-	# follows packet loss can saturate the emulated CPU, and each commit then takes over a second.
-	comes_true "$(per_size 300 60)" more_than "$before" || { print_stall "$1"; return 1; }
+	comes_true 60 more_than "$before" || { print_stall "$1"; return 1; }
 	# Refused until the last of its callbacks has returned.
 	comes_true 5 rmmod paxos_consumer
 	dmesg | grep 'paxos_consumer:' | tail -n 3
@@ -49,6 +47,9 @@ pinned_namespace_ends() {
 	comes_true 60 rmmod paxos_consumer && return $status
 }
 
+# The packet loss of earlier parts can start a link survey, which saturates the debug kernel's
+# emulated CPU.  A restart discards the link statistics that start it.
+[ "$size" != small ] || ok "the group restarts" eval 'stop_cluster 3 && start_cluster 3'
 ok "kernel code proposes from process and atomic context, at the leader" consume "$(leader 1)"
 if [ "$size" != small ]; then
 	ok "and at a follower" consume "$(follower 3)"
