@@ -87,6 +87,10 @@ steady "large values on a follower" 28672 2 --clients 128
 # The leader waits only for a majority.  An unlimited load on it can therefore outrun the third node,
 # which shares its CPU.  This rate is about three quarters of what the majority can commit.
 steady "large values on the leader" 28672 1 --rate 500
+# Under an unlimited load, the third node may report catch-up, but all else still holds.
+ok "overload of the leader: nobody is a second behind" bears 28672 1 --clients 128
+ok "overload of the leader: it stays, and reaches all nodes" told_by_none 'no leader|unreachable'
+ok "overload of the leader: all disks fill alike" filled_alike
 sed 's/^/# /' /tmp/loads
 ok "and all logs are equal" eval 'trim_behind 50 && same_logs 3'
 ok "they end" eval 'unwatch_all && stop_cluster 3'
