@@ -100,16 +100,22 @@ void paxos_channel_discard(struct paxos_channel_path *channel)
 		drop_first(channel);
 }
 
-/* Would a segment use only capacity that protocol traffic does not need now? */
-static bool has_spare_capacity(const struct paxos_paths *paths, struct paxos_path *path)
+/* The largest segment that uses only capacity which protocol traffic does not need now, or 0. */
+static u32 spare_bytes(const struct paxos_paths *paths, struct paxos_path *path)
 {
 	struct paxos_lane *lane = &path->bulk;
+	/* A single low sample would release a whole window, and the queue would oscillate. */
+	u32 rtt_us = port_max(lane->rtt.latest_us, lane->rtt.smoothed_us);
 
 	if (paxos_lane_next(lane) || lane->tail - lane->head >= PAXOS_BULK_MAX / 4)
-		return false;
-	/* While a queue builds up in the network, keep only a little data in flight. */
-	return lane->rtt.latest_us - lane->rtt.min_us <= paths->timeout_us / DELAY_SHARE ||
-	       path->started_bytes < PAXOS_CWND_INITIAL;
+		return 0;
+	if (!lane->rtt.latest_us || rtt_us <= lane->rtt.min_us + paths->timeout_us / DELAY_SHARE)
+		return SEGMENT_MAX;
+	/*
+	 * While there is a queue in the network, keep only a little data in flight.  The congestion
+	 * window may be much larger, and a quarter of it would double that queue.
+	 */
+	return path->started_bytes < PAXOS_CWND_INITIAL ? PAXOS_CWND_INITIAL / 4 : 0;
 }
 
 /* Has protocol traffic had its share, so that @bytes are due even on a busy path? */
@@ -148,15 +154,18 @@ void paxos_channel_feed(struct paxos_paths *paths, u32 member, u64 now_us)
 	struct paxos_path *path = paths->path[member];
 	struct paxos_channel_path *channel = &path->channel;
 	struct paxos_channel_message *message;
-	u32 bytes, credit;
+	u32 bytes, spare, credit;
 
 	while ((message = channel->first)) {
 		/* Protocol messages wait behind a segment, for about a quarter of a round trip. */
 		bytes = port_min(port_max(path->congestion.window / 4, SEGMENT_MIN), SEGMENT_MAX);
 		bytes = port_min(bytes, message->length - message->done);
-		if (!has_spare_capacity(paths, path) &&
-		    !segment_is_due(path, port_max(bytes, SEGMENT_MIN)))
-			return;
+		if (!segment_is_due(path, port_max(bytes, SEGMENT_MIN))) {
+			spare = spare_bytes(paths, path);
+			if (!spare)
+				return;
+			bytes = port_min(bytes, spare);
+		}
 		credit = port_min(channel->credit, SHARE * PAXOS_VALUE_MAX);
 		if (!send_segment(paths, member, message, bytes, now_us)) {
 			drop_first(channel);

@@ -192,6 +192,36 @@ static void a_busy_path_gives_channels_a_quarter(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, feed(lab), 0);
 }
 
+/* The size of A's first segment with a large window, these RTTs and a minimum of 10 ms. */
+static u32 first_segment(struct lab *lab, u32 latest_us, u32 smoothed_us)
+{
+	struct paxos_path *path = path_of(lab, A, B);
+	u32 bytes;
+
+	path->congestion.window = PAXOS_CWND_MAX;
+	path->bulk.rtt.min_us = 10000;
+	path->bulk.rtt.latest_us = latest_us;
+	path->bulk.rtt.smoothed_us = smoothed_us;
+	send_to(lab, B, PAXOS_VALUE_MAX);
+	KUNIT_ASSERT_EQ(lab->test, feed(lab), 1);
+	bytes = path->channel.first->done;
+	paxos_lane_retire(path, &path->bulk);
+	carry(lab, 0);
+	return bytes;
+}
+
+static void a_queue_in_the_network_keeps_segments_short(struct kunit *test)
+{
+	struct lab *lab = pair(test);
+
+	KUNIT_EXPECT_EQ(test, first_segment(lab, 11000, 11000), 16384);
+	KUNIT_EXPECT_EQ(test, first_segment(lab, 200000, 11000), PAXOS_CWND_INITIAL / 4);
+	KUNIT_EXPECT_EQ(test, first_segment(lab, 11000, 200000), PAXOS_CWND_INITIAL / 4);
+	path_of(lab, A, B)->started_bytes = PAXOS_CWND_INITIAL;
+	send_to(lab, B, PAXOS_VALUE_MAX);
+	KUNIT_EXPECT_EQ(test, feed(lab), 0);
+}
+
 /* Or a transfer would keep the replica from repeating a LEARN, or from ending a campaign. */
 static void segments_do_not_count_as_protocol_progress(struct kunit *test)
 {
@@ -220,6 +250,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_non_member_is_heard_only_if_it_knows_a_later_configuration),
 	KUNIT_CASE(the_queue_is_bounded_and_ends_with_the_path),
 	KUNIT_CASE(a_busy_path_gives_channels_a_quarter),
+	KUNIT_CASE(a_queue_in_the_network_keeps_segments_short),
 	KUNIT_CASE(segments_do_not_count_as_protocol_progress),
 	{}
 };

@@ -109,7 +109,7 @@ beside_commits() {
 	took=$(($(milliseconds) - began))
 	kill -0 $ping && wait $ping || return
 	echo "10 commits took $took ms; 640 KiB each way took $(</tmp/ping) ms" | tee -a /tmp/figures
-	[ "$size" = small ] || ((took < 2000 && $(</tmp/ping) < 7000))
+	[ "$size" = small ] || ((took < 1500 && $(</tmp/ping) < 7000))
 }
 
 beside_load() {
