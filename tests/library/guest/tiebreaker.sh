@@ -52,20 +52,29 @@ a_late_program_fetches_the_state() {
 		is 42 ask 3 GET precious
 }
 
-# All journals but the tie-breaker's are lost, and only host 1 keeps its snapshot directory.
+# All journals but the tie-breaker's are lost.  It has trimmed past host 1's snapshot, so only
+# host 2's can restore the state.
 only_the_tiebreaker_survives() {
 	local host
-	begin_group "only the tie-breaker's journal survives" && set_up && write &&
-		trimmed_past 3 100 || return
-	kill_server 1 && kill_server 2 && for host in 1 2 3; do stop_node $host || return; done
+	begin_group "only the tie-breaker's journal survives" && set_up && ask 1 SAVE &&
+		kill_server 1 && write && trimmed_past 3 100 &&
+		soon is "$(chosen 2)" chosen 3 || return
+	kill_server 2 && for host in 1 2 3; do stop_node $host || return; done
 	refuses 2 "keep the application's snapshots" paxosctl salvage "$(disk_of 3)" &&
-		refuses 0 "copy a server's to it" paxosctl salvage "$(disk_of 3)" --force &&
+		refuses 0 "copy the newest one" paxosctl salvage "$(disk_of 3)" --force &&
 		start_node 3 0 && launch 3 && soon not_ready 3 &&
 		refuses 0 "waiting for a snapshot" ask 3 INFO
 }
 
+copy_to_tiebreaker() { kill_server 3 && wipe 3 && cp -a "$(directory "$1")" "$(directory 3)"; } # host
+
+an_outdated_copy_serves_nothing() {
+	copy_to_tiebreaker 1 && launch 3 && soon is 1 restores 3 && not_ready 3 &&
+		soon refuses 0 "waiting for a snapshot" ask 3 INFO
+}
+
 a_copied_directory_restores_the_state() {
-	kill_server 3 && wipe 3 && cp -a "$(directory 1)" "$(directory 3)" && serve 3 &&
+	copy_to_tiebreaker 2 && serve 3 &&
 		is 42 ask 3 GET precious && is OK ask 3 SET a b && add_host 4 4 3 && serve 4 &&
 		px 3 -t 60 member promote kv 4 && px 4 -t 60 member remove kv 3 && kill_server 3 &&
 		is 42 ask 4 GET precious && is b ask 4 GET a
@@ -79,5 +88,7 @@ check "a program that starts on a node which has trimmed by itself fetches the s
 	a_late_program_fetches_the_state
 check "after a salvage of the tie-breaker, a program without a snapshot serves nothing" \
 	only_the_tiebreaker_survives
-check "it serves all data from a copy of a server's directory, and can be replaced" \
+check "it also serves nothing from a copy of a directory that the log was trimmed past" \
+	an_outdated_copy_serves_nothing
+check "it serves all data from a copy of the newest directory, and can be replaced" \
 	a_copied_directory_restores_the_state

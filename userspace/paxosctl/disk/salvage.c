@@ -214,7 +214,7 @@ static void print(const struct inspection *seen, const struct merge *merge)
 	}
 	if (may_lack_snapshot(seen))
 		printf("do: keep the snapshots of all hosts, because this log is trimmed through slot %"
-		       PRIu64 "; if this host has no snapshot, copy a server's to it before you start the application\n",
+		       PRIu64 "; if this host has no snapshot, copy the newest one from a server before you start the application\n",
 		       seen->trim);
 	printf("do: in the configuration file, set cluster = %s, remove the other peers, and start the group\n"
 	       "do: add other hosts under unused node ids: run paxosctl init --join on each, then member add and member promote\n",
