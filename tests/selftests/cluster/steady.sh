@@ -76,6 +76,16 @@ steady() { # name of the load, arguments of bears...
 	ok "steady load of $1: all disks fill alike" filled_alike
 }
 
+# The disks hold this load without a trim, which could pass the lagging node.
+catches_up_after_overload() {
+	local most i
+	trim_behind 50 && px 1 -t 60 bench kv --size 28672 --seconds 2 --clients 128 &&
+		most=$(highest 3) && sleep 3 || return
+	for i in 1 2 3; do
+		is "$most" chosen $i || return
+	done
+}
+
 start_with_leader_1() {
 	network_up 3 && format_disks 3 && start_cluster 3 && px 1 leader transfer kv 1 &&
 		same_logs 3 && watch_all
@@ -87,8 +97,7 @@ steady "large values on a follower" 28672 2 --clients 128
 # The leader waits only for a majority.  An unlimited load on it can therefore outrun the third node,
 # which shares its CPU.  This rate is about three quarters of what the majority can commit.
 steady "large values on the leader" 28672 1 --rate 500
-# Under an unlimited load, the third node may report catch-up, but all else still holds.
-ok "overload of the leader: nobody is a second behind" bears 28672 1 --clients 128
+ok "overload of the leader: all nodes catch up afterwards" catches_up_after_overload
 ok "overload of the leader: it stays, and reaches all nodes" told_by_none 'no leader|unreachable'
 ok "overload of the leader: all disks fill alike" filled_alike
 sed 's/^/# /' /tmp/loads
