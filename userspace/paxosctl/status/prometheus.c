@@ -16,6 +16,7 @@
 #include "../../lib/history.h"
 #include "../application/application.h"
 #include "../group/conf.h"
+#include "fields.h"
 #include "histogram.h"
 #include "../cli/node.h"
 #include "../log/upgrade.h"
@@ -151,64 +152,9 @@ static void print_role(const struct metric *metric, const struct observed *group
 		labelled(metric, group, "role", text_role(i), group->status.role == i);
 }
 
-static void print_leader(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.leader);
-}
-
 static void print_ballot(const struct metric *metric, const struct observed *group)
 {
 	sample(metric, group, group->status.ballot >> 16);
-}
-
-static void print_voters(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.voters);
-}
-
-static void print_voters_up(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.voters_up);
-}
-
-static void print_chosen(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.chosen);
-}
-
-static void print_durable(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.durable);
-}
-
-static void print_learnable(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.delivered);
-}
-
-static void print_first(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.first);
-}
-
-static void print_pending(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.pending);
-}
-
-static void print_damaged(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.damaged);
-}
-
-static void print_size(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.disk_size);
-}
-
-static void print_used(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.disk_used);
 }
 
 static void print_peer_health(const struct metric *metric, const struct observed *group)
@@ -288,16 +234,6 @@ static void print_address_up(const struct metric *metric, const struct observed 
 	}
 }
 
-static void print_priority(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.priority);
-}
-
-static void print_slow_disk(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.slow_disk);
-}
-
 static void sample_bad_link(const struct metric *metric, const struct observed *group,
 			    uint16_t from, struct ipc_bad_link link)
 {
@@ -328,11 +264,6 @@ static void print_degraded(const struct metric *metric, const struct observed *g
 	sample(metric, group, verdict_degraded(&group->status));
 }
 
-static void print_can_vote(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.quorum.can_vote);
-}
-
 static void print_peer_can_vote(const struct metric *metric, const struct observed *group)
 {
 	const struct ipc_status *status = &group->status;
@@ -354,11 +285,6 @@ static void print_reason(const struct metric *metric, const struct observed *gro
 	if (verdict_claim(&group->status))
 		printf(",claim=\"%s\"", verdict_claim(&group->status));
 	puts("} 1");
-}
-
-static void print_retain(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.retain);
 }
 
 static void print_claims(const struct metric *metric, const struct observed *group)
@@ -406,16 +332,6 @@ static void print_info(const struct metric *metric, const struct observed *group
 	begin_sample(metric->name, "", group);
 	printf(",version=\"%s\",log_id=\"%s\"} 1\n", text_version(module_version(status), version),
 	       status->lineage.known ? text_uuid(status->lineage.id, id) : "");
-}
-
-static void print_format(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.log_format);
-}
-
-static void print_format_max(const struct metric *metric, const struct observed *group)
-{
-	sample(metric, group, group->status.log_format_max);
 }
 
 enum lock_figure { LOCK_HOLDERS, LOCK_WAITERS, LOCK_CHALLENGED };
@@ -473,6 +389,14 @@ static void print_lock_health(const struct metric *metric, const struct observed
 	labelled(metric, group, "health", "detached", !group->attached);
 }
 
+static void print_field(const struct metric *metric, const struct observed *group)
+{
+	sample(metric, group, field_value(field_at(metric->which), &group->status));
+}
+
+/* A row without a name stands for the next gauges of fields.c, through the field at @offset. */
+#define GAUGES_THROUGH(offset) { .which = (offset) }
+
 static const struct metric metrics[] = {
 	{ "paxos_proposals_total", "counter", "Proposals submitted on this node, by outcome.",
 	  print_proposals, 0 },
@@ -504,27 +428,10 @@ static const struct metric metrics[] = {
 	{ "paxos_healthy", "gauge", "1 if this node accepts proposals and needs no attention.",
 	  print_healthy, 0 },
 	{ "paxos_role", "gauge", "1 for the current role of this node.", print_role, 0 },
-	{ "paxos_leader_node", "gauge", "Node id of the leader; 0 if none is known.",
-	  print_leader, 0 },
+	GAUGES_THROUGH(FIELD(leader)),
 	{ "paxos_ballot_round", "gauge", "Round of the highest ballot promised or seen.",
 	  print_ballot, 0 },
-	{ "paxos_voters", "gauge", "Voters in the newest configuration.", print_voters, 0 },
-	{ "paxos_voters_up", "gauge", "Voters heard from within an election timeout.",
-	  print_voters_up, 0 },
-	{ "paxos_chosen_slot", "gauge", "All slots through this one are known to be chosen.",
-	  print_chosen, 0 },
-	{ "paxos_durable_slot", "gauge", "All slots through this one are chosen and on this disk.",
-	  print_durable, 0 },
-	{ "paxos_delivered_slot", "gauge", "All slots through this one can be read on this node.",
-	  print_learnable, 0 },
-	{ "paxos_first_slot", "gauge", "Oldest slot that this node has not trimmed.",
-	  print_first, 0 },
-	{ "paxos_pending_requests", "gauge", "Unanswered requests on this node.",
-	  print_pending, 0 },
-	{ "paxos_damaged_slots", "gauge", "Slots whose value is corrupt on this node.",
-	  print_damaged, 0 },
-	{ "paxos_journal_size_bytes", "gauge", "Size of the journal.", print_size, 0 },
-	{ "paxos_journal_used_bytes", "gauge", "Journal space in use.", print_used, 0 },
+	GAUGES_THROUGH(FIELD(disk_used)),
 	{ "paxos_journal_room", "gauge",
 	  "1 for the free space level: ok, full (no new values) or low (no votes).",
 	  print_room, 0 },
@@ -549,9 +456,7 @@ static const struct metric metrics[] = {
 	{ "paxos_peer_lag_slots", "gauge",
 	  "Slots that a peer is behind this node.",
 	  print_peer_lag, 0 },
-	{ "paxos_priority", "gauge", "The priority setting of this node.", print_priority, 0 },
-	{ "paxos_slow_disk", "gauge",
-	  "1 if a slow disk makes this node the last choice as leader.", print_slow_disk, 0 },
+	GAUGES_THROUGH(FIELD(slow_disk)),
 	{ "paxos_bad_link", "gauge", "Always 1; the labels name the worst faulty link of a voter.",
 	  print_bad_link, 0 },
 	{ "paxos_failure_tolerance", "gauge",
@@ -560,13 +465,12 @@ static const struct metric metrics[] = {
 	{ "paxos_degraded", "gauge",
 	  "1 if a voter cannot vote, a link or an address has failed, or an application is impaired.",
 	  print_degraded, 0 },
-	{ "paxos_can_vote", "gauge", "1 if this node is a voter and is able to vote.",
-	  print_can_vote, 0 },
+	GAUGES_THROUGH(FIELD(quorum.can_vote)),
 	{ "paxos_peer_can_vote", "gauge", "1 if another voter is able to vote.",
 	  print_peer_can_vote, 0 },
 	{ "paxos_reason", "gauge", "Always 1; the label is the reason code, or the word none.",
 	  print_reason, 0 },
-	{ "paxos_retain_slots", "gauge", "The retain setting; 0 if it is off.", print_retain, 0 },
+	GAUGES_THROUGH(FIELD(retain)),
 	{ "paxos_claim_slot", "gauge",
 	  "A claim protects the slots after this one from automatic trimming.", print_claims, 0 },
 	{ "paxos_application_condition", "gauge",
@@ -585,10 +489,7 @@ static const struct metric metrics[] = {
 	  "Reachable members that are known to have the application's state.", print_copies, 0 },
 	{ "paxos_info", "gauge",
 	  "Always 1; the labels give the module version and the log identity.", print_info, 0 },
-	{ "paxos_log_format", "gauge", "Log format in effect; 0 if the module does not report it.",
-	  print_format, 0 },
-	{ "paxos_log_format_max", "gauge",
-	  "Newest log format that the module supports; 0 if not reported.", print_format_max, 0 },
+	GAUGES_THROUGH(FIELDS_END),
 	{ "paxos_lock_holders", "gauge", "Locks that are held in the group.",
 	  print_lock_requests, LOCK_HOLDERS },
 	{ "paxos_lock_waiters", "gauge", "Requests in the group that wait for a lock.",
@@ -622,14 +523,30 @@ static void print_header(const struct metric *metric)
 	       metric->type);
 }
 
+static void print_metric(const struct metric *metric, const struct observed *groups,
+			 unsigned int count)
+{
+	print_header(metric);
+	for (unsigned int g = 0; g < count; g++)
+		metric->print(metric, &groups[g]);
+}
+
 void prometheus_print(const struct observed *groups, unsigned int count)
 {
-	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
-		const struct metric *metric = &metrics[i];
+	const struct field *field = status_fields;
 
-		print_header(metric);
-		for (unsigned int g = 0; g < count; g++)
-			metric->print(metric, &groups[g]);
+	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
+		if (metrics[i].name) {
+			print_metric(&metrics[i], groups, count);
+			continue;
+		}
+		for (; field <= field_at(metrics[i].which); field++) {
+			struct metric gauge = { field->metric, "gauge", field->help, print_field,
+						field->offset };
+
+			if (field->metric)
+				print_metric(&gauge, groups, count);
+		}
 	}
 }
 

@@ -20,6 +20,7 @@
 #include "../cli/text.h"
 #include "../log/claim.h"
 #include "../log/upgrade.h"
+#include "fields.h"
 #include "verdict.h"
 #include "why.h"
 
@@ -48,6 +49,26 @@ static void put_integer(json_t *json, const char *key, uint64_t value)
 static json_t *integer_or_null(uint64_t value)
 {
 	return value ? json_integer(value) : json_null();
+}
+
+static void put_field(json_t *json, const struct ipc_status *status, size_t offset)
+{
+	const struct field *field = field_at(offset);
+	uint64_t value = field_value(field, status);
+
+	if (field->zero_is_null && !value)
+		json_object_set_new(json, field->key, json_null());
+	else if (field->type == FIELD_BOOL)
+		json_object_set_new(json, field->key, json_boolean(value));
+	else
+		put_integer(json, field->key, value);
+}
+
+static void put_fields(json_t *json, const struct ipc_status *status, size_t first, size_t last)
+{
+	for (const struct field *field = field_at(first); field <= field_at(last); field++)
+		if (field->key)
+			put_field(json, status, field->offset);
 }
 
 static json_t *reason_json(unsigned int code)
@@ -117,8 +138,7 @@ static void put_log(json_t *json, const struct ipc_status *status)
 			    lineage->known ? json_string(text_uuid(lineage->id, id)) : json_null());
 	json_object_set_new(json, "ancestors", ancestors);
 	json_object_set_new(json, "claims", claims_json(status));
-	json_object_set_new(json, "log_format", integer_or_null(status->log_format));
-	json_object_set_new(json, "log_format_max", integer_or_null(status->log_format_max));
+	put_fields(json, status, FIELD(log_format), FIELDS_END);
 	json_object_set_new(json, "upgrade", upgrade_json(status));
 }
 
@@ -157,28 +177,23 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "advice", why_advice_json(status));
 	json_object_set_new(json, "state_ms", status->since ? json_integer(status->state_ms) :
 							      json_null());
-	json_object_set_new(json, "voter", json_boolean(status->voter));
+	put_field(json, status, FIELD(voter));
 	json_object_set_new(json, "mode", json_string(text_mode(status->mode)));
 	json_object_set_new(json, "learn", json_string(text_learn(status->learn)));
 	if (status->state == PAXOS_STATE_STARTING)
 		put_integer(json, "progress", status->progress);
-	json_object_set_new(json, "leader",
-			    status->leader ? json_integer(status->leader) : json_null());
+	put_field(json, status, FIELD(leader));
 	json_object_set_new(json, "ballot", json_string(text_ballot(status->ballot, ballot)));
 	json_object_set_new(json, "quorum",
 			    json_pack("{s:i,s:i,s:i}", "up", status->voters_up,
 				      "need", quorum_need(status), "voters", status->voters));
-	put_integer(json, "chosen", status->chosen);
-	put_integer(json, "durable", status->durable);
-	put_integer(json, "delivered", status->delivered);
-	put_integer(json, "first", status->first);
-	put_integer(json, "damaged", status->damaged);
-	put_integer(json, "pending", status->pending);
+	put_fields(json, status, FIELD(chosen), FIELD(first));
+	put_field(json, status, FIELD(damaged));
+	put_field(json, status, FIELD(pending));
 	json_object_set_new(json, "crypto", json_string(crypto(status)));
 	keys_json(json, &status->keys);
 	json_object_set_new(json, "gid", status->shared ? json_integer(status->gid) : json_null());
-	json_object_set_new(json, "gid_snapshots", json_boolean(status->gid_snapshots));
-	json_object_set_new(json, "locks", json_boolean(status->locks));
+	put_fields(json, status, FIELD(gid_snapshots), FIELD(locks));
 	json_object_set_new(json, "vmgenid",
 			    status->vmgenid_known ? json_boolean(status->vmgenid) : json_null());
 	json_object_set_new(json, "disk",
@@ -191,20 +206,16 @@ static json_t *status_json(const struct ipc_status *status)
 				      "error", status->disk_error ?
 						json_string(strerror(status->disk_error)) :
 						json_null()));
-	json_object_set_new(json, "retain", integer_or_null(status->retain));
-	json_object_set_new(json, "snapshot_needed", integer_or_null(status->snapshot));
+	put_fields(json, status, FIELD(retain), FIELD(snapshot));
 	put_health(json, status);
-	json_object_set_new(json, "can_vote", json_boolean(status->quorum.can_vote));
+	put_field(json, status, FIELD(quorum.can_vote));
 	json_object_set_new(json, "safe_to_stop", json_boolean(status->quorum.safe_to_stop &&
 							       !verdict_indispensable(status)));
-	json_object_set_new(json, "heartbeat_ms", integer_or_null(status->heartbeat_ms));
-	json_object_set_new(json, "election_ms", integer_or_null(status->election_ms));
+	put_fields(json, status, FIELD(heartbeat_ms), FIELD(election_ms));
 	json_object_set_new(json, "version", version_json(module_version(status)));
-	put_integer(json, "priority", status->priority);
-	json_object_set_new(json, "pinned", json_boolean(status->pinned));
-	json_object_set_new(json, "slow_disk", json_boolean(status->slow_disk));
+	put_fields(json, status, FIELD(priority), FIELD(slow_disk));
 	json_object_set_new(json, "bad_link", bad_link_json(status->bad_link));
-	json_object_set_new(json, "never_lead", json_boolean(status->never_lead));
+	put_field(json, status, FIELD(never_lead));
 	put_log(json, status);
 	json_object_set_new(json, "peers", peers_json(status));
 	json_object_set_new(json, "strays", why_strays_json(status));
