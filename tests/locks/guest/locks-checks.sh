@@ -155,6 +155,23 @@ keeper_is_killed() { # options...
 		logged a 'the keeper process was killed'
 }
 
+# A write to a frozen file system blocks in state D, as on a hung disk.
+with_frozen_log() { # expected message, command...
+	local status=0
+	mkdir log && mke2fs -F "$(disk_of 5)" 1024 && mount -t ext4 "$(disk_of 5)" log || return
+	ln -s log/a a.log && services 2 -F --check "$check" --grace 2 --address 10.9.0.100 &&
+		fsfreeze --freeze log && "${@:2}" && lacks '10\.9\.0\.100' at 1 ip address || status=1
+	fsfreeze --unfreeze log && logged a "$1" || status=1
+	kill_job a
+	eventually umount log && dd if=/dev/zero of="$(disk_of 5)" bs=4k count=1 conv=fsync && return $status
+}
+
+kill_keeper() { kill -9 "$(pid_of "$1" paxos-keeper)"; } # job
+
+pipe_is_not_kept_open() {
+	lock 1 --movable kv x -c 'witness run a >/dev/null 2>&1 &' 2>&1 | timeout 5 cat && signal TERM a
+}
+
 # Stopping
 
 stubborn=(sh -c 'trap "echo >>$JOB.term" TERM; witness once $JOB; while :; do sleep 1 & wait; done')
@@ -290,6 +307,12 @@ scenario "a waiter that becomes unfit as it gets the lock passes it on" unfit_at
 scenario "the same with -F" unfit_at_the_grant -F
 scenario "the command is stopped if the keeper is killed" keeper_is_killed
 scenario "the same with -F" keeper_is_killed -F
+quick_scenario "a blocked log does not delay a hand-over" \
+	with_frozen_log 'the check exited' moves_within 3000 b a script a.check false
+scenario "the same if the keeper is killed" with_frozen_log 'was killed' moves_within 500 b a kill_keeper a
+scenario "a blocked log does not keep the address in a partition" \
+	with_frozen_log 'about to expire' eval 'cut_off 1 && follows b a'
+scenario "the logger closes a pipe when the command exits" pipe_is_not_kept_open
 scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline
 scenario "the kernel still kills a command that ignores it" grace_keeps_the_kill
 scenario "an election causes no SIGTERM" grace_survives_an_election

@@ -27,6 +27,7 @@ struct lock_attempt {
 
 	/* Set in the waiter, which is the process that becomes the command.  -1: none. */
 	int keeper;			/* socket to the keeper */
+	int logger;			/* socket to the logger */
 	int hold;			/* keeps the lock once it is granted */
 	int lifeline;			/* the guard acts when its last copy is closed */
 	pid_t waiter;

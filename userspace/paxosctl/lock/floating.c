@@ -16,8 +16,8 @@
 #include "../cli/modprobe.h"
 #include "../cli/output.h"
 #include "floating.h"
+#include "logger.h"
 #include "neighbor.h"
-#include "process.h"
 
 #include <linux/if_tun.h>
 
@@ -202,8 +202,8 @@ static void warn_if_foreign(struct floating *floating, const struct ifaddrs *all
 	const char *name = interfaces_find_foreign(all, &address->ip);
 
 	if (name && !floating->foreign[i])
-		process_warn("another program has assigned %s to %s, so this host answers for it without the lock: remove it there",
-			     address->text, name);
+		logger_warn("another program has assigned %s to %s, so this host answers for it without the lock: remove it there",
+			    address->text, name);
 	floating->foreign[i] = name;
 }
 

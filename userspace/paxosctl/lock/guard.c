@@ -12,6 +12,7 @@
 
 #include "../cli/output.h"
 #include "guard.h"
+#include "logger.h"
 #include "process.h"
 
 #define CHECK_EXIT_MS 1000
@@ -25,7 +26,7 @@ static void stop_command(struct lock_attempt *attempt)
 	if (status.state != PAXOS_LOCK_HELD || !attempt->report->started || stop_await(stop, 0))
 		return;
 	attempt->report->stopped = true;
-	process_warn("giving up lock %s: the keeper process was killed", attempt->request->name);
+	logger_warn("giving up lock %s: the keeper process was killed", attempt->request->name);
 	stop_begin(stop);
 	while (!stop_await(stop, stop->kill_us))
 		stop_serve(stop);
@@ -51,12 +52,12 @@ static int spawn(struct lock_attempt *attempt, struct lock_cgroup *cgroups)
 	result = process_detach("paxos-guard", (int[]) {
 		ends[0], attempt->device, attempt->stop.cgroup, attempt->stop.pidfd,
 		cgroups[CHECK_HOST].parent, cgroups[CHECK_HOST].fd,
-		cgroups[CHECK_HOLDER].parent, cgroups[CHECK_HOLDER].fd }, 8);
+		cgroups[CHECK_HOLDER].parent, cgroups[CHECK_HOLDER].fd, attempt->logger }, 9);
 	error = result < 0 ? errno : 0;
 	if (!result) {
 		char byte;
 
-		process_leave_pipe();
+		logger_attach(attempt->logger);
 		(void)!chdir("/");
 		while (read(ends[0], &byte, 1) > 0)
 			;

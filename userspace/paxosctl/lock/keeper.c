@@ -17,6 +17,7 @@
 #include "fitness.h"
 #include "guard.h"
 #include "keeper.h"
+#include "logger.h"
 #include "process.h"
 #include "table.h"
 
@@ -102,9 +103,9 @@ static void report_obstacle(const struct keeper *keeper)
 		return;
 	report->obstacle = fitness->obstacle;
 	if (fitness->obstacle)
-		process_warn("not queueing for lock %s: %s", keeper->request->name, fitness->why);
+		logger_warn("not queueing for lock %s: %s", keeper->request->name, fitness->why);
 	else
-		process_warn("queueing for lock %s now", keeper->request->name);
+		logger_warn("queueing for lock %s now", keeper->request->name);
 }
 
 /* Returns false if the waiter has given up. */
@@ -178,7 +179,7 @@ static void end_checks(struct keeper *keeper)
 static void give_up(struct keeper *keeper, const char *why)
 {
 	keeper->attempt->report->stopped = true;
-	process_warn("giving up lock %s: %s", keeper->request->name, why);
+	logger_warn("giving up lock %s: %s", keeper->request->name, why);
 	stop_begin(&keeper->attempt->stop);
 	end_checks(keeper);
 }
@@ -240,8 +241,6 @@ static void hold(struct keeper *keeper)
 	check_begin(&keeper->fitness.check[CHECK_HOLDER], &keeper->request->checks, CHECK_HOLDER,
 		    attempt->check_cgroup[CHECK_HOLDER], CHECK_PASSING);
 	while (!stop_watch(stop, events, fds)) {
-		if (process_has_exited(stop->pidfd))
-			process_leave_pipe();
 		refresh(keeper);
 		if (!stop->begun)
 			judge_holder(keeper);
@@ -319,17 +318,19 @@ static int spawn(struct keeper *keeper)
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return errno;
-	int fds[8 + FLOATING_FDS] = {
+	int fds[9 + FLOATING_FDS] = {
 		pair[1], keeper->device, attempt->device, attempt->lifeline, attempt->stop.cgroup,
 		attempt->stop.pidfd, attempt->check_cgroup[0], attempt->check_cgroup[1],
+		attempt->logger,
 	};
 
-	memcpy(fds + 8, keeper->fitness.floating.fd, sizeof(keeper->fitness.floating.fd));
+	memcpy(fds + 9, keeper->fitness.floating.fd, sizeof(keeper->fitness.floating.fd));
 	keeper->channel = pair[1];
 	attempt->keeper = pair[0];
-	result = process_detach("paxos-keeper", fds, 8 + FLOATING_FDS);
+	result = process_detach("paxos-keeper", fds, 9 + FLOATING_FDS);
 	error = result < 0 ? errno : 0;
 	if (!result) {
+		logger_attach(attempt->logger);
 		/* Checks run in the caller's directory.  Otherwise it must not stay busy. */
 		if (lock_has_checks(keeper->request) || !chdir("/"))
 			keep(keeper);
@@ -380,6 +381,7 @@ int keeper_start(struct lock_attempt *attempt)
 	if (!keeper_is_needed(request))
 		return lock_cgroup_enter(cgroup, cgroup->fd);
 	attempt->lifeline = -1;
+	attempt->logger = -1;
 	for (int i = 0; i < CHECK_ROLES; i++)
 		attempt->check_cgroup[i] = -1;
 	attempt->waiter = getpid();
@@ -392,10 +394,11 @@ int keeper_start(struct lock_attempt *attempt)
 	if (attempt->stop.pidfd < 0)
 		return fail(EXIT_REFUSED, "cannot open a pidfd: %s", strerror(errno));
 	if (may_stop_command(request))
-		code = guard_start(attempt);
+		code = logger_start(attempt->stop.pidfd, &attempt->logger) ?: guard_start(attempt);
 	code = code ?: lock_cgroup_enter(cgroup, cgroup->fd) ?: start_in_cgroup(&keeper) ?:
 	       lock_cgroup_enter(cgroup, cgroup->command);
 	close(attempt->lifeline);
+	close(attempt->logger);
 	close(attempt->stop.pidfd);
 	for (int i = 0; i < CHECK_ROLES; i++)
 		close(attempt->check_cgroup[i]);

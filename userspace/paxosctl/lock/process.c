@@ -5,14 +5,12 @@
 #include <limits.h>
 #include <paths.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <sys/prctl.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../cli/output.h"
+#include "../../lib/clock.h"
 #include "process.h"
 
 /* Otherwise a new descriptor could take the number of a standard stream. */
@@ -71,29 +69,6 @@ int process_detach(const char *name, const int *keep, size_t count)
 	/* Neither a reader of the command's output nor an outer lock must wait for this process. */
 	process_close_others(keep, count);
 	return 0;
-}
-
-void process_leave_pipe(void)
-{
-	struct stat status;
-
-	if (fstat(STDERR_FILENO, &status) || !S_ISFIFO(status.st_mode))
-		return;
-	close(STDERR_FILENO);
-	fill_standard_streams();
-}
-
-void process_warn(const char *format, ...)
-{
-	struct pollfd room = { STDERR_FILENO, POLLOUT, 0 };
-	char text[512];
-	va_list list;
-
-	va_start(list, format);
-	vsnprintf(text, sizeof(text), format, list);
-	va_end(list);
-	if (poll(&room, 1, 0) > 0)
-		warning("%s", text);
 }
 
 int process_open(pid_t pid)

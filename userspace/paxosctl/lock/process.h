@@ -16,10 +16,6 @@
 int process_detach(const char *name, const int *keep, size_t count);
 /* Closes all descriptors except standard error and the @count in @keep. */
 void process_close_others(const int *keep, size_t count);
-/* Closes standard error if it is a pipe, whose reader would wait for this process. */
-void process_leave_pipe(void);
-/* Prints a warning unless that would block. */
-void process_warn(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* Returns a pidfd, or -1. */
 int process_open(pid_t pid);
