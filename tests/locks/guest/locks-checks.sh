@@ -199,6 +199,25 @@ stubborn_command_is_killed() {
 		holds "$(recorded b first) - $(recorded a first) >= 2000" && is 1 grep -c '' a.term
 }
 
+# Fails its check after SIGTERM, and needs 6 s to save its data.
+slow=(sh -c 'trap "echo false >$JOB.holder; sleep 6; exit 7" TERM; witness once $JOB; sleep 1000 & wait')
+
+# As systemctl stop does.  A check's process may have exited already.
+terminate_unit() { find "$cgroups/$1" -name cgroup.procs -exec cat {} + | xargs kill || true; } # job
+
+terminate_wrapper() { kill "${wrapper[$1]}"; } # job
+
+slow_stop() { # function that sends SIGTERM, options...
+	services 2 --check-holder "$holder_check" --grace 1 "${@:2}" -- "${slow[@]}" && sleep 2 &&
+		"$1" a && sleep 5 && waits b && exits a 7 && follows b a && is 1 grep -c 'keeping lock x' a.log
+}
+
+stop_leaves_an_escaped_process() {
+	mkdir -p "$cgroups/session" && services 2 -F --check "$check" -- \
+		sh -c "(echo 0 >$cgroups/session/cgroup.procs; exec witness run \$JOB) & wait" &&
+		terminate_unit a && moves_within 3000 b a script a.check false
+}
+
 # As su does under systemd.
 escaped_process_is_stopped() {
 	services 2 --movable -- sh -c "(echo 0 >$cgroups/\$JOB/cgroup.procs; exec witness run \$JOB) &" &&
@@ -317,6 +336,9 @@ scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline
 scenario "the kernel still kills a command that ignores it" grace_keeps_the_kill
 scenario "an election causes no SIGTERM" grace_survives_an_election
 scenario "a command that ignores SIGTERM is killed after the grace period" stubborn_command_is_killed
+quick_scenario "failed checks do not cut short a unit's stop" slow_stop terminate_unit -F
+scenario "the same after a SIGTERM to the wrapper" slow_stop terminate_wrapper --kill-rest
+scenario "they still stop a process that has left the unit" stop_leaves_an_escaped_process
 scenario "a process that has left the cgroup is stopped too" escaped_process_is_stopped
 scenario "leftover processes are reported, or ended by --kill-rest" leftovers
 scenario "--min-hold outlasts a SIGTERM to the keeper" minimum_survives_sigterm

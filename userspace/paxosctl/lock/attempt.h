@@ -11,6 +11,7 @@
 struct lock_report {
 	bool started;			/* the keeper has let the command start */
 	bool stopped;			/* the keeper or the guard has given up the lock */
+	bool terminated;		/* the wrapper has received SIGTERM */
 	bool requeue;			/* the waiter must withdraw, and make another attempt */
 	enum note_kind obstacle;	/* the last one that was printed; outlasts an attempt */
 };

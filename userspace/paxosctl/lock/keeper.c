@@ -39,6 +39,7 @@ struct keeper {
 	struct posting state, answer;	/* this request's notes */
 	uint64_t started_us;
 	uint64_t grace_us;		/* see grace_due_us() */
+	bool excused;			/* excuse_failed_check() has printed its message */
 };
 
 /* Notes are advisory, so a request works without them, for example with an older module. */
@@ -207,6 +208,34 @@ static bool is_moving_to_next(const struct keeper *keeper, const struct paxos_lo
 							    own->entry.token);
 }
 
+/* The keeper's own SIGTERM stays pending, for hold_until(). */
+static bool got_sigterm(const struct lock_attempt *attempt)
+{
+	sigset_t pending;
+
+	sigpending(&pending);
+	return attempt->report->terminated || sigismember(&pending, SIGTERM);
+}
+
+/*
+ * A service fails its checks while it shuts down, and the sender of SIGTERM decides how long that
+ * may take.  A service manager does not know the other processes that have left the cgroup, so the
+ * checks apply again when only those remain.
+ */
+static bool excuse_failed_check(struct keeper *keeper)
+{
+	const struct stop *stop = &keeper->attempt->stop;
+
+	if (keeper->fitness.obstacle != NOTE_CHECK || !got_sigterm(keeper->attempt) ||
+	    (process_has_exited(stop->pidfd) && cgroup_await_empty(stop->cgroup, 0)))
+		return false;
+	if (!keeper->excused)
+		logger_warn("keeping lock %s while the command stops after SIGTERM, although %s",
+			    keeper->request->name, keeper->fitness.why);
+	keeper->excused = true;
+	return true;
+}
+
 /* Stops the command if there is a reason. */
 static void judge_holder(struct keeper *keeper)
 {
@@ -218,7 +247,7 @@ static void judge_holder(struct keeper *keeper)
 	if (request->kill_rest && process_has_exited(keeper->attempt->stop.pidfd)) {
 		stop_begin(&keeper->attempt->stop);
 		end_checks(keeper);
-	} else if (keeper->fitness.obstacle) {
+	} else if (keeper->fitness.obstacle && !excuse_failed_check(keeper)) {
 		/* The next paxosctl may start as soon as the command has exited. */
 		if (keeper->fitness.obstacle == NOTE_CHECK)
 			backoff_record(request);

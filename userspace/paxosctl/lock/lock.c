@@ -169,6 +169,7 @@ static int run_wrapped(struct lock_attempt *attempt)
 	int code;
 
 	relay_begin(&relay);
+	relay.terminated = &attempt->report->terminated;
 	code = run_as_child(attempt, &relay);
 	relay_end(&relay);
 	return code;

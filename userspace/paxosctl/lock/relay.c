@@ -16,6 +16,7 @@ void relay_begin(struct relay *relay)
 
 	relay->ending = 0;
 	relay->fatal = 0;
+	relay->terminated = NULL;
 	sigemptyset(&relay->signals);
 	sigaddset(&relay->signals, SIGCHLD);
 	for (size_t i = 0; i < sizeof(forwarded) / sizeof(forwarded[0]); i++)
@@ -54,6 +55,8 @@ int relay_wait(struct relay *relay, pid_t child)
 		sigaddset(&received, info.si_signo);
 		if (info.si_signo <= SIGQUIT || info.si_signo == SIGTERM)
 			relay->ending = info.si_signo;
+		if (info.si_signo == SIGTERM && relay->terminated)
+			*relay->terminated = true;
 		if (!child_got_it(&info, child))
 			kill(child, info.si_signo);
 	}

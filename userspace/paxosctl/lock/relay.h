@@ -12,6 +12,7 @@ struct relay {
 	struct sigaction old_child_action;
 	int ending;			/* the last SIGHUP, SIGINT, SIGQUIT or SIGTERM; or 0 */
 	int fatal;			/* the signal of which the wrapper will die; or 0 */
+	bool *terminated;		/* if not NULL, set before SIGTERM is forwarded */
 };
 
 /* Blocks the signals.  Call before fork(), so that none is lost. */
