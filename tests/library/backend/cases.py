@@ -365,6 +365,75 @@ def asyncio_replicas_stay_in_their_thread():
         assert threading.get_ident() not in machine.threads and len(machine.values) == 101
 
 
+async def coroutine(*_):
+    pass
+
+
+def generator(*_):
+    yield
+
+
+async def async_generator(*_):
+    yield
+
+
+class Stored(Journal, paxos.DiskStateMachine):
+    def sync(self):
+        return b""
+
+
+def overriding(base, **methods):
+    return type("Machine", (base,), methods)()
+
+
+@case
+def a_method_with_async_or_yield_is_refused():
+    with Group() as group:
+        for name in "apply", "save", "restore", "sync", "save_path", "restore_path":
+            for function in coroutine, generator, async_generator:
+                with raises(TypeError, f"Machine.{name}.. is never awaited"):
+                    replica(group, 1, overriding(Stored, **{name: function})).close()
+        # These methods are never called.
+        unused = dict.fromkeys(["save", "restore", "sync"], coroutine)
+        paxos.Replica(group.name(1), overriding(Journal, **unused)).close()
+
+
+@case
+def a_save_that_returns_unfinished_work_fails():
+    for name in "save", "save_path":
+        for make in (coroutine, generator, async_generator, concurrent.futures.Future,
+                     lambda: coroutine, lambda: generator):
+            machine = overriding(Stored, **{name: lambda *_, make=make: make()})
+            with (check.assertLogs("paxos") as logs, raises(paxos.Error, "cannot read the state"),
+                  started(machine) as (_, one)):
+                one.submit(b"a")
+                check.assertRaises(paxos.Refused, one.snapshot)
+                equal(one.info().saved, 0)
+            assert "never awaited" in logs.output[0]
+
+
+@case
+def a_restore_that_returns_unfinished_work_fails():
+    for methods in ({"restore": lambda *_: coroutine()}, {"restore_path": lambda *_: coroutine()},
+                    {"restore_path": lambda *_: coroutine}):
+        with started(Journal()) as (group, one):
+            one.submit(b"a")
+            group.trim()
+            with check.assertLogs("paxos") as logs, check.assertRaises(paxos.Error):
+                with replica(group, 2, overriding(Stored, **methods)) as two:
+                    two.read()
+            assert "never awaited" in logs.output[0]
+
+
+@case
+def apply_may_return_an_iterator_but_no_coroutine():
+    machine = overriding(Journal, apply=lambda _, value: coroutine() if value == b"c" else generator())
+    with started(machine) as (_, one):
+        equal(list(one.submit(b"g")), [None])
+        with raises(paxos.UnknownOutcome, "never awaited"):
+            one.submit(b"c")
+
+
 @case
 def misuse_is_refused():
     with raises(paxos.Error, "1 to 7 nodes"):

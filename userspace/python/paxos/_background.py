@@ -4,6 +4,8 @@
 import threading
 from collections.abc import Callable
 
+from ._synchronous import check_result
+
 
 class Background:
     """The thread never calls the library. The handle asks for the outcome in each round."""
@@ -16,7 +18,7 @@ class Background:
 
     def _run(self, work: Callable[[], object]) -> None:
         try:
-            work()
+            check_result(work(), "the background function")
         except BaseException as exception:
             self._exception = exception
 

@@ -13,11 +13,13 @@ import threading
 import warnings
 import weakref
 from collections.abc import Callable, Iterator
+from types import CoroutineType
 from typing import Any, BinaryIO, NamedTuple, cast
 
 from . import _library
 from ._background import Background
 from ._signals import Deferral
+from ._synchronous import check_method, check_result
 from ._types import DiskStateMachine, Error, Info, Refused, StateMachine, Stopped, UnknownOutcome
 
 Path = str | os.PathLike[str]
@@ -326,6 +328,10 @@ class Handle:
         assert self._deferral
         return self._deferral.interruptible(lambda: method(argument))
 
+    def _transfer(self, name: str, argument: object) -> object:
+        """Call one of the methods that save and restore."""
+        return check_result(self._call_machine(getattr(self._machine, name), argument), f"{name}()")
+
     def _set_position(self) -> None:
         if self._disk is not None:
             position = _library.Position()
@@ -360,6 +366,8 @@ class Handle:
     def on_apply(self, address: int, length: int, number: int) -> None:
         self._set_position()
         result = self._call_machine(self._machine.apply, ctypes.string_at(address, length))
+        if isinstance(result, CoroutineType):       # a future or an iterator is a valid result
+            check_result(result, "apply()")
         if request := self._pending.get(number):
             request.result = result
 
@@ -367,7 +375,7 @@ class Handle:
         def begin() -> int:
             with contextlib.ExitStack() as stack:
                 file = stack.enter_context(open(fd, "wb", closefd=False))
-                work = self._call_machine(self._machine.save, file)
+                work = self._transfer("save", file)
                 if not callable(work):
                     return 0
                 stack.pop_all()
@@ -376,16 +384,12 @@ class Handle:
         return _try_saving(begin)
 
     def on_save_path(self, path: bytes) -> int:
-        assert self._disk is not None
-        method = self._disk.save_path
         return _try_saving(
-            lambda: self._begin_background(self._call_machine(method, os.fsdecode(path))))
+            lambda: self._begin_background(self._transfer("save_path", os.fsdecode(path))))
 
     def on_restore_path(self, path: bytes) -> int:
-        assert self._disk is not None
         self._set_position()
-        method = self._disk.restore_path
-        return self._try_restoring(lambda: self._call_machine(method, os.fsdecode(path)))
+        return self._try_restoring(lambda: self._transfer("restore_path", os.fsdecode(path)))
 
     def on_sync(self, result: "ctypes._Pointer[ctypes.Array[ctypes.c_char]]") -> None:
         position = self._call_machine(lambda disk: disk.sync(), self._disk)
@@ -396,7 +400,7 @@ class Handle:
     def on_restore(self, fd: int) -> int:
         def restore() -> None:
             with open(fd, "rb", closefd=False) as file:
-                self._call_machine(self._machine.restore, file)
+                self._transfer("restore", file)
 
         self._set_position()
         return self._try_restoring(restore)
@@ -422,7 +426,7 @@ class Handle:
 def _finish_file(work: Callable[[], object], file: BinaryIO) -> None:
     with file:
         fd = file.fileno()
-        work()
+        check_result(work(), "the background function")
     os.fdatasync(fd)        # otherwise the library's own sync would pause the replica
 
 
@@ -456,12 +460,18 @@ def _check_arguments(group: str, machine: StateMachine[Any] | None, directory: P
         raise ValueError("embedded null byte")
     if not 0 < timeout <= 3600:
         raise ValueError("timeout must be positive and at most 3600 seconds")
+    if machine is not None:
+        check_method(machine, "apply")
+    if isinstance(machine, DiskStateMachine):
+        check_method(machine, "sync")
     if machine is None or directory is None:
         return
-    if not all(_defines(machine, name) or _defines(machine, f"{name}_path")
-               for name in ("save", "restore")):
-        raise TypeError(f"{type(machine).__name__} must define save() and restore() to use a "
-                        "directory")
+    for action in "save", "restore":
+        name = f"{action}_path" if _defines(machine, f"{action}_path") else action
+        if not _defines(machine, name):
+            raise TypeError(f"{type(machine).__name__} must define save() and restore() to use a "
+                            "directory")
+        check_method(machine, name)
 
 
 def _disown_all() -> None:
