@@ -7,6 +7,7 @@
 # make dist OUT=build   create the source tarball
 # make deb OUT=build    build the Debian packages; make deb-source builds only the source package
 # make rpm OUT=build    build the RPM packages
+# make netlink          regenerate the C files that derive from include/netlink/paxos.yaml
 # make clean            remove build products
 #
 # make demo             run three virtual hosts through a leader failure and a lock take-over
@@ -67,6 +68,9 @@ modules: headers
 tools:
 	$(MAKE) -C userspace
 
+netlink:
+	include/netlink/generate.py
+
 # Debian's headers name a key that only Debian has: no use to try to sign with it.
 unsigned = $(shell grep -qs 'SIG_KEY="output/signing_key.pem"' $(KERNELDIR)/.config && \
 	[ ! -e $(KERNELDIR)/output/signing_key.pem ] && echo CONFIG_MODULE_SIG_ALL=)
@@ -107,7 +111,8 @@ dkms-remove:
 	userspace/packaging/dkms remove $(VERSION)
 
 # The tarball has everything that building, installing and packaging need, but no tests.
-dist_files = $(sources) LICENSE $(shell find kmod include userspace -name '*.md' ! -path '*/build/*') \
+dist_files = $(sources) LICENSE include/netlink/generate.py \
+	$(shell find kmod include userspace -name '*.md' ! -path '*/build/*') \
 	$(wildcard $(addprefix userspace/, lib/LICENSE python/LICENSE python/pyproject.toml \
 	screens/*.txt)) $(shell find userspace/packaging -type f ! -name '.*' ! -name '*~')
 
@@ -173,5 +178,5 @@ clean:
 	done
 
 .PHONY: all help headers modules tools install uninstall dkms-source dkms-install dkms-remove \
-	dist deb deb-source rpm list-sources \
+	dist deb deb-source rpm list-sources netlink \
 	style demo test check lab check-kernels check-packages bench profile sim soak mutants fuzz clean

@@ -1,16 +1,66 @@
-# SPDX-License-Identifier: GPL-2.0 WITH Linux-syscall-note
+# SPDX-License-Identifier: ((GPL-2.0 WITH Linux-syscall-note) OR BSD-3-Clause)
 #
 # The generic netlink family "paxos" in the kernel's specification format (see
 # Documentation/netlink in Linux), for client generators and tools/net/ynl.
-# include/uapi/linux/paxos.h documents the same interface in more detail.
-# tests/static/netlink-spec compares both with the policies in kmod/netlink/family.c.
+#
+# This file is the source of the uapi header and of the kernel's policies: run
+# "make netlink" after a change. An entry's position determines its number, so
+# only append. The header reflows each doc, but keeps the line breaks of a
+# "doc: |" that follow a period or a colon.
 ---
 name: paxos
 protocol: genetlink-legacy
 uapi-header: linux/paxos.h
-doc: >-
-  Replicated logs based on Multi-Paxos: manage groups and their members, propose
-  values, read the log, and query status and statistics.
+doc: |
+  The generic netlink family "paxos" is the userspace interface of paxos.ko,
+  which replicates logs with Multi-Paxos. It manages groups and their members,
+  proposes values, reads the log, and reports status and statistics. This is its
+  complete reference.
+
+  Requests. Resolve the family id by asking the generic netlink controller for
+  PAXOS_GENL_NAME; the lookup loads the module. Each message consists of a
+  struct nlmsghdr, a struct genlmsghdr (version PAXOS_GENL_VERSION, reserved 0,
+  no user header) and attributes from enum paxos_attr. PAXOS_A_GROUP names a
+  group in the socket's network namespace. Validation is strict: a request is
+  refused if it has an attribute that the command does not accept, an attribute
+  of the wrong length, or a nest without NLA_F_NESTED.
+
+  Replies. A request with NLM_F_ACK is acknowledged by an NLMSG_ERROR with error
+  0. A reply has the command and the sequence number of its request. Immediate
+  commands reply before the acknowledgment. Queued commands reply after
+  it: PROPOSE, BARRIER, LEADER_TRANSFER, MEMBER_CHANGE, TRIM,
+  SNAPSHOT_INSTALLED, CLAIM_SET, CLAIM_DEL, FINALIZE and GROUP_DEL. Closing a
+  socket abandons its queued requests, but their values may still be chosen. A
+  dump (NLM_F_DUMP) is a series of messages that ends with NLMSG_DONE. A receive
+  buffer of 64 KiB is large enough for any datagram of a dump. Later versions
+  may add attributes and enum values, so clients must skip unknown ones.
+
+  Permissions. Commands and dumps need CAP_NET_ADMIN in the user namespace that
+  owns the network namespace, with these exceptions. If a group was created with
+  GID, members of that Unix group may use PROPOSE, BARRIER, LEARN, the CLAIM
+  commands and STATUS (but not its dump). If it was also created with
+  GID_SNAPSHOTS, they may use TRIM (without ALL), SNAPSHOT_INSTALLED,
+  CHANNEL_OPEN and CHANNEL_SEND too. Both the process that opened the socket and
+  the sender must have GID as their effective or a supplementary group. RESULTS
+  needs no permission. Any process in the network namespace may join the
+  multicast group PAXOS_MCGRP_LEARNED_NAME. Joining PAXOS_MCGRP_EVENTS_NAME
+  fails with EPERM without CAP_NET_ADMIN.
+
+  Errors. An error is an NLMSG_ERROR whose extack identifies the offending
+  attribute and has a message of at most PAXOS_MESSAGE_TEXT_MAX bytes that
+  explains what to do. An error after a dump has started is reported in
+  NLMSG_DONE, without a message. Any command may fail with EPERM (not
+  permitted), ENOENT (the group does not exist or is being deleted), EINVAL (an
+  attribute is missing or malformed) or ENOMEM. A queued command fails with
+  ENOBUFS, and queues nothing, if the socket would have more than
+  PAXOS_INFLIGHT_MAX requests in flight, or if the group's queue is full; see
+  paxos(4). Once a request is queued, its RESULT reports the outcome; enum
+  paxos_result_attr lists the errors that all queued commands share.
+
+  Encoding. Sizes are in bytes, and times are in the unit that ends their
+  name. Numbers are in host byte order unless stated otherwise. A string's
+  terminating NUL is optional. u64 attributes are not always 8-byte aligned;
+  where the kernel aligns one, a PAD attribute precedes it.
 
 c-family-name: paxos-genl-name
 c-version-name: paxos-genl-version
@@ -102,7 +152,7 @@ definitions:
     type: const
     name: clients-max
     value: 512
-    doc: client sessions; then the oldest is evicted
+    doc: most recently active clients remembered
   -
     type: const
     name: client-window
@@ -122,12 +172,12 @@ definitions:
     name: peer-claims-max
     type: const
     value: 2
-    doc: Claims that a node reports to its peers
+    doc: claims that a node reports to its peers
   -
     name: channels-max
     type: const
     value: 16
-    doc: Open channels of a group on one node
+    doc: open channels of a group on one node
   -
     type: const
     name: ancestors-max
@@ -364,7 +414,7 @@ definitions:
         name: moved
         doc: >-
           nothing was dropped, but NODE does not respond at its known address
-          and sends from a different one
+          and sends from a different host
       -
         name: unsent
         doc: >-
@@ -772,6 +822,7 @@ attribute-sets:
       -
         name: pad
         type: pad
+        doc: Aligns u64 attributes
       -
         name: mode
         type: u8
@@ -820,8 +871,8 @@ attribute-sets:
         name: gid
         type: u32
         doc: >-
-          Unix group whose members may use the group, as an id in the caller's
-          user namespace. See "Permissions" in include/uapi/linux/paxos.h
+          The Unix group whose members may use the group, as an id in the
+          caller's user namespace. See "Permissions" at the top of this file
       -
         name: retain
         type: u64
@@ -846,9 +897,9 @@ attribute-sets:
         checks:
           exact-len: key-size
         doc: >-
-          PAXOS_KEY_SIZE bytes: the key, shared by all nodes of the group, that
-          encrypts and authenticates datagrams. The kernel erases it from the
-          request and never reports it
+          The key, shared by all nodes of the group, that encrypts and
+          authenticates datagrams. The kernel erases it from the request and
+          never reports it
       -
         name: next-key
         type: binary
@@ -882,22 +933,23 @@ attribute-sets:
         checks:
           min-len: 1
           max-len: value-max
-        doc: A channel message
+        doc: A channel message of 1..PAXOS_VALUE_MAX bytes
       -
         name: exclusive
         type: flag
         doc: >-
-          Reserve the log for one kernel module, such as paxos_lock. propose,
-          trim, snapshot-installed, channels and RETAIN are refused (EPERM), and
-          members of GID may use only status and learn. learned is not sent. The
+          Reserve the log for one kernel module, such as paxos_lock. PROPOSE,
+          TRIM, SNAPSHOT_INSTALLED, channels and RETAIN are refused (EPERM), and
+          members of GID may use only STATUS and LEARN. LEARNED is not sent. The
           group needs KEY or INSECURE even on loopback, and with a key it cannot
           exchange datagrams with a member that lacks the flag
       -
         name: second-address
         type: binary
         doc: >-
-          As ADDRESS, on another network. Both addresses are monitored, and
-          traffic uses this one while the first does not work
+          struct sockaddr_in or sockaddr_in6: as ADDRESS, on another network.
+          Both addresses are monitored, and traffic uses this one while the
+          first does not work
       -
         name: never-lead
         type: u8
@@ -907,7 +959,7 @@ attribute-sets:
       -
         name: report
         type: nest
-        nested-attributes: report
+        nested-attributes: report-request
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1172,8 +1224,8 @@ attribute-sets:
         name: gid
         type: u32
         doc: >-
-          Unix group whose members may use the group, as an id in the reader's
-          user namespace; absent if there is none
+          The Unix group whose members may use the group, as an id in the
+          reader's user namespace; absent if there is none
       -
         name: pending
         type: u32
@@ -1221,7 +1273,7 @@ attribute-sets:
         nested-attributes: ancestor
         multi-attr: true
         doc: >-
-          Newest first: the logs that this one was salvaged from. Only with
+          The logs that this one was salvaged from, newest first. Only with
           LOG_ID
       -
         name: claim
@@ -1323,8 +1375,9 @@ attribute-sets:
         nested-attributes: claim
         multi-attr: true
         doc: >-
-          An application that holds no claim here, but has reported or is known to
-          have one on a peer
+          An application that holds no claim here, but has reported. On a node
+          without an application's claim, also one that its peers have; the node
+          remembers that across restarts
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1411,6 +1464,16 @@ attribute-sets:
       -
         name: pad
         type: pad
+  -
+    name: report-request
+    subset-of: report
+    doc: the attributes of a report that CLAIM_REPORT accepts
+    attributes:
+      - name: applied
+      - name: ready
+      - name: digest-slot
+      - name: digest
+      - name: error
   -
     name: stray
     name-prefix: paxos-stray-a-
@@ -1531,8 +1594,8 @@ attribute-sets:
         name: address
         type: binary
         doc: >-
-          struct sockaddr_in or sockaddr_in6: its address, from PEER_ADD or the
-          configuration; absent if unknown
+          struct sockaddr_in or sockaddr_in6: the address in use, from PEER_ADD,
+          the configuration or the source of its datagrams; absent if unknown
       -
         name: voter
         type: u8
@@ -1647,13 +1710,15 @@ attribute-sets:
         name: first-address
         type: binary
         doc: >-
-          Its main address. Present if it has a second one, or if the address
-          in use has a port that NAT has assigned
+          struct sockaddr_in or sockaddr_in6: its main address. Present if it
+          has a second one, or if the address in use has a port that NAT has
+          assigned
       -
         name: second-address
         type: binary
         doc: >-
-          The SECOND_ADDRESS of PEER_ADD; absent if there is none
+          struct sockaddr_in or sockaddr_in6: the SECOND_ADDRESS of PEER_ADD;
+          absent if there is none
       -
         name: first-up
         type: u8
@@ -1941,9 +2006,9 @@ attribute-sets:
         type: u64
         multi-attr: true
         doc: >-
-          Repeated PAXOS_HISTOGRAM_BUCKETS times. Bucket i, starting at 0,
-          counts the samples of at most 2^i us that are too long for the
-          previous bucket. The last bucket also counts all longer samples
+          Occurs PAXOS_HISTOGRAM_BUCKETS times. Bucket i, starting at 0, counts
+          the samples of at most 2^i us that are too long for the previous
+          bucket. The last bucket also counts all longer samples
       -
         name: pad
         type: pad
@@ -1954,31 +2019,36 @@ operations:
   list:
     -
       name: group-add
-      doc: >-
-        Create a group in this namespace and start it. Requires GROUP, DEVICE,
-        DEVICE_FD and LISTEN, and also KEY or INSECURE unless LISTEN is a
-        loopback address. With both KEY and INSECURE, the node accepts
-        encrypted and unencrypted datagrams, and sends unencrypted ones.
+      doc: |
+        Create a group in this namespace and start it.
+        Requires GROUP, DEVICE, DEVICE_FD and LISTEN, and also KEY or INSECURE
+        unless LISTEN is a loopback address. With both KEY and INSECURE, the
+        node accepts encrypted and unencrypted datagrams, and sends unencrypted
+        ones.
         Optional: NEXT_KEY (only with KEY and without INSECURE), HEARTBEAT_MS,
         ELECTION_MS, MODE, LEARN, ROLE, NODE (the device must belong to this
         node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY, EXCLUSIVE and NEVER_LEAD.
-        Reply:
-        GROUP, NODE, CLUSTER. The reply and the acknowledgment are sent once
-        the superblocks have been read. Until then, requests for the group fail
-        with ENOENT and a message that explains this. The journal is replayed
-        afterwards, in state "starting". EEXIST: the name is in use, or another
-        group here is the same node of the same cluster. EBUSY: the device or
-        the address is in use. EMEDIUMTYPE: the device holds other data, or
-        belongs to another node. EPROTONOSUPPORT: the device has a different
-        version of the disk format. EUCLEAN: the superblocks are corrupt.
+        Reply: GROUP, NODE, CLUSTER. The reply and the acknowledgment are sent
+        once the superblocks have been read. Until then, requests for the group
+        fail with ENOENT and a message that explains this. The journal is
+        replayed afterwards, in state "starting".
+        EEXIST: the name is in use, or another group here is the same node of
+        the same cluster.
+        EBUSY: the device or the address is in use.
+        EMEDIUMTYPE: the device holds other data, or belongs to another node.
+        EPROTONOSUPPORT: the device has a different version of the disk format.
+        EUCLEAN: the superblocks are corrupt.
         ENOSPC: there are too many groups, or the device is too small or has
-        shrunk since it was formatted. EFBIG: the journal ring is too large.
-        EBADF: DEVICE_FD is not open. EACCES: DEVICE_FD is not open for reading
-        and writing. EROFS: the device is read-only. ENOTBLK: DEVICE_FD is not
-        a block device. EOPNOTSUPP: the device is zoned. EADDRNOTAVAIL: LISTEN
-        is not a local address, or exists in several VRFs. EAFNOSUPPORT: LISTEN
-        is neither IPv4 nor IPv6. EIO and similar errors: the device cannot be
-        read.
+        shrunk since it was formatted.
+        EFBIG: the journal ring is too large.
+        EBADF: DEVICE_FD is not open.
+        EACCES: DEVICE_FD is not open for reading and writing.
+        EROFS: the device is read-only.
+        ENOTBLK: DEVICE_FD is not a block device.
+        EOPNOTSUPP: the device is zoned.
+        EADDRNOTAVAIL: LISTEN is not a local address, or exists in several VRFs.
+        EAFNOSUPPORT: LISTEN is neither IPv4 nor IPv6.
+        EIO and similar errors: the device cannot be read.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2010,12 +2080,13 @@ operations:
             - cluster
     -
       name: group-del
-      doc: >-
+      doc: |
         Stop and remove GROUP. Acknowledged at once. The group's pending
         requests complete with ESHUTDOWN, and the reply (GROUP) is sent once the
         device has been released. A leader first hands over, which delays the
-        reply by at most two seconds. EBUSY: kernel code has pinned the group;
-        the error message names that code.
+        reply by at most two seconds.
+        EBUSY: kernel code has pinned the group; the error message names that
+        code.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2027,7 +2098,7 @@ operations:
             - group
     -
       name: group-get
-      doc: >-
+      doc: |
         Dump the groups, one message each: GROUP, NODE, CLUSTER, DEVICE, LISTEN.
       attribute-set: paxos
       flags: [uns-admin-perm]
@@ -2041,15 +2112,17 @@ operations:
             - listen
     -
       name: peer-add
-      doc: >-
+      doc: |
         Set or replace the ADDRESS of peer NODE of GROUP, and its optional
-        SECOND_ADDRESS. Reply: GROUP, NODE, ADDRESS. EINVAL: NODE is this node,
-        an address has no port or is not a unicast address, the two are equal,
-        or NODE is not in the configuration. The last case is allowed while
-        there is no quorum, because this node may have missed a membership
-        change. EKEYREJECTED: NODE was removed from the group. EAFNOSUPPORT:
-        the group listens on the other address family. ENOSPC: too many nodes
-        have addresses.
+        SECOND_ADDRESS.
+        Reply: GROUP, NODE, ADDRESS.
+        EINVAL: NODE is this node, an address has no port or is not a unicast
+        address, the two are equal, or NODE is not in the configuration. The
+        last case is allowed while there is no quorum, because this node may
+        have missed a membership change.
+        EKEYREJECTED: NODE was removed from the group.
+        EAFNOSUPPORT: the group listens on the other address family.
+        ENOSPC: too many nodes have addresses.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2066,9 +2139,10 @@ operations:
             - address
     -
       name: peer-del
-      doc: >-
-        Delete the address that PEER_ADD set for peer NODE of GROUP. Reply:
-        GROUP, NODE. ENOENT: no address was set.
+      doc: |
+        Delete the addresses that PEER_ADD set for peer NODE of GROUP.
+        Reply: GROUP, NODE.
+        ENOENT: no address was set.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2082,12 +2156,14 @@ operations:
             - node
     -
       name: peer-get
-      doc: >-
+      doc: |
         Dump the peers of GROUP that have an address, one message each: GROUP,
         PEER.
       attribute-set: paxos
       flags: [uns-admin-perm]
       dump:
+        pre: paxos-nl-peer-get-start
+        post: paxos-nl-group-dump-done
         request:
           attributes:
             - group
@@ -2097,15 +2173,16 @@ operations:
             - peer
     -
       name: propose
-      doc: >-
+      doc: |
         Propose the value of each PROPOSAL (repeated) in GROUP. Acknowledged
         once all proposals are queued; on an error, none is queued. Each
         proposal gets exactly one RESULT, in a later PROPOSE message with the
-        request's sequence number: GROUP, RESULT (repeated). Results that do
-        not fit in the receive buffer are kept, and PAXOS_CMD_RESULTS resends
-        them. ENOBUFS: the socket would exceed PAXOS_INFLIGHT_MAX, or the
-        group's queue is full. EMSGSIZE: a value is longer than
-        PAXOS_VALUE_MAX. EINVAL: a value is empty.
+        request's sequence number: GROUP, RESULT (repeated). Results that do not
+        fit in the receive buffer are kept, and PAXOS_CMD_RESULTS resends them.
+        ENOBUFS: the socket would exceed PAXOS_INFLIGHT_MAX, or the group's
+        queue is full.
+        EMSGSIZE: a value is longer than PAXOS_VALUE_MAX.
+        EINVAL: a value is empty.
       attribute-set: paxos
       do:
         request:
@@ -2119,10 +2196,11 @@ operations:
             - result
     -
       name: results
-      doc: >-
+      doc: |
         Send the results that were kept because this socket's receive buffer was
         full.
       attribute-set: paxos
+      # No permission is needed, because the original requests were checked.
       do:
         reply:
           attributes:
@@ -2130,19 +2208,23 @@ operations:
             - result
     -
       name: learn
-      doc: >-
+      doc: |
         Dump at most COUNT chosen slots of GROUP, starting at SLOT. By default
         the dump starts at the first retained slot and covers all slots
         delivered so far. The first message holds GROUP, FIRST (first retained
-        slot), CHOSEN (commit index) and GENERATION. Each further message holds
-        one ENTRY. After an error, resume at the slot after the last one
-        received. ESTALE: SLOT is trimmed (the error message names the first
-        retained slot), or a slot was trimmed during the dump. EAGAIN: the
-        group is starting, or a slot's value is corrupt and is being fetched
-        from peers. ESHUTDOWN: the group was deleted. EIO and similar errors:
-        the disk cannot be read.
+        slot), CHOSEN (commit index) and GENERATION.
+        Each further message holds one ENTRY. After an error, resume at the slot
+        after the last one received.
+        ESTALE: SLOT is trimmed (the error message names the first retained
+        slot), or a slot was trimmed during the dump.
+        EAGAIN: the group is starting, or a slot's value is corrupt and is being
+        fetched from peers.
+        ESHUTDOWN: the group was deleted.
+        EIO and similar errors: the disk cannot be read.
       attribute-set: paxos
       dump:
+        pre: paxos-nl-learn-start
+        post: paxos-nl-learn-done
         request:
           attributes:
             - group
@@ -2157,7 +2239,7 @@ operations:
             - entry
     -
       name: learned
-      doc: >-
+      doc: |
         Multicast to "learned" when new slots have been delivered: GROUP, SLOT
         (the highest). One message may cover several slots, and messages may be
         lost, so use LEARN to read on from the last slot received.
@@ -2169,9 +2251,9 @@ operations:
           - slot
     -
       name: status
-      doc: >-
-        Get the status of GROUP, or dump that of every group. Reply: GROUP,
-        STATUS.
+      doc: |
+        Get the status of GROUP, or dump that of every group.
+        Reply: GROUP, STATUS.
       attribute-set: paxos
       do:
         request:
@@ -2182,17 +2264,18 @@ operations:
             - group
             - status
       dump:
+        pre: paxos-nl-status-start
         reply:
           attributes:
             - group
             - status
     -
       name: barrier
-      doc: >-
+      doc: |
         Get a slot S of GROUP such that every value acknowledged before this
-        request is at or below S. Takes TIMEOUT_MS. Queued. Reply: GROUP and
-        one RESULT, whose SLOT is S. RESULT errors: EHOSTUNREACH: no majority
-        confirmed the barrier in time.
+        request is at or below S. Takes TIMEOUT_MS. Queued.
+        Reply: GROUP and one RESULT, whose SLOT is S. RESULT errors:
+        EHOSTUNREACH: no majority confirmed the barrier in time.
       attribute-set: paxos
       do:
         request:
@@ -2206,13 +2289,15 @@ operations:
             - result
     -
       name: leader-transfer
-      doc: >-
+      doc: |
         Make NODE, a caught-up voter, the leader of GROUP. NODE then leads
         regardless of priorities, until it loses the leadership or any node's
-        PRIORITY changes. Takes TIMEOUT_MS. Queued. Reply: GROUP, RESULT.
-        RESULT errors: EINVAL: NODE is not a voter. EAGAIN: NODE has not caught
-        up. ETIMEDOUT: another node is the leader. EHOSTUNREACH: there is no
-        leader.
+        PRIORITY changes. Takes TIMEOUT_MS. Queued.
+        Reply: GROUP, RESULT. RESULT errors:
+        EINVAL: NODE is not a voter, or has NEVER_LEAD.
+        EAGAIN: NODE has not caught up.
+        ETIMEDOUT: another node is the leader.
+        EHOSTUNREACH: there is no leader.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2227,17 +2312,21 @@ operations:
             - result
     -
       name: member-change
-      doc: >-
-        Change the configuration of GROUP. Requires MEMBER_OP and NODE. ADD
-        and MOVE also require ADDRESS, and REPLACE requires OTHER, the node that
-        takes NODE's place. Takes FORCE and TIMEOUT_MS. Queued. Reply, once
-        the change is complete: GROUP and a RESULT whose SLOT is that of the new
-        configuration. RESULT errors: EINVAL: the change is not valid for this
-        configuration. EEXIST: NODE is already a member. ENOENT: NODE is not a
-        member. EKEYREJECTED: the node id was used before. EAGAIN: the node
-        has not caught up. EPERM: the group would lose its working majority;
-        FORCE overrides this. EBUSY: another change is in progress. ESTALE:
-        another change was chosen first. ETIMEDOUT: the outcome is unknown.
+      doc: |
+        Change the configuration of GROUP. Requires MEMBER_OP and NODE.
+        ADD and MOVE also require ADDRESS, and REPLACE requires OTHER, the node
+        that takes NODE's place. Takes FORCE and TIMEOUT_MS. Queued.
+        Reply, once the change is complete: GROUP and a RESULT whose SLOT is
+        that of the new configuration. RESULT errors:
+        EINVAL: the change is not valid for this configuration.
+        EEXIST: NODE is already a member.
+        ENOENT: NODE is not a member.
+        EKEYREJECTED: the node id was used before.
+        EAGAIN: the node has not caught up.
+        EPERM: the group would lose its working majority; FORCE overrides this.
+        EBUSY: another change is in progress.
+        ESTALE: another change was chosen first.
+        ETIMEDOUT: the outcome is unknown.
         EHOSTUNREACH: NODE does not respond, or there is no quorum; nothing was
         changed.
       attribute-set: paxos
@@ -2258,13 +2347,15 @@ operations:
             - result
     -
       name: member-get
-      doc: >-
+      doc: |
         Dump the members of GROUP's configuration, one message each: GROUP, SLOT
-        (of the configuration; 0 for the initial one), PEER. EAGAIN: the group
-        is starting or has stopped.
+        (of the configuration; 0 for the initial one), PEER.
+        EAGAIN: the group is starting or has stopped.
       attribute-set: paxos
       flags: [uns-admin-perm]
       dump:
+        pre: paxos-nl-member-get-start
+        post: paxos-nl-group-dump-done
         request:
           attributes:
             - group
@@ -2275,16 +2366,18 @@ operations:
             - peer
     -
       name: trim
-      doc: >-
+      doc: |
         Discard the slots of GROUP through SLOT on this node, and free their
         journal space. Claims on this node do not restrict TRIM. With ALL, the
-        other reachable nodes are asked to do the same, each once it has SLOT.
-        Takes TIMEOUT_MS. Queued. Reply: GROUP and a RESULT whose SLOT is the
-        resulting trim point. RESULT errors: ERANGE: SLOT is not yet chosen and
-        durable on this node. ENOSPC: the journal is so full that a trim must
-        free more space than this one would. EUCLEAN: a record through SLOT is
-        corrupt and was not repaired in time; the message names a later slot
-        that works.
+        other reachable nodes are asked to do the same, each once it has
+        SLOT. Takes TIMEOUT_MS. Queued.
+        Reply: GROUP and a RESULT whose SLOT is the resulting trim point. RESULT
+        errors:
+        ERANGE: SLOT is not yet chosen and durable on this node.
+        ENOSPC: the journal is so full that a trim must free more space than
+        this one would.
+        EUCLEAN: a record through SLOT is corrupt and was not repaired in time;
+        the message names a later slot that works.
       attribute-set: paxos
       do:
         request:
@@ -2300,13 +2393,14 @@ operations:
             - result
     -
       name: snapshot-installed
-      doc: >-
+      doc: |
         Report that the application has installed a snapshot through SLOT, so
         that the node resumes learning after that slot. Queued, with the same
-        reply as TRIM. RESULT errors: ERANGE: no reachable node knows that SLOT
-        is chosen. ESTALE: SLOT is below every peer's trim point; the RESULT's
-        SLOT is the oldest snapshot that would be accepted. EHOSTUNREACH: no
-        peer responds.
+        reply as TRIM. RESULT errors:
+        ERANGE: no reachable node knows that SLOT is chosen.
+        ESTALE: SLOT is below every peer's trim point; the RESULT's SLOT is the
+        oldest snapshot that would be accepted.
+        EHOSTUNREACH: no peer responds.
       attribute-set: paxos
       do:
         request:
@@ -2321,7 +2415,7 @@ operations:
             - result
     -
       name: event
-      doc: >-
+      doc: |
         Multicast to "events" for each event of a group: GROUP, EVENT. The
         events of a group are numbered. A listener that sees a gap, or gets
         ENOBUFS from its socket, has missed events and should read the current
@@ -2334,12 +2428,13 @@ operations:
           - event
     -
       name: stats
-      doc: >-
-        Get the statistics of GROUP, or dump those of every group. Reply:
-        GROUP, NODE, STATS. RESET subtracts exactly the reported values from
-        the counters, for all readers. Nothing is reset if the reply cannot be
-        sent, but the values are lost if the client exits before reading it. A
-        dump does not accept RESET.
+      doc: |
+        Get the statistics of GROUP, or dump those of every group.
+        Reply: GROUP, NODE, STATS.
+        RESET subtracts exactly the reported values from the counters, for all
+        readers. Nothing is reset if the reply cannot be sent, but the values
+        are lost if the client exits before reading it. A dump does not accept
+        RESET.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2353,6 +2448,7 @@ operations:
             - node
             - stats
       dump:
+        pre: paxos-nl-stats-start
         reply:
           attributes:
             - group
@@ -2360,11 +2456,12 @@ operations:
             - stats
     -
       name: key-add
-      doc: >-
+      doc: |
         Make GROUP also accept datagrams that are encrypted with KEY or, with
         INSECURE, unencrypted datagrams. Adding a key that is already loaded is
-        not an error. Reply: GROUP, KEY_ID. ENOSPC: two keys are already
-        loaded.
+        not an error.
+        Reply: GROUP, KEY_ID.
+        ENOSPC: two keys are already loaded.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2379,9 +2476,11 @@ operations:
             - key-id
     -
       name: key-use
-      doc: >-
+      doc: |
         Make GROUP send with the loaded key KEY_ID. It is not an error if it
-        already does. Reply: GROUP, KEY_ID. ENOENT: the key is not loaded.
+        already does.
+        Reply: GROUP, KEY_ID.
+        ENOENT: the key is not loaded.
         EBUSY: a reachable member does not accept the key; FORCE overrides this.
       attribute-set: paxos
       flags: [uns-admin-perm]
@@ -2397,10 +2496,12 @@ operations:
             - key-id
     -
       name: key-drop
-      doc: >-
-        Remove the key KEY_ID from GROUP. Reply: GROUP, KEY_ID. ENOENT: the
-        key is not loaded. EINVAL: this node sends with the key. EBUSY: a
-        reachable member sends with the key; FORCE overrides this.
+      doc: |
+        Remove the key KEY_ID from GROUP.
+        Reply: GROUP, KEY_ID.
+        ENOENT: the key is not loaded.
+        EINVAL: this node sends with the key.
+        EBUSY: a reachable member sends with the key; FORCE overrides this.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2415,14 +2516,14 @@ operations:
             - key-id
     -
       name: claim-set
-      doc: >-
+      doc: |
         Create or move the claim named CLAIM on this node's log of GROUP.
         Automatic trimming (RETAIN, or a TRIM with ALL on another node) then
-        keeps every slot after SLOT. Takes TIMEOUT_MS. Queued. Reply, once
-        the claim is durable: GROUP and a RESULT whose SLOT is the trim point.
-        If that is above the requested SLOT, the slots between them were already
-        trimmed. RESULT errors: ENOSPC: there are already PAXOS_CLAIMS_MAX
-        claims.
+        keeps every slot after SLOT. Takes TIMEOUT_MS. Queued.
+        Reply, once the claim is durable: GROUP and a RESULT whose SLOT is the
+        trim point. If that is above the requested SLOT, the slots between them
+        were already trimmed. RESULT errors:
+        ENOSPC: there are already PAXOS_CLAIMS_MAX claims.
       attribute-set: paxos
       do:
         request:
@@ -2438,9 +2539,10 @@ operations:
             - result
     -
       name: claim-del
-      doc: >-
+      doc: |
         Remove the claim named CLAIM. Queued, with the same reply as CLAIM_SET.
-        RESULT errors: ENOENT: there is no such claim.
+        RESULT errors:
+        ENOENT: there is no such claim.
       attribute-set: paxos
       do:
         request:
@@ -2454,13 +2556,15 @@ operations:
             - result
     -
       name: finalize
-      doc: >-
+      doc: |
         Raise the log format of GROUP to the newest that this module supports.
-        Older modules cannot run the group afterwards. It is not an error if
-        the format is already in effect. Takes TIMEOUT_MS. Queued. Reply,
-        once the format is in effect on this node: GROUP, RESULT. RESULT
-        errors: EPROTONOSUPPORT: a member runs an older module. EHOSTUNREACH: a
-        member is unreachable. ETIMEDOUT: the outcome is unknown.
+        Older modules cannot run the group afterwards. It is not an error if the
+        format is already in effect. Takes TIMEOUT_MS. Queued.
+        Reply, once the format is in effect on this node: GROUP, RESULT. RESULT
+        errors:
+        EPROTONOSUPPORT: a member runs an older module.
+        EHOSTUNREACH: a member is unreachable.
+        ETIMEDOUT: the outcome is unknown.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2474,9 +2578,10 @@ operations:
             - result
     -
       name: group-set
-      doc: >-
+      doc: |
         Change settings of the running GROUP: RETAIN (0 disables it), PRIORITY
-        and NEVER_LEAD. Reply: GROUP.
+        and NEVER_LEAD.
+        Reply: GROUP.
       attribute-set: paxos
       flags: [uns-admin-perm]
       do:
@@ -2491,11 +2596,12 @@ operations:
             - group
     -
       name: channel-open
-      doc: >-
+      doc: |
         Make this socket the receiver of CHANNEL of GROUP on this node, until
-        the socket is closed or the group stops. Repeating the request is not
-        an error. There is no reply. EADDRINUSE: another socket has the
-        channel. ENOSPC: PAXOS_CHANNELS_MAX channels are open.
+        the socket is closed or the group stops. Repeating the request is not an
+        error. There is no reply.
+        EADDRINUSE: another socket has the channel.
+        ENOSPC: PAXOS_CHANNELS_MAX channels are open.
       attribute-set: paxos
       do:
         request:
@@ -2504,13 +2610,15 @@ operations:
             - channel
     -
       name: channel-send
-      doc: >-
+      doc: |
         Send DATA to CHANNEL of GROUP on member NODE, over the group's socket
         and with its key. Nothing is written to the journal. Delivery is best
         effort, and protocol traffic has priority. There is no reply, and the
-        channel need not be open here. ENOBUFS: the queue is full; try again
-        later. EMSGSIZE: DATA is longer than PAXOS_VALUE_MAX. EINVAL: DATA is
-        empty, or NODE is this node. ENXIO: NODE is not a member.
+        channel need not be open here.
+        ENOBUFS: the queue is full; try again later.
+        EMSGSIZE: DATA is longer than PAXOS_VALUE_MAX.
+        EINVAL: DATA is empty, or NODE is this node.
+        ENXIO: NODE is not a member.
         EHOSTUNREACH: NODE is unreachable, or the group is not running.
         EPROTONOSUPPORT: NODE runs a module without channels.
       attribute-set: paxos
@@ -2523,7 +2631,7 @@ operations:
             - data
     -
       name: channel-message
-      doc: >-
+      doc: |
         Sent to the socket that opened CHANNEL, with sequence number 0: GROUP,
         CHANNEL, NODE (the sender) and DATA. It is dropped if no socket has the
         channel, or if the socket's receive buffer is full; the socket then
@@ -2537,13 +2645,14 @@ operations:
           - data
     -
       name: claim-report
-      doc: >-
+      doc: |
         Replace the REPORT of the application whose claim is named CLAIM. The
         claim need not exist yet. STATUS shows the report on every member, until
         the group stops on this node or the claim is deleted. Nothing is written
         to the disk, and there is no reply. An application reports about once a
-        second, so that the age of its report shows whether it runs. EINVAL:
-        CLAIM is not an application's name, which is "libpaxos" or "redis".
+        second, so that the age of its report shows whether it runs.
+        EINVAL: CLAIM is not an application's name, which is "libpaxos" or
+        "redis".
       attribute-set: paxos
       do:
         request:

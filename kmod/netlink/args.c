@@ -12,14 +12,6 @@
 #include "../group.h"
 #include "family.h"
 
-static const struct genl_multicast_group multicasts[] = {
-	[PAXOS_MULTICAST_LEARNED] = { .name = PAXOS_MCGRP_LEARNED_NAME },
-	[PAXOS_MULTICAST_EVENTS] = {
-		.name = PAXOS_MCGRP_EVENTS_NAME,
-		.flags = GENL_MCAST_CAP_NET_ADMIN,
-	},
-};
-
 /* paxos_nl_register() fills in the operations. */
 struct genl_family paxos_family = {
 	.name = PAXOS_GENL_NAME,
@@ -28,8 +20,8 @@ struct genl_family paxos_family = {
 	.netnsok = true,
 	.parallel_ops = true,
 	.module = THIS_MODULE,
-	.mcgrps = multicasts,
-	.n_mcgrps = ARRAY_SIZE(multicasts),
+	.mcgrps = paxos_multicasts,
+	.n_mcgrps = ARRAY_SIZE(paxos_multicasts),
 	PAXOS_GENL_STRICT
 };
 

@@ -7,6 +7,7 @@
 #include <net/genetlink.h>
 
 #include "../request.h"
+#include "policy.h"
 
 struct net;
 struct netlink_callback;
@@ -14,12 +15,6 @@ struct paxos_address;
 struct paxos_group;
 struct paxos_group_event;
 struct paxos_view;
-
-/* Indices into paxos_family.mcgrps. */
-enum paxos_multicast {
-	PAXOS_MULTICAST_LEARNED,
-	PAXOS_MULTICAST_EVENTS,
-};
 
 extern struct genl_family paxos_family;
 

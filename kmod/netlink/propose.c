@@ -11,14 +11,6 @@
 #include "family.h"
 #include "requester.h"
 
-static const struct nla_policy proposal_policy[PAXOS_PROPOSAL_A_MAX + 1] = {
-	[PAXOS_PROPOSAL_A_VALUE]	= { .type = NLA_BINARY },
-	[PAXOS_PROPOSAL_A_COOKIE]	= { .type = NLA_U64 },
-	[PAXOS_PROPOSAL_A_TIMEOUT_MS]	= { .type = NLA_U32 },
-	[PAXOS_PROPOSAL_A_CLIENT]	= { .type = NLA_U64 },
-	[PAXOS_PROPOSAL_A_SEQUENCE]	= { .type = NLA_U64 },
-};
-
 /* The proposals of one request share their allocations. */
 struct pools {
 	struct paxos_pool requests, values;
@@ -117,7 +109,7 @@ static int parse_client(struct paxos_request *request, struct nlattr **tb,
 static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct pools *pools,
 					       u32 expected, struct netlink_ext_ack *extack)
 {
-	struct nlattr *tb[PAXOS_PROPOSAL_A_MAX + 1] = {};
+	struct nlattr *tb[ARRAY_SIZE(paxos_proposal_policy)] = {};
 	const struct nlattr *value;
 	struct paxos_nl_request *nlreq;
 	u32 timeout_ms, before;
@@ -125,7 +117,7 @@ static struct paxos_nl_request *parse_proposal(const struct nlattr *attr, struct
 	u8 *data;
 
 	if (!parse_attrs_fast(tb, attr))
-		err = nla_parse_nested(tb, PAXOS_PROPOSAL_A_MAX, attr, proposal_policy, extack);
+		err = nla_parse_nested(tb, ARRAY_SIZE(tb) - 1, attr, paxos_proposal_policy, extack);
 	if (err)
 		return ERR_PTR(err);
 	value = tb[PAXOS_PROPOSAL_A_VALUE];

@@ -6,14 +6,6 @@
 #include "../group.h"
 #include "family.h"
 
-static const struct nla_policy report_policy[PAXOS_REPORT_A_ERROR + 1] = {
-	[PAXOS_REPORT_A_APPLIED]	= { .type = NLA_U64 },
-	[PAXOS_REPORT_A_READY]		= { .type = NLA_FLAG },
-	[PAXOS_REPORT_A_DIGEST_SLOT]	= { .type = NLA_U64 },
-	[PAXOS_REPORT_A_DIGEST]		= { .type = NLA_U64 },
-	[PAXOS_REPORT_A_ERROR]		= { .type = NLA_STRING },
-};
-
 static u64 u64_or_zero(const struct nlattr *attr)
 {
 	return attr ? nla_get_u64(attr) : 0;
@@ -22,14 +14,15 @@ static u64 u64_or_zero(const struct nlattr *attr)
 static int parse_report(struct paxos_report *report, struct genl_info *info)
 {
 	const struct nlattr *nest = info->attrs[PAXOS_A_REPORT];
-	struct nlattr *tb[ARRAY_SIZE(report_policy)];
+	struct nlattr *tb[ARRAY_SIZE(paxos_report_request_policy)];
 	int err;
 
 	if (!nest) {
 		NL_SET_ERR_MSG(info->extack, "missing report");
 		return -EINVAL;
 	}
-	err = nla_parse_nested(tb, ARRAY_SIZE(tb) - 1, nest, report_policy, info->extack);
+	err = nla_parse_nested(tb, ARRAY_SIZE(tb) - 1, nest, paxos_report_request_policy,
+			       info->extack);
 	if (err)
 		return err;
 	report->applied = u64_or_zero(tb[PAXOS_REPORT_A_APPLIED]);
