@@ -9,9 +9,10 @@
 
 #include "fields.h"
 
-#define TYPE(member) _Generic(((struct ipc_status *)0)->member, bool : FIELD_BOOL, \
-	uint8_t : FIELD_U8, uint16_t : FIELD_U16, uint32_t : FIELD_U32, uint64_t : FIELD_U64)
-#define MEMBER(...) .offset = FIELD(__VA_ARGS__), .type = TYPE(__VA_ARGS__)
+#define MEMBER(...) .offset = FIELD(__VA_ARGS__),					\
+	.type = _Generic(((struct ipc_status *)0)->__VA_ARGS__, bool : FIELD_BOOL,	\
+			 uint8_t : FIELD_U8, uint16_t : FIELD_U16,			\
+			 uint32_t : FIELD_U32, uint64_t : FIELD_U64)
 
 const struct field status_fields[] = {
 	{ MEMBER(leader), .key = "leader", .zero_is_null = true, .metric = "paxos_leader_node",
