@@ -47,7 +47,7 @@ struct sync_call {
  * @net: the network namespace that the group was created in
  * @name: the group's name
  *
- * Context: any.
+ * Context: any, including the pernet operations that create and destroy @net.
  * Return: the group, with a reference that paxos_group_put() releases; NULL if there is no such
  * group.
  */

@@ -511,7 +511,7 @@ void paxos_group_end_all(struct net *net)
 		paxos_pins_force_close(&group->pins);
 		mutex_lock(&group->lock);
 		paxos_socket_close(&group->transmit.socket);
-		group->net = NULL;
+		WRITE_ONCE(group->net, NULL);
 		mutex_unlock(&group->lock);
 		queue_work(paxos_groups_workqueue, &group->end_work);
 	}

@@ -6,7 +6,6 @@
 #ifndef _PAXOS_GROUP_H
 #define _PAXOS_GROUP_H
 
-#include <linux/hashtable.h>
 #include <linux/kref.h>
 #include <linux/list.h>
 #include <linux/mutex.h>
@@ -94,13 +93,13 @@ struct paxos_group {
 	struct task_struct *thread;
 	struct paxos_container container;
 
-	/* Protected by paxos_net.lock.  @list, @by_name and @ready are also read without it. */
+	/* Protected by paxos_net.lock.  @list and @ready are also read without it. */
 	struct list_head list;
-	struct hlist_node by_name;
 	long number;			/* increases along the list; the cursor of dumps */
 	bool ready;			/* the group can be found by name; never cleared */
 	bool known;			/* @cluster and @node are valid and were checked */
 
+	struct hlist_node by_name;	/* see groups.c */
 	struct rcu_head rcu;
 	struct kref refs;
 	/*
@@ -137,7 +136,7 @@ struct paxos_group {
 	 * disk.
 	 */
 	struct mutex lock;
-	struct net *net;		/* NULL once the namespace has exited */
+	struct net *net;		/* NULL once the namespace has exited; read by lookups */
 	enum paxos_phase phase;
 	struct paxos_replica *replica;	/* owned by @start_work until the phase is RUNNING */
 	struct paxos_batch *batch;
@@ -201,9 +200,8 @@ struct paxos_group_request {
 
 /* The module's state in one network namespace. */
 struct paxos_net {
-	struct mutex lock;		/* protects the next four fields */
+	struct mutex lock;		/* protects the next three fields */
 	struct list_head groups;	/* read under RCU too */
-	DECLARE_HASHTABLE(by_name, 6);	/* the same groups; read under RCU too */
 	unsigned int count;
 	long last_number;		/* the last paxos_group.number that was assigned */
 	struct mutex sockets_lock;	/* protects @sockets; see netlink/requester.c */

@@ -7,6 +7,7 @@
  * with the last one.  group.c creates and stops groups.
  */
 #include <linux/ctype.h>
+#include <linux/hashtable.h>
 #include <linux/jhash.h>
 #include <linux/slab.h>
 #include <net/net_namespace.h>
@@ -21,6 +22,13 @@ struct workqueue_struct *paxos_storage_workqueue;
 struct workqueue_struct *paxos_diskwork_workqueue;
 
 unsigned int paxos_net_id;
+
+/*
+ * The groups of all namespaces, by namespace and name.  Lookups cannot use paxos_net, because other
+ * modules' pernet operations run before it is allocated and after it is freed.
+ */
+static DEFINE_HASHTABLE(names, 8);
+static DEFINE_SPINLOCK(names_lock);	/* serializes changes */
 
 /* Return this module's state for @net. */
 struct paxos_net *paxos_net(struct net *net)
@@ -41,22 +49,21 @@ void paxos_group_drop(struct paxos_group *group)
 	kref_put(&group->refs, free_group);
 }
 
-static u32 name_hash(const char *name)
+static u32 name_hash(const struct net *net, const char *name)
 {
-	return jhash(name, strlen(name), 0);
+	return jhash(name, strlen(name), hash32_ptr(net));
 }
 
 /* Return group @name of @net with a new reference, or NULL.  Any context. */
 struct paxos_group *paxos_group_find(struct net *net, const char *name)
 {
-	struct paxos_net *pn = paxos_net(net);
-	u32 hash = name_hash(name);
+	u32 hash = name_hash(net, name);
 	struct paxos_group *group;
 
 	rcu_read_lock();
-	hash_for_each_possible_rcu(pn->by_name, group, by_name, hash)
-		if (READ_ONCE(group->ready) && !strcmp(group->name, name) &&
-		    kref_get_unless_zero(&group->refs))
+	hash_for_each_possible_rcu(names, group, by_name, hash)
+		if (READ_ONCE(group->ready) && READ_ONCE(group->net) == net &&
+		    !strcmp(group->name, name) && kref_get_unless_zero(&group->refs))
 			goto found;
 	group = NULL;
 found:
@@ -82,7 +89,9 @@ void paxos_group_unlist(struct paxos_net *pn, struct paxos_group *group)
 {
 	lockdep_assert_held(&pn->lock);
 	list_del_rcu(&group->list);
+	spin_lock(&names_lock);
 	hash_del_rcu(&group->by_name);
+	spin_unlock(&names_lock);
 	pn->count--;
 }
 
@@ -111,7 +120,9 @@ int paxos_group_enlist(struct paxos_net *pn, struct paxos_group *group,
 	}
 	group->number = ++pn->last_number;
 	list_add_tail_rcu(&group->list, &pn->groups);
-	hash_add_rcu(pn->by_name, &group->by_name, name_hash(group->name));
+	spin_lock(&names_lock);
+	hash_add_rcu(names, &group->by_name, name_hash(group->net, group->name));
+	spin_unlock(&names_lock);
 	pn->count++;
 unlock:
 	mutex_unlock(&pn->lock);

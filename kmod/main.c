@@ -20,7 +20,6 @@ static int __net_init netns_init(struct net *net)
 
 	mutex_init(&pn->lock);
 	INIT_LIST_HEAD(&pn->groups);
-	hash_init(pn->by_name);
 	mutex_init(&pn->sockets_lock);
 	pn->sockets = RB_ROOT;
 	return 0;

@@ -47,6 +47,16 @@ pinned_namespace_ends() {
 	comes_true 60 rmmod paxos_consumer && return $status
 }
 
+last_lookup() { dmesg | sed -n "s/.*paxos_consumer: pernet $1 found //p" | tail -n 1; } # init|exit
+
+pernet_lookups() {
+	insmod /paxos_consumer.ko group=kv pernet=1 || return
+	is 3 eval 'dmesg | grep -c "pernet init found the group"' && ip netns add n9 &&
+		is nothing last_lookup init && ip netns del n9 && comes_true 30 is nothing last_lookup exit
+	local status=$?
+	rmmod paxos_consumer && return $status
+}
+
 # The packet loss of earlier parts can start a link survey, which saturates the debug kernel's
 # emulated CPU.  A restart discards the link statistics that start it.
 [ "$size" != small ] || ok "the group restarts" eval 'stop_cluster 3 && start_cluster 3'
@@ -55,5 +65,6 @@ if [ "$size" != small ]; then
 	ok "and at a follower" consume "$(follower 3)"
 	ok "the same log on all three afterwards" same_logs 3
 fi
+ok "pernet operations find no group in a new or exiting namespace" pernet_lookups
 ok "a group that kernel code holds cannot be deleted, and it says who" pinned
 ok "the end of its namespace ends a group that is held" pinned_namespace_ends

@@ -42,6 +42,10 @@
 #define BURST		32u	/* proposals of one run of the timer */
 #define VALUE_MAX	64u	/* bytes of our values */
 
+static bool pernet;
+module_param(pernet, bool, 0444);
+MODULE_PARM_DESC(pernet, "only look the group up whenever a namespace is created or destroyed");
+
 static char *group = "kv";
 module_param(group, charp, 0444);
 MODULE_PARM_DESC(group, "name of the group, in the namespace of insmod");
@@ -442,10 +446,34 @@ static struct genl_family family = {
 	.n_ops = ARRAY_SIZE(operations),
 };
 
+/* A pernet subsystem is initialized before paxos.ko knows the namespace, and exits after that. */
+static void look_up(struct net *net, const char *when)
+{
+	struct paxos_group *found = paxos_group_get(net, group);
+
+	pr_info("pernet %s found %s\n", when, found ? "the group" : "nothing");
+	paxos_group_put(found);
+}
+
+static int __net_init netns_init(struct net *net)
+{
+	look_up(net, "init");
+	return 0;
+}
+
+static void __net_exit netns_exit(struct net *net)
+{
+	look_up(net, "exit");
+}
+
+static struct pernet_operations net_operations = { .init = netns_init, .exit = netns_exit };
+
 static int __init consumer_begin(void)
 {
 	int err;
 
+	if (pernet)
+		return register_pernet_subsys(&net_operations);
 	if (!count || count > COUNT_MAX)
 		return -EINVAL;
 	err = genl_register_family(&family);
@@ -486,6 +514,10 @@ unregister:
 
 static void __exit consumer_end(void)
 {
+	if (pernet) {
+		unregister_pernet_subsys(&net_operations);
+		return;
+	}
 	/*
 	 * The thread ends when all is answered: no callback is left then, but
 	 * perhaps at its last unlock.
