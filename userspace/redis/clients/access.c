@@ -17,6 +17,7 @@
 #define WRAPPER "+paxos"	/* begins both of them */
 #define READ_WRAPPER "+paxos.read"
 #define SETTLE_MS 10
+#define PADDED_WORDS 16		/* more than any command requires */
 
 /*
  * The filter sees an ACL command before it runs, and its wrapper or a pause can let other
@@ -39,8 +40,22 @@ static struct {
 	struct bytes rules;
 } made;
 
+/*
+ * Most servers look for the keys without checking the arity, and read past the end of a command
+ * that is too short.  They find empty strings there.  Checking the arity first would change the
+ * error of other calls, which scripts in existing logs and on older hosts may store.
+ */
 static bool permits(struct redis_user *user, struct redis_string **argv, int argc)
 {
+	struct redis_string *padded[PADDED_WORDS];
+	static struct redis_string *empty;
+
+	if (argc < PADDED_WORDS) {
+		empty = empty ?: string_from("");
+		for (int i = 0; i < PADDED_WORDS; i++)
+			padded[i] = i < argc ? argv[i] : empty;
+		argv = padded;
+	}
 	errno = 0;
 	/* There is no such command or part, or it has other arguments: that Redis says. */
 	return redis.may_run(user, argv, argc) == REDIS_OK || errno == ENOENT || errno == EINVAL;
