@@ -6,10 +6,12 @@
  * judged where they run, by the rules as the client's host had them: so all hosts come to the same.
  */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "access.h"
+#include "../log/run.h"
 #include "../server/call.h"
 #include "command.h"
 
@@ -38,6 +40,7 @@ static struct redis_user *limited;
 static struct {
 	struct redis_user *user;
 	struct bytes rules;
+	char unknown[64];	/* a rule that this server cannot interpret, or empty */
 } made;
 
 /*
@@ -178,6 +181,61 @@ void access_put(struct bytes *bytes, struct redis_ctx *ctx)
 	bytes_put_block(bytes, cache.rules.at, cache.rules.size);
 }
 
+static bool is_known_rule(const char *rule)
+{
+	struct redis_user *user = redis.create_user("paxos-probe");
+	bool known = redis.set_user_rules(NULL, user, rule, NULL) == REDIS_OK;
+
+	redis.free_user(user);
+	return known;
+}
+
+/*
+ * Another server wrote @text.  Its rules for commands that this server lacks are overwritten with
+ * spaces, because review.c deals with calls of those.  Any other unknown rule is recorded.
+ */
+static void drop_unknown_commands(char *text)
+{
+	for (size_t size; *(text += strspn(text, " ()")); text += size) {
+		char after;
+
+		size = strcspn(text, " ");
+		if (strchr("~%&", *text))
+			continue;
+		size -= text[size - 1] == ')';
+		after = text[size];
+		text[size] = '\0';
+		if (!is_known_rule(text)) {
+			if (strchr("+-", *text) && text[1] != '@')
+				memset(text, ' ', size);
+			else
+				snprintf(made.unknown, sizeof(made.unknown), "%s", text);
+		}
+		text[size] = after;
+	}
+}
+
+static void make_user(char *rules)
+{
+	if (made.user)
+		redis.free_user(made.user);
+	made.user = redis.create_user("paxos-script");
+	made.unknown[0] = '\0';
+	if (redis.set_user_rules(NULL, made.user, rules, NULL) == REDIS_OK)
+		return;
+	drop_unknown_commands(rules);
+	/* What still fails, such as a pattern with quotation marks, fails on every host. */
+	if (!made.unknown[0] && redis.set_user_rules(NULL, made.user, rules, NULL) != REDIS_OK)
+		redis.log(call_ctx, "warning",
+			  "paxos: denying all commands to a script: cannot parse the ACL rules \"%s\"",
+			  rules);
+}
+
+void access_refresh(void)
+{
+	made.rules.size = 0;
+}
+
 void access_limit(const char *rules, size_t size)
 {
 	struct bytes text = { 0 };
@@ -185,18 +243,12 @@ void access_limit(const char *rules, size_t size)
 	limited = NULL;
 	if (!size)
 		return;
-	if (!made.user || size != made.rules.size || memcmp(rules, made.rules.at, size)) {
-		if (made.user)
-			redis.free_user(made.user);
+	if (size != made.rules.size || memcmp(rules, made.rules.at, size)) {
 		made.rules.size = 0;
 		bytes_put(&made.rules, rules, size);
 		bytes_put(&text, rules, size);
 		bytes_put(&text, "", 1);
-		made.user = redis.create_user("paxos-script");
-		if (redis.set_user_rules(NULL, made.user, (char *)text.at, NULL) != REDIS_OK)
-			redis.log(call_ctx, "warning",
-				  "paxos: denying all commands to a script: this server does not support the ACL rules \"%s\"",
-				  (char *)text.at);
+		make_user((char *)text.at);
 		bytes_free(&text);
 	}
 	limited = made.user;
@@ -226,6 +278,9 @@ bool access_allows(struct redis_filter *filter)
 
 	if (!limited)
 		return true;
+	if (made.unknown[0] && call_mode != CALL_READ)
+		run_stop("has a script with the ACL rule \"%s\", which this server does not support: upgrade this host",
+			 made.unknown);
 	argv = filter_argv(filter);
 	may = permits(limited, argv, redis.filter_count(filter));
 	free(argv);

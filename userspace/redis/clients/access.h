@@ -23,7 +23,9 @@ void access_limit(const char *rules, size_t size);
 /* The same, by the rules of the client of @ctx. */
 void access_limit_to(struct redis_ctx *ctx);
 void access_unlimit(void);
-/* May a script call this? */
+/* Call when the server's commands have changed. */
+void access_refresh(void);
+/* May a script call this?  Stops the server if it cannot interpret the rules of a log entry. */
 bool access_allows(struct redis_filter *filter);
 
 #endif

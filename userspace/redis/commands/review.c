@@ -8,6 +8,7 @@
 #include <limits.h>
 #include <string.h>
 
+#include "../clients/access.h"
 #include "../log/profile.h"
 #include "../log/rules.h"
 #include "../log/run.h"
@@ -409,6 +410,7 @@ static void on_module(struct redis_ctx *ctx, struct redis_event event, uint64_t 
 {
 	command_learn_again();
 	profile_refresh();
+	access_refresh();
 }
 
 void review_open(void)
