@@ -13,11 +13,13 @@
 #include "access.h"
 #include "../log/run.h"
 #include "../server/call.h"
+#include "../server/version.h"
 #include "command.h"
 
 #define NO_LIMITS " ~* &* +@all"	/* not "%R~*", only to read them */
 #define WRAPPER "+paxos"	/* begins both of them */
 #define READ_WRAPPER "+paxos.read"
+#define LUA_USER "paxos-lua"
 #define SETTLE_MS 10
 #define PADDED_WORDS 16		/* more than any command requires */
 
@@ -29,6 +31,7 @@ static struct {
 	uint64_t timer;			/* nonzero while an ACL command may be pending */
 	bool was_paused;		/* at the timer's previous run */
 	bool valid;
+	bool has_lua_user;		/* LUA_USER exists, with its original rules */
 	bool unlimited;			/* every user may run every command */
 	struct redis_string *name;	/* of the user who last ran a script, or NULL */
 	struct bytes rules;		/* that user's */
@@ -287,6 +290,33 @@ bool access_allows(struct redis_filter *filter)
 	return may;
 }
 
+/*
+ * In Valkey 9.1, acl_check_cmd() looks the script's user up by name, and crashes if there is none.
+ * Other servers permit everything then.  A disabled user without limits gives the same answers,
+ * whatever other users this host has.  @ctx gets a private copy, which ACL DELUSER cannot free.
+ */
+bool access_set_lua_user(struct redis_ctx *ctx, const struct redis_string *name)
+{
+	static struct redis_user *copy;
+	const struct command *command;
+
+	if (!redis.valkey || redis.server_version() < VERSION(9, 1, 0))
+		return false;
+	command = command_find(name);
+	if (!command || !command->runs_others)
+		return false;
+	if (!copy) {
+		copy = redis.create_user(LUA_USER);
+		redis.set_user_rules(NULL, copy, "alldbs" NO_LIMITS, NULL);
+	}
+	if (!cache.has_lua_user)
+		call_free(call_plain(call_ctx, "ACL", "ccccccc", "SETUSER", LUA_USER, "reset",
+				     "alldbs", "~*", "&*", "+@all"));
+	cache.has_lua_user = !cache.timer;
+	redis.set_user(ctx, copy);
+	return true;
+}
+
 void access_begin(void)
 {
 	struct redis_reply *all = call_plain(call_ctx, "ACL", "c", "USERS");
@@ -323,6 +353,7 @@ static void on_acl(struct redis_filter *filter)
 	int count = redis.filter_count(filter);
 
 	cache.valid = false;
+	cache.has_lua_user = false;
 	cache.was_paused = redis.clients_paused();
 	call_later(&cache.timer, SETTLE_MS, settle);
 	if (count > 2 && filter_has(filter, 1, "setuser")) {

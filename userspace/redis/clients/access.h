@@ -27,5 +27,7 @@ void access_unlimit(void);
 void access_refresh(void);
 /* May a script call this?  Stops the server if it cannot interpret the rules of a log entry. */
 bool access_allows(struct redis_filter *filter);
+/* True if the command @name must be called with the flag C, for which @ctx now has a user. */
+bool access_set_lua_user(struct redis_ctx *ctx, const struct redis_string *name);
 
 #endif

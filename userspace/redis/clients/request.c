@@ -47,13 +47,14 @@ static int forbid(struct redis_ctx *ctx, const struct command *command, struct r
 static int read_here(struct redis_ctx *ctx, const struct command *command,
 		     struct redis_string **argv, int argc)
 {
+	const char *format = access_set_lua_user(ctx, argv[0]) ? "CE0v" : "E0v";
 	enum call_mode before;
 
 	denial_set_client(redis.client_id(ctx));
 	if (command->runs_others)
 		access_limit_to(ctx);
 	before = call_enter(CALL_READ);
-	call_answer(ctx, redis.call(ctx, redis.text(argv[0], NULL), "E0v", argv + 1,
+	call_answer(ctx, redis.call(ctx, redis.text(argv[0], NULL), format, argv + 1,
 				    (size_t)argc - 1));
 	call_leave(before);
 	access_unlimit();

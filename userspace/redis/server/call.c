@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../clients/access.h"
 #include "../log/run.h"
 #include "call.h"
 
@@ -48,15 +49,17 @@ void call_begun(void)
 struct redis_reply *call_command(enum call_mode mode, int database, struct redis_string **argv,
 				 int argc, bool resp3)
 {
+	const char *format = resp3 ? "E3v" : "Ev";
 	enum call_mode before = call_enter(mode);
 	struct redis_reply *reply;
 
 	if (redis.select_db(call_ctx, database) != REDIS_OK)
 		run_stop("uses database %d: raise this server's \"databases\" setting", database);
+	if (access_set_lua_user(call_ctx, argv[0]))
+		format = resp3 ? "CE3v" : "CEv";
 	ours = argv;
 	our_count = argc;
-	reply = redis.call(call_ctx, redis.text(argv[0], NULL), resp3 ? "E3v" : "Ev", argv + 1,
-			   (size_t)argc - 1);
+	reply = redis.call(call_ctx, redis.text(argv[0], NULL), format, argv + 1, (size_t)argc - 1);
 	call_begun();	/* if it came to no call */
 	call_leave(before);
 	return reply;

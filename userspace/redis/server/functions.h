@@ -159,6 +159,7 @@ FUNCTION(ACLAddLogEntry, int (*log_denial)(struct redis_ctx *ctx, struct redis_u
 					   struct redis_string *object, enum redis_denial reason));
 FUNCTION(GetModuleUserFromUserName, struct redis_user *(*user_by_name)(struct redis_string *name));
 FUNCTION(CreateModuleUser, struct redis_user *(*create_user)(const char *name));
+FUNCTION(SetContextUser, void (*set_user)(struct redis_ctx *ctx, const struct redis_user *user));
 FUNCTION(FreeModuleUser, void (*free_user)(struct redis_user *user));
 FUNCTION(SetModuleUserACLString,
 	 int (*set_user_rules)(struct redis_ctx *ctx, struct redis_user *user, const char *rules,
