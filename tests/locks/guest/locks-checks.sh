@@ -203,7 +203,9 @@ stubborn_command_is_killed() {
 slow=(sh -c 'trap "echo false >$JOB.holder; sleep 6; exit 7" TERM; witness once $JOB; sleep 1000 & wait')
 
 # As systemctl stop does.  A check's process may have exited already.
-terminate_unit() { find "$cgroups/$1" -name cgroup.procs -exec cat {} + | xargs kill || true; } # job
+terminate_unit() { # job
+	find "$cgroups/$1" -name cgroup.procs -exec sh -c 'kill $(cat "$@") || true' sh {} +
+}
 
 terminate_wrapper() { kill "${wrapper[$1]}"; } # job
 

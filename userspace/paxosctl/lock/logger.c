@@ -33,11 +33,11 @@ static void serve(int channel, int pidfd)
 		if (length > 0) {
 			warning("%.*s", (int)length, text);
 			send(channel, "", 1, MSG_NOSIGNAL | MSG_DONTWAIT);
-		} else if (fds[1].revents) {
-			return;
-		} else {
-			poll(fds, 2, -1);
+			continue;
 		}
+		if (fds[1].revents)
+			return;
+		poll(fds, 2, -1);
 	}
 }
 
