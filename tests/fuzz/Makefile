@@ -16,7 +16,7 @@ TARGETS := message journal node path conf lock
 TOOL := ../../userspace/paxosctl
 TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
 		address clock number cli/args group/conf cli/output group/setting cli/suggest \
-		cli/text)
+		cli/option cli/text)
 TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi -I../../include \
 	      $(shell pkg-config --cflags jansson uuid)
 LOCK_OBJECTS := $(OUT)/lock.o $(OUT)/lock_entry.o $(OUT)/lock_machine.o

@@ -10,7 +10,7 @@ add_tiers packages debian:1200 updates:2600 rpm:150
 
 tier_docs() { with_module stock tests/acceptance/docs/run; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
-tier_interfaces() { with_module stock tests/acceptance/interfaces/run; }
+tier_interfaces() { userspace/tests/released-options && with_module stock tests/acceptance/interfaces/run; }
 tier_speed() { with_module stock tests/bench/run quick; }
 tier_powercuts() { with_module stock tests/system/powercuts 2; }
 

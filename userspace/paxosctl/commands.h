@@ -5,79 +5,23 @@
 #include "cli/args.h"
 #include "../lib/ipc.h"
 
-/* What the table in main.c points to, one file per noun. */
-extern const struct option format_options[];
-extern const struct option salvage_options[];
-extern const struct option inspect_options[];
-extern const struct option init_options[];
-extern const struct option config_new_options[];
-extern const struct option group_add_options[];
-extern const struct option propose_options[];
-extern const struct option learn_options[];
-extern const struct option monitor_options[];
-extern const struct option stats_options[];
-extern const struct option status_options[];
-extern const struct option trim_options[];
-extern const struct option backup_options[];
-extern const struct option up_options[];
-extern const struct option bench_options[];
-extern const struct option sandbox_up_options[];
-extern const struct option lock_options[];
-extern const struct option locks_options[];
+/* COMMAND() defines each of these beside its code. */
+extern const struct command propose_command, learn_command, status_command, barrier_command,
+	sandbox_up_command, sandbox_stop_command, sandbox_start_command, sandbox_down_command,
+	config_new_command, config_check_command, config_diff_command, init_command, up_command,
+	down_command, lock_command, locks_command, move_command, standby_command, wait_command,
+	top_command, monitor_command, stats_command, bench_command, member_list_command,
+	member_add_command, member_promote_command, member_remove_command, member_replace_command,
+	member_move_command, leader_command, leader_transfer_command, upgrade_finalize_command,
+	genkey_command, key_add_command, key_use_command, key_drop_command, trim_command,
+	snapshot_installed_command, claim_set_command, claim_del_command, claim_list_command,
+	backup_command, compare_command, inspect_command, salvage_command, format_command,
+	group_add_command, group_del_command, group_list_command, peer_add_command,
+	peer_del_command, peer_list_command, help_command, completion_command;
 
-int format_run(const struct args *args);
-int inspect_run(const struct args *args);
-int salvage_run(const struct args *args);
-int group_add_run(const struct args *args);
-int group_del_run(const struct args *args);
-int group_list_run(const struct args *args);
-int peer_add_run(const struct args *args);
-int peer_del_run(const struct args *args);
-int peer_list_run(const struct args *args);
-int up_run(const struct args *args);
-int init_run(const struct args *args);
-int sandbox_up_run(const struct args *args);
-int sandbox_down_run(const struct args *args);
-int sandbox_start_run(const struct args *args);
-int sandbox_stop_run(const struct args *args);
-int config_new_run(const struct args *args);
-int config_check_run(const struct args *args);
-int config_diff_run(const struct args *args);
-int key_add_run(const struct args *args);
-int key_use_run(const struct args *args);
-int key_drop_run(const struct args *args);
-int status_run(const struct args *args);
-int propose_run(const struct args *args);
-int learn_run(const struct args *args);
-int leader_run(const struct args *args);
-int leader_transfer_run(const struct args *args);
-int barrier_run(const struct args *args);
-int member_list_run(const struct args *args);
-int member_add_run(const struct args *args);
-int member_move_run(const struct args *args);
-int member_promote_run(const struct args *args);
-int member_remove_run(const struct args *args);
-int member_replace_run(const struct args *args);
-int trim_run(const struct args *args);
-int snapshot_installed_run(const struct args *args);
-int claim_set_run(const struct args *args);
-int claim_del_run(const struct args *args);
-int claim_list_run(const struct args *args);
-int backup_run(const struct args *args);
-int compare_run(const struct args *args);
-int upgrade_finalize_run(const struct args *args);
-int lock_run(const struct args *args);
-int locks_run(const struct args *args);
-int move_run(const struct args *args);
-int standby_run(const struct args *args);
-int wait_run(const struct args *args);
-int monitor_run(const struct args *args);
-int stats_run(const struct args *args);
-int bench_run(const struct args *args);
-int top_run(const struct args *args);
-int help_run(const struct args *args);
-int genkey_run(const struct args *args);
-int completion_run(const struct args *args);
+/* These print help, and return the exit status 0. */
+int help_overview(void);
+int help_describe(const struct command *command);
 
 /* The table of commands itself, for what is made of it; NULL: it has no entry @at. */
 const struct command *command_at(size_t at);

@@ -2,7 +2,7 @@
 /*
  * paxosctl completion: a script that has a shell complete the tool's words.
  *
- * What may stand where is read off the table of commands and its usage lines, and
+ * What may stand where is read off the commands and the rows of their options, and
  * printed as a table in the shell's own syntax; ../completion has for each shell the
  * few lines that look it up.  Keys of that table, and what they stand for:
  *
@@ -97,31 +97,26 @@ static void what_may_stand(const char *text, size_t length, char maybe[MAYBE_MAX
 		snprintf(maybe, MAYBE_MAX, "@conf @file");
 }
 
-/* The value of @option, as @usage has it. */
-static void print_value(const struct shell *shell, const struct command *command,
-			const struct option *option)
+/* @command is empty for a global option. */
+static void print_value(const struct shell *shell, const char *command,
+			const struct option_row *row)
 {
-	char key[KEY_MAX], maybe[MAYBE_MAX] = "", dashed[KEY_MAX];
-	const char *at;
+	char key[KEY_MAX], maybe[MAYBE_MAX];
 
-	snprintf(dashed, sizeof(dashed), "--%s ", option->name);
-	at = strstr(command->usage, dashed);
-	if (at) {
-		at += strlen(dashed);
-		what_may_stand(at, strcspn(at, " []()"), maybe);
-	}
-	snprintf(key, sizeof(key), "%s --%s", command->name, option->name);
-	printf(shell->entry, key, maybe);
-	if (option->val >= OPTION_FIRST)
+	if (!row->placeholder || row->implied)
 		return;
-	snprintf(key, sizeof(key), "%s -%c", command->name, option->val);
-	printf(shell->entry, key, maybe);
+	what_may_stand(row->placeholder, strlen(row->placeholder), maybe);
+	snprintf(key, sizeof(key), "%s --%s", command, row->name);
+	printf(shell->entry, key + !*command, maybe);
+	snprintf(key, sizeof(key), "%s -%c", command, row->letter);
+	if (row->letter)
+		printf(shell->entry, key + !*command, maybe);
 }
 
 /* The words that come before any option, one by one. */
 static void print_words(const struct shell *shell, const struct command *command)
 {
-	const char *at = command->usage;
+	const char *at = command->arguments;
 	char key[KEY_MAX], maybe[MAYBE_MAX];
 
 	for (int number = 1; *at; number++) {
@@ -145,19 +140,16 @@ static void print_options(const struct shell *shell, const struct command *comma
 	char key[KEY_MAX], options[1024] = "";
 	size_t end = 0;
 
-	for (const struct option *own = command->options; own && own->name; own++) {
-		/* An alias follows its option, and is not offered. */
-		if (own > command->options && own->val == own[-1].val)
+	for_each_row(command->options) {
+		if (!row->name || !row->help)
 			continue;
-		end += snprintf(options + end, sizeof(options) - end, "--%s ", own->name);
-		if (own->has_arg)
-			print_value(shell, command, own);
+		end += snprintf(options + end, sizeof(options) - end, " --%s", row->name);
+		print_value(shell, command->name, row);
 	}
-	for (const struct option *option = global_options; option->name; option++)
-		end += snprintf(options + end, sizeof(options) - end, "%s--%s",
-				option == global_options ? "" : " ", option->name);
+	for_each_row(global_options)
+		end += snprintf(options + end, sizeof(options) - end, " --%s", row->name);
 	snprintf(key, sizeof(key), "%s options", command->name);
-	printf(shell->entry, key, options);
+	printf(shell->entry, key, options + 1);
 }
 
 /* First words, and the second ones of each noun, once each. */
@@ -188,24 +180,6 @@ static void print_names(const struct shell *shell)
 	printf(shell->entry, "commands", words);
 }
 
-static void print_globals(const struct shell *shell)
-{
-	char key[KEY_MAX];
-
-	for (const struct option *option = global_options; option->name; option++) {
-		const char *maybe = "";
-
-		if (option->has_arg != required_argument)
-			continue;
-		if (!strcmp(option->name, "batch"))
-			maybe = "@file";
-		snprintf(key, sizeof(key), "--%s", option->name);
-		printf(shell->entry, key, maybe);
-		snprintf(key, sizeof(key), "-%c", option->val);
-		printf(shell->entry, key, maybe);
-	}
-}
-
 static int print_script(const struct shell *shell)
 {
 	const struct command *command;
@@ -213,7 +187,8 @@ static int print_script(const struct shell *shell)
 
 	fputs(shell->begin, stdout);
 	print_names(shell);
-	print_globals(shell);
+	for_each_row(global_options)
+		print_value(shell, "", row);
 	for (size_t i = 0; (command = command_at(i)); i++) {
 		snprintf(key, sizeof(key), "%s known", command->name);
 		printf(shell->entry, key, "1");
@@ -225,7 +200,7 @@ static int print_script(const struct shell *shell)
 	return EXIT_DONE;
 }
 
-int completion_run(const struct args *args)
+static int completion_run(const struct args *args)
 {
 	int code = args_words(args, 1, 1);
 
@@ -234,3 +209,6 @@ int completion_run(const struct args *args)
 			return print_script(&shells[i]);
 	return code ? code : args_fail(args, "no completion for '%s'", args->word[0]);
 }
+
+COMMAND(completion, "completion", completion_run, CATEGORY_HELP, "bash|zsh|fish",
+	"print a shell completion script", .example = "bash");

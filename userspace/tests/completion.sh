@@ -56,7 +56,7 @@ in_all() { # wanted word...
 }
 
 commands() { # as the help has them
-	paxosctl --help | sed -n '/^Commands:/,/^$/s/^  \([a-z -]*[a-z]\)  .*/\1/p'
+	paxosctl --help | sed -n '1,/^Options/s/^  \([a-z -]*[a-z]\)  .*/\1/p'
 }
 
 first_words() { commands | sed 's/ .*//' | sort -u | tr '\n' ' ' | sed 's/ $//'; }
@@ -69,13 +69,13 @@ second_words_are_proposed() {
 	done
 }
 
-# Each long option in the usage of a command, and the global ones.
+# Each long option in the help of a command, and the global ones.
 options_are_proposed() {
 	local line options
 	while read -r line; do
 		# shellcheck disable=SC2086 # one or two words
-		options=$({ paxosctl $line --help | head -n 1; paxosctl --help |
-			sed -n '/^Options/,$p'; } | grep -o -- '--[a-z-]*[a-z]' | sort -u |
+		options=$({ paxosctl $line --help; paxosctl --help; } |
+			sed -nE 's/^  (-.,|   ) (--[a-z-]*).*/\2/p' | sort -u |
 			tr '\n' ' ' | sed 's/ $//')
 		# shellcheck disable=SC2086
 		in_all "$options" paxosctl $line -- >/dev/null ||

@@ -27,7 +27,7 @@ static inline void line_split(struct line *line, const char *text)
 		abort();
 	*line = (struct line) { .word = { "paxosctl" }, .count = 1 };
 	strcpy(line->text, text);
-	while (*text && (word = strsep(&rest, " "))) {
+	while ((word = strtok_r(rest, " ", &rest))) {
 		if (line->count == LINE_WORDS_MAX)
 			abort();
 		line->word[line->count++] = word;

@@ -81,9 +81,18 @@ globals_are_there() {
 	done
 }
 
+settings() { # pattern: the keys of the rows that match it
+	sed -n '/^const struct option_row group_settings/,/^}/p' paxosctl/group/setting.c |
+		tr '\n{' ' \n' | grep -e "$1" | sed -nE 's/.*\.key = //; s/^ ?"([^"]*)".*/\1/p' | sort
+}
+
+reloadable_in() { # page: the keys in the sentence that lists them
+	sed -n '/changes to peer addresses,$/,/\.$/s/^\.Cm //p' "$1" | grep -o '[a-z_-]*' | sort
+}
+
 settings_are_there() {
 	local key
-	for key in $(sed -n 's/^\t\[SETTING_.*\] = "\(.*\)",$/\1/p' paxosctl/group/setting.c) address; do
+	for key in $(settings .) address; do
 		grep -qx "\.It Cm $key" man/paxos.conf.5 ||
 			{ echo "$key is not in paxos.conf(5)"; return 1; }
 	done
@@ -159,6 +168,9 @@ ok "every option stands with its command" no_option_is_missing
 ok "no other option is there" no_option_is_left
 ok "every global option is" globals_are_there
 ok "every key is in paxos.conf(5)" settings_are_there
+for page in paxosctl.8 paxos.conf.5; do
+	ok "$page lists the reloadable settings" is "$(settings RELOADABLE)" reloadable_in man/$page
+done
 ok "the example there is a file that is right" the_example_is_right
 ok "the limits in paxos(4) are those of the header" limits_are_true
 ok "all of them are there" limits_are_there

@@ -11,12 +11,7 @@
 
 #include "../lib/log/reporter.h"
 #include "status/prometheus.h"
-
-int paxosctl_main(int argc, char **argv);
-
-#define main paxosctl_main
-#include "../paxosctl/main.c"
-#undef main
+#include "commands.h"
 #include "captured.h"
 #include "line.h"
 #include "tap.h"

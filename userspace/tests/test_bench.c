@@ -232,8 +232,6 @@ int ipc_results_again(struct ipc *ipc)
 	return 0;
 }
 
-static const struct command bench = { "bench", bench_run, bench_options, "GROUP", "", false };
-
 static int run(const char *line)
 {
 	int code;
@@ -244,7 +242,7 @@ static int run(const char *line)
 	kernel.most = 0;
 	kernel.sockets = sockets[0].open;	/* which the tool keeps */
 	capture();
-	code = line_run(&bench, line);
+	code = line_run(&bench_command, line);
 	release();
 	return code;
 }

@@ -93,7 +93,7 @@ static bool least_is_meant(void)
 	return !strcmp(conf.group, "kv") && !strcmp(conf.add.name, "kv") &&
 	       !strcmp(conf.add.device, "/dev/vdb") && conf.add.insecure && !conf.peers &&
 	       address_is(&conf.add.listen, "10.0.0.1:7400") && !conf.add.mode &&
-	       conf.line[SETTING_DEVICE] == 2 && conf.line[SETTING_LISTEN] == 3;
+	       conf.line[SETTING(device)] == 2 && conf.line[SETTING(listen)] == 3;
 }
 
 static bool all_is_meant(void)

@@ -184,7 +184,10 @@ static void unwrite(uint64_t offset, uint64_t bytes)
 static void run(bool records)
 {
 	static char *words[] = { path };
-	const struct args args = { .count = 1, .word = words, .options = records };
+	const struct args args = {
+		.count = 1, .word = words, .options = records,
+		.option[0].row = &(struct option_row) { .name = "records" },
+	};
 	FILE *out = stdout, *err = stderr;
 	size_t length;
 	char *line;
@@ -196,7 +199,7 @@ static void run(bool records)
 		abort();
 	stdout = open_memstream(&report.text, &length);
 	stderr = stdout;
-	report.code = inspect_run(&args);
+	report.code = inspect_command.run(&args);
 	fclose(stdout);
 	stdout = out;
 	stderr = err;

@@ -105,9 +105,8 @@ static int acquire(const struct args *args)
 	return parse(args) ?: lock_acquire(&attempt, &token);
 }
 
-static const struct command parser = { "lock", parse, lock_options, "", "", false };
-static const struct command locker = { "lock", acquire, lock_options, "", "", false };
-static const struct command lister = { "locks", locks_run, locks_options, "", "", false };
+static const struct command parser = { "lock", parse, .arguments = "", .options = lock_options };
+static const struct command locker = { "lock", acquire, .arguments = "", .options = lock_options };
 
 /* An empty @text means that nothing may be printed. */
 static bool gives(const struct command *command, const char *line, int wanted, const char *text)
@@ -238,22 +237,22 @@ static void test_waiting(void)
 static void test_listing(void)
 {
 	kernel = (struct fake) { 0 };
-	tap_ok(gives(&lister, "g", 0, "NAME  NODE  TOKEN  STATE             AGE  PID\n"
+	tap_ok(gives(&locks_command, "g", 0, "NAME  NODE  TOKEN  STATE             AGE  PID\n"
 				      "a     2     4      held              -    -\n"
 				      "b     1     3      held, challenged  -    -\n"
 				      "b     3     5      waiting           -    -\n"
 				      "b     2     6      waiting           -    -\n"),
 	       "waiters follow their holder");
-	tap_ok(gives(&lister, "g -b", 0, "a 2 4\nb 1 3\n"), "-b lists the holders");
-	tap_ok(gives(&lister, "g b -j", 0, "\"locks\":[{\"name\":\"b\",\"holder\":{\"node\":1,"
+	tap_ok(gives(&locks_command, "g -b", 0, "a 2 4\nb 1 3\n"), "-b lists the holders");
+	tap_ok(gives(&locks_command, "g b -j", 0, "\"locks\":[{\"name\":\"b\",\"holder\":{\"node\":1,"
 		     "\"token\":3,\"term_ms\":6000,\"challenged\":true,\"movable\":false,"
 		     "\"age_ms\":null,\"pid\":null},\"waiters\":[{\"node\":3,"),
 	       "one lock as JSON");
 	kernel.health = PAXOS_LOCK_STALE;
-	tap_ok(gives(&lister, "g", 0, "may be stale") &&
-	       gives(&lister, "g -j", 0, "\"stale\":true"), "a stale list says so");
+	tap_ok(gives(&locks_command, "g", 0, "may be stale") &&
+	       gives(&locks_command, "g -j", 0, "\"stale\":true"), "a stale list says so");
 	kernel.health = PAXOS_LOCK_FOREIGN;
-	tap_ok(gives(&lister, "g", 4, "has halted"), "a halted table is an error");
+	tap_ok(gives(&locks_command, "g", 4, "has halted"), "a halted table is an error");
 }
 
 #define NOTE(name, token, node, flags) \
@@ -274,12 +273,12 @@ static void test_notes(void)
 	bool accepted = false;
 
 	kernel = (struct fake) { .rows = rows, .row_count = sizeof(rows) / sizeof(rows[0]) };
-	tap_ok(gives(&lister, "g", 0, "NAME  NODE  TOKEN  STATE         AGE    PID\n"
+	tap_ok(gives(&locks_command, "g", 0, "NAME  NODE  TOKEN  STATE         AGE    PID\n"
 				      "a~b   1     3      held          61 s   77\n"
 				      "a~b   2     4      waiting       1.5 s  -\n"
 				      "a~b   4     -      check failed  0.0 s  -\n") &&
 	       !strstr(printed, "nothing"), "ages, pids and absent hosts, but no other notes");
-	tap_ok(gives(&lister, "g -j", 0, "\"absent\":[{\"name\":\"a~b\",\"node\":4,"
+	tap_ok(gives(&locks_command, "g -j", 0, "\"absent\":[{\"name\":\"a~b\",\"node\":4,"
 		     "\"reason\":\"check\",\"age_ms\":0}]"), "absent hosts as JSON");
 	lock_queue_read(-1, &queue);
 	tap_ok(note_move_target(&queue, "a~b", &accepted) == &queue.row[2] && accepted,

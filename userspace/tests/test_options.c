@@ -1,87 +1,68 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * Every abbreviation of an option that the last release accepted keeps its meaning.  If a new
- * option makes this test fail, add the abbreviation to kept_abbreviations in cli/args.c.
- */
+/* Durations, and the help of every command.  See also released-options. */
 #include <string.h>
 
+#include "captured.h"
 #include "commands.h"
 #include "line.h"
 #include "tap.h"
 
-#define GLOBAL "json pretty brief timeout force idempotent batch color help version "
-
-/* The options of each command in that release.  Other commands had only the global options. */
-static const struct {
-	const char *command, *options;
-} released[] = {
-	{ "bench", GLOBAL "clients size seconds rate plot " },
-	{ "config new", GLOBAL "key-file locks " },
-	{ "format", GLOBAL "cluster node voters size join " },
-	{ "group add", GLOBAL "device listen insecure heartbeat election mode learn role node gid "
-		       "retain gid-snapshots key-file next-key-file priority locks " },
-	{ "init", GLOBAL "join size " },
-	{ "inspect", GLOBAL "records " },
-	{ "learn", GLOBAL "from count follow raw " },
-	{ "lock", GLOBAL "nonblock nonblocking nb wait conflict-exit-code no-fork exclusive "
-		  "command verbose lease margin reset min-hold address user private-mounts " },
-	{ "locks", GLOBAL "watch " },
-	{ "monitor", GLOBAL "count " },
-	{ "propose", GLOBAL "file lines client seq " },
-	{ "sandbox up", GLOBAL "gid size locks " },
-	{ "stats", GLOBAL "prometheus reset " },
-	{ "status", GLOBAL "check strict " },
-	{ "trim", GLOBAL "all " },
-	{ "up", GLOBAL "reload stay " },
-};
-
-static const char *next_option(const char *options)
+/* Returns the milliseconds that @text means, or -1. */
+static int duration(const char *placeholder, const char *text)
 {
-	return strchr(options, ' ') + 1;
+#define OPTIONS_OF struct settings
+	const struct option_row row = { "t", placeholder, AS_TIME(timeout_ms, 1, 86400000) };
+	struct value value;
+
+	return value_parse(&value, &row, text, &settings) ? settings.timeout_ms : -1;
 }
 
-static unsigned int count_matches(const char *options, const char *prefix, size_t length)
+static void test_durations(void)
 {
-	unsigned int matches = 0;
+	static const struct {
+		const char *text;
+		int as_seconds, as_ms;
+	} cases[] = {
+		{ "2", 2000, 2 }, { ".25", 250, -1 }, { "5ms", 5, 5 }, { "2.01 S", 2010, 2010 },
+		{ "1.5m", 90000, 90000 }, { "1min", 60000, 60000 }, { "2h", 7200000, 7200000 },
+		{ "1d", 86400000, 86400000 }, { "25h", -1, -1 }, { "0", -1, -1 }, { "-1", -1, -1 },
+		{ "s", -1, -1 }, { "nan", -1, -1 }, { "1m30s", -1, -1 }, { "", -1, -1 },
+	};
 
-	for (; *options; options = next_option(options))
-		matches += !strncmp(options, prefix, length);
-	return matches;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		tap_ok(duration("SECONDS", cases[i].text) == cases[i].as_seconds &&
+		       duration("MS", cases[i].text) == cases[i].as_ms, cases[i].text);
 }
 
-/* Describes everything that the first @length bytes of @option set, as an option of @command. */
-static void parse(const struct command *command, const char *option, int length, char text[128])
+static bool has_help(const struct command *command)
 {
-	struct args args = { .command = command };
-	struct line line;
-	int next, code;
+	bool good;
 
-	snprintf(text, 128, "--%.*s 1", length, option);
-	line_split(&line, text);
-	settings = (struct settings) { 0 };
-	code = args_parse(&args, line.count, line.word, false, &next);
-	snprintf(text, 128, "%d %d %d %d%d%d %d%d%d%d%d %d %d", code, next, args.option[0].id,
-		 !!args.batch, args.help, args.version, settings.json, settings.pretty,
-		 settings.brief, settings.force, settings.idempotent, settings.color,
-		 settings.timeout_ms);
+	capture();
+	help_overview();
+	help_describe(command);
+	release();
+	good = strstr(printed, command->summary) && strstr(printed, command->example);
+	for (char *line = strtok(printed, "\n"); line; line = strtok(NULL, "\n"))
+		good &= strlen(line) <= 80;
+	/* Only an alias, which repeats the letter of the previous row, may lack help. */
+	for_each_row(command->options)
+		good &= !row->name || row->help || (row->letter && row->letter == row[-1].letter);
+	return good;
 }
 
-static bool keeps_abbreviations(const struct command *command, const char *options)
+/* Replaces a command's code: checks the options, and counts the arguments against the usage. */
+static int only_parse(const struct args *args)
 {
-	char whole[128], part[128];
-	bool kept = true;
+	void *options = must(calloc(1, 16 << 20));
+	int least = 0, most = 0, code = args_store(args, options);
+	struct line usage;
 
-	for (const char *option = options; *option; option = next_option(option)) {
-		int length = strcspn(option, " ");
-
-		parse(command, option, length, whole);
-		kept &= whole[0] == '0';
-		while (--length && count_matches(options, option, length) == 1) {
-			parse(command, option, length, part);
-			kept &= !strcmp(whole, part);
-		}
-	}
-	return kept;
+	free(options);
+	line_split(&usage, args->command->arguments);
+	while (most + 1 < usage.count && *usage.word[most + 1] != '(')
+		least += *usage.word[++most] != '[';
+	return code ?: args_words(args, least, strstr(args->command->arguments, "...") ? 99 : most);
 }
 
 int main(void)
@@ -89,13 +70,13 @@ int main(void)
 	const struct command *command;
 
 	for (size_t at = 0; (command = command_at(at)); at++) {
-		const char *options = GLOBAL;
+		struct command dry = *command;
+		char name[96];
 
-		for (size_t i = 0; i < sizeof(released) / sizeof(released[0]); i++)
-			if (!strcmp(released[i].command, command->name))
-				options = released[i].options;
-		if (command->options)
-			tap_ok(keeps_abbreviations(command, options), command->name);
+		dry.run = only_parse;
+		snprintf(name, sizeof(name), "%s: the help fits, and its example parses", dry.name);
+		tap_ok(has_help(command) && !line_run(&dry, dry.example), name);
 	}
+	test_durations();
 	return tap_done();
 }

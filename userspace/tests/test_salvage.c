@@ -20,6 +20,7 @@
 #include "disk/layout.h"
 #include "disk/merge.h"
 #include "disk/rescue.h"
+#include "line.h"
 #include "tap.h"
 
 #define COMBINATIONS	12
@@ -141,28 +142,14 @@ static bool read_target(void)
 
 static int run(const char *line)
 {
-	static const struct command command = {
-		.name = "salvage", .options = salvage_options, .usage = "",
-	};
-	char *copy = must(strdup(line)), *argv[24] = { "salvage" };
-	struct args args = { .command = &command };
-	int argc = 1, next, code;
+	int code;
 
-	for (char *word = strtok(copy, " "); word; word = strtok(NULL, " "))
-		argv[argc++] = word;
-	settings.force = false;
-	settings.json = false;
-	settings.brief = false;
 	capture();
 	if (script_output)
 		stdout = script_output;
-	assert(!args_parse(&args, argc, argv, false, &next));
-	args.word = argv + next;
-	args.count = argc - next;
-	code = salvage_run(&args);
+	code = line_run(&salvage_command, line);
 	stdout = stderr;
 	release();
-	free(copy);
 	return code;
 }
 

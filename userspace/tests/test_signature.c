@@ -87,9 +87,9 @@ static int format(const char *device)
 
 static int salvage(const char *device)
 {
-	struct args args = { .count = 1, .word = (char **)&device };
+	struct args args = { &salvage_command, .count = 1, .word = (char **)&device };
 
-	return salvage_run(&args);
+	return salvage_command.run(&args);
 }
 
 static void test_signatures(void)

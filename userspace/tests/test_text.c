@@ -86,17 +86,10 @@ static void test_numbers(void)
 	char text[BALLOT_TEXT_MAX];
 	uint64_t number = 0;
 	uint16_t node = 0;
-	int ms = 0;
 
 	tap_ok(!strcmp(text_ballot(14 << 16 | 2, text), "14.2"), "a ballot is ROUND.NODE");
 	tap_ok(!strcmp(text_ballot(UINT64_MAX, text), "281474976710655.65535"),
 	       "the largest ballot fits");
-	tap_ok(parse_seconds("1.5", &ms) && ms == 1500, "seconds are decimal");
-	tap_ok(parse_seconds(".25", &ms) && ms == 250, "seconds may start with a point");
-	tap_ok(!parse_seconds("0", &ms) && !parse_seconds("-1", &ms) &&
-	       !parse_seconds("3601", &ms) && !parse_seconds("1s", &ms) &&
-	       !parse_seconds("nan", &ms) && !parse_seconds("", &ms),
-	       "no time, too much time and no number are refused");
 	tap_ok(parse_size("64M", &number) && number == 64 << 20, "sizes take M");
 	tap_ok(parse_size("3g", &number) && number == 3ull << 30, "and g");
 	tap_ok(parse_size("1.5G", &number) && number == 1536 << 20 &&

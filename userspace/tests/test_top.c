@@ -377,7 +377,6 @@ static void test_many_groups(void)
 }
 
 /* At a terminal. */
-static const struct command top = { "top", top_run, NULL, "[GROUP]", "", false };
 static char seen[1 << 20];
 static size_t seen_length;
 static int terminal;
@@ -391,7 +390,7 @@ static void start(const char *line)
 	seen_length = 0;
 	child = forkpty(&terminal, NULL, NULL, &size);
 	if (!child)
-		exit(line_run(&top, line));
+		exit(line_run(&top_command, line));
 }
 
 /* Reads what the terminal is sent, until @text was among it from @from on. */
@@ -560,7 +559,7 @@ static void test_no_terminal(void)
 	if (!child) {
 		if (!freopen("/dev/null", "w", stderr) || !freopen("/dev/null", "r", stdin))
 			_exit(99);
-		_exit(line_run(&top, ""));
+		_exit(line_run(&top_command, ""));
 	}
 	waitpid(child, &code, 0);
 	tap_ok(WEXITSTATUS(code) == EXIT_USAGE, "no terminal at all");

@@ -315,20 +315,19 @@ static void remove_files(const char *pattern)
 /* up with this file, and the option of that name. */
 static int run_with(const char *text, const char *option)
 {
-	static const struct command command = { .name = "up", .usage = "" };
 	FILE *file = fopen(path, "w");
 	char *word[] = { path };
-	struct args args = { .command = &command, .count = 1, .word = word };
+	struct args args = { .command = &up_command, .count = 1, .word = word };
 	int code;
 
-	for (const struct option *known = up_options; option && known->name; known++)
-		if (!strcmp(known->name, option))
-			args.option[args.options++].id = known->val;
+	for_each_row(up_command.options)
+		if (option && !strcmp(row->name, option))
+			args.option[args.options++].row = row;
 
 	fputs(text, file);
 	fclose(file);
 	capture();
-	code = up_run(&args);
+	code = up_command.run(&args);
 	release();
 	return code;
 }

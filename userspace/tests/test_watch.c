@@ -166,12 +166,7 @@ static int run(const struct command *command, const char *line)
 	return code;
 }
 
-static const struct command monitor = {
-	"monitor", monitor_run, monitor_options, "[GROUP] [--count N]", "", false,
-};
-static const struct command stats = {
-	"stats", stats_run, stats_options, "[GROUP] [--prometheus] [--reset]", "", false,
-};
+static struct command monitor, stats;
 
 static void prints(const struct command *command, const char *line, int status, const char *text,
 		   const char *name)
@@ -499,6 +494,8 @@ static void test_textfile(void)
 
 int main(int argc, char **argv)
 {
+	monitor = monitor_command;
+	stats = stats_command;
 	setenv("TZ", "UTC", 1);
 	fill_groups();
 	if (argc > 1 && !strcmp(argv[1], "--metrics"))

@@ -28,23 +28,6 @@
 #define SECONDS_DEFAULT_MS 10000
 #define RATE_MAX 1000000
 
-enum {
-	OPTION_CLIENTS = OPTION_FIRST,
-	OPTION_SIZE,
-	OPTION_SECONDS,
-	OPTION_RATE,
-	OPTION_PLOT,
-};
-
-const struct option bench_options[] = {
-	{ "clients", required_argument, NULL, OPTION_CLIENTS },
-	{ "size", required_argument, NULL, OPTION_SIZE },
-	{ "seconds", required_argument, NULL, OPTION_SECONDS },
-	{ "rate", required_argument, NULL, OPTION_RATE },
-	{ "plot", required_argument, NULL, OPTION_PLOT },
-	{ 0 },
-};
-
 static const struct percentile {
 	const char *name;	/* for people, and ... */
 	const char *key;	/* ... for scripts */
@@ -221,46 +204,6 @@ static int run_load(struct load *load, int plot, const char *path)
 	return code ? code : written;
 }
 
-static int take_number(const struct args *args, unsigned int at, const char *name, uint64_t most,
-		       uint64_t *number)
-{
-	if (parse_u64(args->option[at].value, 1, most, number))
-		return EXIT_DONE;
-	return args_fail(args, "--%s expects a number from 1 to %" PRIu64 ", not '%s'", name, most,
-			 args->option[at].value);
-}
-
-static int take_option(const struct args *args, unsigned int at, struct load *load,
-		       const char **plot)
-{
-	uint64_t number = 0;
-	int code = EXIT_DONE, ms;
-
-	switch (args->option[at].id) {
-	case OPTION_CLIENTS:
-		code = take_number(args, at, "clients", LOAD_CLIENTS_MAX, &number);
-		load->clients = number;
-		break;
-	case OPTION_SIZE:
-		code = take_number(args, at, "size", PAXOS_VALUE_MAX, &number);
-		load->size = number;
-		break;
-	case OPTION_RATE:
-		code = take_number(args, at, "rate", RATE_MAX, &load->rate);
-		break;
-	case OPTION_SECONDS:
-		if (!parse_seconds(args->option[at].value, &ms))
-			return args_fail(args, "--seconds expects 0.001 to 3600, not '%s'",
-					 args->option[at].value);
-		load->duration_us = ms * 1000ull;
-		break;
-	case OPTION_PLOT:
-		*plot = args->option[at].value;
-		break;
-	}
-	return code;
-}
-
 static int start(const struct args *args, struct load *load, const char *path)
 {
 	struct ipc_status status;
@@ -283,18 +226,38 @@ static int start(const struct args *args, struct load *load, const char *path)
 	return run_load(load, plot, path);
 }
 
-int bench_run(const struct args *args)
-{
-	struct load *load = must(calloc(1, sizeof(*load)));
-	int code = args_words(args, 1, 1);
-	const char *plot = NULL;
+struct bench {
+	struct load load;
+	uint64_t duration_ms;
+	const char *plot;
+};
 
-	load->size = SIZE_DEFAULT;
-	load->duration_us = SECONDS_DEFAULT_MS * 1000ull;
-	for (unsigned int i = 0; !code && i < args->options; i++)
-		code = take_option(args, i, load, &plot);
+#define OPTIONS_OF struct bench
+static const struct option_row bench_options[] = {
+	{ "clients", "N", "proposals in flight (default 64, or 1024 with --rate)",
+	  AS_NUMBER(load.clients, 1, LOAD_CLIENTS_MAX) },
+	{ "size", "BYTES", "value size (default 64)", AS_NUMBER(load.size, 1, PAXOS_VALUE_MAX) },
+	{ "seconds", "SECONDS", "duration of the run (default 10)",
+	  AS_TIME(duration_ms, 1, PAXOS_TIMEOUT_MAX_MS) },
+	{ "rate", "R", "schedule R proposals per second", AS_NUMBER(load.rate, 1, RATE_MAX) },
+	{ "plot", "FILE", "write an SVG chart of latency and throughput", AS_TEXT(plot) },
+	{ 0 },
+};
+
+static int bench_run(const struct args *args)
+{
+	struct bench *bench = must(calloc(1, sizeof(*bench)));
+	int code = args_words(args, 1, 1) ?: args_store(args, bench);
+
+	bench->load.size = bench->load.size ?: SIZE_DEFAULT;
+	bench->load.duration_us = (bench->duration_ms ?: SECONDS_DEFAULT_MS) * 1000;
 	if (!code)
-		code = start(args, load, plot);
-	free(load);
+		code = start(args, &bench->load, bench->plot);
+	free(bench);
 	return code;
 }
+
+COMMAND(bench, "bench", bench_run, CATEGORY_MONITOR, "GROUP",
+	"measure throughput and latency by proposing values",
+	.example = "sandbox1 --clients 8 --seconds 5", .options = bench_options,
+	.notes = "The values stay in the log.");

@@ -6,8 +6,10 @@
  * words.  All are read before the command runs, so that --json at the very end
  * governs how an error in front of it is printed.
  */
+#include <assert.h>
 #include <ctype.h>
 #include <errno.h>
+#include <getopt.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,27 +22,29 @@
 #include "output.h"
 #include "suggest.h"
 
-#define OPTIONS_SHOWN_MAX 160	/* characters, in the message of a usage error */
+#define OPTIONS_SHOWN_MAX 100	/* characters in a usage line; more would bury an error */
+#define MERGED_MAX 64		/* global and own options of one command */
+#define FIRST_LONG_ID 256	/* lower ids are letters */
 
-#define OPTION_COLOR 256
-#define OPTION_IDEMPOTENT 257
-#define MERGED_MAX (ARGS_OPTIONS_MAX + 16)
-
-const struct option global_options[] = {
-	{ "json", no_argument, NULL, 'j' },
-	{ "pretty", no_argument, NULL, 'p' },
-	{ "brief", no_argument, NULL, 'b' },
-	{ "timeout", required_argument, NULL, 't' },
-	{ "force", no_argument, NULL, 'f' },
-	{ "idempotent", no_argument, NULL, OPTION_IDEMPOTENT },
-	{ "batch", required_argument, NULL, 'B' },
-	{ "color", optional_argument, NULL, OPTION_COLOR },
-	{ "help", no_argument, NULL, 'h' },
-	{ "version", no_argument, NULL, 'V' },
+#define OPTIONS_OF struct settings
+const struct option_row global_options[] = {
+	{ "json", NULL, "print results and errors as JSON", 'j', AS_FLAG(json) },
+	{ "pretty", NULL, "indent the JSON output", 'p', AS_FLAG(pretty) },
+	{ "brief", NULL, "print minimal output for scripts", 'b', AS_FLAG(brief) },
+	{ "timeout", "SECONDS", "set the maximum time to wait", 't',
+	  AS_TIME(timeout_ms, 1, PAXOS_TIMEOUT_MAX_MS) },
+	{ "force", NULL, "override the command's safety check; in a batch, continue after errors",
+	  'f', AS_FLAG(force) },
+	{ "idempotent", NULL, "succeed if the change is already in effect", AS_FLAG(idempotent) },
+	{ "color", "auto|always|never", "choose when to use color", .implied = "always",
+	  AS_CHOICE(color, COLOR_AUTO, COLOR_ALWAYS, COLOR_NEVER) },
+#undef OPTIONS_OF
+#define OPTIONS_OF struct args
+	{ "batch", "FILE|-", "run one command per line", 'B', AS_TEXT(batch), .in_args = true },
+	{ "help", NULL, "show this help, or that of COMMAND", 'h', AS_FLAG(help), .in_args = true },
+	{ "version", NULL, "show the version", 'V', AS_FLAG(version), .in_args = true },
 	{ 0 },
 };
-
-#define GLOBAL_OPTIONS (sizeof(global_options) / sizeof(global_options[0]) - 1)
 
 /* Abbreviations that a release accepted, and that a later option would make ambiguous. */
 static const struct {
@@ -55,77 +59,36 @@ static const struct {
 
 #define KEPT_ABBREVIATIONS (sizeof(kept_abbreviations) / sizeof(kept_abbreviations[0]))
 
-/* paxosctl lock also knows these options of flock(1), which have no long form here. */
-#define FLOCK_LETTERS "eosu"
+/* The rows of a command line, in the form that getopt_long() takes. */
+struct grammar {
+	struct option names[MERGED_MAX];
+	unsigned int count;
+	char letters[2 * MERGED_MAX + 3];
+	struct {
+		const struct option_row *row;
+		bool global;
+	} by_id[FIRST_LONG_ID + MERGED_MAX];
+};
 
-static bool is_flock(const struct args *args)
+/* A row that repeats a letter is an alias of the first row with that letter. */
+static void add_rows(struct grammar *grammar, const struct option_row *table)
 {
-	return args->command && !strcmp(args->command->name, "lock");
-}
+	for_each_row(table) {
+		int id = row->letter ?: FIRST_LONG_ID + (int)grammar->count;
+		int takes = row->implied ? optional_argument : !!row->placeholder;
 
-static bool set_color(const char *when)
-{
-	if (!when || !strcmp(when, "always"))
-		settings.color = COLOR_ALWAYS;
-	else if (!strcmp(when, "auto"))
-		settings.color = COLOR_AUTO;
-	else if (!strcmp(when, "never"))
-		settings.color = COLOR_NEVER;
-	else
-		return false;
-	return true;
-}
-
-/* False: @id is no global option.  *@wrong is set if its value is no good. */
-static bool global_option(struct args *args, int id, const char *value, const char **wrong)
-{
-	switch (id) {
-	case 'j':
-		settings.json = true;
-		break;
-	case 'p':
-		settings.pretty = true;
-		break;
-	case 'b':
-		settings.brief = true;
-		break;
-	case 'f':
-		settings.force = true;
-		break;
-	case OPTION_IDEMPOTENT:
-		settings.idempotent = true;
-		break;
-	case 't':
-		if (!parse_seconds(value, &settings.timeout_ms))
-			*wrong = "--timeout expects 0.001 to 3600 seconds";
-		break;
-	case 'B':
-		args->batch = value;
-		break;
-	case OPTION_COLOR:
-		if (!set_color(value))
-			*wrong = "--color expects auto, always or never";
-		break;
-	case 'h':
-		args->help = true;
-		break;
-	case 'V':
-		args->version = true;
-		break;
-	default:
-		return false;
+		assert(grammar->count < MERGED_MAX - 1);
+		if (row->name)
+			grammar->names[grammar->count++] = (struct option) {
+				row->name, takes, NULL, id
+			};
+		if (grammar->by_id[id].row || (!row->name && !row->letter))
+			continue;
+		grammar->by_id[id].row = row;
+		grammar->by_id[id].global = table == global_options;
+		if (row->letter)
+			sprintf(strchr(grammar->letters, '\0'), takes ? "%c:" : "%c", id);
 	}
-	return true;
-}
-
-static void merge_options(struct option *merged, const struct option *own)
-{
-	size_t count = GLOBAL_OPTIONS;
-
-	memcpy(merged, global_options, GLOBAL_OPTIONS * sizeof(*merged));
-	for (; own && own->name && count < MERGED_MAX - 1; own++)
-		merged[count++] = *own;
-	memset(&merged[count], 0, sizeof(merged[count]));
 }
 
 /* Copies @options to @all, and adds the kept abbreviations of @command as exact names. */
@@ -143,20 +106,6 @@ static void add_abbreviations(struct option *all, const struct option *options,
 		}
 	}
 	*all = *options;
-}
-
-/* The getopt string for @options: an option whose id is a letter has that as its short form. */
-static void list_letters(char *letters, const struct option *options, bool leading)
-{
-	letters = stpcpy(letters, leading ? "+:" : ":");
-	for (; options->name; options++) {
-		if (options->val >= OPTION_COLOR)
-			continue;
-		*letters++ = options->val;
-		if (options->has_arg)
-			*letters++ = ':';
-	}
-	*letters = '\0';
 }
 
 /* Of @known, without the dashes; NULL: none is near. */
@@ -195,7 +144,7 @@ static void describe_bad_option(char *text, size_t size, int id, const char *wor
 				const struct option *known)
 {
 	const struct option *option = known;
-	const char *meant;
+	const char *meant = nearest_option(word, known);
 
 	while (option->name && option->val != optopt)
 		option++;
@@ -207,7 +156,7 @@ static void describe_bad_option(char *text, size_t size, int id, const char *wor
 		snprintf(text, size, "unknown option -%c", optopt);
 	else if (describe_ambiguous(text, size, word, known))
 		return;
-	else if ((meant = nearest_option(word, known)))
+	else if (meant)
 		snprintf(text, size, "unknown option %s (did you mean --%s?)", word, meant);
 	else
 		snprintf(text, size, "unknown option %s", word);
@@ -222,51 +171,100 @@ void args_take_json(char **argv)
 
 int args_parse(struct args *args, int argc, char **argv, bool leading, int *next)
 {
-	struct option merged[MERGED_MAX], all[MERGED_MAX + KEPT_ABBREVIATIONS];
-	const char *wrong = NULL;
-	char problem[128], letters[2 * MERGED_MAX + 3 + sizeof(FLOCK_LETTERS)];
-	int id, ms;
+	struct option all[MERGED_MAX + KEPT_ABBREVIATIONS];
+	struct grammar grammar = { .letters = "+:" };
+	struct value value;
+	char problem[sizeof(value.problem) + 32] = "";
+	int id;
 
-	merge_options(merged, args->command ? args->command->options : NULL);
-	add_abbreviations(all, merged, args->command);
-	list_letters(letters, merged, leading);
-	if (is_flock(args))
-		strcat(letters, FLOCK_LETTERS);
+	add_rows(&grammar, global_options);
+	add_rows(&grammar, args->command ? args->command->options : NULL);
+	add_abbreviations(all, grammar.names, args->command);
 	for (int i = argc - 1; !leading && i > 0; i--)
 		if (!strcmp(argv[i], "--"))
 			args->literal = argc - 1 - i;
 	opterr = 0;
 	optind = 0;
-	while ((id = getopt_long(argc, argv, letters, all, NULL)) != -1) {
+	while ((id = getopt_long(argc, argv, grammar.letters + !leading, all, NULL)) != -1) {
+		const struct option_row *row = grammar.by_id[id].row;
+
 		/* In flock(1), --timeout is --wait, which has a wider range. */
-		if (id == 't' && is_flock(args) && !parse_seconds(optarg, &ms))
+		if (id == 't' && args->command && !strcmp(args->command->name, "lock") &&
+		    !value_parse(&value, row, optarg, &settings))
 			id = 'w';
-		if (global_option(args, id, optarg, &wrong))
-			continue;
-		if (id == '?' || id == ':') {
-			if (!wrong)
-				describe_bad_option(problem, sizeof(problem), id,
-						    argv[optind - 1], merged);
-			wrong = wrong ? wrong : problem;
+		if (!row) {
+			if (!*problem)
+				describe_bad_option(problem, sizeof(problem), id, argv[optind - 1],
+						    grammar.names);
+		} else if (grammar.by_id[id].global) {
+			void *base = row->in_args ? (void *)args : &settings;
+
+			if (!value_parse(&value, row, optarg, base))
+				snprintf(problem, sizeof(problem), "--%s %s", row->name,
+					 value.problem);
 		} else if (args->options < ARGS_OPTIONS_MAX) {
-			args->option[args->options].id = id;
+			args->option[args->options].row = grammar.by_id[id].row;
 			args->option[args->options++].value = optarg;
 		} else {
-			wrong = "too many options";
+			snprintf(problem, sizeof(problem), "too many options");
 		}
 	}
 	*next = optind;
-	if (!wrong)
+	if (!*problem)
 		return EXIT_DONE;
 	if (leading)
 		args_take_json(argv + optind);
-	return args_fail(args, "%s", wrong);
+	return args_fail(args, "%s", problem);
+}
+
+bool args_has(const struct args *args, const char *name)
+{
+	for (unsigned int i = 0; i < args->options; i++)
+		if (!strcmp(args->option[i].row->name ?: "", name))
+			return true;
+	return false;
+}
+
+int args_store(const struct args *args, void *base)
+{
+	struct value value;
+
+	for (unsigned int i = 0; i < args->options; i++) {
+		const struct option_row *row = args->option[i].row;
+
+		if (!value_parse(&value, row, args->option[i].value, base))
+			return args_fail(args, "-%c%s %s", row->name ? '-' : row->letter,
+					 row->name ?: "", value.problem);
+	}
+	for_each_row(args->command->options)
+		if (row->required && !args_has(args, row->name))
+			return args_fail(args, "--%s is missing: give %s", row->name, row->help);
+	return EXIT_DONE;
+}
+
+const char *command_usage(const struct command *command, char usage[USAGE_MAX])
+{
+	const char *words = command->arguments, *tail = strstr(words, " (") ?: strchr(words, '\0');
+	char required[USAGE_MAX / 4] = "", optional[USAGE_MAX / 4] = "", name[32];
+
+	for_each_row(command->options) {
+		char *list = row->required ? required : optional;
+
+		snprintf(name, sizeof(name), "--%s", row->name ?: "");
+		if (row->name && row->help && !strstr(words, name))
+			snprintf(list + strlen(list), sizeof(optional) - strlen(list),
+				 row->required ? " %s%s%s" : " [%s%s%s]", name,
+				 row->placeholder ? " " : "", row->placeholder ?: "");
+	}
+	snprintf(usage, USAGE_MAX, "%.*s%s%s%s%s", (int)(tail - words), words, required,
+		 strlen(optional) > OPTIONS_SHOWN_MAX ? " [OPTION]..." : optional,
+		 command->force ? " [--force]" : "", tail);
+	return usage;
 }
 
 int args_fail(const struct args *args, const char *format, ...)
 {
-	const char *usage, *first, *last;
-	char problem[256];
+	char problem[256], usage[USAGE_MAX];
 	va_list list;
 
 	va_start(list, format);
@@ -274,14 +272,8 @@ int args_fail(const struct args *args, const char *format, ...)
 	va_end(list);
 	if (!args->command)
 		return fail(EXIT_USAGE, "%s; see paxosctl --help", problem);
-	usage = args->command->usage;
-	first = strchr(usage, '[');
-	last = strrchr(usage, ']');
-	/* A long list of options would bury the problem. */
-	if (first && last - first > OPTIONS_SHOWN_MAX)
-		return fail(EXIT_USAGE, "%s; usage: paxosctl %s %.*s[OPTION]...%s", problem,
-			    args->command->name, (int)(first - usage), usage, last + 1);
-	return fail(EXIT_USAGE, "%s; usage: paxosctl %s %s", problem, args->command->name, usage);
+	return fail(EXIT_USAGE, "%s; usage: paxosctl %s %s", problem, args->command->name,
+		    command_usage(args->command, usage));
 }
 
 int args_words(const struct args *args, int least, int most)
@@ -299,21 +291,6 @@ int args_node(const struct args *args, int at, uint16_t *node)
 		return EXIT_DONE;
 	return args_fail(args, "'%s' is not a node id (1 to %u)", args->word[at],
 			 PAXOS_NODE_ID_MAX);
-}
-
-bool parse_seconds(const char *text, int *value_ms)
-{
-	double seconds;
-	char *end;
-
-	if ((*text < '0' || *text > '9') && *text != '.')
-		return false;
-	seconds = strtod(text, &end);
-	if (end == text || *end || !(seconds >= 0.001) ||
-	    !(seconds * 1000 <= PAXOS_TIMEOUT_MAX_MS))
-		return false;
-	*value_ms = (int)(seconds * 1000 + 0.5);
-	return true;
 }
 
 bool parse_size(const char *text, uint64_t *bytes)

@@ -2,28 +2,42 @@
 #ifndef PAXOSCTL_ARGS_H
 #define PAXOSCTL_ARGS_H
 
-#include <getopt.h>
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "../../lib/number.h"
+#include "option.h"
 
 #define ARGS_OPTIONS_MAX 32
-#define OPTION_FIRST 512	/* ids of the commands' own options start here, or are a letter */
+#define USAGE_MAX 512
 
 struct args;
 
-/* Options of all commands, ended by zeroes. */
-extern const struct option global_options[];
+extern const struct option_row global_options[];
+
+/* The sections of paxosctl --help. */
+enum category {
+	CATEGORY_LOG, CATEGORY_SANDBOX, CATEGORY_SETUP, CATEGORY_LOCKS, CATEGORY_MONITOR,
+	CATEGORY_MEMBERS, CATEGORY_KEYS, CATEGORY_SPACE, CATEGORY_RECOVERY, CATEGORY_MANUAL,
+	CATEGORY_HELP, CATEGORIES
+};
 
 struct command {
 	const char *name;	/* one word, or two: "group add" */
 	int (*run)(const struct args *args);
-	const struct option *options;	/* its own, long, ended by zeroes; or NULL */
-	const char *usage;		/* what follows the name */
-	const char *description;
-	bool changes;			/* something, and prints then what it did */
+	enum category category;
+	const char *arguments;	/* may end with required alternatives, in parentheses */
+	const char *summary;
+	const char *example;	/* what follows the name */
+	const char *notes;	/* may be NULL, like the next two */
+	const char *force;	/* the help for --force */
+	const struct option_row *options;
+	bool changes;		/* a failure to print the result does not fail the command */
 };
+
+#define COMMAND(id, ...) const struct command id##_command = { __VA_ARGS__ }
+
+/* What follows the command's name in its usage line. */
+const char *command_usage(const struct command *command, char usage[USAGE_MAX]);
 
 /* The command line of one command, taken apart. */
 struct args {
@@ -33,7 +47,7 @@ struct args {
 	int literal;			/* how many of them follow "--" */
 	unsigned int options;		/* the command's own options, in order */
 	struct {
-		int id;
+		const struct option_row *row;
 		const char *value;
 	} option[ARGS_OPTIONS_MAX];
 	const char *batch;		/* --batch FILE */
@@ -49,6 +63,11 @@ struct args {
  */
 int args_parse(struct args *args, int argc, char **argv, bool leading, int *next);
 
+/* Stores the command's own options in @base, which its rows describe.  Returns an exit status. */
+int args_store(const struct args *args, void *base);
+/* Was the command's own option @name given? */
+bool args_has(const struct args *args, const char *name);
+
 /* Where @argv goes on is not taken apart, but an error may have to be JSON. */
 void args_take_json(char **argv);
 
@@ -62,7 +81,6 @@ int args_words(const struct args *args, int least, int most);
 int args_node(const struct args *args, int at, uint16_t *node);
 
 /* Numbers: false, and *@value unchanged, if @text is not one within the limits. */
-bool parse_seconds(const char *text, int *value_ms);
 bool parse_size(const char *text, uint64_t *bytes);
 bool parse_node(const char *text, uint16_t *node);
 

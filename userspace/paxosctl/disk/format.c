@@ -26,40 +26,22 @@
 
 _Static_assert(LAYOUT_VOTERS_MAX == PAXOS_VOTERS_MAX, "as many voters as the kernel takes");
 
-enum {
-	OPTION_CLUSTER = OPTION_FIRST,
-	OPTION_NODE,
-	OPTION_VOTERS,
-	OPTION_SIZE,
-	OPTION_JOIN,
-};
-
-const struct option format_options[] = {
-	{ "cluster", required_argument, NULL, OPTION_CLUSTER },
-	{ "node", required_argument, NULL, OPTION_NODE },
-	{ "voters", required_argument, NULL, OPTION_VOTERS },
-	{ "size", required_argument, NULL, OPTION_SIZE },
-	{ "join", no_argument, NULL, OPTION_JOIN },
-	{ 0 },
-};
-
 struct format {
 	const char *device;
-	bool cluster_given;
 	bool cluster_new;
 	uint64_t size;		/* bound of the ring; 0: none */
 	struct layout layout;
 };
 
-static int parse_cluster(const struct args *args, const char *text, struct format *format)
+static bool parse_cluster(struct value *value)
 {
-	format->cluster_given = true;
-	format->cluster_new = !strcmp(text, "new");
+	struct format *format = value->base;
+
+	format->cluster_new = !strcmp(value->text, "new");
 	if (format->cluster_new)
-		uuid_generate_random(format->layout.cluster);
-	else if (uuid_parse(text, format->layout.cluster))
-		return args_fail(args, "--cluster expects a UUID or 'new', not '%s'", text);
-	return EXIT_DONE;
+		uuid_generate_random(value->field);
+	return format->cluster_new || !uuid_parse(value->text, value->field) ||
+	       value_expects(value, "a UUID or 'new'");
 }
 
 bool layout_add_voter(struct layout *layout, uint16_t node)
@@ -76,58 +58,38 @@ bool layout_add_voter(struct layout *layout, uint16_t node)
 	return true;
 }
 
-static int parse_voters(const struct args *args, const char *text, struct layout *layout)
+static bool parse_voters(struct value *value)
 {
+	struct layout *layout = value->field;
 	char list[128], *rest = list, *item;
 	uint16_t node;
 
 	layout->voters = 0;
-	if (strlen(text) >= sizeof(list))
-		return args_fail(args, "--voters takes at most %u nodes", PAXOS_VOTERS_MAX);
-	strcpy(list, text);
+	if ((size_t)snprintf(list, sizeof(list), "%s", value->text) >= sizeof(list))
+		return value_refuse(value, "takes at most %u nodes", PAXOS_VOTERS_MAX);
 	while ((item = strsep(&rest, ","))) {
 		if (!parse_node(item, &node))
-			return args_fail(args, "--voters expects node ids like 1,2,3, not '%s'",
-					 text);
+			return value_expects(value, "node ids like 1,2,3");
 		if (layout->voters == PAXOS_VOTERS_MAX)
-			return args_fail(args, "--voters takes at most %u nodes",
-					 PAXOS_VOTERS_MAX);
+			return value_refuse(value, "takes at most %u nodes", PAXOS_VOTERS_MAX);
 		if (!layout_add_voter(layout, node))
-			return args_fail(args, "--voters names node %u twice", node);
+			return value_refuse(value, "names node %u twice", node);
 	}
-	return EXIT_DONE;
+	return true;
 }
 
-int format_parse_size(const struct args *args, const char *text, uint64_t *size)
-{
-	if (!parse_size(text, size))
-		return args_fail(args, "--size expects a size such as 512M, 1.5G or 2GiB, in powers of 1024, not '%s'",
-				 text);
-	if (*size >= PAXOS_RING_MIN)
-		return EXIT_DONE;
-	return args_fail(args, "--size expects %uM or more, not '%s'", PAXOS_RING_MIN >> 20, text);
-}
-
-static int take_option(const struct args *args, int id, const char *value, struct format *format)
-{
-	switch (id) {
-	case OPTION_CLUSTER:
-		return parse_cluster(args, value, format);
-	case OPTION_NODE:
-		if (!parse_node(value, &format->layout.node))
-			return args_fail(args, "--node expects a node id, 1 to %u, not '%s'",
-					 PAXOS_NODE_ID_MAX, value);
-		break;
-	case OPTION_VOTERS:
-		return parse_voters(args, value, &format->layout);
-	case OPTION_SIZE:
-		return format_parse_size(args, value, &format->size);
-	case OPTION_JOIN:
-		format->layout.join = true;
-		break;
-	}
-	return EXIT_DONE;
-}
+#define OPTIONS_OF struct format
+static const struct option_row format_options[] = {
+	{ "cluster", "UUID|new", "'new', or the UUID printed for the first node",
+	  AS(parse_cluster, layout.cluster), .required = true },
+	{ "node", "ID", "the id of this node", AS_NUMBER(layout.node, 1, PAXOS_NODE_ID_MAX),
+	  .required = true },
+	{ "voters", "IDS", "the initial voters, such as 1,2,3", AS(parse_voters, layout) },
+	{ "join", NULL, "prepare the node to be added to a running group", AS_FLAG(layout.join) },
+	{ "size", "BYTES", "the journal's size (default: the device, or 256M for a new file)",
+	  AS_SIZE(size, PAXOS_RING_MIN) },
+	{ 0 },
+};
 
 static int check_join(const struct args *args, const struct format *format)
 {
@@ -142,10 +104,6 @@ static int check_complete(const struct args *args, const struct format *format)
 {
 	const struct layout *layout = &format->layout;
 
-	if (!format->cluster_given)
-		return args_fail(args, "--cluster is missing: give 'new', or the UUID printed for the first node");
-	if (!layout->node)
-		return args_fail(args, "--node is missing");
 	if (layout->join)
 		return check_join(args, format);
 	if (!layout->voters)
@@ -304,13 +262,11 @@ static bool adopt_existing(struct format *format)
 	return true;
 }
 
-int format_run(const struct args *args)
+static int format_run(const struct args *args)
 {
 	struct format format = { 0 };
-	int code = args_words(args, 1, 1);
+	int code = args_words(args, 1, 1) ?: args_store(args, &format);
 
-	for (unsigned int i = 0; !code && i < args->options; i++)
-		code = take_option(args, args->option[i].id, args->option[i].value, &format);
 	if (!code)
 		code = check_complete(args, &format);
 	if (code)
@@ -324,3 +280,8 @@ int format_run(const struct args *args)
 		print_done(&format);
 	return code;
 }
+
+COMMAND(format, "format", format_run, CATEGORY_MANUAL, "DEVICE (--voters IDS | --join)",
+	"format a disk for one node and print the cluster UUID",
+	.example = "/dev/vdb --cluster new --node 1 --voters 1,2,3", .options = format_options,
+	.changes = true, .force = "overwrite existing data");

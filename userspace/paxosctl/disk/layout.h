@@ -5,7 +5,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "../cli/args.h"
 #include "../cli/output.h"
 #include "device.h"
 #include "paxos/disk.h"
@@ -35,8 +34,6 @@ bool layout_add_voter(struct layout *layout, uint16_t node);
  * @size limits the ring unless it is 0.
  */
 int format_disk(const char *device, const struct layout *layout, uint64_t size);
-/* The value of --size.  An exit status. */
-int format_parse_size(const struct args *args, const char *text, uint64_t *size);
 /* How @disk departs from @layout, to follow "was formatted"; NULL: the node is the same. */
 const char *layout_mismatch(const struct layout *layout, const struct device_label *disk);
 

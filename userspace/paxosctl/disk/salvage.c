@@ -26,21 +26,6 @@
 #include "rebuild.h"
 #include "../cli/text.h"
 
-enum {
-	OPTION_FROM = OPTION_FIRST,
-	OPTION_TO,
-	OPTION_LATEST,
-	OPTION_SKIP_MISSING,
-};
-
-const struct option salvage_options[] = {
-	{ "from", required_argument, NULL, OPTION_FROM },
-	{ "to", required_argument, NULL, OPTION_TO },
-	{ "latest", no_argument, NULL, OPTION_LATEST },
-	{ "skip-missing", no_argument, NULL, OPTION_SKIP_MISSING },
-	{ 0 },
-};
-
 struct request {
 	const char *source[1 + ARGS_OPTIONS_MAX];	/* DEVICE, then each --from */
 	unsigned int sources;
@@ -339,19 +324,28 @@ static int salvage_to_target(struct inspection *seen, const struct request *requ
 	return code;
 }
 
+static bool add_source(struct value *value)
+{
+	struct request *request = value->base;
+
+	request->source[request->sources++] = value->text;
+	return true;
+}
+
+#define OPTIONS_OF struct request
+static const struct option_row salvage_options[] = {
+	{ "to", "BLANK", "write the result to a blank device or a new file", AS_TEXT(target) },
+	{ "from", "DISK", "also read this member's disk; may be repeated", .parse = add_source },
+	{ "latest", NULL, "state that no disk is a backup or an older image", AS_FLAG(latest) },
+	{ "skip-missing", NULL, "replace unrecoverable slots with no-ops", AS_FLAG(skip_missing) },
+	{ 0 },
+};
+
 static int parse_request(const struct args *args, struct request *request)
 {
 	request->source[request->sources++] = args->word[0];
-	for (unsigned int i = 0; i < args->options; i++) {
-		if (args->option[i].id == OPTION_FROM)
-			request->source[request->sources++] = args->option[i].value;
-		else if (args->option[i].id == OPTION_TO)
-			request->target = args->option[i].value;
-		else if (args->option[i].id == OPTION_LATEST)
-			request->latest = true;
-		else
-			request->skip_missing = true;
-	}
+	if (args_store(args, request))
+		return EXIT_USAGE;
 	if (!request->target && args->options)
 		return args_fail(args, "--from, --latest and --skip-missing require --to");
 	if (!request->target)
@@ -367,7 +361,7 @@ static int parse_request(const struct args *args, struct request *request)
 	return EXIT_DONE;
 }
 
-int salvage_run(const struct args *args)
+static int salvage_run(const struct args *args)
 {
 	struct request request = { 0 };
 	struct inspection *seen;
@@ -382,3 +376,10 @@ int salvage_run(const struct args *args)
 	free(seen);
 	return code;
 }
+
+COMMAND(salvage, "salvage", salvage_run, CATEGORY_RECOVERY, "DEVICE",
+	"start a new cluster from a disk after a majority is lost",
+	.example = "/dev/vdb --from node2.img --to /dev/vdc", .options = salvage_options,
+	.changes = true,
+	.notes = "This is a last resort: values that the disks lack are lost permanently.",
+	.force = "write the result instead of only reporting it");

@@ -147,55 +147,61 @@ static int unknown_key(struct reading *reading, const char *key, const char *con
 }
 
 /* @value does not last: it is copied to @room, of @size bytes, and *@path is that then. */
-static int take_path(struct reading *reading, enum setting setting, const char *value, char *room,
+static int take_path(struct reading *reading, int setting, const char *value, char *room,
 		     size_t size, const char **path)
 {
 	if (*value != '/')
 		return wrong(reading, "%s must be an absolute path, not '%s'",
-			     setting_names[setting], value);
+			     setting_key(setting), value);
 	if ((size_t)snprintf(room, size, "%s", value) >= size)
 		return wrong(reading, "this path is too long");
 	if (text_has_control(value))
 		conf_warn(reading->conf, reading->line, "%s contains a control character: '%s'",
-			  setting_names[setting], value);
+			  setting_key(setting), value);
 	if (reading->comment && isalnum((unsigned char)*reading->comment))
 		conf_warn(reading->conf, reading->line,
 			  "%s is '%s', and '%s' is a comment: put the path in quotes to show where it ends",
-			  setting_names[setting], value, reading->comment);
+			  setting_key(setting), value, reading->comment);
 	*path = room;
 	return EXIT_DONE;
+}
+
+static int take_value(struct reading *reading, int setting, const char *text,
+		      struct ipc_group_add *add)
+{
+	struct value value;
+
+	if (value_parse(&value, &group_settings[setting], text, add))
+		return EXIT_DONE;
+	return wrong(reading, "%s %s", setting_key(setting), value.problem);
 }
 
 static int take_group_key(struct reading *reading, const char *key, const char *value)
 {
 	struct conf *conf = reading->conf;
-	char wants[SETTING_WANTS_MAX];
-	enum setting setting = 0;
+	const char *keys[SETTINGS_MAX];
+	int setting = 0;
 
-	while (setting < SETTINGS && strcasecmp(key, setting_names[setting]))
+	while ((keys[setting] = setting_key(setting)) && strcasecmp(key, keys[setting]))
 		setting++;
-	if (setting == SETTINGS)
-		return unknown_key(reading, key, setting_names);
+	if (!keys[setting])
+		return unknown_key(reading, key, keys);
 	if (conf->line[setting])
-		return wrong(reading, "%s is already set on line %u", setting_names[setting],
+		return wrong(reading, "%s is already set on line %u", setting_key(setting),
 			     conf->line[setting]);
 	conf->line[setting] = reading->line;
-	if (!setting_take(setting, value, &conf->add, wants))
-		return wrong(reading, "%s expects %s, not '%s'%s", setting_names[setting], wants,
-			     value, setting_hint(setting, value));
-	switch (setting) {
-	case SETTING_DEVICE:
+	if (take_value(reading, setting, value, &conf->add))
+		return EXIT_USAGE;
+	if (setting == SETTING(device))
 		return take_path(reading, setting, value, conf->device, sizeof(conf->device),
 				 &conf->add.device);
-	case SETTING_KEY_FILE:
+	if (setting == SETTING(key_file))
 		return take_path(reading, setting, value, conf->key_file[0],
 				 sizeof(conf->key_file[0]), &conf->add.key_file);
-	case SETTING_NEXT_KEY_FILE:
+	if (setting == SETTING(next_key_file))
 		return take_path(reading, setting, value, conf->key_file[1],
 				 sizeof(conf->key_file[1]), &conf->add.next_key_file);
-	default:
-		return EXIT_DONE;
-	}
+	return EXIT_DONE;
 }
 
 bool conf_parse_host(const char *value, struct conf_peer *peer)
@@ -241,26 +247,28 @@ static int take_second_address(struct reading *reading, struct conf_peer *peer, 
 
 static int take_priority(struct reading *reading, struct conf_peer *peer, const char *value)
 {
-	char wants[SETTING_WANTS_MAX];
+	struct ipc_group_add add;
 
 	if (peer->priority_line)
 		return wrong(reading, "the priority of node %u is already set on line %u",
 			     peer->node, peer->priority_line);
-	if (!setting_take_priority(value, &peer->priority, wants))
-		return wrong(reading, "priority expects %s, not '%s'", wants, value);
+	if (take_value(reading, SETTING(priority), value, &add))
+		return EXIT_USAGE;
+	peer->priority = add.priority;
 	peer->priority_line = reading->line;
 	return EXIT_DONE;
 }
 
 static int take_leader(struct reading *reading, struct conf_peer *peer, const char *value)
 {
-	char wants[SETTING_WANTS_MAX];
+	struct ipc_group_add add;
 
 	if (peer->leader_line)
 		return wrong(reading, "leader is already set for node %u on line %u", peer->node,
 			     peer->leader_line);
-	if (!setting_take_leader(value, &peer->never_lead, wants))
-		return wrong(reading, "leader expects %s, not '%s'", wants, value);
+	if (take_value(reading, SETTING(never_lead), value, &add))
+		return EXIT_USAGE;
+	peer->never_lead = add.never_lead;
 	peer->leader_line = reading->line;
 	return EXIT_DONE;
 }
@@ -573,7 +581,7 @@ const char *conf_quote_for(const char *value)
 
 static int check_missing(const struct conf *conf)
 {
-	if (!conf->line[SETTING_DEVICE])
+	if (!conf->line[SETTING(device)])
 		return conf_fail(conf, EXIT_USAGE, 0, "[group] has no device: add device = /dev/...");
 	for (const struct conf_peer *peer = conf->peer; peer < conf->peer + conf->peers; peer++)
 		if (!peer->line && (peer->priority_line || peer->second_line || peer->leader_line))
@@ -582,7 +590,7 @@ static int check_missing(const struct conf *conf)
 					 peer->leader_line,
 					 "[peer %u] has no address: add address = " ADDRESS_FORMS,
 					 peer->node);
-	if (!conf->line[SETTING_LISTEN] && !conf->peers)
+	if (!conf->line[SETTING(listen)] && !conf->peers)
 		return conf_fail(conf, EXIT_USAGE, 0, "[group] has no address for this node: add "
 				 "listen = " ADDRESS_FORMS);
 	return EXIT_DONE;
@@ -606,11 +614,11 @@ static int check_keys(const struct conf *conf)
 	const struct ipc_group_add *add = &conf->add;
 
 	if (add->next_key_file && (!add->key_file || add->insecure))
-		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING_NEXT_KEY_FILE],
+		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING(next_key_file)],
 				 "next_key_file requires key_file and cannot be combined with insecure");
 	if (add->key_file || add->insecure || !is_heard(conf))
 		return EXIT_DONE;
-	return conf_fail(conf, EXIT_USAGE, conf->line[SETTING_INSECURE],
+	return conf_fail(conf, EXIT_USAGE, conf->line[SETTING(insecure)],
 			 "[group] has no key: add key_file = FILE (create it with paxosctl genkey and copy it to every host), or insecure = yes if you trust every host on the network");
 }
 
@@ -628,16 +636,29 @@ uint32_t conf_election_ms(const struct conf *conf)
 	return least > PAXOS_ELECTION_DEFAULT_MS ? least : PAXOS_ELECTION_DEFAULT_MS;
 }
 
+struct ipc_group_add conf_with_defaults(const struct conf *conf)
+{
+	struct ipc_group_add add = { .shared = conf->add.shared };
+
+	for_each_row(group_settings)
+		memcpy((char *)&add + row->offset, (char *)&conf->add + row->offset, row->size);
+	add.mode = add.mode ?: PAXOS_MODE_MULTI;
+	add.learn = add.learn ?: PAXOS_LEARN_LEADER;
+	add.heartbeat_ms = conf_heartbeat_ms(conf);
+	add.election_ms = conf_election_ms(conf);
+	return add;
+}
+
 static int check_times(const struct conf *conf)
 {
 	uint32_t heartbeat_ms = conf_heartbeat_ms(conf), election_ms = conf_election_ms(conf);
 
 	if (heartbeat_ms < PAXOS_HEARTBEAT_MIN_MS)
-		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING_HEARTBEAT],
+		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING(heartbeat_ms)],
 				 "heartbeat is %u ms: the valid range is %u to %u", heartbeat_ms,
 				 PAXOS_HEARTBEAT_MIN_MS, PAXOS_HEARTBEAT_MAX_MS);
 	if (election_ms < 3 * heartbeat_ms)
-		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING_ELECTION],
+		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING(election_ms)],
 				 "election is %u ms: the valid range is %u (3 heartbeats) to %u",
 				 election_ms, 3 * heartbeat_ms, PAXOS_ELECTION_MAX_MS);
 	return EXIT_DONE;
@@ -659,7 +680,7 @@ static int check_peer(const struct conf *conf, const struct conf_peer *peer)
 	if (!peer->address.family)
 		return EXIT_DONE;
 	if (listen->family && peer->address.family != listen->family)
-		return other_family(peer, conf, "listen", conf->line[SETTING_LISTEN],
+		return other_family(peer, conf, "listen", conf->line[SETTING(listen)],
 				    listen->family);
 	if (address_lacks_interface(&peer->address) && !listen->v6.sin6_scope_id)
 		return conf_fail(conf, EXIT_USAGE, peer->line, "a link-local address needs its "
@@ -668,7 +689,7 @@ static int check_peer(const struct conf *conf, const struct conf_peer *peer)
 	if (conf->node && address_equal(&peer->address, listen))
 		return conf_fail(conf, EXIT_USAGE, peer->line,
 				 "this node (node %u) already uses this address on line %u",
-				 conf->node, conf->line[SETTING_LISTEN]);
+				 conf->node, conf->line[SETTING(listen)]);
 	for (const struct conf_peer *other = conf->peer; other < peer; other++) {
 		if (!other->address.family)
 			continue;
@@ -707,13 +728,13 @@ static int check_second(const struct conf *conf, const struct conf_peer *peer)
 
 static int check_locks(const struct conf *conf)
 {
-	enum setting other = setting_against_locks(&conf->add);
+	int other = setting_against_locks(&conf->add);
 
-	if (other == SETTINGS)
+	if (other < 0)
 		return EXIT_DONE;
 	return conf_fail(conf, EXIT_USAGE, conf->line[other],
 			 "%s cannot be combined with locks (line %u): a lock group trims its own log",
-			 setting_names[other], conf->line[SETTING_LOCKS]);
+			 setting_key(other), conf->line[SETTING(locks)]);
 }
 
 int conf_check(const struct conf *conf)

@@ -45,7 +45,7 @@ struct conf {
 	char device[PAXOS_DEVICE_PATH_MAX + 1];
 	char key_file[2][PATH_MAX];		/* and the next one */
 	struct ipc_group_add add;		/* of @group, on @device */
-	unsigned int line[SETTINGS];		/* 0: not given */
+	unsigned int line[SETTINGS_MAX];	/* by SETTING(); 0: not given */
 	unsigned int peers;
 	struct conf_peer peer[PAXOS_NODES_MAX];	/* this node too, until conf_place() */
 	uint16_t node;				/* this one; 0: not known */
@@ -103,5 +103,7 @@ int conf_check(const struct conf *conf);
 /* As the kernel has them, if the file says nothing. */
 uint32_t conf_heartbeat_ms(const struct conf *conf);
 uint32_t conf_election_ms(const struct conf *conf);
+/* The settings with those defaults filled in, and without the secret keys. */
+struct ipc_group_add conf_with_defaults(const struct conf *conf);
 
 #endif

@@ -114,12 +114,12 @@ int conf_check_listen(const struct conf *conf)
 	address_print(listen, text);
 	/* This socket cannot bind an address that is in a VRF, but the module can. */
 	if (error == EADDRNOTAVAIL && !is_local(listen))
-		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING_LISTEN],
+		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(listen)],
 				 "%s is not an address of this host; behind NAT, set listen = %s:%u in [group]",
 				 text, listen->family == AF_INET6 ? "[::]" : "0.0.0.0",
 				 ntohs(listen->v4.sin_port));
 	if (error == EADDRINUSE || error == EAFNOSUPPORT)
-		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING_LISTEN],
+		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(listen)],
 				 "cannot listen on %s: %s", text, strerror(error));
 	return EXIT_DONE;
 }
@@ -152,7 +152,7 @@ static void find_by_address(struct conf *conf)
 /* A disk of another cluster says nothing of this one. */
 static bool is_other_cluster(const struct conf *conf)
 {
-	return conf->disk.node && conf->line[SETTING_CLUSTER] &&
+	return conf->disk.node && conf->line[SETTING(cluster)] &&
 	       memcmp(conf->disk.cluster, conf->add.cluster, sizeof(conf->add.cluster));
 }
 
@@ -167,7 +167,7 @@ int conf_check_cluster(const struct conf *conf)
 
 	if (!is_other_cluster(conf))
 		return EXIT_DONE;
-	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING_CLUSTER],
+	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(cluster)],
 			 "%s holds node %u of another cluster, %s", conf->device, conf->disk.node,
 			 text_uuid(conf->disk.cluster, cluster));
 }
@@ -206,7 +206,7 @@ static int listen_on_both(struct conf *conf, bool explicit)
 	sa_family_t family = listen->family;
 
 	if (explicit && !is_any(listen) && is_local(&own->second))
-		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING_LISTEN],
+		return conf_fail(conf, EXIT_USAGE, conf->line[SETTING(listen)],
 				 "this node has a second address (line %u), so it must listen on all addresses: remove listen",
 				 own->second_line);
 	if (explicit)
@@ -248,20 +248,20 @@ static int take_own(struct conf *conf, unsigned int at)
 	/* In a file that all hosts share, [group] can only give the default. */
 	if (own.priority_line) {
 		conf->add.priority = own.priority;
-		conf->line[SETTING_PRIORITY] = own.priority_line;
+		conf->line[SETTING(priority)] = own.priority_line;
 	}
 	if (own.leader_line) {
 		conf->add.never_lead = own.never_lead;
-		conf->line[SETTING_LEADER] = own.leader_line;
+		conf->line[SETTING(never_lead)] = own.leader_line;
 	}
 	if (!listen->family) {
 		*listen = own.error ? own.second : own.address;
-		conf->line[SETTING_LISTEN] = own.line;
+		conf->line[SETTING(listen)] = own.line;
 	} else if (own.address.family && !address_equal(listen, &own.address) &&
 		   !is_any(listen) && !is_behind_nat(conf, &own.address)) {
 		return conf_fail(conf, EXIT_USAGE, own.line,
 				 "node %u is this node, which listens on %s (line %u): make the two addresses agree%s%s",
-				 own.node, address_print(listen, text), conf->line[SETTING_LISTEN],
+				 own.node, address_print(listen, text), conf->line[SETTING(listen)],
 				 conf->add.node ? "" : " or, behind NAT, add node = ID to [group]",
 				 node_source(conf));
 	}

@@ -18,11 +18,6 @@
 #include "../cli/output.h"
 #include "../cli/text.h"
 
-static const char *role_word(const struct conf *conf)
-{
-	return conf->add.role == PAXOS_ROLE_LEARNER ? "learner" : "voter";
-}
-
 static json_t *peers_json(const struct conf *conf)
 {
 	char text[ADDRESS_TEXT_MAX];
@@ -49,30 +44,18 @@ static json_t *peers_json(const struct conf *conf)
 
 static json_t *conf_json(const struct conf *conf)
 {
-	const struct ipc_group_add *add = &conf->add;
-	char text[ADDRESS_TEXT_MAX], cluster[UUID_TEXT_MAX];
+	json_t *json = json_pack("{s:o,s:s}", "file", json_text(conf->path), "group", conf->group);
+	struct ipc_group_add add = conf_with_defaults(conf);
 
-	return json_pack("{s:o,s:s,s:o,s:o,s:o,s:o,s:s,s:s,s:o,s:i,s:i,s:o,s:b,s:o,s:o,s:o,s:o,"
-			 "s:i,s:b,s:b}",
-			 "file", json_text(conf->path),
-			 "group", conf->group, "device", json_text(conf->device),
-			 "cluster", conf->line[SETTING_CLUSTER] ?
-				json_string(text_uuid(add->cluster, cluster)) : json_null(),
-			 "listen", add->listen.family ?
-				json_string(address_print(&add->listen, text)) : json_null(),
-			 "node", conf->node ? json_integer(conf->node) : json_null(),
-			 "mode", text_mode(add->mode), "learn", text_learn(add->learn),
-			 "role", add->role ? json_string(role_word(conf)) : json_null(),
-			 "heartbeat_ms", (int)conf_heartbeat_ms(conf),
-			 "election_ms", (int)conf_election_ms(conf),
-			 "gid", add->shared ? json_integer(add->gid) : json_null(),
-			 "gid_snapshots", add->gid_snapshots,
-			 "retain", add->retain ? json_integer(add->retain) : json_null(),
-			 "key_file", add->key_file ? json_text(add->key_file) : json_null(),
-			 "next_key_file",
-			 add->next_key_file ? json_text(add->next_key_file) : json_null(),
-			 "peers", peers_json(conf), "priority", add->priority,
-			 "locks", add->locks, "never_lead", add->never_lead);
+	add.node = conf->node;
+	for (int i = 0; setting_key(i); i++) {
+		/* This keeps the released order of the keys. */
+		if (i == SETTING(priority))
+			json_object_set_new(json, "peers", peers_json(conf));
+		if (group_settings[i].json)
+			json_object_set_new(json, group_settings[i].json, setting_json(i, &add));
+	}
+	return json;
 }
 
 static void print_node(const struct conf *conf)
@@ -97,12 +80,12 @@ static void print_conf(const struct conf *conf)
 	output_line("%s: group %s on %s at %s, %u peers: ok", conf->path, conf->group, conf->device,
 		    add->listen.family ? address_print(&add->listen, text) :
 					 "an undetermined address", conf->peers);
-	if (conf->line[SETTING_CLUSTER])
+	if (conf->line[SETTING(cluster)])
 		printf("  cluster    %s\n", text_uuid(add->cluster, cluster));
 	print_node(conf);
 	printf("  mode       %s\n  learn      %s\n", text_mode(add->mode), text_learn(add->learn));
 	if (add->role)
-		printf("  role       %s\n", role_word(conf));
+		printf("  role       %s\n", setting_text(SETTING(role), add, text, sizeof(text)));
 	printf("  heartbeat  %u ms\n  election   %u ms\n", conf_heartbeat_ms(conf),
 	       conf_election_ms(conf));
 	if (add->shared)
@@ -112,10 +95,10 @@ static void print_conf(const struct conf *conf)
 		puts("  locks      yes");
 	if (add->retain)
 		printf("  retain     %" PRIu64 " slots\n", add->retain);
-	if (conf->line[SETTING_PRIORITY])
+	if (conf->line[SETTING(priority)])
 		printf("  priority   %u\n", add->priority);
-	if (conf->line[SETTING_LEADER])
-		printf("  leader     %s\n", setting_leader_text(add->never_lead));
+	if (conf->line[SETTING(never_lead)])
+		printf("  leader     %s\n", add->never_lead ? "never" : "allowed");
 	if (add->key_file)
 		output_line("  key        %s%s", add->key_file,
 			    add->insecure ? " (accepted only; this node sends unencrypted)" : "");
@@ -131,7 +114,7 @@ static void print_conf(const struct conf *conf)
 		if (peer->priority_line)
 			printf(", priority %u", peer->priority);
 		if (peer->leader_line)
-			printf(", leader %s", setting_leader_text(peer->never_lead));
+			printf(", leader %s", peer->never_lead ? "never" : "allowed");
 		putchar('\n');
 	}
 }
@@ -155,11 +138,11 @@ static int check_device(const struct conf *conf)
 	if (stat(conf->device, &status) ? errno != ENOTDIR :
 	    S_ISBLK(status.st_mode) || S_ISREG(status.st_mode))
 		return EXIT_DONE;
-	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING_DEVICE],
+	return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(device)],
 			 "%s is not a block device or a regular file", conf->device);
 }
 
-int config_check_run(const struct args *args)
+static int config_check_run(const struct args *args)
 {
 	struct conf conf;
 	int code = args_words(args, 1, 1);
@@ -188,14 +171,17 @@ int config_check_run(const struct args *args)
  * all its hosts.  It goes through the same hands as one that was typed.
  */
 
-enum {
-	OPTION_KEY_FILE = OPTION_FIRST,
-	OPTION_LOCKS,
-};
+/* Of several key files, the first one counts. */
+static bool keep_first(struct value *value)
+{
+	return *(const char **)value->field || value_text(value);
+}
 
-const struct option config_new_options[] = {
-	{ "key-file", required_argument, NULL, OPTION_KEY_FILE },
-	{ "locks", no_argument, NULL, OPTION_LOCKS },
+#define OPTIONS_OF struct ipc_group_add
+static const struct option_row config_new_options[] = {
+	{ "key-file", "FILE", "encrypt with this key; otherwise the group is unprotected",
+	  AS(keep_first, key_file) },
+	{ "locks", NULL, "make it a lock group", AS_FLAG(locks) },
 	{ 0 },
 };
 
@@ -217,12 +203,10 @@ static void write_setting(FILE *file, const char *key, const char *value)
 	fprintf(file, "%s = %s%s%s\n", key, quote, value, quote);
 }
 
-static char *write_conf(const struct args *args)
+static char *write_conf(const struct args *args, const struct ipc_group_add *add)
 {
 	char cluster[UUID_TEXT_MAX], *text = NULL;
-	const char *key_file = NULL;
 	uint8_t drawn[16];
-	bool locks = false;
 	size_t size;
 	FILE *file = must(open_memstream(&text, &size));
 
@@ -230,16 +214,10 @@ static char *write_conf(const struct args *args)
 	fputs("[group]\n", file);
 	write_setting(file, "device", args->word[0]);
 	write_setting(file, "cluster", text_uuid(drawn, cluster));
-	for (unsigned int i = 0; i < args->options; i++) {
-		if (args->option[i].id == OPTION_LOCKS)
-			locks = true;
-		else if (!key_file)
-			key_file = args->option[i].value;
-	}
-	if (locks)
+	if (add->locks)
 		fputs("locks = yes\n", file);
-	if (key_file)
-		write_setting(file, "key_file", key_file);
+	if (add->key_file)
+		write_setting(file, "key_file", add->key_file);
 	else
 		fputs("insecure = yes\t; datagrams are neither encrypted nor authenticated\n",
 		      file);
@@ -256,20 +234,20 @@ static char *write_conf(const struct args *args)
 	return text;
 }
 
-int config_new_run(const struct args *args)
+static int config_new_run(const struct args *args)
 {
-	int code = args_words(args, 2, 1 + PAXOS_VOTERS_MAX);
+	struct ipc_group_add add = { 0 };
+	int code = args_words(args, 2, 1 + PAXOS_VOTERS_MAX) ?: args_store(args, &add);
 	struct conf conf;
 	char *text, *copy;
 
 	for (int i = 0; !code && i < args->count; i++)
 		code = check_writable(args->word[i]);
-	for (unsigned int i = 0; !code && i < args->options; i++)
-		if (args->option[i].id == OPTION_KEY_FILE)
-			code = check_writable(args->option[i].value);
+	if (!code && add.key_file)
+		code = check_writable(add.key_file);
 	if (code)
 		return code;
-	text = write_conf(args);
+	text = write_conf(args, &add);
 	copy = must(strdup(text));
 	code = conf_read_text("the new file", copy, &conf);
 	if (!code)
@@ -278,3 +256,10 @@ int config_new_run(const struct args *args)
 	free(text);
 	return code;
 }
+
+COMMAND(config_new, "config new", config_new_run, CATEGORY_SETUP, "DEVICE ADDR:PORT...",
+	"print a configuration file for all hosts of a new group",
+	.example = "/dev/vdb a:7400 b:7400 c:7400 --key-file /etc/paxos/kv.key",
+	.options = config_new_options);
+COMMAND(config_check, "config check", config_check_run, CATEGORY_SETUP, "GROUP|FILE",
+	"validate a configuration file", .example = "kv");

@@ -58,7 +58,7 @@ static int print_drift(struct drift *drift)
 	return drift->count ? EXIT_UNHEALTHY : EXIT_DONE;
 }
 
-int config_diff_run(const struct args *args)
+static int config_diff_run(const struct args *args)
 {
 	struct drift drift = { 0 };
 	struct up up;
@@ -77,3 +77,7 @@ int config_diff_run(const struct args *args)
 	group_wipe_keys(&up.conf.add);
 	return code;
 }
+
+COMMAND(config_diff, "config diff", config_diff_run, CATEGORY_SETUP, "GROUP|FILE",
+	"compare a file with the running group", .example = "kv",
+	.notes = "The exit status is 4 if they differ.");

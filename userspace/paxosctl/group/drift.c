@@ -5,7 +5,6 @@
  * Every command that meets a running group uses this comparison: config diff prints it,
  * up --reload and up --stay apply it (reload.c), and init and --idempotent verify it.
  */
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,7 +15,6 @@
 #include "keys.h"
 #include "peers.h"
 
-#define UNSET "unset"
 #define NEEDS_RESTART "changing it requires a restart of the node"
 
 static struct difference *append(struct drift *drift, enum difference_kind kind, const char *name,
@@ -33,66 +31,48 @@ static struct difference *append(struct drift *drift, enum difference_kind kind,
 	return new;
 }
 
-static const char *number(bool set, uint64_t value, char text[DRIFT_VALUE_MAX])
+/* A setting that cannot be compared gets the value that it has in @file. */
+static struct ipc_group_add running_settings(const struct ipc_status *status,
+					     const struct ipc_group_add *file)
 {
-	snprintf(text, DRIFT_VALUE_MAX, "%" PRIu64, value);
-	return set ? text : UNSET;
+	struct ipc_group_add add = { .shared = status->shared };
+
+	for_each_row(group_settings)
+		if (row->running)
+			memcpy((char *)&add + row->offset, (char *)status + row->running,
+			       row->size);
+	add.device = device_same(file->device, status->device) ? file->device : status->device;
+	add.gid_snapshots = file->shared ? add.gid_snapshots : file->gid_snapshots;
+	/* Older modules do not report these. */
+	add.mode = add.mode ?: PAXOS_MODE_MULTI;
+	add.learn = add.learn ?: PAXOS_LEARN_LEADER;
+	add.heartbeat_ms = add.heartbeat_ms ?: file->heartbeat_ms;
+	add.election_ms = add.election_ms ?: file->election_ms;
+	return add;
 }
 
-static void compare(struct drift *drift, enum setting setting, const char *file,
-		    const char *running)
+static void compare_settings(struct drift *drift, enum setting_change change)
 {
-	/* Module 0.1.0, which reports no version, cannot change these. */
-	bool live = (setting == SETTING_RETAIN || setting == SETTING_PRIORITY ||
-		     setting == SETTING_LEADER) && drift->status.version;
+	struct ipc_group_add file = conf_with_defaults(drift->conf);
+	struct ipc_group_add running = running_settings(&drift->status, &file);
+	/* Module 0.1.0, which reports no version, cannot reload settings. */
+	bool live = change == CHANGE_RELOAD && drift->status.version;
+	char a[4 * DRIFT_VALUE_MAX], b[4 * DRIFT_VALUE_MAX];	/* paths may be escaped */
 	struct difference *new;
 
-	if (!strcmp(file, running))
-		return;
-	new = append(drift, live ? DIFFERENCE_LIVE : DIFFERENCE_FIXED, setting_names[setting],
-		     drift->conf->line[setting], file, running);
-	if (!live)
-		snprintf(new->obstacle, sizeof(new->obstacle), "%s",
-			 setting == SETTING_CLUSTER || setting == SETTING_NODE ?
-			 "it was fixed when the disk was formatted" : NEEDS_RESTART);
-}
-
-/* Zero on either side means that there is nothing to compare. */
-static void compare_known(struct drift *drift, enum setting setting, uint64_t file,
-			  uint64_t running)
-{
-	char a[DRIFT_VALUE_MAX], b[DRIFT_VALUE_MAX];
-
-	if (file && running)
-		compare(drift, setting, number(true, file, a), number(true, running, b));
-}
-
-/* The role is not compared: it is only checked against the disk at startup. */
-static void compare_fixed(struct drift *drift)
-{
-	const struct ipc_status *status = &drift->status;
-	const struct conf *conf = drift->conf;
-	const struct ipc_group_add *add = &conf->add;
-	char a[DRIFT_VALUE_MAX], b[DRIFT_VALUE_MAX];
-
-	if (conf->line[SETTING_CLUSTER])
-		compare(drift, SETTING_CLUSTER, text_uuid(add->cluster, a),
-			text_uuid(status->cluster, b));
-	compare_known(drift, SETTING_NODE, add->node, status->node);
-	if (!device_same(add->device, status->device))
-		compare(drift, SETTING_DEVICE, add->device, status->device);
-	compare(drift, SETTING_LISTEN, address_print(&add->listen, a),
-		address_print(&status->listen, b));
-	compare(drift, SETTING_MODE, text_mode(add->mode), text_mode(status->mode));
-	compare(drift, SETTING_LEARN, text_learn(add->learn), text_learn(status->learn));
-	compare_known(drift, SETTING_HEARTBEAT, conf_heartbeat_ms(conf), status->heartbeat_ms);
-	compare_known(drift, SETTING_ELECTION, conf_election_ms(conf), status->election_ms);
-	compare(drift, SETTING_GID, number(add->shared, add->gid, a),
-		number(status->shared, status->gid, b));
-	if (add->shared)
-		compare(drift, SETTING_GID_SNAPSHOTS, add->gid_snapshots ? "yes" : "no",
-			status->gid_snapshots ? "yes" : "no");
-	compare(drift, SETTING_LOCKS, add->locks ? "yes" : "no", status->locks ? "yes" : "no");
+	for (int i = 0; setting_key(i); i++) {
+		if (!group_settings[i].running || group_settings[i].change != change)
+			continue;
+		setting_text(i, &file, a, sizeof(a));
+		setting_text(i, &running, b, sizeof(b));
+		if (!strcmp(a, b) || (change == CHANGE_FORMAT && !strcmp(a, UNSET)))
+			continue;
+		new = append(drift, live ? DIFFERENCE_LIVE : DIFFERENCE_FIXED, setting_key(i),
+			     drift->conf->line[i], a, b);
+		if (!live)
+			snprintf(new->obstacle, sizeof(new->obstacle), change == CHANGE_FORMAT ?
+				 "it was fixed when the disk was formatted" : NEEDS_RESTART);
+	}
 }
 
 /* A peer whose name does not resolve keeps its current address. */
@@ -168,31 +148,26 @@ static void compare_keys(struct drift *drift)
 	if (keys_equal(&wanted, &status->keys))
 		return;
 	new = append(drift, DIFFERENCE_KEYS, "key",
-		     conf->line[wanted.key ? SETTING_KEY_FILE : SETTING_INSECURE],
+		     conf->line[wanted.key ? SETTING(key_file) : SETTING(insecure)],
 		     keys_text(&wanted, a), keys_text(&status->keys, b));
 	drift->transient = rekey_check(status, &wanted, new->obstacle);
 }
 
 int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf)
 {
-	char a[DRIFT_VALUE_MAX], b[DRIFT_VALUE_MAX];
 	int error;
 
 	*drift = (struct drift) { .ipc = ipc, .conf = conf };
 	error = ipc_status(ipc, conf->add.name, &drift->status);
 	if (error)
 		return ipc_fail(ipc, error);
-	compare_fixed(drift);
+	compare_settings(drift, CHANGE_FORMAT);
+	compare_settings(drift, CHANGE_RESTART);
 	error = compare_peers(drift);
 	if (error)
 		return ipc_fail(ipc, error);
 	compare_keys(drift);
-	compare(drift, SETTING_RETAIN, number(conf->add.retain, conf->add.retain, a),
-		number(drift->status.retain, drift->status.retain, b));
-	compare(drift, SETTING_PRIORITY, number(true, conf->add.priority, a),
-		number(true, drift->status.priority, b));
-	compare(drift, SETTING_LEADER, setting_leader_text(conf->add.never_lead),
-		setting_leader_text(drift->status.never_lead));
+	compare_settings(drift, CHANGE_RELOAD);
 	return EXIT_DONE;
 }
 

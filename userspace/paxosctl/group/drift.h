@@ -13,7 +13,7 @@ enum difference_kind {
 	DIFFERENCE_FIXED,	/* a setting that is fixed while the group runs */
 	DIFFERENCE_PEER,
 	DIFFERENCE_KEYS,
-	DIFFERENCE_LIVE,	/* retain, priority or leader */
+	DIFFERENCE_LIVE,	/* a reloadable setting */
 };
 
 struct difference {

@@ -36,7 +36,7 @@ int keyfile_generate(char **text)
 	return EXIT_DONE;
 }
 
-int genkey_run(const struct args *args)
+static int genkey_run(const struct args *args)
 {
 	char *text = NULL;
 	int code = args_words(args, 0, 0) ?: keyfile_generate(&text);
@@ -52,3 +52,5 @@ int genkey_run(const struct args *args)
 	free(text);
 	return EXIT_DONE;
 }
+
+COMMAND(genkey, "genkey", genkey_run, CATEGORY_KEYS, "", "print a new random key", .example = "");

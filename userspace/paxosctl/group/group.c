@@ -22,56 +22,6 @@
 
 #define DEL_TIMEOUT_MS 30000	/* until the device is free: its last write may be slow */
 
-/* In the order of enum setting, which their ids tell. */
-const struct option group_add_options[] = {
-	{ "device", required_argument, NULL, OPTION_FIRST + SETTING_DEVICE },
-	{ "listen", required_argument, NULL, OPTION_FIRST + SETTING_LISTEN },
-	{ "insecure", no_argument, NULL, OPTION_FIRST + SETTING_INSECURE },
-	{ "heartbeat", required_argument, NULL, OPTION_FIRST + SETTING_HEARTBEAT },
-	{ "election", required_argument, NULL, OPTION_FIRST + SETTING_ELECTION },
-	{ "mode", required_argument, NULL, OPTION_FIRST + SETTING_MODE },
-	{ "learn", required_argument, NULL, OPTION_FIRST + SETTING_LEARN },
-	{ "role", required_argument, NULL, OPTION_FIRST + SETTING_ROLE },
-	{ "node", required_argument, NULL, OPTION_FIRST + SETTING_NODE },
-	{ "gid", required_argument, NULL, OPTION_FIRST + SETTING_GID },
-	{ "retain", required_argument, NULL, OPTION_FIRST + SETTING_RETAIN },
-	{ "gid-snapshots", no_argument, NULL, OPTION_FIRST + SETTING_GID_SNAPSHOTS },
-	{ "key-file", required_argument, NULL, OPTION_FIRST + SETTING_KEY_FILE },
-	{ "next-key-file", required_argument, NULL, OPTION_FIRST + SETTING_NEXT_KEY_FILE },
-	{ "priority", required_argument, NULL, OPTION_FIRST + SETTING_PRIORITY },
-	{ "leader", required_argument, NULL, OPTION_FIRST + SETTING_LEADER },
-	{ "locks", no_argument, NULL, OPTION_FIRST + SETTING_LOCKS },
-	{ 0 },
-};
-
-static int take_option(const struct args *args, int id, const char *value,
-		       struct ipc_group_add *add)
-{
-	enum setting setting = id - OPTION_FIRST;
-	char wants[SETTING_WANTS_MAX];
-
-	if (setting_take(setting, value ? value : "yes", add, wants))
-		return EXIT_DONE;
-	return args_fail(args, "--%s expects %s, not '%s'%s",
-			 group_add_options[setting].name, wants, value,
-			 setting_hint(setting, value));
-}
-
-static int check_complete(const struct args *args, const struct ipc_group_add *add)
-{
-	enum setting other = setting_against_locks(add);
-
-	if (other != SETTINGS)
-		return args_fail(args,
-				 "--%s cannot be combined with --locks: a lock group trims its own log",
-				 setting_names[other]);
-	if (!add->device)
-		return args_fail(args, "--device is missing");
-	if (!add->listen.family)
-		return args_fail(args, "--listen is missing");
-	return EXIT_DONE;
-}
-
 int group_read_keys(struct ipc_group_add *add)
 {
 	int code = add->key_file ? keyfile_read(add->key_file, add->key) : EXIT_DONE;
@@ -85,11 +35,11 @@ void group_wipe_keys(struct ipc_group_add *add)
 	explicit_bzero(add->next_key, sizeof(add->next_key));
 }
 
-static int too_old(enum setting setting)
+static int too_old(int setting)
 {
 	return fail(EXIT_REFUSED,
 		    "the loaded module is too old to support %s: stop all groups and run modprobe -r paxos so that the upgraded module is loaded, or remove the setting",
-		    setting_names[setting]);
+		    setting_key(setting));
 }
 
 /*
@@ -98,16 +48,15 @@ static int too_old(enum setting setting)
  */
 int group_check_module(struct ipc *ipc, const struct ipc_group_add *add)
 {
-	enum setting setting = add->key_file ? SETTING_KEY_FILE : add->retain ? SETTING_RETAIN :
-			       add->gid_snapshots ? SETTING_GID_SNAPSHOTS :
-			       add->priority ? SETTING_PRIORITY : SETTINGS;
+	int setting = add->key_file ? SETTING(key_file) : add->retain ? SETTING(retain) :
+		      add->gid_snapshots ? SETTING(gid_snapshots) :
+		      add->priority ? SETTING(priority) : -1;
 
-	if (setting != SETTINGS &&
-	    ipc_key_change(ipc, PAXOS_CMD_KEY_USE, "", 0, false) == -EOPNOTSUPP)
+	if (setting >= 0 && ipc_key_change(ipc, PAXOS_CMD_KEY_USE, "", 0, false) == -EOPNOTSUPP)
 		return too_old(setting);
 	if (!add->locks)
 		return EXIT_DONE;
-	return ipc_probe_locks(ipc) == -EOPNOTSUPP ? too_old(SETTING_LOCKS) : lock_load_module();
+	return ipc_probe_locks(ipc) == -EOPNOTSUPP ? too_old(SETTING(locks)) : lock_load_module();
 }
 
 static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
@@ -198,20 +147,19 @@ static int start_or_verify(struct ipc *ipc, struct ipc_group_add *add, struct ip
 	return code;
 }
 
-int group_add_run(const struct args *args)
+static int group_add_run(const struct args *args)
 {
 	struct ipc_group_add add = { 0 };
 	struct ipc_group group;
 	char cluster[UUID_TEXT_MAX], file[PATH_MAX];
 	struct ipc *ipc;
-	int code = args_words(args, 1, 1);
+	int code = args_words(args, 1, 1) ?: args_store(args, &add);
 
-	for (unsigned int i = 0; !code && i < args->options; i++)
-		code = take_option(args, args->option[i].id, args->option[i].value, &add);
-	if (!code)
-		code = check_complete(args, &add);
 	if (code)
 		return code;
+	if (setting_against_locks(&add) >= 0)
+		return args_fail(args, "--%s cannot be combined with --locks: a lock group trims its own log",
+				 setting_key(setting_against_locks(&add)));
 	add.name = args->word[0];
 	/* Status shows this path, and later commands look the file up by it. */
 	if (*add.device != '/' && backing_is_file(add.device) && realpath(add.device, file) &&
@@ -257,7 +205,7 @@ static int take_down(struct ipc *ipc, const char *name)
 	return code;
 }
 
-int group_del_run(const struct args *args)
+static int group_del_run(const struct args *args)
 {
 	int code = args_words(args, 1, 1);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
@@ -301,7 +249,7 @@ static void print_groups(const struct ipc_group *list, unsigned int count)
 	table_print(table);
 }
 
-int group_list_run(const struct args *args)
+static int group_list_run(const struct args *args)
 {
 	struct ipc_group *list;
 	unsigned int count;
@@ -328,3 +276,14 @@ int group_list_run(const struct args *args)
 	free(list);
 	return EXIT_DONE;
 }
+
+COMMAND(down, "down", group_del_run, CATEGORY_SETUP, "GROUP",
+	"stop this node; it stays a member and keeps its data", .example = "kv", .changes = true);
+COMMAND(group_add, "group add", group_add_run, CATEGORY_MANUAL,
+	"GROUP (--key-file FILE | --insecure)", "start a node from a formatted disk",
+	.example = "kv --device /dev/vdb --listen 0.0.0.0:7400 --key-file key",
+	.options = group_settings, .changes = true);
+COMMAND(group_del, "group del", group_del_run, CATEGORY_MANUAL, "GROUP",
+	"stop this node, as down does", .example = "kv", .changes = true);
+COMMAND(group_list, "group list", group_list_run, CATEGORY_MANUAL, "",
+	"list the running groups of this network namespace", .example = "");

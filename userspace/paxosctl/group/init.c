@@ -27,17 +27,6 @@
 #define VERDICT_HEARTBEATS 5	/* enough for a running peer to refuse this node */
 #define VERDICT_POLL_MS 20
 
-enum {
-	OPTION_JOIN = OPTION_FIRST,
-	OPTION_SIZE,
-};
-
-const struct option init_options[] = {
-	{ "join", no_argument, NULL, OPTION_JOIN },
-	{ "size", required_argument, NULL, OPTION_SIZE },
-	{ 0 },
-};
-
 struct init {
 	struct up up;
 	struct layout layout;	/* as requested */
@@ -148,13 +137,13 @@ static int check_request(const struct init *init)
 	const struct conf *conf = &init->up.conf;
 	const struct layout *layout = &init->layout;
 
-	if (!conf->line[SETTING_CLUSTER])
+	if (!conf->line[SETTING(cluster)])
 		return lacks_cluster(conf);
 	if (!conf->node)
 		return conf_fail(conf, EXIT_USAGE, 0,
 				 "cannot tell which node this is, because no single [peer ID] has an address of this host: add node = ID to [group] and, behind NAT, listen = 0.0.0.0:PORT");
 	if (layout->join && conf->add.role == PAXOS_ROLE_FOLLOWER)
-		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING_ROLE],
+		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(role)],
 				 "a node that joins is a learner until it is promoted: remove role = voter");
 	if (!layout->join && !layout->voters)
 		return conf_fail(conf, EXIT_USAGE, conf->peer[conf->peers - 1].line,
@@ -302,17 +291,19 @@ int init_node(const char *file, uint64_t size)
 	return code;
 }
 
-int init_run(const struct args *args)
+#define OPTIONS_OF struct init
+static const struct option_row init_options[] = {
+	{ "join", NULL, "wait to be added to a running group", AS_FLAG(layout.join) },
+	{ "size", "BYTES", "the journal's size (default: the device, or 256M for a new file)",
+	  AS_SIZE(size, PAXOS_RING_MIN) },
+	{ 0 },
+};
+
+static int init_run(const struct args *args)
 {
 	struct init init = { 0 };
-	int code = EXIT_DONE;
+	int code = args_store(args, &init);
 
-	for (unsigned int i = 0; !code && i < args->options; i++) {
-		if (args->option[i].id == OPTION_JOIN)
-			init.layout.join = true;
-		else
-			code = format_parse_size(args, args->option[i].value, &init.size);
-	}
 	if (!code)
 		code = args_words(args, 1, 1) ?: up_open(&init.up, args->word[0], false);
 	if (!code)
@@ -322,3 +313,8 @@ int init_run(const struct args *args)
 		print(&init);
 	return code;
 }
+
+COMMAND(init, "init", init_run, CATEGORY_SETUP, "GROUP|FILE",
+	"format the configured disk if needed, and start the node", .example = "kv",
+	.options = init_options, .changes = true,
+	.force = "overwrite other data, or format a blank disk for a node that ran before");

@@ -99,7 +99,7 @@ static int print_key(const char *group, uint32_t id, const char *what)
 	return EXIT_DONE;
 }
 
-int key_add_run(const struct args *args)
+static int key_add_run(const struct args *args)
 {
 	int error, code = args_words(args, 2, 2);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
@@ -157,13 +157,29 @@ static int change(const struct args *args, uint8_t command, const char *what)
 	return error ? ipc_fail(ipc, error) : print_key(args->word[0], id, what);
 }
 
-int key_use_run(const struct args *args)
+static int key_use_run(const struct args *args)
 {
 	return change(args, PAXOS_CMD_KEY_USE, "group %s: sends with key %s\n");
 }
 
-int key_drop_run(const struct args *args)
+static int key_drop_run(const struct args *args)
 {
 	return change(args, PAXOS_CMD_KEY_DROP,
 		      "group %s: no longer accepts key %s; check the file with paxosctl config diff\n");
 }
+
+#define KEY_NOTES \
+	"A restart or reload applies the configuration file, so edit that too. " \
+	"The key none means no encryption."
+
+COMMAND(key_add, "key add", key_add_run, CATEGORY_KEYS, "GROUP FILE|none",
+	"accept a second key, until this node restarts", .example = "kv /etc/paxos/new.key",
+	.changes = true, .notes = KEY_NOTES);
+COMMAND(key_use, "key use", key_use_run, CATEGORY_KEYS, "GROUP ID|none",
+	"encrypt with an added key, until this node restarts", .example = "kv 5f3a9c01",
+	.changes = true, .notes = KEY_NOTES,
+	.force = "proceed even if a reachable member does not accept the key");
+COMMAND(key_drop, "key drop", key_drop_run, CATEGORY_KEYS, "GROUP ID|none",
+	"stop accepting a key, until this node restarts", .example = "kv 5f3a9c01", .changes = true,
+	.notes = KEY_NOTES,
+	.force = "proceed even if a reachable member still encrypts with the key");

@@ -281,17 +281,17 @@ static int change_with_address(const struct args *args, uint8_t op)
 	return member_change(args, &change);
 }
 
-int member_add_run(const struct args *args)
+static int member_add_run(const struct args *args)
 {
 	return change_with_address(args, PAXOS_MEMBER_ADD);
 }
 
-int member_move_run(const struct args *args)
+static int member_move_run(const struct args *args)
 {
 	return change_with_address(args, PAXOS_MEMBER_MOVE);
 }
 
-int member_promote_run(const struct args *args)
+static int member_promote_run(const struct args *args)
 {
 	struct change change = { .request.op = PAXOS_MEMBER_PROMOTE };
 	int code = args_words(args, 2, 2);
@@ -302,7 +302,7 @@ int member_promote_run(const struct args *args)
 	return code ? code : member_change(args, &change);
 }
 
-int member_remove_run(const struct args *args)
+static int member_remove_run(const struct args *args)
 {
 	struct change change = { .request.op = PAXOS_MEMBER_REMOVE };
 	int code = args_words(args, 2, 2);
@@ -312,7 +312,7 @@ int member_remove_run(const struct args *args)
 	return code ? code : member_change(args, &change);
 }
 
-int member_replace_run(const struct args *args)
+static int member_replace_run(const struct args *args)
 {
 	struct change change = { .request.op = PAXOS_MEMBER_REPLACE };
 	int code = args_words(args, 3, 3);
@@ -359,7 +359,7 @@ static void print_members(const struct ipc_peer *list, unsigned int count)
 	table_print(table);
 }
 
-int member_list_run(const struct args *args)
+static int member_list_run(const struct args *args)
 {
 	struct ipc_peer *list;
 	unsigned int count;
@@ -383,3 +383,21 @@ int member_list_run(const struct args *args)
 	free(list);
 	return EXIT_DONE;
 }
+
+COMMAND(member_list, "member list", member_list_run, CATEGORY_MEMBERS, "GROUP",
+	"list the members of a group", .example = "kv");
+COMMAND(member_add, "member add", member_add_run, CATEGORY_MEMBERS, "GROUP ID ADDR:PORT",
+	"add a running node, formatted with --join, as a learner", .example = "kv 4 10.0.0.4:7400",
+	.changes = true);
+COMMAND(member_promote, "member promote", member_promote_run, CATEGORY_MEMBERS, "GROUP ID",
+	"make a learner a voter, once it has caught up", .example = "kv 4", .changes = true);
+COMMAND(member_remove, "member remove", member_remove_run, CATEGORY_MEMBERS, "GROUP ID",
+	"remove a node permanently; its id cannot be reused", .example = "kv 3", .changes = true,
+	.force = "proceed even if the quorum or an application's state would be lost");
+COMMAND(member_replace, "member replace", member_replace_run, CATEGORY_MEMBERS, "GROUP OLD NEW",
+	"make learner NEW a voter, and remove OLD permanently", .example = "kv 3 4",
+	.changes = true,
+	.force = "proceed even if the quorum or an application's state would be lost");
+COMMAND(member_move, "member move", member_move_run, CATEGORY_MEMBERS, "GROUP ID ADDR:PORT",
+	"record a member's new address on all nodes", .example = "kv 2 10.0.1.2:7400",
+	.changes = true);

@@ -27,7 +27,7 @@ const char *addresses_print(const union address *first, const union address *sec
 	return text;
 }
 
-int peer_add_run(const struct args *args)
+static int peer_add_run(const struct args *args)
 {
 	char text[ADDRESS_TEXT_MAX], both[ADDRESSES_TEXT_MAX];
 	union address address, second = { .v6 = { 0 } };
@@ -59,7 +59,7 @@ int peer_add_run(const struct args *args)
 	return EXIT_DONE;
 }
 
-int peer_del_run(const struct args *args)
+static int peer_del_run(const struct args *args)
 {
 	struct ipc_status status;
 	uint16_t node;
@@ -222,7 +222,7 @@ static void print_peers(const struct ipc_peer *list, unsigned int count)
 	peer_print_networks(list, count);
 }
 
-int peer_list_run(const struct args *args)
+static int peer_list_run(const struct args *args)
 {
 	struct ipc_peer *list;
 	unsigned int count;
@@ -249,3 +249,11 @@ int peer_list_run(const struct args *args)
 	free(list);
 	return EXIT_DONE;
 }
+
+COMMAND(peer_add, "peer add", peer_add_run, CATEGORY_MANUAL, "GROUP ID ADDR:PORT [ADDR:PORT]",
+	"set the addresses of a peer, until this node restarts", .example = "kv 2 10.0.0.2:7400",
+	.changes = true);
+COMMAND(peer_del, "peer del", peer_del_run, CATEGORY_MANUAL, "GROUP ID",
+	"delete the addresses of a peer on this node", .example = "kv 2", .changes = true);
+COMMAND(peer_list, "peer list", peer_list_run, CATEGORY_MANUAL, "GROUP",
+	"list the other nodes of a group", .example = "kv");

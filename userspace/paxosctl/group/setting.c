@@ -1,243 +1,208 @@
 // SPDX-License-Identifier: GPL-2.0
-/*
- * The settings of a group, from text: one at a time, as group add has them on its
- * command line and a configuration file has them in its lines.
- */
-#include <grp.h>
-#include <stdio.h>
-#include <stdlib.h>
+/* The settings of a group: one row each, for group add, files, config check and reloads. */
+#include <assert.h>
 #include <string.h>
 #include <strings.h>
 #include <uuid/uuid.h>
 
-#include "../cli/args.h"
+#include "../cli/output.h"
+#include "../cli/text.h"
 #include "setting.h"
 
-#define ROUNDING_ERROR_MS 0.000000001
-
-const char *const setting_names[SETTINGS + 1] = {
-	[SETTING_DEVICE] = "device",
-	[SETTING_LISTEN] = "listen",
-	[SETTING_INSECURE] = "insecure",
-	[SETTING_HEARTBEAT] = "heartbeat",
-	[SETTING_ELECTION] = "election",
-	[SETTING_MODE] = "mode",
-	[SETTING_LEARN] = "learn",
-	[SETTING_ROLE] = "role",
-	[SETTING_NODE] = "node",
-	[SETTING_GID] = "gid",
-	[SETTING_RETAIN] = "retain",
-	[SETTING_GID_SNAPSHOTS] = "gid-snapshots",
-	[SETTING_KEY_FILE] = "key_file",
-	[SETTING_NEXT_KEY_FILE] = "next_key_file",
-	[SETTING_PRIORITY] = "priority",
-	[SETTING_LEADER] = "leader",
-	[SETTING_LOCKS] = "locks",
-	[SETTING_CLUSTER] = "cluster",
-};
-
-static bool take_device(const char *text, struct ipc_group_add *add, char *wants)
+static bool parse_device(struct value *value)
 {
-	size_t length = strlen(text);
-
-	snprintf(wants, SETTING_WANTS_MAX, "a path of 1 to %u bytes", PAXOS_DEVICE_PATH_MAX);
-	if (!length || length > PAXOS_DEVICE_PATH_MAX)
-		return false;
-	add->device = text;
-	return true;
+	if (!*value->text || strlen(value->text) > PAXOS_DEVICE_PATH_MAX)
+		return value_expects(value, "a path of 1 to %u bytes", PAXOS_DEVICE_PATH_MAX);
+	return value_text(value);
 }
 
-static bool take_path(const char *text, const char **path, char *wants)
+static bool parse_key_file(struct value *value)
 {
-	snprintf(wants, SETTING_WANTS_MAX, "the path of a key file");
-	*path = text;
-	return *text;
+	return *value->text ? value_text(value) : value_expects(value, "the path of a key file");
 }
 
-/* 500, 500ms, 0.5s, 0.5 s. */
-static bool take_ms(const char *text, uint32_t most, uint32_t *value_ms, char *wants)
+static bool parse_cluster(struct value *value)
 {
-	size_t digits = strspn(text, "0123456789.");
-	const char *unit = text + digits + strspn(text + digits, " \t");
-	bool seconds = !strcasecmp(unit, "s");
-	double ms;
-	char *end;
-
-	snprintf(wants, SETTING_WANTS_MAX, "a time of at most %u ms, such as 500, 500ms or 0.5s",
-		 most);
-	if (!digits || (!seconds && *unit && strcasecmp(unit, "ms")))
-		return false;
-	/* In binary floating point, 2.01 * 1000 is slightly less than 2010. */
-	ms = strtod(text, &end) * (seconds ? 1000 : 1) + ROUNDING_ERROR_MS;
-	if (end != text + digits || ms < 1 || ms >= most + 1.0 ||
-	    ms - (uint32_t)ms > 2 * ROUNDING_ERROR_MS)
-		return false;
-	*value_ms = ms;
-	return true;
+	return (!uuid_parse(value->text, value->field) && !uuid_is_null(value->field)) ||
+	       value_expects(value, "a UUID (see uuidgen)");
 }
 
-/* One of two words, in any case, and what they stand for. */
-struct choice {
-	const char *word[2];
-	uint8_t number[2];
-};
-
-static bool take_choice(const char *text, const struct choice *choice, uint8_t *number,
-			char *wants)
+static bool parse_listen(struct value *value)
 {
-	snprintf(wants, SETTING_WANTS_MAX, "%s or %s", choice->word[0], choice->word[1]);
-	for (int i = 0; i < 2; i++) {
-		if (!strcasecmp(text, choice->word[i])) {
-			*number = choice->number[i];
-			return true;
-		}
+	const char *text = value->text;
+
+	return (address_parse(text, value->field) && !address_lacks_interface(value->field)) ||
+	       value_refuse(value, "expects " ADDRESS_FORMS ", not '%s'%s", text,
+			    *text != ':' && *text != '*' ? address_hint(text) :
+			    ": to listen on all addresses, write 0.0.0.0:PORT or [::]:PORT");
+}
+
+static bool parse_gid(struct value *value)
+{
+	((struct ipc_group_add *)value->base)->shared = true;
+	return value_gid(value);
+}
+
+static bool parse_retain(struct value *value)
+{
+	*(uint64_t *)value->field = 0;
+	if (!strcasecmp(value->text, "off") || parse_u64(value->text, 1, INT64_MAX, value->field))
+		return true;
+	return value_expects(value, "a positive number of slots, or off");
+}
+
+static uint64_t load(const struct value *value)
+{
+	return value->row->size == sizeof(uint8_t) ? *(uint8_t *)value->field :
+	       value->row->size == sizeof(uint16_t) ? *(uint16_t *)value->field :
+	       value->row->size == sizeof(uint32_t) ? *(uint32_t *)value->field :
+						      *(uint64_t *)value->field;
+}
+
+static json_t *show_flag(const struct value *value)
+{
+	return json_boolean(load(value));
+}
+
+static json_t *show_number(const struct value *value)
+{
+	return load(value) < value->row->least ? NULL : json_integer(load(value));
+}
+
+static json_t *show_choice(const struct value *value)
+{
+	const char *word = value->row->placeholder;
+
+	for (const uint8_t *choice = value->row->choices; *word; choice++) {
+		size_t length = strcspn(word, "|");
+
+		if (*choice == load(value))
+			return json_stringn(word, length);
+		word += length + !!word[length];
 	}
-	return false;
+	return NULL;
 }
 
-static const struct choice yes_choice = {
-	{ "yes", "no" }, { true, false }
+static json_t *show_path(const struct value *value)
+{
+	return *(char **)value->field ? json_text(*(char **)value->field) : NULL;
+}
+
+static json_t *show_cluster(const struct value *value)
+{
+	char text[UUID_TEXT_MAX];
+
+	return uuid_is_null(value->field) ? NULL : json_string(text_uuid(value->field, text));
+}
+
+static json_t *show_address(const struct value *value)
+{
+	const union address *address = value->field;
+	char text[ADDRESS_TEXT_MAX];
+
+	return address->family ? json_string(address_print(address, text)) : NULL;
+}
+
+static json_t *show_gid(const struct value *value)
+{
+	return ((struct ipc_group_add *)value->base)->shared ? show_number(value) : NULL;
+}
+
+#define OPTIONS_OF struct ipc_group_add
+#define RELOADABLE .change = CHANGE_RELOAD
+#define SHOW(name, formatter) .json = name, .format = formatter
+/* The member of the status must have the same type as the setting; drift.c handles the device. */
+#define RUNNING(member) .running = offsetof(struct ipc_status, member)
+
+/* The role is only checked at startup, and keys are compared by their ids. */
+const struct option_row group_settings[SETTINGS_MAX] = {
+	{ "device", "DEV", "the formatted block device or file", .required = true,
+	  AS(parse_device, device), SHOW("device", show_path), RUNNING(device) },
+	{ .key = "cluster", .change = CHANGE_FORMAT,
+	  AS(parse_cluster, cluster), SHOW("cluster", show_cluster), RUNNING(cluster) },
+	{ "listen", "ADDR:PORT", "the address and UDP port of this node", .required = true,
+	  AS(parse_listen, listen), SHOW("listen", show_address), RUNNING(listen) },
+	{ "node", "ID", "refuse a disk that has another node id", .change = CHANGE_FORMAT,
+	  AS_NUMBER(node, 1, PAXOS_NODE_ID_MAX), SHOW("node", show_number), RUNNING(node) },
+	{ "mode", "multi|basic", "propose through a leader (default), or from each node",
+	  AS_CHOICE(mode, PAXOS_MODE_MULTI, PAXOS_MODE_BASIC),
+	  SHOW("mode", show_choice), RUNNING(mode) },
+	{ "learn", "leader|broadcast", "learn from the leader (default), or from all votes",
+	  AS_CHOICE(learn, PAXOS_LEARN_LEADER, PAXOS_LEARN_BROADCAST),
+	  SHOW("learn", show_choice), RUNNING(learn) },
+	{ "role", "voter|learner", "refuse a disk that records another role",
+	  AS_CHOICE(role, PAXOS_ROLE_FOLLOWER, PAXOS_ROLE_LEARNER), SHOW("role", show_choice) },
+	{ "heartbeat", "MS", "the interval between heartbeats (default 100)",
+	  AS_TIME(heartbeat_ms, 1, PAXOS_HEARTBEAT_MAX_MS),
+	  SHOW("heartbeat_ms", show_number), RUNNING(heartbeat_ms) },
+	{ "election", "MS", "the election timeout (default 1000, or ten heartbeats if longer)",
+	  AS_TIME(election_ms, 1, PAXOS_ELECTION_MAX_MS),
+	  SHOW("election_ms", show_number), RUNNING(election_ms) },
+	{ "gid", "GID", "let this Unix group propose and read, or take locks",
+	  AS(parse_gid, gid), SHOW("gid", show_gid), RUNNING(gid) },
+	{ "gid-snapshots", NULL, "also let it trim and install snapshots",
+	  AS_FLAG(gid_snapshots), SHOW("gid_snapshots", show_flag), RUNNING(gid_snapshots) },
+	{ "retain", "SLOTS|off", "keep this many slots, and trim older ones", RELOADABLE,
+	  AS(parse_retain, retain), .least = 1, SHOW("retain", show_number), RUNNING(retain) },
+	{ "key-file", "FILE", "encrypt with this key", .key = "key_file", RELOADABLE,
+	  AS(parse_key_file, key_file), SHOW("key_file", show_path) },
+	{ "next-key-file", "FILE", "also accept this key", .key = "next_key_file",
+	  RELOADABLE, AS(parse_key_file, next_key_file), SHOW("next_key_file", show_path) },
+	{ "insecure", NULL, "send and accept unencrypted, unauthenticated datagrams",
+	  RELOADABLE, AS_FLAG(insecure) },
+	{ "priority", "N", "the voter with the highest one is the preferred leader",
+	  RELOADABLE, AS_NUMBER(priority, 0, PAXOS_PRIORITY_MAX),
+	  SHOW("priority", show_number), RUNNING(priority) },
+	{ "locks", NULL, "reserve the log for locks",
+	  AS_FLAG(locks), SHOW("locks", show_flag), RUNNING(locks) },
+	{ "leader", "allowed|never", "whether this node may become the leader", RELOADABLE,
+	  AS_CHOICE(never_lead, false, true), SHOW("never_lead", show_flag), RUNNING(never_lead) },
+	{ 0 },
 };
 
-static const struct choice mode_choice = {
-	{ "multi", "basic" }, { PAXOS_MODE_MULTI, PAXOS_MODE_BASIC }
-};
-
-static const struct choice learn_choice = {
-	{ "leader", "broadcast" }, { PAXOS_LEARN_LEADER, PAXOS_LEARN_BROADCAST }
-};
-
-static const struct choice role_choice = {
-	{ "voter", "learner" }, { PAXOS_ROLE_FOLLOWER, PAXOS_ROLE_LEARNER }
-};
-
-/* Other programs' files have other words for it. */
-static const struct choice other_choices[] = {
-	{ { "true", "false" }, { true, false } },
-	{ { "on", "off" }, { true, false } },
-	{ { "1", "0" }, { true, false } },
-};
-
-static bool take_yes(const char *text, bool *yes, char *wants)
+int setting_at(size_t offset)
 {
-	uint8_t number;
-	bool taken = false;
+	int setting = 0;
 
-	for (size_t i = 0; !taken && i < sizeof(other_choices) / sizeof(other_choices[0]); i++)
-		taken = take_choice(text, &other_choices[i], &number, wants);
-	if (!taken && !take_choice(text, &yes_choice, &number, wants))
-		return false;
-	*yes = number;
-	return true;
+	for (; group_settings[setting].offset != offset; setting++)
+		assert(setting_key(setting));
+	return setting;
 }
 
-/* By name, as chgrp(1) prefers, or by number; -1 is no group. */
-static bool take_gid(const char *text, struct ipc_group_add *add, char *wants)
+const char *setting_key(int setting)
 {
-	const struct group *group = getgrnam(text);
-	uint64_t number;
-
-	snprintf(wants, SETTING_WANTS_MAX, "a Unix group name or id that exists on this host");
-	if (group)
-		number = group->gr_gid;
-	else if (!parse_u64(text, 0, UINT32_MAX - 1, &number))
-		return false;
-	add->gid = number;
-	add->shared = true;
-	return true;
+	return group_settings[setting].key ?: group_settings[setting].name;
 }
 
-bool setting_take_priority(const char *text, uint8_t *priority, char wants[SETTING_WANTS_MAX])
+static json_t *show(const struct option_row *row, const struct ipc_group_add *add, bool as_word)
 {
-	uint64_t number;
+	struct value value = { row, .base = (void *)add, .field = (char *)add + row->offset };
 
-	snprintf(wants, SETTING_WANTS_MAX, "a number from 0 to %u", PAXOS_PRIORITY_MAX);
-	if (!parse_u64(text, 0, PAXOS_PRIORITY_MAX, &number))
-		return false;
-	*priority = number;
-	return true;
+	return as_word && row->parse == value_choice ? show_choice(&value) : row->format(&value);
 }
 
-static const struct choice leader_choice = { { "allowed", "never" }, { false, true } };
-
-bool setting_take_leader(const char *text, bool *never, char wants[SETTING_WANTS_MAX])
+json_t *setting_json(int setting, const struct ipc_group_add *add)
 {
-	uint8_t number;
-
-	if (!take_choice(text, &leader_choice, &number, wants))
-		return false;
-	*never = number;
-	return true;
+	return show(&group_settings[setting], add, false) ?: json_null();
 }
 
-const char *setting_leader_text(bool never)
+const char *setting_text(int setting, const struct ipc_group_add *add, char *text, size_t size)
 {
-	return leader_choice.word[never];
+	json_t *json = show(&group_settings[setting], add, true);
+
+	if (json_is_integer(json))
+		snprintf(text, size, "%" JSON_INTEGER_FORMAT, json_integer_value(json));
+	else if (json_is_boolean(json))
+		snprintf(text, size, json_is_true(json) ? "yes" : "no");
+	else
+		snprintf(text, size, "%s", json_string_value(json) ?: UNSET);
+	json_decref(json);
+	return text;
 }
 
-bool setting_take(enum setting setting, const char *text, struct ipc_group_add *add,
-		  char wants[SETTING_WANTS_MAX])
-{
-	switch (setting) {
-	case SETTING_DEVICE:
-		return take_device(text, add, wants);
-	case SETTING_LISTEN:
-		snprintf(wants, SETTING_WANTS_MAX, "%s", ADDRESS_FORMS);
-		return address_parse(text, &add->listen) && !address_lacks_interface(&add->listen);
-	case SETTING_INSECURE:
-		return take_yes(text, &add->insecure, wants);
-	case SETTING_HEARTBEAT:
-		return take_ms(text, PAXOS_HEARTBEAT_MAX_MS, &add->heartbeat_ms, wants);
-	case SETTING_ELECTION:
-		return take_ms(text, PAXOS_ELECTION_MAX_MS, &add->election_ms, wants);
-	case SETTING_MODE:
-		return take_choice(text, &mode_choice, &add->mode, wants);
-	case SETTING_LEARN:
-		return take_choice(text, &learn_choice, &add->learn, wants);
-	case SETTING_ROLE:
-		return take_choice(text, &role_choice, &add->role, wants);
-	case SETTING_NODE:
-		snprintf(wants, SETTING_WANTS_MAX, "a node id, 1 to %u", PAXOS_NODE_ID_MAX);
-		return parse_node(text, &add->node);
-	case SETTING_GID:
-		return take_gid(text, add, wants);
-	case SETTING_RETAIN:
-		snprintf(wants, SETTING_WANTS_MAX, "a positive number of slots, or off");
-		add->retain = 0;
-		return !strcasecmp(text, "off") || parse_u64(text, 1, INT64_MAX, &add->retain);
-	case SETTING_GID_SNAPSHOTS:
-		return take_yes(text, &add->gid_snapshots, wants);
-	case SETTING_KEY_FILE:
-		return take_path(text, &add->key_file, wants);
-	case SETTING_NEXT_KEY_FILE:
-		return take_path(text, &add->next_key_file, wants);
-	case SETTING_PRIORITY:
-		return setting_take_priority(text, &add->priority, wants);
-	case SETTING_LEADER:
-		return setting_take_leader(text, &add->never_lead, wants);
-	case SETTING_LOCKS:
-		return take_yes(text, &add->locks, wants);
-	case SETTING_CLUSTER:
-		snprintf(wants, SETTING_WANTS_MAX, "a UUID (see uuidgen)");
-		return !uuid_parse(text, add->cluster) && !uuid_is_null(add->cluster);
-	case SETTINGS:
-		break;
-	}
-	return false;
-}
-
-enum setting setting_against_locks(const struct ipc_group_add *add)
+int setting_against_locks(const struct ipc_group_add *add)
 {
 	if (!add->locks)
-		return SETTINGS;
-	return add->retain ? SETTING_RETAIN : add->gid_snapshots ? SETTING_GID_SNAPSHOTS : SETTINGS;
-}
-
-const char *setting_hint(enum setting setting, const char *text)
-{
-	if (setting != SETTING_LISTEN)
-		return "";
-	if (*text == ':' || *text == '*')
-		return ": to listen on all addresses, write 0.0.0.0:PORT or [::]:PORT";
-	return address_hint(text);
+		return -1;
+	return add->retain ? SETTING(retain) : add->gid_snapshots ? SETTING(gid_snapshots) : -1;
 }

@@ -3,49 +3,23 @@
 #define PAXOSCTL_SETTING_H
 
 #include "../../lib/ipc.h"
+#include "../cli/option.h"
 
-/* What may be said of a group: by an option of group add, or a key of its file. */
-enum setting {
-	SETTING_DEVICE,
-	SETTING_LISTEN,
-	SETTING_INSECURE,
-	SETTING_HEARTBEAT,
-	SETTING_ELECTION,
-	SETTING_MODE,
-	SETTING_LEARN,
-	SETTING_ROLE,
-	SETTING_NODE,
-	SETTING_GID,
-	SETTING_RETAIN,
-	SETTING_GID_SNAPSHOTS,
-	SETTING_KEY_FILE,
-	SETTING_NEXT_KEY_FILE,
-	SETTING_PRIORITY,
-	SETTING_LEADER,
-	SETTING_LOCKS,
-	SETTING_CLUSTER,
-	SETTINGS
-};
+#define SETTINGS_MAX 32
+#define UNSET "unset"
 
-/* Names by enum setting, ended by NULL. */
-extern const char *const setting_names[SETTINGS + 1];
+/* The keys of a [group] section, which are also the options of group add. */
+extern const struct option_row group_settings[SETTINGS_MAX];
 
-#define SETTING_WANTS_MAX 64
-/*
- * Put what @text says of @setting into @add; paths are not copied.
- * False: @text is no good, and @wants says what would be.
- */
-bool setting_take(enum setting setting, const char *text, struct ipc_group_add *add,
-		  char wants[SETTING_WANTS_MAX]);
-/* The same for a priority, which a [peer] section may have as well. */
-bool setting_take_priority(const char *text, uint8_t *priority, char wants[SETTING_WANTS_MAX]);
-/* The same for the leader setting. */
-bool setting_take_leader(const char *text, bool *never, char wants[SETTING_WANTS_MAX]);
-/* The value of that setting, as it is written in a file. */
-const char *setting_leader_text(bool never);
-/* What else can be said of such a @text, to end a message with; may be empty. */
-const char *setting_hint(enum setting setting, const char *text);
-/* The setting of @add that a lock group cannot have; SETTINGS: there is no conflict. */
-enum setting setting_against_locks(const struct ipc_group_add *add);
+/* The index of the row for a member of struct ipc_group_add. */
+#define SETTING(member) setting_at(offsetof(struct ipc_group_add, member))
+int setting_at(size_t offset);
+const char *setting_key(int setting);
+/* Returns a new reference, which is JSON null if the setting is unset. */
+json_t *setting_json(int setting, const struct ipc_group_add *add);
+/* The value as it is written in a file, or UNSET. */
+const char *setting_text(int setting, const struct ipc_group_add *add, char *text, size_t size);
+/* The setting of @add that a lock group cannot have, or -1. */
+int setting_against_locks(const struct ipc_group_add *add);
 
 #endif

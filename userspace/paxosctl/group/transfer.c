@@ -8,7 +8,7 @@
 #include "../cli/output.h"
 #include "../cli/queued.h"
 
-int leader_transfer_run(const struct args *args)
+static int leader_transfer_run(const struct args *args)
 {
 	struct ipc_result result;
 	struct queued queued;
@@ -32,3 +32,6 @@ int leader_transfer_run(const struct args *args)
 		printf("group %s: node %u is the leader\n", queued.group, node);
 	return EXIT_DONE;
 }
+
+COMMAND(leader_transfer, "leader transfer", leader_transfer_run, CATEGORY_MEMBERS, "GROUP NODE",
+	"transfer leadership to another voter", .example = "kv 2", .changes = true);

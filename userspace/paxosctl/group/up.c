@@ -30,17 +30,6 @@
 #define REPLAY_WAIT_MS 3000
 #define REPLAY_LOOK_MS 20
 
-enum {
-	OPTION_RELOAD = OPTION_FIRST,
-	OPTION_STAY,
-};
-
-const struct option up_options[] = {
-	{ "reload", no_argument, NULL, OPTION_RELOAD },
-	{ "stay", no_argument, NULL, OPTION_STAY },
-	{ 0 },
-};
-
 int up_open(struct up *up, const char *name, bool must_run)
 {
 	struct ipc_status status;
@@ -299,23 +288,34 @@ static int bring_up(struct up *up, bool apply)
 	return code ? code : print_up(up);
 }
 
-int up_run(const struct args *args)
+static const struct option_row up_options[] = {
+	{ "reload", .help = "apply the file to the running group, completely or not at all" },
+	{ "stay", .help = "start or reload, and run until the group stops (for systemd)" },
+	{ 0 },
+};
+
+static int up_run(const struct args *args)
 {
-	int code, option = args->options ? args->option[0].id : 0;
+	bool reloads = args_has(args, "reload"), stays = args_has(args, "stay");
+	int code = args_words(args, 1, 1);
 	struct up up;
 
-	if (args->options > 1)
+	if (!code && reloads && stays)
 		return args_fail(args, "--reload cannot be combined with --stay");
-	code = args_words(args, 1, 1);
 	if (code)
 		return code;
 	do {
-		code = up_open(&up, args->word[0], option == OPTION_RELOAD);
+		code = up_open(&up, args->word[0], reloads);
 		if (!code)
-			code = bring_up(&up, option);
+			code = bring_up(&up, reloads || stays);
 		group_wipe_keys(&up.conf.add);
-	} while (option == OPTION_STAY && may_succeed_later(&up, code) && stay_await_retry());
-	if (code || option != OPTION_STAY)
+	} while (stays && may_succeed_later(&up, code) && stay_await_retry());
+	if (code || !stays)
 		return code;
 	return output_flush_done(code) ?: stay(up.ipc, &up.conf);
 }
+
+COMMAND(up, "up", up_run, CATEGORY_SETUP, "GROUP|FILE",
+	"start a node from /etc/paxos/GROUP.conf, or reload it", .example = "kv --reload",
+	.options = up_options, .changes = true,
+	.force = "let a reload make an unsafe change of keys");

@@ -20,17 +20,6 @@
 /* A device in use may change under our eyes: damage must be seen so often. */
 #define LOOKS_MAX 3
 
-enum {
-	OPTION_RECORDS = OPTION_FIRST,
-	OPTION_UDEV,
-};
-
-const struct option inspect_options[] = {
-	{ "records", no_argument, NULL, OPTION_RECORDS },
-	{ "udev", no_argument, NULL, OPTION_UDEV },
-	{ 0 },
-};
-
 void inspect_damage(struct inspection *seen, uint64_t offset, uint64_t bytes, uint64_t batch,
 		    const char *format, ...)
 {
@@ -139,16 +128,20 @@ static int inspect(struct inspection *seen, bool records)
 	return sound(seen) ? EXIT_DONE : EXIT_UNHEALTHY;
 }
 
-int inspect_run(const struct args *args)
+static const struct option_row inspect_options[] = {
+	{ "records", .help = "also print every journal record" },
+	{ "udev", .help = "print only the disk's properties for udev" },
+	{ 0 },
+};
+
+static int inspect_run(const struct args *args)
 {
 	struct inspection *seen;
 	int code = args_words(args, 1, 1);
 
 	if (code)
 		return code;
-	for (unsigned int i = 0; i < args->options; i++) {
-		if (args->option[i].id != OPTION_UDEV)
-			continue;
+	if (args_has(args, "udev")) {
 		if (args->options > 1 || settings.json)
 			return args_fail(args, "--udev cannot be combined with --records or --json");
 		return udev_identify(args->word[0]);
@@ -156,11 +149,14 @@ int inspect_run(const struct args *args)
 	seen = must(calloc(1, sizeof(*seen)));
 	code = image_open(args->word[0], &seen->image);
 	if (!code) {
-		/* The only other option is --records. */
-		code = inspect(seen, args->options);
+		code = inspect(seen, args_has(args, "records"));
 		image_close(&seen->image);
 	}
 	free(seen->live);
 	free(seen);
 	return code;
 }
+
+COMMAND(inspect, "inspect", inspect_run, CATEGORY_RECOVERY, "DEVICE|IMAGE",
+	"check a disk without modifying it; exit 4 if it is corrupt", .example = "/dev/vdb",
+	.options = inspect_options);

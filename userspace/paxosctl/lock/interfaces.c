@@ -49,25 +49,22 @@ static bool parse_address(const char *text, struct floating_address *address)
 	return true;
 }
 
-int floating_parse(const struct args *args, const char *text, struct floating_list *list)
+bool floating_parse(struct value *value)
 {
+	struct floating_list *list = value->field;
 	struct floating_address address = { 0 };
 
-	if (!parse_address(text, &address))
-		return args_fail(args,
-				 "--address expects 'IP[/PREFIX] [dev INTERFACE]' with a unicast IPv4 or IPv6 address, not '%s'",
-				 text);
+	if (!parse_address(value->text, &address))
+		return value_expects(value, "'IP[/PREFIX] [dev INTERFACE]' with a unicast IPv4 or IPv6 address");
 	if (address.ip.family == AF_INET6 && IN6_IS_ADDR_LINKLOCAL(&address.ip.v6.sin6_addr))
-		return args_fail(args, "--address cannot float the link-local address %s",
-				 address.text);
+		return value_refuse(value, "cannot float the link-local address %s", address.text);
 	for (unsigned int i = 0; i < list->count; i++)
 		if (ip_equal(&list->entry[i].ip, &address.ip))
-			return args_fail(args, "--address %s is given twice", address.text);
+			return value_refuse(value, "%s is given twice", address.text);
 	if (list->count == FLOATING_ADDRESSES_MAX)
-		return args_fail(args, "a lock can have at most %u addresses",
-				 FLOATING_ADDRESSES_MAX);
+		return value_refuse(value, "takes at most %u addresses", FLOATING_ADDRESSES_MAX);
 	list->entry[list->count++] = address;
-	return EXIT_DONE;
+	return true;
 }
 
 int interfaces_sysctl(const char *family, const char *interface, const char *name)

@@ -40,8 +40,8 @@ struct floating_links {
 	struct floating_link entry[FLOATING_LINKS_MAX];
 };
 
-/* Appends "IP[/PREFIX] [dev INTERFACE]" to @list.  Returns an exit status. */
-int floating_parse(const struct args *args, const char *text, struct floating_list *list);
+/* Appends "IP[/PREFIX] [dev INTERFACE]" to a struct floating_list. */
+bool floating_parse(struct value *value);
 
 /* @all is the result of getifaddrs(3). */
 

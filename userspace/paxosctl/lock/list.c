@@ -15,11 +15,6 @@
 #include "request.h"
 #include "table.h"
 
-const struct option locks_options[] = {
-	{ "watch", no_argument, NULL, OPTION_FIRST },
-	{ 0 },
-};
-
 /* A request, or a host that would queue but cannot. */
 struct line {
 	struct paxos_lock_detail row;	/* always with the name of the lock */
@@ -227,7 +222,12 @@ static int watch(const char *group, const char *name, int device, struct listing
 	return code;
 }
 
-int locks_run(const struct args *args)
+static const struct option_row locks_options[] = {
+	{ "watch", .help = "print the list again after each change" },
+	{ 0 },
+};
+
+static int locks_run(const struct args *args)
 {
 	const char *name = args->count > 1 ? args->word[1] : NULL;
 	int device, code = args_words(args, 1, 2);
@@ -243,8 +243,12 @@ int locks_run(const struct args *args)
 	code = read_listing(args->word[0], name, device, &listing);
 	if (!code)
 		print_listing(args->word[0], name, &listing);
-	if (!code && args->options)
+	if (!code && args_has(args, "watch"))
 		code = watch(args->word[0], name, device, &listing);
 	close(device);
 	return code;
 }
+
+COMMAND(locks, "locks", locks_run, CATEGORY_LOCKS, "GROUP [NAME]",
+	"list the holders and waiters of a lock group", .example = "locks --watch",
+	.options = locks_options);

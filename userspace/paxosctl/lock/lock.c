@@ -206,7 +206,7 @@ static int prepare(struct lock_request *request, int device)
 	       lock_context_prepare(&request->context);
 }
 
-int lock_run(const struct args *args)
+static int lock_run(const struct args *args)
 {
 	struct lock_request request;
 	struct lock_report *report;
@@ -228,3 +228,8 @@ int lock_run(const struct args *args)
 	munmap(report, sizeof(*report));
 	return code;
 }
+
+COMMAND(lock, "lock", lock_run, CATEGORY_LOCKS, "GROUP NAME (-c STRING | -- COMMAND...)",
+	"run a command on at most one host at a time",
+	.example = "locks backup -n --min-hold 5min -- /usr/local/bin/backup",
+	.options = lock_options);

@@ -143,7 +143,7 @@ static void print_outcome(const struct move *move)
 		printf("lock %s moved from node %u to node %u\n", move->name, move->from, move->to);
 }
 
-int move_run(const struct args *args)
+static int move_run(const struct args *args)
 {
 	struct lock_table table;
 	struct move move = { 0 };
@@ -164,3 +164,7 @@ int move_run(const struct args *args)
 	close(move.device);
 	return code;
 }
+
+COMMAND(move, "move", move_run, CATEGORY_LOCKS, "GROUP NAME NODE",
+	"hand a movable lock to another node that waits for it", .example = "locks web 2",
+	.changes = true);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Parses and checks the command line of paxosctl lock.  The option names follow flock(1). */
 #include <errno.h>
-#include <math.h>
 #include <paths.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,58 +22,6 @@
 #define CHECK_STREAK_MAX 1000
 #define DEFAULT_PATH "/bin:/usr/bin"
 
-enum {
-	OPTION_VERBOSE = OPTION_FIRST,
-	OPTION_LEASE,
-	OPTION_MARGIN,
-	OPTION_RESET,
-	OPTION_MIN_HOLD,
-	OPTION_ADDRESS,
-	OPTION_USER,
-	OPTION_PRIVATE_MOUNTS,
-	OPTION_GRACE,
-	OPTION_KILL_REST,
-	OPTION_MOVABLE,
-	OPTION_CHECK,
-	OPTION_CHECK_HOLDER,
-	/* The settings of checks come last. */
-	OPTION_CHECK_INTERVAL,
-	OPTION_CHECK_TIMEOUT,
-	OPTION_CHECK_START,
-	OPTION_CHECK_FAILURES,
-	OPTION_CHECK_PASSES,
-};
-
-const struct option lock_options[] = {
-	{ "nonblock", no_argument, NULL, 'n' },
-	{ "nonblocking", no_argument, NULL, 'n' },
-	{ "nb", no_argument, NULL, 'n' },
-	{ "wait", required_argument, NULL, 'w' },
-	{ "conflict-exit-code", required_argument, NULL, 'E' },
-	{ "no-fork", no_argument, NULL, 'F' },
-	{ "exclusive", no_argument, NULL, 'x' },
-	{ "command", required_argument, NULL, 'c' },
-	{ "verbose", no_argument, NULL, OPTION_VERBOSE },
-	{ "lease", required_argument, NULL, OPTION_LEASE },
-	{ "margin", required_argument, NULL, OPTION_MARGIN },
-	{ "reset", no_argument, NULL, OPTION_RESET },
-	{ "min-hold", required_argument, NULL, OPTION_MIN_HOLD },
-	{ "address", required_argument, NULL, OPTION_ADDRESS },
-	{ "user", required_argument, NULL, OPTION_USER },
-	{ "private-mounts", no_argument, NULL, OPTION_PRIVATE_MOUNTS },
-	{ "grace", required_argument, NULL, OPTION_GRACE },
-	{ "kill-rest", no_argument, NULL, OPTION_KILL_REST },
-	{ "movable", no_argument, NULL, OPTION_MOVABLE },
-	{ "check", required_argument, NULL, OPTION_CHECK },
-	{ "check-holder", required_argument, NULL, OPTION_CHECK_HOLDER },
-	{ "check-interval", required_argument, NULL, OPTION_CHECK_INTERVAL },
-	{ "check-timeout", required_argument, NULL, OPTION_CHECK_TIMEOUT },
-	{ "check-start", required_argument, NULL, OPTION_CHECK_START },
-	{ "check-failures", required_argument, NULL, OPTION_CHECK_FAILURES },
-	{ "check-passes", required_argument, NULL, OPTION_CHECK_PASSES },
-	{ 0 },
-};
-
 int lock_check_name(const struct args *args, const char *name)
 {
 	size_t length = 0;
@@ -88,152 +35,80 @@ int lock_check_name(const struct args *args, const char *name)
 			 PAXOS_LOCK_NAME_MAX);
 }
 
-static int take_seconds(const struct args *args, const char *option, const char *text,
-			int64_t least_ms, int64_t most_ms, int64_t *value_ms)
+static bool parse_check(struct value *value)
 {
-	char *end;
-	double ms = strtod(text, &end) * 1000;
-
-	if (end == text || *end || text[strspn(text, "0123456789.")] ||
-	    ms < least_ms || ms > most_ms)
-		return args_fail(args, "--%s expects %.10g to %.10g seconds, not '%s'", option,
-				 least_ms / 1000.0, most_ms / 1000.0, text);
-	*value_ms = llround(ms);
-	return EXIT_DONE;
+	if (*(const char **)value->field)
+		return value_refuse(value, "can be given only once; join commands with &&");
+	if (!value->text[strspn(value->text, " \t\n")])
+		return value_refuse(value, "expects a shell command");
+	return value_text(value);
 }
 
-static int take_term(const struct args *args, const char *option, const char *text,
-		     int64_t least_ms, uint32_t *value_ms)
+static bool unsupported(struct value *value)
 {
-	int64_t ms = 0;
-	int code = take_seconds(args, option, text, least_ms, PAXOS_LOCK_TIME_MAX_MS, &ms);
-
-	*value_ms = ms;
-	return code;
+	return value_refuse(value, "is not supported: %s", value->row->help);
 }
 
-static int take_check(const struct args *args, const char *option, const char *text,
-		      const char **command)
-{
-	if (*command)
-		return args_fail(args, "--%s can be given only once; join commands with &&",
-				 option);
-	if (!text[strspn(text, " \t\n")])
-		return args_fail(args, "--%s expects a shell command", option);
-	*command = text;
-	return EXIT_DONE;
-}
-
-static int take_streak(const struct args *args, const char *option, const char *text,
-		       unsigned int *count)
-{
-	uint64_t number;
-
-	if (!parse_u64(text, 1, CHECK_STREAK_MAX, &number))
-		return args_fail(args, "--%s expects 1 to %u, not '%s'", option, CHECK_STREAK_MAX,
-				 text);
-	*count = number;
-	return EXIT_DONE;
-}
-
-static int take_check_option(const struct args *args, int id, const char *value,
-			     struct check_options *checks)
-{
-	switch (id) {
-	case OPTION_CHECK:
-		return take_check(args, "check", value, &checks->command[CHECK_HOST]);
-	case OPTION_CHECK_HOLDER:
-		return take_check(args, "check-holder", value, &checks->command[CHECK_HOLDER]);
-	case OPTION_CHECK_INTERVAL:
-		return take_seconds(args, "check-interval", value, CHECK_TIME_MIN_MS,
-				    PAXOS_LOCK_TIME_MAX_MS, &checks->interval_ms);
-	case OPTION_CHECK_TIMEOUT:
-		return take_seconds(args, "check-timeout", value, CHECK_TIME_MIN_MS,
-				    PAXOS_LOCK_TIME_MAX_MS, &checks->timeout_ms);
-	case OPTION_CHECK_START:
-		return take_seconds(args, "check-start", value, 0, PAXOS_LOCK_TIME_MAX_MS,
-				    &checks->start_ms);
-	case OPTION_CHECK_FAILURES:
-		return take_streak(args, "check-failures", value, &checks->failures);
-	case OPTION_CHECK_PASSES:
-		return take_streak(args, "check-passes", value, &checks->passes);
-	}
-	return EXIT_DONE;
-}
-
-static int take_option(const struct args *args, int id, const char *value,
-		       struct lock_request *request)
-{
-	uint64_t number;
-
-	switch (id) {
-	case 'w':
-		return take_seconds(args, "wait", value, 0, WAIT_MAX_MS, &request->wait_ms);
-	case 'E':
-		if (!parse_u64(value, 0, 255, &number))
-			return args_fail(args, "--conflict-exit-code expects 0 to 255, not '%s'",
-					 value);
-		request->conflict_code = number;
-		break;
-	case 'o':
-		return args_fail(args,
-				 "-o is not supported: child processes keep the lock, unless --kill-rest ends them");
-	case 's':
-		return args_fail(args, "-s is not supported: all locks are exclusive");
-	case 'u':
-		return args_fail(args, "-u is not supported: a lock ends with its processes");
-	case 'F':
-		request->no_fork = true;
-		break;
-	case 'c':
-		request->shell_argv[2] = (char *)value;
-		break;
-	case OPTION_VERBOSE:
-		request->verbose = true;
-		break;
-	case OPTION_LEASE:
-		return take_term(args, "lease", value, 1, &request->lease_ms);
-	case OPTION_MARGIN:
-		return take_term(args, "margin", value, PAXOS_LOCK_MARGIN_MIN_MS,
-				 &request->margin_ms);
-	case OPTION_RESET:
-		request->reset = true;
-		break;
-	case OPTION_USER:
-		request->context.user = value;
-		break;
-	case OPTION_PRIVATE_MOUNTS:
-		request->context.private_mounts = true;
-		break;
-	case OPTION_GRACE:
-		return take_seconds(args, "grace", value, 1, PAXOS_LOCK_TIME_MAX_MS / 2,
-				    &request->grace_ms);
-	case OPTION_KILL_REST:
-		request->kill_rest = true;
-		break;
-	case OPTION_MOVABLE:
-		request->movable = true;
-		break;
-	case OPTION_MIN_HOLD:
-		return take_seconds(args, "min-hold", value, 0, WAIT_MAX_MS, &request->min_hold_ms);
-	case OPTION_ADDRESS:
-		return floating_parse(args, value, &request->addresses);
-	}
-	return take_check_option(args, id, value, &request->checks);
-}
+#define OPTIONS_OF struct lock_request
+const struct option_row lock_options[] = {
+	{ "command", "STRING", "run STRING with the shell", 'c', AS_TEXT(shell_argv[2]) },
+	{ "nonblock", NULL, "fail if the lock is held", .letter = 'n' },
+	{ "nonblocking", .letter = 'n' },
+	{ "nb", .letter = 'n' },
+	{ "wait", "SECONDS", "fail after waiting this long", 'w',
+	  AS_TIME(wait_ms, 0, WAIT_MAX_MS) },
+	{ "conflict-exit-code", "CODE", "the exit status for those two failures (default 1)", 'E',
+	  AS_NUMBER(conflict_code, 0, 255) },
+	{ "no-fork", NULL, "replace paxosctl with the command", 'F', AS_FLAG(no_fork) },
+	{ "exclusive", NULL, "ignored, because all locks are exclusive", .letter = 'x' },
+	{ "verbose", NULL, "report the token and the time spent waiting", AS_FLAG(verbose) },
+	{ "lease", "SECONDS", "how long the command survives without a quorum (default 5 or more)",
+	  AS_TIME(lease_ms, 1, PAXOS_LOCK_TIME_MAX_MS) },
+	{ "margin", "SECONDS", "the time for killed processes to exit (default 1)",
+	  AS_TIME(margin_ms, PAXOS_LOCK_MARGIN_MIN_MS, PAXOS_LOCK_TIME_MAX_MS) },
+	{ "reset", NULL, "reboot if a killed process outlives the margin", AS_FLAG(reset) },
+	{ "min-hold", "SECONDS", "keep the lock for at least this long",
+	  AS_TIME(min_hold_ms, 0, WAIT_MAX_MS) },
+	{ "address", "ADDRESS", "hold 'IP[/PREFIX] [dev INTERFACE]' with the lock; may be repeated",
+	  AS(floating_parse, addresses) },
+	{ "user", "USER[:GROUP]", "run the command as this user", AS_TEXT(context.user) },
+	{ "private-mounts", NULL, "use a new mount namespace", AS_FLAG(context.private_mounts) },
+	{ "grace", "SECONDS", "send SIGTERM when only this much of the lease is left",
+	  AS_TIME(grace_ms, 1, PAXOS_LOCK_TIME_MAX_MS / 2) },
+	{ "kill-rest", NULL, "stop the other processes when the first exits", AS_FLAG(kill_rest) },
+	{ "movable", NULL, "obey move and standby; checks imply this", AS_FLAG(movable) },
+	{ "check", "STRING", "queue and hold only while this shell command succeeds",
+	  AS(parse_check, checks.command[CHECK_HOST]) },
+	{ "check-holder", "STRING", "a check that runs only while the lock is held",
+	  AS(parse_check, checks.command[CHECK_HOLDER]) },
+	{ "check-interval", "SECONDS", "the time between the starts of checks (default 1)",
+	  AS_TIME(checks.interval_ms, CHECK_TIME_MIN_MS, PAXOS_LOCK_TIME_MAX_MS) },
+	{ "check-timeout", "SECONDS", "fail a slower check (default 2, or a longer interval)",
+	  AS_TIME(checks.timeout_ms, CHECK_TIME_MIN_MS, PAXOS_LOCK_TIME_MAX_MS) },
+	{ "check-start", "SECONDS", "the time for --check-holder to pass once (default 30)",
+	  AS_TIME(checks.start_ms, 0, PAXOS_LOCK_TIME_MAX_MS) },
+	{ "check-failures", "N", "failures in a row that change the verdict (default 2)",
+	  AS_NUMBER(checks.failures, 1, CHECK_STREAK_MAX) },
+	{ "check-passes", "N", "passes in a row that change the verdict (default 2)",
+	  AS_NUMBER(checks.passes, 1, CHECK_STREAK_MAX) },
+	/* The other letters of flock(1). */
+	{ .letter = 'e' },
+	{ .letter = 'o', .parse = unsupported,
+	  .help = "child processes keep the lock, unless --kill-rest ends them" },
+	{ .letter = 's', .parse = unsupported, .help = "all locks are exclusive" },
+	{ .letter = 'u', .parse = unsupported, .help = "a lock ends with its processes" },
+	{ 0 },
+};
 
 static int complete_checks(const struct args *args, struct lock_request *request)
 {
 	struct check_options *checks = &request->checks;
 
-	for (unsigned int i = 0; i < args->options; i++) {
-		int id = args->option[i].id;
-
-		if (id == OPTION_CHECK_START && !checks->command[CHECK_HOLDER])
-			return args_fail(args, "--check-start needs --check-holder");
-		if (id >= OPTION_CHECK_INTERVAL && !lock_has_checks(request))
+	if (args_has(args, "check-start") && !checks->command[CHECK_HOLDER])
+		return args_fail(args, "--check-start needs --check-holder");
+	for (unsigned int i = 0; i < args->options && !lock_has_checks(request); i++)
+		if (!strncmp(args->option[i].row->name ?: "", "check-", strlen("check-")))
 			return args_fail(args, "check settings need --check or --check-holder");
-	}
 	if (!checks->timeout_ms)
 		checks->timeout_ms = MAX(checks->interval_ms, CHECK_TIMEOUT_DEFAULT_MS);
 	request->movable |= lock_has_checks(request);
@@ -270,9 +145,6 @@ static int take_command(const struct args *args, struct lock_request *request)
 
 int lock_parse(const struct args *args, struct lock_request *request)
 {
-	int code = args_words(args, 2, INT_MAX);
-	bool nonblock = false;
-
 	*request = (struct lock_request) {
 		.wait_ms = settings.timeout_ms ?: LOCK_WAIT_FOREVER,
 		.conflict_code = 1,
@@ -280,13 +152,9 @@ int lock_parse(const struct args *args, struct lock_request *request)
 		.checks = { .interval_ms = 1000, .start_ms = 30000, .failures = 2, .passes = 2 },
 		.began_us = now_us(),
 	};
-	for (unsigned int i = 0; !code && i < args->options; i++) {
-		nonblock |= args->option[i].id == 'n';
-		code = take_option(args, args->option[i].id, args->option[i].value, request);
-	}
-	if (code)
-		return code;
-	if (nonblock)
+	if (args_words(args, 2, INT_MAX) || args_store(args, request))
+		return EXIT_USAGE;
+	if (args_has(args, "nonblock"))
 		request->wait_ms = 0;
 	if (request->no_fork && args->in_batch)
 		return args_fail(args, "--no-fork cannot be used in a batch");

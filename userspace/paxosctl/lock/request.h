@@ -40,6 +40,8 @@ struct lock_request {
 	uint16_t node;
 };
 
+extern const struct option_row lock_options[];
+
 static inline bool lock_has_checks(const struct lock_request *request)
 {
 	return request->checks.command[CHECK_HOST] || request->checks.command[CHECK_HOLDER];

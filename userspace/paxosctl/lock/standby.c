@@ -102,7 +102,7 @@ static int open_group(const char *group, int *device)
 	return lock_table_open(group, device, &table);
 }
 
-int standby_run(const struct args *args)
+static int standby_run(const struct args *args)
 {
 	const char *state = args->count > 1 ? args->word[1] : NULL;
 	int device, code = args_words(args, 1, 2);
@@ -132,3 +132,7 @@ int standby_run(const struct args *args)
 		output_line("group %s: this host is %son standby", args->word[0], on ? "" : "not ");
 	return EXIT_DONE;
 }
+
+COMMAND(standby, "standby", standby_run, CATEGORY_LOCKS, "GROUP [on|off]",
+	"keep this host from holding movable locks, or undo that", .example = "locks on",
+	.changes = true);

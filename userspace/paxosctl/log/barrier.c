@@ -12,7 +12,7 @@
 #include "../cli/output.h"
 #include "../cli/queued.h"
 
-int barrier_run(const struct args *args)
+static int barrier_run(const struct args *args)
 {
 	struct ipc_result result;
 	struct queued queued;
@@ -37,3 +37,6 @@ int barrier_run(const struct args *args)
 		       (unsigned int)(took_us % 1000));
 	return EXIT_DONE;
 }
+
+COMMAND(barrier, "barrier", barrier_run, CATEGORY_LOG, "GROUP",
+	"print a slot for a linearizable read", .example = "kv");

@@ -63,7 +63,7 @@ void claims_warn(struct ipc *ipc, const char *group, uint64_t trimmed)
 		warn_overtaken(status.claim[i].name, status.claim[i].slot, trimmed);
 }
 
-int claim_set_run(const struct args *args)
+static int claim_set_run(const struct args *args)
 {
 	int error, code = args_words(args, 3, 3);
 	struct ipc_result result;
@@ -102,7 +102,7 @@ int claim_set_run(const struct args *args)
 	return EXIT_DONE;
 }
 
-int claim_del_run(const struct args *args)
+static int claim_del_run(const struct args *args)
 {
 	int error, code = args_words(args, 2, 2);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
@@ -132,7 +132,7 @@ int claim_del_run(const struct args *args)
 	return EXIT_DONE;
 }
 
-int claim_list_run(const struct args *args)
+static int claim_list_run(const struct args *args)
 {
 	int error, code = args_words(args, 1, 1);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
@@ -152,3 +152,12 @@ int claim_list_run(const struct args *args)
 			printf("%s %" PRIu64 "\n", status.claim[i].name, status.claim[i].slot);
 	return EXIT_DONE;
 }
+
+COMMAND(claim_set, "claim set", claim_set_run, CATEGORY_SPACE, "GROUP NAME SLOT",
+	"protect this node's slots after SLOT from automatic trims", .example = "kv indexer 5000",
+	.changes = true, .force = "raise the claim of libpaxos or Redis");
+COMMAND(claim_del, "claim del", claim_del_run, CATEGORY_SPACE, "GROUP NAME",
+	"delete a claim on this node", .example = "kv indexer", .changes = true,
+	.force = "proceed even if no other reachable host has the application's state");
+COMMAND(claim_list, "claim list", claim_list_run, CATEGORY_SPACE, "GROUP",
+	"list the claims on this node", .example = "kv");

@@ -26,21 +26,6 @@
 #define STALE_LOG "the log on this node is out of date: it needs a snapshot through slot %" \
 	PRIu64 " or later; see paxosctl status %s"
 
-enum {
-	OPTION_FROM = OPTION_FIRST,
-	OPTION_COUNT,
-	OPTION_FOLLOW,
-	OPTION_RAW,
-};
-
-const struct option learn_options[] = {
-	{ "from", required_argument, NULL, OPTION_FROM },
-	{ "count", required_argument, NULL, OPTION_COUNT },
-	{ "follow", no_argument, NULL, OPTION_FOLLOW },
-	{ "raw", no_argument, NULL, OPTION_RAW },
-	{ 0 },
-};
-
 /* Why a dump was cut short by ourselves. */
 enum cut {
 	CUT_GENERATION = 1,
@@ -362,31 +347,20 @@ static int learn_all(struct learn *learn)
 	return code;
 }
 
-int learn_run(const struct args *args)
+#define OPTIONS_OF struct learn
+static const struct option_row learn_options[] = {
+	{ "from", "SLOT", "start here, not at the oldest slot", AS_NUMBER(cursor, 1, INT64_MAX) },
+	{ "count", "N", "stop after N slots", AS_NUMBER(count, 1, INT64_MAX) },
+	{ "follow", NULL, "keep printing new slots", AS_FLAG(follow) },
+	{ "raw", NULL, "print only the values, each followed by a newline", AS_FLAG(raw) },
+	{ 0 },
+};
+
+static int learn_run(const struct args *args)
 {
 	struct learn learn = { 0 };
-	int code = args_words(args, 1, 1);
+	int code = args_words(args, 1, 1) ?: args_store(args, &learn);
 
-	for (unsigned int i = 0; !code && i < args->options; i++) {
-		const char *value = args->option[i].value;
-
-		switch (args->option[i].id) {
-		case OPTION_FROM:
-			if (!parse_u64(value, 1, INT64_MAX, &learn.cursor))
-				code = args_fail(args, "--from expects a slot number, 1 or more");
-			break;
-		case OPTION_COUNT:
-			if (!parse_u64(value, 1, INT64_MAX, &learn.count))
-				code = args_fail(args, "--count expects a positive number");
-			break;
-		case OPTION_FOLLOW:
-			learn.follow = true;
-			break;
-		case OPTION_RAW:
-			learn.raw = true;
-			break;
-		}
-	}
 	if (!code && settings.force)
 		code = args_fail(args, "-f means --force, which learn does not accept: use --follow to wait for new values");
 	if (code)
@@ -395,3 +369,6 @@ int learn_run(const struct args *args)
 	learn.ipc = ipc_get(&code);
 	return learn.ipc ? learn_all(&learn) : code;
 }
+
+COMMAND(learn, "learn", learn_run, CATEGORY_LOG, "GROUP", "print the chosen values in slot order",
+	.example = "kv --from 100 --follow", .options = learn_options);

@@ -19,25 +19,11 @@
 #include "../cli/queued.h"
 #include "../cli/text.h"
 
-enum {
-	OPTION_FILE = OPTION_FIRST,
-	OPTION_LINES,
-	OPTION_CLIENT,
-	OPTION_SEQ,
-};
-
-const struct option propose_options[] = {
-	{ "file", required_argument, NULL, OPTION_FILE },
-	{ "lines", no_argument, NULL, OPTION_LINES },
-	{ "client", required_argument, NULL, OPTION_CLIENT },
-	{ "seq", required_argument, NULL, OPTION_SEQ },
-	{ 0 },
-};
-
 struct propose {
 	struct pipeline pipeline;
 	struct input input;
 	struct progress progress;
+	const char *path;
 	bool rows;		/* a row per value, else a summary */
 	bool many;
 	uint64_t started_us;
@@ -195,31 +181,6 @@ static int open_input(struct propose *propose, const struct args *args, const ch
 	return EXIT_DONE;
 }
 
-static int take_option(const struct args *args, unsigned int at, struct propose *propose,
-		       const char **path, bool *lines)
-{
-	const char *value = args->option[at].value;
-
-	switch (args->option[at].id) {
-	case OPTION_FILE:
-		*path = value;
-		break;
-	case OPTION_LINES:
-		*lines = true;
-		break;
-	case OPTION_CLIENT:
-		if (!parse_u64(value, 1, UINT64_MAX, &propose->pipeline.client))
-			return args_fail(args, "--client expects a positive number, not '%s'",
-					 value);
-		break;
-	case OPTION_SEQ:
-		if (!parse_u64(value, 1, UINT64_MAX, &propose->pipeline.sequence))
-			return args_fail(args, "--seq expects a positive number, not '%s'", value);
-		break;
-	}
-	return EXIT_DONE;
-}
-
 /* A sequence number is that of one value. */
 static int check_client(const struct args *args, const struct propose *propose)
 {
@@ -243,17 +204,23 @@ static int check_lines(struct propose *propose)
 		    propose->pipeline.refusal);
 }
 
-int propose_run(const struct args *args)
+#define OPTIONS_OF struct propose
+static const struct option_row propose_options[] = {
+	{ "file", "FILE", "propose the contents of FILE", AS_TEXT(path) },
+	{ "lines", .help = "propose each line of FILE or of standard input" },
+	{ "client", "ID", "identify the proposal, with --seq, so that a retry is safe",
+	  AS_NUMBER(pipeline.client, 1, UINT64_MAX) },
+	{ "seq", "N", "the client's sequence number", AS_NUMBER(pipeline.sequence, 1, UINT64_MAX) },
+	{ 0 },
+};
+
+static int propose_run(const struct args *args)
 {
 	struct propose propose = { .input.fd = -1 };
-	const char *path = NULL;
-	bool lines = false;
-	int code = args_words(args, 1, args->count > 1 ? args->count : 1);
+	int code = args_words(args, 1, args->count) ?: args_store(args, &propose);
 
-	for (unsigned int i = 0; !code && i < args->options; i++)
-		code = take_option(args, i, &propose, &path, &lines);
 	if (!code)
-		code = open_input(&propose, args, path, lines);
+		code = open_input(&propose, args, propose.path, args_has(args, "lines"));
 	if (!code)
 		code = check_client(args, &propose);
 	if (code)
@@ -272,3 +239,8 @@ int propose_run(const struct args *args)
 		close(propose.input.fd);
 	return code;
 }
+
+COMMAND(propose, "propose", propose_run, CATEGORY_LOG, "GROUP [VALUE...]",
+	"append values to the log and print their slots", .example = "kv hello",
+	.options = propose_options, .changes = true,
+	.notes = "A single VALUE of - proposes all of standard input.");

@@ -13,11 +13,6 @@
 #include "../cli/queued.h"
 #include "claim.h"
 
-const struct option trim_options[] = {
-	{ "all", no_argument, NULL, OPTION_FIRST },
-	{ 0 },
-};
-
 static int slot_words(const struct args *args, uint64_t *slot)
 {
 	int code = args_words(args, 2, 2);
@@ -27,7 +22,12 @@ static int slot_words(const struct args *args, uint64_t *slot)
 	return code;
 }
 
-int trim_run(const struct args *args)
+static const struct option_row trim_options[] = {
+	{ "all", .help = "also ask the other running nodes to trim" },
+	{ 0 },
+};
+
+static int trim_run(const struct args *args)
 {
 	struct ipc_result result;
 	struct queued queued;
@@ -41,7 +41,7 @@ int trim_run(const struct args *args)
 	code = guard_discard(&queued, slot);
 	if (code)
 		return code;
-	error = ipc_trim(ipc, queued.group, slot, args->options, queued.timeout_ms);
+	error = ipc_trim(ipc, queued.group, slot, args_has(args, "all"), queued.timeout_ms);
 	code = queued_end(&queued, error, &result);
 	if (code)
 		return code;
@@ -53,12 +53,13 @@ int trim_run(const struct args *args)
 		printf("%" PRIu64 "\n", result.slot);
 	else
 		printf("group %s: trimmed through slot %" PRIu64 "%s\n", queued.group, result.slot,
-		       args->options ? "; the reachable peers were also asked to trim" : "");
+		       args_has(args, "all") ?
+		       "; the reachable peers were also asked to trim" : "");
 	claims_warn(ipc, queued.group, result.slot);
 	return EXIT_DONE;
 }
 
-int snapshot_installed_run(const struct args *args)
+static int snapshot_installed_run(const struct args *args)
 {
 	struct ipc_result result;
 	struct queued queued;
@@ -85,3 +86,11 @@ int snapshot_installed_run(const struct args *args)
 		       result.slot + 1);
 	return EXIT_DONE;
 }
+
+COMMAND(trim, "trim", trim_run, CATEGORY_SPACE, "GROUP SLOT",
+	"discard the log through SLOT on this node", .example = "kv 5000", .options = trim_options,
+	.changes = true, .force = "discard slots that libpaxos or Redis has not saved");
+COMMAND(snapshot_installed, "snapshot-installed", snapshot_installed_run, CATEGORY_SPACE,
+	"GROUP SLOT", "resume learning after installing a snapshot through SLOT",
+	.example = "kv 5000", .changes = true,
+	.force = "discard slots that libpaxos or Redis has not saved");

@@ -69,7 +69,7 @@ void upgrade_print(const struct ipc_status *status)
 	json_decref(json);
 }
 
-int upgrade_finalize_run(const struct args *args)
+static int upgrade_finalize_run(const struct args *args)
 {
 	int error, code = args_words(args, 1, 1);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
@@ -98,3 +98,7 @@ int upgrade_finalize_run(const struct args *args)
 		       before.log_format_max, changed ? "now" : "already");
 	return EXIT_DONE;
 }
+
+COMMAND(upgrade_finalize, "upgrade finalize", upgrade_finalize_run, CATEGORY_MEMBERS, "GROUP",
+	"adopt the newest log format; this rules out a downgrade", .example = "kv",
+	.changes = true);

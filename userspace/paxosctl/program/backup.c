@@ -24,11 +24,6 @@
 
 #define AGAIN (-1)	/* in place of an exit status: the directory has a new snapshot */
 
-const struct option backup_options[] = {
-	{ "offline", no_argument, NULL, OPTION_FIRST },
-	{ 0 },
-};
-
 struct job {
 	struct queued queued;	/* without a group if --offline */
 	struct ipc_status status;
@@ -386,10 +381,16 @@ static int run(struct job *job, const char *file)
 	return EXIT_DONE;
 }
 
-int backup_run(const struct args *args)
+static const struct option_row backup_options[] = {
+	{ "offline", .help = "use only the directory, because the group is gone" },
+	{ 0 },
+};
+
+static int backup_run(const struct args *args)
 {
-	int words = args->options ? 2 : 3, code = args_words(args, words, words);
-	struct ipc *ipc = code || args->options ? NULL : ipc_get(&code);
+	bool offline = args_has(args, "offline");
+	int words = offline ? 2 : 3, code = args_words(args, words, words);
+	struct ipc *ipc = code || offline ? NULL : ipc_get(&code);
 	struct job *job;
 
 	if (code)
@@ -409,3 +410,9 @@ int backup_run(const struct args *args)
 	free(job);
 	return code;
 }
+
+COMMAND(backup, "backup", backup_run, CATEGORY_RECOVERY, "GROUP|--offline DIRECTORY FILE",
+	"write the state of a libpaxos program to a new file",
+	.example = "kv /var/lib/kv kv.backup", .options = backup_options, .changes = true,
+	.notes = "DIRECTORY is the program's snapshot directory on this host.",
+	.force = "write a backup that may lack the newest values");

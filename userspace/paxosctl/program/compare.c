@@ -179,7 +179,7 @@ static int conclude(const struct comparison *comparison)
 	return verdict->code;
 }
 
-int compare_run(const struct args *args)
+static int compare_run(const struct args *args)
 {
 	struct comparison comparison = { 0 };
 	struct queued *queued = &comparison.queued;
@@ -203,3 +203,7 @@ int compare_run(const struct args *args)
 	}
 	return code ?: conclude(&comparison);
 }
+
+COMMAND(compare, "compare", compare_run, CATEGORY_RECOVERY, "GROUP",
+	"compare the state of a libpaxos program on all hosts", .example = "kv",
+	.notes = "The exit status is 4 if two hosts differ.");

@@ -30,19 +30,6 @@
 #define READY_TIMEOUT_MS 60000
 #define READY_POLL_MS 50
 
-enum {
-	OPTION_GID = OPTION_FIRST,
-	OPTION_SIZE,
-	OPTION_LOCKS,
-};
-
-const struct option sandbox_up_options[] = {
-	{ "gid", required_argument, NULL, OPTION_GID },
-	{ "size", required_argument, NULL, OPTION_SIZE },
-	{ "locks", no_argument, NULL, OPTION_LOCKS },
-	{ 0 },
-};
-
 enum presence {
 	ABSENT,
 	RUNNING,
@@ -151,30 +138,25 @@ static int await_ready(struct ipc *ipc, const struct sandbox *sandbox)
 	return EXIT_DONE;
 }
 
+#define OPTIONS_OF struct plan
+static const struct option_row sandbox_up_options[] = {
+	{ "gid", "GID", "let this Unix group use the sandbox without root", AS(value_gid, gid) },
+	{ "size", "BYTES", "each journal's size (default 64M)", AS_SIZE(size, PAXOS_RING_MIN) },
+	{ "locks", NULL, "make it a lock group", AS_FLAG(locks) },
+	{ 0 },
+};
+
 /* Fields that the command line does not set stay zero. */
 static int parse_request(const struct args *args, struct plan *request)
 {
-	int code = args_words(args, 0, 1);
-	struct ipc_group_add add = { 0 };
-	char wants[SETTING_WANTS_MAX];
+	int code = args_words(args, 0, 1) ?: args_store(args, request);
 	uint64_t nodes = 0;
 
 	if (!code && args->count && !parse_u64(args->word[0], 1, PAXOS_VOTERS_MAX, &nodes))
 		code = args_fail(args, "a sandbox has 1 to %u nodes, not '%s'", PAXOS_VOTERS_MAX,
 				 args->word[0]);
-	for (unsigned int i = 0; !code && i < args->options; i++) {
-		const char *value = args->option[i].value;
-
-		if (args->option[i].id == OPTION_SIZE)
-			code = format_parse_size(args, value, &request->size);
-		else if (args->option[i].id == OPTION_LOCKS)
-			request->locks = true;
-		else if (!setting_take(SETTING_GID, value, &add, wants))
-			code = args_fail(args, "--gid expects %s, not '%s'", wants, value);
-	}
 	request->nodes = nodes;
-	request->shared = add.shared;
-	request->gid = add.gid;
+	request->shared = args_has(args, "gid");
 	return code;
 }
 
@@ -365,7 +347,7 @@ static int bring_up(struct sandbox *sandbox, const void *request)
 	return code;
 }
 
-int sandbox_up_run(const struct args *args)
+static int sandbox_up_run(const struct args *args)
 {
 	struct plan request = { 0 };
 
@@ -388,7 +370,7 @@ static int take_down(struct sandbox *sandbox, const void *unused)
 	return code;
 }
 
-int sandbox_down_run(const struct args *args)
+static int sandbox_down_run(const struct args *args)
 {
 	return args_words(args, 0, 0) ?: with_sandbox(args, NULL, take_down);
 }
@@ -448,12 +430,22 @@ static int run_change(const struct args *args, bool start)
 	       with_sandbox(args, &change, change_node);
 }
 
-int sandbox_start_run(const struct args *args)
+static int sandbox_start_run(const struct args *args)
 {
 	return run_change(args, true);
 }
 
-int sandbox_stop_run(const struct args *args)
+static int sandbox_stop_run(const struct args *args)
 {
 	return run_change(args, false);
 }
+
+COMMAND(sandbox_up, "sandbox up", sandbox_up_run, CATEGORY_SANDBOX, "[NODES]",
+	"start or resume a trial cluster, backed by files", .example = "5 --size 128M",
+	.options = sandbox_up_options, .changes = true);
+COMMAND(sandbox_stop, "sandbox stop", sandbox_stop_run, CATEGORY_SANDBOX, "ID",
+	"stop one node of the sandbox", .example = "2", .changes = true);
+COMMAND(sandbox_start, "sandbox start", sandbox_start_run, CATEGORY_SANDBOX, "ID",
+	"restart one node of the sandbox", .example = "2", .changes = true);
+COMMAND(sandbox_down, "sandbox down", sandbox_down_run, CATEGORY_SANDBOX, "",
+	"remove the sandbox and all its data", .example = "", .changes = true);

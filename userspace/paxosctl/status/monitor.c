@@ -19,15 +19,6 @@
 #define TIME_TEXT_MAX 48
 #define WAIT_MS 1000		/* at a time; then whether somebody still reads is looked at */
 
-enum {
-	OPTION_COUNT = OPTION_FIRST,
-};
-
-const struct option monitor_options[] = {
-	{ "count", required_argument, NULL, OPTION_COUNT },
-	{ 0 },
-};
-
 struct monitor {
 	const char *group;	/* NULL: all */
 	uint64_t wanted;	/* lines; 0: no limit */
@@ -205,22 +196,17 @@ static int watch(struct monitor *monitor, struct ipc *ipc)
 	return monitor->code;
 }
 
-static int parse_options(const struct args *args, struct monitor *monitor)
-{
-	int code = args_words(args, 0, 1);
+#define OPTIONS_OF struct monitor
+static const struct option_row monitor_options[] = {
+	{ "count", "N", "stop after N events", AS_NUMBER(wanted, 1, INT64_MAX) },
+	{ 0 },
+};
 
-	for (unsigned int i = 0; !code && i < args->options; i++)
-		if (!parse_u64(args->option[i].value, 1, INT64_MAX, &monitor->wanted))
-			code = args_fail(args, "--count expects a positive number");
-	monitor->group = args->count ? args->word[0] : NULL;
-	return code;
-}
-
-int monitor_run(const struct args *args)
+static int monitor_run(const struct args *args)
 {
-	struct monitor monitor = { 0 };
+	struct monitor monitor = { .group = args->count ? args->word[0] : NULL };
 	struct ipc_status status;
-	int error, code = parse_options(args, &monitor);
+	int error, code = args_words(args, 0, 1) ?: args_store(args, &monitor);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
 
 	if (!ipc)
@@ -231,3 +217,7 @@ int monitor_run(const struct args *args)
 		error = ipc_status(ipc, monitor.group, &status);
 	return error ? ipc_fail(ipc, error) : watch(&monitor, ipc);
 }
+
+COMMAND(monitor, "monitor", monitor_run, CATEGORY_MONITOR, "[GROUP]",
+	"print events of one group or all as they occur", .example = "kv --count 10",
+	.options = monitor_options);

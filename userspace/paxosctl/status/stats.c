@@ -19,19 +19,6 @@
 #include "../cli/output.h"
 #include "prometheus.h"
 
-enum {
-	OPTION_PROMETHEUS = OPTION_FIRST,
-	OPTION_RESET,
-	OPTION_TEXTFILE,
-};
-
-const struct option stats_options[] = {
-	{ "prometheus", no_argument, NULL, OPTION_PROMETHEUS },
-	{ "reset", no_argument, NULL, OPTION_RESET },
-	{ "textfile", required_argument, NULL, OPTION_TEXTFILE },
-	{ 0 },
-};
-
 /* Figures that belong together, and their names. */
 static const struct figures {
 	const char *name;
@@ -273,33 +260,47 @@ static int write_textfile(const struct args *args, const char *path)
 		    strerror(-error));
 }
 
-int stats_run(const struct args *args)
+struct request {
+	bool prometheus, reset;
+	const char *textfile;
+};
+
+#define OPTIONS_OF struct request
+static const struct option_row stats_options[] = {
+	{ "prometheus", NULL, "print Prometheus metrics, with status gauges", AS_FLAG(prometheus) },
+	{ "reset", NULL, "then zero the counters for all readers", AS_FLAG(reset) },
+	{ "textfile", "FILE", "replace a .prom file with the metrics of all groups; use it alone",
+	  AS_TEXT(textfile) },
+	{ 0 },
+};
+
+static int stats_run(const struct args *args)
 {
 	const char *group = args->count ? args->word[0] : NULL;
-	bool prometheus = false, reset = false;
-	int error, code = args_words(args, 0, 1);
+	struct request request = { 0 };
+	int error, code = args_words(args, 0, 1) ?: args_store(args, &request);
 	struct ipc_stats *stats = NULL;
 	unsigned int count = 0;
 	struct ipc *ipc;
 
-	for (unsigned int i = 0; i < args->options; i++) {
-		if (!code && args->option[i].id == OPTION_TEXTFILE)
-			return write_textfile(args, args->option[i].value);
-		prometheus |= args->option[i].id == OPTION_PROMETHEUS;
-		reset |= args->option[i].id == OPTION_RESET;
-	}
-	if (!code && prometheus && settings.json)
+	if (!code && request.textfile)
+		return write_textfile(args, request.textfile);
+	if (!code && request.prometheus && settings.json)
 		code = args_fail(args, "--prometheus cannot be combined with --json");
 	ipc = code ? NULL : ipc_get(&code);
 	if (!ipc)
 		return code;
-	error = read_stats(ipc, group, reset, &stats, &count);
+	error = read_stats(ipc, group, request.reset, &stats, &count);
 	if (error)
 		code = ipc_fail(ipc, error);
-	else if (prometheus)
+	else if (request.prometheus)
 		code = print_prometheus(ipc, stats, count, group);
 	else
 		print_all(stats, count, group);
 	free(stats);
 	return code;
 }
+
+COMMAND(stats, "stats", stats_run, CATEGORY_MONITOR, "[GROUP]",
+	"show counters and latency histograms", .example = "kv --prometheus",
+	.options = stats_options);

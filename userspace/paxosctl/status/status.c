@@ -24,17 +24,6 @@
 #include "verdict.h"
 #include "why.h"
 
-enum {
-	OPTION_CHECK = OPTION_FIRST,
-	OPTION_STRICT,
-};
-
-const struct option status_options[] = {
-	{ "check", no_argument, NULL, OPTION_CHECK },
-	{ "strict", no_argument, NULL, OPTION_STRICT },
-	{ 0 },
-};
-
 static const char *crypto(const struct ipc_status *status)
 {
 	return status->keys.key ? "xchacha20-poly1305" : "none";
@@ -522,24 +511,27 @@ static int status_all(struct ipc *ipc)
 	return EXIT_DONE;
 }
 
-int status_run(const struct args *args)
+static const struct option_row status_options[] = {
+	{ "check", .help = "print one line per group, and exit 4 if this node is unhealthy" },
+	{ "strict", .help = "like --check, but also fail if the group is degraded" },
+	{ 0 },
+};
+
+static int status_run(const struct args *args)
 {
 	struct ipc_status status;
 	int error, code = args_words(args, 0, 1);
 	struct ipc *ipc = code ? NULL : ipc_get(&code);
-	bool strict = false;
+	bool strict = args_has(args, "strict"), checks = strict || args_has(args, "check");
 
-	/* --strict implies --check. */
-	for (unsigned int i = 0; i < args->options; i++)
-		strict |= args->option[i].id == OPTION_STRICT;
 	if (!ipc)
 		return code;
 	if (!args->count)
-		return args->options ? check_all(ipc, strict) : status_all(ipc);
+		return checks ? check_all(ipc, strict) : status_all(ipc);
 	error = ipc_status(ipc, args->word[0], &status);
 	if (error)
 		return ipc_fail(ipc, error);
-	if (args->options)
+	if (checks)
 		return check(&status, 1, strict);
 	if (settings.json)
 		print_json(status_json(&status));
@@ -548,7 +540,7 @@ int status_run(const struct args *args)
 	return EXIT_DONE;
 }
 
-int leader_run(const struct args *args)
+static int leader_run(const struct args *args)
 {
 	struct ipc_status status;
 	int error, code = args_words(args, 1, 1);
@@ -573,3 +565,8 @@ int leader_run(const struct args *args)
 		printf("%u\n", status.leader);
 	return EXIT_DONE;
 }
+
+COMMAND(status, "status", status_run, CATEGORY_LOG, "[GROUP]", "show the state of one group or all",
+	.example = "kv --check", .options = status_options);
+COMMAND(leader, "leader", leader_run, CATEGORY_MEMBERS, "GROUP", "print the leader's node id",
+	.example = "kv");

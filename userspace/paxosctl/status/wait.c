@@ -214,7 +214,7 @@ static int timed_out(const struct wait *wait, const struct ipc_status *status, i
 		    reason ? ": " : "", reason ? reason : "");
 }
 
-int wait_run(const struct args *args)
+static int wait_run(const struct args *args)
 {
 	static const struct timespec pause = { .tv_nsec = POLL_MS * 1000000l };
 	int timeout_ms = settings.timeout_ms ? settings.timeout_ms : TIMEOUT_MS;
@@ -250,3 +250,8 @@ int wait_run(const struct args *args)
 		nanosleep(&pause, NULL);
 	}
 }
+
+COMMAND(wait, "wait", wait_run, CATEGORY_MONITOR,
+	"GROUP ready|restored|leader|voter|safe-to-stop|chosen [SLOT]",
+	"wait until a condition holds; chosen takes a SLOT", .example = "kv ready -t 2min",
+	.force = "with safe-to-stop, do not require the application's state on another host");

@@ -247,7 +247,7 @@ static int run(const struct args *args, struct top *top)
 	return EXIT_DONE;
 }
 
-int top_run(const struct args *args)
+static int top_run(const struct args *args)
 {
 	struct top top = { .only = args->count ? args->word[0] : NULL };
 	int code = args_words(args, 0, 1);
@@ -260,3 +260,6 @@ int top_run(const struct args *args)
 	ipc_free(top.ipc);
 	return code;
 }
+
+COMMAND(top, "top", top_run, CATEGORY_MONITOR, "[GROUP]", "show a live view of one group or all",
+	.example = "kv");
