@@ -63,6 +63,7 @@ headers:
 		"linux-headers-$$(uname -r), or set KERNELDIR to their directory." >&2; exit 1; }
 
 modules: headers
+	$(if $(word 2,$(CURDIR)),$(error kbuild cannot work in a path with spaces; move $(CURDIR)))
 	$(MAKE) -C $(KERNELDIR) M=$(CURDIR) modules
 
 tools:

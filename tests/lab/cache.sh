@@ -8,11 +8,36 @@
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/paxos-lab
 
+# An ordinary user's PATH lacks depmod, modinfo and mkfs.
+PATH=$PATH:/usr/sbin:/sbin
+
 # A maker that fails ends its caller, also in $(cached ...).
 shopt -s inherit_errexit
 
 say() { echo "${0##*/}: $*" >&2; }
 die() { say "$*"; exit 1; }
+
+os_release() { (. "${PAXOS_LAB_OS_RELEASE:-/etc/os-release}" && echo "${!1-}"); }
+
+# Print whose packages this host has: debian, ubuntu or other.
+distribution() {
+	case " $(os_release ID) $(os_release ID_LIKE) " in
+	*" ubuntu "*) echo ubuntu ;;
+	*" debian "*) echo debian ;;
+	*) echo other ;;
+	esac
+}
+
+# lacks history|root NAME: if the prerequisite is missing, report the test as skipped and succeed.
+lacks() {
+	case $1 in
+	history)
+		! git cat-file -e '2bb225b^{commit}' 2>/dev/null &&
+			echo "ok - $2 # SKIP needs the git history" ;;
+	root)
+		[ "$(id -u)" != 0 ] && echo "ok - $2 # SKIP needs root, to install packages in a chroot" ;;
+	esac
+}
 
 usage() { # of the script that runs: its heading
 	sed -n '3,/^set/{/^#/s/^# \{0,1\}//p}' "$0" >&2

@@ -10,6 +10,9 @@ import subprocess
 HERE = pathlib.Path(__file__).resolve().parent
 MAX_GUESTS = 7
 
+# As in cache.sh.
+os.environ["PATH"] += ":/usr/sbin:/sbin"
+
 # A guest loses its files when it reboots: run INSTALL_KEY after each boot.
 KEY_FILE = "/tmp/kv.key"
 INSTALL_KEY = f"(umask 077 && echo {base64.b64encode(os.urandom(32)).decode()} >{KEY_FILE})"

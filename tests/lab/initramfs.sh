@@ -16,7 +16,7 @@
 set -euo pipefail
 
 lab=$(cd "$(dirname "$0")" && pwd)
-cache=${XDG_CACHE_HOME:-$HOME/.cache}/paxos-lab
+. "$lab/cache.sh"
 
 # Some may be built into a kernel or missing from it (dm-dust from Debian's).
 modules="virtio_pci virtio_blk virtio_net virtio_console
@@ -26,8 +26,6 @@ modules="virtio_pci virtio_blk virtio_net virtio_console
 	 libcrc32c crc32c_generic crc32c-intel libchacha20poly1305 ipv6"
 # Busybox has no such, or smaller ones; and its nsenter would start its own small ip and tc.
 programs="ip tc dmsetup nsenter chrt comm"
-
-die() { echo "initramfs.sh: $*" >&2; exit 1; }
 
 copy() { # source destination: with the libraries that a program needs
 	local target=$root/${2#/} library
@@ -84,7 +82,8 @@ make_base() { # output
 	for applet in $(busybox --list | grep -vx busybox); do
 		ln -sf busybox "$root/bin/$applet"
 	done
-	install "$(locate bash-static)" "$root/bin/bash"
+	rm -f "$root/bin/bash"
+	copy "$(locate bash-static || locate bash)" /bin/bash
 	ln -sf bash "$root/bin/sh"
 	for program in $programs; do
 		rm -f "$root/bin/$program"
@@ -114,14 +113,13 @@ make_extra() { # output, then source:destination...
 	archive "$output"
 }
 
-[ $# -ge 2 ] || { sed -n '3,/^set/{/^#/s/^# \{0,1\}//p}' "$0" >&2; exit 2; }
+[ $# -ge 2 ] || usage
 kernel=$1 output=$2
 shift 2
 [ -d "$kernel" ] || kernel=$("$lab/kernel.sh" "$kernel")
 . "$kernel/env"
-for tool in busybox bash-static cpio ip depmod; do
-	PATH=$PATH:/sbin command -v "$tool" >/dev/null ||
-		die "$tool is missing; run tests/lab/install.sh lab"
+for tool in busybox cpio ip depmod; do
+	command -v "$tool" >/dev/null || die "$tool is missing; run tests/lab/install.sh lab"
 done
 
 scratch=$(mktemp -d)

@@ -1,21 +1,27 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Install the Debian packages that building and testing paxos.ko need.
+# Install the Debian or Ubuntu packages that building and testing paxos.ko need.
 #
 #	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node|pytest|sentinel|toolchains]...
 #
-# The default is build, test, lab, check and kernels.  Missing packages are
-# listed before they are installed; with --list, nothing is installed.
+# The default is build, test, lab, check and kernels.  Missing packages are listed before they are
+# installed; with --list, nothing is installed.  Other distributions get only the list.  With
+# PAXOS_LAB_INSTALL=no, all packages are assumed to be present.
 set -euo pipefail
+
+. "$(dirname "$0")/cache.sh"
 
 tools="build-essential pkg-config libnl-3-dev libnl-genl-3-dev libblkid-dev uuid-dev libjansson-dev
 	libncurses-dev libsodium-dev libxxhash-dev"
 
-# A name that contains "*" stands for the newest matching package.
+# Ubuntu 22.04 has the sanitizers' libraries in a dependency of clang.
+sanitizers=libclang-rt-dev
+[ "$(os_release UBUNTU_CODENAME)" != jammy ] || sanitizers=
+
 declare -A packages=(
-	# make: the module and the tools
-	[build]="$tools kmod linux-headers-6.1.0-*-cloud-amd64"
+	# the module and the tools; kernel.sh provides the kernel's headers
+	[build]="$tools kmod libelf-dev libdw-dev"
 
 	# make test: unit tests, the manual, completion and the systemd unit
 	[test]="$tools git python3 python3-yaml mandoc man-db zsh fish systemd"
@@ -25,8 +31,8 @@ declare -A packages=(
 		 redis-tools e2fsprogs"
 
 	# make check and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
-	[check]="git ccache linux-source-6.1 flex bison bc lz4 libelf-dev libssl-dev
-		 sparse clang libclang-rt-14-dev llvm
+	[check]="git ccache linux-source flex bison bc lz4 libssl-dev
+		 sparse clang $sanitizers llvm
 		 bpftrace tmux python3-redis locales openssl tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
 
 	# make bench: what it is compared with
@@ -52,17 +58,13 @@ declare -A packages=(
 	[kernels]="debootstrap"
 
 	# make check-kernels: cross-compiling for arm64, and its guests
-	[arm64]="gcc-12-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
+	[arm64]="gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-system-arm"
 )
 
-die() { echo "install.sh: $*" >&2; exit 1; }
-
-installed() { # package (may hold a *): is it (or one of that name) installed?
-	dpkg-query -W -f '${db:Status-Status}\n' "$1" 2>/dev/null | grep -qx installed
-}
-
-newest() { # package pattern with a *: the newest such package in the archive
-	apt-cache pkgnames "${1%%\**}" | grep -x "${1/\*/[0-9]*}" | sort -V | tail -n 1
+installed() { # prints the installed packages, and the names that they provide
+	[ "$(distribution)" = other ] ||
+		dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides}\n' |
+		sed -n 's/^installed //p' | tr -s ', ' '\n'
 }
 
 apt() {
@@ -73,31 +75,28 @@ apt() {
 list_only=
 [ "${1-}" != --list ] || { list_only=1; shift; }
 [ $# -gt 0 ] || set -- build test lab check kernels
-missing=()
-for tier; do
-	[ -n "${packages[$tier]-}" ] || die "unknown set '$tier'; choose from: ${!packages[*]}"
-	for package in ${packages[$tier]}; do
-		installed "$package" || [[ " ${missing[*]-} " = *" $package "* ]] ||
-			missing+=("$package")
-	done
+wanted=
+for name; do
+	[ -n "${packages[$name]-}" ] || die "unknown set '$name'; choose from: ${!packages[*]}"
+	wanted+=" ${packages[$name]}"
 done
+[ "${PAXOS_LAB_INSTALL-}" != no ] || exit 0
+mapfile -t missing < <(grep -oE '\S+' <<<"$wanted" | sort -u | grep -vxFf <(installed))
 [ ${#missing[@]} -gt 0 ] || exit 0
 
-echo "install.sh: these Debian packages are missing:"
-printf '  %s\n' "${missing[@]}"
+if [ "$(distribution)" = other ]; then
+	echo "install.sh: install the equivalents of these Debian packages for $(os_release NAME):"
+	[[ " $* " != *" build "* ]] || missing+=("linux-headers-$(uname -r)")
+else
+	echo "install.sh: these packages are missing:"
+fi
+fmt -w 78 <<<"  ${missing[*]}"
 [ -z "$list_only" ] || exit 0
+[ "$(distribution)" != other ] ||
+	die "then run 'export PAXOS_LAB_INSTALL=no', and repeat your command"
 [ "$(id -u)" = 0 ] || die "installing them requires root; run: sudo $0 $*"
 
+echo "install.sh: installing them"
 apt update || die "apt-get update failed: check the network and /etc/apt"
-names=()
-for package in "${missing[@]}"; do
-	case $package in
-	*\**)	found=$(newest "$package")
-		[ -n "$found" ] || die "no package $package in the archive: is this Debian 12?"
-		names+=("$found") ;;
-	*)	names+=("$package") ;;
-	esac
-done
-apt install --no-install-recommends "${names[@]}" >/dev/null ||
-	die "apt-get could not install: ${names[*]}"
-echo "install.sh: installed ${names[*]}"
+apt install --no-install-recommends "${missing[@]}" >/dev/null ||
+	die "apt-get could not install these packages"

@@ -3,15 +3,16 @@
 #
 # Download or build a guest kernel, and print its directory in the cache.
 #
-#	kernel.sh stock		Debian's cloud kernel that matches the newest installed headers
-#	kernel.sh stock-rt	the same version with PREEMPT_RT
-#	kernel.sh stock-arm64	the same version for arm64, with the programs that its guests need
-#	kernel.sh stock-oldest	the oldest cloud kernel in Debian 12's archive
+#	kernel.sh stock		the current kernel of the host's release: Debian's cloud kernel or
+#				Ubuntu's generic one; on other distributions, the running kernel
+#	kernel.sh stock-rt	Debian's current kernel with PREEMPT_RT
+#	kernel.sh stock-arm64	its cloud kernel for arm64, with the programs that its guests need
+#	kernel.sh stock-oldest	the oldest cloud kernel in the archive of the host's release
 #	kernel.sh stock-bullseye, stock-trixie, stock-trixie-backports, stock-sid
 #				the cloud kernel of that release; its headers and toolchain
 #				are in a chroot (see chroot.sh)
-#	kernel.sh debug		built from linux-source-6.1 with debug-kernel.config
-#	kernel.sh clang		only headers: those of linux-source-6.1, configured for clang
+#	kernel.sh debug		built from linux-source with debug-kernel.config
+#	kernel.sh clang		only headers: those of linux-source, configured for clang
 #	kernel.sh source	only the style tools: scripts/checkpatch.pl and .clang-format
 #
 # A kernel's directory contains a file `env` for other scripts to source:
@@ -28,7 +29,8 @@ lab=$(cd "$(dirname "$0")" && pwd)
 . "$lab/cache.sh"
 . "$lab/packages.sh"
 config=$lab/debug-kernel.config
-tarball=/usr/src/linux-source-6.1.tar.xz
+tarball=$(printf '%s\n' /usr/src/linux-source-*.tar.* | sort -V | tail -n 1)
+system=$(os_release ID)-$(os_release VERSION_CODENAME)
 
 write_env() { # directory image release modules kerneldir
 	printf 'KERNEL_IMAGE=%q\nKERNEL_RELEASE=%q\nKERNEL_MODULES=%q\nKERNELDIR=%q\n' \
@@ -48,14 +50,6 @@ unpack_kernel() { # final release kerneldir
 	mv "$modules" "$work/out/lib/modules"
 	depmod -b "$work/out" "$2"
 	write_env "$work/out" "$1/vmlinuz-$2" "$2" "$1/lib/modules/$2" "$3"
-}
-
-make_stock() { # final release
-	say "fetching Debian's kernel $2"
-	(cd "$work" && apt-get -qq -o APT::Sandbox::User=root download "linux-image-$2") ||
-		die "cannot download linux-image-$2: run apt-get update and" \
-		    "tests/lab/install.sh, which installs the newest headers"
-	unpack_kernel "$1" "$2" "/usr/src/linux-headers-$2"
 }
 
 make_stock_of() { # final release chroot
@@ -92,36 +86,46 @@ add_userland() { # final architecture
 	printf 'KERNEL_ARCH=%q\nKERNEL_USERLAND=%q\n' "$2" "$1/userland" >>"$work/out/env"
 }
 
-# Another Debian 12 kernel.  Its headers stay in the cache, where `stock` and make do not look.
-make_variant() { # final release common-headers
-	local release=$2 arch=${2##*-} kerneldir=usr/src/linux-headers-$2
-	say "fetching Debian's kernel $release"
-	unpack_packages "$arch" "$work/out" linux-{image,headers}-"$release" "linux-headers-$3"
-	echo "include $1/usr/src/linux-headers-$3/Makefile" >"$work/out/$kerneldir/Makefile"
-	# kbuild's own programs run on the host.
-	mkdir -p "$work/out/usr/lib"
-	ln -s /usr/lib/linux-kbuild-6.1 "$work/out/usr/lib/"
-	depmod -b "$work/out" "$release"
-	write_env "$work/out" "$1/boot/vmlinuz-$release" "$release" "$1/lib/modules/$release" \
-		"$1/$kerneldir"
-	[ "$arch" = amd64 ] || add_userland "$1" "$arch"
+# Print the packages with headers, kbuild or modules that these packages depend on.
+parts_of() {
+	apt_for amd64 cache depends "$@" | grep -oP '^  Depends: \Klinux-(headers|kbuild|modules|binary)-.*'
 }
 
-variant() { # ABI, flavour, suffix of the common headers
-	cached "variant-$1-$2" make_variant "$1-$2" "$1-$3"
+# Nothing is installed on the host.  Debian 13's headers depend on their kernel image, and the host
+# would then boot a kernel that lacks its drivers.
+make_stock() { # final flavor [oldest]
+	local arch=amd64 out=$work/out native release parts
+	if [ -n "${3-}" ]; then
+		native=$(apt_for amd64 cache pkgnames linux-headers- | grep -E "[0-9]-$2\$" | sort -V)
+	else
+		native=$(parts_of "linux-headers-${2/arm64/amd64}")
+	fi || die "the archive has no linux-headers-$2; check the network and /etc/apt"
+	native=${native%%$'\n'*} native=${native#linux-headers-} release=$native
+	[[ $2 != *arm64 ]] || arch=arm64 release=${native/amd64/arm64}
+
+	say "fetching Linux $release"
+	mapfile -t parts < <(parts_of linux-{image,headers}-"$native" | sort -u
+		apt_for amd64 cache pkgnames "linux-modules-extra-$native" | grep "$native\$")
+	unpack_packages amd64 "$out" "${parts[@]}"
+	unpack_packages $arch "$out" linux-{image,headers}-"$release"
+	sed -i "s,^include /usr/src/,include $1/usr/src/," "$out/usr/src/linux-headers-$release/Makefile"
+	[ -e "$out/lib" ] || ln -s usr/lib "$out/lib"
+	depmod -b "$out" "$release"
+	write_env "$out" "$1/$(find "$out" -name 'vmlinuz*' -type f -printf %P -quit)" "$release" \
+		"$1/lib/modules/$release" "$1/usr/src/linux-headers-$release"
+	[ $arch = amd64 ] || add_userland "$1" $arch
 }
 
-abis() { sed -n 's/.*linux-headers-\(6\.1\.0-[0-9]*\)-cloud-amd64$/\1/p' | sort -V; }
-
-installed_abi() {
-	printf '%s\n' /usr/src/* | abis | tail -n 1 | grep . ||
-		die "Debian 12's cloud kernel headers are missing; run tests/lab/install.sh build"
+make_running() { # final release
+	local modules=/lib/modules/$2 image=/boot/vmlinuz-$2
+	[ ! -r "$modules/vmlinuz" ] || image=$modules/vmlinuz
+	[ -r "$image" ] || die "cannot read $image, the kernel that the guests would boot"
+	[ -e "$modules/build/.config" ] || die "$modules/build is missing; install the kernel's headers"
+	mkdir "$work/out"
+	write_env "$work/out" "$image" "$2" "$modules" "$modules/build"
 }
 
-oldest_abi() {
-	apt-cache pkgnames linux-headers-6.1.0- | abis | sed -n 1p | grep . ||
-		die "apt lists no Debian 12 kernel headers; run apt-get update"
-}
+stock() { cached "stock-$system-$1${2:+-$2}" make_stock "$@"; }
 
 # What tinyconfig plus our options gave must be what we asked for.
 check_config() { # .config
@@ -185,7 +189,7 @@ make_debug() { # final
 make_clang() { # final stock-headers
 	local tree=$work/linux
 
-	say "configuring linux-source-6.1 for clang"
+	say "configuring linux-source for clang"
 	mkdir -p "$tree" "$work/out/build"
 	tar -xf "$tarball" -C "$tree" --strip-components=1
 	cp "$2"/{.config,Module.symvers} "$tree"
@@ -203,38 +207,41 @@ make_source() { # final
 		'*/scripts/const_structs.checkpatch' '*/Documentation/dev-tools/checkpatch.rst'
 }
 
-need() { # file package-tier
-	[ -e "$1" ] || die "$1 is missing; run tests/lab/install.sh $2"
+source_version() {
+	[ -e "$tarball" ] || die "$tarball is missing; run tests/lab/install.sh check"
+	stat -Lc %s-%Y "$tarball"
 }
+
+[ "$(uname -m)" = x86_64 ] || die "the lab needs an x86-64 host, and this one is $(uname -m)"
+[[ $cache != *[[:space:]:,]* ]] ||
+	die "kbuild cannot work in '$cache'; set XDG_CACHE_HOME to a path without spaces, colons or commas"
 
 case "${1-}" in
 stock)
-	release=$(installed_abi)-cloud-amd64
-	version=$(dpkg-query -W -f '${Version}' "linux-headers-$release")
-	cached "stock-$release-$version" make_stock "$release" ;;
+	case $(distribution) in
+	debian) stock cloud-amd64 ;;
+	ubuntu) stock generic ;;
+	other) cached "running-$(uname -r)" make_running "$(uname -r)" ;;
+	esac ;;
 stock-rt)
-	abi=$(installed_abi)
-	variant "$abi" rt-amd64 common-rt ;;
+	stock rt-amd64 ;;
 stock-arm64)
-	abi=$(installed_abi)
-	variant "$abi" cloud-arm64 common ;;
+	stock cloud-arm64 ;;
 stock-oldest)
-	abi=$(oldest_abi)
-	variant "$abi" cloud-amd64 common ;;
+	stock cloud-amd64 oldest ;;
 stock-bullseye | stock-trixie | stock-trixie-backports | stock-sid)
 	stock_of "${1#stock-}" ;;
 debug)
-	need "$tarball" check
-	key=$({ cat "$config"; dpkg-query -W -f '${Version}' linux-source-6.1; } | sha256sum)
+	key=$({ cat "$config"; source_version; } | sha256sum)
 	cached "debug-${key:0:16}" make_debug ;;
 clang)
-	need "$tarball" check
-	abi=$(installed_abi)
-	cached "clang-$abi-$(dpkg-query -W -f '${Version}' linux-source-6.1)" make_clang \
-		"/usr/src/linux-headers-$abi-cloud-amd64" ;;
+	version=$(source_version)
+	stock=$("$0" stock)
+	. "$stock/env"
+	cached "clang-$KERNEL_RELEASE-$version" make_clang "$KERNELDIR" ;;
 source)
-	need "$tarball" check
-	cached "source-$(dpkg-query -W -f '${Version}' linux-source-6.1)" make_source ;;
+	version=$(source_version)
+	cached "source-$version" make_source ;;
 *)
 	usage ;;
 esac

@@ -32,6 +32,7 @@ import select
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 
@@ -73,6 +74,8 @@ KERNEL_ARGUMENTS = (
     "norandmaps "
     # Debian's kernel tries all its ciphers while it boots
     "cryptomgr.notests")
+
+OWN_PROCESS_GROUP = {"process_group": 0} if sys.version_info >= (3, 11) else {"preexec_fn": os.setpgrp}
 
 Result = collections.namedtuple("Result", "status out err")
 
@@ -120,7 +123,7 @@ class Guest:
         with open(self.dir / "qemu.out", "wb") as output:
             # Not a new session: the scheduler's autogroups would then ignore the tiers' priorities.
             process = subprocess.Popen(prefix + command, stdin=subprocess.DEVNULL, stdout=output,
-                                       stderr=output, process_group=0)
+                                       stderr=output, **OWN_PROCESS_GROUP)
         self.lab.children.append(process)
         (self.dir / "pid").write_text(str(process.pid))
 

@@ -24,7 +24,7 @@ FRAME_MAX = 65536
 def create(directory):
     """Make a lab's network; return its settings. PAXOS_LAB_NET=bridge|hub insists."""
     kinds = {"bridge": Bridge, "hub": Hub}
-    chosen = os.environ.get("PAXOS_LAB_NET")
+    chosen = os.environ.get("PAXOS_LAB_NET", "hub" if os.geteuid() else "")
     if chosen:
         return kinds[chosen].create(directory)
     try:
@@ -107,9 +107,9 @@ class Hub:
     @classmethod
     def create(cls, directory):
         """Return what `of` needs to find it again."""
-        hub_ports, guest_ports = free_ports(MAX_GUESTS), free_ports(MAX_GUESTS)
+        ports = free_ports(2 * MAX_GUESTS)
         settings = {"kind": "hub", "faults": str(directory / "faults"),
-                    "ports": list(zip(hub_ports, guest_ports))}
+                    "ports": list(zip(ports[::2], ports[1::2]))}
         hub = cls(settings)
         hub._save({"down": [], "blocked": []})
         with open(directory / "hub.out", "wb") as output:
@@ -128,9 +128,7 @@ class Hub:
     def attach(self, number):
         hub_port, guest_port = self.settings["ports"][number - 1]
         self.link(number, True)
-        return ([], f"dgram,id=net0,local.type=inet,local.host={LOOPBACK},"
-                    f"local.port={guest_port},remote.type=inet,remote.host={LOOPBACK},"
-                    f"remote.port={hub_port}")
+        return [], f"socket,id=net0,udp={LOOPBACK}:{hub_port},localaddr={LOOPBACK}:{guest_port}"
 
     def link(self, number, up):
         state = self._load()

@@ -1,32 +1,31 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0
 #
-# Unpack Debian packages of any architecture without installing them, so that the host's kernel
-# headers and dpkg architectures stay unchanged.  Source it after cache.sh; it works in $work.
+# Unpack packages of any architecture without installing them, and without root.  Source this after
+# cache.sh; it works in $work.
 
-apt_for() { # architecture, apt-get's arguments...
-	local arch=$1 state=$work/apt options=(-qq -o APT::Sandbox::User=root)
-	shift
-	if [ "$arch" != "$(dpkg --print-architecture)" ]; then
-		options+=(-o APT::Architecture="$arch" -o APT::Architectures="$arch"
-			  -o Dir::State="$state" -o Dir::State::status=/dev/null -o Dir::Cache="$state"
-			  -o Dir::Etc::SourceList="$state/sources.list" -o Dir::Etc::SourceParts=-)
-		if [ ! -d "$state" ]; then
-			mkdir -p "$state"/{lists,archives}/partial
-			# shellcheck disable=SC2016 # apt expands these
-			apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' "Origin: Debian" |
-				sort -u >"$state/sources.list"
-			apt-get "${options[@]}" update || return
-		fi
+# Use private package lists, because those of the host may be outdated or missing.
+apt_for() { # architecture, get|cache, arguments...
+	local state=$work/apt-$1
+	if [ ! -d "$state" ]; then
+		mkdir -p "$state"/{lists,archives}/partial
+		cat >"$state/apt.conf" <<-END
+			#clear APT::Update;
+			#clear APT::Architectures;
+			APT { Architecture "$1"; Architectures "$1"; Sandbox::User "root"; };
+			Acquire::Languages "none";
+			Dir { State "$state"; State::status "/dev/null"; };
+			Dir { Cache "$state"; Cache::pkgcache "pkgcache.bin"; };
+		END
+		apt_for "$1" get update >&2 || say "some package lists are missing; check /etc/apt"
 	fi
-	apt-get "${options[@]}" "$@"
+	"apt-$2" -qq -c "$state/apt.conf" "${@:3}"
 }
 
 unpack_packages() { # architecture directory package...
 	local downloads package
 	downloads=$(mktemp -d "$work/debs.XXXXXX")
-	(cd "$downloads" && apt_for "$1" download "${@:3}" >&2) ||
-		die "cannot download ${*:3} for $1; run apt-get update and try again"
+	(cd "$downloads" && apt_for "$1" get download "${@:3}" >&2) || die "cannot download ${*:3} for $1"
 	for package in "$downloads"/*.deb; do
 		dpkg -x "$package" "$2"
 	done

@@ -4,11 +4,27 @@
 # Run test tiers and add up their results.  Tier NAME is a function tier_NAME that prints TAP.
 # The caller provides an empty directory in $results.
 
-declare -A tier_sets
+declare -A tier_sets tier_needs
 background_tiers=()
 
 # add_tiers SET NAME:SECONDS...: SECONDS is a rough duration, which only determines the order.
 add_tiers() { tier_sets[$1]+=$(printf '\n%s' "${@:2}"); }
+
+# need PREREQUISITE NAME...: skip these tiers on a host that lacks it; see lacks in cache.sh.
+need() {
+	local name
+	for name in "${@:2}"; do
+		tier_needs[$name]+=" $1"
+	done
+}
+
+run_or_skip() { # name
+	local prerequisite
+	for prerequisite in ${tier_needs[$1]-}; do
+		! lacks "$prerequisite" "$1" || return 0
+	done
+	"tier_$1"
+}
 
 # tiers_of SET: print the names, the longest tier first, so that the lanes finish together.
 tiers_of() { sort -s -t: -k2,2nr <<<"${tier_sets[$1]}" | sed -n 's/:.*//p'; }
@@ -44,7 +60,7 @@ run_tier() {
 	echo "== $name: started"
 	(
 		export PAXOS_LAB_COSTS=${COSTS:+$COSTS/$name}
-		("tier_$name")
+		(run_or_skip "$name")
 		status=$?
 		times >"$log.times"
 		exit $status

@@ -14,7 +14,8 @@ tier_tools() { make -s -C userspace check; }
 tier_seeds() { make -s -C tests/sim test; }
 
 tier_harness() {
-	tests/lab/selftest && tests/lab/test-tiers && tests/lab/test-mutate && tests/selftests/test-lib
+	tests/lab/selftest && tests/lab/test-tiers && tests/lab/test-mutate &&
+		tests/lab/test-install && tests/selftests/test-lib
 }
 
 tier_static() {

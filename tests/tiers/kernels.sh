@@ -6,6 +6,7 @@
 add_tiers kernels stock-sid:1500 kunit:600 stock-rt:600 stock-arm64:600 stock-trixie:500 \
 	stock-trixie-backports:500 stock-bullseye:400 toolchains:400 stock-oldest:200 \
 	symbol-versions:200 mixed:100 vm-snapshots:100
+need root stock-{sid,trixie,trixie-backports,bullseye} vm-snapshots
 
 cluster_tests_on() { # kernel, guest's options...
 	builds_for "$1" && selftests "$1" full 2700 "$cluster_parts teardown" "${@:2}"

@@ -7,6 +7,7 @@ add_tiers test library-model:30 library-backend:3
 add_tiers check library-model:30 library:69 library-backend:3
 add_tiers lab library-long:580 library-mutants:200 library-powercuts:500 library-upgrade:230
 [ -z "${LONG-}" ] || add_tiers lab library-sqlite-scale:1200
+need history library-upgrade
 background_tiers+=(library-model library-mutants)
 
 library_tests() { # size, timeout, parts in tests/library/guest, guest's options...

@@ -79,7 +79,7 @@ tier_bounds() { in_guest stock lab 3600 bounds --virtual-time --memory 2048; }
 
 tier_reports() {
 	in_guest stock lab 900 reports --virtual-time && library_tests full 900 tiebreaker &&
-		with_module stock tests/system/upgrade/reports
+		{ lacks history "reports beside 7570b97" || with_module stock tests/system/upgrade/reports; }
 }
 
 tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }

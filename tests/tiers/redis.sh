@@ -7,6 +7,8 @@ add_tiers check redis:180 redis-kernel:200
 add_tiers lab redis-suites:500 redis-transfer:340 redis-servers:200 redis-clients:330 \
 	redis-faults:250 redis-powercuts:360 redis-scale:100
 [ -z "${LONG-}" ] || add_tiers lab redis-speed:1000
+need history redis-transfer redis-servers
+need root redis-servers redis-suites
 
 redis_selftests() { # size, timeout, parts, guest's options...
 	# shellcheck disable=SC2046 # several words

@@ -6,7 +6,9 @@
 add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40
 add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:400 \
 	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10
-add_tiers packages debian:1200 updates:2600 rpm:150
+add_tiers packages debian:1200 updates:2600 rpm:150 newcomer:900
+need history upgrades upgrades-old newcomer
+need root boots debian updates rpm newcomer
 
 tier_docs() { with_module stock tests/acceptance/docs/run; }
 tier_installed() { with_module stock tests/acceptance/installed/run; }
@@ -61,3 +63,4 @@ tier_upgrades-old() {
 tier_debian() { tests/system/packages build bookworm trixie; }
 tier_rpm() { tests/system/packages rpm; }
 tier_updates() { tests/system/updates; }
+tier_newcomer() { tests/system/newcomer trixie "$(sized demo "demo check")" "demo test"; }

@@ -12,7 +12,11 @@ build_core = $(CC) $(CFLAGS) -fPIC -shared -Wl,-Bsymbolic -I$1/kmod/core/format 
 	$$(find $1/kmod/core | grep -E '/(table|session|dedup|config|entry|clients)\.c$$') \
 	$1/userspace/port/port.c
 
-check: tables today.so $(RELEASES:%=released-%.so)
+check:
+	@bash -c '. ../../lab/cache.sh && lacks history "the comparison with the releases"' || \
+		$(MAKE) compare
+
+compare: tables today.so $(RELEASES:%=released-%.so)
 	for commit in $(RELEASES); do \
 		echo "# release $$commit" && \
 		./tables ./released-$$commit.so ./today.so $(SEED) && \
@@ -32,4 +36,4 @@ released-%.so: core.c core.h $(RELEASED)
 clean:
 	rm -f tables *.so
 
-.PHONY: check clean
+.PHONY: check compare clean

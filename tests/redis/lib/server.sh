@@ -26,7 +26,7 @@ fetch_source() { # release package
 	mkdir -p "$work/lists/partial" "$work/source"
 	# shellcheck disable=SC2016 # apt's variables
 	apt-get indextargets --format 'deb-src $(REPO_URI) $(CODENAME) $(COMPONENT)' \
-		"Origin: Debian" "Identifier: Packages" |
+		"Origin: $(distribution | sed 's/./\u&/')" "Identifier: Packages" |
 		sed "s/ $(. /etc/os-release && echo "$VERSION_CODENAME")/ $1/" |
 		tac >"$work/sources.list"	# security first: mirrors have that at once
 	(cd "$work/source" && "${apt[@]}" update && "${apt[@]}" source "$2") >"$work/log" 2>&1 &&
