@@ -175,8 +175,8 @@ static int help_run(const struct args *args)
 	if (code)
 		return code;
 	for (size_t i = 0; args->count && i < COMMANDS; i++) {
-		const char *first = args->word[0], *second = is_noun(first) ? args->word[1] : NULL;
-		const char *name = commands[i]->name;
+		const char *first = args->word[0], *name = commands[i]->name;
+		const char *second = args->count > 1 && is_noun(first) ? args->word[1] : NULL;
 		size_t length = strlen(first);
 
 		if (strncmp(name, first, length) || (name[length] && name[length] != ' ') ||
@@ -236,13 +236,13 @@ static int match_command(struct args *args, int argc, char **argv, int *next)
 		return fail(EXIT_USAGE, "unknown command '%s %s'%s", first, argv[second],
 			    suggest_text(meant, hint));
 	}
-	if (args->command || args->help)
+	if (args->command)
 		return EXIT_DONE;
 	if (!second)
 		return unknown_command(args, first, argv + *next + 1);
 	if (second < argc)
 		return unknown_command(args, first, argv + second);
-	return half_a_command(args, first);
+	return args->help ? EXIT_DONE : half_a_command(args, first);
 }
 
 static int parse_command(struct args *args, int argc, char **argv)
@@ -256,12 +256,22 @@ static int parse_command(struct args *args, int argc, char **argv)
 		return EXIT_DONE;
 	}
 	code = match_command(args, argc, argv, &next);
-	if (code || !args->command)
+	if (code)
 		return code;
+	if (!args->command) {
+		args->word = argv + next;	/* "member --help" */
+		return EXIT_DONE;
+	}
 	code = args_parse(args, argc - next, argv + next, false, &words);
 	args->word = argv + next + words;
 	args->count = argc - next - words;
 	return code;
+}
+
+/* In "lock GROUP NAME df -h", printing the help would report success without running df. */
+static bool lacks_separator(const struct args *args)
+{
+	return args->command == &lock_command && args->count - args->literal > 2;
 }
 
 int command_line(int argc, char **argv, bool in_batch)
@@ -271,11 +281,13 @@ int command_line(int argc, char **argv, bool in_batch)
 
 	if (code)
 		return code;
-	if (args.version)
+	if (args.version && !lacks_separator(&args))
 		return print_version();
-	if (args.help && (!args.command || !args.word))
+	if (args.help && !args.word)
 		return help_overview();
-	if (args.help)
+	if (args.help && !args.command)
+		return help_run(&(struct args) { .count = 1, .word = args.word });
+	if (args.help && !lacks_separator(&args))
 		return help_describe(args.command);
 	if (args.batch && in_batch)
 		return fail(EXIT_USAGE, "--batch cannot be nested");

@@ -339,6 +339,10 @@ static void test_wrong_lines(void)
 	is_wrong("leader", "an argument is missing");
 	is_wrong("leader transfer kv", "usage: paxosctl leader transfer");
 	is_wrong("lock kv a", "usage: paxosctl lock GROUP NAME [OPTION]... (-c");
+	is_wrong("lock kv a df -h", "put -- before the command 'df'");
+	is_wrong("lock kv a sort -V", "put -- before the command 'sort'");
+	is_wrong("lock kv a cat -v", "-v (put -- before");
+	is_wrong("propose kv -100", "-1 (put -- before");
 	is_wrong("leader transfer kv 0", "'0' is not a node id");
 	is_wrong("leader transfer kv 65536", "'65536' is not a node id");
 	is_wrong("member", "needs a subcommand");
@@ -412,6 +416,10 @@ static void test_right_lines(void)
 	asks("snapshot-installed kv 90413", "installed kv 90413 10000", 0, "from slot 90414\n");
 	asks("propose kv x --client 7 --seq 3", "propose x 7 3", 0, "slot 90413  ballot 14.2");
 	asks("propose kv x", "propose x 0 0", 0, "slot 90413");
+	asks("propose kv -f x", "propose x 0 0", 0, "use --file");
+	asks("lock kv a -h -- df", "", 0, "Usage: paxosctl lock");
+	asks("claim --help", "", 0, "Usage: paxosctl claim del");
+	is_wrong("--help stauts", "did you mean 'status'");
 	asks("group add kv --device /d --listen 10.0.0.1:1", "add kv 0 0 0 0", 0, "");
 	asks("group add kv --device /d --listen 10.0.0.1:1 --mode basic --learn broadcast "
 	     "--role learner", "add kv 2 2 4 0", 0, "");

@@ -29,13 +29,14 @@
 #define OPTIONS_OF struct settings
 const struct option_row global_options[] = {
 	{ "json", NULL, "print results and errors as JSON", 'j', AS_FLAG(json) },
-	{ "pretty", NULL, "indent the JSON output", 'p', AS_FLAG(pretty) },
+	{ "pretty", NULL, "indent the output of --json", 'p', AS_FLAG(pretty) },
 	{ "brief", NULL, "print minimal output for scripts", 'b', AS_FLAG(brief) },
 	{ "timeout", "SECONDS", "set the maximum time to wait", 't',
 	  AS_TIME(timeout_ms, 1, PAXOS_TIMEOUT_MAX_MS) },
 	{ "force", NULL, "override the command's safety check; in a batch, continue after errors",
 	  'f', AS_FLAG(force) },
-	{ "idempotent", NULL, "succeed if the change is already in effect", AS_FLAG(idempotent) },
+	{ "idempotent", NULL, "succeed if the change is already in effect; propose ignores this",
+	  AS_FLAG(idempotent) },
 	{ "color", "auto|always|never", "choose when to use color", .implied = "always",
 	  AS_CHOICE(color, COLOR_AUTO, COLOR_ALWAYS, COLOR_NEVER) },
 #undef OPTIONS_OF
@@ -141,8 +142,9 @@ static bool describe_ambiguous(char *text, size_t size, const char *word,
 }
 
 static void describe_bad_option(char *text, size_t size, int id, const char *word,
-				const struct option *known)
+				const struct option *known, const struct command *command)
 {
+	bool takes_list = command && strstr(command->arguments, "...");
 	const struct option *option = known;
 	const char *meant = nearest_option(word, known);
 
@@ -153,7 +155,8 @@ static void describe_bad_option(char *text, size_t size, int id, const char *wor
 	else if (option->name)
 		snprintf(text, size, "option --%s takes no value", option->name);
 	else if (optopt)
-		snprintf(text, size, "unknown option -%c", optopt);
+		snprintf(text, size, "unknown option -%c%s", optopt,
+			 takes_list ? " (put -- before a command, or a value with a dash)" : "");
 	else if (describe_ambiguous(text, size, word, known))
 		return;
 	else if (meant)
@@ -195,7 +198,7 @@ int args_parse(struct args *args, int argc, char **argv, bool leading, int *next
 		if (!row) {
 			if (!*problem)
 				describe_bad_option(problem, sizeof(problem), id, argv[optind - 1],
-						    grammar.names);
+						    grammar.names, args->command);
 		} else if (grammar.by_id[id].global) {
 			void *base = row->in_args ? (void *)args : &settings;
 

@@ -284,4 +284,6 @@ static int format_run(const struct args *args)
 COMMAND(format, "format", format_run, CATEGORY_MANUAL, "DEVICE (--voters IDS | --join)",
 	"format a disk for one node and print the cluster UUID",
 	.example = "/dev/vdb --cluster new --node 1 --voters 1,2,3", .options = format_options,
+	.notes = "Use --cluster new only for the first node. A replacement disk needs --join and "
+		 "an id that the group has never used.",
 	.changes = true, .force = "overwrite existing data");

@@ -381,5 +381,8 @@ COMMAND(salvage, "salvage", salvage_run, CATEGORY_RECOVERY, "DEVICE",
 	"start a new cluster from a disk after a majority is lost",
 	.example = "/dev/vdb --from node2.img --to /dev/vdc", .options = salvage_options,
 	.changes = true,
-	.notes = "This is a last resort: values that the disks lack are lost permanently.",
+	.notes = "This is a last resort: values that the disks lack are lost permanently. Use the "
+		 "disk with the highest chosen slot, and never start the other disks again. "
+		 "Without --to, DEVICE itself is changed; --from, --latest and --skip-missing "
+		 "need --to.",
 	.force = "write the result instead of only reporting it");

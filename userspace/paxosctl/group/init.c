@@ -317,4 +317,6 @@ static int init_run(const struct args *args)
 COMMAND(init, "init", init_run, CATEGORY_SETUP, "GROUP|FILE",
 	"format the configured disk if needed, and start the node", .example = "kv",
 	.options = init_options, .changes = true,
-	.force = "overwrite other data, or format a blank disk for a node that ran before");
+	.notes = "A replacement disk needs --join and an id that the group has never used.",
+	.force = "overwrite other data, or format a blank disk for a node that ran before, which "
+		 "can create a second log");

@@ -210,7 +210,8 @@ static const struct option_row propose_options[] = {
 	{ "lines", .help = "propose each line of FILE or of standard input" },
 	{ "client", "ID", "identify the proposal, with --seq, so that a retry is safe",
 	  AS_NUMBER(pipeline.client, 1, UINT64_MAX) },
-	{ "seq", "N", "the client's sequence number", AS_NUMBER(pipeline.sequence, 1, UINT64_MAX) },
+	{ "seq", "N", "a number that rises with each new value; repeat it only in a retry",
+	  AS_NUMBER(pipeline.sequence, 1, UINT64_MAX) },
 	{ 0 },
 };
 
@@ -225,6 +226,8 @@ static int propose_run(const struct args *args)
 		code = check_client(args, &propose);
 	if (code)
 		return code;
+	if (settings.force && propose.input.words)
+		warning("-f means --force, which propose ignores: use --file to read a file");
 	propose.pipeline.group = args->word[0];
 	propose.pipeline.input = &propose.input;
 	propose.pipeline.timeout_ms = settings.timeout_ms ? settings.timeout_ms :
@@ -243,4 +246,5 @@ static int propose_run(const struct args *args)
 COMMAND(propose, "propose", propose_run, CATEGORY_LOG, "GROUP [VALUE...]",
 	"append values to the log and print their slots", .example = "kv hello",
 	.options = propose_options, .changes = true,
-	.notes = "A single VALUE of - proposes all of standard input.");
+	.notes = "A single VALUE of - proposes all of standard input. Several values may be "
+		 "chosen in another order. After a timeout, a value may still be chosen.");

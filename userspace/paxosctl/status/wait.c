@@ -254,4 +254,8 @@ static int wait_run(const struct args *args)
 COMMAND(wait, "wait", wait_run, CATEGORY_MONITOR,
 	"GROUP ready|restored|leader|voter|safe-to-stop|chosen [SLOT]",
 	"wait until a condition holds; chosen takes a SLOT", .example = "kv ready -t 2min",
+	.notes = "ready: this node accepts proposals or grants locks. restored: its application "
+		 "has also replayed the log. leader: a leader is known. voter: this node is a "
+		 "voter. safe-to-stop: the group can continue without this node. chosen: this "
+		 "node has the log through SLOT. The default timeout is 60 seconds.",
 	.force = "with safe-to-stop, do not require the application's state on another host");
