@@ -172,6 +172,21 @@ pipe_is_not_kept_open() {
 	lock 1 --movable kv x -c 'witness run a >/dev/null 2>&1 &' 2>&1 | timeout 5 cat && signal TERM a
 }
 
+# Each failure of a waiter's check begins a new attempt, with a new logger.
+full_pipe_collects_no_loggers() {
+	local pipe status=0
+	mkfifo b.log && exec {pipe}<>b.log && head -c 65536 /dev/zero >&$pipe || return
+	services 2 --check "$check" && script b.check false && eventually has_requests 1 1 &&
+		rm b.check && eventually has_requests 1 2 &&
+		holds "$(pid_of b paxos-logger | wc -l) <= 1" || status=1
+	rm b.log && exec {pipe}<&- && return $status
+}
+
+stderr_is_closed() {
+	(enter a && exec nsenter --net=/run/netns/n1 paxosctl lock kv x --movable -- witness run a 2>&-) &
+	starts a && serve 2 b && eventually has_requests 1 2 && moves_within 500 b a kill_keeper a
+}
+
 # Stopping
 
 stubborn=(sh -c 'trap "echo >>$JOB.term" TERM; witness once $JOB; while :; do sleep 1 & wait; done')
@@ -334,6 +349,8 @@ scenario "the same if the keeper is killed" with_frozen_log 'was killed' moves_w
 scenario "a blocked log does not keep the address in a partition" \
 	with_frozen_log 'about to expire' eval 'cut_off 1 && follows b a'
 scenario "the logger closes a pipe when the command exits" pipe_is_not_kept_open
+scenario "loggers do not accumulate on a full pipe" full_pipe_collects_no_loggers
+scenario "the guard works if standard error is closed" stderr_is_closed
 scenario "--grace sends SIGTERM before the deadline" grace_before_the_deadline
 scenario "the kernel still kills a command that ignores it" grace_keeps_the_kill
 scenario "an election causes no SIGTERM" grace_survives_an_election

@@ -7,6 +7,7 @@
  * cgroup and has no part in holding the lock.  It forwards signals, reports fencing and cleans up.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -21,6 +22,7 @@
 #include "../commands.h"
 #include "acquire.h"
 #include "keeper.h"
+#include "process.h"
 #include "relay.h"
 #include "table.h"
 
@@ -211,9 +213,11 @@ static int lock_run(const struct args *args)
 	struct lock_request request;
 	struct lock_report *report;
 	struct lock_table table;
-	int device, code = lock_parse(args, &request) ?: lock_find_program(&request) ?:
-			   lock_table_open(request.group, &device, &table);
+	int device, code;
 
+	process_fill_streams(O_CLOEXEC);
+	code = lock_parse(args, &request) ?: lock_find_program(&request) ?:
+	       lock_table_open(request.group, &device, &table);
 	if (code)
 		return code;
 	report = mmap(NULL, sizeof(*report), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,

@@ -31,7 +31,9 @@ static void serve(int channel, int pidfd)
 		fds[1].fd = pidfd;
 	while ((length = recv(channel, text, sizeof(text), MSG_DONTWAIT))) {
 		if (length > 0) {
-			warning("%.*s", (int)length, text);
+			/* A full pipe or socket would keep this process alive indefinitely. */
+			if (poll(&(struct pollfd) { STDERR_FILENO, POLLOUT, 0 }, 1, 0) > 0)
+				warning("%.*s", (int)length, text);
 			send(channel, "", 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 			continue;
 		}

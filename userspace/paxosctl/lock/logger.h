@@ -9,7 +9,7 @@
 int logger_start(int pidfd, int *logger);
 /* Moves @logger to the standard error of a detached process.  With -1, messages are discarded. */
 void logger_attach(int logger);
-/* Prints a warning from such a process.  It is lost if the logger is too far behind. */
+/* Prints a warning from such a process.  It can be lost if the log is blocked. */
 void logger_warn(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 #endif

@@ -13,13 +13,12 @@
 #include "../../lib/clock.h"
 #include "process.h"
 
-/* Otherwise a new descriptor could take the number of a standard stream. */
-static void fill_standard_streams(void)
+void process_fill_streams(int flags)
 {
 	int fd;
 
 	do
-		fd = open(_PATH_DEVNULL, O_RDWR);
+		fd = open(_PATH_DEVNULL, O_RDWR | flags);
 	while (fd >= 0 && fd <= STDERR_FILENO);
 	close(fd);
 }
@@ -42,7 +41,7 @@ void process_close_others(const int *keep, size_t count)
 	if (syscall(SYS_close_range, last + 1, ~0u, 0))
 		for (long fd = sysconf(_SC_OPEN_MAX) - 1; fd > last; fd--)
 			close(fd);
-	fill_standard_streams();
+	process_fill_streams(0);
 }
 
 int process_detach(const char *name, const int *keep, size_t count)

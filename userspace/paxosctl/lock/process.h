@@ -14,6 +14,8 @@
  * descriptors in @keep.  Returns 0 in that process; in the caller 1, or -1 with errno set.
  */
 int process_detach(const char *name, const int *keep, size_t count);
+/* Opens /dev/null with @flags for each closed standard stream, to reserve its number. */
+void process_fill_streams(int flags);
 /* Closes all descriptors except standard error and the @count in @keep. */
 void process_close_others(const int *keep, size_t count);
 
