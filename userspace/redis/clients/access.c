@@ -20,6 +20,7 @@
 #define WRAPPER "+paxos"	/* begins both of them */
 #define READ_WRAPPER "+paxos.read"
 #define LUA_USER "paxos-lua"
+#define CANNOT_PARSE "paxos: denying all commands to a script: cannot parse the ACL rules \"%s\""
 #define SETTLE_MS 10
 #define PADDED_WORDS 16		/* more than any command requires */
 
@@ -105,6 +106,32 @@ static void take_rules(struct bytes *rules, const char *text, const char *end)
 		rules->size = 0;
 }
 
+static bool can_parse(const char *rules)
+{
+	struct redis_user *user = redis.create_user("paxos-probe");
+	bool valid = redis.set_user_rules(NULL, user, rules, NULL) == REDIS_OK;
+
+	redis.free_user(user);
+	return valid;
+}
+
+/*
+ * Redis 7.0 lists a rule such as "+echo|a b" without quotation marks.  Every host would take its
+ * second word for a rule of a newer server, and stop.
+ */
+static void deny_if_ambiguous(struct bytes *rules)
+{
+	if (!rules->size || !memchr(rules->at, '|', rules->size))
+		return;
+	bytes_put(rules, "", 1);
+	rules->size--;
+	if (can_parse((char *)rules->at))
+		return;
+	redis.log(call_ctx, "warning", CANNOT_PARSE, (char *)rules->at);
+	rules->size = 0;
+	bytes_put(rules, "off", 3);
+}
+
 /* Fills the cache from ACL LIST, which has a line "user NAME RULE..." for each user. */
 static void look_up(void)
 {
@@ -128,6 +155,7 @@ static void look_up(void)
 		take_rules(into, space + 1, end);
 		cache.unlimited &= !into->size;
 	}
+	deny_if_ambiguous(&cache.rules);
 	bytes_free(&rules);
 	call_free(all);
 }
@@ -184,21 +212,14 @@ void access_put(struct bytes *bytes, struct redis_ctx *ctx)
 	bytes_put_block(bytes, cache.rules.at, cache.rules.size);
 }
 
-static bool is_known_rule(const char *rule)
-{
-	struct redis_user *user = redis.create_user("paxos-probe");
-	bool known = redis.set_user_rules(NULL, user, rule, NULL) == REDIS_OK;
-
-	redis.free_user(user);
-	return known;
-}
-
 /*
  * Another server wrote @text.  Its rules for commands that this server lacks are overwritten with
  * spaces, because review.c deals with calls of those.  Any other unknown rule is recorded.
  */
 static void drop_unknown_commands(char *text)
 {
+	bool in_argument = false;
+
 	for (size_t size; *(text += strspn(text, " ()")); text += size) {
 		char after;
 
@@ -208,12 +229,16 @@ static void drop_unknown_commands(char *text)
 		size -= text[size - 1] == ')';
 		after = text[size];
 		text[size] = '\0';
-		if (!is_known_rule(text)) {
+		if (!can_parse(text)) {
+			/* Older modules logged what deny_if_ambiguous() replaces. */
+			if (in_argument && !strchr("+-", *text) && text[-1] != '(')
+				return;
 			if (strchr("+-", *text) && text[1] != '@')
 				memset(text, ' ', size);
 			else
 				snprintf(made.unknown, sizeof(made.unknown), "%s", text);
 		}
+		in_argument = strchr(text, '|');
 		text[size] = after;
 	}
 }
@@ -229,9 +254,7 @@ static void make_user(char *rules)
 	drop_unknown_commands(rules);
 	/* What still fails, such as a pattern with quotation marks, fails on every host. */
 	if (!made.unknown[0] && redis.set_user_rules(NULL, made.user, rules, NULL) != REDIS_OK)
-		redis.log(call_ctx, "warning",
-			  "paxos: denying all commands to a script: cannot parse the ACL rules \"%s\"",
-			  rules);
+		redis.log(call_ctx, "warning", CANNOT_PARSE, rules);
 }
 
 void access_refresh(void)
