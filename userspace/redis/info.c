@@ -17,6 +17,18 @@
 #include "snapshot/snapshot.h"
 #include "clients/waiting.h"
 
+void info_message(struct redis_info *info, const char *field, const char *message)
+{
+	char text[1024];
+	size_t length = 0;
+
+	for (; *message && length < sizeof(text) - 1; message++)
+		if (*message != ',')
+			text[length++] = *message;
+	text[length] = '\0';
+	redis.info_text(info, field, text);
+}
+
 static void tell(struct redis_info *info, int crash)
 {
 	struct log_status status;
@@ -29,7 +41,7 @@ static void tell(struct redis_info *info, int crash)
 		why = guard_reason() ?: import_reason();
 	redis.info_section(info, "log");
 	redis.info_text(info, "state", away() ? "fetching-snapshot" : status.state);
-	redis.info_text(info, "reason", why ? why : status.reason);
+	info_message(info, "reason", why ? why : status.reason);
 	redis.info_integer(info, "node", status.node);
 	redis.info_integer(info, "leader", status.leader);
 	redis.info_integer(info, "executed", run.slot);

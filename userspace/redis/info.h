@@ -6,5 +6,7 @@
 
 /* INFO paxos */
 void info_open(void);
+/* Adds @message without its commas, which clients parse as list separators. */
+void info_message(struct redis_info *info, const char *field, const char *message);
 
 #endif

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../commands/script.h"
+#include "../info.h"
 #include "../log/peers.h"
 #include "../log/read.h"
 #include "../log/run.h"
@@ -67,7 +68,7 @@ void away_info(struct redis_info *info)
 	redis.info_integer(info, "transfer_node", progress.node);
 	redis.info_integer(info, "transfer_bytes", progress.bytes);
 	redis.info_integer(info, "transfer_percent", progress.percent);
-	redis.info_text(info, "transfer_error", incoming_problem() ?: "");
+	info_message(info, "transfer_error", incoming_problem() ?: "");
 	redis.info_integer(info, "transfer_sending", offer_serving());
 }
 
