@@ -19,6 +19,11 @@ SAMPLE_MODULE = "loadmodule /usr/lib/redis/modules/paxos.so kv"
 # Debian's redis-tools has the server, by the name of a tool that it is too.
 PROGRAMS = ["/usr/bin/redis-server", "/usr/bin/redis-check-rdb"]
 
+# redis-py removes the code from errors that have an exception class.  The tests check these codes,
+# which have one in redis-py 6.
+for code in "MASTERDOWN", "OOM", "TRYAGAIN":
+    redis.connection.DefaultParser.EXCEPTION_CLASSES.pop(code, None)
+
 
 def directives(options):
     """Convert command-line options to the lines of a configuration file."""
@@ -201,7 +206,9 @@ class Servers:
         return path.stat().st_size if path.exists() else None
 
     def client(self, node, **options):
-        return Client(f"127.0.0.{node}", **{"port": self.port, "decode_responses": True, **options})
+        # The default retries of redis-py 6 would hide disconnections and repeat writes.
+        defaults = {"port": self.port, "decode_responses": True, "retry": None}
+        return Client(f"127.0.0.{node}", **{**defaults, **options})
 
     def pipelines(self, node):
         """The same by the port for pipelines."""
