@@ -83,6 +83,8 @@ ccflags-y += $(call probe,define __assign_str(dst),trace/stages/stage6_event_cal
 ccflags-y += $(call probe,struct chacha_state,crypto/chacha.h,PAXOS_HAVE_CHACHA_STATE)
 ccflags-y += $(call probe,hrtimer_setup,linux/hrtimer.h,PAXOS_HAVE_HRTIMER_SETUP)
 ccflags-y += $(call probe,group_dead,trace/events/sched.h,PAXOS_HAVE_EXIT_GROUP_DEAD)
+ccflags-y += $(if $(shell grep -lsw sched_setattr_nocheck $(objtree)/Module.symvers), \
+	$(call probe,custom_slice,linux/sched.h,PAXOS_HAVE_CUSTOM_SLICE))
 
 # trace/define_trace.h looks for it.
 CFLAGS_kmod/trace.o := -I$(src)/kmod

@@ -171,6 +171,24 @@ static inline void hrtimer_setup(struct hrtimer *timer,
 }
 #endif
 
+#ifdef PAXOS_HAVE_CUSTOM_SLICE
+#include <uapi/linux/sched/types.h>
+#endif
+
+/* Set the time slice of the current thread, if the kernel lets modules do that. */
+static inline void paxos_set_time_slice(u64 ns)
+{
+#ifdef PAXOS_HAVE_CUSTOM_SLICE
+	struct sched_attr attr = {
+		.sched_policy = SCHED_NORMAL,
+		.sched_nice = task_nice(current),
+		.sched_runtime = ns,
+	};
+
+	sched_setattr_nocheck(current, &attr);
+#endif
+}
+
 /* The parameters of a probe for sched_process_exit, after its data.  One is @task. */
 #ifdef PAXOS_HAVE_EXIT_GROUP_DEAD
 #define PAXOS_EXIT_PROBE_ARGS	struct task_struct *task, bool group_dead

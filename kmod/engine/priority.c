@@ -19,10 +19,17 @@
 #include <linux/percpu.h>
 #include <linux/sched.h>
 
+#include "../compat.h"
 #include "../container.h"
 #include "priority.h"
 
 #define NICE_RAISED	(-19)
+
+/*
+ * The EEVDF scheduler lets a running task finish its time slice, whatever the nice values, unless
+ * the waking task has a shorter one.  The default is at least 700 us.
+ */
+#define SLICE_NS	(300 * NSEC_PER_USEC)
 
 /* For up to 2, 4, 8... busy engines.  Together they then weigh about as much as two tasks. */
 static const s8 nice_throttled[] = { 1, 4, 7, 11, 13, 16, 18 };
@@ -98,6 +105,8 @@ void paxos_priority_init(struct paxos_priority *priority, const struct paxos_con
 		.fixed = container->confined,
 	};
 	set_user_nice(current, priority->nice);
+	if (!priority->fixed)
+		paxos_set_time_slice(SLICE_NS);
 }
 
 void paxos_priority_exit(struct paxos_priority *priority)
