@@ -32,7 +32,8 @@ distribution() {
 lacks() {
 	case $1 in
 	history)
-		! git cat-file -e '2bb225b^{commit}' 2>/dev/null &&
+		# Any other error of git must fail the test.
+		[[ $(LC_ALL=C git cat-file -t 2bb225b 2>&1) =~ [Nn]ot\ a\ (git\ repo|valid\ obj) ]] &&
 			echo "ok - $2 # SKIP needs the git history" ;;
 	root)
 		[ "$(id -u)" != 0 ] && echo "ok - $2 # SKIP needs root, to install packages in a chroot" ;;

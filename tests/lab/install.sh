@@ -6,8 +6,8 @@
 #	install.sh [--list] [build|test|lab|check|kernels|arm64|bench|apps|disks|node|pytest|sentinel|toolchains]...
 #
 # The default is build, test, lab, check and kernels.  Missing packages are listed before they are
-# installed; with --list, nothing is installed.  Other distributions get only the list.  With
-# PAXOS_LAB_INSTALL=no, all packages are assumed to be present.
+# installed; with --list, nothing is installed.  On other distributions, it prints the whole list
+# and fails.  With PAXOS_LAB_INSTALL=no, all packages are assumed to be present.
 set -euo pipefail
 
 . "$(dirname "$0")/cache.sh"
@@ -21,7 +21,7 @@ sanitizers=libclang-rt-dev
 
 declare -A packages=(
 	# the module and the tools; kernel.sh provides the kernel's headers
-	[build]="$tools kmod libelf-dev libdw-dev"
+	[build]="$tools kmod libelf-dev libdw-dev pahole"
 
 	# make test: unit tests, the manual, completion and the systemd unit
 	[test]="$tools git python3 python3-yaml mandoc man-db zsh fish systemd"

@@ -14,7 +14,10 @@
 #include "tap.h"
 
 #define SIZE (20u << 20)
-#define BTRFS_MAGIC_AT (65536 + 64)
+
+/* A signature inside the journal's ring, without a checksum that libblkid could verify. */
+#define GFS2_AT 65536
+static const char gfs2[32] = { 0x01, 0x16, 0x19, 0x70, [26] = 0x07, 0x09, [30] = 0x07, 0x6c };
 
 static const struct layout layout = {
 	.device_size = SIZE, .ring_size = PAXOS_RING_MIN, .cluster = { 0xab }, .disk = { 0xcd },
@@ -34,7 +37,7 @@ static const struct {
 	{ "linux_raid_member", 4096, "\xfc\x4e\x2b\xa9\1", 5 },
 	{ "linux_raid_member", SIZE - 8192, "\xfc\x4e\x2b\xa9\1", 5 },
 	/* These leave all four superblock copies valid. */
-	{ "btrfs", BTRFS_MAGIC_AT, "_BHRfS_M", 8 },
+	{ "gfs2", GFS2_AT, gfs2, sizeof(gfs2) },
 	{ "linux_raid_member", SIZE - 65536, "\xfc\x4e\x2b\xa9\0\0\0\0\x5a", 9 },
 };
 
@@ -128,7 +131,7 @@ static void test_corruption(void)
 
 static void test_imitation(void)
 {
-	uint64_t address = BTRFS_MAGIC_AT / PAXOS_SECTOR_SIZE * PAXOS_SECTOR_SIZE;
+	uint64_t address = GFS2_AT;
 	struct paxos_sector sector = { 0 };
 	struct paxos_super super;
 	struct paxos_ring ring;
@@ -136,10 +139,10 @@ static void test_imitation(void)
 
 	super_build(&super, &layout, 0);
 	paxos_super_ring(&super, &ring);
-	memcpy(sector.data + BTRFS_MAGIC_AT - address, "_BHRfS_M", 8);
+	memcpy(sector.data, gfs2, sizeof(gfs2));
 	paxos_sector_stamp(&sector, &ring, 1, address);
 	exchange(address, &sector, sizeof(sector));
-	tap_ok(holds(signature_find, "btrfs") && holds(signature_find_foreign, "") &&
+	tap_ok(holds(signature_find, "gfs2") && holds(signature_find_foreign, "") &&
 	       gives(udev_identify, EXIT_DONE, "ID_FS_TYPE=paxos\n"),
 	       "a value that libblkid takes for a file system is ignored");
 	exchange(4200, garbage, sizeof(garbage));

@@ -4,9 +4,9 @@ CC ?= gcc
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 TODAY := ../../..
 RELEASED := ../../lab/released
-RELEASES := 2bb225b 0e419a1 7570b97
+RELEASES := 2bb225b 0e419a1 7570b97 22fbbf82
 
-# Build the table of the tree $1.  The releases have a flat kmod/core, and the first has no clients.c.
+# Build the table of the tree $1.  Early releases have a flat kmod/core, and the first has no clients.c.
 build_core = $(CC) $(CFLAGS) -fPIC -shared -Wl,-Bsymbolic -I$1/kmod/core/format -I$1/kmod/core \
 	-o $@ core.c \
 	$$(find $1/kmod/core | grep -E '/(table|session|dedup|config|entry|clients)\.c$$') \

@@ -147,6 +147,11 @@ def a_signal_handler_that_raises_is_not_wrapped_for_good():
         if armed:
             raise armed.pop()
 
+    # In Python 3.13, an exception at a loop's backward jump can escape the enclosing with statement.
+    def process_until_interrupted(handle):
+        while armed:
+            handle.process()
+
     armed = []
     signal.signal(signal.SIGALRM, interrupt)
     with started(Journal()) as (_, one):
@@ -154,8 +159,7 @@ def a_signal_handler_that_raises_is_not_wrapped_for_good():
             with contextlib.suppress(ZeroDivisionError):
                 armed.append(ZeroDivisionError)
                 signal.setitimer(signal.ITIMER_REAL, (count + 1) / 1e6)
-                while armed:
-                    one.process()
+                process_until_interrupted(one)
         one.submit(b"a")
     equal(signal.signal(signal.SIGALRM, signal.SIG_DFL), interrupt)
 
