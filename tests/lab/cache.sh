@@ -17,6 +17,7 @@ shopt -s inherit_errexit
 say() { echo "${0##*/}: $*" >&2; }
 die() { say "$*"; exit 1; }
 
+# shellcheck source=/dev/null
 os_release() { (. "${PAXOS_LAB_OS_RELEASE:-/etc/os-release}" && echo "${!1-}"); }
 
 # Print whose packages this host has: debian, ubuntu or other.

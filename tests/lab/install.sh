@@ -33,7 +33,7 @@ declare -A packages=(
 	# make check and make lab: the debug kernel, style, fuzzing, screens, Redis, released tools
 	[check]="git ccache linux-source flex bison bc lz4 libssl-dev
 		 sparse clang $sanitizers llvm
-		 bpftrace tmux python3-redis locales openssl tcl shellcheck pyflakes3 mypy tcpdump libinih-dev"
+		 bpftrace tmux python3-redis locales openssl tcl shellcheck flake8 mypy tcpdump libinih-dev"
 
 	# make bench: what it is compared with
 	[bench]="build-essential libraft-dev libuv1-dev liblz4-dev e2fsprogs"

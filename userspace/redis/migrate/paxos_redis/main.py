@@ -17,8 +17,8 @@ from .report import Failure
 SCHEMES = ("redis://", "rediss://", "unix://")
 
 # redis-py 4.3 needs these to report a reset connection, but defines them only for TCP.
-redis.UnixDomainSocketConnection.host = "unix"
-redis.UnixDomainSocketConnection.port = "socket"
+redis.UnixDomainSocketConnection.host = "unix"  # type: ignore[attr-defined]
+redis.UnixDomainSocketConnection.port = "socket"  # type: ignore[attr-defined]
 
 
 def connect(url: str, password_variable: str) -> Any:
