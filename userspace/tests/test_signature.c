@@ -13,7 +13,7 @@
 #include "disk/udev.h"
 #include "tap.h"
 
-#define SIZE (20u << 20)
+#define SIZE (40u << 20)
 
 /* A signature inside the journal's ring, without a checksum that libblkid could verify. */
 #define GFS2_AT 65536
