@@ -220,6 +220,7 @@ int RedisModule_OnLoad(struct redis_ctx *ctx, struct redis_string **argv, int ar
 		.trimmed = away_too_long,
 		.restarted = guard_suspend,
 		.claimed = claim_answered,
+		.trim_ended = saving_trim_ended,
 		.message = peers_receive,
 	};
 	const char *why = redis_find_api(ctx);

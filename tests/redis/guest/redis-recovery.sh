@@ -127,6 +127,27 @@ import_survives_salvage() {
 		is OK rc 1 paxos.import end $token && counts 1 1 1
 }
 
+keeps_claimed_slots() {
+	fresh_group && serve_all && px 1 claim set kv audit 10 && counts 1 20 20 && save_snapshot 1 &&
+		comes_true 20 trimmed_past 1 10 && sleep 2 && is 11 field 1 first
+}
+
+names_the_claim() {
+	head -c 32768 /dev/zero >/tmp/large
+	yes "propose kv --file /tmp/large" | head -n 700 | px 2 -f -B - >/dev/null 2>&1
+	comes_true 20 refuses 4 "full" px 1 status kv --check &&
+		px 1 status kv | grep "claim del kv audit" && is 11 field 1 first
+}
+
+resumes_trimming() {
+	px 1 claim del kv audit && comes_true 60 trimmed_past 1 100 && is_well 1 && has_count 1 20
+}
+
+begin_redis "the claim of another program"
+ok "a save keeps the claimed slots" keeps_claimed_slots
+ok "so does a full journal, and status names the claim" names_the_claim
+ok "the host recovers once the claim is deleted" resumes_trimming
+
 begin_redis "retain, without gid-snapshots"
 options="--gid $redis_users --retain 100"
 ok "unsaved writes survive retain and the loss of all servers" survives_retain

@@ -314,7 +314,9 @@ static void execute(struct link *link, const struct link_request *request,
 		result->slot = count_slots(link);
 		result->error = is_cut(link, link->node) ? EHOSTUNREACH : 0;
 	} else if (request->command == LINK_TRIM) {
-		if (request->slot > number_in(link, "trimmed"))
+		if (request->slot < number_in(link, "corrupt"))
+			result->error = EUCLEAN;
+		else if (request->slot > number_in(link, "trimmed"))
 			set_number(link, "trimmed", request->slot);
 	} else if (request->command == LINK_CLAIM && exists(link, "full")) {
 		result->error = ENOSPC;
@@ -423,12 +425,17 @@ int link_status(struct link *link, struct ipc_status *status)
 	strcpy(status->claim[0].name, CLAIM_NAME);
 	status->claim[0].slot = number_in(link, link->claim);
 	status->claim[0].reported = read_last_report(link, &status->claim[0].report);
+	if (exists(link, "reader"))
+		status->claim[status->claims++] = (struct ipc_claim) {
+			.name = "reader", .slot = number_in(link, "reader"),
+		};
 	status->state = is_cut(link, link->node) ? PAXOS_STATE_NO_QUORUM : PAXOS_STATE_OK;
 	status->election_ms = PAXOS_ELECTION_DEFAULT_MS;
 	status->node = link->node;
 	status->leader = leader_of(link);
 	status->voters = exists(link, "alone") ? 1 : HOSTS;
 	status->disk_size = 64 << 20;
+	status->disk_used = number_in(link, "used");
 	status->room = exists(link, "journal-full") ? PAXOS_ROOM_FULL : PAXOS_ROOM_OK;
 	status->first = number_in(link, "trimmed") + 1;
 	status->chosen = count_slots(link);

@@ -13,7 +13,6 @@
 
 #include "../clock.h"
 #include "../history.h"
-#include "../snapshot/space.h"
 #include "machine.h"
 
 #define SPILL_SLOTS 256		/* in one step: more than a round applies */
@@ -48,7 +47,7 @@ void keeper_answered(struct paxos *paxos, enum link_command command, int error, 
 	paxos->view.stale = true;
 	if (command == LINK_TRIM) {
 		keeper->trimmed = error ? 0 : slot;
-		keeper->urgent = error == -ENOSPC || error == -EUCLEAN;
+		space_trimmed(&keeper->space, error, paxos->replica.applied);
 		keeper->trim_us = error ? paxos->tick_us : 0;
 	} else {
 		keeper->claim_us = error ? paxos->tick_us : 0;
@@ -57,21 +56,14 @@ void keeper_answered(struct paxos *paxos, enum link_command command, int error, 
 		machine_warn(paxos, "cannot claim the log: %s", why);
 }
 
-/* Other programs' claims are respected, although they do not restrict an explicit trim. */
 static uint64_t find_goal(const struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
-	uint64_t applied = paxos->replica.applied;
-	uint64_t goal = space_goal(status, applied, machine_saved(paxos));
 
-	if (!goal || status->first <= paxos->keeper.trimmed)
+	if (status->first <= paxos->keeper.trimmed)
 		return 0;
-	if (paxos->keeper.urgent)
-		goal = applied < status->durable ? applied : status->durable;
-	for (unsigned int i = 0; i < status->claims; i++)
-		if (status->claim[i].slot < goal && strcmp(status->claim[i].name, MACHINE_NAME))
-			goal = status->claim[i].slot;
-	return goal >= status->first ? goal : 0;
+	return space_goal(&paxos->keeper.space, MACHINE_NAME, status, paxos->replica.applied,
+			  machine_saved(paxos));
 }
 
 struct spill {

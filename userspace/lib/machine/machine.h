@@ -9,6 +9,7 @@
 #include "../log/reporter.h"
 #include "../snapshot/receiver.h"
 #include "../snapshot/sender.h"
+#include "../snapshot/space.h"
 #include "../snapshot/trash.h"
 #include "backup.h"
 #include "marker.h"
@@ -123,7 +124,7 @@ struct initial {
 
 struct keeper {
 	uint64_t trimmed;	/* the status shows this trim point only after another disk write */
-	bool urgent;		/* the last trim failed, so trim as much as possible */
+	struct space space;
 	bool shortening;	/* the tail's file has entries that await their removal */
 	uint64_t quiet_us;	/* a peer's request before this time continues a transfer */
 	/* After a failure, each operation waits until its time. */

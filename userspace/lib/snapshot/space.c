@@ -3,6 +3,9 @@
  * A host makes room when its journal is filled to a mark.  Each host has a different mark, so that
  * they do not all pause to save at the same time.
  */
+#include <errno.h>
+#include <string.h>
+
 #include "../journal.h"
 #include "space.h"
 
@@ -20,8 +23,23 @@ static unsigned int mark(const struct ipc_status *status)
 	return MARK_LOW + (MARK_HIGH - MARK_LOW) * rank / (status->peers + 1);
 }
 
+uint64_t space_allowed(const char *name, const struct ipc_status *status, uint64_t slot)
+{
+	for (unsigned int i = 0; i < status->claims; i++)
+		if (status->claim[i].slot < slot && strcmp(status->claim[i].name, name))
+			slot = status->claim[i].slot;
+	return slot >= status->first ? slot : 0;
+}
+
+/* The goal is fixed now, because a save in the background could never reach one that moves. */
+void space_trimmed(struct space *space, int error, uint64_t applied)
+{
+	space->urgent = error == -ENOSPC || error == -EUCLEAN ? applied : 0;
+}
+
 /* The newer half of the slots stays for peers that lag, unless the journal is full. */
-uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved)
+uint64_t space_goal(const struct space *space, const char *name, const struct ipc_status *status,
+		    uint64_t applied, uint64_t saved)
 {
 	unsigned int filled = journal_full(status) ? 100 : journal_filled(status);
 	uint64_t goal;
@@ -31,9 +49,11 @@ uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t 
 	goal = status->first + (applied - status->first) / 2;
 	if (filled >= 100 && saved > goal)
 		goal = saved;
+	if (space->urgent > goal)
+		goal = space->urgent < applied ? space->urgent : applied;
 	if (goal > status->durable)
 		goal = status->durable;
-	return goal >= status->first ? goal : 0;
+	return space_allowed(name, status, goal);
 }
 
 /* A peer without an application can trim only what is saved, and its journal may be smaller. */

@@ -5,12 +5,25 @@
 
 #include "../ipc.h"
 
+/* The state of a program's automatic trims.  All zeroes at first. */
+struct space {
+	uint64_t urgent;	/* a smaller trim was refused, so trim through this slot; or 0 */
+};
+
+/*
+ * @slot, lowered to every claim except the program's own one, @name; 0 if that would trim nothing.
+ * Every automatic trim must pass through here, because the kernel lets a trim override claims.
+ */
+uint64_t space_allowed(const char *name, const struct ipc_status *status, uint64_t slot);
+/* A trim has ended with @error, which is 0 or negative.  @applied is the program's last slot. */
+void space_trimmed(struct space *space, int error, uint64_t applied);
 /*
  * The slot through which the log should be trimmed now, or 0 if there is enough room.  If no
  * durable snapshot reaches that slot, save one first.  @applied is the program's last slot, and
  * @saved is that of its durable snapshot.
  */
-uint64_t space_goal(const struct ipc_status *status, uint64_t applied, uint64_t saved);
+uint64_t space_goal(const struct space *space, const char *name, const struct ipc_status *status,
+		    uint64_t applied, uint64_t saved);
 /* The slot that should be saved so that a peer can trim, or 0. */
 uint64_t space_wanted(const struct ipc_status *status, uint64_t applied, uint64_t saved);
 /* The pause after a failed save that took @duration_us, and followed @failures other ones. */

@@ -56,8 +56,8 @@ static void on_answered(void *context, enum link_command command, int error, uin
 		events->denied(why);
 	else if (command == LINK_BARRIER)
 		events->granted(slot);
-	else if (error)
-		redis.log(NULL, "notice", "paxos: the log was not trimmed: %s", why);
+	else if (command == LINK_TRIM)
+		events->trim_ended(error, why);
 }
 
 static void on_trimmed(void *context)

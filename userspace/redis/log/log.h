@@ -33,6 +33,8 @@ struct log_events {
 	void (*restarted)(void);
 	/* The outcome of log_claim(): NULL once the claim is durable, or why it failed. */
 	void (*claimed)(const char *why);
+	/* The result of log_trim(). */
+	void (*trim_ended)(int error, const char *why);
 	/* A message from the server on another node. */
 	void (*message)(uint16_t node, const void *data, size_t size);
 };

@@ -8,6 +8,7 @@
  */
 #include <stdio.h>
 
+#include "../../lib/snapshot/space.h"
 #include "../server/clock.h"
 #include "claim.h"
 #include "guard.h"
@@ -24,7 +25,7 @@ static struct claim {
 	bool requested;		/* the request in flight is for the current data and group */
 	bool warned;		/* that the kernel module has no claims */
 	int64_t next_ms;	/* no new request before this time */
-	uint64_t trimmed;	/* snapshot slot for which a trim was requested */
+	uint64_t trimmed;	/* the last trim that a snapshot has caused */
 	char problem[200];
 } claim;
 
@@ -94,6 +95,8 @@ bool claim_trim(const struct log_status *status, uint64_t slot)
 void claim_update(const struct log_status *status)
 {
 	uint64_t slot = snapshot_slot() < offer_limit() ? snapshot_slot() : offer_limit();
+	uint64_t goal = space_allowed(LOG_CLAIM_NAME, &status->kernel,
+				      slot > kept ? slot - kept : 0);
 
 	/* A claim would keep a node that is still joining from skipping ahead. */
 	if (!status->lineage.known && !status->ready)
@@ -103,7 +106,7 @@ void claim_update(const struct log_status *status)
 	else
 		run_unclaimed(status);
 	/* A peer that finishes a transfer continues from this node's log. */
-	if (slot > kept && slot != claim.trimmed && slot - kept <= status->chosen &&
-	    !offer_serving() && claim_trim(status, slot - kept))
-		claim.trimmed = slot;
+	if (goal && goal != claim.trimmed && goal <= status->chosen && !offer_serving() &&
+	    claim_trim(status, goal))
+		claim.trimmed = goal;
 }

@@ -26,6 +26,7 @@
 #define AGAIN_MS 5000		/* until what has come to nothing is tried again */
 
 static int64_t again;
+static struct space space;
 
 /* The saves that make room. */
 static struct {
@@ -88,10 +89,18 @@ static bool may_try(const struct log_status *status)
 	return true;
 }
 
+void saving_trim_ended(int error, const char *why)
+{
+	space_trimmed(&space, error, run.slot);
+	if (error)
+		redis.log(NULL, "notice", "paxos: the log was not trimmed: %s", why);
+}
+
 /* This trims regardless of the "keep" argument. */
 static void make_room(const struct log_status *status)
 {
-	uint64_t goal = space_goal(&status->kernel, run.slot, snapshot_slot());
+	uint64_t goal = space_goal(&space, LOG_CLAIM_NAME, &status->kernel, run.slot,
+				   snapshot_slot());
 	uint64_t wanted = space_wanted(&status->kernel, run.slot, snapshot_slot());
 	bool retry = saving_problem()[0];
 	struct redis_reply *reply;

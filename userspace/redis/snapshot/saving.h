@@ -11,4 +11,7 @@ const char *saving_problem(void);
 /* The server's last background save failed or was cancelled. */
 bool saving_failed(void);
 
+/* For struct log_events. */
+void saving_trim_ended(int error, const char *why);
+
 #endif
