@@ -4,7 +4,9 @@ CC ?= gcc
 CFLAGS := -std=gnu11 -O2 -Wall -Wextra -Wno-unused-parameter -Wno-sign-compare
 TODAY := ../../..
 RELEASED := ../../lab/released
-RELEASES := 2bb225b 0e419a1 7570b97 22fbbf82
+RELEASES := 2bb225b 0e419a1 7570b97
+# The log format of this release is still the current one, so only its numbers are compared.
+NEWEST := 22fbbf82
 
 # Build the table of the tree $1.  Early releases have a flat kmod/core, and the first has no clients.c.
 build_core = $(CC) $(CFLAGS) -fPIC -shared -Wl,-Bsymbolic -I$1/kmod/core/format -I$1/kmod/core \
@@ -22,6 +24,7 @@ compare: tables today.so $(RELEASES:%=released-%.so)
 		./tables ./released-$$commit.so ./today.so $(SEED) && \
 		../../static/numbers $$commit || exit; \
 	done
+	../../static/numbers $(NEWEST)
 
 tables: tables.c core.h $(TODAY)/include/paxos/disk.h
 	$(CC) $(CFLAGS) -I$(TODAY) -o $@ tables.c -ldl
