@@ -23,7 +23,7 @@ paxos-y += $(addprefix kmod/engine/, \
 	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o reports.o \
 	resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
 paxos-y += $(addprefix kmod/status/, \
-	diagnose.o events.o notices.o publish.o stats.o)
+	diagnose.o events.o notices.o progress.o publish.o stats.o)
 paxos-y += $(addprefix kmod/net/, \
 	cipher.o direct.o failover.o peers.o seal.o socket.o strays.o transmit.o)
 paxos-y += $(addprefix kmod/disk/, \

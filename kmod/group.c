@@ -432,6 +432,7 @@ static void end_work(struct work_struct *work)
 	mutex_unlock(&group->lock);
 	paxos_requests_complete(&done);
 	paxos_channels_close(&group->channels);
+	paxos_reports_close(group);
 
 	down_write(&group->readers);
 	group->gone = true;

@@ -44,6 +44,7 @@
 #include "status/diagnose.h"
 #include "status/events.h"
 #include "status/notices.h"
+#include "status/progress.h"
 #include "status/publish.h"
 #include "status/stats.h"
 
@@ -156,6 +157,7 @@ struct paxos_group {
 	bool viewed;			/* this run has published the whole view */
 	struct paxos_strays strays;
 	struct paxos_stall stall;
+	struct paxos_progress advance;
 
 	struct paxos_group_request *request;	/* for @start_work; NULL once answered */
 	struct work_struct start_work;

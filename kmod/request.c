@@ -165,7 +165,9 @@ static inline void end_waiting(struct paxos_queue *queue, struct paxos_request *
 static inline void end_given(struct paxos_queue *queue, struct paxos_request *request)
 {
 	hash_del(&request->hash);
-	if (request->kind == PAXOS_KIND_BARRIER)
+	if (request->kind == PAXOS_KIND_PROPOSE)
+		queue->proposals_given--;
+	else if (request->kind == PAXOS_KIND_BARRIER)
 		queue->barriers_given--;
 }
 
@@ -213,7 +215,9 @@ void paxos_queue_given(struct paxos_queue *queue, struct paxos_request *request)
 {
 	end_waiting(queue, request);
 	hash_add(queue->given, &request->hash, request->cookie);
-	if (request->kind == PAXOS_KIND_BARRIER)
+	if (request->kind == PAXOS_KIND_PROPOSE)
+		queue->proposals_given++;
+	else if (request->kind == PAXOS_KIND_BARRIER)
 		queue->barriers_given++;
 }
 

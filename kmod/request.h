@@ -121,7 +121,7 @@ struct paxos_queue {
 	/* Protected by the engine lock. */
 	struct paxos_line proposals, barriers;
 	struct list_head commands;	/* other requests not yet given to the core */
-	u32 barriers_given;
+	u32 proposals_given, barriers_given;
 	DECLARE_HASHTABLE(given, PAXOS_QUEUE_BITS);	/* given requests, by cookie */
 	struct rb_root_cached deadlines;
 	u64 unsorted_us;		/* lower bound of the deadlines outside the tree */

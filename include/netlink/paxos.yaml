@@ -1378,6 +1378,12 @@ attribute-sets:
           An application that holds no claim here, but has reported. On a node
           without an application's claim, also one that its peers have; the node
           remembers that across restarts
+      -
+        name: stalled-ms
+        type: u32
+        doc: >-
+          For how long this node has had work without progress, whatever the
+          cause; see paxos(4). It is 0 unless the state is OK
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1424,6 +1430,13 @@ attribute-sets:
         doc: >-
           Absent if the application has not reported since the group was started
           on its node
+      -
+        name: running
+        type: u8
+        doc: >-
+          1 if the application's socket is open, else 0. That socket has opened
+          the channel NAME or, if none has, sent the report. Absent for an
+          ordinary claim, and if that node's module does not report it
   -
     name: report
     name-prefix: paxos-report-a-
@@ -2650,7 +2663,7 @@ operations:
         claim need not exist yet. STATUS shows the report on every member, until
         the group stops on this node or the claim is deleted. Nothing is written
         to the disk, and there is no reply. An application reports about once a
-        second, so that the age of its report shows whether it runs.
+        second, so that the age of its report shows whether it is busy.
         EINVAL: CLAIM is not an application's name, which is "libpaxos" or
         "redis".
       attribute-set: paxos

@@ -124,10 +124,13 @@ static __always_inline void finish_at(struct paxos_group *group, struct paxos_re
 	    request->client)
 		answer = &unknown;
 	error = outcome_error(request->kind, answer->outcome, answer->why, fails);
-	if (request->kind == PAXOS_KIND_PROPOSE)
+	if (request->kind == PAXOS_KIND_PROPOSE) {
 		count_proposal(group, request, answer, error, now_us);
-	else if (request->kind == PAXOS_KIND_BARRIER && answer->outcome == PAXOS_OUTCOME_CHOSEN)
-		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, 1);
+		paxos_progress_note(&group->advance.proposals, request->queued_us, now_us, error);
+	} else if (request->kind == PAXOS_KIND_BARRIER) {
+		paxos_stats_add(&group->stats, PAXOS_STATS_A_BARRIERS, !error);
+		paxos_progress_note(&group->advance.barriers, request->queued_us, now_us, error);
+	}
 	request->why = answer->why;
 	request->slot = answer->slot;
 	request->ballot = answer->ballot;

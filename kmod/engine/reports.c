@@ -19,6 +19,7 @@
 #include "../disk/journal.h"
 #include "../disk/log.h"
 #include "../group.h"
+#include "../netlink/requester.h"
 
 /* A change is repeated at intervals that grow from the first of these to the second. */
 #define INTERVAL_MIN_US	25000ull
@@ -64,6 +65,62 @@ void paxos_reports_on_claim(struct paxos_group *group, const char *name, bool de
 	spin_lock(&group->published.lock);
 	memset(&reports->own[application], 0, sizeof(reports->own[application]));
 	spin_unlock(&group->published.lock);
+}
+
+/* ---- whether the applications run ---- */
+
+static bool is_running(const struct paxos_reports *reports, u32 application)
+{
+	const struct paxos_requester *socket = reports->socket[application];
+
+	return socket && !paxos_requester_released(socket);
+}
+
+/*
+ * Consider @application running until @socket is closed.  An earlier socket that is still open
+ * stays, unless @replace is set.  Consumes the caller's reference.  Called without the engine lock.
+ */
+void paxos_reports_attach(struct paxos_group *group, u32 application,
+			  struct paxos_requester *socket, bool replace)
+{
+	struct paxos_reports *reports = &group->reports;
+
+	spin_lock(&group->published.lock);
+	if (!reports->closed && (replace || !is_running(reports, application)))
+		swap(reports->socket[application], socket);
+	spin_unlock(&group->published.lock);
+	if (socket)
+		paxos_requester_put(socket);
+}
+
+/* Drop the sockets.  Called during group teardown, when netlink handlers may still be running. */
+void paxos_reports_close(struct paxos_group *group)
+{
+	struct paxos_reports *reports = &group->reports;
+	u32 i;
+
+	spin_lock(&group->published.lock);
+	reports->closed = true;
+	for (i = 0; i < PAXOS_APPLICATIONS; i++) {
+		if (reports->socket[i])
+			paxos_requester_put(reports->socket[i]);
+		reports->socket[i] = NULL;
+	}
+	spin_unlock(&group->published.lock);
+}
+
+/* Call this before reading @reports->own.  It needs only published.lock. */
+void paxos_reports_update_presence(struct paxos_reports *reports)
+{
+	u8 presence;
+	u32 i;
+
+	for (i = 0; i < PAXOS_APPLICATIONS; i++) {
+		presence = is_running(reports, i) ? PAXOS_PRESENCE_RUNNING : PAXOS_PRESENCE_ABSENT;
+		if (presence != reports->own[i].presence)
+			WRITE_ONCE(reports->fresh, true);
+		reports->own[i].presence = presence;
+	}
 }
 
 /* ---- the peers' reports ---- */
@@ -327,6 +384,7 @@ static noinline u32 write_report(struct paxos_group *group, u64 wanted, u8 *body
 	u32 i;
 
 	spin_lock(&group->published.lock);
+	paxos_reports_update_presence(reports);
 	WRITE_ONCE(reports->fresh, false);
 	for (i = 0; i < PAXOS_APPLICATIONS; i++)
 		add_application(group, &report, i);
@@ -381,5 +439,8 @@ void paxos_reports_poll(struct paxos_group *group)
 	reporters = paxos_replica_reporters(group->replica);
 	expire_peers(group, reporters);
 	update_saved(group, reporters);
+	spin_lock(&group->published.lock);
+	paxos_reports_update_presence(&group->reports);
+	spin_unlock(&group->published.lock);
 	send_if_due(group, reporters);
 }

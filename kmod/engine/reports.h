@@ -8,6 +8,7 @@
 #include "../core/format/report.h"
 
 struct paxos_group;
+struct paxos_requester;
 
 /* The last REPORT of a peer. */
 struct paxos_peer_report {
@@ -22,6 +23,9 @@ struct paxos_reports {
 	/* Under published.lock. */
 	struct paxos_report own[PAXOS_APPLICATIONS];
 	bool fresh;			/* @own has changed since the last REPORT */
+	/* Each application's socket, with a reference; may be NULL. */
+	struct paxos_requester *socket[PAXOS_APPLICATIONS];
+	bool closed;			/* the group has ended, so @socket stays empty */
 
 	/* Changed under both the engine lock and published.lock. */
 	struct paxos_peer_report *peer[PAXOS_MEMBERS_MAX];	/* by member index; may be NULL */
@@ -45,6 +49,9 @@ struct paxos_reports {
 void paxos_reports_load(struct paxos_group *group);
 void paxos_reports_set(struct paxos_group *group, u32 application,
 		       const struct paxos_report *report);
+void paxos_reports_attach(struct paxos_group *group, u32 application,
+			  struct paxos_requester *socket, bool replace);
+void paxos_reports_close(struct paxos_group *group);
 void paxos_reports_exit(struct paxos_reports *reports);
 
 /* Under the engine lock. */
@@ -53,6 +60,7 @@ void paxos_reports_receive(struct paxos_group *group, u32 member, const struct p
 void paxos_reports_poll(struct paxos_group *group);
 
 /* Under published.lock. */
+void paxos_reports_update_presence(struct paxos_reports *reports);
 const struct paxos_peer_report *paxos_reports_of(const struct paxos_reports *reports, u16 node);
 
 #endif /* _PAXOS_REPORTS_H */

@@ -51,12 +51,8 @@ static struct paxos_channel_binding *find_binding(struct paxos_channels *channel
 	return NULL;
 }
 
-/*
- * Bind channel @name to *@requester.  If the binding takes over the caller's reference, *@requester
- * is set to NULL.
- */
 static int bind_channel(struct paxos_channels *channels, const char *name,
-			struct paxos_requester **requester, struct genl_info *info)
+			struct paxos_requester *requester, struct genl_info *info)
 {
 	struct paxos_channel_binding *binding, *unused = NULL;
 	u32 i;
@@ -69,7 +65,7 @@ static int bind_channel(struct paxos_channels *channels, const char *name,
 			unused = binding;
 	}
 	binding = find_binding(channels, name);
-	if (binding && binding->requester == *requester)
+	if (binding && binding->requester == requester)
 		return 0;
 	if (binding) {
 		paxos_extack(info->extack, info->attrs[PAXOS_A_CHANNEL],
@@ -82,7 +78,7 @@ static int bind_channel(struct paxos_channels *channels, const char *name,
 		return -ENOSPC;
 	}
 	strscpy(unused->name, name, sizeof(unused->name));
-	swap(unused->requester, *requester);
+	unused->requester = paxos_requester_hold(requester);
 	return 0;
 }
 
@@ -104,9 +100,12 @@ static int open_channel(struct paxos_group *group, struct sk_buff *skb, struct g
 		err = paxos_nl_no_group(genl_info_net(info), group->name,
 					info->attrs[PAXOS_A_GROUP], info->extack);
 	else
-		err = bind_channel(channels, name, &requester, info);
+		err = bind_channel(channels, name, requester, info);
 	mutex_unlock(&channels->lock);
-	if (requester)
+	/* Prefer this socket to the one that reports, which a forked child may keep open. */
+	if (!err && paxos_is_application(name))
+		paxos_reports_attach(group, paxos_application_index(name), requester, true);
+	else
 		paxos_requester_put(requester);
 	return err;
 }

@@ -5,6 +5,7 @@
 #include "../compat.h"
 #include "../group.h"
 #include "family.h"
+#include "requester.h"
 
 static u64 u64_or_zero(const struct nlattr *attr)
 {
@@ -45,6 +46,17 @@ static int parse_application(char *name, struct genl_info *info)
 	return -EINVAL;
 }
 
+static int attach_sender(struct paxos_group *group, u32 application, struct sk_buff *skb,
+			 struct genl_info *info)
+{
+	struct paxos_requester *requester = paxos_requester_get(skb, info);
+
+	if (!requester)
+		return -ENOMEM;
+	paxos_reports_attach(group, application, requester, false);
+	return 0;
+}
+
 int paxos_nl_claim_report(struct sk_buff *skb, struct genl_info *info)
 {
 	struct paxos_report report = {};
@@ -56,7 +68,8 @@ int paxos_nl_claim_report(struct sk_buff *skb, struct genl_info *info)
 	if (IS_ERR(group))
 		return PTR_ERR(group);
 	err = parse_application(name, info) ?: parse_report(&report, info) ?:
-	      paxos_nl_generation(group, info);
+	      paxos_nl_generation(group, info) ?:
+	      attach_sender(group, paxos_application_index(name), skb, info);
 	if (!err)
 		paxos_reports_set(group, paxos_application_index(name), &report);
 	paxos_group_drop(group);

@@ -11,7 +11,7 @@
  * is not released, the socket's namespace is alive.
  *
  * Netlink handlers submit requests.  Results are sent by the caller of paxos_requests_complete(),
- * which is normally the engine thread, without the engine lock.  All functions here may sleep.
+ * which is normally the engine thread, without the engine lock.  Most functions here may sleep.
  *
  * Lock order: paxos_net.sockets_lock, requester->lock, the lock of the group's queue.
  */
@@ -50,6 +50,13 @@ static void requester_free(struct kref *refs)
 	kfree(container_of(refs, struct paxos_requester, refs));
 }
 
+struct paxos_requester *paxos_requester_hold(struct paxos_requester *requester)
+{
+	kref_get(&requester->refs);
+	return requester;
+}
+
+/* Does not sleep. */
 void paxos_requester_put(struct paxos_requester *requester)
 {
 	kref_put(&requester->refs, requester_free);
@@ -219,6 +226,12 @@ bool paxos_requester_closed(struct paxos_requester *requester)
 	closed = !socket_is_open(requester);
 	mutex_unlock(&requester->lock);
 	return closed;
+}
+
+/* Like paxos_requester_closed(), but it may be false until close() returns.  Does not sleep. */
+bool paxos_requester_released(const struct paxos_requester *requester)
+{
+	return READ_ONCE(requester->released);
 }
 
 /**
@@ -608,7 +621,7 @@ int paxos_nl_results(struct sk_buff *skb, struct genl_info *info)
 static void requester_close(struct paxos_requester *requester)
 {
 	mutex_lock(&requester->lock);
-	requester->released = true;
+	WRITE_ONCE(requester->released, true);
 	mutex_unlock(&requester->lock);
 }
 

@@ -51,8 +51,10 @@ void paxos_nl_request_free(struct paxos_nl_request *nlreq);
 
 /* For replies and messages that do not go through a struct paxos_nl_request. */
 struct paxos_requester *paxos_requester_get(struct sk_buff *skb, struct genl_info *info);
+struct paxos_requester *paxos_requester_hold(struct paxos_requester *requester);
 void paxos_requester_put(struct paxos_requester *requester);
 bool paxos_requester_closed(struct paxos_requester *requester);
+bool paxos_requester_released(const struct paxos_requester *requester);
 int paxos_requester_send(struct paxos_requester *requester, struct sk_buff *reply);
 void paxos_requester_acknowledge(struct paxos_requester *requester, struct sk_buff *request,
 				 int err, struct netlink_ext_ack *extack);

@@ -25,7 +25,7 @@
 /* Message size for the status of the largest group, with the maximum number of peers. */
 #define STATUS_ALLOC	24576u
 /* Further bytes for the reports of each node. */
-#define REPORTS_ALLOC	640u
+#define REPORTS_ALLOC	672u
 
 /* A private copy of the published state, from which one message is built. */
 struct snapshot {
@@ -35,6 +35,7 @@ struct snapshot {
 	bool since;			/* @since_us is valid */
 	u64 since_us;			/* time of the last state change */
 	u64 published_us;
+	u32 stalled_ms;
 	u64 view_age_us;
 	u64 now_us;
 	struct paxos_super_claim claim[PAXOS_CLAIMS_MAX];
@@ -84,10 +85,12 @@ static void take_snapshot(struct paxos_group *group, struct snapshot *snap)
 	snap->since_us = published->since_us;
 	snap->published_us = published->published_us;
 	snap->view_age_us = snap->now_us - published->viewed_us;
+	snap->stalled_ms = published->stalled_ms;
 	snap->strays = published->strays;
 	snap->keys = published->keys;
 	snap->stopped_state = published->stopped_state;
 	memcpy(snap->claim, group->claims.durable, sizeof(snap->claim));
+	paxos_reports_update_presence(&group->reports);
 	memcpy(snap->report, group->reports.own, sizeof(snap->report));
 	snap->applications = READ_ONCE(group->reports.applications);
 	memcpy(snap->view.reason, published->reason, sizeof(snap->view.reason));
@@ -201,6 +204,8 @@ static bool put_claim(struct sk_buff *skb, int type, const struct snapshot *snap
 
 	if (!nest || nla_put_string(skb, PAXOS_CLAIM_A_NAME, name) ||
 	    (slot && nla_put_u64_64bit(skb, PAXOS_CLAIM_A_SLOT, *slot, PAXOS_CLAIM_A_PAD)) ||
+	    (report && report->presence &&
+	     nla_put_u8(skb, PAXOS_CLAIM_A_RUNNING, report->presence == PAXOS_PRESENCE_RUNNING)) ||
 	    (report && report->known && put_report(skb, snap, report)))
 		return true;
 	nla_nest_end(skb, nest);
@@ -371,6 +376,7 @@ static bool put_view(struct sk_buff *skb, const struct snapshot *snap)
 	       (*view->reason &&
 		(nla_put_string(skb, PAXOS_STATUS_A_REASON, view->reason) ||
 		 nla_put_u16(skb, PAXOS_STATUS_A_REASON_CODE, view->reason_code))) ||
+	       nla_put_u32(skb, PAXOS_STATUS_A_STALLED_MS, snap->stalled_ms) ||
 	       nla_put_s32(skb, PAXOS_STATUS_A_TOLERANCE, view->tolerance) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_SAFE_TO_STOP, view->safe_to_stop) ||
 	       nla_put_u8(skb, PAXOS_STATUS_A_CAN_VOTE, view->can_vote) ||

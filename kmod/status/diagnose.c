@@ -283,11 +283,10 @@ bool paxos_diagnose_silent(const struct paxos_group *group, u64 silent_us,
 	return true;
 }
 
-/* Fill @view from the replica, and then replace or add the reason where this file knows more. */
+/* In the replica's @view, replace or add the reason where this file knows more. */
 void paxos_diagnose_view(struct paxos_group *group, struct paxos_view *view)
 {
 	lockdep_assert_held(&group->lock);
-	paxos_replica_view(group->replica, view);
 	explain_disk(group, view);
 	explain_room(group, view, paxos_diagnose_room(group));
 	explain_claim(group, view, paxos_diagnose_room(group));

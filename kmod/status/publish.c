@@ -44,6 +44,8 @@ static void publish_all(struct paxos_group *group, struct paxos_published *publi
 {
 	published->phase = group->phase;
 	if (group->phase == PAXOS_PHASE_RUNNING) {
+		paxos_replica_view(group->replica, &published->view);
+		published->stalled_ms = paxos_progress_update(group, &published->view);
 		paxos_diagnose_view(group, &published->view);
 		published->room = paxos_diagnose_room(group);
 		published->trim_due = paxos_journal_uses(group->journal, 2);

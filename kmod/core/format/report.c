@@ -13,6 +13,8 @@
 #define SAVED		0x2
 #define REPORTED	0x4
 #define READY		0x8
+#define PRESENCE	0x30	/* enum paxos_presence */
+#define PRESENCE_SHIFT	4
 
 #define AGE_MAX_US	0x4000000000000000ull	/* so that an age is never negative */
 
@@ -29,6 +31,7 @@ static void write_claim(const struct paxos_reported_claim *claim, u64 now_us,
 		.digest_slot = cpu_to_le64(report->digest_slot),
 		.digest = cpu_to_le64(report->digest),
 		.flags = cpu_to_le64((claim->held ? HELD : 0) | (claim->saved ? SAVED : 0) |
+				     report->presence << PRESENCE_SHIFT |
 				     (report->known ? REPORTED : 0) | (report->ready ? READY : 0)),
 	};
 	u32 length = strlen(report->error);
@@ -88,6 +91,7 @@ static bool read_claim(struct paxos_reported_claim *claim, u64 now_us,
 	claim->held = flags & HELD;
 	claim->saved = claim->held && flags & SAVED;
 	claim->slot = le64_to_cpu(wire.slot);
+	report->presence = (flags & PRESENCE) >> PRESENCE_SHIFT;
 	report->known = flags & REPORTED;
 	report->ready = flags & READY;
 	report->at_us = now_us - port_min(le64_to_cpu(wire.age_us), AGE_MAX_US);

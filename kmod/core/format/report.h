@@ -5,8 +5,16 @@
 
 #include "message.h"
 
+/* Whether an application's socket is open. */
+enum paxos_presence {
+	PAXOS_PRESENCE_UNKNOWN,		/* an ordinary claim, or an older module */
+	PAXOS_PRESENCE_RUNNING,
+	PAXOS_PRESENCE_ABSENT,
+};
+
 /* What an application says about itself; see enum paxos_report_attr. */
 struct paxos_report {
+	u8 presence;			/* enum paxos_presence; from the kernel, and always valid */
 	bool known;			/* it has reported, so the rest is valid */
 	bool ready;
 	u64 at_us;			/* when, by this node's clock; wraps if before its start */

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Progress: measures for how long this node has had work without progress, whatever the cause.  A
+ * program can thus judge the node from a single status (userspace/lib/health.c).
+ *
+ * The log must advance while anything waits for it.  That is not enough, because it also advances
+ * on a node whose own requests are lost, so failed proposals and barriers are measured too.
+ *
+ * Runs in the engine thread, under the engine lock.
+ */
+#include <linux/math64.h>
+
+#include "../group.h"
+
+/* Clients avoid a node that has failed them, so no request may come to show its recovery. */
+#define FORGET_ELECTIONS	10u
+
+static bool refuses_values(const struct paxos_group *group, const struct paxos_view *view)
+{
+	return view->reason_code == PAXOS_REASON_GROUP_FULL || group->fx->journal_low;
+}
+
+/* A node that cannot hear the leader works through a relay. */
+static bool awaits_leader(const struct paxos_group *group, const struct paxos_view *view)
+{
+	return !view->leader && group->mode != PAXOS_MODE_BASIC &&
+	       view->reason_code != PAXOS_REASON_LEADER_UNREACHABLE;
+}
+
+static bool has_work(const struct paxos_group *group, const struct paxos_view *view)
+{
+	return group->queue.proposals.count || group->queue.proposals_given || view->open ||
+	       max(view->commit, paxos_others_commit(view)) > view->delivered ||
+	       view->reason_code == PAXOS_REASON_SLOT_STALLED || awaits_leader(group, view);
+}
+
+static u64 failing_us(const struct paxos_group *group, struct paxos_failures *failures, bool reset)
+{
+	u64 forget_ms = FORGET_ELECTIONS * max_t(u64, group->election_ms, MSEC_PER_SEC);
+
+	if (reset)
+		*failures = (struct paxos_failures) { .counted_us = group->now_us };
+	else if (group->now_us > failures->counted_us + forget_ms * USEC_PER_MSEC)
+		failures->waited_us = 0;
+	return failures->waited_us;
+}
+
+/* Take the replica's new @view, and return the value of PAXOS_STATUS_A_STALLED_MS. */
+u32 paxos_progress_update(struct paxos_group *group, const struct paxos_view *view)
+{
+	struct paxos_progress *progress = &group->advance;
+	bool inactive = view->state != PAXOS_STATE_OK || !progress->log_us;
+	bool waits = view->delivered == progress->delivered && has_work(group, view);
+	/* Earlier failures say nothing about a new leader, or the time after a known fault. */
+	bool reset = inactive || view->leader != progress->leader ||
+		     (progress->troubled && !view->reason_code);
+	u64 stalled_us;
+
+	if (inactive || !(waits || refuses_values(group, view)))
+		progress->log_us = group->now_us;
+	progress->delivered = view->delivered;
+	progress->leader = view->leader;
+	progress->troubled = view->reason_code;
+	stalled_us = max3(group->now_us - progress->log_us,
+			  failing_us(group, &progress->proposals, reset),
+			  failing_us(group, &progress->barriers, reset));
+	return min_t(u64, div_u64(stalled_us, USEC_PER_MSEC), U32_MAX);
+}
