@@ -45,10 +45,17 @@ static void forward(struct lab *lab)
 	give(lab, A, B, PAXOS_ACCEPT);
 }
 
+static void barrier(struct lab *lab, u8 node, u64 cookie)
+{
+	struct paxos_event event = { .type = PAXOS_EVENT_BARRIER, .cookie = cookie };
+
+	lab_event(lab, node, event);
+}
+
 /* B's barrier reaches the leader. */
 static void request_barrier(struct lab *lab)
 {
-	lab_event(lab, B, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 9 });
+	barrier(lab, B, 9);
 	give(lab, B, A, PAXOS_BARRIER);
 }
 
@@ -392,6 +399,84 @@ static void a_full_window_delays_the_answer(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_count(lab, A, B, PAXOS_BARRIER_ANSWER), 1);
 }
 
+/* C's vote at a new ballot arrives while B's durable vote is still for the old one. */
+static void the_own_vote_counts_only_for_its_ballot(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	struct paxos_message vote = {
+		.type = PAXOS_ACCEPTED, .ballot = ballot_of(9, C), .flags = PAXOS_FLAG_DIRECT,
+	};
+	struct paxos_item range = { .slot = 2, .ballot = 1 };
+
+	say_accept(lab, A, B, lab->node[A].replica->ballot, 2, "old", 1);
+	lab_write(lab, B);
+	lab_say(lab, C, B, &vote, &range, 1);
+	say_accept(lab, C, B, vote.ballot, 2, "new", 1);
+	lab_say(lab, C, B, &vote, &range, 1);
+	KUNIT_EXPECT_EQ(test, lab->node[B].replica->commit, 1ull);
+	lab_write(lab, B);
+	KUNIT_EXPECT_EQ(test, lab->node[B].replica->commit, 2ull);
+}
+
+/* C accepts slot 2 after slot 3 is durable.  A repeated vote for slot 3 covers both. */
+static void a_vote_waits_for_all_of_its_slots(struct kunit *test)
+{
+	struct lab *lab = group(test, 5);
+	u64 ballot = lab->node[A].replica->ballot;
+	struct paxos_message accept = {
+		.type = PAXOS_ACCEPT, .ballot = ballot, .commit = 1, .flags = PAXOS_FLAG_DIRECT,
+	};
+	struct paxos_item item = item_of(3, ballot, "v");
+
+	item.entry.id.origin = lab->node[B].id;
+	lab_say(lab, A, C, &accept, &item, 1);
+	lab_write(lab, C);
+	KUNIT_ASSERT_EQ(test, lab_drop(lab, C, B, PAXOS_ACCEPTED), 1);
+	say_accept(lab, A, C, ballot, 2, "late", 1);
+	lab_say(lab, A, C, &accept, &item, 1);
+	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, PAXOS_ACCEPTED), 0);
+}
+
+/* B, C and D choose slot 2 before the leader's own vote is durable. */
+static void a_barrier_covers_slots_chosen_without_the_leader(struct kunit *test)
+{
+	struct lab *lab = group(test, 5);
+	u8 i;
+
+	lab_propose(lab, B, "v", 1);
+	give(lab, B, A, PAXOS_FORWARD);
+	for (i = B; i <= D; i++) {
+		give(lab, A, i, PAXOS_ACCEPT);
+		lab_write(lab, i);
+		if (i != B)
+			give(lab, i, B, PAXOS_ACCEPTED);
+	}
+	KUNIT_ASSERT_EQ(test, lab_answer(lab, B, 1)->slot, 2ull);
+	barrier(lab, A, 9);
+	lab_live(lab, 100);
+	KUNIT_EXPECT_GE(test, lab_answer(lab, A, 9)->slot, 2ull);
+}
+
+/* The answer to B's first barrier is delayed until its second one has an early answer. */
+static void an_older_answer_does_not_lower_an_early_one(struct kunit *test)
+{
+	struct lab *lab = group(test, 3);
+	struct paxos_message late;
+
+	barrier(lab, B, 8);
+	give(lab, B, A, PAXOS_BARRIER);
+	late = lab_take(lab, A, B, PAXOS_BARRIER_ANSWER)->message;
+	lab_propose(lab, A, "acknowledged", 1);
+	lab_settle(lab);
+	lab_propose(lab, A, "open", 2);
+	barrier(lab, B, 9);
+	give(lab, B, A, PAXOS_BARRIER);
+	give(lab, A, B, PAXOS_BARRIER_ANSWER);
+	lab_say(lab, A, B, &late, NULL, 0);
+	lab_live(lab, 100);
+	KUNIT_EXPECT_GE(test, lab_answer(lab, B, 9)->slot, 2ull);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(the_leaders_vote_replaces_the_commit_notice),
 	KUNIT_CASE(the_own_vote_counts_when_it_is_durable),
@@ -412,6 +497,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(an_undecided_slot_costs_a_reader_no_round_trip),
 	KUNIT_CASE(an_early_answer_does_not_outlast_its_slot),
 	KUNIT_CASE(a_full_window_delays_the_answer),
+	KUNIT_CASE(the_own_vote_counts_only_for_its_ballot),
+	KUNIT_CASE(a_vote_waits_for_all_of_its_slots),
+	KUNIT_CASE(a_barrier_covers_slots_chosen_without_the_leader),
+	KUNIT_CASE(an_older_answer_does_not_lower_an_early_one),
 	{}
 };
 

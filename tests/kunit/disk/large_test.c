@@ -392,6 +392,11 @@ static void an_interrupted_announcement_is_harmless(struct kunit *test)
 
 static u64 random_state;
 
+static void seed_draws(void)
+{
+	random_state = getenv("SEED") ? strtoull(getenv("SEED"), NULL, 0) : 1;
+}
+
 static u32 draw(u32 below)
 {
 	random_state = random_state * 6364136223846793005ull + 1442695040888963407ull;
@@ -405,7 +410,7 @@ static void random_schedules_lose_nothing(struct kunit *test)
 	u64 first;
 	u32 i;
 
-	random_state = getenv("SEED") ? strtoull(getenv("SEED"), NULL, 0) : 1;
+	seed_draws();
 	for (i = 0; i < 160; i++) {
 		if (!draw(12)) {
 			disks[A].batches = 1;
@@ -426,6 +431,61 @@ static void random_schedules_lose_nothing(struct kunit *test)
 	}
 	KUNIT_EXPECT_LT(test, PAXOS_LARGE_BATCH_MAX / 2, disks[A].largest);
 	bulk_restart(lab);
+}
+
+/* Zero one block of a batch, revert it to its contents in @before, or make it unreadable. */
+static void lose_block(u64 address, u32 bytes, const u8 *before)
+{
+	u32 blocks = bytes / PAXOS_BLOCK_SIZE;
+
+	address += PAXOS_BLOCK_SIZE * (draw(2) ? draw(blocks) : draw(2) * (blocks - 1));
+	switch (draw(3)) {
+	case 0:
+		memset(disks[A].memory + address, 0, PAXOS_BLOCK_SIZE);
+		break;
+	case 1:
+		memcpy(disks[A].memory + address, before + address, PAXOS_BLOCK_SIZE);
+		break;
+	default:
+		disks[A].unreadable = address;
+	}
+}
+
+/* Each round has both faults, and half of the rounds also lose power during the recovery. */
+static void a_torn_write_and_a_lost_block_lose_nothing(struct kunit *test)
+{
+	static const u32 lengths[] = { 9000, PAXOS_VALUE_MAX, 20001 };
+	static u8 before[DISK_SIZE];
+	u32 i, bytes, large = 0;
+	struct lab *lab;
+	u64 address;
+
+	seed_draws();
+	lab = bulk_start(test, PAXOS_FORMAT_LARGE, lengths[random_state % ARRAY_SIZE(lengths)]);
+	for (i = 0; i < 12 && bulk.sent < 3300; i++) {
+		memcpy(before, disks[A].memory, DISK_SIZE);
+		write_full(lab, 2);
+		bulk_write(lab, draw(4) ? BULK_FULL : 1 + draw(30), true);
+		address = bulk.address;
+		bytes = bulk.bytes;
+		large += bytes > PAXOS_BATCH_MAX;
+		bulk_write(lab, draw(2) ? BULK_FULL : 1 + draw(30), i % 2);
+		disks[A].batches = 1;
+		disks[A].torn = draw(2) ? draw(~0u) : draw(2) * ~0u;
+		bulk_write(lab, BULK_FULL, draw(2));
+		lose_block(address, bytes, before);
+		if (draw(2)) {
+			disks[A].batches = 1 + draw(5);
+			disks[A].torn = draw(~0u);
+			lab_restart(lab, A);
+			disks[A].batches = 0;
+		}
+		bulk_restart(lab);
+		bulk.sent = max(bulk.sent, disks[A].journal->archive.highest);
+		bulk_write(lab, 1, true);
+		bulk_trim(lab);
+	}
+	KUNIT_EXPECT_GT(test, large, 0);
 }
 
 static struct kunit_case cases[] = {
@@ -450,6 +510,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_table_may_be_in_one),
 	KUNIT_CASE(an_interrupted_announcement_is_harmless),
 	KUNIT_CASE(random_schedules_lose_nothing),
+	KUNIT_CASE(a_torn_write_and_a_lost_block_lose_nothing),
 	{}
 };
 

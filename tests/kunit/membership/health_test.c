@@ -113,6 +113,20 @@ static void a_view_from_during_a_change_is_not_reused(struct kunit *test)
 	KUNIT_EXPECT_FALSE(test, paxos_replica_view_advance(lab->node[A].replica, &lab->view));
 }
 
+/* The link between the two servers is cut. */
+static void a_tie_breaker_relays(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	paxos_replica_set_never_leads(lab->node[C].replica, true);
+	lab->cut[A] = paxos_bit(B);
+	lab->cut[B] = paxos_bit(A);
+	lab_live(lab, 3000);
+	lab_propose(lab, B, "v", 1);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, log_find(lab, B, "v"), 1);
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_stopped_voter_does_not_count),
 	KUNIT_CASE(a_voter_with_a_hung_disk_does_not_count),
@@ -121,6 +135,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_link_is_down_in_both_directions),
 	KUNIT_CASE(a_forgotten_node_is_not_used_as_a_relay),
 	KUNIT_CASE(a_view_from_during_a_change_is_not_reused),
+	KUNIT_CASE(a_tie_breaker_relays),
 	{}
 };
 

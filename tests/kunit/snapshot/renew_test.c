@@ -163,12 +163,33 @@ static void who_cannot_begin_anew_asks_for_a_round(struct kunit *test)
 	KUNIT_EXPECT_GT(test, lab_count(lab, A, B, PAXOS_PREPARE), 0);
 }
 
+static void votes_beyond_the_window_are_kept(struct kunit *test)
+{
+	struct lab *lab = nothing_to_trim(test);
+	struct node *node = &lab->node[A];
+	u64 slot = 2 + PAXOS_AHEAD, written;
+
+	say_accept(lab, B, A, lab->node[B].replica->ballot, slot, "far", 2);
+	lab_settle(lab);
+	written = node->written;
+	node->fx->journal_renew_due = true;
+	lab_tick(lab, A, 100);
+	lab_settle(lab);
+	KUNIT_ASSERT_LT(test, written, node->start.sequence);
+	node->fx->journal_renew_due = false;
+
+	lab_power_cut(lab, A);
+	lab_boot(lab, A);
+	KUNIT_EXPECT_STREQ(test, accepted_text(lab, A, slot), "far");
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(who_cannot_begin_anew_asks_for_a_round),
 	KUNIT_CASE(the_journal_begins_with_all_that_was_said),
 	KUNIT_CASE(what_can_be_trimmed_is_not_written_again),
 	KUNIT_CASE(scarce_space_moves_the_chosen_slots_too),
 	KUNIT_CASE(a_slot_that_has_left_the_memory_prevents_renewal),
+	KUNIT_CASE(votes_beyond_the_window_are_kept),
 	{}
 };
 
