@@ -19,6 +19,7 @@ SIM := $(filter-out tests/sim/unit,$(patsubst %.c,tests/sim/%,$(wildcard *.c che
 SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
 KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../kunit/*/*_test.c))) \
 	 $(addprefix tests/kunit/,fixture script archive user/main)
+SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/disk/,survey merge rescue)
 LOCK := kmod/lock/entry kmod/lock/machine
 LOCK_SIM := $(addprefix tests/locks/sim/,check holder host outage run) $(LOCK)
 # A small table is often full.
@@ -27,12 +28,13 @@ LOCK_SIZES := -DLOCK_REQUESTS=8
 plain = $(1:%=build/plain/%.o)
 sanitized = $(1:%=build/sanitized/%.o)
 
-all: sim sim-san unit flips/flips steady sim-locks unit-locks
+all: sim sim-san unit flips/flips steady sim-salvage sim-locks unit-locks
 
 sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA))
 steady: $(call plain,tests/sim/load/steady $(PORT) $(REPLICA))
 sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(LOCK_SIM))
-sim steady sim-locks:
+sim-salvage: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(SALVAGE))
+sim steady sim-salvage sim-locks:
 	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS)
 
 sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(REPLICA))
@@ -77,6 +79,8 @@ mutant-unit-locks: unit-locks $(call sanitized,tests/locks/sim/unit $(LOCK))
 build/plain/tests/kunit/%_test.o build/plain/tests/kunit/script.o: override CFLAGS := -O0 -w
 
 $(call plain,$(LOCK_SIM)): FLAGS += $(LOCK_SIZES)
+$(call plain,$(SALVAGE)): FLAGS += -D_GNU_SOURCE -I../../include -I../../include/uapi \
+	$(shell pkg-config --cflags libnl-genl-3.0)
 $(call sanitized,$(SIM) $(SEAL)): DEFINES := -I../kunit/user -DSIM_SANITIZED
 
 build/plain/%.o: ../../%.c
@@ -105,15 +109,19 @@ check: all layers digest
 	./sim --seeds 1..150
 	./sim --seeds 1..72 --with pairs
 	./sim --seed 1 --with bulk
+	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
+	./sim-salvage --seeds 1..10 --without harm,twin,slowness
 
 # The ranges of seeds continue those of "check".
 lab:
-	+$(locked_make) sim sim-san flips/flips
+	+$(locked_make) sim sim-san sim-salvage flips/flips
 	flips/flips $(if $(LONG),10000,2000 2)
 	./sim-san --seeds 1571..$(if $(LONG),1740,1620)
 	./sim --seeds 151..600
 	./sim --seeds 73..$(if $(LONG),360,216) --with pairs
 	./sim --seeds 2..4 --with bulk
+	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks
+	./sim-salvage --seeds 11..60 --without harm,twin,slowness
 
 layers: $(call plain,$(REPLICA))
 	../static/layers build/plain/kmod/core
@@ -152,7 +160,7 @@ mutants-apply:
 	./mutants.sh -n
 
 clean:
-	rm -rf build sim sim-san unit flips/flips steady sim-locks unit-locks
+	rm -rf build sim sim-san unit flips/flips steady sim-salvage sim-locks unit-locks
 
 .PHONY: all test check lab layers digest locks locks-day soak mutants mutants-apply \
 	mutant-sim-locks mutant-unit-locks clean

@@ -182,7 +182,7 @@ static void tear_copy(struct sim *sim, struct disk *disk, const struct paxos_sup
 }
 
 /* The copy that counts is read; those in disk->stale are to be brought to it. */
-enum paxos_super_result disk_read_super(struct sim *sim, struct disk *disk)
+enum paxos_super_result disk_read_super(struct disk *disk)
 {
 	static struct paxos_super copy[PAXOS_SUPER_COPIES];
 	enum paxos_super_result result;
@@ -197,7 +197,7 @@ enum paxos_super_result disk_read_super(struct sim *sim, struct disk *disk)
 	disk->noted = disk->super;
 	paxos_super_ring(&disk->super, &disk->ring);
 	/* The simulator's rings may be smaller than format lets them be. */
-	disk->ring.size = port_min(disk->ring.size, sim->config.ring_size);
+	disk->ring.size = port_min(disk->ring.size, disk->ring_size);
 	return result;
 }
 
@@ -242,7 +242,7 @@ void disk_format(struct sim *sim, struct disk *disk, u16 node, u32 founders)
 		.start_offset = cpu_to_le64(PAXOS_RING_OFFSET),
 		.start_sequence = cpu_to_le64(1),
 	};
-	u64 ring = port_max(sim->config.ring_size, (u64)PAXOS_RING_MIN);
+	u64 ring = port_max(disk->ring_size, (u64)PAXOS_RING_MIN);
 	u32 i;
 
 	disk->size = PAXOS_RING_OFFSET + ring + PAXOS_RING_TAIL;
@@ -259,7 +259,7 @@ void disk_format(struct sim *sim, struct disk *disk, u16 node, u32 founders)
 		write_copy(disk, &super, i);
 	disk->laids = 0;
 	disk->cached_bytes = 0;
-	if (disk_read_super(sim, disk) != PAXOS_SUPER_GOOD)
+	if (disk_read_super(disk) != PAXOS_SUPER_GOOD)
 		sim_fail(sim, "format: the superblock makes no sense");
 }
 
@@ -529,7 +529,7 @@ void disk_begin(struct node *node, const struct paxos_hard_state *vow)
 	disk->next_sequence++;
 	paxos_batch_start(node->batch, disk->next_sequence);
 	flight->busy = true;
-	time += sim_below(sim, time + 1) + node->slow_us;
+	time += sim_below(sim, time + 1) + disk->extra_us + node->slow_us;
 	if (sim_chance(sim, sim->config.stall_ppm)) {
 		fault_did(FAULT_STALLED);
 		time += sim_below(sim, port_min(SECOND_US, 4000ull * sim->config.election_ms));

@@ -34,6 +34,7 @@ static const char *wrong_field(const struct node *node)
 	struct sim *sim = node->sim;
 	u32 able = able_voters(sim), self = id_bit(node->id), reported = 0, i;
 	int majority = port_popcount(history_newest(sim)->voters) / 2 + 1;
+	u32 servers = able & shape_servers(sim);
 	struct paxos_view view;
 	u8 id[16];
 
@@ -43,14 +44,21 @@ static const char *wrong_field(const struct node *node)
 		return "log identity";
 	if (view.log_format != sim->model.rules)
 		return "log format";
-	for (i = 0; i < view.peers; i++)
-		if (view.peer[i].can_vote)
-			reported |= id_bit(view.peer[i].node);
+	for (i = 0; i < view.peers; i++) {
+		if (!view.peer[i].can_vote)
+			continue;
+		reported |= id_bit(view.peer[i].node);
+		if (view.peer[i].never_leads != !(shape_servers(sim) & id_bit(view.peer[i].node)))
+			return "never_leads";
+	}
 	if (reported != able || view.can_vote != !!(able & self))
 		return "can_vote";
-	if (view.tolerance != (int)port_popcount(able) - majority)
+	if (view.tolerance != port_min((int)port_popcount(able) - majority,
+				       (int)port_popcount(servers) - 1))
 		return "tolerance";
-	return view.safe_to_stop != sim_quorum(sim, able & ~self) ? "safe_to_stop" : NULL;
+	if (view.safe_to_stop != (sim_quorum(sim, able & ~self) && servers & ~self))
+		return "safe_to_stop";
+	return NULL;
 }
 
 static struct node *wrong_node(struct sim *sim)

@@ -209,6 +209,45 @@ static void late_barrier(struct sim *sim)
 	keep_proposing(sim, 4);
 }
 
+/* Propose @count small values at @node, and allow time for a commit. */
+static void propose_small(struct node *node, u32 count)
+{
+	struct sim *sim = node->sim;
+
+	while (count-- && node_has_room(node, CALL_VALUE))
+		node_take_call(node, model_call(node, CALL_VALUE, model_new_value(sim, 16)));
+	recover_run(sim, sim->now_us + sim->config.election_ms * 1000 / 32, NULL);
+}
+
+/*
+ * A voter misses a few slots and cannot fetch them.  It keeps voting until it is more than a window
+ * behind.  It then trims all that it has delivered, which makes it renew its journal, and restarts.
+ */
+static void lagging_voter(struct sim *sim)
+{
+	struct node *leader, *node;
+	u64 trim;
+	u32 i;
+
+	resize(sim, 3);
+	leader = faults_leader(sim);
+	node = sim->node[sim_one_of(sim, recover_members(sim) & ~id_bit(leader->id))];
+	stop(node);
+	propose_small(leader, 4);
+	wait_elections(sim, 1);
+	sim->network.held_type = PAXOS_LEARN;
+	sim->network.held_until_us = sim->now_us + 5000ull * sim->config.election_ms;
+	start(node);
+	for (i = 0; i < 100; i++)
+		propose_small(leader, 3);
+	trim = model_call(node, CALL_TRIM, 0);
+	model_call_at(sim, trim)->slot = node->delivered;
+	node_take_call(node, trim);
+	wait_elections(sim, 1);
+	stop(node);
+	start(node);
+}
+
 void incident_run(struct sim *sim)
 {
 	static void (* const incidents[INCIDENT_KINDS])(struct sim *sim) = {
@@ -217,6 +256,7 @@ void incident_run(struct sim *sim)
 		[INCIDENT_FORGOT_JOIN] = forgot_join,
 		[INCIDENT_STALE_COPY] = stale_copy,
 		[INCIDENT_LATE_BARRIER] = late_barrier,
+		[INCIDENT_LAGGING_VOTER] = lagging_voter,
 	};
 
 	/* The expected outcomes assume a reliable network and no change in progress. */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Reasons for a leader to hand over by itself: priorities, slow disks and planned stops.  They
- * come and go with the other faults.  Afterwards, leadership must settle at the highest priority.
+ * Reasons for a leader to hand over by itself: priorities, slow disks, planned stops and
+ * "leader = never".  They come and go with the other faults.  Afterwards, leadership must settle at
+ * the server with the highest priority.
  */
 #include "../../kmod/core/leader/leader.h"
 #include "sim.h"
@@ -70,6 +71,8 @@ void leadership_next(struct sim *sim)
 	node = sim_below(sim, 2) ? faults_leader(sim) : sim->node[sim_below(sim, sim->nodes)];
 	if (config->priorities && !sim_below(sim, 2))
 		set_priority(node, sim_below(sim, PRIORITIES));
+	if (config->reloads)
+		shape_set_never(node, !node->never_leads);
 	if (config->slow_disks && !sim_below(sim, 2))
 		toggle_slow_disk(node);
 	else if (config->planned_stops)
@@ -84,22 +87,22 @@ void leadership_begin(struct sim *sim)
 
 	for (i = 0; config->priorities && i < sim->nodes; i++)
 		set_priority(sim->node[i], sim_below(sim, PRIORITIES));
-	if (config->priorities || config->slow_disks || config->planned_stops)
+	if (config->priorities || config->slow_disks || config->planned_stops || config->reloads)
 		sim_push(sim, sim_below(sim, CHANGE_US), HAPPENS_LEADERSHIP, 0, 0);
 }
 
-/* Does the leader have a healthy disk and the highest priority among those that do? */
+/* Is the leader a server, with the highest priority among those that have a healthy disk? */
 static bool is_settled(struct sim *sim)
 {
 	struct node *leader = faults_leader(sim);
 	struct paxos_view view;
 	u32 i;
 
-	if (leader->state != NODE_UP)
+	if (leader->state != NODE_UP || leader->never_leads)
 		return false;
 	paxos_replica_view(leader->replica, &view);
 	for (i = 0; i < view.peers; i++)
-		if (view.peer[i].can_vote && !view.peer[i].slow &&
+		if (view.peer[i].can_vote && !view.peer[i].slow && !view.peer[i].never_leads &&
 		    sim->node[view.peer[i].node - 1]->priority > leader->priority)
 			return false;
 	return view.role == PAXOS_ROLE_LEADER;
@@ -127,7 +130,8 @@ void leadership_settle(struct sim *sim)
 	u32 voters = recover_members(sim) & history_newest(sim)->voters, i;
 	u64 until_us;
 
-	if (!sim->config.priorities && !sim->config.slow_disks)
+	if (!sim->config.priorities && !sim->config.slow_disks && !sim->config.reloads &&
+	    !sim->config.unequal_disks)
 		return;
 	/* The first period may still contain slow writes. */
 	for (i = 0; i < 2; i++) {

@@ -67,6 +67,12 @@ build() (
 		-lsodium
 )
 
+prepare() { # mutant program
+	apply "$1" && build "$2" && return
+	echo "the mutant does not apply or does not compile"
+	return 1
+}
+
 # The next four functions print a result, and succeed if the mutant was caught.
 run_kunit() {
 	local suite=$1 status=0 failed
@@ -124,22 +130,19 @@ run_locks() {
 }
 
 run_one() {
-	local suite program=sim
+	local suite parts
 
 	if [[ $(header File "$1") = kmod/lock/* ]]; then
 		run_locks "$1"
 		return
 	fi
 	suite=$(header KUnit "$1")
-	[ -z "$suite" ] || program=kunit
-	if ! apply "$1" || ! build $program; then
-		echo "the mutant does not apply or does not compile"
-		return 1
-	elif [ -n "$suite" ]; then
-		run_kunit "$suite"
-	else
-		run_simulator "$(header With "$1")" sim "$(header Seed "$1")"
+	parts=$(header With "$1")
+	if [ -n "$suite" ]; then
+		prepare "$1" kunit && run_kunit "$suite" || return
+		[ -n "$parts" ] || return 0
 	fi
+	prepare "$1" sim && run_simulator "$parts" sim "$(header Seed "$1")"
 }
 
 run_all() {
@@ -151,7 +154,7 @@ run_all() {
 	for mutant; do
 		verdict=ok
 		result=$(run_one "$mutant") || { verdict="not ok"; survived=$((survived + 1)); }
-		echo "$verdict $((++number)) - $(basename "$mutant" .mutant) # $result"
+		echo "$verdict $((++number)) - $(basename "$mutant" .mutant) # ${result//$'\n'/; }"
 	done
 	echo "# $# mutants, $survived survived"
 	[ "$survived" = 0 ]

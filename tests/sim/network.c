@@ -55,7 +55,8 @@ static u64 delay_us(struct sim *sim)
 static void travel(struct sim *sim, struct packet *packet, u64 from_us)
 {
 	struct happening happening = {
-		.at_us = from_us + delay_us(sim) + sim->network.extra_us[packet->from],
+		.at_us = from_us + delay_us(sim) + sim->network.extra_us[packet->from] +
+			 shape_distance_us(sim, packet->from, packet->to),
 		.kind = HAPPENS_PACKET,
 		.node = packet->to,
 		.packet = packet,

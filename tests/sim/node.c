@@ -68,6 +68,7 @@ void node_init(struct sim *sim, u32 index, bool joins)
 	node->clock_permille = sim_between(sim, 1000 - sim->config.drift_permille,
 					   1000 + sim->config.drift_permille);
 	set_timeouts(node);
+	shape_node(node);
 	node->replica = malloc(paxos_replica_size());
 	node->batch = malloc(sizeof(*node->batch));
 	if (!node->replica || !node->batch)

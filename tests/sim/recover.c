@@ -193,6 +193,7 @@ bool recover_run(struct sim *sim, u64 until_us, bool (*done)(struct sim *sim))
 			return false;
 		if (sim->now_us >= room_us) {
 			admin_make_room(sim);
+			shape_keep_server(sim, 0);
 			room_us = sim->now_us + 1000ull * sim->config.election_ms;
 		}
 		if (done && !(sim->steps % 16) && done(sim))
@@ -261,6 +262,8 @@ void recover_change(struct sim *sim, u8 op, u16 node, u16 other)
 	struct call command = { .kind = CALL_MEMBER, .change = admin_change_of(op, node, other) };
 
 	trace(sim, "membership change %u of n%u is requested", op, node);
+	if (op == PAXOS_MEMBER_REMOVE || op == PAXOS_MEMBER_REPLACE)
+		shape_keep_server(sim, id_bit(node));
 	recover_command(sim, &command, is_changed, "a membership change does not complete");
 }
 

@@ -5,6 +5,7 @@
  *
  *	sim.c		a run: from the seed to the verdict
  *	draw.c		what a seed draws: cluster, network, disks, load, faults
+ *	shape.c		tie-breakers, distant sites and unequal disks
  *	queue.c		events in the order of time
  *	node.c		the shell of one replica, as kmod/engine/thread.c is
  *	start.c		a node's start: replay of its journal
@@ -49,6 +50,7 @@
 #define INBOX_MAX	256u		/* packets that a node has not taken yet */
 #define WAITING_MAX	128u		/* proposals that the core had no room for */
 #define OLD_MAX		64u		/* packets kept, to come back much later */
+#define SITES		3u
 #define SECOND_US	1000000ull
 
 struct sim;
@@ -98,6 +100,7 @@ enum incident {
 	INCIDENT_FORGOT_JOIN,
 	INCIDENT_STALE_COPY,
 	INCIDENT_LATE_BARRIER,
+	INCIDENT_LAGGING_VOTER,
 	INCIDENT_KINDS
 };
 
@@ -164,6 +167,10 @@ struct config {
 	bool priorities;		/* nodes have them, and they change */
 	bool slow_disks;		/* some become slow during the faults */
 	bool planned_stops;		/* a node hands over before it is restarted */
+	bool tie_breakers;		/* some nodes have "leader = never" */
+	bool reloads;			/* that setting changes during the faults */
+	bool distance;			/* the nodes are at several sites */
+	bool unequal_disks;		/* disks differ in speed and size */
 	bool pairs;			/* the seed number selects two parts to intensify */
 	u8 incident;			/* enum incident: at the end of the run */
 	bool lemmas;			/* locks/: also check each step of the safety argument */
@@ -220,6 +227,9 @@ extern struct limits limits;
 	F(PLANNED_STOP,	"planned stops")		\
 	F(SLOW_DISK,	"slow disks")			\
 	F(PRIORITY,	"priorities changed")		\
+	F(TIE_BREAKER,	"tie-breakers")			\
+	F(SITE,		"distant sites")		\
+	F(UNEQUAL_DISK,	"slower disks")			\
 	F(INCIDENT,	"incidents")			\
 	F(CLOCK,	"clocks set")			\
 	F(CHAIN,	"chains")			\
@@ -346,6 +356,7 @@ struct network {
 	u32 slow_node;
 	u64 slow_busy_us[NODES_MAX];	/* the queue of a thin uplink is empty then */
 	u64 extra_us[NODES_MAX];	/* all that this node sends is so much later */
+	u64 site_us[SITES];		/* the delay for entering or leaving a site */
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
 	bool healed;
 	u8 held_type;			/* datagrams of this type arrive after @held_until_us */
@@ -447,6 +458,8 @@ struct disk {
 	u32 rots;			/* so far */
 	bool harmed;			/* by anything but crashes */
 	u64 size;
+	u64 ring_size;			/* may be less than format allows */
+	u64 extra_us;			/* added to every write, for the whole run */
 	u64 stamped[IMAGE_WORDS];	/* chunks that bear what they should */
 	struct paxos_ring ring;
 	struct flight *flight;
@@ -484,7 +497,7 @@ void disk_blank(struct disk *disk, u64 address);
 void disk_touch(struct disk *disk, u64 address, u64 bytes);
 struct paxos_rebuild *disk_rebuild(struct disk *disk);
 const u8 *disk_window(struct disk *disk, u64 offset, u8 *wrapped);
-enum paxos_super_result disk_read_super(struct sim *sim, struct disk *disk);
+enum paxos_super_result disk_read_super(struct disk *disk);
 bool disk_commit(struct node *node);
 bool disk_forget(struct node *node);
 void disk_note(struct disk *disk, struct laid *laid, const struct paxos_record *record);
@@ -598,6 +611,9 @@ struct node {
 	u32 clock_permille;		/* its speed */
 	u32 heartbeat_ms, election_ms;	/* as its administrator has set them */
 	u8 priority;
+	u8 site;
+	bool never_leads;
+	u64 server_ballot;		/* the last one that it used before @never_leads was set */
 	u32 stopping;			/* the life that prepares to stop; 0: none */
 	u64 slow_us;			/* each of its writes takes so much longer */
 	u64 run_at_us;			/* when it is to run; ~0: no time */
@@ -866,6 +882,13 @@ void admin_answered(struct node *node, u64 number, const struct paxos_answer *an
 struct paxos_change admin_change_of(u8 op, u16 node, u16 other);
 void admin_finalize(struct node *node);
 
+void shape_node(struct node *node);
+void shape_begin(struct sim *sim);
+void shape_set_never(struct node *node, bool never);
+void shape_keep_server(struct sim *sim, u32 leaving);
+u32 shape_servers(const struct sim *sim);
+u64 shape_distance_us(const struct sim *sim, u32 from, u32 to);
+
 void leadership_begin(struct sim *sim);
 void leadership_next(struct sim *sim);
 void leadership_await_stop(struct node *node);
@@ -925,6 +948,9 @@ struct application {
 };
 
 extern const struct application *application;	/* NULL unless one is linked in */
+
+/* If a program sets this, it is called after each event until the faults end. */
+extern void (*sim_observe)(struct sim *sim);
 
 void sim_run(u64 seed, bool trace, bool print, struct verdict *verdict);
 void sim_voters(struct sim *sim, u32 *masks);

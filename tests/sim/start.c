@@ -280,6 +280,7 @@ void node_started(struct node *node)
 		die(node, "its journal makes no sense");
 		return;
 	}
+	paxos_replica_set_never_leads(node->replica, node->never_leads);
 	addresses_start(node);
 	key_start(node);
 	node_run(node);
@@ -288,7 +289,7 @@ void node_started(struct node *node)
 /* False if it cannot: the superblocks are damaged, or say that it must not. */
 static bool open_disk(struct node *node)
 {
-	enum paxos_super_result result = disk_read_super(node->sim, &node->disk);
+	enum paxos_super_result result = disk_read_super(&node->disk);
 
 	if (result != PAXOS_SUPER_GOOD) {
 		if (node->harmed < HARMED_REFUSES)

@@ -23,9 +23,12 @@ static struct ballot_model *find_ballot(struct sim *sim, u64 ballot)
 	return NULL;
 }
 
-/* Nothing is wrong: whoever hears the leader leaves it alone, and it keeps its role. */
-static void wants_to_lead(const struct node *node)
+/* A tie-breaker begins no campaign, and no node does while the group is calm. */
+static void wants_to_lead(const struct node *node, u64 ballot)
 {
+	if (!(shape_servers(node->sim) >> node->index & 1) && ballot > node->server_ballot)
+		sim_fail(node->sim, "tie-breaker: n%u campaigns with ballot %llu.%u", node->id,
+			 BALLOT(ballot));
 	if (node->sim->calm && !votes_no_more(node))
 		sim_fail(node->sim, "a steady leader: n%u wants to lead, and nothing is wrong",
 			 node->id);
@@ -37,7 +40,7 @@ static struct ballot_model *new_ballot(struct node *node, u64 ballot, u64 first)
 	u32 *count = &model->ballots[node->index];
 	struct ballot_model **list = &model->ballot[node->index];
 
-	wants_to_lead(node);
+	wants_to_lead(node, ballot);
 	if (!(*count & (*count - 1))) {
 		*list = realloc(*list, (2 * *count + 1) * sizeof(**list));
 		if (!*list)
@@ -348,7 +351,7 @@ void model_send(struct node *node, const struct paxos_message *m)
 		say_claim(node, m->ballot, m->slot);
 		break;
 	case PAXOS_PREVOTE:
-		wants_to_lead(node);
+		wants_to_lead(node, m->ballot);
 		break;
 	case PAXOS_PREPARE:
 		own_ballot(node, m->ballot, m->slot);
