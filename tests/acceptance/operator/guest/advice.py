@@ -3,10 +3,11 @@
 
 Nothing is repaired here unless `status` says so. The operator only fills in the
 placeholders, and decides conditions such as "if it has moved" from its own record.
-In a group with libpaxos, advice that is not listed here is a failure.
+In a fault seed or a group with libpaxos, advice that is not listed here is a failure.
 """
 
 import re
+import signal
 import time
 
 from host import ELECTION_S
@@ -123,6 +124,25 @@ def start_program(group, node, status, match):
     return enable(group, [find_node(group, match[1])])
 
 
+def restart_program(group, node, status, match):
+    if failed := find_node(group, match[1]):
+        group.disable(failed)
+    return enable(group, [failed])
+
+
+def continue_program(group, node, status, match):
+    silent = find_node(group, match[1])
+    program = silent and group.program(silent)
+    if frozen := program and program.is_alive() and not program.is_running():
+        program.process.send_signal(signal.SIGCONT)
+    return frozen
+
+
+def restart_node(group, node, status, match):
+    group.overhaul(node)
+    return True
+
+
 def start_programs(group, node, status, match):
     return enable(group, group.running())
 
@@ -141,15 +161,18 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"paxosctl (snapshot-installed kv SLOT)", install_snapshot),
     (r"that this node has their addresses", correct_file),
     (r"^only if this host is a tie-breaker .*paxosctl (snapshot-installed kv \d+)$", skip_ahead),
-    (r"^application 'libpaxos' on node (\d+) (?:has failed or hangs|is stopped)", start_program),
-    (r"^application 'libpaxos' .*(?:needs|fetches) a snapshot.*: check that it runs",
+    (r"^after correcting the cause .*restart this node", restart_node),
+    (r"^application '\w+' on node (\d+) has failed", restart_program),
+    (r"^application '\w+' on node (\d+) is running, but has not reported", continue_program),
+    (r"^application '\w+' on node (\d+) is stopped", start_program),
+    (r"^application '\w+' .*(?:needs|fetches) a snapshot.*: check that it runs",
      start_programs),
-    (r"^application 'libpaxos' frees journal space .*start a host that has it", start_programs),
+    (r"^application '\w+' frees journal space .*start a host that has it", start_programs),
     (r"^only node \d+ has the state .* start the application on another host$", start_programs),
-    (r"^application 'libpaxos' on node (\d+) frees journal space .*"
+    (r"^application '\w+' on node (\d+) frees journal space .*"
      r"(?:No space left on device|file system has free space)", free_directory),
-    (r"^application 'libpaxos' on node (\d+) frees journal space .*but reports", start_program),
-    (r"^application 'libpaxos' on node (\d+) reports .*No space left on device", free_directory),
+    (r"^application '\w+' on node (\d+) frees journal space .*but reports", start_program),
+    (r"^application '\w+' on node (\d+) reports .*No space left on device", free_directory),
 )]
 
 # Advice to look, to wait or to keep something, or that the scenario or `rejoin` carries out.
@@ -161,6 +184,10 @@ PASSIVE = re.compile("|".join((
     r"this node was removed from the group",
     r"check (routes and packet filters|the cable|that large datagrams)",
     r"on the voters that have not accepted the slot",
+    r"check \S+, the CPU load and dmesg",
+    r"a write to \S+ failed .* repair the device",
+    r"only if the disks of a majority are permanently lost",
+    r"check this node's disk and its links",
     r"start a voter that may lead",
     r"the group knows node \d+ with a different disk",
     r"all initial voters must be formatted with the same voter list",
@@ -178,13 +205,13 @@ PASSIVE = re.compile("|".join((
 
 def review(group, node, status):
     """Reject advice that the operator would not know how to follow, such as a trim."""
-    for line in status["advice"] if group.with_library else ():
+    for line in status["advice"] if group.with_library or group.faulty else ():
         if not PASSIVE.match(line) and not any(pattern.search(line) for pattern, _ in REMEDIES):
             raise Failure("advice", f"{node} gives unknown advice: {line}")
 
 
 def follow(group, node):
-    """Act on the first piece of the node's advice that applies."""
+    """Act on the first piece of the node's advice that applies. Return whether one did."""
     status = node.host.status()
     review(group, node, status)
     for line in status["advice"]:
@@ -192,7 +219,8 @@ def follow(group, node):
             if (match := pattern.search(line)) and remedy(group, node, status, match):
                 transcript.note(f"{node}: that was the advice: {line}")
                 time.sleep(ELECTION_S / 2)
-                return
+                return True
+    return False
 
 
 def catch_up(group, node):

@@ -5,6 +5,7 @@ The invariants take their expectations from this record, not from the nodes unde
 """
 
 import binascii
+import contextlib
 import itertools
 import json
 import os
@@ -12,6 +13,7 @@ import random
 
 from host import Config
 from load import Load
+from network import Network
 from report import Failure, transcript
 
 
@@ -25,7 +27,8 @@ class Node:
         self.mistake = False  # it was started wrongly, so it is not expected to work
         self.claim = None     # the slot of the application's claim
         self.serves = True    # False: a tie-breaker
-        self.disabled = False  # nothing restarts its libpaxos program
+        self.disabled = False  # nothing restarts its program
+        self.harmed = None    # the part that a fault affects: disk, journal, files or program
         self.read = 0         # its log was checked through this slot since it started
 
     def __str__(self):
@@ -33,11 +36,14 @@ class Node:
 
 
 class Group:
-    def __init__(self, hosts, seed):
+    def __init__(self, hosts, seed, application, with_tie_breaker, faulty=False):
         self.hosts, self.rng = hosts, random.Random(seed)
-        self.with_redis = seed % 3 == 0
-        self.with_library = seed % 6 == 1
-        self.with_tie_breaker = seed % 12 == 1
+        self.application, self.with_tie_breaker = application, with_tie_breaker
+        self.with_redis = application == "Redis"
+        self.with_library = application == "libpaxos"
+        self.with_locks = application == "locks"
+        self.faulty = faulty  # this is a fault seed
+        self.network = Network()
         self.nodes = []      # includes removed nodes that have not been erased yet
         self.voters = []
         self.ids, self.key_numbers = itertools.count(1), itertools.count(1)
@@ -45,8 +51,7 @@ class Group:
         self.key, self.next_key, self.retain = self.new_key(), None, None
         self.retained = set()  # the `retain` settings in effect since the last check
         self.expendable = 0    # the operator has allowed trimming through this slot
-        self.load = Load(seed, lambda: [node.host for node in self.running()], self.with_redis,
-                         self.with_library)
+        self.load = Load(seed, lambda: [node.host for node in self.running()], application, faulty)
 
     def running(self):
         return [node for node in self.nodes if node.config]
@@ -88,7 +93,7 @@ class Group:
     def config_for(self, node):
         peers = {peer.id: peer.host.address for peer in [*self.voters, node]}
         return Config(self.cluster, peers, self.key, self.next_key, self.retain,
-                      None if node.serves else "never")
+                      None if node.serves else "never", "yes" if self.with_locks else None)
 
     def write_file(self, node, config=None):
         config = config or self.config_for(node)
@@ -125,33 +130,66 @@ class Group:
         self.nodes.append(node)
         return node
 
+    def create_voters(self, count):
+        self.voters = [self.new_node() for _ in range(count)]
+        self.voters[-1].serves = not self.with_tie_breaker
+
     def start(self, node, command="up", may_fail=False):
         started = self.apply_file(node, command, may_fail)
         if started:
             self.supervise(node)
         return started
 
+    def program(self, node):
+        return node.host.redis if self.with_redis else node.host.kv if self.with_library else None
+
     def supervise(self, node):
-        if self.with_redis:
-            node.host.redis.start()
-        if self.with_library and node.serves and not node.disabled:
-            node.host.kv.start()
+        if self.program(node) and node.serves and not node.disabled:
+            self.program(node).start()
 
     def disable(self, node):
         transcript.note(f"the program of {node} is killed, and not restarted")
-        node.host.kv.kill()
+        self.program(node).kill()
         node.disabled = True
+
+    def without_lock_requests(self):
+        """A node refuses to stop while a client holds or awaits a lock."""
+        return self.load.paused() if self.with_locks else contextlib.nullcontext()
 
     def stop(self, node):
         """Stop a node as a reboot would. Its application gets no chance to save."""
         node.host.redis.kill()
         node.host.kv.kill()
         if node.config:
-            self.must(node, "down kv")
+            with self.without_lock_requests():
+                self.must(node, "down kv")
         node.config, node.read = None, 0
+
+    def overhaul(self, node):
+        """Repair the host's disk, configuration and program, and reboot it."""
+        node.host.disk.repair()
+        self.stop(node)
+        node.host.write_config(node.files[-1])
+        node.disabled = False
+        self.start(node, may_fail=node.harmed == "journal")
+
+    def retire_removed(self):
+        """Erase and return the removed voters. A removal that timed out may still take effect."""
+        members = {node.id for node in self.voters}
+        for node in self.running():
+            if (status := node.host.status())["state"] == "removed":
+                members.discard(node.id)
+            elif status["state"] in ("ok", "no-quorum"):
+                members &= {node.id, *(peer["id"] for peer in status["peers"] if peer["member"])}
+        removed = [node for node in self.nodes if node.id not in members]
+        for node in removed:
+            self.voters.remove(node)
+            self.erase(node)
+        return removed
 
     def erase(self, node):
         transcript.note(f"{node} is erased")
         self.nodes.remove(node)
         node.config = None
-        node.host.reset()
+        with self.without_lock_requests():
+            node.host.reset()

@@ -9,6 +9,7 @@ import os
 import struct
 import subprocess
 
+from disk import Disk
 from kv import Kv
 from paxosctl import Paxosctl
 from redis import Redis
@@ -20,7 +21,7 @@ ELECTION_S = 0.5
 BLKZEROOUT = 0x127F
 
 # The contents of a configuration file. `peers` maps node ids to addresses.
-Config = collections.namedtuple("Config", "cluster peers key next_key retain leader")
+Config = collections.namedtuple("Config", "cluster peers key next_key retain leader locks")
 
 
 def ip(*commands, prefix=()):
@@ -28,23 +29,35 @@ def ip(*commands, prefix=()):
 
 
 def create_hosts():
+    os.mkdir("/etc/paxos")
     subprocess.run(["insmod", "/paxos.ko"], check=True)
     subprocess.run(["modprobe", "brd", f"rd_nr={HOSTS}", f"rd_size={DISK_BYTES >> 10}"], check=True)
     ip("link add br0 up type bridge", "addr add 10.1.255.1/16 dev br0")  # for the clients
     return [Host(number) for number in range(1, HOSTS + 1)]
 
 
+def prepare_for_faults(hosts):
+    subprocess.run("insmod /paxos_lock.ko && modprobe -a loop dm-mod && "
+                   "mount -t cgroup2 none /sys/fs/cgroup", shell=True, check=True)
+    for host in hosts:
+        host.ip("link set eth0 gso_max_segs 1")  # the switch must see single datagrams
+
+
 class Host:
     def __init__(self, number):
         self.number, self.subnet = number, 0
         self.device = f"/dev/ram{number - 1}"
-        self.file = f"/tmp/host{number}/kv.conf"
-        self.state_directory = f"/tmp/host{number}/state"
+        self.disk = Disk(f"disk{number}", self.device, DISK_BYTES)
+        self.home = f"/tmp/host{number}"
+        self.file, self.journal_file = f"{self.home}/kv.conf", f"{self.home}/kv.img"
+        self.state_directory = f"{self.home}/state"
         self.prefix = ["env", f"PAXOS_STATE_DIR={self.state_directory}",
                        "busybox", "nsenter", "-F", f"-n/run/netns/n{number}"]
-        self.paxosctl = Paxosctl(self.prefix)
-        self.redis = Redis(self.prefix, os.path.dirname(self.file))
-        self.kv = Kv(self, os.path.dirname(self.file))
+        self.paxosctl = Paxosctl(["unshare", "-m", "sh", "-c",
+                                  'mount --bind "$0" /etc/paxos && exec "$@"', self.home,
+                                  *self.prefix])
+        self.redis = Redis(self.prefix, self.home)
+        self.kv = Kv(self, self.home)
         self.plugged, self.blocked = True, None
         os.makedirs(self.state_directory)
         ip(f"netns add n{number}",
@@ -59,9 +72,18 @@ class Host:
         result = self.paxosctl.run("status kv")
         return None if result.code else json.loads(result.text)
 
+    def install_key(self, source):
+        """Copy a key file to this host, and return the path of the copy."""
+        path = f"{self.home}/{os.path.basename(source)}"
+        with open(source) as key, open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "w") as copy:
+            copy.write(key.read())
+        return path
+
     def write_config(self, config):
-        settings = {"cluster": config.cluster, "device": self.device, "key_file": config.key,
-                    "next_key_file": config.next_key, "retain": config.retain,
+        settings = {"cluster": config.cluster, "device": self.device,
+                    "key_file": self.install_key(config.key),
+                    "next_key_file": config.next_key and self.install_key(config.next_key),
+                    "retain": config.retain, "locks": config.locks,
                     "leader": config.leader, "election": f"{ELECTION_S}s"}
         lines = ["[group]", *(f"{name} = {value}" for name, value in settings.items() if value),
                  *(f"[peer {node}]\naddress = {at}" for node, at in config.peers.items())]
@@ -77,10 +99,11 @@ class Host:
 
     def reset(self):
         """Return the host to the state of a new machine."""
+        self.disk.repair()
         self.redis.kill()
         self.kv.kill()
         self.reinstall()
-        self.paxosctl.run("group del kv")
+        self.paxosctl.run("down kv")
         self.erase_disk()
         self.plug(True)
         self.unblock()
@@ -121,10 +144,20 @@ class Host:
 
     # Disk
 
+    def use_disk(self, write_ms):
+        self.device, self.disk.normal_ms = self.disk.path, write_ms
+        self.disk.delay(write_ms)
+
+    def use_file(self):
+        self.device, self.disk.normal_ms = self.journal_file, 0
+
     def open_disk(self):
-        return open(os.open(self.device, os.O_RDWR | os.O_DIRECT), "r+b", buffering=0)
+        return open(os.open(self.disk.backing, os.O_RDWR | os.O_DIRECT), "r+b", buffering=0)
 
     def erase_disk(self):
+        for entry in os.scandir(self.home):
+            if entry.path.startswith(self.journal_file):
+                os.unlink(entry)
         with self.open_disk() as disk:
             fcntl.ioctl(disk, BLKZEROOUT, struct.pack("QQ", 0, DISK_BYTES))
 

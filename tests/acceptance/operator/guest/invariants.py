@@ -93,25 +93,28 @@ def commit(group, node):
     require_length(load.log, node, status["delivered"], expected)
     if group.with_library and node.serves:
         return load.count(host, 2) or check_counts(load.list, node)
-    if not group.with_redis:
-        return None
-    if error := load.append(host, 2):
-        return error
-    expected = load.list.last_acknowledged()
-    try:
-        elements = host.redis.call(READ_LIST).split()
-    except OSError as error:
-        return f"Redis: {error}"
-    load.list.observe(host, 1, elements)
-    require_length(load.list, node, len(elements), expected)
+    if group.with_redis:
+        return load.append(host, 2) or check_list(load.list, node)
     return None
 
 
-def check_counts(ledger, node):
+def check_list(ledger, node, timeout_s=2):
+    """Each acknowledged value is in the Redis list. Return None, or the error of the read."""
+    expected = ledger.last_acknowledged()
+    try:
+        elements = node.host.redis.call(READ_LIST, timeout_s).split()
+    except OSError as error:
+        return f"Redis: {error}"
+    ledger.observe(node.host, 1, elements)
+    require_length(ledger, node, len(elements), expected)
+    return None
+
+
+def check_counts(ledger, node, timeout_s=2):
     """Each acknowledged value was counted once. Return None, or the error of the read."""
     acknowledged = list(ledger.acknowledged)
     try:
-        dump, = node.host.kv.call("DUMP")
+        dump, = node.host.kv.call("DUMP", timeout_s=timeout_s)
     except OSError as error:
         return f"kv: {error}"
     counts = dict(line.split()[1:] for line in dump.splitlines())

@@ -5,21 +5,22 @@ import os
 import socket
 import subprocess
 
+from program import Program
 from redis import read_reply
 
 PORT = 7379
 DIRECTORY_BYTES = 8 << 20
 
 
-class Kv:
+class Kv(Program):
     def __init__(self, host, home):
-        self.host, self.process = host, None
+        self.host = host
         self.directory, self.log = f"{home}/kv", f"{home}/kv.log"
         self.filler = f"{self.directory}/filler"
 
     def start(self):
         """Start the program unless it is running, as a service manager would."""
-        if self.process and self.process.poll() is None:
+        if self.is_alive():
             return
         if not os.path.exists(self.directory):
             os.mkdir(self.directory)
@@ -28,12 +29,6 @@ class Kv:
         with open(self.log, "a") as log:
             self.process = subprocess.Popen(
                 [*self.host.prefix, "kv", "-l", "0.0.0.0", "kv", self.directory], stderr=log)
-
-    def kill(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-        self.process = None
 
     def erase(self):
         if os.path.exists(self.directory):

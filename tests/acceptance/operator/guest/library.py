@@ -8,20 +8,21 @@ import advice
 from host import DISK_BYTES
 from report import Failure, attempts, transcript
 
-BALLAST = "SET ballast " + 60000 * "x"
-JOURNAL_WRITES = (DISK_BYTES - (7 << 20)) // len(BALLAST)  # fill a journal, except for its reserve
+BALLAST_BYTES = 60000
+JOURNAL_BYTES = DISK_BYTES - (7 << 20)  # without the journal's reserve
+JOURNAL_WRITES = JOURNAL_BYTES // BALLAST_BYTES
 
 
 def servers(group):
     return [node for node in group.connected() if node.serves]
 
 
-def write_ballast(node):
+def write_ballast(program, size=BALLAST_BYTES, timeout_s=2):
     """Return None, or the error of the write."""
     try:
-        node.host.kv.call(BALLAST)
+        program.call("SET ballast " + size * "x", timeout_s=timeout_s)
     except OSError as error:
-        return str(error)
+        return f"a large write: {error}"
     return None
 
 
@@ -51,7 +52,7 @@ def cycle_journals(group):
     transcript.note(f"{writer} writes more than a journal holds")
     for _ in range(JOURNAL_WRITES):
         for _ in attempts():
-            if not (error := write_ballast(writer)):
+            if not (error := write_ballast(writer.host.kv)):
                 break
         else:
             raise Failure("progress", f"{writer} cannot write: {error}")
@@ -65,7 +66,7 @@ def full_directories(group):
             node.host.kv.occupy()
     writer = group.rng.choice(servers(group))
     for _ in range(2 * JOURNAL_WRITES):
-        if write_ballast(writer):
+        if write_ballast(writer.host.kv):
             break
     for node in group.connected():
         status = node.host.status()
@@ -88,7 +89,7 @@ def stopped_program(group):
     transcript.note(f"{writer} writes until the journal of {node} is full")
     for _ in range(JOURNAL_WRITES // 4):
         for _ in range(8):
-            write_ballast(writer)
+            write_ballast(writer.host.kv)
         if is_full(node):
             break
     must_refuse(group, node, f"-t 0.2 trim kv {node.host.status()['durable']}")

@@ -6,6 +6,7 @@ import functools
 import itertools
 import json
 import random
+import re
 import threading
 
 from ledger import VALUE_PREFIX, Ledger
@@ -24,19 +25,20 @@ def connection(client, host):
 
 
 class Load:
-    def __init__(self, seed, running_hosts, with_redis, with_library):
+    def __init__(self, seed, running_hosts, application, with_large):
         self.log = Ledger("slot")
-        self.list = Ledger("count" if with_library else "Redis element")
+        self.list = Ledger("count" if application == "libpaxos" else "Redis element")
         self.numbers = itertools.count(1)
-        writers = (self.propose_with_retry if seed % 2 else self.propose_once,
-                   self.append_once if with_redis else
-                   self.count_once if with_library else self.propose_once)
+        self.sizes = itertools.cycle([0, 0, 2000] if with_large else [0])
+        propose = self.propose_with_retry if seed % 2 else self.propose_once
+        writers = {"log": (propose, self.propose_once), "Redis": (propose, self.append_once),
+                   "libpaxos": (propose, self.count_once), "locks": (self.lock_once,)}[application]
         self.clients = [Client(number, write, running_hosts, seed)
                         for number, write in enumerate(writers)]
         self.turns = itertools.cycle(self.clients)
 
-    def new_value(self):
-        return f"{VALUE_PREFIX}{next(self.numbers)}"
+    def new_value(self, size=0):
+        return f"{VALUE_PREFIX}{next(self.numbers)}".ljust(size, "x")
 
     def propose(self, host, paxosctl, value, options):
         """Propose a value. Return None if it was acknowledged, otherwise the error."""
@@ -73,6 +75,17 @@ class Load:
         self.list.acknowledged.append((position, value, latest_slot, host))
         return None
 
+    def lock(self, host, paxosctl, timeout_s):
+        """Take and release a new lock, whose token is a slot. Return as propose() does."""
+        name, newest = self.new_value(), self.log.last_acknowledged()
+        text = paxosctl.text(f"-t {timeout_s} lock kv {name} -w {timeout_s} -- env")
+        if not (found := re.search(r"TOKEN=(\d+)", text)):
+            return f"lock: {text or 'timed out'}"
+        if (token := int(found[1])) <= newest:
+            raise Failure("durability", f"{host} grants token {token} after token {newest}")
+        self.log.acknowledged.append((token, name, token, host))
+        return None
+
     def burst(self, host):
         transcript.note(f"{host} proposes {BURST} values")
         values = [self.new_value() for _ in range(BURST)]
@@ -87,10 +100,12 @@ class Load:
     # The background clients. Each call receives the client's number and two randomly chosen hosts.
 
     def propose_once(self, client, hosts):
-        self.propose(hosts[0], connection(client, hosts[0]), self.new_value(), "-t 0.3")
+        value = self.new_value(next(self.sizes))
+        self.propose(hosts[0], connection(client, hosts[0]), value, "-t 0.3")
 
     def propose_with_retry(self, client, hosts):
-        value, options = self.new_value(), f"-t 0.3 --client 7 --seq {next(self.numbers)}"
+        value = self.new_value(next(self.sizes))
+        options = f"-t 0.3 --client 7 --seq {next(self.numbers)}"
         for host in hosts:
             error = self.propose(host, connection(client, host), value, options)
             if not error or value in self.log.withdrawn:
@@ -102,13 +117,18 @@ class Load:
     def count_once(self, client, hosts):
         self.count(hosts[0], 0.3)
 
+    def lock_once(self, client, hosts):
+        self.lock(hosts[0], connection(client, hosts[0]), 0.3)
+
     def wake(self):
         """Make a client write now, so that its request races with the next command."""
         next(self.turns).wake()
 
     @contextlib.contextmanager
     def paused(self):
-        with self.clients[0].busy, self.clients[1].busy:
+        with contextlib.ExitStack() as stack:
+            for client in self.clients:
+                stack.enter_context(client.busy)
             yield
 
     @contextlib.contextmanager
@@ -142,8 +162,8 @@ class Client(threading.Thread):
     def run(self):
         try:
             while not self.stopping:
-                if hosts := self.running_hosts():
-                    with self.busy:
+                with self.busy:
+                    if hosts := self.running_hosts():
                         self.write(self.number, self.rng.choices(hosts, k=2))
                 self.asleep.acquire(timeout=PAUSE_S)
         except Exception as error:  # raised again in the main thread

@@ -3,12 +3,13 @@
 
 import collections
 import gc
+import re
 import sys
 
-import scenario
-from group import Group
-from host import create_hosts
+from host import create_hosts, prepare_for_faults
 from report import Failure, comment, transcript
+from scenario import Scenario
+from trial import Trial
 
 
 def show_nodes(group):
@@ -17,19 +18,22 @@ def show_nodes(group):
                 f"{node.host.redis.log_tail()}{node.host.kv.log_tail()}")
 
 
-def run(seeds, steps, verbose, replay):
+def run(seeds, faults, steps, only, verbose, replay):
     gc.disable()  # collecting once per seed is enough, and cheaper
     hosts, tally, failed = create_hosts(), collections.Counter(), False
-    print(f"1..{len(seeds)}")
-    for number, seed in enumerate(seeds, 1):
+    number = 0
+    if faults:
+        prepare_for_faults(hosts)
+    for seed in seeds:
+        case = Trial(hosts, seed) if faults else Scenario(hosts, seed, steps)
+        if not re.search(only, case.title):
+            continue
+        number += 1
+        group, title = case.group, f"{number} - {case.title}"
         transcript.begin(verbose)
-        group = Group(hosts, seed)
-        title = (f"{number} - seed {seed}{', with Redis' * group.with_redis}"
-                 f"{', with libpaxos' * group.with_library}"
-                 f"{' and a tie-breaker' * group.with_tie_breaker}")
         try:
             with group.load.running():
-                scenario.run(group, steps, tally)
+                case.run(tally)
         except Failure as failure:
             failed = True
             print(f"not ok {title}: {failure}")
@@ -43,10 +47,12 @@ def run(seeds, steps, verbose, replay):
         else:
             writes = len(group.load.log.acknowledged) + len(group.load.list.acknowledged)
             print(f"ok {title}: {writes} acknowledged writes")
+        group.network.reset()
         for node in list(group.nodes):
             group.erase(node)
         for host in hosts:
             host.renumber(0)
         gc.collect()
     comment("steps: " + ", ".join(f"{name} {count}" for name, count in sorted(tally.items())))
-    sys.exit(failed)
+    print(f"1..{number}" if number else f"Bail out! No seed matches '{only}'")
+    sys.exit(failed or not number)

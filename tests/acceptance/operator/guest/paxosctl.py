@@ -3,11 +3,13 @@
 
 import collections
 import json
+import select
 import subprocess
 
 from report import Failure
 
 EXIT_WITHDRAWN = 4
+HUNG_S = 120
 
 Result = collections.namedtuple("Result", "code text")
 
@@ -27,6 +29,10 @@ class Paxosctl:
         self.process.stdin.write(f"{command}\n--json --version\n".encode())
         output = b"\n"
         while (end := output.rfind(b'\n{"version"')) < 0 or not output.endswith(b"\n"):
+            if not select.select([self.process.stdout], [], [], HUNG_S)[0]:
+                self.process.kill()
+                self.process = None
+                raise Failure("procedure", f"paxosctl hangs in '{command[:80]}'")
             data = self.process.stdout.read(65536)
             if not data:
                 code, self.process = self.process.wait(), None

@@ -11,8 +11,7 @@ RETAIN = 200
 
 
 def bootstrap(group, size):
-    group.voters = [group.new_node() for _ in range(size)]
-    group.voters[-1].serves = not group.with_tie_breaker
+    group.create_voters(size)
     for node in group.voters:
         group.write_file(node)
         group.start(node, "init")

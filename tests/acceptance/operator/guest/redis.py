@@ -6,6 +6,8 @@ import socket
 import subprocess
 import time
 
+from program import Program
+
 
 class RedisError(OSError):
     """The server replied with an error."""
@@ -25,25 +27,19 @@ def read_reply(stream):
     return int(text) if kind == ":" else text
 
 
-class Redis:
+class Redis(Program):
     def __init__(self, prefix, directory):
-        self.prefix, self.directory, self.process = prefix, directory, None
+        self.prefix, self.directory = prefix, directory
 
     def start(self):
         """Start the server unless it is running, as a service manager would."""
-        if self.process and self.process.poll() is None:
+        if self.is_alive():
             return
         self.process = subprocess.Popen([
             *self.prefix, "redis-server", "--bind", "0.0.0.0", "--protected-mode", "no",
             "--dir", self.directory, "--unixsocket", "redis.socket", "--logfile", "redis.log",
             "--loglevel", "warning", "--save", "", "--hz", "2", "--repl-diskless-sync-delay", "0",
             "--loadmodule", "/paxos.so", "kv", "keep", "0"])
-
-    def kill(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-        self.process = None
 
     def erase(self):
         for name in ("dump.rdb", "redis.log"):

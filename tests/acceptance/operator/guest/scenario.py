@@ -8,6 +8,7 @@ import invariants
 import library
 import mistakes
 import procedures
+from group import Group
 from report import transcript
 
 # A step needs `fewest` to `most` voters. With at least `away_from`, one of them may be away.
@@ -130,3 +131,15 @@ def run(group, steps, tally):
     transcript.step("reboot_all, to read all data back from the disks")
     procedures.reboot_all(group)
     finish_step(group)
+
+
+class Scenario:
+    """A procedure seed."""
+
+    def __init__(self, hosts, seed, steps):
+        application = "Redis" if seed % 3 == 0 else "libpaxos" if seed % 6 == 1 else "log"
+        self.group, self.steps = Group(hosts, seed, application, seed % 12 == 1), steps
+        self.title = f"seed {seed}, {application}" + ", tie-breaker" * self.group.with_tie_breaker
+
+    def run(self, tally):
+        run(self.group, self.steps, tally)

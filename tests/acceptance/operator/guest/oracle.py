@@ -1,0 +1,232 @@
+# SPDX-License-Identifier: GPL-2.0
+"""Compare what the product claims with what it then does.
+
+No check knows which fault was injected. The checks that require a host to work know only which
+hosts and links were left intact.
+"""
+
+import itertools
+import time
+
+import advice
+import service
+from library import JOURNAL_BYTES
+from report import Failure, attempts, transcript
+
+BATCH = (8, 16000)  # the number and size of the values that measure the rate
+
+
+def eventually(invariant, context, attempt):
+    """Repeat `attempt` until it returns no error."""
+    for _ in attempts():
+        if not (error := attempt()):
+            return
+        transcript.note(error)
+    raise Failure(invariant, f"{context}: {error}")
+
+
+def require_each(group, nodes, invariant, context):
+    for node in nodes:
+        eventually(invariant, f"{context}, {node} does not serve",
+                   lambda node=node: service.use(group, node))
+
+
+def require_any(group, invariant, context):
+    def attempt():
+        errors = []
+        for node in sorted(service.servers(group), key=lambda node: not is_untouched(group, node)):
+            if not (error := service.use(group, node)):
+                return None
+            errors.append(f"{node}: {error}")
+        return "; ".join(errors) or "no server is left"
+
+    eventually(invariant, f"{context}, no host serves", attempt)
+
+
+# The hosts that are expected to work
+
+def is_untouched(group, node):
+    return (not node.harmed and node.claim is None and
+            not any(node.host in link for link in group.network.faults))
+
+
+def is_intact_voter(node):
+    if not node.config or node.harmed in ("disk", "journal"):
+        return False
+    if node.harmed == "program" or node.claim is not None:  # its log cannot be trimmed
+        status = node.host.status()
+        return status["disk"]["room"] == "ok" and not status["snapshot_needed"]
+    return True
+
+
+def healthy_majority(group):
+    """Return the voters of all majorities whose nodes and mutual links are intact."""
+    intact, found = filter(is_intact_voter, group.voters), set()
+    for nodes in itertools.combinations(intact, len(group.voters) // 2 + 1):
+        links = itertools.permutations([node.host for node in nodes], 2)
+        if group.network.faults.keys().isdisjoint(links):
+            found.update(nodes)
+    return [node for node in group.voters if node in found]
+
+
+def healthy_servers(group):
+    return [node for node in healthy_majority(group) if node.serves and node.harmed != "program"]
+
+
+# Checks that only observe
+
+def check_health(group):
+    """Return the servers that claim health, all of which have been seen to work."""
+    working = []
+    for node in group.running():
+        health = service.health(group, node)
+        claims = {name for name in health if health[name]}
+        transcript.note(f"{node} claims health through {sorted(claims)}")
+        if claims and keeps_claims(group, node, claims) and node.serves:
+            working.append(node)
+        check_false_alarm(group, node, health)
+    return working
+
+
+def keeps_claims(group, node, claims):
+    """A host may learn of its fault from a request, but must then stop claiming health."""
+    # Without --strict, the check is documented to pass beside a program that is shown as stopped.
+    log_only = (claims <= {"status --check", "paxos_healthy", "paxos_can_serve"} and
+                service.conditions(node.host.status()).get(node.id) == "stopped")
+    for _ in range(2):
+        if not (error := (service.use_log if log_only else service.use)(group, node)):
+            return not log_only
+        transcript.note(f"{node}: {error}")
+        claims = set(filter(service.health(group, node).get, claims))
+        if not claims:
+            return False
+    raise Failure("health", f"{node} passes {', '.join(sorted(claims))}, but fails: {error}")
+
+
+def check_false_alarm(group, node, health):
+    program = group.program(node)
+    if program and program.is_running() and node in healthy_majority(group):
+        if service.conditions(node.host.status()).get(node.id) == "failed":
+            raise Failure("alarm", f"the program of {node} runs, but is shown as failed")
+    # The node's own check also reports what merely needs attention, such as a bad link.
+    alarms = {name for name in health if not health[name]} - {"status --strict"}
+    if alarms and not (is_untouched(group, node) and node in healthy_servers(group)):
+        alarms -= {"status --check", "paxos_healthy"}
+    if alarms and node in healthy_servers(group) and not service.use(group, node):
+        time.sleep(1)
+        if alarms := sorted(itertools.filterfalse(service.health(group, node).get, alarms)):
+            raise Failure("alarm", f"{node} serves, but fails {', '.join(alarms)}")
+
+
+def check_rate(group):
+    """Each node of a healthy majority soon commits two batches in a row within the limit."""
+    commit_ms = 2 * group.network.delay_ms + max(node.host.disk.normal_ms for node in group.voters)
+    limit_s = 0.2 + 6 * commit_ms / 1000
+    for node in healthy_majority(group):
+        fast, end = 0, time.monotonic() + 15
+        while fast < 2:
+            start = time.monotonic()
+            error = service.write_batch(group, node, *BATCH)
+            took_s = time.monotonic() - start
+            outcome = error or f"a batch takes {took_s:.2f} s, and the limit is {limit_s:.2f} s"
+            transcript.note(f"{node}: {outcome}")
+            fast = 0 if error or took_s > limit_s else fast + 1
+            if not fast and start > end:
+                raise Failure("progress" if error else "rate",
+                              f"{node} is part of a healthy majority, but {outcome}")
+            if error:
+                time.sleep(0.5)
+
+
+def check_trims(group):
+    for node in group.running():
+        if node.claim is not None and (first := node.host.status()["first"]) > node.claim + 1:
+            raise Failure("durability", f"{node} trimmed through slot {first - 1}, although the "
+                          f"slots after {node.claim} are claimed")
+        if not node.serves and group.program(node):
+            check_second_copy(group, node)
+
+
+def last_slot(group, node):
+    if node.config:
+        return node.host.status()["durable"]
+    slots = group.must(node, f"inspect {node.host.device}")["journal"]["slots"]
+    return max(slots["last"], slots["trimmed"])
+
+
+def check_second_copy(group, tie_breaker):
+    status = tie_breaker.host.status()
+    last, declared = status["first"] - 1, status.get("single_copy")
+    if not last:
+        return
+    first = 1 + min(last_slot(group, node) for node in group.voters if node.serves)
+    loss = f"the tie-breaker gave up the second copy of slots {first} to {last}"
+    if first > last:
+        return
+    if not declared or declared["first"] > first or declared["last"] < last:
+        raise Failure("durability", f"{loss}, but its single_copy is {declared}")
+    if status["disk"]["used"] < JOURNAL_BYTES // 2:
+        raise Failure("durability", f"{loss}, but uses only {status['disk']['used']} bytes")
+
+
+def observe(group):
+    """Run the checks above. Return the servers that work."""
+    check_trims(group)
+    working = check_health(group)
+    others = [node for node in healthy_servers(group) if node not in working]
+    require_each(group, others, "progress", "in a healthy majority")
+    check_rate(group)
+    return working + others
+
+
+# Checks that act on a claim
+
+def check_command(group, node, command):
+    worked = healthy_servers(group)
+    accepted = not group.attempt(node, f"-t {service.REQUEST_S} {command}").code
+    time.sleep(1)
+    removed = group.retire_removed()
+    if worked and (accepted or removed):
+        require_any(group, "command", f"after {node} accepted '{command}'")
+
+
+def check_reboot(group, node, working):
+    """Reboot the node if it is called safe to stop. Return whether it was."""
+    if group.attempt(node, "-t 1.5 wait kv safe-to-stop").code:
+        return False
+    context = f"after {node} was safe to stop"
+    node.host.disk.repair()  # nobody expects a node to start from a broken disk
+    group.stop(node)
+    if working:
+        require_any(group, "safe-to-stop", context)
+    if not group.start(node, may_fail=True):
+        raise Failure("safe-to-stop", f"{context}, it does not start")
+    # A node behind bad links is not expected to catch up in time.
+    if node in healthy_servers(group) or (node in working and not group.network.faults):
+        require_each(group, [node], "safe-to-stop", f"{context} and has restarted")
+    return True
+
+
+def check_advice(group):
+    expected = healthy_servers(group)
+    followed = [node for node in group.running() if advice.follow(group, node)]
+    if followed:
+        require_each(group, expected, "advice", "after the advice was followed")
+
+
+def tolerance(group):
+    """Return the highest tolerance that any host reports."""
+    reported = {node.id: node.host.status()["tolerance"] for node in group.running()}
+    transcript.note(f"tolerance by node: {reported}")
+    return max(reported.values(), default=-1)
+
+
+def check_data(group, context):
+    """After the repairs, each server that has its journal has every acknowledged value."""
+    require_any(group, "durability", context)
+    group.retire_removed()
+    nodes = [node for node in service.servers(group) if node.harmed != "journal"]
+    require_each(group, nodes, "durability", context)
+    if group.application == "log":
+        service.read_back(group, group.rng.choice(nodes))
+    group.load.log.verify()
