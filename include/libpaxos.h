@@ -90,7 +90,7 @@ struct paxos_info {
 	uint64_t skipped;	/* entries of other programs that this handle ignored */
 	uint32_t node;
 	uint32_t leader;	/* 0: none is known */
-	bool ready;		/* the state has caught up, and the node has a quorum */
+	bool ready;		/* the state has caught up, and the node can serve */
 	char reason[255];	/* why it is not ready, or a warning; empty if there is neither */
 };
 

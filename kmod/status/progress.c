@@ -34,13 +34,14 @@ static bool has_work(const struct paxos_group *group, const struct paxos_view *v
 	       view->reason_code == PAXOS_REASON_SLOT_STALLED || awaits_leader(group, view);
 }
 
-static u64 failing_us(const struct paxos_group *group, struct paxos_failures *failures, bool reset)
+static u64 failing_us(const struct paxos_group *group, struct paxos_failures *failures,
+		      bool pending, bool reset)
 {
 	u64 forget_ms = FORGET_ELECTIONS * max_t(u64, group->election_ms, MSEC_PER_SEC);
 
 	if (reset)
 		*failures = (struct paxos_failures) { .counted_us = group->now_us };
-	else if (group->now_us > failures->counted_us + forget_ms * USEC_PER_MSEC)
+	else if (!pending && group->now_us > failures->counted_us + forget_ms * USEC_PER_MSEC)
 		failures->waited_us = 0;
 	return failures->waited_us;
 }
@@ -49,6 +50,7 @@ static u64 failing_us(const struct paxos_group *group, struct paxos_failures *fa
 u32 paxos_progress_update(struct paxos_group *group, const struct paxos_view *view)
 {
 	struct paxos_progress *progress = &group->advance;
+	const struct paxos_queue *queue = &group->queue;
 	bool inactive = view->state != PAXOS_STATE_OK || !progress->log_us;
 	bool waits = view->delivered == progress->delivered && has_work(group, view);
 	/* Earlier failures say nothing about a new leader, or the time after a known fault. */
@@ -62,7 +64,7 @@ u32 paxos_progress_update(struct paxos_group *group, const struct paxos_view *vi
 	progress->leader = view->leader;
 	progress->troubled = view->reason_code;
 	stalled_us = max3(group->now_us - progress->log_us,
-			  failing_us(group, &progress->proposals, reset),
-			  failing_us(group, &progress->barriers, reset));
+			  failing_us(group, &progress->proposals, queue->proposals_given, reset),
+			  failing_us(group, &progress->barriers, queue->barriers_given, reset));
 	return min_t(u64, div_u64(stalled_us, USEC_PER_MSEC), U32_MAX);
 }

@@ -19,7 +19,7 @@ export UBSAN_OPTIONS := print_stacktrace=1
 # The tests create many short-lived files, and never need them on a disk.
 export TMPDIR ?= $(shell test -w /dev/shm && echo /dev/shm || echo /tmp)
 
-library := journal history names $(filter-out log/link testing/%, \
+library := health journal history names $(filter-out log/link testing/%, \
 	$(patsubst $(LIB)/%.c,%,$(wildcard $(LIB)/*/*.c)))
 client := address calls decode events ipc journal module number proposals queued stats log/link
 sockets := genl_connect genl_ctrl_resolve genl_ctrl_resolve_grp nl_socket_add_membership \

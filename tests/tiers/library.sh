@@ -19,7 +19,7 @@ library_tests() { # size, timeout, parts in tests/library/guest, guest's options
 
 tier_library-backend() { tests/library/backend/run; }
 tier_library-model() { make -s -C tests/library check; }
-tier_library() { library_tests full 900 "conformance campaign"; }
+tier_library() { library_tests full 900 "conformance campaign health"; }
 tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
 
 tier_library-long() {

@@ -22,7 +22,7 @@ tier_redis() {
 		subscribers states differential rules restarts verdicts versions watch blocking
 }
 
-tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery" --virtual-time; }
+tier_redis-kernel() { redis_selftests full 1800 "redis redis-recovery redis-health" --virtual-time; }
 tier_redis-faults() { redis_selftests "$(sized full long)" 7200 "redis-faults teardown"; }
 tier_redis-speed() { tests/redis/system/speed && tests/redis/system/speed --checks; }
 

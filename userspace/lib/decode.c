@@ -126,6 +126,8 @@ static unsigned int decode_claims(struct nlattr *parent, int type, struct ipc_cl
 			continue;
 		ipc_string(attr[PAXOS_CLAIM_A_NAME], claim[count].name, sizeof(claim->name));
 		claim[count].slot = ipc_u64(attr[PAXOS_CLAIM_A_SLOT]);
+		claim[count].running_known = attr[PAXOS_CLAIM_A_RUNNING];
+		claim[count].running = ipc_u8(attr[PAXOS_CLAIM_A_RUNNING]);
 		decode_report(attr[PAXOS_CLAIM_A_REPORT], &claim[count++]);
 	}
 	return count;
@@ -349,6 +351,8 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->bad_link.fault = ipc_u8(attr[PAXOS_STATUS_A_LINK_FAULT]);
 	status->vmgenid_known = attr[PAXOS_STATUS_A_VMGENID];
 	status->vmgenid = ipc_u8(attr[PAXOS_STATUS_A_VMGENID]);
+	status->stalled_known = attr[PAXOS_STATUS_A_STALLED_MS];
+	status->stalled_ms = ipc_u32(attr[PAXOS_STATUS_A_STALLED_MS]);
 	log_id = attr[status->version ? PAXOS_STATUS_A_LOG_ID : PAXOS_STATUS_A_CLUSTER];
 	status->lineage.known = log_id;
 	ipc_uuid(log_id, status->lineage.id);

@@ -87,7 +87,7 @@ struct ipc_report {
 	char error[PAXOS_REASON_MAX + 1];	/* or warning; arbitrary bytes; empty: none */
 };
 
-/* An application reports at least this often.  It has died or hangs if its report is stale. */
+/* An application reports at least this often.  If it runs, a stale report means that it is busy. */
 #define IPC_REPORT_MS 1000
 #define IPC_REPORT_STALE_MS 5000
 
@@ -97,11 +97,18 @@ struct ipc_claim {
 	bool reported;		/* since its group started; older programs never report */
 	uint64_t reported_ms;	/* the age of @report */
 	struct ipc_report report;
+	bool running_known;	/* older modules do not report @running */
+	bool running;		/* the application's socket is open */
 };
+
+static inline bool ipc_claim_fresh(const struct ipc_claim *claim)
+{
+	return claim->reported && claim->reported_ms < IPC_REPORT_STALE_MS;
+}
 
 static inline bool ipc_claim_running(const struct ipc_claim *claim)
 {
-	return claim->reported && claim->reported_ms < IPC_REPORT_STALE_MS;
+	return claim->running_known ? claim->running : ipc_claim_fresh(claim);
 }
 
 struct ipc_peer {
@@ -247,6 +254,8 @@ struct ipc_status {
 	struct ipc_bad_link bad_link;
 	bool vmgenid_known;	/* older modules do not report @vmgenid */
 	bool vmgenid;		/* the kernel can detect a restored VM snapshot */
+	bool stalled_known;	/* older modules do not report @stalled_ms */
+	uint64_t stalled_ms;	/* for how long the node has had work without progress */
 	struct ipc_quorum quorum;
 	struct ipc_lineage lineage;
 	unsigned int claims;

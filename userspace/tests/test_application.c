@@ -160,6 +160,7 @@ static void exports(const char *text)
 	static struct observed observed = { .stats = { .group = "kv", .node = 1 } };
 
 	observed.status = group;
+	verdict_of(&observed.status, &observed.verdict);
 	capture();
 	prometheus_print(&observed, 1);
 	release();
@@ -426,14 +427,16 @@ static void test_health(void)
 	begin("a crash in apply");
 	own->reported_ms = IPC_REPORT_STALE_MS;
 	own->report.applied = 99;
-	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "application 'libpaxos' has failed or hangs");
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "application 'libpaxos' has failed");
 	exports("code=\"application-failed\",claim=\"libpaxos\"} 1\n");
 	two->claim[0] = *own;
 	*own = ready;
-	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: libpaxos has failed or hangs");
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: libpaxos has failed");
 
 	begin("a closed program");
 	own->report = (struct ipc_report) { .applied = 70, .error = REPORTER_CLOSED };
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "'libpaxos' is stopped");
+	two->claim[0] = *own;
 	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 1: libpaxos is stopped");
 
 	begin("different digests");
@@ -449,6 +452,52 @@ static void test_health(void)
 	three->claim[0] = *own;
 	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: the state of libpaxos differs");
 	exports("paxos_application_diverged{group=\"kv\",node=\"1\",application=\"libpaxos\",member=\"2\"} 1");
+}
+
+static void test_presence(void)
+{
+	struct ipc_claim *other = &two->claim[0];
+
+	begin("a silent server on an older module");
+	other->reported_ms = 20000;
+	other->report.applied = 99;
+	prints("status kv", EXIT_DONE, "only if its process has exited");
+
+	scene = "a silent server that runs";
+	other->running_known = true;
+	other->running = true;
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: libpaxos is busy");
+	never_prints("status kv", "start");
+	prints("wait kv safe-to-stop", EXIT_UNKNOWN, "no other host is ready to serve");
+	strcpy(other->report.error, REPORTER_FAILED ": out of memory");
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "node 2: libpaxos has failed");
+
+	begin("a server on a hung disk");
+	two->reason_code = PAXOS_REASON_DISK_HUNG;
+	prints("-j status kv", EXIT_DONE, "\"safe_to_stop\":false");
+}
+
+static void test_progress(void)
+{
+	begin("a stall without a reason");
+	group.stalled_known = true;
+	group.stalled_ms = 3000;
+	checks(EXIT_DONE, EXIT_DONE, "is healthy");
+	group.stalled_ms++;
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "without progress for 3 s");
+	exports("code=\"no-progress\"} 1\n");
+
+	scene = "a stall behind the reason of a newer module";
+	group.reason_code = 1000;
+	strcpy(group.reason, "a new warning");
+	prints("wait kv ready", EXIT_UNKNOWN, "a new warning");
+	exports("paxos_can_serve{group=\"kv\",node=\"1\"} 0\n");
+	group.stalled_ms = 0;
+	prints("-j status kv --check", EXIT_UNHEALTHY, "\"can_serve\":true");
+
+	begin("a stall on an older module");
+	two->chosen = 200;
+	prints("wait kv chosen 200", EXIT_UNKNOWN, "without progress for 60 s");
 }
 
 static void start_replay(void)
@@ -472,6 +521,8 @@ static void test_restored(void)
 
 	begin("an older or a short-lived program");
 	group.claim[0].report = (struct ipc_report) { .error = REPORTER_CLOSED };
+	prints("wait kv restored", EXIT_UNKNOWN, "is stopped");
+	two->claim[0] = group.claim[0];
 	prints("wait kv restored", EXIT_DONE, "restored");
 	group.claim[0].reported = false;
 	prints("-t 0.1 wait kv restored", EXIT_DONE, "restored");
@@ -490,6 +541,8 @@ int main(void)
 	test_recovery_advice();
 	test_replacement();
 	test_health();
+	test_presence();
+	test_progress();
 	test_restored();
 	return tap_done();
 }

@@ -693,7 +693,7 @@ static void test_health(void)
 	asks("status kv --check", "", 0, "group kv is healthy: node 1, 3 of 3 voters up, 7 slots");
 	asks("status kv --check -j", "", 0,
 	     "{\"group\":\"kv\",\"healthy\":true,\"state\":\"ok\",\"reason\":null,"
-	     "\"reason_code\":null,\"degraded\":false,\"tolerance\":1}\n");
+	     "\"reason_code\":null,\"degraded\":false,\"tolerance\":1,\"can_serve\":true}\n");
 	asks("-j status kv", "", 0, "\"healthy\":true,\"advice\"");
 	kernel.status.peer[0].full = true;
 	asks("status kv --check", "", 0, "is healthy");

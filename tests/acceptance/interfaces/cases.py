@@ -60,7 +60,7 @@ VERSION = re.compile(r"\d+\.\d+\.\d+")
 CLAIM = {"name": str, "slot": int, "overtaken": bool}
 LOG = {"log_id": (UUID, None), "log_format": int, "ancestors": [{"id": UUID, "through": int}],
        "claims": [{"name": str, "slot": int}]}
-HEALTH = {"reason_code": CODE, "degraded": bool, "tolerance": int}
+HEALTH = {"reason_code": CODE, "degraded": bool, "tolerance": int, "can_serve": bool}
 STATUS = {
     "group": "kv", "cluster": CLUSTER, "node": int, "incarnation": int, "address": ADDRESS,
     "role": ("leader", "follower", "candidate", "learner"),

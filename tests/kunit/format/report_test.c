@@ -6,7 +6,8 @@
 static const struct paxos_node_report sample = {
 	.number = 7, .trim = 40, .wanted = 90, .claims = 2,
 	.claim = {
-		{ "libpaxos", true, true, 50, { true, true, 8000, 60, 55, ~0ull, "disk\tfull" } },
+		{ "libpaxos", true, true, 50,
+		  { PAXOS_PRESENCE_ABSENT, true, true, 8000, 60, 55, ~0ull, "disk\tfull" } },
 		{ "backup", true, false, 45 },
 	},
 };

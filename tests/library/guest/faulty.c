@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
-/* Linked with --wrap, this makes a server differ from the others: it ignores writes to one key. */
+/*
+ * Linked with --wrap, this makes a server differ from the others: it ignores writes to one key, and
+ * takes N milliseconds to apply "SET sleep N".
+ */
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "wrap.h"
 
@@ -10,6 +15,12 @@ static struct paxos_options opened;
 
 static void apply(void *user, const void *value, size_t length, void *request)
 {
+	char text[32];
+	unsigned int ms;
+
+	snprintf(text, sizeof(text), "%.*s", (int)length, (const char *)value);
+	if (sscanf(text, "SET sleep %u", &ms) == 1)
+		usleep(ms * 1000);
 	if (length < strlen(IGNORED) || memcmp(value, IGNORED, strlen(IGNORED)))
 		opened.apply(user, value, length, request);
 }

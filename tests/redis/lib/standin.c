@@ -311,7 +311,7 @@ static void execute(struct link *link, const struct link_request *request,
 		    struct ipc_result *result)
 {
 	if (request->command == LINK_BARRIER) {
-		result->slot = count_slots(link);
+		result->slot = count_slots(link) + number_in(link, "behind");
 		result->error = is_cut(link, link->node) ? EHOSTUNREACH : 0;
 	} else if (request->command == LINK_TRIM) {
 		if (request->slot < number_in(link, "corrupt"))
@@ -447,6 +447,7 @@ int link_status(struct link *link, struct ipc_status *status)
 		if (host == link->node)
 			continue;
 		peer->node = host;
+		peer->chosen = exists(link, "stalled") ? status->delivered + 1 : 0;
 		peer->health = is_cut(link, link->node) || is_cut(link, host) ?
 			       PAXOS_HEALTH_UNREACHABLE : PAXOS_HEALTH_OK;
 		peer->address.v4.sin_family = AF_INET;

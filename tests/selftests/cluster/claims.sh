@@ -91,7 +91,7 @@ not_restored="application 'libpaxos' has not restored its state"
 lost_state_is_not_ready() {
 	local metrics
 	anew 1 && values 1 50 && px 1 trim kv 20 && px 1 claim set kv other 30 &&
-		px 1 claim set kv libpaxos 20 -f && px 1 status kv --check && px 1 wait kv restored &&
+		px 1 claim set kv libpaxos 20 -f && px 1 status kv --check &&
 		px 1 claim set kv libpaxos 19 && refuses 4 "$not_restored" px 1 status kv --check &&
 		refuses 3 "$not_restored" px 1 -t 0.2 wait kv restored &&
 		refuses 0 "reason: $not_restored" px 1 status kv &&
@@ -106,7 +106,7 @@ lost_state_blocks_nothing() {
 	px 1 claim set kv libpaxos 0 && px 1 -t 1 wait kv ready && px 1 propose kv x &&
 		px 1 trim kv 25 -f && px 1 snapshot-installed kv 30 -f && is 26 field 1 first &&
 		px 1 claim set kv libpaxos 30 -f && px 1 status kv --check &&
-		px 1 -t 1 wait kv restored
+		refuses 3 "has not run since" px 1 -t 1 wait kv restored
 }
 
 begin "an application that has lost its state"

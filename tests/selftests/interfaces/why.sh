@@ -17,6 +17,7 @@ comes_to() {
 		comes_true 60 tells "$node" "$text" || { px "$node" status kv; return 1; }
 	done
 	px "$node" status kv
+	says false field "$node" can_serve || px "$node" -t 30 barrier kv
 }
 
 # stray NODE KIND: what its status has of dropped datagrams of that kind.

@@ -24,6 +24,7 @@ each_times_out() { # node requests...
 
 cannot_vote() { # node reason-code
 	comes_true 10 is "$2" field "$1" reason_code && is false field "$1" can_vote &&
+		is false field "$1" can_serve &&
 		is false field "$1" safe_to_stop && [ "$(field "$1" tolerance)" -le 0 ]
 }
 

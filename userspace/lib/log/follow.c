@@ -7,9 +7,11 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "../clock.h"
 #include "state.h"
 
 #define PULL_SLOTS 128		/* before the caller's other work has a turn */
+#define PULL_US 250000		/* the same for slots that are slow to apply */
 #define SOLO_SLOTS 8		/* own ones in a row, after which notifications are turned off */
 #define SOLO_US 5000		/* without a slot, after which they are turned on again */
 
@@ -23,6 +25,7 @@ struct scan {
 	int (*visit)(void *context, uint64_t slot, const void *value, size_t size);
 	void *context;
 	void (*missing)(void *context, uint64_t slot);
+	uint64_t until_us;	/* stop after the entry that passes this time; 0: no limit */
 };
 
 /* Each start of a group has its own generation. */
@@ -38,6 +41,7 @@ static int take_head(void *context, const struct ipc_log *log)
 static int take_entry(void *context, const struct ipc_entry *entry)
 {
 	struct scan *scan = context;
+	int error;
 
 	if (entry->slot != scan->next)
 		return entry->slot > scan->next ? -EAGAIN : 0;
@@ -45,9 +49,10 @@ static int take_entry(void *context, const struct ipc_entry *entry)
 	if (scan->missing && entry->type == PAXOS_ENTRY_NOOP && entry->origin == MISSING_ORIGIN &&
 	    entry->ballot == MISSING_BALLOT)
 		scan->missing(scan->session->options.context, entry->slot);
-	return scan->visit(scan->context, entry->slot,
-			   entry->type == PAXOS_ENTRY_VALUE ? entry->value : NULL,
-			   entry->type == PAXOS_ENTRY_VALUE ? entry->length : 0);
+	error = scan->visit(scan->context, entry->slot,
+			    entry->type == PAXOS_ENTRY_VALUE ? entry->value : NULL,
+			    entry->type == PAXOS_ENTRY_VALUE ? entry->length : 0);
+	return error ?: scan->until_us && now_us() >= scan->until_us ? -ECANCELED : 0;
 }
 
 static int run_scan(struct scan *scan, uint64_t count)
@@ -61,7 +66,7 @@ int session_read(struct session *session, uint64_t from, uint64_t count,
 		 int (*visit)(void *context, uint64_t slot, const void *value, size_t size),
 		 void *context)
 {
-	struct scan scan = { session, from, visit, context, NULL };
+	struct scan scan = { session, from, visit, context, NULL, 0 };
 	int error = count ? run_scan(&scan, count) : 0;
 
 	return error ?: scan.next == from + count ? 0 : -EAGAIN;
@@ -114,7 +119,10 @@ static void pull(struct session *session)
 {
 	struct follow *follow = &session->follow;
 	uint64_t from = follow->last + 1;
-	struct scan scan = { session, from, deliver, session, session->options.events->missing };
+	struct scan scan = {
+		session, from, deliver, session, session->options.events->missing,
+		now_us() + PULL_US,
+	};
 	int error = run_scan(&scan, PULL_SLOTS);
 
 	follow->unsure = true;

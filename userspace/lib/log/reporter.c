@@ -15,6 +15,7 @@
 
 #define REPORT_US ((IPC_REPORT_MS - SESSION_TICK_MS) * 1000)
 #define WATCH_US (2 * REPORT_US)	/* a crash was at most one period after the last report */
+#define EARLIER "earlier, "		/* so that the new process does not count as failed */
 
 static const struct ipc_claim *find_report(const struct ipc_claim *claims, unsigned int count,
 					   const char *name)
@@ -35,7 +36,9 @@ void reporter_open(struct reporter *reporter, struct session *session,
 	*reporter = (struct reporter){ .session = session };
 	if (phrase) {
 		reporter->suspect = strtoull(phrase + strlen(REPORTER_APPLYING), NULL, 10);
-		strcpy(reporter->inherited, last->report.error);
+		snprintf(reporter->inherited, sizeof(reporter->inherited), "%s%.*s",
+			 reporter_says(last->report.error, REPORTER_FAILED) ? EARLIER : "",
+			 PAXOS_REASON_MAX - (int)strlen(EARLIER), last->report.error);
 	} else if (last && strcmp(last->report.error, REPORTER_CLOSED)) {
 		reporter->suspect = last->report.applied + 1;
 	}
@@ -83,35 +86,34 @@ void reporter_applying(struct reporter *reporter, uint64_t slot)
 	transmit(reporter, now);
 }
 
+void reporter_advance(struct reporter *reporter, uint64_t applied)
+{
+	uint64_t now = now_us();
+
+	if (!reporter->session || now < reporter->due_us)
+		return;
+	reporter->sent.applied = applied;
+	transmit(reporter, now);
+}
+
+/* A program can outlive the failure of its handle, and must not look busy then. */
 void reporter_close(struct reporter *reporter, uint64_t applied, const char *why)
 {
+	bool marked = reporter_says(why, REPORTER_FAILED) || !strcmp(why, REPORTER_CLOSED);
+
 	if (!reporter->session)
 		return;
 	reporter->sent.applied = applied;
 	reporter->sent.ready = false;
-	snprintf(reporter->sent.error, sizeof(reporter->sent.error), "%s", why);
+	snprintf(reporter->sent.error, sizeof(reporter->sent.error), "%s%s",
+		 marked ? "" : REPORTER_FAILED ": ", why);
 	transmit(reporter, 0);
 	reporter->session = NULL;
 }
 
-/* A node that has just skipped to a snapshot knows the end of the log only from its peers. */
-uint64_t reporter_ready_slot(const struct ipc_status *status)
-{
-	uint64_t slot = status->delivered;
-
-	for (unsigned int i = 0; i < status->peers; i++) {
-		const struct ipc_peer *peer = &status->peer[i];
-
-		if ((peer->health == PAXOS_HEALTH_OK || peer->health == PAXOS_HEALTH_CATCH_UP) &&
-		    peer->chosen > slot)
-			slot = peer->chosen;
-	}
-	return slot;
-}
-
 static bool blame(uint16_t node, const char *error, char *text, size_t size)
 {
-	if (strncmp(error, REPORTER_CANNOT_SAVE, strlen(REPORTER_CANNOT_SAVE)))
+	if (!reporter_says(error, REPORTER_CANNOT_SAVE))
 		return false;
 	snprintf(text, size, "the journal is full, because node %u %s", node, error);
 	for (; *text; text++)

@@ -3,12 +3,20 @@
 #ifndef PAXOS_LIB_REPORTER_H
 #define PAXOS_LIB_REPORTER_H
 
+#include <string.h>
+
 #include "session.h"
 
 /* These phrases are recognized in the reports of other processes. */
 #define REPORTER_APPLYING "applying slot "	/* and its number */
 #define REPORTER_CANNOT_SAVE "cannot save a snapshot"
+#define REPORTER_FAILED "failed"		/* begins every last report except the next */
 #define REPORTER_CLOSED "the program has stopped"
+
+static inline bool reporter_says(const char *error, const char *phrase)
+{
+	return !strncmp(error, phrase, strlen(phrase));
+}
 
 struct reporter {
 	struct session *session;	/* NULL: nothing is reported */
@@ -28,11 +36,11 @@ void reporter_open(struct reporter *reporter, struct session *session,
 void reporter_update(struct reporter *reporter, struct ipc_report *report, uint64_t now);
 /* Call it before each slot, so that the report names a slot that crashes the program. */
 void reporter_applying(struct reporter *reporter, uint64_t slot);
+/* Call it between values, so that a program with much to apply keeps reporting. */
+void reporter_advance(struct reporter *reporter, uint64_t applied);
 /* Sends the last report. */
 void reporter_close(struct reporter *reporter, uint64_t applied, const char *why);
 
-/* An application that starts to follow the log now is ready once it has applied this slot. */
-uint64_t reporter_ready_slot(const struct ipc_status *status);
 /*
  * For a full journal: describes a failure to save in @text, and returns true if there is one.  It
  * is @own, this program's last error, or the error of the claim @name on another node.

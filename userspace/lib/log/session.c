@@ -191,9 +191,11 @@ int session_status(struct session *session, struct ipc_status *status)
 {
 	int error = link_status(session->link, status);
 
-	if (!error)
-		session->has_guard = status->version;
-	return error;
+	if (error)
+		return error;
+	session->has_guard = status->version;
+	health_watch(&session->watch, status, now_us());
+	return 0;
 }
 
 /* Closes the session's link, and takes @link, which may be NULL. */

@@ -3,6 +3,7 @@
 #ifndef PAXOS_LIB_STATE_H
 #define PAXOS_LIB_STATE_H
 
+#include "../health.h"
 #include "fork.h"
 #include "session.h"
 #include "window.h"
@@ -93,6 +94,7 @@ struct session {
 	struct poller poller;
 	struct follow follow;
 	struct solo solo;
+	struct health_watch watch;
 	struct retry retry;
 	struct command command[LINK_COMMANDS];
 };

@@ -5,6 +5,7 @@
 
 #include <libpaxos.h>
 
+#include "../health.h"
 #include "../log/batch.h"
 #include "../log/reporter.h"
 #include "../snapshot/receiver.h"

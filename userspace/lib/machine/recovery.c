@@ -190,7 +190,7 @@ static void resume(struct paxos *paxos)
 	}
 	paxos->recovery.running = true;
 	paxos->recovery.wanted = 0;
-	paxos->recovery.ready_slot = reporter_ready_slot(status);
+	paxos->recovery.ready_slot = health_log_end(status);
 	session_follow(paxos->session, paxos->replica.applied);
 }
 

@@ -22,6 +22,7 @@ bool replica_apply_value(struct paxos *paxos, uint32_t left, const void *value, 
 
 	if (paxos->fatal || stored_has(paxos, slot, left))
 		return false;
+	reporter_advance(&paxos->reporter, slot - 1);
 	stored_begin_change(paxos, slot, left, paxos->replica.used || !left);
 	paxos->options.apply(paxos->options.user, value, size, request);
 	paxos->stored.change.slot = 0;

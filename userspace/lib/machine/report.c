@@ -7,7 +7,6 @@
 
 #include "../clock.h"
 #include "../log/fork.h"
-#include "../names.h"
 #include "machine.h"
 
 int machine_refuse(struct paxos *paxos, int error, const char *format, ...)
@@ -111,15 +110,15 @@ static void describe_recovery(const struct paxos *paxos, char *why, size_t size)
 
 bool machine_ready(const struct paxos *paxos, char *why, size_t size)
 {
-	const struct ipc_status *status = &paxos->view.status;
+	struct health health = health_of(&paxos->view.status);
+	char text[MACHINE_TEXT_MAX];
 
 	if (paxos->fatal)
 		snprintf(why, size, "%s", paxos->fatal_text);
 	else if (!paxos->view.valid)
 		snprintf(why, size, "%s", paxos->view.problem);
-	else if (status->state != PAXOS_STATE_OK && !paxos->receiver.active)
-		snprintf(why, size, "%s",
-			 status->reason[0] ? status->reason : name_of_state(status->state));
+	else if (!health_serves(&health) && !paxos->receiver.active)
+		snprintf(why, size, "%s", machine_explain(paxos, 0, health.text, text));
 	else if (!paxos->recovery.running)
 		describe_recovery(paxos, why, size);
 	else if (paxos->replica.applied < paxos->recovery.ready_slot)

@@ -23,12 +23,19 @@ static void advise_replica(json_t *list, const struct ipc_status *status,
 {
 	const char *error = replica_error(replica);
 
-	if (replica->condition == CONDITION_FAILED)
-		say(list, "application '%s' on node %u has failed or hangs (%s): correct the cause and restart it, but keep its directory",
+	if (replica->condition == CONDITION_FAILED && !replica->claim->running_known)
+		say(list, "application '%s' on node %u has failed or is busy (%s): only if its process has exited, correct the cause and start it, but keep its directory",
+		    app->name, replica->node, error ?: "see its log");
+	else if (replica->condition == CONDITION_FAILED)
+		say(list, "application '%s' on node %u has failed (%s): correct the cause and restart it, but keep its directory",
 		    app->name, replica->node, error ?: "see its log");
 	else if (replica->condition == CONDITION_STOPPED)
 		say(list, "application '%s' on node %u is stopped: start it", app->name,
 		    replica->node);
+	else if (replica->condition == CONDITION_BUSY)
+		say(list, "application '%s' on node %u is running, but has not reported for %"
+		    PRIu64 " s: let it finish its work, and check that it is not paused or blocked",
+		    app->name, replica->node, replica->claim->reported_ms / 1000);
 	/* why.c advises on every claim of this node that is overtaken. */
 	else if (replica->condition == CONDITION_NO_STATE && replica != app->replica)
 		say(list, "application '%s' on node %u needs a snapshot: check that it runs there and on a host that has one",

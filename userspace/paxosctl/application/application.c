@@ -19,9 +19,10 @@ static const struct {
 	[CONDITION_SILENT] = { "not-reporting", "does not report" },
 	[CONDITION_READY] = { "ready", "is ready" },
 	[CONDITION_STOPPED] = { "stopped", "is stopped" },
+	[CONDITION_BUSY] = { "busy", "is busy or paused" },
 	[CONDITION_NO_STATE] = { "no-state", "has not restored its state" },
 	[CONDITION_STARTING] = { "starting", "is not ready" },
-	[CONDITION_FAILED] = { "failed", "has failed or hangs" },
+	[CONDITION_FAILED] = { "failed", "has failed" },
 };
 
 const char *condition_name(enum condition condition)
@@ -39,7 +40,8 @@ static bool is_closed(const struct ipc_claim *claim)
 	return !strcmp(claim->report.error, REPORTER_CLOSED);
 }
 
-static enum condition condition_of(const struct replica *replica)
+/* @end is the last chosen slot.  What one follower knows of another one's log is out of date. */
+static enum condition condition_of(const struct replica *replica, uint64_t end)
 {
 	const struct ipc_claim *claim = replica->claim;
 
@@ -48,12 +50,17 @@ static enum condition condition_of(const struct replica *replica)
 	if (replica->claimed && !replica->saved)
 		return CONDITION_NO_STATE;
 	if (!claim->reported)
-		return CONDITION_SILENT;
+		return claim->running_known && !claim->running ? CONDITION_STOPPED :
+								 CONDITION_SILENT;
 	if (is_closed(claim))
 		return replica->claimed ? CONDITION_STOPPED : CONDITION_NONE;
+	if (!ipc_claim_fresh(claim) && reporter_says(claim->report.error, REPORTER_FAILED))
+		return CONDITION_FAILED;
+	if (claim->running && !ipc_claim_fresh(claim))
+		return CONDITION_BUSY;
 	if (ipc_claim_running(claim))
 		return claim->report.ready ? CONDITION_READY : CONDITION_STARTING;
-	return claim->report.ready && claim->report.applied >= replica->chosen ?
+	return claim->report.ready && claim->report.applied >= end ?
 	       CONDITION_STOPPED : CONDITION_FAILED;
 }
 
@@ -69,7 +76,6 @@ static void examine(struct replica *replica, const char *name, const struct ipc_
 		replica->saved = replica->claimed &&
 				 paxos_claim_has_state(name, list[i].slot, replica->trim);
 	}
-	replica->condition = condition_of(replica);
 }
 
 static void add_local(struct application *app, const struct ipc_status *status)
@@ -85,22 +91,25 @@ static void add_local(struct application *app, const struct ipc_status *status)
 		.chosen = status->delivered,
 	};
 	examine(replica, app->name, status->claim, status->claims, status->unclaimed);
+	replica->condition = condition_of(replica, status->delivered);
 }
 
-static void add_peer(struct application *app, const struct ipc_peer *peer)
+static void add_peer(struct application *app, const struct ipc_peer *peer, uint64_t end)
 {
 	struct replica *replica = &app->replica[app->replicas++];
 
 	*replica = (struct replica) {
 		.node = peer->node,
 		.up = peer_is_up(peer),
+		.impaired = peer->reason_code,
+		.older = peer->version < PAXOS_REPORTS_SINCE,
 		.known = peer->reports,
 		.trim = peer->trim,
 		.chosen = peer->chosen,
 	};
 	examine(replica, app->name, peer->claim, peer->claims, peer->unclaimed);
-	if (!replica->up || !replica->known)
-		replica->condition = CONDITION_UNKNOWN;
+	if (replica->up && replica->known)
+		replica->condition = condition_of(replica, end);
 }
 
 /* A state is current only if its node has every slot that another node has trimmed. */
@@ -113,7 +122,8 @@ static void find_states(struct application *app)
 			trim = replica->trim;
 	for (struct replica *at = app->replica; at->node; at++)
 		at->has_state = at->up && at->saved && at->chosen >= trim &&
-				at->condition < CONDITION_NO_STATE;
+				at->condition < CONDITION_NO_STATE &&
+				(at->condition != CONDITION_BUSY || at->claim->report.ready);
 }
 
 static bool is_remembered(const struct ipc_status *status, const char *name)
@@ -133,7 +143,7 @@ bool application_next(const struct ipc_status *status, struct application *app)
 		/* A node that is joining does not know the members yet. */
 		for (unsigned int i = 0; i < status->peers; i++)
 			if (status->peer[i].member || (!status->voters && status->peer[i].reports))
-				add_peer(app, &status->peer[i]);
+				add_peer(app, &status->peer[i], health_log_end(status));
 		find_states(app);
 		app->unheard = is_remembered(status, app->name) && !application_newest(app);
 		if (app->unheard)
@@ -165,7 +175,7 @@ bool replica_cannot_save(const struct replica *replica)
 {
 	const char *error = replica_error(replica);
 
-	return error && !strncmp(error, REPORTER_CANNOT_SAVE, strlen(REPORTER_CANNOT_SAVE));
+	return error && reporter_says(error, REPORTER_CANNOT_SAVE);
 }
 
 bool replica_reported(const struct replica *replica)
@@ -212,6 +222,42 @@ const struct replica *application_heir(const struct application *app, uint16_t n
 		if (replica->has_state && replica->node != node)
 			return replica;
 	return NULL;
+}
+
+static bool is_running(const struct replica *replica)
+{
+	return replica->condition == CONDITION_READY || replica->condition == CONDITION_BUSY ||
+	       replica->condition == CONDITION_STARTING ||
+	       (replica->condition == CONDITION_SILENT && replica->claim->running);
+}
+
+bool application_is_down(const struct application *app)
+{
+	const struct replica *own = app->replica;
+
+	if (own->condition != CONDITION_STOPPED)
+		return false;
+	for (const struct replica *other = own + 1; other->node; other++)
+		if (is_running(other))
+			return true;
+	return own->claim->reported && !is_closed(own->claim);
+}
+
+/* An older module or program cannot prove anything, and must not block its own upgrade. */
+static bool can_take_over(const struct replica *replica, uint64_t age_ms)
+{
+	if (!replica->up || replica->impaired)
+		return false;
+	return replica->older || replica->condition == CONDITION_SILENT ||
+	       (replica->condition == CONDITION_READY && replica->claim->reported_ms < age_ms);
+}
+
+bool application_serves_alone(const struct application *app, uint64_t age_ms)
+{
+	for (const struct replica *other = app->replica + 1; other->node; other++)
+		if (can_take_over(other, age_ms))
+			return false;
+	return is_running(app->replica);
 }
 
 unsigned int application_copies(const struct application *app)

@@ -8,14 +8,15 @@
 enum condition {
 	CONDITION_UNKNOWN,	/* the host is down, or has an older module */
 	CONDITION_NONE,		/* it has no such application */
-	CONDITION_SILENT,	/* it has a claim, but no report: an older or unstarted program */
+	CONDITION_SILENT,	/* it has a claim, but no report: an older program */
 	CONDITION_READY,
 	/* The remaining conditions degrade the group. */
-	CONDITION_STOPPED,	/* it was closed, or has exited with nothing left to apply */
-	/* The remaining conditions also make that host unhealthy. */
+	CONDITION_STOPPED,	/* it is not running, and has left no error or unapplied slot */
+	/* The remaining conditions always make that host unhealthy. */
+	CONDITION_BUSY,		/* it is running, but has not reported lately */
 	CONDITION_NO_STATE,	/* it needs a snapshot from another host */
 	CONDITION_STARTING,
-	CONDITION_FAILED,	/* it has died or hangs, with an error or with slots to apply */
+	CONDITION_FAILED,	/* it has ended with an error or with slots to apply */
 };
 
 /* The application on one host.  For a host that is down, this is what it last reported. */
@@ -23,6 +24,8 @@ struct replica {
 	uint16_t node;
 	enum condition condition;
 	bool up;			/* its node takes part in the group */
+	bool impaired;			/* its node reports a fault to its peers */
+	bool older;			/* its module sends no reports */
 	bool known;			/* the fields below are valid */
 	const struct ipc_claim *claim;	/* NULL: it has neither a claim nor a report */
 	bool claimed;			/* @claim is a claim, and not only a report */
@@ -65,6 +68,14 @@ const struct replica *application_heir(const struct application *app, uint16_t n
 /* A replica whose digest differs from that of @replica, for the same slot. */
 const struct replica *application_rival(const struct application *app,
 					const struct replica *replica);
+
+/* It is stopped on this host, and is not a short-lived program between two runs. */
+bool application_is_down(const struct application *app);
+/*
+ * It runs on this host, and no other host could take over.  Another host proves that it could with
+ * a report that is less than @age_ms old.
+ */
+bool application_serves_alone(const struct application *app, uint64_t age_ms);
 
 /* The hosts that have the state. */
 unsigned int application_copies(const struct application *app);

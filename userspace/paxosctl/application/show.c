@@ -60,7 +60,7 @@ static enum color condition_color(enum condition condition)
 {
 	if (condition >= CONDITION_NO_STATE)
 		return COLOR_BAD;
-	if (condition == CONDITION_STOPPED)
+	if (condition >= CONDITION_STOPPED)
 		return COLOR_WARN;
 	return condition == CONDITION_READY ? COLOR_GOOD : COLOR_NONE;
 }

@@ -35,11 +35,6 @@ enum color health_color(unsigned int health)
 	return COLOR_BAD;
 }
 
-bool peer_is_up(const struct ipc_peer *peer)
-{
-	return peer->health == PAXOS_HEALTH_OK || peer->health == PAXOS_HEALTH_CATCH_UP;
-}
-
 uint64_t peer_lag(const struct ipc_peer *peer, uint64_t chosen)
 {
 	return chosen > peer->chosen ? chosen - peer->chosen : 0;
@@ -53,11 +48,6 @@ uint64_t node_lag(const struct ipc_status *status)
 		if (status->peer[i].chosen > newest)
 			newest = status->peer[i].chosen;
 	return newest - status->chosen;
-}
-
-unsigned int quorum_need(const struct ipc_status *status)
-{
-	return status->voters / 2 + 1;
 }
 
 const char *quorum_text(const struct ipc_status *status, char text[QUORUM_TEXT_MAX])
@@ -97,86 +87,6 @@ const char *peer_role(const struct ipc_status *status, const struct ipc_peer *pe
 	if (status->leader == peer->node)
 		return text_role(PAXOS_ROLE_LEADER);
 	return text_role(peer->voter ? PAXOS_ROLE_FOLLOWER : PAXOS_ROLE_LEARNER);
-}
-
-/* As the module judges it: somebody is full, and those with room are no majority. */
-static bool group_full(const struct ipc_status *status)
-{
-	unsigned int full = status->voter && journal_full(status);
-	unsigned int roomy = status->voter && !full;
-
-	for (unsigned int i = 0; i < status->peers; i++) {
-		const struct ipc_peer *peer = &status->peer[i];
-
-		if (!peer->voter || (peer->health != PAXOS_HEALTH_OK &&
-				     peer->health != PAXOS_HEALTH_CATCH_UP))
-			continue;
-		full += peer->full;
-		roomy += !peer->full;
-	}
-	return full && roomy < quorum_need(status);
-}
-
-const char *node_unready(const struct ipc_status *status)
-{
-	if (status->state != PAXOS_STATE_OK)
-		return status->reason[0] ? status->reason : text_state(status->state);
-	if (!status->leader && status->mode != PAXOS_MODE_BASIC)
-		return status->reason[0] ? status->reason : "no leader is known";
-	if (status->room == PAXOS_ROOM_LOW || group_full(status))
-		return status->reason[0] ? status->reason : "the journals are full: trim the log";
-	return NULL;
-}
-
-const char *node_trouble(const struct ipc_status *status)
-{
-	const char *unready = node_unready(status);
-
-	if (unready)
-		return unready;
-	if (journal_full(status))
-		return status->locks ? "this node's journal is full" :
-		       "this node's journal is full: trim the log before a majority fills up";
-	if (status->damaged)
-		return "corrupt values on this disk are being fetched from peers";
-	/* It works, but: its disk hangs, it is behind, its host is too busy. */
-	return status->reason[0] ? status->reason : NULL;
-}
-
-unsigned int node_reason(const struct ipc_status *status)
-{
-	if (status->reason_code)
-		return status->reason_code;
-	/* Module 0.1.0 has no codes, and only its wording identifies these two. */
-	if (strstr(status->reason, "another disk has its id"))
-		return PAXOS_REASON_ID_IN_USE;
-	if (strstr(status->reason, " know other members since "))
-		return PAXOS_REASON_MEMBERSHIP_CONFLICT;
-	switch (status->state) {
-	case PAXOS_STATE_UNCONFIRMED:
-		return PAXOS_REASON_BOOTSTRAP_WAITING;
-	case PAXOS_STATE_JOINING:
-		return PAXOS_REASON_JOIN_WAITING;
-	case PAXOS_STATE_NO_QUORUM:
-		return PAXOS_REASON_NO_QUORUM;
-	case PAXOS_STATE_FORGOTTEN:
-		return PAXOS_REASON_STATE_LOST;
-	case PAXOS_STATE_SUSPENDED:
-		return status->disk_error ? PAXOS_REASON_DISK_FAILED : 0;
-	case PAXOS_STATE_REMOVED:
-		return PAXOS_REASON_REMOVED;
-	case PAXOS_STATE_SNAPSHOT_NEEDED:
-		return PAXOS_REASON_SNAPSHOT_NEEDED;
-	case PAXOS_STATE_STARTING:
-		return 0;
-	}
-	if (!status->leader && status->mode != PAXOS_MODE_BASIC)
-		return PAXOS_REASON_NO_LEADER;
-	if (status->room == PAXOS_ROOM_LOW)
-		return PAXOS_REASON_JOURNAL_EXHAUSTED;
-	if (group_full(status))
-		return PAXOS_REASON_GROUP_FULL;
-	return journal_full(status) ? PAXOS_REASON_JOURNAL_FULL : 0;
 }
 
 unsigned int voters_able(const struct ipc_status *status)

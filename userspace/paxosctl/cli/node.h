@@ -2,15 +2,13 @@
 #ifndef PAXOSCTL_NODE_H
 #define PAXOSCTL_NODE_H
 
-#include "../../lib/ipc.h"
+#include "../../lib/health.h"
 #include "../../lib/journal.h"
 #include "output.h"
 
 /* What is said of a node of a group, by whatever shows it. */
 enum color state_color(unsigned int state);
 enum color health_color(unsigned int health);
-/* Voters that are a majority. */
-unsigned int quorum_need(const struct ipc_status *status);
 /* "2/3 (2 needed)", or "unknown" on a node that does not know the voters yet. */
 #define QUORUM_TEXT_MAX 48
 const char *quorum_text(const struct ipc_status *status, char text[QUORUM_TEXT_MAX]);
@@ -19,19 +17,10 @@ void drop_former_members(struct ipc_status *status);
 /* A joining node has reached the group, and peers do not talk to it until it is added. */
 bool peer_awaits_admission(const struct ipc_status *status, const struct ipc_peer *peer);
 const char *peer_role(const struct ipc_status *status, const struct ipc_peer *peer);
-/* It is heard, and is who it says it is. */
-bool peer_is_up(const struct ipc_peer *peer);
 /* Slots that @peer is behind @chosen. */
 uint64_t peer_lag(const struct ipc_peer *peer, uint64_t chosen);
 /* Slots that this node is behind its most advanced peer. */
 uint64_t node_lag(const struct ipc_status *status);
-
-/* Why proposals do not work here, in words; NULL: they do. */
-const char *node_unready(const struct ipc_status *status);
-/* Why somebody should look at this node: that, or what may come to it; NULL: it is healthy. */
-const char *node_trouble(const struct ipc_status *status);
-/* The enum paxos_reason of that trouble, derived here if the module gave none; 0: none. */
-unsigned int node_reason(const struct ipc_status *status);
 
 /* Voters that are able to vote, including this node. */
 unsigned int voters_able(const struct ipc_status *status);

@@ -78,12 +78,14 @@ void status_reason(struct ipc *ipc, const char *group, int error, char text[STAT
 {
 	const char *known = "no quorum: ", *reason;
 	struct ipc_status status;
+	struct verdict verdict;
 
 	text[0] = '\0';
 	if ((error != EHOSTUNREACH && error != ETIMEDOUT && error != ENOSPC) ||
 	    ipc_status(ipc, group, &status))
 		return;
-	reason = status.reason[0] ? verdict_reason(&status) : "";
+	verdict_of(&status, &verdict);
+	reason = status.reason[0] ? verdict.reason : "";
 	if (!strncmp(reason, known, strlen(known)))
 		reason += strlen(known);
 	if (*reason)

@@ -57,7 +57,8 @@ static enum answer judge(const struct comparison *comparison, const struct repli
 		*why = "its program is stopped, or its libpaxos sends no reports";
 	else if (claim->report.applied >= comparison->slot)
 		*why = "its program has no digest callback, or passed the slot without it";
-	else if (replica->condition == CONDITION_STOPPED && ipc_claim_running(claim))
+	else if ((replica->condition == CONDITION_STOPPED && ipc_claim_fresh(claim)) ||
+		 (claim->running_known && !claim->running))
 		*why = "its program is stopped";
 	/* A program does not report while it computes a digest. */
 	else if (!ipc_claim_running(claim) &&

@@ -119,21 +119,22 @@ static int await_ready(struct ipc *ipc, const struct sandbox *sandbox)
 	struct sandbox_node node;
 
 	for (unsigned int id = 1; id <= sandbox->plan.nodes;) {
+		struct verdict verdict;
 		int error;
 
 		sandbox_node(sandbox, id, &node);
 		error = ipc_status(ipc, node.group, &status);
 		if (error)
 			return ipc_fail(ipc, error);
-		if (!verdict_unusable(&status) || status.state == PAXOS_STATE_REMOVED)
+		verdict_of(&status, &verdict);
+		if (!verdict.unusable[0] || status.state == PAXOS_STATE_REMOVED)
 			id++;
 		else if (now_us() < end_us)
 			usleep(READY_POLL_MS * 1000);
 		else
 			return fail(EXIT_UNKNOWN,
 				    "timed out after %.1f s: %s is running but not ready: %s; see paxosctl status %s",
-				    timeout_ms / 1000.0, node.group, verdict_unusable(&status),
-				    node.group);
+				    timeout_ms / 1000.0, node.group, verdict.unusable, node.group);
 	}
 	return EXIT_DONE;
 }

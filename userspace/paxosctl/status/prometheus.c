@@ -137,7 +137,12 @@ static void print_state(const struct metric *metric, const struct observed *grou
 
 static void print_healthy(const struct metric *metric, const struct observed *group)
 {
-	sample(metric, group, !verdict_trouble(&group->status));
+	sample(metric, group, !group->verdict.trouble[0]);
+}
+
+static void print_can_serve(const struct metric *metric, const struct observed *group)
+{
+	sample(metric, group, group->verdict.can_serve);
 }
 
 static void print_room(const struct metric *metric, const struct observed *group)
@@ -261,7 +266,7 @@ static void print_tolerance(const struct metric *metric, const struct observed *
 
 static void print_degraded(const struct metric *metric, const struct observed *group)
 {
-	sample(metric, group, verdict_degraded(&group->status));
+	sample(metric, group, group->verdict.degraded);
 }
 
 static void print_peer_can_vote(const struct metric *metric, const struct observed *group)
@@ -278,12 +283,12 @@ static void print_peer_can_vote(const struct metric *metric, const struct observ
 
 static void print_reason(const struct metric *metric, const struct observed *group)
 {
-	const char *code = verdict_code(&group->status) ?: "none";
+	const char *code = group->verdict.code ?: "none";
 
 	begin_sample(metric->name, "", group);
 	printf(",code=\"%s\"", code);
-	if (verdict_claim(&group->status))
-		printf(",claim=\"%s\"", verdict_claim(&group->status));
+	if (group->verdict.claim)
+		printf(",claim=\"%s\"", group->verdict.claim);
 	puts("} 1");
 }
 
@@ -427,6 +432,8 @@ static const struct metric metrics[] = {
 	{ "paxos_state", "gauge", "1 for the current state of this node.", print_state, 0 },
 	{ "paxos_healthy", "gauge", "1 if this node accepts proposals and needs no attention.",
 	  print_healthy, 0 },
+	{ "paxos_can_serve", "gauge", "1 if this host can serve requests, even with a warning.",
+	  print_can_serve, 0 },
 	{ "paxos_role", "gauge", "1 for the current role of this node.", print_role, 0 },
 	GAUGES_THROUGH(FIELD(leader)),
 	{ "paxos_ballot_round", "gauge", "Round of the highest ballot promised or seen.",

@@ -4,11 +4,13 @@
 
 #include "../../lib/ipc.h"
 #include "../lock/table.h"
+#include "verdict.h"
 
 /* One group of this node, as both commands tell of it. */
 struct observed {
 	struct ipc_stats stats;
 	struct ipc_status status;
+	struct verdict verdict;
 	bool attached;			/* it is a lock group, and @locks is valid */
 	struct lock_table locks;
 };

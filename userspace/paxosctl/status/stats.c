@@ -124,6 +124,8 @@ static int observe(struct ipc *ipc, const struct ipc_stats *stats, unsigned int 
 		groups[found].stats = stats[i];
 		groups[found].attached = !error && groups[found].status.locks &&
 					 !lock_table_peek(stats[i].group, &groups[found].locks);
+		if (!error)
+			verdict_of(&groups[found].status, &groups[found].verdict);
 		found += !error;
 	}
 	*count = found;

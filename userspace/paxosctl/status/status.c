@@ -102,12 +102,13 @@ static json_t *peers_json(const struct ipc_status *status)
 	return array;
 }
 
-static void put_health(json_t *json, const struct ipc_status *status)
+static void put_health(json_t *json, const struct ipc_status *status, const struct verdict *verdict)
 {
 	json_object_set_new(json, "reason_code",
-			    verdict_code(status) ? json_string(verdict_code(status)) : json_null());
-	json_object_set_new(json, "degraded", json_boolean(verdict_degraded(status)));
+			    verdict->code ? json_string(verdict->code) : json_null());
+	json_object_set_new(json, "degraded", json_boolean(verdict->degraded));
 	json_object_set_new(json, "tolerance", json_integer(status->quorum.tolerance));
+	json_object_set_new(json, "can_serve", json_boolean(verdict->can_serve));
 }
 
 static void put_log(json_t *json, const struct ipc_status *status)
@@ -159,10 +160,13 @@ static json_t *status_json(const struct ipc_status *status)
 				 "address", address_print(&status->listen, listen),
 				 "role", text_role(status->role),
 				 "state", text_state(status->state));
+	bool needed = verdict_indispensable(status, IPC_REPORT_STALE_MS);
+	struct verdict verdict;
 
-	json_object_set_new(json, "healthy", json_boolean(!verdict_trouble(status)));
-	if (verdict_reason(status))
-		json_object_set_new(json, "reason", json_text(verdict_reason(status)));
+	verdict_of(status, &verdict);
+	json_object_set_new(json, "healthy", json_boolean(!verdict.trouble[0]));
+	if (verdict.reason[0])
+		json_object_set_new(json, "reason", json_text(verdict.reason));
 	json_object_set_new(json, "advice", why_advice_json(status));
 	json_object_set_new(json, "state_ms", status->since ? json_integer(status->state_ms) :
 							      json_null());
@@ -196,10 +200,10 @@ static json_t *status_json(const struct ipc_status *status)
 						json_string(strerror(status->disk_error)) :
 						json_null()));
 	put_fields(json, status, FIELD(retain), FIELD(snapshot));
-	put_health(json, status);
+	put_health(json, status, &verdict);
 	put_field(json, status, FIELD(quorum.can_vote));
-	json_object_set_new(json, "safe_to_stop", json_boolean(status->quorum.safe_to_stop &&
-							       !verdict_indispensable(status)));
+	json_object_set_new(json, "safe_to_stop",
+			    json_boolean(status->quorum.safe_to_stop && !needed));
 	put_fields(json, status, FIELD(heartbeat_ms), FIELD(election_ms));
 	json_object_set_new(json, "version", version_json(module_version(status)));
 	put_fields(json, status, FIELD(priority), FIELD(slow_disk));
@@ -234,17 +238,18 @@ static void print_replay(const struct ipc_replay *replay)
 
 static void print_health(const struct ipc_status *status)
 {
-	enum color color = verdict_degraded(status) ? COLOR_WARN : COLOR_NONE;
-	char text[VERDICT_HEALTH_MAX];
+	struct verdict verdict;
+	enum color color;
 
-	if (verdict_reason(status))
-		output_line("reason: %s", verdict_reason(status));
-	if (verdict_code(status))
-		printf("reason code: %s\n", verdict_code(status));
+	verdict_of(status, &verdict);
+	color = verdict.degraded ? COLOR_WARN : COLOR_NONE;
+	if (verdict.reason[0])
+		output_line("reason: %s", verdict.reason);
+	if (verdict.code)
+		printf("reason code: %s\n", verdict.code);
 	if (status->voters)
-		printf("%s%s: %s%s\n", color_on(color),
-		       verdict_degraded(status) ? "degraded" : "health",
-		       verdict_health(status, text), color_off(color));
+		printf("%s%s: %s%s\n", color_on(color), verdict.degraded ? "degraded" : "health",
+		       verdict.summary, color_off(color));
 }
 
 static void print_priorities(const struct ipc_status *status)
@@ -433,23 +438,22 @@ static void print_status(struct ipc_status *status)
 	applications_print(status);
 }
 
-static void print_check(const struct ipc_status *status)
+static void print_check(const struct ipc_status *status, const struct verdict *verdict)
 {
-	const char *trouble = verdict_trouble(status);
-	char health[VERDICT_HEALTH_MAX];
+	const char *trouble = verdict->trouble[0] ? verdict->trouble : NULL;
 
 	if (settings.json) {
 		json_t *json = json_pack("{s:s,s:b,s:s,s:o}", "group", status->group,
 					 "healthy", !trouble, "state", text_state(status->state),
 					 "reason", trouble ? json_text(trouble) : json_null());
 
-		put_health(json, status);
+		put_health(json, status, verdict);
 		print_json(json);
 	} else if (trouble) {
 		output_line("group %s is not healthy: %s", status->group, trouble);
-	} else if (verdict_degraded(status)) {
+	} else if (verdict->degraded) {
 		printf("group %s is degraded: node %u is healthy, %s\n", status->group,
-		       status->node, verdict_health(status, health));
+		       status->node, verdict->summary);
 	} else {
 		printf("group %s is healthy: node %u, %u of %u voters up, %" PRIu64
 		       " slots chosen, failure tolerance %d\n", status->group, status->node,
@@ -463,9 +467,12 @@ static int check(const struct ipc_status *list, unsigned int count, bool strict)
 	int code = EXIT_DONE;
 
 	for (unsigned int i = 0; i < count; i++) {
-		if (verdict_trouble(&list[i]) || (strict && verdict_degraded(&list[i])))
+		struct verdict verdict;
+
+		verdict_of(&list[i], &verdict);
+		if (verdict.trouble[0] || (strict && verdict.degraded))
 			code = EXIT_UNHEALTHY;
-		print_check(&list[i]);
+		print_check(&list[i], &verdict);
 	}
 	return code;
 }

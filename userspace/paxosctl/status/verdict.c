@@ -10,7 +10,6 @@
 #include <string.h>
 
 #include "../../lib/history.h"
-#include "../../lib/names.h"
 #include "../application/application.h"
 #include "../lock/table.h"
 #include "verdict.h"
@@ -21,52 +20,58 @@ bool verdict_unrestored(const struct ipc_status *status, const struct ipc_claim 
 }
 
 struct finding {
-	const char *text, *code;
-	bool passing;		/* it needs no attention */
+	char text[VERDICT_TEXT_MAX];	/* empty: nothing was found */
+	const char *code;		/* NULL: it needs no attention */
 	const char *claim;
 };
 
 static struct finding describe(const char *name, const char *code, const char *what,
 			       const char *error)
 {
-	static char text[3 * PAXOS_REASON_MAX];
+	struct finding finding = { .code = code, .claim = name };
 
-	snprintf(text, sizeof(text), "application '%s' %s%s%s", name, what, error ? ": " : "",
-		 error ?: "");
-	return (struct finding) { text, code, false, name };
+	snprintf(finding.text, sizeof(finding.text), "application '%s' %s%s%s", name, what,
+		 error ? ": " : "", error ?: "");
+	return finding;
 }
 
 static struct finding examine_state(const struct ipc_status *status)
 {
+	static const char * const codes[] = {
+		[CONDITION_STOPPED] = "application-stopped",
+		[CONDITION_BUSY] = "application-busy",
+		[CONDITION_NO_STATE] = "not-restored",
+		[CONDITION_STARTING] = "not-restored",
+		[CONDITION_FAILED] = "application-failed",
+	};
 	const struct ipc_claim *claim = claim_lowest(status);
 
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		enum condition condition = app.replica->condition;
 
-		if (condition >= CONDITION_NO_STATE)
-			return describe(app.name, condition == CONDITION_FAILED ? VERDICT_FAILED :
-					VERDICT_NOT_RESTORED, condition_text(condition),
+		if (condition > CONDITION_STOPPED || application_is_down(&app))
+			return describe(app.name, codes[condition], condition_text(condition),
 					replica_error(app.replica));
 	}
 	if (claim && verdict_unrestored(status, claim))
-		return describe(claim->name, VERDICT_NOT_RESTORED,
+		return describe(claim->name, codes[CONDITION_NO_STATE],
 				condition_text(CONDITION_NO_STATE), NULL);
 	return (struct finding) { 0 };
 }
 
-static struct finding examine_applications(const struct ipc_status *status)
+static struct finding examine_digests(const struct ipc_status *status)
 {
 	for (struct application app = { 0 }; application_next(status, &app);)
 		if (application_suspects(&app, app.replica))
-			return describe(app.name, VERDICT_DIVERGED,
+			return describe(app.name, "application-diverged",
 					"has a different state here than on another host", NULL);
-	return examine_state(status);
+	return (struct finding) { 0 };
 }
 
 /* What a reason about journal space amounts to, without its request for a trim; else NULL. */
 static const char *shortage(const struct ipc_status *status)
 {
-	switch (node_reason(status)) {
+	switch (health_reason(status)) {
 	case PAXOS_REASON_GROUP_FULL:
 		return "no majority has journal space for new values";
 	case PAXOS_REASON_JOURNAL_FILLING:
@@ -79,14 +84,15 @@ static const char *shortage(const struct ipc_status *status)
 	return NULL;
 }
 
-/* Returns @reason, or a text that names the application which has not freed journal space. */
-static const char *explain(const struct ipc_status *status, const char *reason)
+/* Writes @reason, or a text that names the application which has not freed journal space. */
+static void explain(const struct ipc_status *status, const char *reason,
+		    char text[VERDICT_TEXT_MAX])
 {
 	const struct ipc_claim *lowest = claim_lowest(status);
-	static char text[4 * PAXOS_REASON_MAX];
 
-	if (!reason || !shortage(status) || (lowest && !paxos_is_application(lowest->name)))
-		return reason;
+	strcpy(text, reason);
+	if (!*reason || !shortage(status) || (lowest && !paxos_is_application(lowest->name)))
+		return;
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		const struct replica *saver = NULL;
 
@@ -98,72 +104,35 @@ static const char *explain(const struct ipc_status *status, const char *reason)
 				saver = replica;
 		if (!saver)
 			continue;
-		snprintf(text, sizeof(text),
+		snprintf(text, VERDICT_TEXT_MAX,
 			 "%s: application '%s' on node %u has saved only through slot %" PRIu64
 			 "%s%s", shortage(status), app.name, saver->node, saver->claim->slot,
 			 replica_error(saver) ? ": " : "", replica_error(saver) ?: "");
-		return text;
+		return;
 	}
-	return has_application(status) ? shortage(status) : reason;
+	if (has_application(status))
+		strcpy(text, shortage(status));
 }
 
 static struct finding examine_locks(const struct ipc_status *status)
 {
-	static char text[2 * PAXOS_REASON_MAX];
+	struct finding finding = { 0 };
 	struct lock_table table;
 	int error;
 
 	if (!status->locks)
-		return (struct finding) { 0 };
+		return finding;
 	error = lock_table_peek(status->group, &table);
 	if (error == -ENXIO)
 		return (struct finding) { "the group is not attached to paxos_lock: run paxosctl up",
-					  VERDICT_LOCKS_DETACHED, false, NULL };
+					  "locks-detached", NULL };
 	if (error || table.head.health == PAXOS_LOCK_CURRENT)
-		return (struct finding) { 0 };
-	if (!lock_health_halted(table.head.health))
-		return (struct finding) { lock_health_text(table.head.health), NULL, true, NULL };
-	snprintf(text, sizeof(text), "the lock table has halted: %s",
+		return finding;
+	finding.code = lock_health_halted(table.head.health) ? "locks-halted" : NULL;
+	snprintf(finding.text, sizeof(finding.text), "%s%s",
+		 finding.code ? "the lock table has halted: " : "",
 		 lock_health_text(table.head.health));
-	return (struct finding) { text, VERDICT_LOCKS_HALTED, false, NULL };
-}
-
-const char *verdict_unusable(const struct ipc_status *status)
-{
-	return explain(status, node_unready(status)) ?: examine_locks(status).text;
-}
-
-const char *verdict_unready(const struct ipc_status *status)
-{
-	return verdict_unusable(status) ?: examine_state(status).text;
-}
-
-const char *verdict_trouble(const struct ipc_status *status)
-{
-	struct finding locks = examine_locks(status);
-
-	return explain(status, node_trouble(status)) ?: examine_applications(status).text ?:
-	       (locks.passing ? NULL : locks.text);
-}
-
-const char *verdict_reason(const struct ipc_status *status)
-{
-	return status->reason[0] ? explain(status, status->reason) : verdict_trouble(status);
-}
-
-const char *verdict_code(const struct ipc_status *status)
-{
-	if (node_reason(status))
-		return name_of_reason(node_reason(status));
-	if (node_trouble(status))
-		return NULL;
-	return examine_applications(status).code ?: examine_locks(status).code;
-}
-
-const char *verdict_claim(const struct ipc_status *status)
-{
-	return node_reason(status) || node_trouble(status) ? NULL :
-	       examine_applications(status).claim;
+	return finding;
 }
 
 /* Writes what is wrong with the applications, in parts that begin with "; ". */
@@ -189,26 +158,52 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 	text[size - 1] = '\0';
 }
 
-bool verdict_degraded(const struct ipc_status *status)
+static void summarize(const struct ipc_status *status, struct verdict *verdict)
 {
-	char flaws[GROUP_HEALTH_MAX];
+	size_t used = strlen(group_health(status, verdict->summary));
 
-	list_flaws(status, flaws, sizeof(flaws));
-	return flaws[0] || group_degraded(status);
+	list_flaws(status, verdict->summary + used, sizeof(verdict->summary) - used);
+	verdict->degraded = verdict->summary[used] || group_degraded(status);
 }
 
-const char *verdict_health(const struct ipc_status *status, char text[VERDICT_HEALTH_MAX])
+void verdict_of(const struct ipc_status *status, struct verdict *verdict)
 {
-	size_t used = strlen(group_health(status, text));
+	const struct finding locks = examine_locks(status), state = examine_state(status);
+	const struct finding digests = examine_digests(status);
+	const struct finding *worst = digests.code ? &digests : state.code ? &state : &locks;
+	const struct health health = health_of(status);
 
-	list_flaws(status, text + used, VERDICT_HEALTH_MAX - used);
-	return text;
+	*verdict = (struct verdict) {
+		.code = health.code,
+		.can_serve = health_serves(&health) && !worst->code,
+	};
+	explain(status, health.text, verdict->trouble);
+	strcpy(verdict->unusable, health.accepts ? locks.text : verdict->trouble);
+	strcpy(verdict->unready, verdict->unusable[0] ? verdict->unusable : state.text);
+	if (health.scope == SCOPE_NONE && worst->code) {
+		strcpy(verdict->trouble, worst->text);
+		verdict->code = worst->code;
+		verdict->claim = worst->claim;
+	}
+	if (status->reason[0])
+		explain(status, status->reason, verdict->reason);
+	else
+		strcpy(verdict->reason, verdict->trouble);
+	summarize(status, verdict);
 }
 
-const char *verdict_indispensable(const struct ipc_status *status)
+const char *verdict_indispensable(const struct ipc_status *status, uint64_t age_ms)
 {
-	for (struct application app = { 0 }; application_next(status, &app);)
-		if (app.replica->has_state && application_depends_on(&app, status->node))
-			return app.name;
+	static char text[VERDICT_TEXT_MAX];
+
+	for (struct application app = { 0 }; application_next(status, &app);) {
+		bool last = app.replica->has_state && application_depends_on(&app, status->node);
+
+		if (!last && !application_serves_alone(&app, age_ms))
+			continue;
+		snprintf(text, sizeof(text), "no other host %s application '%s'",
+			 last ? "has the state of" : "is ready to serve", app.name);
+		return text;
+	}
 	return NULL;
 }

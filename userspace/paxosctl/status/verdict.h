@@ -4,33 +4,33 @@
 
 #include "../cli/node.h"
 
-#define VERDICT_NOT_RESTORED "not-restored"	/* a reason code that the module does not have */
-#define VERDICT_FAILED "application-failed"
-#define VERDICT_DIVERGED "application-diverged"
-#define VERDICT_LOCKS_DETACHED "locks-detached"
-#define VERDICT_LOCKS_HALTED "locks-halted"
+#define VERDICT_TEXT_MAX (4 * PAXOS_REASON_MAX)
+
+/* The verdict of lib/health.h, extended to applications and locks.  An empty text means none. */
+struct verdict {
+	/* Why the node cannot take proposals at once or, in a lock group, grant locks. */
+	char unusable[VERDICT_TEXT_MAX];
+	/* That, or why an application on this host does not work. */
+	char unready[VERDICT_TEXT_MAX];
+	/* Why this host needs attention. */
+	char trouble[VERDICT_TEXT_MAX];
+	/* The module's reason, unless that asks for what an application must do; else @trouble. */
+	char reason[VERDICT_TEXT_MAX];
+	const char *code;	/* of @trouble, or NULL */
+	const char *claim;	/* the application that @code is about, or NULL */
+	bool can_serve;		/* @trouble is at most a warning */
+	bool degraded;
+	char summary[2 * GROUP_HEALTH_MAX];	/* of all voters and their applications */
+};
+
+/* @verdict points into @status. */
+void verdict_of(const struct ipc_status *status, struct verdict *verdict);
 
 /*
- * The verdicts of cli/node.h, extended to the node's applications.  Each returns NULL if there
- * is nothing to report; a text is valid until the next call.
+ * Why an application needs this node to stay up, or NULL.  The text is valid until the next call.
+ * Only reports that are less than @age_ms old show that another host could take over.
  */
-/* The node cannot take proposals or, in a lock group, grant locks. */
-const char *verdict_unusable(const struct ipc_status *status);
-/* That, or an application on this host has not got its state. */
-const char *verdict_unready(const struct ipc_status *status);
-const char *verdict_trouble(const struct ipc_status *status);
-/* The reason code of that trouble. */
-const char *verdict_code(const struct ipc_status *status);
-/* The application that the code is about. */
-const char *verdict_claim(const struct ipc_status *status);
-/* The module's reason, unless that asks for what an application must do; else the trouble. */
-const char *verdict_reason(const struct ipc_status *status);
-
-bool verdict_degraded(const struct ipc_status *status);
-#define VERDICT_HEALTH_MAX (2 * GROUP_HEALTH_MAX)
-const char *verdict_health(const struct ipc_status *status, char text[VERDICT_HEALTH_MAX]);
-/* The name of an application whose state would be unavailable without this node. */
-const char *verdict_indispensable(const struct ipc_status *status);
+const char *verdict_indispensable(const struct ipc_status *status, uint64_t age_ms);
 
 /* Slots after @claim were trimmed, so its application cannot rebuild its state from the log. */
 bool verdict_unrestored(const struct ipc_status *status, const struct ipc_claim *claim);

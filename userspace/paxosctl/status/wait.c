@@ -4,17 +4,18 @@
  *
  *	ready		proposals work here: this node takes part, a leader is known if the
  *			group's mode has one, and there is room in the journals
- *	restored	ready, and the application has its state; "ready" must not require that,
+ *	restored	ready, and the application works; "ready" must not require that,
  *			because scripts wait for it before they start the application
  *	leader		a leader is known; refused in mode basic, where nobody ever leads
  *	voter		this node votes: its journal is replayed and it is confirmed
  *	safe-to-stop	the other voters are a working majority without this node, and
- *			another host has the state of its application
+ *			another host can take over its application
  *	chosen SLOT	all slots up to SLOT can be learned here
  */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "../application/application.h"
@@ -41,6 +42,7 @@ struct wait {
 	uint64_t asked_us;	/* when the current status was requested */
 	uint64_t start_us;
 	bool last;		/* the timeout has passed */
+	const struct verdict *verdict;	/* of the current status */
 	struct safe_since safe;
 	bool (*reached)(struct wait *wait, const struct ipc_status *status);
 };
@@ -59,20 +61,23 @@ static bool is_leader_known(struct wait *wait, const struct ipc_status *status)
 
 static bool is_ready(struct wait *wait, const struct ipc_status *status)
 {
-	(void)wait;
-	return !verdict_unusable(status);
+	(void)status;
+	return !wait->verdict->unusable[0];
 }
 
-/* Other hosts have an application that this one lacks, and this one is not a tie-breaker. */
+/* An application that belongs on this host has not run since the node started. */
 static const char *missing_application(const struct ipc_status *status)
 {
 	static const char text[] = "other hosts have an application that has not been started here "
 				   "(a tie-breaker needs leader = never)";
 
-	for (struct application app = { 0 }; application_next(status, &app);)
+	for (struct application app = { 0 }; application_next(status, &app);) {
+		if (app.replica->condition == CONDITION_STOPPED && !replica_reported(app.replica))
+			return "the application has not run since this node started";
 		if (app.replica->condition == CONDITION_NONE && application_newest(&app) &&
 		    !status->never_lead)
 			return text;
+	}
 	return NULL;
 }
 
@@ -86,7 +91,7 @@ static bool is_restored(struct wait *wait, const struct ipc_status *status)
 	uint64_t waited_ms = (wait->asked_us - wait->start_us) / 1000;
 	bool proven = !reports_pending(status);
 
-	if (verdict_unready(status) || missing_application(status))
+	if (wait->verdict->unready[0] || missing_application(status))
 		return false;
 	for (struct application app = { 0 }; application_next(status, &app);)
 		proven &= app.replica->condition == CONDITION_READY &&
@@ -94,9 +99,12 @@ static bool is_restored(struct wait *wait, const struct ipc_status *status)
 	return proven || waited_ms >= GRACE_MS || wait->last;
 }
 
-static const char *indispensable(const struct ipc_status *status)
+/* A server that was paused just before the wait must not count, so require a newer report. */
+static const char *indispensable(const struct wait *wait, const struct ipc_status *status)
 {
-	return settings.force ? NULL : verdict_indispensable(status);
+	uint64_t waited_ms = (wait->asked_us - wait->start_us) / 1000;
+
+	return settings.force ? NULL : verdict_indispensable(status, MIN(waited_ms, GRACE_MS));
 }
 
 static bool is_voter(struct wait *wait, const struct ipc_status *status)
@@ -125,8 +133,7 @@ static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 
 	if (status->state == PAXOS_STATE_REMOVED)
 		return true;
-	if (!status->quorum.safe_to_stop || status->reason_code == PAXOS_REASON_ENGINE_STALLED ||
-	    indispensable(status)) {
+	if (!status->quorum.safe_to_stop || status->reason_code == PAXOS_REASON_ENGINE_STALLED) {
 		since->time_us = 0;
 		return false;
 	}
@@ -139,7 +146,7 @@ static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 		confirmed += peer->can_vote && peer->heard && peer->chosen >= since->chosen &&
 			     since->time_us + age_us < wait->asked_us;
 	}
-	return confirmed >= quorum_need(status);
+	return confirmed >= quorum_need(status) && !indispensable(wait, status);
 }
 
 static int parse_condition(const struct args *args, struct wait *wait)
@@ -188,16 +195,16 @@ static int print_reached(const struct wait *wait, const struct ipc_status *statu
 
 static int timed_out(const struct wait *wait, const struct ipc_status *status, int timeout_ms)
 {
-	const char *reason = status->reason[0] ? verdict_reason(status) : verdict_unready(status);
+	const char *reason = status->reason[0] ? wait->verdict->reason : wait->verdict->unready;
 	char what[48], health[GROUP_HEALTH_MAX];
 
-	if (!reason && wait->reached == is_restored)
-		reason = missing_application(status);
+	if (!*reason && wait->reached == is_restored)
+		reason = missing_application(status) ?: "";
 	if (wait->reached == is_safe_to_stop && status->quorum.safe_to_stop &&
-	    indispensable(status))
-		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: no other host has the state of application '%s'; accept that with --force",
+	    indispensable(wait, status))
+		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s; accept that with --force",
 			    timeout_ms / 1000.0, status->node, status->group,
-			    indispensable(status));
+			    indispensable(wait, status));
 	if (wait->reached == is_safe_to_stop)
 		return fail(EXIT_UNKNOWN, "timed out after %.1f s: node %u of group %s is not safe to stop: %s",
 			    timeout_ms / 1000.0, status->node, status->group,
@@ -211,7 +218,7 @@ static int timed_out(const struct wait *wait, const struct ipc_status *status, i
 		    "timed out after %.1f s waiting for %s of %s: state %s, leader %u, delivered %"
 		    PRIu64 "%s%s", timeout_ms / 1000.0, what, status->group,
 		    text_state(status->state), status->leader, status->delivered,
-		    reason ? ": " : "", reason ? reason : "");
+		    *reason ? ": " : "", reason);
 }
 
 static int wait_run(const struct args *args)
@@ -219,8 +226,10 @@ static int wait_run(const struct args *args)
 	static const struct timespec pause = { .tv_nsec = POLL_MS * 1000000l };
 	int timeout_ms = settings.timeout_ms ? settings.timeout_ms : TIMEOUT_MS;
 	uint64_t end_us = now_us() + timeout_ms * 1000ull;
+	struct health_watch watch = { 0 };
 	struct wait wait = { 0 };
 	struct ipc_status status;
+	struct verdict verdict;
 	struct ipc *ipc;
 	int error, code = args_words(args, 2, 3);
 
@@ -229,6 +238,7 @@ static int wait_run(const struct args *args)
 	ipc = code ? NULL : ipc_get(&code);
 	if (!ipc)
 		return code;
+	wait.verdict = &verdict;
 	wait.start_us = now_us();
 	for (;;) {
 		wait.asked_us = now_us();
@@ -236,6 +246,8 @@ static int wait_run(const struct args *args)
 		error = ipc_status(ipc, args->word[0], &status);
 		if (error)
 			return ipc_fail(ipc, error);
+		health_watch(&watch, &status, wait.asked_us);
+		verdict_of(&status, &verdict);
 		if (wait.reached(&wait, &status))
 			return print_reached(&wait, &status);
 		if (wait.reached == is_leader_known && is_basic(&status))
@@ -255,7 +267,7 @@ COMMAND(wait, "wait", wait_run, CATEGORY_MONITOR,
 	"GROUP ready|restored|leader|voter|safe-to-stop|chosen [SLOT]",
 	"wait until a condition holds; chosen takes a SLOT", .example = "kv ready -t 2min",
 	.notes = "ready: this node accepts proposals or grants locks. restored: its application "
-		 "has also replayed the log. leader: a leader is known. voter: this node is a "
+		 "also runs and has caught up. leader: a leader is known. voter: this node is a "
 		 "voter. safe-to-stop: the group can continue without this node. chosen: this "
 		 "node has the log through SLOT. The default timeout is 60 seconds.",
-	.force = "with safe-to-stop, do not require the application's state on another host");
+	.force = "with safe-to-stop, do not require another host to take over the application");

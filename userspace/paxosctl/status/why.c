@@ -522,12 +522,15 @@ static void say_links(json_t *list, const struct ipc_status *status, unsigned in
 
 static void say_state(json_t *list, const struct ipc_status *status)
 {
-	unsigned int reason = node_reason(status);
+	unsigned int reason = health_reason(status);
 
 	if (status->state == PAXOS_STATE_STARTING || say_admission(list, status, reason) ||
 	    say_stopped(list, status, reason))
 		return;
 	say_impaired(list, status, reason);
+	if (!reason && health_is_stalled(status))
+		say(list, "check this node's disk and its links, also with large datagrams; on the other nodes, run: paxosctl status %s",
+		    status->group);
 	say_links(list, status, reason);
 	say_peers(list, status);
 	if (status->state == PAXOS_STATE_NO_QUORUM)

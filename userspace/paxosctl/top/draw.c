@@ -45,6 +45,7 @@ static unsigned int draw_group(struct canvas *canvas, unsigned int row,
 	const struct ipc_status *status = &group->status;
 	char cluster[UUID_TEXT_MAX], ballot[BALLOT_TEXT_MAX], quorum[QUORUM_TEXT_MAX];
 	unsigned int at;
+	struct verdict verdict;
 
 	at = canvas_text(canvas, row, 0, COLOR_HEAD, "group %s", status->group);
 	canvas_text(canvas, row++, at, COLOR_NONE, "  cluster %s  mode %s",
@@ -69,10 +70,10 @@ static unsigned int draw_group(struct canvas *canvas, unsigned int row,
 	canvas_text(canvas, row++, 0, COLOR_NONE, "chosen %" PRIu64 "  durable %" PRIu64
 		    "  first %" PRIu64 "  incarnation %" PRIu64 "  tolerance %d", status->chosen,
 		    status->durable, status->first, status->incarnation, status->quorum.tolerance);
-	if (has_application(status) && verdict_reason(status))
-		canvas_text(canvas, row++, 0, COLOR_WARN, "%s", verdict_reason(status));
-	else if (status->reason[0])
-		canvas_text(canvas, row++, 0, COLOR_WARN, "%s", status->reason);
+	verdict_of(status, &verdict);
+	if (status->reason[0] || health_is_stalled(status) ||
+	    (has_application(status) && verdict.reason[0]))
+		canvas_text(canvas, row++, 0, COLOR_WARN, "%s", verdict.reason);
 	if (status->damaged)
 		canvas_text(canvas, row++, 0, COLOR_WARN, "%" PRIu64 " slots are corrupt, being "
 			    "fetched from peers", status->damaged);

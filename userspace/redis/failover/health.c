@@ -2,8 +2,10 @@
 /* Watches this host's health, and reports it through PAXOS.HEALTH, PING and ROLE. */
 #include <stdio.h>
 
+#include "../../lib/health.h"
 #include "../clients/command.h"
 #include "../log/log.h"
+#include "../log/read.h"
 #include "../log/run.h"
 #include "../migrate/import.h"
 #include "../server/call.h"
@@ -21,7 +23,6 @@
  */
 #define CHECKS_PER_ELECTION 4
 #define GRACES_PER_ELECTION 2
-#define LEADERLESS_ELECTIONS 3
 #define CHECK_MIN_MS 10
 #define CHECK_MAX_MS 250
 
@@ -36,10 +37,10 @@ static struct {
 	enum problem problem;
 	char reason[256];
 	int64_t since_ms;	/* when the problem began; 0: there is none */
-	int64_t leaderless_ms;	/* when the node lost its leader; 0: it has one */
 	int64_t ready_ms;	/* when the node regained its quorum; 0: it has none */
 	int64_t election_ms;
 	bool down;
+	bool read_only;		/* the group is full, which is no reason to move clients */
 } health = { .election_ms = PAXOS_ELECTION_DEFAULT_MS };
 
 static enum problem found(enum problem problem, const char *reason)
@@ -61,23 +62,22 @@ static enum problem diagnose(void)
 {
 	struct log_status status;
 	const char *why = log_status(&status);
-	int64_t leaderless = track(&health.leaderless_ms, status.ready && !status.leader);
+	struct health node = health_of(&status.kernel);
 	int64_t ready = track(&health.ready_ms, status.ready);
 
 	health.election_ms = status.kernel.election_ms ?: health.election_ms;
+	health.read_only = node.scope == SCOPE_GROUP;
 	if (away_reason())
 		return found(PROBLEM_HOST, away_reason());
 	if (guard_reason())
 		return found(guard_overdue() ? PROBLEM_HOST : PROBLEM_HELD, guard_reason());
 	if (why)
 		return found(PROBLEM_HOST, why);
-	if (!status.ready)
-		return found(PROBLEM_HOST, status.reason[0] ? status.reason : status.state);
+	if (node.scope == SCOPE_HOST)
+		return found(PROBLEM_HOST, node.text);
 	/* Over a link that has returned in one direction, the node briefly counts a quorum. */
 	if (health.down && ready < health.election_ms / GRACES_PER_ELECTION)
 		return found(PROBLEM_HOST, "the quorum has only just returned");
-	if (leaderless > LEADERLESS_ELECTIONS * health.election_ms)
-		return found(PROBLEM_HOST, "no leader was elected");
 	if (run.slot < log_ready_slot())
 		return found(PROBLEM_HELD, "the server is replaying the log");
 	return import_reason() ? found(PROBLEM_GROUP, import_reason()) : PROBLEM_NONE;
@@ -125,7 +125,7 @@ bool health_prefers_others(void)
 
 void health_info(struct redis_info *info)
 {
-	const char *word = health.problem == PROBLEM_NONE ? "ok" : "unhealthy";
+	const char *word = health.problem == PROBLEM_NONE && !health.read_only ? "ok" : "unhealthy";
 
 	redis.info_text(info, "health", health.down ? "down" : word);
 }
@@ -136,6 +136,7 @@ static void tick(struct redis_ctx *ctx, void *user)
 
 	update();
 	report_update();
+	read_expire();
 	if (health.down && health.problem == PROBLEM_HOST)
 		disconnect_requesters();
 	if (health.down)
@@ -158,7 +159,11 @@ static int check(struct redis_ctx *ctx, struct redis_string **argv, int argc)
 {
 	const char *why = health_problem();
 
-	return why ? refuse(ctx, why) : redis.answer_status(ctx, "OK");
+	if (why)
+		return refuse(ctx, why);
+	/* A proxy that expects +OK must keep its readers connected. */
+	return redis.answer_status(ctx, health.read_only ? "OK for reads only: the log is full" :
+							   "OK");
 }
 
 static bool is_up(struct redis_filter *filter)

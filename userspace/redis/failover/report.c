@@ -64,6 +64,8 @@ void report_open(void)
 
 	log_status(&status);
 	reporter_open(&reporter, log_session(), &status.kernel, LOG_CLAIM_NAME);
+	/* The previous report must not pass for that of this server while it loads its data. */
+	report_update();
 	server = getpid();
 	atexit(on_exit_of_server);
 }

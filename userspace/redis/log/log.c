@@ -4,9 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../../lib/health.h"
 #include "../../lib/history.h"
 #include "../../lib/journal.h"
-#include "../../lib/log/reporter.h"
+#include "../../lib/log/session.h"
 #include "../../lib/names.h"
 #include "../server/call.h"
 #include "log.h"
@@ -191,7 +192,7 @@ void log_follow(uint64_t last)
 	struct log_status status;
 
 	log_status(&status);
-	ready_slot = reporter_ready_slot(&status.kernel);
+	ready_slot = health_log_end(&status.kernel);
 	following = true;
 	session_follow(session, last);
 }

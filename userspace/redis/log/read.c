@@ -209,6 +209,18 @@ void read_denied(const char *why)
 	refuse_all(&asked, why);
 }
 
+void read_expire(void)
+{
+	static int64_t advanced_ms;
+	static uint64_t slot;
+
+	if (!granted.first || slot != run.slot || (away() && !away_overdue()))
+		advanced_ms = clock_steady_ms();
+	else if (clock_steady_ms() - advanced_ms >= LOG_TIMEOUT_MS)
+		refuse_all(&granted, "this host is behind the log, and is not catching up");
+	slot = run.slot;
+}
+
 void read_expiry_failed(void)
 {
 	refuse_all(&held, "the deletion of an expired key could not be committed");

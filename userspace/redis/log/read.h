@@ -21,6 +21,8 @@ void read_flush(void);
 void read_again(void);
 /* Runs those whose slot was executed. */
 void read_all(void);
+/* Fails the reads that wait for a slot, if the log has stopped advancing.  Call it periodically. */
+void read_expire(void);
 /* Fails the reads that wait for the expiry of a key. */
 void read_expiry_failed(void);
 
