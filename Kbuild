@@ -45,7 +45,7 @@ paxos-y += $(addprefix kmod/core/consensus/, \
 	accept.o acceptor.o catchup.o deferred.o faulty.o feed.o forward.o learner.o noop.o \
 	pending.o pipeline.o prepare.o propose.o repair.o votes.o)
 paxos-y += $(addprefix kmod/core/leader/, \
-	barrier.o basic.o election.o heartbeat.o latency.o role.o space.o succession.o \
+	barrier.o basic.o detour.o election.o heartbeat.o latency.o role.o space.o succession.o \
 	survey.o transfer.o)
 paxos-y += $(addprefix kmod/core/snapshot/, \
 	install.o renew.o trim.o)

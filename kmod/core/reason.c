@@ -314,7 +314,7 @@ static u16 explain_unfit_leader(const struct paxos_replica *r, struct paxos_view
 	fault = paxos_survey_reach(r, leader).fault;
 	if (fault == PAXOS_LINK_SIZE_LIMIT || (fault && paxos_latency_outpaced(r, leader)))
 		return explain_link(v, v->leader, "the other voters", fault);
-	if (paxos_survey_link(r, leader).fault == PAXOS_LINK_SIZE_LIMIT)
+	if (paxos_survey_link(r, leader).fault == PAXOS_LINK_SIZE_LIMIT && paxos_detour(r) < 0)
 		return explain_link(v, v->leader, "this node", PAXOS_LINK_SIZE_LIMIT);
 	if (!r->peer[leader].summary.stalled)
 		return 0;

@@ -408,6 +408,7 @@ static void on_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	paxos_latency_tick(r);
 	paxos_election_tick(r, fx);
 	paxos_succession_tick(r, fx);
+	paxos_detour_tick(r);
 	paxos_accept_tick(r, fx);
 	paxos_prepare_tick(r, fx);
 	paxos_catchup_tick(r, fx);

@@ -129,6 +129,8 @@ enum paxos_cause {
 	PAXOS_CAUSE_PRIORITY,		/* another voter has a higher priority */
 	PAXOS_CAUSE_LINKS,		/* the leader's links are faulty */
 	PAXOS_CAUSE_NEVER,		/* the leader was reconfigured not to lead */
+	PAXOS_CAUSE_STALLED,		/* the leader cannot get its proposals chosen */
+	PAXOS_CAUSE_REMOVED,		/* the leader is no longer a voter */
 };
 
 /* A leadership transfer that the leader attempted without being asked. */

@@ -62,6 +62,8 @@ static void log_handover(struct paxos_group *group, const struct paxos_handover 
 		[PAXOS_CAUSE_PRIORITY] = "that node has a higher priority",
 		[PAXOS_CAUSE_LINKS] = "this node's links are much worse than the others",
 		[PAXOS_CAUSE_NEVER] = "this node has leader = never",
+		[PAXOS_CAUSE_STALLED] = "this node cannot get its proposals chosen",
+		[PAXOS_CAUSE_REMOVED] = "this node is no longer a voter",
 	};
 
 	if (handover->number == group->leadership.logged)

@@ -12,7 +12,7 @@
  * counts as silent.
  *
  * The core sees one path to the peer, which loses some datagrams at a failover and retransmits
- * them.  Probes need a session, so peers.c finds the working address of a peer that has none.
+ * them.  Probes need a session, so an unresponsive peer is sent HELLOs at both addresses.
  *
  * Called by the engine thread, under the engine lock.
  */

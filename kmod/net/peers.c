@@ -241,6 +241,26 @@ static bool is_up(const struct paxos_view *view, u16 node)
 	return false;
 }
 
+/*
+ * If @node does not respond and has two networks, store the address that is not in use in @to.  A
+ * HELLO goes there too, because failover.c can probe the addresses only within a session.
+ */
+bool paxos_peers_standby(struct paxos_group *group, u16 node, struct paxos_address *to)
+{
+	struct paxos_peer_address *peer;
+	bool found;
+
+	lockdep_assert_held(&group->lock);
+	spin_lock(&group->peers.lock);
+	peer = paxos_peers_find(&group->peers, node);
+	found = peer && paxos_peer_has_second(peer) && !is_up(&group->published.view, node);
+	if (found)
+		*to = peer->from[peer->turn == PAXOS_ADDRESS_SECOND ? PAXOS_ADDRESS_GIVEN :
+								      PAXOS_ADDRESS_SECOND];
+	spin_unlock(&group->peers.lock);
+	return found;
+}
+
 /* Switch to the next different address; false if there is none. */
 static bool try_next_address(struct paxos_peer_address *peer)
 {

@@ -100,6 +100,7 @@ int paxos_peers_unset(struct paxos_group *group, u16 node);
 void paxos_peers_configured(struct paxos_group *group);
 void paxos_peers_collect(struct paxos_group *group, struct paxos_peer_changes *changes);
 void paxos_peers_reported(struct paxos_group *group, u16 node, bool reachable);
+bool paxos_peers_standby(struct paxos_group *group, u16 node, struct paxos_address *to);
 void paxos_peers_poll(struct paxos_group *group);
 void paxos_peers_introduced(struct paxos_group *group);
 void paxos_peers_on_hello(struct paxos_group *group, int member);

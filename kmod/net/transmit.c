@@ -273,7 +273,7 @@ static u32 add_acks(struct paxos_group *group, u32 to, const struct paxos_burst 
 
 static enum paxos_traffic traffic_of(struct paxos_group *group, u32 member, u8 type)
 {
-	if (!paxos_message_is_bulk(type))
+	if (paxos_message_has_priority(type))
 		return PAXOS_TRAFFIC_CONTROL;
 	return paxos_reliable(group->transmit.paths, member) ? PAXOS_TRAFFIC_WINDOWED :
 							       PAXOS_TRAFFIC_NO_WINDOW;
@@ -283,6 +283,7 @@ static enum paxos_traffic traffic_of(struct paxos_group *group, u32 member, u8 t
 static void send_burst(struct paxos_group *group, const struct paxos_burst *burst, bool queued)
 {
 	u32 to = burst->to, all, acks;
+	struct paxos_address standby;
 	struct paxos_hdr hdr;
 	u64 counter;
 
@@ -296,6 +297,8 @@ static void send_burst(struct paxos_group *group, const struct paxos_burst *burs
 		for (; all; all &= all - 1)
 			send_to_member(group, __ffs(all),
 				       traffic_of(group, __ffs(all), burst->type));
+		if (burst->type == PAXOS_HELLO && paxos_peers_standby(group, hdr.to, &standby))
+			send_singly(group, &standby, PAXOS_TRAFFIC_CONTROL);
 	}
 }
 

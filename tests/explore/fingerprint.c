@@ -65,6 +65,8 @@ static void clear_timers(struct paxos_replica *r)
 	CLEAR(r->heartbeat.delayed_from);
 	CLEAR(r->heartbeat.delayed_us);
 	CLEAR(r->journal.waiting_us);
+	CLEAR(r->pending.delivered_us);
+	CLEAR(r->barriers.answered_us);
 	CLEAR(r->basic.backoff_us);
 	r->basic.next_round_us = r->basic.next_round_us > NOW_US;
 }

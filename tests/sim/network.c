@@ -98,9 +98,10 @@ static u64 cross_slow_link(struct sim *sim, const struct packet *packet, u64 fro
 {
 	struct network *network = &sim->network;
 	u64 *busy_us = &network->slow_busy_us[packet->from];
+	u32 ends = 1u << packet->from | 1u << packet->to;
 	u64 bytes = packet->payload->length + PAXOS_DATAGRAM_OVERHEAD;
 
-	if (packet->from != network->slow_node && packet->to != network->slow_node &&
+	if (!(ends & 1u << network->slow_node && ends & network->slow_peers) &&
 	    network->slowness != SLOW_ALL_LOSSY && network->slowness != SLOW_ALL_THIN)
 		return from_us;
 	switch (network->slowness) {
@@ -109,6 +110,11 @@ static u64 cross_slow_link(struct sim *sim, const struct packet *packet, u64 fro
 	case SLOW_DELAY:
 		/* In each direction, so a round trip takes 0.3 election timeouts longer. */
 		return from_us + 150ull * sim->config.election_ms;
+	case SLOW_QUEUE:
+		if (packet->from != network->slow_node ||
+		    paxos_message_has_priority(packet->head.type))
+			return from_us;
+		return from_us + 400ull * sim->config.election_ms;
 	case SLOW_DISTANCE:
 		return from_us + 100ull * sim->config.election_ms;
 	case SLOW_ALL_LOSSY:

@@ -342,6 +342,7 @@ enum slowness {
 	SLOW_DELAY,
 	SLOW_BANDWIDTH,
 	SLOW_SIZE_LIMIT,
+	SLOW_QUEUE,
 	SLOW_DISK,
 	SLOW_CUT_LINK,
 	/* With these, no other voter would do better, so the leader must keep its role. */
@@ -354,6 +355,7 @@ enum slowness {
 struct network {
 	u8 slowness;			/* enum slowness: of the links of @slow_node */
 	u32 slow_node;
+	u32 slow_peers;			/* mask: the other ends of those links */
 	u64 slow_busy_us[NODES_MAX];	/* the queue of a thin uplink is empty then */
 	u64 extra_us[NODES_MAX];	/* all that this node sends is so much later */
 	u64 site_us[SITES];		/* the delay for entering or leaving a site */

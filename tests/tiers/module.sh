@@ -5,7 +5,7 @@
 
 add_tiers check selftests:270 storage:200 protocol:190 timing:180 realtime:180
 add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:310 reports:340 \
-	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100
+	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100 detours:600
 
 cluster_parts="load errors cluster loss partition consumer limits"
 interface_parts="config netlink gid examples swarm follow"
@@ -81,5 +81,7 @@ tier_reports() {
 	in_guest stock lab 900 reports --virtual-time && library_tests full 900 tiebreaker &&
 		{ lacks history "reports beside 7570b97" || with_module stock tests/system/upgrade/reports; }
 }
+
+tier_detours() { in_guest stock lab 3600 detours --virtual-time --append clearcpuid=erms; }
 
 tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }

@@ -53,7 +53,7 @@ tier_powercuts-mutants() {
 }
 
 upgrade_from() { with_module stock tests/system/upgrade/hosts "$@"; }
-tier_upgrades() { upgrade_from 7570b97; }
+tier_upgrades() { upgrade_from 7570b97 && upgrade_from 22fbbf82; }
 
 tier_upgrades-old() {
 	# shellcheck disable=SC2046 # no word with LONG=1

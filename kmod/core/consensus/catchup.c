@@ -7,7 +7,7 @@
  * quorum.  The entry comes with a ballot that is not below the one that chose it.
  *
  * A node asks the leader first, and for all later slots too, so that the leader's stream has no
- * further gap.  Without a link to the leader, it asks the peer that relays its proposals instead.
+ * further gap.  If a peer relays its proposals, it asks that peer instead.
  * If that brings no progress, it asks each peer in turn for a bounded range.
  *
  * This file owns @r->fetch.  Entries are stored in the step for a LEARNT.  The flush sends a LEARN
@@ -102,6 +102,8 @@ void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 
 	/* With the gap filled, the announced commit index may cover the slots after it (rule 5). */
 	if (!r->ballot)
 		paxos_learner_commit_index(r, r->learner.heard_ballot, r->learner.heard_commit);
+	if (from == r->fetch.peer)
+		r->fetch.learnt_us = r->now_us;
 	/* The reply ends at @m->slot, which may be before the last requested slot. */
 	if (m->slot && from == r->fetch.peer)
 		r->fetch.through = port_min(r->fetch.through, m->slot);
@@ -239,13 +241,28 @@ static bool is_slower_source(const struct paxos_replica *r, unsigned int a, unsi
 /* Is it worth waiting for the next slot from @member, although @other could send it? */
 static bool worth_awaiting(const struct paxos_replica *r, int member, unsigned int other)
 {
-	return slot_arriving(r, member) && !is_slower_source(r, member, other);
+	return slot_arriving(r, member) && !is_slower_source(r, member, other) &&
+	       (paxos_detour(r) < 0 || member != paxos_leader(r));
 }
 
-/* If a peer is ahead and the commit index has stalled for a retry interval, send a LEARN. */
+/* Do the slots still trickle in from elsewhere, because @relay has no feed for this node? */
+static bool lacks_feed(const struct paxos_replica *r, int relay)
+{
+	u64 fed_us = port_max(r->fetch.sent_us, r->fetch.peer == relay ? r->fetch.learnt_us : 0);
+
+	return relay >= 0 && relay != paxos_leader(r) && r->paths.link[relay].acknowledges &&
+	       r->peer[relay].trim <= r->commit && !slot_arriving(r, relay) &&
+	       r->moved_us > fed_us + paxos_retry_us(r, relay, 0);
+}
+
+/*
+ * Send a LEARN if a peer is ahead and the commit index has stalled for a retry interval, or if a
+ * relay must start a feed.
+ */
 void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	int peer = pick_source(r);
+	bool subscribe = lacks_feed(r, upstream(r));
+	int peer = subscribe ? upstream(r) : pick_source(r);
 	u64 timeout_us;
 
 	/* A full journal could not store the fetched entries. */
@@ -254,8 +271,9 @@ void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	}
 	timeout_us = paxos_retry_us(r, r->fetch.through ? r->fetch.peer : peer, 0);
-	if (r->now_us - port_max(r->moved_us, r->fetch.sent_us) >= timeout_us &&
-	    !worth_awaiting(r, r->fetch.peer, peer) && !worth_awaiting(r, paxos_leader(r), peer))
+	if (subscribe ||
+	    (r->now_us - port_max(r->moved_us, r->fetch.sent_us) >= timeout_us &&
+	     !worth_awaiting(r, r->fetch.peer, peer) && !worth_awaiting(r, paxos_leader(r), peer)))
 		send_learn(r, fx, peer, r->peer[peer].commit);
 }
 
@@ -292,12 +310,12 @@ static void fill_gap(struct paxos_replica *r, struct paxos_effects *fx)
 		send_learn(r, fx, peer, r->learner.heard_commit);
 }
 
-/* A commit notice can overtake the leader's stream, so only a gap in the stream itself counts. */
-static void fill_stream_gap(struct paxos_replica *r, struct paxos_effects *fx, u8 leader)
+/* A commit notice can overtake the stream of slots, so only a gap in the stream itself counts. */
+static void fill_stream_gap(struct paxos_replica *r, struct paxos_effects *fx, u8 source)
 {
-	if (has_gap(r, leader) && !fetch_stuck(r) && r->peer[leader].trim <= r->commit &&
-	    (!r->fetch.through || r->fetch.peer == leader))
-		send_learn(r, fx, leader, r->peer[leader].commit);
+	if (has_gap(r, source) && !fetch_stuck(r) && r->peer[source].trim <= r->commit &&
+	    (!r->fetch.through || r->fetch.peer == source))
+		send_learn(r, fx, source, r->peer[source].commit);
 }
 
 /* A new leader delivers nothing until it has the slots that promises report as chosen. */
@@ -312,7 +330,7 @@ static void fetch_reported(struct paxos_replica *r, struct paxos_effects *fx)
 /* Send a LEARN if slots are known to be missing, without waiting for the tick's timeout. */
 void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
 {
-	int leader;
+	int source;
 
 	if (r->fetch.through && r->commit >= r->fetch.through)
 		continue_fetch(r, fx);
@@ -320,11 +338,17 @@ void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		return;
 	if (paxos_leads(r) && r->phase1.reported_commit > r->commit)
 		fetch_reported(r, fx);
-	leader = paxos_leader(r);
-	if (can_stream(r, leader) && r->peer[leader].stream_slot)
-		fill_stream_gap(r, fx, leader);
+	source = paxos_detour(r) < 0 ? paxos_leader(r) : paxos_detour(r);
+	if (can_stream(r, source) && r->peer[source].stream_slot)
+		fill_stream_gap(r, fx, source);
 	else if (r->learner.heard_commit > r->commit)
 		fill_gap(r, fx);
+}
+
+/* upstream() has changed, so ask it next, even if the last LEARN brought no progress. */
+void paxos_fetch_restart(struct paxos_replica *r)
+{
+	r->fetch = (struct paxos_fetch) { .peer = r->fetch.peer };
 }
 
 /* Stop waiting for the reply to the last LEARN. */

@@ -205,6 +205,7 @@ struct paxos_pending {
 	u32 clients_end;		/* the elements of @client from this one on are free */
 	u32 unanswered;			/* elements in use in those two arrays */
 	u64 unanswered_bytes;		/* the total length of their values */
+	u64 delivered_us;		/* when one of them was last delivered */
 	u64 renewed_evictions;		/* the table's eviction count when epochs were renewed */
 	struct paxos_old_filter old_filter;	/* converts the epochs of log format 1 */
 	int next_hop;			/* the member that proposals are forwarded to; -1: none */
@@ -224,6 +225,7 @@ struct paxos_fetch {
 	u64 from;			/* the first slot requested */
 	u64 through;			/* it ends when this slot is chosen; 0: it has ended */
 	u64 sent_us;
+	u64 learnt_us;			/* the last LEARNT from @peer since then; 0: none */
 	u8 peer;			/* the member that it was sent to */
 	bool following;			/* its count was PAXOS_LEARN_ALL */
 };
@@ -370,6 +372,7 @@ void paxos_on_learnt(struct paxos_replica *r, const struct paxos_message *m, u8 
 		     struct paxos_effects *fx);
 void paxos_catchup_tick(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_catchup_flush(struct paxos_replica *r, struct paxos_effects *fx);
+void paxos_fetch_restart(struct paxos_replica *r);
 void paxos_fetch_cancel(struct paxos_replica *r);
 void paxos_fetch_forget_member(struct paxos_replica *r, unsigned int member);
 void paxos_fetch_on_trimmed(struct paxos_replica *r, u8 from);

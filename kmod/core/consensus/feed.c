@@ -11,7 +11,7 @@
  * path is backlogged.  A slow follower therefore falls behind without a gap in its stream, and
  * never slows the others.
  *
- * A follower also keeps a following feed open while its peer has no link to the leader (row 19),
+ * A follower also keeps a following feed open while its peer uses it as a relay (row 19),
  * and passes each slot on as it delivers it.
  *
  * This file owns @r->feeds.  All messages are sent from the flush.

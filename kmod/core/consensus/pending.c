@@ -268,6 +268,7 @@ static void client_delivered(struct paxos_replica *r, const struct paxos_chosen 
 		answer_delivered(fx, o->cookie, true, first);
 		if (o->cookie && first == chosen->slot)
 			fx->answer[fx->answers - 1].ballot = chosen->ballot;
+		r->pending.delivered_us = r->now_us;
 		release_outstanding(r, o);
 	}
 }
@@ -303,6 +304,7 @@ void paxos_pending_delivered(struct paxos_replica *r, const struct paxos_chosen 
 		.ballot = chosen->ballot,
 	};
 	paxos_answer(fx, o->cookie, &a);
+	r->pending.delivered_us = r->now_us;
 	release_outstanding(r, o);
 }
 
@@ -557,7 +559,7 @@ static void abandon_proposals(struct paxos_replica *r, struct paxos_effects *fx)
 
 /*
  * Row 19: the member to send proposals and barriers to.  This is the leader if the link to it
- * works, or else a peer that has a leader and can relay.  Returns -1 if there is neither.
+ * works well, or else a peer that has a leader and can relay.  Returns -1 if there is neither.
  * Proposals then keep waiting, so they can still be withdrawn.
  */
 int paxos_pending_next_hop(const struct paxos_replica *r)
@@ -565,6 +567,8 @@ int paxos_pending_next_hop(const struct paxos_replica *r)
 	int direct = paxos_leader(r), next_hop;
 	u16 leader;
 
+	if (paxos_detour(r) >= 0)
+		return paxos_detour(r);
 	if (direct >= 0 && paxos_linked(r, direct))
 		return direct;
 	for (next_hop = 0; next_hop < r->members; next_hop++) {

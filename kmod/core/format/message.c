@@ -43,6 +43,12 @@ bool paxos_message_is_bulk(u8 type)
 	       type == PAXOS_PROMISE || type == PAXOS_TABLE || type == PAXOS_CHANNEL;
 }
 
+/* True if @type overtakes values in the host's queues.  A SURVEY must measure those queues. */
+bool paxos_message_has_priority(u8 type)
+{
+	return !paxos_message_is_bulk(type) && type != PAXOS_SURVEY;
+}
+
 /*
  * True if a path retransmits messages of @type.  The other types set up sessions, measure the
  * link, are repeated anyway or are the path's own feedback.

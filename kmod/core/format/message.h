@@ -436,6 +436,7 @@ u32 paxos_writer_end(struct paxos_writer *writer, const struct paxos_message *fi
 const char *paxos_message_name(u8 type);
 bool paxos_message_has_entries(u8 type);
 bool paxos_message_is_bulk(u8 type);
+bool paxos_message_has_priority(u8 type);
 bool paxos_message_is_tracked(u8 type);
 
 #endif /* _PAXOS_CORE_MESSAGE_H */

@@ -331,6 +331,7 @@ static bool answer_barrier(struct paxos_replica *r, struct paxos_barrier *b,
 		paxos_answer(fx, b->cookie, &own);
 	else if (r->peer[b->from].session == b->session)
 		paxos_send(fx, paxos_bit(b->from), 0, &m);
+	r->barriers.answered_us = r->now_us;
 	free_barrier(r, b);
 	return true;
 }
@@ -378,6 +379,9 @@ static void send_due_barriers(struct paxos_replica *r, int next_hop, struct paxo
 		*newest = port_max(*newest, b->number);
 	}
 	send_barrier(r, fx, next_hop, own, 0);
+	/* A request is relayed only once, so that of a peer cannot take this node's detour. */
+	if (paxos_detour(r) >= 0 && paxos_leader(r) >= 0)
+		next_hop = paxos_leader(r);
 	send_barrier(r, fx, next_hop, relayed, PAXOS_FLAG_RELAYED);
 }
 

@@ -136,12 +136,12 @@ static u32 waiting_origins(const struct paxos_replica *r)
 	for (; slot <= r->commit; slot++) {
 		at = paxos_slot_at(r, slot);
 		origin = at ? paxos_replica_member(r, at->entry.id.origin) : -1;
-		if (origin < 0 || origin == r->self ||
-		    (at->votes & paxos_bit(r->self) && paxos_votes_suffice(r, slot, origin)))
+		if (origin < 0 || origin == r->self)
 			continue;
-		origins |= paxos_bit(origin);
-		if (!paxos_linked(r, origin))
-			origins |= possible_relays(r);
+		if (!(at->votes & paxos_bit(r->self) && paxos_votes_suffice(r, slot, origin)))
+			origins |= paxos_bit(origin);
+		if (!r->peer[origin].leader_ballot || !paxos_linked(r, origin))
+			origins |= possible_relays(r) & ~paxos_bit(origin);
 	}
 	return origins & r->other_members;
 }

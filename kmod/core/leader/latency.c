@@ -16,6 +16,7 @@
 #define SLOW_PERIODS	3u
 #define HOLD_US		30000000ull	/* see extend_slow_hold(); doubles with each strike */
 #define STRIKES_MAX	5u
+#define MOVING_FACTOR	4u		/* see paxos_latency_stalled() */
 
 /* @writes more journal writes have completed, which took the device @total_us together. */
 void paxos_replica_wrote(struct paxos_replica *r, u64 writes, u64 total_us)
@@ -43,8 +44,8 @@ bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int membe
 
 	if (!reach.fault && !than_reach.fault)
 		return write_us && paxos_much_less(write_us, than_us);
-	return reach.cost_us &&
-	       paxos_much_less(write_us + reach.cost_us, than_us + than_reach.cost_us);
+	return reach.cost_us && paxos_much_less(write_us + paxos_survey_cost_us(reach, than_reach),
+						than_us + than_reach.cost_us);
 }
 
 /* Could a majority commit much faster without @member, going by the latest reports? */
@@ -74,16 +75,32 @@ bool paxos_latency_slow_disk(const struct paxos_replica *r, unsigned int member)
 	       !(member == r->self ? r->latency.links : r->peer[member].summary.slow_links);
 }
 
-/* How long this node, as leader, has had undecided proposals and no commit. */
-u64 paxos_latency_stalled_us(const struct paxos_replica *r)
+/* Has another voter acknowledged any part of a value within an election timeout? */
+static bool values_are_moving(const struct paxos_replica *r)
 {
-	return paxos_leads(r) ? r->now_us - port_max(r->latency.idle_us, r->moved_us) : 0;
+	const struct paxos_path *path;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++) {
+		path = r->voters & paxos_bit(i) ? paxos_reliable(&r->paths, i) : NULL;
+		if (path && r->drained_us < path->bulk.acked_us + paxos_election_us(r))
+			return true;
+	}
+	return false;
 }
 
-/* Has that lasted for the settling time? */
+/*
+ * Has this node, as leader, had undecided proposals and no commit for the settling time?  Values
+ * that are still crossing a saturated link get longer, because a successor would start over.
+ */
 bool paxos_latency_stalled(const struct paxos_replica *r)
 {
-	return paxos_latency_stalled_us(r) >= paxos_settle_us(r);
+	u64 since_us = port_max(r->latency.idle_us, r->moved_us);
+
+	if (!paxos_leads(r) || r->drained_us < since_us + paxos_settle_us(r))
+		return false;
+	return !values_are_moving(r) ||
+	       r->drained_us >= since_us + MOVING_FACTOR * paxos_settle_us(r);
 }
 
 /*
@@ -102,6 +119,15 @@ static void extend_slow_hold(struct paxos_replica *r)
 	l->strikes += l->strikes < STRIKES_MAX;
 }
 
+/* This node hands over because it is stalled.  A successor with a slow disk must not hand back. */
+void paxos_latency_on_stall(struct paxos_replica *r)
+{
+	if (!r->latency.slow)
+		r->latency.links = true;
+	extend_slow_hold(r);
+	paxos_schedule_hellos(r);
+}
+
 static void evaluate_period(struct paxos_replica *r)
 {
 	struct paxos_latency *l = &r->latency;
@@ -114,10 +140,8 @@ static void evaluate_period(struct paxos_replica *r)
 		l->slow_periods += l->slow_periods < SLOW_PERIODS;
 		l->links = r->survey.reach.fault;
 	}
-	/* A stalled leader has already let the settling time pass, and has nothing to lose. */
-	l->slow = (l->slow_periods == SLOW_PERIODS &&
-		   r->now_us - l->slow_since_us >= paxos_settle_us(r)) ||
-		  (l->slow_periods && (l->slow || paxos_latency_stalled(r)));
+	l->slow = l->slow_periods == SLOW_PERIODS &&
+		  r->now_us - l->slow_since_us >= paxos_settle_us(r);
 	if (l->slow && paxos_leads(r))
 		extend_slow_hold(r);
 }

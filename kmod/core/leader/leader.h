@@ -91,6 +91,7 @@ struct paxos_barriers {
 	struct paxos_barrier pool[PAXOS_BARRIERS_MAX];
 	u64 next_number;		/* from 1; a later barrier has a higher number */
 	u32 count;			/* elements of @pool in use */
+	u64 answered_us;		/* when one was last answered */
 };
 
 /* Journal space, as of the last flush. */
@@ -113,6 +114,7 @@ struct paxos_succession {
 	u64 last_us;			/* when it began; 0: there was none */
 	u32 tried;			/* the members already tried for @last.cause */
 	u8 backoff;			/* the number of recent attempts because of priority */
+	u8 escapes;			/* the same because of a stall or faulty links */
 	u64 pinned;			/* this node's ballot, if an administrator made it leader */
 	bool never;			/* this node is configured not to lead */
 	bool stopping;			/* this node is about to stop */
@@ -130,7 +132,7 @@ struct paxos_latency {
 	u8 slow_periods;		/* consecutive slow periods, up to SLOW_PERIODS */
 	u64 slow_since_us;		/* the end of the first of them */
 	bool slow;			/* this node has been slow for long enough to count */
-	bool links;			/* its links were faulty in the last slow period */
+	bool links;			/* it was last slow because of faulty links or a stall */
 	u8 strikes;			/* how often it was slow while this node led */
 	u64 hold_until_us;		/* it is reported as slow until then, even if it recovers */
 	u64 idle_us;			/* the last tick at which it had no undecided proposal */
@@ -173,6 +175,18 @@ struct paxos_survey {
 	u32 spread_us;			/* of the link whose round ended last */
 	struct paxos_link_quality reach;	/* see paxos_survey_reach() */
 	struct paxos_bad_link bad_link;
+};
+
+/* A follower's choice between its link to the leader and a relay. */
+struct paxos_detour {
+	u64 ballot;			/* of the leader that the other fields apply to */
+	bool active;			/* requests and slots go through @relay */
+	u8 relay;			/* the member that was chosen last */
+	u8 backoff;			/* the number of recent detours that did not help */
+	u64 changed_us;			/* the last change of the route or the leader */
+	u64 needed_us;			/* when the detour last had a cause */
+	u64 no_proposal_us;		/* the last tick without an outstanding proposal */
+	u64 no_barrier_us;		/* the last tick without a barrier */
 };
 
 /* Is the time @a_us so much less than @b_us that the difference justifies a hand-over? */
@@ -226,14 +240,16 @@ bool paxos_latency_much_faster(const struct paxos_replica *r, unsigned int membe
 bool paxos_latency_outpaced(const struct paxos_replica *r, unsigned int member);
 bool paxos_latency_slow(const struct paxos_replica *r, unsigned int member);
 bool paxos_latency_slow_disk(const struct paxos_replica *r, unsigned int member);
-u64 paxos_latency_stalled_us(const struct paxos_replica *r);
 bool paxos_latency_stalled(const struct paxos_replica *r);
+void paxos_latency_on_stall(struct paxos_replica *r);
 void paxos_latency_tick(struct paxos_replica *r);
 u64 paxos_latency_of_quorum(const struct paxos_replica *r);
 
 /* survey.c */
 struct paxos_link_quality paxos_survey_link(const struct paxos_replica *r, unsigned int member);
 struct paxos_link_quality paxos_survey_reach(const struct paxos_replica *r, unsigned int member);
+u32 paxos_survey_cost_us(struct paxos_link_quality link, struct paxos_link_quality other);
+bool paxos_survey_much_better(struct paxos_link_quality link, struct paxos_link_quality than);
 void paxos_survey_flush(struct paxos_replica *r, struct paxos_effects *fx);
 void paxos_on_survey(struct paxos_replica *r, const struct paxos_message *m, u8 from,
 		     struct paxos_effects *fx);
@@ -241,6 +257,9 @@ void paxos_on_survey_ack(struct paxos_replica *r, const struct paxos_message *m,
 void paxos_survey_tick(struct paxos_replica *r);
 void paxos_survey_report(const struct paxos_replica *r, int to, struct paxos_summary *summary);
 void paxos_survey_view(const struct paxos_replica *r, struct paxos_view *v);
+
+/* detour.c */
+void paxos_detour_tick(struct paxos_replica *r);
 
 /* basic.c */
 void paxos_basic_abort_round(struct paxos_replica *r);

@@ -3,21 +3,22 @@
  * Succession: which voter should lead next, and when a leader hands over by itself.
  *
  * All nodes order the voters in the same way: slow ones last, then by priority, then by id.
- * A leader hands over to the first suitable one when it is about to stop, when its journal is full,
- * when its disk or its links make it slow, or when that voter has a higher priority.  After a
- * leader has failed, the followers campaign in the same order.  transfer.c moves the leadership,
- * and safety depends on none of this.
+ * A leader hands over to the first suitable one when it is about to stop or is removed, when its
+ * journal is full, when it is stalled, when its disk or its links make it slow, or when that voter
+ * has a higher priority.  After a leader has failed, the followers campaign in the same order.
+ * transfer.c moves the leadership, and safety depends on none of this.
  *
  * A voter can be configured never to lead.  It is not in the order and does not campaign, but it
  * votes and serves chosen slots as usual, so a candidate that lags catches up from it.
  *
- * This file owns r->succession.  A hand-over begins on a tick, or for a stop in the slow path of
- * flush.  The caller sets the priority and announces a stop between steps.
+ * This file owns r->succession.  A hand-over begins on a tick, or for a stop or a removal in the
+ * slow path of flush.  The caller sets the priority and announces a stop between steps.
  */
 #include "../../../include/paxos/version.h"
 #include "../state/state.h"
 
 #define BACKOFF_MAX	6u	/* doublings of the time between attempts for priority */
+#define ESCAPES_MAX	4u	/* the same for a stall or faulty links */
 
 static u8 priority_of(const struct paxos_replica *r, unsigned int i)
 {
@@ -77,8 +78,9 @@ static bool suits_cause(const struct paxos_replica *r, unsigned int i, enum paxo
 
 	switch (cause) {
 	case PAXOS_CAUSE_SLOW:
-	case PAXOS_CAUSE_LINKS:
 		return is_fit(r, i) && paxos_latency_much_faster(r, i, r->self);
+	case PAXOS_CAUSE_LINKS:
+		return paxos_latency_much_faster(r, i, r->self);
 	case PAXOS_CAUSE_PRIORITY:
 		return priority_of(r, i) > r->settings.priority && fit_since_us &&
 		       r->now_us - fit_since_us >= paxos_settle_us(r);
@@ -215,21 +217,38 @@ static bool attempt_in_turn(struct paxos_replica *r, enum paxos_cause cause)
 }
 
 /*
- * Hand over to a voter with a higher priority.  The backoff limits the damage from a preferred node
- * that keeps failing.
+ * The same, but each of the recent @attempts doubles the pause, up to @most times.  That limits the
+ * damage from a preferred node that keeps failing, and from a fault that every leader would have.
  */
-static void follow_priority(struct paxos_replica *r)
+static bool attempt_with_backoff(struct paxos_replica *r, enum paxos_cause cause, u8 *attempts,
+				 u8 most)
 {
-	struct paxos_succession *s = &r->succession;
-
-	if (pause_elapsed(r, paxos_settle_us(r) << (BACKOFF_MAX + 1)))
-		s->backoff = 0;
-	if (!is_pinned(r) && pause_elapsed(r, paxos_settle_us(r) << s->backoff) &&
-	    attempt_in_turn(r, PAXOS_CAUSE_PRIORITY))
-		s->backoff += s->backoff < BACKOFF_MAX;
+	if (pause_elapsed(r, paxos_settle_us(r) << (most + 1))) {
+		*attempts = 0;
+		r->succession.tried = 0;
+	}
+	if (!pause_elapsed(r, paxos_settle_us(r) << *attempts) || !attempt_in_turn(r, cause))
+		return false;
+	*attempts += *attempts < most;
+	return true;
 }
 
-/* As leader: hand over because of the setting, a full journal, slowness or priority. */
+/* Hand over if this leader commits nothing, or much more slowly than another voter would. */
+static bool attempt_if_unfit(struct paxos_replica *r)
+{
+	u8 *escapes = &r->succession.escapes;
+
+	if (paxos_latency_stalled(r) &&
+	    attempt_with_backoff(r, PAXOS_CAUSE_STALLED, escapes, ESCAPES_MAX)) {
+		paxos_latency_on_stall(r);
+		return true;
+	}
+	if (r->latency.slow && r->latency.links)
+		return attempt_with_backoff(r, PAXOS_CAUSE_LINKS, escapes, ESCAPES_MAX);
+	return r->latency.slow && attempt_in_turn(r, PAXOS_CAUSE_SLOW);
+}
+
+/* As leader: hand over because of the setting, a full journal, a stall, slowness or priority. */
 void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *fx)
 {
 	unsigned int i;
@@ -238,7 +257,8 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 		return;
 	for (i = 0; i < r->members; i++)
 		track_fitness(r, i);
-	if (!paxos_leads(r))
+	/* Two stalled voters must not keep handing over to each other. */
+	if (!paxos_leads(r) && r->succession.last.cause != PAXOS_CAUSE_STALLED)
 		r->succession.tried = 0;
 	if (!paxos_leads(r) || r->transfer.to || !pause_elapsed(r, 2 * paxos_election_us(r)))
 		return;
@@ -246,12 +266,11 @@ void paxos_succession_tick(struct paxos_replica *r, const struct paxos_effects *
 		attempt_in_turn(r, PAXOS_CAUSE_NEVER);
 	else if (fx->journal_full && !r->space.group_full)
 		attempt_in_turn(r, PAXOS_CAUSE_FULL);
-	else if (!r->latency.slow ||
-		 !attempt_in_turn(r, r->latency.links ? PAXOS_CAUSE_LINKS : PAXOS_CAUSE_SLOW))
-		follow_priority(r);
+	else if (!attempt_if_unfit(r) && !is_pinned(r))
+		attempt_with_backoff(r, PAXOS_CAUSE_PRIORITY, &r->succession.backoff, BACKOFF_MAX);
 }
 
-/* ---- a planned stop ---- */
+/* ---- a planned stop or a removal ---- */
 
 /*
  * This node is about to stop: it notifies its peers, hands over if it leads, and never campaigns
@@ -288,13 +307,17 @@ static bool quorum_remains(const struct paxos_replica *r)
 }
 
 /*
- * As a stopping leader: try each successor once.  Give up if all have been tried, or if no majority
- * would remain.
+ * As a leader that stops or is removed: try each successor once.  A stopping one gives up if all
+ * have been tried, or if no majority would remain.
  */
 void paxos_succession_flush(struct paxos_replica *r)
 {
 	struct paxos_succession *s = &r->succession;
 
+	/* The old slots are finished.  Once the change is complete, the peers ignore this node. */
+	if (paxos_leads(r) && !paxos_is_basic(r) && !(r->voters & paxos_bit(r->self)) &&
+	    !s->stopping && !r->transfer.to)
+		attempt_handover(r, PAXOS_CAUSE_REMOVED);
 	if (!s->stopping || !s->led || !paxos_leads(r))
 		return;
 	s->stop_us = r->now_us;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * The survey: measuring the links between voters, so that latency.c can compare them.
+ * The survey: measuring the links between voters, for latency.c and detour.c to compare.
  *
  * Ordinary traffic shows that the leader's paths are slow, but not whether a follower's would be
  * any better.  A voter that sees signs of trouble on a path therefore asks for a survey in its
@@ -158,19 +158,35 @@ static struct paxos_link_quality find_reach(const struct paxos_replica *r)
 	return reach;
 }
 
+/*
+ * The cost of @link in a comparison with @other.  Bandwidth limits the rate at any distance, and a
+ * thin link's cost omits its round trip.  A healthy link is then not charged for distance either,
+ * but at most for half the spread that would make it thin.
+ */
+u32 paxos_survey_cost_us(struct paxos_link_quality link, struct paxos_link_quality other)
+{
+	if (link.fault || other.fault != PAXOS_LINK_BANDWIDTH)
+		return link.cost_us;
+	return port_min(link.cost_us, TRAINS_PER_VALUE * THIN_US / 2);
+}
+
+/* Is @link measured, and much faster than @than? */
+bool paxos_survey_much_better(struct paxos_link_quality link, struct paxos_link_quality than)
+{
+	return link.cost_us && paxos_much_less(paxos_survey_cost_us(link, than), than.cost_us);
+}
+
 /* Is @link worth reporting?  Not if it is merely as thin or as long as the group's other links. */
 static bool is_bad(const struct paxos_replica *r, struct paxos_link_quality link)
 {
 	unsigned int i;
-	u32 cost_us;
 
 	if (link.fault != PAXOS_LINK_BANDWIDTH && link.fault != PAXOS_LINK_DELAY)
 		return link.fault;
-	for (i = 0; i < r->members; i++) {
-		cost_us = i == r->self || is_surveyed(r, i) ? paxos_survey_reach(r, i).cost_us : 0;
-		if (cost_us && paxos_much_less(cost_us, link.cost_us))
+	for (i = 0; i < r->members; i++)
+		if ((i == r->self || is_surveyed(r, i)) &&
+		    paxos_survey_much_better(paxos_survey_reach(r, i), link))
 			return true;
-	}
 	return false;
 }
 
@@ -242,8 +258,7 @@ static bool round_is_over(const struct paxos_replica *r, const struct paxos_surv
 /*
  * The trains have no congestion control, so they must be rare with any election timeout.  Those for
  * all peers together take at most half of a thin link's time.  While the leader seems unfit, all
- * results must be equally recent, or a change that affects every link could move it.  A leader that
- * cannot commit needs new results at once.
+ * results must be equally recent, or a change that affects every link could move it.
  */
 static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_survey *link)
 {
@@ -252,8 +267,7 @@ static bool round_is_due(const struct paxos_replica *r, const struct paxos_link_
 	int leader = paxos_leader(r);
 
 	pause_us = port_max(pause_us, (u64)PAUSE_MIN_US);
-	if ((leader < 0 || !paxos_latency_outpaced(r, leader)) &&
-	    paxos_latency_stalled_us(r) < period_us(r))
+	if (leader < 0 || !paxos_latency_outpaced(r, leader))
 		pause_us <<= link->steady / ROUNDS_MIN;
 	return !link->rounds || r->now_us - link->round.sent_us >= pause_us;
 }

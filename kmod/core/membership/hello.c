@@ -42,15 +42,18 @@ bool paxos_hello_check_sessions(struct paxos_replica *r, const struct paxos_hdr 
 }
 
 /*
- * The ballot of the leader that peers can reach through this node, which may be that leader itself;
- * 0 if there is none.
+ * The ballot of the leader that member @to can reach through this node, which may be that leader
+ * itself; 0 if there is none.
  */
-static u64 reachable_leader_ballot(const struct paxos_replica *r)
+static u64 reachable_leader_ballot(const struct paxos_replica *r, int to)
 {
 	int leader = paxos_leader(r);
 
 	if (paxos_leads(r))
 		return r->ballot;
+	/* This makes the relay pass on each slot, and the leader notify the relay at once. */
+	if (paxos_detour(r) >= 0 && (to == paxos_detour(r) || to == leader))
+		return 0;
 	/* This node cannot relay to a leader that does not receive its messages. */
 	if (leader >= 0 && r->peer[leader].one_way)
 		return 0;
@@ -167,7 +170,7 @@ static void write_hello(struct paxos_replica *r, struct paxos_effects *fx, u16 n
 	m.number = watermark.incarnation;
 	m.ballot = watermark.promised;
 	m.slot = watermark.durable;
-	m.echo = reachable_leader_ballot(r);
+	m.echo = reachable_leader_ballot(r, to);
 	m.index = fx->journal_used;
 	m.count = PAXOS_LOG_FORMAT;
 	m.flags = (r->confirmed ? 0 : PAXOS_FLAG_FRESH) |

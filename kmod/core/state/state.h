@@ -204,6 +204,7 @@ struct paxos_replica {
 	struct paxos_succession succession;
 	struct paxos_latency latency;
 	struct paxos_survey survey;
+	struct paxos_detour detour;
 	struct paxos_basic basic;
 	struct paxos_barriers barriers;
 	struct paxos_space space;
@@ -429,6 +430,15 @@ static inline bool paxos_in_contact(const struct paxos_replica *r, unsigned int 
 static inline bool paxos_linked(const struct paxos_replica *r, unsigned int member)
 {
 	return paxos_in_contact(r, member) && !r->peer[member].one_way;
+}
+
+/* The relay that this node prefers to its link to the leader (leader/detour.c); -1: none. */
+static inline int paxos_detour(const struct paxos_replica *r)
+{
+	const struct paxos_detour *d = &r->detour;
+
+	return d->active && d->ballot == r->leader_ballot && paxos_linked(r, d->relay) ?
+	       d->relay : -1;
 }
 
 /* Does @member support direct votes, and barriers that carry a promise? */

@@ -455,6 +455,87 @@ static void a_group_in_which_no_voter_may_lead_is_reported(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->reason_code, PAXOS_REASON_NO_CANDIDATE);
 }
 
+/* ---- stalls, removal and detours ---- */
+
+/* For @ms, the messages of @type from the nodes in @from to those in @to are lost. */
+static void lose_for(struct lab *lab, u32 ms, u32 from, u32 to, u8 type)
+{
+	u64 until_us = lab->now_us + ms * 1000ull;
+	u8 i, k;
+
+	while (lab->now_us < until_us) {
+		for (i = 0; i < lab->nodes; i++) {
+			lab_tick(lab, i, i ? 0 : 25);
+			lab_write(lab, i);
+			for (k = 0; k < lab->nodes; k++) {
+				if (from & paxos_bit(i) && to & paxos_bit(k))
+					lab_drop(lab, i, k, type);
+				while (lab_deliver(lab, i, k, 0))
+					;
+			}
+		}
+	}
+}
+
+static void a_stalled_leader_hands_over_to_a_slow_voter(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	set_never(lab, paxos_bit(C));
+	write_for(lab, 4000, paxos_bit(B));
+	KUNIT_ASSERT_TRUE(test, lab_view(lab, A)->peer[B].slow);
+	lab_propose(lab, A, "v", 1);
+	lose_for(lab, 2500, paxos_bit(A), 7, PAXOS_ACCEPT);
+	KUNIT_EXPECT_EQ(test, leader(lab), B);
+	KUNIT_EXPECT_EQ(test, log_find(lab, B, "v"), 1);
+}
+
+static void hand_overs_back_off_if_every_leader_stalls(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+	u64 before = rounds(lab);
+
+	lab_propose(lab, A, "v", 1);
+	lose_for(lab, 60000, 7, 7, PAXOS_ACCEPT);
+	KUNIT_EXPECT_GE(test, rounds(lab), before + 2);
+	KUNIT_EXPECT_LE(test, rounds(lab), before + 12);
+}
+
+static void every_voter_gets_a_turn_after_stalls(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	write_for(lab, 4000, paxos_bit(C));
+	lab_propose(lab, A, "v", 1);
+	lose_for(lab, 10000, paxos_bit(A) | paxos_bit(B), 7, PAXOS_ACCEPT);
+	KUNIT_EXPECT_EQ(test, leader(lab), C);
+}
+
+static void a_removed_leader_hands_over(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, A, A, false, 2);
+	lab_live(lab, 600);
+	KUNIT_EXPECT_EQ(test, leader(lab), B);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 2)->outcome, PAXOS_OUTCOME_CHOSEN);
+}
+
+static void overdue_requests_take_a_detour(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	lab_propose(lab, B, "v", 1);
+	lose_for(lab, 1500, paxos_bit(B), paxos_bit(A), PAXOS_FORWARD);
+	KUNIT_EXPECT_EQ(test, log_find(lab, B, "v"), 1);
+	lab_live(lab, 5000);
+	KUNIT_EXPECT_EQ(test, paxos_pending_next_hop(lab->node[B].replica), A);
+	lab_event(lab, B, (struct paxos_event) { .type = PAXOS_EVENT_BARRIER, .cookie = 2 });
+	lose_for(lab, 1500, paxos_bit(B), paxos_bit(A), PAXOS_BARRIER);
+	KUNIT_EXPECT_EQ(test, lab->node[B].replica->barriers.count, 0);
+	KUNIT_EXPECT_EQ(test, leader(lab), A);
+}
+
 /* ---- short timeouts ---- */
 
 static void writes_may_outlast_the_election_timeout(struct kunit *test)
@@ -539,6 +620,11 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_reconfigured_leader_hands_over),
 	KUNIT_CASE(the_last_possible_leader_is_not_removed),
 	KUNIT_CASE(a_group_in_which_no_voter_may_lead_is_reported),
+	KUNIT_CASE(a_stalled_leader_hands_over_to_a_slow_voter),
+	KUNIT_CASE(hand_overs_back_off_if_every_leader_stalls),
+	KUNIT_CASE(every_voter_gets_a_turn_after_stalls),
+	KUNIT_CASE(a_removed_leader_hands_over),
+	KUNIT_CASE(overdue_requests_take_a_detour),
 	KUNIT_CASE(writes_may_outlast_the_election_timeout),
 	KUNIT_CASE(the_queue_on_a_thin_link_costs_nothing),
 	{}

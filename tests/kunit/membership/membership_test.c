@@ -527,7 +527,8 @@ static void row_37_no_barrier_of_the_old_members(struct kunit *test)
 			lab_drop(lab, B, A, PAXOS_ACCEPTED);
 			lab_drop(lab, C, A, PAXOS_ACCEPTED);
 		}
-		while (lab_deliver(lab, A, B, 0) || lab_deliver(lab, B, A, PAXOS_HEARTBEAT_ACK) ||
+		while (lab_drop(lab, A, B, PAXOS_TRANSFER) || lab_drop(lab, A, C, PAXOS_TRANSFER) ||
+		       lab_deliver(lab, A, B, 0) || lab_deliver(lab, B, A, PAXOS_HEARTBEAT_ACK) ||
 		       lab_deliver(lab, D, E, 0) || lab_deliver(lab, E, D, 0))
 			;
 	}

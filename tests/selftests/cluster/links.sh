@@ -35,7 +35,7 @@ limit_frames() { # bytes node...
 # No voter would do better, so the group cannot commit.
 blocked_group_is_not_healthy() {
 	anew 3 && lead 1 && limit_frames 1100 1 2 3 &&
-		! px 1 -t 7 propose kv "$(printf '%2000s' large)" && is 1 field 1 leader &&
+		! px 1 -t 7 propose kv "$(printf '%2000s' large)" &&
 		checks_say 4 "drops large datagrams" 1 2 3
 }
 

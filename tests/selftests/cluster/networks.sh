@@ -131,6 +131,13 @@ restarts_on_second() {
 		sleep 1 && all_use 2
 }
 
+# Without a session there are no probes, so only HELLOs can find the second network.
+restarts_promptly() {
+	stop_node 2 && stop_node 3 && sleep 3 && px 3 up "$(conf 3)" && sleep 0.7 &&
+		uses 3 1 "$(address_in 2 1)" && uses 1 3 "$(address_in 2 3)" &&
+		px 2 up "$(conf 2)" && px 2 -t 10 propose kv "with all voters"
+}
+
 # The name server may be on the network that has failed.
 restarts_without_names() {
 	mkdir -p /tmp/names &&
@@ -158,6 +165,7 @@ ok "all traffic has moved to the second network" all_use 2
 ok "status and the metrics name the lost first network" reports_loss 1 first
 ok "a node restarts although no name resolves" restarts_without_names
 ok "a node restarts while the first network is down" restarts_on_second
+ok "a restarted node finds the working network at once" restarts_promptly
 ok "traffic returns once the first network has been stable" returns_to_first
 if thorough; then
 	ok "traffic leaves a network that is slower than the election timeout" leaves_slow_network

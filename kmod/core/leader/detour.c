@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Detours: a follower that still hears its leader uses another voter as a relay.
+ *
+ * It does so when its requests or slots are overdue, whatever the reason, and while the survey
+ * shows that the way through the relay is much faster.  The relay does the same as for a node whose
+ * link is cut (row 19), so it may run an older module.  The follower keeps voting on the ACCEPTs
+ * that reach it.  Safety depends on none of this.
+ *
+ * This file owns r->detour, and runs on a tick.
+ */
+#include "../state/state.h"
+
+#define HOLD_TIMEOUTS	5u	/* a detour outlasts its cause by this many election timeouts */
+#define CALM_TIMEOUTS	30u	/* without a change of route, after which the backoff ends */
+#define BACKOFF_MAX	4u	/* doublings of the time until a request is overdue */
+
+/* Would values cross both links of the way through @relay much faster than the direct one? */
+static bool is_shortcut(const struct paxos_replica *r, unsigned int relay, unsigned int leader)
+{
+	struct paxos_link_quality direct = paxos_survey_link(r, leader);
+
+	/* The relay's link to the leader is not reported, so the leader's reach stands for it. */
+	return direct.fault && r->peer[relay].summary.bad_link.to != r->member[leader].node &&
+	       paxos_survey_much_better(paxos_survey_link(r, relay), direct) &&
+	       paxos_survey_much_better(paxos_survey_reach(r, leader), direct);
+}
+
+/* If all links of this node are bad, a relay would only add to their load. */
+static bool may_relay(const struct paxos_replica *r, unsigned int i, unsigned int leader)
+{
+	return i != r->self && i != leader && r->voters & paxos_bit(i) &&
+	       r->peer[i].leader_ballot == r->leader_ballot && paxos_health_can_vote(r, i) &&
+	       !r->peer[i].summary.stopping &&
+	       (!paxos_survey_link(r, i).fault || is_shortcut(r, i, leader));
+}
+
+/* The next relay in turn, which must be a shortcut unless @any is set; -1: there is none. */
+static int next_relay(const struct paxos_replica *r, unsigned int leader, bool any)
+{
+	unsigned int n, i;
+
+	for (n = 1; n <= r->members; n++) {
+		i = (r->detour.relay + n) % r->members;
+		if (may_relay(r, i, leader) && (any || is_shortcut(r, i, leader)))
+			return i;
+	}
+	return -1;
+}
+
+/* Send requests through @relay from now on, or to the leader if that is -1. */
+static void set_route(struct paxos_replica *r, int relay)
+{
+	struct paxos_detour *d = &r->detour;
+
+	d->active = relay >= 0;
+	if (d->active)
+		d->relay = relay;
+	d->changed_us = r->now_us;
+	d->needed_us = r->now_us;
+	paxos_fetch_restart(r);
+	paxos_schedule_hellos(r);
+}
+
+/* Since when proposals, barriers or slots have been awaited, without any of that kind arriving. */
+static u64 track_waiting(struct paxos_replica *r)
+{
+	struct paxos_detour *d = &r->detour;
+	u64 since_us;
+
+	if (!r->pending.unanswered)
+		d->no_proposal_us = r->now_us;
+	if (!r->barriers.count)
+		d->no_barrier_us = r->now_us;
+	since_us = port_min(port_max(d->no_proposal_us, r->pending.delivered_us),
+			    port_max(d->no_barrier_us, r->barriers.answered_us));
+	if (r->learner.heard_commit > r->commit)
+		since_us = port_min(since_us, port_max(r->learner.behind_us, r->moved_us));
+	return port_max(since_us, d->changed_us);
+}
+
+/* Enough for a request and one repetition, and for the writes that they wait for. */
+static u64 patience_us(const struct paxos_replica *r, unsigned int leader)
+{
+	return 2 * (paxos_retry_us(r, leader, 0) + paxos_latency_of_quorum(r)) << r->detour.backoff;
+}
+
+void paxos_detour_tick(struct paxos_replica *r)
+{
+	struct paxos_detour *d = &r->detour;
+	int leader = paxos_leader(r), relay;
+	bool overdue;
+
+	if (leader < 0 || paxos_leads(r) || d->ballot != r->leader_ballot ||
+	    paxos_health_impairment(r)) {
+		*d = (struct paxos_detour) { .ballot = r->leader_ballot, .changed_us = r->now_us };
+		return;
+	}
+	if (r->now_us - d->changed_us >= CALM_TIMEOUTS * paxos_election_us(r))
+		d->backoff = 0;
+	overdue = r->drained_us >= track_waiting(r) + patience_us(r, leader);
+	if (!d->active) {
+		relay = next_relay(r, leader, overdue);
+		if (relay >= 0)
+			set_route(r, relay);
+		return;
+	}
+	if (is_shortcut(r, d->relay, leader))
+		d->needed_us = r->now_us;
+	/* If the relay is no help, the whole group may be slow, and each change repeats values. */
+	d->backoff += overdue && d->backoff < BACKOFF_MAX;
+	if (overdue || !may_relay(r, d->relay, leader) ||
+	    r->now_us - d->needed_us >= HOLD_TIMEOUTS * paxos_election_us(r))
+		set_route(r, -1);
+}
