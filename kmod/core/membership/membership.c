@@ -17,7 +17,7 @@
 enum phase {
 	PHASE_NONE,
 	PHASE_CONTACT,			/* ADD only: waiting to learn the new node's disk */
-	PHASE_READY,			/* waiting for the previous change to complete */
+	PHASE_READY,			/* waiting for the previous change, and for fresh replies */
 	PHASE_PROPOSED,			/* waiting for the CONFIG entry to be delivered */
 	PHASE_SETTLE,			/* it was applied; waiting for the change to complete */
 };
@@ -28,17 +28,6 @@ static u64 last_slot_of_older(const struct paxos_replica *r)
 	const struct paxos_config *newest = &r->table.newest;
 
 	return newest->slot ? newest->slot + PAXOS_WINDOW - 1 : 0;
-}
-
-/* Can @member be counted on for a majority after the change? */
-static bool member_is_up(const struct paxos_replica *r, unsigned int member)
-{
-	if (paxos_health_stuck(r, member))
-		return false;
-	if (member == r->self)
-		return paxos_may_vote(r);
-	return paxos_in_contact(r, member) && !r->peer[member].forgotten &&
-	       !(r->crosscheck.dissenters & paxos_bit(member));
 }
 
 static bool has_durable_commit(const struct paxos_replica *r, unsigned int member, u64 slot)
@@ -160,23 +149,20 @@ static u32 bit_of(const struct paxos_replica *r, u16 node)
 	return at < 0 ? 0 : paxos_bit(at);
 }
 
-/*
- * Would a majority of the voters be up after the change, including one that may lead?  @promoted
- * and @removed are node ids, or 0 for none.
- */
-static bool keeps_quorum(const struct paxos_replica *r, u16 promoted, u16 removed)
+static u32 voters_after(const struct paxos_replica *r, const struct paxos_change *change)
 {
-	u32 voters = (r->newest.voters & ~bit_of(r, removed)) | bit_of(r, promoted), up = 0;
-	bool has_candidate = false;
-	unsigned int i;
+	u32 voters = r->newest.voters, named = bit_of(r, change->node);
 
-	for (i = 0; i < r->members; i++) {
-		if (!(voters & paxos_bit(i)) || !member_is_up(r, i))
-			continue;
-		up++;
-		has_candidate |= !paxos_never_leads(r, i);
+	switch (change->op) {
+	case PAXOS_MEMBER_PROMOTE:
+		return voters | named;
+	case PAXOS_MEMBER_REMOVE:
+		return voters & ~named;
+	case PAXOS_MEMBER_REPLACE:
+		return (voters & ~named) | bit_of(r, change->other);
+	default:
+		return voters;
 	}
-	return has_candidate && up > paxos_count(voters) / 2;
 }
 
 static u8 check_add(const struct paxos_replica *r, u16 node)
@@ -197,7 +183,7 @@ static u8 check_promote(const struct paxos_replica *r, u16 node)
 		return PAXOS_WHY_NOT_MEMBER;
 	if (is_voter(r, node))
 		return PAXOS_WHY_IS_VOTER;
-	if (!member_is_up(r, at) || !r->member[at].known || r->peer[at].refused)
+	if (!paxos_health_works(r, at) || !r->member[at].known || r->peer[at].refused)
 		return PAXOS_WHY_BEHIND;
 	if (at != r->self && r->peer[at].commit + PAXOS_WINDOW < r->commit)
 		return PAXOS_WHY_BEHIND;
@@ -215,7 +201,6 @@ static u8 check_remove(const struct paxos_replica *r, u16 node)
 static u8 check_change(const struct paxos_replica *r, const struct paxos_change *change)
 {
 	u8 voters = paxos_count(r->newest.voters), why;
-	u16 promoted = 0, removed = 0;
 
 	if (paxos_joining(r) || !is_member(r, r->settings.node))
 		return PAXOS_WHY_NOT_MEMBER;
@@ -231,32 +216,17 @@ static u8 check_change(const struct paxos_replica *r, const struct paxos_change 
 	case PAXOS_MEMBER_MOVE:
 		return is_member(r, change->node) ? PAXOS_WHY_NONE : PAXOS_WHY_NOT_MEMBER;
 	case PAXOS_MEMBER_PROMOTE:
-		promoted = change->node;
-		why = check_promote(r, promoted);
-		if (!why && voters == PAXOS_VOTERS_MAX)
-			why = PAXOS_WHY_TOO_MANY;
-		break;
+		why = check_promote(r, change->node);
+		return !why && voters == PAXOS_VOTERS_MAX ? PAXOS_WHY_TOO_MANY : why;
 	case PAXOS_MEMBER_REMOVE:
-		removed = change->node;
-		why = check_remove(r, removed);
-		if (why || !is_voter(r, removed))
-			return why;
-		if (voters == 1)
-			return PAXOS_WHY_LAST_VOTER;
-		break;
+		why = check_remove(r, change->node);
+		return !why && !voters_after(r, change) ? PAXOS_WHY_LAST_VOTER : why;
 	default:	/* PAXOS_MEMBER_REPLACE */
-		removed = change->node;
-		promoted = change->other;
-		why = check_remove(r, removed);
-		if (!why && !is_voter(r, removed))
+		why = check_remove(r, change->node);
+		if (!why && !is_voter(r, change->node))
 			why = PAXOS_WHY_NOT_VOTER;
-		if (!why)
-			why = check_promote(r, promoted);
+		return why ?: check_promote(r, change->other);
 	}
-	if (why)
-		return why;
-	return change->force || keeps_quorum(r, promoted, removed) ?
-		PAXOS_WHY_NONE : PAXOS_WHY_MAJORITY;
 }
 
 /* Add to @config the disks that this node has durably recorded. */
@@ -373,8 +343,16 @@ static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 		.cookie = PAXOS_MEMBERSHIP_COOKIE,
 		.type = PAXOS_ENTRY_CONFIG,
 	};
+	u32 voters = voters_after(r, &c->change);
 	u8 why = check_change(r, &c->change);
 
+	if (!why && !c->change.force && voters != r->newest.voters) {
+		/* The heartbeat allows for datagrams that were in flight at the request. */
+		if (!paxos_health_is_fresh(r, voters, c->since_us + paxos_heartbeat_us(r)))
+			return;
+		if (!paxos_health_would_work(r, voters))
+			why = PAXOS_WHY_MAJORITY;
+	}
 	if (why) {
 		finish_change_with(r, PAXOS_OUTCOME_REFUSED, why, fx);
 		return;

@@ -35,16 +35,6 @@ u16 paxos_health_impairment(const struct paxos_replica *r)
 	return r->space.full ? PAXOS_REASON_JOURNAL_FULL : 0;
 }
 
-/* Is @member unable to help even with a membership change, which needs little journal space? */
-bool paxos_health_stuck(const struct paxos_replica *r, unsigned int member)
-{
-	u16 impairment = member == r->self ? paxos_health_impairment(r) :
-					     r->peer[member].summary.impairment;
-
-	return impairment == PAXOS_REASON_SNAPSHOT_NEEDED || impairment == PAXOS_REASON_DISK_HUNG ||
-	       impairment == PAXOS_REASON_JOURNAL_EXHAUSTED;
-}
-
 /*
  * Process the summary in a HELLO from @from, before its heard_us is updated.  The first HELLO after
  * a silence normally reports a one-way link, so that report counts only if it lasts for a
@@ -94,27 +84,45 @@ static bool is_too_far_behind(const struct paxos_replica *r)
 	return false;
 }
 
+/* Could member @i vote now, at least on a membership change, which needs little journal space? */
+bool paxos_health_works(const struct paxos_replica *r, unsigned int i)
+{
+	const struct paxos_peer *peer = &r->peer[i];
+	u16 impairment = i == r->self ? paxos_health_impairment(r) : peer->summary.impairment;
+
+	if (impairment && impairment != PAXOS_REASON_JOURNAL_FULL)
+		return false;
+	if (i == r->self)
+		return !paxos_removed(r) && !is_too_far_behind(r);
+	return paxos_linked(r, i) && !peer->fresh && !peer->forgotten &&
+	       !(r->crosscheck.dissenters & paxos_bit(i)) && !paxos_health_lags(r, i);
+}
+
 /* Could member @i vote on a new value now? */
 bool paxos_health_can_vote(const struct paxos_replica *r, unsigned int i)
 {
 	const struct paxos_peer *peer = &r->peer[i];
 
-	if (i == r->self)
-		return !paxos_health_impairment(r) && !paxos_removed(r) && !is_too_far_behind(r);
-	return paxos_linked(r, i) && !peer->summary.impairment && !peer->fresh && !peer->full &&
-	       !peer->forgotten && !(r->crosscheck.dissenters & paxos_bit(i)) &&
-	       !paxos_health_lags(r, i);
+	return paxos_health_works(r, i) &&
+	       !(i == r->self ? r->space.full : peer->full || peer->summary.impairment);
 }
 
-static u32 able_voters(const struct paxos_replica *r)
+/* Those of @members that can vote and are not about to stop.  With @full, space is ignored. */
+static u32 able_among(const struct paxos_replica *r, u32 members, bool full)
 {
 	unsigned int i;
 	u32 able = 0;
 
 	for (i = 0; i < r->members; i++)
-		if (r->voters & paxos_bit(i) && paxos_health_can_vote(r, i))
+		if (members & paxos_bit(i) && !r->peer[i].summary.stopping &&
+		    (full ? paxos_health_works(r, i) : paxos_health_can_vote(r, i)))
 			able |= paxos_bit(i);
 	return able;
+}
+
+static u32 able_voters(const struct paxos_replica *r)
+{
+	return able_among(r, r->voters, false);
 }
 
 /* How many other voters could vote for this node's proposals? */
@@ -133,52 +141,82 @@ bool paxos_health_changed(struct paxos_replica *r)
 }
 
 /*
- * Could another of the @able voters lead, and still reach a majority if this node stopped?  A
- * peer's link count omits the peer itself, and is assumed to include this node if it is in @able.
+ * How many of @able member @i reaches, including itself.  A peer reports only the number of its
+ * links to the able voters @linked, so assume that each link that it lacks is to one of @able.
  */
-static bool has_successor(const struct paxos_replica *r, u32 able)
+static int reach_of(const struct paxos_replica *r, unsigned int i, u32 able, u32 linked)
 {
-	u32 self = paxos_bit(r->self);
-	unsigned int i;
+	int lacks = (int)paxos_count(linked & ~paxos_bit(i)) - r->peer[i].summary.links;
 
-	for (i = 0; i < r->members; i++)
-		if (able & ~self & paxos_bit(i) && !paxos_never_leads(r, i) &&
-		    r->peer[i].summary.links + !(able & self) >= r->newest.majority)
-			return true;
-	return false;
-}
-
-/* How many of the @able voters may fail before none is left that may lead. */
-static int leader_margin(const struct paxos_replica *r, u32 able)
-{
-	unsigned int i;
-	int leaders = 0;
-
-	for (i = 0; i < r->members; i++)
-		leaders += able & r->newest.voters & paxos_bit(i) && !paxos_never_leads(r, i);
-	return leaders - 1;
-}
-
-static int quorum_margin(const struct paxos_quorum *quorum, u32 able)
-{
-	return (int)paxos_count(able & quorum->voters) - quorum->majority;
+	return (int)paxos_count(able) - (i == r->self || lacks < 0 ? 0 : lacks);
 }
 
 /*
- * Fill in @v's voting and failure tolerance fields.  During a membership change, both
- * configurations need a majority.
+ * The one test of whether a quorum remains.  Returns how many of the @able ones among @voters may
+ * fail while a majority and a possible leader are left; negative if they cannot commit as it is.
  */
-void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
+static int margin(const struct paxos_replica *r, u32 voters, u32 able)
+{
+	int need = paxos_count(voters) / 2 + 1, spare, leaders = 0;
+	u32 linked = able_voters(r);
+	unsigned int i;
+
+	able &= voters;
+	spare = (int)paxos_count(able) - need;
+	for (i = 0; i < r->members; i++)
+		leaders += able & paxos_bit(i) && !paxos_never_leads(r, i) &&
+			   reach_of(r, i, able, linked) >= need;
+	return spare < leaders ? spare : leaders - 1;
+}
+
+/* During a membership change, the older configuration needs a majority too, but no leader. */
+static int window_margin(const struct paxos_replica *r, u32 able)
 {
 	const struct paxos_quorum *next = paxos_quorum_at(r, r->delivered + 1);
-	u32 self = paxos_bit(r->self), able = able_voters(r);
+	int older = (int)paxos_count(able & next->voters) - next->majority;
+	int newest = margin(r, r->newest.voters, able);
+
+	return older < newest ? older : newest;
+}
+
+/*
+ * Would the group work with @voters as its voters?  Full journals count only in a group that cannot
+ * take values anyway, which must be able to replace its disks.
+ */
+bool paxos_health_would_work(const struct paxos_replica *r, u32 voters)
+{
+	bool full = window_margin(r, able_voters(r)) < 0;
+
+	return margin(r, voters, able_among(r, voters, full)) >= 0;
+}
+
+/*
+ * A node that has just failed counts as able for an election timeout.  Has each able one of
+ * @members been heard since @since_us?
+ */
+bool paxos_health_is_fresh(const struct paxos_replica *r, u32 members, u64 since_us)
+{
+	u32 able = able_among(r, members & ~paxos_bit(r->self), true);
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (able & paxos_bit(i) && r->peer[i].heard_us < since_us)
+			return false;
+	return r->now_us >= since_us;
+}
+
+/* Fill in @v's voting and failure tolerance fields. */
+void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v)
+{
+	u32 able = able_voters(r);
 	unsigned int i;
 
 	for (i = 0; i < r->members; i++)
 		v->peer[i].can_vote = able & r->newest.voters & paxos_bit(i);
 	v->can_vote = v->peer[r->self].can_vote;
-	v->tolerance = port_min(quorum_margin(next, able), quorum_margin(&r->newest, able));
-	if (r->newest.voters && leader_margin(r, able) < v->tolerance)
-		v->tolerance = leader_margin(r, able);
-	v->safe_to_stop = paxos_is_window_majority(r, able & ~self) && has_successor(r, able);
+	v->safe_to_stop = window_margin(r, able & ~paxos_bit(r->self)) >= 0;
+	v->tolerance = r->newest.voters ? window_margin(r, able) : 0;
+	/* The other voters may be connected only through this node. */
+	if (v->tolerance > 0 && !v->safe_to_stop)
+		v->tolerance = 0;
 }

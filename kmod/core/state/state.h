@@ -493,13 +493,15 @@ bool paxos_refuses_values(const struct paxos_replica *r, const struct paxos_effe
 
 /* health.c */
 u16 paxos_health_impairment(const struct paxos_replica *r);
-bool paxos_health_stuck(const struct paxos_replica *r, unsigned int member);
 void paxos_health_on_report(struct paxos_replica *r, u8 from);
 bool paxos_health_quorum(const struct paxos_replica *r);
 bool paxos_health_lags(const struct paxos_replica *r, unsigned int member);
+bool paxos_health_works(const struct paxos_replica *r, unsigned int i);
 bool paxos_health_can_vote(const struct paxos_replica *r, unsigned int i);
 u8 paxos_health_links(const struct paxos_replica *r);
 bool paxos_health_changed(struct paxos_replica *r);
+bool paxos_health_would_work(const struct paxos_replica *r, u32 voters);
+bool paxos_health_is_fresh(const struct paxos_replica *r, u32 members, u64 since_us);
 void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v);
 
 /* watermark.c */

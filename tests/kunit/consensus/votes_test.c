@@ -214,7 +214,7 @@ static void begin_removal(struct lab *lab, u8 which)
 {
 	u8 node;
 
-	lab_member(lab, A, PAXOS_MEMBER_REMOVE, which, A, false, 1);
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, which, A, true, 1);
 	lab_tick(lab, A, 1);
 	for (node = B; node < lab->nodes; node++) {
 		give(lab, A, node, PAXOS_ACCEPT);

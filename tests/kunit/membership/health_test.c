@@ -48,10 +48,21 @@ static void a_voter_with_a_hung_disk_does_not_count(struct kunit *test)
 	expect_degraded(lab, PAXOS_REASON_DISK_HUNG);
 	KUNIT_EXPECT_TRUE(test, lab_view(lab, C)->safe_to_stop);
 	lab_member(lab, A, PAXOS_MEMBER_REMOVE, B, A, false, 2);
+	lab_live(lab, 500);
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 2)->why, PAXOS_WHY_MAJORITY);
 	lab->hangs = 0;
 	lab_live(lab, 100);
 	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->tolerance, 1);
+}
+
+static void a_change_does_not_count_a_voter_that_has_just_failed(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_power_cut(lab, C);
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, B, A, false, 1);
+	lab_live(lab, 1500);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 1)->why, PAXOS_WHY_MAJORITY);
 }
 
 static void expect_relayed(struct kunit *test, u32 cut_a, u32 cut_c)
@@ -69,6 +80,10 @@ static void expect_relayed(struct kunit *test, u32 cut_a, u32 cut_c)
 	expect_degraded(lab, 0);
 	/* A and C could not form a quorum without B. */
 	KUNIT_EXPECT_FALSE(test, lab_view(lab, B)->safe_to_stop);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->tolerance, 0);
+	lab_member(lab, B, PAXOS_MEMBER_REMOVE, B, A, false, 3);
+	lab_live(lab, 500);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, B, 3)->why, PAXOS_WHY_MAJORITY);
 	memset(lab->cut, 0, sizeof(lab->cut));
 	lab_live(lab, 1000);
 	KUNIT_EXPECT_EQ(test, lab_view(lab, C)->reason_code, 0);
@@ -129,6 +144,7 @@ static void a_tie_breaker_relays(struct kunit *test)
 
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_stopped_voter_does_not_count),
+	KUNIT_CASE(a_change_does_not_count_a_voter_that_has_just_failed),
 	KUNIT_CASE(a_voter_with_a_hung_disk_does_not_count),
 	KUNIT_CASE(the_leader_does_not_hear_a_follower),
 	KUNIT_CASE(a_follower_does_not_hear_the_leader),

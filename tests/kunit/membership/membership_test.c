@@ -295,7 +295,7 @@ static void of_two_changes_one_comes_first(struct kunit *test)
 {
 	struct lab *lab = with_learner(test, 3);
 
-	lab_member(lab, A, PAXOS_MEMBER_PROMOTE, D, A, false, 7);
+	lab_member(lab, A, PAXOS_MEMBER_PROMOTE, D, A, true, 7);
 	lab_member(lab, B, PAXOS_MEMBER_REMOVE, D, A, false, 7);
 	lab_member(lab, B, PAXOS_MEMBER_REMOVE, C, A, false, 8);
 	KUNIT_EXPECT_EQ(test, answer_of(lab, B)->why, PAXOS_WHY_BUSY);
@@ -334,7 +334,7 @@ static void row_36_the_old_majority_finishes_its_slots(struct kunit *test)
 	struct paxos_replica *a = lab->node[A].replica;
 	u64 old = a->table.newest.slot;
 
-	lab_member(lab, A, PAXOS_MEMBER_REPLACE, C, D, false, 7);
+	lab_member(lab, A, PAXOS_MEMBER_REPLACE, C, D, true, 7);
 	while (a->table.newest.slot == old && lab->now_us < 100000000) {
 		lab_tick(lab, A, 1);
 		lab_write(lab, A);
@@ -363,7 +363,7 @@ static void who_was_told_to_go_still_helps(struct kunit *test)
 	u64 old = a->table.newest.slot;
 	u32 i;
 
-	lab_member(lab, A, PAXOS_MEMBER_REPLACE, C, D, false, 7);
+	lab_member(lab, A, PAXOS_MEMBER_REPLACE, C, D, true, 7);
 	while (a->table.newest.slot == old && lab->now_us < 100000000) {
 		lab_tick(lab, A, 1);
 		lab_write(lab, A);
