@@ -108,6 +108,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	group->gid_snapshots = request->gid_snapshots;
 	group->exclusive = request->exclusive;
 	group->retain.slots = request->retain;
+	group->retain.keep_copy = request->keep_copy;
 	group->listen = request->listen;
 	group->net = net;
 	kref_init(&group->refs);
@@ -285,6 +286,13 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 	return err;
 }
 
+/* In this order, the loop device drops the last reference to its file, without a delay. */
+static void close_disk(struct paxos_group *group)
+{
+	paxos_backing_close(&group->backing);
+	paxos_journal_close(group->journal);
+}
+
 /* Undo what paxos_group_create() did: the device and the name are free on return. */
 static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 {
@@ -292,7 +300,7 @@ static void undo_create(struct paxos_net *pn, struct paxos_group *group)
 		kthread_stop(group->thread);
 	paxos_socket_close(&group->transmit.socket);
 	paxos_resume_unwatch(group);
-	paxos_journal_close(group->journal);
+	close_disk(group);
 	mutex_lock(&pn->lock);
 	paxos_group_unlist(pn, group);
 	mutex_unlock(&pn->lock);
@@ -378,7 +386,8 @@ int paxos_group_create(struct net *net, struct paxos_group_request *request,
 		err = PTR_ERR(group->journal);
 		goto unlist;
 	}
-	err = paxos_socket_open(&group->transmit.socket, net, &request->listen,
+	err = paxos_backing_open(&group->backing, request->backing_fd, extack) ?:
+	      paxos_socket_open(&group->transmit.socket, net, &request->listen,
 				request->listen_attr, extack);
 	if (err)
 		goto close_journal;
@@ -394,7 +403,7 @@ int paxos_group_create(struct net *net, struct paxos_group_request *request,
 close_socket:
 	paxos_socket_close(&group->transmit.socket);
 close_journal:
-	paxos_journal_close(group->journal);
+	close_disk(group);
 unlist:
 	mutex_lock(&pn->lock);
 	paxos_group_unlist(pn, group);
@@ -440,7 +449,7 @@ static void end_work(struct work_struct *work)
 	paxos_learners_close(group);
 	paxos_log_free(group->log);
 	paxos_resume_unwatch(group);
-	paxos_journal_close(group->journal);
+	close_disk(group);
 	pr_info("group %s: stopped; datagrams: %llu received, %llu malformed, %llu foreign, %llu dropped for lack of memory, %llu sent, %llu unsent\n",
 		group->name, count[PAXOS_STATS_A_RECEIVED], count[PAXOS_STATS_A_MALFORMED],
 		count[PAXOS_STATS_A_FOREIGN], count[PAXOS_STATS_A_NO_MEMORY],

@@ -22,6 +22,7 @@
 #include "core/format/datagram.h"
 #include "core/replica.h"
 #include "core/transport/fragment.h"
+#include "engine/backing.h"
 #include "engine/claims.h"
 #include "engine/diskwork.h"
 #include "engine/engine.h"
@@ -119,6 +120,7 @@ struct paxos_group {
 	struct paxos_diskwork diskwork;
 	struct paxos_peers peers;
 	struct paxos_resume resume;
+	struct paxos_backing backing;
 	struct paxos_retain retain;
 	struct paxos_claims claims;
 	struct paxos_reports reports;
@@ -182,6 +184,7 @@ struct paxos_group_request {
 	const char *name;
 	const char *device;		/* the device's path, for messages */
 	int device_fd;
+	int backing_fd;			/* negative: none */
 	struct paxos_address listen;
 	u32 heartbeat_ms;
 	u32 election_ms;
@@ -194,6 +197,7 @@ struct paxos_group_request {
 	u64 retain;			/* slots to keep; 0: retain is disabled */
 	u8 priority;
 	bool never_lead;
+	bool keep_copy;
 	bool confined;			/* the caller has no CAP_NET_ADMIN on the host */
 	bool insecure;			/* datagrams are neither encrypted nor authenticated */
 	const u8 *key, *next_key;	/* PAXOS_KEY_SIZE bytes each; NULL: none */

@@ -689,6 +689,16 @@ definitions:
           this node runs no application, and its journal is full or almost full
           because no peer's application has saved the slots that it would have
           to trim
+      -
+        name: journal-second-copy
+        doc: >-
+          the journal of this tie-breaker is full or almost full, because
+          KEEP_COPY forbids trimming slots that only one other host has
+      -
+        name: journal-deleted
+        doc: >-
+          the file given as BACKING_FD was deleted, and the node is suspended.
+          The text ends with the path of the loop device
   -
     type: enum
     name: link-fault
@@ -960,6 +970,18 @@ attribute-sets:
         name: report
         type: nest
         nested-attributes: report-request
+      -
+        name: keep-copy
+        type: u8
+        doc: >-
+          Not 0: as a tie-breaker, this node refuses values rather than trim
+          slots that only one other host has; default 0
+      -
+        name: backing-fd
+        type: s32
+        doc: >-
+          The open regular file behind DEVICE_FD, if that is a loop device. The
+          node is suspended when that file is deleted
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1384,6 +1406,16 @@ attribute-sets:
         doc: >-
           For how long this node has had work without progress, whatever the
           cause; see paxos(4). It is 0 unless the state is OK
+      -
+        name: keep-copy
+        type: u8
+        doc: As in GROUP_ADD
+      -
+        name: single-copy
+        type: u64
+        doc: >-
+          Only on a tie-breaker that has trimmed slots which just one other host
+          has. Their number; they end just before FIRST
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -2040,7 +2072,8 @@ operations:
         ones.
         Optional: NEXT_KEY (only with KEY and without INSECURE), HEARTBEAT_MS,
         ELECTION_MS, MODE, LEARN, ROLE, NODE (the device must belong to this
-        node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY, EXCLUSIVE and NEVER_LEAD.
+        node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY, EXCLUSIVE, NEVER_LEAD,
+        KEEP_COPY and BACKING_FD.
         Reply: GROUP, NODE, CLUSTER. The reply and the acknowledgment are sent
         once the superblocks have been read. Until then, requests for the group
         fail with ENOENT and a message that explains this. The journal is
@@ -2086,6 +2119,8 @@ operations:
             - priority
             - exclusive
             - never-lead
+            - keep-copy
+            - backing-fd
         reply:
           attributes:
             - group
@@ -2592,8 +2627,8 @@ operations:
     -
       name: group-set
       doc: |
-        Change settings of the running GROUP: RETAIN (0 disables it), PRIORITY
-        and NEVER_LEAD.
+        Change settings of the running GROUP: RETAIN (0 disables it), PRIORITY,
+        NEVER_LEAD and KEEP_COPY.
         Reply: GROUP.
       attribute-set: paxos
       flags: [uns-admin-perm]
@@ -2604,6 +2639,7 @@ operations:
             - retain
             - priority
             - never-lead
+            - keep-copy
         reply:
           attributes:
             - group

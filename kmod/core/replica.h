@@ -115,6 +115,7 @@ struct paxos_peer_view {
 	u16 used;			/* journal space in use, in thousandths */
 	bool full;			/* its journal is nearly full */
 	u64 commit;			/* its commit index, as last reported */
+	u64 durable;			/* a peer's durable commit index; survives restarts */
 	bool known;			/* @disk is valid */
 	u8 disk[16];			/* UUID of the only disk accepted for this id (rule 10) */
 	struct paxos_endpoint endpoint;	/* its address in the configuration */

@@ -101,6 +101,7 @@ static void view_peer(const struct paxos_replica *r, unsigned int i, struct paxo
 		.used = i == r->self ? r->space.used : peer->used,
 		.full = i == r->self ? r->space.full : peer->full,
 		.commit = i == r->self ? r->commit : peer->commit,
+		.durable = peer->forgotten ? 0 : peer->watermark.durable,
 		.version = i == r->self ? PAXOS_VERSION_CODE : peer->summary.version,
 		.known = r->member[i].known,
 		.endpoint = r->member[i].endpoint,

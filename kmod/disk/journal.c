@@ -321,7 +321,7 @@ void paxos_journal_disown(struct paxos_journal *journal)
 	WRITE_ONCE(journal->device.disowned, true);
 }
 
-/* Fail the journal after an unsuccessful superblock update.  Process context. */
+/* Fail the journal for another reason than the write of a batch.  Process context. */
 void paxos_journal_fail(struct paxos_journal *journal, int err)
 {
 	record_failure(journal, err);
@@ -649,14 +649,14 @@ bool paxos_journal_trim_due(const struct paxos_journal *journal)
 /**
  * paxos_journal_uses() - check whether a given fraction of the space for new values is used
  * @journal: open journal
- * @quarters: the fraction, in quarters (1 to 4)
+ * @eighths: the fraction, in eighths (1 to 8)
  *
- * Return: true if paxos_journal_filling() would be true at 4 / @quarters times the current usage.
+ * Return: true if paxos_journal_filling() would be true at 8 / @eighths times the current usage.
  */
-bool paxos_journal_uses(const struct paxos_journal *journal, u32 quarters)
+bool paxos_journal_uses(const struct paxos_journal *journal, u32 eighths)
 {
-	u64 bytes = div_u64(paxos_journal_used(journal) * 4, quarters);
-	u64 slots = div_u64((journal->archive.slots - slots_left(journal)) * 4, quarters);
+	u64 bytes = div_u64(paxos_journal_used(journal) * 8, eighths);
+	u64 slots = div_u64((journal->archive.slots - slots_left(journal)) * 8, eighths);
 
 	return paxos_ring_filling(&journal->ring, min(bytes, journal->ring.size)) ||
 	       slots + reserved_slots(journal) + PAXOS_BATCH_RECORDS_MAX > journal->archive.slots;
@@ -734,6 +734,12 @@ u64 paxos_journal_trimmed(const struct paxos_journal *journal)
 {
 	/* Pairs with paxos_archive_trim(). */
 	return smp_load_acquire(&journal->archive.base);
+}
+
+/* The block device itself, for printing with %pg. */
+struct block_device *paxos_journal_bdev(const struct paxos_journal *journal)
+{
+	return journal->device.bdev;
 }
 
 /**

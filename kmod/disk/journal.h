@@ -73,6 +73,7 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 void paxos_journal_check_resume(struct paxos_journal *journal);
 
 /* Fail the journal with -ESTALE, regardless of the device's contents.  Any context. */
+void paxos_journal_fail(struct paxos_journal *journal, int err);
 void paxos_journal_disown(struct paxos_journal *journal);
 
 /* Return the result of recovery, or NULL while recovery is running.  Any context. */
@@ -100,13 +101,14 @@ int paxos_journal_error(const struct paxos_journal *journal);	/* 0, or a permane
 u64 paxos_journal_durable(const struct paxos_journal *journal);	/* LSN */
 bool paxos_journal_trim_due(const struct paxos_journal *journal);
 bool paxos_journal_filling(const struct paxos_journal *journal);	/* stop proposing */
-bool paxos_journal_uses(const struct paxos_journal *journal, u32 quarters);
+bool paxos_journal_uses(const struct paxos_journal *journal, u32 eighths);
 bool paxos_journal_full(const struct paxos_journal *journal);	/* no new values */
 bool paxos_journal_low(const struct paxos_journal *journal);	/* only a trim fits */
 bool paxos_journal_renew_due(struct paxos_journal *journal);
 u64 paxos_journal_size(const struct paxos_journal *journal);	/* ring size, bytes */
 u64 paxos_journal_used(const struct paxos_journal *journal);
 u64 paxos_journal_trimmed(const struct paxos_journal *journal);	/* last trimmed slot */
+struct block_device *paxos_journal_bdev(const struct paxos_journal *journal);
 const char *paxos_journal_device(const struct paxos_journal *journal);
 const char *paxos_journal_path(const struct paxos_journal *journal);
 

@@ -168,7 +168,6 @@ int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batc
 			 const struct paxos_hard_state *hard_state);
 void paxos_flight_complete(struct paxos_journal *journal);
 
-void paxos_journal_fail(struct paxos_journal *journal, int err);
 u64 paxos_journal_next_lsn(const struct paxos_journal *journal);
 u64 paxos_journal_slots(const struct paxos_journal *journal);
 int paxos_journal_peek(struct paxos_journal *journal, u64 slot, struct paxos_record *record);

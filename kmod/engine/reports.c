@@ -292,9 +292,8 @@ static void update_saved(struct paxos_group *group, u32 reporters)
 
 	reports->started_us = reports->started_us ?: group->now_us;
 	reports->informed = reports->informed || is_informed(group, reporters);
-	saved->servers = 0;
-	saved->unknown = false;
-	if (has_application(&group->claims)) {
+	*saved = (struct paxos_saved) { .own = has_application(&group->claims) };
+	if (saved->own) {
 		remember(group, 0);
 		return;
 	}
@@ -302,6 +301,8 @@ static void update_saved(struct paxos_group *group, u32 reporters)
 	for (i = 0; i < view->peers; i++) {
 		found = reports->peer[i] ? add_server(saved, reports->peer[i]) : 0;
 		applications |= found;
+		saved->serving |= found ? BIT(i) : 0;
+		saved->blank |= reports->peer[i] && !found ? BIT(i) : 0;
 		server_up |= view->peer[i].up && found;
 		older_up |= view->peer[i].up && is_too_old(&view->peer[i]);
 	}

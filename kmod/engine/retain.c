@@ -16,6 +16,9 @@
  * and the node makes room even without retain.  It then also skips, but only if it never leads: any
  * other node may be a new server, which should not count as a voter before it has the state.
  *
+ * While a server is absent, a tie-breaker's log is the second copy of each acknowledged value.
+ * second_copy_bound() limits every automatic trim for that reason.
+ *
  * Runs under the engine lock, except for the completion callback retain_done().
  */
 #include <linux/ktime.h>
@@ -59,7 +62,7 @@ static bool in_flight(const struct paxos_retain *retain)
 static bool needs_space(const struct paxos_group *group)
 {
 	return paxos_journal_trim_due(group->journal) ||
-	       (!group->retain.slots && paxos_journal_uses(group->journal, 3));
+	       (!group->retain.slots && paxos_journal_uses(group->journal, 6));
 }
 
 /* The lowest trim point that frees enough space to be worth a table. */
@@ -196,6 +199,88 @@ static u64 saved_bound(const struct paxos_group *group)
 				     paxos_diskwork_checkpoint(&group->diskwork)));
 }
 
+static bool is_tie_breaker(const struct paxos_group *group)
+{
+	const struct paxos_saved *saved = &group->retain.saved;
+
+	return !group->exclusive && !saved->own &&
+	       (saved->serving || READ_ONCE(group->leadership.never));
+}
+
+/* Tie-breakers must not count on each other's copies. */
+static bool is_server(const struct paxos_group *group, u32 i)
+{
+	const struct paxos_peer_view *peer = &group->published.view.peer[i];
+	const struct paxos_saved *saved = &group->retain.saved;
+
+	if (!peer->member || peer->self || (saved->serving && saved->blank & paxos_bit(i)))
+		return false;
+	return saved->serving & paxos_bit(i) || (peer->voter && !peer->never_leads);
+}
+
+struct copies {
+	u32 servers;
+	u64 twice;		/* two of them have the log, or a snapshot, through this slot */
+};
+
+/* The servers' reports are late, so with @assume one that keeps up counts as having every slot. */
+static struct copies count_copies(const struct paxos_group *group, bool assume)
+{
+	const struct paxos_view *view = &group->published.view;
+	struct copies copies = {};
+	u64 once = 0, has;
+	u32 i;
+
+	for (i = 0; i < view->peers; i++) {
+		if (!is_server(group, i))
+			continue;
+		has = assume && view->peer[i].can_vote ? U64_MAX : view->peer[i].durable;
+		copies.twice = max(copies.twice, min(once, has));
+		once = max(once, has);
+		copies.servers++;
+	}
+	return copies;
+}
+
+/*
+ * A tie-breaker keeps the slots that only one server has, until just an eighth of its space is left
+ * for the values that arrive during a trim.  It then gives up the fewest that are worth a trim.
+ */
+static u64 second_copy_bound(const struct paxos_group *group)
+{
+	struct copies copies;
+	u64 least;
+
+	if (!is_tie_breaker(group))
+		return U64_MAX;
+	copies = count_copies(group, false);
+	if (READ_ONCE(group->retain.keep_copy))
+		return copies.twice;
+	/* No other server could use the slots; for a low journal, see trim_for_space(). */
+	if (copies.servers < 2 || paxos_journal_low(group->journal))
+		return U64_MAX;
+	if (!paxos_journal_uses(group->journal, 7))
+		return copies.twice;
+	least = max(least_useful_trim(&group->published.view) + 1,
+		    paxos_diskwork_checkpoint(&group->diskwork));
+	return max(copies.twice, least);
+}
+
+/* Does single-copy = refuse prevent a trim that is due? */
+bool paxos_retain_keeps_copy(const struct paxos_group *group)
+{
+	return READ_ONCE(group->retain.keep_copy) && trim_through(group, U64_MAX) &&
+	       !trim_through(group, second_copy_bound(group));
+}
+
+/* How many slots has this tie-breaker trimmed although only one server has them? */
+u64 paxos_retain_single_copy(const struct paxos_group *group)
+{
+	u64 copied = is_tie_breaker(group) ? count_copies(group, true).twice : U64_MAX;
+
+	return copied < group->published.view.trim ? group->published.view.trim - copied : 0;
+}
+
 /*
  * Is an automatic trim about to free space?  The peers trim at about the same time, so their trims
  * and reports get an election timeout after this node's own, unless that has failed.
@@ -231,7 +316,7 @@ void paxos_retain_poll(struct paxos_group *group)
 	if (view->state == PAXOS_STATE_OK && view->commit >= paxos_others_commit(view))
 		group->retain.skips = 0;
 	bound = min(bound_of(paxos_claims_lowest(&group->claims)), saved_bound(group));
-	through = trim_through(group, bound);
+	through = trim_through(group, min(bound, second_copy_bound(group)));
 	if (skip_due(group, bound))
 		skip_ahead(group, bound);
 	else if (through)
@@ -266,6 +351,7 @@ u64 paxos_retain_wanted(const struct paxos_group *group)
 {
 	const struct paxos_view *view = &group->published.view;
 	u64 saved = saved_from(&group->retain.saved, U64_MAX);
+	u64 half = view->trim + (view->delivered - view->trim + 1) / 2;
 	u64 all = min(view->durable, view->delivered);
 
 	if (!group->retain.saved.servers || group->exclusive)
@@ -273,9 +359,12 @@ u64 paxos_retain_wanted(const struct paxos_group *group)
 	/* As in trim_for_space(). */
 	if (paxos_journal_low(group->journal))
 		return saved < all ? all : 0;
-	if (!paxos_journal_uses(group->journal, 2) || saved > least_useful_trim(view))
+	if (!paxos_journal_uses(group->journal, 4))
 		return 0;
-	return view->trim + (view->delivered - view->trim + 1) / 2;
+	/* A journal that keeps second copies stays nearly full, so it asks several trims ahead. */
+	if (needs_space(group) && saved >= second_copy_bound(group))
+		return saved < half ? half : 0;
+	return saved > least_useful_trim(view) ? 0 : half;
 }
 
 /*

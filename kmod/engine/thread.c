@@ -77,9 +77,11 @@ static void update_journal_space(struct paxos_group *group)
  */
 static void report_written(struct paxos_group *group)
 {
+	u64 durable = paxos_journal_durable(group->journal);
 	struct paxos_event event;
-	u64 durable;
 
+	if (paxos_backing_deleted(&group->backing) && !group->failed)
+		paxos_journal_fail(group->journal, PAXOS_BACKING_DELETED);
 	if (paxos_journal_error(group->journal) && !group->failed) {
 		pr_err("group %s: %s\n", group->name, paxos_resumed(&group->resume) ?
 		       PAXOS_RESUMED_REASON : "suspended because its journal failed");
@@ -94,7 +96,6 @@ static void report_written(struct paxos_group *group)
 			group->engine.failure_reported = paxos_step_event(group, &event);
 		return;
 	}
-	durable = paxos_journal_durable(group->journal);
 	if (durable > group->durable) {
 		group->durable = durable;
 		paxos_transmit_durable(group);

@@ -34,6 +34,7 @@ struct group_add {
 static int parse_device(struct paxos_group_request *request, char *device, struct genl_info *info)
 {
 	const struct nlattr *fd = info->attrs[PAXOS_A_DEVICE_FD];
+	const struct nlattr *backing = info->attrs[PAXOS_A_BACKING_FD];
 	struct netlink_ext_ack *extack = info->extack;
 	const struct nlattr *attr = request->device_attr;
 
@@ -48,6 +49,7 @@ static int parse_device(struct paxos_group_request *request, char *device, struc
 	}
 	request->device = device;
 	request->device_fd = nla_get_s32(fd);
+	request->backing_fd = backing ? nla_get_s32(backing) : -1;
 	return 0;
 }
 
@@ -186,12 +188,14 @@ static int parse_group_add(struct group_add *add, struct genl_info *info)
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	const struct nlattr *never_lead = info->attrs[PAXOS_A_NEVER_LEAD];
+	const struct nlattr *keep_copy = info->attrs[PAXOS_A_KEEP_COPY];
 	int err;
 
 	request->name = add->name;
 	request->retain = retain ? nla_get_u64(retain) : 0;
 	request->priority = priority ? nla_get_u8(priority) : 0;
 	request->never_lead = never_lead && nla_get_u8(never_lead);
+	request->keep_copy = keep_copy && nla_get_u8(keep_copy);
 	request->gid_snapshots = nla_get_flag(info->attrs[PAXOS_A_GID_SNAPSHOTS]);
 	request->exclusive = nla_get_flag(info->attrs[PAXOS_A_EXCLUSIVE]);
 	request->name_attr = info->attrs[PAXOS_A_GROUP];
@@ -317,6 +321,7 @@ put_requester:
 int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 {
 	const struct nlattr *never_lead = info->attrs[PAXOS_A_NEVER_LEAD];
+	const struct nlattr *keep_copy = info->attrs[PAXOS_A_KEEP_COPY];
 	const struct nlattr *priority = info->attrs[PAXOS_A_PRIORITY];
 	const struct nlattr *retain = info->attrs[PAXOS_A_RETAIN];
 	struct paxos_group *group;
@@ -339,6 +344,8 @@ int paxos_nl_group_set(struct sk_buff *skb, struct genl_info *info)
 			paxos_handover_set_priority(group, nla_get_u8(priority));
 		if (never_lead)
 			paxos_handover_set_never(group, nla_get_u8(never_lead));
+		if (keep_copy)
+			WRITE_ONCE(group->retain.keep_copy, nla_get_u8(keep_copy));
 		genlmsg_end(reply, hdr);
 		err = genlmsg_reply(reply, info);
 	}

@@ -36,7 +36,7 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_GROUP_ADD,
 		.doit = group_add_doit,
 		.policy = paxos_group_add_policy,
-		.maxattr = PAXOS_A_NEVER_LEAD,
+		.maxattr = PAXOS_A_BACKING_FD,
 		.flags = GENL_UNS_ADMIN_PERM,
 	}, {
 		.cmd = PAXOS_CMD_GROUP_DEL,
@@ -171,7 +171,7 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_GROUP_SET,
 		.doit = group_set_doit,
 		.policy = paxos_group_set_policy,
-		.maxattr = PAXOS_A_NEVER_LEAD,
+		.maxattr = PAXOS_A_KEEP_COPY,
 		.flags = GENL_UNS_ADMIN_PERM,
 	}, {
 		.cmd = PAXOS_CMD_CHANNEL_OPEN,

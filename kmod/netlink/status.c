@@ -37,6 +37,7 @@ struct snapshot {
 	u64 published_us;
 	u32 stalled_ms;
 	u64 view_age_us;
+	u64 single_copy;
 	u64 now_us;
 	struct paxos_super_claim claim[PAXOS_CLAIMS_MAX];
 	struct paxos_report report[PAXOS_APPLICATIONS];
@@ -81,6 +82,7 @@ static void take_snapshot(struct paxos_group *group, struct snapshot *snap)
 	snap->now_us = ktime_to_us(ktime_get());
 	snap->phase = published->phase;
 	snap->room = published->room;
+	snap->single_copy = published->single_copy;
 	snap->since = published->state;
 	snap->since_us = published->since_us;
 	snap->published_us = published->published_us;
@@ -395,6 +397,7 @@ static bool put_view(struct sk_buff *skb, const struct snapshot *snap)
 	       put_u64(skb, PAXOS_STATUS_A_DURABLE, view->durable) ||
 	       (view->damaged && put_u64(skb, PAXOS_STATUS_A_DAMAGED, view->damaged)) ||
 	       (view->snapshot && put_u64(skb, PAXOS_STATUS_A_SNAPSHOT, view->snapshot)) ||
+	       (snap->single_copy && put_u64(skb, PAXOS_STATUS_A_SINGLE_COPY, snap->single_copy)) ||
 	       (snap->since &&
 		put_u64(skb, PAXOS_STATUS_A_STATE_MS, ago_ms(snap, snap->since_us))) ||
 	       (snap->room && nla_put_u8(skb, PAXOS_STATUS_A_ROOM, snap->room));
@@ -479,8 +482,10 @@ static bool put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	const struct paxos_super *super = paxos_journal_super(group->journal);
 	int err = paxos_journal_error(group->journal);
 
-	/* -ESTALE is not a disk failure: another host may have started from the disk. */
-	return (err && err != -ESTALE && nla_put_u32(skb, PAXOS_STATUS_A_DISK_ERROR, -err)) ||
+	/* These are not failures of the disk. */
+	if (err == -ESTALE || err == PAXOS_BACKING_DELETED)
+		err = 0;
+	return (err && nla_put_u32(skb, PAXOS_STATUS_A_DISK_ERROR, -err)) ||
 	       put_u64(skb, PAXOS_STATUS_A_INCARNATION, le64_to_cpu(super->incarnation)) ||
 	       put_u64(skb, PAXOS_STATUS_A_DELIVERED, paxos_log_delivered(group->log)) ||
 	       put_u64(skb, PAXOS_STATUS_A_FIRST, paxos_log_first(group->log)) ||
@@ -539,6 +544,7 @@ static int put_status(struct sk_buff *skb, struct paxos_group *group, const stru
 	    nla_put_u32(skb, PAXOS_STATUS_A_ELECTION_MS, group->election_ms) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_PRIORITY, READ_ONCE(group->leadership.priority)) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_NEVER_LEAD, READ_ONCE(group->leadership.never)) ||
+	    nla_put_u8(skb, PAXOS_STATUS_A_KEEP_COPY, READ_ONCE(group->retain.keep_copy)) ||
 	    nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_LOG_FORMAT) ||
 	    nla_put_u8(skb, PAXOS_STATUS_A_VMGENID, PAXOS_DETECTS_VM_RESTORE) ||

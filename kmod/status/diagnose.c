@@ -73,6 +73,10 @@ static void explain_disk(const struct paxos_group *group, struct paxos_view *vie
 		set_reason(view, PAXOS_REASON_DISK_REUSED,
 			   "suspended: the node was started from this disk while this host slept; check which host uses %s",
 			   device);
+	else if (err == PAXOS_BACKING_DELETED)
+		set_reason(view, PAXOS_REASON_JOURNAL_DELETED,
+			   "suspended: the journal file was deleted; until this node stops, its contents remain in /dev/%pg",
+			   paxos_journal_bdev(group->journal));
 	else if (err)
 		set_reason(view, PAXOS_REASON_DISK_FAILED,
 			   "suspended: a write failed, error %d; restart the group after repairing %s",
@@ -125,6 +129,10 @@ static void explain_claim(const struct paxos_group *group, struct paxos_view *vi
 		set_reason(view, PAXOS_REASON_JOURNAL_UNSAVED,
 			   "the journal is %s: this node runs no application, and none on a peer has saved its state past slot %llu",
 			   full, saved);
+	else if (lacks_space(view, room) && paxos_retain_keeps_copy(group))
+		set_reason(view, PAXOS_REASON_JOURNAL_SECOND_COPY,
+			   "the journal is %s: it keeps slots that only one server has, because single-copy = refuse",
+			   full);
 }
 
 /* Only the owner of an exclusive group can trim or install a snapshot, so do not ask for either. */

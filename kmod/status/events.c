@@ -138,14 +138,15 @@ static void report_filling(struct paxos_group *group)
 	struct paxos_group_event event = { .type = PAXOS_HAPPENED_FILLING };
 	u64 saved;
 
-	if (!paxos_journal_uses(group->journal, 2))
+	if (!paxos_journal_uses(group->journal, 4))
 		group->events.filling = false;
-	if (group->events.filling || !paxos_journal_uses(group->journal, 3))
+	if (group->events.filling || !paxos_journal_uses(group->journal, 6))
 		return;
 	event.text = blocking_claim(group);
 	if (event.text)
 		paxos_notice_claim(group->name, event.text);
-	else if (paxos_retain_makes_room(&group->retain) && !paxos_retain_unsaved(group, &saved))
+	else if (paxos_retain_makes_room(&group->retain) && !paxos_retain_unsaved(group, &saved) &&
+		 !paxos_retain_keeps_copy(group))
 		return;
 	group->events.filling = true;
 	send_event(group, &event);

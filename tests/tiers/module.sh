@@ -14,7 +14,7 @@ interface_parts="config netlink gid examples swarm follow"
 realtime_parts="load keys flushes sleep why"
 
 # The other parts use RAM disks and run in virtual time, where the host's load cannot affect them.
-protocol_parts="modes transfer members full trim sessions admin"
+protocol_parts="modes transfer members full trim sessions admin safeguards"
 # The first two use spare RAM disks directly, so they come before the parts that map them all.
 storage_parts="disks flakey blocks rot"
 timing_parts="mtu learner barrier clone networks"

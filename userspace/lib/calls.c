@@ -77,6 +77,10 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 		NLA_PUT_U8(message, PAXOS_A_PRIORITY, add->priority);
 	if (add->never_lead)
 		NLA_PUT_U8(message, PAXOS_A_NEVER_LEAD, 1);
+	if (add->keep_copy)
+		NLA_PUT_U8(message, PAXOS_A_KEEP_COPY, 1);
+	if (add->backed)
+		NLA_PUT_S32(message, PAXOS_A_BACKING_FD, add->backing_fd);
 	memset(group, 0, sizeof(*group));
 	return ipc_call(ipc, message, 1, take_group, group, IPC_FAMILY_TIMEOUT_MS);
 
@@ -103,15 +107,18 @@ int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms)
 	return message ? ipc_call(ipc, message, 1, NULL, NULL, timeout_ms) : -ENOMEM;
 }
 
-/* @never_lead is NULL to leave that setting alone, which older modules require. */
-int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority,
-		  const bool *never_lead)
+/* Newer settings are sent only if they differ from @running, because older modules refuse them. */
+int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
+		  const struct ipc_status *running)
 {
-	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_SET, group, 96);
+	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_SET, add->name, 96);
 
-	if (!message || nla_put_u64(message, PAXOS_A_RETAIN, retain) ||
-	    nla_put_u8(message, PAXOS_A_PRIORITY, priority) ||
-	    (never_lead && nla_put_u8(message, PAXOS_A_NEVER_LEAD, *never_lead))) {
+	if (!message || nla_put_u64(message, PAXOS_A_RETAIN, add->retain) ||
+	    nla_put_u8(message, PAXOS_A_PRIORITY, add->priority) ||
+	    (add->never_lead != running->never_lead &&
+	     nla_put_u8(message, PAXOS_A_NEVER_LEAD, add->never_lead)) ||
+	    (add->keep_copy != running->keep_copy &&
+	     nla_put_u8(message, PAXOS_A_KEEP_COPY, add->keep_copy))) {
 		nlmsg_free(message);
 		return -ENOMEM;
 	}

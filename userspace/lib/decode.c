@@ -345,6 +345,8 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->election_ms = ipc_u32(attr[PAXOS_STATUS_A_ELECTION_MS]);
 	status->priority = ipc_u8(attr[PAXOS_STATUS_A_PRIORITY]);
 	status->never_lead = ipc_u8(attr[PAXOS_STATUS_A_NEVER_LEAD]);
+	status->keep_copy = ipc_u8(attr[PAXOS_STATUS_A_KEEP_COPY]);
+	status->single_copy = ipc_u64(attr[PAXOS_STATUS_A_SINGLE_COPY]);
 	status->pinned = ipc_u8(attr[PAXOS_STATUS_A_PINNED]);
 	status->slow_disk = ipc_u8(attr[PAXOS_STATUS_A_SLOW_DISK]);
 	status->bad_link.to = ipc_u16(attr[PAXOS_STATUS_A_BAD_LINK]);

@@ -54,6 +54,8 @@ static const enum health_scope scopes[] = {
 	[PAXOS_REASON_BAD_LINK] = SCOPE_WARNING,
 	[PAXOS_REASON_NO_CANDIDATE] = SCOPE_WARNING,
 	[PAXOS_REASON_JOURNAL_UNSAVED] = SCOPE_WARNING,
+	[PAXOS_REASON_JOURNAL_SECOND_COPY] = SCOPE_WARNING,
+	[PAXOS_REASON_JOURNAL_DELETED] = SCOPE_HOST,
 };
 
 bool peer_is_up(const struct ipc_peer *peer)
@@ -170,7 +172,7 @@ static const char *describe(const struct ipc_status *status)
 		return reason ?: name_of_state(status->state);
 	if (lacks_leader(status))
 		return reason ?: "no leader is known";
-	if (lacks_space(status))
+	if (lacks_space(status) || status->reason_code == PAXOS_REASON_JOURNAL_SECOND_COPY)
 		return reason ?: "the journals are full: trim the log";
 	if (journal_full(status))
 		return status->locks ? "this node's journal is full" :

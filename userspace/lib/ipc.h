@@ -43,6 +43,8 @@ struct ipc_group_add {
 	const char *name;
 	const char *device;
 	int device_fd;		/* of @device, opened exclusively; the caller's */
+	bool backed;		/* @device_fd is a loop device on the file @backing_fd */
+	int backing_fd;
 	union address listen;
 	bool insecure;
 	const char *key_file, *next_key_file;	/* NULL: none; what is in them is in */
@@ -60,6 +62,7 @@ struct ipc_group_add {
 	uint64_t retain;	/* slots to keep; 0: the log is not trimmed by itself */
 	uint8_t priority;
 	bool never_lead;
+	bool keep_copy;
 	uint8_t cluster[16];	/* whose @device has to be, as a file says; or zeroes */
 };
 
@@ -249,6 +252,8 @@ struct ipc_status {
 	uint32_t election_ms;
 	uint8_t priority;
 	bool never_lead;
+	bool keep_copy;
+	uint64_t single_copy;	/* only one host has this many slots before @first */
 	bool pinned;		/* this node leads because of a transfer, despite priorities */
 	bool slow_disk;
 	struct ipc_bad_link bad_link;
@@ -270,8 +275,8 @@ int ipc_probe_locks(struct ipc *ipc);
 /* Returns when the device is free again; -ETIMEDOUT if that takes longer. */
 int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms);
 /* Changes both settings or neither.  @retain 0 disables automatic trimming. */
-int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority,
-		  const bool *never_lead);
+int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
+		  const struct ipc_status *running);
 /* @second may be NULL, or have family 0. */
 int ipc_peer_add(struct ipc *ipc, const char *group, uint16_t node, const union address *address,
 		 const union address *second);

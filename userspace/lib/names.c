@@ -61,6 +61,8 @@ const char *name_of_reason(unsigned int value)
 		[PAXOS_REASON_BAD_LINK] = "bad-link",
 		[PAXOS_REASON_NO_CANDIDATE] = "no-candidate",
 		[PAXOS_REASON_JOURNAL_UNSAVED] = "journal-unsaved",
+		[PAXOS_REASON_JOURNAL_SECOND_COPY] = "journal-second-copy",
+		[PAXOS_REASON_JOURNAL_DELETED] = "journal-deleted",
 	};
 
 	return value < sizeof(names) / sizeof(*names) && names[value] ? names[value] : "unknown";

@@ -138,6 +138,14 @@ tests:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="PaxosJournalFilling"}', value: 1}]}
 
+  - name: a tie-breaker gives up the second copy
+    interval: 1m
+    input_series:
+      - {series: 'paxos_single_copy_slots{instance="h3",group="kv",node="3"}', values: '0 0 40 80'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="PaxosSingleCopy"}', value: 1}]}
+
   - name: the leader keeps changing
     interval: 1m
     input_series:

@@ -66,6 +66,14 @@ groups:
           summary: The journal of group {{ $labels.group }} on {{ $labels.instance }} has used more than 80% of its space for values
           action: Run paxosctl status {{ $labels.group }} and paxosctl claim list {{ $labels.group }} on that host to see what holds back trimming. Never trim slots that an application has not saved
 
+      - alert: PaxosSingleCopy
+        expr: paxos_single_copy_slots > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Only one host has {{ $value }} acknowledged slots of group {{ $labels.group }}, which the tie-breaker on {{ $labels.instance }} had to trim
+          action: Run paxosctl status {{ $labels.group }} on that host to see the slots. Bring back or replace the missing server, and back up the other
+
       # Every node exports these for all members.
       - alert: PaxosApplicationError
         expr: max without (instance, node) (paxos_application_error) == 1

@@ -80,7 +80,7 @@ static int start(const char *device)
 {
 	int block;
 
-	return device_open_block(device, &block);
+	return device_open_block(device, &block, &(int) { 0 });
 }
 
 static int format(const char *device)

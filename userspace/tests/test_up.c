@@ -260,16 +260,15 @@ int ipc_events_read(struct ipc *ipc, const struct ipc_listener *listener, int ti
 	return 0;
 }
 
-int ipc_group_set(struct ipc *ipc, const char *group, uint64_t retain, uint8_t priority,
-		  const bool *never_lead)
+int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
+		  const struct ipc_status *running)
 {
-	(void)never_lead;
 	(void)ipc;
-	(void)group;
+	(void)running;
 	if (kernel.refuse_retain)
 		return kernel.refuse_retain;
-	kernel.retain = retain;
-	kernel.priority = priority;
+	kernel.retain = add->retain;
+	kernel.priority = add->priority;
 	return 0;
 }
 

@@ -79,6 +79,7 @@ STATUS = {
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
     "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
     "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 4,
+    "keep_copy": bool, "single_copy": None,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
                "version": (VERSION, None), "log_format_max": (int, None),
@@ -127,7 +128,7 @@ CHECKED = {"file": str, "group": "kv", "device": str, "cluster": (UUID, None), "
            "role": ("voter", "learner", None), "heartbeat_ms": int, "election_ms": int,
            "gid": (int, None), "gid_snapshots": bool, "locks": bool, "retain": (int, None),
            "key_file": (str, None), "next_key_file": (str, None), "priority": int,
-           "never_lead": bool,
+           "never_lead": bool, "keep_copy": bool,
            "peers": [{"id": int, "address": ADDRESS, "host?": str, "priority?": int,
                       "never_lead?": bool}]}
 RELOADED = {"group": "kv", "added": [int], "changed": [int], "deleted": [int], "settings": [str]}

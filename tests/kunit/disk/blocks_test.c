@@ -120,7 +120,7 @@ static struct lab *start_wrapped(struct kunit *test)
 
 	while (journal->address + 100000 < wrap) {
 		propose(lab, PAXOS_VALUE_MAX);
-		if (paxos_journal_uses(journal, 3))
+		if (paxos_journal_uses(journal, 6))
 			trim_all(lab);
 	}
 	trim_all(lab);

@@ -67,7 +67,7 @@ static void advance_to(struct lab *lab, u64 address)
 
 	while (journal->address + 3 * PAXOS_LARGE_BATCH_MAX < address) {
 		write_full(lab, 1);
-		if (paxos_journal_uses(journal, 2))
+		if (paxos_journal_uses(journal, 4))
 			bulk_trim(lab);
 	}
 	bulk_trim(lab);
@@ -426,7 +426,7 @@ static void random_schedules_lose_nothing(struct kunit *test)
 		first = paxos_journal_trimmed(disks[A].journal) + 1;
 		first += draw(bulk.acknowledged + 1 - first);
 		bulk_expect(lab, first, min(first + 10, bulk.acknowledged));
-		if (paxos_journal_uses(disks[A].journal, 3))
+		if (paxos_journal_uses(disks[A].journal, 6))
 			bulk_trim(lab);
 	}
 	KUNIT_EXPECT_LT(test, PAXOS_LARGE_BATCH_MAX / 2, disks[A].largest);

@@ -68,12 +68,12 @@ static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *r
 #define paxos_diskwork_checkpoint(diskwork)	((diskwork)->checkpoint)
 #define paxos_others_commit(view)		((view)->peer[B].commit)
 
-/* A test can pretend that this many quarters of the space for values are used. */
-static u32 quarters_used;
+/* A test can pretend that this many eighths of the space for values are used. */
+static u32 eighths_used;
 
-static bool journal_uses(const struct paxos_journal *journal, u32 quarters)
+static bool journal_uses(const struct paxos_journal *journal, u32 eighths)
 {
-	return quarters_used >= quarters || paxos_journal_uses(journal, quarters);
+	return eighths_used >= eighths || paxos_journal_uses(journal, eighths);
 }
 
 #define paxos_journal_uses journal_uses
@@ -136,7 +136,7 @@ static struct paxos_group *new_group(struct kunit *test)
 	static struct paxos_group group;
 
 	lab_start(test, 3, paxos_bit(A));
-	quarters_used = 0;
+	eighths_used = 0;
 	group = (struct paxos_group) {
 		.lock.held = true, .journal = disks[A].journal, .phase = PAXOS_PHASE_RUNNING,
 		.viewed = true, .retain.slots = 1000, .election_ms = 1000,
@@ -253,7 +253,7 @@ static void a_tie_breaker_trims_for_space_and_spares_the_slower_server(struct ku
 	u64 *slot = group->retain.saved.slot, saved;
 
 	KUNIT_EXPECT_EQ(test, next_request(group), 0);
-	quarters_used = 3;
+	eighths_used = 6;
 	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
 	slot[1] = 10;
 	KUNIT_EXPECT_EQ(test, next_request(group), 2000);
@@ -274,7 +274,7 @@ static void a_tie_breaker_respects_its_own_claims(struct kunit *test)
 	struct paxos_super_claim claim = { "app", cpu_to_le64(700) };
 	struct paxos_group *group = new_tie_breaker(test, 1000, 2000);
 
-	quarters_used = 3;
+	eighths_used = 6;
 	group->claims.lowest = &claim;
 	KUNIT_EXPECT_EQ(test, next_request(group), 700);
 }
@@ -309,12 +309,79 @@ static void only_a_node_that_never_leads_skips_to_a_saved_slot(struct kunit *tes
 	KUNIT_EXPECT_EQ(test, next_request(group), 0);
 }
 
+/* Server B has saved everything.  Server C is down, and its log ends at @slot. */
+static struct paxos_group *with_absent_server(struct kunit *test, u64 slot)
+{
+	struct paxos_group *group = new_tie_breaker(test, 0, 5000);
+	struct paxos_view *view = &group->published.view;
+
+	group->retain.saved.serving = paxos_bit(B) | paxos_bit(C);
+	view->peers = 3;
+	view->peer[B] = (struct paxos_peer_view) { .member = true, .voter = true, .durable = 5000 };
+	view->peer[C] = (struct paxos_peer_view) { .member = true, .voter = true, .durable = slot };
+	return group;
+}
+
+static void the_second_copy_is_given_up_late_and_in_small_steps(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 1000);
+	struct paxos_view *view = &group->published.view;
+
+	eighths_used = 6;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1000);
+	view->trim = 1000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 0);
+	eighths_used = 7;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1501);
+	view->trim = 1501;
+	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 501);
+	view->peer[C].can_vote = true;
+	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 0);
+	view->peer[C].member = false;
+	KUNIT_EXPECT_EQ(test, paxos_retain_single_copy(group), 1501);
+}
+
+static void a_setting_keeps_the_second_copy_in_a_full_journal(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 0);
+
+	group->retain.keep_copy = true;
+	eighths_used = 8;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	KUNIT_EXPECT_TRUE(test, paxos_retain_keeps_copy(group));
+	group->published.view.peer[C].member = false;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->published.view.peer[C] = group->published.view.peer[B];
+	KUNIT_EXPECT_EQ(test, next_request(group), 2500);
+	KUNIT_EXPECT_FALSE(test, paxos_retain_keeps_copy(group));
+}
+
+static void a_raw_log_keeps_its_second_copy_too(struct kunit *test)
+{
+	struct paxos_group *group = with_absent_server(test, 1500);
+	struct paxos_view *view = &group->published.view;
+
+	group->retain.saved = (struct paxos_saved) {};
+	view->trim_requested = 4500;
+	KUNIT_EXPECT_EQ(test, next_request(group), 4500);
+	group->leadership.never = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	view->trim_requested = 0;
+	group->retain.slots = 1000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+	view->peer[view->peers++] = view->peer[B];
+	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
+	view->peer[3].never_leads = true;
+	KUNIT_EXPECT_EQ(test, next_request(group), 1500);
+}
+
 static void a_half_full_tie_breaker_asks_for_a_save(struct kunit *test)
 {
 	struct paxos_group *group = new_tie_breaker(test, 0, 100);
 
 	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
-	quarters_used = 2;
+	eighths_used = 4;
 	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 2500);
 	group->retain.saved.slot[0] = 2500;
 	KUNIT_EXPECT_EQ(test, paxos_retain_wanted(group), 0);
@@ -362,6 +429,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_tie_breaker_respects_its_own_claims),
 	KUNIT_CASE(retain_and_a_requested_trim_keep_what_is_not_saved),
 	KUNIT_CASE(only_a_node_that_never_leads_skips_to_a_saved_slot),
+	KUNIT_CASE(the_second_copy_is_given_up_late_and_in_small_steps),
+	KUNIT_CASE(a_setting_keeps_the_second_copy_in_a_full_journal),
+	KUNIT_CASE(a_raw_log_keeps_its_second_copy_too),
 	KUNIT_CASE(a_half_full_tie_breaker_asks_for_a_save),
 	KUNIT_CASE(a_tie_breaker_with_a_low_journal_asks_for_everything),
 	KUNIT_CASE(claims_can_be_written_when_the_reserve_is_exhausted),

@@ -146,7 +146,7 @@ int device_check_not_reused(const char *path)
 	return code;
 }
 
-int device_open_block(const char *path, int *fd)
+int device_open_block(const char *path, int *fd, int *file)
 {
 	struct stat status = { 0 };
 	uint64_t size;
@@ -158,14 +158,29 @@ int device_open_block(const char *path, int *fd)
 	if (!code && (fstat(opened, &status) || !S_ISREG(status.st_mode))) {
 		loop_warn_direct(path, status.st_rdev);
 		*fd = opened;
+		*file = -1;
 		return EXIT_DONE;
 	}
 	if (!code) {
 		durability_warn(path, opened);
 		code = loop_attach(path, opened, fd);
 	}
-	close(opened);
+	*file = opened;
+	if (code)
+		close(opened);
 	return code;
+}
+
+bool device_is_running(const char *path, const char *started_as)
+{
+	char loop[LOOP_PATH_MAX];
+	struct stat file;
+
+	/* A file can be renamed, and another one can take its name. */
+	if (!stat(path, &file) && S_ISREG(file.st_mode) && !access("/sys/module/loop", F_OK))
+		return loop_find(&file, loop) &&
+		       (device_same(path, started_as) || access(started_as, F_OK));
+	return device_same(path, started_as);
 }
 
 bool device_same(const char *path, const char *other)

@@ -11,9 +11,11 @@
 int device_open(const char *path, int *fd, uint64_t *size);
 /*
  * The same for the module: *@fd is always a block device, a loop device if @path is a file.
- * Refuses a device that holds a foreign signature.
+ * *@file is then that open file, and otherwise -1.  Refuses a device with a foreign signature.
  */
-int device_open_block(const char *path, int *fd);
+int device_open_block(const char *path, int *fd, int *file);
+/* Is @path still the journal of the running node that was started on the path @started_as? */
+bool device_is_running(const char *path, const char *started_as);
 /* Sets O_DIRECT on @fd if that works. */
 void device_try_direct_io(int fd);
 /* Do both paths name the same device? */

@@ -99,6 +99,8 @@ static void print_conf(const struct conf *conf)
 		printf("  priority   %u\n", add->priority);
 	if (conf->line[SETTING(never_lead)])
 		printf("  leader     %s\n", add->never_lead ? "never" : "allowed");
+	if (add->keep_copy)
+		printf("  single-copy refuse\n");
 	if (add->key_file)
 		output_line("  key        %s%s", add->key_file,
 			    add->insecure ? " (accepted only; this node sends unencrypted)" : "");

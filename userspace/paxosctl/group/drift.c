@@ -41,7 +41,12 @@ static struct ipc_group_add running_settings(const struct ipc_status *status,
 		if (row->running)
 			memcpy((char *)&add + row->offset, (char *)status + row->running,
 			       row->size);
-	add.device = device_same(file->device, status->device) ? file->device : status->device;
+	if (device_is_running(file->device, status->device))
+		add.device = file->device;
+	else if (strcmp(file->device, status->device))
+		add.device = status->device;
+	else
+		add.device = "one that no longer has that name";
 	add.gid_snapshots = file->shared ? add.gid_snapshots : file->gid_snapshots;
 	/* Older modules do not report these. */
 	add.mode = add.mode ?: PAXOS_MODE_MULTI;
@@ -153,22 +158,25 @@ static void compare_keys(struct drift *drift)
 	drift->transient = rekey_check(status, &wanted, new->obstacle);
 }
 
+int drift_compare(struct drift *drift)
+{
+	int error;
+
+	compare_settings(drift, CHANGE_FORMAT);
+	compare_settings(drift, CHANGE_RESTART);
+	error = drift->ipc ? compare_peers(drift) : 0;
+	compare_keys(drift);
+	compare_settings(drift, CHANGE_RELOAD);
+	return error;
+}
+
 int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf)
 {
 	int error;
 
 	*drift = (struct drift) { .ipc = ipc, .conf = conf };
-	error = ipc_status(ipc, conf->add.name, &drift->status);
-	if (error)
-		return ipc_fail(ipc, error);
-	compare_settings(drift, CHANGE_FORMAT);
-	compare_settings(drift, CHANGE_RESTART);
-	error = compare_peers(drift);
-	if (error)
-		return ipc_fail(ipc, error);
-	compare_keys(drift);
-	compare_settings(drift, CHANGE_RELOAD);
-	return EXIT_DONE;
+	error = ipc_status(ipc, conf->add.name, &drift->status) ?: drift_compare(drift);
+	return error ? ipc_fail(ipc, error) : EXIT_DONE;
 }
 
 void drift_free(struct drift *drift)

@@ -45,6 +45,8 @@ struct drift {
  * Changes nothing.  Returns an exit status; call drift_free() in either case.
  */
 int drift_find(struct drift *drift, struct ipc *ipc, const struct conf *conf);
+/* The same for a given @conf and @status; omits the peers without @ipc.  0 or a negative errno. */
+int drift_compare(struct drift *drift);
 void drift_free(struct drift *drift);
 const char *drift_describe(const struct difference *difference, char text[DRIFT_TEXT_MAX]);
 

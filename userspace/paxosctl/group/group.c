@@ -15,6 +15,7 @@
 #include "../lock/attach.h"
 #include "drift.h"
 #include "groups.h"
+#include "restart.h"
 #include "keyfile.h"
 #include "../cli/output.h"
 #include "setting.h"
@@ -63,11 +64,19 @@ static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_grou
 {
 	char problem[IPC_PROBLEM_MAX];
 	struct device_label disk;
-	int error, code = device_open_block(add->device, &add->device_fd);
+	int error, code = device_open_block(add->device, &add->device_fd, &add->backing_fd);
 
 	if (code)
 		return code;
+	add->backed = add->backing_fd >= 0;
 	error = ipc_group_add(ipc, add, group);
+	if (add->backed) {
+		add->backed = false;
+		close(add->backing_fd);
+		/* Older modules refuse that attribute. */
+		if (error == -EOPNOTSUPP)
+			error = ipc_group_add(ipc, add, group);
+	}
 	close(add->device_fd);	/* before group del, or that would not free the device */
 	if (!error)
 		return EXIT_DONE;
@@ -90,6 +99,7 @@ int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *gr
 		code = add_group(ipc, add, group);
 	if (code)
 		return code;
+	restart_remember(group, NULL);
 	code = group_attach(add);
 	if (code)
 		group_stop(ipc, add->name);
@@ -200,7 +210,7 @@ static int take_down(struct ipc *ipc, const char *name)
 		return EXIT_DONE;
 	code = group_stop(ipc, name);
 	if (!code && !error && quorum_needs(&status))
-		warning("group %s has no quorum without node %u, and cannot commit until a voter returns; before a planned stop, run paxosctl wait %s safe-to-stop",
+		warning("group %s has no quorum without node %u, as far as that node knew, and may be unable to commit until a voter returns; before a planned stop, run paxosctl wait %s safe-to-stop",
 			name, status.node, name);
 	return code;
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Facts that a host remembers independently of a node's disk and configuration file,
- * because the disk may be replaced and the file may be stale.  Each fact is an empty file.
+ * because the disk may be replaced and the file may be stale.  Each fact is an empty file or a
+ * symbolic link.
  *
  * Markers only guard against mistakes.  A host that cannot store them still runs its groups.
  */
@@ -38,6 +39,11 @@ static void set_path(struct marker *marker, const uint8_t cluster[16], uint16_t 
 void marker_started(struct marker *marker, const uint8_t cluster[16], uint16_t node)
 {
 	set_path(marker, cluster, node, "started", "");
+}
+
+void marker_configured(struct marker *marker, const uint8_t cluster[16], uint16_t node)
+{
+	set_path(marker, cluster, node, "configured", "");
 }
 
 void marker_retired(struct marker *marker, const uint8_t cluster[16], uint16_t node,
@@ -95,6 +101,12 @@ static int create(const char *path, mode_t directory)
 int marker_set(const struct marker *marker)
 {
 	return create(marker->path, 0);
+}
+
+int marker_link(const struct marker *marker, const char *target)
+{
+	marker_clear(marker);
+	return symlink(target, marker->path) ? -errno : 0;
 }
 
 int marker_create_directory(const char *path, mode_t mode)

@@ -14,6 +14,8 @@ struct marker {
 
 /* This host has started @node of @cluster. */
 void marker_started(struct marker *marker, const uint8_t cluster[16], uint16_t node);
+/* A link to the file from which that node was last started or reloaded. */
+void marker_configured(struct marker *marker, const uint8_t cluster[16], uint16_t node);
 /* The administrator has dropped @key (0: none) from that node. */
 void marker_retired(struct marker *marker, const uint8_t cluster[16], uint16_t node,
 		    uint32_t key);
@@ -23,6 +25,8 @@ void marker_standby(struct marker *marker, const char *group);
 bool marker_exists(const struct marker *marker);
 /* Creates the file durably.  Returns 0 or a negative errno. */
 int marker_set(const struct marker *marker);
+/* Makes it a link to @target, which need not survive a reboot.  Returns 0 or a negative errno. */
+int marker_link(const struct marker *marker, const char *target);
 /* Removes the file durably.  Returns 0 or a negative errno. */
 int marker_remove(const struct marker *marker);
 void marker_clear(const struct marker *marker);

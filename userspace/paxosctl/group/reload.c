@@ -55,9 +55,7 @@ static int apply(const struct drift *drift, struct difference *difference)
 		/* These come last, and one request applies them all. */
 		if (difference > drift->difference && difference[-1].kind == DIFFERENCE_LIVE)
 			return 0;
-		return ipc_group_set(drift->ipc, add->name, add->retain, add->priority,
-				     add->never_lead == drift->status.never_lead ? NULL :
-				     &add->never_lead);
+		return ipc_group_set(drift->ipc, add, &drift->status);
 	case DIFFERENCE_FIXED:
 		break;
 	}

@@ -22,6 +22,7 @@
 #include "marker.h"
 #include "../cli/output.h"
 #include "reload.h"
+#include "restart.h"
 #include "stay.h"
 #include "../cli/text.h"
 #include "up.h"
@@ -181,6 +182,7 @@ int up_start(struct up *up)
 		return code;
 	}
 	remember_start(up);
+	restart_remember(&up->group, up->conf.path);
 	warn_of_retired_key(up);
 	return EXIT_DONE;
 }
@@ -278,8 +280,12 @@ static int bring_up(struct up *up, bool apply)
 	code = up_prepare(up);
 	if (code)
 		return code;
-	if (up->running && apply)
-		return reload(up->ipc, &up->conf);
+	if (up->running && apply) {
+		code = reload(up->ipc, &up->conf);
+		if (!code)
+			restart_remember(&up->group, up->conf.path);
+		return code;
+	}
 	up->too_early |= !up->running && address_is_absent(&up->conf.add.listen);
 	if (!up->running)
 		code = check_disk(&up->conf) ?: up_start(up);

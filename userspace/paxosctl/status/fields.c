@@ -57,6 +57,9 @@ const struct field status_fields[] = {
 	{ MEMBER(log_format_max), .key = "log_format_max", .zero_is_null = true,
 	  .metric = "paxos_log_format_max",
 	  .help = "Newest log format that the module supports; 0 if not reported." },
+	{ MEMBER(keep_copy), .key = "keep_copy" },
+	{ MEMBER(single_copy), .metric = "paxos_single_copy_slots",
+	  .help = "Slots that this tie-breaker has trimmed, and that only one host has." },
 };
 
 const struct field *field_at(size_t offset)

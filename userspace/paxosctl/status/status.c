@@ -129,6 +129,10 @@ static void put_log(json_t *json, const struct ipc_status *status)
 	json_object_set_new(json, "ancestors", ancestors);
 	json_object_set_new(json, "claims", claims_json(status));
 	put_fields(json, status, FIELD(log_format), FIELDS_END);
+	json_object_set_new(json, "single_copy", !status->single_copy ? json_null() :
+			    json_pack("{s:I,s:I}",
+				      "first", (json_int_t)(status->first - status->single_copy),
+				      "last", (json_int_t)status->first - 1));
 	json_object_set_new(json, "upgrade", upgrade_json(status));
 }
 
@@ -470,6 +474,8 @@ static int check(const struct ipc_status *list, unsigned int count, bool strict)
 		struct verdict verdict;
 
 		verdict_of(&list[i], &verdict);
+		if (strict)
+			verdict_check_restart(&list[i], &verdict);
 		if (verdict.trouble[0] || (strict && verdict.degraded))
 			code = EXIT_UNHEALTHY;
 		print_check(&list[i], &verdict);
@@ -520,7 +526,7 @@ static int status_all(struct ipc *ipc)
 
 static const struct option_row status_options[] = {
 	{ "check", .help = "print one line per group, and exit 4 if this node is unhealthy" },
-	{ "strict", .help = "like --check, but also fail if the group is degraded" },
+	{ "strict", .help = "like --check, but also fail if degraded or unable to restart" },
 	{ 0 },
 };
 

@@ -11,6 +11,7 @@
 
 #include "../../lib/history.h"
 #include "../application/application.h"
+#include "../group/restart.h"
 #include "../lock/table.h"
 #include "verdict.h"
 
@@ -141,6 +142,9 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 	FILE *file = must(fmemopen(text, size, "w"));
 
 	text[0] = '\0';
+	if (status->single_copy)
+		fprintf(file, "; only one host has slots %" PRIu64 " to %" PRIu64,
+			status->first - status->single_copy, status->first - 1);
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		for (const struct replica *replica = app.replica; replica->node; replica++) {
 			if (replica->condition >= CONDITION_STOPPED)
@@ -190,6 +194,18 @@ void verdict_of(const struct ipc_status *status, struct verdict *verdict)
 	else
 		strcpy(verdict->reason, verdict->trouble);
 	summarize(status, verdict);
+}
+
+void verdict_check_restart(const struct ipc_status *status, struct verdict *verdict)
+{
+	char text[RESTART_TEXT_MAX];
+	const char *obstacle = verdict->trouble[0] ? NULL : restart_obstacle(status, text);
+
+	if (!obstacle)
+		return;
+	snprintf(verdict->trouble, sizeof(verdict->trouble),
+		 "this node would not return after a stop: %s", obstacle);
+	verdict->code = "cannot-restart";
 }
 
 const char *verdict_indispensable(const struct ipc_status *status, uint64_t age_ms)

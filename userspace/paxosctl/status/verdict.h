@@ -25,6 +25,8 @@ struct verdict {
 
 /* @verdict points into @status. */
 void verdict_of(const struct ipc_status *status, struct verdict *verdict);
+/* Adds the slow check of the files that a restart needs. */
+void verdict_check_restart(const struct ipc_status *status, struct verdict *verdict);
 
 /*
  * Why an application needs this node to stay up, or NULL.  The text is valid until the next call.

@@ -9,7 +9,7 @@
  *	leader		a leader is known; refused in mode basic, where nobody ever leads
  *	voter		this node votes: its journal is replayed and it is confirmed
  *	safe-to-stop	the other voters are a working majority without this node, and
- *			another host can take over its application
+ *			another host can take over its application; this node could restart
  *	chosen SLOT	all slots up to SLOT can be learned here
  */
 #include <inttypes.h>
@@ -23,6 +23,7 @@
 #include "../cli/node.h"
 #include "../cli/output.h"
 #include "../cli/text.h"
+#include "../group/restart.h"
 #include "verdict.h"
 
 #define POLL_MS 50
@@ -121,15 +122,14 @@ static bool is_chosen(struct wait *wait, const struct ipc_status *status)
 
 /*
  * A peer that was stopped a moment ago counts as up until an election timeout has passed.
- * Count only the peers that were heard from after the status first looked safe, and that
- * have every slot chosen before then.  The margin covers datagrams in flight and the age
- * of the status, which the module refreshes once per heartbeat.
+ * The module's verdict therefore holds once every peer that it counts was heard from after the
+ * status first looked safe, and has every slot chosen before then.  The margin covers datagrams
+ * in flight and the age of the status, which the module refreshes once per heartbeat.
  */
 static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 {
 	uint64_t margin_ms = status->heartbeat_ms ? 2 * status->heartbeat_ms : OLD_MARGIN_MS;
 	struct safe_since *since = &wait->safe;
-	unsigned int confirmed = 0;
 
 	if (status->state == PAXOS_STATE_REMOVED)
 		return true;
@@ -143,10 +143,30 @@ static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 		const struct ipc_peer *peer = &status->peer[i];
 		uint64_t age_us = (peer->heard_ms + margin_ms) * 1000;
 
-		confirmed += peer->can_vote && peer->heard && peer->chosen >= since->chosen &&
-			     since->time_us + age_us < wait->asked_us;
+		if (peer->can_vote && (!peer->heard || peer->chosen < since->chosen ||
+				       since->time_us + age_us >= wait->asked_us))
+			return false;
 	}
-	return confirmed >= quorum_need(status) && !indispensable(wait, status);
+	return !indispensable(wait, status);
+}
+
+/* Waiting cannot repair a file.  A node that has to be replaced need not return. */
+static int check_restart(struct ipc *ipc, const char *group)
+{
+	char text[RESTART_TEXT_MAX];
+	struct ipc_status status;
+	const char *obstacle;
+	int error = ipc_status(ipc, group, &status);
+
+	if (error)
+		return ipc_fail(ipc, error);
+	if (status.state == PAXOS_STATE_REMOVED || status.state == PAXOS_STATE_FORGOTTEN)
+		return EXIT_DONE;
+	obstacle = restart_obstacle(&status, text);
+	if (!obstacle)
+		return EXIT_DONE;
+	return fail(EXIT_UNHEALTHY, "node %u of group %s would not return after a stop: %s; accept that with --force",
+		    status.node, group, obstacle);
 }
 
 static int parse_condition(const struct args *args, struct wait *wait)
@@ -236,7 +256,9 @@ static int wait_run(const struct args *args)
 	if (!code)
 		code = parse_condition(args, &wait);
 	ipc = code ? NULL : ipc_get(&code);
-	if (!ipc)
+	if (ipc && wait.reached == is_safe_to_stop && !settings.force)
+		code = check_restart(ipc, args->word[0]);
+	if (!ipc || code)
 		return code;
 	wait.verdict = &verdict;
 	wait.start_us = now_us();
@@ -270,4 +292,4 @@ COMMAND(wait, "wait", wait_run, CATEGORY_MONITOR,
 		 "also runs and has caught up. leader: a leader is known. voter: this node is a "
 		 "voter. safe-to-stop: the group can continue without this node. chosen: this "
 		 "node has the log through SLOT. The default timeout is 60 seconds.",
-	.force = "with safe-to-stop, do not require another host to take over the application");
+	.force = "with safe-to-stop, check only the quorum, not the application and the files");

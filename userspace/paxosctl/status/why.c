@@ -180,6 +180,24 @@ static void say_restart(json_t *list, const struct ipc_status *status, const cha
 	    status->group);
 }
 
+/* Is this a tie-breaker whose log may be the second copy of what an absent server lacks? */
+static bool say_second_copy(json_t *list, const struct ipc_status *status)
+{
+	bool keeps = status->reason_code == PAXOS_REASON_JOURNAL_SECOND_COPY;
+	bool absent = false;
+
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		absent |= at->voter && !at->can_vote && !at->never_lead && !at->full;
+	if (!keeps && !status->single_copy &&
+	    !(absent && status->never_lead && !status->locks && !status->claims &&
+	      journal_fills(status) && !journal_full(status)))
+		return false;
+	say(list, "bring back or replace the missing server, and back up the other: acknowledged values that this node trims are lost if that server is lost");
+	if (keeps)
+		say(list, "only to accept that risk and resume commits, set single-copy = allow on this node and reload");
+	return keeps || !journal_full(status);
+}
+
 static void say_room(json_t *list, const struct ipc_status *status)
 {
 	const struct ipc_claim *claim = claim_lowest(status);
@@ -429,6 +447,11 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 		else
 			say_restart(list, status, "after stopping the nodes that disagree");
 		return true;
+	case PAXOS_REASON_JOURNAL_DELETED:
+		say(list, "do not stop this node yet; rename any file that has the journal's name, then write the journal back: (umask 077; set -C; dd if=%s iflag=direct bs=1M >%s && sync)",
+		    strstr(status->reason, "/dev/") ?: "LOOP", DEVICE_ARGUMENT(status));
+		say_restart(list, status, "after that");
+		return true;
 	case PAXOS_REASON_DISK_REUSED:
 	case PAXOS_REASON_VM_RESTORED:
 		say_restart(list, status, "after making sure that no other host runs this node");
@@ -554,7 +577,8 @@ json_t *why_advice_json(const struct ipc_status *status)
 	say_state(list, status);
 	say_unrestored(list, status);
 	applications_advise(list, status);
-	say_room(list, status);
+	if (!say_second_copy(list, status))
+		say_room(list, status);
 	say_strays(list, status);
 	keys_advise(list, status);
 	return list;

@@ -1,0 +1,153 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+# Changes and stops that pass their checks keep the quorum, the node and every acknowledged value.
+. ./hosts.sh
+modprobe loop
+
+three() { # [a sed script for each host's file, in which @ is the host's number]
+	local i script=${1-}
+	for i in 1 2 3; do
+		write_conf $i 1 2 3 && sed -i "${script//@/$i}" "$(conf $i)" &&
+			px $i init "$(conf $i)" --size 16M --force || return
+	done
+	px 1 wait kv ready && lead 1 && values 1 5 && comes_true 5 px 1 status kv --check --strict
+}
+
+keeps_node_2() { refuses 2 'no working majority' px 1 member remove kv 2 && values 1 1; }
+after_a_stop() { three && stop_node 3 && keeps_node_2; }
+
+after_a_crash() {
+	px 3 up "$(conf 3)" && px 1 wait kv safe-to-stop && ip link set v3 down && keeps_node_2 &&
+		px 1 member remove kv 3 && values 1 1
+}
+
+begin "membership changes"
+ok "a voter that has just stopped does not count" after_a_stop
+ok "neither does one that has just failed, which can be removed" after_a_crash
+
+# would_not_return TEXT COMMAND...: both checks report what COMMAND does to the files of host 1.
+would_not_return() {
+	cp -p /tmp/host1/kv.{conf,key} /tmp && "${@:2}" &&
+		refuses 4 "$1" px 1 status kv --check --strict &&
+		refuses 4 "$1" px 1 wait kv safe-to-stop && px 1 status kv --check &&
+		px 1 wait kv safe-to-stop --force && cp -p /tmp/kv.{conf,key} /tmp/host1
+}
+
+on_files() {
+	cp -p "$key_file" /tmp/host1/kv.key &&
+		three 's,^device.*,device = /tmp/host@/kv.img,; s,^key_file.*,key_file = /tmp/host1/kv.key,'
+}
+
+new_key() { paxosctl genkey >/tmp/host1/kv.key; }
+
+a_copy_takes_the_name() {
+	mv /tmp/host1/kv.{img,old} && would_not_return 'no longer has that name' cp /tmp/host1/kv.{old,img} &&
+		refuses 4 device px 1 config diff "$(conf 1)" && mv /tmp/host1/kv.{old,img}
+}
+
+a_harmless_edit() {
+	sed -i '/^device/a heartbeat = 50' "$(conf 1)" && px 1 status kv --check --strict &&
+		px 1 wait kv safe-to-stop
+}
+
+deleted_journals() {
+	local i
+	px 1 propose kv precious && rm /tmp/host[123]/kv.img && ! px 1 -t 2 propose kv lost || return
+	for i in 1 2 3; do
+		comes_true 2 is journal-deleted field $i reason_code &&
+			refuses 4 deleted px $i wait kv safe-to-stop || return
+	done
+}
+
+the_advice_restores_them() {
+	local i
+	for i in 1 2 3; do
+		px $i status kv | grep -o '(umask.*)' | bash && stop_node $i && px $i up "$(conf $i)" || return
+	done
+	px 1 barrier kv && px 1 learn kv --raw | grep precious
+}
+
+begin "a node's files"
+ok "three nodes run on files" on_files
+ok "an overwritten key is noticed before a stop" would_not_return 'key: configured' new_key
+ok "so is a missing key" would_not_return kv.key rm /tmp/host1/kv.key
+ok "so is an invalid file" would_not_return 'kv.conf:' sed -i '/^device/p' "$(conf 1)"
+ok "so is a missing file" would_not_return kv.conf rm "$(conf 1)"
+ok "so is another host's address" would_not_return 'not an address of this host' \
+	sed -i 's/10.1.0.1:/10.1.0.9:/' "$(conf 1)"
+ok "so is a copy in the place of the journal" a_copy_takes_the_name
+ok "a setting that only needs a restart is no obstacle" a_harmless_edit
+ok "nodes acknowledge nothing into deleted journals" deleted_journals
+ok "the printed command restores those journals" the_advice_restores_them
+
+printf '%032000d\n' {1..16} >/tmp/large
+
+# Server 1 writes and saves 0.6 MiB at a time.  The tie-breaker has about 9 MiB for values.
+write_and_save() { # rounds
+	local round slot
+	for ((round = 0; round < $1; round++)); do
+		px 1 -t 5 propose kv --lines </tmp/large >/dev/null &&
+			slot=$(chosen 1) && px 1 claim set kv libpaxos "$slot" --force >/dev/null &&
+			px 1 trim kv "$slot" >/dev/null && sleep 0.2 || return
+	done
+}
+
+without_server_2() { # [setting]
+	rm -f /tmp/host?/kv.img
+	three "s,^device.*,device = /tmp/host@/kv.img\\n${1-},; /^.peer 3/a leader = never" &&
+		px 1 claim set kv libpaxos 0 --force && px 2 claim set kv libpaxos 0 --force &&
+		sleep 2 && chosen 2 >/tmp/copied && stop_node 2
+}
+
+keeps_the_copy() {
+	without_server_2 && write_and_save 11 && is 1 field 3 first && is null field 3 single_copy
+}
+
+gives_up_a_little() {
+	write_and_save 6 && is ok field 3 room && (($(field 3 first) < $(chosen 3) / 2)) &&
+		refuses 4 "only one host has slots $(($(</tmp/copied) + 1)) to $(($(field 3 first) - 1))" \
+			px 3 status kv --check --strict &&
+		px 3 stats kv --prometheus | grep "^paxos_single_copy_slots.* $(($(field 3 first) - 1 - $(</tmp/copied)))$"
+}
+
+remembers_that() {
+	stop_node 3 && px 3 up "$(conf 3)" && is_well 3 &&
+		refuses 0 "only one host has slots $(($(</tmp/copied) + 1)) " px 3 status kv
+}
+
+until_the_server_is_back() {
+	px 2 up "$(conf 2)" && is_state 2 snapshot-needed 'snapshot needed' &&
+		refuses 0 'only one host' px 3 status kv &&
+		px 2 snapshot-installed kv "$(chosen 1)" --force && comes_true 10 is null field 3 single_copy
+}
+
+begin "a tie-breaker's copy"
+ok "it keeps what an absent server lacks beyond three quarters of its space" keeps_the_copy
+ok "it then trims little, refuses nothing, and names the slots" gives_up_a_little
+ok "it names them after a restart too" remembers_that
+ok "the report ends when the server has caught up" until_the_server_is_back
+
+refuses_values() {
+	without_server_2 'single-copy = refuse' && ! write_and_save 20 && is 1 field 3 first &&
+		is journal-second-copy field 3 reason_code && lacks 'paxosctl trim' px 3 status kv
+}
+
+loses_nothing() {
+	local slot
+	slot=$(chosen 1) && stop_node 1 && px 2 up "$(conf 2)" && px 2 -t 20 wait kv chosen "$slot"
+}
+
+a_reload_allows_it() {
+	refuses_values && sed -i /single-copy/d "$(conf 3)" && px 3 up --reload "$(conf 3)" &&
+		comes_true 5 values 1 1
+}
+
+begin "single-copy = refuse"
+ok "the tie-breaker refuses values instead" refuses_values
+ok "the other server can then be lost" loses_nothing
+begin "single-copy = allow"
+ok "a reload lets the group continue" a_reload_allows_it
+
+begin "end of safeguards"
+rm -f /tmp/host?/kv.img
+ok "no kernel warning" no_warning

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Would a running node come back from its configuration file, key files and disk?
+ *
+ * A child process rehearses the steps of "paxosctl up" that change nothing, and its error message
+ * is the answer.  A hung disk or name server therefore cannot block the caller.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../cli/output.h"
+#include "drift.h"
+#include "groups.h"
+#include "marker.h"
+#include "restart.h"
+
+#define REHEARSAL_MS 5000
+
+void restart_remember(const struct ipc_group *group, const char *file)
+{
+	struct marker marker;
+	char path[PATH_MAX];
+	struct stat status;
+
+	marker_configured(&marker, group->cluster, group->node);
+	if (!file || !realpath(file, path) || stat(path, &status) || !S_ISREG(status.st_mode))
+		marker_clear(&marker);
+	else	/* A link in /etc may be redirected to a new version of the file. */
+		marker_link(&marker, strncmp(file, "/etc/", 5) ? path : file);
+}
+
+/* The file that the node was configured from, or else the one that its service would read. */
+static bool find_file(const struct ipc_status *status, char path[PATH_MAX])
+{
+	char standard[PATH_MAX];
+	struct marker marker;
+	ssize_t length;
+
+	marker_configured(&marker, status->cluster, status->node);
+	length = readlink(marker.path, path, PATH_MAX - 1);
+	path[length < 0 ? 0 : length] = '\0';
+	snprintf(standard, sizeof(standard), CONF_FOLDER "/%s.conf", status->group);
+	marker_started(&marker, status->cluster, status->node);
+	if (access(path, F_OK) && marker_exists(&marker) && !access(standard, F_OK))
+		strcpy(path, standard);
+	return path[0];
+}
+
+/* Other differences are what a restart is for, or do not keep the peers away. */
+static bool prevents_return(const struct difference *difference)
+{
+	return (difference->kind == DIFFERENCE_KEYS && difference->obstacle[0]) ||
+	       !strcmp(difference->name, setting_key(SETTING(device))) ||
+	       !strcmp(difference->name, setting_key(SETTING(cluster))) ||
+	       !strcmp(difference->name, setting_key(SETTING(node))) ||
+	       !strcmp(difference->name, setting_key(SETTING(locks)));
+}
+
+/* Runs in the child, which leaves it to _exit() to release the memory. */
+static int rehearse(const struct ipc_status *status, const char *path)
+{
+	struct conf conf;
+	struct drift drift = { .conf = &conf, .status = *status };
+	int code = conf_read(path, &conf) ?: conf_place(&conf, status->node) ?:
+		   group_read_keys(&conf.add);
+
+	if (code)
+		return code;
+	drift_compare(&drift);
+	group_wipe_keys(&conf.add);
+	/* The running node occupies the port. */
+	conf.add.listen.v4.sin_port = 0;
+	return drift_refuse(&drift, prevents_return, "see paxosctl config diff") ?:
+	       conf_check_listen(&conf);
+}
+
+/* Finds the error among the JSON objects that the child wrote to @fd. */
+static const char *read_error(int fd, char text[RESTART_TEXT_MAX])
+{
+	const char *message;
+	json_t *json;
+
+	snprintf(text, RESTART_TEXT_MAX, "the check of its files failed");
+	lseek(fd, 0, SEEK_SET);
+	while ((json = json_loadfd(fd, JSON_DISABLE_EOF_CHECK, NULL))) {
+		if (!json_unpack(json, "{s:{s:s}}", "error", "message", &message))
+			snprintf(text, RESTART_TEXT_MAX, "%s", message);
+		json_decref(json);
+	}
+	return text;
+}
+
+/* @alive is a pipe whose other end only @child has open. */
+static const char *await_child(pid_t child, int alive, int output, char text[RESTART_TEXT_MAX])
+{
+	int result = 1;
+
+	if (poll(&(struct pollfd) { .fd = alive }, 1, REHEARSAL_MS) != 1) {
+		kill(child, SIGKILL);
+		return "reading its files or resolving their host names timed out";
+	}
+	waitpid(child, &result, 0);
+	return result ? read_error(output, text) : NULL;
+}
+
+const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_TEXT_MAX])
+{
+	const char *obstacle = text;
+	int output, alive[2] = { -1, -1 };
+	char path[PATH_MAX];
+	pid_t child = -1;
+
+	if (status->reason_code == PAXOS_REASON_JOURNAL_DELETED)
+		return "its journal file was deleted; see paxosctl status";
+	/* Only root can read the keys. */
+	if (geteuid() || !find_file(status, path))
+		return NULL;
+	fflush(NULL);
+	signal(SIGCHLD, SIG_DFL);
+	output = memfd_create("rehearsal", MFD_CLOEXEC);
+	if (output >= 0 && !pipe2(alive, O_CLOEXEC))
+		child = fork();
+	if (!child) {
+		dup2(output, STDOUT_FILENO);
+		dup2(output, STDERR_FILENO);
+		settings = (struct settings) { .json = true };
+		_exit(rehearse(status, path));
+	}
+	snprintf(text, RESTART_TEXT_MAX, "cannot check its files: %s", strerror(errno));
+	close(alive[1]);
+	if (child > 0)
+		obstacle = await_child(child, alive[0], output, text);
+	close(alive[0]);
+	close(output);
+	return obstacle;
+}

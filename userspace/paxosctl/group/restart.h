@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+#ifndef PAXOSCTL_RESTART_H
+#define PAXOSCTL_RESTART_H
+
+#include "../../lib/ipc.h"
+
+#define RESTART_TEXT_MAX 512
+
+/* Records that the running node was configured from @file; NULL: from a command line. */
+void restart_remember(const struct ipc_group *group, const char *file);
+
+/*
+ * Returns why the running node would not come back from its files, or NULL.  This resolves
+ * host names, and can take a few seconds.
+ */
+const char *restart_obstacle(const struct ipc_status *status, char text[RESTART_TEXT_MAX]);
+
+#endif
