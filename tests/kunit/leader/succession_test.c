@@ -536,6 +536,17 @@ static void overdue_requests_take_a_detour(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, leader(lab), A);
 }
 
+static void a_one_way_link_is_bypassed_before_a_request_is_overdue(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+
+	lab->cut[B] = paxos_bit(A);
+	lab_live(lab, 2000);
+	lab_propose(lab, B, "v", 1);
+	lab_live(lab, 100);
+	KUNIT_EXPECT_EQ(test, log_find(lab, B, "v"), 1);
+}
+
 /* ---- short timeouts ---- */
 
 static void writes_may_outlast_the_election_timeout(struct kunit *test)
@@ -625,6 +636,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(every_voter_gets_a_turn_after_stalls),
 	KUNIT_CASE(a_removed_leader_hands_over),
 	KUNIT_CASE(overdue_requests_take_a_detour),
+	KUNIT_CASE(a_one_way_link_is_bypassed_before_a_request_is_overdue),
 	KUNIT_CASE(writes_may_outlast_the_election_timeout),
 	KUNIT_CASE(the_queue_on_a_thin_link_costs_nothing),
 	{}
