@@ -6,8 +6,10 @@ placeholders, and decides conditions such as "if it has moved" from its own reco
 In a fault seed or a group with libpaxos, advice that is not listed here is a failure.
 """
 
+import os
 import re
 import signal
+import subprocess
 import time
 
 from host import ELECTION_S
@@ -143,6 +145,15 @@ def restart_node(group, node, status, match):
     return True
 
 
+def restore_journal(group, node, status, match):
+    if os.path.lexists(node.host.device):
+        os.rename(node.host.device, f"{node.host.device}.old")
+    if subprocess.run(match[1], shell=True, stderr=subprocess.DEVNULL).returncode:
+        raise Failure("advice", f"{node} advises a command that fails: {match[1]}")
+    node.harmed = None
+    return restart_node(group, node, status, match)
+
+
 def start_programs(group, node, status, match):
     return enable(group, group.running())
 
@@ -161,10 +172,11 @@ REMEDIES = [(re.compile(pattern), remedy) for pattern, remedy in (
     (r"paxosctl (snapshot-installed kv SLOT)", install_snapshot),
     (r"that this node has their addresses", correct_file),
     (r"^only if this host is a tie-breaker .*paxosctl (snapshot-installed kv \d+)$", skip_ahead),
+    (r"^do not stop this node yet; .* write the journal back: (.*)", restore_journal),
     (r"^after correcting the cause .*restart this node", restart_node),
-    (r"^application '\w+' on node (\d+) has failed", restart_program),
+    (r"^application '\w+' on node (\d+) has failed (?:or hangs )?\(", restart_program),
     (r"^application '\w+' on node (\d+) is running, but has not reported", continue_program),
-    (r"^application '\w+' on node (\d+) is stopped", start_program),
+    (r"^application '\w+' on node (\d+) (?:is stopped|has failed or is busy)", start_program),
     (r"^application '\w+' .*(?:needs|fetches) a snapshot.*: check that it runs",
      start_programs),
     (r"^application '\w+' frees journal space .*start a host that has it", start_programs),
@@ -188,6 +200,8 @@ PASSIVE = re.compile("|".join((
     r"a write to \S+ failed .* repair the device",
     r"only if the disks of a majority are permanently lost",
     r"check this node's disk and its links",
+    r"after that, restart this node",
+    r"bring back or replace the missing server",
     r"start a voter that may lead",
     r"the group knows node \d+ with a different disk",
     r"all initial voters must be formatted with the same voter list",

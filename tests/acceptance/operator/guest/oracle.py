@@ -192,7 +192,7 @@ def check_command(group, node, command):
 
 def check_reboot(group, node, working):
     """Reboot the node if it is called safe to stop. Return whether it was."""
-    if group.attempt(node, "-t 1.5 wait kv safe-to-stop").code:
+    if group.attempt(node, "-t 2 wait kv safe-to-stop").code:
         return False
     context = f"after {node} was safe to stop"
     node.host.disk.repair()  # nobody expects a node to start from a broken disk
@@ -208,10 +208,9 @@ def check_reboot(group, node, working):
 
 
 def check_advice(group):
-    expected = healthy_servers(group)
     followed = [node for node in group.running() if advice.follow(group, node)]
     if followed:
-        require_each(group, expected, "advice", "after the advice was followed")
+        require_each(group, healthy_servers(group), "advice", "after the advice was followed")
 
 
 def tolerance(group):

@@ -32,10 +32,11 @@ def save(group, node):
 
 def health(group, node):
     """Return for each interface whether it claims that the host is healthy."""
-    check = json.loads(node.host.paxosctl.run("status kv --check --strict").text)
+    check, strict = (json.loads(node.host.paxosctl.run(f"status kv --check {option}").text)
+                     for option in ("", "--strict"))
     metrics = node.host.paxosctl.text("stats kv --prometheus")
     claims = {"status --check": check["healthy"],
-              "status --strict": check["healthy"] and not check["degraded"]}
+              "status --strict": strict["healthy"] and not strict["degraded"]}
     for gauge in ("paxos_healthy", "paxos_can_serve"):
         if sample := metrics.partition(f"\n{gauge}{{")[2].partition("\n")[0]:
             claims[gauge] = sample.endswith(" 1")
