@@ -3,9 +3,9 @@
 #
 # Tiers of the acceptance and system tests.
 
-add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40
+add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40 outcomes:70
 add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:400 \
-	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10
+	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10 outcomes-long:400
 add_tiers packages debian:1200 updates:2600 rpm:150 newcomer:900
 need history upgrades upgrades-old newcomer
 need root boots debian updates rpm newcomer
@@ -29,6 +29,13 @@ tier_boots() { tests/system/boots "$(modules stock)/paxos.ko"; }
 tier_bpftrace() { tests/system/bpftrace; }
 
 # Seeds 1, 7, 13 and so on run a libpaxos program.
+tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 1 7 12 30; }
+
+tier_outcomes-long() {
+	# shellcheck disable=SC2046 # several words
+	with_module stock tests/acceptance/operator/run --faults $(sized "1-30 62 66 102 188" 1-200) 276
+}
+
 tier_operator() {
 	# shellcheck disable=SC2046 # several words
 	with_module stock tests/acceptance/operator/run $(sized 1-25 "1-100 $(seq 103 6 175)")
