@@ -7,6 +7,7 @@
 
 #define BURST_MAX	8u
 #define BURST_US	500u
+#define LIMITED_ROUNDS	8u	/* of requests, so that some values exceed a size limit */
 
 /* Propose until @node's journal batch, or its ring of held messages, is full. */
 static void overload(struct node *node)
@@ -41,8 +42,9 @@ void degraded_disk(struct sim *sim)
 void degraded_link(struct sim *sim)
 {
 	u32 leader = faults_leader(sim)->index, others = recover_members(sim) & ~(1u << leader);
-	u32 directions = sim_between(sim, 1, 3), follower;
-	struct network *network = &sim->network;
+	u32 directions = sim_between(sim, 1, 3), follower, i;
+	bool (*failed)[NODES_MAX] = sim->config.size_limits ? sim->network.narrow :
+							      sim->network.cut;
 
 	if (sim->config.mode != PAXOS_MODE_MULTI || port_popcount(others) < 2)
 		return;
@@ -50,11 +52,12 @@ void degraded_link(struct sim *sim)
 	if (!sim_quorum(sim, recover_members(sim) & ~(1u << follower)))
 		return;
 	fault_did(FAULT_LINK);
-	network->cut[follower][leader] = directions & 1;
-	network->cut[leader][follower] = directions & 2;
+	failed[follower][leader] = directions & 1;
+	failed[leader][follower] = directions & 2;
 	trace(sim, "the link between n%u and n%u fails (directions %u)", follower + 1, leader + 1,
 	      directions);
-	recover_expect(sim, "with one broken link");
-	network->cut[follower][leader] = false;
-	network->cut[leader][follower] = false;
+	for (i = 0; i < (sim->config.size_limits ? LIMITED_ROUNDS : 1); i++)
+		recover_expect(sim, "with one broken link");
+	failed[follower][leader] = false;
+	failed[leader][follower] = false;
 }

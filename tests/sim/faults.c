@@ -236,11 +236,27 @@ static void fault_of_leader(struct sim *sim)
 	}
 }
 
+/* Some of the leader's links, and no others, lose large datagrams from now on. */
+static void limit_sizes(struct sim *sim)
+{
+	u32 leader = faults_leader(sim)->index, i;
+	struct network *network = &sim->network;
+
+	trace(sim, "some links of n%u get a size limit", leader + 1);
+	memset(network->narrow, 0, sizeof(network->narrow));
+	for (i = 0; i < sim->nodes; i++) {
+		network->narrow[leader][i] = !sim_below(sim, 3);
+		network->narrow[i][leader] = !sim_below(sim, 3);
+	}
+}
+
 void faults_next(struct sim *sim)
 {
 	if (!sim->faults || !sim->config.faults--)
 		return;
-	if (sim->config.weather == WEATHER_MIXED || !sim_below(sim, 8))
+	if (sim->config.size_limits && sim_below(sim, 2))
+		limit_sizes(sim);
+	else if (sim->config.weather == WEATHER_MIXED || !sim_below(sim, 8))
 		any_fault(sim);
 	else if (sim->config.weather == WEATHER_MOVING)
 		split(sim, sim_random(sim));
@@ -309,6 +325,7 @@ void faults_end(struct sim *sim)
 	sim->network.healed = true;
 	sim->config.stall_ppm = 0;
 	sim->twin_heard = 0;
+	memset(sim->network.narrow, 0, sizeof(sim->network.narrow));
 	if (sim->node[TWIN])
 		node_crash(sim->node[TWIN], "for good");
 	split(sim, 0);

@@ -163,6 +163,7 @@ struct config {
 	bool hung_load;			/* a node whose disk hangs gets requests */
 	bool broken_link;		/* a link to the leader fails after the recovery */
 	u8 slowness;			/* enum slowness: a lasting fault, for rate.c */
+	bool size_limits;		/* a failed link still carries small datagrams */
 	bool upgrade;			/* some founders begin with an older module */
 	bool priorities;		/* nodes have them, and they change */
 	bool slow_disks;		/* some become slow during the faults */
@@ -360,6 +361,7 @@ struct network {
 	u64 extra_us[NODES_MAX];	/* all that this node sends is so much later */
 	u64 site_us[SITES];		/* the delay for entering or leaving a site */
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
+	bool narrow[NODES_MAX][NODES_MAX];	/* the same, for large datagrams only */
 	bool healed;
 	u8 held_type;			/* datagrams of this type arrive after @held_until_us */
 	u64 held_until_us;

@@ -565,13 +565,15 @@ static void abandon_proposals(struct paxos_replica *r, struct paxos_effects *fx)
 int paxos_pending_next_hop(const struct paxos_replica *r)
 {
 	int direct = paxos_leader(r), next_hop;
+	unsigned int n;
 	u16 leader;
 
 	if (paxos_detour(r) >= 0)
 		return paxos_detour(r);
 	if (direct >= 0 && paxos_linked(r, direct))
 		return direct;
-	for (next_hop = 0; next_hop < r->members; next_hop++) {
+	for (n = 0; n < r->members; n++) {
+		next_hop = (r->detour.relay + n) % r->members;
 		leader = paxos_ballot_node(r->peer[next_hop].leader_ballot);
 		/* A node that lost durable state relays no barriers (rule 7). */
 		if (leader && leader != r->settings.node && paxos_linked(r, next_hop) &&

@@ -7,12 +7,15 @@
  * link is cut (row 19), so it may run an older module.  The follower keeps voting on the ACCEPTs
  * that reach it.  Safety depends on none of this.
  *
+ * A node whose link is cut has a relay anyway, and tries the next one when it is overdue.
+ *
  * This file owns r->detour, and runs on a tick.
  */
 #include "../state/state.h"
 
 #define HOLD_TIMEOUTS	5u	/* a detour outlasts its cause by this many election timeouts */
 #define CALM_TIMEOUTS	30u	/* without a change of route, after which the backoff ends */
+#define STARVED_TIMEOUTS 2u	/* of being overdue, after which a faulty link is tried too */
 #define BACKOFF_MAX	4u	/* doublings of the time until a request is overdue */
 
 /* Would values cross both links of the way through @relay much faster than the direct one? */
@@ -26,13 +29,19 @@ static bool is_shortcut(const struct paxos_replica *r, unsigned int relay, unsig
 	       paxos_survey_much_better(paxos_survey_reach(r, leader), direct);
 }
 
-/* If all links of this node are bad, a relay would only add to their load. */
+/*
+ * If all links of this node are bad, a relay would only add to their load.  But any link is better
+ * than one that delivers nothing, and the survey's results may be several seconds old.
+ */
 static bool may_relay(const struct paxos_replica *r, unsigned int i, unsigned int leader)
 {
+	bool blocked = r->detour.starved ||
+		       paxos_survey_link(r, leader).fault == PAXOS_LINK_SIZE_LIMIT;
+
 	return i != r->self && i != leader && r->voters & paxos_bit(i) &&
 	       r->peer[i].leader_ballot == r->leader_ballot && paxos_health_can_vote(r, i) &&
 	       !r->peer[i].summary.stopping &&
-	       (!paxos_survey_link(r, i).fault || is_shortcut(r, i, leader));
+	       (blocked || !paxos_survey_link(r, i).fault || is_shortcut(r, i, leader));
 }
 
 /* The next relay in turn, which must be a shortcut unless @any is set; -1: there is none. */
@@ -48,7 +57,7 @@ static int next_relay(const struct paxos_replica *r, unsigned int leader, bool a
 	return -1;
 }
 
-/* Send requests through @relay from now on, or to the leader if that is -1. */
+/* Send requests through @relay from now on, or by the default route if that is -1. */
 static void set_route(struct paxos_replica *r, int relay)
 {
 	struct paxos_detour *d = &r->detour;
@@ -80,26 +89,48 @@ static u64 track_waiting(struct paxos_replica *r)
 }
 
 /* Enough for a request and one repetition, and for the writes that they wait for. */
-static u64 patience_us(const struct paxos_replica *r, unsigned int leader)
+static u64 patience_us(const struct paxos_replica *r, unsigned int hop)
 {
-	return 2 * (paxos_retry_us(r, leader, 0) + paxos_latency_of_quorum(r)) << r->detour.backoff;
+	return 2 * (paxos_retry_us(r, hop, 0) + paxos_latency_of_quorum(r)) << r->detour.backoff;
+}
+
+/* Without a link to the leader: make paxos_pending_next_hop() skip a relay that is no help. */
+static void rotate_relay(struct paxos_replica *r, unsigned int relay)
+{
+	struct paxos_detour *d = &r->detour;
+
+	d->active = false;
+	if (r->drained_us < track_waiting(r) + patience_us(r, relay))
+		return;
+	d->relay = (relay + 1) % r->members;
+	if (paxos_pending_next_hop(r) == relay)
+		return;
+	d->backoff += d->backoff < BACKOFF_MAX;
+	set_route(r, -1);
 }
 
 void paxos_detour_tick(struct paxos_replica *r)
 {
 	struct paxos_detour *d = &r->detour;
-	int leader = paxos_leader(r), relay;
+	int leader = paxos_leader(r), relay = paxos_pending_next_hop(r);
 	bool overdue;
+	u64 due_us;
 
-	if (leader < 0 || paxos_leads(r) || d->ballot != r->leader_ballot ||
+	if (relay < 0 || paxos_is_basic(r) || paxos_leads(r) || d->ballot != r->leader_ballot ||
 	    paxos_health_impairment(r)) {
 		*d = (struct paxos_detour) { .ballot = r->leader_ballot, .changed_us = r->now_us };
 		return;
 	}
 	if (r->now_us - d->changed_us >= CALM_TIMEOUTS * paxos_election_us(r))
 		d->backoff = 0;
-	overdue = r->drained_us >= track_waiting(r) + patience_us(r, leader);
+	if (leader < 0 || !paxos_linked(r, leader)) {
+		rotate_relay(r, relay);
+		return;
+	}
+	due_us = track_waiting(r) + patience_us(r, leader);
+	overdue = r->drained_us >= due_us;
 	if (!d->active) {
+		d->starved = r->drained_us >= due_us + STARVED_TIMEOUTS * paxos_election_us(r);
 		relay = next_relay(r, leader, overdue);
 		if (relay >= 0)
 			set_route(r, relay);

@@ -181,6 +181,7 @@ struct paxos_survey {
 struct paxos_detour {
 	u64 ballot;			/* of the leader that the other fields apply to */
 	bool active;			/* requests and slots go through @relay */
+	bool starved;			/* they were long overdue on the direct link */
 	u8 relay;			/* the member that was chosen last */
 	u8 backoff;			/* the number of recent detours that did not help */
 	u64 changed_us;			/* the last change of the route or the leader */

@@ -81,6 +81,8 @@ static bool suits_cause(const struct paxos_replica *r, unsigned int i, enum paxo
 		return is_fit(r, i) && paxos_latency_much_faster(r, i, r->self);
 	case PAXOS_CAUSE_LINKS:
 		return paxos_latency_much_faster(r, i, r->self);
+	case PAXOS_CAUSE_STALLED:
+		return r->peer[i].summary.links + 1 >= r->newest.majority;
 	case PAXOS_CAUSE_PRIORITY:
 		return priority_of(r, i) > r->settings.priority && fit_since_us &&
 		       r->now_us - fit_since_us >= paxos_settle_us(r);

@@ -470,6 +470,8 @@ static void lose_for(struct lab *lab, u32 ms, u32 from, u32 to, u8 type)
 			for (k = 0; k < lab->nodes; k++) {
 				if (from & paxos_bit(i) && to & paxos_bit(k))
 					lab_drop(lab, i, k, type);
+				if (lab->cut[i] & paxos_bit(k))
+					lab_drop(lab, i, k, 0);
 				while (lab_deliver(lab, i, k, 0))
 					;
 			}
@@ -545,6 +547,48 @@ static void a_one_way_link_is_bypassed_before_a_request_is_overdue(struct kunit 
 	lab_propose(lab, B, "v", 1);
 	lab_live(lab, 100);
 	KUNIT_EXPECT_EQ(test, log_find(lab, B, "v"), 1);
+}
+
+static void a_node_without_a_link_to_the_leader_tries_each_relay(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 5, A);
+
+	lab->cut[A] = paxos_bit(E);
+	lab->cut[E] = paxos_bit(A);
+	lab_live(lab, 3000);
+	lab_propose(lab, E, "v", 1);
+	lose_for(lab, 5000, paxos_bit(B) | paxos_bit(C), paxos_bit(A), PAXOS_FORWARD);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, E)->leader, 0);
+	KUNIT_EXPECT_EQ(test, log_find(lab, E, "v"), 1);
+}
+
+static void a_faulty_relay_is_the_last_resort(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 3, A);
+	struct paxos_replica *r = lab->node[B].replica;
+	u32 ms;
+
+	lab_propose(lab, B, "v", 1);
+	r->survey.wanted_until_us = ~0ull;
+	for (ms = 0; ms < 5000 && !log_find(lab, B, "v"); ms += 25) {
+		r->peer[C].summary.surveys = true;
+		r->peer[C].link = (struct paxos_link_survey) {
+			.result = { .fault = PAXOS_LINK_LOSS, .cost_us = 50000 },
+		};
+		lose_for(lab, 25, paxos_bit(B), paxos_bit(A), PAXOS_FORWARD);
+	}
+	KUNIT_EXPECT_GT(test, ms, 2000);
+	KUNIT_EXPECT_LT(test, ms, 5000);
+}
+
+static void a_stalled_leader_stays_if_no_successor_has_a_majority(struct kunit *test)
+{
+	struct lab *lab = led_by(test, 5, A);
+
+	lab->hangs = paxos_bit(C) | paxos_bit(D) | paxos_bit(E);
+	lab_propose(lab, A, "v", 1);
+	lab_live(lab, 5000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->handover.number, 0);
 }
 
 /* ---- short timeouts ---- */
@@ -637,6 +681,9 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_removed_leader_hands_over),
 	KUNIT_CASE(overdue_requests_take_a_detour),
 	KUNIT_CASE(a_one_way_link_is_bypassed_before_a_request_is_overdue),
+	KUNIT_CASE(a_node_without_a_link_to_the_leader_tries_each_relay),
+	KUNIT_CASE(a_faulty_relay_is_the_last_resort),
+	KUNIT_CASE(a_stalled_leader_stays_if_no_successor_has_a_majority),
 	KUNIT_CASE(writes_may_outlast_the_election_timeout),
 	KUNIT_CASE(the_queue_on_a_thin_link_costs_nothing),
 	{}
