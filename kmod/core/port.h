@@ -176,7 +176,7 @@ void paxos_buf_put(struct paxos_buf *buf);
 
 /*
  * Allocate a buffer with 8-byte aligned data; NULL if out of memory.  In the core, only transport/
- * allocates.
+ * and the probe of a membership change allocate.
  */
 struct paxos_buf *paxos_buf_new(u32 length);
 u8 *paxos_buf_data(struct paxos_buf *buf);

@@ -9,15 +9,23 @@
  * complete only when a majority of the new voters durably knows all those slots as chosen.  Only
  * then is the request answered, and only then can the next change begin.
  *
+ * An unforced change of the voters first commits a *probe*.  A voter counts towards the new
+ * majority only if it reports the probe's slot as durable, which shows that it receives, writes and
+ * sends now.  A follower cannot forward a no-op, so the probe is a CONFIG entry with an impossible
+ * base, which modules of all versions deliver as a no-op.
+ *
  * This file owns struct paxos_membership and the replica's @complete.  A request begins in the step
  * for PAXOS_EVENT_MEMBER, and advances in the slow path of the flush.
  */
 #include "../state/state.h"
 
+#define PROBE_BASE	(~0ull)
+
 enum phase {
 	PHASE_NONE,
 	PHASE_CONTACT,			/* ADD only: waiting to learn the new node's disk */
-	PHASE_READY,			/* waiting for the previous change, and for fresh replies */
+	PHASE_READY,			/* waiting for the previous change, or for the voters */
+	PHASE_PROBING,			/* waiting for the probe's delivery; then READY again */
 	PHASE_PROPOSED,			/* waiting for the CONFIG entry to be delivered */
 	PHASE_SETTLE,			/* it was applied; waiting for the change to complete */
 };
@@ -37,6 +45,18 @@ static bool has_durable_commit(const struct paxos_replica *r, unsigned int membe
 	return r->peer[member].watermark.durable >= slot && !r->peer[member].forgotten;
 }
 
+/* The members that durably know all slots through @slot as chosen. */
+static u32 durable_members(const struct paxos_replica *r, u64 slot)
+{
+	u32 members = 0;
+	unsigned int i;
+
+	for (i = 0; i < r->members; i++)
+		if (has_durable_commit(r, i, slot))
+			members |= paxos_bit(i);
+	return members;
+}
+
 /*
  * Rule 13: the change in slot s is complete when a majority of config(s + alpha) durably knows all
  * slots through s + alpha - 1 as chosen, where alpha is PAXOS_WINDOW.  The removed members are not
@@ -45,15 +65,8 @@ static bool has_durable_commit(const struct paxos_replica *r, unsigned int membe
 static bool change_is_complete(const struct paxos_replica *r)
 {
 	u64 last = last_slot_of_older(r);
-	u32 know = 0;
-	unsigned int i;
 
-	if (r->commit < last)
-		return false;
-	for (i = 0; i < r->members; i++)
-		if (has_durable_commit(r, i, last))
-			know |= paxos_bit(i);
-	return paxos_quorum_has(&r->newest, know);
+	return r->commit >= last && paxos_quorum_has(&r->newest, durable_members(r, last));
 }
 
 static void mark_complete(struct paxos_replica *r)
@@ -107,6 +120,8 @@ static void finish_change(struct paxos_replica *r, const struct paxos_answer *an
 	struct paxos_membership *c = &r->change;
 	bool applicant = c->applicant;
 
+	if (c->phase == PHASE_PROBING)
+		paxos_pending_cancel(r, PAXOS_MEMBERSHIP_COOKIE, fx);
 	paxos_answer(fx, c->cookie, answer);
 	paxos_membership_clear(r);
 	if (applicant)
@@ -335,6 +350,51 @@ static const struct paxos_config *build_config(struct paxos_replica *r)
 	return config;
 }
 
+/* If memory or the queue is exhausted, the next flush tries again. */
+static void propose_probe(struct paxos_replica *r, struct paxos_effects *fx)
+{
+	struct paxos_waiting probe = {
+		.value.buf = paxos_buf_new(PAXOS_CONFIG_SIZE_MAX),
+		.cookie = PAXOS_MEMBERSHIP_COOKIE,
+		.type = PAXOS_ENTRY_CONFIG,
+	};
+	u8 *data;
+
+	if (!probe.value.buf)
+		return;
+	data = paxos_buf_data(probe.value.buf);
+	probe.value.data = data;
+	probe.value.length = paxos_config_encode(&r->table.newest, PROBE_BASE, data);
+	if (paxos_pending_add(r, &probe, fx))
+		enter_phase(r, PHASE_PROBING);
+	paxos_buf_put(probe.value.buf);
+}
+
+/*
+ * Has a probe shown that the group would work with @voters?  If not, propose one, wait, or refuse
+ * the change.  A refusal waits for the next HELLOs, because a voter may have just returned.
+ */
+static bool verify_voters(struct paxos_replica *r, u32 voters, struct paxos_effects *fx)
+{
+	struct paxos_membership *c = &r->change;
+	u64 patience_us = paxos_election_us(r) / 4 + paxos_heartbeat_us(r);
+
+	if (paxos_health_would_work(r, voters, voters)) {
+		if (!c->probe_slot) {
+			if (c->phase == PHASE_READY)
+				propose_probe(r, fx);
+			return false;
+		}
+		if (paxos_health_would_work(r, voters, durable_members(r, c->probe_slot)))
+			return true;
+		/* An older module records the commit index late, and each voter writes twice. */
+		patience_us += PAXOS_COMMIT_LAZY_US + 2 * paxos_hung_us(r);
+	}
+	if (r->now_us - c->since_us >= patience_us)
+		finish_change_with(r, PAXOS_OUTCOME_REFUSED, PAXOS_WHY_MAJORITY, fx);
+	return false;
+}
+
 static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 {
 	struct paxos_membership *c = &r->change;
@@ -346,17 +406,12 @@ static void propose_config(struct paxos_replica *r, struct paxos_effects *fx)
 	u32 voters = voters_after(r, &c->change);
 	u8 why = check_change(r, &c->change);
 
-	if (!why && !c->change.force && voters != r->newest.voters) {
-		/* The heartbeat allows for datagrams that were in flight at the request. */
-		if (!paxos_health_is_fresh(r, voters, c->since_us + paxos_heartbeat_us(r)))
-			return;
-		if (!paxos_health_would_work(r, voters))
-			why = PAXOS_WHY_MAJORITY;
-	}
 	if (why) {
 		finish_change_with(r, PAXOS_OUTCOME_REFUSED, why, fx);
 		return;
 	}
+	if (!c->change.force && voters != r->newest.voters && !verify_voters(r, voters, fx))
+		return;
 	/*
 	 * Encoding overwrites the caller's addresses in change.data, so it cannot be repeated.
 	 * Make sure first that the proposal can be queued.
@@ -446,10 +501,14 @@ bool paxos_membership_cancel(struct paxos_replica *r, u64 cookie, struct paxos_e
 	return true;
 }
 
-/* This node's CONFIG entry was delivered.  It is a no-op if another change overtook it. */
+/* This node's probe or CONFIG was delivered.  A CONFIG is a no-op if another one overtook it. */
 void paxos_membership_delivered(struct paxos_replica *r, const struct paxos_chosen *chosen,
 				struct paxos_effects *fx)
 {
+	if (r->change.phase == PHASE_PROBING) {
+		r->change.probe_slot = chosen->slot;
+		enter_phase(r, PHASE_READY);
+	}
 	if (r->change.phase != PHASE_PROPOSED)
 		return;
 	if (chosen->type != PAXOS_ENTRY_CONFIG) {
@@ -505,6 +564,8 @@ static void step_change(struct paxos_replica *r, struct paxos_effects *fx)
 		step_contact(r, fx);
 	if (r->change.phase == PHASE_READY)
 		step_ready(r, fx);
+	if (r->change.phase == PHASE_PROBING)
+		verify_voters(r, voters_after(r, &r->change.change), fx);
 	/* A node that lost durable state or was removed may never learn the outcome. */
 	if (r->change.phase == PHASE_PROPOSED &&
 	    (r->forgotten || r->admission.removal_complete || !is_member(r, r->settings.node)))

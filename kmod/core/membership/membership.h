@@ -69,6 +69,7 @@ struct paxos_membership {
 	u16 applicant;			/* the node being added, which keeps an index; 0: none */
 	u64 cookie;
 	struct paxos_change change;
+	u64 probe_slot;			/* of its probe, once that is delivered */
 	u64 slot;			/* of its CONFIG entry, once that is delivered */
 	u64 since_us;			/* when @phase began */
 };

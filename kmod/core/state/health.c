@@ -140,15 +140,28 @@ bool paxos_health_changed(struct paxos_replica *r)
 	return r->health != before;
 }
 
+/* To how many of the able voters @linked does member @i lack a link? */
+static int missing_links(const struct paxos_replica *r, unsigned int i, u32 linked)
+{
+	int missing = (int)paxos_count(linked & ~paxos_bit(i)) - r->peer[i].summary.links;
+
+	return i == r->self || missing < 0 ? 0 : missing;
+}
+
 /*
  * How many of @able member @i reaches, including itself.  A peer reports only the number of its
- * links to the able voters @linked, so assume that each link that it lacks is to one of @able.
+ * links to voters, so assume that each link that it lacks is to one of @able, and that a learner
+ * that lacks any link lacks the one to @i.
  */
 static int reach_of(const struct paxos_replica *r, unsigned int i, u32 able, u32 linked)
 {
-	int lacks = (int)paxos_count(linked & ~paxos_bit(i)) - r->peer[i].summary.links;
+	int reach = (int)paxos_count(able) - missing_links(r, i, linked);
+	u32 learners = i == r->self ? 0 : able & ~r->voters & ~paxos_bit(i);
+	unsigned int k;
 
-	return (int)paxos_count(able) - (i == r->self || lacks < 0 ? 0 : lacks);
+	for (k = 0; learners && k < r->members; k++)
+		reach -= learners & paxos_bit(k) && missing_links(r, k, linked);
+	return reach;
 }
 
 /*
@@ -180,29 +193,14 @@ static int window_margin(const struct paxos_replica *r, u32 able)
 }
 
 /*
- * Would the group work with @voters as its voters?  Full journals count only in a group that cannot
- * take values anyway, which must be able to replace its disks.
+ * Would the group work with @voters as its voters, of which only those in @among count?  Full
+ * journals count only in a group that cannot take values anyway, so that it can replace its disks.
  */
-bool paxos_health_would_work(const struct paxos_replica *r, u32 voters)
+bool paxos_health_would_work(const struct paxos_replica *r, u32 voters, u32 among)
 {
 	bool full = window_margin(r, able_voters(r)) < 0;
 
-	return margin(r, voters, able_among(r, voters, full)) >= 0;
-}
-
-/*
- * A node that has just failed counts as able for an election timeout.  Has each able one of
- * @members been heard since @since_us?
- */
-bool paxos_health_is_fresh(const struct paxos_replica *r, u32 members, u64 since_us)
-{
-	u32 able = able_among(r, members & ~paxos_bit(r->self), true);
-	unsigned int i;
-
-	for (i = 0; i < r->members; i++)
-		if (able & paxos_bit(i) && r->peer[i].heard_us < since_us)
-			return false;
-	return r->now_us >= since_us;
+	return margin(r, voters, able_among(r, among, full)) >= 0;
 }
 
 /* Fill in @v's voting and failure tolerance fields. */

@@ -500,8 +500,7 @@ bool paxos_health_works(const struct paxos_replica *r, unsigned int i);
 bool paxos_health_can_vote(const struct paxos_replica *r, unsigned int i);
 u8 paxos_health_links(const struct paxos_replica *r);
 bool paxos_health_changed(struct paxos_replica *r);
-bool paxos_health_would_work(const struct paxos_replica *r, u32 voters);
-bool paxos_health_is_fresh(const struct paxos_replica *r, u32 members, u64 since_us);
+bool paxos_health_would_work(const struct paxos_replica *r, u32 voters, u32 among);
 void paxos_health_view(const struct paxos_replica *r, struct paxos_view *v);
 
 /* watermark.c */

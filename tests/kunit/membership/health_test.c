@@ -65,6 +65,66 @@ static void a_change_does_not_count_a_voter_that_has_just_failed(struct kunit *t
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 1)->why, PAXOS_WHY_MAJORITY);
 }
 
+/* The removal of B is refused, and the group keeps working. */
+static void expect_b_stays(struct lab *lab)
+{
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, B, A, false, 1);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(lab->test, lab_answer(lab, A, 1)->why, PAXOS_WHY_MAJORITY);
+	lab_propose(lab, B, "v", 2);
+	lab_live(lab, 100);
+	KUNIT_EXPECT_EQ(lab->test, log_find(lab, B, "v"), 1);
+}
+
+static void a_change_does_not_count_a_voter_that_only_sends(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab->cut[A] = paxos_bit(C);
+	lab->cut[B] = paxos_bit(C);
+	expect_b_stays(lab);
+}
+
+static void a_change_finds_a_hung_disk_in_an_idle_group(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab->hangs = paxos_bit(C);
+	lab_live(lab, 3000);
+	KUNIT_ASSERT_EQ(test, lab_view(lab, A)->tolerance, 1);
+	expect_b_stays(lab);
+}
+
+/* The learner keeps up through B, but A and D could not commit without it. */
+static void a_new_voter_must_reach_the_remaining_ones(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_member(lab, A, PAXOS_MEMBER_ADD, lab_join(lab), A, false, 1);
+	lab_live(lab, 2000);
+	lab_power_cut(lab, C);
+	lab->cut[A] = paxos_bit(D);
+	lab->cut[D] = paxos_bit(A);
+	lab_live(lab, 3000);
+	lab_member(lab, B, PAXOS_MEMBER_REPLACE, B, D, false, 2);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, B, 2)->why, PAXOS_WHY_MAJORITY);
+}
+
+/* The probe is chosen after its request was cancelled. */
+static void a_probe_changes_nothing(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, B, A, false, 1);
+	lab_tick(lab, A, 1);
+	lab_event(lab, A, (struct paxos_event) { .type = PAXOS_EVENT_CANCEL, .cookie = 1 });
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 1)->outcome, PAXOS_OUTCOME_WITHDRAWN);
+	lab_live(lab, 1000);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->commit, 2ull);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, B)->config, 0ull);
+}
+
 static void expect_relayed(struct kunit *test, u32 cut_a, u32 cut_c)
 {
 	struct lab *lab = healthy(test);
@@ -146,6 +206,10 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_stopped_voter_does_not_count),
 	KUNIT_CASE(a_change_does_not_count_a_voter_that_has_just_failed),
 	KUNIT_CASE(a_voter_with_a_hung_disk_does_not_count),
+	KUNIT_CASE(a_change_does_not_count_a_voter_that_only_sends),
+	KUNIT_CASE(a_change_finds_a_hung_disk_in_an_idle_group),
+	KUNIT_CASE(a_new_voter_must_reach_the_remaining_ones),
+	KUNIT_CASE(a_probe_changes_nothing),
 	KUNIT_CASE(the_leader_does_not_hear_a_follower),
 	KUNIT_CASE(a_follower_does_not_hear_the_leader),
 	KUNIT_CASE(a_link_is_down_in_both_directions),

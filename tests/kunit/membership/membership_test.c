@@ -401,7 +401,7 @@ static void a_change_is_answered_when_the_new_majority_knows(struct kunit *test)
 	struct paxos_replica *a = lab->node[A].replica;
 	u64 slot;
 
-	lab_member(lab, A, PAXOS_MEMBER_PROMOTE, B, A, false, 7);
+	lab_member(lab, A, PAXOS_MEMBER_PROMOTE, B, A, true, 7);
 	/* B hears of nothing; A alone can choose all the old slots. */
 	lab->cut[A] = paxos_bit(B);
 	lab_live(lab, 600);
