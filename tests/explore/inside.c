@@ -18,6 +18,8 @@ void inside_connect(struct paxos_replica *r)
 	for (u32 i = 0; i < NODES; i++) {
 		r->peer[i].session = i != r->self;
 		r->peer[i].heard_us = NOW_US;
+		/* A peer that follows this node neither needs a relay nor can be one. */
+		r->peer[i].leader_ballot = paxos_ballot(1, r->settings.node);
 		r->peer[i].log_format = budget.old ? PAXOS_LOG_FORMAT_DIRECT - 1 : PAXOS_LOG_FORMAT;
 	}
 }
