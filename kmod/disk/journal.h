@@ -72,8 +72,9 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
  */
 void paxos_journal_check_resume(struct paxos_journal *journal);
 
-/* Fail the journal with -ESTALE, regardless of the device's contents.  Any context. */
+/* Fail the journal with @err.  Process context. */
 void paxos_journal_fail(struct paxos_journal *journal, int err);
+/* Fail the journal with -ESTALE, regardless of the device's contents.  Any context. */
 void paxos_journal_disown(struct paxos_journal *journal);
 
 /* Return the result of recovery, or NULL while recovery is running.  Any context. */

@@ -276,9 +276,19 @@ bool paxos_retain_keeps_copy(const struct paxos_group *group)
 /* How many slots has this tie-breaker trimmed although only one server has them? */
 u64 paxos_retain_single_copy(const struct paxos_group *group)
 {
-	u64 copied = is_tie_breaker(group) ? count_copies(group, true).twice : U64_MAX;
+	const struct paxos_view *view = &group->published.view;
+	struct copies copies;
 
-	return copied < group->published.view.trim ? group->published.view.trim - copied : 0;
+	if (!is_tie_breaker(group))
+		return 0;
+	copies = count_copies(group, true);
+	/*
+	 * On a raw log, leader = never may only fix the leader.  Two voters, however, are what the
+	 * removal of a server leaves.
+	 */
+	if (!group->retain.saved.serving && copies.servers < 2 && view->voters != 2)
+		return 0;
+	return view->trim - min(copies.twice, view->trim);
 }
 
 /*

@@ -78,10 +78,11 @@ static void update_journal_space(struct paxos_group *group)
 static void report_written(struct paxos_group *group)
 {
 	u64 durable = paxos_journal_durable(group->journal);
+	int err = paxos_backing_error(&group->backing);
 	struct paxos_event event;
 
-	if (paxos_backing_deleted(&group->backing) && !group->failed)
-		paxos_journal_fail(group->journal, PAXOS_BACKING_DELETED);
+	if (err && !group->failed)
+		paxos_journal_fail(group->journal, err);
 	if (paxos_journal_error(group->journal) && !group->failed) {
 		pr_err("group %s: %s\n", group->name, paxos_resumed(&group->resume) ?
 		       PAXOS_RESUMED_REASON : "suspended because its journal failed");

@@ -50,6 +50,23 @@ a_harmless_edit() {
 		px 1 wait kv safe-to-stop
 }
 
+overwrite() { dd if="$1" of=/tmp/host3/kv.img bs=8k count=1 conv=notrunc; } # source
+
+overwritten_journals() {
+	local source
+	cp /tmp/host3/kv.img /tmp/older && stop_node 3 && px 3 up "$(conf 3)" && sleep 2 &&
+		px 3 wait kv safe-to-stop && cp /tmp/host3/kv.img /tmp/current || return
+	for source in /dev/zero /tmp/older /tmp/host2/kv.img; do
+		overwrite $source && refuses 4 overwritten px 3 wait kv safe-to-stop || return
+	done
+	overwrite /tmp/current && rm /tmp/{older,current} && px 3 wait kv safe-to-stop
+}
+
+truncated_journals() {
+	: >/tmp/host2/kv.img && : >/tmp/host3/kv.img && ! px 1 -t 2 propose kv lost &&
+		is disk-failed field 3 reason_code
+}
+
 deleted_journals() {
 	local i
 	px 1 propose kv precious && rm /tmp/host[123]/kv.img && ! px 1 -t 2 propose kv lost || return
@@ -75,10 +92,23 @@ ok "so is an invalid file" would_not_return 'kv.conf:' sed -i '/^device/p' "$(co
 ok "so is a missing file" would_not_return kv.conf rm "$(conf 1)"
 ok "so is another host's address" would_not_return 'not an address of this host' \
 	sed -i 's/10.1.0.1:/10.1.0.9:/' "$(conf 1)"
+ok "so are wrong addresses of the peers" would_not_return 'too many voters' \
+	sed -i 's/10.1.0.\([23]\):/10.9.0.\1:/' "$(conf 1)"
+ok "so are missing peers" would_not_return 'too many voters' sed -i '/peer [23]/,+1d' "$(conf 1)"
+ok "so is an overwritten journal" overwritten_journals
 ok "so is a copy in the place of the journal" a_copy_takes_the_name
 ok "a setting that only needs a restart is no obstacle" a_harmless_edit
 ok "nodes acknowledge nothing into deleted journals" deleted_journals
 ok "the printed command restores those journals" the_advice_restores_them
+ok "nodes acknowledge nothing into truncated journals" truncated_journals
+
+a_fixed_leader() {
+	three $'/^device/a retain = 10\n/^.peer [23]/a leader = never' && values 1 1100 && sleep 2 &&
+		(($(field 3 first) > 1)) && px 3 status kv --check --strict
+}
+
+begin "one possible leader"
+ok "the other nodes of a raw log report no single copy" a_fixed_leader
 
 printf '%032000d\n' {1..16} >/tmp/large
 

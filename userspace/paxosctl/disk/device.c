@@ -229,6 +229,35 @@ bool device_label(const char *path, struct device_label *label)
 	return newest;
 }
 
+bool device_is_overwritten(const char *path, const uint8_t cluster[16], uint16_t node,
+			   uint64_t incarnation)
+{
+	_Alignas(PAXOS_BLOCK_SIZE) struct paxos_super super;
+	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	unsigned int bad = 0;
+	uint64_t size = 0;
+
+	if (fd < 0)
+		return false;
+	/* The module's writes bypass the page cache of a block device. */
+	if (!backing_is_file(path))
+		device_try_direct_io(fd);
+	/* A start tolerates one bad copy.  The first two give the position of the others. */
+	for (unsigned int copy = 0; copy < PAXOS_SUPER_COPIES && bad < 2; copy++) {
+		uint64_t offset = paxos_super_offset(copy, size);
+
+		if (pread(fd, &super, sizeof(super), offset) == sizeof(super) &&
+		    paxos_super_valid(&super, offset) && le16toh(super.node) == node &&
+		    !memcmp(super.cluster, cluster, sizeof(super.cluster)) &&
+		    le64toh(super.incarnation) >= incarnation)
+			size = le64toh(super.device_size);
+		else
+			bad++;
+	}
+	close(fd);
+	return bad > 1;
+}
+
 int device_check_aligned(const char *path, int fd)
 {
 	unsigned int physical = 0;

@@ -33,6 +33,9 @@ struct device_label {
 
 /* That of @path, in use or not; false: it is no node's, or cannot be read. */
 bool device_label(const char *path, struct device_label *label);
+/* Has @path lost the superblocks that its running node wrote?  False if it cannot be opened. */
+bool device_is_overwritten(const char *path, const uint8_t cluster[16], uint16_t node,
+			   uint64_t incarnation);
 /*
  * Refuses a device whose blocks share physical ones of the disk with its neighbours: a
  * power cut while one is written may take more than was written.

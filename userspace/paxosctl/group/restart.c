@@ -16,7 +16,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../../lib/health.h"
 #include "../cli/output.h"
+#include "../disk/device.h"
 #include "drift.h"
 #include "groups.h"
 #include "marker.h"
@@ -58,10 +60,63 @@ static bool find_file(const struct ipc_status *status, char path[PATH_MAX])
 static bool prevents_return(const struct difference *difference)
 {
 	return (difference->kind == DIFFERENCE_KEYS && difference->obstacle[0]) ||
-	       !strcmp(difference->name, setting_key(SETTING(device))) ||
 	       !strcmp(difference->name, setting_key(SETTING(cluster))) ||
 	       !strcmp(difference->name, setting_key(SETTING(node))) ||
 	       !strcmp(difference->name, setting_key(SETTING(locks)));
+}
+
+static int check_journal(const struct conf *conf, const struct ipc_status *status)
+{
+	if (!device_is_running(conf->add.device, status->device))
+		return conf_fail(conf, EXIT_REFUSED, conf->line[SETTING(device)],
+				 "the journal in use is not %s, or no longer has that name; if its file was deleted, copy it back from its loop device (see losetup) before any stop",
+				 conf->add.device);
+	/* A disk that is known to be faulty has to be stopped for its repair. */
+	if (status->disk_error || status->reason_code == PAXOS_REASON_DISK_HUNG ||
+	    status->state == PAXOS_STATE_STARTING ||
+	    !device_is_overwritten(conf->add.device, status->cluster, status->node,
+				   status->incarnation))
+		return EXIT_DONE;
+	return fail(EXIT_REFUSED, "%s was overwritten or is unreadable: replace this node",
+		    conf->add.device);
+}
+
+/* The log has no addresses until the membership changes.  The parent's socket is not shared. */
+static bool has_first_members(const struct ipc_status *status)
+{
+	char problem[IPC_PROBLEM_MAX];
+	struct ipc_peer *list;
+	unsigned int count;
+	uint64_t slot;
+	int error;
+	struct ipc *ipc = ipc_open(&error, problem);
+
+	return ipc && !ipc_member_list(ipc, status->group, &list, &count, &slot) && !slot;
+}
+
+/* Would the node lack the address at which it now reaches @peer? */
+static bool loses_peer(const struct conf *conf, const struct ipc_status *status,
+		       const struct ipc_peer *peer)
+{
+	const struct conf_peer *listed = conf_find_peer(conf, peer->node);
+
+	if (!listed)
+		return has_first_members(status);
+	return !listed->error && !address_equal(&listed->address, &peer->first) &&
+	       !address_equal(&listed->address, &peer->address) &&
+	       !address_equal(&listed->second, &peer->address);
+}
+
+static int check_peers(const struct conf *conf, const struct ipc_status *status)
+{
+	unsigned int lost = 0;
+
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->voter && peer_is_up(at) && loses_peer(conf, status, at) &&
+		    ++lost + quorum_need(status) > status->voters)
+			return conf_fail(conf, EXIT_REFUSED, 0,
+					 "the addresses of too many voters are missing or changed; see paxosctl config diff");
+	return EXIT_DONE;
 }
 
 /* Runs in the child, which leaves it to _exit() to release the memory. */
@@ -79,7 +134,8 @@ static int rehearse(const struct ipc_status *status, const char *path)
 	/* The running node occupies the port. */
 	conf.add.listen.v4.sin_port = 0;
 	return drift_refuse(&drift, prevents_return, "see paxosctl config diff") ?:
-	       conf_check_listen(&conf);
+	       conf_check_listen(&conf) ?: check_peers(&conf, status) ?:
+	       check_journal(&conf, status);
 }
 
 /* Finds the error among the JSON objects that the child wrote to @fd. */
