@@ -163,6 +163,14 @@ bool health_is_stalled(const struct ipc_status *status)
 	return status->stalled_ms > MAX(STALL_ELECTIONS * status->election_ms, STALL_MIN_MS);
 }
 
+bool health_expects_space(const struct ipc_status *status)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (at->voter && peer_is_up(at) && at->reports && !at->claims)
+			return !journal_full(status) && !health_is_stalled(status);
+	return false;
+}
+
 /* Returns an empty string if no fault is known. */
 static const char *describe(const struct ipc_status *status)
 {

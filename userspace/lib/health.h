@@ -39,6 +39,8 @@ void health_watch(struct health_watch *watch, struct ipc_status *status, uint64_
 
 /* The node has had work without progress for too long. */
 bool health_is_stalled(const struct ipc_status *status);
+/* If the group lacks space now, that may last only until a tie-breaker's next trim. */
+bool health_expects_space(const struct ipc_status *status);
 /* The node's enum paxos_reason, which is derived if the module gave none; 0: none. */
 unsigned int health_reason(const struct ipc_status *status);
 /* The last slot that this node has delivered, or that a reachable peer knows to be chosen. */

@@ -42,4 +42,13 @@ check "a program with a long backlog stays healthy" keeps_reporting
 check "a host whose writes time out is not ready" unknown_fault_is_noticed
 at 4 tc qdisc del dev eth0 root
 check "it becomes ready again without a request" eval 'comes_true 20 claims_health 4 && fill 4 1'
+
+deleted_files_return() {
+	new_group 3 && serve 1 2 && ask 1 SET precious 42 && save_and_trim 1 2 &&
+		rm "$(directory 1)/snapshot" && wipe 2 && sleep 3 && kill_server 1 && kill_server 2 &&
+		ls /tmp/server{1,2}/data/snapshot && serve 2 && is 42 ask 2 GET precious
+}
+
+begin_group "deleted snapshots"
+check "running programs save them again" deleted_files_return
 begin_group "cleanup"

@@ -31,4 +31,31 @@ dmsetup resume disk3
 ok "it is healthy when the disk resumes" all_work
 check_programs
 ok "a full group says so, and keeps its readers" full_group_serves_reads
+
+# shellcheck disable=SC2317 # start_node calls disk_of
+one_server_and_a_tie_breaker() {
+	modprobe loop && format_group &&
+		paxosctl format /tmp/large.img --cluster "$uuid" --node 1 --voters 1,2,3 --size 64M &&
+		(disk_of() { echo /tmp/large.img; } && start_node 1 3) && start_node 2 3 &&
+		options="--leader never" start_node 3 3 && is_well 3 && serve 1 && serve 2 &&
+		sleep 2 && kill_server 2 && stop_node 2 && sleep 3 && writes 1
+}
+
+refuses_no_write() {
+	local i
+	for i in 1 2 3 4; do write_large 1 300 0 set "key$i" >/tmp/replies$i & done
+	wait
+	is 1200 eval 'cat /tmp/replies[1-4] | grep -cx OK'
+}
+
+deleted_snapshot_returns() {
+	saved 1 && sleep 6 && rm /tmp/redis1/dump.rdb && comes_true 3 ls /tmp/redis1/dump.rdb &&
+		kill_server 1 && serve 1 && comes_true 10 is 1 rc 1 get a
+}
+
+begin_redis "a small tie-breaker"
+ok "one of two servers is down" one_server_and_a_tie_breaker
+ok "a saturating load has no write refused" refuses_no_write
+ok "a deleted snapshot is saved again" deleted_snapshot_returns
 begin_redis "cleanup"
+rm -f /tmp/large.img

@@ -237,7 +237,7 @@ void retry_result(struct session *session, uint32_t ticket, const struct ipc_res
 	if (result->error == EHOSTUNREACH || result->error == ENOSPC) {
 		refuse(session, proposal, -result->error, result_text(result),
 		       session->options.patient ||
-		       (result->error == EHOSTUNREACH && proposal->extended));
+		       (result->error == ENOSPC ? session->expects_space : proposal->extended));
 		return;
 	}
 	note_failure(proposal, -result->error, result_text(result));

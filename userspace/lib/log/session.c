@@ -195,6 +195,7 @@ int session_status(struct session *session, struct ipc_status *status)
 		return error;
 	session->has_guard = status->version;
 	health_watch(&session->watch, status, now_us());
+	session->expects_space = health_expects_space(status);
 	return 0;
 }
 

@@ -87,6 +87,7 @@ struct session {
 	bool listening;		/* on the channel */
 	int channel_error;
 	bool suspect;		/* an answer suggests that the group was restarted */
+	bool expects_space;	/* health_expects_space() of the last status */
 	bool processing;
 	bool woken;
 	bool resting;

@@ -18,6 +18,7 @@
 #define SPILL_SLOTS 256		/* in one step: more than a round applies */
 #define TAIL_FACTOR 4
 #define SMALL_TAIL 32		/* a tail below this fraction of the journal is not worth a save */
+#define LOOK_US 1000000		/* between checks that the files still exist */
 #define QUIET_US 60000000	/* after which a peer's request begins a new transfer */
 
 bool keeper_extensible(const struct paxos *paxos)
@@ -174,7 +175,7 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	bool exists = snap->fd >= 0;
 	bool needed = !paxos->options.sync, behind = needed && goal > paxos->store.durable.last;
 
-	if (exists && snap->header.id == paxos->sender.damaged)
+	if (paxos->keeper.missing || (exists && snap->header.id == paxos->sender.damaged))
 		return true;
 	/* A restart could not continue from the directory, or a peer cannot use it. */
 	if (!keeper_extensible(paxos) &&
@@ -216,6 +217,19 @@ static bool secure_with_storage(struct paxos *paxos, uint64_t goal, bool serving
 	return kept && goal <= paxos->stored.slot;
 }
 
+/* With sync(), a restart does not depend on the snapshot. */
+static void check_files(struct paxos *paxos)
+{
+	struct keeper *keeper = &paxos->keeper;
+
+	if (paxos->options.sync || (!keeper->missing && paxos->now_us < keeper->look_us))
+		return;
+	keeper->look_us = paxos->now_us + LOOK_US;
+	keeper->missing = store_is_missing(&paxos->store);
+	if (keeper->missing)
+		store_recreate(&paxos->store, paxos->directory);
+}
+
 void keeper_step(struct paxos *paxos)
 {
 	struct keeper *keeper = &paxos->keeper;
@@ -229,6 +243,7 @@ void keeper_step(struct paxos *paxos)
 
 	if (shorten_tail(paxos))
 		return;
+	check_files(paxos);
 	if (must_save(paxos, goal, serving, extensible))
 		save_begin(paxos);
 	if (serving)
@@ -241,6 +256,6 @@ void keeper_step(struct paxos *paxos)
 	secure = paxos->options.sync ? secure_with_storage(paxos, goal, serving, extensible) :
 				       secure_with_snapshot(paxos, goal, serving, extensible);
 	keeper_claim(paxos);
-	if (trim && secure && paxos->now_us >= keeper->trim_us)
+	if (trim && secure && !keeper->missing && paxos->now_us >= keeper->trim_us)
 		session_request(paxos->session, LINK_TRIM, trim, MACHINE_COMMAND_MS);
 }

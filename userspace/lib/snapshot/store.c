@@ -69,6 +69,34 @@ void store_close(struct store *store)
 		close(store->directory);
 }
 
+static bool is_absent(const struct store *store, const char *name)
+{
+	return faccessat(store->directory, name, F_OK, 0) && errno == ENOENT;
+}
+
+bool store_is_missing(const struct store *store)
+{
+	char tail[STORE_TAIL_BYTES];
+
+	return store->loaded && store->current.fd >= 0 &&
+	       (is_absent(store, store_name(store)) ||
+		(store->current.tail >= 0 &&
+		 is_absent(store, store_tail_name(tail, &store->current))));
+}
+
+void store_recreate(struct store *store, const char *path)
+{
+	struct stat status;
+	struct store again;
+
+	/* A relative path may mean another place by now. */
+	if (*path != '/' || fstat(store->directory, &status) || status.st_nlink)
+		return;
+	if (!store_open(&again, path))
+		dup3(again.directory, store->directory, O_CLOEXEC);
+	store_close(&again);
+}
+
 struct snap store_blank(const struct store *store)
 {
 	return (struct snap){

@@ -35,6 +35,10 @@ struct store {
 /* Creates and locks the directory.  -EBUSY: it is locked.  Call store_close() in any case. */
 int store_open(struct store *store, const char *path);
 void store_close(struct store *store);
+/* Has something else removed a file of the current snapshot? */
+bool store_is_missing(const struct store *store);
+/* Creates the directory at @path again if it was deleted.  The next save reports a failure. */
+void store_recreate(struct store *store, const char *path);
 /* An empty snapshot object for this store. */
 struct snap store_blank(const struct store *store);
 /* Opens the directory for readdir().  NULL: that failed. */

@@ -97,23 +97,28 @@ void saving_trim_ended(int error, const char *why)
 }
 
 /* This trims regardless of the "keep" argument. */
-static void make_room(const struct log_status *status)
+static void make_room(struct redis_ctx *ctx, const struct log_status *status)
 {
 	uint64_t goal = space_goal(&space, LOG_CLAIM_NAME, &status->kernel, run.slot,
 				   snapshot_slot());
 	uint64_t wanted = space_wanted(&status->kernel, run.slot, snapshot_slot());
-	bool retry = saving_problem()[0];
+	bool missing = snapshot_slot() && snapshot_missing();
+	bool retry = missing || saving_problem()[0];
+	bool saved = goal && snapshot_slot() >= goal && !missing;
 	struct redis_reply *reply;
 
+	/* Redis refuses a save until it has reaped its last child, which must not cost a try. */
+	if (!saved && redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD)
+		return;
 	if ((!wanted && !retry && (!goal || is_premature(status, goal))) || !may_try(status))
 		return;
-	if (goal && snapshot_slot() >= goal) {
+	if (saved) {
 		if (!claim_trim(status, goal))
 			again = 0;
 		return;
 	}
 	attempt.begun_ms = attempt.begun_ms ?: clock_steady_ms();
-	/* An error: one is under way, or Redis has said in its log why not. */
+	/* An error: Redis has said in its log why not. */
 	reply = call_plain(call_ctx, "BGSAVE", "E");
 	if (redis.reply_type(reply) != REDIS_REPLY_ERROR && goal)
 		redis.log(call_ctx, "notice", "paxos: the log is %u%% full: saving",
@@ -145,7 +150,7 @@ static void look(struct redis_ctx *ctx, void *user)
 	if (guard_verified() && !log_status(&status) && !log_check()) {
 		refresh(&status);
 		if (!away())
-			make_room(&status);
+			make_room(ctx, &status);
 	}
 	redis.create_timer(ctx, LOOK_MS, look, NULL);
 }

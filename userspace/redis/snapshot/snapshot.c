@@ -229,6 +229,17 @@ bool snapshot_has_tail(void)
 	return tail_reach(durable.slot) > durable.slot;
 }
 
+bool snapshot_missing(void)
+{
+	static const char *file;
+
+	/* Reading the setting takes a command, so try its previous value first. */
+	if (!durable.slot || (file && !access(file, F_OK)))
+		return false;
+	file = snapshot_file();
+	return access(file, F_OK) && errno == ENOENT;
+}
+
 /* Links @file to an unused name, which is returned in @name. */
 static bool link_aside(const char *file, char name[PATH_MAX])
 {

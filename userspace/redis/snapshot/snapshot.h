@@ -20,6 +20,8 @@ uint64_t snapshot_slot(void);
 bool snapshot_outdated(void);
 /* The file depends on a tail, which a new save would make unnecessary. */
 bool snapshot_has_tail(void);
+/* The file was durable, and no longer exists. */
+bool snapshot_missing(void);
 /* Preserves @file, if it exists, under a second name.  False on failure. */
 bool snapshot_keep(const char *file);
 /* Saves data that is newer than the file under another name.  False on failure. */
