@@ -448,7 +448,7 @@ static bool say_stopped(json_t *list, const struct ipc_status *status, unsigned 
 			say_restart(list, status, "after stopping the nodes that disagree");
 		return true;
 	case PAXOS_REASON_JOURNAL_DELETED:
-		say(list, "do not stop this node yet; rename any file that has the journal's name, make sure that its directory exists and has room for a second copy, and repeat this until it succeeds: (umask 077; set -C; dd if=%s iflag=direct bs=1M >%s && sync)",
+		say(list, "do not stop this node yet; this must succeed first: rename any file that has the journal's name, make sure that its directory exists and has room for a second copy, then write the journal back: (umask 077; set -C; dd if=%s iflag=direct bs=1M >%s && sync)",
 		    strstr(status->reason, "/dev/") ?: "LOOP", DEVICE_ARGUMENT(status));
 		say_restart(list, status, "after that");
 		return true;
