@@ -132,7 +132,10 @@ void paxos_detour_tick(struct paxos_replica *r)
 	if (!d->active) {
 		d->starved = r->drained_us >= due_us + STARVED_TIMEOUTS * paxos_election_us(r);
 		relay = next_relay(r, leader, overdue);
-		if (relay >= 0)
+		/* If all links turn bad, the survey may notice that on the direct one first. */
+		if (relay < 0)
+			d->no_relay_us = r->now_us;
+		else if (overdue || r->now_us - d->no_relay_us >= paxos_election_us(r))
 			set_route(r, relay);
 		return;
 	}

@@ -91,7 +91,8 @@ static bool values_are_moving(const struct paxos_replica *r)
 
 /*
  * Has this node, as leader, had undecided proposals and no commit for the settling time?  Values
- * that are still crossing a saturated link get longer, because a successor would start over.
+ * that are still crossing a saturated link get longer, because a successor would start over,
+ * unless a majority is known to be much faster.
  */
 bool paxos_latency_stalled(const struct paxos_replica *r)
 {
@@ -99,7 +100,7 @@ bool paxos_latency_stalled(const struct paxos_replica *r)
 
 	if (!paxos_leads(r) || r->drained_us < since_us + paxos_settle_us(r))
 		return false;
-	return !values_are_moving(r) ||
+	return !values_are_moving(r) || r->latency.slow_periods ||
 	       r->drained_us >= since_us + MOVING_FACTOR * paxos_settle_us(r);
 }
 

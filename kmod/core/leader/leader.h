@@ -186,6 +186,7 @@ struct paxos_detour {
 	u8 backoff;			/* the number of recent detours that did not help */
 	u64 changed_us;			/* the last change of the route or the leader */
 	u64 needed_us;			/* when the detour last had a cause */
+	u64 no_relay_us;		/* the last tick without a reason to use any relay */
 	u64 no_proposal_us;		/* the last tick without an outstanding proposal */
 	u64 no_barrier_us;		/* the last tick without a barrier */
 };
