@@ -14,6 +14,8 @@
 
 /* Clients avoid a node that has failed them, so no request may come to show its recovery. */
 #define FORGET_ELECTIONS	10u
+/* If requests still fail after this many new leaders, another one is no reason to expect better. */
+#define LEADERS_MAX		2u
 
 static bool refuses_values(const struct paxos_group *group, const struct paxos_view *view)
 {
@@ -39,10 +41,13 @@ static u64 failing_us(const struct paxos_group *group, struct paxos_failures *fa
 {
 	u64 forget_ms = FORGET_ELECTIONS * max_t(u64, group->election_ms, MSEC_PER_SEC);
 
-	if (reset)
-		*failures = (struct paxos_failures) { .counted_us = group->now_us };
-	else if (!pending && group->now_us > failures->counted_us + forget_ms * USEC_PER_MSEC)
+	if (reset && failures->leaders <= LEADERS_MAX) {
 		failures->waited_us = 0;
+		failures->counted_us = group->now_us;
+	} else if (!pending && group->now_us > failures->counted_us + forget_ms * USEC_PER_MSEC) {
+		failures->waited_us = 0;
+		failures->leaders = 0;
+	}
 	return failures->waited_us;
 }
 
@@ -60,6 +65,13 @@ u32 paxos_progress_update(struct paxos_group *group, const struct paxos_view *vi
 
 	if (inactive || !(waits || refuses_values(group, view)))
 		progress->log_us = group->now_us;
+	if (inactive) {
+		progress->proposals.leaders = 0;
+		progress->barriers.leaders = 0;
+	} else if (view->leader && view->leader != progress->leader) {
+		progress->proposals.leaders++;
+		progress->barriers.leaders++;
+	}
 	progress->delivered = view->delivered;
 	progress->leader = view->leader;
 	progress->troubled = view->reason_code;

@@ -13,6 +13,7 @@ struct paxos_view;
 struct paxos_failures {
 	u64 waited_us;			/* the time during which at least one was waiting */
 	u64 counted_us;			/* no earlier time is added to that */
+	u32 leaders;			/* the leaders that have taken over meanwhile */
 };
 
 struct paxos_progress {
@@ -33,7 +34,7 @@ static inline void paxos_progress_note(struct paxos_failures *failures, u64 queu
 	if (error)
 		failures->waited_us += now_us - max(queued_us, failures->counted_us);
 	else
-		failures->waited_us = 0;
+		*failures = (struct paxos_failures) { };
 	failures->counted_us = now_us;
 }
 

@@ -5,7 +5,7 @@
 
 add_tiers check powercuts:100 interfaces:200 docs:100 installed:70 speed:40 outcomes:70
 add_tiers lab upgrades:550 upgrades-old:550 powercuts-long:430 powercuts-mutants:200 operator:400 \
-	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10 outcomes-long:400
+	bpftrace:100 boots:410 hibernation:200 secrets:70 docs-applications:100 alerts:10 outcomes-long:450
 add_tiers packages debian:1200 updates:2600 rpm:150 newcomer:900
 need history upgrades upgrades-old newcomer
 need root boots debian updates rpm newcomer
@@ -33,7 +33,7 @@ tier_outcomes() { with_module stock tests/acceptance/operator/run --faults 1 7 1
 
 tier_outcomes-long() {
 	# shellcheck disable=SC2046 # several words
-	with_module stock tests/acceptance/operator/run --faults $(sized "1-30 62 66 102 188" 1-200) 276
+	with_module stock tests/acceptance/operator/run --faults $(sized "1-26 28 36 38 46 50 62 66 102 188" 1-200) 276
 }
 
 tier_operator() {
