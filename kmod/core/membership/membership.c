@@ -371,6 +371,18 @@ static void propose_probe(struct paxos_replica *r, struct paxos_effects *fx)
 }
 
 /*
+ * A probe tests only this node's links.  If another node must lead @voters, wait until the peers
+ * would have reported a link between them that failed just before the probe.
+ */
+static u64 report_delay_us(const struct paxos_replica *r, u32 voters)
+{
+	if (paxos_count(voters) == 1 ||
+	    (voters & paxos_bit(r->self) && !paxos_never_leads(r, r->self)))
+		return 0;
+	return paxos_election_us(r) * 3 / 2 + 2 * paxos_heartbeat_us(r);
+}
+
+/*
  * Has a probe shown that the group would work with @voters?  If not, propose one, wait, or refuse
  * the change.  A refusal waits for the next HELLOs, because a voter may have just returned.
  */
@@ -386,7 +398,7 @@ static bool verify_voters(struct paxos_replica *r, u32 voters, struct paxos_effe
 			return false;
 		}
 		if (paxos_health_would_work(r, voters, durable_members(r, c->probe_slot)))
-			return true;
+			return r->now_us - c->since_us >= report_delay_us(r, voters);
 		/* An older module records the commit index late, and each voter writes twice. */
 		patience_us += PAXOS_COMMIT_LAZY_US + 2 * paxos_hung_us(r);
 	}

@@ -148,6 +148,15 @@ static int missing_links(const struct paxos_replica *r, unsigned int i, u32 link
 	return i == r->self || missing < 0 ? 0 : missing;
 }
 
+/* Does member @i report that its link to member @k drops large datagrams? */
+static bool drops_values(const struct paxos_replica *r, unsigned int i, unsigned int k)
+{
+	struct paxos_bad_link link = i == r->self ? r->survey.bad_link :
+						    r->peer[i].summary.bad_link;
+
+	return link.fault == PAXOS_LINK_SIZE_LIMIT && link.to == r->member[k].node;
+}
+
 /*
  * How many of @able member @i reaches, including itself.  A peer reports only the number of its
  * links to voters, so assume that each link that it lacks is to one of @able, and that a learner
@@ -159,8 +168,9 @@ static int reach_of(const struct paxos_replica *r, unsigned int i, u32 able, u32
 	u32 learners = i == r->self ? 0 : able & ~r->voters & ~paxos_bit(i);
 	unsigned int k;
 
-	for (k = 0; learners && k < r->members; k++)
-		reach -= learners & paxos_bit(k) && missing_links(r, k, linked);
+	for (k = 0; k < r->members; k++)
+		reach -= (learners & paxos_bit(k) && missing_links(r, k, linked)) ||
+			 (able & paxos_bit(k) && (drops_values(r, i, k) || drops_values(r, k, i)));
 	return reach;
 }
 

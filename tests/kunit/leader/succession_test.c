@@ -517,7 +517,7 @@ static void a_removed_leader_hands_over(struct kunit *test)
 {
 	struct lab *lab = led_by(test, 3, A);
 
-	lab_member(lab, A, PAXOS_MEMBER_REMOVE, A, A, false, 2);
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, A, A, true, 2);
 	lab_live(lab, 600);
 	KUNIT_EXPECT_EQ(test, leader(lab), B);
 	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 2)->outcome, PAXOS_OUTCOME_CHOSEN);

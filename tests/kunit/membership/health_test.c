@@ -95,6 +95,27 @@ static void a_change_finds_a_hung_disk_in_an_idle_group(struct kunit *test)
 	expect_b_stays(lab);
 }
 
+static void a_change_finds_a_new_cut_between_the_others(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+
+	lab->cut[B] = paxos_bit(C);
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, A, A, false, 1);
+	lab_live(lab, 3000);
+	KUNIT_EXPECT_EQ(test, lab_answer(lab, A, 1)->why, PAXOS_WHY_MAJORITY);
+}
+
+static void the_only_path_for_large_values_is_not_safe_to_stop(struct kunit *test)
+{
+	struct lab *lab = healthy(test);
+	struct paxos_replica *a = lab->node[A].replica;
+
+	a->peer[B].summary.bad_link.to = a->member[C].node;
+	a->peer[B].summary.bad_link.fault = PAXOS_LINK_SIZE_LIMIT;
+	KUNIT_EXPECT_FALSE(test, lab_view(lab, A)->safe_to_stop);
+	KUNIT_EXPECT_EQ(test, lab_view(lab, A)->tolerance, 0);
+}
+
 /* The learner keeps up through B, but A and D could not commit without it. */
 static void a_new_voter_must_reach_the_remaining_ones(struct kunit *test)
 {
@@ -208,6 +229,8 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_voter_with_a_hung_disk_does_not_count),
 	KUNIT_CASE(a_change_does_not_count_a_voter_that_only_sends),
 	KUNIT_CASE(a_change_finds_a_hung_disk_in_an_idle_group),
+	KUNIT_CASE(a_change_finds_a_new_cut_between_the_others),
+	KUNIT_CASE(the_only_path_for_large_values_is_not_safe_to_stop),
 	KUNIT_CASE(a_new_voter_must_reach_the_remaining_ones),
 	KUNIT_CASE(a_probe_changes_nothing),
 	KUNIT_CASE(the_leader_does_not_hear_a_follower),

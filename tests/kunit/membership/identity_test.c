@@ -256,7 +256,8 @@ static struct lab *added_to_two_logs(struct kunit *test)
 	u32 first = paxos_bit(B) | paxos_bit(C);
 	struct lab *lab = founded(test, 3);
 
-	change(lab, PAXOS_MEMBER_REMOVE, A, A);
+	lab_member(lab, A, PAXOS_MEMBER_REMOVE, A, A, false, 1);
+	lab_live(lab, 3500);
 	split(lab, first, ~first);
 	lab_format(lab, A, 1);
 	KUNIT_ASSERT_TRUE(test, commits(lab, A, "fork"));
