@@ -96,6 +96,7 @@ def write_batch(group, node, count, size):
 def read_back(group, node):
     """Compare the acknowledged slots with the ledger, skipping the batches between them."""
     slots = {reply[0] for reply in group.load.log.acknowledged}
+    group.must(node, f"wait kv chosen {max(slots)}")  # another node may have acknowledged it
     firsts, lasts = ([slot for slot in sorted(slots) if slot + step not in slots]
                      for step in (-1, 1))
     for first, last in zip(firsts, lasts, strict=True):
