@@ -145,7 +145,9 @@ remembers_that() {
 		refuses 0 "only one host has slots $(($(</tmp/copied) + 1)) " px 3 status kv
 }
 
+# Until its restart, node 1 could serve the trimmed slots from memory.
 until_the_server_is_back() {
+	stop_node 1 && px 1 up "$(conf 1)" && px 1 wait kv ready || return
 	px 2 up "$(conf 2)" && is_state 2 snapshot-needed 'snapshot needed' &&
 		refuses 0 'only one host' px 3 status kv &&
 		px 2 snapshot-installed kv "$(chosen 1)" --force && comes_true 10 is null field 3 single_copy
