@@ -16,14 +16,20 @@ three() { # [a sed script for each host's file, in which @ is the host's number]
 keeps_node_2() { refuses 2 'no working majority' px 1 member remove kv 2 && values 1 1; }
 after_a_stop() { three && stop_node 3 && keeps_node_2; }
 
+after_a_cut() {
+	px 3 up "$(conf 3)" && px 1 wait kv safe-to-stop && block 2 3 &&
+		refuses 3 'not safe to stop' px 1 -t 4 wait kv safe-to-stop && unblock 2 3
+}
+
 after_a_crash() {
-	px 3 up "$(conf 3)" && px 1 wait kv safe-to-stop && ip link set v3 down && keeps_node_2 &&
+	px 1 wait kv safe-to-stop && ip link set v3 down && keeps_node_2 &&
 		px 1 member remove kv 3 && values 1 1
 }
 
 begin "membership changes"
 ok "a voter that has just stopped does not count" after_a_stop
-ok "neither does one that has just failed, which can be removed" after_a_crash
+ok "neither do two whose link has just failed" after_a_cut
+ok "nor one that has just failed, which can be removed" after_a_crash
 
 # would_not_return TEXT COMMAND...: both checks report what COMMAND does to the files of host 1.
 would_not_return() {

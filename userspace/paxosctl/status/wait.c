@@ -125,10 +125,14 @@ static bool is_chosen(struct wait *wait, const struct ipc_status *status)
  * The module's verdict therefore holds once every peer that it counts was heard from after the
  * status first looked safe, and has every slot chosen before then.  The margin covers datagrams
  * in flight and the age of the status, which the module refreshes once per heartbeat.
+ *
+ * As for a removal, the peers also get time to notice a failed link between them, unless the
+ * caller's timeout is shorter.
  */
 static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 {
 	uint64_t margin_ms = status->heartbeat_ms ? 2 * status->heartbeat_ms : OLD_MARGIN_MS;
+	uint64_t notice_ms = wait->last ? 0 : status->election_ms * 3 / 2 + margin_ms;
 	struct safe_since *since = &wait->safe;
 
 	if (status->state == PAXOS_STATE_REMOVED)
@@ -147,7 +151,7 @@ static bool is_safe_to_stop(struct wait *wait, const struct ipc_status *status)
 				       since->time_us + age_us >= wait->asked_us))
 			return false;
 	}
-	return !indispensable(wait, status);
+	return wait->asked_us >= since->time_us + notice_ms * 1000 && !indispensable(wait, status);
 }
 
 /* Waiting cannot repair a file.  A node that has to be replaced need not return. */
