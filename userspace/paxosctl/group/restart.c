@@ -157,9 +157,10 @@ static const char *read_error(int fd, char text[RESTART_TEXT_MAX])
 /* @alive is a pipe whose other end only @child has open. */
 static const char *await_child(pid_t child, int alive, int output, char text[RESTART_TEXT_MAX])
 {
+	struct pollfd end = { .fd = alive };
 	int result = 1;
 
-	if (poll(&(struct pollfd) { .fd = alive }, 1, REHEARSAL_MS) != 1) {
+	if (poll(&end, 1, REHEARSAL_MS) != 1) {
 		kill(child, SIGKILL);
 		return "reading its files or resolving their host names timed out";
 	}
