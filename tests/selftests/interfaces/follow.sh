@@ -43,6 +43,10 @@ stopped_and_continued() {
 	local count stops=6 i from
 	count=$(values_to_follow)
 	make_values "$count"
+	# Overflow its buffer for certain: the stops below may come after the last value.
+	tell_reader -STOP
+	for ((i = 0; i < 12; i++)); do px 2 -t 60 propose kv overflow >/dev/null || return; done
+	tell_reader -CONT
 	px 1 -t 600 propose kv --lines </tmp/to-follow >/dev/null &
 	for ((i = 1; i <= stops; i++)); do
 		from=$((count / (stops + 1) * i))
