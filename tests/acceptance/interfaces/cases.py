@@ -260,7 +260,7 @@ STORY = [
     # Groups.
     (1, f"{ADD} --insecure --mode multi --learn leader --role voter --heartbeat 100 "
         "--election 1000 --node 1 --gid 1234 --gid-snapshots --retain 1000000 --priority 0 "
-        "--leader allowed",
+        "--leader allowed --single-copy allow",
      0, {"group": "kv", "node": 1, "cluster": CLUSTER}),
     (1, f"{ADD} --insecure", 2, "/dev/vda is in use"),
     (1, "group add kv --listen 10.1.0.1:7401 --device /dev/vde --insecure", 2, "group kv exists; delete it"),

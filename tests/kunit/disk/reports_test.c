@@ -5,6 +5,7 @@
 /* The parts of a group that it uses. */
 #define _PAXOS_GROUP_H
 #define _PAXOS_REQUEST_H
+#define _PAXOS_REQUESTER_H
 
 struct paxos_group;
 struct paxos_request {};
@@ -55,19 +56,20 @@ static void paxos_transmit(struct paxos_group *group, const struct paxos_send *s
 	assert(paxos_report_read(&sent, 0, &m));
 }
 
-static void swap_reports(struct paxos_peer_report **a, struct paxos_peer_report **b)
+static void swap_pointers(void *a, void *b)
 {
-	struct paxos_peer_report *first = *a;
+	void *first;
 
-	*a = *b;
-	*b = first;
+	memcpy(&first, a, sizeof(first));
+	memcpy(a, b, sizeof(first));
+	memcpy(b, &first, sizeof(first));
 }
 
 #define PAXOS_PHASE_RUNNING			1
 #define BIT(bit)				(1ull << (bit))
 #define noinline
 #define clamp(value, low, high)			min(max(value, low), high)
-#define swap(a, b)				swap_reports(&(a), &(b))
+#define swap(a, b)				swap_pointers(&(a), &(b))
 #define kmalloc(size, gfp)			malloc(size)
 #define strscpy(to, from, size)			strcpy(to, from)
 #define paxos_stats_add(...)			((void)0)
@@ -76,6 +78,8 @@ static void swap_reports(struct paxos_peer_report **a, struct paxos_peer_report 
 #define paxos_replica_session(replica, i)	sessions[i]
 #define paxos_log_first(log)			(node.published.view.trim + 1)
 #define paxos_retain_wanted(group)		0
+#define paxos_requester_released(socket)	false
+#define paxos_requester_put(socket)		((void)0)
 #define queue_work(queue, work) \
 	paxos_journal_set_applications(node.journal, node.reports.applications)
 
