@@ -16,7 +16,7 @@ start_three() {
 boot_copy() {
 	dd if="$(disk_of 3)" of="$(disk_of 4)" bs=1M iflag=direct conv=fsync 2>/dev/null &&
 		write_conf 4 1 2 3 && cut_off 4 && at 4 ip addr add 10.1.0.3/24 dev eth0 &&
-		px 4 up "$(conf 4)" && sleep 2
+		PAXOS_STATE_DIR=/tmp/host4 px 4 up "$(conf 4)" && sleep 2
 }
 
 # The peers' packets for the shared address go to host $1.
