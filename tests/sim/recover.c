@@ -155,6 +155,19 @@ static u64 transfer_us(const struct sim *sim)
 	return (bytes + clients_backlog(sim)) / sim->config.link_rate;
 }
 
+/* Under loss, a path carries only about two datagrams of the clients' backlog per round trip. */
+static u64 lossy_transfer_us(const struct sim *sim)
+{
+	u64 distance_us = 0;
+	u32 i, k;
+
+	for (i = 0; i < sim->nodes; i++)
+		for (k = 0; k < i; k++)
+			distance_us = port_max(distance_us, shape_distance_us(sim, i, k));
+	return clients_backlog(sim) / PAXOS_DATAGRAM_SIZE *
+	       (sim->config.latency_us + sim->config.jitter_us + distance_us);
+}
+
 u64 recover_patience_us(const struct sim *sim)
 {
 	u64 elections = sim->config.healed_drop_ppm ? RECOVERY_DROP_ELECTIONS :
@@ -166,7 +179,7 @@ u64 recover_patience_us(const struct sim *sim)
 		patience_us += 2 * PAXOS_HUNG_MIN_US;
 	/* What clients ask for is sent in turn, and some of it again and again. */
 	if (sim->config.healed_drop_ppm)
-		patience_us += sim->config.clients * CLIENT_US;
+		patience_us += sim->config.clients * CLIENT_US + lossy_transfer_us(sim);
 	/* What a leader of before has said still comes late, and seems to be said now. */
 	if (sim->config.late_ppm)
 		patience_us += sim->config.late_us;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * The shape of a group: tie-breakers, distant sites and unequal disks.  These are not faults, so
- * they last for the whole run, and all liveness checks apply with their usual deadlines.
+ * they last for the whole run, and all liveness checks apply.
  */
 #include "sim.h"
 
