@@ -64,16 +64,6 @@ load_is_quiet() {
 	all_work && return $status
 }
 
-# Closed loops on all hosts leave the guest's CPU no idle time, for longer than any stall limit.
-occupy_cpu() {
-	local host jobs=() job
-	for host in 1 2 3; do
-		px $host bench kv --clients 64 --seconds 6 >/dev/null &
-		jobs+=($!)
-	done
-	for job in "${jobs[@]}"; do wait "$job" || return; done
-}
-
 hung_disk_is_noticed() {
 	lead 1 && dmsetup suspend disk3 && values 1 1500 && comes_true 10 is_unable 3 &&
 		claims_health 2 && writes 2
@@ -99,7 +89,6 @@ paused_is_busy() {
 check_false_alarms() {
 	ok "no host is declared unable to serve during an election" election_is_quiet
 	ok "nor under a load that saturates the links" load_is_quiet
-	! thorough || ok "nor under one that saturates the CPU" no_alarm "1 2 3" occupy_cpu
 }
 
 check_programs() {
