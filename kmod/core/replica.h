@@ -169,6 +169,7 @@ struct paxos_view {
 	int tolerance;			/* further voters that may fail; < 0 without a quorum */
 	bool can_vote;			/* this node is a voter and is able to vote */
 	bool safe_to_stop;		/* the other voters that are able to vote are a majority */
+	bool receiving;			/* it follows, and entries have arrived recently */
 	bool slow;			/* this node's disk is slow, or was when it recently led */
 	struct paxos_bad_link bad_link;	/* this node's worst link */
 	bool pinned;			/* this node leads on request, regardless of priorities */

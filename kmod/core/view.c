@@ -147,6 +147,14 @@ static u64 snapshot_slot_needed(const struct paxos_replica *r)
 	return first_kept ? first_kept - 1 : 0;
 }
 
+/* Has a part of a bulk message from member @i arrived within an election timeout? */
+static bool is_sending(const struct paxos_replica *r, unsigned int i)
+{
+	const struct paxos_path *path = r->paths.path[i];
+
+	return path && path->inbox.protocol_us + paxos_election_us(r) > r->now_us;
+}
+
 /* Fill in all of @v.  It holds no pointers into the replica. */
 void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 {
@@ -175,6 +183,7 @@ void paxos_replica_view(const struct paxos_replica *r, struct paxos_view *v)
 	for (i = 0; i < r->members; i++) {
 		view_peer(r, i, &v->peer[i]);
 		v->voters_up += v->peer[i].voter && is_voting(r, i);
+		v->receiving |= v->leader && !paxos_leads(r) && is_sending(r, i);
 	}
 	v->state = replica_state(r, v);
 	paxos_health_view(r, v);

@@ -16,6 +16,8 @@
 #define FORGET_ELECTIONS	10u
 /* If requests still fail after this many new leaders, another one is no reason to expect better. */
 #define LEADERS_MAX		2u
+/* Entries that keep arriving may be mere repetitions, so they count as progress only this long. */
+#define RECEIVING_ELECTIONS	6u
 
 static bool refuses_values(const struct paxos_group *group, const struct paxos_view *view)
 {
@@ -36,15 +38,27 @@ static bool has_work(const struct paxos_group *group, const struct paxos_view *v
 	       view->reason_code == PAXOS_REASON_SLOT_STALLED || awaits_leader(group, view);
 }
 
+static u64 elections_us(const struct paxos_group *group, u32 count)
+{
+	return count * max_t(u64, group->election_ms, MSEC_PER_SEC) * USEC_PER_MSEC;
+}
+
+/* On saturated links, the next slot can queue behind other entries for several seconds. */
+static bool awaits_link(const struct paxos_group *group, const struct paxos_view *view)
+{
+	return view->receiving && !group->fx->journal_filling && !refuses_values(group, view) &&
+	       group->now_us - group->advance.log_us < elections_us(group, RECEIVING_ELECTIONS);
+}
+
 static u64 failing_us(const struct paxos_group *group, struct paxos_failures *failures,
 		      bool pending, bool reset)
 {
-	u64 forget_ms = FORGET_ELECTIONS * max_t(u64, group->election_ms, MSEC_PER_SEC);
+	u64 forget_us = elections_us(group, FORGET_ELECTIONS);
 
 	if (reset && failures->leaders <= LEADERS_MAX) {
 		failures->waited_us = 0;
 		failures->counted_us = group->now_us;
-	} else if (!pending && group->now_us > failures->counted_us + forget_ms * USEC_PER_MSEC) {
+	} else if (!pending && group->now_us > failures->counted_us + forget_us) {
 		failures->waited_us = 0;
 		failures->leaders = 0;
 	}
@@ -65,6 +79,8 @@ u32 paxos_progress_update(struct paxos_group *group, const struct paxos_view *vi
 
 	if (inactive || !(waits || refuses_values(group, view)))
 		progress->log_us = group->now_us;
+	else if (awaits_link(group, view))
+		progress->link_us = group->now_us;
 	if (inactive) {
 		progress->proposals.leaders = 0;
 		progress->barriers.leaders = 0;
@@ -75,7 +91,7 @@ u32 paxos_progress_update(struct paxos_group *group, const struct paxos_view *vi
 	progress->delivered = view->delivered;
 	progress->leader = view->leader;
 	progress->troubled = view->reason_code;
-	stalled_us = max3(group->now_us - progress->log_us,
+	stalled_us = max3(group->now_us - max(progress->log_us, progress->link_us),
 			  failing_us(group, &progress->proposals, queue->proposals_given, reset),
 			  failing_us(group, &progress->barriers, queue->barriers_given, reset));
 	return min_t(u64, div_u64(stalled_us, USEC_PER_MSEC), U32_MAX);

@@ -18,6 +18,7 @@ struct paxos_failures {
 
 struct paxos_progress {
 	u64 log_us;			/* when the log last advanced, or did not need to */
+	u64 link_us;			/* when it last waited only for a busy link */
 	struct paxos_failures proposals, barriers;
 	/* From the previous view. */
 	u64 delivered;

@@ -88,8 +88,7 @@ paused_is_busy() {
 
 check_false_alarms() {
 	ok "no host is declared unable to serve during an election" election_is_quiet
-	# This fails occasionally, because of a limit that paxos(4) describes.
-	! thorough || ok "nor under a load that saturates the links" load_is_quiet
+	ok "nor under a load that saturates the links" load_is_quiet
 }
 
 check_programs() {

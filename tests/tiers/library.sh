@@ -6,7 +6,7 @@
 add_tiers test library-model:30 library-backend:3
 add_tiers check library-model:30 library:69 library-backend:3
 add_tiers lab library-long:580 library-mutants:200 library-powercuts:500 library-upgrade:230 \
-	library-saturation:240
+	library-saturation:40
 [ -z "${LONG-}" ] || add_tiers lab library-sqlite-scale:1200
 need history library-upgrade
 background_tiers+=(library-model library-mutants)
@@ -24,8 +24,7 @@ tier_library() { library_tests full 900 "conformance campaign health"; }
 tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }
 
 tier_library-saturation() {
-	in_guest stock full 600 ../library/saturation --file tests/library/guest:/library &&
-		library_tests lab 900 health && redis_selftests lab 900 redis-health --virtual-time
+	in_guest stock full 600 ../library/saturation --file tests/library/guest:/library
 }
 
 tier_library-long() {

@@ -82,6 +82,8 @@ tier_reports() {
 		{ lacks history "reports beside 7570b97" || with_module stock tests/system/upgrade/reports; }
 }
 
-tier_detours() { in_guest stock lab 3600 detours --virtual-time --append clearcpuid=erms; }
+tier_detours() {
+	in_guest stock lab 3600 "saturation detours" --virtual-time --append clearcpuid=erms
+}
 
 tier_steady() { in_guest stock "$(sized lab long)" 14400 steady --virtual-time; }

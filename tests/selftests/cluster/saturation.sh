@@ -1,0 +1,17 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# On saturated thin links, followers deliver nothing for seconds, but all their requests succeed.
+. ./hosts.sh
+. ./serving.sh
+
+claims_health() { px "$1" -t 1 wait kv ready >/dev/null && usleep 100000; }
+
+begin "saturated links"
+ok "three nodes start" eval 'format_disks 3 && start_cluster 3'
+for rate in 4 3 2 2 1.5; do
+	netem 3 rate ${rate}mbit
+	ok "no node is unable to serve on saturated links of $rate Mbit/s" no_alarm "1 2 3" saturate
+done
+netem 3 off
+begin cleanup
