@@ -62,12 +62,6 @@ static inline void paxos_bio_init(struct bio *bio, struct block_device *bdev, st
 #define bdev_nr_bytes(bdev)	i_size_read((bdev)->bd_inode)
 #endif
 
-#ifdef PAXOS_HAVE_FLUSH_WITH_GFP
-#include <linux/blkdev.h>
-
-#define blkdev_issue_flush(bdev)	blkdev_issue_flush(bdev, GFP_NOIO)
-#endif
-
 #ifdef PAXOS_HAVE_UDP_NOBLOCK
 #include <net/udp.h>
 

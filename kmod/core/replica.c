@@ -151,11 +151,11 @@ static bool restore_slot(struct paxos_replica *r, const struct paxos_record *rec
 		/* Rule 2: the promise in the batch header covers every accepted ballot. */
 		if (record->ballot > paxos_promised(r))
 			return false;
-		/* Each startup rewrites the last batch, including its superseded records. */
+		/* Older modules copy the last batch at startup, with its superseded records. */
 		if (record->ballot < slot->ballot)
 			return true;
 		slot->ballot = record->ballot;
-		/* Another copy, such as the rewritten batch, may hold the value intact. */
+		/* Another copy of the record may hold the value intact. */
 		if (!slot->chosen ||
 		    (slot->faulty && paxos_entry_equal(&slot->entry, &record->entry)))
 			restore_entry(slot, record);

@@ -181,46 +181,6 @@ bool paxos_restore_end(struct paxos_restore *restore)
 }
 
 /*
- * Does a later record in the batch @view hold an entry for the same slot as record @index?  A
- * rewrite of the batch omits the earlier entry, which would look like the newest one if the later
- * entry were lost.
- */
-bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index)
-{
-	const struct paxos_record_tag *tag = &view->tags[index];
-	u32 i;
-
-	for (i = index + 1; i < view->records; i++)
-		if (view->tags[i].slot == tag->slot && view->tags[i].entry)
-			return true;
-	return false;
-}
-
-/*
- * Startup writes the last batch again.  Should that copy include @record, which is record @index of
- * @view?  All slots through @delivered have been delivered.
- *
- * The next replay reads both copies.  An entry that was delivered or superseded within the batch
- * is omitted, because its second copy would be inconsistent with the records before it.
- * A corrupt value cannot be written.  A table is omitted too: the flush before the write makes the
- * original durable, and copies of it would fill the journal of an idle node that restarts often.
- */
-bool paxos_restore_needs_rewrite(const struct paxos_batch_view *view, u32 index,
-				 const struct paxos_record *record, u64 delivered)
-{
-	switch (record->type) {
-	case PAXOS_RECORD_TABLE:
-		return false;
-	case PAXOS_RECORD_ACCEPTED:
-	case PAXOS_RECORD_LEARNED:
-		return !record->faulty && record->slot > delivered &&
-		       !paxos_restore_superseded(view, index);
-	default:
-		return true;
-	}
-}
-
-/*
  * Advance @table by one slot.  @entry is the entry that was chosen in slot @table->slot + 1, as
  * read from the journal.  The data of a value is not needed, but that of a configuration is.
  *

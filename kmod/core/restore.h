@@ -37,9 +37,6 @@ bool paxos_restore_table(struct paxos_restore *restore, const struct paxos_super
 bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch_view *view);
 bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_record *record);
 bool paxos_restore_end(struct paxos_restore *restore);
-bool paxos_restore_superseded(const struct paxos_batch_view *view, u32 index);
-bool paxos_restore_needs_rewrite(const struct paxos_batch_view *view, u32 index,
-				 const struct paxos_record *record, u64 delivered);
 bool paxos_restore_slot(struct paxos_table *table, const struct paxos_entry *entry);
 bool paxos_restore_damaged(struct paxos_restore *restore, const char *reason);
 

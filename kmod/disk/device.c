@@ -277,18 +277,3 @@ int paxos_device_write(struct paxos_device *device, u64 offset, void *data, size
 {
 	return sync_transfer(device, REQ_OP_WRITE | REQ_SYNC | flags, offset, data, bytes);
 }
-
-/**
- * paxos_device_flush() - make all completed writes durable, including those of earlier openers
- * @device: open device
- *
- * Return: 0 or a negative error.
- */
-int paxos_device_flush(struct paxos_device *device)
-{
-	unsigned int flags = memalloc_noio_save();
-	int err = blkdev_issue_flush(device->bdev);
-
-	memalloc_noio_restore(flags);
-	return err;
-}

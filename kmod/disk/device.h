@@ -40,6 +40,5 @@ int paxos_device_read(struct paxos_device *device, u64 offset, void *data, size_
 int paxos_device_read_tolerant(struct paxos_device *device, u64 offset, void *data, size_t bytes);
 int paxos_device_write(struct paxos_device *device, u64 offset, void *data, size_t bytes,
 		       blk_opf_t flags);
-int paxos_device_flush(struct paxos_device *device);
 
 #endif /* _PAXOS_DEVICE_H */

@@ -54,8 +54,7 @@ const struct paxos_super *paxos_journal_super(const struct paxos_journal *journa
 int paxos_journal_begin(struct paxos_journal *journal, u64 nonce);
 
 /*
- * Replay the ring into @replica and @log, then rewrite the records of the last batch with
- * PREFLUSH|FUA (or only flush and save the promise, if the journal is low).  On success, everything
+ * Replay the ring into @replica and @log, and rewrite the last batch.  On success, everything
  * that was read is durable, and the batch of @fx is started with the next sequence number.
  * -EUCLEAN means that the node has lost durable state and that the superblock already records this;
  * *@why describes the damage.  *@progress runs from 0 to 100.  Setting *@stop aborts the replay

@@ -211,9 +211,9 @@ static int commit_start(struct paxos_journal *journal, const struct paxos_mark *
  * @journal: journal that was replayed without error
  * @nonce: the session of the new incarnation
  *
- * Repairs stale superblock copies first.  Also advances the start of the next replay as far as
- * the trim point allows.  Restarts and elections in an idle group use space without adding slots,
- * so no trim would reclaim that space.  Sleeps.
+ * Also advances the start of the next replay as far as the trim point allows.  Restarts and
+ * elections in an idle group use space without adding slots, so no trim would reclaim that space.
+ * Sleeps.
  *
  * Return: 0 when the incarnation is durable in all copies, or a negative error, in which case the
  * node must not start.
@@ -224,9 +224,6 @@ int paxos_journal_begin(struct paxos_journal *journal, u64 nonce)
 	struct paxos_mark table = newest_table(journal);
 	int err;
 
-	if (journal->supers.stale)
-		pr_notice("%s: repairing superblock copies (mask 0x%x)\n", journal->path,
-			  journal->supers.stale);
 	paxos_super_new_incarnation(draft, nonce);
 	/*
 	 * In two cases the start must not advance, so pass the superblock's table with sequence 0,

@@ -9,11 +9,13 @@
  * in the batch that the superblock refers to.  That table is restored first, and the slots that
  * it covers are skipped.  A batch that had to be rebuilt from parity is repaired in place.
  *
- * The data that was read may have come from a volatile cache.  Before the node sends anything,
- * replay therefore flushes the device and rewrites the last batch.  Corruption is recorded in the
- * superblocks before any other write, with two exceptions.  If part of the journal was
- * unreadable, the data may return when the disk recovers.  If a newer module wrote the journal,
- * nothing is lost.
+ * A write that failed can stay readable in a cache, and no flush makes it durable.  Before the node
+ * writes or sends anything new, replay therefore rewrites every place that the last writes before
+ * this start can have touched (make_durable()).
+ *
+ * Corruption is recorded in the superblocks before any other write, with two exceptions.  If part
+ * of the journal was unreadable, the data may return when the disk recovers.  If a newer module
+ * wrote the journal, nothing is lost.
  *
  * Replay runs in the work item that starts the group, which has exclusive use of the replica and
  * the journal's write state until replay ends.
@@ -313,23 +315,67 @@ static int scan_journal(struct replay *replay, const bool *stop, const char **wh
 	return result == PAXOS_REPLAY_TORN;
 }
 
-/*
- * Erase a torn batch.  The batch that replaces it has the same sequence number.  If that write
- * were torn too, the remains of both could look like one complete but corrupt batch.  The batch
- * lay in free space, which may be shorter than a large batch.
- */
-static int wipe_torn(struct paxos_journal *journal)
+/* Does the block at @address have only valid stamps of batch @sequence and earlier ones? */
+static bool block_is_intact(const struct paxos_ring *ring, const u8 *block, u64 address,
+			    u64 sequence)
 {
+	const struct paxos_sector *sector = (const struct paxos_sector *)block;
+	enum paxos_stamp stamp;
+	u32 i;
+
+	for (i = 0; i < PAXOS_BLOCK_SECTORS; i++, address += PAXOS_SECTOR_SIZE) {
+		stamp = paxos_sector_check(&sector[i], ring, sequence, address);
+		if (stamp != PAXOS_STAMP_OURS && stamp != PAXOS_STAMP_OLDER)
+			return false;
+	}
+	return true;
+}
+
+/*
+ * Write @data to @address, except for the blocks that are damaged in @found, which was read from
+ * there.  Those are not cached writes, and a later read may find them intact.
+ */
+static int overwrite_intact(struct replay *replay, u64 address, const u8 *found, u8 *data,
+			    u32 bytes)
+{
+	struct paxos_journal *journal = replay->journal;
+	u32 from = 0, at;
+	int err = 0;
+
+	for (at = 0; at <= bytes && !err; at += PAXOS_BLOCK_SIZE) {
+		if (at < bytes && block_is_intact(&journal->ring, found + at, address + at,
+						  replay->restore.at.sequence))
+			continue;
+		if (at > from)
+			err = paxos_device_write(&journal->device, address + from, data + from,
+						 at - from, REQ_FUA);
+		from = at + PAXOS_BLOCK_SIZE;
+	}
+	return err;
+}
+
+/*
+ * Erase the place of the next batch.  A torn batch there has the same sequence number.  If the next
+ * write were torn too, the remains of both could look like one complete but corrupt batch.  A place
+ * that does not look @torn may have been erased only in a cache.  The free space may be shorter
+ * than a large batch.
+ */
+static int erase_next(struct replay *replay, bool torn)
+{
+	struct paxos_journal *journal = replay->journal;
 	struct paxos_sector *sector = journal->large.memory;
 	u32 bytes = paxos_ring_span(&journal->ring, journal->address), i;
 
 	bytes = min_t(u64, bytes, journal->ring.size - paxos_journal_used(journal));
 	memset(sector, 0, bytes);
 	for (i = 0; i < bytes / PAXOS_SECTOR_SIZE; i++)
-		paxos_sector_stamp(&sector[i], &journal->ring, 0,
-				   journal->address + i * PAXOS_SECTOR_SIZE);
-	return paxos_device_write(&journal->device, journal->address, sector, bytes,
-				  REQ_PREFLUSH | REQ_FUA);
+		paxos_sector_seal(&sector[i], &journal->ring, 0,
+				  journal->address + i * PAXOS_SECTOR_SIZE,
+				  PAXOS_SECTOR_EMPTY_CSUM);
+	if (!torn && replay->restore.at.unreadable)
+		return overwrite_intact(replay, journal->address, replay->tail, (u8 *)sector,
+					bytes);
+	return paxos_device_write(&journal->device, journal->address, sector, bytes, REQ_FUA);
 }
 
 /*
@@ -382,129 +428,78 @@ static bool table_needs_rewrite(struct replay *replay)
 	       journal->ring.size - paxos_journal_used(journal) >= 2 * PAXOS_BATCH_MAX;
 }
 
-/* Compute the parity of the last batch, for the first batch that this incarnation writes. */
-static int load_parity(struct replay *replay)
+/*
+ * Write the last batch again in place, and compute its parity for the next one.  The bytes are the
+ * same, so a torn write changes nothing in a batch that was durable, and any other was never
+ * acknowledged.  Earlier batches are durable, because each write began after the previous one.
+ */
+static int rewrite_last(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
 	struct paxos_stream *stream = &journal->archive.stream[0];
+	u64 address = replay->restore.at.previous;
 	int err;
 
 	mutex_lock(&stream->lock);
-	err = paxos_stream_load(stream, replay->restore.at.previous, true);
-	if (!err)
+	err = paxos_stream_load(stream, address, true);
+	/* The cache has dropped the batch since it was replayed.  Another start will succeed. */
+	if (err == -EUCLEAN || (!err && stream->view->crc != journal->previous_crc))
+		err = -EIO;
+	if (!err) {
 		paxos_parity_compute(&journal->parity, stream->raw, stream->view->contents);
+		err = overwrite_intact(replay, address, stream->raw, stream->raw,
+				       stream->view->sectors * PAXOS_SECTOR_SIZE);
+	}
 	mutex_unlock(&stream->lock);
 	return err;
 }
 
-/* Flush the device, and write the batch that is being filled. */
-static int write_now(struct replay *replay)
+/*
+ * Append a batch with the parity of the last one, and with the table if that is due.  A journal
+ * that is low goes without the parity, so that a crash loop cannot fill it.
+ */
+static int append_first(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
-	int err = paxos_flight_prepare(journal, replay->fx->batch, &replay->restore.hard_state);
+	struct paxos_hard_state hard_state;
+	int err;
 
-	if (!err)
-		err = paxos_device_write(&journal->device, journal->flight.address,
-					 journal->flight.data, journal->flight.bytes,
-					 REQ_PREFLUSH | REQ_FUA);
+	if (table_needs_rewrite(replay))
+		paxos_replica_rewrite_base(replay->replica, replay->fx);
+	else if (paxos_journal_low(journal))
+		return 0;
+	paxos_replica_hard_state(replay->replica, &hard_state);
+	err = paxos_flight_prepare(journal, replay->fx->batch, &hard_state) ?:
+	      paxos_device_write(&journal->device, journal->flight.address, journal->flight.data,
+				 journal->flight.bytes, REQ_FUA);
 	if (!err)
 		paxos_flight_complete(journal);
 	return err;
-}
-
-/*
- * Append the records of the last batch, @view, that must be written again.  A large batch may not
- * fit at the next position, so its copy is split into ordinary ones.  Replay accepts any prefix of
- * that copy, because it follows the original and has no superseded entry.
- */
-static int copy_records(struct replay *replay, const struct paxos_batch_view *view)
-{
-	struct paxos_batch *batch = replay->fx->batch;
-	struct paxos_record record;
-	int err = 0;
-	u32 i;
-
-	for (i = 0; !err && i < view->records; i++) {
-		if (!paxos_batch_record(view, i, NULL, &record))
-			return -EUCLEAN;
-		if (!paxos_restore_needs_rewrite(view, i, &record,
-						 paxos_log_delivered(replay->log)))
-			continue;
-		if (view->sectors > PAXOS_BATCH_SECTORS &&
-		    !paxos_batch_has_room(batch, 1, le32_to_cpu(view->tags[i].length)))
-			err = write_now(replay);
-		if (!err)
-			paxos_batch_append(batch, &record);
-	}
-	return err;
-}
-
-/* Flush the device, and write the last batch's records again with the current promise. */
-static int rewrite_last(struct replay *replay, bool with_table)
-{
-	struct paxos_stream *stream = &replay->journal->archive.stream[0];
-	int err;
-
-	/* The values stay in the stream until the batch is encoded. */
-	mutex_lock(&stream->lock);
-	err = paxos_stream_load(stream, replay->restore.at.previous, false) ?:
-	      copy_records(replay, stream->view);
-	if (!err && with_table)
-		paxos_replica_rewrite_base(replay->replica, replay->fx);
-	if (!err)
-		err = write_now(replay);
-	mutex_unlock(&stream->lock);
-	return err;
-}
-
-/*
- * Like rewrite_last(), but write the promise to the superblock instead of the ring, so that a
- * crash loop cannot fill the ring.
- */
-static int save_promise(struct replay *replay)
-{
-	struct paxos_journal *journal = replay->journal;
-	struct paxos_super *draft;
-	int err;
-
-	err = paxos_device_flush(&journal->device);
-	if (err)
-		return err;
-	draft = paxos_supers_draft(&journal->supers);
-	draft->promised = cpu_to_le64(max(le64_to_cpu(draft->promised),
-					  replay->restore.hard_state.promised));
-	return paxos_supers_commit(&journal->supers);
 }
 
 /* Make everything that was read durable, and prepare the journal for writing. */
 static int make_durable(struct replay *replay, bool torn)
 {
 	struct paxos_journal *journal = replay->journal;
-	bool with_table;
-	int err = 0;
+	int err;
 
 	WRITE_ONCE(journal->taken, replay->found->bytes);
 	journal->address = replay->restore.at.offset;
 	journal->previous_crc = replay->restore.at.previous_crc;
 	paxos_batch_start(replay->fx->batch, replay->restore.at.sequence);
-	if (torn)
-		err = wipe_torn(journal);
+	if (journal->supers.stale)
+		pr_notice("%s: repairing superblock copies (mask 0x%x)\n", journal->path,
+			  journal->supers.stale);
+	/* The superblocks come first, because they determine which space is free. */
+	err = paxos_supers_rewrite(&journal->supers) ?: erase_next(replay, torn);
 	if (err)
 		return err;
 	if (replay->restore.at.unreadable)
 		repair_tail(replay);
 	WRITE_ONCE(journal->next_sequence, replay->restore.at.sequence);
-	paxos_replica_hard_state(replay->replica, &replay->restore.hard_state);
 	if (!replay->found->batches)
 		return 0;
-	err = load_parity(replay);
-	if (err)
-		return err;
-	with_table = table_needs_rewrite(replay);
-	if (paxos_journal_low(journal) && !with_table)
-		err = save_promise(replay);
-	else
-		err = rewrite_last(replay, with_table);
+	err = rewrite_last(replay) ?: append_first(replay);
 	if (!err) {
 		/* Pairs with paxos_journal_durable(), as in paxos_flight_complete(). */
 		smp_store_release(&journal->durable, journal->next_sequence - 1);

@@ -4,8 +4,8 @@
  *
  * core/format/superblock.c chooses the authoritative copy; this file does the I/O and owns struct
  * paxos_supers.  An update is prepared as a draft and then written to each copy in turn, with
- * PREFLUSH | FUA.  It takes effect only when all four copies hold it (disk/README.md).  Copies
- * that were invalid or old when the device was opened are repaired before the first update.
+ * PREFLUSH | FUA.  It takes effect only when all four copies hold it (disk/README.md).  All
+ * copies are rewritten before the first update, because one may be invalid, old or only cached.
  * Otherwise one more torn write could leave two invalid copies.  Nothing is written if a copy
  * holds a foreign signature, because something else then uses the device.
  *
@@ -241,6 +241,25 @@ static int write_copies(struct paxos_supers *supers, const struct paxos_super *s
 }
 
 /**
+ * paxos_supers_rewrite() - make the superblock that was read durable in all copies
+ * @supers: open superblocks
+ *
+ * A copy that looks current may be old or torn behind a cache.  Those copies are written first,
+ * because a torn write cannot damage one that really is current.  The writes also flush the device.
+ * Only the first call writes.
+ *
+ * Return: 0, or a negative error, after which all updates fail.
+ */
+int paxos_supers_rewrite(struct paxos_supers *supers)
+{
+	if (!supers->rewritten)
+		supers->error = write_copies(supers, &supers->now, ~supers->stale) ?:
+				write_copies(supers, &supers->now, supers->stale);
+	supers->rewritten = true;
+	return supers->error;
+}
+
+/**
  * paxos_supers_draft() - begin an update
  * @supers: open superblocks
  *
@@ -270,16 +289,12 @@ int paxos_supers_commit(struct paxos_supers *supers)
 	 */
 	if (!supers->error && supers->updated && is_reused(supers))
 		supers->error = -EMEDIUMTYPE;
-	if (supers->error)
+	if (supers->error || paxos_supers_rewrite(supers))
 		return supers->error;
 
 	supers->updated = true;
 	supers->draft.sequence = cpu_to_le64(le64_to_cpu(supers->now.sequence) + 1);
-	supers->error = write_copies(supers, &supers->now, supers->stale);
-	if (!supers->error) {
-		supers->stale = 0;
-		supers->error = write_copies(supers, &supers->draft, ~0u);
-	}
+	supers->error = write_copies(supers, &supers->draft, ~0u);
 	if (!supers->error)
 		supers->now = supers->draft;
 	return supers->error;

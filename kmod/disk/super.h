@@ -10,7 +10,8 @@ struct paxos_supers {
 	struct paxos_super now;		/* the authoritative superblock */
 	struct paxos_super draft;	/* the next superblock, until all copies are written */
 	struct paxos_super *block;	/* page-aligned buffer for writing one copy */
-	u32 stale;			/* mask of the copies to repair before the next update */
+	u32 stale;			/* mask of the copies that were invalid or old when read */
+	bool rewritten;			/* paxos_supers_rewrite() was called */
 	bool updated;			/* an update has begun since the device was opened */
 	int error;			/* from a write or a check; prevents all further updates */
 };
@@ -20,6 +21,7 @@ int paxos_supers_open(struct paxos_supers *supers, struct paxos_device *device,
 int paxos_supers_check(struct paxos_supers *supers);
 void paxos_supers_close(struct paxos_supers *supers);
 
+int paxos_supers_rewrite(struct paxos_supers *supers);
 struct paxos_super *paxos_supers_draft(struct paxos_supers *supers);
 int paxos_supers_commit(struct paxos_supers *supers);
 

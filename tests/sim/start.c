@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * Start of a node: its journal is replayed as the kernel does (kmod/disk/replay.c),
- * the remains of a torn batch are wiped, the last batch is written once more,
+ * the remains of a torn batch are wiped, a batch with the last one's parity is appended,
  * and only when that is durable the node says its first word.
  */
 #include "sim.h"
@@ -153,25 +153,11 @@ static void load_parity(struct replaying *replaying)
 	paxos_parity_compute(&replaying->node->disk.parity, sectors, view.contents);
 }
 
-/* The last batch once more: what was read may have come from a cache. */
-static void rewrite_last(struct replaying *replaying, bool with_table)
+/* This disk's cache keeps no failed write, so a flush replaces the kernel's rewrites in place. */
+static void append_first(struct node *node, bool with_table)
 {
-	struct node *node = replaying->node;
-	struct paxos_batch_view view;
-	struct paxos_record record;
 	struct paxos_hard_state vow;
-	u32 i;
 
-	read_last(replaying, &view);
-	for (i = 0; i < view.records; i++) {
-		if (!paxos_batch_record(&view, i, NULL, &record))
-			sim_fail(node->sim, "replay: the last batch reads otherwise now");
-		if (!paxos_restore_needs_rewrite(&view, i, &record, node->delivered))
-			continue;
-		buf_own_value(&record.entry.value);
-		paxos_batch_append(node->batch, &record);
-		paxos_buf_put(record.entry.value.buf);
-	}
 	if (with_table) {
 		fault_did(FAULT_TABLE_AGAIN);
 		paxos_replica_rewrite_base(node->replica, &node->sim->fx);
@@ -325,17 +311,15 @@ static void settle(struct replaying *replaying)
 		load_parity(replaying);
 	with_table = disk_table_lags(node);
 	if (replaying->any && (with_table || !paxos_ring_low(&disk->ring, disk->used))) {
-		rewrite_last(replaying, with_table);
+		append_first(node, with_table);
 		return;
 	}
-	/* The same without taking room in the ring. */
+	/* Writing the superblocks flushes the disk too. */
 	disk->draft = disk->super;
-	disk->draft.promised = cpu_to_le64(port_max(le64_to_cpu(disk->draft.promised),
-						    replaying->restore.hard_state.promised));
 	if (!replaying->any || disk_commit(node))
 		node_started(node);
 	else
-		start_again(node, "while it was writing its promise");
+		start_again(node, "while it was rewriting its superblocks");
 }
 
 void node_start(struct node *node)

@@ -74,10 +74,7 @@ bool paxos_batch_has_room(const struct paxos_batch *batch, u32 records, u32 byte
 		       PAXOS_BATCH_SECTORS + batch->extra_sectors;
 }
 
-/*
- * The header's @parity_covers for @batch.  paxos_batch_has_room() leaves room for the parity, but
- * a full batch of an older module has none when startup writes its records again.
- */
+/* The header's @parity_covers for @batch.  paxos_batch_has_room() leaves room for the parity. */
 static u32 parity_covers(const struct paxos_batch *batch)
 {
 	u32 covers = batch->parity ? batch->parity->covers : 0;

@@ -16,19 +16,23 @@ static struct {
 } in_flight[NODES_MAX * PAXOS_STREAMS];
 
 /* The power goes with a write of which @left says so; some of its sectors come. */
-static void put(struct disk *disk, u32 *left, u64 offset, const void *data, size_t bytes)
+static int put(struct disk *disk, u32 *left, u64 offset, const void *data, size_t bytes)
 {
+	u8 *medium = disk->medium ?: disk->memory;
 	bool last = *left && !--*left;
 	u32 i;
 
 	assert(offset + bytes <= DISK_SIZE);
 	for (i = 0; !disk->off && i < bytes / PAXOS_SECTOR_SIZE; i++)
 		if (!last || disk->torn >> i % 32 & 1)
-			memcpy(disk->memory + offset + i * PAXOS_SECTOR_SIZE,
+			memcpy(medium + offset + i * PAXOS_SECTOR_SIZE,
 			       (const u8 *)data + i * PAXOS_SECTOR_SIZE, PAXOS_SECTOR_SIZE);
+	if (disk->medium && !disk->off)
+		memcpy(disk->memory + offset, data, bytes);
 	disk->off |= last;
 	if (!disk->off && disk->unreadable - offset < bytes)
 		disk->unreadable = 0;
+	return disk->medium && disk->off ? -EIO : 0;
 }
 
 /* Read like paxos_device_read_tolerant(). */
@@ -144,13 +148,7 @@ int paxos_device_write(struct paxos_device *device, u64 offset, void *data, size
 	const struct paxos_ring *ring = &disk->journal->ring;
 	bool batch = offset >= ring->offset && offset < ring->offset + ring->size;
 
-	put(disk, batch ? &disk->batches : &disk->supers, offset, data, bytes);
-	return 0;
-}
-
-int paxos_device_flush(struct paxos_device *device)
-{
-	return 0;
+	return put(disk, batch ? &disk->batches : &disk->supers, offset, data, bytes);
 }
 
 int paxos_ahead_open(struct paxos_ahead *ahead, struct paxos_device *device,

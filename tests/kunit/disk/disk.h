@@ -29,6 +29,13 @@ struct disk {
 	u32 torn;			/* which sectors of that write came: bits, over and over */
 	bool off;
 	u64 unreadable;			/* a block that fails until it is written; 0: none */
+	/*
+	 * If this is set, @memory is a cache in front of it.  The write that @batches or @supers
+	 * selects then fails: it is torn here, but complete in the cache.
+	 */
+	u8 *medium;
+	bool may_fail;			/* a start may fail, and sets @start_error */
+	int start_error;
 	u32 postponed;			/* writes that had to wait for memory */
 	u32 latency_us;			/* of each batch that the engine writes */
 	u32 bytes_per_ms;		/* the bandwidth for those batches; 0: unlimited */

@@ -290,24 +290,6 @@ static void parity_restores_any_block(struct kunit *test)
 	}
 }
 
-/* The copy of the last batch does not fit before the end of the ring, and is interrupted. */
-static void startup_splits_the_copy_of_the_last_batch(struct kunit *test)
-{
-	struct lab *lab = start(test);
-	u64 sequence;
-
-	advance_to(lab, RING_END - PAXOS_LARGE_BATCH_MAX - 2 * PAXOS_BATCH_MAX);
-	bulk_write(lab, BULK_FULL, false);
-	KUNIT_ASSERT_LT(test, RING_END - disks[A].journal->address, bulk.bytes);
-	sequence = paxos_journal_durable(disks[A].journal);
-	disks[A].batches = 4;
-	disks[A].torn = 0xff;
-	lab_restart(lab, A);
-	KUNIT_ASSERT_TRUE(test, disks[A].off);
-	bulk_restart(lab);
-	KUNIT_EXPECT_EQ(test, paxos_journal_recovery(disks[A].journal)->torn, sequence + 4);
-}
-
 static void storage_writes_and_reads_without_allocating(struct kunit *test)
 {
 	struct lab *lab = start(test);
@@ -504,7 +486,6 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(corruption_is_not_taken_for_a_torn_write),
 	KUNIT_CASE(only_announced_disks_are_examined_further),
 	KUNIT_CASE(parity_restores_any_block),
-	KUNIT_CASE(startup_splits_the_copy_of_the_last_batch),
 	KUNIT_CASE(storage_writes_and_reads_without_allocating),
 	KUNIT_CASE(storage_rebuilds_without_allocating),
 	KUNIT_CASE(the_table_may_be_in_one),

@@ -83,10 +83,12 @@ static void journal_open(struct lab *lab, u8 which)
 	paxos_journal_set_stats(disk->journal, &disk->stats);
 	paxos_journal_set_election(disk->journal, PAXOS_ELECTION_DEFAULT_MS);
 	disk->log = paxos_log_new(disk->journal);
-	KUNIT_ASSERT_EQ(lab->test, paxos_journal_replay(disk->journal, node->replica, node->fx,
-							disk->log, &progress, &stop, &why), 0);
+	disk->start_error = paxos_journal_replay(disk->journal, node->replica, node->fx, disk->log,
+						 &progress, &stop, &why) ?:
+			    paxos_journal_begin(disk->journal, node->session);
 	paxos_effects_reset(node->fx);
-	KUNIT_ASSERT_EQ(lab->test, paxos_journal_begin(disk->journal, node->session), 0);
+	if (!disk->may_fail || disk->start_error != -EIO)
+		KUNIT_ASSERT_EQ(lab->test, disk->start_error, 0);
 	node->written = paxos_journal_durable(disk->journal);
 }
 
@@ -197,7 +199,9 @@ void disk_lab_exit(struct kunit *test)
 	u8 i;
 
 	lab_exit(test);
-	for (i = 0; i < NODES_MAX; i++)
+	for (i = 0; i < NODES_MAX; i++) {
 		free(disks[i].memory);
+		free(disks[i].medium);
+	}
 	memset(disks, 0, sizeof(disks));
 }

@@ -882,7 +882,7 @@ static void a_header_that_makes_no_sense_is_refused(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, believed(lab, node));
 }
 
-/* Each start writes the last batch again, and it may hold two ballots of one slot. */
+/* Older modules copy the last batch at startup, and it may hold two ballots of one slot. */
 static void an_acceptance_that_was_outlived_stays_so(struct kunit *test)
 {
 	struct lab *lab = lab_start(test, 3, paxos_bit(A));
@@ -944,35 +944,6 @@ static void a_lost_configuration_is_missed_above_the_trim_point(struct kunit *te
 				trim == 4 ? PAXOS_REPLAY_DAMAGED : PAXOS_REPLAY_BATCH);
 		KUNIT_EXPECT_EQ(test, paxos_batch_record(&view, 0, NULL, &record),
 				trim == 4 ? PAXOS_READ_LOST : PAXOS_READ_NO_VALUE);
-	}
-}
-
-/* What a start writes again of the last batch: what still says something. */
-static void a_start_writes_again_what_still_counts(struct kunit *test)
-{
-	struct node *node = journal(test);
-	struct lab *lab = test->priv;
-	const struct paxos_record *records;
-	struct paxos_batch_view view;
-	struct paxos_record back;
-	u32 count, i;
-
-	records = every_record(node, &count);
-	for (i = 0; i < count; i++)
-		paxos_batch_append(node->batch, &records[i]);
-	/* Slot 7 once more. */
-	paxos_batch_append(node->batch, &records[1]);
-	put(lab, node);
-	KUNIT_ASSERT_TRUE(test, parse(lab, node, node->ring.offset, &view));
-	spoil_payload(node, &view, count - 1);
-	KUNIT_ASSERT_TRUE(test, parse(lab, node, node->ring.offset, &view));
-	for (i = 0; i <= count; i++) {
-		/* Not the first 7, the delivered 5, the lost 10, nor the table. */
-		bool counts = i != 1 && i != 4 && i != count - 1 && i != 6;
-
-		KUNIT_ASSERT_TRUE(test, paxos_batch_record(&view, i, NULL, &back));
-		KUNIT_EXPECT_EQ_MSG(test, paxos_restore_needs_rewrite(&view, i, &back, 6), counts,
-				    "record %u", i);
 	}
 }
 
@@ -1320,7 +1291,7 @@ static void a_full_batch_has_room_for_parity(struct kunit *test)
 	put_guarded(g, 0, 0);
 	KUNIT_EXPECT_TRUE(test, rebuild_guarded(g, first, 0));
 
-	/* Older modules leave no room, and startup writes the records of their last batch again. */
+	/* A batch that has no room for the parity is written without it. */
 	add_value(g->node, 1, 17000);
 	full = put_guarded(g, 7, PAXOS_VALUE_MAX);
 	KUNIT_EXPECT_EQ(test, g->node->offset - full, (u64)PAXOS_BATCH_MAX);
@@ -1365,7 +1336,6 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_table_is_not_made_past_a_lost_configuration),
 	KUNIT_CASE(an_acceptance_that_was_outlived_stays_so),
 	KUNIT_CASE(a_lost_configuration_is_missed_above_the_trim_point),
-	KUNIT_CASE(a_start_writes_again_what_still_counts),
 	KUNIT_CASE(a_journal_that_takes_something_back_is_refused),
 	KUNIT_CASE(a_ring_is_full_before_it_is_low),
 	KUNIT_CASE(any_block_is_rebuilt_exactly),

@@ -104,7 +104,6 @@ freeze_and_thaw() {
 		is 3 eval 'paxosctl learn kv --raw | grep -cx "before\|during\|after"' && paxosctl down kv
 }
 
-# After a failed write, the page cache differs from the disk in the same way.
 start_reads_the_disk() {
 	local at block=/dev/ram0 status
 	start_on kv $file && paxosctl wait kv ready && paxosctl propose kv "only in the page cache" &&
@@ -115,6 +114,31 @@ start_reads_the_disk() {
 	dmesg | grep "from parity"
 	status=$?
 	paxosctl down kv && return $status
+}
+
+under_ext4() { # device-mapper target
+	dmsetup load under --table "0 65536 $1" && dmsetup suspend --nolockfs under &&
+		dmsetup resume under
+}
+
+restart_on() { paxosctl down kv && start_on kv "$1" && paxosctl wait kv ready; } # device
+
+# The failed write stays readable in the page cache of the file.
+write_error_leaves_no_hole() {
+	local good="linear /dev/ram0 0" loop=/dev/loop5
+	export DM_DISABLE_UDEV=1
+	umount /mnt && dmsetup create under --table "0 65536 $good" &&
+		mkfs.ext4 -q -F -b 4096 -O ^has_journal /dev/mapper/under &&
+		mount /dev/mapper/under /mnt && format_file $file && losetup $loop $file &&
+		start_on kv $loop && paxosctl wait kv ready && paxosctl propose kv before && sleep 1 &&
+		under_ext4 "flakey /dev/ram0 0 0 1000 1 error_writes" &&
+		! paxosctl propose kv "$(printf %20000s x)" && under_ext4 "$good" &&
+		restart_on $loop && paxosctl propose kv acknowledged &&
+		sync && echo 3 >/proc/sys/vm/drop_caches && restart_on $loop &&
+		refuses 0 acknowledged paxosctl learn kv --raw
+	local status=$?
+	paxosctl down kv && losetup -d $loop && umount /mnt && dmsetup remove under &&
+		mount /dev/ram0 /mnt && return $status
 }
 
 warns_of_direct_io() {
@@ -194,4 +218,5 @@ ok "nobarrier causes a warning" warns_of_nobarrier
 ok "tmpfs and ramfs cause a warning" warns_of_memory
 ok "an overlay on tmpfs causes a warning" warns_of_overlay
 ok "a mistyped device does not become a file" absent_devices
+ok "a write error on the user's own loop device leaves no hole" write_error_leaves_no_hole
 ok "nothing keeps the file system busy" eval 'umount /mnt && rmmod brd && no_loop_device'

@@ -154,7 +154,7 @@ static int open_control(void)
 	return open(LOOP_CONTROL, O_RDWR | O_CLOEXEC);
 }
 
-/* Recovery must read the disk: a write that failed stays readable in the page cache. */
+/* The page cache hides corruption, and keeps failed writes, which modules up to 0.3.0 trust. */
 static void drop_cache(int file)
 {
 	fdatasync(file);
