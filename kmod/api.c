@@ -13,7 +13,6 @@
 #include <linux/capability.h>
 #include <linux/completion.h>
 #include <linux/cred.h>
-#include <linux/export.h>
 #include <linux/jiffies.h>
 #include <linux/ktime.h>
 #include <linux/module.h>
@@ -55,7 +54,6 @@ struct paxos_group *paxos_group_get(struct net *net, const char *name)
 {
 	return paxos_group_find(net, name);
 }
-EXPORT_SYMBOL_GPL(paxos_group_get);
 
 /**
  * paxos_group_put - release a reference to a group
@@ -70,7 +68,6 @@ void paxos_group_put(struct paxos_group *group)
 	if (group)
 		paxos_group_drop(group);
 }
-EXPORT_SYMBOL_GPL(paxos_group_put);
 
 /**
  * paxos_group_pin - keep a group from being deleted
@@ -119,7 +116,6 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 	}
 	return err;
 }
-EXPORT_SYMBOL_GPL(paxos_group_pin);
 
 /**
  * paxos_group_unpin - remove a pin from a group
@@ -140,7 +136,6 @@ void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user)
 	spin_unlock(&pins->lock);
 	paxos_group_drop(group);
 }
-EXPORT_SYMBOL_GPL(paxos_group_unpin);
 
 /**
  * paxos_group_status - get this node's view of a group
@@ -195,7 +190,6 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
 	spin_unlock(&published->lock);
 	return 0;
 }
-EXPORT_SYMBOL_GPL(paxos_group_status);
 
 /**
  * paxos_group_members - list the members of a group and their health
@@ -233,7 +227,6 @@ int paxos_group_members(struct paxos_group *group,
 	spin_unlock(&group->published.lock);
 	return count;
 }
-EXPORT_SYMBOL_GPL(paxos_group_members);
 
 /**
  * paxos_group_permits - check the current task's permission to use a group
@@ -251,7 +244,6 @@ bool paxos_group_permits(struct paxos_group *group, struct net *net)
 	return (gid_valid(group->gid) && in_egroup_p(group->gid)) ||
 	       ns_capable(net->user_ns, CAP_NET_ADMIN);
 }
-EXPORT_SYMBOL_GPL(paxos_group_permits);
 
 /**
  * paxos_group_identity - get the identity and ancestry of a group's log
@@ -282,7 +274,6 @@ int paxos_group_identity(struct paxos_group *group, struct paxos_log_identity *i
 	spin_unlock(&group->published.lock);
 	return known ? 0 : -EAGAIN;
 }
-EXPORT_SYMBOL_GPL(paxos_group_identity);
 
 static void call_done(struct paxos_request *request)
 {
@@ -423,7 +414,6 @@ int paxos_propose_async(struct paxos_group *group, const struct paxos_proposal *
 	return submit_async(proposal_new(group, proposal, sizeof(struct call), gfp),
 			    proposal->owner, done, ctx);
 }
-EXPORT_SYMBOL_GPL(paxos_propose_async);
 
 /**
  * paxos_barrier_async - request a slot for a linearizable read, and get it in a callback
@@ -445,7 +435,6 @@ int paxos_barrier_async(struct paxos_group *group, unsigned long timeout, struct
 	return submit_async(call_new(group, PAXOS_KIND_BARRIER, timeout, sizeof(struct call), gfp),
 			    owner, done, ctx);
 }
-EXPORT_SYMBOL_GPL(paxos_barrier_async);
 
 static void sync_call_put(struct sync_call *sync_call)
 {
@@ -526,7 +515,6 @@ int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 	return err ?: submit_and_wait(proposal_new(group, &proposal, sizeof(struct sync_call),
 						   GFP_KERNEL), slot);
 }
-EXPORT_SYMBOL_GPL(paxos_propose);
 
 /**
  * paxos_barrier - get a slot for a linearizable read
@@ -546,7 +534,6 @@ int paxos_barrier(struct paxos_group *group, unsigned long timeout, u64 *slot)
 	return submit_and_wait(call_new(group, PAXOS_KIND_BARRIER, timeout,
 					sizeof(struct sync_call), GFP_KERNEL), slot);
 }
-EXPORT_SYMBOL_GPL(paxos_barrier);
 
 /* Run a trim or a snapshot installation on this node, and wait for it with the longest timeout. */
 static int run_command(struct paxos_group *group, enum paxos_kind kind, u64 slot)
@@ -575,7 +562,6 @@ int paxos_trim(struct paxos_group *group, u64 slot)
 {
 	return run_command(group, PAXOS_KIND_TRIM, slot);
 }
-EXPORT_SYMBOL_GPL(paxos_trim);
 
 /**
  * paxos_snapshot_installed - report that the state machine has installed a snapshot
@@ -594,7 +580,6 @@ int paxos_snapshot_installed(struct paxos_group *group, u64 slot)
 		return -EINVAL;
 	return run_command(group, PAXOS_KIND_INSTALLED, slot);
 }
-EXPORT_SYMBOL_GPL(paxos_snapshot_installed);
 
 static int change_claim(struct paxos_group *group, enum paxos_kind kind, const char *name, u64 slot,
 			unsigned long timeout, u64 *trimmed)
@@ -634,7 +619,6 @@ int paxos_claim_set(struct paxos_group *group, const char *name, u64 slot, unsig
 {
 	return change_claim(group, PAXOS_KIND_CLAIM_SET, name, slot, timeout, trimmed);
 }
-EXPORT_SYMBOL_GPL(paxos_claim_set);
 
 /**
  * paxos_claim_del - remove a claim from this node's log
@@ -649,4 +633,3 @@ int paxos_claim_del(struct paxos_group *group, const char *name, unsigned long t
 {
 	return change_claim(group, PAXOS_KIND_CLAIM_DEL, name, 0, timeout, NULL);
 }
-EXPORT_SYMBOL_GPL(paxos_claim_del);

@@ -66,12 +66,6 @@ struct paxos_incoming {
 	u8 datagram[PAXOS_DATAGRAM_MAX + 1];	/* the extra byte detects an oversized one */
 };
 
-/*
- * Other modules see struct paxos_group only as an opaque pointer.  Hide its definition from
- * genksyms, or every change to it would alter the CRCs of the exported symbols, and force those
- * modules to be rebuilt.
- */
-#ifndef __GENKSYMS__
 struct paxos_group {
 	/* Set by "group add", and constant afterwards. */
 	char name[PAXOS_NAME_MAX + 1];
@@ -171,7 +165,6 @@ struct paxos_group {
 		struct sk_buff *reply;
 	} end;
 };
-#endif /* !__GENKSYMS__ */
 
 /* The parameters of "group add".  They must stay valid until @done is called. */
 struct paxos_group_request {

@@ -9,7 +9,6 @@
  * A learner holds group->readers only during each read.  The teardown of a group therefore waits
  * for reads but not for callbacks, and the learner's next read fails with -ESHUTDOWN.
  */
-#include <linux/export.h>
 #include <linux/sched.h>
 
 #include "../include/linux/paxos.h"
@@ -191,7 +190,6 @@ int paxos_learn_start(struct paxos_group *group, u64 from, struct paxos_learner 
 	spin_unlock(&learners->lock);
 	return err;
 }
-EXPORT_SYMBOL_GPL(paxos_learn_start);
 
 /**
  * paxos_learn_resume - immediately retry a slot that a learner deferred with -EAGAIN
@@ -203,7 +201,6 @@ void paxos_learn_resume(struct paxos_learner *learner)
 {
 	wake_learner(learner);
 }
-EXPORT_SYMBOL_GPL(paxos_learn_resume);
 
 /**
  * paxos_learn_stop - stop a learner
@@ -223,4 +220,3 @@ void paxos_learn_stop(struct paxos_learner *learner)
 	cancel_delayed_work_sync(&learner->work);
 	paxos_group_drop(group);
 }
-EXPORT_SYMBOL_GPL(paxos_learn_stop);

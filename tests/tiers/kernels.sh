@@ -5,7 +5,7 @@
 
 add_tiers kernels stock-sid:1500 kunit:600 stock-rt:600 stock-arm64:600 stock-trixie:500 \
 	stock-trixie-backports:500 stock-bullseye:400 toolchains:400 stock-oldest:200 \
-	symbol-versions:200 mixed:100 vm-snapshots:100
+	mixed:100 vm-snapshots:100
 need root stock-{sid,trixie,trixie-backports,bullseye} vm-snapshots
 
 cluster_tests_on() { # kernel, guest's options...
@@ -78,21 +78,6 @@ tier_mixed() {
 # Debian 12's kernel lacks CONFIG_VMGENID, so it cannot detect a restored snapshot.
 tier_vm-snapshots() {
 	with_module stock-trixie tests/system/hibernate --hypervisor --kernel stock-trixie
-}
-
-tier_symbol-versions() {
-	local name="a new field in struct paxos_group changes no symbol version" headers plain mutated
-	# Not modules(): prebuilt MODULES may be of other sources.
-	headers=$(kernel_setting stock KERNELDIR) && plain=$(tests/lab/build-module "$headers") &&
-		mutated=$(tests/lab/build-module "$headers" tests/system/private-field.mutant) || return
-	echo "1..1"
-	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
-	if grep -qv '^0x00000000' "$plain/Module.symvers" &&
-		diff "$plain/Module.symvers" "$mutated/Module.symvers" >&2; then
-		echo "ok 1 - $name"
-	else
-		echo "not ok 1 - $name"
-	fi
 }
 
 tier_toolchains() { tests/system/toolchains && builds_for clang; }

@@ -5,7 +5,9 @@
 
 add_tiers check selftests:270 storage:200 protocol:190 timing:180 realtime:180
 add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:310 reports:340 \
-	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100 detours:600
+	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100 detours:600 \
+	symbol-versions:120
+need history symbol-versions
 
 cluster_parts="load errors cluster loss partition consumer limits"
 interface_parts="config netlink gid examples swarm follow"
@@ -73,6 +75,18 @@ tier_reused() {
 	tests/lab/install.sh disks && in_guest stock lab 900 reused --virtual-time \
 		--file={/sbin/{sfdisk,wipefs},/bin/{lsblk,udevadm}}:/bin/ \
 		--file={/lib/udev/rules.d/60-{block,persistent-storage}.rules,userspace/udev/61-paxos.rules.in}:/rules/
+}
+
+tier_symbol-versions() {
+	local old new verdict=ok
+	old=$(tests/lab/released 22fbbf82 module) && new=$(modules stock) || return
+	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
+	if cut -f1,2 "$old/Module.symvers" |
+		grep -vxFf <(cut -f1,2 "$new/Module.symvers" | grep -v ^0x00000000) >&2; then
+		verdict="not ok"
+	fi
+	echo "$verdict - every symbol of the previous release has kept its version"
+	in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/"
 }
 
 tier_bounds() { in_guest stock lab 3600 bounds --virtual-time --memory 2048; }
