@@ -25,6 +25,8 @@
 #include "group.h"
 #include "status/diagnose.h"
 
+#define CALLERS_RESERVE	256	/* requests; see callers_limit() */
+
 /* One request of a kernel caller. */
 struct call {
 	struct paxos_request request;
@@ -142,7 +144,7 @@ void paxos_group_unpin(struct paxos_group *group, struct paxos_user *user)
  * @group: the group
  * @status: filled in
  *
- * Context: process; does not sleep.
+ * Context: process, with interrupts and softirqs enabled; does not sleep.
  * Return: 0; -ESHUTDOWN: the group was deleted.
  */
 int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
@@ -198,7 +200,7 @@ int paxos_group_status(struct paxos_group *group, struct paxos_status *status)
  *
  * Health is this node's estimate, and can be wrong.  Do not base safety on it.
  *
- * Context: process; does not sleep.
+ * Context: process, with interrupts and softirqs enabled; does not sleep.
  * Return: the number of members; -EAGAIN: the group is not running; -ESHUTDOWN: it was deleted.
  */
 int paxos_group_members(struct paxos_group *group,
@@ -250,7 +252,7 @@ bool paxos_group_permits(struct paxos_group *group, struct net *net)
  * @group: the group
  * @identity: filled in
  *
- * Context: process; does not sleep.
+ * Context: process, with interrupts and softirqs enabled; does not sleep.
  * Return: 0; -EAGAIN: the group is not running, or this node does not know the identity yet;
  * -ESHUTDOWN: the group was deleted.
  */
@@ -336,24 +338,30 @@ static struct call *proposal_new(struct paxos_group *group, const struct paxos_p
 	return call;
 }
 
+/* Proposals leave room for barriers, and both leave room for the commands that free space. */
+static int callers_limit(enum paxos_kind kind)
+{
+	if (kind == PAXOS_KIND_PROPOSE)
+		return PAXOS_CALLERS_MAX;
+	return PAXOS_CALLERS_MAX + (kind == PAXOS_KIND_BARRIER ? 1 : 2) * CALLERS_RESERVE;
+}
+
 static int submit_call(struct call *call)
 {
 	struct paxos_group *group = call->group;
 	LIST_HEAD(requests);
-	int err;
+	int err = -ENOBUFS;
 
-	if (atomic_inc_return(&group->queue.callers) > PAXOS_CALLERS_MAX) {
-		err = -ENOBUFS;
-		goto refuse;
-	}
 	list_add(&call->request.list, &requests);
-	err = paxos_queue_add(&group->queue, &requests);
+	/* The callback may run at once, and put the last reference to the group. */
+	rcu_read_lock();
+	if (atomic_inc_return(&group->queue.callers) <= callers_limit(call->request.kind))
+		err = paxos_queue_add(&group->queue, &requests);
 	if (err)
-		goto refuse;
-	paxos_engine_wake(group);
-	return 0;
-refuse:
-	atomic_dec(&group->queue.callers);
+		atomic_dec(&group->queue.callers);
+	else
+		paxos_engine_wake(group);
+	rcu_read_unlock();
 	return err;
 }
 
@@ -391,7 +399,9 @@ static int check_proposal(const struct paxos_proposal *proposal)
  * paxos_propose_async - propose a value, and get the outcome in a callback
  * @group: the group
  * @proposal: the value and its options; copied before this returns
- * @gfp: allocation flags; GFP_ATOMIC in atomic context
+ * @gfp: allocation flags; GFP_ATOMIC in atomic context.  The copy of the value must then be
+ *	physically contiguous, so a value above PAGE_SIZE can fail with -ENOMEM for as long as
+ *	memory is fragmented.  Propose such values from process context
  * @done: called exactly once if this returns 0, and otherwise never.  It runs in process context
  *	with no lock held, possibly before this returns.  It may call this function again, and may
  *	put the group.  It must not wait for another proposal or sleep for long, because it blocks
@@ -496,9 +506,9 @@ static int submit_and_wait(struct call *call, u64 *slot)
  *
  * Context: process; sleeps, and a fatal signal ends the wait.  Not from a paxos_done_fn.
  * Return: 0; -EINVAL, -EMSGSIZE, -ENOMEM, -ENOBUFS as for paxos_propose_async(); -ETIMEDOUT,
- * -EINTR (killed) or -EIO (this node was suspended): the outcome is unknown; -EHOSTUNREACH: the
- * proposal was withdrawn before it left this node; -ENOSPC: the journal is full; -ESHUTDOWN: the
- * group was deleted.
+ * -EINTR (killed), -EIO (this node was suspended) or -ESHUTDOWN (the group was deleted): the
+ * outcome is unknown; -EHOSTUNREACH: the proposal was withdrawn before it left this node; -ENOSPC:
+ * the journal is full.
  */
 int paxos_propose(struct paxos_group *group, const void *value, size_t length,
 		  unsigned long timeout, u64 *slot)

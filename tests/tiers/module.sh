@@ -9,7 +9,7 @@ add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:3
 	symbol-versions:120
 need history symbol-versions
 
-cluster_parts="load errors cluster loss partition consumer limits"
+cluster_parts="load errors cluster loss partition consumer contexts limits"
 interface_parts="config netlink gid examples swarm follow"
 
 # These flood a node, occupy the CPU or need a virtio disk.
