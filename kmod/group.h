@@ -79,7 +79,7 @@ struct paxos_group {
 	bool exclusive;			/* only the holder of the exclusive pin changes the log */
 	u8 cluster[16];
 	u16 node;
-	struct paxos_address listen;
+	struct paxos_address listen;	/* its scope follows the interface */
 	bool join;			/* formatted to join: the members are not on the disk */
 	bool first_start;		/* the disk has never been started before */
 	u8 members;			/* entries in @member, from the superblock */

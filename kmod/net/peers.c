@@ -20,6 +20,7 @@
 #include <net/ipv6.h>
 
 #include "../group.h"
+#include "interface.h"
 #include "peers.h"
 
 static const struct paxos_address no_address;
@@ -117,6 +118,24 @@ static void replace_given(struct paxos_peer_address *peer, const struct paxos_ad
 		*observed = no_address;
 }
 
+/* Update the scopes of the user's link-local addresses.  HELLOs update an observed address. */
+static void follow_interfaces(struct paxos_group *group, struct paxos_peer_address *peer)
+{
+	struct sockaddr_in6 *address;
+	u32 i, index;
+
+	for (i = 0; i < ARRAY_SIZE(peer->interface); i++) {
+		address = &peer->from[i].in6;
+		if (address->sin6_family != AF_INET6)
+			continue;
+		index = paxos_interface_follow(group->net, address->sin6_scope_id,
+					       peer->interface[i]);
+		if (index != address->sin6_scope_id)
+			group->peers.changed = true;
+		address->sin6_scope_id = index;
+	}
+}
+
 /*
  * Set the user-supplied addresses of @node.  @second has family 0 if there is only one.  Returns
  * -ENOSPC if the table is full.
@@ -131,6 +150,8 @@ int paxos_peers_set(struct paxos_group *group, u16 node, const struct paxos_addr
 	peer = find_or_add_peer(peers, node);
 	if (peer) {
 		replace_given(peer, address, second);
+		memset(peer->interface, 0, sizeof(peer->interface));
+		follow_interfaces(group, peer);
 		peer->turn = PAXOS_ADDRESS_GIVEN;
 		peer->failover = (struct paxos_failover) { .set_round = READ_ONCE(peers->round) };
 	}
@@ -317,7 +338,7 @@ void paxos_peers_introduced(struct paxos_group *group)
 /*
  * Every two election timeouts, switch each unresponsive node to its next address.  No source is
  * always right: a user's address may be newer than the configuration, or older, as a configuration
- * file is after "member move".
+ * file is after "member move".  Also follow the interfaces that were created again.
  */
 void paxos_peers_poll(struct paxos_group *group)
 {
@@ -327,12 +348,15 @@ void paxos_peers_poll(struct paxos_group *group)
 
 	lockdep_assert_held(&group->lock);
 	if (group->phase != PAXOS_PHASE_RUNNING ||
-	    group->now_us - peers->polled_us < 2 * (u64)group->election_ms * USEC_PER_MSEC)
+	    group->now_us - peers->polled_us < 2 * (u64)group->election_ms * USEC_PER_MSEC ||
+	    !group->net)
 		return;
 	peers->polled_us = group->now_us;
+	paxos_socket_follow_interface(&group->transmit.socket, &group->listen);
 	spin_lock(&peers->lock);
 	for (i = 0; i < PAXOS_PEERS_MAX; i++) {
 		peer = &peers->at[i];
+		follow_interfaces(group, peer);
 		if (peer->node && !is_up(&group->published.view, peer->node) &&
 		    group->now_us >= peer->followed_until_us && try_next_address(peer))
 			peers->changed = true;

@@ -39,6 +39,7 @@ struct paxos_peer_address {
 	s8 reported;
 	u8 turn;			/* index in @from of the address to try first */
 	struct paxos_address from[PAXOS_ADDRESS_SOURCES];	/* family 0: none */
+	char interface[PAXOS_ADDRESS_SECOND + 1][IFNAMSIZ];	/* of a user's scoped addresses */
 	struct paxos_hello_stamp introduced;	/* see paxos_peers_introduced() */
 	/* The newest HELLO that arrived while the node was down, and its source. */
 	struct paxos_hello_stamp followed;

@@ -23,6 +23,7 @@
 #include "../compat.h"
 #include "../core/transport/path.h"
 #include "../extack.h"
+#include "interface.h"
 #include "socket.h"
 
 /* Space for a window of large values.  The kernel charges each queued skb's truesize. */
@@ -213,6 +214,7 @@ int paxos_socket_open(struct paxos_socket *s, struct net *net, const struct paxo
 		goto release;
 	/* Receive a segmented (GSO) send as one skb, where the kernel supports that. */
 	set_option(socket, SOL_UDP, UDP_GRO, 1);
+	paxos_interface_follow(net, socket->sk->sk_bound_dev_if, s->interface);
 	s->socket = socket;
 	return 0;
 release:
@@ -233,6 +235,19 @@ release:
 		paxos_extack(extack, attr, "cannot bind to the address: error %d", -err);
 		return err;
 	}
+}
+
+/* Bind the open socket again if its interface has a new index, and update the scope of @listen. */
+void paxos_socket_follow_interface(struct paxos_socket *s, struct paxos_address *listen)
+{
+	struct sock *sk = s->socket->sk;
+	int index = paxos_interface_follow(sock_net(sk), sk->sk_bound_dev_if, s->interface);
+
+	if (index == sk->sk_bound_dev_if || sock_bindtoindex(sk, index, true))
+		return;
+	paxos_routes_flush(&s->routes);
+	if (listen->sa.sa_family == AF_INET6 && listen->in6.sin6_scope_id)
+		WRITE_ONCE(listen->in6.sin6_scope_id, index);
 }
 
 static void data_ready(struct sock *sk)

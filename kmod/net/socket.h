@@ -3,6 +3,7 @@
 #ifndef _PAXOS_SOCKET_H
 #define _PAXOS_SOCKET_H
 
+#include <linux/if.h>
 #include <linux/in.h>
 #include <linux/in6.h>
 #include <linux/socket.h>
@@ -41,6 +42,7 @@ struct paxos_socket {
 	void *data;
 	void (*saved_data_ready)(struct sock *sk);
 	struct paxos_routes routes;
+	char interface[IFNAMSIZ];	/* the VRF or link that it is bound to, if any */
 	/*
 	 * The skb that is being read, or NULL.  With GRO it holds several datagrams, of @segment
 	 * bytes each except for the last.  @at is the offset of the next one.
@@ -64,6 +66,7 @@ bool paxos_address_is_loopback(const struct paxos_address *address);
 
 int paxos_socket_open(struct paxos_socket *s, struct net *net, const struct paxos_address *listen,
 		      const struct nlattr *attr, struct netlink_ext_ack *extack);
+void paxos_socket_follow_interface(struct paxos_socket *s, struct paxos_address *listen);
 void paxos_socket_attach(struct paxos_socket *s, void (*ready)(void *), void *data);
 void paxos_socket_use_reserves(struct paxos_socket *s);
 void paxos_socket_close(struct paxos_socket *s);

@@ -53,6 +53,13 @@ works_in_a_vrf() { # family
 		px 2 propose kv "$(printf %020000d 0)" && same_logs 2 && stop_cluster 2
 }
 
+survives_a_new_vrf() { # family
+	format_disks 2 && start_cluster 2 "$1" &&
+		ip_batch 2 "link del red" "link add red up type vrf table 10" "link set eth0 master red" \
+			"addr replace fd01::2/64 dev eth0 nodad" &&
+		px 2 -t 20 propose kv after && stop_cluster 2
+}
+
 ambiguous_address_is_refused() {
 	ip_batch 2 "link add blue up type vrf table 11" "addr add 10.1.0.2/32 dev blue" &&
 		refuses 2 'several VRFs' start_node 2 2
@@ -64,11 +71,29 @@ if at 2 ip link add red up type vrf table 10 2>/dev/null; then
 	ip_batch 2 "link set eth0 master red" "addr replace fd01::2/64 dev eth0 nodad"
 	ok "a node listens on an IPv4 address in a VRF" works_in_a_vrf 4
 	ok "a node listens on an IPv6 address in a VRF" works_in_a_vrf 6
+	ok "IPv4 works after the VRF is created again" survives_a_new_vrf 4
+	ok "IPv6 works after the VRF is created again" survives_a_new_vrf 6
 	ok "an address that two VRFs have is refused" ambiguous_address_is_refused
 	ip_batch 2 "link set eth0 nomaster" "addr replace fd01::2/64 dev eth0 nodad" \
 		"link del red" "link del blue"
 else
 	skip "a node listens in a VRF" "the kernel has no VRF driver"
 fi
+
+add_cable() {
+	ip link add cable netns n1 type veth peer name cable netns n2 &&
+		ip_batch 1 "link set cable up" "addr add fe80::1/64 dev cable nodad" &&
+		ip_batch 2 "link set cable up" "addr add fe80::2/64 dev cable nodad"
+}
+
+survives_a_new_link() {
+	# shellcheck disable=SC2317 # start_cluster calls it
+	address() { echo "[fe80::$1%cable]:7400"; }
+	add_cable && anew 2 && at 1 ip link del cable && add_cable && px 2 -t 20 propose kv after &&
+		is "$(address 2)" field 2 address && at 1 ip link del cable
+}
+
+begin "link-local addresses"
+ok "link-local addresses work after their link is created again" survives_a_new_link
 begin "end of routes"
 ok "no kernel warning" no_warning
