@@ -14,57 +14,81 @@
 #include <linux/log2.h>
 #include <linux/mm.h>
 #include <linux/percpu.h>
+#include <linux/sched.h>
 #include <linux/slab.h>
 #include <linux/spinlock.h>
+#include <linux/vmalloc.h>
 
 #include "buf.h"
 #include "container.h"
-#include "core/port.h"
+#include "core/format/message.h"
 
-#define SPARE_ORDERS	5u	/* 1 to 16 pages; no message is larger */
-#define SPARE_MAX	16u	/* spares of each order on each CPU */
+#define SPARE_SIZES	DIV_ROUND_UP(PAXOS_MESSAGE_MAX, PAGE_SIZE)	/* 1 page, 2 pages, ... */
+#define SPARE_MAX	16u	/* spares of each size on each CPU */
 
 struct spares {
 	spinlock_t lock;		/* process context */
-	u32 count[SPARE_ORDERS];
-	struct paxos_buf *buf[SPARE_ORDERS][SPARE_MAX];
+	u32 count[SPARE_SIZES];
+	struct paxos_buf *buf[SPARE_SIZES][SPARE_MAX];
 };
 
 /* The cache is per CPU, so that groups do not contend for it. */
 static DEFINE_PER_CPU(struct spares, spares) = { .lock = __SPIN_LOCK_UNLOCKED(spares.lock) };
 static atomic_t users;			/* while this is 0, nothing is cached */
 
-static void *alloc_memory(size_t length, gfp_t gfp)
+static noinline void *alloc_large(size_t size, gfp_t gfp)
 {
-	if (gfpflags_allow_blocking(gfp))
-		return kvmalloc(length, gfp);
-	return kmalloc(length, gfp | __GFP_NOWARN);
+	unsigned long before = current->flags;
+	void *memory = NULL;
+
+	if (is_power_of_2(PAGE_ALIGN(size)))
+		memory = kmalloc(size, (gfp | __GFP_NOWARN) & ~(__GFP_RECLAIM | __GFP_NOFAIL));
+	if (memory)
+		return memory;
+	/* vmalloc honors these two only as a scope. */
+	current->flags |= (gfp & __GFP_FS ? 0 : PF_MEMALLOC_NOIO) |
+			  (gfp & __GFP_MEMALLOC ? PF_MEMALLOC : 0);
+	memory = __vmalloc(size, gfp & (GFP_KERNEL_ACCOUNT | __GFP_ZERO | __GFP_NORETRY |
+					__GFP_NOWARN));
+	current_restore_flags(before, PF_MEMALLOC_NOIO | PF_MEMALLOC);
+	return memory;
+}
+
+/*
+ * Like kvmalloc(), which rounds a large @size up to a power of two, and before Linux 5.17 needs
+ * contiguous pages unless @gfp is GFP_KERNEL.  This does neither, if @gfp allows blocking.
+ */
+void *paxos_kvmalloc(size_t size, gfp_t gfp)
+{
+	if (!gfpflags_allow_blocking(gfp))
+		return kmalloc(size, gfp | __GFP_NOWARN);
+	return size > PAGE_SIZE ? alloc_large(size, gfp) : kmalloc(size, gfp);
 }
 
 /* The lock is contended only after a task has migrated to another CPU, so just try it. */
-static struct paxos_buf *take_spare(u32 order)
+static struct paxos_buf *take_spare(u32 class)
 {
 	struct spares *cache = raw_cpu_ptr(&spares);
 	struct paxos_buf *buf = NULL;
 
 	if (!spin_trylock(&cache->lock))
 		return NULL;
-	if (cache->count[order])
-		buf = cache->buf[order][--cache->count[order]];
+	if (cache->count[class])
+		buf = cache->buf[class][--cache->count[class]];
 	spin_unlock(&cache->lock);
 	return buf;
 }
 
-static bool keep_spare(struct paxos_buf *buf, u32 order)
+static bool keep_spare(struct paxos_buf *buf, u32 class)
 {
 	struct spares *cache = raw_cpu_ptr(&spares);
 	bool kept;
 
 	if (!spin_trylock(&cache->lock))
 		return false;
-	kept = atomic_read(&users) && cache->count[order] < SPARE_MAX;
+	kept = atomic_read(&users) && cache->count[class] < SPARE_MAX;
 	if (kept)
-		cache->buf[order][cache->count[order]++] = buf;
+		cache->buf[class][cache->count[class]++] = buf;
 	spin_unlock(&cache->lock);
 	return kept;
 }
@@ -73,23 +97,23 @@ struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp)
 {
 	/*
 	 * Allocate large data separately.  Its size is often a power of two, so adding the header
-	 * would double the pages.
+	 * would take another page.
 	 */
 	bool separate = sizeof(struct paxos_buf) + length > PAGE_SIZE;
-	u32 order = get_order(length);
-	bool spare = separate && order < SPARE_ORDERS && gfpflags_allow_blocking(gfp) &&
+	u32 class = (length - 1) / PAGE_SIZE;
+	bool spare = separate && class < SPARE_SIZES && gfpflags_allow_blocking(gfp) &&
 		     !(gfp & __GFP_ACCOUNT) && !IS_ENABLED(CONFIG_KASAN);
-	struct paxos_buf *buf = spare ? take_spare(order) : NULL;
+	struct paxos_buf *buf = spare ? take_spare(class) : NULL;
 
 	if (buf)
 		goto out;
-	buf = alloc_memory(sizeof(*buf) + (separate ? 0 : length), gfp);
+	buf = paxos_kvmalloc(sizeof(*buf) + (separate ? 0 : length), gfp);
 	if (!buf)
 		return NULL;
-	buf->spare = spare ? order + 1 : 0;
+	buf->spare = spare ? class + 1 : 0;
 	buf->data = (u8 *)(buf + 1);
 	if (separate)
-		buf->data = alloc_memory(spare ? PAGE_SIZE << order : length, gfp);
+		buf->data = paxos_kvmalloc(spare ? PAGE_ALIGN(length) : length, gfp);
 	if (!buf->data) {
 		kfree(buf);
 		return NULL;
@@ -123,7 +147,7 @@ static bool has_separate_data(const struct paxos_buf *buf)
 static u32 footprint(const struct paxos_buf *buf)
 {
 	if (has_separate_data(buf))
-		return sizeof(*buf) + roundup_pow_of_two((u32)buf->length);
+		return sizeof(*buf) + PAGE_ALIGN((u32)buf->length);
 	return roundup_pow_of_two(sizeof(*buf) + buf->length);
 }
 
@@ -189,12 +213,12 @@ void paxos_spares_begin(void)
 static void release_spares(struct spares *cache)
 {
 	struct paxos_buf *buf;
-	u32 order;
+	u32 class;
 
 	spin_lock(&cache->lock);
-	for (order = 0; order < SPARE_ORDERS; order++) {
-		while (cache->count[order]) {
-			buf = cache->buf[order][--cache->count[order]];
+	for (class = 0; class < SPARE_SIZES; class++) {
+		while (cache->count[class]) {
+			buf = cache->buf[class][--cache->count[class]];
 			spin_unlock(&cache->lock);
 			free_buf(buf);
 			spin_lock(&cache->lock);

@@ -12,10 +12,12 @@
 struct paxos_buf {
 	refcount_t refs;
 	u32 length : 28;		/* bytes of @data */
-	/* 1 + the page order of @data if it may be cached; else 0. */
+	/* The number of pages of @data if it may be cached; else 0. */
 	u32 spare : 4;
 	u8 *data;			/* follows this struct, or is a separate allocation */
 };
+
+void *paxos_kvmalloc(size_t size, gfp_t gfp);
 
 /* Return a buffer with one reference, or NULL if memory is short.  Any context that @gfp allows. */
 struct paxos_buf *paxos_buf_alloc(size_t length, gfp_t gfp);

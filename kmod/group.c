@@ -55,7 +55,7 @@ static int alloc_parts(struct paxos_group *group, gfp_t gfp)
 	group->replica = __vmalloc(paxos_replica_size(), gfp | __GFP_ZERO);
 	group->batch = __vmalloc(sizeof(*group->batch), gfp | __GFP_ZERO);
 	group->fx = __vmalloc(sizeof(*group->fx), gfp | __GFP_ZERO);
-	group->incoming = kzalloc(sizeof(*group->incoming), gfp);
+	group->incoming = kvzalloc(sizeof(*group->incoming), gfp);
 	group->keys = __vmalloc(sizeof(*group->keys), gfp | __GFP_ZERO);
 	if (!group->replica || !group->batch || !group->fx || !group->incoming || !group->keys)
 		return -ENOMEM;
@@ -73,7 +73,7 @@ static void free_parts(struct paxos_group *group)
 	paxos_diskwork_exit(&group->diskwork);
 	paxos_transmit_exit(&group->transmit);
 	kvfree_sensitive(group->keys, sizeof(*group->keys));
-	kfree(group->incoming);
+	kvfree(group->incoming);
 	paxos_reports_exit(&group->reports);
 	if (group->fx)
 		vfree(group->fx->arena);

@@ -130,7 +130,6 @@ static void replace_peer(struct paxos_group *group, u32 member, struct paxos_pee
 	struct paxos_reports *reports = &group->reports;
 
 	spin_lock(&group->published.lock);
-	WRITE_ONCE(reports->peers, reports->peers + !!peer - !!reports->peer[member]);
 	swap(reports->peer[member], peer);
 	spin_unlock(&group->published.lock);
 	kfree(peer);

@@ -29,7 +29,6 @@ struct paxos_reports {
 
 	/* Changed under both the engine lock and published.lock. */
 	struct paxos_peer_report *peer[PAXOS_MEMBERS_MAX];	/* by member index; may be NULL */
-	u32 peers;			/* how many are not NULL; also read without a lock */
 
 	/* As in the superblock, which follows it shortly.  Only the engine writes it. */
 	u64 applications;

@@ -34,7 +34,7 @@ void paxos_server_init(struct paxos_server *server)
 /* Copy the table at the trim point.  The engine lock keeps a step from changing it meanwhile. */
 static struct paxos_table *copy_base(struct paxos_group *group)
 {
-	struct paxos_table *table = kvmalloc(sizeof(*table), GFP_NOIO | __GFP_NOWARN);
+	struct paxos_table *table = paxos_kvmalloc(sizeof(*table), GFP_NOIO | __GFP_NOWARN);
 
 	lockdep_assert_held(&group->lock);
 	if (table)
@@ -303,7 +303,7 @@ static void send_table(struct paxos_group *group, u32 member, const u8 *encoded,
 static void serve_table(struct paxos_group *group, u32 member, const struct paxos_serve_job *job)
 {
 	struct paxos_server *server = &group->server;
-	u8 *encoded = kvmalloc(PAXOS_TABLE_SIZE_MAX, GFP_NOIO);
+	u8 *encoded = paxos_kvmalloc(PAXOS_TABLE_SIZE_MAX, GFP_NOIO);
 	int err = -ENOENT;
 
 	if (job->slot >= job->table->slot)

@@ -94,7 +94,7 @@ static struct sk_buff *alloc_datagram(struct sock *sk, const struct dst_entry *r
 	headroom += LL_RESERVED_SPACE(route->dev);
 	rcu_read_unlock();
 	skb = sock_wmalloc(sk, headroom + length + route->trailer_len, 0,
-			   sk->sk_allocation | __GFP_NOWARN);
+			   sk->sk_allocation | __GFP_NORETRY | __GFP_NOWARN);
 	if (skb)
 		skb_reserve(skb, headroom);
 	return skb;

@@ -447,6 +447,32 @@ int paxos_socket_receive(struct paxos_socket *s, const u8 **data, u8 *room, u32 
 }
 
 /*
+ * UDP allocates a jumbo datagram contiguously, and would wait indefinitely in fragmented memory.
+ * Let that fail, and then send the datagram in two calls, because appended data goes into pages.
+ */
+static int send_message(struct socket *socket, struct msghdr *message, struct kvec *parts,
+			size_t count, size_t length)
+{
+	gfp_t gfp = socket->sk->sk_allocation;
+	size_t first = parts->iov_len;
+	int sent;
+
+	if (length > PAGE_SIZE / 2)
+		socket->sk->sk_allocation |= __GFP_NORETRY | __GFP_NOWARN;
+	sent = kernel_sendmsg(socket, message, parts, count, length);
+	if (sent == -ENOBUFS && !message->msg_controllen) {
+		message->msg_flags |= MSG_MORE;
+		sent = kernel_sendmsg(socket, message, parts, 1, first);
+		message->msg_flags &= ~MSG_MORE;
+		if (sent >= 0)
+			sent = kernel_sendmsg(socket, message, parts + 1, count - 1,
+					      length - first);
+	}
+	socket->sk->sk_allocation = gfp;
+	return sent < 0 ? sent : length;
+}
+
+/*
  * Send @count @parts, with @length bytes in total.  They form one datagram if @segment is 0, and
  * otherwise datagrams of @segment bytes each (GSO).  Return the bytes sent or -errno; the caller
  * treats an error as packet loss.  A control datagram may use space that bulk data cannot fill, and
@@ -486,7 +512,7 @@ int paxos_socket_send(struct paxos_socket *s, const struct paxos_address *to, st
 	if (sent)
 		return sent;
 	*(u16 *)CMSG_DATA(&control.hdr) = segment;
-	return kernel_sendmsg(s->socket, &message, parts, count, length);
+	return send_message(s->socket, &message, parts, count, length);
 }
 
 /* Allow or forbid IP fragmentation.  With IPv6, only the sending host can fragment. */
@@ -517,7 +543,7 @@ int paxos_socket_probe(struct paxos_socket *s, const struct paxos_address *to, s
 	if (!s->socket)
 		return -ENOTCONN;
 	allow_fragmentation(s, false);
-	sent = kernel_sendmsg(s->socket, &message, parts, count, length);
+	sent = send_message(s->socket, &message, parts, count, length);
 	allow_fragmentation(s, true);
 	return sent;
 }

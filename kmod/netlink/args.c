@@ -176,12 +176,12 @@ int paxos_nl_put_address(struct sk_buff *skb, int type, const struct paxos_addre
 }
 
 /*
- * Allocate a reply of NLMSG_DEFAULT_SIZE and add the group name.  *@hdr is set for genlmsg_end().
+ * Allocate a reply of GENLMSG_DEFAULT_SIZE and add the group name.  *@hdr is set for genlmsg_end().
  * Returns NULL if out of memory.
  */
 struct sk_buff *paxos_nl_reply_new(struct genl_info *info, u8 cmd, const char *name, void **hdr)
 {
-	struct sk_buff *skb = genlmsg_new(NLMSG_DEFAULT_SIZE, GFP_KERNEL);
+	struct sk_buff *skb = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_KERNEL);
 
 	if (!skb)
 		return NULL;

@@ -224,43 +224,27 @@ void paxos_channels_receive(struct paxos_group *group, u32 member,
 	channels->last = message;
 }
 
-/*
- * Most of a long message goes into separate pages.  A linear buffer would be rounded up to 64 KiB,
- * which may be hard to allocate and would count in full against the socket's receive buffer.
- */
 static struct sk_buff *encode_message(const struct paxos_group *group,
 				      const struct paxos_channel_message *message)
 {
-	u32 padded = NLA_ALIGN(message->length), paged = round_down(padded, PAGE_SIZE);
-	size_t linear = genlmsg_total_size(2 * nla_total_size(PAXOS_NAME_MAX + 1) +
-					   nla_total_size(sizeof(u16)) +
-					   nla_total_size(padded - paged)) + NLMSG_HDRLEN;
-	static const u8 padding[NLA_ALIGNTO];
-	struct nlattr *data = NULL;
-	struct sk_buff *skb;
-	int err;
-
 	/* Do not use the memory reserves: the socket would drop a pfmemalloc skb. */
-	skb = alloc_skb_with_frags(linear, paged, 0, &err,
-				   GFP_NOIO | __GFP_NORETRY | __GFP_NOMEMALLOC | __GFP_NOWARN);
+	gfp_t gfp = GFP_NOIO | __GFP_NORETRY | __GFP_NOMEMALLOC | __GFP_NOWARN;
+	size_t linear = 2 * nla_total_size(PAXOS_NAME_MAX + 1) + nla_total_size(sizeof(u16)) +
+			nla_total_size(message->length % PAGE_SIZE);
+	struct sk_buff *skb = genlmsg_new(min_t(size_t, linear, GENLMSG_DEFAULT_SIZE), gfp);
+	void *hdr;
+
 	if (!skb)
 		return NULL;
-	if (genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_CHANNEL_MESSAGE) &&
-	    !nla_put_string(skb, PAXOS_A_GROUP, group->name) &&
+	hdr = genlmsg_put(skb, 0, 0, &paxos_family, 0, PAXOS_CMD_CHANNEL_MESSAGE);
+	if (hdr && !nla_put_string(skb, PAXOS_A_GROUP, group->name) &&
 	    !nla_put_string(skb, PAXOS_A_CHANNEL, message->name) &&
-	    !nla_put_u16(skb, PAXOS_A_NODE, message->node))
-		data = nla_reserve(skb, PAXOS_A_DATA, padded - paged);
-	if (!data) {
-		nlmsg_free(skb);
-		return NULL;
-	}
-	data->nla_len = nla_attr_size(message->length);
-	skb->data_len = paged;
-	skb->len += paged;
-	nlmsg_hdr(skb)->nlmsg_len = skb->len;
-	skb_store_bits(skb, skb->len - padded, message->data, message->length);
-	skb_store_bits(skb, skb->len - padded + message->length, padding, padded - message->length);
-	return skb;
+	    !nla_put_u16(skb, PAXOS_A_NODE, message->node) &&
+	    !paxos_nl_put_paged(skb, PAXOS_A_DATA, message->length, message->data, gfp) &&
+	    !paxos_nl_finish(skb, hdr, 0))
+		return skb;
+	nlmsg_free(skb);
+	return NULL;
 }
 
 /* Send the queued messages to their sockets.  Engine thread, without the engine lock. */

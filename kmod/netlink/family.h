@@ -81,16 +81,21 @@ int paxos_nl_member_get_dump(struct sk_buff *skb, struct netlink_callback *cb);
 int paxos_nl_group_dump_done(struct netlink_callback *cb);
 /*
  * Append the attributes of @group to @skb, using the buffer @scratch.  Returns 0, -EMSGSIZE
- * if @skb is full, or -ENOENT if the group is being deleted.
+ * if @skb is full, -ENOMEM, or -ENOENT if the group is being deleted.
  */
 typedef int (*paxos_put_group_fn)(struct sk_buff *skb, struct paxos_group *group, void *scratch);
 /* Called if the reply could not be built or sent.  @scratch is the same buffer. */
 typedef void (*paxos_unsent_fn)(struct paxos_group *group, const void *scratch);
 int paxos_nl_reply_group(struct paxos_group *group, struct genl_info *info, u8 cmd,
-			 size_t reply_size, paxos_put_group_fn put, size_t scratch_size,
-			 paxos_unsent_fn unsent);
+			 paxos_put_group_fn put, size_t scratch_size, paxos_unsent_fn unsent);
 int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 			 paxos_put_group_fn put, size_t scratch_size);
+
+/* paged.c */
+int paxos_nl_append(struct sk_buff *skb, const void *data, u32 length, gfp_t gfp);
+int paxos_nl_put_paged(struct sk_buff *skb, int type, u32 length, const void *data, gfp_t gfp);
+int paxos_nl_finish(struct sk_buff *skb, void *hdr, int err);
+void paxos_nl_nest_end(struct sk_buff *skb, struct nlattr *nest);
 
 /* stats.c */
 int paxos_nl_stats(struct sk_buff *skb, struct genl_info *info);

@@ -17,9 +17,6 @@
 #include "../group.h"
 #include "family.h"
 
-/* Fits the largest entry, and stays within a 64 KiB allocation with the skb's overhead. */
-#define DUMP_ALLOC	(60u << 10)
-
 struct learn {
 	struct paxos_group *group;	/* holds a reference */
 	u64 next, last;			/* inclusive range of slots still to be sent */
@@ -86,7 +83,6 @@ int paxos_nl_learn_start(struct netlink_callback *cb, struct netlink_ext_ack *ex
 	if (err)
 		goto drop;
 	*learn_of(cb) = learn;
-	cb->min_dump_alloc = DUMP_ALLOC;
 	return 0;
 drop:
 	paxos_group_drop(learn->group);
@@ -127,8 +123,12 @@ static int put_entry(struct sk_buff *skb, struct netlink_callback *cb,
 {
 	const struct paxos_value *value = &chosen->entry.value;
 	struct nlattr *nest;
+	int err = 0;
 	void *hdr;
 
+	/* Do not copy a value that paxos_nl_finish() would remove again. */
+	if (skb->len && value->length > skb_tailroom(skb))
+		return -EMSGSIZE;
 	hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq, &paxos_family,
 			  NLM_F_MULTI, PAXOS_CMD_LEARN);
 	if (!hdr)
@@ -139,16 +139,12 @@ static int put_entry(struct sk_buff *skb, struct netlink_callback *cb,
 	    nla_put_u64_64bit(skb, PAXOS_ENTRY_A_BALLOT, chosen->ballot, PAXOS_ENTRY_A_PAD) ||
 	    nla_put_u16(skb, PAXOS_ENTRY_A_ORIGIN, chosen->entry.id.origin) ||
 	    nla_put_u8(skb, PAXOS_ENTRY_A_TYPE, chosen->type))
-		goto cancel;
-	if (chosen->type == PAXOS_ENTRY_VALUE &&
-	    nla_put(skb, PAXOS_ENTRY_A_VALUE, value->length, value->data))
-		goto cancel;
-	nla_nest_end(skb, nest);
-	genlmsg_end(skb, hdr);
-	return 0;
-cancel:
-	genlmsg_cancel(skb, hdr);
-	return -EMSGSIZE;
+		return paxos_nl_finish(skb, hdr, -EMSGSIZE);
+	if (chosen->type == PAXOS_ENTRY_VALUE)
+		err = paxos_nl_put_paged(skb, PAXOS_ENTRY_A_VALUE, value->length, value->data,
+					 GFP_KERNEL);
+	paxos_nl_nest_end(skb, nest);
+	return paxos_nl_finish(skb, hdr, err);
 }
 
 static void release_entry(struct learn *learn)
@@ -187,8 +183,9 @@ static int put_entries(struct sk_buff *skb, struct netlink_callback *cb, struct 
 				return read_error(err);
 			learn->read = true;
 		}
-		if (put_entry(skb, cb, &learn->chosen))
-			return skb->len ?: -EMSGSIZE;
+		err = put_entry(skb, cb, &learn->chosen);
+		if (err)
+			return skb->len ?: err;
 		release_entry(learn);
 		learn->next++;
 	}

@@ -91,7 +91,7 @@ int paxos_nl_stats(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group *group = paxos_nl_group(genl_info_net(info),
 						   info->attrs[PAXOS_A_GROUP], info->extack);
 
-	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATS, NLMSG_DEFAULT_SIZE,
+	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATS,
 				    reset ? put_stats_reset : put_stats_message,
 				    sizeof(struct paxos_metrics), reset ? undo_reset : NULL);
 }

@@ -22,11 +22,6 @@
 #include "../status/notices.h"
 #include "family.h"
 
-/* Message size for the status of the largest group, with the maximum number of peers. */
-#define STATUS_ALLOC	24576u
-/* Further bytes for the reports of each node. */
-#define REPORTS_ALLOC	672u
-
 /* A private copy of the published state, from which one message is built. */
 struct snapshot {
 	enum paxos_phase phase;
@@ -317,18 +312,6 @@ static bool peer_at(const struct snapshot *snap, u32 i, struct paxos_peer_view *
 	return true;
 }
 
-static int put_peers(struct sk_buff *skb, struct paxos_group *group, const struct snapshot *snap)
-{
-	struct paxos_peer_view peer;
-	int err = 0;
-	u32 i;
-
-	for (i = 0; !err && peer_at(snap, i, &peer); i++)
-		if (peer.node && peer.node != group->node)
-			err = put_peer(skb, PAXOS_STATUS_A_PEER, group, &peer, snap);
-	return err;
-}
-
 static bool put_u64(struct sk_buff *skb, int type, u64 value)
 {
 	return nla_put_u64_64bit(skb, type, value, PAXOS_STATUS_A_PAD);
@@ -523,55 +506,76 @@ static bool put_exclusive(struct sk_buff *skb, struct paxos_group *group)
 		 nla_put_string(skb, PAXOS_STATUS_A_OWNER, owner)));
 }
 
-static int put_status(struct sk_buff *skb, struct paxos_group *group, const struct snapshot *snap)
+static bool put_settings(struct sk_buff *skb, struct paxos_group *group)
 {
 	u64 retain = READ_ONCE(group->retain.slots);
-	struct nlattr *nest;
-	bool full;
 
-	if (nla_put_string(skb, PAXOS_A_GROUP, group->name))
-		return -EMSGSIZE;
-	nest = nla_nest_start(skb, PAXOS_A_STATUS);
-	if (!nest || nla_put_u16(skb, PAXOS_STATUS_A_NODE, group->node) ||
-	    nla_put(skb, PAXOS_STATUS_A_CLUSTER, sizeof(group->cluster), group->cluster) ||
-	    paxos_nl_put_address(skb, PAXOS_STATUS_A_LISTEN, &group->listen) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_MODE, group->mode) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_LEARN, group->learn) || put_gid(skb, group) ||
-	    put_exclusive(skb, group) ||
-	    nla_put_u32(skb, PAXOS_STATUS_A_PENDING, atomic_read(&group->queue.pending)) ||
-	    (retain && put_u64(skb, PAXOS_STATUS_A_RETAIN, retain)) ||
-	    nla_put_u32(skb, PAXOS_STATUS_A_HEARTBEAT_MS, group->heartbeat_ms) ||
-	    nla_put_u32(skb, PAXOS_STATUS_A_ELECTION_MS, group->election_ms) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_PRIORITY, READ_ONCE(group->leadership.priority)) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_NEVER_LEAD, READ_ONCE(group->leadership.never)) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_KEEP_COPY, READ_ONCE(group->retain.keep_copy)) ||
-	    nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_LOG_FORMAT) ||
-	    nla_put_u8(skb, PAXOS_STATUS_A_VMGENID, PAXOS_DETECTS_VM_RESTORE) ||
-	    put_keys(skb, snap) || put_view(skb, snap) || put_lineage(skb, &snap->view.lineage) ||
-	    put_claims(skb, snap))
-		return -EMSGSIZE;
-	if (snap->phase == PAXOS_PHASE_STARTING &&
-	    nla_put_u8(skb, PAXOS_STATUS_A_PROGRESS, READ_ONCE(group->progress)))
-		return -EMSGSIZE;
+	return nla_put_u16(skb, PAXOS_STATUS_A_NODE, group->node) ||
+	       nla_put(skb, PAXOS_STATUS_A_CLUSTER, sizeof(group->cluster), group->cluster) ||
+	       paxos_nl_put_address(skb, PAXOS_STATUS_A_LISTEN, &group->listen) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_MODE, group->mode) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_LEARN, group->learn) || put_gid(skb, group) ||
+	       put_exclusive(skb, group) ||
+	       nla_put_u32(skb, PAXOS_STATUS_A_PENDING, atomic_read(&group->queue.pending)) ||
+	       (retain && put_u64(skb, PAXOS_STATUS_A_RETAIN, retain)) ||
+	       nla_put_u32(skb, PAXOS_STATUS_A_HEARTBEAT_MS, group->heartbeat_ms) ||
+	       nla_put_u32(skb, PAXOS_STATUS_A_ELECTION_MS, group->election_ms) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_PRIORITY, READ_ONCE(group->leadership.priority)) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_NEVER_LEAD, READ_ONCE(group->leadership.never)) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_KEEP_COPY, READ_ONCE(group->retain.keep_copy)) ||
+	       nla_put_u32(skb, PAXOS_STATUS_A_VERSION, PAXOS_VERSION_CODE) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_LOG_FORMAT_MAX, PAXOS_LOG_FORMAT) ||
+	       nla_put_u8(skb, PAXOS_STATUS_A_VMGENID, PAXOS_DETECTS_VM_RESTORE);
+}
+
+/*
+ * Move the attributes in @part to @skb, unless they did not all fit (@full).  @part always begins
+ * with enough filler to align its 64-bit attributes as they will be in @skb.
+ */
+static int move_part(struct sk_buff *skb, struct sk_buff *part, bool full)
+{
+	u32 filler = skb->len % sizeof(u64);
+	int err = full ? -EMSGSIZE :
+			 paxos_nl_append(skb, part->data + filler, part->len - filler, GFP_KERNEL);
+
+	skb_trim(part, skb->len % sizeof(u64));
+	return err;
+}
+
+/* The status can take many pages, so it is built in parts that each fit in the empty skb @part. */
+static int put_status(struct sk_buff *skb, struct sk_buff *part, struct paxos_group *group,
+		      const struct snapshot *snap)
+{
+	struct paxos_peer_view peer;
+	bool full;
+	int err;
+	u32 i;
+
+	skb_put(part, skb->len % sizeof(u64));
 	if (!paxos_group_read_trylock(group))
 		return -ENOENT;
-	full = put_journal(skb, group) || put_replay(skb, group);
+	full = put_settings(part, group) || put_keys(part, snap) || put_view(part, snap) ||
+	       put_lineage(part, &snap->view.lineage) ||
+	       (snap->phase == PAXOS_PHASE_STARTING &&
+		nla_put_u8(part, PAXOS_STATUS_A_PROGRESS, READ_ONCE(group->progress))) ||
+	       put_journal(part, group) || put_replay(part, group);
 	paxos_group_read_unlock(group);
-	if (full || put_strays(skb, snap) || put_peers(skb, group, snap))
-		return -EMSGSIZE;
-	nla_nest_end(skb, nest);
-	return 0;
+	err = move_part(skb, part, full) ?: move_part(skb, part, put_claims(part, snap)) ?:
+	      move_part(skb, part, put_strays(part, snap));
+	for (i = 0; !err && peer_at(snap, i, &peer); i++)
+		if (peer.node && peer.node != group->node)
+			err = move_part(skb, part,
+					put_peer(part, PAXOS_STATUS_A_PEER, group, &peer, snap));
+	return err;
 }
 
 /*
  * Reply to a query about @group and drop its reference.  If @group is an ERR_PTR(), return that
- * error.  @put fills in a reply of @reply_size bytes, using a scratch buffer of @scratch_size
- * bytes.  @unsent, if not NULL, is called if @put or sending fails.
+ * error.  @put fills in the reply, using a scratch buffer of @scratch_size bytes.  @unsent, if not
+ * NULL, is called if @put or sending fails.
  */
 int paxos_nl_reply_group(struct paxos_group *group, struct genl_info *info, u8 cmd,
-			 size_t reply_size, paxos_put_group_fn put, size_t scratch_size,
-			 paxos_unsent_fn unsent)
+			 paxos_put_group_fn put, size_t scratch_size, paxos_unsent_fn unsent)
 {
 	struct sk_buff *reply;
 	void *scratch, *hdr;
@@ -579,17 +583,16 @@ int paxos_nl_reply_group(struct paxos_group *group, struct genl_info *info, u8 c
 
 	if (IS_ERR(group))
 		return PTR_ERR(group);
-	scratch = kmalloc(scratch_size, GFP_KERNEL);
-	reply = genlmsg_new(reply_size, GFP_KERNEL);
+	scratch = kvmalloc(scratch_size, GFP_KERNEL);
+	reply = genlmsg_new(GENLMSG_DEFAULT_SIZE, GFP_KERNEL);
 	if (!scratch || !reply)
 		goto free;
 	err = -EMSGSIZE;
 	hdr = genlmsg_put_reply(reply, info, &paxos_family, 0, cmd);
 	if (!hdr)
 		goto free;
-	err = put(reply, group, scratch);
+	err = paxos_nl_finish(reply, hdr, put(reply, group, scratch));
 	if (!err) {
-		genlmsg_end(reply, hdr);
 		err = genlmsg_reply(reply, info);
 		reply = NULL;
 	}
@@ -597,7 +600,7 @@ int paxos_nl_reply_group(struct paxos_group *group, struct genl_info *info, u8 c
 		unsent(group, scratch);
 free:
 	nlmsg_free(reply);
-	kfree(scratch);
+	kvfree(scratch);
 	paxos_group_drop(group);
 	return err;
 }
@@ -611,7 +614,7 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cm
 			 paxos_put_group_fn put, size_t scratch_size)
 {
 	struct paxos_net *pn = paxos_net(sock_net(skb->sk));
-	void *scratch = kmalloc(scratch_size, GFP_KERNEL);
+	void *scratch = kvmalloc(scratch_size, GFP_KERNEL);
 	struct paxos_group *group;
 	void *hdr;
 	int err = 0;
@@ -624,33 +627,36 @@ int paxos_nl_dump_groups(struct sk_buff *skb, struct netlink_callback *cb, u8 cm
 			continue;
 		hdr = genlmsg_put(skb, NETLINK_CB(cb->skb).portid, cb->nlh->nlmsg_seq,
 				  &paxos_family, NLM_F_MULTI, cmd);
-		err = hdr ? put(skb, group, scratch) : -EMSGSIZE;
-		if (err && hdr)
-			genlmsg_cancel(skb, hdr);
-		if (err == -EMSGSIZE)
+		err = hdr ? paxos_nl_finish(skb, hdr, put(skb, group, scratch)) : -EMSGSIZE;
+		if (err && err != -ENOENT)
 			break;
-		if (!err)
-			genlmsg_end(skb, hdr);
 		err = 0;
 		cb->args[0] = group->number;
 	}
 	mutex_unlock(&pn->lock);
-	kfree(scratch);
+	kvfree(scratch);
 	return skb->len ?: err;
 }
 
 static int put_status_message(struct sk_buff *skb, struct paxos_group *group, void *scratch)
 {
-	struct snapshot *snap = scratch;
+	struct sk_buff *part;
+	struct nlattr *nest;
+	int err;
 
-	take_snapshot(group, snap);
-	return put_status(skb, group, snap);
-}
-
-/* There is room for this node's reports, and for those of peers that begin to report meanwhile. */
-static u32 status_size(const struct paxos_group *group)
-{
-	return STATUS_ALLOC + (READ_ONCE(group->reports.peers) + 4) * REPORTS_ALLOC;
+	if (nla_put_string(skb, PAXOS_A_GROUP, group->name))
+		return -EMSGSIZE;
+	nest = nla_nest_start(skb, PAXOS_A_STATUS);
+	if (!nest)
+		return -EMSGSIZE;
+	part = alloc_skb(NLMSG_GOODSIZE, GFP_KERNEL);
+	if (!part)
+		return -ENOMEM;
+	take_snapshot(group, scratch);
+	err = put_status(skb, part, group, scratch);
+	paxos_nl_nest_end(skb, nest);
+	consume_skb(part);
+	return err;
 }
 
 int paxos_nl_status(struct sk_buff *skb, struct genl_info *info)
@@ -658,26 +664,13 @@ int paxos_nl_status(struct sk_buff *skb, struct genl_info *info)
 	struct paxos_group *group = paxos_nl_group_to_read(skb, info->attrs[PAXOS_A_GROUP],
 							   info->extack);
 
-	if (IS_ERR(group))
-		return PTR_ERR(group);
-	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATUS, status_size(group),
-				    put_status_message, sizeof(struct snapshot), NULL);
+	return paxos_nl_reply_group(group, info, PAXOS_CMD_STATUS, put_status_message,
+				    sizeof(struct snapshot), NULL);
 }
 
 int paxos_nl_status_start(struct netlink_callback *cb, struct netlink_ext_ack *extack)
 {
-	struct paxos_net *pn = paxos_net(sock_net(cb->skb->sk));
-	int err = paxos_nl_require_admin(cb->skb, extack, "name a group");
-	struct paxos_group *group;
-
-	if (err)
-		return err;
-	cb->min_dump_alloc = STATUS_ALLOC;
-	mutex_lock(&pn->lock);
-	list_for_each_entry(group, &pn->groups, list)
-		cb->min_dump_alloc = max_t(u32, cb->min_dump_alloc, status_size(group));
-	mutex_unlock(&pn->lock);
-	return 0;
+	return paxos_nl_require_admin(cb->skb, extack, "name a group");
 }
 
 int paxos_nl_status_dump(struct sk_buff *skb, struct netlink_callback *cb)
@@ -747,7 +740,7 @@ static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 				     const struct snapshot *snap))
 {
 	struct paxos_group *group = (struct paxos_group *)cb->args[0];
-	struct snapshot *snap = kmalloc(sizeof(*snap), GFP_KERNEL);
+	struct snapshot *snap = kvmalloc(sizeof(*snap), GFP_KERNEL);
 	struct paxos_peer_view peer;
 	void *hdr;
 	u32 i;
@@ -774,7 +767,7 @@ static int dump_peers(struct sk_buff *skb, struct netlink_callback *cb, u8 cmd,
 		genlmsg_end(skb, hdr);
 	}
 	cb->args[1] = i;
-	kfree(snap);
+	kvfree(snap);
 	return skb->len;
 }
 

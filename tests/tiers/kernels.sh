@@ -44,6 +44,7 @@ tier_kunit() { tests/lab/kernel.sh debug >/dev/null && tests/kunit/run-in-guest;
 tier_stock-bullseye() {
 	builds_for stock-bullseye &&
 		selftests stock-bullseye full 2700 "$cluster_parts features teardown" &&
+		fragmented_on stock-bullseye &&
 		test -e "$(modules stock-bullseye tests/system/locks-everywhere.mutant)/paxos_lock.ko" &&
 		echo "ok - the lock module compiles with these headers"
 }

@@ -6,7 +6,7 @@
 add_tiers check selftests:270 storage:200 protocol:190 timing:180 realtime:180
 add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:310 reports:340 \
 	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100 detours:600 \
-	symbol-versions:120
+	symbol-versions:120 fragmented:60
 need history symbol-versions
 
 cluster_parts="load errors cluster loss partition consumer contexts limits"
@@ -88,6 +88,9 @@ tier_symbol-versions() {
 	echo "$verdict - every symbol of the previous release has kept its version"
 	in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/"
 }
+
+fragmented_on() { in_guest "$1" full 600 fragmented --virtual-time --memory 512; } # kernel
+tier_fragmented() { fragmented_on stock; }
 
 tier_bounds() { in_guest stock lab 3600 bounds --virtual-time --memory 2048; }
 

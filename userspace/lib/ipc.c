@@ -25,6 +25,7 @@
 #define ERRNO_MAX 4095
 #define SEND_BUFFER_BYTES (1 << 20)
 #define RECEIVE_BUFFER_BYTES (4 << 20)
+#define NO_MEMORY_PAUSE_US 10000
 
 /* Asks for large buffers; those without the right get what the system allows. */
 static void set_buffers(int fd)
@@ -320,6 +321,9 @@ static int take_messages(struct ipc *ipc, struct exchange *exchange, int timeout
 
 	exchange->heard = false;
 	if (left == -ENOBUFS || (asks && left == -ETIMEDOUT)) {
+		/* Each request fails at once for as long as the kernel lacks memory. */
+		if (exchange->dump && exchange->lost)
+			usleep(NO_MEMORY_PAUSE_US);
 		exchange->lost = true;
 		return exchange->dump ? ipc_results_again(ipc) : 0;
 	}
