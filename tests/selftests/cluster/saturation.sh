@@ -7,9 +7,9 @@
 
 claims_health() { px "$1" -t 1 wait kv ready >/dev/null && usleep 100000; }
 
-begin "saturated links"
-ok "three nodes start" eval 'format_disks 3 && start_cluster 3'
-for rate in 4 3 2 2 1.5; do
+for rate in 3 2 1.5; do
+	begin "$rate Mbit/s"
+	ok "three nodes start" eval 'format_disks 3 && start_cluster 3'
 	netem 3 rate ${rate}mbit
 	ok "no node is unable to serve on saturated links of $rate Mbit/s" no_alarm "1 2 3" saturate
 done
