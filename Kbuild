@@ -22,6 +22,8 @@ paxos-y := $(addprefix kmod/, \
 paxos-y += $(addprefix kmod/engine/, \
 	claims.o diskwork.o dispatch.o handover.o outcome.o priority.o receive.o reports.o \
 	resume.o retain.o serve.o start.o step.o thread.o watchdog.o)
+paxos-y += $(addprefix kmod/machine/, \
+	api.o checkpoints.o driver.o link.o sm.o space.o updates.o)
 paxos-y += $(addprefix kmod/status/, \
 	diagnose.o events.o notices.o progress.o publish.o stats.o)
 paxos-y += $(addprefix kmod/net/, \

@@ -94,7 +94,7 @@ int paxos_group_pin(struct paxos_group *group, struct paxos_user *user)
 	might_sleep();
 	if (!user->name || !*user->name)
 		return -EINVAL;
-	if (user->exclusive && !group->exclusive)
+	if (user->exclusive && !paxos_group_has_owner(group))
 		return -EOPNOTSUPP;
 	spin_lock(&pins->lock);
 	if (pins->closed) {

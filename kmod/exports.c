@@ -12,6 +12,7 @@
 #include <net/net_namespace.h>
 
 #include "../include/linux/paxos.h"
+#include "../include/linux/paxos_machine.h"
 
 EXPORT_SYMBOL_GPL(paxos_group_get);
 EXPORT_SYMBOL_GPL(paxos_group_put);
@@ -32,3 +33,8 @@ EXPORT_SYMBOL_GPL(paxos_claim_del);
 EXPORT_SYMBOL_GPL(paxos_learn_start);
 EXPORT_SYMBOL_GPL(paxos_learn_resume);
 EXPORT_SYMBOL_GPL(paxos_learn_stop);
+EXPORT_SYMBOL_GPL(paxos_machine_open);
+EXPORT_SYMBOL_GPL(paxos_machine_submit);
+EXPORT_SYMBOL_GPL(paxos_machine_sync);
+EXPORT_SYMBOL_GPL(paxos_machine_info);
+EXPORT_SYMBOL_GPL(paxos_machine_close);

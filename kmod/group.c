@@ -107,6 +107,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	group->gid = request->gid;
 	group->gid_snapshots = request->gid_snapshots;
 	group->exclusive = request->exclusive;
+	group->kernel = request->kernel;
 	group->retain.slots = request->retain;
 	group->retain.keep_copy = request->keep_copy;
 	group->listen = request->listen;
@@ -116,6 +117,7 @@ static struct paxos_group *alloc_group(struct net *net, const struct paxos_group
 	mutex_init(&group->lock);
 	spin_lock_init(&group->published.lock);
 	spin_lock_init(&group->peers.lock);
+	spin_lock_init(&group->link.lock);
 	rcuwait_init(&group->wait);
 	INIT_WORK(&group->start_work, start_work);
 	INIT_WORK(&group->end_work, end_work);
@@ -318,6 +320,7 @@ static void begin_group(struct paxos_net *pn, struct paxos_group *group)
 	mutex_lock(&pn->lock);
 	WRITE_ONCE(group->ready, true);
 	mutex_unlock(&pn->lock);
+	paxos_machines_announce(group->net, group->name);
 	/* Let the engine send the GROUP_ADDED event. */
 	paxos_engine_wake(group);
 }
@@ -447,6 +450,7 @@ static void end_work(struct work_struct *work)
 	group->gone = true;
 	up_write(&group->readers);
 	paxos_learners_close(group);
+	paxos_link_wake(&group->link);
 	paxos_log_free(group->log);
 	paxos_resume_unwatch(group);
 	close_disk(group);

@@ -33,6 +33,7 @@
 #include "engine/serve.h"
 #include "engine/watchdog.h"
 #include "learners.h"
+#include "machine/link.h"
 #include "net/peers.h"
 #include "net/seal.h"
 #include "net/strays.h"
@@ -77,6 +78,7 @@ struct paxos_group {
 	kgid_t gid;			/* Unix group that may use this group, or INVALID_GID */
 	bool gid_snapshots;		/* that Unix group may also trim and install snapshots */
 	bool exclusive;			/* only the holder of the exclusive pin changes the log */
+	u8 kernel;			/* enum paxos_kernel, or 0; implies @exclusive */
 	u8 cluster[16];
 	u16 node;
 	struct paxos_address listen;	/* its scope follows the interface */
@@ -120,6 +122,7 @@ struct paxos_group {
 	struct paxos_reports reports;
 	struct paxos_channels channels;
 	struct paxos_learners learners;
+	struct paxos_machine_link link;
 	struct paxos_pins pins;
 	struct paxos_stats stats;
 	struct paxos_watchdog watchdog;
@@ -187,6 +190,7 @@ struct paxos_group_request {
 	kgid_t gid;			/* or INVALID_GID */
 	bool gid_snapshots;		/* @gid may also trim and install snapshots */
 	bool exclusive;			/* the log is reserved for a kernel module */
+	u8 kernel;			/* enum paxos_kernel, or 0 */
 	u64 retain;			/* slots to keep; 0: retain is disabled */
 	u8 priority;
 	bool never_lead;
@@ -242,6 +246,12 @@ void paxos_group_end(struct paxos_group *group, struct net *net, struct paxos_re
 		     struct sk_buff *answer);
 bool paxos_group_may_be_peer(struct paxos_group *group, u16 node);
 void paxos_group_end_all(struct net *net);
+
+/* Is the log reserved for the holder of an exclusive pin? */
+static inline bool paxos_group_has_owner(const struct paxos_group *group)
+{
+	return group->exclusive && group->kernel != PAXOS_KERNEL_MACHINE;
+}
 
 /* Mark that there is work, and wake the engine thread.  Any context. */
 static inline void paxos_engine_wake(struct paxos_group *group)

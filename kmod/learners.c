@@ -53,16 +53,13 @@ void paxos_learners_close(struct paxos_group *group)
 	paxos_learners_wake(group);
 }
 
-/* A result of read_next().  It is positive because a device can return any errno. */
-#define NOT_YET		1
-
 /*
- * Read slot @learner->next into @chosen.  Return 0, NOT_YET if the slot is not delivered yet, or
- * -errno.  After -ESTALE the slot is trimmed, and *@first is the oldest retained slot.
+ * Read @slot into @chosen.  Return 0, PAXOS_NOT_YET if the slot is not delivered yet, or -errno.
+ * After -ESTALE the slot is trimmed, and *@first is the oldest retained slot.
  */
-static int read_next(struct paxos_learner *learner, struct paxos_chosen *chosen, u64 *first)
+int paxos_learners_read(struct paxos_group *group, u64 slot, struct paxos_chosen *chosen,
+			u64 *first)
 {
-	struct paxos_group *group = learner->group;
 	int err;
 
 	down_read(&group->readers);
@@ -70,12 +67,12 @@ static int read_next(struct paxos_learner *learner, struct paxos_chosen *chosen,
 		err = -ESHUTDOWN;
 		goto unlock;
 	}
-	err = NOT_YET;
+	err = PAXOS_NOT_YET;
 	*first = paxos_log_first(group->log);
 	if (READ_ONCE(group->published.phase) == PAXOS_PHASE_STARTING ||
-	    (learner->next > paxos_log_delivered(group->log) && learner->next >= *first))
+	    (slot > paxos_log_delivered(group->log) && slot >= *first))
 		goto unlock;
-	err = paxos_log_learn(group->log, &group->pins, learner->next, chosen);
+	err = paxos_log_learn(group->log, &group->pins, slot, chosen);
 	*first = paxos_log_first(group->log);
 	if (err == -ENOENT)
 		err = -ESTALE;
@@ -111,8 +108,8 @@ static int learn_one(struct paxos_learner *learner)
 	u64 first;
 	int err;
 
-	err = read_next(learner, &chosen, &first);
-	if (err == NOT_YET)
+	err = paxos_learners_read(learner->group, learner->next, &chosen, &first);
+	if (err == PAXOS_NOT_YET)
 		return 0;
 	if (err == -ESTALE) {
 		err = learner->ops->trimmed(learner->ctx, first);

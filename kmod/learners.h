@@ -6,6 +6,10 @@
 #include <linux/list.h>
 #include <linux/spinlock.h>
 
+/* A result of paxos_learners_read().  It is positive because a device can return any errno. */
+#define PAXOS_NOT_YET	1
+
+struct paxos_chosen;
 struct paxos_group;
 
 struct paxos_learners {
@@ -17,5 +21,7 @@ struct paxos_learners {
 void paxos_learners_init(struct paxos_learners *learners);
 void paxos_learners_wake(struct paxos_group *group);
 void paxos_learners_close(struct paxos_group *group);
+int paxos_learners_read(struct paxos_group *group, u64 slot, struct paxos_chosen *chosen,
+			u64 *first);
 
 #endif /* _PAXOS_LEARNERS_H */

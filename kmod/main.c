@@ -27,6 +27,7 @@ static int __net_init netns_init(struct net *net)
 
 static void __net_exit netns_exit(struct net *net)
 {
+	paxos_machines_forget(net);
 	paxos_group_end_all(net);
 	paxos_requesters_forget(net);
 }

@@ -219,6 +219,20 @@ definitions:
         doc: every node runs both phases for each value of its own
   -
     type: enum
+    name: kernel
+    enum-name: paxos-kernel
+    name-prefix: paxos-kernel-
+    doc: how a kernel module uses the log that is reserved for it
+    value-start: 1
+    entries:
+      -
+        name: machine
+        doc: through linux/paxos_machine.h, so the log contains checkpoints
+      -
+        name: exclusive
+        doc: through an exclusive pin, and it trims the log itself
+  -
+    type: enum
     name: learn
     enum-name: paxos-learn
     name-prefix: paxos-learn-
@@ -982,6 +996,13 @@ attribute-sets:
         doc: >-
           The open regular file behind DEVICE_FD, if that is a loop device. The
           node is suspended when that file is deleted
+      -
+        name: kernel
+        type: u8
+        enum: kernel
+        doc: >-
+          As EXCLUSIVE, for another module than paxos_lock. The same on every
+          node
   -
     name: proposal
     name-prefix: paxos-proposal-a-
@@ -1416,6 +1437,11 @@ attribute-sets:
         doc: >-
           Only on a tie-breaker that has trimmed slots which just one other host
           has. Their number; they end just before FIRST
+      -
+        name: kernel
+        type: u8
+        enum: kernel
+        doc: As in GROUP_ADD; absent if it was not given
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -2073,7 +2099,7 @@ operations:
         Optional: NEXT_KEY (only with KEY and without INSECURE), HEARTBEAT_MS,
         ELECTION_MS, MODE, LEARN, ROLE, NODE (the device must belong to this
         node), GID, GID_SNAPSHOTS, RETAIN, PRIORITY, EXCLUSIVE, NEVER_LEAD,
-        KEEP_COPY and BACKING_FD.
+        KEEP_COPY, BACKING_FD and KERNEL.
         Reply: GROUP, NODE, CLUSTER. The reply and the acknowledgment are sent
         once the superblocks have been read. Until then, requests for the group
         fail with ENOENT and a message that explains this. The journal is
@@ -2121,6 +2147,7 @@ operations:
             - never-lead
             - keep-copy
             - backing-fd
+            - kernel
         reply:
           attributes:
             - group

@@ -14,13 +14,16 @@
 #endif
 #include <linux/types.h>
 
-#define PAXOS_APPLICATIONS	2
+#define PAXOS_APPLICATIONS	3
+/* A kernel state machine.  The log holds its saved state, so the slot of its claim means nothing. */
+#define PAXOS_MACHINE_INDEX	2
+#define PAXOS_MACHINE_CLAIM	"paxos_machine"
 /* The first module that reports its claims. */
 #define PAXOS_REPORTS_SINCE	PAXOS_VERSION_CODE_OF(0, 3, 0)
 
 static inline const char *paxos_application_name(unsigned int index)
 {
-	return index ? "redis" : "libpaxos";
+	return index == PAXOS_MACHINE_INDEX ? PAXOS_MACHINE_CLAIM : index ? "redis" : "libpaxos";
 }
 
 /* The index of the application that claims the log as @name, or -1 for an ordinary claim. */
@@ -37,13 +40,18 @@ static inline bool paxos_is_application(const char *name)
 	return paxos_application_index(name) >= 0;
 }
 
+static inline bool paxos_is_machine(const char *name)
+{
+	return !strcmp(name, PAXOS_MACHINE_CLAIM);
+}
+
 /*
  * Whether claim @name at @slot stands for a saved state that can continue with the log of its node,
  * whose trim point is @trim.  With slot 0, that state is the empty one, and the log is complete.
  */
 static inline bool paxos_claim_has_state(const char *name, __u64 slot, __u64 trim)
 {
-	return paxos_is_application(name) && slot >= trim;
+	return paxos_is_machine(name) || (paxos_is_application(name) && slot >= trim);
 }
 
 #endif /* _PAXOS_APPLICATION_H */

@@ -26,8 +26,6 @@
 #define INTERVAL_MAX_US	1000000ull
 #define INTERVAL_FACTOR	4u
 
-static_assert(PAXOS_APPLICATIONS <= PAXOS_PEER_CLAIMS_MAX);
-
 /* Called once, before the group becomes visible. */
 void paxos_reports_load(struct paxos_group *group)
 {
@@ -47,6 +45,18 @@ void paxos_reports_set(struct paxos_group *group, u32 application,
 	own->known = true;
 	own->at_us = ktime_to_us(ktime_get());
 	WRITE_ONCE(group->reports.fresh, true);
+	spin_unlock(&group->published.lock);
+}
+
+/* The same for the state machine, which runs until it passes NULL. */
+void paxos_reports_set_machine(struct paxos_group *group, const struct paxos_report *report)
+{
+	if (report) {
+		paxos_reports_set(group, PAXOS_MACHINE_INDEX, report);
+		return;
+	}
+	spin_lock(&group->published.lock);
+	memset(&group->reports.own[PAXOS_MACHINE_INDEX], 0, sizeof(*report));
 	spin_unlock(&group->published.lock);
 }
 
@@ -73,6 +83,8 @@ static bool is_running(const struct paxos_reports *reports, u32 application)
 {
 	const struct paxos_requester *socket = reports->socket[application];
 
+	if (application == PAXOS_MACHINE_INDEX)
+		return reports->own[application].known;
 	return socket && !paxos_requester_released(socket);
 }
 
@@ -380,13 +392,15 @@ static noinline u32 write_report(struct paxos_group *group, u64 wanted, u8 *body
 	struct paxos_reports *reports = &group->reports;
 	struct paxos_node_report report = {
 		.number = ++reports->number, .trim = reports->trim, .wanted = wanted,
+		.size = paxos_journal_size(group->journal),
+		.used = paxos_journal_used(group->journal),
 	};
 	u32 i;
 
 	spin_lock(&group->published.lock);
 	paxos_reports_update_presence(reports);
 	WRITE_ONCE(reports->fresh, false);
-	for (i = 0; i < PAXOS_APPLICATIONS; i++)
+	for (i = 0; i < PAXOS_APPLICATIONS && report.claims < PAXOS_PEER_CLAIMS_MAX; i++)
 		add_application(group, &report, i);
 	spin_unlock(&group->published.lock);
 	add_ordinary(&group->claims, &report);

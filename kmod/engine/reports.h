@@ -48,6 +48,7 @@ struct paxos_reports {
 void paxos_reports_load(struct paxos_group *group);
 void paxos_reports_set(struct paxos_group *group, u32 application,
 		       const struct paxos_report *report);
+void paxos_reports_set_machine(struct paxos_group *group, const struct paxos_report *report);
 void paxos_reports_attach(struct paxos_group *group, u32 application,
 			  struct paxos_requester *socket, bool replace);
 void paxos_reports_close(struct paxos_group *group);

@@ -95,7 +95,7 @@ static u64 trim_through(const struct paxos_group *group, u64 bound)
 	const struct paxos_view *view = &group->published.view;
 	u64 slots = group->retain.slots, through = 0, surplus;
 
-	if (bound <= view->trim || view->delivered <= view->trim)
+	if (group->exclusive || bound <= view->trim || view->delivered <= view->trim)
 		return 0;
 	if (view->trim_requested > view->trim && view->trim_requested <= view->delivered)
 		through = min(view->trim_requested, bound);
@@ -307,6 +307,21 @@ bool paxos_retain_trimming(struct paxos_group *group)
 	       group->now_us - retain->trimming_us < (u64)group->election_ms * USEC_PER_MSEC;
 }
 
+/*
+ * An exclusive group is trimmed only to the checkpoints of a state machine, or by its owner.  A peer
+ * on which the group is not exclusive could otherwise request a trim.
+ */
+static void follow_checkpoints(struct paxos_group *group)
+{
+	u64 through = paxos_link_trim_point(group), skip = paxos_link_skip_point(group);
+
+	if (skip)
+		submit_request(group, PAXOS_KIND_INSTALLED, skip,
+			       SKIP_ELECTIONS * group->election_ms);
+	else if (through > group->published.view.trim)
+		submit_request(group, PAXOS_KIND_TRIM, through, PAXOS_TIMEOUT_MAX_MS);
+}
+
 /* Queue a trim or a skip if one is due.  Called at the end of each run. */
 void paxos_retain_poll(struct paxos_group *group)
 {
@@ -314,15 +329,13 @@ void paxos_retain_poll(struct paxos_group *group)
 	u64 bound, through;
 
 	lockdep_assert_held(&group->lock);
-	/*
-	 * Only its owner trims an exclusive group.  A peer on which the group is not exclusive
-	 * could otherwise request a trim.
-	 */
-	if (group->exclusive)
-		return;
 	if (!group->viewed || group->phase != PAXOS_PHASE_RUNNING || group->failed ||
 	    in_flight(&group->retain) || group->now_us < group->retain.retry_us)
 		return;
+	if (group->exclusive) {
+		follow_checkpoints(group);
+		return;
+	}
 	if (view->state == PAXOS_STATE_OK && view->commit >= paxos_others_commit(view))
 		group->retain.skips = 0;
 	bound = min(bound_of(paxos_claims_lowest(&group->claims)), saved_bound(group));
@@ -364,7 +377,9 @@ u64 paxos_retain_wanted(const struct paxos_group *group)
 	u64 half = view->trim + (view->delivered - view->trim + 1) / 2;
 	u64 all = min(view->durable, view->delivered);
 
-	if (!group->retain.saved.servers || group->exclusive)
+	if (group->exclusive)
+		return view->snapshot;
+	if (!group->retain.saved.servers)
 		return 0;
 	/* As in trim_for_space(). */
 	if (paxos_journal_low(group->journal))

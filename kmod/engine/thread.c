@@ -251,8 +251,10 @@ static bool run_once(struct paxos_group *group)
 	paxos_peers_poll(group);
 	paxos_failover_poll(group);
 	paxos_reports_poll(group);
-	paxos_retain_poll(group);
 	group->engine.wake_us = next_run_us(group);
+	if (group->exclusive || READ_ONCE(group->link.machine))
+		paxos_link_poll(group);
+	paxos_retain_poll(group);
 	write = group->engine.write;
 	mutex_unlock(&group->lock);
 

@@ -100,6 +100,9 @@ static int parse_modes(struct paxos_group_request *request, struct genl_info *in
 			 info->extack) ?:
 	      parse_enum(&request->learn, info->attrs[PAXOS_A_LEARN], PAXOS_LEARN_BROADCAST,
 			 "learning mode", info->extack);
+	if (!err && info->attrs[PAXOS_A_KERNEL])
+		err = parse_enum(&request->kernel, info->attrs[PAXOS_A_KERNEL],
+				 PAXOS_KERNEL_EXCLUSIVE, "kernel use", info->extack);
 	if (err || !role)
 		return err;
 	request->role_attr = role;
@@ -197,7 +200,7 @@ static int parse_group_add(struct group_add *add, struct genl_info *info)
 	request->never_lead = never_lead && nla_get_u8(never_lead);
 	request->keep_copy = keep_copy && nla_get_u8(keep_copy);
 	request->gid_snapshots = nla_get_flag(info->attrs[PAXOS_A_GID_SNAPSHOTS]);
-	request->exclusive = nla_get_flag(info->attrs[PAXOS_A_EXCLUSIVE]);
+	request->exclusive = info->attrs[PAXOS_A_EXCLUSIVE] || info->attrs[PAXOS_A_KERNEL];
 	request->name_attr = info->attrs[PAXOS_A_GROUP];
 	request->device_attr = info->attrs[PAXOS_A_DEVICE];
 	request->listen_attr = info->attrs[PAXOS_A_LISTEN];

@@ -36,7 +36,7 @@ static const struct genl_ops operations[] = {
 		.cmd = PAXOS_CMD_GROUP_ADD,
 		.doit = group_add_doit,
 		.policy = paxos_group_add_policy,
-		.maxattr = PAXOS_A_BACKING_FD,
+		.maxattr = PAXOS_A_KERNEL,
 		.flags = GENL_UNS_ADMIN_PERM,
 	}, {
 		.cmd = PAXOS_CMD_GROUP_DEL,

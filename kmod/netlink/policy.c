@@ -14,7 +14,7 @@ const struct genl_multicast_group paxos_multicasts[] = {
 	},
 };
 
-const struct nla_policy paxos_group_add_policy[PAXOS_A_BACKING_FD + 1] = {
+const struct nla_policy paxos_group_add_policy[PAXOS_A_KERNEL + 1] = {
 	[PAXOS_A_GROUP]			= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE]		= { .type = NLA_STRING },
 	[PAXOS_A_DEVICE_FD]		= { .type = NLA_S32 },
@@ -36,6 +36,7 @@ const struct nla_policy paxos_group_add_policy[PAXOS_A_BACKING_FD + 1] = {
 	[PAXOS_A_NEVER_LEAD]		= { .type = NLA_U8 },
 	[PAXOS_A_KEEP_COPY]		= { .type = NLA_U8 },
 	[PAXOS_A_BACKING_FD]		= { .type = NLA_S32 },
+	[PAXOS_A_KERNEL]		= { .type = NLA_U8 },
 };
 
 const struct nla_policy paxos_group_del_policy[PAXOS_A_GROUP + 1] = {

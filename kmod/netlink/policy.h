@@ -14,7 +14,7 @@ enum paxos_multicast {
 
 extern const struct genl_multicast_group paxos_multicasts[2];
 
-extern const struct nla_policy paxos_group_add_policy[PAXOS_A_BACKING_FD + 1];
+extern const struct nla_policy paxos_group_add_policy[PAXOS_A_KERNEL + 1];
 extern const struct nla_policy paxos_group_del_policy[PAXOS_A_GROUP + 1];
 extern const struct nla_policy paxos_peer_add_policy[PAXOS_A_SECOND_ADDRESS + 1];
 extern const struct nla_policy paxos_peer_del_policy[PAXOS_A_NODE + 1];

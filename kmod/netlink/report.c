@@ -39,7 +39,7 @@ static int parse_application(char *name, struct genl_info *info)
 {
 	int err = paxos_nl_name(name, "claim", info->attrs[PAXOS_A_CLAIM], info->extack);
 
-	if (err || paxos_is_application(name))
+	if (err || (paxos_is_application(name) && !paxos_is_machine(name)))
 		return err;
 	NL_SET_ERR_MSG_ATTR(info->extack, info->attrs[PAXOS_A_CLAIM],
 			    "only the claims libpaxos and redis have reports");

@@ -502,6 +502,7 @@ static bool put_exclusive(struct sk_buff *skb, struct paxos_group *group)
 
 	return group->exclusive &&
 	       (nla_put_flag(skb, PAXOS_STATUS_A_EXCLUSIVE) ||
+		(group->kernel && nla_put_u8(skb, PAXOS_STATUS_A_KERNEL, group->kernel)) ||
 		(paxos_pins_owner(&group->pins, owner, sizeof(owner)) &&
 		 nla_put_string(skb, PAXOS_STATUS_A_OWNER, owner)));
 }

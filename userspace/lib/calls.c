@@ -71,6 +71,8 @@ int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_g
 		NLA_PUT_FLAG(message, PAXOS_A_GID_SNAPSHOTS);
 	if (add->locks)
 		NLA_PUT_FLAG(message, PAXOS_A_EXCLUSIVE);
+	if (add->kernel)
+		NLA_PUT_U8(message, PAXOS_A_KERNEL, add->kernel);
 	if (add->retain)
 		NLA_PUT_U64(message, PAXOS_A_RETAIN, add->retain);
 	if (add->priority)

@@ -332,7 +332,8 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	status->shared = attr[PAXOS_STATUS_A_GID];
 	status->gid = ipc_u32(attr[PAXOS_STATUS_A_GID]);
 	status->gid_snapshots = attr[PAXOS_STATUS_A_GID_SNAPSHOTS];
-	status->locks = is_lock_group(attr);
+	status->kernel = ipc_u8(attr[PAXOS_STATUS_A_KERNEL]);
+	status->locks = !status->kernel && is_lock_group(attr);
 	status->pending = ipc_u32(attr[PAXOS_STATUS_A_PENDING]);
 	status->retain = ipc_u64(attr[PAXOS_STATUS_A_RETAIN]);
 	ipc_address(attr[PAXOS_STATUS_A_LISTEN], &status->listen);

@@ -58,6 +58,7 @@ struct ipc_group_add {
 	bool shared;		/* with the members of group id @gid */
 	uint32_t gid;
 	bool gid_snapshots;	/* they may trim, too, and install snapshots */
+	uint8_t kernel;		/* enum paxos_kernel, or 0 */
 	bool locks;		/* reserve the log for paxos_lock */
 	uint64_t retain;	/* slots to keep; 0: the log is not trimmed by itself */
 	uint8_t priority;
@@ -237,6 +238,7 @@ struct ipc_status {
 	bool shared;		/* with the members of group id @gid */
 	uint32_t gid;
 	bool gid_snapshots;	/* they may trim, too, and install snapshots */
+	uint8_t kernel;		/* enum paxos_kernel, or 0 */
 	bool locks;		/* the log is reserved for paxos_lock */
 	uint32_t pending;	/* requests without an answer */
 	uint64_t retain;	/* slots that the log keeps when it trims itself; 0: it does not */

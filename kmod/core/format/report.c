@@ -51,6 +51,8 @@ u32 paxos_report_write(const struct paxos_node_report *report, u64 now_us, u8 *b
 		.slot = report->trim,
 		.number = report->number,
 		.echo = report->wanted,
+		.ballot = report->size,
+		.commit = report->used,
 	};
 	struct paxos_writer writer;
 	u32 i;
@@ -116,6 +118,8 @@ bool paxos_report_read(struct paxos_node_report *report, u64 now_us, const struc
 	report->number = m->number;
 	report->trim = m->slot;
 	report->wanted = m->echo;
+	report->size = m->ballot;
+	report->used = port_min(m->commit, m->ballot);
 	while (report->claims < PAXOS_PEER_CLAIMS_MAX && paxos_message_next(m, &cursor, &item))
 		if (!read_claim(&report->claim[report->claims++], now_us, &item))
 			return false;

@@ -37,6 +37,7 @@ struct paxos_node_report {
 	u64 number;			/* increases within the sender's session */
 	u64 trim;
 	u64 wanted;			/* see PAXOS_PEER_A_WANTED; 0: none */
+	u64 size, used;			/* of its journal, in bytes; 0 from module 0.3.0 */
 	u32 claims;			/* elements of @claim in use */
 	struct paxos_reported_claim claim[PAXOS_PEER_CLAIMS_MAX];
 };

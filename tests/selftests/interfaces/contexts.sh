@@ -18,8 +18,11 @@ calls_on_running_group() {
 	paxosctl format "$(disk_of 4)" --cluster new --node 1 --voters 1 --force >/dev/null &&
 		ip netns add n9 && at 9 ip link set lo up &&
 		px 9 group add kv --device "$(disk_of 4)" --listen 127.0.0.1:7400 &&
+		paxosctl format "$(disk_of 5)" --cluster new --node 1 --voters 1 --force >/dev/null &&
+		px 9 group add sm --device "$(disk_of 5)" --listen 127.0.0.1:7401 --kernel machine \
+			--insecure &&
 		px 9 -t 30 wait kv ready && at 9 insmod /paxos_contexts.ko &&
-		passed_in running "${own_contexts[@]}" {done,value,trimmed}" callback"
+		passed_in running "${own_contexts[@]}" {done,value,trimmed,apply}" callback"
 }
 
 calls_from_other_namespace() {

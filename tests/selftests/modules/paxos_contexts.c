@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Calls every exported function from each context that its kernel-doc allows, on group kv of
+ * Calls every exported function from each context that its kernel-doc allows, on groups kv and sm of
  * insmod's network namespace.  A new function needs an entry in calls[]; tests/static/exports
  * checks that.
  *
@@ -15,6 +15,7 @@
 #include <linux/netdevice.h>
 #include <linux/nsproxy.h>
 #include <linux/paxos.h>
+#include <linux/paxos_machine.h>
 #include <linux/timer.h>
 
 #define TIMEOUT	(60 * HZ)
@@ -30,6 +31,7 @@ enum level {
 static struct paxos_group *group;
 static struct net *home;		/* the group's namespace; NULL once it has exited */
 static struct paxos_learner follower;	/* started for as long as the module is loaded */
+static struct paxos_machine *machine;	/* open for as long */
 static atomic_t unanswered;
 static DECLARE_COMPLETION(left);	/* an asynchronous context has run */
 
@@ -191,6 +193,34 @@ static int call_claim(const struct context *context)
 	       paxos_claim_del(group, name, TIMEOUT);
 }
 
+static int call_submit(const struct context *context)
+{
+	struct paxos_machine_info info;
+
+	paxos_machine_info(machine, &info);
+	return info.error ?: paxos_machine_submit(machine, "update", 6);
+}
+
+static int call_sync(const struct context *context)
+{
+	int err = paxos_machine_sync(machine, context->running ? TIMEOUT : 1);
+
+	return err == -ETIMEDOUT ? -ESHUTDOWN : err;
+}
+
+static const struct paxos_machine_ops machine_ops;
+
+static int call_open(const struct context *context)
+{
+	char name[PAXOS_NAME_MAX + 1];
+	struct paxos_machine *other;
+
+	snprintf(name, sizeof(name), "task%d", current->pid);
+	other = paxos_machine_open(context->net, name, &machine_ops, NULL);
+	paxos_machine_close(other);
+	return PTR_ERR_OR_ZERO(other);
+}
+
 static const struct {
 	enum level needs;
 	int (*call)(const struct context *context);
@@ -199,12 +229,15 @@ static const struct {
 	{ ATOMIC, call_propose_async },
 	{ ATOMIC, call_barrier_async },
 	{ ATOMIC, call_resume },
+	{ ATOMIC, call_submit },
 	{ PROCESS, call_status },
 	{ PROCESS, call_members },
 	{ PROCESS, call_identity },
 	{ PROCESS, call_permits },
 	{ PROCESS, call_learn_start },
 	{ SLEEP, call_pin },
+	{ WAIT, call_open },
+	{ WAIT, call_sync },
 	{ WAIT, call_learn_stop },
 	{ WAIT, call_propose },
 	{ WAIT, call_barrier },
@@ -262,6 +295,32 @@ static void on_stopped(void *ctx, int err)
 
 static const struct paxos_learner_ops learner_ops = {
 	.value = on_value, .trimmed = on_trimmed, .stopped = on_stopped,
+};
+
+static int on_apply(void *ctx, const struct paxos_update *update)
+{
+	static bool ran;
+
+	if (!ran && paxos_machine_sync(machine, 0) == -EDEADLK)
+		run("apply callback", SLEEP, NULL);
+	ran = true;
+	return 0;
+}
+
+/* The machine has no state. */
+static int on_save(void *ctx, void *buffer, u64 slot)
+{
+	return 0;
+}
+
+static int on_restore(void *ctx, const void *buffer, size_t length)
+{
+	return 0;
+}
+
+static const struct paxos_machine_ops machine_ops = {
+	.name = KBUILD_MODNAME, .state_max = 1,
+	.apply = on_apply, .save = on_save, .restore = on_restore,
 };
 
 static void on_done(void *ctx, int err, u64 slot)
@@ -384,6 +443,7 @@ static void release_group(void)
 	int i;
 
 	paxos_learn_stop(&follower);
+	paxos_machine_close(machine);
 	for (i = 0; i < ARRAY_SIZE(idlers); i++)
 		if (idlers[i].ops)
 			paxos_learn_stop(&idlers[i]);
@@ -403,8 +463,11 @@ static int __init contexts_init(void)
 		return -ENOENT;
 	follower.ops = &learner_ops;
 	follower.ctx = &follower;
-	err = trim_first_slot() ?: paxos_learn_start(group, 1, &follower);
+	machine = paxos_machine_open(home, "sm", &machine_ops, NULL);
+	err = PTR_ERR_OR_ZERO(machine) ?: trim_first_slot() ?:
+	      paxos_learn_start(group, 1, &follower);
 	if (err) {
+		paxos_machine_close(machine);
 		paxos_group_put(group);
 		return err;
 	}

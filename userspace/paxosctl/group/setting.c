@@ -160,6 +160,9 @@ const struct option_row group_settings[SETTINGS_MAX] = {
 	{ "single-copy", "allow|refuse", "whether a full tie-breaker trims what one server lacks",
 	  RELOADABLE, AS_CHOICE(keep_copy, false, true), SHOW("keep_copy", show_flag),
 	  RUNNING(keep_copy) },
+	{ "kernel", "machine|exclusive", "reserve the log for a kernel module",
+	  AS_CHOICE(kernel, PAXOS_KERNEL_MACHINE, PAXOS_KERNEL_EXCLUSIVE),
+	  SHOW("kernel", show_choice), RUNNING(kernel) },
 	{ 0 },
 };
 

@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The API of include/linux/paxos_machine.h, and the table of open machines.  The table is not part
+ * of struct paxos_net, because other modules' pernet operations may run without that.
+ */
+#include <linux/hashtable.h>
+#include <linux/random.h>
+#include <linux/vmalloc.h>
+
+#include "../group.h"
+#include "driver.h"
+
+static DEFINE_HASHTABLE(machines, 8);
+static DEFINE_SPINLOCK(machines_lock);
+
+static struct paxos_machine *find_machine(struct net *net, const char *name)
+{
+	struct paxos_machine *machine;
+
+	hash_for_each_possible(machines, machine, by_net, (unsigned long)net)
+		if (machine->net == net && !strcmp(machine->name, name))
+			return machine;
+	return NULL;
+}
+
+/* The group @name can now be found in @net. */
+void paxos_machines_announce(struct net *net, const char *name)
+{
+	struct paxos_machine *machine;
+
+	spin_lock(&machines_lock);
+	machine = find_machine(net, name);
+	if (machine)
+		paxos_driver_wake(machine);
+	spin_unlock(&machines_lock);
+}
+
+/* @net exits, and another namespace may get its address. */
+void paxos_machines_forget(struct net *net)
+{
+	struct paxos_machine *machine;
+
+	spin_lock(&machines_lock);
+	hash_for_each_possible(machines, machine, by_net, (unsigned long)net)
+		if (machine->net == net)
+			WRITE_ONCE(machine->net, NULL);
+	spin_unlock(&machines_lock);
+}
+
+static struct paxos_machine *alloc_machine(const struct paxos_machine_ops *ops, void *ctx)
+{
+	/* Padding that save() skips must not leak old memory into the log. */
+	gfp_t gfp = GFP_KERNEL_ACCOUNT | __GFP_ZERO;
+	u8 *ring = __vmalloc(PAXOS_QUEUE_BYTES + sm_buffer_size(ops), gfp);
+	struct paxos_machine *machine = ring ? __vmalloc(sizeof(*machine), gfp) : NULL;
+
+	if (!machine) {
+		vfree(ring);
+		return NULL;
+	}
+	kref_init(&machine->refs);
+	machine->queue = ops->parse ? paxos_storage_workqueue : paxos_workqueue;
+	INIT_WORK(&machine->work, paxos_driver_run);
+	init_waitqueue_head(&machine->wait);
+	spin_lock_init(&machine->lock);
+	INIT_LIST_HEAD(&machine->calls);
+	INIT_LIST_HEAD(&machine->answered);
+	mutex_init(&machine->mutex);
+	sm_init(&machine->sm, ops, ctx, get_random_u64(), ring, ring + PAXOS_QUEUE_BYTES);
+	return machine;
+}
+
+/**
+ * paxos_machine_open - replicate a state through a group
+ * @net: the group's network namespace; no reference is taken
+ * @group: the group's name.  It needs the setting `kernel = machine`
+ * @ops: copied, except for the text of its name
+ * @ctx: passed to each callback.  Its state must be the initial one, which is equal on all hosts
+ *
+ * The group need not exist.  The machine attaches whenever it runs, and keeps its state and its
+ * queue in between.  Callbacks may run before this returns.
+ *
+ * Context: process, including pernet operations and notifiers under RTNL; may sleep.
+ * Return: the machine, or an ERR_PTR(): -EINVAL: @group is not a valid name, or @ops is incomplete;
+ * -EFBIG: @ops->state_max is too large; -EBUSY: the group has a machine; -ENOMEM; -ERESTARTSYS.
+ */
+struct paxos_machine *paxos_machine_open(struct net *net, const char *group,
+					 const struct paxos_machine_ops *ops, void *ctx)
+{
+	struct paxos_machine *machine;
+	int err;
+
+	if (!net || !group || !paxos_name_valid(group) || !ops->name || !ops->state_max ||
+	    !ops->apply || !ops->save || !ops->restore)
+		return ERR_PTR(-EINVAL);
+	if (ops->state_max > (ops->parse ? SM_PART_BYTES : PAXOS_STATE_BYTES_MAX))
+		return ERR_PTR(-EFBIG);
+	/* The ids of batches must not repeat after a reboot. */
+	err = wait_for_random_bytes();
+	machine = err ? NULL : alloc_machine(ops, ctx);
+	if (!machine)
+		return ERR_PTR(err ?: -ENOMEM);
+	machine->net = net;
+	strscpy(machine->name, group, sizeof(machine->name));
+	spin_lock(&machines_lock);
+	if (find_machine(net, group))
+		err = -EBUSY;
+	else
+		hash_add(machines, &machine->by_net, (unsigned long)net);
+	spin_unlock(&machines_lock);
+	if (err) {
+		paxos_driver_put(machine);
+		return ERR_PTR(err);
+	}
+	paxos_driver_wake(machine);
+	return machine;
+}
+
+/**
+ * paxos_machine_submit - queue an update
+ * @machine: the machine
+ * @value: copied before this returns
+ * @length: 1..PAXOS_UPDATE_MAX
+ *
+ * A machine's updates take effect once each and in the order of these calls, however long the group
+ * is unavailable.  An update is durable when any host applies it.  If the machine is closed or the
+ * host fails first, the newest updates may be lost, but never one without all that followed it.
+ *
+ * Context: any; allocates nothing.  On PREEMPT_RT, not from a hard interrupt.
+ * Return: 0: the update is queued.  Otherwise it never takes effect: -ENOBUFS: the queue is full;
+ * -EINVAL: it is empty; -EMSGSIZE; -EIO: the machine has halted; -EOPNOTSUPP, -ESTALE or -EFBIG:
+ * the group cannot be used, as in struct paxos_machine_info.
+ */
+int paxos_machine_submit(struct paxos_machine *machine, const void *value, size_t length)
+{
+	unsigned long flags;
+	bool wake;
+	int err;
+
+	spin_lock_irqsave(&machine->lock, flags);
+	err = sm_submit(&machine->sm.shared, value, length);
+	wake = !err && !machine->running;
+	machine->running |= wake;
+	spin_unlock_irqrestore(&machine->lock, flags);
+	if (wake)
+		paxos_driver_wake(machine);
+	return err;
+}
+
+/* Returns -ETIMEDOUT while the caller should keep waiting. */
+static int sync_result(struct paxos_machine *machine, u64 ticket, u64 position)
+{
+	const struct sm_shared *shared = &machine->sm.shared;
+	int err = 0;
+
+	spin_lock_irq(&machine->lock);
+	if (shared->confirmed < ticket || shared->start < position)
+		err = shared->refusal ?: -ETIMEDOUT;
+	spin_unlock_irq(&machine->lock);
+	return err;
+}
+
+/**
+ * paxos_machine_sync - wait until the state is current
+ * @machine: the machine
+ * @timeout: in jiffies; 0 means the default of ten seconds
+ *
+ * After a success, the state contains every update that any host had applied before the call, so a
+ * read is linearizable.  It also contains all that this machine had queued.  Those stay queued
+ * after an error, and must not be submitted again.
+ *
+ * Context: process; sleeps, and a fatal signal ends the wait.  Not from a callback.
+ * Return: 0; -ETIMEDOUT; -EINTR; -ECANCELED: the machine was closed meanwhile; -EDEADLK: called
+ * from a callback; -EIO, -EOPNOTSUPP, -ESTALE or -EFBIG, as for paxos_machine_submit().
+ */
+int paxos_machine_sync(struct paxos_machine *machine, unsigned long timeout)
+{
+	u64 ticket, position;
+	long left;
+	int err;
+
+	if (current_work() == &machine->work)
+		return -EDEADLK;
+	left = min_t(unsigned long, timeout, MAX_SCHEDULE_TIMEOUT) ?:
+	       msecs_to_jiffies(PAXOS_TIMEOUT_DEFAULT_MS);
+	kref_get(&machine->refs);
+	spin_lock_irq(&machine->lock);
+	ticket = ++machine->sm.shared.wanted;
+	position = machine->sm.shared.end;
+	spin_unlock_irq(&machine->lock);
+	paxos_driver_wake(machine);
+	left = wait_event_killable_timeout(machine->wait,
+					   sync_result(machine, ticket, position) != -ETIMEDOUT,
+					   left);
+	err = left < 0 ? -EINTR : sync_result(machine, ticket, position);
+	paxos_driver_put(machine);
+	return err;
+}
+
+/**
+ * paxos_machine_info - get the progress of a machine
+ * @machine: the machine
+ * @info: filled in; the state itself may already be newer
+ *
+ * Context: as for paxos_machine_submit().
+ */
+void paxos_machine_info(struct paxos_machine *machine, struct paxos_machine_info *info)
+{
+	unsigned long flags;
+
+	spin_lock_irqsave(&machine->lock, flags);
+	*info = machine->sm.shared.info;
+	spin_unlock_irqrestore(&machine->lock, flags);
+}
+
+/**
+ * paxos_machine_close - stop replicating
+ * @machine: the machine, NULL or an ERR_PTR().  Only its callbacks may still begin calls on it
+ *
+ * Queued updates are discarded, and those in flight may still take effect; call
+ * paxos_machine_sync() first to keep them.  On return, no callback is running or will run again.
+ * This waits for neither a peer nor a disk.
+ *
+ * Context: as for paxos_machine_open().  Not from a callback.
+ */
+void paxos_machine_close(struct paxos_machine *machine)
+{
+	if (IS_ERR_OR_NULL(machine))
+		return;
+	mutex_lock(&machine->mutex);
+	machine->closed = true;
+	paxos_driver_detach(machine);
+	mutex_unlock(&machine->mutex);
+	spin_lock_irq(&machine->lock);
+	machine->sm.shared.refusal = -ECANCELED;
+	spin_unlock_irq(&machine->lock);
+	wake_up_all(&machine->wait);
+	spin_lock(&machines_lock);
+	hash_del(&machine->by_net);
+	spin_unlock(&machines_lock);
+	paxos_driver_put(machine);
+}

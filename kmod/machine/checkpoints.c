@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Checkpoints: collecting their parts from the log, restoring one, and writing one.
+ *
+ * A checkpoint is identified by its base, size and digest, not by its writer.  Its parts may be
+ * chosen in any order, and any node with the same bytes may supply the missing ones.
+ */
+#include "sm.h"
+
+#define PARTS_FLIGHT_MAX	32u
+#define TURN_ELECTIONS		2u	/* without a new part, after which the next node takes over */
+
+static u32 parts_of(u32 size)
+{
+	return (size + SM_PART_BYTES - 1) / SM_PART_BYTES;
+}
+
+static u32 part_length(u32 size, u32 index)
+{
+	return port_min(size - index * SM_PART_BYTES, SM_PART_BYTES);
+}
+
+/* The bytes of a checkpoint before the caller's state. */
+static u32 prefix_of(const struct sm *sm)
+{
+	return sm_is_raw(sm) ? 0 : sizeof(sm->writers);
+}
+
+static u64 contents_of(const struct sm_checkpoint *checkpoint)
+{
+	return (u64)checkpoint->size << 32 | checkpoint->digest;
+}
+
+static bool supersedes(const struct sm_checkpoint *a, const struct sm_checkpoint *b)
+{
+	return a->base != b->base ? a->base > b->base : contents_of(a) > contents_of(b);
+}
+
+static bool was_seen(const struct sm_checkpoints *c, u32 index)
+{
+	return c->seen[index / 8] & 1u << index % 8;
+}
+
+static void end_partial(struct sm_checkpoints *c)
+{
+	c->partial = (struct sm_checkpoint) {};
+	c->own = c->partial;
+	c->due_ms = 0;
+	c->start_ms = 0;
+	c->error = 0;
+}
+
+/* The known checkpoints may not be in the log any more. */
+void sm_checkpoints_forget(struct sm *sm)
+{
+	struct sm_checkpoints *c = &sm->checkpoints;
+
+	end_partial(c);
+	c->newest = (struct sm_checkpoint) {};
+	c->previous = c->newest;
+}
+
+/* ---- reading ---- */
+
+bool sm_part_is_valid(const struct sm_header *header, u32 length)
+{
+	u32 size = le32_to_cpu(header->size), index = le16_to_cpu(header->index);
+
+	return size <= sizeof(struct sm_writers) + PAXOS_STATE_BYTES_MAX &&
+	       index < parts_of(size) && length == part_length(size, index);
+}
+
+static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
+{
+	const u8 *buffer = sm->checkpoints.buffer;
+	u32 prefix = prefix_of(sm);
+
+	if (sm_fail(sm, SM_FAULT_RESTORE,
+		    sm->ops.restore(sm->ctx, buffer + prefix, checkpoint->size - prefix)))
+		return false;
+	memcpy(&sm->writers, buffer, prefix);
+	sm->slot = checkpoint->base;
+	sm->changed = checkpoint->base;
+	sm->cost = checkpoint->cost;
+	sm->restoring = 0;
+	sm_updates_restored(sm);
+	return true;
+}
+
+/*
+ * Process part @index of checkpoint @of, which is in slot @sm->next.  Returns false after an error.
+ *
+ * All parts of a checkpoint, and of any that supersedes it, follow its base.  A node whose log
+ * begins there thus reaches the same conclusion as the node that trimmed it.
+ */
+bool sm_part_apply(struct sm *sm, const struct sm_checkpoint *of, u32 index, const u8 *data,
+		   u32 length)
+{
+	struct sm_checkpoints *c = &sm->checkpoints;
+
+	if (of->base >= sm->next || of->base < c->newest.slot || of->base + 1 < sm->restoring ||
+	    of->size < prefix_of(sm) || supersedes(&c->partial, of))
+		return true;
+	if (of->size - prefix_of(sm) > sm->ops.state_max)
+		return !sm_fail(sm, SM_FAULT_LOG, -EOVERFLOW);
+	if (supersedes(of, &c->partial)) {
+		c->partial = *of;
+		c->missing = parts_of(of->size);
+		memset(c->seen, 0, sizeof(c->seen));
+	}
+	if (supersedes(of, &c->own))
+		c->own = (struct sm_checkpoint) {};
+	if (!was_seen(c, index)) {
+		c->seen[index / 8] |= 1u << index % 8;
+		c->missing--;
+		c->due_ms = 0;
+		if (sm->restoring)
+			memcpy(c->buffer + index * SM_PART_BYTES, data, length);
+	}
+	if (c->missing || (sm->restoring && port_crc(c->buffer, of->size) != of->digest))
+		return true;
+	if (sm->restoring && !restore(sm, &c->partial))
+		return false;
+	c->previous = c->newest;
+	c->newest = c->partial;
+	c->newest.slot = sm->next;
+	end_partial(c);
+	return true;
+}
+
+/* ---- writing ---- */
+
+/* Fill the buffer, and begin to write it. */
+static int save(struct sm *sm)
+{
+	struct sm_checkpoint own = { .base = sm->slot, .cost = sm->cost };
+	struct sm_checkpoints *c = &sm->checkpoints;
+	int length = sm->ops.save(sm->ctx, c->buffer + prefix_of(sm), sm->slot);
+	u32 unwritten;
+
+	if (length < 0 || length > sm->ops.state_max)
+		return length < 0 ? length : -EOVERFLOW;
+	memcpy(c->buffer, &sm->writers, prefix_of(sm));
+	own.size = prefix_of(sm) + length;
+	own.digest = port_crc(c->buffer, own.size);
+	unwritten = own.size;
+	if (sm->changed <= c->partial.base && contents_of(&own) == contents_of(&c->partial)) {
+		own = c->partial;
+		unwritten = port_min(own.size, c->missing * SM_PART_BYTES);
+	}
+	/* An attempt that cannot succeed would take the space for changing the members. */
+	if (!sm_space_fits(sm, unwritten))
+		return -ENOSPC;
+	c->own = own;
+	c->next = 0;
+	return 0;
+}
+
+/*
+ * The nodes take turns.  A barrier from the beginning of this one's turn shows that the group
+ * works, and that the others have really written nothing.
+ */
+static void start_if_due(struct sm *sm, u64 now_ms)
+{
+	struct sm_checkpoints *c = &sm->checkpoints;
+	u64 turns = sm->space.rank + (c->partial.size || c->error), start_ms;
+
+	if (!sm->view.serves || sm->slot < c->newest.slot || !sm_space_needs_checkpoint(sm)) {
+		c->due_ms = 0;
+		c->start_ms = 0;
+		return;
+	}
+	c->due_ms = c->due_ms ?: now_ms;
+	start_ms = c->due_ms + turns * TURN_ELECTIONS * sm->view.election_ms;
+	c->start_ms = now_ms >= start_ms ? start_ms : 0;
+	if (sm->confirmed.began_ms < start_ms)
+		return;
+	c->error = save(sm);
+	c->due_ms = 0;
+}
+
+bool sm_checkpoints_next(struct sm *sm, u64 now_ms, struct sm_request *request)
+{
+	const struct sm_flight *flight = &sm->flight[SM_LANE_PARTS];
+	struct sm_checkpoints *c = &sm->checkpoints;
+	struct sm_header header;
+	u32 length;
+
+	if (!c->own.size)
+		start_if_due(sm, now_ms);
+	if (!c->own.size || flight->resume_ms || flight->count == PARTS_FLIGHT_MAX)
+		return false;
+	if (sm_is_settled(sm, SM_LANE_PARTS))
+		c->next = 0;
+	while (!supersedes(&c->own, &c->partial) && was_seen(c, c->next))
+		c->next++;
+	if (c->next == parts_of(c->own.size))
+		return false;
+	header = (struct sm_header) {
+		.type = SM_PART,
+		.index = cpu_to_le16(c->next),
+		.size = cpu_to_le32(c->own.size),
+		.base = cpu_to_le64(c->own.base),
+		.cost = cpu_to_le64(c->own.cost),
+		.digest = cpu_to_le32(c->own.digest),
+	};
+	length = part_length(c->own.size, c->next);
+	memcpy(request->value + sizeof(header), c->buffer + c->next++ * SM_PART_BYTES, length);
+	sm_put_entry(sm, request, &header, length);
+	return true;
+}

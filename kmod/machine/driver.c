@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Runs a struct sm on a group.  One work item attaches the machine, reads the log, makes the
+ * requests and reports the result.  It waits for no request, so it never depends on a peer.
+ *
+ * The work item and the requests may outlast paxos_machine_close(), but no longer use the caller's
+ * code or data then.
+ */
+#define pr_fmt(fmt) "paxos: " fmt
+
+#include <linux/slab.h>
+#include <linux/vmalloc.h>
+
+#include "../../include/linux/paxos.h"
+#include "../disk/log.h"
+#include "../group.h"
+#include "driver.h"
+
+#define SLOTS_PER_RUN	64u
+#define REPORT_MS	500u
+
+struct call {
+	struct paxos_request request;
+	struct list_head node;		/* in the machine's @calls or @answered */
+	struct paxos_machine *machine;
+	enum sm_lane lane;
+};
+
+static u64 now_ms(void)
+{
+	return div_u64(ktime_get_coarse_ns(), NSEC_PER_MSEC) + 1;
+}
+
+static void free_machine(struct kref *refs)
+{
+	struct paxos_machine *machine = container_of(refs, struct paxos_machine, refs);
+
+	vfree(machine->sm.shared.ring);
+	vfree(machine);
+}
+
+void paxos_driver_put(struct paxos_machine *machine)
+{
+	kref_put(&machine->refs, free_machine);
+}
+
+/* Any context.  Another reference must last until this returns. */
+void paxos_driver_wake(struct paxos_machine *machine)
+{
+	kref_get(&machine->refs);
+	if (!queue_work(machine->queue, &machine->work))
+		paxos_driver_put(machine);
+}
+
+/* ---- requests ---- */
+
+static void call_done(struct paxos_request *request)
+{
+	struct call *call = container_of(request, struct call, request);
+	struct paxos_machine *machine = call->machine;
+
+	spin_lock_irq(&machine->lock);
+	list_move_tail(&call->node, &machine->answered);
+	spin_unlock_irq(&machine->lock);
+	paxos_driver_wake(machine);
+	paxos_driver_put(machine);
+}
+
+static void make_call(struct paxos_machine *machine, struct call *call)
+{
+	LIST_HEAD(requests);
+
+	kref_get(&machine->refs);
+	call->machine = machine;
+	call->request.done = call_done;
+	spin_lock_irq(&machine->lock);
+	list_add_tail(&call->node, &machine->calls);
+	spin_unlock_irq(&machine->lock);
+	list_add(&call->request.list, &requests);
+	if (!paxos_queue_add(&machine->at.group->queue, &requests))
+		return;
+	call->request.error = -ESHUTDOWN;
+	paxos_requests_complete(&requests);
+}
+
+static bool make_request(struct paxos_machine *machine, const struct sm_request *from)
+{
+	struct call *call = kzalloc(sizeof(*call), GFP_KERNEL);
+	struct paxos_buf *buf = NULL;
+
+	if (call && from->length)
+		buf = paxos_buf_alloc(from->length, GFP_KERNEL);
+	if (!call || (from->length && !buf)) {
+		kfree(call);
+		return false;
+	}
+	call->lane = from->lane;
+	call->request.kind = buf ? PAXOS_KIND_PROPOSE : PAXOS_KIND_BARRIER;
+	call->request.timeout_ms = from->timeout_ms;
+	call->request.value = buf;
+	call->request.data = buf ? memcpy(buf->data, from->value, from->length) : NULL;
+	call->request.length = from->length;
+	make_call(machine, call);
+	return true;
+}
+
+/* The claim holds back no slots.  It outlasts a reboot, so that a missing module is reported. */
+static bool make_claim(struct paxos_machine *machine)
+{
+	struct call *call = kzalloc(sizeof(*call), GFP_KERNEL);
+
+	if (!call)
+		return false;
+	call->request.kind = PAXOS_KIND_CLAIM_SET;
+	call->request.timeout_ms = PAXOS_TIMEOUT_MAX_MS;
+	strscpy(call->request.claim, PAXOS_MACHINE_CLAIM, sizeof(call->request.claim));
+	make_call(machine, call);
+	return true;
+}
+
+/* Returns true if there were any. */
+static bool make_requests(struct paxos_machine *machine)
+{
+	struct sm *sm = &machine->sm;
+	bool any = false;
+
+	for (; sm_next(sm, now_ms(), &machine->request); any = true)
+		if (!make_request(machine, &machine->request))
+			sm_answer(sm, machine->request.lane, -ENOMEM, 0, now_ms());
+	if (!machine->at.claimed && !sm_is_raw(sm) && sm->confirmed.began_ms) {
+		machine->at.claimed = make_claim(machine);
+		any = true;
+	}
+	return any;
+}
+
+static void take_answers(struct paxos_machine *machine)
+{
+	struct call *call, *next;
+	LIST_HEAD(answered);
+
+	spin_lock_irq(&machine->lock);
+	machine->running = true;
+	list_splice_init(&machine->answered, &answered);
+	spin_unlock_irq(&machine->lock);
+	list_for_each_entry_safe(call, next, &answered, node) {
+		if (call->request.kind != PAXOS_KIND_CLAIM_SET)
+			sm_answer(&machine->sm, call->lane, call->request.error, call->request.slot,
+				  now_ms());
+		kfree(call);
+	}
+}
+
+/* ---- the group ---- */
+
+/* Cancel the requests and leave the group, if there is one.  The caller holds the mutex. */
+void paxos_driver_detach(struct paxos_machine *machine)
+{
+	struct paxos_group *group = machine->at.group;
+	struct call *call;
+
+	if (!group)
+		return;
+	spin_lock_irq(&machine->lock);
+	list_for_each_entry(call, &machine->calls, node)
+		paxos_queue_abandon(&group->queue, &call->request);
+	spin_unlock_irq(&machine->lock);
+	paxos_reports_set_machine(group, NULL);
+	spin_lock(&group->link.lock);
+	WRITE_ONCE(group->link.machine, NULL);
+	WRITE_ONCE(group->link.works, false);
+	spin_unlock(&group->link.lock);
+	paxos_engine_wake(group);
+	paxos_group_drop(group);
+	machine->at = (struct paxos_attachment) {};
+	/* A group that has ended has answered every request. */
+	take_answers(machine);
+	sm_detach(&machine->sm);
+}
+
+static void attach(struct paxos_machine *machine)
+{
+	struct net *net = READ_ONCE(machine->net);
+	struct paxos_group *group = net ? paxos_group_find(net, machine->name) : NULL;
+
+	if (!group)
+		return;
+	machine->at.group = group;
+	spin_lock(&group->link.lock);
+	WRITE_ONCE(group->link.machine, machine);
+	spin_unlock(&group->link.lock);
+	/* The group may have ended before it could wake this machine. */
+	paxos_driver_wake(machine);
+}
+
+/* Does @log contain everything that was applied?  A salvaged log may. */
+static bool continues(const struct paxos_machine *machine, const struct paxos_log_identity *log)
+{
+	u64 slot = machine->sm.slot + !!machine->sm.offset;
+	unsigned int i;
+
+	for (i = 0; i < log->ancestors; i++)
+		if (!memcmp(log->ancestor[i].id, machine->log, sizeof(machine->log)))
+			return slot <= log->ancestor[i].through;
+	return !slot || !memcmp(log->id, machine->log, sizeof(machine->log));
+}
+
+/* A log has no identity before its first slot, which in mode basic needs a barrier. */
+static noinline void admit(struct paxos_machine *machine)
+{
+	struct paxos_attachment *at = &machine->at;
+	struct paxos_log_identity log;
+
+	if (sm_is_raw(&machine->sm) ? !paxos_group_has_owner(at->group) :
+				      at->group->kernel != PAXOS_KERNEL_MACHINE) {
+		at->refusal = -EOPNOTSUPP;
+	} else if (!paxos_group_identity(at->group, &log)) {
+		at->admitted = continues(machine, &log);
+		at->refusal = at->admitted ? 0 : -ESTALE;
+	}
+	if (at->admitted)
+		memcpy(machine->log, log.id, sizeof(machine->log));
+}
+
+static void follow_group(struct paxos_machine *machine)
+{
+	struct paxos_attachment *at = &machine->at;
+	struct paxos_machine_link *link;
+
+	if (at->group && READ_ONCE(at->group->gone))
+		paxos_driver_detach(machine);
+	if (!at->group)
+		attach(machine);
+	if (!at->group || at->views == READ_ONCE(at->group->link.views))
+		return;
+	if (!at->admitted)
+		admit(machine);
+	if (!at->admitted && (at->refusal || machine->sm.slot))
+		return;
+	link = &at->group->link;
+	spin_lock(&link->lock);
+	at->views = link->views;
+	sm_look(&machine->sm, &link->view);
+	spin_unlock(&link->lock);
+}
+
+/* Apply some slots, and return true if there may be more.  The machine may be closed meanwhile. */
+static bool learn(struct paxos_machine *machine)
+{
+	struct paxos_group *group = machine->at.group;
+	struct sm *sm = &machine->sm;
+	struct paxos_chosen chosen;
+	bool more = true;
+	u64 slot, first;
+	int i, err;
+
+	kref_get(&group->refs);
+	for (i = 0; i < SLOTS_PER_RUN && more && !sm_is_halted(sm); i++) {
+		slot = sm->next;
+		mutex_unlock(&machine->mutex);
+		cond_resched();
+		err = paxos_learners_read(group, slot, &chosen, &first);
+		mutex_lock(&machine->mutex);
+		if (machine->closed || err == PAXOS_NOT_YET || err == -ESHUTDOWN)
+			more = false;
+		else if (err == -ESTALE)
+			sm_trimmed(sm, first);
+		else if (err)
+			more = !sm_fail(sm, SM_FAULT_READ, err);
+		else
+			more = sm_apply(sm, chosen.entry.value.data,
+					chosen.type == PAXOS_ENTRY_VALUE ?
+					chosen.entry.value.length : 0);
+		if (!err)
+			paxos_buf_put(chosen.entry.value.buf);
+	}
+	paxos_group_drop(group);
+	return more && i == SLOTS_PER_RUN;
+}
+
+/* ---- reporting ---- */
+
+static noinline void report(struct paxos_machine *machine, const struct paxos_machine_info *info)
+{
+	struct paxos_report report = {
+		.ready = info->phase == PAXOS_MACHINE_READY, .applied = info->slot,
+	};
+
+	if (machine->at.refusal)
+		strscpy(report.error, machine->at.refusal == -ESTALE ?
+			"its state is from another log; reload the module to discard that state" :
+			"the group needs the setting kernel = machine on all hosts",
+			sizeof(report.error));
+	else
+		sm_explain(&machine->sm, report.error, sizeof(report.error));
+	if (info->error && info->error != machine->told.error)
+		pr_warn_ratelimited("group %s: %s: %s\n", machine->name, machine->sm.ops.name,
+				    report.error);
+	if (!sm_is_raw(&machine->sm))
+		paxos_reports_set_machine(machine->at.group, &report);
+	machine->at.reported_ms = now_ms();
+}
+
+static void tell_group(struct paxos_machine *machine, const struct paxos_machine_info *info)
+{
+	struct paxos_machine_link *link = &machine->at.group->link;
+	const struct sm *sm = &machine->sm;
+
+	WRITE_ONCE(link->trim, machine->at.admitted ? sm_trim_point(sm) : 0);
+	WRITE_ONCE(link->works, sm->view.members && !sm_is_halted(sm));
+	WRITE_ONCE(link->eager, sm_is_raw(sm) || sm->reading.began_ms);
+	if (info->phase != machine->told.phase || info->error != machine->told.error ||
+	    now_ms() >= machine->at.reported_ms + REPORT_MS)
+		report(machine, info);
+}
+
+/* Returns true if callers have added work.  Unless @running is set, they must wake the machine. */
+static bool exchange(struct paxos_machine *machine, bool running)
+{
+	struct sm_shared *shared = &machine->sm.shared;
+	bool more;
+
+	spin_lock_irq(&machine->lock);
+	more = sm_exchange(&machine->sm);
+	if (machine->at.refusal) {
+		shared->info.error = machine->at.refusal;
+		shared->refusal = machine->at.refusal;
+	}
+	machine->running = running;
+	spin_unlock_irq(&machine->lock);
+	return more;
+}
+
+/* Returns true if another run should follow. */
+static bool run(struct paxos_machine *machine)
+{
+	const struct paxos_machine_info *info = &machine->sm.shared.info;
+	bool more, requests;
+
+	follow_group(machine);
+	more = machine->at.admitted && learn(machine);
+	if (machine->closed)
+		return false;
+	exchange(machine, true);
+	requests = make_requests(machine);
+	more |= exchange(machine, false);
+	if (requests)
+		paxos_engine_wake(machine->at.group);
+	if (wq_has_sleeper(&machine->wait))
+		wake_up_all(&machine->wait);
+	if (machine->at.group)
+		tell_group(machine, info);
+	if (machine->sm.ops.changed && memcmp(info, &machine->told, sizeof(*info)))
+		machine->sm.ops.changed(machine->sm.ctx, info);
+	machine->told = *info;
+	return more;
+}
+
+void paxos_driver_run(struct work_struct *work)
+{
+	struct paxos_machine *machine = container_of(work, struct paxos_machine, work);
+	unsigned long memory = current->flags;
+
+	mutex_lock(&machine->mutex);
+	if (machine->queue == paxos_storage_workqueue && machine->at.group)
+		paxos_memory_begin(&machine->at.group->pins);
+	take_answers(machine);
+	if (!machine->closed && run(machine))
+		paxos_driver_wake(machine);
+	paxos_memory_end(memory);
+	mutex_unlock(&machine->mutex);
+	paxos_driver_put(machine);
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* struct paxos_machine, which api.c offers and driver.c runs. */
+#ifndef _PAXOS_MACHINE_DRIVER_H
+#define _PAXOS_MACHINE_DRIVER_H
+
+#include <linux/kref.h>
+#include <linux/mutex.h>
+#include <linux/wait.h>
+#include <linux/workqueue.h>
+
+#include "sm.h"
+
+/* A machine's state for one start of its group.  It is zero while there is no group. */
+struct paxos_attachment {
+	struct paxos_group *group;	/* with a reference */
+	u64 views;			/* of the link, when the last one was taken */
+	bool admitted;			/* the group's settings and log were checked */
+	int refusal;			/* the error from that check */
+	bool claimed;			/* the claim that marks this node as a server was requested */
+	u64 reported_ms;		/* time of the last report */
+};
+
+struct paxos_machine {
+	struct kref refs;		/* the caller, each request, and @work while it is queued */
+	struct hlist_node by_net;	/* see api.c */
+	struct net *net;		/* without a reference; NULL after its exit */
+	char name[PAXOS_NAME_MAX + 1];	/* of the group */
+	struct workqueue_struct *queue;
+	struct work_struct work;
+	wait_queue_head_t wait;		/* for changes of @sm.shared */
+
+	spinlock_t lock;		/* IRQ-safe; protects @sm.shared and the next three fields */
+	struct list_head calls, answered;
+	bool running;			/* @work will look at @sm.shared again */
+
+	/* Protects the rest.  It is held across the callbacks, but never across disk I/O. */
+	struct mutex mutex;
+	bool closed;
+	struct paxos_attachment at;
+	u8 log[16];			/* the identity of the log that was applied */
+	struct paxos_machine_info told;	/* what the caller was last told */
+	struct sm sm;
+	struct sm_request request;
+};
+
+void paxos_driver_run(struct work_struct *work);
+void paxos_driver_wake(struct paxos_machine *machine);
+void paxos_driver_put(struct paxos_machine *machine);
+void paxos_driver_detach(struct paxos_machine *machine);
+
+#endif /* _PAXOS_MACHINE_DRIVER_H */

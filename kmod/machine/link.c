@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * The engine's duties for a state machine: it keeps the machine's view of the group, wakes the
+ * machine, and tells retain.c how far the checkpoints let it trim.  The machine has no timer.
+ */
+#include "../disk/journal.h"
+#include "../disk/log.h"
+#include "../group.h"
+#include "driver.h"
+
+/* Under load, the updates of other hosts are collected for this long, to save context switches. */
+#define COLLECT_US	1000u
+
+void paxos_link_wake(struct paxos_machine_link *link)
+{
+	spin_lock(&link->lock);
+	if (link->machine)
+		paxos_driver_wake(link->machine);
+	spin_unlock(&link->lock);
+}
+
+static void view_peer(const struct paxos_group *group, struct sm_member *member)
+{
+	const struct paxos_peer_report *peer = paxos_reports_of(&group->reports, member->node);
+	const struct paxos_reported_claim *claim;
+
+	/* A machine with its own format sends no report. */
+	member->runs = group->kernel != PAXOS_KERNEL_MACHINE;
+	if (!peer)
+		return;
+	member->size = peer->report.size;
+	member->used = peer->report.used;
+	member->trim = peer->report.trim;
+	member->needs = peer->report.wanted;
+	for (claim = peer->report.claim; claim < peer->report.claim + peer->report.claims; claim++)
+		member->runs |= claim->report.presence == PAXOS_PRESENCE_RUNNING &&
+				claim->report.ready;
+}
+
+static void update_view(struct paxos_group *group)
+{
+	struct paxos_machine_link *link = &group->link;
+	struct sm_view *view = &link->view;
+	u32 i;
+
+	spin_lock(&link->lock);
+	sm_view_init(view, &group->published.view, group->mode == PAXOS_MODE_BASIC);
+	view->serves &= group->phase == PAXOS_PHASE_RUNNING;
+	view->trim_due = group->published.trim_due;
+	view->scarce = group->fx->journal_scarce;
+	view->election_ms = group->election_ms;
+	view->member[0].node = group->node;
+	view->member[0].trim = paxos_log_first(group->log) - 1;
+	view->member[0].size = paxos_journal_size(group->journal);
+	view->member[0].used = paxos_journal_used(group->journal);
+	for (i = 1; i < view->members; i++)
+		view_peer(group, &view->member[i]);
+	link->views++;
+	spin_unlock(&link->lock);
+}
+
+/* Called at the end of each run, after the time of the next one was set. */
+void paxos_link_poll(struct paxos_group *group)
+{
+	u64 delivered = paxos_log_delivered(group->log);
+	struct paxos_machine_link *link = &group->link;
+
+	if (group->phase == PAXOS_PHASE_STARTING)
+		return;
+	if (group->viewed) {
+		update_view(group);
+	} else if (delivered == link->announced) {
+		return;
+	} else if (!READ_ONCE(link->eager) && group->now_us < link->woken_us + COLLECT_US) {
+		group->engine.wake_us = min(group->engine.wake_us, link->woken_us + COLLECT_US);
+		return;
+	}
+	link->announced = delivered;
+	link->woken_us = group->now_us;
+	paxos_link_wake(link);
+}
+
+/* The slot through which the log's checkpoints let this node trim. */
+u64 paxos_link_trim_point(struct paxos_group *group)
+{
+	struct paxos_machine_link *link = &group->link;
+	bool works = READ_ONCE(link->works);
+	u64 through = works ? READ_ONCE(link->trim) : 0;
+
+	/* If a machine is too slow, it must restore a checkpoint, and its node keeps voting. */
+	if (group->kernel == PAXOS_KERNEL_MACHINE && (!works || link->view.scarce))
+		through = max(through, sm_follow_trims(&link->awaited, &link->view));
+	return through;
+}
+
+/* The slot that this node should skip to, or 0. */
+u64 paxos_link_skip_point(struct paxos_group *group)
+{
+	if (group->kernel == PAXOS_KERNEL_MACHINE)
+		return sm_skip_point(&group->link.view, paxos_link_trim_point(group));
+	/* The peers in a lock group may be too old to report their trim points. */
+	return READ_ONCE(group->link.works) ? group->published.view.snapshot : 0;
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/* A group's side of its state machine. */
+#ifndef _PAXOS_MACHINE_LINK_H
+#define _PAXOS_MACHINE_LINK_H
+
+#include <linux/spinlock.h>
+
+#include "view.h"
+
+struct net;
+struct paxos_group;
+struct paxos_machine;
+
+struct paxos_machine_link {
+	spinlock_t lock;		/* protects the next three fields */
+	struct paxos_machine *machine;	/* or NULL */
+	struct sm_view view;		/* only the engine changes it */
+	u64 views;			/* counts those changes */
+
+	/* Written by the machine, and read by the engine without a lock. */
+	bool works;			/* it follows this log */
+	bool eager;			/* it waits for the next slot */
+	u64 trim;			/* see sm_trim_point() */
+
+	/* Under the engine lock. */
+	u64 announced;			/* the last slot that the machine was woken for */
+	u64 woken_us;
+	struct sm_checkpoint awaited;	/* see sm_follow_trims() */
+};
+
+/* Under the engine lock. */
+void paxos_link_poll(struct paxos_group *group);
+u64 paxos_link_trim_point(struct paxos_group *group);
+u64 paxos_link_skip_point(struct paxos_group *group);
+
+void paxos_link_wake(struct paxos_machine_link *link);
+
+/* api.c */
+void paxos_machines_announce(struct net *net, const char *name);
+void paxos_machines_forget(struct net *net);
+
+#endif /* _PAXOS_MACHINE_LINK_H */

@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Follows the log, passes its entries to updates.c and checkpoints.c, and collects their requests.
+ * This file also runs the barriers, and derives what the caller is told.
+ */
+#include "sm.h"
+
+/* A restart replays about this much journal, unless the state is large or a journal is small. */
+#define INTERVAL	(64u << 20)
+/* Raw entries are few and small, and the journal can move about this much during an outage. */
+#define INTERVAL_RAW	(1u << 20)
+#define RAW_TIMEOUT_MS	1000u
+
+/* @nonce must be random.  The caller's state must be the initial one. */
+void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 nonce, u8 *ring,
+	     u8 *buffer)
+{
+	memset(sm, 0, sizeof(*sm));
+	sm->ops = *ops;
+	sm->ctx = ctx;
+	sm->name = port_crc(ops->name, strlen(ops->name));
+	sm->next = 1;
+	sm->shared.ring = ring;
+	sm->updates.nonce = nonce;
+	sm->checkpoints.buffer = buffer;
+	sm->space.interval = sm_is_raw(sm) ? INTERVAL_RAW : INTERVAL;
+}
+
+/* The node has stopped.  The machine continues at @sm->next when sm_look() is called again. */
+void sm_detach(struct sm *sm)
+{
+	enum sm_lane lane;
+
+	memset(&sm->view, 0, sizeof(sm->view));
+	sm->reading.began_ms = 0;
+	sm->confirmed.began_ms = 0;
+	/* A salvage may discard any slot that is not applied, including a checkpoint's parts. */
+	for (lane = 0; lane < SM_LANES; lane++)
+		sm->flight[lane].slot = 0;
+	if (sm->restoring || sm->checkpoints.newest.slot > sm->slot) {
+		sm_checkpoints_forget(sm);
+		sm->next = sm->slot + 1;
+	}
+	sm->restoring = 0;
+}
+
+/* Record the result of an attempt at slot @sm->next.  Returns true if it is an error. */
+bool sm_fail(struct sm *sm, enum sm_fault fault, int error)
+{
+	sm->error = error > 0 ? -EINVAL : error;
+	sm->fault = fault;
+	return error;
+}
+
+/* ---- the log ---- */
+
+/* Slot @sm->next has been trimmed, and the log now begins at @first. */
+void sm_trimmed(struct sm *sm, u64 first)
+{
+	sm->next = first;
+	sm->error = 0;
+	/* Nothing is proposed in slot 1, so that log needs no checkpoint. */
+	if (first == 2) {
+		sm->slot = 1;
+		return;
+	}
+	sm->restoring = first;
+	sm->confirmed.began_ms = 0;
+	sm_checkpoints_forget(sm);
+}
+
+/* Returns the type of the entry, -EPROTONOSUPPORT or -EINVAL. */
+static int parse(const struct sm *sm, const u8 *value, u32 length, struct sm_header *header)
+{
+	if (length < offsetof(struct sm_header, type))
+		return -EINVAL;
+	memcpy(header, value, port_min(length, sizeof(*header)));
+	if (le32_to_cpu(header->magic) != SM_MAGIC)
+		return -EINVAL;
+	if (header->version > SM_VERSION)
+		return -EPROTONOSUPPORT;
+	if (length <= sizeof(*header) || le32_to_cpu(header->name) != sm->name)
+		return -EINVAL;
+	length -= sizeof(*header);
+	if (header->type == SM_UPDATES && header->index &&
+	    sm_updates_are_valid(value + sizeof(*header), length))
+		return SM_UPDATES;
+	return header->type == SM_PART && sm_part_is_valid(header, length) ? SM_PART : -EINVAL;
+}
+
+/* The same for the caller's own format, in which a checkpoint has a single part. */
+static int parse_raw(const struct sm *sm, const u8 *value, u32 length, struct sm_header *header)
+{
+	u64 base = 0;
+	int result = sm->ops.parse(value, length, &base);
+
+	if (result <= 0)
+		return result ?: SM_UPDATES;
+	header->base = cpu_to_le64(base);
+	header->cost = cpu_to_le64(sm->cost);
+	header->size = cpu_to_le32(length);
+	header->digest = cpu_to_le32(port_crc(value, length));
+	return sm_part_is_valid(header, length) ? SM_PART : -EINVAL;
+}
+
+static bool apply_value(struct sm *sm, const u8 *value, u32 length)
+{
+	u32 skip = sm_is_raw(sm) ? 0 : sizeof(struct sm_header);
+	struct sm_header header = {};
+	struct sm_checkpoint of;
+	int type;
+
+	type = skip ? parse(sm, value, length, &header) : parse_raw(sm, value, length, &header);
+	if (type == -EPROTONOSUPPORT)
+		return !sm_fail(sm, SM_FAULT_LOG, type);
+	/* Another application's log must not be written to or trimmed.  A stray value is skipped. */
+	if (type < 0)
+		return sm->used || sm->restoring || !sm_fail(sm, SM_FAULT_LOG, -EMEDIUMTYPE);
+	sm->used = true;
+	if (type == SM_UPDATES)
+		return sm->restoring || sm_updates_apply(sm, &header, value + skip, length - skip);
+	of = (struct sm_checkpoint) {
+		.base = le64_to_cpu(header.base),
+		.cost = le64_to_cpu(header.cost),
+		.size = le32_to_cpu(header.size),
+		.digest = le32_to_cpu(header.digest),
+	};
+	return sm_part_apply(sm, &of, le16_to_cpu(header.index), value + skip, length - skip);
+}
+
+/*
+ * Process slot @sm->next; @length is 0 if it has no value.  Returns false if the machine cannot
+ * continue now.  Restoring a checkpoint moves @sm->next back.
+ */
+bool sm_apply(struct sm *sm, const u8 *value, u32 length)
+{
+	bool searching = sm->restoring;
+
+	if (sm_is_halted(sm))
+		return false;
+	sm->error = 0;
+	if (length && !apply_value(sm, value, length))
+		return false;
+	if (!searching) {
+		sm->slot = sm->next;
+		sm->cost += sm_cost(length);
+	}
+	sm->next = (sm->restoring ? sm->next : sm->slot) + 1;
+	return true;
+}
+
+/* ---- requests ---- */
+
+/* Complete the proposal @request, whose @length bytes of data follow the space for @header. */
+void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_header *header,
+		  u32 length)
+{
+	request->lane = header->type == SM_PART ? SM_LANE_PARTS : SM_LANE_UPDATES;
+	request->length = length;
+	/* The node repeats a proposal even after its timeout, so copies would pile up. */
+	request->timeout_ms = PAXOS_TIMEOUT_MAX_MS;
+	if (sm_is_raw(sm)) {
+		memmove(request->value, request->value + sizeof(*header), length);
+		if (header->type == SM_UPDATES)
+			request->timeout_ms = port_max(sm->view.election_ms, RAW_TIMEOUT_MS);
+		return;
+	}
+	header->magic = cpu_to_le32(SM_MAGIC);
+	header->version = SM_VERSION;
+	header->name = cpu_to_le32(sm->name);
+	memcpy(request->value, header, sizeof(*header));
+	request->length += sizeof(*header);
+}
+
+static bool next_barrier(struct sm *sm, u64 now_ms, struct sm_request *request)
+{
+	if (!sm_is_settled(sm, SM_LANE_BARRIER) || sm->flight[SM_LANE_BARRIER].resume_ms)
+		return false;
+	if (sm->confirmed.began_ms >= port_max(sm->checkpoints.start_ms, 1) &&
+	    sm->confirmed.ticket == sm->wanted)
+		return false;
+	sm->reading = (struct sm_read) { .ticket = sm->wanted, .began_ms = now_ms };
+	request->lane = SM_LANE_BARRIER;
+	request->timeout_ms = PAXOS_TIMEOUT_DEFAULT_MS;
+	request->length = 0;
+	return true;
+}
+
+/* Call this after any other call, until it returns false, and make each @request. */
+bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request)
+{
+	bool proposes;
+	u32 lane;
+
+	if (!sm->view.members || sm_is_halted(sm))
+		return false;
+	for (lane = 0; lane < SM_LANES; lane++)
+		if (sm_is_settled(sm, lane) && now_ms >= sm->flight[lane].resume_ms)
+			sm->flight[lane].resume_ms = 0;
+	if (sm->reading.began_ms && !sm->restoring && sm_is_settled(sm, SM_LANE_BARRIER)) {
+		sm->confirmed = sm->reading;
+		sm->reading.began_ms = 0;
+	}
+	/* Propose nothing in slot 1, nor before the log was read once, since it may be foreign. */
+	proposes = sm->confirmed.began_ms && sm->slot && !sm->error && !sm->offset;
+	if (!(proposes && (sm_checkpoints_next(sm, now_ms, request) ||
+			   sm_updates_next(sm, request))) &&
+	    !next_barrier(sm, now_ms, request))
+		return false;
+	sm->flight[request->lane].count++;
+	return true;
+}
+
+/* A request has ended.  Only the log shows whether a proposal has taken effect. */
+void sm_answer(struct sm *sm, enum sm_lane lane, int error, u64 slot, u64 now_ms)
+{
+	struct sm_flight *flight = &sm->flight[lane];
+
+	flight->count--;
+	if (!error)
+		flight->slot = port_max(flight->slot, slot);
+	else if (lane != SM_LANE_UPDATES || !sm_is_raw(sm))
+		flight->resume_ms = now_ms + SM_RETRY_MS;
+	if (error && lane == SM_LANE_BARRIER)
+		sm->reading.began_ms = 0;
+}
+
+/* ---- what the caller is told ---- */
+
+static const char *describe_error(const struct sm *sm)
+{
+	switch (sm->fault) {
+	case SM_FAULT_READ:
+		return "cannot read the log";
+	case SM_FAULT_APPLY:
+		return "apply() has failed";
+	case SM_FAULT_RESTORE:
+		return "restore() has failed";
+	case SM_FAULT_LOG:
+		break;
+	}
+	if (sm->error == -EOVERFLOW)
+		return "a checkpoint exceeds state_max; load the module as on the other hosts";
+	if (sm->error == -ESTALE)
+		return "the outcome of its pending updates is unknown; reload the module";
+	return sm->error == -EMEDIUMTYPE ? "the log belongs to another application" :
+					   "the log has a newer format; upgrade this host";
+}
+
+/* Has a search passed the end of the log, as a barrier found it after the last trim? */
+static bool lacks_checkpoint(const struct sm *sm)
+{
+	u64 end = sm->flight[SM_LANE_BARRIER].slot;
+
+	return sm->restoring && end + 1 >= sm->restoring && sm->next > end &&
+	       sm->next > sm->view.commit && sm->view.serves && !sm->checkpoints.partial.size;
+}
+
+/* Returns the machine's fault or 0, and describes a fault in @text, whose @size may be 0. */
+int sm_explain(const struct sm *sm, char *text, size_t size)
+{
+	int error = sm->checkpoints.error;
+
+	if (sm->error) {
+		snprintf(text, size, "%s (slot %llu, error %d)", describe_error(sm),
+			 (unsigned long long)sm->next, sm->error);
+		return sm->error;
+	}
+	if (!sm->view.members)
+		return 0;
+	if (sm->space.too_small) {
+		snprintf(text, size, "the journal of node %u is too small; the state needs %llu MiB",
+			 sm->space.too_small, (unsigned long long)(sm_space_needed(sm) >> 20));
+		return -EFBIG;
+	}
+	if (lacks_checkpoint(sm)) {
+		snprintf(text, size, "the log is trimmed, and has no checkpoint of this module");
+		return -ENODATA;
+	}
+	if (error)
+		snprintf(text, size, "cannot write a checkpoint: %s (error %d)",
+			 error == -ENOSPC ? "the journal is full" : "save() has failed", error);
+	return error;
+}
+
+static enum paxos_machine_phase phase_of(const struct sm *sm)
+{
+	if (sm_is_halted(sm))
+		return PAXOS_MACHINE_HALTED;
+	if (!sm->view.members)
+		return PAXOS_MACHINE_DETACHED;
+	if (sm->restoring)
+		return PAXOS_MACHINE_RESTORING;
+	if (!sm->view.serves || !sm->confirmed.began_ms || sm->error || !sm->space.size ||
+	    (sm->checkpoints.error && !sm_space_for_updates(sm)))
+		return PAXOS_MACHINE_STALE;
+	return PAXOS_MACHINE_READY;
+}
+
+/* Take the new updates and reads, and publish the progress.  Returns true if there are new ones. */
+bool sm_exchange(struct sm *sm)
+{
+	struct sm_shared *shared = &sm->shared;
+	bool more = sm->updates.end != shared->end || sm->wanted != shared->wanted;
+
+	sm->updates.end = shared->end;
+	sm->wanted = shared->wanted;
+	shared->start = sm->updates.acked;
+	shared->confirmed = sm->confirmed.ticket;
+	shared->info = (struct paxos_machine_info) {
+		.slot = sm->slot,
+		.acknowledged = sm->updates.acknowledged,
+		.state_limit = sm->space.limit,
+		.phase = phase_of(sm),
+		.error = sm_explain(sm, NULL, 0),
+		.node = sm->view.member[0].node,
+		.leader = sm->view.leader,
+	};
+	shared->refusal = sm_is_halted(sm) ? -EIO : sm->view.members && !sm->space.size ? -EFBIG : 0;
+	return more;
+}

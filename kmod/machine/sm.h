@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: GPL-2.0 */
+/*
+ * The logic of a replicated state machine; README.md has the protocol.  It does no I/O, reads no
+ * clock, allocates nothing and takes no lock, so it also runs in the simulator.  The caller
+ * serializes all calls, except where stated.  Times are milliseconds, and never 0.
+ */
+#ifndef _PAXOS_MACHINE_SM_H
+#define _PAXOS_MACHINE_SM_H
+
+#include <linux/errno.h>
+
+#include "format.h"
+#include "view.h"
+#include "../../include/linux/paxos_machine.h"
+
+#define SM_RETRY_MS	100u
+#define SM_PARTS_MAX	(PAXOS_STATE_BYTES_MAX / SM_PART_BYTES + 2)
+
+enum sm_lane { SM_LANE_UPDATES, SM_LANE_PARTS, SM_LANE_BARRIER, SM_LANES };
+
+/* The requests of one lane. */
+struct sm_flight {
+	u32 count;			/* without an answer */
+	u64 slot;			/* the highest slot in an answer */
+	u64 resume_ms;			/* not 0: one has failed, so the lane drains and pauses */
+};
+
+/* A request for the group.  sm_answer() must follow, also if it cannot be made. */
+struct sm_request {
+	enum sm_lane lane;
+	u32 timeout_ms;
+	u32 length;
+	u8 value[PAXOS_VALUE_MAX];
+};
+
+/*
+ * The part that callers in other contexts share, under their own lock.  Positions count the bytes
+ * that were ever queued, and tickets count the linearizable reads.
+ */
+struct sm_shared {
+	u8 *ring;			/* PAXOS_QUEUE_BYTES */
+	u64 start, end;			/* positions of the pending updates */
+	u64 wanted, confirmed;		/* the newest ticket, and the newest that is satisfied */
+	int refusal;			/* the error for new updates, or 0 */
+	struct paxos_machine_info info;
+};
+
+/* This machine's own updates.  A batch's id is @nonce plus the position of its end. */
+struct sm_updates {
+	u64 nonce;
+	u16 node;			/* under which they are written */
+	u64 acked, sent, end;		/* positions */
+	u64 doubt;			/* the highest that @sent has been */
+	u64 acknowledged;		/* the number of updates before @acked */
+};
+
+/* A barrier, by the reads that it satisfies. */
+struct sm_read {
+	u64 ticket;
+	u64 began_ms;			/* 0: there is none */
+};
+
+struct sm_checkpoints {
+	struct sm_checkpoint newest, previous;
+	/* The incomplete one in the log; its size is 0 if there is none. */
+	struct sm_checkpoint partial;
+	u32 missing;			/* the number of its parts that are not in @seen */
+	u8 seen[SM_PARTS_MAX / 8 + 1];
+	/* The one that this machine writes from @buffer; its size is 0 if there is none. */
+	struct sm_checkpoint own;
+	u32 next;			/* part of @own */
+	u64 due_ms;			/* since when one has been due without progress, or 0 */
+	u64 start_ms;			/* this machine's turn; 0: it has not come */
+	int error;			/* why the last attempt failed */
+	u8 *buffer;			/* sm_buffer_size() */
+};
+
+/* The conclusions from the last view. */
+struct sm_space {
+	u64 size;			/* usable bytes of the smallest journal that counts, or 0 */
+	u64 used;			/* of @size, in the proportion of the fullest journal */
+	u64 interval;			/* the cost of the log between the checkpoints of a small state */
+	u64 needed;			/* a member waits for a trim through this slot */
+	u32 limit;			/* see paxos_machine_info.state_limit */
+	u16 too_small;			/* a node whose journal cannot hold the state, or 0 */
+	u32 rank;			/* the number of nodes that would write a checkpoint first */
+};
+
+/* What a machine is stuck at.  paxos_machine_info.error has the number. */
+enum sm_fault { SM_FAULT_LOG, SM_FAULT_READ, SM_FAULT_APPLY, SM_FAULT_RESTORE };
+
+struct sm {
+	struct paxos_machine_ops ops;
+	void *ctx;
+	u32 name;
+	struct sm_shared shared;
+
+	u64 next;			/* the slot to pass to sm_apply() */
+	u32 offset;			/* bytes of its batch that are already applied */
+	u64 slot;			/* the last slot that was applied */
+	u64 changed;			/* no later slot has changed the state */
+	u64 cost;			/* of the log through @slot */
+	u64 restoring;			/* the log's first slot while a checkpoint is needed, or 0 */
+	bool used;			/* the log has had a valid entry */
+	int error;			/* why slot @next was not applied */
+	enum sm_fault fault;
+	struct sm_writers writers;
+
+	struct sm_view view;		/* without members while detached */
+	struct sm_space space;
+	struct sm_updates updates;
+	struct sm_checkpoints checkpoints;
+	struct sm_flight flight[SM_LANES];
+	u64 wanted;			/* copy of @shared.wanted */
+	struct sm_read reading, confirmed;
+};
+
+/* Does the caller have its own entry format? */
+static inline bool sm_is_raw(const struct sm *sm)
+{
+	return sm->ops.parse;
+}
+
+static inline bool sm_is_halted(const struct sm *sm)
+{
+	return sm->error && sm->error != -ENOMEM && sm->error != -EAGAIN &&
+	       sm->fault != SM_FAULT_READ;
+}
+
+/* Has every request of @lane been answered, and has the log been applied that far? */
+static inline bool sm_is_settled(const struct sm *sm, enum sm_lane lane)
+{
+	return !sm->flight[lane].count && sm->slot >= sm->flight[lane].slot;
+}
+
+/* An estimate of the journal space for a value that is written alone, with padding and parity. */
+static inline u64 sm_cost(u32 length)
+{
+	return 4096 + length + length / 16 + port_min(length, 4096);
+}
+
+static inline size_t sm_buffer_size(const struct paxos_machine_ops *ops)
+{
+	return sizeof(struct sm_writers) + ops->state_max;
+}
+
+/* The interface.  The first two calls need the lock of @shared. */
+int sm_submit(struct sm_shared *shared, const void *value, size_t length);
+bool sm_exchange(struct sm *sm);
+void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 nonce, u8 *ring,
+	     u8 *buffer);
+void sm_look(struct sm *sm, const struct sm_view *view);
+void sm_detach(struct sm *sm);
+bool sm_apply(struct sm *sm, const u8 *value, u32 length);
+void sm_trimmed(struct sm *sm, u64 first);
+bool sm_fail(struct sm *sm, enum sm_fault fault, int error);
+bool sm_next(struct sm *sm, u64 now_ms, struct sm_request *request);
+void sm_answer(struct sm *sm, enum sm_lane lane, int error, u64 slot, u64 now_ms);
+u64 sm_trim_point(const struct sm *sm);
+int sm_explain(const struct sm *sm, char *text, size_t size);
+
+/* Internal. */
+void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_header *header,
+		  u32 length);
+bool sm_updates_are_valid(const u8 *data, u32 length);
+bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length);
+void sm_updates_restored(struct sm *sm);
+bool sm_updates_next(struct sm *sm, struct sm_request *request);
+bool sm_part_is_valid(const struct sm_header *header, u32 length);
+bool sm_part_apply(struct sm *sm, const struct sm_checkpoint *of, u32 index, const u8 *data,
+		   u32 length);
+void sm_checkpoints_forget(struct sm *sm);
+bool sm_checkpoints_next(struct sm *sm, u64 now_ms, struct sm_request *request);
+u64 sm_space_for_updates(const struct sm *sm);
+bool sm_space_needs_checkpoint(const struct sm *sm);
+bool sm_space_fits(const struct sm *sm, u32 size);
+u64 sm_space_needed(const struct sm *sm);
+
+#endif /* _PAXOS_MACHINE_SM_H */

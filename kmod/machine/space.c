@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Journal space: when updates must wait, when a checkpoint is due, and how far a node may trim.
+ *
+ * The peers' reports are too late for a burst, so the log's cost is counted too.  The cost alone
+ * would miss the space that elections use.  README.md lists the thresholds.
+ */
+#include "../core/format/record.h"
+#include "sm.h"
+
+#define MIB		(1ull << 20)
+#define UNUSABLE	(3 * MIB)	/* of a journal: PAXOS_RING_LOW, and space for elections */
+#define STATES		8u		/* that the rest of a journal must hold */
+
+static u64 excess(u64 a, u64 b)
+{
+	return a - port_min(a, b);
+}
+
+static u64 usable(const struct sm_member *member)
+{
+	return excess(member->size, UNUSABLE);
+}
+
+static u64 checkpoint_cost(u32 size)
+{
+	return size / SM_PART_BYTES * sm_cost(PAXOS_VALUE_MAX) + sm_cost(size % SM_PART_BYTES);
+}
+
+/* The size of a device for this machine, with its superblocks, in whole MiB. */
+u64 sm_space_needed(const struct sm *sm)
+{
+	return (STATES * (u64)sm->ops.state_max + UNUSABLE + 2 * MIB - 1) & ~(MIB - 1);
+}
+
+/* Begin @view with what the core knows.  The caller adds the journals, @runs and the timeout. */
+void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basic)
+{
+	const struct paxos_peer_view *peer;
+
+	memset(view, 0, sizeof(*view));
+	view->serves = node->state == PAXOS_STATE_OK &&
+		       (node->leader || basic ||
+			node->reason_code == PAXOS_REASON_LEADER_UNREACHABLE);
+	view->leader = node->leader;
+	view->durable = port_min(node->durable, node->delivered);
+	view->commit = node->commit;
+	view->members = 1;
+	for (peer = node->peer; peer < node->peer + node->peers; peer++) {
+		if (!peer->self && !peer->member && !peer->up)
+			continue;
+		view->member[peer->self ? 0 : view->members++] = (struct sm_member) {
+			.node = peer->node, .voter = peer->voter, .up = peer->up || peer->self,
+			.listed = peer->member || peer->self,
+		};
+		if (peer->up)
+			view->commit = port_max(view->commit, peer->commit);
+	}
+	view->member[0].needs = node->snapshot;
+}
+
+/* The leader writes a checkpoint first, because its parts need no forwarding. */
+static u32 order_of(const struct sm_view *view, const struct sm_member *member)
+{
+	return member->node == view->leader ? 0 : member->node;
+}
+
+/* A follower that has yet to trim as far as this node will free its space without help. */
+static bool usage_counts(const struct sm_view *view, const struct sm_member *member)
+{
+	return member->up && (member->trim >= view->member[0].trim || member->node == view->leader);
+}
+
+/* Take a new @view of the group.  Call this at least once in each election timeout. */
+void sm_look(struct sm *sm, const struct sm_view *view)
+{
+	struct sm_space space = { .interval = sm->space.interval, .limit = PAXOS_STATE_BYTES_MAX };
+	const struct sm_member *self = view->member, *member;
+	u32 voters = 0, small_voters = 0;
+	u64 fullest = 0;
+
+	for (member = self; member < self + view->members; member++) {
+		if (!member->listed)
+			continue;
+		voters += member->voter;
+		space.rank += member->up && member->runs &&
+			      order_of(view, member) < order_of(view, self);
+		if (member->up)
+			space.needed = port_max(space.needed, member->needs);
+		if (!member->size)
+			continue;
+		space.limit = port_min(space.limit, usable(member) / STATES);
+		if (usable(member) / STATES < sm->ops.state_max) {
+			space.too_small = space.too_small ?: member->node;
+			small_voters += member->voter;
+			continue;
+		}
+		space.size = port_min(space.size ?: ~0ull, usable(member));
+		if (usage_counts(view, member))
+			fullest = port_max(fullest, member->used * 1024 / usable(member));
+	}
+	if (small_voters && 2 * small_voters >= voters)
+		space.size = 0;
+	space.used = space.size / 1024 * fullest;
+	sm->space = space;
+	sm->view = *view;
+}
+
+/* The space that is in use if the log is kept from the base of @checkpoint on. */
+static u64 used_since(const struct sm *sm, const struct sm_checkpoint *checkpoint)
+{
+	return port_max(sm->space.used, excess(sm->cost, checkpoint->cost));
+}
+
+/* The bytes of updates that this node may have in flight.  The second half is for checkpoints. */
+u64 sm_space_for_updates(const struct sm *sm)
+{
+	return excess(sm->space.size / 2, used_since(sm, &sm->checkpoints.newest)) /
+	       sm->view.members;
+}
+
+bool sm_space_needs_checkpoint(const struct sm *sm)
+{
+	const struct sm_checkpoint *newest = &sm->checkpoints.newest;
+	u64 cost = checkpoint_cost(newest->size), trim = sm->view.member[0].trim;
+	const struct sm_space *space = &sm->space;
+
+	if (!space->size)
+		return false;
+	if (space->needed > newest->base && sm->slot >= space->needed)
+		return true;
+	/* The log is trimmed as far as it can be.  Older lock modules need one in any trimmed log. */
+	if (trim >= newest->base && (space->used >= space->size / 8 * 3 || (trim && !newest->slot)))
+		return true;
+	return excess(sm->cost, newest->cost + cost) >=
+	       port_min(space->size / 6, port_max(space->interval, 4 * cost));
+}
+
+/* Does this node's journal have space for @size bytes of a checkpoint? */
+bool sm_space_fits(const struct sm *sm, u32 size)
+{
+	const struct sm_member *self = sm->view.member;
+
+	return self->used + checkpoint_cost(size) + PAXOS_RING_LOW <= self->size;
+}
+
+/*
+ * The slot through which this node may trim.  The newest checkpoint is used only if the space is
+ * needed, so that a peer that lags a little can still catch up.
+ */
+u64 sm_trim_point(const struct sm *sm)
+{
+	const struct sm_checkpoints *c = &sm->checkpoints;
+	bool due = sm->view.trim_due || sm->space.needed > sm->view.member[0].trim ||
+		   used_since(sm, &c->previous) >= sm->space.size / 4;
+	u64 durable = sm->view.durable;
+
+	if (sm_is_halted(sm))
+		return 0;
+	if (due && c->newest.slot && durable >= c->newest.slot)
+		return c->newest.base;
+	if (c->previous.slot && durable >= c->previous.slot)
+		return c->previous.base;
+	/*
+	 * The journal can reclaim space during an outage only in a log that has been trimmed
+	 * before.  All of the log must have been read, since it may be foreign.
+	 */
+	return sm->view.trim_due && durable && sm->slot >= durable;
+}
+
+/*
+ * The same for a node without a working machine, such as a tie-breaker.  Any peer's trim point is
+ * the base of a chosen checkpoint.  Unless space is scarce, the node first waits until it has that
+ * checkpoint itself.  @awaited keeps the state between calls, and is zeroed at first.
+ */
+u64 sm_follow_trims(struct sm_checkpoint *awaited, const struct sm_view *view)
+{
+	u64 trim = 0;
+	u32 i;
+
+	for (i = 1; i < view->members; i++)
+		if (view->member[i].trim <= view->durable)
+			trim = port_max(trim, view->member[i].trim);
+	if (view->scarce)
+		return trim;
+	if (awaited->base <= view->member[0].trim)
+		*awaited = (struct sm_checkpoint) { .base = trim, .slot = view->commit };
+	return view->durable >= awaited->slot ? awaited->base : 0;
+}
+
+/*
+ * The slot that a node which needs a snapshot may skip to, or 0.  @trim is how far it may trim.
+ * The needed slot itself may be a corrupt one, after which no checkpoint begins.
+ */
+u64 sm_skip_point(const struct sm_view *view, u64 trim)
+{
+	u32 i;
+
+	for (i = 1; i < view->members; i++)
+		if (view->member[i].up)
+			trim = port_max(trim, view->member[i].trim);
+	return view->member[0].needs && trim >= view->member[0].needs ? trim : 0;
+}

@@ -1,0 +1,87 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: GPL-2.0
+#
+# The life cycle of a kernel state machine.
+. ./tables.sh
+
+is_trimmed() { [ "$(field "$1" first)" -gt "$2" ]; } # host slot
+
+queues_without_group() {
+	end_tables && load_table && updates 1 2000 2000 1000 &&
+		comes_true 5 table_has 1 refusal=-105 && ! tell_table 1 sync 100 &&
+		format_disks 3 --size 16M && start_cluster 3 && tables_agree 1 2 3
+}
+
+returns_from_behind() {
+	local last
+	last=$(chosen 3) && stop_node 3 && updates 3 50 && updated 2 4000 100 1400 &&
+		comes_true 10 is_trimmed 1 "$last" && comes_true 10 is_trimmed 2 "$last" &&
+		start_node 3 3 && tables_agree 1 2 3
+}
+
+keeps_order() {
+	local node old
+	netem 3 delay 1ms loss 1% && updates 1 6000 20 && updates 2 6000 20 && updates 3 6000 20 || return
+	for node in 1 2 3; do px 1 leader transfer kv $node; done
+	old=$(leader 1) && cut_off "$old" && sleep 2 && plug_in "$old" && tables_agree 1 2 3 &&
+		netem 3 off
+}
+
+joins() { join_node 4 4 1 2 3 && px 1 member add kv 4 "$(address 4)" && tables_agree 1 4; }
+
+survives_reboot() {
+	local sum
+	sum=$(table_field 1 sum) && stop_cluster 4 && ! rmmod paxos && rmmod paxos_table paxos &&
+		insmod /paxos.ko && start_cluster 3 && start_joined 4 1 2 3 && load_table &&
+		tables_agree 1 2 3 4 && is "$sum" table_field 2 sum
+}
+
+unloads_in_partition() {
+	local began
+	updates 1 100000 1 && updates 3 100000 1 && cut_off 3 && ! tell_table 3 sync 500 || return
+	began=${EPOCHREALTIME/./}
+	rmmod paxos_table && ((${EPOCHREALTIME/./} - began < 1000000)) && load_table &&
+		updates 3 10 && plug_in 3 && tables_agree 1 2 3
+}
+
+namespace_exits() {
+	updates 4 100000 5 && usleep 200000 && ip netns del n4 &&
+		comes_true 60 test ! -e /sys/class/net/v4 && network_up 4 && tables_agree 1 2 3
+}
+
+is_refused() { # errno text
+	updates 1 1 && comes_true 10 table_has 1 "error=-$1" && updates 1 1 &&
+		comes_true 5 table_has 1 "refusal=-${3:-$1}" && dmesg | grep "$2" &&
+		comes_true 5 refuses 4 "$2" px 1 status kv --check
+}
+
+another_log() {
+	stop_cluster 3 && format_disks 3 --size 16M && start_node 1 3 && start_node 2 3 &&
+		start_node 3 3 && is_refused 116 "from another log"
+}
+
+too_large() { rmmod paxos_table && load_table keys=262144 && is_refused 27 "needs 21 MiB"; }
+
+lacks_setting() {
+	options='' new_tables 16M
+	is_refused 95 "kernel = machine" && px 1 propose kv foreign
+}
+
+foreign_log() {
+	stop_cluster 3 && start_node 1 3 && start_node 2 3 && is_refused 124 "another application" 5
+}
+
+ok "updates wait for the group in a bounded queue" queues_without_group
+ok "processes can neither propose nor trim" eval '! px 1 propose kv x && ! px 1 trim kv 1'
+ok "a node returns from behind the trim points, with its queue" returns_from_behind
+ok "updates keep their order under loss and through new leaders" keeps_order
+ok "a new host gets the table" joins
+ok "the table survives a restart of everything" survives_reboot
+ok "rmmod takes less than a second under traffic, in a partition" unloads_in_partition
+ok "a namespace exits under load" namespace_exits
+ok "a table is not mixed with another log" another_log
+ok "a state that is too large is refused before it has grown" too_large
+ok "a group without the setting is refused" lacks_setting
+ok "another application's log is refused" foreign_log
+end_tables
+ok "the kernel reported no bug" no_warning
