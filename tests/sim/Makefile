@@ -17,9 +17,12 @@ PORT := userspace/port/port
 FLIPS := $(patsubst %.c,tests/sim/%,$(wildcard flips/*.c))
 SIM := $(filter-out tests/sim/unit,$(patsubst %.c,tests/sim/%,$(wildcard *.c check/*.c)))
 SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
+MACHINE := $(addprefix kmod/machine/,sm updates checkpoints space)
 KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../kunit/*/*_test.c))) \
-	 $(addprefix tests/kunit/,fixture script archive user/main)
+	 $(addprefix tests/kunit/,fixture script archive user/main) $(MACHINE)
 SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/disk/,survey merge rescue)
+DRIVER := tests/sim/machine/driver $(MACHINE)
+MACHINE_SIM := $(addprefix tests/sim/machine/,application run) $(DRIVER)
 LOCK := kmod/lock/entry kmod/lock/machine
 LOCK_SIM := $(addprefix tests/locks/sim/,check holder host outage run) $(LOCK)
 # A small table is often full.
@@ -28,13 +31,14 @@ LOCK_SIZES := -DLOCK_REQUESTS=8
 plain = $(1:%=build/plain/%.o)
 sanitized = $(1:%=build/sanitized/%.o)
 
-all: sim sim-san unit flips/flips steady sim-salvage sim-locks unit-locks
+all: sim sim-san unit flips/flips steady sim-salvage sim-machine sim-locks unit-locks
 
 sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA))
 steady: $(call plain,tests/sim/load/steady $(PORT) $(REPLICA))
 sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(LOCK_SIM))
 sim-salvage: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(SALVAGE))
-sim steady sim-salvage sim-locks:
+sim-machine: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(MACHINE_SIM))
+sim steady sim-salvage sim-machine sim-locks:
 	$(CC) $(CFLAGS) -o $@ $^ $(LDLIBS)
 
 sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(REPLICA))
@@ -160,7 +164,7 @@ mutants-apply:
 	./mutants.sh -n
 
 clean:
-	rm -rf build sim sim-san unit flips/flips steady sim-salvage sim-locks unit-locks
+	rm -rf build sim sim-san unit flips/flips steady sim-salvage sim-machine sim-locks unit-locks
 
 .PHONY: all test check lab layers digest locks locks-day soak mutants mutants-apply \
 	mutant-sim-locks mutant-unit-locks clean

@@ -1,0 +1,422 @@
+// SPDX-License-Identifier: GPL-2.0
+/*
+ * Imitates kmod/machine/driver.c and link.c, the reports of kmod/engine/reports.c, and
+ * follow_checkpoints() in kmod/engine/retain.c.  Keep them in step.
+ */
+#include "driver.h"
+
+#define SLOTS_PER_RUN	64u
+#define SKIP_ELECTIONS	4u
+#define VIEW_US		25000ull
+#define STALL_US	(3 * SECOND_US)
+
+struct drivers drivers;
+
+/* The replicas carry the model's values, which stand for these entries of the same length. */
+static struct entry {
+	u32 length;
+	u8 *data;
+} *entries;
+static u64 entry_count;
+
+static u64 new_entry(struct sim *sim, const struct sm_request *request)
+{
+	u64 number = model_new_value(sim, port_max(request->length, 8u));
+	u8 *data = malloc(request->length);
+
+	entries = realloc(entries, sim->model.values_room * sizeof(*entries));
+	if (!entries || !data || number != entry_count + 1)
+		abort();
+	memcpy(data, request->value, request->length);
+	entries[entry_count++] = (struct entry) { request->length, data };
+	return number;
+}
+
+/* The entry in @slot, which a node has delivered.  *@length is 0 if it has none. */
+const u8 *drivers_entry(struct sim *sim, u64 slot, u32 *length)
+{
+	const struct slot_model *at = model_slot(sim, slot);
+	u64 number;
+
+	*length = 0;
+	if (at->type != PAXOS_ENTRY_VALUE)
+		return NULL;
+	memcpy(&number, at->entry.value.data, sizeof(number));
+	*length = entries[number - 1].length;
+	return entries[number - 1].data;
+}
+
+static u64 make_call(struct node *node, enum call_kind kind, u64 value, u64 slot, u32 timeout_ms)
+{
+	u64 number = model_call(node, kind, value);
+
+	model_call_at(node->sim, number)->slot = slot;
+	sim_push(node->sim, 1000ull * timeout_ms, HAPPENS_GIVE_UP, node->index, number);
+	node_take_call(node, number);
+	return number;
+}
+
+/* ---- the engine's side ---- */
+
+static void update_view(struct driver *driver)
+{
+	struct driver_link *link = &driver->link;
+	const struct node *node = driver->node;
+	const struct disk *disk = &node->disk;
+	struct sm_view *view = &link->view;
+	struct sim *sim = node->sim;
+	struct paxos_view status;
+	u32 i;
+
+	paxos_replica_view(node->replica, &status);
+	sm_view_init(view, &status, sim->config.mode == PAXOS_MODE_BASIC);
+	view->trim_due = paxos_ring_filling(&disk->ring, port_min(2 * disk->used, disk->ring.size));
+	view->scarce = paxos_ring_filling(&disk->ring, disk->used);
+	view->election_ms = node->election_ms;
+	view->member[0].node = node->id;
+	view->member[0].trim = node->trimmed;
+	view->member[0].size = disk->ring.size;
+	view->member[0].used = disk->used;
+	for (i = 1; i < view->members; i++) {
+		struct sm_member *member = &view->member[i];
+		u32 peer = member->node - 1;
+
+		member->runs = drivers.raw;
+		if (member->up && link->report_life[peer] != sim->node[peer]->life)
+			continue;
+		member->size = link->report[peer].size;
+		member->used = link->report[peer].used;
+		member->trim = link->report[peer].trim;
+		member->needs = link->report[peer].needs;
+		member->runs |= link->report[peer].runs;
+	}
+}
+
+static void send_report(struct driver *driver)
+{
+	struct driver_link *link = &driver->link;
+	u32 self = driver->node->index, to = 0, i;
+	struct sm_member *last = &link->report[self], report = link->view.member[0];
+	struct sim *sim = driver->node->sim;
+
+	report.runs = link->ready;
+	for (i = 1; i < link->view.members; i++)
+		to |= link->view.member[i].up ? id_bit(link->view.member[i].node) : 0;
+	if (to & ~link->told || report.trim != last->trim || !report.needs != !last->needs)
+		link->interval_us = 0;
+	if (sim->now_us < link->reported_us + link->interval_us && report.runs == last->runs)
+		return;
+	link->interval_us = port_min(port_max(4 * link->interval_us, VIEW_US), SECOND_US);
+	link->reported_us = sim->now_us;
+	link->told = to;
+	*last = report;
+	for_each_node(i, to) {
+		if (sim->network.cut[self][i] ||
+		    sim_chance(sim, sim->faults ? sim->config.drop_ppm : 0))
+			continue;
+		drivers.of[i].link.report[self] = report;
+		drivers.of[i].link.report_life[self] = link->life;
+	}
+}
+
+/* Returns false while the last trim or skip is in flight, and for a second after its failure. */
+static bool end_chore(struct sim *sim, struct driver_link *link)
+{
+	const struct call *call = link->chore ? model_call_at(sim, link->chore) : NULL;
+
+	if (call && call->state == CALL_PENDING)
+		return false;
+	if (call && call->state != CALL_CHOSEN)
+		link->retry_us = sim->now_us + SECOND_US;
+	else if (call)
+		++*(call->kind == CALL_TRIM ? &drivers.trims : &drivers.skips);
+	link->chore = 0;
+	return sim->now_us >= link->retry_us;
+}
+
+static void follow_checkpoints(struct driver *driver)
+{
+	struct driver_link *link = &driver->link;
+	u64 through = link->works ? link->trim : 0;
+	u64 skip = link->works ? link->view.member[0].needs : 0;
+	struct node *node = driver->node;
+
+	if (!end_chore(node->sim, link) || !node_has_room(node, CALL_TRIM))
+		return;
+	if (!drivers.raw && (!link->works || link->view.scarce))
+		through = port_max(through, sm_follow_trims(&link->awaited, &link->view));
+	if (!drivers.raw)
+		skip = sm_skip_point(&link->view, through);
+	if (!skip && through <= node->trimmed)
+		return;
+	if (drivers.hooks.trims)
+		drivers.hooks.trims(driver, skip ?: through, skip);
+	node->installing = skip ?: node->installing;
+	link->chore = make_call(node, skip ? CALL_INSTALLED : CALL_TRIM, 0, skip ?: through,
+				skip ? SKIP_ELECTIONS * node->election_ms : PAXOS_TIMEOUT_MAX_MS);
+}
+
+static void poll_link(struct driver *driver)
+{
+	driver->link.viewed_us = driver->node->sim->now_us;
+	driver->link.due_us = driver->link.viewed_us + 1000ull * driver->node->heartbeat_ms;
+	update_view(driver);
+	send_report(driver);
+	follow_checkpoints(driver);
+	driver_wake(driver);
+}
+
+/* ---- the work item ---- */
+
+/* The node's own clock starts again with the node, and this one must not. */
+static u64 now_ms(const struct driver *driver)
+{
+	return 1 + driver->node->sim->now_us * driver->node->clock_permille / 1000000;
+}
+
+void driver_wake(struct driver *driver)
+{
+	struct sim *sim = driver->node->sim;
+
+	if (!driver->sm || driver->due_us)
+		return;
+	driver->due_us = sim->now_us + sim_scaled(sim, 10, 2000);
+	if (sim_chance(sim, drivers.stall_ppm))
+		driver->due_us += sim_below(sim, STALL_US);
+}
+
+static void take_answers(struct driver *driver)
+{
+	struct sim *sim = driver->node->sim;
+	u32 kept = 0, i;
+
+	for (i = 0; i < driver->calls; i++) {
+		const struct call *call = model_call_at(sim, driver->call[i].number);
+		u64 slot = call->value ? sim->model.value[call->value - 1].slot : call->answer;
+		int error = call->state == CALL_CHOSEN ? 0 : -ETIMEDOUT;
+
+		if (call->state == CALL_PENDING)
+			driver->call[kept++] = driver->call[i];
+		else
+			sm_answer(driver->sm, driver->call[i].lane, error, slot, now_ms(driver));
+	}
+	driver->calls = kept;
+}
+
+static void make_request(struct driver *driver, const struct sm_request *request)
+{
+	enum call_kind kind = request->length ? CALL_VALUE : CALL_BARRIER;
+	struct node *node = driver->node;
+	struct sim *sim = node->sim;
+
+	if (driver->calls == DRIVER_CALLS_MAX)
+		sim_fail(sim, "requests: n%u has too many in flight", node->id);
+	if (request->length && drivers.hooks.proposes)
+		drivers.hooks.proposes(driver, request);
+	if (!node_has_room(node, kind) || sim_chance(sim, drivers.no_memory_ppm)) {
+		sm_answer(driver->sm, request->lane, -ENOMEM, 0, now_ms(driver));
+		return;
+	}
+	/* A barrier's answer must cover all that any node has delivered. */
+	driver->call[driver->calls].lane = request->lane;
+	driver->call[driver->calls++].number =
+		make_call(node, kind, request->length ? new_entry(sim, request) : 0, sim->model.top,
+			  request->timeout_ms);
+}
+
+/* Returns false if the next slot cannot be read or applied yet. */
+static bool learn(struct driver *driver)
+{
+	const struct node *node = driver->node;
+	struct sm *sm = driver->sm;
+	const u8 *entry;
+	u32 length, i;
+
+	if (!sm->view.members || sm_is_halted(sm) || sm->next > node->delivered)
+		return false;
+	if (sm->next <= node->trimmed) {
+		sm_trimmed(sm, node->trimmed + 1);
+		return true;
+	}
+	if (sm->next <= paxos_replica_base(node->replica)->slot)
+		return false;
+	for (i = 0; i < node->lost; i++)
+		if (node->lost_slot[i] == sm->next)
+			return false;
+	entry = drivers_entry(node->sim, sm->next, &length);
+	if (!sm_apply(sm, entry, length))
+		return false;
+	if (!sm->restoring && drivers.hooks.applied)
+		drivers.hooks.applied(driver);
+	return true;
+}
+
+static void run(struct driver *driver)
+{
+	u32 slots = sim_scaled(driver->node->sim, 8, SLOTS_PER_RUN);
+	const struct paxos_machine_info *info = &driver->sm->shared.info;
+	struct driver_link *link = &driver->link;
+	static struct sm_request request;
+	struct sm *sm = driver->sm;
+
+	driver->due_us = 0;
+	take_answers(driver);
+	if (driver->attached && driver->attached != link->life)
+		sm_detach(sm);
+	driver->attached = link->life;
+	if (link->view.members)
+		sm_look(sm, &link->view);
+	while (slots && learn(driver))
+		slots--;
+	sm_exchange(sm);
+	while (sm_next(sm, now_ms(driver), &request))
+		make_request(driver, &request);
+	if (sm_exchange(sm) || !slots)
+		driver_wake(driver);
+	link->works = sm->view.members && !sm_is_halted(sm);
+	link->trim = link->works ? sm_trim_point(sm) : 0;
+	link->ready = info->phase == PAXOS_MACHINE_READY;
+	if (sm->ops.changed && memcmp(info, &driver->told, sizeof(*info)))
+		sm->ops.changed(sm->ctx, info);
+	driver->told = *info;
+	if (drivers.hooks.ran)
+		drivers.hooks.ran(driver);
+}
+
+/* ---- the API ---- */
+
+/* drivers_watch() must have seen the node, which need not be running. */
+void driver_open(struct driver *driver, const struct paxos_machine_ops *ops, void *ctx)
+{
+	u8 *ring = malloc(PAXOS_QUEUE_BYTES + sm_buffer_size(ops));
+
+	driver->sm = malloc(sizeof(*driver->sm));
+	if (!driver->sm || !ring)
+		abort();
+	sm_init(driver->sm, ops, ctx, sim_random(driver->node->sim), ring,
+		ring + PAXOS_QUEUE_BYTES);
+	driver->told = driver->sm->shared.info;
+	driver_wake(driver);
+}
+
+/* The requests are cancelled a little later, and may still take effect. */
+void driver_close(struct driver *driver)
+{
+	struct node *node = driver->node;
+
+	if (!driver->sm)
+		return;
+	while (driver->calls)
+		sim_push(node->sim, sim_scaled(node->sim, 100, SECOND_US), HAPPENS_GIVE_UP,
+			 node->index, driver->call[--driver->calls].number);
+	free(driver->sm->shared.ring);
+	free(driver->sm);
+	driver->sm = NULL;
+	driver->attached = 0;
+	driver->due_us = 0;
+	driver->link.works = false;
+	driver->link.ready = false;
+}
+
+int driver_submit(struct driver *driver, const void *value, size_t length)
+{
+	driver_wake(driver);
+	return sm_submit(&driver->sm->shared, value, length);
+}
+
+struct driver_sync driver_sync(struct driver *driver)
+{
+	driver_wake(driver);
+	return (struct driver_sync) { ++driver->sm->shared.wanted, driver->sm->shared.end };
+}
+
+bool driver_synced(const struct driver *driver, const struct driver_sync *sync)
+{
+	return driver->sm->shared.confirmed >= sync->ticket &&
+	       driver->sm->shared.start >= sync->position;
+}
+
+/* ---- the event loop ---- */
+
+static void set_life(struct driver *driver, u32 life, void (*hook)(struct driver *driver))
+{
+	driver->link = (struct driver_link) { .life = life };
+	driver_wake(driver);
+	if (hook)
+		hook(driver);
+}
+
+static void watch(struct driver *driver, struct node *node)
+{
+	u64 activity = node->counter + node->durable + node->delivered + node->trimmed;
+	u32 life = node->state == NODE_UP ? node->life : 0, i;
+	struct driver_link *link = &driver->link;
+
+	driver->node = node;
+	if (link->life && link->life != life)
+		set_life(driver, 0, drivers.hooks.stopped);
+	if (!life)
+		return;
+	if (!link->life)
+		set_life(driver, life, drivers.hooks.started);
+	if (activity != link->activity)
+		link->due_us = port_min(link->due_us, link->viewed_us + VIEW_US);
+	if (node->delivered != link->announced)
+		driver_wake(driver);
+	link->activity = activity;
+	link->announced = node->delivered;
+	for (i = 0; i < driver->calls && !driver->due_us; i++)
+		if (node->sim->model.call[driver->call[i].number - 1].state != CALL_PENDING)
+			driver_wake(driver);
+}
+
+/* Pass on what has happened to the nodes.  Call this at the start, and after injecting a fault. */
+void drivers_watch(struct sim *sim)
+{
+	u32 i;
+
+	for (i = 0; i < sim->nodes; i++)
+		watch(&drivers.of[i], sim->node[i]);
+}
+
+/* Process one event.  If there is none before @until_us, advance to that time and return false. */
+bool drivers_step(struct sim *sim, u64 until_us)
+{
+	u64 at_us = sim->queue.count ? port_min(sim->queue.heap->at_us, until_us) : until_us;
+	struct driver *driver, *next = NULL;
+	struct happening happening;
+
+	for (driver = drivers.of; driver < drivers.of + sim->nodes; driver++) {
+		u64 due_us = driver->due_us ?: ~0ull;
+
+		if (driver->link.life)
+			due_us = port_min(due_us, driver->link.due_us);
+		if (due_us < at_us && !driver->node->paused) {
+			at_us = due_us;
+			next = driver;
+		}
+	}
+	sim->now_us = port_max(sim->now_us, at_us);
+	if (next && next->link.life && next->link.due_us == at_us)
+		poll_link(next);
+	else if (next)
+		run(next);
+	else if (at_us == until_us)
+		return false;
+	else if (queue_pop(&sim->queue, &happening) && happening.kind != HAPPENS_SNAPSHOT)
+		sim_happen(sim, &happening);
+	drivers_watch(sim);
+	return true;
+}
+
+/* Close all machines, and reset @drivers. */
+void drivers_exit(void)
+{
+	u32 i;
+
+	for (i = 0; i < NODES_MAX; i++)
+		driver_close(&drivers.of[i]);
+	while (entry_count)
+		free(entries[--entry_count].data);
+	memset(&drivers, 0, sizeof(drivers));
+}
