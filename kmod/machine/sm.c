@@ -9,7 +9,6 @@
 #define INTERVAL	(64u << 20)
 /* Raw entries are few and small, and the journal can move about this much during an outage. */
 #define INTERVAL_RAW	(1u << 20)
-#define RAW_TIMEOUT_MS	1000u
 
 /* @nonce must be random.  The caller's state must be the initial one. */
 void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 nonce, u8 *ring,
@@ -113,6 +112,7 @@ static bool apply_value(struct sm *sm, const u8 *value, u32 length)
 	type = skip ? parse(sm, value, length, &header) : parse_raw(sm, value, length, &header);
 	if (type == -EPROTONOSUPPORT)
 		return !sm_fail(sm, SM_FAULT_LOG, type);
+	sm->stray |= type < 0;
 	/* Another application's log must not be written to or trimmed.  A stray value is skipped. */
 	if (type < 0)
 		return sm->used || sm->restoring || !sm_fail(sm, SM_FAULT_LOG, -EMEDIUMTYPE);
@@ -161,8 +161,6 @@ void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_hea
 	request->timeout_ms = PAXOS_TIMEOUT_MAX_MS;
 	if (sm_is_raw(sm)) {
 		memmove(request->value, request->value + sizeof(*header), length);
-		if (header->type == SM_UPDATES)
-			request->timeout_ms = port_max(sm->view.election_ms, RAW_TIMEOUT_MS);
 		return;
 	}
 	header->magic = cpu_to_le32(SM_MAGIC);
@@ -300,16 +298,19 @@ static enum paxos_machine_phase phase_of(const struct sm *sm)
 /* Take the new updates and reads, and publish the progress.  Returns true if there are new ones. */
 bool sm_exchange(struct sm *sm)
 {
+	const struct sm_flight *flight = &sm->flight[SM_LANE_UPDATES];
 	struct sm_shared *shared = &sm->shared;
 	bool more = sm->updates.end != shared->end || sm->wanted != shared->wanted;
 
 	sm->updates.end = shared->end;
 	sm->wanted = shared->wanted;
+	if (sm->slot >= flight->slot)
+		sm->updates.answered = sm->updates.acknowledged - flight->count;
 	shared->start = sm->updates.acked;
 	shared->confirmed = sm->confirmed.ticket;
 	shared->info = (struct paxos_machine_info) {
 		.slot = sm->slot,
-		.acknowledged = sm->updates.acknowledged,
+		.acknowledged = sm_is_raw(sm) ? sm->updates.answered : sm->updates.acknowledged,
 		.state_limit = sm->space.limit,
 		.phase = phase_of(sm),
 		.error = sm_explain(sm, NULL, 0),

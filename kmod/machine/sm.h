@@ -52,6 +52,7 @@ struct sm_updates {
 	u64 acked, sent, end;		/* positions */
 	u64 doubt;			/* the highest that @sent has been */
 	u64 acknowledged;		/* the number of updates before @acked */
+	u64 answered;			/* raw: of those, with the log applied through the answers */
 };
 
 /* A barrier, by the reads that it satisfies. */
@@ -81,6 +82,7 @@ struct sm_space {
 	u64 used;			/* of @size, in the proportion of the fullest journal */
 	u64 interval;			/* the cost of the log between the checkpoints of a small state */
 	u64 needed;			/* a member waits for a trim through this slot */
+	u64 trimmed;			/* the highest trim point of a member */
 	u32 limit;			/* see paxos_machine_info.state_limit */
 	u16 too_small;			/* a node whose journal cannot hold the state, or 0 */
 	u32 rank;			/* the number of nodes that would write a checkpoint first */
@@ -102,6 +104,7 @@ struct sm {
 	u64 cost;			/* of the log through @slot */
 	u64 restoring;			/* the log's first slot while a checkpoint is needed, or 0 */
 	bool used;			/* the log has had a valid entry */
+	bool stray;			/* it has had an invalid one */
 	int error;			/* why slot @next was not applied */
 	enum sm_fault fault;
 	struct sm_writers writers;
@@ -125,6 +128,15 @@ static inline bool sm_is_halted(const struct sm *sm)
 {
 	return sm->error && sm->error != -ENOMEM && sm->error != -EAGAIN &&
 	       sm->fault != SM_FAULT_READ;
+}
+
+/* Does the machine follow this log?  A raw one then lets its node skip, so it must not be foreign. */
+static inline bool sm_works(const struct sm *sm)
+{
+	bool searched = sm->error || sm->next > sm->view.durable;
+
+	return sm->view.members && !sm_is_halted(sm) &&
+	       (!sm_is_raw(sm) || sm->used || (searched && !sm->stray));
 }
 
 /* Has every request of @lane been answered, and has the log been applied that far? */

@@ -85,8 +85,10 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 		voters += member->voter;
 		space.rank += member->up && member->runs &&
 			      order_of(view, member) < order_of(view, self);
-		if (member->up)
+		if (member->up) {
 			space.needed = port_max(space.needed, member->needs);
+			space.trimmed = port_max(space.trimmed, member->trim);
+		}
 		if (!member->size)
 			continue;
 		space.limit = port_min(space.limit, usable(member) / STATES);
@@ -96,12 +98,16 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 			continue;
 		}
 		space.size = port_min(space.size ?: ~0ull, usable(member));
-		if (usage_counts(view, member))
+		/* A raw machine's peers trim only while their modules are attached. */
+		if (sm_is_raw(sm) ? member == self : usage_counts(view, member))
 			fullest = port_max(fullest, member->used * 1024 / usable(member));
 	}
 	if (small_voters && 2 * small_voters >= voters)
 		space.size = 0;
 	space.used = space.size / 1024 * fullest;
+	/* Nor do they watch this journal, and a raw checkpoint is too small to be worth a wait. */
+	if (sm_is_raw(sm) && space.used >= space.size / 4)
+		space.rank = 0;
 	sm->space = space;
 	sm->view = *view;
 }
@@ -129,8 +135,11 @@ bool sm_space_needs_checkpoint(const struct sm *sm)
 		return false;
 	if (space->needed > newest->base && sm->slot >= space->needed)
 		return true;
-	/* The log is trimmed as far as it can be.  Older lock modules need one in any trimmed log. */
-	if (trim >= newest->base && (space->used >= space->size / 8 * 3 || (trim && !newest->slot)))
+	/* A raw machine's node may skip to any slot, and older lock modules need one after slot 1. */
+	if (space->trimmed > newest->base && sm->slot >= space->trimmed)
+		return true;
+	/* The log is trimmed as far as it can be. */
+	if (trim >= newest->base && space->used >= space->size / 8 * 3)
 		return true;
 	return excess(sm->cost, newest->cost + cost) >=
 	       port_min(space->size / 6, port_max(space->interval, 4 * cost));

@@ -273,7 +273,7 @@ static void run(struct driver *driver)
 		make_request(driver, &request);
 	if (sm_exchange(sm) || !slots)
 		driver_wake(driver);
-	link->works = sm->view.members && !sm_is_halted(sm);
+	link->works = sm_works(sm);
 	link->trim = link->works ? sm_trim_point(sm) : 0;
 	link->ready = info->phase == PAXOS_MACHINE_READY;
 	if (sm->ops.changed && memcmp(info, &driver->told, sizeof(*info)))
