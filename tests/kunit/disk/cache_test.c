@@ -74,7 +74,7 @@ static void a_low_journal_is_rewritten_too(struct kunit *test)
 	KUNIT_EXPECT_TRUE(test, all_is_durable());
 }
 
-/* Each of the three writes to the ring, after a good or a failed batch, with or without a reboot. */
+/* Each of the three writes to the ring, after a good or failed batch, with or without a reboot. */
 static void a_torn_start_loses_nothing(struct kunit *test)
 {
 	struct lab *lab = start(test);

@@ -24,6 +24,13 @@ values_take_their_size() {
 	((full - empty > 250 * 28 && full - empty < 250 * 40))
 }
 
+# In a dump, the status of kv then does not fit after that of the first group.
+start_two_groups() {
+	paxosctl format "$(disk_of 4)" --cluster new --node 1 --voters 1 --force &&
+		px 1 group add first --device "$(disk_of 4)" --listen 127.0.0.1:7401 &&
+		anew 3 && lead 1 && insmod /paxos_fragment.ko order=3
+}
+
 # The lengths lie around the end of the linear buffer, and around those of pages.
 values_are_read() {
 	local length
@@ -66,12 +73,13 @@ begin "long values"
 ok "a follower keeps a value of 32 KiB in less than 40 KiB" values_take_their_size
 cat /tmp/kept
 begin "no block of 32 KiB"
-ok "a group starts" eval 'anew 3 && lead 1 && insmod /paxos_fragment.ko order=3'
+ok "two groups start" start_two_groups
 ok "values of all lengths are chosen and read" values_are_read
 ok "the followers elect a leader" followers_elect
 ok "a long status is complete" long_status_is_read
 ok "a node restarts" node_restarts
 fragment 0
+px 1 group del first >/dev/null
 set_mtu 9000
 for family in 4 6; do
 	begin "no block of 16 KiB"

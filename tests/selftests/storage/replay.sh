@@ -15,7 +15,7 @@ disk_commands=4
 command_sectors=256
 
 ratio_max=150		# of a start to a read: percent
-fixed_commands=4	# that a start waits for besides, one after the other
+fixed_commands=11	# that a start waits for besides, one after the other
 linear_max=130		# of the time of a slot in the longest journal to the one before: percent
 value_bytes=512
 
@@ -64,11 +64,11 @@ measure() { # slots: the line goes to the table
 	echo "$1 $bytes $start $read" >>/tmp/replay
 }
 
-# Short journals: besides reading, a start reads its last batch once more and writes it.
+# Short journals: besides reading, a start rewrites the superblocks and the journal's end.
 at_device_speed() { # slots
 	awk -v n="$1" -v most=$ratio_max -v fixed=$((fixed_commands * disk_ns / 1000)) '$1 == n {
 		printf "start %d us, read %d us\n", $3, $4
-		found = $3 <= $4 * most / 100 || (n < 10000 && $3 <= $4 + fixed)
+		found = $3 <= $4 * most / 100 || (n <= 10000 && $3 <= $4 + fixed)
 	} END { exit !found }' /tmp/replay
 }
 
