@@ -8,7 +8,7 @@
 #include "sm.h"
 
 #define PARTS_FLIGHT_MAX	32u
-#define TURN_ELECTIONS		2u	/* without a new part, after which the next node takes over */
+#define TURN_ELECTIONS		2u	/* without a new part, before the next node takes over */
 
 static u32 parts_of(u32 size)
 {
@@ -24,6 +24,30 @@ static u32 part_length(u32 size, u32 index)
 static u32 prefix_of(const struct sm *sm)
 {
 	return sm_is_raw(sm) ? 0 : sizeof(sm->writers);
+}
+
+static u64 mix(u64 hash)
+{
+	hash = (hash ^ hash >> 32) * 0x9e3779b97f4a7c15ull;
+	return hash ^ hash >> 29;
+}
+
+/*
+ * The parts of different checkpoints must never be mixed.  A CRC would not prevent that, because it
+ * is the same for all states of one size that end with a CRC of their own.
+ */
+u32 sm_digest(const u8 *data, u32 length)
+{
+	u64 hash = length;
+	__le64 word;
+
+	for (; length >= sizeof(word); length -= sizeof(word), data += sizeof(word)) {
+		memcpy(&word, data, sizeof(word));
+		hash = mix(hash ^ le64_to_cpu(word));
+	}
+	while (length--)
+		hash = mix(hash ^ *data++);
+	return mix(hash);
 }
 
 static u64 contents_of(const struct sm_checkpoint *checkpoint)
@@ -82,21 +106,40 @@ static bool restore(struct sm *sm, const struct sm_checkpoint *checkpoint)
 	sm->slot = checkpoint->base;
 	sm->changed = checkpoint->base;
 	sm->cost = checkpoint->cost;
+	sm->freed = checkpoint->cost;
 	sm->restoring = 0;
 	sm_updates_restored(sm);
 	return true;
 }
 
+/* @writer has added a part.  Several machines may have begun at once, and only one continues. */
+static void compete(struct sm *sm, u32 writer)
+{
+	struct sm_checkpoints *c = &sm->checkpoints;
+
+	if (supersedes(&c->own, &c->partial))
+		return;
+	c->won = writer == (u32)sm->updates.nonce && !supersedes(&c->partial, &c->own);
+	if (!c->won)
+		c->own = (struct sm_checkpoint) {};
+}
+
 /*
- * Process part @index of checkpoint @of, which is in slot @sm->next.  Returns false after an error.
+ * Process the part in slot @sm->next.  Returns false after an error.
  *
  * All parts of a checkpoint, and of any that supersedes it, follow its base.  A node whose log
  * begins there thus reaches the same conclusion as the node that trimmed it.
  */
-bool sm_part_apply(struct sm *sm, const struct sm_checkpoint *of, u32 index, const u8 *data,
-		   u32 length)
+bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length)
 {
+	const struct sm_checkpoint *of = &(struct sm_checkpoint) {
+		.base = le64_to_cpu(header->base),
+		.cost = le64_to_cpu(header->cost),
+		.size = le32_to_cpu(header->size),
+		.digest = le32_to_cpu(header->digest),
+	};
 	struct sm_checkpoints *c = &sm->checkpoints;
+	u32 index = le16_to_cpu(header->index);
 
 	if (of->base >= sm->next || of->base < c->newest.slot || of->base + 1 < sm->restoring ||
 	    of->size < prefix_of(sm) || supersedes(&c->partial, of))
@@ -108,16 +151,15 @@ bool sm_part_apply(struct sm *sm, const struct sm_checkpoint *of, u32 index, con
 		c->missing = parts_of(of->size);
 		memset(c->seen, 0, sizeof(c->seen));
 	}
-	if (supersedes(of, &c->own))
-		c->own = (struct sm_checkpoint) {};
 	if (!was_seen(c, index)) {
+		compete(sm, le32_to_cpu(header->writer));
 		c->seen[index / 8] |= 1u << index % 8;
 		c->missing--;
 		c->due_ms = 0;
 		if (sm->restoring)
 			memcpy(c->buffer + index * SM_PART_BYTES, data, length);
 	}
-	if (c->missing || (sm->restoring && port_crc(c->buffer, of->size) != of->digest))
+	if (c->missing || (sm->restoring && sm_digest(c->buffer, of->size) != of->digest))
 		return true;
 	if (sm->restoring && !restore(sm, &c->partial))
 		return false;
@@ -142,7 +184,7 @@ static int save(struct sm *sm)
 		return length < 0 ? length : -EOVERFLOW;
 	memcpy(c->buffer, &sm->writers, prefix_of(sm));
 	own.size = prefix_of(sm) + length;
-	own.digest = port_crc(c->buffer, own.size);
+	own.digest = sm_digest(c->buffer, own.size);
 	unwritten = own.size;
 	if (sm->changed <= c->partial.base && contents_of(&own) == contents_of(&c->partial)) {
 		own = c->partial;
@@ -152,6 +194,7 @@ static int save(struct sm *sm)
 	if (!sm_space_fits(sm, unwritten))
 		return -ENOSPC;
 	c->own = own;
+	c->won = false;
 	c->next = 0;
 	return 0;
 }
@@ -168,6 +211,7 @@ static void start_if_due(struct sm *sm, u64 now_ms)
 	if (!sm->view.serves || sm->slot < c->newest.slot || !sm_space_needs_checkpoint(sm)) {
 		c->due_ms = 0;
 		c->start_ms = 0;
+		c->error = 0;
 		return;
 	}
 	c->due_ms = c->due_ms ?: now_ms;
@@ -192,6 +236,8 @@ bool sm_checkpoints_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 		return false;
 	if (sm_is_settled(sm, SM_LANE_PARTS))
 		c->next = 0;
+	else if (!c->won)
+		return false;
 	while (!supersedes(&c->own, &c->partial) && was_seen(c, c->next))
 		c->next++;
 	if (c->next == parts_of(c->own.size))
@@ -203,9 +249,11 @@ bool sm_checkpoints_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 		.base = cpu_to_le64(c->own.base),
 		.cost = cpu_to_le64(c->own.cost),
 		.digest = cpu_to_le32(c->own.digest),
+		.writer = cpu_to_le32((u32)sm->updates.nonce),
 	};
 	length = part_length(c->own.size, c->next);
-	memcpy(request->value + sizeof(header), c->buffer + c->next++ * SM_PART_BYTES, length);
+	memcpy(request->value + sm_header_size(sm, SM_PART), c->buffer + c->next++ * SM_PART_BYTES,
+	       length);
 	sm_put_entry(sm, request, &header, length);
 	return true;
 }

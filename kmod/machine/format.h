@@ -20,8 +20,6 @@ struct sm_header {
 	u8 version;		/* a machine halts at a version that it does not know */
 	u8 type;
 	__le16 index;		/* of a part; in a batch, the writer's node id */
-	__le32 name;		/* CRC-32C of paxos_machine_ops.name */
-	__le32 size;		/* of the whole checkpoint; 0 in a batch */
 	union {
 		/* The batch takes effect only if the writer's last one had the id @after. */
 		struct {
@@ -32,10 +30,13 @@ struct sm_header {
 			__le64 base, cost;
 		};
 	};
-	__le32 digest;		/* CRC-32C of the whole checkpoint; 0 in a batch */
-	__le32 reserved;
+	__le32 name;		/* CRC-32C of paxos_machine_ops.name */
+	/* A batch's header ends here. */
+	__le32 size, digest;	/* of the whole checkpoint; see sm_digest() */
+	__le32 writer;		/* a random number of the machine that proposed this part */
 };
 
+#define SM_BATCH_HEADER	((u32)offsetof(struct sm_header, size))
 #define SM_PART_BYTES	((u32)(PAXOS_VALUE_MAX - sizeof(struct sm_header)))
 
 /* The id of each node's last batch, most recent first.  A checkpoint is this and then the state. */

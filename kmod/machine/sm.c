@@ -71,6 +71,8 @@ void sm_trimmed(struct sm *sm, u64 first)
 /* Returns the type of the entry, -EPROTONOSUPPORT or -EINVAL. */
 static int parse(const struct sm *sm, const u8 *value, u32 length, struct sm_header *header)
 {
+	u32 skip;
+
 	if (length < offsetof(struct sm_header, type))
 		return -EINVAL;
 	memcpy(header, value, port_min(length, sizeof(*header)));
@@ -78,11 +80,12 @@ static int parse(const struct sm *sm, const u8 *value, u32 length, struct sm_hea
 		return -EINVAL;
 	if (header->version > SM_VERSION)
 		return -EPROTONOSUPPORT;
-	if (length <= sizeof(*header) || le32_to_cpu(header->name) != sm->name)
+	skip = sm_header_size(sm, header->type);
+	if (length <= skip || le32_to_cpu(header->name) != sm->name)
 		return -EINVAL;
-	length -= sizeof(*header);
+	length -= skip;
 	if (header->type == SM_UPDATES && header->index &&
-	    sm_updates_are_valid(value + sizeof(*header), length))
+	    sm_updates_are_valid(value + skip, length))
 		return SM_UPDATES;
 	return header->type == SM_PART && sm_part_is_valid(header, length) ? SM_PART : -EINVAL;
 }
@@ -98,34 +101,28 @@ static int parse_raw(const struct sm *sm, const u8 *value, u32 length, struct sm
 	header->base = cpu_to_le64(base);
 	header->cost = cpu_to_le64(sm->cost);
 	header->size = cpu_to_le32(length);
-	header->digest = cpu_to_le32(port_crc(value, length));
+	header->digest = cpu_to_le32(sm_digest(value, length));
 	return sm_part_is_valid(header, length) ? SM_PART : -EINVAL;
 }
 
 static bool apply_value(struct sm *sm, const u8 *value, u32 length)
 {
-	u32 skip = sm_is_raw(sm) ? 0 : sizeof(struct sm_header);
 	struct sm_header header = {};
-	struct sm_checkpoint of;
+	u32 skip;
 	int type;
 
-	type = skip ? parse(sm, value, length, &header) : parse_raw(sm, value, length, &header);
+	type = (sm_is_raw(sm) ? parse_raw : parse)(sm, value, length, &header);
 	if (type == -EPROTONOSUPPORT)
 		return !sm_fail(sm, SM_FAULT_LOG, type);
 	sm->stray |= type < 0;
-	/* Another application's log must not be written to or trimmed.  A stray value is skipped. */
+	/* Another application's log must not be written to or trimmed.  Skip a stray value. */
 	if (type < 0)
 		return sm->used || sm->restoring || !sm_fail(sm, SM_FAULT_LOG, -EMEDIUMTYPE);
 	sm->used = true;
+	skip = sm_header_size(sm, type);
 	if (type == SM_UPDATES)
 		return sm->restoring || sm_updates_apply(sm, &header, value + skip, length - skip);
-	of = (struct sm_checkpoint) {
-		.base = le64_to_cpu(header.base),
-		.cost = le64_to_cpu(header.cost),
-		.size = le32_to_cpu(header.size),
-		.digest = le32_to_cpu(header.digest),
-	};
-	return sm_part_apply(sm, &of, le16_to_cpu(header.index), value + skip, length - skip);
+	return sm_part_apply(sm, &header, value + skip, length - skip);
 }
 
 /*
@@ -156,18 +153,13 @@ void sm_put_entry(const struct sm *sm, struct sm_request *request, struct sm_hea
 		  u32 length)
 {
 	request->lane = header->type == SM_PART ? SM_LANE_PARTS : SM_LANE_UPDATES;
-	request->length = length;
+	request->length = sm_header_size(sm, header->type) + length;
 	/* The node repeats a proposal even after its timeout, so copies would pile up. */
 	request->timeout_ms = PAXOS_TIMEOUT_MAX_MS;
-	if (sm_is_raw(sm)) {
-		memmove(request->value, request->value + sizeof(*header), length);
-		return;
-	}
 	header->magic = cpu_to_le32(SM_MAGIC);
 	header->version = SM_VERSION;
 	header->name = cpu_to_le32(sm->name);
-	memcpy(request->value, header, sizeof(*header));
-	request->length += sizeof(*header);
+	memcpy(request->value, header, sm_header_size(sm, header->type));
 }
 
 static bool next_barrier(struct sm *sm, u64 now_ms, struct sm_request *request)
@@ -267,7 +259,8 @@ int sm_explain(const struct sm *sm, char *text, size_t size)
 	if (!sm->view.members)
 		return 0;
 	if (sm->space.too_small) {
-		snprintf(text, size, "the journal of node %u is too small; the state needs %llu MiB",
+		snprintf(text, size,
+			 "the journal of node %u is too small; the state needs %llu MiB",
 			 sm->space.too_small, (unsigned long long)(sm_space_needed(sm) >> 20));
 		return -EFBIG;
 	}
@@ -317,6 +310,9 @@ bool sm_exchange(struct sm *sm)
 		.node = sm->view.member[0].node,
 		.leader = sm->view.leader,
 	};
-	shared->refusal = sm_is_halted(sm) ? -EIO : sm->view.members && !sm->space.size ? -EFBIG : 0;
+	if (sm_is_halted(sm))
+		shared->refusal = -EIO;
+	else
+		shared->refusal = sm->view.members && !sm->space.size ? -EFBIG : 0;
 	return more;
 }

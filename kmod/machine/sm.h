@@ -52,7 +52,7 @@ struct sm_updates {
 	u64 acked, sent, end;		/* positions */
 	u64 doubt;			/* the highest that @sent has been */
 	u64 acknowledged;		/* the number of updates before @acked */
-	u64 answered;			/* raw: of those, with the log applied through the answers */
+	u64 answered;			/* raw: those whose answers the state has reached */
 };
 
 /* A barrier, by the reads that it satisfies. */
@@ -70,6 +70,7 @@ struct sm_checkpoints {
 	/* The one that this machine writes from @buffer; its size is 0 if there is none. */
 	struct sm_checkpoint own;
 	u32 next;			/* part of @own */
+	bool won;			/* a part of @own has taken effect */
 	u64 due_ms;			/* since when one has been due without progress, or 0 */
 	u64 start_ms;			/* this machine's turn; 0: it has not come */
 	int error;			/* why the last attempt failed */
@@ -80,12 +81,12 @@ struct sm_checkpoints {
 struct sm_space {
 	u64 size;			/* usable bytes of the smallest journal that counts, or 0 */
 	u64 used;			/* of @size, in the proportion of the fullest journal */
-	u64 interval;			/* the cost of the log between the checkpoints of a small state */
+	u64 interval;			/* log cost between the checkpoints of a small state */
 	u64 needed;			/* a member waits for a trim through this slot */
 	u64 trimmed;			/* the highest trim point of a member */
 	u32 limit;			/* see paxos_machine_info.state_limit */
 	u16 too_small;			/* a node whose journal cannot hold the state, or 0 */
-	u32 rank;			/* the number of nodes that would write a checkpoint first */
+	u32 rank;			/* so many nodes would write a checkpoint first */
 };
 
 /* What a machine is stuck at.  paxos_machine_info.error has the number. */
@@ -102,7 +103,8 @@ struct sm {
 	u64 slot;			/* the last slot that was applied */
 	u64 changed;			/* no later slot has changed the state */
 	u64 cost;			/* of the log through @slot */
-	u64 restoring;			/* the log's first slot while a checkpoint is needed, or 0 */
+	u64 freed;			/* of @cost, by this node's trims */
+	u64 restoring;			/* the log's first slot during a search, or 0 */
 	bool used;			/* the log has had a valid entry */
 	bool stray;			/* it has had an invalid one */
 	int error;			/* why slot @next was not applied */
@@ -124,13 +126,20 @@ static inline bool sm_is_raw(const struct sm *sm)
 	return sm->ops.parse;
 }
 
+static inline u32 sm_header_size(const struct sm *sm, enum sm_type type)
+{
+	if (sm_is_raw(sm))
+		return 0;
+	return type == SM_PART ? sizeof(struct sm_header) : SM_BATCH_HEADER;
+}
+
 static inline bool sm_is_halted(const struct sm *sm)
 {
 	return sm->error && sm->error != -ENOMEM && sm->error != -EAGAIN &&
 	       sm->fault != SM_FAULT_READ;
 }
 
-/* Does the machine follow this log?  A raw one then lets its node skip, so it must not be foreign. */
+/* Does the machine follow this log?  A raw one then lets its node skip, so it must be its own. */
 static inline bool sm_works(const struct sm *sm)
 {
 	bool searched = sm->error || sm->next > sm->view.durable;
@@ -179,8 +188,8 @@ bool sm_updates_apply(struct sm *sm, const struct sm_header *header, const u8 *d
 void sm_updates_restored(struct sm *sm);
 bool sm_updates_next(struct sm *sm, struct sm_request *request);
 bool sm_part_is_valid(const struct sm_header *header, u32 length);
-bool sm_part_apply(struct sm *sm, const struct sm_checkpoint *of, u32 index, const u8 *data,
-		   u32 length);
+bool sm_part_apply(struct sm *sm, const struct sm_header *header, const u8 *data, u32 length);
+u32 sm_digest(const u8 *data, u32 length);
 void sm_checkpoints_forget(struct sm *sm);
 bool sm_checkpoints_next(struct sm *sm, u64 now_ms, struct sm_request *request);
 u64 sm_space_for_updates(const struct sm *sm);

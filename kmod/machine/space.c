@@ -37,6 +37,7 @@ u64 sm_space_needed(const struct sm *sm)
 void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basic)
 {
 	const struct paxos_peer_view *peer;
+	bool full = false;
 
 	memset(view, 0, sizeof(*view));
 	view->serves = node->state == PAXOS_STATE_OK &&
@@ -53,10 +54,12 @@ void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basi
 			.node = peer->node, .voter = peer->voter, .up = peer->up || peer->self,
 			.listed = peer->member || peer->self,
 		};
+		full |= peer->self && peer->reason_code == PAXOS_REASON_JOURNAL_EXHAUSTED;
 		if (peer->up)
 			view->commit = port_max(view->commit, peer->commit);
 	}
-	view->member[0].needs = node->snapshot;
+	/* A node with a full journal fetches nothing, so the core finds no need for a snapshot. */
+	view->member[0].needs = full ? port_max(node->snapshot, node->commit + 1) : node->snapshot;
 }
 
 /* The leader writes a checkpoint first, because its parts need no forwarding. */
@@ -69,6 +72,12 @@ static u32 order_of(const struct sm_view *view, const struct sm_member *member)
 static bool usage_counts(const struct sm_view *view, const struct sm_member *member)
 {
 	return member->up && (member->trim >= view->member[0].trim || member->node == view->leader);
+}
+
+static void note_freed(struct sm *sm, const struct sm_checkpoint *checkpoint)
+{
+	if (checkpoint->slot && sm->view.member[0].trim >= checkpoint->base)
+		sm->freed = checkpoint->cost;
 }
 
 /* Take a new @view of the group.  Call this at least once in each election timeout. */
@@ -85,10 +94,8 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 		voters += member->voter;
 		space.rank += member->up && member->runs &&
 			      order_of(view, member) < order_of(view, self);
-		if (member->up) {
-			space.needed = port_max(space.needed, member->needs);
+		if (member->up)
 			space.trimmed = port_max(space.trimmed, member->trim);
-		}
 		if (!member->size)
 			continue;
 		space.limit = port_min(space.limit, usable(member) / STATES);
@@ -97,6 +104,8 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 			small_voters += member->voter;
 			continue;
 		}
+		if (member->up)
+			space.needed = port_max(space.needed, member->needs);
 		space.size = port_min(space.size ?: ~0ull, usable(member));
 		/* A raw machine's peers trim only while their modules are attached. */
 		if (sm_is_raw(sm) ? member == self : usage_counts(view, member))
@@ -110,19 +119,20 @@ void sm_look(struct sm *sm, const struct sm_view *view)
 		space.rank = 0;
 	sm->space = space;
 	sm->view = *view;
+	note_freed(sm, &sm->checkpoints.previous);
+	note_freed(sm, &sm->checkpoints.newest);
 }
 
-/* The space that is in use if the log is kept from the base of @checkpoint on. */
-static u64 used_since(const struct sm *sm, const struct sm_checkpoint *checkpoint)
+/* The space that is in use when trims have @freed that much of the log's cost. */
+static u64 used_after(const struct sm *sm, u64 freed)
 {
-	return port_max(sm->space.used, excess(sm->cost, checkpoint->cost));
+	return port_max(sm->space.used, excess(sm->cost, freed));
 }
 
 /* The bytes of updates that this node may have in flight.  The second half is for checkpoints. */
 u64 sm_space_for_updates(const struct sm *sm)
 {
-	return excess(sm->space.size / 2, used_since(sm, &sm->checkpoints.newest)) /
-	       sm->view.members;
+	return excess(sm->space.size / 2, used_after(sm, sm->freed)) / sm->view.members;
 }
 
 bool sm_space_needs_checkpoint(const struct sm *sm)
@@ -135,7 +145,7 @@ bool sm_space_needs_checkpoint(const struct sm *sm)
 		return false;
 	if (space->needed > newest->base && sm->slot >= space->needed)
 		return true;
-	/* A raw machine's node may skip to any slot, and older lock modules need one after slot 1. */
+	/* A raw machine's node may skip anywhere, and older lock modules need one after slot 1. */
 	if (space->trimmed > newest->base && sm->slot >= space->trimmed)
 		return true;
 	/* The log is trimmed as far as it can be. */
@@ -161,7 +171,7 @@ u64 sm_trim_point(const struct sm *sm)
 {
 	const struct sm_checkpoints *c = &sm->checkpoints;
 	bool due = sm->view.trim_due || sm->space.needed > sm->view.member[0].trim ||
-		   used_since(sm, &c->previous) >= sm->space.size / 4;
+		   used_after(sm, c->previous.cost) >= sm->space.size / 4;
 	u64 durable = sm->view.durable;
 
 	if (sm_is_halted(sm))
@@ -203,10 +213,11 @@ u64 sm_follow_trims(struct sm_checkpoint *awaited, const struct sm_view *view)
  */
 u64 sm_skip_point(const struct sm_view *view, u64 trim)
 {
+	u64 needs = view->member[0].needs;
 	u32 i;
 
 	for (i = 1; i < view->members; i++)
 		if (view->member[i].up)
 			trim = port_max(trim, view->member[i].trim);
-	return view->member[0].needs && trim >= view->member[0].needs ? trim : 0;
+	return needs && trim >= needs ? trim : 0;
 }

@@ -188,7 +188,7 @@ static bool next_raw(struct sm *sm, struct sm_request *request)
 
 	if (sm->flight[SM_LANE_UPDATES].count == RAW_FLIGHT_MAX)
 		return false;
-	ring_read(sm->shared.ring, start, request->value + sizeof(header), end - start);
+	ring_read(sm->shared.ring, start, request->value, end - start);
 	sm_put_entry(sm, request, &header, end - start);
 	acknowledge(sm, end);
 	return true;
@@ -221,7 +221,7 @@ bool sm_updates_next(struct sm *sm, struct sm_request *request)
 	header.after = u->sent == u->acked ? last_id(&sm->writers, u->node) :
 					     cpu_to_le64(u->nonce + u->sent);
 	header.id = cpu_to_le64(u->nonce + end);
-	ring_read(ring, u->sent, request->value + sizeof(header), end - u->sent);
+	ring_read(ring, u->sent, request->value + SM_BATCH_HEADER, end - u->sent);
 	sm_put_entry(sm, request, &header, end - u->sent);
 	u->sent = end;
 	u->doubt = port_max(u->doubt, end);

@@ -15,7 +15,8 @@ modules:
 include user/sanitize.mk
 user_flags = $(sanitize) -Wdeclaration-after-statement -Iuser
 objects := $(call core_objects,user/build/core) $(tests:%=user/build/%.o) user/build/main.o \
-	user/build/seal.o user/build/chacha20poly1305.o
+	user/build/seal.o user/build/chacha20poly1305.o \
+	$(patsubst %,user/build/sm-%.o,sm updates checkpoints space)
 
 user: user/build/kunit
 	UBSAN_OPTIONS=print_stacktrace=1 user/build/kunit $(TEST)
@@ -25,6 +26,9 @@ user/build/kunit: $(objects)
 
 user/build/core/%.o: $(CORE)/%.c
 	@mkdir -p $(@D)
+	$(CC) $(sanitize) -MMD -MP -c -o $@ $<
+
+user/build/sm-%.o: ../../kmod/machine/%.c | user/build
 	$(CC) $(sanitize) -MMD -MP -c -o $@ $<
 
 user/build/seal.o: ../../kmod/net/seal.c | user/build
@@ -46,7 +50,7 @@ clean:
 	$(MAKE) -C disk clean
 	$(MAKE) -C released clean
 	rm -rf user/build
-	rm -f core_*.c seal.c cipher.c *.o */*.o .*.cmd */.*.cmd *.ko *.mod *.mod.c \
+	rm -f core_*.c sm_*.c seal.c cipher.c *.o */*.o .*.cmd */.*.cmd *.ko *.mod *.mod.c \
 		.module-common.o Module.symvers modules.order
 
 .PHONY: modules user clean

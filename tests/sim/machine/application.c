@@ -234,9 +234,10 @@ void user_open(struct driver *driver)
 	totals.opens++;
 }
 
+/* @length must suffice for a label. */
 bool user_submit(struct user *user, u32 length)
 {
-	struct label label = { user - users.user, user->submitted, port_max(length, sizeof(label)) };
+	struct label label = { user - users.user, user->submitted, length };
 	int error = driver_submit(user->driver, bytes_of(&label), label.length);
 
 	expect(error == -ENOBUFS || is_justified(user, error), "error: n%u refuses an update: %d",

@@ -69,6 +69,7 @@ static void update_view(struct driver *driver)
 	u32 i;
 
 	paxos_replica_view(node->replica, &status);
+	link->snapshot = status.snapshot;
 	sm_view_init(view, &status, sim->config.mode == PAXOS_MODE_BASIC);
 	view->trim_due = paxos_ring_filling(&disk->ring, port_min(2 * disk->used, disk->ring.size));
 	view->scarce = paxos_ring_filling(&disk->ring, disk->used);
@@ -138,7 +139,7 @@ static void follow_checkpoints(struct driver *driver)
 {
 	struct driver_link *link = &driver->link;
 	u64 through = link->works ? link->trim : 0;
-	u64 skip = link->works ? link->view.member[0].needs : 0;
+	u64 skip = link->works ? link->snapshot : 0;
 	struct node *node = driver->node;
 
 	if (!end_chore(node->sim, link) || !node_has_room(node, CALL_TRIM))

@@ -17,6 +17,7 @@ struct driver_link {
 	u32 life;			/* of the node; 0: it is down */
 	struct sm_view view;
 	u64 viewed_us, due_us;		/* the last view, and the next one */
+	u64 snapshot;			/* as in struct paxos_view */
 	u64 activity;			/* changes when the node has run */
 	u64 announced;			/* the machine was woken for the slots through this one */
 	bool works, ready;		/* from the machine, like @trim */

@@ -105,8 +105,11 @@ static void proposes(struct driver *driver, const struct sm_request *request)
 
 static void strike(struct sim *sim, struct driver *driver)
 {
+	u64 until_us = sim->now_us + sim_below(sim, 4 * sim->config.latency_us);
 	struct node *node = driver->node;
 
+	while (drivers_step(sim, until_us))
+		;
 	plan.victim = NULL;
 	plan.strikes--;
 	totals.strikes++;

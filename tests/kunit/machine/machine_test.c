@@ -1,0 +1,524 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Two state machines on a log that the test orders by hand.  No replica is involved. */
+#include <kunit/test.h>
+#include <linux/mm.h>
+
+#include "../../../kmod/machine/sm.h"
+
+#define STATE_MAX	(2 * SM_PART_BYTES)	/* with the writers, that makes three parts */
+#define ENTRIES_MAX	160
+#define JOURNAL		(16u << 20)
+#define NONCE		0x1122334455667700ull
+
+/* The state is the first byte of each update, as a string. */
+struct host {
+	struct sm sm;
+	struct sm_view view;
+	char text[128];
+	u32 size;			/* of a saved state */
+	u8 padding;			/* what follows the text there */
+	char refused;			/* apply() fails for this update */
+	int error;			/* with this error, which save() and restore() return too */
+	u8 ring[PAXOS_QUEUE_BYTES];
+	u8 buffer[sizeof(struct sm_writers) + STATE_MAX];
+};
+
+static struct bench {
+	struct kunit *test;
+	struct host host[2];
+	u64 now_ms;
+	u32 opens, requests, top;
+	struct sm_request request[ENTRIES_MAX];
+	const struct sm_request *log[ENTRIES_MAX];
+	u8 scratch[PAXOS_VALUE_MAX];
+} *bench;
+
+static struct host *a, *b;
+
+static int apply(void *ctx, const struct paxos_update *update)
+{
+	const char *value = update->value;
+	struct host *host = ctx;
+
+	if (host->error && *value == host->refused)
+		return host->error;
+	/* The sanitizers check this access to the whole update. */
+	memcpy(bench->scratch, value, update->length);
+	host->text[port_min(strlen(host->text), sizeof(host->text) - 2)] = *value;
+	return 0;
+}
+
+/* The state ends with a checksum of its own. */
+static int save(void *ctx, void *buffer, u64 slot)
+{
+	const struct host *host = ctx;
+	u32 length = host->size - sizeof(__le32);
+	__le32 crc;
+
+	memset(buffer, host->padding, length);
+	memcpy(buffer, host->text, sizeof(host->text));
+	crc = cpu_to_le32(port_crc(buffer, length));
+	memcpy((u8 *)buffer + length, &crc, sizeof(crc));
+	return host->error ?: (int)host->size;
+}
+
+static int restore(void *ctx, const void *buffer, size_t length)
+{
+	struct host *host = ctx;
+
+	if (!host->error)
+		memcpy(host->text, buffer, sizeof(host->text) - 1);
+	return host->error;
+}
+
+/* Give @host a blank machine.  Each believes that it is the first to write a checkpoint. */
+static void open_as(struct host *host, u16 node)
+{
+	static const struct paxos_machine_ops ops = {
+		.name = "123456789", .state_max = STATE_MAX,
+		.apply = apply, .save = save, .restore = restore,
+	};
+
+	memset(host, 0, offsetof(struct host, ring));
+	host->size = STATE_MAX;
+	host->view.serves = true;
+	host->view.election_ms = 100;
+	host->view.members = 2;
+	host->view.member[0] = (struct sm_member) {
+		.node = node, .voter = true, .up = true, .listed = true, .size = JOURNAL,
+	};
+	host->view.member[1] = host->view.member[0];
+	host->view.member[1].node = 999;
+	sm_init(&host->sm, &ops, host, NONCE * ++bench->opens, host->ring, host->buffer);
+}
+
+/* Apply the log as far as possible. */
+static const struct paxos_machine_info *follow(struct host *host)
+{
+	const struct sm_request *entry;
+
+	sm_look(&host->sm, &host->view);
+	while (host->sm.next <= bench->top) {
+		entry = bench->log[host->sm.next];
+		if (!sm_apply(&host->sm, entry->value, entry->length))
+			break;
+	}
+	sm_exchange(&host->sm);
+	return &host->sm.shared.info;
+}
+
+/* The next proposal of @host, or NULL.  Its barriers succeed at once. */
+static struct sm_request *proposal(struct host *host)
+{
+	struct sm_request *request = &bench->request[bench->requests];
+
+	follow(host);
+	while (sm_next(&host->sm, bench->now_ms, request)) {
+		if (request->lane != SM_LANE_BARRIER)
+			return &bench->request[bench->requests++];
+		sm_answer(&host->sm, request->lane, 0, bench->top, bench->now_ms);
+	}
+	return NULL;
+}
+
+/* Append @entry to the log, and answer @host unless that is NULL. */
+static void choose(struct host *host, const struct sm_request *entry)
+{
+	KUNIT_ASSERT_TRUE(bench->test, entry);
+	bench->log[++bench->top] = entry;
+	if (host)
+		sm_answer(&host->sm, entry->lane, 0, bench->top, bench->now_ms);
+}
+
+/* Choose all that @host proposes, and return the number of entries. */
+static int drain(struct host *host)
+{
+	const struct sm_request *entry;
+	int count = 0;
+
+	for (; count < 10 && (entry = proposal(host)); count++)
+		choose(host, entry);
+	return count;
+}
+
+/* Submit each character of @updates. */
+static struct sm_request *batch(struct host *host, const char *updates)
+{
+	for (; *updates; updates++)
+		KUNIT_EXPECT_EQ(bench->test, sm_submit(&host->sm.shared, updates, 1), 0);
+	return proposal(host);
+}
+
+/* A peer asks for a checkpoint.  Returns its base. */
+static u64 want_checkpoint(void)
+{
+	a->view.member[1].needs = bench->top;
+	b->view.member[1].needs = bench->top;
+	return bench->top;
+}
+
+static const char *text_of(struct host *host)
+{
+	follow(host);
+	return host->text;
+}
+
+static const char *restored_from(u64 base)
+{
+	open_as(b, 2);
+	sm_trimmed(&b->sm, base + 1);
+	return text_of(b);
+}
+
+/* ---- the format ---- */
+
+static void entries_keep_their_bytes(struct kunit *test)
+{
+	static const char updates[] =
+		"PXSM\1\1\1\0"				/* magic, version, type, node */
+		"\0\0\0\0\0\0\0\0"			/* after */
+		"\x06\x77\x66\x55\x44\x33\x22\x11"	/* id */
+		"\x83\x92\x06\xe3"			/* name */
+		"\1\0x\1\0y";				/* two updates */
+	static const char part[] =
+		"PXSM\1\2\0\0"				/* magic, version, type, index */
+		"\2\0\0\0\0\0\0\0"			/* base */
+		"\x46\x20\0\0\0\0\0\0"			/* cost */
+		"\x83\x92\x06\xe3"			/* name */
+		"\x37\x02\x01\0"			/* size */
+		"\xcc\x37\x7a\xd5"			/* digest */
+		"\0\x77\x66\x55"			/* writer */
+		"\0\0\0\0\0\0\0\0"			/* evicted */
+		"\x06\x77\x66\x55\x44\x33\x22\x11";	/* the first id */
+
+	a->size--;
+	choose(a, batch(a, "xy"));
+	want_checkpoint();
+	KUNIT_ASSERT_EQ(test, drain(a), 3);
+	KUNIT_EXPECT_EQ(test, bench->log[2]->length, 34u);
+	KUNIT_EXPECT_EQ(test, memcmp(bench->log[2]->value, updates, sizeof(updates) - 1), 0);
+	KUNIT_EXPECT_EQ(test, bench->log[3]->length, 32768u);
+	KUNIT_EXPECT_EQ(test, memcmp(bench->log[3]->value, part, sizeof(part) - 1), 0);
+}
+
+static void a_foreign_or_newer_log_halts(struct kunit *test)
+{
+	struct sm_request *entry = batch(a, "x");
+
+	choose(a, entry);
+	entry->value[offsetof(struct sm_header, name)]++;
+	KUNIT_EXPECT_EQ(test, follow(a)->error, -EMEDIUMTYPE);
+	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "y", 1), -EIO);
+	KUNIT_EXPECT_EQ(test, drain(a), 0);
+	entry->value[offsetof(struct sm_header, version)]++;
+	KUNIT_EXPECT_EQ(test, follow(b)->error, -EPROTONOSUPPORT);
+}
+
+static u32 below(u64 *seed, u32 bound)
+{
+	*seed = *seed * 6364136223846793005ull + 1;
+	return (u32)(*seed >> 32) % bound;
+}
+
+/* Both hosts get a damaged copy of @entry, in an allocation of its exact size. */
+static void apply_damaged(const struct sm_request *entry, u64 *seed)
+{
+	u32 length = below(seed, 4) ? entry->length : 1 + below(seed, 60), flips;
+	u8 *value = kvmalloc(length, GFP_KERNEL);
+
+	KUNIT_ASSERT_TRUE(bench->test, value);
+	memcpy(value, entry->value, length);
+	for (flips = below(seed, 3); flips; flips--) {
+		u32 bit = below(seed, 8 * port_min(length, 48));
+
+		value[bit / 8] ^= 1 << bit % 8;
+	}
+	sm_apply(&a->sm, value, length);
+	if (b->sm.restoring)
+		sm_apply(&b->sm, value, length);
+	kvfree(value);
+}
+
+static void damaged_entries_are_safe(struct kunit *test)
+{
+	u32 restores = 0, applies = 0, round, i;
+	u64 seed = 1;
+
+	choose(a, batch(a, "xyz"));
+	want_checkpoint();
+	drain(a);
+	for (round = 0; round < 1000; round++) {
+		open_as(a, 1);
+		open_as(b, 2);
+		a->sm.used = true;
+		sm_trimmed(&b->sm, 3);
+		for (i = 0; i < 12; i++)
+			apply_damaged(bench->log[2 + below(&seed, 4)], &seed);
+		KUNIT_EXPECT_STREQ(test, (char *)b->text, b->sm.restoring ? "" : "xyz");
+		KUNIT_EXPECT_TRUE(test, !a->sm.error || a->sm.error == -EOVERFLOW ||
+				  a->sm.error == -EPROTONOSUPPORT);
+		restores += !b->sm.restoring;
+		applies += !!a->text[0];
+	}
+	KUNIT_EXPECT_GT(test, restores, 20u);
+	KUNIT_EXPECT_GT(test, applies, 200u);
+}
+
+/* ---- updates ---- */
+
+static void the_queue_is_bounded(struct kunit *test)
+{
+	struct sm_shared *shared = &a->sm.shared;
+	u32 i;
+
+	KUNIT_EXPECT_EQ(test, sm_submit(shared, b->ring, 0), -EINVAL);
+	KUNIT_EXPECT_EQ(test, sm_submit(shared, b->ring, PAXOS_UPDATE_MAX + 1), -EMSGSIZE);
+	for (i = 0; i < PAXOS_QUEUE_BYTES / 1024; i++)
+		KUNIT_EXPECT_EQ(test, sm_submit(shared, b->ring, 1022), 0);
+	choose(a, proposal(a));
+	KUNIT_EXPECT_EQ(test, sm_submit(shared, "x", 1), -ENOBUFS);
+	KUNIT_EXPECT_EQ(test, follow(a)->acknowledged, 31ull);
+	KUNIT_EXPECT_EQ(test, sm_submit(shared, "x", 1), 0);
+}
+
+static void reordered_and_repeated_batches_are_skipped(struct kunit *test)
+{
+	const struct sm_request *first = batch(a, "x"), *second = batch(a, "y");
+
+	choose(a, second);
+	choose(a, first);
+	choose(NULL, first);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "x");
+	KUNIT_EXPECT_EQ(test, drain(a), 1);
+	choose(NULL, second);
+	KUNIT_EXPECT_STREQ(test, text_of(b), "xy");
+}
+
+static void a_closed_machine_cannot_overtake_its_successor(struct kunit *test)
+{
+	const struct sm_request *first = batch(a, "x"), *second = batch(a, "y"), *third;
+
+	open_as(a, 1);
+	third = batch(a, "z");
+	choose(NULL, first);
+	choose(a, third);
+	KUNIT_EXPECT_EQ(test, follow(a)->acknowledged, 0ull);
+	drain(a);
+	choose(NULL, second);
+	KUNIT_EXPECT_STREQ(test, text_of(a), "xz");
+}
+
+static void a_failed_update_resumes_within_its_batch(struct kunit *test)
+{
+	choose(a, batch(a, "xyz"));
+	want_checkpoint();
+	a->refused = 'y';
+	a->error = -ENOMEM;
+	KUNIT_EXPECT_EQ(test, drain(a), 0);
+	KUNIT_EXPECT_STREQ(test, text_of(a), "x");
+	a->error = 0;
+	KUNIT_EXPECT_STREQ(test, text_of(a), "xyz");
+}
+
+static void add_writers(u32 count)
+{
+	for (; count; count--) {
+		open_as(b, 100 + count);
+		choose(b, batch(b, "-"));
+	}
+}
+
+static void an_evicted_writer_repeats_nothing(struct kunit *test)
+{
+	choose(a, batch(a, "x"));
+	add_writers(SM_WRITERS);
+	choose(NULL, bench->log[2]);
+	choose(a, batch(a, "y"));
+	KUNIT_EXPECT_STREQ(test, text_of(a) + SM_WRITERS, "-y");
+}
+
+/* Host a gets its own update only through a checkpoint, after @writers other nodes have written. */
+static const struct paxos_machine_info *restore_after(u32 writers)
+{
+	choose(a, batch(a, "x"));
+	add_writers(writers);
+	sm_trimmed(&a->sm, want_checkpoint() + 1);
+	drain(b);
+	KUNIT_EXPECT_EQ(bench->test, drain(a), 0);
+	return follow(a);
+}
+
+static void a_checkpoint_acknowledges_updates(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, restore_after(SM_WRITERS - 1)->acknowledged, 1ull);
+}
+
+static void an_evicted_writer_in_doubt_halts(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, restore_after(SM_WRITERS)->error, -ESTALE);
+}
+
+/* ---- checkpoints ---- */
+
+/* Host a fails after one part.  Returns the number of parts that host b then writes. */
+static int take_over(void)
+{
+	choose(a, batch(a, "x"));
+	want_checkpoint();
+	choose(a, proposal(a));
+	KUNIT_EXPECT_EQ(bench->test, drain(b), 0);
+	bench->now_ms += 2 * b->view.election_ms;
+	return drain(b);
+}
+
+static void equal_bytes_continue_a_checkpoint(struct kunit *test)
+{
+	KUNIT_EXPECT_EQ(test, take_over(), 2);
+	KUNIT_EXPECT_STREQ(test, restored_from(2), "x");
+}
+
+static void other_bytes_with_the_same_crc_begin_again(struct kunit *test)
+{
+	b->padding = 1;
+	KUNIT_EXPECT_EQ(test, take_over(), 3);
+	KUNIT_EXPECT_STREQ(test, restored_from(b->sm.checkpoints.newest.base), "x");
+}
+
+static void a_wrong_digest_prevents_a_restore(struct kunit *test)
+{
+	take_over();
+	bench->request[bench->requests - 1].value[sizeof(struct sm_header)]++;
+	KUNIT_EXPECT_STREQ(test, restored_from(2), "");
+}
+
+static void only_one_of_two_writers_continues(struct kunit *test)
+{
+	const struct sm_request *first, *second;
+
+	want_checkpoint();
+	first = proposal(a);
+	second = proposal(b);
+	KUNIT_EXPECT_FALSE(test, proposal(b));
+	choose(a, first);
+	choose(b, second);
+	KUNIT_EXPECT_EQ(test, drain(b), 0);
+	KUNIT_EXPECT_EQ(test, drain(a), 2);
+}
+
+static void a_failed_save_is_reported_while_it_matters(struct kunit *test)
+{
+	want_checkpoint();
+	a->error = -ENOMEM;
+	drain(a);
+	KUNIT_EXPECT_EQ(test, follow(a)->error, -ENOMEM);
+	a->view.member[1].needs = 0;
+	drain(a);
+	KUNIT_EXPECT_EQ(test, follow(a)->error, 0);
+}
+
+/* ---- space ---- */
+
+static void a_trim_waits_for_a_durable_checkpoint(struct kunit *test)
+{
+	struct sm_checkpoint awaited = {};
+
+	take_over();
+	a->view.commit = bench->top;
+	a->view.member[1].trim = 2;
+	for (a->view.durable = 0; a->view.durable <= bench->top; a->view.durable++) {
+		u64 trim = a->view.durable == bench->top ? 2 : 0;
+
+		follow(a);
+		KUNIT_EXPECT_EQ(test, sm_trim_point(&a->sm), trim);
+		KUNIT_EXPECT_EQ(test, sm_follow_trims(&awaited, &a->view), trim);
+	}
+}
+
+static void updates_wait_for_the_trim(struct kunit *test)
+{
+	a->sm.cost = JOURNAL / 2;
+	KUNIT_EXPECT_EQ(test, drain(a), 3);
+	KUNIT_EXPECT_FALSE(test, batch(a, "x"));
+	a->view.member[0].trim = a->sm.checkpoints.newest.base;
+	KUNIT_EXPECT_EQ(test, drain(a), 1);
+}
+
+static void a_full_node_skips_to_a_later_trim_point(struct kunit *test)
+{
+	static const struct paxos_view node = {
+		.commit = 10, .peers = 2,
+		.peer[0] = { .self = true, .reason_code = PAXOS_REASON_JOURNAL_EXHAUSTED },
+		.peer[1] = { .up = true },
+	};
+
+	sm_view_init(&a->view, &node, false);
+	a->view.member[1].trim = 10;
+	KUNIT_EXPECT_EQ(test, sm_skip_point(&a->view, 0), 0ull);
+	a->view.member[1].trim = 20;
+	KUNIT_EXPECT_EQ(test, sm_skip_point(&a->view, 0), 20ull);
+}
+
+static void a_small_journal_blocks_only_a_majority(struct kunit *test)
+{
+	a->view.member[1].size = (3u << 20) + 8 * STATE_MAX;
+	KUNIT_EXPECT_EQ(test, follow(a)->error, 0);
+	a->view.member[1].size--;
+	KUNIT_EXPECT_EQ(test, follow(a)->state_limit, STATE_MAX - 1);
+	KUNIT_EXPECT_EQ(test, sm_submit(&a->sm.shared, "x", 1), -EFBIG);
+	a->view.member[1].voter = false;
+	KUNIT_EXPECT_EQ(test, follow(a)->error, -EFBIG);
+	KUNIT_EXPECT_TRUE(test, batch(a, "x"));
+}
+
+static int bench_init(struct kunit *test)
+{
+	bench = kvzalloc(sizeof(*bench), GFP_KERNEL);
+	if (!bench)
+		return -ENOMEM;
+	bench->test = test;
+	bench->now_ms = 1;
+	a = &bench->host[0];
+	b = &bench->host[1];
+	open_as(a, 1);
+	open_as(b, 2);
+	/* Slot 1 has no value. */
+	choose(NULL, &bench->request[bench->requests++]);
+	return 0;
+}
+
+static void bench_exit(struct kunit *test)
+{
+	kvfree(bench);
+}
+
+static struct kunit_case cases[] = {
+	KUNIT_CASE(entries_keep_their_bytes),
+	KUNIT_CASE(a_foreign_or_newer_log_halts),
+	KUNIT_CASE(damaged_entries_are_safe),
+	KUNIT_CASE(the_queue_is_bounded),
+	KUNIT_CASE(reordered_and_repeated_batches_are_skipped),
+	KUNIT_CASE(a_closed_machine_cannot_overtake_its_successor),
+	KUNIT_CASE(a_failed_update_resumes_within_its_batch),
+	KUNIT_CASE(an_evicted_writer_repeats_nothing),
+	KUNIT_CASE(a_checkpoint_acknowledges_updates),
+	KUNIT_CASE(an_evicted_writer_in_doubt_halts),
+	KUNIT_CASE(equal_bytes_continue_a_checkpoint),
+	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
+	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
+	KUNIT_CASE(only_one_of_two_writers_continues),
+	KUNIT_CASE(a_failed_save_is_reported_while_it_matters),
+	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
+	KUNIT_CASE(updates_wait_for_the_trim),
+	KUNIT_CASE(a_full_node_skips_to_a_later_trim_point),
+	KUNIT_CASE(a_small_journal_blocks_only_a_majority),
+	{}
+};
+
+static struct kunit_suite machine_suite = {
+	.name = "paxos_machine",
+	.init = bench_init,
+	.exit = bench_exit,
+	.test_cases = cases,
+};
+
+kunit_test_suite(machine_suite);
