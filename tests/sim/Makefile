@@ -19,7 +19,7 @@ SIM := $(filter-out tests/sim/unit,$(patsubst %.c,tests/sim/%,$(wildcard *.c che
 SEAL := kmod/net/seal tests/kunit/user/chacha20poly1305
 MACHINE := $(addprefix kmod/machine/,sm updates checkpoints space)
 KUNIT := $(patsubst ../%.c,tests/%,$(filter-out ../kunit/disk/%,$(wildcard ../kunit/*/*_test.c))) \
-	 $(addprefix tests/kunit/,fixture script archive user/main) $(MACHINE)
+	 $(addprefix tests/kunit/,fixture script archive user/main)
 SALVAGE := tests/sim/salvage/salvage $(addprefix userspace/paxosctl/disk/,survey merge rescue)
 DRIVER := tests/sim/machine/driver $(MACHINE)
 MACHINE_SIM := $(addprefix tests/sim/machine/,application run) $(DRIVER)
@@ -49,13 +49,14 @@ sim-san unit flips/flips unit-locks:
 	$(CC) $(sanitize) -o $@ $^ $(LDLIBS)
 
 # mutants.sh links the files that a mutant changes against these.
-build/core.a: $(call plain,$(REPLICA))
+build/core.a: $(call plain,$(REPLICA) $(MACHINE))
 	rm -f $@
 	$(AR) rcs $@ $^
 
 build/sim.o: $(call plain,$(SIM) $(SEAL) $(PORT))
 build/kunit.o: $(call plain,$(KUNIT) $(SEAL))
-build/sim.o build/kunit.o:
+build/sim-machine.o: build/sim.o $(call plain,$(filter tests/%,$(MACHINE_SIM)))
+build/sim.o build/kunit.o build/sim-machine.o:
 	$(LD) -r -o $@ $^
 
 build/kunit: build/kunit.o build/core.a
@@ -115,10 +116,11 @@ check: all layers digest
 	./sim --seed 1 --with bulk
 	./sim --seeds 1..15 --with tie-breakers,distance,unequal-disks,broken-link,lagging-voter
 	./sim-salvage --seeds 1..10 --without harm,twin,slowness
+	./sim-machine --seeds 1..60
 
 # The ranges of seeds continue those of "check".
 lab:
-	+$(locked_make) sim sim-san sim-salvage flips/flips
+	+$(locked_make) sim sim-san sim-salvage sim-machine flips/flips
 	flips/flips $(if $(LONG),10000,2000 2)
 	./sim-san --seeds 1571..$(if $(LONG),1740,1620)
 	./sim --seeds 151..600
@@ -126,6 +128,7 @@ lab:
 	./sim --seeds 2..4 --with bulk
 	./sim --seeds 16..150 --with tie-breakers,distance,unequal-disks
 	./sim-salvage --seeds 11..60 --without harm,twin,slowness
+	./sim-machine --seeds 61..$(if $(LONG),1000,400)
 
 layers: $(call plain,$(REPLICA))
 	../static/layers build/plain/kmod/core

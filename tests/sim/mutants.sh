@@ -22,7 +22,7 @@ while getopts s:n option; do
 	esac
 done
 shift $((OPTIND - 1))
-[ $# -gt 0 ] || set -- "$here"/mutants/*.mutant "$here"/../locks/sim/mutants/*.mutant
+[ $# -gt 0 ] || set -- "$here"/{.,machine,../locks/sim}/mutants/*.mutant
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tree=$work/tree
@@ -39,7 +39,7 @@ limited() (
 apply() {
 	rm -rf "$tree"
 	mkdir -p "$tree/kmod"
-	cp -r --parents -t "$tree" kmod/core/{,*/}*.[ch] kmod/lock/*.[ch] include
+	cp -r --parents -t "$tree" kmod/core/{,*/}*.[ch] kmod/{lock,machine}/*.[ch] include
 	changed=$(tests/lab/mutate "$tree" "$1")
 }
 
@@ -130,7 +130,7 @@ run_locks() {
 }
 
 run_one() {
-	local suite parts
+	local suite parts program=sim
 
 	if [[ $(header File "$1") = kmod/lock/* ]]; then
 		run_locks "$1"
@@ -142,13 +142,15 @@ run_one() {
 		prepare "$1" kunit && run_kunit "$suite" || return
 		[ -n "$parts" ] || return 0
 	fi
-	prepare "$1" sim && run_simulator "$parts" sim "$(header Seed "$1")"
+	[[ $1 != */machine/mutants/* ]] || program=sim-machine
+	prepare "$1" $program && run_simulator "$parts" $program "$(header Seed "$1")"
 }
 
 run_all() {
 	local mutant result verdict number=0 survived=0
 
-	flock "$here" make -s -C "$here" sim sim-locks unit-locks build/sim.o build/core.a
+	flock "$here" make -s -C "$here" sim sim-locks unit-locks sim-machine \
+		build/{sim.o,sim-machine.o,core.a}
 	! grep -q '^KUnit: ' "$@" || flock "$here" make -s -C "$here" build/kunit
 	echo "1..$#"
 	for mutant; do

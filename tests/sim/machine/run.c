@@ -177,12 +177,16 @@ static void act(struct sim *sim)
 static void suffer(struct sim *sim)
 {
 	u64 pause_us = sim_scaled(sim, 10000, 150000);
+	/* One node's trims are held up, so its journal may fill. */
+	struct driver *slow = sim_below(sim, 3) ? NULL : &drivers.of[sim_below(sim, sim->nodes)];
 
 	admin_begin(sim);
 	while (plan.bytes && sim->now_us < sim->config.end_us &&
 	       sim->network.delivered < sim->config.deliveries) {
 		run_for(sim, sim_below(sim, sim_below(sim, 4) ? pause_us : 500));
 		act(sim);
+		if (slow)
+			slow->link.retry_us = sim->now_us + SECOND_US;
 	}
 	plan.strikes = 0;
 	plan.power_cut_ppm = 0;
