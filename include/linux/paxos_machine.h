@@ -50,7 +50,8 @@ enum paxos_machine_phase {
  * struct paxos_machine_info - the progress of a machine
  * @slot: the state reflects the log through this slot
  * @acknowledged: this many of the machine's submissions, from the first one on, are durable and
- *	part of the state.  Some may have arrived in a checkpoint, without a call of apply()
+ *	part of the state.  Some may have arrived in a checkpoint, without a call of apply().
+ *	With parse(), this many are part of the state or have failed, in any order
  * @state_limit: the largest @state_max that the known journals allow; 0 if none is known
  * @phase: how current the state is
  * @error: 0, or a fault that `paxosctl status` and the kernel log explain.  -EOPNOTSUPP: the group

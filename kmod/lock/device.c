@@ -103,7 +103,7 @@ static void copy_table(struct client *client, struct paxos_lock_table *table, u8
 	table->count = 0;
 	spin_lock(&space->lock);
 	now = lock_now_ms();
-	for (row = m->row; row < m->row + m->count; row++) {
+	for (row = m->row; row < m->row + m->count && !m->restoring; row++) {
 		if (lock_is_note(&row->request) && !with_notes)
 			continue;
 		if (table->count < table->capacity) {
@@ -115,7 +115,7 @@ static void copy_table(struct client *client, struct paxos_lock_table *table, u8
 	}
 	table->slot = m->slot;
 	table->node = m->node;
-	table->health = m->halted ?: space->health;
+	table->health = m->halted ?: m->restoring ? PAXOS_LOCK_RESTORING : space->health;
 	table->counters = m->counters;
 	client->listed = m->changes;
 	spin_unlock(&space->lock);

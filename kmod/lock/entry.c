@@ -65,33 +65,40 @@ void lock_request_get(const u8 *value, unsigned int index, struct lock_request *
 	memcpy(request->name, wire.name, sizeof(request->name));
 }
 
-/* Validates the whole entry, and returns its header in @entry. */
-enum lock_verdict lock_entry_get(const u8 *value, size_t length, struct lock_entry *entry)
+struct lock_entry lock_entry_get(const u8 *value)
+{
+	struct lock_wire_header wire;
+
+	memcpy(&wire, value, sizeof(wire));
+	return (struct lock_entry) {
+		.op = wire.op, .count = le16_to_cpu(wire.count), .base = le64_to_cpu(wire.base),
+	};
+}
+
+/* Validates the whole entry.  See paxos_machine_ops.parse for the result. */
+int lock_entry_parse(const void *value, size_t length, u64 *base)
 {
 	struct lock_wire_header wire;
 	struct lock_request request;
-	unsigned int i;
+	unsigned int count, i;
 
 	if (length < sizeof(wire))
-		return LOCK_ENTRY_INVALID;
+		return -EINVAL;
 	memcpy(&wire, value, sizeof(wire));
 	if (le32_to_cpu(wire.magic) != LOCK_MAGIC)
-		return LOCK_ENTRY_INVALID;
+		return -EINVAL;
 	if (wire.version > LOCK_VERSION)
-		return LOCK_ENTRY_TOO_NEW;
-	*entry = (struct lock_entry) {
-		.op = wire.op,
-		.count = le16_to_cpu(wire.count),
-		.base = le64_to_cpu(wire.base),
-	};
+		return -EPROTONOSUPPORT;
+	count = le16_to_cpu(wire.count);
 	if (!wire.version || wire.op == LOCK_NONE || wire.op > LOCK_CHECKPOINT ||
-	    (wire.op == LOCK_CHECKPOINT ? entry->count > LOCK_REQUESTS : entry->count != 1) ||
-	    length != LOCK_ENTRY_SIZE(entry->count))
-		return LOCK_ENTRY_INVALID;
-	for (i = 0; i < entry->count; i++) {
+	    (wire.op == LOCK_CHECKPOINT ? count > LOCK_REQUESTS : count != 1) ||
+	    length != LOCK_ENTRY_SIZE(count))
+		return -EINVAL;
+	for (i = 0; i < count; i++) {
 		lock_request_get(value, i, &request);
 		if (!lock_name_valid(request.name) || request.term_ms > 2 * PAXOS_LOCK_TIME_MAX_MS)
-			return LOCK_ENTRY_INVALID;
+			return -EINVAL;
 	}
-	return LOCK_ENTRY_VALID;
+	*base = le64_to_cpu(wire.base);
+	return wire.op == LOCK_CHECKPOINT;
 }

@@ -73,16 +73,11 @@ struct lock_entry {
 	u64 base;
 };
 
-enum lock_verdict {
-	LOCK_ENTRY_VALID,
-	LOCK_ENTRY_INVALID,
-	LOCK_ENTRY_TOO_NEW,
-};
-
 bool lock_name_valid(const char name[LOCK_NAME_SIZE]);
 void lock_entry_put(u8 *value, const struct lock_entry *entry);
 void lock_request_put(u8 *value, unsigned int index, const struct lock_request *request);
-enum lock_verdict lock_entry_get(const u8 *value, size_t length, struct lock_entry *entry);
+struct lock_entry lock_entry_get(const u8 *value);
 void lock_request_get(const u8 *value, unsigned int index, struct lock_request *request);
+int lock_entry_parse(const void *value, size_t length, u64 *base);
 
 #endif /* _PAXOS_LOCK_ENTRY_H */

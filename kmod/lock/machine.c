@@ -54,13 +54,12 @@ static void set_state(struct lock_machine *m, struct lock_claim *claim, enum pax
 	claim->state = state;
 }
 
-/* @owner must be random: ids are never reused.  The caller then applies the log from slot 1. */
+/* @owner must be random: ids are never reused. */
 void lock_init(struct lock_machine *m, u16 node, u64 owner)
 {
 	memset(m, 0, sizeof(*m));
 	m->node = node;
 	m->owner = owner;
-	m->checkpoint_slots = LOCK_CHECKPOINT_SLOTS;
 }
 
 /* Returns false if this node has too many claims, or the machine has halted. */
@@ -95,7 +94,7 @@ void lock_remove(struct lock_machine *m, struct lock_claim *claim)
 	m->changes++;
 	if (row) {
 		row->claim = NULL;
-		row->retry = 0;
+		row->retry = (struct lock_retry) {};
 	}
 	if (lock_claim_waits(claim) || claim->state == PAXOS_LOCK_HELD)
 		set_state(m, claim, PAXOS_LOCK_RELEASED);
@@ -202,7 +201,7 @@ static void step_aside(struct lock_machine *m, struct lock_row *row)
 	claim->turn = (struct lock_turn) { .length_ms = length_ms, .aside = true };
 	claim->request.serial = ++m->serial;
 	row->claim = NULL;
-	row->retry = 0;
+	row->retry = (struct lock_retry) {};
 }
 
 static void limit_turn(struct lock_machine *m, struct lock_row *row, u64 now)
@@ -297,17 +296,19 @@ static void set_challenge(struct lock_machine *m, struct lock_row *row, u64 chal
 	row->request.challenge = challenge;
 	row->changed = now;
 	/* A node that has just refuted a challenge is not challenged again at once. */
-	row->retry = challenge ? 0 : now + LOCK_RETRY_MS;
+	row->retry = (struct lock_retry) { .time = challenge ? 0 : now + LOCK_RETRY_MS };
 	m->changes++;
 }
 
-static void apply_command(struct lock_machine *m, u64 slot, enum lock_op op, const u8 *value,
-			  u64 now)
+/* A halted machine still applies commands, because it may be asked for a checkpoint. */
+void lock_apply(struct lock_machine *m, const struct paxos_update *update, u64 now)
 {
+	enum lock_op op = lock_entry_get(update->value).op;
 	struct lock_request request;
+	u64 slot = update->slot;
 	struct lock_row *row;
 
-	lock_request_get(value, 0, &request);
+	lock_request_get(update->value, 0, &request);
 	row = find_row(m, &request);
 	if (!row) {
 		if (op == LOCK_ACQUIRE)
@@ -324,40 +325,41 @@ static void apply_command(struct lock_machine *m, u64 slot, enum lock_op op, con
 		delete_row(m, row, now);
 		m->counters.evictions++;
 	}
+	m->slot = slot;
+	renew_leases(m, now);
 }
 
-/* Checkpoints */
-
-/* The log now begins at @first, and the next call of lock_apply() is for that slot. */
-void lock_trimmed(struct lock_machine *m, u64 first)
+/* Write the table as the checkpoint for @slot, and return its length. */
+int lock_save(const struct lock_machine *m, u8 *value, u64 slot)
 {
-	/* Slot 1 holds no lock entry, so the table is empty there and needs no checkpoint. */
-	if (first == 2) {
-		m->slot = 1;
-		return;
-	}
-	m->restoring = first;
-	m->count = 0;
-	m->changes++;
+	struct lock_entry entry = { .op = LOCK_CHECKPOINT, .count = m->count, .base = slot };
+	unsigned int i;
+
+	lock_entry_put(value, &entry);
+	for (i = 0; i < m->count; i++)
+		lock_request_put(value, i, &m->row[i].request);
+	return LOCK_ENTRY_SIZE(m->count);
 }
 
 /* Load the table from a checkpoint.  Eviction timers restart, which only delays an eviction. */
-static void restore(struct lock_machine *m, const struct lock_entry *entry, const u8 *value,
-		    u64 now)
+void lock_restore(struct lock_machine *m, const u8 *value, u64 now)
 {
+	struct lock_entry entry = lock_entry_get(value);
 	struct lock_request request;
 	struct lock_claim *claim;
 	struct lock_row *row;
 	unsigned int i;
 
-	for (i = 0; i < entry->count; i++) {
+	m->count = 0;
+	m->changes++;
+	for (i = 0; i < entry.count; i++) {
 		lock_request_get(value, i, &request);
 		/* A claim must have at most one row, whatever the log holds. */
 		if (!find_row(m, &request))
 			append_row(m, &request, now);
 	}
-	m->slot = entry->base;
-	m->restoring = 0;
+	m->slot = entry.base;
+	m->restoring = false;
 	for (claim = m->claims; claim; claim = claim->next) {
 		row = find_row(m, &claim->request);
 		if (!row || row->request.token != claim->request.token)
@@ -365,78 +367,37 @@ static void restore(struct lock_machine *m, const struct lock_entry *entry, cons
 	}
 }
 
-static void note_checkpoint(struct lock_machine *m, u64 base, u64 slot)
+/* Take the progress of the log, which includes the slots without a command. */
+void lock_follow(struct lock_machine *m, const struct paxos_machine_info *info, u64 now)
 {
-	if (base < m->newest.slot)
-		return;
-	m->checkpoint_retry = 0;
-	m->previous = m->newest;
-	m->newest = (struct lock_checkpoint) { .base = base, .slot = slot };
-}
-
-/*
- * The slot through which the log may be trimmed, if it is durable through @durable.  The newest
- * checkpoint is used only if @trim_due, so that a peer that lags a little can still catch up.
- */
-u64 lock_trim_point(const struct lock_machine *m, u64 durable, bool trim_due)
-{
-	if (m->halted)
-		return 0;
-	if (trim_due && m->newest.slot && durable >= m->newest.slot)
-		return m->newest.base;
-	if (m->previous.slot && durable >= m->previous.slot)
-		return m->previous.base;
-	/*
-	 * paxos.ko can reclaim space during an outage only in a log that has been trimmed before.
-	 * All of the log must have been read, since it may be foreign.
-	 */
-	return trim_due && durable && m->slot >= durable ? 1 : 0;
-}
-
-/*
- * Apply the next slot; @length is 0 if it has no value.  Returns true if a checkpoint was restored:
- * the caller must then continue at slot @m->slot + 1, which it has already passed.
- */
-bool lock_apply(struct lock_machine *m, u64 slot, const u8 *value, size_t length, u64 now)
-{
-	struct lock_entry entry;
-	enum lock_verdict verdict = lock_entry_get(value, length, &entry);
-	bool valid = verdict == LOCK_ENTRY_VALID;
-	bool checkpoint = valid && entry.op == LOCK_CHECKPOINT && entry.base < slot;
-
-	if (verdict == LOCK_ENTRY_TOO_NEW)
-		lock_halt(m, PAXOS_LOCK_TOO_NEW);
-	/* Another application's log must not be written to or trimmed. */
-	if (!valid && length && !m->used && !m->restoring)
+	if (info->error == -EMEDIUMTYPE)
 		lock_halt(m, PAXOS_LOCK_FOREIGN);
-	if (m->halted)
-		return false;
-	m->used |= valid;
-	if (m->restoring) {
-		if (!checkpoint || entry.base + 1 < m->restoring)
-			return false;
-		restore(m, &entry, value, now);
-		return true;
-	}
-	if (checkpoint)
-		note_checkpoint(m, entry.base, slot);
-	else if (valid && entry.op != LOCK_CHECKPOINT)
-		apply_command(m, slot, entry.op, value, now);
-	m->slot = slot;
+	else if (info->error == -EPROTONOSUPPORT)
+		lock_halt(m, PAXOS_LOCK_TOO_NEW);
+	else if (info->error == -EIO || info->phase == PAXOS_MACHINE_HALTED)
+		lock_halt(m, PAXOS_LOCK_STOPPED);
+	m->restoring = info->phase == PAXOS_MACHINE_RESTORING;
+	m->slot = info->slot;
+	m->answered = info->acknowledged;
 	renew_leases(m, now);
-	return false;
 }
 
-/* Proposals */
+/* Commands */
 
-static void add_command(struct lock_output *out, enum lock_op op,
-			const struct lock_request *request, u64 *retry, u64 now)
+static u64 pending_commands(const struct lock_machine *m)
+{
+	return m->submitted - m->answered - m->refused;
+}
+
+static void add_command(struct lock_machine *m, struct lock_output *out, enum lock_op op,
+			const struct lock_request *request, struct lock_retry *retry, u64 now)
 {
 	struct lock_entry entry = { .op = op, .count = 1 };
 
-	if (op == LOCK_NONE || now < *retry || out->commands == LOCK_COMMANDS)
+	if (op == LOCK_NONE || now < retry->time || retry->number > m->answered + m->refused ||
+	    out->commands == LOCK_COMMANDS)
 		return;
-	*retry = now + LOCK_RETRY_MS;
+	*retry = (struct lock_retry) { .time = now + LOCK_RETRY_MS, .number = ++m->submitted };
 	lock_entry_put(out->command[out->commands], &entry);
 	lock_request_put(out->command[out->commands++], 0, request);
 }
@@ -483,34 +444,6 @@ static enum lock_op command_for(const struct lock_machine *m, const struct lock_
 	return LOCK_NONE;
 }
 
-static bool checkpoint_is_due(const struct lock_machine *m, const struct lock_view *view)
-{
-	/* The log is trimmed as far as it can be.  Older modules need one in any trimmed log. */
-	if (view->first > m->newest.base &&
-	    (view->trim_due || (view->first > 1 && !m->newest.slot)))
-		return true;
-	/*
-	 * Other nodes write checkpoints too, later than the leader.  The leader's module may be
-	 * detached, and without checkpoints the journal could never be trimmed.
-	 */
-	return m->slot >= m->newest.slot + (view->leads ? 1 : 2) * m->checkpoint_slots;
-}
-
-/* A checkpoint is repeated only while the group works, or copies would pile up in an outage. */
-static void write_checkpoint(struct lock_machine *m, u64 now, struct lock_output *out)
-{
-	struct lock_entry entry = { .op = LOCK_CHECKPOINT, .count = m->count, .base = m->slot };
-	unsigned int i;
-
-	if (m->confirmed < m->checkpoint_retry)
-		return;
-	m->checkpoint_retry = now + LOCK_RETRY_MS;
-	lock_entry_put(out->checkpoint, &entry);
-	for (i = 0; i < m->count; i++)
-		lock_request_put(out->checkpoint, i, &m->row[i].request);
-	out->checkpoint_length = LOCK_ENTRY_SIZE(m->count);
-}
-
 /*
  * The longest renewal that can sustain one of the leases.  A lease runs from the start of one
  * renewal, and must last until the end of the next.
@@ -530,14 +463,12 @@ static u32 renewal_limit_ms(const struct lock_machine *m)
 void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	       struct lock_output *out)
 {
-	bool checkpoint = checkpoint_is_due(m, view);
-	bool barrier = !m->confirmed || (checkpoint && m->checkpoint_retry);
+	bool barrier = !m->confirmed;
 	struct lock_claim *claim;
 	struct lock_row *row;
 
 	out->barrier = false;
 	out->commands = 0;
-	out->checkpoint_length = 0;
 	renew_leases(m, now);
 	if (m->restoring || m->halted)
 		return;
@@ -547,28 +478,27 @@ void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	out->barrier = barrier && m->slot >= m->barrier_slot &&
 		       (!m->barrier_began || now >= m->barrier_began + LOCK_RENEW_MS);
 	out->barrier_ms = renewal_limit_ms(m);
-	/* Propose nothing in slot 1, nor before the log was read once, since it may be foreign. */
-	if (!m->confirmed || !m->slot)
+	/* The rows that a replay passes through need no commands. */
+	if (!m->confirmed)
 		return;
 	for (row = m->row; row < m->row + m->count; row++) {
 		limit_turn(m, row, now);
-		add_command(out, command_for(m, row, view, now), &row->request, &row->retry, now);
+		add_command(m, out, command_for(m, row, view, now), &row->request, &row->retry,
+			    now);
 	}
-	for (claim = m->claims; claim && !view->congested; claim = claim->next)
+	for (claim = m->claims; claim && pending_commands(m) < LOCK_CONGESTED; claim = claim->next)
 		if (claim->state == PAXOS_LOCK_PENDING && !claim->turn.aside &&
 		    !find_row(m, &claim->request))
-			add_command(out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
-	if (checkpoint)
-		write_checkpoint(m, now, out);
+			add_command(m, out, LOCK_ACQUIRE, &claim->request, &claim->retry, now);
 }
 
-/* Does the table still have requests of this attach? */
-bool lock_has_rows(const struct lock_machine *m)
+/* A request that was withdrawn may still enter the table, and must then be released. */
+bool lock_has_released_all(const struct lock_machine *m)
 {
 	unsigned int i;
 
 	for (i = 0; i < m->count; i++)
 		if (m->row[i].request.owner == m->owner)
-			return true;
-	return false;
+			return false;
+	return !pending_commands(m);
 }

@@ -15,7 +15,13 @@
 #define LOCK_AUDIT_MS		60000	/* a waiter challenges even a holder that looks healthy */
 #define LOCK_TURN_MAX_MS	(2 * LOCK_BARRIER_MAX_MS)	/* see struct lock_turn */
 #define LOCK_COMMANDS		16	/* maximum commands from one step */
-#define LOCK_CHECKPOINT_SLOTS	256
+#define LOCK_CONGESTED		64	/* new requests wait at this many pending commands */
+
+/* A command is repeated only when it is no longer pending, or copies would pile up in an outage. */
+struct lock_retry {
+	u64 time;			/* of the next command, at the earliest */
+	u64 number;			/* of the last one; see lock_machine.submitted */
+};
 
 /* A waiter at the head of its queue has a limited time to take the lock, and then steps aside. */
 struct lock_turn {
@@ -33,7 +39,7 @@ struct lock_claim {
 	bool nonblock;			/* set by the caller */
 	enum paxos_lock_state state;
 	u64 deadline;			/* when its processes must be killed; 0: not granted */
-	u64 retry;			/* earliest time of its next command */
+	struct lock_retry retry;
 	struct lock_turn turn;
 };
 
@@ -44,12 +50,7 @@ struct lock_row {
 	bool first;			/* it is the first for its name; notes do not count */
 	u64 appended;			/* when this node added the row */
 	u64 changed;			/* when this node applied the row's last change */
-	u64 retry;			/* earliest time of its next command */
-};
-
-struct lock_checkpoint {
-	u64 base;			/* it holds the table as of this slot */
-	u64 slot;			/* where it is in the log */
+	struct lock_retry retry;
 };
 
 struct lock_machine {
@@ -57,19 +58,16 @@ struct lock_machine {
 	struct lock_row row[LOCK_REQUESTS];
 	unsigned int count;
 	u64 slot;			/* last slot that was applied */
-	bool used;			/* the log has had a valid entry */
 
 	u16 node;
 	u64 owner, serial;
 	struct lock_claim *claims;
 	unsigned int claim_count;
 
-	/* First slot of the log while searching for a checkpoint; else 0. */
-	u64 restoring;
-	enum paxos_lock_health halted;	/* 0, or why nothing is applied or renewed any more */
-	struct lock_checkpoint newest, previous;
-	u32 checkpoint_slots;		/* LOCK_CHECKPOINT_SLOTS, except in the simulator */
-	u64 checkpoint_retry;		/* another one needs a barrier from this time or later */
+	bool restoring;			/* the table is older than the log, and is not used */
+	enum paxos_lock_health halted;	/* 0, or why nothing is renewed or submitted any more */
+	u64 submitted, answered;	/* numbers of commands */
+	u64 refused;			/* the caller counts those that it could not submit */
 
 	u64 barrier_began, barrier_slot;	/* last completed barrier; @slot may be behind it */
 	u64 confirmed;			/* the table reflects all slots chosen before this time */
@@ -80,11 +78,7 @@ struct lock_machine {
 
 /* This node's view of its group.  It affects only liveness. */
 struct lock_view {
-	/* This node writes checkpoints and challenges silent nodes. */
-	bool leads;
-	bool congested;			/* many proposals are in flight: start no ACQUIRE */
-	bool trim_due;			/* this node's journal needs a trim */
-	u64 first;			/* first slot of this node's log */
+	bool leads;			/* this node challenges silent nodes */
 	unsigned int up_count;
 	u16 up[PAXOS_NODES_MAX];	/* ids of the members that this node hears from */
 };
@@ -95,8 +89,6 @@ struct lock_output {
 	u32 barrier_ms;			/* wait at least this long for its result */
 	unsigned int commands;		/* if this is LOCK_COMMANDS, step again */
 	u8 command[LOCK_COMMANDS][LOCK_ENTRY_SIZE(1)];
-	size_t checkpoint_length;	/* 0: none */
-	u8 checkpoint[LOCK_ENTRY_SIZE(LOCK_REQUESTS)];
 };
 
 static inline bool lock_claim_waits(const struct lock_claim *claim)
@@ -124,13 +116,14 @@ void lock_init(struct lock_machine *m, u16 node, u64 owner);
 bool lock_add(struct lock_machine *m, struct lock_claim *claim);
 void lock_remove(struct lock_machine *m, struct lock_claim *claim);
 void lock_collect(struct lock_machine *m, struct lock_claim *claim, u64 now);
-bool lock_apply(struct lock_machine *m, u64 slot, const u8 *value, size_t length, u64 now);
-void lock_trimmed(struct lock_machine *m, u64 first);
+void lock_apply(struct lock_machine *m, const struct paxos_update *update, u64 now);
+int lock_save(const struct lock_machine *m, u8 *value, u64 slot);
+void lock_restore(struct lock_machine *m, const u8 *value, u64 now);
+void lock_follow(struct lock_machine *m, const struct paxos_machine_info *info, u64 now);
 void lock_barrier_done(struct lock_machine *m, u64 began, u64 slot, u64 now);
 void lock_halt(struct lock_machine *m, enum paxos_lock_health why);
 void lock_step(struct lock_machine *m, const struct lock_view *view, u64 now,
 	       struct lock_output *out);
-u64 lock_trim_point(const struct lock_machine *m, u64 durable, bool trim_due);
-bool lock_has_rows(const struct lock_machine *m);
+bool lock_has_released_all(const struct lock_machine *m);
 
 #endif /* _PAXOS_LOCK_MACHINE_H */

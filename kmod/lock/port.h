@@ -12,6 +12,9 @@
 #include "../core/port.h"
 #endif
 
+#include <linux/errno.h>
+
+#include "../../include/linux/paxos_machine.h"
 #include "../../include/uapi/linux/paxos_lock.h"
 
 #endif /* _PAXOS_LOCK_PORT_H */

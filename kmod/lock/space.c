@@ -3,14 +3,12 @@
  * Runs the lock state machine on one group.
  *
  * This file owns the list of attached spaces and the workqueues that run them.  lock_space.lock
- * protects a space's machine, which is driven by the step work item and by the learner and
- * completion callbacks of paxos.ko.  Attaching and detaching run in ioctls.
+ * protects a space's machine, which is driven by the step work item and by the callbacks of
+ * paxos.ko, which replicates the table.  Attaching and detaching run in ioctls.
  *
  * Renewals take the path step(), barrier_done(), sync_fences(), which never waits for memory or for
- * a process.  Work that may wait runs on other queues.
+ * a process.  Nor does paxos.ko, when it applies the log of a storage group.
  */
-#define pr_fmt(fmt) KBUILD_MODNAME ": " fmt
-
 #include <linux/mm.h>
 #include <linux/module.h>
 #include <linux/random.h>
@@ -21,8 +19,7 @@
 
 #define IDLE_TICK	HZ
 #define BARRIER_RETRY_MS 100
-#define CONGESTED	64	/* new requests wait while this many proposals are unanswered */
-#define PROPOSALS_MAX	1024	/* leaves room in the group's queue for barriers */
+#define STALE_SLOTS	256	/* a table that lags by more is reported as stale */
 #define DETACH_WAIT	(2 * HZ)
 #define DETACH_POLL	(HZ / 10)
 /* A holder may be responsible for writeback, so the group counts as storage. */
@@ -32,10 +29,10 @@ static LIST_HEAD(spaces);
 static DEFINE_MUTEX(spaces_mutex);
 /*
  * Under memory pressure a queue may have only its rescuer, so work items are separated by what they
- * can wait for.  Steps never wait, rewinds wait for the learner, and trims wait for a peer or a
- * disk.  Cleanup can wait for memory or cgroup_mutex; no renewal depends on it.
+ * can wait for.  Steps never wait.  Cleanup can wait for memory or cgroup_mutex; no renewal depends
+ * on it.
  */
-static struct workqueue_struct *step_queue, *rewind_queue, *trim_queue, *cleanup_queue;
+static struct workqueue_struct *step_queue, *cleanup_queue;
 
 static struct lock_holder *holder_of(struct lock_claim *claim)
 {
@@ -82,143 +79,56 @@ void lock_space_collect(struct lock_space *space, struct lock_claim *claim)
 
 /* The log */
 
-static int learn_value(void *ctx, const struct paxos_learned *learned)
+static int apply_command(void *ctx, const struct paxos_update *update)
 {
 	struct lock_space *space = ctx;
 
 	spin_lock(&space->lock);
-	if (!space->rewind)
-		space->rewind = lock_apply(&space->machine, learned->slot, learned->value,
-					   learned->length, lock_now_ms());
+	lock_apply(&space->machine, update, lock_now_ms());
 	sync_fences(space);
-	lock_space_kick(space);
 	spin_unlock(&space->lock);
 	return 0;
 }
 
-static int learn_trimmed(void *ctx, u64 first)
+/* Only the other callbacks change the replicated part of the table, so this needs no lock. */
+static int save_table(void *ctx, void *buffer, u64 slot)
+{
+	struct lock_space *space = ctx;
+
+	return lock_save(&space->machine, buffer, slot);
+}
+
+static int restore_table(void *ctx, const void *buffer, size_t length)
 {
 	struct lock_space *space = ctx;
 
 	spin_lock(&space->lock);
-	if (!space->rewind)
-		lock_trimmed(&space->machine, first);
-	lock_space_kick(space);
+	lock_restore(&space->machine, buffer, lock_now_ms());
+	sync_fences(space);
 	spin_unlock(&space->lock);
 	return 0;
 }
 
-/* Renewals stop, so the fences kill the holders when their leases expire. */
-static void learn_stopped(void *ctx, int err)
+static void log_changed(void *ctx, const struct paxos_machine_info *info)
 {
 	struct lock_space *space = ctx;
 
-	if (err != -ESHUTDOWN)
-		pr_err("group %s: cannot read the log: error %d\n", space->name, err);
 	spin_lock(&space->lock);
-	lock_halt(&space->machine, PAXOS_LOCK_STOPPED);
+	lock_follow(&space->machine, info, lock_now_ms());
 	sync_fences(space);
 	lock_space_kick(space);
 	spin_unlock(&space->lock);
 }
 
-static const struct paxos_learner_ops learner_ops = {
-	.value = learn_value,
-	.trimmed = learn_trimmed,
-	.stopped = learn_stopped,
+static const struct paxos_machine_ops log_ops = {
+	.name = PAXOS_LOCK_OWNER,
+	.state_max = LOCK_ENTRY_SIZE(LOCK_REQUESTS),
+	.apply = apply_command,
+	.save = save_table,
+	.restore = restore_table,
+	.changed = log_changed,
+	.parse = lock_entry_parse,
 };
-
-static void rewind_learner(struct work_struct *work)
-{
-	struct lock_space *space = container_of(work, struct lock_space, rewinder);
-	u64 next;
-	int err;
-
-	if (!READ_ONCE(space->rewind))
-		return;
-	paxos_learn_stop(&space->learner);
-	spin_lock(&space->lock);
-	space->rewind = false;
-	next = space->machine.slot + 1;
-	spin_unlock(&space->lock);
-	err = paxos_learn_start(space->group, next, &space->learner);
-	space->learning = !err;
-	if (err)
-		learn_stopped(space, err);
-}
-
-static void end_trim_work(struct lock_space *space)
-{
-	lock_space_put(space);
-	module_put(THIS_MODULE);
-}
-
-/*
- * Trim the log, or skip ahead if this node needs a snapshot.  The log contains its own checkpoints,
- * so a node that lags may skip to any peer's trim point.
- *
- * This can wait for a peer or a disk until the group is deleted, so detaching does not wait for it.
- * It pins the module, so that rmmod fails instead of hanging.
- */
-static void trim_work(struct work_struct *work)
-{
-	struct lock_space *space = container_of(work, struct lock_space, trim);
-	struct paxos_status status;
-	bool halted;
-	u64 trim;
-
-	if (paxos_group_status(space->group, &status))
-		goto put;
-	spin_lock(&space->lock);
-	trim = lock_trim_point(&space->machine, status.durable, status.trim_due);
-	halted = space->machine.halted;
-	spin_unlock(&space->lock);
-	if (status.snapshot && !halted)
-		paxos_snapshot_installed(space->group, status.snapshot);
-	else if (trim >= status.first)
-		paxos_trim(space->group, trim);
-put:
-	end_trim_work(space);
-}
-
-static void start_trim_work(struct lock_space *space)
-{
-	kref_get(&space->refs);
-	__module_get(THIS_MODULE);
-	if (!queue_work(trim_queue, &space->trim))
-		end_trim_work(space);
-}
-
-static void proposal_done(void *ctx, int err, u64 slot)
-{
-	struct lock_space *space = ctx;
-
-	spin_lock(&space->lock);
-	if (!err)
-		space->proposed_slot = max(space->proposed_slot, slot);
-	else
-		space->doubt_until = lock_now_ms() + jiffies_to_msecs(DETACH_WAIT);
-	spin_unlock(&space->lock);
-	if (atomic_dec_return(&space->proposals) == CONGESTED / 2)
-		lock_space_kick(space);
-	lock_space_put(space);
-}
-
-/* The machine repeats a proposal that fails. */
-static void propose(struct lock_space *space, const u8 *value, size_t length)
-{
-	struct paxos_proposal proposal = {
-		.value = value,
-		.length = length,
-		.timeout = msecs_to_jiffies(max_t(u32, space->election_ms, LOCK_RETRY_MS)),
-		.owner = THIS_MODULE,
-	};
-
-	kref_get(&space->refs);
-	if (atomic_inc_return(&space->proposals) > PROPOSALS_MAX ||
-	    paxos_propose_async(space->group, &proposal, GFP_LOCK, proposal_done, space))
-		proposal_done(space, -EIO, 0);
-}
 
 static void barrier_done(void *ctx, int err, u64 slot)
 {
@@ -262,9 +172,8 @@ static void read_group_view(struct lock_space *space, struct paxos_status *statu
 	u16 lowest = U16_MAX;
 
 	space->ended = count == -ESHUTDOWN;
-	view->congested = atomic_read(&space->proposals) >= CONGESTED;
 	if (count < 0 || paxos_group_status(space->group, status)) {
-		*status = (struct paxos_status) { .state = PAXOS_STATE_STARTING, .first = U64_MAX };
+		*status = (struct paxos_status) { .state = PAXOS_STATE_STARTING };
 		return;
 	}
 	for (i = 0; i < count; i++) {
@@ -274,8 +183,6 @@ static void read_group_view(struct lock_space *space, struct paxos_status *statu
 		view->up[view->up_count++] = members[i].node;
 		lowest = min(lowest, members[i].node);
 	}
-	view->trim_due = status->trim_due;
-	view->first = status->first;
 	view->leads = status->state == PAXOS_STATE_OK && (status->leader ?: lowest) == status->node;
 }
 
@@ -284,12 +191,12 @@ static void update_health(struct lock_space *space, const struct paxos_status *s
 	struct lock_machine *m = &space->machine;
 	enum paxos_lock_health health = PAXOS_LOCK_CURRENT;
 
-	if (status->state == PAXOS_STATE_REMOVED)
+	if (status->state == PAXOS_STATE_REMOVED || space->ended)
 		lock_halt(m, PAXOS_LOCK_STOPPED);
 	if (m->restoring)
 		health = PAXOS_LOCK_RESTORING;
 	else if (status->state != PAXOS_STATE_OK || !m->confirmed ||
-		 m->slot + LOCK_CHECKPOINT_SLOTS < status->chosen)
+		 m->slot + STALE_SLOTS < status->chosen)
 		health = PAXOS_LOCK_STALE;
 	m->changes += health != space->health;
 	space->health = health;
@@ -327,17 +234,19 @@ static bool close_space(struct lock_space *space)
 static void step(struct work_struct *work)
 {
 	struct lock_space *space = container_of(to_delayed_work(work), struct lock_space, step);
+	/* Pairs with create_space(). */
+	struct paxos_machine *log = smp_load_acquire(&space->log);
 	struct lock_machine *m = &space->machine;
 	struct lock_output *out = &space->output;
 	unsigned long tick = msecs_to_jiffies(lock_tick_ms(space->election_ms));
 	struct paxos_status status;
 	struct lock_view view = {};
 	unsigned int i;
-	bool barrier, behind;
+	bool barrier;
 	u64 now;
 
 	/* If the space is not detached yet, teardown_space() will wait for this step to finish. */
-	if (READ_ONCE(space->detached))
+	if (!log || READ_ONCE(space->detached))
 		return;
 	read_group_view(space, &status, &view);
 	spin_lock(&space->lock);
@@ -349,10 +258,8 @@ static void step(struct work_struct *work)
 	barrier = out->barrier && !space->barrier_began && now >= space->barrier_retry;
 	if (barrier)
 		space->barrier_began = now;
-	if (space->rewind)
-		queue_work(rewind_queue, &space->rewinder);
-	behind = status.snapshot ||
-		 lock_trim_point(m, status.durable, status.trim_due) >= status.first;
+	for (i = 0; i < out->commands; i++)
+		m->refused += !!paxos_machine_submit(log, out->command[i], sizeof(out->command[i]));
 	if (space->ended && close_space(space)) {
 		queue_work(cleanup_queue, &space->end);
 	} else if (out->commands == LOCK_COMMANDS) {
@@ -365,12 +272,6 @@ static void step(struct work_struct *work)
 
 	if (barrier)
 		start_barrier(space, out->barrier_ms);
-	for (i = 0; i < out->commands; i++)
-		propose(space, out->command[i], sizeof(out->command[i]));
-	if (out->checkpoint_length)
-		propose(space, out->checkpoint, out->checkpoint_length);
-	if (behind)
-		start_trim_work(space);
 }
 
 /* Attaching and detaching */
@@ -417,9 +318,7 @@ struct lock_space *lock_space_get(struct paxos_group *group)
 static void teardown_space(struct lock_space *space)
 {
 	cancel_delayed_work_sync(&space->step);
-	cancel_work_sync(&space->rewinder);
-	if (space->learning)
-		paxos_learn_stop(&space->learner);
+	paxos_machine_close(space->log);
 	mutex_lock(&spaces_mutex);
 	list_del(&space->list);
 	paxos_group_unpin(space->group, &space->user);
@@ -435,9 +334,10 @@ static void end_work(struct work_struct *work)
 }
 
 /* On success, the space takes over the reference to @group. */
-static int create_space(struct paxos_group *group, const char *name)
+static int create_space(struct net *net, struct paxos_group *group, const char *name)
 {
 	struct paxos_status status;
+	struct paxos_machine *log;
 	struct lock_space *space;
 	int err;
 
@@ -455,14 +355,9 @@ static int create_space(struct paxos_group *group, const char *name)
 	space->user.name = PAXOS_LOCK_OWNER;
 	space->user.storage = true;
 	space->user.exclusive = true;
-	space->learner.ops = &learner_ops;
-	space->learner.ctx = space;
-	space->learning = true;
 	space->health = PAXOS_LOCK_STALE;
 	INIT_DELAYED_WORK(&space->step, step);
 	INIT_WORK(&space->announce, wake_pollers);
-	INIT_WORK(&space->rewinder, rewind_learner);
-	INIT_WORK(&space->trim, trim_work);
 	INIT_WORK(&space->end, end_work);
 	init_waitqueue_head(&space->wait);
 	spin_lock_init(&space->lock);
@@ -471,9 +366,12 @@ static int create_space(struct paxos_group *group, const char *name)
 	err = paxos_group_pin(group, &space->user);
 	if (err)
 		goto free;
-	err = paxos_learn_start(group, 1, &space->learner);
+	log = paxos_machine_open(net, name, &log_ops, space);
+	err = PTR_ERR_OR_ZERO(log);
 	if (err)
 		goto unpin;
+	/* A callback may have started step() already. */
+	smp_store_release(&space->log, log);
 	list_add_tail(&space->list, &spaces);
 	__module_get(THIS_MODULE);
 	lock_space_kick(space);
@@ -503,21 +401,11 @@ int lock_space_attach(struct net *net, const char *name)
 	if (space)
 		err = READ_ONCE(space->detached) ? -EBUSY : 0;
 	else
-		err = create_space(group, name);
+		err = create_space(net, group, name);
 	mutex_unlock(&spaces_mutex);
 	if (space || err)
 		paxos_group_put(group);
 	return err;
-}
-
-/*
- * A request that was withdrawn may still enter the table, even if its proposal has failed, and must
- * then be released.
- */
-static bool has_released_all(struct lock_space *space)
-{
-	return !atomic_read(&space->proposals) && space->machine.slot >= space->proposed_slot &&
-	       lock_now_ms() >= space->doubt_until && !lock_has_rows(&space->machine);
 }
 
 /*
@@ -531,7 +419,7 @@ static bool is_settled(struct lock_space *space)
 	bool settled;
 
 	spin_lock(&space->lock);
-	settled = !m->claims && (m->halted || has_released_all(space));
+	settled = !m->claims && (m->halted || m->restoring || lock_has_released_all(m));
 	for (claim = m->claims; claim; claim = claim->next)
 		settled |= !lock_fence_is_over(&holder_of(claim)->fence);
 	for (claim = m->claims; claim && !settled; claim = claim->next)
@@ -566,26 +454,18 @@ int lock_space_detach(struct paxos_group *group)
 
 int lock_space_init(void)
 {
-	unsigned int flags = WQ_UNBOUND | WQ_MEM_RECLAIM;
-
-	step_queue = alloc_workqueue("paxos_lock", flags | WQ_HIGHPRI, 0);
-	rewind_queue = alloc_workqueue("paxos_lock_rewind", flags | WQ_HIGHPRI, 0);
-	trim_queue = alloc_workqueue("paxos_lock_trim", flags, 0);
+	step_queue = alloc_workqueue("paxos_lock", WQ_UNBOUND | WQ_MEM_RECLAIM | WQ_HIGHPRI, 0);
+	if (!step_queue)
+		return -ENOMEM;
 	cleanup_queue = alloc_workqueue("paxos_lock_cleanup", WQ_UNBOUND, 0);
-	if (step_queue && rewind_queue && trim_queue && cleanup_queue)
+	if (cleanup_queue)
 		return 0;
-	lock_space_exit();
+	destroy_workqueue(step_queue);
 	return -ENOMEM;
 }
 
 void lock_space_exit(void)
 {
-	struct workqueue_struct *queues[] = {
-		cleanup_queue, trim_queue, rewind_queue, step_queue
-	};
-	unsigned int i;
-
-	for (i = 0; i < ARRAY_SIZE(queues); i++)
-		if (queues[i])
-			destroy_workqueue(queues[i]);
+	destroy_workqueue(cleanup_queue);
+	destroy_workqueue(step_queue);
 }

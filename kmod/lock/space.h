@@ -17,16 +17,12 @@ struct lock_space {
 	u8 cluster[16];
 	u32 election_ms;
 	struct paxos_user user;
-	struct paxos_learner learner;
-	bool learning;			/* @learner is started */
+	struct paxos_machine *log;	/* replicates the table; closed once @detached is set */
 	struct delayed_work step;
 	struct work_struct announce;	/* wakes the pollers on @wait */
-	struct work_struct rewinder;	/* restarts @learner after a checkpoint was restored */
-	struct work_struct trim;
 	struct work_struct end;		/* detaches after the group has ended */
 	struct lock_output output;	/* used only by @step */
 	bool ended;			/* used only by @step: the group no longer exists */
-	atomic_t proposals;		/* proposals in flight */
 	struct lock_fence_counters fences;
 	wait_queue_head_t wait;
 
@@ -38,11 +34,8 @@ struct lock_space {
 	struct lock_machine machine;
 	enum paxos_lock_health health;	/* reported unless the machine has halted */
 	u64 announced;			/* machine.changes at the last wake-up */
-	u64 proposed_slot;		/* highest slot in which a local proposal was chosen */
-	u64 doubt_until;		/* until then (ms), a failed proposal delays detaching */
 	u64 barrier_began;		/* start time (ms) of the barrier in flight, or 0 */
 	u64 barrier_retry;		/* earliest start (ms) of a barrier after a failure, or 0 */
-	bool rewind;			/* the learner must restart after machine.slot */
 	bool detached;
 };
 

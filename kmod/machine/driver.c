@@ -229,9 +229,12 @@ static void follow_group(struct paxos_machine *machine)
 
 	if (at->group && READ_ONCE(at->group->gone))
 		paxos_driver_detach(machine);
-	if (!at->group)
+	/* Only the next run can use the memory reserves of a storage group. */
+	if (!at->group) {
 		attach(machine);
-	if (!at->group || at->views == READ_ONCE(at->group->link.views))
+		return;
+	}
+	if (at->views == READ_ONCE(at->group->link.views))
 		return;
 	if (!at->admitted)
 		admit(machine);
@@ -307,7 +310,7 @@ static void tell_group(struct paxos_machine *machine, const struct paxos_machine
 	const struct sm *sm = &machine->sm;
 
 	WRITE_ONCE(link->trim, machine->at.admitted ? sm_trim_point(sm) : 0);
-	WRITE_ONCE(link->works, sm->view.members && !sm_is_halted(sm));
+	WRITE_ONCE(link->works, sm_works(sm));
 	WRITE_ONCE(link->eager, sm_is_raw(sm) || sm->reading.began_ms);
 	if (info->phase != machine->told.phase || info->error != machine->told.error ||
 	    now_ms() >= machine->at.reported_ms + REPORT_MS)
