@@ -245,6 +245,7 @@ struct paxos_effects {
 	/* Free space in the journal: see paxos_ring_filling() and the functions beside it. */
 	u16 journal_used;		/* space in use, in thousandths */
 	u16 journal_free_mib;		/* saturates */
+	u16 journal_rations;		/* 0 unless the group is exclusive */
 	bool journal_filling;		/* nearly full: propose no more values */
 	bool journal_full;		/* no space for new values */
 	bool journal_low;		/* no space for anything but the table of a trim */

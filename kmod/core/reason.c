@@ -264,6 +264,17 @@ static u16 explain_no_candidate(const struct paxos_replica *r, struct paxos_view
 	return PAXOS_REASON_NO_CANDIDATE;
 }
 
+static u16 explain_rationing(const struct paxos_replica *r, struct paxos_view *v)
+{
+	u32 pause_ms = r->space.rationing.pause_ms;
+
+	if (v->leader || !paxos_space_pause_us(r) || pause_ms < 2 * r->settings.election_ms + 1000)
+		return 0;
+	append(v, "no value was chosen in many ballots; they are now %u s apart, to save journal space",
+	       pause_ms / 1000);
+	return PAXOS_REASON_NO_LEADER;
+}
+
 static u16 explain_no_leader(const struct paxos_replica *r, struct paxos_view *v)
 {
 	int leader = paxos_leader(r), relay = paxos_pending_next_hop(r);
@@ -334,6 +345,6 @@ void paxos_reason_view(const struct paxos_replica *r, struct paxos_view *v)
 		v->reason_code = explain_stopped(r, v) ?: explain_refused(r, v) ?:
 				 explain_unconfirmed(r, v) ?: explain_corrupt(r, v) ?:
 				 explain_no_quorum(r, v) ?: explain_group_full(r, v) ?:
-				 explain_no_candidate(r, v) ?: explain_no_leader(r, v) ?:
-				 explain_unfit_leader(r, v);
+				 explain_no_candidate(r, v) ?: explain_rationing(r, v) ?:
+				 explain_no_leader(r, v) ?: explain_unfit_leader(r, v);
 }

@@ -64,6 +64,7 @@ static void update_journal_space(struct paxos_group *group)
 	group->engine.space_trimmed = trimmed;
 	fx->journal_used = div64_u64(used * 1000, size);
 	fx->journal_free_mib = min_t(u64, (size - used) >> 20, U16_MAX);
+	fx->journal_rations = group->exclusive ? paxos_ring_rations(size, used) : 0;
 	fx->journal_scarce = paxos_journal_filling(group->journal);
 	fx->journal_low = paxos_journal_low(group->journal);
 	fx->journal_filling = group->exclusive ? fx->journal_low : fx->journal_scarce;

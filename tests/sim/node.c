@@ -297,7 +297,9 @@ static void ask_room(struct node *node)
 	node->sim->fx.journal_full = paxos_ring_full(&disk->ring, disk->used);
 	node->sim->fx.journal_low = paxos_ring_low(&disk->ring, disk->used);
 	node->sim->fx.journal_scarce = node->sim->fx.journal_filling && !config->no_reclaim;
+	node->sim->fx.journal_rations = 0;
 	if (config->exclusive) {
+		node->sim->fx.journal_rations = paxos_ring_rations(disk->ring.size, disk->used);
 		node->sim->fx.journal_filling = node->sim->fx.journal_low;
 		node->sim->fx.journal_full = node->sim->fx.journal_low;
 	}

@@ -333,6 +333,19 @@ bool paxos_ring_filling(const struct paxos_ring *ring, u64 used)
 }
 
 /*
+ * An exclusive group needs 3/16 of its usable journal for a checkpoint, and rations the quarter
+ * before that among its ballots (../leader/space.c).  Returns 0 until that quarter is reached, and
+ * then the rest of it in units of 128 KiB, but at least 1.
+ */
+u16 paxos_ring_rations(u64 size, u64 used)
+{
+	u64 sixteenth = (size - PAXOS_RING_LOW) >> 4;
+	u64 left = 13 * sixteenth - port_min(used, 13 * sixteenth);
+
+	return used < 9 * sixteenth ? 0 : 1 + port_min(left >> 17, 1000ull);
+}
+
+/*
  * Returns the device offset for the batch that follows one ending at @offset.  A batch never wraps,
  * so it moves to the start of the ring if the largest ordinary batch would not fit.
  */

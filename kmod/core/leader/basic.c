@@ -159,7 +159,7 @@ void paxos_basic_flush(struct paxos_replica *r, struct paxos_effects *fx)
 		paxos_become_follower(r);
 	}
 	if (r->basic.in_round || r->now_us < r->basic.next_round_us || !paxos_may_promise(r) ||
-	    !r->voters || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE))
+	    !r->voters || !paxos_effects_fit(fx, PAXOS_SMALL_MESSAGE) || paxos_space_pause_us(r))
 		return;
 	if (!r->basic.gap && !paxos_barrier_wanted(r) && !paxos_pending_any(r) &&
 	    !r->upgrade.announced)

@@ -77,6 +77,8 @@ void paxos_on_prevote(struct paxos_replica *r, const struct paxos_message *m, u8
 	if (!paxos_may_promise(r) || !(r->voters & paxos_bit(r->self)) || paxos_disk_hangs(r) ||
 	    hears_leader(r) || phase_1_is_moving(r))
 		return;
+	if (paxos_space_pause_us(r))
+		return;
 	if (m->ballot <= paxos_promised(r)) {
 		paxos_nack(r, from, m->ballot, fx);
 		return;
@@ -122,7 +124,7 @@ void paxos_on_nack(struct paxos_replica *r, const struct paxos_message *m)
 static u64 silence_limit_us(const struct paxos_replica *r, unsigned int member)
 {
 	return port_min(paxos_election_us(r) + 2ull * paxos_latency_of(r, member),
-			paxos_hung_us(r));
+			paxos_patience_us(r));
 }
 
 static bool heard_by_majority(const struct paxos_replica *r)
@@ -201,7 +203,7 @@ void paxos_election_tick(struct paxos_replica *r, struct paxos_effects *fx)
 	if (r->leader_ballot &&
 	    r->drained_us >= r->election.leader_heard_us + 2 * paxos_election_us(r))
 		r->leader_ballot = 0;
-	if (!paxos_may_lead(r) || paxos_disk_hangs(r))
+	if (!paxos_may_lead(r) || paxos_disk_hangs(r) || paxos_space_pause_us(r))
 		return;
 	if (election_is_due(r) && !paxos_lags_behind_trim(r))
 		begin_prevote(r, fx);

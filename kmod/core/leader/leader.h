@@ -95,7 +95,15 @@ struct paxos_barriers {
 };
 
 /* Journal space, as of the last flush. */
+/* Zero unless ballots are rationed. */
+struct paxos_rationing {
+	u64 promised;			/* this node's promise at the last flush */
+	u64 ballot_us;			/* when the last ballot began; 0: none has */
+	u32 pause_ms;			/* between that ballot and the next */
+};
+
 struct paxos_space {
+	struct paxos_rationing rationing;
 	u16 used;			/* of this node's journal, in thousandths */
 	bool full;			/* this node has little space for new values */
 	bool group_full;		/* no majority has space; followers copy their leader */
@@ -284,6 +292,7 @@ void paxos_barrier_stop(struct paxos_replica *r);
 void paxos_barrier_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 /* space.c */
+u64 paxos_space_pause_us(const struct paxos_replica *r);
 void paxos_space_flush(struct paxos_replica *r, struct paxos_effects *fx);
 
 #endif /* _PAXOS_CORE_LEADER_H */

@@ -86,11 +86,12 @@ static void rewrite_chosen(struct paxos_replica *r, struct paxos_effects *fx)
 /* Renew the journal if the caller reports that as worthwhile. */
 void paxos_renew_tick(struct paxos_replica *r, struct paxos_effects *fx)
 {
+	bool scarce = fx->journal_scarce || fx->journal_rations;
 	bool chosen = r->commit != r->trim;
 	struct paxos_slot *at;
 	u64 slot;
 
-	if (!fx->journal_renew_due || !r->trim || (chosen && !fx->journal_scarce) || r->forgotten ||
+	if (!fx->journal_renew_due || !r->trim || (chosen && !scarce) || r->forgotten ||
 	    !paxos_is_durable(r, r->snapshot.base_lsn) || r->snapshot.cookie)
 		return;
 	if (!fits_one_batch(r, fx)) {

@@ -339,10 +339,19 @@ static inline u64 paxos_hung_us(const struct paxos_replica *r)
 	return port_max(paxos_election_us(r), (u64)PAXOS_HUNG_MIN_US);
 }
 
+/*
+ * How long to wait for a disk before the leadership moves.  Each new leader has the undecided
+ * values written again, so a slow one is better once a ballot was rationed (leader/space.c).
+ */
+static inline u64 paxos_patience_us(const struct paxos_replica *r)
+{
+	return paxos_hung_us(r) * (r->space.rationing.ballot_us ? 32 : 1);
+}
+
 /* How long a condition must last before leadership moves because of it. */
 static inline u64 paxos_settle_us(const struct paxos_replica *r)
 {
-	return 2 * paxos_hung_us(r);
+	return 2 * paxos_patience_us(r);
 }
 
 /*
@@ -375,7 +384,7 @@ static inline bool paxos_removed(const struct paxos_replica *r)
 static inline bool paxos_disk_hangs(const struct paxos_replica *r)
 {
 	return !paxos_is_durable(r, r->journal.awaited_lsn) &&
-	       r->now_us - r->journal.waiting_us >= paxos_hung_us(r);
+	       r->now_us - r->journal.waiting_us >= paxos_patience_us(r);
 }
 
 /* Is the last table durable, so that its buffer is free for another one? */
