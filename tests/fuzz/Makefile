@@ -20,6 +20,7 @@ TOOL_OBJECTS := $(patsubst %,$(OUT)/tool_%.o, \
 TOOL_FLAGS := -D_GNU_SOURCE -I../../include/uapi -I../../include \
 	      $(shell pkg-config --cflags jansson uuid)
 LOCK_OBJECTS := $(OUT)/lock.o $(OUT)/lock_entry.o $(OUT)/lock_machine.o
+MACHINE_OBJECTS := $(patsubst %,$(OUT)/machine_%.o,sm updates checkpoints space)
 CORE_OBJECTS := $(call core_objects,$(OUT)/core)
 
 all: $(TARGETS:%=$(OUT)/%) $(OUT)/seeds
@@ -43,7 +44,7 @@ $(OUT)/path: $(OUT)/path.o $(OUT)/port.o $(CORE_OBJECTS)
 $(OUT)/conf: $(OUT)/conf.o $(TOOL_OBJECTS)
 	$(CLANG) $(FLAGS) -fsanitize=fuzzer -o $@ $^ $(shell pkg-config --libs jansson uuid)
 
-$(OUT)/lock: $(LOCK_OBJECTS)
+$(OUT)/lock: $(LOCK_OBJECTS) $(MACHINE_OBJECTS) $(OUT)/port.o
 	$(CLANG) $(FLAGS) -fsanitize=fuzzer -o $@ $^
 
 $(OUT)/seeds: $(OUT)/seeds.o $(OUT)/port.o $(CORE_OBJECTS)
@@ -61,6 +62,9 @@ $(OUT)/lock.o: ../locks/fuzz/lock.c | $(OUT)
 	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
 
 $(OUT)/lock_%.o: ../../kmod/lock/%.c | $(OUT)
+	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
+
+$(OUT)/machine_%.o: ../../kmod/machine/%.c | $(OUT)
 	$(CLANG) $(FUZZED) -MMD -MP -c -o $@ $<
 
 $(OUT)/tool_%.o: $(TOOL)/%.c | $(OUT)

@@ -25,6 +25,7 @@ DRIVER := tests/sim/machine/driver $(MACHINE)
 MACHINE_SIM := $(addprefix tests/sim/machine/,application run) $(DRIVER)
 LOCK := kmod/lock/entry kmod/lock/machine
 LOCK_SIM := $(addprefix tests/locks/sim/,check holder host outage run) $(LOCK)
+LOCK_UNIT := tests/locks/sim/unit $(LOCK) $(MACHINE) $(PORT)
 # A small table is often full.
 LOCK_SIZES := -DLOCK_REQUESTS=8
 
@@ -35,7 +36,7 @@ all: sim sim-san unit flips/flips steady sim-salvage sim-machine sim-locks unit-
 
 sim: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA))
 steady: $(call plain,tests/sim/load/steady $(PORT) $(REPLICA))
-sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(LOCK_SIM))
+sim-locks: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(DRIVER) $(LOCK_SIM))
 sim-salvage: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(SALVAGE))
 sim-machine: $(call plain,$(SIM) $(SEAL) $(PORT) $(REPLICA) $(MACHINE_SIM))
 sim steady sim-salvage sim-machine sim-locks:
@@ -44,7 +45,7 @@ sim steady sim-salvage sim-machine sim-locks:
 sim-san: $(call sanitized,$(SIM) $(SEAL) $(PORT) $(REPLICA))
 unit: $(call sanitized,tests/sim/unit $(PORT) $(REPLICA))
 flips/flips: $(call sanitized,$(FLIPS) $(PORT) $(REPLICA))
-unit-locks: $(call sanitized,tests/locks/sim/unit $(LOCK))
+unit-locks: $(call sanitized,$(LOCK_UNIT))
 sim-san unit flips/flips unit-locks:
 	$(CC) $(sanitize) -o $@ $^ $(LDLIBS)
 
@@ -69,16 +70,15 @@ build/sim-digest build/kunit-digest: build/%-digest: $(call plain,tests/sim/dige
 		build/%.o build/core.a
 	$(CC) $(DIGESTED:%=-Wl,--wrap=paxos_%) -o $@ $^ $(LDLIBS)
 
-# mutants.sh links the lock machine of a mutated TREE, as the program MUTANT.
-without_machine = $(filter-out %/lock/machine.o,$(filter %.o %.a,$^))
+# mutants.sh links the file CHANGED of a mutated TREE, as the program MUTANT.
+unchanged = $(filter-out %/$(CHANGED:.c=.o),$(filter %.o %.a,$^))
 
-mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM)) build/sim.o build/core.a
-	$(CC) -w -s $(LOCK_SIZES) -o $(MUTANT) $(TREE)/kmod/lock/machine.c $(without_machine) \
-		$(LDLIBS)
+mutant-sim-locks: sim-locks $(call plain,$(LOCK_SIM) $(DRIVER)) build/sim.o build/core.a
+	$(CC) -w -s $(LOCK_SIZES) -o $(MUTANT) $(TREE)/$(CHANGED) $(unchanged) $(LDLIBS)
 
-mutant-unit-locks: unit-locks $(call sanitized,tests/locks/sim/unit $(LOCK))
-	$(CC) -w -c -o $(MUTANT).o $(TREE)/kmod/lock/machine.c
-	$(CC) $(sanitize) -o $(MUTANT) $(MUTANT).o $(without_machine)
+mutant-unit-locks: unit-locks $(call sanitized,$(LOCK_UNIT))
+	$(CC) -w -c -o $(MUTANT).o $(TREE)/$(CHANGED)
+	$(CC) $(sanitize) -o $(MUTANT) $(MUTANT).o $(unchanged) $(LDLIBS)
 
 # Optimizing the test cases would take longer than running them.
 build/plain/tests/kunit/%_test.o build/plain/tests/kunit/script.o: override CFLAGS := -O0 -w
@@ -153,6 +153,8 @@ locks-day:
 	./sim-locks --seed 1 --with lock-day --without basic && \
 		./sim-locks --seed 1 --with $(if $(LONG),lock-day,lock-hours),basic && \
 		echo "ok - the smallest journal survives flapping hosts, in both modes"
+	./sim-locks --seeds 1..6 --with lock-outage,$(if $(LONG),lock-day,lock-hours) && \
+		echo "ok - it also survives hours of ballots that choose nothing"
 
 # Run new seeds for a given time: make soak MINUTES=60 JOBS=2
 SECONDS := $(if $(MINUTES),$(shell expr $(MINUTES) \* 60),$(or $(SECONDS),600))

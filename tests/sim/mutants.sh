@@ -116,10 +116,12 @@ run_locks() {
 	expected=$(header Fails "$1")
 	[[ $expected != *_* ]] || program=unit-locks
 	if ! apply "$1" ||
-		! make -s -C "$here" "mutant-$program" TREE="$tree" MUTANT="$work/mutant"; then
+		! make -s -C "$here" "mutant-$program" TREE="$tree" MUTANT="$work/mutant" \
+			CHANGED="$changed"; then
 		result="the mutant does not apply or does not compile"
 	elif [ $program = sim-locks ]; then
-		result=$(run_simulator "" $program "$(header Seed "$1")") || expected=
+		result=$(run_simulator "$(header With "$1")" $program "$(header Seed "$1")") ||
+			expected=
 	elif "$here/$program" >"$work/log" 2>&1; then
 		result=$(limited 60 "$work/mutant" 2>&1 | grep -m1 "^not ok.* $expected")
 	else
@@ -132,7 +134,7 @@ run_locks() {
 run_one() {
 	local suite parts program=sim
 
-	if [[ $(header File "$1") = kmod/lock/* ]]; then
+	if [[ $1 = */locks/sim/mutants/* ]]; then
 		run_locks "$1"
 		return
 	fi

@@ -142,7 +142,7 @@ void network_send(struct sim *sim, struct packet *packet)
 	u64 crossed_us;
 
 	network->sent++;
-	if (network->cut[from][to] ||
+	if (network->cut[from][to] || (head->type < 32 && network->lost_types >> head->type & 1) ||
 	    (network->narrow[from][to] &&
 	     packet->payload->length + PAXOS_DATAGRAM_OVERHEAD > SLOW_SIZE)) {
 		fault_did(FAULT_CUT_OFF);

@@ -360,6 +360,7 @@ struct network {
 	u64 slow_busy_us[NODES_MAX];	/* the queue of a thin uplink is empty then */
 	u64 extra_us[NODES_MAX];	/* all that this node sends is so much later */
 	u64 site_us[SITES];		/* the delay for entering or leaving a site */
+	u32 lost_types;			/* mask of the message types that never arrive */
 	bool cut[NODES_MAX][NODES_MAX];	/* from, to */
 	bool narrow[NODES_MAX][NODES_MAX];	/* the same, for large datagrams only */
 	bool healed;

@@ -3,18 +3,16 @@
  * The lock state machine on a log that may hold anything: its own proposals, entries that another
  * node could have forged, and arbitrary bytes.
  */
-#include "../../../kmod/lock/machine.h"
 #include "../../fuzz/script.h"
+#include "../sim/direct.h"
 
 #define NODE	1
 #define OWNER	1
 
 struct world {
 	struct script script;
-	struct lock_machine machine;
+	struct direct d;
 	struct lock_output output;
-	u64 next;			/* slot */
-	u64 now;
 };
 
 /* Few distinct values, so that entries refer to each other and to this node's claims. */
@@ -29,8 +27,8 @@ static void draw_request(struct world *w, struct lock_request *request)
 		.serial = bits >> 3 & 7,
 		.term_ms = (bits >> 6) * 2000,
 	};
-	request->token = w->next - script_below(&w->script, 8);
-	request->challenge = bits & 0x80 ? w->next - script_below(&w->script, 8) : 0;
+	request->token = w->d.sm.next - script_below(&w->script, 8);
+	request->challenge = bits & 0x80 ? w->d.sm.next - script_below(&w->script, 8) : 0;
 }
 
 /* The copy is exactly as long as the entry, so that AddressSanitizer sees any overrun. */
@@ -38,8 +36,7 @@ static void apply(struct world *w, const u8 *value, size_t length)
 {
 	u8 *copy = length ? memcpy(malloc(length), value, length) : NULL;
 
-	if (lock_apply(&w->machine, w->next++, copy, length, w->now))
-		w->next = w->machine.slot + 1;
+	direct_apply(&w->d, copy, length);
 	free(copy);
 }
 
@@ -53,7 +50,7 @@ static void forge(struct world *w)
 	entry.op = 1 + script_below(&w->script, LOCK_CHECKPOINT);
 	if (entry.op == LOCK_CHECKPOINT) {
 		entry.count = script_below(&w->script, LOCK_REQUESTS + 2);
-		entry.base = w->next - script_below(&w->script, 4);
+		entry.base = w->d.sm.next - script_below(&w->script, 4);
 	}
 	lock_entry_put(value, &entry);
 	for (i = 0; i < entry.count; i++) {
@@ -82,16 +79,15 @@ static void apply_bytes(struct world *w)
 
 static void check_checkpoint(const struct world *w)
 {
-	const struct lock_machine *m = &w->machine;
+	const struct lock_machine *m = &w->d.machine;
 	struct lock_machine copy;
+	u8 value[LOCK_ENTRY_SIZE(LOCK_REQUESTS)];
+	u64 base;
 	u32 i;
 
 	lock_init(&copy, NODE + 1, OWNER + 1);
-	lock_trimmed(&copy, m->slot + 1);
-	/* The table at slot 1 is never restored. */
-	if (!copy.restoring)
-		return;
-	must(lock_apply(&copy, m->slot + 1, w->output.checkpoint, w->output.checkpoint_length, 1));
+	must(lock_entry_parse(value, lock_save(m, value, m->slot), &base) == 1);
+	lock_restore(&copy, value, 1);
 	must(copy.slot == m->slot && copy.count == m->count);
 	for (i = 0; i < m->count; i++) {
 		const struct lock_request *a = &copy.row[i].request, *b = &m->row[i].request;
@@ -109,25 +105,29 @@ static void step(struct world *w)
 	struct lock_view view = { .leads = bits & 1, .up_count = !(bits & 2), .up = { NODE + 1 } };
 	struct lock_output *out = &w->output;
 	struct lock_claim *claim;
-	struct lock_entry entry;
+	struct sm_request *request = &w->d.request;
+	u64 base;
 	u32 i;
 
-	for (claim = w->machine.claims; claim && bits >> 2 & 1; claim = claim->next)
-		lock_collect(&w->machine, claim, w->now);
-	lock_step(&w->machine, &view, w->now, out);
+	for (claim = w->d.machine.claims; claim && bits >> 2 & 1; claim = claim->next)
+		lock_collect(&w->d.machine, claim, w->d.now);
+	lock_step(&w->d.machine, &view, w->d.now, out);
 	must(out->commands <= LOCK_COMMANDS);
-	if (w->machine.halted || w->machine.restoring)
-		must(!out->barrier && !out->commands && !out->checkpoint_length);
-	if (out->checkpoint_length)
-		check_checkpoint(w);
-	for (i = 0; i < out->commands; i++) {
-		must(lock_entry_get(out->command[i], sizeof(out->command[i]), &entry) ==
-		     LOCK_ENTRY_VALID);
-		if (bits >> 2 >> i % 5 & 1)
-			apply(w, out->command[i], sizeof(out->command[i]));
+	if (w->d.machine.halted || w->d.machine.restoring)
+		must(!out->barrier && !out->commands);
+	for (i = 0; i < out->commands; i++)
+		must(!sm_submit(&w->d.sm.shared, out->command[i], sizeof(out->command[i])));
+	for (i = 0; direct_proposes(&w->d, w->d.sm.slot); i++) {
+		bool chosen = bits >> 2 >> i % 6 & 1;
+
+		must(!w->d.machine.halted && !w->d.machine.restoring);
+		must(lock_entry_parse(request->value, request->length, &base) >= 0);
+		if (request->lane == SM_LANE_PARTS)
+			check_checkpoint(w);
+		sm_answer(&w->d.sm, request->lane, chosen ? 0 : -EIO, w->d.sm.next, w->d.now);
+		if (chosen)
+			apply(w, request->value, request->length);
 	}
-	if (out->checkpoint_length && bits & 0x80)
-		apply(w, out->checkpoint, out->checkpoint_length);
 }
 
 static void add_claim(struct world *w)
@@ -139,18 +139,18 @@ static void add_claim(struct world *w)
 	claim->request.term_ms = 6000;
 	claim->lease_ms = 5000;
 	claim->nonblock = bits & 2;
-	if (!lock_add(&w->machine, claim))
+	if (!lock_add(&w->d.machine, claim))
 		free(claim);
 }
 
 static void remove_claim(struct world *w, u32 skip)
 {
-	struct lock_claim *claim = w->machine.claims;
+	struct lock_claim *claim = w->d.machine.claims;
 
 	for (; claim && skip; skip--)
 		claim = claim->next;
 	if (claim)
-		lock_remove(&w->machine, claim);
+		lock_remove(&w->d.machine, claim);
 	free(claim);
 }
 
@@ -164,8 +164,8 @@ static void act(struct world *w)
 		step(w);
 		break;
 	case 18 ... 21:
-		lock_barrier_done(&w->machine, w->now, w->next - script_below(&w->script, 2),
-				  w->now);
+		lock_barrier_done(&w->d.machine, w->d.now,
+				  w->d.sm.next - script_below(&w->script, 2), w->d.now);
 		break;
 	case 22 ... 24:
 		add_claim(w);
@@ -174,14 +174,14 @@ static void act(struct world *w)
 		remove_claim(w, script_below(&w->script, 4));
 		break;
 	case 27 ... 29:
-		w->now += 1 << script_below(&w->script, 17);
+		w->d.now += 1 << script_below(&w->script, 17);
 		break;
 	case 30:
 		apply_bytes(w);
 		break;
 	case 31:
-		w->next += 1 + script_below(&w->script, 4);
-		lock_trimmed(&w->machine, w->next);
+		if (!w->d.machine.halted)
+			direct_trimmed(&w->d, w->d.sm.next + 1 + script_below(&w->script, 4));
 		break;
 	}
 }
@@ -192,7 +192,6 @@ static void check_table(const struct lock_machine *m)
 	bool first;
 
 	must(m->count <= LOCK_REQUESTS && m->claim_count <= LOCK_REQUESTS);
-	must(lock_trim_point(m, ~0ull, true) <= (m->halted ? 0 : m->slot));
 	for (row = m->row; row < m->row + m->count; row++) {
 		first = true;
 		for (earlier = m->row; earlier < row; earlier++)
@@ -205,14 +204,14 @@ static void check_table(const struct lock_machine *m)
 /* A barrier extends only the leases that the table justifies. */
 static void check_leases(struct world *w)
 {
-	struct lock_machine *m = &w->machine;
+	struct lock_machine *m = &w->d.machine;
 	u64 deadline[LOCK_REQUESTS] = {};
 	const struct lock_row *row;
 	u32 i;
 
 	for (i = 0; i < m->count; i++)
 		deadline[i] = m->row[i].claim ? m->row[i].claim->deadline : 0;
-	lock_barrier_done(m, w->now, m->slot, w->now);
+	lock_barrier_done(m, w->d.now, m->slot, w->d.now);
 	for (i = 0, row = m->row; i < m->count; i++, row++)
 		if (row->claim && row->claim->deadline != deadline[i])
 			must(row->first && !row->request.challenge && !m->halted);
@@ -222,16 +221,20 @@ int LLVMFuzzerTestOneInput(const u8 *data, size_t size)
 {
 	static struct world w;
 
-	w = (struct world) { .script = { data, size }, .next = 1, .now = 1 };
-	lock_init(&w.machine, NODE, OWNER);
-	w.machine.checkpoint_slots = 4;
+	w.script = (struct script) { data, size };
+	w.d.now = 1;
+	direct_init(&w.d, NODE, OWNER);
+	w.d.sm.space.interval = 4 * sm_cost(0);
+	w.d.sm.view.durable = ~0ull;
+	w.d.sm.view.trim_due = true;
 	while (w.script.left) {
 		act(&w);
-		check_table(&w.machine);
+		check_table(&w.d.machine);
+		must(sm_trim_point(&w.d.sm) <= (w.d.machine.halted ? 0 : w.d.machine.slot));
 	}
-	w.now++;
+	w.d.now++;
 	check_leases(&w);
-	while (w.machine.claims)
+	while (w.d.machine.claims)
 		remove_claim(&w, 0);
 	return 0;
 }

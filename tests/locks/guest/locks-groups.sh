@@ -84,8 +84,8 @@ unloads_while_behind() {
 	for i in 1 2 3 5; do
 		eventually is ok at $i lockcalls detach || return
 	done
-	sleep 1 && refuses 1 '' rmmod paxos_lock && px 1 -t 60 member remove kv 6 && stop_node 5 &&
-		eventually rmmod paxos_lock && insmod /paxos_lock.ko
+	eventually rmmod paxos_lock && insmod /paxos_lock.ko && px 1 -t 60 member remove kv 6 &&
+		stop_node 5
 }
 
 trims_without_the_leader() {
@@ -168,7 +168,7 @@ scenario "a restarted node rebuilds the table" restarts
 scenario "a node that was down during trims catches up, also after a restart" catches_up
 quick_scenario "a node behind all trim points stops while partitioned, and restores a checkpoint" \
 	stops_while_behind
-scenario "rmmod fails at once while a detached node waits for its peers" unloads_while_behind
+scenario "rmmod succeeds while a detached node waits for its peers" unloads_while_behind
 scenario "the log is trimmed although the leader is detached" trims_without_the_leader
 scenario "a learner joins a trimmed log and takes a lock" learner_joins
 scenario "a partitioned learner is fenced" learner_is_fenced

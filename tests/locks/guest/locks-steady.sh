@@ -78,8 +78,8 @@ journal_never_fills() {
 	runs a && waits b && has_requests 1 202 && same_table 1 2 && same_table 1 3
 }
 
-# Each release is repeated every second, and stays pending for an election timeout.
-releases_pile_up() {
+# Each of the releases stays pending, and is not repeated.
+releases_wait() {
 	local i pending most=0
 	lead 2 || return
 	raw 1 lockload fill 256 >fill.log 2>&1 &
@@ -88,7 +88,7 @@ releases_pile_up() {
 		sleep 1 && pending=$(field 1 pending) || return
 		most=$((pending > most ? pending : most))
 	done
-	holds "$most >= 1024 && $most < 1100"
+	holds "$most >= 256 && $most < 270"
 }
 
 RANDOM=${seed:-1}
@@ -103,5 +103,5 @@ scenario "$leader_failures leader failures kill nobody" leaders_fail $leader_fai
 scenario "the smallest journal never fills under churn" journal_never_fills
 
 timing="--heartbeat 800 --election 8000" patience=200 begin_locks "a long election timeout"
-patience=200 scenario "a partitioned node leaves room in its queue for barriers" releases_pile_up
+patience=200 scenario "a partitioned node leaves room in its queue for barriers" releases_wait
 end_locks

@@ -19,16 +19,9 @@ struct reference {
 	struct reference_row row[LOCK_REQUESTS];
 };
 
-/* The replica carries a generated value of the same length, whose number stands for the entry. */
-struct proposal {
-	size_t length;
-	u8 entry[LOCK_ENTRY_SIZE(LOCK_REQUESTS)];
-};
-
 static struct {
-	struct proposal *proposal;	/* by number of the value */
 	struct reference *table;	/* by slot */
-	u64 proposal_room, table_room;
+	u64 table_room;
 	u64 slot;			/* of the newest table */
 	u64 checkpoint_base;		/* the highest in the log */
 	u64 token[CHAR_MAX];		/* the last that was granted, by name */
@@ -121,20 +114,6 @@ static void execute(struct sim *sim, enum lock_op op, const struct lock_request 
 	}
 }
 
-/* The entry in a slot that was delivered, or NULL. */
-const u8 *check_entry(struct sim *sim, u64 slot, size_t *length)
-{
-	const struct slot_model *at = model_slot(sim, slot);
-	const struct proposal *proposal;
-
-	*length = 0;
-	if (at->type != PAXOS_ENTRY_VALUE)
-		return NULL;
-	proposal = &past.proposal[model_number(sim, &at->entry.value)];
-	*length = proposal->length;
-	return proposal->entry;
-}
-
 /* Call after every event. */
 void check_log(struct sim *sim)
 {
@@ -142,14 +121,17 @@ void check_log(struct sim *sim)
 	struct lock_entry header;
 	struct reference *table;
 	const u8 *entry;
-	size_t length;
+	u32 length;
 
 	while (past.slot < sim->model.top) {
 		table = table_at(++past.slot);
 		table[0] = table[-1];
-		entry = check_entry(sim, past.slot, &length);
-		if (lock_entry_get(entry, length, &header) != LOCK_ENTRY_VALID)
+		entry = drivers_entry(sim, past.slot, &length);
+		if (!length)
 			continue;
+		if (lock_entry_parse(entry, length, &header.base) < 0)
+			sim_fail(sim, "tables: slot %llu holds an invalid entry", (ull)past.slot);
+		header = lock_entry_get(entry);
 		if (past.slot == 1)
 			sim_fail(sim, "tables: slot 1 holds a lock entry");
 		if (header.op == LOCK_CHECKPOINT) {
@@ -217,7 +199,7 @@ void check_table(const struct host *host)
 		sim_fail(host->sim, "tables: n%u halts with health %u", m->node, m->halted);
 	for (i = 0; equal && i < m->count; i++)
 		equal = same_request(&m->row[i].request, &table->row[i].request);
-	if (!equal && !m->restoring)
+	if (!equal)
 		sim_fail(host->sim, "tables: n%u has a wrong table at slot %llu", m->node,
 			 (ull)m->slot);
 }
@@ -253,35 +235,26 @@ static void check_eviction(const struct host *host, const struct lock_request *r
 			 host->node->id, request->term_ms, (ull)waited_us / 1000);
 }
 
-void check_trim(const struct host *host, u64 slot)
+void check_trim(struct driver *driver, u64 slot, bool skip)
 {
-	if (host->sim->config.lemmas && slot > port_max(past.checkpoint_base, 1ull))
-		sim_fail(host->sim, "lemma: n%u trims slot %llu, which no checkpoint covers",
-			 host->node->id, (ull)slot);
+	struct sim *sim = driver->node->sim;
+
+	if (!skip && sim->config.lemmas && slot > port_max(past.checkpoint_base, 1ull))
+		sim_fail(sim, "lemma: n%u trims slot %llu, which no checkpoint covers",
+			 driver->node->id, (ull)slot);
 }
 
-/* Returns the number of a new value that stands for @entry. */
-u64 check_proposal(struct host *host, const u8 *entry, size_t length)
+void check_command(const struct host *host, const u8 *entry)
 {
-	u64 number = model_new_value(host->sim, length);
 	struct lock_request request;
-	struct lock_entry header;
 
-	if (lock_entry_get(entry, length, &header) != LOCK_ENTRY_VALID)
-		sim_fail(host->sim, "n%u proposes an invalid lock entry", host->node->id);
-	if (header.op == LOCK_EVICT && host->sim->config.lemmas) {
-		lock_request_get(entry, 0, &request);
+	lock_request_get(entry, 0, &request);
+	if (lock_entry_get(entry).op == LOCK_EVICT && host->sim->config.lemmas)
 		check_eviction(host, &request);
-	}
-	past.proposal = grow(past.proposal, &past.proposal_room, number, sizeof(*past.proposal));
-	past.proposal[number].length = length;
-	memcpy(past.proposal[number].entry, entry, length);
-	return number;
 }
 
 void check_exit(void)
 {
-	free(past.proposal);
 	free(past.table);
 	memset(&past, 0, sizeof(past));
 }

@@ -6,10 +6,9 @@
 #include "locks.h"
 
 #define IDLE_TICK_US		SECOND_US
-#define CHORE_TIMEOUT_US	(10 * SECOND_US)
 #define STALL_US		(3 * SECOND_US)
 #define BARRIER_RETRY_MS	100
-#define LEARN_BURST		64
+#define SHORT_INTERVAL		12	/* slots */
 
 /* Exact for real times since the clock last stopped or started. */
 u64 host_clock_ms(const struct host *host, u64 at_us)
@@ -35,7 +34,7 @@ static void kick(struct host *host, enum work work)
 
 	if (work != WORK_STEP && host->due_us[work] != NEVER)
 		return;
-	schedule(host, work, sim_chance(sim, cluster.stall_ppm) ? sim_below(sim, STALL_US) :
+	schedule(host, work, sim_chance(sim, drivers.stall_ppm) ? sim_below(sim, STALL_US) :
 								  sim_scaled(sim, 10, 2000));
 }
 
@@ -87,14 +86,6 @@ static bool is_answered(const struct host *host, u64 call)
 	return call && model_call_at(host->sim, call)->state != CALL_PENDING;
 }
 
-static void propose(struct host *host, const u8 *entry, size_t length)
-{
-	u64 value = check_proposal(host, entry, length);
-
-	if (node_has_room(host->node, CALL_VALUE) && !sim_chance(host->sim, cluster.rejected_ppm))
-		submit(host, model_call(host->node, CALL_VALUE, value), timeout_us(host));
-}
-
 static void start_barrier(struct host *host, u32 limit_ms, u64 now)
 {
 	host->barrier_retry = now + BARRIER_RETRY_MS;
@@ -122,103 +113,49 @@ static void barrier_done(struct host *host)
 
 /* ---- the log ---- */
 
-static u64 first_slot(const struct host *host)
+static int apply_command(void *ctx, const struct paxos_update *command)
 {
-	return paxos_replica_base(host->node->replica)->slot + 1;
-}
+	struct host *host = ctx;
 
-static bool can_learn(const struct host *host)
-{
-	const struct node *node = host->node;
-	u32 i;
-
-	if (host->rewind || host->next > node->delivered)
-		return false;
-	for (i = 0; i < node->lost && host->next >= first_slot(host); i++)
-		if (node->lost_slot[i] == host->next)
-			return false;
-	return true;
-}
-
-static void learn_one(struct host *host)
-{
-	struct lock_machine *m = &host->machine;
-	const u8 *entry;
-	size_t length;
-
-	if (host->next < first_slot(host)) {
-		host->next = first_slot(host);
-		trace(host->sim, "n%u: its lock log begins at %llu", host->node->id,
-		      (ull)host->next);
-		lock_trimmed(m, host->next);
-		return;
-	}
-	entry = check_entry(host->sim, host->next, &length);
-	host->rewind = lock_apply(m, host->next++, entry, length, host_now_ms(host));
-	lock_counts[COUNT_RESTORES] += host->rewind;
+	lock_apply(&host->machine, command, host_now_ms(host));
 	update(host);
 	check_table(host);
+	return 0;
 }
 
-static void learn(struct host *host)
+static int save_table(void *ctx, void *buffer, u64 slot)
 {
-	u32 burst;
+	struct host *host = ctx;
 
-	for (burst = sim_scaled(host->sim, 1, LEARN_BURST); burst && can_learn(host); burst--)
-		learn_one(host);
+	return cluster.no_saves ? -EAGAIN : lock_save(&host->machine, buffer, slot);
+}
+
+static int restore_table(void *ctx, const void *buffer, size_t length)
+{
+	struct host *host = ctx;
+
+	lock_counts[COUNT_RESTORES]++;
+	lock_restore(&host->machine, buffer, host_now_ms(host));
+	update(host);
+	check_table(host);
+	return 0;
+}
+
+static void log_changed(void *ctx, const struct paxos_machine_info *info)
+{
+	struct host *host = ctx;
+
+	lock_follow(&host->machine, info, host_now_ms(host));
+	update(host);
+	check_table(host);
 	kick(host, WORK_STEP);
 }
 
-static void rewind_learner(struct host *host)
-{
-	host->next = host->machine.slot + 1;
-	host->rewind = false;
-}
-
-static void start_chore(struct host *host, enum call_kind kind, u64 slot)
-{
-	struct node *node = host->node;
-
-	if (!node_has_room(node, kind) || node->installing > node->delivered)
-		return;
-	if (kind == CALL_INSTALLED)
-		node->installing = slot;
-	host->chore = model_call(node, kind, 0);
-	model_call_at(host->sim, host->chore)->slot = slot;
-	submit(host, host->chore, CHORE_TIMEOUT_US);
-}
-
-static void end_chore(struct host *host)
-{
-	const struct call *call = model_call_at(host->sim, host->chore);
-
-	if (call->state == CALL_CHOSEN)
-		lock_counts[call->kind == CALL_TRIM ? COUNT_TRIMS : COUNT_INSTALLS]++;
-	host->chore = 0;
-}
-
-static bool trim_is_due(const struct host *host)
-{
-	const struct disk *disk = &host->node->disk;
-
-	return !host->sim->config.no_reclaim &&
-	       paxos_ring_filling(&disk->ring, port_min(2 * disk->used, disk->ring.size));
-}
-
-static void chores(struct host *host)
-{
-	struct paxos_view status;
-	u64 trim;
-
-	paxos_replica_view(host->node->replica, &status);
-	trim = lock_trim_point(&host->machine, status.durable, trim_is_due(host));
-	if (status.snapshot && !host->machine.halted) {
-		start_chore(host, CALL_INSTALLED, status.snapshot);
-	} else if (trim >= first_slot(host)) {
-		check_trim(host, trim);
-		start_chore(host, CALL_TRIM, trim);
-	}
-}
+static const struct paxos_machine_ops log_ops = {
+	.name = "locks", .state_max = LOCK_ENTRY_SIZE(LOCK_REQUESTS), .parse = lock_entry_parse,
+	.apply = apply_command, .save = save_table, .restore = restore_table,
+	.changed = log_changed,
+};
 
 /* ---- the step ---- */
 
@@ -237,9 +174,6 @@ static void look(const struct host *host, struct paxos_view *status, struct lock
 		view->up[view->up_count++] = peer->node;
 		lowest = port_min(lowest, peer->node);
 	}
-	view->congested = sim_chance(host->sim, cluster.rejected_ppm);
-	view->trim_due = trim_is_due(host);
-	view->first = first_slot(host);
 	view->leads = status->state == PAXOS_STATE_OK &&
 		      (status->leader ?: lowest) == host->node->id;
 }
@@ -286,30 +220,23 @@ static void step(struct host *host)
 		lock_halt(m, PAXOS_LOCK_STOPPED);
 	lock_step(m, &view, now, &out);
 	update(host);
-	if (host->rewind)
-		kick(host, WORK_REWIND);
-	if (!host->chore &&
-	    (status.snapshot || lock_trim_point(m, status.durable, view.trim_due) >= view.first))
-		kick(host, WORK_CHORES);
 	if (out.commands == LOCK_COMMANDS)
 		kick(host, WORK_STEP);
 	schedule_step(host);
 	if (out.barrier && !host->barrier && now >= host->barrier_retry)
 		start_barrier(host, out.barrier_ms, now);
-	for (i = 0; i < out.commands; i++)
-		propose(host, out.command[i], sizeof(out.command[i]));
-	if (out.checkpoint_length)
-		propose(host, out.checkpoint, out.checkpoint_length);
+	for (i = 0; i < out.commands; i++) {
+		check_command(host, out.command[i]);
+		m->refused += sim_chance(host->sim, drivers.no_memory_ppm) ||
+			      driver_submit(host->driver, out.command[i], sizeof(out.command[i]));
+	}
 }
 
 void host_work(struct host *host, enum work work)
 {
 	static void (* const items[WORK_KINDS])(struct host *host) = {
 		[WORK_STEP] = step,
-		[WORK_LEARN] = learn,
-		[WORK_REWIND] = rewind_learner,
 		[WORK_BARRIER] = barrier_done,
-		[WORK_CHORES] = chores,
 		[WORK_COLLECT] = collect,
 	};
 
@@ -336,12 +263,13 @@ static void attach(struct host *host)
 {
 	memset(host->due_us, 0xff, sizeof(host->due_us));
 	host->life = host->node->life;
-	host->next = 1;
-	host->rewind = false;
 	host->barrier = 0;
 	host->barrier_retry = 0;
 	lock_init(&host->machine, host->node->id, sim_random(host->sim));
-	host->machine.checkpoint_slots = cluster.checkpoint_slots;
+	driver_close(host->driver);
+	driver_open(host->driver, &log_ops, host);
+	if (cluster.short_interval)
+		host->driver->sm->space.interval = SHORT_INTERVAL * sm_cost(0);
 	kick(host, WORK_STEP);
 }
 
@@ -353,6 +281,8 @@ void host_detach(struct host *host)
 		host->machine.claims = claim->next;
 		free(holder_of(claim));
 	}
+	if (host->life)
+		driver_close(host->driver);
 	host->life = 0;
 }
 
@@ -372,6 +302,7 @@ static void boot(struct host *host, struct node *node)
 	u32 drift = port_min(sim->config.drift_permille, DRIFT_PERMILLE);
 
 	*host = (struct host) { .sim = sim, .node = node, .clock_set_us = sim->now_us };
+	host->driver = &drivers.of[node->index];
 	host->clock_us = sim_between(sim, 100, 100000) * SECOND_US;
 	host->clock_permille = 1000 - drift + (sim_below(sim, 5) ? sim_below(sim, 2) * 2 * drift :
 								   sim_between(sim, 0, 2 * drift));
@@ -405,10 +336,9 @@ void host_watch(struct sim *sim, u32 index)
 		boot(host, node);
 	if (sim->config.frozen_clocks && node->paused != host->frozen)
 		freeze(host, node->paused);
-	if (can_learn(host))
-		kick(host, WORK_LEARN);
+	/* 7570b97 did not trim for space. */
+	if (sim->config.no_reclaim)
+		host->driver->link.trim = host->driver->sm->checkpoints.previous.base;
 	if (is_answered(host, host->barrier))
 		kick(host, WORK_BARRIER);
-	if (is_answered(host, host->chore))
-		end_chore(host);
 }

@@ -12,7 +12,7 @@
 #define _SIM_LOCKS_H
 
 #include "../../../kmod/lock/machine.h"
-#include "../../sim/sim.h"
+#include "../../sim/machine/driver.h"
 
 #define NEVER		(~0ull)
 #define FOREVER_US	(1000000 * SECOND_US)
@@ -68,9 +68,7 @@ struct holder {
 };
 
 /* The work items of a host. */
-enum work {
-	WORK_STEP, WORK_LEARN, WORK_REWIND, WORK_BARRIER, WORK_CHORES, WORK_COLLECT, WORK_KINDS
-};
+enum work { WORK_STEP, WORK_BARRIER, WORK_COLLECT, WORK_KINDS };
 
 struct host {
 	struct sim *sim;
@@ -84,18 +82,16 @@ struct host {
 	bool frozen;
 
 	struct lock_machine machine;
-	u64 next;			/* slot of the learner */
-	bool rewind;
-	u64 barrier, chore;		/* calls in flight, or 0 */
+	struct driver *driver;
+	u64 barrier;			/* the call in flight, or 0 */
 	u64 barrier_began, barrier_retry;
 	u32 grants;
 };
 
 struct cluster {
 	struct host host[NODES_MAX];
-	u32 checkpoint_slots;
-	u32 stall_ppm;			/* of work items that are delayed for a long time */
-	u32 rejected_ppm;		/* of proposals that fail at once, and of congested steps */
+	bool short_interval;		/* between checkpoints, to make restores common */
+	bool no_saves;			/* no host can write a checkpoint */
 };
 
 extern struct cluster cluster;
@@ -113,6 +109,7 @@ bool run_progress(struct sim *sim);
 /* outage.c */
 void outage_block_queue(struct sim *sim);
 void outage_fill_journals(struct sim *sim);
+void outage_choose_nothing(struct sim *sim);
 void outage_flap(struct sim *sim);
 
 /* host.c */
@@ -134,14 +131,13 @@ bool holder_was_killed(const struct holder *holder);
 void holder_retire(struct holder *holder);
 
 /* check.c */
-u64 check_proposal(struct host *host, const u8 *entry, size_t length);
-const u8 *check_entry(struct sim *sim, u64 slot, size_t *length);
+void check_command(const struct host *host, const u8 *entry);
 void check_log(struct sim *sim);
 void check_table(const struct host *host);
 void check_grant(const struct holder *holder);
 void check_lease(const struct holder *holder);
 void check_exclusion(const struct holder *holder);
-void check_trim(const struct host *host, u64 slot);
+void check_trim(struct driver *driver, u64 slot, bool skip);
 u32 check_nodes_with_rows(void);
 void check_exit(void);
 

@@ -167,6 +167,60 @@ void outage_fill_journals(struct sim *sim)
 	}
 }
 
+/* ---- an outage in which no space can be reclaimed ---- */
+
+/* Choose more slots than one batch holds, and no checkpoint. */
+static void build_backlog(struct sim *sim)
+{
+	struct lock_entry entry = { .op = LOCK_RELEASE, .count = 1 };
+	struct lock_request unknown = { .name = "x" };
+	struct host *host = cluster.host;
+	u8 value[LOCK_ENTRY_SIZE(1)];
+
+	lock_entry_put(value, &entry);
+	lock_request_put(value, 0, &unknown);
+	run_progress(sim);
+	cluster.no_saves = true;
+	while (sim->model.top < PAXOS_BATCH_RECORDS_MAX + 100) {
+		host->machine.submitted += !driver_submit(host->driver, value, sizeof(value));
+		run_for(sim, 10000);
+	}
+}
+
+/*
+ * Ballots choose nothing for hours.  Six consecutive seeds combine an empty log or a backlog with
+ * three causes: slow disks, and proposers that are not heard in mode multi or basic.
+ */
+void outage_choose_nothing(struct sim *sim)
+{
+	bool backlog = sim->seed & 1, slow = sim->seed / 2 % 3 == 0;
+	u64 length_us = sim->config.flap_hours * HOUR_US, until_us, top;
+
+	if (backlog)
+		build_backlog(sim);
+	slow_disks(sim, slow);
+	sim->network.lost_types = slow ? 0 : 1u << PAXOS_ACCEPT | 1u << PAXOS_HEARTBEAT;
+	run_for(sim, MINUTE_US);
+	cluster.no_saves = false;
+	top = sim->model.top;
+	for (until_us = sim->now_us + length_us; sim->now_us < until_us; run_for(sim, SECOND_US)) {
+		start_services(sim);
+		if (nodes_where(sim, paxos_ring_low))
+			sim_fail(sim, "exhausted: a journal is used up at slot %llu",
+				 (ull)sim->model.top);
+	}
+	if (slow && sim->model.top == top)
+		sim_fail(sim, "patience: nothing is chosen on slow disks");
+	slow_disks(sim, false);
+	sim->network.lost_types = 0;
+	if (!is_held(sim, "s", length_us / 4))
+		sim_fail(sim, "progress: nobody holds the lock after the outage");
+	trace(sim, "the lock is held %llu s after the outage",
+	      (ull)(sim->now_us - until_us) / SECOND_US);
+	run_progress(sim);
+	lock_counts[COUNT_OUTAGES]++;
+}
+
 /* ---- flapping hosts ---- */
 
 static void flap(struct sim *sim)

@@ -10,7 +10,6 @@
 #define MARGIN_MAX_MS	2000u
 #define HOLD_MAX_US	(12 * SECOND_US)
 #define OUTAGE_MAX_US	(12 * SECOND_US)
-#define SHORT_INTERVAL	12u	/* slots between checkpoints, to make restores common */
 
 struct cluster cluster;
 u64 lock_counts[COUNT_KINDS];
@@ -64,6 +63,7 @@ static void watch(struct sim *sim)
 {
 	u32 i;
 
+	drivers_watch(sim);
 	for (i = 0; i < sim->nodes; i++)
 		host_watch(sim, i);
 	check_log(sim);
@@ -90,24 +90,18 @@ static struct host *next_work(struct sim *sim, u64 *at_us, enum work *work)
 void run_for(struct sim *sim, u64 us)
 {
 	u64 until_us = sim->now_us + us, at_us;
-	struct happening happening;
 	struct host *host;
 	enum work work;
 
-	for (;; watch(sim)) {
-		at_us = port_min(sim->queue.count ? sim->queue.heap->at_us : NEVER, until_us);
+	for (;;) {
+		watch(sim);
+		at_us = until_us;
 		host = next_work(sim, &at_us, &work);
-		sim->now_us = port_max(sim->now_us, at_us);
-		if (host) {
-			host_work(host, work);
+		if (drivers_step(sim, at_us))
 			continue;
-		}
-		if (at_us == until_us)
+		if (!host)
 			return;
-		queue_pop(&sim->queue, &happening);
-		/* The hosts install snapshots themselves. */
-		if (happening.kind != HAPPENS_SNAPSHOT)
-			sim_happen(sim, &happening);
+		host_work(host, work);
 	}
 }
 
@@ -227,8 +221,8 @@ static void contend(struct sim *sim)
 
 	users.names = sim_between(sim, 1, 4);
 	users.claims = sim_below(sim, 4) ? sim_between(sim, 1, 2) : LOCK_REQUESTS;
-	cluster.stall_ppm = sim_below(sim, 2) * scale(sim, 4000);
-	cluster.rejected_ppm = sim_below(sim, 2) * scale(sim, 10000);
+	drivers.stall_ppm = sim_below(sim, 2) * scale(sim, 4000);
+	drivers.no_memory_ppm = sim_below(sim, 2) * scale(sim, 10000);
 	admin_begin(sim);
 	while (sim->now_us < sim->config.end_us &&
 	       sim->network.delivered < sim->config.deliveries) {
@@ -236,8 +230,8 @@ static void contend(struct sim *sim)
 		act(sim, &users);
 		watch(sim);
 	}
-	cluster.stall_ppm = 0;
-	cluster.rejected_ppm = 0;
+	drivers.stall_ppm = 0;
+	drivers.no_memory_ppm = 0;
 	heal(sim, &users);
 	faults_end(sim);
 	watch(sim);
@@ -376,12 +370,19 @@ static void fail_leader(struct sim *sim)
 static void run(struct sim *sim)
 {
 	const struct config *config = &sim->config;
-	bool healthy;
+	bool fruitless = config->outage && config->flap_hours, healthy;
 
-	cluster.checkpoint_slots = config->flap_hours ||
-				   sim_below(sim, 4) < (config->outage ? 3 : 1) ?
-				   LOCK_CHECKPOINT_SLOTS : SHORT_INTERVAL;
+	if (fruitless)
+		sim->config.mode = sim->seed / 2 % 3 == 2 ? PAXOS_MODE_BASIC : PAXOS_MODE_MULTI;
+	drivers.raw = true;
+	drivers.hooks.trims = check_trim;
+	cluster.short_interval = !config->flap_hours &&
+				 sim_below(sim, 4) >= (config->outage ? 3 : 1);
 	contend(sim);
+	if (fruitless) {
+		outage_choose_nothing(sim);
+		return;
+	}
 	healthy = run_progress(sim) && is_healthy(sim);
 	if (config->flap_hours)
 		outage_flap(sim);
@@ -391,6 +392,8 @@ static void run(struct sim *sim)
 		outage_block_queue(sim);
 	if (healthy && run_progress(sim) && is_healthy(sim))
 		fail_leader(sim);
+	lock_counts[COUNT_TRIMS] += drivers.trims;
+	lock_counts[COUNT_INSTALLS] += drivers.skips;
 	lock_counts[COUNT_CHANGES] += sim->model.configs - 1;
 	lock_counts[COUNT_BASIC] += sim->config.mode == PAXOS_MODE_BASIC;
 }
@@ -402,6 +405,7 @@ static void end_run(void)
 	for (i = 0; i < NODES_MAX; i++)
 		host_detach(&cluster.host[i]);
 	memset(&cluster, 0, sizeof(cluster));
+	drivers_exit();
 	check_exit();
 }
 

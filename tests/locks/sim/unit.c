@@ -1,37 +1,40 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Directed tests of the lock state machine and its log format, with the real table size.  TAP. */
-#include "../../../kmod/lock/machine.h"
 #include "../../sim/expect.h"
+#include "direct.h"
 
 #define NODE		1
 #define OWNER		0x1111
 #define LEASE_MS	5000
 #define TERM_MS		6000
+#define INTERVAL	260	/* slots, after which a checkpoint is due */
 
 static const struct lock_view leader = { .leads = true, .up_count = 2, .up = { 1, 2 } };
 static const struct lock_view follower = { .up_count = 2, .up = { 1, 2 } };
 static const struct lock_view alone = { .up_count = 1, .up = { 1 } };
 
-static struct lock_machine m;
+static struct direct d;
+static struct lock_machine *const m = &d.machine;
 static struct lock_output out;
 static u8 value[LOCK_ENTRY_SIZE(LOCK_REQUESTS + 1)];
-static u64 slot, now;
+static u64 slot;
 
 static void begin(void)
 {
-	lock_init(&m, NODE, OWNER);
+	direct_init(&d, NODE, OWNER);
 	slot = 0;
-	now = 1000;
+	d.now = 1000;
 }
 
 static bool apply(const void *entry, size_t length)
 {
-	return lock_apply(&m, ++slot, entry, length, now);
+	slot++;
+	return direct_apply(&d, entry, length);
 }
 
 static void barrier(void)
 {
-	lock_barrier_done(&m, now, slot, now);
+	lock_barrier_done(m, d.now, slot, d.now);
 }
 
 /* A request of node 2. */
@@ -66,12 +69,32 @@ static bool checkpoint(u64 base, struct lock_request request)
 /* Steps, and returns the operation of the first command. */
 static enum lock_op step(const struct lock_view *view)
 {
-	struct lock_entry entry = {};
+	u32 i;
 
-	lock_step(&m, view, now, &out);
-	if (out.commands)
-		lock_entry_get(out.command[0], sizeof(out.command[0]), &entry);
-	return entry.op;
+	lock_step(m, view, d.now, &out);
+	for (i = 0; i < out.commands; i++)
+		expect(!sm_submit(&d.sm.shared, out.command[i], sizeof(out.command[i])));
+	return out.commands ? lock_entry_get(out.command[0]).op : LOCK_NONE;
+}
+
+/* Takes the changes to d.sm.view, and returns the operation of the next proposal. */
+static enum lock_op proposal(void)
+{
+	sm_look(&d.sm, &d.sm.view);
+	return direct_proposes(&d, slot) ? lock_entry_get(d.request.value).op : LOCK_NONE;
+}
+
+static void answer(int error, u64 chosen)
+{
+	sm_answer(&d.sm, SM_LANE_UPDATES, error, chosen, d.now);
+	direct_follow(&d);
+}
+
+static u64 trim_point(u64 durable, bool due)
+{
+	d.sm.view.durable = durable;
+	d.sm.view.trim_due = due;
+	return sm_trim_point(&d.sm);
 }
 
 static bool add(struct lock_claim *claim)
@@ -79,7 +102,7 @@ static bool add(struct lock_claim *claim)
 	*claim = (struct lock_claim) {
 		.request = { .term_ms = TERM_MS, .name = "a" }, .lease_ms = LEASE_MS,
 	};
-	return lock_add(&m, claim);
+	return lock_add(m, claim);
 }
 
 static void enqueue(struct lock_claim *claim)
@@ -87,14 +110,14 @@ static void enqueue(struct lock_claim *claim)
 	expect(add(claim));
 	command(LOCK_ACQUIRE, claim->request);
 	barrier();
-	lock_collect(&m, claim, now);
+	lock_collect(m, claim, d.now);
 }
 
 static bool is_inert(void)
 {
 	step(&leader);
-	return !out.barrier && !out.commands && !out.checkpoint_length &&
-	       !lock_trim_point(&m, ~0ull, true);
+	return !out.barrier && !out.commands && !direct_proposes(&d, slot + 1) &&
+	       !trim_point(~0ull, true);
 }
 
 /* ---- the format ---- */
@@ -120,7 +143,9 @@ static void expect_golden(enum lock_op op, u64 base, u32 count, const char heade
 	u32 i;
 
 	expect(length == 16 + count * sizeof(golden_row) && !memcmp(value, header, 16));
-	expect(lock_entry_get(value, length, &entry) == LOCK_ENTRY_VALID);
+	expect(lock_entry_parse(value, length, &entry.base) == (op == LOCK_CHECKPOINT));
+	expect(entry.base == base);
+	entry = lock_entry_get(value);
 	expect(entry.op == op && entry.count == count && entry.base == base);
 	for (i = 0; i < count; i++) {
 		expect(!memcmp(value + 16 + i * 96, golden_row, sizeof(golden_row)));
@@ -160,9 +185,9 @@ static void the_device_has_its_golden_numbers(void)
 
 static bool is_invalid(size_t length)
 {
-	struct lock_entry entry;
+	u64 base;
 
-	return lock_entry_get(value, length, &entry) == LOCK_ENTRY_INVALID;
+	return lock_entry_parse(value, length, &base) == -EINVAL;
 }
 
 static void malformed_entries_are_invalid(void)
@@ -218,15 +243,15 @@ static void a_newer_entry_halts_the_machine(void)
 	checkpoint(slot, holder.request);
 	checkpoint(slot, holder.request);
 	deadline = holder.deadline;
-	expect(lock_trim_point(&m, slot, false));
+	expect(trim_point(slot, false));
 	apply("PXLK\2\77\0\0\0\0\0\0\0\0\0\0", 16);
-	expect(m.halted == PAXOS_LOCK_TOO_NEW && waiter.state == PAXOS_LOCK_FAILED && !add(&late));
-	now += LOCK_RENEW_MS;
+	expect(m->halted == PAXOS_LOCK_TOO_NEW && waiter.state == PAXOS_LOCK_FAILED && !add(&late));
+	d.now += LOCK_RENEW_MS;
 	barrier();
 	command(LOCK_RELEASE, holder.request);
-	expect(m.count == 2 && holder.state == PAXOS_LOCK_HELD && holder.deadline == deadline);
+	expect(m->count == 2 && holder.state == PAXOS_LOCK_HELD && holder.deadline == deadline);
 	expect(is_inert());
-	now = deadline;
+	d.now = deadline;
 	expect(is_inert() && holder.state == PAXOS_LOCK_FENCED);
 }
 
@@ -237,19 +262,22 @@ static void a_foreign_log_is_never_written_or_trimmed(void)
 
 	begin();
 	add(&claim);
-	for (i = 0; i < 2 * LOCK_CHECKPOINT_SLOTS; i++)
+	for (i = 0; i < 2 * INTERVAL; i++)
 		apply(NULL, 0);
-	lock_barrier_done(&m, now, slot + 1, now);
-	expect(is_inert() && !m.halted);
+	lock_barrier_done(m, d.now, slot + 1, d.now);
+	expect(is_inert() && !m->halted);
 	apply("SET a 1", 7);
-	expect(m.halted == PAXOS_LOCK_FOREIGN && claim.state == PAXOS_LOCK_FAILED && is_inert());
+	expect(m->halted == PAXOS_LOCK_FOREIGN && claim.state == PAXOS_LOCK_FAILED && is_inert());
 
 	/* If it has been trimmed, the search for a checkpoint never ends. */
 	begin();
 	add(&claim);
 	slot = 1000;
-	lock_trimmed(&m, slot + 1);
+	direct_trimmed(&d, slot + 1);
+	d.sm.view.durable = slot + 1;
+	expect(!sm_works(&d.sm));
 	apply("SET a 1", 7);
+	expect(!sm_works(&d.sm));
 	barrier();
 	expect(is_inert());
 }
@@ -265,7 +293,7 @@ static void a_full_table_refuses_a_request(void)
 	for (i = 0; i < LOCK_REQUESTS; i++)
 		command(LOCK_ACQUIRE, remote(i));
 	enqueue(&claims[0]);
-	expect(claims[0].state == PAXOS_LOCK_FULL && m.count == LOCK_REQUESTS);
+	expect(claims[0].state == PAXOS_LOCK_FULL && m->count == LOCK_REQUESTS);
 
 	/* A delayed duplicate finds room, but the refusal stands. */
 	command(LOCK_RELEASE, remote(0));
@@ -298,11 +326,11 @@ static void a_held_lock_writes_nothing(void)
 
 	begin();
 	enqueue(&claim);
-	for (; now < 3 * LOCK_AUDIT_MS; now += 100) {
-		expect(step(&leader) == LOCK_NONE && !out.checkpoint_length);
+	for (; d.now < 3 * LOCK_AUDIT_MS; d.now += 100) {
+		expect(step(&leader) == LOCK_NONE && !proposal());
 		if (out.barrier)
 			barrier();
-		expect(claim.deadline > now + LEASE_MS - LOCK_RENEW_MS);
+		expect(claim.deadline > d.now + LEASE_MS - LOCK_RENEW_MS);
 	}
 }
 
@@ -313,9 +341,9 @@ static void a_lease_counts_from_the_start_of_its_barrier(void)
 
 	begin();
 	enqueue(&claim);
-	began = now + 1000;
-	now = began + 500;
-	lock_barrier_done(&m, began, slot, now);
+	began = d.now + 1000;
+	d.now = began + 500;
+	lock_barrier_done(m, began, slot, d.now);
 	expect(claim.state == PAXOS_LOCK_HELD && claim.deadline == began + LEASE_MS);
 }
 
@@ -325,11 +353,11 @@ static void an_expired_lease_is_not_revived(void)
 
 	begin();
 	enqueue(&claim);
-	now = claim.deadline;
+	d.now = claim.deadline;
 	barrier();
-	expect(claim.state == PAXOS_LOCK_FENCED && claim.deadline == now);
+	expect(claim.state == PAXOS_LOCK_FENCED && claim.deadline == d.now);
 	expect(step(&follower) == LOCK_NONE);
-	lock_remove(&m, &claim);
+	lock_remove(m, &claim);
 	expect(step(&follower) == LOCK_RELEASE);
 }
 
@@ -346,10 +374,10 @@ static void an_eviction_applies_only_to_its_own_challenge(void)
 	command(LOCK_EVICT, request);
 	command(LOCK_CHALLENGE, request);
 	command(LOCK_EVICT, request);
-	expect(m.count == 1);
+	expect(m->count == 1);
 	request.challenge = slot - 1;
 	command(LOCK_EVICT, request);
-	expect(m.count == 0);
+	expect(m->count == 0);
 }
 
 static void a_request_of_an_earlier_attach_is_not_inherited(void)
@@ -358,11 +386,11 @@ static void a_request_of_an_earlier_attach_is_not_inherited(void)
 
 	begin();
 	add(&old);
-	lock_init(&m, NODE, OWNER + 1);
+	lock_init(m, NODE, OWNER + 1);
 	add(&new);
 	command(LOCK_ACQUIRE, old.request);
 	barrier();
-	lock_collect(&m, &new, now);
+	lock_collect(m, &new, d.now);
 	expect(new.state == PAXOS_LOCK_PENDING && step(&follower) == LOCK_CHALLENGE);
 }
 
@@ -373,9 +401,9 @@ static void a_waiter_audits_a_holder_that_looks_healthy(void)
 	begin();
 	command(LOCK_ACQUIRE, remote(1));
 	enqueue(&claim);
-	now += LOCK_AUDIT_MS - 1;
+	d.now += LOCK_AUDIT_MS - 1;
 	expect(step(&leader) == LOCK_NONE);
-	now++;
+	d.now++;
 	expect(step(&follower) == LOCK_CHALLENGE);
 }
 
@@ -384,13 +412,15 @@ static void a_follower_takes_over_duties_that_are_overdue(void)
 	begin();
 	command(LOCK_ACQUIRE, remote(1));
 	barrier();
-	now += LOCK_AUDIT_MS - 1;
-	while (slot < 2 * LOCK_CHECKPOINT_SLOTS - 1)
+	d.now += LOCK_AUDIT_MS - 1;
+	while (slot < INTERVAL)
 		apply(NULL, 0);
-	expect(step(&alone) == LOCK_NONE && !out.checkpoint_length);
-	now++;
-	apply(NULL, 0);
-	expect(step(&alone) == LOCK_CHALLENGE && out.checkpoint_length);
+	d.sm.view.leader = 2;
+	expect(step(&alone) == LOCK_NONE && !proposal());
+	d.now++;
+	expect(step(&alone) == LOCK_CHALLENGE && proposal() == LOCK_CHALLENGE);
+	d.now += 2 * d.sm.view.election_ms;
+	expect(proposal() == LOCK_CHECKPOINT);
 }
 
 static void a_silent_node_is_challenged_at_once_unless_it_has_just_refuted(void)
@@ -405,7 +435,7 @@ static void a_silent_node_is_challenged_at_once_unless_it_has_just_refuted(void)
 	command(LOCK_CHALLENGE, remote(1));
 	command(LOCK_REFUTE, remote(1));
 	expect(step(&view) == LOCK_NONE);
-	now += LOCK_RETRY_MS;
+	d.now += LOCK_RETRY_MS;
 	expect(step(&view) == LOCK_CHALLENGE);
 }
 
@@ -415,16 +445,18 @@ static void a_silent_node_is_challenged_at_once_unless_it_has_just_refuted(void)
 static void miss_turn(struct lock_claim *claim, u32 length_ms, u32 barrier_ms, bool asks)
 {
 	struct lock_request old = claim->request;
-	u64 ends = now + length_ms;
+	u64 ends = d.now + length_ms;
 
-	for (; now <= ends; now += 100) {
-		lock_barrier_done(&m, now - barrier_ms, slot, now);
+	for (; d.now <= ends; d.now += 100) {
+		lock_barrier_done(m, d.now - barrier_ms, slot, d.now);
 		if (asks)
-			lock_collect(&m, claim, now);
-		expect(step(&follower) == (now < ends ? LOCK_NONE : LOCK_RELEASE));
+			lock_collect(m, claim, d.now);
+		expect(step(&follower) == (d.now < ends ? LOCK_NONE : LOCK_RELEASE));
 	}
+	while (proposal())
+		answer(0, slot);
 	command(LOCK_RELEASE, old);
-	expect(claim->state == PAXOS_LOCK_PENDING && !claim->deadline && !m.count);
+	expect(claim->state == PAXOS_LOCK_PENDING && !claim->deadline && !m->count);
 	expect(claim->request.serial > old.serial);
 }
 
@@ -433,14 +465,14 @@ static void a_slow_waiter_steps_aside_until_its_barriers_are_fast(void)
 	struct lock_claim claim;
 
 	begin();
-	now += LEASE_MS;
+	d.now += LEASE_MS;
 	add(&claim);
 	command(LOCK_ACQUIRE, claim.request);
 	miss_turn(&claim, LEASE_MS, LEASE_MS / 4, true);
-	lock_collect(&m, &claim, now);
+	lock_collect(m, &claim, d.now);
 	expect(step(&follower) == LOCK_NONE);
 	barrier();
-	lock_collect(&m, &claim, now);
+	lock_collect(m, &claim, d.now);
 	expect(step(&follower) == LOCK_ACQUIRE);
 }
 
@@ -455,7 +487,7 @@ static void a_stopped_waiter_steps_aside_and_gets_a_longer_turn(void)
 		command(LOCK_ACQUIRE, claim.request);
 		miss_turn(&claim, turn * LEASE_MS, 0, false);
 		expect(step(&follower) == LOCK_NONE);
-		lock_collect(&m, &claim, now);
+		lock_collect(m, &claim, d.now);
 		expect(claim.state == PAXOS_LOCK_PENDING && step(&follower) == LOCK_ACQUIRE);
 	}
 }
@@ -468,12 +500,12 @@ static void an_offer_that_has_lapsed_is_not_granted(void)
 	add(&claim);
 	command(LOCK_ACQUIRE, claim.request);
 	barrier();
-	now += LEASE_MS / 4;
-	lock_collect(&m, &claim, now);
+	d.now += LEASE_MS / 4;
+	lock_collect(m, &claim, d.now);
 	expect(!claim.deadline);
 	barrier();
-	lock_trimmed(&m, 11);
-	lock_collect(&m, &claim, now);
+	direct_trimmed(&d, 11);
+	lock_collect(m, &claim, d.now);
 	expect(!claim.deadline);
 }
 
@@ -481,43 +513,68 @@ static void an_offer_that_has_lapsed_is_not_granted(void)
 
 static void a_journal_under_pressure_is_trimmed_as_far_as_possible(void)
 {
-	struct lock_view view = follower;
-
-	view.trim_due = true;
-	view.first = 1;
 	begin();
+	d.sm.view.leader = 2;
+	d.sm.view.member[0].used = 5 << 20;
 	apply(NULL, 0);
 	command(LOCK_ACQUIRE, remote(1));
-	expect(!lock_trim_point(&m, 2, false) && !lock_trim_point(&m, 3, true));
-	expect(lock_trim_point(&m, 2, true) == 1);
-	barrier();
-	step(&view);
-	expect(out.checkpoint_length);
+	expect(!trim_point(2, false) && !trim_point(3, true));
+	expect(trim_point(2, true) == 1);
+	expect(proposal() == LOCK_CHECKPOINT);
 	checkpoint(2, remote(1));
-	expect(lock_trim_point(&m, 2, true) == 1 && lock_trim_point(&m, 3, true) == 2);
-	step(&view);
-	expect(!out.checkpoint_length);
-	view.first = 3;
-	step(&view);
-	expect(out.checkpoint_length);
+	expect(trim_point(2, true) == 1 && trim_point(3, true) == 2);
+	expect(!proposal());
+	d.sm.view.member[0].trim = 2;
+	expect(proposal() == LOCK_CHECKPOINT);
 }
 
-static void a_checkpoint_is_repeated_only_after_a_barrier(void)
+static void a_node_that_skips_gets_one_checkpoint(void)
 {
-	struct lock_view view = follower;
-
-	view.first = 2;
 	begin();
-	lock_trimmed(&m, ++slot + 1);
+	command(LOCK_ACQUIRE, remote(1));
+	checkpoint(1, remote(1));
+	expect(!proposal());
+	d.sm.view.member[1].trim = 2;
+	expect(proposal() == LOCK_CHECKPOINT);
+	d.now += LOCK_AUDIT_MS;
+	expect(!proposal());
+}
+
+static void a_leader_that_does_not_trim_holds_no_command_back(void)
+{
+	struct lock_claim claim;
+
+	begin();
+	d.sm.view.leader = 2;
+	d.sm.view.member[1].used = 12 << 20;
+	apply(NULL, 0);
+	add(&claim);
 	barrier();
-	step(&view);
-	expect(out.checkpoint_length);
-	now += LOCK_AUDIT_MS;
-	step(&view);
-	expect(!out.checkpoint_length && out.barrier);
+	expect(step(&follower) == LOCK_ACQUIRE && proposal() == LOCK_ACQUIRE);
+}
+
+static void a_pending_command_is_not_repeated_and_delays_detaching(void)
+{
+	struct lock_claim claim;
+
+	begin();
+	apply(NULL, 0);
+	add(&claim);
 	barrier();
-	step(&view);
-	expect(out.checkpoint_length);
+	expect(step(&leader) == LOCK_ACQUIRE && proposal() == LOCK_ACQUIRE);
+	d.now += LOCK_AUDIT_MS;
+	apply(NULL, 0);
+	expect(step(&leader) == LOCK_NONE);
+	answer(-ENOSPC, 0);
+	expect(step(&leader) == LOCK_ACQUIRE && proposal() == LOCK_ACQUIRE);
+	lock_remove(m, &claim);
+	answer(0, slot + 1);
+	expect(!lock_has_released_all(m));
+	command(LOCK_ACQUIRE, claim.request);
+	expect(!lock_has_released_all(m) && step(&leader) && proposal() == LOCK_RELEASE);
+	answer(0, slot + 1);
+	command(LOCK_RELEASE, claim.request);
+	expect(lock_has_released_all(m));
 }
 
 static void slot_1_never_gets_a_lock_entry(void)
@@ -527,9 +584,9 @@ static void slot_1_never_gets_a_lock_entry(void)
 	begin();
 	add(&claim);
 	barrier();
-	expect(step(&leader) == LOCK_NONE);
+	expect(step(&leader) == LOCK_ACQUIRE && !proposal());
 	apply(NULL, 0);
-	expect(step(&leader) == LOCK_ACQUIRE);
+	expect(proposal() == LOCK_ACQUIRE);
 }
 
 static void a_trim_needs_a_durable_checkpoint_and_a_later_one(void)
@@ -538,18 +595,18 @@ static void a_trim_needs_a_durable_checkpoint_and_a_later_one(void)
 	command(LOCK_ACQUIRE, remote(1));
 	checkpoint(1, remote(1));
 	checkpoint(1, remote(1));
-	expect(!lock_trim_point(&m, slot, false));
+	expect(!trim_point(slot, false));
 	checkpoint(3, remote(1));
-	expect(!lock_trim_point(&m, 1, false) && lock_trim_point(&m, 2, false) == 1);
+	expect(!trim_point(1, false) && trim_point(2, false) == 1);
 }
 
 static void a_restore_needs_a_checkpoint_that_reaches_the_log(void)
 {
 	begin();
 	slot = 10;
-	lock_trimmed(&m, 11);
+	direct_trimmed(&d, 11);
 	expect(!checkpoint(9, remote(1)) && !checkpoint(slot + 1, remote(1)) && is_inert());
-	expect(checkpoint(10, remote(1)) && m.slot == 10 && m.count == 1 && !m.restoring);
+	expect(checkpoint(10, remote(1)) && m->slot == 10 && m->count == 1 && !m->restoring);
 }
 
 static void a_checkpoint_cannot_give_a_claim_two_rows(void)
@@ -559,10 +616,10 @@ static void a_checkpoint_cannot_give_a_claim_two_rows(void)
 	begin();
 	add(&claim);
 	slot = 10;
-	lock_trimmed(&m, 11);
+	direct_trimmed(&d, 11);
 	expect(apply(value, encode(LOCK_CHECKPOINT, 10, &claim.request, 2)));
-	lock_remove(&m, &claim);
-	expect(m.count == 1 && !m.row[0].claim);
+	lock_remove(m, &claim);
+	expect(m->count == 1 && !m->row[0].claim);
 }
 
 static void a_holder_survives_a_restore_only_with_its_own_row(void)
@@ -577,10 +634,10 @@ static void a_holder_survives_a_restore_only_with_its_own_row(void)
 		row = claim.request;
 		row.token += requeued;
 		slot = 10;
-		lock_trimmed(&m, 11);
+		direct_trimmed(&d, 11);
 		expect(checkpoint(10, row));
 		expect(claim.state == (requeued ? PAXOS_LOCK_FENCED : PAXOS_LOCK_HELD));
-		expect(claim.deadline == (requeued ? now : now + LEASE_MS));
+		expect(claim.deadline == (requeued ? d.now : d.now + LEASE_MS));
 	}
 }
 
@@ -606,7 +663,9 @@ int main(void)
 	RUN(a_stopped_waiter_steps_aside_and_gets_a_longer_turn);
 	RUN(an_offer_that_has_lapsed_is_not_granted);
 	RUN(a_journal_under_pressure_is_trimmed_as_far_as_possible);
-	RUN(a_checkpoint_is_repeated_only_after_a_barrier);
+	RUN(a_node_that_skips_gets_one_checkpoint);
+	RUN(a_leader_that_does_not_trim_holds_no_command_back);
+	RUN(a_pending_command_is_not_repeated_and_delays_detaching);
 	RUN(slot_1_never_gets_a_lock_entry);
 	RUN(a_trim_needs_a_durable_checkpoint_and_a_later_one);
 	RUN(a_restore_needs_a_checkpoint_that_reaches_the_log);

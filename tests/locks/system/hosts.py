@@ -12,7 +12,7 @@ sys.path.insert(0, str(HERE.parents[1] / "lab"))
 
 from common import INSTALL_KEY, KEY_FILE, LabError, on_each, tool  # noqa: E402
 from lab import Lab  # noqa: E402
-from observer import Observer  # noqa: E402
+from observer import Observer, now, wait_for  # noqa: E402
 
 HOSTS = (1, 2, 3)
 GROUP = "locks"
@@ -26,6 +26,13 @@ def others(host):
 
 def module_files(directory, version):
     return [f"{directory}/{name}.ko:/{version}/" for name in ("paxos", "paxos_lock")]
+
+
+def mixed_files(release, current):
+    module, tools = (tool(HERE.parents[1] / "lab/released", release, part)
+                     for part in ("module", "tools"))
+    return [*module_files(module, "released"), f"{tools}/paxosctl/paxosctl:/released/",
+            *module_files(current, "current")]
 
 
 @contextlib.contextmanager
@@ -44,6 +51,7 @@ class Hosts:
     def __init__(self, lab, observer):
         self.lab, self.observer = lab, observer
         self.clusters = {}
+        self.holder = None
 
     def prepare(self, host):
         """Run after each boot."""
@@ -89,6 +97,18 @@ class Hosts:
                       f" echo $! >{files}.pid; wait $!; echo $? >{files}.status)"
                       f" >{files}.log 2>&1 &")
         return contender
+
+    def check_holder(self):
+        since = now()
+        wait_for(f"an answer from {self.holder}", lambda: self.holder["holder"] > since, 20)
+
+    def hand_over(self, host):
+        old, self.holder = self.holder, self.contend(host)
+        wait_for("the waiter", lambda: json.loads(
+            self.paxosctl(old.host, f"-j locks {GROUP} job"))["locks"][0]["waiters"])
+        old["must_exit"] = 1
+        self.expect_exit(old, [0])
+        self.check_holder()
 
     def signal_wrapper(self, contender, name):
         self.lab.run(contender.host, f"kill -{name} $(</tmp/{contender.index}.pid)")
