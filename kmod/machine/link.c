@@ -98,9 +98,11 @@ u64 paxos_link_skip_point(struct paxos_group *group)
 {
 	if (group->kernel == PAXOS_KERNEL_MACHINE)
 		return sm_skip_point(&group->link.view, paxos_link_trim_point(group));
+	if (!READ_ONCE(group->link.works))
+		return 0;
 	/*
 	 * The peers in a lock group may be too old to report their trim points.  Newer ones write
 	 * a checkpoint when they see that none covers this node's.
 	 */
-	return READ_ONCE(group->link.works) ? group->published.view.snapshot : 0;
+	return group->published.view.snapshot ?: sm_skip_point(&group->link.view, 0);
 }

@@ -62,7 +62,7 @@ scenario "the same on three nodes at once" close_races_grant "1 2 3"
 quick_scenario "detaching races with barriers, requests and attaching" detach_races_barriers
 quick_scenario "detaching releases a request that was still in flight" \
 	detach_after_withdrawal 1 300ms
-quick_scenario "also if its proposal times out before it is chosen" \
+quick_scenario "also if its proposal is chosen late" \
 	detach_after_withdrawal 2 1400ms
 scenario "detaching and deleting while a barrier has no quorum" detach_without_quorum
 end_locks

@@ -139,7 +139,7 @@ static void follow_checkpoints(struct driver *driver)
 {
 	struct driver_link *link = &driver->link;
 	u64 through = link->works ? link->trim : 0;
-	u64 skip = link->works ? link->snapshot : 0;
+	u64 skip = link->works ? link->snapshot ?: sm_skip_point(&link->view, 0) : 0;
 	struct node *node = driver->node;
 
 	if (!end_chore(node->sim, link) || !node_has_room(node, CALL_TRIM))
