@@ -522,6 +522,7 @@ static void a_journal_under_pressure_is_trimmed_as_far_as_possible(void)
 	expect(trim_point(2, true) == 1);
 	expect(proposal() == LOCK_CHECKPOINT);
 	checkpoint(2, remote(1));
+	sm_answer(&d.sm, SM_LANE_PARTS, 0, slot, d.now);
 	expect(trim_point(2, true) == 1 && trim_point(3, true) == 2);
 	expect(!proposal());
 	d.sm.view.member[0].trim = 2;
