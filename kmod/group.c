@@ -180,6 +180,30 @@ static int check_owner(const struct paxos_group *group,
 }
 
 /*
+ * Check the setting "kernel" against the applications that the disk records.  Only a machine's
+ * group protects the checkpoints in its log, and only other groups respect claims.
+ */
+static int check_application(const struct paxos_group *group, struct netlink_ext_ack *extack)
+{
+	bool machine = group->kernel == PAXOS_KERNEL_MACHINE;
+	u64 found = group->reports.applications;
+	u32 i;
+
+	for (i = 0; i < PAXOS_APPLICATIONS; i++)
+		if (paxos_claims_find(group->claims.durable, paxos_application_name(i)))
+			found |= BIT(i);
+	if (!found || machine == !!(found & BIT(PAXOS_MACHINE_INDEX)))
+		return 0;
+	if (machine)
+		NL_SET_ERR_MSG(extack,
+			       "the log belongs to libpaxos or Redis; kernel = machine needs a new group");
+	else
+		NL_SET_ERR_MSG(extack,
+			       "the log holds a kernel state machine's state; start it with kernel = machine");
+	return -EMEDIUMTYPE;
+}
+
+/*
  * Copy the node's identity from the superblock and check it.  Fails with -EEXIST if another group
  * in this namespace already runs the same node of the same cluster.
  */
@@ -277,6 +301,9 @@ static int complete_group(struct paxos_net *pn, struct paxos_group *group,
 	add_initial_keys(group);
 	paxos_claims_load(group);
 	paxos_reports_load(group);
+	err = check_application(group, extack);
+	if (err)
+		return err;
 	paxos_container_enter(&group->container);
 	group->log = paxos_log_new(group->journal);
 	paxos_container_leave();

@@ -116,6 +116,9 @@ static void explain_claim(const struct paxos_group *group, struct paxos_view *vi
 	const struct paxos_super_claim *claim;
 	u64 saved;
 
+	/* An exclusive group trims regardless of claims. */
+	if (group->exclusive)
+		return;
 	claim = view->reason_code ? paxos_retain_blocker(group) : NULL;
 	if (claim && view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED)
 		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
@@ -143,6 +146,10 @@ static void explain_exclusive(const struct paxos_group *group, struct paxos_view
 	if (view->reason_code == PAXOS_REASON_GROUP_FULL)
 		set_reason(view, PAXOS_REASON_GROUP_FULL,
 			   "no majority has journal space for new values; the module that owns the log must free it");
+	else if (view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED && !paxos_group_has_owner(group))
+		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
+			   "snapshot needed: this node will skip to a peer's checkpoint of slot %llu or later",
+			   view->snapshot);
 	else if (view->reason_code == PAXOS_REASON_SNAPSHOT_NEEDED)
 		set_reason(view, PAXOS_REASON_SNAPSHOT_NEEDED,
 			   "snapshot needed: the module that owns the log must skip to slot %llu or later",
