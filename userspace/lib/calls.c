@@ -92,11 +92,12 @@ nla_put_failure:
 }
 
 /* The request is incomplete, so it adds nothing. */
-int ipc_probe_locks(struct ipc *ipc)
+int ipc_probe_reserved(struct ipc *ipc, uint8_t kernel)
 {
 	struct nl_msg *message = ipc_group_request(ipc, PAXOS_CMD_GROUP_ADD, "", 0);
 
-	if (message && !nla_put_flag(message, PAXOS_A_EXCLUSIVE))
+	if (message && !nla_put_flag(message, PAXOS_A_EXCLUSIVE) &&
+	    (!kernel || !nla_put_u8(message, PAXOS_A_KERNEL, kernel)))
 		return ipc_call(ipc, message, 1, NULL, NULL, IPC_FAMILY_TIMEOUT_MS);
 	nlmsg_free(message);
 	return -ENOMEM;

@@ -183,7 +183,7 @@ static const char *describe(const struct ipc_status *status)
 	if (lacks_space(status) || status->reason_code == PAXOS_REASON_JOURNAL_SECOND_COPY)
 		return reason ?: "the journals are full: trim the log";
 	if (journal_full(status))
-		return status->locks ? "this node's journal is full" :
+		return log_is_reserved(status) ? "this node's journal is full" :
 		       "this node's journal is full: trim the log before a majority fills up";
 	if (status->damaged)
 		return "corrupt values on this disk are being fetched from peers";

@@ -39,6 +39,9 @@ struct ipc_group {
 	union address listen;
 };
 
+/* Does a kernel module write and trim the log?  @group points to its settings or its status. */
+#define log_is_reserved(group) ({ __auto_type of_ = (group); of_->locks || of_->kernel; })
+
 struct ipc_group_add {
 	const char *name;
 	const char *device;
@@ -272,8 +275,8 @@ struct ipc_status {
 };
 
 int ipc_group_add(struct ipc *ipc, const struct ipc_group_add *add, struct ipc_group *group);
-/* -EOPNOTSUPP if the module is too old for lock groups; otherwise another error. */
-int ipc_probe_locks(struct ipc *ipc);
+/* -EOPNOTSUPP if the module is too old for locks or for @kernel; otherwise another error. */
+int ipc_probe_reserved(struct ipc *ipc, uint8_t kernel);
 /* Returns when the device is free again; -ETIMEDOUT if that takes longer. */
 int ipc_group_del(struct ipc *ipc, const char *name, int timeout_ms);
 /* Changes both settings or neither.  @retain 0 disables automatic trimming. */

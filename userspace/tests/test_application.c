@@ -534,6 +534,53 @@ static void test_restored(void)
 	prints("wait kv restored", EXIT_DONE, "restored");
 }
 
+static void begin_machine(const char *name)
+{
+	begin(name);
+	group.kernel = PAXOS_KERNEL_MACHINE;
+	strcpy(group.claim[0].name, PAXOS_MACHINE_CLAIM);
+	group.claim[0].slot = 0;
+	group.claim[0].running_known = true;
+	group.claim[0].running = true;
+	two->claim[0] = group.claim[0];
+}
+
+static void test_machine(void)
+{
+	begin_machine("a kernel state machine");
+	checks(EXIT_DONE, EXIT_DONE, "healthy");
+	never_prints("status kv", "do:");
+	never_prints("-j status kv", "\"saved\":0");
+	prints("-j claim list kv", EXIT_DONE, "\"overtaken\":false");
+	exports("application=\"paxos_machine\"} 3");
+	prints("claim set kv paxos_machine 0 --force", EXIT_REFUSED, "use another name");
+	prints("compare kv", EXIT_REFUSED, "runs a kernel state machine");
+	allows("claim del kv paxos_machine");
+	three->chosen = 50;
+	exports("application=\"paxos_machine\"} 2");
+	fill_journal();
+	prints("status kv", EXIT_DONE, "that the module is loaded");
+	never_prints("status kv", "saved only");
+
+	begin_machine("the last machine");
+	two->claims = 0;
+	checks(EXIT_DONE, EXIT_DONE, "healthy");
+	refuses("claim del kv paxos_machine", "protects the state");
+	prints("wait kv safe-to-stop", EXIT_UNKNOWN, "is ready to serve");
+	allows("member remove kv 1");
+	group.claim[0].running = false;
+	group.claim[0].reported = false;
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "is stopped");
+	prints("status kv", EXIT_DONE, "load the state machine's module on node 1");
+
+	begin_machine("a machine with an error");
+	strcpy(group.claim[0].report.error, "save() has failed");
+	checks(EXIT_DONE, EXIT_UNHEALTHY, "reports an error");
+	group.claim[0].report.ready = false;
+	checks(EXIT_UNHEALTHY, EXIT_UNHEALTHY, "has failed: save()");
+	never_prints("status kv", "directory");
+}
+
 int main(void)
 {
 	test_trim();
@@ -544,5 +591,6 @@ int main(void)
 	test_presence();
 	test_progress();
 	test_restored();
+	test_machine();
 	return tap_done();
 }

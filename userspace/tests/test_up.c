@@ -133,6 +133,7 @@ int ipc_status(struct ipc *ipc, const char *group, struct ipc_status *status)
 	status->version = kernel.version;
 	status->retain = kernel.retain;
 	status->locks = kernel.add.locks;
+	status->kernel = kernel.add.kernel;
 	status->priority = kernel.priority;
 	status->heartbeat_ms = kernel.version ? PAXOS_HEARTBEAT_DEFAULT_MS : 0;
 	status->peer[status->peers++] = (struct ipc_peer) {
@@ -272,8 +273,9 @@ int ipc_group_set(struct ipc *ipc, const struct ipc_group_add *add,
 	return 0;
 }
 
-int ipc_probe_locks(struct ipc *ipc)
+int ipc_probe_reserved(struct ipc *ipc, uint8_t use)
 {
+	(void)use;
 	(void)ipc;
 	return kernel.old ? -EOPNOTSUPP : -EINVAL;
 }
@@ -763,6 +765,34 @@ static void test_stay(void)
 
 #define LOCKS GROUP "locks = yes\n"
 
+#define MACHINE GROUP "kernel = machine\n"
+
+static void test_kernel_up(void)
+{
+	static const char *const conflicts[] = {
+		MACHINE "retain = 5\n", MACHINE "locks = yes\n",
+		MACHINE "gid = 5\ngid-snapshots = yes\n",
+	};
+	int code;
+
+	memset(&kernel, 0, sizeof(kernel));
+	for (int i = 0; i < 3; i++) {
+		code = run(conflicts[i], false);
+		holds(code == EXIT_USAGE && strstr(printed, "combined with kernel (line 5)"), code,
+		      "a setting that conflicts with kernel is refused");
+	}
+	kernel.old = true;
+	code = run(MACHINE, false);
+	holds(code && !kernel.up && strstr(printed, "too old to support kernel"), code,
+	      "a module without state machines is named as the cause");
+	kernel.old = false;
+	code = run(MACHINE, false);
+	holds(!code && kernel.up && !kernel.attached, code, "a machine's group has no locks");
+	code = run(GROUP, true);
+	holds(code && strstr(printed, "kernel: configured unset, running machine"), code,
+	      "a reload cannot change kernel");
+}
+
 static void test_locks_up(void)
 {
 	static const char *const options[] = { NULL, "reload" };
@@ -840,6 +870,7 @@ int main(void)
 	test_second_address();
 	test_old_module();
 	test_stay();
+	test_kernel_up();
 	test_locks_up();
 	test_locks_down();
 	remove_files("*");

@@ -79,7 +79,7 @@ STATUS = {
     **HEALTH, "can_vote": bool, "safe_to_stop": bool, "heartbeat_ms": 100, "election_ms": 1000,
     "priority": int, "pinned": bool, "slow_disk": bool, "bad_link": None, "never_lead": bool,
     "version": VERSION, **LOG, "claims": [CLAIM], "log_format_max": 4,
-    "keep_copy": bool, "single_copy": None,
+    "keep_copy": bool, "single_copy": None, "kernel": None,
     "upgrade": ({"enables": [str], "waiting_for": [int]}, None),
     "peers": [{**PEER, "lag": int, "can_vote": bool, "reason_code": CODE,
                "version": (VERSION, None), "log_format_max": (int, None),
@@ -128,7 +128,7 @@ CHECKED = {"file": str, "group": "kv", "device": str, "cluster": (UUID, None), "
            "role": ("voter", "learner", None), "heartbeat_ms": int, "election_ms": int,
            "gid": (int, None), "gid_snapshots": bool, "locks": bool, "retain": (int, None),
            "key_file": (str, None), "next_key_file": (str, None), "priority": int,
-           "never_lead": bool, "keep_copy": bool,
+           "never_lead": bool, "keep_copy": bool, "kernel": None,
            "peers": [{"id": int, "address": ADDRESS, "host?": str, "priority?": int,
                       "never_lead?": bool}]}
 RELOADED = {"group": "kv", "added": [int], "changed": [int], "deleted": [int], "settings": [str]}
@@ -615,6 +615,16 @@ STORY = [
     f"{END_HOLDERS} && px 1 sandbox stop 2 -t 60",
     (1, "lock sandbox1 a -n -t 0.3 -c true", 4, "has no quorum"),
     "px 1 sandbox down && rmmod paxos_lock",
+
+    # Groups for other kernel modules.
+    (1, "config new /dev/vda 10.1.0.1:7400 --kernel exclusive", 0,
+     Text(r"(?s).*\nkernel = exclusive\n.*")),
+    (1, f"{LOCK_ADD} --kernel machine", 1, "--locks cannot be combined with --kernel"),
+    (1, "sandbox up --locks --kernel machine", 1, "--locks cannot be combined with --kernel"),
+    (1, "sandbox up 2 --kernel machine --gid nogroup --size 16M", 0, {**SANDBOX, "created": True}),
+    (1, "status sandbox1", 0, Text(r"(?s)group sandbox1 [^\n]* kernel machine\n.*")),
+    (1, "sandbox up --kernel exclusive", 2, "different --kernel"),
+    "px 1 sandbox up --kernel machine && px 1 sandbox down",
 
     # For the administrator.
     (1, "genkey", 0, {"key": re.compile("[A-Za-z0-9+/]{43}=")}),

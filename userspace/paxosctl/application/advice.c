@@ -48,6 +48,21 @@ static void advise_replica(json_t *list, const struct ipc_status *status,
 		    replica->node, app->name);
 }
 
+static void advise_machine(json_t *list, const struct ipc_status *status,
+			   const struct replica *replica)
+{
+	if (replica->condition == CONDITION_STOPPED)
+		say(list, "load the state machine's module on node %u; only if that host is to be a tie-breaker, run there: paxosctl claim del %s %s",
+		    replica->node, status->group, PAXOS_MACHINE_CLAIM);
+	else if (replica->condition == CONDITION_BUSY)
+		say(list, "the state machine on node %u has not reported for %" PRIu64
+		    " s: check dmesg there for a blocked callback or disk",
+		    replica->node, replica->claim->reported_ms / 1000);
+	else if (replica->condition != CONDITION_UNKNOWN && replica_error(replica))
+		say(list, "the state machine on node %u reports (%s): see \"Kernel state machines\" in the troubleshooting guide",
+		    replica->node, replica_error(replica));
+}
+
 static void advise_divergence(json_t *list, const struct application *app)
 {
 	for (const struct replica *replica = app->replica; replica->node; replica++) {
@@ -66,7 +81,10 @@ void applications_advise(json_t *list, const struct ipc_status *status)
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		advise_divergence(list, &app);
 		for (const struct replica *replica = app.replica; replica->node; replica++)
-			advise_replica(list, status, &app, replica);
+			if (paxos_is_machine(app.name))
+				advise_machine(list, status, replica);
+			else
+				advise_replica(list, status, &app, replica);
 	}
 }
 
@@ -117,6 +135,8 @@ void applications_advise_snapshot(json_t *list, const struct ipc_status *status)
 
 void applications_advise_keep(json_t *list, const struct ipc_status *status)
 {
+	if (log_is_reserved(status))
+		return;
 	for (struct application app = { 0 }; application_next(status, &app);)
 		say(list, "keep the directories of application '%s' on all hosts: a disk lacks the trimmed slots%s",
 		    app.name, app.replica->saved ? "" :

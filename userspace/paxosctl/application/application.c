@@ -56,6 +56,8 @@ static enum condition condition_of(const struct replica *replica, uint64_t end)
 		return replica->claimed ? CONDITION_STOPPED : CONDITION_NONE;
 	if (!ipc_claim_fresh(claim) && reporter_says(claim->report.error, REPORTER_FAILED))
 		return CONDITION_FAILED;
+	if (paxos_is_machine(claim->name) && !claim->report.ready && claim->report.error[0])
+		return CONDITION_FAILED;
 	if (claim->running && !ipc_claim_fresh(claim))
 		return CONDITION_BUSY;
 	if (ipc_claim_running(claim))
@@ -112,6 +114,13 @@ static void add_peer(struct application *app, const struct ipc_peer *peer, uint6
 		replica->condition = condition_of(replica, end);
 }
 
+/* A checkpoint follows the highest trim point, @trim, unless a machine has failed to restore it. */
+static bool log_has_state(const struct replica *replica, uint64_t trim)
+{
+	return replica->up && replica->chosen > trim &&
+	       (replica->condition < CONDITION_NO_STATE || replica->claim->report.applied >= trim);
+}
+
 /* A state is current only if its node has every slot that another node has trimmed. */
 static void find_states(struct application *app)
 {
@@ -121,7 +130,8 @@ static void find_states(struct application *app)
 		if (replica->trim > trim)
 			trim = replica->trim;
 	for (struct replica *at = app->replica; at->node; at++)
-		at->has_state = at->up && at->saved && at->chosen >= trim &&
+		at->has_state = app->in_log ? log_has_state(at, trim) :
+				at->up && at->saved && at->chosen >= trim &&
 				at->condition < CONDITION_NO_STATE &&
 				(at->condition != CONDITION_BUSY || at->claim->report.ready);
 }
@@ -139,6 +149,7 @@ bool application_next(const struct ipc_status *status, struct application *app)
 	for (int next = app->name ? paxos_application_index(app->name) + 1 : 0;
 	     next < PAXOS_APPLICATIONS; next++) {
 		*app = (struct application) { .name = paxos_application_name(next) };
+		app->in_log = next == PAXOS_MACHINE_INDEX && status->kernel == PAXOS_KERNEL_MACHINE;
 		add_local(app, status);
 		/* A node that is joining does not know the members yet. */
 		for (unsigned int i = 0; i < status->peers; i++)
@@ -146,7 +157,7 @@ bool application_next(const struct ipc_status *status, struct application *app)
 				add_peer(app, &status->peer[i], health_log_end(status));
 		find_states(app);
 		app->unheard = is_remembered(status, app->name) && !application_newest(app);
-		if (app->unheard)
+		if (app->unheard || app->in_log)
 			return true;
 		for (const struct replica *replica = app->replica; replica->node; replica++)
 			if (replica->claimed || replica->condition > CONDITION_NONE)
@@ -240,7 +251,7 @@ bool application_is_down(const struct application *app)
 	for (const struct replica *other = own + 1; other->node; other++)
 		if (is_running(other))
 			return true;
-	return own->claim->reported && !is_closed(own->claim);
+	return app->in_log || (own->claim->reported && !is_closed(own->claim));
 }
 
 /* An older module or program cannot prove anything, and must not block its own upgrade. */
@@ -273,7 +284,7 @@ bool application_depends_on(const struct application *app, uint16_t node)
 {
 	const struct replica *own = application_on(app, node);
 
-	if (!own->saved || application_heir(app, node))
+	if (app->in_log || !own->saved || application_heir(app, node))
 		return false;
 	for (const struct replica *other = app->replica; other->node; other++)
 		if (other != own && other->up &&

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0 */
-/* What a node knows about libpaxos or Redis on each host of its group. */
+/* What a node knows about libpaxos, Redis or a kernel state machine on each host of its group. */
 #ifndef PAXOSCTL_APPLICATION_H
 #define PAXOSCTL_APPLICATION_H
 
@@ -16,7 +16,7 @@ enum condition {
 	CONDITION_BUSY,		/* it is running, but has not reported lately */
 	CONDITION_NO_STATE,	/* it needs a snapshot from another host */
 	CONDITION_STARTING,
-	CONDITION_FAILED,	/* it has ended with an error or with slots to apply */
+	CONDITION_FAILED,	/* it has ended with an error or slots to apply, or is halted */
 };
 
 /* The application on one host.  For a host that is down, this is what it last reported. */
@@ -36,6 +36,7 @@ struct replica {
 
 struct application {
 	const char *name;
+	bool in_log;		/* a kernel state machine: each member's log holds the state */
 	bool unheard;		/* a peer has it, but has not reported since this node started */
 	unsigned int replicas;
 	/* This node, then the other members, and then an entry with node 0. */

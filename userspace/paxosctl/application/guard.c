@@ -58,6 +58,9 @@ static void check_discard(struct guard *guard, const struct application *app)
 	const struct replica *own = app->replica;
 	const struct replica *saver = own->claimed ? own : application_newest(app);
 
+	/* The module refuses this, even with --force. */
+	if (app->in_log)
+		return;
 	if (saver && guard->slot > saver->claim->slot && guard->slot > own->trim)
 		object(guard, REFUSED, "application '%s' on node %u has saved its state only through slot %"
 		       PRIu64 ", so the log may be the only durable copy of the later writes",
@@ -108,6 +111,9 @@ int guard_claim_set(const struct queued *queued, const char *name, uint64_t slot
 {
 	struct ipc_status status;
 
+	if (paxos_is_machine(name))
+		return fail(EXIT_REFUSED, "only a kernel state machine sets the claim %s: use another name",
+			    name);
 	if (settings.force || !slot || !paxos_is_application(name))
 		return EXIT_DONE;
 	if (!ipc_status(queued->ipc, queued->group, &status))
@@ -141,9 +147,21 @@ static void check_last(struct guard *guard, const struct application *app,
 	       leaving->node, app->name);
 }
 
+/* Without any claim, the disks could be started with settings that discard the checkpoints. */
+static void check_last_machine(struct guard *guard, const struct application *app)
+{
+	for (const struct replica *other = app->replica + 1; other->node; other++)
+		if (other->claimed)
+			return;
+	object(guard, REFUSED, "no other host is known to have the claim %s, which protects the state from a start without kernel = machine: load the module on another host",
+	       app->name);
+}
+
 static void check_claim_del(struct guard *guard, const struct application *app)
 {
-	if (app->replica->saved)
+	if (app->in_log && app->replica->claimed)
+		check_last_machine(guard, app);
+	else if (app->replica->saved)
 		check_last(guard, app, app->replica);
 }
 
@@ -177,6 +195,9 @@ static void check_retire(struct guard *guard, const struct application *app)
 
 	/* The module refuses a change of nodes that are not members. */
 	if (!leaving || (guard->successor && !successor))
+		return;
+	/* A state in the log is as safe as any chosen value. */
+	if (app->in_log)
 		return;
 	if (leaving->saved && successor && !successor->has_state)
 		check_successor(guard, app, leaving, successor);

@@ -7,6 +7,11 @@
 #include "application.h"
 #include "show.h"
 
+static bool has_saved_slot(const struct application *app, const struct replica *replica)
+{
+	return replica->claimed && !app->in_log;
+}
+
 static json_t *report_json(const struct ipc_status *status, const struct replica *replica)
 {
 	const struct ipc_claim *claim = replica->claim;
@@ -31,7 +36,8 @@ static json_t *application_json(const struct ipc_status *status, const struct ap
 	bool diverged = false;
 
 	for (const struct replica *replica = app->replica; replica->node; replica++) {
-		json_t *saved = replica->claimed ? json_integer(replica->claim->slot) : json_null();
+		json_t *saved = has_saved_slot(app, replica) ? json_integer(replica->claim->slot) :
+							       json_null();
 
 		diverged |= !!application_rival(app, replica);
 		json_array_append_new(hosts, json_pack("{s:i,s:s,s:b,s:o,s:o}", "id", replica->node,
@@ -79,7 +85,7 @@ static void add_row(struct table *table, const struct ipc_status *status,
 	else
 		table_cell(table, COLOR_NONE, "%s", replica->has_state ? "yes" :
 			   replica->condition == CONDITION_UNKNOWN ? "-" : "no");
-	if (replica->claimed)
+	if (has_saved_slot(app, replica))
 		table_cell(table, COLOR_NONE, "%" PRIu64, replica->claim->slot);
 	else
 		table_cell(table, COLOR_NONE, "-");

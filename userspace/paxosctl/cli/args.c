@@ -51,6 +51,10 @@ const struct option_row global_options[] = {
 static const struct {
 	const char *command, *abbreviation, *option;
 } kept_abbreviations[] = {
+	{ "config new", "k", "key-file" },
+	{ "config new", "ke", "key-file" },
+	{ "group add", "k", "key-file" },
+	{ "group add", "ke", "key-file" },
 	{ "group add", "le", "learn" },
 	{ "group add", "lea", "learn" },
 	{ "salvage", "f", "force" },

@@ -282,6 +282,11 @@ const char *text_mode(unsigned int mode)
 	return mode == PAXOS_MODE_BASIC ? "basic" : "multi";
 }
 
+const char *text_kernel(unsigned int kernel)
+{
+	return !kernel ? NULL : kernel == PAXOS_KERNEL_MACHINE ? "machine" : "exclusive";
+}
+
 const char *text_learn(unsigned int learn)
 {
 	return learn == PAXOS_LEARN_BROADCAST ? "broadcast" : "leader";

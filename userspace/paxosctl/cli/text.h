@@ -45,6 +45,7 @@ const char *text_role(unsigned int role);
 const char *text_health(unsigned int health);
 /* What a group is that does not say it: as all were before it could be said. */
 const char *text_mode(unsigned int mode);
+const char *text_kernel(unsigned int kernel);	/* NULL for 0 */
 const char *text_learn(unsigned int learn);
 /* "0.3 s", "12 s", "5 min", "3 h", "2 d". */
 #define AGE_TEXT_MAX 24

@@ -70,6 +70,15 @@ static int check(const struct inspection *seen)
 	return EXIT_DONE;
 }
 
+/* The log contains the checkpoints of a kernel state machine, so it needs no snapshot. */
+static bool has_machine(const struct inspection *seen)
+{
+	for (unsigned int i = 0; i < PAXOS_DISK_CLAIMS; i++)
+		if (paxos_is_machine(seen->super->claim[i].name))
+			return true;
+	return le64toh(seen->super->applications) >> PAXOS_MACHINE_INDEX & 1;
+}
+
 static int warn(const struct inspection *seen)
 {
 	return fail(EXIT_REFUSED,
@@ -77,7 +86,7 @@ static int warn(const struct inspection *seen)
 		    PRIu64 ", chosen through %" PRIu64
 		    "; chosen values missing from it will be lost permanently. Use the disk with the highest chosen slot, and never start the other disks again. %sTo proceed, add --force",
 		    seen->image.path, last_slot(seen), seen->delivered,
-		    !seen->trim ? "" :
+		    !seen->trim || has_machine(seen) ? "" :
 		    "This disk is trimmed, so keep the application's snapshots on all hosts, and prefer a host that has one. ");
 }
 
@@ -138,8 +147,13 @@ static void missing_print(const struct merge *merge)
 				       merge->disk[i].seen->image.path);
 	for (unsigned int i = 1; i < merge->disks; i++)
 		if (merge->disk[i].trim >= first)
-			output_line_to(to, "note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots, and its application's snapshot",
-				       merge->disk[i].seen->image.path, merge->disk[i].trim);
+			output_line_to(to, "note: %s is trimmed through slot %" PRIu64 "; salvaging it instead needs only the later slots%s",
+				       merge->disk[i].seen->image.path, merge->disk[i].trim,
+				       has_machine(merge->disk->seen) ? "" :
+				       ", and its application's snapshot");
+	if (merge->ranges && has_machine(merge->disk->seen))
+		fputs("note: a missing slot can cost a kernel state machine later updates too, or its only checkpoint; keep the old disks\n",
+		      to);
 	if (!merge->disk->seen->good)
 		output_line_to(to, "note: %s: %s, so its claims may be out of date",
 			       merge->disk->seen->image.path, merge->disk->seen->reason);
@@ -197,7 +211,9 @@ static void print(const struct inspection *seen, const struct merge *merge)
 		output_line("do: in the configuration file, set device = %s%s%s", quote,
 			    seen->image.path, quote);
 	}
-	if (may_lack_snapshot(seen))
+	if (has_machine(seen))
+		puts("do: keep kernel = machine, and reload the state machine's module wherever status reports a state from another log");
+	else if (may_lack_snapshot(seen))
 		printf("do: keep the snapshots of all hosts, because this log is trimmed through slot %"
 		       PRIu64 "; if this host has no snapshot, copy the newest one from a server before you start the application\n",
 		       seen->trim);

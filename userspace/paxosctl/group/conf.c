@@ -726,20 +726,20 @@ static int check_second(const struct conf *conf, const struct conf_peer *peer)
 	return EXIT_DONE;
 }
 
-static int check_locks(const struct conf *conf)
+static int check_conflict(const struct conf *conf)
 {
-	int other = setting_against_locks(&conf->add);
+	int other = setting_conflict(&conf->add), owner = setting_reserving(&conf->add);
 
 	if (other < 0)
 		return EXIT_DONE;
 	return conf_fail(conf, EXIT_USAGE, conf->line[other],
-			 "%s cannot be combined with locks (line %u): a lock group trims its own log",
-			 setting_key(other), conf->line[SETTING(locks)]);
+			 "%s cannot be combined with %s (line %u): " CONFLICT_REASON,
+			 setting_key(other), setting_key(owner), conf->line[owner]);
 }
 
 int conf_check(const struct conf *conf)
 {
-	int code = check_missing(conf) ?: check_locks(conf);
+	int code = check_missing(conf) ?: check_conflict(conf);
 
 	if (!code)
 		code = check_keys(conf);

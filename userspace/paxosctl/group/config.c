@@ -93,6 +93,8 @@ static void print_conf(const struct conf *conf)
 		       add->gid_snapshots ? ", with gid-snapshots" : "");
 	if (add->locks)
 		puts("  locks      yes");
+	if (add->kernel)
+		printf("  kernel     %s\n", text_kernel(add->kernel));
 	if (add->retain)
 		printf("  retain     %" PRIu64 " slots\n", add->retain);
 	if (conf->line[SETTING(priority)])
@@ -184,6 +186,7 @@ static const struct option_row config_new_options[] = {
 	{ "key-file", "FILE", "encrypt with this key; otherwise the group is unprotected",
 	  AS(keep_first, key_file) },
 	{ "locks", NULL, "make it a lock group", AS_FLAG(locks) },
+	{ KERNEL_OPTION },
 	{ 0 },
 };
 
@@ -218,6 +221,8 @@ static char *write_conf(const struct args *args, const struct ipc_group_add *add
 	write_setting(file, "cluster", text_uuid(drawn, cluster));
 	if (add->locks)
 		fputs("locks = yes\n", file);
+	if (add->kernel)
+		write_setting(file, "kernel", text_kernel(add->kernel));
 	if (add->key_file)
 		write_setting(file, "key_file", add->key_file);
 	else

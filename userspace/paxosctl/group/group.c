@@ -55,9 +55,9 @@ int group_check_module(struct ipc *ipc, const struct ipc_group_add *add)
 
 	if (setting >= 0 && ipc_key_change(ipc, PAXOS_CMD_KEY_USE, "", 0, false) == -EOPNOTSUPP)
 		return too_old(setting);
-	if (!add->locks)
-		return EXIT_DONE;
-	return ipc_probe_locks(ipc) == -EOPNOTSUPP ? too_old(SETTING(locks)) : lock_load_module();
+	if (log_is_reserved(add) && ipc_probe_reserved(ipc, add->kernel) == -EOPNOTSUPP)
+		return too_old(setting_reserving(add));
+	return add->locks ? lock_load_module() : EXIT_DONE;
 }
 
 static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
@@ -93,7 +93,7 @@ static int add_group(struct ipc *ipc, struct ipc_group_add *add, struct ipc_grou
 
 int group_start(struct ipc *ipc, struct ipc_group_add *add, struct ipc_group *group)
 {
-	int code = add->locks ? group_check_module(ipc, add) : EXIT_DONE;
+	int code = log_is_reserved(add) ? group_check_module(ipc, add) : EXIT_DONE;
 
 	if (!code)
 		code = add_group(ipc, add, group);
@@ -167,9 +167,10 @@ static int group_add_run(const struct args *args)
 
 	if (code)
 		return code;
-	if (setting_against_locks(&add) >= 0)
-		return args_fail(args, "--%s cannot be combined with --locks: a lock group trims its own log",
-				 setting_key(setting_against_locks(&add)));
+	if (setting_conflict(&add) >= 0)
+		return args_fail(args, "--%s cannot be combined with --%s: " CONFLICT_REASON,
+				 setting_key(setting_conflict(&add)),
+				 setting_key(setting_reserving(&add)));
 	add.name = args->word[0];
 	/* Status shows this path, and later commands look the file up by it. */
 	if (*add.device != '/' && backing_is_file(add.device) && realpath(add.device, file) &&

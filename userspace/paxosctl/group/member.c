@@ -40,8 +40,9 @@ static bool needs_snapshot(const struct change *change, bool *automatic)
 {
 	struct ipc_status status;
 
-	/* In a lock group, the module restores the table by itself. */
-	if (ipc_status(change->queued.ipc, change->queued.group, &status) || status.locks)
+	/* A kernel module that owns the log catches up by itself. */
+	if (ipc_status(change->queued.ipc, change->queued.group, &status) ||
+	    log_is_reserved(&status))
 		return false;
 	*automatic = has_application(&status);
 	if (status.node == change->watched)

@@ -62,6 +62,7 @@ static bool prevents_return(const struct difference *difference)
 	return (difference->kind == DIFFERENCE_KEYS && difference->obstacle[0]) ||
 	       !strcmp(difference->name, setting_key(SETTING(cluster))) ||
 	       !strcmp(difference->name, setting_key(SETTING(node))) ||
+	       !strcmp(difference->name, setting_key(SETTING(kernel))) ||
 	       !strcmp(difference->name, setting_key(SETTING(locks)));
 }
 

@@ -160,9 +160,7 @@ const struct option_row group_settings[SETTINGS_MAX] = {
 	{ "single-copy", "allow|refuse", "whether a full tie-breaker trims what one server lacks",
 	  RELOADABLE, AS_CHOICE(keep_copy, false, true), SHOW("keep_copy", show_flag),
 	  RUNNING(keep_copy) },
-	{ "kernel", "machine|exclusive", "reserve the log for a kernel module",
-	  AS_CHOICE(kernel, PAXOS_KERNEL_MACHINE, PAXOS_KERNEL_EXCLUSIVE),
-	  SHOW("kernel", show_choice), RUNNING(kernel) },
+	{ KERNEL_OPTION, SHOW("kernel", show_choice), RUNNING(kernel) },
 	{ 0 },
 };
 
@@ -206,9 +204,16 @@ const char *setting_text(int setting, const struct ipc_group_add *add, char *tex
 	return text;
 }
 
-int setting_against_locks(const struct ipc_group_add *add)
+int setting_reserving(const struct ipc_group_add *add)
 {
-	if (!add->locks)
+	return add->kernel ? SETTING(kernel) : SETTING(locks);
+}
+
+int setting_conflict(const struct ipc_group_add *add)
+{
+	if (!log_is_reserved(add))
 		return -1;
+	if (add->kernel && add->locks)
+		return SETTING(locks);
 	return add->retain ? SETTING(retain) : add->gid_snapshots ? SETTING(gid_snapshots) : -1;
 }

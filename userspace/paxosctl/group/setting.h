@@ -19,7 +19,14 @@ const char *setting_key(int setting);
 json_t *setting_json(int setting, const struct ipc_group_add *add);
 /* The value as it is written in a file, or UNSET. */
 const char *setting_text(int setting, const struct ipc_group_add *add, char *text, size_t size);
-/* The setting of @add that a lock group cannot have, or -1. */
-int setting_against_locks(const struct ipc_group_add *add);
+/* The setting that reserves the log of @add for a kernel module, if log_is_reserved(). */
+int setting_reserving(const struct ipc_group_add *add);
+/* A setting of @add that cannot be combined with that one, or -1. */
+int setting_conflict(const struct ipc_group_add *add);
+#define CONFLICT_REASON "one kernel module owns the log, and trims it"
+
+/* The start of the row for --kernel, in each command that has it. */
+#define KERNEL_OPTION "kernel", "machine|exclusive", "reserve the log for a kernel module", \
+	AS_CHOICE(kernel, PAXOS_KERNEL_MACHINE, PAXOS_KERNEL_EXCLUSIVE)
 
 #endif

@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <paxos/application.h>
+
 #include "../cli/text.h"
 #include "inspect.h"
 
@@ -174,7 +176,10 @@ void inspect_log_print(const struct inspection *seen)
 			continue;
 		key("claim");
 		text_print_value(stdout, claim->name, strnlen(claim->name, sizeof(claim->name)));
-		printf(" keeps the slots after %" PRIu64 "\n", le64_to_cpu(claim->slot));
+		if (paxos_is_machine(claim->name))
+			puts(" marks this host as a server");
+		else
+			printf(" keeps the slots after %" PRIu64 "\n", le64_to_cpu(claim->slot));
 	}
 }
 

@@ -11,13 +11,8 @@
 #include "../commands.h"
 #include "../cli/output.h"
 #include "../cli/queued.h"
+#include "../status/verdict.h"
 #include "claim.h"
-
-/* Some of the claimed slots have been trimmed. */
-static bool is_overtaken(const struct ipc_status *status, const struct ipc_claim *claim)
-{
-	return status->first && claim->slot < status->first - 1;
-}
 
 json_t *claims_json(const struct ipc_status *status)
 {
@@ -27,7 +22,7 @@ json_t *claims_json(const struct ipc_status *status)
 		const struct ipc_claim *claim = &status->claim[i];
 		json_t *json = json_pack("{s:o,s:I,s:b}", "name", json_text(claim->name),
 					 "slot", (json_int_t)claim->slot,
-					 "overtaken", is_overtaken(status, claim));
+					 "overtaken", verdict_unrestored(status, claim));
 
 		json_array_append_new(list, json);
 	}
@@ -39,8 +34,11 @@ void claims_print(const struct ipc_status *status)
 	for (unsigned int i = 0; i < status->claims; i++) {
 		const struct ipc_claim *claim = &status->claim[i];
 
-		printf("claim %s keeps the slots after %" PRIu64, claim->name, claim->slot);
-		if (is_overtaken(status, claim))
+		if (paxos_is_machine(claim->name))
+			printf("claim %s marks this host as a server", claim->name);
+		else
+			printf("claim %s keeps the slots after %" PRIu64, claim->name, claim->slot);
+		if (verdict_unrestored(status, claim))
 			printf(", but the log is trimmed through slot %" PRIu64, status->first - 1);
 		putchar('\n');
 	}

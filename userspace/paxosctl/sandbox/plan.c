@@ -92,10 +92,11 @@ static json_t *plan_json(const struct plan *plan)
 
 	for (unsigned int i = 0; i < plan->nodes; i++)
 		json_array_append_new(ports, json_integer(plan->port[i]));
-	return json_pack("{s:s,s:o,s:I,s:o,s:b}", "cluster", text_uuid(plan->cluster, cluster),
+	return json_pack("{s:s,s:o,s:I,s:o,s:b,s:i}",
+			 "cluster", text_uuid(plan->cluster, cluster),
 			 "ports", ports, "size", (json_int_t)plan->size,
 			 "gid", plan->shared ? json_integer(plan->gid) : json_null(),
-			 "locks", plan->locks);
+			 "locks", plan->locks, "kernel", plan->kernel);
 }
 
 static bool parse_plan(json_t *json, struct plan *plan)
@@ -116,6 +117,7 @@ static bool parse_plan(json_t *json, struct plan *plan)
 	plan->shared = json_is_integer(gid);
 	plan->gid = json_integer_value(gid);
 	plan->locks = json_is_true(json_object_get(json, "locks"));
+	plan->kernel = json_integer_value(json_object_get(json, "kernel"));
 	return true;
 }
 
@@ -263,6 +265,8 @@ static int write_conf(const struct sandbox *sandbox, unsigned int id,
 		fprintf(file, "gid = %u\n", plan->gid);
 	if (plan->locks)
 		fputs("locks = yes\n", file);
+	else if (plan->kernel)
+		fprintf(file, "kernel = %s\n", text_kernel(plan->kernel));
 	else if (plan->shared)
 		fputs("gid-snapshots = yes\n", file);
 	for (unsigned int i = 0; i < plan->nodes; i++)

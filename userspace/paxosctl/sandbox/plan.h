@@ -15,6 +15,7 @@ struct plan {
 	bool shared;			/* with the members of @gid */
 	uint32_t gid;
 	bool locks;
+	uint8_t kernel;			/* enum paxos_kernel, or 0 */
 };
 
 /* The sandbox's directory, which stays locked while it is open. */

@@ -18,6 +18,7 @@
 #include "../commands.h"
 #include "../disk/layout.h"
 #include "../group/groups.h"
+#include "../group/setting.h"
 #include "../group/up.h"
 #include "../lock/attach.h"
 #include "../status/verdict.h"
@@ -144,6 +145,7 @@ static const struct option_row sandbox_up_options[] = {
 	{ "gid", "GID", "let this Unix group use the sandbox without root", AS(value_gid, gid) },
 	{ "size", "BYTES", "each journal's size (default 64M)", AS_SIZE(size, PAXOS_RING_MIN) },
 	{ "locks", NULL, "make it a lock group", AS_FLAG(locks) },
+	{ KERNEL_OPTION },
 	{ 0 },
 };
 
@@ -156,6 +158,9 @@ static int parse_request(const struct args *args, struct plan *request)
 	if (!code && args->count && !parse_u64(args->word[0], 1, PAXOS_VOTERS_MAX, &nodes))
 		code = args_fail(args, "a sandbox has 1 to %u nodes, not '%s'", PAXOS_VOTERS_MAX,
 				 args->word[0]);
+	if (!code && request->locks && request->kernel)
+		code = args_fail(args,
+				 "--locks cannot be combined with --kernel: " CONFLICT_REASON);
 	request->nodes = nodes;
 	request->shared = args_has(args, "gid");
 	return code;
@@ -176,7 +181,9 @@ static void apply_defaults(struct plan *plan)
 
 static int create(struct ipc *ipc, struct sandbox *sandbox, const struct plan *request)
 {
-	const struct ipc_group_add encrypted = { .key_file = "", .locks = request->locks };
+	const struct ipc_group_add encrypted = {
+		.key_file = "", .locks = request->locks, .kernel = request->kernel,
+	};
 	int code = group_check_module(ipc, &encrypted);
 	struct sandbox_node node;
 	enum presence presence;
@@ -206,6 +213,8 @@ static int check_same(const struct plan *plan, const struct plan *request)
 		other = "--gid";
 	else if (request->locks && !plan->locks)
 		other = "--locks setting";
+	else if (request->kernel && request->kernel != plan->kernel)
+		other = "--kernel setting";
 	if (!other)
 		return EXIT_DONE;
 	return fail(EXIT_REFUSED,
@@ -261,6 +270,9 @@ static void print_next_steps(const struct plan *plan)
 		printf("\nRun a command under a lock, and list the locks:\n"
 		       "  %spaxosctl lock sandbox1 demo -- sleep 60 &\n"
 		       "  %spaxosctl locks sandbox%u\n", sudo, user, plan->nodes);
+	else if (plan->kernel)
+		printf("\nLoad your module for one of these groups (see kernel.md in %s), then:\n"
+		       "  %spaxosctl status sandbox1\n", find_documents(path), user);
 	else
 		printf("\nPropose a value, and read the log:\n"
 		       "  %spaxosctl propose sandbox1 hello\n"
@@ -268,7 +280,7 @@ static void print_next_steps(const struct plan *plan)
 	printf("Stop and restart a node:\n"
 	       "  %spaxosctl sandbox stop 1\n"
 	       "  %spaxosctl sandbox start 1\n", sudo, sudo);
-	if (!plan->locks)
+	if (!log_is_reserved(plan))
 		example_suggest(find_documents(path), user);
 	printf("Remove the sandbox and its data:\n"
 	       "  %spaxosctl sandbox down\n", sudo);

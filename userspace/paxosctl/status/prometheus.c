@@ -297,7 +297,9 @@ static void print_claims(const struct metric *metric, const struct observed *gro
 	const struct ipc_status *status = &group->status;
 
 	for (unsigned int i = 0; i < status->claims; i++)
-		labelled(metric, group, "claim", status->claim[i].name, status->claim[i].slot);
+		if (!paxos_is_machine(status->claim[i].name))
+			labelled(metric, group, "claim", status->claim[i].name,
+				 status->claim[i].slot);
 }
 
 enum replica_figure { REPLICA_CONDITION, REPLICA_LAG, REPLICA_ERROR, REPLICA_DIVERGED };

@@ -191,6 +191,7 @@ static json_t *status_json(const struct ipc_status *status)
 	keys_json(json, &status->keys);
 	json_object_set_new(json, "gid", status->shared ? json_integer(status->gid) : json_null());
 	put_fields(json, status, FIELD(gid_snapshots), FIELD(locks));
+	json_object_set_new(json, "kernel", json_pack("s?", text_kernel(status->kernel)));
 	json_object_set_new(json, "vmgenid",
 			    status->vmgenid_known ? json_boolean(status->vmgenid) : json_null());
 	json_object_set_new(json, "disk",
@@ -328,6 +329,8 @@ static void print_header(const struct ipc_status *status)
 		       status->gid_snapshots ? " (may trim)" : "");
 	if (status->locks)
 		printf("  locks yes");
+	if (status->kernel)
+		printf("  kernel %s", text_kernel(status->kernel));
 	putchar('\n');
 	printf("state %s%s%s", color_on(color), text_state(status->state), color_off(color));
 	if (status->since && status->state != PAXOS_STATE_OK)

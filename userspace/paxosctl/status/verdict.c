@@ -17,7 +17,7 @@
 
 bool verdict_unrestored(const struct ipc_status *status, const struct ipc_claim *claim)
 {
-	return claim->slot + 1 < status->first;
+	return !paxos_is_machine(claim->name) && claim->slot + 1 < status->first;
 }
 
 struct finding {
@@ -103,7 +103,7 @@ static void explain(const struct ipc_status *status, const char *reason,
 			    (!saver || (replica_error(replica) && !replica_error(saver) &&
 					(saver != app.replica || status->room == PAXOS_ROOM_OK))))
 				saver = replica;
-		if (!saver)
+		if (!saver || app.in_log)
 			continue;
 		snprintf(text, VERDICT_TEXT_MAX,
 			 "%s: application '%s' on node %u has saved only through slot %" PRIu64
@@ -150,6 +150,9 @@ static void list_flaws(const struct ipc_status *status, char *text, size_t size)
 			if (replica->condition >= CONDITION_STOPPED)
 				fprintf(file, "; node %u: %s %s", replica->node, app.name,
 					condition_text(replica->condition));
+			else if (app.in_log && replica->up && replica_error(replica))
+				fprintf(file, "; node %u: %s reports an error", replica->node,
+					app.name);
 			if (application_suspects(&app, replica))
 				fprintf(file, "; node %u: the state of %s differs", replica->node,
 					app.name);

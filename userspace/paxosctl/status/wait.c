@@ -75,8 +75,12 @@ static const char *missing_application(const struct ipc_status *status)
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		if (app.replica->condition == CONDITION_STOPPED && !replica_reported(app.replica))
 			return "the application has not run since this node started";
-		if (app.replica->condition == CONDITION_NONE && application_newest(&app) &&
-		    !status->never_lead)
+		if (app.replica->condition != CONDITION_NONE || status->never_lead)
+			continue;
+		if (app.in_log)
+			return "no module has opened a state machine here "
+			       "(a tie-breaker needs leader = never)";
+		if (application_newest(&app))
 			return text;
 	}
 	return NULL;

@@ -189,13 +189,18 @@ static bool say_second_copy(json_t *list, const struct ipc_status *status)
 	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
 		absent |= at->voter && !at->can_vote && !at->never_lead && !at->full;
 	if (!keeps && !status->single_copy &&
-	    !(absent && status->never_lead && !status->locks && !status->claims &&
+	    !(absent && status->never_lead && !log_is_reserved(status) && !status->claims &&
 	      journal_fills(status) && !journal_full(status)))
 		return false;
 	say(list, "bring back or replace the missing server, and back up the other: acknowledged values that this node trims are lost if that server is lost");
 	if (keeps)
 		say(list, "only to accept that risk and resume commits, set single-copy = allow on this node and reload");
 	return keeps || !journal_full(status);
+}
+
+static const char *log_owner(const struct ipc_status *status)
+{
+	return status->locks ? "a lock group" : "a kernel module's group";
 }
 
 static void say_room(json_t *list, const struct ipc_status *status)
@@ -209,9 +214,10 @@ static void say_room(json_t *list, const struct ipc_status *status)
 	if (!journal_full(status) && !journal_fills(status) &&
 	    status->reason_code != PAXOS_REASON_JOURNAL_FILLING && !blocked)
 		return;
-	if (status->locks) {
-		say(list, "the journal is %u%% full; a lock group frees space by itself: check that the disks and links of all members work, and upgrade any older module",
-		    journal_percent(status));
+	if (log_is_reserved(status)) {
+		say(list, "the journal is %u%% full; %s frees space by itself: check that the disks and links of all members work, and %s",
+		    journal_percent(status), log_owner(status),
+		    status->locks ? "upgrade any older module" : "that the module is loaded");
 		return;
 	}
 	if (held && !paxos_is_application(claim->name))
@@ -476,8 +482,10 @@ static void say_impaired(json_t *list, const struct ipc_status *status, unsigned
 	switch (reason) {
 	case PAXOS_REASON_SNAPSHOT_NEEDED:
 	case PAXOS_REASON_SNAPSHOT_FOR_REPAIR:
-		if (status->locks) {
-			say(list, "a lock group catches up by itself, as soon as this node reaches a peer");
+		if (log_is_reserved(status)) {
+			say(list, "%s catches up by itself, as soon as this node reaches a peer%s",
+			    log_owner(status),
+			    status->locks ? "" : ": check that the module is loaded on all servers");
 			break;
 		}
 		for (unsigned int i = 0; i < status->claims; i++)
