@@ -51,7 +51,11 @@ scp() {
 	done
 	cp "${words[@]}"
 }
-export -f systemctl scp
+
+# Substitutes: each host has its own copy of the example module.
+insmod() { command insmod "${1/#paxos_blocklist.ko//paxos_blocklis${PWD##*/}.ko}" "${@:2}"; }
+rmmod() { command rmmod "${1/#paxos_blocklist/paxos_blocklis${PWD##*/}}"; }
+export -f systemctl scp insmod rmmod
 
 hosts_up() {
 	local i

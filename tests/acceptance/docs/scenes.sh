@@ -39,7 +39,7 @@ before() { # scene [application]
 	[ "${2-}" = "$application" ] || reusable=false
 	application=${2-}
 	case $1 in
-	tutorial | locks | quick-start | three-hosts | create-a-group) blank_hosts && hello=2 ;;
+	tutorial | locks | kernel | quick-start | three-hosts | create-a-group) blank_hosts && hello=2 ;;
 	use-a-file-as-the-disk) configure /srv/kv.img ;;
 	# Filling the journals with a key would take four times as much CPU time.
 	enable-encryption | free-journal-space) new_group insecure ;;
@@ -87,6 +87,28 @@ restore_backup() {
 		paxosctl up kv' && works 3
 }
 
+# Nothing listens on this port, so a host that receives the packet refuses the connection.
+reaches() { [[ $(on "$1" "timeout 1 nc 10.0.0.$2 80" 2>&1) = *refused* ]]; } # from to
+
+# The guide leaves host 5 listed, and host 4 no longer.
+blocks_packets() {
+	local host line
+	for host in 1 2 3; do
+		reaches 4 $host && ! reaches 5 $host || return
+	done
+	for line in 10.0.0.4 +10.0.0 +10.0.0.256 +10.0.0.4/24 +100.100.100.1000 ''; do
+		[[ $(on 1 "echo $line >/proc/net/blocklist" 2>&1) = *Invalid* ]] || return
+	done
+	# Without a quorum, a host keeps filtering, but cannot prove that its list is current.
+	on_each "2 3" 'paxosctl down blocklist' && reaches 4 1 && ! reaches 5 1 &&
+		[[ $(on 1 'cat /proc/net/blocklist' 2>&1) = *"timed out"* ]]
+}
+
+needs_kernel_setting() {
+	on 2 'sed -i "s/^kernel.*/retain = 1/" /etc/paxos/blocklist.conf' &&
+		[[ $(on 2 'paxosctl up blocklist' 2>&1) = *"start it with kernel = machine"* ]]
+}
+
 after() { # scene
 	reusable=false
 	case $1 in
@@ -97,6 +119,9 @@ after() { # scene
 		on 1 'paxosctl wait kv ready' && propose_hello && works "1 2 3" &&
 			on_each "1 2 3" 'paxosctl down kv && rm /srv/kv.img' ;;
 	locks) on 3 'paxosctl lock -n locks demo -- true' && blank_hosts locks ;;
+	kernel)
+		blocks_packets && needs_kernel_setting &&
+			on_each "1 2 3" 'rmmod paxos_blocklist' && blank_hosts blocklist ;;
 	run-two-servers-and-a-tie-breaker)
 		works "1 2 3" && on 3 'paxosctl status kv | grep "this node does not lead"' ;;
 	add-a-node) works "1 2 3 4" ;;
