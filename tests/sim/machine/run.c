@@ -11,6 +11,7 @@
 static struct plan {
 	u32 bare;			/* mask of the nodes that get no machine */
 	u32 power_cut_ppm;		/* a machine ends with its node */
+	u32 no_memory_ppm;		/* between the strikes */
 	u32 strikes;			/* so many writers of checkpoints are still to fail */
 	struct driver *victim;		/* the next one of those */
 	u64 bytes;			/* of the updates that are still to be submitted */
@@ -70,11 +71,13 @@ static void draw_plan(struct sim *sim)
 	users.unstable_save = !sim_below(sim, 4);
 	users.failure_ppm = sim_below(sim, 3) ? 0 : 3000;
 	drivers.stall_ppm = sim_below(sim, 3) ? 0 : 2000;
-	drivers.no_memory_ppm = sim_below(sim, 3) ? 0 : 10000;
 	plan = (struct plan) { .bytes = sim_between(sim, 4, 24) * MIB };
+	plan.no_memory_ppm = sim_below(sim, 3) ? 0 : 10000;
+	drivers.no_memory_ppm = plan.no_memory_ppm;
 	plan.bare = sim_below(sim, 4) ? 0 : sim_random(sim) & ~1u;
 	plan.power_cut_ppm = sim_below(sim, 1000000);
-	plan.strikes = sim_below(sim, 2) ? 0 : sim_below(sim, 12);
+	/* Without equal bytes, each attempt takes new space, and the reserve holds only three. */
+	plan.strikes = sim_below(sim, 2) ? 0 : sim_below(sim, users.unstable_save ? 3 : 12);
 	trace(sim, "machine: state_max %u, full %u, unstable %u, %u strikes", users.state_max,
 	      users.full_states, users.unstable_save, plan.strikes);
 	for (i = 0; i < sim->nodes; i++)
@@ -98,9 +101,13 @@ static void stopped(struct driver *driver)
 
 static void proposes(struct driver *driver, const struct sm_request *request)
 {
-	if (request->lane == SM_LANE_PARTS && plan.strikes &&
-	    sim_below(users.sim, users.state_max) < 2 * SM_PART_BYTES)
+	if (request->lane != SM_LANE_PARTS || !plan.strikes)
+		return;
+	/* Losing only the last part wastes the most space. */
+	if (request->length < PAXOS_VALUE_MAX || !sim_below(users.sim, 100)) {
 		plan.victim = driver;
+		drivers.no_memory_ppm = 1000000;
+	}
 }
 
 static void strike(struct sim *sim, struct driver *driver)
@@ -110,6 +117,7 @@ static void strike(struct sim *sim, struct driver *driver)
 
 	while (drivers_step(sim, until_us))
 		;
+	drivers.no_memory_ppm = plan.no_memory_ppm;
 	plan.victim = NULL;
 	plan.strikes--;
 	totals.strikes++;
@@ -177,6 +185,7 @@ static void act(struct sim *sim)
 static void suffer(struct sim *sim)
 {
 	u64 pause_us = sim_scaled(sim, 10000, 150000);
+	u32 strikes = 0;
 	/* One node's trims are held up, so its journal may fill. */
 	struct driver *slow = sim_below(sim, 3) ? NULL : &drivers.of[sim_below(sim, sim->nodes)];
 
@@ -187,6 +196,10 @@ static void suffer(struct sim *sim)
 		act(sim);
 		if (slow)
 			slow->link.retry_us = sim->now_us + SECOND_US;
+	}
+	while (plan.strikes && plan.strikes != strikes) {
+		strikes = plan.strikes;
+		run_for(sim, 6 * recover_election_us(sim));
 	}
 	plan.strikes = 0;
 	plan.power_cut_ppm = 0;
