@@ -248,6 +248,27 @@ static void deliver_next(struct node *node, const struct paxos_chosen *chosen)
 	node->ballot[chosen->slot] = chosen->ballot;
 }
 
+/*
+ * A proposer may learn that an earlier ballot has chosen its value before its own proposal is sent
+ * or durable.  That proposal must then be on its way to the disk.
+ */
+static void note_unsent_proposal(struct node *node, u64 slot, u64 ballot)
+{
+	const struct paxos_record *record = node->batch->record;
+	const struct flight *flight = node->disk.flight;
+	u32 i;
+
+	if (paxos_ballot_node(ballot) != node->id || model_vote(node->sim, slot, ballot))
+		return;
+	for (i = 0; i < node->batch->records; i++, record++)
+		if (record->type == PAXOS_RECORD_ACCEPTED && record->slot == slot &&
+		    record->ballot == ballot)
+			model_vote_for(node->sim, slot, ballot, model_key(&record->entry));
+	for (i = 0; flight->busy && i < flight->votes; i++)
+		if (flight->vote[i].slot == slot && flight->vote[i].ballot == ballot)
+			model_vote_for(node->sim, slot, ballot, flight->vote[i].key);
+}
+
 void model_deliver(struct node *node, const struct paxos_chosen *chosen)
 {
 	struct sim *sim = node->sim;
@@ -257,6 +278,7 @@ void model_deliver(struct node *node, const struct paxos_chosen *chosen)
 	struct vote *vote;
 
 	model_must_be_chosen(sim, "a delivery", chosen->slot, key);
+	note_unsent_proposal(node, chosen->slot, chosen->ballot);
 	vote = model_vote(sim, chosen->slot, chosen->ballot);
 	if (!vote || vote->key != at->chosen)
 		sim_fail(sim, "n%u delivers slot %llu at ballot %llu.%u, where it was not proposed",
