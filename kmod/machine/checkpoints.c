@@ -236,7 +236,7 @@ bool sm_checkpoints_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 		return false;
 	if (sm_is_settled(sm, SM_LANE_PARTS))
 		c->next = 0;
-	else if (!c->won)
+	else if (!c->won || sm_is_contended(sm, SM_LANE_PARTS))
 		return false;
 	while (!supersedes(&c->own, &c->partial) && was_seen(c, c->next))
 		c->next++;

@@ -8,7 +8,7 @@
 /* A restart replays about this much journal, unless the state is large or a journal is small. */
 #define INTERVAL	(64u << 20)
 /* Raw entries are few and small, and the journal can move about this much during an outage. */
-#define INTERVAL_RAW	(1u << 20)
+#define INTERVAL_RAW	(1024u * 1024)
 
 /* @nonce must be random.  The caller's state must be the initial one. */
 void sm_init(struct sm *sm, const struct paxos_machine_ops *ops, void *ctx, u64 nonce, u8 *ring,

@@ -154,6 +154,12 @@ static inline bool sm_is_settled(const struct sm *sm, enum sm_lane lane)
 	return !sm->flight[lane].count && sm->slot >= sm->flight[lane].slot;
 }
 
+/* Without a leader, the nodes' ballots compete, and each writes the undecided values again. */
+static inline bool sm_is_contended(const struct sm *sm, enum sm_lane lane)
+{
+	return !sm->view.leader && sm->flight[lane].count;
+}
+
 /* An estimate of the journal space for a value that is written alone, with padding and parity. */
 static inline u64 sm_cost(u32 length)
 {

@@ -8,7 +8,7 @@
 #include "../core/format/record.h"
 #include "sm.h"
 
-#define MIB		(1ull << 20)
+#define MIB		(1024ull * 1024)
 #define UNUSABLE	(3 * MIB)	/* of a journal: PAXOS_RING_LOW, and space for elections */
 #define STATES		8u		/* that the rest of a journal must hold */
 

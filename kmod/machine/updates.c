@@ -209,7 +209,8 @@ bool sm_updates_next(struct sm *sm, struct sm_request *request)
 		return false;
 	if (sm_is_raw(sm))
 		return next_raw(sm, request);
-	if (flight->count >= BATCHES_EAGER && u->end - u->sent < SM_PART_BYTES)
+	if (sm_is_contended(sm, SM_LANE_UPDATES) ||
+	    (flight->count >= BATCHES_EAGER && u->end - u->sent < SM_PART_BYTES))
 		return false;
 	/* If the host has a new node, the old id must stay until its batches are acknowledged. */
 	if (u->doubt == u->acked)

@@ -83,6 +83,7 @@ static void open_as(struct host *host, u16 node)
 	host->size = STATE_MAX;
 	host->view.serves = true;
 	host->view.election_ms = 100;
+	host->view.leader = node;
 	host->view.members = 2;
 	host->view.member[0] = (struct sm_member) {
 		.node = node, .voter = true, .up = true, .listed = true, .size = JOURNAL,
@@ -443,6 +444,17 @@ static void updates_wait_for_the_trim(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drain(a), 1);
 }
 
+static void mode_basic_proposes_one_entry_at_a_time(struct kunit *test)
+{
+	a->view.leader = 0;
+	KUNIT_EXPECT_TRUE(test, batch(a, "x"));
+	KUNIT_EXPECT_FALSE(test, batch(a, "y"));
+	want_checkpoint();
+	choose(a, proposal(a));
+	KUNIT_EXPECT_TRUE(test, proposal(a));
+	KUNIT_EXPECT_FALSE(test, proposal(a));
+}
+
 static void a_full_node_skips_to_a_later_trim_point(struct kunit *test)
 {
 	static const struct paxos_view node = {
@@ -509,6 +521,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_failed_save_is_reported_while_it_matters),
 	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
 	KUNIT_CASE(updates_wait_for_the_trim),
+	KUNIT_CASE(mode_basic_proposes_one_entry_at_a_time),
 	KUNIT_CASE(a_full_node_skips_to_a_later_trim_point),
 	KUNIT_CASE(a_small_journal_blocks_only_a_majority),
 	{}
