@@ -270,7 +270,7 @@ static u16 explain_rationing(const struct paxos_replica *r, struct paxos_view *v
 
 	if (v->leader || !paxos_space_pause_us(r) || pause_ms < 2 * r->settings.election_ms + 1000)
 		return 0;
-	append(v, "no value was chosen in many ballots; they are now %u s apart, to save journal space",
+	append(v, "ballots keep choosing no value, and are now %u s apart to save journal space",
 	       pause_ms / 1000);
 	return PAXOS_REASON_NO_LEADER;
 }

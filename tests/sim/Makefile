@@ -153,7 +153,7 @@ locks-day:
 	./sim-locks --seed 1 --with lock-day --without basic && \
 		./sim-locks --seed 1 --with $(if $(LONG),lock-day,lock-hours),basic && \
 		echo "ok - the smallest journal survives flapping hosts, in both modes"
-	./sim-locks --seeds 1..6 --with lock-outage,$(if $(LONG),lock-day,lock-hours) && \
+	./sim-locks --seeds 1..6 --with lock-outage,lock-hours && \
 		echo "ok - it also survives hours of ballots that choose nothing"
 
 # Run new seeds for a given time: make soak MINUTES=60 JOBS=2

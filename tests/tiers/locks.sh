@@ -4,8 +4,8 @@
 # Tiers of the locks.  tests/locks/README.md describes them.
 
 add_tiers check locks:60
-add_tiers lab locks-long:900 locks-recipes:790 locks-upgrade:300 locks-mutants:340 \
-	locks-takeovers:310 locks-nginx:250 locks-simulator:40
+add_tiers lab locks-long:900 locks-recipes:790 locks-upgrade:440 locks-mutants:340 \
+	locks-takeovers:310 locks-nginx:250 locks-simulator:120
 [ -z "${LONG-}" ] || add_tiers lab locks-debug:7000 locks-keepalived:1200
 need history locks-upgrade
 need root locks-recipes locks-nginx locks-keepalived

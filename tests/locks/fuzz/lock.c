@@ -117,7 +117,7 @@ static void step(struct world *w)
 		must(!out->barrier && !out->commands);
 	for (i = 0; i < out->commands; i++)
 		must(!sm_submit(&w->d.sm.shared, out->command[i], sizeof(out->command[i])));
-	for (i = 0; direct_proposes(&w->d, w->d.sm.slot); i++) {
+	for (i = 0; direct_proposes(&w->d, w->d.sm.next - 1); i++) {
 		bool chosen = bits >> 2 >> i % 6 & 1;
 
 		must(!w->d.machine.halted && !w->d.machine.restoring);

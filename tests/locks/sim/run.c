@@ -392,8 +392,6 @@ static void run(struct sim *sim)
 		outage_block_queue(sim);
 	if (healthy && run_progress(sim) && is_healthy(sim))
 		fail_leader(sim);
-	lock_counts[COUNT_TRIMS] += drivers.trims;
-	lock_counts[COUNT_INSTALLS] += drivers.skips;
 	lock_counts[COUNT_CHANGES] += sim->model.configs - 1;
 	lock_counts[COUNT_BASIC] += sim->config.mode == PAXOS_MODE_BASIC;
 }
@@ -405,6 +403,8 @@ static void end_run(void)
 	for (i = 0; i < NODES_MAX; i++)
 		host_detach(&cluster.host[i]);
 	memset(&cluster, 0, sizeof(cluster));
+	lock_counts[COUNT_TRIMS] += drivers.trims;
+	lock_counts[COUNT_INSTALLS] += drivers.skips;
 	drivers_exit();
 	check_exit();
 }
