@@ -47,6 +47,9 @@ struct paxos_group {
 	struct {
 		u64 checkpoint;
 	} diskwork;
+	struct {
+		u64 trim, skip;
+	} link;
 };
 
 static int paxos_queue_add(struct list_head *queue, struct list_head *requests)
@@ -66,6 +69,8 @@ static void paxos_queue_abandon(struct list_head *queue, struct paxos_request *r
 
 #define paxos_claims_lowest(claims)		((claims)->lowest)
 #define paxos_diskwork_checkpoint(diskwork)	((diskwork)->checkpoint)
+#define paxos_link_trim_point(group)		((group)->link.trim)
+#define paxos_link_skip_point(group)		((group)->link.skip)
 #define paxos_others_commit(view)		((view)->peer[B].commit)
 
 /* A test can pretend that this many eighths of the space for values are used. */
@@ -191,6 +196,21 @@ static void an_exclusive_group_ignores_a_trim_that_a_peer_requests(struct kunit 
 	KUNIT_EXPECT_EQ(test, next_request(group), 4000);
 	group->exclusive = true;
 	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+}
+
+static void an_exclusive_group_follows_its_checkpoints(struct kunit *test)
+{
+	struct paxos_group *group = new_group(test);
+
+	group->exclusive = true;
+	group->link.trim = 300;
+	KUNIT_EXPECT_EQ(test, next_request(group), 300);
+	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_TRIM);
+	group->published.view.trim = 300;
+	KUNIT_EXPECT_EQ(test, next_request(group), 0);
+	group->link.skip = 9000;
+	KUNIT_EXPECT_EQ(test, next_request(group), 9000);
+	KUNIT_EXPECT_EQ(test, group->retain.request.kind, PAXOS_KIND_INSTALLED);
 }
 
 static void repeated_skips_approach_the_end_but_pass_no_claim(struct kunit *test)
@@ -422,6 +442,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_claim_that_barely_moves_causes_no_trim),
 	KUNIT_CASE(a_huge_retain_does_not_overflow),
 	KUNIT_CASE(an_exclusive_group_ignores_a_trim_that_a_peer_requests),
+	KUNIT_CASE(an_exclusive_group_follows_its_checkpoints),
 	KUNIT_CASE(repeated_skips_approach_the_end_but_pass_no_claim),
 	KUNIT_CASE(after_catching_up_the_next_skip_is_minimal),
 	KUNIT_CASE(only_a_request_past_the_slot_is_cancelled),
