@@ -78,7 +78,10 @@ reports_loss() { # network label
 		px 1 status kv | grep "^do: node 2 is reached on only one network.*$(address_in "$1" 2)"
 }
 
-returns_to_first() { switch 1 up && sleep 5 && all_use 2 && comes_true 15 all_use 1; }
+# A node that has just restarted needs a few probes to find out that the first network has failed.
+returns_to_first() {
+	sleep 1 && all_use 2 && switch 1 up && sleep 5 && all_use 2 && comes_true 15 all_use 1
+}
 
 survives_cable() { # node
 	local peer=$(($1 % 3 + 1))
