@@ -122,7 +122,7 @@ int paxos_supers_open(struct paxos_supers *supers, struct paxos_device *device,
 {
 	struct paxos_super *copies = vmalloc(PAXOS_SUPER_COPIES * sizeof(*copies));
 	enum paxos_super_result result;
-	unsigned int good;
+	unsigned int good, i;
 	int err = -ENOMEM;
 
 	supers->device = device;
@@ -140,6 +140,9 @@ int paxos_supers_open(struct paxos_supers *supers, struct paxos_device *device,
 	if (err)
 		goto free;
 	supers->now = copies[good];
+	for (i = 0; i < PAXOS_SUPER_COPIES; i++)
+		if (!paxos_super_valid(&copies[i], paxos_super_offset(i, device->size)))
+			supers->invalid |= 1u << i;
 	vfree(copies);
 	return 0;
 
@@ -244,7 +247,8 @@ static int write_copies(struct paxos_supers *supers, const struct paxos_super *s
  * paxos_supers_rewrite() - make the superblock that was read durable in all copies
  * @supers: open superblocks
  *
- * A copy that looks current may be old or torn behind a cache.  Those copies are written first,
+ * An invalid copy is written first, because a power cut may destroy the copy that is being written.
+ * A copy that looks current may be old or torn behind a cache.  Those copies precede the old ones,
  * because a torn write cannot damage one that really is current.  The writes also flush the device.
  * Only the first call writes.
  *
@@ -252,9 +256,12 @@ static int write_copies(struct paxos_supers *supers, const struct paxos_super *s
  */
 int paxos_supers_rewrite(struct paxos_supers *supers)
 {
+	u32 old = supers->stale & ~supers->invalid;
+
 	if (!supers->rewritten)
-		supers->error = write_copies(supers, &supers->now, ~supers->stale) ?:
-				write_copies(supers, &supers->now, supers->stale);
+		supers->error = write_copies(supers, &supers->now, supers->invalid) ?:
+				write_copies(supers, &supers->now, ~supers->stale) ?:
+				write_copies(supers, &supers->now, old);
 	supers->rewritten = true;
 	return supers->error;
 }

@@ -11,6 +11,7 @@ struct paxos_supers {
 	struct paxos_super draft;	/* the next superblock, until all copies are written */
 	struct paxos_super *block;	/* page-aligned buffer for writing one copy */
 	u32 stale;			/* mask of the copies that were invalid or old when read */
+	u32 invalid;			/* the invalid ones among them */
 	bool rewritten;			/* paxos_supers_rewrite() was called */
 	bool updated;			/* an update has begun since the device was opened */
 	int error;			/* from a write or a check; prevents all further updates */

@@ -175,6 +175,25 @@ static void two_copies_are_never_torn(struct kunit *test)
 	}
 }
 
+/* A power cut may destroy the copy that is being written, and two invalid copies are refused. */
+static void an_invalid_copy_is_repaired_first(struct kunit *test)
+{
+	struct lab *lab = start(test);
+	u64 at;
+	u32 i;
+
+	for (i = 0; i < PAXOS_SUPER_COPIES; i++) {
+		at = paxos_super_offset(i, DISK_SIZE);
+		memset(disks[A].medium + at, 0, PAXOS_SECTOR_SIZE);
+		drop_cache(lab);
+		disks[A].supers = 1;
+		disks[A].torn = ~0u;
+		fail_start(lab);
+		KUNIT_EXPECT_TRUE(test, paxos_super_valid((void *)(disks[A].medium + at), at));
+		bulk_restart(lab);
+	}
+}
+
 static struct kunit_case cases[] = {
 	KUNIT_CASE(a_failed_batch_becomes_durable),
 	KUNIT_CASE(a_low_journal_is_rewritten_too),
@@ -185,6 +204,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_rewritten_batch_gets_parity),
 	KUNIT_CASE(superblocks_are_durable_before_the_ring_is_written),
 	KUNIT_CASE(two_copies_are_never_torn),
+	KUNIT_CASE(an_invalid_copy_is_repaired_first),
 	{}
 };
 
