@@ -10,7 +10,7 @@
 #include <linux/types.h>
 
 #define PAXOS_UPDATE_MAX	32000u		/* bytes in one update */
-#define PAXOS_QUEUE_BYTES	(1u << 20)	/* of pending updates; each takes two more */
+#define PAXOS_QUEUE_BYTES	(1024u << 10)	/* of pending updates; each takes two more */
 #define PAXOS_STATE_BYTES_MAX	(256u << 20)
 
 struct net;
@@ -58,7 +58,7 @@ enum paxos_machine_phase {
  *	lacks `kernel = machine`; -ESTALE: it has another log than the one that was applied;
  *	-EMEDIUMTYPE: another application wrote that log; -EPROTONOSUPPORT: a newer module did;
  *	-EFBIG: @state_max is too large for a journal; -EOVERFLOW: a state exceeds @state_max;
- *	-ENOSPC: no checkpoint fits; -ENODATA: the log has none; or the error of a callback or a read
+ *	-ENOSPC: no checkpoint fits; -ENODATA: the log has none; or a callback's or a read's error
  * @node: this node's id; 0 while detached
  * @leader: the leader's id; 0 if none is known.  Do not base safety on it
  */

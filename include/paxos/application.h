@@ -15,7 +15,7 @@
 #include <linux/types.h>
 
 #define PAXOS_APPLICATIONS	3
-/* A kernel state machine.  The log holds its saved state, so the slot of its claim means nothing. */
+/* A kernel state machine.  The log holds its saved state, so its claim's slot means nothing. */
 #define PAXOS_MACHINE_INDEX	2
 #define PAXOS_MACHINE_CLAIM	"paxos_machine"
 /* The first module that reports its claims. */

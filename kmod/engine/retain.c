@@ -308,8 +308,8 @@ bool paxos_retain_trimming(struct paxos_group *group)
 }
 
 /*
- * An exclusive group is trimmed only to the checkpoints of a state machine, or by its owner.  A peer
- * on which the group is not exclusive could otherwise request a trim.
+ * An exclusive group is trimmed only to the checkpoints of a state machine, or by its owner.  A
+ * peer on which the group is not exclusive could otherwise request a trim.
  */
 static void follow_checkpoints(struct paxos_group *group)
 {

@@ -16,7 +16,7 @@ struct paxos_attachment {
 	u64 views;			/* of the link, when the last one was taken */
 	bool admitted;			/* the group's settings and log were checked */
 	int refusal;			/* the error from that check */
-	bool claimed;			/* the claim that marks this node as a server was requested */
+	bool claimed;			/* this node's claim as a server was requested */
 	u64 reported_ms;		/* time of the last report */
 };
 
@@ -29,7 +29,7 @@ struct paxos_machine {
 	struct work_struct work;
 	wait_queue_head_t wait;		/* for changes of @sm.shared */
 
-	spinlock_t lock;		/* IRQ-safe; protects @sm.shared and the next three fields */
+	spinlock_t lock;		/* IRQ-safe; protects @sm.shared and the next 3 fields */
 	struct list_head calls, answered;
 	bool running;			/* @work will look at @sm.shared again */
 

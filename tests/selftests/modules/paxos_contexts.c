@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Calls every exported function from each context that its kernel-doc allows, on groups kv and sm of
- * insmod's network namespace.  A new function needs an entry in calls[]; tests/static/exports
+ * Calls every exported function from each context that its kernel-doc allows, on groups kv and sm
+ * of insmod's network namespace.  A new function needs an entry in calls[]; tests/static/exports
  * checks that.
  *
  * Loading and unloading each run the contexts that the module can enter by itself.  Creating and

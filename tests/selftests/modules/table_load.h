@@ -9,8 +9,12 @@
 #include <linux/seq_file_net.h>
 
 #ifndef HAVE_HRTIMER_SETUP
-#define hrtimer_setup(timer, callback, clock, mode) \
-	({ hrtimer_init(timer, clock, mode); (timer)->function = callback; })
+static void hrtimer_setup(struct hrtimer *timer, enum hrtimer_restart (*function)(struct hrtimer *),
+			  clockid_t clock, enum hrtimer_mode mode)
+{
+	hrtimer_init(timer, clock, mode);
+	timer->function = function;
+}
 #endif
 
 struct load {
