@@ -36,6 +36,7 @@ SCENARIOS = {
     "cost": {"paxos": 7, "etcd": 3},
     "raft": {"paxos": 3, "raft": 3},
     "library": {"paxos": 3},
+    "machine": {"paxos": 3},
     "barriers": {"paxos": 3, "etcd": 3},
     "hogs": {"paxos": 3, "etcd": 2},
     "transfer": {"paxos": 7, "etcd": 5},
@@ -233,6 +234,10 @@ def library_cost(view: View, form: str) -> Series:
     return view.ratio(f"{form}, depth 1", "netlink, depth 1", "each_us")
 
 
+def update_cost(view: View, case: str, reference: str) -> Series:
+    return view.ratio(f"updates, {case}", f"proposals, {reference}", "each_us")
+
+
 def megabytes_per_s(view: View, size: int, setting: str = "fast") -> Series:
     return view.load("netlink", 16, size, setting=setting).map(lambda us: size / us)
 
@@ -342,6 +347,20 @@ ROWS = [
         lambda v: v("event loop, three replicas, RTT 20 ms", "per_s"), at_least=8 * NETLINK_PER_S),
     Row("library", "The same / netlink",
         lambda v: v.ratio("event loop, three replicas, RTT 20 ms", "netlink, RTT 20 ms")),
+    Row("machine", "Cost of an update that `apply` submits / `paxos_propose()`, depth 1",
+        lambda v: update_cost(v, "callback", "thread"), at_most=1.1),
+    Row("machine", "The same / `paxos_propose_async()` from its own callback",
+        lambda v: update_cost(v, "callback", "callback")),
+    Row("machine", "Cost of an update that another thread waits for / `paxos_propose()`",
+        lambda v: update_cost(v, "thread", "thread")),
+    Row("machine", "The same, and both followers apply the updates too",
+        lambda v: update_cost(v, "three machines", "thread")),
+    Row("machine", "Cost of an update and `paxos_machine_sync()` / `paxos_propose()`",
+        lambda v: update_cost(v, "sync", "thread")),
+    Row("machine", "Updates per second, RTT 20 ms",
+        lambda v: v("updates, RTT 20 ms", "each_us").map(lambda us: 1e6 / us)),
+    Row("machine", "The same / kernel proposals",
+        lambda v: update_cost(v, "RTT 20 ms", "RTT 20 ms").map(lambda cost: 1 / cost), at_least=10),
     Row("depths", "Slow links and disks, depth 1: median / reference cost",
         lambda v: (v.load("thread", 1, setting="slow", figure="p50_us") /
                    v.reference(setting="slow")), at_most=1.15),
