@@ -87,8 +87,7 @@ u64 paxos_link_trim_point(struct paxos_group *group)
 	bool works = READ_ONCE(link->works);
 	u64 through = works ? READ_ONCE(link->trim) : 0;
 
-	/* If a machine is too slow, it must restore a checkpoint, and its node keeps voting. */
-	if (group->kernel == PAXOS_KERNEL_MACHINE && (!works || link->view.scarce))
+	if (group->kernel == PAXOS_KERNEL_MACHINE && (!works || sm_must_follow(&link->view)))
 		through = max(through, sm_follow_trims(&link->awaited, &link->view));
 	return through;
 }

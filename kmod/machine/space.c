@@ -208,6 +208,18 @@ u64 sm_follow_trims(struct sm_checkpoint *awaited, const struct sm_view *view)
 }
 
 /*
+ * Must this node follow its peers' trims although it has a working machine?  A machine that is too
+ * slow then restores a checkpoint, and its node keeps voting.  The leader cannot wait until space
+ * is scarce, because all updates stop when half of its journal is used.
+ */
+bool sm_must_follow(const struct sm_view *view)
+{
+	const struct sm_member *self = view->member;
+
+	return view->scarce || (self->node == view->leader && self->used >= usable(self) / 8 * 3);
+}
+
+/*
  * The slot that a node which needs a snapshot may skip to, or 0.  @trim is how far it may trim.
  * The needed slot itself may be a corrupt one, after which no checkpoint begins.
  */

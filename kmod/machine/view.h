@@ -36,6 +36,7 @@ struct sm_checkpoint {
 
 void sm_view_init(struct sm_view *view, const struct paxos_view *node, bool basic);
 u64 sm_follow_trims(struct sm_checkpoint *awaited, const struct sm_view *view);
+bool sm_must_follow(const struct sm_view *view);
 u64 sm_skip_point(const struct sm_view *view, u64 trim);
 
 #endif /* _PAXOS_MACHINE_VIEW_H */

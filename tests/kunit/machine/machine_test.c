@@ -435,6 +435,21 @@ static void a_trim_waits_for_a_durable_checkpoint(struct kunit *test)
 	}
 }
 
+static void a_leader_follows_trims_before_updates_stop(struct kunit *test)
+{
+	struct sm_member *leader = &b->view.member[1];
+
+	leader->node = 1;
+	b->view.leader = 1;
+	KUNIT_EXPECT_FALSE(test, sm_must_follow(&a->view));
+	while (follow(b) && sm_space_for_updates(&b->sm) > PAXOS_VALUE_MAX)
+		leader->used += 4096;
+	a->view.member[0].used = leader->used;
+	KUNIT_EXPECT_TRUE(test, sm_must_follow(&a->view));
+	a->view.leader = 2;
+	KUNIT_EXPECT_FALSE(test, sm_must_follow(&a->view));
+}
+
 static void updates_wait_for_the_trim(struct kunit *test)
 {
 	a->sm.cost = JOURNAL / 2;
@@ -520,6 +535,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(only_one_of_two_writers_continues),
 	KUNIT_CASE(a_failed_save_is_reported_while_it_matters),
 	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
+	KUNIT_CASE(a_leader_follows_trims_before_updates_stop),
 	KUNIT_CASE(updates_wait_for_the_trim),
 	KUNIT_CASE(mode_basic_proposes_one_entry_at_a_time),
 	KUNIT_CASE(a_full_node_skips_to_a_later_trim_point),

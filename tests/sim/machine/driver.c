@@ -144,7 +144,7 @@ static void follow_checkpoints(struct driver *driver)
 
 	if (!end_chore(node->sim, link) || !node_has_room(node, CALL_TRIM))
 		return;
-	if (!drivers.raw && (!link->works || link->view.scarce))
+	if (!drivers.raw && (!link->works || sm_must_follow(&link->view)))
 		through = port_max(through, sm_follow_trims(&link->awaited, &link->view));
 	if (!drivers.raw)
 		skip = sm_skip_point(&link->view, through);
