@@ -180,8 +180,11 @@ static int save(struct sm *sm)
 	int length = sm->ops.save(sm->ctx, c->buffer + prefix_of(sm), sm->slot);
 	u32 unwritten;
 
+	/* The callback's -ENOSPC refers to its buffer, and must not be blamed on the journal. */
+	if (length < 0 && length != -ENOSPC)
+		return length;
 	if (length < 0 || length > sm->ops.state_max)
-		return length < 0 ? length : -EOVERFLOW;
+		return -EOVERFLOW;
 	memcpy(c->buffer, &sm->writers, prefix_of(sm));
 	own.size = prefix_of(sm) + length;
 	own.digest = sm_digest(c->buffer, own.size);

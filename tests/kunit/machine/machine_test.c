@@ -406,6 +406,14 @@ static void only_one_of_two_writers_continues(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drain(a), 2);
 }
 
+static void a_full_buffer_is_not_a_full_journal(struct kunit *test)
+{
+	want_checkpoint();
+	a->error = -ENOSPC;
+	KUNIT_EXPECT_EQ(test, drain(a), 0);
+	KUNIT_EXPECT_EQ(test, follow(a)->error, -EOVERFLOW);
+}
+
 static void a_failed_save_is_reported_while_it_matters(struct kunit *test)
 {
 	want_checkpoint();
@@ -533,6 +541,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
 	KUNIT_CASE(only_one_of_two_writers_continues),
+	KUNIT_CASE(a_full_buffer_is_not_a_full_journal),
 	KUNIT_CASE(a_failed_save_is_reported_while_it_matters),
 	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
 	KUNIT_CASE(a_leader_follows_trims_before_updates_stop),
