@@ -26,7 +26,7 @@ burst() {
 
 blank_replacement() {
 	on_all 1000000 2 600 && cut_off 3 && usleep 100000 && stop_node 3 && plug_in 3 &&
-		px 1 -t 60 member del kv 3 --force && join_node 3 5 1 2 &&
+		px 1 -t 60 member remove kv 3 --force && join_node 3 5 1 2 &&
 		px 1 -t 60 member add kv 5 "$(address 3)" && join_node 4 4 1 2 &&
 		px 1 -t 60 member add kv 4 "$(address 4)" && tell_table 4 sync 60000 && on_all 0 &&
 		tables_agree 1 2 3 4
