@@ -117,9 +117,10 @@ static void compete(struct sm *sm, u32 writer)
 {
 	struct sm_checkpoints *c = &sm->checkpoints;
 
-	if (supersedes(&c->own, &c->partial))
+	if (supersedes(&c->own, &c->partial) && !sm_checkpoint_waits(sm))
 		return;
-	c->won = writer == (u32)sm->updates.nonce && !supersedes(&c->partial, &c->own);
+	c->won = writer == (u32)sm->updates.nonce && !supersedes(&c->partial, &c->own) &&
+		 !supersedes(&c->own, &c->partial);
 	if (!c->won)
 		c->own = (struct sm_checkpoint) {};
 }
@@ -199,6 +200,8 @@ static int save(struct sm *sm)
 	c->own = own;
 	c->won = false;
 	c->next = 0;
+	/* A save may take longer than a turn, and must not supersede one that has begun since. */
+	c->barrier = own.size > SM_PART_BYTES ? sm->reading.number + 1 : 0;
 	return 0;
 }
 
@@ -235,7 +238,8 @@ bool sm_checkpoints_next(struct sm *sm, u64 now_ms, struct sm_request *request)
 
 	if (!c->own.size)
 		start_if_due(sm, now_ms);
-	if (!c->own.size || flight->resume_ms || flight->count == PARTS_FLIGHT_MAX)
+	if (!c->own.size || sm_checkpoint_waits(sm) || flight->resume_ms ||
+	    flight->count == PARTS_FLIGHT_MAX)
 		return false;
 	if (sm_is_settled(sm, SM_LANE_PARTS))
 		c->next = 0;

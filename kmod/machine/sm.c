@@ -167,9 +167,11 @@ static bool next_barrier(struct sm *sm, u64 now_ms, struct sm_request *request)
 	if (!sm_is_settled(sm, SM_LANE_BARRIER) || sm->flight[SM_LANE_BARRIER].resume_ms)
 		return false;
 	if (sm->confirmed.began_ms >= port_max(sm->checkpoints.start_ms, 1) &&
-	    sm->confirmed.ticket == sm->wanted)
+	    sm->confirmed.ticket == sm->wanted && !sm_checkpoint_waits(sm))
 		return false;
-	sm->reading = (struct sm_read) { .ticket = sm->wanted, .began_ms = now_ms };
+	sm->reading = (struct sm_read) {
+		.number = sm->reading.number + 1, .ticket = sm->wanted, .began_ms = now_ms,
+	};
 	request->lane = SM_LANE_BARRIER;
 	request->timeout_ms = PAXOS_TIMEOUT_DEFAULT_MS;
 	request->length = 0;

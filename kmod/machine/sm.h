@@ -57,6 +57,7 @@ struct sm_updates {
 
 /* A barrier, by the reads that it satisfies. */
 struct sm_read {
+	u64 number;			/* counts the barriers */
 	u64 ticket;
 	u64 began_ms;			/* 0: there is none */
 };
@@ -70,6 +71,7 @@ struct sm_checkpoints {
 	/* The one that this machine writes from @buffer; its size is 0 if there is none. */
 	struct sm_checkpoint own;
 	u32 next;			/* part of @own */
+	u64 barrier;			/* the number of the one that @own waits for */
 	bool won;			/* a part of @own has taken effect */
 	u64 due_ms;			/* since when one has been due without progress, or 0 */
 	u64 start_ms;			/* this machine's turn; 0: it has not come */
@@ -152,6 +154,12 @@ static inline bool sm_works(const struct sm *sm)
 static inline bool sm_is_settled(const struct sm *sm, enum sm_lane lane)
 {
 	return !sm->flight[lane].count && sm->slot >= sm->flight[lane].slot;
+}
+
+/* Must the machine read the log again before it proposes the checkpoint that it has saved? */
+static inline bool sm_checkpoint_waits(const struct sm *sm)
+{
+	return sm->checkpoints.own.size && sm->confirmed.number < sm->checkpoints.barrier;
 }
 
 /* Without a leader, the nodes' ballots compete, and each writes the undecided values again. */

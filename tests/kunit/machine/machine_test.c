@@ -19,6 +19,7 @@ struct host {
 	u8 padding;			/* what follows the text there */
 	char refused;			/* apply() fails for this update */
 	int error;			/* with this error, which save() and restore() return too */
+	const struct sm_request *late;	/* host a's entry, which is chosen while save() runs */
 	u8 ring[PAXOS_QUEUE_BYTES];
 	u8 buffer[sizeof(struct sm_writers) + STATE_MAX];
 };
@@ -34,6 +35,8 @@ static struct bench {
 } *bench;
 
 static struct host *a, *b;
+
+static void choose(struct host *host, const struct sm_request *entry);
 
 static int apply(void *ctx, const struct paxos_update *update)
 {
@@ -55,6 +58,8 @@ static int save(void *ctx, void *buffer, u64 slot)
 	u32 length = host->size - sizeof(__le32);
 	__le32 crc;
 
+	if (host->late)
+		choose(a, host->late);
 	memset(buffer, host->padding, length);
 	memcpy(buffer, host->text, sizeof(host->text));
 	crc = cpu_to_le32(port_crc(buffer, length));
@@ -406,6 +411,19 @@ static void only_one_of_two_writers_continues(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, drain(a), 2);
 }
 
+static void a_slow_save_supersedes_no_other_writer(struct kunit *test)
+{
+	choose(a, batch(a, "x"));
+	want_checkpoint();
+	b->late = proposal(a);
+	choose(NULL, bench->log[2]);
+	KUNIT_EXPECT_FALSE(test, proposal(b));
+	KUNIT_EXPECT_EQ(test, b->sm.checkpoints.own.base, 3ull);
+	KUNIT_EXPECT_FALSE(test, proposal(b));
+	KUNIT_EXPECT_EQ(test, drain(a), 2);
+	KUNIT_EXPECT_STREQ(test, restored_from(2), "x");
+}
+
 static void a_full_buffer_is_not_a_full_journal(struct kunit *test)
 {
 	want_checkpoint();
@@ -541,6 +559,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(other_bytes_with_the_same_crc_begin_again),
 	KUNIT_CASE(a_wrong_digest_prevents_a_restore),
 	KUNIT_CASE(only_one_of_two_writers_continues),
+	KUNIT_CASE(a_slow_save_supersedes_no_other_writer),
 	KUNIT_CASE(a_full_buffer_is_not_a_full_journal),
 	KUNIT_CASE(a_failed_save_is_reported_while_it_matters),
 	KUNIT_CASE(a_trim_waits_for_a_durable_checkpoint),
