@@ -17,6 +17,7 @@
 #include "driver.h"
 
 #define SLOTS_PER_RUN	64u
+#define RUN_MS		100u	/* a run begins no further slot after this time */
 #define REPORT_MS	500u
 
 struct call {
@@ -253,8 +254,8 @@ static bool learn(struct paxos_machine *machine)
 	struct paxos_group *group = machine->at.group;
 	struct sm *sm = &machine->sm;
 	struct paxos_chosen chosen;
+	u64 slot, first, end_ms = now_ms() + RUN_MS;
 	bool more = true;
-	u64 slot, first;
 	int i, err;
 
 	kref_get(&group->refs);
@@ -276,9 +277,11 @@ static bool learn(struct paxos_machine *machine)
 					chosen.entry.value.length : 0);
 		if (!err)
 			paxos_buf_put(chosen.entry.value.buf);
+		if (more && now_ms() >= end_ms)
+			break;
 	}
 	paxos_group_drop(group);
-	return more && i == SLOTS_PER_RUN;
+	return more && !sm_is_halted(sm);
 }
 
 /* ---- reporting ---- */
