@@ -294,7 +294,7 @@ static noinline void report(struct paxos_machine *machine, const struct paxos_ma
 
 	if (machine->at.refusal)
 		strscpy(report.error, machine->at.refusal == -ESTALE ?
-			"its state is from another log; reload the module to discard that state" :
+			"its state is from another log; export it, since a reload discards it" :
 			"the group needs the setting kernel = machine on all hosts",
 			sizeof(report.error));
 	else

@@ -95,6 +95,12 @@ fills_blocklist() {
 		rmmod paxos_blocklist && [ "$(field 2 first)" -gt 2 ] &&
 		at 2 insmod /paxos_blocklist.ko group=kv &&
 		sed -i -E '/^10.9.(0.1|7.7|15.250)$/d' /tmp/listed &&
+		at 2 cmp /proc/net/blocklist /tmp/listed
+}
+
+exports_blocklist() {
+	stop_cluster 2 && format_disks 2 --size 16M && start_node 1 2 && start_node 2 2 &&
+		shows 4 'from another log; export it' px 2 status kv --check &&
 		at 2 cmp /proc/net/blocklist /tmp/listed && rmmod paxos_blocklist
 }
 
@@ -110,5 +116,6 @@ ok "one small journal degrades the group until it is replaced" small_journal
 ok "paxosctl starts, checks and stops a group for an exclusive pin" exclusive_pin
 ok "a log of libpaxos does not start with kernel = machine" keeps_claims
 ok "the example's list is bounded, and is restored from a checkpoint" fills_blocklist
+ok "it can still be read when its log is gone" exports_blocklist
 end_tables
 ok "the kernel reported no bug" no_warning

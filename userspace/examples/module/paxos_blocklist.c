@@ -172,6 +172,9 @@ static int list_show(struct seq_file *file, void *unused)
 	int i, err = paxos_machine_sync(machine, 0);	/* makes the read linearizable */
 	const struct table *t;
 
+	/* After a salvage, this list may be the last copy of the lost updates. */
+	if (err == -ESTALE)
+		err = 0;
 	rcu_read_lock();
 	t = rcu_dereference(table);
 	for (i = 0; !err && i < t->count; i++)

@@ -212,7 +212,7 @@ static void print(const struct inspection *seen, const struct merge *merge)
 			    seen->image.path, quote);
 	}
 	if (has_machine(seen))
-		puts("do: keep kernel = machine, and reload the state machine's module wherever status reports a state from another log");
+		puts("do: keep kernel = machine, and wherever status reports a state from another log, export that state if you can, and then reload its module");
 	else if (may_lack_snapshot(seen))
 		printf("do: keep the snapshots of all hosts, because this log is trimmed through slot %"
 		       PRIu64 "; if this host has no snapshot, copy the newest one from a server before you start the application\n",
