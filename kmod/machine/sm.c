@@ -4,6 +4,7 @@
  * This file also runs the barriers, and derives what the caller is told.
  */
 #include "sm.h"
+#include "../../include/paxos/application.h"
 
 /* A restart replays about this much journal, unless the state is large or a journal is small. */
 #define INTERVAL	(64u << 20)
@@ -261,8 +262,7 @@ int sm_explain(const struct sm *sm, char *text, size_t size)
 	if (!sm->view.members)
 		return 0;
 	if (sm->space.too_small) {
-		snprintf(text, size,
-			 "the journal of node %u is too small; the state needs %llu MiB",
+		snprintf(text, size, PAXOS_MACHINE_TOO_SMALL "; the state needs %llu MiB",
 			 sm->space.too_small, (unsigned long long)(sm_space_needed(sm) >> 20));
 		return -EFBIG;
 	}

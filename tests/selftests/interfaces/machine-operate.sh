@@ -67,6 +67,8 @@ small_journal() {
 			--size 16M --force && start_node 3 3 && load_table keys=262144 &&
 		px 1 wait kv restored && shows 4 'reports an error' px 1 status kv --strict &&
 		px 1 status kv --check && px 1 status kv | grep '^do: .*journal of node 3 is too small' &&
+		refuses 3 'node 3 is too small' px 1 -t 3 wait kv safe-to-stop &&
+		refuses 2 'node 3 is too small' px 1 member remove kv 2 && px 3 wait kv safe-to-stop &&
 		updated 1 4000 1000 8000 && tables_agree 1 2 &&
 		join_node 4 4 1 2 && px 1 member add kv 4 "$(address 4)" &&
 		px 1 -t 60 member replace kv 3 4 && shows 0 healthy px 1 status kv --strict

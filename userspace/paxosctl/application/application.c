@@ -3,6 +3,7 @@
  * Derives the condition of each host's application from the claims and reports in a status.
  * The display, the verdicts, the advice and the safety checks all use this one view.
  */
+#include <stdio.h>
 #include <string.h>
 
 #include <paxos/version.h>
@@ -86,6 +87,7 @@ static void add_local(struct application *app, const struct ipc_status *status)
 
 	*replica = (struct replica) {
 		.node = status->node,
+		.voter = status->voter,
 		.up = status->state == PAXOS_STATE_OK || status->state == PAXOS_STATE_NO_QUORUM ||
 		      status->state == PAXOS_STATE_SNAPSHOT_NEEDED,
 		.known = true,
@@ -102,6 +104,7 @@ static void add_peer(struct application *app, const struct ipc_peer *peer, uint6
 
 	*replica = (struct replica) {
 		.node = peer->node,
+		.voter = peer->voter,
 		.up = peer_is_up(peer),
 		.impaired = peer->reason_code,
 		.older = peer->version < PAXOS_REPORTS_SINCE,
@@ -269,6 +272,23 @@ bool application_serves_alone(const struct application *app, uint64_t age_ms)
 		if (can_take_over(other, age_ms))
 			return false;
 	return is_running(app->replica);
+}
+
+uint16_t application_small_voter(const struct application *app, uint16_t node)
+{
+	const struct replica *small;
+	unsigned int named;
+
+	if (!app->in_log || !application_on(app, node)->voter)
+		return 0;
+	for (const struct replica *at = app->replica; at->node; at++) {
+		if (!at->up || sscanf(replica_error(at) ?: "", PAXOS_MACHINE_TOO_SMALL, &named) != 1)
+			continue;
+		small = application_on(app, named);
+		if (small && small->voter && named != node)
+			return named;
+	}
+	return 0;
 }
 
 unsigned int application_copies(const struct application *app)

@@ -23,6 +23,7 @@ enum condition {
 struct replica {
 	uint16_t node;
 	enum condition condition;
+	bool voter;
 	bool up;			/* its node takes part in the group */
 	bool impaired;			/* its node reports a fault to its peers */
 	bool older;			/* its module sends no reports */
@@ -77,6 +78,12 @@ bool application_is_down(const struct application *app);
  * a report that is less than @age_ms old.
  */
 bool application_serves_alone(const struct application *app, uint64_t age_ms);
+
+/*
+ * A voter whose journal cannot hold a kernel state machine, if @node is another voter; else 0.  It
+ * votes only until that journal fills, so the module's failure tolerance is too high.
+ */
+uint16_t application_small_voter(const struct application *app, uint16_t node);
 
 /* The hosts that have the state. */
 unsigned int application_copies(const struct application *app);

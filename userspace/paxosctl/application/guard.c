@@ -196,6 +196,9 @@ static void check_retire(struct guard *guard, const struct application *app)
 	/* The module refuses a change of nodes that are not members. */
 	if (!leaving || (guard->successor && !successor))
 		return;
+	if (!successor && application_small_voter(app, guard->node))
+		object(guard, REFUSED, PAXOS_MACHINE_TOO_SMALL " for application '%s', so updates could stop without node %u: replace that disk first",
+		       application_small_voter(app, guard->node), app->name, guard->node);
 	/* A state in the log is as safe as any chosen value. */
 	if (app->in_log)
 		return;

@@ -217,7 +217,13 @@ const char *verdict_indispensable(const struct ipc_status *status, uint64_t age_
 
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		bool last = app.replica->has_state && application_depends_on(&app, status->node);
+		uint16_t small = application_small_voter(&app, status->node);
 
+		if (small) {
+			snprintf(text, sizeof(text), PAXOS_MACHINE_TOO_SMALL " for application '%s'",
+				 small, app.name);
+			return text;
+		}
 		if (!last && !application_serves_alone(&app, age_ms))
 			continue;
 		snprintf(text, sizeof(text), "no other host %s application '%s'",
