@@ -26,6 +26,15 @@ burst() {
 		px 1 wait kv safe-to-stop && px 3 wait tb safe-to-stop
 }
 
+joins_without_setting() {
+	paxosctl format "$(disk_of 4)" --cluster "$(field 1 cluster)" --node 9 --join --force --size 16M &&
+		px 4 group add new --device "$(disk_of 4)" --listen "$(address 4)" --key-file "$key_file" &&
+		px 4 peer add new 1 "$(address 1)" && px 4 peer add new 2 "$(address 2)" &&
+		px 1 member add kv 9 "$(address 4)" &&
+		shows 0 'set kernel = machine here too' px 4 status new && px 4 group del new &&
+		px 1 member remove kv 9
+}
+
 unloaded() {
 	rmmod paxos_table && shows 4 'is stopped' px 1 status kv --check &&
 		px 3 status tb --check && shows 4 'is stopped' px 3 status tb --strict &&
@@ -108,6 +117,7 @@ exports_blocklist() {
 
 ok "two servers are restored once they have the module, and a tie-breaker without it" starts
 ok "all three are healthy and have the state after a burst of three times the journal" burst
+ok "a new host without the setting is told to add it" joins_without_setting
 ok "a server without its module is unhealthy" unloaded
 ok "neither a trim nor a start with other settings can discard the checkpoints" keeps_checkpoints
 ok "a blank server gets the state from the tie-breaker's salvaged log" salvages

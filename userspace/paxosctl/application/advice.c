@@ -123,8 +123,11 @@ void applications_advise_snapshot(json_t *list, const struct ipc_status *status)
 	for (struct application app = { 0 }; application_next(status, &app);) {
 		const struct replica *newest = application_newest(&app);
 
-		say(list, "application '%s' fetches a snapshot by itself: check that it runs here and on a host that has one",
-		    app.name);
+		if (paxos_is_machine(app.name) && !app.in_log)
+			say(list, "the other hosts run a kernel state machine: set kernel = machine here too, and restart the group");
+		else
+			say(list, "application '%s' fetches a snapshot by itself: check that it runs here and on a host that has one",
+			    app.name);
 		expendable &= !app.replica->claim && newest &&
 			      newest->claim->slot >= status->snapshot;
 	}
