@@ -26,15 +26,6 @@ burst() {
 		px 1 wait kv safe-to-stop && px 3 wait tb safe-to-stop
 }
 
-joins_without_setting() {
-	paxosctl format "$(disk_of 4)" --cluster "$(field 1 cluster)" --node 9 --join --force --size 16M &&
-		px 4 group add new --device "$(disk_of 4)" --listen "$(address 4)" --key-file "$key_file" &&
-		px 4 peer add new 1 "$(address 1)" && px 4 peer add new 2 "$(address 2)" &&
-		px 1 member add kv 9 "$(address 4)" &&
-		shows 0 'set kernel = machine here too' px 4 status new && px 4 group del new &&
-		px 1 member remove kv 9
-}
-
 unloaded() {
 	rmmod paxos_table && shows 4 'is stopped' px 1 status kv --check &&
 		px 3 status tb --check && shows 4 'is stopped' px 3 status tb --strict &&
@@ -83,6 +74,13 @@ small_journal() {
 		px 1 -t 60 member replace kv 3 4 && shows 0 healthy px 1 status kv --strict
 }
 
+joins_without_setting() { # advice
+	end_tables && load_table && format_disks 1 --size 16M && start_cluster 1 &&
+		updated 1 250 100 30000 && rmmod paxos_table && options='' join_node 2 2 1 || return
+	px 1 member add kv 2 "$(address 2)"
+	shows 0 "$1" px 2 status kv
+}
+
 exclusive_pin() {
 	end_tables && format_disks 1 --size 16M && options='--kernel exclusive' start_cluster 1 &&
 		is exclusive field 1 kernel && at 1 insmod /paxos_survey.ko own=1 &&
@@ -117,7 +115,6 @@ exports_blocklist() {
 
 ok "two servers are restored once they have the module, and a tie-breaker without it" starts
 ok "all three are healthy and have the state after a burst of three times the journal" burst
-ok "a new host without the setting is told to add it" joins_without_setting
 ok "a server without its module is unhealthy" unloaded
 ok "neither a trim nor a start with other settings can discard the checkpoints" keeps_checkpoints
 ok "a blank server gets the state from the tie-breaker's salvaged log" salvages
@@ -125,6 +122,8 @@ ok "a state that is ahead of the salvaged log fails until its module is reloaded
 px 3 group del tb &>/dev/null
 end_tables
 ok "one small journal degrades the group until it is replaced" small_journal
+ok "a new host without the setting is told so" joins_without_setting 'locks and kernel are equal'
+security=--insecure ok "also without a key" joins_without_setting 'set kernel = machine here too'
 ok "paxosctl starts, checks and stops a group for an exclusive pin" exclusive_pin
 ok "a log of libpaxos does not start with kernel = machine" keeps_claims
 ok "the example's list is bounded, and is restored from a checkpoint" fills_blocklist

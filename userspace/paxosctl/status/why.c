@@ -339,6 +339,17 @@ static void say_unsent(json_t *list, const struct ipc_status *status,
 	    address_print(&status->listen, here));
 }
 
+/* A group that is reserved for kernel code derives another secret from the same key. */
+static void say_broken(json_t *list, const struct ipc_status *status,
+		       const struct ipc_stray *stray)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++)
+		if (status->keys.key && !peer_is_up(at) &&
+		    address_equal(&at->address, &stray->address))
+			say(list, "node %u has the same key, but its datagrams fail authentication: check that the settings locks and kernel are equal on both hosts",
+			    at->node);
+}
+
 static void say_strays(json_t *list, const struct ipc_status *status)
 {
 	for (unsigned int kind = 1; kind <= IPC_STRAY_KINDS; kind++) {
@@ -354,6 +365,8 @@ static void say_strays(json_t *list, const struct ipc_status *status)
 			    address_print(&stray->address, address), status->node, stray->node);
 		else if (kind == PAXOS_STRAY_REFUSED)
 			say_refused(list, status, stray);
+		else if (kind == PAXOS_STRAY_BROKEN)
+			say_broken(list, status, stray);
 		else if (kind == PAXOS_STRAY_MOVED)
 			say_moved(list, status, stray);
 		else if (kind == PAXOS_STRAY_UNSENT)
