@@ -282,7 +282,9 @@ uint16_t application_small_voter(const struct application *app, uint16_t node)
 	if (!app->in_log || !application_on(app, node)->voter)
 		return 0;
 	for (const struct replica *at = app->replica; at->node; at++) {
-		if (!at->up || sscanf(replica_error(at) ?: "", PAXOS_MACHINE_TOO_SMALL, &named) != 1)
+		const char *error = at->up ? replica_error(at) : NULL;
+
+		if (!error || sscanf(error, PAXOS_MACHINE_TOO_SMALL, &named) != 1)
 			continue;
 		small = application_on(app, named);
 		if (small && small->voter && named != node)
