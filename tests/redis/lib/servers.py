@@ -6,6 +6,7 @@ import pathlib
 import shutil
 import signal
 import socket
+import struct
 import subprocess
 import tempfile
 import time
@@ -15,6 +16,7 @@ import redis
 HERE = os.path.dirname(os.path.abspath(__file__))
 SOURCE = pathlib.Path(HERE).parents[2] / "userspace/redis"
 MODULE = str(SOURCE / "standin.so")
+BATCH, ENTRY_HEAD_BYTES, OPERATION_CHECK = b"PXR1\1\0\0\0", 40, 16
 SAMPLE_MODULE = "loadmodule /usr/lib/redis/modules/paxos.so kv"
 # Debian's redis-tools has the server, by the name of a tool that it is too.
 PROGRAMS = ["/usr/bin/redis-server", "/usr/bin/redis-check-rdb"]
@@ -29,6 +31,16 @@ def directives(options):
     """Convert command-line options to the lines of a configuration file."""
     return "".join(f"\n{word[2:]}" if word.startswith("--") else f" {json.dumps(word)}"
                    for word in map(str, options)).lstrip() + "\n"
+
+
+def blocks(data):
+    """Split data in which each block follows its length."""
+    at = 0
+    while at + 4 <= len(data):
+        end = at + 4 + struct.unpack_from("<I", data, at)[0]
+        if end <= len(data):
+            yield data[at + 4:end]
+        at = end
 
 
 def reserve_ports():
@@ -204,6 +216,12 @@ class Servers:
     def number(self, name):
         path = pathlib.Path(self.folder, "log", name)
         return path.stat().st_size if path.exists() else None
+
+    def operations(self):
+        """Return the log's operations, apart from the divergence checks that a timer adds."""
+        entries = blocks(pathlib.Path(self.folder, "log", "log").read_bytes())
+        return [operation for entry in entries if entry.startswith(BATCH)
+                for operation in blocks(entry[ENTRY_HEAD_BYTES:]) if operation[0] != OPERATION_CHECK]
 
     def client(self, node, **options):
         # The default retries of redis-py 6 would hide disconnections and repeat writes.
