@@ -115,8 +115,19 @@ static bool round_is_done(const struct paxos_replica *r)
 }
 
 /*
- * After repeated failures: are messages of earlier rounds still in transit on the paths to a
- * majority?  On a lossy link they can outlast any backoff, and a new round would wait behind them.
+ * Has another node run a round within the backoff time, with nothing decided since this node's last
+ * one?  Large promises on a thin link make a round longer than any fixed backoff.
+ */
+static bool rival_is_active(const struct paxos_replica *r)
+{
+	u64 heard_us = port_max(r->acceptor.promise.sent_us, r->election.leader_heard_us);
+
+	return r->commit < r->phase1.first && r->now_us < heard_us + r->basic.backoff_us;
+}
+
+/*
+ * Are messages of earlier rounds still in transit on the paths to a majority?  On a lossy link they
+ * can outlast any backoff, and a new round would wait behind them.
  */
 static bool earlier_rounds_in_transit(const struct paxos_replica *r)
 {
@@ -124,8 +135,6 @@ static bool earlier_rounds_in_transit(const struct paxos_replica *r)
 	u32 clear = 0;
 	unsigned int i;
 
-	if (r->basic.backoff_us < paxos_election_us(r))
-		return false;
 	for (i = 0; i < r->members; i++) {
 		path = paxos_reliable(&r->paths, i);
 		if (!path || !paxos_linked(r, i) ||
@@ -135,10 +144,14 @@ static bool earlier_rounds_in_transit(const struct paxos_replica *r)
 	return !paxos_is_window_majority(r, clear);
 }
 
-/* The wait for earlier rounds is limited, because other traffic can keep the paths busy too. */
+/*
+ * After repeated failures, let the earlier rounds finish.  The wait is limited, because other
+ * traffic can keep the paths busy too.
+ */
 static bool await_earlier_rounds(struct paxos_replica *r)
 {
-	if (!earlier_rounds_in_transit(r))
+	if (r->basic.backoff_us < paxos_election_us(r) ||
+	    !(rival_is_active(r) || earlier_rounds_in_transit(r)))
 		return false;
 	if (!r->basic.drain_until_us)
 		r->basic.drain_until_us = r->now_us + DRAIN_TIMEOUTS * paxos_election_us(r);

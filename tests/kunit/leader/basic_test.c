@@ -414,6 +414,26 @@ static void a_round_after_failures_waits_for_clear_paths(struct kunit *test)
 	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
 }
 
+/* B's round takes longer than A's backoff, as it does with large promises on a thin link. */
+static void a_round_after_failures_does_not_preempt_a_slow_one(struct kunit *test)
+{
+	struct lab *lab = basic(test, 3, paxos_bit(A));
+	struct paxos_replica *r = lab->node[A].replica;
+	u32 i;
+
+	lab_propose(lab, A, "x", 1);
+	r->basic.backoff_us = paxos_election_us(r) / 2;
+	for (i = 0; i < 30; i++) {
+		say_accept(lab, B, A, ballot_of(9, B), 1, "slow", 0);
+		lab_write(lab, A);
+		lab_tick(lab, A, 100);
+		KUNIT_ASSERT_EQ(test, r->role, PAXOS_ROLE_FOLLOWER);
+	}
+	for (i = 0; i < 12; i++)
+		lab_tick(lab, A, 100);
+	KUNIT_EXPECT_EQ(test, r->role, PAXOS_ROLE_CANDIDATE);
+}
+
 /* A channel transfer, a feed or another node's round can keep the paths busy indefinitely. */
 static void busy_paths_do_not_prevent_a_round(struct kunit *test)
 {
@@ -439,6 +459,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(who_needs_a_snapshot_leaves_rounds_to_others),
 	KUNIT_CASE(a_refusal_backs_off),
 	KUNIT_CASE(a_round_after_failures_waits_for_clear_paths),
+	KUNIT_CASE(a_round_after_failures_does_not_preempt_a_slow_one),
 	KUNIT_CASE(busy_paths_do_not_prevent_a_round),
 	KUNIT_CASE(five_that_duel_all_decide),
 	KUNIT_CASE(three_that_duel_decide_whatever_gets_lost),
