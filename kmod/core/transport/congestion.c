@@ -101,7 +101,8 @@ u64 paxos_congestion_pace(struct paxos_congestion *c, const struct paxos_rtt *rt
 
 void paxos_congestion_sent(struct paxos_congestion *c, u32 bytes, u64 now_us)
 {
-	if (c->draining && !c->drained_us && c->in_flight < PAXOS_CWND_MIN)
+	if (c->draining && !c->drained_us && c->in_flight < PAXOS_CWND_MIN &&
+	    now_us >= c->hold_us)
 		c->drained_us = now_us;
 	c->in_flight += bytes;
 	c->credit -= bytes;
@@ -264,6 +265,13 @@ static bool advance_round(struct paxos_congestion *c, const struct paxos_rtt *rt
 	return jumped;
 }
 
+static void begin_drain(struct paxos_congestion *c, u64 hold_us)
+{
+	c->draining = true;
+	c->drained_us = 0;
+	c->hold_us = hold_us;
+}
+
 /*
  * Judge the latest sample of @rtt, which is for a datagram that was sent at @sent_us.  A queueing
  * delay above @max_us counts as congestion.
@@ -271,20 +279,24 @@ static bool advance_round(struct paxos_congestion *c, const struct paxos_rtt *rt
  * A longer route looks like a queue, and a minimum of the recent samples would grow with the path's
  * own queue.  So when the delay jumps or is too long, or the minimum has expired, the path drains
  * its queue and takes the next sample as the minimum, like the ProbeRTT state of BBR.
+ *
+ * Other paths that cross the same link notice its queue within one delay, and drain it within
+ * another.  The sample waits for that, or each path would take their queue for a longer route.
  */
 void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u64 max_us,
 			    u64 sent_us, u64 now_us)
 {
 	u32 delay_us = rtt->latest_us - rtt->min_us;
 	bool drained = c->drained_us && sent_us >= c->drained_us;
+	bool expired = now_us - c->confirmed_us >= RTT_MIN_AGE_US;
 
 	c->jumped |= advance_round(c, rtt, sent_us, now_us);
 	/* If the RTT falls again, it was a queue. */
 	c->jumped &= is_jump(rtt->min_us, rtt->latest_us) &&
 		     rtt->latest_us > c->round.usual_us / 2;
 	if (drained) {
-		/* A jump may be another flow's queue, which the minimum must not hide yet. */
-		if (delay_us > max_us || !c->jumped) {
+		/* A short delay may be another flow's queue, which the minimum must not hide yet. */
+		if (delay_us > max_us || expired) {
 			rtt->min_us = rtt->latest_us;
 			c->confirmed_us = now_us;
 		}
@@ -298,9 +310,11 @@ void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u
 	if (drained || (delay_us <= max_us / 8 && !c->jumped)) {
 		c->draining = false;
 		c->drained_us = 0;
+		c->hold_us = 0;
 	} else if (delay_us > max_us) {
-		c->draining |= begin_reduction(c, c->window / 2, sent_us, now_us);
-	} else {
-		c->draining |= c->jumped || now_us - c->confirmed_us >= RTT_MIN_AGE_US;
+		if (!c->hold_us && begin_reduction(c, c->window / 2, sent_us, now_us))
+			begin_drain(c, now_us + 2ull * delay_us);
+	} else if (!c->draining && (c->jumped || now_us - c->confirmed_us >= RTT_MIN_AGE_US)) {
+		begin_drain(c, c->jumped ? 0 : now_us + 2ull * delay_us);
 	}
 }

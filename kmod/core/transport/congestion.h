@@ -52,6 +52,7 @@ struct paxos_congestion {
 	u64 confirmed_us;		/* when a sample was last close to it */
 	bool draining;			/* the smallest window applies, until a sample renews it */
 	bool jumped;			/* that is because the RTT rose suddenly */
+	u64 hold_us;			/* the drain lasts at least until then */
 	u64 drained_us;			/* since then no own queue delays datagrams; 0: not yet */
 
 	/* The last reduction.  It covers everything that was sent before @recovery_us. */

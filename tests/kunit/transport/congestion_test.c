@@ -396,6 +396,44 @@ static void a_long_queue_counts_as_congestion(struct kunit *test)
 	KUNIT_EXPECT_GE(test, link->consumed, 40 * 100000 / 5000 * 95 / 100);
 }
 
+/* Returns the longest queue in the second half of a minute of messages of @length bytes. */
+static u64 share_uplink(struct net *net, u32 datagram_us, u32 length)
+{
+	struct net_link *uplink = link_to(net, B);
+	u64 longest_us = 0;
+	u32 i;
+
+	uplink->datagram_us = datagram_us;
+	link_to(net, C)->bottleneck = uplink;
+	for (i = 0; i < 6000; i++) {
+		while (paxos_paths_room(&net->host[A].paths, C))
+			net_queue(net, paxos_bit(C), PAXOS_ACCEPT, length);
+		net_stream(net, length, 10000);
+		if (i >= 3000 && uplink->free_us > net->now_us + longest_us)
+			longest_us = uplink->free_us - net->now_us;
+	}
+	return longest_us;
+}
+
+/* If each path took the other's queue for a longer route, both would allow ever longer queues. */
+static void paths_that_share_a_link_keep_its_queue_short(struct kunit *test)
+{
+	struct net *net = test->priv;
+	u32 datagram_us, sent;
+
+	lab_skip_in_kernel(test);
+	for (datagram_us = 500; datagram_us <= 16000; datagram_us *= 2) {
+		net_connect(net, A, B, PAXOS_WIRE_V2, true);
+		net_connect(net, A, C, PAXOS_WIRE_V2, true);
+		warm(test, 200);
+		KUNIT_EXPECT_LE(test, share_uplink(net, datagram_us, 8 * LENGTH),
+				NET_TIMEOUT_US / 4 + 12 * datagram_us + 10000);
+		sent = link_to(net, B)->bulk + link_to(net, C)->bulk;
+		KUNIT_EXPECT_GE(test, sent, 60000000 / datagram_us * 95 / 100);
+		net_run(net, 20 * NET_TIMEOUT_US);
+	}
+}
+
 /* The smallest window does not shorten this delay, so it is no queue. */
 static void a_longer_route_does_not_keep_the_window_small(struct kunit *test)
 {
@@ -413,7 +451,7 @@ static void a_much_longer_route_restarts_slow_start(struct kunit *test)
 
 	window_of(net)->threshold = PAXOS_CWND_INITIAL;
 	net_delay(net, NET_TIMEOUT_US / 3);
-	net_stream(net, 8 * LENGTH, 3 * NET_TIMEOUT_US);
+	net_stream(net, 8 * LENGTH, 10 * NET_TIMEOUT_US / 3);
 	KUNIT_EXPECT_GE(test, window_of(net)->window, 16 * PAXOS_CWND_INITIAL);
 }
 
@@ -595,6 +633,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_large_window_is_paced),
 	KUNIT_CASE(a_short_path_is_not_paced),
 	KUNIT_CASE(a_long_queue_counts_as_congestion),
+	KUNIT_CASE(paths_that_share_a_link_keep_its_queue_short),
 	KUNIT_CASE(a_longer_route_does_not_keep_the_window_small),
 	KUNIT_CASE(a_much_longer_route_restarts_slow_start),
 	KUNIT_CASE(a_tenfold_rtt_is_filled_in_20_round_trips),

@@ -25,6 +25,7 @@ struct net_link {
 	u32 late_us;
 	u32 lose_one_in;		/* bulk datagrams, at random; 0: none */
 	u32 datagram_us;		/* a bulk datagram occupies the link for so long */
+	struct net_link *bottleneck;	/* bulk datagrams wait in that link's queue instead */
 
 	u32 bulk, control, acks, missing;	/* datagrams that were sent */
 	u32 burst, largest_burst;	/* bulk datagrams that were sent at one instant */

@@ -68,6 +68,7 @@ void net_exit(struct kunit *test)
 /* Count a datagram of @burst.  Returns when it arrives; ~0: never. */
 static u64 cross(struct net *net, struct net_link *link, const struct paxos_burst *burst)
 {
+	struct net_link *queue = link->bottleneck ?: link;
 	u64 due_us = net->now_us + link->delay_us;
 	bool lost = link->down;
 
@@ -77,8 +78,8 @@ static u64 cross(struct net *net, struct net_link *link, const struct paxos_burs
 		link->bulk++;
 		link->burst = link->sent_us == net->now_us ? link->burst + 1 : 1;
 		link->largest_burst = port_max(link->largest_burst, link->burst);
-		link->free_us = port_max(link->free_us, net->now_us) + link->datagram_us;
-		due_us = link->free_us + link->delay_us + (link->late & 1 ? link->late_us : 0);
+		queue->free_us = port_max(queue->free_us, net->now_us) + queue->datagram_us;
+		due_us = queue->free_us + link->delay_us + (link->late & 1 ? link->late_us : 0);
 		net->random = net->random * 1664525u + 1013904223u;
 		lost |= link->lose & 1;
 		lost |= link->lose_one_in && net->random < ~0u / link->lose_one_in;
