@@ -237,6 +237,8 @@ static bool is_stuck(struct paxos_group *group, const struct paxos_view *view)
 		stall->commit = view->commit;
 		stall->behind_us = group->now_us;
 	}
+	/* progress.c decides whether the entries are only waiting for a saturated link. */
+	stall->behind_us = max(stall->behind_us, group->advance.link_us);
 	return view->state == PAXOS_STATE_OK && too_long(group, group->now_us - stall->behind_us);
 }
 
