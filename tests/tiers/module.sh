@@ -77,8 +77,16 @@ tier_reused() {
 		--file={/lib/udev/rules.d/60-{block,persistent-storage}.rules,userspace/udev/61-paxos.rules.in}:/rules/
 }
 
+build_released_consumer() { # release, directory with Module.symvers, output directory
+	git show "$1:tests/selftests/modules/paxos_consumer.c" >"$3/paxos_consumer.c" &&
+		printf 'obj-m := paxos_consumer.o\nccflags-y := -Werror -I%s -I%s\n' \
+			"$PWD"/include{,/uapi} >"$3/Kbuild" &&
+		make -s -C "$(kernel_setting stock KERNELDIR)" M="$3" CONFIG_DEBUG_INFO_BTF_MODULES= \
+			KBUILD_EXTRA_SYMBOLS="$2/Module.symvers" modules
+}
+
 tier_symbol-versions() {
-	local old new verdict=ok
+	local old new rebuilt status=0 verdict=ok
 	old=$(tests/lab/released 22fbbf82 module) && new=$(modules stock) || return
 	# Without CONFIG_MODVERSIONS every CRC is 0, and the comparison would prove nothing.
 	if cut -f1,2 "$old/Module.symvers" |
@@ -86,7 +94,11 @@ tier_symbol-versions() {
 		verdict="not ok"
 	fi
 	echo "$verdict - every symbol of the previous release has kept its version"
-	in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/"
+	rebuilt=$(mktemp -d) && build_released_consumer 22fbbf82 "$new" "$rebuilt" &&
+		in_guest stock full 600 released --virtual-time --file "$old/paxos_consumer.ko:/released/" \
+			--file "$rebuilt/paxos_consumer.ko:/rebuilt/" || status=1
+	rm -rf "$rebuilt"
+	return $status
 }
 
 fragmented_on() { in_guest "$1" full 600 fragmented --virtual-time --memory 512; } # kernel
