@@ -10,7 +10,6 @@
 
 #include "loadgen.h"
 
-#define PORT 2379
 #define FRAME_HEADER 9
 #define FRAME_MAX 16384
 #define GRPC_HEADER 5
@@ -69,7 +68,7 @@ static void make_body(const struct connection *connection)
 static void etcd_open(struct connection *connection)
 {
 	make_body(connection);
-	connection->fd = connect_tcp(connection->address, PORT);
+	connection->fd = connect_tcp(connection->address, connection->port);
 	connection->used = strlen(PREFACE);
 	memcpy(connection->out, PREFACE, connection->used);
 	put_frame(connection, SETTINGS, 0, 0, "", 0);

@@ -15,6 +15,8 @@
 
 struct connection {
 	const char *address;	/* of etcd or Redis */
+	uint16_t port;		/* of etcd */
+	const char *group;	/* for netlink */
 	const char *directory;	/* of libpaxos */
 	bool reads;		/* linearizable reads instead of writes */
 	unsigned int size;	/* of a value */

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * A closed-loop load generator for paxos.ko (group "kv"), Redis and etcd.  After a warm-up it
+ * A load generator for paxos.ko, Redis and etcd, with a closed or an open loop.  After a warm-up it
  * measures consecutive windows, and prints one JSON object for each when the load has ended.
  */
 #include <arpa/inet.h>
 #include <errno.h>
+#include <math.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <signal.h>
@@ -25,11 +26,14 @@ static const char usage[] =
 	"loadgen CLIENT [OPTION]...\n"
 	"  CLIENT      paxos (netlink), library (event loop), blocking (paxos_wait), redis or etcd\n"
 	"  -a ADDRESS  of etcd or Redis (127.0.0.1)\n"
+	"  -P PORT     of etcd (2379)\n"
+	"  -g GROUP    for netlink (kv)\n"
 	"  -D PATH     the directory of libpaxos (none)\n"
 	"  -R          linearizable reads instead of writes\n"
 	"  -d DEPTH    requests in flight (1); with 0, libpaxos only applies values\n"
 	"  -s BYTES    size of a value (64)\n"
 	"  -i MS       send no more than one batch of requests in this interval\n"
+	"  -r RATE     open loop: Poisson arrivals per second, timed from when they are due\n"
 	"  -p MS       send a new request after this long without a successful reply\n"
 	"  -T MS       timeout of a proposal through netlink or libpaxos (10000)\n"
 	"  -w MS       warm-up (0)\n"
@@ -41,7 +45,7 @@ static const char usage[] =
 	"  -n COUNT    or after this many replies, or 20 replies after SIGTERM\n";
 
 struct options {
-	unsigned int depth, windows, count;
+	unsigned int depth, windows, count, rate;
 	uint64_t interval, patience, warm_up, length, report;
 	bool notify, utilization;
 };
@@ -55,7 +59,9 @@ struct window {
 };
 
 static struct options options = { .depth = 1, .windows = 1, .length = 60000 * MS };
-static struct connection connection = { .address = "127.0.0.1", .size = 64 };
+static struct connection connection = {
+	.address = "127.0.0.1", .port = 2379, .group = "kv", .size = 64,
+};
 static struct window windows[1 + WINDOWS_MAX], *window = windows;	/* the first: warm-up */
 static uint64_t sent_at[REQUESTS_MAX], latencies[REQUESTS_MAX];
 static uint64_t last_request, last_reply, next_report = UINT64_MAX;
@@ -93,7 +99,7 @@ static void note_pause(uint64_t now)
 
 void answered(uint32_t id, enum outcome outcome, uint64_t now)
 {
-	if (id >= requests || (outcome == FAILED && !options.patience)) {
+	if (id >= requests || (outcome == FAILED && !options.patience && !options.rate)) {
 		fprintf(stderr, "loadgen: request %u failed\n", id);
 		exit(1);
 	}
@@ -110,8 +116,27 @@ void answered(uint32_t id, enum outcome outcome, uint64_t now)
 	last_reply = now;
 }
 
-/* Returns the time at which to call it again even if no reply arrives. */
-static uint64_t send_requests(const struct client *client, uint64_t now)
+/* Returns false if the depth or flow control allows no further request. */
+static bool send_request(const struct client *client, uint64_t due)
+{
+	if (awaited == options.depth)
+		return false;
+	if (requests == REQUESTS_MAX) {
+		errno = E2BIG;
+		die("too many requests");
+	}
+	if (!client->request(&connection, requests))
+		return false;
+	sent_at[requests++] = due;
+	last_request = due;
+	awaited++;
+	if (connection.used > VALUE_MAX)
+		flush(&connection);
+	return true;
+}
+
+/* Both loops return the time at which to call them again even if no reply arrives. */
+static uint64_t send_closed_loop(const struct client *client, uint64_t now)
 {
 	if (options.patience && now >= last_request + options.patience) {
 		oldest_awaited = requests;
@@ -120,21 +145,30 @@ static uint64_t send_requests(const struct client *client, uint64_t now)
 	}
 	if (awaited < options.depth && now < last_request + options.interval)
 		return last_request + options.interval;
-	while (awaited < options.depth) {
-		if (requests == REQUESTS_MAX) {
-			errno = E2BIG;
-			die("too many requests");
-		}
-		if (!client->request(&connection, requests))
-			break;
-		sent_at[requests++] = now;
-		last_request = now;
-		awaited++;
-		if (connection.used > VALUE_MAX)
-			flush(&connection);
-	}
-	flush(&connection);
+	while (send_request(client, now))
+		;
 	return options.patience ? last_request + options.patience : UINT64_MAX;
+}
+
+/* A request that cannot be sent yet keeps its time, so a stall counts for every arrival in it. */
+static uint64_t send_open_loop(const struct client *client, uint64_t now)
+{
+	static uint64_t due;
+
+	for (due = due ?: now; due <= now && send_request(client, due);) {
+		due += (uint64_t)(-log(1 - drand48()) * 1e9 / options.rate);
+		/* Distinct values make a comparison of the logs meaningful. */
+		memcpy(connection.value, &requests, sizeof(requests));
+	}
+	return due > now ? due : UINT64_MAX;
+}
+
+static uint64_t send_requests(const struct client *client, uint64_t now)
+{
+	uint64_t until = (options.rate ? send_open_loop : send_closed_loop)(client, now);
+
+	flush(&connection);
+	return until;
 }
 
 static void report_replies(void)
@@ -209,6 +243,8 @@ static void print_window(const struct window *w)
 	       seconds, w->count / seconds);
 	if (options.utilization)
 		printf("\"busy_percent\":%.0f,", 100 - 100 * w->idle_s / seconds);
+	if (options.rate)
+		printf("\"max_ms\":%.4f,", percentile_ms(w, 1000));
 	printf("\"p50_ms\":%.4f,\"p99_ms\":%.4f,\"p999_ms\":%.4f,\"pause_ms\":%.4f}\n",
 	       percentile_ms(w, 500), percentile_ms(w, 990), percentile_ms(w, 999), w->pause / 1e6);
 }
@@ -235,6 +271,12 @@ static void parse_option(int option)
 	case 'a':
 		connection.address = optarg;
 		break;
+	case 'P':
+		connection.port = number(1, UINT16_MAX);
+		break;
+	case 'g':
+		connection.group = optarg;
+		break;
 	case 'D':
 		connection.directory = optarg;
 		break;
@@ -249,6 +291,9 @@ static void parse_option(int option)
 		break;
 	case 'i':
 		options.interval = number(1, UINT32_MAX) * MS;
+		break;
+	case 'r':
+		options.rate = number(1, UINT32_MAX);
 		break;
 	case 'p':
 		options.patience = number(1, UINT32_MAX) * MS;
@@ -293,7 +338,7 @@ int main(int argc, char **argv)
 	const struct client *client = NULL;
 	int option;
 
-	while ((option = getopt(argc, argv, "a:D:Rd:s:i:p:T:l:uw:Nk:t:n:")) > 0)
+	while ((option = getopt(argc, argv, "a:P:g:D:Rd:s:i:r:p:T:l:uw:Nk:t:n:")) > 0)
 		parse_option(option);
 	if (optind == argc - 1 && !strcmp(argv[optind], "paxos"))
 		client = &paxos_client;

@@ -90,7 +90,7 @@ static bool paxos_request(struct connection *connection, uint32_t id)
 	if (connection->reads || !connection->used) {
 		begin(connection, family, connection->reads ? PAXOS_CMD_BARRIER : PAXOS_CMD_PROPOSE,
 		      id);
-		put(connection, PAXOS_A_GROUP, "kv", sizeof("kv"));
+		put(connection, PAXOS_A_GROUP, connection->group, strlen(connection->group) + 1);
 	}
 	if (connection->reads)
 		return true;
