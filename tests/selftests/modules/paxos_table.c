@@ -6,6 +6,7 @@
 #include <linux/module.h>
 #include <linux/paxos_machine.h>
 #include <linux/vmalloc.h>
+#include <net/net_namespace.h>
 #include <net/netns/generic.h>
 
 static uint keys = 16384;
