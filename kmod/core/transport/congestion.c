@@ -270,6 +270,7 @@ static void begin_drain(struct paxos_congestion *c, u64 hold_us)
 	c->draining = true;
 	c->drained_us = 0;
 	c->hold_us = hold_us;
+	c->lowest_us = RTT_MAX_US;
 }
 
 /*
@@ -278,10 +279,10 @@ static void begin_drain(struct paxos_congestion *c, u64 hold_us)
  *
  * A longer route looks like a queue, and a minimum of the recent samples would grow with the path's
  * own queue.  So when the delay jumps or is too long, or the minimum has expired, the path drains
- * its queue and takes the next sample as the minimum, like the ProbeRTT state of BBR.
+ * its queue and takes the lowest sample as the minimum, like the ProbeRTT state of BBR.
  *
  * Other paths that cross the same link notice its queue within one delay, and drain it within
- * another.  The sample waits for that, or each path would take their queue for a longer route.
+ * another.  The drain waits for that, or each path would take their queue for a longer route.
  */
 void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u64 max_us,
 			    u64 sent_us, u64 now_us)
@@ -294,14 +295,17 @@ void paxos_congestion_delay(struct paxos_congestion *c, struct paxos_rtt *rtt, u
 	/* If the RTT falls again, it was a queue. */
 	c->jumped &= is_jump(rtt->min_us, rtt->latest_us) &&
 		     rtt->latest_us > c->round.usual_us / 2;
+	c->lowest_us = port_min(c->lowest_us, rtt->latest_us);
 	if (drained) {
-		/* A short delay may be another flow's queue, which the minimum must not hide yet. */
-		if (delay_us > max_us || expired) {
-			rtt->min_us = rtt->latest_us;
+		bool longer = c->lowest_us > rtt->min_us + max_us;
+
+		/* A short delay may be another flow's queue, which the minimum must not hide. */
+		if (longer || expired) {
+			rtt->min_us = c->lowest_us;
 			c->confirmed_us = now_us;
 		}
 		/* This is another route, and its capacity is unknown. */
-		if (delay_us > max_us || c->jumped)
+		if (longer || c->jumped)
 			c->threshold = PAXOS_CWND_MAX;
 		c->jumped = false;
 	}

@@ -53,6 +53,7 @@ struct paxos_congestion {
 	bool draining;			/* the smallest window applies, until a sample renews it */
 	bool jumped;			/* that is because the RTT rose suddenly */
 	u64 hold_us;			/* the drain lasts at least until then */
+	u32 lowest_us;			/* the lowest sample during the drain */
 	u64 drained_us;			/* since then no own queue delays datagrams; 0: not yet */
 
 	/* The last reduction.  It covers everything that was sent before @recovery_us. */

@@ -434,6 +434,21 @@ static void paths_that_share_a_link_keep_its_queue_short(struct kunit *test)
 	}
 }
 
+/* The light flow has nothing of its own to drain, so it could measure the other one's queue. */
+static void a_light_path_does_not_take_a_shared_queue_for_its_route(struct kunit *test)
+{
+	struct net *net = warm(test, 200);
+	u32 i;
+
+	link_to(net, B)->datagram_us = 8000;
+	link_to(net, C)->bottleneck = link_to(net, B);
+	for (i = 0; i < 160; i++) {
+		net_queue(net, paxos_bit(C), PAXOS_ACCEPT, LENGTH);
+		net_stream(net, 8 * LENGTH, 50000);
+		KUNIT_ASSERT_LT(test, path_to(net, C)->bulk.rtt.min_us, NET_TIMEOUT_US / 8);
+	}
+}
+
 /* The smallest window does not shorten this delay, so it is no queue. */
 static void a_longer_route_does_not_keep_the_window_small(struct kunit *test)
 {
@@ -634,6 +649,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(a_short_path_is_not_paced),
 	KUNIT_CASE(a_long_queue_counts_as_congestion),
 	KUNIT_CASE(paths_that_share_a_link_keep_its_queue_short),
+	KUNIT_CASE(a_light_path_does_not_take_a_shared_queue_for_its_route),
 	KUNIT_CASE(a_longer_route_does_not_keep_the_window_small),
 	KUNIT_CASE(a_much_longer_route_restarts_slow_start),
 	KUNIT_CASE(a_tenfold_rtt_is_filled_in_20_round_trips),
