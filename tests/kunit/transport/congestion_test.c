@@ -396,15 +396,26 @@ static void a_long_queue_counts_as_congestion(struct kunit *test)
 	KUNIT_EXPECT_GE(test, link->consumed, 40 * 100000 / 5000 * 95 / 100);
 }
 
-/* Returns the longest queue in the second half of a minute of messages of @length bytes. */
-static u64 share_uplink(struct net *net, u32 datagram_us, u32 length)
+/* Begin new sessions, in which A's paths to B and C cross one link. */
+static void share_link(struct kunit *test, u32 datagram_us)
+{
+	struct net *net = test->priv;
+
+	net_run(net, 20 * NET_TIMEOUT_US);
+	net_connect(net, A, B, PAXOS_WIRE_V2, true);
+	net_connect(net, A, C, PAXOS_WIRE_V2, true);
+	warm(test, 200);
+	link_to(net, B)->datagram_us = datagram_us;
+	link_to(net, C)->bottleneck = link_to(net, B);
+}
+
+/* Fill both paths for a minute.  Returns the link's longest queue in the second half. */
+static u64 fill_both(struct net *net, u32 length)
 {
 	struct net_link *uplink = link_to(net, B);
 	u64 longest_us = 0;
 	u32 i;
 
-	uplink->datagram_us = datagram_us;
-	link_to(net, C)->bottleneck = uplink;
 	for (i = 0; i < 6000; i++) {
 		while (paxos_paths_room(&net->host[A].paths, C))
 			net_queue(net, paxos_bit(C), PAXOS_ACCEPT, length);
@@ -423,29 +434,28 @@ static void paths_that_share_a_link_keep_its_queue_short(struct kunit *test)
 
 	lab_skip_in_kernel(test);
 	for (datagram_us = 500; datagram_us <= 16000; datagram_us *= 2) {
-		net_connect(net, A, B, PAXOS_WIRE_V2, true);
-		net_connect(net, A, C, PAXOS_WIRE_V2, true);
-		warm(test, 200);
-		KUNIT_EXPECT_LE(test, share_uplink(net, datagram_us, 8 * LENGTH),
+		share_link(test, datagram_us);
+		KUNIT_EXPECT_LE(test, fill_both(net, 8 * LENGTH),
 				NET_TIMEOUT_US / 4 + 12 * datagram_us + 10000);
 		sent = link_to(net, B)->bulk + link_to(net, C)->bulk;
 		KUNIT_EXPECT_GE(test, sent, 60000000 / datagram_us * 95 / 100);
-		net_run(net, 20 * NET_TIMEOUT_US);
 	}
 }
 
 /* The light flow has nothing of its own to drain, so it could measure the other one's queue. */
 static void a_light_path_does_not_take_a_shared_queue_for_its_route(struct kunit *test)
 {
-	struct net *net = warm(test, 200);
-	u32 i;
+	struct net *net = test->priv;
+	u32 datagram_us, i;
 
-	link_to(net, B)->datagram_us = 8000;
-	link_to(net, C)->bottleneck = link_to(net, B);
-	for (i = 0; i < 160; i++) {
-		net_queue(net, paxos_bit(C), PAXOS_ACCEPT, LENGTH);
-		net_stream(net, 8 * LENGTH, 50000);
-		KUNIT_ASSERT_LT(test, path_to(net, C)->bulk.rtt.min_us, NET_TIMEOUT_US / 8);
+	lab_skip_in_kernel(test);
+	for (datagram_us = 1000; datagram_us <= 12000; datagram_us += datagram_us / 4) {
+		share_link(test, datagram_us);
+		for (i = 0; i < 160; i++) {
+			net_queue(net, paxos_bit(C), PAXOS_ACCEPT, LENGTH);
+			net_stream(net, 8 * LENGTH, 50000);
+			KUNIT_ASSERT_LT(test, path_to(net, C)->bulk.rtt.min_us, 4 * datagram_us);
+		}
 	}
 }
 
