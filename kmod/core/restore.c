@@ -5,8 +5,13 @@
  *
  * format/record.c validates each batch and detects corruption of the journal itself.  This file
  * detects contents that are inconsistent with earlier ones, which means that something was lost.
- * The module and paxosctl both use it, so inspecting a disk gives the same result as starting from
- * it.  The caller reads the device, and stores the slots that the replica delivers.
+ * The module, paxosctl and the simulators all call paxos_restore_run(), so they come to the same
+ * result on the same disk.  The caller accesses the device, and stores the slots that the replica
+ * delivers (struct paxos_restore_ops).
+ *
+ * Trimmed slots are represented by a table, in the batch that the superblock refers to.  That table
+ * is restored first, and the slots that it covers are skipped.  A batch that had to be rebuilt from
+ * parity is repaired in place.
  *
  * All state is in the caller's struct paxos_restore.  Replay runs before paxos_replica_start(), and
  * a function that returns false ends it.  paxos_restore_slot() is separate from replay: it touches
@@ -67,15 +72,11 @@ void paxos_restore_settings(const struct paxos_super *super, struct paxos_settin
 bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *replica,
 			 const struct paxos_ring *ring, const struct paxos_super *super)
 {
-	*restore = (struct paxos_restore) {
-		.replica = replica,
-		.hard_state = {
-			.promised = le64_to_cpu(super->promised),
-			.trim = le64_to_cpu(super->trim),
-		},
-		.base = le64_to_cpu(super->trim),
-		.highest = le64_to_cpu(super->trim),
-	};
+	restore->replica = replica;
+	restore->hard_state.promised = le64_to_cpu(super->promised);
+	restore->hard_state.trim = le64_to_cpu(super->trim);
+	restore->base = le64_to_cpu(super->trim);
+	restore->highest = le64_to_cpu(super->trim);
 	paxos_replay_start(&restore->at, ring, le64_to_cpu(super->start_offset),
 			   le64_to_cpu(super->start_sequence));
 	return paxos_replica_restore(replica, &restore->hard_state) ||
@@ -178,6 +179,195 @@ bool paxos_restore_end(struct paxos_restore *restore)
 	return restore->at.sequence > restore->table_sequence ||
 	       paxos_restore_damaged(restore,
 				     "the journal ends before the table at the trim point");
+}
+
+/* Record the result of an operation.  Returns true if it succeeded. */
+static bool succeeded(struct paxos_restore *restore, int error)
+{
+	restore->error = error;
+	return !error;
+}
+
+/*
+ * Flush the replica, and pass on the slots that it delivers.  During a restore, its only other
+ * effect is a report that it has lost durable state; return false in that case.
+ */
+static bool deliver_slots(struct paxos_restore *restore)
+{
+	struct paxos_effects *fx = restore->fx;
+	bool forgotten = false, more;
+
+	do {
+		more = paxos_replica_flush(restore->replica, 0, fx);
+		forgotten |= fx->forget;
+		if (restore->ops->delivered)
+			restore->ops->delivered(restore, fx);
+		paxos_effects_reset(fx);
+	} while (more);
+	return !forgotten;
+}
+
+static bool restore_record(struct paxos_restore *restore, const struct paxos_batch_view *view,
+			   const struct paxos_record *record)
+{
+	bool consistent = paxos_restore_record(restore, record);
+
+	if (restore->ops->record &&
+	    !succeeded(restore, restore->ops->record(restore, view, record, consistent)))
+		return false;
+	return consistent &&
+	       (deliver_slots(restore) || paxos_restore_damaged(restore, PAXOS_DAMAGE_VALUES));
+}
+
+static bool restore_records(struct paxos_restore *restore, const struct paxos_batch_view *view)
+{
+	struct paxos_record record;
+	bool good;
+	u32 i;
+
+	for (i = 0; i < view->records; i++) {
+		if (!paxos_batch_record(view, i, restore->values, &record))
+			return paxos_restore_damaged(restore, PAXOS_DAMAGE_MALFORMED);
+		if (restore->ops->own_value)
+			restore->ops->own_value(&record.entry.value);
+		good = restore_record(restore, view, &record);
+		if (restore->ops->own_value)
+			paxos_buf_put(record.entry.value.buf);
+		if (!good)
+			return false;
+		restore->records++;
+	}
+	return true;
+}
+
+static bool restore_batch(struct paxos_restore *restore, struct paxos_batch_view *view,
+			  const u8 *sectors)
+{
+	bool good;
+
+	if (restore->ops->batch && !succeeded(restore, restore->ops->batch(restore, view, sectors)))
+		return false;
+	good = paxos_restore_batch(restore, view);
+	if (good) {
+		good = restore_records(restore, view);
+		restore->batches++;
+	}
+	paxos_buf_put(restore->values);
+	restore->values = NULL;
+	return good;
+}
+
+/* Restore the table at the trim point from the batch that the superblock refers to. */
+static bool restore_table(struct paxos_restore *restore)
+{
+	const struct paxos_restore_ops *ops = restore->ops;
+	u64 address = le64_to_cpu(restore->super->table_offset);
+	struct paxos_rebuild *rebuild = restore->rebuild;
+	struct paxos_batch_view view;
+	const u8 *at;
+	bool parsed;
+	u32 span;
+
+	if (!restore->super->trim)
+		return true;
+	restore->address = address;
+	span = paxos_ring_span(restore->ring, address);
+	if (!succeeded(restore, ops->table ? ops->table(restore, address, span, &at) :
+					     ops->window(restore, address, &at)))
+		return false;
+	if (rebuild)
+		parsed = paxos_rebuild_parse(rebuild, at, address, 0, 0, restore->scratch, &view);
+	else
+		parsed = paxos_batch_parse(restore->ring, at, span, address, restore->scratch,
+					   &view);
+	if (!paxos_restore_table(restore, restore->super, parsed ? &view : NULL, restore->table)) {
+		restore->at.unreadable = (rebuild && rebuild->unreadable) ||
+					 paxos_sectors_unreadable(at, span);
+		return false;
+	}
+	deliver_slots(restore);
+	return true;
+}
+
+/*
+ * Rewrite the blocks in which the rebuilt batch @view differs from @found, the data on the device.
+ * If a write fails or is torn, its block is still lost and the next replay rebuilds it again.
+ */
+static bool repair_batch(struct paxos_restore *restore, const struct paxos_batch_view *view,
+			 const u8 *found)
+{
+	u8 *rebuilt = restore->rebuild->sectors;
+	bool write = restore->ops->write && paxos_rebuild_needs_write(view) &&
+		     restore->super->state != PAXOS_SUPER_FORGOTTEN;
+	u32 at;
+
+	for (at = 0; write && at < view->sectors * PAXOS_SECTOR_SIZE; at += PAXOS_BLOCK_SIZE)
+		if (memcmp(rebuilt + at, found + at, PAXOS_BLOCK_SIZE))
+			write = !restore->ops->write(restore, view->address + at, rebuilt + at,
+						     PAXOS_BLOCK_SIZE);
+	return write;
+}
+
+/* Restore all batches, and set *@result to the way in which the journal ends. */
+static bool scan_journal(struct paxos_restore *restore, enum paxos_replay_result *result)
+{
+	const struct paxos_restore_ops *ops = restore->ops;
+	struct paxos_batch_view view;
+	const u8 *at;
+	bool repaired;
+
+	for (;;) {
+		restore->address = restore->at.offset;
+		restore->sequence = restore->at.sequence;
+		if (!succeeded(restore, ops->window(restore, restore->at.offset, &at)))
+			return false;
+		*result = paxos_replay_next(&restore->at, at, restore->scratch, &view);
+		if (*result == PAXOS_REPLAY_DAMAGED && ops->retry && ops->retry(restore))
+			continue;
+		if (*result == PAXOS_REPLAY_DAMAGED)
+			return false;
+		if (*result != PAXOS_REPLAY_BATCH)
+			break;
+		if (!restore_batch(restore, &view, at))
+			return false;
+		repaired = view.rebuilt && repair_batch(restore, &view, at);
+		restore->bytes += paxos_ring_distance(restore->ring, restore->address,
+						      restore->at.offset);
+		if (ops->batch_done)
+			ops->batch_done(restore, &view, repaired);
+	}
+	restore->tail = at;
+	return paxos_restore_end(restore);
+}
+
+/**
+ * paxos_restore_run() - restore a replica from its journal
+ * @restore: the caller's fields are set, and the others are zero
+ * @super: the authoritative superblock
+ * @ops: the caller's operations
+ *
+ * After END or TORN, @restore->at is the position of the next batch.  After CORRUPT, the caller
+ * must record the loss durably before any other write or message (rule 7).
+ *
+ * Return: how the replay ended.  @restore->at.damage describes CORRUPT, UNREADABLE and NEWER.
+ */
+enum paxos_restore_result paxos_restore_run(struct paxos_restore *restore,
+					    const struct paxos_super *super,
+					    const struct paxos_restore_ops *ops)
+{
+	bool begun = paxos_restore_begin(restore, restore->replica, restore->ring, super);
+	enum paxos_replay_result result;
+
+	restore->ops = ops;
+	restore->super = super;
+	restore->at.rebuild = restore->rebuild;
+	if (begun && restore_table(restore) && scan_journal(restore, &result))
+		return result == PAXOS_REPLAY_TORN ? PAXOS_RESTORE_TORN : PAXOS_RESTORE_END;
+	if (restore->error)
+		return PAXOS_RESTORE_FAILED;
+	if (restore->newer)
+		return PAXOS_RESTORE_NEWER;
+	return restore->at.unreadable ? PAXOS_RESTORE_UNREADABLE : PAXOS_RESTORE_CORRUPT;
 }
 
 /*

@@ -156,12 +156,6 @@ struct paxos_journal {
 	struct completion unused;
 };
 
-/* Return the distance in bytes from device offset @from to @to, wrapping at the ring's end. */
-static inline u64 paxos_ring_distance(const struct paxos_ring *ring, u64 from, u64 to)
-{
-	return to >= from ? to - from : to + ring->size - from;
-}
-
 void paxos_recovery_end(struct paxos_journal *journal, int error);
 
 int paxos_flight_prepare(struct paxos_journal *journal, struct paxos_batch *batch,

@@ -2,12 +2,9 @@
 /*
  * Replay rebuilds a node's replica and log from its journal at startup.
  *
- * ahead.c reads the ring ahead of the parser.  core/format/record.c distinguishes batches, the
- * end of the journal and corruption (disk/README.md, "Starting").  core/restore.c detects records
- * that are inconsistent with earlier ones.  Each record is passed to the replica, and each slot
- * that the replica then delivers is added to the log.  Trimmed slots are represented by a table,
- * in the batch that the superblock refers to.  That table is restored first, and the slots that
- * it covers are skipped.  A batch that had to be rebuilt from parity is repaired in place.
+ * core/restore.c runs the replay (disk/README.md, "Starting").  This file gives it the ring, which
+ * ahead.c reads ahead, indexes each record, and adds each slot that the replica delivers to the
+ * log.
  *
  * A write that failed can stay readable in a cache, and no flush makes it durable.  Before the node
  * writes or sends anything new, replay therefore rewrites every place that the last writes before
@@ -45,27 +42,28 @@ static const char no_memory[] = "out of memory during replay; restart the group"
 /* The state of a replay in progress. */
 struct replay {
 	struct paxos_journal *journal;
-	struct paxos_replica *replica;
-	struct paxos_effects *fx;
 	struct paxos_log *log;
 	u8 *progress;
+	const bool *stop;
+	const char **why;
 
 	struct paxos_restore restore;
 	struct paxos_ahead ahead;
-	u8 *scratch;			/* paxos_ring_batch_max() bytes */
 	struct paxos_rebuilder rebuilder;
-
-	struct paxos_table *table;	/* buffer for the table at the trim point */
-	const u8 *tail;			/* paxos_ring_window() bytes after the journal's end */
 
 	struct paxos_recovery *found;
 	u64 total;			/* estimated bytes to replay; 0: not estimated yet */
 	unsigned long last_report;	/* time of the last progress message, jiffies */
 };
 
+static struct replay *replay_of(struct paxos_restore *restore)
+{
+	return container_of(restore, struct replay, restore);
+}
+
 static void report_progress(struct replay *replay)
 {
-	const struct paxos_recovery *found = replay->found;
+	const struct paxos_restore *found = &replay->restore;
 	struct paxos_journal *journal = replay->journal;
 	u64 total;
 
@@ -83,25 +81,14 @@ static void report_progress(struct replay *replay)
 		found->batches, found->bytes >> 20, total >> 20);
 }
 
-/*
- * Flush the replica, and add the slots that it delivers to the log.  During a restore, its only
- * other effect is a report that it has lost durable state; return false in that case.
- */
-static bool deliver_slots(struct replay *replay)
+static void log_slots(struct paxos_restore *restore, const struct paxos_effects *fx)
 {
-	struct paxos_effects *fx = replay->fx;
-	bool forgotten = false, more;
+	struct paxos_log *log = replay_of(restore)->log;
 
-	do {
-		more = paxos_replica_flush(replay->replica, 0, fx);
-		forgotten |= fx->forget;
-		if (fx->skipped)
-			paxos_log_skip(replay->log, fx->skipped);
-		if (fx->chosens)
-			paxos_log_deliver(replay->log, fx->chosen, fx->chosens);
-		paxos_effects_reset(fx);
-	} while (more);
-	return !forgotten;
+	if (fx->skipped)
+		paxos_log_skip(log, fx->skipped);
+	if (fx->chosens)
+		paxos_log_deliver(log, fx->chosen, fx->chosens);
 }
 
 static bool is_entry(const struct paxos_record *record)
@@ -119,91 +106,121 @@ static void note_table(struct replay *replay, const struct paxos_batch_view *vie
 		paxos_archive_trim(journal, slot);
 }
 
-static bool restore_record(struct replay *replay, const struct paxos_record *record,
-			   const struct paxos_batch_view *view, int *err)
+static int index_record(struct paxos_restore *restore, const struct paxos_batch_view *view,
+			const struct paxos_record *record, bool consistent)
 {
+	struct replay *replay = replay_of(restore);
 	struct paxos_journal *journal = replay->journal;
+	int err;
 
-	if (!paxos_restore_record(&replay->restore, record))
-		return false;
+	if (!consistent)
+		return 0;
 	if (is_entry(record)) {
-		*err = paxos_archive_reserve(journal, record->slot);
-		if (*err)
-			return false;
+		err = paxos_archive_reserve(journal, record->slot);
+		if (err)
+			return err;
 		paxos_archive_note(journal, &record->slot, 1, view->address);
 	} else if (record->type == PAXOS_RECORD_TABLE) {
 		note_table(replay, view, record->slot);
 	} else {
 		paxos_marks_note(journal, record);
 	}
-	return deliver_slots(replay) ||
-	       paxos_restore_damaged(&replay->restore, PAXOS_DAMAGE_VALUES);
+	return 0;
 }
 
-static bool restore_records(struct replay *replay, const struct paxos_batch_view *view,
-			    struct paxos_buf *values, int *err)
+/* The values of a batch share one reference-counted buffer. */
+static int begin_batch(struct paxos_restore *restore, struct paxos_batch_view *view,
+		       const u8 *sectors)
 {
-	struct paxos_record record;
-	u32 i;
+	struct paxos_journal *journal = replay_of(restore)->journal;
 
-	for (i = 0; i < view->records; i++) {
-		if (!paxos_batch_record(view, i, values, &record))
-			return paxos_restore_damaged(&replay->restore, PAXOS_DAMAGE_MALFORMED);
-		if (!restore_record(replay, &record, view, err))
-			return false;
-		replay->found->records++;
-	}
-	return true;
+	restore->values = paxos_buf_alloc(view->payload_bytes, GFP_NOIO);
+	if (!restore->values)
+		return -ENOMEM;
+	memcpy(restore->values->data, view->payload, view->payload_bytes);
+	view->payload = restore->values->data;
+	paxos_marks_batch(journal, view->sequence, view->address, journal->archive.highest);
+	return 0;
 }
 
-/*
- * Restore the records of one batch.  Their values share one reference-counted buffer.  On
- * failure, return false with *@err set, or with *@err left at 0 if the journal is corrupt.
- */
-static bool restore_batch(struct replay *replay, struct paxos_batch_view *view, int *err)
+static void end_batch(struct paxos_restore *restore, const struct paxos_batch_view *view,
+		      bool repaired)
 {
-	struct paxos_buf *values;
-	bool good;
+	struct replay *replay = replay_of(restore);
 
-	if (!paxos_restore_batch(&replay->restore, view))
-		return false;
-	values = paxos_buf_alloc(view->payload_bytes, GFP_NOIO);
-	if (!values) {
-		*err = -ENOMEM;
-		return false;
-	}
-	memcpy(values->data, view->payload, view->payload_bytes);
-	view->payload = values->data;
-	paxos_marks_batch(replay->journal, view->sequence, view->address,
-			  replay->journal->archive.highest);
-	good = restore_records(replay, view, values, err);
-	paxos_buf_put(values);
-	replay->found->batches++;
-	return good;
+	if (view->rebuilt)
+		pr_warn_ratelimited("%s: batch %llu at byte %llu is corrupt, and was rebuilt from parity: %s\n",
+				    replay->journal->path, view->sequence, view->address,
+				    repaired ? "rewritten" : "cannot rewrite it");
+	report_progress(replay);
+	cond_resched();
 }
+
+static int read_table(struct paxos_restore *restore, u64 offset, u32 bytes, const u8 **at)
+{
+	struct replay *replay = replay_of(restore);
+	struct paxos_journal *journal = replay->journal;
+	int err = paxos_device_read_tolerant(&journal->device, offset, journal->large.memory,
+					     bytes);
+
+	*at = journal->large.memory;
+	if (err)
+		*replay->why = "the table at the trim point cannot be read";
+	return err;
+}
+
+static int read_window(struct paxos_restore *restore, u64 offset, const u8 **at)
+{
+	struct replay *replay = replay_of(restore);
+	int err;
+
+	if (READ_ONCE(*replay->stop))
+		return -EINTR;
+	err = paxos_ahead_window(&replay->ahead, offset, at);
+	if (err)
+		*replay->why = "the journal cannot be read";
+	return err;
+}
+
+static int write_ring(struct paxos_restore *restore, u64 offset, u8 *data, u32 bytes)
+{
+	return paxos_device_write(&replay_of(restore)->journal->device, offset, data, bytes,
+				  REQ_FUA);
+}
+
+static const struct paxos_restore_ops restore_ops = {
+	.window = read_window,
+	.table = read_table,
+	.batch = begin_batch,
+	.record = index_record,
+	.delivered = log_slots,
+	.write = write_ring,
+	.batch_done = end_batch,
+};
 
 /*
  * Handle a journal that cannot be replayed.  Rule 7: record the loss of durable state
  * permanently, before any other write or message.  Skip that if the data may not be lost, because
  * a newer module wrote it or a block was merely unreadable.
  */
-static int handle_damage(struct replay *replay, const char **why)
+static int handle_damage(struct replay *replay, enum paxos_restore_result result)
 {
 	struct paxos_journal *journal = replay->journal;
+	const char **why = replay->why;
 	int err;
 
 	*why = replay->restore.at.damage;
-	if (replay->restore.newer)
+	if (result == PAXOS_RESTORE_NEWER)
 		return -EPROTONOSUPPORT;
-	if (replay->restore.at.unreadable &&
+	if (result == PAXOS_RESTORE_UNREADABLE &&
 	    journal->supers.now.state != PAXOS_SUPER_FORGOTTEN) {
 		pr_err("%s: journal cannot be read at byte %llu, after %llu batches: %s\n",
-		       journal->path, replay->restore.at.offset, replay->found->batches, *why);
+		       journal->path, replay->restore.at.offset, replay->restore.batches, *why);
 		*why = unreadable_block;
 		return -EIO;
 	}
 	pr_err("%s: journal corrupt at byte %llu, after %llu batches: %s\n", journal->path,
-	       replay->restore.at.offset, replay->found->batches, *why);
+	       replay->restore.at.offset, replay->restore.batches, *why);
 	err = paxos_journal_forget(journal);
 	if (err) {
 		*why = "the journal is corrupt, and the superblocks cannot be written";
@@ -211,108 +228,6 @@ static int handle_damage(struct replay *replay, const char **why)
 		return err;
 	}
 	return -EUCLEAN;
-}
-
-/*
- * Restore the table at the trim point from the batch that the superblock refers to.  On failure,
- * return false with *@err set, or with *@err 0 if the table is lost (rule 7).
- */
-static bool restore_table(struct replay *replay, int *err)
-{
-	struct paxos_journal *journal = replay->journal;
-	const struct paxos_super *super = &journal->supers.now;
-	u64 address = le64_to_cpu(super->table_offset);
-	u8 *buffer = journal->large.memory;
-	struct paxos_batch_view view;
-	bool parsed;
-	u32 span;
-
-	*err = 0;
-	if (!super->trim)
-		return true;
-	span = paxos_ring_span(&journal->ring, address);
-	*err = paxos_device_read_tolerant(&journal->device, address, buffer, span);
-	if (*err)
-		return false;
-	parsed = paxos_rebuild_parse(&replay->rebuilder.rebuild, buffer, address, 0, 0,
-				     replay->scratch, &view);
-	if (!paxos_restore_table(&replay->restore, super, parsed ? &view : NULL, replay->table)) {
-		replay->restore.at.unreadable = replay->rebuilder.rebuild.unreadable ||
-						paxos_sectors_unreadable(buffer, span);
-		return false;
-	}
-	paxos_marks_table(journal, view.sequence, address, le64_to_cpu(super->trim));
-	deliver_slots(replay);
-	return true;
-}
-
-/*
- * Rewrite the blocks in which the rebuilt batch @view differs from @found, the data on the device.
- * If a write fails or is torn, its block is still lost and the next replay rebuilds it again.
- */
-static void repair_batch(struct replay *replay, const struct paxos_batch_view *view,
-			 const u8 *found)
-{
-	struct paxos_journal *journal = replay->journal;
-	u8 *rebuilt = replay->rebuilder.rebuild.sectors;
-	bool write = paxos_rebuild_needs_write(view) &&
-		     journal->supers.now.state != PAXOS_SUPER_FORGOTTEN;
-	u32 at;
-
-	for (at = 0; write && at < view->sectors * PAXOS_SECTOR_SIZE; at += PAXOS_BLOCK_SIZE)
-		if (memcmp(rebuilt + at, found + at, PAXOS_BLOCK_SIZE))
-			write = !paxos_device_write(&journal->device, view->address + at,
-						    rebuilt + at, PAXOS_BLOCK_SIZE, REQ_FUA);
-	pr_warn_ratelimited("%s: batch %llu at byte %llu is corrupt, and was rebuilt from parity: %s\n",
-			    journal->path, view->sequence, view->address,
-			    write ? "rewritten" : "cannot rewrite it");
-}
-
-/* Restore all batches.  Return 0, 1 if the journal ends in a torn batch, or a negative error. */
-static int scan_journal(struct replay *replay, const bool *stop, const char **why)
-{
-	struct paxos_journal *journal = replay->journal;
-	enum paxos_replay_result result;
-	struct paxos_batch_view view;
-	const u8 *at;
-	u64 offset;
-	int err = paxos_ahead_open(&replay->ahead, &journal->device, &journal->ring,
-				   replay->restore.at.offset);
-
-	if (err)
-		return err;
-	for (;;) {
-		if (READ_ONCE(*stop))
-			return -EINTR;
-		err = paxos_ahead_window(&replay->ahead, replay->restore.at.offset, &at);
-		if (err) {
-			*why = "the journal cannot be read";
-			return err;
-		}
-		offset = replay->restore.at.offset;
-		result = paxos_replay_next(&replay->restore.at, at, replay->scratch, &view);
-		if (result == PAXOS_REPLAY_DAMAGED)
-			return handle_damage(replay, why);
-		if (result != PAXOS_REPLAY_BATCH)
-			break;
-		if (!restore_batch(replay, &view, &err)) {
-			if (!err)
-				return handle_damage(replay, why);
-			return err;
-		}
-		if (view.rebuilt)
-			repair_batch(replay, &view, at);
-		replay->found->bytes += paxos_ring_distance(&journal->ring, offset,
-							    replay->restore.at.offset);
-		report_progress(replay);
-		cond_resched();
-	}
-	if (!paxos_restore_end(&replay->restore))
-		return handle_damage(replay, why);
-	replay->tail = at;
-	if (result == PAXOS_REPLAY_TORN)
-		replay->found->torn = replay->restore.at.sequence;
-	return result == PAXOS_REPLAY_TORN;
 }
 
 /* Does the block at @address have only valid stamps of batch @sequence and earlier ones? */
@@ -373,8 +288,8 @@ static int erase_next(struct replay *replay, bool torn)
 				  journal->address + i * PAXOS_SECTOR_SIZE,
 				  PAXOS_SECTOR_EMPTY_CSUM);
 	if (!torn && replay->restore.at.unreadable)
-		return overwrite_intact(replay, journal->address, replay->tail, (u8 *)sector,
-					bytes);
+		return overwrite_intact(replay, journal->address, replay->restore.tail,
+					(u8 *)sector, bytes);
 	return paxos_device_write(&journal->device, journal->address, sector, bytes, REQ_FUA);
 }
 
@@ -396,7 +311,7 @@ static void repair_tail(struct replay *replay)
 		address = paxos_replay_address(at, block * PAXOS_BLOCK_SECTORS);
 		if (!at->first && address == at->start)
 			break;
-		if (!paxos_sectors_unreadable(replay->tail + block * PAXOS_BLOCK_SIZE,
+		if (!paxos_sectors_unreadable(replay->restore.tail + block * PAXOS_BLOCK_SIZE,
 					      PAXOS_BLOCK_SIZE))
 			continue;
 		memset(sector, 0, PAXOS_BLOCK_SIZE);
@@ -465,11 +380,11 @@ static int append_first(struct replay *replay)
 	int err;
 
 	if (table_needs_rewrite(replay))
-		paxos_replica_rewrite_base(replay->replica, replay->fx);
+		paxos_replica_rewrite_base(replay->restore.replica, replay->restore.fx);
 	else if (paxos_journal_low(journal))
 		return 0;
-	paxos_replica_hard_state(replay->replica, &hard_state);
-	err = paxos_flight_prepare(journal, replay->fx->batch, &hard_state) ?:
+	paxos_replica_hard_state(replay->restore.replica, &hard_state);
+	err = paxos_flight_prepare(journal, replay->restore.fx->batch, &hard_state) ?:
 	      paxos_device_write(&journal->device, journal->flight.address, journal->flight.data,
 				 journal->flight.bytes, REQ_FUA);
 	if (!err)
@@ -483,10 +398,10 @@ static int make_durable(struct replay *replay, bool torn)
 	struct paxos_journal *journal = replay->journal;
 	int err;
 
-	WRITE_ONCE(journal->taken, replay->found->bytes);
+	WRITE_ONCE(journal->taken, replay->restore.bytes);
 	journal->address = replay->restore.at.offset;
 	journal->previous_crc = replay->restore.at.previous_crc;
-	paxos_batch_start(replay->fx->batch, replay->restore.at.sequence);
+	paxos_batch_start(replay->restore.fx->batch, replay->restore.at.sequence);
 	if (journal->supers.stale)
 		pr_notice("%s: repairing superblock copies (mask 0x%x)\n", journal->path,
 			  journal->supers.stale);
@@ -497,7 +412,7 @@ static int make_durable(struct replay *replay, bool torn)
 	if (replay->restore.at.unreadable)
 		repair_tail(replay);
 	WRITE_ONCE(journal->next_sequence, replay->restore.at.sequence);
-	if (!replay->found->batches)
+	if (!replay->restore.batches)
 		return 0;
 	err = rewrite_last(replay) ?: append_first(replay);
 	if (!err) {
@@ -507,35 +422,35 @@ static int make_durable(struct replay *replay, bool torn)
 	return err;
 }
 
-static int run_replay(struct replay *replay, const bool *stop, const char **why)
+static int run_replay(struct replay *replay)
 {
 	struct paxos_journal *journal = replay->journal;
-	bool begun;
-	int ret;
+	const struct paxos_super *super = &journal->supers.now;
+	enum paxos_restore_result result;
+	int err;
 
-	begun = paxos_restore_begin(&replay->restore, replay->replica, &journal->ring,
-				    &journal->supers.now);
-	replay->restore.at.rebuild = &replay->rebuilder.rebuild;
 	replay->last_report = jiffies;
 	WRITE_ONCE(*replay->progress, 0);
-	if (!begun)
-		return handle_damage(replay, why);
-	if (!restore_table(replay, &ret)) {
-		*why = "the table at the trim point cannot be read";
-		return ret ?: handle_damage(replay, why);
-	}
-	ret = scan_journal(replay, stop, why);
-	if (ret < 0)
-		return ret;
+	err = paxos_ahead_open(&replay->ahead, &journal->device, &journal->ring,
+			       paxos_ring_place(&journal->ring, le64_to_cpu(super->start_offset)));
+	if (err)
+		return err;
+	result = paxos_restore_run(&replay->restore, super, &restore_ops);
+	if (result == PAXOS_RESTORE_FAILED)
+		return replay->restore.error;
+	if (result != PAXOS_RESTORE_END && result != PAXOS_RESTORE_TORN)
+		return handle_damage(replay, result);
+	if (result == PAXOS_RESTORE_TORN)
+		replay->found->torn = replay->restore.at.sequence;
 	WRITE_ONCE(*replay->progress, 100);
-	if (journal->supers.now.state == PAXOS_SUPER_FORGOTTEN) {
-		*why = "this disk has lost durable state";
+	if (super->state == PAXOS_SUPER_FORGOTTEN) {
+		*replay->why = "this disk has lost durable state";
 		return -EUCLEAN;
 	}
-	ret = make_durable(replay, ret);
-	if (ret)
-		*why = "cannot make the replayed journal durable";
-	return ret;
+	err = make_durable(replay, result == PAXOS_RESTORE_TORN);
+	if (err)
+		*replay->why = "cannot make the replayed journal durable";
+	return err;
 }
 
 /* Complete the recovery statistics and publish them. */
@@ -544,8 +459,11 @@ static void report_recovery(struct replay *replay, u64 began_us, int err, const 
 	struct paxos_recovery *found = replay->found;
 	const struct paxos_archive *archive = &replay->journal->archive;
 
+	found->batches = replay->restore.batches;
+	found->records = replay->restore.records;
+	found->bytes = replay->restore.bytes;
 	found->slots = archive->highest - min(archive->highest, archive->base);
-	found->damaged = paxos_replica_damaged(replay->replica, &found->first_damaged);
+	found->damaged = paxos_replica_damaged(replay->restore.replica, &found->first_damaged);
 	found->lost = err == -EUCLEAN ? why : NULL;
 	found->took_us = ktime_to_us(ktime_get()) - began_us;
 	paxos_recovery_end(replay->journal, err);
@@ -581,16 +499,20 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 		return -ENOMEM;
 	*why = NULL;
 	replay->journal = journal;
-	replay->replica = replica;
-	replay->fx = fx;
 	replay->log = log;
 	replay->progress = progress;
+	replay->stop = stop;
+	replay->why = why;
 	replay->found = &journal->recovery;
-	replay->scratch = vmalloc(batch_max);
-	replay->table = vmalloc(sizeof(*replay->table));
+	replay->restore.replica = replica;
+	replay->restore.fx = fx;
+	replay->restore.ring = &journal->ring;
+	replay->restore.rebuild = &replay->rebuilder.rebuild;
+	replay->restore.scratch = vmalloc(batch_max);
+	replay->restore.table = vmalloc(sizeof(*replay->restore.table));
 	paxos_archive_init_rebuild(journal, &replay->rebuilder, vmalloc(batch_max), batch_max);
-	if (replay->scratch && replay->table && replay->rebuilder.rebuild.sectors)
-		err = run_replay(replay, stop, why);
+	if (replay->restore.scratch && replay->restore.table && replay->rebuilder.rebuild.sectors)
+		err = run_replay(replay);
 	else
 		err = -ENOMEM;
 	/* Reads beyond the end of the journal may still be in flight. */
@@ -600,8 +522,8 @@ int paxos_journal_replay(struct paxos_journal *journal, struct paxos_replica *re
 	if (err != -EINTR)
 		report_recovery(replay, began_us, err, *why);
 	vfree(replay->rebuilder.rebuild.sectors);
-	vfree(replay->table);
-	vfree(replay->scratch);
+	vfree(replay->restore.table);
+	vfree(replay->restore.scratch);
 	kvfree(replay);
 	return err;
 }

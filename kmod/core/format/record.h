@@ -111,6 +111,12 @@ static inline u32 paxos_ring_window(const struct paxos_ring *ring)
 	return ring->large ? PAXOS_LARGE_WINDOW : PAXOS_REPLAY_WINDOW;
 }
 
+/* Return the distance in bytes from device offset @from to @to, wrapping at the ring's end. */
+static inline u64 paxos_ring_distance(const struct paxos_ring *ring, u64 from, u64 to)
+{
+	return to >= from ? to - from : to + ring->size - from;
+}
+
 /*
  * How much of a record survived on disk.  Only a value can be missing by itself: a damaged table,
  * PEER record or configuration is LOST entirely, unless a table already covers that configuration.

@@ -60,6 +60,7 @@ extern struct task_struct {
 #define memalloc_noio_save()		0
 #define memalloc_noio_restore(flags)	((void)(flags))
 #define ERR_PTR(error)			((void *)(long)(error))
+#define container_of(at, type, member)	((type *)((char *)(at) - offsetof(type, member)))
 
 /* Locks: who takes one twice, or gives back what he has not, is caught. */
 struct mutex {

@@ -7,7 +7,6 @@
 #define _PAXOS_REQUEST_H
 #define LIST_HEAD(name)			struct list_head name
 #define list_add(entry, list)		((list)->next = (entry))
-#define container_of(at, type, member)	((type *)((char *)(at) - offsetof(type, member)))
 
 enum paxos_kind { PAXOS_KIND_TRIM = 1, PAXOS_KIND_INSTALLED };
 enum { PAXOS_PHASE_RUNNING = 1 };
