@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Start of a node: its journal is replayed as the kernel does (kmod/disk/replay.c),
+ * Start of a node: its journal is replayed by the kernel's code (kmod/core/restore.c),
  * the remains of a torn batch are wiped, a batch with the last one's parity is appended,
  * and only when that is durable the node says its first word.
  */
@@ -9,8 +9,8 @@
 struct replaying {
 	struct node *node;
 	struct paxos_restore restore;
-	u64 last_address;
-	bool any;
+	struct laid laid;		/* the batch that is being restored; no bytes: none */
+	const struct paxos_record *record;	/* whose slots are being delivered */
 };
 
 static u8 wrapped[PAXOS_REPLAY_WINDOW] __attribute__((aligned(8)));
@@ -39,108 +39,113 @@ static void init_replica(struct node *node)
 	paxos_replica_init(node->replica, &settings);
 }
 
-static void deliver(struct node *node)
+static struct replaying *replaying_of(struct paxos_restore *restore)
 {
-	struct paxos_effects *fx = &node->sim->fx;
-	bool more;
-	u32 i;
-
-	do {
-		more = paxos_replica_flush(node->replica, 0, fx);
-		if (fx->sends || fx->answers || fx->serves || fx->forget || fx->config)
-			sim_fail(node->sim, "a node spoke while it was replaying");
-		if (fx->skipped)
-			node->delivered = fx->skipped;
-		for (i = 0; i < fx->chosens; i++)
-			model_deliver(node, &fx->chosen[i]);
-		paxos_effects_reset(fx);
-	} while (more);
+	return (struct replaying *)((u8 *)restore - offsetof(struct replaying, restore));
 }
 
-static bool restore_batch(struct replaying *replaying, const struct paxos_batch_view *view)
+static int read_window(struct paxos_restore *restore, u64 offset, const u8 **at)
 {
-	struct node *node = replaying->node;
-	struct laid laid = {
+	*at = disk_window(&replaying_of(restore)->node->disk, offset, wrapped);
+	return 0;
+}
+
+static int begin_batch(struct paxos_restore *restore, struct paxos_batch_view *view,
+		       const u8 *sectors)
+{
+	replaying_of(restore)->laid = (struct laid) {
 		.sequence = view->sequence,
 		.address = view->address,
 		.bytes = view->sectors * PAXOS_SECTOR_SIZE,
 		.records = view->records,
+		.payload = view->payload_bytes,
 	};
-	struct paxos_record record;
-	bool good = true;
+	return 0;
+}
+
+static int note_record(struct paxos_restore *restore, const struct paxos_batch_view *view,
+		       const struct paxos_record *record, bool consistent)
+{
+	struct replaying *replaying = replaying_of(restore);
+	struct node *node = replaying->node;
+
+	model_replayed(node, record);
+	disk_note(&node->disk, &replaying->laid, record);
+	if (disk_is_entry(record))
+		archive_note(&node->disk, record->slot, view->address);
+	replaying->record = record;
+	return 0;
+}
+
+static void deliver(struct paxos_restore *restore, const struct paxos_effects *fx)
+{
+	struct replaying *replaying = replaying_of(restore);
+	struct node *node = replaying->node;
 	u32 i;
 
-	if (!paxos_restore_batch(&replaying->restore, view))
-		return false;
-	for (i = 0; i < view->records && good; i++) {
-		if (!paxos_batch_record(view, i, NULL, &record))
-			return paxos_restore_damaged(&replaying->restore, PAXOS_DAMAGE_MALFORMED);
-		buf_own_value(&record.entry.value);
-		model_replayed(node, &record);
-		disk_note(&node->disk, &laid, &record);
-		if (disk_is_entry(&record))
-			archive_note(&node->disk, record.slot, view->address);
-		laid.payload += le32_to_cpu(view->tags[i].length);
-		good = paxos_restore_record(&replaying->restore, &record);
-		if (good)
-			deliver(node);
-		model_restored(node, &record);
-		paxos_buf_put(record.entry.value.buf);
-	}
-	replaying->last_address = view->address;
-	replaying->any = true;
-	disk_laid(&node->disk, &laid);
-	return good;
+	if (fx->sends || fx->answers || fx->serves || fx->forget || fx->config)
+		sim_fail(node->sim, "a node spoke while it was replaying");
+	if (fx->skipped)
+		node->delivered = fx->skipped;
+	for (i = 0; i < fx->chosens; i++)
+		model_deliver(node, &fx->chosen[i]);
+	if (replaying->record && !paxos_effects_pending(fx))
+		model_restored(node, replaying->record);
 }
 
-static enum paxos_replay_result scan(struct replaying *replaying)
+static int write_ring(struct paxos_restore *restore, u64 offset, u8 *data, u32 bytes)
 {
-	struct node *node = replaying->node;
-	enum paxos_replay_result result;
-	struct paxos_batch_view view;
-	const u8 *window;
-
-	replaying->restore.at.rebuild = disk_rebuild(&node->disk);
-	for (;;) {
-		window = disk_window(&node->disk, replaying->restore.at.offset, wrapped);
-		result = paxos_replay_next(&replaying->restore.at, window, scratch, &view);
-		if (result != PAXOS_REPLAY_BATCH)
-			return result;
-		if (!restore_batch(replaying, &view))
-			return PAXOS_REPLAY_DAMAGED;
-		if (paxos_rebuild_needs_write(&view))
-			memcpy(node->disk.image + view.address,
-			       replaying->restore.at.rebuild->sectors,
-			       view.sectors * PAXOS_SECTOR_SIZE);
-	}
+	memcpy(replaying_of(restore)->node->disk.image + offset, data, bytes);
+	return 0;
 }
 
-/* The table that the superblock names: all that is left of the slots through it. */
-static bool read_table(struct replaying *replaying)
+static void end_batch(struct paxos_restore *restore, const struct paxos_batch_view *view,
+		      bool repaired)
 {
+	struct replaying *replaying = replaying_of(restore);
+
+	disk_laid(&replaying->node->disk, &replaying->laid);
+	replaying->laid.bytes = 0;
+}
+
+static enum paxos_restore_result replay(struct replaying *replaying)
+{
+	static const struct paxos_restore_ops ops = {
+		.window = read_window,
+		.batch = begin_batch,
+		.own_value = buf_own_value,
+		.record = note_record,
+		.delivered = deliver,
+		.write = write_ring,
+		.batch_done = end_batch,
+	};
 	static struct paxos_table table;
 	struct node *node = replaying->node;
-	const struct paxos_super *super = &node->disk.super;
-	u64 at = le64_to_cpu(super->table_offset);
-	struct paxos_batch_view view;
-	bool whole;
+	enum paxos_restore_result result;
 
-	if (!super->trim)
-		return true;
-	whole = paxos_rebuild_parse(disk_rebuild(&node->disk),
-				    disk_window(&node->disk, at, wrapped), at, 0, 0, scratch,
-				    &view);
-	return paxos_restore_table(&replaying->restore, super, whole ? &view : NULL, &table);
+	replaying->restore = (struct paxos_restore) {
+		.replica = node->replica,
+		.fx = &node->sim->fx,
+		.ring = &node->disk.ring,
+		.rebuild = disk_rebuild(&node->disk),
+		.scratch = scratch,
+		.table = &table,
+	};
+	result = paxos_restore_run(&replaying->restore, &node->disk.super, &ops);
+	/* A batch whose records are inconsistent is on the disk too. */
+	if (replaying->laid.bytes)
+		disk_laid(&node->disk, &replaying->laid);
+	return result;
 }
 
 /* Parse the last batch again.  Returns its sectors. */
 static const u8 *read_last(struct replaying *replaying, struct paxos_batch_view *view)
 {
 	struct node *node = replaying->node;
-	const u8 *window = disk_window(&node->disk, replaying->last_address, wrapped);
+	const u8 *window = disk_window(&node->disk, replaying->restore.at.previous, wrapped);
 
 	if (!paxos_batch_parse(&node->disk.ring, window, PAXOS_BATCH_MAX,
-			       replaying->last_address, scratch, view))
+			       replaying->restore.at.previous, scratch, view))
 		sim_fail(node->sim, "replay: the last batch cannot be read again");
 	return window;
 }
@@ -307,16 +312,16 @@ static void settle(struct replaying *replaying)
 	if (replaying->restore.at.unreadable)
 		mend_tail(node, &replaying->restore.at);
 	paxos_batch_start(node->batch, disk->next_sequence);
-	if (replaying->any)
+	if (replaying->restore.batches)
 		load_parity(replaying);
 	with_table = disk_table_lags(node);
-	if (replaying->any && (with_table || !paxos_ring_low(&disk->ring, disk->used))) {
+	if (replaying->restore.batches && (with_table || !paxos_ring_low(&disk->ring, disk->used))) {
 		append_first(node, with_table);
 		return;
 	}
 	/* Writing the superblocks flushes the disk too. */
 	disk->draft = disk->super;
-	if (!replaying->any || disk_commit(node))
+	if (!replaying->restore.batches || disk_commit(node))
 		node_started(node);
 	else
 		start_again(node, "while it was rewriting its superblocks");
@@ -326,7 +331,7 @@ void node_start(struct node *node)
 {
 	struct replaying replaying = { .node = node };
 	const struct paxos_super *super = &node->disk.super;
-	enum paxos_replay_result result;
+	enum paxos_restore_result result;
 
 	harm_disk(node);
 	reset(node);
@@ -345,16 +350,14 @@ void node_start(struct node *node)
 		return;
 	}
 	model_replay_begin(node);
-	if (!paxos_restore_begin(&replaying.restore, node->replica, &node->disk.ring, super))
-		sim_fail(node->sim, "the superblock's promise is refused");
-	result = read_table(&replaying) ? scan(&replaying) : PAXOS_REPLAY_DAMAGED;
-	if (result != PAXOS_REPLAY_DAMAGED && !paxos_restore_end(&replaying.restore))
-		result = PAXOS_REPLAY_DAMAGED;
-	if (result == PAXOS_REPLAY_DAMAGED) {
+	result = replay(&replaying);
+	if (result == PAXOS_RESTORE_NEWER)
+		sim_fail(node->sim, "n%u finds a record of an unknown type", node->id);
+	if (result == PAXOS_RESTORE_CORRUPT || result == PAXOS_RESTORE_UNREADABLE) {
 		forgets(node, &replaying.restore.at);
 		return;
 	}
-	if (result == PAXOS_REPLAY_TORN) {
+	if (result == PAXOS_RESTORE_TORN) {
 		trace(node->sim, "n%u.%u drops torn batch %llu", node->id, node->life,
 		      (unsigned long long)replaying.restore.at.sequence);
 		if (!disk_wipe(node, replaying.restore.at.offset, replaying.restore.at.sequence)) {
