@@ -2,8 +2,8 @@
 /*
  * Start: what a node makes of a device, by the core's code alone.
  *
- * Superblock, table, journal, replica, in the order of kmod/disk/replay.c and with its
- * checks; but what it writes before its first word is left out.  Each record has
+ * The superblock is chosen and the journal replayed as in the kernel (kmod/core/restore.c),
+ * but what it writes before its first word is left out.  Each record has
  * memory of its own, so that the sanitizer sees who reads beyond it.  Whatever is
  * delivered on the way is compared with what was written, damage or not.
  */
@@ -28,19 +28,24 @@ static bool read_for_rebuild(void *bytes, u64 address, u8 *to)
 	return true;
 }
 
-static const u8 *window(const struct replaying *replaying)
+static struct replaying *replaying_of(struct paxos_restore *restore)
 {
-	const struct paxos_ring *ring = &replaying->ring;
-	const u8 *from = replaying->image->bytes + replaying->restore.at.offset;
-	u64 part = port_min((u64)PAXOS_REPLAY_WINDOW,
-			    ring->offset + ring->size - replaying->restore.at.offset);
+	return (struct replaying *)((u8 *)restore - offsetof(struct replaying, restore));
+}
 
+static int read_window(struct paxos_restore *restore, u64 offset, const u8 **at)
+{
+	const struct paxos_ring *ring = restore->ring;
+	const u8 *bytes = replaying_of(restore)->image->bytes;
+	u64 part = port_min((u64)PAXOS_REPLAY_WINDOW, ring->offset + ring->size - offset);
+
+	*at = bytes + offset;
 	if (part == PAXOS_REPLAY_WINDOW)
-		return from;
-	memcpy(wrapped, from, part);
-	memcpy(wrapped + part, replaying->image->bytes + ring->offset,
-	       PAXOS_REPLAY_WINDOW - part);
-	return wrapped;
+		return 0;
+	memcpy(wrapped, bytes + offset, part);
+	memcpy(wrapped + part, bytes + ring->offset, PAXOS_REPLAY_WINDOW - part);
+	*at = wrapped;
+	return 0;
 }
 
 /* Only what was written in that slot may be delivered there, and in order. */
@@ -59,90 +64,52 @@ static const char *judge(const struct image *image, const struct start *start,
 	return NULL;
 }
 
-static bool deliver(struct replaying *replaying)
+static void deliver(struct paxos_restore *restore, const struct paxos_effects *fx)
 {
-	static struct paxos_effects fx;
+	struct replaying *replaying = replaying_of(restore);
 	struct start *start = replaying->start;
-	bool forgotten = false, more;
 	u32 i;
 
-	fx.batch = NULL;
-	do {
-		more = paxos_replica_flush(start->replica, 0, &fx);
-		forgotten |= fx.forget;
-		if (fx.skipped)
-			start->delivered = fx.skipped;
-		for (i = 0; i < fx.chosens && !start->wrong; i++) {
-			const struct paxos_chosen *chosen = &fx.chosen[i];
+	if (fx->skipped)
+		start->delivered = fx->skipped;
+	for (i = 0; i < fx->chosens && !start->wrong; i++) {
+		const struct paxos_chosen *chosen = &fx->chosen[i];
 
-			start->wrong = judge(replaying->image, start, chosen);
-			start->delivered = chosen->slot;
-			start->lost[chosen->slot] = chosen->entry.value.length &&
-						    !chosen->entry.value.data;
-		}
-		paxos_effects_reset(&fx);
-	} while (more && !start->wrong);
-	return !forgotten;
-}
-
-static bool restore_record(struct replaying *replaying, struct paxos_record *record)
-{
-	bool good;
-
-	buf_own_value(&record->entry.value);
-	good = paxos_restore_record(&replaying->restore, record);
-	paxos_buf_put(record->entry.value.buf);
-	return good && (deliver(replaying) ||
-			paxos_restore_damaged(&replaying->restore, PAXOS_DAMAGE_VALUES));
-}
-
-static bool restore_batch(struct replaying *replaying, const struct paxos_batch_view *view)
-{
-	struct paxos_record record;
-	u32 i;
-
-	if (!paxos_restore_batch(&replaying->restore, view))
-		return false;
-	for (i = 0; i < view->records; i++) {
-		if (!paxos_batch_record(view, i, NULL, &record))
-			return paxos_restore_damaged(&replaying->restore, PAXOS_DAMAGE_MALFORMED);
-		if (!restore_record(replaying, &record))
-			return false;
+		start->wrong = judge(replaying->image, start, chosen);
+		start->delivered = chosen->slot;
+		start->lost[chosen->slot] = chosen->entry.value.length && !chosen->entry.value.data;
 	}
-	replaying->start->batches++;
-	return true;
 }
 
-static bool restore_table(struct replaying *replaying)
+static void count_batch(struct paxos_restore *restore, const struct paxos_batch_view *view,
+			bool repaired)
 {
+	replaying_of(restore)->start->batches++;
+}
+
+static bool replay(struct replaying *replaying)
+{
+	static const struct paxos_restore_ops ops = {
+		.window = read_window,
+		.own_value = buf_own_value,
+		.delivered = deliver,
+		.batch_done = count_batch,
+	};
+	static struct paxos_effects fx;
 	static struct paxos_table table;
-	u64 address = le64_to_cpu(replaying->super.table_offset);
-	struct paxos_batch_view view;
-	bool whole = paxos_rebuild_parse(&replaying->rebuild, replaying->image->bytes + address,
-					 address, 0, 0, scratch, &view);
+	enum paxos_restore_result result;
 
-	return paxos_restore_table(&replaying->restore, &replaying->super, whole ? &view : NULL,
-				   &table) &&
-	       deliver(replaying);
-}
-
-static bool scan(struct replaying *replaying)
-{
-	enum paxos_replay_result result;
-	struct paxos_batch_view view;
-
-	replaying->restore.at.rebuild = &replaying->rebuild;
-	for (;;) {
-		result = paxos_replay_next(&replaying->restore.at, window(replaying), scratch, &view);
-		if (result != PAXOS_REPLAY_BATCH)
-			break;
-		if (!restore_batch(replaying, &view))
-			return false;
-	}
-	replaying->start->torn = result == PAXOS_REPLAY_TORN;
-	if (result == PAXOS_REPLAY_DAMAGED)
-		return false;
-	return paxos_restore_end(&replaying->restore);
+	replaying->restore = (struct paxos_restore) {
+		.replica = replaying->start->replica,
+		.fx = &fx,
+		.ring = &replaying->ring,
+		.rebuild = &replaying->rebuild,
+		.scratch = scratch,
+		.table = &table,
+	};
+	result = paxos_restore_run(&replaying->restore, &replaying->super, &ops);
+	replaying->start->torn = result == PAXOS_RESTORE_TORN;
+	return result == PAXOS_RESTORE_END || result == PAXOS_RESTORE_TORN;
 }
 
 static struct paxos_replica *new_replica(const struct paxos_super *super)
@@ -236,8 +203,7 @@ void start_on(struct image *image, struct start *start)
 	replaying.rebuild.source = image->bytes;
 	replaying.rebuild.sectors = (u8 *)rebuilt;
 	replaying.rebuild.oldest = le64_to_cpu(super->start_sequence);
-	if (!paxos_restore_begin(&replaying.restore, start->replica, &replaying.ring, super) ||
-	    !restore_table(&replaying) || !scan(&replaying))
+	if (!replay(&replaying))
 		forget(&replaying);
 	else if (!paxos_replica_start(start->replica, 1))
 		refuse(start, "the journal makes no sense");
