@@ -16,18 +16,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../inspect/reader.h"
 #include "holder.h"
 #include "survey.h"
 #include "../../../kmod/core/format/ballot.h"
 
-#define WINDOW_BYTES (4u << 20)
-
 struct survey_reader {
-	u8 *window;			/* WINDOW_BYTES of the ring */
-	uint64_t base;			/* device offset of @window; 0: it is empty */
-	u8 *scratch;			/* PAXOS_LARGE_BATCH_MAX */
-	struct paxos_batch_view view;	/* the batch in @scratch, if .address is not 0 */
-	struct paxos_rebuild rebuild;
+	struct ring_reader ring;
+	struct paxos_batch_view view;	/* the batch in @ring.scratch, if .address is not 0 */
 	struct paxos_table table;
 };
 
@@ -37,40 +33,13 @@ static void *grow(void *array, uint32_t count, size_t size)
 	return count & (count - 1) ? array : must(reallocarray(array, count ? 2 * count : 1, size));
 }
 
-static void read_tolerant(const struct image *image, uint64_t offset, u8 *to, size_t bytes)
-{
-	if (!image_read(image, offset, to, bytes))
-		return;
-	for (size_t at = 0; at < bytes; at += PAXOS_BLOCK_SIZE) {
-		if (!image_read(image, offset + at, to + at, PAXOS_BLOCK_SIZE))
-			continue;
-		for (u32 i = 0; i < PAXOS_BLOCK_SIZE; i += PAXOS_SECTOR_SIZE)
-			paxos_sector_unreadable((struct paxos_sector *)(to + at + i));
-	}
-}
-
-static bool read_for_rebuild(void *source, u64 address, u8 *to)
-{
-	const struct inspection *seen = source;
-
-	read_tolerant(&seen->image, address, to, paxos_ring_span(&seen->ring, address));
-	return true;
-}
-
-/* Returns paxos_ring_window() bytes of the ring from device offset @offset on. */
+/* Returns paxos_ring_window() bytes from device offset @offset on.  A failed read is only a gap. */
 static const u8 *window_at(struct survey *disk, uint64_t offset)
 {
-	const struct paxos_ring *ring = &disk->seen->ring;
-	struct survey_reader *reader = disk->reader;
-	size_t part = port_min((u64)WINDOW_BYTES, ring->offset + ring->size - offset);
-	uint64_t skip = ring_distance(ring, reader->base, offset);
+	const u8 *at;
 
-	if (reader->base && skip + paxos_ring_window(ring) <= WINDOW_BYTES)
-		return reader->window + skip;
-	read_tolerant(&disk->seen->image, offset, reader->window, part);
-	read_tolerant(&disk->seen->image, ring->offset, reader->window + part, WINDOW_BYTES - part);
-	reader->base = offset;
-	return reader->window;
+	reader_window(&disk->reader->ring, offset, &at);
+	return at;
 }
 
 static bool parse_at(struct survey *disk, uint64_t offset)
@@ -78,7 +47,7 @@ static bool parse_at(struct survey *disk, uint64_t offset)
 	struct survey_reader *reader = disk->reader;
 
 	if (paxos_batch_parse(&disk->seen->ring, window_at(disk, offset), PAXOS_LARGE_BATCH_MAX,
-			      offset, reader->scratch, &reader->view))
+			      offset, reader->ring.scratch, &reader->view))
 		return true;
 	reader->view.address = 0;
 	return false;
@@ -89,8 +58,8 @@ static bool rebuild_at(struct survey *disk, uint64_t offset, uint64_t sequence)
 {
 	struct survey_reader *reader = disk->reader;
 
-	if (paxos_rebuild_parse(&reader->rebuild, window_at(disk, offset), offset, sequence, 0,
-				reader->scratch, &reader->view) &&
+	if (paxos_rebuild_parse(&reader->ring.rebuild, window_at(disk, offset), offset, sequence,
+				0, reader->ring.scratch, &reader->view) &&
 	    reader->view.sequence == sequence)
 		return true;
 	reader->view.address = 0;
@@ -377,9 +346,9 @@ static int scan(struct survey *disk)
 
 	paxos_replay_start(&replay, ring, find_start(disk), le64_to_cpu(super->start_sequence));
 	for (;;) {
-		replay.rebuild = &disk->reader->rebuild;
+		replay.rebuild = &disk->reader->ring.rebuild;
 		result = paxos_replay_next(&replay, window_at(disk, replay.offset),
-					   disk->reader->scratch, view);
+					   disk->reader->ring.scratch, view);
 		if (result == PAXOS_REPLAY_DAMAGED && skip_damage(disk, &replay))
 			paxos_replay_start(&replay, ring,
 					   view->address + view->sectors * PAXOS_SECTOR_SIZE,
@@ -415,15 +384,7 @@ int survey_open(struct survey *disk, const char *path)
 	super = seen->super;
 	/* An outdated superblock may be from before the first large batch. */
 	seen->ring.large |= !seen->good;
-	disk->reader->window = image_buffer(WINDOW_BYTES);
-	disk->reader->scratch = must(malloc(PAXOS_LARGE_BATCH_MAX));
-	disk->reader->rebuild = (struct paxos_rebuild) {
-		.ring = &seen->ring,
-		.oldest = le64_to_cpu(super->start_sequence),
-		.read = read_for_rebuild,
-		.source = seen,
-		.sectors = image_buffer(PAXOS_LARGE_BATCH_MAX),
-	};
+	reader_open(&disk->reader->ring, &seen->image, &seen->ring, super);
 	disk->node = le16_to_cpu(super->node);
 	disk->promised = le64_to_cpu(super->promised);
 	disk->capacity = paxos_ring_slots(&seen->ring);
@@ -441,9 +402,7 @@ int survey_open(struct survey *disk, const char *path)
 void survey_close(struct survey *disk)
 {
 	image_close(&disk->seen->image);
-	free(disk->reader->window);
-	free(disk->reader->scratch);
-	free(disk->reader->rebuild.sectors);
+	reader_close(&disk->reader->ring);
 	free(disk->reader);
 	free(disk->seen);
 	free(disk->entry);

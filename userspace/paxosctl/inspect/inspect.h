@@ -95,12 +95,6 @@ struct inspection {
 	char reason[160];		/* why not ok */
 };
 
-/* Bytes from device offset @from to @to, in the order of the ring. */
-static inline uint64_t ring_distance(const struct paxos_ring *ring, uint64_t from, uint64_t to)
-{
-	return to >= from ? to - from : to + ring->size - from;
-}
-
 /* inspect.c: takes note of damage; next to what was noted last, it is the same. */
 void inspect_damage(struct inspection *seen, uint64_t offset, uint64_t bytes, uint64_t batch,
 		    const char *format, ...) __attribute__((format(printf, 5, 6)));

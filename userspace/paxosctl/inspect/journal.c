@@ -1,132 +1,87 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
  * What a start would read of the journal, and what it would come to: the module's
- * own code replays the ring into a replica (kmod/disk/replay.c does so in the kernel),
+ * own code replays the ring into a replica (kmod/core/restore.c),
  * but nothing is written, and nobody is told what the replica delivers.
  */
 #include <errno.h>
 #include <string.h>
 
 #include "inspect.h"
+#include "reader.h"
 
-/* Read ahead so much at a time; a good multiple of PAXOS_LARGE_WINDOW. */
-#define WINDOW_BYTES (4u << 20)
 /* A device in use may change between two reads: a window is read so often, at most. */
 #define TRIES_MAX 5
 
 struct reading {
+	struct paxos_restore restore;	/* first, for reading_of() */
 	struct inspection *seen;
 	inspect_record_fn *show;
-	struct paxos_restore restore;
-	struct paxos_replica *replica;
-	struct paxos_effects *fx;
-	struct paxos_table *table;	/* room to read one */
-	u8 *scratch;			/* PAXOS_LARGE_BATCH_MAX */
-	struct paxos_rebuild rebuild;
-	u8 *window;			/* WINDOW_BYTES of the ring */
-	uint64_t window_base;		/* device offset of its first byte */
-	size_t window_filled;		/* bytes */
+	struct ring_reader reader;
+	unsigned int tries;		/* reads of the next batch that looked corrupt */
 };
+
+static struct reading *reading_of(struct paxos_restore *restore)
+{
+	return (struct reading *)restore;
+}
 
 static void *zeroed(size_t size)
 {
 	return must(calloc(1, size));
 }
 
-/*
- * What cannot be read is read again block by block, as the module does; in the place of
- * a block that is bad, each sector says so.  An error if there is nothing else.
- */
-static int read_blocks(const struct image *image, uint64_t offset, u8 *to, size_t bytes)
-{
-	int error = image_read(image, offset, to, bytes);
-	size_t bad = 0;
-
-	for (size_t at = 0; error && at < bytes; at += PAXOS_BLOCK_SIZE) {
-		if (!image_read(image, offset + at, to + at, PAXOS_BLOCK_SIZE))
-			continue;
-		bad += PAXOS_BLOCK_SIZE;
-		for (u32 i = 0; i < PAXOS_BLOCK_SIZE; i += PAXOS_SECTOR_SIZE)
-			paxos_sector_unreadable((struct paxos_sector *)(to + at + i));
-	}
-	return bad == bytes ? error : 0;
-}
-
-static bool read_for_rebuild(void *source, u64 address, u8 *to)
-{
-	const struct inspection *seen = source;
-
-	return !read_blocks(&seen->image, address, to, paxos_ring_span(&seen->ring, address));
-}
-
 static void begin_reading(struct reading *reading, struct inspection *seen,
 			  inspect_record_fn *show)
 {
-	*reading = (struct reading) {
-		.seen = seen,
-		.show = show,
+	struct paxos_effects *fx = zeroed(sizeof(*fx));
+
+	fx->arena = zeroed(PAXOS_ARENA_SIZE);
+	fx->batch = zeroed(sizeof(*fx->batch));
+	paxos_batch_start(fx->batch, 0);
+	*reading = (struct reading) { .seen = seen, .show = show };
+	reader_open(&reading->reader, &seen->image, &seen->ring, seen->super);
+	reading->restore = (struct paxos_restore) {
 		.replica = zeroed(paxos_replica_size()),
-		.fx = zeroed(sizeof(*reading->fx)),
-		.table = zeroed(sizeof(*reading->table)),
-		.scratch = zeroed(PAXOS_LARGE_BATCH_MAX),
-		.window = image_buffer(WINDOW_BYTES),
-		.rebuild = {
-			.ring = &seen->ring,
-			.read = read_for_rebuild,
-			.source = seen,
-			.sectors = image_buffer(PAXOS_LARGE_BATCH_MAX),
-			.oldest = le64_to_cpu(seen->super->start_sequence),
-		},
+		.fx = fx,
+		.ring = &seen->ring,
+		.rebuild = &reading->reader.rebuild,
+		.scratch = reading->reader.scratch,
+		.table = zeroed(sizeof(struct paxos_table)),
 	};
-	reading->fx->arena = zeroed(PAXOS_ARENA_SIZE);
-	reading->fx->batch = zeroed(sizeof(*reading->fx->batch));
-	paxos_batch_start(reading->fx->batch, 0);
 }
 
 static void end_reading(struct reading *reading)
 {
-	paxos_batch_drop(reading->fx->batch);
-	paxos_replica_exit(reading->replica);
-	free(reading->fx->batch);
-	free(reading->fx->arena);
-	free(reading->rebuild.sectors);
-	free(reading->window);
-	free(reading->scratch);
-	free(reading->table);
-	free(reading->fx);
-	free(reading->replica);
+	struct paxos_restore *restore = &reading->restore;
+
+	paxos_batch_drop(restore->fx->batch);
+	paxos_replica_exit(restore->replica);
+	reader_close(&reading->reader);
+	free(restore->fx->batch);
+	free(restore->fx->arena);
+	free(restore->fx);
+	free(restore->table);
+	free(restore->replica);
 }
 
-/* Read @bytes of the ring from device offset @offset on; they may wrap. */
-static int read_ring(const struct inspection *seen, uint64_t offset, u8 *to, size_t bytes)
+static int read_window(struct paxos_restore *restore, u64 offset, const u8 **at)
 {
-	uint64_t end = seen->ring.offset + seen->ring.size;
-	size_t part = port_min(bytes, end - offset);
-	int error = read_blocks(&seen->image, offset, to, part);
-
-	if (!error && part < bytes)
-		error = read_blocks(&seen->image, seen->ring.offset, to + part, bytes - part);
-	return error;
+	return reader_window(&reading_of(restore)->reader, offset, at);
 }
 
-/* Have paxos_ring_window() bytes from where replay stands on; says where they are. */
-static int look_ahead(struct reading *reading, const u8 **at)
+static int read_table(struct paxos_restore *restore, u64 offset, u32 bytes, const u8 **at)
 {
-	struct inspection *seen = reading->seen;
-	uint64_t offset = reading->restore.at.offset;
-	uint64_t skip = ring_distance(&seen->ring, reading->window_base, offset);
-	int error = 0;
+	return reader_span(&reading_of(restore)->reader, offset, bytes, at);
+}
 
-	if (skip + paxos_ring_window(&seen->ring) > reading->window_filled) {
-		skip = 0;
-		reading->window_base = offset;
-		reading->window_filled = 0;
-		error = read_ring(seen, offset, reading->window, WINDOW_BYTES);
-		if (!error)
-			reading->window_filled = WINDOW_BYTES;
-	}
-	*at = reading->window + skip;
-	return error;
+/* What is read ahead of a device in use may be older than what follows. */
+static bool retry(struct paxos_restore *restore)
+{
+	struct reading *reading = reading_of(restore);
+
+	reader_discard(&reading->reader);
+	return reading->seen->image.in_use && ++reading->tries < TRIES_MAX;
 }
 
 static const struct paxos_batch_header *header_of(const struct paxos_batch_view *view)
@@ -217,165 +172,75 @@ static void note_record(struct inspection *seen, const struct paxos_batch_view *
 		note_fault(seen, view, record);
 }
 
-/* Nobody is told of what the replica delivers; false: it has forgotten. */
-static bool deliver(struct reading *reading)
+static int see_record(struct paxos_restore *restore, const struct paxos_batch_view *view,
+		      const struct paxos_record *record, bool consistent)
 {
-	bool forgotten = false, more;
+	struct reading *reading = reading_of(restore);
 
-	do {
-		more = paxos_replica_flush(reading->replica, 0, reading->fx);
-		forgotten |= reading->fx->forget;
-		paxos_effects_reset(reading->fx);
-	} while (more);
-	return !forgotten;
-}
-
-static bool restore_record(struct reading *reading, const struct paxos_batch_view *view, u32 index)
-{
-	struct paxos_restore *restore = &reading->restore;
-	struct paxos_record record;
-	bool good;
-
-	if (!paxos_batch_record(view, index, NULL, &record))
-		return paxos_restore_damaged(restore, PAXOS_DAMAGE_MALFORMED);
-	note_record(reading->seen, view, &record);
+	(void)consistent;
+	note_record(reading->seen, view, record);
 	if (reading->show)
-		reading->show(view, &record);
-	buf_own_value(&record.entry.value);
-	good = paxos_restore_record(restore, &record) &&
-	       (deliver(reading) || paxos_restore_damaged(restore, PAXOS_DAMAGE_VALUES));
-	paxos_buf_put(record.entry.value.buf);
-	return good;
+		reading->show(view, record);
+	return 0;
 }
 
-static bool restore_batch(struct reading *reading, const struct paxos_batch_view *view,
-			  const u8 *at)
+static int see_batch(struct paxos_restore *restore, struct paxos_batch_view *view, const u8 *at)
 {
+	struct reading *reading = reading_of(restore);
 	struct inspection *seen = reading->seen;
-	bool good;
 
+	reading->tries = 0;
 	seen->batches++;
 	seen->faulty += view->faulty;
 	note_sectors(seen, view, at);
 	note_live(seen, view);
-	good = paxos_restore_batch(&reading->restore, view);
-	for (u32 i = 0; good && i < view->records; i++)
-		good = restore_record(reading, view, i);
-	return good;
-}
-
-/* Rule 7, unless a bad place may be why: what the kernel log would say. */
-static void forget(struct reading *reading, uint64_t offset, uint64_t batch)
-{
-	struct inspection *seen = reading->seen;
-	const char *what = reading->restore.at.damage;
-
-	seen->tail = PAXOS_REPLAY_DAMAGED;
-	if (reading->restore.newer) {
-		inspect_outcome(seen, OUTCOME_SUSPENDED, "%s", what);
-		return;
-	}
-	if (reading->restore.at.unreadable) {
-		inspect_outcome(seen, OUTCOME_SUSPENDED,
-				"a required part of the journal cannot be read: %s", what);
-		return;
-	}
-	inspect_damage(seen, offset, PAXOS_SECTOR_SIZE, batch, "%s", what);
-	inspect_outcome(seen, OUTCOME_FORGOTTEN, "%s", what);
-}
-
-static void unreadable(struct reading *reading, uint64_t offset, int error)
-{
-	struct inspection *seen = reading->seen;
-
-	seen->tail = PAXOS_REPLAY_DAMAGED;
-	inspect_damage(seen, offset, PAXOS_BLOCK_SIZE, 0, "the journal cannot be read: %s",
-		       strerror(-error));
-	inspect_outcome(seen, OUTCOME_SUSPENDED, "the journal cannot be read: error %d", -error);
-}
-
-/* The table at the trim point, from the batch that the superblock names. */
-static bool restore_table(struct reading *reading)
-{
-	const struct paxos_super *super = reading->seen->super;
-	uint64_t address = le64_to_cpu(super->table_offset);
-	struct paxos_batch_view view;
-	bool whole;
-	u32 span;
-	int error;
-
-	if (!super->trim)
-		return true;
-	span = paxos_ring_span(&reading->seen->ring, address);
-	error = read_blocks(&reading->seen->image, address, reading->window, span);
-	if (error) {
-		unreadable(reading, address, error);
-		return false;
-	}
-	whole = paxos_rebuild_parse(&reading->rebuild, reading->window, address, 0, 0,
-				    reading->scratch, &view);
-	if (paxos_restore_table(&reading->restore, super, whole ? &view : NULL, reading->table)) {
-		deliver(reading);
-		return true;
-	}
-	reading->restore.at.unreadable = reading->rebuild.unreadable ||
-					 paxos_sectors_unreadable(reading->window, span);
-	forget(reading, address, 0);
-	return false;
-}
-
-/* The next batch, or what stands where it should. */
-static int read_next(struct reading *reading, enum paxos_replay_result *result, const u8 **at,
-		     struct paxos_batch_view *view)
-{
-	int error, tries = 0;
-
-	do {
-		error = look_ahead(reading, at);
-		if (error)
-			return error;
-		*result = paxos_replay_next(&reading->restore.at, *at, reading->scratch, view);
-		if (*result == PAXOS_REPLAY_BATCH)
-			return 0;
-		/* What is read ahead of a device in use may be older than what follows. */
-		reading->window_filled = 0;
-	} while (*result == PAXOS_REPLAY_DAMAGED && reading->seen->image.in_use &&
-		 ++tries < TRIES_MAX);
 	return 0;
 }
 
-/* To the journal's end; false: a start would not get there. */
-static bool scan(struct reading *reading)
+/* Replay the journal, and note what the kernel log would say.  False: a start would fail. */
+static bool replay(struct reading *reading)
 {
-	struct paxos_replay *replay = &reading->restore.at;
+	static const struct paxos_restore_ops ops = {
+		.window = read_window,
+		.table = read_table,
+		.retry = retry,
+		.batch = see_batch,
+		.own_value = buf_own_value,
+		.record = see_record,
+	};
+	struct paxos_restore *restore = &reading->restore;
 	struct inspection *seen = reading->seen;
-	struct paxos_batch_view view;
-	uint64_t offset;
-	const u8 *at;
-	int error;
 
-	replay->rebuild = &reading->rebuild;
-	for (;;) {
-		offset = replay->offset;
-		error = read_next(reading, &seen->tail, &at, &view);
-		if (error)
-			unreadable(reading, offset, error);
-		else if (seen->tail == PAXOS_REPLAY_DAMAGED)
-			forget(reading, offset, replay->sequence);
-		if (error || seen->tail == PAXOS_REPLAY_DAMAGED)
-			return false;
-		if (seen->tail != PAXOS_REPLAY_BATCH)
-			break;
-		if (!restore_batch(reading, &view, at)) {
-			forget(reading, view.address, view.sequence);
-			return false;
-		}
-		seen->bytes += ring_distance(&seen->ring, offset, replay->offset);
+	seen->tail = PAXOS_REPLAY_DAMAGED;
+	switch (paxos_restore_run(restore, seen->super, &ops)) {
+	case PAXOS_RESTORE_END:
+		seen->tail = PAXOS_REPLAY_END;
+		break;
+	case PAXOS_RESTORE_TORN:
+		seen->tail = PAXOS_REPLAY_TORN;
+		break;
+	case PAXOS_RESTORE_CORRUPT:
+		inspect_damage(seen, restore->address, PAXOS_SECTOR_SIZE, restore->sequence, "%s",
+			       restore->at.damage);
+		inspect_outcome(seen, OUTCOME_FORGOTTEN, "%s", restore->at.damage);
+		break;
+	case PAXOS_RESTORE_UNREADABLE:
+		inspect_outcome(seen, OUTCOME_SUSPENDED,
+				"a required part of the journal cannot be read: %s",
+				restore->at.damage);
+		break;
+	case PAXOS_RESTORE_NEWER:
+		inspect_outcome(seen, OUTCOME_SUSPENDED, "%s", restore->at.damage);
+		break;
+	case PAXOS_RESTORE_FAILED:
+		inspect_damage(seen, restore->address, PAXOS_BLOCK_SIZE, 0,
+			       "the journal cannot be read: %s", strerror(-restore->error));
+		inspect_outcome(seen, OUTCOME_SUSPENDED, "the journal cannot be read: error %d",
+				-restore->error);
+		break;
 	}
-	if (paxos_restore_end(&reading->restore))
-		return true;
-	forget(reading, replay->offset, replay->sequence);
-	return false;
+	seen->bytes = restore->bytes;
+	return seen->tail != PAXOS_REPLAY_DAMAGED;
 }
 
 /* All was read: could the node run on it, and what would it lack? */
@@ -386,14 +251,14 @@ static void judge(struct reading *reading)
 	for (unsigned int i = 0; i < seen->faults; i++) {
 		struct fault *fault = &seen->fault[i];
 
-		fault->repaired = !paxos_replica_lost(reading->replica, fault->slot);
+		fault->repaired = !paxos_replica_lost(reading->restore.replica, fault->slot);
 		seen->lost += !fault->repaired;
 	}
 	seen->lost += seen->faults_more;
 	if (seen->now.state == PAXOS_SUPER_FORGOTTEN)
 		inspect_outcome(seen, OUTCOME_FORGOTTEN,
 				"this disk has lost durable state");
-	else if (!paxos_replica_start(reading->replica, 0))
+	else if (!paxos_replica_start(reading->restore.replica, 0))
 		inspect_outcome(seen, OUTCOME_SUSPENDED, "the journal is inconsistent");
 	else if (seen->lost)
 		inspect_outcome(seen, OUTCOME_REPAIR, "%llu corrupt values will be repaired from peers",
@@ -405,7 +270,7 @@ static void take_over(struct reading *reading)
 	struct inspection *seen = reading->seen;
 	struct paxos_view *view = zeroed(sizeof(*view));
 
-	paxos_replica_view(reading->replica, view);
+	paxos_replica_view(reading->restore.replica, view);
 	seen->state = view->state;
 	seen->voters = view->voters;
 	seen->is_voter = view->voter;
@@ -430,11 +295,9 @@ void inspect_journal(struct inspection *seen, inspect_record_fn *show)
 
 	begin_reading(&reading, seen, show);
 	paxos_restore_settings(seen->super, &node);
-	paxos_replica_init(reading.replica, &node);
+	paxos_replica_init(reading.restore.replica, &node);
 	seen->live = zeroed(seen->ring.size / PAXOS_BLOCK_SIZE / 8 + 1);
-	if (!paxos_restore_begin(&reading.restore, reading.replica, &seen->ring, seen->super))
-		forget(&reading, 0, 0);
-	else if (restore_table(&reading) && scan(&reading))
+	if (replay(&reading))
 		judge(&reading);
 	take_over(&reading);
 	end_reading(&reading);
