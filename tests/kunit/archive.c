@@ -12,9 +12,7 @@ void archive_make(struct lab *lab, struct node *node)
 	node->chosen = kvzalloc(size, GFP_KERNEL);
 	node->table = kvzalloc(sizeof(*node->table), GFP_KERNEL);
 	node->table_bytes = kvzalloc(PAXOS_TABLE_SIZE_MAX, GFP_KERNEL);
-	node->super_table = kvzalloc(PAXOS_TABLE_SIZE_MAX, GFP_KERNEL);
-	KUNIT_ASSERT_TRUE(lab->test, node->chosen && node->table && node->table_bytes &&
-			  node->super_table);
+	KUNIT_ASSERT_TRUE(lab->test, node->chosen && node->table && node->table_bytes);
 }
 
 void archive_free(struct node *node)
@@ -26,7 +24,6 @@ void archive_free(struct node *node)
 	kvfree(node->chosen);
 	kvfree(node->table);
 	kvfree(node->table_bytes);
-	kvfree(node->super_table);
 }
 
 void archive_keep(struct node *node, const struct paxos_chosen *chosen)
@@ -71,7 +68,8 @@ void archive_trimmed(struct node *node, u64 slot)
 
 	if (base->slot != slot)
 		return;
-	node->super_length = paxos_table_encode(base, node->super_table);
+	node->super_trim = slot;
+	node->super_table = node->table_place.offset;
 	node->start = node->table_place;
 	for (i = 0; i < LOG_MAX; i++)
 		if (node->chosen[i].slot <= slot) {
@@ -85,14 +83,12 @@ void archive_trimmed(struct node *node, u64 slot)
 			node->start = node->place[i];
 }
 
-/* Start: the table that the superblock names. */
-void archive_restore(struct lab *lab, struct node *node)
+/* Fill in the fields of the superblock that replay reads. */
+void archive_super(const struct node *node, struct paxos_super *super)
 {
-	if (!node->super_length)
-		return;
-	KUNIT_EXPECT_TRUE(lab->test, paxos_table_decode(node->table, node->super_table,
-							node->super_length));
-	KUNIT_EXPECT_TRUE(lab->test, paxos_replica_restore_table(node->replica, node->table));
+	paxos_super_trim(super, node->super_trim, node->super_table,
+			 node->start.sequence ? node->start.offset : node->ring.offset,
+			 node->start.sequence ?: 1);
 }
 
 /* The table at @slot, to node->table: as effects.h says.  False if it cannot be. */

@@ -523,27 +523,55 @@ void lab_fill_window(struct lab *lab, struct node *node, const struct paxos_repl
 	}
 }
 
-static void restore_batch(struct lab *lab, u8 which, const struct paxos_batch_view *view)
-{
-	struct node *node = &lab->node[which];
-	struct paxos_record record;
-	struct paxos_buf *buf;
-	u32 i;
+struct replaying {
+	struct paxos_restore restore;
+	struct paxos_super super;
+	struct lab *lab;
+	u64 trim;			/* in the last header */
+	u8 which;
+};
 
-	KUNIT_EXPECT_TRUE(lab->test, paxos_replica_restore(node->replica, &view->hard_state));
-	for (i = 0; i < view->records; i++) {
-		KUNIT_EXPECT_TRUE(lab->test, paxos_batch_record(view, i, NULL, &record));
-		buf = test_buf(record.entry.value.data,
-			       record.faulty ? 0 : record.entry.value.length);
-		if (!record.faulty) {
-			record.entry.value.buf = buf;
-			record.entry.value.data = buf->data;
-		}
-		KUNIT_EXPECT_TRUE(lab->test,
-				  paxos_replica_restore_record(node->replica, &record));
-		drain(lab, which);
-		paxos_buf_put(buf);
-	}
+static struct replaying *replaying_of(struct paxos_restore *restore)
+{
+	return (struct replaying *)restore;
+}
+
+static int read_window(struct paxos_restore *restore, u64 offset, const u8 **at)
+{
+	struct paxos_replay from = { .ring = restore->ring, .offset = offset };
+	struct lab *lab = replaying_of(restore)->lab;
+
+	lab_fill_window(lab, &lab->node[replaying_of(restore)->which], &from);
+	*at = lab->window;
+	return 0;
+}
+
+/* Replay takes the maximum of all headers, which would hide one that goes backwards. */
+static int check_header(struct paxos_restore *restore, struct paxos_batch_view *view,
+			const u8 *sectors)
+{
+	struct replaying *replaying = replaying_of(restore);
+	const struct paxos_hard_state *now = &view->hard_state;
+
+	KUNIT_EXPECT_TRUE(replaying->lab->test,
+			  now->promised >= restore->hard_state.promised &&
+			  now->ballot_used >= restore->hard_state.ballot_used &&
+			  now->trim >= replaying->trim);
+	replaying->trim = now->trim;
+	return 0;
+}
+
+static void own_value(struct paxos_value *value)
+{
+	if (!value->data)
+		return;
+	value->buf = test_buf(value->data, value->length);
+	value->data = value->buf->data;
+}
+
+static void absorb_replayed(struct paxos_restore *restore, const struct paxos_effects *fx)
+{
+	absorb(replaying_of(restore)->lab, replaying_of(restore)->which);
 }
 
 /* As the journal does: none is left of a torn write, lest the next be torn too. */
@@ -559,25 +587,33 @@ static void wipe_torn(struct node *node, u64 sequence)
 
 static void replay_journal(struct lab *lab, u8 which)
 {
+	static const struct paxos_restore_ops ops = {
+		.window = read_window,
+		.batch = check_header,
+		.own_value = own_value,
+		.delivered = absorb_replayed,
+	};
+	struct replaying *replaying = kvzalloc(sizeof(*replaying), GFP_KERNEL);
+	struct paxos_restore *restore = &replaying->restore;
 	struct node *node = &lab->node[which];
-	struct paxos_batch_view view;
-	struct paxos_replay replay;
 
-	archive_restore(lab, node);
-	paxos_replay_start(&replay, &node->ring, node->start.sequence ? node->start.offset :
-			   node->ring.offset, node->start.sequence ?: 1);
-	do {
-		lab_fill_window(lab, node, &replay);
-		node->replayed = paxos_replay_next(&replay, lab->window, lab->scratch, &view);
-		if (node->replayed == PAXOS_REPLAY_BATCH)
-			restore_batch(lab, which, &view);
-	} while (node->replayed == PAXOS_REPLAY_BATCH);
-	if (node->replayed == PAXOS_REPLAY_TORN)
-		wipe_torn(node, replay.sequence);
-	node->offset = replay.offset;
-	node->previous_crc = replay.previous_crc;
-	node->written = replay.sequence - 1;
-	paxos_batch_start(node->batch, replay.sequence);
+	replaying->lab = lab;
+	replaying->which = which;
+	restore->replica = node->replica;
+	restore->fx = node->fx;
+	restore->ring = &node->ring;
+	restore->scratch = lab->scratch;
+	restore->table = node->table;
+	archive_super(node, &replaying->super);
+	node->replayed = paxos_restore_run(restore, &replaying->super, &ops);
+	KUNIT_EXPECT_TRUE_MSG(lab->test, !restore->at.damage, "%s", restore->at.damage);
+	if (node->replayed == PAXOS_RESTORE_TORN)
+		wipe_torn(node, restore->at.sequence);
+	node->offset = restore->at.offset;
+	node->previous_crc = restore->at.previous_crc;
+	node->written = restore->at.sequence - 1;
+	paxos_batch_start(node->batch, restore->at.sequence);
+	kvfree(replaying);
 }
 
 static void node_settings(const struct lab *lab, const struct node *node,

@@ -14,6 +14,7 @@
 #include <kunit/test.h>
 #include <linux/mm.h>
 
+#include "../../kmod/core/restore.h"
 #include "../../kmod/core/state/state.h"
 
 enum { A, B, C, D, E, F, NODES_MAX };
@@ -69,14 +70,13 @@ struct node {
 	u64 offset;			/* of the next batch */
 	u32 previous_crc;
 	u64 writing, written;		/* LSNs */
-	enum paxos_replay_result replayed;
+	enum paxos_restore_result replayed;
 
 	/* archive.c */
 	struct paxos_item *chosen;	/* [LOG_MAX], as it was chosen */
 	struct paxos_table *table;	/* room to build one */
 	u8 *table_bytes;
-	u8 *super_table;		/* what the superblock names */
-	u32 super_length;
+	u64 super_trim, super_table;	/* the slot and the batch that the superblock names */
 	struct batch_place place[LOG_MAX];	/* of each slot's first record */
 	struct batch_place table_place, start;
 	u64 trimmed, skipped;		/* as the core told last */
@@ -177,7 +177,7 @@ void archive_free(struct node *node);
 void archive_keep(struct node *node, const struct paxos_chosen *chosen);
 void archive_place(struct node *node);
 void archive_trimmed(struct node *node, u64 slot);
-void archive_restore(struct lab *lab, struct node *node);
+void archive_super(const struct node *node, struct paxos_super *super);
 void archive_serve(struct lab *lab, u8 node, const struct paxos_serve *serve);
 
 /* Letters. */

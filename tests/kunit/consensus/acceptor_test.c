@@ -42,7 +42,7 @@ static void what_was_not_written_was_never_said(struct kunit *test)
 	lab_power_cut(lab, C);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, C, B, 0), 0);
 	lab_boot(lab, C);
-	KUNIT_EXPECT_EQ(test, lab->node[C].replayed, PAXOS_REPLAY_END);
+	KUNIT_EXPECT_EQ(test, lab->node[C].replayed, PAXOS_RESTORE_END);
 	KUNIT_EXPECT_EQ(test, lab->node[C].replica->acceptor.promised.value, 0ull);
 	KUNIT_EXPECT_EQ(test, accepted_ballot(lab, C, 1), 0ull);
 }

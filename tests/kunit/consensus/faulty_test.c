@@ -18,7 +18,7 @@ static void rot(struct lab *lab, u8 node, u64 slot)
 	lab_power_cut(lab, node);
 	KUNIT_ASSERT_TRUE(lab->test, lab_rot(lab, node, slot));
 	lab_boot(lab, node);
-	KUNIT_EXPECT_NE(lab->test, lab->node[node].replayed, PAXOS_REPLAY_DAMAGED);
+	KUNIT_EXPECT_NE(lab->test, lab->node[node].replayed, PAXOS_RESTORE_CORRUPT);
 }
 
 /* C has accepted "x" in slot 1 at 1.A, and lost it. */
@@ -326,7 +326,7 @@ static void an_accept_that_repairs_leaves_a_sound_journal(struct kunit *test)
 	lab_write(lab, C);
 	lab_power_cut(lab, C);
 	lab_boot(lab, C);
-	KUNIT_EXPECT_NE(test, lab->node[C].replayed, PAXOS_REPLAY_DAMAGED);
+	KUNIT_EXPECT_NE(test, lab->node[C].replayed, PAXOS_RESTORE_CORRUPT);
 	KUNIT_EXPECT_EQ(test, r->repair.count, 0);
 }
 

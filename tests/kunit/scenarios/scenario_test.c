@@ -78,7 +78,7 @@ static void a_torn_acceptance_was_never_acknowledged(struct kunit *test)
 	lab_torn_write(lab, B, 0x5);
 	KUNIT_EXPECT_EQ(test, lab_count(lab, B, A, PAXOS_ACCEPTED), 0);
 	lab_boot(lab, B);
-	KUNIT_EXPECT_EQ(test, lab->node[B].replayed, PAXOS_REPLAY_TORN);
+	KUNIT_EXPECT_EQ(test, lab->node[B].replayed, PAXOS_RESTORE_TORN);
 	KUNIT_EXPECT_STREQ(test, accepted_text(lab, B, 2), "-");
 	heal(lab);
 	KUNIT_EXPECT_EQ(test, log_find(lab, B, "x"), 1);
@@ -96,7 +96,7 @@ static void two_torn_writes_in_a_row_are_both_dropped(struct kunit *test)
 		say_accept(lab, B, A, ballot_of(1, B), 1, "x", 0);
 		lab_torn_write(lab, A, masks[i]);
 		lab_boot(lab, A);
-		KUNIT_EXPECT_EQ(test, lab->node[A].replayed, PAXOS_REPLAY_TORN);
+		KUNIT_EXPECT_EQ(test, lab->node[A].replayed, PAXOS_RESTORE_TORN);
 		KUNIT_EXPECT_EQ(test, lab->node[A].replica->acceptor.promised.value, 0ull);
 	}
 }

@@ -166,7 +166,7 @@ static void a_table_is_found_without_the_superblock(struct kunit *test)
 	lab_trim(lab, C, 3, 1);
 	lab_write(lab, C);
 	learn(lab, 6);
-	node->super_length = 0;
+	node->super_trim = 0;
 	node->start.sequence = 0;
 	node->trimmed = 0;
 	lab_boot(lab, C);
@@ -551,7 +551,7 @@ static void a_jump_is_replayed_from_the_journal(struct kunit *test)
 	pass(lab, A, C, PAXOS_TABLE);
 	say_accept(lab, A, C, ballot_of(90, A), 37, "y", 0);
 	lab_write(lab, C);
-	lab->node[C].super_length = 0;
+	lab->node[C].super_trim = 0;
 	lab->node[C].start.sequence = 0;
 	lab->node[C].skipped = 0;
 	lab_boot(lab, C);
