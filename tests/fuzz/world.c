@@ -4,6 +4,7 @@
  * codec.  What it says and delivers is looked at.
  */
 #include "world.h"
+#include "../../kmod/core/restore.h"
 
 #define FLUSHES_MAX	1000u		/* of one event; more: it would talk for ever */
 
@@ -255,66 +256,79 @@ void world_offer(struct world *w, struct paxos_event event)
 
 /* ---- start ---- */
 
-static bool restore_record(struct world *w, const struct paxos_record *from)
-{
-	struct paxos_record record = *from;
-	struct paxos_value *value = &record.entry.value;
-	bool good;
+struct replaying {
+	struct paxos_restore restore;
+	struct world *world;
+};
 
-	buf_own_value(value);
-	good = paxos_replica_restore_record(w->replica, &record);
-	flush(w);
-	paxos_buf_put(value->buf);
-	return good;
+static struct world *world_of(struct paxos_restore *restore)
+{
+	return ((struct replaying *)restore)->world;
 }
 
-static bool restore_batch(struct world *w, const struct paxos_batch_view *view)
+/* No batch is near the end of the ring, so the window never wraps. */
+static int read_window(struct paxos_restore *restore, u64 offset, const u8 **at)
 {
-	struct paxos_record record;
-	bool good = paxos_replica_restore(w->replica, &view->hard_state);
-	u32 i;
+	*at = world_of(restore)->device + (offset - restore->ring->offset);
+	return 0;
+}
 
-	for (i = 0; i < view->records && good; i++) {
-		good = paxos_batch_record(view, i, NULL, &record) && restore_record(w, &record);
-		if (!good && !w->rotten) {
-			fprintf(stderr, "record %u of batch %llu is refused: type %u slot %llu ballot %llx; delivered %llu, trimmed %llu\n",
-				i, (unsigned long long)view->sequence, record.type,
-				(unsigned long long)record.slot,
-				(unsigned long long)record.ballot,
-				(unsigned long long)w->replica->delivered,
-				(unsigned long long)w->replica->trim);
-			abort();
-		}
-	}
-	return good;
+/* Replay takes the maximum of all headers, which would hide one that goes backwards. */
+static int check_header(struct paxos_restore *restore, struct paxos_batch_view *view,
+			const u8 *sectors)
+{
+	const struct paxos_hard_state *before = &restore->hard_state, *now = &view->hard_state;
+
+	must(world_of(restore)->rotten ||
+	     (now->promised >= before->promised && now->ballot_used >= before->ballot_used &&
+	      now->trim >= before->trim));
+	return 0;
+}
+
+static void carry_out_replayed(struct paxos_restore *restore, const struct paxos_effects *fx)
+{
+	carry_out(world_of(restore));
 }
 
 /* False: it has forgotten, which it may only if something did rot. */
 static bool replay(struct world *w)
 {
-	enum paxos_replay_result result;
-	struct paxos_batch_view view;
-	struct paxos_replay state;
-	bool good = true;
+	static const struct paxos_restore_ops ops = {
+		.window = read_window,
+		.batch = check_header,
+		.own_value = buf_own_value,
+		.delivered = carry_out_replayed,
+	};
+	struct replaying replaying = {
+		.restore = {
+			.replica = w->replica, .fx = w->fx, .ring = &w->ring, .scratch = w->scratch,
+		},
+		.world = w,
+	};
+	const struct paxos_replay *at = &replaying.restore.at;
+	enum paxos_restore_result result;
+	static struct paxos_super super;
 	u32 i;
 
-	paxos_replay_start(&state, &w->ring, w->ring.offset, 1);
-	do {
-		/* No batch is that near to the ring's end. */
-		result = paxos_replay_next(&state, w->device + (state.offset - w->ring.offset),
-					   w->scratch, &view);
-		good = result == PAXOS_REPLAY_BATCH && restore_batch(w, &view);
-	} while (good);
-	w->offset = state.offset;
-	w->crc = state.previous_crc;
-	w->sequence = state.sequence;
+	paxos_super_trim(&super, 0, 0, w->ring.offset, 1);
+	result = paxos_restore_run(&replaying.restore, &super, &ops);
+	w->offset = at->offset;
+	w->crc = at->previous_crc;
+	w->sequence = at->sequence;
 	paxos_batch_start(w->batch, w->sequence);
 	/* None is left of a torn write. */
 	i = w->offset - w->ring.offset;
-	if (result == PAXOS_REPLAY_TORN)
+	if (result == PAXOS_RESTORE_TORN)
 		memcpy(w->device + i, w->blank + i, PAXOS_BATCH_MAX);
-	must(w->rotten || result == PAXOS_REPLAY_END || result == PAXOS_REPLAY_TORN);
-	return result == PAXOS_REPLAY_END || result == PAXOS_REPLAY_TORN;
+	if (result == PAXOS_RESTORE_END || result == PAXOS_RESTORE_TORN)
+		return true;
+	if (!w->rotten) {
+		fprintf(stderr, "batch %llu is refused after %llu records: %s\n",
+			(unsigned long long)replaying.restore.sequence,
+			(unsigned long long)replaying.restore.records, at->damage);
+		abort();
+	}
+	return false;
 }
 
 void world_start(struct world *w)
