@@ -26,7 +26,7 @@
  * Record why replay failed; @reason is a message for the administrator.  The node has lost durable
  * state (rule 7), unless @restore->newer or @restore->at.unreadable is set.  Always returns false.
  */
-bool paxos_restore_damaged(struct paxos_restore *restore, const char *reason)
+static bool note_damage(struct paxos_restore *restore, const char *reason)
 {
 	restore->at.damage = reason;
 	return false;
@@ -68,19 +68,20 @@ void paxos_restore_settings(const struct paxos_super *super, struct paxos_settin
 	}
 }
 
-/* Begin replay at the position that @super records.  @replica must be initialized. */
-bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *replica,
-			 const struct paxos_ring *ring, const struct paxos_super *super)
+/* Begin replay at the position that the superblock records. */
+static bool begin_replay(struct paxos_restore *restore)
 {
-	restore->replica = replica;
+	const struct paxos_super *super = restore->super;
+
 	restore->hard_state.promised = le64_to_cpu(super->promised);
 	restore->hard_state.trim = le64_to_cpu(super->trim);
 	restore->base = le64_to_cpu(super->trim);
 	restore->highest = le64_to_cpu(super->trim);
-	paxos_replay_start(&restore->at, ring, le64_to_cpu(super->start_offset),
+	paxos_replay_start(&restore->at, restore->ring, le64_to_cpu(super->start_offset),
 			   le64_to_cpu(super->start_sequence));
-	return paxos_replica_restore(replica, &restore->hard_state) ||
-	       paxos_restore_damaged(restore, "the superblock's promise is invalid");
+	restore->at.rebuild = restore->rebuild;
+	return paxos_replica_restore(restore->replica, &restore->hard_state) ||
+	       note_damage(restore, "the superblock's promise is invalid");
 }
 
 /* Find the record of the table at @slot in the batch @view. */
@@ -97,12 +98,13 @@ static bool find_table(const struct paxos_batch_view *view, u64 slot, struct pax
 
 /*
  * Restore the table at the trim point.  @view is the batch that the superblock points to, or NULL
- * if that was unreadable.  The record is decoded into @table.  Replay reaches the same batch later,
- * which proves that it belongs to this journal.
+ * if that was unreadable.  Replay reaches the same batch later, which proves that it belongs to
+ * this journal.
  */
-bool paxos_restore_table(struct paxos_restore *restore, const struct paxos_super *super,
-			 const struct paxos_batch_view *view, struct paxos_table *table)
+static bool load_table(struct paxos_restore *restore, const struct paxos_batch_view *view)
 {
+	const struct paxos_super *super = restore->super;
+	struct paxos_table *table = restore->table;
 	u64 trim = le64_to_cpu(super->trim);
 	struct paxos_record record;
 
@@ -110,7 +112,7 @@ bool paxos_restore_table(struct paxos_restore *restore, const struct paxos_super
 	    !find_table(view, trim, &record) ||
 	    !paxos_table_decode(table, record.entry.value.data, record.entry.value.length) ||
 	    table->slot != trim || !paxos_replica_restore_table(restore->replica, table))
-		return paxos_restore_damaged(restore, "the table at the trim point is lost");
+		return note_damage(restore, "the table at the trim point is lost");
 	restore->table_sequence = view->sequence;
 	restore->at.trim = trim;
 	return true;
@@ -127,23 +129,21 @@ static bool types_known(const struct paxos_batch_view *view)
 }
 
 /* Restore the hard state from the header of the next batch. */
-bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch_view *view)
+static bool restore_header(struct paxos_restore *restore, const struct paxos_batch_view *view)
 {
 	struct paxos_hard_state *hard_state = &restore->hard_state;
 
 	/* The header checksum is valid, so an unknown type means a newer writer, not a loss. */
 	restore->newer = !types_known(view);
 	if (restore->newer)
-		return paxos_restore_damaged(restore,
-					     "a newer module wrote the journal; use that version");
+		return note_damage(restore, "a newer module wrote the journal; use that version");
 	/* The superblock's promise may be newer than the batch's. */
 	hard_state->promised = port_max(hard_state->promised, view->hard_state.promised);
 	hard_state->ballot_used = port_max(hard_state->ballot_used, view->hard_state.ballot_used);
 	hard_state->trim = port_max(hard_state->trim, view->hard_state.trim);
 	hard_state->incarnation = view->hard_state.incarnation;
 	return paxos_replica_restore(restore->replica, hard_state) ||
-	       paxos_restore_damaged(restore,
-				     "a batch has a lower promise than an earlier batch");
+	       note_damage(restore, "a batch has a lower promise than an earlier batch");
 }
 
 /* Is the slot of @record within the journal's capacity?  Updates @base and @highest. */
@@ -164,21 +164,19 @@ static bool slot_in_range(struct paxos_restore *restore, const struct paxos_reco
 }
 
 /* Restore one record of the current batch.  Call this for each record in order. */
-bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_record *record)
+static bool apply_record(struct paxos_restore *restore, const struct paxos_record *record)
 {
 	if (!slot_in_range(restore, record))
-		return paxos_restore_damaged(restore,
-					     "a record's slot is beyond the journal's capacity");
+		return note_damage(restore, "a record's slot is beyond the journal's capacity");
 	return paxos_replica_restore_record(restore->replica, record) ||
-	       paxos_restore_damaged(restore, "a record contradicts earlier records");
+	       note_damage(restore, "a record contradicts earlier records");
 }
 
 /* Finish replay, which must have passed the batch with the table at the trim point. */
-bool paxos_restore_end(struct paxos_restore *restore)
+static bool end_replay(struct paxos_restore *restore)
 {
 	return restore->at.sequence > restore->table_sequence ||
-	       paxos_restore_damaged(restore,
-				     "the journal ends before the table at the trim point");
+	       note_damage(restore, "the journal ends before the table at the trim point");
 }
 
 /* Record the result of an operation.  Returns true if it succeeded. */
@@ -210,13 +208,15 @@ static bool deliver_slots(struct paxos_restore *restore)
 static bool restore_record(struct paxos_restore *restore, const struct paxos_batch_view *view,
 			   const struct paxos_record *record)
 {
-	bool consistent = paxos_restore_record(restore, record);
+	bool consistent = apply_record(restore, record);
 
 	if (restore->ops->record &&
 	    !succeeded(restore, restore->ops->record(restore, view, record, consistent)))
 		return false;
-	return consistent &&
-	       (deliver_slots(restore) || paxos_restore_damaged(restore, PAXOS_DAMAGE_VALUES));
+	if (!consistent)
+		return false;
+	return deliver_slots(restore) ||
+	       note_damage(restore, "more values are lost than can be repaired");
 }
 
 static bool restore_records(struct paxos_restore *restore, const struct paxos_batch_view *view)
@@ -227,7 +227,7 @@ static bool restore_records(struct paxos_restore *restore, const struct paxos_ba
 
 	for (i = 0; i < view->records; i++) {
 		if (!paxos_batch_record(view, i, restore->values, &record))
-			return paxos_restore_damaged(restore, PAXOS_DAMAGE_MALFORMED);
+			return note_damage(restore, "a record is malformed");
 		if (restore->ops->own_value)
 			restore->ops->own_value(&record.entry.value);
 		good = restore_record(restore, view, &record);
@@ -247,7 +247,7 @@ static bool restore_batch(struct paxos_restore *restore, struct paxos_batch_view
 
 	if (restore->ops->batch && !succeeded(restore, restore->ops->batch(restore, view, sectors)))
 		return false;
-	good = paxos_restore_batch(restore, view);
+	good = restore_header(restore, view);
 	if (good) {
 		good = restore_records(restore, view);
 		restore->batches++;
@@ -280,7 +280,7 @@ static bool restore_table(struct paxos_restore *restore)
 	else
 		parsed = paxos_batch_parse(restore->ring, at, span, address, restore->scratch,
 					   &view);
-	if (!paxos_restore_table(restore, restore->super, parsed ? &view : NULL, restore->table)) {
+	if (!load_table(restore, parsed ? &view : NULL)) {
 		restore->at.unreadable = (rebuild && rebuild->unreadable) ||
 					 paxos_sectors_unreadable(at, span);
 		return false;
@@ -337,7 +337,7 @@ static bool scan_journal(struct paxos_restore *restore, enum paxos_replay_result
 			ops->batch_done(restore, &view, repaired);
 	}
 	restore->tail = at;
-	return paxos_restore_end(restore);
+	return end_replay(restore);
 }
 
 /**
@@ -355,13 +355,11 @@ enum paxos_restore_result paxos_restore_run(struct paxos_restore *restore,
 					    const struct paxos_super *super,
 					    const struct paxos_restore_ops *ops)
 {
-	bool begun = paxos_restore_begin(restore, restore->replica, restore->ring, super);
 	enum paxos_replay_result result;
 
 	restore->ops = ops;
 	restore->super = super;
-	restore->at.rebuild = restore->rebuild;
-	if (begun && restore_table(restore) && scan_journal(restore, &result))
+	if (begin_replay(restore) && restore_table(restore) && scan_journal(restore, &result))
 		return result == PAXOS_REPLAY_TORN ? PAXOS_RESTORE_TORN : PAXOS_RESTORE_END;
 	if (restore->error)
 		return PAXOS_RESTORE_FAILED;

@@ -9,10 +9,6 @@
 /* The most slots that a journal retains.  The caller indexes their positions on the device. */
 #define PAXOS_LOG_SLOTS_MAX	(4u << 20)
 
-/* Arguments of paxos_restore_damaged(), for corruption that the caller detects itself. */
-#define PAXOS_DAMAGE_MALFORMED	"a record is malformed"
-#define PAXOS_DAMAGE_VALUES	"more values are lost than can be repaired"
-
 struct paxos_restore;
 
 enum paxos_restore_result {
@@ -95,15 +91,7 @@ void paxos_restore_settings(const struct paxos_super *super, struct paxos_settin
 enum paxos_restore_result paxos_restore_run(struct paxos_restore *restore,
 					    const struct paxos_super *super,
 					    const struct paxos_restore_ops *ops);
-bool paxos_restore_begin(struct paxos_restore *restore, struct paxos_replica *replica,
-			 const struct paxos_ring *ring, const struct paxos_super *super);
-bool paxos_restore_table(struct paxos_restore *restore, const struct paxos_super *super,
-			 const struct paxos_batch_view *view, struct paxos_table *table);
-bool paxos_restore_batch(struct paxos_restore *restore, const struct paxos_batch_view *view);
-bool paxos_restore_record(struct paxos_restore *restore, const struct paxos_record *record);
-bool paxos_restore_end(struct paxos_restore *restore);
 bool paxos_restore_slot(struct paxos_table *table, const struct paxos_entry *entry);
-bool paxos_restore_damaged(struct paxos_restore *restore, const char *reason);
 
 u64 paxos_ring_slots(const struct paxos_ring *ring);
 
