@@ -215,6 +215,10 @@ static bool restore_record(struct paxos_restore *restore, const struct paxos_bat
 		return false;
 	if (!consistent)
 		return false;
+	if (record->type == PAXOS_RECORD_TABLE) {
+		restore->newest_table = record->slot;
+		restore->newest_table_address = view->address;
+	}
 	return deliver_slots(restore) ||
 	       note_damage(restore, "more values are lost than can be repaired");
 }

@@ -78,6 +78,7 @@ struct paxos_restore {
 	/* Merged from the superblock and the batch headers that were read so far. */
 	struct paxos_hard_state hard_state;
 	bool newer;			/* the failure is an unknown record type, not corruption */
+	u64 newest_table, newest_table_address;	/* slot and batch of the last TABLE record */
 	u64 table_sequence;		/* batch that holds the table at the trim point; 0: none */
 	/*
 	 * @base: the slot from which the journal's capacity is counted.  This is the trim point,

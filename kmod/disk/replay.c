@@ -4,11 +4,7 @@
  *
  * core/restore.c runs the replay (disk/README.md, "Starting").  This file gives it the ring, which
  * ahead.c reads ahead, indexes each record, and adds each slot that the replica delivers to the
- * log.
- *
- * A write that failed can stay readable in a cache, and no flush makes it durable.  Before the node
- * writes or sends anything new, replay therefore rewrites every place that the last writes before
- * this start can have touched (make_durable()).
+ * log.  It then does the writes that core/settle.c asks for.
  *
  * Corruption is recorded in the superblocks before any other write, with two exceptions.  If part
  * of the journal was unreadable, the data may return when the disk recovers.  If a newer module
@@ -27,6 +23,7 @@
 #include <linux/vmalloc.h>
 
 #include "../buf.h"
+#include "../core/settle.h"
 #include "ahead.h"
 #include "log.h"
 #include "private.h"
@@ -230,196 +227,91 @@ static int handle_damage(struct replay *replay, enum paxos_restore_result result
 	return -EUCLEAN;
 }
 
-/* Does the block at @address have only valid stamps of batch @sequence and earlier ones? */
-static bool block_is_intact(const struct paxos_ring *ring, const u8 *block, u64 address,
-			    u64 sequence)
+static int rewrite_supers(struct paxos_restore *restore)
 {
-	const struct paxos_sector *sector = (const struct paxos_sector *)block;
-	enum paxos_stamp stamp;
-	u32 i;
+	struct paxos_journal *journal = replay_of(restore)->journal;
 
-	for (i = 0; i < PAXOS_BLOCK_SECTORS; i++, address += PAXOS_SECTOR_SIZE) {
-		stamp = paxos_sector_check(&sector[i], ring, sequence, address);
-		if (stamp != PAXOS_STAMP_OURS && stamp != PAXOS_STAMP_OLDER)
-			return false;
-	}
-	return true;
+	if (journal->supers.stale)
+		pr_notice("%s: repairing superblock copies (mask 0x%x)\n", journal->path,
+			  journal->supers.stale);
+	return paxos_supers_rewrite(&journal->supers);
 }
 
-/*
- * Write @data to @address, except for the blocks that are damaged in @found, which was read from
- * there.  Those are not cached writes, and a later read may find them intact.
- */
-static int overwrite_intact(struct replay *replay, u64 address, const u8 *found, u8 *data,
-			    u32 bytes)
+static void report_tail(struct paxos_restore *restore, u64 address, int err)
 {
-	struct paxos_journal *journal = replay->journal;
-	u32 from = 0, at;
-	int err = 0;
-
-	for (at = 0; at <= bytes && !err; at += PAXOS_BLOCK_SIZE) {
-		if (at < bytes && block_is_intact(&journal->ring, found + at, address + at,
-						  replay->restore.at.sequence))
-			continue;
-		if (at > from)
-			err = paxos_device_write(&journal->device, address + from, data + from,
-						 at - from, REQ_FUA);
-		from = at + PAXOS_BLOCK_SIZE;
-	}
-	return err;
+	pr_warn("%s: unreadable block at byte %llu, after the end of the journal: %s\n",
+		replay_of(restore)->journal->path, address,
+		err ? "cannot rewrite it" : "rewritten");
 }
 
-/*
- * Erase the place of the next batch.  A torn batch there has the same sequence number.  If the next
- * write were torn too, the remains of both could look like one complete but corrupt batch.  A place
- * that does not look @torn may have been erased only in a cache.  The free space may be shorter
- * than a large batch.
- */
-static int erase_next(struct replay *replay, bool torn)
+static int reread_last(struct paxos_restore *restore, u8 *sectors, struct paxos_batch_view *view)
 {
-	struct paxos_journal *journal = replay->journal;
-	struct paxos_sector *sector = journal->large.memory;
-	u32 bytes = paxos_ring_span(&journal->ring, journal->address), i;
-
-	bytes = min_t(u64, bytes, journal->ring.size - paxos_journal_used(journal));
-	memset(sector, 0, bytes);
-	for (i = 0; i < bytes / PAXOS_SECTOR_SIZE; i++)
-		paxos_sector_seal(&sector[i], &journal->ring, 0,
-				  journal->address + i * PAXOS_SECTOR_SIZE,
-				  PAXOS_SECTOR_EMPTY_CSUM);
-	if (!torn && replay->restore.at.unreadable)
-		return overwrite_intact(replay, journal->address, replay->restore.tail,
-					(u8 *)sector, bytes);
-	return paxos_device_write(&journal->device, journal->address, sector, bytes, REQ_FUA);
-}
-
-/*
- * Rewrite the unreadable blocks after the end of the journal.  They are harmless at this point,
- * but a later recovery whose journal ends just before one could not tell whether it held a batch.
- * If the write does not repair a block, the journal fails when it reaches that block.
- */
-static void repair_tail(struct replay *replay)
-{
-	struct paxos_journal *journal = replay->journal;
-	struct paxos_sector *sector = journal->large.memory;
-	const struct paxos_replay *at = &replay->restore.at;
-	u32 block, i;
-	u64 address;
-	int err;
-
-	for (block = 0; block < paxos_ring_window(&journal->ring) / PAXOS_BLOCK_SIZE; block++) {
-		address = paxos_replay_address(at, block * PAXOS_BLOCK_SECTORS);
-		if (!at->first && address == at->start)
-			break;
-		if (!paxos_sectors_unreadable(replay->restore.tail + block * PAXOS_BLOCK_SIZE,
-					      PAXOS_BLOCK_SIZE))
-			continue;
-		memset(sector, 0, PAXOS_BLOCK_SIZE);
-		for (i = 0; i < PAXOS_BLOCK_SECTORS; i++)
-			paxos_sector_stamp(&sector[i], &journal->ring, 0,
-					   address + i * PAXOS_SECTOR_SIZE);
-		err = paxos_device_write(&journal->device, address, sector, PAXOS_BLOCK_SIZE,
-					 REQ_FUA);
-		pr_warn("%s: unreadable block at byte %llu, after the end of the journal: %s\n",
-			journal->path, address, err ? "cannot rewrite it" : "rewritten");
-	}
-}
-
-/*
- * True if the table should be rewritten at the end of the journal.  Restarts and elections in an
- * idle group use space that no trim reclaims, because there is no slot above the trim point.
- * Replay cannot begin after the table, so only a new copy of the table frees that space.
- */
-static bool table_needs_rewrite(struct replay *replay)
-{
-	struct paxos_journal *journal = replay->journal;
-	const struct paxos_mark *table = &journal->marks.table;
-	u64 trim = le64_to_cpu(journal->supers.now.trim);
-
-	return trim && table->before == trim &&
-	       journal->archive.highest <= table->before &&
-	       paxos_ring_distance(&journal->ring, table->address, journal->address) >=
-		       PAXOS_RING_IDLE &&
-	       journal->ring.size - paxos_journal_used(journal) >= 2 * PAXOS_BATCH_MAX;
-}
-
-/*
- * Write the last batch again in place, and compute its parity for the next one.  The bytes are the
- * same, so a torn write changes nothing in a batch that was durable, and any other was never
- * acknowledged.  Earlier batches are durable, because each write began after the previous one.
- */
-static int rewrite_last(struct replay *replay)
-{
-	struct paxos_journal *journal = replay->journal;
-	struct paxos_stream *stream = &journal->archive.stream[0];
-	u64 address = replay->restore.at.previous;
+	struct paxos_stream *stream = &replay_of(restore)->journal->archive.stream[0];
 	int err;
 
 	mutex_lock(&stream->lock);
-	err = paxos_stream_load(stream, address, true);
+	err = paxos_stream_load(stream, restore->at.previous, true);
 	/* The cache has dropped the batch since it was replayed.  Another start will succeed. */
-	if (err == -EUCLEAN || (!err && stream->view->crc != journal->previous_crc))
+	if (err == -EUCLEAN || (!err && stream->view->crc != restore->at.previous_crc))
 		err = -EIO;
 	if (!err) {
-		paxos_parity_compute(&journal->parity, stream->raw, stream->view->contents);
-		err = overwrite_intact(replay, address, stream->raw, stream->raw,
-				       stream->view->sectors * PAXOS_SECTOR_SIZE);
+		*view = *stream->view;
+		memcpy(sectors, stream->raw, view->sectors * PAXOS_SECTOR_SIZE);
 	}
 	mutex_unlock(&stream->lock);
 	return err;
 }
 
-/*
- * Append a batch with the parity of the last one, and with the table if that is due.  A journal
- * that is low goes without the parity, so that a crash loop cannot fill it.
- */
-static int append_first(struct replay *replay)
+static int append_batch(struct paxos_restore *restore)
 {
-	struct paxos_journal *journal = replay->journal;
+	struct paxos_journal *journal = replay_of(restore)->journal;
+	struct paxos_flight *flight = &journal->flight;
 	struct paxos_hard_state hard_state;
 	int err;
 
-	if (table_needs_rewrite(replay))
-		paxos_replica_rewrite_base(replay->restore.replica, replay->restore.fx);
-	else if (paxos_journal_low(journal))
-		return 0;
-	paxos_replica_hard_state(replay->restore.replica, &hard_state);
-	err = paxos_flight_prepare(journal, replay->restore.fx->batch, &hard_state) ?:
-	      paxos_device_write(&journal->device, journal->flight.address, journal->flight.data,
-				 journal->flight.bytes, REQ_FUA);
+	WRITE_ONCE(journal->next_sequence, restore->at.sequence);
+	paxos_replica_hard_state(restore->replica, &hard_state);
+	err = paxos_flight_prepare(journal, restore->fx->batch, &hard_state) ?:
+	      write_ring(restore, flight->address, flight->data, flight->bytes);
 	if (!err)
 		paxos_flight_complete(journal);
 	return err;
 }
 
+static const struct paxos_settle_ops settle_ops = {
+	.rewrite_supers = rewrite_supers,
+	.reread_last = reread_last,
+	.append = append_batch,
+	.tail_rewritten = report_tail,
+};
+
 /* Make everything that was read durable, and prepare the journal for writing. */
 static int make_durable(struct replay *replay, bool torn)
 {
+	struct paxos_restore *restore = &replay->restore;
 	struct paxos_journal *journal = replay->journal;
+	struct paxos_settle settle = {
+		.ops = &settle_ops,
+		.torn = torn,
+		.idle_bytes = PAXOS_RING_IDLE,
+		.buffer = journal->large.memory,
+		.parity = &journal->parity,
+	};
 	int err;
 
-	WRITE_ONCE(journal->taken, replay->restore.bytes);
-	journal->address = replay->restore.at.offset;
-	journal->previous_crc = replay->restore.at.previous_crc;
-	paxos_batch_start(replay->restore.fx->batch, replay->restore.at.sequence);
-	if (journal->supers.stale)
-		pr_notice("%s: repairing superblock copies (mask 0x%x)\n", journal->path,
-			  journal->supers.stale);
-	/* The superblocks come first, because they determine which space is free. */
-	err = paxos_supers_rewrite(&journal->supers) ?: erase_next(replay, torn);
+	WRITE_ONCE(journal->taken, restore->bytes);
+	journal->address = restore->at.offset;
+	journal->previous_crc = restore->at.previous_crc;
+	settle.low = paxos_journal_low(journal);
+	err = paxos_restore_settle(restore, &settle);
 	if (err)
 		return err;
-	if (replay->restore.at.unreadable)
-		repair_tail(replay);
-	WRITE_ONCE(journal->next_sequence, replay->restore.at.sequence);
-	if (!replay->restore.batches)
-		return 0;
-	err = rewrite_last(replay) ?: append_first(replay);
-	if (!err) {
+	WRITE_ONCE(journal->next_sequence, restore->fx->batch->sequence);
+	if (restore->batches) {
 		/* Pairs with paxos_journal_durable(), as in paxos_flight_complete(). */
 		smp_store_release(&journal->durable, journal->next_sequence - 1);
 	}
-	return err;
+	return 0;
 }
 
 static int run_replay(struct replay *replay)
