@@ -202,7 +202,7 @@ enum paxos_super_result disk_read_super(struct disk *disk)
 }
 
 /*
- * disk->draft to all copies, one at a time, each behind a flush.  False: the power
+ * disk->draft to all copies, one at a time, each durably.  False: the power
  * failed meanwhile, and any of them may hold it.
  */
 bool disk_commit(struct node *node)
@@ -212,7 +212,6 @@ bool disk_commit(struct node *node)
 	u32 last = sim->faults && !sim->fragile ? sim_below(sim, 32) : ~0u, i;
 
 	disk->draft.sequence = cpu_to_le64(le64_to_cpu(disk->super.sequence) + 1);
-	disk->cached_bytes = 0;
 	for (i = 0; i < PAXOS_SUPER_COPIES; i++)
 		if (disk->stale >> i & 1)
 			write_copy(disk, &disk->super, i);
@@ -415,26 +414,6 @@ bool disk_new_life(struct node *node)
 	return commit_start(node, keep);
 }
 
-/*
- * Starts and elections have taken room, and no slot stands above the trim point: is the
- * table worth being written once more?  Far sooner here than in the kernel, or it never
- * came to that (PAXOS_RING_IDLE).
- */
-bool disk_table_lags(const struct node *node)
-{
-	const struct disk *disk = &node->disk;
-	u32 table = newest_table(disk), i;
-
-	if (!node->trimmed || !table || disk->laid[table - 1].table != node->trimmed)
-		return false;
-	for (i = 0; i < disk->laids; i++)
-		if (disk->laid[i].highest > node->trimmed)
-			return false;
-	return ring_distance(disk, disk->laid[table - 1].address, disk->address) >=
-		       2 * PAXOS_BLOCK_SIZE &&
-	       disk->ring.size - disk->used >= 2 * PAXOS_BATCH_MAX;
-}
-
 /* Would it be worth beginning anew?  Sooner than in the kernel, too (PAXOS_RING_RENEW). */
 bool disk_is_stale(const struct disk *disk)
 {
@@ -573,8 +552,6 @@ void disk_end(struct node *node)
 
 	flight->busy = false;
 	disk->ended = true;
-	/* The first write of a start begins with a flush, and later ones come after it. */
-	disk->cached_bytes = 0;
 	if (node->sim->faults && !node->sim->fragile &&
 	    sim_chance(node->sim, node->sim->config.error_ppm)) {
 		tear(node->sim, disk);
@@ -592,8 +569,8 @@ void disk_end(struct node *node)
 }
 
 /*
- * Of a write in flight any sectors have landed, for good or in a cache that
- * forgets them when the power fails before the next flush.
+ * Of a write in flight any sectors have landed, but only in a cache.  No flush makes them
+ * durable, and any later crash may lose them, until they are written again.
  */
 void disk_crash(struct node *node)
 {
@@ -601,7 +578,6 @@ void disk_crash(struct node *node)
 	struct flight *flight = disk->flight;
 
 	if (disk->cached_bytes && sim_below(node->sim, 2)) {
-		/* The write that begins with a flush has not come to its data. */
 		fault_did(FAULT_UNFLUSHED);
 		memcpy(disk->image + disk->cached_address, disk->cached, disk->cached_bytes);
 		/* The start may have found a whole batch there. */
@@ -622,26 +598,44 @@ void disk_crash(struct node *node)
 	disk->error = false;
 }
 
-/*
- * Sectors of a torn batch @sequence at @address become blank, after a flush;
- * false if the power failed before all of them were.
- */
-bool disk_wipe(struct node *node, u64 address, u64 sequence)
+static bool cache_is_clean(const struct disk *disk)
+{
+	return !memcmp(disk->cached, disk->image + disk->cached_address, disk->cached_bytes);
+}
+
+/* A durable write of a start.  False if the power failed, and only some sectors have landed. */
+bool disk_write(struct node *node, u64 address, const u8 *data, u32 bytes)
+{
+	bool fails = node->sim->faults && !node->sim->fragile && !sim_below(node->sim, 16);
+	struct disk *disk = &node->disk;
+	u64 end = address + bytes;
+
+	if (address < disk->ring.offset || end > disk->ring.offset + disk->ring.size)
+		sim_fail(node->sim, "replay: n%u writes outside its ring", node->id);
+	disk_touch(disk, address, bytes);
+	for (; address < end; address += PAXOS_SECTOR_SIZE, data += PAXOS_SECTOR_SIZE) {
+		if (fails && sim_below(node->sim, 2))
+			continue;
+		memcpy(disk->image + address, data, PAXOS_SECTOR_SIZE);
+		if (address - disk->cached_address < disk->cached_bytes)
+			memcpy(disk->cached + (address - disk->cached_address), data,
+			       PAXOS_SECTOR_SIZE);
+	}
+	if (cache_is_clean(disk))
+		disk->cached_bytes = 0;
+	if (fails)
+		fault_did(FAULT_TORN_START);
+	return !fails;
+}
+
+/* A start has rewritten what it relies on.  Only a damaged block may still differ in the cache. */
+void disk_settled(struct node *node)
 {
 	struct disk *disk = &node->disk;
-	const struct paxos_sector *sector;
-	bool fails = node->sim->faults && !node->sim->fragile && !sim_below(node->sim, 8);
-	u32 i;
 
+	if (!disk->harmed && !cache_is_clean(disk))
+		sim_fail(node->sim, "rule 1: n%u starts on data that is only in a cache", node->id);
 	disk->cached_bytes = 0;
-	disk_touch(disk, address, PAXOS_BATCH_MAX);
-	for (i = 0; i < PAXOS_BATCH_SECTORS; i++, address += PAXOS_SECTOR_SIZE) {
-		sector = (const struct paxos_sector *)(disk->image + address);
-		if (le64_to_cpu(sector->sequence) == sequence &&
-		    !(fails && sim_below(node->sim, 2)))
-			disk_blank(disk, address);
-	}
-	return !fails;
 }
 
 /* In words, for the trace. */

@@ -237,6 +237,7 @@ extern struct limits limits;
 	F(TWIN,		"duplicate node ids")		\
 	F(WRAP,		"rings wrapped")		\
 	F(TORN,		"writes torn")			\
+	F(TORN_START,	"writes of a start torn")	\
 	F(UNFLUSHED,	"lost from a cache")		\
 	F(WRITE_ERROR,	"write errors")			\
 	F(STALLED,	"writes stalled")		\
@@ -510,12 +511,12 @@ bool disk_is_entry(const struct paxos_record *record);
 void disk_laid(struct disk *disk, const struct laid *laid);
 void disk_trim(struct node *node, u64 slot);
 bool disk_new_life(struct node *node);
-bool disk_table_lags(const struct node *node);
 bool disk_is_stale(const struct disk *disk);
 void disk_begin(struct node *node, const struct paxos_hard_state *vow);
 void disk_end(struct node *node);
 void disk_crash(struct node *node);
-bool disk_wipe(struct node *node, u64 address, u64 sequence);
+bool disk_write(struct node *node, u64 address, const u8 *data, u32 bytes);
+void disk_settled(struct node *node);
 bool disk_worth(const struct disk *disk, u64 slot, bool all);
 const char *disk_state(const struct disk *disk);
 

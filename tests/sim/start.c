@@ -1,20 +1,25 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Start of a node: its journal is replayed by the kernel's code (kmod/core/restore.c),
- * the remains of a torn batch are wiped, a batch with the last one's parity is appended,
- * and only when that is durable the node says its first word.
+ * Start of a node: the kernel's code replays its journal (kmod/core/restore.c) and decides what is
+ * written afterwards (kmod/core/settle.c).  The power may fail during any of those writes.  The
+ * node sends its first message only when all are durable.
  */
 #include "sim.h"
+#include "../../kmod/core/settle.h"
+
+#define POWER_FAILED	(-1)
 
 struct replaying {
 	struct node *node;
 	struct paxos_restore restore;
 	struct laid laid;		/* the batch that is being restored; no bytes: none */
 	const struct paxos_record *record;	/* whose slots are being delivered */
+	bool off;			/* the power has failed */
 };
 
 static u8 wrapped[PAXOS_REPLAY_WINDOW] __attribute__((aligned(8)));
 static u8 scratch[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
+static u8 buffer[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
 
 static void init_replica(struct node *node)
 {
@@ -47,7 +52,7 @@ static struct replaying *replaying_of(struct paxos_restore *restore)
 static int read_window(struct paxos_restore *restore, u64 offset, const u8 **at)
 {
 	*at = disk_window(&replaying_of(restore)->node->disk, offset, wrapped);
-	return 0;
+	return replaying_of(restore)->off ? POWER_FAILED : 0;
 }
 
 static int begin_batch(struct paxos_restore *restore, struct paxos_batch_view *view,
@@ -95,8 +100,10 @@ static void deliver(struct paxos_restore *restore, const struct paxos_effects *f
 
 static int write_ring(struct paxos_restore *restore, u64 offset, u8 *data, u32 bytes)
 {
-	memcpy(replaying_of(restore)->node->disk.image + offset, data, bytes);
-	return 0;
+	struct replaying *replaying = replaying_of(restore);
+
+	replaying->off = replaying->off || !disk_write(replaying->node, offset, data, bytes);
+	return replaying->off ? POWER_FAILED : 0;
 }
 
 static void end_batch(struct paxos_restore *restore, const struct paxos_batch_view *view,
@@ -138,37 +145,40 @@ static enum paxos_restore_result replay(struct replaying *replaying)
 	return result;
 }
 
-/* Parse the last batch again.  Returns its sectors. */
-static const u8 *read_last(struct replaying *replaying, struct paxos_batch_view *view)
+static int rewrite_supers(struct paxos_restore *restore)
 {
-	struct node *node = replaying->node;
-	const u8 *window = disk_window(&node->disk, replaying->restore.at.previous, wrapped);
+	struct node *node = replaying_of(restore)->node;
 
-	if (!paxos_batch_parse(&node->disk.ring, window, PAXOS_BATCH_MAX,
-			       replaying->restore.at.previous, scratch, view))
+	node->disk.draft = node->disk.super;
+	return disk_commit(node) ? 0 : POWER_FAILED;
+}
+
+static int reread_last(struct paxos_restore *restore, u8 *sectors, struct paxos_batch_view *view)
+{
+	struct node *node = replaying_of(restore)->node;
+	u64 address = restore->at.previous;
+	const u8 *window = disk_window(&node->disk, address, wrapped);
+
+	if (!paxos_batch_parse(restore->ring, window, paxos_ring_span(restore->ring, address),
+			       address, scratch, view) || view->crc != restore->at.previous_crc)
 		sim_fail(node->sim, "replay: the last batch cannot be read again");
-	return window;
+	memcpy(sectors, window, view->sectors * PAXOS_SECTOR_SIZE);
+	return 0;
 }
 
-static void load_parity(struct replaying *replaying)
+/* This write completes later, and node_started() is called then. */
+static int append_batch(struct paxos_restore *restore)
 {
-	struct paxos_batch_view view;
-	const u8 *sectors = read_last(replaying, &view);
-
-	paxos_parity_compute(&replaying->node->disk.parity, sectors, view.contents);
-}
-
-/* This disk's cache keeps no failed write, so a flush replaces the kernel's rewrites in place. */
-static void append_first(struct node *node, bool with_table)
-{
+	struct node *node = replaying_of(restore)->node;
 	struct paxos_hard_state vow;
 
-	if (with_table) {
+	if (replaying_of(restore)->off)
+		return POWER_FAILED;
+	if (node->batch->records)
 		fault_did(FAULT_TABLE_AGAIN);
-		paxos_replica_rewrite_base(node->replica, &node->sim->fx);
-	}
 	paxos_replica_hard_state(node->replica, &vow);
 	disk_begin(node, &vow);
+	return 0;
 }
 
 static void reset(struct node *node)
@@ -211,25 +221,6 @@ static void die(struct node *node, const char *why)
 	trace(node->sim, "n%u.%u starts no more: %s", node->id, node->life, why);
 	node_crash(node, "for good");
 	node->dead = true;
-}
-
-/*
- * What comes behind the journal's end, and could not be read, is written anew: the next
- * start could not tell.
- */
-static void mend_tail(struct node *node, const struct paxos_replay *at)
-{
-	struct disk *disk = &node->disk;
-	u64 address;
-	u32 i;
-
-	for (i = 0; i < PAXOS_REPLAY_WINDOW / PAXOS_SECTOR_SIZE; i++) {
-		address = paxos_replay_address(at, i);
-		if (!at->first && address == at->start)
-			break;
-		if (paxos_sectors_unreadable(disk->image + address, PAXOS_SECTOR_SIZE))
-			disk_blank(disk, address);
-	}
 }
 
 /*
@@ -296,35 +287,40 @@ static bool open_disk(struct node *node)
 }
 
 /* All that was read becomes durable; the journal is ready to be written. */
-static void settle(struct replaying *replaying)
+static void settle(struct replaying *replaying, bool torn)
 {
+	static const struct paxos_settle_ops ops = {
+		.rewrite_supers = rewrite_supers,
+		.reread_last = reread_last,
+		.append = append_batch,
+	};
+	struct paxos_restore *restore = &replaying->restore;
 	struct node *node = replaying->node;
 	struct disk *disk = &node->disk;
-	bool with_table;
+	const struct paxos_settle how = {
+		.ops = &ops,
+		.torn = torn,
+		.low = paxos_ring_low(&disk->ring, disk->used),
+		/* Far less than PAXOS_RING_IDLE, which no run would reach. */
+		.idle_bytes = 2 * PAXOS_BLOCK_SIZE,
+		.buffer = buffer,
+		.parity = &disk->parity,
+	};
 
 	if (node->mute)
-		node->gathered_promise = replaying->restore.hard_state.promised;
+		node->gathered_promise = restore->hard_state.promised;
 	else
-		model_replay_end(node, &replaying->restore.hard_state);
-	disk->address = replaying->restore.at.offset;
-	disk->previous_crc = replaying->restore.at.previous_crc;
-	disk->next_sequence = replaying->restore.at.sequence;
-	if (replaying->restore.at.unreadable)
-		mend_tail(node, &replaying->restore.at);
-	paxos_batch_start(node->batch, disk->next_sequence);
-	if (replaying->restore.batches)
-		load_parity(replaying);
-	with_table = disk_table_lags(node);
-	if (replaying->restore.batches && (with_table || !paxos_ring_low(&disk->ring, disk->used))) {
-		append_first(node, with_table);
+		model_replay_end(node, &restore->hard_state);
+	disk->address = restore->at.offset;
+	disk->previous_crc = restore->at.previous_crc;
+	disk->next_sequence = restore->at.sequence;
+	if (paxos_restore_settle(restore, &how) || replaying->off) {
+		start_again(node, "while it was making its journal durable");
 		return;
 	}
-	/* Writing the superblocks flushes the disk too. */
-	disk->draft = disk->super;
-	if (!replaying->restore.batches || disk_commit(node))
+	disk_settled(node);
+	if (!disk->flight->busy)
 		node_started(node);
-	else
-		start_again(node, "while it was rewriting its superblocks");
 }
 
 void node_start(struct node *node)
@@ -357,13 +353,11 @@ void node_start(struct node *node)
 		forgets(node, &replaying.restore.at);
 		return;
 	}
-	if (result == PAXOS_RESTORE_TORN) {
+	if (result == PAXOS_RESTORE_TORN)
 		trace(node->sim, "n%u.%u drops torn batch %llu", node->id, node->life,
 		      (unsigned long long)replaying.restore.at.sequence);
-		if (!disk_wipe(node, replaying.restore.at.offset, replaying.restore.at.sequence)) {
-			start_again(node, "while it was wiping a torn batch");
-			return;
-		}
-	}
-	settle(&replaying);
+	if (result == PAXOS_RESTORE_FAILED)
+		start_again(node, "while it was repairing a batch");
+	else
+		settle(&replaying, result == PAXOS_RESTORE_TORN);
 }
