@@ -40,23 +40,14 @@ void paxos_sizing_update(struct paxos_sizing *sizing, u32 bytes, u64 took_us)
 /*
  * Returns the number of sectors by which the batch after the one just prepared may exceed
  * PAXOS_BATCH_MAX.  Called by the engine.
- *
- * The thresholds of free space allow for ordinary batches.  A large one must therefore end before
- * the first threshold, together with the gap that may follow it at the end of the ring.
  */
 u32 paxos_sizing_extra(const struct paxos_journal *journal)
 {
-	const struct paxos_flight *flight = &journal->flight;
-	const struct paxos_ring *ring = &journal->ring;
-	u64 address = paxos_ring_place(ring, flight->address + flight->bytes);
-	u32 bytes = min(journal->sizing.affordable, paxos_ring_span(ring, address));
-	u64 used = paxos_journal_used(journal) + bytes + PAXOS_BATCH_MAX +
-		   paxos_ring_distance(ring, flight->address, address);
-
-	if (bytes <= PAXOS_BATCH_MAX || journal->sizing.lacks_memory ||
-	    paxos_ring_filling(ring, min(used, ring->size)))
+	if (journal->sizing.lacks_memory)
 		return 0;
-	return (bytes - PAXOS_BATCH_MAX) / PAXOS_SECTOR_SIZE;
+	return paxos_ring_extra(&journal->ring, paxos_journal_used(journal),
+				journal->flight.address, journal->flight.bytes,
+				journal->sizing.affordable);
 }
 
 /**

@@ -38,7 +38,7 @@ struct reading {
 	struct paxos_batch_view view;
 };
 
-static u8 scratch[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
+static u8 scratch[PAXOS_LARGE_BATCH_MAX] __attribute__((aligned(8)));
 
 static void read_batch(struct node *node, u64 address, struct reading *reading)
 {

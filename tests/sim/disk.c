@@ -84,27 +84,29 @@ void disk_touch(struct disk *disk, u64 address, u64 bytes)
 			stamp_chunk(disk, chunk);
 }
 
-/* PAXOS_REPLAY_WINDOW bytes from @offset on; @wrapped has room for them. */
+/* paxos_ring_window() bytes from @offset on; @wrapped has room for them. */
 const u8 *disk_window(struct disk *disk, u64 offset, u8 *wrapped)
 {
 	u64 end = disk->ring.offset + disk->ring.size;
-	u64 part = port_min((u64)PAXOS_REPLAY_WINDOW, end - offset);
+	u32 window = paxos_ring_window(&disk->ring);
+	u64 part = port_min(window, end - offset);
 
 	disk_touch(disk, offset, part);
-	if (part == PAXOS_REPLAY_WINDOW)
+	if (part == window)
 		return disk->image + offset;
-	disk_touch(disk, disk->ring.offset, PAXOS_REPLAY_WINDOW - part);
+	disk_touch(disk, disk->ring.offset, window - part);
 	memcpy(wrapped, disk->image + offset, part);
-	memcpy(wrapped + part, disk->image + disk->ring.offset, PAXOS_REPLAY_WINDOW - part);
+	memcpy(wrapped + part, disk->image + disk->ring.offset, window - part);
 	return wrapped;
 }
 
 static bool read_for_rebuild(void *source, u64 address, u8 *to)
 {
 	struct disk *disk = source;
+	u32 span = paxos_ring_span(&disk->ring, address);
 
-	disk_touch(disk, address, PAXOS_BATCH_MAX);
-	memcpy(to, disk->image + address, PAXOS_BATCH_MAX);
+	disk_touch(disk, address, span);
+	memcpy(to, disk->image + address, span);
 	return true;
 }
 
@@ -112,7 +114,7 @@ static bool read_for_rebuild(void *source, u64 address, u8 *to)
 struct paxos_rebuild *disk_rebuild(struct disk *disk)
 {
 	static struct paxos_rebuild rebuild = { .read = read_for_rebuild };
-	static u64 sectors[PAXOS_BATCH_MAX / sizeof(u64)];
+	static u64 sectors[PAXOS_LARGE_BATCH_MAX / sizeof(u64)];
 
 	rebuild.sectors = (u8 *)sectors;
 	rebuild.ring = &disk->ring;
@@ -269,7 +271,7 @@ void disk_init(struct sim *sim, struct node *node, bool joins)
 	if (!images[node->index])
 		images[node->index] = image_new();
 	disk->image = images[node->index];
-	disk->cached = malloc(PAXOS_BATCH_MAX);
+	disk->cached = malloc(PAXOS_LARGE_BATCH_MAX);
 	disk->flight = malloc(sizeof(*disk->flight));
 	if (!disk->flight || !disk->cached)
 		abort();
@@ -477,6 +479,24 @@ static void note_records(struct node *node)
 	}
 }
 
+/*
+ * After a long write, the superblocks announce large batches if the log format permits them.
+ * False if the power failed meanwhile.
+ */
+bool disk_allow_large(struct node *node)
+{
+	struct disk *disk = &node->disk;
+
+	if (disk->ring.large || !disk->long_write || node->format < PAXOS_FORMAT_LARGE ||
+	    paxos_replica_log_format(node->replica) < PAXOS_FORMAT_LARGE)
+		return true;
+	disk->draft = disk->super;
+	disk->draft.version = cpu_to_le32(PAXOS_FORMAT_LARGE);
+	disk->draft.batch_max = cpu_to_le32(PAXOS_LARGE_BATCH_MAX);
+	disk->ring.large = disk_commit(node);
+	return disk->ring.large;
+}
+
 /* Lay the node's batch out; the write is in flight from now on. */
 void disk_begin(struct node *node, const struct paxos_hard_state *vow)
 {
@@ -490,7 +510,7 @@ void disk_begin(struct node *node, const struct paxos_hard_state *vow)
 		sim_fail(sim, "shell: batch %llu is not the next one",
 			 (unsigned long long)flight->sequence);
 	/* The kernel fails then, and never overwrites what has not been trimmed. */
-	if (disk->ring.size - disk->used < PAXOS_BATCH_MAX)
+	if (disk->ring.size - disk->used < port_max(paxos_batch_size(node->batch), PAXOS_BATCH_MAX))
 		sim_fail(sim, "n%u: no table would fit into its ring any more", node->id);
 	flight->address = disk->address;
 	flight->vow = *vow;
@@ -507,6 +527,14 @@ void disk_begin(struct node *node, const struct paxos_hard_state *vow)
 	flight->laid.bytes = flight->bytes;
 	disk->next_sequence++;
 	paxos_batch_start(node->batch, disk->next_sequence);
+	if (flight->bytes > PAXOS_BATCH_MAX)
+		fault_did(FAULT_LARGE);
+	/* As in the kernel, only a long write shows how much the disk can take in time. */
+	if (disk->ring.large && node->state == NODE_UP && disk->long_write)
+		node->batch->extra_sectors =
+			paxos_ring_extra(&disk->ring, disk->used, flight->address, flight->bytes,
+					 sim_between(sim, 2, 5) * PAXOS_BATCH_MAX);
+	disk->long_write = flight->bytes >= PAXOS_BATCH_MAX / 2;
 	flight->busy = true;
 	time += sim_below(sim, time + 1) + disk->extra_us + node->slow_us;
 	if (sim_chance(sim, sim->config.stall_ppm)) {

@@ -470,6 +470,7 @@ static bool all_know(struct sim *sim, const struct node *node)
 static void check_beyond(struct node *node)
 {
 	const struct disk *disk = &node->disk;
+	u32 reach = paxos_ring_window(&disk->ring) + paxos_ring_batch_max(&disk->ring);
 	u64 end = disk->ring.offset + disk->ring.size, ahead;
 	u32 i;
 
@@ -480,7 +481,7 @@ static void check_beyond(struct node *node)
 			continue;
 		ahead = disk->rotten[i] >= disk->address ? disk->rotten[i] - disk->address :
 				disk->rotten[i] + disk->ring.size - disk->address;
-		if (ahead < PAXOS_REPLAY_WINDOW + PAXOS_BATCH_MAX)
+		if (ahead < reach)
 			harmed(node, HARMED_FORGETS);
 	}
 }

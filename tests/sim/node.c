@@ -554,6 +554,11 @@ void node_write(struct node *node)
 	if (node->failed || node->disk.flight->busy || node->disk.ended ||
 	    !(node->batch->urgent || forced))
 		return;
+	if (!disk_allow_large(node)) {
+		node_crash(node, "while it was allowing large batches");
+		sim_push(node->sim, 1000, HAPPENS_START, node->index, node->life);
+		return;
+	}
 	paxos_replica_hard_state(node->replica, &vow);
 	disk_begin(node, &vow);
 }
@@ -581,6 +586,8 @@ void node_run(struct node *node)
 	if (!node_hook(node))
 		return;
 	node_write(node);
+	if (node->state != NODE_UP)
+		return;
 	next_us = port_min(paxos_replica_next_us(node->replica),
 			   paxos_replica_flush_us(node->replica));
 	next_us = port_min(next_us, paxos_paths_next_us(paxos_replica_paths(node->replica)));

@@ -235,6 +235,7 @@ extern struct limits limits;
 	F(CLOCK,	"clocks set")			\
 	F(CHAIN,	"chains")			\
 	F(TWIN,		"duplicate node ids")		\
+	F(LARGE,	"large batches")		\
 	F(WRAP,		"rings wrapped")		\
 	F(TORN,		"writes torn")			\
 	F(TORN_START,	"writes of a start torn")	\
@@ -449,7 +450,7 @@ struct flight {
 	u64 entry[PAXOS_BATCH_RECORDS_MAX];	/* their slots */
 	u32 votes;
 	struct { u64 slot, ballot, key; } vote[PAXOS_BATCH_RECORDS_MAX];
-	u8 data[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
+	u8 data[PAXOS_LARGE_BATCH_MAX] __attribute__((aligned(8)));
 };
 
 /* The first log formats whose modules acknowledge datagrams, and write parity. */
@@ -485,6 +486,7 @@ struct disk {
 	u64 next_sequence, address, used;
 	u32 previous_crc;
 	struct paxos_parity parity;	/* of the batch that was encoded last */
+	bool long_write;		/* that batch had at least half of the ordinary size */
 	bool ended, error;		/* the write has, and nobody was told yet */
 };
 
@@ -512,6 +514,7 @@ void disk_laid(struct disk *disk, const struct laid *laid);
 void disk_trim(struct node *node, u64 slot);
 bool disk_new_life(struct node *node);
 bool disk_is_stale(const struct disk *disk);
+bool disk_allow_large(struct node *node);
 void disk_begin(struct node *node, const struct paxos_hard_state *vow);
 void disk_end(struct node *node);
 void disk_crash(struct node *node);

@@ -17,9 +17,9 @@ struct replaying {
 	bool off;			/* the power has failed */
 };
 
-static u8 wrapped[PAXOS_REPLAY_WINDOW] __attribute__((aligned(8)));
-static u8 scratch[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
-static u8 buffer[PAXOS_BATCH_MAX] __attribute__((aligned(8)));
+static u8 wrapped[PAXOS_LARGE_WINDOW] __attribute__((aligned(8)));
+static u8 scratch[PAXOS_LARGE_BATCH_MAX] __attribute__((aligned(8)));
+static u8 buffer[PAXOS_LARGE_BATCH_MAX] __attribute__((aligned(8)));
 
 static void init_replica(struct node *node)
 {
@@ -203,6 +203,7 @@ static void reset(struct node *node)
 	disk->used = 0;
 	disk->previous_crc = 0;
 	disk->parity.covers = 0;
+	disk->long_write = false;
 	disk->ended = false;
 	disk->error = false;
 	node->sim->fx.batch = node->batch;

@@ -362,6 +362,24 @@ u32 paxos_ring_span(const struct paxos_ring *ring, u64 address)
 	return port_min((u64)PAXOS_LARGE_BATCH_MAX, ring->offset + ring->size - address);
 }
 
+/*
+ * Returns the number of sectors by which a batch may exceed PAXOS_BATCH_MAX, if it is to have at
+ * most @limit bytes.  It follows the @length bytes in flight at @previous, which @used excludes.
+ *
+ * The thresholds of free space allow for ordinary batches.  A large one must therefore end before
+ * the first threshold, together with the gap that may follow it at the end of the ring.
+ */
+u32 paxos_ring_extra(const struct paxos_ring *ring, u64 used, u64 previous, u32 length, u32 limit)
+{
+	u64 address = paxos_ring_place(ring, previous + length);
+	u32 bytes = port_min(limit, paxos_ring_span(ring, address));
+
+	used += paxos_ring_distance(ring, previous, address) + bytes + PAXOS_BATCH_MAX;
+	if (bytes <= PAXOS_BATCH_MAX || paxos_ring_filling(ring, port_min(used, ring->size)))
+		return 0;
+	return (bytes - PAXOS_BATCH_MAX) / PAXOS_SECTOR_SIZE;
+}
+
 static u32 span_sectors(const struct paxos_ring *ring, u64 address)
 {
 	return paxos_ring_span(ring, address) / PAXOS_SECTOR_SIZE;

@@ -232,6 +232,7 @@ bool paxos_ring_low(const struct paxos_ring *ring, u64 used);
 u16 paxos_ring_rations(u64 size, u64 used);
 u64 paxos_ring_place(const struct paxos_ring *ring, u64 offset);
 u32 paxos_ring_span(const struct paxos_ring *ring, u64 address);
+u32 paxos_ring_extra(const struct paxos_ring *ring, u64 used, u64 previous, u32 length, u32 limit);
 
 void paxos_replay_start(struct paxos_replay *replay, const struct paxos_ring *ring, u64 offset,
 			u64 sequence);
