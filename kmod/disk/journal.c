@@ -713,6 +713,12 @@ u64 paxos_journal_used(const struct paxos_journal *journal)
 	return READ_ONCE(journal->taken) - freed;
 }
 
+/* The running total of ring bytes that were replayed or written.  Trims do not lower it. */
+u64 paxos_journal_position(const struct paxos_journal *journal)
+{
+	return READ_ONCE(journal->taken);
+}
+
 /**
  * paxos_journal_slots() - get the capacity of the slot index
  * @journal: open journal

@@ -107,6 +107,7 @@ bool paxos_journal_low(const struct paxos_journal *journal);	/* only a trim fits
 bool paxos_journal_renew_due(struct paxos_journal *journal);
 u64 paxos_journal_size(const struct paxos_journal *journal);	/* ring size, bytes */
 u64 paxos_journal_used(const struct paxos_journal *journal);
+u64 paxos_journal_position(const struct paxos_journal *journal);
 u64 paxos_journal_trimmed(const struct paxos_journal *journal);	/* last trimmed slot */
 struct block_device *paxos_journal_bdev(const struct paxos_journal *journal);
 const char *paxos_journal_device(const struct paxos_journal *journal);

@@ -29,6 +29,7 @@
 #include "../pins.h"
 #include "log.h"
 #include "private.h"
+#include "tables.h"
 
 /*
  * The capacity of the cache, which fills up while the journal lags.  It is a power of two, and at
@@ -53,6 +54,7 @@ struct paxos_log {
 	 * the slot.
 	 */
 	unsigned long *noop;
+	struct paxos_tables tables;
 
 	u64 delivered;			/* highest delivered slot; read without a lock */
 	spinlock_t lock;		/* protects @oldest and the cached slots */
@@ -85,7 +87,8 @@ struct paxos_log *paxos_log_new(struct paxos_journal *journal)
 		return NULL;
 	log->slots = paxos_journal_slots(journal);
 	log->noop = kvcalloc(BITS_TO_LONGS(log->slots), sizeof(long), GFP_KERNEL_ACCOUNT);
-	if (!log->noop) {
+	if (!log->noop || paxos_tables_init(&log->tables, paxos_journal_size(journal))) {
+		kvfree(log->noop);
 		vfree(log);
 		return NULL;
 	}
@@ -107,6 +110,7 @@ void paxos_log_free(struct paxos_log *log)
 {
 	for (; log->oldest <= log->delivered; log->oldest++)
 		paxos_entry_clear(&cache_element(log, log->oldest)->entry);
+	paxos_tables_exit(&log->tables);
 	kvfree(log->noop);
 	vfree(log);
 }
@@ -341,6 +345,30 @@ int paxos_log_learn(struct paxos_log *log, const struct paxos_pins *pins, u64 sl
 	return err;
 }
 
+/**
+ * paxos_log_offer_table() - let the log keep a table, from which later ones can be built
+ * @log: the group's log
+ * @table: the replica's table, at the highest delivered slot
+ * @position: paxos_journal_position(), or the bytes that replay has read so far
+ *
+ * Called by the engine or by replay whenever @position or the trim point has changed.  Process
+ * context.
+ */
+void paxos_log_offer_table(struct paxos_log *log, const struct paxos_table *table, u64 position)
+{
+	u64 trimmed = paxos_log_first(log) - 1;
+
+	paxos_tables_trim(&log->tables, trimmed);
+	if (table->slot > trimmed)
+		paxos_tables_offer(&log->tables, table, position);
+}
+
+/* The highest slot up to @slot whose table takes no reading; 0: none.  Only for the engine. */
+u64 paxos_log_kept_table(const struct paxos_log *log, u64 slot)
+{
+	return paxos_tables_slot(&log->tables, slot);
+}
+
 /* Apply the next slot to @table.  On error @table is unchanged. */
 static int apply_next(struct paxos_log *log, struct paxos_table *table)
 {
@@ -390,8 +418,9 @@ static void report_lost_slots(struct paxos_log *log, u64 slot, u64 to)
  * @to: delivered slot to advance to
  * @stop: aborts the operation when it becomes true
  *
- * Process context; sleeps while it reads all slots in between.  Even after an error, @table is
- * valid for the slot that it has reached.
+ * Process context; sleeps while it reads the slots after @table or, if that is closer, after a
+ * kept table (tables.c).  After any error but -EINVAL, @table is valid for the slot that it has
+ * reached.
  *
  * Return: 0; -EINTR; -ENOENT if a slot was trimmed meanwhile or @to is not delivered; -EUCLEAN if
  * the table needs lost data of the next slot, in which case that slot is fetched from peers and a
@@ -399,7 +428,7 @@ static void report_lost_slots(struct paxos_log *log, u64 slot, u64 to)
  */
 int paxos_log_table(struct paxos_log *log, struct paxos_table *table, u64 to, const bool *stop)
 {
-	int err = table->slot > to ? -ENOENT : 0;
+	int err = table->slot > to ? -ENOENT : paxos_tables_advance(&log->tables, table, to);
 
 	while (!err && table->slot < to) {
 		err = READ_ONCE(*stop) ? -EINTR : apply_next(log, table);

@@ -45,6 +45,9 @@ int paxos_log_read(struct paxos_log *log, u64 slot, bool may_sleep, struct paxos
 int paxos_log_learn(struct paxos_log *log, const struct paxos_pins *pins, u64 slot,
 		    struct paxos_chosen *chosen);
 
+void paxos_log_offer_table(struct paxos_log *log, const struct paxos_table *table, u64 position);
+u64 paxos_log_kept_table(const struct paxos_log *log, u64 slot);
+
 /*
  * Advance @table to the delivered slot @to.  Sleeps.  Returns -EINTR if *@stop was set, -ENOENT
  * if a slot was trimmed meanwhile, and -EUCLEAN if this node has lost the next slot's record.

@@ -149,6 +149,7 @@ static void end_batch(struct paxos_restore *restore, const struct paxos_batch_vi
 		pr_warn_ratelimited("%s: batch %llu at byte %llu is corrupt, and was rebuilt from parity: %s\n",
 				    replay->journal->path, view->sequence, view->address,
 				    repaired ? "rewritten" : "cannot rewrite it");
+	paxos_log_offer_table(replay->log, paxos_replica_table(restore->replica), restore->bytes);
 	report_progress(replay);
 	cond_resched();
 }

@@ -4,7 +4,7 @@
  * engine thread.  This file owns struct paxos_diskwork.
  *
  * There are two work items on paxos_diskwork_workqueue.  table_work builds the table at a new trim
- * point, which can take as long as reading the log.  super_work writes the superblocks, and is
+ * point, for which it may read a part of the log.  super_work writes the superblocks, and is
  * separate so that it never waits for a table.  An enum paxos_work_state tracks whether the engine
  * or a work item owns the data that they share.
  *

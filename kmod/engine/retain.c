@@ -5,7 +5,7 @@
  *
  * Each node trims its own log, by queueing the same request as a user's trim, which is subject to
  * the same checks and waits.  If the values are so large that the journal would fill up before it
- * holds the configured number of slots, half of its slots are trimmed.
+ * holds the configured number of slots, about half of its slots are trimmed.
  *
  * With retain, a node that is behind its peers' trim points skips the missing slots, by the same
  * request as an installed snapshot.  Readers see that as a trim.  Neither a trim nor a skip ever
@@ -24,6 +24,7 @@
 #include <linux/ktime.h>
 
 #include "../disk/journal.h"
+#include "../disk/log.h"
 #include "../group.h"
 
 /*
@@ -71,11 +72,21 @@ static u64 least_useful_trim(const struct paxos_view *view)
 	return view->trim + (view->delivered - view->trim) / TRIM_FRACTION;
 }
 
+/* About half of the slots.  Little space is left, so prefer a slot whose table takes no reading. */
+static u64 half_of_log(const struct paxos_group *group)
+{
+	const struct paxos_view *view = &group->published.view;
+	u64 slots = (view->delivered - view->trim + 1) / 2, half = view->trim + slots;
+	u64 kept = paxos_log_kept_table(group->log, half);
+
+	return kept >= half - slots / TRIM_FRACTION ? kept : half;
+}
+
 /* The trim point that a nearly full journal needs, at most @bound; 0: none would help. */
 static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 {
 	const struct paxos_view *view = &group->published.view;
-	u64 held = view->delivered - view->trim, through;
+	u64 through;
 
 	/* Following a slow claim slot by slot would write more tables than it frees space. */
 	if (bound < least_useful_trim(view))
@@ -84,8 +95,7 @@ static u64 trim_for_space(const struct paxos_group *group, u64 bound)
 	if (paxos_journal_low(group->journal))
 		through = min(view->durable, view->delivered);
 	else
-		through = max(view->trim + (held + 1) / 2,
-			      paxos_diskwork_checkpoint(&group->diskwork));
+		through = max(half_of_log(group), paxos_diskwork_checkpoint(&group->diskwork));
 	return through > view->trim ? min(through, bound) : 0;
 }
 

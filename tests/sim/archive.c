@@ -93,6 +93,7 @@ static enum paxos_read read_slot(struct node *node, u64 slot, struct reading *re
 /* The table at @slot: of the trim point, and what was delivered since.  NULL: not now. */
 const struct paxos_table *archive_table(struct node *node, u64 slot)
 {
+	static u8 encoded[PAXOS_TABLE_SIZE_MAX];
 	static struct paxos_table table;
 	struct reading reading = {};
 	struct paxos_record record;
@@ -105,6 +106,8 @@ const struct paxos_table *archive_table(struct node *node, u64 slot)
 		if (!paxos_restore_slot(&table, &record.entry))
 			return NULL;
 	}
+	if (paxos_table_encode(&table, encoded) != paxos_table_size(&table))
+		sim_fail(node->sim, "a table does not have its predicted size");
 	return &table;
 }
 

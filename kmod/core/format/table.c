@@ -290,7 +290,22 @@ static u8 *put_evicted(u8 *at, const struct paxos_table *t)
 	return at;
 }
 
-/* Encode @t into @out, which must hold PAXOS_TABLE_SIZE_MAX bytes.  Returns the length. */
+/* The length that paxos_table_encode() returns for @t. */
+u32 paxos_table_size(const struct paxos_table *t)
+{
+	u32 size = 8 + 2 * (2 + sizeof(struct paxos_config_hdr)) +
+		   (t->older.members + t->newest.members) * sizeof(struct paxos_config_node) +
+		   2 + 2 * t->removed_count + 2 + t->dedups * DEDUP_BYTES +
+		   2 + t->clients * CLIENT_BYTES;
+
+	if (t->log_format < 2)
+		return size + PAXOS_FILTER_BITS / 8;
+	if (t->log_format >= PAXOS_LOG_FORMAT_SEED)
+		size += sizeof(t->seed);
+	return size + 8 + 8 + port_min(t->evictions, PAXOS_EVICTED_MAX) * PAXOS_EVICTED_BYTES;
+}
+
+/* Encode @t into @out, which must hold paxos_table_size() bytes.  Returns the length. */
 u32 paxos_table_encode(const struct paxos_table *t, u8 *out)
 {
 	unsigned int i, k;

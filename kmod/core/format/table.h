@@ -129,6 +129,7 @@ static inline const struct paxos_config *paxos_table_config(const struct paxos_t
 
 bool paxos_table_removed(const struct paxos_table *table, u16 node);
 
+u32 paxos_table_size(const struct paxos_table *table);
 u32 paxos_table_encode(const struct paxos_table *table, u8 *out);
 bool paxos_table_decode(struct paxos_table *table, const u8 *data, u32 length);
 

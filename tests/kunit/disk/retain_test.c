@@ -30,6 +30,7 @@ struct paxos_group {
 		struct paxos_view view;
 	} published;
 	struct paxos_journal *journal;
+	struct paxos_log *log;
 	struct paxos_retain retain;
 	struct list_head queue;
 	u64 now_us;
@@ -82,6 +83,14 @@ static bool journal_uses(const struct paxos_journal *journal, u32 eighths)
 
 #define paxos_journal_uses journal_uses
 
+/* Most tests give their group no log. */
+static u64 kept_table(const struct paxos_log *log, u64 slot)
+{
+	return log ? paxos_log_kept_table(log, slot) : 0;
+}
+
+#define paxos_log_kept_table kept_table
+
 #include "../../../kmod/engine/retain.c"
 
 /* Eight slots are chosen, and elections have filled the rest. */
@@ -118,6 +127,25 @@ static void a_log_that_trims_itself_makes_room_in_a_low_journal(struct kunit *te
 	disk_trim(lab, A, through);
 	voter_write(lab);
 	KUNIT_EXPECT_TRUE(test, voter_barrier(lab));
+}
+
+static void a_trim_for_space_ends_at_a_kept_table_near_the_middle(struct kunit *test)
+{
+	struct lab *lab = bulk_start(test, 1, PAXOS_VALUE_MAX);
+	struct paxos_group group = {
+		.lock.held = true, .journal = disks[A].journal, .log = disks[A].log,
+		.phase = PAXOS_PHASE_RUNNING, .viewed = true, .retain.slots = 1000000,
+	};
+	u64 kept;
+
+	while (!paxos_log_kept_table(group.log, U64_MAX))
+		bulk_write(lab, 1, true);
+	kept = paxos_log_kept_table(group.log, U64_MAX);
+	while (bulk.sent < 2 * kept + 10)
+		bulk_write(lab, 1, true);
+	paxos_replica_view(lab->node[A].replica, &group.published.view);
+	paxos_retain_poll(&group);
+	KUNIT_EXPECT_EQ(test, group.retain.request.through, kept);
 }
 
 static void a_tie_breaker_with_a_low_journal_asks_for_everything(struct kunit *test)
@@ -452,6 +480,7 @@ static struct kunit_case cases[] = {
 	KUNIT_CASE(the_second_copy_is_given_up_late_and_in_small_steps),
 	KUNIT_CASE(a_setting_keeps_the_second_copy_in_a_full_journal),
 	KUNIT_CASE(a_raw_log_keeps_its_second_copy_too),
+	KUNIT_CASE(a_trim_for_space_ends_at_a_kept_table_near_the_middle),
 	KUNIT_CASE(a_half_full_tie_breaker_asks_for_a_save),
 	KUNIT_CASE(a_tie_breaker_with_a_low_journal_asks_for_everything),
 	KUNIT_CASE(claims_can_be_written_when_the_reserve_is_exhausted),

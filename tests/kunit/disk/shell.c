@@ -108,6 +108,8 @@ static void ask_room(struct lab *lab, u8 which)
 	struct paxos_journal *journal = disks[which].journal;
 	struct paxos_effects *fx = lab->node[which].fx;
 
+	paxos_log_offer_table(disks[which].log, paxos_replica_table(lab->node[which].replica),
+			      paxos_journal_position(journal));
 	fx->journal_used = paxos_journal_used(journal) * 1000 / paxos_journal_size(journal);
 	fx->journal_filling = paxos_journal_filling(journal);
 	fx->journal_full = paxos_journal_full(journal);
