@@ -1442,6 +1442,12 @@ attribute-sets:
         type: u8
         enum: kernel
         doc: As in GROUP_ADD; absent if it was not given
+      -
+        name: fullness
+        type: u16
+        doc: >-
+          Thousandths of the journal's capacity for values that are in use, in
+          bytes or in slots, whichever is more; above 1000 the reserve is in use
   -
     name: ancestor
     name-prefix: paxos-ancestor-a-
@@ -1705,8 +1711,9 @@ attribute-sets:
         name: used
         type: u16
         doc: >-
-          The journal usage that it last reported, in thousandths; absent if it
-          has not been heard from
+          The FULLNESS that it last reported, at most 1000; a module without that
+          attribute reports thousandths of its DISK_SIZE; absent if it has not
+          been heard from
       -
         name: full
         type: u8

@@ -647,19 +647,27 @@ bool paxos_journal_trim_due(const struct paxos_journal *journal)
 }
 
 /**
- * paxos_journal_uses() - check whether a given fraction of the space for new values is used
+ * paxos_journal_fullness() - get the used share of the capacity for new values
  * @journal: open journal
- * @eighths: the fraction, in eighths (1 to 8)
  *
- * Return: true if paxos_journal_filling() would be true at 8 / @eighths times the current usage.
+ * That capacity ends where paxos_journal_filling() becomes true, in the ring or in the slot index.
+ *
+ * Return: the higher of the two shares, in thousandths.  It exceeds 1000 once the reserve is used.
  */
+u32 paxos_journal_fullness(const struct paxos_journal *journal)
+{
+	u64 slots = journal->archive.slots;
+	u64 for_values = slots - reserved_slots(journal) - PAXOS_BATCH_RECORDS_MAX;
+
+	return max(div64_u64(paxos_journal_used(journal) * 1000,
+			     paxos_ring_capacity(&journal->ring)),
+		   div64_u64((slots - slots_left(journal)) * 1000, for_values));
+}
+
+/* True if at least @eighths of the capacity for new values is used. */
 bool paxos_journal_uses(const struct paxos_journal *journal, u32 eighths)
 {
-	u64 bytes = div_u64(paxos_journal_used(journal) * 8, eighths);
-	u64 slots = div_u64((journal->archive.slots - slots_left(journal)) * 8, eighths);
-
-	return paxos_ring_filling(&journal->ring, min(bytes, journal->ring.size)) ||
-	       slots + reserved_slots(journal) + PAXOS_BATCH_RECORDS_MAX > journal->archive.slots;
+	return paxos_journal_fullness(journal) >= eighths * 1000 / 8;
 }
 
 /**

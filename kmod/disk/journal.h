@@ -101,6 +101,7 @@ int paxos_journal_error(const struct paxos_journal *journal);	/* 0, or a permane
 u64 paxos_journal_durable(const struct paxos_journal *journal);	/* LSN */
 bool paxos_journal_trim_due(const struct paxos_journal *journal);
 bool paxos_journal_filling(const struct paxos_journal *journal);	/* stop proposing */
+u32 paxos_journal_fullness(const struct paxos_journal *journal);	/* thousandths */
 bool paxos_journal_uses(const struct paxos_journal *journal, u32 eighths);
 bool paxos_journal_full(const struct paxos_journal *journal);	/* no new values */
 bool paxos_journal_low(const struct paxos_journal *journal);	/* only a trim fits */

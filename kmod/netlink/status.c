@@ -475,7 +475,8 @@ static bool put_journal(struct sk_buff *skb, const struct paxos_group *group)
 	       nla_put_string(skb, PAXOS_STATUS_A_DEVICE,
 			      paxos_journal_path(group->journal)) ||
 	       put_u64(skb, PAXOS_STATUS_A_DISK_SIZE, paxos_journal_size(group->journal)) ||
-	       put_u64(skb, PAXOS_STATUS_A_DISK_USED, paxos_journal_used(group->journal));
+	       put_u64(skb, PAXOS_STATUS_A_DISK_USED, paxos_journal_used(group->journal)) ||
+	       nla_put_u16(skb, PAXOS_STATUS_A_FULLNESS, paxos_journal_fullness(group->journal));
 }
 
 static bool put_keys(struct sk_buff *skb, const struct snapshot *snap)

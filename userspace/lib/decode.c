@@ -317,6 +317,8 @@ void ipc_decode_status(struct nlattr **top, struct ipc_status *status)
 	ipc_string(attr[PAXOS_STATUS_A_DEVICE], status->device, sizeof(status->device));
 	status->disk_size = ipc_u64(attr[PAXOS_STATUS_A_DISK_SIZE]);
 	status->disk_used = ipc_u64(attr[PAXOS_STATUS_A_DISK_USED]);
+	status->fullness_known = attr[PAXOS_STATUS_A_FULLNESS];
+	status->fullness = ipc_u16(attr[PAXOS_STATUS_A_FULLNESS]);
 	status->progress = ipc_u8(attr[PAXOS_STATUS_A_PROGRESS]);
 	status->mode = ipc_u8(attr[PAXOS_STATUS_A_MODE]);
 	status->learn = ipc_u8(attr[PAXOS_STATUS_A_LEARN]);

@@ -226,6 +226,8 @@ struct ipc_status {
 	char device[PAXOS_DEVICE_PATH_MAX + 1];
 	uint64_t disk_size;
 	uint64_t disk_used;
+	bool fullness_known;	/* older modules do not report it */
+	uint16_t fullness;	/* use journal_fullness() */
 	uint8_t progress;
 	uint8_t mode;
 	uint8_t learn;

@@ -2,35 +2,39 @@
 /* Journal usage, computed from a status reply. */
 #include "journal.h"
 
-unsigned int journal_percent(const struct ipc_status *status)
+/* The module's measure, for a module that does not report it. */
+static unsigned int estimate_fullness(const struct ipc_status *status)
 {
-	return status->disk_size ? status->disk_used / (status->disk_size / 100 + 1) : 0;
-}
-
-static unsigned int bytes_filled(const struct ipc_status *status)
-{
-	uint64_t reserve = status->disk_size / 4;
+	uint64_t reserve = status->disk_size / 4, bytes = 0, slots = 0;
 
 	if (reserve > JOURNAL_RESERVE)
 		reserve = JOURNAL_RESERVE;
 	reserve += JOURNAL_MARGIN;
-	if (status->disk_size <= reserve)
-		return 0;
-	return status->disk_used * 100 / (status->disk_size - reserve);
+	if (status->disk_size > reserve)
+		bytes = status->disk_used * 1000 / (status->disk_size - reserve);
+	if (status->delivered > status->first)
+		slots = (status->delivered - status->first) * 1000 / JOURNAL_SLOTS_MAX;
+	return bytes > slots ? bytes : slots;
+}
+
+unsigned int journal_fullness(const struct ipc_status *status)
+{
+	return status->fullness_known ? status->fullness : estimate_fullness(status);
 }
 
 unsigned int journal_filled(const struct ipc_status *status)
 {
-	unsigned int bytes = bytes_filled(status), slots = 0;
+	return journal_fullness(status) / 10;
+}
 
-	if (status->delivered > status->first)
-		slots = (status->delivered - status->first) * 100 / JOURNAL_SLOTS_MAX;
-	return bytes > slots ? bytes : slots;
+unsigned int journal_percent(const struct ipc_status *status)
+{
+	return journal_filled(status) < 100 ? journal_filled(status) : 100;
 }
 
 bool journal_fills(const struct ipc_status *status)
 {
-	return bytes_filled(status) >= 75;
+	return journal_filled(status) >= 75;
 }
 
 bool journal_full(const struct ipc_status *status)

@@ -10,10 +10,12 @@
 #define JOURNAL_MARGIN (3u << 20)
 #define JOURNAL_SLOTS_MAX (4u << 20)
 
-/* Of this node's journal, what is used; 0..100. */
-unsigned int journal_percent(const struct ipc_status *status);
-/* Percent of what new values may take, in bytes or in slots; it may be over 100. */
+/* Thousandths of what new values may take, in bytes or in slots; it may be over 1000. */
+unsigned int journal_fullness(const struct ipc_status *status);
+/* The same in percent; it may be over 100. */
 unsigned int journal_filled(const struct ipc_status *status);
+/* The same for display; 0..100. */
+unsigned int journal_percent(const struct ipc_status *status);
 /* Three quarters of what new values may take are used: worth a word. */
 bool journal_fills(const struct ipc_status *status);
 /* It takes no new values. */

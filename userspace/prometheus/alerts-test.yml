@@ -138,6 +138,15 @@ tests:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="PaxosJournalFilling"}', value: 1}]}
 
+  - name: a large journal nears the limit of its slots
+    interval: 1m
+    input_series:
+      - {series: 'paxos_journal_fullness_ratio{instance="h1",group="kv",node="1"}', values: '0.99x10'}
+      - {series: 'paxos_journal_used_bytes{instance="h1",group="kv",node="1"}', values: '900000000x10'}
+      - {series: 'paxos_journal_size_bytes{instance="h1",group="kv",node="1"}', values: '2000000000000x10'}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: [{labels: '{alertname="PaxosJournalFilling"}', value: 1}]}
+
   - name: a tie-breaker gives up the second copy
     interval: 1m
     input_series:

@@ -691,6 +691,10 @@ static void test_health(void)
 {
 	healthy_group();
 	asks("status kv --check", "", 0, "group kv is healthy: node 1, 3 of 3 voters up, 7 slots");
+	kernel.status.fullness_known = true;
+	kernel.status.fullness = 750;
+	asks("status kv --check", "", 0, "; journal 75% full");
+	kernel.status.fullness_known = false;
 	asks("status kv --check -j", "", 0,
 	     "{\"group\":\"kv\",\"healthy\":true,\"state\":\"ok\",\"reason\":null,"
 	     "\"reason_code\":null,\"degraded\":false,\"tolerance\":1,\"can_serve\":true}\n");
@@ -809,6 +813,11 @@ static void test_why(void)
 	kernel.status.disk_size = 16 << 20;
 	kernel.status.disk_used = 6 << 20;
 	asks("-j status kv", "", 0, "\"advice\":[],");
+	kernel.status.fullness_known = true;
+	kernel.status.fullness = 991;
+	advises("the journal is 99% full");
+	asks("-j status kv", "", 0, "\"percent_full\":99,");
+	kernel.status.fullness_known = false;
 	kernel.status.disk_used = 8 << 20;
 	advises("then: paxosctl trim kv SLOT");
 	kernel.status.retain = 1000;

@@ -332,6 +332,13 @@ bool paxos_ring_filling(const struct paxos_ring *ring, u64 used)
 	return paxos_ring_full(ring, used + port_min((u64)PAXOS_RING_MARGIN, ring->size - used));
 }
 
+/* The most bytes in use for which paxos_ring_filling() is false, in a ring that format allows. */
+u64 paxos_ring_capacity(const struct paxos_ring *ring)
+{
+	static_assert(PAXOS_RING_RESERVE <= PAXOS_RING_MIN / 4, "the whole reserve is kept");
+	return ring->size - PAXOS_RING_RESERVE - PAXOS_RING_MARGIN;
+}
+
 /*
  * An exclusive group needs 3/16 of its usable journal for a checkpoint, and rations the quarter
  * before that among its ballots (../leader/space.c).  Returns 0 until that quarter is reached, and

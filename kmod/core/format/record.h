@@ -229,6 +229,7 @@ enum paxos_stamp paxos_sector_check(const struct paxos_sector *sector,
 bool paxos_ring_filling(const struct paxos_ring *ring, u64 used);
 bool paxos_ring_full(const struct paxos_ring *ring, u64 used);
 bool paxos_ring_low(const struct paxos_ring *ring, u64 used);
+u64 paxos_ring_capacity(const struct paxos_ring *ring);
 u16 paxos_ring_rations(u64 size, u64 used);
 u64 paxos_ring_place(const struct paxos_ring *ring, u64 offset);
 u32 paxos_ring_span(const struct paxos_ring *ring, u64 address);

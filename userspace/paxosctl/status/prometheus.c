@@ -264,6 +264,14 @@ static void print_tolerance(const struct metric *metric, const struct observed *
 	printf("} %d\n", group->status.quorum.tolerance);
 }
 
+static void print_fullness(const struct metric *metric, const struct observed *group)
+{
+	unsigned int fullness = journal_fullness(&group->status);
+
+	begin_sample(metric->name, "", group);
+	printf("} %u.%03u\n", fullness / 1000, fullness % 1000);
+}
+
 static void print_degraded(const struct metric *metric, const struct observed *group)
 {
 	sample(metric, group, group->verdict.degraded);
@@ -441,6 +449,9 @@ static const struct metric metrics[] = {
 	{ "paxos_ballot_round", "gauge", "Round of the highest ballot promised or seen.",
 	  print_ballot, 0 },
 	GAUGES_THROUGH(FIELD(disk_used)),
+	{ "paxos_journal_fullness_ratio", "gauge",
+	  "Used share of the capacity for values, in bytes or in slots, whichever is more.",
+	  print_fullness, 0 },
 	{ "paxos_journal_room", "gauge",
 	  "1 for the free space level: ok, full (no new values) or low (no votes).",
 	  print_room, 0 },

@@ -195,10 +195,11 @@ static json_t *status_json(const struct ipc_status *status)
 	json_object_set_new(json, "vmgenid",
 			    status->vmgenid_known ? json_boolean(status->vmgenid) : json_null());
 	json_object_set_new(json, "disk",
-			    json_pack("{s:o,s:I,s:I,s:o,s:o}",
+			    json_pack("{s:o,s:I,s:I,s:i,s:o,s:o}",
 				      "device", json_text(status->device),
 				      "size", (json_int_t)status->disk_size,
 				      "used", (json_int_t)status->disk_used,
+				      "percent_full", journal_percent(status),
 				      "room", status->room ? json_string(text_room(status->room)) :
 							     json_null(),
 				      "error", status->disk_error ?
@@ -448,7 +449,10 @@ static void print_status(struct ipc_status *status)
 static void print_check(const struct ipc_status *status, const struct verdict *verdict)
 {
 	const char *trouble = verdict->trouble[0] ? verdict->trouble : NULL;
+	char journal[32] = "";
 
+	if (journal_fills(status))
+		snprintf(journal, sizeof(journal), "; journal %u%% full", journal_percent(status));
 	if (settings.json) {
 		json_t *json = json_pack("{s:s,s:b,s:s,s:o}", "group", status->group,
 					 "healthy", !trouble, "state", text_state(status->state),
@@ -459,12 +463,13 @@ static void print_check(const struct ipc_status *status, const struct verdict *v
 	} else if (trouble) {
 		output_line("group %s is not healthy: %s", status->group, trouble);
 	} else if (verdict->degraded) {
-		printf("group %s is degraded: node %u is healthy, %s\n", status->group,
-		       status->node, verdict->summary);
+		printf("group %s is degraded: node %u is healthy, %s%s\n", status->group,
+		       status->node, verdict->summary, journal);
 	} else {
 		printf("group %s is healthy: node %u, %u of %u voters up, %" PRIu64
-		       " slots chosen, failure tolerance %d\n", status->group, status->node,
-		       status->voters_up, status->voters, status->chosen, status->quorum.tolerance);
+		       " slots chosen, failure tolerance %d%s\n", status->group, status->node,
+		       status->voters_up, status->voters, status->chosen, status->quorum.tolerance,
+		       journal);
 	}
 }
 
