@@ -6,7 +6,7 @@
 add_tiers check selftests:270 storage:200 protocol:190 timing:180 realtime:180
 add_tiers lab debug:700 faults:700 selftests-long:380 protocol-long:440 bounds:310 reports:340 \
 	recovery:240 storage-long:150 files:50 startup:60 steady:150 reused:100 detours:600 \
-	symbol-versions:120 fragmented:60 trims:120
+	symbol-versions:120 fragmented:60 large-journals:240
 need history symbol-versions
 
 cluster_parts="load errors cluster loss partition consumer contexts limits"
@@ -66,7 +66,9 @@ tier_startup() {
 		--append clearcpuid=erms --file /bin/dd:/bin/dd-full
 }
 
-tier_trims() { in_guest stock lab 1200 trims --virtual-time --append clearcpuid=erms --memory 2048; }
+tier_large-journals() {
+	in_guest stock lab 1200 "formatting trims" --virtual-time --append clearcpuid=erms --memory 2048
+}
 
 tier_files() {
 	in_guest stock lab 900 "files sandbox" --virtual-time --file /sbin/mkfs.ext4:/bin/ \

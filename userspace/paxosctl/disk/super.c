@@ -148,15 +148,45 @@ int layout_write(int fd, const struct layout *layout, struct progress *progress)
  * is damage.
  */
 
-#define STAMP_BYTES (1u << 20)	/* of one write */
+/* Of one write.  The block layer splits it into commands that the device carries out at once. */
+#define STAMP_BYTES (8u << 20)
+
+#define ESTIMATE_AFTER_S 5
+
+struct pace {
+	uint64_t began_us;
+	uint64_t next_line_s;	/* seconds after the beginning */
+	bool advised;
+};
+
+/* If a minute or more is left, say so once.  Without a terminal, add a line every minute. */
+static void report_stamped(struct progress *progress, uint64_t done, struct pace *pace)
+{
+	double took_s = (now_us() - pace->began_us) / 1e6;
+	unsigned int left_min = took_s * (progress->total - done) / done / 60;
+	char note[80];
+	int length = snprintf(note, sizeof(note), "%llu of %llu MiB",
+			      (unsigned long long)done >> 20,
+			      (unsigned long long)progress->total >> 20);
+
+	if (left_min && took_s >= ESTIMATE_AFTER_S)
+		snprintf(note + length, sizeof(note) - length, ", about %u min left", left_min + 1);
+	if (left_min && took_s >= pace->next_line_s && !(pace->advised && progress->active)) {
+		fprintf(stderr, "%s%s: %s%s\n", progress->active ? "\r\033[K" : "", progress->what,
+			note, pace->advised ? "" : "; the time grows with the journal's size");
+		pace->advised = true;
+		pace->next_line_s = took_s + 60;
+	}
+	progress_update(progress, done, note);
+}
 
 static int stamp_all(int fd, const struct layout *layout, struct paxos_sector *sector,
 		     struct progress *progress)
 {
+	struct pace pace = { .began_us = now_us(), .next_line_s = ESTIMATE_AFTER_S };
 	struct paxos_super super;
 	struct paxos_ring ring;
 	uint64_t done = 0;
-	char note[48];
 
 	super_build(&super, layout, 0);
 	paxos_super_ring(&super, &ring);
@@ -166,14 +196,13 @@ static int stamp_all(int fd, const struct layout *layout, struct paxos_sector *s
 		int error;
 
 		for (unsigned int i = 0; i < length / PAXOS_SECTOR_SIZE; i++)
-			paxos_sector_stamp(&sector[i], &ring, 0, address + i * PAXOS_SECTOR_SIZE);
+			paxos_sector_seal(&sector[i], &ring, 0, address + i * PAXOS_SECTOR_SIZE,
+					  PAXOS_SECTOR_EMPTY_CSUM);
 		error = write_at(fd, sector, length, address);
 		if (error)
 			return error;
 		done += length;
-		snprintf(note, sizeof(note), "%llu of %llu MiB", (unsigned long long)done >> 20,
-			 (unsigned long long)layout->ring_size >> 20);
-		progress_update(progress, done, note);
+		report_stamped(progress, done, &pace);
 	}
 	return fsync(fd) ? -errno : 0;
 }
