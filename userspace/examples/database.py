@@ -9,12 +9,22 @@
 A write is one transaction. The reply has "rows" or "error". If it has "retry", or is lost, send
 the same request to any host: a client's sequence number takes effect once. Run the same version of
 SQLite and Python on all hosts. Admit only trusted clients, because SQL can exhaust disk and memory.
+deterministic_sql.py lists the SQL that is refused.
+
+To rebuild a table, add "foreign_keys": false to the write. Otherwise DROP TABLE runs the ON DELETE
+actions. The foreign keys of all tables are then checked at the end of the write.
+
+A database that release 0.3.0 has written to keeps that release's rules, version 1. They ignore
+foreign keys, and refuse AUTOINCREMENT, dates and random numbers. When all hosts run this program,
+send {"upgrade": true} to one of them. That cannot be undone.
 """
 
 import asyncio
+import datetime
 import hashlib
 import json
-import pathlib
+import os
+import re
 import sqlite3
 import sys
 from collections.abc import Callable
@@ -22,95 +32,45 @@ from contextlib import closing
 from typing import Any
 
 import paxos.aio
+from deterministic_sql import BAD_INPUT, Reader, Version1, Version2, Writer, connect, quote
 
 SCHEMA = """BEGIN;
     CREATE TABLE _position(bytes);
     INSERT INTO _position VALUES (x'');
     CREATE TABLE _clients(client PRIMARY KEY, sequence, reply);
     COMMIT"""
-# The last one rules out AUTOINCREMENT, whose overflow cannot be told from a full disk.
-PRIVATE = {"_position", "_clients", "dbstat", "fts3_tokenizer", "sqlite_dbpage", "sqlite_stmt",
-           "sqlite_sequence"}
-FORBIDDEN = {sqlite3.SQLITE_ANALYZE, sqlite3.SQLITE_ATTACH, sqlite3.SQLITE_CREATE_VTABLE,
-             sqlite3.SQLITE_PRAGMA, sqlite3.SQLITE_SAVEPOINT, sqlite3.SQLITE_TRANSACTION}
-# Functions that a schema may use, but that are not marked as deterministic or can read the clock.
-UNSTABLE = """SELECT name, max(narg, -1) FROM pragma_function_list WHERE type = 's' AND
-    NOT flags & 0x80000 AND (NOT flags & 0x800 OR name GLOB 'current_*' OR name GLOB 'sqlite_*'
-    OR name IN ('date', 'time', 'datetime', 'julianday', 'unixepoch', 'strftime', 'timediff'))"""
-# A statement has these errors on every host. Any other, such as a full disk, stops this host.
-REJECTIONS = {sqlite3.SQLITE_AUTH, sqlite3.SQLITE_CONSTRAINT, sqlite3.SQLITE_ERROR,
-              sqlite3.SQLITE_INTERRUPT, sqlite3.SQLITE_MISMATCH, sqlite3.SQLITE_TOOBIG}
-BAD_INPUT = (LookupError, OverflowError, RecursionError, TypeError, ValueError)
-STEPS_MAX = 100_000_000     # of one statement, so that an endless one cannot stop every host
-LENGTH_MAX = 16 << 20       # of one value, and of the rows in a reply
-# A table that has no rowids gets the outer column.
-LAST_ROW = "SELECT (SELECT 1 FROM {} WHERE _rowid_ = 0x7fffffffffffffff) FROM (SELECT 0 AS _rowid_)"
+# The value that starts version 2. Release 0.3.0 would skip a value that it does not know, so this
+# is a write that stops it, with "malformed database schema (if)", and leaves its database intact.
+UPGRADE = (b'{"client": "version 2", "sequence": 9223372036854775807, "write":'
+           b' [["DROP TABLE IF EXISTS [if]"], ["CREATE TABLE IF NOT EXISTS if(version_2)"]]}')
+REFUSED_BY_VERSION_1 = r'{"error": "(not authorized|the statement is not deterministic)'
 
 
-def connect(path: str, mode: str = "rwc") -> sqlite3.Connection:
-    return sqlite3.connect(f"{pathlib.Path(path).absolute().as_uri()}?mode={mode}", uri=True,
-                           isolation_level=None, check_same_thread=False, cached_statements=0)
-
-
-def quote(name: str) -> str:
-    return '"' + name.replace('"', '""') + '"'
-
-
-def run(db: sqlite3.Connection, statements: Any) -> str:
-    """Run a client's statements, and return the reply. After an error, roll back."""
-    rows, written, length = [], set[str](), 0
-
-    def authorize(action: int, one: str | None, two: str | None, schema: str | None, _: Any) -> int:
-        if action in (sqlite3.SQLITE_INSERT, sqlite3.SQLITE_UPDATE) and schema == "main":
-            written.add(str(one))
-        temporary = action == sqlite3.SQLITE_INSERT and schema == "temp"
-        refused = action in FORBIDDEN or temporary or {str(one).lower(), str(two).lower()} & PRIVATE
-        return sqlite3.SQLITE_DENY if refused else sqlite3.SQLITE_OK
-
-    def count(cursor: sqlite3.Cursor, row: Any) -> Any:
-        nonlocal length
-        if (length := length + len(repr(row))) > LENGTH_MAX:
-            raise ValueError("the reply is too long")
-        if [column[0] for column in cursor.description[:2]] == ["addr", "opcode"]:
-            raise ValueError("EXPLAIN is not deterministic")
-        return row
-
-    db.row_factory, limit = count, db.setlimit(sqlite3.SQLITE_LIMIT_LENGTH, LENGTH_MAX)
-    db.set_authorizer(authorize)
-    db.set_progress_handler(lambda: 1, STEPS_MAX)
-    try:
-        for statement in statements:
-            rows.append(db.execute(*statement).fetchall())
-            while written:
-                if db.execute(LAST_ROW.format(quote(written.pop()))).fetchone()[0]:
-                    raise ValueError("after the largest rowid, SQLite would pick rowids at random")
-        return json.dumps({"rows": rows}, default=bytes.hex)
-    except (sqlite3.Error, *BAD_INPUT) as error:
-        if getattr(error, "sqlite_errorcode", sqlite3.SQLITE_ERROR) & 0xff not in REJECTIONS:
-            raise
-        message = str(error).replace("user-defined function raised exception",
-                                     "the statement is not deterministic: pass a parameter")
-    finally:
-        db.row_factory = None
-        db.setlimit(sqlite3.SQLITE_LIMIT_LENGTH, limit)
-        db.set_authorizer(None)
-        db.set_progress_handler(None, 0)
-    db.rollback()
-    return json.dumps({"error": message})
+def open_writer(path: str) -> Writer:
+    with closing(connect(path)) as db:
+        upgraded = len(db.execute("SELECT * FROM _clients LIMIT 0").description) > 3
+    return Version2(path) if upgraded else Version1(path)
 
 
 class Database(paxos.DiskStateMachine[str]):
     def __init__(self, path: str) -> None:
-        self.path, self.db = path, connect(path)
+        self.path = path
+        with closing(connect(path)) as db:
+            if not db.execute("SELECT 1 FROM sqlite_schema").fetchone():
+                db.executescript(SCHEMA)
+            self.use(open_writer(path))
+
+    def use(self, writer: Writer) -> None:
+        self.writer, self.db = writer, writer.db
         self.db.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL")
-        if not self.db.execute("SELECT 1 FROM sqlite_schema").fetchone():
-            self.db.executescript(SCHEMA)
-        self.db.text_factory = lambda text: text.decode(errors="backslashreplace")
-        with closing(sqlite3.connect(":memory:")) as empty:     # a table could hide the list
-            for name, count in empty.execute(UNSTABLE):     # this covers defaults and triggers
-                self.db.create_function(name, count, lambda *_: 1 // 0)
+        self.unused = isinstance(writer, Version1) and not self.db.execute(
+            "SELECT 1 FROM _clients LIMIT 1").fetchone()
 
     def apply(self, value: bytes) -> str:
+        if value == UPGRADE:
+            return self.upgrade()
+        if value.startswith(b"version"):    # reserved for the next upgrade
+            raise NotImplementedError(f"the log needs a newer database.py: {value[:20]!r}")
         try:
             request = json.loads(value)
             client, sequence = json.dumps(request["client"]), int(request["sequence"])
@@ -121,15 +81,32 @@ class Database(paxos.DiskStateMachine[str]):
             return json.dumps({"error": "a write needs a client, a sequence and statements"})
         if last:
             return str(last[1]) if last[0] == sequence else '{"error": "the sequence is too old"}'
-        # The old position differs between hosts, and authorize() does not see every read of it.
-        self.db.executescript("BEGIN IMMEDIATE; UPDATE _position SET bytes = x''")
-        reply = run(self.db, statements)
-        if not self.db.in_transaction:
-            self.db.execute("BEGIN IMMEDIATE")
-        self.db.execute("REPLACE INTO _clients VALUES (?, ?, ?)", [client, sequence, reply])
-        self.db.execute("UPDATE _position SET bytes = ?", [self.position])
-        self.db.execute("COMMIT")
-        return reply
+
+        def record(reply: str) -> None:
+            self.db.execute("REPLACE INTO _clients(client, sequence, reply) VALUES (?, ?, ?)",
+                            [client, sequence, reply])
+            self.db.execute("UPDATE _position SET bytes = ?", [self.position])
+
+        self.unused = False
+        return self.writer.write(statements, request, record)
+
+    def upgrade(self) -> str:
+        if isinstance(self.writer, Version1):
+            try:
+                with closing((trial := Version2(self.path)).db):
+                    trial.check_database()
+            except ValueError as error:
+                return json.dumps({"error": f"cannot upgrade the database: {error}"})
+            # The column also stops release 0.3.0 if that gets this state from a snapshot.
+            # Statistics would make the order of rows depend on when a host has loaded them.
+            self.db.executescript(f"""BEGIN IMMEDIATE;
+                ALTER TABLE _clients ADD COLUMN version DEFAULT 2;
+                DROP TABLE IF EXISTS sqlite_stat1; DROP TABLE IF EXISTS sqlite_stat4;
+                UPDATE _position SET bytes = x'{self.position.hex()}';
+                COMMIT""")
+            with closing(self.db):
+                self.use(open_writer(self.path))
+        return json.dumps({"rows": []})
 
     def sync(self) -> bytes:
         # Commits need not be durable until now, because the log has their values.
@@ -149,9 +126,14 @@ class Database(paxos.DiskStateMachine[str]):
 
     def restore_path(self, path: str) -> Callable[[], None]:
         def copy() -> None:
-            with closing(connect(path)) as source:
+            with closing(open_writer(path).db) as source:
                 source.execute("UPDATE _position SET bytes = ?", [self.position])
+                sizes = {db.execute("PRAGMA page_size").fetchone() for db in (source, self.db)}
+                if len(sizes) > 1:      # the page size cannot change in WAL mode
+                    self.db.executescript("PRAGMA journal_mode = DELETE; PRAGMA synchronous = FULL")
                 source.backup(self.db)      # in one transaction
+            with closing(self.db):
+                self.use(open_writer(self.path))
             self.db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
         return copy
 
@@ -165,16 +147,42 @@ class Database(paxos.DiskStateMachine[str]):
         return int.from_bytes(digest.digest())
 
     def query(self, statement: Any) -> str:
-        with closing(connect(self.path, "ro")) as db:
-            return run(db, [statement])
+        return Reader(self.path).read(statement)
+
+
+def stamp(request: Any) -> bytes:
+    """Return the value for a write. Version 1 ignores the time and the seed."""
+    added = {"time": datetime.datetime.now(datetime.UTC).isoformat(), "seed": os.urandom(16).hex()}
+    text = json.dumps(request | added, ensure_ascii=False, separators=(",", ":"))
+    return text.encode(errors="surrogatepass")
+
+
+def strict(reply: str) -> str:
+    """JSON has no Infinity, but this number overflows to it."""
+    if "Infinity" not in reply:
+        return reply
+    return re.sub(r'("[^"\\]*(?:\\.[^"\\]*)*")|Infinity', lambda text: text[1] or "9e999", reply)
 
 
 async def main(group: str, file: str, directory: str, socket: str, backup: str = "") -> None:
+    async def write(request: Any) -> str:
+        if database.unused:     # a new database starts with version 2, but this host may only lag
+            await replica.read()
+        if database.unused and "error" in json.loads(reply := await replica.submit(UPGRADE)):
+            return reply
+        reply = await replica.submit(stamp(request))
+        if isinstance(database.writer, Version1) and re.match(REFUSED_BY_VERSION_1, reply):
+            hint = 'this database has the rules of release 0.3.0: see "upgrade" in database.py'
+            return json.dumps(json.loads(reply) | {"hint": hint})
+        return reply
+
     async def answer(line: bytes) -> str:
         try:
             request = json.loads(line)
             if "write" in request:
-                return await replica.submit(line)
+                return await write(request)
+            if request == {"upgrade": True}:
+                return await replica.submit(UPGRADE)
             await replica.read()
             if "snapshot" in request:
                 await replica.snapshot()
@@ -187,9 +195,12 @@ async def main(group: str, file: str, directory: str, socket: str, backup: str =
 
     async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with closing(writer):
-            while line := await reader.readline():
-                writer.write(f"{await answer(line)}\n".encode())
-                await writer.drain()
+            try:
+                while line := await reader.readline():
+                    writer.write(f"{strict(await answer(line))}\n".encode())
+                    await writer.drain()
+            except ValueError:
+                writer.write(b'{"error": "the request is longer than 15 MiB"}\n')
 
     database = Database(file)
     async with paxos.aio.Replica(group, database, directory) as replica:

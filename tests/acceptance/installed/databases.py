@@ -23,7 +23,8 @@ def transaction(client, sequence):
     """The padding fills the journals, and some of it needs several slots."""
     padding = "x" * (90000 if sequence % 10 == 0 else 25000)
     return {"client": client, "sequence": sequence, "write": [
-        ["INSERT INTO t VALUES (?, ?, substr(?, 1, 2000))", [client, sequence, padding]],
+        ["INSERT INTO t(client, sequence, padding) VALUES (?, ?, substr(?, 1, 2000))",
+         [client, sequence, padding]],
         ["UPDATE totals SET n = n + 1 WHERE client = ? RETURNING n", [client]]]}
 
 

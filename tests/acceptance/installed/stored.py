@@ -197,21 +197,25 @@ def sqlite_example_runs_each_transaction_once():
     new_sandbox()
     one, two = server(1).start(), server(2).start()
     try:
-        one.write("CREATE TABLE t(n UNIQUE, r DEFAULT (random()))")
+        one.write("CREATE TABLE t(n UNIQUE, r DEFAULT (sqlite_version()))",
+                  "CREATE TABLE c(id INTEGER PRIMARY KEY AUTOINCREMENT, n REFERENCES t(n),"
+                  " at DEFAULT (strftime('%H:%M:%f')), r DEFAULT (random()))")
         request = {"client": "a", "write": [["INSERT INTO t VALUES (?, 0) RETURNING n", [7]]]}
         for each in one, two:
             equal(each.rows(sequence=2, **request), [[[7]]])
         assert "too old" in two.ask(sequence=1, **request)["error"]
-        for number, text in enumerate(["INSERT INTO t(n) VALUES (9)", "SELECT date('now')",
+        for number, text in enumerate(["INSERT INTO t(n) VALUES (9)", "INSERT INTO c(n) VALUES (9)",
                                        "INSERT INTO t VALUES (7, 0)", "COMMIT", "nonsense",
                                        "DELETE FROM _clients", "CREATE TEMP TABLE u(n)"]):
             assert "error" in one.ask(client="b", sequence=number,
                                       write=[["INSERT INTO t VALUES (8, 0)"], [text]]), text
         assert "error" in one.ask(write=1) and "error" in one.ask(read=["DELETE FROM t"])
+        added = two.write("INSERT INTO c(n) VALUES (7) RETURNING *")
         one.kill()
         one.start()
         for each in one, two:
             equal(each.rows(read=["SELECT n FROM t"]), [[[7]]])
+            equal(each.rows(read=["SELECT * FROM c"]), added)
     finally:
         one.kill()
         two.kill()

@@ -1,0 +1,436 @@
+# SPDX-License-Identifier: GPL-2.0
+"""The SQLite example's servers on the test backend. Prints TAP. An argument selects cases."""
+
+import asyncio
+import contextlib
+import datetime
+import functools
+import importlib.util
+import itertools
+import json
+import os
+import re
+import shutil
+import sqlite3
+import sys
+import tempfile
+import traceback
+import unittest
+import unittest.mock
+
+import database
+import deterministic_sql
+import paxos
+import schemas
+from common import Tap
+from paxos.testing import Group
+
+CASES = []
+case = CASES.append
+check = unittest.TestCase()
+equal = check.assertEqual
+LARGEST = 2**63 - 1
+SEQUENCE = itertools.count(1)
+
+
+@functools.cache
+def released():
+    """The example of release 0.3.0."""
+    if not os.environ["RELEASED"]:
+        raise unittest.SkipTest("release 0.3.0 needs the git history")
+    spec = importlib.util.spec_from_file_location(
+        "released", f"{os.environ['RELEASED']}/userspace/examples/database.py")
+    spec.loader.exec_module(module := importlib.util.module_from_spec(spec))
+    return module
+
+
+def transaction(*statements, **options):
+    return {"client": "a", "sequence": next(SEQUENCE), **options,
+            "write": [[one] if isinstance(one, str) else one for one in statements]}
+
+
+class Hosts:
+    """Servers in this process. Their states are compared whenever one stops."""
+
+    def __init__(self, group, home):
+        self.group, self.home, self.tasks, self.machines = group, home, {}, {}
+
+    def path(self, node):
+        return f"{self.home}/{node}.db"
+
+    async def start(self, node, program=database, backup=""):
+        socket = f"{self.home}/{node}.socket"
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(socket)
+        if node in self.machines:       # as the end of its process would
+            self.machines[node].db.close()
+        self.machines[node] = program.Database(self.path(node))
+        task = self.tasks[node] = asyncio.create_task(program.main(
+            self.group.name(node), self.path(node), self.group.directory(node), socket, backup))
+        with unittest.mock.patch.object(program, "Database", return_value=self.machines[node]):
+            while not os.path.exists(socket):
+                if task.done():
+                    self.tasks.pop(node).result()
+                await asyncio.sleep(0.001)
+
+    async def stop(self, node):
+        (task := self.tasks.pop(node)).cancel()
+        with contextlib.suppress(asyncio.CancelledError):
+            await task
+
+    async def restart(self, node, program=database):
+        await self.stop(node)
+        await self.start(node, program)
+
+    async def failure(self, node):
+        """Wait until a server stops by itself, and return the cause."""
+        with check.assertRaises(paxos.Stopped) as caught:
+            await asyncio.wait_for(self.tasks.pop(node), 30)
+        return str(caught.exception.__cause__)
+
+    async def send(self, node, line):
+        reader, writer = await asyncio.open_unix_connection(f"{self.home}/{node}.socket")
+        with contextlib.closing(writer):
+            writer.write(line + b"\n")
+            return json.loads(await reader.readline(), parse_constant=check.fail)
+
+    async def ask(self, node, **request):
+        return await self.send(node, json.dumps(request).encode())
+
+    async def write(self, *statements, node=1, **options):
+        reply = await self.ask(node, **transaction(*statements, **options))
+        assert "rows" in reply, (statements, reply)
+        return reply["rows"][-1]
+
+    async def refused(self, text, *statements, node=1, **options):
+        reply = await self.ask(node, **transaction(*statements, **options))
+        assert text in reply.get("error", "") and "retry" not in reply, (statements, reply)
+        return reply
+
+    async def read(self, sql, node=2):
+        reply = await self.ask(node, read=[sql])
+        assert "rows" in reply, (sql, reply)
+        return reply["rows"][0]
+
+
+@contextlib.asynccontextmanager
+async def running(*programs):
+    with tempfile.TemporaryDirectory() as home, Group() as group:
+        hosts = Hosts(group, home)
+        try:
+            for node, program in enumerate(programs, 1):
+                await hosts.start(node, program)
+            yield hosts
+        finally:
+            for node in list(hosts.tasks):
+                await hosts.stop(node)
+
+
+def pair():
+    return running(database, database)
+
+
+def without_times(rows):
+    """Hide times that may be the current one."""
+    text = json.dumps(rows, default=bytes.hex)
+    return re.sub(r'"(20(?:2[1-9]|[3-9]\d)-[-\d :.]*)"', lambda time: f'"{len(time[1])}"', text)
+
+
+async def matches_plain_sqlite(script):
+    plain = sqlite3.connect(":memory:", isolation_level=None)
+    async with pair() as hosts:
+        for mark, statements in schemas.transactions(script):
+            plain.executescript(f"PRAGMA foreign_keys = {mark != '~'}; BEGIN")
+            try:
+                expected = {"rows": [plain.execute(text).fetchall() for text in statements]}
+                plain.commit()
+            except sqlite3.Error as error:
+                expected = {"error": str(error)}
+                plain.rollback()
+            equal("error" in expected, mark == "!", (statements, expected))
+            reply = await hosts.ask(1, **transaction(*statements, foreign_keys=mark != "~"))
+            equal(without_times(reply), without_times(expected), statements)
+            await hosts.restart(2)
+        hosts.group.trim()
+        await hosts.start(3)
+        for (table,) in plain.execute("SELECT name FROM sqlite_schema WHERE type = 'table'"):
+            query = f"SELECT * FROM [{table}]"
+            equal(without_times(await hosts.read(query, 3)),
+                  without_times(plain.execute(query).fetchall()))
+        equal(await hosts.read("PRAGMA integrity_check"), [["ok"]])
+    plain.close()
+
+
+for name, script in schemas.ALL.items():
+    case(functools.partial(matches_plain_sqlite, script))
+    CASES[-1].__name__ = f"the schema of {name} behaves as in plain SQLite"
+
+
+@case
+async def a_write_has_one_time_and_its_own_random_numbers():
+    clocks = ("CURRENT_TIMESTAMP", "datetime()", "datetime('NoW')", "datetime(x'6e6f77')",
+              "datetime('now' || char(0) || 'x')", "strftime('%Y-%m-%d %H:%M:%S')",
+              "CURRENT_DATE || ' ' || CURRENT_TIME", "datetime(julianday())",
+              "datetime(unixepoch(), 'unixepoch')")
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(id DEFAULT (hex(randomblob(16))), n DEFAULT (random()),"
+                          " at DEFAULT (strftime('%Y-%m-%d %H:%M:%f', 'now')), x)")
+        before = datetime.datetime.now(datetime.UTC) - datetime.timedelta(milliseconds=1)
+        for node in 1, 2:
+            await hosts.write("INSERT INTO t(x) VALUES (1), (2)", node=node)
+        ids, numbers, times, _ = zip(*await hosts.read("SELECT * FROM t"))
+        equal((len(set(ids)), len(set(numbers)), len(ids[0]), times[0]), (4, 4, 32, times[1]))
+        stored = datetime.datetime.fromisoformat(times[0] + "Z")
+        assert before <= stored <= datetime.datetime.now(datetime.UTC), times
+        with paxos.Submitter(hosts.group.name(3)) as submitter:
+            for options in {"time": "2001-02-03T04:05:06+00:00"}, {"time": "now"}, {}:
+                submitter.submit(json.dumps(transaction(
+                    *(f"INSERT INTO t VALUES (0, 0, {clock}, 3)" for clock in clocks),
+                    **options)).encode())
+        equal(await hosts.read("SELECT at FROM t WHERE x = 3"),
+              [["2001-02-03 04:05:06"]] * len(clocks))
+        await hosts.restart(2)
+        equal(await hosts.write("SELECT last_insert_rowid(), strftime('now'), strftime(),"
+                                " date(NULL), length(randomblob(-1))"), [[0, "now", None, None, 1]])
+
+
+@case
+async def errors_name_what_is_refused():
+    refusals = {
+        "BEGIN": "BEGIN is refused", "SAVEPOINT s": "savepoints", "ATTACH '' AS o": "ATTACH",
+        "VACUUM": "VACUUM", "ANALYZE": "ANALYZE", "ANALYZE sqlite_schema": "ANALYZE",
+        "EXPLAIN SELECT 1": "EXPLAIN", "PRAGMA user_version = 1": "PRAGMA user_version",
+        "PRAGMA foreign_keys = OFF": '"foreign_keys": false',
+        "SELECT * FROM pragma_database_list": "PRAGMA database_list",
+        "CREATE TEMP TABLE u(n)": "temporary", "SELECT name FROM temp.sqlite_schema": "temporary",
+        "CREATE VIRTUAL TABLE v USING fts5(a)": "virtual tables",
+        "DELETE FROM _clients": "_clients", "SELECT * FROM _position": "_position",
+        "CREATE TABLE c(n REFERENCES _position(bytes))": "private table",
+        "ALTER TABLE t ADD c REFERENCES _Clients": "private table",
+        "INSERT INTO sqlite_sequence VALUES ('t', 1)": "sqlite_sequence",
+        "UPDATE sqlite_sequence SET oid = 5": "sqlite_sequence",
+        "CREATE TABLE r(_rowid_)": "_rowid_", "ALTER TABLE t RENAME n TO _ROWID_": "_rowid_",
+        "CREATE INDEX i ON t(date(n))": "index expressions",
+        "CREATE TABLE g(a, b AS (date(a)))": "generated columns",
+        "SELECT datetime('now', 'LocalTime')": "'localtime'", "SELECT date(0, 'utc')": "'utc'",
+        "SELECT datetime('subsec')": "'subsec'", "SELECT sqlite_version()": "sqlite_version()",
+        "SELECT total_changes()": "total_changes()", "SELECT randomblob(1e12)": "too big",
+        "WITH s(i) AS (SELECT 1 UNION ALL SELECT i FROM s) SELECT count(*) FROM s": "steps"}
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(id INTEGER PRIMARY KEY AUTOINCREMENT, n)")
+        with unittest.mock.patch.object(deterministic_sql, "STEPS_MAX", 100_000):
+            for statement, text in refusals.items():
+                await hosts.refused(text, "INSERT INTO t(n) VALUES (1)", statement)
+            equal(await hosts.read("SELECT count(*) FROM t"), [[0]])
+        equal(await hosts.read("SELECT name FROM pragma_table_info('t')"), [["id"], ["n"]])
+        assert "PRAGMA journal_mode" in (await hosts.ask(1, read=["PRAGMA journal_mode"]))["error"]
+
+
+@case
+async def a_write_without_foreign_keys_is_checked_at_its_end():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE p(id INTEGER PRIMARY KEY)", "INSERT INTO p VALUES (1)",
+                          "CREATE TABLE c(p REFERENCES p ON DELETE CASCADE)",
+                          "INSERT INTO c VALUES (1)")
+        await hosts.refused("c refers to p", "DELETE FROM p", foreign_keys=False)
+        equal(await hosts.write("DELETE FROM p", "SELECT * FROM c"), [])
+
+
+@case
+async def the_largest_rowid_neither_stops_nor_splits_the_hosts():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE a(id INTEGER PRIMARY KEY AUTOINCREMENT, u UNIQUE)",
+                          "CREATE TABLE old(u UNIQUE)", "ALTER TABLE old RENAME TO b",
+                          "CREATE TABLE old(u UNIQUE)", "INSERT INTO a VALUES (1, 0)")
+        await hosts.restart(2)
+        for statements in (
+                [f"INSERT INTO a VALUES ({LARGEST}, 1), (NULL, 2)"],
+                [f"INSERT OR IGNORE INTO a VALUES ({LARGEST}, 0), (NULL, 2)"],
+                [f"UPDATE sqlite_sequence SET seq = {LARGEST}", "INSERT INTO a(u) VALUES (1)"],
+                [f"UPDATE a SET id = {LARGEST}"],
+                *([f"REPLACE INTO {table}(rowid, u) VALUES ({LARGEST}, 1), (NULL, 2), (5, 1)"]
+                  for table in ("b", "old"))):
+            await hosts.refused(f"less than {LARGEST}", *statements)
+        equal(await hosts.write("INSERT INTO a(u) VALUES (1) RETURNING id"), [[2]])
+
+
+@contextlib.contextmanager
+def machine():
+    """A state machine of version 2, without a log."""
+    with tempfile.TemporaryDirectory() as home:
+        one = database.Database(f"{home}/db")
+        one.apply(database.UPGRADE)
+        with contextlib.closing(one.db):
+            yield one
+
+
+@case
+async def an_error_of_one_host_is_not_a_reply():
+    with machine() as one:
+        one.apply(database.stamp(transaction("CREATE TABLE t(b)")))
+        before = one.digest()
+        with unittest.mock.patch("hashlib.shake_128", side_effect=KeyboardInterrupt):
+            check.assertRaises(KeyboardInterrupt, one.apply,
+                               database.stamp(transaction("SELECT random()")))
+        one.db.execute("PRAGMA max_page_count = 50")    # the error of a full disk
+        with check.assertRaisesRegex(sqlite3.OperationalError, "full"):
+            one.apply(database.stamp(transaction("INSERT INTO t(b) VALUES (zeroblob(1e6))")))
+        equal(one.digest(), before)
+        check.assertRaises(NotImplementedError, one.apply, b"version 3")
+
+
+@case
+async def odd_requests_get_replies():
+    async with pair() as hosts:
+        await hosts.write("CREATE TABLE t(n)")
+        values = [-2**63, 5e-324, "", "a\0b", "é😀\"\\Infinity", None]
+        await hosts.write(*(["INSERT INTO t VALUES (:n)", {"n": value}] for value in values),
+                          "INSERT INTO t VALUES (1e999), (-1e999), (CAST(x'ff' AS TEXT))")
+        equal(await hosts.read("SELECT n FROM t"),
+              [[value] for value in (*values, float("inf"), -float("inf"), "\\xff")])
+        for statement in (["SELECT ?", [2**63]], ["SELECT ?", ["\ud800"]], ["SELECT ?", [[]]], [],
+                          "SELECT 1; SELECT 2", "SELECT date(CAST(x'ff' AS TEXT))", [1]):
+            await hosts.refused("", statement)
+        for line in b'["write"]', b"7", b"{", b'{"write": 1}', b'{"upgrade": 0}', b" " * (16 << 20):
+            with contextlib.suppress(ConnectionError):
+                assert "error" in await hosts.send(1, line), line[:20]
+        await hosts.write("SELECT 1")
+
+
+@case
+async def both_versions_survive_odd_definitions():
+    tables = [f"CREATE TABLE {name}(id)" for name in "abcdefg"]
+    for upgrade in False, True:
+        async with pair() as hosts:
+            with paxos.Submitter(hosts.group.name(3)) as submitter:
+                submitter.submit(json.dumps(transaction(*tables)).encode())
+            if upgrade:
+                await hosts.ask(1, upgrade=True)
+            await hosts.write("CREATE TABLE report AS SELECT * FROM a, b, c, d, e, f, g",
+                              "CREATE VIEW v AS SELECT * FROM a, b, c, d, e, f",
+                              "CREATE TABLE copy AS SELECT * FROM v",
+                              'CREATE TABLE named AS SELECT 1 AS "port:8080"',
+                              "CREATE TABLE IF NOT EXISTS named AS SELECT 1",
+                              "CREATE TABLE kept AS SELECT * FROM named")
+            equal([row[1] for row in await hosts.read("PRAGMA table_info(report)")],
+                  ["id", *(f"id:{number}" for number in range(1, 7))])
+            equal(await hosts.read("SELECT name FROM pragma_table_info('kept')"), [["port:8080"]])
+            await hosts.refused("(if)", "CREATE TABLE IF NOT EXISTS if(name, address)")
+            await hosts.write("CREATE TABLE h(id REFERENCES g)", "ALTER TABLE g RENAME TO dbstat")
+            await hosts.restart(2)
+            await hosts.write("SELECT count(*) FROM sqlite_temp_schema", node=2)
+
+
+async def back_up(hosts, node, path):
+    equal(await hosts.ask(node, snapshot=True), {"rows": []})
+    shutil.copy(hosts.group.directory(node) / "snapshot", path)
+
+
+@contextlib.asynccontextmanager
+async def imported(script):
+    """Follow paxos_position(3) to bring an existing database into a group."""
+    with tempfile.NamedTemporaryFile() as backup:
+        async with running() as hosts:
+            with contextlib.closing(sqlite3.connect(hosts.path(1))) as db:
+                db.executescript(f"{script}; {database.SCHEMA}")
+            await hosts.start(1)
+            await back_up(hosts, 1, backup.name)
+        async with running() as hosts:
+            await hosts.start(1, backup=backup.name)
+            await hosts.start(2)
+            yield hosts
+
+
+@case
+async def an_existing_database_is_imported():
+    for setting in "page_size = 1024", "page_size = 8192", "encoding = 'UTF-16le'":
+        async with imported(f"PRAGMA {setting}; CREATE TABLE t(n UNIQUE, p REFERENCES t(n));"
+                            " INSERT INTO t(rowid, n) VALUES (5, 'é'); ANALYZE") as hosts:
+            await hosts.refused("FOREIGN KEY", "INSERT INTO t VALUES (1, 2)", node=2)
+            await hosts.refused("no such table", "DELETE FROM sqlite_stat1")
+            equal(await hosts.read("SELECT rowid, n FROM t"), [[5, "é"]])
+            assert os.path.exists(f"{hosts.path(2)}-wal")
+    async with imported("CREATE VIRTUAL TABLE words USING fts5(a)") as hosts:
+        await hosts.refused("words: virtual tables", "CREATE TABLE t(n)")
+
+
+@case
+async def the_released_example_and_this_one_replay_a_log_alike():
+    others = ["SELECT random()", "SELECT last_insert_rowid()", "SELECT 1e999", "COMMIT", "ANALYZE",
+              "PRAGMA foreign_keys = ON", "CREATE TEMP TABLE u(n)", "SELECT * FROM _clients",
+              "CREATE TABLE k(n UNIQUE, at DEFAULT CURRENT_TIME)", "INSERT INTO k(n) VALUES (1)",
+              f"INSERT INTO k(rowid, at) VALUES ({LARGEST}, 0)", "EXPLAIN SELECT 1", [], [1],
+              "CREATE TABLE z(bytes)", "INSERT INTO z SELECT * FROM _position",
+              "SELECT zeroblob(1e8)", "SELECT zeroblob(5e6)", ["SELECT ?", ["\ud800é"]]]
+    scripts = [*schemas.ALL.values(), *(script.replace("AUTOINCREMENT", "")
+                                        for script in schemas.ALL.values())]
+    for script in scripts:      # the digest covers the last reply to each client
+        async with running(released(), database) as hosts:
+            await hosts.write("SELECT 1")
+            for number, (mark, statements) in enumerate(schemas.transactions(script)):
+                request = transaction(*statements, client=number, foreign_keys=mark != "~")
+                await hosts.ask(1 + number % 2, **request)
+            for statement in others if script is scripts[-1] else ():
+                await hosts.ask(2, **transaction(statement, client=str(statement)))
+
+
+@case
+async def hosts_upgrade_one_at_a_time():
+    orphan = "INSERT INTO c VALUES (9)"
+    with tempfile.NamedTemporaryFile() as backup:
+        async with running(released(), released()) as hosts:
+            await hosts.write("CREATE TABLE p(id INTEGER PRIMARY KEY)", 'CREATE TABLE "if"(n)',
+                              "CREATE TABLE c(p REFERENCES p)", orphan)
+            await back_up(hosts, 1, backup.name)
+            for node, program in (1, database), (1, released()), (1, database), (2, database):
+                await hosts.restart(node, program)
+                await hosts.write(orphan, node=1)
+                await hosts.write(orphan, node=2)
+            assert "upgrade" in (await hosts.refused("not deterministic", "SELECT date()"))["hint"]
+            await hosts.restart(2, released())      # the operator has missed a host
+            equal(await hosts.ask(1, upgrade=True), {"rows": []})
+            assert "malformed database schema (if)" in await hosts.failure(2)
+            await hosts.refused("FOREIGN KEY", orphan)
+            await hosts.start(2)
+            equal(await hosts.ask(2, upgrade=True), {"rows": []})
+            await hosts.refused("FOREIGN KEY", orphan, node=2)
+            equal(len(await hosts.read("PRAGMA foreign_key_check")), 9)
+            equal(await hosts.read('SELECT * FROM "if"'), [])
+
+            hosts.group.trim()
+            await hosts.start(3, released())        # it skips the upgrade with a snapshot
+            await hosts.read("SELECT * FROM c", 3)
+            await hosts.refused("FOREIGN KEY", orphan)
+            assert "_clients has 4 columns" in await hosts.failure(3)
+            await hosts.start(3)
+            equal(await hosts.read("SELECT count(*) FROM c", 3), [[9]])
+        async with running() as hosts:
+            await hosts.start(2)
+            hosts.group.stop(2)                     # its empty database must not cause an upgrade
+            await hosts.start(1, backup=backup.name)
+            write = asyncio.create_task(hosts.write(orphan, "SELECT count(*) FROM c", node=2))
+            await asyncio.sleep(0.01)
+            hosts.group.start(2)
+            equal(await write, [[2]])
+            await hosts.start(3, released())
+            await hosts.write(orphan, node=3)
+
+
+def main():
+    tap = Tap()
+    for function in CASES:
+        name = function.__name__.replace("_", " ")
+        if "".join(sys.argv[1:]) not in name:
+            continue
+        try:
+            asyncio.run(function())
+            tap.ok(name)
+        except unittest.SkipTest as reason:
+            tap.skip(name, reason)
+        except Exception:
+            tap.fail(name, traceback.format_exc())
+    sys.exit(tap.finish())
+
+
+if __name__ == "__main__":
+    main()
