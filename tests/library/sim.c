@@ -774,6 +774,7 @@ static void simulate(uint64_t seed)
 		host->storage.enabled = seed % 3 == 0 && chance(800);
 		host->storage.clears = host->storage.enabled && seed % 2;
 		host->storage.paths = seed % 3 == 0 && chance(500);
+		host->digests = seed % 3 == 0 && seed % 4;
 	}
 	run_with_faults(between(5 * SECOND, 30 * SECOND));
 	if (chance(250)) {

@@ -290,6 +290,33 @@ def a_released_class_may_use_the_name_digest():
 
 
 @case
+def a_storage_that_differs_is_refused_unless_it_is_trusted():
+    class Stored(paxos.DiskStateMachine):
+        count = 0
+
+        def apply(self, value):
+            self.count += 1
+
+        def sync(self):
+            return self.position
+
+        def digest(self):
+            return self.count
+
+        save = restore = lambda self, file: None
+
+    with contextlib.closing(Group()) as group, replica(group, 1, Stored()) as one:
+        with replica(group, 2, machine := Stored()) as two:
+            two.submit(b"a")
+        one.read()
+        machine.count = 0
+        with replica(group, 2, machine) as two, raises(paxos.Refused, "storage differs"):
+            two.read()
+        with replica(group, 2, machine, trust_storage=True) as two:
+            two.read()
+
+
+@case
 def files_from_save_path_are_compared():
     class Stored(paxos.DiskStateMachine):
         def __init__(self, contents):

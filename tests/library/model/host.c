@@ -179,6 +179,16 @@ static int on_restore(void *user, int fd)
 	return 0;
 }
 
+static int on_digest(void *user, uint64_t *digest)
+{
+	struct host *host = user;
+
+	storage_settle(host, info_of(host).applied);
+	host->digested++;
+	*digest = host->state.hash + host->storage.damage;
+	return 0;
+}
+
 static void check_success(struct host *host, const struct request *request)
 {
 	const struct disk *disk = &host->process.disk;
@@ -311,6 +321,8 @@ int host_open(struct host *host)
 		.restore = on_restore,
 		.done = on_done,
 		.timeout_ms = host->timeout_ms,
+		.digest = host->digests ? on_digest : NULL,
+		.flags = host->flags,
 	};
 
 	require(!enter(host));
@@ -356,6 +368,7 @@ void host_wipe(struct host *host)
 	require(!host->paxos);
 	disk_wipe(&host->process.disk);
 	storage_set(host, (struct record) { 0 });
+	host->storage.damage = 0;
 	host->saved = 0;
 	host->tampered = false;
 }

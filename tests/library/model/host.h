@@ -51,6 +51,7 @@ struct storage {
 	bool fails;		/* sync() does */
 	bool clears;		/* a failed restore leaves it without a position */
 	bool forgets;		/* to store the position of a restore */
+	uint64_t damage;	/* a part of the storage that only digest() reads */
 
 	struct record current, written, synced;	/* a power cut leaves one of the last two */
 	uint64_t ahead;		/* the state may have this count before the library gets there */
@@ -75,6 +76,8 @@ struct host {
 	bool no_directory;
 	bool keeps_state;	/* between handles, although it has no sync() */
 	bool submits_only;	/* it has no apply(), and is not one of world.host */
+	bool digests;		/* it has digest() */
+	uint64_t flags;		/* of its options */
 	bool polls;		/* it calls paxos_process() only when paxos_fd() is readable */
 	uint64_t timeout_ms;
 	uint64_t stalled_us;	/* it does not run until then */
@@ -99,7 +102,7 @@ struct host {
 	uint64_t last_saved;	/* that this handle reported */
 	uint64_t first_end;	/* the node's last slot when the handle was opened */
 	uint64_t impaired_us;	/* since when it has seen its node without a quorum or the log */
-	uint64_t calls, saves, restores, rejections;
+	uint64_t calls, saves, restores, rejections, digested;
 };
 
 struct history_entry {

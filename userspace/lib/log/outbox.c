@@ -211,6 +211,22 @@ void outbox_flush(struct outbox *outbox)
 	}
 }
 
+uint64_t outbox_propose(struct outbox *outbox, const void *entry, size_t size,
+			uint64_t deadline_us)
+{
+	void *copy;
+
+	/* Numbers must increase, and a long value has reserved those of its remaining parts. */
+	if ((outbox->first && outbox->first->number) || !session_make_room(outbox->session, false))
+		return 0;
+	copy = malloc(size);
+	if (!copy)
+		return 0;
+	write_bytes(copy, entry, size);
+	session_propose(outbox->session, ++outbox->numbers, copy, size, false, deadline_us);
+	return outbox->numbers;
+}
+
 void outbox_postpone(struct outbox *outbox, uint64_t us)
 {
 	uint64_t now = now_us();

@@ -54,6 +54,9 @@ int outbox_add(struct outbox *outbox, enum entry_kind kind, const void *value, s
 	       void *request);
 /* Proposes as much as the session has room for.  It does not call failed(). */
 void outbox_flush(struct outbox *outbox);
+/* Proposes a copy of a whole entry that has no values.  Returns its number, or 0: try later. */
+uint64_t outbox_propose(struct outbox *outbox, const void *entry, size_t size,
+			uint64_t deadline_us);
 
 /* Extends the timeouts of the pending values by @us, or restarts them if that is less. */
 void outbox_postpone(struct outbox *outbox, uint64_t us);

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "../clock.h"
+#include "../health.h"
 #include "reporter.h"
 
 #define REPORT_US ((IPC_REPORT_MS - SESSION_TICK_MS) * 1000)
@@ -24,6 +25,23 @@ static const struct ipc_claim *find_report(const struct ipc_claim *claims, unsig
 		if (claims[i].reported && !strcmp(claims[i].name, name))
 			return &claims[i];
 	return NULL;
+}
+
+const struct ipc_claim *reporter_find(const struct ipc_peer *peer, const char *name)
+{
+	return find_report(peer->claim, peer->claims + peer->unclaimed, name);
+}
+
+static bool is_last(const char *error)
+{
+	return reporter_says(error, REPORTER_FAILED) || !strcmp(error, REPORTER_CLOSED);
+}
+
+const struct ipc_claim *reporter_running(const struct ipc_peer *peer, const char *name)
+{
+	const struct ipc_claim *claim = peer_is_up(peer) ? reporter_find(peer, name) : NULL;
+
+	return claim && ipc_claim_running(claim) && !is_last(claim->report.error) ? claim : NULL;
 }
 
 void reporter_open(struct reporter *reporter, struct session *session,
@@ -77,7 +95,9 @@ void reporter_applying(struct reporter *reporter, uint64_t slot)
 		return;
 	now = now_us();
 	reporter->watch_us = reporter->watch_us ?: now + WATCH_US;
-	*sent = (struct ipc_report){ .applied = slot - 1 };
+	sent->applied = slot - 1;
+	sent->ready = false;
+	sent->error[0] = '\0';
 	if (now < reporter->watch_us)
 		snprintf(sent->error, sizeof(sent->error),
 			 "has not finished " REPORTER_APPLYING "%" PRIu64, slot);
@@ -99,14 +119,12 @@ void reporter_advance(struct reporter *reporter, uint64_t applied)
 /* A program can outlive the failure of its handle, and must not look busy then. */
 void reporter_close(struct reporter *reporter, uint64_t applied, const char *why)
 {
-	bool marked = reporter_says(why, REPORTER_FAILED) || !strcmp(why, REPORTER_CLOSED);
-
 	if (!reporter->session)
 		return;
 	reporter->sent.applied = applied;
 	reporter->sent.ready = false;
 	snprintf(reporter->sent.error, sizeof(reporter->sent.error), "%s%s",
-		 marked ? "" : REPORTER_FAILED ": ", why);
+		 is_last(why) ? "" : REPORTER_FAILED ": ", why);
 	transmit(reporter, 0);
 	reporter->session = NULL;
 }
@@ -129,8 +147,7 @@ bool reporter_blame(const struct ipc_status *status, const char *name, const cha
 		return true;
 	for (unsigned int i = 0; i < status->peers; i++) {
 		const struct ipc_peer *peer = &status->peer[i];
-		const struct ipc_claim *claim = find_report(peer->claim,
-							    peer->claims + peer->unclaimed, name);
+		const struct ipc_claim *claim = reporter_find(peer, name);
 
 		if (claim && blame(peer->node, claim->report.error, text, size))
 			return true;

@@ -41,6 +41,11 @@ void reporter_advance(struct reporter *reporter, uint64_t applied);
 /* Sends the last report. */
 void reporter_close(struct reporter *reporter, uint64_t applied, const char *why);
 
+/* The last report of the program @name on @peer, or NULL. */
+const struct ipc_claim *reporter_find(const struct ipc_peer *peer, const char *name);
+/* The same, but only if the peer is up, and its program is running and has not failed. */
+const struct ipc_claim *reporter_running(const struct ipc_peer *peer, const char *name);
+
 /*
  * For a full journal: describes a failure to save in @text, and returns true if there is one.  It
  * is @own, this program's last error, or the error of the claim @name on another node.

@@ -31,6 +31,8 @@ static int check_options(struct paxos *paxos)
 {
 	const struct paxos_options *options = &paxos->options;
 
+	if (options->flags & ~PAXOS_TRUST_STORAGE)
+		return machine_refuse(paxos, -E2BIG, "the options need a newer libpaxos");
 	if (!options->group)
 		return machine_refuse(paxos, -EINVAL, "options.group is required");
 	if (!options->apply && (options->directory || options->save || options->restore))
@@ -128,6 +130,7 @@ int paxos_open(struct paxos **out, const struct paxos_options *options)
 	paxos->receiver.terms.trial = true;
 	machine_look(paxos);
 	marker_open(paxos);
+	verify_open(paxos);
 	if (paxos->directory)
 		reporter_open(&paxos->reporter, paxos->session, &paxos->view.status, MACHINE_NAME);
 	recovery_begin(paxos);
@@ -204,7 +207,7 @@ int paxos_info(struct paxos *paxos, struct paxos_info *info)
 	info->ready = machine_ready(paxos, info->reason, sizeof(info->reason));
 	if (info->ready)
 		snprintf(info->reason, sizeof(info->reason), "%.254s",
-			 paxos->warning[0] ? paxos->warning :
+			 *machine_warning(paxos) ? machine_warning(paxos) :
 			 machine_explain(paxos, 0, status->reason, text));
 	return 0;
 }
@@ -238,7 +241,7 @@ static int count_request(struct paxos *paxos, int error)
 
 int paxos_submit(struct paxos *paxos, const void *value, size_t length, void *request)
 {
-	bool alone = !paxos->processing && !paxos->outbox.first && paxos->recovery.running;
+	bool alone = !paxos->processing && !paxos->outbox.first && machine_serves(paxos);
 	int error = check_alive(paxos);
 
 	if (!error && length > PAXOS_SUBMIT_MAX)

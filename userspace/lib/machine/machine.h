@@ -15,6 +15,7 @@
 #include "backup.h"
 #include "marker.h"
 #include "stored.h"
+#include "verify.h"
 
 #define MACHINE_NAME "libpaxos"		/* of the claim and the channel */
 #define MACHINE_COMMAND_MS 5000		/* timeout of claims, trims and installations */
@@ -166,7 +167,6 @@ struct markers {
 	uint64_t old_slot;
 	uint8_t old_log[16];
 	uint64_t save_slot, save_us;	/* a snapshot through that slot is wanted until then */
-	uint64_t digest_slot, digest;
 };
 
 struct paxos {
@@ -191,6 +191,7 @@ struct paxos {
 	struct keeper keeper;
 	struct import import;
 	struct markers markers;
+	struct verify verify;
 	struct reporter reporter;
 
 	uint64_t now_us;	/* when this round's tasks began */
@@ -218,12 +219,20 @@ static inline uint64_t machine_saved(const struct paxos *paxos)
 	return paxos->stored.slot > slot ? paxos->stored.slot : slot;
 }
 
+/* True if requests may use the state. */
+static inline bool machine_serves(const struct paxos *paxos)
+{
+	return paxos->recovery.running && paxos->verify.phase == VERIFY_IDLE;
+}
+
 #define __printf(a, b) __attribute__((format(printf, a, b)))
 
 /* report.c.  The first two return @error: of the current call, or of the handle for good. */
 int machine_refuse(struct paxos *paxos, int error, const char *format, ...) __printf(3, 4);
 int machine_fail(struct paxos *paxos, int error, const char *format, ...) __printf(3, 4);
 void machine_warn(struct paxos *paxos, const char *format, ...) __printf(2, 3);
+/* The current warning, which may be empty. */
+const char *machine_warning(const struct paxos *paxos);
 /* Completes a request. */
 void machine_done(struct paxos *paxos, void *request, int error, const char *why);
 /* Restarts the timeouts of the requests that have not left this host. */

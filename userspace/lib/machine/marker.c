@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /* Writes markers, and answers those that a command may still be waiting for. */
-#include <errno.h>
-#include <inttypes.h>
 #include <time.h>
 
 #include "../clock.h"
@@ -50,20 +48,6 @@ static bool is_old(const struct paxos *paxos, uint64_t slot, const struct entry_
 	return wall_clock_ms() > head->clock_ms + head->number + CLOCK_SKEW_MS;
 }
 
-static void take_digest(struct paxos *paxos, uint64_t slot)
-{
-	uint64_t digest = 0;
-	int error = paxos->options.digest(paxos->options.user, &digest);
-
-	if (error) {
-		machine_warn(paxos, "cannot compute the digest of slot %" PRIu64 ": %s", slot,
-			     strerror(error < 0 ? -error : EIO));
-		return;
-	}
-	paxos->markers.digest_slot = slot;
-	paxos->markers.digest = digest;
-}
-
 void marker_apply(struct paxos *paxos, uint64_t slot, const struct batch *batch)
 {
 	const struct entry_head *head = &batch->head;
@@ -73,7 +57,7 @@ void marker_apply(struct paxos *paxos, uint64_t slot, const struct batch *batch)
 	    head->number > PAXOS_TIMEOUT_MAX_MS || is_old(paxos, slot, head))
 		return;
 	if (head->part == MARKER_DIGEST && paxos->options.digest)
-		take_digest(paxos, slot);
+		verify_digest(paxos, slot);
 	if (head->part == MARKER_SAVE) {
 		paxos->markers.save_slot = slot;
 		paxos->markers.save_us = now_us() + head->number * 1000;

@@ -118,15 +118,16 @@ static void on_restarted(void *context)
 static void on_message(void *context, uint16_t node, const void *data, size_t size)
 {
 	struct paxos *paxos = context;
+	bool sending = paxos->recovery.running && verify_allows_sending(paxos);
 	struct sender_stock stock = {
 		.first = paxos->view.status.first,
-		.applied = paxos->recovery.running ? paxos->replica.applied : 0,
+		.applied = sending ? paxos->replica.applied : 0,
 	};
 	struct transfer_message message;
 
 	if (paxos->fatal || !transfer_decode(&message, data, size))
 		return;
-	if (paxos->recovery.running && paxos->save.phase == SAVE_IDLE && keeper_extensible(paxos))
+	if (sending && paxos->save.phase == SAVE_IDLE && keeper_extensible(paxos))
 		stock.snap = &paxos->store.current;
 	sender_serve(&paxos->sender, paxos->session, &stock, node, &message);
 	receiver_take(&paxos->receiver, node, &message);
@@ -135,6 +136,7 @@ static void on_message(void *context, uint16_t node, const void *data, size_t si
 const struct session_events machine_events = {
 	.entry = on_entry,
 	.missing = on_missing,
+	.chosen = verify_chosen,
 	.failed = on_failed,
 	.answered = on_answered,
 	.trimmed = on_trimmed,
@@ -199,7 +201,7 @@ static bool is_look_due(const struct paxos *paxos, bool tick)
 		return true;
 	if (!tick)
 		return false;
-	return view->growth || paxos->pending || !paxos->recovery.running || !view->valid ||
+	return view->growth || paxos->pending || !machine_serves(paxos) || !view->valid ||
 	       view->status.state != PAXOS_STATE_OK || paxos->save.phase != SAVE_IDLE ||
 	       view->status.first <= paxos->keeper.trimmed ||
 	       paxos->now_us >= view->read_us + IDLE_LOOK_US;
@@ -248,6 +250,7 @@ static void run_tasks(struct paxos *paxos)
 		recovery_begin(paxos);
 	if (!paxos->recovery.running)
 		recovery_step(paxos);
+	verify_step(paxos);
 	if (paxos->fatal)
 		return;
 	import_step(paxos);
@@ -255,10 +258,9 @@ static void run_tasks(struct paxos *paxos)
 	if (tick && paxos->pending)
 		expire(paxos);
 	/* Until then the values stay in the outbox, where a restore does not affect them. */
-	if (!paxos->recovery.running)
-		return;
-	outbox_flush(&paxos->outbox);
-	if (paxos->view.valid && paxos->directory)
+	if (machine_serves(paxos))
+		outbox_flush(&paxos->outbox);
+	if (paxos->recovery.running && paxos->view.valid && paxos->directory)
 		keeper_step(paxos);
 }
 

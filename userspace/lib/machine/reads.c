@@ -13,7 +13,7 @@ void reads_step(struct paxos *paxos)
 {
 	struct reads *reads = &paxos->reads;
 
-	if (!paxos->recovery.running)
+	if (!machine_serves(paxos))
 		return;
 	if (reads->granted.first)
 		waiters_complete(paxos, &reads->granted, paxos->replica.applied, 0, NULL);

@@ -249,6 +249,8 @@ static int end_restore(struct paxos *paxos)
 	trial_end(paxos, error);
 	if (error)
 		stored_reread(paxos);
+	else
+		verify_require(paxos);
 	return error ?: stored_restored(paxos, &paxos->restore.position);
 }
 

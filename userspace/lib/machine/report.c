@@ -88,9 +88,14 @@ void machine_progress(struct paxos *paxos)
 	paxos->outbox.progress_us = paxos->progress_us;
 }
 
+const char *machine_warning(const struct paxos *paxos)
+{
+	return paxos->warning[0] ? paxos->warning : paxos->verify.warning;
+}
+
 static const char *last_problem(const struct paxos *paxos)
 {
-	return paxos->receiver.problem[0] ? paxos->receiver.problem : paxos->warning;
+	return paxos->receiver.problem[0] ? paxos->receiver.problem : machine_warning(paxos);
 }
 
 static void describe_recovery(const struct paxos *paxos, char *why, size_t size)
@@ -124,6 +129,8 @@ bool machine_ready(const struct paxos *paxos, char *why, size_t size)
 	else if (paxos->replica.applied < paxos->recovery.ready_slot)
 		snprintf(why, size, "replaying the log: slot %" PRIu64 " of %" PRIu64,
 			 paxos->replica.applied, paxos->recovery.ready_slot);
+	else if (!machine_serves(paxos))
+		snprintf(why, size, "comparing the state with the other hosts");
 	else
 		return true;
 	return false;
@@ -151,10 +158,10 @@ void machine_report(struct paxos *paxos)
 	const char *error = last_problem(paxos);
 	struct ipc_report report = {
 		.applied = paxos->replica.applied,
-		.ready = paxos->recovery.running &&
+		.ready = machine_serves(paxos) &&
 			 paxos->replica.applied >= paxos->recovery.ready_slot,
-		.digest_slot = paxos->markers.digest_slot,
-		.digest = paxos->markers.digest,
+		.digest_slot = paxos->verify.last.slot,
+		.digest = paxos->verify.last.digest,
 	};
 
 	memcpy(report.error, error, strnlen(error, sizeof(report.error) - 1));

@@ -81,7 +81,7 @@ void save_begin(struct paxos *paxos)
 	int result;
 
 	/* The program's own request does not wait for the whole pause. */
-	if (save->phase != SAVE_IDLE || stored_is_ahead(paxos) ||
+	if (save->phase != SAVE_IDLE || stored_is_ahead(paxos) || verify_is_pending(paxos) ||
 	    (save->failures && paxos->now_us < save->failed_us +
 			       (save->waiters.first ? MACHINE_RETRY_US : save->pause_us)))
 		return;

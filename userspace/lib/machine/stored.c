@@ -279,6 +279,8 @@ static int start(struct paxos *paxos)
 	paxos->replica.applied = stored->slot;
 	memcpy(paxos->replica.log, paxos->view.status.lineage.id, sizeof(paxos->replica.log));
 	stored->started = true;
+	if (stored->synced.slot)
+		verify_require(paxos);
 	trash_remove(&paxos->trash, paxos->store.directory, STORE_SAVING);
 	trash_remove(&paxos->trash, paxos->store.directory, STORE_FETCHING);
 	trash_remove(&paxos->trash, paxos->store.directory, SAVE_TAIL);

@@ -302,6 +302,16 @@ int store_reopen(struct store *store, struct snap *snap, const char *name)
 	return error;
 }
 
+int store_read(const struct store *store, const char *name, void *data, size_t size)
+{
+	int fd = openat(store->directory, name, O_RDONLY | O_CLOEXEC);
+	int error = fd < 0 ? -errno : snap_read(fd, data, size, 0);
+
+	if (fd >= 0)
+		close(fd);
+	return error;
+}
+
 /* The bytes of a tail follow from its snapshot and the log, so an existing file is reused. */
 int store_open_tail(struct store *store, struct snap *snap)
 {

@@ -65,6 +65,8 @@ int store_sync(struct store *store);
 int store_create(struct store *store, struct snap *snap, const char *name);
 /* Opens the existing file @name, and reads its header. */
 int store_reopen(struct store *store, struct snap *snap, const char *name);
+/* Reads the first @size bytes of the file @name. */
+int store_read(const struct store *store, const char *name, void *data, size_t size);
 const char *store_tail_name(char name[STORE_TAIL_BYTES], const struct snap *snap);
 /* Opens or creates the tail that belongs to the header of @snap. */
 int store_open_tail(struct store *store, struct snap *snap);

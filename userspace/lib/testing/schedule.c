@@ -229,7 +229,7 @@ static enum pass run_pass(void)
 
 static bool is_recovering(const struct paxos *paxos)
 {
-	return paxos->options.apply && !paxos->recovery.running;
+	return paxos->options.apply && !machine_serves(paxos);
 }
 
 /* Without a quorum the timeout takes real time, in which the test may start a node. */

@@ -10,6 +10,7 @@ from ctypes import (CFUNCTYPE, POINTER, c_bool, c_char, c_char_p, c_int, c_size_
 from ._types import Error
 
 SAVE_LATER = 1
+TRUST_STORAGE = 1
 
 Apply = CFUNCTYPE(None, c_void_p, c_void_p, c_size_t, c_void_p)
 Transfer = CFUNCTYPE(c_int, c_void_p, c_int)
@@ -24,7 +25,7 @@ class Options(ctypes.Structure):
     _fields_ = [("size", c_size_t), ("group", c_char_p), ("directory", c_char_p),
                 ("user", c_void_p), ("apply", Apply), ("save", Transfer), ("restore", Transfer),
                 ("done", Done), ("timeout_ms", c_uint64), ("digest", Digest), ("sync", Sync),
-                ("save_path", TransferPath), ("restore_path", TransferPath)]
+                ("save_path", TransferPath), ("restore_path", TransferPath), ("flags", c_uint64)]
 
 
 class Info(ctypes.Structure):

@@ -64,8 +64,13 @@ static unsigned int list_claims(const struct node *node, struct ipc_claim *list,
 			list[(*count)++] = node->claim[i];
 	if (unclaimed)
 		list[*count] = node->report;
-	if (node->report.reported)
-		list[unclaimed ? *count : 0].reported_ms = (time_us - node->reported_us) / MS;
+	if (node->report.reported) {
+		struct ipc_claim *program = &list[unclaimed ? *count : 0];
+
+		program->reported_ms = (time_us - node->reported_us) / MS;
+		program->running_known = true;
+		program->running = node->listener;
+	}
 	return unclaimed;
 }
 

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: GPL-2.0
+/* Comparisons of the hosts' digests, and what follows from a difference. */
+#include <stdio.h>
+#include <unistd.h>
+
+#include "cases.h"
+#include "machine/marker.h"
+
+/* Node 3 runs no program unless @hosts is 3. */
+static void start_servers(unsigned int hosts, bool stored)
+{
+	node_start(node_of(c), 0);
+	for (struct host *host = world.host; host < world.host + hosts; host++) {
+		host->storage.enabled = stored;
+		host->digests = true;
+		start(host);
+	}
+	expect(finish(host_submit(a, 100)), 0);
+	catch_up(b);
+}
+
+static void restart_damaged(struct host *host)
+{
+	host_close(host);
+	host->storage.damage = 1;
+	expect(host_open(host), 0);
+}
+
+static void compare(void)
+{
+	unsigned char entry[ENTRY_HEAD_BYTES];
+
+	marker_write(entry, MARKER_DIGEST, 0, 1000);
+	group_append(entry, sizeof(entry), 0, 0);
+	world_run(2 * SECOND);
+}
+
+static bool reports_differ(struct host *one, struct host *two)
+{
+	const struct ipc_report *x = &node_of(one)->report.report;
+	const struct ipc_report *y = &node_of(two)->report.report;
+
+	return x->digest_slot == y->digest_slot && x->digest != y->digest;
+}
+
+static void forget_comparison(struct host *host)
+{
+	char path[2 * PATH_BYTES];
+
+	snprintf(path, sizeof(path), "%s/comparison", host->process.disk.path);
+	expect(unlink(path), 0);
+}
+
+CASE(verify_a_storage_that_differs_is_never_served)
+{
+	struct request *read, *write, *snapshot;
+
+	start_servers(2, true);
+	a->stalled_us = time_us + SECOND;
+	restart_damaged(b);
+	read = host_read(b);
+	write = host_submit(b, 100);
+	snapshot = host_snapshot(b);
+	while (!b->error) {
+		require(!host_info(b).ready && time_us < read->started_us + 2 * SECOND);
+		world_step(MS);
+	}
+	expect(b->error, -EILSEQ);
+	require(read->error == -EILSEQ && write->error == -EILSEQ && snapshot->error == -EILSEQ);
+	require(!b->saves && reports_differ(a, b));
+	expect(finish(host_submit(a, 100)), 0);
+
+	await(reason_has(a, "differed from that of node 2"));
+	host_close(b);
+	host_wipe(b);
+	start(b);
+	require(reason_has(a, "differed"));
+	compare();
+	require(!reason_has(a, "differed"));
+}
+
+CASE(verify_a_refusal_outlasts_restarts_until_it_is_overruled)
+{
+	start_servers(2, true);
+	restart_damaged(b);
+	await(b->error);
+	host_close(a);
+	host_close(b);
+	disk_cut_power(&b->process.disk);
+	expect(host_open(b), 0);
+	await(b->error);
+	expect(b->error, -EILSEQ);
+	host_close(b);
+	forget_comparison(b);
+	start(b);
+}
+
+CASE(verify_a_repaired_storage_is_served_again)
+{
+	start_servers(2, true);
+	restart_damaged(b);
+	await(b->error);
+	host_close(b);
+	b->storage.damage = 0;
+	start(b);
+	await(!reason_has(a, "differed") && !reason_has(b, "differed"));
+}
+
+CASE(verify_a_restored_state_is_compared)
+{
+	start_servers(3, true);
+	make_blank(c);
+	write_bytes_through(a, 2 * CAPACITY);
+	c->storage.damage = 1;
+	node_start(node_of(c), 0);
+	expect(host_open(c), 0);
+	await(c->error);
+	require(c->error == -EILSEQ && c->restores == 1);
+}
+
+CASE(verify_a_good_storage_waits_for_the_host_that_agrees)
+{
+	start_servers(3, true);
+	b->storage.damage = 1;
+	c->stalled_us = time_us + 3 * SECOND;
+	host_close(a);
+	start(a);
+	require(time_us >= c->stalled_us && !reason_has(a, "differed"));
+}
+
+CASE(verify_hosts_that_start_together_are_compared)
+{
+	start_servers(2, true);
+	write_bytes_through(a, CAPACITY);
+	host_close(a);
+	host_close(b);
+	a->stalled_us = time_us + SECOND;
+	expect(host_open(a), 0);
+	restart_damaged(b);
+	while (!b->error) {
+		require(!host_info(b).ready && time_us < a->stalled_us + 2 * SECOND);
+		world_step(MS);
+	}
+}
+
+CASE(verify_outlasts_a_restart_of_the_node)
+{
+	start_servers(2, true);
+	a->stalled_us = time_us + 20 * SECOND;
+	restart_damaged(b);
+	await(b->digested);
+	node_stop(node_of(b));
+	world_run(30 * SECOND);
+	node_start(node_of(b), 0);
+	await(b->error || host_info(b).ready);
+	expect(b->error, -EILSEQ);
+}
+
+CASE(verify_does_not_depend_on_another_host)
+{
+	uint64_t begun_us;
+
+	start_servers(2, true);
+	b->stalled_us = UINT64_MAX;
+	host_close(a);
+	expect(host_open(a), 0);
+	expect(finish(host_submit(a, 100)), 0);
+
+	host_close(b);
+	host_close(a);
+	begun_us = time_us;
+	start(a);
+	require(time_us < begun_us + SECOND);
+
+	b->stalled_us = 0;
+	b->digests = false;
+	start(b);
+	host_close(a);
+	begun_us = time_us;
+	start(a);
+	require(time_us < begun_us + 2 * SECOND);
+}
+
+CASE(verify_lets_a_peer_fetch_the_snapshot_that_a_quorum_needs)
+{
+	start_servers(3, true);
+	make_blank(b);
+	write_bytes_through(a, 2 * CAPACITY);
+	host_close(c);
+	node_stop(node_of(c));
+	host_close(a);
+	expect(host_open(a), 0);
+	start(b);
+	catch_up(a);
+}
+
+CASE(verify_can_be_turned_off)
+{
+	start_servers(2, true);
+	b->flags = PAXOS_TRUST_STORAGE;
+	restart_damaged(b);
+	catch_up(b);
+	expect(a->digested + b->digested, 0);
+	host_close(b);
+	b->flags = 2;
+	expect(host_open(b), -E2BIG);
+}
+
+CASE(verify_a_difference_stays_reported_after_a_restart)
+{
+	start_servers(2, false);
+	b->storage.damage = 1;
+	compare();
+	host_close(a);
+	restart_damaged(b);
+	catch_up(b);
+	require(reports_differ(a, b) && reason_has(b, "differed from that of node 1"));
+
+	/* Nobody confirms this comparison, so it resolves nothing. */
+	compare();
+	start(a);
+	require(reports_differ(a, b));
+}
+
+CASE(verify_an_outvoted_state_is_not_sent)
+{
+	start_servers(3, false);
+	write_bytes_through(a, 2 * CAPACITY);
+	a->storage.damage = 1;
+	compare();
+	host_close(b);
+	host_close(c);
+	host_wipe(c);
+	expect(host_open(c), 0);
+	world_run(10 * SECOND);
+	expect(c->restores, 0);
+	start(b);
+	catch_up(c);
+}

@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: LGPL-2.1-only
+/*
+ * Compares the state with those of the other hosts, by the digests in their reports.
+ *
+ * No checksum covers an application's own storage, and its position does not prove that the rest
+ * belongs to it.  After a start or a restore, such a state is therefore compared before it is
+ * served, and the handle fails if it differs.  Without another host to ask, it is trusted.
+ *
+ * Nothing is repaired automatically, because a digest does not tell which state is right.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <xxhash.h>
+
+#include "../clock.h"
+#include "../history.h"
+#include "machine.h"
+
+#define RECORD "comparison"
+#define RECORD_SAVING "comparison.saving"
+#define RECORD_SUMMED 40	/* bytes, which a checksum follows */
+#define RECORD_BYTES (RECORD_SUMMED + 8)
+#define FLAG_OUTVOTED 1
+#define FLAG_REFUSED 2
+#define ANSWER_US 10000000	/* for the peers, beyond twice the time of the own digest */
+
+/* The other hosts' part in the last comparison. */
+struct tally {
+	unsigned int same, against;
+	uint16_t rival;
+	unsigned int witnesses;	/* programs that could answer a marker */
+	unsigned int awaited;	/* of those, the ones that may still answer */
+};
+
+static void store_record(struct paxos *paxos)
+{
+	const struct comparison *last = &paxos->verify.last;
+	unsigned char bytes[RECORD_BYTES], *at = write_bytes(bytes, last->log, sizeof(last->log));
+	struct snap file;
+	int error;
+
+	at = write_u64(write_u64(at, last->slot), last->digest);
+	at = write_u32(at, last->rival);
+	at = write_u32(at, last->outvoted * FLAG_OUTVOTED | last->refused * FLAG_REFUSED);
+	write_u64(at, XXH64(bytes, RECORD_SUMMED, 0));
+	error = store_create(&paxos->store, &file, RECORD_SAVING) ?:
+		snap_write(file.fd, bytes, sizeof(bytes), 0) ?:
+		store_rename(&paxos->store, &file, RECORD_SAVING, RECORD);
+	store_discard(&paxos->store, &file, RECORD_SAVING);
+	if (error)
+		machine_warn(paxos, "cannot write %s/" RECORD ": %s", paxos->directory,
+			     strerror(-error));
+}
+
+static void set_verdict(struct verify *verify, uint16_t rival, bool outvoted, bool refused)
+{
+	verify->last.rival = rival;
+	verify->last.outvoted = outvoted;
+	verify->last.refused = refused;
+	verify->warning[0] = '\0';
+	if (rival)
+		snprintf(verify->warning, sizeof(verify->warning),
+			 "its state differed from that of node %u: correct that, and run paxosctl compare",
+			 rival);
+}
+
+/* A record that is damaged or belongs to another history is ignored. */
+static void load_record(struct paxos *paxos)
+{
+	unsigned char bytes[RECORD_BYTES];
+	struct reader reader = { bytes, sizeof(bytes), false };
+	struct comparison last = { 0 };
+	uint32_t rival, flags;
+
+	if (store_read(&paxos->store, RECORD, bytes, sizeof(bytes)))
+		return;
+	memcpy(last.log, read_bytes(&reader, sizeof(last.log)), sizeof(last.log));
+	last.slot = read_u64(&reader);
+	last.digest = read_u64(&reader);
+	rival = read_u32(&reader);
+	flags = read_u32(&reader);
+	if (read_u64(&reader) != XXH64(bytes, RECORD_SUMMED, 0) ||
+	    history_match(&paxos->view.status.lineage, last.log, last.slot) != HISTORY_SAME)
+		return;
+	if (last.slot > paxos->verify.last.slot)
+		paxos->verify.last = last;
+	set_verdict(&paxos->verify, rival, flags & FLAG_OUTVOTED, flags & FLAG_REFUSED);
+}
+
+static void load_once(struct paxos *paxos)
+{
+	if (paxos->verify.phase != VERIFY_LOADING)
+		return;
+	paxos->verify.phase = VERIFY_DUE;
+	load_record(paxos);
+}
+
+void verify_open(struct paxos *paxos)
+{
+	if (paxos->directory && paxos->options.digest)
+		paxos->verify.phase = VERIFY_LOADING;
+}
+
+static void enter(struct paxos *paxos, enum verify_phase phase)
+{
+	struct verify *verify = &paxos->verify;
+
+	if (verify->phase == VERIFY_ASKED)
+		session_forget(paxos->session, verify->number, verify->number);
+	verify->phase = phase;
+	session_wake(paxos->session);
+}
+
+void verify_require(struct paxos *paxos)
+{
+	if (!paxos->options.digest)
+		return;
+	paxos->verify.foreign = true;
+	if (paxos->verify.phase != VERIFY_LOADING)
+		enter(paxos, VERIFY_DUE);
+}
+
+void verify_chosen(void *context, uint64_t number, uint64_t slot)
+{
+	struct paxos *paxos = context;
+
+	if (paxos->verify.phase != VERIFY_ASKED || number != paxos->verify.number)
+		return;
+	paxos->verify.slot = slot;
+	/* The outbox does not recognize a marker as its own entry. */
+	session_forget(paxos->session, number, number);
+}
+
+void verify_digest(struct paxos *paxos, uint64_t slot)
+{
+	struct verify *verify = &paxos->verify;
+	uint64_t digest = 0, begun_us = now_us();
+	int error = paxos->options.digest(paxos->options.user, &digest);
+
+	verify->deadline_us += 3 * (now_us() - begun_us);
+	if (error) {
+		machine_warn(paxos, "cannot compute the digest of slot %" PRIu64 ": %s", slot,
+			     strerror(error < 0 ? -error : EIO));
+		return;
+	}
+	load_once(paxos);
+	memcpy(verify->last.log, paxos->replica.log, sizeof(verify->last.log));
+	verify->last.slot = slot;
+	verify->last.digest = digest;
+	store_record(paxos);
+	/* No report may pass the slot without its digest. */
+	machine_report(paxos);
+}
+
+/* A program that needs a snapshot cannot answer, and may be waiting for this host's. */
+static bool is_witness(const struct ipc_peer *peer)
+{
+	const struct ipc_claim *program = reporter_running(peer, MACHINE_NAME);
+
+	return program && peer->reason_code != PAXOS_REASON_SNAPSHOT_NEEDED &&
+	       (program->report.ready || (program->slot && program->slot >= peer->trim));
+}
+
+static struct tally count(const struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+	const struct comparison *last = &paxos->verify.last;
+	struct tally tally = { 0 };
+
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
+		const struct ipc_claim *program = reporter_find(at, MACHINE_NAME);
+		const struct ipc_report *report = program ? &program->report : NULL;
+		bool answered = report && last->slot && report->digest_slot == last->slot;
+
+		if (answered && report->digest == last->digest) {
+			tally.same++;
+		} else if (answered) {
+			tally.against++;
+			tally.rival = at->node;
+		}
+		if (is_witness(at)) {
+			tally.witnesses++;
+			tally.awaited += !answered && (report->applied < last->slot ||
+						       report->digest_slot > last->slot);
+		}
+	}
+	return tally;
+}
+
+/* As in paxosctl status: some host differs, and no majority shares this state. */
+static bool is_suspect(const struct tally *tally)
+{
+	return tally->against > tally->same;
+}
+
+static void judge(struct paxos *paxos, const struct tally *tally, bool refuse)
+{
+	struct verify *verify = &paxos->verify;
+	const struct comparison before = verify->last;
+
+	if (is_suspect(tally))
+		set_verdict(verify, tally->rival,
+			    before.outvoted || tally->against > tally->same + 1,
+			    before.refused || refuse);
+	else if (tally->same)
+		set_verdict(verify, 0, false, false);
+	if (verify->last.rival != before.rival || verify->last.outvoted != before.outvoted ||
+	    verify->last.refused != before.refused)
+		store_record(paxos);
+}
+
+static bool checks_storage(const struct paxos *paxos)
+{
+	return paxos->options.sync && !(paxos->options.flags & PAXOS_TRUST_STORAGE);
+}
+
+static void conclude(struct paxos *paxos)
+{
+	const struct comparison *last = &paxos->verify.last;
+
+	enter(paxos, VERIFY_IDLE);
+	paxos->verify.foreign = false;
+	if (!last->refused || !checks_storage(paxos))
+		return;
+	machine_report(paxos);
+	machine_fail(paxos, -EILSEQ,
+		     "the storage differs from that of node %u at slot %" PRIu64
+		     ": move the wrong one aside with its directory; if this one is right, also delete %s/"
+		     RECORD, last->rival, last->slot, paxos->directory);
+}
+
+static void ask(struct paxos *paxos)
+{
+	struct verify *verify = &paxos->verify;
+	unsigned char entry[ENTRY_HEAD_BYTES];
+
+	marker_write(entry, MARKER_DIGEST, 0, ANSWER_US / 1000);
+	verify->deadline_us = now_us() + ANSWER_US;
+	verify->number = outbox_propose(&paxos->outbox, entry, sizeof(entry), verify->deadline_us);
+	verify->slot = 0;
+	if (verify->number)
+		enter(paxos, VERIFY_ASKED);
+}
+
+static bool has_quorum(const struct paxos *paxos)
+{
+	return paxos->view.status.state == PAXOS_STATE_OK;
+}
+
+static void begin(struct paxos *paxos)
+{
+	struct verify *verify = &paxos->verify;
+
+	if (!verify->last.rival && !(verify->foreign && checks_storage(paxos))) {
+		conclude(paxos);
+	} else if (has_quorum(paxos) && paxos->replica.applied >= paxos->recovery.ready_slot) {
+		if (count(paxos).witnesses)
+			ask(paxos);
+		else
+			conclude(paxos);
+	}
+}
+
+static void await_answers(struct paxos *paxos)
+{
+	struct verify *verify = &paxos->verify;
+	struct tally tally = count(paxos);
+	bool passed = verify->slot && paxos->replica.applied >= verify->slot;
+	bool digested = passed && verify->last.slot >= verify->slot;
+	bool confirmed = tally.same && !is_suspect(&tally);
+
+	machine_progress(paxos);
+	if ((!passed || (digested && tally.awaited && !confirmed)) &&
+	    paxos->now_us < verify->deadline_us)
+		return;
+	if (digested)
+		judge(paxos, &tally, checks_storage(paxos));
+	conclude(paxos);
+}
+
+void verify_step(struct paxos *paxos)
+{
+	struct verify *verify = &paxos->verify;
+	struct tally tally;
+
+	/* An interruption must not use up the time for the answers. */
+	if (verify->phase == VERIFY_ASKED && (!paxos->recovery.running || !has_quorum(paxos)))
+		enter(paxos, VERIFY_DUE);
+	if (!paxos->recovery.running || !paxos->view.valid)
+		return;
+	load_once(paxos);
+	if (verify->phase == VERIFY_DUE) {
+		begin(paxos);
+	} else if (verify->phase == VERIFY_ASKED) {
+		await_answers(paxos);
+	} else if (verify->last.slot && verify->judged_us != paxos->view.read_us) {
+		verify->judged_us = paxos->view.read_us;
+		tally = count(paxos);
+		judge(paxos, &tally, false);
+	}
+}
+
+/* Without a quorum nothing can be compared, and a peer may need a snapshot to form one. */
+bool verify_is_pending(const struct paxos *paxos)
+{
+	const struct verify *verify = &paxos->verify;
+
+	return checks_storage(paxos) && verify->phase != VERIFY_IDLE &&
+	       (has_quorum(paxos) || verify->phase == VERIFY_LOADING || verify->last.refused);
+}
+
+bool verify_allows_sending(const struct paxos *paxos)
+{
+	return !verify_is_pending(paxos) && !paxos->verify.last.outvoted;
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: LGPL-2.1-only */
+/* The part of a handle that compares its state with those of the other hosts. */
+#ifndef PAXOS_LIB_VERIFY_H
+#define PAXOS_LIB_VERIFY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct paxos;
+
+/* The last comparison.  It is kept in the directory, so a restart does not hide a difference. */
+struct comparison {
+	uint8_t log[16];
+	uint64_t slot;		/* 0: there was none */
+	uint64_t digest;
+	/* These are cleared only when another host confirms the state. */
+	uint16_t rival;		/* a node whose state differed; 0: none */
+	bool outvoted;		/* more hosts contradicted the state than shared it */
+	bool refused;		/* the state differed before it was first served */
+};
+
+enum verify_phase {
+	VERIFY_IDLE,
+	VERIFY_LOADING,		/* the directory's record has not been read */
+	VERIFY_DUE,		/* once the handle has caught up */
+	VERIFY_ASKED,		/* a marker is proposed */
+};
+
+struct verify {
+	enum verify_phase phase;
+	struct comparison last;
+	bool foreign;		/* the state came from the storage or from a restore */
+	uint64_t number;	/* of the marker's proposal */
+	uint64_t slot;		/* of the marker; 0: it is not chosen yet */
+	uint64_t deadline_us;
+	uint64_t judged_us;	/* the time of the status whose reports were last examined */
+	char warning[128];
+};
+
+void verify_open(struct paxos *paxos);
+/* Notes that the state was not built from the log. */
+void verify_require(struct paxos *paxos);
+void verify_step(struct paxos *paxos);
+void verify_chosen(void *paxos, uint64_t number, uint64_t slot);
+/* Computes and reports the digest of the state, which must be that of @slot. */
+void verify_digest(struct paxos *paxos, uint64_t slot);
+/* True if the state must not become a snapshot yet. */
+bool verify_is_pending(const struct paxos *paxos);
+/* True if peers may get this host's snapshot. */
+bool verify_allows_sending(const struct paxos *paxos);
+
+#endif
