@@ -119,7 +119,10 @@ int paxos_submit(struct paxos *paxos, const void *value, size_t length, void *re
 int paxos_read(struct paxos *paxos, void *request);
 /* Done when DIRECTORY/snapshot holds everything applied so far.  A copy of it is a backup. */
 int paxos_snapshot(struct paxos *paxos, void *request);
-/* Makes the backup in @fd the state of all hosts.  -ENOTEMPTY: the group has a state already. */
+/*
+ * Makes the backup in @fd the state of all hosts.  -ENOTEMPTY: the group has a state already.  A
+ * host that waits for a snapshot also takes a backup of its own log, and continues from there.
+ */
 int paxos_import(struct paxos *paxos, int fd, void *request);
 
 /*

@@ -314,17 +314,19 @@ CASE(a_damaged_unfinished_value_is_not_imported)
 	expect(import(a, fd), -EBADMSG);
 }
 
-/* Backs up the whole log, as paxosctl does without a snapshot.  Returns the file or an error. */
-static int back_up_log(void)
+/* Backs up the log after the snapshot @from, or -1, as paxosctl does.  Returns a file or error. */
+static int back_up(int from)
 {
 	static unsigned char buffer[SNAP_BUFFER_BYTES];
 	struct backup_writer writer = {
-		.from = { .fd = -1, .tail = -1, .buffer = buffer },
+		.from = { .fd = from, .tail = -1, .buffer = buffer },
 		.to = { .fd = memfd_create("backup", MFD_CLOEXEC), .buffer = buffer },
+		.log = group.lineage.id,
 	};
 	int result;
 
 	enter(a);
+	require(from < 0 || !snap_read_header(&writer.from.header, from));
 	result = backup_read(&writer, UINT64_MAX);
 	for (uint64_t slot = 1; !result && slot <= group.chosen; slot++)
 		result = backup_add(&writer, slot, group.log[slot].value, group.log[slot].size);
@@ -332,6 +334,11 @@ static int back_up_log(void)
 		result = backup_finish(&writer);
 	backup_close(&writer);
 	return result ?: writer.to.fd;
+}
+
+static int back_up_log(void)
+{
+	return back_up(-1);
 }
 
 CASE(a_backup_without_a_snapshot_applies_its_values)
@@ -372,6 +379,192 @@ CASE(backups_with_different_values_are_different_imports)
 	world_run(SECOND);
 	expect(import(b, second), -ENOTEMPTY);
 	expect(import(b, first), 0);
+}
+
+/* Takes a backup with data and values, and then trims all logs through @behind slots before it. */
+static int back_up_and_trim(int behind)
+{
+	char path[2 * PATH_BYTES];
+	uint64_t slot;
+	int fd;
+
+	group.capacity = 10 * MIB;
+	open_all();
+	submit(a, 100);
+	expect(outcome(a, paxos_snapshot(enter(a), NULL)), 0);
+	for (int i = 0; i < 5; i++)
+		submit(a, 100);
+	snprintf(path, sizeof(path), "%s/snapshot", a->process.disk.path);
+	fd = back_up(open(path, O_RDONLY));
+	slot = group.chosen;
+	for (int i = 0; i < 5; i++)
+		submit(a, 100);
+	expect_state(program_of(a)->state);
+	world_run(SECOND);
+	for (struct host *host = world.host; is_host(host); host++)
+		node_trim(node_of(host), slot - behind);
+	return fd;
+}
+
+static void lose_directories(void)
+{
+	for (struct host *host = world.host; is_host(host); host++) {
+		host_close(host);
+		host_wipe(host);
+		reopen(host);
+	}
+}
+
+CASE(the_log_continues_its_own_backup)
+{
+	int fd = back_up_and_trim(0);
+	struct state state = program_of(a)->state;
+	uint64_t end = group.chosen;
+
+	expect(import(b, dup(fd)), -ENOTEMPTY);
+	lose_directories();
+	expect(import(b, fd), 0);
+	expect_state(state);
+	expect(group.chosen, end);
+	reopen(b);
+	expect_state(state);
+}
+
+CASE(a_backup_replaces_a_state_that_the_log_does_not_continue)
+{
+	int fd = back_up_and_trim(1);
+	struct state state = program_of(a)->state;
+
+	reopen(a);
+	await(program_of(a)->restores);
+	host_close(b);
+	host_close(c);
+	expect(import(a, fd), 0);
+	settle(a);
+	expect(program_of(a)->state.hash, state.hash);
+}
+
+CASE(a_backup_that_ends_before_the_log_is_refused)
+{
+	int fd = back_up_and_trim(-1);
+
+	lose_directories();
+	expect(import(b, fd), -ESTALE);
+	require(strstr(program_of(b)->message, "ends at slot 6") && !program_of(b)->restores);
+}
+
+CASE(the_log_does_not_continue_a_backup_that_lacks_half_a_value)
+{
+	struct state state;
+	int fd;
+
+	open_all();
+	submit(a, 100);
+	add_entry(ENTRY_PART, 2, 0, "\4\0\0\0ab", 6);
+	fd = back_up_log();
+	state = program_of(a)->state;
+	add_entry(ENTRY_PART, 2, 1, "cd", 2);
+	world_run(SECOND);
+	for (struct host *host = world.host; is_host(host); host++)
+		node_trim(node_of(host), 2);
+	lose_directories();
+	expect(import(a, dup(fd)), -EXDEV);
+	new_group();
+	expect(import(a, fd), 0);
+	expect_state(state);
+}
+
+CASE(a_backup_without_data_is_not_applied_to_an_older_state)
+{
+	int fd;
+
+	open_all();
+	submit(a, 100);
+	expect(outcome(a, paxos_snapshot(enter(a), NULL)), 0);
+	submit(a, 100);
+	fd = back_up_log();
+	world_run(SECOND);
+	node_trim(node_of(a), 2);
+	host_close(b);
+	host_close(c);
+	reopen(a);
+	await(program_of(a)->restores);
+	require(import(a, fd) && program_of(a)->state.count == 1);
+	require(strstr(paxos_error(a->paxos), "needs an empty state"));
+	a->error = 0;
+	reopen(a);
+	settle(a);
+	expect(program_of(a)->state.count, 2);
+}
+
+/* The storage of a program with sync() that dies after every second value. */
+static struct {
+	struct state state;
+	struct paxos_position position;
+	unsigned int calls;
+} storage;
+
+static void apply_stored(void *user, const void *value, size_t length, void *request)
+{
+	if (++storage.calls % 3 == 0) {
+		paxos_abort(a->paxos, "killed");
+		return;
+	}
+	storage.state.count++;
+	storage.state.hash = XXH64(value, length, storage.state.hash);
+	expect(paxos_position(a->paxos, &storage.position), 0);
+}
+
+static int restore_stored(void *user, int fd)
+{
+	require(read(fd, &storage.state, sizeof(storage.state)) == sizeof(storage.state));
+	return paxos_position(a->paxos, &storage.position);
+}
+
+static int sync_stored(void *user, struct paxos_position *position)
+{
+	*position = storage.position;
+	return 0;
+}
+
+/* Imports @fd unless it is -1, and returns the handle's error. */
+static int run_stored(int fd)
+{
+	const struct paxos_options options = {
+		.size = sizeof(options), .group = GROUP_NAME, .directory = a->process.disk.path,
+		.user = a, .apply = apply_stored, .save = save, .restore = restore_stored,
+		.sync = sync_stored,
+	};
+
+	host_close(a);
+	a->error = 0;
+	expect(paxos_open(&a->paxos, &options), 0);
+	expect(fd < 0 ? 0 : paxos_import(a->paxos, fd, NULL), 0);
+	world_run(SECOND);
+	return a->error;
+}
+
+CASE(a_storage_resumes_among_the_values_of_its_own_backup)
+{
+	int fd = back_up_and_trim(1);
+	struct state state = program_of(a)->state;
+
+	lose_directories();
+	for (int error = run_stored(fd); error; error = run_stored(-1))
+		expect(error, -ECANCELED);
+	expect(storage.state.count, state.count);
+	expect(storage.state.hash, state.hash);
+}
+
+CASE(the_log_does_not_continue_half_a_backup)
+{
+	int fd = back_up_and_trim(1);
+
+	lose_directories();
+	expect(run_stored(fd), -ECANCELED);
+	host_close(a);
+	disk_wipe(&a->process.disk);
+	expect(run_stored(-1), -EINVAL);
 }
 
 static uint64_t mark(enum marker_request request, uint16_t node)

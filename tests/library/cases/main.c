@@ -15,7 +15,7 @@ struct test {
 
 struct host *const a = &world.host[0], *const b = &world.host[1], *const c = &world.host[2];
 
-static struct test tests[200];
+static struct test tests[300];
 static unsigned int test_count;
 
 void add_case(const char *name, void (*run)(void))

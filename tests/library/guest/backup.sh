@@ -151,6 +151,47 @@ stored_state() {
 		is 2 grep -c "saved a snapshot" "$(output 1)"
 }
 
+# Each server loses its directory after the log was trimmed through the backup's last slot.
+continued_backup() {
+	local host slot
+	begin_group "a backup and its log" && new_group 3 && serve 1 2 3 && fill 1 3 &&
+		is OK ask 1 SAVE && is OK ask 1 SET a 1 && slot=$(back_up 1 nightly -b) &&
+		chmod 644 $backups/nightly && is OK ask 1 SET b 2 && same_state 1 2 3 &&
+		cp /tmp/dump /tmp/dump.early && chosen 1 >/tmp/early && is OK ask 1 SET c 3 &&
+		same_state 1 2 3 && cp /tmp/dump /tmp/dump.late || return
+	for host in 1 2 3; do
+		kill_server $host && wipe $host &&
+			soon px $host trim kv "$slot" --force >/dev/null || return
+	done
+	launch 1 && launch 3 && launch 2 -i $backups/nightly && serving 1 && serving 2 &&
+		serving 3 && same_state 1 2 3 && cmp /tmp/dump /tmp/dump.late
+}
+
+earlier_slot() {
+	local early
+	early=$(</tmp/early) && is OK ask 1 SAVE &&
+		refuses 2 "start from an earlier backup" back_up 1 none --through "$early" &&
+		refuses 2 "the log ends at slot" back_up 1 none --through 1000 &&
+		is "$early" px 1 backup kv $backups/nightly $backups/early --through "$early" -b &&
+		refuses 5 "before slot 1000" \
+			paxosctl backup --offline "$(directory 1)" $backups/none --through 1000 &&
+		[ ! -e $backups/none ]
+}
+
+# A restart makes the program name the slot that it was applying.
+fatal_value() {
+	local slot
+	kill_server 1 && server=kv-faulty serve 1 && is OK ask 2 SET fatal 1 && slot=$(chosen 2) &&
+		soon is_gone "$(pid_of 1)" && server=kv-faulty launch 1 &&
+		soon is_gone "$(pid_of 1)" &&
+		refuses 0 "--through $((slot - 1)) leaves out" back_up 1 fatal &&
+		back_up 1 rescued --through $((slot - 1)) >>/tmp/notes
+}
+
+foreign_backup() {
+	refuses 2 "does not continue" px 1 backup kv $backups/nightly $backups/none
+}
+
 begin_group "backups of a running group"
 check "a program without a snapshot is backed up from the log" without_snapshot
 check "equal states compare equal" all_equal
@@ -178,6 +219,14 @@ check "it lacks the discarded writes" restores_exactly salvaged /tmp/dump.salvag
 check "an offline backup has the whole tail" offline
 check "a damaged tail needs --force" damaged_tail
 rm -r ${backups:?}/* /tmp/gone
+
+check "the log continues a backup after all directories are lost" continued_backup
+check "an earlier backup and the log give the state of a slot" earlier_slot
+check "a backup can end before a value that stops the program" fatal_value
+check "it has the earlier values" restores_exactly rescued /tmp/dump.late
+check "the state of that slot is restored" restores_exactly early /tmp/dump.early
+check "a backup of another log is not extended" foreign_backup
+rm -r ${backups:?}/*
 
 check "a storage that no log describes is backed up" existing_storage
 check "a program with sync() saves a snapshot for a backup" stored_state

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /*
- * Linked with --wrap, this makes a server differ from the others: it ignores writes to one key, and
- * takes N milliseconds to apply "SET sleep N".
+ * Linked with --wrap, this makes a server differ from the others: it ignores writes to one key,
+ * takes N milliseconds to apply "SET sleep N", and exits at "SET fatal".
  */
 #include <stdio.h>
 #include <string.h>
@@ -21,6 +21,8 @@ static void apply(void *user, const void *value, size_t length, void *request)
 	snprintf(text, sizeof(text), "%.*s", (int)length, (const char *)value);
 	if (sscanf(text, "SET sleep %u", &ms) == 1)
 		usleep(ms * 1000);
+	if (!strncmp(text, "SET fatal ", strlen("SET fatal ")))
+		_exit(1);
 	if (length < strlen(IGNORED) || memcmp(value, IGNORED, strlen(IGNORED)))
 		opened.apply(user, value, length, request);
 }

@@ -44,16 +44,23 @@ const struct ipc_claim *reporter_running(const struct ipc_peer *peer, const char
 	return claim && ipc_claim_running(claim) && !is_last(claim->report.error) ? claim : NULL;
 }
 
+uint64_t reporter_slot(const char *error)
+{
+	const char *phrase = strstr(error, REPORTER_APPLYING);
+
+	return phrase ? strtoull(phrase + strlen(REPORTER_APPLYING), NULL, 10) : 0;
+}
+
 void reporter_open(struct reporter *reporter, struct session *session,
 		   const struct ipc_status *status, const char *name)
 {
 	const struct ipc_claim *last = find_report(status->claim,
 						   status->claims + status->unclaimed, name);
-	const char *phrase = last ? strstr(last->report.error, REPORTER_APPLYING) : NULL;
+	uint64_t slot = last ? reporter_slot(last->report.error) : 0;
 
 	*reporter = (struct reporter){ .session = session };
-	if (phrase) {
-		reporter->suspect = strtoull(phrase + strlen(REPORTER_APPLYING), NULL, 10);
+	if (slot) {
+		reporter->suspect = slot;
 		snprintf(reporter->inherited, sizeof(reporter->inherited), "%s%.*s",
 			 reporter_says(last->report.error, REPORTER_FAILED) ? EARLIER : "",
 			 PAXOS_REASON_MAX - (int)strlen(EARLIER), last->report.error);

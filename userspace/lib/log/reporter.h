@@ -41,6 +41,8 @@ void reporter_advance(struct reporter *reporter, uint64_t applied);
 /* Sends the last report. */
 void reporter_close(struct reporter *reporter, uint64_t applied, const char *why);
 
+/* The slot that a program was applying when it reported @error, or 0. */
+uint64_t reporter_slot(const char *error);
 /* The last report of the program @name on @peer, or NULL. */
 const struct ipc_claim *reporter_find(const struct ipc_peer *peer, const char *name);
 /* The same, but only if the peer is up, and its program is running and has not failed. */

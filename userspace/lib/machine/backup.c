@@ -3,7 +3,8 @@
  * Writes a backup, and reads the values that it carries.
  *
  * The entries after the snapshot are decoded here, as a replica would decode them.  A backup thus
- * holds only complete values, and does not depend on the log that they came from.
+ * holds only complete values, and does not depend on the log that they came from.  It names that
+ * log if it lacks no part of an unfinished value, because the log can then continue it.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -12,11 +13,11 @@
 
 #include "machine.h"
 
-bool backup_is_whole(const struct snap_header *header)
+bool backup_names_log(const struct snap_header *header)
 {
 	static const uint8_t none[sizeof(header->log)];
 
-	return !memcmp(header->log, none, sizeof(none));
+	return memcmp(header->log, none, sizeof(none));
 }
 
 bool backup_is_outdated(int directory)
@@ -173,8 +174,9 @@ int backup_finish(struct backup_writer *writer)
 	struct snap_header *header = &to->header;
 	int copying, result;
 
-	/* The log's identity stays zero, so that no handle takes the file for its snapshot. */
 	if (!writer->summing) {
+		if (writer->used && !writer->parts.count)
+			memcpy(header->log, writer->log ?: from->header.log, sizeof(header->log));
 		header->used = true;
 		header->blank = from->fd < 0 || from->header.blank;
 		header->values = header->parts_size || header->blank;

@@ -13,6 +13,7 @@ struct backup_writer {
 	/* The owner sets these, zeroes the rest, and closes their files. */
 	struct snap from;	/* without a file: the empty state before slot 1 */
 	struct snap to;		/* an empty file */
+	const uint8_t *log;	/* the identity of the added slots; NULL: that of @from */
 
 	uint64_t last;		/* the slot that the backup reaches so far */
 	uint64_t values;	/* after the snapshot's data */
@@ -24,8 +25,8 @@ struct backup_writer {
 	struct parts parts;
 };
 
-/* True if this writer made the file.  Otherwise it is a directory's, and may have a tail. */
-bool backup_is_whole(const struct snap_header *header);
+/* False for a backup that no log can continue.  Only a file that names its log has a tail. */
+bool backup_names_log(const struct snap_header *header);
 /* True if the snapshot in @directory is only a copy of a state that is on disk elsewhere. */
 bool backup_is_outdated(int directory);
 /* Opens the tail of @snap in @directory for reading, if there is one. */

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /*
- * Importing a backup into a group that has no state.
+ * Importing a backup: into a group that has no state, or into the log that it came from.
  *
  * The backup is copied into the directory and verified, together with any tail that lies beside
  * it.  An entry with the copy's size and checksum then fixes the slot at which it becomes the
  * state.  A host that has the copy turns it into its snapshot at that slot, and the others fetch
  * that snapshot like any other.
+ *
+ * A backup that names this log already has its slot, and needs no entry.  A host that lacks a
+ * snapshot takes it instead of a peer's, and continues with the log.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -15,6 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "../history.h"
 #include "machine.h"
 
 #define NOT_EMPTY "the group already has a state: import into a new group"
@@ -86,7 +90,7 @@ static int find_tail(struct paxos *paxos, struct snap *from)
 	int directory, error;
 	bool outdated, superseded;
 
-	if (backup_is_whole(&from->header))
+	if (!backup_names_log(&from->header))
 		return 0;
 	directory = open_parent(from->fd, path, &name);
 	error = directory < 0 ? directory : backup_open_tail(from, directory);
@@ -136,6 +140,12 @@ static int create_copy(struct paxos *paxos, struct snap *to)
 				      paxos->directory, strerror(-error)) : 0;
 }
 
+/* A host that is still recovering may have a state that the log no longer continues. */
+static bool has_state(const struct paxos *paxos)
+{
+	return paxos->replica.used && paxos->recovery.running;
+}
+
 int import_begin(struct paxos *paxos, int fd, void *request)
 {
 	struct import *import = &paxos->import;
@@ -144,7 +154,7 @@ int import_begin(struct paxos *paxos, int fd, void *request)
 
 	if (import->phase != IMPORT_IDLE)
 		return machine_refuse(paxos, -EBUSY, "another import is in progress");
-	if (paxos->replica.used)
+	if (has_state(paxos))
 		return machine_refuse(paxos, -ENOTEMPTY, NOT_EMPTY);
 	*writer = (struct backup_writer){ .from = store_blank(&paxos->store) };
 	error = open_source(paxos, fd, &writer->from) ?: create_copy(paxos, &writer->to);
@@ -153,6 +163,7 @@ int import_begin(struct paxos *paxos, int fd, void *request)
 		return error;
 	}
 	import->request = request;
+	import->cleaned = false;
 	import->phase = IMPORT_STAGING;
 	return 0;
 }
@@ -164,13 +175,13 @@ static int stage(struct backup_writer *writer)
 	return result ?: writer->torn ? -EBADMSG : backup_finish(writer);
 }
 
-static int announce(struct paxos *paxos)
+static int keep_copy(struct paxos *paxos)
 {
 	struct import *import = &paxos->import;
-	unsigned char entry[2 * sizeof(uint64_t)];
 	struct snap *copy = &import->writer.to;
 	int error;
 
+	import->staged = copy->header;
 	import->backup = identify(&copy->header);
 	if (import->awaited_slot && !same_backup(&import->backup, &import->awaited))
 		return -ENOTEMPTY;
@@ -182,18 +193,32 @@ static int announce(struct paxos *paxos)
 	snap_close(&import->found);
 	import->searched = false;
 	machine_progress(paxos);
-	import->phase = import->awaited_slot ? IMPORT_CHOSEN : IMPORT_PROPOSED;
-	if (import->awaited_slot)
-		return 0;
-	write_u64(write_u64(entry, import->backup.size), import->backup.sum);
-	return outbox_add(&paxos->outbox, ENTRY_IMPORT, entry, sizeof(entry), import);
+	import->phase = IMPORT_STAGED;
+	return 0;
+}
+
+static void announce(struct paxos *paxos)
+{
+	struct import *import = &paxos->import;
+	unsigned char entry[2 * sizeof(uint64_t)];
+
+	if (import->awaited_slot && same_backup(&import->backup, &import->awaited)) {
+		import->phase = IMPORT_CHOSEN;
+	} else if (import->awaited_slot || has_state(paxos)) {
+		import_end(paxos, -ENOTEMPTY, NOT_EMPTY);
+	} else if (paxos->recovery.running) {
+		import->phase = IMPORT_PROPOSED;
+		write_u64(write_u64(entry, import->backup.size), import->backup.sum);
+		if (outbox_add(&paxos->outbox, ENTRY_IMPORT, entry, sizeof(entry), import))
+			import_end(paxos, -ENOMEM, "out of memory");
+	}
 }
 
 static void continue_staging(struct paxos *paxos)
 {
 	struct import *import = &paxos->import;
 	char why[MACHINE_TEXT_MAX];
-	int result = paxos->replica.used ? -ENOTEMPTY : stage(&import->writer) ?: announce(paxos);
+	int result = has_state(paxos) ? -ENOTEMPTY : stage(&import->writer) ?: keep_copy(paxos);
 
 	session_wake(paxos->session);
 	if (result >= 0)
@@ -220,12 +245,67 @@ void import_step(struct paxos *paxos)
 	}
 	if (import->phase == IMPORT_STAGING)
 		continue_staging(paxos);
-	if (paxos->replica.used && !import->cleaned && paxos->directory) {
+	if (import->phase == IMPORT_STAGED)
+		announce(paxos);
+	if (has_state(paxos) && !import->cleaned && paxos->directory) {
 		import->cleaned = true;
 		snap_close(&import->found);
 		unlinkat(paxos->store.directory, STORE_IMPORT, 0);
 		unlinkat(paxos->store.directory, STORE_STAGING, 0);
 	}
+}
+
+static bool is_of_this_log(const struct paxos *paxos)
+{
+	const struct snap_header *staged = &paxos->import.staged;
+
+	return history_match(&paxos->view.status.lineage, staged->log, staged->slot) ==
+	       HISTORY_SAME;
+}
+
+void import_expire(struct paxos *paxos, const char *why)
+{
+	struct import *import = &paxos->import;
+
+	if (paxos->now_us < paxos->progress_us + paxos->outbox.timeout_us)
+		return;
+	if (import->phase == IMPORT_CHOSEN)
+		import_end(paxos, -ETIMEDOUT, why);
+	else if (import->phase == IMPORT_STAGED && paxos->receiver.active && !is_of_this_log(paxos))
+		import_end(paxos, -EXDEV,
+			   "this host needs a snapshot, but the backup does not name the group's log: if no host has the state, import it into a new group, which loses all later values");
+	else if (import->phase == IMPORT_STAGED)
+		import_end(paxos, -EHOSTUNREACH, why);
+}
+
+static void offer(struct paxos *paxos, uint64_t slot)
+{
+	struct import *import = &paxos->import;
+	char why[MACHINE_TEXT_MAX];
+
+	if (import->staged.slot >= slot) {
+		import->phase = IMPORT_CHOSEN;
+		import->awaited_slot = import->staged.slot;
+		import->awaited = import->backup;
+		import->continued = true;
+		return;
+	}
+	snprintf(why, sizeof(why),
+		 "the backup ends at slot %" PRIu64 ", but this host needs slot %" PRIu64
+		 ": import a later one, or extend it with paxosctl backup on a host that has the slots in between",
+		 import->staged.slot, slot);
+	unlinkat(paxos->store.directory, STORE_IMPORT, 0);
+	import_end(paxos, -ESTALE, why);
+}
+
+bool import_supplies(struct paxos *paxos, uint64_t slot)
+{
+	struct import *import = &paxos->import;
+
+	if (import->phase == IMPORT_STAGED && !import->awaited_slot && is_of_this_log(paxos))
+		offer(paxos, slot);
+	return import->continued && !import->searched && import->awaited_slot >= slot &&
+	       import->awaited_slot > paxos->store.current.header.slot;
 }
 
 bool import_decode(struct batch *batch, struct backup *backup)
@@ -252,6 +332,7 @@ bool import_apply(struct paxos *paxos, uint64_t slot, struct batch *batch)
 	}
 	import->awaited_slot = slot;
 	import->awaited = backup;
+	import->continued = false;
 	import->searched = false;
 	recovery_begin(paxos);
 	/* It does not matter which host proposed this backup. */
@@ -279,6 +360,14 @@ static int find_staged(struct paxos *paxos)
 	return snap_verify(snap, UINT64_MAX);
 }
 
+/* An own snapshot may be the only other state, so it stays until the backup is restored. */
+static int commit_staged(struct paxos *paxos)
+{
+	if (paxos->import.continued)
+		return store_commit_trial(&paxos->store, &paxos->import.found, STORE_IMPORT);
+	return store_commit(&paxos->store, &paxos->import.found, STORE_IMPORT);
+}
+
 int import_adopt(struct paxos *paxos)
 {
 	struct import *import = &paxos->import;
@@ -291,12 +380,15 @@ int import_adopt(struct paxos *paxos)
 		snap->end.last = import->awaited_slot;
 		memcpy(snap->header.log, paxos->replica.log, sizeof(snap->header.log));
 		result = snap_write_header(snap) ?: store_open_tail(&paxos->store, snap) ?:
-			 store_commit(&paxos->store, snap, STORE_IMPORT);
+			 commit_staged(paxos);
 	}
 	if (result >= 0)
 		return result;
 	snap_close(snap);
 	import->searched = true;
+	/* Any snapshot that the log continues can take its place. */
+	if (import->continued)
+		import->awaited_slot = 0;
 	if (result != -ENOENT)
 		machine_warn(paxos, "cannot use %s/" STORE_IMPORT ": %s; import the backup again",
 			     paxos->directory, snap_error(result));

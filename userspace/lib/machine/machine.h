@@ -143,6 +143,7 @@ struct backup {
 enum import_phase {
 	IMPORT_IDLE,
 	IMPORT_STAGING,
+	IMPORT_STAGED,		/* until the recovery shows whether the group has a state */
 	IMPORT_PROPOSED,
 	IMPORT_CHOSEN,
 };
@@ -153,10 +154,12 @@ struct import {
 	void *request;
 	struct backup backup;
 	struct backup_writer writer;	/* while staging */
+	struct snap_header staged;
 
-	/* An import in the log that this host has yet to restore. */
+	/* A backup that this host has yet to restore. */
 	uint64_t awaited_slot;	/* 0: none */
 	struct backup awaited;
+	bool continued;		/* the log continues it, instead of having its import */
 	struct snap found;	/* the staged file, while it is verified */
 	bool searched;		/* there is no usable staged file */
 	bool cleaned;		/* the staged files are removed */
@@ -344,11 +347,15 @@ void import_step(struct paxos *paxos);
 bool import_decode(struct batch *batch, struct backup *backup);
 /* Takes an import entry.  Returns true if it takes effect, so that its state has to be restored. */
 bool import_apply(struct paxos *paxos, uint64_t slot, struct batch *batch);
+/* True if import_adopt() can supply the state through @slot, which the log no longer has. */
+bool import_supplies(struct paxos *paxos, uint64_t slot);
 /* Makes the awaited backup the current snapshot, in steps.  -ENOENT: it is not staged here. */
 int import_adopt(struct paxos *paxos);
 /* Applies the values that @snap carries, after its data was restored.  An error is fatal. */
 int import_replay(struct paxos *paxos, const struct snap *snap);
 void import_end(struct paxos *paxos, int error, const char *why);
+/* Fails a request that has made no progress.  @why is the handle's condition. */
+void import_expire(struct paxos *paxos, const char *why);
 void import_close(struct paxos *paxos);
 
 #endif

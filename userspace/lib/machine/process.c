@@ -127,7 +127,9 @@ static void on_message(void *context, uint16_t node, const void *data, size_t si
 
 	if (paxos->fatal || !transfer_decode(&message, data, size))
 		return;
-	if (sending && paxos->save.phase == SAVE_IDLE && keeper_extensible(paxos))
+	/* The values of a backup may need an empty state, so peers wait for the next snapshot. */
+	if (sending && paxos->save.phase == SAVE_IDLE && keeper_extensible(paxos) &&
+	    !paxos->store.current.header.values)
 		stock.snap = &paxos->store.current;
 	sender_serve(&paxos->sender, paxos->session, &stock, node, &message);
 	receiver_take(&paxos->receiver, node, &message);
@@ -188,9 +190,7 @@ static void expire(struct paxos *paxos)
 			       serving ? -EBUSY : -EHOSTUNREACH,
 			       serving ? "a peer is fetching the current snapshot" : why);
 	}
-	if (paxos->import.phase == IMPORT_CHOSEN &&
-	    paxos->now_us >= paxos->progress_us + paxos->outbox.timeout_us)
-		import_end(paxos, -ETIMEDOUT, why);
+	import_expire(paxos, why);
 }
 
 static bool is_look_due(const struct paxos *paxos, bool tick)
@@ -271,7 +271,7 @@ static void fail_all(struct paxos *paxos)
 
 	outbox_refuse_unsent(&paxos->outbox, true, paxos->fatal, why);
 	outbox_abandon(&paxos->outbox, why);
-	import_end(paxos, paxos->import.phase == IMPORT_STAGING ? paxos->fatal : -ETIMEDOUT, why);
+	import_end(paxos, paxos->import.phase < IMPORT_PROPOSED ? paxos->fatal : -ETIMEDOUT, why);
 	reads_restart(&paxos->reads);
 	waiters_complete(paxos, &paxos->reads.fresh, UINT64_MAX, paxos->fatal, why);
 	waiters_complete(paxos, &paxos->save.waiters, UINT64_MAX, paxos->fatal, why);

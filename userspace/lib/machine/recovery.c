@@ -89,6 +89,15 @@ static int check_history(struct paxos *paxos)
 	return 0;
 }
 
+/* Returns false if this host lacks the awaited backup. */
+static bool adopt(struct paxos *paxos)
+{
+	if (!paxos->directory || import_adopt(paxos) == -ENOENT)
+		return false;
+	advance(paxos, "importing a backup");
+	return true;
+}
+
 static void fetch(struct paxos *paxos, uint64_t slot)
 {
 	if (!paxos->directory) {
@@ -97,7 +106,7 @@ static void fetch(struct paxos *paxos, uint64_t slot)
 			     slot);
 		return;
 	}
-	if (stored_wake(paxos))
+	if (stored_wake(paxos) || (import_supplies(paxos, slot) && adopt(paxos)))
 		return;
 	/* After a crash that is normal, and the log has the rest. */
 	if (paxos->store.torn && !paxos->receiver.active)
@@ -170,12 +179,8 @@ static void catch_up(struct paxos *paxos)
 
 static void await_import(struct paxos *paxos)
 {
-	int result = paxos->directory ? import_adopt(paxos) : -ENOENT;
-
-	if (result == -ENOENT)
+	if (!adopt(paxos) && paxos->import.awaited_slot)
 		fetch(paxos, paxos->import.awaited_slot);
-	else
-		advance(paxos, "importing a backup");
 }
 
 static void resume(struct paxos *paxos)

@@ -75,6 +75,9 @@ int replica_apply(void *context, uint64_t slot, const void *value, size_t size)
 			     error == -EPROTO ? "it requires a newer libpaxos" : strerror(-error));
 	} else if (batch.head.kind == ENTRY_IMPORT && needs_restore(paxos, slot, &batch)) {
 		error = -EINPROGRESS;
+	} else if (batch.head.kind != ENTRY_IMPORT && stored_is_importing(paxos, slot)) {
+		error = machine_fail(paxos, -EINVAL,
+				     "the storage has only a part of a backup: move it aside, and import the backup again");
 	} else {
 		replica->applied = slot;
 		paxos->skipped += batch.foreign;
@@ -262,6 +265,12 @@ bool replica_is_waiting(struct paxos *paxos)
 	return true;
 }
 
+/* Whether the application has values from before @slot. */
+static bool has_earlier_values(const struct paxos *paxos, uint64_t slot)
+{
+	return paxos->replica.used || (stored_is_ahead(paxos) && paxos->stored.synced.slot < slot);
+}
+
 /* Storage that is as recent as the snapshot is never replaced. */
 int replica_restore(struct paxos *paxos)
 {
@@ -274,6 +283,11 @@ int replica_restore(struct paxos *paxos)
 		bool needed = !header->blank &&
 			      !stored_has(paxos, header->slot, left_after_data(snap));
 
+		if (header->blank && !stored_has(paxos, header->slot, 0) &&
+		    has_earlier_values(paxos, header->slot))
+			return machine_fail(paxos, -ENOTEMPTY,
+					    "the backup in %s needs an empty state: move any storage aside, and restart the program",
+					    paxos->directory);
 		if (needed && paxos->options.restore_path && !extract(paxos, snap))
 			return SNAP_MORE;
 		if (needed && !trial_begin(paxos)) {

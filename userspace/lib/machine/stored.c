@@ -68,6 +68,15 @@ bool stored_is_ahead(const struct paxos *paxos)
 	return paxos->stored.synced.slot > paxos->replica.applied;
 }
 
+/* A value of the log sets the flag before it is applied, but only the last one of a backup does. */
+bool stored_is_importing(const struct paxos *paxos, uint64_t slot)
+{
+	const struct position *position = &paxos->stored.synced;
+
+	return position->slot == slot && position->left && position->quiet.slot == slot - 1 &&
+	       !position->quiet.used;
+}
+
 void stored_begin_change(struct paxos *paxos, uint64_t slot, uint32_t left, bool used)
 {
 	struct stored *stored = &paxos->stored;
@@ -285,11 +294,11 @@ static int start(struct paxos *paxos)
 	trash_remove(&paxos->trash, paxos->store.directory, STORE_FETCHING);
 	trash_remove(&paxos->trash, paxos->store.directory, SAVE_TAIL);
 
-	/* Loading deals with a snapshot that is damaged, foreign or on trial. */
+	/* Loading deals with a snapshot that is damaged, foreign, on trial or half imported. */
 	error = store_reopen(&paxos->store, &snap, STORE_SNAPSHOT);
 	if (!error)
 		leave_sign(paxos);
-	if (!faccessat(paxos->store.directory, STORE_FETCHED, F_OK, 0) ||
+	if (!faccessat(paxos->store.directory, STORE_FETCHED, F_OK, 0) || snap.header.values ||
 	    (error != -ENOENT && (error || !stored->slot || !is_of_this_log(paxos, &snap.header))))
 		stored_wake(paxos);
 	snap_close(&snap);

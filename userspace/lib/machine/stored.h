@@ -58,6 +58,8 @@ bool stored_wake(struct paxos *paxos);
 bool stored_has(const struct paxos *paxos, uint64_t slot, uint32_t left);
 /* True while the storage has values after the applied slot. */
 bool stored_is_ahead(const struct paxos *paxos);
+/* True if the storage has only a part of the values of a backup that ends at @slot. */
+bool stored_is_importing(const struct paxos *paxos, uint64_t slot);
 /* Sets the result of paxos_position(), for a change to the application's state. */
 void stored_begin_change(struct paxos *paxos, uint64_t slot, uint32_t left, bool used);
 /* Confirms that the storage is durably at the position @expected. */

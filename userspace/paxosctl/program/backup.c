@@ -5,6 +5,7 @@
  * The backup is the directory's snapshot and its tail, followed by the node's log through the slot
  * of a barrier.  That needs no help from the program.  Only if those do not fit together is the
  * program asked for a new snapshot.  Nothing here writes to the directory or holds back trimming.
+ * An earlier backup can take the directory's place.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -15,6 +16,7 @@
 #include <unistd.h>
 
 #include "../../lib/history.h"
+#include "../../lib/log/reporter.h"
 #include "../../lib/machine/backup.h"
 #include "../../lib/snapshot/store.h"
 #include "../cli/output.h"
@@ -23,15 +25,18 @@
 #include "target.h"
 
 #define AGAIN (-1)	/* in place of an exit status: the directory has a new snapshot */
+#define UNFINISHED_US 2000000	/* to wait for the rest of long values */
+#define UNFINISHED_SLOTS 256	/* in one request */
 
 struct job {
 	struct queued queued;	/* without a group if --offline */
 	struct ipc_status status;
+	uint64_t through;	/* --through; 0: not given */
 	uint64_t goal;		/* the slot that the backup must reach */
 	bool complete;		/* a barrier gave that slot */
 	bool asked;		/* the program was asked for a snapshot */
 	const char *path;
-	int directory;
+	int directory;		/* -1: @path is an earlier backup */
 	ino_t inode;		/* of the snapshot that is being read; 0: there is none */
 	struct target target;
 	struct backup_writer writer;
@@ -60,6 +65,9 @@ static int find_goal(struct job *job)
 	struct ipc_result result;
 	int error;
 
+	job->goal = job->through;
+	if (job->through && job->through <= job->status.delivered)
+		return EXIT_DONE;
 	queued_start(&barrier, job->queued.ipc, job->queued.group, PAXOS_TIMEOUT_DEFAULT_MS);
 	error = ipc_barrier(barrier.ipc, barrier.group, barrier.timeout_ms);
 	error = queued_await(&barrier, error, &result);
@@ -73,8 +81,12 @@ static int find_goal(struct job *job)
 		return code;
 	}
 	error = read_status(job);
-	job->complete = !result.error;
-	job->goal = job->complete ? result.slot : job->status.delivered;
+	job->complete = !result.error && !job->through;
+	job->goal = result.error ? job->status.delivered : result.slot;
+	if (!error && job->through > job->goal)
+		return fail(EXIT_REFUSED, "the log ends at slot %" PRIu64 ", before slot %" PRIu64,
+			    job->goal, job->through);
+	job->goal = job->through ?: job->goal;
 	return error;
 }
 
@@ -84,7 +96,7 @@ static int open_files(struct job *job, const char *file)
 	int error;
 
 	job->directory = open(job->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (job->directory < 0)
+	if (job->directory < 0 && (errno != ENOTDIR || !job->queued.group))
 		return file_fail("open", job->path, -errno);
 	error = target_open(&job->target, file);
 	if (error)
@@ -98,8 +110,10 @@ static int open_files(struct job *job, const char *file)
 
 static int open_snapshot(struct job *job)
 {
+	const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK;
 	struct snap *from = &job->writer.from;
 	struct stat status;
+	int error;
 
 	backup_close(&job->writer);
 	snap_close(from);
@@ -110,14 +124,17 @@ static int open_snapshot(struct job *job)
 	job->inode = 0;
 	if (ftruncate(job->target.fd, 0))
 		return -errno;
-	from->fd = openat(job->directory, store_newest(job->directory),
-			  O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	from->fd = job->directory < 0 ? open(job->path, flags) :
+					openat(job->directory, store_newest(job->directory), flags);
 	if (from->fd < 0)
-		return errno == ENOENT ? 0 : -errno;
+		return errno == ENOENT && job->directory >= 0 ? 0 : -errno;
 	if (fstat(from->fd, &status))
 		return -errno;
 	job->inode = status.st_ino;
-	return snap_read_header(&from->header, from->fd) ?: backup_open_tail(from, job->directory);
+	error = snap_read_header(&from->header, from->fd);
+	if (!error && job->through && from->header.slot > job->through)
+		return -ERANGE;
+	return error || job->directory < 0 ? error : backup_open_tail(from, job->directory);
 }
 
 /* The old snapshot is still open, so no other file has its inode number. */
@@ -172,8 +189,9 @@ static int read_group(struct job *job)
 		ceiling = 0;
 	if (header->slot > ceiling)
 		return -EXDEV;
-	if (job->complete && job->goal < ceiling)
+	if ((job->complete || job->through) && job->goal < ceiling)
 		ceiling = job->goal;
+	writer->log = job->status.lineage.id;
 	error = read_directory(job, ceiling);
 	while (!error && writer->last < job->goal) {
 		uint64_t last = writer->last;
@@ -193,6 +211,33 @@ static int read_group(struct job *job)
 	return error;
 }
 
+static int take_part(void *context, const struct ipc_entry *entry)
+{
+	struct job *job = context;
+
+	return job->writer.parts.count ? take_entry(job, entry) : 0;
+}
+
+/* The log can continue a backup only from a slot at which no long value is unfinished. */
+static int finish_values(struct job *job)
+{
+	const struct ipc_reader reader = { job, take_head, take_part };
+	struct backup_writer *writer = &job->writer;
+	uint64_t end_us = now_us() + UNFINISHED_US;
+
+	while (job->complete && writer->parts.count && now_us() < end_us) {
+		uint64_t last = writer->last;
+		int error;
+
+		job->entry_error = 0;
+		error = ipc_learn(job->queued.ipc, job->queued.group, last + 1, UNFINISHED_SLOTS,
+				  &reader);
+		if (error || (writer->last == last && !program_pause(&job->queued)))
+			return job->entry_error;
+	}
+	return 0;
+}
+
 /* A program with sync() may have begun with a state, which only its snapshot would have. */
 static int check_not_empty(const struct job *job)
 {
@@ -209,18 +254,29 @@ static int finish(struct job *job)
 	return result;
 }
 
+/* What follows the path in the name of the snapshot. */
+static const char *suffix(const struct job *job)
+{
+	return job->directory < 0 ? "" : "/" STORE_SNAPSHOT;
+}
+
 static int copy_fail(const struct job *job, int error)
 {
+	if (error == -ERANGE)
+		return fail(EXIT_REFUSED,
+			    "%s%s has the state of slot %" PRIu64 ", which is after slot %" PRIu64
+			    ": start from an earlier backup instead",
+			    job->path, suffix(job), job->writer.from.header.slot, job->through);
 	if (error == -ENOSPC || error == -EDQUOT || error == -EFBIG)
 		return file_fail("write", job->target.path, error);
 	return fail(error == -EBADMSG ? EXIT_UNHEALTHY : EXIT_REFUSED,
-		    "cannot back up %s/" STORE_SNAPSHOT ": %s", job->path, snap_error(error));
+		    "cannot back up %s%s: %s", job->path, suffix(job), snap_error(error));
 }
 
 static int copy_offline(struct job *job)
 {
 	struct backup_writer *writer = &job->writer;
-	int error = open_snapshot(job) ?: read_directory(job, UINT64_MAX);
+	int error = open_snapshot(job) ?: read_directory(job, job->through ?: UINT64_MAX);
 
 	if (is_replaced(job) && job->inode)
 		return AGAIN;
@@ -228,10 +284,15 @@ static int copy_offline(struct job *job)
 		return copy_fail(job, error);
 	if (writer->from.fd < 0)
 		return fail(EXIT_MISSING, "%s has no snapshot of libpaxos", job->path);
-	if (backup_is_outdated(job->directory) && !settings.force)
+	if (writer->last < job->through)
+		return fail(EXIT_MISSING, "%s ends at slot %" PRIu64 ", before slot %" PRIu64,
+			    job->path, writer->last, job->through);
+	if (backup_is_outdated(job->directory) && !settings.force && !job->through)
 		return fail(EXIT_REFUSED,
 			    "the program of %s keeps a newer state in its own storage: see paxos_position(3), or use --force for the older state of slot %"
 			    PRIu64, job->path, writer->last);
+	/* Damage after the requested slot does not matter. */
+	writer->torn &= !job->through;
 	if (writer->torn && !settings.force)
 		return fail(EXIT_UNHEALTHY,
 			    "the snapshot's tail in %s is damaged after slot %" PRIu64
@@ -262,6 +323,11 @@ static int await_snapshot(struct job *job, int code, const char *cause)
 	bool failed_before = true;
 	uint64_t slot;
 
+	if (job->directory < 0)
+		return fail(code, "%s: use another host, or start from another backup", cause);
+	/* A new snapshot would be too late. */
+	if (job->through)
+		return fail(code, "%s: use another host, or start from an earlier backup", cause);
 	do {
 		bool in_use = is_in_use(job);
 		int failure;
@@ -297,7 +363,8 @@ static int copy_online(struct job *job)
 {
 	const struct ipc_lineage lineage = job->status.lineage;
 	const struct snap_header *header = &job->writer.from.header;
-	int error = open_snapshot(job) ?: read_group(job) ?: check_not_empty(job) ?: finish(job);
+	int error = open_snapshot(job) ?: read_group(job) ?: finish_values(job) ?:
+		    check_not_empty(job) ?: finish(job);
 	int code = read_status(job);
 	char cause[128];
 
@@ -309,6 +376,10 @@ static int copy_online(struct job *job)
 	case 0:
 		return EXIT_DONE;
 	case -EXDEV:
+		if (job->directory < 0)
+			return fail(EXIT_REFUSED,
+				    "the group's log does not continue %s, so it can only be imported into a new group",
+				    job->path);
 		return fail(EXIT_REFUSED,
 			    "%s/" STORE_SNAPSHOT " %s: check the directory, or back it up alone with --offline",
 			    job->path,
@@ -325,12 +396,12 @@ static int copy_online(struct job *job)
 	case -ESTALE:
 	case -EUCLEAN:
 	case -EINPROGRESS:
-		if (backup_is_outdated(job->directory))
+		if (backup_is_outdated(job->directory) && !job->through)
 			return await_snapshot(job, EXIT_MISSING,
 					      "a state on disk needs a new snapshot for a backup");
 		snprintf(cause, sizeof(cause),
-			 "neither the directory nor the log has the values of slot %" PRIu64,
-			 job->writer.last + 1);
+			 "neither the %s nor the log has the values of slot %" PRIu64,
+			 job->directory < 0 ? "backup" : "directory", job->writer.last + 1);
 		return await_snapshot(job, EXIT_MISSING, cause);
 	}
 	return copy_fail(job, error);
@@ -346,6 +417,29 @@ static int copy(struct job *job)
 		if (queued_is_over(&job->queued))
 			return fail(EXIT_UNKNOWN, "timed out: the snapshot in %s keeps changing",
 				    job->path);
+	}
+}
+
+static void warn_about_contents(const struct job *job)
+{
+	const struct backup_writer *writer = &job->writer;
+	struct application program;
+
+	if (writer->parts.count)
+		warning("a long value is unfinished at slot %" PRIu64
+			", so this backup can only be imported into a new group", writer->last);
+	if (!job->queued.group || !program_find(&job->status, &program))
+		return;
+	for (const struct replica *replica = program.replica; replica->node; replica++) {
+		uint64_t slot = reporter_slot(replica_error(replica) ?: "");
+
+		if (replica->condition == CONDITION_FAILED && slot && slot <= writer->last) {
+			warning("the program on node %u failed while applying slot %" PRIu64
+				", which is in this backup; --through %" PRIu64
+				" leaves out that slot and all later ones",
+				replica->node, slot, slot - 1);
+			return;
+		}
 	}
 }
 
@@ -377,11 +471,18 @@ static int run(struct job *job, const char *file)
 	error = target_commit(&job->target);
 	if (error)
 		return file_fail("write", file, error);
+	warn_about_contents(job);
 	print_result(job);
 	return EXIT_DONE;
 }
 
+struct request {
+	uint64_t through;
+};
+
+#define OPTIONS_OF struct request
 static const struct option_row backup_options[] = {
+	{ "through", "SLOT", "leave out the values after SLOT", AS_NUMBER(through, 1, INT64_MAX) },
 	{ "offline", .help = "use only the directory, because the group is gone" },
 	{ 0 },
 };
@@ -389,7 +490,9 @@ static const struct option_row backup_options[] = {
 static int backup_run(const struct args *args)
 {
 	bool offline = args_has(args, "offline");
-	int words = offline ? 2 : 3, code = args_words(args, words, words);
+	struct request request = { 0 };
+	int words = offline ? 2 : 3;
+	int code = args_store(args, &request) ?: args_words(args, words, words);
 	struct ipc *ipc = code || offline ? NULL : ipc_get(&code);
 	struct job *job;
 
@@ -397,6 +500,7 @@ static int backup_run(const struct args *args)
 		return code;
 	job = must(calloc(1, sizeof(*job)));
 	queued_start(&job->queued, ipc, ipc ? args->word[0] : NULL, PROGRAM_WAIT_MS);
+	job->through = request.through;
 	job->path = args->word[words - 2];
 	job->directory = -1;
 	job->target = (struct target){ .directory = -1, .fd = -1 };
@@ -414,5 +518,5 @@ static int backup_run(const struct args *args)
 COMMAND(backup, "backup", backup_run, CATEGORY_RECOVERY, "GROUP|--offline DIRECTORY FILE",
 	"write the state of a libpaxos program to a new file",
 	.example = "kv /var/lib/kv kv.backup", .options = backup_options, .changes = true,
-	.notes = "DIRECTORY is the program's snapshot directory on this host.",
+	.notes = "DIRECTORY is the program's directory on this host, or an earlier backup.",
 	.force = "write a backup that may lack the newest values");

@@ -97,7 +97,7 @@ class Replica(_Client, Generic[Result]):
         await self._run(Request("paxos_snapshot"))
 
     async def import_backup(self, path: Path) -> None:
-        """Make a backup the state of all hosts. The group must not have a state yet."""
+        """Make a backup the state of a new group, or of one whose hosts have lost their state."""
         with open(path, "rb") as file:
             await self._run(Request("paxos_import", file.fileno()))
 
