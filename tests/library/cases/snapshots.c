@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Snapshots, their transfer, and backups. */
 #include "cases.h"
+#include "machine/machine.h"
 
 static void flip_bit(struct host *host, const char *prefix, long offset)
 {
@@ -474,4 +475,51 @@ CASE(a_trim_is_not_repeated_while_its_space_is_being_freed)
 	world_run(SECOND);
 	require(node_of(a)->trim);
 	require(group.trims <= 5);
+}
+
+static void write_steadily(void)
+{
+	if (a->pending < 4)
+		host_submit(a, 8 * KIB);
+	world_step(50 * MS);
+}
+
+/* The group writes several journals while a blank host restores. */
+static void restore_slowly(bool stored)
+{
+	uint64_t trim;
+
+	world.audit = 0;
+	for (struct host *host = world.host; is_host(host); host++)
+		host->storage.enabled = stored;
+	start_all();
+	make_blank(c);
+	write_bytes_through(a, 2 * CAPACITY);
+	c->storage.paths = true;
+	c->defer_save = 1000;
+	c->save_us = 20 * SECOND;
+	node_start(node_of(c), 0);
+	expect(host_open(c), 0);
+	await(c->storage.restoring);
+	trim = node_of(a)->trim;
+	/* The other peer then has only a newer snapshot. */
+	write_bytes_through(a, 32 * KIB);
+	expect(finish(host_snapshot(c->paxos->receiver.source == node_of(a)->id ? b : a)), 0);
+	for (uint64_t end_us = time_us + 30 * SECOND; time_us < end_us;)
+		write_steadily();
+	require(node_of(a)->trim > trim + 200);
+	require(c->restores == 1 && !c->storage.restoring && host_info(c).ready);
+	/* Afterwards the tail does not grow for ever. */
+	write_bytes_through(a, 4 * CAPACITY);
+	require(stored || disk_used(&a->process.disk) + disk_used(&b->process.disk) < CAPACITY);
+}
+
+CASE(a_slow_restore_under_load_happens_once)
+{
+	restore_slowly(false);
+}
+
+CASE(a_slow_restore_of_a_state_on_disk_happens_once)
+{
+	restore_slowly(true);
 }

@@ -7,6 +7,8 @@
  * appended to the tail, so the cost of a write does not depend on the size of the state.
  * The tail never takes the space that the next snapshot needs, because only that can replace it.
  *
+ * While a peer is recovering, it may need every slot after its snapshot, so only the tail grows.
+ *
  * With sync(), the application's storage takes that role, and only peers need snapshots and tails.
  */
 #include <errno.h>
@@ -155,6 +157,24 @@ static uint64_t full_tail_size(const struct paxos *paxos)
 	return end->size + status->disk_used / slots * (applied - end->last);
 }
 
+/*
+ * True while a peer is recovering a state that this host's tail continues.  A newer snapshot would
+ * make it restore again.  It sends nothing during restore(), but its node shows that it runs.
+ */
+static bool is_tail_awaited(const struct paxos *paxos)
+{
+	const struct ipc_status *status = &paxos->view.status;
+
+	for (unsigned int i = 0; i < status->peers; i++) {
+		const struct ipc_claim *program = reporter_running(&status->peer[i], MACHINE_NAME);
+
+		if (program && !program->report.ready &&
+		    program->slot >= paxos->store.current.header.slot)
+			return true;
+	}
+	return false;
+}
+
 /* A new snapshot restarts the transfer, so later on it pays only if the tail has outgrown it. */
 static bool must_restart_transfer(const struct paxos *paxos, bool extensible)
 {
@@ -163,6 +183,8 @@ static bool must_restart_transfer(const struct paxos *paxos, bool extensible)
 
 	if (paxos->sender.needed > snap->end.last && !extensible)
 		return true;
+	if (paxos->keeper.awaited)
+		return false;
 	if (paxos->sender.needed > snap->header.slot && paxos->now_us >= paxos->keeper.quiet_us)
 		return size + paxos->view.status.disk_size / SMALL_TAIL <= full_tail_size(paxos);
 	return snap->end.size / TAIL_FACTOR > size + paxos->view.status.disk_size;
@@ -193,7 +215,8 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 		return true;
 	/* An imported backup that carries values is in a format that older libraries reject. */
 	return paxos->save.waiters.first || marker_wants_save(paxos) || snap->header.values ||
-	       (behind && snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
+	       (behind && !paxos->keeper.awaited &&
+		snap_size(&snap->header) <= snap->end.size + status->disk_used / 2);
 }
 
 /* Returns true once the log may be trimmed through @goal. */
@@ -210,7 +233,8 @@ static bool secure_with_storage(struct paxos *paxos, uint64_t goal, bool serving
 	bool kept = save_follow(paxos, goal);
 
 	if (extensible && paxos->save.phase == SAVE_IDLE &&
-	    (paxos->now_us < paxos->sender.busy_us || paxos->now_us < paxos->stored.tail_us))
+	    (paxos->now_us < paxos->sender.busy_us || paxos->now_us < paxos->stored.tail_us ||
+	     paxos->keeper.awaited))
 		kept = secure_with_snapshot(paxos, goal, serving, true);
 	stored_advance(paxos, goal);
 	stored_expire(paxos);
@@ -244,6 +268,7 @@ void keeper_step(struct paxos *paxos)
 	if (shorten_tail(paxos))
 		return;
 	check_files(paxos);
+	keeper->awaited = extensible && is_tail_awaited(paxos);
 	if (must_save(paxos, goal, serving, extensible))
 		save_begin(paxos);
 	if (serving)

@@ -115,6 +115,9 @@ static void fetch(struct paxos *paxos, uint64_t slot)
 	paxos->store.torn = false;
 	paxos->recovery.activity = "waiting for a snapshot from this program on another host";
 	if (receiver_step(&paxos->receiver, slot)) {
+		/* Only the tail has grown, and that peer is the one that keeps extending it. */
+		if (!paxos->store.trial)
+			receiver_repeat(&paxos->receiver);
 		paxos->view.stale = true;
 		advance(paxos, "restoring the snapshot");
 	} else if (paxos->receiver.advanced && !paxos->receiver.problem[0]) {

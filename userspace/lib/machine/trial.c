@@ -79,6 +79,9 @@ static void succeed(struct paxos *paxos)
 	    !renameat(store->directory, STORE_SNAPSHOT, store->directory, STORE_REJECTED))
 		machine_warn(paxos, "renamed %s/" STORE_SNAPSHOT " to " STORE_REJECTED
 			     ", because the application could not restore it", paxos->directory);
+	/* If the log has moved on meanwhile, the same peer has the rest in its tail. */
+	if (store->trial && paxos->receiver.source)
+		receiver_repeat(&paxos->receiver);
 	/* If this fails, the next save ends the trial. */
 	store_accept(store);
 }
