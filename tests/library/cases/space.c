@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0
 /* Snapshot directories of limited size. */
+#include <unistd.h>
+
 #include "cases.h"
 
 #define STATE (50 * KIB)
@@ -162,4 +164,53 @@ CASE(the_group_resumes_when_full_directories_have_space_again)
 		disk_of(host)->occupied = 0;
 	world_run(10 * SECOND);
 	write_bytes_through(a, 2 * CAPACITY);
+}
+
+/* The storage shares the disk, and would fail to apply a value without free space. */
+static void needs_space(struct host *host)
+{
+	require(disk_free(disk_of(host)));
+}
+
+static void share_disk(uint64_t free)
+{
+	world.ballast = STATE;
+	a->storage.enabled = true;
+	start_all();
+	disk_of(a)->occupied = STATE;
+	disk_of(a)->capacity = STATE + free;
+	a->defer_save = 1000;
+	a->save_us = SECOND;
+}
+
+CASE(a_save_that_fills_the_disk_does_not_stop_the_storage)
+{
+	struct request *request, *write;
+
+	share_disk(STATE * 9 / 10);
+	a->on_callback = needs_space;
+	request = host_snapshot(a);
+	await(a->saving);
+	expect(ftruncate(a->save_fd, disk_used(disk_of(a)) + disk_free(disk_of(a))), 0);
+	expect(finish(host_submit(b, 100)), 0);
+	write = host_submit(a, 100);
+	expect(host_wait(a), -EDEADLK);
+	expect(finish(request), -ENOSPC);
+	expect(finish(write), 0);
+}
+
+CASE(a_save_leaves_space_for_the_storage)
+{
+	share_disk(STATE + KIB);
+	expect(finish(host_snapshot(a)), -ENOSPC);
+	expect(disk_used(disk_of(a)), 0);
+}
+
+CASE(a_save_that_fits_does_not_pause_the_storage)
+{
+	share_disk(4 * STATE);
+	host_snapshot(a);
+	await(a->saving);
+	expect(finish(host_submit(a, 100)), 0);
+	require(a->saving);
 }

@@ -183,6 +183,7 @@ int system_fstatvfs(int fd, struct statvfs *status)
 	*status = (struct statvfs) {
 		.f_frsize = 1,
 		.f_blocks = disk->quota ? 0 : disk->capacity,
+		.f_bfree = disk_free(disk),
 		.f_bavail = disk_free(disk),
 	};
 	return 0;

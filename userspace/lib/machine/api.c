@@ -318,7 +318,7 @@ static bool waits_for_caller(const struct paxos *paxos)
 		return true;
 	if (paxos->save.phase != SAVE_WRITING)
 		return false;
-	if (paxos->initial.phase == INITIAL_BACKGROUND && !paxos->recovery.running)
+	if (!paxos->recovery.running)
 		return true;
 	for (struct waiter *waiter = paxos->save.waiters.first; waiter; waiter = waiter->next)
 		count++;

@@ -273,7 +273,7 @@ void keeper_step(struct paxos *paxos)
 		save_begin(paxos);
 	if (serving)
 		keeper->quiet_us = now_us() + QUIET_US;
-	if (!store->loaded)
+	if (!store->loaded || !paxos->recovery.running)
 		return;
 	/* No peer is served during a save, and a recent snapshot needs no tail. */
 	serving &= paxos->save.phase == SAVE_IDLE &&

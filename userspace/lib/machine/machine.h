@@ -315,6 +315,8 @@ bool trial_is_stuck(const struct paxos *paxos);
 /* save.c */
 void save_begin(struct paxos *paxos);
 void save_step(struct paxos *paxos);
+/* Pauses the handle until the save has ended, if it could take the storage's last free space. */
+void save_guard_storage(struct paxos *paxos);
 /* Removes the files of a save in progress. */
 void save_discard(struct paxos *paxos);
 /* Extends the tail of a save in progress, in steps.  True once a trim to @goal may follow. */

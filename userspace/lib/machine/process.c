@@ -57,6 +57,7 @@ static void on_entry(void *context, uint64_t slot, const void *value, size_t siz
 		return;
 	paxos->view.growth += SLOT_BYTES + size;
 	replica_apply(paxos, slot, value, size);
+	save_guard_storage(paxos);
 }
 
 static void on_missing(void *context, uint64_t slot)
@@ -283,6 +284,7 @@ void machine_process(struct paxos *paxos, int timeout_ms)
 	paxos->receiving = true;
 	if (paxos->pending)
 		discount_busy_time(paxos);
+	save_guard_storage(paxos);
 	if (!paxos->fatal)
 		session_process(paxos->session, timeout_ms);
 	paxos->receiving = false;

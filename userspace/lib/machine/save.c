@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "../clock.h"
@@ -13,6 +14,8 @@
 
 #define DURABLE_US 2000000	/* a node with a failed disk must not prevent a backup */
 #define FOLLOW_SLOTS 256	/* in one step */
+#define HEADROOM_BYTES (256u << 20)	/* more than a save writes between two checks */
+#define RESERVE_FRACTION 8	/* of the free space, which a snapshot leaves to the storage */
 
 static const char *describe(int error)
 {
@@ -21,6 +24,53 @@ static const char *describe(int error)
 	if (error == -EMEDIUMTYPE)
 		return "save_path() must create a regular file";
 	return error == -EXDEV ? "the log was replaced meanwhile" : strerror(-error);
+}
+
+/* The directory's file system.  One without a fixed size reports no blocks, and is never short. */
+struct room {
+	uint64_t free, used;
+};
+
+static struct room find_room(const struct paxos *paxos)
+{
+	struct statvfs status;
+
+	if (fstatvfs(paxos->store.directory, &status) || !status.f_blocks)
+		return (struct room){ UINT64_MAX, 0 };
+	return (struct room){
+		.free = (uint64_t)status.f_bavail * status.f_frsize,
+		.used = (uint64_t)(status.f_blocks - status.f_bfree) * status.f_frsize,
+	};
+}
+
+/*
+ * A save that fills the disk must not make apply() fail, so no value is applied while it might.
+ * The size of the storage is unknown, but if it shares the file system, it is part of what is used.
+ */
+void save_guard_storage(struct paxos *paxos)
+{
+	bool writing = paxos->save.phase == SAVE_WRITING || paxos->save.phase == SAVE_WRITTEN;
+	struct room room;
+
+	if (!writing || !paxos->options.sync || !paxos->recovery.running)
+		return;
+	room = find_room(paxos);
+	if (room.free >= HEADROOM_BYTES || room.free >= room.used)
+		return;
+	recovery_begin(paxos);
+	paxos->recovery.activity = "waiting for a snapshot that may fill the disk";
+	machine_progress(paxos);
+}
+
+/* A snapshot that only just fits would stop the program at its next write. */
+static int check_reserve(const struct paxos *paxos)
+{
+	uint64_t size = snap_size(&paxos->save.snap.header), free;
+
+	if (!paxos->options.sync)
+		return 0;
+	free = find_room(paxos).free;
+	return free >= HEADROOM_BYTES || free >= (free + size) / RESERVE_FRACTION ? 0 : -ENOSPC;
 }
 
 void save_discard(struct paxos *paxos)
@@ -52,6 +102,9 @@ static void fail(struct paxos *paxos, int error)
 	if (end_initial(paxos, NULL))
 		return;
 	save_discard(paxos);
+	/* The storage may need that space for the next value. */
+	if (paxos->options.sync && !paxos->recovery.running)
+		trash_close(&paxos->trash);
 	paxos->save.phase = SAVE_IDLE;
 	paxos->save.failed_us = now_us();
 	paxos->save.pause_us = space_pause_us(paxos->save.failures++,
@@ -103,6 +156,7 @@ void save_begin(struct paxos *paxos)
 		save->error = result > 0 ? -EIO : result;
 	}
 	save_step(paxos);
+	save_guard_storage(paxos);
 }
 
 static int append_entry(void *appender, uint64_t slot, const void *value, size_t size)
@@ -263,7 +317,7 @@ void save_step(struct paxos *paxos)
 	if (save->phase == SAVE_IDLE || save->phase == SAVE_WRITING)
 		return;
 	if (save->phase == SAVE_WRITTEN)
-		result = collect(paxos) ?: measure(save);
+		result = collect(paxos) ?: measure(save) ?: check_reserve(paxos);
 	if (!result && save->phase == SAVE_SUMMING)
 		result = seal(paxos);
 	if (!result && end_initial(paxos, &save->snap))
