@@ -317,6 +317,29 @@ def a_storage_that_differs_is_refused_unless_it_is_trusted():
 
 
 @case
+def a_background_save_must_capture_its_state():
+    class Captured(Journal):
+        def save(self, file):
+            return lambda values=self.values: file.write(values)
+
+    class Late(Journal):
+        def save(self, file):
+            return lambda: file.write(self.values)
+
+    def restore_after_a_trim(kind):
+        with started(kind()) as (group, one):
+            one.submit(b"a")
+            group.trim()
+            one.submit(b"b")
+            with replica(group, 2, kind()) as two:
+                two.read()
+
+    restore_after_a_trim(Captured)
+    with raises(Diverged, "restored from a snapshot"):
+        restore_after_a_trim(Late)
+
+
+@case
 def files_from_save_path_are_compared():
     class Stored(paxos.DiskStateMachine):
         def __init__(self, contents):

@@ -46,6 +46,7 @@ struct member {
 	char path[PATH_MAX];	/* that the program saves to, for JOB_SAMPLE_PENDING */
 	int file;		/* its descriptor; -1 with save_path() */
 	struct sample sample;
+	bool overlaps;		/* it saves again while it applies the next value */
 
 	struct waiters unknown;	/* requests that have yet to get their forced outcome */
 

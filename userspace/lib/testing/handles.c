@@ -102,6 +102,21 @@ void paxos_close(struct paxos *paxos)
 	backend_unlock(0);
 }
 
+/*
+ * Nothing is applied during the save of paxos_test_trim(), which hides a background save that does
+ * not capture its state.  Such a program therefore saves again as the next value arrives.
+ */
+static void overlap_save(struct member *member)
+{
+	struct paxos *paxos = member->paxos;
+
+	if (!member->overlaps || !machine_serves(paxos) || member->job ||
+	    paxos->replica.applied >= member->node->delivered)
+		return;
+	member->overlaps = false;
+	save_begin(paxos);
+}
+
 void member_prepare(struct member *member)
 {
 	struct paxos *paxos = member->paxos;
@@ -110,6 +125,7 @@ void member_prepare(struct member *member)
 	waiters_complete(paxos, &member->unknown, 0, -ETIMEDOUT, "the test has forced this");
 	if (member->job == JOB_SAMPLE && !paxos->fatal && paxos->save.phase == SAVE_IDLE)
 		sample_begin(member);
+	overlap_save(member);
 	paxos->processing = false;
 }
 
@@ -168,6 +184,8 @@ int paxos_saved(struct paxos *paxos, int error)
 
 	backend_lock();
 	member = member_of(paxos);
+	if (member && member->job == JOB_SNAPSHOT && paxos->save.phase == SAVE_WRITING)
+		member->overlaps = true;
 	if (!member || member->job != JOB_SAMPLE_PENDING)
 		return backend_unlock(real_saved(paxos, error));
 	sample_end(member, error);

@@ -14,7 +14,11 @@ class Background:
         self.restoring = restoring
         self._exception: BaseException | None = None
         self._thread = threading.Thread(target=self._run, args=[work], name="paxos", daemon=True)
-        self._thread.start()
+
+    def start(self) -> None:
+        """Begin the work, unless it has begun."""
+        if self._thread.ident is None:
+            self._thread.start()
 
     def _run(self, work: Callable[[], object]) -> None:
         try:
@@ -23,9 +27,10 @@ class Background:
             self._exception = exception
 
     def finished(self) -> bool:
-        return not self._thread.is_alive()
+        return self._thread.ident is not None and not self._thread.is_alive()
 
     def wait(self) -> None:
+        self.start()
         if self._thread is not threading.current_thread():      # it may collect the handle
             self._thread.join()
 

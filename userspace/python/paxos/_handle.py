@@ -271,6 +271,8 @@ class Handle:
             status = self._lib.paxos_process(self._pointer, 0)
         finally:
             self._deferral = None
+        if self._background:
+            self._background.start()
         if status:
             self._stop_reason = (-status, self._message())
             if self._rejection and not self._exception and status == -errno.EINVAL:
@@ -343,6 +345,9 @@ class Handle:
         if not callable(work):
             return 0
         self._background = Background(work, restoring)
+        # In a test, this round's values come first, to reveal a state that is not captured.
+        if restoring or not self._simulation:
+            self._background.start()
         return _library.SAVE_LATER
 
     def _end_background(self) -> int:
