@@ -62,7 +62,6 @@
 #include "commands/unordered.h"
 #include "clients/waiting.h"
 
-#define KEEP_SLOTS 10000	/* behind a snapshot, for hosts that were away for a moment */
 #define USAGE \
 	"usage: --loadmodule paxos.so GROUP [NAME VALUE]...: see paxos-redis(7) for the arguments"
 
@@ -79,7 +78,7 @@ struct options {
 
 static bool parse(struct redis_string **argv, int argc, struct options *options)
 {
-	*options = (struct options){ .keep = KEEP_SLOTS, .check_ms = CHECK_INTERVAL_MS };
+	*options = (struct options){ .keep = CLAIM_KEEP_BY_SIZE, .check_ms = CHECK_INTERVAL_MS };
 	if (argc < 1 || argc % 2 == 0)
 		return false;
 	options->group = redis.text(argv[0], NULL);

@@ -12,10 +12,13 @@
 
 static unsigned int in_flight(void)
 {
-	return requests_pending(node_of(a)->listener);
+	const struct session *session = a->paxos->session;
+
+	return requests_pending(node_of(a)->listener) - session_requesting(session, LINK_CLAIM) -
+	       session_requesting(session, LINK_TRIM);
 }
 
-/* Only host a runs a program, and it never has to trim. */
+/* Only host a runs a program, and its journal never fills. */
 static void begin(uint64_t latency_us, uint64_t slot_us)
 {
 	group.capacity = 1024 * MIB;

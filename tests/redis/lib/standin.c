@@ -434,7 +434,7 @@ int link_status(struct link *link, struct ipc_status *status)
 	status->node = link->node;
 	status->leader = leader_of(link);
 	status->voters = exists(link, "alone") ? 1 : HOSTS;
-	status->disk_size = 64 << 20;
+	status->disk_size = number_in(link, "size") ?: 64 << 20;
 	status->disk_used = number_in(link, "used");
 	status->room = exists(link, "journal-full") ? PAXOS_ROOM_FULL : PAXOS_ROOM_OK;
 	status->first = number_in(link, "trimmed") + 1;

@@ -3,8 +3,8 @@
  * Keeps the journal from filling up, and the directory ready for peers.
  *
  * Slots are trimmed only when the directory holds them durably, in the snapshot or in its tail.  A
- * new snapshot is taken when the entries since the last one outweigh it.  Until then they are
- * appended to the tail, so the cost of a write does not depend on the size of the state.
+ * new snapshot is taken when the entries since the last one outweigh it.  If the journal fills
+ * first, they are appended to the tail, so the cost of a write does not depend on the state's size.
  * The tail never takes the space that the next snapshot needs, because only that can replace it.
  *
  * While a peer is recovering, it may need every slot after its snapshot, so only the tail grows.
@@ -62,11 +62,19 @@ void keeper_answered(struct paxos *paxos, enum link_command command, int error, 
 static uint64_t find_goal(const struct paxos *paxos)
 {
 	const struct ipc_status *status = &paxos->view.status;
+	const struct space *space = &paxos->keeper.space;
+	uint64_t saved = machine_saved(paxos);
 
 	if (status->first <= paxos->keeper.trimmed)
 		return 0;
-	return space_goal(&paxos->keeper.space, MACHINE_NAME, status, paxos->replica.applied,
-			  machine_saved(paxos));
+	return space_goal(space, MACHINE_NAME, status, paxos->replica.applied, saved) ?:
+	       space_surplus(space, MACHINE_NAME, status, saved);
+}
+
+static bool is_outgrown(const struct paxos *paxos)
+{
+	return space_outgrown(&paxos->keeper.space, &paxos->view.status, paxos->replica.applied,
+			      machine_saved(paxos), paxos->now_us);
 }
 
 struct spill {
@@ -213,6 +221,8 @@ static bool must_save(const struct paxos *paxos, uint64_t goal, bool serving, bo
 	/* Only a save that succeeds shows that the reported failure is over. */
 	if (needed && paxos->save.failures)
 		return true;
+	if (needed && !paxos->keeper.awaited && is_outgrown(paxos))
+		return true;
 	/* An imported backup that carries values is in a format that older libraries reject. */
 	return paxos->save.waiters.first || marker_wants_save(paxos) || snap->header.values ||
 	       (behind && !paxos->keeper.awaited &&
@@ -236,7 +246,7 @@ static bool secure_with_storage(struct paxos *paxos, uint64_t goal, bool serving
 	    (paxos->now_us < paxos->sender.busy_us || paxos->now_us < paxos->stored.tail_us ||
 	     paxos->keeper.awaited))
 		kept = secure_with_snapshot(paxos, goal, serving, true);
-	stored_advance(paxos, goal);
+	stored_advance(paxos, is_outgrown(paxos) ? paxos->replica.applied : goal);
 	stored_expire(paxos);
 	return kept && goal <= paxos->stored.slot;
 }
@@ -260,11 +270,14 @@ void keeper_step(struct paxos *paxos)
 	const struct store *store = &paxos->store;
 	bool serving = paxos->now_us < paxos->sender.busy_us;
 	bool extensible = keeper_extensible(paxos) && paxos->now_us >= keeper->spill_us;
-	uint64_t trim = find_goal(paxos);
-	uint64_t goal = trim ?: space_wanted(&paxos->view.status, paxos->replica.applied,
-					     machine_saved(paxos));
+	uint64_t trim, goal;
 	bool secure;
 
+	keeper->space.unsized = paxos->options.sync;
+	keeper->space.size = paxos->options.sync ? 0 : snap_size(&store->current.header);
+	trim = find_goal(paxos);
+	goal = trim ?: space_wanted(&paxos->view.status, paxos->replica.applied,
+				    machine_saved(paxos));
 	if (shorten_tail(paxos))
 		return;
 	check_files(paxos);

@@ -197,7 +197,9 @@ bool save_follow(struct paxos *paxos, uint64_t goal)
 static int collect(struct paxos *paxos)
 {
 	int result = paxos->save.error;
+	uint64_t now = now_us();
 
+	space_saved(&paxos->keeper.space, now - paxos->save.begun_us, now);
 	if (result || !paxos->options.save_path)
 		return result;
 	result = scratch_collect(paxos, &paxos->save.snap);

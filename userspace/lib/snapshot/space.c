@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: LGPL-2.1-only
 /*
- * A host makes room when its journal is filled to a mark.  Each host has a different mark, so that
- * they do not all pause to save at the same time.
+ * A restart reads the node's whole log, and then applies the part after the snapshot.  Both are
+ * therefore bounded by the size of the state, whatever the size of the journal: a host saves when
+ * the log since its snapshot outweighs it, and keeps about as much log as state.
+ *
+ * A host also makes room when its journal is filled to a mark.  Each host has a different mark, so
+ * that they do not all pause to save at the same time.
  */
 #include <errno.h>
 #include <string.h>
 
+#include "../health.h"
 #include "../journal.h"
 #include "space.h"
 
 #define MARK_LOW 40		/* percent of the space for values: the lowest mark */
 #define MARK_HIGH 70		/* all marks are below this */
+#define REPLAY_BYTES (12u << 20)	/* of log that are worth a save of the smallest state */
+#define KEEP_BYTES (64u << 20)		/* of log, beyond the size of the state */
+#define AWAY_BYTES (512u << 20)		/* the same while a member needs the old slots */
+#define TRIM_FRACTION 8		/* of the kept log: the least that is worth a trim */
+#define REST_FACTOR 9		/* early saves take at most a tenth of the time */
 #define PAUSE_US 1000000
 #define PAUSE_DOUBLINGS 3
 
@@ -54,6 +64,63 @@ uint64_t space_goal(const struct space *space, const char *name, const struct ip
 	if (goal > status->durable)
 		goal = status->durable;
 	return space_allowed(name, status, goal);
+}
+
+/* An average.  Older slots may be smaller or larger, which later saves and trims correct. */
+static uint64_t slot_bytes(const struct ipc_status *status)
+{
+	if (status->delivered < status->first)
+		return 0;
+	return status->disk_used / (status->delivered - status->first + 1);
+}
+
+bool space_outgrown(const struct space *space, const struct ipc_status *status, uint64_t applied,
+		    uint64_t saved, uint64_t now)
+{
+	uint64_t limit = (REPLAY_BYTES + space->size) / MARK_LOW * mark(status);
+
+	if (applied <= saved || now < space->rest_us)
+		return false;
+	return (applied - saved) * slot_bytes(status) >= limit;
+}
+
+void space_saved(struct space *space, uint64_t duration_us, uint64_t now)
+{
+	space->rest_us = now + REST_FACTOR * duration_us;
+}
+
+/* True if a trim through @goal could turn a member's return into a transfer of the state. */
+static bool is_needed(const struct ipc_status *status, uint64_t goal)
+{
+	for (const struct ipc_peer *at = status->peer; at < status->peer + status->peers; at++) {
+		/* The slot is 0 while it is unknown, also just after the member's restart. */
+		bool too_late = at->chosen && at->chosen + 1 < status->first;
+
+		if (at->member && !too_late && (!peer_is_up(at) || at->chosen < goal))
+			return true;
+	}
+	return false;
+}
+
+uint64_t space_surplus(const struct space *space, const char *name,
+		       const struct ipc_status *status, uint64_t saved)
+{
+	uint64_t bytes = slot_bytes(status), slots = status->delivered + 1 - status->first;
+	uint64_t kept = bytes ? (KEEP_BYTES + space->size) / bytes : slots, goal;
+
+	if (kept < status->retain)
+		kept = status->retain;
+	if (slots <= kept)
+		return 0;
+	goal = status->delivered - kept;
+	goal = goal < saved ? goal : saved;
+	goal = space_allowed(name, status, goal < status->durable ? goal : status->durable);
+	if (!goal || goal + 1 - status->first < kept / TRIM_FRACTION)
+		return 0;
+	if (is_needed(status, goal) &&
+	    (space->unsized || status->disk_used < AWAY_BYTES + space->size))
+		return 0;
+	return goal;
 }
 
 /* A peer without an application can trim only what is saved, and its journal may be smaller. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-only */
-/* When to make room in the journal, and how much. */
+/* When to save, and how much of the log to keep. */
 #ifndef PAXOS_LIB_SPACE_H
 #define PAXOS_LIB_SPACE_H
 
@@ -8,6 +8,9 @@
 /* The state of a program's automatic trims.  All zeroes at first. */
 struct space {
 	uint64_t urgent;	/* a smaller trim was refused, so trim through this slot; or 0 */
+	uint64_t size;		/* of the snapshot that a restart reads; the owner sets it */
+	bool unsized;		/* the state is elsewhere, and may be far larger */
+	uint64_t rest_us;	/* no save is due before this time */
 };
 
 /*
@@ -24,6 +27,14 @@ void space_trimmed(struct space *space, int error, uint64_t applied);
  */
 uint64_t space_goal(const struct space *space, const char *name, const struct ipc_status *status,
 		    uint64_t applied, uint64_t saved);
+/* True if the log after slot @saved has outgrown the snapshot, so that a new one is due. */
+bool space_outgrown(const struct space *space, const struct ipc_status *status, uint64_t applied,
+		    uint64_t saved, uint64_t now);
+/* A save has ended at @now, after @duration_us. */
+void space_saved(struct space *space, uint64_t duration_us, uint64_t now);
+/* The last slot that is not worth keeping although there is room, at most @saved; or 0. */
+uint64_t space_surplus(const struct space *space, const char *name,
+		       const struct ipc_status *status, uint64_t saved);
 /* The slot that should be saved so that a peer can trim, or 0. */
 uint64_t space_wanted(const struct ipc_status *status, uint64_t applied, uint64_t saved);
 /* The pause after a failed save that took @duration_us, and followed @failures other ones. */

@@ -13,6 +13,7 @@
 #include "claim.h"
 #include "guard.h"
 #include "offer.h"
+#include "saving.h"
 #include "snapshot.h"
 
 #define RETRY_MS 1000		/* after a failure */
@@ -32,6 +33,11 @@ static struct claim {
 void claim_open(uint64_t keep)
 {
 	kept = keep;
+}
+
+bool claim_keeps_by_size(void)
+{
+	return kept == CLAIM_KEEP_BY_SIZE;
 }
 
 void claim_forget(void)
@@ -92,11 +98,17 @@ bool claim_trim(const struct log_status *status, uint64_t slot)
 	return log_trim(slot);
 }
 
+static uint64_t find_goal(const struct log_status *status, uint64_t saved)
+{
+	if (claim_keeps_by_size())
+		return space_surplus(saving_space(), LOG_CLAIM_NAME, &status->kernel, saved);
+	return space_allowed(LOG_CLAIM_NAME, &status->kernel, saved > kept ? saved - kept : 0);
+}
+
 void claim_update(const struct log_status *status)
 {
 	uint64_t slot = snapshot_slot() < offer_limit() ? snapshot_slot() : offer_limit();
-	uint64_t goal = space_allowed(LOG_CLAIM_NAME, &status->kernel,
-				      slot > kept ? slot - kept : 0);
+	uint64_t goal = find_goal(status, slot);
 
 	/* A claim would keep a node that is still joining from skipping ahead. */
 	if (!status->lineage.known && !status->ready)

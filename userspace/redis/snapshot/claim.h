@@ -4,8 +4,11 @@
 
 #include "../log/log.h"
 
-/* The log is trimmed to @keep slots before each durable snapshot. */
+#define CLAIM_KEEP_BY_SIZE UINT64_MAX
+
+/* The log is trimmed to @keep slots before each durable snapshot, or by the library's rule. */
 void claim_open(uint64_t keep);
+bool claim_keeps_by_size(void);
 /* Moves the claim and the trim point to the durable snapshot.  Only for verified data. */
 void claim_update(const struct log_status *status);
 /* Trims through @slot.  False if the claim or a transfer does not allow that yet. */

@@ -4,13 +4,14 @@
  *
  * Its points to save at count changes and seconds, and know nothing of the log's room, which
  * messages and attempts that change nothing take as well.  So a host makes room when the
- * library's space_goal() or space_wanted() asks for it, and retries until a save succeeds.
+ * library's rules in space.h ask for it, and retries until a save succeeds.
  *
  * And FLUSHALL saves on the spot if there are such points.  That file would name a slot of which
  * it lacks the rest.
  */
+#include <sys/stat.h>
+
 #include "../../lib/log/reporter.h"
-#include "../../lib/snapshot/space.h"
 #include "away.h"
 #include "../server/call.h"
 #include "../server/clock.h"
@@ -35,6 +36,14 @@ static struct {
 	bool failed;
 	uint64_t saved;		/* the snapshot's slot at the last failure */
 } attempt;
+
+const struct space *saving_space(void)
+{
+	struct stat status;
+
+	space.size = stat(snapshot_file(), &status) ? 0 : status.st_size;
+	return &space;
+}
 
 const char *saving_problem(void)
 {
@@ -61,6 +70,7 @@ static void note_outcome(struct redis_ctx *ctx)
 		again = next > again ? next : again;
 		attempt.saved = snapshot_slot();
 	}
+	space_saved(&space, (now - attempt.begun_ms) * 1000, now * 1000);
 	attempt.begun_ms = 0;
 	attempt.ended_ms = now;
 }
@@ -102,6 +112,9 @@ static void make_room(struct redis_ctx *ctx, const struct log_status *status)
 	uint64_t goal = space_goal(&space, LOG_CLAIM_NAME, &status->kernel, run.slot,
 				   snapshot_slot());
 	uint64_t wanted = space_wanted(&status->kernel, run.slot, snapshot_slot());
+	bool outgrown = claim_keeps_by_size() &&
+			space_outgrown(saving_space(), &status->kernel, run.slot, snapshot_slot(),
+				       clock_steady_ms() * 1000);
 	bool missing = snapshot_slot() && snapshot_missing();
 	bool retry = missing || saving_problem()[0];
 	bool saved = goal && snapshot_slot() >= goal && !missing;
@@ -110,7 +123,8 @@ static void make_room(struct redis_ctx *ctx, const struct log_status *status)
 	/* Redis refuses a save until it has reaped its last child, which must not cost a try. */
 	if (!saved && redis.ctx_flags(ctx) & REDIS_CTX_ACTIVE_CHILD)
 		return;
-	if ((!wanted && !retry && (!goal || is_premature(status, goal))) || !may_try(status))
+	if ((!wanted && !outgrown && !retry && (!goal || is_premature(status, goal))) ||
+	    !may_try(status))
 		return;
 	if (saved) {
 		if (!claim_trim(status, goal))
@@ -125,6 +139,8 @@ static void make_room(struct redis_ctx *ctx, const struct log_status *status)
 			  status->filled);
 	else if (redis.reply_type(reply) != REDIS_REPLY_ERROR && wanted)
 		redis.log(call_ctx, "notice", "paxos: saving, so that a tie-breaker can trim");
+	else if (redis.reply_type(reply) != REDIS_REPLY_ERROR && outgrown)
+		redis.log(call_ctx, "notice", "paxos: the log has outgrown the snapshot: saving");
 	redis.free_reply(reply);
 }
 
