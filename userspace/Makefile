@@ -157,7 +157,7 @@ install-library: lib
 	install -D -m 0644 -t $(DESTDIR)$(pythondir)/paxos python/paxos/*.py python/paxos/py.typed
 	install -D -m 0644 ../include/netlink/paxos.yaml $(DESTDIR)$(datadir)/paxos/paxos.yaml
 	for file in $(examples); do \
-		case $$file in *.py) mode=0755 ;; *) mode=0644 ;; esac; \
+		case $$file in deterministic_sql.py) mode=0644 ;; *.py) mode=0755 ;; *) mode=0644 ;; esac; \
 		install -D -m $$mode examples/$$file $(DESTDIR)$(docdir)/examples/$$file || exit; \
 	done
 

@@ -3,8 +3,8 @@
 #
 # Tiers of libpaxos.  tests/library/README.md describes them.
 
-add_tiers test library-model:30 library-backend:3
-add_tiers check library-model:30 library:69 library-backend:3
+add_tiers test library-model:30 library-backend:3 library-database:4
+add_tiers check library-model:30 library:69 library-backend:3 library-database:4
 add_tiers lab library-long:580 library-mutants:200 library-powercuts:500 library-upgrade:230 \
 	library-saturation:40
 [ -z "${LONG-}" ] || add_tiers lab library-sqlite-scale:1200
@@ -19,6 +19,7 @@ library_tests() { # size, timeout, parts in tests/library/guest, guest's options
 }
 
 tier_library-backend() { tests/library/backend/run; }
+tier_library-database() { tests/library/database/run; }
 tier_library-model() { make -s -C tests/library check; }
 tier_library() { library_tests full 900 "conformance campaign health"; }
 tier_library-sqlite-scale() { with_module stock tests/library/system/sqlite scale; }

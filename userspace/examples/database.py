@@ -58,6 +58,7 @@ class Database(paxos.DiskStateMachine[str]):
         with closing(connect(path)) as db:
             if not db.execute("SELECT 1 FROM sqlite_schema").fetchone():
                 db.executescript(SCHEMA)
+            self.file = os.stat(path)
             self.use(open_writer(path))
 
     def use(self, writer: Writer) -> None:
@@ -108,13 +109,20 @@ class Database(paxos.DiskStateMachine[str]):
                 self.use(open_writer(self.path))
         return json.dumps({"rows": []})
 
+    def check_file(self) -> None:
+        """A new connection to a replaced file would not see what self.db has applied."""
+        if not os.path.exists(self.path) or not os.path.samestat(os.stat(self.path), self.file):
+            raise sqlite3.OperationalError(f"{self.path} was replaced while it was in use")
+
     def sync(self) -> bytes:
+        self.check_file()
         # Commits need not be durable until now, because the log has their values.
         self.db.executescript("PRAGMA synchronous = FULL; PRAGMA user_version = 0;"
                               "PRAGMA synchronous = NORMAL")
         return bytes(self.db.execute("SELECT bytes FROM _position").fetchone()[0])
 
     def save_path(self, path: str) -> Callable[[], None]:
+        self.check_file()
         source = connect(self.path, "ro")
         source.executescript("BEGIN; SELECT 1 FROM _position")     # fixes the state that it sees
 
@@ -147,6 +155,7 @@ class Database(paxos.DiskStateMachine[str]):
         return int.from_bytes(digest.digest())
 
     def query(self, statement: Any) -> str:
+        self.check_file()
         return Reader(self.path).read(statement)
 
 

@@ -280,6 +280,16 @@ async def an_error_of_one_host_is_not_a_reply():
 
 
 @case
+async def a_replaced_file_is_neither_read_nor_saved():
+    with machine() as one:
+        one.sync()
+        shutil.copy(one.path, f"{one.path}.copy")
+        os.replace(f"{one.path}.copy", one.path)
+        for use in (one.sync, lambda: one.save_path(f"{one.path}.saved"), lambda: one.query("SELECT 1")):
+            check.assertRaisesRegex(sqlite3.OperationalError, "was replaced", use)
+
+
+@case
 async def odd_requests_get_replies():
     async with pair() as hosts:
         await hosts.write("CREATE TABLE t(n)")
